@@ -29,6 +29,7 @@ DEMO="
 postgresql       ls /usr/lib/postgresql/*/bin/postgres
 rabbitmq-server  -
 python3          command -v python3
+procps           command -v pgrep
 python3-pika     -
 python3-psycopg2 -
 "

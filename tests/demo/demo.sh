@@ -103,17 +103,13 @@ publisher=$!
 
 # The programs that run now: children of inboxd's workers.
 programs() {
-	local worker workers
-	read -ra workers <"/proc/$inboxd/task/$inboxd/children"
-	for worker in "${workers[@]}"; do
-		cat "/proc/$worker/task/$worker/children"
-	done 2>/dev/null
+	pgrep -P "$(pgrep -d, -P "$inboxd")" 2>/dev/null
 }
 
 : >"$dir/killed"
 while sleep "0.$((RANDOM % 9 + 1))"; do
 	read -r program _ < <(programs)
-	[ -z "$program" ] || kill -KILL "$program" 2>/dev/null && echo "$program" >>"$dir/killed"
+	[ -n "$program" ] && kill -KILL "$program" 2>/dev/null && echo "$program" >>"$dir/killed"
 done &
 killer=$!
 

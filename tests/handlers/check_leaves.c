@@ -11,16 +11,23 @@ static int32_t check(const struct inboxd_host *host, struct inboxd_call *call)
 	const char *path = getenv("INBOXD_TEST_LEFT");
 	(void)host;
 	(void)call;
-	if (path == NULL || access(path, F_OK) == 0 || fork() != 0)
+	if (path == NULL || access(path, F_OK) == 0)
 		return INBOXD_DONE;
-	(void)setsid();
+	pid_t pid = fork();
+	if (pid == 0) {
+		(void)setsid();
+		for (;;)
+			(void)pause();
+	}
+	/* Until then it would be killed with our process group. */
+	while (pid > 0 && getsid(pid) != pid)
+		(void)usleep(1000);
 	FILE *f = fopen(path, "w");
 	if (f != NULL) {
-		(void)fprintf(f, "%d\n", (int)getpid());
+		(void)fprintf(f, "%d\n", (int)pid);
 		(void)fclose(f);
 	}
-	for (;;)
-		(void)pause();
+	return INBOXD_DONE;
 }
 
 static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)

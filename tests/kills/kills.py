@@ -24,11 +24,8 @@ KILL_EVERY_S = 1
 
 
 def children(pid):
-    try:
-        with open(f"/proc/{pid}/task/{pid}/children", encoding="ascii") as f:
-            return [int(child) for child in f.read().split()]
-    except (FileNotFoundError, ProcessLookupError):
-        return []
+    listed = subprocess.run(["pgrep", "-P", str(pid)], stdout=subprocess.PIPE, check=False).stdout
+    return [int(child) for child in listed.split()]
 
 
 def kill(pid):
