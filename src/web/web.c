@@ -105,8 +105,34 @@ static enum MHD_Result handle_request(void *arg, struct MHD_Connection *connecti
 		"text/plain; charset=utf-8", &out);
 }
 
+/* Sockets of the open connections, the oldest first. */
+struct clients {
+	int fds[CONNECTIONS_MAX];
+	size_t n;
+};
+
+/* The time-out ends idle connections only, so slow clients could keep all places.  When the last
+ * place is taken, the oldest connection is ended. */
+static void note_connection(void *arg, struct MHD_Connection *connection, void **context,
+	enum MHD_ConnectionNotificationCode code)
+{
+	struct clients *c = arg;
+	int fd = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
+	size_t n = 0;
+	(void)context;
+	for (size_t i = 0; i < c->n; i++)
+		if (c->fds[i] != fd)
+			c->fds[n++] = c->fds[i];
+	c->n = n;
+	if (code == MHD_CONNECTION_NOTIFY_STARTED && c->n < CONNECTIONS_MAX)
+		c->fds[c->n++] = fd;
+	if (c->n == CONNECTIONS_MAX)
+		(void)shutdown(c->fds[0], SHUT_RDWR);
+}
+
 /* NULL: the address cannot be used now, which is logged once. */
-static struct MHD_Daemon *start(const char *address, const struct stats *stats, bool *is_logged)
+static struct MHD_Daemon *start(
+	const char *address, const struct stats *stats, struct clients *clients, bool *is_logged)
 {
 	struct err err;
 	int fd = -1;
@@ -116,7 +142,7 @@ static struct MHD_Daemon *start(const char *address, const struct stats *stats, 
 			(void *)(uintptr_t)stats, MHD_OPTION_LISTEN_SOCKET, fd,
 			MHD_OPTION_CONNECTION_LIMIT, (unsigned)CONNECTIONS_MAX,
 			MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)CONNECTION_TIMEOUT_S,
-			MHD_OPTION_END);
+			MHD_OPTION_NOTIFY_CONNECTION, note_connection, clients, MHD_OPTION_END);
 		if (daemon == NULL) {
 			(void)close(fd);
 			(void)err_set(&err, RC_UNAVAILABLE, "the HTTP server does not start");
@@ -134,12 +160,13 @@ static struct MHD_Daemon *start(const char *address, const struct stats *stats, 
 _Noreturn void web_main(const char *address, const struct stats *stats, struct stats_slot *slot)
 {
 	struct MHD_Daemon *daemon = NULL;
+	struct clients clients = {0};
 	bool is_logged = false;
 	for (uint64_t start_at_ms = 0;;) {
 		uint64_t now_ms = clock_ms();
 		stats_add(slot, STATS_progress, 1);
 		if (daemon == NULL && now_ms >= start_at_ms) {
-			daemon = start(address, stats, &is_logged);
+			daemon = start(address, stats, &clients, &is_logged);
 			start_at_ms = now_ms + LISTEN_AGAIN_MS;
 		}
 		if (daemon == NULL || MHD_run_wait(daemon, STEP_MS) != MHD_YES)

@@ -157,6 +157,28 @@ START_TEST(a_port_that_is_taken_is_tried_again_and_stops_nothing_else)
 }
 END_TEST
 
+START_TEST(clients_that_never_finish_their_request_keep_nobody_out)
+{
+	struct world w;
+	struct daemon d;
+	uint16_t port;
+	(void)close(listen_somewhere(&port));
+	begin(&w, "slow", &d, port, "");
+	WAIT_FOR(has(port, "/readyz", "200 OK"), 20);
+	const struct sockaddr_in a = address_of(port);
+	for (int i = 0; i < 64; i++) {
+		int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+		ck_assert_int_eq(connect(fd, (const struct sockaddr *)&a, sizeof a), 0);
+		(void)dprintf(fd, "GET /");
+	}
+	int64_t begun_ms = now_ms();
+	ck_assert(has(port, "/livez", "200 OK"));
+	ck_assert_int_lt(now_ms() - begun_ms, 8000); /* not by their time-out of 10 s */
+	world_end(&w);
+}
+END_TEST
+
 UNIT_SUITE_TIMEOUT(120, "integration/web", metrics_and_health_say_what_the_consumer_does,
 	messages_that_do_not_run_are_no_transaction, a_large_outbox_is_not_counted_row_by_row,
-	a_port_that_is_taken_is_tried_again_and_stops_nothing_else)
+	a_port_that_is_taken_is_tried_again_and_stops_nothing_else,
+	clients_that_never_finish_their_request_keep_nobody_out)
