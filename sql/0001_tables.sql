@@ -16,13 +16,17 @@ CREATE TABLE @schema@.consumer (
   dead_letter_exchange    text,
   dead_letter_routing_key text,
   registered_at    timestamptz NOT NULL DEFAULT clock_timestamp(),
-  accepted_at      timestamptz
+  accepted_at      timestamptz,
+  paused_at        timestamptz,
+  paused_by        text,
+  pause_reason     text
 );
 COMMENT ON TABLE @schema@.consumer IS 'consumers, with the properties that an operator must accept when they change';
 COMMENT ON COLUMN @schema@.consumer.cluster IS 'name of the broker''s cluster, if it has been given one';
 COMMENT ON COLUMN @schema@.consumer.places IS
   'nodes of the broker, and its configured addresses; NULL: it was never reached';
 COMMENT ON COLUMN @schema@.consumer.keep_s IS 'retention.keep, the longest of all daemons; 0: forever';
+COMMENT ON COLUMN @schema@.consumer.paused_at IS 'NULL: not paused; otherwise no daemon runs messages of this consumer';
 COMMENT ON COLUMN @schema@.consumer.dead_letter_exchange IS
   'where dead letters go, as configured at the last start; NULL: there are none';
 COMMENT ON COLUMN @schema@.consumer.dead_letter_routing_key IS 'NULL: the message''s own';

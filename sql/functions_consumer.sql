@@ -110,3 +110,25 @@ BEGIN
   UPDATE @schema@.consumer x SET name = p_new WHERE x.name = p_old;
   RETURN NULL;
 END $$;
+
+-- Pauses a consumer in all its daemons.  p_user: the person, where the role does not tell.  Returns false if it was
+-- paused before; that pause stays as it is.  NULL: there is no such consumer.
+CREATE OR REPLACE FUNCTION @schema@.pause_consumer(
+  p_name text, p_reason text DEFAULT NULL, p_user text DEFAULT NULL) RETURNS boolean
+LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
+  WITH changed AS (
+    UPDATE @schema@.consumer
+    SET paused_at = clock_timestamp(), pause_reason = nullif(p_reason, ''),
+        paused_by = coalesce(p_user || ' as ', '') || 'role ' || session_user
+    WHERE name = p_name AND paused_at IS NULL RETURNING id)
+  SELECT EXISTS (SELECT FROM changed) FROM @schema@.consumer WHERE name = p_name
+$$;
+
+-- Ends a pause.  Returns false if there was none.  NULL: there is no such consumer.
+CREATE OR REPLACE FUNCTION @schema@.resume_consumer(p_name text) RETURNS boolean
+LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
+  WITH changed AS (
+    UPDATE @schema@.consumer SET paused_at = NULL, paused_by = NULL, pause_reason = NULL
+    WHERE name = p_name AND paused_at IS NOT NULL RETURNING id)
+  SELECT EXISTS (SELECT FROM changed) FROM @schema@.consumer WHERE name = p_name
+$$;

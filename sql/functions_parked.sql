@@ -273,6 +273,7 @@ $$;
 -- Counts a crash of the worker that ran a retry.  After too many the message has failed.
 --
 -- outcome: parked    it is counted
+--          failed    it is counted, and it was the last attempt
 --          busy      the session of that worker still locks the key or the row: ask again
 --          dropped   somebody else has changed the row
 CREATE OR REPLACE FUNCTION @schema@.count_crash(
@@ -310,7 +311,7 @@ BEGIN
       crashes = r.crashes, losses = 0, reason = p_reason, detail = p_detail, sqlstate = '',
       token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
   WHERE x.id = p_parked;
-  RETURN 'parked';
+  RETURN CASE WHEN v_failed THEN 'failed' ELSE 'parked' END;
 END $$;
 
 -- For operators.  Each function returns NULL, or the reason why it did nothing.  It does not wait for a row that a

@@ -55,5 +55,8 @@ CREATE OR REPLACE VIEW @schema@.size_view AS
 CREATE OR REPLACE VIEW @schema@.consumer_view AS
   SELECT c.name AS consumer, coalesce(c.cluster, array_to_string(c.places, ' ')) AS broker, c.vhost, c.queue,
          c.key_rule, c.fingerprint_rule, c.keep_s, c.registered_at, c.accepted_at,
-         c.dead_letter_exchange, c.dead_letter_routing_key
+         c.dead_letter_exchange, c.dead_letter_routing_key, c.id, c.paused_at,
+         coalesce(c.paused_by, 'somebody') || ' paused it at '
+           || to_char(c.paused_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"')
+           || coalesce(': ' || c.pause_reason, '') AS pause
   FROM @schema@.consumer c;

@@ -8,10 +8,13 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
+#include <stdarg.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
+#include <time.h>
 
 /* NULL on error. */
 static struct stats *map(int fd, int protection, struct err *err)
@@ -35,6 +38,7 @@ enum rc stats_create(const char *directory, int *ret_fd, struct stats **ret, str
 	/* The lock ends with the last of the processes that share the descriptor. */
 	if (directory != NULL && flock(fd, LOCK_EX | LOCK_NB) != 0)
 		return err_set(err, RC_FATAL, "%s belongs to an inboxd that is running", path);
+	(void)fchmod(fd, 0644); /* for monitoring, whatever the umask is */
 	/* Without space on the disk the first write to the map would kill us, so reserve it now. */
 	int failed = ftruncate(fd, sizeof(struct stats)) != 0 ? errno : 0;
 	if (failed == 0)
@@ -106,6 +110,8 @@ struct stats_slot *stats_slot_take(
 		return NULL;
 	memset(slot->counter, 0, sizeof slot->counter);
 	memset(slot->histogram, 0, sizeof slot->histogram);
+	stats_set(slot, STATS_state_since_s, (uint64_t)time(NULL));
+	slot->trouble[0] = slot->error[0] = '\0';
 	memset(slot->name, 0, sizeof slot->name);
 	memcpy(slot->name, name, strnlen(name, sizeof slot->name - 1));
 	atomic_store(&slot->index, index);
@@ -134,13 +140,55 @@ void stats_add_all(struct stats_slot *slot, const struct stats_slot *other)
 	}
 }
 
+bool stats_belongs_to(const struct stats_slot *slot, const struct stats_slot *place)
+{
+	return slot == place ||
+		(atomic_load(&slot->role) == STATS_WORKER &&
+			atomic_load(&place->role) == STATS_CONSUMER &&
+			strcmp(slot->name, place->name) == 0);
+}
+
+uint64_t stats_sum(const struct stats *s, const struct stats_slot *place, uint64_t counters)
+{
+	uint64_t total = 0;
+	for (const struct stats_slot *slot = s->slot; slot < s->slot + STATS_SLOTS; slot++)
+		for (uint64_t left = stats_belongs_to(slot, place) ? counters : 0; left != 0;
+			left &= left - 1)
+			total += stats_get(slot, (enum stats_counter)__builtin_ctzll(left));
+	return total;
+}
+
+/* Somebody may read it meanwhile: the last byte is always a NUL. */
+static void set_text(char to[STATS_TEXT_MAX], const char *text)
+{
+	size_t n = strnlen(text, STATS_TEXT_MAX - 1);
+	for (size_t i = 0; i < n; i++)
+		to[i] = (uint8_t)text[i] < ' ' ? ' ' : text[i];
+	to[n] = '\0';
+}
+
 void stats_set_trouble(struct stats_slot *slot, const char *text)
 {
-	size_t n = strnlen(text, sizeof slot->trouble - 1);
-	/* Somebody may read it meanwhile: there is always a NUL at the end. */
-	for (size_t i = 0; i < n; i++)
-		slot->trouble[i] = (uint8_t)text[i] < ' ' ? ' ' : text[i];
-	slot->trouble[n] = '\0';
+	set_text(slot->trouble, text);
+}
+
+void stats_set_error(struct stats_slot *slot, const char *fmt, ...)
+{
+	char text[STATS_TEXT_MAX];
+	va_list ap;
+	va_start(ap, fmt);
+	(void)vsnprintf(text, sizeof text, fmt, ap);
+	va_end(ap);
+	set_text(slot->error, text);
+	stats_set(slot, STATS_error_at_s, (uint64_t)time(NULL));
+}
+
+void stats_set_state(struct stats_slot *slot, enum consumer_state state, const char *trouble)
+{
+	if (stats_get(slot, STATS_state) != state)
+		stats_set(slot, STATS_state_since_s, (uint64_t)time(NULL));
+	stats_set_trouble(slot, trouble);
+	stats_set(slot, STATS_state, state);
 }
 
 const char *stats_role_name(enum stats_role role)
@@ -156,12 +204,25 @@ bool stats_is_alive(const struct stats_slot *slot)
 	return pid > 0 && (kill(pid, 0) == 0 || errno == EPERM);
 }
 
-const char *stats_consumer_state_name(uint64_t state)
+enum consumer_state stats_state(const struct stats_slot *slot)
+{
+	uint64_t state = stats_get(slot, STATS_state);
+	return state < CONSUMER_NOT_RUNNING && stats_is_alive(slot) ? (enum consumer_state)state
+								    : CONSUMER_NOT_RUNNING;
+}
+
+const char *stats_state_name(enum consumer_state state)
 {
 	static const char *const names[] = {
-#define X(state, name) [(state)] = (name),
-		STATS_CONSUMER_STATES(X)
-#undef X
+		[CONSUMER_STARTING] = "starting",
+		[CONSUMER_CONNECTING] = "connecting",
+		[CONSUMER_CONSUMING] = "consuming",
+		[CONSUMER_NO_WORKER] = "paused",
+		[CONSUMER_PARKED_FULL] = "paused",
+		[CONSUMER_BREAKER_OPEN] = "breaker open",
+		[CONSUMER_PAUSED_BY_OPERATOR] = "paused by operator",
+		[CONSUMER_DRAINING] = "draining",
+		[CONSUMER_NOT_RUNNING] = "not running",
 	};
-	return state < sizeof names / sizeof names[0] ? names[state] : "?";
+	return names[state];
 }

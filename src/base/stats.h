@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-/* Counters in shared memory: one slot for each process, written by that process alone - but for
- * what the janitor counts for each consumer, `forgotten` - and read by anybody.  A slot belongs to
- * a place (consumer "orders", its worker 2), not to a pid: counters go on over a restart. */
+/* Counters in shared memory, with one slot for each process.  A process writes its own slot; the
+ * janitor also writes what it counts for a consumer.  Every user of the host may read them, so no
+ * text in them quotes a message.  A slot belongs to a place (consumer "orders", its worker 2), not
+ * to a pid: counters go on over a restart. */
 #ifndef INBOXD_BASE_STATS_H
 #define INBOXD_BASE_STATS_H
 
@@ -12,10 +13,11 @@
 #include <stdint.h>
 
 #define STATS_MAGIC UINT32_C(0x696e6278)
-#define STATS_VERSION 5
+#define STATS_VERSION 6
 #define STATS_SLOTS 1024
 #define STATS_NAME_MAX 128
-#define STATS_TROUBLE_MAX 256
+#define STATS_TEXT_MAX 512
+#define STATS_UNKNOWN UINT64_MAX /* a gauge that has no value now */
 
 enum stats_role {
 	STATS_FREE,
@@ -50,7 +52,7 @@ enum stats_counter {
 	STATS_connects,               /* connections opened */
 	STATS_restarts,               /* times that the process was started again after a failure */
 	STATS_recycled,       /* times that a worker was replaced: see worker.recycle_after */
-	STATS_kept,           /* messages parked before they ran, near the queue's delivery limit */
+	STATS_near_limit,     /* messages parked before they ran, near the queue's delivery limit */
 	STATS_breaker_opened, /* times that messages parked in a row paused the consumer */
 	STATS_published,      /* messages of the outbox that the broker has taken */
 	STATS_publish_failed, /* attempts to publish one that failed */
@@ -60,10 +62,17 @@ enum stats_counter {
 	/* gauges */
 	STATS_FIRST_GAUGE,
 	STATS_state = STATS_FIRST_GAUGE, /* of a consumer: enum consumer_state */
+	STATS_state_since_s,             /* Unix time at which the state began */
+	STATS_broker_up,                 /* 1: the consumer is connected */
+	STATS_queued,                    /* ready messages in the queue, or STATS_UNKNOWN */
+	STATS_acked_per_minute,          /* at the speed of the last seconds */
+	STATS_batch_ms,                  /* of the last batch, or of a longer one that still runs */
+	STATS_parked,                    /* parked messages, up to parked.max, or STATS_UNKNOWN */
+	STATS_error_at_s,                /* Unix time of the slot's error; 0: none */
 	STATS_in_flight,                 /* deliveries that are not acknowledged */
 	STATS_processed_at_s,            /* Unix time of the last commit of work; 0: none */
 	STATS_handler_until_ms, /* monotonic time limit of the running handler; 0: none runs */
-	STATS_in_hand,          /* messages in the worker's batch */
+	STATS_in_batch,         /* messages in the worker's batch */
 	STATS_leaving,          /* why the worker is about to exit: enum leaving */
 	STATS_handler_ran,      /* 1: a handler has begun with messages that have no outcome yet */
 	STATS_retry,            /* id of the parked message that runs; 0: none */
@@ -97,19 +106,17 @@ enum stats_histogram {
 /* The gauge `leaving`. */
 enum leaving { LEAVING_NOT, LEAVING_MEMORY, LEAVING_AGE, LEAVING_CHANGED };
 
-/* The gauge `state` of a consumer, and its name. */
-#define STATS_CONSUMER_STATES(X)                                                             \
-	X(CONSUMER_STARTING, "starting")                                                     \
-	X(CONSUMER_CONNECTING, "connecting")                                                 \
-	X(CONSUMER_PAUSED, "paused") /* no worker can work, or no room for what is parked */ \
-	X(CONSUMER_CONSUMING, "consuming")                                                   \
-	X(CONSUMER_DRAINING, "draining")                                                     \
-	X(CONSUMER_BREAKER_OPEN, "breaker open") /* one message at a time is tried */
-
+/* The gauge `state`. */
 enum consumer_state {
-#define X(state, name) state,
-	STATS_CONSUMER_STATES(X)
-#undef X
+	CONSUMER_STARTING,   /* no worker is ready yet */
+	CONSUMER_CONNECTING, /* the broker has not accepted the consumer */
+	CONSUMER_CONSUMING,
+	CONSUMER_NO_WORKER,    /* no worker can work */
+	CONSUMER_PARKED_FULL,  /* parked.max is reached */
+	CONSUMER_BREAKER_OPEN, /* one message at a time is tried */
+	CONSUMER_PAUSED_BY_OPERATOR,
+	CONSUMER_DRAINING,
+	CONSUMER_NOT_RUNNING,
 };
 
 /* Buckets with an upper bound; a last one has what is larger. */
@@ -129,8 +136,8 @@ struct stats_slot {
 	_Atomic uint32_t index;    /* of the worker */
 	_Atomic uint64_t counter[STATS_COUNT];
 	struct stats_distribution histogram[STATS_HISTOGRAM_COUNT];
-	char trouble[STATS_TROUBLE_MAX]; /* why a consumer last could not consume; "": nothing was
-					    in its way */
+	char trouble[STATS_TEXT_MAX]; /* why the process cannot do its work now; "": it can */
+	char error[STATS_TEXT_MAX];   /* the last one, also when it is over */
 };
 
 struct stats {
@@ -160,15 +167,34 @@ void stats_slot_release(struct stats_slot *slot);
 /* Adds all counters and histograms of another slot, but no gauges. */
 void stats_add_all(struct stats_slot *slot, const struct stats_slot *other);
 
-/* Sets a slot's trouble, on one line. */
+/* Whether a slot counts for a place: the place's own, and for a consumer those of its workers. */
+bool stats_belongs_to(const struct stats_slot *slot, const struct stats_slot *place);
+/* The sum of a set of counters, made by STATS_BIT, over the slots that belong to a place. */
+uint64_t stats_sum(const struct stats *s, const struct stats_slot *place, uint64_t counters);
+#define STATS_BIT(counter_) (UINT64_C(1) << STATS_##counter_)
+#define STATS_DUPLICATES                                                         \
+	(STATS_BIT(duplicates_redelivered) | STATS_BIT(duplicates_republished) | \
+		STATS_BIT(duplicates_concurrent))
+_Static_assert(STATS_COUNT <= 64, "counters do not fit into a set of bits");
+
+/* Texts are stored as one line. */
 void stats_set_trouble(struct stats_slot *slot, const char *text);
+void stats_set_error(struct stats_slot *slot, const char *fmt, ...)
+	__attribute__((format(printf, 2, 3)));
+/* Sets a consumer's state and its trouble.  The time of a change is noted. */
+void stats_set_state(struct stats_slot *slot, enum consumer_state state, const char *trouble);
 
 /* "consumer" */
 const char *stats_role_name(enum stats_role role);
 /* Whether the process of a slot runs. */
 bool stats_is_alive(const struct stats_slot *slot);
-/* "?" for a state of a later inboxd. */
-const char *stats_consumer_state_name(uint64_t state);
+enum consumer_state stats_state(const struct stats_slot *slot);
+const char *stats_state_name(enum consumer_state state);
+/* Whether a consumer does what it was asked to do. */
+static inline bool stats_state_is_well(enum consumer_state state)
+{
+	return state == CONSUMER_CONSUMING || state == CONSUMER_PAUSED_BY_OPERATOR;
+}
 
 static inline void stats_add(struct stats_slot *slot, enum stats_counter c, uint64_t n)
 {

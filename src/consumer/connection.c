@@ -15,6 +15,8 @@
 enum {
 	STABLE_AFTER_MS = 10000, /* then the back-off of earlier failures ends */
 	TOPOLOGY_RETRY_MS = 30000,
+	DEPTH_EVERY_MS = 2000,
+	NOT_ALLOWED = 530,
 };
 
 void connection_init(struct connection *c, const struct config_consumer *config,
@@ -68,7 +70,8 @@ static void open_later(struct connection *c, enum log_level level, const char *e
 	log_event(level, event, LS("queue", c->config->queue), LS("broker", c->place.address),
 		LS("vhost", c->place.vhost), LS("user", c->place.user), LS("error", text),
 		LS("next", next));
-	stats_set_trouble(c->slot, text);
+	(void)snprintf(c->error, sizeof c->error, "broker %.100s: %.400s", c->place.address, text);
+	stats_set_error(c->slot, "%s", c->error);
 }
 
 static void fail(struct connection *c, const char *event, const char *text)
@@ -88,6 +91,7 @@ void connection_close(struct connection *c, uint64_t wait_ms)
 {
 	if (c->mq != NULL)
 		drop(c, true);
+	c->consuming_since_ms = 0;
 	c->open_at_ms = clock_ms() + wait_ms;
 }
 
@@ -180,6 +184,8 @@ static void connection_closed(struct connection *c, const struct mq_event *ev)
 {
 	char text[300];
 	(void)snprintf(text, sizeof text, "closed by the broker: %u %s", ev->code, ev->text);
+	if (ev->code == NOT_ALLOWED) /* a limit of channels: the depth needs a second one */
+		c->depth_at_ms = UINT64_MAX;
 	connection_fail(c, text);
 }
 
@@ -197,6 +203,7 @@ static bool handle_event(struct connection *c, const struct mq_event *ev)
 	case MQ_CONSUMING:
 		c->asked_at_ms = 0;
 		c->consuming_since_ms = clock_ms();
+		c->error[0] = '\0';
 		connection_log_consuming(c);
 		break;
 	case MQ_PROBED:
@@ -343,6 +350,20 @@ static void send_heartbeat(struct connection *c, uint64_t now_ms)
 		connection_fail(c, err.text);
 }
 
+static void ask_depth(struct connection *c, uint64_t now_ms)
+{
+	struct err err;
+	c->depth_at_ms = now_ms + DEPTH_EVERY_MS;
+	if (mq_ask_depth(c->mq, c->config->queue, &err) != RC_OK)
+		connection_fail(c, err.text);
+}
+
+uint64_t connection_queue_depth(const struct connection *c)
+{
+	int64_t depth = c->mq != NULL ? mq_depth(c->mq) : -1;
+	return depth >= 0 ? (uint64_t)depth : STATS_UNKNOWN;
+}
+
 uint64_t connection_patience_ms(const struct connection *c)
 {
 	return mq_heartbeat_s(c->mq) * UINT64_C(2000);
@@ -363,6 +384,8 @@ void connection_check(struct connection *c, bool holds_none, uint64_t now_ms)
 	else if (c->asked_at_ms == 0 && c->state == CONNECTION_CONSUMING && holds_none &&
 		now_ms >= c->received_at_ms + connection_patience_ms(c))
 		probe(c, now_ms);
+	else if (now_ms >= c->depth_at_ms)
+		ask_depth(c, now_ms);
 }
 
 /* ---- settling -------------------------------------------------------------------------------- */

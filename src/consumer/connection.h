@@ -31,7 +31,9 @@ struct connection {
 	size_t which_uri;
 	struct backoff backoff;
 	uint64_t open_at_ms;
-	struct mq_place place;  /* of the last attempt; for log lines */
+	char error[STATS_TEXT_MAX]; /* why the last one failed; "" once the broker lets us consume
+				     */
+	struct mq_place place;      /* of the last attempt; for log lines */
 	struct mq_place origin; /* of the last login; before the first one, what is known of it */
 	uint32_t origin_number; /* grows when origin changes; 0: unknown */
 
@@ -43,6 +45,7 @@ struct connection {
 	uint64_t asked_at_ms;        /* when a request was sent that has no answer yet; 0: none */
 	uint64_t heartbeat_at_ms;    /* when to send our next one, while nothing is read */
 	uint64_t read_at_ms;         /* when all input had been read */
+	uint64_t depth_at_ms;        /* when to ask for the depth of the queue */
 	bool has_input;              /* there may be something to read */
 };
 
@@ -59,6 +62,9 @@ void connection_open(struct connection *c, uint64_t now_ms);
 /* Sends heartbeats while nothing is read.  Asks the broker whether the queue still answers when
  * nothing has come for long and we hold no messages; without an answer the connection is lost. */
 void connection_check(struct connection *c, bool holds_none, uint64_t now_ms);
+
+/* Ready messages in the queue, as connection_check has learned lately; or STATS_UNKNOWN. */
+uint64_t connection_queue_depth(const struct connection *c);
 
 /* Consumes with this prefetch; 0: does not consume.  Call it until the state is as wanted: a change
  * waits for answers of the broker. */

@@ -12,6 +12,7 @@
 #include "consumer/breaker.h"
 #include "consumer/connection.h"
 #include "consumer/dispatch.h"
+#include "consumer/rate.h"
 #include "consumer/receive.h"
 #include "consumer/window.h"
 #include "consumer/workers.h"
@@ -33,9 +34,12 @@ enum {
 	DEATHS_NOT_CHARGED = 5, /* of workers that died before the handler ran */
 	STREAM_AGAIN_MS = 30000,
 	LARGE_AGAIN_CAP_MS = 600000,
-	LOOK_EVERY_MS = 5000, /* for retries: other daemons park messages too */
-	BUSY_RETRY_MS = 500,  /* until a retry or crash whose key was busy is tried again */
-	HELD_SPARE = 10,      /* see consume_or_pause */
+	SUMMARY_EVERY_MS = 2000,    /* operators and other daemons change the database too */
+	SUMMARY_STALE_MS = 4000,    /* then no work begins before there is a new one */
+	BUSY_RETRY_MS = 500,        /* until a retry or crash whose key was busy is tried again */
+	SLOW_MS = 10000,            /* a batch that runs longer is logged, */
+	SLOW_LOG_EVERY_MS = 300000, /* but only so often */
+	HELD_SPARE = 10,            /* see consume_or_pause */
 };
 
 #define PARKED_FULL "parked.max is reached: see inboxctl parked"
@@ -65,7 +69,13 @@ struct consumer {
 
 	bool is_paused;      /* no work is possible; the broker still has our consumer */
 	bool awaits_success; /* paused because no worker was ready; none has finished work since */
-	uint64_t no_worker_since_ms; /* 0: a worker is ready */
+	uint64_t no_worker_since_ms;         /* 0: a worker is ready */
+	uint64_t summary_at_ms;              /* when a worker last sent a summary */
+	char operator_pause[STATS_TEXT_MAX]; /* who paused the consumer and why; "": nobody */
+
+	struct rate rate;       /* of acknowledgements */
+	uint64_t last_batch_us; /* how long it took */
+	uint64_t slow_log_at_ms;
 
 	uint64_t now_us; /* when the present step began */
 	bool is_draining;
@@ -144,11 +154,11 @@ static void leave_stream(struct consumer *c)
 {
 	bool is_sure = c->n_stream_signs > 1;
 	connection_close(&c->connection, is_sure ? STREAM_AGAIN_MS : 0);
+	(void)snprintf(c->connection.error, sizeof c->connection.error, "%s",
+		"the queue seems to be a stream (its messages have the header x-stream-offset), "
+		"and streams are not supported");
 	log_event(is_sure ? L_ERROR : L_WARNING, is_sure ? "stream_refused" : "stream_suspected",
-		LS("queue", c->config->queue),
-		LS("error",
-			"the queue seems to be a stream (its messages have the header "
-			"x-stream-offset), and streams are not supported"),
+		LS("queue", c->config->queue), LS("error", c->connection.error),
 		LS("next", is_sure ? "trying again in 30 s" : "looking again at once"));
 }
 
@@ -272,18 +282,30 @@ static bool lacks_worker(struct consumer *c, uint64_t now_ms)
 			now_ms - c->no_worker_since_ms >= PAUSE_AFTER_MS);
 }
 
+static const char *workers_reason(const struct consumer *c)
+{
+	const char *trouble = workers_trouble(&c->workers);
+	return trouble != NULL ? trouble : "no worker is running";
+}
+
 /* Returns why no work is possible now, or NULL if it is possible. */
 static const char *reason_to_pause(struct consumer *c, uint64_t now_ms)
 {
 	if (lacks_worker(c, now_ms))
-		return workers_trouble(&c->workers);
+		return workers_reason(c);
 	if (c->breaker.is_full)
 		return PARKED_FULL;
 	/* A worker that has just connected may still be unable to write.  The messages that we hold
 	 * will show it, before we ask for more. */
-	return c->awaits_success && n_to_do(c) != 0 ? "no worker has done anything yet" : NULL;
+	return c->awaits_success && n_to_do(c) != 0 ? workers_reason(c) : NULL;
 }
 
+static bool is_paused_by_operator(const struct consumer *c)
+{
+	return c->operator_pause[0] != '\0';
+}
+
+static struct delivery *next_delivery(const struct consumer *c, uint64_t now_ms);
 static uint64_t settle(struct consumer *c, uint64_t now_ms, uint64_t hold_ms);
 
 /* Gives back all messages by closing the connection: the queue then has them in their old places.
@@ -314,7 +336,6 @@ static void pause_consuming(struct consumer *c, const char *why, uint64_t now_ms
 		stats_add(c->slot, STATS_pauses, 1);
 		log_event(L_WARNING, "paused", LS("queue", c->config->queue), LS("reason", why),
 			LU("held", c->window.n_held), LS("next", "going on when that is over"));
-		stats_set_trouble(c->slot, why);
 	}
 	if (c->no_worker_since_ms != 0 && workers_count(&c->workers).busy == 0 &&
 		now_ms >= c->no_worker_since_ms + connection_patience_ms(&c->connection))
@@ -334,11 +355,18 @@ static void consume_or_pause(struct consumer *c, uint64_t now_ms)
 {
 	struct connection *connection = &c->connection;
 	const char *why = reason_to_pause(c, now_ms);
+	/* An operator's pause may be longer than the broker lets us hold a message.  So when the
+	 * running messages have ended, all others go back to the queue. */
+	if (is_paused_by_operator(c)) {
+		bool is_finished = c->window.n_running == 0 &&
+			(why != NULL || next_delivery(c, now_ms) == NULL);
+		if (is_finished && (connection->state != CONNECTION_IDLE || c->window.n_held != 0))
+			give_back_all(c, now_ms);
+		return;
+	}
 	if (why != NULL) {
 		if (connection->state == CONNECTION_CONSUMING)
 			pause_consuming(c, why, now_ms);
-		else if (connection->state == CONNECTION_IDLE && c->is_paused)
-			stats_set_trouble(c->slot, why); /* in place of why the connection ended */
 		return;
 	}
 	if (c->is_paused && connection->state == CONNECTION_CONSUMING)
@@ -361,17 +389,16 @@ static void consume_or_pause(struct consumer *c, uint64_t now_ms)
 /* The number of parked messages may have changed: at parked.max the consumer pauses. */
 static void count_parked(struct consumer *c)
 {
+	stats_set(c->slot, STATS_parked, c->breaker.parked);
 	if (!breaker_check_full(&c->breaker))
 		return;
-	if (c->breaker.is_full) {
+	if (c->breaker.is_full)
 		log_event(L_ERROR, "parked_full", LS("queue", c->config->queue),
 			LU("parked", c->breaker.parked), LU("max", c->breaker.max_parked),
 			LS("next", "paused until some are done, discarded or deleted"));
-		stats_set_trouble(c->slot, PARKED_FULL);
-	} else {
+	else
 		log_event(L_INFO, "parked_room", LS("queue", c->config->queue),
 			LU("parked", c->breaker.parked), LU("max", c->breaker.max_parked));
-	}
 }
 
 static void note_parked(struct consumer *c, uint64_t tag, uint64_t now_ms)
@@ -383,7 +410,6 @@ static void note_parked(struct consumer *c, uint64_t tag, uint64_t now_ms)
 	log_event(L_ERROR, "breaker_open", LS("queue", c->config->queue),
 		LU("parked_in_a_row", c->breaker.in_row), LU("try_every_ms", c->breaker.pause_ms),
 		LS("next", "paused; one message is tried at a time until one is done"));
-	stats_set_trouble(c->slot, "messages were parked one after another: see inboxctl parked");
 }
 
 /* tag: 0 for a void delivery. */
@@ -435,8 +461,10 @@ static void end_batch(
 		.has_failed = has_failed,
 		.has_conflict = has_conflict,
 	};
-	if (p->task == TASK_BATCH)
-		dispatch_ended(&c->dispatch, &batch);
+	if (p->task != TASK_BATCH)
+		return;
+	dispatch_ended(&c->dispatch, &batch);
+	c->last_batch_us = batch.now_us - batch.since_us;
 }
 
 static void look_for_retry(struct consumer *c, uint64_t in_ms, uint64_t now_ms)
@@ -480,7 +508,19 @@ static void note_outcomes(
 	workers_end_task(p);
 }
 
-/* What the database says of parked messages.  Returns in how many ms the next retry is due. */
+static void note_pause(struct consumer *c, struct reader *r)
+{
+	bool was_paused = is_paused_by_operator(c);
+	(void)snprintf(c->operator_pause, sizeof c->operator_pause, "%.*s", (int)reader_left(r),
+		(const char *)r->p);
+	if (was_paused && !is_paused_by_operator(c))
+		log_event(L_INFO, "resumed_by_operator", LS("queue", c->config->queue));
+	else if (!was_paused && is_paused_by_operator(c))
+		log_event(L_WARNING, "paused_by_operator", LS("queue", c->config->queue),
+			LS("reason", c->operator_pause), LS("next", "waiting for inboxctl resume"));
+}
+
+/* What the database says of the consumer.  Returns in how many ms the next retry is due. */
 static uint64_t note_summary(struct consumer *c, struct reader *r)
 {
 	uint64_t due_in_ms = reader_u64(r);
@@ -489,7 +529,9 @@ static uint64_t note_summary(struct consumer *c, struct reader *r)
 	if (parked != UINT32_MAX) {
 		c->breaker.parked = parked;
 		c->has_older_retry = has_never_run;
+		c->summary_at_ms = c->now_us / 1000;
 		count_parked(c);
+		note_pause(c, r);
 	}
 	return due_in_ms;
 }
@@ -503,17 +545,20 @@ static void add_crash(
 	LL_PREPEND(c->crashes, crash);
 }
 
-static void note_retried(
+/* The answer to a retry, to the count of a crash, or to the request for a summary. */
+static void note_answer(
 	struct consumer *c, struct worker_process *p, struct reader *r, uint64_t now_ms)
 {
 	enum outcome v = (enum outcome)reader_u8(r);
 	uint64_t due_in_ms = note_summary(c, r);
 	FAULT("retry-answer-read");
 	if (p->task == TASK_RETRY)
-		c->retry_at_ms = now_ms + LOOK_EVERY_MS;
+		c->retry_at_ms = UINT64_MAX;
+	if (v == OUTCOME_DONE)
+		stats_set(c->slot, STATS_processed_at_s, (uint64_t)time(NULL));
 	if (v == OUTCOME_CRASHED)
 		add_crash(c, p, false, "the session was lost while the handler ran");
-	if (v == OUTCOME_AGAIN) {
+	if (v == OUTCOME_AGAIN && p->task != TASK_SUMMARY) {
 		c->has_older_retry = false;
 		due_in_ms = due_in_ms < BUSY_RETRY_MS ? BUSY_RETRY_MS : due_in_ms;
 	} else if (p->task == TASK_CRASH) {
@@ -540,6 +585,7 @@ static void read_worker(struct consumer *c, struct worker_process *p, uint64_t n
 			break;
 		case FROM_DOWN:
 			workers_note_trouble(&c->workers, p, &r, now_ms);
+			stats_set_error(c->slot, "%s", p->trouble);
 			break;
 		case FROM_OUTCOMES:
 			note_outcomes(c, p, &r, now_ms);
@@ -549,8 +595,8 @@ static void read_worker(struct consumer *c, struct worker_process *p, uint64_t n
 			p->token = (int64_t)reader_u64(&r);
 			FAULT("retry-noted");
 			break;
-		case FROM_RETRY:
-			note_retried(c, p, &r, now_ms);
+		case FROM_SUMMARY:
+			note_answer(c, p, &r, now_ms);
 			break;
 		case FROM_LEAVING:
 			p->is_ready = false;
@@ -569,8 +615,6 @@ static void read_workers(struct consumer *c, uint64_t now_ms)
 			continue;
 		workers_serve(p);
 		read_worker(c, p, now_ms);
-		if (!p->is_ready && p->trouble[0] != '\0')
-			stats_set_trouble(c->slot, p->trouble);
 	}
 }
 
@@ -646,8 +690,8 @@ static bool read_supervisor(struct consumer *c, uint64_t now_ms)
 {
 	struct control m;
 	int with_fd, got = 0;
-	if (c->stop_requested) /* by a signal that the supervisor did not send: it starts us again
-				*/
+	/* The supervisor did not send this signal, and will start us again. */
+	if (c->stop_requested)
 		begin_drain(c, 10000, now_ms);
 	if (watch_take(&c->control) == 0)
 		return true;
@@ -669,10 +713,13 @@ static bool read_supervisor(struct consumer *c, uint64_t now_ms)
 
 /* ---- to the workers -------------------------------------------------------------------------- */
 
-/* With one worker the queue's order is kept: an older message that waits to run again is first. */
-static bool must_wait_for_older(const struct consumer *c, const struct delivery *d)
+/* Whether a message may not run now.  With one worker the queue's order is kept: an older message
+ * that waits to run again is first. */
+static bool must_wait(const struct consumer *c, const struct delivery *d)
 {
-	return c->config->workers == 1 && (c->has_older_retry || window_is_held_up(&c->window, d));
+	return is_paused_by_operator(c) ||
+		(c->config->workers == 1 &&
+			(c->has_older_retry || window_is_held_up(&c->window, d)));
 }
 
 /* A message that killed its worker is parked at once: breaker and order do not delay that. */
@@ -683,7 +730,8 @@ static bool is_crashed(const struct delivery *d)
 
 static bool is_large_next(const struct consumer *c, uint64_t now_ms)
 {
-	return c->receive.state == RECEIVE_HELD && breaker_lets_through(&c->breaker, now_ms);
+	return c->receive.state == RECEIVE_HELD && !is_paused_by_operator(c) &&
+		breaker_lets_through(&c->breaker, now_ms);
 }
 
 static struct delivery *next_delivery(const struct consumer *c, uint64_t now_ms)
@@ -692,7 +740,7 @@ static struct delivery *next_delivery(const struct consumer *c, uint64_t now_ms)
 	bool is_let_through = breaker_lets_through(&c->breaker, now_ms);
 	if (is_large_next(c, now_ms))
 		return d->prev; /* the youngest */
-	if (d == NULL || (is_let_through && !must_wait_for_older(c, d)))
+	if (d == NULL || (is_let_through && !must_wait(c, d)))
 		return d;
 	while (d != NULL && !is_crashed(d) &&
 		!(is_let_through && (d->flags & ITEM_NEAR_LIMIT) != 0))
@@ -755,8 +803,8 @@ static bool give_delivery(struct consumer *c, struct worker_process *p, uint64_t
 		return false;
 	breaker_try(&c->breaker);
 	if (!d->is_parking) {
-		give_batch(c, p, d,
-			must_wait_for_older(c, d) ? 1 : dispatch_batch_limit(&c->dispatch, &facts));
+		give_batch(
+			c, p, d, must_wait(c, d) ? 1 : dispatch_batch_limit(&c->dispatch, &facts));
 		return true;
 	}
 	const struct item item = item_of(c, d);
@@ -778,7 +826,7 @@ static bool give_retry(struct consumer *c, struct worker_process *p, uint64_t no
 	const struct worker_counts n = workers_count(&c->workers);
 	bool is_let_through = breaker_lets_through(&c->breaker, now_ms);
 	bool has_delivery = is_let_through && c->window.ready != NULL;
-	if (c->retry_at_ms > now_ms || n.looking != 0 ||
+	if (c->retry_at_ms > now_ms || n.looking != 0 || is_paused_by_operator(c) ||
 		(is_let_through && window_has_near_limit(&c->window)) ||
 		(has_delivery && n.retrying >= (c->workers.n + 1) / 2))
 		return false;
@@ -794,6 +842,18 @@ static bool give_crash(struct consumer *c, struct worker_process *p, uint64_t no
 	if (crash != NULL)
 		workers_count_crash(p, crash);
 	return crash != NULL;
+}
+
+/* One worker is enough.  But after long tasks each free worker asks for itself, so that none begins
+ * new work long after a pause. */
+static bool give_summary(struct consumer *c, struct worker_process *p, uint64_t now_ms)
+{
+	uint64_t age_ms = now_ms - c->summary_at_ms;
+	if (c->is_draining || age_ms < SUMMARY_EVERY_MS ||
+		(age_ms < SUMMARY_STALE_MS && workers_count(&c->workers).summarizing != 0))
+		return false;
+	workers_summarize(p);
+	return true;
 }
 
 /* A large message comes first, since nothing is read before a worker has it.  Then deliveries and
@@ -824,7 +884,7 @@ static uint64_t give_work(struct consumer *c, uint64_t now_ms)
 	for (uint32_t i = 0; i < c->workers.n; i++) {
 		struct worker_process *p = &c->workers.all[i];
 		workers_send_origin(p, c->connection.origin_number, &c->connection.origin);
-		if (workers_is_free(p) && give_task(c, p, now_ms)) {
+		if (workers_is_free(p) && (give_summary(c, p, now_ms) || give_task(c, p, now_ms))) {
 			workers_send(p);
 			FAULT("work-sent");
 		}
@@ -832,6 +892,7 @@ static uint64_t give_work(struct consumer *c, uint64_t now_ms)
 	if (workers_count(&c->workers).free == 0)
 		return next;
 	next = earlier(next, if_future(now_ms, c->retry_at_ms));
+	next = earlier(next, if_future(now_ms, c->summary_at_ms + SUMMARY_EVERY_MS));
 	return earlier(next, if_future(now_ms, dispatch_next_ms(&c->dispatch)));
 }
 
@@ -862,19 +923,54 @@ static uint64_t ack_hold_ms(const struct consumer *c)
 	return c->is_draining || is_starving ? 0 : ACK_HOLD_MS;
 }
 
-/* ---- the loop -------------------------------------------------------------------------------- */
+/* ---- for status and metrics ------------------------------------------------------------------ */
 
-static enum consumer_state state_of(const struct consumer *c)
+static void report_state(const struct consumer *c)
 {
+	const struct connection *connection = &c->connection;
+	bool is_open = connection_is_open(connection),
+	     is_accepted = connection->consuming_since_ms != 0;
+	bool has_no_worker = c->is_paused ||
+		(c->no_worker_since_ms != 0 && connection->state != CONNECTION_CONSUMING);
 	if (c->is_draining)
-		return CONSUMER_DRAINING;
-	if (!connection_is_open(&c->connection))
-		return CONSUMER_CONNECTING;
-	if (c->breaker.is_open)
-		return CONSUMER_BREAKER_OPEN;
-	return c->connection.state == CONNECTION_CONSUMING && !c->is_paused ? CONSUMER_CONSUMING
-									    : CONSUMER_PAUSED;
+		stats_set_state(c->slot, CONSUMER_DRAINING, "");
+	else if (is_paused_by_operator(c))
+		stats_set_state(c->slot, CONSUMER_PAUSED_BY_OPERATOR, c->operator_pause);
+	else if (is_open && c->breaker.is_full)
+		stats_set_state(c->slot, CONSUMER_PARKED_FULL, PARKED_FULL);
+	else if (is_open && c->summary_at_ms == 0 && workers_trouble(&c->workers) == NULL)
+		stats_set_state(c->slot, CONSUMER_STARTING, "");
+	else if (has_no_worker && (is_open || (c->is_paused && connection->error[0] == '\0')))
+		stats_set_state(c->slot, CONSUMER_NO_WORKER, workers_reason(c));
+	else if (is_open && c->breaker.is_open)
+		stats_set_state(c->slot, CONSUMER_BREAKER_OPEN,
+			"messages were parked one after another, so one is tried at a time");
+	else
+		stats_set_state(c->slot, is_accepted ? CONSUMER_CONSUMING : CONSUMER_CONNECTING,
+			connection->error);
 }
+
+static void report(struct consumer *c, uint64_t now_ms)
+{
+	uint64_t running_us = workers_longest_task_us(&c->workers, c->now_us);
+	if (running_us / 1000 >= SLOW_MS && now_ms >= c->slow_log_at_ms) {
+		c->slow_log_at_ms = now_ms + SLOW_LOG_EVERY_MS;
+		log_event(L_INFO, "slow_batch", LS("queue", c->config->queue),
+			LU("running_ms", running_us / 1000),
+			LU("handler_timeout_ms", c->config->handler_timeout_ms));
+	}
+	report_state(c);
+	stats_set(c->slot, STATS_broker_up, connection_is_open(&c->connection));
+	stats_set(c->slot, STATS_queued, connection_queue_depth(&c->connection));
+	stats_set(c->slot, STATS_in_flight, c->window.n_held);
+	stats_set(c->slot, STATS_acked_per_minute,
+		rate_update(&c->rate, stats_get(c->slot, STATS_acked), now_ms));
+	stats_set(c->slot, STATS_batch_ms,
+		(running_us > c->last_batch_us ? running_us : c->last_batch_us) / 1000);
+	stats_add(c->slot, STATS_progress, 1);
+}
+
+/* ---- the loop -------------------------------------------------------------------------------- */
 
 /* Whether the process may end: no worker has a task, or the time of the drain is over. */
 static bool is_drained(const struct consumer *c, uint64_t now_ms)
@@ -918,9 +1014,7 @@ static uint64_t step(struct consumer *c, uint64_t now_ms)
 	forget_deliveries(c);
 	uint64_t next = give_work(c, now_ms);
 	next = earlier(next, settle(c, now_ms, ack_hold_ms(c)));
-	stats_set(c->slot, STATS_in_flight, c->window.n_held);
-	stats_set(c->slot, STATS_state, state_of(c));
-	stats_add(c->slot, STATS_progress, 1);
+	report(c, now_ms);
 	return earlier(next, next_step_ms(c, now_ms));
 }
 
@@ -963,6 +1057,7 @@ static bool begin(struct consumer *c)
 	(void)sigaddset(&signals, SIGINT);
 	(void)sigprocmask(SIG_BLOCK, &signals, NULL);
 	memory_keep();
+	stats_set(c->slot, STATS_parked, STATS_UNKNOWN);
 	window_init(&c->window, &config->fingerprint);
 	workers_init(&c->workers, config->workers, dispatch_largest_batch(config->batch_max));
 	if (sd_event_new(&c->event) < 0 ||

@@ -85,8 +85,18 @@ struct worker_counts workers_count(const struct workers *w)
 		n.several += p->task == TASK_BATCH && p->n_deliveries > 1;
 		n.retrying += p->task == TASK_RETRY;
 		n.looking += p->task == TASK_RETRY && p->parked == 0;
+		n.summarizing += p->task == TASK_SUMMARY;
 	}
 	return n;
+}
+
+uint64_t workers_longest_task_us(const struct workers *w, uint64_t now_us)
+{
+	uint64_t since_us = now_us;
+	for (uint32_t i = 0; i < w->n; i++)
+		if (w->all[i].task != TASK_NONE && w->all[i].since_us < since_us)
+			since_us = w->all[i].since_us;
+	return now_us - since_us;
 }
 
 const char *workers_trouble(const struct workers *w)
@@ -94,7 +104,7 @@ const char *workers_trouble(const struct workers *w)
 	for (uint32_t i = 0; i < w->n; i++)
 		if (w->all[i].trouble[0] != '\0')
 			return w->all[i].trouble;
-	return "no worker is running";
+	return NULL;
 }
 
 /* ---- from a worker --------------------------------------------------------------------------- */
@@ -248,6 +258,12 @@ void workers_park(struct worker_process *p, const struct item *item, struct byte
 	channel_end(&p->channel, at);
 	begin_task(p, TASK_PARK);
 	FAULT(is_large ? "stream-formed" : "parking-formed");
+}
+
+void workers_summarize(struct worker_process *p)
+{
+	workers_add_frame(p, TO_SUMMARIZE, bytes_of(NULL, 0));
+	begin_task(p, TASK_SUMMARY);
 }
 
 void workers_retry(struct worker_process *p)

@@ -4,6 +4,7 @@
 #ifndef INBOXD_CONSUMER_WORKERS_H
 #define INBOXD_CONSUMER_WORKERS_H
 
+#include "base/stats.h"
 #include "consumer/watch.h"
 #include "ipc/channel.h"
 #include "ipc/protocol.h"
@@ -14,7 +15,8 @@ enum task {
 	TASK_BATCH,
 	TASK_PARK,
 	TASK_RETRY,
-	TASK_CRASH, /* counts the crash of a retry */
+	TASK_CRASH,   /* counts the crash of a retry */
+	TASK_SUMMARY, /* asks the database for parked messages and for a pause */
 };
 
 /* A retry that ended its worker or its session.  A worker must count that in the database, which is
@@ -41,16 +43,16 @@ struct worker_process {
 	uint64_t since_us;               /* of the task */
 	struct delivery_ref *deliveries; /* of the task; owned */
 	size_t n_deliveries;
-	int64_t parked, token; /* of TASK_RETRY; 0: it is still looking for a message */
-	struct crash *crash;   /* of TASK_CRASH; borrowed */
-	char trouble[256];     /* why it is not ready */
+	int64_t parked, token;        /* of TASK_RETRY; 0: it is still looking for a message */
+	struct crash *crash;          /* of TASK_CRASH; borrowed */
+	char trouble[STATS_TEXT_MAX]; /* why it is not ready */
 };
 
 struct workers {
 	struct worker_process *all; /* owned */
 	uint32_t n;
 	struct {
-		char text[256];
+		char text[STATS_TEXT_MAX];
 		uint64_t at_ms;
 	} logged[4]; /* the last reasons that were logged, so that none is repeated every second */
 	unsigned n_logged;
@@ -79,9 +81,12 @@ struct worker_counts {
 	uint32_t several;  /* with a batch of several messages */
 	uint32_t retrying; /* with a retry */
 	uint32_t looking;  /* for a retry */
+	uint32_t summarizing;
 };
 struct worker_counts workers_count(const struct workers *w);
-/* Why none is ready. */
+/* For how long the oldest task has run; 0: there is none. */
+uint64_t workers_longest_task_us(const struct workers *w, uint64_t now_us);
+/* Why workers cannot work; NULL: none has given a reason. */
 const char *workers_trouble(const struct workers *w);
 
 /* ---- from a worker --------------------------------------------------------------------------- */
@@ -116,6 +121,7 @@ void workers_end_batch(struct worker_process *p);
 void workers_park(struct worker_process *p, const struct item *item, struct bytes encoded,
 	enum park_reason reason, const char *detail);
 
+void workers_summarize(struct worker_process *p);
 void workers_retry(struct worker_process *p);
 void workers_count_crash(struct worker_process *p, struct crash *crash);
 

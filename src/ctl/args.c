@@ -9,7 +9,7 @@
 #include "base/version.h"
 #include "config/scalar.h"
 
-enum { MOST_OPTIONS = 24, MOST_NAMES = 8, FIRST_LONG = 0x100 };
+enum { MOST_NAMES = 16, FIRST_LONG = 0x100 };
 
 /* ---- options -------------------------------------------------------------------------------- */
 
@@ -45,9 +45,8 @@ static const struct ctl_option shared[] = {
 	{'h', "help", NULL, "print this help", TO(help)},
 };
 
-/* The command's own options come first. */
-static size_t list_options(
-	const struct ctl_command *command, const struct ctl_option *ret[MOST_OPTIONS])
+size_t ctl_list_options(
+	const struct ctl_command *command, const struct ctl_option *ret[CTL_OPTIONS_MAX])
 {
 	size_t n = 0;
 	for (size_t i = 0; i < command->n_options; i++)
@@ -74,13 +73,13 @@ static enum rc take(struct ctl *ctl, const struct ctl_option *o, struct err *err
 
 void ctl_take_options(struct ctl *ctl, int argc, char **argv)
 {
-	const struct ctl_option *options[MOST_OPTIONS];
-	struct option longs[MOST_OPTIONS + 1] = {0};
+	const struct ctl_option *options[CTL_OPTIONS_MAX];
+	struct option longs[CTL_OPTIONS_MAX + 1] = {0};
 	/* "+": options behind the name of a command are the command's. */
-	char shorts[2 * MOST_OPTIONS + 2] = "+";
+	char shorts[2 * CTL_OPTIONS_MAX + 2] = "+";
 	size_t n_shorts = 1;
 	struct err err;
-	int id, n = (int)list_options(ctl->command, options);
+	int id, n = (int)ctl_list_options(ctl->command, options);
 	for (int i = 0; i < n; i++) {
 		const struct ctl_option *o = options[i];
 		longs[i] = (struct option){.name = o->name,
@@ -112,8 +111,8 @@ void ctl_take_options(struct ctl *ctl, int argc, char **argv)
 
 void ctl_print_help(FILE *out, const struct ctl_command *command)
 {
-	const struct ctl_option *options[MOST_OPTIONS];
-	size_t n = list_options(command, options);
+	const struct ctl_option *options[CTL_OPTIONS_MAX];
+	size_t n = ctl_list_options(command, options);
 	(void)fprintf(out, "Usage: inboxctl %s%s[OPTION…]%s%s\n\n%s.\n", command->name,
 		command->name[0] != '\0' ? " " : "", command->operands[0] != '\0' ? " " : "",
 		command->operands, command->summary);
@@ -164,7 +163,8 @@ static const struct ctl_command program = {.name = "",
 	.n_options = 1};
 
 const struct ctl_command *const ctl_commands[] = {&program, &ctl_migrate, &ctl_status, &ctl_metrics,
-	&ctl_consumers, &ctl_parked, &ctl_publish, &ctl_try, NULL};
+	&ctl_pause, &ctl_resume, &ctl_consumers, &ctl_parked, &ctl_publish, &ctl_try, &ctl_complete,
+	NULL};
 
 static const struct ctl_command *find_command(const struct ctl *ctl, const char *name)
 {

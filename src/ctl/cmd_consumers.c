@@ -48,13 +48,14 @@ static void add_retention(struct table *t, const char *seconds)
 /* ---- list ----------------------------------------------------------------------------------- */
 
 static const char columns[] = "consumer broker vhost queue key fingerprint retention registered_at "
-			      "accepted_at configuration";
-enum { COLUMN_RETENTION = 6, COLUMN_CONFIGURATION = 9 };
+			      "accepted_at paused_at configuration";
+enum { COLUMN_RETENTION = 6, COLUMN_CONFIGURATION = 10 };
 
 static const char list_sql[] =
-	"SELECT consumer, broker, vhost, queue, key_rule, fingerprint_rule, keep_s, " CTL_UTC(
-		"registered_at") ", " CTL_UTC("accepted_at") " FROM @.consumer_view "
-							     "ORDER BY consumer";
+	"SELECT consumer, broker, vhost, queue, key_rule, fingerprint_rule, "
+	"keep_s, " CTL_UTC("registered_at") ", " CTL_UTC("accepted_at") ", " CTL_UTC(
+		"paused_at") " FROM @.consumer_view "
+			     "ORDER BY consumer";
 
 static const char same_sql[] =
 	"SELECT (vhost, queue, key_rule, fingerprint_rule, keep_s) = ($2, $3, $4, $5, $6::bigint) "
@@ -197,5 +198,6 @@ const struct ctl_command ctl_consumers = {.name = "consumers",
 		"own.  Stop its daemons first, and change the name in their configuration.",
 	.shared = CTL_LOGIN,
 	.size = sizeof(struct ctl),
-	.verbs = {{"list", 0, "no operand", list}, {"accept", 1, "one consumer", accept_consumer},
-		{"rename", 2, "the old name and the new one", rename_consumer}}};
+	.verbs = {{"list", 0, "no operand", list},
+		{"accept", 1, "one consumer", accept_consumer, true},
+		{"rename", 2, "the old name and the new one", rename_consumer, true}}};

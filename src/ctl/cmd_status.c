@@ -4,90 +4,25 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <time.h>
 
 #include "base/fd.h"
-#include "base/stats.h"
+#include "config/service.h"
+#include "ctl/status.h"
+#include "web/health.h"
 #include "web/metrics.h"
 
-/* What is summed over a consumer and its workers. */
-static const enum stats_counter summed[] = {STATS_processed, STATS_unkeyed,
-	STATS_duplicates_redelivered, STATS_duplicates_republished, STATS_duplicates_concurrent,
-	STATS_mismatches, STATS_rejected, STATS_failed, STATS_retried, STATS_crashed,
-	STATS_timed_out, STATS_forgotten};
-enum { N_SUMMED = sizeof summed / sizeof summed[0] };
+enum { WATCH_EVERY_S = 2 };
 
-static const char columns[] =
-	"consumer state workers #in_flight #processed #unkeyed #redelivered #republished "
-	"#concurrent #mismatches #rejected #failed #retried #crashed #timed_out #forgotten trouble";
-
-/* One line; returns whether the consumer does its work. */
-static bool add_consumer(struct table *t, const struct stats *s, const struct stats_slot *slot)
-{
-	char workers[24];
-	unsigned alive = 0, all = 0;
-	uint64_t sums[N_SUMMED] = {0};
-	const bool is_running = stats_is_alive(slot);
-	const uint64_t state = stats_get(slot, STATS_state);
-	const bool is_consuming = is_running && state == CONSUMER_CONSUMING;
-	for (size_t i = 0; i < STATS_SLOTS; i++) {
-		const struct stats_slot *other = &s->slot[i];
-		const bool is_worker = atomic_load(&other->role) == STATS_WORKER &&
-			strcmp(other->name, slot->name) == 0;
-		all += is_worker;
-		alive += is_worker && stats_is_alive(other);
-		for (size_t k = 0; (is_worker || other == slot) && k < N_SUMMED; k++)
-			sums[k] += stats_get(other, summed[k]);
-	}
-	(void)snprintf(workers, sizeof workers, "%u/%u", alive, all);
-	table_add(t, bytes_str(slot->name));
-	table_add(t, bytes_str(is_running ? stats_consumer_state_name(state) : "not running"));
-	table_add(t, bytes_str(workers));
-	table_add_number(t, stats_get(slot, STATS_in_flight));
-	for (size_t k = 0; k < N_SUMMED; k++)
-		table_add_number(t, sums[k]);
-	/* The slot keeps the last one when it is over. */
-	table_add(t, bytes_str(is_consuming ? "" : slot->trouble));
-	return is_consuming;
-}
-
-static int by_name(const void *a, const void *b)
-{
-	return strcmp((*(const struct stats_slot *const *)a)->name,
-		(*(const struct stats_slot *const *)b)->name);
-}
-
-static size_t find(
-	const struct stats *s, enum stats_role role, const struct stats_slot *found[STATS_SLOTS])
-{
-	size_t n = 0;
-	for (size_t i = 0; i < STATS_SLOTS; i++)
-		if (atomic_load(&s->slot[i].role) == role)
-			found[n++] = &s->slot[i];
-	qsort(found, n, sizeof(const struct stats_slot *), by_name);
-	return n;
-}
-
-static void print_publishers(const struct stats *s)
-{
-	const struct stats_slot *found[STATS_SLOTS];
-	AUTO(table) struct table t = {0};
-	size_t n = find(s, STATS_PUBLISHER, found);
-	table_init(&t, false, "publisher state #in_flight #published #failed trouble");
-	for (size_t i = 0; i < n; i++) {
-		table_add(&t, bytes_str(found[i]->name));
-		table_add(&t, bytes_str(stats_is_alive(found[i]) ? "running" : "not running"));
-		table_add_number(&t, stats_get(found[i], STATS_in_flight));
-		table_add_number(&t, stats_get(found[i], STATS_published));
-		table_add_number(&t, stats_get(found[i], STATS_publish_failed));
-		table_add(&t, bytes_str(found[i]->trouble));
-	}
-	if (n == 0)
-		return;
-	(void)printf("\n");
-	ctl_write_table(&t);
-}
+struct status {
+	struct ctl ctl;
+	const char *directory;
+	bool is_own_directory; /* of the configuration, and not named by --runtime-directory */
+	bool watch;
+};
 
 /* By whatever names the two call it. */
 static bool is_same_file(const char *a, const char *b)
@@ -98,74 +33,129 @@ static bool is_same_file(const char *a, const char *b)
 			first.st_ino == second.st_ino);
 }
 
-/* The counters, mapped until the process ends. */
-static const struct stats *map_counters(struct ctl *ctl)
+/* A monitoring user may not be able to read the configuration, and the daemon may run on while its
+ * file is wrong.  Then we look in the directory of the service. */
+static void find_directory(struct status *st)
 {
-	const struct config *config = ctl_config(ctl);
-	const struct stats_slot *found[STATS_SLOTS];
-	struct stats *s = NULL;
-	struct err err;
-	AUTO(free) char *path = xasprintf("%s/stats", config->runtime_directory);
-	AUTO(fd) int fd = open(path, O_RDONLY | O_CLOEXEC);
-	if (fd < 0 && (errno == EACCES || errno == EPERM))
-		ctl_fail(ctl, EX_NOPERM, "%s: %s: run it as root", path, strerror(errno));
-	if (fd < 0)
-		ctl_fail(ctl, EX_UNAVAILABLE,
-			"no inboxd runs with runtime directory %s (%s: %s): start it; if it "
-			"runs, its log says why under counters_private",
-			config->runtime_directory, path, strerror(errno));
-	if (stats_map(fd, false, &s, &err) != RC_OK)
-		ctl_fail(ctl, EX_UNAVAILABLE,
-			"%s: %s: use the inboxctl that belongs to the running inboxd", path,
-			err.text);
-	if (find(s, STATS_SUPERVISOR, found) == 0 || !stats_is_alive(found[0]))
-		ctl_fail(ctl, EX_UNAVAILABLE,
+	AUTO(buf) struct buf ignored = {0};
+	struct ctl *ctl = &st->ctl;
+	if (st->directory != NULL)
+		return;
+	AUTO(free) char *path = xstrdup(ctl->config_path);
+	AUTO(free) char *service = service_name(dirname(path));
+	ctl->config = config_load(ctl->config_path, &ignored);
+	st->is_own_directory = true;
+	st->directory = ctl->config == NULL && service != NULL ? xasprintf("/run/%s", service)
+							       : ctl_config(ctl)->runtime_directory;
+}
+
+static enum rc check_daemon(const struct status *st, struct stats *s, struct err *err)
+{
+	const struct stats_slot *supervisor = stats_slot_find(s, STATS_SUPERVISOR, "", 0);
+	if (supervisor == NULL || !stats_is_alive(supervisor))
+		return err_set(err, RC_UNAVAILABLE,
 			"no inboxd runs with runtime directory %s: its counters are left from an "
 			"earlier one",
-			config->runtime_directory);
-	if (!is_same_file(s->config, config->path))
-		ctl_fail(ctl, EX_UNAVAILABLE,
+			st->directory);
+	if (st->is_own_directory && !is_same_file(s->config, st->ctl.config_path))
+		return err_set(err, RC_UNAVAILABLE,
 			"the inboxd with runtime directory %s runs with %s: give that by -c, or %s "
 			"a runtime_directory of its own",
-			config->runtime_directory, s->config, config->path);
+			st->directory, s->config, st->ctl.config_path);
+	return RC_OK;
+}
+
+/* NULL: no inboxd runs, or we cannot read its counters. */
+static struct stats *map_counters(struct status *st, struct err *err)
+{
+	struct stats *s = NULL;
+	find_directory(st);
+	AUTO(free) char *path = xasprintf("%s/stats", st->directory);
+	AUTO(fd) int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+	if (fd < 0 && (errno == EACCES || errno == EPERM))
+		ctl_fail(&st->ctl, EX_NOPERM, "%s: %s: let this user enter the directory", path,
+			strerror(errno));
+	if (fd < 0)
+		(void)err_set(err, RC_UNAVAILABLE,
+			"no inboxd runs with runtime directory %s (%s): start it; if it runs, give "
+			"its directory by --runtime-directory, or see counters_private in its log",
+			st->directory, strerror(errno));
+	else if (stats_map(fd, false, &s, err) != RC_OK)
+		(void)err_ctx(err, "use the inboxctl that belongs to the running inboxd: %s", path);
+	else if (check_daemon(st, s, err) == RC_OK)
+		return s;
+	stats_unmap(s);
+	return NULL;
+}
+
+/* The counters, mapped until the process ends. */
+static const struct stats *need_counters(struct ctl *ctl)
+{
+	struct err err;
+	const struct stats *s = map_counters((struct status *)ctl, &err);
+	if (s == NULL)
+		ctl_fail(ctl, EX_UNAVAILABLE, "%s", err.text);
 	return s;
 }
 
 static int run_metrics(struct ctl *ctl)
 {
 	AUTO(buf) struct buf out = {0};
-	metrics_add(&out, map_counters(ctl));
+	metrics_add(&out, need_counters(ctl));
 	ctl_write(buf_bytes(&out));
 	return EX_OK;
 }
 
+/* The counters are mapped anew each time, so it goes on over a restart of the daemon. */
+static int watch(struct status *st)
+{
+	const char *separator =
+		!st->ctl.json && isatty(STDOUT_FILENO) != 0 ? "\033[H\033[2J" : "\n";
+	for (;;) {
+		AUTO(buf) struct buf out = {0};
+		struct err err;
+		struct stats *s = map_counters(st, &err);
+		if (s != NULL)
+			status_add(&out, s, st->ctl.json, (uint64_t)time(NULL));
+		if (printf("%s%s", separator, buf_str(&out)) < 0 || fflush(stdout) != 0)
+			return EX_IOERR;
+		if (s == NULL)
+			(void)fprintf(stderr, "%s\n", err.text);
+		stats_unmap(s);
+		(void)sleep(WATCH_EVERY_S);
+	}
+}
+
 static int run_status(struct ctl *ctl)
 {
-	const struct stats *s = map_counters(ctl);
-	const struct stats_slot *found[STATS_SLOTS];
-	AUTO(table) struct table t = {0};
-	bool is_well = true;
-	table_init(&t, ctl->json, columns);
-	size_t n = find(s, STATS_CONSUMER, found);
-	for (size_t i = 0; i < n; i++)
-		is_well &= add_consumer(&t, s, found[i]);
-	ctl_write_table(&t);
-	if (!ctl->json)
-		print_publishers(s);
-	return is_well ? EX_OK : CTL_NO;
+	AUTO(buf) struct buf out = {0}, reasons = {0};
+	struct status *st = (struct status *)ctl;
+	if (st->watch)
+		return watch(st);
+	const struct stats *s = need_counters(ctl);
+	bool is_ready = health_is_ready(s, &reasons);
+	status_add(&out, s, ctl->json, (uint64_t)time(NULL));
+	ctl_write(buf_bytes(&out));
+	return is_ready ? EX_OK : CTL_NO;
 }
+
+/* `metrics` takes the first one. */
+static const struct ctl_option options[] = {
+	{0, "runtime-directory", "DIR", "of the daemon; the configuration is not read then",
+		offsetof(struct status, directory)},
+	{'w', "watch", NULL, "show it again every two seconds", offsetof(struct status, watch)},
+};
 
 const struct ctl_command ctl_status = {.name = "status",
 	.operands = "",
-	.summary = "Shows the consumers of the inboxd that runs here, and its counters",
+	.summary = "Shows what the inboxd on this host does, what is wrong, and what to do",
 	.details =
 		"\n"
-		"Exit code 0 if every consumer is consuming, 1 if one is not, 69 if no inboxd\n"
-		"runs.  The columns redelivered, republished and concurrent are duplicates by\n"
-		"their cause; forgotten are keys over retention.keep; trouble says why a consumer\n"
-		"does not consume.  A publisher is named by its broker and database; failed are\n"
-		"attempts, of which each message may have several.",
-	.size = sizeof(struct ctl),
+		"Every user may run it.  --json has all counters.  Exit code 0 if each consumer\n"
+		"consumes or was paused by an operator, 1 if not, 69 if no inboxd runs.",
+	.options = options,
+	.n_options = 2,
+	.size = sizeof(struct status),
 	.verbs = {{NULL, 0, "no operand", run_status}}};
 
 const struct ctl_command ctl_metrics = {.name = "metrics",
@@ -175,5 +165,7 @@ const struct ctl_command ctl_metrics = {.name = "metrics",
 		   "The same as /metrics of web.listen, for the textfile collector of\n"
 		   "node_exporter.  Write to another file first and rename it:\n"
 		   "    inboxctl metrics >inboxd.prom.new && mv inboxd.prom.new inboxd.prom",
-	.size = sizeof(struct ctl),
+	.options = options,
+	.n_options = 1,
+	.size = sizeof(struct status),
 	.verbs = {{NULL, 0, "no operand", run_metrics}}};

@@ -348,4 +348,4 @@ const struct ctl_command ctl_try = {.name = "try",
 	.n_options = sizeof options / sizeof options[0],
 	.shared = CTL_MESSAGE,
 	.size = sizeof(struct try),
-	.verbs = {{NULL, 2, "a consumer and a file", run}}};
+	.verbs = {{NULL, 2, "a consumer and a file", run, true}}};

@@ -62,6 +62,7 @@ struct ctl_verb {
 	int operands;                /* how many it takes; -1: it counts itself */
 	const char *takes;           /* the same in words */
 	int (*run)(struct ctl *ctl); /* returns the exit code */
+	bool takes_consumer;         /* as its first operand; for completion */
 };
 
 struct ctl_command {
@@ -77,7 +78,7 @@ struct ctl_command {
 };
 
 extern const struct ctl_command ctl_migrate, ctl_publish, ctl_try, ctl_status, ctl_metrics,
-	ctl_consumers, ctl_parked;
+	ctl_pause, ctl_resume, ctl_consumers, ctl_parked, ctl_complete;
 
 /* ---- args.c --------------------------------------------------------------------------------- */
 
@@ -85,6 +86,11 @@ extern const struct ctl_command *const ctl_commands[]; /* up to a NULL */
 
 /* Finds the command, takes its options and runs it. */
 _Noreturn void ctl_main(int argc, char **argv);
+
+/* All options of a command, its own first.  Returns their number. */
+enum { CTL_OPTIONS_MAX = 24 };
+size_t ctl_list_options(
+	const struct ctl_command *command, const struct ctl_option *ret[CTL_OPTIONS_MAX]);
 
 /* Stores the values of options, and answers --help.  The operands begin at argv[optind]. */
 void ctl_take_options(struct ctl *ctl, int argc, char **argv);

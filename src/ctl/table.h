@@ -5,7 +5,7 @@
 
 #include "base/buf.h"
 
-enum { TABLE_COLUMNS_MAX = 20 };
+enum { TABLE_COLUMNS_MAX = 32 };
 
 struct table {
 	bool is_json;

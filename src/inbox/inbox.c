@@ -146,7 +146,7 @@ static const char *const texts[SQL_COUNT] = {
 		"EXISTS (SELECT FROM @.parked WHERE consumer = $1::integer AND state = 'waiting' "
 		"AND "
 		"next_at <= pg_catalog.clock_timestamp() AND reason = 'redelivered' AND attempts = "
-		"0)",
+		"0), (SELECT pause FROM @.consumer_view WHERE id = $1::integer)",
 	[SQL_ADOPT_KEY] = "SELECT @.adopt_key($1::bigint, $2::bigint, $3::bytea, $4::bytea)",
 	[SQL_GIVE_BACK] = "SELECT @.give_back($1::bigint, $2::bigint, $3::bigint, $4::boolean)",
 	[SQL_COUNT_CRASH] = "SELECT @.count_crash($1::bigint, $2::bigint, $3, $4, $5::integer, "

@@ -160,6 +160,7 @@ enum park_outcome {
 	PARK_BUSY,
 	PARK_DROPPED,
 	PARK_AGAIN,
+	PARK_FAILED, /* of count_crash only */
 };
 
 struct park {
@@ -221,6 +222,7 @@ struct parked_summary {
 	uint64_t next_due_ms; /* until the next retry is due; UINT64_MAX: none waits */
 	uint32_t parked;      /* messages but discarded ones; counted up to parked.max */
 	bool has_never_run;   /* one that is due was parked before its first attempt */
+	char pause[400];      /* who paused the consumer, when and why; "": nobody */
 };
 enum rc inbox_summarize_parked(
 	struct inbox *x, struct parked_summary *ret, struct err *err) MUST_CHECK;

@@ -21,6 +21,7 @@ enum rc inbox_run_decision(struct inbox *x, const char *synchronous_commit, enum
 		[PARK_BUSY] = "busy",
 		[PARK_DROPPED] = "dropped",
 		[PARK_AGAIN] = "again",
+		[PARK_FAILED] = "failed",
 	};
 	AUTO(result) struct db_result *res = NULL;
 	if (inbox_run_as(x, synchronous_commit, sql, n, args, &res, err) != RC_OK)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Retries: parked messages whose time has come, and the schedule. */
 #include "inbox/inbox.h"
+#include "base/utf8.h"
 #include "inbox/sql.h"
 
 #include "base/backoff.h"
@@ -93,6 +94,7 @@ enum rc inbox_summarize_parked(struct inbox *x, struct parked_summary *ret, stru
 	ret->next_due_ms = !does_one_wait ? UINT64_MAX : ms > 0 ? (uint64_t)ms : 0;
 	ret->parked = (uint32_t)db_result_int(res, 0, 1);
 	ret->has_never_run = db_result_int(res, 0, 2) != 0;
+	utf8_clean(db_result_value(res, 0, 3), ret->pause, sizeof ret->pause);
 	return RC_OK;
 }
 

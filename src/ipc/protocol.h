@@ -28,18 +28,20 @@ enum frame_type {
 	TO_PARK_PIECE, /* a piece of the body */
 	TO_PARK_END,   /* the body is complete */
 	TO_PARK_ABORT, /* the delivery is void: forget it; no answer */
-	TO_RETRY,      /* take one due message and run it; answered by FROM_RETRY */
-	TO_CRASHED,    /* i64 parked, i64 token, u8 timed out, detail; answered by FROM_RETRY */
+	TO_RETRY,      /* take one due message and run it; answered by FROM_SUMMARY */
+	TO_CRASHED,    /* i64 parked, i64 token, u8 timed out, detail; answered by FROM_SUMMARY */
+	TO_SUMMARIZE,  /* send a summary; answered by FROM_SUMMARY */
 
-	/* worker -> consumer */
-	FROM_READY = 64, /* u8 enum batching, u64 next_due_ms, u32 parked, u8 has never run: the
-			  * worker is connected, registered, and its handler is open.  parked:
-			  * number of parked messages without discarded ones, up to parked.max */
+	/* worker -> consumer.  A summary is: u64 next_due_ms; u32 parked messages without discarded
+	 * ones, up to parked.max (all bits set: the database did not answer); u8 one that is due
+	 * has never run; to the end of the frame, who paused the consumer and why (empty: nobody).
+	 */
+	FROM_READY = 64, /* u8 enum batching, summary: the worker is connected, registered, and its
+			    handler is open */
 	FROM_DOWN,       /* u8 rc, text: the worker cannot work now; it tries again by itself */
 	FROM_OUTCOMES,   /* u32 n, u64 next_due_ms, then n times ref, u8 outcome */
 	FROM_TAKEN,      /* i64 parked, i64 token: the worker is about to run this retry */
-	FROM_RETRY,      /* u8 enum outcome, u64 next_due_ms, u32 parked (all bits set: not known),
-			  * u8 has never run */
+	FROM_SUMMARY,    /* u8 enum outcome, summary */
 	FROM_LEAVING,    /* comes before an answer: the worker ends after that answer */
 };
 
@@ -49,9 +51,9 @@ struct delivery_ref {
 	uint64_t tag;
 };
 
-/* What became of a delivery.  In FROM_RETRY: _DONE, the retry ran or the crash was counted; _AGAIN,
- * no message is due or nothing could be done now; _CRASHED, the retry has ended the worker's
- * session, and the crash is still to be counted. */
+/* What became of a delivery.  In FROM_SUMMARY: _DONE, the work of the retry is committed; _PARKED,
+ * it ran without that, or the crash was counted; _AGAIN, no message is due or nothing could be done
+ * now; _CRASHED, the retry has ended the worker's session, and the crash is still to be counted. */
 enum outcome {
 	/* The delivery is settled, after a commit: */
 	OUTCOME_DONE,       /* the work is committed */

@@ -118,6 +118,9 @@ static enum rc measure_parked(const struct janitor *j, struct db_conn *db, struc
 	for (size_t row = 0; row < db_result_rows(res); row++) {
 		struct bytes consumer = db_result_value(res, row, 0);
 		AUTO(free) char *name = xstrndup((const char *)consumer.data, consumer.size);
+		const struct config_consumer *c = config_find_consumer(j->config, name);
+		if (c == NULL || c->database != j->database)
+			continue; /* another daemon's */
 		struct stats_slot *slot = stats_slot_find(j->stats, STATS_CONSUMER, name, 0);
 		for (size_t i = 0; slot != NULL && i < sizeof states / sizeof states[0]; i++)
 			stats_set(slot, states[i], (uint64_t)db_result_int(res, row, i + 1));

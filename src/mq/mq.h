@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* One AMQP 0-9-1 connection with one channel, read frame by frame.  A function waits for an answer
+/* One AMQP 0-9-1 connection, which is read frame by frame.  A function waits for an answer
  * of the broker only where its comment says so.  Writing waits for a broker that does not read, for
  * two heartbeats at most.  After RC_UNAVAILABLE from anything but mq_conn_open and mq_declare the
  * connection is lost: call mq_conn_close.  The only room that includes <amqp.h>. */
@@ -121,6 +121,12 @@ const char *mq_consume_remedy(uint16_t code, const struct config_topology *topol
  * succeed.  RC_FATAL when the broker refuses.  Only mq_conn_close may follow. */
 enum rc mq_check_queue(struct mq_conn *c, const char *queue, const struct config_topology *topology,
 	struct err *err) MUST_CHECK;
+
+/* Asks how many messages are ready in the queue, on a second channel.  mq_read takes the answer
+ * without an event. */
+enum rc mq_ask_depth(struct mq_conn *c, const char *queue, struct err *err) MUST_CHECK;
+/* The last answer.  -1: there is none, the broker refused, or it was late for the next question. */
+int64_t mq_depth(const struct mq_conn *c);
 
 /* False while the connection can still be used. */
 bool mq_is_lost(const struct mq_conn *c);

@@ -95,6 +95,8 @@ static enum rc on_method(
 {
 	const amqp_method_t *method = &f->payload.method;
 	bool is_connection = method->id >> 16 == AMQP_CONNECTION_CLASS;
+	if (f->channel == MQ_DEPTH_CHANNEL)
+		return mq_read_depth(c, method, err);
 	if (f->channel != (is_connection ? 0 : MQ_CHANNEL))
 		return RC_OK;
 	if (!is_connection && c->content.state != CONTENT_NONE &&

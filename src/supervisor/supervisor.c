@@ -130,8 +130,8 @@ static void notify_status(struct supervisor *s, uint64_t now_ms)
 		consuming += is_consuming(u);
 		if (unit_consumes(u) && !is_consuming(u) && slot != NULL && !is_stopping(s))
 			buf_addf(&troubles, "; %s: %s%s%.*s", u->name,
-				stats_consumer_state_name(stats_get(slot, STATS_state)),
-				slot->trouble[0] != '\0' ? ", " : "", STATS_TROUBLE_MAX,
+				stats_state_name(stats_state(slot)),
+				slot->trouble[0] != '\0' ? ", " : "", STATS_TEXT_MAX,
 				slot->trouble);
 	}
 	buf_addf(&text,

@@ -211,14 +211,17 @@ static void log_end(const struct process *p, const siginfo_t *si, uint64_t delay
 	AUTO(free) char *next = p->unit->state != UNIT_RUNNING
 		? xstrdup("none")
 		: xasprintf("starting again in %" PRIu64 " ms", delay_ms);
+	const char *cause = p->timed_out ? "handler over its time limit"
+		: p->over_memory         ? "over its memory limit"
+					 : NULL;
 	log_event(is_end ? L_INFO : L_WARNING, is_end ? "process_ended" : "process_died",
 		LS("process", p->spec.name), LI("pid", p->pid),
 		exited ? LI("exit_code", si->si_status) : LS("signal", signal_name),
-		LS("cause",
-			p->timed_out             ? "handler over its time limit"
-				: p->over_memory ? "over its memory limit"
-						 : NULL),
-		LS("next", next));
+		LS("cause", cause), LS("next", next));
+	if (!is_end)
+		stats_set_error(p->slot, "%s ended with %s %d%s%s", p->spec.name,
+			exited ? "exit code" : "signal", si->si_status, cause != NULL ? ": " : "",
+			cause != NULL ? cause : "");
 }
 
 /* A worker that wants to be started anew sets the counter `leaving` and exits with 0.  Returns
@@ -245,7 +248,7 @@ static uint64_t delay_after_end(struct process *p, const siginfo_t *si)
 	/* A worker that has processed something is able to work: its message is to blame for the
 	 * end, and other messages need not wait long for the worker. */
 	bool did_work = is_worker(p) &&
-		(stats_get(p->slot, STATS_in_hand) != 0 ||
+		(stats_get(p->slot, STATS_in_batch) != 0 ||
 			stats_get(p->slot, STATS_progress) > p->progress + 1);
 	uint64_t lived_ms = did_work ? UINT64_MAX : clock_ms() - p->started_ms;
 	uint64_t delay_ms =
@@ -257,7 +260,7 @@ static bool any_worker(const struct unit *u, bool is_busy)
 {
 	for (uint32_t i = 0; i < u->n_workers; i++)
 		if (u->workers[i].pid != 0 &&
-			(!is_busy || stats_get(u->workers[i].slot, STATS_in_hand) != 0))
+			(!is_busy || stats_get(u->workers[i].slot, STATS_in_batch) != 0))
 			return true;
 	return false;
 }
@@ -268,6 +271,9 @@ static void lead_ended(struct unit *u)
 {
 	auto_fd(&u->control_fd);
 	u->control_fd = -1;
+	stats_set_state(u->lead->slot, CONSUMER_NOT_RUNNING, "");
+	stats_set(u->lead->slot, STATS_broker_up, 0);
+	stats_set(u->lead->slot, STATS_in_flight, 0);
 	if (u->state == UNIT_DRAINING)
 		u->drain_until_ms = clock_ms() + (any_worker(u, true) ? BUSY_END_MS : IDLE_END_MS);
 	else
@@ -306,7 +312,7 @@ void unit_process_ended(struct process *p, const siginfo_t *si, uint64_t max_mem
 	p->pid = 0;
 	atomic_store(&p->slot->pid, 0);
 	stats_set(p->slot, STATS_handler_until_ms, 0);
-	stats_set(p->slot, STATS_in_hand, 0);
+	stats_set(p->slot, STATS_in_batch, 0);
 	alone_leave(p->unit->host->stats, p->slot);
 	if (!p->is_cut_off)
 		stats_set(p->slot, STATS_counted_by, 0); /* a crash: the attempt stays counted */

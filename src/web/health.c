@@ -28,14 +28,11 @@ bool health_is_ready(const struct stats *s, struct buf *out)
 {
 	bool is_ready = true;
 	for (const struct stats_slot *slot = s->slot; slot < s->slot + STATS_SLOTS; slot++) {
-		bool is_alive = stats_is_alive(slot);
-		uint64_t state = stats_get(slot, STATS_state);
-		if (atomic_load(&slot->role) != STATS_CONSUMER ||
-			(is_alive && state == CONSUMER_CONSUMING))
+		enum consumer_state state = stats_state(slot);
+		if (atomic_load(&slot->role) != STATS_CONSUMER || stats_state_is_well(state))
 			continue;
 		is_ready = false;
-		buf_addf(out, "consumer %s: %s%s%s\n", slot->name,
-			is_alive ? stats_consumer_state_name(state) : "not running",
+		buf_addf(out, "consumer %s: %s%s%s\n", slot->name, stats_state_name(state),
 			slot->trouble[0] != '\0' ? ": " : "", slot->trouble);
 	}
 	if (is_ready)

@@ -9,9 +9,6 @@
 
 enum { SERIES_MAX = 10 };
 
-#define SUM_OF(counter_) (UINT64_C(1) << STATS_##counter_)
-_Static_assert(STATS_COUNT <= 64, "counters do not fit into a set of bits");
-
 /* A metric that is made from counters: one sample for each series and each place of the role. */
 struct family {
 	const char *name, *type, *help;
@@ -26,51 +23,53 @@ struct family {
 static const struct family families[] = {
 	{"inboxd_messages_total", "counter", "Messages by what became of them.", STATS_CONSUMER,
 		"outcome",
-		{{"processed", SUM_OF(processed)}, {"unkeyed", SUM_OF(unkeyed)},
-			{"duplicate",
-				SUM_OF(duplicates_redelivered) | SUM_OF(duplicates_republished) |
-					SUM_OF(duplicates_concurrent)},
-			{"mismatch", SUM_OF(mismatches)}, {"rejected", SUM_OF(rejected)},
-			{"failed", SUM_OF(failed)}, {"retried", SUM_OF(retried)},
-			{"crashed", SUM_OF(crashed)}, {"timed_out", SUM_OF(timed_out)}}},
+		{{"processed", STATS_BIT(processed)}, {"unkeyed", STATS_BIT(unkeyed)},
+			{"duplicate", STATS_DUPLICATES}, {"mismatch", STATS_BIT(mismatches)},
+			{"rejected", STATS_BIT(rejected)}, {"failed", STATS_BIT(failed)},
+			{"retried", STATS_BIT(retried)}, {"crashed", STATS_BIT(crashed)},
+			{"timed_out", STATS_BIT(timed_out)}}},
 	{"inboxd_duplicates_total", "counter", "Copies of messages whose work was done already.",
 		STATS_CONSUMER, "cause",
-		{{"redelivered", SUM_OF(duplicates_redelivered)},
-			{"republished", SUM_OF(duplicates_republished)},
-			{"concurrent", SUM_OF(duplicates_concurrent)}}},
+		{{"redelivered", STATS_BIT(duplicates_redelivered)},
+			{"republished", STATS_BIT(duplicates_republished)},
+			{"concurrent", STATS_BIT(duplicates_concurrent)}}},
 	{"inboxd_deliveries_total", "counter", "Deliveries received from the broker.",
-		STATS_CONSUMER, NULL, {{"", SUM_OF(delivered)}}},
+		STATS_CONSUMER, NULL, {{"", STATS_BIT(delivered)}}},
+	{"inboxd_broker_up", "gauge", "Whether the consumer is connected to its broker.",
+		STATS_CONSUMER, NULL, {{"", STATS_BIT(broker_up)}}},
+	{"inboxd_queue_messages", "gauge", "Messages in the queue that wait for their delivery.",
+		STATS_CONSUMER, NULL, {{"", STATS_BIT(queued)}}},
 	{"inboxd_in_flight", "gauge", "Deliveries that are not acknowledged yet.", STATS_CONSUMER,
-		NULL, {{"", SUM_OF(in_flight)}}},
+		NULL, {{"", STATS_BIT(in_flight)}}},
 	{"inboxd_last_processed_timestamp_seconds", "gauge",
 		"When work was last committed; 0: not since the start.", STATS_CONSUMER, NULL,
-		{{"", SUM_OF(processed_at_s)}}},
+		{{"", STATS_BIT(processed_at_s)}}},
 	{"inboxd_parked", "gauge", "Parked messages by state, discarded ones left out.",
 		STATS_CONSUMER, "state",
-		{{"waiting", SUM_OF(parked_waiting)}, {"failed", SUM_OF(parked_failed)},
-			{"mismatch", SUM_OF(parked_mismatch)},
-			{"unresolved", SUM_OF(parked_unresolved)}}},
+		{{"waiting", STATS_BIT(parked_waiting)}, {"failed", STATS_BIT(parked_failed)},
+			{"mismatch", STATS_BIT(parked_mismatch)},
+			{"unresolved", STATS_BIT(parked_unresolved)}}},
 	{"inboxd_pauses_total", "counter", "Times that the consumer paused.", STATS_CONSUMER, NULL,
-		{{"", SUM_OF(pauses)}}},
+		{{"", STATS_BIT(pauses)}}},
 	{"inboxd_restarts_total", "counter",
 		"Starts of the consumer's processes after an unexpected end.", STATS_CONSUMER, NULL,
-		{{"", SUM_OF(restarts)}}},
+		{{"", STATS_BIT(restarts)}}},
 	{"inboxd_published_total", "counter", "Attempts to publish a message of the outbox.",
 		STATS_PUBLISHER, "result",
-		{{"published", SUM_OF(published)}, {"failed", SUM_OF(publish_failed)}}},
+		{{"published", STATS_BIT(published)}, {"failed", STATS_BIT(publish_failed)}}},
 	{"inboxd_database_up", "gauge", "Whether the janitor reached the database last time.",
-		STATS_JANITOR, NULL, {{"", SUM_OF(database_up)}}},
+		STATS_JANITOR, NULL, {{"", STATS_BIT(database_up)}}},
 	{"inboxd_inbox_rows", "gauge", "Rows of the table inbox, as PostgreSQL estimates them.",
-		STATS_JANITOR, NULL, {{"", SUM_OF(inbox_rows)}}},
+		STATS_JANITOR, NULL, {{"", STATS_BIT(inbox_rows)}}},
 	{"inboxd_inbox_bytes", "gauge", "Size of the table inbox with its indexes.", STATS_JANITOR,
-		NULL, {{"", SUM_OF(inbox_bytes)}}},
+		NULL, {{"", STATS_BIT(inbox_bytes)}}},
 	{"inboxd_outbox_rows", "gauge",
 		"Messages of the outbox that are not published yet; from 10000 on as PostgreSQL "
 		"estimates them.",
-		STATS_JANITOR, NULL, {{"", SUM_OF(outbox_rows)}}},
+		STATS_JANITOR, NULL, {{"", STATS_BIT(outbox_rows)}}},
 	{"inboxd_outbox_oldest_timestamp_seconds", "gauge",
 		"When the oldest of them was written; 0: there is none.", STATS_JANITOR, NULL,
-		{{"", SUM_OF(outbox_since_s)}}},
+		{{"", STATS_BIT(outbox_since_s)}}},
 };
 
 static const char *label_of(enum stats_role role)
@@ -85,25 +84,6 @@ static void add_head(struct buf *out, const char *name, const char *type, const 
 	buf_addf(out, "# HELP %s %s\n# TYPE %s %s\n", name, help, name, type);
 }
 
-/* Whether a slot's counters belong to a place: its own, and for a consumer those of its workers. */
-static bool belongs_to(const struct stats_slot *slot, const struct stats_slot *place)
-{
-	enum stats_role role = atomic_load(&slot->role);
-	return slot == place ||
-		(atomic_load(&place->role) == STATS_CONSUMER && role == STATS_WORKER &&
-			strcmp(slot->name, place->name) == 0);
-}
-
-static uint64_t sum(const struct stats *s, const struct stats_slot *place, uint64_t counters)
-{
-	uint64_t total = 0;
-	for (const struct stats_slot *slot = s->slot; slot < s->slot + STATS_SLOTS; slot++)
-		for (uint64_t left = belongs_to(slot, place) ? counters : 0; left != 0;
-			left &= left - 1)
-			total += stats_get(slot, (enum stats_counter)__builtin_ctzll(left));
-	return total;
-}
-
 static void add_family(struct buf *out, const struct stats *s, const struct family *f)
 {
 	add_head(out, f->name, f->type, f->help);
@@ -111,10 +91,13 @@ static void add_family(struct buf *out, const struct stats *s, const struct fami
 		if (atomic_load(&place->role) != f->role)
 			continue;
 		for (const struct series *series = f->series; series->counters != 0; series++) {
+			uint64_t value = stats_sum(s, place, series->counters);
+			if (value == STATS_UNKNOWN)
+				continue;
 			buf_addf(out, "%s{%s=\"%s\"", f->name, label_of(f->role), place->name);
 			if (f->by != NULL)
 				buf_addf(out, ",%s=\"%s\"", f->by, series->value);
-			buf_addf(out, "} %" PRIu64 "\n", sum(s, place, series->counters));
+			buf_addf(out, "} %" PRIu64 "\n", value);
 		}
 	}
 }
@@ -125,26 +108,22 @@ static void add_states(struct buf *out, const struct stats *s)
 {
 	static const struct {
 		const char *name, *help;
-		unsigned states; /* in which it is 1 */
+		enum consumer_state state; /* in which it is 1 */
 	} metrics[] = {
-		{"inboxd_consumer_up", "Whether the consumer takes messages.",
-			1u << CONSUMER_CONSUMING},
+		{"inboxd_consumer_up", "Whether the consumer takes messages.", CONSUMER_CONSUMING},
 		{"inboxd_consumer_breaker_open",
 			"Whether so many messages were parked in a row that one is tried at a "
 			"time.",
-			1u << CONSUMER_BREAKER_OPEN},
-		{"inboxd_broker_up", "Whether the consumer is connected to its broker.",
-			1u << CONSUMER_CONSUMING | 1u << CONSUMER_PAUSED |
-				1u << CONSUMER_BREAKER_OPEN | 1u << CONSUMER_DRAINING},
+			CONSUMER_BREAKER_OPEN},
+		{"inboxd_consumer_paused", "Whether an operator has paused the consumer.",
+			CONSUMER_PAUSED_BY_OPERATOR},
 	};
 	for (size_t i = 0; i < sizeof metrics / sizeof metrics[0]; i++) {
 		add_head(out, metrics[i].name, "gauge", metrics[i].help);
 		for (const struct stats_slot *c = s->slot; c < s->slot + STATS_SLOTS; c++) {
-			if (atomic_load(&c->role) != STATS_CONSUMER)
-				continue;
-			bool is_so = stats_is_alive(c) &&
-				(metrics[i].states >> stats_get(c, STATS_state) & 1) != 0;
-			buf_addf(out, "%s{consumer=\"%s\"} %d\n", metrics[i].name, c->name, is_so);
+			if (atomic_load(&c->role) == STATS_CONSUMER)
+				buf_addf(out, "%s{consumer=\"%s\"} %d\n", metrics[i].name, c->name,
+					stats_state(c) == metrics[i].state);
 		}
 	}
 }
@@ -168,7 +147,7 @@ static void add_number(struct buf *out, enum stats_histogram h, uint64_t value)
 	if (h == STATS_batch_messages)
 		buf_addf(out, "%" PRIu64, value);
 	else
-		buf_addf(out, "%.9g", (double)value / 1e6);
+		buf_addf(out, "%.15g", (double)value / 1e6);
 }
 
 static void add_distribution(struct buf *out, const struct stats *s, const struct stats_slot *place,
@@ -177,7 +156,7 @@ static void add_distribution(struct buf *out, const struct stats *s, const struc
 	const char *name = histograms[h].name;
 	uint64_t buckets[STATS_BUCKETS + 1] = {0}, total = 0, n = 0;
 	for (const struct stats_slot *slot = s->slot; slot < s->slot + STATS_SLOTS; slot++) {
-		if (!belongs_to(slot, place))
+		if (!stats_belongs_to(slot, place))
 			continue;
 		total += atomic_load(&slot->histogram[h].sum);
 		for (size_t i = 0; i <= STATS_BUCKETS; i++)

@@ -275,6 +275,8 @@ static void park_failed(struct worker *w, struct job *job)
 		worker_log(is_warning ? L_WARNING : L_DEBUG, "lock_timeout", job->item.key,
 			&job->item.message, job->attempts,
 			"the message is run again, and this was no attempt", job->host->err.text);
+		stats_set_error(
+			w->slot, "a statement waited too long for a lock; it is tried again");
 		job->outcome = OUTCOME_BUSY;
 		return;
 	}
@@ -557,7 +559,7 @@ static void run(struct batch *b)
 	enum rc rc = RC_OK;
 	if (b->w->db == NULL)
 		return;
-	stats_set(b->w->slot, STATS_in_hand, b->n);
+	stats_set(b->w->slot, STATS_in_batch, b->n);
 	for (int conflicts = 0, left_out = 0; conflicts < MOST_CONFLICTS && b->n_claims != 0;) {
 		rc = transact(b, &err);
 		bool has_conflict = rc == RC_RETRY && is_conflict(b, &err);
@@ -578,7 +580,7 @@ static void run(struct batch *b)
 	if (rc != RC_UNKNOWN && rc != RC_UNAVAILABLE && !clean_session(b))
 		(void)worker_connect(b->w);
 	conclude_batch(b, rc, &err);
-	stats_set(b->w->slot, STATS_in_hand, 0);
+	stats_set(b->w->slot, STATS_in_batch, 0);
 }
 
 /* ---- frames ---------------------------------------------------------------------------------- */

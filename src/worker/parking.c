@@ -37,7 +37,7 @@ static void count_parked(struct worker *w, const struct park *park)
 {
 	enum stats_counter c = STATS_failed;
 	if (is_state(park, "waiting"))
-		c = is_near_limit(park) ? STATS_kept : STATS_retried;
+		c = is_near_limit(park) ? STATS_near_limit : STATS_retried;
 	for (enum park_reason r = PARK_NO_KEY; r <= PARK_UNDECODABLE; r++)
 		if (strcmp(park->reason, park_reason_name(r)) == 0)
 			c = STATS_rejected;
@@ -56,6 +56,23 @@ static void log_parked(struct worker *w, const struct park *park, const char *ev
 		reason, detail);
 }
 
+/* For inboxctl status.  A handler's own words may quote the message, so they are left out. */
+static void note_error(struct worker *w, const struct park *park)
+{
+	bool is_crash = strcmp(park->reason, park_reason_name(PARK_CRASHED)) == 0 ||
+		strcmp(park->reason, park_reason_name(PARK_TIMED_OUT)) == 0;
+	bool has_sqlstate = park->sqlstate != NULL && park->sqlstate[0] != '\0';
+	if (!is_near_limit(park))
+		stats_set_error(w->slot, "a message was parked as %s: %s%s%s", park->state,
+			park->reason,
+			has_sqlstate       ? ", SQLSTATE "
+				: is_crash ? ", "
+					   : "",
+			has_sqlstate       ? park->sqlstate
+				: is_crash ? park->detail
+					   : "");
+}
+
 /* The outcome of the delivery; counts and logs it. */
 static enum outcome conclude(
 	struct worker *w, const struct park *park, enum park_outcome outcome, uint8_t item_flags)
@@ -63,6 +80,7 @@ static enum outcome conclude(
 	switch (outcome) {
 	case PARK_PARKED:
 		count_parked(w, park);
+		note_error(w, park);
 		if (!is_state(park, "waiting"))
 			w->has_dead_letter = true;
 		else if (park->delay_ms < w->next_due_ms)
@@ -72,6 +90,8 @@ static enum outcome conclude(
 		return OUTCOME_PARKED;
 	case PARK_MISMATCH:
 		stats_add(w->slot, STATS_mismatches, 1);
+		stats_set_error(w->slot,
+			"a message was parked as mismatch: its key is known with other content");
 		log_parked(w, park, "parked", "mismatch", "the key is known with other content");
 		return OUTCOME_PARKED;
 	case PARK_DUPLICATE:
@@ -89,6 +109,7 @@ static enum outcome conclude(
 	case PARK_BUSY:
 		return OUTCOME_BUSY;
 	case PARK_AGAIN:
+	case PARK_FAILED:
 		break;
 	}
 	return OUTCOME_AGAIN;

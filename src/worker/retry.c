@@ -19,7 +19,7 @@ enum {
 	UNDO_MS = 3000,          /* the supervisor waits no longer */
 };
 
-/* Answers TO_RETRY or TO_CRASHED. */
+/* Answers TO_RETRY, TO_CRASHED or TO_SUMMARIZE. */
 static void answer(struct worker *w, enum outcome outcome)
 {
 	struct parked_summary summary = {.next_due_ms = UINT64_MAX, .parked = PARKED_UNKNOWN};
@@ -27,7 +27,13 @@ static void answer(struct worker *w, enum outcome outcome)
 	if (w->db != NULL && inbox_summarize_parked(&w->inbox, &summary, &err) != RC_OK)
 		worker_lost(w, &err);
 	worker_consider_leaving(w);
-	worker_send_summary(w, FROM_RETRY, (uint8_t)outcome, &summary);
+	worker_send_summary(w, FROM_SUMMARY, (uint8_t)outcome, &summary);
+}
+
+void retry_summarize(struct worker *w, struct bytes nothing)
+{
+	(void)nothing;
+	answer(w, OUTCOME_AGAIN);
 }
 
 /* If this process dies now, the consumer must know which retry ran; after a stop, the supervisor.
@@ -104,7 +110,7 @@ static enum outcome run_due(struct worker *w, const struct due *due)
 		return OUTCOME_CRASHED;
 	if (v != OUTCOME_AGAIN && v != OUTCOME_BUSY && v != OUTCOME_LOST) {
 		w->busy_retries /= 2;
-		return OUTCOME_DONE;
+		return v == OUTCOME_DONE ? OUTCOME_DONE : OUTCOME_PARKED;
 	}
 	w->unfinished.parked = due->parked;
 	w->unfinished.token = due->token;
@@ -114,7 +120,7 @@ static enum outcome run_due(struct worker *w, const struct due *due)
 						   : 0;
 	if (w->db != NULL && retry_give_back(w, &err) != RC_OK)
 		worker_lost(w, &err);
-	return OUTCOME_DONE;
+	return OUTCOME_PARKED;
 }
 
 enum rc retry_give_back(struct worker *w, struct err *err)
@@ -141,6 +147,7 @@ static void note_ended(void *arg, const struct due *d)
 	buf_add(&detail, d->detail.data, d->detail.size);
 	stats_add(w->slot, is_mismatch ? STATS_mismatches : STATS_failed, 1);
 	w->has_dead_letter = w->has_dead_letter || !is_mismatch;
+	stats_set_error(w->slot, "a message was parked: %s", buf_str(&reason));
 	worker_log(L_WARNING, "parked", d->key, &d->message, d->attempts, buf_str(&reason),
 		buf_str(&detail));
 }
@@ -197,14 +204,16 @@ void retry_crashed(struct worker *w, struct bytes payload)
 		inbox_count_crash(&w->inbox, parked, token, reason, text, &outcome, &err) != RC_OK)
 		worker_lost(w, &err);
 	FAULT("crash-counted");
-	if (outcome == PARK_PARKED) {
-		w->has_dead_letter = true; /* if it was the last attempt */
+	if (outcome == PARK_PARKED || outcome == PARK_FAILED) {
+		w->has_dead_letter = outcome == PARK_FAILED;
+		stats_add(w->slot, outcome == PARK_FAILED ? STATS_failed : STATS_retried, 1);
 		stats_add(w->slot, timed_out ? STATS_timed_out : STATS_crashed, 1);
 		log_event(L_WARNING, "crash_counted", LI("parked", parked), LS("reason", reason),
-			LS("detail", text));
+			LS("detail", text),
+			LS("state", outcome == PARK_FAILED ? "failed" : "waiting"));
 	}
 	/* Busy: the session of the dead worker still has the key, and the consumer asks again. */
-	answer(w, outcome != PARK_BUSY ? OUTCOME_DONE : OUTCOME_AGAIN);
+	answer(w, outcome != PARK_BUSY ? OUTCOME_PARKED : OUTCOME_AGAIN);
 }
 
 /* The server may not have noticed yet that the worker is gone; its session still locks the row. */

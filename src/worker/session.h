@@ -82,7 +82,7 @@ struct job {
 
 /* Sends the outcomes of deliveries; of jobs, only item.ref and outcome are read. */
 void worker_answer(struct worker *w, const struct job *jobs, size_t n);
-/* FROM_READY or FROM_RETRY, which have the same form. */
+/* FROM_READY or FROM_SUMMARY, which have the same form. */
 void worker_send_summary(struct worker *w, enum frame_type type, uint8_t first,
 	const struct parked_summary *summary);
 
@@ -135,7 +135,8 @@ enum outcome worker_park(struct worker *w, const struct park *park, uint8_t item
 enum outcome worker_park_unkeyed(
 	struct worker *w, const struct job *job, enum park_reason reason, const char *detail);
 
-/* TO_RETRY, TO_CRASHED */
+/* TO_SUMMARIZE, TO_RETRY, TO_CRASHED */
+void retry_summarize(struct worker *w, struct bytes nothing);
 void retry_run(struct worker *w, struct bytes nothing);
 void retry_crashed(struct worker *w, struct bytes payload);
 /* On a new session: gives back the attempt of the unfinished retry. */

@@ -100,6 +100,7 @@ void worker_send_summary(
 		summary->next_due_ms < w->next_due_ms ? summary->next_due_ms : w->next_due_ms);
 	buf_add_u32(&w->channel.out, summary->parked);
 	buf_add_byte(&w->channel.out, summary->has_never_run);
+	buf_add_str(&w->channel.out, summary->pause);
 	channel_end(&w->channel, at);
 }
 
@@ -314,6 +315,7 @@ static void (*const commands[])(struct worker *w, struct bytes payload) = {
 	[TO_PARK_ABORT] = parking_abort,
 	[TO_RETRY] = retry_run,
 	[TO_CRASHED] = retry_crashed,
+	[TO_SUMMARIZE] = retry_summarize,
 };
 
 /* False: the consumer is gone, or this worker leaves. */

@@ -185,8 +185,8 @@ parked() {
 # How many duplicates inboxd has counted, whatever their cause.
 counted() {
 	/usr/bin/python3 -c 'import json, sys
-print(sum(row[cause] for row in json.load(open(sys.argv[1])) if row["consumer"] == sys.argv[2]
-          for cause in ("redelivered", "republished", "concurrent")))' "$dir/status.json" "$1"
+print(sum(row["duplicates"] for row in json.load(open(sys.argv[1]))["consumers"]
+          if row["consumer"] == sys.argv[2]))' "$dir/status.json" "$1"
 }
 
 agree=yes

@@ -293,7 +293,7 @@ static void say_ready(struct channel *c)
 
 static void say_no_retry(struct channel *c)
 {
-	size_t at = channel_begin(c, FROM_RETRY);
+	size_t at = channel_begin(c, FROM_SUMMARY);
 	buf_add_byte(&c->out, OUTCOME_AGAIN);
 	buf_add_u64(&c->out, UINT64_MAX);
 	buf_add_u32(&c->out, 0);
@@ -309,7 +309,7 @@ static void play_worker(struct channel *c)
 			say_ready(c);
 		else if (f.type == TO_BATCH)
 			done += answer_batch(c, f.payload, done);
-		else if (f.type == TO_RETRY)
+		else if (f.type == TO_RETRY || f.type == TO_SUMMARIZE)
 			say_no_retry(c);
 		else
 			must_be(false, "only that is asked for which was expected");

@@ -879,7 +879,7 @@ START_TEST(shows_the_counters_of_a_running_daemon)
 	publish(&w, w.queue, &(struct msg){.id = "bad", .act = "reject"});
 	publish_confirm(&w);
 	WAIT_FOR(is_settled(w.queue) && parked(&w, NULL) == 1, 20);
-	EXPECT(0, "\"consumer\": \"main\", \"state\": \"consuming\", \"workers\": \"1/1\"",
+	EXPECT(0, "\"consumer\": \"main\", \"state\": \"consuming\"",
 		ctl(&w, ARGS("status", "--json")));
 	ck_assert_ptr_nonnull(strstr(said, "\"processed\": 20,"));
 	ck_assert_ptr_nonnull(strstr(said, "\"failed\": 1,"));

@@ -884,7 +884,7 @@ START_TEST(a_crash_is_counted_once_until_there_are_enough)
 	(void)admin("UPDATE parked SET next_at = now()");
 	ck_assert(take(&d));
 	ck_assert_uint_eq(d.crashes, 1);
-	ck_assert_int_eq(count_crash(d.parked, d.token), PARK_PARKED);
+	ck_assert_int_eq(count_crash(d.parked, d.token), PARK_FAILED);
 	ck_assert_str_eq(
 		row("concat_ws('|', state, attempts, crashes, next_at IS NULL)"), "failed|3|2|t");
 	due_done(&d);
@@ -897,7 +897,7 @@ START_TEST(a_crash_on_the_last_attempt_is_the_end)
 	struct due d;
 	inbox_world_begin("retry: {immediate: 1, delays: []}\ncrash_limit: 5");
 	take_one("\001k", &d);
-	ck_assert_int_eq(count_crash(d.parked, d.token), PARK_PARKED);
+	ck_assert_int_eq(count_crash(d.parked, d.token), PARK_FAILED);
 	ck_assert_str_eq(row("concat_ws('|', state, attempts, crashes)"), "failed|2|1");
 	due_done(&d);
 	inbox_world_end();

@@ -271,7 +271,7 @@ static enum outcome run_retry(void)
 	struct frame f = receive(FROM_TAKEN);
 	struct reader r = reader_of(f.payload);
 	ck_assert_int_ne((int64_t)reader_u64(&r), 0);
-	f = receive(FROM_RETRY);
+	f = receive(FROM_SUMMARY);
 	r = reader_of(f.payload);
 	return (enum outcome)reader_u8(&r);
 }

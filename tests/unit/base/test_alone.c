@@ -69,9 +69,9 @@ START_TEST(two_processes_never_run_beside_each_other_when_one_is_alone)
 	while (child == 0) {
 		if (!alone_enter(stats, b))
 			continue;
-		stats_set(b, STATS_in_hand, 1);
+		stats_set(b, STATS_in_batch, 1);
 		stats_add(b, STATS_batches, 1);
-		stats_set(b, STATS_in_hand, 0);
+		stats_set(b, STATS_in_batch, 0);
 		alone_leave(stats, b);
 	}
 	for (int i = 0; i < 2000; i++) {
@@ -81,7 +81,7 @@ START_TEST(two_processes_never_run_beside_each_other_when_one_is_alone)
 			;
 		uint64_t at = stats_get(b, STATS_batches);
 		for (int looks = 0; looks < 20; looks++)
-			ck_assert_uint_eq(stats_get(b, STATS_in_hand), 0);
+			ck_assert_uint_eq(stats_get(b, STATS_in_batch), 0);
 		ck_assert_uint_eq(stats_get(b, STATS_batches), at);
 		alone_leave(stats, a);
 		while (i % 100 == 0 && stats_get(b, STATS_batches) == before)

@@ -37,7 +37,7 @@ START_TEST(another_process_sees_what_is_counted)
 		struct stats_slot *same = stats_slot_take(mine, STATS_WORKER, "orders", 2);
 		stats_add(same, STATS_processed, 41);
 		stats_add(same, STATS_processed, 1);
-		stats_set(same, STATS_in_hand, 7);
+		stats_set(same, STATS_in_batch, 7);
 		stats_unmap(mine);
 		_exit(0);
 	}
@@ -45,7 +45,7 @@ START_TEST(another_process_sees_what_is_counted)
 	ck_assert_int_eq(waitpid(child, &status, 0), child);
 	ck_assert_int_eq(status, 0);
 	ck_assert_uint_eq(stats_get(slot, STATS_processed), 42);
-	ck_assert_uint_eq(stats_get(slot, STATS_in_hand), 7);
+	ck_assert_uint_eq(stats_get(slot, STATS_in_batch), 7);
 	ck_assert_uint_eq(stats_get(slot, STATS_duplicates_redelivered), 0);
 	destroy();
 }

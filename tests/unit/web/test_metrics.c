@@ -94,13 +94,23 @@ START_TEST(a_consumer_is_up_while_it_consumes_and_its_process_lives)
 	stats_set(orders, STATS_state, CONSUMER_CONSUMING);
 	has_line("inboxd_consumer_up{consumer=\"orders\"} 1");
 	has_line("inboxd_consumer_up{consumer=\"bills\"} 0");
-	stats_set(orders, STATS_state, CONSUMER_PAUSED);
+	stats_set(orders, STATS_state, CONSUMER_NO_WORKER);
 	has_line("inboxd_consumer_up{consumer=\"orders\"} 0");
-	has_line("inboxd_broker_up{consumer=\"orders\"} 1");
+	has_line("inboxd_consumer_paused{consumer=\"orders\"} 0");
 	stats_set(orders, STATS_state, CONSUMER_CONSUMING);
 	atomic_store(&orders->pid, 0);
 	has_line("inboxd_consumer_up{consumer=\"orders\"} 0");
-	has_line("inboxd_broker_up{consumer=\"orders\"} 0");
+	end();
+}
+END_TEST
+
+START_TEST(a_depth_that_is_not_known_has_no_sample)
+{
+	begin();
+	stats_set(find(STATS_CONSUMER, "orders", 0), STATS_queued, STATS_UNKNOWN);
+	stats_set(find(STATS_CONSUMER, "bills", 0), STATS_queued, 7);
+	has_line("inboxd_queue_messages{consumer=\"bills\"} 7");
+	ck_assert_ptr_null(strstr(buf_str(&out), "inboxd_queue_messages{consumer=\"orders\""));
 	end();
 }
 END_TEST
@@ -110,7 +120,7 @@ START_TEST(health_names_what_is_wrong)
 	begin();
 	struct stats_slot *orders = find(STATS_CONSUMER, "orders", 0);
 	stats_set(orders, STATS_state, CONSUMER_CONSUMING);
-	stats_set(find(STATS_CONSUMER, "bills", 0), STATS_state, CONSUMER_PAUSED);
+	stats_set(find(STATS_CONSUMER, "bills", 0), STATS_state, CONSUMER_NO_WORKER);
 	stats_set_trouble(find(STATS_CONSUMER, "bills", 0), "no database");
 	ck_assert(health_is_alive(stats, &out));
 	ck_assert_str_eq(buf_str(&out), "ok\n");
@@ -126,5 +136,5 @@ START_TEST(health_names_what_is_wrong)
 END_TEST
 
 UNIT_SUITE("web/metrics", a_consumer_has_the_sums_of_its_own_workers,
-	buckets_of_a_histogram_contain_those_below_them,
+	buckets_of_a_histogram_contain_those_below_them, a_depth_that_is_not_known_has_no_sample,
 	a_consumer_is_up_while_it_consumes_and_its_process_lives, health_names_what_is_wrong)

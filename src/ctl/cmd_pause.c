@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: MIT */
+/* inboxctl pause and resume: they change the consumer's row, which all its daemons read. */
+#include "ctl/ctl.h"
+
+#include <pwd.h>
+#include <stdlib.h>
+
+#include "base/fd.h"
+
+struct pause {
+	struct ctl ctl;
+	const char *reason;
+};
+
+/* Runs pause_consumer or resume_consumer.  Returns whether that changed anything. */
+static bool change(struct ctl *ctl, const char *sql, size_t n, const struct db_value *args)
+{
+	AUTO(result) struct db_result *res = NULL;
+	struct err err;
+	const char *name = ctl->operands[0];
+	if (ctl->conninfo == NULL && ctl->database == NULL) {
+		const struct config_consumer *c = config_find_consumer(ctl_config(ctl), name);
+		ctl->database = c != NULL ? c->database->name : NULL;
+	}
+	if (ctl_change(ctl, sql, n, args, &res, &err) != RC_OK)
+		ctl_fail_err(ctl, &err);
+	if (ctl_text(res, 0, 0) == NULL)
+		ctl_fail(ctl, CTL_NO,
+			"no consumer \"%s\" has run with this database: see inboxctl consumers",
+			name);
+	bool is_changed = ctl_text(res, 0, 0)[0] == 't';
+	if (ctl->json)
+		(void)printf("{\"consumer\": \"%s\", \"changed\": %s}\n", name,
+			is_changed ? "true" : "false");
+	return is_changed;
+}
+
+static int run_pause(struct ctl *ctl)
+{
+	const struct pause *p = (const struct pause *)ctl;
+	/* Before the configuration is read, because we then become the service's user. */
+	const struct passwd *user = getpwuid(getuid());
+	const char *sudo_user = getenv("SUDO_USER");
+	AUTO(free) char *who = xstrdup(sudo_user != NULL ? sudo_user
+			: user != NULL                   ? user->pw_name
+							 : "somebody");
+	const struct db_value args[] = {value_text(ctl->operands[0]),
+		value_text(p->reason != NULL ? p->reason : ""), value_text(who)};
+	if (change(ctl, "SELECT @.pause_consumer($1, $2, $3)", 3, args))
+		(void)fprintf(stderr, "paused: within 5 s no daemon begins further work\n");
+	else
+		(void)fprintf(stderr, "it is paused already; inboxctl status says by whom\n");
+	return EX_OK;
+}
+
+static int run_resume(struct ctl *ctl)
+{
+	const struct db_value name = value_text(ctl->operands[0]);
+	if (change(ctl, "SELECT @.resume_consumer($1)", 1, &name))
+		(void)fprintf(stderr, "resumed: all daemons go on within 5 s\n");
+	else
+		(void)fprintf(stderr, "no operator had paused it; see inboxctl status\n");
+	return EX_OK;
+}
+
+static const struct ctl_option options[] = {
+	{0, "reason", "TEXT", "why; for those who find it paused", offsetof(struct pause, reason)},
+};
+
+const struct ctl_command ctl_pause = {.name = "pause",
+	.operands = "CONSUMER",
+	.summary = "Pauses a consumer in all its daemons, until it is resumed",
+	.details =
+		"\n"
+		"Running messages are finished.  All others stay in the queue, and retries wait.\n"
+		"The pause is stored in the database, so it holds over restarts.",
+	.options = options,
+	.n_options = 1,
+	.shared = CTL_LOGIN,
+	.size = sizeof(struct pause),
+	.verbs = {{NULL, 1, "one consumer", run_pause, true}}};
+
+const struct ctl_command ctl_resume = {.name = "resume",
+	.operands = "CONSUMER",
+	.summary = "Ends the pause of a consumer",
+	.shared = CTL_LOGIN,
+	.size = sizeof(struct ctl),
+	.verbs = {{NULL, 1, "one consumer", run_resume, true}}};

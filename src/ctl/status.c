@@ -1,0 +1,262 @@
+/* SPDX-License-Identifier: MIT */
+/* The status: a table of consumers, a table of publishers, and below them what is wrong. */
+#include "ctl/status.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/fd.h"
+#include "ctl/table.h"
+
+enum { SLOW_MS = 2000, RECENT_S = 3600 };
+
+/* A consumer together with its workers. */
+struct consumer {
+	const struct stats_slot *slot;
+	const struct stats_slot *failed; /* the slot with the last error */
+	enum consumer_state state;
+	unsigned workers, workers_alive;
+	uint64_t error_at_s;
+	char reason[STATS_TEXT_MAX], next[STATS_TEXT_MAX]; /* "": none */
+};
+
+/* ---- what is wrong, and what to do ----------------------------------------------------------- */
+
+#define SAY(text_, ...) (void)snprintf((text_), sizeof(text_), __VA_ARGS__)
+
+static void advise_consuming(struct consumer *c)
+{
+	uint64_t batch_ms = stats_get(c->slot, STATS_batch_ms);
+	if (batch_ms >= SLOW_MS && stats_get(c->slot, STATS_in_flight) != 0) {
+		SAY(c->reason, "slow: a batch takes %" PRIu64 " s or more", batch_ms / 1000);
+		SAY(c->next,
+			"if that is unusual, see what \"inboxd %s\" waits for in pg_stat_activity; "
+			"idle in transaction means the handler",
+			c->slot->name);
+	} else if (stats_get(c->slot, STATS_parked) != 0) {
+		SAY(c->next, "inboxctl parked list --consumer %s --group", c->slot->name);
+	}
+}
+
+static void advise(struct consumer *c)
+{
+	switch (c->state) {
+	case CONSUMER_CONSUMING:
+		advise_consuming(c);
+		break;
+	case CONSUMER_CONNECTING:
+	case CONSUMER_NO_WORKER:
+		SAY(c->next, "fix the cause; inboxd keeps trying, and loses no message meanwhile");
+		break;
+	case CONSUMER_PARKED_FULL:
+	case CONSUMER_BREAKER_OPEN:
+		SAY(c->next,
+			"inboxctl parked list --consumer %s --group; fix the cause, then retry or "
+			"discard them",
+			c->slot->name);
+		break;
+	case CONSUMER_PAUSED_BY_OPERATOR:
+		SAY(c->next, "inboxctl resume %s", c->slot->name);
+		break;
+	case CONSUMER_STARTING:
+	case CONSUMER_DRAINING:
+	case CONSUMER_NOT_RUNNING:
+		SAY(c->next, "if this lasts, read the log");
+		break;
+	}
+}
+
+static struct consumer consumer_of(const struct stats *s, const struct stats_slot *slot)
+{
+	struct consumer c = {.slot = slot, .failed = slot, .state = stats_state(slot)};
+	for (const struct stats_slot *other = s->slot; other < s->slot + STATS_SLOTS; other++) {
+		if (!stats_belongs_to(other, slot))
+			continue;
+		c.workers += other != slot;
+		c.workers_alive += other != slot && stats_is_alive(other);
+		if (stats_get(other, STATS_error_at_s) > c.error_at_s) {
+			c.error_at_s = stats_get(other, STATS_error_at_s);
+			c.failed = other;
+		}
+	}
+	memcpy(c.reason, slot->trouble, sizeof c.reason - 1);
+	advise(&c);
+	return c;
+}
+
+/* ---- cells ----------------------------------------------------------------------------------- */
+
+struct text {
+	char s[32];
+};
+
+/* "" for the time 0. */
+static struct text time_text(uint64_t at_s)
+{
+	struct text t = {""};
+	struct tm tm;
+	if (at_s != 0 && gmtime_r(&(time_t){(time_t)at_s}, &tm) != NULL)
+		(void)strftime(t.s, sizeof t.s, "%FT%TZ", &tm);
+	return t;
+}
+
+/* "5m ago"; "" for the time 0. */
+static struct text age_text(uint64_t at_s, uint64_t now_s)
+{
+	static const uint64_t seconds[] = {86400, 3600, 60, 1};
+	struct text t = {""};
+	uint64_t age_s = now_s > at_s ? now_s - at_s : 0;
+	size_t unit = 0;
+	while (seconds[unit] != 1 && age_s < 2 * seconds[unit])
+		unit++;
+	if (at_s != 0)
+		SAY(t.s, "%" PRIu64 "%c ago", age_s / seconds[unit], "dhms"[unit]);
+	return t;
+}
+
+static void add_text(struct table *t, const char *text)
+{
+	table_add(t, bytes_str(text[0] != '\0' ? text : NULL));
+}
+
+static void add_time(struct table *t, uint64_t at_s, uint64_t now_s)
+{
+	const struct text text = t->is_json ? time_text(at_s) : age_text(at_s, now_s);
+	add_text(t, text.s);
+}
+
+static void add_gauge(struct table *t, uint64_t value)
+{
+	if (value != STATS_UNKNOWN)
+		table_add_number(t, value);
+	else
+		add_text(t, "");
+}
+
+/* ---- tables ---------------------------------------------------------------------------------- */
+
+#define COLUMNS                                                                         \
+	"consumer state since #queued #in_flight #rate #processed #duplicates #parked " \
+	"last_success"
+
+static void add_consumer(
+	struct table *t, const struct stats *s, const struct consumer *c, uint64_t now_s)
+{
+	char rate[32];
+	SAY(rate, "%.1f%s", (double)stats_get(c->slot, STATS_acked_per_minute) / 60,
+		t->is_json ? "" : "/s");
+	add_text(t, c->slot->name);
+	add_text(t, stats_state_name(c->state));
+	add_time(t, stats_get(c->slot, STATS_state_since_s), now_s);
+	add_gauge(t, stats_get(c->slot, STATS_queued));
+	add_gauge(t, stats_get(c->slot, STATS_in_flight));
+	add_text(t, rate);
+	table_add_number(t, stats_sum(s, c->slot, STATS_BIT(processed) | STATS_BIT(unkeyed)));
+	table_add_number(t, stats_sum(s, c->slot, STATS_DUPLICATES));
+	add_gauge(t, stats_get(c->slot, STATS_parked));
+	add_time(t, stats_get(c->slot, STATS_processed_at_s), now_s);
+}
+
+#define DETAILS                                                                                  \
+	" reason next last_error last_error_at #workers #workers_running #batch_ms #unkeyed "    \
+	"#redelivered #republished #concurrent #mismatches #rejected #failed #retried #crashed " \
+	"#timed_out #forgotten"
+
+/* What only JSON has in its rows. */
+static void add_details(struct table *t, const struct stats *s, const struct consumer *c)
+{
+	static const uint64_t counters[] = {STATS_BIT(batch_ms), STATS_BIT(unkeyed),
+		STATS_BIT(duplicates_redelivered), STATS_BIT(duplicates_republished),
+		STATS_BIT(duplicates_concurrent), STATS_BIT(mismatches), STATS_BIT(rejected),
+		STATS_BIT(failed), STATS_BIT(retried), STATS_BIT(crashed), STATS_BIT(timed_out),
+		STATS_BIT(forgotten)};
+	add_text(t, c->reason);
+	add_text(t, c->next);
+	add_text(t, c->failed->error);
+	add_time(t, c->error_at_s, 0);
+	table_add_number(t, c->workers);
+	table_add_number(t, c->workers_alive);
+	for (size_t i = 0; i < sizeof counters / sizeof counters[0]; i++)
+		table_add_number(t, stats_sum(s, c->slot, counters[i]));
+}
+
+static void add_line(struct buf *out, const char *label, const char *text)
+{
+	if (text[0] == '\0')
+		return;
+	buf_addf(out, "  %s: ", label);
+	table_add_visible(out, bytes_str(text));
+	buf_add_byte(out, '\n');
+}
+
+/* The same for people, if there is anything to say. */
+static void add_note(struct buf *out, const struct consumer *c, uint64_t now_s)
+{
+	char label[64];
+	if (c->next[0] == '\0' && c->error_at_s + RECENT_S < now_s)
+		return;
+	buf_addf(out, "\n%s: %s since %s\n", c->slot->name, stats_state_name(c->state),
+		time_text(stats_get(c->slot, STATS_state_since_s)).s);
+	add_line(out, "reason", c->reason);
+	SAY(label, "last error, %s", age_text(c->error_at_s, now_s).s);
+	if (strcmp(c->failed->error, c->reason) != 0)
+		add_line(out, label, c->failed->error);
+	add_line(out, "next", c->next);
+}
+
+static void add_publisher(struct table *t, const struct stats_slot *slot)
+{
+	add_text(t, slot->name);
+	add_text(t, stats_is_alive(slot) ? "running" : "not running");
+	table_add_number(t, stats_get(slot, STATS_in_flight));
+	table_add_number(t, stats_get(slot, STATS_published));
+	table_add_number(t, stats_get(slot, STATS_publish_failed));
+	add_text(t, slot->trouble);
+}
+
+static int by_name(const void *a, const void *b)
+{
+	return strcmp((*(const struct stats_slot *const *)a)->name,
+		(*(const struct stats_slot *const *)b)->name);
+}
+
+static size_t find(
+	const struct stats *s, enum stats_role role, const struct stats_slot *found[STATS_SLOTS])
+{
+	size_t n = 0;
+	for (size_t i = 0; i < STATS_SLOTS; i++)
+		if (atomic_load(&s->slot[i].role) == role)
+			found[n++] = &s->slot[i];
+	qsort(found, n, sizeof(const struct stats_slot *), by_name);
+	return n;
+}
+
+void status_add(struct buf *out, const struct stats *s, bool is_json, uint64_t now_s)
+{
+	const struct stats_slot *found[STATS_SLOTS];
+	AUTO(table) struct table consumers = {0}, publishers = {0};
+	AUTO(buf) struct buf notes = {0};
+	table_init(&consumers, is_json, is_json ? COLUMNS DETAILS : COLUMNS);
+	for (size_t i = 0, n = find(s, STATS_CONSUMER, found); i < n; i++) {
+		const struct consumer c = consumer_of(s, found[i]);
+		add_consumer(&consumers, s, &c, now_s);
+		if (is_json)
+			add_details(&consumers, s, &c);
+		else
+			add_note(&notes, &c, now_s);
+	}
+	table_init(&publishers, is_json, "publisher state #in_flight #published #failed error");
+	size_t n_publishers = find(s, STATS_PUBLISHER, found);
+	for (size_t i = 0; i < n_publishers; i++)
+		add_publisher(&publishers, found[i]);
+
+	buf_add_str(out, is_json ? "{\"consumers\": " : "");
+	table_print(&consumers, out);
+	if (is_json || n_publishers != 0) {
+		buf_add_str(out, is_json ? ", \"publishers\": " : "\n");
+		table_print(&publishers, out);
+	}
+	buf_add_str(out, is_json ? "}\n" : buf_str(&notes));
+}

@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: MIT */
+/* What inboxctl status prints, from the shared counters. */
+#ifndef INBOXD_CTL_STATUS_H
+#define INBOXD_CTL_STATUS_H
+
+#include "base/buf.h"
+#include "base/stats.h"
+
+/* Adds the status, for people or as JSON.  now_s: Unix time. */
+void status_add(struct buf *out, const struct stats *s, bool is_json, uint64_t now_s);
+
+#endif

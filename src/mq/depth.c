@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: MIT */
+/* The depth of a queue, by a passive queue.declare.  It has a channel of its own: a refusal closes
+ * the channel, and a slow answer delays all that was sent behind the question.  RabbitMQ 4.2.6 and
+ * 4.3.0 refuse it to users who may only read (rabbitmq-server pull request 16272). */
+#include "mq/conn.h"
+
+enum rc mq_ask_depth(struct mq_conn *c, const char *queue, struct err *err)
+{
+	const amqp_channel_open_t open = {.out_of_band = amqp_empty_bytes};
+	const amqp_queue_declare_t ask = {.queue = amqp_cstring_bytes(queue), .passive = 1};
+	if (c->depth_state != DEPTH_ANSWERED)
+		c->depth = -1;
+	if (c->depth_state == DEPTH_ASKED || c->depth_state == DEPTH_REFUSED ||
+		amqp_get_channel_max(c->amqp) < MQ_DEPTH_CHANNEL)
+		return RC_OK;
+	if (c->depth_state == DEPTH_CLOSED &&
+		mq_send_method(c, MQ_DEPTH_CHANNEL, AMQP_CHANNEL_OPEN_METHOD, &open, err) != RC_OK)
+		return err->rc;
+	c->depth_state = DEPTH_ASKED;
+	amqp_maybe_release_buffers_on_channel(c->amqp, MQ_DEPTH_CHANNEL);
+	return mq_send_method(c, MQ_DEPTH_CHANNEL, AMQP_QUEUE_DECLARE_METHOD, &ask, err);
+}
+
+enum rc mq_read_depth(struct mq_conn *c, const amqp_method_t *method, struct err *err)
+{
+	if (method->id == AMQP_QUEUE_DECLARE_OK_METHOD) {
+		const amqp_queue_declare_ok_t *m = method->decoded;
+		c->depth = m->message_count;
+		c->depth_state = DEPTH_ANSWERED;
+	} else if (method->id == AMQP_CHANNEL_CLOSE_METHOD) {
+		const amqp_channel_close_t *m = method->decoded;
+		const amqp_channel_close_ok_t ok = {0};
+		c->depth = -1;
+		c->depth_state = m->reply_code == AMQP_NOT_FOUND ? DEPTH_CLOSED : DEPTH_REFUSED;
+		return mq_send_method(c, MQ_DEPTH_CHANNEL, AMQP_CHANNEL_CLOSE_OK_METHOD, &ok, err);
+	}
+	return RC_OK;
+}
+
+int64_t mq_depth(const struct mq_conn *c)
+{
+	return c->depth_state != DEPTH_CLOSED ? c->depth : -1;
+}
