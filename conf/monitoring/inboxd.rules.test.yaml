@@ -6,24 +6,114 @@ tests:
   - name: nothing fires while all is well
     interval: 1m
     input_series:
-      - {series: 'inboxd_consumer_up{consumer="orders", instance="a"}', values: '1x60'}
-      - {series: 'inboxd_consumer_breaker_open{consumer="orders", instance="a"}', values: '0x60'}
-      - {series: 'inboxd_database_up{database="default", instance="a"}', values: '1x60'}
-      - {series: 'inboxd_messages_total{consumer="orders", outcome="processed", instance="a"}', values: '0+100x60'}
-      - {series: 'inboxd_messages_total{consumer="orders", outcome="failed", instance="a"}', values: '3x60'}
-      - {series: 'inboxd_messages_total{consumer="orders", outcome="mismatch", instance="a"}', values: '0x60'}
-      - {series: 'inboxd_parked{consumer="orders", state="unresolved", instance="a"}', values: '0x60'}
-      - {series: 'inboxd_in_flight{consumer="orders", instance="a"}', values: '5x60'}
-      - {series: 'inboxd_restarts_total{consumer="orders", instance="a"}', values: '1x60'}
-      - {series: 'inboxd_outbox_rows{database="default", instance="a"}', values: '0x60'}
-      - {series: 'inboxd_outbox_oldest_timestamp_seconds{database="default", instance="a"}', values: '0x60'}
-    alert_rule_test:
-      - {eval_time: 1h, alertname: InboxdConsumerDown}
-      - {eval_time: 1h, alertname: InboxdDatabaseDown}
-      - {eval_time: 1h, alertname: InboxdBreakerOpen}
-      - {eval_time: 1h, alertname: InboxdMismatch}
-      - {eval_time: 1h, alertname: InboxdUnresolved}
-      - {eval_time: 1h, alertname: InboxdMessagesFailed}
-      - {eval_time: 1h, alertname: InboxdStalled}
-      - {eval_time: 1h, alertname: InboxdCrashing}
-      - {eval_time: 1h, alertname: InboxdOutboxStuck}
+      - {series: 'up{instance="a"}', values: '1x90'}
+      - {series: 'inboxd_build_info{instance="a"}', values: '1x90'}
+      - {series: 'inboxd_consumer_up{consumer="orders", instance="a"}', values: '1x90'}
+      - {series: 'inboxd_consumer_paused{consumer="orders", instance="a"}', values: '0x90'}
+      - {series: 'inboxd_consumer_breaker_open{consumer="orders", instance="a"}', values: '0x90'}
+      - {series: 'inboxd_database_up{database="default", instance="a"}', values: '1x90'}
+      - {series: 'inboxd_messages_total{consumer="orders", instance="a", outcome="processed"}', values: '0+100x90'}
+      - {series: 'inboxd_deliveries_total{consumer="orders", instance="a"}', values: '0+100x90'}
+      - {series: 'inboxd_queue_messages{consumer="orders", instance="a"}', values: '500x90'}
+      - {series: 'inboxd_parked{consumer="orders", instance="a", state="waiting"}', values: '3x90'}
+      - {series: 'inboxd_parked{consumer="orders", instance="a", state="failed"}', values: '0x90'}
+      - {series: 'inboxd_in_flight{consumer="orders", instance="a"}', values: '5x90'}
+      - {series: 'inboxd_restarts_total{consumer="orders", instance="a"}', values: '1x90'}
+      - {series: 'inboxd_outbox_rows{database="default", instance="a"}', values: '0x90'}
+      - {series: 'inboxd_outbox_oldest_timestamp_seconds{database="default", instance="a"}', values: '0x90'}
+    promql_expr_test:
+      - {expr: &firing 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 90m, exp_samples: []}
+  - name: a daemon that is gone, but no other target
+    interval: 1m
+    input_series:
+      - {series: 'up{instance="a"}', values: '1 0x30'}
+      - {series: 'up{instance="b"}', values: '0x30'}
+      - {series: 'inboxd_build_info{instance="a"}', values: '1'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 2m, exp_samples: []}
+      - {expr: *firing, eval_time: 20m, exp_samples: [{labels: '{alertname="InboxdDown"}', value: 1}]}
+  - name: a consumer that takes no messages
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_consumer_up{consumer="orders", instance="a"}', values: '1 0x9'}
+      - {series: 'inboxd_consumer_paused{consumer="orders", instance="a"}', values: '0x9'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 2m, exp_samples: []}
+      - {expr: *firing, eval_time: 3m, exp_samples: [{labels: '{alertname="InboxdConsumerDown"}', value: 1}]}
+  - name: a pause is no fault, until it is forgotten
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_consumer_up{consumer="orders", instance="a"}', values: '0x70'}
+      - {series: 'inboxd_consumer_paused{consumer="orders", instance="a"}', values: '1x70'}
+      - {series: 'inboxd_queue_messages{consumer="orders", instance="a"}', values: '900x70'}
+      - {series: 'inboxd_deliveries_total{consumer="orders", instance="a"}', values: '0x70'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 59m, exp_samples: []}
+      - {expr: *firing, eval_time: 61m, exp_samples: [{labels: '{alertname="InboxdPausedLong"}', value: 1}]}
+  - name: an open breaker is one alert
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_consumer_up{consumer="orders", instance="a"}', values: '0x9'}
+      - {series: 'inboxd_consumer_breaker_open{consumer="orders", instance="a"}', values: '1x9'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 5m, exp_samples: [{labels: '{alertname="InboxdBreakerOpen"}', value: 1}]}
+  - name: a database that is away
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_database_up{database="default", instance="a"}', values: '1 0x9'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 2m, exp_samples: []}
+      - {expr: *firing, eval_time: 3m, exp_samples: [{labels: '{alertname="InboxdDatabaseDown"}', value: 1}]}
+  - name: a message parked as mismatch, until somebody settles it
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_parked{consumer="orders", instance="a", state="mismatch"}', values: '1x30 0'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 30m, exp_samples: [{labels: '{alertname="InboxdMismatch"}', value: 1}]}
+      - {expr: *firing, eval_time: 31m, exp_samples: []}
+  - name: a message parked as unresolved, until somebody settles it
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_parked{consumer="orders", instance="a", state="unresolved"}', values: '1x30 0'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 30m, exp_samples: [{labels: '{alertname="InboxdUnresolved"}', value: 1}]}
+      - {expr: *firing, eval_time: 31m, exp_samples: []}
+  - name: a message parked as failed, until somebody settles it
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_parked{consumer="orders", instance="a", state="failed"}', values: '1x30 0'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 30m, exp_samples: [{labels: '{alertname="InboxdMessagesFailed"}', value: 1}]}
+      - {expr: *firing, eval_time: 31m, exp_samples: []}
+  - name: messages are held and none ends
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_in_flight{consumer="orders", instance="a"}', values: '5x30'}
+      - {series: 'inboxd_messages_total{consumer="orders", instance="a", outcome="processed"}', values: '0 7x30'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 15m, exp_samples: []}
+      - {expr: *firing, eval_time: 25m, exp_samples: [{labels: '{alertname="InboxdStalled"}', value: 1}]}
+  - name: the queue is longer than ten minutes
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_consumer_up{consumer="orders", instance="a"}', values: '1x30'}
+      - {series: 'inboxd_queue_messages{consumer="orders", instance="a"}', values: '5000x30'}
+      - {series: 'inboxd_deliveries_total{consumer="orders", instance="a"}', values: '0+100x30'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 9m, exp_samples: []}
+      - {expr: *firing, eval_time: 25m, exp_samples: [{labels: '{alertname="InboxdBacklog"}', value: 1}]}
+  - name: processes end again and again
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_restarts_total{consumer="orders", instance="a"}', values: '0+1x9'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 2m, exp_samples: []}
+      - {expr: *firing, eval_time: 9m, exp_samples: [{labels: '{alertname="InboxdCrashing"}', value: 1}]}
+  - name: the outbox is not emptied
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_outbox_rows{database="default", instance="a"}', values: '2x30'}
+      - {series: 'inboxd_outbox_oldest_timestamp_seconds{database="default", instance="a"}', values: '1x30'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 12m, exp_samples: []}
+      - {expr: *firing, eval_time: 20m, exp_samples: [{labels: '{alertname="InboxdOutboxStuck"}', value: 1}]}

@@ -1,10 +1,17 @@
 # SPDX-License-Identifier: MIT
-# Alerts for Prometheus.  inboxd-alerts(7) says for each what it means and what to do.
+# Alerts for Prometheus.  inboxd-trouble(7) says for each what it means and what to do.
 groups:
   - name: inboxd
     rules:
+      - alert: InboxdDown
+        expr: up == 0 and on (job, instance) last_over_time(inboxd_build_info[7d])
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "inboxd on {{ $labels.instance }} does not answer"
+          next: "systemctl status inboxd"
       - alert: InboxdConsumerDown
-        expr: inboxd_consumer_up == 0
+        expr: inboxd_consumer_up == 0 unless inboxd_consumer_paused == 1 unless inboxd_consumer_breaker_open == 1
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -25,7 +32,7 @@ groups:
           summary: "Consumer {{ $labels.consumer }} has parked so many messages in a row that it tries one at a time"
           next: "inboxctl parked list --consumer {{ $labels.consumer }} --group shows their errors"
       - alert: InboxdMismatch
-        expr: increase(inboxd_messages_total{outcome="mismatch"}[10m]) > 0
+        expr: inboxd_parked{state="mismatch"} > 0
         labels: {severity: critical}
         annotations:
           summary: "Consumer {{ $labels.consumer }} got a known key with other content"
@@ -37,7 +44,7 @@ groups:
           summary: "Consumer {{ $labels.consumer }} does not know whether {{ $value }} effects outside happened"
           next: "inboxctl parked list --consumer {{ $labels.consumer }} --state unresolved names them"
       - alert: InboxdMessagesFailed
-        expr: increase(inboxd_messages_total{outcome="failed"}[10m]) > 0
+        expr: inboxd_parked{state="failed"} > 0
         labels: {severity: warning}
         annotations:
           summary: "Consumer {{ $labels.consumer }} has parked messages as failed"
@@ -49,6 +56,22 @@ groups:
         annotations:
           summary: "Consumer {{ $labels.consumer }} holds messages and has finished none for 20 minutes"
           next: "look for locks in the database, or a handler that hangs"
+      - alert: InboxdBacklog
+        expr: >
+          max by (job, consumer) (inboxd_queue_messages and inboxd_consumer_up == 1)
+          > sum by (job, consumer) (increase(inboxd_deliveries_total[10m]))
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The queue of consumer {{ $labels.consumer }} holds more than ten minutes of work"
+          next: "inboxctl status shows the rate; look for a slow handler or database, or raise workers"
+      - alert: InboxdPausedLong
+        expr: inboxd_consumer_paused == 1
+        for: 60m
+        labels: {severity: warning}
+        annotations:
+          summary: "An operator paused consumer {{ $labels.consumer }} more than an hour ago"
+          next: "inboxctl status says who and why; inboxctl resume {{ $labels.consumer }} ends the pause"
       - alert: InboxdCrashing
         expr: increase(inboxd_restarts_total[10m]) > 3
         labels: {severity: warning}

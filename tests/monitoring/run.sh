@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: MIT
 # The alert rules do what their tests say, the metrics are in Prometheus' format, and a real Prometheus finds every
-# series that rules and dashboard name.
-# usage: run.sh BUILD-DIRECTORY
+# series that rules and dashboard name.  Then faults.py provokes ten faults.
+# usage: run.sh BUILD-DIRECTORY [FAULT...]
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 # shellcheck source=tests/servers.sh
@@ -92,9 +92,11 @@ wait_for 60 is_ready
 "$build/inboxctl" -c "$work/inboxd.yaml" metrics | promtool check metrics
 
 # ---- a real Prometheus -----------------------------------------------------------------------
+# The rules run sixty times as fast.
+sed -E 's/\b([0-9]+)m\b/\1s/' conf/monitoring/inboxd.rules.yaml >"$work/rules.yaml"
 cat >"$work/prometheus.yaml" <<END
 global: {scrape_interval: 1s, evaluation_interval: 1s}
-rule_files: ["$PWD/conf/monitoring/inboxd.rules.yaml"]
+rule_files: ["$work/rules.yaml"]
 scrape_configs: [{job_name: inboxd, static_configs: [{targets: ["127.0.0.1:$web"]}]}]
 END
 prometheus --config.file="$work/prometheus.yaml" --storage.tsdb.path="$work/data" \
@@ -110,3 +112,8 @@ while read -r name; do
 	n=$((n + 1))
 done < <(grep -hoE '\binboxd_[a-z_]+' conf/monitoring/inboxd.rules.yaml conf/monitoring/dashboard.json | sort -u)
 echo "Prometheus has all $n series that rules and dashboard name"
+
+kill "${pids[0]}"
+wait "${pids[0]}"
+unset 'pids[0]'
+tests/monitoring/faults.py "$build" "$work" "$web" "$prometheus" "${@:2}"
