@@ -17,6 +17,8 @@ HANDLERDIR ?= $(LIBDIR)/inboxd/handlers
 UNITDIR ?= $(PREFIX)/lib/systemd/system
 SYSUSERSDIR ?= $(PREFIX)/lib/sysusers.d
 TMPFILESDIR ?= $(PREFIX)/lib/tmpfiles.d
+BASHCOMPDIR ?= $(PREFIX)/share/bash-completion/completions
+ZSHCOMPDIR ?= $(PREFIX)/share/zsh/site-functions
 
 B := build/$(VARIANT)
 PKG_CONFIG ?= pkg-config
@@ -294,11 +296,15 @@ check-install: all
 check-examples: all
 	$(Q)tests/examples/run.sh "$(MAKE)" $(B)
 
+check-completion: all
+	$(Q)tests/deps.sh completion
+	$(Q)tests/completion/run.py $(B)
+
 check-systemd: all
 	$(Q)tests/deps.sh systemd
 	$(Q)tests/systemd/run.sh $(B)
 
-check-monitoring: all
+check-monitoring: all $(B)/tests/handlers/effect.so
 	$(Q)tests/deps.sh monitoring
 	$(Q)tests/monitoring/run.sh $(B)
 
@@ -349,7 +355,7 @@ check:
 	$(Q)+tests/check.sh $(B) $(FAULTS_B) $(MAKE)
 
 # Everything else that has no need of being quick.
-check-all: check check-publishers check-drivers check-systemd check-monitoring check-instructions check-faults check-model
+check-all: check check-completion check-publishers check-drivers check-systemd check-monitoring check-instructions check-faults check-model
 
 demo:
 	$(Q)tests/deps.sh demo
@@ -396,7 +402,7 @@ $(B)/tests/fuzz_%: $(B)/obj/tests/fuzz/fuzz_%.o $(LIB)
 HEADERS := $(sort $(wildcard src/*/*.h src/*/*/*.h tests/*/*.h tests/*/*/*.h))
 SOURCES := $(sort src/main.c $(LIB_SRC) $(ROLE_SRC) $(CTL_SRC) $(HANDLER_SRC) $(EXEC_SRC) $(UNIT_SRC) \
   $(INTEGRATION_SRC) $(FAULTS_SRC) $(PUBLISHERS_SRC) $(INSTRUCTIONS_SRC) $(wildcard tests/handlers/*.c tests/fuzz/*.c))
-SCRIPTS := $(sort $(wildcard .ci/run tests/*.sh tests/*/*.sh))
+SCRIPTS := $(sort $(wildcard .ci/run tests/*.sh tests/*/*.sh conf/completion/*.bash))
 PLAIN_FLAGS = $(OUR_CPPFLAGS) $(PLACES) $(CPPFLAGS) -std=gnu11 $(PKG_CFLAGS)
 
 lint: lint-tools lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy
@@ -462,7 +468,7 @@ put = $(PLACED) $(1) >$(B)/put && $(INSTALL) -m 0644 $(B)/put $(D)$(2)
 install: all
 	$(Q)$(INSTALL) -d -m 0755 $(addprefix $(D),$(BINDIR) $(SBINDIR) $(HANDLERDIR) $(INCLUDEDIR)/inboxd \
 	  $(PKGCONFIGDIR) $(UNITDIR) $(SYSUSERSDIR) $(TMPFILESDIR) $(DOCDIR)/examples $(DOCDIR)/monitoring \
-	  $(SYSCONFDIR)/inboxd/conf.d $(sort $(dir $(foreach m,$(MAN),$(call man_place,$(m))))))
+	  $(BASHCOMPDIR) $(ZSHCOMPDIR) $(SYSCONFDIR)/inboxd/conf.d $(sort $(dir $(foreach m,$(MAN),$(call man_place,$(m))))))
 	$(Q)$(INSTALL) -m 0755 $(B)/inboxd $(D)$(SBINDIR)/inboxd
 	$(Q)$(INSTALL) -m 0755 $(B)/inboxctl $(D)$(BINDIR)/inboxctl
 	$(Q)$(INSTALL) -m 0644 $(SHIPPED_HANDLERS) $(D)$(HANDLERDIR)/
@@ -473,6 +479,9 @@ install: all
 	$(Q)$(call put,systemd/inboxd.sysusers,$(SYSUSERSDIR)/inboxd.conf)
 	$(Q)$(call put,systemd/inboxd.tmpfiles,$(TMPFILESDIR)/inboxd.conf)
 	$(Q)$(foreach m,$(MAN),$(call put,$(m),$(call man_place,$(m))) &&) true
+	$(Q)$(INSTALL) -m 0644 conf/completion/inboxctl.bash $(D)$(BASHCOMPDIR)/inboxctl
+	$(Q)ln -sf inboxctl $(D)$(BASHCOMPDIR)/inboxd
+	$(Q)$(INSTALL) -m 0644 conf/completion/inboxctl.zsh $(D)$(ZSHCOMPDIR)/_inboxctl
 	$(Q)$(INSTALL) -m 0644 README.md CHANGELOG.md LICENSE $(D)$(DOCDIR)/
 	$(Q)$(INSTALL) -m 0644 $(EXAMPLES) $(D)$(DOCDIR)/examples/
 	$(Q)$(INSTALL) -m 0644 $(MONITORING) $(D)$(DOCDIR)/monitoring/
@@ -493,6 +502,7 @@ uninstall:
 	$(Q)rm -f $(D)$(SBINDIR)/inboxd $(D)$(BINDIR)/inboxctl $(D)$(PKGCONFIGDIR)/inboxd.pc \
 	  $(D)$(UNITDIR)/inboxd.service $(D)$(UNITDIR)/inboxd@.service \
 	  $(D)$(SYSUSERSDIR)/inboxd.conf $(D)$(TMPFILESDIR)/inboxd.conf \
+	  $(D)$(BASHCOMPDIR)/inboxctl $(D)$(BASHCOMPDIR)/inboxd $(D)$(ZSHCOMPDIR)/_inboxctl \
 	  $(foreach m,$(MAN),$(D)$(call man_place,$(m))) \
 	  $(addprefix $(D)$(HANDLERDIR)/,$(notdir $(SHIPPED_HANDLERS))) \
 	  $(addprefix $(D)$(INCLUDEDIR)/inboxd/,$(notdir $(PUBLIC_HEADERS))) \
@@ -517,8 +527,9 @@ Targets
   check-examples      handlers built outside the tree against what install puts
   check-publishers    messages of clients in other languages, of MQTT and STOMP
   check-drivers       programs of handler: exec with fifteen drivers and ORMs
+  check-completion    the tab key in a real bash and a real zsh
   check-systemd       the units are valid and locked down
-  check-monitoring    alert rules, dashboard and metrics, with a real Prometheus
+  check-monitoring    alert rules, dashboard and metrics, with a real Prometheus; what ten faults look like
   check-instructions  instructions per message of worker and consumer, against tests/instructions/expected
   check-faults        a process held at each point of a message's way while something goes away, and
                       all faults at random for INBOXD_FAULT_SECONDS; SUITES=name... for some
@@ -576,6 +587,8 @@ Variables
   UNITDIR=PREFIX/lib/systemd/system   units
   SYSUSERSDIR=PREFIX/lib/sysusers.d   the user inboxd
   TMPFILESDIR=PREFIX/lib/tmpfiles.d   directories
+  BASHCOMPDIR=PREFIX/share/bash-completion/completions   completion for bash
+  ZSHCOMPDIR=PREFIX/share/zsh/site-functions             completion for zsh
 endef
 help:
 	@: $(info $(HELP))
@@ -585,4 +598,4 @@ help:
 .SECONDARY:
 -include $(OBJECTS:.o=.d) $(EXEC_SRC:%.c=$(B)/pic/%.d) $(HANDLERS:.so=.d) $(TEST_HANDLERS:.so=.d)
 .PHONY: all check check-all check-unit check-install check-systemd check-monitoring check-examples check-instructions check-integration check-publishers check-drivers check-programs check-faults faults-build faults-programs check-model check-kills check-program-kills check-memory demo bench bench-programs coverage fuzz format install uninstall clean help
-.PHONY: lint lint-tools lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy
+.PHONY: check-completion lint lint-tools lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy

@@ -152,6 +152,7 @@ drivers) wanted=$BUILD$DEMO$CHECK$DRIVERS ;;
 kills) wanted="$BUILD$DEMO"$'python3-celery -\n' ;;
 systemd) wanted="systemd command -v systemd-analyze" ;;
 monitoring) wanted="$BUILD$DEMO"$'prometheus command -v promtool\n' ;;
+completion) wanted=$'python3 command -v python3\nzsh command -v zsh' ;;
 instructions) wanted="valgrind command -v valgrind" ;;
 model) wanted=$MODEL ;;
 bench) wanted=$BUILD$DEMO$BENCH ;;

@@ -71,6 +71,13 @@ expected() {
 		f 644 usr/local/share/doc/inboxd/LICENSE
 		f 644 usr/local/share/doc/inboxd/README.md
 		d 755 usr/local/share/man
+		d 755 usr/local/share/bash-completion
+		d 755 usr/local/share/bash-completion/completions
+		f 644 usr/local/share/bash-completion/completions/inboxctl
+		l 777 usr/local/share/bash-completion/completions/inboxd
+		d 755 usr/local/share/zsh
+		d 755 usr/local/share/zsh/site-functions
+		f 644 usr/local/share/zsh/site-functions/_inboxctl
 	END
 	for file in src/handler/inboxd/*.h; do
 		echo "f 644 usr/local/include/inboxd/${file##*/}"
