@@ -487,7 +487,7 @@ static void note_outcomes(
 {
 	struct delivery_ref ref;
 	enum outcome v;
-	bool has_done = false, has_failed = false, has_conflict = false;
+	bool has_done = false, has_settled = false, has_failed = false, has_conflict = false;
 	FAULT("outcomes-read");
 	uint32_t n = reader_u32(r);
 	look_for_retry(c, reader_u64(r), now_ms);
@@ -495,13 +495,14 @@ static void note_outcomes(
 		has_failed = has_failed || v == OUTCOME_ALONE;
 		has_conflict = has_conflict || v == OUTCOME_CONFLICT;
 		has_done = has_done || v == OUTCOME_DONE;
+		has_settled = has_settled || outcome_settles(v);
 		note_outcome(c, p, &ref, v, now_ms);
 	}
 	if (has_done)
 		stats_set(c->slot, STATS_processed_at_s, (uint64_t)time(NULL));
 	count_parked(c);
 	end_batch(c, p, has_failed, has_conflict);
-	if (p->is_ready) {
+	if (p->is_ready && has_settled) {
 		c->awaits_success = false;
 		workers_forget_trouble(&c->workers);
 	}

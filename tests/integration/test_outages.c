@@ -281,6 +281,9 @@ START_TEST(a_full_disk_is_waited_for)
 	publish_confirm(&w);
 	WAIT_FOR(log_lines(&d, "53100") > 0, 20);
 	stays_calm(&d, 15);
+	/* Sessions come and go, but it is one outage. */
+	WAIT_FOR(log_lines(&d, "event=paused") != 0, 60);
+	ck_assert_int_eq(log_lines(&d, "event=consuming"), 1);
 	nobody_was_blamed(&w, &d);
 	sql(&w, "DROP TABLE filler");
 	all_once(&w, 20);
