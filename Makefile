@@ -402,7 +402,7 @@ $(B)/tests/fuzz_%: $(B)/obj/tests/fuzz/fuzz_%.o $(LIB)
 HEADERS := $(sort $(wildcard src/*/*.h src/*/*/*.h tests/*/*.h tests/*/*/*.h))
 SOURCES := $(sort src/main.c $(LIB_SRC) $(ROLE_SRC) $(CTL_SRC) $(HANDLER_SRC) $(EXEC_SRC) $(UNIT_SRC) \
   $(INTEGRATION_SRC) $(FAULTS_SRC) $(PUBLISHERS_SRC) $(INSTRUCTIONS_SRC) $(wildcard tests/handlers/*.c tests/fuzz/*.c))
-SCRIPTS := $(sort $(wildcard .ci/run tests/*.sh tests/*/*.sh conf/completion/*.bash))
+SCRIPTS := $(sort $(wildcard .ci/run tests/*.sh tests/*/*.sh conf/*/*.sh conf/completion/*.bash conf/debian/inboxd.p*))
 PLAIN_FLAGS = $(OUR_CPPFLAGS) $(PLACES) $(CPPFLAGS) -std=gnu11 $(PKG_CFLAGS)
 
 lint: lint-tools lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy
@@ -514,6 +514,28 @@ uninstall:
 clean:
 	rm -rf build
 
+# ---- packages --------------------------------------------------------------------------------
+DEB_REVISION ?= 1
+deb:
+	$(Q)tests/deps.sh deb
+	$(Q)conf/debian/build.sh $(VERSION)-$(DEB_REVISION)
+
+IMAGE_PACKAGES ?=
+image: deb
+	$(Q)tests/deps.sh image
+	$(Q)conf/image/build.sh $(VERSION) $(IMAGE_PACKAGES)
+
+check-packages: check-deb check-image
+
+RELEASES ?= bookworm trixie
+check-deb:
+	$(Q)tests/deps.sh packages
+	$(Q)$(foreach r,$(RELEASES),tests/packages/boot.sh $(r) &&) true
+
+check-image: image
+	$(Q)tests/deps.sh packages
+	$(Q)tests/packages/image.sh $(VERSION)
+
 # ---- help ------------------------------------------------------------------------------------
 define HELP
 Targets
@@ -530,6 +552,9 @@ Targets
   check-completion    the tab key in a real bash and a real zsh
   check-systemd       the units are valid and locked down
   check-monitoring    alert rules, dashboard and metrics, with a real Prometheus; what ten faults look like
+  check-packages      check-deb and check-image; they need root and a mirror of Debian
+  check-deb           the packages and the service, under a real systemd in a container of each of RELEASES
+  check-image         the container image, run by podman
   check-instructions  instructions per message of worker and consumer, against tests/instructions/expected
   check-faults        a process held at each point of a message's way while something goes away, and
                       all faults at random for INBOXD_FAULT_SECONDS; SUITES=name... for some
@@ -557,6 +582,8 @@ Targets
   format              clang-format all sources in place
   install             programs, handlers, header, units, manual; never overwrites a configuration
   uninstall           removes what install put, but for the configuration
+  deb                 Debian packages inboxd and inboxd-dev, in build/deb/
+  image               container image, as build/image/inboxd.tar; needs root
   clean               removes build/
   help                this text
 Variables
@@ -572,6 +599,10 @@ Variables
   QUICK=              1: bench does the shortest round only
   FUZZ_SECONDS=60     for each target
   COVERAGE_OF=check-unit   targets that coverage runs
+  DEB_REVISION=1      what follows the version in the names of the packages
+  IMAGE_PACKAGES=     further packages of Debian in the image, such as python3-psycopg2
+  MIRROR= SECURITY_MIRROR=   of Debian, for image and check-packages; by default those of this host's apt
+  RELEASES="bookworm trixie"   where check-deb runs
   B=build/VARIANT     where everything is built
   DESTDIR=            put in front of every path by install and uninstall
   PREFIX=/usr/local   beneath it BINDIR, SBINDIR, LIBDIR, INCLUDEDIR, MANDIR, DOCDIR
@@ -599,3 +630,5 @@ help:
 -include $(OBJECTS:.o=.d) $(EXEC_SRC:%.c=$(B)/pic/%.d) $(HANDLERS:.so=.d) $(TEST_HANDLERS:.so=.d)
 .PHONY: all check check-all check-unit check-install check-systemd check-monitoring check-examples check-instructions check-integration check-publishers check-drivers check-programs check-faults faults-build faults-programs check-model check-kills check-program-kills check-memory demo bench bench-programs coverage fuzz format install uninstall clean help
 .PHONY: check-completion lint lint-tools lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy
+.PHONY: deb image check-packages check-deb check-image
+.PHONY: lint lint-tools lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy

@@ -5,8 +5,9 @@
 #   tests/deps.sh PURPOSE          installs them
 #   tests/deps.sh list PURPOSE     names them
 #
-# A purpose is build, demo, check, publishers, drivers, kills, systemd, monitoring, instructions, model, bench or lint.  demo
-# contains build, and check, kills and bench contain demo; the others add to check or to build what they alone need.
+# A purpose is build, demo, check, publishers, drivers, kills, systemd, monitoring, instructions, model, bench, deb, image,
+# packages or lint.  demo contains build, and check, kills and bench contain demo; the others add to check or to build
+# what they alone need.
 # As root it installs what is missing; otherwise it prints the one line that would, and fails.  The servers that come
 # along are not started by it.
 set -euo pipefail
@@ -80,6 +81,22 @@ ca-certificates                       -
 python3-celery                        -
 amqp-tools                            -
 postgresql-client                     command -v psql
+"
+DEB="
+build-essential -
+debhelper       -
+"
+IMAGE="
+debootstrap -
+buildah     -
+netavark    -
+"
+PACKAGES="
+debootstrap       -
+systemd-container -
+podman            -
+runc              command -v runc
+procps            -
 "
 LINT="
 clang        -
@@ -156,9 +173,12 @@ completion) wanted=$'python3 command -v python3\nzsh command -v zsh' ;;
 instructions) wanted="valgrind command -v valgrind" ;;
 model) wanted=$MODEL ;;
 bench) wanted=$BUILD$DEMO$BENCH ;;
+deb) wanted=$BUILD$DEB ;;
+image) wanted=$IMAGE ;;
+packages) wanted=$DEMO$PACKAGES ;;
 lint) wanted=$BUILD$LINT ;;
 *)
-	echo "usage: $0 [list] build|demo|check|publishers|drivers|kills|systemd|monitoring|instructions|model|bench|lint" >&2
+	echo "usage: $0 [list] build|demo|check|publishers|drivers|kills|systemd|monitoring|instructions|model|bench|deb|image|packages|lint" >&2
 	exit 64
 	;;
 esac
