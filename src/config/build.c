@@ -247,14 +247,10 @@ static void check_defaults(struct reading *r, struct yaml_node *defaults)
 	key_rule_done(&c.fingerprint);
 }
 
-/* systemd gives a list where a unit has several; the first one is meant. */
 static void set_runtime_directory(struct reading *r, const char *directory)
 {
-	const char *given = getenv("RUNTIME_DIRECTORY");
 	AUTO(free) char *service = service_name(directory);
-	AUTO(free) char *text = given != NULL && given[0] == '/'
-		? xstrndup(given, strcspn(given, ":"))
-		: xasprintf("/run/%s", service != NULL ? service : "inboxd");
+	AUTO(free) char *text = service_runtime_directory(service != NULL ? service : "inboxd");
 	read_computed(r, SECTION_TOP, r->config, "runtime_directory", text);
 }
 

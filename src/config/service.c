@@ -34,6 +34,14 @@ char *service_name(const char *directory)
 	return xasprintf("inboxd-%.*s", (int)n, place + 1);
 }
 
+char *service_runtime_directory(const char *name)
+{
+	/* systemd gives a list where a unit has several; the first one is meant. */
+	const char *given = getenv("RUNTIME_DIRECTORY");
+	return given != NULL && given[0] == '/' ? xstrndup(given, strcspn(given, ":"))
+						: xasprintf("/run/%s", name);
+}
+
 char *service_secret(const char *directory, const char *credential)
 {
 	AUTO(free) char *name = service_name(directory);

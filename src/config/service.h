@@ -10,6 +10,9 @@
  * conf.d, "inboxd-pay" for SYSCONFDIR/inboxd/pay; owned.  NULL: it belongs to no service. */
 char *service_name(const char *directory);
 
+/* The default of runtime_directory: RUNTIME_DIRECTORY of the environment, or /run/NAME; owned. */
+char *service_runtime_directory(const char *name);
+
 /* Where the unit takes a credential from: /etc/credstore/inboxd.broker-password; owned.  NULL: it
  * has none of that name, or there is no service. */
 char *service_secret(const char *directory, const char *credential);

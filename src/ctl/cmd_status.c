@@ -45,7 +45,7 @@ static void find_directory(struct status *st)
 	AUTO(free) char *service = service_name(dirname(path));
 	ctl->config = config_load(ctl->config_path, &ignored);
 	st->is_own_directory = true;
-	st->directory = ctl->config == NULL && service != NULL ? xasprintf("/run/%s", service)
+	st->directory = ctl->config == NULL && service != NULL ? service_runtime_directory(service)
 							       : ctl_config(ctl)->runtime_directory;
 }
 

@@ -11,7 +11,7 @@ work=$(mktemp -d /tmp/inboxd-image.XXXXXX) # podman wants a short path
 
 podman() {
 	command podman --root "$work/store" --runroot "$work/run" --tmpdir "$work/tmp" --storage-driver vfs \
-		--runtime runc --cgroup-manager cgroupfs --events-backend none "$@"
+		--runtime runc --cgroup-manager cgroupfs --events-backend none --log-level error "$@"
 }
 
 # The limits that podman sets by default are higher than some hosts allow.
@@ -100,6 +100,15 @@ orphans_are_reaped() {
 	within 10 inside test ! -e "/proc/$orphan"
 }
 
+a_wrong_file_is_refused_and_the_container_stays_healthy() {
+	cp "$work/inboxd.yaml" "$work/good.yaml"
+	echo 'wokers: 1' >>"$work/inboxd.yaml"
+	quietly podman kill --signal HUP inboxd
+	within 30 says event=reload_refused podman logs inboxd
+	quietly podman healthcheck run inboxd
+	cp "$work/good.yaml" "$work/inboxd.yaml"
+}
+
 sighup_reloads() {
 	echo 'stop_timeout: 20s' >>"$work/inboxd.yaml"
 	quietly podman kill --signal HUP inboxd
@@ -137,6 +146,7 @@ run_tests the_image_has_no_trace_of_the_host_and_no_setuid_file \
 	a_message_has_one_effect \
 	the_health_check_fails_while_the_broker_is_away \
 	orphans_are_reaped \
+	a_wrong_file_is_refused_and_the_container_stays_healthy \
 	sighup_reloads \
 	a_stop_waits_for_the_running_message \
 	any_other_user_will_do
