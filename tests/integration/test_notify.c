@@ -182,7 +182,8 @@ START_TEST(ready_does_not_wait_for_servers_and_the_status_tells_of_them)
 	daemon_start(&w, "inboxd", &d);
 	WAIT_FOR(was_told(&m, "READY=1"), 20);
 	ck_assert_ptr_nonnull(strstr(m.told, "STATUS=0 of 1 consumers consuming"));
-	ck_assert_ptr_nonnull(strstr(m.told, "; main: connecting, 127.0.0.1: Connection refused\n"));
+	ck_assert_ptr_nonnull(strstr(m.told, "; main: connecting, broker 127.0.0.1:"));
+	ck_assert_ptr_nonnull(strstr(m.told, "Connection refused\n"));
 	ck_assert_int_eq(daemon_stop(&d), 0);
 	manager_close(&m);
 	world_end(&w);
