@@ -180,7 +180,6 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 		(void)printf("consumer \"%s\": database \"%s\": schema and handler are ready\n",
 			c->name, c->database->name);
 	host_close(host);
-	inbox_done(&inbox);
 	db_conn_close(db);
 }
 

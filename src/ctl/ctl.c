@@ -10,7 +10,6 @@
 
 #include "base/fd.h"
 #include "base/nearest.h"
-#include "inbox/sql.h"
 
 void ctl_exit(const struct ctl *ctl, int exit)
 {
@@ -236,40 +235,24 @@ struct db_result *ctl_query(
 {
 	struct err err;
 	struct db_result *res = NULL;
-	AUTO(free) char *text = inbox_sql_text(sql, db_conn_schema(ctl_db(ctl)));
+	const char *text = db_sql(ctl_db(ctl), sql);
 	if (db_exec(ctl->db, text, n, args, binary, &res, &err) != RC_OK)
 		ctl_fail_err(ctl, &err);
 	return res;
 }
 
-static enum rc change(struct db_conn *db, const char *sql, size_t n, const struct db_value *args,
-	struct db_result **ret, struct err *err)
-{
-	AUTO(result) struct db_result *end = NULL, *res = NULL;
-	if (db_exec(db, "BEGIN READ WRITE", 0, NULL, false, NULL, err) != RC_OK ||
-		db_exec(db, sql, n, args, false, &res, err) != RC_OK ||
-		db_exec(db, "COMMIT", 0, NULL, false, &end, err) != RC_OK)
-		return err->rc;
-	/* A session that ends takes an open transaction with it. */
-	if (strcmp(db_result_tag(end), "COMMIT") != 0)
-		return err_set(err, RC_RETRY, "the database rolled the change back");
-	*ret = res;
-	res = NULL;
-	return RC_OK;
-}
-
 enum rc ctl_change(struct ctl *ctl, const char *sql, size_t n, const struct db_value *args,
 	struct db_result **ret, struct err *err)
 {
-	struct err ignored;
-	AUTO(free) char *text = inbox_sql_text(sql, db_conn_schema(ctl_db(ctl)));
+	const char *text = db_sql(ctl_db(ctl), sql);
 	/* A daemon may have locked some of the rows and wait for others: then there is a deadlock,
 	 * and the change is tried again. */
 	for (int i = 0; i < MOST_ATTEMPTS; i++) {
-		if (change(ctl->db, text, n, args, ret, err) == RC_OK)
+		db_queue_begin(ctl->db); /* rolls back what has failed before */
+		db_queue(ctl->db, text, n, args, false, ret);
+		db_queue(ctl->db, "COMMIT", 0, NULL, false, NULL); /* skipped after an error */
+		if (db_run(ctl->db, err) == RC_OK)
 			return RC_OK;
-		if (db_tx_state(ctl->db) != DB_TX_LOST)
-			(void)!db_exec(ctl->db, "ROLLBACK", 0, NULL, false, NULL, &ignored);
 		if (!db_error_is_serialization(err->sqlstate))
 			break;
 	}

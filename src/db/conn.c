@@ -199,30 +199,31 @@ static void receive_notice(void *arg, const PGresult *res)
 }
 
 /* Until the transaction ends. */
-static enum rc queue_limit(struct db_conn *c, uint32_t statement_ms, struct err *err)
+static void queue_limit(struct db_conn *c, uint32_t statement_ms)
 {
 	char sql[200];
 	(void)snprintf(sql, sizeof sql,
 		"SELECT pg_catalog.set_config('statement_timeout', '%u', true), "
 		"pg_catalog.set_config('lock_timeout', '%u', true)",
 		statement_ms, statement_ms / 2);
-	return db_queue_as(c, AWAIT_PREAMBLE, sql, err);
+	db_queue_as(c, AWAIT_QUERY, sql);
 }
 
-enum rc db_queue_handler_limits(struct db_conn *c, uint32_t statement_ms, struct err *err)
+void db_queue_handler_limits(struct db_conn *c, uint32_t statement_ms)
 {
 	static const char restore[] =
 		"SELECT pg_catalog.set_config(name, "
 		"pg_catalog.current_setting('inboxd.' OPERATOR(pg_catalog.||) name), true) "
 		"FROM pg_catalog.unnest(ARRAY['statement_timeout', 'lock_timeout', 'role']) name";
-	if (c->keeps_state)
-		return c->has_changed_limits ? db_queue_as(c, AWAIT_PREAMBLE, restore, err) : RC_OK;
-	return statement_ms != c->limits.statement_ms ? queue_limit(c, statement_ms, err) : RC_OK;
+	if (c->keeps_state && c->has_changed_limits)
+		db_queue_as(c, AWAIT_QUERY, restore);
+	else if (!c->keeps_state && statement_ms != c->limits.statement_ms)
+		queue_limit(c, statement_ms);
 }
 
 /* ---- what handlers leave behind ------------------------------------------------------------- */
 
-static enum rc queue_undo(struct db_conn *c, enum db_awaited kind, struct err *err)
+static void queue_undo(struct db_conn *c, enum db_awaited kind)
 {
 	/* What was prepared by the protocol is ours. */
 	static const char deallocate[] =
@@ -234,24 +235,22 @@ static enum rc queue_undo(struct db_conn *c, enum db_awaited kind, struct err *e
 		"DISCARD TEMP", "DISCARD SEQUENCES", "CLOSE ALL", "UNLISTEN *", deallocate};
 	size_t n = sizeof undo / sizeof undo[0] - (c->leaves_names ? 0 : 3);
 	for (size_t i = 0; i < n; i++)
-		if (db_queue_as(c, kind, undo[i], err) != RC_OK)
-			return err->rc;
-	return RC_OK;
+		db_queue_as(c, kind, undo[i]);
 }
 
-enum rc db_queue_clean(struct db_conn *c, uint32_t statement_ms, struct err *err)
+void db_queue_clean(struct db_conn *c, uint32_t statement_ms)
 {
 	if (c->keeps_state)
-		return RC_OK;
-	if (queue_undo(c, AWAIT_QUERY, err) != RC_OK ||
-		(!c->keep_statements && db_queue_as(c, AWAIT_PREAMBLE, c->settings, err) != RC_OK))
-		return err->rc;
-	return db_queue_handler_limits(c, statement_ms, err);
+		return;
+	queue_undo(c, AWAIT_QUERY);
+	if (!c->keep_statements)
+		db_queue_as(c, AWAIT_QUERY, c->settings);
+	db_queue_handler_limits(c, statement_ms);
 }
 
 /* Outside a transaction.  Session locks are released only here: they may protect what the
  * transaction has not committed yet. */
-static enum rc queue_clean_session(struct db_conn *c, struct err *err)
+static void queue_clean_session(struct db_conn *c)
 {
 	static const char end[] =
 		"SELECT pg_catalog.pg_advisory_unlock_all(), "
@@ -259,9 +258,9 @@ static enum rc queue_clean_session(struct db_conn *c, struct err *err)
 		"EXISTS (SELECT FROM pg_catalog.pg_cursors WHERE is_holdable) OR "
 		"EXISTS (SELECT FROM pg_catalog.pg_listening_channels())";
 	if (!db_is_used(c))
-		return RC_OK;
-	return queue_undo(c, AWAIT_CLEAN, err) == RC_OK ? db_queue_as(c, AWAIT_CLEAN, end, err)
-							: err->rc;
+		return;
+	queue_undo(c, AWAIT_CLEAN);
+	db_queue_as(c, AWAIT_CLEAN, end);
 }
 
 void db_note_clean(struct db_conn *c, const PGresult *res)
@@ -292,52 +291,47 @@ void db_conn_end_trial(struct db_conn *c)
 
 /* A program that keeps the session's state may have set limits or a role that our own statements
  * cannot work with. */
-static enum rc queue_ours(struct db_conn *c, struct err *err)
+static void queue_ours(struct db_conn *c)
 {
 	static const char save[] =
 		"SELECT pg_catalog.set_config('inboxd.' OPERATOR(pg_catalog.||) name, "
 		"pg_catalog.current_setting(name), true) "
 		"FROM pg_catalog.unnest(ARRAY['role', 'statement_timeout', 'lock_timeout']) name";
-	if (db_queue_as(c, AWAIT_PREAMBLE, save, err) != RC_OK ||
-		queue_limit(c, c->limits.statement_ms, err) != RC_OK)
-		return err->rc;
-	return db_queue_as(c, AWAIT_PREAMBLE, "SET LOCAL role TO DEFAULT", err);
+	db_queue_as(c, AWAIT_QUERY, save);
+	queue_limit(c, c->limits.statement_ms);
+	db_queue_as(c, AWAIT_QUERY, "SET LOCAL role TO DEFAULT");
 }
 
-static enum rc queue_rollback(struct db_conn *c, enum db_awaited kind, struct err *err)
+static void queue_rollback(struct db_conn *c)
 {
 	c->is_inside = false;
-	return db_queue_as(
-		c, kind, c->trial != NULL ? "ROLLBACK TO inboxd_trial" : "ROLLBACK", err);
+	db_queue_as(c, AWAIT_QUERY, c->trial != NULL ? "ROLLBACK TO inboxd_trial" : "ROLLBACK");
 }
 
-enum rc db_queue_begin(struct db_conn *c, struct err *err)
+void db_queue_begin(struct db_conn *c)
 {
-	static const char begin[] = "BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE";
 	uint64_t now_ms = clock_ms();
 	PGTransactionStatusType status = PQtransactionStatus(c->pg);
 	bool is_held = c->trial != NULL && status == PQTRANS_INTRANS;
-	enum rc rc = RC_OK;
 	if (c->is_inside && (status == PQTRANS_INTRANS || status == PQTRANS_INERROR))
-		rc = queue_rollback(c, AWAIT_PREAMBLE, err);
+		queue_rollback(c);
 	c->transaction++;
 	c->is_inside = true;
-	if (rc == RC_OK && !is_held)
-		rc = db_queue_as(c, AWAIT_PREAMBLE, begin, err);
-	if (rc == RC_OK && c->trial != NULL)
-		rc = db_queue_as(c, AWAIT_PREAMBLE, "SAVEPOINT inboxd_trial", err);
+	if (!is_held)
+		db_queue_as(c, AWAIT_QUERY, "BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE");
+	if (c->trial != NULL)
+		db_queue_as(c, AWAIT_QUERY, "SAVEPOINT inboxd_trial");
 	/* A plan fits the size that the tables had when it was made.  One that was made for an
 	 * empty table reads the whole table when it has grown, until somebody runs ANALYZE. */
-	if (rc == RC_OK && now_ms - c->planned_ms >= PLAN_MS) {
+	if (now_ms - c->planned_ms >= PLAN_MS) {
 		c->planned_ms = now_ms;
-		rc = db_queue_as(c, AWAIT_PREAMBLE, "DISCARD PLANS", err);
+		db_queue_as(c, AWAIT_QUERY, "DISCARD PLANS");
 	}
 	/* A pooler may give each transaction another session. */
-	if (rc == RC_OK && !c->keep_statements)
-		rc = db_queue_as(c, AWAIT_PREAMBLE, c->settings, err);
-	if (rc == RC_OK && c->has_changed_limits)
-		rc = queue_ours(c, err);
-	return rc;
+	if (!c->keep_statements)
+		db_queue_as(c, AWAIT_QUERY, c->settings);
+	if (c->has_changed_limits)
+		queue_ours(c);
 }
 
 uint64_t db_transaction(const struct db_conn *c)
@@ -345,35 +339,18 @@ uint64_t db_transaction(const struct db_conn *c)
 	return c->transaction;
 }
 
-enum rc db_queue_commit(struct db_conn *c, struct err *err)
+void db_queue_commit(struct db_conn *c)
 {
 	c->is_committing = c->trial == NULL;
 	c->is_inside = false;
-	if (db_queue(c, c->trial != NULL ? c->trial : "COMMIT", 0, NULL, false, err) != RC_OK)
-		return err->rc;
-	return queue_clean_session(c, err);
+	db_queue_as(c, AWAIT_COMMIT, c->trial != NULL ? c->trial : "COMMIT");
+	queue_clean_session(c);
 }
 
-enum rc db_take_commit(struct db_conn *c, struct err *err)
+void db_queue_rollback(struct db_conn *c)
 {
-	AUTO(result) struct db_result *res = NULL;
-	c->is_unsafe = false; /* handlers may have got the same warning before */
-	if (db_next(c, &res, err) != RC_OK)
-		return err->rc;
-	if (strcmp(db_result_tag(res), c->trial != NULL ? "DO" : "COMMIT") != 0)
-		return err_set(err, RC_RETRY, "the server rolled the transaction back");
-	if (c->is_unsafe)
-		return err_set(err, RC_UNKNOWN,
-			"committed with a warning: a standby may not have it (synchronous "
-			"replication)");
-	return RC_OK;
-}
-
-enum rc db_queue_rollback(struct db_conn *c, struct err *err)
-{
-	if (queue_rollback(c, AWAIT_QUERY, err) != RC_OK)
-		return err->rc;
-	return queue_clean_session(c, err);
+	queue_rollback(c);
+	queue_clean_session(c);
 }
 
 static enum rc check_session(const struct config_database *database, PGconn *pg, struct err *err)
@@ -450,17 +427,13 @@ void db_conn_close(struct db_conn *c)
 	forget_statements(c);
 	PQfinish(c->pg);
 	free(c->schema);
+	buf_done(&c->sql);
 	free(c->settings);
 	free(c->pending);
 	free(c);
 }
 
-static enum rc run(struct db_conn *c, const char *sql, struct err *err)
-{
-	return db_exec(c, sql, 0, NULL, false, NULL, err);
-}
-
-enum rc db_refresh_statements(struct db_conn *c, struct err *err)
+void db_refresh_statements(struct db_conn *c)
 {
 	/* A program that uses the session may have prepared others. */
 	static const char deallocate_ours[] =
@@ -468,12 +441,12 @@ enum rc db_refresh_statements(struct db_conn *c, struct err *err)
 		"pg_catalog.pg_prepared_statements "
 		"WHERE name OPERATOR(pg_catalog.~) '^inboxd_[0-9]+$' "
 		"LOOP EXECUTE pg_catalog.format('DEALLOCATE %I', n); END LOOP; END $$";
+	struct err ignored; /* what stays does no harm: no name is used again */
 	if (!c->is_stale || c->pending_n != 0 || PQtransactionStatus(c->pg) != PQTRANS_IDLE)
-		return RC_OK;
+		return;
 	c->is_stale = false;
-	enum rc rc = run(c, deallocate_ours, err);
+	(void)!db_exec(c, deallocate_ours, 0, NULL, false, NULL, &ignored);
 	forget_statements(c);
-	return rc;
 }
 
 enum rc db_conn_reset(struct db_conn *c, struct err *err)
@@ -482,15 +455,14 @@ enum rc db_conn_reset(struct db_conn *c, struct err *err)
 		return RC_OK;
 	/* DISCARD runs in no transaction, and the one of a trial stays open. */
 	if (c->limits.is_for_programs || PQtransactionStatus(c->pg) == PQTRANS_INTRANS) {
-		if (queue_clean_session(c, err) != RC_OK || db_sync(c, err) != RC_OK)
-			return err->rc;
-		return db_sync_end(c, err);
+		queue_clean_session(c);
+		return db_run(c, err);
 	}
-	enum rc rc = run(c, "DISCARD ALL", err);
+	enum rc rc = db_exec(c, "DISCARD ALL", 0, NULL, false, NULL, err);
 	forget_statements(c);
 	/* DISCARD takes a role away that the login has by ALTER ROLE … SET role. */
 	if (rc == RC_OK)
-		rc = run(c, "RESET ROLE", err);
+		rc = db_exec(c, "RESET ROLE", 0, NULL, false, NULL, err);
 	c->is_used = c->is_used && rc != RC_OK;
 	return rc;
 }
@@ -526,6 +498,17 @@ bool db_conn_is_alive(struct db_conn *c, bool is_readable)
 const char *db_conn_schema(const struct db_conn *c)
 {
 	return c->schema;
+}
+
+const char *db_sql(struct db_conn *c, const char *text)
+{
+	buf_clear(&c->sql);
+	for (const char *at; (at = strchr(text, '@')) != NULL; text = at + 1) {
+		buf_add(&c->sql, text, (size_t)(at - text));
+		buf_add_str(&c->sql, c->schema);
+	}
+	buf_add_str(&c->sql, text);
+	return buf_str(&c->sql);
 }
 
 int db_conn_backend(const struct db_conn *c)

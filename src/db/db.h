@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* One PostgreSQL session in pipeline mode: statements are queued, travel together, and their
- * results are taken in order.  The only room that includes libpq-fe.h. */
+ * results are taken in order.  Queueing and sending report nothing: the first error, also the loss
+ * of the session, comes with the results.  The only room that includes libpq-fe.h. */
 #ifndef INBOXD_DB_DB_H
 #define INBOXD_DB_DB_H
 
@@ -11,6 +12,8 @@
 struct db_conn;
 struct db_result;
 struct pg_conn; /* PGconn */
+
+#define DB_PARAMETERS_MAX 1024 /* of one statement */
 
 /* A parameter.  data == NULL is SQL NULL.  Text must be followed by a NUL. */
 struct db_value {
@@ -73,15 +76,13 @@ void db_conn_keep_state(struct db_conn *c);
 void db_conn_changed_limits(struct db_conn *c);
 /* Queues what holds for the handler's statements until the transaction ends: the limit
  * statement_ms, or the role and the limits that a program has set. */
-enum rc db_queue_handler_limits(
-	struct db_conn *c, uint32_t statement_ms, struct err *err) MUST_CHECK;
+void db_queue_handler_limits(struct db_conn *c, uint32_t statement_ms);
 
 /* Queues, between two messages of one transaction, what undoes a handler's settings, role,
  * temporary tables and values of sequences.  Functions may change them unseen, so it is always
  * done.  Prepared statements, cursors and LISTEN are undone once a session has had some.
- * statement_ms: the limit from here on.  The caller takes the results of the db_queued statements.
- */
-enum rc db_queue_clean(struct db_conn *c, uint32_t statement_ms, struct err *err) MUST_CHECK;
+ * statement_ms: the limit from here on. */
+void db_queue_clean(struct db_conn *c, uint32_t statement_ms);
 /* Whether a handler used the session since it was last cleaned; db_conn_reset is due then. */
 bool db_is_used(const struct db_conn *c);
 
@@ -90,33 +91,32 @@ int db_conn_fd(const struct db_conn *c);
 bool db_conn_is_alive(struct db_conn *c, bool is_readable);
 /* The schema, quoted as an identifier, for statement texts. */
 const char *db_conn_schema(const struct db_conn *c);
+/* A statement's text with that schema in place of each @; valid until the next call. */
+const char *db_sql(struct db_conn *c, const char *text);
 /* The server's process; 0 behind a pooler, where each transaction may have another one. */
 int db_conn_backend(const struct db_conn *c);
 
 /* Queues one statement; nothing waits.  The server parses each text once per session (unless
- * prepared_statements is off).  `sql` need not outlive the call.  db_next takes the result, or
- * db_sync_end drops it. */
-enum rc db_queue(struct db_conn *c, const char *sql, size_t n, const struct db_value *args,
-	bool binary_result, struct err *err) MUST_CHECK;
+ * prepared_statements is off).  `sql` need not outlive the call.  If the statement succeeds, *ret
+ * gets its result when that is taken, also if a later one fails; ret may be NULL. */
+void db_queue(struct db_conn *c, const char *sql, size_t n, const struct db_value *args,
+	bool binary_result, struct db_result **ret);
 /* The same for a statement of a handler, whose tables may change at any time.  The server decides
  * the types of parameters when it parses, so it parses anew in each transaction, whose locks keep
  * the tables as they are.  has_types: the text names all types and returns no rows, so that it need
- * not. */
+ * not.  RC_UNAVAILABLE: the session is lost already. */
 enum rc db_queue_handlers(struct db_conn *c, const char *sql, bool has_types, size_t n,
 	const struct db_value *args, struct err *err) MUST_CHECK;
 
 /* Queues BEGIN, whatever the defaults of the role are; a transaction that is still open is rolled
- * back first. It has no result of its own: if it fails, the next statement fails with its error. */
-enum rc db_queue_begin(struct db_conn *c, struct err *err) MUST_CHECK;
+ * back first. */
+void db_queue_begin(struct db_conn *c);
 /* The number of the last transaction that was begun. */
 uint64_t db_transaction(const struct db_conn *c);
 /* Queues COMMIT, and behind it what removes a handler's traces from the session. */
-enum rc db_queue_commit(struct db_conn *c, struct err *err) MUST_CHECK;
-/* Takes the result of COMMIT.  RC_RETRY: the server rolled back.  RC_UNKNOWN: it committed, but did
- * not wait for its synchronous standbys. */
-enum rc db_take_commit(struct db_conn *c, struct err *err) MUST_CHECK;
-/* Queues ROLLBACK, with the same behind it.  One result. */
-enum rc db_queue_rollback(struct db_conn *c, struct err *err) MUST_CHECK;
+void db_queue_commit(struct db_conn *c);
+/* Queues ROLLBACK, with the same behind it. */
+void db_queue_rollback(struct db_conn *c);
 
 /* For trials: from now on nothing is committed.  Each transaction sees what those before it have
  * done, and everything is rolled back when the session ends. */
@@ -126,7 +126,7 @@ void db_conn_end_trial(struct db_conn *c);
 
 /* Sends what is queued, with a Sync behind it: after an error the server skips everything up to
  * there. */
-enum rc db_sync(struct db_conn *c, struct err *err) MUST_CHECK;
+void db_sync(struct db_conn *c);
 
 /* Takes the result of the oldest queued statement; ret may be NULL.  If it failed: the class of the
  * error, with SQLSTATE and message in err.  If the server skipped it after an earlier error:
@@ -134,12 +134,13 @@ enum rc db_sync(struct db_conn *c, struct err *err) MUST_CHECK;
 enum rc db_next(struct db_conn *c, struct db_result **ret, struct err *err) MUST_CHECK;
 
 /* Takes all results up to and including the Sync; returns the first error among those not taken.
- * RC_OK leaves the session ready for more. */
+ * After db_queue_commit, RC_OK means committed, whatever happened behind COMMIT.  RC_UNKNOWN: its
+ * answer is lost, or the server did not wait for its synchronous standbys.  After RC_UNAVAILABLE
+ * for a statement before it, a lost session may have committed, too. */
 enum rc db_sync_end(struct db_conn *c, struct err *err) MUST_CHECK;
 
-/* db_sync, db_next, db_sync_end in one: one round trip, and the result of the first queued
- * statement.  ret may be NULL. */
-enum rc db_run(struct db_conn *c, struct db_result **ret, struct err *err) MUST_CHECK;
+/* db_sync and db_sync_end: one round trip. */
+enum rc db_run(struct db_conn *c, struct err *err) MUST_CHECK;
 
 /* db_queue and db_run. */
 enum rc db_exec(struct db_conn *c, const char *sql, size_t n, const struct db_value *args,
@@ -155,6 +156,9 @@ uint64_t db_result_affected(const struct db_result *r);
 const char *db_result_tag(const struct db_result *r); /* command tag, "COMMIT" */
 struct bytes db_result_value(const struct db_result *r, size_t row, size_t column);
 int64_t db_result_int(const struct db_result *r, size_t row, size_t column); /* binary int2, 4, 8 */
+
+/* libpq puts a NUL behind each value.  NULL for an SQL NULL. */
+#define db_result_text(r, row, column) ((const char *)db_result_value(r, row, column).data)
 
 static inline void auto_result(struct db_result **r)
 {

@@ -8,7 +8,7 @@
 #include <stdio.h>
 
 /* Beyond so many texts a handler is making them up; further ones are parsed each time. */
-enum { MOST_STATEMENTS = 256, MOST_PARAMETERS = 1024 };
+enum { MOST_STATEMENTS = 256 };
 /* Nobody reads answers while statements are queued: so much may pile up on our side. */
 enum { MOST_UNSENT = 1 << 20 };
 
@@ -22,24 +22,21 @@ static PGresult *pg_result(const struct db_result *r)
 	return cast.to;
 }
 
-static void await(struct db_conn *c, enum db_awaited kind, struct db_statement *statement)
+/* sent: what libpq returned when it was given the request. */
+static void await(struct db_conn *c, int sent, struct db_pending p)
 {
+	c->is_lost = c->is_lost || sent != 1;
 	if (c->pending_n == c->pending_cap) {
 		c->pending_cap = c->pending_cap != 0 ? 2 * c->pending_cap : 64;
 		c->pending = xrealloc(c->pending, c->pending_cap * sizeof *c->pending);
 	}
-	c->pending[c->pending_n++] = (struct db_pending){.kind = kind, .statement = statement};
-	c->queries_pending += kind == AWAIT_QUERY;
-}
-
-static enum db_awaited oldest(const struct db_conn *c)
-{
-	assert(c->pending_taken < c->pending_n);
-	return c->pending[c->pending_taken].kind;
+	c->pending[c->pending_n++] = p;
+	c->queries_pending += p.kind == AWAIT_QUERY;
 }
 
 static struct db_pending pop(struct db_conn *c)
 {
+	assert(c->pending_taken < c->pending_n);
 	struct db_pending p = c->pending[c->pending_taken++];
 	if (c->pending_taken == c->pending_n)
 		c->pending_taken = c->pending_n = 0;
@@ -70,98 +67,89 @@ static struct db_statement *know_statement(struct db_conn *c, const char *sql)
 }
 
 /* Sends it to be parsed under its name, in the place of what may have that name. */
-static enum rc parse(struct db_conn *c, struct db_statement *s, struct err *err)
+static void parse(struct db_conn *c, struct db_statement *s)
 {
 	char deallocate[32];
 	(void)snprintf(deallocate, sizeof deallocate, "DEALLOCATE %s", s->name);
-	if (s->is_there) {
-		if (PQsendQueryParams(c->pg, deallocate, 0, NULL, NULL, NULL, NULL, 0) != 1)
-			return db_lost(c, err);
-		await(c, AWAIT_DEALLOCATE, s);
-	}
-	if (PQsendPrepare(c->pg, s->name, s->text, 0, NULL) != 1)
-		return db_lost(c, err);
-	await(c, AWAIT_PREPARE, s);
+	if (s->is_there)
+		await(c, PQsendQueryParams(c->pg, deallocate, 0, NULL, NULL, NULL, NULL, 0),
+			(struct db_pending){AWAIT_DEALLOCATE, s});
+	await(c, PQsendPrepare(c->pg, s->name, s->text, 0, NULL),
+		(struct db_pending){AWAIT_PREPARE, s});
 	s->parsed_in = c->transaction;
-	return RC_OK;
 }
 
-/* s == NULL: the server parses the text for this time only. */
-static enum rc send(struct db_conn *c, enum db_awaited kind, const struct db_statement *s,
-	const char *sql, size_t n, const struct db_value *args, bool binary_result, struct err *err)
+/* The name under which the server has the statement; NULL: it parses the text for this time only.
+ * is_volatile: the statement is parsed anew in each transaction. */
+static const char *prepare(struct db_conn *c, const char *sql, bool is_volatile)
 {
-	const char *values[MOST_PARAMETERS];
-	int lengths[MOST_PARAMETERS];
-	int formats[MOST_PARAMETERS];
+	db_refresh_statements(c);
+	struct db_statement *s = c->keep_statements && !c->is_lost ? know_statement(c, sql) : NULL;
+	if (s == NULL)
+		return NULL;
+	/* A name costs the server more than it saves, until the text is used again. */
+	if (is_volatile && s->used_in != c->transaction) {
+		s->used_in = c->transaction;
+		return NULL;
+	}
+	if (s->parsed_in == 0 || (is_volatile && s->parsed_in != c->transaction))
+		parse(c, s);
+	return s->name;
+}
 
+/* Nothing follows a statement that could not be sent, so no COMMIT is executed without it. */
+static void queue(struct db_conn *c, struct db_pending p, const char *sql, bool is_volatile,
+	size_t n, const struct db_value *args, bool binary_result)
+{
+	const char *values[DB_PARAMETERS_MAX];
+	int lengths[DB_PARAMETERS_MAX];
+	int formats[DB_PARAMETERS_MAX];
+	const char *name = prepare(c, sql, is_volatile);
+
+	assert(n <= DB_PARAMETERS_MAX);
+	if (c->is_lost)
+		return;
 	for (size_t i = 0; i < n; i++) {
 		values[i] = args[i].data;
 		lengths[i] = (int)args[i].size;
 		formats[i] = args[i].binary;
-	}
-	int sent = s != NULL ? PQsendQueryPrepared(c->pg, s->name, (int)n, values, lengths, formats,
-				       binary_result)
-			     : PQsendQueryParams(c->pg, sql, (int)n, NULL, values, lengths, formats,
-				       binary_result);
-	if (sent != 1)
-		return db_lost(c, err);
-	await(c, kind, NULL);
-	for (size_t i = 0; i < n; i++)
 		c->unsent += args[i].size;
-	if (c->unsent < MOST_UNSENT)
-		return RC_OK;
-	c->unsent = 0;
-	return db_wait_sent(c) ? RC_OK : db_lost(c, err);
-}
-
-/* is_volatile: the statement is parsed anew in each transaction. */
-static enum rc queue(struct db_conn *c, enum db_awaited kind, const char *sql, bool is_volatile,
-	size_t n, const struct db_value *args, bool binary_result, struct err *err)
-{
-	if (n > MOST_PARAMETERS)
-		return err_set(err, RC_REJECT, "more than %d parameters", MOST_PARAMETERS);
-	if (c->is_lost)
-		return db_lost(c, err);
-	if (db_refresh_statements(c, err) != RC_OK)
-		return err->rc;
-	struct db_statement *s = c->keep_statements ? know_statement(c, sql) : NULL;
-	/* A name costs the server more than it saves, until the text is used again. */
-	if (s != NULL && is_volatile && s->used_in != c->transaction) {
-		s->used_in = c->transaction;
-		s = NULL;
 	}
-	bool is_parsed =
-		s == NULL || s->parsed_in == c->transaction || (s->parsed_in != 0 && !is_volatile);
-	if (!is_parsed && parse(c, s, err) != RC_OK)
-		return err->rc;
-	return send(c, kind, s, sql, n, args, binary_result, err);
+	int sent = name != NULL
+		? PQsendQueryPrepared(c->pg, name, (int)n, values, lengths, formats, binary_result)
+		: PQsendQueryParams(
+			  c->pg, sql, (int)n, NULL, values, lengths, formats, binary_result);
+	await(c, sent, p);
+	if (c->unsent >= MOST_UNSENT) {
+		c->unsent = 0;
+		c->is_lost = c->is_lost || !db_wait_sent(c);
+	}
 }
 
-enum rc db_queue_as(struct db_conn *c, enum db_awaited kind, const char *sql, struct err *err)
+void db_queue_as(struct db_conn *c, enum db_awaited kind, const char *sql)
 {
-	return queue(c, kind, sql, false, 0, NULL, false, err);
+	queue(c, (struct db_pending){kind}, sql, false, 0, NULL, false);
 }
 
-enum rc db_queue(struct db_conn *c, const char *sql, size_t n, const struct db_value *args,
-	bool binary_result, struct err *err)
+void db_queue(struct db_conn *c, const char *sql, size_t n, const struct db_value *args,
+	bool binary_result, struct db_result **ret)
 {
-	return queue(c, AWAIT_QUERY, sql, false, n, args, binary_result, err);
+	queue(c, (struct db_pending){AWAIT_QUERY, .ret = ret}, sql, false, n, args, binary_result);
 }
 
 enum rc db_queue_handlers(struct db_conn *c, const char *sql, bool has_types, size_t n,
 	const struct db_value *args, struct err *err)
 {
 	c->is_used = true;
-	return queue(c, AWAIT_QUERY, sql, !has_types, n, args, false, err);
+	queue(c, (struct db_pending){AWAIT_QUERY}, sql, !has_types, n, args, false);
+	return c->is_lost ? db_lost(c, err) : RC_OK;
 }
 
-enum rc db_sync(struct db_conn *c, struct err *err)
+void db_sync(struct db_conn *c)
 {
-	if (c->is_lost || PQpipelineSync(c->pg) != 1)
-		return db_lost(c, err);
-	await(c, AWAIT_SYNC, NULL);
+	if (!c->is_lost)
+		await(c, PQpipelineSync(c->pg), (struct db_pending){AWAIT_SYNC});
 	c->unsent = 0;
-	return RC_OK;
 }
 
 /* One statement's result; in pipeline mode a NULL ends it. */
@@ -185,6 +173,7 @@ static enum rc judge(struct db_conn *c, const PGresult *res, struct err *err)
 	case PGRES_COMMAND_OK:
 	case PGRES_TUPLES_OK:
 	case PGRES_EMPTY_QUERY:
+	case PGRES_PIPELINE_SYNC:
 		return RC_OK;
 	case PGRES_PIPELINE_ABORTED:
 		return err_set(err, RC_RETRY, "skipped after an earlier error");
@@ -198,105 +187,105 @@ static enum rc judge(struct db_conn *c, const PGresult *res, struct err *err)
 	}
 }
 
-/* Takes the oldest result.  *rc and err keep the first failure: what was skipped behind it says
- * nothing. */
-static PGresult *take(struct db_conn *c, enum rc *rc, struct err *err)
+static enum rc judge_commit(struct db_conn *c, PGresult *res, struct err *err)
 {
-	const struct db_pending p = pop(c);
-	struct err ignored;
-	assert(p.kind != AWAIT_SYNC);
+	if (judge(c, res, err) != RC_OK)
+		return err->rc == RC_UNAVAILABLE ? (err->rc = RC_UNKNOWN) : err->rc;
+	if (strcmp(PQcmdStatus(res), c->trial != NULL ? "DO" : "COMMIT") != 0)
+		return err_set(err, RC_RETRY, "the server rolled the transaction back");
+	if (c->is_unsafe)
+		return err_set(err, RC_UNKNOWN,
+			"committed with a warning: a standby may not have it (synchronous "
+			"replication)");
+	return RC_OK;
+}
+
+/* Takes the oldest result, which is that of p. */
+static enum rc take(struct db_conn *c, struct db_pending p, struct err *err)
+{
+	c->is_unsafe = false; /* handlers may have got the same warning before COMMIT */
 	PGresult *res = fetch(c);
 	const char *state = PQresultErrorField(res, PG_DIAG_SQLSTATE);
-	enum rc own = judge(c, res, *rc == RC_OK ? err : &ignored);
+	enum rc rc = p.kind == AWAIT_COMMIT ? judge_commit(c, res, err) : judge(c, res, err);
 	/* "cached plan must not change result type", "prepared statement does not exist" */
 	if (state != NULL && (strcmp(state, "0A000") == 0 || strcmp(state, "26000") == 0))
 		c->is_stale = c->keep_statements;
-	if (p.statement != NULL && own == RC_OK)
+	if (p.statement != NULL && rc == RC_OK)
 		p.statement->is_there = p.kind == AWAIT_PREPARE;
 	else if (p.statement != NULL)
 		p.statement->parsed_in = 0;
 	if (p.kind == AWAIT_CLEAN && !c->is_lost) {
 		/* The transaction before it ended well.  The session still counts as used. */
-		own = RC_OK;
+		rc = RC_OK;
 		db_note_clean(c, res);
 	}
-	if (*rc == RC_OK)
-		*rc = own;
-	return res;
-}
-
-enum rc db_next(struct db_conn *c, struct db_result **ret, struct err *err)
-{
-	enum rc rc = RC_OK;
-	PGresult *res = NULL;
-	bool is_query;
-	if (ret != NULL)
-		*ret = NULL;
-	if (c->is_lost)
-		return db_lost(c, err);
-	do {
-		PQclear(res);
-		is_query = oldest(c) == AWAIT_QUERY;
-		res = take(c, &rc, err);
-	} while (!is_query && !c->is_lost);
-	if (rc == RC_OK && ret != NULL)
-		*ret = (struct db_result *)res;
+	if ((p.kind == AWAIT_SYNC) != (PQresultStatus(res) == PGRES_PIPELINE_SYNC) && !c->is_lost)
+		rc = db_lost(c, err);
+	if (rc == RC_OK && p.ret != NULL)
+		*p.ret = (struct db_result *)res;
 	else
 		PQclear(res);
 	return rc;
 }
 
-enum rc db_sync_end(struct db_conn *c, struct err *err)
+/* Takes results up to and including the next of the kind `last`, which goes to *ret.  The first
+ * failure decides, because what was skipped behind it says nothing; or else COMMIT does. */
+static enum rc take_until(
+	struct db_conn *c, enum db_awaited last, struct db_result **ret, struct err *err)
 {
-	enum rc rc = RC_OK;
 	struct err ignored;
-	while (!c->is_lost && oldest(c) != AWAIT_SYNC)
-		PQclear(take(c, &rc, err));
-	if (c->is_lost)
-		return rc != RC_OK ? rc : db_lost(c, err);
-	(void)pop(c);
-	PGresult *res = db_answer(c);
-	c->is_committing = false;
-	bool is_sync = PQresultStatus(res) == PGRES_PIPELINE_SYNC;
-	PQclear(res);
-	return is_sync ? rc : db_lost(c, rc == RC_OK ? err : &ignored);
+	enum rc rc = RC_OK;
+	bool is_decided = false;
+	while (!c->is_lost) {
+		struct db_pending p = pop(c);
+		if (p.kind == last && ret != NULL)
+			p.ret = ret;
+		if (is_decided)
+			(void)take(c, p, &ignored);
+		else
+			rc = take(c, p, err);
+		if (p.kind == last)
+			return rc;
+		is_decided = is_decided || rc != RC_OK || p.kind == AWAIT_COMMIT;
+	}
+	return is_decided ? rc : db_lost(c, err);
 }
 
-enum rc db_run(struct db_conn *c, struct db_result **ret, struct err *err)
+enum rc db_next(struct db_conn *c, struct db_result **ret, struct err *err)
 {
-	struct db_result *result = NULL;
-	struct err later;
-	if (db_sync(c, err) != RC_OK)
-		return err->rc;
-	enum rc rc = db_next(c, ret != NULL ? &result : NULL, err);
-	enum rc end = db_sync_end(c, rc == RC_OK ? err : &later);
-	if (rc == RC_OK)
-		rc = end;
-	if (rc != RC_OK)
-		db_result_free(result);
-	else if (ret != NULL)
-		*ret = result;
+	return take_until(c, AWAIT_QUERY, ret, err);
+}
+
+enum rc db_sync_end(struct db_conn *c, struct err *err)
+{
+	enum rc rc = take_until(c, AWAIT_SYNC, NULL, err);
+	c->is_committing = false;
 	return rc;
+}
+
+enum rc db_run(struct db_conn *c, struct err *err)
+{
+	db_sync(c);
+	return db_sync_end(c, err);
 }
 
 enum rc db_exec(struct db_conn *c, const char *sql, size_t n, const struct db_value *args,
 	bool binary_result, struct db_result **ret, struct err *err)
 {
-	return db_queue(c, sql, n, args, binary_result, err) == RC_OK ? db_run(c, ret, err)
-								      : err->rc;
+	db_queue(c, sql, n, args, binary_result, ret);
+	return db_run(c, err);
 }
 
 enum rc db_prepare(struct db_conn *c, const char *sql, uint32_t *ret_types, size_t max,
 	size_t *ret_parameters, struct err *err)
 {
 	AUTO(result) struct db_result *described = NULL;
-	assert(c->pending_n == 0);
-	if (c->is_lost || PQsendPrepare(c->pg, "", sql, 0, NULL) != 1 ||
-		PQsendDescribePrepared(c->pg, "") != 1)
+	if (c->is_lost)
 		return db_lost(c, err);
-	await(c, AWAIT_PREAMBLE, NULL);
-	await(c, AWAIT_QUERY, NULL);
-	if (db_run(c, &described, err) != RC_OK)
+	await(c, PQsendPrepare(c->pg, "", sql, 0, NULL), (struct db_pending){AWAIT_PREPARE});
+	await(c, PQsendDescribePrepared(c->pg, ""),
+		(struct db_pending){AWAIT_QUERY, .ret = &described});
+	if (db_run(c, err) != RC_OK)
 		return err->rc;
 	const PGresult *res = pg_result(described);
 	*ret_parameters = (size_t)PQnparams(res);

@@ -34,7 +34,7 @@ static void drain(struct db_conn *c)
 
 struct pg_conn *db_raw_begin(struct db_conn *c)
 {
-	assert(c->pending_n == 0);
+	assert(c->pending_n == 0 || c->is_lost);
 	if (c->is_lost || PQexitPipelineMode(c->pg) != 1)
 		return NULL;
 	c->is_used = true;

@@ -12,10 +12,9 @@
 enum db_awaited {
 	AWAIT_PREPARE,
 	AWAIT_DEALLOCATE,
-	AWAIT_PREAMBLE, /* such as BEGIN: nobody takes its result, and its failure is that of the
-			   next query */
-	AWAIT_QUERY,    /* db_next takes its result */
-	AWAIT_CLEAN,    /* behind a transaction, whose outcome does not depend on it */
+	AWAIT_QUERY,
+	AWAIT_COMMIT,
+	AWAIT_CLEAN, /* behind a transaction, whose outcome does not depend on it */
 	AWAIT_SYNC,
 };
 
@@ -32,11 +31,13 @@ struct db_statement {
 struct db_pending {
 	enum db_awaited kind;
 	struct db_statement *statement; /* AWAIT_PREPARE, AWAIT_DEALLOCATE */
+	struct db_result **ret;         /* where the result goes; NULL: it is dropped */
 };
 
 struct db_conn {
 	PGconn *pg;
 	char *schema;
+	struct buf sql; /* see db_sql */
 	struct db_limits limits;
 	bool keep_statements;
 	char *settings; /* behind a pooler: the statement that gives them to a transaction */
@@ -80,8 +81,7 @@ PGresult *db_answer(struct db_conn *c);
 bool db_wait_sent(struct db_conn *c);
 
 /* Queues a statement of any kind that has no parameters. */
-enum rc db_queue_as(
-	struct db_conn *c, enum db_awaited kind, const char *sql, struct err *err) MUST_CHECK;
+void db_queue_as(struct db_conn *c, enum db_awaited kind, const char *sql);
 /* Gets the result of each AWAIT_CLEAN statement. */
 void db_note_clean(struct db_conn *c, const PGresult *res);
 
@@ -93,6 +93,6 @@ enum rc db_lost(struct db_conn *c, struct err *err);
 
 /* Between transactions, after a statement was found stale: lets go of all that the server has
  * parsed. */
-enum rc db_refresh_statements(struct db_conn *c, struct err *err) MUST_CHECK;
+void db_refresh_statements(struct db_conn *c);
 
 #endif

@@ -520,7 +520,7 @@ enum rc host_handle(
 	}
 	/* Deferred triggers of all messages run at COMMIT, without the settings of the last one. */
 	if (rc == RC_OK && h->is_shared)
-		rc = host_db_clean(h, err);
+		host_db_clean(h);
 	*ret_failed = h->failed;
 	return rc;
 }

@@ -140,7 +140,7 @@ bool host_take_queued(struct host *h);
 
 /* Queues the statements that undo the settings of one message before the next one, or COMMIT with
  * its triggers. */
-enum rc host_db_clean(struct host *h, struct err *err) MUST_CHECK;
+void host_db_clean(struct host *h);
 
 void host_forget_rows(struct host *h);
 

@@ -11,8 +11,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { MOST_PARAMETERS = 1024 };
-
 /* ---- failures ------------------------------------------------------------------------ */
 
 static void note_failure(struct host *h, size_t index, struct err *err, bool is_final)
@@ -124,8 +122,7 @@ static int32_t settle_now(struct inboxd_call *call, bool is_exec, struct db_resu
 	struct err err, ignored;
 	if (host_queued(h) == 0 && !is_exec)
 		return INBOXD_DONE;
-	if (db_sync(h->db, &err) != RC_OK)
-		return fail(call, &err);
+	db_sync(h->db);
 	bool is_good = host_take_queued(h);
 	enum rc rc = is_good && is_exec ? take_result(h, ret, &err) : RC_OK;
 	if (db_sync_end(h->db, rc == RC_OK ? &err : &ignored) == RC_UNAVAILABLE)
@@ -135,11 +132,10 @@ static int32_t settle_now(struct inboxd_call *call, bool is_exec, struct db_resu
 	return is_good ? INBOXD_DONE : outcome_of(h->failure.err.rc);
 }
 
-enum rc host_db_clean(struct host *h, struct err *err)
+void host_db_clean(struct host *h)
 {
-	enum rc rc = db_queue_clean(h->db, h->consumer->handler_timeout_ms, err);
+	db_queue_clean(h->db, h->consumer->handler_timeout_ms);
 	note_owner(h, h->n_calls);
-	return rc;
 }
 
 /* In open and idle there is no transaction. */
@@ -149,19 +145,14 @@ static bool is_outside(const struct host *h)
 }
 
 /* Undoes the settings of the message before, if another one uses the session now. */
-static bool change_user(struct inboxd_call *call)
+static void change_user(struct inboxd_call *call)
 {
 	struct host *h = call->host;
-	struct err err;
-	bool is_other = h->last_user != SIZE_MAX && h->last_user != call->index;
-	if (is_outside(h))
-		return true;
+	if (h->last_user != SIZE_MAX && h->last_user != call->index) {
+		h->is_shared = true;
+		host_db_clean(h);
+	}
 	h->last_user = call->index;
-	h->is_shared = h->is_shared || is_other;
-	if (!is_other || host_db_clean(h, &err) == RC_OK)
-		return true;
-	(void)fail(call, &err);
-	return false;
 }
 
 /* ---- the raw connection -------------------------------------------------------------- */
@@ -201,7 +192,8 @@ struct pg_conn *lend_conn(struct inboxd_call *call)
 	}
 	if (h->raw != NULL || h->has_left_transaction)
 		return h->raw;
-	if (!change_user(call) || settle_now(call, false, NULL) != INBOXD_DONE)
+	change_user(call);
+	if (settle_now(call, false, NULL) != INBOXD_DONE)
 		return NULL;
 	h->raw = db_raw_begin(h->db);
 	call->statements++;
@@ -283,7 +275,10 @@ static bool may_execute(struct inboxd_call *call, const char *what)
 		(void)refuse(call, "%s between copy_begin and copy_end", what);
 		return false;
 	}
-	return end_raw(call) && !h->has_left_transaction && change_user(call);
+	if (!end_raw(call) || h->has_left_transaction)
+		return false;
+	change_user(call);
+	return true;
 }
 
 /* INSERT, UPDATE or DELETE whose every parameter is like $1::text. */
@@ -321,9 +316,9 @@ static const struct db_value *bind(
 	struct inboxd_call *call, uint32_t n, const struct inboxd_value *args)
 {
 	struct host *h = call->host;
-	if (n > MOST_PARAMETERS) {
+	if (n > DB_PARAMETERS_MAX) {
 		(void)refuse(call, "a statement has at most %d parameters, not %" PRIu32,
-			MOST_PARAMETERS, n);
+			DB_PARAMETERS_MAX, n);
 		return NULL;
 	}
 	if (h->args_cap <= n) {
@@ -530,13 +525,13 @@ void host_db_end_entry(struct host *h, struct inboxd_call *call)
 
 bool host_has_changed_types(struct host *h)
 {
-	uint32_t types[MOST_PARAMETERS];
+	uint32_t types[DB_PARAMETERS_MAX];
 	struct known *known, *next;
 	struct err ignored;
 	size_t n;
 	HASH_ITER (hh, h->statements, known, next) {
 		if (known->types != NULL &&
-			db_prepare(h->db, known->text, types, MOST_PARAMETERS, &n, &ignored) ==
+			db_prepare(h->db, known->text, types, DB_PARAMETERS_MAX, &n, &ignored) ==
 				RC_OK &&
 			(n != known->n_types ||
 				memcmp(types, known->types, n * sizeof *types) != 0))

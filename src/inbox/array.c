@@ -16,23 +16,18 @@ static void begin(struct array *a)
 		buf_add_u32(&a->data, header[i]);
 }
 
-static void add_element(struct array *a, size_t size)
+void array_add_bytea(struct array *a, struct bytes value)
 {
 	begin(a);
 	a->n++;
-	buf_add_u32(&a->data, (uint32_t)size);
-}
-
-void array_add_bytea(struct array *a, struct bytes value)
-{
-	add_element(a, value.size);
+	buf_add_u32(&a->data, (uint32_t)value.size);
 	buf_add(&a->data, value.data, value.size);
 }
 
 void array_add_int8(struct array *a, int64_t value)
 {
-	add_element(a, sizeof value);
-	buf_add_u64(&a->data, (uint64_t)value);
+	const uint64_t wire = htobe64((uint64_t)value);
+	array_add_bytea(a, bytes_of(&wire, sizeof wire));
 }
 
 struct db_value array_value(struct array *a)

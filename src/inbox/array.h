@@ -41,11 +41,21 @@ static inline struct db_value value_text(const char *s)
 	return (struct db_value){.data = s, .size = s != NULL ? strlen(s) : 0};
 }
 
+static inline struct db_value value_key(struct bytes key) /* an empty one is NULL, too */
+{
+	return key.size != 0 ? value_bytea(key) : value_text(NULL);
+}
+
 struct number_text {
 	char text[24];
 };
 struct db_value value_int(struct number_text *store, int64_t v);
-/* The same; its text lives as long as the block that this is in. */
+/* The same; its text lives as long as the block that this is in.  Also for a boolean. */
 #define VALUE_INT(v) value_int(&(struct number_text){.text = ""}, (int64_t)(v))
+
+/* The two arguments for the parameters of a statement: their number, and their array. */
+#define VALUES(...) \
+	sizeof VALUE_ARRAY(__VA_ARGS__) / sizeof(struct db_value), VALUE_ARRAY(__VA_ARGS__)
+#define VALUE_ARRAY(...) ((const struct db_value[]){__VA_ARGS__})
 
 #endif

@@ -11,38 +11,80 @@
 
 /* ---- begin ---------------------------------------------------------------------------------- */
 
-/* Claims without key stand in front, because claims are sorted. */
-static size_t count_unkeyed(const struct claim *claims, size_t n)
+/* now() identifies the transaction, for gate_sql.  The setting tells the next statement
+ * what was locked.  That statement has a younger snapshot, so it sees what was committed
+ * before the lock was free. */
+static const char lock_one_sql[] =
+	"SELECT extract(epoch FROM pg_catalog.now())::text, "
+	"pg_catalog.set_config('inboxd.held', "
+	"pg_catalog.pg_try_advisory_xact_lock($1::bigint)::integer::text, true)";
+/* '*': all are locked, as nearly always; otherwise a digit 0 or 1 for each. */
+static const char lock_many_sql[] =
+	"SELECT extract(epoch FROM pg_catalog.now())::text, "
+	"pg_catalog.set_config('inboxd.held', CASE WHEN pg_catalog.bool_and(l.is_locked) "
+	"THEN '*' ELSE pg_catalog.string_agg(l.is_locked::integer::text, '') END, true) "
+	"FROM (SELECT pg_catalog.pg_try_advisory_xact_lock(t.id) AS is_locked "
+	"FROM pg_catalog.unnest((SELECT $1::bigint[])) AS t (id)) l";
+
+/* The insert decides.  A delivery does not claim a key that is parked with the same
+ * content. In most cases nothing of the consumer is parked, and one look says so for all
+ * keys. */
+static const char insert_one_sql[] =
+	"INSERT INTO @.inbox (consumer, key, fingerprint) "
+	"SELECT $1::integer, $2::bytea, $3::bytea "
+	"WHERE pg_catalog.current_setting('inboxd.held')::boolean AND ($4::boolean OR "
+	"NOT EXISTS (SELECT FROM @.parked p WHERE p.consumer = $1::integer AND "
+	"p.key = $2::bytea AND p.fingerprint = $3::bytea)) "
+	"ON CONFLICT DO NOTHING RETURNING key";
+static const char insert_many_sql[] =
+	"INSERT INTO @.inbox (consumer, key, fingerprint) SELECT $1::integer, t.k, t.f "
+	"FROM ROWS FROM (pg_catalog.unnest((SELECT $2::bytea[])), "
+	"pg_catalog.unnest((SELECT $3::bytea[]))) WITH ORDINALITY AS t (k, f, o) "
+	"WHERE ((SELECT pg_catalog.current_setting('inboxd.held') = '*') OR pg_catalog.get_bit("
+	"(SELECT nullif(pg_catalog.current_setting('inboxd.held'), '*')::bit varying), "
+	"t.o::integer - 1) = 1) AND "
+	"(NOT (SELECT EXISTS (SELECT FROM @.parked p WHERE p.consumer = $1::integer AND "
+	"p.key IS NOT NULL)) OR (SELECT true FROM @.parked p WHERE p.consumer = $1::integer "
+	"AND p.key = t.k AND p.fingerprint = t.f) IS NULL) "
+	"ORDER BY t.o ON CONFLICT DO NOTHING RETURNING key";
+/* The row of a retry is deleted by the transaction of its work. */
+static const char take_row_sql[] =
+	"DELETE FROM @.parked WHERE id = $1::bigint AND state = 'waiting' AND "
+	"token = $2::bigint RETURNING 1";
+/* COMMIT reads a cursor WITH HOLD to its end, and this one ends in an error.  So nobody can
+ * commit before the cursor is closed. */
+static const char guard_sql[] =
+	"DECLARE inboxd_guard NO SCROLL CURSOR WITH HOLD FOR SELECT @.refuse_commit()";
+
+/* Results of the statements above; NULL where one was not needed. */
+struct claimed {
+	struct db_result *locks, *inserted, *row;
+};
+
+static void auto_claimed(struct claimed *r)
 {
-	size_t unkeyed = 0;
-	while (unkeyed < n && claims[unkeyed].key.size == 0)
-		unkeyed++;
-	return unkeyed;
+	db_result_free(r->locks);
+	db_result_free(r->inserted);
+	db_result_free(r->row);
 }
 
 /* Most batches have one message at low load, so there are simpler statements for one key. */
-static enum rc queue_one(struct inbox *x, const struct claim *c, struct err *err)
+static void queue_one(struct inbox *x, const struct claim *c, struct claimed *ret)
 {
 	bool has_key = c->key.size != 0;
 	const struct db_value lock =
 		has_key ? VALUE_INT(inbox_lock_id(x, c->key)) : value_text(NULL);
-	if (inbox_queue(x, SQL_LOCK_ONE, 1, &lock, false, err) != RC_OK)
-		return err->rc;
-	if (has_key) {
-		const struct db_value args[] = {VALUE_INT(x->id), value_bytea(c->key),
-			value_bytea_or_empty(c->fingerprint),
-			value_text(c->parked != 0 ? "true" : "false")};
-		if (inbox_queue(x, SQL_INSERT_ONE, 4, args, false, err) != RC_OK)
-			return err->rc;
-	}
-	if (c->parked != 0) {
-		const struct db_value args[] = {VALUE_INT(c->parked), VALUE_INT(c->parked_token)};
-		return inbox_queue(x, SQL_TAKE_ROW, 2, args, false, err);
-	}
-	return RC_OK;
+	const struct db_value insert[] = {VALUE_INT(x->id), value_bytea(c->key),
+		value_bytea_or_empty(c->fingerprint), VALUE_INT(c->parked != 0)};
+	inbox_queue(x, lock_one_sql, 1, &lock, &ret->locks);
+	if (has_key)
+		inbox_queue(x, insert_one_sql, 4, insert, &ret->inserted);
+	if (c->parked != 0)
+		inbox_queue(x, take_row_sql,
+			VALUES(VALUE_INT(c->parked), VALUE_INT(c->parked_token)), &ret->row);
 }
 
-static enum rc queue_many(struct inbox *x, const struct claim *claims, size_t n, struct err *err)
+static void queue_many(struct inbox *x, const struct claim *claims, size_t n, struct claimed *ret)
 {
 	AUTO(array) struct array locks = {.type = ARRAY_INT8};
 	AUTO(array) struct array keys = {.type = ARRAY_BYTEA};
@@ -52,102 +94,48 @@ static enum rc queue_many(struct inbox *x, const struct claim *claims, size_t n,
 		array_add_bytea(&keys, claims[i].key);
 		array_add_bytea(&fingerprints, claims[i].fingerprint);
 	}
-	const struct db_value lock = array_value(&locks);
-	const struct db_value insert[] = {
-		VALUE_INT(x->id), array_value(&keys), array_value(&fingerprints)};
-	if (inbox_queue(x, SQL_LOCK_MANY, 1, &lock, false, err) != RC_OK)
-		return err->rc;
-	return inbox_queue(x, SQL_INSERT_MANY, 3, insert, true, err);
+	inbox_queue(x, lock_many_sql, VALUES(array_value(&locks)), &ret->locks);
+	inbox_queue(x, insert_many_sql,
+		VALUES(VALUE_INT(x->id), array_value(&keys), array_value(&fingerprints)),
+		&ret->inserted);
 }
 
-/* Of SQL_LOCK_ONE or SQL_LOCK_MANY. */
-static enum rc take_lock(struct inbox *x, struct db_result **ret, struct err *err)
+static void queue_begin(struct inbox *x, struct claim *claims, size_t n, struct claimed *ret)
 {
-	if (db_next(x->db, ret, err) != RC_OK)
-		return err->rc;
-	struct bytes at = db_result_value(*ret, 0, 0);
-	(void)snprintf(
-		x->began_at, sizeof x->began_at, "%.*s", (int)at.size, (const char *)at.data);
-	return RC_OK;
-}
-
-static enum rc take_one(struct inbox *x, struct claim *c, struct err *err)
-{
-	AUTO(result) struct db_result *lock = NULL;
-	AUTO(result) struct db_result *inserted = NULL;
-	AUTO(result) struct db_result *row = NULL;
-	bool has_key = c->key.size != 0;
-
-	if (take_lock(x, &lock, err) != RC_OK ||
-		(has_key && db_next(x->db, &inserted, err) != RC_OK) ||
-		(c->parked != 0 && db_next(x->db, &row, err) != RC_OK))
-		return err->rc;
-	if (has_key && !bytes_equal(db_result_value(lock, 0, 1), bytes_str("true")))
-		return RC_OK;
-	if ((inserted != NULL && db_result_rows(inserted) == 0) ||
-		(row != NULL && db_result_rows(row) == 0))
-		c->state = CLAIM_LOOK;
-	else if (has_key)
-		c->state = CLAIM_NEW;
-	return RC_OK;
-}
-
-/* The inserted keys come in the order of the claims. */
-static enum rc take_many(struct inbox *x, struct claim *claims, size_t n, struct err *err)
-{
-	AUTO(result) struct db_result *lock = NULL;
-	AUTO(result) struct db_result *inserted = NULL;
-	size_t row = 0;
-
-	if (take_lock(x, &lock, err) != RC_OK || db_next(x->db, &inserted, err) != RC_OK)
-		return err->rc;
-	struct bytes locked = db_result_value(lock, 0, 1);
-	bool are_all_locked = bytes_equal(locked, bytes_str("*"));
+	size_t unkeyed = 0; /* they stand in front, because claims are sorted */
+	assert(n == 1 || claims[n - 1].parked == 0);
 	for (size_t i = 0; i < n; i++) {
-		if (!are_all_locked && locked.data[i] != '1')
+		claims[i].state = claims[i].key.size == 0 ? CLAIM_UNKEYED : CLAIM_BUSY;
+		claims[i].is_handled = false;
+		unkeyed += claims[i].key.size == 0;
+	}
+	db_queue_begin(x->db);
+	if (n - unkeyed > 1)
+		queue_many(x, claims + unkeyed, n - unkeyed, ret);
+	else
+		queue_one(x, &claims[n - 1], ret);
+	if (x->is_guarded)
+		inbox_queue(x, guard_sql, 0, NULL, NULL);
+	db_queue_handler_limits(x->db, x->consumer->handler_timeout_ms);
+	FAULT("claim-queued");
+}
+
+/* Locks and inserted keys come in the order of the claims that have a key. */
+static void read_begin(struct inbox *x, struct claim *claims, size_t n, const struct claimed *r)
+{
+	const char *locked = db_result_text(r->locks, 0, 1);
+	size_t row = 0;
+	(void)snprintf(x->began_at, sizeof x->began_at, "%s", db_result_text(r->locks, 0, 0));
+	for (size_t i = 0, lock = 0; i < n; i++) {
+		if (claims[i].key.size == 0 || (locked[0] != '*' && locked[lock++] != '1'))
 			continue;
-		bool is_new = bytes_equal(claims[i].key, db_result_value(inserted, row, 0));
+		bool is_new = bytes_equal(claims[i].key, db_result_value(r->inserted, row, 0));
 		claims[i].state = is_new ? CLAIM_NEW : CLAIM_LOOK;
 		row += is_new;
 	}
-	assert(row == db_result_rows(inserted));
-	return RC_OK;
-}
-
-/* The guard, and the limits of the handler's statements. */
-static enum rc queue_for_handler(struct inbox *x, struct err *err)
-{
-	if (x->is_guarded && inbox_queue(x, SQL_GUARD, 0, NULL, false, err) != RC_OK)
-		return err->rc;
-	return db_queue_handler_limits(x->db, x->consumer->handler_timeout_ms, err);
-}
-
-static enum rc queue_begin(struct inbox *x, struct claim *claims, size_t n, struct err *err)
-{
-	size_t unkeyed = count_unkeyed(claims, n);
-	assert(n == 1 || claims[n - 1].parked == 0);
-	for (size_t i = 0; i < n; i++) {
-		claims[i].state = i < unkeyed ? CLAIM_UNKEYED : CLAIM_BUSY;
-		claims[i].is_handled = false;
-	}
-	if (db_queue_begin(x->db, err) != RC_OK)
-		return err->rc;
-	enum rc rc = n - unkeyed > 1 ? queue_many(x, claims + unkeyed, n - unkeyed, err)
-				     : queue_one(x, &claims[n - 1], err);
-	if (rc == RC_OK)
-		rc = queue_for_handler(x, err);
-	FAULT("claim-queued");
-	return rc;
-}
-
-static enum rc take_begin(struct inbox *x, struct claim *claims, size_t n, struct err *err)
-{
-	size_t unkeyed = count_unkeyed(claims, n);
-	enum rc rc = n - unkeyed > 1 ? take_many(x, claims + unkeyed, n - unkeyed, err)
-				     : take_one(x, &claims[n - 1], err);
-	while (rc == RC_OK && db_queued(x->db) != 0)
-		rc = db_next(x->db, NULL, err);
-	return rc;
+	assert(r->inserted == NULL || row == db_result_rows(r->inserted));
+	if (claims[0].parked != 0 && claims[0].state != CLAIM_BUSY && db_result_rows(r->row) == 0)
+		claims[0].state = CLAIM_LOOK;
 }
 
 /* Whether the last inbox_commit has begun the transaction of these claims, and it is still open. */
@@ -161,11 +149,13 @@ static bool has_begun(struct inbox *x, const struct claim *claims)
 enum rc inbox_begin(struct inbox *x, struct claim *claims, size_t n, struct err *err)
 {
 	if (!has_begun(x, claims)) {
-		if (queue_begin(x, claims, n, err) != RC_OK || db_sync(x->db, err) != RC_OK)
-			return err->rc;
+		AUTO(claimed) struct claimed claimed = {0};
+		queue_begin(x, claims, n, &claimed);
+		db_sync(x->db);
 		FAULT("claim-sent");
-		if (inbox_end(x, take_begin(x, claims, n, err), err) != RC_OK)
+		if (inbox_wait(x, NULL, err) != RC_OK)
 			return err->rc;
+		read_begin(x, claims, n, &claimed);
 	}
 	inbox_expect_handler(x);
 	return RC_OK;
@@ -186,6 +176,30 @@ void inbox_end_next(struct inbox *x)
 
 /* ---- commit ------------------------------------------------------------------------------- */
 
+/* Fails unless the transaction that claimed is still open; then PostgreSQL does not execute
+ * the COMMIT behind it.  Functions instead of operators, because this runs in the search
+ * path and the role that the handler has left. */
+static const char gate_sql[] =
+	"SELECT pg_catalog.int4div(1, pg_catalog.numeric_eq(extract(epoch FROM "
+	"pg_catalog.now()), $1)::integer), "
+	"pg_catalog.set_config('synchronous_commit', $2, true), "
+	"pg_catalog.set_config('statement_timeout', '0', true), "
+	"pg_catalog.set_config('client_min_messages', 'warning', true), "
+	"pg_catalog.set_config('role', $3, true)";
+/* The fingerprints of keys that are taken.  The commits that these duplicates repeat may
+ * not be on the disk or on the standbys yet, if nobody waited for that.  With a message in
+ * the WAL our own COMMIT waits for both. */
+static const char look_sql[] =
+	"SELECT (SELECT i.fingerprint FROM @.inbox i WHERE i.consumer = $1::integer AND "
+	"i.key = t.k) FROM pg_catalog.unnest((SELECT $2::bytea[])) WITH ORDINALITY AS t (k, o) "
+	"WHERE (SELECT pg_catalog.pg_logical_emit_message(true, 'inboxd', '')) IS NOT NULL "
+	"ORDER BY t.o";
+static const char result_sql[] = "INSERT INTO @.result (consumer, key, data, content_type) "
+				 "VALUES ($1::integer, $2::bytea, $3::bytea, $4)";
+static const char forget_sql[] = "DELETE FROM @.inbox WHERE consumer = $1::integer AND "
+				 "key = ANY ($2::bytea[])";
+static const char end_sql[] = "SELECT @.end_runs($1::integer, $2::bytea[], $3::bytea[])";
+
 static bool is_unhandled(const struct claim *c)
 {
 	return c->state == CLAIM_NEW && !c->is_handled;
@@ -204,8 +218,9 @@ static bool has_ended(const struct claim *c)
 
 /* Queues a statement about some of the claims, unless there are none of them.  n_args: 2 for the
  * consumer and the keys, 3 for the fingerprints, too. */
-static enum rc queue_for_some(struct inbox *x, enum inbox_sql sql, size_t n_args,
-	const struct claim *claims, size_t n, bool (*is)(const struct claim *), struct err *err)
+static void queue_for_some(struct inbox *x, const char *sql, size_t n_args,
+	const struct claim *claims, size_t n, bool (*is)(const struct claim *),
+	struct db_result **ret)
 {
 	AUTO(array) struct array keys = {.type = ARRAY_BYTEA};
 	AUTO(array) struct array fingerprints = {.type = ARRAY_BYTEA};
@@ -216,50 +231,33 @@ static enum rc queue_for_some(struct inbox *x, enum inbox_sql sql, size_t n_args
 		array_add_bytea(&fingerprints, claims[i].fingerprint);
 	}
 	if (keys.n == 0)
-		return RC_OK;
+		return;
 	const struct db_value args[] = {
 		VALUE_INT(x->id), array_value(&keys), array_value(&fingerprints)};
-	return inbox_queue(x, sql, n_args, args, true, err);
+	inbox_queue(x, sql, n_args, args, ret);
 }
 
-static enum rc queue_results(struct inbox *x, const struct claim *claims, size_t n, struct err *err)
+/* The gate stands in front: outside our transaction the other statements would fail for reasons of
+ * their own, as if the server were read-only. */
+static void queue_commit(
+	struct inbox *x, const struct claim *claims, size_t n, struct db_result **ret_looked)
 {
-	for (size_t i = 0; i < n; i++) {
-		const struct claim *c = &claims[i];
+	const char *level = x->is_flushed_later ? "off" : x->consumer->database->synchronous_commit;
+	inbox_queue(x, gate_sql,
+		VALUES(value_text(x->began_at), value_text(level), value_text(x->role)), NULL);
+	queue_for_some(x, look_sql, 2, claims, n, is_looked_up, ret_looked);
+	if (x->is_guarded)
+		inbox_queue(x, "CLOSE ALL", 0, NULL, NULL);
+	for (const struct claim *c = claims; c < claims + n; c++) {
 		if (!c->is_handled || c->state != CLAIM_NEW || c->result.data == NULL)
 			continue;
 		const struct db_value args[] = {VALUE_INT(x->id), value_bytea(c->key),
 			value_bytea(c->result), value_text(c->content_type)};
-		if (inbox_queue(x, SQL_RESULT, 4, args, false, err) != RC_OK)
-			return err->rc;
+		inbox_queue(x, result_sql, 4, args, NULL);
 	}
-	return RC_OK;
-}
-
-/* *ret_behind: how many statements there are from COMMIT on. */
-static enum rc queue_end(
-	struct inbox *x, const struct claim *claims, size_t n, size_t *ret_behind, struct err *err)
-{
-	const struct db_value gate[] = {value_text(x->began_at),
-		value_text(x->is_flushed_later ? "off" : x->consumer->database->synchronous_commit),
-		value_text(x->role)};
-
-	/* The gate stands in front: outside our transaction the other statements would fail for
-	 * reasons of their own, as if the server were read-only. */
-	if (inbox_queue(x, SQL_GATE, 3, gate, false, err) != RC_OK ||
-		queue_for_some(x, SQL_LOOK, 2, claims, n, is_looked_up, err) != RC_OK ||
-		(x->is_guarded && inbox_queue(x, SQL_UNGUARD, 0, NULL, false, err) != RC_OK) ||
-		queue_results(x, claims, n, err) != RC_OK ||
-		queue_for_some(x, SQL_FORGET, 2, claims, n, is_unhandled, err) != RC_OK ||
-		queue_for_some(x, SQL_END, 3, claims, n, has_ended, err) != RC_OK)
-		return err->rc;
-	size_t before = db_queued(x->db);
-	if (db_queue_commit(x->db, err) != RC_OK ||
-		(x->next.claims != NULL && queue_begin(x, x->next.claims, x->next.n, err) != RC_OK))
-		return err->rc;
-	*ret_behind = db_queued(x->db) - before;
-	FAULT("gate-queued");
-	return db_sync(x->db, err);
+	queue_for_some(x, forget_sql, 2, claims, n, is_unhandled, NULL);
+	queue_for_some(x, end_sql, 3, claims, n, has_ended, NULL);
+	db_queue_commit(x->db);
 }
 
 static enum rc take_gate(struct inbox *x, bool *ret_gate_failed, struct err *err)
@@ -270,71 +268,59 @@ static enum rc take_gate(struct inbox *x, bool *ret_gate_failed, struct err *err
 	return err->rc == RC_UNAVAILABLE ? RC_UNAVAILABLE : (err->rc = RC_RETRY);
 }
 
-static enum rc take_looks(struct inbox *x, struct claim *claims, size_t n, struct err *err)
+static void find_duplicates(struct claim *claims, size_t n, const struct db_result *looked)
 {
-	AUTO(result) struct db_result *looked = NULL;
 	for (size_t i = 0, row = 0; i < n; i++) {
 		if (!is_looked_up(&claims[i]))
 			continue;
-		if (looked == NULL && db_next(x->db, &looked, err) != RC_OK)
-			return err->rc;
 		struct bytes known = db_result_value(looked, row++, 0);
 		if (known.data != NULL && !fingerprints_differ(known, claims[i].fingerprint))
 			claims[i].state = CLAIM_DUPLICATE;
 	}
-	return RC_OK;
-}
-
-/* Results behind COMMIT.  An error there does not change what was committed, and is found again
- * when the session is used next. */
-static void take_rest(struct inbox *x)
-{
-	struct err ignored;
-	bool is_begun = x->next.claims != NULL &&
-		take_begin(x, x->next.claims, x->next.n, &ignored) == RC_OK;
-	if (db_sync_end(x->db, &ignored) == RC_OK && is_begun)
-		x->next.transaction = db_transaction(x->db);
-	else if (x->next.claims != NULL)
-		inbox_abandon(x);
 }
 
 enum rc inbox_commit(struct inbox *x, struct claim *claims, size_t n,
 	enum rc (*before)(void *arg, struct err *err), void *arg, bool *ret_gate_failed,
 	struct err *err)
 {
-	struct err later;
-	size_t behind = 0;
+	AUTO(result) struct db_result *looked = NULL;
+	AUTO(claimed) struct claimed next = {0};
+	struct err ignored;
 	*ret_gate_failed = false;
-	/* From here on COMMIT may have reached the server: if the session is lost, nobody knows
-	 * whether it was executed. */
-	if (queue_end(x, claims, n, &behind, err) != RC_OK)
-		return err->rc == RC_UNAVAILABLE ? (err->rc = RC_UNKNOWN) : err->rc;
+	queue_commit(x, claims, n, &looked);
+	if (x->next.claims != NULL)
+		queue_begin(x, x->next.claims, x->next.n, &next);
+	FAULT("gate-queued");
+	db_sync(x->db);
 	FAULT("commit-sent");
 	enum rc rc = before != NULL ? before(arg, err) : RC_OK;
 	if (rc == RC_OK)
 		rc = take_gate(x, ret_gate_failed, err);
 	if (rc == RC_OK)
-		rc = take_looks(x, claims, n, err);
-	while (rc == RC_OK && db_queued(x->db) > behind)
-		rc = db_next(x->db, NULL, err);
-	if (rc == RC_OK)
-		rc = db_take_commit(x->db, err);
-	if (rc == RC_OK)
-		take_rest(x);
+		rc = db_sync_end(x->db, err);
 	else
-		(void)!db_sync_end(x->db, &later);
+		(void)!db_sync_end(x->db, &ignored);
 	inbox_expect_own(x);
-	if (rc == RC_UNAVAILABLE)
+	/* COMMIT may have reached the server, and nobody knows whether it was executed. */
+	if (rc == RC_UNAVAILABLE || rc == RC_UNKNOWN)
 		return err->rc = RC_UNKNOWN;
-	if (rc != RC_OK && rc != RC_UNKNOWN)
+	if (rc == RC_OK)
+		find_duplicates(claims, n, looked);
+	/* An error behind COMMIT does not undo it, and the next claim finds it again. */
+	if (rc == RC_OK && x->next.claims != NULL && db_tx_state(x->db) == DB_TX_OPEN) {
+		read_begin(x, x->next.claims, x->next.n, &next);
+		x->next.transaction = db_transaction(x->db);
+	} else {
 		inbox_abandon(x);
+	}
 	return rc;
 }
 
 enum rc inbox_flush(struct inbox *x, struct err *err)
 {
+	/* Only a commit that wrote something is waited for, with all commits before it. */
+	static const char sql[] = "SELECT pg_catalog.pg_logical_emit_message(true, 'inboxd', '')";
 	FAULT("before-flush");
-	return inbox_run(x, SQL_FLUSH, 0, NULL, NULL, err) == RC_OK
-		? RC_OK
-		: err_ctx(err, "flushing commits");
+	inbox_send(x, END_SAFE, sql, 0, NULL, NULL);
+	return inbox_wait(x, "flushing commits", err);
 }

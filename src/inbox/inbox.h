@@ -28,11 +28,9 @@ struct inbox {
 		size_t n;
 		uint64_t transaction; /* 0: it has not begun */
 	} next;
-	char *sql[32]; /* owned; the statements with the schema's name, by enum inbox_sql */
 };
 
 void inbox_init(struct inbox *x, struct db_conn *db, const struct config_consumer *consumer);
-void inbox_done(struct inbox *x);
 
 /* Checks that the schema fits this program, and that the server's lock table has room for all keys
  * that this consumer locks at once.  RC_FATAL with what to do; RC_UNAVAILABLE. */
@@ -88,8 +86,7 @@ struct claim {
 	int64_t parked, parked_token; /* of a retry; parked 0: a delivery */
 	struct bytes started;         /* key of its row in `started`; empty: it has none */
 	void *owner;                  /* the caller's */
-	enum claim_state
-		state; /* set by inbox_begin; _LOOK may become _DUPLICATE at inbox_commit */
+	enum claim_state state;       /* set by inbox_begin; inbox_commit finds duplicates */
 	/* Set by the caller before inbox_commit: */
 	bool is_handled;          /* its work is done */
 	struct bytes result;      /* to be stored beside the inbox row; absent: none */
@@ -130,13 +127,11 @@ enum rc inbox_rollback(struct inbox *x, struct err *err) MUST_CHECK;
 
 /* A redelivered message that is to run. */
 struct start {
-	struct bytes
-		key; /* of a message without key: that of its body.  Empty: not to be counted */
+	struct bytes key; /* or that of its body, if it has none; empty: not to be counted */
 	struct bytes fingerprint;
-	int32_t before; /* set: how many daemons ended while it ran; START_BUSY: it runs elsewhere
-			 */
+	int32_t before; /* set: how many daemons ended while it ran, or START_BUSY */
 };
-#define START_BUSY (-1)
+#define START_BUSY (-1) /* it runs elsewhere */
 
 /* Counts, in one committed transaction, the attempts of the messages whose `before` is at most
  * `most`; each message once in a life.  in_order: no message behind the first that is busy or above

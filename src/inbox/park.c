@@ -1,16 +1,18 @@
 /* SPDX-License-Identifier: MIT */
-/* Parking: the SQL function park locks the key, decides, and stores the whole message. */
+/* Parked messages and their retries.  Functions in sql/ lock the key, decide, and store. */
 #include "inbox/inbox.h"
 #include "inbox/sql.h"
 
+#include "base/backoff.h"
 #include "base/fault.h"
 #include "base/fd.h"
+#include "base/utf8.h"
 
 #include <assert.h>
 
-enum rc inbox_run_decision(struct inbox *x, const char *synchronous_commit, enum inbox_sql sql,
-	size_t n, const struct db_value *args, enum park_outcome *ret, int64_t *ret_id,
-	struct err *err)
+/* inbox_wait for a function that decides about a parked message; its answer comes to *res. */
+static enum rc wait_for_outcome(struct inbox *x, const char *doing, struct db_result *const *res,
+	enum park_outcome *ret, struct err *err)
 {
 	static const char *const names[] = {
 		[PARK_PARKED] = "parked",
@@ -23,29 +25,29 @@ enum rc inbox_run_decision(struct inbox *x, const char *synchronous_commit, enum
 		[PARK_AGAIN] = "again",
 		[PARK_FAILED] = "failed",
 	};
-	AUTO(result) struct db_result *res = NULL;
-	if (inbox_run_as(x, synchronous_commit, sql, n, args, &res, err) != RC_OK)
+	if (inbox_wait(x, doing, err) != RC_OK)
 		return err->rc;
-	if (ret_id != NULL)
-		*ret_id = db_result_int(res, 0, 1);
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
-		if (bytes_equal(db_result_value(res, 0, 0), bytes_str(names[i]))) {
+		if (bytes_equal(db_result_value(*res, 0, 0), bytes_str(names[i]))) {
 			*ret = (enum park_outcome)i;
 			return RC_OK;
 		}
-	return err_set(err, RC_FATAL, "a function of the schema has an answer that is not known");
+	return err_set(err, RC_FATAL, "%s: the answer of the schema is not known", doing);
 }
 
-/* synchronous_commit: see inbox_run_as.  Where the transaction stays open, the body follows. */
-static enum rc run_park(struct inbox *x, const struct park *p, const char *synchronous_commit,
+/* Where the transaction stays open, the body follows. */
+static enum rc run_park(struct inbox *x, const struct park *p, enum inbox_end end,
 	enum park_outcome *ret, int64_t *ret_id, struct err *err)
 {
+	static const char sql[] = "SELECT * FROM @.park($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, "
+				  "$11, $12, $13, $14, $15, $16, $17, $18, $19)";
+	AUTO(result) struct db_result *res = NULL;
 	const struct message *m = p->message;
-	bool has_body = synchronous_commit != NULL, has_key = has_body && p->key.size != 0;
+	bool has_body = end != END_LATER;
 	const struct db_value none = {0};
 	const struct db_value args[] = {
 		VALUE_INT(x->id),
-		has_key ? value_bytea(p->key) : none,
+		has_body ? value_key(p->key) : none,
 		value_bytea_or_empty(has_body ? p->fingerprint : bytes_of(NULL, 0)),
 		value_text(p->state),
 		value_text(p->reason),
@@ -59,14 +61,17 @@ static enum rc run_park(struct inbox *x, const struct park *p, const char *synch
 		value_text(x->consumer->queue),
 		value_bytea_or_empty(m->exchange),
 		value_bytea_or_empty(m->routing_key),
-		value_text(m->redelivered ? "true" : "false"),
+		VALUE_INT(m->redelivered),
 		value_bytea_or_empty(m->properties),
 		has_body ? value_bytea_or_empty(m->body) : none,
 		VALUE_INT(m->body_size),
 	};
-	if (inbox_run_decision(x, synchronous_commit, SQL_PARK, sizeof args / sizeof args[0], args,
-		    ret, ret_id, err) != RC_OK)
-		return err_ctx(err, "parking");
+	inbox_send(x, end, sql, sizeof args / sizeof args[0], args, &res);
+	FAULT("park-sent");
+	if (wait_for_outcome(x, "parking", &res, ret, err) != RC_OK)
+		return err->rc;
+	if (ret_id != NULL)
+		*ret_id = db_result_int(res, 0, 1);
 	return RC_OK;
 }
 
@@ -74,7 +79,7 @@ enum rc inbox_park(struct inbox *x, const struct park *park, enum park_outcome *
 	int64_t *ret_id, struct err *err)
 {
 	FAULT("before-park");
-	return run_park(x, park, x->consumer->database->synchronous_commit, ret, ret_id, err);
+	return run_park(x, park, END_SAFE, ret, ret_id, err);
 }
 
 enum rc inbox_park_begin(
@@ -82,7 +87,7 @@ enum rc inbox_park_begin(
 {
 	enum park_outcome outcome;
 	ret->seq = 0;
-	if (run_park(x, park, NULL, &outcome, &ret->id, err) != RC_OK)
+	if (run_park(x, park, END_LATER, &outcome, &ret->id, err) != RC_OK)
 		return err->rc;
 	assert(outcome == PARK_PARKED); /* as always without a key */
 	return RC_OK;
@@ -91,16 +96,165 @@ enum rc inbox_park_begin(
 enum rc inbox_park_piece(
 	struct inbox *x, struct park_stream *stream, struct bytes piece, struct err *err)
 {
-	const struct db_value args[] = {
-		VALUE_INT(stream->id), VALUE_INT(stream->seq++), value_bytea(piece)};
-	if (db_exec(x->db, x->sql[SQL_CHUNK], 3, args, false, NULL, err) == RC_OK)
-		return RC_OK;
-	inbox_abandon(x);
-	return err_ctx(err, "parking a piece of a large body");
+	inbox_queue(x, "INSERT INTO @.parked_chunk (parked, seq, data) VALUES ($1, $2, $3)",
+		VALUES(VALUE_INT(stream->id), VALUE_INT(stream->seq), value_bytea(piece)), NULL);
+	stream->seq++;
+	db_sync(x->db);
+	return inbox_wait(x, "parking a piece of a large body", err);
 }
 
 enum rc inbox_park_end(struct inbox *x, struct err *err)
 {
 	FAULT("before-stream-commit");
-	return inbox_commit_open(x, err) == RC_OK ? RC_OK : err_ctx(err, "parking a large body");
+	inbox_queue_end(x, END_SAFE);
+	db_sync(x->db);
+	return inbox_wait(x, "parking a large body", err);
+}
+
+/* ---- retries -------------------------------------------------------------------------------- */
+
+uint32_t retry_attempts_max(const struct config_consumer *c)
+{
+	return 1 + c->retry_immediate + (uint32_t)c->n_retry_delays;
+}
+
+uint64_t retry_delay_ms(const struct config_consumer *c, uint32_t attempts, uint32_t random)
+{
+	if (attempts <= c->retry_immediate || c->n_retry_delays == 0)
+		return 0;
+	size_t step = attempts - c->retry_immediate - 1;
+	if (step >= c->n_retry_delays)
+		step = c->n_retry_delays - 1;
+	return jitter(c->retry_delays_ms[step], c->retry_jitter_percent, random);
+}
+
+static const char take_due_sql[] =
+	"SELECT d.id, d.token, d.attempts, d.crashes, d.key, d.fingerprint, "
+	"d.exchange, d.routing_key, d.redelivered, d.properties, "
+	"CASE WHEN d.state = 'waiting' THEN coalesce(d.body, @.parked_body(d.id)) END, "
+	"d.state, d.reason, CASE WHEN d.sqlstate = '' THEN d.detail "
+	"ELSE 'SQLSTATE '::text || d.sqlstate END, d.losses, "
+	"d.state = 'waiting' AND d.next_at <= pg_catalog.clock_timestamp() "
+	"FROM @.take_due($1::integer, $2::integer, $3::integer, $4::bigint, $5::bigint, "
+	"$6::boolean) d";
+
+static void read_due(struct due *d, struct db_result *res, size_t row)
+{
+	struct bytes body = db_result_value(res, row, 10);
+	*d = (struct due){
+		.parked = db_result_int(res, row, 0),
+		.token = db_result_int(res, row, 1),
+		.attempts = (uint32_t)db_result_int(res, row, 2),
+		.crashes = (uint32_t)db_result_int(res, row, 3),
+		.key = db_result_value(res, row, 4),
+		.fingerprint = db_result_value(res, row, 5),
+		.message =
+			{
+				.exchange = db_result_value(res, row, 6),
+				.routing_key = db_result_value(res, row, 7),
+				.redelivered = db_result_int(res, row, 8) != 0,
+				.properties = db_result_value(res, row, 9),
+				.body = body,
+				.body_size = body.size,
+			},
+		.state = db_result_value(res, row, 11),
+		.reason = db_result_value(res, row, 12),
+		.detail = db_result_value(res, row, 13),
+		.losses = (uint32_t)db_result_int(res, row, 14),
+		.must_be_alone = db_result_int(res, row, 15) != 0,
+		.result = res,
+	};
+}
+
+enum rc inbox_take_due(struct inbox *x, uint64_t lease_ms, bool is_alone,
+	void (*ended)(void *arg, const struct due *d), void *arg, bool *ret_found, struct due *ret,
+	struct err *err)
+{
+	const struct config_consumer *c = x->consumer;
+	const struct db_value args[] = {VALUE_INT(x->id), VALUE_INT(retry_attempts_max(c)),
+		VALUE_INT(c->crash_limit), VALUE_INT(lease_ms), VALUE_INT(c->max_message_bytes),
+		VALUE_INT(is_alone)};
+	struct db_result *res = NULL;
+	FAULT("before-due-taken");
+	inbox_send(x, END_SAFE, take_due_sql, 6, args, &res);
+	if (inbox_wait(x, "taking a message that is due", err) != RC_OK) {
+		db_result_free(res);
+		return err->rc;
+	}
+	*ret_found = false;
+	for (size_t row = 0; row < db_result_rows(res) && !*ret_found; row++) {
+		read_due(ret, res, row);
+		*ret_found = bytes_equal(ret->state, bytes_str("waiting"));
+		if (!*ret_found)
+			ended(arg, ret);
+	}
+	if (!*ret_found)
+		db_result_free(res);
+	else
+		FAULT("due-taken");
+	return RC_OK;
+}
+
+void due_done(struct due *d)
+{
+	db_result_free(d->result);
+	d->result = NULL;
+}
+
+/* The number 1000.0 has the type of what stands before it. */
+static const char summarize_sql[] =
+	"SELECT (SELECT (extract(epoch FROM pg_catalog.min(next_at) - "
+	"pg_catalog.clock_timestamp())::numeric * 1000.0)::bigint "
+	"FROM @.parked WHERE consumer = $1::integer AND state = 'waiting'), "
+	"(SELECT pg_catalog.count(*) FROM (SELECT FROM @.parked "
+	"WHERE consumer = $1::integer AND state <> 'discarded' LIMIT $2::bigint) p), "
+	"EXISTS (SELECT FROM @.parked WHERE consumer = $1::integer AND state = 'waiting' AND "
+	"next_at <= pg_catalog.clock_timestamp() AND reason = 'redelivered' AND attempts = 0), "
+	"(SELECT pause FROM @.consumer_view WHERE id = $1::integer)";
+
+enum rc inbox_summarize_parked(struct inbox *x, struct parked_summary *ret, struct err *err)
+{
+	const struct db_value args[] = {VALUE_INT(x->id), VALUE_INT(x->consumer->parked_max)};
+	AUTO(result) struct db_result *res = NULL;
+	inbox_send(x, END_SAFE, summarize_sql, 2, args, &res);
+	if (inbox_wait(x, "looking for parked messages", err) != RC_OK)
+		return err->rc;
+	int64_t ms = db_result_int(res, 0, 0);
+	bool does_one_wait = db_result_value(res, 0, 0).data != NULL;
+	ret->next_due_ms = !does_one_wait ? UINT64_MAX : ms > 0 ? (uint64_t)ms : 0;
+	ret->parked = (uint32_t)db_result_int(res, 0, 1);
+	ret->has_never_run = db_result_int(res, 0, 2) != 0;
+	utf8_clean(db_result_value(res, 0, 3), ret->pause, sizeof ret->pause);
+	return RC_OK;
+}
+
+enum rc inbox_adopt_key(struct inbox *x, int64_t parked, int64_t token, struct bytes key,
+	struct bytes fingerprint, enum park_outcome *ret, struct err *err)
+{
+	const struct db_value args[] = {VALUE_INT(parked), VALUE_INT(token), value_bytea(key),
+		value_bytea_or_empty(fingerprint)};
+	AUTO(result) struct db_result *res = NULL;
+	inbox_send(x, END_SAFE, "SELECT @.adopt_key($1, $2, $3, $4)", 4, args, &res);
+	return wait_for_outcome(x, "giving a parked message its key", &res, ret, err);
+}
+
+enum rc inbox_give_back(struct inbox *x, int64_t parked, int64_t token, uint64_t delay_ms,
+	bool is_lost, struct err *err)
+{
+	const struct db_value args[] = {
+		VALUE_INT(parked), VALUE_INT(token), VALUE_INT(delay_ms), VALUE_INT(is_lost)};
+	inbox_send(x, END_SAFE, "SELECT @.give_back($1, $2, $3, $4)", 4, args, NULL);
+	return inbox_wait(x, "giving an attempt back", err);
+}
+
+enum rc inbox_count_crash(struct inbox *x, int64_t parked, int64_t token, const char *reason,
+	const char *detail, enum park_outcome *ret, struct err *err)
+{
+	const struct config_consumer *c = x->consumer;
+	const struct db_value args[] = {VALUE_INT(parked), VALUE_INT(token), value_text(reason),
+		value_text(detail), VALUE_INT(retry_attempts_max(c)), VALUE_INT(c->crash_limit),
+		VALUE_INT(retry_delay_ms(c, c->retry_immediate + 1, random_u32()))};
+	AUTO(result) struct db_result *res = NULL;
+	inbox_send(x, END_SAFE, "SELECT @.count_crash($1, $2, $3, $4, $5, $6, $7)", 7, args, &res);
+	return wait_for_outcome(x, "counting a crash", &res, ret, err);
 }

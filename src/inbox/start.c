@@ -6,6 +6,25 @@
 #include "base/fault.h"
 #include "base/fd.h"
 
+/* Counts the attempts that may begin now, each once in a life of the consumer's process.
+ * The lock of the key shows whether the message runs elsewhere, and then it is not counted.
+ * Equal messages without key share a row. */
+static const char start_sql[] =
+	"WITH m AS MATERIALIZED ("
+	"SELECT t.o, t.k, t.f, pg_catalog.pg_try_advisory_xact_lock(t.l) AS free, "
+	"coalesce((SELECT s.count - (s.life = $2::bigint)::integer FROM @.started s "
+	"WHERE s.consumer = $1::integer AND s.key = t.k AND s.fingerprint = t.f), 0) AS before "
+	"FROM ROWS FROM (pg_catalog.unnest((SELECT $5::bytea[])), "
+	"pg_catalog.unnest((SELECT $6::bytea[])), "
+	"pg_catalog.unnest((SELECT $7::bigint[]))) WITH ORDINALITY AS t (k, f, l, o)), "
+	"counted AS (INSERT INTO @.started AS s (consumer, key, fingerprint, count, life) "
+	"SELECT DISTINCT $1::integer, m.k, m.f, 1, $2::bigint FROM m "
+	"WHERE m.free AND m.before <= $3::integer AND m.o < ALL (SELECT x.o FROM m x "
+	"WHERE $4::boolean AND (x.before > $3::integer OR NOT x.free)) "
+	"ON CONFLICT (consumer, key, fingerprint) DO UPDATE SET count = s.count + 1, "
+	"life = excluded.life, at = pg_catalog.now() WHERE s.life <> excluded.life) "
+	"SELECT CASE WHEN m.free THEN m.before ELSE -1 END FROM m ORDER BY m.o";
+
 enum rc inbox_start(struct inbox *x, int64_t life, uint32_t most, bool in_order,
 	struct start *starts, size_t n, struct err *err)
 {
@@ -22,12 +41,13 @@ enum rc inbox_start(struct inbox *x, int64_t life, uint32_t most, bool in_order,
 		array_add_int8(&locks, inbox_lock_id(x, starts[i].key));
 	}
 	const struct db_value args[] = {VALUE_INT(x->id), VALUE_INT(life), VALUE_INT(most),
-		value_text(in_order ? "t" : "f"), array_value(&keys), array_value(&fingerprints),
+		VALUE_INT(in_order), array_value(&keys), array_value(&fingerprints),
 		array_value(&locks)};
 	FAULT("before-start");
 	/* The commit need not be on the disk: the end of a daemon takes no commit back. */
-	if (inbox_run_as(x, "off", SQL_START, 7, args, &res, err) != RC_OK)
-		return err_ctx(err, "counting attempts of redelivered messages");
+	inbox_send(x, END_QUICK, start_sql, 7, args, &res);
+	if (inbox_wait(x, "counting attempts of redelivered messages", err) != RC_OK)
+		return err->rc;
 	FAULT("started");
 	for (size_t i = 0, row = 0; i < n; i++)
 		if (starts[i].key.size != 0)
@@ -39,7 +59,6 @@ enum rc inbox_take_back(struct inbox *x, int64_t life, struct array *keys, struc
 {
 	const struct db_value args[] = {value_text(x->consumer->name), VALUE_INT(life),
 		keys != NULL ? array_value(keys) : value_text(NULL)};
-	if (inbox_run_as(x, "off", SQL_TAKE_BACK, 3, args, NULL, err) != RC_OK)
-		return err_ctx(err, "taking back counted attempts");
-	return RC_OK;
+	inbox_send(x, END_QUICK, "SELECT @.take_back($1, $2, $3)", 3, args, NULL);
+	return inbox_wait(x, "taking back counted attempts", err);
 }

@@ -62,9 +62,9 @@ static enum rc step(
 	const struct db_value args[] = {{.data = c->name, .size = strlen(c->name)},
 		{.data = p->from, .size = strlen(p->from)}};
 
-	if (db_queue_begin(db, err) != RC_OK || db_queue(db, sql, 2, args, true, err) != RC_OK ||
-		db_queue(db, "COMMIT", 0, NULL, false, err) != RC_OK ||
-		db_run(db, &res, err) != RC_OK)
+	db_queue_begin(db);
+	db_queue(db, sql, 2, args, true, &res);
+	if (db_exec(db, "COMMIT", 0, NULL, false, NULL, err) != RC_OK)
 		return err->rc;
 	const struct bytes next = db_result_value(res, 0, 1);
 	p->keys += (uint64_t)db_result_int(res, 0, 0);

@@ -49,8 +49,7 @@ struct publisher {
 	int stop_fd; /* SIGTERM */
 	bool is_stopping;
 
-	struct db_conn *db; /* NULL: not connected */
-	struct outbox outbox;
+	struct outbox outbox; /* its session is ours; NULL: not connected */
 	struct backoff db_backoff;
 	uint64_t next_db_ms;
 	uint64_t look_at_ms; /* next look into the outbox, at the latest */
@@ -308,16 +307,10 @@ static void publish_all(struct publisher *p, const struct db_result *rows, uint6
 
 /* ---- the outbox ------------------------------------------------------------------------------ */
 
-static void disconnect_database(struct publisher *p)
-{
-	outbox_done(&p->outbox);
-	db_conn_close(p->db);
-	p->db = NULL;
-}
-
 static void database_lost(struct publisher *p, const struct err *err)
 {
-	disconnect_database(p);
+	db_conn_close(p->outbox.db);
+	p->outbox.db = NULL;
 	p->next_db_ms = clock_ms() + backoff_next_ms(&p->db_backoff, random_u32());
 	log_server_lost(p, "outbox_unavailable", err->text);
 }
@@ -326,8 +319,8 @@ static void connect_database(struct publisher *p)
 {
 	struct err err;
 	const struct db_limits limits = {.statement_ms = STATEMENT_MS, .idle_ms = STATEMENT_MS};
-	if (db_conn_open(p->database, "inboxd publisher", limits, &p->db, &err) != RC_OK ||
-		migrate_check(p->db, &err) != RC_OK) {
+	if (db_conn_open(p->database, "inboxd publisher", limits, &p->outbox.db, &err) != RC_OK ||
+		migrate_check(p->outbox.db, &err) != RC_OK) {
 		database_lost(p, &err);
 		return;
 	}
@@ -335,8 +328,7 @@ static void connect_database(struct publisher *p)
 	/* The slot survives a restart of this process, and with it the token of the lease. */
 	if (stats_get(p->slot, STATS_lease) == 0)
 		stats_set(p->slot, STATS_lease, random_u64() >> 1 | 1);
-	outbox_init(&p->outbox, p->db, p->database, p->broker->name,
-		(int64_t)stats_get(p->slot, STATS_lease));
+	p->outbox.token = (int64_t)stats_get(p->slot, STATS_lease);
 }
 
 /* Errors that quote a message's properties are cut in front of the quote, for the log. */
@@ -348,18 +340,19 @@ static void copy_without_quotes(const char *error, char ret[300])
 	(void)snprintf(ret, 300, "%.*s", end != NULL ? (int)(end - error) : 299, error);
 }
 
-static void report_outcomes(struct publisher *p, const struct outbox_outcome *outcomes, size_t n)
+static void report_outcomes(struct publisher *p)
 {
 	char error[300] = "";
-	size_t failed = 0;
-	for (size_t i = 0; i < n; i++) {
-		if (outcomes[i].error == NULL)
+	size_t n = p->confirms.n - p->confirms.n_open, failed = 0;
+	for (size_t i = 0; i < p->confirms.n; i++) {
+		const struct confirm *f = &p->confirms.items[i];
+		if (f->is_open || f->error == NULL)
 			continue;
 		failed++;
-		copy_without_quotes(outcomes[i].error, error);
+		copy_without_quotes(f->error, error);
 		if (is_new_reason(p, error))
 			log_event(L_WARNING, "publish_failed", LS("broker", p->broker->name),
-				LI("outbox", outcomes[i].id), LS("error", error),
+				LI("outbox", f->id), LS("error", error),
 				LS("next", "it stays in the outbox; trying again"));
 	}
 	if (n != 0)
@@ -369,34 +362,33 @@ static void report_outcomes(struct publisher *p, const struct outbox_outcome *ou
 }
 
 /* Records what the broker has answered, and takes as many messages as the window has room for, in
- * one round trip.  Without a broker, or in a stop, it gives up the lease instead.  *ret: the
- * messages; NULL: none. */
+ * one round trip.  Without a broker, or in a stop, it gives up the lease instead.  *ret: messages.
+ */
 static enum rc exchange(struct publisher *p, struct db_result **ret, struct err *err)
 {
 	const struct confirms *c = &p->confirms;
 	const bool is_taking = p->mq != NULL && !p->is_stopping;
-	size_t n_outcomes = 0, n_held = 0;
-	AUTO(free) struct outbox_outcome *outcomes = xcalloc(c->n + 1, sizeof *outcomes);
-	AUTO(free) int64_t *held = xcalloc(c->n + 1, sizeof *held);
+	AUTO(array) struct array published = {.type = ARRAY_INT8};
+	AUTO(array) struct array held = {.type = ARRAY_INT8};
+	outbox_begin(&p->outbox);
 	for (size_t i = 0; i < c->n; i++) {
-		const char *error = c->items[i].error;
-		if (c->items[i].is_open)
-			held[n_held++] = c->items[i].id;
+		const struct confirm *f = &c->items[i];
+		if (f->is_open || f->error == NULL)
+			array_add_int8(f->is_open ? &held : &published, f->id);
 		else
-			outcomes[n_outcomes++] = (struct outbox_outcome){.id = c->items[i].id,
-				.error = error,
-				.is_no_exchange = error != NULL && strncmp(error, "404 ", 4) == 0};
+			outbox_postpone(
+				&p->outbox, f->id, f->error, strncmp(f->error, "404 ", 4) == 0);
 	}
-	uint32_t room = p->window > n_held && !p->is_blocked ? p->window - (uint32_t)n_held : 0;
-	enum rc rc = outbox_take(&p->outbox, outcomes, n_outcomes, held, n_held, room, BATCH_BYTES,
+	uint32_t room = p->window > held.n && !p->is_blocked ? p->window - held.n : 0;
+	enum rc rc = outbox_take(&p->outbox, &published, &held, room, BATCH_BYTES,
 		is_taking ? LEASE_MS : 0, ret, err);
 	if (rc != RC_OK)
 		return rc;
 	FAULT("outcomes-recorded");
-	report_outcomes(p, outcomes, n_outcomes);
+	report_outcomes(p);
 	p->has_lease = is_taking;
 	/* The broker has answered, so the window may grow again. */
-	if (n_outcomes != 0)
+	if (c->n != c->n_open)
 		p->window = p->window < WINDOW_MAX / 4 ? p->window * 4 : WINDOW_MAX;
 	confirms_forget_answered(&p->confirms);
 	return rc;
@@ -460,12 +452,12 @@ static void run(struct publisher *p)
 		stats_set(p->slot, STATS_in_flight, p->confirms.n_open);
 		read_broker(p);
 		check_silence(p, now);
-		if (p->db == NULL && now >= p->next_db_ms)
+		if (p->outbox.db == NULL && now >= p->next_db_ms)
 			connect_database(p);
-		if (p->db != NULL && is_time_to_look(p, now))
+		if (p->outbox.db != NULL && is_time_to_look(p, now))
 			look(p);
 		else
-			wait_for_something(p, p->db != NULL ? p->look_at_ms : p->next_db_ms);
+			wait_for_something(p, p->outbox.db != NULL ? p->look_at_ms : p->next_db_ms);
 	}
 }
 
@@ -474,14 +466,13 @@ static void finish(struct publisher *p)
 {
 	struct err err;
 	uint64_t until_ms = clock_ms() + STOP_MS;
-	struct db_result *none = NULL;
 	(void)epoll_ctl(p->events, EPOLL_CTL_DEL, p->stop_fd, NULL);
 	while (p->mq != NULL && !p->is_blocked && p->confirms.n_open != 0 &&
 		clock_ms() < until_ms) {
 		wait_for_something(p, until_ms);
 		read_broker(p);
 	}
-	if (p->db != NULL && exchange(p, &none, &err) != RC_OK)
+	if (p->outbox.db != NULL && exchange(p, NULL, &err) != RC_OK)
 		log_event(L_WARNING, "outbox_unavailable", LS("broker", p->broker->name),
 			LS("database", p->database->name), LS("error", err.text),
 			LS("next", "what was published last may be published again"));
@@ -512,6 +503,7 @@ int publisher_main(const struct config_broker *broker, const struct config_datab
 		.broker = broker,
 		.database = database,
 		.slot = slot,
+		.outbox = {.database = database, .broker = broker->name},
 		.events = epoll_create1(EPOLL_CLOEXEC),
 		.wake_fd = wake_fd,
 		.stop_fd = signalfd(-1, &stops, SFD_CLOEXEC | SFD_NONBLOCK),
@@ -527,8 +519,7 @@ int publisher_main(const struct config_broker *broker, const struct config_datab
 	watch(&p, wake_fd, EPOLLIN | EPOLLET);
 	run(&p);
 	finish(&p);
-	if (p.db != NULL)
-		disconnect_database(&p);
+	db_conn_close(p.outbox.db);
 	confirms_done(&p.confirms);
 	(void)close(p.stop_fd);
 	(void)close(p.events);

@@ -209,8 +209,8 @@ static void roll_back(struct batch *b)
 	struct err ignored;
 	struct worker *w = b->w;
 	stats_set(w->slot, STATS_handler_until_ms, 0);
-	if (db_queued(w->db) != 0 && db_sync(w->db, &ignored) == RC_OK)
-		(void)!db_sync_end(w->db, &ignored);
+	if (db_queued(w->db) != 0)
+		(void)!db_run(w->db, &ignored);
 	if (db_tx_state(w->db) != DB_TX_NONE)
 		(void)!inbox_rollback(&w->inbox, &ignored);
 }

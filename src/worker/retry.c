@@ -245,7 +245,6 @@ int retry_undo(const struct config_consumer *c, struct stats *stats, struct stat
 		if (rc == RC_OK)
 			rc = inbox_take_back(
 				&w.inbox, redelivered_life(stats, c->name), NULL, &err);
-		inbox_done(&w.inbox);
 		db_conn_close(w.db);
 	}
 	if (rc != RC_OK)

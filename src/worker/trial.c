@@ -167,10 +167,8 @@ enum rc trial_query(struct trial *t, const char *sql, struct buf *ret, struct er
 		return err_set(err, RC_REJECT, "%s", statement.error);
 	if (w->db == NULL)
 		return err_set(err, RC_UNAVAILABLE, "there is no session any more");
-	if (db_queue_begin(w->db, err) != RC_OK ||
-		db_queue(w->db, sql, 0, NULL, false, err) != RC_OK)
-		return err->rc;
-	enum rc rc = db_run(w->db, &rows, err);
+	db_queue_begin(w->db);
+	enum rc rc = db_exec(w->db, sql, 0, NULL, false, &rows, err);
 	(void)!inbox_rollback(&w->inbox, &later);
 	for (size_t i = 0; rc == RC_OK && i < db_result_rows(rows); i++)
 		add_row(ret, rows, i);

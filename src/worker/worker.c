@@ -188,7 +188,6 @@ static void disconnect(struct worker *w)
 	watch(w, true);
 	host_close(w->host);
 	watch(w, false);
-	inbox_done(&w->inbox);
 	process_state_set_session(&w->process, -1);
 	db_conn_close(w->db);
 	w->db = NULL;

@@ -101,13 +101,10 @@ static void claim_inboxd(struct bench *b)
 static void claim_plain(struct bench *b, const char *sql, struct array *keys)
 {
 	const struct db_value arg = array_value(keys);
-	MUST(db_queue_begin(b->db, &err));
-	MUST(db_queue(b->db, sql, 1, &arg, true, &err));
-	MUST(db_queue(b->db, "COMMIT", 0, NULL, true, &err));
-	MUST(db_sync(b->db, &err));
-	MUST(db_next(b->db, NULL, &err));
-	MUST(db_next(b->db, NULL, &err));
-	MUST(db_sync_end(b->db, &err));
+	db_queue_begin(b->db);
+	db_queue(b->db, sql, 1, &arg, true, NULL);
+	db_queue_commit(b->db);
+	MUST(db_run(b->db, &err));
 }
 
 static void claim_narrow(struct bench *b)
@@ -254,7 +251,6 @@ int main(int argc, char **argv)
 	}
 	(void)ask(&b, "SET client_min_messages = warning");
 	(void)ask(&b, "DROP SCHEMA " SCHEMA " CASCADE");
-	inbox_done(&b.x);
 	db_conn_close(b.db);
 	config_free(b.config);
 	return 0;

@@ -174,7 +174,6 @@ void session_close(struct session *s)
 {
 	if (s->db == NULL)
 		return;
-	inbox_done(&s->x);
 	db_conn_close(s->db);
 	s->db = NULL;
 }
@@ -219,7 +218,7 @@ void work(struct session *s, struct claim *claim)
 {
 	const struct db_value key = {
 		.data = claim->key.data, .size = claim->key.size, .binary = true};
-	MUST_OK(db_queue(s->db, "INSERT INTO effect VALUES ($1)", 1, &key, false, &world.err));
+	db_queue(s->db, "INSERT INTO effect VALUES ($1)", 1, &key, false, NULL);
 	claim->is_handled = true;
 }
 

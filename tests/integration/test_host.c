@@ -192,8 +192,8 @@ static enum rc handle(void)
 static enum rc settle_and_commit(void)
 {
 	struct err err;
-	ck_assert_int_eq(db_queue(t.db, "COMMIT", 0, NULL, false, &t.err), RC_OK);
-	ck_assert_int_eq(db_sync(t.db, &t.err), RC_OK);
+	db_queue(t.db, "COMMIT", 0, NULL, false, NULL);
+	db_sync(t.db);
 	enum rc rc = host_settle(t.host, &t.failed, &t.err);
 	if (rc == RC_OK)
 		ck_assert_msg(db_next(t.db, NULL, &t.err) == RC_OK, "%s", t.err.text);
@@ -205,7 +205,7 @@ static void rollback(void)
 {
 	struct err err;
 	if (db_queued(t.db) != 0) {
-		ck_assert_int_eq(db_sync(t.db, &t.err), RC_OK);
+		db_sync(t.db);
 		(void)!db_sync_end(t.db, &err);
 	}
 	exec("ROLLBACK");
@@ -493,7 +493,7 @@ START_TEST(statements_of_the_caller_stand_in_front)
 {
 	begin_open("tests/handlers", "misbehave", "{}");
 	exec("BEGIN READ WRITE");
-	ck_assert_int_eq(db_queue(t.db, "SELECT 1/0", 0, NULL, false, &t.err), RC_OK);
+	db_queue(t.db, "SELECT 1/0", 0, NULL, false, NULL);
 	(void)do_message("a", "queue");
 	ck_assert_int_eq(host_handle(t.host, t.items, t.n, &t.failed, &t.err), RC_OK);
 	ck_assert_uint_eq(host_queued(t.host), 2);

@@ -19,7 +19,7 @@ static void exec(struct session *s, const char *sql)
 
 static void queue(struct session *s, const char *sql)
 {
-	MUST_OK(db_queue(s->db, sql, 0, NULL, false, &world.err));
+	db_queue(s->db, sql, 0, NULL, false, NULL);
 }
 
 /* ---- one key --------------------------------------------------------------------------------- */
@@ -1014,7 +1014,7 @@ static enum rc try_batch(struct session *s, struct claim *claims)
 			.data = claims[i].key.data, .size = claims[i].key.size, .binary = true};
 		if (claims[i].state != CLAIM_NEW)
 			continue;
-		rc = db_queue(s->db, "INSERT INTO effect VALUES ($1)", 1, &key, false, &world.err);
+		db_queue(s->db, "INSERT INTO effect VALUES ($1)", 1, &key, false, NULL);
 		claims[i].is_handled = true;
 		statements++;
 	}

@@ -6,6 +6,7 @@
 
 #include "base/fd.h"
 
+#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -47,32 +48,62 @@ START_TEST(every_function_of_the_schema_has_a_search_path_of_its_own)
 END_TEST
 
 /* A function whose body is the statement depends on what the statement calls. */
+static void calls_no_trap(const char *text)
+{
+	(void)admin("PREPARE s AS %s", text);
+	const char *types = admin("SELECT pg_catalog.array_to_string(parameter_types, ',') FROM "
+				  "pg_catalog.pg_prepared_statements WHERE name = 's'");
+	(void)admin("DEALLOCATE s");
+	(void)admin(
+		"CREATE FUNCTION traps.probe(%s) RETURNS void BEGIN ATOMIC %s; END", types, text);
+	ck_assert_msg(
+		admin_int("SELECT pg_catalog.count(*) FROM pg_depend WHERE "
+			  "objid = 'traps.probe'::regproc AND refobjid IN ("
+			  "SELECT oid FROM pg_proc WHERE pronamespace = 'traps'::regnamespace "
+			  "UNION ALL SELECT oid FROM pg_operator WHERE oprnamespace = "
+			  "'traps'::regnamespace)") == 0,
+		"it calls a trap: %s", text);
+	(void)admin("DROP FUNCTION traps.probe");
+}
+
+/* Checks each string literal of a C file that begins like a statement; returns their number. */
+static int check_statements(const char *path)
+{
+	AUTO(buf) struct buf file = {0};
+	char verb[8];
+	int n = 0;
+	MUST_OK(fd_read_file(path, 1 << 20, &file, &world.err));
+	for (const char *p = buf_str(&file); (p = strchr(p, '"')) != NULL; p++) {
+		AUTO(buf) struct buf text = {0};
+		if (sscanf(p, "\"%7[A-Z]", verb) != 1 || strlen(verb) < 4 ||
+			strstr("SELECT INSERT UPDATE DELETE WITH DECLARE", verb) == NULL)
+			continue;
+		for (; *p == '"'; p += strspn(p, " \t\n")) { /* its pieces */
+			size_t size = strcspn(p + 1, "\"");
+			buf_add(&text, p + 1, size);
+			p += size + 2;
+		}
+		const char *sql = db_sql(world.a.db, buf_str(&text));
+		calls_no_trap(strcmp(verb, "DECLARE") == 0 ? strstr(sql, "SELECT") : sql);
+		n++;
+	}
+	return n;
+}
+
 START_TEST(no_statement_of_a_worker_calls_what_others_have_made)
 {
+	AUTO(free) char *pattern =
+		xasprintf("%s/../src/inbox/*.c", environment("INBOXD_TEST_SOURCES"));
+	glob_t files;
+	int n = 0;
 	inbox_world_begin("");
 	(void)admin("%s", traps_sql);
 	(void)admin("SET search_path = traps, pg_catalog");
-	for (size_t i = 0; i < sizeof world.a.x.sql / sizeof world.a.x.sql[0]; i++) {
-		const char *text = world.a.x.sql[i];
-		if (text != NULL && strncmp(text, "DECLARE", 7) == 0)
-			text = strstr(text, "SELECT");
-		if (text == NULL || strcmp(text, "ROLLBACK") == 0 || strcmp(text, "CLOSE ALL") == 0)
-			continue;
-		(void)admin("PREPARE s AS %s", text);
-		const char *types = admin("SELECT pg_catalog.array_to_string(parameter_types, ',') FROM "
-					  "pg_catalog.pg_prepared_statements WHERE name = 's'");
-		(void)admin("DEALLOCATE s");
-		(void)admin("CREATE FUNCTION traps.probe(%s) RETURNS void BEGIN ATOMIC %s; END",
-			types, text);
-		ck_assert_msg(
-			admin_int("SELECT pg_catalog.count(*) FROM pg_depend WHERE "
-				  "objid = 'traps.probe'::regproc AND refobjid IN ("
-				  "SELECT oid FROM pg_proc WHERE pronamespace = 'traps'::regnamespace "
-				  "UNION ALL SELECT oid FROM pg_operator WHERE oprnamespace = "
-				  "'traps'::regnamespace)") == 0,
-			"it calls a trap: %s", text);
-		(void)admin("DROP FUNCTION traps.probe");
-	}
+	ck_assert_int_eq(glob(pattern, 0, NULL, &files), 0);
+	for (size_t i = 0; i < files.gl_pathc; i++)
+		n += check_statements(files.gl_pathv[i]);
+	globfree(&files);
+	ck_assert_int_ge(n, 31);
 	(void)admin("DROP SCHEMA traps CASCADE; SET search_path = %s", world.schema);
 	inbox_world_end();
 }
@@ -93,7 +124,7 @@ START_TEST(the_gate_takes_no_operator_from_a_search_path)
 	(void)admin("GRANT USAGE ON SCHEMA %s TO PUBLIC", world.schema);
 	char path[128];
 	(void)snprintf(path, sizeof path, "SET LOCAL search_path = %s, pg_catalog", world.schema);
-	MUST_OK(db_queue(world.a.db, path, 0, NULL, false, &world.err));
+	db_queue(world.a.db, path, 0, NULL, false, NULL);
 	MUST_OK(commit(&world.a, &c, 1, 2, NULL));
 	inbox_world_end();
 }
