@@ -5,6 +5,7 @@
 #include "base/fd.h"
 
 #include <assert.h>
+#include <inttypes.h>
 #include <stdio.h>
 
 /* Beyond so many texts a handler is making them up; further ones are parsed each time. */
@@ -58,7 +59,7 @@ static struct db_statement *know_statement(struct db_conn *c, const char *sql)
 	if (s == NULL && HASH_COUNT(c->statements) < MOST_STATEMENTS) {
 		s = xcalloc(1, sizeof *s);
 		s->text = xstrdup(sql);
-		(void)snprintf(s->name, sizeof s->name, "inboxd_%u", c->names_used++);
+		(void)snprintf(s->name, sizeof s->name, "inboxd_%" PRIu64, c->names_used++);
 		HASH_ADD_KEYPTR(hh, c->statements, s->text, strlen(s->text), s);
 	}
 	if (s != NULL)
@@ -69,7 +70,7 @@ static struct db_statement *know_statement(struct db_conn *c, const char *sql)
 /* Sends it to be parsed under its name, in the place of what may have that name. */
 static void parse(struct db_conn *c, struct db_statement *s)
 {
-	char deallocate[32];
+	char deallocate[sizeof "DEALLOCATE " + sizeof s->name];
 	(void)snprintf(deallocate, sizeof deallocate, "DEALLOCATE %s", s->name);
 	if (s->is_there)
 		await(c, PQsendQueryParams(c->pg, deallocate, 0, NULL, NULL, NULL, NULL, 0),

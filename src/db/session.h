@@ -22,7 +22,7 @@ enum db_awaited {
 struct db_statement {
 	UT_hash_handle hh; /* by text */
 	char *text;
-	char name[16];
+	char name[32];      /* "inboxd_" and any number of names_used */
 	bool is_there;      /* the server said so */
 	uint64_t parsed_in; /* the transaction in which it was sent to be parsed; 0: it was not */
 	uint64_t used_in;   /* the last one in which a handler used it */
@@ -59,7 +59,7 @@ struct db_conn {
 
 	struct db_statement *statements;
 	struct db_statement *last_statement; /* often the next one too; may be NULL */
-	uint32_t names_used;
+	uint64_t names_used;
 	bool is_stale; /* the server must parse all statements anew */
 
 	struct db_pending *pending; /* in the order in which they were sent */

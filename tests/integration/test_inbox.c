@@ -6,6 +6,7 @@
 #include "harness.h"
 
 #include "base/fd.h"
+#include "db/session.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -350,6 +351,15 @@ static int64_t rows_read(const char *table)
 	roll_back(&world.a);
 	return db_result_int(res, 0, 0);
 }
+
+START_TEST(names_of_statements_differ_however_many_there_were)
+{
+	inbox_world_begin("");
+	world.a.db->names_used = 100000000;
+	ck_assert_int_eq(run_one(&world.a, "\001k", 'x'), CLAIM_NEW);
+	inbox_world_end();
+}
+END_TEST
 
 START_TEST(a_table_that_has_grown_is_soon_read_by_its_index)
 {
@@ -1099,14 +1109,13 @@ UNIT_SUITE_TIMEOUT(120, "inbox/claim", a_new_key_commits_with_its_work,
 	other_content_is_looked_at_and_what_cannot_be_compared_is_a_duplicate,
 	keys_are_bytes_to_their_last_one, a_rollback_leaves_nothing, identities_do_not_share_keys,
 	a_key_in_hand_elsewhere_is_busy_and_holds_nobody_up,
-	a_key_in_hand_in_another_schema_is_free,
-	a_busy_key_alone_is_busy_and_free_after_a_rollback,
+	a_key_in_hand_in_another_schema_is_free, a_busy_key_alone_is_busy_and_free_after_a_rollback,
 	every_one_of_a_batch_may_be_the_busy_one,
 	a_claim_that_was_not_handled_is_forgotten_with_the_commit,
 	messages_without_key_leave_no_marker_alone_or_among_others,
-	a_batch_of_a_thousand_finds_each_key_as_it_is,
-	small_batches_are_not_planned_anew_each_time,
+	a_batch_of_a_thousand_finds_each_key_as_it_is, small_batches_are_not_planned_anew_each_time,
 	a_table_that_has_grown_is_soon_read_by_its_index,
+	names_of_statements_differ_however_many_there_were,
 	two_sessions_that_want_the_same_thousand_never_wait_for_each_other,
 	a_delivery_does_not_claim_what_is_parked_itself, a_result_is_kept_with_its_marker,
 	the_next_transaction_begins_in_the_round_trip_of_a_commit,
