@@ -78,16 +78,16 @@ static enum rc unknown_source(const char *text, struct err *err)
 		names[i] = kinds[i].name;
 	if (*text == '\0')
 		return err_set(err, RC_FATAL, "empty; " HINT_KINDS);
-	if (*text == '/')
-		return err_set(
-			err, RC_FATAL, "\"%s\" is no source; did you mean json:%s?", text, text);
 	if (prop_by_name(bytes_str(text)) != PROP_COUNT)
 		return err_set(err, RC_FATAL, "\"%s\" is no source; did you mean property:%s?",
 			text, text);
-	const char *near = nearest_name(word, names, COUNT(names));
+	const char *near = *text != '/' ? nearest_name(word, names, COUNT(names)) : NULL;
 	if (near != NULL)
 		return err_set(err, RC_FATAL, "\"%s\" is no source; did you mean %s%s?", text, near,
 			near[strlen(near) - 1] == ':' ? text + word.size : "");
+	if (*text == '/' || strpbrk(text, ": ") == NULL) /* the name of a field, probably */
+		return err_set(err, RC_FATAL, "\"%s\" is no source; did you mean json:/%s?", text,
+			text + (*text == '/'));
 	return err_set(err, RC_FATAL, "\"%s\" is no source; " HINT_KINDS, text);
 }
 

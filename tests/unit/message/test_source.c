@@ -338,6 +338,7 @@ START_TEST(wrong_names_come_with_what_would_be_right)
 	expect_error("message-id", "did you mean message_id?");
 	expect_error("headers:x-id", "did you mean header:x-id?");
 	expect_error("Header:x-id", "did you mean header:x-id?");
+	expect_error("id", "did you mean json:/id?");
 	expect_error("/id", "did you mean json:/id?");
 	expect_error("type", "did you mean property:type?");
 	expect_error("app_id", "did you mean property:app_id?");
