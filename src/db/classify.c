@@ -31,12 +31,8 @@ enum rc db_error_class(const char *state)
 bool db_error_is_raised(const char *source)
 {
 	/* PL/pgSQL's RAISE, and what postgres_fdw and dblink pass on from other servers. */
-	static const char *const not_ours[] = {
-		"exec_stmt_raise", "pgfdw_report_error", "dblink_res_error"};
-	for (size_t i = 0; source != NULL && i < sizeof not_ours / sizeof not_ours[0]; i++)
-		if (strcmp(source, not_ours[i]) == 0)
-			return true;
-	return false;
+	return source != NULL &&
+		starts_with_any(source, "exec_stmt_raise pgfdw_report_error dblink_res_error");
 }
 
 enum rc db_error_class_of_statement(const char *state, const char *source)

@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "base/fd.h"
 #include "config/service.h"
+#include "db/migrations.h"
 
 #include <stdio.h>
 
@@ -12,10 +13,8 @@ enum { PLAN_MS = 1000 }; /* how long the server may use a plan */
 
 enum rc db_check_conninfo(const struct config_database *database, struct err *err)
 {
-	char *text = NULL;
-	PQconninfoOption *options = PQconninfoParse(database->conninfo, &text);
-	/* libpq's text quotes pieces of the string, and a piece may be a password. */
-	PQfreemem(text);
+	/* Without libpq's text: it quotes pieces of the string, and a piece may be a password. */
+	PQconninfoOption *options = PQconninfoParse(database->conninfo, NULL);
 	if (options == NULL)
 		return err_set(err, RC_FATAL,
 			"conninfo of database \"%s\" is neither key=value pairs nor a "
@@ -126,8 +125,9 @@ static enum rc login_failed(
 			      : rc;
 }
 
-static enum rc connect_as_configured(const struct config_database *database,
-	const char *application_name, struct db_limits limits, PGconn **ret, struct err *err)
+/* Sets c->pg, also after an error. */
+static enum rc connect_as_configured(struct db_conn *c, const struct config_database *database,
+	const char *application_name, struct err *err)
 {
 	AUTO(buf) struct buf password = {0};
 	AUTO(buf) struct buf options = {0};
@@ -138,7 +138,7 @@ static enum rc connect_as_configured(const struct config_database *database,
 	/* Given when the session begins, so that RESET brings them back. */
 	AUTO(free) char *given = given_options(database->conninfo);
 	buf_add_str(&options, given);
-	add_settings(&options, limits, false);
+	add_settings(&options, c->limits, false);
 	/* An operator may be replacing the file at this moment. */
 	if (database->password_file != NULL &&
 		config_read_secret(database->password_file, &password, err) != RC_OK)
@@ -167,17 +167,13 @@ static enum rc connect_as_configured(const struct config_database *database,
 		names[i] = parameters[i][0];
 		values[i] = parameters[i][1];
 	}
-	PGconn *pg = limits.is_check ? connect_for_code(names, values)
-				     : PQconnectdbParams(names, values, 1);
+	c->pg = c->limits.is_check ? connect_for_code(names, values)
+				   : PQconnectdbParams(names, values, 1);
 	explicit_bzero(password.data, password.cap);
-	if (pg == NULL)
-		return err_set(err, RC_UNAVAILABLE, "out of memory");
-	if (PQstatus(pg) != CONNECTION_OK) {
-		enum rc rc = login_failed(database, pg, limits.is_check, err);
-		PQfinish(pg);
-		return rc;
-	}
-	*ret = pg;
+	if (PQstatus(c->pg) != CONNECTION_OK)
+		return login_failed(database, c->pg, c->limits.is_check, err);
+	if (PQsetnonblocking(c->pg, 1) != 0 || PQenterPipelineMode(c->pg) != 1)
+		return err_set(err, RC_UNAVAILABLE, "no pipeline");
 	return RC_OK;
 }
 
@@ -223,13 +219,14 @@ void db_queue_handler_limits(struct db_conn *c, uint32_t statement_ms)
 
 /* ---- what handlers leave behind ------------------------------------------------------------- */
 
+#define DEALLOCATE_WHERE(condition)                                                                \
+	"DO $$ DECLARE n text; BEGIN FOR n IN SELECT name FROM pg_catalog.pg_prepared_statements " \
+	"WHERE " condition " LOOP EXECUTE pg_catalog.format('DEALLOCATE %I', n); END LOOP; END $$"
+
 static void queue_undo(struct db_conn *c, enum db_awaited kind)
 {
 	/* What was prepared by the protocol is ours. */
-	static const char deallocate[] =
-		"DO $$ DECLARE n text; BEGIN "
-		"FOR n IN SELECT name FROM pg_catalog.pg_prepared_statements WHERE from_sql "
-		"LOOP EXECUTE pg_catalog.format('DEALLOCATE %I', n); END LOOP; END $$";
+	static const char deallocate[] = DEALLOCATE_WHERE("from_sql");
 	/* The last three are rarely needed. */
 	static const char *const undo[] = {"RESET SESSION AUTHORIZATION", "RESET ALL", "RESET ROLE",
 		"DISCARD TEMP", "DISCARD SEQUENCES", "CLOSE ALL", "UNLISTEN *", deallocate};
@@ -244,7 +241,7 @@ void db_queue_clean(struct db_conn *c, uint32_t statement_ms)
 		return;
 	queue_undo(c, AWAIT_QUERY);
 	if (!c->keep_statements)
-		db_queue_as(c, AWAIT_QUERY, c->settings);
+		db_queue_as(c, AWAIT_QUERY, buf_str(&c->settings));
 	db_queue_handler_limits(c, statement_ms);
 }
 
@@ -329,7 +326,7 @@ void db_queue_begin(struct db_conn *c)
 	}
 	/* A pooler may give each transaction another session. */
 	if (!c->keep_statements)
-		db_queue_as(c, AWAIT_QUERY, c->settings);
+		db_queue_as(c, AWAIT_QUERY, buf_str(&c->settings));
 	if (c->has_changed_limits)
 		queue_ours(c);
 }
@@ -377,33 +374,21 @@ static enum rc check_session(const struct config_database *database, PGconn *pg,
 enum rc db_conn_open(const struct config_database *database, const char *application_name,
 	struct db_limits limits, struct db_conn **ret, struct err *err)
 {
-	AUTO(buf) struct buf settings = {0};
-	PGconn *pg = NULL;
-	if (connect_as_configured(database, application_name, limits, &pg, err) != RC_OK)
-		return err_ctx(err, "database \"%s\"", database->name);
-	if (check_session(database, pg, err) != RC_OK) {
-		PQfinish(pg);
-		return err_ctx(err, "database \"%s\"", database->name);
-	}
-
 	struct db_conn *c = xcalloc(1, sizeof *c);
-	c->pg = pg;
 	c->keep_statements = database->prepared_statements;
 	c->limits = limits;
 	c->leaves_names = limits.is_for_programs;
 	c->transaction = 1;
-	buf_add_str(&settings, "SELECT true");
-	add_settings(&settings, limits, true);
-	c->settings = xstrdup(buf_str(&settings));
-	char *quoted = PQescapeIdentifier(pg, database->schema, strlen(database->schema));
-	c->schema = xstrdup(quoted != NULL ? quoted : CONFIG_SCHEMA);
-	PQfreemem(quoted);
-	(void)PQsetNoticeReceiver(pg, receive_notice, c);
-	db_conn_patience(c, limits.statement_ms);
-	if (PQsetnonblocking(pg, 1) != 0 || PQenterPipelineMode(pg) != 1) {
+	if (connect_as_configured(c, database, application_name, err) != RC_OK ||
+		check_session(database, c->pg, err) != RC_OK) {
 		db_conn_close(c);
-		return err_set(err, RC_UNAVAILABLE, "database \"%s\": no pipeline", database->name);
+		return err_ctx(err, "database \"%s\"", database->name);
 	}
+	buf_add_str(&c->settings, "SELECT true");
+	add_settings(&c->settings, limits, true);
+	sql_add_identifier(&c->schema, database->schema);
+	(void)PQsetNoticeReceiver(c->pg, receive_notice, c);
+	db_conn_patience(c, limits.statement_ms);
 	*ret = c;
 	return RC_OK;
 }
@@ -426,9 +411,9 @@ void db_conn_close(struct db_conn *c)
 		return;
 	forget_statements(c);
 	PQfinish(c->pg);
-	free(c->schema);
+	buf_done(&c->schema);
 	buf_done(&c->sql);
-	free(c->settings);
+	buf_done(&c->settings);
 	free(c->pending);
 	free(c);
 }
@@ -436,16 +421,12 @@ void db_conn_close(struct db_conn *c)
 void db_refresh_statements(struct db_conn *c)
 {
 	/* A program that uses the session may have prepared others. */
-	static const char deallocate_ours[] =
-		"DO $$ DECLARE n text; BEGIN FOR n IN SELECT name FROM "
-		"pg_catalog.pg_prepared_statements "
-		"WHERE name OPERATOR(pg_catalog.~) '^inboxd_[0-9]+$' "
-		"LOOP EXECUTE pg_catalog.format('DEALLOCATE %I', n); END LOOP; END $$";
+	static const char sql[] = DEALLOCATE_WHERE("name OPERATOR(pg_catalog.~) '^inboxd_[0-9]+$'");
 	struct err ignored; /* what stays does no harm: no name is used again */
 	if (!c->is_stale || c->pending_n != 0 || PQtransactionStatus(c->pg) != PQTRANS_IDLE)
 		return;
 	c->is_stale = false;
-	(void)!db_exec(c, deallocate_ours, 0, NULL, false, NULL, &ignored);
+	(void)!db_exec(c, sql, 0, NULL, false, NULL, &ignored);
 	forget_statements(c);
 }
 
@@ -495,9 +476,9 @@ bool db_conn_is_alive(struct db_conn *c, bool is_readable)
 	return !c->is_lost && PQstatus(c->pg) == CONNECTION_OK && PQsocket(c->pg) >= 0;
 }
 
-const char *db_conn_schema(const struct db_conn *c)
+const char *db_conn_schema(struct db_conn *c)
 {
-	return c->schema;
+	return buf_str(&c->schema);
 }
 
 const char *db_sql(struct db_conn *c, const char *text)
@@ -505,7 +486,7 @@ const char *db_sql(struct db_conn *c, const char *text)
 	buf_clear(&c->sql);
 	for (const char *at; (at = strchr(text, '@')) != NULL; text = at + 1) {
 		buf_add(&c->sql, text, (size_t)(at - text));
-		buf_add_str(&c->sql, c->schema);
+		buf_add_str(&c->sql, buf_str(&c->schema));
 	}
 	buf_add_str(&c->sql, text);
 	return buf_str(&c->sql);
@@ -523,20 +504,13 @@ bool db_was_dismissed(const struct db_conn *c)
 
 enum db_tx_state db_tx_state(const struct db_conn *c)
 {
-	if (c->is_lost)
+	PGTransactionStatusType status = PQtransactionStatus(c->pg);
+	if (c->is_lost || status == PQTRANS_UNKNOWN)
 		return DB_TX_LOST;
-	switch (PQtransactionStatus(c->pg)) {
-	case PQTRANS_IDLE:
-		return DB_TX_NONE;
-	case PQTRANS_INERROR:
+	if (status == PQTRANS_INERROR)
 		return DB_TX_FAILED;
-	case PQTRANS_ACTIVE:
-	case PQTRANS_INTRANS:
-		return c->trial != NULL && !c->is_inside ? DB_TX_NONE : DB_TX_OPEN;
-	case PQTRANS_UNKNOWN:
-		break;
-	}
-	return DB_TX_LOST;
+	bool is_between_trials = c->trial != NULL && !c->is_inside;
+	return status == PQTRANS_IDLE || is_between_trials ? DB_TX_NONE : DB_TX_OPEN;
 }
 
 enum rc db_lost(struct db_conn *c, struct err *err)
@@ -560,12 +534,6 @@ static bool is_fatal(const PGresult *res)
 		severity = PQresultErrorField(res, PG_DIAG_SEVERITY);
 	return severity != NULL &&
 		(strcmp(severity, "FATAL") == 0 || strcmp(severity, "PANIC") == 0);
-}
-
-/* Whether the text of an error may quote values, which came with a message. */
-static bool may_quote(const struct db_conn *c, const char *state)
-{
-	return c->is_used || strncmp(state, "22", 2) == 0 || strncmp(state, "23", 2) == 0;
 }
 
 /* Names of what an error is about; they are no content of a message. */
@@ -597,7 +565,8 @@ enum rc db_failure(struct db_conn *c, const PGresult *res, struct err *err)
 	enum rc rc = is_lost ? RC_UNAVAILABLE : db_error_class_of_statement(state, source);
 	(void)err_set(err, rc, "%s (SQLSTATE %s)%s%s", text, state, detail != NULL ? ": " : "",
 		detail != NULL ? detail : "");
-	if (may_quote(c, state)) {
+	/* The text may quote values, which came with a message. */
+	if (c->is_used || strncmp(state, "22", 2) == 0 || strncmp(state, "23", 2) == 0) {
 		AUTO(buf) struct buf names = {0};
 		const struct err full = *err;
 		add_names(res, &names);

@@ -90,7 +90,7 @@ int db_conn_fd(const struct db_conn *c);
 /* False when the session is lost.  is_readable: db_conn_fd is, though nothing was asked. */
 bool db_conn_is_alive(struct db_conn *c, bool is_readable);
 /* The schema, quoted as an identifier, for statement texts. */
-const char *db_conn_schema(const struct db_conn *c);
+const char *db_conn_schema(struct db_conn *c);
 /* A statement's text with that schema in place of each @; valid until the next call. */
 const char *db_sql(struct db_conn *c, const char *text);
 /* The server's process; 0 behind a pooler, where each transaction may have another one. */

@@ -4,6 +4,7 @@
 
 #include <assert.h>
 
+enum { COPY_PIECE = 1 << 20 };
 enum { MOST_LEFT_OVER = 100000 }; /* statements that a handler leaves unfetched in a pipeline */
 
 /* Drops all results that are still to come, whatever state the handler left the connection in. */
@@ -60,22 +61,16 @@ enum rc db_raw_end(struct db_conn *c, struct err *err)
 	return RC_OK;
 }
 
-/* Back to the pipeline; rc is the result so far. */
-static enum rc end_copy(struct db_conn *c, enum rc rc, struct err *err)
+enum rc db_raw_end_after(struct db_conn *c, enum rc rc, struct err *err)
 {
-	struct err later;
-	if (c->is_lost || db_raw_end(c, &later) == RC_OK)
-		return rc;
-	*err = later;
-	return err->rc;
+	return c->is_lost || db_raw_end(c, err) == RC_OK ? rc : err->rc;
 }
 
 enum rc db_copy_begin(struct db_conn *c, const char *sql, struct err *err)
 {
 	if (db_raw_begin(c) == NULL)
 		return db_lost(c, err);
-	/* The extended protocol takes one statement only, so no COMMIT can stand behind the COPY.
-	 */
+	/* The extended protocol takes one statement only, so no COMMIT can follow the COPY. */
 	PGresult *res = PQexecParams(c->pg, sql, 0, NULL, NULL, NULL, NULL, 0);
 	enum rc rc = RC_OK;
 	if (PQresultStatus(res) == PGRES_FATAL_ERROR)
@@ -83,19 +78,15 @@ enum rc db_copy_begin(struct db_conn *c, const char *sql, struct err *err)
 	else if (PQresultStatus(res) != PGRES_COPY_IN)
 		rc = err_set(err, RC_REJECT, "not a COPY … FROM STDIN");
 	PQclear(res);
-	return rc == RC_OK ? rc : end_copy(c, rc, err);
+	return rc == RC_OK ? rc : db_raw_end_after(c, rc, err);
 }
 
 enum rc db_copy_data(struct db_conn *c, struct bytes data, struct err *err)
 {
-	const char *p = (const char *)data.data;
-	size_t left = data.size;
-	while (left > 0) {
-		int n = left < (1 << 20) ? (int)left : 1 << 20;
-		if (PQputCopyData(c->pg, p, n) != 1)
+	for (size_t at = 0, n; at < data.size; at += n) {
+		n = data.size - at < COPY_PIECE ? data.size - at : COPY_PIECE;
+		if (PQputCopyData(c->pg, (const char *)data.data + at, (int)n) != 1)
 			return db_lost(c, err);
-		p += n;
-		left -= (size_t)n;
 	}
 	return RC_OK;
 }
@@ -107,7 +98,7 @@ enum rc db_copy_end(struct db_conn *c, struct err *err)
 	PGresult *res = PQgetResult(c->pg);
 	enum rc rc = PQresultStatus(res) == PGRES_COMMAND_OK ? RC_OK : db_failure(c, res, err);
 	PQclear(res);
-	return end_copy(c, rc, err);
+	return db_raw_end_after(c, rc, err);
 }
 
 void db_raw_lost(struct db_conn *c, const char *sqlstate)

@@ -36,11 +36,11 @@ struct db_pending {
 
 struct db_conn {
 	PGconn *pg;
-	char *schema;
-	struct buf sql; /* see db_sql */
+	struct buf schema; /* quoted */
+	struct buf sql;    /* see db_sql */
 	struct db_limits limits;
 	bool keep_statements;
-	char *settings; /* behind a pooler: the statement that gives them to a transaction */
+	struct buf settings; /* behind a pooler: the statement that gives them to a transaction */
 
 	bool is_lost;
 	bool is_given_up;  /* by us: the server did not answer */
@@ -90,6 +90,9 @@ enum rc db_failure(struct db_conn *c, const PGresult *res, struct err *err);
 
 /* The session is of no use any more; err gets libpq's text. */
 enum rc db_lost(struct db_conn *c, struct err *err);
+
+/* db_raw_end after our own use of the raw connection; rc is the result so far. */
+enum rc db_raw_end_after(struct db_conn *c, enum rc rc, struct err *err);
 
 /* Between transactions, after a statement was found stale: lets go of all that the server has
  * parsed. */
