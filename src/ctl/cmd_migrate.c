@@ -35,13 +35,6 @@ static enum rc take_grant(void *to, const char *option, const char *argument, st
 	return RC_OK;
 }
 
-/* Steps are no data: they go where errors go, so that --print stays clean. */
-static void say(void *arg, const char *text)
-{
-	(void)arg;
-	(void)fprintf(stderr, "%s\n", text);
-}
-
 static void print(struct ctl *ctl, const struct migrate_order *order)
 {
 	AUTO(buf) struct buf out = {0};
@@ -59,9 +52,9 @@ static void apply(struct ctl *ctl, const struct migrate_order *order)
 	if (migrate_run(ctl->db, order, &applied, &err) != RC_OK)
 		ctl_fail_err(ctl, &err);
 	if (applied != 0 && order->n_grants == 0)
-		say(NULL,
+		(void)fprintf(stderr,
 			"roles other than the schema's owner need the --grant options again "
-			"after this");
+			"after this\n");
 	if (ctl->json)
 		json_add_string(&schema, bytes_str(order->schema));
 	else
@@ -81,7 +74,7 @@ static int run(struct ctl *ctl)
 		.schema = m->all && ctl->schema != NULL ? ctl->schema : ctl_login(ctl).schema,
 		.grants = m->grants.items,
 		.n_grants = m->grants.n,
-		.say = say};
+		.progress = stderr}; /* steps are no data: --print stays clean */
 	if (!m->all)
 		(void)ctl_db(ctl);
 	(m->print ? print : apply)(ctl, &order);

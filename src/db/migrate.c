@@ -12,7 +12,8 @@
 
 /* The keys of messages use advisory locks of one 64-bit number, which never collide with two of 32
  * bits. */
-#define LOCK_CLASS 0x696e6278
+#define LOCK_SQL(function) \
+	"SELECT pg_catalog." function "(1768841848, pg_catalog.hashtext('%s'));\n"
 
 /* The name of version 0. */
 #define DEFINITIONS "functions and views"
@@ -36,8 +37,7 @@ enum rc migrate_plan(const struct sql_file *known, size_t n_known, const struct 
 		if (i >= n_known)
 			return err_set(err, RC_FATAL,
 				"the database is at version %u (%s), this program knows only %zu: "
-				"use inboxctl %s, which "
-				"brought it there, or a later one",
+				"use inboxctl %s, which brought it there, or a later one",
 				rows[n_rows - 1].version, rows[n_rows - 1].name, n_known,
 				rows[n_rows - 1].program);
 		if (row->version != i + 1)
@@ -111,7 +111,6 @@ static enum rc describe(const PGresult *res, const char *sql, struct err *err)
  * An error says the line of sql.  RC_UNAVAILABLE if the session is lost, else RC_FATAL. */
 static enum rc run_script(struct db_conn *c, const char *sql, struct err *err)
 {
-	struct err later;
 	PGconn *raw = db_raw_begin(c);
 	if (raw == NULL)
 		return db_lost(c, err);
@@ -123,36 +122,32 @@ static enum rc run_script(struct db_conn *c, const char *sql, struct err *err)
 		: is_good                           ? RC_OK
 						    : describe(res, sql, err);
 	PQclear(res);
-	enum rc end = db_raw_end(c, rc == RC_OK ? err : &later);
-	return rc == RC_OK ? end : rc;
+	return db_raw_end_after(c, rc, err);
 }
 
 /* ---- parts ---------------------------------------------------------------------------------- */
 
-/* Where the parts go: to a database, or into a script for psql. */
+/* A schema, what it has, and where the missing parts go: to its database, or into a script. */
 struct target {
-	struct db_conn *db; /* NULL: only print */
-	struct buf *script;
+	struct db_conn *db; /* NULL: the script is for an empty database */
+	struct buf *script; /* NULL: the parts are executed */
 	const char *schema;
+	bool has_table;       /* the table migration */
+	uint32_t applied;     /* the newest migration */
+	bool has_definitions; /* the functions and views of this program */
 };
 
-/* Fills the names into the text of a part and runs it. */
+/* Fills the names into the text of a part and runs it.  text NULL: the file of that name. */
 static enum rc run_part(const struct target *to, const char *name, const char *text,
 	const char *role, struct err *err)
 {
 	AUTO(buf) struct buf sql = {0};
-	sql_add_filled(&sql, text, to->schema, role);
-	if (to->db != NULL)
+	sql_add_filled(&sql, text != NULL ? text : migrations_template(name), to->schema, role);
+	if (to->script == NULL)
 		return run_script(to->db, buf_str(&sql), err) == RC_OK ? RC_OK
 								       : err_ctx(err, "%s", name);
 	buf_addf(to->script, "\n-- %s\n%s", name, buf_str(&sql));
 	return RC_OK;
-}
-
-static enum rc run_template(
-	const struct target *to, const char *name, const char *role, struct err *err)
-{
-	return run_part(to, name, migrations_template(name), role, err);
 }
 
 /* The same, followed by the row that records it in the table migration. */
@@ -179,51 +174,42 @@ static enum rc run_recorded(const struct target *to, uint32_t version, const cha
 static struct migrate_row row_of(const struct db_result *res, size_t i)
 {
 	struct migrate_row row = {.version = (uint32_t)db_result_int(res, i, 0),
-		.name = (const char *)db_result_value(res, i, 1).data,
-		.program = (const char *)db_result_value(res, i, 2).data};
-	(void)snprintf(
-		row.sha256, sizeof row.sha256, "%s", (const char *)db_result_value(res, i, 3).data);
+		.name = db_result_text(res, i, 1),
+		.program = db_result_text(res, i, 2)};
+	(void)snprintf(row.sha256, sizeof row.sha256, "%s", db_result_text(res, i, 3));
 	return row;
 }
 
-/* What a schema has. */
-struct state {
-	bool has_table;       /* the table migration */
-	uint32_t applied;     /* the newest migration */
-	bool has_definitions; /* the functions and views of this program */
-};
-
-static enum rc read_state(struct db_conn *c, const char *schema, struct state *ret, struct err *err)
+static enum rc read_state(struct target *to, struct err *err)
 {
 	/* Other programs may have a table of that name, too. */
 	AUTO(free) char *find =
 		xasprintf("SELECT FROM pg_catalog.pg_attribute WHERE attname = 'sha256' AND "
 			  "attrelid = pg_catalog.to_regclass('\"%s\".migration')",
-			schema);
-	AUTO(free) char *read =
-		xasprintf("SELECT " ROW_COLUMNS " FROM \"%s\".migration ORDER BY version", schema);
+			to->schema);
+	AUTO(free) char *read = xasprintf(
+		"SELECT " ROW_COLUMNS " FROM \"%s\".migration ORDER BY version", to->schema);
 	AUTO(result) struct db_result *found = NULL;
 	AUTO(result) struct db_result *res = NULL;
-	*ret = (struct state){0};
-	if (db_exec(c, find, 0, NULL, true, &found, err) != RC_OK)
+	if (db_exec(to->db, find, 0, NULL, true, &found, err) != RC_OK)
 		return err->rc;
-	ret->has_table = db_result_rows(found) != 0;
-	if (!ret->has_table)
+	to->has_table = db_result_rows(found) != 0;
+	if (!to->has_table)
 		return RC_OK;
-	if (db_exec(c, read, 0, NULL, true, &res, err) != RC_OK)
+	if (db_exec(to->db, read, 0, NULL, true, &res, err) != RC_OK)
 		return err->rc;
 	size_t n = db_result_rows(res);
 	AUTO(free) struct migrate_row *rows = xcalloc(n, sizeof *rows);
 	for (size_t i = 0; i < n; i++)
 		rows[i] = row_of(res, i);
 	size_t n_definitions = n != 0 && rows[0].version == 0;
-	ret->applied = (uint32_t)(n - n_definitions);
+	to->applied = (uint32_t)(n - n_definitions);
 	enum rc rc = migrate_plan(
-		migrations(), migrations_newest(), rows + n_definitions, ret->applied, err);
+		migrations(), migrations_newest(), rows + n_definitions, to->applied, err);
 	if (rc != RC_OK || n_definitions == 0)
 		return rc;
 	enum migrate_fit fit = migrate_definitions_fit(&rows[0]);
-	ret->has_definitions = fit == MIGRATE_SAME;
+	to->has_definitions = fit == MIGRATE_SAME;
 	if (fit == MIGRATE_NEWER)
 		return err_set(err, RC_FATAL,
 			"the database has the functions and views of inboxctl %s, this "
@@ -243,35 +229,27 @@ static const char begin_text[] =
 	"SET LOCAL statement_timeout = 0;\n"
 	"SET LOCAL lock_timeout = 0;\n";
 
-static void add_lock(struct buf *out, const char *function, const char *schema)
-{
-	buf_addf(out, "SELECT pg_catalog.%s(%d, pg_catalog.hashtext('%s'));\n", function,
-		LOCK_CLASS, schema);
-}
-
 static enum rc take_lock(struct db_conn *c, const struct migrate_order *order, struct err *err)
 {
-	AUTO(buf) struct buf sql = {0};
+	AUTO(free) char *at_once = xasprintf(LOCK_SQL("pg_try_advisory_xact_lock"), order->schema);
+	AUTO(free) char *waiting = xasprintf(LOCK_SQL("pg_advisory_xact_lock"), order->schema);
 	AUTO(result) struct db_result *res = NULL;
-	add_lock(&sql, "pg_try_advisory_xact_lock", order->schema);
-	enum rc rc = db_exec(c, buf_str(&sql), 0, NULL, true, &res, err);
-	if (rc != RC_OK || db_result_value(res, 0, 0).data[0] != 0)
+	enum rc rc = db_exec(c, at_once, 0, NULL, true, &res, err);
+	if (rc != RC_OK || db_result_int(res, 0, 0) != 0)
 		return rc;
-	if (order->say != NULL)
-		order->say(order->arg, "waiting for another migration of this schema");
-	buf_clear(&sql);
-	add_lock(&sql, "pg_advisory_xact_lock", order->schema);
-	return run_script(c, buf_str(&sql), err);
+	if (order->progress != NULL)
+		(void)fprintf(order->progress, "waiting for another migration of this schema\n");
+	return run_script(c, waiting, err);
 }
 
 /* Runs everything that is missing; `done` gets a line for each part. */
 static enum rc run_parts(const struct target *to, const struct migrate_order *order,
-	const struct state *state, struct buf *done, struct err *err)
+	struct buf *done, struct err *err)
 {
 	const struct sql_file *f;
-	if (!state->has_table && run_template(to, "migration_table", NULL, err) != RC_OK)
+	if (!to->has_table && run_part(to, "migration_table", NULL, NULL, err) != RC_OK)
 		return err->rc;
-	for (uint32_t i = state->applied; i < migrations_newest(); i++) {
+	for (uint32_t i = to->applied; i < migrations_newest(); i++) {
 		f = &migrations()[i];
 		if (run_recorded(to, i + 1, f->name, f->text, err) != RC_OK)
 			return err->rc;
@@ -285,50 +263,34 @@ static enum rc run_parts(const struct target *to, const struct migrate_order *or
 	buf_add_str(done, "created " DEFINITIONS);
 	for (size_t i = 0; i < order->n_grants; i++) {
 		const struct migrate_grant *g = &order->grants[i];
-		if (run_template(to, parts[g->part].template, g->role, err) != RC_OK)
+		if (run_part(to, parts[g->part].template, NULL, g->role, err) != RC_OK)
 			return err_ctx(err, "role %s", g->role);
 		buf_addf(done, "\ngranted to role %s: %s", g->role, parts[g->part].rights);
 	}
 	return RC_OK;
 }
 
-static enum rc run_all(struct db_conn *c, const struct migrate_order *order, struct state *state,
-	struct buf *done, struct err *err)
-{
-	const struct target to = {.db = c, .schema = order->schema};
-	if (run_script(c, begin_text, err) != RC_OK || take_lock(c, order, err) != RC_OK ||
-		read_state(c, order->schema, state, err) != RC_OK)
-		return err->rc;
-	return run_parts(&to, order, state, done, err) == RC_OK
-		? RC_OK
-		: err_ctx(err, "schema %s", order->schema);
-}
-
 enum rc migrate_run(
 	struct db_conn *c, const struct migrate_order *order, size_t *ret_applied, struct err *err)
 {
 	AUTO(buf) struct buf done = {0};
-	struct state state = {0};
-	enum rc rc = check_schema_name(order->schema, err);
-	if (rc != RC_OK)
-		return rc;
-	rc = run_all(c, order, &state, &done, err);
-	if (rc != RC_OK) {
-		struct err ignored;
-		/* The end of a lost session rolls back as well. */
-		(void)!run_script(c, "ROLLBACK", &ignored);
-		return rc;
-	}
-	rc = run_script(c, "COMMIT", err);
+	struct target to = {.db = c, .schema = order->schema};
+	if (check_schema_name(order->schema, err) != RC_OK ||
+		run_script(c, begin_text, err) != RC_OK || take_lock(c, order, err) != RC_OK ||
+		read_state(&to, err) != RC_OK)
+		return err->rc;
+	if (run_parts(&to, order, &done, err) != RC_OK)
+		return err_ctx(err, "schema %s", order->schema);
+	enum rc rc = run_script(c, "COMMIT", err);
 	if (rc == RC_UNAVAILABLE)
 		return err_set(err, RC_UNKNOWN,
 			"the database session was lost during COMMIT: run it again, it does only "
 			"what is missing");
 	if (rc != RC_OK)
 		return rc;
-	if (order->say != NULL)
-		order->say(order->arg, buf_str(&done));
-	*ret_applied = migrations_newest() - state.applied;
+	if (order->progress != NULL)
+		(void)fprintf(order->progress, "%s\n", buf_str(&done));
+	*ret_applied = migrations_newest() - to.applied;
 	return RC_OK;
 }
 
@@ -336,14 +298,13 @@ enum rc migrate_print(
 	struct db_conn *c, const struct migrate_order *order, struct buf *out, struct err *err)
 {
 	AUTO(buf) struct buf done = {0};
-	const struct target to = {.script = out, .schema = order->schema};
-	struct state state = {0};
+	struct target to = {.db = c, .script = out, .schema = order->schema};
 	enum rc rc = check_schema_name(order->schema, err);
 	if (rc == RC_OK && c != NULL)
-		rc = read_state(c, order->schema, &state, err);
+		rc = read_state(&to, err);
 	if (rc != RC_OK)
 		return rc;
-	if (state.applied == migrations_newest() && state.has_definitions && order->n_grants == 0) {
+	if (to.applied == migrations_newest() && to.has_definitions && order->n_grants == 0) {
 		buf_addf(out, "-- Nothing to do: schema %s is at version %u.\n", order->schema,
 			migrations_newest());
 		return RC_OK;
@@ -351,8 +312,8 @@ enum rc migrate_print(
 	buf_addf(out,
 		"-- Migrations of inboxd " INBOXD_VERSION " for psql.\n\\set ON_ERROR_STOP on\n%s",
 		begin_text);
-	add_lock(out, "pg_advisory_xact_lock", order->schema);
-	rc = run_parts(&to, order, &state, &done, err);
+	buf_addf(out, LOCK_SQL("pg_advisory_xact_lock"), order->schema);
+	rc = run_parts(&to, order, &done, err);
 	buf_add_str(out, "\nCOMMIT;\n");
 	return rc;
 }
@@ -361,17 +322,15 @@ enum rc migrate_print(
 
 static enum rc explain_check(struct db_conn *c, struct err *err)
 {
-	if (err->rc == RC_UNAVAILABLE)
-		return err->rc;
-	const char *remedy = NULL;
+	const char *schema = db_conn_schema(c);
 	if (strcmp(err->sqlstate, "42501") == 0)
-		remedy = "the role may not use it: run inboxctl migrate --grant-run ROLE";
-	else if (strcmp(err->sqlstate, "42P01") == 0 || strcmp(err->sqlstate, "3F000") == 0 ||
-		strcmp(err->sqlstate, "42883") == 0)
-		remedy = "it is not there or not complete: run inboxctl migrate";
-	if (remedy == NULL)
-		return err_ctx(err, "schema %s", db_conn_schema(c));
-	return err_set(err, RC_FATAL, "schema %s: %s", db_conn_schema(c), remedy);
+		return err_set(err, RC_FATAL,
+			"schema %s: the role may not use it: run inboxctl migrate --grant-run ROLE",
+			schema);
+	if (err->sqlstate[0] != '\0' && strstr("42P01 3F000 42883", err->sqlstate) != NULL)
+		return err_set(err, RC_FATAL,
+			"schema %s: it is not there or not complete: run inboxctl migrate", schema);
+	return err->rc == RC_UNAVAILABLE ? err->rc : err_ctx(err, "schema %s", schema);
 }
 
 enum rc migrate_check(struct db_conn *c, struct err *err)
@@ -400,7 +359,6 @@ enum rc migrate_check(struct db_conn *c, struct err *err)
 		return err_set(err, RC_FATAL,
 			"schema %s is at version %d and no longer serves programs that know only "
 			"%u: install inboxd %s or a later one",
-			schema, (int)version, migrations_newest(),
-			(const char *)db_result_value(res, 0, 5).data);
+			schema, (int)version, migrations_newest(), db_result_text(res, 0, 5));
 	return RC_OK;
 }

@@ -7,6 +7,8 @@
 #include "db/db.h"
 #include "db/migrations.h"
 
+#include <stdio.h>
+
 /* A row of SCHEMA.migration: what was applied.  Version 0: all functions and views, as they were
  * last created. */
 struct migrate_row {
@@ -37,16 +39,13 @@ struct migrate_order {
 	const char *schema; /* not quoted */
 	const struct migrate_grant *grants;
 	size_t n_grants;
-	/* Gets what is waited for, and after the commit what was done, a line for each part.  May
-	 * be NULL. */
-	void (*say)(void *arg, const char *text);
-	void *arg;
+	FILE *progress; /* gets what is waited for, and each part that is committed; may be NULL */
 };
 
 /* Applies what is missing, creates functions and views anew, then grants.  One program at a time
  * for each schema: a second one waits.  *ret_applied counts numbered migrations. RC_FATAL also when
  * the server refuses a statement; RC_UNKNOWN when the session was lost during a COMMIT: running it
- * again tells, and is always safe. */
+ * again tells, and is always safe.  After an error the caller closes the session. */
 enum rc migrate_run(struct db_conn *c, const struct migrate_order *order, size_t *ret_applied,
 	struct err *err) MUST_CHECK;
 
