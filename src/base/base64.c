@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/base64.h"
 
+#include "base/fd.h"
+
 #include <assert.h>
 #include <limits.h>
 #include <openssl/evp.h>
@@ -14,7 +16,7 @@ void base64_encode(struct bytes data, struct buf *out)
 
 bool base64_decode(struct bytes text, struct buf *out)
 {
-	struct buf plain = {0}, again = {0};
+	AUTO(buf) struct buf plain = {0}, again = {0};
 	for (size_t i = 0; i < text.size; i++)
 		if (text.data[i] == '\0' || strchr(" \n\r\t", text.data[i]) == NULL)
 			buf_add_byte(&plain, text.data[i]);
@@ -27,7 +29,5 @@ bool base64_decode(struct bytes text, struct buf *out)
 	base64_encode(data, &again);
 	bool is_good = bytes_equal(buf_bytes(&plain), buf_bytes(&again));
 	out->size += is_good ? data.size : 0;
-	buf_done(&plain);
-	buf_done(&again);
 	return is_good;
 }

@@ -23,6 +23,14 @@ static inline struct bytes bytes_str(const char *s)
 	return (struct bytes){.data = (const uint8_t *)s, .size = s != NULL ? strlen(s) : 0};
 }
 
+static inline struct bytes bytes_or_empty(struct bytes b)
+{
+	return b.data != NULL ? b : bytes_str("");
+}
+
+/* For libraries that lack const in places where they only read. */
+#define UNCONST(pointer) ((void *)(uintptr_t)(pointer)) /* NOLINT(performance-no-int-to-ptr) */
+
 static inline bool bytes_equal(struct bytes a, struct bytes b)
 {
 	return a.size == b.size && (a.size == 0 || memcmp(a.data, b.data, a.size) == 0);

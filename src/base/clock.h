@@ -19,4 +19,11 @@ static inline uint64_t clock_ms(void)
 	return clock_us() / 1000;
 }
 
+/* What is left until a time of clock_ms, as a timeout for poll; 0: it is over. */
+static inline int clock_left_ms(uint64_t until_ms)
+{
+	uint64_t now_ms = clock_ms();
+	return until_ms > now_ms ? (int)(until_ms - now_ms) : 0;
+}
+
 #endif

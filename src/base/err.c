@@ -3,7 +3,6 @@
 
 #include "base/utf8.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 
 enum { TEXT_SIZE = sizeof((struct err *)NULL)->text };
@@ -13,10 +12,7 @@ enum rc err_set(struct err *err, enum rc rc, const char *fmt, ...)
 	char text[TEXT_SIZE + 4]; /* the old text may be among the arguments */
 	if (err == NULL)
 		return rc;
-	va_list ap;
-	va_start(ap, fmt);
-	(void)vsnprintf(text, sizeof text, fmt, ap);
-	va_end(ap);
+	FORMAT_ARGUMENTS(text, fmt);
 	err->rc = rc;
 	err->sqlstate[0] = err->said[0] = '\0';
 	err->is_raised = false;
@@ -29,10 +25,7 @@ enum rc err_ctx(struct err *err, const char *fmt, ...)
 	char text[2 * TEXT_SIZE];
 	if (err == NULL)
 		return RC_FATAL;
-	va_list ap;
-	va_start(ap, fmt);
-	(void)vsnprintf(text, TEXT_SIZE, fmt, ap);
-	va_end(ap);
+	FORMAT_ARGUMENTS(text, fmt);
 	size_t at = strlen(text);
 	(void)snprintf(text + at, sizeof text - at, ": %s", err->text);
 	utf8_clean(bytes_str(text), err->text, sizeof err->text);

@@ -3,8 +3,9 @@
 #ifndef INBOXD_BASE_ERR_H
 #define INBOXD_BASE_ERR_H
 
+#include <stdarg.h>
 #include <stdbool.h>
-#include <stddef.h>
+#include <stdio.h>
 
 /* What the caller should do, never what went wrong. */
 enum rc {
@@ -39,6 +40,15 @@ enum rc err_set(struct err *err, enum rc rc, const char *fmt, ...)
 
 /* Puts "context: " in front of the text; returns err->rc (RC_FATAL when err is NULL). */
 enum rc err_ctx(struct err *err, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+
+/* In a function like printf: writes its format and arguments into an array. */
+#define FORMAT_ARGUMENTS(array, fmt)                             \
+	do {                                                     \
+		va_list ap_;                                     \
+		va_start(ap_, fmt);                              \
+		(void)vsnprintf(array, sizeof(array), fmt, ap_); \
+		va_end(ap_);                                     \
+	} while (0)
 
 #define MUST_CHECK __attribute__((warn_unused_result))
 

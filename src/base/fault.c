@@ -31,8 +31,9 @@ static void map_open(void)
 	map = p != MAP_FAILED ? p : NULL;
 }
 
-static int reach_test(void)
+static void wait_for_test(const char *name)
 {
+	char answer;
 	struct sockaddr_un address = {.sun_family = AF_UNIX};
 	const struct timeval limit = {.tv_sec = FAULT_WAIT_S};
 	size_t n = strlen(map->socket);
@@ -40,21 +41,9 @@ static int reach_test(void)
 	memcpy(address.sun_path + 1, map->socket, n);
 	socklen_t size = (socklen_t)(offsetof(struct sockaddr_un, sun_path) + 1 + n);
 	(void)setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
-	if (connect(fd, (struct sockaddr *)&address, size) == 0)
-		return fd;
-	(void)close(fd);
-	return -1;
-}
-
-static void wait_for_test(const char *name)
-{
-	char answer;
-	int fd = reach_test();
-	if (fd < 0)
-		return;
-	if (dprintf(fd, "%s %d %s\n", name, (int)getpid(), program_invocation_name) > 0)
-		while (recv(fd, &answer, 1, 0) < 0 && errno == EINTR)
-			continue;
+	if (connect(fd, (struct sockaddr *)&address, size) == 0 &&
+		dprintf(fd, "%s %d %s\n", name, (int)getpid(), program_invocation_name) > 0)
+		(void)TEMP_FAILURE_RETRY(recv(fd, &answer, 1, 0));
 	(void)close(fd);
 }
 

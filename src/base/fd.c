@@ -14,9 +14,7 @@ enum rc fd_read_all(int fd, size_t max, struct buf *ret, struct err *err)
 	size_t start = ret->size;
 	for (;;) {
 		uint8_t *at = buf_reserve(ret, 16384);
-		ssize_t n = read(fd, at, 16384);
-		if (n < 0 && errno == EINTR)
-			continue;
+		ssize_t n = TEMP_FAILURE_RETRY(read(fd, at, 16384));
 		if (n < 0)
 			return err_set(err, RC_FATAL, "cannot read: %s", strerror(errno));
 		if (n == 0)
@@ -41,9 +39,7 @@ bool fd_write_all(int fd, const void *data, size_t n)
 {
 	const uint8_t *p = data;
 	while (n > 0) {
-		ssize_t w = write(fd, p, n);
-		if (w < 0 && errno == EINTR)
-			continue;
+		ssize_t w = TEMP_FAILURE_RETRY(write(fd, p, n));
 		if (w <= 0)
 			return false;
 		p += w;
@@ -56,10 +52,9 @@ enum rc fd_memfd(const char *name, struct bytes data, int *ret_fd, struct err *e
 {
 	/* Handlers are loaded from such a file, so it must be executable.  Older kernels do not
 	 * know the flag and need none; where it is forbidden, other files still work. */
-	int created = memfd_create(name, MFD_CLOEXEC | MFD_ALLOW_SEALING | MFD_EXEC);
-	if (created < 0)
-		created = memfd_create(name, MFD_CLOEXEC | MFD_ALLOW_SEALING);
-	AUTO(fd) int fd = created;
+	AUTO(fd) int fd = memfd_create(name, MFD_CLOEXEC | MFD_ALLOW_SEALING | MFD_EXEC);
+	if (fd < 0)
+		fd = memfd_create(name, MFD_CLOEXEC | MFD_ALLOW_SEALING);
 	if (fd < 0 || !fd_write_all(fd, data.data, data.size) || lseek(fd, 0, SEEK_SET) != 0)
 		return err_set(err, RC_FATAL, "memfd %s: %s", name, strerror(errno));
 	if (fcntl(fd, F_ADD_SEALS, F_SEAL_WRITE | F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_SEAL) < 0)

@@ -213,10 +213,7 @@ static bool scan_name(struct scan *s, struct bytes *ret_raw)
 		return false;
 	*ret_raw = bytes_of(begin, (size_t)(s->p - begin));
 	skip_space(s);
-	if (s->p == s->end || *s->p != ':')
-		return fail(s, "colon expected behind a name");
-	s->p++;
-	return true;
+	return skip_one(s, ':', ':') || fail(s, "colon expected behind a name");
 }
 
 static bool scan_value(struct scan *s, const char *rest);
@@ -336,9 +333,7 @@ void json_text(const struct json *value, struct buf *out)
 
 const char *json_pointer_error(const char *pointer)
 {
-	if (*pointer == '\0')
-		return NULL;
-	if (*pointer != '/')
+	if (*pointer != '\0' && *pointer != '/')
 		return "a JSON pointer begins with a slash, as in /order/id";
 	for (const char *p = pointer; *p != '\0'; p++)
 		if (*p == '~' && p[1] != '0' && p[1] != '1')

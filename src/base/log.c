@@ -133,8 +133,7 @@ static void emit(struct bytes line)
 	if (fstat(STDERR_FILENO, &st) != 0)
 		return;
 	for (sink.is_torn = false; line.size != 0;) {
-		uint64_t now_ms = clock_ms();
-		if (poll(&p, 1, until_ms > now_ms ? (int)(until_ms - now_ms) : 0) == 0)
+		if (poll(&p, 1, clock_left_ms(until_ms)) == 0)
 			return;
 		ssize_t n = write_without_waiting(STDERR_FILENO, &st, line.data, line.size);
 		if (n < 0 && ((errno != EAGAIN && errno != EINTR) || clock_ms() >= until_ms))
@@ -178,7 +177,7 @@ static void add_line(struct buf *line, enum log_level level, const char *event,
 static void to_stderr(
 	enum log_level level, const char *event, const struct log_field *fields, size_t n)
 {
-	struct buf lines = {0};
+	AUTO(buf) struct buf lines = {0};
 	(void)pthread_mutex_lock(&lock);
 	const struct log_field lost = LU("lines", sink.lost);
 	if (sink.is_torn)
@@ -189,7 +188,6 @@ static void to_stderr(
 	/* One write, or lines of other processes might come in between. */
 	emit(buf_bytes(&lines));
 	(void)pthread_mutex_unlock(&lock);
-	buf_done(&lines);
 }
 
 /* Journal fields are upper case; MESSAGE has the whole line for people. */
@@ -248,7 +246,7 @@ void log_text(enum log_level level, const char *event, struct bytes text)
 		log_event(level, event, LB("text", text));
 		return;
 	}
-	struct buf lines = {0};
+	AUTO(buf) struct buf lines = {0};
 	for (size_t i = 0, end; i < text.size; i = end) {
 		const uint8_t *feed = memchr(text.data + i, '\n', text.size - i);
 		end = feed != NULL ? (size_t)(feed - text.data) + 1 : text.size;
@@ -258,5 +256,4 @@ void log_text(enum log_level level, const char *event, struct bytes text)
 	(void)pthread_mutex_lock(&lock);
 	emit(buf_bytes(&lines));
 	(void)pthread_mutex_unlock(&lock);
-	buf_done(&lines);
 }

@@ -4,7 +4,6 @@
 #include "config/read.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 
 /* The argument x-delivery-limit of a queue that is declared; NULL: none. */
@@ -24,12 +23,9 @@ __attribute__((format(printf, 5, 6))) static void refuse_if(struct reading *r,
 	const struct yaml_node *map = at->own;
 	struct place place = at->place;
 	char text[1400];
-	va_list ap;
 	if (!is_wrong)
 		return;
-	va_start(ap, fmt);
-	(void)vsnprintf(text, sizeof text, fmt, ap);
-	va_end(ap);
+	FORMAT_ARGUMENTS(text, fmt);
 	AUTO(free) char *names = xstrdup(option);
 	for (char *rest = names, *name;
 		(name = strsep(&rest, ".")) != NULL && yaml_find(map, name) != NULL;) {

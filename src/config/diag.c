@@ -7,7 +7,6 @@
 #include "config/mask.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 
 enum {
@@ -23,10 +22,7 @@ bool diag_add(struct diags *d, struct place place, const char *fmt, ...)
 {
 	char text[2048];
 	size_t n = n_stored(d), i = n;
-	va_list ap;
-	va_start(ap, fmt);
-	(void)vsnprintf(text, sizeof text, fmt, ap);
-	va_end(ap);
+	FORMAT_ARGUMENTS(text, fmt);
 	while (i > 0 && place_compare(d->items[i - 1].place, place) > 0)
 		i--;
 	if (i > 0 && place_compare(d->items[i - 1].place, place) == 0 &&

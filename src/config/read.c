@@ -8,7 +8,6 @@
 #include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <strings.h>
 
@@ -71,10 +70,7 @@ void read_leave(struct reading *r, size_t mark)
 bool read_error(struct reading *r, struct place place, const char *fmt, ...)
 {
 	char text[1400];
-	va_list ap;
-	va_start(ap, fmt);
-	(void)vsnprintf(text, sizeof text, fmt, ap);
-	va_end(ap);
+	FORMAT_ARGUMENTS(text, fmt);
 	if (!r->is_quiet)
 		diag_add(r->diags, place, "%s%s%s", buf_str(&r->path), text[0] == ':' ? "" : " ",
 			text);

@@ -16,11 +16,7 @@ enum { MOST_UNSENT = 1 << 20 };
 /* A struct db_result is a PGresult. */
 static PGresult *pg_result(const struct db_result *r)
 {
-	union {
-		const struct db_result *from;
-		PGresult *to;
-	} cast = {.from = r}; /* libpq has no const in some places where it only reads */
-	return cast.to;
+	return UNCONST(r);
 }
 
 /* sent: what libpq returned when it was given the request. */

@@ -34,8 +34,7 @@ static bool poll_server(const struct db_conn *c, bool has_unsent, uint64_t until
 {
 	struct pollfd fd = {
 		.fd = PQsocket(c->pg), .events = (short)(POLLIN | (has_unsent ? POLLOUT : 0))};
-	uint64_t now_ms = clock_ms();
-	int left_ms = until_ms > now_ms ? (int)(until_ms - now_ms) : 0;
+	int left_ms = clock_left_ms(until_ms);
 	/* Bytes that are decrypted already make no socket readable.  GSS does not tell whether it
 	 * has some. */
 	SSL *ssl = PQsslStruct(c->pg, "OpenSSL");

@@ -10,7 +10,6 @@
 #include "message/key.h"
 
 #include <assert.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -109,10 +108,7 @@ bool host_take_dirty(struct host *h)
 int32_t call_refuse(struct inboxd_call *call, const char *fmt, ...)
 {
 	char text[sizeof call->item->err.text];
-	va_list ap;
-	va_start(ap, fmt);
-	(void)vsnprintf(text, sizeof text, fmt, ap);
-	va_end(ap);
+	FORMAT_ARGUMENTS(text, fmt);
 	if (!call->has_own_reason)
 		(void)err_set(&call->item->err, RC_REJECT, "%s", text);
 	call->mark = HOST_REJECT;
@@ -193,8 +189,7 @@ void lend_log(struct inboxd_call *call, int32_t level, const char *text)
 
 uint64_t lend_time_left(struct inboxd_call *call)
 {
-	uint64_t now_ms = clock_ms(), until_ms = call->host->until_ms;
-	return until_ms > now_ms ? until_ms - now_ms : 0;
+	return (uint64_t)clock_left_ms(call->host->until_ms);
 }
 
 int32_t lend_watch(struct inboxd_call *call, int32_t fd, int32_t on)

@@ -7,7 +7,6 @@
 #include "base/utf8.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -43,10 +42,7 @@ __attribute__((format(printf, 2, 3))) static int32_t refuse(
 {
 	struct err err;
 	char text[sizeof err.text];
-	va_list ap;
-	va_start(ap, fmt);
-	(void)vsnprintf(text, sizeof text, fmt, ap);
-	va_end(ap);
+	FORMAT_ARGUMENTS(text, fmt);
 	(void)err_set(&err, RC_REJECT, "%s", text);
 	return fail(call, &err);
 }

@@ -109,7 +109,7 @@ struct inboxd_value lend_body(struct inboxd_call *call)
 {
 	if (call_has_message(call) && call->body.data == NULL) {
 		struct bytes body = call->item->message->message->body;
-		call->body = call_copy(call, body.data != NULL ? body : bytes_str(""));
+		call->body = call_copy(call, bytes_or_empty(body));
 	}
 	return call->body;
 }
@@ -178,8 +178,7 @@ static const struct field *header_at(struct inboxd_call *call, uint32_t i)
 struct inboxd_value lend_header_name(struct inboxd_call *call, uint32_t i)
 {
 	const struct field *f = header_at(call, i);
-	return f != NULL ? call_copy(call, f->name.data != NULL ? f->name : bytes_str(""))
-			 : inboxd_null();
+	return f != NULL ? call_copy(call, bytes_or_empty(f->name)) : inboxd_null();
 }
 
 struct inboxd_value lend_header_text(struct inboxd_call *call, uint32_t i)

@@ -33,7 +33,7 @@ static inline struct db_value value_bytea(struct bytes b)
 
 static inline struct db_value value_bytea_or_empty(struct bytes b)
 {
-	return value_bytea(b.data != NULL ? b : bytes_str(""));
+	return value_bytea(bytes_or_empty(b));
 }
 
 static inline struct db_value value_text(const char *s)

@@ -245,21 +245,16 @@ void draft_merge(struct draft *d, const struct draft *changes)
 	buf_add(&d->headers, changes->headers.data, changes->headers.size);
 }
 
-static struct bytes or_empty(struct bytes b)
-{
-	return b.data != NULL ? b : bytes_str("");
-}
-
 struct message draft_message(struct draft *d)
 {
 	struct props props = d->props;
 	props.value[PROP_HEADERS] = buf_bytes(&d->headers);
 	buf_clear(&d->wire);
 	props_encode(&d->wire, &props);
-	return (struct message){.exchange = or_empty(d->message.exchange),
-		.routing_key = or_empty(d->message.routing_key),
+	return (struct message){.exchange = bytes_or_empty(d->message.exchange),
+		.routing_key = bytes_or_empty(d->message.routing_key),
 		.properties = buf_bytes(&d->wire),
-		.body = or_empty(d->message.body),
+		.body = bytes_or_empty(d->message.body),
 		.body_size = d->message.body.size,
 		.redelivered = d->message.redelivered};
 }

@@ -26,8 +26,7 @@ enum rc mq_wait_fd(int fd, short events, uint64_t deadline_ms, int interrupt_fd,
 	struct pollfd fds[] = {
 		{.fd = fd, .events = events}, {.fd = interrupt_fd, .events = POLLIN}};
 	for (;;) {
-		uint64_t now_ms = clock_ms();
-		int left_ms = deadline_ms > now_ms ? (int)(deadline_ms - now_ms) : 0;
+		int left_ms = clock_left_ms(deadline_ms);
 		int n = poll(fds, 2, left_ms);
 		if (n < 0 && errno != EINTR)
 			return err_set(err, RC_UNAVAILABLE, "poll: %s", strerror(errno));
@@ -146,8 +145,7 @@ static uint64_t share_of(uint64_t deadline_ms, const struct addrinfo *a)
 	uint64_t addresses = 0;
 	for (; a != NULL; a = a->ai_next)
 		addresses++;
-	uint64_t now = clock_ms();
-	return deadline_ms > now ? now + (deadline_ms - now) / addresses : now;
+	return clock_ms() + (uint64_t)clock_left_ms(deadline_ms) / addresses;
 }
 
 enum rc mq_tcp_connect(const char *host, uint16_t port, uint32_t timeout_ms, int interrupt_fd,

@@ -52,11 +52,7 @@ static void on_info(const SSL *ssl, int where, int value)
 		return;
 	struct mq_tls *tls = tls_of(ssl);
 	char *name = tls->server_name[0] != '\0' ? tls->server_name : NULL;
-	union {
-		const SSL *from;
-		SSL *to;
-	} cast = {.from = ssl};
-	(void)SSL_set_tlsext_host_name(cast.to, name);
+	(void)SSL_set_tlsext_host_name(UNCONST(ssl), name);
 }
 
 /* A daemon cannot ask for the password of a key. */

@@ -434,8 +434,7 @@ static bool is_time_to_look(const struct publisher *p, uint64_t now_ms)
 static void wait_for_something(struct publisher *p, uint64_t until_ms)
 {
 	struct epoll_event events[4];
-	uint64_t now = clock_ms();
-	int n = epoll_wait(p->events, events, 4, until_ms > now ? (int)(until_ms - now) : 0);
+	int n = epoll_wait(p->events, events, 4, clock_left_ms(until_ms));
 	for (int i = 0; i < n; i++) {
 		if (events[i].data.fd == p->wake_fd)
 			p->look_at_ms = 0;
