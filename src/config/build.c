@@ -61,23 +61,15 @@ bool read_names(
 	return true;
 }
 
-static struct yaml_node *new_scalar(
-	struct reading *r, struct place place, const char *text, size_t n)
-{
-	struct yaml_node *node = yaml_new(r->pool, NODE_SCALAR, place);
-	node->text = arena_printf(&r->pool->memory, "%.*s", (int)n, text);
-	return node;
-}
-
 struct yaml_node *read_default(struct reading *r, const struct option *o, struct place place)
 {
 	if (o->def[0] != '[')
-		return new_scalar(
-			r, place, o->def, strcmp(o->def, "\"\"") == 0 ? 0 : strlen(o->def));
+		return yaml_new_scalar(
+			r->pool, place, bytes_str(strcmp(o->def, "\"\"") == 0 ? "" : o->def));
 	struct yaml_node *list = yaml_new(r->pool, NODE_LIST, place);
 	for (const char *p = o->def + 1; *p != '\0';) {
 		size_t n = strcspn(p, ",]");
-		yaml_append(r->pool, list, NULL, new_scalar(r, place, p, n));
+		yaml_append(r->pool, list, NULL, yaml_new_scalar(r->pool, place, bytes_of(p, n)));
 		p += n + 1 + strspn(p + n + 1, " ");
 	}
 	return list;
@@ -143,7 +135,7 @@ void read_computed(
 	bool was_quiet = r->is_quiet;
 	r->is_quiet = true; /* it is only wrong where other options are */
 	if (*value == NULL) {
-		*value = new_scalar(r, origin->level.place, text, strlen(text));
+		*value = yaml_new_scalar(r->pool, origin->level.place, bytes_str(text));
 		(void)read_option(r, o, *value, (char *)base + o->offset);
 	}
 	r->is_quiet = was_quiet;

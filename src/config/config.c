@@ -16,15 +16,10 @@ static struct config *finish(
 		env_expand(c->source, root, &c->env_used, d);
 		build_config(&r, root);
 	}
-	buf_done(&r.path);
-	bool is_fine = root != NULL && d->n == 0;
-	diags_print(d, errors);
-	diags_done(d);
-	if (!is_fine) {
-		config_free(c);
-		return NULL;
-	}
-	return c;
+	if (read_end(&r, errors) && root != NULL)
+		return c;
+	config_free(c);
+	return NULL;
 }
 
 static struct config *config_new(void)

@@ -77,6 +77,15 @@ bool read_error(struct reading *r, struct place place, const char *fmt, ...)
 	return false;
 }
 
+bool read_end(struct reading *r, struct buf *errors)
+{
+	bool is_fine = r->diags->n == 0;
+	diags_print(r->diags, errors);
+	diags_done(r->diags);
+	buf_done(&r->path);
+	return is_fine;
+}
+
 void read_describe(const struct option *o, struct buf *out)
 {
 	const struct type *t = &types[o->type];

@@ -30,6 +30,9 @@ void read_leave(struct reading *r, size_t mark);
 bool read_error(struct reading *r, struct place place, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4)));
 
+/* Appends all errors and frees them; true if there were none. */
+bool read_end(struct reading *r, struct buf *errors);
+
 /* The error "must be …, not …", with this hint; NULL: the default.  Returns false. */
 bool read_must_be(
 	struct reading *r, const struct option *o, const struct yaml_node *node, const char *hint);

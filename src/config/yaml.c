@@ -51,6 +51,13 @@ struct yaml_node *yaml_new(struct yaml_pool *pool, enum node_kind kind, struct p
 	return node;
 }
 
+struct yaml_node *yaml_new_scalar(struct yaml_pool *pool, struct place place, struct bytes text)
+{
+	struct yaml_node *node = yaml_new(pool, NODE_SCALAR, place);
+	node->text = arena_printf(&pool->memory, "%.*s", (int)text.size, (const char *)text.data);
+	return node;
+}
+
 void yaml_append(
 	struct yaml_pool *pool, struct yaml_node *to, struct yaml_node *key, struct yaml_node *item)
 {
@@ -321,6 +328,17 @@ struct yaml_node *yaml_parse(struct yaml_pool *pool, const struct diag_file *fil
 	return root;
 }
 
+static struct yaml_node *copy_of(struct yaml_pool *pool, const struct yaml_node *node)
+{
+	struct yaml_node *copy = arena_alloc(&pool->memory, sizeof *copy);
+	*copy = *node;
+	copy->n = 0;
+	for (size_t i = 0; i < node->n; i++)
+		yaml_append(pool, copy, node->keys != NULL ? node->keys[i] : NULL,
+			copy_of(pool, node->items[i]));
+	return copy;
+}
+
 void yaml_merge(struct yaml_pool *pool, struct yaml_node *into, const struct yaml_node *from,
 	struct diags *d)
 {
@@ -330,7 +348,7 @@ void yaml_merge(struct yaml_pool *pool, struct yaml_node *into, const struct yam
 		size_t at = index_of(into, key->text);
 		struct yaml_node *old = at < n ? into->items[at] : NULL;
 		if (old == NULL)
-			yaml_append(pool, into, key, item);
+			yaml_append(pool, into, key, copy_of(pool, item));
 		else if (old->kind == NODE_MAP && item->kind == NODE_MAP)
 			yaml_merge(pool, old, item, d);
 		else if (d != NULL && old->kind == NODE_NULL && item->kind == NODE_MAP)

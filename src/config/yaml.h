@@ -58,12 +58,13 @@ struct yaml_node *yaml_at(
 struct place yaml_key_place(const struct yaml_node *map, const char *key);
 
 struct yaml_node *yaml_new(struct yaml_pool *pool, enum node_kind kind, struct place place);
+struct yaml_node *yaml_new_scalar(struct yaml_pool *pool, struct place place, struct bytes text);
 /* Appends to a list (key NULL) or map of the pool. */
 void yaml_append(struct yaml_pool *pool, struct yaml_node *to, struct yaml_node *key,
 	struct yaml_node *item);
 
 /* Merges the map `from` into `into`: maps merge, anything else set twice is an error at its second
- * place; with d == NULL what `into` has counts. */
+ * place; with d == NULL what `into` has counts, and it shares no value with `from`. */
 void yaml_merge(struct yaml_pool *pool, struct yaml_node *into, const struct yaml_node *from,
 	struct diags *d);
 

@@ -149,9 +149,6 @@ void host_forget_rows(struct host *h);
 bool known_get(struct known **table, const char *text, struct known **ret);
 void known_forget(struct known **table);
 
-/* Why a text is not the source of one value; NULL if it is.  Valid until the next use of the host.
- */
-const char *host_source_error(struct host *h, const char *source);
 /* Reads the options by the handler's table; false, with errors added, if some are wrong. */
 bool host_read_options(struct host *h, struct buf *errors);
 

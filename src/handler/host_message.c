@@ -56,25 +56,6 @@ bool known_get(struct known **table, const char *text, struct known **ret)
 
 /* ---- sources ------------------------------------------------------------------------- */
 
-/* Each text is compiled once. */
-static const struct known *find_source(struct host *h, const char *text)
-{
-	struct known *known;
-	struct err err;
-	if (known_get(&h->sources, text, &known) &&
-		source_parse(text, &known->source, &err) != RC_OK)
-		known->error = xstrdup(err.text);
-	return known;
-}
-
-const char *host_source_error(struct host *h, const char *source)
-{
-	const struct known *s = find_source(h, source);
-	if (s->error == NULL && s->source.kind == SOURCE_CLOUDEVENTS)
-		return "cloudevents is two values; take them one by one, by json: or header:";
-	return s->error;
-}
-
 /* A broken value must not look like a missing one: the message fails even if the handler does not
  * notice. */
 static struct inboxd_value refuse(struct inboxd_call *call, const char *source, const char *why)
@@ -89,7 +70,10 @@ struct inboxd_value lend_get(struct inboxd_call *call, const char *source)
 	if (!call_has_message(call))
 		return refuse(
 			call, source, "there is no message here; in handle_batch use batch_item");
-	const struct known *s = find_source(call->host, source);
+	struct known *s; /* each text is compiled once */
+	if (known_get(&call->host->sources, source, &s) &&
+		source_parse(source, &s->source, &err) != RC_OK)
+		s->error = xstrdup(err.text);
 	if (s->error != NULL)
 		return refuse(call, source, s->error);
 	if (s->source.kind == SOURCE_BODY)

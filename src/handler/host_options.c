@@ -9,11 +9,6 @@
 
 /* ---- the table ------------------------------------------------------------------------- */
 
-struct table {
-	struct host *host;
-	struct reading reading;
-};
-
 /* Describes the option like one of inboxd's own, for the functions that read those. */
 static struct option describe(const struct inboxd_option *o)
 {
@@ -38,78 +33,73 @@ static struct option describe(const struct inboxd_option *o)
 		.help = o->help != NULL ? o->help : ""};
 }
 
-static struct yaml_node *read_map(
-	struct table *t, const struct inboxd_option *options, const struct yaml_node *map);
+static void check_map(
+	struct reading *r, const struct inboxd_option *options, struct yaml_node *map);
 
-/* Errors are reported. */
-static void check_scalar(struct table *t, const struct inboxd_option *o, const struct option *as,
+/* Turns a value into a list of itself, or into a map that has it under this name. */
+static void wrap(struct reading *r, struct yaml_node *node, const char *name)
+{
+	struct yaml_node *inner = yaml_new(r->pool, node->kind, node->place);
+	*inner = *node;
+	*node = *yaml_new(r->pool, name != NULL ? NODE_MAP : NODE_LIST, node->place);
+	yaml_append(r->pool, node,
+		name != NULL ? yaml_new_scalar(r->pool, node->place, bytes_str(name)) : NULL,
+		inner);
+}
+
+static void check_source(struct reading *r, const struct yaml_node *node)
+{
+	struct source source = {0};
+	struct err err;
+	if (source_parse(node->text, &source, &err) != RC_OK)
+		read_error(r, node->place, ": %s", err.text);
+	else if (source.kind == SOURCE_CLOUDEVENTS)
+		read_error(r, node->place,
+			": cloudevents is two values; take them one by one, by json: or header:");
+	source_done(&source);
+}
+
+static void check_value(struct reading *r, const struct inboxd_option *o, const struct option *as,
 	struct yaml_node *node)
 {
-	const char *fault = NULL;
-	if (!read_scalar(&t->reading, as, node))
-		return;
-	if (o->type == INBOXD_SOURCE)
-		fault = host_source_error(t->host, node->text);
-	else if (o->type == INBOXD_STATEMENT)
-		fault = statement_parse(node->text).error;
-	if (fault != NULL)
-		read_error(&t->reading, node->place, ": %s", fault);
-}
-
-static struct yaml_node *new_scalar(struct table *t, const char *text, struct place place)
-{
-	struct yaml_node *node = yaml_new(t->reading.pool, NODE_SCALAR, place);
-	node->text = arena_printf(&t->reading.pool->memory, "%s", text);
-	return node;
-}
-
-/* One value, as the handler will find it: a copy, because an alias of YAML may stand elsewhere with
- * another type.  What any of these return after an error is never used. */
-static struct yaml_node *read_value(struct table *t, const struct inboxd_option *o,
-	const struct option *as, struct yaml_node *node)
-{
-	if (o->type != INBOXD_OPTIONS) {
-		struct yaml_node *value = new_scalar(t, node->text, node->place);
-		check_scalar(t, o, as, node);
-		value->number = node->number;
-		return value;
+	char *written = node->text;
+	if (o->type == INBOXD_OPTIONS) {
+		if (node->kind != NODE_MAP)
+			wrap(r, node, o->options[0].name);
+		check_map(r, o->options, node);
+	} else if (read_scalar(r, as, node)) {
+		node->text = written; /* handlers get a number as it is written */
+		if (o->type == INBOXD_SOURCE)
+			check_source(r, node);
+		if (o->type == INBOXD_STATEMENT && statement_parse(written).error != NULL)
+			read_error(r, node->place, ": %s", statement_parse(written).error);
 	}
-	if (node->kind == NODE_MAP)
-		return read_map(t, o->options, node);
-	struct yaml_node *map = yaml_new(t->reading.pool, NODE_MAP, node->place);
-	yaml_append(t->reading.pool, map, new_scalar(t, o->options[0].name, node->place), node);
-	return read_map(t, o->options, map);
 }
 
 /* A list or a map of values. */
-static struct yaml_node *read_values(struct table *t, const struct inboxd_option *o,
-	const struct option *as, const struct yaml_node *node)
+static void check_values(struct reading *r, const struct inboxd_option *o, struct option as,
+	const struct yaml_node *node)
 {
-	struct reading *r = &t->reading;
-	struct yaml_node *copy = yaml_new(r->pool, node->kind, node->place);
-	struct option name = *as, value = *as;
+	struct option name = as;
 	name.type = OPTION_COUNT;
 	name.words = NULL;
 	if ((o->flags & INBOXD_NUMBERED) != 0) {
-		value.min = 0;
-		value.max = NO_MOST;
+		as.min = 0;
+		as.max = NO_MOST;
 	}
 	for (size_t i = 0; i < node->n; i++) {
-		struct yaml_node *key = node->kind == NODE_MAP ? node->keys[i] : NULL;
 		AUTO(free) char *index = xasprintf("%zu", i);
-		size_t mark = read_enter(r, key != NULL ? key->text : index);
+		size_t mark = read_enter(r, node->kind == NODE_MAP ? node->keys[i]->text : index);
 		if ((o->flags & INBOXD_NUMBERED) != 0)
-			(void)read_scalar(r, &name, key);
-		yaml_append(t->reading.pool, copy, key, read_value(t, o, &value, node->items[i]));
+			(void)read_scalar(r, &name, node->keys[i]);
+		check_value(r, o, &as, node->items[i]);
 		read_leave(r, mark);
 	}
-	return copy;
 }
 
-static struct yaml_node *read_entry(struct table *t, const struct inboxd_option *o,
-	const struct option *as, struct yaml_node *node)
+static void check_option(struct reading *r, const struct inboxd_option *o, const struct option *as,
+	struct yaml_node *node)
 {
-	struct reading *r = &t->reading;
 	bool is_list = (o->flags & INBOXD_LIST) != 0, is_map = (o->flags & INBOXD_MAP) != 0;
 	if (is_list && node->kind == NODE_LIST && node->n == 0)
 		read_error(r, node->place, "is an empty list\n%s", read_help(r, as));
@@ -117,20 +107,16 @@ static struct yaml_node *read_entry(struct table *t, const struct inboxd_option 
 		read_error(r, node->place, "must be a map, not %s\n%s", read_quote(r, as, node),
 			read_help(r, as));
 	else if (is_map || (is_list && node->kind == NODE_LIST))
-		return read_values(t, o, as, node);
-	else if (!is_list)
-		return read_value(t, o, as, node);
-	struct yaml_node *list = yaml_new(r->pool, NODE_LIST, node->place);
-	if (!is_map && node->kind != NODE_LIST)
-		yaml_append(t->reading.pool, list, NULL, read_value(t, o, as, node));
-	return list;
+		check_values(r, o, *as, node);
+	else
+		check_value(r, o, as, node);
+	if (is_list && !is_map && node->kind != NODE_LIST)
+		wrap(r, node, NULL);
 }
 
-/* The options that the map has, and the defaults of the others. */
-static struct yaml_node *read_map(
-	struct table *t, const struct inboxd_option *options, const struct yaml_node *map)
+/* Checks the options that the map has, and adds the defaults of the others. */
+static void check_map(struct reading *r, const struct inboxd_option *options, struct yaml_node *map)
 {
-	struct reading *r = &t->reading;
 	struct section section = {.name = "this handler"};
 	while (options != NULL && options[section.n].name != NULL)
 		section.n++;
@@ -139,37 +125,29 @@ static struct yaml_node *read_map(
 		as[i] = describe(&options[i]);
 	section.options = as;
 	read_names(r, &section, "", map);
-	struct yaml_node *copy = yaml_new(r->pool, NODE_MAP, map->place);
 	for (size_t i = 0; i < section.n; i++) {
 		struct yaml_node *node = yaml_find(map, as[i].name);
 		size_t mark = read_enter(r, as[i].name);
-		if (node == NULL && as[i].def != NULL)
+		if (node == NULL && as[i].def != NULL) {
 			node = read_default(r, &as[i], map->place);
+			yaml_append(r->pool, map,
+				yaml_new_scalar(r->pool, map->place, bytes_str(as[i].name)), node);
+		}
 		if (node != NULL)
-			yaml_append(t->reading.pool, copy, new_scalar(t, as[i].name, node->place),
-				read_entry(t, &options[i], &as[i], node));
+			check_option(r, &options[i], &as[i], node);
 		else if ((as[i].flags & OPTION_REQUIRED) != 0)
 			read_error(r, map->place, "is missing\n%s", read_help(r, &as[i]));
 		read_leave(r, mark);
 	}
-	return copy;
 }
 
 bool host_read_options(struct host *h, struct buf *errors)
 {
-	struct yaml_node *options = h->consumer->options;
-	const struct config_origin *origin = h->consumer->origin;
 	struct diags diags = {0};
-	struct table t = {.host = h, .reading = {.pool = origin->pool, .diags = &diags}};
-	buf_addf(&t.reading.path, "%s.options", origin->path);
-	const struct yaml_node *root = read_map(&t, h->handler->options, options);
-	bool is_fine = diags.n == 0;
-	if (is_fine)
-		*options = *root;
-	diags_print(&diags, errors);
-	diags_done(&diags);
-	buf_done(&t.reading.path);
-	return is_fine;
+	struct reading r = {.pool = h->consumer->origin->pool, .diags = &diags};
+	buf_addf(&r.path, "%s.options", h->consumer->origin->path);
+	check_map(&r, h->handler->options, h->consumer->options);
+	return read_end(&r, errors);
 }
 
 /* ---- functions for the handler ------------------------------------------------------- */
@@ -182,7 +160,8 @@ static const struct yaml_node *find(const struct inboxd_call *call, const char *
 struct inboxd_value lend_option(struct inboxd_call *call, const char *path)
 {
 	const struct yaml_node *node = find(call, path);
-	struct bytes text = bytes_str(node != NULL && node->kind == NODE_SCALAR ? node->text : NULL);
+	struct bytes text =
+		bytes_str(node != NULL && node->kind == NODE_SCALAR ? node->text : NULL);
 	return (struct inboxd_value){.data = (const char *)text.data, .size = text.size};
 }
 
