@@ -28,12 +28,8 @@ static void clear_outcome(struct host_item *item)
 /* Calls for n messages, and one that is for none of them alone. */
 static void begin_calls(struct host *h, struct host_item *items, size_t n)
 {
-	if (h->calls_cap < n) {
-		free(h->calls);
-		h->calls = xcalloc(n, sizeof *h->calls);
-		h->calls_cap = n;
-	}
 	arena_clear(&h->results);
+	h->calls = arena_alloc(&h->results, n * sizeof *h->calls);
 	h->items = items;
 	h->n_calls = h->failed = n;
 	for (size_t i = 0; i < n; i++) {
@@ -71,8 +67,6 @@ void host_free(struct host *h)
 	buf_done(&h->scratch);
 	buf_done(&h->owners);
 	buf_done(&h->watched);
-	free(h->calls);
-	free(h->args);
 	free(h);
 }
 
@@ -423,7 +417,6 @@ static enum rc run_entry(struct host *h, enum entry entry, entry_fn *function,
 		rc = entry == ENTRY_HANDLE     ? judge_one(call, result, err)
 			: entry == ENTRY_BATCH ? judge_batch(h, result, err)
 					       : judge_setup(h, result, err);
-	host_forget_rows(h);
 	arena_clear(&h->arena);
 	arena_clear(&h->bytes);
 	h->entry = ENTRY_NONE;

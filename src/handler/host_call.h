@@ -60,9 +60,8 @@ struct known {
 	char *error; /* owned; NULL: the text is a source */
 
 	struct statement statement;
-	bool has_types;  /* the text names the types of all parameters, and it returns nothing */
-	uint32_t *types; /* owned; of its parameters, as `prepare` returned them; or NULL */
-	size_t n_types;
+	bool has_types;   /* the text names the types of all parameters, and it returns nothing */
+	struct buf types; /* uint32_t for each parameter, as `prepare` has found them */
 };
 
 struct host {
@@ -92,8 +91,8 @@ struct host {
 
 	/* Of the transaction. */
 	struct host_item *items;   /* borrowed */
-	struct inboxd_call *calls; /* one for each item */
-	size_t n_calls, calls_cap;
+	struct inboxd_call *calls; /* one for each item; in results */
+	size_t n_calls;
 	size_t failed; /* index of the item to blame; n_calls: none alone */
 	struct failure failure;
 	struct buf savepoints; /* of the message that runs: see statement.h */
@@ -104,8 +103,6 @@ struct host {
 
 	struct known *sources, *statements;
 	struct known *last_statement; /* most handlers have one */
-	struct db_value *args;
-	size_t args_cap;
 	bool is_dirty;
 };
 
@@ -128,21 +125,16 @@ enum host_outcome outcome_of(enum rc rc);
 /* Forgets what the last transaction left, and counts the statements that the caller has queued. */
 void host_db_begin(struct host *h);
 
-/* Ends what the entry left open: a COPY, the use of the raw connection. */
+/* Ends what the entry left open: a COPY, the use of the raw connection, rows. */
 void host_db_end_entry(struct host *h, struct inboxd_call *call);
 
-/* Statements without result that were queued before and during host_handle. */
-size_t host_queued(const struct host *h);
-
-/* Takes their results after db_sync.  False at the first error, which is noted: the server skips
- * the rest, and nothing counts as queued any more. */
+/* Takes the results of all queued statements after db_sync.  False at the first error, which is
+ * noted: the server skips the rest, and nothing counts as queued any more. */
 bool host_take_queued(struct host *h);
 
 /* Queues the statements that undo the settings of one message before the next one, or COMMIT with
  * its triggers. */
 void host_db_clean(struct host *h);
-
-void host_forget_rows(struct host *h);
 
 /* Finds a text in a table, or adds it: then true.  A table that is full is emptied first, because a
  * handler with that many texts makes them up. */

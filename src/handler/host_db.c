@@ -49,7 +49,8 @@ __attribute__((format(printf, 2, 3))) static int32_t refuse(
 
 /* ---- what is queued ------------------------------------------------------------------ */
 
-size_t host_queued(const struct host *h)
+/* Statements without result that were queued before and during host_handle. */
+static size_t n_queued(const struct host *h)
 {
 	return h->owners.size / sizeof(size_t) - h->owners_taken;
 }
@@ -57,7 +58,7 @@ size_t host_queued(const struct host *h)
 /* The statements queued since the last call are those of this item. */
 static void note_owner(struct host *h, size_t index)
 {
-	while (host_queued(h) < db_queued(h->db))
+	while (n_queued(h) < db_queued(h->db))
 		buf_add(&h->owners, &index, sizeof index);
 }
 
@@ -79,27 +80,22 @@ static void trace_result(struct host *h, const struct db_result *result, const s
 		h->hooks.trace_result(h->hooks.trace_arg, result, err);
 }
 
-/* The oldest result of a handler's statement; ret may be NULL. */
+/* The oldest result of a handler's statement. */
 static enum rc take_result(struct host *h, struct db_result **ret, struct err *err)
 {
-	AUTO(result) struct db_result *result = NULL;
-	bool is_wanted = ret != NULL || h->hooks.trace_result != NULL;
-	enum rc rc = db_next(h->db, is_wanted ? &result : NULL, err);
-	trace_result(h, result, rc == RC_OK ? NULL : err);
-	if (ret != NULL) {
-		*ret = result;
-		result = NULL;
-	}
+	enum rc rc = db_next(h->db, ret, err);
+	trace_result(h, *ret, rc == RC_OK ? NULL : err);
 	return rc;
 }
 
 bool host_take_queued(struct host *h)
 {
 	struct err err;
-	while (host_queued(h) != 0) {
+	while (n_queued(h) != 0) {
+		AUTO(result) struct db_result *result = NULL;
 		size_t index = ((const size_t *)(const void *)h->owners.data)[h->owners_taken++];
 		enum rc rc = index == h->n_calls ? db_next(h->db, NULL, &err)
-						 : take_result(h, NULL, &err);
+						 : take_result(h, &result, &err);
 		if (rc == RC_OK)
 			continue;
 		note_failure(h, index, &err, true);
@@ -110,17 +106,17 @@ bool host_take_queued(struct host *h)
 	return true;
 }
 
-/* Sends what is queued and takes the results.  is_exec: behind it stands a statement of this call,
- * whose result goes to *ret (may be NULL). */
-static int32_t settle_now(struct inboxd_call *call, bool is_exec, struct db_result **ret)
+/* Sends what is queued and takes the results.  ret: for the result of a statement of this call,
+ * which stands behind them; NULL: there is none. */
+static int32_t settle_now(struct inboxd_call *call, struct db_result **ret)
 {
 	struct host *h = call->host;
 	struct err err, ignored;
-	if (host_queued(h) == 0 && !is_exec)
+	if (n_queued(h) == 0 && ret == NULL)
 		return INBOXD_DONE;
 	db_sync(h->db);
 	bool is_good = host_take_queued(h);
-	enum rc rc = is_good && is_exec ? take_result(h, ret, &err) : RC_OK;
+	enum rc rc = is_good && ret != NULL ? take_result(h, ret, &err) : RC_OK;
 	if (db_sync_end(h->db, rc == RC_OK ? &err : &ignored) == RC_UNAVAILABLE)
 		rc = RC_UNAVAILABLE;
 	if (rc != RC_OK)
@@ -189,7 +185,7 @@ struct pg_conn *lend_conn(struct inboxd_call *call)
 	if (h->raw != NULL || h->has_left_transaction)
 		return h->raw;
 	change_user(call);
-	if (settle_now(call, false, NULL) != INBOXD_DONE)
+	if (settle_now(call, NULL) != INBOXD_DONE)
 		return NULL;
 	h->raw = db_raw_begin(h->db);
 	call->statements++;
@@ -306,38 +302,27 @@ static struct known *know_statement(struct host *h, const char *sql)
 }
 
 /* The parameters for libpq.  It takes text up to the first NUL: a value with a NUL inside is
- * refused (NULL is returned), and a value without a NUL behind it is copied.  Values of lend_bytea
- * are sent as binary. */
-static const struct db_value *bind(
-	struct inboxd_call *call, uint32_t n, const struct inboxd_value *args)
+ * refused, and one without a NUL behind it is copied.  Values of lend_bytea are sent as binary. */
+static int32_t bind(struct inboxd_call *call, uint32_t n, const struct inboxd_value *args,
+	struct db_value ret[DB_PARAMETERS_MAX])
 {
 	struct host *h = call->host;
-	if (n > DB_PARAMETERS_MAX) {
-		(void)refuse(call, "a statement has at most %d parameters, not %" PRIu32,
+	if (n > DB_PARAMETERS_MAX)
+		return refuse(call, "a statement has at most %d parameters, not %u",
 			DB_PARAMETERS_MAX, n);
-		return NULL;
-	}
-	if (h->args_cap <= n) {
-		h->args_cap = n + 16;
-		h->args = xrealloc(h->args, h->args_cap * sizeof *h->args);
-	}
 	for (uint32_t i = 0; i < n; i++) {
 		struct bytes b = bytes_of(args[i].data, args[i].size);
 		bool is_binary = arena_has(&h->bytes, b);
-		if (!is_binary && b.size != 0 && b.data != NULL &&
-			memchr(b.data, '\0', b.size) != NULL) {
-			(void)refuse(call,
-				"parameter $%" PRIu32
-				" has a NUL inside, which text cannot hold (bytes for a bytea go "
-				"through the function bytea)",
+		if (!is_binary && b.data != NULL && memchr(b.data, '\0', b.size) != NULL)
+			return refuse(call,
+				"parameter $%u has a NUL inside, which text cannot hold (bytes for "
+				"a bytea go through the function bytea)",
 				i + 1);
-			return NULL;
-		}
 		if (!is_binary && !arena_has(&h->arena, b))
 			b = arena_copy(&h->arena, b);
-		h->args[i] = (struct db_value){.data = b.data, .size = b.size, .binary = is_binary};
+		ret[i] = (struct db_value){.data = b.data, .size = b.size, .binary = is_binary};
 	}
-	return h->args;
+	return INBOXD_DONE;
 }
 
 /* Checks, binds and queues a statement; *ret is what its text says. */
@@ -355,8 +340,8 @@ static int32_t queue(struct inboxd_call *call, const char *what, const char *sql
 	if (!savepoints_allow(&h->savepoints, ret))
 		return refuse(call, "there is no savepoint \"%s\" of this message", ret->name);
 	h->is_dirty = h->is_dirty || ret->leaves_state;
-	const struct db_value *values = bind(call, n, args);
-	if (values == NULL)
+	struct db_value values[DB_PARAMETERS_MAX];
+	if (bind(call, n, args, values) != INBOXD_DONE)
 		return INBOXD_REJECT;
 	if (h->hooks.trace != NULL)
 		h->hooks.trace(h->hooks.trace_arg, sql, n, values);
@@ -382,15 +367,13 @@ int32_t lend_exec(struct inboxd_call *call, const char *sql, uint32_t n,
 	const struct inboxd_value *args, struct inboxd_rows **rows)
 {
 	struct host *h = call->host;
-	struct db_result *result = NULL;
+	AUTO(result) struct db_result *result = NULL;
 	struct statement statement;
 	int32_t done = queue(call, "exec", sql, n, args, &statement);
 	if (done == INBOXD_DONE)
-		done = settle_now(call, true, rows != NULL ? &result : NULL);
-	if (done != INBOXD_DONE) {
-		db_result_free(result);
+		done = settle_now(call, &result);
+	if (done != INBOXD_DONE)
 		return done;
-	}
 	savepoints_note(&h->savepoints, &statement);
 	if (statement.verb == SQL_VERB_ROLLBACK_TO)
 		undo_failure(h);
@@ -398,6 +381,7 @@ int32_t lend_exec(struct inboxd_call *call, const char *sql, uint32_t n,
 		*rows = arena_alloc(&h->arena, sizeof **rows);
 		**rows = (struct inboxd_rows){.result = result, .next = h->rows};
 		h->rows = *rows;
+		result = NULL;
 	}
 	return INBOXD_DONE;
 }
@@ -417,12 +401,6 @@ int32_t lend_queue(
 }
 
 /* ---- rows ---------------------------------------------------------------------------- */
-
-void host_forget_rows(struct host *h)
-{
-	for (; h->rows != NULL; h->rows = h->rows->next)
-		db_result_free(h->rows->result);
-}
 
 uint32_t lend_rows_count(const struct inboxd_rows *rows)
 {
@@ -472,7 +450,7 @@ int32_t lend_copy_begin(struct inboxd_call *call, const char *sql)
 		return INBOXD_REJECT;
 	if (statement_parse(sql).verb != SQL_VERB_COPY)
 		return refuse(call, "copy_begin is for COPY ... FROM STDIN only");
-	int32_t settled = settle_now(call, false, NULL);
+	int32_t settled = settle_now(call, NULL);
 	if (settled != INBOXD_DONE)
 		return settled;
 	if (h->hooks.trace != NULL)
@@ -515,6 +493,8 @@ void host_db_end_entry(struct host *h, struct inboxd_call *call)
 		(void)call_refuse(owner, "the handler returned between copy_begin and copy_end");
 	}
 	(void)end_raw(call);
+	for (; h->rows != NULL; h->rows = h->rows->next)
+		db_result_free(h->rows->result);
 }
 
 /* ---- prepare ------------------------------------------------------------------------- */
@@ -526,11 +506,10 @@ bool host_has_changed_types(struct host *h)
 	struct err ignored;
 	size_t n;
 	HASH_ITER (hh, h->statements, known, next) {
-		if (known->types != NULL &&
+		if (known->types.size != 0 &&
 			db_prepare(h->db, known->text, types, DB_PARAMETERS_MAX, &n, &ignored) ==
 				RC_OK &&
-			(n != known->n_types ||
-				memcmp(types, known->types, n * sizeof *types) != 0))
+			!bytes_equal(buf_bytes(&known->types), bytes_of(types, n * sizeof *types)))
 			return true;
 	}
 	return false;
@@ -542,7 +521,7 @@ int32_t lend_prepare(struct inboxd_call *call, const char *sql, const char *opti
 	struct host *h = call->host;
 	size_t count = 0;
 	struct err err;
-	if (!may_execute(call, "prepare") || settle_now(call, false, NULL) != INBOXD_DONE)
+	if (!may_execute(call, "prepare") || settle_now(call, NULL) != INBOXD_DONE)
 		return INBOXD_REJECT;
 	const char *wrong = statement_parse(sql).error;
 	if (wrong != NULL)
@@ -554,11 +533,8 @@ int32_t lend_prepare(struct inboxd_call *call, const char *sql, const char *opti
 		return lend_bad_option(call, option_path, err_words(&err));
 	if (count <= *n) {
 		struct known *known = know_statement(h, sql);
-		free(known->types);
-		known->types = xcalloc(count + 1, sizeof *types);
-		known->n_types = count;
-		if (count != 0)
-			memcpy(known->types, types, count * sizeof *types);
+		buf_clear(&known->types);
+		buf_add(&known->types, types, count * sizeof *types);
 	}
 	*n = (uint32_t)count;
 	return INBOXD_DONE;

@@ -18,8 +18,7 @@ static struct buf *scratch(struct inboxd_call *call)
 /* Copies what was written to scratch.  An empty value is not NULL. */
 static struct inboxd_value copy_scratch(struct inboxd_call *call)
 {
-	(void)buf_reserve(&call->host->scratch, 1);
-	return call_copy(call, buf_bytes(&call->host->scratch));
+	return call_copy(call, bytes_or_empty(buf_bytes(&call->host->scratch)));
 }
 
 /* ---- known texts ---------------------------------------------------------------------- */
@@ -33,7 +32,7 @@ void known_forget(struct known **table)
 		next = known->hh.next;
 		source_done(&known->source);
 		free(known->error);
-		free(known->types);
+		buf_done(&known->types);
 		free(known->text);
 		free(known);
 	}
@@ -78,23 +77,17 @@ struct inboxd_value lend_get(struct inboxd_call *call, const char *source)
 		return refuse(call, source, s->error);
 	if (s->source.kind == SOURCE_BODY)
 		return lend_body(call);
-	switch (source_get(&s->source, call->item->message, false, scratch(call), &err)) {
-	case SOURCE_PRESENT:
-		return copy_scratch(call);
-	case SOURCE_MISSING:
-		break;
-	case SOURCE_UNUSABLE:
+	enum source_result result =
+		source_get(&s->source, call->item->message, false, scratch(call), &err);
+	if (result == SOURCE_UNUSABLE)
 		return refuse(call, source, err.text);
-	}
-	return inboxd_null();
+	return result == SOURCE_PRESENT ? copy_scratch(call) : inboxd_null();
 }
 
 struct inboxd_value lend_body(struct inboxd_call *call)
 {
-	if (call_has_message(call) && call->body.data == NULL) {
-		struct bytes body = call->item->message->message->body;
-		call->body = call_copy(call, bytes_or_empty(body));
-	}
+	if (call_has_message(call) && call->body.data == NULL)
+		call->body = call_copy(call, bytes_or_empty(call->item->message->message->body));
 	return call->body;
 }
 
@@ -117,11 +110,10 @@ int32_t lend_header_kind(struct inboxd_call *call, const char *name)
 int32_t lend_header_int(struct inboxd_call *call, const char *name, int64_t *ret)
 {
 	struct field f = find_header(call, name);
-	bool is_timestamp = f.kind == FIELD_TIMESTAMP && f.unsigned_integer <= INT64_MAX;
-	bool is_integer = f.kind == FIELD_BOOL || (f.kind == FIELD_INTEGER && !f.is_unsigned);
-	if (!is_timestamp && !is_integer)
+	if (f.is_unsigned ||
+		(f.kind != FIELD_BOOL && f.kind != FIELD_INTEGER && f.kind != FIELD_TIMESTAMP))
 		return 0;
-	*ret = is_timestamp ? (int64_t)f.unsigned_integer : f.integer;
+	*ret = f.integer;
 	return 1;
 }
 

@@ -240,7 +240,7 @@ START_TEST(work_commits_with_the_transaction)
 	ck_assert_msg(handle() == RC_OK, "%s", t.err.text);
 	ck_assert_int_eq(t.items[0].outcome, HOST_DONE);
 	ck_assert_str_eq(err_words(&t.items[0].err), "");
-	ck_assert_uint_eq(host_queued(t.host), 0);
+	ck_assert_uint_eq(db_queued(t.db), 0);
 	ck_assert_str_eq(count("effect"), "0");
 	ck_assert_int_eq(settle_and_commit(), RC_OK);
 	ck_assert_str_eq(
@@ -450,13 +450,13 @@ START_TEST(an_error_of_a_queued_statement_fails_its_own_message)
 	(void)message("c", NULL, bytes_str("{\"n\": 2}"));
 	/* One statement for all of them knows only that it failed. */
 	ck_assert_msg(handle() == RC_OK, "%s", t.err.text);
-	ck_assert_uint_eq(host_queued(t.host), 1);
+	ck_assert_uint_eq(db_queued(t.db), 1);
 	ck_assert_int_eq(settle_and_commit(), RC_RETRY);
 	ck_assert_uint_eq(t.failed, 3);
 	rollback();
 	host_hooks(t.host)->is_one_by_one = true;
 	ck_assert_msg(handle() == RC_OK, "%s", t.err.text);
-	ck_assert_uint_gt(host_queued(t.host), 3); /* and what keeps their settings apart */
+	ck_assert_uint_gt(db_queued(t.db), 3); /* and what keeps their settings apart */
 	ck_assert_int_eq(settle_and_commit(), RC_RETRY);
 	ck_assert_uint_eq(t.failed, 1);
 	ck_assert_int_eq(t.items[1].outcome, HOST_REJECT);
@@ -496,7 +496,7 @@ START_TEST(statements_of_the_caller_stand_in_front)
 	db_queue(t.db, "SELECT 1/0", 0, NULL, false, NULL);
 	(void)do_message("a", "queue");
 	ck_assert_int_eq(host_handle(t.host, t.items, t.n, &t.failed, &t.err), RC_OK);
-	ck_assert_uint_eq(host_queued(t.host), 2);
+	ck_assert_uint_eq(db_queued(t.db), 2);
 	ck_assert_int_eq(settle_and_commit(), RC_RETRY);
 	/* No message is to blame. */
 	ck_assert_uint_eq(t.failed, 1);
