@@ -23,23 +23,6 @@ enum { FILE_MAX_BYTES = 256 << 20 };
 
 /* ---- finding ------------------------------------------------------------------------- */
 
-static enum rc check_name(const char *name, struct err *err)
-{
-	size_t n = strlen(name);
-	if (n == 0 || n > NAME_MAX - strlen(SUFFIX))
-		return err_set(err, RC_FATAL, "a handler's name has 1 to %zu letters",
-			(size_t)NAME_MAX - strlen(SUFFIX));
-	if (strchr(name, '/') != NULL || name[0] == '.')
-		return err_set(err, RC_FATAL,
-			"handler \"%s\" is no bare name: write what stands between "
-			"handlers.directory and \"" SUFFIX "\"",
-			name);
-	if (n > strlen(SUFFIX) && strcmp(name + n - strlen(SUFFIX), SUFFIX) == 0)
-		return err_set(err, RC_FATAL, "handler \"%s\": write %.*s, without \"" SUFFIX "\"",
-			name, (int)(n - strlen(SUFFIX)), name);
-	return RC_OK;
-}
-
 /* Says where it was looked for, and what there is. */
 static enum rc not_found(const struct string_list *directories, const char *name, struct err *err)
 {
@@ -71,8 +54,6 @@ enum rc handler_find(const struct string_list *directories, const char *name,
 	struct handler_file *ret, struct err *err)
 {
 	struct handler_file found = {.path = ""};
-	if (check_name(name, err) != RC_OK)
-		return err->rc;
 	for (size_t i = 0; i < directories->n; i++) {
 		struct handler_file this = {.path = ""};
 		int n = snprintf(

@@ -22,7 +22,7 @@ struct handler_copy {
 };
 
 /* Looks for NAME.so in the directories.  RC_FATAL if it is in none of them, with the names that are
- * there, or in two.  Opens no handler. */
+ * there, or in two.  Opens no handler.  The configuration has checked that the name is bare. */
 enum rc handler_find(const struct string_list *directories, const char *name,
 	struct handler_file *ret, struct err *err) MUST_CHECK;
 

@@ -17,10 +17,12 @@ enum form { FORM_TEXT, FORM_STRING, FORM_BYTEA };
 struct statement {
 	const char *text;
 	char path[64]; /* of its text in the options */
-	const char **sources;
+	struct parameter {
+		const char *source;
+		enum form form;
+	} * parameters;
 	uint32_t n; /* sources; once prepared: parameters that it takes */
 	int has_own_sources;
-	enum form *forms;   /* for each parameter */
 	int64_t on_no_rows; /* INBOXD_DONE, INBOXD_RETRY or INBOXD_REJECT */
 };
 
@@ -35,8 +37,7 @@ struct set {
 	struct text types;   /* of the parameters, as an array */
 	int is_doubtful;     /* ask again before the next use */
 	struct text *arrays; /* for each parameter, of the messages not yet queued */
-	struct inboxd_value *args;
-	size_t size; /* of the messages in them */
+	size_t size;         /* of the messages in them */
 };
 
 struct sql {
@@ -80,7 +81,6 @@ static void free_set(struct set *set, uint32_t n_arrays)
 	for (uint32_t i = 0; set->arrays != NULL && i < n_arrays; i++)
 		free(set->arrays[i].data);
 	free(set->arrays);
-	free(set->args);
 	free(set->text);
 	free(set->types.data);
 }
@@ -134,29 +134,15 @@ static void read_statement(const struct inboxd_host *host, struct inboxd_call *c
 	if (!st->has_own_sources)
 		(void)snprintf(sources, sizeof sources, "parameters");
 	st->n = host->option_count(call, sources);
-	st->sources = allocate(st->n, sizeof *st->sources);
+	st->parameters = allocate(st->n, sizeof *st->parameters);
 	for (uint32_t i = 0; i < st->n; i++) {
 		(void)snprintf(path, sizeof path, "%s/%u", sources, (unsigned)i);
-		st->sources[i] = host->option(call, path).data;
+		st->parameters[i].source = host->option(call, path).data;
 	}
 	(void)snprintf(path, sizeof path, "%son_no_rows", prefix);
 	st->on_no_rows = host->option_number(call, path);
 	if (st->on_no_rows < 0)
 		st->on_no_rows = host->option_number(call, "on_no_rows");
-}
-
-static struct sql *read_options(const struct inboxd_host *host, struct inboxd_call *call)
-{
-	struct sql *s = allocate(1, sizeof *s);
-	char path[32];
-	uint32_t several = host->option_count(call, "statements");
-	s->n = several != 0 ? several : 1;
-	s->statements = allocate(s->n, sizeof *s->statements);
-	for (uint32_t i = 0; i < s->n; i++) {
-		(void)snprintf(path, sizeof path, "statements/%u/", (unsigned)i);
-		read_statement(host, call, several != 0 ? path : "", &s->statements[i]);
-	}
-	return s;
 }
 
 /* ---- on a connection ----------------------------------------------------------------- */
@@ -166,7 +152,7 @@ static int32_t match_parameters(const struct inboxd_host *host, struct inboxd_ca
 	struct statement *st, uint32_t taken)
 {
 	char text[200];
-	int is_default = st->n == 1 && strcmp(st->sources[0], "body") == 0;
+	int is_default = st->n == 1 && strcmp(st->parameters[0].source, "body") == 0;
 	if (taken == st->n || (taken < st->n && (!st->has_own_sources || is_default))) {
 		st->n = taken;
 		return INBOXD_DONE;
@@ -185,12 +171,10 @@ static int32_t match_parameters(const struct inboxd_host *host, struct inboxd_ca
 
 static enum form form_of(uint32_t type)
 {
-	static const uint32_t strings[] = {
-		25 /* text */, 1043 /* varchar */, 1042 /* char */, 114 /* json */};
-	for (size_t i = 0; i < sizeof strings / sizeof strings[0]; i++)
-		if (type == strings[i])
-			return FORM_STRING;
-	return type == 17 ? FORM_BYTEA : FORM_TEXT;
+	enum { BYTEA = 17, TEXT = 25, JSON = 114, CHAR = 1042, VARCHAR = 1043 };
+	if (type == TEXT || type == JSON || type == CHAR || type == VARCHAR)
+		return FORM_STRING;
+	return type == BYTEA ? FORM_BYTEA : FORM_TEXT;
 }
 
 static int32_t prepare(const struct inboxd_host *host, struct inboxd_call *call,
@@ -201,10 +185,8 @@ static int32_t prepare(const struct inboxd_host *host, struct inboxd_call *call,
 	if (result != INBOXD_DONE)
 		return result;
 	result = match_parameters(host, call, st, taken);
-	free(st->forms);
-	st->forms = allocate(st->n, sizeof *st->forms);
 	for (uint32_t i = 0; result == INBOXD_DONE && i < st->n; i++)
-		st->forms[i] = form_of(types[i]);
+		st->parameters[i].form = form_of(types[i]);
 	return result;
 }
 
@@ -336,23 +318,25 @@ static int32_t open_set(const struct inboxd_host *host, struct inboxd_call *call
 		add_text(&set->types, number);
 	}
 	add_text(&set->types, "}");
-	int32_t result = ask_for_batch(host, call, s, &set->text);
-	if (set->text == NULL)
-		return result;
 	set->arrays = allocate(st->n, sizeof *set->arrays);
-	set->args = allocate(st->n, sizeof *set->args);
-	return INBOXD_DONE;
+	return ask_for_batch(host, call, s, &set->text);
 }
 
 static int32_t open_session(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	uint32_t types[MOST_PARAMETERS];
 	int32_t result = INBOXD_DONE;
-	struct sql *s = read_options(host, call);
+	char prefix[32];
+	uint32_t several = host->option_count(call, "statements");
+	struct sql *s = allocate(1, sizeof *s);
+	s->n = several != 0 ? several : 1;
+	s->statements = allocate(s->n, sizeof *s->statements);
 	host->set_state(call, s);
 	s->can_queue = 1;
 	for (uint32_t i = 0; i < s->n; i++) {
 		struct statement *st = &s->statements[i];
+		(void)snprintf(prefix, sizeof prefix, "statements/%u/", (unsigned)i);
+		read_statement(host, call, several != 0 ? prefix : "", st);
 		int32_t this_result = prepare(host, call, st, types);
 		if (this_result != INBOXD_DONE)
 			result = this_result;
@@ -370,8 +354,7 @@ static void close_session(const struct inboxd_host *host, struct inboxd_call *ca
 	struct sql *s = host->state(call);
 	free_set(&s->set, s->parameters);
 	for (uint32_t i = 0; i < s->n; i++) {
-		free(s->statements[i].sources);
-		free(s->statements[i].forms);
+		free(s->statements[i].parameters);
 	}
 	free(s->statements);
 	free(s->args);
@@ -393,11 +376,13 @@ static void take_values(
 	for (uint32_t i = 0; i < s->n; i++) {
 		const struct statement *st = &s->statements[i];
 		for (uint32_t k = 0; k < st->n; k++) {
-			struct inboxd_value v = host->get(call, st->sources[k]);
+			struct inboxd_value v = host->get(call, st->parameters[k].source);
 			/* A string that a bytea would read in another way. */
-			int is_odd = st->forms[k] == FORM_STRING &&
+			int is_odd = st->parameters[k].form == FORM_STRING &&
 				(has_byte(v, '\\') || has_byte(v, '\0'));
-			*arg++ = st->forms[k] == FORM_BYTEA || is_odd ? host->bytea(call, v) : v;
+			*arg++ = st->parameters[k].form == FORM_BYTEA || is_odd
+				? host->bytea(call, v)
+				: v;
 		}
 	}
 }
@@ -453,14 +438,15 @@ static void empty_set(struct sql *s)
 static int32_t queue_set(const struct inboxd_host *host, struct inboxd_call *call, struct sql *s)
 {
 	struct set *set = &s->set;
+	struct inboxd_value args[MOST_PARAMETERS];
 	if (set->size == 0)
 		return INBOXD_DONE;
 	for (uint32_t i = 0; i < s->parameters; i++) {
 		add_text(&set->arrays[i], "}");
-		set->args[i] = (struct inboxd_value){set->arrays[i].data, set->arrays[i].size};
+		args[i] = (struct inboxd_value){set->arrays[i].data, set->arrays[i].size};
 	}
 	empty_set(s);
-	return host->queue(call, set->text, s->parameters, set->args);
+	return host->queue(call, set->text, s->parameters, args);
 }
 
 /* Bytes that a message takes in the arrays.  0: it is too large, or will be refused, and has a
@@ -470,7 +456,7 @@ static size_t size_in_set(const struct sql *s)
 	size_t size = 1;
 	for (uint32_t i = 0; i < s->parameters; i++) {
 		const struct inboxd_value *v = &s->args[i];
-		int is_bytea = s->statements[0].forms[i] == FORM_BYTEA;
+		int is_bytea = s->statements[0].parameters[i].form == FORM_BYTEA;
 		size += is_bytea ? 2 * v->size : v->size;
 		if (!is_bytea && has_byte(*v, '\0'))
 			return 0;
@@ -492,7 +478,8 @@ static int32_t handle_one(const struct inboxd_host *host, struct inboxd_call *ba
 	if (batch != call && s->set.text != NULL) {
 		size_t size = size_in_set(s);
 		for (uint32_t i = 0; size != 0 && i < s->parameters; i++)
-			add_element(&s->set.arrays[i], s->args[i], s->statements[0].forms[i]);
+			add_element(
+				&s->set.arrays[i], s->args[i], s->statements[0].parameters[i].form);
 		s->set.size += size;
 		if (size == 0 || s->set.size >= MOST_IN_SET)
 			result = queue_set(host, batch, s);

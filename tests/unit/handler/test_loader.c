@@ -123,17 +123,6 @@ START_TEST(loads_a_handler_written_in_another_language)
 }
 END_TEST
 
-START_TEST(a_name_is_bare)
-{
-	begin();
-	refused_with("sub/orders", "bare name");
-	refused_with("../orders", "bare name");
-	refused_with("orders.so", "write orders, without");
-	ck_assert_int_eq(load(""), RC_FATAL);
-	end();
-}
-END_TEST
-
 START_TEST(a_missing_handler_is_told_with_what_there_is)
 {
 	begin();
@@ -431,13 +420,13 @@ START_TEST(where_memory_files_are_forbidden_a_private_file_is_used)
 END_TEST
 
 UNIT_SUITE("handler/loader", loads_a_handler_by_its_bare_name,
-	loads_a_handler_written_in_another_language, a_name_is_bare,
-	a_missing_handler_is_told_with_what_there_is, the_same_name_in_two_directories_is_refused,
-	a_changed_file_is_another_file, what_others_can_write_is_refused,
-	a_link_does_not_hide_who_can_write, trust_depends_on_owner_group_and_mode,
-	every_truncation_is_refused, damaged_headers_do_no_harm,
-	what_is_no_shared_object_is_called_by_its_name, another_major_is_refused_and_both_are_named,
-	what_is_no_handler_is_told_apart, an_unresolved_symbol_is_named,
+	loads_a_handler_written_in_another_language, a_missing_handler_is_told_with_what_there_is,
+	the_same_name_in_two_directories_is_refused, a_changed_file_is_another_file,
+	what_others_can_write_is_refused, a_link_does_not_hide_who_can_write,
+	trust_depends_on_owner_group_and_mode, every_truncation_is_refused,
+	damaged_headers_do_no_harm, what_is_no_shared_object_is_called_by_its_name,
+	another_major_is_refused_and_both_are_named, what_is_no_handler_is_told_apart,
+	an_unresolved_symbol_is_named,
 	a_handler_of_an_older_minor_has_nothing_where_it_has_no_field,
 	writing_over_the_file_does_not_reach_the_loaded_one,
 	two_handlers_with_the_same_names_stay_apart,
