@@ -130,7 +130,7 @@ static void print_properties(const struct props *p, struct buf *out)
 	for (int i = 0; i < PROP_COUNT; i++) {
 		if (i == PROP_HEADERS || p->value[i].data == NULL)
 			continue;
-		buf_addf(out, "  %s: ", prop_name((enum prop)i));
+		buf_addf(out, "  %s: ", prop_names[i]);
 		if (prop_number_size((enum prop)i) != 0)
 			(void)props_text(p, (enum prop)i, out);
 		else

@@ -66,16 +66,6 @@ static bool parse_number(const char *text, const struct field_type *t, uint64_t 
 	return fits && errno == 0 && end != text && *end == '\0';
 }
 
-/* Takes the point out of 12.34, which is a scale of 2 and the integer 1234. */
-static size_t take_scale(char *text)
-{
-	char *point = strchr(text, '.');
-	size_t scale = point != NULL ? strlen(point + 1) : 0;
-	if (point != NULL)
-		memmove(point, point + 1, scale + 1);
-	return scale;
-}
-
 static bool add_scalar(struct buf *out, const struct field_type *t, struct bytes text)
 {
 	/* Numbers are read as C strings, so a NUL inside would hide what stands behind it. */
@@ -86,7 +76,11 @@ static bool add_scalar(struct buf *out, const struct field_type *t, struct bytes
 	if (t->kind == FIELD_VOID)
 		return text.size == 0;
 	if (t->kind == FIELD_DECIMAL) {
-		size_t scale = take_scale(s);
+		/* 12.34 is a scale of 2 and the integer 1234. */
+		char *point = strchr(s, '.');
+		size_t scale = point != NULL ? strlen(point + 1) : 0;
+		if (point != NULL)
+			memmove(point, point + 1, scale + 1);
 		if (scale > UINT8_MAX)
 			return false;
 		buf_add_byte(out, (uint8_t)scale);
@@ -180,14 +174,12 @@ static enum rc add_typed(
 	json_unescape(name->raw, &type);
 	const struct type t = type_by_name(buf_bytes(&type));
 	enum field_kind kind = field_type(t.letter)->kind;
-	if (t.letter == 0)
-		return err_set(err, RC_REJECT, "\"%s\" is no type", buf_str(&type));
 	if (t.letter == 'F' && !t.is_base64 && value->kind == JSON_OBJECT)
 		return add_container(out, value, err); /* whatever its names are */
 	if (!t.is_base64 && (kind == FIELD_ARRAY || kind == FIELD_TABLE))
 		return err_set(
 			err, RC_REJECT, "\"$type\" %s does not go with this \"$value\"", t.name);
-	if (value->kind == JSON_OBJECT || value->kind == JSON_ARRAY || value->kind == JSON_NULL)
+	if (t.letter != 0 && (value->kind >= JSON_ARRAY || value->kind == JSON_NULL))
 		return err_set(
 			err, RC_REJECT, "\"$value\" of a %s is a string or a number", t.name);
 	json_text(value, &text);

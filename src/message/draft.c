@@ -30,12 +30,12 @@ enum rc draft_set(struct draft *d, enum prop p, struct bytes value, struct err *
 		if (amqp_add_text(&number, bytes_str(type), value, err) != RC_OK)
 			return err_set(err, RC_REJECT,
 				"property %s: \"%.*s\" is no number from 0 to %" PRIu64,
-				prop_name(p), (int)value.size, (const char *)value.data,
+				prop_names[p], (int)value.size, (const char *)value.data,
 				UINT64_MAX >> (64 - 8 * size));
 		value = bytes_of(number.data + 1, size); /* behind the letter of its type */
 	} else if (value.size > 255) {
 		return err_set(err, RC_REJECT, "property %s: %zu bytes, AMQP has room for 255",
-			prop_name(p), value.size);
+			prop_names[p], value.size);
 	}
 	d->props.value[p] = arena_copy(&d->memory, value);
 	return RC_OK;
@@ -53,16 +53,13 @@ static enum rc unknown(
 static enum rc find_property(struct bytes name, enum prop *ret, struct err *err)
 {
 	AUTO(free) char *text = xstrndup((const char *)name.data, name.size);
-	const char *names[PROP_COUNT];
 	for (char *p = text; *p != '\0'; p++)
 		if (*p == '-')
 			*p = '_';
 	*ret = prop_by_name(bytes_str(text));
 	if (*ret != PROP_COUNT)
 		return RC_OK;
-	for (int p = 0; p < PROP_COUNT; p++)
-		names[p] = prop_name((enum prop)p);
-	return unknown(err, "AMQP has no property", text, names, PROP_COUNT);
+	return unknown(err, "AMQP has no property", text, prop_names, PROP_COUNT);
 }
 
 enum rc draft_property(struct draft *d, const char *assignment, struct err *err)
@@ -79,23 +76,17 @@ enum rc draft_property(struct draft *d, const char *assignment, struct err *err)
 /* Takes ":TYPE" off the end of a name. */
 static struct bytes split_type(struct bytes *name)
 {
-	for (size_t i = name->size; i-- > 0;) {
-		if (name->data[i] != ':')
-			continue;
-		struct bytes type = bytes_of(name->data + i + 1, name->size - i - 1);
-		if (!amqp_is_type(type))
-			break;
-		name->size = i;
-		return type;
-	}
-	return bytes_str("string");
+	const uint8_t *colon = memrchr(name->data, ':', name->size), *end = name->data + name->size;
+	if (colon == NULL || !amqp_is_type(bytes_of(colon + 1, (size_t)(end - colon) - 1)))
+		return bytes_str("string");
+	name->size = (size_t)(colon - name->data);
+	return bytes_of(colon + 1, (size_t)(end - colon) - 1);
 }
 
 enum rc draft_header(struct draft *d, const char *assignment, struct err *err)
 {
 	const char *equals = strchr(assignment, '=');
-	struct bytes name = equals != NULL ? bytes_of(assignment, (size_t)(equals - assignment))
-					   : bytes_str(assignment);
+	struct bytes name = bytes_of(assignment, strcspn(assignment, "="));
 	struct bytes type = split_type(&name);
 	bool is_void = bytes_equal(type, bytes_str("void"));
 	if (name.size == 0 || (equals == NULL && !is_void))
@@ -137,7 +128,7 @@ static enum rc take_property(
 		return err->rc;
 	bool is_number = prop_number_size(p) != 0;
 	if (v->kind != JSON_STRING && (v->kind != JSON_NUMBER || !is_number))
-		return err_set(err, RC_REJECT, "%s must be a %s", prop_name(p),
+		return err_set(err, RC_REJECT, "%s must be a %s", prop_names[p],
 			is_number ? "number" : "string");
 	json_text(v, &text);
 	return draft_set(d, p, bytes_of(buf_str(&text), text.size), err);
@@ -266,7 +257,7 @@ static void print_properties(struct buf *out, const struct props *p)
 	for (int i = 0; i < PROP_COUNT; i++) {
 		if (i == PROP_HEADERS || p->value[i].data == NULL)
 			continue;
-		buf_addf(out, "%s\"%s\": ", comma, prop_name((enum prop)i));
+		buf_addf(out, "%s\"%s\": ", comma, prop_names[i]);
 		if (prop_number_size((enum prop)i) != 0)
 			(void)props_text(p, (enum prop)i, out);
 		else

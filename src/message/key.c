@@ -65,15 +65,9 @@ static enum rc parse_sources(const char *const *texts, size_t n, struct key_rule
 /* Many messages have the same sender or format, so these properties make no key alone. */
 static bool is_shared(const struct source *s)
 {
-	static const bool shared[PROP_COUNT] = {
-		[PROP_CONTENT_TYPE] = true,
-		[PROP_CONTENT_ENCODING] = true,
-		[PROP_REPLY_TO] = true,
-		[PROP_USER_ID] = true,
-		[PROP_APP_ID] = true,
-		[PROP_CLUSTER_ID] = true,
-	};
-	return s->kind == SOURCE_PROPERTY && shared[s->property];
+	enum prop p = s->property;
+	return p == PROP_CONTENT_TYPE || p == PROP_CONTENT_ENCODING || p == PROP_REPLY_TO ||
+		p == PROP_USER_ID || p == PROP_APP_ID || p == PROP_CLUSTER_ID;
 }
 
 enum rc key_rule_parse(const char *const *sources, size_t n, enum on_missing_key on_missing,

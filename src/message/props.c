@@ -7,24 +7,21 @@
 #include <stdlib.h>
 
 /* In the order of the flags, from bit 15 down (AMQP 0-9-1, class basic). */
-static const struct {
-	const char *name;
-	size_t number_size;
-} properties[PROP_COUNT] = {
-	[PROP_CONTENT_TYPE] = {"content_type"},
-	[PROP_CONTENT_ENCODING] = {"content_encoding"},
-	[PROP_HEADERS] = {"headers"},
-	[PROP_DELIVERY_MODE] = {"delivery_mode", 1},
-	[PROP_PRIORITY] = {"priority", 1},
-	[PROP_CORRELATION_ID] = {"correlation_id"},
-	[PROP_REPLY_TO] = {"reply_to"},
-	[PROP_EXPIRATION] = {"expiration"},
-	[PROP_MESSAGE_ID] = {"message_id"},
-	[PROP_TIMESTAMP] = {"timestamp", 8},
-	[PROP_TYPE] = {"type"},
-	[PROP_USER_ID] = {"user_id"},
-	[PROP_APP_ID] = {"app_id"},
-	[PROP_CLUSTER_ID] = {"cluster_id"},
+const char *const prop_names[PROP_COUNT] = {
+	[PROP_CONTENT_TYPE] = "content_type",
+	[PROP_CONTENT_ENCODING] = "content_encoding",
+	[PROP_HEADERS] = "headers",
+	[PROP_DELIVERY_MODE] = "delivery_mode",
+	[PROP_PRIORITY] = "priority",
+	[PROP_CORRELATION_ID] = "correlation_id",
+	[PROP_REPLY_TO] = "reply_to",
+	[PROP_EXPIRATION] = "expiration",
+	[PROP_MESSAGE_ID] = "message_id",
+	[PROP_TIMESTAMP] = "timestamp",
+	[PROP_TYPE] = "type",
+	[PROP_USER_ID] = "user_id",
+	[PROP_APP_ID] = "app_id",
+	[PROP_CLUSTER_ID] = "cluster_id",
 };
 
 bool props_decode(struct bytes raw, struct props *ret)
@@ -32,8 +29,8 @@ bool props_decode(struct bytes raw, struct props *ret)
 	struct reader r = reader_of(raw);
 	uint16_t flags = reader_u16(&r);
 	*ret = (struct props){0};
-	for (int i = 0; i < PROP_COUNT; i++) {
-		size_t size = properties[i].number_size;
+	for (enum prop i = 0; i < PROP_COUNT; i++) {
+		size_t size = prop_number_size(i);
 		if ((flags & (0x8000u >> i)) == 0)
 			continue;
 		if (i == PROP_HEADERS)
@@ -42,8 +39,7 @@ bool props_decode(struct bytes raw, struct props *ret)
 			size = reader_u8(&r);
 		ret->value[i] = reader_bytes(&r, size);
 	}
-	/* Bit 0 would announce a second flag word, bit 1 a property that class basic does not have.
-	 */
+	/* Bit 0 would announce a second flag word, bit 1 a property that class basic lacks. */
 	if (!r.bad && (flags & 3) == 0 && reader_left(&r) == 0)
 		return true;
 	*ret = (struct props){0};
@@ -68,14 +64,14 @@ void props_encode(struct buf *out, const struct props *p)
 	size_t at = out->size;
 	uint16_t flags = 0;
 	buf_add_u16(out, 0);
-	for (int i = 0; i < PROP_COUNT; i++) {
+	for (enum prop i = 0; i < PROP_COUNT; i++) {
 		struct bytes value = p->value[i];
 		if (value.data == NULL)
 			continue;
 		flags |= (uint16_t)(0x8000u >> i);
 		if (i == PROP_HEADERS)
 			add_longstr(out, value);
-		else if (properties[i].number_size == 0)
+		else if (prop_number_size(i) == 0)
 			add_shortstr(out, value);
 		else
 			buf_add(out, value.data, value.size);
@@ -85,31 +81,26 @@ void props_encode(struct buf *out, const struct props *p)
 
 enum prop prop_by_name(struct bytes name)
 {
-	for (int i = 0; i < PROP_COUNT; i++)
-		if (i != PROP_HEADERS && bytes_equal(name, bytes_str(properties[i].name)))
-			return (enum prop)i;
+	for (enum prop i = 0; i < PROP_COUNT; i++)
+		if (i != PROP_HEADERS && bytes_equal(name, bytes_str(prop_names[i])))
+			return i;
 	return PROP_COUNT;
-}
-
-const char *prop_name(enum prop p)
-{
-	return properties[p].name;
 }
 
 size_t prop_number_size(enum prop p)
 {
-	return properties[p].number_size;
+	return p == PROP_TIMESTAMP ? 8 : p == PROP_DELIVERY_MODE || p == PROP_PRIORITY ? 1 : 0;
 }
 
 uint64_t props_number(const struct props *p, enum prop which)
 {
 	struct reader r = reader_of(p->value[which]);
-	return r.p != NULL ? reader_number(&r, properties[which].number_size) : 0;
+	return r.p != NULL ? reader_number(&r, prop_number_size(which)) : 0;
 }
 
 bool props_text(const struct props *p, enum prop which, struct buf *out)
 {
-	if (properties[which].number_size != 0 && p->value[which].data != NULL)
+	if (prop_number_size(which) != 0 && p->value[which].data != NULL)
 		buf_addf(out, "%" PRIu64, props_number(p, which));
 	else
 		buf_add(out, p->value[which].data, p->value[which].size);
@@ -242,13 +233,11 @@ bool field_text(const struct field *f, struct buf *out)
 		buf_add_str(out, f->integer != 0 ? "true" : "false");
 		return true;
 	case FIELD_INTEGER:
+	case FIELD_TIMESTAMP:
 		if (f->is_unsigned)
 			buf_addf(out, "%" PRIu64, f->unsigned_integer);
 		else
 			buf_addf(out, "%" PRId64, f->integer);
-		return true;
-	case FIELD_TIMESTAMP:
-		buf_addf(out, "%" PRIu64, f->unsigned_integer);
 		return true;
 	case FIELD_FLOAT:
 		add_real(out, f->real);

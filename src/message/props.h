@@ -40,7 +40,7 @@ void props_encode(struct buf *out, const struct props *p);
 /* Property by the name AMQP gives it ("type", "app_id", "message_id", …; not "headers");
  * PROP_COUNT if there is none. */
 enum prop prop_by_name(struct bytes name);
-const char *prop_name(enum prop p);
+extern const char *const prop_names[PROP_COUNT];
 size_t prop_number_size(enum prop p); /* in bytes on the wire; 0: the property is not a number */
 
 /* The value of a numeric property; 0 if it is absent. */
@@ -78,7 +78,7 @@ struct field {
 	uint8_t letter;            /* of its type */
 	struct bytes name;         /* within a table */
 	struct bytes content;      /* string, bytes, array, table: the content without its length */
-	int64_t integer;           /* FIELD_INTEGER; FIELD_BOOL 0 or 1 */
+	int64_t integer;           /* FIELD_INTEGER, FIELD_TIMESTAMP; FIELD_BOOL 0 or 1 */
 	uint64_t unsigned_integer; /* FIELD_TIMESTAMP, FIELD_INTEGER where is_unsigned */
 	bool is_unsigned;          /* integer of kind unsigned 64 bit beyond INT64_MAX */
 	double real;               /* FIELD_FLOAT */

@@ -11,17 +11,15 @@
 
 /* ---- names ----------------------------------------------------------------------- */
 
-static const struct {
-	const char *name; /* with its colon if an argument follows */
-	enum source_kind kind;
-} kinds[] = {
-	{"message_id", SOURCE_PROPERTY},
-	{"header:", SOURCE_HEADER},
-	{"json:", SOURCE_JSON},
-	{"property:", SOURCE_PROPERTY},
-	{"routing_key", SOURCE_ROUTING_KEY},
-	{"body", SOURCE_BODY},
-	{"cloudevents", SOURCE_CLOUDEVENTS},
+/* With a colon if an argument follows. */
+static const char *const names[] = {
+	[SOURCE_PROPERTY] = "property:",
+	[SOURCE_HEADER] = "header:",
+	[SOURCE_JSON] = "json:",
+	[SOURCE_ROUTING_KEY] = "routing_key",
+	[SOURCE_BODY] = "body",
+	[SOURCE_CLOUDEVENTS] = "cloudevents",
+	"message_id", /* a property with a name of its own */
 };
 
 /* Names that people may expect to be sources. */
@@ -52,13 +50,8 @@ static const struct {
 
 static enum rc unknown_property(const char *name, struct err *err)
 {
-	const char *names[PROP_COUNT];
-	size_t n = 0;
-	for (int i = 0; i < PROP_COUNT; i++)
-		if (i != PROP_HEADERS)
-			names[n++] = prop_name((enum prop)i);
-	const char *near = nearest_name(bytes_str(name), names, n);
-	if (near != NULL)
+	const char *near = nearest_name(bytes_str(name), prop_names, PROP_COUNT);
+	if (near != NULL && near != prop_names[PROP_HEADERS])
 		return err_set(err, RC_FATAL,
 			"AMQP messages have no property \"%s\"; did you mean property:%s?", name,
 			near);
@@ -68,14 +61,8 @@ static enum rc unknown_property(const char *name, struct err *err)
 		name, name);
 }
 
-static enum rc unknown_source(const char *text, struct err *err)
+static enum rc unknown_source(const char *text, struct bytes word, struct err *err)
 {
-	const char *names[COUNT(kinds)];
-	struct bytes word = bytes_of(text, strcspn(text, ":"));
-	if (text[word.size] == ':')
-		word.size++;
-	for (size_t i = 0; i < COUNT(kinds); i++)
-		names[i] = kinds[i].name;
 	if (*text == '\0')
 		return err_set(err, RC_FATAL, "empty; " HINT_KINDS);
 	if (prop_by_name(bytes_str(text)) != PROP_COUNT)
@@ -94,22 +81,20 @@ static enum rc unknown_source(const char *text, struct err *err)
 enum rc source_parse(const char *text, struct source *ret, struct err *err)
 {
 	struct source s = {.property = PROP_COUNT};
-	size_t i = 0, n = 0;
+	size_t i = 0;
 	for (size_t k = 0; k < COUNT(mistakes); k++)
 		if (strcasecmp(text, mistakes[k].name) == 0)
 			return err_set(err, RC_FATAL, "%s", mistakes[k].why);
 	if (strcmp(text, "property:message_id") == 0)
 		text = "message_id"; /* one source has one text */
-	for (; i < COUNT(kinds); i++) {
-		n = strlen(kinds[i].name);
-		if (strncmp(text, kinds[i].name, n) == 0 &&
-			(kinds[i].name[n - 1] == ':' || text[n] == '\0'))
-			break;
-	}
-	if (i == COUNT(kinds))
-		return unknown_source(text, err);
-	s.kind = kinds[i].kind;
-	const char *argument = text + n;
+	struct bytes word = bytes_of(text, strcspn(text, ":"));
+	word.size += text[word.size] == ':';
+	while (i < COUNT(names) && !bytes_equal(word, bytes_str(names[i])))
+		i++;
+	if (i == COUNT(names))
+		return unknown_source(text, word, err);
+	s.kind = i <= SOURCE_CLOUDEVENTS ? (enum source_kind)i : SOURCE_PROPERTY;
+	const char *argument = text + word.size;
 	const char *why = s.kind == SOURCE_JSON ? json_pointer_error(argument) : NULL;
 	if (why != NULL)
 		return err_set(err, RC_FATAL, "json:%s: %s", argument, why);
@@ -119,11 +104,11 @@ enum rc source_parse(const char *text, struct source *ret, struct err *err)
 		return err_set(err, RC_FATAL, "header:%s: AMQP header names have at most 255 bytes",
 			argument);
 	if (s.kind == SOURCE_PROPERTY)
-		s.property = prop_by_name(bytes_str(i != 0 ? argument : text));
+		s.property = prop_by_name(bytes_str(i == SOURCE_PROPERTY ? argument : text));
 	if (s.kind == SOURCE_PROPERTY && s.property == PROP_COUNT)
 		return unknown_property(argument, err);
 	s.text = xstrdup(text);
-	s.argument = s.text + n;
+	s.argument = s.text + word.size;
 	*ret = s;
 	return RC_OK;
 }
@@ -245,15 +230,6 @@ static enum source_result field_value(const struct field *f, struct buf *out, st
 		(const char *)f->name.data, f->kind == FIELD_ARRAY ? "an array" : "a table");
 }
 
-static enum source_result header_value(
-	const struct source *s, const struct source_message *sm, struct buf *out, struct err *err)
-{
-	struct field f;
-	if (!props_header(&sm->props, bytes_str(s->argument), &f))
-		return UNUSABLE(err, "the message's headers are malformed");
-	return field_value(&f, out, err);
-}
-
 /* ---- CloudEvents ----------------------------------------------------------------- */
 
 /* The AMQP binding of CloudEvents is written for AMQP 1.0; over 0-9-1 publishers use its prefixes
@@ -328,12 +304,15 @@ static enum source_result get(const struct source *s, const struct source_messag
 {
 	const struct message *m = sm->message;
 	struct bytes body;
+	struct field header;
 	enum source_result result;
 	if (!sm->has_props && s->kind != SOURCE_ROUTING_KEY && s->kind != SOURCE_BODY)
 		return UNUSABLE(err, "the message's property list is malformed");
 	switch (s->kind) {
 	case SOURCE_HEADER:
-		return header_value(s, sm, out, err);
+		if (!props_header(&sm->props, bytes_str(s->argument), &header))
+			return UNUSABLE(err, "the message's headers are malformed");
+		return field_value(&header, out, err);
 	case SOURCE_JSON:
 		return json_value(sm, s->argument, scalars_only, out, err);
 	case SOURCE_PROPERTY:

@@ -29,7 +29,7 @@ enum source_kind {
 
 struct source {
 	enum source_kind kind;
-	enum prop property;   /* SOURCE_PROPERTY */
+	enum prop property;   /* PROP_COUNT unless SOURCE_PROPERTY */
 	char *text;           /* owned; as source_parse reads it, the same for equal sources */
 	const char *argument; /* within text: the header's name, the pointer */
 };

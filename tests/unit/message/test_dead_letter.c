@@ -85,7 +85,7 @@ START_TEST(keeps_what_means_nothing_to_a_broker_byte_for_byte)
 				     "A\0\0\0\1V";
 	maker_begin(&m);
 	for (size_t i = 0; i < sizeof unchanged / sizeof unchanged[0]; i++)
-		maker_text(&m, unchanged[i], prop_name(unchanged[i]));
+		maker_text(&m, unchanged[i], prop_names[unchanged[i]]);
 	m.props.value[PROP_PRIORITY] = bytes_str("\7");
 	m.props.value[PROP_TIMESTAMP] = bytes_of("\0\0\0\0\x65\x53\xf1\0", 8);
 	maker_header(&m, "traceparent", "00-ab");
@@ -94,7 +94,7 @@ START_TEST(keeps_what_means_nothing_to_a_broker_byte_for_byte)
 	encode_message();
 	for (size_t i = 0; i < sizeof unchanged / sizeof unchanged[0]; i++)
 		ck_assert(bytes_equal(
-			decoded.value[unchanged[i]], bytes_str(prop_name(unchanged[i]))));
+			decoded.value[unchanged[i]], bytes_str(prop_names[unchanged[i]])));
 	ck_assert_uint_eq(props_number(&decoded, PROP_PRIORITY), 7);
 	ck_assert_uint_eq(props_number(&decoded, PROP_TIMESTAMP), 1700000000);
 	ck_assert_uint_eq(props_number(&decoded, PROP_DELIVERY_MODE), 2);

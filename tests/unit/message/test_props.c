@@ -86,7 +86,7 @@ START_TEST(names_are_those_of_the_protocol)
 	for (int i = 0; i < PROP_COUNT; i++) {
 		enum prop p = (enum prop)i;
 		ck_assert_int_eq(
-			prop_by_name(bytes_str(prop_name(p))), p == PROP_HEADERS ? PROP_COUNT : p);
+			prop_by_name(bytes_str(prop_names[p])), p == PROP_HEADERS ? PROP_COUNT : p);
 	}
 	ck_assert_int_eq(prop_by_name(bytes_str("message-id")), PROP_COUNT);
 	ck_assert_int_eq(prop_by_name(bytes_str("")), PROP_COUNT);
