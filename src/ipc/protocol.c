@@ -56,13 +56,6 @@ void item_encode_head(struct buf *out, const struct item *item)
 	buf_add_u16(out, (uint16_t)item->key.size);
 }
 
-void item_encode(struct buf *out, const struct item *item)
-{
-	item_encode_head(out, item);
-	message_encode(out, &item->message);
-	buf_add(out, item->key.data, item->key.size);
-}
-
 bool item_decode(struct reader *r, struct item *ret)
 {
 	struct item item;

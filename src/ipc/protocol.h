@@ -110,8 +110,7 @@ struct item {
 	struct message message;
 };
 
-/* An item is its head, the message as message_encode writes it, and the key. */
-void item_encode(struct buf *out, const struct item *item);
+/* An item is its head, the message as message_decode reads it, and the key. */
 void item_encode_head(struct buf *out, const struct item *item);
 bool item_decode(struct reader *r, struct item *ret);
 

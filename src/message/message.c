@@ -14,12 +14,6 @@ void message_encode_head(struct buf *out, const struct message *m)
 	buf_add(out, m->properties.data, m->properties.size);
 }
 
-void message_encode(struct buf *out, const struct message *m)
-{
-	message_encode_head(out, m);
-	buf_add(out, m->body.data, m->body.size);
-}
-
 bool message_decode(struct reader *r, struct message *ret)
 {
 	struct message m;

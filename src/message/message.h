@@ -15,9 +15,8 @@ struct message {
 	bool redelivered;
 };
 
-/* Appends the message for message_decode.  The body comes last, so it can be appended piece by
- * piece: message_encode_head (body.data may be NULL), then body.size bytes. */
-void message_encode(struct buf *out, const struct message *m);
+/* Appends the message for message_decode, except its body (body.data may be NULL).  The caller
+ * appends body.size bytes, so that it can do that piece by piece. */
 void message_encode_head(struct buf *out, const struct message *m);
 
 /* Reads one message; false, and *ret unchanged, if it is malformed. */

@@ -2,6 +2,7 @@
 /* The flat form of a message, as it stands in a frame or in messaging.parked: what decodes says the
  * same when it is encoded again, lies inside the bytes it came from, and every shorter run of bytes
  * is refused. */
+#include "encode.h"
 #include "fuzz.h"
 
 #include "message/message.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* An item between our processes decodes within its bounds, and says the same when it is encoded
  * again. */
+#include "encode.h"
 #include "fuzz.h"
 
 #include "ipc/protocol.h"

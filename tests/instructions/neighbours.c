@@ -14,6 +14,7 @@
 #include "ipc/protocol.h"
 #include "message/key.h"
 #include "mq/mq.h"
+#include "encode.h"
 #include "supervisor/roles.h"
 
 #include <fcntl.h>

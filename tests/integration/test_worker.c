@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* A worker process by itself: this test is its consumer, and speaks the protocol.  Needs a built
  * inboxd and its handlers in INBOXD_TEST_BUILD. */
+#include "encode.h"
 #include "inbox_world.h"
 
 #include "base/clock.h"

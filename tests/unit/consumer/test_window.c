@@ -3,6 +3,7 @@
  * simple to be wrong. */
 #include "consumer/window.h"
 
+#include "encode.h"
 #include "unit.h"
 
 #include <malloc.h>

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "ipc/protocol.h"
 
+#include "encode.h"
 #include "unit.h"
 
 #include <stdlib.h>

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "message/message.h"
 
+#include "encode.h"
 #include "unit.h"
 
 static const struct message example = {
