@@ -103,25 +103,13 @@ static enum rc on_method(
 		method->id != AMQP_CHANNEL_CLOSE_METHOD)
 		return out_of_order(c, "a method within a message", err);
 	switch (method->id) {
-	case AMQP_CHANNEL_CLOSE_METHOD: {
-		const amqp_channel_close_t *m = method->decoded;
-		ret->kind = MQ_CHANNEL_CLOSED;
-		ret->code = m->reply_code;
-		mq_text(ret->text, m->reply_text);
-		return mq_answer_channel_close(c, err);
-	}
+	case AMQP_CHANNEL_CLOSE_METHOD:
+	case AMQP_CONNECTION_CLOSE_METHOD:
+		return mq_answer_close(c, method, ret, err);
 	case AMQP_CHANNEL_FLOW_METHOD: {
 		const amqp_channel_flow_t *m = method->decoded;
 		const amqp_channel_flow_ok_t ok = {.active = m->active};
 		return mq_send_method(c, MQ_CHANNEL, AMQP_CHANNEL_FLOW_OK_METHOD, &ok, err);
-	}
-	case AMQP_CONNECTION_CLOSE_METHOD: {
-		const amqp_connection_close_t *m = method->decoded;
-		ret->kind = MQ_CLOSED;
-		ret->code = m->reply_code;
-		mq_text(ret->text, m->reply_text);
-		mq_answer_close(c);
-		return RC_OK;
 	}
 	case AMQP_CONNECTION_BLOCKED_METHOD: {
 		const amqp_connection_blocked_t *m = method->decoded;

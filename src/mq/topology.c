@@ -7,8 +7,6 @@
 
 #include "base/fd.h"
 
-enum { ACCESS_REFUSED = 403, NOT_FOUND = 404, PRECONDITION_FAILED = 406 };
-
 static amqp_table_entry_t entry_of(const struct config_argument *a)
 {
 	amqp_table_entry_t entry =
@@ -24,15 +22,14 @@ static amqp_table_entry_t entry_of(const struct config_argument *a)
 
 static const char *remedy(uint16_t code)
 {
-	if (code == PRECONDITION_FAILED)
+	if (code == AMQP_PRECONDITION_FAILED)
 		return "inboxd changes no existing queue: remove `topology:` to consume it as it "
-		       "is, or "
-		       "delete it and it will be made as configured";
-	if (code == ACCESS_REFUSED)
+		       "is, or delete it and it will be made as configured";
+	if (code == AMQP_ACCESS_REFUSED)
 		return "declaring needs the permission `configure` on the queue, binding `write` "
-		       "on it and "
-		       "`read` on the exchange; without `topology:`, `read` on the queue is enough";
-	if (code == NOT_FOUND)
+		       "on it and `read` on the exchange; without `topology:`, `read` on the queue "
+		       "is enough";
+	if (code == AMQP_NOT_FOUND)
 		return "inboxd makes no exchanges: make it, or correct the binding";
 	return "see the broker's log";
 }
@@ -48,8 +45,8 @@ static enum rc answer(struct mq_conn *c, enum rc rc, const char *what, struct er
 	/* The caller can go on with a new channel. */
 	if (mq_channel_reopen(c, err) != RC_OK)
 		return err->rc;
-	return err_set(err, code == PRECONDITION_FAILED ? RC_FATAL : RC_UNAVAILABLE,
-		"%s: the broker says: %s; %s", what, c->refusal, remedy(code));
+	return err_set(err, code == AMQP_PRECONDITION_FAILED ? RC_FATAL : RC_UNAVAILABLE,
+		"%s: the broker says: %s; %s", what, c->refusal.text, remedy(code));
 }
 
 /* just_try: with an argument that no server accepts, so that nothing is declared. */
@@ -59,22 +56,18 @@ static enum rc declare_queue(struct mq_conn *c, const char *queue, const struct 
 	AUTO(free) char *what = xasprintf("declaring queue %s", queue);
 	AUTO(free) amqp_table_entry_t *entries = xcalloc(t->n_arguments + 1, sizeof *entries);
 	int n = 0;
-	/* An x-queue-type among the arguments goes before the option `type`. */
-	bool has_type = t->type == NULL;
-	for (size_t i = 0; !just_try && i < t->n_arguments; i++) {
-		has_type = has_type || strcmp(t->arguments[i].name, "x-queue-type") == 0;
+	for (size_t i = 0; !just_try && i < t->n_arguments; i++)
 		entries[n++] = entry_of(&t->arguments[i]);
-	}
 	if (just_try)
 		entries[n++] = mq_text_entry("x-expires", "none");
-	else if (!has_type)
+	else if (t->type != NULL)
 		entries[n++] = mq_text_entry("x-queue-type", t->type);
 	amqp_queue_declare_t m = {.queue = amqp_cstring_bytes(queue),
 		.durable = t->durable,
 		.arguments = {.num_entries = n, .entries = entries}};
 	enum rc rc = mq_call(c, AMQP_QUEUE_DECLARE_METHOD, AMQP_QUEUE_DECLARE_OK_METHOD, &m, err);
-	return just_try && c->refusal_code == PRECONDITION_FAILED ? RC_OK
-								  : answer(c, rc, what, err);
+	return just_try && c->refusal_code == AMQP_PRECONDITION_FAILED ? RC_OK
+								       : answer(c, rc, what, err);
 }
 
 static enum rc bind_queue(
@@ -99,9 +92,9 @@ enum rc mq_declare(struct mq_conn *c, const char *queue, const struct config_top
 
 const char *mq_consume_remedy(uint16_t code, const struct config_topology *topology)
 {
-	if (code == NOT_FOUND && !topology->declare)
+	if (code == AMQP_NOT_FOUND && !topology->declare)
 		return "make it, or let inboxd do that by `topology: {}`";
-	if (code == ACCESS_REFUSED)
+	if (code == AMQP_ACCESS_REFUSED)
 		return "its user needs the permission `read` on the queue";
 	return "see the broker's log";
 }
@@ -123,8 +116,8 @@ enum rc mq_check_queue(struct mq_conn *c, const char *queue, const struct config
 {
 	enum rc rc = try_consume(c, queue, err);
 	const uint16_t code = c->refusal_code;
-	const bool is_there = code == PRECONDITION_FAILED;
-	if (topology->declare && (is_there || code == NOT_FOUND)) {
+	const bool is_there = code == AMQP_PRECONDITION_FAILED;
+	if (topology->declare && (is_there || code == AMQP_NOT_FOUND)) {
 		rc = mq_channel_reopen(c, err);
 		/* To declare a queue that exists has no effect. */
 		if (rc == RC_OK)
@@ -136,5 +129,5 @@ enum rc mq_check_queue(struct mq_conn *c, const char *queue, const struct config
 	if (is_there || code == 0)
 		return is_there ? RC_OK : rc;
 	return err_set(err, RC_FATAL, "consuming from queue %s: the broker says: %s; %s", queue,
-		c->refusal, mq_consume_remedy(code, topology));
+		c->refusal.text, mq_consume_remedy(code, topology));
 }

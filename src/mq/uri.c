@@ -66,7 +66,6 @@ static enum rc parse_user(
 	const char *again = find(password, end, ':');
 	if (again != NULL)
 		return bad(p, again, "a : within the password is written as %3A");
-	ret->has_user = true;
 	ret->has_password = *colon == ':';
 	if (decode(p, "user", begin, colon, ret->user, sizeof ret->user) != RC_OK)
 		return p->err->rc;

@@ -32,7 +32,7 @@ START_TEST(a_bare_host_gets_every_default)
 	ck_assert_uint_eq(u.port, 5672);
 	ck_assert_str_eq(u.user, "guest");
 	ck_assert_str_eq(u.password, "guest");
-	ck_assert(!u.has_user && !u.has_password);
+	ck_assert(!u.has_password);
 	ck_assert_str_eq(u.vhost, "/");
 }
 END_TEST
@@ -52,7 +52,7 @@ START_TEST(all_parts_are_taken)
 	struct mq_uri u = parsed("amqp://inboxd:secret@mq.example.org:10000/pay");
 	ck_assert_str_eq(u.user, "inboxd");
 	ck_assert_str_eq(u.password, "secret");
-	ck_assert(u.has_user && u.has_password);
+	ck_assert(u.has_password);
 	ck_assert_str_eq(u.host, "mq.example.org");
 	ck_assert_uint_eq(u.port, 10000);
 	ck_assert_str_eq(u.vhost, "pay");
@@ -83,13 +83,12 @@ START_TEST(a_user_alone_has_no_password)
 	struct mq_uri u = parsed("amqp://inboxd@localhost");
 	ck_assert_str_eq(u.user, "inboxd");
 	ck_assert_str_eq(u.password, "");
-	ck_assert(u.has_user && !u.has_password);
+	ck_assert(!u.has_password);
 	u = parsed("amqp://inboxd:@localhost");
 	ck_assert_str_eq(u.password, "");
 	ck_assert(u.has_password);
 	u = parsed("amqp://@localhost");
 	ck_assert_str_eq(u.user, "");
-	ck_assert(u.has_user);
 }
 END_TEST
 
