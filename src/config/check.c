@@ -258,8 +258,7 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 	refuse_if(r, at, most_ms != 0 && c->handler_timeout_ms > most_ms / 2, "handler_timeout",
 		"must be at most half of what the broker waits for an acknowledgement\n"
 		"that is consumer_timeout of broker \"%s\", now %u s; if RabbitMQ waits longer, "
-		"say "
-		"so there",
+		"say so there",
 		c->broker_name, most_ms / 1000);
 	check_keep(r, at, c);
 }

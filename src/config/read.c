@@ -317,7 +317,6 @@ static bool check_path(struct reading *r, const struct option *o, struct yaml_no
 	return true;
 }
 
-/* mq/uri checks the rest.  No error shows the text, which may hold a password. */
 static bool check_address(struct reading *r, const struct option *o, struct yaml_node *node)
 {
 	const char *colon = strrchr(node->text, ':'), *inner = strchr(node->text, ':');
@@ -332,6 +331,7 @@ static bool check_address(struct reading *r, const struct option *o, struct yaml
 		read_error(r, node->place, "has an IPv6 address without brackets\n[::1]:9419");
 }
 
+/* mq/uri checks the rest.  No error shows the text, which may hold a password. */
 static bool check_uri(struct reading *r, const struct option *o, struct yaml_node *node)
 {
 #define ESCAPES                                                                                   \

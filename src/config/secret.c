@@ -10,24 +10,19 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
-/* A buffer that held a secret leaves nothing behind in freed memory. */
-static enum rc wipe(struct buf *secret, enum rc rc)
+static enum rc read_line(int fd, const char *path, struct buf *ret, struct err *err)
 {
-	if (secret->data != NULL)
-		explicit_bzero(secret->data, secret->cap);
-	secret->size = 0;
-	return rc;
-}
-
-static const char *fault_of(struct bytes secret)
-{
-	if (secret.size == 0)
-		return "is empty";
-	if (memchr(secret.data, '\0', secret.size) != NULL)
-		return "contains a NUL";
-	if (memchr(secret.data, '\n', secret.size) != NULL)
-		return "has more than one line";
-	return NULL;
+	if (fd_read_all(fd, CONFIG_SECRET_MAX, ret, err) != RC_OK)
+		return err_set(err, RC_UNAVAILABLE, "%s: %s", path, err->text);
+	if (ret->size > 0 && ret->data[ret->size - 1] == '\n')
+		ret->size -= ret->size > 1 && ret->data[ret->size - 2] == '\r' ? 2 : 1;
+	if (ret->size == 0)
+		return err_set(err, RC_UNAVAILABLE, "%s is empty", path);
+	if (memchr(ret->data, '\0', ret->size) != NULL)
+		return err_set(err, RC_UNAVAILABLE, "%s contains a NUL", path);
+	if (memchr(ret->data, '\n', ret->size) != NULL)
+		return err_set(err, RC_UNAVAILABLE, "%s has more than one line", path);
+	return RC_OK;
 }
 
 enum rc config_read_secret(const char *path, struct buf *ret, struct err *err)
@@ -41,18 +36,11 @@ enum rc config_read_secret(const char *path, struct buf *ret, struct err *err)
 			strncmp(path, "/etc/credstore/", 15) == 0
 				? "; write it as root, then restart the service"
 				: "");
-	if (fd_read_all(fd, CONFIG_SECRET_MAX, ret, err) != RC_OK) {
-		(void)err_ctx(err, "%s", path);
-		if (err != NULL)
-			err->rc = RC_UNAVAILABLE;
-		return wipe(ret, RC_UNAVAILABLE);
-	}
-	if (ret->size > 0 && ret->data[ret->size - 1] == '\n')
-		ret->size -= ret->size > 1 && ret->data[ret->size - 2] == '\r' ? 2 : 1;
-	const char *fault = fault_of(buf_bytes(ret));
-	if (fault != NULL)
-		return wipe(ret, err_set(err, RC_UNAVAILABLE, "%s %s", path, fault));
-	return RC_OK;
+	if (read_line(fd, path, ret, err) == RC_OK)
+		return RC_OK;
+	explicit_bzero(ret->data, ret->cap); /* nothing of a secret stays in freed memory */
+	buf_clear(ret);
+	return RC_UNAVAILABLE;
 }
 
 /* ---- who else may read them ---------------------------------------------------------------- */

@@ -56,8 +56,7 @@ void service_advise(const char *path, struct err *err)
 {
 	if (path == NULL || strncmp(path, OPEN_FILES, strlen(OPEN_FILES)) == 0)
 		return;
-	AUTO(free) char *said = xstrdup(err->text);
-	(void)err_set(err, err->rc, "%s; the password is that of %s%s", said, path,
+	(void)err_set(err, err->rc, "%s; the password is that of %s%s", err->text, path,
 		strncmp(path, GIVEN, strlen(GIVEN)) == 0
 			? ", a copy that systemd makes when the service starts: restart it after a "
 			  "change"
@@ -84,16 +83,6 @@ static enum rc keep_secret(struct arena *memory, char **path, struct err *err)
 	return RC_OK;
 }
 
-static enum rc keep_secrets(struct config *c, struct err *err)
-{
-	enum rc rc = RC_OK;
-	for (size_t i = 0; rc == RC_OK && i < c->n_brokers; i++)
-		rc = keep_secret(&c->source->memory, &c->brokers[i]->password_file, err);
-	for (size_t i = 0; rc == RC_OK && i < c->n_databases; i++)
-		rc = keep_secret(&c->source->memory, &c->databases[i]->password_file, err);
-	return rc;
-}
-
 /* A drop-in of the unit may name another user than inboxd.  While the service runs, that user owns
  * its runtime directory. */
 static const struct passwd *find_user(const struct config *c)
@@ -113,8 +102,12 @@ enum rc config_become_service(struct config *c, struct err *err)
 	const struct passwd *user = name != NULL && geteuid() == 0 ? find_user(c) : NULL;
 	if (user == NULL)
 		return RC_OK;
-	if (keep_secrets(c, err) != RC_OK)
-		return err->rc;
+	for (size_t i = 0; i < c->n_brokers; i++)
+		if (keep_secret(&c->source->memory, &c->brokers[i]->password_file, err) != RC_OK)
+			return err->rc;
+	for (size_t i = 0; i < c->n_databases; i++)
+		if (keep_secret(&c->source->memory, &c->databases[i]->password_file, err) != RC_OK)
+			return err->rc;
 	if (initgroups(user->pw_name, user->pw_gid) != 0 ||
 		setresgid(user->pw_gid, user->pw_gid, user->pw_gid) != 0 ||
 		setresuid(user->pw_uid, user->pw_uid, user->pw_uid) != 0)

@@ -49,59 +49,51 @@ bool text_check(const struct diag_file *file, struct diags *d)
 
 struct translation {
 	const char *problem; /* beginning of libyaml's text */
-	const char *context; /* likewise; "": any */
 	bool at_context;     /* the mistake is where the thing began */
 	const char *text;
 	const char *hint;
 };
 
 static const struct translation translations[] = {
-	{"found unexpected end of stream", "while scanning a quoted scalar", true,
-		"this quote is never closed",
+	{"found unexpected end of stream", true, "this quote is never closed",
 		"close it; a quote inside single quotes is doubled, inside "
 		"double quotes written \\\""},
-	{"found unexpected document indicator", "while scanning a quoted scalar", true,
-		"this quote is never closed", "close it before the \"---\" or \"...\""},
-	{"did not find expected ',' or ']'", "", true, "this list is not closed, or lacks a comma",
+	{"found unexpected document indicator", true, "this quote is never closed",
+		"close it before the \"---\" or \"...\""},
+	{"did not find expected ',' or ']'", true, "this list is not closed, or lacks a comma",
 		"write [a, b]; a text with a comma, colon, bracket or ${NAME} inside must be "
 		"quoted"},
-	{"did not find expected ',' or '}'", "", true, "this map is not closed, or lacks a comma",
+	{"did not find expected ',' or '}'", true, "this map is not closed, or lacks a comma",
 		"write {a: 1, b: 2}; a text with a comma, colon, bracket or ${NAME} inside must be "
 		"quoted"},
-	{"mapping values are not allowed", "", false, "a colon is not expected here",
+	{"mapping values are not allowed", false, "a colon is not expected here",
 		"a text with \": \" inside must be quoted; or the line is indented too deep"},
-	{"found unexpected ':'", "", false, "a colon is not expected here",
+	{"found unexpected ':'", false, "a colon is not expected here",
 		"a text with a colon inside brackets must be quoted"},
-	{"could not find expected ':'", "", false, "the name before this place has no colon",
+	{"could not find expected ':'", false, "the name before this place has no colon",
 		"write \"name: value\", with a space after the colon"},
-	{"did not find expected node content", "while parsing a flow node", false,
+	{"did not find expected node content", false,
 		"a value is missing here, or a bracket is not closed",
 		"write \"\" for an empty text; {a: 1} and [a, b] end with their brackets"},
-	{"did not find expected key", "", false, "no option can begin here",
+	{"did not find expected key", false, "no option can begin here",
 		"the names of one map begin in the same column; a value that continues after its "
-		"closing quote "
-		"must be quoted as a whole"},
-	{"did not find expected '-' indicator", "", false, "an item of a list is expected here",
+		"closing quote must be quoted as a whole"},
+	{"did not find expected '-' indicator", false, "an item of a list is expected here",
 		"all items of one list begin with \"- \" in the same column"},
-	{"block sequence entries are not allowed", "", false, "a list cannot begin here",
+	{"block sequence entries are not allowed", false, "a list cannot begin here",
 		"put the \"- \" into a line of its own; a text that begins with it must be quoted"},
-	{"found unknown escape character", "", false, "no such escape inside double quotes",
+	{"found unknown escape character", false, "no such escape inside double quotes",
 		"write a backslash as \\\\, or use single quotes"},
-	{"found character that cannot start any token", "", false,
+	{"found character that cannot start any token", false,
 		"a value cannot begin with this character", "put the text in quotes"},
-	{"did not find expected alphabetic or numeric character", "", false,
+	{"did not find expected alphabetic or numeric character", false,
 		"a text cannot begin with \"*\" or \"&\"", "put the text in quotes"},
-	{"found undefined tag handle", "", false, "tags are not read",
+	{"found undefined tag handle", false, "tags are not read",
 		"a text that begins with \"!\" must be quoted"},
-	{"found incompatible YAML document", "", false, "this version of YAML is not known",
+	{"found incompatible YAML document", false, "this version of YAML is not known",
 		"remove the %YAML line"},
-	{"found a tab character", "", false, "a tab cannot indent", "use spaces"},
+	{"found a tab character", false, "a tab cannot indent", "use spaces"},
 };
-
-static bool begins_with(const char *text, const char *beginning)
-{
-	return text != NULL && strncmp(text, beginning, strlen(beginning)) == 0;
-}
 
 /* A tab in the indentation confuses the scanner in several ways; the tab is what to mend. */
 static bool is_about_a_tab(struct place *at)
@@ -125,8 +117,7 @@ void text_syntax_error(struct diags *d, struct place at, const char *problem,
 	}
 	for (size_t i = 0; i < sizeof translations / sizeof translations[0]; i++) {
 		const struct translation *t = &translations[i];
-		if (!begins_with(problem, t->problem) ||
-			(t->context[0] != '\0' && !begins_with(context, t->context)))
+		if (problem == NULL || strncmp(problem, t->problem, strlen(t->problem)) != 0)
 			continue;
 		diag_add(d, t->at_context ? context_at : at, "%s\n%s", t->text, t->hint);
 		return;

@@ -98,12 +98,10 @@ struct yaml_node *yaml_at(
 		uint64_t i;
 		buf_clear(&name);
 		for (; *path != '\0' && *path != separator; path++) {
-			bool is_escape = *path == '~' && (path[1] == '0' || path[1] == '1');
-			path += is_escape;
-			buf_add_byte(&name,
-				(uint8_t)(!is_escape           ? *path
-						: *path == '0' ? '~'
-							       : '/'));
+			uint8_t c = (uint8_t)*path;
+			if (c == '~' && (path[1] == '0' || path[1] == '1'))
+				c = *++path == '0' ? '~' : '/';
+			buf_add_byte(&name, c);
 		}
 		is_end = *path++ == '\0';
 		if (node->kind != NODE_LIST)
@@ -141,18 +139,12 @@ static bool next_event(struct parsing *p)
 	return false;
 }
 
-static struct yaml_node *new_node(struct parsing *p, enum node_kind kind)
-{
-	return yaml_new(p->pool, kind, place_of(p, p->event.start_mark));
-}
-
-static struct yaml_node *take_scalar(struct parsing *p)
+static struct yaml_node *take_scalar(struct parsing *p, struct place place)
 {
 	static const char *const nulls[] = {"", "~", "null", "Null", "NULL"};
 	const char *text = (const char *)p->event.data.scalar.value;
-	struct yaml_node *node = new_node(p, NODE_SCALAR);
+	struct yaml_node *node = yaml_new_scalar(p->pool, place, bytes_str(text));
 	node->is_quoted = p->event.data.scalar.style != YAML_PLAIN_SCALAR_STYLE;
-	node->text = arena_printf(&p->pool->memory, "%s", text);
 	for (size_t i = 0; !node->is_quoted && i < sizeof nulls / sizeof nulls[0]; i++)
 		if (strcmp(text, nulls[i]) == 0)
 			node->kind = NODE_NULL;
@@ -164,12 +156,11 @@ static struct yaml_node *take_scalar(struct parsing *p)
 }
 
 /* Scalars, lists and maps begin with the same two fields. */
-static void refuse_anchor_and_tag(struct parsing *p)
+static void refuse_anchor_and_tag(struct parsing *p, struct place place)
 {
 	static const char standard[] = "tag:yaml.org,2002:"; /* written "!!" */
 	const char *anchor = (const char *)p->event.data.scalar.anchor;
 	const char *tag = (const char *)p->event.data.scalar.tag;
-	struct place place = place_of(p, p->event.start_mark);
 	if (anchor != NULL)
 		diag_add(p->diags, place,
 			"anchors (\"&%s\") are not read\n"
@@ -184,17 +175,6 @@ static void refuse_anchor_and_tag(struct parsing *p)
 		"leave it out: a value is read as its option asks; "
 		"a text that begins with \"!\" must be quoted",
 		is_standard ? "!!" : "", diag_quoted(&p->pool->memory, tag));
-}
-
-static struct yaml_node *take_alias(struct parsing *p)
-{
-	struct yaml_node *node = new_node(p, NODE_NULL);
-	node->is_broken = true;
-	diag_add(p->diags, node->place,
-		"aliases (\"*%s\") are not read\n"
-		"write the value out; a text that begins with \"*\" must be quoted",
-		p->event.data.alias.anchor);
-	return node;
 }
 
 static int by_text(const void *a, const void *b)
@@ -274,17 +254,24 @@ static struct yaml_node *take_items(struct parsing *p, struct yaml_node *node)
 /* The node that begins with the current event; NULL when the text cannot be read on. */
 static struct yaml_node *take_node(struct parsing *p)
 {
-	if (p->event.type == YAML_ALIAS_EVENT)
-		return take_alias(p);
-	refuse_anchor_and_tag(p);
+	struct place place = place_of(p, p->event.start_mark);
+	enum node_kind kind = p->event.type == YAML_SEQUENCE_START_EVENT ? NODE_LIST : NODE_MAP;
+	if (p->event.type == YAML_ALIAS_EVENT) {
+		struct yaml_node *node = yaml_new(p->pool, NODE_NULL, place);
+		node->is_broken = true;
+		diag_add(p->diags, place,
+			"aliases (\"*%s\") are not read\n"
+			"write the value out; a text that begins with \"*\" must be quoted",
+			p->event.data.alias.anchor);
+		return node;
+	}
+	refuse_anchor_and_tag(p, place);
 	if (p->event.type == YAML_SCALAR_EVENT)
-		return take_scalar(p);
+		return take_scalar(p, place);
 	if (p->depth++ < YAML_DEPTH_MAX)
-		return take_items(p,
-			new_node(p,
-				p->event.type == YAML_SEQUENCE_START_EVENT ? NODE_LIST : NODE_MAP));
-	diag_add(p->diags, place_of(p, p->event.start_mark),
-		"lists and maps are nested more than %d deep\nwrite it flatter", YAML_DEPTH_MAX);
+		return take_items(p, yaml_new(p->pool, kind, place));
+	diag_add(p->diags, place, "lists and maps are nested more than %d deep\nwrite it flatter",
+		YAML_DEPTH_MAX);
 	return NULL;
 }
 

@@ -86,7 +86,7 @@ START_TEST(does_not_wait_for_a_fifo_and_tells_a_missing_file)
 	ck_assert_int_eq(mkfifo(path, 0600), 0);
 	ck_assert_int_eq(config_read_secret(path, &out, &err), RC_UNAVAILABLE);
 	ck_assert_ptr_nonnull(strstr(err.text, "is empty"));
-	ck_assert_int_eq(config_read_secret(f.directory, &out, NULL), RC_UNAVAILABLE);
+	ck_assert_int_eq(config_read_secret(f.directory, &out, &(struct err){0}), RC_UNAVAILABLE);
 	free(path);
 	buf_done(&out);
 	fixture_done(&f);
