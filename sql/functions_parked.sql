@@ -46,6 +46,7 @@ DECLARE
   v_state     text := p_state;
   v_row       @schema@.parked;
   v_committed bytea;
+  v_next_at   timestamptz;
 BEGIN
   IF NOT pg_try_advisory_xact_lock(@schema@.key_lock(p_consumer, p_key)) THEN
     outcome := 'busy';
@@ -107,29 +108,26 @@ BEGIN
   IF v_state IS NULL THEN
     outcome := 'again';
     RETURN;
-  END IF;
-  IF v_state = 'mismatch' THEN
+  ELSIF v_state = 'mismatch' THEN
     p_reason := 'mismatch';
     p_detail := 'the key is known with other content';
     p_sqlstate := '';
+  ELSIF v_state = 'waiting' THEN
+    v_next_at := clock_timestamp() + p_delay_ms * interval '1 millisecond';
   END IF;
 
   IF p_parked IS NULL THEN
     INSERT INTO @schema@.parked (consumer, state, reason, detail, sqlstate, attempts, crashes,
       next_at, key, fingerprint, queue, exchange, routing_key, redelivered, properties, body,
       body_size)
-    VALUES (p_consumer, v_state, p_reason, p_detail, p_sqlstate, p_attempts, p_crashes,
-      CASE WHEN v_state = 'waiting'
-        THEN clock_timestamp() + p_delay_ms * interval '1 millisecond' END,
+    VALUES (p_consumer, v_state, p_reason, p_detail, p_sqlstate, p_attempts, p_crashes, v_next_at,
       p_key, p_fingerprint, p_queue, p_exchange, p_routing_key, p_redelivered, p_properties,
       p_body, p_body_size)
     RETURNING parked.id INTO id;
   ELSE
     UPDATE @schema@.parked x
     SET state = v_state, reason = p_reason, detail = p_detail, sqlstate = p_sqlstate,
-        attempts = p_attempts, crashes = p_crashes, losses = 0,
-        next_at = CASE WHEN v_state = 'waiting'
-          THEN clock_timestamp() + p_delay_ms * interval '1 millisecond' END,
+        attempts = p_attempts, crashes = p_crashes, losses = 0, next_at = v_next_at,
         token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
     WHERE x.id = p_parked;
     id := p_parked;
@@ -284,22 +282,16 @@ DECLARE
   r        @schema@.parked;
   v_failed boolean;
 BEGIN
-  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_parked;
+  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_parked AND x.state = 'waiting' AND x.token = p_token;
   IF NOT FOUND THEN
     RETURN 'dropped';
-  END IF;
-  IF NOT pg_try_advisory_xact_lock(
-    @schema@.key_lock(r.consumer, r.key)) THEN
+  ELSIF NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) THEN
     RETURN 'busy';
   END IF;
   -- Without a key only the row is locked: by that session, or by an operator.
-  SELECT * INTO r FROM @schema@.parked x
-  WHERE x.id = p_parked AND x.state = 'waiting' AND x.token = p_token FOR UPDATE SKIP LOCKED;
+  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_parked AND x.token = p_token FOR UPDATE SKIP LOCKED;
   IF NOT FOUND THEN
-    RETURN CASE WHEN EXISTS (
-      SELECT FROM @schema@.parked x
-      WHERE x.id = p_parked AND x.state = 'waiting' AND x.token = p_token)
-      THEN 'busy' ELSE 'dropped' END;
+    RETURN 'busy';
   END IF;
   -- Now the message is blamed for the sessions that were lost before, too.
   r.crashes := r.crashes + r.losses + 1;

@@ -66,8 +66,7 @@ static int list(struct ctl *ctl)
 	const struct parked *p = (struct parked *)ctl;
 	const size_t limit = p->limit != 0 ? p->limit : LIST_LIMIT;
 	AUTO(table) struct table t = {0};
-	struct number_text number;
-	struct db_value args[5] = {[4] = value_int(&number, (int64_t)limit)};
+	struct db_value args[5] = {[4] = VALUE_INT(limit)};
 	/* Discarded messages are listed only if the option --state asks for them. */
 	select_parked(p, "{waiting,failed,mismatch,unresolved}", args);
 	AUTO(result) struct db_result *res =
@@ -110,9 +109,8 @@ static const char body_sql[] =
 /* Reads the body piece by piece; writes it to standard output if ret is NULL. */
 static void read_body(struct ctl *ctl, const char *id, struct buf *ret)
 {
-	struct number_text number;
 	for (int64_t last = -2;;) {
-		const struct db_value args[] = {value_text(id), value_int(&number, last)};
+		const struct db_value args[] = {value_text(id), VALUE_INT(last)};
 		AUTO(result) struct db_result *res = ctl_query(ctl, body_sql, 2, args, true);
 		if (db_result_rows(res) == 0)
 			return;
@@ -305,8 +303,7 @@ static int change(struct ctl *ctl)
 	const struct action *action = actions;
 	AUTO(buf) struct buf ids = {0};
 	AUTO(result) struct db_result *counted = NULL;
-	struct number_text number;
-	const char *count = value_int(&number, ctl->n_operands).data;
+	const char *count = VALUE_INT(ctl->n_operands).data;
 	struct db_value args[6];
 	bool is_selection = p->consumer != NULL || p->state != NULL || p->reason != NULL || p->all;
 	while (strcmp(action->verb, ctl->verb) != 0)
