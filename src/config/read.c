@@ -6,7 +6,6 @@
 #include "config/service.h"
 
 #include <ctype.h>
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <strings.h>

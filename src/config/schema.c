@@ -7,7 +7,6 @@
 #include "base/nearest.h"
 #include "config/config.h"
 
-#include <inttypes.h>
 #include <strings.h>
 
 #define TOP(field_) offsetof(struct config, field_)

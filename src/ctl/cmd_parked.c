@@ -2,12 +2,9 @@
 /* inboxctl parked: messages that wait for their time or for a person. */
 #include "ctl/ctl.h"
 
-#include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/fd.h"
-#include "base/json.h"
 #include "message/amqp_value.h"
 
 enum { LIST_LIMIT = 100 };

@@ -4,7 +4,6 @@
 
 #include <inttypes.h>
 #include <poll.h>
-#include <string.h>
 
 #include "base/clock.h"
 #include "base/fd.h"

@@ -2,7 +2,6 @@
 /* inboxctl try: shows what a handler would do with messages, and tests it. */
 #include "ctl/ctl.h"
 
-#include <assert.h>
 #include <errno.h>
 #include <signal.h>
 #include <string.h>

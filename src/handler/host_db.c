@@ -6,9 +6,7 @@
 #include "base/fd.h"
 #include "base/utf8.h"
 
-#include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 /* ---- failures ------------------------------------------------------------------------ */
 

@@ -5,8 +5,6 @@
 #include "base/fd.h"
 #include "config/read.h"
 
-#include <stdlib.h>
-
 /* ---- the table ------------------------------------------------------------------------- */
 
 /* Describes the option like one of inboxd's own, for the functions that read those. */

@@ -11,7 +11,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
-#include <limits.h>
 #include <link.h>
 #include <stdio.h>
 #include <sys/mman.h>

@@ -7,7 +7,6 @@
 #include "base/fd.h"
 #include "base/utf8.h"
 
-#include <assert.h>
 #include <endian.h>
 
 /* ---- rules ----------------------------------------------------------------------- */

@@ -4,7 +4,6 @@
 #include "mq/conn.h"
 
 #include <poll.h>
-#include <string.h>
 #include <sys/time.h>
 
 #include "base/clock.h"

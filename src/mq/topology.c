@@ -2,9 +2,6 @@
 /* Declares a queue and its bindings on request, and explains refusals of the broker. */
 #include "mq/conn.h"
 
-#include <stdlib.h>
-#include <string.h>
-
 #include "base/fd.h"
 
 static amqp_table_entry_t entry_of(const struct config_argument *a)

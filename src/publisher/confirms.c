@@ -2,10 +2,9 @@
 /* Messages in the order of their tags. */
 #include "publisher/confirms.h"
 
-#include "base/fd.h"
+#include "base/buf.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 /* FNV-1a.  With the lengths, "a" and "bc" differ from "ab" and "c". */
 static uint64_t add_bytes(uint64_t hash, struct bytes b)

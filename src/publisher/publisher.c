@@ -13,7 +13,6 @@
 #include "mq/mq.h"
 #include "publisher/confirms.h"
 
-#include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 #include <sys/epoll.h>
