@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* A growing byte buffer.  Out of memory ends the process: every process here may die at any time.
- */
+/* A growing byte buffer.  Out of memory ends the process: each of ours may die at any time. */
 #ifndef INBOXD_BASE_BUF_H
 #define INBOXD_BASE_BUF_H
 

@@ -22,9 +22,8 @@ enum json_kind {
 struct json {
 	enum json_kind kind;
 	struct bytes raw; /* the value's own text, borrowed; strings with quotes and escapes */
-	const char
-		*why; /* if the text is not JSON: the reason (static), and the byte where it is */
-	size_t at;
+	const char *why;  /* if the text is not JSON: the reason (static) */
+	size_t at;        /* and the byte where it is */
 };
 
 /* Checks the whole text: bad UTF-8, lone surrogates, trailing bytes and nesting beyond

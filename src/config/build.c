@@ -204,8 +204,7 @@ static void read_many(struct reading *r, const struct yaml_node *map, struct yam
 	}
 }
 
-/* `broker:` or `brokers:`.  Without both there is one with the default options, but none in a role.
- */
+/* `broker:` or `brokers:`.  Without both there is one with default options, but none in a role. */
 static void read_one_or_many(struct reading *r, const struct yaml_node *root, const char *one,
 	const char *many, enum section_id id)
 {

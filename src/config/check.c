@@ -92,8 +92,7 @@ static void check_sources(struct reading *r, const char *option, const struct st
 			: fingerprint_rule_parse(sources, list->n, &c->fingerprint, &bad, &err);
 		if (rc == RC_OK)
 			break;
-		if (yaml_at(at->own, option, '.', NULL) !=
-			NULL) /* else it was reported in defaults */
+		if (yaml_find(at->own, option) != NULL) /* else it was reported in defaults */
 			read_error(r, option_place(at, option, bad),
 				": %s\nsources: message_id, header:NAME, json:/pointer, "
 				"property:NAME, routing_key, body, cloudevents",

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Finds passwords in texts, so that neither an error nor a printed configuration shows one.  Pure.
- */
+/* Finds passwords in texts, so that no error or printed configuration shows one.  Pure. */
 #ifndef INBOXD_CONFIG_MASK_H
 #define INBOXD_CONFIG_MASK_H
 

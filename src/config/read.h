@@ -43,8 +43,7 @@ void read_describe(const struct option *o, struct buf *out);
 /* The hint "NAME: HELP". */
 char *read_help(struct reading *r, const struct option *o);
 
-/* The value as an error may show it: quoted, or described if it is secret or from the environment.
- */
+/* The value for an error: quoted, or described if it is secret or from the environment. */
 const char *read_quote(struct reading *r, const struct option *o, const struct yaml_node *node);
 
 /* ---- values -------------------------------------------------------------------------------- */
@@ -80,12 +79,10 @@ struct config_origin {
 	struct yaml_node **values;
 };
 
-/* The node of an option ("batch.max") in the section's own map or else in the defaults; NULL: none.
- */
+/* The node of an option ("batch.max") in the section's own map or else in defaults; NULL: none. */
 struct yaml_node *level_find(const struct level *at, const char *name);
 
-/* The place of an option's value, or of the item of a list; without either, of the section's name.
- */
+/* The place of an option's value, or of a list's item; without either, of the section's name. */
 struct place option_place(const struct level *at, const char *option, size_t item);
 
 /* Reports names in a map that are no options of the section; prefix: "" for its own map, "batch."

@@ -27,8 +27,7 @@ static const struct {
 
 static const char too_large[] = "it is beyond 64 bits";
 
-/* Reads the digits at the beginning; *ret_rest is what follows them.  Returns "" if there are none.
- */
+/* Reads the leading digits; *ret_rest is what follows them.  Returns "" if there are none. */
 static const char *read_digits(const char *text, uint64_t *ret, const char **ret_rest)
 {
 	static const char other_form[] = "write it out in decimal digits: 1e3 is 1000, 0x10 is 16";

@@ -60,7 +60,8 @@ enum {
 	OPTION_OF_DATABASE = 16, /* left out for consumer processes */
 	OPTION_OF_HANDLER = 32,  /* left out for all but workers */
 	OPTION_AT_START = 64,    /* a change takes effect when the service is restarted */
-	OPTION_OF_SERVICE = 128, /* left out for all roles but web: a change does not concern them */
+	OPTION_OF_SERVICE =
+		128, /* left out for all roles but web: a change does not concern them */
 };
 
 struct option {
@@ -87,14 +88,12 @@ struct section {
 	const struct option *options;
 	size_t n;
 	size_t size; /* of its struct */
-	size_t list; /* where struct config has the pointers to all of them, and then their number
-		      */
+	size_t list; /* where struct config has the list of all of them, and then their number */
 };
 
 const struct section *schema_section(enum section_id id);
 
-/* The option, or the first one of the map with that name ("batch" finds "batch.max"); NULL: none.
- */
+/* The option, or the first of the map with that name ("batch" finds "batch.max"); NULL: none. */
 const struct option *schema_find(const struct section *s, const char *name);
 
 /* The name among n that was probably meant by `name`; NULL if none is near. */

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* What is wrong with a file before it is YAML, and what a YAML syntax error means in plain words.
- */
+/* What is wrong with a file before it is YAML, and what a syntax error means in plain words. */
 #ifndef INBOXD_CONFIG_TEXT_H
 #define INBOXD_CONFIG_TEXT_H
 

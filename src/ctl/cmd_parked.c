@@ -45,18 +45,17 @@ static void check_ids(const struct ctl *ctl)
 
 static const char list_columns[] =
 	"#id consumer state reason #attempts parked_at next_at key detail";
-static const char list_sql[] = "SELECT id, consumer, state, reason, attempts, " CTL_UTC(
-	"parked_at") ", " CTL_UTC("next_at") ", key, detail FROM @.parked_view" SELECTED
-					     "ORDER BY id LIMIT $5::bigint + 1";
-
 static const char group_columns[] =
 	"#messages consumer state reason sqlstate oldest newest #example detail";
+/* clang-format off */
+static const char list_sql[] =
+	"SELECT id, consumer, state, reason, attempts, " CTL_UTC("parked_at") ", " CTL_UTC("next_at")
+	", key, detail FROM @.parked_view" SELECTED "ORDER BY id LIMIT $5::bigint + 1";
 static const char group_sql[] =
-	"SELECT messages, consumer, state, reason, nullif(sqlstate, ''), " CTL_UTC(
-		"oldest") ", " CTL_UTC("newest") ", example, detail "
-						 "FROM @.parked_group_view" SELECTED
-						 "ORDER BY messages DESC, example LIMIT $5::bigint "
-						 "+ 1";
+	"SELECT messages, consumer, state, reason, nullif(sqlstate, ''), " CTL_UTC("oldest") ", "
+	CTL_UTC("newest") ", example, detail FROM @.parked_group_view" SELECTED
+	"ORDER BY messages DESC, example LIMIT $5::bigint + 1";
+/* clang-format on */
 
 static int list(struct ctl *ctl)
 {
@@ -100,8 +99,7 @@ static const char facts_sql[] =
 static const char body_sql[] =
 	"SELECT seq, data FROM (SELECT -1 AS seq, body AS data FROM @.parked WHERE id = $1::bigint "
 	"AND body IS NOT NULL UNION ALL SELECT seq, data FROM @.parked_chunk WHERE parked = "
-	"$1::bigint"
-	") x WHERE seq > $2::integer ORDER BY seq LIMIT 1";
+	"$1::bigint) x WHERE seq > $2::integer ORDER BY seq LIMIT 1";
 
 /* Reads the body piece by piece; writes it to standard output if ret is NULL. */
 static void read_body(struct ctl *ctl, const char *id, struct buf *ret)

@@ -26,8 +26,7 @@ struct test {
 	struct json queries; /* an object, borrowed from the file; absent: none */
 };
 
-struct
-try {
+struct trying {
 	struct ctl ctl; /* its draft wins over the file */
 	bool is_body;
 	const char *routing_key, *expect;
@@ -42,10 +41,9 @@ try {
 	size_t n;
 };
 
-/* ---- the file ---------------------------------------------------------------------------------
- */
+/* ---- the file ------------------------------------------------------------------------------- */
 
-static struct test *add_test(struct try *t)
+static struct test *add_test(struct trying *t)
 {
 	t->tests = xrealloc(t->tests, (t->n + 1) * sizeof *t->tests);
 	t->tests[t->n] = (struct test){0};
@@ -70,7 +68,7 @@ static enum rc read_test(struct test *test, struct bytes text, struct err *err)
 }
 
 /* The file has one message or a list. */
-static enum rc read_tests(struct try *t, struct bytes text, struct err *err)
+static enum rc read_tests(struct trying *t, struct bytes text, struct err *err)
 {
 	struct json v;
 	if (!json_find(text, "", &v) || v.kind != JSON_ARRAY)
@@ -81,7 +79,7 @@ static enum rc read_tests(struct try *t, struct bytes text, struct err *err)
 	return t->n != 0 ? RC_OK : err_set(err, RC_REJECT, "there is no message in it");
 }
 
-static void read_file(struct try *t, const char *path)
+static void read_file(struct trying *t, const char *path)
 {
 	struct err err;
 	ctl_read_file(&t->ctl, path, FILE_MAX, &t->file);
@@ -97,7 +95,7 @@ static void read_file(struct try *t, const char *path)
 
 /* What the options say goes over what the file says; the queue's name stands in for a routing key,
  * as the default exchange has it. */
-static void complete(const struct try *t, struct draft *d, const struct config_consumer *c)
+static void complete(const struct trying *t, struct draft *d, const struct config_consumer *c)
 {
 	draft_merge(d, &t->ctl.draft);
 	if (t->routing_key != NULL)
@@ -106,15 +104,14 @@ static void complete(const struct try *t, struct draft *d, const struct config_c
 		d->message.routing_key = bytes_str(c->queue);
 }
 
-static const char *expected_of(const struct try *t, struct test *test)
+static const char *expected_of(const struct trying *t, struct test *test)
 {
 	if (test->expect.size != 0)
 		return buf_str(&test->expect);
 	return t->expect != NULL ? t->expect : "done";
 }
 
-/* ---- the run ----------------------------------------------------------------------------------
- */
+/* ---- the run -------------------------------------------------------------------------------- */
 
 static void trace_result(void *arg, const struct db_result *res, const struct err *err)
 {
@@ -156,8 +153,8 @@ static void ask_all(
 
 /* Whether all is as expected.  *ret_is_apart becomes true if the handler was done without a
  * statement in our session. */
-static bool try_message(const struct try *t, struct trial *trial, const struct config_consumer *c,
-	struct test *test, bool *ret_is_apart)
+static bool try_message(const struct trying *t, struct trial *trial,
+	const struct config_consumer *c, struct test *test, bool *ret_is_apart)
 {
 	AUTO(buf) struct buf failed = {0};
 	struct transcript script = {.json = t->ctl.json};
@@ -187,7 +184,7 @@ static bool try_message(const struct try *t, struct trial *trial, const struct c
 	return failed.size == 0;
 }
 
-static int try_all(const struct try *t, const struct config_consumer *c, struct stats_slot *slot)
+static int try_all(const struct trying *t, const struct config_consumer *c, struct stats_slot *slot)
 {
 	const struct config *config = t->ctl.config;
 	struct buf errors = {0};
@@ -212,7 +209,7 @@ static int try_all(const struct try *t, const struct config_consumer *c, struct 
 }
 
 /* What the end of a worker would be to its message. */
-static int report_loss(const struct try *t, int status, bool is_late)
+static int report_loss(const struct trying *t, int status, bool is_late)
 {
 	struct transcript script = {.json = t->ctl.json};
 	const char *outcome = is_late ? "timed_out" : "crashed";
@@ -258,7 +255,7 @@ struct shared {
 /* Runs the handler in a process of its own, as in service: it may crash, exit or hang. */
 static int run(struct ctl *ctl)
 {
-	struct try *t = (struct try *)ctl;
+	struct trying *t = (struct trying *)ctl;
 	int status = 0;
 	sigset_t stops, before;
 	/* The file first: perhaps only root may read it, and reading the configuration makes us the
@@ -293,8 +290,7 @@ static int run(struct ctl *ctl)
 	return shared->exit >= 0 ? shared->exit : report_loss(t, status, is_late);
 }
 
-/* ---- the command line -------------------------------------------------------------------------
- */
+/* ---- the command line ----------------------------------------------------------------------- */
 
 static enum rc take_query(void *to, const char *option, const char *argument, struct err *err)
 {
@@ -311,7 +307,7 @@ static enum rc take_query(void *to, const char *option, const char *argument, st
 	return RC_OK;
 }
 
-#define TO(member) offsetof(struct try, member)
+#define TO(member) offsetof(struct trying, member)
 
 static const struct ctl_option options[] = {
 	{0, "body", NULL, "FILE is the body itself", TO(is_body)},
@@ -346,5 +342,5 @@ const struct ctl_command ctl_try = {.name = "try",
 	.options = options,
 	.n_options = sizeof options / sizeof options[0],
 	.shared = CTL_MESSAGE,
-	.size = sizeof(struct try),
+	.size = sizeof(struct trying),
 	.verbs = {{NULL, 2, "a consumer and a file", run, true}}};

@@ -49,8 +49,7 @@ struct migrate_order {
 enum rc migrate_run(struct db_conn *c, const struct migrate_order *order, size_t *ret_applied,
 	struct err *err) MUST_CHECK;
 
-/* Appends the same as a script for psql; c == NULL: as for an empty database, else what is missing.
- */
+/* Appends what is missing as a script for psql; c == NULL: for an empty database. */
 enum rc migrate_print(struct db_conn *c, const struct migrate_order *order, struct buf *out,
 	struct err *err) MUST_CHECK;
 

@@ -237,8 +237,7 @@ static enum rc dl_failed(const struct handler_file *file, const char *copy, stru
 	const char *hint = "";
 	if (strstr(text, "undefined symbol") != NULL)
 		hint = "; link the handler with the library that has it, and with -Wl,-z,defs to "
-		       "see this when "
-		       "it is built";
+		       "see this when it is built";
 	else if (strstr(text, "cannot open shared object file") != NULL)
 		hint = "; install that library";
 	return err_set(err, RC_FATAL, "%s cannot be loaded: %s%s", file->path, text, hint);

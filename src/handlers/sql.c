@@ -528,8 +528,7 @@ static int32_t handle_batch(const struct inboxd_host *host, struct inboxd_call *
 	for (uint32_t i = 0; result == INBOXD_DONE && i < host->batch_size(call); i++) {
 		struct inboxd_call *item = host->batch_item(call, i);
 		result = handle_one(host, call, item, s);
-		/* If all statements are queued, only a value that get refused fails a message here.
-		 */
+		/* If all statements are queued, only a refused value fails a message here. */
 		if (s->can_queue && result == INBOXD_REJECT && host->is_failed(item))
 			result = INBOXD_DONE;
 	}

@@ -95,9 +95,8 @@ enum park_reason {
 const char *park_reason_name(enum park_reason r);
 
 enum item_flag {
-	ITEM_ALONE = 1, /* runs alone: a failure uses an attempt */
-	ITEM_CONCURRENT =
-		2, /* a copy of it was in this process: a duplicate counts as concurrent */
+	ITEM_ALONE = 1,      /* runs alone: a failure uses an attempt */
+	ITEM_CONCURRENT = 2, /* a copy was in this process: a duplicate counts as concurrent */
 	ITEM_NEAR_LIMIT = 4, /* a quorum queue would soon drop it: it is parked before it runs */
 };
 

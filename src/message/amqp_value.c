@@ -91,8 +91,7 @@ static bool add_scalar(struct buf *out, const struct field_type *t, struct bytes
 	return is_good;
 }
 
-/* ---- from text and JSON to the wire
- * -------------------------------------------------------------------------- */
+/* ---- from text and JSON to the wire --------------------------------------------------------- */
 
 enum rc amqp_add_text(struct buf *out, struct bytes name, struct bytes text, struct err *err)
 {
@@ -207,8 +206,7 @@ enum rc amqp_add_json(struct buf *out, const struct json *v, struct err *err)
 		out, bytes_str(is_real ? "double" : types[v->kind]), bytes_of(s, text.size), err);
 }
 
-/* ---- from the wire to JSON ----------------------------------------------------------------------
- */
+/* ---- from the wire to JSON ------------------------------------------------------------------ */
 
 /* A frame of 128 kB has room for tables nested 17 000 deep; the stack has not. */
 enum { MOST_DEPTH = 64 };

@@ -114,11 +114,11 @@ static void move_property(struct props *p, enum prop which, const char *header, 
 
 static void add_ours(const struct dead_letter *l, struct props *p, struct buf *out)
 {
-	move_property(
-		p, PROP_USER_ID, PREFIX "user-id", out); /* the broker accepts only its own login */
+	/* The broker accepts only its own login. */
+	move_property(p, PROP_USER_ID, PREFIX "user-id", out);
 	move_property(p, PROP_EXPIRATION, PREFIX "expiration", out);
-	if (bytes_match(p->value[PROP_REPLY_TO],
-		    "amq.rabbitmq.reply-to*")) /* only a channel that asks may use it */
+	/* Only a channel that asks may use it. */
+	if (bytes_match(p->value[PROP_REPLY_TO], "amq.rabbitmq.reply-to*"))
 		move_property(p, PROP_REPLY_TO, PREFIX "reply-to", out);
 	field_add_string(out, PREFIX "consumer", l->consumer);
 	field_add_integer(out, PREFIX "parked-id", l->parked);

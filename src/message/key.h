@@ -67,8 +67,7 @@ void key_rule_done(struct key_rule *r);
 enum key_result {
 	KEY_OK,       /* *ret_key is appended */
 	KEY_NONE,     /* no key, and the rule says process: run without deduplication */
-	KEY_MISSING,  /* no key, and the rule says park (or body, and that is empty); err says which
-		       */
+	KEY_MISSING,  /* no key, and the rule says park (or body, which is empty); see err */
 	KEY_UNUSABLE, /* there is one, but it cannot be used; err says why */
 };
 /* The first source that is missing, empty or unusable decides.  Appends the key to ret_key if the

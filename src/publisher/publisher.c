@@ -361,8 +361,7 @@ static void report_outcomes(struct publisher *p)
 }
 
 /* Records what the broker has answered, and takes as many messages as the window has room for, in
- * one round trip.  Without a broker, or in a stop, it gives up the lease instead.  *ret: messages.
- */
+ * one round trip.  Without a broker, or in a stop, it gives up the lease instead.  *ret: rows. */
 static enum rc exchange(struct publisher *p, struct db_result **ret, struct err *err)
 {
 	const struct confirms *c = &p->confirms;
