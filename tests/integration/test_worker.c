@@ -575,9 +575,9 @@ START_TEST(a_retry_runs_when_it_is_due_until_its_attempts_are_used)
 	begin_acting("retry: {immediate: 2, delays: []}");
 	RUN("a", "later");
 	outcome_is(0, OUTCOME_PARKED);
-	ck_assert_int_eq(run_retry(), OUTCOME_DONE);
+	ck_assert_int_eq(run_retry(), OUTCOME_PARKED);
 	ck_assert_str_eq(admin("SELECT state || attempts FROM parked"), "waiting2");
-	ck_assert_int_eq(run_retry(), OUTCOME_DONE);
+	ck_assert_int_eq(run_retry(), OUTCOME_PARKED);
 	ck_assert_str_eq(admin("SELECT state || attempts FROM parked"), "failed3");
 	ck_assert_str_eq(done(), "");
 	end_world();
@@ -606,7 +606,7 @@ START_TEST(an_outage_gives_the_attempt_of_a_retry_back)
 	begin_acting("retry: {immediate: 2, delays: []}");
 	RUN("a", "later");
 	(void)admin("UPDATE parked SET body = 'away'");
-	ck_assert_int_eq(run_retry(), OUTCOME_DONE);
+	ck_assert_int_eq(run_retry(), OUTCOME_PARKED);
 	wait_until_ready();
 	ck_assert_str_eq(admin("SELECT concat_ws('|', state, attempts, losses, next_at <= "
 			       "clock_timestamp()) FROM parked"),
@@ -621,7 +621,7 @@ START_TEST(a_retry_whose_sessions_end_is_a_crash_after_a_few_ever_later_ones)
 	begin_acting("retry: {immediate: 2, delays: []}");
 	RUN("a", "later");
 	(void)admin("UPDATE parked SET body = 'away', losses = 1");
-	ck_assert_int_eq(run_retry(), OUTCOME_DONE);
+	ck_assert_int_eq(run_retry(), OUTCOME_PARKED);
 	wait_until_ready();
 	ck_assert_str_eq(admin("SELECT concat_ws('|', state, attempts, losses, next_at > "
 			       "clock_timestamp() + interval '1 s') FROM parked"),
