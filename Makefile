@@ -58,7 +58,7 @@ WARNINGS += -Wwrite-strings -Wcast-qual # const stays const
 WARNINGS += -Wpointer-arith -Wundef -Wvla # no arithmetic on void, no misspelt macro, no unbounded stack
 WARNINGS += -Wformat=2 # no format from outside
 WARNINGS += -Wnull-dereference -Wdouble-promotion # what the optimiser sees; floats stay floats
-WARNINGS += -Wimplicit-fallthrough -Wswitch-enum # every verdict is handled, or said to be left out
+WARNINGS += -Wimplicit-fallthrough -Wswitch-enum # every outcome is handled, or said to be left out
 WARNINGS += -Wno-missing-field-initializers # {0} and designated initialisers leave the rest zero
 ifdef WERROR
 WARNINGS += -Werror
@@ -248,12 +248,12 @@ $(B)/tests/bench/bench.so: tests/bench/bench_handler.c $(B)/flags
 	$(Q)$(CC) -D_GNU_SOURCE -Isrc/handler -std=gnu11 $(WARNINGS) $(PLUGIN_CFLAGS) $(CPPFLAGS) $(CFLAGS) \
 	  -MMD -MP $(PLUGIN_LDFLAGS) $(LDFLAGS) -o $@ $<
 
-$(B)/tests/bench/markers: $(B)/obj/tests/bench/markers.o $(LIB)
+$(B)/tests/bench/inbox_rows: $(B)/obj/tests/bench/inbox_rows.o $(LIB)
 	@mkdir -p $(@D)
 	$(call say,LD)
 	$(LINK) $(PKG_LIBS) -ldl
 
-bench-programs: all $(BENCH) $(B)/tests/bench/markers $(B)/tests/bench/bench.so
+bench-programs: all $(BENCH) $(B)/tests/bench/inbox_rows $(B)/tests/bench/bench.so
 
 $(B)/tests/neighbours: $(call obj,$(INSTRUCTIONS_SRC)) $(LIB)
 	@mkdir -p $(@D)

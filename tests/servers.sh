@@ -65,7 +65,7 @@ servers_rabbitbin() {
 	printf '%s' "$bin"
 }
 
-# Ports below the range of outgoing connections, in which nothing listens just now.  Somebody else may
+# Ports below the range of client sockets, in which nothing listens just now.  Somebody else may
 # take one in the next moment: then the server fails to start and is tried again with others.
 servers_ports() {
 	local n=$1 port taken=" "

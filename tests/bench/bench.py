@@ -58,7 +58,7 @@ class Stage:
             PGUSER=names["user"], PGDATABASE=names["dbname"], PGPASSWORD=names["password"])
         self.log = open(os.path.join(self.work, "log"), "w", encoding="utf-8")
         self.sql(f"ALTER ROLE {names['user']} REPLICATION")
-        self.sql("DROP TABLE IF EXISTS public.bench_row, public.bench_marker, public.bench_sum")
+        self.sql("DROP TABLE IF EXISTS public.bench_row, public.bench_inbox, public.bench_sum")
         with open(os.path.join(HERE, "schema.sql"), encoding="utf-8") as f:
             self.sql(f.read())
 
@@ -83,7 +83,7 @@ class Stage:
                 channel.queue_delete(queue)
                 channel.queue_declare(queue, durable=True, arguments={"x-queue-type": queue_type})
 
-        self.sql("TRUNCATE bench_row, bench_marker")
+        self.sql("TRUNCATE bench_row, bench_inbox")
         self.with_channel(declare)
 
     def forget_slots(self):
@@ -424,7 +424,7 @@ INBOXD, SQL = "inboxd, 2 workers", "inboxd, 2 workers, handler sql"
 INBOXD_WAIT = "inboxd, 2 workers, handler waits"
 INBOXD_ONE = "inboxd, batch 1, 4 workers"
 SINGLES = ["Node, pool of 10, prepared", "Go, 10 connections"]
-ONES = ["Node, marker and row in one statement", "Go, marker and row in one statement"]
+ONES = ["Node, claim and row in one statement", "Go, claim and row in one statement"]
 EXPERTS = ["Node, batched by hand, set-based", "Go, batched by hand", "Go, batched by hand, set-based"]
 
 
@@ -584,9 +584,9 @@ def scaling(bench):
             bench.note("scaling", c.name, run(bench.stage, c, "classic", c.count))
 
 
-def markers(bench):
+def inbox_rows(bench):
     rows = ["0"] if bench.is_quick else ["0", "1000000"]
-    done = subprocess.run([os.path.join(bench.stage.build, "tests/bench/markers"), bench.stage.admin_conninfo, "2", *rows],
+    done = subprocess.run([os.path.join(bench.stage.build, "tests/bench/inbox_rows"), bench.stage.admin_conninfo, "2", *rows],
                           stdout=subprocess.PIPE, text=True, check=True)
     return done.stdout
 
@@ -619,7 +619,7 @@ def judge(bench):
             r(f"{more} {kind} / {fewer}", 0.9, "scaling", f"{more} {kind}", [f"{fewer} {kind}"])
 
 
-def table(bench, marker_text):
+def table(bench, inbox_row_text):
     out = [f"{'':9}{'':42}{'messages/s':>11}{'CPU s/100k':>12}{'MiB':>7}"]
     for (section, name), runs in bench.runs.items():
         if "rate" in runs[0]:
@@ -634,7 +634,7 @@ def table(bench, marker_text):
         sign = "<=" if line["most"] else ">="
         out.append(f"{line['what']:66}{line['value']:8.2f}  {sign} {line['target']:<5}"
                    f"{'' if line['met'] else '  MISSED'}")
-    out += ["", "what a marker costs:", marker_text]
+    out += ["", "what an inbox row costs:", inbox_row_text]
     return "\n".join(out)
 
 
@@ -688,21 +688,21 @@ def main():
         programs(bench)
     if args.only in (None, "publishing"):
         publishing(bench)
-    marker_text = ""
+    inbox_row_text = ""
     if not args.only:
         latencies(bench)
         if not args.quick:
             mixes(bench)
             scaling(bench)
-        marker_text = markers(bench)
+        inbox_row_text = inbox_rows(bench)
     judge(bench)
     print(machine())
-    print(table(bench, marker_text))
+    print(table(bench, inbox_row_text))
     print(f"took {time.monotonic() - begin:.0f} s")
     with open(args.out, "w", encoding="utf-8") as f:
         json.dump({"machine": machine(), "runs": [{"section": s, "name": n, "runs": r} for (s, n), r in
                                                   bench.runs.items()],
-                   "targets": bench.lines, "markers": marker_text.splitlines()}, f, indent=1)
+                   "targets": bench.lines, "inbox_rows": inbox_row_text.splitlines()}, f, indent=1)
 
 
 main()

@@ -5,7 +5,7 @@
  *
  *   floor URI QUEUE CONNINFO MODE BATCH COUNT
  *
- * MODE is `ack` (nothing but basic.ack, of every BATCH), `queue` (marker and row in one transaction for up to
+ * MODE is `ack` (nothing but basic.ack, of every BATCH), `queue` (claim and row in one transaction for up to
  * BATCH messages, rows pipelined) or `wait` (the same, but it waits for each row's statement).  It takes
  * what is there, waits for no more, and ends when COUNT messages are done by all its copies, which it tells
  * from the queue being empty for half a second. */
@@ -184,8 +184,8 @@ static void connect_database(struct bench_floor *f, const char *conninfo)
 	static const char *const statements[][2] = {
 		{"begin", "BEGIN"},
 		{"commit", "COMMIT"},
-		{"claim_one", "INSERT INTO bench_marker VALUES (1, $1) ON CONFLICT DO NOTHING RETURNING key"},
-		{"claim", "INSERT INTO bench_marker SELECT 1, k FROM unnest($1::text[]) k ON CONFLICT DO "
+		{"claim_one", "INSERT INTO bench_inbox VALUES (1, $1) ON CONFLICT DO NOTHING RETURNING key"},
+		{"claim", "INSERT INTO bench_inbox SELECT 1, k FROM unnest($1::text[]) k ON CONFLICT DO "
 			  "NOTHING RETURNING key"},
 		{"row", "INSERT INTO bench_row (id, account, amount, sent_us) VALUES ($1, $2, $3, $4)"},
 	};

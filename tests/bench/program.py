@@ -10,7 +10,7 @@ import sys
 
 import psycopg2
 
-MARKER = "INSERT INTO bench_marker (consumer, key) VALUES (1, %s) ON CONFLICT DO NOTHING"
+CLAIM = "INSERT INTO bench_inbox (consumer, key) VALUES (1, %s) ON CONFLICT DO NOTHING"
 ROW = "INSERT INTO bench_row (id, account, amount, sent_us) VALUES (%(id)s, %(account)s, %(amount)s, %(sent_us)s)"
 SUM = "UPDATE bench_sum SET amount = amount + %(amount)s"
 
@@ -18,7 +18,7 @@ SUM = "UPDATE bench_sum SET amount = amount + %(amount)s"
 def book(db, order):
     with db.cursor() as cursor:
         if "own-key" in sys.argv:
-            cursor.execute(MARKER, (order["id"],))
+            cursor.execute(CLAIM, (order["id"],))
         if "own-key" not in sys.argv or cursor.rowcount == 1:
             cursor.execute(ROW, order)
             cursor.execute(SUM, order)

@@ -1,9 +1,9 @@
 -- SPDX-License-Identifier: MIT
 -- What every contestant of `make bench` writes to: one row of business for each message that is new, and a
--- marker for those that keep their own.  No unique constraint on the row: only the marker decides.
+-- inbox row for those that keep their own.  No unique constraint on the row: only the inbox row decides.
 CREATE TABLE public.bench_row (id text NOT NULL, account text NOT NULL, amount numeric NOT NULL, sent_us bigint NOT NULL);
-CREATE TABLE public.bench_marker (consumer integer NOT NULL, key text NOT NULL, PRIMARY KEY (consumer, key));
+CREATE TABLE public.bench_inbox (consumer integer NOT NULL, key text NOT NULL, PRIMARY KEY (consumer, key));
 -- And what the program of `handler: exec` adds up.
 CREATE TABLE public.bench_sum (amount numeric NOT NULL);
 INSERT INTO public.bench_sum VALUES (0);
-GRANT ALL ON public.bench_row, public.bench_marker, public.bench_sum TO PUBLIC;
+GRANT ALL ON public.bench_row, public.bench_inbox, public.bench_sum TO PUBLIC;

@@ -183,12 +183,12 @@ void field_let_time_pass(struct field *f)
 /* ---- messages -------------------------------------------------------------------- */
 
 void field_publish(
-	struct field *f, const char *id, const char *body, const char *act, enum oracle_fate fate)
+	struct field *f, const char *id, const char *body, const char *act, enum oracle_outcome outcome)
 {
 	char key[64];
 	(void)snprintf(key, sizeof key, "%s", id != NULL ? id : body);
 	publish(&f->w, f->w.queue, &(struct msg){.id = id, .body = body, .act = act});
-	oracle_tell(&f->oracle, key, body, fate);
+	oracle_tell(&f->oracle, key, body, outcome);
 }
 
 static void publish_large(struct field *f, const char *name)

@@ -57,7 +57,7 @@ void field_let_time_pass(struct field *f);
 
 /* Publishes and tells the oracle. */
 void field_publish(
-	struct field *f, const char *id, const char *body, const char *act, enum oracle_fate fate);
+	struct field *f, const char *id, const char *body, const char *act, enum oracle_outcome outcome);
 /* One of everything: some that are simply done, a copy, a retry, a rejected one, a mismatch, one
  * without key and a large one; confirmed. */
 void field_publish_mix(struct field *f);

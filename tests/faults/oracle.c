@@ -8,7 +8,7 @@
 struct told {
 	char key[64];
 	char body[64]; /* its beginning, which tells it from all others */
-	enum oracle_fate fate;
+	enum oracle_outcome outcome;
 	size_t copies;
 	/* found */
 	size_t effects, parked, dead;
@@ -22,7 +22,7 @@ void oracle_done(struct oracle *o)
 }
 
 /* A dead letter: a large one comes without its body. */
-struct letter_copy {
+struct dead_letter_copy {
 	char id[64], body[64];
 };
 
@@ -31,7 +31,7 @@ static void copy_text(char *ret, size_t size, amqp_bytes_t b)
 	(void)snprintf(ret, size, "%.*s", (int)b.len, (const char *)b.bytes);
 }
 
-static bool take_letter(struct world *w, const char *queue, struct letter_copy *ret)
+static bool take_dead_letter(struct world *w, const char *queue, struct dead_letter_copy *ret)
 {
 	amqp_message_t m;
 	amqp_rpc_reply_t r = amqp_basic_get(w->broker, 2, amqp_cstring_bytes(queue), 1);
@@ -55,7 +55,7 @@ static struct told *find(const struct oracle *o, const char *body)
 	return NULL;
 }
 
-void oracle_tell(struct oracle *o, const char *key, const char *body, enum oracle_fate fate)
+void oracle_tell(struct oracle *o, const char *key, const char *body, enum oracle_outcome outcome)
 {
 	struct told *t = find(o, body);
 	o->copies++;
@@ -69,7 +69,7 @@ void oracle_tell(struct oracle *o, const char *key, const char *body, enum oracl
 		ck_assert_ptr_nonnull(o->told);
 	}
 	t = &o->told[o->n++];
-	*t = (struct told){.fate = fate, .copies = 1};
+	*t = (struct told){.outcome = outcome, .copies = 1};
 	(void)snprintf(t->key, sizeof t->key, "%s", key);
 	(void)snprintf(t->body, sizeof t->body, "%s", body);
 }
@@ -94,7 +94,7 @@ static struct told *sorted(const struct oracle *o)
 
 static struct told *search(struct told *t, size_t n, const char *body)
 {
-	struct told wanted = {.fate = ORACLE_EFFECT};
+	struct told wanted = {.outcome = ORACLE_EFFECT};
 	(void)snprintf(wanted.body, sizeof wanted.body, "%s", body);
 	return bsearch(&wanted, t, n, sizeof *t, by_body);
 }
@@ -140,7 +140,7 @@ static void note(struct judgement *j, const char *what, const struct told *t)
 
 static bool is_parked_rightly(const struct told *t)
 {
-	switch (t->fate) {
+	switch (t->outcome) {
 	case ORACLE_EFFECT:
 		return false;
 	case ORACLE_EITHER:
@@ -157,12 +157,12 @@ static bool is_parked_rightly(const struct told *t)
 
 static bool is_worked(const struct told *t)
 {
-	return t->fate == ORACLE_EFFECT || t->fate == ORACLE_EITHER;
+	return t->outcome == ORACLE_EFFECT || t->outcome == ORACLE_EITHER;
 }
 
 static bool has_no_key(const struct told *t)
 {
-	return t->fate == ORACLE_KEYLESS || t->fate == ORACLE_LARGE;
+	return t->outcome == ORACLE_KEYLESS || t->outcome == ORACLE_LARGE;
 }
 
 static void judge_one(struct judgement *j, const struct told *t)
@@ -187,7 +187,7 @@ static void judge_one(struct judgement *j, const struct told *t)
 /* Sent once at least; a confirm that is lost makes it twice. */
 static void judge_dead(struct judgement *j, const struct told *t)
 {
-	bool is_failed = t->fate == ORACLE_REJECTED || has_no_key(t);
+	bool is_failed = t->outcome == ORACLE_REJECTED || has_no_key(t);
 	if (is_failed == (t->dead != 0))
 		return;
 	j->untold++;
@@ -228,7 +228,7 @@ struct judgement oracle_judge(const struct oracle *o, struct world *w)
 	if (strangers != 0) {
 		j.misplaced += strangers;
 		note(&j, "never published",
-			&(struct told){.effects = strangers, .fate = ORACLE_EFFECT});
+			&(struct told){.effects = strangers, .outcome = ORACLE_EFFECT});
 	}
 	free(t);
 	return j;
@@ -237,7 +237,7 @@ struct judgement oracle_judge(const struct oracle *o, struct world *w)
 void oracle_fetch_dead(struct oracle *o, struct world *w, const char *queue)
 {
 	o->has_fetched = true;
-	for (struct letter_copy l; take_letter(w, queue, &l);) {
+	for (struct dead_letter_copy l; take_dead_letter(w, queue, &l);) {
 		struct told *t = find(o, l.body[0] != '\0' ? l.body : l.id);
 		ck_assert_msg(t != NULL, "a dead letter of nobody: %s %s", l.id, l.body);
 		t->dead++;

@@ -8,7 +8,7 @@
 #include "../integration/harness.h"
 
 /* Where a message may end. */
-enum oracle_fate {
+enum oracle_outcome {
 	ORACLE_EFFECT, /* one effect of its key */
 	ORACLE_EITHER, /* of those with its key one is the effect, the others are parked as mismatch
 			*/
@@ -34,7 +34,7 @@ struct judgement {
 
 void oracle_done(struct oracle *o);
 /* The broker has taken a message; again with the same body: a copy. */
-void oracle_tell(struct oracle *o, const char *key, const char *body, enum oracle_fate fate);
+void oracle_tell(struct oracle *o, const char *key, const char *body, enum oracle_outcome outcome);
 
 /* Nothing is in the queue any more, and nothing waits to be tried again or to be published. */
 bool oracle_is_quiet(struct world *w);

@@ -77,7 +77,7 @@ static void expect_none_lost(const char *name, int batch_max)
 
 START_TEST(a_database_that_keeps_commits_is_killed_and_nothing_is_lost)
 {
-	expect_none_lost("kept", 100);
+	expect_none_lost("none_lost", 100);
 }
 END_TEST
 

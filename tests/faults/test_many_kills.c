@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Marker and effect are one transaction: 300 messages, each sent twice, and 200 times a process of
- * the daemon is killed while something is in hand (INBOXD_FAULT_KILLS). */
+/* Inbox row and effect are one transaction: 300 messages, each sent twice, and 200 times a process of
+ * the daemon is killed while something is running (INBOXD_FAULT_KILLS). */
 #include "chance.h"
 #include "field.h"
 
@@ -25,7 +25,7 @@ static void publish_up_to(struct field *f, int keys, int *sent, int wanted)
 	publish_confirm(&f->w);
 }
 
-/* Only what was in hand when its process died comes again.  With nothing left, copies of what was sent;
+/* Only what was running when its process died comes again.  With nothing left, copies of what was sent;
  * as many as are seldom all done before we look. */
 static bool is_in_flight(struct field *f)
 {
@@ -39,7 +39,7 @@ static bool is_in_flight(struct field *f)
 	return queue_state(f->w.queue).unacked > 0;
 }
 
-START_TEST(hundreds_of_kills_leave_one_effect_and_one_marker_of_each_message_sent_twice)
+START_TEST(hundreds_of_kills_leave_one_effect_and_one_inbox_row_of_each_message_sent_twice)
 {
 	struct field f;
 	struct chance c = chance_begin();
@@ -57,11 +57,11 @@ START_TEST(hundreds_of_kills_leave_one_effect_and_one_marker_of_each_message_sen
 	WAIT_FOR(oracle_is_quiet(&f.w), 120);
 	(void)printf("faults: %d kills (%d came too late), seed %llu: %d keys sent twice, %lld "
 		     "effects, %lld "
-		     "markers\n",
+		     "inbox rows\n",
 		done, tried - done, (unsigned long long)c.seed, keys, (long long)effects(&f.w),
-		(long long)markers(&f.w));
+		(long long)inbox_rows(&f.w));
 	(void)fflush(stdout);
-	ck_assert_int_eq(markers(&f.w), keys);
+	ck_assert_int_eq(inbox_rows(&f.w), keys);
 	ck_assert_int_eq(effects(&f.w), keys);
 	oracle_expect_clean(&f.oracle, &f.w);
 	field_end(&f);
@@ -69,4 +69,4 @@ START_TEST(hundreds_of_kills_leave_one_effect_and_one_marker_of_each_message_sen
 END_TEST
 
 UNIT_SUITE_TIMEOUT(1800, "faults/kills",
-	hundreds_of_kills_leave_one_effect_and_one_marker_of_each_message_sent_twice)
+	hundreds_of_kills_leave_one_effect_and_one_inbox_row_of_each_message_sent_twice)

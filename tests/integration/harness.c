@@ -184,7 +184,7 @@ void all_once(struct world *w, int n)
 {
 	WAIT_FOR(effect_keys(w) == n && is_settled(w->queue), 90);
 	ck_assert_int_eq(effects(w), n);
-	ck_assert_int_eq(markers(w), n);
+	ck_assert_int_eq(inbox_rows(w), n);
 	ck_assert_int_eq(parked(w, NULL), 0);
 }
 
@@ -205,7 +205,7 @@ int64_t effect_keys(struct world *w)
 	return sql_int(w, "SELECT count(DISTINCT key) FROM effect");
 }
 
-int64_t markers(struct world *w)
+int64_t inbox_rows(struct world *w)
 {
 	return sql_int(w, "SELECT count(*) FROM inbox");
 }

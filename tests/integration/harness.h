@@ -82,11 +82,11 @@ void sql(struct world *w, const char *fmt, ...) PRINTF(2, 3);
 
 int64_t effects(struct world *w);                    /* rows of effect */
 int64_t effect_keys(struct world *w);                /* distinct keys in it */
-int64_t markers(struct world *w);                    /* rows of inbox */
+int64_t inbox_rows(struct world *w);                    /* rows of inbox */
 int64_t parked(struct world *w, const char *reason); /* rows of parked; NULL: of any reason */
 
 /* Waits until nothing is left to do and n keys have an effect: then each has one effect and one
- * marker, and nothing is parked. */
+ * inbox row, and nothing is parked. */
 void all_once(struct world *w, int n);
 
 /* ---- broker ---------------------------------------------------------------------------------- */

@@ -56,7 +56,7 @@ int admin_int(const char *fmt, ...)
 	return (int)strtol(admin("%s", sql), NULL, 10);
 }
 
-int world_markers(void)
+int world_inbox_rows(void)
 {
 	return admin_int("SELECT count(*) FROM inbox");
 }

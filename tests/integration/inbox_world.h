@@ -46,7 +46,7 @@ const struct config_consumer *other_config(const char *consumers);
 /* A statement as the superuser; its first value as text (static). */
 const char *admin(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 int admin_int(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
-int world_markers(void);
+int world_inbox_rows(void);
 int world_effects(void);
 
 /* ---- claims ---------------------------------------------------------------------------------- */

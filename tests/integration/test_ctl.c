@@ -518,10 +518,10 @@ static const char *message_file(struct world *w, const char *text)
 	return path;
 }
 
-static void assert_untouched(struct world *w, int effects_, int markers_)
+static void assert_untouched(struct world *w, int effects_, int inbox_rows_)
 {
 	ck_assert_int_eq(effects(w), effects_);
-	ck_assert_int_eq(markers(w), markers_);
+	ck_assert_int_eq(inbox_rows(w), inbox_rows_);
 	ck_assert_int_eq(
 		sql_int(w, "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND granted"),
 		0);

@@ -70,7 +70,7 @@ static void publish_bad(struct world *w, const char *prefix, int n, const char *
 
 /* ---- the way it goes ------------------------------------------------------------- */
 
-START_TEST(a_message_that_failed_is_kept_and_told_with_its_own_id_and_why)
+START_TEST(a_message_that_failed_is_parked_and_told_with_its_own_id_and_why)
 {
 	struct world w;
 	struct daemon d;
@@ -628,7 +628,7 @@ START_TEST(a_dead_letter_that_waits_goes_with_its_message)
 END_TEST
 
 UNIT_SUITE_TIMEOUT(180, "integration/dead_letter",
-	a_message_that_failed_is_kept_and_told_with_its_own_id_and_why,
+	a_message_that_failed_is_parked_and_told_with_its_own_id_and_why,
 	whatever_makes_a_message_failed_it_is_told_once_and_a_mismatch_is_not,
 	without_a_routing_key_it_goes_by_the_messages_own,
 	a_body_too_large_to_be_handled_is_told_by_its_size, two_daemons_tell_each_message_once,

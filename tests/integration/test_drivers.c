@@ -78,7 +78,7 @@ static void run_by_inboxd(struct world *w, const char *program)
 		(void)snprintf(body, sizeof body, "{\"id\": \"%s\", \"do\": \"%s\"}", cases[i].what, cases[i].what);
 		publish(w, w->queue, &(struct msg){.id = cases[i].what, .body = body});
 	}
-	WAIT_FOR(markers(w) + parked(w, NULL) == N, 60);
+	WAIT_FOR(inbox_rows(w) + parked(w, NULL) == N, 60);
 }
 
 /* A script below tests/drivers, or, without a dot in its name, one that tests/drivers/run.sh has compiled. */

@@ -32,7 +32,7 @@ static void check_parked(struct world *w, const char *state, const char *reason)
 		60);
 	ck_assert_int_eq(parked(w, NULL), 1);
 	ck_assert_int_eq(effects(w), 40);
-	ck_assert_int_eq(markers(w), 40);
+	ck_assert_int_eq(inbox_rows(w), 40);
 	ck_assert_int_eq(sql_int(w, "SELECT count(*) FROM effect WHERE key = 'bad'"), 0);
 }
 
@@ -104,7 +104,7 @@ START_TEST(a_message_that_crashed_once_succeeds_the_next_time)
 	run_among_good_ones(&w, &d, act, "    retry: {delays: [200ms]}\n");
 	WAIT_FOR(effects(&w) == 41, 30);
 	WAIT_FOR(parked(&w, NULL) == 0 && is_settled(w.queue), 30);
-	ck_assert_int_eq(markers(&w), 41);
+	ck_assert_int_eq(inbox_rows(&w), 41);
 	world_end(&w);
 }
 END_TEST
@@ -247,7 +247,7 @@ START_TEST(a_retry_waits_in_the_database_and_then_succeeds_once)
 		&w, &d, "retry:3", "    retry: {immediate: 1, delays: [300ms, 300ms]}\n");
 	WAIT_FOR(effects(&w) == 41, 30);
 	WAIT_FOR(parked(&w, NULL) == 0 && is_settled(w.queue), 30);
-	ck_assert_int_eq(markers(&w), 41);
+	ck_assert_int_eq(inbox_rows(&w), 41);
 	world_end(&w);
 }
 END_TEST

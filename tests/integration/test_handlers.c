@@ -448,7 +448,7 @@ START_TEST(what_an_sqlstate_means_is_what_the_configuration_says)
 	/* Where the work is there already, only the inbox row is new. */
 	ck_assert_str_eq(sql_text(&w, "SELECT string_agg(key, ' ') FROM done WHERE key !~ 'good'"),
 		"savepoint");
-	ck_assert_int_eq(markers(&w), N_OF(acts) * NEIGHBOURS + 3);
+	ck_assert_int_eq(inbox_rows(&w), N_OF(acts) * NEIGHBOURS + 3);
 	world_end(&w);
 }
 END_TEST

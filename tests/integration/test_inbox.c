@@ -29,7 +29,7 @@ START_TEST(a_new_key_commits_with_its_work)
 {
 	inbox_world_begin("");
 	ck_assert_int_eq(run_one(&world.a, "\001k", 'x'), CLAIM_NEW);
-	ck_assert_int_eq(world_markers(), 1);
+	ck_assert_int_eq(world_inbox_rows(), 1);
 	ck_assert_int_eq(world_effects(), 1);
 	ck_assert_str_eq(admin("SELECT key::text || fingerprint::text FROM inbox"),
 		"\\x016b\\x0000787878787878787878787878787878");
@@ -45,7 +45,7 @@ START_TEST(the_same_content_again_is_a_duplicate)
 	session_open(&world.b, NULL);
 	ck_assert_int_eq(run_one(&world.a, "\001k", 'x'), CLAIM_DUPLICATE);
 	ck_assert_int_eq(run_one(&world.b, "\001k", 'x'), CLAIM_DUPLICATE);
-	ck_assert_int_eq(world_markers(), 1);
+	ck_assert_int_eq(world_inbox_rows(), 1);
 	ck_assert_int_eq(world_effects(), 1);
 	inbox_world_end();
 }
@@ -59,7 +59,7 @@ START_TEST(other_content_is_looked_at_and_what_cannot_be_compared_is_a_duplicate
 	ck_assert_int_eq(run_one(&world.a, "\001k", '\0'), CLAIM_DUPLICATE);
 	(void)run_one(&world.a, "\001none", '\0');
 	ck_assert_int_eq(run_one(&world.a, "\001none", 'x'), CLAIM_DUPLICATE);
-	ck_assert_int_eq(world_markers(), 2);
+	ck_assert_int_eq(world_inbox_rows(), 2);
 	ck_assert_int_eq(world_effects(), 2);
 	inbox_world_end();
 }
@@ -87,7 +87,7 @@ START_TEST(keys_are_bytes_to_their_last_one)
 		work(&world.a, &c);
 		MUST_OK(commit(&world.a, &c, 1, 1, NULL));
 	}
-	ck_assert_int_eq(world_markers(), 10);
+	ck_assert_int_eq(world_inbox_rows(), 10);
 	ck_assert_int_eq(admin_int("SELECT count(*) FROM inbox JOIN effect USING (key)"), 10);
 	inbox_world_end();
 }
@@ -100,7 +100,7 @@ START_TEST(a_rollback_leaves_nothing)
 	MUST_OK(begin(&world.a, &c, 1));
 	exec(&world.a, "INSERT INTO effect VALUES ('x')");
 	roll_back(&world.a);
-	ck_assert_int_eq(world_markers() + world_effects(), 0);
+	ck_assert_int_eq(world_inbox_rows() + world_effects(), 0);
 	ck_assert_int_eq(run_one(&world.a, "\001k", 'x'), CLAIM_NEW);
 	inbox_world_end();
 }
@@ -120,7 +120,7 @@ END_TEST
 
 /* ---- busy ------------------------------------------------------------------------------------ */
 
-START_TEST(a_key_in_hand_elsewhere_is_busy_and_holds_nobody_up)
+START_TEST(a_key_locked_elsewhere_is_busy_and_holds_nobody_up)
 {
 	inbox_world_begin("");
 	session_open(&world.b, NULL);
@@ -137,7 +137,7 @@ START_TEST(a_key_in_hand_elsewhere_is_busy_and_holds_nobody_up)
 	work(&world.a, &claims[2]);
 	MUST_OK(commit(&world.a, claims, 3, 2, NULL));
 	ck_assert_int_eq(claims[1].state, CLAIM_BUSY);
-	ck_assert_int_eq(world_markers(), 2);
+	ck_assert_int_eq(world_inbox_rows(), 2);
 	held.is_handled = true;
 	MUST_OK(commit(&world.b, &held, 1, 0, NULL));
 	ck_assert_int_eq(run_one(&world.a, "\001b", 'x'), CLAIM_DUPLICATE);
@@ -146,7 +146,7 @@ START_TEST(a_key_in_hand_elsewhere_is_busy_and_holds_nobody_up)
 END_TEST
 
 /* Locks belong to the database. */
-START_TEST(a_key_in_hand_in_another_schema_is_free)
+START_TEST(a_key_locked_in_another_schema_is_free)
 {
 	inbox_world_begin("");
 	struct claim mine = claim_of("\001k", 'x'), theirs = mine;
@@ -225,7 +225,7 @@ START_TEST(a_claim_that_was_not_handled_is_forgotten_with_the_commit)
 }
 END_TEST
 
-START_TEST(messages_without_key_leave_no_marker_alone_or_among_others)
+START_TEST(messages_without_key_leave_no_inbox_row_alone_or_among_others)
 {
 	inbox_world_begin("");
 	for (int i = 0; i < 2; i++) {
@@ -236,7 +236,7 @@ START_TEST(messages_without_key_leave_no_marker_alone_or_among_others)
 		MUST_OK(commit(&world.a, &c, 1, 1, NULL));
 		ck_assert_int_eq(c.state, CLAIM_UNKEYED);
 	}
-	ck_assert_int_eq(world_markers(), 0);
+	ck_assert_int_eq(world_inbox_rows(), 0);
 	struct claim none[] = {claim_of("", '\0'), claim_of("", '\0')};
 	MUST_OK(begin(&world.a, none, 2));
 	MUST_OK(commit(&world.a, none, 2, 0, NULL));
@@ -254,7 +254,7 @@ START_TEST(messages_without_key_leave_no_marker_alone_or_among_others)
 	}
 	ck_assert_int_eq(mixed[2].state, CLAIM_DUPLICATE);
 	ck_assert_int_eq(mixed[3].state, CLAIM_NEW);
-	ck_assert_int_eq(world_markers(), 2);
+	ck_assert_int_eq(world_inbox_rows(), 2);
 	inbox_world_end();
 }
 END_TEST
@@ -307,7 +307,7 @@ START_TEST(a_batch_of_a_thousand_finds_each_key_as_it_is)
 	}
 	ck_assert_uint_eq(handled, 600);
 	ck_assert_int_eq(world_effects(), 600);
-	ck_assert_int_eq(world_markers(), 800);
+	ck_assert_int_eq(world_inbox_rows(), 800);
 	inbox_world_end();
 }
 END_TEST
@@ -396,7 +396,7 @@ START_TEST(two_sessions_that_want_the_same_thousand_never_wait_for_each_other)
 	for (size_t i = 0; i < BATCH / 2; i++)
 		mine[i].is_handled = true;
 	MUST_OK(commit(&world.a, mine, BATCH / 2, 0, NULL));
-	ck_assert_int_eq(world_markers(), BATCH);
+	ck_assert_int_eq(world_inbox_rows(), BATCH);
 	inbox_world_end();
 }
 END_TEST
@@ -428,7 +428,7 @@ START_TEST(a_delivery_does_not_claim_what_is_parked_itself)
 }
 END_TEST
 
-START_TEST(a_result_is_kept_with_its_marker)
+START_TEST(a_result_is_stored_with_its_inbox_row)
 {
 	inbox_world_begin("");
 	struct claim c = claim_of("\001k", 'x');
@@ -463,7 +463,7 @@ START_TEST(the_next_transaction_begins_in_the_round_trip_of_a_commit)
 	work(&world.a, &first);
 	inbox_begin_next(&world.a.x, &next, 1);
 	MUST_OK(commit(&world.a, &first, 1, 1, NULL));
-	ck_assert_int_eq(world_markers(), 1);
+	ck_assert_int_eq(world_inbox_rows(), 1);
 	ck_assert_int_eq(next.state, CLAIM_NEW);
 	MUST_OK(begin(&world.b, &other, 1));
 	ck_assert_int_eq(other.state, CLAIM_BUSY);
@@ -476,7 +476,7 @@ START_TEST(the_next_transaction_begins_in_the_round_trip_of_a_commit)
 	MUST_OK(begin(&world.a, &last, 1));
 	MUST_OK(commit(&world.a, &last, 1, 0, NULL));
 	ck_assert_int_eq(last.state, CLAIM_DUPLICATE);
-	ck_assert_int_eq(world_markers(), 2);
+	ck_assert_int_eq(world_inbox_rows(), 2);
 	ck_assert_int_eq(world_effects(), 2);
 	inbox_world_end();
 }
@@ -497,7 +497,7 @@ START_TEST(behind_a_commit_that_fails_nothing_begins)
 	ck_assert_int_eq(next.state, CLAIM_NEW);
 	work(&world.a, &next);
 	MUST_OK(commit(&world.a, &next, 1, 1, NULL));
-	ck_assert_int_eq(world_markers(), 1);
+	ck_assert_int_eq(world_inbox_rows(), 1);
 	inbox_world_end();
 }
 END_TEST
@@ -518,7 +518,7 @@ START_TEST(a_transaction_that_was_begun_and_is_not_used_leaves_nothing)
 			ck_assert_int_eq(park(&world.a, &parked), PARK_PARKED);
 		inbox_end_next(&world.a.x);
 		ck_assert_int_eq(db_tx_state(world.a.db), DB_TX_NONE);
-		ck_assert_int_eq(world_markers(), i + 1);
+		ck_assert_int_eq(world_inbox_rows(), i + 1);
 	}
 	ck_assert_int_eq(run_one(&world.a, "\001c", 'x'), CLAIM_NEW);
 	inbox_world_end();
@@ -611,7 +611,7 @@ START_TEST(with_the_guard_a_handlers_commit_takes_everything_back)
 	c.is_handled = true;
 	ck_assert_int_eq(commit(&world.a, &c, 1, 0, &gate_failed), RC_RETRY);
 	ck_assert(gate_failed);
-	ck_assert_int_eq(world_markers() + world_effects(), 0);
+	ck_assert_int_eq(world_inbox_rows() + world_effects(), 0);
 	inbox_world_end();
 }
 END_TEST
@@ -643,7 +643,7 @@ START_TEST(an_error_of_the_work_takes_the_claims_with_it)
 	ck_assert_int_eq(commit(&world.a, claims, 2, 3, &gate_failed), RC_REJECT);
 	ck_assert_str_eq(world.err.sqlstate, "22012");
 	ck_assert(!gate_failed); /* the handler's own division, not the gate's */
-	ck_assert_int_eq(world_markers() + world_effects(), 0);
+	ck_assert_int_eq(world_inbox_rows() + world_effects(), 0);
 	ck_assert_int_eq(run_one(&world.a, "\001a", 'x'), CLAIM_NEW);
 	inbox_world_end();
 }
@@ -660,7 +660,7 @@ START_TEST(a_constraint_that_fails_at_commit_takes_everything_back)
 	work(&world.a, &c);
 	ck_assert_int_eq(commit(&world.a, &c, 1, 2, NULL), RC_REJECT);
 	ck_assert_str_eq(world.err.sqlstate, "23505");
-	ck_assert_int_eq(world_markers() + world_effects(), 0);
+	ck_assert_int_eq(world_inbox_rows() + world_effects(), 0);
 	ck_assert_int_eq(run_one(&world.a, "\001k", 'x'), CLAIM_NEW);
 	inbox_world_end();
 }
@@ -907,7 +907,7 @@ START_TEST(a_session_lost_before_or_inside_the_transaction_commits_nothing)
 	enum rc rc = commit(&world.a, &c, 1, 2, NULL);
 	did_terminate(child);
 	never_ok(rc, "a statement of the work");
-	ck_assert_int_eq(world_markers() + world_effects(), 0);
+	ck_assert_int_eq(world_inbox_rows() + world_effects(), 0);
 	ck_assert_int_eq(run_one(&world.a, "\001k", 'x'), CLAIM_NEW);
 	inbox_world_end();
 }
@@ -1098,7 +1098,7 @@ START_TEST(sessions_lost_at_any_moment_lose_nothing_and_repeat_nothing)
 	(void)close(killer);
 	ck_assert_int_ge(lost, LOSSES);
 	ck_assert_int_eq(world_effects(), keys);
-	ck_assert_int_eq(world_markers(), keys);
+	ck_assert_int_eq(world_inbox_rows(), keys);
 	ck_assert_int_eq(admin_int("SELECT count(DISTINCT key) FROM effect"), keys);
 	inbox_world_end();
 }
@@ -1108,16 +1108,16 @@ UNIT_SUITE_TIMEOUT(120, "inbox/claim", a_new_key_commits_with_its_work,
 	the_same_content_again_is_a_duplicate,
 	other_content_is_looked_at_and_what_cannot_be_compared_is_a_duplicate,
 	keys_are_bytes_to_their_last_one, a_rollback_leaves_nothing, identities_do_not_share_keys,
-	a_key_in_hand_elsewhere_is_busy_and_holds_nobody_up,
-	a_key_in_hand_in_another_schema_is_free, a_busy_key_alone_is_busy_and_free_after_a_rollback,
+	a_key_locked_elsewhere_is_busy_and_holds_nobody_up,
+	a_key_locked_in_another_schema_is_free, a_busy_key_alone_is_busy_and_free_after_a_rollback,
 	every_one_of_a_batch_may_be_the_busy_one,
 	a_claim_that_was_not_handled_is_forgotten_with_the_commit,
-	messages_without_key_leave_no_marker_alone_or_among_others,
+	messages_without_key_leave_no_inbox_row_alone_or_among_others,
 	a_batch_of_a_thousand_finds_each_key_as_it_is, small_batches_are_not_planned_anew_each_time,
 	a_table_that_has_grown_is_soon_read_by_its_index,
 	names_of_statements_differ_however_many_there_were,
 	two_sessions_that_want_the_same_thousand_never_wait_for_each_other,
-	a_delivery_does_not_claim_what_is_parked_itself, a_result_is_kept_with_its_marker,
+	a_delivery_does_not_claim_what_is_parked_itself, a_result_is_stored_with_its_inbox_row,
 	the_next_transaction_begins_in_the_round_trip_of_a_commit,
 	behind_a_commit_that_fails_nothing_begins,
 	a_transaction_that_was_begun_and_is_not_used_leaves_nothing,

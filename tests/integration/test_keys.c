@@ -156,7 +156,7 @@ START_TEST(messages_without_id_go_by_their_body_where_the_rule_says_so)
 	begin(&w, &d, "by_body", "    on_missing_key: body\n");
 	publish_without_id(&w);
 	WAIT_FOR(effects(&w) == 3 && is_settled(w.queue), 20);
-	ck_assert_int_eq(markers(&w), 3);
+	ck_assert_int_eq(inbox_rows(&w), 3);
 	ck_assert_int_eq(parked(&w, NULL), 0);
 	world_end(&w);
 }
@@ -189,7 +189,7 @@ START_TEST(messages_without_id_are_processed_every_time_where_the_rule_says_so)
 	begin(&w, &d, "processed", "    on_missing_key: process\n");
 	publish_without_id(&w);
 	WAIT_FOR(effects(&w) == 4 && is_settled(w.queue), 20);
-	ck_assert_int_eq(markers(&w), 1);
+	ck_assert_int_eq(inbox_rows(&w), 1);
 	ck_assert_int_eq(parked(&w, NULL), 0);
 	world_end(&w);
 }
@@ -235,7 +235,7 @@ START_TEST(keys_in_headers_of_every_type_are_keys_or_parked)
 	}
 	publish_confirm(&w);
 	WAIT_FOR(effects(&w) == KEYS && is_settled(w.queue), 20);
-	ck_assert_int_eq(markers(&w), KEYS);
+	ck_assert_int_eq(inbox_rows(&w), KEYS);
 	ck_assert_int_eq(parked(&w, "no_key"), 2);
 	ck_assert_int_eq(parked(&w, "unusable_key"), 2);
 	ck_assert_int_eq(parked(&w, NULL), 4);

@@ -49,7 +49,7 @@ START_TEST(workers_and_consumer_are_killed_in_the_middle_and_every_effect_happen
 	WAIT_FOR(is_settled(w.queue) && parked(&w, NULL) == 0, 300);
 	ck_assert_int_eq(effects(&w), keys);
 	ck_assert_int_eq(effect_keys(&w), keys);
-	ck_assert_int_eq(markers(&w), keys);
+	ck_assert_int_eq(inbox_rows(&w), keys);
 	ck_assert_int_eq(parked(&w, NULL), 0);
 	ck_assert_int_eq(queue_state(w.queue).consumers, 1);
 	world_end(&w);
@@ -75,7 +75,7 @@ START_TEST(a_message_committed_but_not_acknowledged_comes_again_and_is_a_duplica
 	role_kill(&d, "inboxd: consumer main");
 	WAIT_FOR(is_settled(w.queue), 30);
 	ck_assert_int_eq(effects(&w), 1);
-	ck_assert_int_eq(markers(&w), 1);
+	ck_assert_int_eq(inbox_rows(&w), 1);
 	ck_assert_int_eq(parked(&w, NULL), 0);
 	world_end(&w);
 }

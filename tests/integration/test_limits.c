@@ -35,7 +35,7 @@ static void check_redelivered(struct world *w, const char *more, int expected)
 	daemon_start_main(w, &d);
 	WAIT_FOR(effects(w) == 10 && is_settled(w->queue) && parked(w, NULL) == 0, 30);
 	ck_assert_int_eq(effect_keys(w), 10);
-	ck_assert_int_eq(markers(w), 10);
+	ck_assert_int_eq(inbox_rows(w), 10);
 	ck_assert_int_eq(log_lines(&d, "reason=redelivered"), expected);
 	ck_assert_int_eq(started(w), 0);
 	ck_assert_int_eq(daemon_stop(&d), 0);

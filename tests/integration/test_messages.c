@@ -152,7 +152,7 @@ START_TEST(json_of_every_kind_is_done_or_parked_and_holds_nobody_up)
 	WAIT_FOR(is_settled(w.queue), 30);
 	/* Each is somewhere, once: nothing is lost and nothing waits to be tried again. */
 	ck_assert_int_eq(effects(&w) + parked(&w, NULL), N + 4);
-	ck_assert_int_eq(effects(&w), markers(&w));
+	ck_assert_int_eq(effects(&w), inbox_rows(&w));
 	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM parked WHERE state <> 'failed'"), 0);
 	ck_assert(has_effect(&w, GOOD("1")) && has_effect(&w, GOOD("2")));
 	ck_assert_int_eq(log_lines(&d, "event=process_died"), 0);
@@ -185,7 +185,7 @@ START_TEST(bytes_that_are_no_text_harm_neither_keys_nor_logs)
 	publish_confirm(&w);
 	WAIT_FOR(is_settled(w.queue), 30);
 	ck_assert_int_eq(effects(&w), 1);
-	ck_assert_int_eq(markers(&w), 1);
+	ck_assert_int_eq(inbox_rows(&w), 1);
 	ck_assert_int_eq(parked(&w, "no_key"), 1);
 	ck_assert_int_eq(log_lines(&d, "correlation_id=\"\\\\x80\\\\x81\\\\x82\""), 1);
 	ck_assert_int_eq(log_lines(&d, "\x80"), 0);

@@ -4,7 +4,7 @@
 
 #include <stdio.h>
 
-START_TEST(each_message_has_one_effect_and_one_marker)
+START_TEST(each_message_has_one_effect_and_one_inbox_row)
 {
 	struct world w;
 	struct daemon d;
@@ -230,7 +230,7 @@ START_TEST(duplicates_write_nothing_and_an_idle_daemon_holds_no_transaction_and_
 }
 END_TEST
 
-UNIT_SUITE_TIMEOUT(120, "integration/once", each_message_has_one_effect_and_one_marker,
+UNIT_SUITE_TIMEOUT(120, "integration/once", each_message_has_one_effect_and_one_inbox_row,
 	copies_within_one_batch_are_one_effect, copies_between_workers_are_one_effect,
 	copies_between_two_daemons_on_one_queue_are_one_effect,
 	copies_of_a_message_in_flight_go_with_it_and_other_content_is_a_mismatch,

@@ -136,7 +136,7 @@ START_TEST(a_retry_gives_the_handler_exactly_what_the_first_delivery_gave)
 	WAIT_FOR(effects(&w) == 2 && parked(&w, NULL) == 0, 30);
 	check_dumps(dumps[0], 3, 16);
 	check_dumps(dumps[1], 3, 16 + 2 * 17);
-	ck_assert_int_eq(markers(&w), 2);
+	ck_assert_int_eq(inbox_rows(&w), 2);
 	world_end(&w);
 }
 END_TEST
@@ -247,12 +247,12 @@ START_TEST(what_cannot_be_tried_again_is_refused_with_what_to_do)
 END_TEST
 
 /* A run has claimed the row: its transaction deletes it, and may yet roll back. */
-START_TEST(what_a_worker_has_in_hand_is_refused_and_not_waited_for)
+START_TEST(what_a_worker_runs_is_refused_and_not_waited_for)
 {
 	struct world w;
 	struct daemon d;
 	char row[32];
-	world_begin(&w, "in_hand");
+	world_begin(&w, "running");
 	config_main(&w, "    retry: {immediate: 0, delays: [100ms]}\n");
 	publish(&w, w.queue, &(struct msg){.id = "busy", .act = "retry:1"});
 	publish_confirm(&w);
@@ -385,7 +385,7 @@ START_TEST(a_body_that_was_too_large_is_too_large_again_until_the_limit_is_raise
 	publish_confirm(&w);
 	WAIT_FOR(queue_state(w.queue).ready == 0 && is_settled(w.queue), 30);
 	ck_assert_int_eq(effects(&w), 2);
-	ck_assert_int_eq(markers(&w), 2);
+	ck_assert_int_eq(inbox_rows(&w), 2);
 	world_end(&w);
 }
 END_TEST
@@ -423,7 +423,7 @@ START_TEST(a_message_without_key_gets_the_key_that_a_mended_rule_finds)
 				 "SELECT string_agg(concat_ws(' ', reason, state), ',' ORDER BY "
 				 "reason) FROM parked"),
 		"mismatch mismatch,no_key failed");
-	ck_assert_int_eq(markers(&w), 2);
+	ck_assert_int_eq(inbox_rows(&w), 2);
 	world_end(&w);
 }
 END_TEST
@@ -434,7 +434,7 @@ UNIT_SUITE_TIMEOUT(120, "integration/operators",
 	a_session_lost_half_way_is_an_error_that_says_so,
 	a_waiting_message_is_due_now_and_keeps_its_attempts,
 	what_cannot_be_tried_again_is_refused_with_what_to_do,
-	what_a_worker_has_in_hand_is_refused_and_not_waited_for,
+	what_a_worker_runs_is_refused_and_not_waited_for,
 	a_group_is_counted_shown_and_only_done_when_that_is_meant,
 	a_group_of_many_is_done_in_pieces_and_whole,
 	a_body_that_was_too_large_is_too_large_again_until_the_limit_is_raised,

@@ -32,7 +32,7 @@ START_TEST(a_database_that_is_stopped_in_any_way_is_waited_for)
 END_TEST
 
 /* What comes first after a pause is no reason for another one. */
-START_TEST(a_consumer_that_paused_with_nothing_in_hand_pauses_once)
+START_TEST(a_consumer_that_paused_with_nothing_unsettled_pauses_once)
 {
 	struct world w;
 	struct daemon d;
@@ -297,7 +297,7 @@ START_TEST(a_full_disk_is_waited_for)
 END_TEST
 
 UNIT_SUITE_TIMEOUT(240, "integration/outages", a_database_that_is_stopped_in_any_way_is_waited_for,
-	a_consumer_that_paused_with_nothing_in_hand_pauses_once,
+	a_consumer_that_paused_with_nothing_unsettled_pauses_once,
 	a_broker_that_is_restarted_or_killed_is_consumed_from_again,
 	a_standby_that_was_promoted_is_found_in_the_list_of_hosts,
 	a_database_away_under_load_uses_no_attempt_and_is_worked_with_within_10_s,

@@ -71,7 +71,7 @@ START_TEST(a_message_is_parked_whole)
 	ck_assert_str_eq(row("body"), "\\x0001ff2062696e61727900");
 	ck_assert_str_eq(row("body_size"), "11");
 	ck_assert_str_eq(row("fingerprint"), "\\x0000787878787878787878787878787878");
-	ck_assert_int_eq(world_markers(), 0); /* claimed on the way, and taken back */
+	ck_assert_int_eq(world_inbox_rows(), 0); /* claimed on the way, and taken back */
 	inbox_world_end();
 }
 END_TEST
@@ -166,7 +166,7 @@ START_TEST(committed_work_makes_it_a_duplicate_whatever_is_to_be_parked)
 	ck_assert_int_eq(park_one("\001k", '\0', "failed"), PARK_DUPLICATE);
 	ck_assert_int_eq(park_one("\001n", 'x', "failed"), PARK_DUPLICATE);
 	ck_assert_int_eq(rows("true"), 0);
-	ck_assert_int_eq(world_markers(), 2);
+	ck_assert_int_eq(world_inbox_rows(), 2);
 	inbox_world_end();
 }
 END_TEST
@@ -250,7 +250,7 @@ START_TEST(a_discarded_mismatch_that_is_restored_is_one_while_its_key_is_taken)
 }
 END_TEST
 
-START_TEST(a_key_in_hand_elsewhere_is_busy_for_parking_too)
+START_TEST(a_key_locked_elsewhere_is_busy_for_parking_too)
 {
 	inbox_world_begin("");
 	hold("\001k");
@@ -267,7 +267,7 @@ START_TEST(nothing_known_means_claim_it_again)
 {
 	inbox_world_begin("");
 	ck_assert_int_eq(park_one("\001k", 'x', NULL), PARK_AGAIN);
-	ck_assert_int_eq(rows("true") + world_markers(), 0);
+	ck_assert_int_eq(rows("true") + world_inbox_rows(), 0);
 	ck_assert_int_eq(run_one(&world.a, "\001k", 'x'), CLAIM_NEW);
 	inbox_world_end();
 }
@@ -594,7 +594,7 @@ START_TEST(what_ran_when_a_daemon_ended_is_not_charged_and_the_second_time_must_
 }
 END_TEST
 
-START_TEST(a_body_kept_in_pieces_is_taken_whole)
+START_TEST(a_body_parked_in_pieces_is_taken_whole)
 {
 	static const char *const pieces[] = {"the ", "bo", "dy"};
 	struct due d;
@@ -645,7 +645,7 @@ static void run_due(const char *key, bool right_token)
 	}
 	ck_assert_int_eq(world_effects(), right_token);
 	ck_assert_int_eq(rows("true"), !right_token);
-	ck_assert_int_eq(world_markers(), right_token && key != NULL);
+	ck_assert_int_eq(world_inbox_rows(), right_token && key != NULL);
 	due_done(&d);
 	(void)admin("DELETE FROM parked");
 	(void)admin("DELETE FROM inbox");
@@ -964,7 +964,7 @@ UNIT_SUITE_TIMEOUT(60, "inbox/park", a_message_is_parked_whole,
 	what_may_have_been_sent_again_gets_all_its_attempts,
 	a_redelivered_copy_wakes_neither_what_is_discarded_nor_what_did_harm,
 	a_discarded_mismatch_that_is_restored_is_one_while_its_key_is_taken,
-	a_key_in_hand_elsewhere_is_busy_for_parking_too, nothing_known_means_claim_it_again,
+	a_key_locked_elsewhere_is_busy_for_parking_too, nothing_known_means_claim_it_again,
 	without_a_key_no_copy_is_taken_for_another, empty_and_absent_parts_are_parked_as_empty,
 	an_unknown_state_is_refused_and_leaves_the_session_fit_for_work,
 	a_body_in_pieces_is_parked_whole, a_body_that_does_not_end_leaves_nothing,
@@ -972,7 +972,7 @@ UNIT_SUITE_TIMEOUT(60, "inbox/park", a_message_is_parked_whole,
 	a_message_is_not_taken_before_its_time_nor_by_another_consumer,
 	the_one_due_longest_is_taken_first, a_busy_key_is_passed_over,
 	those_behind_many_busy_keys_have_their_turn, what_needs_no_run_is_ended_on_the_way,
-	a_body_kept_in_pieces_is_taken_whole,
+	a_body_parked_in_pieces_is_taken_whole,
 	a_crash_is_the_reason_only_where_a_run_was_not_answered,
 	what_ran_when_a_daemon_ended_is_not_charged_and_the_second_time_must_be_alone,
 	the_row_of_a_retry_goes_with_its_work_if_it_still_has_that_token,

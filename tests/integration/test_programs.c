@@ -268,7 +268,7 @@ static void book_and_leave_open(const char *name, const char *options)
 	for (size_t i = 0; i < sizeof acts / sizeof acts[0]; i++)
 		publish(&w, w.queue, &(struct msg){.id = acts[i]});
 	daemon_start_main(&w, &d);
-	WAIT_FOR(markers(&w) + parked(&w, NULL) == 10 && is_over(), 60);
+	WAIT_FOR(inbox_rows(&w) + parked(&w, NULL) == 10 && is_over(), 60);
 	ck_assert_str_eq(sql_text(&w, "SELECT string_agg(act, ', ' ORDER BY act) FROM shop.booked"),
 		"books commits, books commits reads");
 	ck_assert_str_eq(sql_text(&w,
@@ -321,7 +321,7 @@ START_TEST(a_program_is_tried_and_tested_without_a_trace)
 	configure(lines, LONG, "");
 	(void)snprintf(text, sizeof text, file, "refuses");
 	ck_assert_msg(try(text) == 0, "%s", said);
-	ck_assert_int_eq(effects(&w) + markers(&w), 0);
+	ck_assert_int_eq(effects(&w) + inbox_rows(&w), 0);
 	configure("print('not in the database')", "", "");
 	ck_assert_msg(try("{\"properties\": {\"message_id\": \"x\"}}") == 0, "%s", said);
 	ck_assert_msg(
@@ -351,7 +351,7 @@ START_TEST(a_program_that_hangs_is_ended_with_all_that_it_has_started)
 	for (size_t i = 0; i < sizeof acts / sizeof acts[0]; i++)
 		publish(&w, w.queue, &(struct msg){.id = acts[i]});
 	publish_many(&w, w.queue, "good", 2);
-	WAIT_FOR(markers(&w) + parked(&w, NULL) == 5 && is_over(), 60);
+	WAIT_FOR(inbox_rows(&w) + parked(&w, NULL) == 5 && is_over(), 60);
 	for (size_t i = 0; i < sizeof acts / sizeof acts[0]; i++)
 		ck_assert_msg(strstr(parked_as(acts[i]), "ran longer than 5.0 s") != NULL, "%s: %s",
 			acts[i], parked_as(acts[i]));
@@ -673,7 +673,7 @@ START_TEST(a_program_that_leaves_its_transaction_failed_is_done_if_the_work_is_t
 	publish_many(&w, w.queue, "good", 2);
 	daemon_start_main(&w, &d);
 	WAIT_FOR(effects(&w) == 2 && is_over(), 60);
-	ck_assert_int_eq(markers(&w), 3);
+	ck_assert_int_eq(inbox_rows(&w), 3);
 	ck_assert_int_eq(parked(&w, NULL), 1);
 	ck_assert_ptr_nonnull(strstr(parked_as("caught"), "failed|sql_error|"));
 	world_end(&w);

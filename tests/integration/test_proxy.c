@@ -126,7 +126,7 @@ START_TEST(a_lost_ack_is_a_delivery_again_and_one_effect)
 		publish_one(&(struct msg){.id = (const char[]){(char)('0' + i), '\0'}});
 		WAIT_FOR(proxy_drops_left(broker) == 1 - i, 20);
 	}
-	/* The daemon believes that they are settled, the broker that they are in hand. */
+	/* The daemon believes that they are settled, the broker that they are not. */
 	WAIT_FOR(queue_state(w.queue).unacked == 2, 10);
 	ck_assert_int_eq(effects(&w), 2);
 	ck_assert_int_eq(proxy_cut(broker), 1);
@@ -147,7 +147,7 @@ START_TEST(a_message_without_id_whose_ack_and_consumer_are_lost_is_known_by_its_
 	/* Killed is not settled yet: it must have been there again. */
 	WAIT_FOR(log_lines(&d, "event=connected") == 2 && is_settled(w.queue), 30);
 	ck_assert_int_eq(effects(&w), 1);
-	ck_assert_int_eq(markers(&w), 1);
+	ck_assert_int_eq(inbox_rows(&w), 1);
 	ck_assert_int_eq(parked(&w, NULL), 0);
 	end();
 }

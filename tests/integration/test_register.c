@@ -161,7 +161,7 @@ START_TEST(what_an_operator_accepts_is_the_same_consumer_from_then_on)
 	ck_assert_int_eq(register_as(edited, "/v"), world.a.x.id);
 	ck_assert_str_eq(admin("SELECT (accepted_at IS NOT NULL)::text FROM consumer"), "true");
 	ck_assert_int_eq(register_as("  main:\n    queue: q\n    handler: sql\n", "/"), 0);
-	ck_assert_int_eq(world_markers(), 1);
+	ck_assert_int_eq(world_inbox_rows(), 1);
 	inbox_world_end();
 }
 END_TEST

@@ -348,7 +348,7 @@ START_TEST(reloads_under_load_that_change_workers_prefetch_and_batches_lose_and_
 	WAIT_FOR(effects(&w) >= N * EACH && is_settled(w.queue) && parked(&w, NULL) == 0, 60);
 	ck_assert_int_eq(effects(&w), N * EACH);
 	ck_assert_int_eq(effect_keys(&w), N * EACH);
-	ck_assert_int_eq(markers(&w), N * EACH);
+	ck_assert_int_eq(inbox_rows(&w), N * EACH);
 	/* The counters have gone on, also those of workers that are no more. */
 	char counted[120];
 	(void)snprintf(counted, sizeof counted,

@@ -36,7 +36,7 @@ static void age(struct world *w, const char *keys, const char *by)
 		by, keys);
 }
 
-/* So many markers PREFIX1…, 2 h to 1 h old and all different in that, in no order. */
+/* So many inbox rows PREFIX1…, 2 h to 1 h old and all different in that, in no order. */
 static void add_old(struct world *w, const char *prefix, int n)
 {
 	sql(w,
@@ -48,7 +48,7 @@ static void add_old(struct world *w, const char *prefix, int n)
 		n, n, prefix, n);
 }
 
-static int64_t markers_like(struct world *w, const char *keys)
+static int64_t inbox_rows_like(struct world *w, const char *keys)
 {
 	return sql_int(w, "SELECT count(*) FROM inbox WHERE key_text(key) LIKE '%s'", keys);
 }
@@ -116,11 +116,11 @@ START_TEST(the_key_of_a_parked_message_is_kept_whatever_its_state_for_as_long_as
 		"|| s.n");
 	age(&w, "k%", "2 hours");
 	sweep_again(&d);
-	WAIT_FOR(markers(&w) == 5, 20);
+	WAIT_FOR(inbox_rows(&w) == 5, 20);
 	ck_assert_str_eq(known(&w), "k1 k2 k3 k4 k5");
 	sql(&w, "DELETE FROM parked WHERE state IN ('failed', 'discarded')");
 	sweep_again(&d);
-	WAIT_FOR(markers(&w) == 3, 20);
+	WAIT_FOR(inbox_rows(&w) == 3, 20);
 	ck_assert_str_eq(known(&w), "k1 k3 k4");
 	world_end(&w);
 }
@@ -160,7 +160,7 @@ START_TEST(a_discarded_message_leaves_the_list_and_later_the_database_with_its_b
 }
 END_TEST
 
-START_TEST(a_key_in_somebodys_hand_is_left_for_the_next_time_and_nobody_waits)
+START_TEST(a_locked_key_is_left_for_the_next_time_and_nobody_waits)
 {
 	struct world w;
 	struct daemon d;
@@ -176,7 +176,7 @@ START_TEST(a_key_in_somebodys_hand_is_left_for_the_next_time_and_nobody_waits)
 	WAIT_FOR(strcmp(known(&w), "k2 k3") == 0, 20);
 	sql(&w, "COMMIT");
 	sweep_again(&d);
-	WAIT_FOR(markers(&w) == 0, 20);
+	WAIT_FOR(inbox_rows(&w) == 0, 20);
 	world_end(&w);
 }
 END_TEST
@@ -190,7 +190,7 @@ START_TEST(one_at_a_time_works_in_a_schema_and_the_others_leave_it_to_it)
 	sql(&w, "BEGIN");
 	/* The daemon's janitor may still be at its first sweep. */
 	WAIT_FOR(sql_int(&w, "SELECT forgotten FROM forget_old('main', p_most => 5)") == 5, 20);
-	ck_assert_int_eq(markers(&w), 15);
+	ck_assert_int_eq(inbox_rows(&w), 15);
 	/* Its whole sweep passes: the session that it makes comes and goes. */
 	int64_t swept = sql_int(
 		&w, "SELECT sessions FROM pg_stat_database WHERE datname = current_database()");
@@ -204,11 +204,11 @@ START_TEST(one_at_a_time_works_in_a_schema_and_the_others_leave_it_to_it)
 				"SELECT count(*) FROM pg_stat_activity WHERE application_name = "
 				"'inboxd janitor'") == 0,
 		20);
-	ck_assert_int_eq(markers(&w), 15);
+	ck_assert_int_eq(inbox_rows(&w), 15);
 	ck_assert_int_eq(log_lines(&d, "event=keys_forgotten"), 0);
 	sql(&w, "ROLLBACK");
 	sweep_again(&d);
-	WAIT_FOR(markers(&w) == 0, 20);
+	WAIT_FOR(inbox_rows(&w) == 0, 20);
 	ck_assert_int_eq(log_lines(&d, "keys=20"), 1);
 	ck_assert_int_eq(log_lines(&d, "event=retention_failed"), 0);
 	world_end(&w);
@@ -234,11 +234,11 @@ START_TEST(keys_that_are_kept_for_ever_stay_until_an_operator_accepts_a_shorter_
 	ck_assert_int_eq(inboxctl(&w, "inboxd", ARGS("consumers")), 0);
 	ck_assert_ptr_nonnull(strstr(said, "forever"));
 	ck_assert_int_eq(
-		markers(&w), 5); /* as long as nobody says that the shorter time is meant */
+		inbox_rows(&w), 5); /* as long as nobody says that the shorter time is meant */
 	ck_assert_int_eq(inboxctl(&w, "inboxd", ARGS("consumers", "accept", "main")), 0);
 	ck_assert_ptr_nonnull(strstr(said, "retention  forever  1h"));
 	sweep_again(&d);
-	WAIT_FOR(markers(&w) == 0, 20);
+	WAIT_FOR(inbox_rows(&w) == 0, 20);
 	world_end(&w);
 }
 END_TEST
@@ -269,7 +269,7 @@ START_TEST(two_daemons_go_on_with_their_work_while_a_hundred_thousand_old_keys_g
 	add_old(&w, "old", OLD);
 	sweep_again(&d[0]);
 	sweep_again(&d[1]);
-	WAIT_FOR(markers_like(&w, "old%") < OLD, 20);
+	WAIT_FOR(inbox_rows_like(&w, "old%") < OLD, 20);
 	publish_many(&w, w.queue, "new", N);
 	publish_many(&w, w.queue, "old", N);
 	publish_many(&w, w.queue, "new", N);
@@ -299,11 +299,11 @@ START_TEST(two_daemons_go_on_with_their_work_while_a_hundred_thousand_old_keys_g
 	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM effect WHERE key LIKE 'new%%'"), N);
 	ck_assert_int_eq(
 		sql_int(&w, "SELECT count(DISTINCT key) FROM effect WHERE key LIKE 'new%%'"), N);
-	ck_assert_int_eq(markers_like(&w, "new%"), N);
-	/* No key of the old ones had more than one effect, and each effect its marker, a young one.
+	ck_assert_int_eq(inbox_rows_like(&w, "new%"), N);
+	/* No key of the old ones had more than one effect, and each effect its inbox row, a young one.
 	 */
 	ck_assert_int_eq(effects(&w), effect_keys(&w));
-	ck_assert_int_eq(markers(&w), effects(&w));
+	ck_assert_int_eq(inbox_rows(&w), effects(&w));
 	ck_assert_int_eq(parked(&w, NULL), 0);
 	for (int i = 0; i < 2; i++) {
 		ck_assert_int_eq(log_lines(&d[i], "event=retention_failed"), 0);
@@ -321,17 +321,17 @@ START_TEST(a_stop_does_not_wait_for_the_end_of_a_sweep)
 	begin(&w, "midsweep", &d);
 	add_old(&w, "old", OLD);
 	sweep_again(&d);
-	WAIT_FOR(markers(&w) < OLD, 20);
+	WAIT_FOR(inbox_rows(&w) < OLD, 20);
 	int64_t begun = now_ms();
 	ck_assert_int_eq(daemon_stop(&d), 0);
 	ck_assert_int_lt(now_ms() - begun, (int64_t)(3000 * wait_factor()));
-	int64_t left = markers(&w);
+	int64_t left = inbox_rows(&w);
 	ck_assert_int_gt(left, 0);
 	WAIT_FOR(sql_int(&w,
 			 "SELECT count(*) FROM pg_stat_activity WHERE application_name LIKE "
 			 "'inboxd%%'") == 0,
 		10);
-	ck_assert_int_le(left - markers(&w), 500); /* the commit that was under way */
+	ck_assert_int_le(left - inbox_rows(&w), 500); /* the commit that was under way */
 	world_end(&w);
 }
 END_TEST
@@ -344,18 +344,18 @@ START_TEST(a_database_restarted_in_the_midst_of_a_sweep_is_said_once_and_the_swe
 	begin(&w, "sweptaway", &d);
 	add_old(&w, "old", OLD);
 	sweep_again(&d);
-	WAIT_FOR(markers(&w) < OLD, 20);
-	ck_assert_int_gt(markers(&w), 0);
+	WAIT_FOR(inbox_rows(&w) < OLD, 20);
+	ck_assert_int_gt(inbox_rows(&w), 0);
 	postgres_stop(&w, "immediate");
 	WAIT_FOR(log_lines(&d, "event=retention_failed") == 1, 20);
 	sleep_ms(4000); /* some tries */
 	postgres_start(&w);
-	WAIT_FOR(markers(&w) == 0, 90);
+	WAIT_FOR(inbox_rows(&w) == 0, 90);
 	WAIT_FOR(log_lines(&d, "event=retention_resumed") == 1, 20);
 	ck_assert_int_eq(log_lines(&d, "event=retention_failed"), 1);
 	publish_many(&w, w.queue, "m", 20);
 	WAIT_FOR(effects(&w) == 20 && is_settled(w.queue), 30);
-	ck_assert_int_eq(markers(&w), 20);
+	ck_assert_int_eq(inbox_rows(&w), 20);
 	world_end(&w);
 }
 END_TEST
@@ -380,7 +380,7 @@ START_TEST(what_is_old_is_told_by_the_databases_clock_whatever_the_hosts_says)
 		daemon_start_main(&w, &d);
 		ck_assert_int_eq(unsetenv("LD_PRELOAD"), 0);
 		publish_many(&w, w.queue, i == 0 ? "a" : "b", 5);
-		WAIT_FOR(markers(&w) == 5 * (i + 1) && is_settled(w.queue), 20);
+		WAIT_FOR(inbox_rows(&w) == 5 * (i + 1) && is_settled(w.queue), 20);
 		age(&w, "%", "59 minutes");
 		add_old(&w, "old", 10);
 		sweep_again(&d);
@@ -410,7 +410,7 @@ START_TEST(behind_a_pooler_in_transaction_mode_old_keys_go_too)
 	daemon_start_main(&w, &d);
 	add_old(&w, "old", 1200);
 	sweep_again(&d);
-	WAIT_FOR(markers(&w) == 0, 20);
+	WAIT_FOR(inbox_rows(&w) == 0, 20);
 	world_end(&w);
 }
 END_TEST
@@ -419,7 +419,7 @@ UNIT_SUITE_TIMEOUT(180, "integration/retention",
 	old_keys_go_and_young_ones_stay_and_a_copy_of_one_that_is_forgotten_is_new,
 	the_key_of_a_parked_message_is_kept_whatever_its_state_for_as_long_as_it_is_parked,
 	a_discarded_message_leaves_the_list_and_later_the_database_with_its_body,
-	a_key_in_somebodys_hand_is_left_for_the_next_time_and_nobody_waits,
+	a_locked_key_is_left_for_the_next_time_and_nobody_waits,
 	one_at_a_time_works_in_a_schema_and_the_others_leave_it_to_it,
 	keys_that_are_kept_for_ever_stay_until_an_operator_accepts_a_shorter_time,
 	two_daemons_go_on_with_their_work_while_a_hundred_thousand_old_keys_go,

@@ -183,7 +183,7 @@ START_TEST(neither_the_daemon_nor_inboxctl_nor_a_reader_of_the_views_steps_into_
 	publish_confirm(&w);
 	WAIT_FOR(parked(&w, NULL) == 2 && is_settled(w.queue), 20);
 	ck_assert_int_eq(effects(&w), 5);
-	WAIT_FOR(markers(&w) == 5, 20);
+	WAIT_FOR(inbox_rows(&w) == 5, 20);
 
 	ck_assert_int_eq(inboxctl(&w, "inboxd", ARGS("parked")), 0);
 	ck_assert_int_eq(inboxctl(&w, "inboxd", ARGS("parked", "list", "--group")), 0);

@@ -250,7 +250,7 @@ START_TEST(a_server_that_speaks_german_is_understood_by_its_codes)
 	ck_assert_int_gt(each_session(&w, "pg_terminate_backend"), 0);
 	WAIT_FOR(effect_keys(&w) == N + 1 && parked(&w, NULL) == 4 && is_settled(w.queue), 60);
 	ck_assert_int_eq(effects(&w), N + 1);
-	ck_assert_int_eq(markers(&w), N + 1);
+	ck_assert_int_eq(inbox_rows(&w), N + 1);
 	ck_assert_str_eq(
 		sql_text(&w,
 			"SELECT string_agg(concat_ws(' ', key, state, reason, sqlstate, attempts), "
@@ -454,7 +454,7 @@ static void store_in_changing_column(const char *const *types, int n)
 			publish(&w, w.queue, &(struct msg){.id = id, .act = types[step], .body = body});
 		}
 		publish_confirm(&w);
-		WAIT_FOR(markers(&w) + parked(&w, NULL) == (step + 1) * EACH && is_settled(w.queue), 20);
+		WAIT_FOR(inbox_rows(&w) + parked(&w, NULL) == (step + 1) * EACH && is_settled(w.queue), 20);
 		ck_assert_int_eq(parked(&w, NULL), 0);
 		/* As it came, but for the blanks of a jsonb. */
 		ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM papers WHERE %s::jsonb = $x$%s$x$::jsonb",

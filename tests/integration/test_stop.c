@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Ending: work in hand is finished, the rest is given back untouched, and nobody waits longer than
+/* Ending: running work is finished, the rest is given back untouched, and nobody waits longer than
  * told. */
 #include "harness.h"
 
@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-START_TEST(sigterm_finishes_what_is_in_hand_and_gives_the_rest_back)
+START_TEST(sigterm_finishes_what_is_running_and_gives_the_rest_back)
 {
 	struct world w;
 	struct daemon d;
@@ -33,7 +33,7 @@ START_TEST(sigterm_finishes_what_is_in_hand_and_gives_the_rest_back)
 	struct queue_state s = queue_state(w.queue);
 	ck_assert_int_eq(s.ready, 60 - done);
 	ck_assert_int_eq(s.unacked, 0);
-	ck_assert_int_eq(markers(&w), done);
+	ck_assert_int_eq(inbox_rows(&w), done);
 	WAIT_FOR(session_size(&d) == 0, 5);
 	world_end(&w);
 }
@@ -277,7 +277,7 @@ START_TEST(a_second_sigterm_forces_the_end_and_nothing_half_done_is_committed)
 	WAIT_FOR(session_size(&d) == 0, 5);
 	WAIT_FOR(queue_state(w.queue).ready == 1, 10);
 	ck_assert_int_eq(effects(&w), 0);
-	ck_assert_int_eq(markers(&w), 0);
+	ck_assert_int_eq(inbox_rows(&w), 0);
 	world_end(&w);
 }
 END_TEST
@@ -452,7 +452,7 @@ START_TEST(a_stop_costs_a_retry_no_attempt_behind_a_pooler_either)
 }
 END_TEST
 
-UNIT_SUITE_TIMEOUT(90, "integration/stop", sigterm_finishes_what_is_in_hand_and_gives_the_rest_back,
+UNIT_SUITE_TIMEOUT(90, "integration/stop", sigterm_finishes_what_is_running_and_gives_the_rest_back,
 	what_is_given_back_to_a_quorum_queue_runs_in_its_order_after_the_next_start,
 	what_is_given_back_to_a_classic_queue_runs_in_its_order_after_the_next_start,
 	one_worker_keeps_the_order_where_an_old_session_still_holds_a_key,

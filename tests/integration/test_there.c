@@ -32,7 +32,7 @@ static void publish_half_known(const char *prefix)
 
 static void all_are_there(int n)
 {
-	WAIT_FOR(markers(&w) == n && is_settled(w.queue) && parked(&w, NULL) == 0, 60);
+	WAIT_FOR(inbox_rows(&w) == n && is_settled(w.queue) && parked(&w, NULL) == 0, 60);
 	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM orders"), n);
 	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM orders WHERE by = 'before'"), n / 2);
 	ck_assert_int_eq(log_lines(&d, "event=already_done"), n / 2);
@@ -44,7 +44,7 @@ START_TEST(rows_from_before_are_done_when_the_configuration_says_so)
 	publish_half_known("parked");
 	daemon_start_main(&w, &d);
 	WAIT_FOR(parked(&w, "sql_error") == 10 && is_settled(w.queue), 60);
-	ck_assert_int_eq(markers(&w), 10);
+	ck_assert_int_eq(inbox_rows(&w), 10);
 
 	config_handler(&w, "sql", INSERT DONE);
 	ck_assert_int_eq(kill(d.pid, SIGHUP), 0);
@@ -90,9 +90,9 @@ START_TEST(a_worker_that_dies_between_rollback_and_commit_does_no_harm)
 	sql(&w, "COMMIT");
 	WAIT_FOR(log_lines(&d, "event=already_done") == 1 && waiting("inbox") == 1, 30);
 	role_kill(&d, "inboxd: worker main 1");
-	ck_assert_int_eq(markers(&w), 0);
+	ck_assert_int_eq(inbox_rows(&w), 0);
 	PQfinish(other);
-	WAIT_FOR(markers(&w) == 1 && is_settled(w.queue) && parked(&w, NULL) == 0, 60);
+	WAIT_FOR(inbox_rows(&w) == 1 && is_settled(w.queue) && parked(&w, NULL) == 0, 60);
 	ck_assert_str_eq(sql_text(&w, "SELECT string_agg(by, ' ') FROM orders"), "before");
 	world_end(&w);
 }

@@ -309,7 +309,7 @@ START_TEST(a_batch_is_done_and_a_second_time_it_is_a_duplicate)
 	outcome_is(2, OUTCOME_PARKED);
 	ck_assert_str_eq(done(), "a,b,c,d");
 	ck_assert_str_eq(parked_keys("mismatch"), "a");
-	ck_assert_int_eq(world_markers(), 4);
+	ck_assert_int_eq(world_inbox_rows(), 4);
 	end_world();
 }
 END_TEST
@@ -325,7 +325,7 @@ START_TEST(a_failure_among_several_goes_alone_and_the_others_without_it)
 	outcome_is(4, OUTCOME_DONE);
 	ck_assert_str_eq(done(), "a,c,e");
 	ck_assert_str_eq(parked_keys("waiting"), "");
-	ck_assert_int_eq(world_markers(), 3);
+	ck_assert_int_eq(world_inbox_rows(), 3);
 	end_world();
 }
 END_TEST
@@ -359,7 +359,7 @@ START_TEST(where_one_after_the_other_fails_each_goes_alone)
 	for (size_t i = 0; i < 7; i++)
 		outcome_is(i, OUTCOME_ALONE);
 	ck_assert_str_eq(done(), "");
-	ck_assert_int_eq(world_markers(), 0);
+	ck_assert_int_eq(world_inbox_rows(), 0);
 	end_world();
 }
 END_TEST
@@ -442,7 +442,7 @@ START_TEST(past_the_time_of_a_batch_the_rest_is_left_for_later)
 	int n_done = 0;
 	for (size_t i = 0; i < 5; i++)
 		n_done += w.outcome[i] == OUTCOME_DONE;
-	ck_assert_int_eq(world_markers(), n_done);
+	ck_assert_int_eq(world_inbox_rows(), n_done);
 	ck_assert_int_eq(admin_int("SELECT count(*) FROM seen"), n_done);
 	RUN("e", "x");
 	outcome_is(0, OUTCOME_DONE);
@@ -584,7 +584,7 @@ START_TEST(a_retry_runs_when_it_is_due_until_its_attempts_are_used)
 }
 END_TEST
 
-START_TEST(a_retry_that_succeeds_leaves_its_marker_and_no_row)
+START_TEST(a_retry_that_succeeds_leaves_its_inbox_row_and_no_row)
 {
 	begin_acting("retry: {immediate: 2, delays: []}");
 	RUN("a", "later");
@@ -701,7 +701,7 @@ UNIT_SUITE_TIMEOUT(60, "worker/process", a_batch_is_done_and_a_second_time_it_is
 	a_large_body_given_up_leaves_the_worker_fit_for_work,
 	a_message_parked_near_its_delivery_limit_has_that_outcome_wherever_it_stands,
 	a_retry_runs_when_it_is_due_until_its_attempts_are_used,
-	a_retry_that_succeeds_leaves_its_marker_and_no_row,
+	a_retry_that_succeeds_leaves_its_inbox_row_and_no_row,
 	an_outage_gives_the_attempt_of_a_retry_back,
 	a_retry_whose_sessions_end_is_a_crash_after_a_few_ever_later_ones,
 	a_session_lost_while_nothing_runs_is_opened_again,

@@ -57,7 +57,7 @@ static void check_publisher(const struct publisher *p)
 	WAIT_FOR(effect_keys(&w) == MESSAGES, 30);
 	WAIT_FOR(is_settled(w.queue), 30);
 	ck_assert_int_eq(effects(&w), MESSAGES);
-	ck_assert_int_eq(markers(&w), MESSAGES);
+	ck_assert_int_eq(inbox_rows(&w), MESSAGES);
 	ck_assert_int_eq(parked(&w, NULL), 0);
 	ck_assert_int_eq(log_lines(&d, " level=error"), 0);
 	world_end(&w);
@@ -160,7 +160,7 @@ START_TEST(event_exchange)
 	ck_assert_int_eq(move_messages(&w, other, w.queue), MESSAGES);
 	WAIT_FOR(is_settled(w.queue), 30);
 	ck_assert_int_eq(effects(&w), MESSAGES);
-	ck_assert_int_eq(markers(&w), MESSAGES);
+	ck_assert_int_eq(inbox_rows(&w), MESSAGES);
 	ck_assert_int_eq(parked(&w, NULL), 0);
 	world_end(&w);
 }

@@ -10,7 +10,7 @@ static struct maker m;
 static struct buf encoded;
 static struct props decoded;
 
-static struct dead_letter letter_of(struct maker *of)
+static struct dead_letter dead_letter_of(struct maker *of)
 {
 	return (struct dead_letter){
 		.properties = maker_end(of)->message->properties,
@@ -35,7 +35,7 @@ static void encode(const struct dead_letter *l)
 
 static void encode_message(void)
 {
-	const struct dead_letter l = letter_of(&m);
+	const struct dead_letter l = dead_letter_of(&m);
 	encode(&l);
 }
 
@@ -190,7 +190,7 @@ START_TEST(a_dead_letter_of_a_dead_letter_of_one_is_no_larger)
 	size_t size = encoded.size;
 	for (int i = 0; i < 3; i++) {
 		struct buf before = encoded;
-		struct dead_letter l = letter_of(&m);
+		struct dead_letter l = dead_letter_of(&m);
 		l.properties = buf_bytes(&before);
 		encoded = (struct buf){0};
 		encode(&l);
@@ -231,7 +231,7 @@ static char large[200000];
 START_TEST(detail_is_utf8_without_nul_and_of_bounded_size)
 {
 	maker_begin(&m);
-	struct dead_letter l = letter_of(&m);
+	struct dead_letter l = dead_letter_of(&m);
 	memset(large, 'x', sizeof large);
 	memcpy(large, "a\0b\xff\xc3\xa9", 6);
 	l.detail = bytes_of(large, sizeof large);
@@ -256,7 +256,7 @@ START_TEST(detail_gives_way_before_any_header)
 	maker_begin(&m);
 	memset(large, 'x', sizeof large);
 	maker_large("large", 125000);
-	struct dead_letter l = letter_of(&m);
+	struct dead_letter l = dead_letter_of(&m);
 	l.detail = bytes_of(large, sizeof large);
 	encode(&l);
 	ck_assert_uint_eq(header("large").content.size, 125000);
@@ -336,7 +336,7 @@ START_TEST(bytes_that_are_no_headers_cost_themselves_only)
 	expect("good", "1");
 	expect_number("inboxd-headers-dropped", 1);
 	ck_assert_uint_eq(count_headers(), 10);
-	struct dead_letter l = letter_of(&m);
+	struct dead_letter l = dead_letter_of(&m);
 	l.properties = bytes_of("\xff\xff", 2);
 	encode(&l);
 	ck_assert_uint_eq(count_headers(), 8);
@@ -346,7 +346,7 @@ END_TEST
 START_TEST(a_body_that_is_not_sent_is_told_by_its_size)
 {
 	maker_begin(&m);
-	struct dead_letter l = letter_of(&m);
+	struct dead_letter l = dead_letter_of(&m);
 	l.is_without_body = true;
 	l.body_size = UINT64_C(1) << 33;
 	encode(&l);

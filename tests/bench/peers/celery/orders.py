@@ -13,7 +13,7 @@ from kombu import Queue
 from kombu.common import QoS
 
 QUEUE = os.environ["BENCH_QUEUE"]
-MARKER = "INSERT INTO bench_marker (consumer, key) VALUES (1, %s) ON CONFLICT DO NOTHING"
+CLAIM = "INSERT INTO bench_inbox (consumer, key) VALUES (1, %s) ON CONFLICT DO NOTHING"
 ROW = "INSERT INTO bench_row (id, account, amount, sent_us) VALUES (%(id)s, %(account)s, %(amount)s, %(sent_us)s)"
 
 app = Celery("orders", broker=os.environ["BENCH_AMQP_URI"])
@@ -62,6 +62,6 @@ def book(order):
     if Database.connection is None or Database.connection.closed:
         connect()
     with Database.connection, Database.connection.cursor() as cursor:
-        cursor.execute(MARKER, (order["id"],))
+        cursor.execute(CLAIM, (order["id"],))
         if cursor.rowcount == 1:
             cursor.execute(ROW, order)

@@ -32,15 +32,15 @@ const (
 )
 
 const (
-	markerSQL = `INSERT INTO bench_marker (consumer, key) VALUES (1, $1) ON CONFLICT DO NOTHING`
+	claimSQL = `INSERT INTO bench_inbox (consumer, key) VALUES (1, $1) ON CONFLICT DO NOTHING`
 	rowSQL    = `INSERT INTO bench_row (id, account, amount, sent_us) VALUES ($1, $2, $3::text::numeric, $4)`
 	bothSQL   = `WITH fresh AS (
-			INSERT INTO bench_marker (consumer, key) VALUES (1, $1) ON CONFLICT DO NOTHING RETURNING key)
+			INSERT INTO bench_inbox (consumer, key) VALUES (1, $1) ON CONFLICT DO NOTHING RETURNING key)
 		INSERT INTO bench_row (id, account, amount, sent_us)
 		SELECT $2::text, $3::text, $4::text::numeric, $5::bigint FROM fresh`
 	// The amounts as text: pgx would take them apart to send them in binary.
 	manySQL = `WITH fresh AS (
-			INSERT INTO bench_marker (consumer, key)
+			INSERT INTO bench_inbox (consumer, key)
 			SELECT 1, k FROM unnest($1::text[]) k ON CONFLICT DO NOTHING RETURNING key)
 		INSERT INTO bench_row (id, account, amount, sent_us)
 		SELECT r.id, r.account, r.amount::numeric, r.sent_us
@@ -67,7 +67,7 @@ func orderOf(d *amqp.Delivery) (order, error) {
 
 func inTransaction(ctx context.Context, pool *pgxpool.Pool, d *amqp.Delivery) error {
 	return pool.BeginFunc(ctx, func(tx pgx.Tx) error {
-		claimed, err := tx.Exec(ctx, markerSQL, d.MessageId)
+		claimed, err := tx.Exec(ctx, claimSQL, d.MessageId)
 		if err != nil || claimed.RowsAffected() == 0 {
 			return err
 		}

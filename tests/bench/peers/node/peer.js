@@ -14,9 +14,9 @@ const POOL = 10;
 const PREFETCH = 10 * POOL;
 const BATCH = 100;
 
-const marker = {
-	name: 'marker',
-	text: 'INSERT INTO bench_marker (consumer, key) VALUES (1, $1) ON CONFLICT DO NOTHING',
+const claim = {
+	name: 'claim',
+	text: 'INSERT INTO bench_inbox (consumer, key) VALUES (1, $1) ON CONFLICT DO NOTHING',
 };
 const row = {
 	name: 'row',
@@ -25,7 +25,7 @@ const row = {
 const both = {
 	name: 'both',
 	text: `WITH fresh AS (
-			INSERT INTO bench_marker (consumer, key) VALUES (1, $1) ON CONFLICT DO NOTHING RETURNING key)
+			INSERT INTO bench_inbox (consumer, key) VALUES (1, $1) ON CONFLICT DO NOTHING RETURNING key)
 		INSERT INTO bench_row (id, account, amount, sent_us)
 		SELECT $2, $3, $4::numeric, $5::bigint FROM fresh`,
 };
@@ -34,7 +34,7 @@ const both = {
 const many = {
 	name: 'many',
 	text: `WITH fresh AS (
-			INSERT INTO bench_marker (consumer, key)
+			INSERT INTO bench_inbox (consumer, key)
 			SELECT 1, k FROM unnest($1::text[]) k ON CONFLICT DO NOTHING RETURNING key)
 		INSERT INTO bench_row (id, account, amount, sent_us)
 		SELECT r.id, r.account, r.amount, r.sent_us
@@ -50,7 +50,7 @@ async function in_transaction(pool, message) {
 	const client = await pool.connect();
 	try {
 		await client.query('BEGIN');
-		const claimed = await client.query({ ...marker, values: [key] });
+		const claimed = await client.query({ ...claim, values: [key] });
 		if (claimed.rowCount === 1)
 			await client.query({ ...row, values: values_of(JSON.parse(message.content)) });
 		await client.query('COMMIT');

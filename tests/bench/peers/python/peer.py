@@ -14,7 +14,7 @@ import pika
 import psycopg2
 
 PREFETCH = 100
-MARKER = "INSERT INTO bench_marker (consumer, key) VALUES (1, %s) ON CONFLICT DO NOTHING"
+CLAIM = "INSERT INTO bench_inbox (consumer, key) VALUES (1, %s) ON CONFLICT DO NOTHING"
 ROW = "INSERT INTO bench_row (id, account, amount, sent_us) VALUES (%(id)s, %(account)s, %(amount)s, %(sent_us)s)"
 
 
@@ -27,7 +27,7 @@ def main():
 
     def handle(channel, method, properties, body):
         with database, database.cursor() as cursor:
-            cursor.execute(MARKER, (properties.message_id,))
+            cursor.execute(CLAIM, (properties.message_id,))
             if cursor.rowcount == 1:
                 cursor.execute(ROW, json.loads(body))
         channel.basic_ack(method.delivery_tag)

@@ -8,7 +8,7 @@ BEGIN;
 WITH message AS (
 	SELECT * FROM json_to_record(:'body') AS m (id text, account text, amount numeric, sent_us bigint)
 ), fresh AS (
-	INSERT INTO bench_marker (consumer, key) SELECT 1, id FROM message ON CONFLICT DO NOTHING RETURNING key
+	INSERT INTO bench_inbox (consumer, key) SELECT 1, id FROM message ON CONFLICT DO NOTHING RETURNING key
 )
 INSERT INTO bench_row (id, account, amount, sent_us)
 SELECT id, account, amount, sent_us FROM message JOIN fresh ON key = id;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-/* What a marker costs: claims of random UUIDs on one connection in batches of 100, nothing else in them, by
+/* What an inbox row costs: claims of random UUIDs on one connection in batches of 100, nothing else in them, by
  * the inbox itself beside two plain tables, on tables that hold some rows already.
  *
- *   markers CONNINFO SECONDS ROWS...
+ *   inbox_rows CONNINFO SECONDS ROWS...
  *
  * For each number of rows and each table a line: claims a second, the CPU time of the server's process and
  * the WAL for each, and what one row takes.  The plain tables are claimed by one INSERT with ON CONFLICT DO NOTHING and no lock, no look at parked messages, no
@@ -21,7 +21,7 @@
 
 enum { BATCH = 100, UUID_SIZE = 16, KEY_SIZE = 1 + UUID_SIZE, TEXT_SIZE = 36 };
 
-#define SCHEMA "bench_markers"
+#define SCHEMA "bench_inbox_rows"
 
 struct bench {
 	struct config *config;
@@ -32,7 +32,7 @@ struct bench {
 
 static _Noreturn void give_up(const struct err *err)
 {
-	(void)fprintf(stderr, "markers: %s\n", err->text);
+	(void)fprintf(stderr, "inbox_rows: %s\n", err->text);
 	exit(1);
 }
 
@@ -236,7 +236,7 @@ int main(int argc, char **argv)
 {
 	static struct bench b;
 	if (argc < 4) {
-		(void)fprintf(stderr, "usage: markers CONNINFO SECONDS ROWS...\n");
+		(void)fprintf(stderr, "usage: inbox_rows CONNINFO SECONDS ROWS...\n");
 		return 64;
 	}
 	begin(&b, argv[1]);
