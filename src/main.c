@@ -170,7 +170,8 @@ static bool parse(int argc, char **argv, struct options *o)
 
 int main(int argc, char **argv)
 {
-	struct options o = {
+	/* Its copies of arguments live as long as the process. */
+	static struct options o = {
 		.config = INBOXD_SYSCONFDIR "/inboxd/inboxd.yaml", .unit = "", .handler = ""};
 	(void)prctl(PR_SET_NAME, "inboxd"); /* "exe" where we were started by /proc/self/exe */
 	if (!parse(argc, argv, &o)) {

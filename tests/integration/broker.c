@@ -281,7 +281,8 @@ void broker_reconnect(struct world *w)
 	disconnect(w);
 	broker_open(w);
 	w->published = confirms.count = confirms.all_below = 0;
-	memset(confirms.taken, 0, confirms.size * sizeof *confirms.taken);
+	if (confirms.taken != NULL)
+		memset(confirms.taken, 0, confirms.size * sizeof *confirms.taken);
 }
 
 amqp_message_t message_get(struct world *w, const char *queue)

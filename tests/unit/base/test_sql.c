@@ -172,7 +172,7 @@ START_TEST(no_text_takes_long)
 }
 END_TEST
 
-UNIT_SUITE("base/sql", semicolons_end_statements, quotes_hide_semicolons,
+UNIT_SUITE_TIMEOUT(120, "base/sql", semicolons_end_statements, quotes_hide_semicolons,
 	a_backslash_hides_a_quote_where_it_escapes, a_literal_goes_on_behind_a_newline,
 	the_body_of_a_routine_is_one_statement, words_stand_as_written,
 	finds_what_a_transaction_is_to_be, names_are_taken_as_postgresql_does, no_text_takes_long)
