@@ -124,7 +124,7 @@ CREATE INDEX parked_held ON @schema@.parked (consumer) WHERE state <> 'discarded
 CREATE INDEX parked_discarded ON @schema@.parked (consumer, changed_at) WHERE state = 'discarded';
 CREATE INDEX parked_due ON @schema@.parked (consumer, next_at) WHERE state = 'waiting';
 -- Messages that were parked before their first attempt: looked for after every attempt, among thousands that are due.
-CREATE INDEX parked_kept ON @schema@.parked (consumer, next_at)
+CREATE INDEX parked_never_run ON @schema@.parked (consumer, next_at)
   WHERE state = 'waiting' AND reason = 'redelivered' AND attempts = 0;
 
 -- Bodies that are too large for the memory of a process.
