@@ -108,6 +108,17 @@ static enum rc try_consume(struct mq_conn *c, const char *queue, struct err *err
 	return mq_call(c, AMQP_BASIC_CONSUME_METHOD, AMQP_BASIC_CONSUME_OK_METHOD, &m, err);
 }
 
+/* Only "not found" counts: some versions refuse this question to a user who may bind. */
+static enum rc find_exchange(struct mq_conn *c, const char *exchange, struct err *err)
+{
+	amqp_exchange_declare_t m = {.exchange = amqp_cstring_bytes(exchange), .passive = 1};
+	if (!c->is_channel_open && mq_channel_reopen(c, err) != RC_OK)
+		return err->rc;
+	enum rc rc =
+		mq_call(c, AMQP_EXCHANGE_DECLARE_METHOD, AMQP_EXCHANGE_DECLARE_OK_METHOD, &m, err);
+	return c->refusal_code == AMQP_ACCESS_REFUSED ? RC_OK : answer(c, rc, "binding", err);
+}
+
 enum rc mq_check_queue(struct mq_conn *c, const char *queue, const struct config_topology *topology,
 	struct err *err)
 {
@@ -119,6 +130,8 @@ enum rc mq_check_queue(struct mq_conn *c, const char *queue, const struct config
 		/* To declare a queue that exists has no effect. */
 		if (rc == RC_OK)
 			rc = declare_queue(c, queue, topology, !is_there, err);
+		for (size_t i = 0; rc == RC_OK && i < topology->n_bindings; i++)
+			rc = find_exchange(c, topology->bindings[i].exchange, err);
 		if (rc != RC_OK && !c->is_lost)
 			err->rc = rc = RC_FATAL;
 		return rc;

@@ -805,6 +805,11 @@ START_TEST(a_check_with_servers_finds_what_would_keep_a_consumer_from_its_queue)
 		"  main: {queue: %s, handler: effect, topology: {type: quorum}, options: {table: %s.effect}}\n",
 		w.queue, w.name);
 	EXPECT(EX_CONFIG, "inboxd changes no existing queue", check(&w));
+	config_write(&w, "inboxd", "",
+		"  main: {queue: %s, handler: effect, options: {table: %s.effect},\n"
+		"    topology: {bindings: [{exchange: amq.topic}, {exchange: mistyped}]}}\n",
+		absent, w.name);
+	EXPECT(EX_CONFIG, "no exchange 'mistyped'", check(&w));
 	/* Nobody has touched a message. */
 	amqp_message_t m = message_get(&w, w.queue);
 	is_text(m.properties.message_id, "m0");
