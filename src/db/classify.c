@@ -66,3 +66,37 @@ bool db_error_is_serialization(const char *state)
 {
 	return starts_with_any(state, "40001 40P01 40003");
 }
+
+const char *db_error_name(const char *state)
+{
+	/* The first that fits counts, so codes stand before their class. */
+	static const struct {
+		const char *prefixes, *name;
+	} names[] = {
+		{"08", "connection failed"},
+		{"22", "invalid value"},
+		{"23502", "value is null"},
+		{"23503", "foreign key violated"},
+		{"23505", "duplicate key"},
+		{"23", "constraint violated"},
+		{"25006", "database is read-only"},
+		{"40", "conflict with another transaction"},
+		{"42501", "permission denied"},
+		{"42703", "column does not exist"},
+		{"42883", "function or operator does not exist"},
+		{"42P01", "table does not exist"},
+		{"42", "invalid statement"},
+		{"53100", "disk is full"},
+		{"53200", "out of memory"},
+		{"53 54", "limit reached"},
+		{"55P03", "lock not available"},
+		{"57014", "statement cancelled or timed out"},
+		{"57P", "session ended by the server"},
+		{"58 XX", "server failed"},
+		{"P0", "error raised by a function"},
+	};
+	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
+		if (starts_with_any(state, names[i].prefixes))
+			return names[i].name;
+	return "statement failed";
+}

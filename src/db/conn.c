@@ -570,7 +570,8 @@ enum rc db_failure(struct db_conn *c, const PGresult *res, struct err *err)
 		AUTO(buf) struct buf names = {0};
 		const struct err full = *err;
 		add_names(res, &names);
-		(void)err_set(err, rc, "SQLSTATE %s%s", state, buf_str(&names));
+		(void)err_set(
+			err, rc, "%s, SQLSTATE %s%s", db_error_name(state), state, buf_str(&names));
 		memcpy(err->said, full.text, sizeof err->said);
 	}
 	(void)snprintf(err->sqlstate, sizeof err->sqlstate, "%s", state);

@@ -61,16 +61,12 @@ static void note_error(struct worker *w, const struct park *park)
 {
 	bool is_crash = strcmp(park->reason, park_reason_name(PARK_CRASHED)) == 0 ||
 		strcmp(park->reason, park_reason_name(PARK_TIMED_OUT)) == 0;
-	bool has_sqlstate = park->sqlstate != NULL && park->sqlstate[0] != '\0';
-	if (!is_near_limit(park))
-		stats_set_error(w->slot, "a message was parked as %s: %s%s%s", park->state,
-			park->reason,
-			has_sqlstate       ? ", SQLSTATE "
-				: is_crash ? ", "
-					   : "",
-			has_sqlstate       ? park->sqlstate
-				: is_crash ? park->detail
-					   : "");
+	if (park->sqlstate != NULL && park->sqlstate[0] != '\0')
+		stats_set_error(w->slot, "a message was parked as %s: %s, SQLSTATE %s", park->state,
+			db_error_name(park->sqlstate), park->sqlstate);
+	else if (!is_near_limit(park))
+		stats_set_error(w->slot, "a message was parked as %s: %s", park->state,
+			is_crash ? park->detail : park->reason);
 }
 
 /* The outcome of the delivery; counts and logs it. */

@@ -326,8 +326,8 @@ START_TEST(a_quoted_value_stays_out_of_the_log_though_the_error_was_undone)
 	begin_open("tests/handlers", "misbehave", "{}");
 	fails("rejected-undone", HOST_REJECT, "22P02");
 	ck_assert_str_eq(t.items[0].err.sqlstate, "22P02");
-	ck_assert_str_eq(t.items[0].err.text, "SQLSTATE 22P02");
-	ck_assert_str_eq(t.err.text, "SQLSTATE 22P02");
+	ck_assert_str_eq(t.items[0].err.text, "invalid value, SQLSTATE 22P02");
+	ck_assert_str_eq(t.err.text, "invalid value, SQLSTATE 22P02");
 	end();
 }
 END_TEST

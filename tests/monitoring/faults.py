@@ -163,7 +163,7 @@ def database_full(d):
         psql(f"ALTER TABLE {d.name} SET TABLESPACE small")
         d.start_well()
         d.publish(20, size=30000)
-        d.shows("reason: .*53100", "inboxd_consumer_up{.*} 0", "event=worker_down.*53100", "InboxdConsumerDown")
+        d.shows("reason: disk is full", "inboxd_consumer_up{.*} 0", "event=worker_down.*53100", "InboxdConsumerDown")
         fix(psql, f"ALTER TABLE {d.name} SET TABLESPACE pg_default")
         psql("DROP TABLESPACE small")
     finally:
@@ -174,7 +174,7 @@ def table_missing(d):
     d.start_well(breaker={"failures": 5, "pause": "1s"})
     psql(f"ALTER TABLE {d.name} RENAME TO away")
     d.publish(20)
-    d.shows("42P01", "inboxd_consumer_up{.*} 0", "42P01", "Inboxd(BreakerOpen|ConsumerDown)")
+    d.shows("table does not exist", "inboxd_consumer_up{.*} 0", "42P01", "Inboxd(BreakerOpen|ConsumerDown)")
     fix(psql, f"ALTER TABLE away RENAME TO {d.name}")
     fix(d.inboxctl, "parked", "retry", "--consumer", d.name, "--yes")
 
