@@ -352,6 +352,8 @@ static const struct pollfd *wait_for_input(struct worker *w, bool *ret_is_watche
 {
 	size_t n;
 	const int *watched = host_watched(w->host, &n);
+	if (w->stream.is_open)
+		n = 0; /* idle must not run in the transaction that parks a large body */
 	buf_clear(&w->polled);
 	struct pollfd *fds =
 		(struct pollfd *)(void *)buf_reserve(&w->polled, (WATCHED + n) * sizeof *fds);

@@ -3,6 +3,7 @@
  * by themselves, and however they end, each message has one effect or none. */
 #include "harness.h"
 #include "pooler.h"
+#include "proxy.h"
 
 #include "base/fd.h"
 #include "mq/certs.h"
@@ -714,6 +715,41 @@ START_TEST(a_program_that_does_not_start_is_waited_for_at_no_cost_of_a_message)
 }
 END_TEST
 
+START_TEST(a_program_waits_while_a_large_body_is_parked)
+{
+	static const char asks[] =
+		"import os, sys, time, psycopg2\n"
+		"db = psycopg2.connect('')\n"
+		"while not os.path.exists(sys.argv[0] + '.go'): time.sleep(0.05)\n"
+		"db.cursor().execute('SELECT 1')\n"
+		"print('was served', file=sys.stderr, flush=True)\n"
+		"sys.stdin.read()\n";
+	enum { LARGE = 4 << 20 };
+	AUTO(free) char *body = xcalloc(1, LARGE);
+	world_begin(&w, "large");
+	struct proxy *broker = proxy_new(
+		PROXY_AMQP, (uint16_t)strtoul(environment("INBOXD_TEST_AMQP_PORT"), NULL, 10));
+	w.broker_port = proxy_port(broker);
+	configure(asks, LONG, "    max_message_bytes: 1KiB\n");
+	daemon_start_main(&w, &d);
+	proxy_freeze(broker, PROXY_TO_CLIENT, LARGE / 2);
+	publish(&w, w.queue, &(struct msg){.id = "large", .body = body, .size = LARGE});
+	WAIT_FOR(sql_int(&w,
+			 "SELECT count(*) FROM pg_locks WHERE mode = 'RowExclusiveLock' AND "
+			 "relation = 'parked_chunk'::regclass") == 1,
+		30);
+	(void)write_file("program.py.go", "");
+	stays_calm(&d, 1);
+	ck_assert_int_eq(log_lines(&d, "was served"), 0);
+	proxy_thaw(broker);
+	WAIT_FOR(parked(&w, NULL) == 1 && log_lines(&d, "was served") == 1 && is_over(), 30);
+	ck_assert_int_eq(log_lines(&d, "event=large_body_not_parked"), 0);
+	ck_assert_int_eq(daemon_stop(&d), 0);
+	proxy_free(broker);
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(several_workers_run_programs_side_by_side_over_tls)
 {
 	struct cert cert;
@@ -802,5 +838,6 @@ UNIT_SUITE_TIMEOUT(60, "integration/programs", what_a_program_commits_is_there_o
 	the_last_words_of_a_long_running_program_are_logged_once,
 	what_a_program_does_to_the_session_or_the_worker_costs_no_other_message,
 	a_program_that_does_not_start_is_waited_for_at_no_cost_of_a_message,
+	a_program_waits_while_a_large_body_is_parked,
 	several_workers_run_programs_side_by_side_over_tls,
 	programs_work_behind_a_pooler_in_session_mode)
