@@ -494,8 +494,8 @@ static bool accept_as_done(struct batch *b, const struct err *err)
 		db_error_class_of(b->w->consumer, err->sqlstate, RC_RETRY) != RC_OK)
 		return false;
 	struct job *job = b->newest;
-	worker_log(b->w->is_trial ? L_DEBUG : L_INFO, "already_done", job->item.key,
-		&job->item.message, job->attempts, "sql_error", err->text);
+	worker_log(L_DEBUG, "already_done", job->item.key, &job->item.message, job->attempts,
+		"sql_error", err->text);
 	job->is_there = true;
 	prepare_again(b);
 	return true;

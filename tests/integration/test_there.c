@@ -35,7 +35,7 @@ static void all_are_there(int n)
 	WAIT_FOR(inbox_rows(&w) == n && is_settled(w.queue) && parked(&w, NULL) == 0, 60);
 	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM orders"), n);
 	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM orders WHERE by = 'before'"), n / 2);
-	ck_assert_int_eq(log_lines(&d, "event=already_done"), n / 2);
+	ck_assert_int_eq(log_lines(&d, "event=already_done"), 0);
 }
 
 START_TEST(rows_from_before_are_done_when_the_configuration_says_so)
@@ -88,7 +88,8 @@ START_TEST(a_worker_that_dies_between_rollback_and_commit_does_no_harm)
 	ck_assert_int_eq(PQsendQuery(other, lock), 1);
 	WAIT_FOR(waiting("inbox") == 1, 30);
 	sql(&w, "COMMIT");
-	WAIT_FOR(log_lines(&d, "event=already_done") == 1 && waiting("inbox") == 1, 30);
+	PQclear(PQgetResult(other)); /* the lock is granted: the worker has rolled back */
+	WAIT_FOR(waiting("inbox") == 1, 30);
 	role_kill(&d, "inboxd: worker main 1");
 	ck_assert_int_eq(inbox_rows(&w), 0);
 	PQfinish(other);
