@@ -31,7 +31,7 @@ struct batch {
 	size_t n_claims;
 	struct host_item *hosts; /* of new messages, in the order of delivery */
 	size_t n_hosts;
-	struct job *newest;     /* the last new message; with n_hosts 1, the one that runs */
+	struct job *first;      /* the first new message; with n_hosts 1, the one that runs */
 	size_t failed;          /* index in hosts of the message to blame; n_hosts: none is known */
 	uint64_t begun_us;      /* when its transaction began */
 	uint64_t until_us;      /* no handler is started after this, except the first */
@@ -94,7 +94,7 @@ static void collect_hosts(struct batch *b)
 			job->claim->is_handled = true;
 			continue;
 		}
-		b->newest = job;
+		b->first = b->n_hosts == 0 ? job : b->first;
 		job->host = &b->hosts[b->n_hosts++];
 		job->host->message = &job->message;
 		job->host->key = job->item.key;
@@ -199,7 +199,7 @@ static void begin_next(struct batch *b)
 	bool are_all_handled = true;
 	for (size_t i = 0; i < b->n_claims; i++)
 		are_all_handled = are_all_handled && b->claims[i].is_handled;
-	b->is_last = b->next == NULL || w->is_changed || clock_us() >= b->next_until_us;
+	b->is_last |= b->next == NULL || w->is_changed || clock_us() >= b->next_until_us;
 	if (!b->is_last && are_all_handled && b->next->n_claims != 0)
 		inbox_begin_next(&w->inbox, b->next->claims, b->next->n_claims);
 }
@@ -356,7 +356,7 @@ static void park_committed(struct batch *b)
 
 static void conclude_failure(struct batch *b, const struct err *err)
 {
-	struct job *job = b->newest;
+	struct job *job = b->first;
 	if (b->n_hosts == 0) { /* the claim was in conflict with other transactions each time */
 		b->jobs[0].outcome = OUTCOME_BUSY;
 		return;
@@ -410,7 +410,7 @@ static void conclude_lost(struct batch *b, enum rc rc, const struct err *err)
 		split(b, OUTCOME_ALONE);
 	if (b->n_hosts != 1 || was_dismissed)
 		return;
-	struct job *job = b->newest;
+	struct job *job = b->first;
 	bool is_over = job->item.losses >= outcome_losses_believed(named);
 	job->outcome = OUTCOME_LOST;
 	/* 57P..: a shutdown, the crash of another session, or an operator has ended this one. */
@@ -477,12 +477,14 @@ static bool clean_session(struct batch *b)
 	return w->db != NULL;
 }
 
-/* Prepares another try, without a session for none. */
+/* Prepares another try, without a session for none.  If the handler has ended the batch, as it does
+ * when its program has ended, it is not called again for this frame. */
 static void prepare_again(struct batch *b)
 {
 	bool is_clean = clean_session(b);
-	for (size_t i = 0; i < b->n && !is_clean; i++)
-		b->jobs[i].is_left_out = true;
+	b->is_last = host_has_ended_batch(b->w->host);
+	for (size_t i = 0; i < b->n; i++)
+		b->jobs[i].is_left_out |= !is_clean || (b->is_last && !b->jobs[i].is_there);
 	prepare_claims(b);
 }
 
@@ -490,10 +492,13 @@ static void prepare_again(struct batch *b)
  * COMMIT.  Its handler does not run again, and its inbox row is committed. */
 static bool accept_as_done(struct batch *b, const struct err *err)
 {
-	if (b->n_hosts != 1 || b->hosts[0].outcome != HOST_DONE ||
+	bool was_alone = b->n_hosts == 1 ||
+		(b->n_hosts > 1 && b->failed == 0 && host_has_ended_batch(b->w->host) &&
+			!host_has_batch(b->w->host));
+	if (!was_alone || b->hosts[0].outcome != HOST_DONE ||
 		db_error_class_of(b->w->consumer, err->sqlstate, RC_RETRY) != RC_OK)
 		return false;
-	struct job *job = b->newest;
+	struct job *job = b->first;
 	worker_log(L_DEBUG, "already_done", job->item.key, &job->item.message, job->attempts,
 		"sql_error", err->text);
 	job->is_there = true;

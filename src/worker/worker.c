@@ -372,6 +372,12 @@ static const struct pollfd *wait_for_input(struct worker *w, bool *ret_is_watche
 	return fds;
 }
 
+static void connect_if_due(struct worker *w)
+{
+	if (must_connect(w) && clock_ms() >= w->next_try_ms)
+		(void)worker_connect(w);
+}
+
 static void run_idle(struct worker *w)
 {
 	struct err err;
@@ -381,6 +387,7 @@ static void run_idle(struct worker *w)
 	watch(w, false);
 	if (rc != RC_OK)
 		worker_lost(w, &err);
+	connect_if_due(w);
 }
 
 static int loop(struct worker *w)
@@ -389,6 +396,9 @@ static int loop(struct worker *w)
 	for (;;) {
 		bool is_watched;
 		const struct pollfd *fds = wait_for_input(w, &is_watched);
+		/* Before the next command, so that no message goes to a program that has ended. */
+		if (is_watched)
+			run_idle(w);
 		if (fds[CHANNEL].revents != 0 && !take_commands(w))
 			return EX_OK;
 		/* FROM_DOWN was sent, because COMMIT waited.  A new session sends FROM_READY. */
@@ -397,10 +407,7 @@ static int loop(struct worker *w)
 		/* Between two commands, the server sends only that the session ends. */
 		if (w->db != NULL && !db_conn_is_alive(w->db, fds[SESSION].revents != 0))
 			worker_lost(w, &closed);
-		if (w->db != NULL && is_watched && fds[CHANNEL].revents == 0)
-			run_idle(w);
-		if (must_connect(w) && clock_ms() >= w->next_try_ms)
-			(void)worker_connect(w);
+		connect_if_due(w);
 		if (channel_flush(&w->channel) != RC_OK)
 			return EX_OK;
 	}

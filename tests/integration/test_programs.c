@@ -750,6 +750,36 @@ START_TEST(a_program_waits_while_a_large_body_is_parked)
 }
 END_TEST
 
+START_TEST(work_that_is_there_costs_one_start_of_a_long_running_program)
+{
+	static const char inserts[] =
+		"import json, sys, psycopg2\n"
+		"with open(sys.argv[0] + '.starts', 'a') as f: f.write('x')\n"
+		"db = psycopg2.connect('')\n"
+		"for line in sys.stdin:\n"
+		"  id = json.loads(line)['message']['properties']['message_id']\n"
+		"  db.cursor().execute('INSERT INTO effect (key) VALUES (%s)', (id,))\n"
+		"  db.commit()\n"
+		"  print('ok', flush=True)\n";
+	char starts[100];
+	begin("known", inserts, LONG, "    retry: {sqlstates: {23505: done}}\n");
+	sql(&w,
+		"ALTER TABLE effect ADD UNIQUE (key); "
+		"INSERT INTO effect (key) SELECT 'known' || generate_series(0, 9)");
+	publish_many(&w, w.queue, "before", 20);
+	publish_many(&w, w.queue, "known", 10);
+	publish_many(&w, w.queue, "behind", 20);
+	AUTO(free) char *path = xstrdup(write_file("program.py.starts", ""));
+	daemon_start_main(&w, &d);
+	all_once(&w, 50);
+	/* The first one may fail twice: behind others in a batch, and then alone. */
+	file_read(path, starts, sizeof starts);
+	ck_assert_uint_le(strlen(starts), 1 + 10 + 1);
+	ck_assert_int_eq(log_lines(&d, "57P01"), 0); /* no message met a program that had ended */
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(several_workers_run_programs_side_by_side_over_tls)
 {
 	struct cert cert;
@@ -839,5 +869,6 @@ UNIT_SUITE_TIMEOUT(60, "integration/programs", what_a_program_commits_is_there_o
 	what_a_program_does_to_the_session_or_the_worker_costs_no_other_message,
 	a_program_that_does_not_start_is_waited_for_at_no_cost_of_a_message,
 	a_program_waits_while_a_large_body_is_parked,
+	work_that_is_there_costs_one_start_of_a_long_running_program,
 	several_workers_run_programs_side_by_side_over_tls,
 	programs_work_behind_a_pooler_in_session_mode)

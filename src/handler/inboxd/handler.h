@@ -286,7 +286,8 @@ struct inboxd_host {
 	 * the session's. */
 	void (*changed_limits)(struct inboxd_call *call);
 
-	/* In handle: no message after this one shares the transaction. */
+	/* In handle: no message after this one shares the transaction.  If this one fails, the
+	 * others of its batch run later, so that idle can run first. */
 	void (*end_batch)(struct inboxd_call *call);
 
 	/* For handlers that speak the protocol themselves: the session has ended, by an error of

@@ -311,6 +311,7 @@ static int32_t give_up(struct exec *x)
 	     has_read = !has_ended || !program_has_read_nothing(&x->program);
 	int status = exec_reap(x, reason);
 	int32_t ended = exec_end(x, false);
+	x->host->end_batch(x->call);
 	(void)epoll_ctl(x->session.all_fd, EPOLL_CTL_ADD, x->program.output_end,
 		&(struct epoll_event){.events = EPOLLOUT});
 	if (ended != INBOXD_DONE)
