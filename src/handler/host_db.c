@@ -245,8 +245,9 @@ int32_t lend_lost(struct inboxd_call *call, const char *sqlstate, const char *te
 int32_t lend_failed(struct inboxd_call *call, const char *sqlstate, const char *reason)
 {
 	struct err err;
-	(void)err_set(
-		&err, db_error_class(sqlstate) == RC_REJECT ? RC_REJECT : RC_RETRY, "%s", reason);
+	(void)err_set(&err, db_error_class(sqlstate) == RC_REJECT ? RC_REJECT : RC_RETRY,
+		"SQLSTATE %.5s", sqlstate);
+	utf8_clean(bytes_str(reason != NULL ? reason : ""), err.said, sizeof err.said);
 	(void)snprintf(err.sqlstate, sizeof err.sqlstate, "%s", sqlstate);
 	return fail(call, &err);
 }

@@ -297,7 +297,7 @@ struct inboxd_host {
 
 	/* In handle: a statement on the raw connection has failed, and so does the message. Returns
 	 * INBOXD_RETRY or INBOXD_REJECT by the SQLSTATE, as exec does; the entry should return
-	 * that. */
+	 * that.  The reason may quote the message: it is stored with it, and not logged. */
 	int32_t (*failed)(struct inboxd_call *call, const char *sqlstate, const char *reason);
 
 	/* ---- results ----------------------------------------------------------------- */
