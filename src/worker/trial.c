@@ -21,6 +21,8 @@ struct trial *trial_begin(const struct config_consumer *consumer, struct handler
 {
 	struct trial *t = xcalloc(1, sizeof *t);
 	struct worker *w = &t->worker;
+	/* The service has no such variable, and it hides that a program does not flush. */
+	(void)unsetenv("PYTHONUNBUFFERED");
 	int no_consumer = open("/dev/null", O_RDWR | O_CLOEXEC);
 	if (worker_begin(w, consumer, handler, no_consumer, slot, errors, err) == RC_OK) {
 		w->is_trial = true;

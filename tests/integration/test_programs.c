@@ -783,6 +783,17 @@ START_TEST(work_that_is_there_costs_one_start_of_a_long_running_program)
 }
 END_TEST
 
+START_TEST(a_trial_shows_that_a_program_does_not_flush)
+{
+	begin("flush", "import sys\nfor line in sys.stdin: print('ok')\n", LONG,
+		"    handler_timeout: 1s\n");
+	ck_assert_int_eq(setenv("PYTHONUNBUFFERED", "1", 1), 0);
+	ck_assert_msg(try("{\"properties\": {\"message_id\": \"x\"}}") == 1, "%s", said);
+	ck_assert_msg(strstr(said, "does it flush standard output?") != NULL, "%s", said);
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(several_workers_run_programs_side_by_side_over_tls)
 {
 	struct cert cert;
@@ -873,5 +884,6 @@ UNIT_SUITE_TIMEOUT(60, "integration/programs", what_a_program_commits_is_there_o
 	a_program_that_does_not_start_is_waited_for_at_no_cost_of_a_message,
 	a_program_waits_while_a_large_body_is_parked,
 	work_that_is_there_costs_one_start_of_a_long_running_program,
+	a_trial_shows_that_a_program_does_not_flush,
 	several_workers_run_programs_side_by_side_over_tls,
 	programs_work_behind_a_pooler_in_session_mode)
