@@ -794,6 +794,26 @@ START_TEST(a_trial_shows_that_a_program_does_not_flush)
 }
 END_TEST
 
+static void check_refuses(const char *why)
+{
+	AUTO(free) char *script =
+		xasprintf("status=0; said=$(%s --check -c %s/inboxd.yaml 2>&1) || status=$?; "
+			  "test $status = 78; echo \"$said\" | grep -F \"$1\"",
+			built("inboxd"), w.dir);
+	run_shell(&w, script, why);
+}
+
+START_TEST(a_check_finds_programs_that_cannot_be_started)
+{
+	world_begin(&w, "check");
+	config_handler(&w, "exec", "    options: {command: [/etc/passwd]}\n");
+	check_refuses("is not executable: chmod +x");
+	config_handler(&w, "exec", "    options: {command: [python3, -u, /root/hidden/x.py]}\n");
+	check_refuses("the drop-in home.conf");
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(several_workers_run_programs_side_by_side_over_tls)
 {
 	struct cert cert;
@@ -884,6 +904,6 @@ UNIT_SUITE_TIMEOUT(60, "integration/programs", what_a_program_commits_is_there_o
 	a_program_that_does_not_start_is_waited_for_at_no_cost_of_a_message,
 	a_program_waits_while_a_large_body_is_parked,
 	work_that_is_there_costs_one_start_of_a_long_running_program,
-	a_trial_shows_that_a_program_does_not_flush,
+	a_trial_shows_that_a_program_does_not_flush, a_check_finds_programs_that_cannot_be_started,
 	several_workers_run_programs_side_by_side_over_tls,
 	programs_work_behind_a_pooler_in_session_mode)

@@ -122,6 +122,13 @@ static bool has_interpreter(const char *path, char ret_error[COMMAND_ERROR_MAX])
 	return false;
 }
 
+bool command_check_script(const char *path, char ret_error[COMMAND_ERROR_MAX])
+{
+	/* With a blank it may be a command line for a shell. */
+	return !is_below_home(path) || strchr(path, ' ') != NULL || access(path, F_OK) == 0 ||
+		is_file(path, ret_error);
+}
+
 bool command_check(const char *name, char ret_error[COMMAND_ERROR_MAX])
 {
 	AUTO(free) char *path = NULL;

@@ -84,7 +84,7 @@ static int32_t check_directory(const struct inboxd_host *host, struct inboxd_cal
 
 int32_t options_check(const struct inboxd_host *host, struct inboxd_call *call)
 {
-	char error[COMMAND_ERROR_MAX];
+	char error[COMMAND_ERROR_MAX], path[32];
 	struct inboxd_value name = host->option(call, "command/0");
 	int32_t environment = check_environment(host, call);
 	int32_t directory = check_directory(host, call);
@@ -92,6 +92,13 @@ int32_t options_check(const struct inboxd_host *host, struct inboxd_call *call)
 		return INBOXD_REJECT;
 	if (!command_check(name.data, error))
 		return host->bad_option(call, "command/0", error);
+	uint32_t i = 0;
+	do {
+		(void)snprintf(path, sizeof path, "command/%u", ++i);
+		name = host->option(call, path);
+	} while (name.data != NULL && name.data[0] == '-');
+	if (name.data != NULL && !command_check_script(name.data, error))
+		return host->bad_option(call, path, error);
 	return environment != INBOXD_DONE ? environment : directory;
 }
 
