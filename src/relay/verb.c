@@ -5,14 +5,14 @@
 
 static const struct refusal repeatable_read = {"0A000",
 	"isolation level REPEATABLE READ is not available: inboxd began this transaction as READ "
-	"COMMITTED"};
+	"COMMITTED; lock rows by SELECT FOR UPDATE instead"};
 static const struct refusal serializable = {"0A000",
 	"isolation level SERIALIZABLE is not available: inboxd began this transaction as READ "
-	"COMMITTED"};
+	"COMMITTED; lock rows by SELECT FOR UPDATE instead"};
 static const struct refusal prepare_transaction = {
 	"0A000", "PREPARE TRANSACTION is not available: inboxd commits this transaction"};
-static const struct refusal listen_refusal = {
-	"0A000", "LISTEN is not available in a program that inboxd runs"};
+static const struct refusal listen_refusal = {"0A000",
+	"LISTEN is not available in a program that inboxd runs; listen in a separate service"};
 static const struct refusal reserved = {
 	"42939", "prepared statements whose names begin with inboxd_ are inboxd's own"};
 

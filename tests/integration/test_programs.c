@@ -814,6 +814,37 @@ START_TEST(a_check_finds_programs_that_cannot_be_started)
 }
 END_TEST
 
+START_TEST(errors_of_programs_say_what_to_do)
+{
+	static const char errs[] =
+		"import os, psycopg2\n"
+		"act = os.environ['INBOXD_MESSAGE_ID']\n"
+		"if act == 'missing': os.execlp('sh', 'sh', '-c', 'no-such-command')\n"
+		"if act == 'elsewhere': psycopg2.connect(os.environ['ELSEWHERE'])\n"
+		"if act == 'listens': psycopg2.connect('').cursor().execute('LISTEN x')\n"
+		"if act == 'isolates':\n"
+		"  db = psycopg2.connect('')\n"
+		"  db.set_session('SERIALIZABLE')\n"
+		"  db.cursor().execute('SELECT 1')\n";
+	static const char *const cases[][2] = {{"missing", "write absolute paths"},
+		{"listens", "listen in a separate service"}, {"isolates", "SELECT FOR UPDATE"}};
+	begin("errs", errs, "", "    retry: {immediate: 0, delays: []}\n");
+	ck_assert_int_eq(setenv("ELSEWHERE", environment("INBOXD_TEST_CONNINFO"), 1), 0);
+	daemon_start_main(&w, &d);
+	publish(&w, w.queue, &(struct msg){.id = "elsewhere"});
+	publish(&w, w.queue, &(struct msg){.id = "nowhere"});
+	WAIT_FOR(inbox_rows(&w) == 2, 30);
+	ck_assert_int_eq(log_lines(&d, "succeeded without connecting to PostgreSQL by PGHOST"), 1);
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		publish(&w, w.queue, &(struct msg){.id = cases[i][0]});
+		WAIT_FOR(parked_as(cases[i][0])[0] != '\0', 30);
+		ck_assert_ptr_nonnull(strstr(parked_as(cases[i][0]), cases[i][1]));
+		WAIT_FOR(log_lines(&d, cases[i][1]) == 1, 30);
+	}
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(several_workers_run_programs_side_by_side_over_tls)
 {
 	struct cert cert;
@@ -905,5 +936,5 @@ UNIT_SUITE_TIMEOUT(60, "integration/programs", what_a_program_commits_is_there_o
 	a_program_waits_while_a_large_body_is_parked,
 	work_that_is_there_costs_one_start_of_a_long_running_program,
 	a_trial_shows_that_a_program_does_not_flush, a_check_finds_programs_that_cannot_be_started,
-	several_workers_run_programs_side_by_side_over_tls,
+	errors_of_programs_say_what_to_do, several_workers_run_programs_side_by_side_over_tls,
 	programs_work_behind_a_pooler_in_session_mode)

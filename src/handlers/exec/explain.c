@@ -60,6 +60,7 @@ static const char *find_help(int status, const char *last)
 void explain_status(int status, const char *last, bool is_service, char ret[EXPLAIN_MAX])
 {
 	const char *help = is_service ? find_help(status, last) : NULL;
+	int code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 	char how[80];
 	/* The program has connected to another server, because inboxd asks for no password. */
 	if (strcasestr(last, "password authentication failed") != NULL ||
@@ -71,14 +72,11 @@ void explain_status(int status, const char *last, bool is_service, char ret[EXPL
 			sigabbrev_np(WTERMSIG(status)) != NULL ? sigabbrev_np(WTERMSIG(status))
 							       : "?");
 	else
-		(void)snprintf(
-			how, sizeof how, "the program exited with code %d", WEXITSTATUS(status));
-	if (help == NULL && last[0] == '\0' && WIFEXITED(status) &&
-		WEXITSTATUS(status) == EXIT_NOT_FOUND)
-		help = "a shell did not find a command: write absolute paths, or set PATH in "
+		(void)snprintf(how, sizeof how, "the program exited with code %d", code);
+	if (help == NULL && code == EXIT_NOT_FOUND)
+		help = "a command was not found: write absolute paths, or set PATH in "
 		       "`environment`";
-	if (help == NULL && last[0] == '\0' && WIFEXITED(status) &&
-		WEXITSTATUS(status) == EXIT_NOT_EXECUTABLE)
+	if (help == NULL && code == EXIT_NOT_EXECUTABLE)
 		help = "a shell was not allowed to execute a command";
 	if (help == NULL && last[0] == '\0' && WIFEXITED(status))
 		help = "it wrote nothing to standard error";

@@ -64,7 +64,8 @@ int32_t once_handle(struct exec *x)
 	if (ended != INBOXD_DONE)
 		return ended;
 	if (result != INBOXD_DONE)
-		return is_in_time ? exec_say_failed(x, status, reason) : exec_say_late(x, "");
+		return is_in_time ? exec_say_failed(x, status, reason)
+				  : exec_say_late(x, "; raise the limit if it needs more time");
 	exec_warn_unless_connected(x);
 	return store_result(x);
 }
