@@ -444,8 +444,9 @@ enum rc host_check(struct host *h, struct buf *errors)
 		return RC_FATAL;
 	if (host_holds_transaction(h) && !h->consumer->database->prepared_statements) {
 		config_option_error(h->consumer, "",
-			"this handler needs sessions of its own, which a pooler does not give: use "
-			"a database without `prepared_statements: false`",
+			"this handler needs sessions of its own, which a pooler in transaction "
+			"mode does not give: connect directly or in session mode, without "
+			"`prepared_statements: false`",
 			errors);
 		return RC_FATAL;
 	}

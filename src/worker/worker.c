@@ -277,6 +277,10 @@ bool worker_connect(struct worker *w)
 		worker_send_summary(w, FROM_READY, (uint8_t)worker_batching(w), &summary);
 		return true;
 	}
+	if (strcmp(err.sqlstate, "42P05") == 0) /* a new session has our prepared statements */
+		(void)err_ctx(&err,
+			"a pooler in transaction mode shares this session: use session mode, or "
+			"see `prepared_statements` in inboxd.yaml(5)");
 	send_down(w, &err);
 	w->next_try_ms = clock_ms() + backoff_next_ms(&w->backoff, random_u32());
 	return false;

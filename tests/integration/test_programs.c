@@ -845,6 +845,33 @@ START_TEST(errors_of_programs_say_what_to_do)
 }
 END_TEST
 
+static void configure_pooled(const struct pooler *pooler, const char *prepared_statements)
+{
+	AUTO(free) char *servers =
+		xasprintf("databases: {default: {conninfo: host=127.0.0.1 port=%d "
+			  "dbname=inboxd_test user=inboxd, schema: %s, prepared_statements: %s}}\n",
+			pooler->port, w.name, prepared_statements);
+	config_write(&w, "inboxd", servers,
+		"  main: {queue: %s, workers: 3, handler: exec, options: {command: [cat]}}\n",
+		w.queue);
+}
+
+START_TEST(a_pooler_in_transaction_mode_is_named_as_the_obstacle)
+{
+	world_begin(&w, "shared");
+	sql(&w, "ALTER ROLE inboxd SET default_transaction_read_only = on");
+	struct pooler pooler = pooler_start(&w, "transaction");
+	configure_pooled(&pooler, "false");
+	check_refuses("connect directly or in session mode");
+	configure_pooled(&pooler, "true");
+	daemon_start(&w, "inboxd", &d);
+	WAIT_FOR(log_lines(&d, "a pooler in transaction mode shares this session") != 0, 20);
+	ck_assert_int_eq(daemon_stop(&d), 0);
+	pooler_stop(&pooler);
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(several_workers_run_programs_side_by_side_over_tls)
 {
 	struct cert cert;
@@ -936,5 +963,6 @@ UNIT_SUITE_TIMEOUT(60, "integration/programs", what_a_program_commits_is_there_o
 	a_program_waits_while_a_large_body_is_parked,
 	work_that_is_there_costs_one_start_of_a_long_running_program,
 	a_trial_shows_that_a_program_does_not_flush, a_check_finds_programs_that_cannot_be_started,
-	errors_of_programs_say_what_to_do, several_workers_run_programs_side_by_side_over_tls,
+	errors_of_programs_say_what_to_do, a_pooler_in_transaction_mode_is_named_as_the_obstacle,
+	several_workers_run_programs_side_by_side_over_tls,
 	programs_work_behind_a_pooler_in_session_mode)
