@@ -33,7 +33,6 @@ struct batch {
 	size_t n_hosts;
 	struct job *first;      /* the first new message; with n_hosts 1, the one that runs */
 	size_t failed;          /* index in hosts of the message to blame; n_hosts: none is known */
-	uint64_t begun_us;      /* when its transaction began */
 	uint64_t until_us;      /* no handler is started after this, except the first */
 	bool is_lost_inside;    /* the session was lost by a handler's statement, before COMMIT */
 	bool is_one_by_one;     /* handle is called for each message, not handle_batch */
@@ -215,21 +214,13 @@ static void roll_back(struct batch *b)
 		(void)!inbox_rollback(&w->inbox, &ignored);
 }
 
-static void count_transaction(const struct batch *b)
-{
-	struct stats_slot *slot = b->w->slot;
-	stats_add(slot, STATS_batches, 1);
-	stats_observe(slot, STATS_batch_messages, b->n_claims);
-	stats_observe(slot, STATS_transaction_seconds, clock_us() - b->begun_us);
-}
-
 /* RC_OK: committed. */
 static enum rc transact(struct batch *b, struct err *err)
 {
 	struct worker *w = b->w;
 	bool gate_failed = false;
 	clear_hosts(b); /* of an earlier try */
-	b->begun_us = clock_us();
+	uint64_t begun_us = clock_us();
 	w->is_server_silent = false;
 	if (inbox_begin(&w->inbox, b->claims, b->n_claims, err) != RC_OK)
 		/* These were our own statements, so no message is to blame. */
@@ -247,8 +238,11 @@ static enum rc transact(struct batch *b, struct err *err)
 		roll_back(b);
 	}
 	stats_set(w->slot, STATS_handler_until_ms, 0);
-	if (rc == RC_OK)
-		count_transaction(b);
+	if (rc == RC_OK) {
+		stats_add(w->slot, STATS_batches, 1);
+		stats_observe(w->slot, STATS_batch_messages, b->n_claims);
+		stats_observe(w->slot, STATS_transaction_seconds, clock_us() - begun_us);
+	}
 	if (rc == RC_UNKNOWN && b->is_lost_inside)
 		rc = err->rc = RC_UNAVAILABLE;
 	b->is_ended = gate_failed ||
@@ -605,13 +599,6 @@ void batch_prepare(struct worker *w, struct job *job)
 	job->is_left_out = true;
 }
 
-static void batch_init(struct batch *b, struct worker *w, struct job *jobs, size_t n,
-	struct claim *claims, struct host_item *hosts)
-{
-	*b = (struct batch){.w = w, .jobs = jobs, .n = n, .claims = claims, .hosts = hosts};
-	prepare_claims(b);
-}
-
 /* Whether its acknowledgement must wait for the flush: until then a crash of the server may undo
  * the commit. */
 static bool waits_for_flush(const struct job *job)
@@ -667,10 +654,14 @@ static void run_jobs(struct worker *w, struct job *jobs, size_t n)
 	uint64_t session = w->inbox.session,
 		 until_us = clock_us() + (uint64_t)w->consumer->batch_time_ms * 1000;
 	for (size_t i = 0, at = 0; i < n_batches; i++, at += most) {
-		batch_init(&batches[i], w, jobs + at, n - at < most ? n - at : most, claims + at,
-			hosts);
-		batches[i].next = i + 1 < n_batches ? &batches[i + 1] : NULL;
-		batches[i].next_until_us = until_us;
+		batches[i] = (struct batch){.w = w,
+			.jobs = jobs + at,
+			.n = n - at < most ? n - at : most,
+			.claims = claims + at,
+			.hosts = hosts,
+			.next = i + 1 < n_batches ? &batches[i + 1] : NULL,
+			.next_until_us = until_us};
+		prepare_claims(&batches[i]);
 	}
 	w->inbox.is_flushed_later = n_batches > 1;
 	for (struct batch *b = batches; b != NULL; b = goes_on(b) ? b->next : NULL)
@@ -704,11 +695,7 @@ void batch_run(struct worker *w, struct bytes payload)
 
 enum outcome batch_run_one(struct worker *w, struct job *job)
 {
-	struct batch b;
-	struct claim claim;
-	AUTO(free) struct host_item *host = xmalloc(sizeof *host);
-	batch_init(&b, w, job, 1, &claim, host);
-	run(&b);
+	run_jobs(w, job, 1);
 	buf_done(&job->fingerprint);
 	return job->outcome;
 }
