@@ -12,10 +12,7 @@ enum { MOST_VALUE = 32 << 10 }; /* the kernel allows 128 KiB for name and value 
 
 static void take(struct environment *e, char *take_entry)
 {
-	if (e->n + 1 >= e->cap) {
-		e->cap = e->cap * 2 + 64;
-		e->entries = xrealloc(e->entries, e->cap * sizeof *e->entries);
-	}
+	e->entries = xrealloc(e->entries, (e->n + 2) * sizeof *e->entries);
 	e->entries[e->n++] = take_entry;
 	e->entries[e->n] = NULL;
 }

@@ -12,7 +12,7 @@
 
 struct environment {
 	char **entries; /* NAME=VALUE, NULL behind the last */
-	size_t n, cap;
+	size_t n;
 	size_t n_lasting; /* entries that do not come from the message */
 };
 

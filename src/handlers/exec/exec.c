@@ -81,10 +81,7 @@ bool exec_move(struct exec *x, uint64_t until_ms)
 	int timeout = until_ms <= now_ms      ? 0
 		: until_ms - now_ms > INT_MAX ? INT_MAX
 					      : (int)(until_ms - now_ms);
-	if (x->fds_cap < OWN_FDS + 2 + x->session.n) {
-		x->fds_cap = OWN_FDS + 2 + 2 * x->session.n;
-		x->fds = xrealloc(x->fds, x->fds_cap * sizeof *x->fds);
-	}
+	x->fds = xrealloc(x->fds, (OWN_FDS + 2 + x->session.n) * sizeof *x->fds);
 	x->fds[0] = (struct pollfd){.fd = x->has_ended ? -1 : p->end_fd, .events = POLLIN};
 	x->fds[INPUT_FD] =
 		(struct pollfd){.fd = program_has_input(p) ? p->input_fd : -1, .events = POLLOUT};

@@ -30,7 +30,6 @@ struct exec {
 	bool is_answer_too_long;
 
 	struct pollfd *fds;
-	size_t fds_cap;
 	bool has_connected; /* a program has used PostgreSQL, or the warning was logged */
 
 	/* Of a long-running program.  change: the transaction in which it last changed settings, 0

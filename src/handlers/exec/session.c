@@ -262,10 +262,7 @@ static void accept_all(struct session *s)
 {
 	int fd;
 	while ((fd = accept4(s->listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK)) >= 0) {
-		if (s->n == s->cap) {
-			s->cap = s->cap * 2 + 8;
-			s->connections = xrealloc(s->connections, s->cap * sizeof *s->connections);
-		}
+		s->connections = xrealloc(s->connections, (s->n + 1) * sizeof *s->connections);
 		s->connections[s->n++] =
 			(struct connection){.fd = fd, .client = relay_connect(s->relay)};
 		session_watch(s, fd);

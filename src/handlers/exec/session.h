@@ -33,7 +33,7 @@ struct session {
 	bool is_full; /* no descriptors are left: the next connection waits */
 	int all_fd;   /* epoll: readable when one of all descriptors is; -1: not needed */
 	struct connection *connections;
-	size_t n, cap;
+	size_t n;
 	uint8_t buffer[SESSION_READ_SIZE];
 };
 
