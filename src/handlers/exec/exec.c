@@ -339,17 +339,6 @@ static struct exec *enter(const struct inboxd_host *host, struct inboxd_call *ca
 	return x;
 }
 
-static int32_t open_session(struct exec *x)
-{
-	char error[600];
-	PGconn *conn = x->host->conn(x->call);
-	int all_fd = x->is_long_running ? epoll_create1(EPOLL_CLOEXEC) : -1;
-	if (conn == NULL || !session_open(&x->session, conn, all_fd, error, sizeof error))
-		return x->host->retry(x->call, conn != NULL ? error : NULL, 0);
-	environment_init(&x->environment, x->host, x->call, conn, x->session.directory);
-	return INBOXD_DONE;
-}
-
 static int32_t open_all(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	struct exec *x = xcalloc(1, sizeof *x);
@@ -358,8 +347,15 @@ static int32_t open_all(const struct inboxd_host *host, struct inboxd_call *call
 	x->is_long_running = host->option_number(call, "long_running") == 1;
 	x->has_result = host->option_number(call, "result") == 1;
 	program_init(&x->program, !x->is_long_running);
-	int32_t result = open_session(enter(host, call));
-	return result == INBOXD_DONE && x->is_long_running ? long_running_open(x) : result;
+	(void)enter(host, call);
+	PGconn *conn = host->conn(call);
+	if (conn == NULL)
+		return INBOXD_RETRY;
+	AUTO(free) char *error = session_open(&x->session, conn, x->is_long_running);
+	if (error != NULL)
+		return host->retry(call, error, 0);
+	environment_init(&x->environment, host, call, conn, x->session.directory);
+	return x->is_long_running ? long_running_open(x) : INBOXD_DONE;
 }
 
 static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)

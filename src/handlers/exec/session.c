@@ -135,29 +135,22 @@ void session_watch(struct session *s, int fd)
 		(void)epoll_ctl(s->all_fd, EPOLL_CTL_ADD, fd, &event);
 }
 
-bool session_open(struct session *s, PGconn *conn, int take_all_fd, char *ret_error, size_t size)
+char *session_open(struct session *s, PGconn *conn, bool has_all_fd)
 {
-	*s = (struct session){.lock_fd = -1, .listener = -1, .all_fd = take_all_fd};
-	if (PQgssEncInUse(conn)) {
-		(void)snprintf(ret_error, size,
-			"programs cannot use a session encrypted by GSSAPI: add gssencmode=disable "
-			"to conninfo");
-		return false;
-	}
-	if (!prepare(s, conn)) {
-		(void)snprintf(ret_error, size, "%s", PQerrorMessage(conn));
-		return false;
-	}
-	if (!open_directory(s)) {
-		(void)snprintf(ret_error, size, "no private socket below %s: %s", base_directory(),
-			strerror(errno));
-		return false;
-	}
+	s->all_fd = has_all_fd ? epoll_create1(EPOLL_CLOEXEC) : -1;
+	if (PQgssEncInUse(conn))
+		return xstrdup("programs cannot use a session encrypted by GSSAPI: add "
+			       "gssencmode=disable to conninfo");
+	if (!prepare(s, conn))
+		return xstrdup(PQerrorMessage(conn));
+	if (!open_directory(s))
+		return xasprintf(
+			"no private socket below %s: %s", base_directory(), strerror(errno));
 	s->relay = relay_new(PQuser(conn), PQdb(conn));
 	session_tell_parameters(s, conn);
 	session_watch(s, s->listener);
 	session_watch(s, PQsocket(conn));
-	return true;
+	return NULL;
 }
 
 /* A connection that cannot be accepted must not wake the worker again and again. */
@@ -192,7 +185,6 @@ void session_close(struct session *s)
 		(void)close(s->all_fd);
 	relay_free(s->relay);
 	free(s->connections);
-	*s = (struct session){.lock_fd = -1, .listener = -1, .all_fd = -1};
 }
 
 void session_take(struct session *s, PGconn *conn, uint64_t transaction)

@@ -38,8 +38,8 @@ struct session {
 };
 
 /* Prepares the relay's statements on conn, which has no transaction open, and opens the private
- * socket.  all_fd belongs to the session from now on.  False, and why. */
-bool session_open(struct session *s, PGconn *conn, int take_all_fd, char *ret_error, size_t size);
+ * socket.  s is zero, with descriptors of -1.  Returns NULL, or why it failed (owned). */
+char *session_open(struct session *s, PGconn *conn, bool has_all_fd);
 /* Adds a descriptor to all_fd, until it is closed. */
 void session_watch(struct session *s, int fd);
 void session_close(struct session *s); /* also after session_open has failed */
