@@ -45,17 +45,21 @@ void long_running_close(struct exec *x)
 
 /* Waits for its first connection, because nearly all programs connect at once.  So a program that
  * cannot run is noticed before it gets a message. */
-static int32_t start(struct exec *x)
+int32_t long_running_open(struct exec *x)
 {
 	char reason[EXPLAIN_MAX];
 	uint64_t until_ms = clock_ms() + START_MS;
+	x->host->keep_session(x->call);
+	x->careful = FIRST_CAREFUL;
 	if (!exec_start(x, reason))
 		return x->host->retry(x->call, reason, 0);
+	session_watch(&x->session, x->program.errors_fd);
+	session_watch(&x->session, x->program.output_fd);
 	session_watch(&x->session, x->program.end_fd);
 	while (!x->has_ended && x->session.n == 0 && clock_ms() < until_ms)
 		(void)exec_move(x, until_ms);
 	if (!x->has_ended)
-		return INBOXD_DONE;
+		return x->host->watch(x->call, x->session.all_fd, 1);
 	(void)exec_reap(x, reason);
 	return x->host->retry(x->call, reason, 0);
 }
@@ -348,16 +352,6 @@ int32_t long_running_handle(struct exec *x)
 }
 
 /* ---- between messages ------------------------------------------------------------------------ */
-
-int32_t long_running_open(struct exec *x)
-{
-	x->host->keep_session(x->call);
-	x->careful = FIRST_CAREFUL;
-	session_watch(&x->session, x->program.errors_fd);
-	session_watch(&x->session, x->program.output_fd);
-	int32_t result = start(x);
-	return result == INBOXD_DONE ? x->host->watch(x->call, x->session.all_fd, 1) : result;
-}
 
 /* Programs may connect and change their settings while there is no message. */
 int32_t long_running_idle(struct exec *x)
