@@ -212,7 +212,7 @@ static void set_computed(struct reading *r, struct config_consumer *c)
 {
 	const struct config_argument *limit = find_delivery_limit(&c->topology);
 	bool is_usable = limit != NULL && limit->integer > 0 && limit->integer < DELIVERY_LIMIT_MAX;
-	uint64_t held = UINT64_C(4) * c->workers * (c->batch_max > 4 ? c->batch_max : 4);
+	uint64_t held = UINT64_C(4) * c->workers * (c->batch_max > 16 ? c->batch_max : 16);
 	AUTO(free) char *prefetch = xasprintf("%" PRIu64, held < UINT16_MAX ? held : UINT16_MAX);
 	AUTO(free) char *deliveries = xasprintf(
 		"%" PRId64, is_usable ? limit->integer : 20); /* quorum queues since RabbitMQ 4.0 */

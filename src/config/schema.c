@@ -123,7 +123,7 @@ static const struct option consumer[] = {
 	{"workers", "processes, each with a connection; more than one loses order", OPTION_COUNT,
 		CONSUMER(workers), "1", 1, 64},
 	{"prefetch", "messages held at a time", OPTION_COUNT, CONSUMER(prefetch), NULL, 1, 65535,
-		.computed = "4 × workers × batch.max, at least 16 × workers", .refused = "0",
+		.computed = "4 × workers × batch.max, at least 64 × workers", .refused = "0",
 		.why = "0 would ask the broker for the whole queue at once"},
 	{"prefetch_bytes", "bytes of messages held at a time; reading pauses above", OPTION_SIZE,
 		CONSUMER(prefetch_bytes), "256MiB", KIB, 64 * GIB},

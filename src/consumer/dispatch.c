@@ -6,7 +6,7 @@ enum {
 	WAIT_MS = 3,          /* the longest wait of a free worker for more messages */
 	WAIT_BELOW_US = 500,  /* it waits only if a message takes less than this on average */
 	AVOID_TIMES = 20,     /* conflicts are avoided for 20 times as long as the last one took */
-	SERIES_MAX = 16,      /* messages in a series */
+	SERIES_MAX = 32,      /* messages in a series */
 	SERIES_TIME_PART = 4, /* a series should take a quarter of batch.time */
 };
 

@@ -195,7 +195,7 @@ END_TEST
 START_TEST(computes_prefetch_from_workers_and_batch_and_caps_it)
 {
 	struct config *c = config_of(CONSUMER("    workers: 3\n    batch: {max: 7}\n"));
-	ck_assert_uint_eq(c->consumers[0]->prefetch, 84);
+	ck_assert_uint_eq(c->consumers[0]->prefetch, 192);
 	config_free(c);
 	c = config_of(CONSUMER("    workers: 64\n    batch: {max: 1000}\n"));
 	ck_assert_uint_eq(c->consumers[0]->prefetch, 65535);
@@ -303,7 +303,7 @@ START_TEST(puts_defaults_beneath_every_consumer)
 	ck_assert_str_eq(one->handler, "sql");
 	ck_assert_uint_eq(one->workers, 2);
 	ck_assert_uint_eq(one->batch_max, 10);
-	ck_assert_uint_eq(one->prefetch, 80);
+	ck_assert_uint_eq(one->prefetch, 128);
 	ck_assert_uint_eq(one->key.n, 2);
 	ck_assert_int_eq(one->key.on_missing, ON_MISSING_KEY_PROCESS);
 	ck_assert_uint_eq(one->n_retry_delays, 1);
