@@ -4,7 +4,6 @@
 #include "base/clock.h"
 #include "base/fd.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -37,30 +36,14 @@ void proc_adopt(void)
 	(void)prctl(PR_SET_CHILD_SUBREAPER, 1);
 }
 
-/* Adds the pids of our children, with blanks between them.  Kernels without CONFIG_PROC_CHILDREN
- * have no list of them.  There we ask for each process whether we could wait for it. */
-static void list_children(struct buf *list)
-{
-	struct err err;
-	siginfo_t si;
-	char path[64];
-	(void)snprintf(path, sizeof path, "/proc/self/task/%d/children", (int)getpid());
-	DIR *all = fd_read_file(path, MOST_LIST, list, &err) != RC_OK ? opendir("/proc") : NULL;
-	if (all == NULL)
-		return;
-	for (const struct dirent *e; (e = readdir(all)) != NULL;) {
-		id_t pid = (id_t)strtoul(e->d_name, NULL, 10);
-		if (pid != 0 && waitid(P_PID, pid, &si, WEXITED | WNOHANG | WNOWAIT) == 0)
-			buf_addf(list, "%u ", pid);
-	}
-	(void)closedir(all);
-}
-
 void proc_kill_children(bool (*is_known)(void *arg, pid_t pid), void *arg)
 {
 	AUTO(buf) struct buf list = {0};
-	char *end;
-	list_children(&list);
+	struct err err;
+	char path[64], *end;
+	(void)snprintf(path, sizeof path, "/proc/self/task/%d/children", (int)getpid());
+	if (fd_read_file(path, MOST_LIST, &list, &err) != RC_OK)
+		return; /* a kernel without the list */
 	const char *at = buf_str(&list);
 	for (long pid; (pid = strtol(at, &end, 10)) > 0 && end != at; at = end) {
 		if (is_known != NULL && is_known(arg, (pid_t)pid))

@@ -24,8 +24,11 @@ KILL_EVERY_S = 1
 
 
 def children(pid):
-    listed = subprocess.run(["pgrep", "-P", str(pid)], stdout=subprocess.PIPE, check=False).stdout
-    return [int(child) for child in listed.split()]
+    try:
+        with open(f"/proc/{pid}/task/{pid}/children", encoding="ascii") as f:
+            return [int(child) for child in f.read().split()]
+    except (FileNotFoundError, ProcessLookupError):
+        return []
 
 
 def kill(pid):
