@@ -484,7 +484,8 @@ def programs(bench):
         ByHand(ONCE_HAND, 60, ["sh", "-c", loop]),
         Inboxd(ONCE, 60, workers=1, handler="exec", options=once),
     ]
-    for _ in range(1 if bench.is_quick else 3):
+    # A round takes two seconds, and one differs from the next by a fifth.
+    for _ in range(1 if bench.is_quick else 9):
         for c in found:
             bench.note("programs", c.name, run(bench.stage, c, "classic", c.count, percent=0))
 
