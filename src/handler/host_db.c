@@ -246,7 +246,7 @@ int32_t lend_failed(struct inboxd_call *call, const char *sqlstate, const char *
 {
 	struct err err;
 	(void)err_set(&err, db_error_class(sqlstate) == RC_REJECT ? RC_REJECT : RC_RETRY,
-		"SQLSTATE %.5s", sqlstate);
+		"%s, SQLSTATE %.5s", db_error_name(sqlstate), sqlstate);
 	utf8_clean(bytes_str(reason != NULL ? reason : ""), err.said, sizeof err.said);
 	(void)snprintf(err.sqlstate, sizeof err.sqlstate, "%s", sqlstate);
 	return fail(call, &err);

@@ -658,7 +658,7 @@ START_TEST(an_sql_error_that_ends_a_program_is_judged_by_its_sqlstate)
 	ck_assert_ptr_nonnull(strstr(parked_as("swallows"), "it last said: division by zero"));
 	ck_assert_ptr_nonnull(strstr(parked_as("commits"), "it last said: division by zero"));
 	/* The text of the server may quote the message. */
-	ck_assert_int_eq(log_lines(&d, "detail=\"SQLSTATE 42P01\""), 1);
+	ck_assert_int_eq(log_lines(&d, "detail=\"table does not exist, SQLSTATE 42P01\""), 1);
 	ck_assert_int_eq(log_lines(&d, "it last said") + log_lines(&d, "exited with code"), 0);
 	world_end(&w);
 }
