@@ -46,6 +46,8 @@ tests:
       - {series: 'inboxd_consumer_up{consumer="orders", instance="a"}', values: '0x70'}
       - {series: 'inboxd_consumer_paused{consumer="orders", instance="a"}', values: '1x70'}
       - {series: 'inboxd_queue_messages{consumer="orders", instance="a"}', values: '900x70'}
+      - {series: 'inboxd_in_flight{consumer="orders", instance="a"}', values: '400x70'}
+      - {series: 'inboxd_messages_total{consumer="orders", instance="a", outcome="processed"}', values: '7x70'}
       - {series: 'inboxd_deliveries_total{consumer="orders", instance="a"}', values: '0x70'}
     promql_expr_test:
       - {expr: *firing, eval_time: 59m, exp_samples: []}

@@ -50,7 +50,9 @@ groups:
           summary: "Consumer {{ $labels.consumer }} has parked messages as failed"
           next: "inboxctl parked list --consumer {{ $labels.consumer }} --group shows their errors"
       - alert: InboxdStalled
-        expr: inboxd_in_flight > 0 and on (instance, consumer) sum by (instance, consumer) (rate(inboxd_messages_total[10m])) == 0
+        expr: >
+          (inboxd_in_flight > 0 unless inboxd_consumer_paused == 1)
+          and on (instance, consumer) sum by (instance, consumer) (rate(inboxd_messages_total[10m])) == 0
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -114,6 +114,7 @@ enum consumer_state {
 	CONSUMER_NO_WORKER,    /* no worker can work */
 	CONSUMER_PARKED_FULL,  /* parked.max is reached */
 	CONSUMER_BREAKER_OPEN, /* one message at a time is tried */
+	CONSUMER_PAUSING,      /* by an operator, but some work still runs */
 	CONSUMER_PAUSED_BY_OPERATOR,
 	CONSUMER_DRAINING,
 	CONSUMER_NOT_RUNNING,
@@ -193,7 +194,8 @@ const char *stats_state_name(enum consumer_state state);
 /* Whether a consumer does what it was asked to do. */
 static inline bool stats_state_is_well(enum consumer_state state)
 {
-	return state == CONSUMER_CONSUMING || state == CONSUMER_PAUSED_BY_OPERATOR;
+	return state == CONSUMER_CONSUMING || state == CONSUMER_PAUSING ||
+		state == CONSUMER_PAUSED_BY_OPERATOR;
 }
 
 static inline void stats_add(struct stats_slot *slot, enum stats_counter c, uint64_t n)

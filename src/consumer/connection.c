@@ -353,6 +353,14 @@ static void send_heartbeat(struct connection *c, uint64_t now_ms)
 static void ask_depth(struct connection *c, uint64_t now_ms)
 {
 	struct err err;
+	/* While we do not consume, nothing else would tell us. */
+	bool is_gone = mq_depth(c->mq) == MQ_NO_QUEUE && c->state == CONNECTION_IDLE;
+	if (is_gone && !c->is_queue_gone)
+		log_event(L_ERROR, "queue_gone", LS("queue", c->config->queue),
+			LS("error", "it was deleted, it has expired, or its node is down"));
+	if (is_gone)
+		stats_set_error(c->slot, "the broker has no queue %s (404)", c->config->queue);
+	c->is_queue_gone = is_gone;
 	c->depth_at_ms = now_ms + DEPTH_EVERY_MS;
 	if (mq_ask_depth(c->mq, c->config->queue, &err) != RC_OK)
 		connection_fail(c, err.text);
@@ -360,7 +368,7 @@ static void ask_depth(struct connection *c, uint64_t now_ms)
 
 uint64_t connection_queue_depth(const struct connection *c)
 {
-	int64_t depth = c->mq != NULL ? mq_depth(c->mq) : -1;
+	int64_t depth = c->mq != NULL ? mq_depth(c->mq) : MQ_NO_DEPTH;
 	return depth >= 0 ? (uint64_t)depth : STATS_UNKNOWN;
 }
 

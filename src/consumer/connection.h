@@ -46,6 +46,7 @@ struct connection {
 	uint64_t heartbeat_at_ms;    /* when to send our next one, while nothing is read */
 	uint64_t read_at_ms;         /* when all input had been read */
 	uint64_t depth_at_ms;        /* when to ask for the depth of the queue */
+	bool is_queue_gone;          /* by the last answer to that */
 	bool has_input;              /* there may be something to read */
 };
 

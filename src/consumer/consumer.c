@@ -34,8 +34,10 @@ enum {
 	DEATHS_NOT_CHARGED = 5, /* of workers that died before the handler ran */
 	STREAM_AGAIN_MS = 30000,
 	LARGE_AGAIN_CAP_MS = 600000,
-	SUMMARY_EVERY_MS = 2000,    /* operators and other daemons change the database too */
-	SUMMARY_STALE_MS = 4000,    /* then no work begins before there is a new one */
+	SUMMARY_EVERY_MS = 2000, /* operators and other daemons change the database too */
+	SUMMARY_STALE_MS = 4000, /* then no work begins before there is a new one */
+	PAUSE_BELIEVED_MS =
+		15000, /* without a worker: a pause that may be over must not hide an outage */
 	BUSY_RETRY_MS = 500,        /* until a retry or crash whose key was busy is tried again */
 	SLOW_MS = 10000,            /* a batch that runs longer is logged, */
 	SLOW_LOG_EVERY_MS = 300000, /* but only so often */
@@ -72,6 +74,7 @@ struct consumer {
 	uint64_t no_worker_since_ms;         /* 0: a worker is ready */
 	uint64_t summary_at_ms;              /* when a worker last sent a summary */
 	char operator_pause[STATS_TEXT_MAX]; /* who paused the consumer and why; "": nobody */
+	uint64_t pause_read_at_ms;
 
 	struct rate rate;       /* of acknowledgements */
 	uint64_t last_batch_us; /* how long it took */
@@ -305,7 +308,6 @@ static bool is_paused_by_operator(const struct consumer *c)
 	return c->operator_pause[0] != '\0';
 }
 
-static struct delivery *next_delivery(const struct consumer *c, uint64_t now_ms);
 static uint64_t settle(struct consumer *c, uint64_t now_ms, uint64_t hold_ms);
 
 /* Gives back all messages by closing the connection: the queue then has them in their old places.
@@ -355,15 +357,10 @@ static void consume_or_pause(struct consumer *c, uint64_t now_ms)
 {
 	struct connection *connection = &c->connection;
 	const char *why = reason_to_pause(c, now_ms);
-	/* An operator's pause may be longer than the broker lets us hold a message.  So when the
-	 * running messages have ended, all others go back to the queue. */
-	if (is_paused_by_operator(c)) {
-		bool is_finished = c->window.n_running == 0 &&
-			(why != NULL || next_delivery(c, now_ms) == NULL);
-		if (is_finished && (connection->state != CONNECTION_IDLE || c->window.n_held != 0))
-			give_back_all(c, now_ms);
+	/* We keep our messages and our consumer, as in pause_consuming, but begin no new consumer.
+	 */
+	if (is_paused_by_operator(c))
 		return;
-	}
 	if (why != NULL) {
 		if (connection->state == CONNECTION_CONSUMING)
 			pause_consuming(c, why, now_ms);
@@ -512,6 +509,7 @@ static void note_outcomes(
 static void note_pause(struct consumer *c, struct reader *r)
 {
 	bool was_paused = is_paused_by_operator(c);
+	c->pause_read_at_ms = c->now_us / 1000;
 	(void)snprintf(c->operator_pause, sizeof c->operator_pause, "%.*s", (int)reader_left(r),
 		(const char *)r->p);
 	if (was_paused && !is_paused_by_operator(c))
@@ -557,6 +555,8 @@ static void note_answer(
 		c->retry_at_ms = UINT64_MAX;
 	if (v == OUTCOME_DONE)
 		stats_set(c->slot, STATS_processed_at_s, (uint64_t)time(NULL));
+	if (v == OUTCOME_DONE && c->breaker.is_open) /* the handler works again */
+		update_breaker(c, 0, v, now_ms);
 	if (v == OUTCOME_CRASHED)
 		add_crash(c, p, false, "the session was lost while the handler ran");
 	if (v == OUTCOME_AGAIN && p->task != TASK_SUMMARY) {
@@ -598,6 +598,9 @@ static void read_worker(struct consumer *c, struct worker_process *p, uint64_t n
 			break;
 		case FROM_SUMMARY:
 			note_answer(c, p, &r, now_ms);
+			break;
+		case FROM_PAUSE:
+			note_pause(c, &r);
 			break;
 		case FROM_LEAVING:
 			p->is_ready = false;
@@ -731,8 +734,7 @@ static bool is_crashed(const struct delivery *d)
 
 static bool is_large_next(const struct consumer *c, uint64_t now_ms)
 {
-	return c->receive.state == RECEIVE_HELD && !is_paused_by_operator(c) &&
-		breaker_lets_through(&c->breaker, now_ms);
+	return c->receive.state == RECEIVE_HELD && breaker_lets_through(&c->breaker, now_ms);
 }
 
 static struct delivery *next_delivery(const struct consumer *c, uint64_t now_ms)
@@ -743,8 +745,9 @@ static struct delivery *next_delivery(const struct consumer *c, uint64_t now_ms)
 		return d->prev; /* the youngest */
 	if (d == NULL || (is_let_through && !must_wait(c, d)))
 		return d;
-	while (d != NULL && !is_crashed(d) &&
-		!(is_let_through && (d->flags & ITEM_NEAR_LIMIT) != 0))
+	/* A message that the queue would soon drop is only parked, also during a pause. */
+	bool may_park = is_let_through || is_paused_by_operator(c);
+	while (d != NULL && !is_crashed(d) && !(may_park && (d->flags & ITEM_NEAR_LIMIT) != 0))
 		d = d->next;
 	return d;
 }
@@ -926,6 +929,12 @@ static uint64_t ack_hold_ms(const struct consumer *c)
 
 /* ---- for status and metrics ------------------------------------------------------------------ */
 
+static bool is_working(const struct consumer *c)
+{
+	const struct worker_counts n = workers_count(&c->workers);
+	return n.busy != n.summarizing;
+}
+
 static void report_state(const struct consumer *c)
 {
 	const struct connection *connection = &c->connection;
@@ -935,8 +944,12 @@ static void report_state(const struct consumer *c)
 		(c->no_worker_since_ms != 0 && connection->state != CONNECTION_CONSUMING);
 	if (c->is_draining)
 		stats_set_state(c->slot, CONSUMER_DRAINING, "");
-	else if (is_paused_by_operator(c))
-		stats_set_state(c->slot, CONSUMER_PAUSED_BY_OPERATOR, c->operator_pause);
+	else if (is_paused_by_operator(c) &&
+		(c->no_worker_since_ms == 0 ||
+			c->now_us / 1000 < c->pause_read_at_ms + PAUSE_BELIEVED_MS))
+		stats_set_state(c->slot,
+			is_working(c) ? CONSUMER_PAUSING : CONSUMER_PAUSED_BY_OPERATOR,
+			c->operator_pause);
 	else if (is_open && c->breaker.is_full)
 		stats_set_state(c->slot, CONSUMER_PARKED_FULL, PARKED_FULL);
 	else if (is_open && c->summary_at_ms == 0 && workers_trouble(&c->workers) == NULL)

@@ -72,8 +72,9 @@ const struct ctl_command ctl_pause = {.name = "pause",
 	.summary = "Pauses a consumer in all its daemons, until it is resumed",
 	.details =
 		"\n"
-		"Running messages are finished.  All others stay in the queue, and retries wait.\n"
-		"The pause is stored in the database, so it holds over restarts.",
+		"Running messages are finished.  All others wait, and so do retries.\n"
+		"The pause is stored in the database, so it holds over restarts.  Read\n"
+		"inboxctl(8) before a pause of more than the broker's consumer_timeout (30 min).",
 	.options = options,
 	.n_options = 1,
 	.shared = CTL_LOGIN,

@@ -57,6 +57,9 @@ static void advise(struct consumer *c)
 			"discard them",
 			c->slot->name);
 		break;
+	case CONSUMER_PAUSING:
+		SAY(c->next, "wait for the messages that still run");
+		break;
 	case CONSUMER_PAUSED_BY_OPERATOR:
 		SAY(c->next, "inboxctl resume %s", c->slot->name);
 		break;

@@ -42,7 +42,8 @@ enum frame_type {
 	FROM_OUTCOMES,   /* u32 n, u64 next_due_ms, then n times ref, u8 outcome */
 	FROM_TAKEN,      /* i64 parked, i64 token: the worker is about to run this retry */
 	FROM_SUMMARY,    /* u8 enum outcome, summary */
-	FROM_LEAVING,    /* comes before an answer: the worker ends after that answer */
+	FROM_PAUSE, /* the last part of a summary; before FROM_DOWN, if the handler does not open */
+	FROM_LEAVING, /* comes before an answer: the worker ends after that answer */
 };
 
 /* A delivery, as the consumer knows it. */

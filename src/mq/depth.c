@@ -8,8 +8,6 @@ enum rc mq_ask_depth(struct mq_conn *c, const char *queue, struct err *err)
 {
 	const amqp_channel_open_t open = {.out_of_band = amqp_empty_bytes};
 	const amqp_queue_declare_t ask = {.queue = amqp_cstring_bytes(queue), .passive = 1};
-	if (c->depth_state != DEPTH_ANSWERED)
-		c->depth = -1;
 	if (c->depth_state == DEPTH_ASKED || c->depth_state == DEPTH_REFUSED ||
 		amqp_get_channel_max(c->amqp) < MQ_DEPTH_CHANNEL)
 		return RC_OK;
@@ -30,7 +28,7 @@ enum rc mq_read_depth(struct mq_conn *c, const amqp_method_t *method, struct err
 	} else if (method->id == AMQP_CHANNEL_CLOSE_METHOD) {
 		const amqp_channel_close_t *m = method->decoded;
 		const amqp_channel_close_ok_t ok = {0};
-		c->depth = -1;
+		c->depth = m->reply_code == AMQP_NOT_FOUND ? MQ_NO_QUEUE : MQ_NO_DEPTH;
 		c->depth_state = m->reply_code == AMQP_NOT_FOUND ? DEPTH_CLOSED : DEPTH_REFUSED;
 		return mq_send_method(c, MQ_DEPTH_CHANNEL, AMQP_CHANNEL_CLOSE_OK_METHOD, &ok, err);
 	}
@@ -39,5 +37,5 @@ enum rc mq_read_depth(struct mq_conn *c, const amqp_method_t *method, struct err
 
 int64_t mq_depth(const struct mq_conn *c)
 {
-	return c->depth_state != DEPTH_CLOSED ? c->depth : -1;
+	return c->depth;
 }

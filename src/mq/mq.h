@@ -125,7 +125,8 @@ enum rc mq_check_queue(struct mq_conn *c, const char *queue, const struct config
 /* Asks how many messages are ready in the queue, on a second channel.  mq_read takes the answer
  * without an event. */
 enum rc mq_ask_depth(struct mq_conn *c, const char *queue, struct err *err) MUST_CHECK;
-/* The last answer.  -1: there is none, the broker refused, or it was late for the next question. */
+/* The last answer, or one of these.  An answer waits behind the deliveries that are not read. */
+enum { MQ_NO_DEPTH = -1, MQ_NO_QUEUE = -2 };
 int64_t mq_depth(const struct mq_conn *c);
 
 /* False while the connection can still be used. */

@@ -108,22 +108,23 @@ static void add_states(struct buf *out, const struct stats *s)
 {
 	static const struct {
 		const char *name, *help;
-		enum consumer_state state; /* in which it is 1 */
+		unsigned states; /* in which it is 1 */
 	} metrics[] = {
-		{"inboxd_consumer_up", "Whether the consumer takes messages.", CONSUMER_CONSUMING},
+		{"inboxd_consumer_up", "Whether the consumer takes messages.",
+			1u << CONSUMER_CONSUMING},
 		{"inboxd_consumer_breaker_open",
 			"Whether so many messages were parked in a row that one is tried at a "
 			"time.",
-			CONSUMER_BREAKER_OPEN},
+			1u << CONSUMER_BREAKER_OPEN},
 		{"inboxd_consumer_paused", "Whether an operator has paused the consumer.",
-			CONSUMER_PAUSED_BY_OPERATOR},
+			1u << CONSUMER_PAUSING | 1u << CONSUMER_PAUSED_BY_OPERATOR},
 	};
 	for (size_t i = 0; i < sizeof metrics / sizeof metrics[0]; i++) {
 		add_head(out, metrics[i].name, "gauge", metrics[i].help);
 		for (const struct stats_slot *c = s->slot; c < s->slot + STATS_SLOTS; c++) {
 			if (atomic_load(&c->role) == STATS_CONSUMER)
 				buf_addf(out, "%s{consumer=\"%s\"} %d\n", metrics[i].name, c->name,
-					stats_state(c) == metrics[i].state);
+					(metrics[i].states >> stats_state(c) & 1) != 0);
 		}
 	}
 }

@@ -234,6 +234,18 @@ void worker_reopen_handler(struct worker *w)
 		worker_lost(w, &err);
 }
 
+/* Operators pause a consumer to change its tables, and the handler may not open meanwhile. */
+static void send_pause(struct worker *w)
+{
+	struct parked_summary summary;
+	struct err ignored;
+	if (w->is_trial || inbox_summarize_parked(&w->inbox, &summary, &ignored) != RC_OK)
+		return;
+	size_t at = channel_begin(&w->channel, FROM_PAUSE);
+	buf_add_str(&w->channel.out, summary.pause);
+	channel_end(&w->channel, at);
+}
+
 /* After an error the session is closed again. */
 static enum rc connect_once(struct worker *w, struct parked_summary *ret, struct err *err)
 {
@@ -255,8 +267,11 @@ static enum rc connect_once(struct worker *w, struct parked_summary *ret, struct
 		rc = inbox_register(&w->inbox, &w->origin, err);
 	if (rc == RC_OK)
 		rc = retry_give_back(w, err);
-	if (rc == RC_OK)
+	if (rc == RC_OK) {
 		rc = open_handler(w, err);
+		if (rc != RC_OK)
+			send_pause(w);
+	}
 	if (rc == RC_OK && w->is_trial)
 		rc = inbox_try(&w->inbox, err);
 	if (rc == RC_OK)

@@ -58,16 +58,17 @@ START_TEST(a_pause_holds_for_every_daemon_and_over_a_restart)
 	WAIT_FOR(queue_state(w.queue).consumers == 2, 30);
 	expect(0, "paused", ARGS("pause", "main", "--reason", "a migration"));
 	expect(0, "already", ARGS("pause", "main", "--reason", "another"));
-	WAIT_FOR(is_paused("inboxd") && is_paused("other") && queue_state(w.queue).consumers == 0,
-		20);
+	WAIT_FOR(is_paused("inboxd") && is_paused("other"), 20);
 	expect(0, "Z: a migration\n  next: inboxctl resume main\n", ARGS("status"));
 	expect(0, "inboxd_consumer_paused{consumer=\"main\"} 1\n", ARGS("metrics"));
 	publish_many(&w, w.queue, "m", 30);
 	ck_assert_int_eq(daemon_stop(&d), 0);
 	daemon_start(&w, "inboxd", &d);
-	WAIT_FOR(is_paused("inboxd") && shows("inboxd", "queued", "30") &&
-			shows("other", "queued", "30"),
-		20);
+	WAIT_FOR(is_paused("inboxd") && shows("other", "in_flight", "30"), 20);
+	ck_assert_int_eq(daemon_stop(&other), 0);
+	daemon_start(&w, "other", &other);
+	WAIT_FOR(is_paused("other") && shows("inboxd", "queued", "30"), 20);
+	ck_assert_int_eq(effects(&w), 0);
 	expect(0, "inboxd_deliveries_total{consumer=\"main\"} 0\n", ARGS("metrics"));
 	expect(0, "resumed", ARGS("resume", "main"));
 	expect(0, "no operator", ARGS("resume", "main"));
@@ -77,7 +78,7 @@ START_TEST(a_pause_holds_for_every_daemon_and_over_a_restart)
 }
 END_TEST
 
-START_TEST(a_pause_lets_the_running_message_end_and_gives_back_the_others_in_order)
+START_TEST(a_pause_lets_the_running_message_end_and_holds_the_others_in_order)
 {
 	world_begin(&w, "running");
 	daemon_start_main(&w, &d);
@@ -89,10 +90,11 @@ START_TEST(a_pause_lets_the_running_message_end_and_gives_back_the_others_in_ord
 		inboxctl(&w, "inboxd", ARGS("status")) == 0 && strstr(said, "reason: slow") != NULL,
 		20);
 	touch(go);
-	WAIT_FOR(is_paused("inboxd") && shows("inboxd", "queued", "9"), 20);
+	WAIT_FOR(is_paused("inboxd") && shows("inboxd", "in_flight", "9"), 20);
 	ck_assert_int_eq(effects(&w), 1);
 	expect(0, "resumed", ARGS("resume", "main"));
 	all_once(&w, 10);
+	expect(0, "inboxd_deliveries_total{consumer=\"main\"} 10\n", ARGS("metrics"));
 	ck_assert_str_eq(sql_text(&w, "SELECT string_agg(key, ' ' ORDER BY seq) FROM effect"),
 		"first m0 m1 m2 m3 m4 m5 m6 m7 m8");
 	world_end(&w);
@@ -102,12 +104,14 @@ END_TEST
 START_TEST(retries_wait_for_the_end_of_a_pause_and_count_as_success)
 {
 	world_begin(&w, "retries");
+	config_main(&w, "%s", "    breaker: {failures: 1}\n");
 	daemon_start_main(&w, &d);
 	const char *go = publish_depending("a", "reject-unless");
 	WAIT_FOR(shows("inboxd", "parked", "1"), 20);
 	/* Without the handler's words: every user of the host can read this. */
 	ck_assert(shows("inboxd", "last_error", "\"a message was parked as failed: rejected\""));
-	expect(0, "next: inboxctl parked list --consumer main --group\n", ARGS("status"));
+	WAIT_FOR(shows("inboxd", "state", "\"breaker open\""), 20);
+	expect(1, "next: inboxctl parked list --consumer main --group", ARGS("status"));
 	sql(&w, "SELECT pause_consumer('main')");
 	WAIT_FOR(is_paused("inboxd"), 20);
 	touch(go);
@@ -117,7 +121,38 @@ START_TEST(retries_wait_for_the_end_of_a_pause_and_count_as_success)
 	ck_assert(shows("inboxd", "last_success", "null"));
 	sql(&w, "SELECT resume_consumer('main')");
 	WAIT_FOR(shows("inboxd", "parked", "0") && !shows("inboxd", "last_success", "null"), 20);
+	WAIT_FOR(shows("inboxd", "state", "\"consuming\""), 20);
 	all_once(&w, 1);
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(pause_and_resume_are_seen_while_the_handler_does_not_open)
+{
+	world_begin(&w, "closed");
+	config_write(&w, "inboxd", "",
+		"  main: {queue: %s, handler: sql, options: {statement: TABLE %s.effect}}\n",
+		w.queue, w.name);
+	daemon_start_main(&w, &d);
+	ck_assert_int_eq(daemon_stop(&d), 0);
+	sql(&w, "SELECT pause_consumer('main'); ALTER TABLE effect RENAME TO away");
+	daemon_start(&w, "inboxd", &d);
+	WAIT_FOR(is_paused("inboxd"), 20);
+	expect(0, "resumed", ARGS("resume", "main"));
+	WAIT_FOR(shows("inboxd", "state", "\"paused\""), 20);
+	expect(1, "does not exist", ARGS("status"));
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(a_queue_that_is_deleted_during_a_pause_is_logged)
+{
+	world_begin(&w, "gone");
+	daemon_start_main(&w, &d);
+	ck_assert_str_eq(sql_text(&w, "SELECT pause_consumer('main')"), "t");
+	WAIT_FOR(is_paused("inboxd"), 20);
+	queue_delete(&w, w.queue);
+	WAIT_FOR(log_lines(&d, "event=queue_gone") == 1, 20);
 	world_end(&w);
 }
 END_TEST
@@ -157,12 +192,20 @@ START_TEST(a_user_with_one_channel_consumes_without_the_depth)
 		"  main: {queue: %s, handler: effect, options: {table: %s.effect}}\n", w.queue,
 		w.name);
 	daemon_start(&w, "inboxd", &d);
-	WAIT_FOR(log_lines(&d, "event=connected") == 2 && shows("inboxd", "state", "\"consuming\""),
-		30);
+	WAIT_FOR(shows("inboxd", "state", "\"consuming\""), 30);
+	/* The broker counts channels a moment late, and may have allowed the second one.  Without a
+	 * queue it is opened again for each question. */
+	sql(&w, "SELECT pause_consumer('main')");
+	WAIT_FOR(is_paused("inboxd"), 20);
+	queue_delete(&w, w.queue);
+	WAIT_FOR(log_lines(&d, "530 NOT_ALLOWED") != 0, 30);
+	queue_declare(&w, w.queue, NULL);
+	sql(&w, "SELECT resume_consumer('main')");
 	publish_many(&w, w.queue, "m", 3);
 	all_once(&w, 3);
+	int connections = log_lines(&d, "event=connected");
 	stays_calm(&d, 4);
-	ck_assert_int_eq(log_lines(&d, "event=connected"), 2);
+	ck_assert_int_eq(log_lines(&d, "event=connected"), connections);
 	ck_assert(shows("inboxd", "queued", "null"));
 	world_end(&w);
 }
@@ -189,7 +232,9 @@ START_TEST(everybody_may_watch_without_the_configuration)
 END_TEST
 
 UNIT_SUITE_TIMEOUT(120, "integration/status", a_pause_holds_for_every_daemon_and_over_a_restart,
-	a_pause_lets_the_running_message_end_and_gives_back_the_others_in_order,
+	a_pause_lets_the_running_message_end_and_holds_the_others_in_order,
 	retries_wait_for_the_end_of_a_pause_and_count_as_success,
-	since_is_the_first_of_many_refusals, a_user_with_one_channel_consumes_without_the_depth,
+	pause_and_resume_are_seen_while_the_handler_does_not_open,
+	a_queue_that_is_deleted_during_a_pause_is_logged, since_is_the_first_of_many_refusals,
+	a_user_with_one_channel_consumes_without_the_depth,
 	everybody_may_watch_without_the_configuration)

@@ -128,7 +128,7 @@ static struct frame receive(enum frame_type type)
 				w.is_ready = f.type == FROM_READY;
 			if (f.type == type)
 				return f;
-			ck_assert_msg(f.type == FROM_READY || f.type == FROM_DOWN,
+			ck_assert_msg(f.type == FROM_READY || f.type == FROM_DOWN || f.type == FROM_PAUSE,
 				"frame %u before %d", f.type, (int)type);
 		}
 		struct pollfd in = {.fd = w.channel.fd, .events = POLLIN};
