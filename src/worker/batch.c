@@ -379,8 +379,6 @@ static void blame_unless_lacking(struct worker *w, struct job *job, const struct
 	job->host->outcome = HOST_RETRY;
 	job->host->err = *err;
 	park_failed(w, job);
-	if (w->db != NULL)
-		worker_succeeded(w);
 }
 
 /* The session is lost, or the server lacks something.  A message that ran alone is to blame if the

@@ -75,6 +75,7 @@ static enum outcome conclude(
 {
 	switch (outcome) {
 	case PARK_PARKED:
+		worker_succeeded(w);
 		count_parked(w, park);
 		note_error(w, park);
 		if (!is_state(park, "waiting"))
