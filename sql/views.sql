@@ -19,7 +19,7 @@ CREATE OR REPLACE VIEW @schema@.parked_view AS
 -- Parked messages whose details differ only in numbers, as one row.
 CREATE OR REPLACE VIEW @schema@.parked_group_view AS
   SELECT p.consumer, p.state, p.reason, p.sqlstate,
-         regexp_replace(left(p.detail, 200), '[0-9]+', 'N', 'g') AS detail, count(*) AS messages,
+         regexp_replace(p.detail, '0x[0-9a-fA-F]+|[0-9]+', 'N', 'g') AS detail, count(*) AS messages,
          min(p.parked_at) AS oldest, max(p.changed_at) AS newest, min(p.id) AS example
   FROM @schema@.parked_view p
   GROUP BY 1, 2, 3, 4, 5;

@@ -783,6 +783,28 @@ START_TEST(work_that_is_there_costs_one_start_of_a_long_running_program)
 }
 END_TEST
 
+START_TEST(a_program_that_ends_after_its_answer_costs_no_attempt_and_shows_no_content)
+{
+	static const char ends[] =
+		"import json, os, sys, time, psycopg2\n"
+		"db = psycopg2.connect('')\n"
+		"id = json.loads(input())['message']['properties']['message_id']\n"
+		"db.cursor().execute('INSERT INTO effect (key) VALUES (%s)', (id,))\n"
+		"db.commit()\n"
+		"os.close(0)\n"
+		"print('ok', flush=True)\n"
+		"time.sleep(0.2)\n"
+		"sys.exit('the last one was ' + id)\n";
+	begin("ends", ends, LONG, "    retry: {immediate: 0, delays: []}\n    batch: {max: 1}\n");
+	publish_many(&w, w.queue, "secret", 4);
+	daemon_start_main(&w, &d);
+	all_once(&w, 4);
+	WAIT_FOR(inboxctl(&w, "inboxd", ARGS("status")) <= 1 && strstr(said, "code 1") != NULL, 20);
+	ck_assert_msg(strstr(said, "secret") == NULL, "%s", said);
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(a_trial_shows_that_a_program_does_not_flush)
 {
 	begin("flush", "import sys\nfor line in sys.stdin: print('ok')\n", LONG,
@@ -962,6 +984,7 @@ UNIT_SUITE_TIMEOUT(60, "integration/programs", what_a_program_commits_is_there_o
 	a_program_that_does_not_start_is_waited_for_at_no_cost_of_a_message,
 	a_program_waits_while_a_large_body_is_parked,
 	work_that_is_there_costs_one_start_of_a_long_running_program,
+	a_program_that_ends_after_its_answer_costs_no_attempt_and_shows_no_content,
 	a_trial_shows_that_a_program_does_not_flush, a_check_finds_programs_that_cannot_be_started,
 	errors_of_programs_say_what_to_do, a_pooler_in_transaction_mode_is_named_as_the_obstacle,
 	several_workers_run_programs_side_by_side_over_tls,

@@ -17,8 +17,8 @@ struct obstacle {
 	const char *help;
 };
 
-static const char jit[] = "programs that compile at run time, as Node.js and Java do, need (PHP: "
-			  "or pcre.jit=0) " EXPLAIN_DROP_IN("jit.conf");
+static const char jit[] = "programs that compile at run time (Node.js, Java, PHP unless "
+			  "pcre.jit=0) need " EXPLAIN_DROP_IN("jit.conf");
 static const char home[] = "what lies below /home needs " EXPLAIN_DROP_IN("home.conf");
 static const char sendmail[] =
 	"SMTP to localhost works; sendmail needs " EXPLAIN_DROP_IN("sendmail.conf");

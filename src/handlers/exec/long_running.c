@@ -306,6 +306,15 @@ static int32_t start_anew(struct exec *x, const char *reason)
 	return x->host->lost(x->call, admin_shutdown, reason);
 }
 
+/* An end that belongs to no message is shown by inboxctl status, to every user.  The program's last
+ * line may quote an earlier message, so it stays in the log. */
+static const char *without_output(const struct exec *x, int status, char reason[EXPLAIN_MAX])
+{
+	if (x->careful != FIRST_CAREFUL) /* it has had a message */
+		explain_status(status, "see its output in the log", false, reason);
+	return reason;
+}
+
 /* There is no answer.  A descriptor that is always ready makes the worker call idle, which starts a
  * new program in a new session. */
 static int32_t give_up(struct exec *x)
@@ -323,7 +332,7 @@ static int32_t give_up(struct exec *x)
 	if (x->is_answer_too_long)
 		return x->host->reject(x->call, "the program's answer is longer than 1 MiB");
 	if (!has_read)
-		return start_anew(x, reason);
+		return start_anew(x, without_output(x, status, reason));
 	return has_ended
 		? exec_say_failed(x, status, reason)
 		: exec_say_late(x, "; it answered nothing (does it flush standard output?)");
@@ -364,10 +373,8 @@ int32_t long_running_idle(struct exec *x)
 	if (x->program.pid == 0)
 		return x->host->retry(x->call,
 			"the program ended during the last message, and is started anew", 0);
-	if (x->has_ended) {
-		(void)exec_reap(x, reason);
-		return x->host->retry(x->call, reason, 0);
-	}
+	if (x->has_ended)
+		return x->host->retry(x->call, without_output(x, exec_reap(x, reason), reason), 0);
 	if (!relay_is_wanted(x->session.relay))
 		return INBOXD_DONE;
 	PGconn *conn = x->host->conn(x->call);

@@ -48,7 +48,7 @@ static void log_line(struct output *o, struct bytes line)
 static bool is_detail(struct bytes line)
 {
 	static const char *const beginnings[] = {"DETAIL:", "HINT:", "CONTEXT:", "LINE ",
-		"QUERY:", "Node.js v", "Stack trace:", "#"};
+		"QUERY:", "Node.js v", "Stack trace:", "#", "}"};
 	for (size_t i = 0; i < sizeof beginnings / sizeof beginnings[0]; i++) {
 		size_t n = strlen(beginnings[i]);
 		if (line.size >= n && memcmp(line.data, beginnings[i], n) == 0)

@@ -113,7 +113,7 @@ void program_write(struct program *p)
 		else if (n < 0 && errno == EAGAIN)
 			return;
 		else if (n < 0 && errno != EINTR)
-			program_end_input(p);
+			p->input.size = p->written; /* the pipe still shows what was read */
 	}
 	if (p->has_one_input)
 		program_end_input(p);

@@ -35,6 +35,7 @@ START_TEST(the_last_words_are_those_that_say_why)
 	ck_assert_str_eq(last_of("Exception in thread main: no\n\tat Main\n"),
 		"Exception in thread main: no");
 	ck_assert_str_eq(last_of("Error: no\n    at x.js:1\n\nNode.js v20.1.0\n"), "Error: no");
+	ck_assert_str_eq(last_of("error: no\n    at x.js:1 {\n  code: '42P01'\n}\n"), "error: no");
 }
 END_TEST
 
