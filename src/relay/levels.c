@@ -56,6 +56,7 @@ static void push(struct levels *l, struct transaction *t, const char *name)
 		l->cap = l->cap != 0 ? 2 * l->cap : 8;
 		l->stack = xrealloc(l->stack, l->cap * sizeof l->stack[0]);
 	}
+	assert(l->stack != NULL);
 	struct level *top = &l->stack[l->n++];
 	*top = (struct level){.owner = t};
 	memcpy(top->name, name, strlen(name) + 1);

@@ -147,7 +147,7 @@ void wire_forward_error(struct buf *b, struct bytes body, size_t moved, bool is_
 		struct bytes value = wire_string(&r);
 		char position[24];
 		if (type == 'P') {
-			(void)snprintf(position, sizeof position, "%zu",
+			(void)snprintf(position, sizeof position, "%lu",
 				strtoul((const char *)value.data, NULL, 10) + moved);
 			value = bytes_str(position);
 		} else if ((type == 'S' || type == 'V') && is_fatal) {

@@ -6,7 +6,7 @@
 
 #include "base/stats.h"
 
-/* Runs until SIGTERM ends it.  listen: ADDRESS:PORT; a port that is taken is tried again. */
-_Noreturn void web_main(const char *listen, const struct stats *stats, struct stats_slot *slot);
+/* Runs until SIGTERM ends it.  address: ADDRESS:PORT; a port that is taken is tried again. */
+_Noreturn void web_main(const char *address, const struct stats *stats, struct stats_slot *slot);
 
 #endif

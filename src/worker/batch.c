@@ -645,6 +645,7 @@ static size_t most_for_batch(const struct worker *w, size_t n)
 /* One batch or several.  Several are flushed together at the end. */
 static void run_jobs(struct worker *w, struct job *jobs, size_t n)
 {
+	assert(n != 0 && w->most_shared != 0);
 	size_t most = most_for_batch(w, n), n_batches = (n + most - 1) / most;
 	AUTO(free) struct batch *batches = xcalloc(n_batches, sizeof *batches);
 	AUTO(free) struct claim *claims = xcalloc(n, sizeof *claims);

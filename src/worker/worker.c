@@ -284,7 +284,7 @@ static enum rc connect_once(struct worker *w, struct parked_summary *ret, struct
 bool worker_connect(struct worker *w)
 {
 	struct err err = {.rc = RC_OK};
-	struct parked_summary summary;
+	struct parked_summary summary = {0};
 	if (connect_once(w, &summary, &err) == RC_OK) {
 		w->is_standby_awaited = false;
 		stats_add(w->slot, STATS_connects, 1);

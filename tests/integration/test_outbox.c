@@ -177,7 +177,7 @@ START_TEST(an_order_key_keeps_the_order_of_commits_also_while_its_first_message_
 		20);
 	queue_bind(&w, w.queue, "amq.direct", later);
 	for (int i = 0; i < 4; i++) {
-		char body[8];
+		char body[12];
 		(void)snprintf(body, sizeof body, "%d", i);
 		m = message_get(&w, w.queue);
 		is_text(m.body, body);

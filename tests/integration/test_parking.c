@@ -480,7 +480,7 @@ START_TEST(those_behind_many_busy_keys_have_their_turn)
 {
 	enum { BUSY = 45 };
 	struct claim claims[BUSY];
-	char keys[BUSY][4];
+	char keys[BUSY][16];
 	struct due d;
 	inbox_world_begin("batch: {max: 100}");
 	session_open(&world.b, NULL);
