@@ -149,7 +149,7 @@ install_missing() {
 		return 1
 	fi
 	rm -f "$log"
-	if [ -d /run/systemd/system ]; then
+	if [ -d /run/systemd/system ] && [[ " $* " =~ \ (postgresql|rabbitmq-server)\  ]]; then
 		echo "note: PostgreSQL and RabbitMQ were not started, but may be enabled for the next boot;"
 		echo "      systemctl disable postgresql rabbitmq-server epmd.socket   turns that off"
 	fi

@@ -53,8 +53,8 @@ static void apply(struct ctl *ctl, const struct migrate_order *order)
 		ctl_fail_err(ctl, &err);
 	if (applied != 0 && order->n_grants == 0)
 		(void)fprintf(stderr,
-			"roles other than the schema's owner need the --grant options again "
-			"after this\n");
+			"if other roles than its owner use the schema, give them their rights by "
+			"the --grant options\n");
 	if (ctl->json)
 		json_add_string(&schema, bytes_str(order->schema));
 	else

@@ -77,8 +77,9 @@ static struct stats *map_counters(struct status *st, struct err *err)
 			strerror(errno));
 	if (fd < 0)
 		(void)err_set(err, RC_UNAVAILABLE,
-			"no inboxd runs with runtime directory %s (%s): start it; if it runs, give "
-			"its directory by --runtime-directory, or see counters_private in its log",
+			"no inboxd runs with runtime directory %s (%s): if it does not start, run "
+			"inboxd --check; if it runs, give --runtime-directory, or see "
+			"counters_private in its log",
 			st->directory, strerror(errno));
 	else if (stats_map(fd, false, &s, err) != RC_OK)
 		(void)err_ctx(err, "use the inboxctl that belongs to the running inboxd: %s", path);
@@ -136,6 +137,10 @@ static int run_status(struct ctl *ctl)
 	bool is_ready = health_is_ready(s, &reasons);
 	status_add(&out, s, ctl->json, (uint64_t)time(NULL));
 	ctl_write(buf_bytes(&out));
+	if (!ctl->json && st->is_own_directory && ctl->config == NULL && geteuid() == 0)
+		(void)printf("\n%s has errors; inboxd runs with what it read earlier: see inboxd "
+			     "--check\n",
+			ctl->config_path);
 	return is_ready ? EX_OK : CTL_NO;
 }
 

@@ -36,7 +36,9 @@ static void advise_consuming(struct consumer *c)
 			"idle in transaction means the handler",
 			c->slot->name);
 	} else if (stats_get(c->slot, STATS_parked) != 0) {
-		SAY(c->next, "inboxctl parked list --consumer %s --group", c->slot->name);
+		SAY(c->next,
+			"see why messages are parked: inboxctl parked list --consumer %s --group",
+			c->slot->name);
 	}
 }
 
