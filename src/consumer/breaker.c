@@ -17,7 +17,7 @@ bool breaker_parked(struct breaker *b, uint64_t tag, uint64_t now_ms)
 	return opens;
 }
 
-bool breaker_done(struct breaker *b, uint64_t tag)
+bool breaker_succeeded(struct breaker *b, uint64_t tag)
 {
 	bool closes = b->is_open;
 	b->done_tag = tag > b->done_tag ? tag : b->done_tag;

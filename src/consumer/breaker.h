@@ -23,10 +23,10 @@ struct breaker {
 	bool is_full;
 };
 
-/* The delivery with this tag (0: a void one) was parked.  True: the breaker opens. */
+/* The delivery with this tag (0: of a lost connection) was parked.  True: the breaker opens. */
 bool breaker_parked(struct breaker *b, uint64_t tag, uint64_t now_ms);
 /* The delivery was done.  True: the breaker closes. */
-bool breaker_done(struct breaker *b, uint64_t tag);
+bool breaker_succeeded(struct breaker *b, uint64_t tag);
 /* The outcome says nothing about the handler (a duplicate, a busy key, an outage): another message
  * may be tried. */
 void breaker_undecided(struct breaker *b);
@@ -41,7 +41,7 @@ bool breaker_check_full(struct breaker *b);
 bool breaker_lets_through(const struct breaker *b, uint64_t now_ms);
 void breaker_try(struct breaker *b);
 
-/* When the next message may be tried; UINT64_MAX: now, or after an outcome. */
+/* When the next message may be tried; UINT64_MAX: no timer is needed. */
 uint64_t breaker_next_ms(const struct breaker *b);
 
 #endif

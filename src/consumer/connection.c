@@ -141,7 +141,7 @@ static void opened(struct connection *c)
 			LS("next", "set tls.verify to full"));
 }
 
-static void take_over(struct connection *c)
+static void finish_opening(struct connection *c)
 {
 	struct err err;
 	bool is_declaring;
@@ -166,7 +166,7 @@ void connection_open(struct connection *c, uint64_t now_ms)
 		c->state = CONNECTION_OPENING;
 		watch_begin(&c->watch, c->event, opening_fd(c->opening));
 	} else if (c->state == CONNECTION_OPENING && watch_take(&c->watch) != 0) {
-		take_over(c);
+		finish_opening(c);
 	}
 }
 
@@ -242,7 +242,7 @@ static bool may_have_input(struct connection *c, uint64_t now_ms)
 {
 	uint32_t noted = watch_take(&c->watch);
 	c->has_input = c->has_input || noted != 0 || c->watch.asked == 0 ||
-		now_ms >= c->read_at_ms + mq_heartbeat_s(c->mq) * 250;
+		now_ms >= c->last_read_ms + mq_heartbeat_s(c->mq) * 250;
 	return c->has_input;
 }
 
@@ -257,7 +257,7 @@ bool connection_read(struct connection *c, struct mq_event *ret, uint64_t now_ms
 		if (ret->kind == MQ_NONE) {
 			watch_for(&c->watch, EPOLLIN);
 			c->has_input = false;
-			c->read_at_ms = now_ms;
+			c->last_read_ms = now_ms;
 			break;
 		}
 		c->received_at_ms = now_ms;
@@ -278,7 +278,7 @@ void connection_stop_reading(struct connection *c)
 static void start_consuming(struct connection *c, uint16_t prefetch, bool is_trial, uint64_t now_ms)
 {
 	struct err err;
-	c->prefetch = c->free_slots = prefetch;
+	c->prefetch = c->usable_prefetch = prefetch;
 	c->is_trial = is_trial;
 	if (mq_consume(c->mq, c->config->queue, prefetch, &err) != RC_OK) {
 		write_failed(c, &err);
@@ -302,7 +302,8 @@ static void stop_consuming(struct connection *c, uint64_t now_ms)
 
 void connection_consume(struct connection *c, uint16_t prefetch, bool is_trial, uint64_t now_ms)
 {
-	if (c->state == CONNECTION_CONSUMING && (prefetch != c->prefetch || c->free_slots == 0))
+	if (c->state == CONNECTION_CONSUMING &&
+		(prefetch != c->prefetch || c->usable_prefetch == 0))
 		stop_consuming(c, now_ms);
 	else if (c->state == CONNECTION_IDLE && prefetch != 0)
 		start_consuming(c, prefetch, is_trial, now_ms);
@@ -314,10 +315,10 @@ void connection_log_consuming(const struct connection *c)
 		LU("prefetch", c->prefetch));
 }
 
-void connection_lose_slot(struct connection *c)
+void connection_reduce_prefetch(struct connection *c)
 {
-	if (c->free_slots != 0)
-		c->free_slots--;
+	if (c->usable_prefetch != 0)
+		c->usable_prefetch--;
 }
 
 /* ---- lost without a sign --------------------------------------------------------------------- */

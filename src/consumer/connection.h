@@ -38,13 +38,13 @@ struct connection {
 	uint32_t origin_number; /* grows when origin changes; 0: unknown */
 
 	uint16_t prefetch;           /* of our consumer at the broker */
-	uint16_t free_slots;         /* prefetch less the messages that will be held for long */
+	uint16_t usable_prefetch;    /* prefetch less the messages that will be held for long */
 	bool is_trial;               /* it asks for one message, to see whether work is possible */
 	uint64_t consuming_since_ms; /* as the broker said; 0: not yet */
 	uint64_t received_at_ms;     /* when the broker last sent something */
 	uint64_t asked_at_ms;        /* when a request was sent that has no answer yet; 0: none */
 	uint64_t heartbeat_at_ms;    /* when to send our next one, while nothing is read */
-	uint64_t read_at_ms;         /* when all input had been read */
+	uint64_t last_read_ms;       /* when all input had been read */
 	uint64_t depth_at_ms;        /* when to ask for the depth of the queue */
 	bool is_queue_gone;          /* by the last answer to that */
 	bool has_input;              /* there may be something to read */
@@ -73,7 +73,7 @@ void connection_consume(struct connection *c, uint16_t prefetch, bool is_trial, 
 void connection_log_consuming(const struct connection *c);
 /* A message will be held for long and fills one slot of the prefetch.  Once no slot is free,
  * connection_consume begins anew with all of them. */
-void connection_lose_slot(struct connection *c);
+void connection_reduce_prefetch(struct connection *c);
 
 /* How long the queue may send nothing, or we may be without a worker, before we close. */
 uint64_t connection_patience_ms(const struct connection *c);

@@ -2,7 +2,8 @@
 /* The loop of a consumer process.  Events only wake it.  Each time it runs one step, which does
  * everything that can be done now: read from the broker, give messages to workers, read their
  * outcomes, settle deliveries.
- * This is the only file of the folder that uses the others; they do not use each other. */
+ * Only this file joins the parts of the folder.  They do not know each other; opening.c and watch.c
+ * serve them. */
 #include "consumer/consumer.h"
 
 #include "base/clock.h"
@@ -72,9 +73,9 @@ struct consumer {
 	bool is_paused;      /* no work is possible; the broker still has our consumer */
 	bool awaits_success; /* paused because no worker was ready; none has finished work since */
 	uint64_t no_worker_since_ms;         /* 0: a worker is ready */
-	uint64_t summary_at_ms;              /* when a worker last sent a summary */
+	uint64_t last_summary_ms;            /* when a worker last sent a summary */
 	char operator_pause[STATS_TEXT_MAX]; /* who paused the consumer and why; "": nobody */
-	uint64_t pause_read_at_ms;
+	uint64_t last_pause_read_ms;
 
 	struct rate rate;       /* of acknowledgements */
 	uint64_t last_batch_us; /* how long it took */
@@ -101,7 +102,7 @@ static uint64_t if_future(uint64_t now_ms, uint64_t t)
 
 /* All deliveries of a lost connection are void.  Workers finish theirs all the same; when the
  * broker delivers the messages again, they are found to be done. */
-static void forget_deliveries(struct consumer *c)
+static void forget_if_connection_ended(struct consumer *c)
 {
 	if (c->connection.n_ended == c->window.generation)
 		return;
@@ -122,7 +123,7 @@ static void give_back_large(struct consumer *c, struct delivery *d)
 {
 	uint64_t wait_ms = backoff_next_ms(&c->large_backoff, random_u32());
 	window_give_back(&c->window, d, clock_ms() + wait_ms);
-	connection_lose_slot(&c->connection);
+	connection_reduce_prefetch(&c->connection);
 	log_event(L_WARNING, "large_body_not_parked", LS("queue", c->config->queue),
 		LU("held_for_ms", wait_ms), LS("next", "given back then, to come again"));
 }
@@ -130,7 +131,7 @@ static void give_back_large(struct consumer *c, struct delivery *d)
 static void add_received(struct consumer *c)
 {
 	struct receive *r = &c->receive;
-	struct delivery *d = r->is_parking
+	struct delivery *d = r->must_park
 		? window_add_parking(&c->window, &r->item, r->park_reason, r->why.text)
 		: window_add(&c->window, &r->item, r->key_size, c->flags);
 	d->received_at_us = c->now_us;
@@ -147,7 +148,7 @@ static void receive_body(struct consumer *c, struct bytes piece)
 	workers_add_frame(c->large_worker, TO_PARK_PIECE, piece);
 	if (is_complete) {
 		workers_add_frame(c->large_worker, TO_PARK_END, bytes_of(NULL, 0));
-		FAULT("stream-ends");
+		FAULT("large-ends");
 	}
 	workers_send(c->large_worker);
 }
@@ -238,7 +239,7 @@ static struct dispatch_facts facts_of(
 static bool should_delay_reading(const struct consumer *c, uint64_t now_ms)
 {
 	if (c->connection.state != CONNECTION_CONSUMING || c->receive.state != RECEIVE_NONE ||
-		c->window.n_ready == 0 || now_ms >= c->connection.read_at_ms + READ_EVERY_MS)
+		c->window.n_ready == 0 || now_ms >= c->connection.last_read_ms + READ_EVERY_MS)
 		return false;
 	const struct dispatch_facts facts = facts_of(c, NULL, c->window.ready);
 	return facts.n_free == 0 || dispatch_is_worth_waiting(&c->dispatch, &facts);
@@ -384,7 +385,7 @@ static void consume_or_pause(struct consumer *c, uint64_t now_ms)
 /* ---- outcomes -------------------------------------------------------------------------------- */
 
 /* The number of parked messages may have changed: at parked.max the consumer pauses. */
-static void count_parked(struct consumer *c)
+static void check_parked_max(struct consumer *c)
 {
 	stats_set(c->slot, STATS_parked, c->breaker.parked);
 	if (!breaker_check_full(&c->breaker))
@@ -416,7 +417,7 @@ static void update_breaker(struct consumer *c, uint64_t tag, enum outcome v, uin
 		note_parked(c, tag, now_ms);
 	else if (v != OUTCOME_DONE)
 		breaker_undecided(&c->breaker);
-	else if (breaker_done(&c->breaker, tag))
+	else if (breaker_succeeded(&c->breaker, tag))
 		log_event(L_INFO, "breaker_closed", LS("queue", c->config->queue));
 }
 
@@ -497,7 +498,7 @@ static void note_outcomes(
 	}
 	if (has_done)
 		stats_set(c->slot, STATS_processed_at_s, (uint64_t)time(NULL));
-	count_parked(c);
+	check_parked_max(c);
 	end_batch(c, p, has_failed, has_conflict);
 	if (p->is_ready && has_settled) {
 		c->awaits_success = false;
@@ -509,7 +510,7 @@ static void note_outcomes(
 static void note_pause(struct consumer *c, struct reader *r)
 {
 	bool was_paused = is_paused_by_operator(c);
-	c->pause_read_at_ms = c->now_us / 1000;
+	c->last_pause_read_ms = c->now_us / 1000;
 	(void)snprintf(c->operator_pause, sizeof c->operator_pause, "%.*s", (int)reader_left(r),
 		(const char *)r->p);
 	if (was_paused && !is_paused_by_operator(c))
@@ -528,8 +529,8 @@ static uint64_t note_summary(struct consumer *c, struct reader *r)
 	if (parked != UINT32_MAX) {
 		c->breaker.parked = parked;
 		c->has_older_retry = has_never_run;
-		c->summary_at_ms = c->now_us / 1000;
-		count_parked(c);
+		c->last_summary_ms = c->now_us / 1000;
+		check_parked_max(c);
 		note_pause(c, r);
 	}
 	return due_in_ms;
@@ -539,7 +540,8 @@ static void add_crash(
 	struct consumer *c, const struct worker_process *p, bool timed_out, const char *detail)
 {
 	struct crash *crash = xcalloc(1, sizeof *crash);
-	*crash = (struct crash){.parked = p->parked, .token = p->token, .timed_out = timed_out};
+	*crash = (struct crash){
+		.parked_id = p->parked_id, .token = p->token, .timed_out = timed_out};
 	(void)snprintf(crash->detail, sizeof crash->detail, "%s", detail);
 	LL_PREPEND(c->crashes, crash);
 }
@@ -592,7 +594,7 @@ static void read_worker(struct consumer *c, struct worker_process *p, uint64_t n
 			note_outcomes(c, p, &r, now_ms);
 			break;
 		case FROM_TAKEN:
-			p->parked = (int64_t)reader_u64(&r);
+			p->parked_id = (int64_t)reader_u64(&r);
 			p->token = (int64_t)reader_u64(&r);
 			FAULT("retry-noted");
 			break;
@@ -674,7 +676,7 @@ static void note_death(struct consumer *c, const struct control *m, uint64_t now
 	describe_death(c, m, detail, sizeof detail);
 	end_batch(c, p, true, false);
 	note_lost_deliveries(c, p, m, detail);
-	if (p->task == TASK_RETRY && p->parked != 0)
+	if (p->task == TASK_RETRY && p->parked_id != 0)
 		add_crash(c, p, m->timed_out, detail);
 	workers_disconnect(p);
 }
@@ -729,7 +731,7 @@ static bool must_wait(const struct consumer *c, const struct delivery *d)
 /* A message that killed its worker is parked at once: breaker and order do not delay that. */
 static bool is_crashed(const struct delivery *d)
 {
-	return d->is_parking && d->crashes != 0;
+	return d->must_park && d->crashes != 0;
 }
 
 static bool is_large_next(const struct consumer *c, uint64_t now_ms)
@@ -761,11 +763,11 @@ static struct dispatch_facts facts_of(
 		.now_us = clock_us(),
 		.batching = p != NULL ? p->batching : BATCHING_TOGETHER,
 		.n_free = n.free,
-		.n_busy = n.batches,
+		.n_batches = n.batches,
 		.n_several = n.several,
 		.n_ready = c->window.n_ready,
 		.is_alone = (d->flags & ITEM_ALONE) != 0,
-		.is_plain = !d->is_parking && d->flags == 0,
+		.is_plain = !d->must_park && d->flags == 0,
 		.is_breaker_open = c->breaker.is_open,
 	};
 }
@@ -792,7 +794,7 @@ static void give_batch(
 		workers_add_item(p, &item, buf_bytes(&d->item));
 		window_take(&c->window, d);
 		d = c->window.ready;
-	} while (d != NULL && p->n_deliveries < limit && !d->is_parking &&
+	} while (d != NULL && p->n_deliveries < limit && !d->must_park &&
 		(d->flags & ITEM_ALONE) == 0 && bytes + d->item.size <= c->config->batch_bytes);
 	workers_end_batch(p);
 }
@@ -803,10 +805,10 @@ static bool give_delivery(struct consumer *c, struct worker_process *p, uint64_t
 	if (d == NULL)
 		return false;
 	const struct dispatch_facts facts = facts_of(c, p, d);
-	if (!d->is_parking && dispatch_must_wait(&c->dispatch, &facts))
+	if (!d->must_park && dispatch_must_wait(&c->dispatch, &facts))
 		return false;
 	breaker_try(&c->breaker);
-	if (!d->is_parking) {
+	if (!d->must_park) {
 		give_batch(
 			c, p, d, must_wait(c, d) ? 1 : dispatch_batch_limit(&c->dispatch, &facts));
 		return true;
@@ -838,7 +840,7 @@ static bool give_retry(struct consumer *c, struct worker_process *p, uint64_t no
 	return true;
 }
 
-static bool give_crash(struct consumer *c, struct worker_process *p, uint64_t now_ms)
+static bool request_crash_count(struct consumer *c, struct worker_process *p, uint64_t now_ms)
 {
 	struct crash *crash = c->crashes;
 	while (crash != NULL && crash->count_at_ms > now_ms)
@@ -850,9 +852,9 @@ static bool give_crash(struct consumer *c, struct worker_process *p, uint64_t no
 
 /* One worker is enough.  But after long tasks each free worker asks for itself, so that none begins
  * new work long after a pause. */
-static bool give_summary(struct consumer *c, struct worker_process *p, uint64_t now_ms)
+static bool request_summary(struct consumer *c, struct worker_process *p, uint64_t now_ms)
 {
-	uint64_t age_ms = now_ms - c->summary_at_ms;
+	uint64_t age_ms = now_ms - c->last_summary_ms;
 	if (c->is_draining || age_ms < SUMMARY_EVERY_MS ||
 		(age_ms < SUMMARY_STALE_MS && workers_count(&c->workers).summarizing != 0))
 		return false;
@@ -868,7 +870,7 @@ static bool give_task(struct consumer *c, struct worker_process *p, uint64_t now
 		return give_delivery(c, p, now_ms);
 	if (c->is_draining)
 		return false;
-	if (give_crash(c, p, now_ms))
+	if (request_crash_count(c, p, now_ms))
 		return true;
 	bool is_retry = !c->was_retry;
 	bool is_given = is_retry ? give_retry(c, p, now_ms) : give_delivery(c, p, now_ms);
@@ -888,7 +890,8 @@ static uint64_t give_work(struct consumer *c, uint64_t now_ms)
 	for (uint32_t i = 0; i < c->workers.n; i++) {
 		struct worker_process *p = &c->workers.all[i];
 		workers_send_origin(p, c->connection.origin_number, &c->connection.origin);
-		if (workers_is_free(p) && (give_summary(c, p, now_ms) || give_task(c, p, now_ms))) {
+		if (workers_is_free(p) &&
+			(request_summary(c, p, now_ms) || give_task(c, p, now_ms))) {
 			workers_send(p);
 			FAULT("work-sent");
 		}
@@ -896,7 +899,7 @@ static uint64_t give_work(struct consumer *c, uint64_t now_ms)
 	if (workers_count(&c->workers).free == 0)
 		return next;
 	next = earlier(next, if_future(now_ms, c->retry_at_ms));
-	next = earlier(next, if_future(now_ms, c->summary_at_ms + SUMMARY_EVERY_MS));
+	next = earlier(next, if_future(now_ms, c->last_summary_ms + SUMMARY_EVERY_MS));
 	return earlier(next, if_future(now_ms, dispatch_next_ms(&c->dispatch)));
 }
 
@@ -905,7 +908,7 @@ static uint64_t give_work(struct consumer *c, uint64_t now_ms)
 static uint64_t settle(struct consumer *c, uint64_t now_ms, uint64_t hold_ms)
 {
 	enum settlement how;
-	uint64_t tag, wait_ms, before = c->window.n_settled;
+	uint64_t tag, wait_ms, before = c->window.n_decided;
 	bool multiple;
 	while (window_next_settlement(
 		&c->window, now_ms, hold_ms, &how, &tag, &multiple, &wait_ms)) {
@@ -916,14 +919,14 @@ static uint64_t settle(struct consumer *c, uint64_t now_ms, uint64_t hold_ms)
 		else
 			connection_reject(&c->connection, tag);
 	}
-	stats_add(c->slot, STATS_acked, before - c->window.n_settled);
+	stats_add(c->slot, STATS_acked, before - c->window.n_decided);
 	return wait_ms != UINT64_MAX ? now_ms + wait_ms : UINT64_MAX;
 }
 
 /* No wait if the broker sends nothing more because too much of the prefetch is unacknowledged. */
 static uint64_t ack_hold_ms(const struct consumer *c)
 {
-	bool is_starving = c->window.n_ready == 0 && c->window.n_settled > c->config->prefetch / 2;
+	bool is_starving = c->window.n_ready == 0 && c->window.n_decided > c->config->prefetch / 2;
 	return c->is_draining || is_starving ? 0 : ACK_HOLD_MS;
 }
 
@@ -946,13 +949,13 @@ static void report_state(const struct consumer *c)
 		stats_set_state(c->slot, CONSUMER_DRAINING, "");
 	else if (is_paused_by_operator(c) &&
 		(c->no_worker_since_ms == 0 ||
-			c->now_us / 1000 < c->pause_read_at_ms + PAUSE_BELIEVED_MS))
+			c->now_us / 1000 < c->last_pause_read_ms + PAUSE_BELIEVED_MS))
 		stats_set_state(c->slot,
 			is_working(c) ? CONSUMER_PAUSING : CONSUMER_PAUSED_BY_OPERATOR,
 			c->operator_pause);
 	else if (is_open && c->breaker.is_full)
 		stats_set_state(c->slot, CONSUMER_PARKED_FULL, PARKED_FULL);
-	else if (is_open && c->summary_at_ms == 0 && workers_trouble(&c->workers) == NULL)
+	else if (is_open && c->last_summary_ms == 0 && workers_trouble(&c->workers) == NULL)
 		stats_set_state(c->slot, CONSUMER_STARTING, "");
 	else if (has_no_worker && (is_open || (c->is_paused && connection->error[0] == '\0')))
 		stats_set_state(c->slot, CONSUMER_NO_WORKER, workers_reason(c));
@@ -1006,7 +1009,7 @@ static uint64_t next_step_ms(const struct consumer *c, uint64_t now_ms)
 	if (c->has_more)
 		return now_ms;
 	if (should_delay_reading(c, now_ms))
-		next = c->connection.read_at_ms + READ_EVERY_MS;
+		next = c->connection.last_read_ms + READ_EVERY_MS;
 	if (c->no_worker_since_ms != 0)
 		next = earlier(next, if_future(now_ms, c->no_worker_since_ms + PAUSE_AFTER_MS));
 	next = earlier(next, if_future(now_ms, breaker_next_ms(&c->breaker)));
@@ -1025,7 +1028,7 @@ static uint64_t step(struct consumer *c, uint64_t now_ms)
 	if (!c->is_draining)
 		consume_or_pause(c, now_ms);
 	connection_check(&c->connection, c->window.n_held == 0, now_ms);
-	forget_deliveries(c);
+	forget_if_connection_ended(c);
 	uint64_t next = give_work(c, now_ms);
 	next = earlier(next, settle(c, now_ms, ack_hold_ms(c)));
 	report(c, now_ms);

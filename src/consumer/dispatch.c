@@ -40,7 +40,7 @@ uint32_t dispatch_batch_limit(const struct dispatch *d, const struct dispatch_fa
 bool dispatch_is_worth_waiting(const struct dispatch *d, const struct dispatch_facts *f)
 {
 	return f->n_ready != 0 && f->is_plain && !f->is_breaker_open && f->n_ready < d->limit / 2 &&
-		d->recent_us < d->n_recent * WAIT_BELOW_US && f->n_busy != 0;
+		d->recent_us < d->n_recent * WAIT_BELOW_US && f->n_batches != 0;
 }
 
 bool dispatch_must_wait(struct dispatch *d, const struct dispatch_facts *f)

@@ -25,7 +25,7 @@ struct dispatch_facts {
 	uint64_t now_us;
 	enum batching batching; /* of the free worker */
 	uint32_t n_free;        /* free workers, this one included */
-	uint32_t n_busy;        /* workers that run a batch */
+	uint32_t n_batches;     /* workers that run a batch */
 	uint32_t n_several;     /* workers that run a batch of several messages */
 	size_t n_ready;         /* ready deliveries; about the first of them: */
 	bool is_alone;          /* it must run alone */

@@ -16,7 +16,7 @@ void receive_done(struct receive *r)
 
 static void park(struct receive *r, enum park_reason reason)
 {
-	r->is_parking = true;
+	r->must_park = true;
 	r->park_reason = reason;
 }
 
@@ -61,7 +61,7 @@ static bool finish_if_complete(struct receive *r)
 static void begin(struct receive *r, const struct message *head)
 {
 	r->state = RECEIVE_BODY;
-	r->is_parking = false;
+	r->must_park = false;
 	r->key_size = 0;
 	r->left = head->body_size;
 	buf_clear(&r->item);

@@ -22,8 +22,8 @@ struct receive {
 	struct buf
 		item; /* the encoded message, followed by its key; a large one without its body */
 	size_t key_size;
-	struct buf key;  /* scratch */
-	bool is_parking; /* it cannot be run; park_reason and why say why not */
+	struct buf key; /* scratch */
+	bool must_park; /* it cannot be run; park_reason and why say why not */
 	enum park_reason park_reason;
 	struct err why;
 };

@@ -93,7 +93,7 @@ static void stopped_running(struct window *w, const struct delivery *d)
 
 static void wait_until(struct window *w, struct delivery *d, uint64_t until_ms)
 {
-	d->state = DELIVERY_WAITING;
+	d->state = DELIVERY_DELAYED;
 	d->wait_until_ms = until_ms;
 	DL_APPEND(w->waiting, d);
 }
@@ -117,7 +117,7 @@ static void take_item(struct window *w, struct delivery *d, struct buf *item)
 }
 
 /* False: an older delivery has the same key, and this one now waits behind it. */
-static bool is_first_of_key(struct window *w, struct delivery *d)
+static bool join_key(struct window *w, struct delivery *d)
 {
 	struct delivery *first = NULL;
 	if (d->key.size == 0)
@@ -142,7 +142,7 @@ struct delivery *window_add(struct window *w, struct buf *item, size_t key_size,
 	w->n_near_limit += (flags & ITEM_NEAR_LIMIT) != 0;
 	take_item(w, d, item);
 	d->key = bytes_of(d->item.data + d->item.size - key_size, key_size);
-	if (is_first_of_key(w, d))
+	if (join_key(w, d))
 		make_ready(w, d);
 	return d;
 }
@@ -151,7 +151,7 @@ static void set_parking(struct delivery *d, enum park_reason reason, const char 
 {
 	char *copy = detail != NULL ? xstrdup(detail) : NULL;
 	free(d->park_detail);
-	d->is_parking = true;
+	d->must_park = true;
 	d->park_reason = reason;
 	d->park_detail = copy;
 }
@@ -184,13 +184,13 @@ static void leave_key(struct window *w, struct delivery *d)
 	}
 }
 
-static void settle(struct window *w, struct delivery *d, enum settlement how, uint64_t now_ms)
+static void decide(struct window *w, struct delivery *d, enum settlement how, uint64_t now_ms)
 {
-	d->state = DELIVERY_SETTLED;
+	d->state = DELIVERY_DECIDED;
 	d->settlement = how;
 	d->settled_at_ms = now_ms;
 	w->n_held--;
-	w->n_settled++;
+	w->n_decided++;
 	w->n_near_limit -= (d->flags & ITEM_NEAR_LIMIT) != 0;
 	if (how == SETTLEMENT_NACK)
 		DL_PREPEND(w->settled, d);
@@ -232,7 +232,7 @@ static size_t settle_copies(struct window *w, struct delivery *d, uint64_t now_m
 		}
 		*p = copy->copy;
 		copy->copy = NULL;
-		settle(w, copy, SETTLEMENT_ACK, now_ms);
+		decide(w, copy, SETTLEMENT_ACK, now_ms);
 		n++;
 	}
 	return n;
@@ -256,7 +256,7 @@ static void run_later(struct window *w, struct delivery *d, uint64_t now_ms)
 static bool holds_up(const struct delivery *d)
 {
 	return d->losses != 0 ||
-		(d->busy_times != 0 && !d->is_parking &&
+		(d->busy_times != 0 && !d->must_park &&
 			d->wait_until_ms - d->busy_since_ms < BUSY_HOLDS_UP_MS);
 }
 
@@ -310,16 +310,16 @@ size_t window_outcome(
 	case OUTCOME_DONE:
 		n_copies = settle_copies(w, d, now_ms);
 		leave_key(w, d);
-		settle(w, d, SETTLEMENT_ACK, now_ms);
+		decide(w, d, SETTLEMENT_ACK, now_ms);
 		break;
 	case OUTCOME_PARKED:
 	case OUTCOME_DUPLICATE:
 	case OUTCOME_PARKED_DUE:
 		leave_key(w, d);
 		/* Rejected, an undecodable message can go whole to a dead-letter exchange. */
-		settle(w, d,
-			d->is_parking && d->park_reason == PARK_UNDECODABLE ? SETTLEMENT_REJECT
-									    : SETTLEMENT_ACK,
+		decide(w, d,
+			d->must_park && d->park_reason == PARK_UNDECODABLE ? SETTLEMENT_REJECT
+									   : SETTLEMENT_ACK,
 			now_ms);
 		break;
 	case OUTCOME_BUSY:
@@ -387,7 +387,7 @@ uint64_t window_wake(struct window *w, uint64_t now_ms)
 		if (d->settlement == SETTLEMENT_NACK) {
 			w->n_returning--;
 			leave_key(w, d);
-			settle(w, d, SETTLEMENT_NACK, now_ms);
+			decide(w, d, SETTLEMENT_NACK, now_ms);
 		} else {
 			make_ready(w, d);
 		}
@@ -400,7 +400,7 @@ uint64_t window_wake(struct window *w, uint64_t now_ms)
 static void forget_settled(struct window *w, struct delivery *d)
 {
 	DL_DELETE(w->settled, d);
-	w->n_settled--;
+	w->n_decided--;
 	HASH_DELETE(tag_hh, w->by_tag, d);
 	delivery_free(w, d);
 }
@@ -412,7 +412,7 @@ static bool next_prefix(struct window *w, uint64_t *ret_tag, bool *ret_multiple)
 	size_t n = 0;
 	struct delivery *d;
 	/* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): the hash has no more what was forgotten */
-	while ((d = w->by_tag) != NULL && d->state == DELIVERY_SETTLED &&
+	while ((d = w->by_tag) != NULL && d->state == DELIVERY_DECIDED &&
 		d->settlement == SETTLEMENT_ACK) {
 		*ret_tag = d->tag;
 		forget_settled(w, d);

@@ -16,8 +16,8 @@ enum delivery_state {
 	DELIVERY_READY,   /* may be given to a worker */
 	DELIVERY_BEHIND,  /* an older delivery with the same key is not settled yet */
 	DELIVERY_RUNNING, /* a worker has it */
-	DELIVERY_WAITING, /* until wait_until_ms; then it is ready again, or given back */
-	DELIVERY_SETTLED, /* its ack, nack or reject is still to be sent */
+	DELIVERY_DELAYED, /* until wait_until_ms; then it is ready again, or given back */
+	DELIVERY_DECIDED, /* its ack, nack or reject is still to be sent */
 };
 
 enum settlement { SETTLEMENT_ACK, SETTLEMENT_NACK, SETTLEMENT_REJECT };
@@ -27,7 +27,7 @@ struct delivery {
 	enum delivery_state state;
 	enum settlement settlement;
 	uint8_t flags;     /* enum item_flag */
-	bool is_parking;   /* not to be run: park_reason says why */
+	bool must_park;    /* not to be run: park_reason says why */
 	bool is_large;     /* its body goes to a worker piece by piece, and is not in item */
 	bool had_conflict; /* its batch had one with another transaction */
 	enum park_reason park_reason;
@@ -60,7 +60,7 @@ struct window {
 	size_t n_held;            /* not settled */
 	size_t n_ready;
 	size_t n_running;
-	size_t n_settled;
+	size_t n_decided;
 	size_t n_near_limit; /* not settled, with ITEM_NEAR_LIMIT */
 	size_t n_returning;  /* waiting, to be given back then */
 	uint64_t bytes;      /* of all items */

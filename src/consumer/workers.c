@@ -84,7 +84,7 @@ struct worker_counts workers_count(const struct workers *w)
 		n.batches += p->is_ready && p->task == TASK_BATCH;
 		n.several += p->task == TASK_BATCH && p->n_deliveries > 1;
 		n.retrying += p->task == TASK_RETRY;
-		n.looking += p->task == TASK_RETRY && p->parked == 0;
+		n.looking += p->task == TASK_RETRY && p->parked_id == 0;
 		n.summarizing += p->task == TASK_SUMMARY;
 	}
 	return n;
@@ -184,7 +184,7 @@ void workers_end_task(struct worker_process *p)
 {
 	p->task = TASK_NONE;
 	p->n_deliveries = 0;
-	p->parked = p->token = 0;
+	p->parked_id = p->token = 0;
 	if (p->crash != NULL)
 		p->crash->count_at_ms = clock_ms() + CRASH_AGAIN_MS;
 	p->crash = NULL;
@@ -257,7 +257,7 @@ void workers_park(struct worker_process *p, const struct item *item, struct byte
 	workers_add_item(p, item, encoded);
 	channel_end(&p->channel, at);
 	begin_task(p, TASK_PARK);
-	FAULT(is_large ? "stream-formed" : "parking-formed");
+	FAULT(is_large ? "large-formed" : "parking-formed");
 }
 
 void workers_summarize(struct worker_process *p)
@@ -277,7 +277,7 @@ void workers_count_crash(struct worker_process *p, struct crash *crash)
 {
 	struct buf *out = &p->channel.out;
 	size_t at = channel_begin(&p->channel, TO_CRASHED);
-	buf_add_u64(out, (uint64_t)crash->parked);
+	buf_add_u64(out, (uint64_t)crash->parked_id);
 	buf_add_u64(out, (uint64_t)crash->token);
 	buf_add_byte(out, crash->timed_out);
 	short_encode(out, bytes_str(crash->detail));

@@ -22,7 +22,7 @@ enum task {
 /* A retry that ended its worker or its session.  A worker must count that in the database, which is
  * possible once the server has ended that session, since the session holds the key. */
 struct crash {
-	int64_t parked, token;
+	int64_t parked_id, token; /* the row; its token changes whenever somebody takes it */
 	bool timed_out;
 	char detail[128];
 	uint64_t count_at_ms; /* UINT64_MAX: a worker is counting it */
@@ -31,7 +31,7 @@ struct crash {
 
 struct worker_process {
 	uint32_t index;
-	uint32_t life;
+	uint32_t life;          /* how often the supervisor has started it */
 	bool is_alive;          /* its channel is open */
 	bool is_ready;          /* it is connected to the database and takes work */
 	uint32_t origin_number; /* of the origin that it was sent last; 0: none */
@@ -43,7 +43,7 @@ struct worker_process {
 	uint64_t since_us;               /* of the task */
 	struct delivery_ref *deliveries; /* of the task; owned */
 	size_t n_deliveries;
-	int64_t parked, token;        /* of TASK_RETRY; 0: it is still looking for a message */
+	int64_t parked_id, token;     /* of TASK_RETRY; 0: it is still looking for a message */
 	struct crash *crash;          /* of TASK_CRASH; borrowed */
 	char trouble[STATS_TEXT_MAX]; /* why it is not ready */
 };

@@ -105,7 +105,7 @@ enum rc inbox_park_piece(
 
 enum rc inbox_park_end(struct inbox *x, struct err *err)
 {
-	FAULT("before-stream-commit");
+	FAULT("before-large-commit");
 	inbox_queue_end(x, END_SAFE);
 	db_sync(x->db);
 	return inbox_wait(x, "parking a large body", err);

@@ -242,7 +242,7 @@ static enum outcome end_stream(struct worker *w, struct request *r)
 		worker_lost(w, &err);
 		return OUTCOME_AGAIN;
 	}
-	FAULT("stream-parked");
+	FAULT("large-parked");
 	r->park.key = bytes_of(NULL, 0); /* it was parked without */
 	return conclude(w, &r->park, PARK_PARKED, r->item.flags);
 }

@@ -7,8 +7,8 @@ const struct fault_at fault_points[] = {
 	{.point = "batch-formed"},
 	{.point = "parking-formed"},
 	{.point = "retry-formed"},
-	{.point = "stream-formed"},
-	{.point = "stream-ends"},
+	{.point = "large-formed"},
+	{.point = "large-ends"},
 	{.point = "work-sent"},
 	/* the work */
 	{.point = "batch-read"},
@@ -30,8 +30,8 @@ const struct fault_at fault_points[] = {
 	{.point = "park-sent"},
 	{.point = "parked"},
 	{.point = "piece-read"},
-	{.point = "before-stream-commit"},
-	{.point = "stream-parked"},
+	{.point = "before-large-commit"},
+	{.point = "large-parked"},
 	/* retries */
 	{.point = "before-due-taken"},
 	{.point = "own-commit-sent"},

@@ -35,7 +35,7 @@ START_TEST(one_that_is_done_begins_the_row_anew)
 	for (int i = 0; i < 10; i++) {
 		ck_assert(!breaker_parked(&b, 0, 0));
 		ck_assert(!breaker_parked(&b, 0, 0));
-		ck_assert(!breaker_done(&b, 0));
+		ck_assert(!breaker_succeeded(&b, 0));
 	}
 }
 END_TEST
@@ -67,8 +67,8 @@ START_TEST(closes_when_one_is_done)
 {
 	struct breaker b = open_breaker(0);
 	breaker_try(&b);
-	ck_assert(breaker_done(&b, 0));
-	ck_assert(!breaker_done(&b, 0));
+	ck_assert(breaker_succeeded(&b, 0));
+	ck_assert(!breaker_succeeded(&b, 0));
 	ck_assert(breaker_lets_through(&b, 0));
 	ck_assert(!breaker_parked(&b, 0, 0));
 }
@@ -96,7 +96,7 @@ END_TEST
 START_TEST(what_is_late_does_not_count_for_the_row)
 {
 	struct breaker b = closed_breaker();
-	ck_assert(!breaker_done(&b, 10));
+	ck_assert(!breaker_succeeded(&b, 10));
 	for (uint64_t tag = 1; tag <= 10; tag++)
 		ck_assert(!breaker_parked(&b, tag, 0));
 	ck_assert(!breaker_parked(&b, 11, 0));
@@ -104,7 +104,7 @@ START_TEST(what_is_late_does_not_count_for_the_row)
 	ck_assert(breaker_parked(&b, 13, 0));
 	ck_assert_uint_eq(b.parked, 13);
 	b = closed_breaker();
-	(void)breaker_done(&b, 10);
+	(void)breaker_succeeded(&b, 10);
 	breaker_connection_lost(&b);
 	ck_assert(!breaker_parked(&b, 1, 0));
 	ck_assert_uint_eq(b.in_row, 1);

@@ -110,7 +110,7 @@ START_TEST(a_free_worker_waits_a_moment_for_more_quick_messages)
 	ends(&d, 0, 1000, 50, false, false); /* 20 us each */
 	f.n_ready = 5;
 	ck_assert(!dispatch_must_wait(&d, &f)); /* nobody else is busy */
-	f.n_busy = 1;
+	f.n_batches = 1;
 	ck_assert(dispatch_must_wait(&d, &f));
 	ck_assert_uint_eq(dispatch_next_ms(&d), 1003);
 	f.now_us += 3000;

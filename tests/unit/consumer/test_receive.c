@@ -46,7 +46,7 @@ START_TEST(a_message_in_pieces_is_one_with_its_key_behind_it)
 	ck_assert(!receive_piece(&r, bytes_str("12")));
 	ck_assert_int_eq(r.state, RECEIVE_BODY);
 	ck_assert(receive_piece(&r, bytes_str("345")));
-	ck_assert(r.state == RECEIVE_NONE && !r.is_parking);
+	ck_assert(r.state == RECEIVE_NONE && !r.must_park);
 	struct reader reader = reader_of(buf_bytes(&r.item));
 	struct message m;
 	ck_assert(message_decode(&reader, &m));
@@ -65,11 +65,11 @@ START_TEST(what_has_no_key_or_no_shape_is_to_be_parked)
 	setup();
 	const struct message head = head_of(0);
 	ck_assert(receive_begin(&r, &head));
-	ck_assert(r.is_parking);
+	ck_assert(r.must_park);
 	ck_assert_int_eq(r.park_reason, PARK_NO_KEY);
 	ck_assert_str_ne(r.why.text, "");
 	receive_undecodable(&r, &head);
-	ck_assert(r.is_parking && r.state == RECEIVE_NONE);
+	ck_assert(r.must_park && r.state == RECEIVE_NONE);
 	ck_assert_int_eq(r.park_reason, PARK_UNDECODABLE);
 	ck_assert_uint_eq(r.key_size, 0);
 	done();
@@ -95,7 +95,7 @@ START_TEST(a_large_message_is_parked_from_its_head_and_its_body_is_only_counted)
 	const struct message head = head_of(10);
 	ck_assert(receive_begin(&r, &head));
 	ck_assert_int_eq(r.state, RECEIVE_HELD);
-	ck_assert(r.is_parking);
+	ck_assert(r.must_park);
 	ck_assert_int_eq(r.park_reason, PARK_TOO_LARGE);
 	ck_assert_str_eq(r.why.text, "body of 10 bytes is over max_message_bytes = 9");
 	struct reader reader = reader_of(buf_bytes(&r.item));

@@ -47,7 +47,7 @@ static size_t check_list(const struct delivery *list, enum delivery_state state)
 
 static void check_invariants(void)
 {
-	size_t n[DELIVERY_SETTLED + 1] = {0}, with_key = 0;
+	size_t n[DELIVERY_DECIDED + 1] = {0}, with_key = 0;
 	uint64_t bytes = 0, before = 0;
 	for (struct delivery *d = w.by_tag, *first; d != NULL; d = d->tag_hh.next) {
 		MUST(d->tag > before && d->tag < w.next_tag);
@@ -62,12 +62,12 @@ static void check_invariants(void)
 		with_key += first == d;
 	}
 	MUST_EQ(check_list(w.ready, DELIVERY_READY), n[DELIVERY_READY]);
-	MUST_EQ(check_list(w.waiting, DELIVERY_WAITING), n[DELIVERY_WAITING]);
-	MUST_EQ(check_list(w.settled, DELIVERY_SETTLED), n[DELIVERY_SETTLED]);
+	MUST_EQ(check_list(w.waiting, DELIVERY_DELAYED), n[DELIVERY_DELAYED]);
+	MUST_EQ(check_list(w.settled, DELIVERY_DECIDED), n[DELIVERY_DECIDED]);
 	MUST_EQ(w.n_ready, n[DELIVERY_READY]);
 	MUST_EQ(w.n_running, n[DELIVERY_RUNNING]);
-	MUST_EQ(w.n_settled, n[DELIVERY_SETTLED]);
-	MUST_EQ(w.n_held, HASH_CNT(tag_hh, w.by_tag) - n[DELIVERY_SETTLED]);
+	MUST_EQ(w.n_decided, n[DELIVERY_DECIDED]);
+	MUST_EQ(w.n_held, HASH_CNT(tag_hh, w.by_tag) - n[DELIVERY_DECIDED]);
 	MUST_EQ(HASH_COUNT(w.by_key), with_key);
 	MUST_EQ(w.bytes, bytes);
 }
@@ -388,7 +388,7 @@ START_TEST(one_whose_session_is_lost_runs_again_ever_later_and_who_keeps_order_w
 		ck_assert(!window_is_held_up(&w, other));
 	}
 	(void)window_outcome(&w, take(), OUTCOME_CRASHED, "shut down", now);
-	ck_assert(bad->is_parking);
+	ck_assert(bad->must_park);
 	ck_assert_int_eq(bad->park_reason, PARK_CRASHED);
 	ck_assert_str_eq(bad->park_detail, "the session was lost while the handler ran: shut down");
 	ck_assert_uint_eq(bad->crashes, 6);
@@ -408,12 +408,12 @@ START_TEST(a_crash_is_charged_to_one_that_ran_alone)
 	for (size_t i = 0; i < 2; i++) {
 		(void)outcome(all[i], OUTCOME_ALONE);
 		ck_assert_uint_eq(all[i]->crashes, 0);
-		ck_assert(!all[i]->is_parking);
+		ck_assert(!all[i]->must_park);
 		ck_assert_uint_eq(all[i]->flags, ITEM_ALONE);
 	}
 	window_crashed(&w, take(), PARK_TIMED_OUT, "killed after 30 s");
 	ck_assert_uint_eq(all[0]->crashes, 1);
-	ck_assert(all[0]->is_parking);
+	ck_assert(all[0]->must_park);
 	ck_assert_int_eq(all[0]->park_reason, PARK_TIMED_OUT);
 	ck_assert_str_eq(all[0]->park_detail, "killed after 30 s");
 	(void)outcome(take(), OUTCOME_ALONE); /* the worker died while it parked */
@@ -550,7 +550,7 @@ enum place { GONE, QUEUED, RUNNING, WAITING, SETTLED };
 struct fact {
 	enum place place;
 	char key, body; /* 0: no key */
-	bool is_parking;
+	bool must_park;
 	uint32_t crashes, busy_times, losses;
 	uint64_t wait_until, settled_at;
 };
@@ -595,8 +595,8 @@ static uint64_t model_first_ready(void)
 static void model_compare(void)
 {
 	static const enum delivery_state states[] = {[RUNNING] = DELIVERY_RUNNING,
-		[WAITING] = DELIVERY_WAITING,
-		[SETTLED] = DELIVERY_SETTLED};
+		[WAITING] = DELIVERY_DELAYED,
+		[SETTLED] = DELIVERY_DECIDED};
 	while (m.low <= m.n && m.fact[m.low].place == GONE)
 		m.low++;
 	for (uint64_t t = m.low; t <= m.n; t++) {
@@ -611,7 +611,7 @@ static void model_compare(void)
 		else
 			MUST_EQ(d->state, states[f->place]);
 		MUST_EQ(d->crashes, f->crashes);
-		MUST_EQ(d->is_parking, f->is_parking);
+		MUST_EQ(d->must_park, f->must_park);
 	}
 	const struct delivery *first = w.ready;
 	MUST_EQ(first != NULL ? first->tag : 0, model_first_ready());
@@ -625,7 +625,7 @@ static void do_deliver(void)
 	struct fact *f = &m.fact[++m.n];
 	*f = (struct fact){.place = QUEUED, .body = (char)('a' + roll(2))};
 	if (roll(10) == 0) {
-		f->is_parking = true;
+		f->must_park = true;
 		(void)deliver_parking(PARK_NO_KEY, roll(2) != 0 ? "none" : NULL);
 		return;
 	}
@@ -699,7 +699,7 @@ static void do_outcome(void)
 	} else if (v == OUTCOME_CRASHED) {
 		f->crashes += f->losses + 1;
 		f->losses = 0;
-		f->is_parking = true;
+		f->must_park = true;
 	} else if (v == OUTCOME_DONE || v == OUTCOME_PARKED || v == OUTCOME_DUPLICATE) {
 		model_settle(tag);
 	}
@@ -709,14 +709,14 @@ static void do_crash(void)
 {
 	struct delivery *d;
 	uint64_t tag = pick_running(&d);
-	if (tag == 0 || m.fact[tag].is_parking)
+	if (tag == 0 || m.fact[tag].must_park)
 		return;
 	struct fact *f = &m.fact[tag];
 	window_crashed(&w, d, PARK_CRASHED, "signal 11");
 	f->place = QUEUED;
 	f->crashes++;
 	f->losses = 0;
-	f->is_parking = true;
+	f->must_park = true;
 }
 
 static void do_wake(void)
