@@ -432,7 +432,7 @@ static void store_in_changing_column(const char *const *types, int n)
 	static const char body[] = "{\"path\": \"C:\\\\new \xc3\xbc\"}";
 	struct world w;
 	struct daemon d;
-	char id[20];
+	char id[32];
 	world_begin(&w, types[0]);
 	sql(&w, "CREATE TABLE papers (step text, body %s); GRANT ALL ON papers TO inboxd", types[0]);
 	config_write(&w, "inboxd", "",
