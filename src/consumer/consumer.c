@@ -747,8 +747,9 @@ static struct delivery *next_delivery(const struct consumer *c, uint64_t now_ms)
 		return d->prev; /* the youngest */
 	if (d == NULL || (is_let_through && !must_wait(c, d)))
 		return d;
-	/* A message that the queue would soon drop is only parked, also during a pause. */
-	bool may_park = is_let_through || is_paused_by_operator(c);
+	/* A message that the queue would soon drop is only parked.  Neither an open breaker nor a
+	 * pause delays that. */
+	bool may_park = !c->breaker.is_full;
 	while (d != NULL && !is_crashed(d) && !(may_park && (d->flags & ITEM_NEAR_LIMIT) != 0))
 		d = d->next;
 	return d;
@@ -807,10 +808,11 @@ static bool give_delivery(struct consumer *c, struct worker_process *p, uint64_t
 	const struct dispatch_facts facts = facts_of(c, p, d);
 	if (!d->must_park && dispatch_must_wait(&c->dispatch, &facts))
 		return false;
+	bool is_only_parked = must_wait(c, d) || !breaker_lets_through(&c->breaker, now_ms);
 	breaker_try(&c->breaker);
 	if (!d->must_park) {
 		give_batch(
-			c, p, d, must_wait(c, d) ? 1 : dispatch_batch_limit(&c->dispatch, &facts));
+			c, p, d, is_only_parked ? 1 : dispatch_batch_limit(&c->dispatch, &facts));
 		return true;
 	}
 	const struct item item = item_of(c, d);

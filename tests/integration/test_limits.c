@@ -514,6 +514,38 @@ START_TEST(no_more_than_parked_max_are_parked_and_retries_go_on_meanwhile)
 }
 END_TEST
 
+START_TEST(an_open_breaker_lets_no_queue_drop_what_another_daemon_gave_back)
+{
+	static const char *const names[] = {"inboxd", "other"};
+	struct world w;
+	struct daemon d[2];
+	world_begin(&w, "passed");
+	queue_delete(&w, w.queue);
+	queue_declare_limited(&w, w.queue, "quorum", 1);
+	for (int i = 0; i < 2; i++) {
+		config_write(&w, names[i], "",
+			"  main: {queue: %s, handler: effect, delivery_limit: 1,\n"
+			"    breaker: {failures: 1, pause: 10m}, options: {table: %s.effect}}\n",
+			w.queue, w.name);
+		daemon_start(&w, names[i], &d[i]);
+	}
+	WAIT_FOR(queue_state(w.queue).consumers == 2, 30);
+	sql(&w, "BEGIN; LOCK inbox"); /* until both hold their half */
+	for (char id[] = "a"; id[0] < 'a' + 10; id[0]++)
+		publish(&w, w.queue, &(struct msg){.id = id, .act = "reject"});
+	publish_confirm(&w);
+	WAIT_FOR(queue_state(w.queue).unacked == 10, 30);
+	sql(&w, "COMMIT");
+	for (int i = 0; i < 2; i++)
+		WAIT_FOR(log_lines(&d[i], "event=breaker_open") == 1, 30);
+	ck_assert_int_eq(daemon_stop(&d[0]), 0);
+	WAIT_FOR(parked(&w, NULL) >= 5 + 1, 30);
+	ck_assert_int_eq(daemon_stop(&d[1]), 0);
+	WAIT_FOR(queue_state(w.queue).ready + parked(&w, NULL) == 10, 30);
+	world_end(&w);
+}
+END_TEST
+
 UNIT_SUITE_TIMEOUT(150, "integration/limits", what_a_classic_queue_delivers_again_runs_at_once,
 	what_a_quorum_queue_delivers_again_runs_as_usual_far_below_its_limit,
 	what_a_quorum_queue_may_soon_drop_is_parked_before_it_runs,
@@ -531,4 +563,5 @@ UNIT_SUITE_TIMEOUT(150, "integration/limits", what_a_classic_queue_delivers_agai
 	a_mistyped_key_does_not_drain_the_queue,
 	a_crash_while_one_message_is_tried_does_not_end_the_tries,
 	mismatches_between_good_messages_do_not_open_the_breaker,
-	no_more_than_parked_max_are_parked_and_retries_go_on_meanwhile)
+	no_more_than_parked_max_are_parked_and_retries_go_on_meanwhile,
+	an_open_breaker_lets_no_queue_drop_what_another_daemon_gave_back)
