@@ -28,6 +28,8 @@ wanted=$(($(for program in "${programs[@]}"; do "$program" --count "$@"; done | 
 [ -z "${INBOXD_TEST_ENV:-}" ] || lanes=1
 rm -rf "$results" && mkdir -p "$results"
 export INBOXD_TEST_SOURCES=$here
+# Some tests preload a library into the daemon.
+export ASAN_OPTIONS=verify_asan_link_order=0${ASAN_OPTIONS:+:$ASAN_OPTIONS}
 
 # ---- a lane ----------------------------------------------------------------------------------
 

@@ -234,6 +234,12 @@ bool is_running(const char *text);
 int session_size(const struct daemon *d);
 /* Resident memory in KiB, most it ever had (is_peak) or now; 0 of a process that is ending. */
 int64_t memory_kib(pid_t pid, bool is_peak);
+/* Not checked under the address sanitizer, which holds on to freed memory. */
+#ifdef __SANITIZE_ADDRESS__
+#define assert_memory_lt(kib, limit) ((void)(kib), (void)(limit))
+#else
+#define assert_memory_lt(kib, limit) ck_assert_int_lt(kib, limit)
+#endif
 int open_files(pid_t pid);
 /* CPU time of all its processes, those that have ended included. */
 int64_t cpu_ms(const struct daemon *d);

@@ -380,7 +380,7 @@ START_TEST(closes_again_and_again_leak_no_descriptor_no_connection_no_consumer_a
 	ck_assert_int_eq(effect_keys(&w), n);
 	ck_assert_int_eq(role_pid(&d, "inboxd: consumer"), consumer);
 	ck_assert_int_le(abs(open_files(consumer) - files), 3);
-	ck_assert_int_lt(memory_kib(consumer, false) - memory, 512);
+	assert_memory_lt(memory_kib(consumer, false) - memory, 512);
 	WAIT_FOR(strcmp(connections(), "[\"inboxd main\",\"inboxd publisher default\"]") == 0, 20);
 	world_end(&w);
 }

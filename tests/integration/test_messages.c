@@ -356,9 +356,9 @@ START_TEST(memory_does_not_grow_message_by_message)
 	WAIT_FOR(is_settled(w.queue), 180);
 	ck_assert_int_eq(effects(&w), all * 17 / 20);
 	ck_assert_int_eq(parked(&w, "rejected"), all / 20);
-	ck_assert_int_lt(
+	assert_memory_lt(
 		memory_kib(role_pid(&d, "inboxd: consumer main"), false), consumer * 5 / 4);
-	ck_assert_int_lt(memory_kib(role_pid(&d, "inboxd: worker main 1"), false), worker * 5 / 4);
+	assert_memory_lt(memory_kib(role_pid(&d, "inboxd: worker main 1"), false), worker * 5 / 4);
 	world_end(&w);
 }
 END_TEST

@@ -229,7 +229,8 @@ START_TEST(a_server_without_a_connection_to_spare_is_waited_for)
 		if (PQstatus(taken[n]) != CONNECTION_OK)
 			break;
 	}
-	ck_assert_int_gt(n, 100);
+	ck_assert(n > 100 && n < 256);
+	PQfinish(taken[n]);
 	end_sessions(&w);
 	/* The places that have come free are taken at once. */
 	for (int i = n; i < 256; i++)

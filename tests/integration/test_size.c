@@ -90,8 +90,8 @@ START_TEST(a_body_over_the_limit_is_parked_whole_and_never_all_in_memory)
 
 	ck_assert_int_eq(role_pid(&d, "inboxd: consumer main"), consumer);
 	ck_assert_int_eq(role_pid(&d, "inboxd: worker main 1"), worker);
-	ck_assert_int_lt(memory_kib(consumer, true) - consumer_before, ROOM_KIB);
-	ck_assert_int_lt(memory_kib(worker, true) - worker_before, ROOM_KIB);
+	assert_memory_lt(memory_kib(consumer, true) - consumer_before, ROOM_KIB);
+	assert_memory_lt(memory_kib(worker, true) - worker_before, ROOM_KIB);
 	free(data);
 	world_end(&w);
 }
@@ -138,9 +138,9 @@ START_TEST(a_queue_far_larger_than_prefetch_is_worked_off_within_prefetch_and_me
 	ck_assert_int_gt(most, PREFETCH / 4);
 	ck_assert_int_le(most, PREFETCH);
 	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM effect WHERE size <> %d", SIZE), 0);
-	ck_assert_int_lt(
+	assert_memory_lt(
 		memory_kib(role_pid(&d, "inboxd: consumer main"), true) - consumer, ROOM_KIB);
-	ck_assert_int_lt(
+	assert_memory_lt(
 		memory_kib(role_pid(&d, "inboxd: worker main 1"), true) - worker, ROOM_KIB);
 	free(data);
 	world_end(&w);
