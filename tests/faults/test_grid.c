@@ -44,12 +44,15 @@ static void wait_until_quiet(struct field *f, const char *point, enum fault_acti
 }
 
 /* There may be no connection at this moment: another process is about to make one.  Unless it is the supervisor
- * that stands, without whom nobody might, or a consumer that has said goodbye to the broker. */
+ * that stands, without whom nobody might, or a consumer that has said goodbye to the broker.  In a stop the
+ * publisher may have ended already. */
 static bool act(
 	struct field *f, struct daemon *d, const struct fault_at *at, enum fault_action action)
 {
 	int64_t until = now_ms() + (int64_t)(ACT_S * 1000 * wait_factor());
 	while (field_act(f, d, action) < 1) {
+		if (at->by == TERMINATE && action == KILL_PUBLISHER)
+			return true;
 		if (now_ms() > until)
 			return strchr(f->standing.process, ':') == NULL /* its path */ ||
 				strcmp(at->point, "given-back") == 0;
