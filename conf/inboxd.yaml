@@ -88,6 +88,11 @@ consumers:
       #time: 100ms
     #max_message_bytes: 16MiB
 
+    # Whether the handler publishes messages, and whether its result is sent to a message's reply_to:
+    #outbox: false
+    #reply: false
+    #max_result_bytes: 1MiB
+
     # Without this nothing is declared at the broker:
     #topology:
       #type: quorum

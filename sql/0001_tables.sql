@@ -151,6 +151,8 @@ CREATE TABLE @schema@.outbox (
   body        bytea,
   parked      bigint REFERENCES @schema@.parked ON DELETE CASCADE,
   error       text NOT NULL DEFAULT '',
+  is_answer   boolean NOT NULL DEFAULT false,
+  correlation_id bytea,
   CHECK (parked IS NOT NULL OR
     (broker IS NOT NULL AND exchange IS NOT NULL AND routing_key IS NOT NULL AND body IS NOT NULL))
 ) WITH (autovacuum_vacuum_scale_factor = 0.02);
@@ -160,6 +162,9 @@ COMMENT ON COLUMN @schema@.outbox.broker IS
 COMMENT ON COLUMN @schema@.outbox.routing_key IS 'NULL: that of the parked message';
 COMMENT ON COLUMN @schema@.outbox.parked IS
   'of a dead letter: the failed message, whose body and properties are read when it is published';
+COMMENT ON COLUMN @schema@.outbox.is_answer IS
+  'routing_key is a reply_to, in the escape format of bytea; if that queue is gone, the answer is dropped';
+COMMENT ON COLUMN @schema@.outbox.correlation_id IS 'of an answer; it may be any bytes, which properties cannot hold';
 COMMENT ON COLUMN @schema@.outbox.error IS 'why the last attempt failed';
 CREATE INDEX outbox_due ON @schema@.outbox (broker, next_at, id);
 CREATE INDEX outbox_order ON @schema@.outbox (broker, order_key, id) WHERE order_key IS NOT NULL;

@@ -1,18 +1,36 @@
 -- SPDX-License-Identifier: MIT
 -- Functions: messages to be published.
 
+-- The properties of a message that has a cause (src/message/cause.h).  Its own properties and headers win.  Its id is
+-- derived from the cause and p_which, and has the form of a UUID of version 8.
+CREATE OR REPLACE FUNCTION @schema@.caused_properties(p_cause jsonb, p_which text, p_own jsonb) RETURNS jsonb
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  v_hash text := left(encode(sha256(convert_to((p_cause ->> 'seed') || p_which, 'UTF8')), 'hex'), 32);
+  v_id   uuid := overlay(overlay(v_hash PLACING '8' FROM 13) PLACING '8' FROM 17);
+BEGIN
+  RETURN jsonb_build_object('message_id', coalesce(v_id, gen_random_uuid()), 'delivery_mode', 2) || p_own ||
+    jsonb_build_object('headers', coalesce(p_cause -> 'headers', '{}') || coalesce(p_own -> 'headers', '{}'));
+END $$;
+
 -- Publishes a message after the commit of the caller's transaction.  The caller needs no rights on the
 -- tables.  Unless properties has a message_id, one is made here, so that a second copy can be recognized.  Rows with
 -- the same order_key have ids in the order of their commits.
+--
+-- While a handler runs, the setting inboxd.cause describes its message.  The number of messages published so far is
+-- kept there too, so a rollback to a savepoint takes back a row and its number together.
 CREATE OR REPLACE FUNCTION @schema@.publish(
-  exchange text, routing_key text, body text, properties jsonb DEFAULT '{}',
-  broker text DEFAULT 'default', order_key text DEFAULT NULL) RETURNS void
+  exchange text, routing_key text, body bytea, properties jsonb DEFAULT '{}',
+  broker text DEFAULT NULL, order_key text DEFAULT NULL) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-  v_wrong text;
+  v_cause   jsonb := nullif(current_setting('inboxd.cause', true), '');
+  v_ordinal bigint;
+  v_wrong   text;
 BEGIN
-  IF exchange IS NULL OR routing_key IS NULL OR body IS NULL OR broker IS NULL THEN
-    RAISE EXCEPTION 'exchange, routing_key, body and broker must not be NULL'
+  broker := coalesce(broker, v_cause ->> 'broker', 'default');
+  IF exchange IS NULL OR routing_key IS NULL OR body IS NULL THEN
+    RAISE EXCEPTION 'exchange, routing_key and body must not be NULL'
       USING ERRCODE = 'null_value_not_allowed';
   ELSIF greatest(octet_length(exchange), octet_length(routing_key)) > 255 THEN
     RAISE EXCEPTION 'exchange and routing_key have at most 255 bytes'
@@ -41,10 +59,47 @@ BEGIN
     PERFORM pg_advisory_xact_lock(
       '@schema@.outbox'::regclass::integer, hashtext(broker || ' ' || order_key));
   END IF;
+  IF v_cause IS NULL THEN
+    properties := jsonb_build_object('message_id', gen_random_uuid(), 'delivery_mode', 2) || properties;
+  ELSE
+    v_ordinal := coalesce((v_cause ->> 'published')::bigint, 0) + 1;
+    PERFORM set_config('inboxd.cause', (v_cause || jsonb_build_object('published', v_ordinal))::text, true);
+    properties := @schema@.caused_properties(
+      v_cause, jsonb_build_array(v_ordinal, exchange, routing_key)::text, properties);
+  END IF;
   INSERT INTO @schema@.outbox (broker, order_key, exchange, routing_key, properties, body)
-  VALUES (broker, order_key, exchange, routing_key,
-    jsonb_build_object('message_id', gen_random_uuid(), 'delivery_mode', 2) || properties,
-    convert_to(body, 'UTF8'));
+  VALUES (broker, order_key, exchange, routing_key, properties, body);
+END $$;
+
+-- The same with a text as the body.  PostgreSQL chooses this one for a literal, and for a parameter without type.
+CREATE OR REPLACE FUNCTION @schema@.publish(
+  exchange text, routing_key text, body text, properties jsonb DEFAULT '{}',
+  broker text DEFAULT NULL, order_key text DEFAULT NULL) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  PERFORM @schema@.publish(exchange, routing_key, convert_to(body, 'UTF8'), properties, broker, order_key);
+END $$;
+
+-- Writes the answer to a message.  p_result NULL: its handler did not run.  Then it gets the stored result, if it is a
+-- duplicate.  Work without a result is answered with an empty body.
+CREATE OR REPLACE FUNCTION @schema@.write_answer(
+  p_consumer integer, p_key bytea, p_fingerprint bytea, p_cause jsonb, p_reply_to bytea, p_correlation_id bytea,
+  p_result bytea, p_content_type text) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  IF p_result IS NULL THEN
+    SELECT coalesce(r.data, ''), r.content_type INTO p_result, p_content_type
+    FROM @schema@.inbox i LEFT JOIN @schema@.result r USING (consumer, key)
+    WHERE i.consumer = p_consumer AND i.key = p_key AND NOT @schema@.fingerprints_differ(i.fingerprint, p_fingerprint);
+    IF NOT FOUND THEN
+      RETURN;
+    END IF;
+  END IF;
+  INSERT INTO @schema@.outbox (broker, exchange, routing_key, properties, body, is_answer, correlation_id)
+  VALUES (p_cause ->> 'broker', '', encode(p_reply_to, 'escape'),
+    @schema@.caused_properties(
+      p_cause, '', jsonb_strip_nulls(jsonb_build_object('content_type', nullif(p_content_type, '')))),
+    p_result, true, p_correlation_id);
 END $$;
 
 -- Writes a dead letter when a message becomes failed, and deletes it when the message is failed no longer.  A
@@ -76,9 +131,9 @@ END $$;
 CREATE OR REPLACE FUNCTION @schema@.take_outbox(
   p_broker text, p_token bigint, p_lease_ms bigint, p_held bigint[], p_most integer, p_bytes bigint, p_commit text)
 RETURNS TABLE (
-  id bigint, exchange text, routing_key text, properties text, body bytea, consumer text, parked bigint,
+  id bigint, exchange text, routing_key bytea, properties text, body bytea, consumer text, parked bigint,
   attempts integer, reason text, detail text, queue text, parked_exchange bytea, parked_routing_key bytea,
-  parked_properties bytea, body_size bigint, has_closed boolean)
+  parked_properties bytea, body_size bigint, has_closed boolean, is_answer boolean, correlation_id bytea)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp
 -- The index has the order, whatever the statistics of a table say that is empty at one time and full at another.
 SET enable_seqscan = off SET enable_sort = off AS $$
@@ -112,9 +167,12 @@ BEGIN
   END LOOP;
   RETURN QUERY
   SELECT o.id, o.exchange, o.routing_key, o.properties, o.body, o.consumer, o.parked, o.attempts, o.reason,
-         o.detail, o.queue, o.parked_exchange, o.parked_routing_key, o.parked_properties, o.body_size, o.has_closed
+         o.detail, o.queue, o.parked_exchange, o.parked_routing_key, o.parked_properties, o.body_size, o.has_closed,
+         o.is_answer, o.correlation_id
   FROM (
-    SELECT o.id, o.exchange, o.routing_key, o.properties::text, coalesce(o.body, p.body) AS body,
+    SELECT o.id, o.exchange, o.properties::text, coalesce(o.body, p.body) AS body, o.is_answer, o.correlation_id,
+           CASE WHEN o.is_answer THEN decode(o.routing_key, 'escape')
+             ELSE convert_to(o.routing_key, 'UTF8') END AS routing_key,
            p.consumer_name AS consumer, o.parked, p.attempts, p.reason, p.detail, p.queue, p.exchange AS parked_exchange,
            p.routing_key AS parked_routing_key, p.properties AS parked_properties, p.body_size,
            o.error ~ '^[0-9]' AS has_closed,
@@ -152,8 +210,11 @@ $$;
 
 -- A message that could not be published is due again after 1 s, then after twice as long each time, up to 5 min.
 -- p_is_exchange: the exchange does not exist, so the same is true of all messages for it that are due.
+-- An answer is dropped if the broker cannot read its address of direct reply-to: the sender of the request made it up.
 CREATE OR REPLACE FUNCTION @schema@.postpone_outbox(p_id bigint, p_error text, p_is_exchange boolean) RETURNS void
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
+  DELETE FROM @schema@.outbox o
+  WHERE o.id = p_id AND o.is_answer AND o.routing_key LIKE 'amq.rabbitmq.reply-to.%' AND p_error LIKE '541 %';
   UPDATE @schema@.outbox o
   SET attempts = o.attempts + 1, error = p_error,
       next_at = clock_timestamp() +

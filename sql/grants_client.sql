@@ -2,4 +2,6 @@
 -- Rights of a role whose programs publish messages in their own transactions.
 REVOKE ALL ON ALL FUNCTIONS IN SCHEMA @schema@ FROM PUBLIC;
 GRANT USAGE ON SCHEMA @schema@ TO @role@;
-GRANT EXECUTE ON FUNCTION @schema@.publish TO @role@;
+GRANT EXECUTE ON FUNCTION
+  @schema@.publish(text, text, text, jsonb, text, text), @schema@.publish(text, text, bytea, jsonb, text, text)
+  TO @role@;

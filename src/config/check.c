@@ -250,6 +250,9 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 		r, c, "broker", c->broker_name, (void *const *)all->brokers, all->n_brokers);
 	c->database = find_server(r, c, "database", c->database_name, (void *const *)all->databases,
 		all->n_databases);
+	bool publishes = (c->database != NULL && c->database->outbox) ||
+		yaml_find(c->options, "publish") != NULL;
+	read_computed(r, SECTION_CONSUMER, c, "outbox", publishes ? "true" : "false");
 	/* The broker closes the channel of a delivery that is not settled in time, which affects
 	 * all others on it.  Half of that time, because a message waits for its turn before it
 	 * runs. */

@@ -95,6 +95,9 @@ struct config_consumer {
 	uint64_t batch_bytes;
 	uint32_t batch_time_ms;
 	uint64_t max_message_bytes;
+	uint64_t max_result_bytes;
+	bool reply;  /* messages with a reply_to are answered */
+	bool outbox; /* its handler publishes messages */
 	uint32_t handler_timeout_ms;
 	uint32_t retry_immediate; /* attempts without delay before delays[] */
 	uint32_t *retry_delays_ms;

@@ -219,7 +219,7 @@ static size_t settle_copies(struct window *w, struct delivery *d, uint64_t now_m
 	AUTO(buf) struct buf done = {0};
 	AUTO(buf) struct buf copied = {0};
 	size_t n = 0;
-	if (d->copy == NULL || !add_fingerprint(w, d, &done))
+	if (d->copy == NULL || w->fingerprint == NULL || !add_fingerprint(w, d, &done))
 		return 0;
 	d->last_copy = d;
 	for (struct delivery **p = &d->copy; *p != NULL;) {

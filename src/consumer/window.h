@@ -66,7 +66,7 @@ struct window {
 	uint64_t bytes;      /* of all items */
 };
 
-/* fingerprint must outlive the window. */
+/* fingerprint must outlive the window.  NULL: each copy of a message goes to a worker. */
 void window_init(struct window *w, const struct key_rule *fingerprint);
 void window_done(struct window *w);
 

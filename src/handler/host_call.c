@@ -159,6 +159,9 @@ int32_t lend_set_result(
 	if (content_type != NULL && strlen(content_type) > CONTENT_TYPE_MAX)
 		return call_refuse(call, "the result's content type is longer than %d bytes",
 			CONTENT_TYPE_MAX);
+	if (size > call->host->consumer->max_result_bytes)
+		return call_refuse(call, "the result is larger than max_result_bytes = %llu",
+			(unsigned long long)call->host->consumer->max_result_bytes);
 	call->item->result = arena_copy(results, size != 0 ? bytes_of(data, size) : bytes_str(""));
 	call->item->content_type =
 		arena_printf(results, "%s", content_type != NULL ? content_type : "");
@@ -225,6 +228,14 @@ int32_t lend_trace(
 		hooks->trace_result(hooks->trace_arg, NULL, &err);
 	}
 	return hooks->trace != NULL;
+}
+
+int64_t lend_consumer_option(struct inboxd_call *call, const char *name)
+{
+	const struct config_consumer *c = call->host->consumer;
+	if (strcmp(name, "outbox") == 0)
+		return c->outbox;
+	return strcmp(name, "max_result_bytes") == 0 ? (int64_t)c->max_result_bytes : -1;
 }
 
 void lend_set_state(struct inboxd_call *call, void *state)
@@ -502,14 +513,13 @@ enum rc host_handle(
 		rc = run_entry(h, ENTRY_BATCH, h->handler->handle_batch, &h->whole, err);
 	} else {
 		rc = run_entry(h, ENTRY_HANDLE, h->handler->handle, &h->calls[0], err);
-		/* No message runs in a session with changes that host_db_clean cannot undo. */
+		/* No message runs in a session with changes that db_queue_clean cannot undo. */
 		for (size_t i = 1;
 			i < n && rc == RC_OK && !h->is_dirty && !h->is_last && before_entry(h); i++)
 			rc = run_entry(h, ENTRY_HANDLE, h->handler->handle, &h->calls[i], err);
 	}
-	/* Deferred triggers of all messages run at COMMIT, without the settings of the last one. */
 	if (rc == RC_OK && h->is_shared)
-		host_db_clean(h);
+		host_db_end_shared(h);
 	*ret_failed = h->failed;
 	return rc;
 }

@@ -35,6 +35,7 @@ struct inboxd_call {
 	bool is_own_mark;       /* the handler knows: it called retry or reject */
 	bool has_own_reason;    /* likewise: no later error replaces it in item->err */
 	size_t statements;      /* executed or queued for it */
+	uint32_t turns;         /* how often the session has passed to it */
 };
 
 /* The first statement that failed, since later errors follow from it; but what is RC_UNAVAILABLE
@@ -132,9 +133,9 @@ void host_db_end_entry(struct host *h, struct inboxd_call *call);
  * noted: the server skips the rest, and nothing counts as queued any more. */
 bool host_take_queued(struct host *h);
 
-/* Queues the statements that undo the settings of one message before the next one, or COMMIT with
- * its triggers. */
-void host_db_clean(struct host *h);
+/* After several messages have used the session.  Deferred triggers of all of them run at COMMIT,
+ * and must not see the settings of the last one. */
+void host_db_end_shared(struct host *h);
 
 /* Finds a text in a table, or adds it: then true.  A table that is full is emptied first, because a
  * handler with that many texts makes them up. */
@@ -152,9 +153,9 @@ bool host_read_options(struct host *h, struct buf *errors);
 	X(batch_size) X(batch_item) X(exec) X(queue) X(rows_count) X(rows_columns) \
 	X(rows_affected) X(rows_value) X(bytea) X(copy_begin) X(copy_data) X(copy_end) \
 	X(conn) X(transaction) X(keep_session) X(changed_limits) X(end_batch) X(lost) X(failed) \
-	X(retry) X(reject) X(is_failed) X(set_result) X(log) X(trace) \
+	X(retry) X(reject) X(is_failed) X(set_result) X(publish) X(log) X(trace) \
 	X(option) X(option_number) X(option_count) X(option_name) X(bad_option) X(prepare) \
-	X(time_left) X(watch) X(set_state) X(state)
+	X(time_left) X(watch) X(consumer_option) X(set_state) X(state)
 /* clang-format on */
 #define DECLARE(name) __typeof__(*((struct inboxd_host *)NULL)->name) lend_##name;
 LENT_FUNCTIONS(DECLARE)

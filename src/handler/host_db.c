@@ -5,6 +5,7 @@
 
 #include "base/fd.h"
 #include "base/utf8.h"
+#include "message/cause.h"
 
 #include <stdio.h>
 
@@ -122,27 +123,51 @@ static int32_t settle_now(struct inboxd_call *call, struct db_result **ret)
 	return is_good ? INBOXD_DONE : outcome_of(h->failure.err.rc);
 }
 
-void host_db_clean(struct host *h)
-{
-	db_queue_clean(h->db, h->consumer->handler_timeout_ms);
-	note_owner(h, h->n_calls);
-}
-
 /* In open and idle there is no transaction. */
 static bool is_outside(const struct host *h)
 {
 	return h->entry == ENTRY_OPEN || h->entry == ENTRY_IDLE;
 }
 
+/* Tells the SQL function publish which message is handled.  That function counts from the start
+ * each time, and handle_batch may come back to a message: so each turn has ids of its own. */
+static void set_cause(struct inboxd_call *call)
+{
+	struct host *h = call->host;
+	AUTO(free) char *step = xasprintf("inboxd publish %u", call->turns++);
+	AUTO(buf) struct buf json = {0};
+	cause_add_json(&json,
+		&(struct cause){.consumer = h->consumer->name,
+			.broker = h->consumer->broker_name,
+			.key = call->item->key,
+			.props = &call->item->message->props,
+			.step = step});
+	const struct db_value value = {.data = buf_str(&json), .size = json.size};
+	db_queue(h->db, "SELECT FROM pg_catalog.set_config('inboxd.cause', $1, true)", 1, &value,
+		false, NULL);
+	note_owner(h, h->n_calls);
+}
+
 /* Undoes the settings of the message before, if another one uses the session now. */
 static void change_user(struct inboxd_call *call)
 {
 	struct host *h = call->host;
-	if (h->last_user != SIZE_MAX && h->last_user != call->index) {
+	if (h->last_user == call->index)
+		return;
+	if (h->last_user != SIZE_MAX) {
 		h->is_shared = true;
-		host_db_clean(h);
+		db_queue_clean(h->db, h->consumer->handler_timeout_ms);
+		note_owner(h, h->n_calls);
 	}
 	h->last_user = call->index;
+	if (h->consumer->outbox && !is_outside(h))
+		set_cause(call);
+}
+
+void host_db_end_shared(struct host *h)
+{
+	h->last_user = 0; /* also if the batch as a whole was the last user */
+	change_user(&h->whole);
 }
 
 /* ---- the raw connection -------------------------------------------------------------- */
@@ -397,6 +422,25 @@ int32_t lend_queue(
 		note_owner(call->host, call->index);
 	}
 	return queued;
+}
+
+int32_t lend_publish(struct inboxd_call *call, const char *exchange, const char *routing_key,
+	struct inboxd_value body, const char *properties, const char *order_key)
+{
+	struct host *h = call->host;
+	if (!call_has_message(call))
+		return refuse(call, "publish needs a message; in handle_batch use batch_item");
+	if (!h->consumer->outbox)
+		return refuse(call,
+			"the handler publishes messages: set `outbox: true` for its consumer");
+	const struct inboxd_value args[] = {inboxd_text(exchange), inboxd_text(routing_key),
+		lend_bytea(call, body), inboxd_text(properties != NULL ? properties : "{}"),
+		inboxd_text(h->consumer->broker_name), inboxd_text(order_key)};
+	return lend_queue(call,
+		arena_printf(&h->arena,
+			"SELECT %s.publish($1, $2, $3::pg_catalog.bytea, $4, $5, $6)",
+			db_conn_schema(h->db)),
+		sizeof args / sizeof args[0], args);
 }
 
 /* ---- rows ---------------------------------------------------------------------------- */

@@ -24,6 +24,7 @@ struct statement {
 	uint32_t n; /* sources; once prepared: parameters that it takes */
 	int has_own_sources;
 	int64_t on_no_rows; /* INBOXD_DONE, INBOXD_RETRY or INBOXD_REJECT */
+	int has_result;     /* its first value is the result of the message */
 };
 
 struct text {
@@ -40,14 +41,28 @@ struct set {
 	size_t size;         /* of the messages in them */
 };
 
+/* A message to publish after the statements. */
+struct publication {
+	const char *exchange, *routing_key;
+	const char *body;       /* a source */
+	struct text properties; /* JSON */
+};
+
 struct sql {
+	struct publication *publications;
+	uint32_t n_publications;
 	struct statement *statements;
 	uint32_t n;
 	uint32_t parameters; /* of all statements together */
-	int can_queue;       /* no statement has another on_no_rows than done */
+	int can_queue;       /* there are only statements, and nobody waits for their results */
 	struct inboxd_value *args;
 	struct set set;
 };
+
+static int is_queued(const struct statement *st)
+{
+	return st->on_no_rows == INBOXD_DONE && !st->has_result;
+}
 
 static void *allocate(size_t n, size_t size)
 {
@@ -101,12 +116,25 @@ static const struct inboxd_option own[] = {
 	{"on_no_rows", INBOXD_WORD, .words = outcomes, .help = ON_NO_ROWS_HELP},
 	{.name = NULL},
 };
+static const struct inboxd_option publication[] = {
+	{"exchange", INBOXD_TEXT, .max = 255, .def = "\"\"",
+		.help = "the exchange; \"\" is the default exchange"},
+	{"routing_key", INBOXD_TEXT, INBOXD_REQUIRED, .max = 255, .help = "the routing key"},
+	{"body", INBOXD_SOURCE, .def = "body", .help = "the source of the body"},
+	{"content_type", INBOXD_TEXT, .max = 255, .help = "the property content_type"},
+	{"type", INBOXD_TEXT, .max = 255, .help = "the property type"},
+	{.name = NULL},
+};
 static const struct inboxd_option options[] = {
 	{"statement", INBOXD_STATEMENT, .help = TEXT_HELP},
 	{"statements", INBOXD_OPTIONS, INBOXD_LIST, .options = own,
 		.help = "several statements, in this order"},
 	{"parameters", INBOXD_SOURCE, INBOXD_LIST, .def = "body", .help = SOURCES_HELP},
 	{"on_no_rows", INBOXD_WORD, .words = outcomes, .def = "done", .help = ON_NO_ROWS_HELP},
+	{"result", INBOXD_BOOLEAN, .def = "false",
+		.help = "the first value that the last statement returns is the message's result"},
+	{"publish", INBOXD_OPTIONS, INBOXD_LIST, .options = publication,
+		.help = "messages to publish after the commit"},
 	{.name = NULL},
 };
 
@@ -119,6 +147,9 @@ static int32_t check(const struct inboxd_host *host, struct inboxd_call *call)
 	if (!has_one && !has_list)
 		return host->bad_option(
 			call, "", "the sql handler needs a statement, or a list of statements");
+	if (host->option_count(call, "publish") != 0 && host->consumer_option(call, "outbox") != 1)
+		return host->bad_option(
+			call, "publish", "the consumer has `outbox: false`: remove one of the two");
 	return INBOXD_DONE;
 }
 
@@ -143,6 +174,47 @@ static void read_statement(const struct inboxd_host *host, struct inboxd_call *c
 	st->on_no_rows = host->option_number(call, path);
 	if (st->on_no_rows < 0)
 		st->on_no_rows = host->option_number(call, "on_no_rows");
+}
+
+static const char *publication_option(
+	const struct inboxd_host *host, struct inboxd_call *call, uint32_t i, const char *name)
+{
+	char path[64];
+	(void)snprintf(path, sizeof path, "publish/%u/%s", (unsigned)i, name);
+	return host->option(call, path).data;
+}
+
+static void add_json_member(struct text *t, const char *name, const char *value)
+{
+	char piece[32];
+	if (value == NULL)
+		return;
+	(void)snprintf(piece, sizeof piece, "%s\"%s\": \"", t->size > 1 ? ", " : "", name);
+	add_text(t, piece);
+	for (const unsigned char *p = (const unsigned char *)value; *p != '\0'; p++) {
+		(void)snprintf(piece, sizeof piece,
+			*p < ' ' || *p == '"' || *p == '\\' ? "\\u%04x" : "%c", *p);
+		add_text(t, piece);
+	}
+	add_text(t, "\"");
+}
+
+static void read_publications(
+	const struct inboxd_host *host, struct inboxd_call *call, struct sql *s)
+{
+	s->n_publications = host->option_count(call, "publish");
+	s->publications = allocate(s->n_publications, sizeof *s->publications);
+	for (uint32_t i = 0; i < s->n_publications; i++) {
+		struct publication *p = &s->publications[i];
+		p->exchange = publication_option(host, call, i, "exchange");
+		p->routing_key = publication_option(host, call, i, "routing_key");
+		p->body = publication_option(host, call, i, "body");
+		add_text(&p->properties, "{");
+		add_json_member(&p->properties, "content_type",
+			publication_option(host, call, i, "content_type"));
+		add_json_member(&p->properties, "type", publication_option(host, call, i, "type"));
+		add_text(&p->properties, "}");
+	}
 }
 
 /* ---- on a connection ----------------------------------------------------------------- */
@@ -332,7 +404,9 @@ static int32_t open_session(const struct inboxd_host *host, struct inboxd_call *
 	s->n = several != 0 ? several : 1;
 	s->statements = allocate(s->n, sizeof *s->statements);
 	host->set_state(call, s);
-	s->can_queue = 1;
+	read_publications(host, call, s);
+	s->statements[s->n - 1].has_result = host->option_number(call, "result") == 1;
+	s->can_queue = s->n_publications == 0;
 	for (uint32_t i = 0; i < s->n; i++) {
 		struct statement *st = &s->statements[i];
 		(void)snprintf(prefix, sizeof prefix, "statements/%u/", (unsigned)i);
@@ -341,7 +415,7 @@ static int32_t open_session(const struct inboxd_host *host, struct inboxd_call *
 		if (this_result != INBOXD_DONE)
 			result = this_result;
 		s->parameters += st->n;
-		s->can_queue = s->can_queue && st->on_no_rows == INBOXD_DONE;
+		s->can_queue = s->can_queue && is_queued(st);
 	}
 	s->args = allocate(s->parameters, sizeof *s->args);
 	if (result == INBOXD_DONE && s->n == 1 && s->can_queue && s->parameters != 0)
@@ -356,6 +430,9 @@ static void close_session(const struct inboxd_host *host, struct inboxd_call *ca
 	for (uint32_t i = 0; i < s->n; i++) {
 		free(s->statements[i].parameters);
 	}
+	for (uint32_t i = 0; i < s->n_publications; i++)
+		free(s->publications[i].properties.data);
+	free(s->publications);
 	free(s->statements);
 	free(s->args);
 	free(s);
@@ -387,19 +464,40 @@ static void take_values(
 	}
 }
 
+static int32_t set_result(
+	const struct inboxd_host *host, struct inboxd_call *call, struct inboxd_value v)
+{
+	return v.data != NULL ? host->set_result(call, v.data, v.size, NULL) : INBOXD_DONE;
+}
+
 static int32_t run(const struct inboxd_host *host, struct inboxd_call *call,
 	const struct statement *st, const struct inboxd_value *args)
 {
 	struct inboxd_rows *rows;
 	char reason[128];
-	if (st->on_no_rows == INBOXD_DONE)
+	if (is_queued(st))
 		return host->queue(call, st->text, st->n, args);
 	int32_t result = host->exec(call, st->text, st->n, args, &rows);
-	if (result != INBOXD_DONE || host->rows_affected(rows) != 0)
+	if (result != INBOXD_DONE)
 		return result;
+	if (st->on_no_rows == INBOXD_DONE || host->rows_affected(rows) != 0)
+		return st->has_result ? set_result(host, call, host->rows_value(rows, 0, 0))
+				      : INBOXD_DONE;
 	(void)snprintf(reason, sizeof reason, "%s touched no row", st->path);
 	return st->on_no_rows == INBOXD_RETRY ? host->retry(call, reason, 0)
 					      : host->reject(call, reason);
+}
+
+static int32_t publish(
+	const struct inboxd_host *host, struct inboxd_call *call, const struct publication *p)
+{
+	char reason[320];
+	struct inboxd_value body = host->get(call, p->body);
+	if (body.data != NULL)
+		return host->publish(
+			call, p->exchange, p->routing_key, body, p->properties.data, NULL);
+	(void)snprintf(reason, sizeof reason, "the body to publish is missing: %s", p->body);
+	return host->reject(call, host->is_failed(call) ? NULL : reason);
 }
 
 /* An element in quotes may hold everything but a NUL. */
@@ -490,6 +588,8 @@ static int32_t handle_one(const struct inboxd_host *host, struct inboxd_call *ba
 		result = run(host, call, &s->statements[i], args);
 		args += s->statements[i].n;
 	}
+	for (uint32_t i = 0; result == INBOXD_DONE && i < s->n_publications; i++)
+		result = publish(host, call, &s->publications[i]);
 	return result;
 }
 

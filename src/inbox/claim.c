@@ -255,6 +255,9 @@ static void queue_commit(
 			value_bytea(c->result), value_text(c->content_type)};
 		inbox_queue(x, result_sql, 4, args, NULL);
 	}
+	for (size_t i = 0; x->consumer->reply && i < n; i++)
+		if (claims[i].is_handled || is_looked_up(&claims[i]))
+			inbox_queue_answer(x, &claims[i]);
 	queue_for_some(x, forget_sql, 2, claims, n, is_unhandled, NULL);
 	queue_for_some(x, end_sql, 3, claims, n, has_ended, NULL);
 	db_queue_commit(x->db);

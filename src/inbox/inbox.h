@@ -83,6 +83,7 @@ enum claim_state {
 struct claim {
 	struct bytes key; /* empty: CLAIM_UNKEYED */
 	struct bytes fingerprint;
+	struct bytes properties;      /* of the message, for its answer */
 	int64_t parked, parked_token; /* of a retry; parked 0: a delivery */
 	struct bytes started;         /* key of its row in `started`; empty: it has none */
 	void *owner;                  /* the caller's */
@@ -105,10 +106,10 @@ void inbox_begin_next(struct inbox *x, struct claim *claims, size_t n);
 /* Rolls back what was begun and not used.  Due before the claims are freed. */
 void inbox_end_next(struct inbox *x);
 
-/* One round trip, behind the statements of the handlers: checks the transaction, stores results,
- * deletes the inbox rows of new claims that were not handled, looks at keys that were not new, and
- * commits.  `before` is called when all of that has been sent, and takes the results of the
- * handlers' statements; after an error the server does not execute COMMIT, and the error is
+/* One round trip, behind the statements of the handlers: checks the transaction, stores results and
+ * answers, deletes the inbox rows of new claims that were not handled, looks at keys that were not
+ * new, and commits.  `before` is called when all of that has been sent, and takes the results of
+ * the handlers' statements; after an error the server does not execute COMMIT, and the error is
  * returned.
  * RC_OK: committed.  RC_RETRY, RC_REJECT: rolled back.  RC_UNKNOWN: COMMIT was sent, and its answer
  * is lost or not to be believed.  RC_UNAVAILABLE: the session is lost, and nothing was committed.
@@ -177,7 +178,11 @@ struct park {
 enum rc inbox_park(struct inbox *x, const struct park *park, enum park_outcome *ret,
 	int64_t *ret_id, struct err *err) MUST_CHECK;
 
-/* The same for a message whose body is too large for our memory: begin, pieces, and end, which
+/* After PARK_DUPLICATE: writes the stored result as its answer, committed. */
+enum rc inbox_answer_again(
+	struct inbox *x, const struct park *duplicate, struct err *err) MUST_CHECK;
+
+/* Parks a message whose body is too large for our memory: begin, pieces, and end, which
  * commits.  It is parked without key.  inbox_rollback gives it up.  After a failure no transaction
  * is open, and no piece may follow. */
 struct park_stream {

@@ -59,6 +59,8 @@ void outbox_read(const struct db_result *rows, size_t row, struct outbox_message
 		.properties = db_result_value(rows, row, 3),
 		.body = body,
 		.has_closed = db_result_value(rows, row, 15).data[0] != 0,
+		.is_answer = db_result_value(rows, row, 16).data[0] != 0,
+		.correlation_id = db_result_value(rows, row, 17),
 		.dead_letter =
 			{
 				.consumer = db_result_value(rows, row, 5),

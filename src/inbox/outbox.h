@@ -37,6 +37,8 @@ struct outbox_message {
 	struct bytes body;
 	struct bytes properties; /* JSON; absent: it is a dead letter */
 	bool has_closed;         /* when it was last published, the broker closed the channel */
+	bool is_answer;
+	struct bytes correlation_id; /* of an answer; may be absent */
 	struct dead_letter dead_letter;
 };
 void outbox_read(const struct db_result *rows, size_t row, struct outbox_message *ret);

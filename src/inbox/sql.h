@@ -19,6 +19,9 @@ int64_t inbox_lock_id(const struct inbox *x, struct bytes key);
 void inbox_queue(struct inbox *x, const char *sql, size_t n, const struct db_value *args,
 	struct db_result **ret);
 
+/* Queues the answer to a message that has a reply_to, if it was handled or is a duplicate. */
+void inbox_queue_answer(struct inbox *x, const struct claim *c);
+
 enum inbox_end {
 	END_SAFE,  /* COMMIT, as safe as synchronous_commit asks for */
 	END_QUICK, /* COMMIT, which a crash of the server may take back */

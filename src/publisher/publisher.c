@@ -31,6 +31,7 @@ enum {
 	STATEMENT_MS = 30000,
 	N_REASONS = 8,
 	LOG_AGAIN_MS = 300000, /* the same reason */
+	INTERNAL_ERROR = 541,
 };
 
 /* A reason that was logged. */
@@ -153,7 +154,8 @@ static void connect_broker(struct publisher *p)
 }
 
 /* Over one bad message the broker closes the channel, and does not say which message it was.  So a
- * quarter of the open messages is published next, until one is open alone. */
+ * quarter of the open messages is published next, until one is open alone.  A message that crashes
+ * the channel, as a forged address of direct reply-to does, ends the connection too. */
 static void channel_closed(struct publisher *p, const struct mq_event *ev)
 {
 	struct err err;
@@ -164,7 +166,9 @@ static void channel_closed(struct publisher *p, const struct mq_event *ev)
 	p->channels++;
 	p->has_more = true;
 	confirms_reset(&p->confirms, text);
-	if (mq_channel_reopen(p->mq, &err) != RC_OK || mq_confirm_select(p->mq, &err) != RC_OK)
+	if (ev->kind == MQ_CLOSED)
+		disconnect(p, false);
+	else if (mq_channel_reopen(p->mq, &err) != RC_OK || mq_confirm_select(p->mq, &err) != RC_OK)
 		broker_lost(p, err.text);
 }
 
@@ -206,7 +210,8 @@ static void on_event(struct publisher *p, const struct mq_event *ev)
 		FAULT("publish-answered");
 	} else if (ev->kind == MQ_BLOCKED || ev->kind == MQ_UNBLOCKED) {
 		set_blocked(p, ev);
-	} else if (ev->kind == MQ_CHANNEL_CLOSED) {
+	} else if (ev->kind == MQ_CHANNEL_CLOSED ||
+		(ev->kind == MQ_CLOSED && ev->code == INTERNAL_ERROR && p->confirms.n_open != 0)) {
 		channel_closed(p, ev);
 	} else if (ev->kind == MQ_CLOSED) {
 		(void)snprintf(
@@ -254,6 +259,8 @@ static enum rc encode_properties(const struct outbox_message *m, struct buf *out
 	enum rc rc = draft_properties(&draft, m->properties, err);
 	if (rc != RC_OK)
 		return rc;
+	if (m->is_answer)
+		draft.props.value[PROP_CORRELATION_ID] = m->correlation_id;
 	const struct message message = draft_message(&draft);
 	buf_add(out, message.properties.data, message.properties.size);
 	return RC_OK;
@@ -265,7 +272,9 @@ static void publish(struct publisher *p, const struct outbox_message *m)
 	struct err err;
 	FAULT("before-publish");
 	enum rc rc = encode_properties(m, &properties, &err);
-	if (rc == RC_OK)
+	if (rc == RC_OK && m->is_answer)
+		rc = mq_answer(p->mq, m->routing_key, buf_bytes(&properties), m->body, &err);
+	else if (rc == RC_OK)
 		rc = mq_publish(
 			p->mq, m->exchange, m->routing_key, buf_bytes(&properties), m->body, &err);
 	FAULT("publish-sent");
@@ -482,7 +491,7 @@ bool publisher_is_wanted(const struct config *config, const struct config_broker
 	for (size_t i = 0; i < config->n_consumers; i++) {
 		const struct config_consumer *c = config->consumers[i];
 		if (c->broker == broker && c->database == database &&
-			c->dead_letter.exchange != NULL)
+			(c->dead_letter.exchange != NULL || c->outbox || c->reply))
 			return true;
 	}
 	return database->outbox;

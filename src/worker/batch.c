@@ -61,6 +61,7 @@ static void prepare_claims(struct batch *b)
 		b->claims[b->n_claims++] = (struct claim){
 			.key = job->item.key,
 			.fingerprint = buf_bytes(&job->fingerprint),
+			.properties = job->item.message.properties,
 			.parked = job->parked,
 			.parked_token = job->parked_token,
 			.started = job->started,
@@ -239,6 +240,7 @@ static enum rc transact(struct batch *b, struct err *err)
 	}
 	stats_set(w->slot, STATS_handler_until_ms, 0);
 	if (rc == RC_OK) {
+		w->has_outbox_rows |= w->consumer->outbox || w->consumer->reply;
 		stats_add(w->slot, STATS_batches, 1);
 		stats_observe(w->slot, STATS_batch_messages, b->n_claims);
 		stats_observe(w->slot, STATS_transaction_seconds, clock_us() - begun_us);

@@ -79,7 +79,7 @@ static enum outcome conclude(
 		count_parked(w, park);
 		note_error(w, park);
 		if (!is_state(park, "waiting"))
-			w->has_dead_letter = true;
+			w->has_outbox_rows = true;
 		else if (park->delay_ms < w->next_due_ms)
 			w->next_due_ms = park->delay_ms;
 		log_parked(w, park, "parked", park->reason,
@@ -126,7 +126,9 @@ enum outcome worker_park(struct worker *w, const struct park *park, uint8_t item
 	/* If a handler has ended the transaction of a trial, the consumer is not registered any
 	 * more. */
 	if ((w->is_trial && inbox_try(&w->inbox, &err) != RC_OK) ||
-		inbox_park(&w->inbox, &clean, &outcome, NULL, &err) != RC_OK) {
+		inbox_park(&w->inbox, &clean, &outcome, NULL, &err) != RC_OK ||
+		(outcome == PARK_DUPLICATE && w->consumer->reply &&
+			inbox_answer_again(&w->inbox, park, &err) != RC_OK)) {
 		/* The session is lost, or the schema is another one: connect again in both cases.
 		 */
 		worker_lost(w, &err);

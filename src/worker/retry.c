@@ -146,7 +146,7 @@ static void note_ended(void *arg, const struct due *d)
 	buf_add(&reason, d->reason.data, d->reason.size);
 	buf_add(&detail, d->detail.data, d->detail.size);
 	stats_add(w->slot, is_mismatch ? STATS_mismatches : STATS_failed, 1);
-	w->has_dead_letter = w->has_dead_letter || !is_mismatch;
+	w->has_outbox_rows = w->has_outbox_rows || !is_mismatch;
 	stats_set_error(w->slot, "a message was parked: %s", buf_str(&reason));
 	worker_log(L_WARNING, "parked", d->key, &d->message, d->attempts, buf_str(&reason),
 		buf_str(&detail));
@@ -205,7 +205,7 @@ void retry_crashed(struct worker *w, struct bytes payload)
 		worker_lost(w, &err);
 	FAULT("crash-counted");
 	if (outcome == PARK_PARKED || outcome == PARK_FAILED) {
-		w->has_dead_letter = outcome == PARK_FAILED;
+		w->has_outbox_rows = outcome == PARK_FAILED;
 		stats_add(w->slot, outcome == PARK_FAILED ? STATS_failed : STATS_retried, 1);
 		stats_add(w->slot, timed_out ? STATS_timed_out : STATS_crashed, 1);
 		log_event(L_WARNING, "crash_counted", LI("parked", parked), LS("reason", reason),

@@ -27,7 +27,7 @@ struct worker {
 	struct inbox_origin origin; /* cluster NULL: TO_ORIGIN has not come */
 	bool is_leaving;            /* FROM_LEAVING was sent: the next answer is the last */
 	uint64_t next_due_ms;       /* of retries that this command parked; UINT64_MAX: none */
-	bool has_dead_letter;       /* this command may have written one */
+	bool has_outbox_rows;       /* this command may have written some */
 
 	/* The handler's effects on this process. */
 	uint64_t handled;         /* messages whose handler was started */

@@ -318,9 +318,9 @@ static void hello(struct worker *w, struct bytes payload)
 static void wake_publisher(struct worker *w)
 {
 	const uint64_t one = 1;
-	if (w->has_dead_letter && process_state_has_wake(&w->process))
+	if (w->has_outbox_rows && process_state_has_wake(&w->process))
 		(void)!write(w->process.wake.fd, &one, sizeof one);
-	w->has_dead_letter = false;
+	w->has_outbox_rows = false;
 }
 
 static void (*const commands[])(struct worker *w, struct bytes payload) = {

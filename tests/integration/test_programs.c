@@ -548,7 +548,7 @@ START_TEST(an_answer_that_is_too_long_is_refused_and_not_logged)
 	daemon_start_main(&w, &d);
 	WAIT_FOR(effects(&w) == 5 && is_over(), 60);
 	ck_assert_str_eq(
-		parked_as("long"), "failed|rejected|the program's answer is longer than 1 MiB");
+		parked_as("long"), "failed|rejected|the program's answer is longer than max_result_bytes");
 	ck_assert_int_eq(log_lines(&d, "secret"), 0);
 	world_end(&w);
 }
@@ -696,7 +696,7 @@ START_TEST(what_a_program_does_to_the_session_or_the_worker_costs_no_other_messa
 	ck_assert_str_eq(sql_text(&w, "SELECT string_agg(key, ' ' ORDER BY key) FROM effect"),
 		"good0 good1 loses");
 	ck_assert_ptr_nonnull(strstr(parked_as("forgets"), "failed|"));
-	ck_assert_ptr_nonnull(strstr(parked_as("writes"), "more than 1 MiB"));
+	ck_assert_ptr_nonnull(strstr(parked_as("writes"), "larger than max_result_bytes"));
 	ck_assert_int_ge(log_lines(&d, "terminating connection due to administrator command"), 1);
 	ck_assert_int_eq(log_lines(&d, "event=process_died"), 0);
 	world_end(&w);

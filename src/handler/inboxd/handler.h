@@ -319,10 +319,18 @@ struct inboxd_host {
 	int32_t (*is_failed)(struct inboxd_call *call);
 
 	/* Stores a result with the key, in the same transaction, in place of an earlier one.
-	 * content_type may be NULL.  INBOXD_DONE; or INBOXD_REJECT, and the message fails, if it is
-	 * longer than 127 bytes. */
+	 * With `reply: true` it is also the answer.  content_type may be NULL.  INBOXD_DONE; or
+	 * INBOXD_REJECT, and the message fails, if the result is larger than `max_result_bytes` or
+	 * its type longer than 127 bytes. */
 	int32_t (*set_result)(
 		struct inboxd_call *call, const char *data, size_t size, const char *content_type);
+
+	/* Publishes a message to the consumer's broker after the commit; the consumer needs
+	 * `outbox: true`.  properties is a JSON object such as {"type": "paid", "headers": {"shop":
+	 * 1}}, or NULL; order_key may be NULL.  See OUTBOX in inboxd.yaml(5).  Returns the same as
+	 * queue. */
+	int32_t (*publish)(struct inboxd_call *call, const char *exchange, const char *routing_key,
+		struct inboxd_value body, const char *properties, const char *order_key);
 
 	/* ---- everything else --------------------------------------------------------- */
 
@@ -371,6 +379,10 @@ struct inboxd_host {
 	 * waiting; on = 0: no longer.  Call that before you close fd; close ends all.  INBOXD_DONE,
 	 * or INBOXD_REJECT if the handler has no idle. */
 	int32_t (*watch)(struct inboxd_call *call, int32_t fd, int32_t on);
+
+	/* An option of the consumer itself as a number, as by option_number: "outbox" or
+	 * "max_result_bytes".  -1 for other names. */
+	int64_t (*consumer_option)(struct inboxd_call *call, const char *name);
 
 	/* A pointer for the handler's own data from open to close: set in open, freed in close. */
 	void (*set_state)(struct inboxd_call *call, void *state);

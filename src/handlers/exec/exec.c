@@ -41,11 +41,11 @@ static void take_output(struct exec *x, bool has_output, bool has_errors)
 	buf_clear(&text);
 	if (has_output && (x->has_result || is_long_running))
 		(void)output_read(x->program.output_fd, &x->captured,
-			is_long_running ? OUTPUT_AT_ONCE : EXEC_RESULT_MAX);
+			is_long_running ? OUTPUT_AT_ONCE : x->result_max);
 	else if (has_output && output_read(x->program.output_fd, &text, OUTPUT_AT_ONCE))
 		output_log(&x->output, STREAM_OUTPUT, buf_bytes(&text));
-	if (!is_long_running && x->captured.size > EXEC_RESULT_MAX)
-		x->captured.size = EXEC_RESULT_MAX + 1; /* too long, and the rest is not needed */
+	if (!is_long_running && x->captured.size > x->result_max)
+		x->captured.size = x->result_max + 1; /* too long, and the rest is not needed */
 }
 
 /* poll looks at each descriptor every time, and there are about seven.  all_fd has them all, but
@@ -346,6 +346,7 @@ static int32_t open_all(const struct inboxd_host *host, struct inboxd_call *call
 	host->set_state(call, x);
 	x->is_long_running = host->option_number(call, "long_running") == 1;
 	x->has_result = host->option_number(call, "result") == 1;
+	x->result_max = (size_t)host->consumer_option(call, "max_result_bytes");
 	program_init(&x->program, !x->is_long_running);
 	(void)enter(host, call);
 	PGconn *conn = host->conn(call);

@@ -19,6 +19,7 @@ struct exec {
 	uint64_t until_ms; /* when it must have returned, by clock_ms */
 
 	bool is_long_running, has_result; /* options */
+	size_t result_max;
 	struct environment environment;
 	struct session session;
 	struct program program;
@@ -38,8 +39,6 @@ struct exec {
 	uint64_t change;
 	uint32_t careful;
 };
-
-enum { EXEC_RESULT_MAX = 1 << 20 }; /* of a result on standard output */
 
 /* Waits until data can be moved between program, connections and server, and moves it.  False:
  * there was none until then, or only output of the program, which may never end. */

@@ -14,12 +14,12 @@
 #include <sys/epoll.h>
 
 enum {
-	START_MS = 1000, /* most programs that cannot run have ended by then */
-	END_MS = 3000,   /* for a program to end after the end of its input */
-	TERM_MS = 1000,  /* and after SIGTERM */
-	SERVE_MS = 50,   /* between messages, in one call of idle */
-	MOST_ANSWER = 1 << 20,
-	FIRST_CAREFUL = 3, /* messages after the start, which show whether it answers twice */
+	START_MS = 1000,       /* most programs that cannot run have ended by then */
+	END_MS = 3000,         /* for a program to end after the end of its input */
+	TERM_MS = 1000,        /* and after SIGTERM */
+	SERVE_MS = 50,         /* between messages, in one call of idle */
+	MOST_ANSWER = 1 << 20, /* or max_result_bytes, if that is more */
+	FIRST_CAREFUL = 3,     /* messages after the start, which show whether it answers twice */
 };
 
 /* ---- start and end --------------------------------------------------------------------------- */
@@ -247,11 +247,11 @@ static struct answer wait_for_answer(struct exec *x)
 		if (answer.is_there)
 			return answer;
 		buf_consume(&x->captured, answer.size);
-		x->is_answer_too_long =
-			x->captured.size > MOST_ANSWER && x->captured.data[0] == '{';
+		bool is_long = x->captured.size > MOST_ANSWER && x->captured.size > x->result_max;
+		x->is_answer_too_long = is_long && x->captured.data[0] == '{';
 		if (!goes_on || x->is_answer_too_long)
 			return answer;
-		if (x->captured.size > MOST_ANSWER)
+		if (is_long)
 			log_captured(x);
 	}
 }
@@ -330,7 +330,8 @@ static int32_t give_up(struct exec *x)
 	if (ended != INBOXD_DONE)
 		return ended;
 	if (x->is_answer_too_long)
-		return x->host->reject(x->call, "the program's answer is longer than 1 MiB");
+		return x->host->reject(
+			x->call, "the program's answer is longer than max_result_bytes");
 	if (!has_read)
 		return start_anew(x, without_output(x, status, reason));
 	return has_ended

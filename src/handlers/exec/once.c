@@ -33,17 +33,6 @@ static bool run(struct exec *x)
 	return false;
 }
 
-static int32_t store_result(struct exec *x)
-{
-	if (!x->has_result)
-		return INBOXD_DONE;
-	if (x->captured.size > EXEC_RESULT_MAX)
-		return x->host->reject(x->call,
-			"the program wrote more than 1 MiB to standard output, which is its "
-			"result");
-	return x->host->set_result(x->call, buf_str(&x->captured), x->captured.size, NULL);
-}
-
 int32_t once_handle(struct exec *x)
 {
 	char reason[EXPLAIN_MAX];
@@ -67,5 +56,7 @@ int32_t once_handle(struct exec *x)
 		return is_in_time ? exec_say_failed(x, status, reason)
 				  : exec_say_late(x, "; raise the limit if it needs more time");
 	exec_warn_unless_connected(x);
-	return store_result(x);
+	if (!x->has_result)
+		return INBOXD_DONE;
+	return x->host->set_result(x->call, buf_str(&x->captured), x->captured.size, NULL);
 }

@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: MIT */
+/* Answers to messages that have a reply_to. */
+#include "inbox/sql.h"
+
+#include "base/fd.h"
+#include "message/cause.h"
+
+void inbox_queue_answer(struct inbox *x, const struct claim *c)
+{
+	static const char sql[] = "SELECT @.write_answer($1, $2, $3, $4, $5, $6, $7, $8)";
+	AUTO(buf) struct buf json = {0};
+	struct props props;
+	if (!props_decode(c->properties, &props) || props.value[PROP_REPLY_TO].size == 0)
+		return;
+	cause_add_json(&json,
+		&(struct cause){.consumer = x->consumer->name,
+			.broker = x->consumer->broker_name,
+			.key = c->key,
+			.props = &props,
+			.step = "inboxd answer"});
+	const struct db_value args[] = {
+		VALUE_INT(x->id),
+		value_key(c->key),
+		value_bytea_or_empty(c->fingerprint),
+		value_text(buf_str(&json)),
+		value_bytea(props.value[PROP_REPLY_TO]),
+		value_bytea(props.value[PROP_CORRELATION_ID]),
+		c->is_handled ? value_bytea_or_empty(c->result) : value_text(NULL),
+		value_text(c->is_handled ? c->content_type : NULL),
+	};
+	inbox_queue(x, sql, sizeof args / sizeof args[0], args, NULL);
+}
+
+enum rc inbox_answer_again(struct inbox *x, const struct park *duplicate, struct err *err)
+{
+	db_queue_begin(x->db);
+	inbox_queue_answer(x,
+		&(struct claim){.key = duplicate->key,
+			.fingerprint = duplicate->fingerprint,
+			.properties = duplicate->message->properties});
+	inbox_queue_end(x, END_SAFE);
+	db_sync(x->db);
+	return inbox_wait(x, "answering a duplicate", err);
+}

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: MIT */
+/* The cause of an outbox message: the message whose handler published it, or that it answers.
+ * Pure. */
+#ifndef INBOXD_MESSAGE_CAUSE_H
+#define INBOXD_MESSAGE_CAUSE_H
+
+#include "message/props.h"
+
+struct cause {
+	const char *consumer, *broker; /* their names */
+	struct bytes key;              /* empty: none, and ids are random */
+	const struct props *props;
+	const char *step; /* ids of different steps are different */
+};
+
+/* Appends it as the JSON object that sql/functions_outbox.sql reads: "broker", "seed" for derived
+ * ids, and "headers" to pass on. */
+void cause_add_json(struct buf *out, const struct cause *c);
+
+#endif
