@@ -69,6 +69,8 @@ const int *host_watched(const struct host *h, size_t *ret_n);
 /* Runs `idle`, outside a transaction, when one of them is readable.  After an error the session
  * must be closed. */
 enum rc host_idle(struct host *h, struct err *err) MUST_CHECK;
+/* Runs `after_commit`, which the handler must have, outside a transaction. */
+enum rc host_after_commit(struct host *h, struct host_item *item, struct err *err) MUST_CHECK;
 /* Runs `close` if host_open was called, even if that failed. */
 void host_close(struct host *h);
 

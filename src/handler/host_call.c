@@ -283,16 +283,18 @@ static enum rc judge_session(const struct host *h, struct err *err)
 	return RC_UNAVAILABLE;
 }
 
-/* After an entry that is not about messages.  err says which one failed, and why. */
-static enum rc judge_setup(struct host *h, int32_t result, struct err *err)
+/* After an entry that runs outside a transaction.  err says which one failed, and why. */
+static enum rc judge_setup(struct inboxd_call *call, int32_t result, struct err *err)
 {
 	static const char *const names[] = {[ENTRY_CHECK] = "check",
 		[ENTRY_OPEN] = "open",
+		[ENTRY_AFTER_COMMIT] = "after_commit",
 		[ENTRY_IDLE] = "idle",
 		[ENTRY_CLOSE] = "close"};
-	struct err *reason = &h->no_item.err;
+	const struct host *h = call->host;
+	struct err *reason = &call->item->err;
 	enum rc rc = RC_FATAL;
-	if (result == INBOXD_DONE && h->wrong_options == 0 && h->whole.mark == HOST_DONE) {
+	if (result == INBOXD_DONE && h->wrong_options == 0 && call->mark == HOST_DONE) {
 		if (!h->has_left_transaction)
 			return RC_OK;
 		rc = err_set(reason, RC_UNAVAILABLE, "it left a transaction open");
@@ -427,7 +429,7 @@ static enum rc run_entry(struct host *h, enum entry entry, entry_fn *function,
 	if (rc == RC_OK)
 		rc = entry == ENTRY_HANDLE     ? judge_one(call, result, err)
 			: entry == ENTRY_BATCH ? judge_batch(h, result, err)
-					       : judge_setup(h, result, err);
+					       : judge_setup(call, result, err);
 	arena_clear(&h->arena);
 	arena_clear(&h->bytes);
 	h->entry = ENTRY_NONE;
@@ -479,6 +481,15 @@ enum rc host_open(struct host *h, struct db_conn *db, struct buf *errors, struct
 enum rc host_idle(struct host *h, struct err *err)
 {
 	return run_setup(h, ENTRY_IDLE, h->handler->idle, NULL, err);
+}
+
+enum rc host_after_commit(struct host *h, struct host_item *item, struct err *err)
+{
+	h->errors = NULL;
+	h->wrong_options = 0;
+	begin_calls(h, item, 1);
+	host_db_begin(h);
+	return run_entry(h, ENTRY_AFTER_COMMIT, h->handler->after_commit, &h->calls[0], err);
 }
 
 static int32_t close_session(const struct inboxd_host *host, struct inboxd_call *call)

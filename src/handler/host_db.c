@@ -284,7 +284,9 @@ static bool may_execute(struct inboxd_call *call, const char *what)
 {
 	struct host *h = call->host;
 	if (h->entry != ENTRY_HANDLE && h->entry != ENTRY_BATCH && !is_outside(h)) {
-		(void)refuse(call, "%s needs the database, which check and close have not", what);
+		(void)refuse(call,
+			"%s needs the database, which check, after_commit and close do not have",
+			what);
 		return false;
 	}
 	if (h->copying != NULL) {

@@ -672,6 +672,9 @@ static void run_jobs(struct worker *w, struct job *jobs, size_t n)
 		inbox_end_next(&w->inbox);
 	if (n_batches > 1)
 		flush(w, session, jobs, n);
+	for (size_t i = 0; w->handler.after_commit != NULL && i < n; i++)
+		if (jobs[i].outcome == OUTCOME_DONE && !jobs[i].is_there)
+			worker_note_committed(w, &jobs[i]);
 }
 
 void batch_run(struct worker *w, struct bytes payload)

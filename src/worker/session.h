@@ -28,6 +28,7 @@ struct worker {
 	bool is_leaving;            /* FROM_LEAVING was sent: the next answer is the last */
 	uint64_t next_due_ms;       /* of retries that this command parked; UINT64_MAX: none */
 	bool has_outbox_rows;       /* this command may have written some */
+	struct buf committed;       /* this command's messages, for after_commit */
 
 	/* The handler's effects on this process. */
 	uint64_t handled;         /* messages whose handler was started */
@@ -108,6 +109,9 @@ void worker_reopen_handler(struct worker *w);
 void worker_require_process_state(struct worker *w);
 /* The same, and restores what the handler has changed. */
 void worker_restore_process_state(struct worker *w);
+
+/* The job's work is safely committed: after_commit runs for it when its outcome has been sent. */
+void worker_note_committed(struct worker *w, const struct job *job);
 
 enum batching worker_batching(const struct worker *w);
 

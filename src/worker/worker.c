@@ -301,6 +301,39 @@ bool worker_connect(struct worker *w)
 	return false;
 }
 
+/* ---- after_commit ---------------------------------------------------------------------------- */
+
+void worker_note_committed(struct worker *w, const struct job *job)
+{
+	const struct message *m = &job->item.message;
+	message_encode_head(&w->committed, m);
+	buf_add(&w->committed, m->body.data, m->body.size);
+	short_encode(&w->committed, job->item.key);
+	buf_add_u32(&w->committed, job->attempts);
+}
+
+/* The consumer has the outcomes already, so a crash here is charged to no message. */
+static void run_after_commit(struct worker *w)
+{
+	struct reader r = reader_of(buf_bytes(&w->committed));
+	struct source_message sm;
+	struct message m;
+	struct err err;
+	while (w->db != NULL && reader_left(&r) != 0 && message_decode(&r, &m)) {
+		struct host_item item = {.message = &sm, .key = short_decode(&r)};
+		item.attempt = reader_u32(&r) - 1;
+		source_message_init(&sm, &m);
+		watch(w, true);
+		enum rc rc = host_after_commit(w->host, &item, &err);
+		worker_restore_process_state(w);
+		watch(w, false);
+		if (rc != RC_OK)
+			worker_log(L_WARNING, "after_commit_failed", item.key, &m, item.attempt + 1,
+				"the work stays committed", err.text);
+	}
+	buf_done(&w->committed);
+}
+
 /* ---- commands ----------------------------------------------------------------------------- */
 
 static void hello(struct worker *w, struct bytes payload)
@@ -349,10 +382,13 @@ static bool take_commands(struct worker *w)
 		commands[f.type](w, f.payload);
 		wake_publisher(w);
 		stats_add(w->slot, STATS_progress, 1);
-		if (channel_flush(&w->channel) != RC_OK || w->is_leaving)
+		if (channel_flush(&w->channel) != RC_OK)
 			return false;
 		stats_set(w->slot, STATS_handler_ran, 0);
 		FAULT("answered");
+		run_after_commit(w);
+		if (w->is_leaving)
+			return false;
 	}
 	return got == 0;
 }
@@ -490,6 +526,7 @@ void worker_end(struct worker *w)
 	channel_done(&w->channel);
 	buf_done(&w->hello);
 	buf_done(&w->polled);
+	buf_done(&w->committed);
 }
 
 int worker_main(const struct config_consumer *consumer, struct handler_copy *handler,

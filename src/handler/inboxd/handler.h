@@ -451,6 +451,12 @@ struct inboxd_handler {
 	void (*close)(const struct inboxd_host *host, struct inboxd_call *call);
 
 	const struct inboxd_option *options; /* of the consumer; NULL: it has none */
+
+	/* For each message whose work was committed, for caches and the like.  It can read the
+	 * message, but has no database.  At most once: it is not made up for after a crash or a
+	 * lost session.  The acknowledgement does not wait for it, but the worker's next messages
+	 * do, for `handler_timeout` at most.  Another result than INBOXD_DONE is logged. */
+	int32_t (*after_commit)(const struct inboxd_host *host, struct inboxd_call *call);
 };
 
 #if defined(__GNUC__)
