@@ -71,6 +71,8 @@ consumers:
     #on_missing_key: park
     # What may never change between deliveries of one key: body, none, or a list of sources.
     #fingerprint: body
+    # What finds duplicates: inbox, own_key (a unique key of your table), none, shadow (only counts them).
+    #dedup: inbox
 
     # One statement for each message, in the transaction that remembers its key.
     handler: sql

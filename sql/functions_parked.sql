@@ -19,6 +19,7 @@ $$;
 -- p_state NULL: only look, because a claim could not decide.
 -- p_parked, p_token: the row of a retry; NULL for a delivery.
 -- p_body NULL: the body follows in parked_chunk, with the id that is returned.
+-- p_by_inbox false: the consumer's `dedup` is another one, so inbox rows decide nothing.
 --
 -- Only a committed inbox row decides between different contents of a key.  A parked row says something about its own
 -- content alone.
@@ -39,7 +40,7 @@ CREATE OR REPLACE FUNCTION @schema@.park(
   p_state text, p_reason text, p_detail text, p_sqlstate text, p_attempts integer,
   p_crashes integer, p_delay_ms bigint, p_parked bigint, p_token bigint,
   p_queue text, p_exchange bytea, p_routing_key bytea, p_redelivered boolean,
-  p_properties bytea, p_body bytea, p_body_size bigint,
+  p_properties bytea, p_body bytea, p_body_size bigint, p_by_inbox boolean DEFAULT true,
   OUT outcome text, OUT id bigint)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -67,7 +68,7 @@ BEGIN
     END IF;
   END IF;
 
-  IF p_key IS NOT NULL THEN
+  IF p_key IS NOT NULL AND p_by_inbox THEN
     -- The insert decides, as in a claim.  Then the row is deleted again.
     INSERT INTO @schema@.inbox (consumer, key, fingerprint)
     VALUES (p_consumer, p_key, p_fingerprint) ON CONFLICT DO NOTHING;
@@ -84,24 +85,24 @@ BEGIN
       END IF;
       v_state := 'mismatch';
     END IF;
+  END IF;
 
-    IF p_parked IS NULL THEN
-      SELECT * INTO v_row FROM @schema@.parked x
-      WHERE x.consumer = p_consumer AND x.key = p_key AND x.fingerprint = p_fingerprint;
-      IF FOUND THEN
-        id := v_row.id;
-        -- The publisher may have sent this copy, so the message gets all its attempts again.  But a redelivered copy
-        -- does not revive a message that was discarded, that ended its transaction, or that ended the daemon.
-        IF p_state IS NULL AND v_row.state IN ('failed', 'discarded') AND NOT (p_redelivered AND (
-          v_row.state = 'discarded' OR v_row.reason IN ('broken', 'daemon_crashed'))) THEN
-          PERFORM @schema@.make_due(v_row.id);
-          outcome := 'revived';
-        ELSE
-          PERFORM pg_logical_emit_message(true, 'inboxd', '');
-          outcome := 'present';
-        END IF;
-        RETURN;
+  IF p_key IS NOT NULL AND p_parked IS NULL THEN
+    SELECT * INTO v_row FROM @schema@.parked x
+    WHERE x.consumer = p_consumer AND x.key = p_key AND x.fingerprint = p_fingerprint;
+    IF FOUND THEN
+      id := v_row.id;
+      -- The publisher may have sent this copy, so the message gets all its attempts again.  But a redelivered copy
+      -- does not revive a message that was discarded, that ended its transaction, or that ended the daemon.
+      IF p_state IS NULL AND v_row.state IN ('failed', 'discarded') AND NOT (p_redelivered AND (
+        v_row.state = 'discarded' OR v_row.reason IN ('broken', 'daemon_crashed'))) THEN
+        PERFORM @schema@.make_due(v_row.id);
+        outcome := 'revived';
+      ELSE
+        PERFORM pg_logical_emit_message(true, 'inboxd', '');
+        outcome := 'present';
       END IF;
+      RETURN;
     END IF;
   END IF;
 
@@ -149,7 +150,7 @@ END $$;
 -- failed.  Redelivered messages are counted in `started`, with the same rules.
 CREATE OR REPLACE FUNCTION @schema@.take_due(
   p_consumer integer, p_attempts_max integer, p_crashes_max integer, p_lease_ms bigint,
-  p_body_max bigint, p_alone boolean)
+  p_body_max bigint, p_alone boolean, p_by_inbox boolean DEFAULT true)
 RETURNS SETOF @schema@.parked
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -174,7 +175,7 @@ BEGIN
       END IF;
       v_unanswered := r.run_token IS NOT DISTINCT FROM r.token;
       SELECT x.fingerprint INTO v_committed FROM @schema@.inbox x
-      WHERE x.consumer = p_consumer AND x.key = r.key;
+      WHERE p_by_inbox AND x.consumer = p_consumer AND x.key = r.key;
       IF v_committed IS NOT NULL AND NOT @schema@.fingerprints_differ(v_committed, r.fingerprint) THEN
         DELETE FROM @schema@.parked x WHERE x.id = r.id;
         CONTINUE;

@@ -218,6 +218,8 @@ static void set_computed(struct reading *r, struct config_consumer *c)
 		"%" PRId64, is_usable ? limit->integer : 20); /* quorum queues since RabbitMQ 4.0 */
 	read_computed(r, SECTION_CONSUMER, c, "prefetch", prefetch);
 	read_computed(r, SECTION_CONSUMER, c, "delivery_limit", deliveries);
+	read_computed(r, SECTION_CONSUMER, c, "on_missing_key",
+		c->dedup == DEDUP_INBOX ? "park" : "process");
 	c->topology.declare = yaml_find(c->origin->level.own, "topology") != NULL;
 }
 

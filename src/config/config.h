@@ -76,6 +76,9 @@ struct config_topology {
 	size_t n_bindings;
 };
 
+/* What decides that a message is a duplicate. */
+enum dedup { DEDUP_INBOX, DEDUP_OWN_KEY, DEDUP_NONE, DEDUP_SHADOW };
+
 struct config_consumer {
 	struct config_origin *origin;
 	char *name;
@@ -88,6 +91,7 @@ struct config_consumer {
 	struct string_list fingerprint_sources;
 	struct key_rule key;
 	struct key_rule fingerprint;
+	enum dedup dedup;
 	uint32_t workers;
 	uint32_t prefetch;       /* messages; never 0; see schema.c for the default */
 	uint64_t prefetch_bytes; /* of bodies held; reading pauses above it */

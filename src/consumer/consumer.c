@@ -1077,7 +1077,8 @@ static bool begin(struct consumer *c)
 	(void)sigprocmask(SIG_BLOCK, &signals, NULL);
 	memory_keep();
 	stats_set(c->slot, STATS_parked, STATS_UNKNOWN);
-	window_init(&c->window, config->reply ? NULL : &config->fingerprint);
+	bool needs_copies = config->reply || config->dedup != DEDUP_INBOX;
+	window_init(&c->window, needs_copies ? NULL : &config->fingerprint);
 	workers_init(&c->workers, config->workers, dispatch_largest_batch(config->batch_max));
 	if (sd_event_new(&c->event) < 0 ||
 		sd_event_add_signal(c->event, NULL, SIGTERM, on_signal, c) < 0 ||

@@ -24,6 +24,7 @@ struct host_item {
 	uint32_t attempt; /* attempts before this one */
 
 	enum host_outcome outcome;
+	bool is_duplicate, is_mismatch; /* as the handler says, by its own key */
 	struct err err;           /* why it is not HOST_DONE; err_words goes with the message */
 	uint64_t delay_ms;        /* wanted by the handler; 0: as configured */
 	struct bytes result;      /* borrowed until the next host_handle; NULL: none */

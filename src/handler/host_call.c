@@ -20,6 +20,7 @@ static void clear_outcome(struct host_item *item)
 	item->outcome = HOST_NOT_RUN;
 	item->err.text[0] = item->err.said[0] = item->err.sqlstate[0] = '\0';
 	item->err.is_raised = false;
+	item->is_duplicate = item->is_mismatch = false;
 	item->delay_ms = 0;
 	item->result = bytes_of(NULL, 0);
 	item->content_type = "";
@@ -143,6 +144,18 @@ int32_t lend_reject(struct inboxd_call *call, const char *reason)
 	return mark_own(call, HOST_REJECT, reason);
 }
 
+int32_t lend_duplicate(struct inboxd_call *call)
+{
+	call->item->is_duplicate = true;
+	return INBOXD_DONE;
+}
+
+int32_t lend_mismatch(struct inboxd_call *call)
+{
+	call->item->is_mismatch = true;
+	return mark_own(call, HOST_REJECT, "the key is known with other content");
+}
+
 int32_t lend_is_failed(struct inboxd_call *call)
 {
 	const struct failure *f = &call->host->failure;
@@ -233,6 +246,10 @@ int32_t lend_trace(
 int64_t lend_consumer_option(struct inboxd_call *call, const char *name)
 {
 	const struct config_consumer *c = call->host->consumer;
+	_Static_assert((int)DEDUP_SHADOW == INBOXD_DEDUP_SHADOW,
+		"enum dedup has the order of INBOXD_DEDUP_...");
+	if (strcmp(name, "dedup") == 0)
+		return c->dedup;
 	if (strcmp(name, "outbox") == 0)
 		return c->outbox;
 	return strcmp(name, "max_result_bytes") == 0 ? (int64_t)c->max_result_bytes : -1;

@@ -154,7 +154,8 @@ bool host_read_options(struct host *h, struct buf *errors);
 	X(batch_size) X(batch_item) X(exec) X(queue) X(rows_count) X(rows_columns) \
 	X(rows_affected) X(rows_value) X(bytea) X(copy_begin) X(copy_data) X(copy_end) \
 	X(conn) X(transaction) X(keep_session) X(changed_limits) X(end_batch) X(lost) X(failed) \
-	X(retry) X(reject) X(is_failed) X(set_result) X(publish) X(log) X(trace) \
+	X(retry) X(reject) X(duplicate) X(mismatch) X(is_failed) \
+	X(set_result) X(publish) X(log) X(trace) \
 	X(option) X(option_number) X(option_count) X(option_name) X(bad_option) X(prepare) \
 	X(time_left) X(watch) X(consumer_option) X(set_state) X(state)
 /* clang-format on */

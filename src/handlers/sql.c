@@ -14,6 +14,9 @@ enum { MOST_IN_SET = 1 << 20 };
  * types of FORM_STRING and bytea: they hold characters, or bytes, as they are. */
 enum form { FORM_TEXT, FORM_STRING, FORM_BYTEA };
 
+/* With `dedup: own_key`: the first statement has touched no row.  It is no result of an entry. */
+enum { KEY_TAKEN = INBOXD_REJECT + 1 };
+
 struct statement {
 	const char *text;
 	char path[64]; /* of its text in the options */
@@ -23,7 +26,7 @@ struct statement {
 	} * parameters;
 	uint32_t n; /* sources; once prepared: parameters that it takes */
 	int has_own_sources;
-	int64_t on_no_rows; /* INBOXD_DONE, INBOXD_RETRY or INBOXD_REJECT */
+	int64_t on_no_rows; /* INBOXD_DONE, INBOXD_RETRY, INBOXD_REJECT or KEY_TAKEN */
 	int has_result;     /* its first value is the result of the message */
 };
 
@@ -51,8 +54,8 @@ struct publication {
 struct sql {
 	struct publication *publications;
 	uint32_t n_publications;
-	struct statement *statements;
-	uint32_t n;
+	struct statement *statements; /* n, and behind them `compare` if there is one */
+	uint32_t n, n_with_compare;
 	uint32_t parameters; /* of all statements together */
 	int can_queue;       /* there are only statements, and nobody waits for their results */
 	struct inboxd_value *args;
@@ -116,6 +119,12 @@ static const struct inboxd_option own[] = {
 	{"on_no_rows", INBOXD_WORD, .words = outcomes, .help = ON_NO_ROWS_HELP},
 	{.name = NULL},
 };
+static const struct inboxd_option comparison[] = {
+	{"statement", INBOXD_STATEMENT, INBOXD_REQUIRED,
+		.help = "a query that returns true or false"},
+	{"parameters", INBOXD_SOURCE, INBOXD_LIST, .help = SOURCES_HELP},
+	{.name = NULL},
+};
 static const struct inboxd_option publication[] = {
 	{"exchange", INBOXD_TEXT, .max = 255, .def = "\"\"",
 		.help = "the exchange; \"\" is the default exchange"},
@@ -131,12 +140,19 @@ static const struct inboxd_option options[] = {
 		.help = "several statements, in this order"},
 	{"parameters", INBOXD_SOURCE, INBOXD_LIST, .def = "body", .help = SOURCES_HELP},
 	{"on_no_rows", INBOXD_WORD, .words = outcomes, .def = "done", .help = ON_NO_ROWS_HELP},
+	{"compare", INBOXD_OPTIONS, .options = comparison,
+		.help = "for own_key: whether the row that is there has the same content"},
 	{"result", INBOXD_BOOLEAN, .def = "false",
 		.help = "the first value that the last statement returns is the message's result"},
 	{"publish", INBOXD_OPTIONS, INBOXD_LIST, .options = publication,
 		.help = "messages to publish after the commit"},
 	{.name = NULL},
 };
+
+static int has_own_key(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	return host->consumer_option(call, "dedup") == INBOXD_DEDUP_OWN_KEY;
+}
 
 static int32_t check(const struct inboxd_host *host, struct inboxd_call *call)
 {
@@ -147,13 +163,16 @@ static int32_t check(const struct inboxd_host *host, struct inboxd_call *call)
 	if (!has_one && !has_list)
 		return host->bad_option(
 			call, "", "the sql handler needs a statement, or a list of statements");
+	if (host->option_count(call, "compare") != 0 && !has_own_key(host, call))
+		return host->bad_option(
+			call, "compare", "it needs `dedup: own_key` for the consumer");
 	if (host->option_count(call, "publish") != 0 && host->consumer_option(call, "outbox") != 1)
 		return host->bad_option(
 			call, "publish", "the consumer has `outbox: false`: remove one of the two");
 	return INBOXD_DONE;
 }
 
-/* prefix: "" or "statements/3/". */
+/* prefix: "", "compare/" or "statements/3/". */
 static void read_statement(const struct inboxd_host *host, struct inboxd_call *call,
 	const char *prefix, struct statement *st)
 {
@@ -402,15 +421,18 @@ static int32_t open_session(const struct inboxd_host *host, struct inboxd_call *
 	uint32_t several = host->option_count(call, "statements");
 	struct sql *s = allocate(1, sizeof *s);
 	s->n = several != 0 ? several : 1;
-	s->statements = allocate(s->n, sizeof *s->statements);
+	s->n_with_compare = s->n + (host->option_count(call, "compare") != 0);
+	s->statements = allocate(s->n_with_compare, sizeof *s->statements);
 	host->set_state(call, s);
 	read_publications(host, call, s);
 	s->statements[s->n - 1].has_result = host->option_number(call, "result") == 1;
 	s->can_queue = s->n_publications == 0;
-	for (uint32_t i = 0; i < s->n; i++) {
+	for (uint32_t i = 0; i < s->n_with_compare; i++) {
 		struct statement *st = &s->statements[i];
 		(void)snprintf(prefix, sizeof prefix, "statements/%u/", (unsigned)i);
-		read_statement(host, call, several != 0 ? prefix : "", st);
+		read_statement(host, call, i == s->n ? "compare/" : several != 0 ? prefix : "", st);
+		if (i == 0 && has_own_key(host, call))
+			st->on_no_rows = KEY_TAKEN;
 		int32_t this_result = prepare(host, call, st, types);
 		if (this_result != INBOXD_DONE)
 			result = this_result;
@@ -427,9 +449,8 @@ static void close_session(const struct inboxd_host *host, struct inboxd_call *ca
 {
 	struct sql *s = host->state(call);
 	free_set(&s->set, s->parameters);
-	for (uint32_t i = 0; i < s->n; i++) {
+	for (uint32_t i = 0; i < s->n_with_compare; i++)
 		free(s->statements[i].parameters);
-	}
 	for (uint32_t i = 0; i < s->n_publications; i++)
 		free(s->publications[i].properties.data);
 	free(s->publications);
@@ -450,7 +471,7 @@ static void take_values(
 	const struct inboxd_host *host, struct inboxd_call *call, const struct sql *s)
 {
 	struct inboxd_value *arg = s->args;
-	for (uint32_t i = 0; i < s->n; i++) {
+	for (uint32_t i = 0; i < s->n_with_compare; i++) {
 		const struct statement *st = &s->statements[i];
 		for (uint32_t k = 0; k < st->n; k++) {
 			struct inboxd_value v = host->get(call, st->parameters[k].source);
@@ -483,9 +504,36 @@ static int32_t run(const struct inboxd_host *host, struct inboxd_call *call,
 	if (st->on_no_rows == INBOXD_DONE || host->rows_affected(rows) != 0)
 		return st->has_result ? set_result(host, call, host->rows_value(rows, 0, 0))
 				      : INBOXD_DONE;
+	if (st->on_no_rows == KEY_TAKEN)
+		return KEY_TAKEN;
 	(void)snprintf(reason, sizeof reason, "%s touched no row", st->path);
 	return st->on_no_rows == INBOXD_RETRY ? host->retry(call, reason, 0)
 					      : host->reject(call, reason);
+}
+
+/* The message's own row is there already.  This statement has a younger snapshot than the INSERT,
+ * so it also sees a row whose commit the INSERT has waited for. */
+static int32_t compare(
+	const struct inboxd_host *host, struct inboxd_call *call, const struct sql *s)
+{
+	const struct statement *st = &s->statements[s->n];
+	struct inboxd_rows *rows;
+	if (s->n_with_compare == s->n)
+		return host->duplicate(call);
+	int32_t result = host->exec(call, st->text, st->n, s->args + s->parameters - st->n, &rows);
+	if (result != INBOXD_DONE)
+		return result;
+	struct inboxd_value is_same = host->rows_value(rows, 0, 0);
+	if (host->rows_count(rows) != 1 || (!inboxd_is(is_same, "t") && !inboxd_is(is_same, "f")))
+		return host->reject(call,
+			"the first statement touched no row, and compare did not return one row "
+			"with true or false");
+	if (inboxd_is(is_same, "f"))
+		return host->mismatch(call);
+	(void)host->duplicate(call);
+	return s->statements[s->n - 1].has_result
+		? set_result(host, call, host->rows_value(rows, 0, 1))
+		: INBOXD_DONE;
 }
 
 static int32_t publish(
@@ -590,7 +638,7 @@ static int32_t handle_one(const struct inboxd_host *host, struct inboxd_call *ba
 	}
 	for (uint32_t i = 0; result == INBOXD_DONE && i < s->n_publications; i++)
 		result = publish(host, call, &s->publications[i]);
-	return result;
+	return result == KEY_TAKEN ? compare(host, call, s) : result;
 }
 
 static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)

@@ -47,6 +47,16 @@ static const char insert_many_sql[] =
 	"p.key IS NOT NULL)) OR (SELECT true FROM @.parked p WHERE p.consumer = $1::integer "
 	"AND p.key = t.k AND p.fingerprint = t.f) IS NULL) "
 	"ORDER BY t.o ON CONFLICT DO NOTHING RETURNING key";
+/* In its place where the inbox does not decide.  $4: it is a retry.  $5: with the fingerprints that
+ * the inbox knows. */
+static const char select_many_sql[] =
+	"SELECT t.k, (SELECT i.fingerprint FROM @.inbox i WHERE $5::boolean AND "
+	"i.consumer = $1::integer AND i.key = t.k) "
+	"FROM ROWS FROM (pg_catalog.unnest((SELECT $2::bytea[])), "
+	"pg_catalog.unnest((SELECT $3::bytea[]))) WITH ORDINALITY AS t (k, f, o) "
+	"WHERE pg_catalog.substr(pg_catalog.current_setting('inboxd.held'), t.o::integer, 1) "
+	"<> '0' AND ($4::boolean OR (SELECT true FROM @.parked p WHERE p.consumer = $1::integer "
+	"AND p.key = t.k AND p.fingerprint = t.f) IS NULL) ORDER BY t.o";
 /* The row of a retry is deleted by the transaction of its work. */
 static const char take_row_sql[] =
 	"DELETE FROM @.parked WHERE id = $1::bigint AND state = 'waiting' AND "
@@ -79,9 +89,6 @@ static void queue_one(struct inbox *x, const struct claim *c, struct claimed *re
 	inbox_queue(x, lock_one_sql, 1, &lock, &ret->locks);
 	if (has_key)
 		inbox_queue(x, insert_one_sql, 4, insert, &ret->inserted);
-	if (c->parked != 0)
-		inbox_queue(x, take_row_sql,
-			VALUES(VALUE_INT(c->parked), VALUE_INT(c->parked_token)), &ret->row);
 }
 
 static void queue_many(struct inbox *x, const struct claim *claims, size_t n, struct claimed *ret)
@@ -95,9 +102,13 @@ static void queue_many(struct inbox *x, const struct claim *claims, size_t n, st
 		array_add_bytea(&fingerprints, claims[i].fingerprint);
 	}
 	inbox_queue(x, lock_many_sql, VALUES(array_value(&locks)), &ret->locks);
-	inbox_queue(x, insert_many_sql,
-		VALUES(VALUE_INT(x->id), array_value(&keys), array_value(&fingerprints)),
-		&ret->inserted);
+	const struct db_value args[] = {VALUE_INT(x->id), array_value(&keys),
+		array_value(&fingerprints), VALUE_INT(claims[0].parked != 0),
+		VALUE_INT(x->consumer->dedup == DEDUP_SHADOW)};
+	if (inbox_decides(x))
+		inbox_queue(x, insert_many_sql, 3, args, &ret->inserted);
+	else
+		inbox_queue(x, select_many_sql, 5, args, &ret->inserted);
 }
 
 static void queue_begin(struct inbox *x, struct claim *claims, size_t n, struct claimed *ret)
@@ -110,14 +121,25 @@ static void queue_begin(struct inbox *x, struct claim *claims, size_t n, struct 
 		unkeyed += claims[i].key.size == 0;
 	}
 	db_queue_begin(x->db);
-	if (n - unkeyed > 1)
+	if (n - unkeyed > (inbox_decides(x) ? 1 : 0))
 		queue_many(x, claims + unkeyed, n - unkeyed, ret);
 	else
 		queue_one(x, &claims[n - 1], ret);
+	if (claims[0].parked != 0)
+		inbox_queue(x, take_row_sql,
+			VALUES(VALUE_INT(claims[0].parked), VALUE_INT(claims[0].parked_token)),
+			&ret->row);
 	if (x->is_guarded)
 		inbox_queue(x, guard_sql, 0, NULL, NULL);
 	db_queue_handler_limits(x->db, x->consumer->handler_timeout_ms);
 	FAULT("claim-queued");
+}
+
+static enum shadow shadow_of(const struct claim *c, struct bytes known)
+{
+	if (known.data == NULL)
+		return SHADOW_NEW;
+	return fingerprints_differ(known, c->fingerprint) ? SHADOW_MISMATCH : SHADOW_DUPLICATE;
 }
 
 /* Locks and inserted keys come in the order of the claims that have a key. */
@@ -131,6 +153,9 @@ static void read_begin(struct inbox *x, struct claim *claims, size_t n, const st
 			continue;
 		bool is_new = bytes_equal(claims[i].key, db_result_value(r->inserted, row, 0));
 		claims[i].state = is_new ? CLAIM_NEW : CLAIM_LOOK;
+		if (is_new && x->consumer->dedup == DEDUP_SHADOW)
+			claims[i].shadow =
+				shadow_of(&claims[i], db_result_value(r->inserted, row, 1));
 		row += is_new;
 	}
 	assert(r->inserted == NULL || row == db_result_rows(r->inserted));
@@ -198,11 +223,20 @@ static const char result_sql[] = "INSERT INTO @.result (consumer, key, data, con
 				 "VALUES ($1::integer, $2::bytea, $3::bytea, $4)";
 static const char forget_sql[] = "DELETE FROM @.inbox WHERE consumer = $1::integer AND "
 				 "key = ANY ($2::bytea[])";
+static const char remember_sql[] =
+	"INSERT INTO @.inbox (consumer, key, fingerprint) SELECT $1::integer, t.k, t.f "
+	"FROM ROWS FROM (pg_catalog.unnest((SELECT $2::bytea[])), "
+	"pg_catalog.unnest((SELECT $3::bytea[]))) AS t (k, f)";
 static const char end_sql[] = "SELECT @.end_runs($1::integer, $2::bytea[], $3::bytea[])";
 
 static bool is_unhandled(const struct claim *c)
 {
 	return c->state == CLAIM_NEW && !c->is_handled;
+}
+
+static bool is_new_in_shadow(const struct claim *c)
+{
+	return c->is_handled && c->shadow == SHADOW_NEW;
 }
 
 static bool is_looked_up(const struct claim *c)
@@ -245,20 +279,25 @@ static void queue_commit(
 	const char *level = x->is_flushed_later ? "off" : x->consumer->database->synchronous_commit;
 	inbox_queue(x, gate_sql,
 		VALUES(value_text(x->began_at), value_text(level), value_text(x->role)), NULL);
-	queue_for_some(x, look_sql, 2, claims, n, is_looked_up, ret_looked);
+	if (inbox_decides(x)) {
+		queue_for_some(x, look_sql, 2, claims, n, is_looked_up, ret_looked);
+		queue_for_some(x, forget_sql, 2, claims, n, is_unhandled, NULL);
+	} else {
+		queue_for_some(x, remember_sql, 3, claims, n, is_new_in_shadow, NULL);
+	}
 	if (x->is_guarded)
 		inbox_queue(x, "CLOSE ALL", 0, NULL, NULL);
 	for (const struct claim *c = claims; c < claims + n; c++) {
-		if (!c->is_handled || c->state != CLAIM_NEW || c->result.data == NULL)
+		if (c->result.data == NULL || !c->is_handled || c->state != CLAIM_NEW ||
+			!(inbox_decides(x) || is_new_in_shadow(c)))
 			continue;
 		const struct db_value args[] = {VALUE_INT(x->id), value_bytea(c->key),
 			value_bytea(c->result), value_text(c->content_type)};
 		inbox_queue(x, result_sql, 4, args, NULL);
 	}
 	for (size_t i = 0; x->consumer->reply && i < n; i++)
-		if (claims[i].is_handled || is_looked_up(&claims[i]))
+		if (claims[i].is_handled || (inbox_decides(x) && is_looked_up(&claims[i])))
 			inbox_queue_answer(x, &claims[i]);
-	queue_for_some(x, forget_sql, 2, claims, n, is_unhandled, NULL);
 	queue_for_some(x, end_sql, 3, claims, n, has_ended, NULL);
 	db_queue_commit(x->db);
 }
@@ -307,7 +346,7 @@ enum rc inbox_commit(struct inbox *x, struct claim *claims, size_t n,
 	/* COMMIT may have reached the server, and nobody knows whether it was executed. */
 	if (rc == RC_UNAVAILABLE || rc == RC_UNKNOWN)
 		return err->rc = RC_UNKNOWN;
-	if (rc == RC_OK)
+	if (rc == RC_OK && looked != NULL)
 		find_duplicates(claims, n, looked);
 	/* An error behind COMMIT does not undo it, and the next claim finds it again. */
 	if (rc == RC_OK && x->next.claims != NULL && db_tx_state(x->db) == DB_TX_OPEN) {

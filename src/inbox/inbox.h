@@ -73,12 +73,15 @@ enum rc inbox_trace(
 /* ---- the transaction of a batch -------------------------------------------------------------- */
 
 enum claim_state {
-	CLAIM_NEW,       /* the inbox row was inserted: run the handler */
+	CLAIM_NEW,       /* run the handler; with `dedup: inbox` the inbox row was inserted */
 	CLAIM_BUSY,      /* another transaction has locked the key */
 	CLAIM_DUPLICATE, /* the work was committed before, with the same content */
 	CLAIM_LOOK,      /* none of these: inbox_park decides */
 	CLAIM_UNKEYED,   /* runs without deduplication */
 };
+
+/* With `dedup: shadow`: what the inbox would have decided. */
+enum shadow { SHADOW_OFF, SHADOW_NEW, SHADOW_DUPLICATE, SHADOW_MISMATCH };
 
 struct claim {
 	struct bytes key; /* empty: CLAIM_UNKEYED */
@@ -88,6 +91,7 @@ struct claim {
 	struct bytes started;         /* key of its row in `started`; empty: it has none */
 	void *owner;                  /* the caller's */
 	enum claim_state state;       /* set by inbox_begin; inbox_commit finds duplicates */
+	enum shadow shadow;           /* likewise, of CLAIM_NEW */
 	/* Set by the caller before inbox_commit: */
 	bool is_handled;          /* its work is done */
 	struct bytes result;      /* to be stored beside the inbox row; absent: none */
@@ -163,7 +167,7 @@ struct park {
 	const struct message *message;
 	struct bytes key; /* absent: there is no usable one */
 	struct bytes fingerprint;
-	const char *state; /* "waiting", "failed"; NULL: only look */
+	const char *state; /* "waiting", "failed", "mismatch"; NULL: only look */
 	const char *reason;
 	const char *detail;
 	const char *summary; /* for the log, if detail may quote the message; or NULL */

@@ -40,7 +40,7 @@ static enum rc run_park(struct inbox *x, const struct park *p, enum inbox_end en
 	enum park_outcome *ret, int64_t *ret_id, struct err *err)
 {
 	static const char sql[] = "SELECT * FROM @.park($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, "
-				  "$11, $12, $13, $14, $15, $16, $17, $18, $19)";
+				  "$11, $12, $13, $14, $15, $16, $17, $18, $19, $20)";
 	AUTO(result) struct db_result *res = NULL;
 	const struct message *m = p->message;
 	bool has_body = end != END_LATER;
@@ -65,6 +65,7 @@ static enum rc run_park(struct inbox *x, const struct park *p, enum inbox_end en
 		value_bytea_or_empty(m->properties),
 		has_body ? value_bytea_or_empty(m->body) : none,
 		VALUE_INT(m->body_size),
+		VALUE_INT(inbox_decides(x)),
 	};
 	inbox_send(x, end, sql, sizeof args / sizeof args[0], args, &res);
 	FAULT("park-sent");
@@ -136,7 +137,7 @@ static const char take_due_sql[] =
 	"ELSE 'SQLSTATE '::text || d.sqlstate END, d.losses, "
 	"d.state = 'waiting' AND d.next_at <= pg_catalog.clock_timestamp() "
 	"FROM @.take_due($1::integer, $2::integer, $3::integer, $4::bigint, $5::bigint, "
-	"$6::boolean) d";
+	"$6::boolean, $7::boolean) d";
 
 static void read_due(struct due *d, struct db_result *res, size_t row)
 {
@@ -173,10 +174,10 @@ enum rc inbox_take_due(struct inbox *x, uint64_t lease_ms, bool is_alone,
 	const struct config_consumer *c = x->consumer;
 	const struct db_value args[] = {VALUE_INT(x->id), VALUE_INT(retry_attempts_max(c)),
 		VALUE_INT(c->crash_limit), VALUE_INT(lease_ms), VALUE_INT(c->max_message_bytes),
-		VALUE_INT(is_alone)};
+		VALUE_INT(is_alone), VALUE_INT(inbox_decides(x))};
 	struct db_result *res = NULL;
 	FAULT("before-due-taken");
-	inbox_send(x, END_SAFE, take_due_sql, 6, args, &res);
+	inbox_send(x, END_SAFE, take_due_sql, 7, args, &res);
 	if (inbox_wait(x, "taking a message that is due", err) != RC_OK) {
 		db_result_free(res);
 		return err->rc;

@@ -15,6 +15,12 @@
 /* The lock that whoever decides about a key holds. */
 int64_t inbox_lock_id(const struct inbox *x, struct bytes key);
 
+/* Whether inbox rows decide what is a duplicate.  Keys are locked and parked in any case. */
+static inline bool inbox_decides(const struct inbox *x)
+{
+	return x->consumer->dedup == DEDUP_INBOX;
+}
+
 /* db_queue, with a binary result. */
 void inbox_queue(struct inbox *x, const char *sql, size_t n, const struct db_value *args,
 	struct db_result **ret);

@@ -280,6 +280,29 @@ static void park_failed(struct worker *w, struct job *job)
 	job->outcome = worker_park(w, &park, job->item.flags);
 }
 
+static void count_duplicate(struct worker *w, const struct job *job)
+{
+	stats_add(w->slot, outcome_duplicate_cause(job->item.flags, job->item.message.redelivered),
+		1);
+}
+
+static void conclude_handled(struct worker *w, struct job *job)
+{
+	bool is_duplicate =
+		job->is_there ? w->consumer->dedup == DEDUP_OWN_KEY : job->host->is_duplicate;
+	job->outcome = is_duplicate ? OUTCOME_DUPLICATE : OUTCOME_DONE;
+	if (is_duplicate || job->claim->shadow == SHADOW_DUPLICATE) {
+		count_duplicate(w, job);
+	} else if (job->claim->shadow == SHADOW_MISMATCH) {
+		stats_add(w->slot, STATS_mismatches, 1);
+		worker_log(L_WARNING, "shadow_mismatch", job->item.key, &job->item.message,
+			job->attempts, "the key is known with other content",
+			"it was handled, and `dedup: inbox` would have parked it");
+	} else {
+		stats_add(w->slot, job->item.key.size == 0 ? STATS_unkeyed : STATS_processed, 1);
+	}
+}
+
 static void conclude(struct worker *w, struct job *job)
 {
 	struct park park;
@@ -288,21 +311,17 @@ static void conclude(struct worker *w, struct job *job)
 	switch (job->claim->state) {
 	case CLAIM_NEW:
 	case CLAIM_UNKEYED:
-		if (job->claim->is_handled) {
-			job->outcome = OUTCOME_DONE;
-			stats_add(w->slot,
-				job->item.key.size == 0 ? STATS_unkeyed : STATS_processed, 1);
-		} else if (job->host->outcome != HOST_NOT_RUN) {
+		if (job->claim->is_handled)
+			conclude_handled(w, job);
+		else if (job->host->outcome != HOST_NOT_RUN)
 			park_failed(w, job);
-		}
 		break;
 	case CLAIM_BUSY:
 		job->outcome = OUTCOME_BUSY;
 		break;
 	case CLAIM_DUPLICATE:
 		job->outcome = OUTCOME_DUPLICATE;
-		stats_add(w->slot,
-			outcome_duplicate_cause(job->item.flags, job->item.message.redelivered), 1);
+		count_duplicate(w, job);
 		break;
 	case CLAIM_LOOK:
 		park = worker_park_of(job);

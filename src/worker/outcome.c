@@ -26,7 +26,7 @@ void outcome_dispose(const struct config_consumer *c, const struct host_item *it
 	uint32_t attempts, uint32_t random, struct park *park)
 {
 	bool may_wait = item->outcome == HOST_RETRY && attempts < retry_attempts_max(c);
-	park->state = may_wait ? "waiting" : "failed";
+	park->state = may_wait ? "waiting" : item->is_mismatch ? "mismatch" : "failed";
 	park->reason = reason_of(item);
 	park->detail = err_words(&item->err);
 	park->summary = item->err.said[0] != '\0' ? item->err.text : NULL;

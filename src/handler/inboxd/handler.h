@@ -122,6 +122,14 @@ struct inboxd_option {
 	const struct inboxd_option *options; /* of INBOXD_OPTIONS */
 };
 
+/* Values of the consumer's option dedup. */
+enum {
+	INBOXD_DEDUP_INBOX = 0,
+	INBOXD_DEDUP_OWN_KEY = 1,
+	INBOXD_DEDUP_NONE = 2,
+	INBOXD_DEDUP_SHADOW = 3,
+};
+
 /* Levels of log. */
 enum {
 	INBOXD_LOG_ERROR = 0,
@@ -313,6 +321,13 @@ struct inboxd_host {
 	 * that get or exec has noted. */
 	int32_t (*reject)(struct inboxd_call *call, const char *reason);
 
+	/* For `dedup: own_key`, when the handler finds its row there already.  `return
+	 * host->duplicate(call);` if the row has the same content: this is INBOXD_DONE, so write
+	 * nothing more, and the message is counted as a duplicate.  `return host->mismatch(call);`
+	 * if it has other content: this is like reject, and the message is parked as a mismatch. */
+	int32_t (*duplicate)(struct inboxd_call *call);
+	int32_t (*mismatch)(struct inboxd_call *call);
+
 	/* 1 if the message has failed already, by get, retry, reject or a statement; else 0.  In
 	 * handle_batch, call reject(item, NULL) for an item that get has failed, or the whole batch
 	 * is rolled back and run again through handle. */
@@ -380,7 +395,7 @@ struct inboxd_host {
 	 * or INBOXD_REJECT if the handler has no idle. */
 	int32_t (*watch)(struct inboxd_call *call, int32_t fd, int32_t on);
 
-	/* An option of the consumer itself as a number, as by option_number: "outbox" or
+	/* An option of the consumer itself as a number, as by option_number: "dedup", "outbox" or
 	 * "max_result_bytes".  -1 for other names. */
 	int64_t (*consumer_option)(struct inboxd_call *call, const char *name);
 

@@ -165,9 +165,14 @@ static struct answer read_answer(struct bytes line)
 			return answer;
 		}
 	}
+	/* Not as bare words: a program may print these for people. */
+	if (answer.is_there && bytes_equal(word, bytes_str("duplicate")))
+		answer.result = RESULT_DUPLICATE;
+	if (answer.is_there && bytes_equal(word, bytes_str("mismatch")))
+		answer.result = RESULT_MISMATCH;
 	answer.reason =
-		bytes_str("\"the program's answer has an outcome that is none of done, retry "
-			  "and reject\"");
+		bytes_str("\"the program's answer has an outcome that is none of done, retry, "
+			  "reject, duplicate and mismatch\"");
 	return answer;
 }
 
@@ -270,6 +275,8 @@ static struct buf text_of(struct bytes json)
 static int32_t say_answer(struct exec *x, const struct answer *answer)
 {
 	AUTO(buf) struct buf reason = text_of(answer->reason);
+	if (answer->result == RESULT_MISMATCH)
+		return x->host->mismatch(x->call);
 	if (reason.size == 0)
 		buf_add_str(&reason, "the program gave no reason");
 	return answer->result == INBOXD_REJECT ? x->host->reject(x->call, buf_str(&reason))
@@ -287,12 +294,14 @@ static int32_t store_result(struct exec *x, struct bytes value)
 
 static int32_t conclude(struct exec *x, PGconn *conn, const struct answer *answer)
 {
-	int32_t ended = exec_end(x, answer->result == INBOXD_DONE);
+	int32_t result =
+		answer->result == RESULT_DUPLICATE ? x->host->duplicate(x->call) : answer->result;
+	int32_t ended = exec_end(x, result == INBOXD_DONE);
 	x->careful -= x->careful != 0 && x->careful != UINT32_MAX;
-	mark_change(x, conn, ended == INBOXD_DONE && answer->result == INBOXD_DONE);
+	mark_change(x, conn, ended == INBOXD_DONE && result == INBOXD_DONE);
 	if (ended != INBOXD_DONE)
 		return ended;
-	if (answer->result != INBOXD_DONE)
+	if (result != INBOXD_DONE)
 		return say_answer(x, answer);
 	exec_warn_unless_connected(x);
 	return store_result(x, answer->value);

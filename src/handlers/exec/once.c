@@ -49,9 +49,13 @@ int32_t once_handle(struct exec *x)
 	int32_t result = is_in_time && WIFEXITED(status)
 		? options_result(x->host, x->call, WEXITSTATUS(status))
 		: INBOXD_RETRY;
+	if (result == RESULT_DUPLICATE)
+		result = x->host->duplicate(x->call);
 	int32_t ended = exec_end(x, result == INBOXD_DONE);
 	if (ended != INBOXD_DONE)
 		return ended;
+	if (result == RESULT_MISMATCH)
+		return x->host->mismatch(x->call);
 	if (result != INBOXD_DONE)
 		return is_in_time ? exec_say_failed(x, status, reason)
 				  : exec_say_late(x, "; raise the limit if it needs more time");

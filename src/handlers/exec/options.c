@@ -10,8 +10,8 @@
 #include <sys/stat.h>
 #include <sysexits.h>
 
-/* In the order of INBOXD_DONE, INBOXD_RETRY, INBOXD_REJECT. */
-static const char *const results[] = {"done", "retry", "reject", NULL};
+/* In the order of INBOXD_DONE, INBOXD_RETRY, INBOXD_REJECT and RESULT_.... */
+static const char *const results[] = {"done", "retry", "reject", "duplicate", "mismatch", NULL};
 
 const struct inboxd_option options_table[] = {
 	{.name = "command",

@@ -10,10 +10,14 @@ extern const struct inboxd_option options_table[];
 /* The entry `check`. */
 int32_t options_check(const struct inboxd_host *host, struct inboxd_call *call);
 
-/* An exit code with no meaning but that the program failed, as after an uncaught exception. */
-enum { RESULT_OPEN = -1 };
+/* What a program says of its message, beside INBOXD_DONE, INBOXD_RETRY and INBOXD_REJECT. */
+enum {
+	RESULT_OPEN = -1, /* only that it failed, as after an uncaught exception */
+	RESULT_DUPLICATE = INBOXD_REJECT + 1,
+	RESULT_MISMATCH,
+};
 
-/* What an exit code means: INBOXD_DONE, INBOXD_RETRY, INBOXD_REJECT or RESULT_OPEN. */
+/* What an exit code means. */
 int32_t options_result(const struct inboxd_host *host, struct inboxd_call *call, int exit_code);
 
 #endif

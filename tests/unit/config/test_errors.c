@@ -155,7 +155,7 @@ START_TEST(refuses_words_that_are_none_and_names_the_nearest)
 		      "did you mean park?"},
 		{"on_missing_key: skip", 21,
 			"on_missing_key must be park, body or process, not \"skip\"",
-			"the default is park"},
+			"the default is park, or process if dedup is not inbox"},
 		{"on_missing_key: proc", 21,
 			"on_missing_key must be park, body or process, not \"proc\"",
 			"did you mean process?"});
