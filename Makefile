@@ -106,7 +106,8 @@ ROOMS := base message config ipc mq db inbox handler relay
 ROLES := supervisor consumer worker publisher janitor web check
 LIB_SRC := $(sort $(wildcard $(ROOMS:%=src/%/*.c)))
 ROLE_SRC := $(sort $(wildcard $(ROLES:%=src/%/*.c)))
-CTL_SRC := $(sort $(wildcard src/ctl/*.c))
+# `inboxctl once` lends its session to a program, as the handler exec does.
+CTL_SRC := $(sort $(wildcard src/ctl/*.c)) src/handlers/exec/session.c
 HANDLER_SRC := $(sort $(wildcard src/handlers/*.c))
 # The programs' handler is larger: it brings the relay, and what both use of base/.
 EXEC_SRC := $(sort $(wildcard src/handlers/exec/*.c src/relay/*.c)) \

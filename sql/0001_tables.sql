@@ -25,6 +25,7 @@ COMMENT ON TABLE @schema@.consumer IS 'consumers, with the properties that an op
 COMMENT ON COLUMN @schema@.consumer.cluster IS 'name of the broker''s cluster, if it has been given one';
 COMMENT ON COLUMN @schema@.consumer.places IS
   'nodes of the broker, and its configured addresses; NULL: it was never reached';
+COMMENT ON COLUMN @schema@.consumer.queue IS 'empty: the function claim has registered it, and no daemon runs it';
 COMMENT ON COLUMN @schema@.consumer.keep_s IS 'retention.keep, the longest of all daemons; 0: forever';
 COMMENT ON COLUMN @schema@.consumer.paused_at IS 'NULL: not paused; otherwise no daemon runs messages of this consumer';
 COMMENT ON COLUMN @schema@.consumer.dead_letter_exchange IS

@@ -14,5 +14,5 @@ GRANT EXECUTE ON FUNCTION
   @schema@.fingerprints_differ, @schema@.key_lock, @schema@.key_text, @schema@.value_text,
   @schema@.parked_body, @schema@.make_due, @schema@.accept_consumer, @schema@.rename_consumer, @schema@.parked_absent,
   @schema@.parked_retry, @schema@.parked_discard, @schema@.parked_restore, @schema@.pause_consumer,
-  @schema@.resume_consumer
+  @schema@.resume_consumer, @schema@.keep_keys
   TO @role@;

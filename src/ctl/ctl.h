@@ -77,8 +77,8 @@ struct ctl_command {
 	struct ctl_verb verbs[6]; /* up to one without `run`; the first is the default */
 };
 
-extern const struct ctl_command ctl_migrate, ctl_publish, ctl_try, ctl_status, ctl_metrics,
-	ctl_pause, ctl_resume, ctl_consumers, ctl_parked, ctl_complete;
+extern const struct ctl_command ctl_migrate, ctl_publish, ctl_try, ctl_once, ctl_status,
+	ctl_metrics, ctl_pause, ctl_resume, ctl_consumers, ctl_parked, ctl_complete;
 
 /* ---- args.c --------------------------------------------------------------------------------- */
 

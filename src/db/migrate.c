@@ -25,7 +25,7 @@ static const struct {
 	[MIGRATE_OPERATOR] = {"grants_operator",
 		"to read everything and to decide on parked messages"},
 	[MIGRATE_READ] = {"grants_read", "to read the views"},
-	[MIGRATE_CLIENT] = {"grants_client", "to call the function publish"},
+	[MIGRATE_CLIENT] = {"grants_client", "to call the functions publish and claim"},
 };
 
 enum rc migrate_plan(const struct sql_file *known, size_t n_known, const struct migrate_row *rows,

@@ -219,8 +219,10 @@ static const char look_sql[] =
 	"i.key = t.k) FROM pg_catalog.unnest((SELECT $2::bytea[])) WITH ORDINALITY AS t (k, o) "
 	"WHERE (SELECT pg_catalog.pg_logical_emit_message(true, 'inboxd', '')) IS NOT NULL "
 	"ORDER BY t.o";
-static const char result_sql[] = "INSERT INTO @.result (consumer, key, data, content_type) "
-				 "VALUES ($1::integer, $2::bytea, $3::bytea, $4)";
+static const char result_sql[] =
+	"INSERT INTO @.result (consumer, key, data, content_type) "
+	"VALUES ($1::integer, $2::bytea, $3::bytea, $4) ON CONFLICT (consumer, key) DO UPDATE SET "
+	"data = excluded.data, content_type = excluded.content_type";
 static const char forget_sql[] = "DELETE FROM @.inbox WHERE consumer = $1::integer AND "
 				 "key = ANY ($2::bytea[])";
 static const char remember_sql[] =

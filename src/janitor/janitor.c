@@ -52,14 +52,13 @@ struct progress {
 
 /* A transaction of its own, in one round trip, so that it is never idle.  After a failure the
  * session cannot be used any more. */
-static enum rc step(
-	struct db_conn *db, const struct config_consumer *c, struct progress *p, struct err *err)
+static enum rc step(struct db_conn *db, const char *consumer, struct progress *p, struct err *err)
 {
 	AUTO(free) char *sql = xasprintf("SELECT f.forgotten, f.next_from::text, f.discarded "
 					 "FROM %s.forget_old($1, $2::timestamptz) f",
 		db_conn_schema(db));
 	AUTO(result) struct db_result *res = NULL;
-	const struct db_value args[] = {{.data = c->name, .size = strlen(c->name)},
+	const struct db_value args[] = {{.data = consumer, .size = strlen(consumer)},
 		{.data = p->from, .size = strlen(p->from)}};
 
 	db_queue_begin(db);
@@ -75,16 +74,16 @@ static enum rc step(
 }
 
 /* If another janitor is at work in the schema, a step does nothing and is the last one. */
-static enum rc sweep_consumer(const struct janitor *j, struct db_conn *db,
-	const struct config_consumer *c, struct err *err)
+static enum rc sweep_consumer(
+	const struct janitor *j, struct db_conn *db, const char *consumer, struct err *err)
 {
 	const uint64_t begun_ms = clock_ms();
 	struct progress p = {.from = "-infinity"};
 	enum rc rc = RC_OK;
 	while (rc == RC_OK && p.from[0] != '\0') {
 		const uint64_t step_ms = clock_ms(), keys = p.keys;
-		rc = step(db, c, &p, err);
-		struct stats_slot *slot = stats_slot_find(j->stats, STATS_CONSUMER, c->name, 0);
+		rc = step(db, consumer, &p, err);
+		struct stats_slot *slot = stats_slot_find(j->stats, STATS_CONSUMER, consumer, 0);
 		if (slot != NULL)
 			stats_add(slot, STATS_forgotten, p.keys - keys);
 		const uint64_t took_ms = clock_ms() - step_ms;
@@ -92,11 +91,22 @@ static enum rc sweep_consumer(const struct janitor *j, struct db_conn *db,
 			rest(j, took_ms > SHORTEST_PAUSE_MS ? took_ms : SHORTEST_PAUSE_MS);
 	}
 	if (p.keys != 0)
-		log_event(L_INFO, "keys_forgotten", LS("consumer", c->name), LU("keys", p.keys),
+		log_event(L_INFO, "keys_forgotten", LS("consumer", consumer), LU("keys", p.keys),
 			LU("took_ms", clock_ms() - begun_ms));
 	if (p.discarded != 0)
-		log_event(L_INFO, "discarded_deleted", LS("consumer", c->name),
+		log_event(L_INFO, "discarded_deleted", LS("consumer", consumer),
 			LU("messages", p.discarded));
+	return rc;
+}
+
+/* Consumers of the SQL function claim are in no configuration. */
+static enum rc sweep_without_queue(const struct janitor *j, struct db_conn *db, struct err *err)
+{
+	static const char sql[] = "SELECT name FROM @.consumer WHERE queue = '' AND keep_s <> 0";
+	AUTO(result) struct db_result *names = NULL;
+	enum rc rc = db_exec(db, db_sql(db, sql), 0, NULL, false, &names, err);
+	for (size_t i = 0; rc == RC_OK && i < db_result_rows(names); i++)
+		rc = sweep_consumer(j, db, db_result_text(names, i, 0), err);
 	return rc;
 }
 
@@ -156,8 +166,10 @@ static enum rc sweep(const struct janitor *j, struct err *err)
 	for (size_t i = 0; rc == RC_OK && i < j->config->n_consumers; i++) {
 		const struct config_consumer *c = j->config->consumers[i];
 		if (c->keep_s != 0 && c->database == j->database)
-			rc = sweep_consumer(j, db, c, err);
+			rc = sweep_consumer(j, db, c->name, err);
 	}
+	if (rc == RC_OK)
+		rc = sweep_without_queue(j, db, err);
 	db_conn_close(db);
 	return rc;
 }

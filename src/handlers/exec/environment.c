@@ -45,26 +45,6 @@ static bool is_private(const char *entry)
 	return false;
 }
 
-static void add_escaped(struct buf *out, const char *text)
-{
-	for (const char *p = text; *p != '\0'; p++)
-		buf_addf(out,
-			isalnum((unsigned char)*p) || strchr("-._~/", *p) != NULL ? "%c" : "%%%02X",
-			(unsigned char)*p);
-}
-
-/* Drivers accept several forms of this URL.  This one works with all of them. */
-static char *database_url(PGconn *conn, const char *directory)
-{
-	struct buf url = {0};
-	buf_add_str(&url, "DATABASE_URL=postgresql:///");
-	add_escaped(&url, PQdb(conn));
-	buf_addf(&url, "?host=%s&port=" SESSION_PORT "&user=", directory);
-	add_escaped(&url, PQuser(conn));
-	(void)buf_str(&url);
-	return (char *)url.data;
-}
-
 static void add_options(
 	struct environment *e, const struct inboxd_host *host, struct inboxd_call *call)
 {
@@ -86,7 +66,7 @@ void environment_init(struct environment *e, const struct inboxd_host *host,
 	take(e, xasprintf("PGDATABASE=%s", PQdb(conn)));
 	add_options(e, host, call);
 	if (!has(e, "DATABASE_URL"))
-		take(e, database_url(conn, directory));
+		take(e, session_url_variable(conn, directory));
 	for (char **p = environ; *p != NULL; p++)
 		if (!is_private(*p) && !has(e, *p))
 			take(e, xstrdup(*p));

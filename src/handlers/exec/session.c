@@ -3,6 +3,7 @@
 
 #include "base/fd.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
@@ -96,6 +97,26 @@ static bool open_directory(struct session *s)
 		close_directory(s);
 	}
 	return false;
+}
+
+static void add_escaped(struct buf *out, const char *text)
+{
+	for (const char *p = text; *p != '\0'; p++)
+		buf_addf(out,
+			isalnum((unsigned char)*p) || strchr("-._~/", *p) != NULL ? "%c" : "%%%02X",
+			(unsigned char)*p);
+}
+
+/* Drivers accept several forms of this URL.  This one works with all of them. */
+char *session_url_variable(PGconn *conn, const char *directory)
+{
+	struct buf url = {0};
+	buf_add_str(&url, "DATABASE_URL=postgresql:///");
+	add_escaped(&url, PQdb(conn));
+	buf_addf(&url, "?host=%s&port=" SESSION_PORT "&user=", directory);
+	add_escaped(&url, PQuser(conn));
+	(void)buf_str(&url);
+	return (char *)url.data;
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */

@@ -44,6 +44,9 @@ char *session_open(struct session *s, PGconn *conn, bool has_all_fd);
 void session_watch(struct session *s, int fd);
 void session_close(struct session *s); /* also after session_open has failed */
 
+/* "DATABASE_URL=…" for the private socket in this directory; owned. */
+char *session_url_variable(PGconn *conn, const char *directory);
+
 /* Tells the relay the settings that libpq knows.  session_open does it, too. */
 void session_tell_parameters(struct session *s, PGconn *conn);
 

@@ -1,0 +1,272 @@
+/* SPDX-License-Identifier: MIT */
+/* inboxctl once: runs a job in the transaction that claims its key.  The job connects through the
+ * relay, like a program of `handler: exec`, so its own commits are final only with the key. */
+#include "ctl/ctl.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+
+#include "base/fd.h"
+#include "base/proc.h"
+#include "handlers/exec/session.h"
+
+enum {
+	FILE_MAX = 256 << 20,
+	NOT_EXECUTABLE = 126,
+	NOT_FOUND = 127,
+	BY_SIGNAL = 128,
+	WATCH_MS = 20
+};
+
+struct once {
+	struct ctl ctl;
+	const char *consumer, *key, *fingerprint, *sql_path;
+	struct buf sql;
+	struct config_database login;
+	struct session session;
+};
+
+/* ---- the job's process ----------------------------------------------------------------------- */
+
+static void set_environment(const struct once *o, PGconn *conn)
+{
+	for (size_t i = 0; environ[i] != NULL;) {
+		AUTO(free) char *name = xstrndup(environ[i], strcspn(environ[i], "="));
+		if (strncmp(name, "PG", 2) != 0 || strchr(environ[i], '=') == NULL ||
+			unsetenv(name) != 0)
+			i++;
+	}
+	(void)setenv("PGHOST", o->session.directory, 1);
+	(void)setenv("PGPORT", SESSION_PORT, 1);
+	(void)setenv("PGUSER", PQuser(conn), 1);
+	(void)setenv("PGDATABASE", PQdb(conn), 1);
+	(void)putenv(session_url_variable(conn, o->session.directory));
+	(void)setenv("INBOXD_KEY", o->key, 1);
+}
+
+static int execute_sql(struct once *o)
+{
+	PGconn *conn = PQconnectdb("");
+	ExecStatusType status = PQresultStatus(PQexec(conn, buf_str(&o->sql)));
+	if (status == PGRES_COMMAND_OK || status == PGRES_TUPLES_OK)
+		return EX_OK;
+	(void)fprintf(stderr, "%s: %s", o->sql_path,
+		status == PGRES_FATAL_ERROR ? PQerrorMessage(conn)
+			: status == PGRES_EMPTY_QUERY
+			? "there is no statement in it\n"
+			: "COPY with STDIN or STDOUT needs psql as the command\n");
+	return EX_DATAERR;
+}
+
+static _Noreturn void be_job(struct once *o, PGconn *conn)
+{
+	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
+	(void)signal(SIGPIPE, SIG_DFL);
+	set_environment(o, conn);
+	if (o->sql_path != NULL)
+		_exit(execute_sql(o));
+	(void)execvp(o->ctl.operands[0], o->ctl.operands);
+	int code = errno == ENOENT ? NOT_FOUND : NOT_EXECUTABLE;
+	perror(o->ctl.operands[0]);
+	_exit(code);
+}
+
+/* ---- serving it ------------------------------------------------------------------------------ */
+
+static bool can_commit(const struct session *s)
+{
+	return !s->is_lost && relay_report(s->relay)->state == RELAY_RUNS;
+}
+
+/* Moves data between the job's connections and the server.  False: there was none in time. */
+static bool move(struct session *s, int timeout_ms)
+{
+	AUTO(free) struct pollfd *fds = xcalloc(2 + s->n, sizeof *fds);
+	session_write(s);
+	bool is_pending = session_has_pending(s);
+	int n_ready = poll(fds, session_poll(s, fds), is_pending ? 0 : timeout_ms);
+	session_move(s, fds);
+	return is_pending || n_ready != 0;
+}
+
+static void wait_until_quiet(struct session *s)
+{
+	while (can_commit(s) && !relay_is_quiet(s->relay))
+		(void)move(s, -1);
+}
+
+/* Returns the job's exit code; 0 also if it still runs, and the transaction cannot commit. */
+static int serve(struct session *s, pid_t pid)
+{
+	int status = 0;
+	while (can_commit(s) && waitpid(pid, &status, WNOHANG) != pid)
+		(void)move(s, WATCH_MS);
+	if (status != 0)
+		return WIFEXITED(status) ? WEXITSTATUS(status) : BY_SIGNAL + WTERMSIG(status);
+	do /* what it has sent is executed, as by any server */
+		wait_until_quiet(s);
+	while (can_commit(s) && move(s, 0));
+	session_drop_connections(s);
+	wait_until_quiet(s);
+	relay_end(s->relay);
+	wait_until_quiet(s);
+	return 0;
+}
+
+/* Why the work of a job that has not failed must not be committed; NULL: it may. */
+static const char *objection(const struct session *s)
+{
+	const struct relay_report *report = relay_report(s->relay);
+	if (report->reason != NULL)
+		return report->reason;
+	if (!can_commit(s))
+		return "the session or its transaction has ended";
+	if (report->has_left_open)
+		return "the job left a transaction open in which it had written";
+	return report->has_left_failed
+		? "a statement failed, and the job neither rolled back nor failed"
+		: NULL;
+}
+
+/* Returns only if the work may be committed.  Otherwise the end of the session rolls it back. */
+static void run_job(struct once *o, PGconn *conn)
+{
+	session_take(&o->session, conn, db_transaction(o->ctl.db));
+	proc_adopt();
+	(void)signal(SIGCHLD, SIG_DFL);
+	pid_t pid = fork();
+	if (pid < 0)
+		ctl_fail(&o->ctl, EX_OSERR, "cannot fork: %s", strerror(errno));
+	if (pid == 0)
+		be_job(o, conn);
+	int code = serve(&o->session, pid);
+	const char *why = code != 0 ? "the job has failed" : objection(&o->session);
+	if (why == NULL)
+		return;
+	proc_end_children(); /* before the key is free for the next start */
+	(void)fprintf(
+		stderr, "inboxctl once: %s; its work is rolled back, and it may run again\n", why);
+	session_close(&o->session);
+	ctl_exit(&o->ctl, code != 0 ? code : EX_TEMPFAIL);
+}
+
+/* ---- the transaction ------------------------------------------------------------------------- */
+
+static void require(struct once *o, enum rc rc, const struct err *err)
+{
+	if (rc == RC_OK)
+		return;
+	session_close(&o->session);
+	ctl_fail_err(&o->ctl, err);
+}
+
+static void open_session(struct once *o)
+{
+	struct ctl *ctl = &o->ctl;
+	struct err err;
+	o->session.listener = o->session.lock_fd = o->session.all_fd = -1;
+	o->login = ctl_login(ctl);
+	if (!o->login.prepared_statements)
+		ctl_fail(ctl, EX_CONFIG,
+			"a job needs a session of its own, which a pooler in transaction mode does "
+			"not give: connect directly, by --conninfo");
+	require(o,
+		db_conn_open(&o->login, "inboxctl once",
+			(struct db_limits){.is_for_programs = true}, &ctl->db, &err),
+		&err);
+	const char *error = session_open(&o->session, db_raw_begin(ctl->db), false);
+	if (error != NULL)
+		ctl_fail(ctl, EX_UNAVAILABLE, "%s", error);
+	require(o, db_raw_end(ctl->db, &err), &err);
+}
+
+static bool claim(struct once *o)
+{
+	/* COMMIT reads this cursor, which fails.  So nobody commits before we close it. */
+	static const char guard[] = "DECLARE inboxd_guard NO SCROLL CURSOR WITH HOLD FOR "
+				    "SELECT 1 / n FROM pg_catalog.generate_series(0, 0) n";
+	AUTO(result) struct db_result *res = NULL;
+	struct db_conn *db = o->ctl.db;
+	struct err err;
+	db_queue_begin(db);
+	db_queue(db, db_sql(db, "SELECT @.claim($1, $2, $3)"),
+		VALUES(value_text(o->consumer), value_text(o->key), value_text(o->fingerprint)),
+		false, &res);
+	require(o, db_exec(db, guard, 0, NULL, false, NULL, &err), &err);
+	return ctl_text(res, 0, 0)[0] == 't';
+}
+
+static void commit(struct once *o)
+{
+	static const char durable[] =
+		"SELECT pg_catalog.set_config('synchronous_commit', $1, true), "
+		"pg_catalog.set_config('statement_timeout', '0', true), "
+		"pg_catalog.set_config('client_min_messages', 'warning', true)";
+	struct db_conn *db = o->ctl.db;
+	struct err err;
+	db_queue(db, "CLOSE inboxd_guard", 0, NULL, false, NULL); /* fails in another transaction */
+	db_queue(db, durable, VALUES(value_text(o->login.synchronous_commit)), false, NULL);
+	db_queue_commit(db);
+	enum rc rc = db_run(db, &err);
+	if (rc == RC_UNKNOWN || rc == RC_UNAVAILABLE)
+		(void)err_ctx(&err,
+			"the job may or may not be committed; start it again with the same key");
+	require(o, rc, &err);
+}
+
+static int run(struct ctl *ctl)
+{
+	struct once *o = (struct once *)ctl;
+	struct err err;
+	if (o->consumer == NULL || o->key == NULL)
+		ctl_fail(ctl, EX_USAGE, "--consumer and --key are required");
+	if ((o->sql_path != NULL) == (ctl->n_operands != 0))
+		ctl_fail(ctl, EX_USAGE, "it takes either --sql FILE or -- COMMAND");
+	if (o->sql_path != NULL) /* before the configuration makes us the service's user */
+		ctl_read_file(ctl, o->sql_path, FILE_MAX, &o->sql);
+	if (strlen(buf_str(&o->sql)) != o->sql.size)
+		ctl_fail(ctl, EX_DATAERR, "%s has a NUL byte: it must be text in UTF-8",
+			o->sql_path);
+	(void)signal(SIGPIPE, SIG_IGN);
+	open_session(o);
+	bool is_new = claim(o);
+	if (is_new) {
+		run_job(o, db_raw_begin(ctl->db));
+		require(o, db_raw_end(ctl->db, &err), &err);
+	}
+	commit(o);
+	session_close(&o->session);
+	if (ctl->json)
+		(void)printf("{\"outcome\": \"%s\"}\n", is_new ? "done" : "duplicate");
+	else if (!is_new)
+		(void)fprintf(stderr, "inboxctl once: the job was done before for this key\n");
+	return EX_OK;
+}
+
+#define TO(member) offsetof(struct once, member)
+
+static const struct ctl_option options[] = {
+	{0, "consumer", "NAME", "the name under which keys are remembered", TO(consumer)},
+	{0, "key", "KEY", "what makes two starts the same job, such as the date", TO(key)},
+	{0, "fingerprint", "TEXT", "what must not change under one key", TO(fingerprint)},
+	{0, "sql", "FILE", "statements to run instead of a command; - is standard input",
+		TO(sql_path)},
+};
+
+const struct ctl_command ctl_once = {.name = "once",
+	.operands = "[-- COMMAND …]",
+	.summary = "Runs a job once for a key, without a broker",
+	.details =
+		"\n"
+		"The command connects by PGHOST or DATABASE_URL, and what it commits there "
+		"becomes\n"
+		"final with the key, when it exits with 0.  A second start waits for the first.\n"
+		"Exit code 0 if the job is done, now or before; the command's own if it fails.",
+	.options = options,
+	.n_options = sizeof options / sizeof options[0],
+	.shared = CTL_LOGIN,
+	.size = sizeof(struct once),
+	.verbs = {{NULL, -1, "a command", run}}};
