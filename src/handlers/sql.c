@@ -5,6 +5,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
 
 enum { MOST_PARAMETERS = 1024 };
 /* Bytes of all arrays in one statement; a larger message has a statement of its own. */
@@ -154,6 +155,26 @@ static int has_own_key(const struct inboxd_host *host, struct inboxd_call *call)
 	return host->consumer_option(call, "dedup") == INBOXD_DEDUP_OWN_KEY;
 }
 
+/* The number of rows of the first statement decides.  CALL has none, and the SELECT of a function
+ * always has one. */
+static int32_t check_own_key(
+	const struct inboxd_host *host, struct inboxd_call *call, const char *first)
+{
+	static const char *const verbs[] = {"INSERT", "UPDATE", "MERGE", "WITH"};
+	const char *text = host->option(call, first).data;
+	if (host->option_number(call, "result") == 1 && host->option_count(call, "compare") == 0)
+		return host->bad_option(call, "result",
+			"with `dedup: own_key` it needs compare, whose second column is the result "
+			"of a duplicate");
+	text += strspn(text, " \t\r\n");
+	for (size_t i = 0; i < sizeof verbs / sizeof verbs[0]; i++)
+		if (strncasecmp(text, verbs[i], strlen(verbs[i])) == 0)
+			return INBOXD_DONE;
+	return host->bad_option(call, first,
+		"with `dedup: own_key` it must begin with INSERT, UPDATE, MERGE or WITH, and touch "
+		"no row for a duplicate");
+}
+
 static int32_t check(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	int has_one = host->option_count(call, "statement") != 0;
@@ -169,6 +190,8 @@ static int32_t check(const struct inboxd_host *host, struct inboxd_call *call)
 	if (host->option_count(call, "publish") != 0 && host->consumer_option(call, "outbox") != 1)
 		return host->bad_option(
 			call, "publish", "the consumer has `outbox: false`: remove one of the two");
+	if (has_own_key(host, call))
+		return check_own_key(host, call, has_one ? "statement" : "statements/0/statement");
 	return INBOXD_DONE;
 }
 
@@ -531,9 +554,12 @@ static int32_t compare(
 	if (inboxd_is(is_same, "f"))
 		return host->mismatch(call);
 	(void)host->duplicate(call);
-	return s->statements[s->n - 1].has_result
-		? set_result(host, call, host->rows_value(rows, 0, 1))
-		: INBOXD_DONE;
+	if (!s->statements[s->n - 1].has_result)
+		return INBOXD_DONE;
+	if (host->rows_columns(rows) < 2)
+		return host->reject(
+			call, "compare needs a second column: the result of a duplicate");
+	return set_result(host, call, host->rows_value(rows, 0, 1));
 }
 
 static int32_t publish(

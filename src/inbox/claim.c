@@ -219,6 +219,8 @@ static const char look_sql[] =
 	"i.key = t.k) FROM pg_catalog.unnest((SELECT $2::bytea[])) WITH ORDINALITY AS t (k, o) "
 	"WHERE (SELECT pg_catalog.pg_logical_emit_message(true, 'inboxd', '')) IS NOT NULL "
 	"ORDER BY t.o";
+/* Only a commit that wrote something is waited for, with all commits before it. */
+static const char wal_sql[] = "SELECT pg_catalog.pg_logical_emit_message(true, 'inboxd', '')";
 static const char result_sql[] =
 	"INSERT INTO @.result (consumer, key, data, content_type) "
 	"VALUES ($1::integer, $2::bytea, $3::bytea, $4) ON CONFLICT (consumer, key) DO UPDATE SET "
@@ -286,6 +288,8 @@ static void queue_commit(
 		queue_for_some(x, forget_sql, 2, claims, n, is_unhandled, NULL);
 	} else {
 		queue_for_some(x, remember_sql, 3, claims, n, is_new_in_shadow, NULL);
+		/* The handler may have found its work done, and written nothing. */
+		inbox_queue(x, wal_sql, 0, NULL, NULL);
 	}
 	if (x->is_guarded)
 		inbox_queue(x, "CLOSE ALL", 0, NULL, NULL);
@@ -362,9 +366,7 @@ enum rc inbox_commit(struct inbox *x, struct claim *claims, size_t n,
 
 enum rc inbox_flush(struct inbox *x, struct err *err)
 {
-	/* Only a commit that wrote something is waited for, with all commits before it. */
-	static const char sql[] = "SELECT pg_catalog.pg_logical_emit_message(true, 'inboxd', '')";
 	FAULT("before-flush");
-	inbox_send(x, END_SAFE, sql, 0, NULL, NULL);
+	inbox_send(x, END_SAFE, wal_sql, 0, NULL, NULL);
 	return inbox_wait(x, "flushing commits", err);
 }

@@ -164,9 +164,51 @@ START_TEST(shadow_handles_each_copy_counts_like_the_inbox_and_leaves_it_its_keys
 }
 END_TEST
 
+START_TEST(a_duplicate_of_a_row_that_no_standby_has_is_not_acknowledged)
+{
+	begin("owndurable", "sql", ORDERS);
+	daemon_start_main(&w, &d);
+	postgres_set("synchronous_standby_names", "nobody");
+	sql(&w, "SET synchronous_commit = off");
+	sql(&w, "INSERT INTO orders VALUES ('a', 5)");
+	send_one("k", "{\"id\": \"a\", \"total\": 5}", NULL);
+	WAIT_FOR(
+		sql_int(&w, "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'") !=
+				0 &&
+			queue_state(w.queue).unacked == 1,
+		30);
+	postgres_set("synchronous_standby_names", NULL);
+	WAIT_FOR(is_settled(w.queue), 40);
+	ck_assert_int_eq(effects(&w), 0);
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(options_that_cannot_find_a_duplicate_are_refused)
+{
+	static const char *const cases[][2] = {
+		{"    dedup: own_key\n    options: {statements: [CALL p(), SELECT]}\n",
+			"must begin with INSERT"},
+		{"    dedup: own_key\n    options: {statement: INSERT, result: true}\n",
+			"it needs compare"},
+		{"    options: {statement: INSERT, compare: SELECT}\n",
+			"it needs `dedup: own_key`"}};
+	world_begin(&w, "ownrefused");
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		config_handler(&w, "sql", cases[i][0]);
+		ck_assert_int_eq(
+			inboxctl(&w, "inboxd", ARGS("try", "main", "/dev/null", "--body")), 78);
+		ck_assert_msg(strstr(said, cases[i][1]) != NULL, "%s", said);
+	}
+	world_end(&w);
+}
+END_TEST
+
 UNIT_SUITE_TIMEOUT(120, "integration/modes", an_order_row_tells_a_duplicate_from_a_mismatch,
 	a_row_that_is_committed_while_the_insert_waits_is_compared,
 	a_unique_violation_is_a_duplicate_where_the_configuration_says_so,
-	exit_codes_say_duplicate_and_mismatch,
-	answers_of_a_program_say_duplicate_and_mismatch, none_handles_each_copy_and_remembers_nothing,
-	shadow_handles_each_copy_counts_like_the_inbox_and_leaves_it_its_keys)
+	exit_codes_say_duplicate_and_mismatch, answers_of_a_program_say_duplicate_and_mismatch,
+	none_handles_each_copy_and_remembers_nothing,
+	shadow_handles_each_copy_counts_like_the_inbox_and_leaves_it_its_keys,
+	a_duplicate_of_a_row_that_no_standby_has_is_not_acknowledged,
+	options_that_cannot_find_a_duplicate_are_refused)
