@@ -18,7 +18,8 @@ END $$;
 -- the same order_key have ids in the order of their commits.
 --
 -- While a handler runs, the setting inboxd.cause describes its message.  The number of messages published so far is
--- kept there too, so a rollback to a savepoint takes back a row and its number together.
+-- kept there too, so a rollback to a savepoint takes back a row and its number together.  inboxd.broker is set for
+-- the whole session, and so outlasts RESET ALL.
 CREATE OR REPLACE FUNCTION @schema@.publish(
   exchange text, routing_key text, body bytea, properties jsonb DEFAULT '{}',
   broker text DEFAULT NULL, order_key text DEFAULT NULL) RETURNS void
@@ -28,7 +29,7 @@ DECLARE
   v_ordinal bigint;
   v_wrong   text;
 BEGIN
-  broker := coalesce(broker, v_cause ->> 'broker', 'default');
+  broker := coalesce(broker, v_cause ->> 'broker', nullif(current_setting('inboxd.broker', true), ''), 'default');
   IF exchange IS NULL OR routing_key IS NULL OR body IS NULL THEN
     RAISE EXCEPTION 'exchange, routing_key and body must not be NULL'
       USING ERRCODE = 'null_value_not_allowed';
@@ -80,8 +81,8 @@ BEGIN
   PERFORM @schema@.publish(exchange, routing_key, convert_to(body, 'UTF8'), properties, broker, order_key);
 END $$;
 
--- Writes the answer to a message.  p_result NULL: its handler did not run.  Then it gets the stored result, if it is a
--- duplicate.  Work without a result is answered with an empty body.
+-- Writes the answer to a message.  p_result NULL: the stored result, if the inbox has this key with this content.  Work
+-- without a result is answered with an empty body.
 CREATE OR REPLACE FUNCTION @schema@.write_answer(
   p_consumer integer, p_key bytea, p_fingerprint bytea, p_cause jsonb, p_reply_to bytea, p_correlation_id bytea,
   p_result bytea, p_content_type text) RETURNS void

@@ -73,12 +73,13 @@ static void add_settings(struct buf *out, struct db_limits limits, bool is_sql)
 		{"statement_timeout", statement_ms, false},
 		{"lock_timeout", lock_ms, false},
 		{"idle_in_transaction_session_timeout", idle_ms, false},
+		{"inboxd.broker", limits.broker, false},
 	};
 	(void)snprintf(statement_ms, sizeof statement_ms, "%u", limits.statement_ms);
 	(void)snprintf(lock_ms, sizeof lock_ms, "%u", limits.statement_ms / 2);
 	(void)snprintf(idle_ms, sizeof idle_ms, "%u", limits.idle_ms);
 	for (size_t i = 0; i < sizeof settings / sizeof settings[0]; i++)
-		if (!settings[i].is_form || !limits.is_for_programs)
+		if (settings[i].value != NULL && (!settings[i].is_form || !limits.is_for_programs))
 			buf_addf(out,
 				is_sql ? ", pg_catalog.set_config('%s', '%s', true)" : " -c %s=%s",
 				settings[i].name, settings[i].value);

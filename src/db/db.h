@@ -37,6 +37,7 @@ struct db_limits {
 	/* db_conn_open returns RC_FATAL also when the server refuses until somebody changes
 	 * something (password, role, database, rights).  It connects twice to find that out. */
 	bool is_check;
+	const char *broker; /* the default of the SQL function publish; may be NULL */
 };
 
 /* Connects (at most connect_timeout_ms); reads the password file each time.  The session is READ

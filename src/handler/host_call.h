@@ -37,6 +37,7 @@ struct inboxd_call {
 	bool has_own_reason;    /* likewise: no later error replaces it in item->err */
 	size_t statements;      /* executed or queued for it */
 	uint32_t turns;         /* how often the session has passed to it */
+	uint32_t publications;
 };
 
 /* The first statement that failed, since later errors follow from it; but what is RC_UNAVAILABLE

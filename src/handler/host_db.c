@@ -3,6 +3,7 @@
  * statement failed; host_call.c decides the outcome. */
 #include "handler/host_call.h"
 
+#include "base/base64.h"
 #include "base/fd.h"
 #include "base/utf8.h"
 #include "message/cause.h"
@@ -130,18 +131,24 @@ static bool is_outside(const struct host *h)
 }
 
 /* Tells the SQL function publish which message is handled.  That function counts from the start
- * each time, and handle_batch may come back to a message: so each turn has ids of its own. */
-static void set_cause(struct inboxd_call *call)
+ * each time, so `occasion` and `n` must not repeat for a message.  Without the inbox, messages with
+ * one key and different bodies are all handled, and must not publish the same ids. */
+static void set_cause(struct inboxd_call *call, const char *occasion, uint32_t n)
 {
 	struct host *h = call->host;
-	AUTO(free) char *step = xasprintf("inboxd publish %u", call->turns++);
-	AUTO(buf) struct buf json = {0};
+	AUTO(buf) struct buf step = {0}, json = {0};
+	buf_addf(&step, "inboxd %s %u ", occasion, n);
+	if (h->consumer->dedup != DEDUP_INBOX) {
+		uint8_t hash[HASH_SIZE];
+		hash_sha256(bytes_or_empty(call->item->message->message->body), hash);
+		base64_encode(bytes_of(hash, sizeof hash), &step);
+	}
 	cause_add_json(&json,
 		&(struct cause){.consumer = h->consumer->name,
 			.broker = h->consumer->broker_name,
 			.key = call->item->key,
 			.props = &call->item->message->props,
-			.step = step});
+			.step = buf_str(&step)});
 	const struct db_value value = {.data = buf_str(&json), .size = json.size};
 	db_queue(h->db, "SELECT FROM pg_catalog.set_config('inboxd.cause', $1, true)", 1, &value,
 		false, NULL);
@@ -161,7 +168,7 @@ static void change_user(struct inboxd_call *call)
 	}
 	h->last_user = call->index;
 	if (h->consumer->outbox && !is_outside(h))
-		set_cause(call);
+		set_cause(call, "turn", call->turns++); /* handle_batch may come back to it */
 }
 
 void host_db_end_shared(struct host *h)
@@ -435,6 +442,9 @@ int32_t lend_publish(struct inboxd_call *call, const char *exchange, const char 
 	if (!h->consumer->outbox)
 		return refuse(call,
 			"the handler publishes messages: set `outbox: true` for its consumer");
+	if (!may_execute(call, "publish"))
+		return INBOXD_REJECT;
+	set_cause(call, "call", call->publications++); /* the same in each kind of batch */
 	const struct inboxd_value args[] = {inboxd_text(exchange), inboxd_text(routing_key),
 		lend_bytea(call, body), inboxd_text(properties != NULL ? properties : "{}"),
 		inboxd_text(h->consumer->broker_name), inboxd_text(order_key)};

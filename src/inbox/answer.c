@@ -9,6 +9,7 @@ void inbox_queue_answer(struct inbox *x, const struct claim *c)
 {
 	static const char sql[] = "SELECT @.write_answer($1, $2, $3, $4, $5, $6, $7, $8)";
 	AUTO(buf) struct buf json = {0};
+	bool is_stored = inbox_decides(x) && c->key.size != 0;
 	struct props props;
 	if (!props_decode(c->properties, &props) || props.value[PROP_REPLY_TO].size == 0)
 		return;
@@ -17,7 +18,7 @@ void inbox_queue_answer(struct inbox *x, const struct claim *c)
 			.broker = x->consumer->broker_name,
 			.key = c->key,
 			.props = &props,
-			.step = "inboxd answer"});
+			.step = is_stored ? "inboxd answer" : NULL});
 	const struct db_value args[] = {
 		VALUE_INT(x->id),
 		value_key(c->key),
@@ -25,8 +26,8 @@ void inbox_queue_answer(struct inbox *x, const struct claim *c)
 		value_text(buf_str(&json)),
 		value_bytea(props.value[PROP_REPLY_TO]),
 		value_bytea(props.value[PROP_CORRELATION_ID]),
-		c->is_handled ? value_bytea_or_empty(c->result) : value_text(NULL),
-		value_text(c->is_handled ? c->content_type : NULL),
+		is_stored ? value_text(NULL) : value_bytea_or_empty(c->result),
+		value_text(is_stored ? NULL : c->content_type),
 	};
 	inbox_queue(x, sql, sizeof args / sizeof args[0], args, NULL);
 }

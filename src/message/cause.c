@@ -34,14 +34,16 @@ void cause_add_json(struct buf *out, const struct cause *c)
 		c->consumer);
 	add_trace_header(out, c->props, "traceparent");
 	add_trace_header(out, c->props, "tracestate");
-	if (c->key.size == 0) {
-		buf_add_str(out, "}}");
-		return;
+	if (c->key.size != 0) {
+		key_text(c->key, &key);
+		buf_add_str(out, ", \"inboxd-key\": ");
+		json_add_string(out, buf_bytes(&key));
 	}
-	key_text(c->key, &key);
-	buf_add_str(out, ", \"inboxd-key\": ");
-	json_add_string(out, buf_bytes(&key));
-	buf_add_str(out, "}, \"seed\": \"");
-	key_idempotency(c->consumer, c->key, c->step, out);
-	buf_add_str(out, "\"}");
+	buf_add_str(out, "}");
+	if (c->key.size != 0 && c->step != NULL) {
+		buf_add_str(out, ", \"seed\": \"");
+		key_idempotency(c->consumer, c->key, c->step, out);
+		buf_add_str(out, "\"");
+	}
+	buf_add_str(out, "}");
 }

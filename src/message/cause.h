@@ -10,7 +10,7 @@ struct cause {
 	const char *consumer, *broker; /* their names */
 	struct bytes key;              /* empty: none, and ids are random */
 	const struct props *props;
-	const char *step; /* ids of different steps are different */
+	const char *step; /* ids of different steps are different; NULL: they are random */
 };
 
 /* Appends it as the JSON object that sql/functions_outbox.sql reads: "broker", "seed" for derived

@@ -254,7 +254,8 @@ static enum rc connect_once(struct worker *w, struct parked_summary *ret, struct
 
 	const struct db_limits limits = {.statement_ms = inbox_statement_limit_ms(c),
 		.idle_ms = c->handler_timeout_ms + c->batch_time_ms + IDLE_MARGIN_MS,
-		.is_for_programs = host_holds_transaction(w->host)};
+		.is_for_programs = host_holds_transaction(w->host),
+		.broker = c->broker_name};
 	if (db_conn_open(c->database, name, limits, &w->db, err) != RC_OK)
 		return err->rc;
 	process_state_set_session(&w->process, db_conn_fd(w->db));

@@ -84,7 +84,9 @@ static void is_answered(const char *key, const char *body, const char *correlati
 static void collect(void)
 {
 	WAIT_FOR(is_all_sent(), 60);
-	sql(&w, "CREATE TABLE got (id uuid, cause text, body text)");
+	sql(&w,
+		"SET client_min_messages = warning; CREATE TABLE IF NOT EXISTS got (id uuid, cause "
+		"text, body text)");
 	for (int left = queue_state(next).ready; left > 0; left--) {
 		amqp_message_t m = message_get(&w, next);
 		amqp_bytes_t id = m.properties.message_id,
@@ -98,7 +100,7 @@ static void collect(void)
 
 /* ---- publish --------------------------------------------------------------------------------- */
 
-START_TEST(work_that_is_repeated_publishes_the_same_id_and_work_that_fails_nothing)
+START_TEST(work_that_is_repeated_publishes_the_same_id_and_a_missing_body_fails)
 {
 	amqp_message_t m[2];
 	begin("derived");
@@ -139,7 +141,13 @@ START_TEST(a_batch_that_comes_back_to_a_message_uses_no_id_twice)
 	start("publishes", "    outbox: true\n    batch: {time: 10s}\n");
 	collect();
 	ck_assert_int_lt(sql_int(&w, "SELECT count(DISTINCT at) FROM inbox"), 30);
-	ck_assert_int_eq(sql_int(&w, "SELECT count(DISTINCT id) FROM got WHERE cause = body"), 60);
+	sql(&w, "DELETE FROM inbox");
+	publish(&w, w.queue, &(struct msg){.id = "15", .body = "15", .act = next}); /* now alone */
+	publish_confirm(&w);
+	collect();
+	ck_assert_str_eq(
+		sql_text(&w, "SELECT (count(*), count(DISTINCT id)) FROM got WHERE cause = body"),
+		"(62,60)");
 
 	publish(&w, w.queue,
 		&(struct msg){.id = "bytes", .body = "\0\xff\\", .size = 3, .act = next});
@@ -186,7 +194,10 @@ START_TEST(a_program_publishes_what_it_commits)
 		"          print('ok', flush=True)\n",
 		next);
 	collect();
-	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM got"), 40);
+	sql(&w, "DELETE FROM inbox");
+	publish_many(&w, w.queue, "", 5);
+	collect();
+	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM got"), 50);
 	ck_assert_int_eq(sql_int(&w, "SELECT count(DISTINCT id) FROM got WHERE cause = body"), 40);
 	end();
 }
@@ -304,12 +315,52 @@ START_TEST(direct_reply_to_gets_its_answer)
 }
 END_TEST
 
+START_TEST(shadow_gives_other_content_other_ids_and_work_that_fails_publishes_nothing)
+{
+	begin("shadowids");
+	ask("k", "1", "", "");
+	ask("k", "1", "", "");
+	ask("k", "0", "", "");
+	ask("k", "2", "", "");
+	publish_confirm(&w);
+	start("sql",
+		"    dedup: shadow\n    options:\n      statements:\n"
+		"      - SELECT publish('', '%s', $1)\n      - SELECT 1 / $1::integer\n",
+		next);
+	collect();
+	ck_assert_str_eq(
+		sql_text(&w,
+			"SELECT (string_agg(body, '' ORDER BY body), count(DISTINCT id)) FROM got"),
+		"(112,2)");
+	end();
+}
+END_TEST
+
+START_TEST(the_broker_outlasts_a_reset_and_a_result_set_by_sql_is_the_answer)
+{
+	begin("afterreset");
+	ask("k", "x", next, "c");
+	publish_confirm(&w);
+	start("sql",
+		"    reply: true\n    options:\n      statements:\n      - RESET ALL\n"
+		"      - SELECT publish('', '%s', 'published'), set_result('main', 'k', 'set')\n",
+		next);
+	amqp_message_t m = message_get(&w, next);
+	is_text(m.body, "published");
+	amqp_destroy_message(&m);
+	is_answered("k", "set", "c");
+	end();
+}
+END_TEST
+
 UNIT_SUITE_TIMEOUT(180, "integration/answers",
-	work_that_is_repeated_publishes_the_same_id_and_work_that_fails_nothing,
+	work_that_is_repeated_publishes_the_same_id_and_a_missing_body_fails,
 	a_batch_that_comes_back_to_a_message_uses_no_id_twice,
 	publishing_without_the_option_outbox_names_it, a_program_publishes_what_it_commits,
 	a_chain_of_two_daemons_has_one_effect_at_its_end_whatever_is_killed,
 	each_copy_gets_the_one_result_and_a_mismatch_gets_none,
 	a_parked_message_is_answered_when_it_succeeds_and_without_result_by_an_empty_body,
 	answers_that_nobody_waits_for_are_dropped_and_hold_up_no_others,
-	direct_reply_to_gets_its_answer)
+	direct_reply_to_gets_its_answer,
+	shadow_gives_other_content_other_ids_and_work_that_fails_publishes_nothing,
+	the_broker_outlasts_a_reset_and_a_result_set_by_sql_is_the_answer)
