@@ -211,11 +211,12 @@ $$;
 
 -- A message that could not be published is due again after 1 s, then after twice as long each time, up to 5 min.
 -- p_is_exchange: the exchange does not exist, so the same is true of all messages for it that are due.
--- An answer is dropped if the broker cannot read its address of direct reply-to: the sender of the request made it up.
+-- Answers are dropped if the broker cannot read their address of direct reply-to: the sender of the request made it up.
 CREATE OR REPLACE FUNCTION @schema@.postpone_outbox(p_id bigint, p_error text, p_is_exchange boolean) RETURNS void
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
-  DELETE FROM @schema@.outbox o
-  WHERE o.id = p_id AND o.is_answer AND o.routing_key LIKE 'amq.rabbitmq.reply-to.%' AND p_error LIKE '541 %';
+  DELETE FROM @schema@.outbox o USING @schema@.outbox x
+  WHERE p_error LIKE '541 %' AND x.id = p_id AND x.routing_key LIKE 'amq.rabbitmq.reply-to.%'
+    AND o.is_answer AND o.routing_key = x.routing_key;
   UPDATE @schema@.outbox o
   SET attempts = o.attempts + 1, error = p_error,
       next_at = clock_timestamp() +

@@ -30,6 +30,7 @@ struct janitor {
 	const struct config_database *database;
 	struct stats *stats;
 	struct stats_slot *slot;
+	bool has_unserved; /* it was logged */
 };
 
 static void rest(const struct janitor *j, uint64_t ms)
@@ -150,10 +151,36 @@ static enum rc measure(const struct janitor *j, struct db_conn *db, struct err *
 	return RC_OK;
 }
 
+/* Warns of outbox messages that no publisher has tried, if this daemon has none for them. */
+static enum rc find_unserved(struct janitor *j, struct db_conn *db, struct err *err)
+{
+	static const char sql[] =
+		"SELECT DISTINCT o.broker FROM (SELECT * FROM @.outbox ORDER BY id LIMIT 1000) o "
+		"WHERE o.broker IS NOT NULL AND o.attempts = 0 AND o.next_at < pg_catalog.now() - "
+		"interval '15 seconds'";
+	AUTO(result) struct db_result *res = NULL;
+	const char *broker = NULL;
+	if (db_exec(db, db_sql(db, sql), 0, NULL, false, &res, err) != RC_OK)
+		return err->rc;
+	for (size_t i = 0; i < db_result_rows(res); i++) {
+		AUTO(free) char *pair =
+			xasprintf("%s/%s", db_result_text(res, i, 0), j->database->name);
+		if (stats_slot_find(j->stats, STATS_PUBLISHER, pair, 0) == NULL)
+			broker = db_result_text(res, i, 0);
+	}
+	if (broker != NULL && !j->has_unserved)
+		log_event(L_WARNING, "outbox_not_served", LS("database", j->database->name),
+			LS("broker", broker),
+			LS("next",
+				"messages wait: set `outbox: true`, and check the broker's name"));
+	j->has_unserved = broker != NULL;
+	return RC_OK;
+}
+
 /* ---- the whole ----------------------------------------------------------------------------- */
 
 /* Connected only as long as it works. */
-static enum rc sweep(const struct janitor *j, struct err *err)
+static enum rc sweep(struct janitor *j, struct err *err)
 {
 	const struct db_limits limits = {.statement_ms = STEP_LIMIT_MS, .idle_ms = STEP_LIMIT_MS};
 	struct db_conn *db = NULL;
@@ -163,6 +190,8 @@ static enum rc sweep(const struct janitor *j, struct err *err)
 		rc = migrate_check(db, err);
 	if (rc == RC_OK)
 		rc = measure(j, db, err);
+	if (rc == RC_OK)
+		rc = find_unserved(j, db, err);
 	for (size_t i = 0; rc == RC_OK && i < j->config->n_consumers; i++) {
 		const struct config_consumer *c = j->config->consumers[i];
 		if (c->keep_s != 0 && c->database == j->database)

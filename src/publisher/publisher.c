@@ -361,7 +361,9 @@ static void report_outcomes(struct publisher *p)
 		if (is_new_reason(p, error))
 			log_event(L_WARNING, "publish_failed", LS("broker", p->broker->name),
 				LI("outbox", f->id), LS("error", error),
-				LS("next", "it stays in the outbox; trying again"));
+				LS("next",
+					"it stays in the outbox, unless it answers to a forged "
+					"address; trying again"));
 	}
 	if (n != 0)
 		stats_set_trouble(p->slot, error);

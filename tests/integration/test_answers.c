@@ -353,6 +353,16 @@ START_TEST(the_broker_outlasts_a_reset_and_a_result_set_by_sql_is_the_answer)
 }
 END_TEST
 
+START_TEST(messages_that_no_publisher_takes_are_warned_of)
+{
+	begin("unserved");
+	sql(&w, "SELECT publish('', 'q', 'x'); UPDATE outbox SET next_at = '2000-01-01'");
+	start("sql", "    options:\n" INSERT);
+	WAIT_FOR(log_lines(&d, "level=warning event=outbox_not_served") == 1, 40);
+	end();
+}
+END_TEST
+
 UNIT_SUITE_TIMEOUT(180, "integration/answers",
 	work_that_is_repeated_publishes_the_same_id_and_a_missing_body_fails,
 	a_batch_that_comes_back_to_a_message_uses_no_id_twice,
@@ -363,4 +373,5 @@ UNIT_SUITE_TIMEOUT(180, "integration/answers",
 	answers_that_nobody_waits_for_are_dropped_and_hold_up_no_others,
 	direct_reply_to_gets_its_answer,
 	shadow_gives_other_content_other_ids_and_work_that_fails_publishes_nothing,
-	the_broker_outlasts_a_reset_and_a_result_set_by_sql_is_the_answer)
+	the_broker_outlasts_a_reset_and_a_result_set_by_sql_is_the_answer,
+	messages_that_no_publisher_takes_are_warned_of)
