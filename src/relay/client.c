@@ -504,6 +504,7 @@ void client_abandon(struct relay_client *c)
 
 static void leave(struct relay_client *c)
 {
+	c->relay->report.has_left_open |= c->is_copying;
 	client_end_copy(c, "the program has closed its connection");
 	if (c->relay->turn != c || server_has_answered(c->relay))
 		client_abandon(c);

@@ -61,7 +61,8 @@ static bool writes(const struct sql_statement *s)
 	if (is_word(s->words[0], "COPY"))
 		return s->n_words > 1 && !is_word(s->words[1], "(") && sql_has(s, "FROM");
 	if (is_word(s->words[0], "SELECT") || is_word(s->words[0], "WITH"))
-		return sql_has(s, "INTO") || sql_has(s, "( UPDATE") || sql_has(s, "( DELETE");
+		return sql_has(s, "INTO") || sql_has(s, "( UPDATE") || sql_has(s, "( DELETE") ||
+			sql_has(s, "PUBLISH (") || sql_has(s, "CLAIM ("); /* our own functions */
 	return !is_reading(s->words[0]);
 }
 
