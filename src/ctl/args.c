@@ -90,8 +90,8 @@ void ctl_take_options(struct ctl *ctl, int argc, char **argv)
 		if (o->letter != 0 && o->argument != NULL)
 			shorts[n_shorts++] = ':';
 	}
-	while ((id = getopt_long(argc, argv, shorts + (ctl->command != ctl_commands[0]), longs,
-			NULL)) != -1) {
+	while ((id = getopt_long(argc, argv, shorts + !ctl->command->takes_command, longs, NULL)) !=
+		-1) {
 		int i = 0;
 		while (i < n && longs[i].val != id)
 			i++;
@@ -160,7 +160,8 @@ static const struct ctl_command program = {.name = "",
 		   "66 input file,\n"
 		   "69 server away, 74 output, 75 try again, 77 permission, 78 configuration.",
 	.options = program_options,
-	.n_options = 1};
+	.n_options = 1,
+	.takes_command = true};
 
 const struct ctl_command *const ctl_commands[] = {&program, &ctl_migrate, &ctl_status, &ctl_metrics,
 	&ctl_pause, &ctl_resume, &ctl_consumers, &ctl_parked, &ctl_publish, &ctl_try, &ctl_once,

@@ -9,16 +9,19 @@
 #include <sys/prctl.h>
 #include <sys/wait.h>
 
+#include "base/clock.h"
 #include "base/fd.h"
 #include "base/proc.h"
 #include "handlers/exec/session.h"
+#include "inbox/inbox.h"
 
 enum {
 	FILE_MAX = 256 << 20,
 	NOT_EXECUTABLE = 126,
 	NOT_FOUND = 127,
 	BY_SIGNAL = 128,
-	WATCH_MS = 20
+	WATCH_MS = 20,
+	STOP_MS = 5000, /* for the job, after a signal */
 };
 
 struct once {
@@ -27,7 +30,23 @@ struct once {
 	struct buf sql;
 	struct config_database login;
 	struct session session;
+	struct db_result *claimed; /* whether the key is new, and two values for the gate */
 };
+
+static volatile sig_atomic_t stop_signal;
+
+static void on_signal(int number)
+{
+	stop_signal = number;
+}
+
+static void handle_signals(void (*handler)(int))
+{
+	static const int numbers[] = {SIGTERM, SIGINT, SIGHUP};
+	for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++)
+		if (signal(numbers[i], handler) == SIG_IGN) /* as by nohup */
+			(void)signal(numbers[i], SIG_IGN);
+}
 
 /* ---- the job's process ----------------------------------------------------------------------- */
 
@@ -65,6 +84,7 @@ static _Noreturn void be_job(struct once *o, PGconn *conn)
 {
 	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
 	(void)signal(SIGPIPE, SIG_DFL);
+	handle_signals(SIG_DFL);
 	set_environment(o, conn);
 	if (o->sql_path != NULL)
 		_exit(execute_sql(o));
@@ -78,7 +98,7 @@ static _Noreturn void be_job(struct once *o, PGconn *conn)
 
 static bool can_commit(const struct session *s)
 {
-	return !s->is_lost && relay_report(s->relay)->state == RELAY_RUNS;
+	return stop_signal == 0 && !s->is_lost && relay_report(s->relay)->state == RELAY_RUNS;
 }
 
 /* Moves data between the job's connections and the server.  False: there was none in time. */
@@ -95,7 +115,7 @@ static bool move(struct session *s, int timeout_ms)
 static void wait_until_quiet(struct session *s)
 {
 	while (can_commit(s) && !relay_is_quiet(s->relay))
-		(void)move(s, -1);
+		(void)move(s, WATCH_MS);
 }
 
 /* Returns the job's exit code; 0 also if it still runs, and the transaction cannot commit. */
@@ -116,6 +136,17 @@ static int serve(struct session *s, pid_t pid)
 	return 0;
 }
 
+/* Passes a signal on, and gives the job time to clean up.  Returns our exit code. */
+static int stop(struct session *s, pid_t pid)
+{
+	uint64_t until_ms = clock_ms() + STOP_MS;
+	if (waitpid(pid, NULL, WNOHANG) == 0)
+		(void)kill(pid, stop_signal);
+	while (waitpid(pid, NULL, WNOHANG) == 0 && clock_ms() < until_ms)
+		(void)move(s, WATCH_MS);
+	return BY_SIGNAL + stop_signal;
+}
+
 /* Why the work of a job that has not failed must not be committed; NULL: it may. */
 static const char *objection(const struct session *s)
 {
@@ -131,24 +162,41 @@ static const char *objection(const struct session *s)
 		: NULL;
 }
 
+static void warn_of_mistakes(const struct relay_report *report, bool is_good)
+{
+	if (!report->has_connected)
+		(void)fprintf(stderr,
+			"inboxctl once: warning: the job did not connect by PGHOST or "
+			"DATABASE_URL, so no transaction protects what it did\n");
+	else if (is_good && report->last_error[0] != '\0')
+		(void)fprintf(stderr,
+			"inboxctl once: warning: the job's last statement failed, but it exited "
+			"with 0, so it counts as done; psql needs -v ON_ERROR_STOP=1\n");
+}
+
 /* Returns only if the work may be committed.  Otherwise the end of the session rolls it back. */
 static void run_job(struct once *o, PGconn *conn)
 {
 	session_take(&o->session, conn, db_transaction(o->ctl.db));
 	proc_adopt();
 	(void)signal(SIGCHLD, SIG_DFL);
+	handle_signals(on_signal);
 	pid_t pid = fork();
 	if (pid < 0)
 		ctl_fail(&o->ctl, EX_OSERR, "cannot fork: %s", strerror(errno));
 	if (pid == 0)
 		be_job(o, conn);
 	int code = serve(&o->session, pid);
+	if (stop_signal != 0)
+		code = stop(&o->session, pid);
+	handle_signals(SIG_DFL);
 	const char *why = code != 0 ? "the job has failed" : objection(&o->session);
+	warn_of_mistakes(relay_report(o->session.relay), why == NULL);
 	if (why == NULL)
 		return;
 	proc_end_children(); /* before the key is free for the next start */
-	(void)fprintf(
-		stderr, "inboxctl once: %s; its work is rolled back, and it may run again\n", why);
+	(void)fprintf(stderr,
+		"inboxctl once: %s; its transaction is rolled back, and it may run again\n", why);
 	session_close(&o->session);
 	ctl_exit(&o->ctl, code != 0 ? code : EX_TEMPFAIL);
 }
@@ -183,32 +231,44 @@ static void open_session(struct once *o)
 	require(o, db_raw_end(ctl->db, &err), &err);
 }
 
+static _Noreturn void fail_to_claim(struct once *o, const struct err *err)
+{
+	session_close(&o->session);
+	if (strcmp(err->sqlstate, "3F000") == 0 || strcmp(err->sqlstate, "42883") == 0)
+		ctl_fail(&o->ctl, EX_CONFIG, "%s; run `inboxctl migrate`", err_words(err));
+	if (strcmp(err->sqlstate, "42501") == 0)
+		ctl_fail(&o->ctl, EX_NOPERM,
+			"%s; the owner gives the right by `inboxctl migrate --grant-client ROLE`",
+			err_words(err));
+	ctl_fail_err(&o->ctl, err);
+}
+
 static bool claim(struct once *o)
 {
 	/* COMMIT reads this cursor, which fails.  So nobody commits before we close it. */
 	static const char guard[] = "DECLARE inboxd_guard NO SCROLL CURSOR WITH HOLD FOR "
 				    "SELECT 1 / n FROM pg_catalog.generate_series(0, 0) n";
-	AUTO(result) struct db_result *res = NULL;
 	struct db_conn *db = o->ctl.db;
 	struct err err;
 	db_queue_begin(db);
-	db_queue(db, db_sql(db, "SELECT @.claim($1, $2, $3)"),
+	db_queue(db,
+		db_sql(db,
+			"SELECT @.claim($1, $2, $3), extract(epoch FROM pg_catalog.now()), "
+			"pg_catalog.current_setting('role')"),
 		VALUES(value_text(o->consumer), value_text(o->key), value_text(o->fingerprint)),
-		false, &res);
-	require(o, db_exec(db, guard, 0, NULL, false, NULL, &err), &err);
-	return ctl_text(res, 0, 0)[0] == 't';
+		false, &o->claimed);
+	if (db_exec(db, guard, 0, NULL, false, NULL, &err) != RC_OK)
+		fail_to_claim(o, &err);
+	return ctl_text(o->claimed, 0, 0)[0] == 't';
 }
 
 static void commit(struct once *o)
 {
-	static const char durable[] =
-		"SELECT pg_catalog.set_config('synchronous_commit', $1, true), "
-		"pg_catalog.set_config('statement_timeout', '0', true), "
-		"pg_catalog.set_config('client_min_messages', 'warning', true)";
 	struct db_conn *db = o->ctl.db;
 	struct err err;
-	db_queue(db, "CLOSE inboxd_guard", 0, NULL, false, NULL); /* fails in another transaction */
-	db_queue(db, durable, VALUES(value_text(o->login.synchronous_commit)), false, NULL);
+	inbox_queue_gate(db, ctl_text(o->claimed, 0, 1), o->login.synchronous_commit,
+		ctl_text(o->claimed, 0, 2));
+	db_queue(db, "CLOSE ALL", 0, NULL, false, NULL);
 	db_queue_commit(db);
 	enum rc rc = db_run(db, &err);
 	if (rc == RC_UNKNOWN || rc == RC_UNAVAILABLE)
@@ -268,5 +328,6 @@ const struct ctl_command ctl_once = {.name = "once",
 	.options = options,
 	.n_options = sizeof options / sizeof options[0],
 	.shared = CTL_LOGIN,
+	.takes_command = true,
 	.size = sizeof(struct once),
 	.verbs = {{NULL, -1, "a command", run}}};

@@ -73,6 +73,7 @@ struct ctl_command {
 	const struct ctl_option *options;
 	size_t n_options;
 	unsigned shared;          /* enum ctl_shared */
+	bool takes_command;       /* options behind its first operand are not its own */
 	size_t size;              /* of its struct */
 	struct ctl_verb verbs[6]; /* up to one without `run`; the first is the default */
 };

@@ -275,14 +275,19 @@ static void queue_for_some(struct inbox *x, const char *sql, size_t n_args,
 	inbox_queue(x, sql, n_args, args, ret);
 }
 
+void inbox_queue_gate(struct db_conn *db, const char *began_at, const char *level, const char *role)
+{
+	db_queue(db, gate_sql, VALUES(value_text(began_at), value_text(level), value_text(role)),
+		true, NULL);
+}
+
 /* The gate stands in front: outside our transaction the other statements would fail for reasons of
  * their own, as if the server were read-only. */
 static void queue_commit(
 	struct inbox *x, const struct claim *claims, size_t n, struct db_result **ret_looked)
 {
 	const char *level = x->is_flushed_later ? "off" : x->consumer->database->synchronous_commit;
-	inbox_queue(x, gate_sql,
-		VALUES(value_text(x->began_at), value_text(level), value_text(x->role)), NULL);
+	inbox_queue_gate(x->db, x->began_at, level, x->role);
 	if (inbox_decides(x)) {
 		queue_for_some(x, look_sql, 2, claims, n, is_looked_up, ret_looked);
 		queue_for_some(x, forget_sql, 2, claims, n, is_unhandled, NULL);

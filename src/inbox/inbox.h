@@ -122,6 +122,11 @@ enum rc inbox_commit(struct inbox *x, struct claim *claims, size_t n,
 	enum rc (*before)(void *arg, struct err *err), void *arg, bool *ret_gate_failed,
 	struct err *err) MUST_CHECK;
 
+/* Queues that check alone: it fails unless the transaction began at this time, see struct inbox.
+ * It also sets synchronous_commit and the role. */
+void inbox_queue_gate(
+	struct db_conn *db, const char *began_at, const char *level, const char *role);
+
 /* Waits until all commits of this session are as safe as synchronous_commit asks for. */
 enum rc inbox_flush(struct inbox *x, struct err *err) MUST_CHECK;
 
