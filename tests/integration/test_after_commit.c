@@ -32,7 +32,7 @@ START_TEST(its_failure_crash_or_hang_changes_no_outcome)
 {
 	int n = 0;
 	world_begin(&w, "badhook");
-	config_handler(&w, "hook", "    handler_timeout: 3s\n    crash_limit: 1\n");
+	config_handler(&w, "hook", "    handler_timeout: 5s\n");
 	daemon_start_main(&w, &d);
 	for (const char *const *id = ARGS("writes", "crashes", "hangs", "good"); *id != NULL;
 		id++) {

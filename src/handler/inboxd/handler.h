@@ -468,9 +468,10 @@ struct inboxd_handler {
 	const struct inboxd_option *options; /* of the consumer; NULL: it has none */
 
 	/* For each message whose work was committed, for caches and the like.  It can read the
-	 * message, but has no database.  At most once: it is not made up for after a crash or a
-	 * lost session.  The acknowledgement does not wait for it, but the worker's next messages
-	 * do, for `handler_timeout` at most.  Another result than INBOXD_DONE is logged. */
+	 * message, but has no database.  At most once: after a crash or a lost session it may not
+	 * run.  The acknowledgement does not wait for it, but the worker's next messages do.  A
+	 * call may take `handler_timeout` and 5 seconds; then the worker is killed.  Another result
+	 * than INBOXD_DONE is logged. */
 	int32_t (*after_commit)(const struct inboxd_host *host, struct inboxd_call *call);
 };
 
