@@ -324,7 +324,7 @@ START_TEST(shadow_gives_other_content_other_ids_and_work_that_fails_publishes_no
 	ask("k", "2", "", "");
 	publish_confirm(&w);
 	start("sql",
-		"    dedup: shadow\n    options:\n      statements:\n"
+		"    dedup: shadow\n    outbox: true\n    options:\n      statements:\n"
 		"      - SELECT publish('', '%s', $1)\n      - SELECT 1 / $1::integer\n",
 		next);
 	collect();
