@@ -322,7 +322,7 @@ void file_read(const char *path, char *ret, size_t size)
 	(void)fclose(f);
 }
 
-char said[65536];
+char said[1 << 18];
 
 int inboxctl(struct world *w, const char *config, const char *const arguments[])
 {

@@ -254,7 +254,7 @@ void run_shell(struct world *w, const char *script, const char *argument);
 /* The same for inboxctl -c DIR/CONFIG.yaml …; returns the exit code. */
 int inboxctl(struct world *w, const char *config, const char *const arguments[]);
 #define ARGS(...) ((const char *const[]){__VA_ARGS__, NULL})
-extern char said[65536]; /* by the last call of inboxctl */
+extern char said[1 << 18]; /* by the last call of inboxctl */
 
 /* A whole file as text, as far as there is room. */
 void file_read(const char *path, char *ret, size_t size);
