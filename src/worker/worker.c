@@ -94,7 +94,7 @@ enum batching worker_batching(const struct worker *w)
 void worker_send_summary(
 	struct worker *w, enum frame_type type, uint8_t first, const struct parked_summary *summary)
 {
-	size_t at = channel_begin(&w->channel, type);
+	size_t at = channel_begin(&w->channel, (uint8_t)type);
 	buf_add_byte(&w->channel.out, first);
 	buf_add_u64(&w->channel.out,
 		summary->next_due_ms < w->next_due_ms ? summary->next_due_ms : w->next_due_ms);

@@ -326,8 +326,8 @@ START_TEST(a_table_tells_all_errors_at_once_each_with_its_place_and_a_hint)
 	const char *const expected[] = {
 		"test.yaml:8:7: unknown option \"limt\" in consumers.main.options\n",
 		"did you mean \"limit\"?",
-		"test.yaml:9:14: consumers.main.options.limit must be a whole number from 1 to 10, "
-		"not \"11\"",
+		("test.yaml:9:14: consumers.main.options.limit must be a whole number from 1 to 10, "
+		"not \"11\""),
 		"test.yaml:10:13: consumers.main.options.wait must be a duration, not \"5\"", "30s",
 		"test.yaml:11:13: consumers.main.options.loud must be true or false", "write true",
 		"test.yaml:12:15: consumers.main.options.colour must be red or green",
