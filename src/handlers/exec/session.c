@@ -138,6 +138,18 @@ static bool prepare(struct session *s, PGconn *conn)
 	return is_good;
 }
 
+/* A pooler in transaction mode that supports prepared statements gives them other names.  One that
+ * does not may have given us another session by now. */
+static bool is_shared(PGconn *conn)
+{
+	PGresult *found =
+		PQexecParams(conn, "SELECT FROM pg_catalog.pg_prepared_statements WHERE name = $1",
+			1, NULL, &relay_operations[0].name, NULL, NULL, 0);
+	bool is_missing = PQresultStatus(found) == PGRES_TUPLES_OK && PQntuples(found) == 0;
+	PQclear(found);
+	return is_missing;
+}
+
 void session_tell_parameters(struct session *s, PGconn *conn)
 {
 	static const char *const names[] = {"server_version", "server_encoding", "client_encoding",
@@ -164,6 +176,9 @@ char *session_open(struct session *s, PGconn *conn, bool has_all_fd)
 			       "gssencmode=disable to conninfo");
 	if (!prepare(s, conn))
 		return xstrdup(PQerrorMessage(conn));
+	if (is_shared(conn))
+		return xstrdup("a pooler in transaction mode shares this session: connect directly "
+			       "or in session mode");
 	if (!open_directory(s))
 		return xasprintf(
 			"no private socket below %s: %s", base_directory(), strerror(errno));
