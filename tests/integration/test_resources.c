@@ -461,7 +461,7 @@ END_TEST
 
 /* ---- a stop at any moment -------------------------------------------------------------------- */
 
-/* The program itself: between fork and exec some C libraries block all signals for a moment. */
+/* The program itself.  The C library blocks all signals for a moment, also before main. */
 static bool blocks_sigterm(pid_t pid)
 {
 	char path[64], line[256], exe[1024];
@@ -477,7 +477,8 @@ static bool blocks_sigterm(pid_t pid)
 	ck_assert_ptr_nonnull(f);
 	while (!found && fgets(line, sizeof line, f) != NULL)
 		found = strncmp(line, "SigBlk:", 7) == 0 &&
-			(strtoull(line + 7, NULL, 16) >> (SIGTERM - 1) & 1) != 0;
+			(strtoull(line + 7, NULL, 16) >> (SIGTERM - 1) & 1) != 0 &&
+			(strtoull(line + 7, NULL, 16) >> (SIGALRM - 1) & 1) == 0;
 	(void)fclose(f);
 	return found;
 }
