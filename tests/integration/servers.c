@@ -159,6 +159,8 @@ void standby_end(struct world *w)
 void broker_stop(struct world *w, bool by_kill)
 {
 	publish_confirm(w);
+	if (by_kill) /* or it may forget a queue that has just been declared */
+		(void)broker_eval("catch mnesia:sync_log()");
 	console_close();
 	servers("end", "rabbitmq", by_kill ? "KILL" : "TERM");
 }

@@ -176,7 +176,7 @@ START_TEST(a_start_without_broker_and_database_waits_for_both_and_can_be_stopped
 	struct world w;
 	struct daemon d;
 	world_begin(&w, "at_boot");
-	broker_stop(&w, false); /* one that is killed may forget a queue that has just been declared */
+	broker_stop(&w, false);
 	postgres_stop(&w, "fast");
 	daemon_start(&w, "inboxd", &d);
 	WAIT_FOR(log_lines(&d, "event=broker_unavailable") > 0, 20);

@@ -269,7 +269,7 @@ START_TEST(servers_that_are_away_are_waited_for)
 	begin(&w, "away", &d);
 	sql(&w, "SELECT publish('', '%s', '0')", w.queue);
 	WAIT_FOR(queue_state(w.queue).ready == 1 && is_empty(&w), 20);
-	broker_stop(&w, false); /* one that is killed may forget a queue that has just been declared */
+	broker_stop(&w, false);
 	sql(&w, "SELECT publish('', '%s', '1')", w.queue);
 	WAIT_FOR(log_lines(&d, "event=publisher_down") > 0, 20);
 	ck_assert(!is_well(&w));

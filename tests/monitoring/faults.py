@@ -149,7 +149,7 @@ def start_rabbitmq():
 
 def broker_down(d):
     d.start_well()
-    run(SERVERS_SH, "end", SERVERS, "rabbitmq")
+    run(SERVERS_SH, "end", SERVERS, "rabbitmq", "TERM")  # after a kill it may have forgotten the new queue
     d.shows("reason: .*refused", "inboxd_broker_up{.*} 0", "event=broker_unavailable", "InboxdConsumerDown")
     fix(start_rabbitmq)
 
