@@ -86,6 +86,8 @@ $(call once,PKG_CFLAGS,$(PKG_CONFIG) --cflags $(PKGS))
 $(call once,PKG_LIBS,$(PKG_CONFIG) --libs $(PKGS))
 $(call once,PQ_CFLAGS,$(PKG_CONFIG) --cflags libpq)
 $(call once,EXEC_LIBS,$(PKG_CONFIG) --libs libpq libssl libcrypto)
+$(call once,CURL_CFLAGS,$(PKG_CONFIG) --cflags libcurl)
+$(call once,CURL_LIBS,$(PKG_CONFIG) --libs libcurl)
 $(call once,CHECK_LIBS,$(PKG_CONFIG) --libs check)
 
 OUR_CPPFLAGS := -D_GNU_SOURCE -Isrc -Isrc/handler -Itests/unit -I$(B)/gen
@@ -98,7 +100,7 @@ COMPILE = $(CC) $(OUR_CPPFLAGS) $(OUR_CFLAGS) $(CPPFLAGS) $(CFLAGS) -MMD -MP
 # Handlers see the public header and nothing else of ours.  They are compiled without sanitizers, as
 # those of other people are.
 PLUGIN_MODE := $(filter-out -fsanitize% -fno-sanitize%,$(MODE))
-PLUGIN_CFLAGS = $(PLUGIN_MODE) $(HARDENING) $(CF_PROTECTION) -fPIC -fvisibility=hidden $(PQ_CFLAGS)
+PLUGIN_CFLAGS = $(PLUGIN_MODE) $(HARDENING) $(CF_PROTECTION) -fPIC -fvisibility=hidden $(PQ_CFLAGS) $(CURL_CFLAGS)
 PLUGIN_LDFLAGS := $(filter --coverage,$(MODE)) -shared $(HARDENING_LD)
 
 # ---- what is built ---------------------------------------------------------------------------
@@ -112,6 +114,7 @@ HANDLER_SRC := $(sort $(wildcard src/handlers/*.c))
 # The programs' handler is larger: it brings the relay, and what both use of base/.
 EXEC_SRC := $(sort $(wildcard src/handlers/exec/*.c src/relay/*.c)) \
   $(addprefix src/base/,buf.c err.c fd.c json.c proc.c sql.c utf8.c)
+HTTP_SRC := $(sort $(wildcard src/handlers/http/*.c)) src/base/buf.c
 UNIT_SRC := $(sort $(wildcard tests/unit/*.c tests/unit/*/*.c))
 INTEGRATION_SRC := $(sort $(wildcard tests/integration/*.c))
 FAULTS_SRC := $(sort $(wildcard tests/faults/*.c))
@@ -132,7 +135,7 @@ obj = $(patsubst %.c,$(B)/obj/%.o,$(1))
 LIB := $(B)/libinboxd.a
 ROLE_LIB := $(B)/libroles.a
 CTL_LIB := $(B)/libctl.a
-HANDLERS := $(HANDLER_SRC:src/handlers/%.c=$(B)/handlers/%.so) $(B)/handlers/exec.so
+HANDLERS := $(HANDLER_SRC:src/handlers/%.c=$(B)/handlers/%.so) $(B)/handlers/exec.so $(B)/handlers/http.so
 TEST_HANDLERS := $(patsubst tests/handlers/%,$(B)/tests/handlers/%.so,$(basename $(wildcard tests/handlers/*.c tests/handlers/*.cc)))
 OBJECTS := $(call obj,src/main.c $(LIB_SRC) $(ROLE_SRC) $(CTL_SRC) $(UNIT_SRC) $(INTEGRATION_SRC) \
   $(FAULTS_SRC) $(PUBLISHERS_SRC) $(filter-out tests/bench/bench_handler.c,$(BENCH_SRC)) $(INSTRUCTIONS_SRC) \
@@ -153,7 +156,7 @@ $(eval $(call remember,$(B)/flags,$$(CC) $$(CPPFLAGS) $$(CFLAGS) $$(LDFLAGS) $$(
 $(eval $(call remember,$(B)/gen/sql_files.h,$$(patsubst sql/%.sql,SQL_FILE(%),$$(SQL))))
 $(eval $(call remember,$(B)/places,$$(PLACES)))
 $(eval $(call remember,$(B)/sources,$$(LIB_SRC) $$(ROLE_SRC) $$(CTL_SRC) $$(UNIT_SRC) $$(INTEGRATION_SRC) \
-  $$(FAULTS_SRC) $$(EXEC_SRC)))
+  $$(FAULTS_SRC) $$(EXEC_SRC) $$(HTTP_SRC)))
 endif
 endif
 
@@ -196,10 +199,12 @@ $(B)/pic/%.o: %.c $(B)/flags | $(B)/.libraries
 	$(call say,CC)
 	$(Q)$(CC) $(OUR_CPPFLAGS) -std=gnu11 $(WARNINGS) $(PLUGIN_CFLAGS) $(CPPFLAGS) $(CFLAGS) -MMD -MP -c -o $@ $<
 
-$(B)/handlers/exec.so: $(EXEC_SRC:%.c=$(B)/pic/%.o) $(B)/sources
+$(B)/handlers/exec.so: $(EXEC_SRC:%.c=$(B)/pic/%.o)
+$(B)/handlers/http.so: $(HTTP_SRC:%.c=$(B)/pic/%.o)
+$(B)/handlers/exec.so $(B)/handlers/http.so: $(B)/sources
 	@mkdir -p $(@D)
 	$(call say,SO)
-	$(Q)$(CC) $(PLUGIN_LDFLAGS) $(LDFLAGS) -Wl,--no-undefined -o $@ $(filter %.o,$^) $(EXEC_LIBS)
+	$(Q)$(CC) $(PLUGIN_LDFLAGS) $(LDFLAGS) -Wl,--no-undefined -o $@ $(filter %.o,$^) $(EXEC_LIBS) $(CURL_LIBS)
 
 # The migrations travel inside the programs; sql_files.h names them.
 $(call obj,src/db/migrations.c): $(SQL)
@@ -211,8 +216,8 @@ $(B)/flags $(B)/places $(B)/sources: Makefile
 # Looked for once: one plain line instead of a hundred lines about missing headers.
 $(B)/.libraries:
 	@mkdir -p $(@D)
-	@command -v $(PKG_CONFIG) >/dev/null && $(PKG_CONFIG) --exists $(PKGS) || { \
-	  echo "inboxd needs $(PKGS); on Debian: apt-get install $$(tests/deps.sh list build)" >&2; exit 1; }
+	@command -v $(PKG_CONFIG) >/dev/null && $(PKG_CONFIG) --exists $(PKGS) libcurl || { \
+	  echo "inboxd needs $(PKGS) libcurl; on Debian: apt-get install $$(tests/deps.sh list build)" >&2; exit 1; }
 	@touch $@
 
 # ---- tests -----------------------------------------------------------------------------------
@@ -401,7 +406,7 @@ $(B)/tests/fuzz_%: $(B)/obj/tests/fuzz/fuzz_%.o $(LIB)
 
 # ---- lint ------------------------------------------------------------------------------------
 HEADERS := $(sort $(wildcard src/*/*.h src/*/*/*.h tests/*/*.h tests/*/*/*.h))
-SOURCES := $(sort src/main.c $(LIB_SRC) $(ROLE_SRC) $(CTL_SRC) $(HANDLER_SRC) $(EXEC_SRC) $(UNIT_SRC) \
+SOURCES := $(sort src/main.c $(LIB_SRC) $(ROLE_SRC) $(CTL_SRC) $(HANDLER_SRC) $(EXEC_SRC) $(HTTP_SRC) $(UNIT_SRC) \
   $(INTEGRATION_SRC) $(FAULTS_SRC) $(PUBLISHERS_SRC) $(INSTRUCTIONS_SRC) $(wildcard tests/handlers/*.c tests/fuzz/*.c))
 SCRIPTS := $(sort $(wildcard .ci/run tests/*.sh tests/*/*.sh conf/*/*.sh conf/completion/*.bash conf/debian/inboxd.p*))
 PLAIN_FLAGS = $(OUR_CPPFLAGS) $(PLACES) $(CPPFLAGS) -std=gnu11 $(PKG_CFLAGS)
@@ -451,7 +456,7 @@ format:
 
 # ---- install ---------------------------------------------------------------------------------
 D = $(DESTDIR)
-SHIPPED_HANDLERS := $(filter %/sql.so %/exec.so,$(HANDLERS))
+SHIPPED_HANDLERS := $(filter %/sql.so %/exec.so %/http.so,$(HANDLERS))
 EXAMPLES := $(filter-out src/handlers/sql.c,$(sort $(wildcard src/handlers/*.[ch] src/handlers/*.sql src/handlers/*.json \
   systemd/examples/*.conf)))
 MONITORING := conf/monitoring/inboxd.rules.yaml conf/monitoring/dashboard.json
@@ -628,7 +633,7 @@ help:
 .DEFAULT_GOAL := all
 .DELETE_ON_ERROR:
 .SECONDARY:
--include $(OBJECTS:.o=.d) $(EXEC_SRC:%.c=$(B)/pic/%.d) $(HANDLERS:.so=.d) $(TEST_HANDLERS:.so=.d)
+-include $(OBJECTS:.o=.d) $(patsubst %.c,$(B)/pic/%.d,$(EXEC_SRC) $(HTTP_SRC)) $(HANDLERS:.so=.d) $(TEST_HANDLERS:.so=.d)
 .PHONY: all check check-all check-unit check-install check-systemd check-monitoring check-examples check-instructions check-integration check-publishers check-drivers check-programs check-faults faults-build faults-programs check-model check-kills check-program-kills check-memory demo bench bench-programs coverage fuzz format install uninstall clean help
 .PHONY: check-completion lint lint-tools lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy
 .PHONY: deb image check-packages check-deb check-image

@@ -58,6 +58,23 @@ CREATE TABLE @schema@.result (
   FOREIGN KEY (consumer, key) REFERENCES @schema@.inbox ON DELETE CASCADE
 );
 
+-- Keys whose effect outside the database may have begun, and whose work is not committed.  They have no inbox row yet.
+CREATE TABLE @schema@.in_progress (
+  consumer     integer NOT NULL,
+  key          bytea NOT NULL,
+  fingerprint  bytea NOT NULL,
+  token        bigint NOT NULL,
+  until        timestamptz NOT NULL,
+  effect       text NOT NULL CHECK (effect IN ('none', 'unknown', 'done')),
+  result       bytea,
+  content_type text,
+  PRIMARY KEY (consumer, key)
+);
+COMMENT ON TABLE @schema@.in_progress IS 'leases of keys whose effect lies outside the transaction';
+COMMENT ON COLUMN @schema@.in_progress.until IS 'until then only the attempt with this token may call or ask';
+COMMENT ON COLUMN @schema@.in_progress.effect IS
+  'what was known when that attempt began, or what it has reported; so "none" may have become wrong';
+
 -- Attempts of redelivered messages that have not ended.  The commit of the work, or the parking, deletes the row.  A
 -- row that stays belongs to a message that was running when a whole daemon ended.
 CREATE TABLE @schema@.started (
@@ -105,7 +122,7 @@ CREATE TABLE @schema@.parked (
   CHECK ((state = 'waiting') = (next_at IS NOT NULL))
 );
 COMMENT ON COLUMN @schema@.parked.reason IS
-  'mismatch, no_key, unusable_key, too_large, undecodable, rejected, sql_error, retry, broken, crashed, timed_out, daemon_crashed, redelivered';
+  'mismatch, no_key, unusable_key, too_large, undecodable, rejected, sql_error, retry, broken, crashed, timed_out, daemon_crashed, redelivered, unknown';
 COMMENT ON COLUMN @schema@.parked.detail IS
   'with an sqlstate it is the server''s text, which may quote the message: for operators only';
 COMMENT ON COLUMN @schema@.parked.losses IS
@@ -184,10 +201,14 @@ CREATE UNLOGGED TABLE @schema@.room (
   filler text NOT NULL
 );
 
--- functions_outbox.sql replaces this empty function; a trigger needs one.
+-- The files functions_*.sql replace these empty functions; a trigger needs one.
 CREATE FUNCTION @schema@.write_dead_letter() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN END';
 CREATE TRIGGER parked_failed AFTER INSERT ON @schema@.parked
   FOR EACH ROW WHEN (NEW.state = 'failed') EXECUTE FUNCTION @schema@.write_dead_letter();
 CREATE TRIGGER parked_state AFTER UPDATE OF state ON @schema@.parked
   FOR EACH ROW WHEN ((OLD.state = 'failed') <> (NEW.state = 'failed') AND OLD.state <> 'discarded')
   EXECUTE FUNCTION @schema@.write_dead_letter();
+
+CREATE FUNCTION @schema@.mark_unresolved() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN END';
+CREATE TRIGGER parked_unresolved BEFORE INSERT OR UPDATE OF state ON @schema@.parked
+  FOR EACH ROW WHEN (NEW.state = 'failed') EXECUTE FUNCTION @schema@.mark_unresolved();

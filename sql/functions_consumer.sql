@@ -106,6 +106,10 @@ BEGIN
     SELECT FROM pg_stat_activity a WHERE a.datname = current_database()
       AND a.application_name = left('inboxd ' || p_old, 63)) THEN
     RETURN format('a daemon runs consumer "%s" at this moment: stop it first', p_old);
+  ELSIF EXISTS (
+    SELECT FROM @schema@.in_progress i JOIN @schema@.consumer x ON x.id = i.consumer WHERE x.name = p_old) THEN
+    RETURN 'calls of this consumer are in progress or unresolved, and their idempotency keys would change: '
+      'let them end first';
   END IF;
   UPDATE @schema@.consumer x SET name = p_new WHERE x.name = p_old;
   RETURN NULL;

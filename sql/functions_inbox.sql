@@ -53,7 +53,7 @@ END $$;
 -- forgotten:  how many keys; NULL: another call is at work
 -- next_from:  for the next call; NULL: nothing old is left
 --
--- Before that it deletes messages that were discarded so long ago, and old rows of `started`.
+-- Before that it deletes messages that were discarded so long ago, and old rows of `started` and `in_progress`.
 CREATE OR REPLACE FUNCTION @schema@.forget_old(
   p_name text, p_from timestamptz DEFAULT '-infinity', p_most integer DEFAULT 500,
   OUT forgotten bigint, OUT next_from timestamptz, OUT discarded bigint)
@@ -75,6 +75,8 @@ BEGIN
   SELECT x.id, now() - nullif(x.keep_s, 0) * interval '1 second' INTO v_consumer, v_before
   FROM @schema@.consumer x WHERE x.name = p_name;
   DELETE FROM @schema@.started x WHERE x.consumer = v_consumer AND x.at < v_before;
+  DELETE FROM @schema@.in_progress x WHERE x.consumer = v_consumer AND x.until < v_before AND NOT EXISTS (
+    SELECT FROM @schema@.parked p WHERE p.consumer = x.consumer AND p.key = x.key);
   -- To delete a large body takes long, so one of them is enough for a call.
   FOR v_message IN
     SELECT x.id, x.body_size, x.key FROM @schema@.parked x

@@ -26,6 +26,7 @@ $$;
 --
 -- outcome: parked     the row was inserted, or the retry's row changed, with this state
 --          mismatch   the same, but the state is mismatch: work for other content of this key is committed
+--          unresolved the same, but the state is unresolved: see mark_unresolved
 --          duplicate  the work for this key and content is committed
 --          present    this message is parked already
 --          revived    the same, and it waits again with all its attempts
@@ -124,16 +125,16 @@ BEGIN
     VALUES (p_consumer, v_state, p_reason, p_detail, p_sqlstate, p_attempts, p_crashes, v_next_at,
       p_key, p_fingerprint, p_queue, p_exchange, p_routing_key, p_redelivered, p_properties,
       p_body, p_body_size)
-    RETURNING parked.id INTO id;
+    RETURNING parked.id, parked.state INTO id, v_state;
   ELSE
     UPDATE @schema@.parked x
     SET state = v_state, reason = p_reason, detail = p_detail, sqlstate = p_sqlstate,
         attempts = p_attempts, crashes = p_crashes, losses = 0, next_at = v_next_at,
         token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
-    WHERE x.id = p_parked;
-    id := p_parked;
+    WHERE x.id = p_parked
+    RETURNING x.id, x.state INTO id, v_state;
   END IF;
-  outcome := CASE WHEN v_state = 'mismatch' THEN 'mismatch' ELSE 'parked' END;
+  outcome := CASE WHEN v_state IN ('mismatch', 'unresolved') THEN v_state ELSE 'parked' END;
 END $$;
 
 -- Takes a message that is due: attempts + 1, a new token, and due again after the lease.  So an attempt is counted
@@ -272,7 +273,7 @@ $$;
 -- Counts a crash of the worker that ran a retry.  After too many the message has failed.
 --
 -- outcome: parked    it is counted
---          failed    it is counted, and it was the last attempt
+--          failed    it is counted, and it was the last attempt; or unresolved, see mark_unresolved
 --          busy      the session of that worker still locks the key or the row: ask again
 --          dropped   somebody else has changed the row
 CREATE OR REPLACE FUNCTION @schema@.count_crash(
@@ -303,8 +304,9 @@ BEGIN
         THEN clock_timestamp() + p_delay_ms * interval '1 millisecond' END,
       crashes = r.crashes, losses = 0, reason = p_reason, detail = p_detail, sqlstate = '',
       token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
-  WHERE x.id = p_parked;
-  RETURN CASE WHEN v_failed THEN 'failed' ELSE 'parked' END;
+  WHERE x.id = p_parked
+  RETURNING x.state INTO r.state;
+  RETURN CASE WHEN v_failed THEN r.state ELSE 'parked' END;
 END $$;
 
 -- For operators.  Each function returns NULL, or the reason why it did nothing.  It does not wait for a row that a
@@ -316,7 +318,8 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     ELSE 'no such message is parked' END
 $$;
 
--- The message is due now, and a daemon takes it within seconds.  If it had failed, it has all its attempts again.
+-- The message is due now, and a daemon takes it within seconds.  If it had failed, it has all its attempts again.  Of
+-- an unresolved message the handler is asked again whether the effect has happened.
 CREATE OR REPLACE FUNCTION @schema@.parked_retry(p_id bigint) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -329,8 +332,6 @@ BEGIN
     RETURN 'its key is taken by other content: discard it, or have it sent under a key of its own';
   ELSIF r.state = 'discarded' THEN
     RETURN 'it is discarded: restore it first';
-  ELSIF r.state NOT IN ('failed', 'waiting') THEN
-    RETURN format('it is %s', r.state);
   ELSIF r.reason = 'undecodable' THEN
     RETURN 'its content is not here: it was never readable';
   END IF;

@@ -45,6 +45,10 @@ BEGIN
   -- server has locks.
   IF v_queue <> '' THEN
     PERFORM pg_advisory_xact_lock(@schema@.key_lock(v_consumer, v_key));
+    IF EXISTS (SELECT FROM @schema@.in_progress i WHERE i.consumer = v_consumer AND i.key = v_key) THEN
+      RAISE EXCEPTION 'consumer "%" has the key "%" in progress', consumer, @schema@.key_text(v_key)
+        USING ERRCODE = 'object_in_use', HINT = 'its effect may have happened; try again later';
+    END IF;
   END IF;
   LOOP
     INSERT INTO @schema@.inbox (consumer, key, fingerprint)

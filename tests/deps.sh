@@ -24,6 +24,7 @@ libyaml-dev     -
 libsystemd-dev  -
 libssl-dev      -
 libmicrohttpd-dev -
+libcurl4-openssl-dev pkg-config --exists libcurl
 uthash-dev      -
 "
 DEMO="

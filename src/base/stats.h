@@ -40,18 +40,19 @@ enum stats_counter {
 	STATS_mismatches,             /* parked: the key is known with other content */
 	STATS_rejected,               /* parked: no usable key, too large or undecodable */
 	STATS_failed,                 /* parked as failed by the handler */
-	STATS_retried,                /* parked until the next attempt */
-	STATS_crashed,                /* attempts that ended with their worker or session */
-	STATS_timed_out,              /* attempts that took too long */
-	STATS_batches,                /* transactions committed */
-	STATS_batch_failures,         /* batches that were rolled back and run again */
-	STATS_delivered,              /* deliveries received */
-	STATS_acked,                  /* deliveries acknowledged */
-	STATS_dropped_outcomes,       /* outcomes of deliveries of an earlier connection */
-	STATS_pauses,                 /* times that the consumer paused */
-	STATS_connects,               /* connections opened */
-	STATS_restarts,               /* times that the process was started again after a failure */
-	STATS_recycled,       /* times that a worker was replaced: see worker.recycle_after */
+	STATS_unresolved,       /* parked: nobody knows whether the effect outside has happened */
+	STATS_retried,          /* parked until the next attempt */
+	STATS_crashed,          /* attempts that ended with their worker or session */
+	STATS_timed_out,        /* attempts that took too long */
+	STATS_batches,          /* transactions committed */
+	STATS_batch_failures,   /* batches that were rolled back and run again */
+	STATS_delivered,        /* deliveries received */
+	STATS_acked,            /* deliveries acknowledged */
+	STATS_dropped_outcomes, /* outcomes of deliveries of an earlier connection */
+	STATS_pauses,           /* times that the consumer paused */
+	STATS_connects,         /* connections opened */
+	STATS_restarts,         /* times that the process was started again after a failure */
+	STATS_recycled,         /* times that a worker was replaced: see worker.recycle_after */
 	STATS_near_limit,     /* messages parked before they ran, near the queue's delivery limit */
 	STATS_breaker_opened, /* times that messages parked in a row paused the consumer */
 	STATS_published,      /* messages of the outbox that the broker has taken */

@@ -13,7 +13,8 @@
 static bool ends_as_secret(const char *name, size_t n)
 {
 	static const char *const endings[] = {"password", "passwd", "passphrase", "pwd", "secret",
-		"token", "api_key", "apikey", "private_key", "credential", "credentials"};
+		"token", "api_key", "apikey", "private_key", "credential", "credentials",
+		"authorization", "api-key", "cookie"};
 	for (size_t i = 0; i < sizeof endings / sizeof endings[0]; i++) {
 		size_t m = strlen(endings[i]);
 		if (n >= m && strncasecmp(name + n - m, endings[i], m) == 0)

@@ -205,11 +205,35 @@ static int show(struct ctl *ctl)
 static const struct action {
 	const char *verb, *done;
 	const char *states; /* that the verb selects unless the option --state names one */
+	const char *word;   /* the first operand; NULL: it has none */
+	const char *call;
 } actions[] = {
-	{"retry", "retried", "{failed,waiting}"},
-	{"discard", "discarded", "{waiting,failed,mismatch,unresolved}"},
-	{"restore", "restored", "{discarded}"},
+	{"retry", "retried", "{failed,waiting}", NULL, "parked_retry(id)"},
+	{"discard", "discarded", "{waiting,failed,mismatch,unresolved}", NULL,
+		"parked_discard(id)"},
+	{"restore", "restored", "{discarded}", NULL, "parked_restore(id)"},
+	{"resolve", "resolved", "{unresolved}", "done", "parked_resolve(id, true)"},
+	{"resolve", "resolved", "{unresolved}", "again", "parked_resolve(id, false)"},
 };
+
+/* Removes the action's word from the operands. */
+static const struct action *take_action(struct ctl *ctl)
+{
+	for (const struct action *a = actions; a < actions + sizeof actions / sizeof *a; a++) {
+		if (strcmp(a->verb, ctl->verb) != 0)
+			continue;
+		if (a->word == NULL)
+			return a;
+		if (ctl->n_operands != 0 && strcmp(ctl->operands[0], a->word) == 0) {
+			ctl->operands++;
+			ctl->n_operands--;
+			return a;
+		}
+	}
+	ctl_fail(ctl, EX_USAGE,
+		"write \"resolve done ID\" if the effect has happened, and \"resolve again ID\" if "
+		"it has not");
+}
 
 /* clang-format off */
 static const char count_sql[] =
@@ -252,7 +276,7 @@ static int change_all(struct ctl *ctl, const struct action *action, const char *
 {
 	AUTO(table) struct table refusals = {0};
 	AUTO(free) char *sql =
-		xasprintf("SELECT id::text, @.parked_%s(id) FROM (%s) x", action->verb, ids_sql);
+		xasprintf("SELECT id::text, @.%s FROM (%s) x", action->call, ids_sql);
 	struct number_text last = {"0"};
 	struct err err;
 	size_t n = 1, done = 0, refused = 0;
@@ -295,14 +319,12 @@ static bool says_yes(const char *verb, const char *count)
 static int change(struct ctl *ctl)
 {
 	const struct parked *p = (struct parked *)ctl;
-	const struct action *action = actions;
+	const struct action *action = take_action(ctl);
 	AUTO(buf) struct buf ids = {0};
 	AUTO(result) struct db_result *counted = NULL;
 	const char *count = VALUE_INT(ctl->n_operands).data;
 	struct db_value args[6];
 	bool is_selection = p->consumer != NULL || p->state != NULL || p->reason != NULL || p->all;
-	while (strcmp(action->verb, ctl->verb) != 0)
-		action++;
 	if ((ctl->n_operands > 0) == is_selection)
 		ctl_fail(ctl, EX_USAGE, "%s takes ids, or --consumer, --state, --reason or --all",
 			ctl->verb);
@@ -340,11 +362,11 @@ static const char *const states[] = {
 	"waiting", "failed", "mismatch", "unresolved", "discarded", NULL};
 static const char *const reasons[] = {"mismatch", "no_key", "unusable_key", "too_large",
 	"undecodable", "rejected", "sql_error", "retry", "broken", "crashed", "timed_out",
-	"daemon_crashed", "redelivered", NULL};
+	"daemon_crashed", "redelivered", "unknown", NULL};
 
 #define TO(member) offsetof(struct parked, member)
-#define SELECTING "list retry discard restore"
-#define CHANGING "retry discard restore"
+#define SELECTING "list retry discard restore resolve"
+#define CHANGING "retry discard restore resolve"
 
 static const struct ctl_option options[] = {
 	{0, "consumer", "NAME", "only this one's", TO(consumer), .verbs = SELECTING},
@@ -356,27 +378,26 @@ static const struct ctl_option options[] = {
 	{0, "limit", "N", "list: at most so many, the oldest (default 100)", TO(limit),
 		ctl_take_number, .verbs = "list"},
 	{0, "body", NULL, "show: nothing but the body, byte for byte", TO(body), .verbs = "show"},
-	{0, "all", NULL, "retry, discard, restore: whichever there are", TO(all),
-		.verbs = CHANGING},
-	{0, "yes", NULL, "retry, discard, restore: do not ask", TO(yes), .verbs = CHANGING},
-	{0, "dry-run", NULL, "retry, discard, restore: only say how many", TO(dry_run),
-		.verbs = CHANGING},
+	{0, "all", NULL, "to change them: whichever there are", TO(all), .verbs = CHANGING},
+	{0, "yes", NULL, "to change them: do not ask", TO(yes), .verbs = CHANGING},
+	{0, "dry-run", NULL, "to change them: only say how many", TO(dry_run), .verbs = CHANGING},
 };
 
 const struct ctl_command ctl_parked = {.name = "parked",
-	.operands = "[list | show ID | retry ID... | discard ID... | restore ID...]",
+	.operands = "[list | show ID | retry|discard|restore ID... | resolve done|again ID...]",
 	.summary = "Lists the messages that are parked, shows one, or says what becomes of them",
-	.details = "\n"
-		   "\"retry\" runs them again at once, \"discard\" settles them for good, "
-		   "\"restore\"\n"
-		   "takes that back.  Instead of ids they take --consumer, --state, --reason or\n"
-		   "--all, say how many that are, and ask.  \"inboxctl try\" takes what \"show "
-		   "--json\"\n"
-		   "prints.",
+	.details =
+		"\n"
+		"\"retry\" runs them again at once, \"discard\" settles them for good, "
+		"\"restore\"\n"
+		"takes that back.  \"resolve\" says whether the effect of an unresolved message "
+		"has\n"
+		"happened.  Instead of ids they take --consumer, --state, --reason or --all, say\n"
+		"how many that are, and ask.  \"inboxctl try\" takes what \"show --json\" prints.",
 	.options = options,
 	.n_options = sizeof options / sizeof options[0],
 	.shared = CTL_LOGIN,
 	.size = sizeof(struct parked),
 	.verbs = {{"list", 0, "no operand", list}, {"show", 1, "one id", show},
 		{"retry", -1, NULL, change}, {"discard", -1, NULL, change},
-		{"restore", -1, NULL, change}}};
+		{"restore", -1, NULL, change}, {"resolve", -1, NULL, change}}};

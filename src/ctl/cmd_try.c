@@ -28,7 +28,7 @@ struct test {
 
 struct trying {
 	struct ctl ctl; /* its draft wins over the file */
-	bool is_body;
+	bool is_body, is_outside;
 	const char *routing_key, *expect;
 	struct queries { /* after the last message */
 		struct {
@@ -199,12 +199,20 @@ static int try_all(const struct trying *t, const struct config_consumer *c, stru
 		(void)fputs(buf_str(&errors), stderr);
 		ctl_fail_err(&t->ctl, &err);
 	}
+	if (host_has_perform(trial_host(trial)) && !t->is_outside) {
+		trial_end(trial);
+		ctl_fail(&t->ctl, EX_USAGE,
+			"this handler has an effect outside the database, which cannot be rolled "
+			"back: add --outside to let it happen");
+	}
 	for (size_t i = 0; i < t->n; i++)
 		is_fine = try_message(t, trial, c, &t->tests[i], &is_apart) && is_fine;
 	trial_end(trial);
 	if (!t->ctl.json)
 		(void)printf("%s was rolled back; it ran outside the service's sandbox\n",
-			is_apart ? "all else" : "all of it");
+			t->is_outside      ? "only the database"
+				: is_apart ? "all else"
+					   : "all of it");
 	return is_fine ? EX_OK : CTL_NO;
 }
 
@@ -312,6 +320,7 @@ static enum rc take_query(void *to, const char *option, const char *argument, st
 static const struct ctl_option options[] = {
 	{0, "body", NULL, "FILE is the body itself", TO(is_body)},
 	{0, "routing-key", "KEY", "routing key", TO(routing_key)},
+	{0, "outside", NULL, "lets the handler make its real call", TO(is_outside)},
 	{0, "expect", "OUTCOME", "what is to become of each message, if not done", TO(expect)},
 	{0, "query", "SQL", "shows what it finds after the last message; may be given again",
 		TO(queries), take_query},
@@ -337,8 +346,9 @@ const struct ctl_command ctl_try = {.name = "try",
 		"A list of either runs one after the other, and each finds what those before it\n"
 		"have done.  Exit code 0 if each is done, or what it is expected to be, and each\n"
 		"query finds its value; 1 if not.  Outcomes: done, retry, reject, duplicate,\n"
-		"mismatch, parked, busy, crashed, timed_out, lost.  Statements and their results\n"
-		"are shown as the handler runs them; effects outside the database are not undone.",
+		"mismatch, stale, unresolved, parked, busy, crashed, timed_out, lost.  Statements\n"
+		"and their results are shown as the handler runs them; effects outside the\n"
+		"database are not undone.",
 	.options = options,
 	.n_options = sizeof options / sizeof options[0],
 	.shared = CTL_MESSAGE,

@@ -75,7 +75,7 @@ struct ctl_command {
 	unsigned shared;          /* enum ctl_shared */
 	bool takes_command;       /* options behind its first operand are not its own */
 	size_t size;              /* of its struct */
-	struct ctl_verb verbs[6]; /* up to one without `run`; the first is the default */
+	struct ctl_verb verbs[7]; /* up to one without `run`; the first is the default */
 };
 
 extern const struct ctl_command ctl_migrate, ctl_publish, ctl_try, ctl_once, ctl_status,

@@ -6,6 +6,7 @@
 #include "base/err.h"
 #include "config/config.h"
 #include "db/db.h"
+#include "handler/effect.h"
 #include "handler/loader.h"
 #include "message/source.h"
 
@@ -25,9 +26,10 @@ struct host_item {
 
 	enum host_outcome outcome;
 	bool is_duplicate, is_mismatch; /* as the handler says, by its own key */
-	struct err err;           /* why it is not HOST_DONE; err_words goes with the message */
-	uint64_t delay_ms;        /* wanted by the handler; 0: as configured */
-	struct bytes result;      /* borrowed until the next host_handle; NULL: none */
+	bool is_again;       /* with HOST_RETRY: reconcile says that the effect has not happened */
+	struct err err;      /* why it is not HOST_DONE; err_words goes with the message */
+	uint64_t delay_ms;   /* wanted by the handler; 0: as configured */
+	struct bytes result; /* borrowed until the next host_handle; NULL: none */
 	const char *content_type; /* of result */
 };
 
@@ -80,6 +82,9 @@ void host_close(struct host *h);
 bool host_has_changed_types(struct host *h);
 
 bool host_has_batch(const struct host *h);
+/* Known after host_check. */
+bool host_has_perform(const struct host *h);
+bool host_has_reconcile(const struct host *h);
 /* The handler uses the raw connection: the caller writes the guard row in each transaction. */
 bool host_uses_conn(const struct host *h);
 /* It lets no COMMIT through: messages share transactions, and programs use its session. */
@@ -100,6 +105,11 @@ bool host_holds_transaction(const struct host *h);
  * RC_UNAVAILABLE: the session is lost, or the server lacks something; err. */
 enum rc host_handle(struct host *h, struct host_item *items, size_t n, size_t *ret_failed,
 	struct err *err) MUST_CHECK;
+
+/* The same for a handler with perform, and one item.  Before handle it runs perform, reconcile or
+ * neither, by what is known of the effect, and notes there what it learns. */
+enum rc host_perform(struct host *h, struct host_item *item, struct effect *effect,
+	size_t *ret_failed, struct err *err) MUST_CHECK;
 
 /* After host_handle returned RC_OK and db_sync has sent what was queued (perhaps with the gate and
  * COMMIT behind it): takes the results of all statements that were queued before host_handle

@@ -4,12 +4,14 @@
 #include "handler/host_call.h"
 
 #include "base/clock.h"
+#include "base/fault.h"
 #include "base/fd.h"
 #include "base/log.h"
 #include "base/utf8.h"
 #include "message/key.h"
 
 #include <assert.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -20,7 +22,7 @@ static void clear_outcome(struct host_item *item)
 	item->outcome = HOST_NOT_RUN;
 	item->err.text[0] = item->err.said[0] = item->err.sqlstate[0] = '\0';
 	item->err.is_raised = false;
-	item->is_duplicate = item->is_mismatch = false;
+	item->is_duplicate = item->is_mismatch = item->is_again = false;
 	item->delay_ms = 0;
 	item->result = bytes_of(NULL, 0);
 	item->content_type = "";
@@ -49,6 +51,8 @@ struct host *host_new(const struct inboxd_handler *handler, const struct config_
 	struct host *h = xcalloc(1, sizeof *h);
 	h->handler = handler;
 	h->consumer = consumer;
+	h->has_perform = handler->perform != NULL;
+	h->has_reconcile = handler->reconcile != NULL;
 	h->no_item.message = &no_message;
 	begin_calls(h, NULL, 0);
 	return h;
@@ -79,6 +83,16 @@ struct host_hooks *host_hooks(struct host *h)
 bool host_has_batch(const struct host *h)
 {
 	return h->handler->handle_batch != NULL;
+}
+
+bool host_has_perform(const struct host *h)
+{
+	return h->has_perform;
+}
+
+bool host_has_reconcile(const struct host *h)
+{
+	return h->has_reconcile;
 }
 
 bool host_uses_conn(const struct host *h)
@@ -154,6 +168,34 @@ int32_t lend_mismatch(struct inboxd_call *call)
 {
 	call->item->is_mismatch = true;
 	return mark_own(call, HOST_REJECT, "the key is known with other content");
+}
+
+int32_t lend_unknown(struct inboxd_call *call, const char *reason)
+{
+	call->is_unknown = true;
+	return mark_own(call, HOST_RETRY, reason);
+}
+
+int32_t lend_again(struct inboxd_call *call)
+{
+	call->item->is_again = true;
+	return mark_own(call, HOST_RETRY, "the effect has not happened");
+}
+
+void lend_omit_entry(struct inboxd_call *call, const char *name)
+{
+	struct host *h = call->host;
+	if (h->entry == ENTRY_CHECK && strcmp(name, "perform") == 0)
+		h->has_perform = false;
+	else if (h->entry == ENTRY_CHECK && strcmp(name, "reconcile") == 0)
+		h->has_reconcile = false;
+	else
+		(void)call_refuse(call, "omit_entry is for check, and omits perform or reconcile");
+}
+
+struct inboxd_value lend_result(struct inboxd_call *call)
+{
+	return call_copy(call, call->item->result);
 }
 
 int32_t lend_is_failed(struct inboxd_call *call)
@@ -437,8 +479,10 @@ static enum rc run_entry(struct host *h, enum entry entry, entry_fn *function,
 {
 	h->entry = entry;
 	h->until_ms = clock_ms() + h->consumer->handler_timeout_ms;
+	if (h->lease_until_ms != 0 && h->lease_until_ms < h->until_ms)
+		h->until_ms = h->lease_until_ms;
 	buf_clear(&h->savepoints);
-	int32_t result = function(&host_table, call);
+	int32_t result = call->returned = function(&host_table, call);
 	if (h->hooks.after_entry != NULL)
 		h->hooks.after_entry(h->hooks.after_entry_arg);
 	host_db_end_entry(h, call);
@@ -447,6 +491,7 @@ static enum rc run_entry(struct host *h, enum entry entry, entry_fn *function,
 		rc = entry == ENTRY_HANDLE     ? judge_one(call, result, err)
 			: entry == ENTRY_BATCH ? judge_batch(h, result, err)
 					       : judge_setup(call, result, err);
+	call->body = inboxd_null();
 	arena_clear(&h->arena);
 	arena_clear(&h->bytes);
 	h->entry = ENTRY_NONE;
@@ -548,6 +593,79 @@ enum rc host_handle(
 	}
 	if (rc == RC_OK && h->is_shared)
 		host_db_end_shared(h);
+	*ret_failed = h->failed;
+	return rc;
+}
+
+/* The kernel kills this process at that time, even if it is stopped, or its supervisor is. */
+static timer_t arm_deadline(uint64_t at_ms)
+{
+	struct sigevent event = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGKILL};
+	const struct itimerspec at = {
+		.it_value = {(time_t)(at_ms / 1000), (long)(at_ms % 1000) * 1000000}};
+	timer_t timer;
+	if (timer_create(CLOCK_MONOTONIC, &event, &timer) != 0 ||
+		timer_settime(timer, TIMER_ABSTIME, &at, NULL) != 0)
+		abort(); /* out of memory; no call may begin without its deadline */
+	return timer;
+}
+
+static enum rc run_perform(struct host *h, struct effect *effect, struct err *err)
+{
+	struct inboxd_call *call = &h->calls[0];
+	timer_t timer = arm_deadline(effect->kill_at_ms); /* 0 arms nothing */
+	effect->is_called = true;
+	h->lease_until_ms = effect->until_ms;
+	enum rc rc = run_entry(h, ENTRY_HANDLE, h->handler->perform, call, err);
+	h->lease_until_ms = 0;
+	(void)timer_delete(timer);
+	FAULT("performed");
+	/* A function of ours may have failed after the call.  So only the handler's own word says
+	 * that nothing has happened. */
+	bool is_denied = (call->returned == INBOXD_RETRY || call->returned == INBOXD_REJECT) &&
+		!call->is_unknown && (call->is_own_mark || !lend_is_failed(call));
+	effect->state = is_denied ? EFFECT_NONE : EFFECT_UNKNOWN;
+	return rc;
+}
+
+static enum rc run_reconcile(struct host *h, struct effect *effect, struct err *err)
+{
+	struct inboxd_call *call = &h->calls[0];
+	if (!h->has_reconcile)
+		return fail_call(call, HOST_REJECT,
+			"an earlier attempt ended without an outcome, and the handler has no "
+			"reconcile",
+			err);
+	enum rc rc = run_entry(h, ENTRY_HANDLE, h->handler->reconcile, call, err);
+	FAULT("reconciled");
+	if (call->item->is_again)
+		effect->state = EFFECT_NONE;
+	return rc;
+}
+
+enum rc host_perform(struct host *h, struct host_item *item, struct effect *effect,
+	size_t *ret_failed, struct err *err)
+{
+	enum rc rc = RC_OK;
+	begin_calls(h, item, 1);
+	host_db_begin(h);
+	(void)before_entry(h);
+	if (effect->state == EFFECT_NONE) {
+		rc = run_perform(h, effect, err);
+	} else if (effect->state == EFFECT_UNKNOWN) {
+		rc = run_reconcile(h, effect, err);
+	} else {
+		item->result = buf_bytes(&effect->result);
+		item->content_type = effect->content_type;
+	}
+	/* Writes of the entry itself would be missing if a later attempt ran handle only. */
+	if (rc == RC_OK && effect->state != EFFECT_DONE && h->calls[0].statements == 0)
+		effect_set_done(effect, item->result, item->content_type);
+	if (rc == RC_OK) {
+		(void)before_entry(h);
+		rc = run_entry(h, ENTRY_HANDLE, h->handler->handle, &h->calls[0], err);
+	}
+	item->is_again = item->is_again && effect->state == EFFECT_NONE && !effect->is_called;
 	*ret_failed = h->failed;
 	return rc;
 }

@@ -13,7 +13,7 @@ enum entry {
 	ENTRY_NONE,
 	ENTRY_CHECK,
 	ENTRY_OPEN,
-	ENTRY_HANDLE,
+	ENTRY_HANDLE, /* also perform and reconcile */
 	ENTRY_BATCH,
 	ENTRY_AFTER_COMMIT,
 	ENTRY_IDLE,
@@ -35,6 +35,8 @@ struct inboxd_call {
 	enum host_outcome mark; /* not HOST_DONE: the message fails, whatever the entry returns */
 	bool is_own_mark;       /* the handler knows: it called retry or reject */
 	bool has_own_reason;    /* likewise: no later error replaces it in item->err */
+	bool is_unknown;        /* the handler called unknown */
+	int32_t returned;       /* by the last entry */
 	size_t statements;      /* executed or queued for it */
 	uint32_t turns;         /* how often the session has passed to it */
 	uint32_t publications;
@@ -73,11 +75,13 @@ struct host {
 	struct host_hooks hooks;
 	struct db_conn *db; /* borrowed; NULL before host_open and after host_close */
 	void *state;
+	bool has_perform, has_reconcile;
 	struct buf watched; /* int for each descriptor */
 
 	/* Of the entry that runs. */
 	enum entry entry;
-	uint64_t until_ms; /* its time is over then */
+	uint64_t until_ms;       /* its time is over then */
+	uint64_t lease_until_ms; /* and then at the latest; 0: there is no lease */
 	struct arena arena;
 	struct arena bytes;   /* parameters that are sent as binary */
 	struct arena results; /* of the messages, until the next ones */
@@ -155,10 +159,11 @@ bool host_read_options(struct host *h, struct buf *errors);
 	X(batch_size) X(batch_item) X(exec) X(queue) X(rows_count) X(rows_columns) \
 	X(rows_affected) X(rows_value) X(bytea) X(copy_begin) X(copy_data) X(copy_end) \
 	X(conn) X(transaction) X(keep_session) X(changed_limits) X(end_batch) X(lost) X(failed) \
-	X(retry) X(reject) X(duplicate) X(mismatch) X(is_failed) \
-	X(set_result) X(publish) X(log) X(trace) \
+	X(retry) X(reject) X(duplicate) X(mismatch) X(unknown) X(again) X(is_failed) \
+	X(set_result) X(result) X(publish) X(log) X(trace) \
 	X(option) X(option_number) X(option_count) X(option_name) X(bad_option) X(prepare) \
-	X(time_left) X(watch) X(consumer_option) X(set_state) X(state)
+	X(check_source) X(time_left) X(watch) X(consumer_option) X(omit_entry) \
+	X(set_state) X(state)
 /* clang-format on */
 #define DECLARE(name) __typeof__(*((struct inboxd_host *)NULL)->name) lend_##name;
 LENT_FUNCTIONS(DECLARE)

@@ -45,30 +45,30 @@ static void wrap(struct reading *r, struct yaml_node *node, const char *name)
 		inner);
 }
 
-static void check_source(struct reading *r, const struct yaml_node *node)
+static bool is_source(const char *text, struct err *err)
 {
 	struct source source = {0};
-	struct err err;
-	if (source_parse(node->text, &source, &err) != RC_OK)
-		read_error(r, node->place, ": %s", err.text);
-	else if (source.kind == SOURCE_CLOUDEVENTS)
-		read_error(r, node->place,
-			": cloudevents is two values; take them one by one, by json: or header:");
+	enum rc rc = source_parse(text, &source, err);
+	if (rc == RC_OK && source.kind == SOURCE_CLOUDEVENTS)
+		rc = err_set(err, RC_FATAL,
+			"cloudevents is two values; take them one by one, by json: or header:");
 	source_done(&source);
+	return rc == RC_OK;
 }
 
 static void check_value(struct reading *r, const struct inboxd_option *o, const struct option *as,
 	struct yaml_node *node)
 {
 	char *written = node->text;
+	struct err err;
 	if (o->type == INBOXD_OPTIONS) {
 		if (node->kind != NODE_MAP)
 			wrap(r, node, o->options[0].name);
 		check_map(r, o->options, node);
 	} else if (read_scalar(r, as, node)) {
 		node->text = written; /* handlers get a number as it is written */
-		if (o->type == INBOXD_SOURCE)
-			check_source(r, node);
+		if (o->type == INBOXD_SOURCE && !is_source(written, &err))
+			read_error(r, node->place, ": %s", err.text);
 		if (o->type == INBOXD_STATEMENT && statement_parse(written).error != NULL)
 			read_error(r, node->place, ": %s", statement_parse(written).error);
 	}
@@ -194,4 +194,10 @@ int32_t lend_bad_option(struct inboxd_call *call, const char *path, const char *
 	if (call->item->err.text[0] == '\0')
 		(void)call_refuse(call, "options%s%s: %s", *path != '\0' ? "/" : "", path, text);
 	return INBOXD_REJECT;
+}
+
+int32_t lend_check_source(struct inboxd_call *call, const char *source, const char *option_path)
+{
+	struct err err;
+	return is_source(source, &err) ? INBOXD_DONE : lend_bad_option(call, option_path, err.text);
 }

@@ -61,6 +61,8 @@ static const char select_many_sql[] =
 static const char take_row_sql[] =
 	"DELETE FROM @.parked WHERE id = $1::bigint AND state = 'waiting' AND "
 	"token = $2::bigint RETURNING 1";
+static const char lease_sql[] = "SELECT FROM @.in_progress WHERE consumer = $1::integer AND "
+				"key = $2::bytea AND token = $3::bigint";
 /* COMMIT reads a cursor WITH HOLD to its end, and this one ends in an error.  So nobody can
  * commit before the cursor is closed. */
 static const char guard_sql[] =
@@ -68,7 +70,7 @@ static const char guard_sql[] =
 
 /* Results of the statements above; NULL where one was not needed. */
 struct claimed {
-	struct db_result *locks, *inserted, *row;
+	struct db_result *locks, *inserted, *row, *lease;
 };
 
 static void auto_claimed(struct claimed *r)
@@ -76,6 +78,7 @@ static void auto_claimed(struct claimed *r)
 	db_result_free(r->locks);
 	db_result_free(r->inserted);
 	db_result_free(r->row);
+	db_result_free(r->lease);
 }
 
 /* Most batches have one message at low load, so there are simpler statements for one key. */
@@ -129,6 +132,11 @@ static void queue_begin(struct inbox *x, struct claim *claims, size_t n, struct 
 		inbox_queue(x, take_row_sql,
 			VALUES(VALUE_INT(claims[0].parked), VALUE_INT(claims[0].parked_token)),
 			&ret->row);
+	if (claims[0].lease != 0)
+		inbox_queue(x, lease_sql,
+			VALUES(VALUE_INT(x->id), value_bytea(claims[0].key),
+				VALUE_INT(claims[0].lease)),
+			&ret->lease);
 	if (x->is_guarded)
 		inbox_queue(x, guard_sql, 0, NULL, NULL);
 	db_queue_handler_limits(x->db, x->consumer->handler_timeout_ms);
@@ -161,6 +169,7 @@ static void read_begin(struct inbox *x, struct claim *claims, size_t n, const st
 	assert(r->inserted == NULL || row == db_result_rows(r->inserted));
 	if (claims[0].parked != 0 && claims[0].state != CLAIM_BUSY && db_result_rows(r->row) == 0)
 		claims[0].state = CLAIM_LOOK;
+	claims[0].has_lease = r->lease != NULL && db_result_rows(r->lease) != 0;
 }
 
 /* Whether the last inbox_commit has begun the transaction of these claims, and it is still open. */
@@ -231,6 +240,8 @@ static const char remember_sql[] =
 	"INSERT INTO @.inbox (consumer, key, fingerprint) SELECT $1::integer, t.k, t.f "
 	"FROM ROWS FROM (pg_catalog.unnest((SELECT $2::bytea[])), "
 	"pg_catalog.unnest((SELECT $3::bytea[]))) AS t (k, f)";
+static const char complete_sql[] =
+	"DELETE FROM @.in_progress WHERE consumer = $1::integer AND key = $2::bytea";
 static const char end_sql[] = "SELECT @.end_runs($1::integer, $2::bytea[], $3::bytea[])";
 
 static bool is_unhandled(const struct claim *c)
@@ -309,6 +320,9 @@ static void queue_commit(
 	for (size_t i = 0; x->consumer->reply && i < n; i++)
 		if (claims[i].is_handled || (inbox_decides(x) && is_looked_up(&claims[i])))
 			inbox_queue_answer(x, &claims[i]);
+	if (claims[0].has_effect && claims[0].is_handled)
+		inbox_queue(x, complete_sql, VALUES(VALUE_INT(x->id), value_bytea(claims[0].key)),
+			NULL);
 	queue_for_some(x, end_sql, 3, claims, n, has_ended, NULL);
 	db_queue_commit(x->db);
 }

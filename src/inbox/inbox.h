@@ -5,6 +5,7 @@
 #define INBOXD_INBOX_INBOX_H
 
 #include "db/db.h"
+#include "handler/effect.h"
 #include "inbox/array.h"
 #include "message/key.h"
 
@@ -89,9 +90,12 @@ struct claim {
 	struct bytes properties;      /* of the message, for its answer */
 	int64_t parked, parked_token; /* of a retry; parked 0: a delivery */
 	struct bytes started;         /* key of its row in `started`; empty: it has none */
+	bool has_effect;              /* outside: the commit of its work deletes its lease */
+	int64_t lease;                /* token that it needs; 0: none */
 	void *owner;                  /* the caller's */
 	enum claim_state state;       /* set by inbox_begin; inbox_commit finds duplicates */
 	enum shadow shadow;           /* likewise, of CLAIM_NEW */
+	bool has_lease;               /* likewise: the lease still has that token */
 	/* Set by the caller before inbox_commit: */
 	bool is_handled;          /* its work is done */
 	struct bytes result;      /* to be stored beside the inbox row; absent: none */
@@ -133,6 +137,23 @@ enum rc inbox_flush(struct inbox *x, struct err *err) MUST_CHECK;
 /* RC_UNAVAILABLE: the session is lost, and the server rolls back. */
 enum rc inbox_rollback(struct inbox *x, struct err *err) MUST_CHECK;
 
+/* ---- effects outside the transaction --------------------------------------------------------- */
+
+/* See the function take_lease in sql/. */
+struct lease_answer {
+	bool is_taken, is_mismatch;
+	uint64_t wait_ms; /* until another lease is over; 0: there is none */
+};
+
+/* Takes the lease of a claim's key with the token c->lease, committed.  ret_effect gets what is
+ * known from earlier attempts.  After a failure the lease may have been taken all the same. */
+enum rc inbox_take_lease(struct inbox *x, const struct claim *c, uint64_t lease_ms,
+	struct lease_answer *ret, struct effect *ret_effect, struct err *err) MUST_CHECK;
+/* Ends the lease of an attempt that did not commit, and stores what is known; committed.  Not after
+ * a call whose outcome is unknown. */
+enum rc inbox_end_lease(struct inbox *x, struct bytes key, int64_t token,
+	const struct effect *effect, struct err *err) MUST_CHECK;
+
 /* ---- redelivered messages -------------------------------------------------------------------- */
 
 /* A redelivered message that is to run. */
@@ -159,6 +180,7 @@ enum rc inbox_take_back(
 enum park_outcome {
 	PARK_PARKED,
 	PARK_MISMATCH,
+	PARK_UNRESOLVED,
 	PARK_DUPLICATE,
 	PARK_PRESENT,
 	PARK_REVIVED,

@@ -17,6 +17,7 @@ static enum rc wait_for_outcome(struct inbox *x, const char *doing, struct db_re
 	static const char *const names[] = {
 		[PARK_PARKED] = "parked",
 		[PARK_MISMATCH] = "mismatch",
+		[PARK_UNRESOLVED] = "unresolved",
 		[PARK_DUPLICATE] = "duplicate",
 		[PARK_PRESENT] = "present",
 		[PARK_REVIVED] = "revived",

@@ -141,7 +141,7 @@ static void notify_status(struct supervisor *s, uint64_t now_ms)
 		sum(s, STATS_duplicates_redelivered) + sum(s, STATS_duplicates_republished) +
 			sum(s, STATS_duplicates_concurrent),
 		sum(s, STATS_mismatches) + sum(s, STATS_rejected) + sum(s, STATS_failed) +
-			sum(s, STATS_retried),
+			sum(s, STATS_unresolved) + sum(s, STATS_retried),
 		buf_str(&troubles));
 	if (strncmp(buf_str(&text), s->status, sizeof s->status - 1) == 0)
 		return;

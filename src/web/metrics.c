@@ -7,7 +7,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { SERIES_MAX = 10 };
+enum { SERIES_MAX = 13 };
 
 /* A metric that is made from counters: one sample for each series and each place of the role. */
 struct family {
@@ -26,8 +26,8 @@ static const struct family families[] = {
 		{{"processed", STATS_BIT(processed)}, {"unkeyed", STATS_BIT(unkeyed)},
 			{"duplicate", STATS_DUPLICATES}, {"mismatch", STATS_BIT(mismatches)},
 			{"rejected", STATS_BIT(rejected)}, {"failed", STATS_BIT(failed)},
-			{"retried", STATS_BIT(retried)}, {"crashed", STATS_BIT(crashed)},
-			{"timed_out", STATS_BIT(timed_out)}}},
+			{"unresolved", STATS_BIT(unresolved)}, {"retried", STATS_BIT(retried)},
+			{"crashed", STATS_BIT(crashed)}, {"timed_out", STATS_BIT(timed_out)}}},
 	{"inboxd_duplicates_total", "counter", "Copies of messages whose work was done already.",
 		STATS_CONSUMER, "cause",
 		{{"redelivered", STATS_BIT(duplicates_redelivered)},

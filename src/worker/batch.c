@@ -19,7 +19,6 @@ enum {
 	/* How much longer than one message several may take.  When that is over, no message is
 	 * blamed, and each runs alone. */
 	SHARED_MS = 5000,
-	PROGRAM_MS = 5000, /* see time_left in inboxd/handler.h */
 };
 
 /* Messages that share a transaction. */
@@ -77,8 +76,10 @@ static void prepare_claims(struct batch *b)
 
 static void clear_hosts(struct batch *b)
 {
-	for (size_t i = 0; i < b->n; i++)
+	for (size_t i = 0; i < b->n; i++) {
 		b->jobs[i].host = NULL;
+		b->jobs[i].turn = TURN_NOW;
+	}
 	b->n_hosts = 0;
 	b->failed = 0;
 }
@@ -89,6 +90,10 @@ static void collect_hosts(struct batch *b)
 		struct job *job = &b->jobs[i];
 		if (job->claim == NULL ||
 			(job->claim->state != CLAIM_NEW && job->claim->state != CLAIM_UNKEYED))
+			continue;
+		if (job->turn == TURN_NOW && !perform_may_run(b->w, job))
+			job->turn = TURN_BUSY;
+		if (job->turn != TURN_NOW)
 			continue;
 		if (job->is_there) {
 			job->claim->is_handled = true;
@@ -159,7 +164,9 @@ static enum rc handle(struct batch *b, struct err *err)
 	w->handled += b->n_hosts;
 	stats_set(w->slot, STATS_handler_ran, 1);
 	FAULT("before-handler");
-	enum rc rc = host_handle(w->host, b->hosts, b->n_hosts, &b->failed, err);
+	enum rc rc = host_has_perform(w->host)
+		? host_perform(w->host, b->hosts, &w->lease.effect, &b->failed, err)
+		: host_handle(w->host, b->hosts, b->n_hosts, &b->failed, err);
 	stats_observe(w->slot, STATS_handler_seconds, clock_us() - begun_us);
 	if (!host_holds_transaction(w->host)) /* such a handler promises to change nothing */
 		worker_restore_process_state(w);
@@ -258,13 +265,31 @@ static enum rc transact(struct batch *b, struct err *err)
 	return rc;
 }
 
+/* The same for one message whose effect lies outside. */
+static enum rc transact_with_lease(struct batch *b, struct err *err)
+{
+	struct worker *w = b->w;
+	struct job *job = &b->jobs[0];
+	struct err lost;
+	assert(b->n == 1);
+	clear_hosts(b);
+	if (perform_begin(w, job, err) != RC_OK)
+		return RC_UNAVAILABLE;
+	enum rc rc = transact(b, err);
+	perform_end(w, job, rc == RC_OK && job->claim->is_handled);
+	if (rc == RC_UNKNOWN || rc == RC_UNAVAILABLE || perform_report(w, &lost) == RC_OK)
+		return rc;
+	*err = lost;
+	return RC_UNKNOWN;
+}
+
 /* ---- outcomes after COMMIT ------------------------------------------------------------------- */
 
 /* Parks a message that its handler did not finish. */
 static void park_failed(struct worker *w, struct job *job)
 {
 	struct park park = worker_park_of(job);
-	if (outcome_is_lock_wait(w->consumer, job->host)) {
+	if (job->wait_ms == 0 && outcome_is_lock_wait(w->consumer, job->host)) {
 		/* When many retries wait for a lock, only a few warnings are logged. */
 		bool is_warning =
 			job->parked == 0 || (w->busy_retries & (w->busy_retries + 1)) == 0;
@@ -277,6 +302,13 @@ static void park_failed(struct worker *w, struct job *job)
 		return;
 	}
 	outcome_dispose(w->consumer, job->host, job->attempts, random_u32(), &park);
+	if (job->wait_ms != 0) { /* nobody knows whether the effect has happened */
+		bool may_ask = host_has_reconcile(w->host) && job->host->outcome == HOST_RETRY &&
+			job->attempts < retry_attempts_max(w->consumer);
+		park.state = may_ask ? "waiting" : "failed";
+		park.reason = "unknown";
+		park.delay_ms = park.delay_ms > job->wait_ms ? park.delay_ms : job->wait_ms;
+	}
 	job->outcome = worker_park(w, &park, job->item.flags);
 }
 
@@ -303,11 +335,19 @@ static void conclude_handled(struct worker *w, struct job *job)
 	}
 }
 
-static void conclude(struct worker *w, struct job *job)
+/* Parks a message whose handler did not run.  state NULL: only if the function park finds that it
+ * must be parked. */
+static void park_unhandled(struct worker *w, struct job *job, const char *state, const char *reason)
 {
-	struct park park;
-	if (job->is_left_out)
-		return;
+	struct park park = worker_park_of(job);
+	park.state = state;
+	park.reason = reason;
+	park.attempts = job->attempts - 1;
+	job->outcome = worker_park(w, &park, job->item.flags);
+}
+
+static void conclude_claim(struct worker *w, struct job *job)
+{
 	switch (job->claim->state) {
 	case CLAIM_NEW:
 	case CLAIM_UNKEYED:
@@ -324,9 +364,24 @@ static void conclude(struct worker *w, struct job *job)
 		count_duplicate(w, job);
 		break;
 	case CLAIM_LOOK:
-		park = worker_park_of(job);
-		park.reason = "";
-		job->outcome = worker_park(w, &park, job->item.flags);
+		park_unhandled(w, job, NULL, "");
+		break;
+	}
+}
+
+static void conclude(struct batch *b, struct job *job)
+{
+	if (job->is_left_out)
+		return;
+	switch (job->turn) {
+	case TURN_NOW:
+		conclude_claim(b->w, job);
+		break;
+	case TURN_BUSY:
+		if (job->is_mismatch)
+			park_unhandled(b->w, job, "mismatch", "");
+		else
+			job->outcome = OUTCOME_BUSY;
 		break;
 	}
 }
@@ -459,7 +514,7 @@ static void conclude_batch(struct batch *b, enum rc rc, const struct err *err)
 		if (w->db != NULL)
 			worker_succeeded(w);
 		for (size_t i = 0; i < b->n; i++)
-			conclude(w, &b->jobs[i]);
+			conclude(b, &b->jobs[i]);
 		break;
 	case RC_UNKNOWN:
 	case RC_UNAVAILABLE:
@@ -575,11 +630,17 @@ static void run(struct batch *b)
 {
 	struct err err = {.rc = RC_OK};
 	enum rc rc = RC_OK;
+	bool has_perform = host_has_perform(b->w->host);
 	if (b->w->db == NULL)
 		return;
 	stats_set(b->w->slot, STATS_in_batch, b->n);
 	for (int conflicts = 0, left_out = 0; conflicts < MOST_CONFLICTS && b->n_claims != 0;) {
-		rc = transact(b, &err);
+		rc = has_perform ? transact_with_lease(b, &err) : transact(b, &err);
+		if (has_perform && rc == RC_RETRY && b->n_hosts == 1 && b->hosts[0].is_again &&
+			clean_session(b))
+			rc = transact_with_lease(b, &err);
+		if (b->w->db == NULL || b->jobs[0].wait_ms != 0)
+			break;
 		bool has_conflict = rc == RC_RETRY && is_conflict(b, &err);
 		park_committed(b);
 		if (has_conflict && b->n_hosts > 1)

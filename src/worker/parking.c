@@ -69,6 +69,13 @@ static void note_error(struct worker *w, const struct park *park)
 			is_crash ? park->detail : park->reason);
 }
 
+void worker_note_unresolved(struct worker *w)
+{
+	stats_add(w->slot, STATS_unresolved, 1);
+	stats_set_error(
+		w->slot, "a message was parked as unresolved: its effect may have happened");
+}
+
 /* The outcome of the delivery; counts and logs it. */
 static enum outcome conclude(
 	struct worker *w, const struct park *park, enum park_outcome outcome, uint8_t item_flags)
@@ -90,6 +97,11 @@ static enum outcome conclude(
 		stats_set_error(w->slot,
 			"a message was parked as mismatch: its key is known with other content");
 		log_parked(w, park, "parked", "mismatch", "the key is known with other content");
+		return OUTCOME_PARKED;
+	case PARK_UNRESOLVED:
+		worker_note_unresolved(w);
+		log_parked(w, park, "unresolved", park->reason,
+			park->summary != NULL ? park->summary : park->detail);
 		return OUTCOME_PARKED;
 	case PARK_DUPLICATE:
 	case PARK_PRESENT:

@@ -115,9 +115,10 @@ static enum outcome run_due(struct worker *w, const struct due *due)
 	w->unfinished.parked = due->parked;
 	w->unfinished.token = due->token;
 	w->unfinished.is_lost = v == OUTCOME_LOST;
-	w->unfinished.delay_ms = v == OUTCOME_BUSY ? busy_delay_ms(w)
-		: v == OUTCOME_LOST                ? loss_delay_ms(due->losses + 1)
-						   : 0;
+	w->unfinished.delay_ms = job.wait_ms != 0 ? job.wait_ms
+		: v == OUTCOME_BUSY               ? busy_delay_ms(w)
+		: v == OUTCOME_LOST               ? loss_delay_ms(due->losses + 1)
+						  : 0;
 	if (w->db != NULL && retry_give_back(w, &err) != RC_OK)
 		worker_lost(w, &err);
 	return OUTCOME_PARKED;
@@ -145,11 +146,16 @@ static void note_ended(void *arg, const struct due *d)
 	bool is_mismatch = bytes_equal(d->state, bytes_str("mismatch"));
 	buf_add(&reason, d->reason.data, d->reason.size);
 	buf_add(&detail, d->detail.data, d->detail.size);
-	stats_add(w->slot, is_mismatch ? STATS_mismatches : STATS_failed, 1);
-	w->has_outbox_rows = w->has_outbox_rows || !is_mismatch;
-	stats_set_error(w->slot, "a message was parked: %s", buf_str(&reason));
-	worker_log(L_WARNING, "parked", d->key, &d->message, d->attempts, buf_str(&reason),
-		buf_str(&detail));
+	bool is_unresolved = bytes_equal(d->state, bytes_str("unresolved"));
+	if (is_unresolved) {
+		worker_note_unresolved(w);
+	} else {
+		stats_add(w->slot, is_mismatch ? STATS_mismatches : STATS_failed, 1);
+		w->has_outbox_rows = true;
+		stats_set_error(w->slot, "a message was parked: %s", buf_str(&reason));
+	}
+	worker_log(L_WARNING, is_unresolved ? "unresolved" : "parked", d->key, &d->message,
+		d->attempts, buf_str(&reason), buf_str(&detail));
 }
 
 static bool take(struct worker *w, bool is_alone, struct due *ret)
@@ -204,13 +210,20 @@ void retry_crashed(struct worker *w, struct bytes payload)
 		inbox_count_crash(&w->inbox, parked, token, reason, text, &outcome, &err) != RC_OK)
 		worker_lost(w, &err);
 	FAULT("crash-counted");
-	if (outcome == PARK_PARKED || outcome == PARK_FAILED) {
+	if (outcome == PARK_PARKED || outcome == PARK_FAILED || outcome == PARK_UNRESOLVED) {
 		w->has_outbox_rows = outcome == PARK_FAILED;
-		stats_add(w->slot, outcome == PARK_FAILED ? STATS_failed : STATS_retried, 1);
+		if (outcome == PARK_UNRESOLVED)
+			worker_note_unresolved(w);
+		else
+			stats_add(
+				w->slot, outcome == PARK_FAILED ? STATS_failed : STATS_retried, 1);
 		stats_add(w->slot, timed_out ? STATS_timed_out : STATS_crashed, 1);
 		log_event(L_WARNING, "crash_counted", LI("parked", parked), LS("reason", reason),
 			LS("detail", text),
-			LS("state", outcome == PARK_FAILED ? "failed" : "waiting"));
+			LS("state",
+				outcome == PARK_FAILED           ? "failed"
+					: outcome == PARK_PARKED ? "waiting"
+								 : "unresolved"));
 	}
 	/* Busy: the session of the dead worker still has the key, and the consumer asks again. */
 	answer(w, outcome != PARK_BUSY ? OUTCOME_PARKED : OUTCOME_AGAIN);

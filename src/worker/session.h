@@ -11,6 +11,8 @@
 #include "ipc/protocol.h"
 #include "worker/process_state.h"
 
+enum { PROGRAM_MS = 5000 }; /* see time_left in inboxd/handler.h */
+
 struct worker {
 	const struct config_consumer *consumer;
 	struct stats_slot *slot;
@@ -57,12 +59,25 @@ struct worker {
 		bool is_lost; /* its session was lost while the handler ran */
 	} unfinished;
 
+	/* Of a message with an effect outside; after a lost session, until it is reported. */
+	struct {
+		int64_t token; /* 0: there is none */
+		struct buf key;
+		struct effect effect;
+	} lease;
+
 	/* A large body that is being parked. */
 	struct {
 		struct buf frame; /* TO_PARK_BEGIN; empty: there is none */
 		struct park_stream park;
 		bool is_open; /* the transaction is */
 	} stream;
+};
+
+/* Whether a message may run in the transaction that has claimed its key. */
+enum turn {
+	TURN_NOW,
+	TURN_BUSY, /* somebody else has its lease */
 };
 
 /* A message that runs, from its frame or its parked row to its outcome.  It must not be moved. */
@@ -76,6 +91,9 @@ struct job {
 	uint8_t body_key[33];         /* what started points to, if the message has no key */
 	bool is_left_out;             /* it does not run, or not again: outcome is final */
 	bool is_there;                /* its work is: only the inbox row is written */
+	bool is_mismatch;             /* an effect for other content of its key may have happened */
+	uint64_t wait_ms;             /* until a lease of its key is over; 0: none is known */
+	enum turn turn;
 	enum outcome outcome;
 	struct claim *claim;    /* NULL: left out */
 	struct host_item *host; /* NULL: its handler does not run */
@@ -123,6 +141,14 @@ void batch_prepare(struct worker *w, struct job *job);
 /* Runs a message by itself, and frees what the job owns. */
 enum outcome batch_run_one(struct worker *w, struct job *job);
 
+/* For a handler with perform, around each transaction.  perform_begin takes the lease.
+ * perform_may_run says after the claim whether it holds, with enough time.  perform_end decides
+ * what is to be reported; perform_report does that, on this session or the next one. */
+enum rc perform_begin(struct worker *w, struct job *job, struct err *err) MUST_CHECK;
+bool perform_may_run(struct worker *w, const struct job *job);
+void perform_end(struct worker *w, struct job *job, bool is_committed);
+enum rc perform_report(struct worker *w, struct err *err) MUST_CHECK;
+
 /* TO_PARK, TO_PARK_… */
 void parking_run(struct worker *w, struct bytes payload);
 void parking_begin(struct worker *w, struct bytes payload);
@@ -138,6 +164,9 @@ enum outcome worker_park(struct worker *w, const struct park *park, uint8_t item
 /* The same for a message that has no usable key, and so has failed. */
 enum outcome worker_park_unkeyed(
 	struct worker *w, const struct job *job, enum park_reason reason, const char *detail);
+
+/* Counts a message that was parked as unresolved. */
+void worker_note_unresolved(struct worker *w);
 
 /* TO_SUMMARIZE, TO_RETRY, TO_CRASHED */
 void retry_summarize(struct worker *w, struct bytes nothing);

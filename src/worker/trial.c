@@ -97,9 +97,10 @@ static const char *outcome_of(enum outcome v, bool has_run, const struct inbox_t
 	if (v == OUTCOME_DUPLICATE && !trace->is_committed && !has_run)
 		return "parked";
 	if (v == OUTCOME_PARKED)
-		return bytes_equal(trace->state, bytes_str("waiting"))   ? "retry"
-			: bytes_equal(trace->state, bytes_str("failed")) ? "reject"
-									 : "mismatch";
+		return bytes_equal(trace->state, bytes_str("waiting"))       ? "retry"
+			: bytes_equal(trace->state, bytes_str("failed"))     ? "reject"
+			: bytes_equal(trace->state, bytes_str("unresolved")) ? "unresolved"
+									     : "mismatch";
 	return names[v] != NULL ? names[v] : "lost";
 }
 

@@ -57,8 +57,9 @@ static enum leaving reason_to_leave(struct worker *w)
 void worker_consider_leaving(struct worker *w)
 {
 	enum leaving reason = w->is_leaving ? LEAVING_NOT : reason_to_leave(w);
-	/* If this process left now, the attempt of an unfinished retry would stay counted. */
-	if (reason == LEAVING_NOT || w->unfinished.parked != 0)
+	/* If this process left now, the attempt of an unfinished retry would stay counted, and what
+	 * it knows of an effect would be lost. */
+	if (reason == LEAVING_NOT || w->unfinished.parked != 0 || w->lease.token != 0)
 		return;
 	w->is_leaving = true;
 	stats_set(w->slot, STATS_leaving, reason);
@@ -86,6 +87,8 @@ enum batching worker_batching(const struct worker *w)
 {
 	bool takes_one = w->consumer->batch_max == 1 ||
 		(host_uses_conn(w->host) && !host_holds_transaction(w->host));
+	if (host_has_perform(w->host))
+		return BATCHING_NONE;
 	return !takes_one                                    ? BATCHING_TOGETHER
 		: w->consumer->database->prepared_statements ? BATCHING_SERIES
 							     : BATCHING_NONE;
@@ -251,9 +254,9 @@ static enum rc connect_once(struct worker *w, struct parked_summary *ret, struct
 {
 	const struct config_consumer *c = w->consumer;
 	AUTO(free) char *name = xasprintf("inboxd %s", c->name);
-
+	uint32_t entries = host_has_perform(w->host) ? 2 : 1; /* for one message */
 	const struct db_limits limits = {.statement_ms = inbox_statement_limit_ms(c),
-		.idle_ms = c->handler_timeout_ms + c->batch_time_ms + IDLE_MARGIN_MS,
+		.idle_ms = entries * c->handler_timeout_ms + c->batch_time_ms + IDLE_MARGIN_MS,
 		.is_for_programs = host_holds_transaction(w->host),
 		.broker = c->broker_name};
 	if (db_conn_open(c->database, name, limits, &w->db, err) != RC_OK)
@@ -266,6 +269,8 @@ static enum rc connect_once(struct worker *w, struct parked_summary *ret, struct
 	enum rc rc = inbox_check_schema(&w->inbox, err);
 	if (rc == RC_OK && !w->is_trial)
 		rc = inbox_register(&w->inbox, &w->origin, err);
+	if (rc == RC_OK)
+		rc = perform_report(w, err);
 	if (rc == RC_OK)
 		rc = retry_give_back(w, err);
 	if (rc == RC_OK) {
@@ -527,6 +532,8 @@ void worker_end(struct worker *w)
 	channel_done(&w->channel);
 	buf_done(&w->hello);
 	buf_done(&w->polled);
+	buf_done(&w->lease.key);
+	effect_clear(&w->lease.effect);
 	buf_done(&w->committed);
 }
 

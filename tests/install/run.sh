@@ -46,6 +46,7 @@ expected() {
 		d 755 usr/local/lib/inboxd
 		d 755 usr/local/lib/inboxd/handlers
 		f 644 usr/local/lib/inboxd/handlers/exec.so
+		f 644 usr/local/lib/inboxd/handlers/http.so
 		f 644 usr/local/lib/inboxd/handlers/sql.so
 		d 755 usr/local/lib/pkgconfig
 		f 644 usr/local/lib/pkgconfig/inboxd.pc

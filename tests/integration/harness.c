@@ -182,7 +182,7 @@ void sql(struct world *w, const char *fmt, ...)
 
 void all_once(struct world *w, int n)
 {
-	WAIT_FOR(effect_keys(w) == n && is_settled(w->queue), 90);
+	WAIT_FOR(effect_keys(w) == n && inbox_rows(w) >= n && is_settled(w->queue), 90);
 	ck_assert_int_eq(effects(w), n);
 	ck_assert_int_eq(inbox_rows(w), n);
 	ck_assert_int_eq(parked(w, NULL), 0);
@@ -215,4 +215,31 @@ int64_t parked(struct world *w, const char *reason)
 	if (reason == NULL)
 		return sql_int(w, "SELECT count(*) FROM parked");
 	return sql_int(w, "SELECT count(*) FROM parked WHERE reason = '%s'", reason);
+}
+
+const char *parked_states(struct world *w)
+{
+	return sql_text(
+		w, "SELECT string_agg(concat_ws(' ', key, state), ', ' ORDER BY id) FROM parked_view");
+}
+
+void wait_for_parked_states(struct world *w, const char *states)
+{
+	int64_t until = now_ms() + (int64_t)(60000 * wait_factor());
+	while (strcmp(parked_states(w), states) != 0 && now_ms() < until)
+		sleep_ms(20);
+	ck_assert_msg(now_ms() < until, "parked: \"%s\", not \"%s\"", parked_states(w), states);
+}
+
+void publish_text(struct world *w, const char *id, const char *body)
+{
+	publish(w, w->queue, &(struct msg){.id = id, .body = body});
+	publish_confirm(w);
+}
+
+bool has_outcomes(struct world *w, const char *outcome, int n)
+{
+	char line[80];
+	(void)snprintf(line, sizeof line, "outcome=\"%s\"} %d\n", outcome, n);
+	return inboxctl(w, "inboxd", ARGS("metrics")) == 0 && strstr(said, line) != NULL;
 }

@@ -84,6 +84,9 @@ int64_t effects(struct world *w);                    /* rows of effect */
 int64_t effect_keys(struct world *w);                /* distinct keys in it */
 int64_t inbox_rows(struct world *w);                    /* rows of inbox */
 int64_t parked(struct world *w, const char *reason); /* rows of parked; NULL: of any reason */
+/* Keys and states of parked messages, oldest first: "a failed, b waiting". */
+const char *parked_states(struct world *w);
+void wait_for_parked_states(struct world *w, const char *states);
 
 /* Waits until nothing is left to do and n keys have an effect: then each has one effect and one
  * inbox row, and nothing is parked. */
@@ -114,6 +117,8 @@ void queue_bind(struct world *w, const char *queue, const char *exchange, const 
 /* Publishes to a queue by its name; publish_confirm waits until the broker has taken all. */
 void publish(struct world *w, const char *queue, const struct msg *m);
 void publish_confirm(struct world *w);
+/* To the world's queue, confirmed. */
+void publish_text(struct world *w, const char *id, const char *body);
 /* n messages with ids PREFIX0… and their number as body, confirmed. */
 void publish_many(struct world *w, const char *queue, const char *prefix, int n);
 /* Gets everything that is in a queue and gives it back: the next delivery is a redelivery. */
@@ -255,6 +260,8 @@ void run_shell(struct world *w, const char *script, const char *argument);
 int inboxctl(struct world *w, const char *config, const char *const arguments[]);
 #define ARGS(...) ((const char *const[]){__VA_ARGS__, NULL})
 extern char said[1 << 18]; /* by the last call of inboxctl */
+/* Whether the metrics of DIR/inboxd.yaml count n messages with this outcome. */
+bool has_outcomes(struct world *w, const char *outcome, int n);
 
 /* A whole file as text, as far as there is room. */
 void file_read(const char *path, char *ret, size_t size);

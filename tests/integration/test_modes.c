@@ -32,16 +32,11 @@ static void send_one(const char *id, const char *body, const char *act)
 	publish_confirm(&w);
 }
 
-static bool has_counted(const char *outcome, int n)
-{
-	AUTO(free) char *line = xasprintf("outcome=\"%s\"} %d\n", outcome, n);
-	return inboxctl(&w, "inboxd", ARGS("metrics")) == 0 && strstr(said, line) != NULL;
-}
-
 static void wait_for_counts(int processed, int duplicates, int mismatches)
 {
-	WAIT_FOR(is_settled(w.queue) && has_counted("processed", processed) &&
-			has_counted("duplicate", duplicates) && has_counted("mismatch", mismatches),
+	WAIT_FOR(is_settled(w.queue) && has_outcomes(&w, "processed", processed) &&
+			has_outcomes(&w, "duplicate", duplicates) &&
+			has_outcomes(&w, "mismatch", mismatches),
 		40);
 }
 

@@ -328,6 +328,13 @@ struct inboxd_host {
 	int32_t (*duplicate)(struct inboxd_call *call);
 	int32_t (*mismatch)(struct inboxd_call *call);
 
+	/* In perform: `return host->unknown(call, "why");` if the effect may have happened, as
+	 * after a call without an answer.  NULL keeps the reason that was noted before.  In
+	 * reconcile: `return host->again(call);` if it is certain that the effect has not happened.
+	 */
+	int32_t (*unknown)(struct inboxd_call *call, const char *reason);
+	int32_t (*again)(struct inboxd_call *call);
+
 	/* 1 if the message has failed already, by get, retry, reject or a statement; else 0.  In
 	 * handle_batch, call reject(item, NULL) for an item that get has failed, or the whole batch
 	 * is rolled back and run again through handle. */
@@ -339,6 +346,10 @@ struct inboxd_host {
 	 * its type longer than 127 bytes. */
 	int32_t (*set_result)(
 		struct inboxd_call *call, const char *data, size_t size, const char *content_type);
+
+	/* What set_result was given last for this message, also by perform in an earlier attempt.
+	 * data == NULL: nothing. */
+	struct inboxd_value (*result)(struct inboxd_call *call);
 
 	/* Publishes a message to the consumer's broker after the commit; the consumer needs
 	 * `outbox: true`.  properties is a JSON object such as {"type": "paid", "headers": {"shop":
@@ -377,6 +388,11 @@ struct inboxd_host {
 	 * that. */
 	int32_t (*bad_option)(struct inboxd_call *call, const char *path, const char *text);
 
+	/* In check: for a source inside the text of an option.  An error is reported as by
+	 * bad_option. */
+	int32_t (*check_source)(
+		struct inboxd_call *call, const char *source, const char *option_path);
+
 	/* In open, and wherever exec is possible: the server parses a statement.  types gets the
 	 * OIDs of its parameters' types (17 is bytea), at most *n, and may be NULL if *n is 0; *n
 	 * becomes the number of parameters.  An error is reported as by bad_option; `inboxd --check
@@ -398,6 +414,10 @@ struct inboxd_host {
 	/* An option of the consumer itself as a number, as by option_number: "dedup", "outbox" or
 	 * "max_result_bytes".  -1 for other names. */
 	int64_t (*consumer_option)(struct inboxd_call *call, const char *name);
+
+	/* In check: with these options the handler does not have the entry "perform" or
+	 * "reconcile". */
+	void (*omit_entry)(struct inboxd_call *call, const char *name);
 
 	/* A pointer for the handler's own data from open to close: set in open, freed in close. */
 	void (*set_state)(struct inboxd_call *call, void *state);
@@ -473,6 +493,23 @@ struct inboxd_handler {
 	 * call may take `handler_timeout` and 5 seconds; then the worker is killed.  Another result
 	 * than INBOXD_DONE is logged. */
 	int32_t (*after_commit)(const struct inboxd_host *host, struct inboxd_call *call);
+
+	/* Before handle, for an effect that no rollback undoes: a call, a mail.  The key has been
+	 * committed as in progress, and the message runs alone.  INBOXD_DONE: the effect has
+	 * happened, and handle follows.  If that fails, later attempts run handle only, so pass
+	 * data to it by set_result.  retry and reject: it is certain that nothing has happened.
+	 *
+	 * Everything else leaves the effect unknown: the function unknown, a crash, the time limit,
+	 * or an error of a function that the handler just returns.  perform may use the transaction
+	 * like handle; but then the effect is also unknown if that does not commit. */
+	int32_t (*perform)(const struct inboxd_host *host, struct inboxd_call *call);
+
+	/* In place of perform while the effect is unknown, after the lease of that attempt: asks
+	 * the other side.  INBOXD_DONE: it has happened, and handle follows.  The function again:
+	 * it has not, and perform runs in a new transaction.  INBOXD_RETRY: ask later.  After
+	 * INBOXD_REJECT or the last attempt, and without this entry, the message is parked as
+	 * unresolved. */
+	int32_t (*reconcile)(const struct inboxd_host *host, struct inboxd_call *call);
 };
 
 #if defined(__GNUC__)

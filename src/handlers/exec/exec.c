@@ -38,6 +38,7 @@ static void take_output(struct exec *x, bool has_output, bool has_errors)
 	bool is_long_running = x->is_long_running;
 	if (has_errors && output_read(x->program.errors_fd, &text, OUTPUT_AT_ONCE))
 		output_log(&x->output, STREAM_ERRORS, buf_bytes(&text));
+	x->has_written_errors |= text.size != 0;
 	buf_clear(&text);
 	if (has_output && (x->has_result || is_long_running))
 		(void)output_read(x->program.output_fd, &x->captured,
@@ -109,13 +110,13 @@ void exec_catch_up(struct exec *x)
 
 /* ---- the program ----------------------------------------------------------------------------- */
 
-bool exec_start(struct exec *x, char ret_reason[EXPLAIN_MAX])
+bool exec_start(struct exec *x, const char *option, char ret_reason[EXPLAIN_MAX])
 {
-	uint32_t n = x->host->option_count(x->call, "command");
+	uint32_t n = x->host->option_count(x->call, option);
 	AUTO(free) const char **command = xcalloc(n + 1, sizeof *command);
 	for (uint32_t i = 0; i < n; i++) {
 		char path[32];
-		(void)snprintf(path, sizeof path, "command/%u", i);
+		(void)snprintf(path, sizeof path, "%s/%u", option, i);
 		command[i] = x->host->option(x->call, path).data;
 	}
 	int error = program_start(&x->program, command, x->environment.entries,
@@ -286,7 +287,7 @@ int32_t exec_say_late(struct exec *x, const char *more)
 
 void exec_warn_unless_connected(struct exec *x)
 {
-	if (!x->has_connected)
+	if (!x->has_connected && !x->is_outside)
 		x->host->log(x->call, INBOXD_LOG_WARNING,
 			"the program succeeded without connecting to PostgreSQL by PGHOST or "
 			"DATABASE_URL: what it did may be done twice (if it names a host of its "
@@ -346,6 +347,7 @@ static int32_t open_all(const struct inboxd_host *host, struct inboxd_call *call
 	host->set_state(call, x);
 	x->is_long_running = host->option_number(call, "long_running") == 1;
 	x->has_result = host->option_number(call, "result") == 1;
+	x->is_outside = host->option_number(call, "outside") == 1;
 	x->result_max = (size_t)host->consumer_option(call, "max_result_bytes");
 	program_init(&x->program, !x->is_long_running);
 	(void)enter(host, call);
@@ -359,10 +361,32 @@ static int32_t open_all(const struct inboxd_host *host, struct inboxd_call *call
 	return x->is_long_running ? long_running_open(x) : INBOXD_DONE;
 }
 
+static int32_t run_message(struct exec *x)
+{
+	x->may_have_acted = false;
+	return x->is_long_running ? long_running_handle(x) : once_handle(x);
+}
+
 static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	struct exec *x = enter(host, call);
-	return x->is_long_running ? long_running_handle(x) : once_handle(x);
+	return x->is_outside ? INBOXD_DONE : run_message(x);
+}
+
+static int32_t perform(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	struct exec *x = enter(host, call);
+	int32_t result = run_message(x);
+	if (result == INBOXD_DONE)
+		return result;
+	if (x->may_have_acted)
+		return host->unknown(call, NULL);
+	return result == INBOXD_REJECT ? host->reject(call, NULL) : host->retry(call, NULL, 0);
+}
+
+static int32_t reconcile(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	return once_reconcile(enter(host, call));
 }
 
 static int32_t idle(const struct inboxd_host *host, struct inboxd_call *call)
@@ -385,4 +409,5 @@ static void close_all(const struct inboxd_host *host, struct inboxd_call *call)
 }
 
 INBOXD_HANDLER(.flags = INBOXD_HOLDS_TRANSACTION, .options = options_table, .check = options_check,
-	.open = open_all, .handle = handle, .idle = idle, .close = close_all)
+	.open = open_all, .handle = handle, .idle = idle, .close = close_all, .perform = perform,
+	.reconcile = reconcile)

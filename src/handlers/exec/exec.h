@@ -18,17 +18,19 @@ struct exec {
 	uint64_t limit_ms; /* how long the entry may take */
 	uint64_t until_ms; /* when it must have returned, by clock_ms */
 
-	bool is_long_running, has_result; /* options */
+	bool is_long_running, has_result, is_outside; /* options */
 	size_t result_max;
 	struct environment environment;
 	struct session session;
 	struct program program;
-	bool has_ended; /* the program has ended; exec_reap gets its status */
-	bool is_over;   /* the transaction can no longer commit, whatever the program does */
+	bool has_ended;      /* the program has ended; exec_reap gets its status */
+	bool is_over;        /* the transaction can no longer commit, whatever the program does */
+	bool may_have_acted; /* it has the message, and has not said that nothing has happened */
 
 	struct output output;
 	struct buf captured; /* standard output that is not for the log: the result, or answers */
 	bool is_answer_too_long;
+	bool has_written_errors; /* to standard error */
 
 	struct pollfd *fds;
 	bool has_connected; /* a program has used PostgreSQL, or the warning was logged */
@@ -46,8 +48,8 @@ bool exec_move(struct exec *x, uint64_t until_ms);
 /* Moves what is there now. */
 void exec_catch_up(struct exec *x);
 
-/* Starts the program.  False, and why. */
-bool exec_start(struct exec *x, char ret_reason[EXPLAIN_MAX]);
+/* Starts the program that this option names.  False, and why. */
+bool exec_start(struct exec *x, const char *option, char ret_reason[EXPLAIN_MAX]);
 /* Ends the program if it still runs, and logs the rest of its output.  Returns its status as by
  * wait(2), and describes it. */
 int exec_reap(struct exec *x, char ret_reason[EXPLAIN_MAX]);
@@ -72,6 +74,7 @@ int32_t exec_say_late(struct exec *x, const char *more);
 
 /* One start of the program for each message, or one program for all. */
 int32_t once_handle(struct exec *x);
+int32_t once_reconcile(struct exec *x);
 int32_t long_running_open(struct exec *x);
 int32_t long_running_handle(struct exec *x);
 int32_t long_running_idle(struct exec *x);

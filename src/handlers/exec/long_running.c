@@ -51,7 +51,7 @@ int32_t long_running_open(struct exec *x)
 	uint64_t until_ms = clock_ms() + START_MS;
 	x->host->keep_session(x->call);
 	x->careful = FIRST_CAREFUL;
-	if (!exec_start(x, reason))
+	if (!exec_start(x, "command", reason))
 		return x->host->retry(x->call, reason, 0);
 	session_watch(&x->session, x->program.errors_fd);
 	session_watch(&x->session, x->program.output_fd);
@@ -123,7 +123,8 @@ static void write_line(struct exec *x)
 
 struct answer {
 	bool is_there;
-	size_t size; /* of the lines of x->captured up to and with it */
+	bool is_invalid; /* its outcome is none of ours */
+	size_t size;     /* of the lines of x->captured up to and with it */
 	int32_t result;
 	struct bytes reason, value; /* JSON, borrowed, or absent */
 };
@@ -170,6 +171,7 @@ static struct answer read_answer(struct bytes line)
 		answer.result = RESULT_DUPLICATE;
 	if (answer.is_there && bytes_equal(word, bytes_str("mismatch")))
 		answer.result = RESULT_MISMATCH;
+	answer.is_invalid = answer.result == INBOXD_RETRY;
 	answer.reason =
 		bytes_str("\"the program's answer has an outcome that is none of done, retry, "
 			  "reject, duplicate and mismatch\"");
@@ -297,6 +299,7 @@ static int32_t conclude(struct exec *x, PGconn *conn, const struct answer *answe
 	int32_t result =
 		answer->result == RESULT_DUPLICATE ? x->host->duplicate(x->call) : answer->result;
 	int32_t ended = exec_end(x, result == INBOXD_DONE);
+	x->may_have_acted = result == INBOXD_DONE || answer->is_invalid;
 	x->careful -= x->careful != 0 && x->careful != UINT32_MAX;
 	mark_change(x, conn, ended == INBOXD_DONE && result == INBOXD_DONE);
 	if (ended != INBOXD_DONE)
@@ -333,6 +336,7 @@ static int32_t give_up(struct exec *x)
 	     has_read = !has_ended || !program_has_read_nothing(&x->program);
 	int status = exec_reap(x, reason);
 	int32_t ended = exec_end(x, false);
+	x->may_have_acted = has_read;
 	x->host->end_batch(x->call);
 	(void)epoll_ctl(x->session.all_fd, EPOLL_CTL_ADD, x->program.output_end,
 		&(struct epoll_event){.events = EPOLLOUT});

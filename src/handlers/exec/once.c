@@ -6,7 +6,9 @@
 #include "base/clock.h"
 
 #include <signal.h>
+#include <stdio.h>
 #include <sys/wait.h>
+#include <sysexits.h>
 
 enum { MOST_MARGIN_MS = 1000 };
 
@@ -16,6 +18,7 @@ static void set_message(struct exec *x)
 	environment_set_message(&x->environment, x->host, x->call);
 	buf_add(&x->program.input, body.data, body.size);
 	output_forget(&x->output);
+	x->has_written_errors = false;
 	buf_clear(&x->captured);
 }
 
@@ -33,24 +36,41 @@ static bool run(struct exec *x)
 	return false;
 }
 
-int32_t once_handle(struct exec *x)
+/* INBOXD_DONE if the program runs; otherwise what the entry returns. */
+static int32_t start(struct exec *x, const char *option)
 {
 	char reason[EXPLAIN_MAX];
 	if (!exec_begin(x))
 		return INBOXD_RETRY;
 	set_message(x);
-	if (!exec_start(x, reason)) {
-		int32_t ended = exec_end(x, false);
-		return ended != INBOXD_DONE ? ended : x->host->retry(x->call, reason, 0);
-	}
+	if (exec_start(x, option, reason))
+		return INBOXD_DONE;
+	int32_t ended = exec_end(x, false);
+	return ended != INBOXD_DONE ? ended : x->host->retry(x->call, reason, 0);
+}
+
+static int32_t store_result(struct exec *x)
+{
+	if (!x->has_result)
+		return INBOXD_DONE;
+	return x->host->set_result(x->call, buf_str(&x->captured), x->captured.size, NULL);
+}
+
+int32_t once_handle(struct exec *x)
+{
+	char reason[EXPLAIN_MAX];
+	int32_t started = start(x, "command");
+	if (started != INBOXD_DONE)
+		return started;
 	bool is_in_time = run(x);
 	int status = exec_reap(x, reason);
 	/* Many programs exit with 0 after SIGTERM, although their work is not done. */
 	int32_t result = is_in_time && WIFEXITED(status)
 		? options_result(x->host, x->call, WEXITSTATUS(status))
-		: INBOXD_RETRY;
+		: RESULT_OPEN;
 	if (result == RESULT_DUPLICATE)
 		result = x->host->duplicate(x->call);
+	x->may_have_acted = result == INBOXD_DONE || result == RESULT_OPEN;
 	int32_t ended = exec_end(x, result == INBOXD_DONE);
 	if (ended != INBOXD_DONE)
 		return ended;
@@ -60,7 +80,27 @@ int32_t once_handle(struct exec *x)
 		return is_in_time ? exec_say_failed(x, status, reason)
 				  : exec_say_late(x, "; raise the limit if it needs more time");
 	exec_warn_unless_connected(x);
-	if (!x->has_result)
-		return INBOXD_DONE;
-	return x->host->set_result(x->call, buf_str(&x->captured), x->captured.size, NULL);
+	return store_result(x);
+}
+
+int32_t once_reconcile(struct exec *x)
+{
+	char reason[EXPLAIN_MAX], text[sizeof "reconcile: " + EXPLAIN_MAX];
+	int32_t started = start(x, "reconcile");
+	if (started != INBOXD_DONE)
+		return started;
+	bool is_in_time = run(x);
+	int status = exec_reap(x, reason);
+	int code = is_in_time && WIFEXITED(status) ? WEXITSTATUS(status) : EX_TEMPFAIL;
+	int32_t ended = exec_end(x, code == 0);
+	if (ended != INBOXD_DONE)
+		return ended;
+	if (code == 0)
+		return store_result(x);
+	/* Many languages exit with 1 after an uncaught exception, but not in silence. */
+	if (code == 1 && !x->has_written_errors)
+		return x->host->again(x->call);
+	(void)snprintf(text, sizeof text, "reconcile: %s", reason);
+	return code == EX_TEMPFAIL ? x->host->retry(x->call, text, 0)
+				   : x->host->reject(x->call, text);
 }

@@ -34,6 +34,16 @@ const struct inboxd_option options_table[] = {
 		.type = INBOXD_BOOLEAN,
 		.def = "false",
 		.help = "standard output is stored as the message's result"},
+	{.name = "outside",
+		.type = INBOXD_BOOLEAN,
+		.def = "false",
+		.help = "the program has an effect that no rollback undoes, such as a mail"},
+	{.name = "reconcile",
+		.type = INBOXD_TEXT,
+		.flags = INBOXD_LIST,
+		.min = 1,
+		.help = "a program that says whether this effect has happened: exit code 0 yes, 1 "
+			"no"},
 	{.name = "environment",
 		.type = INBOXD_TEXT,
 		.flags = INBOXD_MAP,
@@ -82,24 +92,49 @@ static int32_t check_directory(const struct inboxd_host *host, struct inboxd_cal
 	return INBOXD_DONE;
 }
 
-int32_t options_check(const struct inboxd_host *host, struct inboxd_call *call)
+static int32_t check_command(
+	const struct inboxd_host *host, struct inboxd_call *call, const char *option)
 {
 	char error[COMMAND_ERROR_MAX], path[32];
-	struct inboxd_value name = host->option(call, "command/0");
-	int32_t environment = check_environment(host, call);
-	int32_t directory = check_directory(host, call);
-	if (name.data == NULL)
-		return INBOXD_REJECT;
-	if (!command_check(name.data, error))
-		return host->bad_option(call, "command/0", error);
 	uint32_t i = 0;
+	(void)snprintf(path, sizeof path, "%s/0", option);
+	struct inboxd_value name = host->option(call, path);
+	if (!command_check(name.data, error))
+		return host->bad_option(call, path, error);
 	do {
-		(void)snprintf(path, sizeof path, "command/%u", ++i);
+		(void)snprintf(path, sizeof path, "%s/%u", option, ++i);
 		name = host->option(call, path);
 	} while (name.data != NULL && name.data[0] == '-');
 	if (name.data != NULL && !command_check_script(name.data, error))
 		return host->bad_option(call, path, error);
-	return environment != INBOXD_DONE ? environment : directory;
+	return INBOXD_DONE;
+}
+
+static int32_t check_outside(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	bool is_outside = host->option_number(call, "outside") == 1;
+	if (!is_outside)
+		host->omit_entry(call, "perform");
+	if (host->option_count(call, "reconcile") == 0) {
+		host->omit_entry(call, "reconcile");
+		return INBOXD_DONE;
+	}
+	if (!is_outside)
+		return host->bad_option(call, "reconcile", "it needs `outside: true`");
+	if (host->option_number(call, "long_running") == 1)
+		return host->bad_option(call, "reconcile",
+			"a long-running program cannot share its session with another program: "
+			"remove one of the two options");
+	return check_command(host, call, "reconcile");
+}
+
+int32_t options_check(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	bool is_good = check_environment(host, call) == INBOXD_DONE;
+	is_good &= check_directory(host, call) == INBOXD_DONE;
+	is_good &= check_command(host, call, "command") == INBOXD_DONE;
+	is_good &= check_outside(host, call) == INBOXD_DONE;
+	return is_good ? INBOXD_DONE : INBOXD_REJECT;
 }
 
 int32_t options_result(const struct inboxd_host *host, struct inboxd_call *call, int exit_code)

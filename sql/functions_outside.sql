@@ -1,0 +1,97 @@
+-- SPDX-License-Identifier: MIT
+-- Functions: effects outside the transaction.  The transaction of the work deletes the row of in_progress.
+
+-- Takes the lease of a key for one attempt.  The caller commits before it calls the outside world.
+--
+-- outcome: taken      the lease has p_token; effect, result and content_type are what earlier attempts have left
+--          known      no lease is needed: the work is committed, or this delivery is parked already
+--          busy       another transaction has locked the key, or another lease lasts for wait_ms
+--          mismatch   an effect for other content of this key may have happened
+CREATE OR REPLACE FUNCTION @schema@.take_lease(
+  p_consumer integer, p_key bytea, p_fingerprint bytea, p_is_retry boolean, p_token bigint, p_lease_ms bigint,
+  OUT outcome text, OUT wait_ms bigint, OUT effect text, OUT result bytea, OUT content_type text)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  r @schema@.in_progress;
+BEGIN
+  IF NOT pg_try_advisory_xact_lock(@schema@.key_lock(p_consumer, p_key)) THEN
+    outcome := 'busy';
+    RETURN;
+  END IF;
+  SELECT * INTO r FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key FOR UPDATE;
+  IF EXISTS (SELECT FROM @schema@.inbox x WHERE x.consumer = p_consumer AND x.key = p_key) OR
+    NOT p_is_retry AND EXISTS (
+      SELECT FROM @schema@.parked x WHERE x.consumer = p_consumer AND x.key = p_key AND x.fingerprint = p_fingerprint)
+  THEN
+    outcome := 'known';
+  ELSIF r.until > clock_timestamp() THEN
+    outcome := 'busy';
+    wait_ms := greatest(ceil(extract(epoch FROM r.until - clock_timestamp()) * 1000), 1);
+  ELSIF @schema@.fingerprints_differ(r.fingerprint, p_fingerprint) THEN
+    outcome := 'mismatch';
+  ELSE
+    outcome := 'taken';
+    INSERT INTO @schema@.in_progress AS x (consumer, key, fingerprint, token, until, effect)
+    VALUES (p_consumer, p_key, p_fingerprint, p_token, clock_timestamp() + p_lease_ms * interval '1 ms', 'none')
+    ON CONFLICT (consumer, key) DO UPDATE
+    SET token = excluded.token, until = excluded.until,
+        effect = CASE x.effect WHEN 'done' THEN 'done' ELSE 'unknown' END
+    RETURNING x.effect, x.result, x.content_type INTO effect, result, content_type;
+  END IF;
+END $$;
+
+-- Ends the lease of an attempt that did not commit, unless somebody else has taken it over.  p_effect: what the attempt
+-- has found out, 'none' or 'done'; NULL: nothing, and it made no call.
+CREATE OR REPLACE FUNCTION @schema@.end_lease(
+  p_consumer integer, p_key bytea, p_token bigint, p_effect text, p_result bytea, p_content_type text) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  DELETE FROM @schema@.in_progress x
+  WHERE x.consumer = p_consumer AND x.key = p_key AND x.token = p_token AND coalesce(p_effect, x.effect) = 'none';
+  UPDATE @schema@.in_progress x
+  SET until = clock_timestamp(), effect = coalesce(p_effect, x.effect), result = coalesce(p_result, x.result),
+      content_type = coalesce(p_content_type, x.content_type)
+  WHERE x.consumer = p_consumer AND x.key = p_key AND x.token = p_token;
+END $$;
+
+-- "Failed" says that it is safe to run the message again.  If nobody knows whether its effect has happened, it is
+-- unresolved instead, whoever stores it.
+CREATE OR REPLACE FUNCTION @schema@.mark_unresolved() RETURNS trigger
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  IF EXISTS (
+    SELECT FROM @schema@.in_progress x
+    WHERE x.consumer = NEW.consumer AND x.key = NEW.key AND x.effect <> 'done' AND
+      NOT @schema@.fingerprints_differ(x.fingerprint, NEW.fingerprint)) THEN
+    NEW.state := 'unresolved';
+  END IF;
+  RETURN NEW;
+END $$;
+
+-- For operators, like parked_retry: says whether the effect of an unresolved message has happened.  A daemon then runs
+-- the message: without the call if p_is_done, and otherwise with it, when the last lease is over.
+CREATE OR REPLACE FUNCTION @schema@.parked_resolve(p_id bigint, p_is_done boolean) RETURNS text
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  r       @schema@.parked;
+  v_until timestamptz;
+BEGIN
+  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id FOR UPDATE SKIP LOCKED;
+  IF NOT FOUND OR NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) THEN
+    RETURN @schema@.parked_absent(p_id);
+  ELSIF r.state <> 'unresolved' THEN
+    RETURN format('it is %s, not unresolved', r.state);
+  ELSIF p_is_done IS NULL THEN
+    RETURN 'say whether it is done';
+  ELSIF p_is_done THEN
+    INSERT INTO @schema@.in_progress (consumer, key, fingerprint, token, until, effect)
+    VALUES (r.consumer, r.key, r.fingerprint, 0, clock_timestamp(), 'done')
+    ON CONFLICT (consumer, key) DO UPDATE SET token = 0, until = excluded.until, effect = 'done';
+  ELSE
+    DELETE FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key AND x.effect <> 'done'
+    RETURNING x.until INTO v_until;
+  END IF;
+  PERFORM @schema@.make_due(p_id);
+  UPDATE @schema@.parked x SET next_at = greatest(x.next_at, v_until) WHERE x.id = p_id;
+  RETURN NULL;
+END $$;

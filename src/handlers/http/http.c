@@ -1,0 +1,266 @@
+/* SPDX-License-Identifier: MIT */
+/* The handler that sends each message to an HTTP endpoint.
+ *
+ *     options:
+ *       url: http://localhost:8000/orders
+ *       reconcile: {url: "http://localhost:8000/orders/{json:/id}"}
+ *
+ * See inboxd-handler(7). */
+#include "request.h"
+#include "template.h"
+
+#include "base/fd.h"
+
+#include <errno.h>
+#include <stdio.h>
+
+/* ---- options --------------------------------------------------------------------------------- */
+
+enum meaning { DONE, RETRY, REJECT, DUPLICATE, MISMATCH, UNKNOWN };
+static const char *const meanings[] = {
+	"done", "retry", "reject", "duplicate", "mismatch", "unknown", NULL};
+static const char *const methods[] = {"POST", "PUT", "PATCH", "DELETE", NULL};
+
+static const struct inboxd_option tls_options[] = {
+	{.name = "ca",
+		.type = INBOXD_TEXT,
+		.help = "authorities to trust instead of the system's, PEM"},
+	{.name = "cert", .type = INBOXD_TEXT, .help = "our certificate, PEM"},
+	{.name = "key", .type = INBOXD_TEXT, .help = "its private key, if that is in another file"},
+	{.name = NULL}};
+
+static const struct inboxd_option reconcile_options[] = {
+	{.name = "url",
+		.type = INBOXD_TEXT,
+		.flags = INBOXD_REQUIRED,
+		.help = "answers GET with 200 if the work is done, and with 404 if it is not"},
+	{.name = NULL}};
+
+static const struct inboxd_option options[] = {
+	{.name = "url",
+		.type = INBOXD_TEXT,
+		.flags = INBOXD_REQUIRED,
+		.help = "where the body is sent; {SOURCE} is a value of the message"},
+	{.name = "method",
+		.type = INBOXD_WORD,
+		.words = methods,
+		.def = "POST",
+		.help = "of the request"},
+	{.name = "headers",
+		.type = INBOXD_TEXT,
+		.flags = INBOXD_MAP,
+		.help = "further headers; {SOURCE} is a value of the message"},
+	{.name = "header_files",
+		.type = INBOXD_TEXT,
+		.flags = INBOXD_MAP,
+		.help = "headers whose secret values are in files"},
+	{.name = "timeout",
+		.type = INBOXD_DURATION,
+		.min = 1,
+		.help = "how long a request may take, if less than handler_timeout"},
+	{.name = "tls", .type = INBOXD_OPTIONS, .options = tls_options, .help = "files for https"},
+	{.name = "proxy", .type = INBOXD_TEXT, .min = 1, .help = "URL of a proxy"},
+	{.name = "statuses",
+		.type = INBOXD_WORD,
+		.flags = INBOXD_MAP | INBOXD_NUMBERED,
+		.min = 200,
+		.max = 599,
+		.words = meanings,
+		.help = "what a status means, where it is not the usual"},
+	{.name = "result",
+		.type = INBOXD_BOOLEAN,
+		.def = "false",
+		.help = "the body of the answer is stored as the message's result"},
+	{.name = "idempotent",
+		.type = INBOXD_BOOLEAN,
+		.def = "false",
+		.help = "the endpoint does its work once for each Idempotency-Key, so a request "
+			"may be repeated"},
+	{.name = "reconcile",
+		.type = INBOXD_OPTIONS,
+		.options = reconcile_options,
+		.help = "how to ask whether a request without an answer was done"},
+	{.name = NULL}};
+
+static bool is_idempotent(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	return host->option_number(call, "idempotent") == 1;
+}
+
+static bool can_ask(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	return host->option(call, "reconcile/url").data != NULL;
+}
+
+/* Checks the entries of the map headers, header_files or tls. */
+static void check_map(const struct inboxd_host *host, struct inboxd_call *call, const char *map)
+{
+	static const char letters[] =
+		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_";
+	struct inboxd_value name;
+	for (uint32_t i = 0; (name = host->option_name(call, map, i)).data != NULL; i++) {
+		AUTO(free) char *option = xasprintf("%s/%s", map, name.data);
+		if (name.size == 0 || strspn(name.data, letters) != name.size)
+			(void)host->bad_option(call, option,
+				"the name of a header has only letters, digits, \"-\" and \"_\"");
+		else if (strcasecmp(name.data, "Content-Length") == 0 ||
+			strcasecmp(name.data, "Transfer-Encoding") == 0)
+			(void)host->bad_option(call, option, "inboxd says how long the body is");
+		else if (strcmp(map, "headers") == 0)
+			template_check(host, call, option, TEMPLATE_HEADER);
+		else if (host->option(call, option).data[0] != '/')
+			(void)host->bad_option(call, option, "write an absolute path");
+		else if (access(host->option(call, option).data, R_OK) != 0)
+			(void)host->bad_option(call, option, strerror(errno));
+	}
+}
+
+/* The check fails if bad_option was called. */
+static int32_t check(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	template_check(host, call, "url", TEMPLATE_URL);
+	check_map(host, call, "headers");
+	check_map(host, call, "header_files");
+	check_map(host, call, "tls");
+	if (can_ask(host, call))
+		template_check(host, call, "reconcile/url", TEMPLATE_URL);
+	else if (!is_idempotent(host, call))
+		host->omit_entry(call, "reconcile");
+	if (can_ask(host, call) && host->consumer_option(call, "dedup") != INBOXD_DEDUP_INBOX)
+		return host->bad_option(call, "reconcile", "it needs `dedup: inbox`");
+	return INBOXD_DONE;
+}
+
+/* ---- answers --------------------------------------------------------------------------------- */
+
+static const struct {
+	long from, to;
+	enum meaning meaning;
+} usual[] = {
+	{200, 299, DONE},
+	{302, 303, UNKNOWN}, /* to a page that shows the result, or to one for the login */
+	{408, 409, RETRY},   /* 409: a request with this Idempotency-Key is still running */
+	{425, 425, RETRY}, {429, 429, RETRY},
+	{300, 499, REJECT},  /* 422: invalid, or the Idempotency-Key is known with other content */
+	{502, 502, UNKNOWN}, /* a gateway has had no answer either */
+	{504, 504, UNKNOWN}, {500, 519, RETRY}, /* gateways use higher numbers for the same */
+};
+
+static enum meaning usual_meaning(const struct request *r)
+{
+	for (size_t i = 0; i < sizeof usual / sizeof usual[0]; i++)
+		if (r->status >= usual[i].from && r->status <= usual[i].to)
+			return usual[i].meaning;
+	return r->is_sent ? UNKNOWN : RETRY;
+}
+
+static bool lacks_result(const struct request *r)
+{
+	return r->body_max != 0 && r->error != NULL;
+}
+
+static enum meaning meaning_of(
+	const struct inboxd_host *host, struct inboxd_call *call, const struct request *r)
+{
+	AUTO(free) char *option = xasprintf("statuses/%ld", r->status);
+	int64_t configured = host->option_number(call, option);
+	enum meaning m = configured >= 0 ? (enum meaning)configured : usual_meaning(r);
+	return (m == DONE || m == DUPLICATE) && lacks_result(r) ? UNKNOWN : m;
+}
+
+/* Without the body of the answer, which may quote the message. */
+static char *describe(const struct request *r, const char *who)
+{
+	if (r->error == NULL)
+		return xasprintf("%s answered with status %ld", who, r->status);
+	if (r->status != 0)
+		return xasprintf(
+			"%s broke off an answer with status %ld: %s", who, r->status, r->error);
+	return xasprintf(
+		"%s %s: %s", who, r->is_sent ? "did not answer" : "was not reached", r->error);
+}
+
+static int32_t store_result(
+	const struct inboxd_host *host, struct inboxd_call *call, struct request *r)
+{
+	const char *type = r->content_type;
+	if (r->body_max == 0)
+		return INBOXD_DONE;
+	for (size_t i = 0; type != NULL && type[i] != '\0'; i++)
+		if (i == 127 || type[i] < ' ' || type[i] > '~')
+			type = NULL;
+	return host->set_result(call, buf_str(&r->body), r->body.size, type);
+}
+
+/* ---- entries --------------------------------------------------------------------------------- */
+
+static int32_t perform(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	struct request *r = host->state(call);
+	AUTO(buf) struct buf question = {0};
+	/* No request is sent about which we could not ask later. */
+	if (can_ask(host, call) &&
+		!template_fill(host, call, "reconcile/url", TEMPLATE_URL, &question))
+		return INBOXD_REJECT;
+	int32_t sent =
+		request_send(r, host, call, "url", methods[host->option_number(call, "method")]);
+	if (sent != INBOXD_DONE)
+		return sent;
+	AUTO(free) char *reason = describe(r, "the endpoint");
+	switch (meaning_of(host, call, r)) {
+	case DONE:
+		break;
+	case DUPLICATE:
+		(void)host->duplicate(call);
+		break;
+	case RETRY:
+		return host->retry(call, reason, r->retry_after_ms);
+	case REJECT:
+		return host->reject(call, reason);
+	case MISMATCH:
+		return host->mismatch(call);
+	case UNKNOWN:
+		return is_idempotent(host, call) ? host->retry(call, reason, r->retry_after_ms)
+						 : host->unknown(call, reason);
+	}
+	return store_result(host, call, r);
+}
+
+static int32_t reconcile(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	struct request *r = host->state(call);
+	if (!can_ask(host, call)) /* it is idempotent */
+		return host->again(call);
+	int32_t sent = request_send(r, host, call, "reconcile/url", NULL);
+	if (sent != INBOXD_DONE)
+		return sent;
+	AUTO(free) char *reason = describe(r, "reconcile.url");
+	if (r->status == 404)
+		return host->again(call);
+	if (usual_meaning(r) == DONE && r->status != 202 && !lacks_result(r))
+		return store_result(host, call, r);
+	return usual_meaning(r) == REJECT ? host->reject(call, reason)
+					  : host->retry(call, reason, r->retry_after_ms);
+}
+
+/* The inbox row and the result are all that is written. */
+static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	(void)host, (void)call;
+	return INBOXD_DONE;
+}
+
+static int32_t open_all(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	host->set_state(call, xcalloc(1, sizeof(struct request)));
+	return request_open(host->state(call), host, call);
+}
+
+static void close_all(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	request_close(host->state(call));
+	free(host->state(call));
+}
+
+INBOXD_HANDLER(.check = check, .open = open_all, .handle = handle, .close = close_all,
+	.options = options, .perform = perform, .reconcile = reconcile)

@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: MIT */
+/* A publisher chooses the values, so they must not change the host, the path's segments, or the set
+ * of headers. */
+#include "template.h"
+
+#include "base/fd.h"
+
+#include <curl/curl.h>
+
+enum { MOST_VALUE = 8192 };
+
+/* Appends the text up to the next placeholder, and returns its name, owned.  NULL: there is none;
+ * then *rest is empty, unless a brace is not closed. */
+static char *next_name(const char **rest, struct buf *out)
+{
+	const char *p = *rest;
+	for (; *p != '\0' && (p[0] != '{' || p[1] == '{'); p += *p == '{' ? 2 : 1)
+		buf_add_byte(out, (uint8_t)*p);
+	const char *end = strchr(p, '}');
+	*rest = end != NULL ? end + 1 : p;
+	return end != NULL ? xstrndup(p + 1, (size_t)(end - p - 1)) : NULL;
+}
+
+bool template_fits_header(struct inboxd_value value)
+{
+	for (size_t i = 0; i < value.size; i++)
+		if (((uint8_t)value.data[i] < ' ' && value.data[i] != '\t') ||
+			value.data[i] == 0x7f)
+			return false;
+	return value.size <= MOST_VALUE;
+}
+
+/* example: the template with its placeholders filled.  Returns NULL if the URL is right. */
+static const char *url_error(const char *text, const char *example)
+{
+	if (strncmp(text, "http://", 7) != 0 && strncmp(text, "https://", 8) != 0)
+		return "it must begin with http:// or https://";
+	const char *server = strchr(text, '/') + 2;
+	size_t n = strcspn(server, "/?{");
+	if (n == 0 || server[n] == '{')
+		return "it must name a host and a \"/\" before the first placeholder";
+	CURLU *url = curl_url();
+	CURLUcode code = curl_url_set(url, CURLUPART_URL, example, 0);
+	curl_url_cleanup(url);
+	return code != CURLUE_OK ? curl_url_strerror(code) : NULL;
+}
+
+void template_check(const struct inboxd_host *host, struct inboxd_call *call, const char *option,
+	enum template_kind kind)
+{
+	AUTO(buf) struct buf example = {0};
+	const struct inboxd_value text = host->option(call, option);
+	const char *rest = text.data, *error = NULL;
+	for (char *name; (name = next_name(&rest, &example)) != NULL; free(name)) {
+		if (strcmp(name, "key") != 0 && strcmp(name, "idempotency_key") != 0)
+			(void)host->check_source(call, name, option);
+		buf_add_str(&example, "x");
+	}
+	if (*rest != '\0')
+		error = "a \"{\" is not closed; write {{ for a plain one";
+	else if (kind == TEMPLATE_URL)
+		error = url_error(text.data, buf_str(&example));
+	else if (!template_fits_header(text))
+		error = "a header is one line of at most 8 KiB";
+	if (error != NULL)
+		(void)host->bad_option(call, option, error);
+}
+
+/* Returns NULL, or why the value cannot be used. */
+static const char *add_value(struct inboxd_value value, enum template_kind kind, struct buf *out)
+{
+	if (value.data == NULL)
+		return "is missing";
+	if (value.size > MOST_VALUE)
+		return "is longer than 8 KiB";
+	if (kind == TEMPLATE_HEADER) {
+		buf_add(out, value.data, value.size);
+		return template_fits_header(value) ? NULL : "has a control character";
+	}
+	if (value.size == 0 || inboxd_is(value, ".") || inboxd_is(value, ".."))
+		return "is empty or only dots";
+	char *escaped = curl_easy_escape(NULL, value.data, (int)value.size);
+	if (escaped == NULL)
+		abort(); /* out of memory */
+	buf_add_str(out, escaped);
+	curl_free(escaped);
+	return NULL;
+}
+
+bool template_fill(const struct inboxd_host *host, struct inboxd_call *call, const char *option,
+	enum template_kind kind, struct buf *out)
+{
+	for (const char *rest = host->option(call, option).data;;) {
+		AUTO(free) char *name = next_name(&rest, out);
+		if (name == NULL)
+			return true;
+		struct inboxd_value value = strcmp(name, "key") == 0 ? host->key(call)
+			: strcmp(name, "idempotency_key") == 0 ? host->idempotency_key(call, NULL)
+							       : host->get(call, name);
+		const char *error = add_value(value, kind, out);
+		if (error == NULL)
+			continue;
+		AUTO(free) char *reason = xasprintf("%s: {%s} %s", option, name, error);
+		(void)host->reject(call, host->is_failed(call) ? NULL : reason);
+		return false;
+	}
+}

@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: MIT */
+/* Leases of keys whose effect lies outside the transaction.  Functions in sql/ decide. */
+#include "inbox/sql.h"
+
+#include "base/fd.h"
+
+static bool says(const struct db_result *res, size_t column, const char *word)
+{
+	return bytes_equal(db_result_value(res, 0, column), bytes_str(word));
+}
+
+enum rc inbox_take_lease(struct inbox *x, const struct claim *c, uint64_t lease_ms,
+	struct lease_answer *ret, struct effect *ret_effect, struct err *err)
+{
+	AUTO(result) struct db_result *res = NULL;
+	inbox_send(x, END_SAFE, "SELECT * FROM @.take_lease($1, $2, $3, $4, $5, $6)",
+		VALUES(VALUE_INT(x->id), value_bytea(c->key), value_bytea_or_empty(c->fingerprint),
+			VALUE_INT(c->parked != 0), VALUE_INT(c->lease), VALUE_INT(lease_ms)),
+		&res);
+	if (inbox_wait(x, "taking the lease of a key", err) != RC_OK)
+		return err->rc;
+	*ret = (struct lease_answer){.is_taken = says(res, 0, "taken"),
+		.is_mismatch = says(res, 0, "mismatch"),
+		.wait_ms = (uint64_t)db_result_int(res, 0, 1)};
+	if (says(res, 2, "done"))
+		effect_set_done(ret_effect, db_result_value(res, 0, 3), db_result_text(res, 0, 4));
+	else
+		ret_effect->state = says(res, 2, "none") ? EFFECT_NONE : EFFECT_UNKNOWN;
+	return RC_OK;
+}
+
+enum rc inbox_end_lease(struct inbox *x, struct bytes key, int64_t token,
+	const struct effect *effect, struct err *err)
+{
+	static const char *const words[] = {[EFFECT_NONE] = "none", [EFFECT_DONE] = "done"};
+	inbox_send(x, END_SAFE, "SELECT @.end_lease($1, $2, $3, $4, $5, $6)",
+		VALUES(VALUE_INT(x->id), value_bytea(key), VALUE_INT(token),
+			value_text(words[effect->state]), value_bytea(buf_bytes(&effect->result)),
+			value_text(effect->content_type)),
+		NULL);
+	return inbox_wait(x, "ending the lease of a key", err);
+}
