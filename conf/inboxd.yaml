@@ -80,7 +80,8 @@ consumers:
       statement: INSERT INTO orders (id, total) VALUES ($1, $2)
       parameters: [json:/id, json:/total]
 
-    # More than one loses the order of the queue:
+    #stream: false
+    # More than one loses the order of the queue, unless `order: {entity: json:/id}` keeps it for each entity:
     #workers: 1
     #prefetch: 400
     #prefetch_bytes: 256MiB

@@ -75,6 +75,28 @@ COMMENT ON COLUMN @schema@.in_progress.until IS 'until then only the attempt wit
 COMMENT ON COLUMN @schema@.in_progress.effect IS
   'what was known when that attempt began, or what it has reported; so "none" may have become wrong';
 
+CREATE TABLE @schema@.entity (
+  version  bigint NOT NULL,
+  consumer integer NOT NULL,
+  entity   bytea NOT NULL,
+  rule     text NOT NULL,
+  PRIMARY KEY (consumer, entity)
+) WITH (fillfactor = 80);
+COMMENT ON TABLE @schema@.entity IS 'the last committed version of each entity; never deleted by inboxd';
+COMMENT ON COLUMN @schema@.entity.entity IS 'in the form of a key';
+COMMENT ON COLUMN @schema@.entity.rule IS 'the sources of entity and version; a version by other sources proves nothing';
+
+CREATE TABLE @schema@.stream (
+  consumer    integer NOT NULL,
+  queue       text NOT NULL,
+  next_offset bigint NOT NULL CHECK (next_offset >= 0),
+  mark        bigint,
+  marked_at   bigint,
+  PRIMARY KEY (consumer, queue)
+);
+COMMENT ON TABLE @schema@.stream IS 'where streams go on: each message before next_offset is done or parked';
+COMMENT ON COLUMN @schema@.stream.mark IS 'hash of the message before marked_at; void if next_offset is another one';
+
 -- Attempts of redelivered messages that have not ended.  The commit of the work, or the parking, deletes the row.  A
 -- row that stays belongs to a message that was running when a whole daemon ended.
 CREATE TABLE @schema@.started (
@@ -119,10 +141,11 @@ CREATE TABLE @schema@.parked (
   properties  bytea NOT NULL,
   body        bytea,
   body_size   bigint NOT NULL,
-  CHECK ((state = 'waiting') = (next_at IS NOT NULL))
+  entity      bytea,
+  CHECK (CASE WHEN next_at IS NULL THEN state <> 'waiting' OR entity IS NOT NULL ELSE state = 'waiting' END)
 );
 COMMENT ON COLUMN @schema@.parked.reason IS
-  'mismatch, no_key, unusable_key, too_large, undecodable, rejected, sql_error, retry, broken, crashed, timed_out, daemon_crashed, redelivered, unknown';
+  'mismatch, no_key, unusable_key, too_large, undecodable, rejected, sql_error, retry, broken, crashed, timed_out, daemon_crashed, redelivered, unknown, behind';
 COMMENT ON COLUMN @schema@.parked.detail IS
   'with an sqlstate it is the server''s text, which may quote the message: for operators only';
 COMMENT ON COLUMN @schema@.parked.losses IS
@@ -137,6 +160,10 @@ COMMENT ON COLUMN @schema@.parked.token IS
   'changes whenever the row is taken or changed, so that work with an older one is void';
 COMMENT ON COLUMN @schema@.parked.run_token IS
   'token of the last attempt; while it equals token, that attempt has not ended';
+COMMENT ON COLUMN @schema@.parked.entity IS
+  'with order and no version: younger messages of this entity wait behind it, without next_at';
+CREATE INDEX parked_entity ON @schema@.parked (consumer, entity, id)
+  WHERE entity IS NOT NULL AND state NOT IN ('mismatch', 'discarded');
 CREATE UNIQUE INDEX parked_key ON @schema@.parked (consumer, key, fingerprint) WHERE key IS NOT NULL;
 CREATE INDEX parked_held ON @schema@.parked (consumer) WHERE state <> 'discarded';
 CREATE INDEX parked_discarded ON @schema@.parked (consumer, changed_at) WHERE state = 'discarded';
@@ -212,3 +239,10 @@ CREATE TRIGGER parked_state AFTER UPDATE OF state ON @schema@.parked
 CREATE FUNCTION @schema@.mark_unresolved() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN END';
 CREATE TRIGGER parked_unresolved BEFORE INSERT OR UPDATE OF state ON @schema@.parked
   FOR EACH ROW WHEN (NEW.state = 'failed') EXECUTE FUNCTION @schema@.mark_unresolved();
+
+CREATE FUNCTION @schema@.wake_next() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN END';
+CREATE TRIGGER parked_done AFTER DELETE ON @schema@.parked
+  FOR EACH ROW WHEN (OLD.entity IS NOT NULL) EXECUTE FUNCTION @schema@.wake_next();
+CREATE TRIGGER parked_settled AFTER UPDATE OF state, entity ON @schema@.parked FOR EACH ROW
+  WHEN (OLD.entity IS NOT NULL AND (NEW.state IN ('mismatch', 'discarded') OR NEW.entity IS DISTINCT FROM OLD.entity))
+  EXECUTE FUNCTION @schema@.wake_next();

@@ -42,7 +42,7 @@ CREATE OR REPLACE FUNCTION @schema@.park(
   p_crashes integer, p_delay_ms bigint, p_parked bigint, p_token bigint,
   p_queue text, p_exchange bytea, p_routing_key bytea, p_redelivered boolean,
   p_properties bytea, p_body bytea, p_body_size bigint, p_by_inbox boolean DEFAULT true,
-  OUT outcome text, OUT id bigint)
+  p_entity bytea DEFAULT NULL, OUT outcome text, OUT id bigint)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   v_state     text := p_state;
@@ -114,6 +114,8 @@ BEGIN
     p_reason := 'mismatch';
     p_detail := 'the key is known with other content';
     p_sqlstate := '';
+  ELSIF p_reason = 'behind' AND @schema@.will_be_woken(p_consumer, p_entity, p_parked) THEN
+    v_next_at := NULL;
   ELSIF v_state = 'waiting' THEN
     v_next_at := clock_timestamp() + p_delay_ms * interval '1 millisecond';
   END IF;
@@ -121,15 +123,15 @@ BEGIN
   IF p_parked IS NULL THEN
     INSERT INTO @schema@.parked (consumer, state, reason, detail, sqlstate, attempts, crashes,
       next_at, key, fingerprint, queue, exchange, routing_key, redelivered, properties, body,
-      body_size)
+      body_size, entity)
     VALUES (p_consumer, v_state, p_reason, p_detail, p_sqlstate, p_attempts, p_crashes, v_next_at,
       p_key, p_fingerprint, p_queue, p_exchange, p_routing_key, p_redelivered, p_properties,
-      p_body, p_body_size)
+      p_body, p_body_size, p_entity)
     RETURNING parked.id, parked.state INTO id, v_state;
   ELSE
     UPDATE @schema@.parked x
     SET state = v_state, reason = p_reason, detail = p_detail, sqlstate = p_sqlstate,
-        attempts = p_attempts, crashes = p_crashes, losses = 0, next_at = v_next_at,
+        attempts = p_attempts, crashes = p_crashes, losses = 0, next_at = v_next_at, entity = p_entity,
         token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
     WHERE x.id = p_parked
     RETURNING x.id, x.state INTO id, v_state;

@@ -8,12 +8,12 @@ GRANT UPDATE ON @schema@.consumer TO @role@;
 GRANT UPDATE (state, reason, detail, sqlstate, attempts, crashes, next_at, token, changed_at)
   ON @schema@.parked TO @role@;
 GRANT INSERT, DELETE ON @schema@.outbox TO @role@;
-GRANT INSERT, UPDATE, DELETE ON @schema@.in_progress TO @role@;
+GRANT INSERT, UPDATE, DELETE ON @schema@.in_progress, @schema@.entity, @schema@.stream TO @role@;
 GRANT USAGE ON SEQUENCE @schema@.parked_token TO @role@;
 GRANT EXECUTE ON FUNCTION
   @schema@.schema_serves, @schema@.is_other_broker, @schema@.all_places,
   @schema@.fingerprints_differ, @schema@.key_lock, @schema@.key_text, @schema@.value_text,
   @schema@.parked_body, @schema@.make_due, @schema@.accept_consumer, @schema@.rename_consumer, @schema@.parked_absent,
   @schema@.parked_retry, @schema@.parked_discard, @schema@.parked_restore, @schema@.pause_consumer,
-  @schema@.resume_consumer, @schema@.keep_keys, @schema@.parked_resolve
+  @schema@.resume_consumer, @schema@.keep_keys, @schema@.parked_resolve, @schema@.key_of
   TO @role@;

@@ -7,7 +7,7 @@ GRANT INSERT, UPDATE (cluster, places, keep_s, dead_letter_broker, dead_letter_e
   paused_at, paused_by, pause_reason) ON @schema@.consumer TO @role@;
 GRANT INSERT, UPDATE, DELETE ON
   @schema@.inbox, @schema@.started, @schema@.result, @schema@.parked, @schema@.parked_chunk, @schema@.room,
-  @schema@.outbox, @schema@.outbox_lease, @schema@.in_progress
+  @schema@.outbox, @schema@.outbox_lease, @schema@.in_progress, @schema@.entity, @schema@.stream
   TO @role@;
 GRANT USAGE ON SEQUENCE @schema@.parked_token TO @role@;
 GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA @schema@ TO @role@;

@@ -41,6 +41,8 @@ enum stats_counter {
 	STATS_rejected,               /* parked: no usable key, too large or undecodable */
 	STATS_failed,                 /* parked as failed by the handler */
 	STATS_unresolved,       /* parked: nobody knows whether the effect outside has happened */
+	STATS_stale,            /* skipped: the entity has a newer version */
+	STATS_behind,           /* parked behind an older message of the entity */
 	STATS_retried,          /* parked until the next attempt */
 	STATS_crashed,          /* attempts that ended with their worker or session */
 	STATS_timed_out,        /* attempts that took too long */

@@ -236,6 +236,7 @@ static void check_defaults(struct reading *r, struct yaml_node *defaults)
 	read_leave(r, mark);
 	key_rule_done(&c.key);
 	key_rule_done(&c.fingerprint);
+	order_rule_done(&c.order);
 }
 
 static void set_runtime_directory(struct reading *r, const char *directory)

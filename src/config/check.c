@@ -102,6 +102,17 @@ static void check_sources(struct reading *r, const char *option, const struct st
 	read_leave(r, mark);
 }
 
+static void check_order_source(struct reading *r, const struct level *at, const char *option,
+	const char *text, struct source *ret)
+{
+	struct err err;
+	bool is_own = yaml_at(at->own, option, '.', NULL) != NULL; /* else see defaults */
+	if (text != NULL && source_parse(text, ret, &err) != RC_OK)
+		refuse_if(r, at, is_own, option,
+			": %s\nsources: header:NAME, json:/pointer, property:NAME, routing_key",
+			err.text);
+}
+
 void check_rules(struct reading *r, struct config_consumer *c)
 {
 	const struct level *at = &c->origin->level;
@@ -117,6 +128,10 @@ void check_rules(struct reading *r, struct config_consumer *c)
 		"set routing_key to the queue that dead letters are meant for");
 	check_sources(r, "key", &c->key_sources, c);
 	check_sources(r, "fingerprint", &c->fingerprint_sources, c);
+	check_order_source(r, at, "order.entity", c->order_entity, &c->order.entity);
+	check_order_source(r, at, "order.version", c->order_version, &c->order.version);
+	if (c->order.entity.text != NULL && c->order.version.text != NULL)
+		c->order.text = xasprintf("%s %s", c->order.entity.text, c->order.version.text);
 }
 
 /* Whether a dead letter comes back to its queue: it would fail again, for ever. */
@@ -223,6 +238,21 @@ static void set_computed(struct reading *r, struct config_consumer *c)
 	c->topology.declare = yaml_find(c->origin->level.own, "topology") != NULL;
 }
 
+static void check_stream(struct reading *r, struct config_consumer *c)
+{
+	const struct level *at = &c->origin->level;
+	bool declares_one = c->topology.type != NULL && strcmp(c->topology.type, "stream") == 0;
+	read_computed(r, SECTION_CONSUMER, c, "stream", declares_one ? "true" : "false");
+	refuse_if(r, at, c->topology.declare && c->stream != declares_one, "stream",
+		"contradicts topology.type\n"
+		"for a stream write topology: {type: stream}, and leave this out");
+	refuse_if(r, at, declares_one && !c->topology.durable, "topology.durable",
+		"cannot be false: streams are durable\nremove it");
+	refuse_if(r, at, c->stream && c->workers > 1, "workers",
+		"must be 1 for a stream, which has one offset\n"
+		"for more throughput use several streams, each with its consumer");
+}
+
 void check_consumer(struct reading *r, struct config_consumer *c)
 {
 	const struct config *all = r->config;
@@ -246,7 +276,10 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 		"topology.durable",
 		"cannot be false: quorum queues are durable\n"
 		"remove it, or write type: classic");
+	refuse_if(r, at, c->order_version != NULL && c->order_entity == NULL, "order.version",
+		"needs order.entity\nname what the versions belong to, as in entity: json:/id");
 	set_computed(r, c);
+	check_stream(r, c);
 	check_rules(r, c);
 	c->broker = find_server(
 		r, c, "broker", c->broker_name, (void *const *)all->brokers, all->n_brokers);

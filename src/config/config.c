@@ -56,6 +56,7 @@ void config_free(struct config *c)
 	for (size_t i = 0; i < c->n_consumers; i++) {
 		key_rule_done(&c->consumers[i]->key);
 		key_rule_done(&c->consumers[i]->fingerprint);
+		order_rule_done(&c->consumers[i]->order);
 	}
 	yaml_pool_done(c->source);
 	free(c->source);

@@ -7,6 +7,7 @@
 #include "base/err.h"
 #include "base/log.h"
 #include "message/key.h"
+#include "message/order.h"
 
 /* No role is called so: "$user" on the search path would put the tables of users into it. */
 #define CONFIG_SCHEMA "messaging"
@@ -63,7 +64,7 @@ struct config_binding {
 
 struct config_topology {
 	bool declare;            /* false: nothing is declared (no `topology:` at all) */
-	char *type;              /* classic, quorum */
+	char *type;              /* classic, quorum, stream */
 	bool durable;            /* true */
 	struct config_argument { /* x-…; its YAML form decides the kind */
 		char *name;
@@ -92,6 +93,9 @@ struct config_consumer {
 	struct key_rule key;
 	struct key_rule fingerprint;
 	enum dedup dedup;
+	char *order_entity, *order_version; /* what order was made from */
+	struct order_rule order;
+	bool stream;
 	uint32_t workers;
 	uint32_t prefetch;       /* messages; never 0; see schema.c for the default */
 	uint64_t prefetch_bytes; /* of bodies held; reading pauses above it */

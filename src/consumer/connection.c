@@ -280,7 +280,10 @@ static void start_consuming(struct connection *c, uint16_t prefetch, bool is_tri
 	struct err err;
 	c->prefetch = c->usable_prefetch = prefetch;
 	c->is_trial = is_trial;
-	if (mq_consume(c->mq, c->config->queue, prefetch, &err) != RC_OK) {
+	enum rc rc = c->config->stream
+		? mq_consume_stream(c->mq, c->config->queue, prefetch, c->offset, &err)
+		: mq_consume(c->mq, c->config->queue, prefetch, &err);
+	if (rc != RC_OK) {
 		write_failed(c, &err);
 		return;
 	}
@@ -390,6 +393,8 @@ void connection_check(struct connection *c, bool holds_none, uint64_t now_ms)
 		return;
 	if (c->asked_at_ms != 0 && now_ms >= c->asked_at_ms + timeout_ms && is_reading)
 		give_up(c, timeout_ms);
+	else if (c->config->stream)
+		return; /* a probe would get copies, and its depth is no backlog */
 	else if (c->asked_at_ms == 0 && c->state == CONNECTION_CONSUMING && holds_none &&
 		now_ms >= c->received_at_ms + connection_patience_ms(c))
 		probe(c, now_ms);
@@ -424,7 +429,7 @@ void connection_reject(struct connection *c, uint64_t tag)
 	struct err err;
 	if (c->mq == NULL)
 		return;
-	if (mq_reject(c->mq, tag, &err) != RC_OK)
+	if (!c->config->stream && mq_reject(c->mq, tag, &err) != RC_OK)
 		connection_fail(c, err.text);
 	else /* closes by the protocol: a socket closed with unread input discards the reject */
 		fail(c, "broker_left",

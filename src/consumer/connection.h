@@ -37,6 +37,7 @@ struct connection {
 	struct mq_place origin; /* of the last login; before the first one, what is known of it */
 	uint32_t origin_number; /* grows when origin changes; 0: unknown */
 
+	uint64_t offset;             /* where a stream begins; set before connection_consume */
 	uint16_t prefetch;           /* of our consumer at the broker */
 	uint16_t usable_prefetch;    /* prefetch less the messages that will be held for long */
 	bool is_trial;               /* it asks for one message, to see whether work is possible */

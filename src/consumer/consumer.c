@@ -15,6 +15,7 @@
 #include "consumer/dispatch.h"
 #include "consumer/rate.h"
 #include "consumer/receive.h"
+#include "consumer/stream.h"
 #include "consumer/window.h"
 #include "consumer/workers.h"
 #include "ipc/control.h"
@@ -57,10 +58,12 @@ struct consumer {
 
 	struct connection connection;
 	struct receive receive;
-	uint8_t flags; /* enum item_flag, of the message that is being received */
+	uint8_t flags;          /* enum item_flag, of the message that is being received */
+	struct offsets offsets; /* likewise */
 	struct worker_process *large_worker; /* gets the large message that is being received */
 	struct backoff large_backoff;        /* after large messages that could not be parked */
 	unsigned n_stream_signs; /* connections in a row that began like one to a stream */
+	struct stream stream;
 	struct window window;
 	struct workers workers;
 	struct dispatch dispatch;
@@ -123,9 +126,57 @@ static void give_back_large(struct consumer *c, struct delivery *d)
 {
 	uint64_t wait_ms = backoff_next_ms(&c->large_backoff, random_u32());
 	window_give_back(&c->window, d, clock_ms() + wait_ms);
-	connection_reduce_prefetch(&c->connection);
+	if (c->config->stream) /* it takes nothing back, but it can be read again */
+		connection_close(&c->connection, wait_ms);
+	else
+		connection_reduce_prefetch(&c->connection);
 	log_event(L_WARNING, "large_body_not_parked", LS("queue", c->config->queue),
 		LU("held_for_ms", wait_ms), LS("next", "given back then, to come again"));
+}
+
+static void leave_replaced_stream(struct consumer *c)
+{
+	connection_close(&c->connection, STREAM_AGAIN_MS);
+	(void)snprintf(c->connection.error, sizeof c->connection.error, "%s",
+		"the stream does not have the last message that was committed: if it was made "
+		"anew, see stream_replaced in inboxd-trouble(7)");
+	stats_set_error(c->slot, "%s", c->connection.error);
+	log_event(L_ERROR, "stream_replaced", LS("queue", c->config->queue),
+		LU("stored_offset", c->stream.stored.offset), LS("error", c->connection.error),
+		LS("next", "trying again in 30 s"));
+}
+
+/* A stream that is shorter than the stored offset sends nothing. */
+static void expect_mark(struct consumer *c, uint64_t now_ms)
+{
+	const struct connection *connection = &c->connection;
+	if (c->stream.awaited_mark != 0 && connection->consuming_since_ms != 0 &&
+		now_ms >= connection->received_at_ms + c->config->broker->connect_timeout_ms)
+		leave_replaced_stream(c);
+}
+
+/* The first delivery is done already, and only shows that the stream is the same. */
+static void check_mark(struct consumer *c, struct delivery *d)
+{
+	struct reader r = reader_of(buf_bytes(&d->item));
+	struct message m;
+	if (d->is_large)
+		c->receive.state = RECEIVE_DROPPING;
+	else if (!message_decode(&r, &m) || order_mark(&m) != c->stream.awaited_mark)
+		leave_replaced_stream(c);
+	c->stream.awaited_mark = 0;
+	window_take(&c->window, d);
+	(void)window_outcome(&c->window, d, OUTCOME_DUPLICATE, NULL, c->now_us / 1000);
+}
+
+static void add_to_stream(struct consumer *c, struct delivery *d)
+{
+	bool is_resumed = d->tag <= 1 + dispatch_largest_batch(c->config->batch_max);
+	d->flags |= is_resumed ? ITEM_OF_STREAM | ITEM_RESUMED : ITEM_OF_STREAM;
+	d->offsets = c->offsets;
+	window_keep_order(&c->window, d, bytes_str("all"));
+	if (c->stream.awaited_mark != 0)
+		check_mark(c, d);
 }
 
 static void add_received(struct consumer *c)
@@ -135,6 +186,10 @@ static void add_received(struct consumer *c)
 		? window_add_parking(&c->window, &r->item, r->park_reason, r->why.text)
 		: window_add(&c->window, &r->item, r->key_size, c->flags);
 	d->received_at_us = c->now_us;
+	if (c->config->stream)
+		add_to_stream(c, d);
+	else if (r->entity.size != 0)
+		window_keep_order(&c->window, d, buf_bytes(&r->entity));
 }
 
 static void receive_body(struct consumer *c, struct bytes piece)
@@ -153,14 +208,27 @@ static void receive_body(struct consumer *c, struct bytes piece)
 	workers_send(c->large_worker);
 }
 
-/* From a stream we would get new messages only, never older ones, and could give nothing back. */
+/* False: the connection is given up.  The offset of an undecodable message cannot be read. */
+static bool accept_offset(struct consumer *c, const struct mq_event *ev, const struct message *head)
+{
+	uint64_t offset = ev->kind == MQ_UNDECODABLE ? c->stream.next : receive_offset(head);
+	if (offset == OFFSET_UNKNOWN || offset < c->stream.next)
+		connection_fail(&c->connection,
+			"a message has no offset, or a lower one than before: is the queue a "
+			"stream?");
+	else
+		c->offsets = stream_accept(&c->stream, offset);
+	return connection_is_open(&c->connection);
+}
+
+/* Without the option we would get new messages only, never older ones. */
 static void leave_stream(struct consumer *c)
 {
 	bool is_sure = c->n_stream_signs > 1;
 	connection_close(&c->connection, is_sure ? STREAM_AGAIN_MS : 0);
 	(void)snprintf(c->connection.error, sizeof c->connection.error, "%s",
 		"the queue seems to be a stream (its messages have the header x-stream-offset), "
-		"and streams are not supported");
+		"so set `stream: true`");
 	log_event(is_sure ? L_ERROR : L_WARNING, is_sure ? "stream_refused" : "stream_suspected",
 		LS("queue", c->config->queue), LS("error", c->connection.error),
 		LS("next", is_sure ? "trying again in 30 s" : "looking again at once"));
@@ -179,6 +247,8 @@ static bool accept_delivery(
 		connection_fail(&c->connection, text);
 		return false;
 	}
+	if (c->config->stream)
+		return accept_offset(c, ev, head);
 	if (ev->tag != 1)
 		return true;
 	c->n_stream_signs = receive_is_like_stream(head) ? c->n_stream_signs + 1 : 0;
@@ -346,10 +416,10 @@ static void pause_consuming(struct consumer *c, const char *why, uint64_t now_ms
 }
 
 /* While the breaker is open we ask for one message at a time, and for none while we hold one: what
- * we do not ask for is not redelivered again and again. */
+ * we do not ask for is not redelivered again and again.  A stream counts no deliveries. */
 static uint16_t wanted_prefetch(const struct consumer *c, uint64_t now_ms)
 {
-	if (c->breaker.is_open)
+	if (c->breaker.is_open && !c->config->stream)
 		return n_to_do(c) == 0 && breaker_lets_through(&c->breaker, now_ms) ? 1 : 0;
 	return (uint16_t)c->config->prefetch;
 }
@@ -377,6 +447,8 @@ static void consume_or_pause(struct consumer *c, uint64_t now_ms)
 	bool may_change = connection->state == CONNECTION_CONSUMING
 		? n_to_do(c) == 0
 		: c->window.n_held <= c->config->prefetch / 2 + HELD_SPARE;
+	if (connection->state == CONNECTION_IDLE && !stream_begin(&c->stream, &connection->offset))
+		return;
 	if (may_change)
 		connection_consume(
 			connection, wanted_prefetch(c, now_ms), c->breaker.is_open, now_ms);
@@ -429,6 +501,7 @@ static void note_outcome(struct consumer *c, const struct worker_process *p,
 		c->breaker.parked++;
 		c->has_older_retry = true;
 	}
+	c->breaker.parked += v == OUTCOME_BEHIND;
 	update_breaker(c, d != NULL ? d->tag : 0, v, now_ms);
 	if (d == NULL || d->state != DELIVERY_RUNNING) {
 		stats_add(c->slot, STATS_dropped_outcomes, 1);
@@ -438,6 +511,8 @@ static void note_outcome(struct consumer *c, const struct worker_process *p,
 		give_back_large(c, d);
 		return;
 	}
+	if (d->offsets.to > c->stream.settled && outcome_settles(v))
+		c->stream.settled = d->offsets.to;
 	if (d->is_large)
 		backoff_reset(&c->large_backoff);
 	else if (outcome_settles(v))
@@ -518,6 +593,13 @@ static void note_pause(struct consumer *c, struct reader *r)
 	else if (!was_paused && is_paused_by_operator(c))
 		log_event(L_WARNING, "paused_by_operator", LS("queue", c->config->queue),
 			LS("reason", c->operator_pause), LS("next", "waiting for inboxctl resume"));
+}
+
+static void note_position(struct consumer *c, struct reader *r)
+{
+	uint64_t offset = reader_u64(r);
+	if (stream_note_stored(&c->stream, (struct position){offset, reader_u64(r)}))
+		connection_close(&c->connection, 0);
 }
 
 /* What the database says of the consumer.  Returns in how many ms the next retry is due. */
@@ -603,6 +685,9 @@ static void read_worker(struct consumer *c, struct worker_process *p, uint64_t n
 			break;
 		case FROM_PAUSE:
 			note_pause(c, &r);
+			break;
+		case FROM_OFFSET:
+			note_position(c, &r);
 			break;
 		case FROM_LEAVING:
 			p->is_ready = false;
@@ -736,7 +821,9 @@ static bool is_crashed(const struct delivery *d)
 
 static bool is_large_next(const struct consumer *c, uint64_t now_ms)
 {
-	return c->receive.state == RECEIVE_HELD && breaker_lets_through(&c->breaker, now_ms);
+	const struct delivery *ready = c->window.ready; /* in a stream it waits for its turn */
+	return c->receive.state == RECEIVE_HELD && ready != NULL && ready->prev->is_large &&
+		breaker_lets_through(&c->breaker, now_ms);
 }
 
 static struct delivery *next_delivery(const struct consumer *c, uint64_t now_ms)
@@ -766,7 +853,8 @@ static struct dispatch_facts facts_of(
 		.n_free = n.free,
 		.n_batches = n.batches,
 		.n_several = n.several,
-		.n_ready = c->window.n_ready,
+		.n_ready = c->window.by_entity == NULL ? c->window.n_ready
+						       : c->window.n_held - c->window.n_running,
 		.is_alone = (d->flags & ITEM_ALONE) != 0,
 		.is_plain = !d->must_park && d->flags == 0,
 		.is_breaker_open = c->breaker.is_open,
@@ -781,9 +869,11 @@ static struct item item_of(const struct consumer *c, const struct delivery *d)
 		.crashes = d->crashes,
 		.losses = d->losses,
 		.key = d->key,
+		.offsets = d->offsets,
 	};
 }
 
+/* Messages of one entity stay together, so that other entities are left for other workers. */
 static void give_batch(
 	struct consumer *c, struct worker_process *p, struct delivery *d, uint32_t limit)
 {
@@ -794,7 +884,8 @@ static void give_batch(
 		bytes += d->item.size;
 		workers_add_item(p, &item, buf_bytes(&d->item));
 		window_take(&c->window, d);
-		d = c->window.ready;
+		d = window_follower(d);
+		d = d != NULL ? d : c->window.ready;
 	} while (d != NULL && p->n_deliveries < limit && !d->must_park &&
 		(d->flags & ITEM_ALONE) == 0 && bytes + d->item.size <= c->config->batch_bytes);
 	workers_end_batch(p);
@@ -1025,6 +1116,7 @@ static uint64_t step(struct consumer *c, uint64_t now_ms)
 	if (!c->is_draining)
 		connection_open(&c->connection, now_ms);
 	receive_messages(c, now_ms);
+	expect_mark(c, now_ms);
 	/* While draining we do not cancel: the next single active consumer would begin before the
 	 * queue has our messages back.  Closing the connection does both at once. */
 	if (!c->is_draining)
@@ -1077,7 +1169,7 @@ static bool begin(struct consumer *c)
 	(void)sigprocmask(SIG_BLOCK, &signals, NULL);
 	memory_keep();
 	stats_set(c->slot, STATS_parked, STATS_UNKNOWN);
-	bool needs_copies = config->reply || config->dedup != DEDUP_INBOX;
+	bool needs_copies = config->reply || config->stream || config->dedup != DEDUP_INBOX;
 	window_init(&c->window, needs_copies ? NULL : &config->fingerprint);
 	workers_init(&c->workers, config->workers, dispatch_largest_batch(config->batch_max));
 	if (sd_event_new(&c->event) < 0 ||
@@ -1109,6 +1201,7 @@ int consumer_main(const struct config_consumer *config, int control_fd, struct s
 		.config = config,
 		.slot = slot,
 		.control_fd = control_fd,
+		.stream = {.queue = config->queue},
 		.receive = {.config = config},
 		.large_backoff = {.first_ms = 5000, .cap_ms = large_cap_ms(config->broker)},
 		.dispatch = {.batch_max = config->batch_max,

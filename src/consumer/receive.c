@@ -12,6 +12,7 @@ void receive_done(struct receive *r)
 {
 	buf_done(&r->item);
 	buf_done(&r->key);
+	buf_done(&r->entity);
 }
 
 static void park(struct receive *r, enum park_reason reason)
@@ -31,6 +32,8 @@ static void find_key(struct receive *r)
 		return;
 	}
 	source_message_init(&sm, &m);
+	if (r->config->order.entity.text != NULL) /* if it has none, the worker parks it */
+		(void)order_entity(&r->config->order, &sm, &r->entity, &r->why);
 	buf_clear(&r->key);
 	switch (key_extract(&r->config->key, &sm, &r->key, &r->why)) {
 	case KEY_OK:
@@ -65,6 +68,7 @@ static void begin(struct receive *r, const struct message *head)
 	r->key_size = 0;
 	r->left = head->body_size;
 	buf_clear(&r->item);
+	buf_clear(&r->entity);
 	/* One allocation for the whole message. */
 	(void)buf_reserve(&r->item,
 		ROOM + head->exchange.size + head->routing_key.size + head->properties.size +
@@ -135,8 +139,14 @@ bool receive_is_near_limit(const struct config_consumer *c, const struct message
 		(count.is_unsigned || count.integer >= near);
 }
 
+uint64_t receive_offset(const struct message *head)
+{
+	struct field f;
+	bool has = has_integer(head, "x-stream-offset", &f) && !f.is_unsigned && f.integer >= 0;
+	return has ? (uint64_t)f.integer : OFFSET_UNKNOWN;
+}
+
 bool receive_is_like_stream(const struct message *head)
 {
-	struct field offset;
-	return !head->redelivered && has_integer(head, "x-stream-offset", &offset);
+	return !head->redelivered && receive_offset(head) != OFFSET_UNKNOWN;
 }

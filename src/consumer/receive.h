@@ -22,8 +22,9 @@ struct receive {
 	struct buf
 		item; /* the encoded message, followed by its key; a large one without its body */
 	size_t key_size;
-	struct buf key; /* scratch */
-	bool must_park; /* it cannot be run; park_reason and why say why not */
+	struct buf key;    /* scratch */
+	struct buf entity; /* empty: none */
+	bool must_park;    /* it cannot be run; park_reason and why say why not */
 	enum park_reason park_reason;
 	struct err why;
 };
@@ -44,5 +45,7 @@ bool receive_is_near_limit(const struct config_consumer *c, const struct message
 /* Whether the message is like those from a stream: they have the header x-stream-offset, and are
  * never marked redelivered. */
 bool receive_is_like_stream(const struct message *head);
+/* Its offset in a stream; OFFSET_UNKNOWN: it has none. */
+uint64_t receive_offset(const struct message *head);
 
 #endif

@@ -32,9 +32,12 @@ void window_reset(struct window *w, uint32_t generation)
 {
 	struct delivery *next, *d = w->by_tag;
 	HASH_CLEAR(hh, w->by_key);
+	HASH_CLEAR(hh, w->by_entity);
 	HASH_CLEAR(tag_hh, w->by_tag);
 	for (; d != NULL; d = next) {
 		next = d->tag_hh.next;
+		if (d->younger == NULL)
+			free(d->sequence);
 		delivery_free(w, d);
 	}
 	*w = (struct window){
@@ -61,9 +64,14 @@ struct delivery_ref window_ref(const struct window *w, const struct delivery *d)
 
 /* ---- ready, running, waiting ----------------------------------------------------------------- */
 
+/* Unless it must wait for an older delivery. */
 static void make_ready(struct window *w, struct delivery *d)
 {
 	struct delivery *at = w->ready;
+	if (d->is_copy || (d->sequence != NULL && d->sequence->first != d)) {
+		d->state = DELIVERY_BEHIND;
+		return;
+	}
 	d->state = DELIVERY_READY;
 	w->n_ready++;
 	/* A new delivery belongs at the end; one that runs again, near the beginning. */
@@ -76,11 +84,27 @@ static void make_ready(struct window *w, struct delivery *d)
 	DL_PREPEND_ELEM(w->ready, at, d);
 }
 
-void window_take(struct window *w, struct delivery *d)
+static void hold_back(struct window *w, struct delivery *d)
 {
+	if (d->state == DELIVERY_BEHIND)
+		return;
 	assert(d->state == DELIVERY_READY);
 	DL_DELETE(w->ready, d);
 	w->n_ready--;
+	d->state = DELIVERY_BEHIND;
+}
+
+struct delivery *window_follower(const struct delivery *d)
+{
+	struct delivery *next = d->younger;
+	bool may_follow = next != NULL && next->state == DELIVERY_BEHIND && !next->is_copy &&
+		next->busy_times == 0;
+	return may_follow ? next : NULL;
+}
+
+void window_take(struct window *w, struct delivery *d)
+{
+	hold_back(w, d);
 	w->n_running++;
 	d->state = DELIVERY_RUNNING;
 }
@@ -131,6 +155,7 @@ static bool join_key(struct window *w, struct delivery *d)
 	first->last_copy->copy = d;
 	first->last_copy = d;
 	d->state = DELIVERY_BEHIND;
+	d->is_copy = true;
 	d->flags |= ITEM_CONCURRENT;
 	return false;
 }
@@ -167,6 +192,19 @@ struct delivery *window_add_parking(
 	return d;
 }
 
+void window_keep_order(struct window *w, struct delivery *d, struct bytes entity)
+{
+	HASH_FIND(hh, w->by_entity, entity.data, entity.size, d->sequence);
+	if (d->sequence != NULL) {
+		hold_back(w, d);
+	} else {
+		d->sequence = xcalloc(1, sizeof *d->sequence + entity.size);
+		memcpy(d->sequence->entity, entity.data, entity.size);
+		HASH_ADD_KEYPTR(hh, w->by_entity, d->sequence->entity, entity.size, d->sequence);
+	}
+	DL_APPEND2(d->sequence->first, d, older, younger);
+}
+
 /* ---- settling -------------------------------------------------------------------------------- */
 
 /* The next copy becomes the oldest delivery with the key, and ready. */
@@ -180,12 +218,28 @@ static void leave_key(struct window *w, struct delivery *d)
 	if (copy != NULL) {
 		copy->last_copy = d->last_copy;
 		HASH_ADD_KEYPTR(hh, w->by_key, copy->key.data, copy->key.size, copy);
+		copy->is_copy = false;
 		make_ready(w, copy);
+	}
+}
+
+static void leave_sequence(struct window *w, struct delivery *d)
+{
+	struct sequence *s = d->sequence;
+	d->sequence = NULL;
+	DL_DELETE2(s->first, d, older, younger);
+	if (s->first == NULL) {
+		HASH_DEL(w->by_entity, s);
+		free(s);
+	} else if (s->first->state == DELIVERY_BEHIND) {
+		make_ready(w, s->first);
 	}
 }
 
 static void decide(struct window *w, struct delivery *d, enum settlement how, uint64_t now_ms)
 {
+	if (d->sequence != NULL)
+		leave_sequence(w, d);
 	d->state = DELIVERY_DECIDED;
 	d->settlement = how;
 	d->settled_at_ms = now_ms;
@@ -308,12 +362,14 @@ size_t window_outcome(
 		d->busy_times = 0;
 	switch (v) {
 	case OUTCOME_DONE:
+	case OUTCOME_STALE:
 		n_copies = settle_copies(w, d, now_ms);
 		leave_key(w, d);
 		decide(w, d, SETTLEMENT_ACK, now_ms);
 		break;
 	case OUTCOME_PARKED:
 	case OUTCOME_DUPLICATE:
+	case OUTCOME_BEHIND:
 	case OUTCOME_PARKED_DUE:
 		leave_key(w, d);
 		/* Rejected, an undecodable message can go whole to a dead-letter exchange. */

@@ -14,13 +14,20 @@
 
 enum delivery_state {
 	DELIVERY_READY,   /* may be given to a worker */
-	DELIVERY_BEHIND,  /* an older delivery with the same key is not settled yet */
+	DELIVERY_BEHIND,  /* an older delivery with its key or entity is not settled yet */
 	DELIVERY_RUNNING, /* a worker has it */
 	DELIVERY_DELAYED, /* until wait_until_ms; then it is ready again, or given back */
 	DELIVERY_DECIDED, /* its ack, nack or reject is still to be sent */
 };
 
 enum settlement { SETTLEMENT_ACK, SETTLEMENT_NACK, SETTLEMENT_REJECT };
+
+/* The deliveries of an entity that are not settled, oldest first. */
+struct sequence {
+	struct delivery *first;
+	UT_hash_handle hh; /* in by_entity */
+	uint8_t entity[];
+};
 
 struct delivery {
 	uint64_t tag;
@@ -30,6 +37,7 @@ struct delivery {
 	bool must_park;    /* not to be run: park_reason says why */
 	bool is_large;     /* its body goes to a worker piece by piece, and is not in item */
 	bool had_conflict; /* its batch had one with another transaction */
+	bool is_copy;      /* an older delivery with its key is not settled */
 	enum park_reason park_reason;
 	char *park_detail; /* owned; NULL: none */
 	uint16_t crashes;
@@ -41,10 +49,13 @@ struct delivery {
 	uint64_t settled_at_ms;
 	struct buf item;  /* the encoded message (message/message.h), followed by its key */
 	struct bytes key; /* points into item; empty: none */
-	struct delivery *next, *prev; /* in ready, waiting or settled */
-	struct delivery *copy;        /* the next younger delivery with the same key */
-	struct delivery *last_copy;   /* of the oldest with a key: the youngest, or itself */
-	UT_hash_handle hh;            /* in by_key */
+	struct delivery *next, *prev;     /* in ready, waiting or settled */
+	struct delivery *copy;            /* the next younger delivery with the same key */
+	struct delivery *last_copy;       /* of the oldest with a key: the youngest, or itself */
+	struct sequence *sequence;        /* NULL: it has no entity */
+	struct delivery *younger, *older; /* in that */
+	struct offsets offsets;
+	UT_hash_handle hh; /* in by_key */
 	UT_hash_handle tag_hh;
 };
 
@@ -57,7 +68,8 @@ struct window {
 	struct delivery *waiting;
 	struct delivery *settled; /* nacks first, then in the order in which they were settled */
 	struct delivery *by_key;  /* for each key the oldest delivery that is not settled */
-	size_t n_held;            /* not settled */
+	struct sequence *by_entity;
+	size_t n_held; /* not settled */
 	size_t n_ready;
 	size_t n_running;
 	size_t n_decided;
@@ -81,11 +93,16 @@ struct delivery *window_add(
 struct delivery *window_add_parking(
 	struct window *w, struct buf *take_item, enum park_reason reason, const char *detail);
 
+/* The delivery that was added last must not run before older ones of this entity. */
+void window_keep_order(struct window *w, struct delivery *d, struct bytes entity);
+/* The next delivery of d's entity, if it may run behind d in the same batch; or NULL. */
+struct delivery *window_follower(const struct delivery *d);
+
 /* NULL: void, or settled and forgotten. */
 struct delivery *window_find(const struct window *w, const struct delivery_ref *ref);
 struct delivery_ref window_ref(const struct window *w, const struct delivery *d);
 
-void window_take(struct window *w, struct delivery *d); /* READY -> RUNNING */
+void window_take(struct window *w, struct delivery *d); /* READY or a follower -> RUNNING */
 
 /* Notes the outcome of a running delivery.  cause: of OUTCOME_CRASHED; NULL: unknown.  Returns how
  * many copies of it with the same content were settled too, because the work is committed. */

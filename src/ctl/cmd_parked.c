@@ -362,7 +362,7 @@ static const char *const states[] = {
 	"waiting", "failed", "mismatch", "unresolved", "discarded", NULL};
 static const char *const reasons[] = {"mismatch", "no_key", "unusable_key", "too_large",
 	"undecodable", "rejected", "sql_error", "retry", "broken", "crashed", "timed_out",
-	"daemon_crashed", "redelivered", "unknown", NULL};
+	"daemon_crashed", "redelivered", "unknown", "behind", NULL};
 
 #define TO(member) offsetof(struct parked, member)
 #define SELECTING "list retry discard restore resolve"
@@ -384,16 +384,16 @@ static const struct ctl_option options[] = {
 };
 
 const struct ctl_command ctl_parked = {.name = "parked",
-	.operands = "[list | show ID | retry|discard|restore ID... | resolve done|again ID...]",
+	.operands = "[list | show ID | retry|discard|restore|resolve ID...]",
 	.summary = "Lists the messages that are parked, shows one, or says what becomes of them",
 	.details =
 		"\n"
 		"\"retry\" runs them again at once, \"discard\" settles them for good, "
 		"\"restore\"\n"
-		"takes that back.  \"resolve\" says whether the effect of an unresolved message "
-		"has\n"
-		"happened.  Instead of ids they take --consumer, --state, --reason or --all, say\n"
-		"how many that are, and ask.  \"inboxctl try\" takes what \"show --json\" prints.",
+		"takes that back.  \"resolve done ID\" says that the effect of an unresolved\n"
+		"message has happened, \"resolve again ID\" that it has not.  Instead of ids they\n"
+		"take --consumer, --state, --reason or --all, say how many that are, and ask.\n"
+		"\"inboxctl try\" takes what \"show --json\" prints.",
 	.options = options,
 	.n_options = sizeof options / sizeof options[0],
 	.shared = CTL_LOGIN,

@@ -346,9 +346,9 @@ const struct ctl_command ctl_try = {.name = "try",
 		"A list of either runs one after the other, and each finds what those before it\n"
 		"have done.  Exit code 0 if each is done, or what it is expected to be, and each\n"
 		"query finds its value; 1 if not.  Outcomes: done, retry, reject, duplicate,\n"
-		"mismatch, stale, unresolved, parked, busy, crashed, timed_out, lost.  Statements\n"
-		"and their results are shown as the handler runs them; effects outside the\n"
-		"database are not undone.",
+		"mismatch, stale, behind, unresolved, parked, busy, crashed, timed_out, lost.\n"
+		"Statements and their results are shown as the handler runs them; effects\n"
+		"outside the database are not undone.",
 	.options = options,
 	.n_options = sizeof options / sizeof options[0],
 	.shared = CTL_MESSAGE,

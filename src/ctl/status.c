@@ -167,7 +167,7 @@ static void add_consumer(
 #define DETAILS                                                                                  \
 	" reason next last_error last_error_at #workers #workers_running #batch_ms #unkeyed "    \
 	"#redelivered #republished #concurrent #mismatches #rejected #failed #retried #crashed " \
-	"#timed_out #forgotten #unresolved"
+	"#timed_out #forgotten #unresolved #stale #behind"
 
 /* What only JSON has in its rows. */
 static void add_details(struct table *t, const struct stats *s, const struct consumer *c)
@@ -176,7 +176,7 @@ static void add_details(struct table *t, const struct stats *s, const struct con
 		STATS_BIT(duplicates_redelivered), STATS_BIT(duplicates_republished),
 		STATS_BIT(duplicates_concurrent), STATS_BIT(mismatches), STATS_BIT(rejected),
 		STATS_BIT(failed), STATS_BIT(retried), STATS_BIT(crashed), STATS_BIT(timed_out),
-		STATS_BIT(forgotten), STATS_BIT(unresolved)};
+		STATS_BIT(forgotten), STATS_BIT(unresolved), STATS_BIT(stale), STATS_BIT(behind)};
 	add_text(t, c->reason);
 	add_text(t, c->next);
 	add_text(t, c->failed->error);

@@ -70,7 +70,7 @@ static const char guard_sql[] =
 
 /* Results of the statements above; NULL where one was not needed. */
 struct claimed {
-	struct db_result *locks, *inserted, *row, *lease;
+	struct db_result *locks, *inserted, *row, *lease, *entities, *offset;
 };
 
 static void auto_claimed(struct claimed *r)
@@ -79,6 +79,8 @@ static void auto_claimed(struct claimed *r)
 	db_result_free(r->inserted);
 	db_result_free(r->row);
 	db_result_free(r->lease);
+	db_result_free(r->entities);
+	db_result_free(r->offset);
 }
 
 /* Most batches have one message at low load, so there are simpler statements for one key. */
@@ -120,14 +122,19 @@ static void queue_begin(struct inbox *x, struct claim *claims, size_t n, struct 
 	assert(n == 1 || claims[n - 1].parked == 0);
 	for (size_t i = 0; i < n; i++) {
 		claims[i].state = claims[i].key.size == 0 ? CLAIM_UNKEYED : CLAIM_BUSY;
-		claims[i].is_handled = false;
+		claims[i].is_handled = claims[i].is_known = false;
 		unkeyed += claims[i].key.size == 0;
 	}
 	db_queue_begin(x->db);
+	if (claims[0].is_of_stream)
+		inbox_queue_offset(x, &ret->offset);
 	if (n - unkeyed > (inbox_decides(x) ? 1 : 0))
 		queue_many(x, claims + unkeyed, n - unkeyed, ret);
 	else
 		queue_one(x, &claims[n - 1], ret);
+	/* After the keys: a message that is found parked there must hold back its entity here. */
+	if (claims[0].entity != NULL)
+		inbox_queue_entities(x, claims, n, &ret->entities);
 	if (claims[0].parked != 0)
 		inbox_queue(x, take_row_sql,
 			VALUES(VALUE_INT(claims[0].parked), VALUE_INT(claims[0].parked_token)),
@@ -169,6 +176,10 @@ static void read_begin(struct inbox *x, struct claim *claims, size_t n, const st
 	assert(r->inserted == NULL || row == db_result_rows(r->inserted));
 	if (claims[0].parked != 0 && claims[0].state != CLAIM_BUSY && db_result_rows(r->row) == 0)
 		claims[0].state = CLAIM_LOOK;
+	if (r->entities != NULL)
+		inbox_read_entities(claims, n, r->entities);
+	if (r->offset != NULL)
+		x->offset = inbox_read_offset(r->offset);
 	claims[0].has_lease = r->lease != NULL && db_result_rows(r->lease) != 0;
 }
 
@@ -179,6 +190,8 @@ static bool has_begun(struct inbox *x, const struct claim *claims)
 	x->next.claims = NULL;
 	return has;
 }
+
+static enum rc look_early(struct inbox *x, struct claim *claims, size_t n, struct err *err);
 
 enum rc inbox_begin(struct inbox *x, struct claim *claims, size_t n, struct err *err)
 {
@@ -191,6 +204,8 @@ enum rc inbox_begin(struct inbox *x, struct claim *claims, size_t n, struct err 
 			return err->rc;
 		read_begin(x, claims, n, &claimed);
 	}
+	if (claims[0].is_of_stream && inbox_decides(x) && look_early(x, claims, n, err) != RC_OK)
+		return err->rc;
 	inbox_expect_handler(x);
 	return RC_OK;
 }
@@ -320,6 +335,10 @@ static void queue_commit(
 	for (size_t i = 0; x->consumer->reply && i < n; i++)
 		if (claims[i].is_handled || (inbox_decides(x) && is_looked_up(&claims[i])))
 			inbox_queue_answer(x, &claims[i]);
+	if (claims[0].entity != NULL)
+		inbox_queue_versions(x, claims, n);
+	if (claims[0].is_of_stream && x->reached.offset != 0)
+		inbox_queue_position(x, x->reached);
 	if (claims[0].has_effect && claims[0].is_handled)
 		inbox_queue(x, complete_sql, VALUES(VALUE_INT(x->id), value_bytea(claims[0].key)),
 			NULL);
@@ -335,15 +354,38 @@ static enum rc take_gate(struct inbox *x, bool *ret_gate_failed, struct err *err
 	return err->rc == RC_UNAVAILABLE ? RC_UNAVAILABLE : (err->rc = RC_RETRY);
 }
 
-static void find_duplicates(struct claim *claims, size_t n, const struct db_result *looked)
+static void find_known(struct claim *claims, size_t n, const struct db_result *looked)
 {
 	for (size_t i = 0, row = 0; i < n; i++) {
 		if (!is_looked_up(&claims[i]))
 			continue;
 		struct bytes known = db_result_value(looked, row++, 0);
-		if (known.data != NULL && !fingerprints_differ(known, claims[i].fingerprint))
-			claims[i].state = CLAIM_DUPLICATE;
+		claims[i].is_known =
+			known.data != NULL && !fingerprints_differ(known, claims[i].fingerprint);
 	}
+}
+
+/* The offset of a stream may pass a duplicate, but no mismatch.  So that must be known before
+ * younger messages run. */
+static enum rc look_early(struct inbox *x, struct claim *claims, size_t n, struct err *err)
+{
+	AUTO(result) struct db_result *looked = NULL;
+	queue_for_some(x, look_sql, 2, claims, n, is_looked_up, &looked);
+	if (db_queued(x->db) == 0)
+		return RC_OK;
+	db_sync(x->db);
+	if (inbox_wait(x, NULL, err) != RC_OK)
+		return err->rc;
+	find_known(claims, n, looked);
+	return RC_OK;
+}
+
+static void find_duplicates(struct claim *claims, size_t n, const struct db_result *looked)
+{
+	find_known(claims, n, looked);
+	for (size_t i = 0; i < n; i++)
+		if (claims[i].is_known && is_looked_up(&claims[i]))
+			claims[i].state = CLAIM_DUPLICATE;
 }
 
 enum rc inbox_commit(struct inbox *x, struct claim *claims, size_t n,

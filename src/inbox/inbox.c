@@ -121,6 +121,8 @@ enum rc inbox_check_schema(struct inbox *x, struct err *err)
 	(void)snprintf(x->role, sizeof x->role, "%s", db_result_text(limits, 0, 2));
 	/* Half of the lock table for us: others lock too. */
 	uint64_t most = (uint64_t)db_result_int(limits, 0, 0) / 2;
+	if (x->consumer->order.entity.text != NULL)
+		most /= 2; /* each message may lock an entity, too */
 	uint64_t wanted = (uint64_t)x->consumer->workers * x->consumer->batch_max;
 	if (wanted > most)
 		return err_set(err, RC_FATAL,

@@ -24,6 +24,12 @@ struct inbox {
 	/* Set by the caller.  inbox_commit does not wait for the disk and the standbys; inbox_flush
 	 * does that later for all commits of the session. */
 	bool is_flushed_later;
+	/* For deliveries of a stream, inbox_begin locks and reads its offset; OFFSET_UNKNOWN:
+	 * another transaction has the lock.  The caller sets `reached`, which inbox_commit writes
+	 * unless it is 0.
+	 */
+	uint64_t offset;
+	struct position reached;
 	struct {                      /* see inbox_begin_next */
 		struct claim *claims; /* NULL: none */
 		size_t n;
@@ -84,6 +90,19 @@ enum claim_state {
 /* With `dedup: shadow`: what the inbox would have decided. */
 enum shadow { SHADOW_OFF, SHADOW_NEW, SHADOW_DUPLICATE, SHADOW_MISMATCH };
 
+/* See the function lock_entities in sql/. */
+enum entity_state { ENTITY_FREE, ENTITY_BUSY, ENTITY_BEHIND };
+
+/* All claims of an entity share one. */
+struct entity {
+	struct buf name;
+	size_t row;              /* in the result of the claim */
+	enum entity_state state; /* set by inbox_begin */
+	int64_t committed;       /* likewise: its version, or VERSION_NONE */
+	int64_t version;         /* set by the caller; inbox_commit writes it */
+	bool is_held;            /* the caller's */
+};
+
 struct claim {
 	struct bytes key; /* empty: CLAIM_UNKEYED */
 	struct bytes fingerprint;
@@ -92,10 +111,13 @@ struct claim {
 	struct bytes started;         /* key of its row in `started`; empty: it has none */
 	bool has_effect;              /* outside: the commit of its work deletes its lease */
 	int64_t lease;                /* token that it needs; 0: none */
-	void *owner;                  /* the caller's */
-	enum claim_state state;       /* set by inbox_begin; inbox_commit finds duplicates */
-	enum shadow shadow;           /* likewise, of CLAIM_NEW */
-	bool has_lease;               /* likewise: the lease still has that token */
+	struct entity *entity;        /* NULL: the consumer has no order */
+	bool is_of_stream;
+	void *owner;            /* the caller's */
+	enum claim_state state; /* set by inbox_begin; inbox_commit finds duplicates */
+	enum shadow shadow;     /* likewise, of CLAIM_NEW */
+	bool has_lease;         /* likewise: the lease still has that token */
+	bool is_known;          /* likewise, of CLAIM_LOOK from a stream: it is a duplicate */
 	/* Set by the caller before inbox_commit: */
 	bool is_handled;          /* its work is done */
 	struct bytes result;      /* to be stored beside the inbox row; absent: none */
@@ -194,6 +216,8 @@ struct park {
 	const struct message *message;
 	struct bytes key; /* absent: there is no usable one */
 	struct bytes fingerprint;
+	struct bytes entity; /* absent: none */
+	struct offsets offsets;
 	const char *state; /* "waiting", "failed", "mismatch"; NULL: only look */
 	const char *reason;
 	const char *detail;
@@ -205,7 +229,9 @@ struct park {
 };
 
 /* One round trip; committed when it returns RC_OK.  After RC_UNKNOWN and RC_UNAVAILABLE park it
- * again.  ret_id: of the row; may be NULL. */
+ * again.  ret_id: of the row; may be NULL.  The offset of a stream is committed with its message,
+ * which takes longer: PARK_BUSY if it is not that message's turn, PARK_PRESENT if the offset has
+ * passed it. */
 enum rc inbox_park(struct inbox *x, const struct park *park, enum park_outcome *ret,
 	int64_t *ret_id, struct err *err) MUST_CHECK;
 
@@ -215,14 +241,14 @@ enum rc inbox_answer_again(
 
 /* Parks a message whose body is too large for our memory: begin, pieces, and end, which
  * commits.  It is parked without key.  inbox_rollback gives it up.  After a failure no transaction
- * is open, and no piece may follow. */
-struct park_stream {
+ * is open, and no piece may follow; likewise if id is 0, because a stream stands elsewhere. */
+struct park_pieces {
 	int64_t id;
 	uint32_t seq;
 };
-enum rc inbox_park_begin(struct inbox *x, const struct park *park, struct park_stream *ret,
+enum rc inbox_park_begin(struct inbox *x, const struct park *park, struct park_pieces *ret,
 	struct err *err) MUST_CHECK;
-enum rc inbox_park_piece(struct inbox *x, struct park_stream *stream, struct bytes piece,
+enum rc inbox_park_piece(struct inbox *x, struct park_pieces *pieces, struct bytes piece,
 	struct err *err) MUST_CHECK;
 enum rc inbox_park_end(struct inbox *x, struct err *err) MUST_CHECK;
 
@@ -250,10 +276,11 @@ void due_done(struct due *d);
 
 #define PARKED_UNKNOWN UINT32_MAX
 struct parked_summary {
-	uint64_t next_due_ms; /* until the next retry is due; UINT64_MAX: none waits */
-	uint32_t parked;      /* messages but discarded ones; counted up to parked.max */
-	bool has_never_run;   /* one that is due was parked before its first attempt */
-	char pause[400];      /* who paused the consumer, when and why; "": nobody */
+	uint64_t next_due_ms;     /* until the next retry is due; UINT64_MAX: none waits */
+	uint32_t parked;          /* messages but discarded ones; counted up to parked.max */
+	bool has_never_run;       /* one that is due was parked before its first attempt */
+	struct position position; /* of a stream */
+	char pause[400];          /* who paused the consumer, when and why; "": nobody */
 };
 enum rc inbox_summarize_parked(
 	struct inbox *x, struct parked_summary *ret, struct err *err) MUST_CHECK;

@@ -8,8 +8,6 @@
 #include "base/fd.h"
 #include "base/utf8.h"
 
-#include <assert.h>
-
 /* inbox_wait for a function that decides about a parked message; its answer comes to *res. */
 static enum rc wait_for_outcome(struct inbox *x, const char *doing, struct db_result *const *res,
 	enum park_outcome *ret, struct err *err)
@@ -36,12 +34,35 @@ static enum rc wait_for_outcome(struct inbox *x, const char *doing, struct db_re
 	return err_set(err, RC_FATAL, "%s: the answer of the schema is not known", doing);
 }
 
+/* In the open transaction that has parked a message of a stream: compares and moves the offset, or
+ * rolls back and changes the outcome. */
+static enum rc move_offset(struct inbox *x, const struct park *p, enum inbox_end end,
+	enum park_outcome *outcome, struct err *err)
+{
+	AUTO(result) struct db_result *res = NULL;
+	const struct offsets at = p->offsets;
+	inbox_queue_offset(x, &res);
+	db_sync(x->db);
+	if (inbox_wait(x, "reading the offset", err) != RC_OK)
+		return err->rc;
+	uint64_t offset = inbox_read_offset(res);
+	bool is_turn = offset >= at.from && offset < at.to;
+	if (!is_turn)
+		*outcome = offset != OFFSET_UNKNOWN && offset >= at.to ? PARK_PRESENT : PARK_BUSY;
+	if (!is_turn || *outcome == PARK_BUSY || *outcome == PARK_AGAIN)
+		return inbox_rollback(x, err);
+	inbox_queue_position(x, (struct position){at.to, order_mark(p->message)});
+	inbox_queue_end(x, end);
+	db_sync(x->db);
+	return inbox_wait(x, "moving the offset", err);
+}
+
 /* Where the transaction stays open, the body follows. */
 static enum rc run_park(struct inbox *x, const struct park *p, enum inbox_end end,
 	enum park_outcome *ret, int64_t *ret_id, struct err *err)
 {
 	static const char sql[] = "SELECT * FROM @.park($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, "
-				  "$11, $12, $13, $14, $15, $16, $17, $18, $19, $20)";
+				  "$11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21)";
 	AUTO(result) struct db_result *res = NULL;
 	const struct message *m = p->message;
 	bool has_body = end != END_LATER;
@@ -67,14 +88,16 @@ static enum rc run_park(struct inbox *x, const struct park *p, enum inbox_end en
 		has_body ? value_bytea_or_empty(m->body) : none,
 		VALUE_INT(m->body_size),
 		VALUE_INT(inbox_decides(x)),
+		x->consumer->order.version.text == NULL ? value_key(p->entity) : none,
 	};
-	inbox_send(x, end, sql, sizeof args / sizeof args[0], args, &res);
+	inbox_send(x, p->offsets.to != 0 ? END_LATER : end, sql, sizeof args / sizeof args[0], args,
+		&res);
 	FAULT("park-sent");
 	if (wait_for_outcome(x, "parking", &res, ret, err) != RC_OK)
 		return err->rc;
 	if (ret_id != NULL)
 		*ret_id = db_result_int(res, 0, 1);
-	return RC_OK;
+	return p->offsets.to != 0 ? move_offset(x, p, end, ret, err) : RC_OK;
 }
 
 enum rc inbox_park(struct inbox *x, const struct park *park, enum park_outcome *ret,
@@ -85,22 +108,23 @@ enum rc inbox_park(struct inbox *x, const struct park *park, enum park_outcome *
 }
 
 enum rc inbox_park_begin(
-	struct inbox *x, const struct park *park, struct park_stream *ret, struct err *err)
+	struct inbox *x, const struct park *park, struct park_pieces *ret, struct err *err)
 {
 	enum park_outcome outcome;
 	ret->seq = 0;
 	if (run_park(x, park, END_LATER, &outcome, &ret->id, err) != RC_OK)
 		return err->rc;
-	assert(outcome == PARK_PARKED); /* as always without a key */
+	if (outcome != PARK_PARKED)
+		ret->id = 0;
 	return RC_OK;
 }
 
 enum rc inbox_park_piece(
-	struct inbox *x, struct park_stream *stream, struct bytes piece, struct err *err)
+	struct inbox *x, struct park_pieces *pieces, struct bytes piece, struct err *err)
 {
 	inbox_queue(x, "INSERT INTO @.parked_chunk (parked, seq, data) VALUES ($1, $2, $3)",
-		VALUES(VALUE_INT(stream->id), VALUE_INT(stream->seq), value_bytea(piece)), NULL);
-	stream->seq++;
+		VALUES(VALUE_INT(pieces->id), VALUE_INT(pieces->seq), value_bytea(piece)), NULL);
+	pieces->seq++;
 	db_sync(x->db);
 	return inbox_wait(x, "parking a piece of a large body", err);
 }
@@ -212,19 +236,23 @@ static const char summarize_sql[] =
 	"WHERE consumer = $1::integer AND state <> 'discarded' LIMIT $2::bigint) p), "
 	"EXISTS (SELECT FROM @.parked WHERE consumer = $1::integer AND state = 'waiting' AND "
 	"next_at <= pg_catalog.clock_timestamp() AND reason = 'redelivered' AND attempts = 0), "
-	"(SELECT pause FROM @.consumer_view WHERE id = $1::integer)";
+	"(SELECT pause FROM @.consumer_view WHERE id = $1::integer), "
+	"s.next, s.mark FROM @.stream_position($1::integer, $3::text) s";
 
 enum rc inbox_summarize_parked(struct inbox *x, struct parked_summary *ret, struct err *err)
 {
-	const struct db_value args[] = {VALUE_INT(x->id), VALUE_INT(x->consumer->parked_max)};
+	const struct db_value args[] = {VALUE_INT(x->id), VALUE_INT(x->consumer->parked_max),
+		value_text(x->consumer->stream ? x->consumer->queue : NULL)};
 	AUTO(result) struct db_result *res = NULL;
-	inbox_send(x, END_SAFE, summarize_sql, 2, args, &res);
+	inbox_send(x, END_SAFE, summarize_sql, 3, args, &res);
 	if (inbox_wait(x, "looking for parked messages", err) != RC_OK)
 		return err->rc;
 	int64_t ms = db_result_int(res, 0, 0);
 	bool does_one_wait = db_result_value(res, 0, 0).data != NULL;
 	ret->next_due_ms = !does_one_wait ? UINT64_MAX : ms > 0 ? (uint64_t)ms : 0;
 	ret->parked = (uint32_t)db_result_int(res, 0, 1);
+	ret->position.offset = (uint64_t)db_result_int(res, 0, 4);
+	ret->position.mark = (uint64_t)db_result_int(res, 0, 5);
 	ret->has_never_run = db_result_int(res, 0, 2) != 0;
 	utf8_clean(db_result_value(res, 0, 3), ret->pause, sizeof ret->pause);
 	return RC_OK;

@@ -28,6 +28,16 @@ void inbox_queue(struct inbox *x, const char *sql, size_t n, const struct db_val
 /* Queues the answer to a message that has a reply_to, if it was handled or is a duplicate. */
 void inbox_queue_answer(struct inbox *x, const struct claim *c);
 
+/* Locks and reads the entities of the claims; writes the versions that have changed. */
+void inbox_queue_entities(
+	struct inbox *x, const struct claim *claims, size_t n, struct db_result **ret);
+void inbox_read_entities(const struct claim *claims, size_t n, const struct db_result *res);
+void inbox_queue_versions(struct inbox *x, const struct claim *claims, size_t n);
+/* The same for the offset of a stream. */
+void inbox_queue_offset(struct inbox *x, struct db_result **ret);
+uint64_t inbox_read_offset(const struct db_result *res);
+void inbox_queue_position(struct inbox *x, struct position to);
+
 enum inbox_end {
 	END_SAFE,  /* COMMIT, as safe as synchronous_commit asks for */
 	END_QUICK, /* COMMIT, which a crash of the server may take back */

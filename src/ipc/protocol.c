@@ -54,6 +54,10 @@ void item_encode_head(struct buf *out, const struct item *item)
 	buf_add_u16(out, item->crashes);
 	buf_add_u16(out, item->losses);
 	buf_add_u16(out, (uint16_t)item->key.size);
+	if ((item->flags & ITEM_OF_STREAM) != 0) {
+		buf_add_u64(out, item->offsets.from);
+		buf_add_u64(out, item->offsets.to);
+	}
 }
 
 bool item_decode(struct reader *r, struct item *ret)
@@ -64,6 +68,9 @@ bool item_decode(struct reader *r, struct item *ret)
 	item.crashes = reader_u16(r);
 	item.losses = reader_u16(r);
 	size_t key_size = reader_u16(r);
+	bool is_of_stream = (item.flags & ITEM_OF_STREAM) != 0;
+	item.offsets.from = is_of_stream ? reader_u64(r) : 0;
+	item.offsets.to = is_of_stream ? reader_u64(r) : 0;
 	if (!message_decode(r, &item.message))
 		return false;
 	item.key = reader_bytes(r, key_size);

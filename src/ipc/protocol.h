@@ -8,7 +8,7 @@
 #define INBOXD_IPC_PROTOCOL_H
 
 #include "base/buf.h"
-#include "message/message.h"
+#include "message/order.h"
 
 /* How a worker runs the messages of one frame TO_BATCH. */
 enum batching {
@@ -43,6 +43,7 @@ enum frame_type {
 	FROM_TAKEN,      /* i64 parked, i64 token: the worker is about to run this retry */
 	FROM_SUMMARY,    /* u8 enum outcome, summary */
 	FROM_PAUSE, /* the last part of a summary; before FROM_DOWN, if the handler does not open */
+	FROM_OFFSET,  /* u64 offset, u64 mark of a stream; comes before each summary */
 	FROM_LEAVING, /* comes before an answer: the worker ends after that answer */
 };
 
@@ -60,6 +61,8 @@ enum outcome {
 	OUTCOME_DONE,       /* the work is committed */
 	OUTCOME_PARKED,     /* the message is parked */
 	OUTCOME_DUPLICATE,  /* the work was committed before */
+	OUTCOME_STALE,      /* only the key is committed: its entity has a newer version */
+	OUTCOME_BEHIND,     /* the message is parked behind an older one of its entity */
 	OUTCOME_PARKED_DUE, /* the message is parked, due now, before it ran */
 	/* The delivery is offered again: */
 	OUTCOME_BUSY,     /* later: another transaction has its key */
@@ -99,6 +102,8 @@ enum item_flag {
 	ITEM_ALONE = 1,      /* runs alone: a failure uses an attempt */
 	ITEM_CONCURRENT = 2, /* a copy was in this process: a duplicate counts as concurrent */
 	ITEM_NEAR_LIMIT = 4, /* a quorum queue would soon drop it: it is parked before it runs */
+	ITEM_OF_STREAM = 8,  /* it has offsets */
+	ITEM_RESUMED = 16, /* among the first from a stream: a daemon may have ended while it ran */
 };
 
 struct item {
@@ -107,6 +112,7 @@ struct item {
 	uint16_t crashes; /* runs of this delivery that ended with their worker */
 	uint16_t losses;  /* sessions that were lost while it ran alone, uncharged so far */
 	struct bytes key; /* empty: none */
+	struct offsets offsets;
 	struct message message;
 };
 

@@ -42,6 +42,11 @@ struct batch {
 	bool is_last;           /* next does not run */
 };
 
+static bool is_ordered(const struct worker *w)
+{
+	return w->consumer->stream || w->consumer->order.entity.text != NULL;
+}
+
 /* ---- claims ---------------------------------------------------------------------------------- */
 
 static int by_key(const void *a, const void *b)
@@ -64,6 +69,8 @@ static void prepare_claims(struct batch *b)
 			.parked = job->parked,
 			.parked_token = job->parked_token,
 			.started = job->started,
+			.entity = job->entity,
+			.is_of_stream = job->item.offsets.to != 0,
 			.owner = job,
 		};
 	}
@@ -234,11 +241,15 @@ static enum rc transact(struct batch *b, struct err *err)
 		/* These were our own statements, so no message is to blame. */
 		return db_error_is_serialization(err->sqlstate) ? RC_RETRY : RC_UNAVAILABLE;
 	FAULT("claimed");
+	if (is_ordered(w))
+		(void)order_decide(b->jobs, b->n, w->inbox.offset, false);
 	collect_hosts(b);
 	if (b->claims[0].parked != 0 && b->n_hosts == 0 && !b->claims[0].is_handled)
 		return inbox_rollback(&w->inbox, err); /* the parked row must stay */
 	enum rc rc = handle(b, err);
 	if (rc == RC_OK) {
+		if (is_ordered(w))
+			w->inbox.reached = order_decide(b->jobs, b->n, w->inbox.offset, true);
 		begin_next(b);
 		rc = inbox_commit(
 			&w->inbox, b->claims, b->n_claims, settle_handlers, b, &gate_failed, err);
@@ -382,6 +393,23 @@ static void conclude(struct batch *b, struct job *job)
 			park_unhandled(b->w, job, "mismatch", "");
 		else
 			job->outcome = OUTCOME_BUSY;
+		break;
+	case TURN_LATER:
+		break;
+	case TURN_STALE:
+		job->outcome = OUTCOME_STALE;
+		stats_add(b->w->slot, STATS_stale, 1);
+		worker_log(job->parked != 0 ? L_INFO : L_DEBUG, "stale", job->item.key,
+			&job->item.message, job->attempts,
+			"its entity has this version or a newer one", NULL);
+		break;
+	case TURN_BEHIND:
+		if (!order_has_older(b->jobs, job))
+			park_unhandled(b->w, job, "waiting", "behind");
+		break;
+	case TURN_PASSED:
+		job->outcome = OUTCOME_DUPLICATE;
+		stats_add(b->w->slot, STATS_duplicates_redelivered, 1);
 		break;
 	}
 }
@@ -664,26 +692,36 @@ static void run(struct batch *b)
 
 /* ---- frames ---------------------------------------------------------------------------------- */
 
-void batch_prepare(struct worker *w, struct job *job)
+void batch_prepare(struct worker *w, struct job *jobs, size_t i)
 {
+	struct job *job = &jobs[i];
 	struct err err;
 	job->attempts = 1u + job->item.crashes;
 	job->outcome = OUTCOME_AGAIN;
 	source_message_init(&job->message, &job->item.message);
-	if (job->item.key.size == 0 ||
-		fingerprint_compute(
-			&w->consumer->fingerprint, &job->message, &job->fingerprint, &err))
-		return;
-	AUTO(free) char *detail = xasprintf("fingerprint: %s", err.text);
-	job->outcome = worker_park_unkeyed(w, job, PARK_UNUSABLE_KEY, detail);
+	if (order_prepare(w->consumer, jobs, i, &err)) {
+		if (job->item.key.size == 0 ||
+			fingerprint_compute(
+				&w->consumer->fingerprint, &job->message, &job->fingerprint, &err))
+			return;
+		(void)err_ctx(&err, "fingerprint");
+	}
+	job->outcome = worker_park_unkeyed(w, job, PARK_UNUSABLE_KEY, err.text);
 	job->is_left_out = true;
+}
+
+void job_done(struct job *job)
+{
+	buf_done(&job->fingerprint);
+	buf_done(&job->own_entity.name);
 }
 
 /* Whether its acknowledgement must wait for the flush: until then a crash of the server may undo
  * the commit. */
 static bool waits_for_flush(const struct job *job)
 {
-	return job->outcome == OUTCOME_DONE || job->outcome == OUTCOME_DUPLICATE;
+	return job->outcome == OUTCOME_DONE || job->outcome == OUTCOME_DUPLICATE ||
+		job->outcome == OUTCOME_STALE;
 }
 
 static void flush(struct worker *w, uint64_t session, struct job *jobs, size_t n)
@@ -707,11 +745,9 @@ static void flush(struct worker *w, uint64_t session, struct job *jobs, size_t n
 static bool goes_on(const struct batch *b)
 {
 	bool is_good = !b->is_last;
-	for (size_t i = 0; i < b->n; i++) {
-		enum outcome v = b->jobs[i].outcome;
-		is_good = is_good &&
-			(v == OUTCOME_DONE || v == OUTCOME_DUPLICATE || v == OUTCOME_PARKED_DUE);
-	}
+	for (size_t i = 0; i < b->n; i++)
+		is_good = is_good && outcome_settles(b->jobs[i].outcome) &&
+			b->jobs[i].outcome != OUTCOME_PARKED;
 	return is_good;
 }
 
@@ -740,6 +776,7 @@ static void run_jobs(struct worker *w, struct job *jobs, size_t n)
 			.n = n - at < most ? n - at : most,
 			.claims = claims + at,
 			.hosts = hosts,
+			.is_one_by_one = is_ordered(w), /* handle_batch promises no order */
 			.next = i + 1 < n_batches ? &batches[i + 1] : NULL,
 			.next_until_us = until_us};
 		prepare_claims(&batches[i]);
@@ -766,7 +803,7 @@ void batch_run(struct worker *w, struct bytes payload)
 	for (size_t i = 0; i < n; i++) {
 		bool ok = item_decode(&r, &jobs[i].item);
 		assert(ok); /* our own consumer encoded it */
-		batch_prepare(w, &jobs[i]);
+		batch_prepare(w, jobs, i);
 	}
 	FAULT("batch-read");
 	redelivered_begin(w, jobs, n);
@@ -774,12 +811,12 @@ void batch_run(struct worker *w, struct bytes payload)
 	redelivered_end(w, jobs, n);
 	worker_answer(w, jobs, n);
 	for (size_t i = 0; i < n; i++)
-		buf_done(&jobs[i].fingerprint);
+		job_done(&jobs[i]);
 }
 
 enum outcome batch_run_one(struct worker *w, struct job *job)
 {
 	run_jobs(w, job, 1);
-	buf_done(&job->fingerprint);
+	job_done(job);
 	return job->outcome;
 }

@@ -15,6 +15,8 @@ struct park worker_park_of(const struct job *job)
 		.message = &job->item.message,
 		.key = job->item.key,
 		.fingerprint = buf_bytes(&job->fingerprint),
+		.entity = buf_bytes(&job->own_entity.name),
+		.offsets = job->item.offsets,
 		.crashes = job->item.crashes,
 		.parked = job->parked,
 		.parked_token = job->parked_token,
@@ -76,6 +78,14 @@ void worker_note_unresolved(struct worker *w)
 		w->slot, "a message was parked as unresolved: its effect may have happened");
 }
 
+/* It has not failed, so the error of the message before it stays in the status. */
+static enum outcome conclude_behind(struct worker *w, const struct park *park)
+{
+	stats_add(w->slot, STATS_behind, park->parked == 0);
+	log_parked(w, park, "parked", park->reason, "an older message of its entity is parked");
+	return OUTCOME_BEHIND;
+}
+
 /* The outcome of the delivery; counts and logs it. */
 static enum outcome conclude(
 	struct worker *w, const struct park *park, enum park_outcome outcome, uint8_t item_flags)
@@ -83,6 +93,8 @@ static enum outcome conclude(
 	switch (outcome) {
 	case PARK_PARKED:
 		worker_succeeded(w);
+		if (strcmp(park->reason, "behind") == 0)
+			return conclude_behind(w, park);
 		count_parked(w, park);
 		note_error(w, park);
 		if (!is_state(park, "waiting"))
@@ -154,7 +166,7 @@ enum outcome worker_park_unkeyed(
 	struct worker *w, const struct job *job, enum park_reason reason, const char *detail)
 {
 	struct park park = worker_park_of(job);
-	park.key = bytes_of(NULL, 0);
+	park.key = park.entity = bytes_of(NULL, 0);
 	park.state = "failed";
 	park.reason = park_reason_name(reason);
 	park.detail = detail;
@@ -183,6 +195,7 @@ static void request_read(const struct worker *w, struct bytes frame, struct requ
 	ret->park = (struct park){
 		.message = &ret->item.message,
 		.key = ret->item.key,
+		.offsets = ret->item.offsets,
 		.state = "failed",
 		.reason = park_reason_name(ret->reason),
 		.detail = ret->detail,
@@ -200,7 +213,7 @@ static void answer(struct worker *w, const struct request *r, enum outcome outco
 
 void parking_run(struct worker *w, struct bytes payload)
 {
-	AUTO(buf) struct buf fingerprint = {0};
+	AUTO(buf) struct buf fingerprint = {0}, entity = {0};
 	struct request r;
 	struct source_message sm;
 	struct err err;
@@ -212,6 +225,9 @@ void parking_run(struct worker *w, struct bytes payload)
 		!fingerprint_compute(&w->consumer->fingerprint, &sm, &fingerprint, &err))
 		r.park.key = bytes_of(NULL, 0);
 	r.park.fingerprint = buf_bytes(&fingerprint);
+	if (w->consumer->order.entity.text != NULL &&
+		order_entity(&w->consumer->order, &sm, &entity, &err))
+		r.park.entity = buf_bytes(&entity);
 	enum outcome outcome = worker_park(w, &r.park, r.item.flags);
 	/* Once for each crash, however often the parking has to be repeated. */
 	bool is_first = outcome == OUTCOME_PARKED || outcome == OUTCOME_DUPLICATE;
@@ -228,14 +244,15 @@ void parking_begin(struct worker *w, struct bytes payload)
 {
 	struct request r;
 	struct err err;
-	buf_clear(&w->stream.frame);
-	buf_add(&w->stream.frame, payload.data, payload.size);
+	buf_clear(&w->large.frame);
+	buf_add(&w->large.frame, payload.data, payload.size);
 	request_read(w, payload, &r);
 	if (w->db == NULL)
 		return;
-	w->stream.is_open = inbox_park_begin(&w->inbox, &r.park, &w->stream.park, &err) == RC_OK;
-	if (!w->stream.is_open)
+	if (inbox_park_begin(&w->inbox, &r.park, &w->large.park, &err) != RC_OK)
 		worker_lost(w, &err);
+	else
+		w->large.is_open = w->large.park.id != 0;
 }
 
 /* If the session was lost, the rest of the body is ignored, and the consumer sends it again. */
@@ -243,14 +260,14 @@ void parking_piece(struct worker *w, struct bytes piece)
 {
 	struct err err;
 	FAULT("piece-read");
-	if (w->stream.is_open && inbox_park_piece(&w->inbox, &w->stream.park, piece, &err) != RC_OK)
+	if (w->large.is_open && inbox_park_piece(&w->inbox, &w->large.park, piece, &err) != RC_OK)
 		worker_lost(w, &err);
 }
 
-static enum outcome end_stream(struct worker *w, struct request *r)
+static enum outcome end_large(struct worker *w, struct request *r)
 {
 	struct err err;
-	if (!w->stream.is_open)
+	if (!w->large.is_open)
 		return OUTCOME_AGAIN;
 	if (inbox_park_end(&w->inbox, &err) != RC_OK) {
 		worker_lost(w, &err);
@@ -261,28 +278,28 @@ static enum outcome end_stream(struct worker *w, struct request *r)
 	return conclude(w, &r->park, PARK_PARKED, r->item.flags);
 }
 
-static void close_stream(struct worker *w)
+static void close_large(struct worker *w)
 {
-	w->stream.is_open = false;
-	buf_done(&w->stream.frame);
+	w->large.is_open = false;
+	buf_done(&w->large.frame);
 }
 
 void parking_end(struct worker *w, struct bytes nothing)
 {
 	struct request r;
 	(void)nothing;
-	if (w->stream.frame.size == 0)
+	if (w->large.frame.size == 0)
 		return;
-	request_read(w, buf_bytes(&w->stream.frame), &r);
-	answer(w, &r, end_stream(w, &r));
-	close_stream(w);
+	request_read(w, buf_bytes(&w->large.frame), &r);
+	answer(w, &r, end_large(w, &r));
+	close_large(w);
 }
 
 void parking_abort(struct worker *w, struct bytes nothing)
 {
 	struct err err;
 	(void)nothing;
-	if (w->stream.is_open && inbox_rollback(&w->inbox, &err) != RC_OK)
+	if (w->large.is_open && inbox_rollback(&w->inbox, &err) != RC_OK)
 		worker_lost(w, &err);
-	close_stream(w);
+	close_large(w);
 }

@@ -108,7 +108,10 @@ static void park_near_limit(struct worker *w, struct job *jobs, size_t n)
 		struct job *job = &jobs[i];
 		if (job->is_left_out)
 			continue;
-		if ((job->item.flags & ITEM_NEAR_LIMIT) != 0) {
+		bool is_near = (job->item.flags & ITEM_NEAR_LIMIT) != 0;
+		if (is_near && order_has_older(jobs, job)) {
+			leave_out(job, OUTCOME_AGAIN);
+		} else if (is_near) {
 			struct park park = worker_park_of(job);
 			park.state = "waiting";
 			park.reason = park_reason_name(PARK_REDELIVERED);
@@ -193,13 +196,18 @@ static void decide(struct worker *w, struct job *jobs, struct start *starts, siz
 	}
 }
 
+static bool may_have_run(const struct job *job)
+{
+	return job->item.message.redelivered || (job->item.flags & ITEM_RESUMED) != 0;
+}
+
 /* Messages that were not delivered before have no key in starts, and are not counted. */
 static void count_redelivered(struct worker *w, struct job *jobs, size_t n)
 {
 	AUTO(free) struct start *starts = xcalloc(n, sizeof *starts);
 	for (size_t i = 0; i < n; i++) {
 		struct job *job = &jobs[i];
-		if (job->is_left_out || !job->item.message.redelivered)
+		if (job->is_left_out || !may_have_run(job))
 			continue;
 		starts[i].key = job->item.key;
 		starts[i].fingerprint = buf_bytes(&job->fingerprint);
@@ -223,7 +231,7 @@ void redelivered_begin(struct worker *w, struct job *jobs, size_t n)
 		return;
 	}
 	for (size_t i = 0; i < n; i++)
-		is_redelivered = is_redelivered || jobs[i].item.message.redelivered;
+		is_redelivered = is_redelivered || may_have_run(&jobs[i]);
 	if (is_redelivered && w->db != NULL)
 		park_near_limit(w, jobs, n);
 	if (is_redelivered && w->db != NULL)
@@ -245,7 +253,8 @@ void redelivered_end(struct worker *w, const struct job *jobs, size_t n)
 {
 	AUTO(array) struct array keys = {.type = ARRAY_BYTEA};
 	for (size_t i = 0; i < n; i++)
-		if (jobs[i].started.size != 0 && !outcome_settles(jobs[i].outcome))
+		if (jobs[i].started.size != 0 &&
+			(!outcome_settles(jobs[i].outcome) || jobs[i].turn == TURN_PASSED))
 			array_add_bytea(&keys, jobs[i].started);
 	if (keys.n != 0)
 		take_back(w, &keys);

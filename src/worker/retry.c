@@ -104,8 +104,12 @@ static enum outcome run_due(struct worker *w, const struct due *due)
 	};
 	source_message_init(&job.message, &job.item.message);
 	buf_add(&job.fingerprint, due->fingerprint.data, due->fingerprint.size);
-	enum outcome v = due->key.size != 0 ? batch_run_one(w, &job) : run_unkeyed(w, &job);
-	buf_done(&job.fingerprint);
+	enum outcome v;
+	if (!order_prepare(w->consumer, &job, 0, &err))
+		v = worker_park_unkeyed(w, &job, PARK_UNUSABLE_KEY, err.text);
+	else
+		v = due->key.size != 0 ? batch_run_one(w, &job) : run_unkeyed(w, &job);
+	job_done(&job);
 	if (v == OUTCOME_CRASHED)
 		return OUTCOME_CRASHED;
 	if (v != OUTCOME_AGAIN && v != OUTCOME_BUSY && v != OUTCOME_LOST) {

@@ -69,15 +69,19 @@ struct worker {
 	/* A large body that is being parked. */
 	struct {
 		struct buf frame; /* TO_PARK_BEGIN; empty: there is none */
-		struct park_stream park;
+		struct park_pieces park;
 		bool is_open; /* the transaction is */
-	} stream;
+	} large;
 };
 
 /* Whether a message may run in the transaction that has claimed its key. */
 enum turn {
 	TURN_NOW,
-	TURN_BUSY, /* somebody else has its lease */
+	TURN_BUSY,   /* somebody else has its lease, its entity or its stream */
+	TURN_LATER,  /* an older message of its entity or stream is not finished */
+	TURN_STALE,  /* its entity has this version or a newer one */
+	TURN_BEHIND, /* an older message of its entity is parked */
+	TURN_PASSED, /* the offset of its stream has passed it */
 };
 
 /* A message that runs, from its frame or its parked row to its outcome.  It must not be moved. */
@@ -93,6 +97,9 @@ struct job {
 	bool is_there;                /* its work is: only the inbox row is written */
 	bool is_mismatch;             /* an effect for other content of its key may have happened */
 	uint64_t wait_ms;             /* until a lease of its key is over; 0: none is known */
+	struct entity *entity; /* own_entity of the first job with the same name; NULL: none */
+	struct entity own_entity;
+	int64_t version;
 	enum turn turn;
 	enum outcome outcome;
 	struct claim *claim;    /* NULL: left out */
@@ -135,11 +142,22 @@ enum batching worker_batching(const struct worker *w);
 
 /* TO_BATCH */
 void batch_run(struct worker *w, struct bytes payload);
-/* A delivery, before it runs; the job has its item, and is zero otherwise.  If its fingerprint
- * cannot be made, it is parked at once, because the key alone says too little. */
-void batch_prepare(struct worker *w, struct job *job);
+/* The delivery jobs[i], before it runs; the job has its item, and is zero otherwise.  If its
+ * fingerprint, entity or version cannot be read, it is parked at once. */
+void batch_prepare(struct worker *w, struct job *jobs, size_t i);
+/* Frees what a job owns. */
+void job_done(struct job *job);
 /* Runs a message by itself, and frees what the job owns. */
 enum outcome batch_run_one(struct worker *w, struct job *job);
+
+/* Reads entity and version of jobs[i]; the jobs before it have theirs. */
+bool order_prepare(const struct config_consumer *c, struct job *jobs, size_t i, struct err *err);
+/* Whether an older one of the jobs has the same entity, and is not settled. */
+bool order_has_older(const struct job *jobs, const struct job *job);
+/* Gives each job of a transaction its turn: after the claim, and again when the handlers have run,
+ * because they may not have reached all.  Sets the versions of the entities.  Takes the stored
+ * offset of a stream, and with has_run returns the position that was reached, or 0. */
+struct position order_decide(struct job *jobs, size_t n, uint64_t offset, bool has_run);
 
 /* For a handler with perform, around each transaction.  perform_begin takes the lease.
  * perform_may_run says after the claim whether it holds, with enough time.  perform_end decides

@@ -79,7 +79,7 @@ static enum outcome run(struct trial *t, const struct message *m)
 	}
 	t->say(t->arg, "key", buf_bytes(&text));
 	job.item.key = buf_bytes(&t->key);
-	batch_prepare(w, &job);
+	batch_prepare(w, &job, 0);
 	return batch_run_one(w, &job);
 }
 
@@ -90,6 +90,8 @@ static const char *outcome_of(enum outcome v, bool has_run, const struct inbox_t
 	static const char *const names[OUTCOME_COUNT] = {
 		[OUTCOME_DONE] = "done",
 		[OUTCOME_DUPLICATE] = "duplicate",
+		[OUTCOME_STALE] = "stale",
+		[OUTCOME_BEHIND] = "behind",
 		[OUTCOME_BUSY] = "busy",
 		[OUTCOME_PARKED_DUE] = "parked",
 		[OUTCOME_CRASHED] = "crashed",

@@ -97,6 +97,12 @@ enum batching worker_batching(const struct worker *w)
 void worker_send_summary(
 	struct worker *w, enum frame_type type, uint8_t first, const struct parked_summary *summary)
 {
+	if (w->consumer->stream && summary->parked != PARKED_UNKNOWN) {
+		size_t at = channel_begin(&w->channel, FROM_OFFSET);
+		buf_add_u64(&w->channel.out, summary->position.offset);
+		buf_add_u64(&w->channel.out, summary->position.mark);
+		channel_end(&w->channel, at);
+	}
 	size_t at = channel_begin(&w->channel, (uint8_t)type);
 	buf_add_byte(&w->channel.out, first);
 	buf_add_u64(&w->channel.out,
@@ -194,7 +200,7 @@ static void disconnect(struct worker *w)
 	process_state_set_session(&w->process, -1);
 	db_conn_close(w->db);
 	w->db = NULL;
-	w->stream.is_open = false;
+	w->large.is_open = false;
 	w->is_standby_awaited = false;
 }
 
@@ -413,7 +419,7 @@ static const struct pollfd *wait_for_input(struct worker *w, bool *ret_is_watche
 {
 	size_t n;
 	const int *watched = host_watched(w->host, &n);
-	if (w->stream.is_open)
+	if (w->large.is_open)
 		n = 0; /* idle must not run in the transaction that parks a large body */
 	buf_clear(&w->polled);
 	struct pollfd *fds =

@@ -243,3 +243,14 @@ bool has_outcomes(struct world *w, const char *outcome, int n)
 	(void)snprintf(line, sizeof line, "outcome=\"%s\"} %d\n", outcome, n);
 	return inboxctl(w, "inboxd", ARGS("metrics")) == 0 && strstr(said, line) != NULL;
 }
+
+const char *effects_in_order(struct world *w)
+{
+	return sql_text(w, "SELECT string_agg(key, ' ' ORDER BY seq) FROM effect");
+}
+
+void inboxctl_ok(struct world *w, const char *const arguments[])
+{
+	int code = inboxctl(w, "inboxd", arguments);
+	ck_assert_msg(code == 0, "%.2000s", said);
+}

@@ -84,6 +84,7 @@ int64_t effects(struct world *w);                    /* rows of effect */
 int64_t effect_keys(struct world *w);                /* distinct keys in it */
 int64_t inbox_rows(struct world *w);                    /* rows of inbox */
 int64_t parked(struct world *w, const char *reason); /* rows of parked; NULL: of any reason */
+const char *effects_in_order(struct world *w); /* their keys: "a b c" */
 /* Keys and states of parked messages, oldest first: "a failed, b waiting". */
 const char *parked_states(struct world *w);
 void wait_for_parked_states(struct world *w, const char *states);
@@ -258,6 +259,8 @@ void run_program(struct world *w, const char *file, const char *const argv[]);
 void run_shell(struct world *w, const char *script, const char *argument);
 /* The same for inboxctl -c DIR/CONFIG.yaml …; returns the exit code. */
 int inboxctl(struct world *w, const char *config, const char *const arguments[]);
+/* With DIR/inboxd.yaml; it must succeed. */
+void inboxctl_ok(struct world *w, const char *const arguments[]);
 #define ARGS(...) ((const char *const[]){__VA_ARGS__, NULL})
 extern char said[1 << 18]; /* by the last call of inboxctl */
 /* Whether the metrics of DIR/inboxd.yaml count n messages with this outcome. */

@@ -943,7 +943,7 @@ START_TEST(a_session_lost_while_parking_or_retrying_is_never_taken_for_success)
 	const struct message m = message_of("body");
 	const struct park p = park_of(&m, "\001k", 'x', "waiting");
 	enum park_outcome outcome;
-	struct park_stream stream = {0};
+	struct park_pieces stream = {0};
 	struct due due;
 	bool found;
 	struct parked_summary o;

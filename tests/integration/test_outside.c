@@ -39,12 +39,6 @@ static bool pass_time(void)
 	return true;
 }
 
-static void operate(const char *const arguments[])
-{
-	int code = inboxctl(&w, "inboxd", arguments);
-	ck_assert_msg(code == 0, "%s", said);
-}
-
 static const char *results(void)
 {
 	return sql_text(
@@ -152,7 +146,7 @@ START_TEST(tls_checks_both_sides_and_a_request_that_was_not_sent_is_not_unresolv
 	wait_for_parked_states(&w, "a failed");
 	ck_assert_int_eq(daemon_stop(&d), 0);
 	config_handler(&w, "http", HTTP "      tls: {ca: \"${PEM}\", cert: \"${PEM}\"}\n");
-	operate(ARGS("parked", "retry", "1"));
+	inboxctl_ok(&w, ARGS("parked", "retry", "1"));
 	daemon_start_main(&w, &d);
 	end_with_all_once(1);
 }
@@ -180,7 +174,7 @@ START_TEST(wrong_options_are_refused_and_a_trial_calls_only_on_request)
 			64);
 		ck_assert_msg(strstr(said, cases[i][2]) != NULL, "%s", said);
 	}
-	operate(ARGS("try", "main", "/dev/null", "--body", "--id", "a", "--outside"));
+	inboxctl_ok(&w, ARGS("try", "main", "/dev/null", "--body", "--id", "a", "--outside"));
 	ck_assert_int_eq(requests("POST"), 1);
 	ck_assert_int_eq(inbox_rows(&w), 0);
 	world_end(&w);
@@ -201,16 +195,16 @@ START_TEST(a_call_without_an_answer_is_not_repeated_until_a_person_resolves_it)
 	publish_text(&w, "done", "other content");
 	wait_for_parked_states(&w, "done unresolved, again unresolved, done mismatch");
 	ck_assert_int_eq(log_lines(&d, "level=warning event=unresolved"), 2);
-	operate(ARGS("parked", "discard", "1"));
-	operate(ARGS("parked", "restore", "1"));
-	operate(ARGS("parked", "retry", "2"));
+	inboxctl_ok(&w, ARGS("parked", "discard", "1"));
+	inboxctl_ok(&w, ARGS("parked", "restore", "1"));
+	inboxctl_ok(&w, ARGS("parked", "retry", "2"));
 	WAIT_FOR(has_outcomes(&w, "unresolved", 3), 30);
 	ck_assert_int_eq(requests("POST"), 3);
 	ck_assert_int_eq(inboxctl(&w, "inboxd", ARGS("parked", "resolve", "1")), 64);
 	ck_assert_int_eq(inboxctl(&w, "inboxd", ARGS("parked", "resolve", "done", "3")), 1);
 	sql(&w, "DELETE FROM parked WHERE id = 3");
-	operate(ARGS("parked", "resolve", "done", "1"));
-	operate(ARGS("parked", "resolve", "again", "--all", "--yes"));
+	inboxctl_ok(&w, ARGS("parked", "resolve", "done", "1"));
+	inboxctl_ok(&w, ARGS("parked", "resolve", "again", "--all", "--yes"));
 	end_with_all_once(3);
 }
 END_TEST
@@ -222,7 +216,7 @@ START_TEST(reconcile_is_asked_after_the_lease_and_its_answer_is_the_result)
 	publish_text(&w, "b", "drop work");
 	publish_text(&w, "c", "cut");
 	wait_for_parked_states(&w, "a waiting, b waiting, c waiting");
-	operate(ARGS("parked", "retry", "1", "2", "3"));
+	inboxctl_ok(&w, ARGS("parked", "retry", "1", "2", "3"));
 	WAIT_FOR(sql_int(&w,
 			 "SELECT count(*) FROM parked WHERE token <> run_token AND attempts = 1 "
 			 "AND next_at > now() + '5 min'") == 3,
@@ -335,7 +329,7 @@ START_TEST(writes_that_fail_after_the_call_are_repeated_without_it)
 	publish_text(&w, "a", "receipt");
 	wait_for_parked_states(&w, "a failed");
 	sql(&w, "ALTER TABLE effect DROP CONSTRAINT closed");
-	operate(ARGS("parked", "retry", "1"));
+	inboxctl_ok(&w, ARGS("parked", "retry", "1"));
 	all_once(&w, 1);
 	ck_assert_int_eq(log_lines(&d, "text=called"), 1);
 	ck_assert_str_eq(sql_text(&w, "SELECT encode(body, 'escape') FROM effect"), "receipt");

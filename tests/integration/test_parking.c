@@ -317,7 +317,7 @@ END_TEST
 static void stream(const struct message *m, const char *const *pieces, size_t n)
 {
 	const struct park p = park_of(m, NULL, '\0', "failed");
-	struct park_stream s = {0};
+	struct park_pieces s = {0};
 	MUST_OK(inbox_park_begin(&world.a.x, &p, &s, &world.err));
 	for (size_t i = 0; i < n; i++)
 		MUST_OK(inbox_park_piece(&world.a.x, &s, bytes_str(pieces[i]), &world.err));
@@ -345,7 +345,7 @@ START_TEST(a_body_that_does_not_end_leaves_nothing)
 	inbox_world_begin("");
 	const struct message m = message_of(body);
 	const struct park p = park_of(&m, NULL, '\0', "failed");
-	struct park_stream s = {0};
+	struct park_pieces s = {0};
 	MUST_OK(inbox_park_begin(&world.a.x, &p, &s, &world.err));
 	MUST_OK(inbox_park_piece(&world.a.x, &s, bytes_str("x"), &world.err));
 	MUST_OK(inbox_rollback(&world.a.x, &world.err));

@@ -1,0 +1,67 @@
+-- SPDX-License-Identifier: MIT
+-- Functions: the order of an entity's messages, and the offsets of streams.
+
+-- Locks the entities of a transaction, and returns a row for each.  The second statement has a younger snapshot, so it
+-- sees what was committed before a lock was free.  p_rule NULL: messages have no versions.  p_parked: the row of a retry.
+--
+-- state: 0 free     version is the last one that was committed
+--        1 busy     another transaction has the lock, or older messages of the entity are due or running.  New ones wait
+--                   for these unparked; otherwise the parked ones might never catch up.
+--        2 behind   an older message of the entity is parked
+CREATE OR REPLACE FUNCTION @schema@.lock_entities(
+  p_consumer integer, p_entities bytea[], p_locks bigint[], p_rule text, p_parked bigint)
+RETURNS TABLE (state integer, version bigint)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off
+SET plan_cache_mode = force_generic_plan AS $$
+DECLARE
+  v_locked boolean[] := ARRAY(SELECT pg_try_advisory_xact_lock(l) FROM unnest(p_locks) l);
+BEGIN
+  RETURN QUERY
+  SELECT
+    CASE WHEN NOT t.is_locked THEN 1 ELSE coalesce((
+      SELECT CASE WHEN p_parked IS NULL AND (p.next_at <= clock_timestamp() OR p.token = p.run_token) THEN 1 ELSE 2 END
+      FROM @schema@.parked p
+      WHERE p_rule IS NULL AND p.consumer = p_consumer AND p.entity = t.entity AND
+        p.state NOT IN ('mismatch', 'discarded') AND p.id < coalesce(p_parked, 9223372036854775807)
+      ORDER BY p.id LIMIT 1), 0) END,
+    (SELECT e.version FROM @schema@.entity e WHERE e.consumer = p_consumer AND e.entity = t.entity AND e.rule = p_rule)
+  FROM unnest(p_entities, v_locked) WITH ORDINALITY t (entity, is_locked, n) ORDER BY t.n;
+END $$;
+
+-- Whether an older parked message of the entity will wake this one; p_id NULL: it is not parked yet.  The lock keeps
+-- that message until our commit, so its trigger sees ours.  One that is locked may be leaving, and does not count.
+CREATE OR REPLACE FUNCTION @schema@.will_be_woken(p_consumer integer, p_entity bytea, p_id bigint) RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  PERFORM FROM @schema@.parked p
+  WHERE p.consumer = p_consumer AND p.entity = p_entity AND p.state NOT IN ('mismatch', 'discarded') AND
+    p.id < coalesce(p_id, 9223372036854775807)
+  ORDER BY p.id DESC LIMIT 1 FOR SHARE SKIP LOCKED;
+  RETURN FOUND;
+END $$;
+
+-- A parked message holds back its entity no longer, so the next one is due.  If that is still behind another one, its
+-- claim finds it.
+CREATE OR REPLACE FUNCTION @schema@.wake_next() RETURNS trigger
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  v_next bigint;
+BEGIN
+  SELECT p.id INTO v_next FROM @schema@.parked p
+  WHERE p.consumer = OLD.consumer AND p.entity = OLD.entity AND p.state NOT IN ('mismatch', 'discarded') AND p.id > OLD.id
+  ORDER BY p.id LIMIT 1 FOR NO KEY UPDATE;
+  UPDATE @schema@.parked p SET next_at = clock_timestamp() WHERE p.id = v_next AND p.state = 'waiting' AND p.next_at IS NULL;
+  RETURN NULL;
+END $$;
+
+-- Where a stream goes on.  One that is not known begins with its oldest message.
+CREATE OR REPLACE FUNCTION @schema@.stream_position(p_consumer integer, p_queue text, OUT next bigint, OUT mark bigint)
+LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  LOOP
+    SELECT s.next_offset, CASE s.marked_at WHEN s.next_offset THEN s.mark END INTO next, mark
+    FROM @schema@.stream s WHERE s.consumer = p_consumer AND s.queue = p_queue;
+    EXIT WHEN FOUND;
+    INSERT INTO @schema@.stream (consumer, queue, next_offset) VALUES (p_consumer, p_queue, 0) ON CONFLICT DO NOTHING;
+  END LOOP;
+END $$;

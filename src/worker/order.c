@@ -1,0 +1,113 @@
+/* SPDX-License-Identifier: MIT */
+/* Which messages of a transaction may run.  The consumer sends a message only together with all
+ * older ones of its entity, or of its stream, that are not settled.  So one rule keeps the order: a
+ * message that this transaction does not finish holds back the younger ones. */
+#include "worker/session.h"
+
+bool order_prepare(const struct config_consumer *c, struct job *jobs, size_t i, struct err *err)
+{
+	struct job *job = &jobs[i];
+	struct buf *name = &job->own_entity.name;
+	job->version = VERSION_NONE;
+	if (c->order.entity.text == NULL)
+		return true;
+	if (!order_entity(&c->order, &job->message, name, err))
+		return false;
+	while (i != 0 && !bytes_equal(buf_bytes(&jobs[i - 1].own_entity.name), buf_bytes(name)))
+		i--;
+	job->entity = i != 0 ? jobs[i - 1].entity : &job->own_entity;
+	return c->order.version.text == NULL ||
+		order_version(&c->order, &job->message, &job->version, err);
+}
+
+bool order_has_older(const struct job *jobs, const struct job *job)
+{
+	for (const struct job *older = jobs; job->entity != NULL && older < job; older++)
+		if (older->entity == job->entity && !outcome_settles(older->outcome))
+			return true;
+	return false;
+}
+
+/* offset: of the stream, after the older messages of the transaction. */
+static enum turn turn_of(const struct job *job, uint64_t offset, bool is_held)
+{
+	const struct offsets *at = &job->item.offsets;
+	const struct entity *e = job->entity;
+	if (is_held)
+		return TURN_LATER;
+	if (at->to != 0 && (offset == OFFSET_UNKNOWN || offset < at->from))
+		return TURN_BUSY;
+	if (at->to != 0 && offset >= at->to)
+		return TURN_PASSED;
+	if (job->claim->state == CLAIM_BUSY)
+		return TURN_BUSY;
+	if (e == NULL || job->claim->state == CLAIM_LOOK)
+		return TURN_NOW;
+	if (e->state != ENTITY_FREE)
+		return e->state == ENTITY_BUSY ? TURN_BUSY : TURN_BEHIND;
+	return job->version != VERSION_NONE && job->version <= e->version ? TURN_STALE : TURN_NOW;
+}
+
+/* Whether younger messages may go on.  A message that is parked after the commit is in nobody's
+ * way, except in a stream: its offset must not pass a message that is stored nowhere. */
+static bool lets_pass(const struct job *job, bool has_run)
+{
+	bool is_of_stream = job->item.offsets.to != 0;
+	if (job->is_left_out)
+		return outcome_settles(job->outcome);
+	switch (job->turn) {
+	case TURN_NOW:
+		if (job->claim->state == CLAIM_LOOK)
+			return !is_of_stream || job->claim->is_known;
+		return !has_run || job->claim->is_handled;
+	case TURN_BEHIND:
+		return !is_of_stream;
+	case TURN_STALE:
+	case TURN_PASSED:
+		return true;
+	case TURN_BUSY:
+	case TURN_LATER:
+		break;
+	}
+	return false;
+}
+
+/* Tells the commit what to do with the claim of a message whose handler does not run. */
+static void set_turn(struct job *job, enum turn turn)
+{
+	job->turn = turn;
+	if (turn == TURN_NOW)
+		return;
+	job->claim->is_handled = turn == TURN_STALE;
+	if (job->claim->state == CLAIM_LOOK)
+		job->claim->state = CLAIM_BUSY;
+}
+
+struct position order_decide(struct job *jobs, size_t n, uint64_t offset, bool has_run)
+{
+	const struct message *last = NULL;
+	bool is_stream_held = false;
+	for (struct job *job = jobs; job < jobs + n; job++) {
+		if (job->entity == NULL)
+			continue;
+		job->entity->is_held = false;
+		job->entity->version = job->entity->committed;
+	}
+	for (struct job *job = jobs; job < jobs + n; job++) {
+		struct entity *e = job->entity;
+		bool is_held = is_stream_held || (e != NULL && e->is_held);
+		if (!job->is_left_out && (!has_run || is_held))
+			set_turn(job, turn_of(job, offset, is_held));
+		if (!lets_pass(job, has_run)) {
+			is_stream_held = job->item.offsets.to != 0;
+			if (e != NULL)
+				e->is_held = true;
+		} else if (!job->is_left_out && job->turn != TURN_PASSED) {
+			offset = job->item.offsets.to;
+			last = offset != 0 && has_run ? &job->item.message : NULL;
+			if (e != NULL && job->turn == TURN_NOW && job->claim->state != CLAIM_LOOK)
+				e->version = job->version;
+		}
+	}
+	return last != NULL ? (struct position){offset, order_mark(last)} : (struct position){0};
+}

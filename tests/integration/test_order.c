@@ -1,0 +1,187 @@
+/* SPDX-License-Identifier: MIT */
+/* The option order.  The id of a message is its entity, a dot and its version. */
+#include "harness.h"
+
+#include "base/buf.h"
+#include "base/fd.h"
+
+#include <signal.h>
+#include <stdio.h>
+
+#define BY_ENTITY "    workers: 4\n    order: {entity: json:/e}\n"
+#define BY_VERSION "    workers: 4\n    order: {entity: json:/e, version: json:/v}\n"
+
+static struct world w;
+static struct daemon d;
+static char file[300], waits[320], fails[320]; /* acts, until the file is there */
+
+static void begin(const char *name, const char *more)
+{
+	world_begin(&w, name);
+	config_main(&w, "%s", more);
+	(void)snprintf(file, sizeof file, "%s/go", w.dir);
+	(void)snprintf(waits, sizeof waits, "wait:%s", file);
+	(void)snprintf(fails, sizeof fails, "reject-unless:%s", file);
+}
+
+static void put(int entity, int version, const char *act)
+{
+	AUTO(free) char *id = xasprintf("%d.%d", entity, version),
+			*body = xasprintf("{\"e\": %d, \"v\": %d}", entity, version);
+	publish(&w, w.queue, &(struct msg){.id = id, .body = body, .act = act});
+}
+
+/* Effects that came after one with the same or a newer version. */
+static int64_t out_of_order(void)
+{
+	return sql_int(&w,
+		"SELECT count(*) FROM (SELECT split_part(key, '.', 2)::int - lag(split_part(key, "
+		"'.', 2)::int) "
+		"OVER (PARTITION BY split_part(key, '.', 1) ORDER BY seq) AS step FROM effect) x "
+		"WHERE step <= 0");
+}
+
+START_TEST(a_slow_message_holds_back_its_own_entity_only)
+{
+	begin("orderslow", BY_ENTITY);
+	put(1, 1, waits);
+	put(1, 2, NULL);
+	put(2, 1, NULL);
+	put(2, 2, NULL);
+	daemon_start_main(&w, &d);
+	WAIT_FOR(effects(&w) >= 2, 30);
+	ck_assert_str_eq(effects_in_order(&w), "2.1 2.2");
+	touch(file);
+	all_once(&w, 4);
+	ck_assert_int_eq(out_of_order(), 0);
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(an_old_version_is_stale_also_as_a_retry_and_a_failed_one_does_not_count)
+{
+	begin("orderstale", BY_VERSION);
+	put(1, 1, fails);
+	put(1, 9, "reject");
+	put(1, 5, NULL);
+	put(1, 3, NULL);
+	put(1, 3, NULL);
+	publish_text(&w, "same", "{\"e\": 1, \"v\": 5}");
+	publish_text(&w, "no-version", "{\"e\": 1, \"v\": 7.5}");
+	publish_text(&w, "no-entity", "{\"v\": 7}");
+	put(1, 6, NULL);
+	daemon_start_main(&w, &d);
+	WAIT_FOR(has_outcomes(&w, "processed", 2) && has_outcomes(&w, "stale", 2) &&
+			has_outcomes(&w, "duplicate", 1) && parked(&w, "unusable_key") == 2,
+		30);
+	touch(file);
+	inboxctl_ok(&w, ARGS("parked", "retry", "--all", "--yes"));
+	WAIT_FOR(has_outcomes(&w, "stale", 3), 30);
+	ck_assert_str_eq(effects_in_order(&w), "1.5 1.6");
+	ck_assert_int_eq(parked(&w, NULL), 3);
+	ck_assert_int_eq(sql_int(&w, "SELECT version FROM entity"), 6);
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(without_a_version_messages_wait_behind_a_failed_one_until_it_is_retried_or_discarded)
+{
+	begin("orderbehind", BY_ENTITY "    crash_limit: 1\n");
+	put(1, 0, fails);
+	put(2, 0, "crash");
+	for (int i = 0; i < 60; i++)
+		put(1 + i % 3, 1 + i / 3, NULL);
+	daemon_start_main(&w, &d);
+	WAIT_FOR(parked(&w, "behind") == 40 && effects(&w) == 20, 60);
+	ck_assert_int_eq(log_lines(&d, "breaker_open"), 0);
+	/* Neither of these lets a message overtake. */
+	sql(&w, "SELECT parked_discard(id) FROM parked_view WHERE key = '1.5'");
+	sql(&w, "SELECT parked_retry(id) FROM parked_view WHERE key = '1.9'");
+	WAIT_FOR(sql_int(&w, "SELECT count(next_at) FROM parked") == 0, 30);
+	ck_assert_int_eq(effects(&w), 20);
+	ck_assert_int_eq(
+		sql_int(&w, "SELECT sum(attempts) FROM parked WHERE reason = 'behind'"), 0);
+	touch(file);
+	inboxctl_ok(&w, ARGS("parked", "retry", "--reason", "rejected", "--yes"));
+	inboxctl_ok(&w, ARGS("parked", "discard", "--reason", "crashed", "--yes"));
+	put(1, 21, NULL);
+	WAIT_FOR(effects(&w) == 61, 60);
+	ck_assert_int_eq(out_of_order(), 0);
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(a_batch_that_ends_early_commits_no_version_that_did_not_run)
+{
+	begin("orderearly", BY_VERSION "    batch: {time: 20ms}\n");
+	for (int i = 1; i <= 300; i++) {
+		put(1, 2 * i, i % 30 == 0 ? "sleep:30" : NULL);
+		put(1, 2 * i - 1, NULL);
+	}
+	daemon_start_main(&w, &d);
+	WAIT_FOR(inbox_rows(&w) == 600, 60);
+	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM effect WHERE key ~ '[02468]$'"), 300);
+	ck_assert_int_eq(effects(&w), 300);
+	world_end(&w);
+}
+END_TEST
+
+/* 50 entities with 200 versions, and copies of earlier ones among them.  The active daemon is
+ * killed twice.  act: of a few messages. */
+static void run_two_daemons(const char *name, const char *order, const char *act)
+{
+	static const char *const files[] = {"inboxd", "second"};
+	amqp_table_entry_t single = {amqp_cstring_bytes("x-single-active-consumer"),
+		{.kind = AMQP_FIELD_KIND_BOOLEAN, .value.boolean = 1}};
+	struct daemon both[2];
+	world_begin(&w, name);
+	queue_delete(&w, w.queue);
+	queue_declare_with(&w, w.queue, 1, &single);
+	for (int i = 0; i < 2; i++) {
+		config_write(&w, files[i], "",
+			"  main:\n    queue: %s\n    handler: effect\n    options: {table: "
+			"%s.effect}\n%s",
+			w.queue, w.name, order);
+		daemon_start(&w, files[i], &both[i]);
+		WAIT_FOR(log_lines(&both[i], "event=consuming") != 0, 30);
+	}
+	for (int i = 0, active = 0; i < 10000; i++) {
+		int copy = (int)(random() % (i + 1));
+		put(i % 50, 1 + i / 50, i % 499 == 0 ? act : NULL);
+		if (i % 5 == 0)
+			put(copy % 50, 1 + copy / 50, NULL);
+		if (i % 4000 != 3999)
+			continue;
+		WAIT_FOR(effects(&w) > i - 3000, 90);
+		ck_assert_int_eq(kill(both[active].pid, SIGKILL), 0);
+		(void)daemon_wait(&both[active], 10);
+		WAIT_FOR(session_size(&both[active]) == 0, 10);
+		sql(&w, "UPDATE parked SET next_at = now() WHERE next_at > now()"); /* its leases */
+		daemon_start(&w, files[active], &both[active]);
+		active = 1 - active;
+	}
+	all_once(&w, 10000);
+	ck_assert_int_eq(out_of_order(), 0);
+}
+
+START_TEST(two_daemons_apply_all_versions_of_fifty_entities_in_their_order)
+{
+	run_two_daemons("orderversions", BY_VERSION, NULL);
+	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM entity WHERE version = 200"), 50);
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(they_keep_the_order_without_versions_although_messages_are_retried)
+{
+	run_two_daemons("orderretries", BY_ENTITY, "retry:2");
+	world_end(&w);
+}
+END_TEST
+
+UNIT_SUITE_TIMEOUT(300, "integration/order", a_slow_message_holds_back_its_own_entity_only,
+	an_old_version_is_stale_also_as_a_retry_and_a_failed_one_does_not_count,
+	without_a_version_messages_wait_behind_a_failed_one_until_it_is_retried_or_discarded,
+	a_batch_that_ends_early_commits_no_version_that_did_not_run,
+	two_daemons_apply_all_versions_of_fifty_entities_in_their_order,
+	they_keep_the_order_without_versions_although_messages_are_retried)
