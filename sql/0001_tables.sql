@@ -231,9 +231,10 @@ CREATE UNLOGGED TABLE @schema@.room (
 -- The files functions_*.sql replace these empty functions; a trigger needs one.
 CREATE FUNCTION @schema@.write_dead_letter() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN END';
 CREATE TRIGGER parked_failed AFTER INSERT ON @schema@.parked
-  FOR EACH ROW WHEN (NEW.state = 'failed') EXECUTE FUNCTION @schema@.write_dead_letter();
+  FOR EACH ROW WHEN (NEW.state IN ('failed', 'mismatch')) EXECUTE FUNCTION @schema@.write_dead_letter();
 CREATE TRIGGER parked_state AFTER UPDATE OF state ON @schema@.parked
-  FOR EACH ROW WHEN ((OLD.state = 'failed') <> (NEW.state = 'failed') AND OLD.state <> 'discarded')
+  FOR EACH ROW
+  WHEN ((OLD.state IN ('failed', 'mismatch')) <> (NEW.state IN ('failed', 'mismatch')) AND OLD.state <> 'discarded')
   EXECUTE FUNCTION @schema@.write_dead_letter();
 
 CREATE FUNCTION @schema@.mark_unresolved() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN END';

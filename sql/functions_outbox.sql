@@ -103,12 +103,12 @@ BEGIN
     p_result, true, p_correlation_id);
 END $$;
 
--- Writes a dead letter when a message becomes failed, and deletes it when the message is failed no longer.  A
+-- Writes a dead letter when a message becomes failed or a mismatch, and deletes it when it is that no longer.  A
 -- discarded message that is restored has not failed again, so the trigger does not call this.
 CREATE OR REPLACE FUNCTION @schema@.write_dead_letter() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-  IF NEW.state = 'failed' THEN
+  IF NEW.state IN ('failed', 'mismatch') THEN
     INSERT INTO @schema@.outbox (broker, exchange, routing_key, parked)
     SELECT c.dead_letter_broker, c.dead_letter_exchange, c.dead_letter_routing_key, NEW.id
     FROM @schema@.consumer c

@@ -105,6 +105,7 @@ static enum outcome conclude(
 			park->summary != NULL ? park->summary : park->detail);
 		return OUTCOME_PARKED;
 	case PARK_MISMATCH:
+		w->has_outbox_rows = true;
 		stats_add(w->slot, STATS_mismatches, 1);
 		stats_set_error(w->slot,
 			"a message was parked as mismatch: its key is known with other content");

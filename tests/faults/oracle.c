@@ -187,7 +187,8 @@ static void judge_one(struct judgement *j, const struct told *t)
 /* Sent once at least; a confirm that is lost makes it twice. */
 static void judge_dead(struct judgement *j, const struct told *t)
 {
-	bool is_failed = t->outcome == ORACLE_REJECTED || has_no_key(t);
+	bool is_failed = t->outcome == ORACLE_REJECTED || has_no_key(t) ||
+		(t->outcome == ORACLE_EITHER && t->effects == 0);
 	if (is_failed == (t->dead != 0))
 		return;
 	j->untold++;

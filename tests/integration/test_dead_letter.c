@@ -101,7 +101,7 @@ START_TEST(a_message_that_failed_is_parked_and_told_with_its_own_id_and_why)
 END_TEST
 
 /* By the consumer's own word (reject, no key), when attempts are used up, after a crash. */
-START_TEST(whatever_makes_a_message_failed_it_is_told_once_and_a_mismatch_is_not)
+START_TEST(whatever_makes_a_message_failed_or_a_mismatch_it_is_told_once)
 {
 	struct world w;
 	struct daemon d;
@@ -115,12 +115,11 @@ START_TEST(whatever_makes_a_message_failed_it_is_told_once_and_a_mismatch_is_not
 	publish(&w, w.queue, &(struct msg){.id = "bad1", .act = "retry:99"});
 	publish(&w, w.queue, &(struct msg){.id = "bad2", .act = "crash"});
 	publish(&w, w.queue, &(struct msg){.id = "bad3", .act = "sql"});
-	publish(&w, w.queue, &(struct msg){.id = "good"});
-	publish(&w, w.queue, &(struct msg){.id = "good", .body = "other"});
-	publish_confirm(&w);
-	WAIT_FOR(queue_state(dead).ready == 4, 60);
+	publish_text(&w, "bad4", "x");
+	publish_text(&w, "bad4", "other");
+	WAIT_FOR(queue_state(dead).ready == 5, 60);
 	WAIT_FOR(is_drained(&w), 30);
-	fetch_each_once(&w, dead, "bad", 4);
+	fetch_each_once(&w, dead, "bad", 5);
 	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM parked WHERE state = 'failed'"), 4);
 	ck_assert_int_eq(parked(&w, "mismatch"), 1);
 	world_end(&w);
@@ -604,7 +603,7 @@ START_TEST(a_dead_letter_that_waits_goes_with_its_message)
 	publish_bad(&w, "bad", 1, "reject");
 	WAIT_FOR(waiting_for(&w, "NOT_FOUND") == 1, 30);
 	ck_assert_int_eq(daemon_stop(&d), 0);
-	static const char *const otherwise[] = {"waiting", "mismatch"};
+	static const char *const otherwise[] = {"waiting", "unresolved"};
 	for (size_t i = 0; i < sizeof otherwise / sizeof otherwise[0]; i++) {
 		set_state(&w, otherwise[i]);
 		ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM outbox"), 0);
@@ -629,7 +628,7 @@ END_TEST
 
 UNIT_SUITE_TIMEOUT(180, "integration/dead_letter",
 	a_message_that_failed_is_parked_and_told_with_its_own_id_and_why,
-	whatever_makes_a_message_failed_it_is_told_once_and_a_mismatch_is_not,
+	whatever_makes_a_message_failed_or_a_mismatch_it_is_told_once,
 	without_a_routing_key_it_goes_by_the_messages_own,
 	a_body_too_large_to_be_handled_is_told_by_its_size, two_daemons_tell_each_message_once,
 	what_cannot_be_routed_stays_with_one_warning_and_goes_once_there_is_a_queue,
