@@ -165,6 +165,8 @@ START_TEST(a_locked_key_is_left_for_the_next_time_and_nobody_waits)
 	struct world w;
 	struct daemon d;
 	begin(&w, "inhand", &d);
+	/* The first sweep may still run, and must not find the keys before they are locked. */
+	sql(&w, "SELECT pg_advisory_lock(hashtext('inboxd.forget_old'), 'inbox'::regclass::integer)");
 	add_old(&w, "k", 4);
 	sql(&w, "BEGIN");
 	/* As a claim does, and as somebody does who deletes by hand. */
@@ -172,6 +174,7 @@ START_TEST(a_locked_key_is_left_for_the_next_time_and_nobody_waits)
 		"SELECT pg_advisory_xact_lock(key_lock(consumer, key)) FROM inbox WHERE "
 		"key_text(key) = 'k2'");
 	sql(&w, "SELECT FROM inbox WHERE key_text(key) = 'k3' FOR UPDATE");
+	sql(&w, "SELECT pg_advisory_unlock_all()");
 	sweep_again(&d);
 	WAIT_FOR(strcmp(known(&w), "k2 k3") == 0, 20);
 	sql(&w, "COMMIT");
