@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "points.h"
 
+#include <stdlib.h>
+
 const struct fault_at fault_points[] = {
 	/* from the broker to a worker */
 	{.point = "delivery-read"},
@@ -74,3 +76,10 @@ const struct fault_at fault_points[] = {
 	{.point = "given-back", .via = "handled", .by = TERMINATE},
 };
 const size_t n_fault_points = sizeof fault_points / sizeof fault_points[0];
+
+size_t fault_stride(void)
+{
+	const char *v = getenv("INBOXD_FAULT_STRIDE");
+	int n = v != NULL ? atoi(v) : 1;
+	return n > 1 ? (size_t)n : 1;
+}

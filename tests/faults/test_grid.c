@@ -85,14 +85,6 @@ static void run_cell(struct field *f, const struct fault_at *at, enum fault_acti
 		field_renew(f, d);
 }
 
-/* One point in so many, for a short run. */
-static size_t stride(void)
-{
-	const char *v = getenv("INBOXD_FAULT_STRIDE");
-	int n = v != NULL ? atoi(v) : 1;
-	return n > 1 ? (size_t)n : 1;
-}
-
 static void run_row(enum fault_action action)
 {
 	struct field f;
@@ -101,7 +93,7 @@ static void run_row(enum fault_action action)
 	(void)snprintf(name, sizeof name, "grid%d", (int)action);
 	field_begin(&f, name, 1, "    workers: 2\n    batch: {max: 3}\n");
 	const char *only = getenv("INBOXD_FAULT_POINT");
-	for (size_t i = (size_t)action % stride(); i < n_fault_points; i += stride()) {
+	for (size_t i = (size_t)action % fault_stride(); i < n_fault_points; i += fault_stride()) {
 		int64_t begun = now_ms();
 		if (only != NULL && strstr(fault_points[i].point, only) == NULL)
 			continue;
