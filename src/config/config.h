@@ -132,6 +132,12 @@ struct config_consumer {
 	struct yaml_node *options; /* the handler's own, a map; only workers have any */
 };
 
+/* Whether a message that is not finished holds back others. */
+static inline bool config_is_ordered(const struct config_consumer *c)
+{
+	return c->stream || c->order.entity.text != NULL;
+}
+
 struct config {
 	struct config_origin *origin;
 	char *path; /* main file, absolute; for messages */

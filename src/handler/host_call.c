@@ -82,7 +82,9 @@ struct host_hooks *host_hooks(struct host *h)
 
 bool host_has_batch(const struct host *h)
 {
-	return h->handler->handle_batch != NULL;
+	return h->handler->handle_batch != NULL &&
+		(!config_is_ordered(h->consumer) ||
+			(h->handler->flags & INBOXD_BATCH_IN_ORDER) != 0);
 }
 
 bool host_has_perform(const struct host *h)
@@ -231,12 +233,15 @@ void lend_log(struct inboxd_call *call, int32_t level, const char *text)
 		: level > INBOXD_LOG_DEBUG          ? L_DEBUG
 						    : (enum log_level)level;
 	AUTO(buf) struct buf key = {0};
+	struct field trace = {.kind = FIELD_ABSENT};
 	if (!log_enabled(l))
 		return;
+	(void)props_header(&call->item->message->props, bytes_str("traceparent"), &trace);
 	if (call->item->key.size != 0)
 		key_text(call->item->key, &key);
 	log_event(l, "handler_says", LB("text", bytes_of(text, strnlen(text, LOG_TEXT_MAX))),
-		LS("handler", call->host->consumer->handler), LB("key", buf_bytes(&key)));
+		LS("handler", call->host->consumer->handler), LB("key", buf_bytes(&key)),
+		LB("traceparent", trace.content));
 }
 
 uint64_t lend_time_left(struct inboxd_call *call)
@@ -454,9 +459,10 @@ static enum rc judge_batch(struct host *h, int32_t result, struct err *err)
 		}
 		/* A message that failed may be left out if the handler knows it and wrote nothing
 		 * for it: the rows of one message cannot be removed from a shared transaction, and
-		 * a handler that did not notice the failure may have written some. */
+		 * a handler that did not notice the failure may have written some.  With order,
+		 * younger messages must not overtake it. */
 		(void)fail_call(call, call->mark, no_reason, err);
-		if (!call->is_own_mark || call->statements != 0)
+		if (!call->is_own_mark || call->statements != 0 || config_is_ordered(h->consumer))
 			return err->rc;
 	}
 	h->failed = h->n_calls;

@@ -282,7 +282,7 @@ static enum rc copy_entries(
 	if (h.handle == NULL)
 		return err_set(
 			err, RC_FATAL, "its inboxd_handler has no `handle`, which is required");
-	if ((h.flags & ~(INBOXD_USES_CONN | INBOXD_HOLDS_TRANSACTION)) != 0)
+	if ((h.flags & ~(INBOXD_USES_CONN | INBOXD_HOLDS_TRANSACTION | INBOXD_BATCH_IN_ORDER)) != 0)
 		return err_set(err, RC_FATAL,
 			"its flags 0x%llx ask for something that this inboxd (ABI %u.%u) does not "
 			"know: it needs a later one",

@@ -42,11 +42,6 @@ struct batch {
 	bool is_last;           /* next does not run */
 };
 
-static bool is_ordered(const struct worker *w)
-{
-	return w->consumer->stream || w->consumer->order.entity.text != NULL;
-}
-
 /* ---- claims ---------------------------------------------------------------------------------- */
 
 static int by_key(const void *a, const void *b)
@@ -241,14 +236,14 @@ static enum rc transact(struct batch *b, struct err *err)
 		/* These were our own statements, so no message is to blame. */
 		return db_error_is_serialization(err->sqlstate) ? RC_RETRY : RC_UNAVAILABLE;
 	FAULT("claimed");
-	if (is_ordered(w))
+	if (config_is_ordered(w->consumer))
 		(void)order_decide(b->jobs, b->n, w->inbox.offset, false);
 	collect_hosts(b);
 	if (b->claims[0].parked != 0 && b->n_hosts == 0 && !b->claims[0].is_handled)
 		return inbox_rollback(&w->inbox, err); /* the parked row must stay */
 	enum rc rc = handle(b, err);
 	if (rc == RC_OK) {
-		if (is_ordered(w))
+		if (config_is_ordered(w->consumer))
 			w->inbox.reached = order_decide(b->jobs, b->n, w->inbox.offset, true);
 		begin_next(b);
 		rc = inbox_commit(
@@ -776,7 +771,6 @@ static void run_jobs(struct worker *w, struct job *jobs, size_t n)
 			.n = n - at < most ? n - at : most,
 			.claims = claims + at,
 			.hosts = hosts,
-			.is_one_by_one = is_ordered(w), /* handle_batch promises no order */
 			.next = i + 1 < n_batches ? &batches[i + 1] : NULL,
 			.next_until_us = until_us};
 		prepare_claims(&batches[i]);

@@ -243,10 +243,10 @@ class Peer(Contestant):
 
 class Inboxd(Contestant):
     def __init__(self, name, count, workers=2, batch=100, handler="bench", options="{}", daemons=1,
-                 queues=("bench",), rounds=3):
+                 queues=("bench",), rounds=3, order="{}"):
         super().__init__(name, count, rounds)
         self.workers, self.batch, self.handler, self.options = workers, batch, handler, options
-        self.daemons, self.queues = daemons, queues
+        self.daemons, self.queues, self.order = daemons, queues, order
 
     def config(self, stage, i=0):
         directory = os.path.join(stage.work, f"run{i}")
@@ -265,6 +265,7 @@ consumers:
     handler: {self.handler}
     options: {self.options}
     workers: {self.workers}
+    order: {self.order}
     batch: {{max: {self.batch}}}
 """)
         return path
@@ -490,6 +491,19 @@ def programs(bench):
             bench.note("programs", c.name, run(bench.stage, c, "classic", c.count, percent=0))
 
 
+ORDERS = {"no order": "{}", "by entity": "{entity: json:/e}", "by entity and version": "{entity: json:/e, version: json:/v}"}
+
+
+def ordering(bench):
+    """50 entities and 4 workers.  Without order, the handler sql joins the INSERTs of a batch to one."""
+    count = 20000 if bench.is_quick else 40000
+    for _ in range(1 if bench.is_quick else 5):
+        for section, more in (("order", {}), ("sql", {"handler": "sql", "options": SQL_OPTIONS})):
+            for name, order in ORDERS.items():
+                c = Inboxd(name, count, workers=4, order=order, **more)
+                bench.note(section, name, run(bench.stage, c, "classic", count))
+
+
 PUBLISHER, BY_HAND = "outbox, published by inboxd", "published from memory, pipelined confirms"
 
 
@@ -611,6 +625,9 @@ def judge(bench):
     r("long-running program, singly / by hand with its own key", 0.8, "programs", LONG_ONE, [LONG_HAND])
     r("long-running program, in batches / by hand with its own key", 1.2, "programs", LONG, [LONG_HAND])
     r("a start for each message / shell loop", 0.9, "programs", ONCE, [ONCE_HAND])
+    for section in ("order", "sql"):
+        for name in list(ORDERS)[1:]:
+            r(f"{section}: order {name} / none", 0.7, section, name, ["no order"])
     r("outbox: inboxd / a program that publishes from memory", 0.7, "outbox", PUBLISHER, [BY_HAND])
     r("50 % duplicates / none", 1, "mix", "50 % duplicates", ["no duplicates"])
     r("1 % fail / none", 0.5, "mix", "1 % fail", ["no duplicates"])
@@ -674,7 +691,7 @@ def main():
     parser.add_argument("build")
     parser.add_argument("out")
     parser.add_argument("--quick", action="store_true")
-    parser.add_argument("--only", help="contestants with this in their name, and nothing else")
+    parser.add_argument("--only", help="contestants with this in their name; or programs, ordering or publishing")
     parser.add_argument("--memory", type=int, help="just this: so many messages, and the memory after each 100 000")
     args = parser.parse_args()
     begin = time.monotonic()
@@ -687,6 +704,8 @@ def main():
         bench.turns(queue_type, (quick_contestants if args.quick else contestants_of)(queue_type))
     if args.only in (None, "programs"):
         programs(bench)
+    if args.only in (None, "ordering"):
+        ordering(bench)
     if args.only in (None, "publishing"):
         publishing(bench)
     inbox_row_text = ""

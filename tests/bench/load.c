@@ -19,7 +19,8 @@ struct load {
 	const char *queue;
 	uint64_t count, percent, size, rate, failing;
 	uint64_t sent, confirmed, distinct;
-	bool *is_confirmed, *is_used;
+	bool *is_confirmed;
+	uint64_t *version; /* of each id: when it was sent first; 0: not yet */
 	char *body;
 };
 
@@ -57,9 +58,9 @@ static size_t write_body(struct load *l, uint64_t number, const char *id)
 {
 	int n = snprintf(l->body, LARGEST,
 		"{\"id\":\"%s\",\"account\":\"%" PRIu64 "\",\"amount\":\"%s%" PRIu64
-		".%02u\",\"sent_us\":\"%" PRId64 "\",\"note\":\"",
+		".%02u\",\"sent_us\":\"%" PRId64 "\",\"e\":%u,\"v\":%" PRIu64 ",\"note\":\"",
 		id, number % 10007, must_fail(l, number) ? "x" : "", number % 997, (unsigned)(number % 100),
-		l->rate != 0 ? wall_us() : 0);
+		l->rate != 0 ? wall_us() : 0, (unsigned)(number % 50), l->version[number]);
 	size_t size = (size_t)n;
 	for (; size + 2 < l->size; size++)
 		l->body[size] = (char)('a' + size % 26);
@@ -73,8 +74,9 @@ static void publish(struct load *l)
 	char id[37];
 	uint64_t number = id_number(l, l->sent);
 	write_id(number, id);
-	l->distinct += !l->is_used[number] && !must_fail(l, number);
-	l->is_used[number] = true;
+	l->distinct += l->version[number] == 0 && !must_fail(l, number);
+	if (l->version[number] == 0)
+		l->version[number] = l->sent + 1;
 	size_t size = write_body(l, number, id);
 	const amqp_basic_properties_t p = {
 		._flags = AMQP_BASIC_MESSAGE_ID_FLAG | AMQP_BASIC_DELIVERY_MODE_FLAG |
@@ -144,9 +146,9 @@ int main(int argc, char **argv)
 		.rate = strtoull(argv[6], NULL, 10),
 		.failing = strtoull(argv[7], NULL, 10)};
 	l.is_confirmed = calloc(l.count + 2, sizeof(bool));
-	l.is_used = calloc(l.count + 1, sizeof(bool));
+	l.version = calloc(l.count + 1, sizeof(uint64_t));
 	l.body = malloc(LARGEST);
-	if (l.is_confirmed == NULL || l.is_used == NULL || l.body == NULL || l.size > LARGEST - 300)
+	if (l.is_confirmed == NULL || l.version == NULL || l.body == NULL || l.size > LARGEST - 300)
 		give_up("load", "too much");
 	(void)amqp_confirm_select(l.c, 1);
 	bench_expect(l.c, "confirm.select");
@@ -155,7 +157,7 @@ int main(int argc, char **argv)
 	(void)amqp_destroy_connection(l.c);
 	(void)printf("%" PRIu64 "\n", l.distinct);
 	free(l.is_confirmed);
-	free(l.is_used);
+	free(l.version);
 	free(l.body);
 	return 0;
 }

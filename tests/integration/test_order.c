@@ -126,6 +126,24 @@ START_TEST(a_batch_that_ends_early_commits_no_version_that_did_not_run)
 }
 END_TEST
 
+START_TEST(a_message_that_is_refused_inside_one_insert_for_all_is_not_overtaken)
+{
+	world_begin(&w, "orderset");
+	config_handler(&w, "sql",
+		"    order: {entity: routing_key}\n    options: {statement: INSERT INTO effect "
+		"(key) VALUES ($1), parameters: [json:/v]}\n");
+	for (int i = 0; i < 210; i++) {
+		if (i == 200)
+			publish_text(&w, "bad", "no JSON");
+		put(1, i, NULL);
+	}
+	daemon_start_main(&w, &d);
+	WAIT_FOR(effects(&w) + parked(&w, NULL) == 211, 60);
+	ck_assert_int_eq(effects(&w), 200);
+	world_end(&w);
+}
+END_TEST
+
 /* 50 entities with 200 versions, and copies of earlier ones among them.  The active daemon is
  * killed twice.  act: of a few messages. */
 static void run_two_daemons(const char *name, const char *order, const char *act)
@@ -183,5 +201,6 @@ UNIT_SUITE_TIMEOUT(300, "integration/order", a_slow_message_holds_back_its_own_e
 	an_old_version_is_stale_also_as_a_retry_and_a_failed_one_does_not_count,
 	without_a_version_messages_wait_behind_a_failed_one_until_it_is_retried_or_discarded,
 	a_batch_that_ends_early_commits_no_version_that_did_not_run,
+	a_message_that_is_refused_inside_one_insert_for_all_is_not_overtaken,
 	two_daemons_apply_all_versions_of_fifty_entities_in_their_order,
 	they_keep_the_order_without_versions_although_messages_are_retried)

@@ -446,6 +446,10 @@ struct inboxd_host {
  * first are these or, if handler_timeout is shorter, 10 s. */
 #define INBOXD_HOLDS_TRANSACTION UINT64_C(2)
 
+/* flags: handle_batch has the same effect as handle for each message in turn.  Without this flag it
+ * is not called for a consumer with `order` or `stream`. */
+#define INBOXD_BATCH_IN_ORDER UINT64_C(4)
+
 /*
  * A handler.  check and open return INBOXD_DONE, or INBOXD_REJECT if the configuration must be
  * changed, or INBOXD_RETRY (open: try again later).
@@ -455,7 +459,7 @@ struct inboxd_handler {
 	uint32_t abi_minor;  /* INBOXD_ABI_MINOR */
 	size_t size;         /* sizeof(struct inboxd_handler) */
 	const char *version; /* its own, for the log; may be NULL */
-	uint64_t flags;      /* INBOXD_USES_CONN or INBOXD_HOLDS_TRANSACTION; 0 for most */
+	uint64_t flags;      /* INBOXD_USES_CONN and the following; 0 for most */
 
 	/* When a configuration is read (start, reload, `inboxd --check`) and the options are as
 	 * their table says: whether they fit together.  Without a database, perhaps in another
