@@ -176,7 +176,9 @@ static void channel_closed(struct connection *c, const struct mq_event *ev)
 {
 	char text[400];
 	(void)snprintf(text, sizeof text, "%u %s; %s", ev->code, ev->text,
-		mq_consume_remedy(ev->code, &c->config->topology));
+		strstr(ev->text, "x-stream-offset") != NULL
+			? "the queue is no stream: remove `stream: true`"
+			: mq_consume_remedy(ev->code, &c->config->topology));
 	fail(c, "channel_closed", text);
 }
 

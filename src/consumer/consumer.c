@@ -146,13 +146,22 @@ static void leave_replaced_stream(struct consumer *c)
 		LS("next", "trying again in 30 s"));
 }
 
-/* A stream that is shorter than the stored offset sends nothing. */
+/* A stream that is shorter than the stored offset sends nothing, but so does one that retention has
+ * emptied.  Its next delivery will tell. */
 static void expect_mark(struct consumer *c, uint64_t now_ms)
 {
+	static const char text[] = "the stream does not have the last message that was committed: "
+				   "it is empty, or it was made anew";
 	const struct connection *connection = &c->connection;
-	if (c->stream.awaited_mark != 0 && connection->consuming_since_ms != 0 &&
-		now_ms >= connection->received_at_ms + c->config->broker->connect_timeout_ms)
-		leave_replaced_stream(c);
+	if (c->stream.awaited_mark == 0 || c->stream.is_silent ||
+		connection->consuming_since_ms == 0 ||
+		now_ms < connection->received_at_ms + c->config->broker->connect_timeout_ms)
+		return;
+	c->stream.is_silent = true;
+	stats_set_error(c->slot, "%s", text);
+	log_event(L_WARNING, "stream_silent", LS("queue", c->config->queue),
+		LU("stored_offset", c->stream.stored.offset), LS("error", text),
+		LS("next", "waiting"));
 }
 
 /* The first delivery is done already, and only shows that the stream is the same. */

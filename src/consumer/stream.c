@@ -24,6 +24,7 @@ bool stream_begin(struct stream *s, uint64_t *ret_offset)
 {
 	if (s->settled != s->stored.offset)
 		return false;
+	s->is_silent = false;
 	s->awaited_mark = s->stored.mark;
 	*ret_offset = s->next = s->stored.offset - (s->awaited_mark != 0);
 	return true;
@@ -37,11 +38,12 @@ struct offsets stream_accept(struct stream *s, uint64_t offset)
 	}
 	const struct offsets at = {.from = s->next, .to = offset + 1};
 	uint64_t gap = at.from != 0 ? offset - at.from : 0;
-	/* Offsets that other clients store in the stream leave small gaps again and again. */
+	/* The broker uses an offset for each new segment, and for offsets that other clients store.
+	 */
 	if (gap > s->largest_gap) {
 		s->largest_gap = gap < SMALL_GAP ? gap : SMALL_GAP;
-		log_event(L_WARNING, "stream_gap", LS("queue", s->queue), LU("wanted", at.from),
-			LU("delivered", offset),
+		log_event(gap > 1 ? L_WARNING : L_INFO, "stream_gap", LS("queue", s->queue),
+			LU("wanted", at.from), LU("delivered", offset),
 			LS("next", "going on; the stream's retention may have deleted messages"));
 	}
 	s->next = at.to;

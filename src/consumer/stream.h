@@ -13,6 +13,7 @@ struct stream {
 	/* Of the connection. */
 	uint64_t next;
 	uint64_t awaited_mark; /* of the first message, which is done already; 0: none */
+	bool is_silent;        /* that message has not come in time */
 	uint64_t largest_gap;  /* that is not logged again */
 };
 

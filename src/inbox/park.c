@@ -83,12 +83,12 @@ static enum rc run_park(struct inbox *x, const struct park *p, enum inbox_end en
 		value_text(x->consumer->queue),
 		value_bytea_or_empty(m->exchange),
 		value_bytea_or_empty(m->routing_key),
-		VALUE_INT(m->redelivered),
+		VALUE_INT(m->redelivered || p->offsets.to != 0), /* a stream may be read again */
 		value_bytea_or_empty(m->properties),
 		has_body ? value_bytea_or_empty(m->body) : none,
 		VALUE_INT(m->body_size),
 		VALUE_INT(inbox_decides(x)),
-		x->consumer->order.version.text == NULL ? value_key(p->entity) : none,
+		value_key(p->entity),
 	};
 	inbox_send(x, p->offsets.to != 0 ? END_LATER : end, sql, sizeof args / sizeof args[0], args,
 		&res);

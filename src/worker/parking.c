@@ -148,6 +148,11 @@ enum outcome worker_park(struct worker *w, const struct park *park, uint8_t item
 		return OUTCOME_AGAIN;
 	utf8_clean(bytes_str(park->detail != NULL ? park->detail : ""), detail, sizeof detail);
 	clean.detail = detail;
+	/* Versions keep the order by themselves, unless an effect may be there without its version.
+	 */
+	if (w->consumer->order.version.text != NULL && !host_has_perform(w->host) &&
+		strcmp(park->reason, "behind") != 0)
+		clean.entity = bytes_of(NULL, 0);
 	/* If a handler has ended the transaction of a trial, the consumer is not registered any
 	 * more. */
 	if ((w->is_trial && inbox_try(&w->inbox, &err) != RC_OK) ||

@@ -103,6 +103,9 @@ START_TEST(what_fails_is_parked_and_the_stream_goes_on)
 	WAIT_FOR(stored_offset() >= 111, 60);
 	wait_for_parked_states(&w, "rejected failed, 1 mismatch, failed, failed, crashes failed");
 	ck_assert_int_eq(stored_offset(), 111);
+	sql(&w, "SELECT parked_discard(id) FROM parked; UPDATE stream SET next_offset = 0");
+	WAIT_FOR(stored_offset() == 111, 60);
+	ck_assert_int_eq(log_lines(&d, "event=revived"), 0);
 	ck_assert_int_eq(effects(&w), 104);
 	world_end(&w);
 }
@@ -136,11 +139,9 @@ START_TEST(a_stream_that_was_made_anew_is_not_read_until_the_offset_is_set_back)
 	ck_assert_int_eq(daemon_stop(&d), 0);
 	renew_stream();
 	daemon_start(&w, "inboxd", &d);
-	WAIT_FOR(log_lines(&d, "level=error event=stream_replaced") == 1, 60); /* it is shorter */
-	ck_assert_int_eq(daemon_stop(&d), 0);
+	WAIT_FOR(log_lines(&d, "level=warning event=stream_silent") == 1, 60);
 	publish_many(&w, w.queue, "new", 4);
-	daemon_start(&w, "inboxd", &d);
-	WAIT_FOR(log_lines(&d, "level=error event=stream_replaced") == 2, 60); /* it is longer */
+	WAIT_FOR(log_lines(&d, "level=error event=stream_replaced") == 1, 60);
 	sql(&w, "DELETE FROM stream");
 	WAIT_FOR(stored_offset() == 4, 30);
 	ck_assert_str_eq(effects_in_order(&w), "old0 old1 old2 old2 new0 new1 new2 new3");
