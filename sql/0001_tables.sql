@@ -142,6 +142,7 @@ CREATE TABLE @schema@.parked (
   body        bytea,
   body_size   bigint NOT NULL,
   entity      bytea,
+  place       bigint NOT NULL DEFAULT nextval('@schema@.parked_token'),
   CHECK (CASE WHEN next_at IS NULL THEN state <> 'waiting' OR entity IS NOT NULL ELSE state = 'waiting' END)
 );
 COMMENT ON COLUMN @schema@.parked.reason IS
@@ -160,9 +161,8 @@ COMMENT ON COLUMN @schema@.parked.token IS
   'changes whenever the row is taken or changed, so that work with an older one is void';
 COMMENT ON COLUMN @schema@.parked.run_token IS
   'token of the last attempt; while it equals token, that attempt has not ended';
-COMMENT ON COLUMN @schema@.parked.entity IS
-  'with order and no version: younger messages of this entity wait behind it, without next_at';
-CREATE INDEX parked_entity ON @schema@.parked (consumer, entity, id)
+COMMENT ON COLUMN @schema@.parked.entity IS 'messages of this entity with a later place wait behind it, without next_at';
+CREATE INDEX parked_entity ON @schema@.parked (consumer, entity, place)
   WHERE entity IS NOT NULL AND state NOT IN ('mismatch', 'discarded');
 CREATE UNIQUE INDEX parked_key ON @schema@.parked (consumer, key, fingerprint) WHERE key IS NOT NULL;
 CREATE INDEX parked_held ON @schema@.parked (consumer) WHERE state <> 'discarded';

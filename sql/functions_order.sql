@@ -11,32 +11,36 @@
 CREATE OR REPLACE FUNCTION @schema@.lock_entities(
   p_consumer integer, p_entities bytea[], p_locks bigint[], p_rule text, p_parked bigint)
 RETURNS TABLE (state integer, version bigint)
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off
 SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
   v_locked boolean[] := ARRAY(SELECT pg_try_advisory_xact_lock(l) FROM unnest(p_locks) l);
+  v_place  bigint := 9223372036854775807;
 BEGIN
+  IF p_parked IS NOT NULL THEN
+    SELECT p.place INTO v_place FROM @schema@.parked p WHERE p.id = p_parked;
+  END IF;
   RETURN QUERY
   SELECT
     CASE WHEN NOT t.is_locked THEN 1 ELSE coalesce((
       SELECT CASE WHEN p_parked IS NULL AND (p.next_at <= clock_timestamp() OR p.token = p.run_token) THEN 1 ELSE 2 END
       FROM @schema@.parked p
-      WHERE p_rule IS NULL AND p.consumer = p_consumer AND p.entity = t.entity AND
-        p.state NOT IN ('mismatch', 'discarded') AND p.id < coalesce(p_parked, 9223372036854775807)
-      ORDER BY p.id LIMIT 1), 0) END,
+      WHERE p.consumer = p_consumer AND p.entity = t.entity AND p.state NOT IN ('mismatch', 'discarded') AND
+        p.place < v_place
+      ORDER BY p.place LIMIT 1), 0) END,
     (SELECT e.version FROM @schema@.entity e WHERE e.consumer = p_consumer AND e.entity = t.entity AND e.rule = p_rule)
   FROM unnest(p_entities, v_locked) WITH ORDINALITY t (entity, is_locked, n) ORDER BY t.n;
 END $$;
 
--- Whether an older parked message of the entity will wake this one; p_id NULL: it is not parked yet.  The lock keeps
--- that message until our commit, so its trigger sees ours.  One that is locked may be leaving, and does not count.
-CREATE OR REPLACE FUNCTION @schema@.will_be_woken(p_consumer integer, p_entity bytea, p_id bigint) RETURNS boolean
+-- Whether an older parked message of the entity will wake the one at this place.  The lock keeps that
+-- message until our commit, so its trigger sees ours.  One that is locked may be leaving, and does not count.
+CREATE OR REPLACE FUNCTION @schema@.will_be_woken(p_consumer integer, p_entity bytea, p_place bigint) RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   PERFORM FROM @schema@.parked p
   WHERE p.consumer = p_consumer AND p.entity = p_entity AND p.state NOT IN ('mismatch', 'discarded') AND
-    p.id < coalesce(p_id, 9223372036854775807)
-  ORDER BY p.id DESC LIMIT 1 FOR SHARE SKIP LOCKED;
+    p.place < p_place
+  ORDER BY p.place DESC LIMIT 1 FOR SHARE SKIP LOCKED;
   RETURN FOUND;
 END $$;
 
@@ -48,8 +52,9 @@ DECLARE
   v_next bigint;
 BEGIN
   SELECT p.id INTO v_next FROM @schema@.parked p
-  WHERE p.consumer = OLD.consumer AND p.entity = OLD.entity AND p.state NOT IN ('mismatch', 'discarded') AND p.id > OLD.id
-  ORDER BY p.id LIMIT 1 FOR NO KEY UPDATE;
+  WHERE p.consumer = OLD.consumer AND p.entity = OLD.entity AND p.state NOT IN ('mismatch', 'discarded') AND
+    p.place >= OLD.place
+  ORDER BY p.place LIMIT 1 FOR NO KEY UPDATE;
   UPDATE @schema@.parked p SET next_at = clock_timestamp() WHERE p.id = v_next AND p.state = 'waiting' AND p.next_at IS NULL;
   RETURN NULL;
 END $$;

@@ -64,6 +64,7 @@ BEGIN
     WHERE x.consumer = NEW.consumer AND x.key = NEW.key AND x.effect <> 'done' AND
       NOT @schema@.fingerprints_differ(x.fingerprint, NEW.fingerprint)) THEN
     NEW.state := 'unresolved';
+    NEW.reason := CASE WHEN NEW.reason IN ('rejected', 'retry') THEN 'unknown' ELSE NEW.reason END;
   END IF;
   RETURN NEW;
 END $$;

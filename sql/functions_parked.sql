@@ -49,6 +49,7 @@ DECLARE
   v_row       @schema@.parked;
   v_committed bytea;
   v_next_at   timestamptz;
+  v_place     bigint;
 BEGIN
   IF NOT pg_try_advisory_xact_lock(@schema@.key_lock(p_consumer, p_key)) THEN
     outcome := 'busy';
@@ -110,11 +111,22 @@ BEGIN
   IF v_state IS NULL THEN
     outcome := 'again';
     RETURN;
-  ELSIF v_state = 'mismatch' THEN
+  END IF;
+
+  -- Other content under the key of a failed message is its correction, and takes its place in the order.
+  IF p_parked IS NULL AND p_reason = 'behind' AND v_state = 'waiting' THEN
+    WITH corrected AS (
+      UPDATE @schema@.parked x SET entity = NULL
+      WHERE x.consumer = p_consumer AND x.key = p_key AND x.entity = p_entity AND x.state = 'failed' RETURNING x.place)
+    SELECT min(c.place) INTO v_place FROM corrected c;
+  END IF;
+  v_place := coalesce(v_row.place, v_place, nextval('@schema@.parked_token'));
+
+  IF v_state = 'mismatch' THEN
     p_reason := 'mismatch';
     p_detail := 'the key is known with other content';
     p_sqlstate := '';
-  ELSIF p_reason = 'behind' AND @schema@.will_be_woken(p_consumer, p_entity, p_parked) THEN
+  ELSIF p_reason = 'behind' AND @schema@.will_be_woken(p_consumer, p_entity, v_place) THEN
     v_next_at := NULL;
   ELSIF v_state = 'waiting' THEN
     v_next_at := clock_timestamp() + p_delay_ms * interval '1 millisecond';
@@ -123,10 +135,10 @@ BEGIN
   IF p_parked IS NULL THEN
     INSERT INTO @schema@.parked (consumer, state, reason, detail, sqlstate, attempts, crashes,
       next_at, key, fingerprint, queue, exchange, routing_key, redelivered, properties, body,
-      body_size, entity)
+      body_size, entity, place)
     VALUES (p_consumer, v_state, p_reason, p_detail, p_sqlstate, p_attempts, p_crashes, v_next_at,
       p_key, p_fingerprint, p_queue, p_exchange, p_routing_key, p_redelivered, p_properties,
-      p_body, p_body_size, p_entity)
+      p_body, p_body_size, p_entity, v_place)
     RETURNING parked.id, parked.state INTO id, v_state;
   ELSE
     UPDATE @schema@.parked x

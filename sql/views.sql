@@ -10,16 +10,22 @@ CREATE OR REPLACE VIEW @schema@.inbox_view AS
 -- SQLSTATE.
 CREATE OR REPLACE VIEW @schema@.parked_view AS
   SELECT p.id, c.name AS consumer, @schema@.key_text(p.key) AS key, p.state, p.reason,
-         CASE WHEN p.sqlstate = '' OR (SELECT has_table_privilege('@schema@.parked'::regclass, 'SELECT'))
-           THEN p.detail ELSE 'SQLSTATE ' || p.sqlstate END AS detail, p.sqlstate, p.attempts, p.crashes, p.next_at, p.parked_at, p.changed_at, p.queue,
+         CASE WHEN p.reason = 'behind' THEN coalesce((
+             SELECT 'it waits for parked message ' || f.id FROM @schema@.parked f
+             WHERE f.consumer = p.consumer AND f.entity = p.entity AND f.state NOT IN ('mismatch', 'discarded') AND
+               f.place < p.place ORDER BY f.place LIMIT 1), '')
+           WHEN p.sqlstate = '' OR (SELECT has_table_privilege('@schema@.parked'::regclass, 'SELECT'))
+           THEN p.detail ELSE 'SQLSTATE ' || p.sqlstate END AS detail,
+         p.sqlstate, p.attempts, p.crashes, p.next_at, p.parked_at, p.changed_at, p.queue,
          encode(p.exchange, 'escape') AS exchange, encode(p.routing_key, 'escape') AS routing_key,
          p.redelivered, p.body_size
   FROM @schema@.parked p JOIN @schema@.consumer c ON c.id = p.consumer;
 
--- Parked messages whose details differ only in numbers, as one row.
+-- Parked messages whose details differ only in numbers, as one row.  HTTP statuses and exit codes do count.
 CREATE OR REPLACE VIEW @schema@.parked_group_view AS
   SELECT p.consumer, p.state, p.reason, p.sqlstate,
-         regexp_replace(p.detail, '0x[0-9a-fA-F]+|[0-9]+', 'N', 'g') AS detail, count(*) AS messages,
+         regexp_replace(p.detail, '0x[0-9a-fA-F]+|(?<!status |code |[0-9])[0-9]+', 'N', 'g') AS detail,
+         count(*) AS messages,
          min(p.parked_at) AS oldest, max(p.changed_at) AS newest, min(p.id) AS example
   FROM @schema@.parked_view p
   GROUP BY 1, 2, 3, 4, 5;

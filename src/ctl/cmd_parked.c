@@ -87,7 +87,8 @@ enum { COLUMN_EXCHANGE = 15, COLUMN_ROUTING_KEY, COLUMN_REDELIVERED, COLUMN_PROP
 
 /* clang-format off */
 static const char facts_sql[] =
-	"SELECT p.id::text, c.name, p.state, p.reason, p.detail, p.sqlstate, "
+	"SELECT p.id::text, c.name, p.state, p.reason, "
+	"(SELECT v.detail FROM @.parked_view v WHERE v.id = p.id), p.sqlstate, "
 	"p.attempts::text, p.crashes::text, " CTL_UTC("p.parked_at") ", " CTL_UTC("p.changed_at") ", "
 	CTL_UTC("p.next_at") ", @.key_text(p.key), pg_catalog.encode(p.fingerprint, 'hex'), p.queue, "
 	"p.body_size::text, p.exchange, p.routing_key, "
@@ -239,13 +240,9 @@ static const struct action *take_action(struct ctl *ctl)
 static const char count_sql[] =
 	"SELECT pg_catalog.count(*)::text, coalesce(pg_catalog.max(id), 0)::text, $1::text IS NULL OR "
 	"EXISTS (SELECT FROM @.consumer_view WHERE consumer = $1) FROM @.parked_view" SELECTED;
-/* The next ids behind the last one.  Messages that were parked after the count are left alone. */
-static const char selected_sql[] =
-	"SELECT id FROM @.parked_view" SELECTED "AND id <= $5::bigint AND id > $6::bigint "
-	"ORDER BY id LIMIT 200";
-static const char given_sql[] =
-	"SELECT id FROM pg_catalog.unnest($1::bigint[]) id WHERE id > $2::bigint "
-	"ORDER BY id LIMIT 200";
+/* Messages that were parked after the count are left alone. */
+static const char selected_sql[] = "SELECT id FROM @.parked_view" SELECTED "AND id <= $5::bigint";
+static const char given_sql[] = "SELECT id FROM pg_catalog.unnest($1::bigint[]) id";
 /* clang-format on */
 
 static void report(const struct ctl *ctl, const struct action *action, size_t done, size_t refused,
@@ -269,15 +266,21 @@ static void report(const struct ctl *ctl, const struct action *action, size_t do
 }
 
 /* Does the action for all messages whose ids `ids_sql` selects, in one transaction for each piece.
- * Its last parameter, which is set here, is the last id of the piece before.  Returns CTL_NO if a
+ * The last of args, which is set here, is the last id of the piece before.  Returns CTL_NO if a
  * message was refused. */
 static int change_all(struct ctl *ctl, const struct action *action, const char *ids_sql,
 	size_t n_args, struct db_value *args)
 {
 	AUTO(table) struct table refusals = {0};
+	/* A discard wakes the message behind it, which must not run if it is to be discarded, too.
+	 */
+	bool is_backwards = strcmp(action->verb, "discard") == 0;
 	AUTO(free) char *sql =
-		xasprintf("SELECT id::text, @.%s FROM (%s) x", action->call, ids_sql);
-	struct number_text last = {"0"};
+		xasprintf("SELECT id::text, @.%s FROM (SELECT id FROM (%s) a WHERE $%zu::bigint < "
+			  "0 OR id %s $%zu ORDER BY id %s LIMIT 200) x",
+			action->call, ids_sql, n_args, is_backwards ? "<" : ">", n_args,
+			is_backwards ? "DESC" : "");
+	struct number_text last = {"-1"};
 	struct err err;
 	size_t n = 1, done = 0, refused = 0;
 	enum rc rc = RC_OK;

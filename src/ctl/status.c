@@ -35,6 +35,11 @@ static void advise_consuming(struct consumer *c)
 			"if that is unusual, see what \"inboxd %s\" waits for in pg_stat_activity; "
 			"idle in transaction means the handler",
 			c->slot->name);
+	} else if (stats_get(c->slot, STATS_parked_unresolved) != 0 &&
+		stats_get(c->slot, STATS_parked) != 0) {
+		SAY(c->next,
+			"inboxctl parked list --state unresolved; find out whether their effects "
+			"have happened, then inboxctl parked resolve done|again ID");
 	} else if (stats_get(c->slot, STATS_parked) != 0) {
 		SAY(c->next,
 			"see why messages are parked: inboxctl parked list --consumer %s --group",

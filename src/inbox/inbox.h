@@ -216,7 +216,7 @@ struct park {
 	const struct message *message;
 	struct bytes key; /* absent: there is no usable one */
 	struct bytes fingerprint;
-	struct bytes entity; /* absent: none */
+	struct bytes entity; /* that it holds back; absent: none */
 	struct offsets offsets;
 	const char *state; /* "waiting", "failed", "mismatch"; NULL: only look */
 	const char *reason;

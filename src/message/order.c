@@ -47,9 +47,10 @@ static bool parse_time(const char *text, int64_t *ret)
 		for (int64_t unit = NS / 10; isdigit((uint8_t) * ++p); unit /= 10)
 			fraction += unit * (*p - '0');
 	p = strptime(p, "%z", &zone);
+	int day = tm.tm_mday; /* timegm makes March of February 31 */
 	return p != NULL && *p == '\0' &&
 		!__builtin_mul_overflow((int64_t)timegm(&tm) - zone.tm_gmtoff, NS, ret) &&
-		!__builtin_add_overflow(*ret, fraction, ret);
+		tm.tm_mday == day && !__builtin_add_overflow(*ret, fraction, ret);
 }
 
 bool order_version(const struct order_rule *rule, const struct source_message *sm, int64_t *ret,

@@ -29,8 +29,8 @@ END_TEST
 
 START_TEST(what_cannot_be_compared_exactly_is_no_version)
 {
-	static const char *const texts[] = {"", "-", " 1", "1.5", "1e3", "9223372036854775808",
-		"2026-01-01", "2026-01-01T00:00:00", "9999-01-01T00:00:00Z",
+	static const char *const texts[] = {"", "-", " 1", "1.5", "1e3", "2026-02-31T00:00:00Z",
+		"9223372036854775808", "2026-01-01", "2026-01-01T00:00:00", "9999-01-01T00:00:00Z",
 		"2026-01-01T00:00:00Zx"};
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
 		ck_assert_msg(version_of(texts[i]) == VERSION_NONE, "%s", texts[i]);
