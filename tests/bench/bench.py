@@ -495,7 +495,7 @@ ORDERS = {"no order": "{}", "by entity": "{entity: json:/e}", "by entity and ver
 
 
 def ordering(bench):
-    """50 entities and 4 workers.  Without order, the handler sql joins the INSERTs of a batch to one."""
+    """50 entities and 4 workers.  The handler sql joins the INSERTs of a batch to one."""
     count = 20000 if bench.is_quick else 40000
     for _ in range(1 if bench.is_quick else 5):
         for section, more in (("order", {}), ("sql", {"handler": "sql", "options": SQL_OPTIONS})):

@@ -142,7 +142,7 @@ START_TEST(a_fault_between_any_two_steps_of_a_call_leaves_one_effect)
 	endpoint_start(&f.w, NULL);
 	config_write(&f.w, "inboxd", "",
 		"  main:\n    queue: %s\n    handler: http\n" COMMON
-		"    options: {url: '${ENDPOINT}/', reconcile: '${ENDPOINT}/'}\n",
+		"    options: {url: '${ENDPOINT}/', reconcile: '${ENDPOINT}/o/{key}'}\n",
 		f.w.queue);
 	run_grid(&(struct pattern){.name = "calls",
 		.bodies = {"work", "lose", "status:500 drop work"},

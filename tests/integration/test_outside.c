@@ -10,7 +10,7 @@
 #include <stdio.h>
 
 #define HTTP "    options:\n      url: ${ENDPOINT}/\n"
-#define ASKS "      reconcile: {url: \"${ENDPOINT}/\"}\n"
+#define ASKS "      reconcile: {url: \"${ENDPOINT}/o/{key}\"}\n"
 
 static struct world w;
 static struct daemon d;
@@ -69,7 +69,7 @@ START_TEST(a_request_has_the_body_the_keys_and_the_trace_and_a_duplicate_makes_n
 		"    options:\n      url: ${ENDPOINT}/o/{json:/id}\n      method: PUT\n      "
 		"result: true\n"
 		"      headers: {X-Id: \"{{{json:/id}} {idempotency_key}\"}\n      header_files: "
-		"{Authorization: \"${DIR}/token\"}\n");
+		"{file: \"${DIR}/token\"}\n");
 	daemon_start_main(&w, &d);
 	for (int i = 0; i < 2; i++) {
 		publish(&w, w.queue,
@@ -122,6 +122,8 @@ START_TEST(an_idempotent_endpoint_gets_the_same_idempotency_key_again)
 	begin("httpsame", "http", HTTP "      idempotent: true\n");
 	publish_text(&w, "a", "drop status:500 work");
 	publish_text(&w, "b", "work");
+	wait_for_parked_states(&w, "a waiting");
+	(void)pass_time();
 	all_once(&w, 2);
 	ck_assert_int_eq(requests("POST"), 4);
 	ck_assert_int_eq(
@@ -161,6 +163,7 @@ START_TEST(wrong_options_are_refused_and_a_trial_calls_only_on_request)
 		{"http", "url: 'http://a/{key'", "is not closed"},
 		{"http", "url: 'http://a/', headers: {'a b': c}", "the name of a header"},
 		{"http", "url: 'http://a/', tls: {ca: /nowhere}", "No such file"},
+		{"http", "url: 'http://a/', reconcile: 'http://a/:id'", "by a placeholder"},
 		{"exec", "command: /bin/true, reconcile: /bin/true", "needs `outside: true`"},
 		{"exec", "command: /bin/true, outside: true, reconcile: /nowhere", "/nowhere"},
 		{"http", "url: '${ENDPOINT}'", "add --outside"}};
@@ -241,6 +244,21 @@ START_TEST(what_reconcile_cannot_answer_is_unresolved)
 	wait_for_parked_states(&w, "403 unresolved, 500 unresolved");
 	ck_assert_int_eq(requests("GET"), 1 + 2);
 	ck_assert_int_eq(requests("POST"), 2);
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(an_unknown_outcome_holds_back_its_entity_although_it_has_versions)
+{
+	begin("unknownorder", "http",
+		"    order: {entity: routing_key, version: message_id}\n" HTTP ASKS);
+	publish_text(&w, "2", "lose");
+	publish_text(&w, "1", "work");
+	publish_text(&w, "3", "work");
+	wait_for_parked_states(&w, "2 waiting, 1 waiting, 3 waiting");
+	(void)pass_time();
+	wait_for_parked_states(&w, "");
+	ck_assert_str_eq(effects_in_order(&w), "2 3");
 	world_end(&w);
 }
 END_TEST
@@ -373,6 +391,18 @@ START_TEST(only_the_word_of_a_program_says_that_nothing_has_happened)
 }
 END_TEST
 
+START_TEST(a_program_and_its_children_end_with_a_daemon_that_is_killed)
+{
+	begin("outsideorphan", "exec", "    options: {outside: true, command: /bin/sh}\n");
+	publish_text(&w, "a", "sleep 100 & echo sleeps >&2; wait");
+	WAIT_FOR(log_lines(&d, "sleeps") != 0, 30);
+	ck_assert_int_eq(kill(d.pid, SIGKILL), 0);
+	(void)daemon_wait(&d, 10);
+	WAIT_FOR(session_size(&d) == 0, 10);
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(a_long_running_program_that_ends_without_an_answer_leaves_it_unresolved)
 {
 	begin("outsidelong", "exec",
@@ -398,10 +428,12 @@ UNIT_SUITE_TIMEOUT(300, "integration/outside",
 	a_call_without_an_answer_is_not_repeated_until_a_person_resolves_it,
 	reconcile_is_asked_after_the_lease_and_its_answer_is_the_result,
 	what_reconcile_cannot_answer_is_unresolved,
+	an_unknown_outcome_holds_back_its_entity_although_it_has_versions,
 	another_daemon_waits_for_a_slow_owner_even_if_that_has_lost_its_session,
 	an_owner_that_is_stopped_with_its_supervisor_does_not_outlive_its_lease,
 	a_thousand_messages_and_a_hundred_kills_leave_one_call_for_each_key,
 	writes_that_fail_after_the_call_are_repeated_without_it,
 	a_perform_that_always_crashes_or_passes_on_an_error_is_unresolved,
 	only_the_word_of_a_program_says_that_nothing_has_happened,
+	a_program_and_its_children_end_with_a_daemon_that_is_killed,
 	a_long_running_program_that_ends_without_an_answer_leaves_it_unresolved)

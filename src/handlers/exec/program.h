@@ -18,6 +18,7 @@ struct program {
 	 * programs use the same, so there is no end of file. */
 	int output_fd, errors_fd;
 	int output_end, errors_end;
+	int lifeline[2]; /* see open_lifeline */
 };
 
 void program_init(struct program *p, bool has_one_input);

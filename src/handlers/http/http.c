@@ -12,7 +12,7 @@
 #include "base/fd.h"
 
 #include <errno.h>
-#include <stdio.h>
+#include <sys/stat.h>
 
 /* ---- options --------------------------------------------------------------------------------- */
 
@@ -27,6 +27,13 @@ static const struct inboxd_option tls_options[] = {
 		.help = "authorities to trust instead of the system's, PEM"},
 	{.name = "cert", .type = INBOXD_TEXT, .help = "our certificate, PEM"},
 	{.name = "key", .type = INBOXD_TEXT, .help = "its private key, if that is in another file"},
+	{.name = NULL}};
+
+static const struct inboxd_option file_options[] = {{.name = "file",
+							    .type = INBOXD_TEXT,
+							    .flags = INBOXD_REQUIRED,
+							    .help = "has the header's whole value"},
+	{.name = "name", .type = INBOXD_TEXT, .def = "Authorization", .help = "of the header"},
 	{.name = NULL}};
 
 static const struct inboxd_option reconcile_options[] = {
@@ -51,8 +58,9 @@ static const struct inboxd_option options[] = {
 		.flags = INBOXD_MAP,
 		.help = "further headers; {SOURCE} is a value of the message"},
 	{.name = "header_files",
-		.type = INBOXD_TEXT,
-		.flags = INBOXD_MAP,
+		.type = INBOXD_OPTIONS,
+		.flags = INBOXD_LIST,
+		.options = file_options,
 		.help = "headers whose secret values are in files"},
 	{.name = "timeout",
 		.type = INBOXD_DURATION,
@@ -82,52 +90,86 @@ static const struct inboxd_option options[] = {
 		.help = "how to ask whether a request without an answer was done"},
 	{.name = NULL}};
 
-static bool is_idempotent(const struct inboxd_host *host, struct inboxd_call *call)
-{
-	return host->option_number(call, "idempotent") == 1;
-}
-
 static bool can_ask(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	return host->option(call, "reconcile/url").data != NULL;
 }
 
-/* Checks the entries of the map headers, header_files or tls. */
-static void check_map(const struct inboxd_host *host, struct inboxd_call *call, const char *map)
+static bool check_name(const struct inboxd_host *host, struct inboxd_call *call, const char *option,
+	const char *name)
 {
 	static const char letters[] =
 		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_";
-	struct inboxd_value name;
-	for (uint32_t i = 0; (name = host->option_name(call, map, i)).data != NULL; i++) {
-		AUTO(free) char *option = xasprintf("%s/%s", map, name.data);
-		if (name.size == 0 || strspn(name.data, letters) != name.size)
-			(void)host->bad_option(call, option,
-				"the name of a header has only letters, digits, \"-\" and \"_\"");
-		else if (strcasecmp(name.data, "Content-Length") == 0 ||
-			strcasecmp(name.data, "Transfer-Encoding") == 0)
-			(void)host->bad_option(call, option, "inboxd says how long the body is");
-		else if (strcmp(map, "headers") == 0)
+	if (name[0] == '\0' || name[strspn(name, letters)] != '\0')
+		(void)host->bad_option(call, option,
+			"the name of a header has only letters, digits, \"-\" and \"_\"");
+	else if (strcasecmp(name, "Content-Length") == 0 ||
+		strcasecmp(name, "Transfer-Encoding") == 0)
+		(void)host->bad_option(call, option, "inboxd says how long the body is");
+	else
+		return true;
+	return false;
+}
+
+static void check_file(const struct inboxd_host *host, struct inboxd_call *call, const char *option,
+	bool is_secret)
+{
+	const char *path = host->option(call, option).data;
+	struct stat st;
+	if (path == NULL)
+		return;
+	AUTO(free) char *warning =
+		xasprintf("every user of this host may read the secret %s", path);
+	if (path[0] != '/')
+		(void)host->bad_option(call, option, "write an absolute path");
+	else if (access(path, R_OK) != 0 || stat(path, &st) != 0)
+		(void)host->bad_option(call, option, strerror(errno));
+	else if (is_secret && (st.st_mode & S_IROTH) != 0)
+		host->log(call, INBOXD_LOG_WARNING, warning);
+}
+
+static void check_headers(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	for (uint32_t i = 0; i < host->option_count(call, "headers"); i++) {
+		const char *name = host->option_name(call, "headers", i).data;
+		AUTO(free) char *option = xasprintf("headers/%s", name);
+		if (check_name(host, call, option, name))
 			template_check(host, call, option, TEMPLATE_HEADER);
-		else if (host->option(call, option).data[0] != '/')
-			(void)host->bad_option(call, option, "write an absolute path");
-		else if (access(host->option(call, option).data, R_OK) != 0)
-			(void)host->bad_option(call, option, strerror(errno));
 	}
+	for (uint32_t i = 0; i < host->option_count(call, "header_files"); i++) {
+		AUTO(free) char *name = xasprintf("header_files/%u/name", i);
+		AUTO(free) char *file = xasprintf("header_files/%u/file", i);
+		(void)check_name(host, call, name, host->option(call, name).data);
+		check_file(host, call, file, true);
+	}
+}
+
+static void check_reconcile(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	template_check(host, call, "reconcile/url", TEMPLATE_URL);
+	/* A route such as /orders/:id would always give 404, and the work would be done twice. */
+	if (strchr(host->option(call, "reconcile/url").data, '{') == NULL)
+		(void)host->bad_option(call, "reconcile/url",
+			"it must name the message by a placeholder, such as {json:/id} or {key}");
+	if (host->consumer_option(call, "dedup") != INBOXD_DEDUP_INBOX)
+		(void)host->bad_option(call, "reconcile", "it needs `dedup: inbox`");
 }
 
 /* The check fails if bad_option was called. */
 static int32_t check(const struct inboxd_host *host, struct inboxd_call *call)
 {
+	const char *proxy = host->option(call, "proxy").data;
 	template_check(host, call, "url", TEMPLATE_URL);
-	check_map(host, call, "headers");
-	check_map(host, call, "header_files");
-	check_map(host, call, "tls");
+	check_headers(host, call);
+	check_file(host, call, "tls/ca", false);
+	check_file(host, call, "tls/cert", false);
+	check_file(host, call, "tls/key", true);
+	if (proxy != NULL && strstr(proxy, "://") == NULL)
+		(void)host->bad_option(call, "proxy", "write a URL, such as http://proxy:3128");
 	if (can_ask(host, call))
-		template_check(host, call, "reconcile/url", TEMPLATE_URL);
-	else if (!is_idempotent(host, call))
+		check_reconcile(host, call);
+	else if (host->option_number(call, "idempotent") != 1)
 		host->omit_entry(call, "reconcile");
-	if (can_ask(host, call) && host->consumer_option(call, "dedup") != INBOXD_DEDUP_INBOX)
-		return host->bad_option(call, "reconcile", "it needs `dedup: inbox`");
 	return INBOXD_DONE;
 }
 
@@ -220,8 +262,7 @@ static int32_t perform(const struct inboxd_host *host, struct inboxd_call *call)
 	case MISMATCH:
 		return host->mismatch(call);
 	case UNKNOWN:
-		return is_idempotent(host, call) ? host->retry(call, reason, r->retry_after_ms)
-						 : host->unknown(call, reason);
+		return host->unknown(call, reason);
 	}
 	return store_result(host, call, r);
 }

@@ -100,11 +100,11 @@ static const char *add_file(struct curl_slist **list, const char *name, const ch
 static int32_t add_secrets(
 	struct curl_slist **list, const struct inboxd_host *host, struct inboxd_call *call)
 {
-	struct inboxd_value name;
-	for (uint32_t i = 0; (name = host->option_name(call, "header_files", i)).data != NULL;
-		i++) {
-		AUTO(free) char *option = xasprintf("header_files/%s", name.data);
-		const char *error = add_file(list, name.data, host->option(call, option).data);
+	for (uint32_t i = 0; i < host->option_count(call, "header_files"); i++) {
+		AUTO(free) char *name = xasprintf("header_files/%u/name", i);
+		AUTO(free) char *option = xasprintf("header_files/%u/file", i);
+		const char *error = add_file(
+			list, host->option(call, name).data, host->option(call, option).data);
 		if (error == NULL)
 			continue;
 		AUTO(free) char *reason = xasprintf("%s: %s", option, error);
