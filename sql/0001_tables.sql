@@ -143,10 +143,11 @@ CREATE TABLE @schema@.parked (
   body_size   bigint NOT NULL,
   entity      bytea,
   place       bigint NOT NULL DEFAULT nextval('@schema@.parked_token'),
+  original    bigint,
   CHECK (CASE WHEN next_at IS NULL THEN state <> 'waiting' OR entity IS NOT NULL ELSE state = 'waiting' END)
 );
 COMMENT ON COLUMN @schema@.parked.reason IS
-  'mismatch, no_key, unusable_key, too_large, undecodable, rejected, sql_error, retry, broken, crashed, timed_out, daemon_crashed, redelivered, unknown, behind';
+  'mismatch, no_key, unusable_key, too_large, undecodable, rejected, sql_error, retry, broken, crashed, timed_out, daemon_crashed, redelivered, unknown, behind, edited';
 COMMENT ON COLUMN @schema@.parked.detail IS
   'with an sqlstate it is the server''s text, which may quote the message: for operators only';
 COMMENT ON COLUMN @schema@.parked.losses IS
@@ -162,6 +163,7 @@ COMMENT ON COLUMN @schema@.parked.token IS
 COMMENT ON COLUMN @schema@.parked.run_token IS
   'token of the last attempt; while it equals token, that attempt has not ended';
 COMMENT ON COLUMN @schema@.parked.entity IS 'messages of this entity with a later place wait behind it, without next_at';
+COMMENT ON COLUMN @schema@.parked.original IS 'an operator made this message by editing that one';
 CREATE INDEX parked_entity ON @schema@.parked (consumer, entity, place)
   WHERE entity IS NOT NULL AND state NOT IN ('mismatch', 'discarded');
 CREATE UNIQUE INDEX parked_key ON @schema@.parked (consumer, key, fingerprint) WHERE key IS NOT NULL;
@@ -222,6 +224,21 @@ CREATE TABLE @schema@.outbox_lease (
   until  timestamptz NOT NULL
 );
 COMMENT ON TABLE @schema@.outbox_lease IS 'which publisher works for a broker now, and until when';
+
+-- Other roles than the owner can only add rows, and cannot choose their time and role.
+CREATE TABLE @schema@.action (
+  id       bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+  at       timestamptz NOT NULL DEFAULT clock_timestamp(),
+  role     text NOT NULL DEFAULT session_user,
+  person   text,
+  action   text NOT NULL,
+  consumer integer NOT NULL,
+  key      bytea,
+  parked   bigint,
+  detail   text
+);
+COMMENT ON TABLE @schema@.action IS 'what operators have done; never deleted by inboxd';
+COMMENT ON COLUMN @schema@.action.person IS 'as the client says';
 
 -- Written to and rolled back, to see whether the disk has room.
 CREATE UNLOGGED TABLE @schema@.room (

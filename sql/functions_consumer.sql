@@ -88,7 +88,10 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
       places = @schema@.all_places(places, p_places), vhost = p_vhost, queue = p_queue,
       key_rule = p_key_rule, fingerprint_rule = p_fingerprint_rule, keep_s = p_keep_s,
       accepted_at = clock_timestamp()
-  WHERE name = p_name
+  WHERE name = p_name;
+  SELECT @schema@.record_action('accept', id, p_detail => format('vhost %s, queue %s, key %s, fingerprint %s, keep %s s',
+    vhost, queue, key_rule, fingerprint_rule, keep_s))
+  FROM @schema@.consumer WHERE name = p_name
 $$;
 
 -- Gives a consumer another name.  It keeps its keys and parked messages.  Returns NULL, or the reason why nothing was
@@ -112,19 +115,19 @@ BEGIN
       'let them end first';
   END IF;
   UPDATE @schema@.consumer x SET name = p_new WHERE x.name = p_old;
+  PERFORM @schema@.record_action('rename', x.id, p_detail => 'it was ' || p_old) FROM @schema@.consumer x WHERE x.name = p_new;
   RETURN NULL;
 END $$;
 
--- Pauses a consumer in all its daemons.  p_user: the person, where the role does not tell.  Returns false if it was
--- paused before; that pause stays as it is.  NULL: there is no such consumer.
-CREATE OR REPLACE FUNCTION @schema@.pause_consumer(
-  p_name text, p_reason text DEFAULT NULL, p_user text DEFAULT NULL) RETURNS boolean
+-- Pauses a consumer in all its daemons.  Returns false if it was paused before; that pause stays as it is.
+-- NULL: there is no such consumer.
+CREATE OR REPLACE FUNCTION @schema@.pause_consumer(p_name text, p_reason text DEFAULT NULL) RETURNS boolean
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
   WITH changed AS (
     UPDATE @schema@.consumer
     SET paused_at = clock_timestamp(), pause_reason = nullif(p_reason, ''),
-        paused_by = coalesce(p_user || ' as ', '') || 'role ' || session_user
-    WHERE name = p_name AND paused_at IS NULL RETURNING id)
+        paused_by = coalesce(nullif(current_setting('inboxd.user', true), '') || ' as ', '') || 'role ' || session_user
+    WHERE name = p_name AND paused_at IS NULL RETURNING @schema@.record_action('pause', id, p_detail => pause_reason))
   SELECT EXISTS (SELECT FROM changed) FROM @schema@.consumer WHERE name = p_name
 $$;
 
@@ -133,6 +136,6 @@ CREATE OR REPLACE FUNCTION @schema@.resume_consumer(p_name text) RETURNS boolean
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
   WITH changed AS (
     UPDATE @schema@.consumer SET paused_at = NULL, paused_by = NULL, pause_reason = NULL
-    WHERE name = p_name AND paused_at IS NOT NULL RETURNING id)
+    WHERE name = p_name AND paused_at IS NOT NULL RETURNING @schema@.record_action('resume', id))
   SELECT EXISTS (SELECT FROM changed) FROM @schema@.consumer WHERE name = p_name
 $$;

@@ -94,5 +94,6 @@ BEGIN
   END IF;
   PERFORM @schema@.make_due(p_id);
   UPDATE @schema@.parked x SET next_at = greatest(x.next_at, v_until) WHERE x.id = p_id;
+  PERFORM @schema@.record_action('resolve', r.consumer, r.key, p_id, CASE WHEN p_is_done THEN 'done' ELSE 'again' END);
   RETURN NULL;
 END $$;

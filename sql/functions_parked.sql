@@ -260,6 +260,10 @@ BEGIN
   ELSIF NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, p_key)) THEN
     RETURN 'busy';
   END IF;
+  -- An edit may leave key and fingerprint as they were.  Then the copy stands for this message, not the original.
+  UPDATE @schema@.parked x SET key = NULL
+  WHERE r.original IS NOT NULL AND x.state = 'discarded' AND x.consumer = r.consumer AND x.key = p_key AND
+    x.fingerprint = p_fingerprint;
   SELECT x.id INTO v_other FROM @schema@.parked x
   WHERE x.consumer = r.consumer AND x.key = p_key AND x.fingerprint = p_fingerprint;
   IF FOUND THEN
@@ -343,13 +347,14 @@ BEGIN
   IF NOT FOUND THEN
     RETURN @schema@.parked_absent(p_id);
   ELSIF r.state = 'mismatch' THEN
-    RETURN 'its key is taken by other content: discard it, or have it sent under a key of its own';
+    RETURN 'its key is taken by other content: discard it, or give it a key of its own by an edit';
   ELSIF r.state = 'discarded' THEN
     RETURN 'it is discarded: restore it first';
   ELSIF r.reason = 'undecodable' THEN
     RETURN 'its content is not here: it was never readable';
   END IF;
   PERFORM @schema@.make_due(p_id);
+  PERFORM @schema@.record_action('retry', r.consumer, r.key, p_id);
   RETURN NULL;
 END $$;
 
@@ -365,7 +370,11 @@ BEGIN
   SET state = 'discarded', next_at = NULL, token = nextval('@schema@.parked_token'),
       changed_at = clock_timestamp()
   WHERE x.id = p_id AND x.state <> 'discarded';
-  RETURN CASE WHEN NOT FOUND THEN 'it is discarded already' END;
+  IF NOT FOUND THEN
+    RETURN 'it is discarded already';
+  END IF;
+  PERFORM @schema@.record_action('discard', x.consumer, x.key, p_id) FROM @schema@.parked x WHERE x.id = p_id;
+  RETURN NULL;
 END $$;
 
 -- A discarded message is failed again, or a mismatch if other content of its key is committed now.  This writes no
@@ -394,6 +403,7 @@ BEGIN
   SET state = r.state, reason = r.reason, detail = r.detail, sqlstate = r.sqlstate,
       token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
   WHERE x.id = p_id;
+  PERFORM @schema@.record_action('restore', r.consumer, r.key, p_id);
   RETURN NULL;
 END $$;
 
@@ -405,4 +415,10 @@ LANGUAGE sql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
     (SELECT string_agg(c.data, ''::bytea ORDER BY c.seq)
      FROM @schema@.parked_chunk c WHERE c.parked = x.id), ''::bytea)
   FROM @schema@.parked x WHERE x.id = p_parked
+$$;
+
+-- The detail of a parked message without its numbers, to group by.  HTTP statuses and exit codes stay.
+CREATE OR REPLACE FUNCTION @schema@.error_pattern(p_detail text) RETURNS text
+LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
+  SELECT regexp_replace(p_detail, '0x[0-9a-fA-F]+|(?<!status |code |[0-9])[0-9]+', 'N', 'g')
 $$;

@@ -109,6 +109,8 @@ BEGIN
     RAISE EXCEPTION 'there is no consumer "%" without a queue', consumer USING ERRCODE = 'undefined_object',
       HINT = 'its first claim registers it; a consumer of a daemon has the option retention.keep';
   END IF;
+  PERFORM @schema@.record_action('keep_keys', c.id, p_detail => coalesce(keep::text, 'forever'))
+  FROM @schema@.consumer c WHERE c.name = keep_keys.consumer;
 END $$;
 
 -- Everybody may call a new function unless this is revoked, and some run with their owner's rights.

@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- Rights of the role of operators.  It may read everything, also bodies, and call the functions for operators, which
+-- Rights of the role of operators.  It may read everything, also bodies, and call the functions for operators.  Most
 -- run with its own rights.
 REVOKE ALL ON ALL FUNCTIONS IN SCHEMA @schema@ FROM PUBLIC;
 GRANT USAGE ON SCHEMA @schema@ TO @role@;
@@ -9,11 +9,13 @@ GRANT UPDATE (state, reason, detail, sqlstate, attempts, crashes, next_at, token
   ON @schema@.parked TO @role@;
 GRANT INSERT, DELETE ON @schema@.outbox TO @role@;
 GRANT INSERT, UPDATE, DELETE ON @schema@.in_progress, @schema@.entity, @schema@.stream TO @role@;
+GRANT INSERT (person, action, consumer, key, parked, detail) ON @schema@.action TO @role@;
 GRANT USAGE ON SEQUENCE @schema@.parked_token TO @role@;
 GRANT EXECUTE ON FUNCTION
   @schema@.schema_serves, @schema@.is_other_broker, @schema@.all_places,
   @schema@.fingerprints_differ, @schema@.key_lock, @schema@.key_text, @schema@.value_text,
   @schema@.parked_body, @schema@.make_due, @schema@.accept_consumer, @schema@.rename_consumer, @schema@.parked_absent,
   @schema@.parked_retry, @schema@.parked_discard, @schema@.parked_restore, @schema@.pause_consumer,
-  @schema@.resume_consumer, @schema@.keep_keys, @schema@.parked_resolve, @schema@.key_of
+  @schema@.resume_consumer, @schema@.keep_keys, @schema@.parked_resolve, @schema@.key_of, @schema@.key_from_text,
+  @schema@.record_action, @schema@.parked_edit, @schema@.message_forget, @schema@.message_mark, @schema@.error_pattern
   TO @role@;

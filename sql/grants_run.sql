@@ -9,5 +9,6 @@ GRANT INSERT, UPDATE, DELETE ON
   @schema@.inbox, @schema@.started, @schema@.result, @schema@.parked, @schema@.parked_chunk, @schema@.room,
   @schema@.outbox, @schema@.outbox_lease, @schema@.in_progress, @schema@.entity, @schema@.stream
   TO @role@;
+GRANT INSERT (person, action, consumer, key, parked, detail) ON @schema@.action TO @role@;
 GRANT USAGE ON SEQUENCE @schema@.parked_token TO @role@;
 GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA @schema@ TO @role@;

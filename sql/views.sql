@@ -21,11 +21,10 @@ CREATE OR REPLACE VIEW @schema@.parked_view AS
          p.redelivered, p.body_size
   FROM @schema@.parked p JOIN @schema@.consumer c ON c.id = p.consumer;
 
--- Parked messages whose details differ only in numbers, as one row.  HTTP statuses and exit codes do count.
+-- Parked messages whose details differ only in numbers, as one row.
 CREATE OR REPLACE VIEW @schema@.parked_group_view AS
   SELECT p.consumer, p.state, p.reason, p.sqlstate,
-         regexp_replace(p.detail, '0x[0-9a-fA-F]+|(?<!status |code |[0-9])[0-9]+', 'N', 'g') AS detail,
-         count(*) AS messages,
+         @schema@.error_pattern(p.detail) AS detail, count(*) AS messages,
          min(p.parked_at) AS oldest, max(p.changed_at) AS newest, min(p.id) AS example
   FROM @schema@.parked_view p
   GROUP BY 1, 2, 3, 4, 5;
@@ -66,3 +65,7 @@ CREATE OR REPLACE VIEW @schema@.consumer_view AS
            || to_char(c.paused_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"')
            || coalesce(': ' || c.pause_reason, '') AS pause
   FROM @schema@.consumer c;
+
+CREATE OR REPLACE VIEW @schema@.action_view AS
+  SELECT a.id, a.at, a.person, a.role, a.action, c.name AS consumer, @schema@.key_text(a.key) AS key, a.parked, a.detail
+  FROM @schema@.action a LEFT JOIN @schema@.consumer c ON c.id = a.consumer;

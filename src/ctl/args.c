@@ -3,9 +3,12 @@
 #include "ctl/ctl.h"
 
 #include <getopt.h>
+#include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "base/utf8.h"
 #include "base/version.h"
 #include "config/scalar.h"
 
@@ -164,8 +167,8 @@ static const struct ctl_command program = {.name = "",
 	.takes_command = true};
 
 const struct ctl_command *const ctl_commands[] = {&program, &ctl_migrate, &ctl_status, &ctl_metrics,
-	&ctl_pause, &ctl_resume, &ctl_consumers, &ctl_parked, &ctl_publish, &ctl_try, &ctl_once,
-	&ctl_complete, NULL};
+	&ctl_pause, &ctl_resume, &ctl_consumers, &ctl_parked, &ctl_message, &ctl_actions,
+	&ctl_publish, &ctl_try, &ctl_once, &ctl_complete, NULL};
 
 static const struct ctl_command *find_command(const struct ctl *ctl, const char *name)
 {
@@ -221,6 +224,13 @@ static int run(struct ctl *ctl, int argc, char **argv)
 	return verb->run(ctl);
 }
 
+static const char *person(void)
+{
+	const struct passwd *user = getpwuid(getuid());
+	const char *sudo_user = getenv("SUDO_USER");
+	return sudo_user != NULL ? sudo_user : user != NULL ? user->pw_name : "";
+}
+
 void ctl_main(int argc, char **argv)
 {
 	struct ctl start = {
@@ -233,6 +243,7 @@ void ctl_main(int argc, char **argv)
 	*ctl = start;
 	ctl->command = command;
 	ctl->given = 0;
+	utf8_clean(bytes_str(person()), ctl->person, sizeof ctl->person);
 	argc -= optind;
 	argv += optind;
 	optind = 0; /* getopt begins anew */

@@ -5,29 +5,38 @@
 #include <string.h>
 
 #include "base/fd.h"
+#include "base/json.h"
 #include "message/amqp_value.h"
 
-enum { LIST_LIMIT = 100 };
+enum { LIST_LIMIT = 100, FILE_MAX = 1024 * 1024 * 1024 };
 
 struct parked {
 	struct ctl ctl;
-	const char *consumer, *state, *reason; /* NULL: any */
-	uint64_t limit;                        /* 0: not given */
+	const char *consumer, *state, *reason, *key, *since, *until; /* NULL: any */
+	struct ctl_period period;
+	uint64_t limit; /* 0: not given */
 	bool body, group, all, yes, dry_run;
 };
 
-/* Condition on parked_view and parked_group_view for the parameters that select_parked fills. */
+/* Condition on parked_view for the parameters that select_parked fills. */
 #define SELECTED                                                                                \
 	" WHERE ($1::text IS NULL OR consumer = $1) AND ($3::text IS NULL OR reason = $3) AND " \
-	"CASE WHEN $2::text IS NULL THEN state = ANY ($4::text[]) ELSE state = $2 END "
+	"CASE WHEN $2::text IS NULL THEN state = ANY ($4::text[]) ELSE state = $2 END AND "     \
+	"($5::text IS NULL OR key = @.key_text(@.key_from_text($5))) AND "                      \
+	"parked_at >= $6::timestamptz AND parked_at < $7::timestamptz "
+enum { N_SELECTED = 7 };
 
 /* states: an array of PostgreSQL, used unless the option --state names one. */
-static void select_parked(const struct parked *p, const char *states, struct db_value ret[4])
+static void select_parked(struct parked *p, const char *states, struct db_value ret[N_SELECTED])
 {
+	p->period = ctl_period(&p->ctl, p->since, p->until);
 	ret[0] = value_text(p->consumer);
 	ret[1] = value_text(p->state);
 	ret[2] = value_text(p->reason);
 	ret[3] = value_text(states);
+	ret[4] = value_text(p->key);
+	ret[5] = value_text(p->period.since);
+	ret[6] = value_text(p->period.until);
 }
 
 /* All operands must be ids. */
@@ -50,28 +59,24 @@ static const char group_columns[] =
 /* clang-format off */
 static const char list_sql[] =
 	"SELECT id, consumer, state, reason, attempts, " CTL_UTC("parked_at") ", " CTL_UTC("next_at")
-	", key, detail FROM @.parked_view" SELECTED "ORDER BY id LIMIT $5::bigint + 1";
+	", key, detail FROM @.parked_view" SELECTED "ORDER BY id LIMIT $8::bigint + 1";
 static const char group_sql[] =
-	"SELECT messages, consumer, state, reason, nullif(sqlstate, ''), " CTL_UTC("oldest") ", "
-	CTL_UTC("newest") ", example, detail FROM @.parked_group_view" SELECTED
-	"ORDER BY messages DESC, example LIMIT $5::bigint + 1";
+	"SELECT pg_catalog.count(*), consumer, state, reason, nullif(sqlstate, ''), "
+	CTL_UTC("pg_catalog.min(parked_at)") ", " CTL_UTC("pg_catalog.max(changed_at)") ", "
+	"pg_catalog.min(id), @.error_pattern(detail) FROM @.parked_view" SELECTED
+	"GROUP BY 2, 3, 4, 5, 9 ORDER BY 1 DESC, 8 LIMIT $8::bigint + 1";
 /* clang-format on */
 
 static int list(struct ctl *ctl)
 {
-	const struct parked *p = (struct parked *)ctl;
+	struct parked *p = (struct parked *)ctl;
 	const size_t limit = p->limit != 0 ? p->limit : LIST_LIMIT;
-	AUTO(table) struct table t = {0};
-	struct db_value args[5] = {[4] = VALUE_INT(limit)};
+	struct db_value args[] = {[N_SELECTED] = VALUE_INT(limit)};
 	/* Discarded messages are listed only if the option --state asks for them. */
 	select_parked(p, "{waiting,failed,mismatch,unresolved}", args);
 	AUTO(result) struct db_result *res =
-		ctl_query(ctl, p->group ? group_sql : list_sql, 5, args, false);
-	table_init(&t, ctl->json, p->group ? group_columns : list_columns);
-	for (size_t i = 0; i < db_result_rows(res) && i < limit; i++)
-		for (size_t k = 0; k < t.n_columns; k++)
-			table_add(&t, db_result_value(res, i, k));
-	ctl_write_table(&t);
+		ctl_query(ctl, p->group ? group_sql : list_sql, N_SELECTED + 1, args, false);
+	ctl_write_rows(ctl, p->group ? group_columns : list_columns, res, limit);
 	if (db_result_rows(res) > limit)
 		(void)fprintf(stderr, "and more: see --limit, --consumer, --state, --reason\n");
 	return EX_OK;
@@ -241,7 +246,7 @@ static const char count_sql[] =
 	"SELECT pg_catalog.count(*)::text, coalesce(pg_catalog.max(id), 0)::text, $1::text IS NULL OR "
 	"EXISTS (SELECT FROM @.consumer_view WHERE consumer = $1) FROM @.parked_view" SELECTED;
 /* Messages that were parked after the count are left alone. */
-static const char selected_sql[] = "SELECT id FROM @.parked_view" SELECTED "AND id <= $5::bigint";
+static const char selected_sql[] = "SELECT id FROM @.parked_view" SELECTED "AND id <= $8::bigint";
 static const char given_sql[] = "SELECT id FROM pg_catalog.unnest($1::bigint[]) id";
 /* clang-format on */
 
@@ -310,36 +315,30 @@ static int change_all(struct ctl *ctl, const struct action *action, const char *
 	return refused != 0 ? CTL_NO : EX_OK;
 }
 
-static bool says_yes(const char *verb, const char *count)
-{
-	char line[16];
-	if (isatty(STDIN_FILENO) == 0)
-		return false;
-	(void)fprintf(stderr, "messages to %s: %s. Go on? [y/N] ", verb, count);
-	return fgets(line, sizeof line, stdin) != NULL && (line[0] == 'y' || line[0] == 'Y');
-}
-
 static int change(struct ctl *ctl)
 {
-	const struct parked *p = (struct parked *)ctl;
+	struct parked *p = (struct parked *)ctl;
 	const struct action *action = take_action(ctl);
 	AUTO(buf) struct buf ids = {0};
 	AUTO(result) struct db_result *counted = NULL;
 	const char *count = VALUE_INT(ctl->n_operands).data;
-	struct db_value args[6];
-	bool is_selection = p->consumer != NULL || p->state != NULL || p->reason != NULL || p->all;
+	struct db_value args[N_SELECTED + 2];
+	bool is_selection = p->consumer != NULL || p->state != NULL || p->reason != NULL ||
+		p->key != NULL || p->since != NULL || p->until != NULL || p->all;
 	if ((ctl->n_operands > 0) == is_selection)
-		ctl_fail(ctl, EX_USAGE, "%s takes ids, or --consumer, --state, --reason or --all",
+		ctl_fail(ctl, EX_USAGE,
+			"%s takes ids, or --consumer, --state, --reason, --key, --since, --until "
+			"or --all",
 			ctl->verb);
 	check_ids(ctl);
 	if (is_selection) {
 		select_parked(p, action->states, args);
-		counted = ctl_query(ctl, count_sql, 4, args, false);
+		counted = ctl_query(ctl, count_sql, N_SELECTED, args, false);
 		/* An unknown name would select nothing and look like success. */
 		if (strcmp(ctl_text(counted, 0, 2), "f") == 0)
 			ctl_fail(ctl, CTL_NO, "there is no consumer \"%s\"", p->consumer);
 		count = ctl_text(counted, 0, 0);
-		args[4] = value_text(ctl_text(counted, 0, 1));
+		args[N_SELECTED] = value_text(ctl_text(counted, 0, 1));
 	}
 	if (p->dry_run) {
 		(void)printf(ctl->json ? "{\"action\": \"%s\", \"matched\": %s}\n"
@@ -347,16 +346,63 @@ static int change(struct ctl *ctl)
 			ctl->verb, count);
 		return EX_OK;
 	}
-	if (is_selection && !p->yes && strcmp(count, "0") != 0 && !says_yes(ctl->verb, count))
+	AUTO(free) char *question = xasprintf("messages to %s: %s. ", ctl->verb, count);
+	if (is_selection && !p->yes && strcmp(count, "0") != 0 && !ctl_says_yes(question))
 		ctl_fail(ctl, CTL_NO, "messages to %s: %s; nothing was done: add --yes", ctl->verb,
 			count);
 	if (is_selection)
-		return change_all(ctl, action, selected_sql, 6, args);
+		return change_all(ctl, action, selected_sql, N_SELECTED + 2, args);
 	for (int i = 0; i < ctl->n_operands; i++)
 		buf_addf(&ids, "%c%s", i == 0 ? '{' : ',', ctl->operands[i]);
 	buf_add_byte(&ids, '}');
 	args[0] = value_text(buf_str(&ids));
 	return change_all(ctl, action, given_sql, 2, args);
+}
+
+/* ---- edit ------------------------------------------------------------------------------------ */
+
+/* A file of `show --json` says whose it is. */
+static void check_file_is_of(const struct ctl *ctl, struct bytes file, const char *id)
+{
+	struct json v;
+	if (json_find(file, "/id", &v) && v.kind != JSON_ABSENT &&
+		!bytes_equal(v.raw, bytes_str(id)))
+		ctl_fail(ctl, EX_DATAERR, "the file is of another parked message than %s", id);
+}
+
+static int edit(struct ctl *ctl)
+{
+	AUTO(buf) struct buf file = {0};
+	AUTO(result) struct db_result *res = NULL;
+	const char *id = ctl->operands[0], *path = ctl->operands[--ctl->n_operands];
+	struct db_value args[5] = {value_text(id)};
+	struct err err;
+	check_ids(ctl);
+	ctl_read_file(ctl, path, FILE_MAX, &file);
+	if (file.size == 0) /* as after a pipe that has failed */
+		ctl_fail(ctl, EX_DATAERR, "%s is empty", path);
+	args[1] = value_bytea(buf_bytes(&file));
+	if (!((struct parked *)ctl)->body) {
+		if (draft_json(&ctl->draft, buf_bytes(&file), &err) != RC_OK)
+			ctl_fail(ctl, EX_DATAERR, "%s: %s (--body takes a file that is the body)",
+				path, err.text);
+		check_file_is_of(ctl, buf_bytes(&file), id);
+		const struct message m = draft_message(&ctl->draft);
+		args[1] = value_bytea_or_empty(m.body);
+		args[2] = value_bytea(m.properties);
+		args[3] = value_bytea_or_empty(m.exchange);
+		args[4] = value_bytea_or_empty(m.routing_key);
+	}
+	if (ctl_change(ctl, "SELECT * FROM @.parked_edit($1, $2, $3, $4, $5)", 5, args, &res,
+		    &err) != RC_OK)
+		ctl_fail_err(ctl, &err);
+	if (ctl_text(res, 0, 0) != NULL)
+		ctl_fail(ctl, CTL_NO, "%s: %s", id, ctl_text(res, 0, 0));
+	(void)printf(ctl->json ? "{\"action\": \"edit\", \"copy\": %s}\n"
+			       : "edited: the copy %s runs within seconds, and the original is "
+				 "discarded\n",
+		ctl_text(res, 0, 1));
+	return EX_OK;
 }
 
 /* ---- the command line ------------------------------------------------------------------------ */
@@ -365,7 +411,7 @@ static const char *const states[] = {
 	"waiting", "failed", "mismatch", "unresolved", "discarded", NULL};
 static const char *const reasons[] = {"mismatch", "no_key", "unusable_key", "too_large",
 	"undecodable", "rejected", "sql_error", "retry", "broken", "crashed", "timed_out",
-	"daemon_crashed", "redelivered", "unknown", "behind", NULL};
+	"daemon_crashed", "redelivered", "unknown", "behind", "edited", NULL};
 
 #define TO(member) offsetof(struct parked, member)
 #define SELECTING "list retry discard restore resolve"
@@ -377,17 +423,22 @@ static const struct ctl_option options[] = {
 		.verbs = SELECTING, .values = states},
 	{0, "reason", "REASON", "only crashed, rejected, sql_error, too_large, ...", TO(reason),
 		.verbs = SELECTING, .values = reasons},
+	{0, "key", "KEY", "only those with this key", TO(key), .verbs = SELECTING},
+	{0, "since", "TIME", "parked from then on: 2026-01-31T12:00 (UTC), or an age: 2h",
+		TO(since), .verbs = SELECTING},
+	{0, "until", "TIME", "parked before then", TO(until), .verbs = SELECTING},
 	{0, "group", NULL, "list: alike ones once, with their number", TO(group), .verbs = "list"},
 	{0, "limit", "N", "list: at most so many, the oldest (default 100)", TO(limit),
 		ctl_take_number, .verbs = "list"},
-	{0, "body", NULL, "show: nothing but the body, byte for byte", TO(body), .verbs = "show"},
+	{0, "body", NULL, "show, edit: nothing but the body, byte for byte", TO(body),
+		.verbs = "show edit"},
 	{0, "all", NULL, "to change them: whichever there are", TO(all), .verbs = CHANGING},
 	{0, "yes", NULL, "to change them: do not ask", TO(yes), .verbs = CHANGING},
 	{0, "dry-run", NULL, "to change them: only say how many", TO(dry_run), .verbs = CHANGING},
 };
 
 const struct ctl_command ctl_parked = {.name = "parked",
-	.operands = "[list | show ID | retry|discard|restore|resolve ID...]",
+	.operands = "[list | show ID | edit ID FILE | VERB ID...]",
 	.summary = "Lists the messages that are parked, shows one, or says what becomes of them",
 	.details =
 		"\n"
@@ -395,12 +446,15 @@ const struct ctl_command ctl_parked = {.name = "parked",
 		"\"restore\"\n"
 		"takes that back.  \"resolve done ID\" says that the effect of an unresolved\n"
 		"message has happened, \"resolve again ID\" that it has not.  Instead of ids they\n"
-		"take --consumer, --state, --reason or --all, say how many that are, and ask.\n"
-		"\"inboxctl try\" takes what \"show --json\" prints.",
+		"take options that select messages, say how many that are, and ask.\n"
+		"\"edit\" runs a changed copy in place of the message.  It takes what \"show "
+		"--json\"\n"
+		"prints, and so does \"inboxctl try\".",
 	.options = options,
 	.n_options = sizeof options / sizeof options[0],
 	.shared = CTL_LOGIN,
 	.size = sizeof(struct parked),
 	.verbs = {{"list", 0, "no operand", list}, {"show", 1, "one id", show},
 		{"retry", -1, NULL, change}, {"discard", -1, NULL, change},
-		{"restore", -1, NULL, change}, {"resolve", -1, NULL, change}}};
+		{"restore", -1, NULL, change}, {"resolve", -1, NULL, change},
+		{"edit", 2, "an id and a file", edit}}};

@@ -2,9 +2,6 @@
 /* inboxctl pause and resume: they change the consumer's row, which all its daemons read. */
 #include "ctl/ctl.h"
 
-#include <pwd.h>
-#include <stdlib.h>
-
 #include "base/fd.h"
 
 struct pause {
@@ -18,10 +15,7 @@ static bool change(struct ctl *ctl, const char *sql, size_t n, const struct db_v
 	AUTO(result) struct db_result *res = NULL;
 	struct err err;
 	const char *name = ctl->operands[0];
-	if (ctl->conninfo == NULL && ctl->database == NULL) {
-		const struct config_consumer *c = config_find_consumer(ctl_config(ctl), name);
-		ctl->database = c != NULL ? c->database->name : NULL;
-	}
+	ctl_use_database_of(ctl, name);
 	if (ctl_change(ctl, sql, n, args, &res, &err) != RC_OK)
 		ctl_fail_err(ctl, &err);
 	if (ctl_text(res, 0, 0) == NULL)
@@ -38,15 +32,8 @@ static bool change(struct ctl *ctl, const char *sql, size_t n, const struct db_v
 static int run_pause(struct ctl *ctl)
 {
 	const struct pause *p = (const struct pause *)ctl;
-	/* Before the configuration is read, because we then become the service's user. */
-	const struct passwd *user = getpwuid(getuid());
-	const char *sudo_user = getenv("SUDO_USER");
-	AUTO(free) char *who = xstrdup(sudo_user != NULL ? sudo_user
-			: user != NULL                   ? user->pw_name
-							 : "somebody");
-	const struct db_value args[] = {value_text(ctl->operands[0]),
-		value_text(p->reason != NULL ? p->reason : ""), value_text(who)};
-	if (change(ctl, "SELECT @.pause_consumer($1, $2, $3)", 3, args))
+	const struct db_value args[] = {value_text(ctl->operands[0]), value_text(p->reason)};
+	if (change(ctl, "SELECT @.pause_consumer($1, $2)", 2, args))
 		(void)fprintf(stderr, "paused: within 5 s no daemon begins further work\n");
 	else
 		(void)fprintf(stderr, "it is paused already; inboxctl status says by whom\n");

@@ -249,6 +249,8 @@ enum rc ctl_change(struct ctl *ctl, const char *sql, size_t n, const struct db_v
 	 * and the change is tried again. */
 	for (int i = 0; i < MOST_ATTEMPTS; i++) {
 		db_queue_begin(ctl->db); /* rolls back what has failed before */
+		db_queue(ctl->db, "SELECT pg_catalog.set_config('inboxd.user', $1, true)",
+			VALUES(value_text(ctl->person)), false, NULL);
 		db_queue(ctl->db, text, n, args, false, ret);
 		db_queue(ctl->db, "COMMIT", 0, NULL, false, NULL); /* skipped after an error */
 		if (db_run(ctl->db, err) == RC_OK)
@@ -257,4 +259,65 @@ enum rc ctl_change(struct ctl *ctl, const char *sql, size_t n, const struct db_v
 			break;
 	}
 	return err->rc;
+}
+
+void ctl_write_rows(
+	const struct ctl *ctl, const char *columns, const struct db_result *res, size_t limit)
+{
+	AUTO(table) struct table t = {0};
+	table_init(&t, ctl->json, columns);
+	for (size_t i = 0; i < db_result_rows(res) && i < limit; i++)
+		for (size_t k = 0; k < t.n_columns; k++)
+			table_add(&t, db_result_value(res, i, k));
+	ctl_write_table(&t);
+}
+
+bool ctl_says_yes(const char *text)
+{
+	char line[16];
+	if (isatty(STDIN_FILENO) == 0)
+		return false;
+	(void)fprintf(stderr, "%sGo on? [y/N] ", text);
+	return fgets(line, sizeof line, stdin) != NULL && (line[0] == 'y' || line[0] == 'Y');
+}
+
+void ctl_use_database_of(struct ctl *ctl, const char *name)
+{
+	if (name == NULL || ctl->conninfo != NULL || ctl->database != NULL)
+		return;
+	const struct config_consumer *c = config_find_consumer(ctl_config(ctl), name);
+	ctl->database = c != NULL ? c->database->name : NULL;
+}
+
+static void read_time(struct ctl *ctl, const char *text, char *ret, size_t size)
+{
+	enum { DATE = sizeof "2026-01-31" - 1 };
+	AUTO(result) struct db_result *res = NULL;
+	struct err err = {.rc = RC_REJECT};
+	size_t digits = strspn(text, "0123456789"), n = strlen(text);
+	bool is_age = digits != 0 && digits + 1 == n && strchr("smhd", text[digits]) != NULL;
+	bool is_date = digits == 4 && n >= DATE && text[digits] == '-';
+	AUTO(free) char *whole = xasprintf(
+		"%s%s", text, is_date && strpbrk(text + DATE, "Z+-") == NULL ? " UTC" : "");
+	const char *sql =
+		is_age ? "SELECT pg_catalog.now() - $1::interval" : "SELECT $1::timestamptz";
+	if ((is_age || is_date) &&
+		db_exec(ctl_db(ctl), sql, VALUES(value_text(whole)), false, &res, &err) == RC_OK)
+		(void)snprintf(ret, size, "%s", ctl_text(res, 0, 0));
+	else if (err.rc == RC_REJECT)
+		ctl_fail(ctl, EX_USAGE,
+			"\"%s\" is no time: write 2026-01-31T12:00 (UTC), or an age: 30m, 2h, 7d",
+			text);
+	else
+		ctl_fail_err(ctl, &err);
+}
+
+struct ctl_period ctl_period(struct ctl *ctl, const char *since, const char *until)
+{
+	struct ctl_period period = {"-infinity", "infinity"};
+	if (since != NULL)
+		read_time(ctl, since, period.since, sizeof period.since);
+	if (until != NULL)
+		read_time(ctl, until, period.until, sizeof period.until);
+	return period;
 }

@@ -26,7 +26,8 @@ struct ctl {
 	int n_operands;
 	char **operands;
 	const char *config_path;
-	bool json; /* data is printed as JSON */
+	char person[64]; /* who has started us; known before we become the service's user */
+	bool json;       /* data is printed as JSON */
 	bool help, version;
 	uint32_t given;                     /* a bit for each of the command's own options */
 	char *database, *conninfo, *schema; /* of CTL_LOGIN; NULL: as configured */
@@ -75,11 +76,12 @@ struct ctl_command {
 	unsigned shared;          /* enum ctl_shared */
 	bool takes_command;       /* options behind its first operand are not its own */
 	size_t size;              /* of its struct */
-	struct ctl_verb verbs[7]; /* up to one without `run`; the first is the default */
+	struct ctl_verb verbs[8]; /* up to one without `run`; the first is the default */
 };
 
 extern const struct ctl_command ctl_migrate, ctl_publish, ctl_try, ctl_once, ctl_status,
-	ctl_metrics, ctl_pause, ctl_resume, ctl_consumers, ctl_parked, ctl_complete;
+	ctl_metrics, ctl_pause, ctl_resume, ctl_consumers, ctl_parked, ctl_message, ctl_actions,
+	ctl_complete;
 
 /* ---- args.c --------------------------------------------------------------------------------- */
 
@@ -140,6 +142,22 @@ void ctl_read_file(const struct ctl *ctl, const char *path, size_t max, struct b
 /* Writes to standard output. */
 void ctl_write(struct bytes text);
 void ctl_write_table(const struct table *t);
+/* Writes at most so many rows as a table with these columns. */
+void ctl_write_rows(
+	const struct ctl *ctl, const char *columns, const struct db_result *res, size_t limit);
+
+/* Writes the text and asks whether to go on.  False without a terminal. */
+bool ctl_says_yes(const char *text);
+
+/* Unless options name a database: that of this consumer, if it is configured.  name may be NULL. */
+void ctl_use_database_of(struct ctl *ctl, const char *name);
+
+/* The options --since and --until as timestamps; either may be NULL.  An age counts from now, by
+ * the database's clock. */
+struct ctl_period {
+	char since[48], until[48];
+};
+struct ctl_period ctl_period(struct ctl *ctl, const char *since, const char *until);
 
 /* The database to log in to.  With --conninfo the configuration is not read: the database's owner
  * need not be able to read the daemon's file. */

@@ -1,0 +1,134 @@
+-- SPDX-License-Identifier: MIT
+-- Functions: the record of what operators do, and their repairs of messages and keys.  The repairs run with the owner's
+-- rights, so that operators cannot make them without a record.
+
+-- Records an action in the transaction that does it.  The setting inboxd.user names the person.
+CREATE OR REPLACE FUNCTION @schema@.record_action(
+  p_action text, p_consumer integer, p_key bytea DEFAULT NULL, p_parked bigint DEFAULT NULL, p_detail text DEFAULT NULL)
+RETURNS void LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
+  INSERT INTO @schema@.action (person, action, consumer, key, parked, detail)
+  VALUES (nullif(current_setting('inboxd.user', true), ''), p_action, p_consumer, p_key, p_parked, p_detail)
+$$;
+
+-- Discards a parked message, and parks a changed copy that is due now and has its place in the order.  An argument that
+-- is NULL keeps that part.  The copy has no key yet: the daemon finds it by its rule.
+CREATE OR REPLACE FUNCTION @schema@.parked_edit(
+  p_id bigint, p_body bytea, p_properties bytea DEFAULT NULL, p_exchange bytea DEFAULT NULL,
+  p_routing_key bytea DEFAULT NULL, OUT refused text, OUT copy bigint)
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  r @schema@.parked;
+BEGIN
+  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id FOR UPDATE SKIP LOCKED;
+  IF NOT FOUND OR NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) THEN
+    refused := @schema@.parked_absent(p_id);
+  ELSIF r.state = 'discarded' THEN
+    refused := 'it is discarded, or was edited already: restore it first';
+  ELSIF r.state <> 'mismatch' AND EXISTS (
+    SELECT FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key) THEN
+    refused := 'its effect outside the database may have happened with the old content: resolve or retry it';
+  ELSIF length(p_exchange) > 255 OR length(p_routing_key) > 255 THEN
+    refused := 'exchange and routing key have at most 255 bytes';
+  END IF;
+  IF refused IS NOT NULL THEN
+    RETURN;
+  END IF;
+  p_body := coalesce(p_body, @schema@.parked_body(p_id));
+  INSERT INTO @schema@.parked (consumer, state, reason, detail, next_at, fingerprint, queue, exchange, routing_key,
+    redelivered, properties, body, body_size, entity, place, original)
+  VALUES (r.consumer, 'waiting', 'edited', '', clock_timestamp(), '', r.queue, coalesce(p_exchange, r.exchange),
+    coalesce(p_routing_key, r.routing_key), false, coalesce(p_properties, r.properties), p_body, length(p_body),
+    r.entity, r.place, p_id)
+  RETURNING id INTO copy;
+  UPDATE @schema@.parked x
+  SET state = 'discarded', next_at = NULL, token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
+  WHERE x.id = p_id;
+  PERFORM @schema@.record_action('edit', r.consumer, r.key, p_id,
+    format('the copy is %s; SHA-256 of its body: %s', copy, encode(sha256(p_body), 'hex')));
+END $$;
+
+-- The key that key_text shows so.  A value that is too long for a key may also be given whole.
+CREATE OR REPLACE FUNCTION @schema@.key_from_text(p_text text) RETURNS bytea
+LANGUAGE plpgsql IMMUTABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  v_hash  text[] := regexp_match(p_text COLLATE "C", '^(|list-|body-)sha256:([0-9a-f]{64})$');
+  v_list  bytea := '';
+  v_value bytea := '';
+  v_piece text;
+BEGIN
+  IF v_hash IS NOT NULL THEN
+    RETURN decode(CASE v_hash[1] WHEN '' THEN '03' WHEN 'list-' THEN '05' ELSE '06' END || v_hash[2], 'hex');
+  ELSIF p_text !~ '\\|, ' THEN
+    RETURN @schema@.key_of(nullif(p_text, ''));
+  END IF;
+  FOR v_piece IN SELECT m[1] FROM regexp_matches(p_text COLLATE "C", '\\x[0-9a-f]{2}|\\[\\,]|, |.', 'g') m LOOP
+    IF v_piece = ', ' THEN
+      v_list := v_list || int4send(length(v_value)) || v_value;
+      v_value := '';
+    ELSIF length(v_piece) = 4 THEN
+      v_value := v_value || decode(right(v_piece, 2), 'hex');
+    ELSE
+      v_value := v_value || convert_to(right(v_piece, 1), 'UTF8');
+    END IF;
+  END LOOP;
+  IF v_list = '' THEN
+    RETURN CASE WHEN length(v_value) > 255 THEN '\x03' || sha256(v_value) ELSE '\x01' || v_value END;
+  END IF;
+  v_list := v_list || int4send(length(v_value)) || v_value;
+  RETURN CASE WHEN length(v_list) > 255 THEN '\x05' || sha256(v_list) ELSE '\x04' || v_list END;
+END $$;
+
+-- Finds and locks a key for the next two functions.
+CREATE OR REPLACE FUNCTION @schema@.lock_message(
+  p_name text, p_key text, OUT refused text, OUT consumer integer, OUT key bytea)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  consumer := (SELECT c.id FROM @schema@.consumer c WHERE c.name = p_name);
+  key := @schema@.key_from_text(p_key);
+  IF consumer IS NULL THEN
+    refused := format('there is no consumer "%s"', p_name);
+  ELSIF key IS NULL THEN
+    refused := 'the key is empty';
+  ELSIF NOT pg_try_advisory_xact_lock(@schema@.key_lock(consumer, key)) THEN
+    refused := 'a worker runs it at this moment: try again';
+  END IF;
+END $$;
+
+-- Deletes the inbox row of a key, and its result.  Returns NULL, or the reason why it did nothing.
+CREATE OR REPLACE FUNCTION @schema@.message_forget(p_name text, p_key text, p_reason text DEFAULT NULL) RETURNS text
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  m record := @schema@.lock_message(p_name, p_key);
+BEGIN
+  IF m.refused IS NOT NULL THEN
+    RETURN m.refused;
+  END IF;
+  DELETE FROM @schema@.inbox x WHERE x.consumer = m.consumer AND x.key = m.key;
+  IF NOT FOUND THEN
+    RETURN 'the key is not known as done';
+  END IF;
+  PERFORM @schema@.record_action('forget', m.consumer, m.key, NULL, p_reason);
+  RETURN NULL;
+END $$;
+
+-- Inserts the inbox row of a key without any work, for any content, and discards its parked messages.  Returns the same.
+CREATE OR REPLACE FUNCTION @schema@.message_mark(p_name text, p_key text, p_reason text DEFAULT NULL) RETURNS text
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  m record := @schema@.lock_message(p_name, p_key);
+BEGIN
+  IF m.refused IS NOT NULL THEN
+    RETURN m.refused;
+  ELSIF EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = m.consumer AND x.key = m.key) THEN
+    RETURN 'a call for this key is in progress or unresolved: see inboxctl parked resolve';
+  END IF;
+  INSERT INTO @schema@.inbox (consumer, key, fingerprint) VALUES (m.consumer, m.key, '') ON CONFLICT DO NOTHING;
+  IF NOT FOUND THEN
+    RETURN 'the key is known as done already';
+  END IF;
+  PERFORM @schema@.record_action('mark', m.consumer, m.key, NULL, p_reason);
+  PERFORM @schema@.parked_discard(x.id) FROM @schema@.parked x WHERE x.consumer = m.consumer AND x.key = m.key;
+  RETURN NULL;
+END $$;
+
+REVOKE ALL ON FUNCTION @schema@.parked_edit, @schema@.message_forget, @schema@.message_mark FROM PUBLIC;

@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: MIT */
+/* inboxctl message: what is known of one key, and how to change that. */
+#include "ctl/ctl.h"
+
+#include "base/fd.h"
+
+struct message_options {
+	struct ctl ctl;
+	const char *reason;
+	bool yes;
+};
+
+static const char columns[] = "consumer key state done_at #result_bytes parked";
+enum { COLUMN_STATE = 2, COLUMN_DONE_AT };
+
+/* clang-format off */
+static const char facts_sql[] =
+	"SELECT c.name, @.key_text(k.key), CASE WHEN i.at IS NOT NULL THEN 'done' "
+	"WHEN p.ids IS NOT NULL THEN 'parked' WHEN EXISTS (SELECT FROM @.in_progress l "
+	"WHERE l.consumer = c.id AND l.key = k.key) THEN 'in_progress' ELSE 'unknown' END, "
+	CTL_UTC("i.at") ", pg_catalog.length(r.data), p.ids "
+	"FROM @.consumer c CROSS JOIN @.key_from_text($2) k (key) "
+	"LEFT JOIN @.inbox i ON i.consumer = c.id AND i.key = k.key "
+	"LEFT JOIN @.result r ON r.consumer = c.id AND r.key = k.key, "
+	"LATERAL (SELECT pg_catalog.string_agg(pg_catalog.concat(x.id, ' ', x.state), ', ' "
+	"ORDER BY x.id) FROM @.parked x WHERE x.consumer = c.id AND x.key = k.key) p (ids) "
+	"WHERE c.name = $1";
+/* clang-format on */
+
+static struct db_result *read_facts(struct ctl *ctl)
+{
+	ctl_use_database_of(ctl, ctl->operands[0]);
+	struct db_result *res = ctl_query(ctl, facts_sql,
+		VALUES(value_text(ctl->operands[0]), value_text(ctl->operands[1])), false);
+	if (db_result_rows(res) == 0)
+		ctl_fail(ctl, CTL_NO, "there is no consumer \"%s\"", ctl->operands[0]);
+	return res;
+}
+
+static int show(struct ctl *ctl)
+{
+	AUTO(result) struct db_result *res = read_facts(ctl);
+	ctl_write_rows(ctl, columns, res, 1);
+	return strcmp(ctl_text(res, 0, COLUMN_STATE), "unknown") != 0 ? EX_OK : CTL_NO;
+}
+
+static int change(struct ctl *ctl, bool must_be_done, const char *sql, const char *consequence)
+{
+	const struct message_options *o = (struct message_options *)ctl;
+	AUTO(result) struct db_result *facts = read_facts(ctl), *res = NULL;
+	const struct config_consumer *c =
+		ctl->config != NULL ? config_find_consumer(ctl->config, ctl->operands[0]) : NULL;
+	struct err err;
+	if (c != NULL && c->dedup != DEDUP_INBOX)
+		ctl_fail(ctl, CTL_NO,
+			"this consumer has another dedup than inbox, so its keys decide nothing");
+	if ((ctl_text(facts, 0, COLUMN_DONE_AT) != NULL) != must_be_done)
+		ctl_fail(ctl, CTL_NO, "the key is %s",
+			must_be_done ? "not known as done" : "known as done already");
+	(void)fputs(consequence, stderr);
+	if (!o->yes && !ctl_says_yes(""))
+		ctl_fail(ctl, CTL_NO, "nothing was done: add --yes");
+	if (ctl_change(ctl, sql,
+		    VALUES(value_text(ctl->operands[0]), value_text(ctl->operands[1]),
+			    value_text(o->reason)),
+		    &res, &err) != RC_OK)
+		ctl_fail_err(ctl, &err);
+	if (ctl_text(res, 0, 0) != NULL)
+		ctl_fail(ctl, CTL_NO, "%s", ctl_text(res, 0, 0));
+	(void)show(ctl);
+	return EX_OK;
+}
+
+static int forget(struct ctl *ctl)
+{
+	return change(ctl, true, "SELECT @.message_forget($1, $2, $3)",
+		"The next message with this key will run, also a copy that is still in the queue.\n"
+		"Its effect then happens a second time, unless you have undone the first one.\n"
+		"The stored result is deleted.\n");
+}
+
+static int mark(struct ctl *ctl)
+{
+	return change(ctl, false, "SELECT @.message_mark($1, $2, $3)",
+		"Messages with this key will be acknowledged as duplicates, whatever their "
+		"content.\n"
+		"Their effect never happens, unless you have made it yourself.\n"
+		"Parked messages with this key are discarded.\n");
+}
+
+#define TO(member) offsetof(struct message_options, member)
+
+static const struct ctl_option options[] = {
+	{0, "reason", "TEXT", "why; for inboxctl actions", TO(reason), .verbs = "forget mark"},
+	{0, "yes", NULL, "do not ask", TO(yes), .verbs = "forget mark"},
+};
+
+const struct ctl_command ctl_message = {.name = "message",
+	.operands = "show|forget|mark CONSUMER KEY",
+	.summary = "Shows whether a key is done, forgets it, or marks it as done",
+	.details = "\n"
+		   "Write the key as \"inboxctl parked\" shows it.  After \"forget\" a message "
+		   "with it\n"
+		   "runs again.  After \"mark\" it is a duplicate, although it has never run.",
+	.options = options,
+	.n_options = sizeof options / sizeof options[0],
+	.shared = CTL_LOGIN,
+	.size = sizeof(struct message_options),
+	.verbs = {{"show", 2, "a consumer and a key", show, true},
+		{"forget", 2, "a consumer and a key", forget, true},
+		{"mark", 2, "a consumer and a key", mark, true}}};
