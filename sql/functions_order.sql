@@ -49,13 +49,25 @@ END $$;
 CREATE OR REPLACE FUNCTION @schema@.wake_next() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-  v_next bigint;
+  v_place bigint;
+  v_id    bigint;
 BEGIN
-  SELECT p.id INTO v_next FROM @schema@.parked p
+  IF TG_OP = 'DELETE' AND OLD.state = 'waiting' THEN -- its key is done, so other contents of it will never run
+    UPDATE @schema@.parked p SET entity = NULL, next_at = CASE p.state WHEN 'waiting' THEN clock_timestamp() END
+    WHERE p.consumer = OLD.consumer AND p.key = OLD.key AND p.place = OLD.place;
+  END IF;
+  SELECT p.place INTO v_place FROM @schema@.parked p
   WHERE p.consumer = OLD.consumer AND p.entity = OLD.entity AND p.state NOT IN ('mismatch', 'discarded') AND
     p.place >= OLD.place
   ORDER BY p.place LIMIT 1 FOR NO KEY UPDATE;
-  UPDATE @schema@.parked p SET next_at = clock_timestamp() WHERE p.id = v_next AND p.state = 'waiting' AND p.next_at IS NULL;
+  FOR v_id IN
+    SELECT p.id FROM @schema@.parked p
+    WHERE p.consumer = OLD.consumer AND p.entity = OLD.entity AND p.state NOT IN ('mismatch', 'discarded') AND
+      p.place = v_place
+    ORDER BY p.id FOR NO KEY UPDATE
+  LOOP
+    UPDATE @schema@.parked p SET next_at = clock_timestamp() WHERE p.id = v_id AND p.state = 'waiting' AND p.next_at IS NULL;
+  END LOOP;
   RETURN NULL;
 END $$;
 

@@ -113,12 +113,10 @@ BEGIN
     RETURN;
   END IF;
 
-  -- Other content under the key of a failed message is its correction, and takes its place in the order.
-  IF p_parked IS NULL AND p_reason = 'behind' AND v_state = 'waiting' THEN
-    WITH corrected AS (
-      UPDATE @schema@.parked x SET entity = NULL
-      WHERE x.consumer = p_consumer AND x.key = p_key AND x.entity = p_entity AND x.state = 'failed' RETURNING x.place)
-    SELECT min(c.place) INTO v_place FROM corrected c;
+  -- All contents of a key share one place in the order, so a correction runs where its original failed.
+  IF p_entity IS NOT NULL AND p_by_inbox THEN
+    SELECT min(x.place) INTO v_place FROM @schema@.parked x
+    WHERE x.consumer = p_consumer AND x.key = p_key AND x.entity = p_entity AND x.state <> 'discarded';
   END IF;
   v_place := coalesce(v_row.place, v_place, nextval('@schema@.parked_token'));
 
@@ -267,6 +265,7 @@ BEGIN
   SELECT x.id INTO v_other FROM @schema@.parked x
   WHERE x.consumer = r.consumer AND x.key = p_key AND x.fingerprint = p_fingerprint;
   IF FOUND THEN
+    UPDATE @schema@.parked x SET place = r.place WHERE x.id = v_other AND x.entity = r.entity AND x.place > r.place;
     DELETE FROM @schema@.parked x WHERE x.id = p_parked;
     PERFORM @schema@.make_due(x.id) FROM @schema@.parked x
     WHERE x.id = v_other AND x.state IN ('failed', 'discarded');
@@ -417,8 +416,8 @@ LANGUAGE sql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
   FROM @schema@.parked x WHERE x.id = p_parked
 $$;
 
--- The detail of a parked message without its numbers, to group by.  HTTP statuses and exit codes stay.
+-- The detail of a parked message without its numbers, to group by.  HTTP statuses and error codes stay.
 CREATE OR REPLACE FUNCTION @schema@.error_pattern(p_detail text) RETURNS text
 LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
-  SELECT regexp_replace(p_detail, '0x[0-9a-fA-F]+|(?<!status |code |[0-9])[0-9]+', 'N', 'g')
+  SELECT regexp_replace(p_detail, '0x[0-9a-fA-F]+|(?<!status |code |SQLSTATE |[0-9])[0-9]+', 'N', 'g')
 $$;

@@ -278,14 +278,12 @@ static int change_all(struct ctl *ctl, const struct action *action, const char *
 {
 	AUTO(table) struct table refusals = {0};
 	/* A discard wakes the message behind it, which must not run if it is to be discarded, too.
-	 */
-	bool is_backwards = strcmp(action->verb, "discard") == 0;
-	AUTO(free) char *sql =
-		xasprintf("SELECT id::text, @.%s FROM (SELECT id FROM (%s) a WHERE $%zu::bigint < "
-			  "0 OR id %s $%zu ORDER BY id %s LIMIT 200) x",
-			action->call, ids_sql, n_args, is_backwards ? "<" : ">", n_args,
-			is_backwards ? "DESC" : "");
-	struct number_text last = {"-1"};
+	 * So all are one piece. */
+	const char *piece = strcmp(action->verb, "discard") == 0 ? "ALL" : "200";
+	AUTO(free) char *sql = xasprintf("SELECT id::text, @.%s FROM (SELECT id FROM (%s) a WHERE "
+					 "id > $%zu::bigint ORDER BY id LIMIT %s) x",
+		action->call, ids_sql, n_args, piece);
+	struct number_text last = {"0"};
 	struct err err;
 	size_t n = 1, done = 0, refused = 0;
 	enum rc rc = RC_OK;

@@ -115,29 +115,33 @@ START_TEST(a_correction_takes_the_place_of_the_failed_message)
 {
 	begin("ordercorrected", BY_ENTITY);
 	put(1, 1, "reject");
-	put(1, 2, NULL);
+	put(1, 2, "reject");
 	put(1, 3, NULL);
 	daemon_start_main(&w, &d);
 	wait_for_parked_states(&w, "1.1 failed, 1.2 waiting, 1.3 waiting");
 	inboxctl_ok(&w, ARGS("parked", "show", "3"));
 	ck_assert_ptr_nonnull(strstr(said, "it waits for parked message 1\n"));
+	publish_text(&w, "1.2", "{\"e\": 1}"); /* before its original has run */
+	publish(&w, w.queue, &(struct msg){.id = "1.1", .body = "{\"e\":1}", .act = "reject"});
+	wait_for_parked_states(&w, "1.1 failed, 1.2 waiting, 1.3 waiting, 1.2 waiting, 1.1 failed");
+	inboxctl_ok(&w, ARGS("parked", "discard", "5"));
 	publish_text(&w, "1.1", "{\"e\": 1}");
-	wait_for_parked_states(&w, "1.1 failed");
+	WAIT_FOR(effects(&w) == 3, 60);
 	ck_assert_str_eq(effects_in_order(&w), "1.1 1.2 1.3");
 	world_end(&w);
 }
 END_TEST
 
-START_TEST(a_discard_of_many_wakes_none_of_them)
+START_TEST(a_discard_of_many_is_one_transaction_so_that_none_of_them_runs)
 {
 	begin("orderdiscard", BY_ENTITY);
 	for (int i = 0; i < 250; i++)
 		put(1, i, i == 0 ? "reject" : NULL);
 	daemon_start_main(&w, &d);
 	WAIT_FOR(parked(&w, NULL) == 250, 60);
-	sql(&w, "ALTER TABLE parked ADD CHECK (next_at IS NULL)");
 	inboxctl_ok(&w, ARGS("parked", "discard", "--all", "--yes"));
 	ck_assert_ptr_nonnull(strstr(said, "discarded 250"));
+	ck_assert_int_eq(sql_int(&w, "SELECT count(DISTINCT xmin::text) FROM parked"), 1);
 	world_end(&w);
 }
 END_TEST
@@ -231,7 +235,7 @@ END_TEST
 UNIT_SUITE_TIMEOUT(300, "integration/order", a_slow_message_holds_back_its_own_entity_only,
 	an_old_version_is_stale_also_as_a_retry_and_a_failed_one_does_not_count,
 	without_a_version_messages_wait_behind_a_failed_one_until_it_is_retried_or_discarded,
-	a_correction_takes_the_place_of_the_failed_message, a_discard_of_many_wakes_none_of_them,
+	a_correction_takes_the_place_of_the_failed_message, a_discard_of_many_is_one_transaction_so_that_none_of_them_runs,
 	a_batch_that_ends_early_commits_no_version_that_did_not_run,
 	a_message_that_is_refused_inside_one_insert_for_all_is_not_overtaken,
 	two_daemons_apply_all_versions_of_fifty_entities_in_their_order,
