@@ -448,7 +448,7 @@ static void consume_or_pause(struct consumer *c, uint64_t now_ms)
 	}
 	if (c->is_paused && connection->state == CONNECTION_CONSUMING)
 		connection_log_consuming(connection);
-	c->is_paused = false;
+	c->is_paused = c->awaits_success = false;
 	/* To change the prefetch we must cancel, and do so only when others can overtake nothing
 	 * that we hold.  Each new consumer gets its whole prefetch from the broker, in addition to
 	 * what we hold already, so that must be little; HELD_SPARE lets a queue with a small

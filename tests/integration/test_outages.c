@@ -41,7 +41,7 @@ START_TEST(a_consumer_that_paused_with_nothing_unsettled_pauses_once)
 	postgres_stop(&w, "fast");
 	WAIT_FOR(log_lines(&d, "event=paused") == 1, 20);
 	postgres_start(&w);
-	WAIT_FOR(queue_state(w.queue).consumers == 1, 30);
+	WAIT_FOR(log_lines(&d, "event=consuming") == 2, 30);
 	publish(&w, w.queue, &(struct msg){.id = "first", .act = "sleep:500"});
 	publish_many(&w, w.queue, "m", 20);
 	WAIT_FOR(effect_keys(&w) == 21 && is_settled(w.queue), 30);
