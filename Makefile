@@ -320,7 +320,7 @@ check-instructions: all $(B)/tests/neighbours
 
 # The same kills, and the same look at memory, over ten times as many messages.
 check-kills check-memory: export INBOXD_TEST_MESSAGES ?= 200000
-check-kills: SUITES := integration/kills
+check-kills: SUITES := integration/kills integration/outside integration/streams
 check-memory: SUITES := integration/messages
 check-memory: export INBOXD_TEST_ONLY := memory_does_not_grow
 check-memory: export CK_TIMEOUT_MULTIPLIER ?= 5

@@ -127,11 +127,11 @@ START_TEST(a_chain_of_two_daemons_has_one_effect_for_each_message_under_all_faul
 	daemon_start(&f.w, "second", &b);
 	(void)setenv("INBOXD_FAULT_MAP", map, 1);
 	run_grid(&(struct pattern){.name = "chain",
-		.messages = 10000,
+		.messages = 10000 / (int)fault_stride(),
 		.has_publisher = true,
 		.points = ARGS(TRANSACTION, "outbox-taken", "publish-sent", "publish-answered")});
 	WAIT_FOR(is_settled(f.w.queue) && is_finished() && is_settled(f.dead), 60);
-	ck_assert_int_eq(effects(&f.w), 10000);
+	ck_assert_int_eq(effects(&f.w), published);
 	field_end(&f);
 }
 END_TEST

@@ -313,12 +313,13 @@ START_TEST(an_owner_that_is_stopped_with_its_supervisor_does_not_outlive_its_lea
 }
 END_TEST
 
-START_TEST(a_thousand_messages_and_a_hundred_kills_leave_one_call_for_each_key)
+START_TEST(workers_that_are_killed_at_random_leave_one_call_for_each_key)
 {
+	const int kills = how_many(50000) / 2000, n = 10 * kills;
 	begin("httpkills", "http",
 		"    workers: 2\n    handler_timeout: 5s\n    crash_limit: 100\n    retry: "
 		"{immediate: 100}\n    breaker: {failures: 1000}\n" HTTP ASKS);
-	for (int i = 0; i < 100; i++) {
+	for (int i = 0; i < kills; i++) {
 		AUTO(free) char *prefix = xasprintf("%d-", i),
 				*role = xasprintf("inboxd: worker main %d", 1 + i % 2);
 		WAIT_FOR(role_pid(&d, role) != 0, 60);
@@ -330,11 +331,11 @@ START_TEST(a_thousand_messages_and_a_hundred_kills_leave_one_call_for_each_key)
 		ck_assert(pid > 0 && kill(pid, SIGKILL) == 0);
 		WAIT_FOR(role_pid(&d, role) != pid, 10);
 	}
-	WAIT_FOR(inbox_rows(&w) == 1000, 120);
-	(void)printf("http: 1000 messages, 100 kills: %d calls, %d questions, %d parked\n",
+	WAIT_FOR(inbox_rows(&w) == n, 120);
+	(void)printf("http: %d messages, %d kills: %d calls, %d questions, %d parked\n", n, kills,
 		(int)requests("POST"), (int)requests("GET"), (int)parked(&w, NULL));
 	ck_assert_int_gt(requests("GET"), 0);
-	end_with_all_once(1000);
+	end_with_all_once(n);
 }
 END_TEST
 
@@ -431,7 +432,7 @@ UNIT_SUITE_TIMEOUT(300, "integration/outside",
 	an_unknown_outcome_holds_back_its_entity_although_it_has_versions,
 	another_daemon_waits_for_a_slow_owner_even_if_that_has_lost_its_session,
 	an_owner_that_is_stopped_with_its_supervisor_does_not_outlive_its_lease,
-	a_thousand_messages_and_a_hundred_kills_leave_one_call_for_each_key,
+	workers_that_are_killed_at_random_leave_one_call_for_each_key,
 	writes_that_fail_after_the_call_are_repeated_without_it,
 	a_perform_that_always_crashes_or_passes_on_an_error_is_unresolved,
 	only_the_word_of_a_program_says_that_nothing_has_happened,

@@ -42,13 +42,14 @@ static void end_with_numbers_up_to(int n)
 	world_end(&w);
 }
 
-START_TEST(five_kills_in_a_hundred_thousand_messages_leave_no_gap_and_no_repeat)
+START_TEST(five_kills_leave_no_gap_and_no_repeat)
 {
+	const int n = how_many(30000) / 2;
 	begin("streamkills", ONLY_OFFSETS);
-	publish_many(&w, w.queue, "", 100000);
+	publish_many(&w, w.queue, "", n);
 	for (int i = 1; i <= 5; i++) {
 		daemon_start(&w, "inboxd", &d);
-		WAIT_FOR(stored_offset() >= i * 15000, 90);
+		WAIT_FOR(stored_offset() >= i * n / 8, 90);
 		ck_assert_int_eq(kill(d.pid, SIGKILL), 0);
 		(void)daemon_wait(&d, 10);
 		WAIT_FOR(session_size(&d) == 0, 10);
@@ -58,7 +59,7 @@ START_TEST(five_kills_in_a_hundred_thousand_messages_leave_no_gap_and_no_repeat)
 			0);
 	}
 	daemon_start(&w, "inboxd", &d);
-	end_with_numbers_up_to(100000);
+	end_with_numbers_up_to(n);
 }
 END_TEST
 
@@ -149,8 +150,7 @@ START_TEST(a_stream_that_was_made_anew_is_not_read_until_the_offset_is_set_back)
 }
 END_TEST
 
-UNIT_SUITE_TIMEOUT(300, "integration/streams",
-	five_kills_in_a_hundred_thousand_messages_leave_no_gap_and_no_repeat,
+UNIT_SUITE_TIMEOUT(300, "integration/streams", five_kills_leave_no_gap_and_no_repeat,
 	two_daemons_on_one_stream_handle_each_message_once,
 	what_fails_is_parked_and_the_stream_goes_on,
 	a_message_that_ends_the_daemon_is_parked_in_the_end,
