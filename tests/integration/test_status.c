@@ -197,8 +197,12 @@ START_TEST(a_user_with_one_channel_consumes_without_the_depth)
 	 * queue it is opened again for each question. */
 	sql(&w, "SELECT pause_consumer('main')");
 	WAIT_FOR(is_paused("inboxd"), 20);
+	int connects = log_lines(&d, "event=connected");
+	bool has_consumer = queue_state(w.queue).consumers == 1;
 	queue_delete(&w, w.queue);
 	WAIT_FOR(log_lines(&d, "530 NOT_ALLOWED") != 0, 30);
+	/* RabbitMQ 3.10 may move a consumer to a queue that is back at once, and deliver nothing. */
+	WAIT_FOR(!has_consumer || log_lines(&d, "event=connected") > connects, 30);
 	queue_declare(&w, w.queue, NULL);
 	sql(&w, "SELECT resume_consumer('main')");
 	publish_many(&w, w.queue, "m", 3);
