@@ -3,8 +3,8 @@
 #include "consumer/dispatch.h"
 
 enum {
-	WAIT_MS = 3,          /* the longest wait of a free worker for more messages */
-	WAIT_BELOW_US = 500,  /* it waits only if a message takes less than this on average */
+	WAIT_MS = 4,          /* the longest wait of a free worker for more messages */
+	BACKLOG_US = 100000,  /* for so long after a full batch, more messages are expected */
 	AVOID_TIMES = 20,     /* conflicts are avoided for 20 times as long as the last one took */
 	SERIES_MAX = 32,      /* messages in a series */
 	SERIES_TIME_PART = 4, /* a series should take a quarter of batch.time */
@@ -34,13 +34,12 @@ uint32_t dispatch_batch_limit(const struct dispatch *d, const struct dispatch_fa
 	return f->batching == BATCHING_SERIES ? series_limit(d, f) : d->limit;
 }
 
-/* While another worker is busy, a small batch is delayed by up to WAIT_MS, so that more messages
- * share a commit.  This is for quick messages in large batches only.  With one message per batch
- * the commit counts as its time, and nothing waits. */
+/* A broker sends a backlog in bursts.  Between them a batch waits a moment to become full, because
+ * that costs all three parties less for each message.  Without a backlog nothing waits. */
 bool dispatch_is_worth_waiting(const struct dispatch *d, const struct dispatch_facts *f)
 {
-	return f->n_ready != 0 && f->is_plain && !f->is_breaker_open && f->n_ready < d->limit / 2 &&
-		d->recent_us < d->n_recent * WAIT_BELOW_US && f->n_batches != 0;
+	return f->n_ready != 0 && f->is_plain && !f->is_breaker_open && f->n_ready < d->limit &&
+		f->now_us < d->backlog_until_us;
 }
 
 bool dispatch_must_wait(struct dispatch *d, const struct dispatch_facts *f)
@@ -52,7 +51,7 @@ bool dispatch_must_wait(struct dispatch *d, const struct dispatch_facts *f)
 	bool is_worth = dispatch_is_worth_waiting(d, f);
 	if (is_worth && d->waiting_since_ms == 0)
 		d->waiting_since_ms = now_ms;
-	if (is_worth && now_ms < d->waiting_since_ms + WAIT_MS)
+	if (is_worth && now_ms < d->waiting_since_ms + d->wait_ms)
 		return true;
 	d->waiting_since_ms = 0;
 	return false;
@@ -60,7 +59,7 @@ bool dispatch_must_wait(struct dispatch *d, const struct dispatch_facts *f)
 
 uint64_t dispatch_next_ms(const struct dispatch *d)
 {
-	return d->waiting_since_ms != 0 ? d->waiting_since_ms + WAIT_MS : UINT64_MAX;
+	return d->waiting_since_ms != 0 ? d->waiting_since_ms + d->wait_ms : UINT64_MAX;
 }
 
 /* Batches lock many rows in any order.  If two batches update the same rows, each deadlock costs
@@ -82,8 +81,11 @@ void dispatch_ended(struct dispatch *d, const struct dispatch_batch *batch)
 	uint32_t max = is_series ? SERIES_MAX : d->batch_max;
 	uint64_t limit_us = is_series ? d->batch_time_us / SERIES_TIME_PART : d->batch_time_us;
 	uint64_t took_us = batch->now_us - batch->since_us;
-	d->recent_us = d->recent_us * 7 / 8 + took_us;
-	d->n_recent = d->n_recent * 7 / 8 + batch->n;
+	if (batch->batching == BATCHING_TOGETHER && batch->n == max) {
+		d->backlog_until_us = batch->now_us + BACKLOG_US;
+		/* Never longer than the batch itself would take. */
+		d->wait_ms = took_us / 1000 < WAIT_MS ? took_us / 1000 : WAIT_MS;
+	}
 	if (batch->has_failed || took_us > limit_us)
 		d->limit = d->limit > 1 ? d->limit / 2 : 1;
 	else

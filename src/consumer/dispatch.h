@@ -12,8 +12,9 @@ struct dispatch {
 	uint32_t prefetch;
 	uint32_t n_workers;
 
-	uint32_t limit;               /* of the next batch */
-	uint64_t recent_us, n_recent; /* time and messages of recent batches, a decaying sum */
+	uint32_t limit;            /* of the next batch */
+	uint64_t backlog_until_us; /* until then a batch waits to become full, */
+	uint64_t wait_ms;          /* for so long at most */
 	/* After a conflict between two batches, one batch runs at a time in this period. */
 	uint64_t in_turn_since_us, in_turn_until_us;
 	uint64_t singly_until_us;  /* after a further conflict, one message per batch */

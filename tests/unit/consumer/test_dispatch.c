@@ -21,7 +21,8 @@ static struct dispatch dispatch_of(uint32_t limit)
 static void ends(struct dispatch *d, uint64_t since_us, uint64_t now_us, size_t n, bool failed,
 	bool conflict)
 {
-	const struct dispatch_batch batch = {.since_us = since_us,
+	const struct dispatch_batch batch = {.batching = BATCHING_TOGETHER,
+		.since_us = since_us,
 		.now_us = now_us,
 		.n = n,
 		.has_failed = failed,
@@ -103,28 +104,41 @@ START_TEST(after_a_conflict_one_batch_at_a_time_and_then_one_message)
 }
 END_TEST
 
-START_TEST(a_free_worker_waits_a_moment_for_more_quick_messages)
+START_TEST(a_batch_waits_to_become_full_only_while_there_is_a_backlog)
 {
-	struct dispatch d = dispatch_of(50);
+	struct dispatch d = dispatch_of(100);
 	struct dispatch_facts f = quiet;
-	ends(&d, 0, 1000, 50, false, false); /* 20 us each */
-	f.n_ready = 5;
-	ck_assert(!dispatch_must_wait(&d, &f)); /* nobody else is busy */
-	f.n_batches = 1;
+	ends(&d, 990000, 1000000, 99, false, false);
+	ck_assert(!dispatch_must_wait(&d, &f));
+	ends(&d, 990000, 1000000, 100, false, false);
 	ck_assert(dispatch_must_wait(&d, &f));
-	ck_assert_uint_eq(dispatch_next_ms(&d), 1003);
-	f.now_us += 3000;
+	ck_assert_uint_eq(dispatch_next_ms(&d), 1004);
+	f.now_us += 4000;
 	ck_assert(!dispatch_must_wait(&d, &f));
 	ck_assert_uint_eq(dispatch_next_ms(&d), UINT64_MAX);
-	f.n_ready = 40;
+	f.n_ready = 100;
 	ck_assert(!dispatch_must_wait(&d, &f));
-	f.n_ready = 5;
-	ends(&d, 0, 90000, 1, false, false); /* slow ones never wait */
+	f.n_ready = 99;
+	ck_assert(dispatch_must_wait(&d, &f));
+	f.now_us = 1100000;
+	d.waiting_since_ms = 0;
 	ck_assert(!dispatch_must_wait(&d, &f));
+}
+END_TEST
+
+START_TEST(a_batch_waits_no_longer_than_a_full_one_takes)
+{
+	struct dispatch d = dispatch_of(100);
+	ends(&d, 999100, 1000000, 100, false, false);
+	ck_assert(!dispatch_must_wait(&d, &quiet));
+	ends(&d, 998000, 1000000, 100, false, false);
+	ck_assert(dispatch_must_wait(&d, &quiet));
+	ck_assert_uint_eq(dispatch_next_ms(&d), 1002);
 }
 END_TEST
 
 UNIT_SUITE("consumer/dispatch", batches_grow_from_one_to_the_most_and_halve,
 	a_message_goes_alone_where_several_would_be_wrong, a_series_leaves_free_workers_their_share,
 	after_a_conflict_one_batch_at_a_time_and_then_one_message,
-	a_free_worker_waits_a_moment_for_more_quick_messages)
+	a_batch_waits_to_become_full_only_while_there_is_a_backlog,
+	a_batch_waits_no_longer_than_a_full_one_takes)
