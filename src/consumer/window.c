@@ -362,13 +362,14 @@ size_t window_outcome(
 		d->busy_times = 0;
 	switch (v) {
 	case OUTCOME_DONE:
+	case OUTCOME_DUPLICATE:
 	case OUTCOME_STALE:
 		n_copies = settle_copies(w, d, now_ms);
 		leave_key(w, d);
 		decide(w, d, SETTLEMENT_ACK, now_ms);
 		break;
 	case OUTCOME_PARKED:
-	case OUTCOME_DUPLICATE:
+	case OUTCOME_PRESENT:
 	case OUTCOME_BEHIND:
 	case OUTCOME_PARKED_DUE:
 		leave_key(w, d);

@@ -61,6 +61,7 @@ enum outcome {
 	OUTCOME_DONE,       /* the work is committed */
 	OUTCOME_PARKED,     /* the message is parked */
 	OUTCOME_DUPLICATE,  /* the work was committed before */
+	OUTCOME_PRESENT,    /* the message was parked before */
 	OUTCOME_STALE,      /* only the key is committed: its entity has a newer version */
 	OUTCOME_BEHIND,     /* the message is parked behind an older one of its entity */
 	OUTCOME_PARKED_DUE, /* the message is parked, due now, before it ran */

@@ -715,7 +715,7 @@ void batch_prepare(struct worker *w, struct job *jobs, size_t i)
 static bool waits_for_flush(const struct job *job)
 {
 	return job->outcome == OUTCOME_DONE || job->outcome == OUTCOME_DUPLICATE ||
-		job->outcome == OUTCOME_STALE;
+		job->outcome == OUTCOME_PRESENT || job->outcome == OUTCOME_STALE;
 }
 
 static void flush(struct worker *w, uint64_t session, struct job *jobs, size_t n)

@@ -17,6 +17,7 @@ void job_end(struct worker *w, const struct job *job)
 	static const char *const names[OUTCOME_COUNT] = {[OUTCOME_DONE] = "processed",
 		[OUTCOME_PARKED] = "parked",
 		[OUTCOME_DUPLICATE] = "duplicate",
+		[OUTCOME_PRESENT] = "duplicate",
 		[OUTCOME_STALE] = "stale",
 		[OUTCOME_BEHIND] = "parked",
 		[OUTCOME_PARKED_DUE] = "parked"};

@@ -131,7 +131,7 @@ static enum outcome conclude(
 				outcome_duplicate_cause(
 					job->item.flags, park->message->redelivered),
 				1);
-		return OUTCOME_DUPLICATE;
+		return outcome == PARK_DUPLICATE ? OUTCOME_DUPLICATE : OUTCOME_PRESENT;
 	case PARK_REVIVED:
 		w->next_due_ms = 0;
 		stats_add(w->slot, STATS_retried, 1);
@@ -247,7 +247,8 @@ void parking_run(struct worker *w, struct bytes payload)
 		r.park.entity = buf_bytes(&entity);
 	enum outcome outcome = worker_park(w, &r.job, &r.park);
 	/* Once for each crash, however often the parking has to be repeated. */
-	bool is_first = outcome == OUTCOME_PARKED || outcome == OUTCOME_DUPLICATE;
+	bool is_first = outcome == OUTCOME_PARKED || outcome == OUTCOME_DUPLICATE ||
+		outcome == OUTCOME_PRESENT;
 	if (is_first && r.reason == PARK_CRASHED)
 		stats_add(w->slot, STATS_crashed, 1);
 	if (is_first && r.reason == PARK_TIMED_OUT)

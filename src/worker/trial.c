@@ -87,19 +87,18 @@ static enum outcome run(struct trial *t, const struct message *m)
 
 /* ---- outcomes -------------------------------------------------------------------------------- */
 
-static const char *outcome_of(enum outcome v, bool has_run, const struct inbox_trace *trace)
+static const char *outcome_of(enum outcome v, const struct inbox_trace *trace)
 {
 	static const char *const names[OUTCOME_COUNT] = {
 		[OUTCOME_DONE] = "done",
 		[OUTCOME_DUPLICATE] = "duplicate",
+		[OUTCOME_PRESENT] = "parked",
 		[OUTCOME_STALE] = "stale",
 		[OUTCOME_BEHIND] = "behind",
 		[OUTCOME_BUSY] = "busy",
 		[OUTCOME_PARKED_DUE] = "parked",
 		[OUTCOME_CRASHED] = "crashed",
 	};
-	if (v == OUTCOME_DUPLICATE && !trace->is_committed && !has_run)
-		return "parked";
 	if (v == OUTCOME_PARKED)
 		return bytes_equal(trace->state, bytes_str("waiting"))       ? "retry"
 			: bytes_equal(trace->state, bytes_str("failed"))     ? "reject"
@@ -127,7 +126,6 @@ const char *trial_run(struct trial *t, const struct message *m, trial_say_fn *sa
 	struct worker *w = &t->worker;
 	struct inbox_trace trace = {.result = NULL};
 	struct err err = {.text = ""};
-	uint64_t handled = w->handled;
 	t->say = say;
 	t->arg = arg;
 	enum outcome v = w->db != NULL || worker_connect(w) ? run(t, m) : OUTCOME_LOST;
@@ -136,7 +134,7 @@ const char *trial_run(struct trial *t, const struct message *m, trial_say_fn *sa
 	if ((w->db == NULL || inbox_trace(&w->inbox, buf_bytes(&t->key), &trace, &err) != RC_OK) &&
 		v != OUTCOME_CRASHED)
 		v = OUTCOME_LOST;
-	const char *outcome = outcome_of(v, w->handled != handled, &trace);
+	const char *outcome = outcome_of(v, &trace);
 	say(arg, "outcome", bytes_str(outcome));
 	if (v == OUTCOME_LOST || v == OUTCOME_CRASHED) {
 		say(arg, "reason", bytes_str(err.text[0] != '\0' ? err_words(&err) : w->down.text));

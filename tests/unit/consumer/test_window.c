@@ -307,6 +307,19 @@ START_TEST(copies_of_what_is_done_are_settled_with_it_but_other_content_comes_ne
 }
 END_TEST
 
+/* A copy of a parked message may have to wake it, so only a worker can settle it. */
+START_TEST(copies_of_a_duplicate_are_settled_with_it_but_not_those_of_a_parked_message)
+{
+	setup();
+	for (int i = 0; i < 4; i++)
+		(void)deliver_body("k", "one");
+	ck_assert_uint_eq(outcome(take(), OUTCOME_PRESENT), 0);
+	ck_assert_uint_eq(outcome(take(), OUTCOME_DUPLICATE), 2);
+	tells(0, SETTLEMENT_ACK, 4, true);
+	done();
+}
+END_TEST
+
 START_TEST(keys_are_bytes_and_no_key_is_like_no_other)
 {
 	static const struct {
@@ -678,15 +691,15 @@ static size_t model_settle_copies(uint64_t tag)
 static void do_outcome(void)
 {
 	static const enum outcome outcomes[] = {OUTCOME_DONE, OUTCOME_DONE, OUTCOME_PARKED,
-		OUTCOME_DUPLICATE, OUTCOME_BUSY, OUTCOME_AGAIN, OUTCOME_ALONE, OUTCOME_LOST,
-		OUTCOME_CRASHED};
+		OUTCOME_DUPLICATE, OUTCOME_PRESENT, OUTCOME_BUSY, OUTCOME_AGAIN, OUTCOME_ALONE,
+		OUTCOME_LOST, OUTCOME_CRASHED};
 	struct delivery *d;
 	uint64_t tag = pick_running(&d);
 	enum outcome v = outcomes[roll(sizeof outcomes / sizeof outcomes[0])];
 	if (tag == 0)
 		return;
 	struct fact *f = &m.fact[tag];
-	size_t copies = v == OUTCOME_DONE ? model_settle_copies(tag) : 0;
+	size_t copies = v == OUTCOME_DONE || v == OUTCOME_DUPLICATE ? model_settle_copies(tag) : 0;
 	m.did_copy += copies;
 	MUST_EQ(window_outcome(&w, d, v, NULL, m.now), copies);
 	f->busy_times = v == OUTCOME_BUSY ? f->busy_times + 1 : 0;
@@ -700,7 +713,8 @@ static void do_outcome(void)
 		f->crashes += f->losses + 1;
 		f->losses = 0;
 		f->must_park = true;
-	} else if (v == OUTCOME_DONE || v == OUTCOME_PARKED || v == OUTCOME_DUPLICATE) {
+	} else if (v == OUTCOME_DONE || v == OUTCOME_PARKED || v == OUTCOME_DUPLICATE ||
+		v == OUTCOME_PRESENT) {
 		model_settle(tag);
 	}
 }
@@ -826,6 +840,7 @@ UNIT_SUITE_TIMEOUT(120, "consumer/window", only_what_is_held_in_this_generation_
 	a_copy_waits_until_the_oldest_of_its_key_is_settled,
 	a_whole_prefetch_of_one_key_is_taken_in_at_once,
 	copies_of_what_is_done_are_settled_with_it_but_other_content_comes_next,
+	copies_of_a_duplicate_are_settled_with_it_but_not_those_of_a_parked_message,
 	keys_are_bytes_and_no_key_is_like_no_other,
 	a_busy_key_is_offered_after_a_hundredth_of_a_second_doubling_to_five,
 	who_keeps_order_waits_ten_seconds_for_a_busy_key,
