@@ -154,6 +154,16 @@ static void note_size(struct worker *w, const struct batch *b)
 	w->most_shared = w->most_shared < UINT16_MAX ? w->most_shared : UINT16_MAX;
 }
 
+/* After a success this waits until COMMIT is sent, so that the server works meanwhile. */
+static void restore_process_state(struct batch *b)
+{
+	struct worker *w = b->w;
+	if (host_holds_transaction(w->host)) /* such a handler promises to change nothing */
+		return;
+	w->is_changed = !process_state_restore(&w->process) || w->is_changed;
+	b->is_last = b->is_last || w->is_changed;
+}
+
 static enum rc handle(struct batch *b, struct err *err)
 {
 	struct worker *w = b->w;
@@ -171,8 +181,10 @@ static enum rc handle(struct batch *b, struct err *err)
 		? host_perform(w->host, b->hosts, &w->lease.effect, &b->failed, err)
 		: host_handle(w->host, b->hosts, b->n_hosts, &b->failed, err);
 	stats_observe(w->slot, STATS_handler_seconds, clock_us() - begun_us);
-	if (!host_holds_transaction(w->host)) /* such a handler promises to change nothing */
-		worker_restore_process_state(w);
+	if (!host_holds_transaction(w->host) && !w->is_checked)
+		worker_require_process_state(w);
+	if (rc != RC_OK)
+		restore_process_state(b);
 	b->is_lost_inside = rc == RC_UNAVAILABLE;
 	FAULT("handled");
 	for (const struct job *job = b->jobs; w->spans.is_on && job < b->jobs + b->n; job++)
@@ -193,6 +205,7 @@ static enum rc settle_handlers(void *arg, struct err *err)
 	struct batch *b = arg;
 	if (b->n_hosts == 0)
 		return RC_OK;
+	restore_process_state(b);
 	limit_handler(b, clock_ms(), b->n_hosts > 1);
 	enum rc rc = host_settle(b->w->host, &b->failed, err);
 	/* With an SQLSTATE, it was a statement of the handler, and COMMIT was not executed. */

@@ -40,6 +40,7 @@ struct worker {
 	uint64_t memory_at_ms;    /* when memory may be checked again */
 	size_t most_shared;       /* messages for one transaction: see note_size */
 	uint32_t unchecked;       /* calls of the handler since our descriptors were checked */
+	bool is_checked;          /* no call of the handler has ended since then */
 	bool is_changed;          /* something in this process cannot be restored */
 
 	/* The session. */
