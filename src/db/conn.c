@@ -302,7 +302,7 @@ static void queue_ours(struct db_conn *c)
 
 static void queue_rollback(struct db_conn *c)
 {
-	c->is_inside = false;
+	c->is_inside = c->has_content = false;
 	db_queue_as(c, AWAIT_QUERY, c->trial != NULL ? "ROLLBACK TO inboxd_trial" : "ROLLBACK");
 }
 
@@ -514,6 +514,11 @@ enum db_tx_state db_tx_state(const struct db_conn *c)
 	return status == PQTRANS_IDLE || is_between_trials ? DB_TX_NONE : DB_TX_OPEN;
 }
 
+static bool may_quote_message(const struct db_conn *c)
+{
+	return c->is_used || c->has_content;
+}
+
 enum rc db_lost(struct db_conn *c, struct err *err)
 {
 	const char *text =
@@ -523,7 +528,8 @@ enum rc db_lost(struct db_conn *c, struct err *err)
 		return err_set(err, RC_UNAVAILABLE, "no answer for %u ms: the session is given up",
 			c->patience_ms);
 	/* The text of libpq repeats the last error of the server, which may quote a message. */
-	return fail_with_text(err, RC_UNAVAILABLE, c->is_used ? "the session was lost" : text);
+	return fail_with_text(
+		err, RC_UNAVAILABLE, may_quote_message(c) ? "the session was lost" : text);
 }
 
 /* Whether the session ends with this error.  A pooler sends only the severity that may be
@@ -567,7 +573,7 @@ enum rc db_failure(struct db_conn *c, const PGresult *res, struct err *err)
 	(void)err_set(err, rc, "%s (SQLSTATE %s)%s%s", text, state, detail != NULL ? ": " : "",
 		detail != NULL ? detail : "");
 	/* The text may quote values, which came with a message. */
-	if (c->is_used || strncmp(state, "22", 2) == 0 || strncmp(state, "23", 2) == 0) {
+	if (may_quote_message(c) || strncmp(state, "22", 2) == 0 || strncmp(state, "23", 2) == 0) {
 		AUTO(buf) struct buf names = {0};
 		const struct err full = *err;
 		add_names(res, &names);

@@ -108,6 +108,10 @@ void db_queue(struct db_conn *c, const char *sql, size_t n, const struct db_valu
  * not.  RC_UNAVAILABLE: the session is lost already. */
 enum rc db_queue_handlers(struct db_conn *c, const char *sql, bool has_types, size_t n,
 	const struct db_value *args, struct err *err) MUST_CHECK;
+/* The same for a statement that names all types, and leaves nothing in the session but the values
+ * of sequences.  A second statement discards those, so the session does not count as used. */
+enum rc db_queue_plain(struct db_conn *c, const char *sql, size_t n, const struct db_value *args,
+	struct err *err) MUST_CHECK;
 
 /* Queues BEGIN, whatever the defaults of the role are; a transaction that is still open is rolled
  * back first. */

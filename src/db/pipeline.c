@@ -142,6 +142,15 @@ enum rc db_queue_handlers(struct db_conn *c, const char *sql, bool has_types, si
 	return c->is_lost ? db_lost(c, err) : RC_OK;
 }
 
+enum rc db_queue_plain(
+	struct db_conn *c, const char *sql, size_t n, const struct db_value *args, struct err *err)
+{
+	c->has_content = true;
+	db_queue(c, sql, n, args, false, NULL);
+	db_queue_as(c, AWAIT_QUERY, "DISCARD SEQUENCES");
+	return c->is_lost ? db_lost(c, err) : RC_OK;
+}
+
 void db_sync(struct db_conn *c)
 {
 	if (!c->is_lost)
@@ -211,6 +220,8 @@ static enum rc take(struct db_conn *c, struct db_pending p, struct err *err)
 		p.statement->is_there = p.kind == AWAIT_PREPARE;
 	else if (p.statement != NULL)
 		p.statement->parsed_in = 0;
+	if (p.kind == AWAIT_COMMIT && rc == RC_OK)
+		c->has_content = false;
 	if (p.kind == AWAIT_CLEAN && !c->is_lost) {
 		/* The transaction before it ended well.  The session still counts as used. */
 		rc = RC_OK;

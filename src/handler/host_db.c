@@ -164,7 +164,8 @@ static void set_cause(struct inboxd_call *call, const char *occasion, uint32_t n
 	note_owner(h, h->n_calls);
 }
 
-/* Undoes the settings of the last user.  user: an index of a call, or another number. */
+/* Undoes the settings of the last user.  user: the index of a call; SIZE_MAX: one that
+ * leaves nothing to undo. */
 static void pass_session(struct host *h, size_t user)
 {
 	if (h->last_user != SIZE_MAX) {
@@ -194,7 +195,11 @@ static void change_user(struct inboxd_call *call)
 void host_db_begin_joining(struct host *h)
 {
 	struct waiting *w = &h->waiting;
-	if (h->n_calls == 1 || host_uses_conn(h) || h->hooks.trace != NULL)
+	/* A failure costs a second try, and a message that has failed before may well fail again.
+	 * Behind a pooler, one row would pay for the check of the table each time. */
+	bool may_pay = h->n_calls > 1 ||
+		(h->items[0].attempt == 0 && h->consumer->database->prepared_statements);
+	if (!may_pay || host_uses_conn(h) || h->hooks.trace != NULL)
 		return;
 	w->now_ms = clock_ms();
 	if (h->hooks.is_one_by_one)
@@ -205,7 +210,7 @@ void host_db_begin_joining(struct host *h)
 static bool must_ask(const struct waiting *w, const struct joined *j)
 {
 	return j->asked_ms <= w->from_ms ||
-		(j->text == NULL && w->now_ms >= j->asked_ms + JOIN_ASK_MS);
+		(j->one == NULL && w->now_ms >= j->asked_ms + JOIN_ASK_MS);
 }
 
 /* False: the first n waiting rows need single statements. */
@@ -217,7 +222,7 @@ static bool send_joined(struct host *h, size_t n)
 	enum rc rc = RC_OK;
 	if (h->hooks.before_joined != NULL)
 		h->hooks.before_joined(h->hooks.after_entry_arg);
-	pass_session(h, h->n_calls + 1);
+	pass_session(h, SIZE_MAX);
 	if (must_ask(w, j)) {
 		if (settle_now(&h->whole, NULL) != INBOXD_DONE)
 			return false;
@@ -243,7 +248,7 @@ static void send_waiting(struct host *h, size_t next)
 		return;
 	while (n != 0 && w->rows.items[n - 1].owner == next)
 		n--;
-	for (size_t i = n > 1 && send_joined(h, n) ? n : 0; i < w->rows.n; i++) {
+	for (size_t i = n != 0 && send_joined(h, n) ? n : 0; i < w->rows.n; i++) {
 		const struct join_row *row = &w->rows.items[i];
 		change_user(&h->calls[row->owner]);
 		if (db_queue_handlers(h->db, w->known->text, w->known->has_types, row->n,
@@ -262,7 +267,7 @@ static bool let_wait(
 	struct waiting *w = &h->waiting;
 	if (!w->is_on || !known->is_insert || !call_has_message(call) || h->is_dirty ||
 		h->failure.is_set || (w->rows.n == 0 && h->last_user == call->index) ||
-		(known->joined.text == NULL && !must_ask(w, &known->joined)))
+		(known->joined.one == NULL && !must_ask(w, &known->joined)))
 		return false;
 	w->known = known;
 	return join_rows_add(&w->rows, (struct join_row){call->index, n, values});

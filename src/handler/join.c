@@ -24,8 +24,11 @@
  *     domain.
  *   - DO UPDATE, which cannot touch a row twice.  DO NOTHING can meet the same key again.
  *   - statement_timestamp() in a default, which would be the same for all rows.
- * joined_ask looks all this up.  A later change - a trigger, a rule, a column, another table of
- * that name - makes a condition in the statement fail. */
+ * sql/functions_join.sql looks all this up.  A later change - a trigger, a rule, a column, another
+ * table of that name - makes a condition in the statement fail.
+ *
+ * One row gains from this, too.  The server need not parse such a statement in each transaction,
+ * and the session need not be cleaned after it. */
 #include "handler/join.h"
 
 #include "base/clock.h"
@@ -48,81 +51,12 @@ static const char plain_insert[] =
 	"VALUES\\s*\\((" PARAMETER "(?:," PARAMETER ")*)\\)\\s*"
 	"((?:ON\\s*CONFLICT\\s*(?:ON\\s*CONSTRAINT" NAME "|" NAMES ")?DO\\s*NOTHING\\s*)?;?\\s*)$";
 
-/* Changes when another table gets the name, and with the table's columns, constraints and indexes,
- * and with the types of its columns that users have made (from OID 16384 on). */
-#define IDENTITY                                                                                   \
-	"pg_catalog.concat(c.oid, ' ', c.xmin, ARRAY(SELECT pg_catalog.concat(a.xmin, CASE WHEN "  \
-	"a.atttypid >= 16384 THEN (SELECT pg_catalog.concat(' ', y.xmin, ARRAY(SELECT k.oid FROM " \
-	"pg_catalog.pg_constraint k WHERE k.contypid = y.oid ORDER BY 1)) FROM "                   \
-	"pg_catalog.pg_type y "                                                                    \
-	"WHERE y.oid = a.atttypid) END) FROM pg_catalog.pg_attribute a WHERE a.attrelid = c.oid "  \
-	"AND "                                                                                     \
-	"a.attnum > 0 ORDER BY a.attnum), ARRAY(SELECT k.oid FROM pg_catalog.pg_constraint k "     \
-	"WHERE "                                                                                   \
-	"k.conrelid = c.oid UNION ALL SELECT i.indexrelid FROM pg_catalog.pg_index i WHERE "       \
-	"i.indrelid = c.oid ORDER BY 1))"
-
-/* What can change without ALTER TABLE. */
-#define STILL_SAFE                                                                  \
-	"c.relkind = 'r' AND NOT c.relispartition AND NOT c.relhasrules AND "       \
-	"NOT c.relrowsecurity AND NOT EXISTS (SELECT FROM pg_catalog.pg_trigger t " \
-	"WHERE t.tgrelid = c.oid AND NOT t.tgisinternal)"
-
-/* The joined statement for $1, whose parameters have the types $2; $3 is plain_insert.
- * A condition in it fails (division by zero) when the table is no longer what it is now.  There is
- * no row if $1 is not plain or its table not safe, or unless each parameter is there once and its
- * type has an array that can be used.
- *
- * PostgreSQL records no dependency on its own functions, so every recorded one is on a function of
- * others.  A domain over a domain may hide some, and so may one in an expression. */
+/* The statements for $1, whose parameters have the types $2; $3 is plain_insert.  The name of the
+ * table is looked up here, in the handler's search path. */
 static const char joined_sql[] =
-	"WITH plain AS (SELECT m[1] AS head, m[2] AS name, m[3] AS parameters, m[4] AS tail "
-	"FROM pg_catalog.regexp_match($1, $3, 'i') AS m), "
-	"safe AS (SELECT c.oid, " IDENTITY " AS identity FROM pg_catalog.pg_class c, plain "
-	"WHERE c.oid = pg_catalog.to_regclass(plain.name) AND " STILL_SAFE
-	"), domains AS (SELECT y.oid, y.typbasetype, y.typdefaultbin FROM pg_catalog.pg_attribute "
-	"a "
-	"JOIN pg_catalog.pg_type y ON y.oid = a.atttypid, safe "
-	"WHERE a.attrelid = safe.oid AND NOT a.attisdropped AND y.typtype = 'd'), "
-	"parts AS (SELECT oid FROM safe UNION ALL SELECT oid FROM domains "
-	"UNION ALL SELECT i.indexrelid FROM pg_catalog.pg_index i, safe WHERE i.indrelid = "
-	"safe.oid "
-	"UNION ALL SELECT d.oid FROM pg_catalog.pg_attrdef d, safe WHERE d.adrelid = safe.oid "
-	"UNION ALL SELECT k.oid FROM pg_catalog.pg_constraint k, safe "
-	"WHERE k.conrelid = safe.oid AND k.contype IN ('c', 'x') "
-	"UNION ALL SELECT k.oid FROM pg_catalog.pg_constraint k JOIN domains ON k.contypid = "
-	"domains.oid), "
-	"trees (tree) AS (SELECT typdefaultbin::text FROM domains "
-	"UNION ALL SELECT d.adbin::text FROM pg_catalog.pg_attrdef d JOIN parts USING (oid) "
-	"UNION ALL SELECT k.conbin::text FROM pg_catalog.pg_constraint k JOIN parts USING (oid)), "
-	"arrays AS (SELECT pg_catalog.string_agg(pg_catalog.format('pg_catalog.unnest($%s::%s)', "
-	"p.number, pg_catalog.format_type(y.typarray, -1)), ', ' ORDER BY p.i) AS list "
-	"FROM plain, pg_catalog.unnest(pg_catalog.string_to_array(pg_catalog.regexp_replace("
-	"plain.parameters, '[^0-9,]', '', 'g'), ',')::pg_catalog.int4[]) "
-	"WITH ORDINALITY AS p (number, i) "
-	"JOIN pg_catalog.pg_type y ON y.oid = ($2::pg_catalog.oid[])[p.number] "
-	"WHERE y.typarray <> 0 AND y.typdelim = ',' AND (y.typtype IN ('b', 'e', 'd') "
-	"OR (y.typtype = 'r' AND y.typnamespace = 'pg_catalog'::pg_catalog.regnamespace)) "
-	"AND pg_catalog.has_schema_privilege(y.typnamespace, 'USAGE') "
-	"HAVING pg_catalog.count(*) = pg_catalog.cardinality($2) "
-	"AND pg_catalog.count(DISTINCT p.number) = pg_catalog.cardinality($2)) "
-	"SELECT pg_catalog.format('%s SELECT * FROM ROWS FROM (%s) AS u WHERE (SELECT 1 / "
-	"pg_catalog.count(*) FROM pg_catalog.pg_class c WHERE c.oid = pg_catalog.to_regclass(%L) "
-	"AND %L = %s) = 1 %s', plain.head, arrays.list, plain.name, safe.identity, "
-	"$$" IDENTITY " AND " STILL_SAFE "$$, plain.tail) FROM plain, safe, arrays "
-	"WHERE NOT EXISTS (SELECT FROM pg_catalog.pg_constraint k "
-	"WHERE k.conrelid = safe.oid AND k.confrelid = safe.oid) "
-	"AND NOT EXISTS (SELECT FROM parts JOIN pg_catalog.pg_depend d ON d.objid = parts.oid "
-	"WHERE d.refclassid IN ('pg_catalog.pg_proc'::pg_catalog.regclass, "
-	"'pg_catalog.pg_operator'::pg_catalog.regclass) OR d.refobjid IN (SELECT oid FROM "
-	"pg_catalog.pg_type WHERE typtype = 'd' EXCEPT SELECT oid FROM domains)) "
-	"AND NOT EXISTS (SELECT FROM trees, pg_catalog.regexp_matches(tree, ':funcid (\\d+)', 'g') "
-	"AS m JOIN pg_catalog.pg_proc f ON f.oid = m[1]::pg_catalog.oid WHERE f.proname ~ "
-	"'_to_xml|statement_timestamp' "
-	"OR (f.provolatile = 'v' AND "
-	"f.proname !~ '^(nextval|clock_timestamp|timeofday|uuidv.)$|random')) "
-	"AND NOT EXISTS (SELECT FROM domains JOIN pg_catalog.pg_type b "
-	"ON b.oid = domains.typbasetype WHERE b.typtype NOT IN ('b', 'e') OR b.typarray = 0)";
+	"SELECT pg_catalog.concat(m[1], r.one, m[4]), pg_catalog.concat(m[1], r.many, m[4]) "
+	"FROM pg_catalog.regexp_match($1, $3, 'i') AS m, "
+	"@.joined_rows(pg_catalog.to_regclass(m[2]), m[2], m[3], $2) AS r WHERE r.one IS NOT NULL";
 
 enum rc joined_ask(struct joined *j, struct db_conn *db, const char *sql, struct err *err)
 {
@@ -142,17 +76,20 @@ enum rc joined_ask(struct joined *j, struct db_conn *db, const char *sql, struct
 	buf_add_byte(&list, '}');
 	const struct db_value args[] = {
 		{.data = sql}, {.data = buf_str(&list)}, {.data = plain_insert}};
-	if (db_exec(db, joined_sql, 3, args, false, &res, err) != RC_OK)
+	if (db_exec(db, db_sql(db, joined_sql), 3, args, false, &res, err) != RC_OK)
 		return err->rc;
-	if (db_result_rows(res) == 1)
-		j->text = xstrdup(db_result_text(res, 0, 0));
+	if (db_result_rows(res) == 1) {
+		j->one = xstrdup(db_result_text(res, 0, 0));
+		j->many = xstrdup(db_result_text(res, 0, 1));
+	}
 	buf_add(&j->types, types, n * sizeof *types);
 	return RC_OK;
 }
 
 void joined_done(struct joined *j)
 {
-	free(j->text);
+	free(j->one);
+	free(j->many);
 	buf_done(&j->types);
 	*j = (struct joined){0};
 }
@@ -212,7 +149,7 @@ static bool has_text(struct db_value v, uint32_t type)
 
 bool joined_takes(const struct joined *j, const struct join_rows *rows, size_t n)
 {
-	bool takes = j->text != NULL;
+	bool takes = j->one != NULL;
 	for (const struct join_row *row = rows->items; takes && row < rows->items + n; row++) {
 		takes = row->n == j->types.size / sizeof(uint32_t);
 		for (uint32_t i = 0; takes && i < row->n; i++)
@@ -254,6 +191,8 @@ enum rc joined_queue(const struct joined *j, struct db_conn *db, const struct jo
 	AUTO(buf) struct buf texts = {0}; /* of the arrays, each with a NUL */
 	struct db_value arrays[DB_PARAMETERS_MAX];
 	const size_t n_arrays = j->types.size / sizeof(uint32_t);
+	if (n == 1)
+		return db_queue_plain(db, j->one, n_arrays, rows->items[0].values, err);
 	for (size_t i = 0; i < n_arrays; i++) {
 		const size_t begin = texts.size;
 		buf_add_byte(&texts, '{');
@@ -265,5 +204,5 @@ enum rc joined_queue(const struct joined *j, struct db_conn *db, const struct jo
 	}
 	for (size_t i = 0, at = 0; i < n_arrays; at += arrays[i++].size + 1)
 		arrays[i].data = texts.data + at;
-	return db_queue_handlers(db, j->text, true, n_arrays, arrays, err);
+	return db_queue_plain(db, j->many, n_arrays, arrays, err);
 }

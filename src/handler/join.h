@@ -9,7 +9,8 @@
 
 /* What the server has said about one statement.  Begins as {0}. */
 struct joined {
-	char *text;        /* owned; it takes an array for each parameter.  NULL: there is none */
+	char *one;         /* owned; the statement for one row.  NULL: it cannot be joined */
+	char *many;        /* owned; the one that takes an array for each parameter */
 	struct buf types;  /* uint32_t for each parameter */
 	uint64_t asked_ms; /* 0: never */
 };

@@ -637,11 +637,13 @@ static bool leave_out(struct batch *b)
 	return true;
 }
 
-/* handle_batch or a joined statement failed without naming a message, so each gets its own. */
+/* handle_batch or a joined statement failed without naming a message, so each gets its own.  That
+ * holds for a single message, too: its joined statement fails if the table has changed. */
 static bool go_one_by_one(struct batch *b)
 {
-	if (b->is_one_by_one || b->n_hosts <= 1 ||
-		!(host_has_batch(b->w->host) || host_has_joined(b->w->host)))
+	bool was_shared =
+		host_has_joined(b->w->host) || (b->n_hosts > 1 && host_has_batch(b->w->host));
+	if (b->is_one_by_one || b->n_hosts == 0 || !was_shared)
 		return false;
 	b->is_one_by_one = true;
 	return clean_session(b);
@@ -688,7 +690,8 @@ static void run(struct batch *b)
 			break; /* it would happen again: the consumer makes smaller batches */
 		if (has_conflict)
 			conflicts++;
-		else if ((rc == RC_RETRY || rc == RC_REJECT) && accept_as_done(b, &err))
+		else if ((rc == RC_RETRY || rc == RC_REJECT) &&
+			((b->n_hosts == 1 && go_one_by_one(b)) || accept_as_done(b, &err)))
 			continue;
 		else if (rc != RC_RETRY || left_out++ == MOST_LEFT_OUT ||
 			!(leave_out(b) || go_one_by_one(b) || reopen_for_types(b)))

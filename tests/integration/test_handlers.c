@@ -817,6 +817,39 @@ START_TEST(so_does_that_of_a_table_that_takes_over_the_name)
 }
 END_TEST
 
+/* Both errors are of the class that is declared done: first that of the check of the table, and
+ * then one at COMMIT.  Only the second is the message's own. */
+START_TEST(a_single_message_is_judged_by_its_own_statement_after_a_change_of_its_table)
+{
+	struct world w;
+	struct daemon d;
+	world_begin(&w, "set_single");
+	sql(&w, "SET ROLE inboxd; CREATE TABLE one (x int); RESET ROLE");
+	config_handler(&w, "sql",
+		"    workers: 1\n    retry: {sqlstates: {22012: done, 23505: done}}\n"
+		"    options: {statement: 'INSERT INTO one VALUES ($1)'}\n");
+	daemon_start_main(&w, &d);
+	for (int i = 1; i <= 2; i++) {
+		publish(&w, w.queue,
+			&(struct msg){.id = i == 1 ? "a" : "b", .body = i == 1 ? "1" : "2"});
+		publish_confirm(&w);
+		WAIT_FOR(sql_int(&w, "SELECT count(*) FROM inbox") == i, 60);
+		ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM one"), i);
+		sql(&w, "ALTER TABLE one ADD UNIQUE (x) INITIALLY DEFERRED");
+	}
+	/* A new worker joins at once. */
+	nobody_was_blamed(&w, &d);
+	ck_assert_int_eq(daemon_stop(&d), 0);
+	daemon_start_main(&w, &d);
+	publish(&w, w.queue, &(struct msg){.id = "c", .body = "2"});
+	publish_confirm(&w);
+	WAIT_FOR(sql_int(&w, "SELECT count(*) FROM inbox") == 3, 60);
+	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM one"), 2);
+	nobody_was_blamed(&w, &d);
+	world_end(&w);
+}
+END_TEST
+
 /* Whether 50 more messages share statements. */
 static bool is_joined(struct world *w)
 {
@@ -870,4 +903,5 @@ UNIT_SUITE_TIMEOUT(240, "integration/handlers",
 	a_bad_value_among_a_hundred_costs_only_its_message,
 	a_statement_trigger_that_comes_later_fires_for_each_message,
 	so_does_that_of_a_table_that_takes_over_the_name,
+	a_single_message_is_judged_by_its_own_statement_after_a_change_of_its_table,
 	after_a_change_of_its_table_a_batch_is_one_statement_again)

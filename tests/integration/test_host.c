@@ -5,6 +5,7 @@
 #include "handler/host_call.h"
 
 #include "base/fd.h"
+#include "db/migrations.h"
 #include "unit.h"
 
 #include <fcntl.h>
@@ -74,6 +75,10 @@ static void begin_world(void)
 		    "CREATE TABLE numbers (n int UNIQUE);"
 		    "RESET ROLE",
 		t.schema);
+	AUTO(buf) struct buf functions = {0};
+	sql_add_filled(&functions, migrations_template("functions_join"), t.schema, "");
+	PQclear(PQexec(t.admin, buf_str(&functions)));
+	ck_assert_str_eq(PQerrorMessage(t.admin), "");
 }
 
 /* Lines of options, at the margin. */
@@ -81,10 +86,10 @@ static void write_config(const char *handler, const char *options)
 {
 	AUTO(buf) struct buf text = {0};
 	buf_addf(&text,
-		"database: {conninfo: \"%s options=-csearch_path=%s\"}\n"
+		"database: {conninfo: \"%s options=-csearch_path=%s\", schema: %s}\n"
 		"broker: {uri: amqp://localhost}\n"
 		"consumers:\n  main:\n    queue: q\n    handler: %s\n    options:\n",
-		environment("INBOXD_TEST_CONNINFO"), t.schema, handler);
+		environment("INBOXD_TEST_CONNINFO"), t.schema, t.schema, handler);
 	for (const char *p = options; *p != '\0';) {
 		size_t n = strcspn(p, "\n");
 		buf_addf(&text, "      %.*s\n", (int)n, p);
@@ -450,7 +455,7 @@ START_TEST(an_error_of_a_queued_statement_fails_its_own_message)
 	(void)message("c", NULL, bytes_str("{\"n\": 2}"));
 	/* One statement for all of them knows only that it failed. */
 	ck_assert_msg(handle() == RC_OK, "%s", t.err.text);
-	ck_assert_uint_eq(db_queued(t.db), 1);
+	ck_assert(host_has_joined(t.host));
 	ck_assert_int_eq(settle_and_commit(), RC_RETRY);
 	ck_assert_uint_eq(t.failed, 3);
 	rollback();
@@ -495,6 +500,7 @@ START_TEST(statements_of_the_caller_stand_in_front)
 	exec("BEGIN READ WRITE");
 	db_queue(t.db, "SELECT 1/0", 0, NULL, false, NULL);
 	(void)do_message("a", "queue");
+	host_hooks(t.host)->is_one_by_one = true;
 	ck_assert_int_eq(host_handle(t.host, t.items, t.n, &t.failed, &t.err), RC_OK);
 	ck_assert_uint_eq(db_queued(t.db), 2);
 	ck_assert_int_eq(settle_and_commit(), RC_RETRY);
@@ -582,6 +588,7 @@ START_TEST(an_error_in_a_copy_is_nobodys_alone)
 	says(t.err.text, "22007");
 	rollback();
 	/* Alone, each has its own outcome. */
+	host_hooks(t.host)->is_one_by_one = true;
 	clear_messages();
 	(void)message("b", NULL, bytes_str("{\"sensor\": \"b\", \"at\": \"yesterday-ish\"}"));
 	ck_assert_int_eq(handle(), RC_OK);
@@ -819,6 +826,26 @@ START_TEST(a_message_finds_in_the_session_what_its_own_insert_has_left)
 }
 END_TEST
 
+START_TEST(a_joined_insert_leaves_nothing_to_clean_and_quotes_nothing)
+{
+	begin_letters();
+	ck_assert_str_eq(run_letters("i"), "a");
+	ck_assert(host_has_joined(t.host) && !db_is_used(t.db));
+	ck_assert_int_ne(db_exec(t.db, "SELECT lastval()", 0, NULL, false, NULL, &t.err), RC_OK);
+	ck_assert_str_eq(t.err.sqlstate, "55000");
+	end();
+	/* An error outside the classes 22 and 23 that quotes a value. */
+	begin_letters();
+	(void)admin("ALTER TABLE t DROP id, ADD id regclass");
+	(void)message("secret", NULL, bytes_str("i"));
+	ck_assert(handle() == RC_OK && settle_and_commit() == RC_RETRY && host_has_joined(t.host));
+	says(t.err.said, "secret");
+	ck_assert_ptr_null(strstr(t.err.text, "secret"));
+	rollback();
+	end();
+}
+END_TEST
+
 START_TEST(the_failure_of_a_joined_insert_is_not_charged_to_the_message_that_meets_it)
 {
 	begin_letters();
@@ -838,31 +865,59 @@ START_TEST(the_failure_of_a_joined_insert_is_not_charged_to_the_message_that_mee
 }
 END_TEST
 
+/* The server keeps a plan from the sixth execution on. */
+static void check_that_change_is_noticed(const char *change, const char *const *bodies)
+{
+	begin_letters();
+	(void)admin("CREATE FUNCTION own(int) RETURNS int IMMUTABLE RETURN 1; "
+		    "CREATE DOMAIN amount AS int; ALTER TABLE t ADD UNIQUE (n), ADD a %s, "
+		    "ADD parent int DEFAULT NULL + 1 REFERENCES numbers (n), "
+		    "ADD u uuid DEFAULT gen_random_uuid()",
+		strstr(change, "DOMAIN") != NULL ? "amount" : "int");
+	for (int i = 0; i < 8; i++)
+		ck_assert_str_eq(run_letters_of(bodies), bodies[1] != NULL ? "ab" : "a");
+	(void)admin("%s", change);
+	ck_assert_msg(handle() == RC_OK && settle_and_commit() == RC_RETRY, "%s", change);
+	ck_assert_str_eq(t.err.sqlstate, "22012");
+	rollback();
+	end();
+}
+
 START_TEST(a_joined_insert_fails_after_any_change_that_could_make_it_unsafe)
 {
 	static const char *const changes[] = {
 		"ALTER TABLE t ADD FOREIGN KEY (parent) REFERENCES t (n)",
 		"ALTER TABLE t ADD CHECK (own(n) = 1)",
 		"ALTER TABLE t ALTER parent SET DEFAULT own(1)",
+		"ALTER TABLE t ALTER id TYPE varchar",
 		"CREATE INDEX ON t (own(n))",
+		"CREATE RULE r AS ON INSERT TO t DO ALSO NOTIFY r",
 		"ALTER DOMAIN amount ADD CHECK (own(VALUE) = 1)",
 		"ALTER DOMAIN amount SET DEFAULT own(1)",
 	};
 	for (size_t i = 0; i < sizeof changes / sizeof changes[0]; i++) {
-		begin_letters();
-		(void)admin(
-			"CREATE FUNCTION own(int) RETURNS int IMMUTABLE RETURN 1; "
-			"CREATE DOMAIN amount AS int; ALTER TABLE t ADD UNIQUE (n), ADD a amount, "
-			"ADD parent int DEFAULT NULL + 1 REFERENCES numbers (n), "
-			"ADD u uuid DEFAULT gen_random_uuid()");
-		ck_assert_str_eq(run_letters("i", "i"), "ab");
-		(void)admin("%s", changes[i]);
-		ck_assert_msg(
-			handle() == RC_OK && settle_and_commit() == RC_RETRY, "%s", changes[i]);
-		ck_assert_str_eq(t.err.sqlstate, "22012");
-		rollback();
-		end();
+		check_that_change_is_noticed(changes[i], (const char *const[]){"i", "i", NULL});
+		check_that_change_is_noticed(changes[i], (const char *const[]){"i", NULL});
 	}
+}
+END_TEST
+
+/* The statement's snapshot is older than the change then. */
+START_TEST(a_joined_insert_notices_the_change_whose_lock_it_has_waited_for)
+{
+	begin_letters();
+	for (int i = 0; i < 8; i++)
+		ck_assert_str_eq(run_letters("i"), "a");
+	(void)admin("BEGIN; CREATE TRIGGER t BEFORE INSERT ON t FOR EACH ROW "
+		    "EXECUTE FUNCTION suppress_redundant_updates_trigger()");
+	ck_assert_int_eq(handle(), RC_OK);
+	ck_assert(PQsendQuery(t.admin,
+		"DO $$ BEGIN WHILE NOT EXISTS (SELECT FROM pg_locks WHERE relation = 't'::regclass "
+		"AND NOT granted) LOOP PERFORM pg_sleep(0.01); END LOOP; END $$; COMMIT"));
+	ck_assert_int_eq(settle_and_commit(), RC_RETRY);
+	ck_assert_str_eq(t.err.sqlstate, "22012");
+	rollback();
+	end();
 }
 END_TEST
 
@@ -1094,6 +1149,8 @@ UNIT_SUITE_TIMEOUT(60, "handler/host", work_commits_with_the_transaction,
 	a_message_finds_in_the_session_what_its_own_insert_has_left,
 	the_failure_of_a_joined_insert_is_not_charged_to_the_message_that_meets_it,
 	a_joined_insert_fails_after_any_change_that_could_make_it_unsafe,
+	a_joined_insert_notices_the_change_whose_lock_it_has_waited_for,
+	a_joined_insert_leaves_nothing_to_clean_and_quotes_nothing,
 	an_insert_into_a_table_that_is_missing_fails_like_any_other,
 	sql_finds_wrong_statements_when_it_connects, sql_statements_can_share_parameters,
 	sql_decides_by_the_rows_that_a_statement_touched,
