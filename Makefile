@@ -381,7 +381,7 @@ demo:
 	$(Q)+$(MAKE) --no-print-directory all
 	$(Q)tests/demo/demo.sh $(B)
 
-# QUICK=1: fewer contestants and messages, in three minutes instead of twenty.
+# QUICK=1: fewer contestants and messages, in two minutes instead of twelve.
 QUICK ?=
 bench-retention: BENCH_OPTIONS := --retention 2000000
 bench-large: BENCH_OPTIONS := --large 30000000
@@ -590,9 +590,9 @@ Targets
   check-memory        its test that memory does not grow, over as many
   demo                real messages, duplicates among them, and the sums
   bench               inboxd beside the least that a program must do and what people write themselves, in
-                      20 minutes; QUICK=1 in three
+                      12 minutes; QUICK=1 in two
   bench-retention     latency at 500 messages a second while 2 000 000 old keys are deleted; 30 minutes
-  bench-large         claims in an inbox of 30 000 000 random keys, against an empty one; takes long and 15 GB
+  bench-large         claims in an inbox of 30 000 000 random keys, against an empty one; ten minutes and 8 GB
   bench-programs      what bench runs of ours
   coverage            tests of COVERAGE_OF with line coverage: build/cov/coverage/index.html
   fuzz                each target of tests/fuzz/ for FUZZ_SECONDS, with clang

@@ -356,7 +356,7 @@ def run(stage, contestant, queue_type, count, queues=("bench",), is_restart=Fals
     return {"rate": count / max(seconds, 1e-6), **result}
 
 
-def latency(stage, contestant, rate, seconds=3):
+def latency(stage, contestant, rate, seconds=2):
     contestant.prepare(stage)
     stage.begin("classic")
     processes = contestant.start(stage, rate * (seconds + 1))
@@ -410,7 +410,7 @@ def publish_from_memory(stage, count):
 
 # ---- who runs, and what is compared -------------------------------------------------------------------------
 
-FAST, SLOW = 40000, 4000  # messages for one turn
+MOST, TURN_S = 40000, 1.3  # a turn has so many messages at most, and as many as the floor handles in this time
 SQL = {"handler": "sql", "options": SQL_OPTIONS}
 PROGRAM = ["/usr/bin/python3", os.path.join(HERE, "program.py")]
 ONCE = {"workers": 1, "handler": "exec", "options": json.dumps({"command": PROGRAM})}
@@ -420,17 +420,20 @@ SINGLES = ["Go, 10 connections", "Node, 10 connections"]
 QUICK = "^(classic|quorum): (floor|inboxd|inboxd, sql|Go, batched, set-based|Go, 10 connections)$|at 200/s"
 
 
-def turns():
-    """Yields section, name, what runs a turn, and how many rounds it has.  Turns that are compared stand together."""
-    def queue(section, name, contestant, count=FAST, rounds=ROUNDS, **more):
+def turns(fast):
+    """Yields section, name, what runs a turn, and how many rounds it has.  Turns that are compared stand together.
+    fast: the number of messages for a quick contestant."""
+    slow = fast // 10
+
+    def queue(section, name, contestant, count=fast, rounds=ROUNDS, **more):
         queue_type = "quorum" if section == "quorum" else "classic"
         return section, name, functools.partial(run, contestant=contestant, queue_type=queue_type, count=count, **more), rounds
 
     for section in "quorum", "classic":
-        yield queue(section, SINGLES[1], Peer("node", "pool"), SLOW)
-        yield queue(section, SINGLES[0], Peer("go", "pool"), SLOW)
+        yield queue(section, SINGLES[1], Peer("node", "pool"), slow)
+        yield queue(section, SINGLES[0], Peer("go", "pool"), slow)
         if section == "classic":
-            yield queue(section, "inboxd, batch 1, 10 workers", Inboxd(workers=10, batch=1), SLOW)
+            yield queue(section, "inboxd, batch 1, 10 workers", Inboxd(workers=10, batch=1), slow)
         yield queue(section, BATCHED[2], Peer("node", "batch"))
         yield queue(section, BATCHED[0], Peer("go", "batch"), rounds=1)
         yield queue(section, BATCHED[1], Peer("go", "sets"))
@@ -439,6 +442,7 @@ def turns():
         yield queue(section, "inboxd", Inboxd())
     yield queue("classic", "inboxd, 2 daemons", Inboxd(daemons=2))
     yield queue("classic", "inboxd, 4 workers", Inboxd(workers=4))
+    yield queue("classic", "floor, set-based, one round trip", Floor("trip"))
     yield queue("classic", "inboxd, order by entity", Inboxd(workers=4, order="{entity: json:/e}"))
     yield queue("classic", "inboxd, order by version", Inboxd(workers=4, order="{entity: json:/e, version: json:/v}"))
     yield queue("classic", "inboxd, sql, row by row", Inboxd(handler="sql", options=ROW_OPTIONS))
@@ -452,30 +456,30 @@ def turns():
             yield f"at {rate}/s", name, functools.partial(latency, contestant=contestant, rate=rate), ROUNDS
     loop = f'while read -r line; do printf %s "$line" | {" ".join(PROGRAM)} || exit; done'
     for name, contestant, count in (
-            ("long-running, singly", Inboxd(batch=1, **LONG), 2000),
-            ("long-running, by hand", ByHand(PROGRAM + ["lines", "own-key"]), 2000),
-            ("long-running, in batches", Inboxd(**LONG), 2000),
+            ("long-running, singly", Inboxd(batch=1, **LONG), slow // 2),
+            ("long-running, by hand", ByHand(PROGRAM + ["lines", "own-key"]), slow // 2),
+            ("long-running, in batches", Inboxd(**LONG), slow // 2),
             ("a start for each, shell loop", ByHand(["sh", "-c", loop]), 30),
             ("a start for each", Inboxd(**ONCE), 30)):
         yield queue("program", name, contestant, count, percent=0)
-    yield "outbox", "published from memory", functools.partial(publish_from_memory, count=FAST), ROUNDS
-    yield "outbox", "inboxd", functools.partial(publish_outbox, count=FAST), ROUNDS
+    yield "outbox", "published from memory", functools.partial(publish_from_memory, count=fast), ROUNDS
+    yield "outbox", "inboxd", functools.partial(publish_outbox, count=fast), ROUNDS
 
     # For the picture only.
     queues = tuple(f"bench{i}" for i in range(16))
     for name, contestant, count, more in (
-            ("floor, index on age", Floor(table="bench_aged_keys"), FAST, {}),
-            ("floor, waits for each row, 2 copies", Floor("wait", copies=2), FAST // 4, {}),
-            ("inboxd, waits for each row", Inboxd(options="{wait: true}"), FAST // 4, {}),
-            ("inboxd, 1 worker", Inboxd(workers=1), FAST, {}),
-            ("inboxd, 16 consumers", Inboxd(workers=1, queues=queues), FAST, {"queues": queues}),
+            ("floor, index on age", Floor(table="bench_aged_keys"), fast, {}),
+            ("floor, waits for each row, 2 copies", Floor("wait", copies=2), fast // 4, {}),
+            ("inboxd, waits for each row", Inboxd(options="{wait: true}"), fast // 4, {}),
+            ("inboxd, 1 worker", Inboxd(workers=1), fast, {}),
+            ("inboxd, 16 consumers", Inboxd(workers=1, queues=queues), fast, {"queues": queues}),
             ("inboxd, bodies of 1 MiB", Inboxd(), 300, {"size": 1 << 20}),
             ("inboxd, 8 workers, 0.5 s each, redelivered", Inboxd(workers=8, handler="sql", options=SLOW_OPTIONS), 52,
              {"is_restart": True, "percent": 0}),
-            ("Go, claim and row in one statement", Peer("go", "one"), SLOW, {}),
-            ("Node, claim and row in one statement", Peer("node", "one"), SLOW, {}),
-            ("Python, pika and psycopg2", Peer("python", "pika"), 2000, {}),
-            ("Celery, acks_late", Peer("celery", "worker"), 2000, {}),
+            ("Go, claim and row in one statement", Peer("go", "one"), slow, {}),
+            ("Node, claim and row in one statement", Peer("node", "one"), slow, {}),
+            ("Python, pika and psycopg2", Peer("python", "pika"), slow // 2, {}),
+            ("Celery, acks_late", Peer("celery", "worker"), slow // 2, {}),
             ("pg-transactional-outbox, polling", Peer("outbox", "polling"), 600, {}),
             ("pg-transactional-outbox, replication", Peer("outbox", "replication"), 600, {}),
             ("amqp-consume and psql", Peer("shell", "psql"), 120, {})):
@@ -499,6 +503,7 @@ def targets():
     yield "classic", "inboxd, order by entity", ["inboxd, 4 workers"], "rate", 0.7
     yield "classic", "inboxd, order by version", ["inboxd, 4 workers"], "rate", 0.7
     yield "classic", "inboxd, sql, row by row", ["floor"], "rate", None
+    yield "classic", "floor, set-based, one round trip", ["floor"], "rate", None
     for figure in "rate", "postgres":
         yield "quorum", "floor, set-based, one round trip", ["floor, set-based"], figure, None
     for rate in 200, 2000:
@@ -512,7 +517,9 @@ def targets():
 
 def play(stage, pattern, most_rounds):
     """The results of all rounds, by section and name.  Every other round goes backwards, so nobody is always first."""
-    chosen = [turn for turn in turns() if re.search(pattern, f"{turn[0]}: {turn[1]}")]
+    fast = min(MOST, int(run(stage, Floor(), "classic", MOST)["rate"] * TURN_S) // 1600 * 1600)
+    print(f"{fast} messages for a turn")
+    chosen = [turn for turn in turns(fast) if re.search(pattern, f"{turn[0]}: {turn[1]}")]
     runs = {turn[:2]: [] for turn in chosen}
     for i in range(most_rounds):
         for section, name, play_turn, rounds in chosen[::-1] if i % 2 else chosen:
@@ -701,7 +708,9 @@ def main():
     elif args.retention:
         retention(stage, args.retention)
     elif args.large:
-        print(inbox_rows(stage, 20, args.large))
+        print(*stage.sql("SELECT 'shared_buffers', current_setting('shared_buffers'), 'max_wal_size', "
+                         "current_setting('max_wal_size')"))
+        print(inbox_rows(stage, 20, args.large), "targets for inboxd: rate x 0.85 or more, WAL x 2 or less", sep="")
     else:
         runs = play(stage, args.only or (QUICK if args.quick else ""), 2 if args.quick else ROUNDS)
         lines = list(judge(runs))

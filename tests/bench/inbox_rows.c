@@ -6,7 +6,8 @@
  *
  * For each number of rows and each table a line: claims a second, the CPU time of the server's process and
  * the WAL for each, and what one row takes.  The plain tables are claimed by one INSERT with ON CONFLICT DO NOTHING and no lock, no look at parked messages, no
- * time, no fingerprint: `text` has consumer and key as text, `narrow` a smallint and 16 bytes. */
+ * time, no fingerprint: `text` has consumer and key as text, `narrow` a smallint and 16 bytes.  `by time` is the
+ * inbox with keys that begin with the time, as UUIDs of version 7 do.  Each measurement begins after a checkpoint. */
 #include "base/backoff.h"
 #include "base/clock.h"
 #include "base/fd.h"
@@ -71,10 +72,12 @@ static int by_bytes(const void *a, const void *b)
 	return memcmp(a, b, KEY_SIZE);
 }
 
-static void new_keys(struct bench *b)
+static void new_keys(struct bench *b, bool is_by_time)
 {
 	for (int i = 0; i < BATCH; i++) {
 		uint64_t high = random_u64(), low = random_u64();
+		if (is_by_time)
+			high = htobe64(clock_ms() << 16 | (high & 0xffff));
 		b->keys[i][0] = KEY_UUID;
 		memcpy(b->keys[i] + 1, &high, sizeof high);
 		memcpy(b->keys[i] + 9, &low, sizeof low);
@@ -137,34 +140,35 @@ static void claim_text(struct bench *b)
 		&keys);
 }
 
+/* Key number i of n.  These keys are spread as evenly as random ones, but in order, which fills an index quickly. */
+#define KEY "(substr(int8send(i * ((1::bigint << 56) / n)), 2) || int8send(hashint8extended(i, 0)) || '\\x00')"
+#define INBOX_ROW "now(), 1, '\\x02' || " KEY ", '\\x01' || " KEY
+
 static const struct contestant {
 	const char *name, *table;
 	void (*claim)(struct bench *b);
-	const char *create, *fill;
+	const char *row;
+	bool is_by_time;
 } contestants[] = {
-	{"text", SCHEMA ".text", claim_text,
-		"CREATE TABLE " SCHEMA ".text (consumer text, key text, PRIMARY KEY (consumer, key))",
-		"INSERT INTO " SCHEMA ".text SELECT 'orders', gen_random_uuid()::text FROM "
-		"generate_series(1, %" PRId64 ")"},
-	{"narrow", SCHEMA ".narrow", claim_narrow,
-		"CREATE TABLE " SCHEMA ".narrow (consumer smallint, key bytea, PRIMARY KEY (consumer, "
-		"key))",
-		"INSERT INTO " SCHEMA ".narrow SELECT 1, uuid_send(gen_random_uuid()) FROM "
-		"generate_series(1, %" PRId64 ")"},
-	{"inboxd", SCHEMA ".inbox", claim_inboxd, NULL,
-		"INSERT INTO " SCHEMA ".inbox (consumer, key, fingerprint) SELECT 1, '\\x02'::bytea || "
-		"uuid_send(gen_random_uuid()), '\\x01'::bytea || uuid_send(gen_random_uuid()) FROM "
-		"generate_series(1, %" PRId64 ")"},
+	{"text", SCHEMA ".text", claim_text, "'orders', encode(" KEY ", 'hex')::uuid"},
+	{"narrow", SCHEMA ".narrow", claim_narrow, "1, " KEY},
+	{"inboxd", SCHEMA ".inbox", claim_inboxd, INBOX_ROW},
+	{"by time", SCHEMA ".inbox", claim_inboxd, INBOX_ROW, true},
 };
 
 /* ---- measuring ------------------------------------------------------------------------------ */
 
-static void measure(struct bench *b, const struct contestant *c, int64_t rows, uint64_t seconds)
+struct cost {
+	double rate, wal;
+};
+
+/* Prints a line without its end. */
+static struct cost measure(struct bench *b, const struct contestant *c, int64_t rows, uint64_t seconds)
 {
-	char sql[200];
+	enum { WARM = 20 };
 	(void)ask(b, "CHECKPOINT");
-	for (int i = 0; i < 20; i++) { /* plans are made, pages are read */
-		new_keys(b);
+	for (int i = 0; i < WARM; i++) { /* plans are made, pages are read */
+		new_keys(b, c->is_by_time);
 		c->claim(b);
 	}
 	int64_t wal = ask(b, "SELECT (pg_current_wal_insert_lsn() - '0/0'::pg_lsn)::bigint");
@@ -172,37 +176,37 @@ static void measure(struct bench *b, const struct contestant *c, int64_t rows, u
 	double cpu_us = server_us(pid);
 	uint64_t begin = clock_us(), until = begin + seconds * 1000000, n = 0;
 	while (clock_us() < until) {
-		new_keys(b);
+		new_keys(b, c->is_by_time);
 		c->claim(b);
 		n += BATCH;
 	}
 	uint64_t took = clock_us() - begin;
 	cpu_us = server_us(pid) - cpu_us;
 	wal = ask(b, "SELECT (pg_current_wal_insert_lsn() - '0/0'::pg_lsn)::bigint") - wal;
-	(void)snprintf(sql, sizeof sql, "SELECT pg_relation_size('%s') / (SELECT count(*) FROM %s)",
-		c->table, c->table);
-	int64_t row = ask(b, sql);
-	(void)snprintf(sql, sizeof sql, "SELECT pg_indexes_size('%s') / (SELECT count(*) FROM %s)",
-		c->table, c->table);
+	AUTO(free) char *heap = xasprintf("SELECT pg_relation_size('%s')", c->table);
+	AUTO(free) char *index = xasprintf("SELECT pg_indexes_size('%s')", c->table);
+	int64_t all = rows + WARM * BATCH + (int64_t)n;
+	const struct cost cost = {(double)n * 1e6 / (double)took, (double)wal / (double)n};
 	(void)printf("%-8s %9" PRId64 " rows %8.0f/s  %5.1f us  WAL %4.0f  row %3" PRId64 "  indexes %3" PRId64
-		     " bytes\n",
-		c->name, rows, (double)n * 1e6 / (double)took, cpu_us / (double)n, (double)wal / (double)n, row,
-		ask(b, sql));
-	(void)fflush(stdout);
+		     " bytes",
+		c->name, rows, cost.rate, cpu_us / (double)n, cost.wal, ask(b, heap) / all, ask(b, index) / all);
+	return cost;
 }
 
-static void fill(struct bench *b, const struct contestant *c, int64_t more)
+/* Random keys leave the pages of an index 70 % full. */
+static void fill(struct bench *b, const struct contestant *c, int64_t rows)
 {
-	char sql[400];
-	if (more <= 0)
-		return;
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wformat-nonliteral"
-	(void)snprintf(sql, sizeof sql, c->fill, more);
-#pragma GCC diagnostic pop
+	AUTO(free) char *sql = xasprintf(
+		"DO $$ BEGIN TRUNCATE %s CASCADE; "
+		"ALTER INDEX %s_pkey SET (fillfactor = 70); "
+		"INSERT INTO %s SELECT %s FROM (SELECT generate_series(0, n - 1), n FROM "
+		"(SELECT %" PRId64 "::bigint) r (n) OFFSET 0) s (i, n); "
+		"ALTER INDEX %s_pkey RESET (fillfactor); END $$",
+		c->table, c->table, c->table, c->row, rows, c->table);
+	AUTO(free) char *vacuum = xasprintf("VACUUM ANALYZE %s", c->table);
+	(void)ask(b, "SET default_transaction_read_only = off");
 	(void)ask(b, sql);
-	(void)snprintf(sql, sizeof sql, "VACUUM ANALYZE %s", c->table);
-	(void)ask(b, sql);
+	(void)ask(b, vacuum);
 }
 
 static void begin(struct bench *b, const char *conninfo)
@@ -225,9 +229,8 @@ static void begin(struct bench *b, const char *conninfo)
 	MUST(db_conn_open(consumer->database, "bench", (struct db_limits){0}, &b->db, &err));
 	MUST(migrate_run(b->db, &order, &applied, &err));
 	(void)ask(b, "SET default_transaction_read_only = off");
-	for (size_t i = 0; i < sizeof contestants / sizeof contestants[0]; i++)
-		if (contestants[i].create != NULL)
-			(void)ask(b, contestants[i].create);
+	(void)ask(b, "CREATE TABLE " SCHEMA ".text (consumer text, key text, PRIMARY KEY (consumer, key))");
+	(void)ask(b, "CREATE TABLE " SCHEMA ".narrow (consumer smallint, key bytea, PRIMARY KEY (consumer, key))");
 	inbox_init(&b->x, b->db, consumer);
 	MUST(inbox_check_schema(&b->x, &err));
 	MUST(inbox_register(&b->x, &(struct inbox_origin){"", "", "/"}, &err));
@@ -241,15 +244,19 @@ int main(int argc, char **argv)
 		return 64;
 	}
 	begin(&b, argv[1]);
-	int64_t rows = 0;
-	for (int i = 3; i < argc; i++) {
-		int64_t wanted = strtoll(argv[i], NULL, 10);
-		for (size_t k = 0; k < sizeof contestants / sizeof contestants[0]; k++) {
-			fill(&b, &contestants[k], wanted - rows);
-			measure(&b, &contestants[k], wanted, strtoull(argv[2], NULL, 10));
-			(void)ask(&b, "SET default_transaction_read_only = off"); /* the inbox undoes it */
+	for (size_t k = 0; k < sizeof contestants / sizeof contestants[0]; k++) {
+		struct cost first = {0};
+		for (int i = 3; i < argc; i++) {
+			int64_t rows = strtoll(argv[i], NULL, 10);
+			fill(&b, &contestants[k], rows);
+			struct cost cost = measure(&b, &contestants[k], rows, strtoull(argv[2], NULL, 10));
+			if (i == 3)
+				first = cost;
+			else
+				(void)printf("  rate x %.2f, WAL x %.1f", cost.rate / first.rate, cost.wal / first.wal);
+			(void)printf("\n");
 		}
-		rows = wanted;
+		fill(&b, &contestants[k], 0);
 	}
 	(void)ask(&b, "SET client_min_messages = warning");
 	(void)ask(&b, "DROP SCHEMA " SCHEMA " CASCADE");

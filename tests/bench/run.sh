@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: MIT
 # `make bench`: run.sh BUILD [option of bench.py...].  Puts the peers together, starts servers of its own, runs
-# bench.py, stops them.  The results stay in BUILD/bench/bench.json.
+# bench.py, stops them.  The results stay in BUILD/bench/bench.json.  BENCH_SETTINGS has settings for PostgreSQL,
+# such as "shared_buffers=4GB max_wal_size=16GB".
 set -euo pipefail
 
 here=$(cd "$(dirname "$0")" && pwd)
@@ -13,6 +14,10 @@ shift
 trap '"$here/../servers.sh" stop "$build/bench/servers"' EXIT
 trap 'exit 130' INT
 trap 'exit 143' TERM
-"$here/../servers.sh" start "$build/bench/servers" --owner $$ \
-	--set track_commit_timestamp=on --set wal_level=logical # this for a peer, pg-transactional-outbox
+settings=()
+# wal_level is for a peer, pg-transactional-outbox.
+for setting in track_commit_timestamp=on wal_level=logical ${BENCH_SETTINGS:-}; do
+	settings+=(--set "$setting")
+done
+"$here/../servers.sh" start "$build/bench/servers" --owner $$ "${settings[@]}"
 /usr/bin/python3 "$here/bench.py" "$build/bench/servers" "$build" "$build/bench/bench.json" "$@"
