@@ -122,10 +122,11 @@ class Stage:
         return self.sql("SELECT count(*) FROM bench_row")[0]
 
     def commits(self):
-        """Seconds between the first and the last commit, rows, different ids."""
+        """Seconds between the first and the last commit, rows, different ids, and the rows of the first commit."""
         return self.sql(
-            "SELECT coalesce(extract(epoch FROM max(t) - min(t)), 0)::float, count(*), count(DISTINCT id) FROM "
-            "(SELECT id, pg_xact_commit_timestamp(xmin) AS t FROM bench_row) r")
+            "WITH r AS (SELECT id, pg_xact_commit_timestamp(xmin) AS t FROM bench_row) "
+            "SELECT coalesce(extract(epoch FROM max(t) - min(t)), 0)::float, count(*), count(DISTINCT id), "
+            "count(*) FILTER (WHERE t = (SELECT min(t) FROM r)) FROM r")
 
     def latencies_ms(self, *windows_us):
         """p50 and p99 of the messages that were sent in these windows of time."""
@@ -349,11 +350,11 @@ def run(stage, contestant, queue_type, count, queues=("bench",), is_restart=Fals
         time.sleep(0.2)  # for the last acknowledgements
     finally:
         end(processes)
-    seconds, rows, ids = stage.commits()
+    seconds, rows, ids, untimed = stage.commits()
     left = stage.left(queues)
     if rows != expected or (ids != expected and len(queues) == 1) or left != 0:
         raise RuntimeError(f"{expected} ids sent, {rows} rows, {ids} ids, {left} messages left")
-    return {"rate": count / max(seconds, 1e-6), **result}
+    return {"rate": count * (1 - untimed / rows) / max(seconds, 1e-6), **result}
 
 
 def latency(stage, contestant, rate, seconds=2):
@@ -410,7 +411,7 @@ def publish_from_memory(stage, count):
 
 # ---- who runs, and what is compared -------------------------------------------------------------------------
 
-MOST, TURN_S = 40000, 1.3  # a turn has so many messages at most, and as many as the floor handles in this time
+LEAST, MOST, TURN_S = 16000, 40000, 1.3  # a turn has as many messages as the floor handles in this time
 SQL = {"handler": "sql", "options": SQL_OPTIONS}
 PROGRAM = ["/usr/bin/python3", os.path.join(HERE, "program.py")]
 ONCE = {"workers": 1, "handler": "exec", "options": json.dumps({"command": PROGRAM})}
@@ -456,9 +457,9 @@ def turns(fast):
             yield f"at {rate}/s", name, functools.partial(latency, contestant=contestant, rate=rate), ROUNDS
     loop = f'while read -r line; do printf %s "$line" | {" ".join(PROGRAM)} || exit; done'
     for name, contestant, count in (
-            ("long-running, singly", Inboxd(batch=1, **LONG), slow // 2),
-            ("long-running, by hand", ByHand(PROGRAM + ["lines", "own-key"]), slow // 2),
-            ("long-running, in batches", Inboxd(**LONG), slow // 2),
+            ("long-running, singly", Inboxd(batch=1, **LONG), 2000),
+            ("long-running, by hand", ByHand(PROGRAM + ["lines", "own-key"]), 2000),
+            ("long-running, in batches", Inboxd(**LONG), 2000),
             ("a start for each, shell loop", ByHand(["sh", "-c", loop]), 30),
             ("a start for each", Inboxd(**ONCE), 30)):
         yield queue("program", name, contestant, count, percent=0)
@@ -478,8 +479,8 @@ def turns(fast):
              {"is_restart": True, "percent": 0}),
             ("Go, claim and row in one statement", Peer("go", "one"), slow, {}),
             ("Node, claim and row in one statement", Peer("node", "one"), slow, {}),
-            ("Python, pika and psycopg2", Peer("python", "pika"), slow // 2, {}),
-            ("Celery, acks_late", Peer("celery", "worker"), slow // 2, {}),
+            ("Python, pika and psycopg2", Peer("python", "pika"), 2000, {}),
+            ("Celery, acks_late", Peer("celery", "worker"), 2000, {}),
             ("pg-transactional-outbox, polling", Peer("outbox", "polling"), 600, {}),
             ("pg-transactional-outbox, replication", Peer("outbox", "replication"), 600, {}),
             ("amqp-consume and psql", Peer("shell", "psql"), 120, {})):
@@ -517,7 +518,7 @@ def targets():
 
 def play(stage, pattern, most_rounds):
     """The results of all rounds, by section and name.  Every other round goes backwards, so nobody is always first."""
-    fast = min(MOST, int(run(stage, Floor(), "classic", MOST)["rate"] * TURN_S) // 1600 * 1600)
+    fast = max(LEAST, min(MOST, int(run(stage, Floor(), "classic", MOST)["rate"] * TURN_S) // 1600 * 1600))
     print(f"{fast} messages for a turn")
     chosen = [turn for turn in turns(fast) if re.search(pattern, f"{turn[0]}: {turn[1]}")]
     runs = {turn[:2]: [] for turn in chosen}

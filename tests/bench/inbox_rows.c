@@ -193,7 +193,7 @@ static struct cost measure(struct bench *b, const struct contestant *c, int64_t 
 	return cost;
 }
 
-/* Random keys leave the pages of an index 70 % full. */
+/* Random keys leave the pages of an index 70 % full on average.  Here all are, so fewer split than in real life. */
 static void fill(struct bench *b, const struct contestant *c, int64_t rows)
 {
 	AUTO(free) char *sql = xasprintf(
