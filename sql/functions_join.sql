@@ -32,7 +32,7 @@ END $$;
 
 -- Whether the table's defaults, constraints, indexes and domains work the same in one statement as in several.
 -- PostgreSQL records no dependency on its own functions, so every recorded one is on a function of others.  A domain over a
--- domain may hide some, and so may a domain in an expression.
+-- domain may hide some, and so may a domain, an array or a composite type that users have made.
 CREATE OR REPLACE FUNCTION @schema@.table_is_plain(p_table oid, p_domains oid[]) RETURNS boolean
 LANGUAGE sql SET search_path = pg_catalog, pg_temp SET jit = off AS $$
   WITH parts (oid, tree) AS (
@@ -46,7 +46,8 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp SET jit = off AS $$
     AND NOT EXISTS (
       SELECT FROM parts JOIN pg_depend d ON d.objid = parts.oid
       WHERE d.refclassid IN ('pg_proc'::regclass, 'pg_operator'::regclass) OR
-        d.refobjid IN (SELECT y.oid FROM pg_type y WHERE y.typtype = 'd' AND y.oid <> ALL (p_domains)))
+        (d.refobjid <> ALL (p_domains) AND
+          (SELECT y.typtype NOT IN ('b', 'e') OR y.typarray = 0 FROM pg_type y WHERE y.oid = d.refobjid)))
     AND NOT EXISTS (
       SELECT FROM parts, regexp_matches(parts.tree, ':funcid (\d+)', 'g') AS m JOIN pg_proc f ON f.oid = m[1]::oid
       WHERE f.proname ~ '_to_xml|statement_timestamp' OR
@@ -59,6 +60,7 @@ $$;
 -- What replaces the clause VALUES (p_values) of an INSERT whose parameters have the types p_types: for one row, and for
 -- arrays.  p_name is the table as that statement names it.  Both fail with a division by zero when the table is no longer
 -- what it is now.  They are NULL unless the table is plain, and each parameter is there once and has a usable array type.
+-- The first is also NULL if each execution would check the table, which costs more than one row gains.
 CREATE OR REPLACE FUNCTION @schema@.joined_rows(
   p_table oid, p_name text, p_values text, p_types oid[], OUT one text, OUT many text)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
@@ -86,4 +88,7 @@ BEGIN
   WHERE y.typarray <> 0 AND y.typdelim = ',' AND has_schema_privilege(y.typnamespace, 'USAGE') AND
     (y.typtype IN ('b', 'e', 'd') OR (y.typtype = 'r' AND y.typnamespace = 'pg_catalog'::regnamespace))
   HAVING count(*) = cardinality(p_types) AND count(DISTINCT p.number) = cardinality(p_types);
+  IF v_domains <> '{}' OR current_setting('plan_cache_mode') = 'force_custom_plan' THEN
+    one := NULL;
+  END IF;
 END $$;

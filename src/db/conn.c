@@ -302,6 +302,7 @@ static void queue_ours(struct db_conn *c)
 
 static void queue_rollback(struct db_conn *c)
 {
+	c->is_used = c->is_used || c->has_content; /* DISCARD SEQUENCES may have been skipped */
 	c->is_inside = c->has_content = false;
 	db_queue_as(c, AWAIT_QUERY, c->trial != NULL ? "ROLLBACK TO inboxd_trial" : "ROLLBACK");
 }
@@ -417,6 +418,11 @@ void db_conn_close(struct db_conn *c)
 	buf_done(&c->settings);
 	free(c->pending);
 	free(c);
+}
+
+void db_drop_statements(struct db_conn *c)
+{
+	c->is_stale = c->keep_statements;
 }
 
 void db_refresh_statements(struct db_conn *c)

@@ -112,6 +112,8 @@ enum rc db_queue_handlers(struct db_conn *c, const char *sql, bool has_types, si
  * of sequences.  A second statement discards those, so the session does not count as used. */
 enum rc db_queue_plain(struct db_conn *c, const char *sql, size_t n, const struct db_value *args,
 	struct err *err) MUST_CHECK;
+/* Before a later transaction, the server lets go of all statements that it has parsed for us. */
+void db_drop_statements(struct db_conn *c);
 
 /* Queues BEGIN, whatever the defaults of the role are; a transaction that is still open is rolled
  * back first. */

@@ -70,6 +70,7 @@ struct known {
 	bool is_insert;
 	struct buf types; /* uint32_t for each parameter, as `prepare` has found them */
 	struct joined joined;
+	uint64_t busy_until_ms; /* each use puts it off: see is_frequent */
 };
 
 /* Queued INSERTs that wait here for those of the next messages: see host_db.c. */

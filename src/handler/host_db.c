@@ -15,6 +15,9 @@ enum {
 	JOIN_PAUSE_MS = 1000, /* after a failure, because the next one would cost a try more */
 	JOIN_ASK_MS =
 		60000, /* until the server is asked again about a statement that stays single */
+	USE_MS = 125,
+	FREQUENT_MS = 2000,
+	BUSY_MOST_MS = 16000, /* see is_frequent */
 };
 
 /* ---- failures ------------------------------------------------------------------------ */
@@ -196,10 +199,9 @@ void host_db_begin_joining(struct host *h)
 {
 	struct waiting *w = &h->waiting;
 	/* A failure costs a second try, and a message that has failed before may well fail again.
-	 * Behind a pooler, one row would pay for the check of the table each time. */
-	bool may_pay = h->n_calls > 1 ||
-		(h->items[0].attempt == 0 && h->consumer->database->prepared_statements);
-	if (!may_pay || host_uses_conn(h) || h->hooks.trace != NULL)
+	 */
+	bool is_retry = h->n_calls == 1 && h->items[0].attempt != 0;
+	if (is_retry || host_uses_conn(h) || h->hooks.trace != NULL)
 		return;
 	w->now_ms = clock_ms();
 	if (h->hooks.is_one_by_one)
@@ -210,7 +212,22 @@ void host_db_begin_joining(struct host *h)
 static bool must_ask(const struct waiting *w, const struct joined *j)
 {
 	return j->asked_ms <= w->from_ms ||
-		(j->one == NULL && w->now_ms >= j->asked_ms + JOIN_ASK_MS);
+		(j->many == NULL && w->now_ms >= j->asked_ms + JOIN_ASK_MS);
+}
+
+/* The server checks the table each time it plans, which is once a second.  Single rows gain more
+ * than that only from about eight a second on.  Each use adds USE_MS to a time that runs down. */
+static bool is_frequent(const struct waiting *w)
+{
+	return w->known->busy_until_ms >= w->now_ms + FREQUENT_MS;
+}
+
+static void note_use(struct known *known, uint64_t now_ms)
+{
+	if (known->busy_until_ms < now_ms)
+		known->busy_until_ms = now_ms;
+	if (known->busy_until_ms < now_ms + BUSY_MOST_MS)
+		known->busy_until_ms += USE_MS;
 }
 
 /* False: the first n waiting rows need single statements. */
@@ -248,7 +265,9 @@ static void send_waiting(struct host *h, size_t next)
 		return;
 	while (n != 0 && w->rows.items[n - 1].owner == next)
 		n--;
-	for (size_t i = n != 0 && send_joined(h, n) ? n : 0; i < w->rows.n; i++) {
+	bool may_pay =
+		n > 1 || (n == 1 && is_frequent(w) && h->consumer->database->prepared_statements);
+	for (size_t i = may_pay && send_joined(h, n) ? n : 0; i < w->rows.n; i++) {
 		const struct join_row *row = &w->rows.items[i];
 		change_user(&h->calls[row->owner]);
 		if (db_queue_handlers(h->db, w->known->text, w->known->has_types, row->n,
@@ -267,9 +286,10 @@ static bool let_wait(
 	struct waiting *w = &h->waiting;
 	if (!w->is_on || !known->is_insert || !call_has_message(call) || h->is_dirty ||
 		h->failure.is_set || (w->rows.n == 0 && h->last_user == call->index) ||
-		(known->joined.one == NULL && !must_ask(w, &known->joined)))
+		(known->joined.many == NULL && !must_ask(w, &known->joined)))
 		return false;
 	w->known = known;
+	note_use(known, w->now_ms);
 	return join_rows_add(&w->rows, (struct join_row){call->index, n, values});
 }
 

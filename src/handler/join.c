@@ -54,9 +54,17 @@ static const char plain_insert[] =
 /* The statements for $1, whose parameters have the types $2; $3 is plain_insert.  The name of the
  * table is looked up here, in the handler's search path. */
 static const char joined_sql[] =
-	"SELECT pg_catalog.concat(m[1], r.one, m[4]), pg_catalog.concat(m[1], r.many, m[4]) "
-	"FROM pg_catalog.regexp_match($1, $3, 'i') AS m, "
-	"@.joined_rows(pg_catalog.to_regclass(m[2]), m[2], m[3], $2) AS r WHERE r.one IS NOT NULL";
+	"SELECT m[1], r.many, r.one, m[4] FROM pg_catalog.regexp_match($1, $3, 'i') AS m, "
+	"@.joined_rows(pg_catalog.to_regclass(m[2]), m[2], m[3], $2) AS r";
+
+/* NULL: there is none. */
+static char *statement_of(const struct db_result *res, size_t column)
+{
+	const char *rows = db_result_text(res, 0, column);
+	if (rows == NULL)
+		return NULL;
+	return xasprintf("%s%s%s", db_result_text(res, 0, 0), rows, db_result_text(res, 0, 3));
+}
 
 enum rc joined_ask(struct joined *j, struct db_conn *db, const char *sql, struct err *err)
 {
@@ -64,6 +72,8 @@ enum rc joined_ask(struct joined *j, struct db_conn *db, const char *sql, struct
 	AUTO(buf) struct buf list = {0};
 	uint32_t types[DB_PARAMETERS_MAX];
 	size_t n;
+	AUTO(free) char *former = j->many;
+	j->many = NULL;
 	joined_done(j);
 	j->asked_ms = clock_ms();
 	/* This locks the table, so it keeps its columns until the transaction ends. */
@@ -78,10 +88,11 @@ enum rc joined_ask(struct joined *j, struct db_conn *db, const char *sql, struct
 		{.data = sql}, {.data = buf_str(&list)}, {.data = plain_insert}};
 	if (db_exec(db, db_sql(db, joined_sql), 3, args, false, &res, err) != RC_OK)
 		return err->rc;
-	if (db_result_rows(res) == 1) {
-		j->one = xstrdup(db_result_text(res, 0, 0));
-		j->many = xstrdup(db_result_text(res, 0, 1));
-	}
+	j->many = statement_of(res, 1);
+	j->one = statement_of(res, 2);
+	/* Otherwise each change of the table would leave prepared statements behind. */
+	if (former != NULL && (j->many == NULL || strcmp(former, j->many) != 0))
+		db_drop_statements(db);
 	buf_add(&j->types, types, n * sizeof *types);
 	return RC_OK;
 }
@@ -149,7 +160,7 @@ static bool has_text(struct db_value v, uint32_t type)
 
 bool joined_takes(const struct joined *j, const struct join_rows *rows, size_t n)
 {
-	bool takes = j->one != NULL;
+	bool takes = (n == 1 ? j->one : j->many) != NULL;
 	for (const struct join_row *row = rows->items; takes && row < rows->items + n; row++) {
 		takes = row->n == j->types.size / sizeof(uint32_t);
 		for (uint32_t i = 0; takes && i < row->n; i++)

@@ -9,8 +9,8 @@
 
 /* What the server has said about one statement.  Begins as {0}. */
 struct joined {
-	char *one;         /* owned; the statement for one row.  NULL: it cannot be joined */
-	char *many;        /* owned; the one that takes an array for each parameter */
+	char *many;        /* owned; it takes an array for each parameter.  NULL: there is none */
+	char *one;         /* owned; the same for one row.  NULL: there is none */
 	struct buf types;  /* uint32_t for each parameter */
 	uint64_t asked_ms; /* 0: never */
 };

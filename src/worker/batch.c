@@ -475,7 +475,7 @@ static void conclude_failure(struct batch *b, const struct err *err)
 		worker_lost(b->w, err);
 		return;
 	}
-	if (job->host->outcome == HOST_DONE) { /* COMMIT failed: a deferred constraint, perhaps */
+	if (job->host->outcome == HOST_DONE) { /* COMMIT failed, or a joined statement */
 		enum rc class = db_error_class_of(b->w->consumer, err->sqlstate, err->rc);
 		job->host->outcome = class == RC_REJECT ? HOST_REJECT : HOST_RETRY;
 		job->host->err = *err;
@@ -638,12 +638,15 @@ static bool leave_out(struct batch *b)
 }
 
 /* handle_batch or a joined statement failed without naming a message, so each gets its own.  That
- * holds for a single message, too: its joined statement fails if the table has changed. */
-static bool go_one_by_one(struct batch *b)
+ * holds for a single message, too: its joined statement fails if the table has changed.  But it
+ * does not wait for a time limit twice. */
+static bool go_one_by_one(struct batch *b, const struct err *err)
 {
 	bool was_shared =
 		host_has_joined(b->w->host) || (b->n_hosts > 1 && host_has_batch(b->w->host));
-	if (b->is_one_by_one || b->n_hosts == 0 || !was_shared)
+	bool has_waited = b->n_hosts == 1 &&
+		(strcmp(err->sqlstate, "55P03") == 0 || strcmp(err->sqlstate, "57014") == 0);
+	if (b->is_one_by_one || b->n_hosts == 0 || !was_shared || has_waited)
 		return false;
 	b->is_one_by_one = true;
 	return clean_session(b);
@@ -691,10 +694,10 @@ static void run(struct batch *b)
 		if (has_conflict)
 			conflicts++;
 		else if ((rc == RC_RETRY || rc == RC_REJECT) &&
-			((b->n_hosts == 1 && go_one_by_one(b)) || accept_as_done(b, &err)))
+			((b->n_hosts == 1 && go_one_by_one(b, &err)) || accept_as_done(b, &err)))
 			continue;
 		else if (rc != RC_RETRY || left_out++ == MOST_LEFT_OUT ||
-			!(leave_out(b) || go_one_by_one(b) || reopen_for_types(b)))
+			!(leave_out(b) || go_one_by_one(b, &err) || reopen_for_types(b)))
 			break;
 	}
 	if (b->n_claims == 0)

@@ -702,6 +702,8 @@ START_TEST(where_a_batch_could_tell_the_difference_statements_stay_single)
 		"CREATE TABLE one (x text, at timestamptz DEFAULT statement_timestamp())",
 		"CREATE DOMAIN hidden AS text CHECK (counts() = 1); CREATE TABLE one (x text CHECK "
 		"(x::hidden <> ''))",
+		"CREATE DOMAIN listed AS text CHECK (counts() = 1); CREATE TABLE one (x text CHECK "
+		"(('{' || x || '}')::listed[] IS NOT NULL))",
 		"CREATE TABLE one (x text[])",
 		"CREATE TYPE pair AS (n text); CREATE TABLE one (x pair)",
 		"CREATE TABLE one (x box)",
@@ -817,34 +819,55 @@ START_TEST(so_does_that_of_a_table_that_takes_over_the_name)
 }
 END_TEST
 
-/* Both errors are of the class that is declared done: first that of the check of the table, and
- * then one at COMMIT.  Only the second is the message's own. */
-START_TEST(a_single_message_is_judged_by_its_own_statement_after_a_change_of_its_table)
+/* Starts a daemon whose worker has used its statement so often that it joins single rows. */
+static void start_frequent(struct world *w, struct daemon *d, const char *prefix)
+{
+	sql(w, "DELETE FROM one");
+	publish_many(w, w->queue, prefix, 200);
+	daemon_start_main(w, d);
+	WAIT_FOR(sql_int(w, "SELECT count(*) FROM one") == 200 && is_settled(w->queue), 60);
+}
+
+static void publish_one(struct world *w, const char *id, const char *body)
+{
+	publish(w, w->queue, &(struct msg){.id = id, .body = body});
+	publish_confirm(w);
+}
+
+/* The check of the table fails with 22012, which must not count as done.  An error at COMMIT and a
+ * time limit are the message's own. */
+START_TEST(a_single_message_is_judged_by_its_own_errors_only)
 {
 	struct world w;
 	struct daemon d;
 	world_begin(&w, "set_single");
-	sql(&w, "SET ROLE inboxd; CREATE TABLE one (x int); RESET ROLE");
+	sql(&w, "SET ROLE inboxd; CREATE TABLE one (x text); RESET ROLE");
 	config_handler(&w, "sql",
-		"    workers: 1\n    retry: {sqlstates: {22012: done, 23505: done}}\n"
-		"    options: {statement: 'INSERT INTO one VALUES ($1)'}\n");
-	daemon_start_main(&w, &d);
-	for (int i = 1; i <= 2; i++) {
-		publish(&w, w.queue,
-			&(struct msg){.id = i == 1 ? "a" : "b", .body = i == 1 ? "1" : "2"});
-		publish_confirm(&w);
-		WAIT_FOR(sql_int(&w, "SELECT count(*) FROM inbox") == i, 60);
-		ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM one"), i);
-		sql(&w, "ALTER TABLE one ADD UNIQUE (x) INITIALLY DEFERRED");
-	}
-	/* A new worker joins at once. */
-	nobody_was_blamed(&w, &d);
+		"    workers: 1\n    handler_timeout: 4s\n"
+		"    retry: {sqlstates: {22012: done, 23505: done}}\n"
+		"    options: {statement: 'INSERT INTO one VALUES ($1)', parameters: "
+		"[routing_key]}\n");
+	start_frequent(&w, &d, "a");
+	sql(&w, "DELETE FROM one; ALTER TABLE one ADD y int");
+	publish_one(&w, "changed", "1");
+	WAIT_FOR(sql_int(&w, "SELECT count(*) FROM inbox") == 201, 60);
+	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM one"), 1);
 	ck_assert_int_eq(daemon_stop(&d), 0);
-	daemon_start_main(&w, &d);
-	publish(&w, w.queue, &(struct msg){.id = "c", .body = "2"});
-	publish_confirm(&w);
-	WAIT_FOR(sql_int(&w, "SELECT count(*) FROM inbox") == 3, 60);
-	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM one"), 2);
+
+	sql(&w,
+		"CREATE SEQUENCE s; ALTER SEQUENCE s OWNER TO inboxd; "
+		"ALTER TABLE one ALTER y SET DEFAULT nextval('s'), ADD UNIQUE (y) INITIALLY "
+		"DEFERRED");
+	start_frequent(&w, &d, "b");
+	sql(&w, "BEGIN; LOCK TABLE one");
+	publish_one(&w, "locked", "1");
+	WAIT_FOR(log_lines(&d, "event=lock_timeout") != 0, 60);
+	sql(&w, "COMMIT");
+	WAIT_FOR(sql_int(&w, "SELECT count(*) FROM one") == 201, 60);
+	sql(&w, "SELECT setval('s', 1)");
+	publish_one(&w, "taken", "1");
+	WAIT_FOR(sql_int(&w, "SELECT count(*) FROM inbox") == 403, 60);
+	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM one"), 201);
 	nobody_was_blamed(&w, &d);
 	world_end(&w);
 }
@@ -903,5 +926,5 @@ UNIT_SUITE_TIMEOUT(240, "integration/handlers",
 	a_bad_value_among_a_hundred_costs_only_its_message,
 	a_statement_trigger_that_comes_later_fires_for_each_message,
 	so_does_that_of_a_table_that_takes_over_the_name,
-	a_single_message_is_judged_by_its_own_statement_after_a_change_of_its_table,
+	a_single_message_is_judged_by_its_own_errors_only,
 	after_a_change_of_its_table_a_batch_is_one_statement_again)

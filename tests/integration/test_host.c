@@ -4,6 +4,7 @@
  * (INBOXD_TEST_BUILD). */
 #include "handler/host_call.h"
 
+#include "base/clock.h"
 #include "base/fd.h"
 #include "db/migrations.h"
 #include "unit.h"
@@ -500,7 +501,6 @@ START_TEST(statements_of_the_caller_stand_in_front)
 	exec("BEGIN READ WRITE");
 	db_queue(t.db, "SELECT 1/0", 0, NULL, false, NULL);
 	(void)do_message("a", "queue");
-	host_hooks(t.host)->is_one_by_one = true;
 	ck_assert_int_eq(host_handle(t.host, t.items, t.n, &t.failed, &t.err), RC_OK);
 	ck_assert_uint_eq(db_queued(t.db), 2);
 	ck_assert_int_eq(settle_and_commit(), RC_RETRY);
@@ -588,7 +588,6 @@ START_TEST(an_error_in_a_copy_is_nobodys_alone)
 	says(t.err.text, "22007");
 	rollback();
 	/* Alone, each has its own outcome. */
-	host_hooks(t.host)->is_one_by_one = true;
 	clear_messages();
 	(void)message("b", NULL, bytes_str("{\"sensor\": \"b\", \"at\": \"yesterday-ish\"}"));
 	ck_assert_int_eq(handle(), RC_OK);
@@ -793,6 +792,21 @@ static const char *run_letters_of(const char *const *bodies)
 		     "GROUP BY cmin::text) s");
 }
 
+/* Afterwards a single i is joined, too.  The server keeps a plan from the sixth execution on. */
+static void make_frequent(void)
+{
+	char many[200] = "";
+	memset(many, 'i', sizeof many - 1);
+	add_letters((const char *const[]){many, NULL});
+	ck_assert_msg(handle() == RC_OK, "%s", t.err.text);
+	rollback();
+	for (int i = 0; i < 16; i++) {
+		add_letters((const char *const[]){i % 2 == 0 ? "ii" : "i", NULL});
+		ck_assert_msg(handle() == RC_OK, "%s", t.err.text);
+		rollback();
+	}
+}
+
 START_TEST(queued_inserts_of_any_handler_are_joined_in_their_order)
 {
 	begin_letters();
@@ -830,14 +844,24 @@ START_TEST(a_joined_insert_leaves_nothing_to_clean_and_quotes_nothing)
 {
 	begin_letters();
 	ck_assert_str_eq(run_letters("i"), "a");
+	ck_assert(!host_has_joined(t.host) && db_is_used(t.db));
+	make_frequent();
+	ck_assert_int_eq(db_conn_reset(t.db, &t.err), RC_OK);
+	ck_assert_str_eq(run_letters("i"), "a");
 	ck_assert(host_has_joined(t.host) && !db_is_used(t.db));
 	ck_assert_int_ne(db_exec(t.db, "SELECT lastval()", 0, NULL, false, NULL, &t.err), RC_OK);
 	ck_assert_str_eq(t.err.sqlstate, "55000");
+	/* Nor does one that fails. */
+	(void)message("bad", NULL, bytes_str("i"));
+	ck_assert(handle() == RC_OK && settle_and_commit() == RC_RETRY);
+	db_queue_rollback(t.db);
+	ck_assert_int_eq(db_run(t.db, &t.err), RC_OK);
+	ck_assert_int_ne(db_exec(t.db, "SELECT lastval()", 0, NULL, false, NULL, &t.err), RC_OK);
 	end();
 	/* An error outside the classes 22 and 23 that quotes a value. */
 	begin_letters();
 	(void)admin("ALTER TABLE t DROP id, ADD id regclass");
-	(void)message("secret", NULL, bytes_str("i"));
+	(void)message("secret", NULL, bytes_str("ii"));
 	ck_assert(handle() == RC_OK && settle_and_commit() == RC_RETRY && host_has_joined(t.host));
 	says(t.err.said, "secret");
 	ck_assert_ptr_null(strstr(t.err.text, "secret"));
@@ -865,7 +889,6 @@ START_TEST(the_failure_of_a_joined_insert_is_not_charged_to_the_message_that_mee
 }
 END_TEST
 
-/* The server keeps a plan from the sixth execution on. */
 static void check_that_change_is_noticed(const char *change, const char *const *bodies)
 {
 	begin_letters();
@@ -874,8 +897,8 @@ static void check_that_change_is_noticed(const char *change, const char *const *
 		    "ADD parent int DEFAULT NULL + 1 REFERENCES numbers (n), "
 		    "ADD u uuid DEFAULT gen_random_uuid()",
 		strstr(change, "DOMAIN") != NULL ? "amount" : "int");
-	for (int i = 0; i < 8; i++)
-		ck_assert_str_eq(run_letters_of(bodies), bodies[1] != NULL ? "ab" : "a");
+	make_frequent();
+	add_letters(bodies);
 	(void)admin("%s", change);
 	ck_assert_msg(handle() == RC_OK && settle_and_commit() == RC_RETRY, "%s", change);
 	ck_assert_str_eq(t.err.sqlstate, "22012");
@@ -897,8 +920,25 @@ START_TEST(a_joined_insert_fails_after_any_change_that_could_make_it_unsafe)
 	};
 	for (size_t i = 0; i < sizeof changes / sizeof changes[0]; i++) {
 		check_that_change_is_noticed(changes[i], (const char *const[]){"i", "i", NULL});
-		check_that_change_is_noticed(changes[i], (const char *const[]){"i", NULL});
+		if (strstr(changes[i], "DOMAIN") == NULL) /* otherwise one row is not joined */
+			check_that_change_is_noticed(changes[i], (const char *const[]){"i", NULL});
 	}
+}
+END_TEST
+
+START_TEST(changes_of_a_table_leave_no_prepared_statements_behind)
+{
+	static const char count_sql[] =
+		"SELECT count(*) FROM pg_prepared_statements WHERE statement LIKE 'INSERT%unnest%'";
+	AUTO(result) struct db_result *res = NULL;
+	begin_letters();
+	ck_assert_str_eq(run_letters("i", "i"), "ab");
+	(void)admin("TRUNCATE t");
+	t.host->waiting.from_ms = clock_ms(); /* as after the pause that follows a failure */
+	ck_assert_str_eq(run_letters("i", "i"), "ab");
+	ck_assert_int_eq(db_exec(t.db, count_sql, 0, NULL, true, &res, &t.err), RC_OK);
+	ck_assert_int_le(db_result_int(res, 0, 0), 1);
+	end();
 }
 END_TEST
 
@@ -906,8 +946,7 @@ END_TEST
 START_TEST(a_joined_insert_notices_the_change_whose_lock_it_has_waited_for)
 {
 	begin_letters();
-	for (int i = 0; i < 8; i++)
-		ck_assert_str_eq(run_letters("i"), "a");
+	make_frequent();
 	(void)admin("BEGIN; CREATE TRIGGER t BEFORE INSERT ON t FOR EACH ROW "
 		    "EXECUTE FUNCTION suppress_redundant_updates_trigger()");
 	ck_assert_int_eq(handle(), RC_OK);
@@ -1150,6 +1189,7 @@ UNIT_SUITE_TIMEOUT(60, "handler/host", work_commits_with_the_transaction,
 	the_failure_of_a_joined_insert_is_not_charged_to_the_message_that_meets_it,
 	a_joined_insert_fails_after_any_change_that_could_make_it_unsafe,
 	a_joined_insert_notices_the_change_whose_lock_it_has_waited_for,
+	changes_of_a_table_leave_no_prepared_statements_behind,
 	a_joined_insert_leaves_nothing_to_clean_and_quotes_nothing,
 	an_insert_into_a_table_that_is_missing_fails_like_any_other,
 	sql_finds_wrong_statements_when_it_connects, sql_statements_can_share_parameters,
