@@ -411,7 +411,7 @@ def publish_from_memory(stage, count):
 
 # ---- who runs, and what is compared -------------------------------------------------------------------------
 
-LEAST, MOST, TURN_S = 16000, 40000, 1.3  # a turn has as many messages as the floor handles in this time
+LEAST, MOST, TURN_S = 16000, 32000, 1.1  # a turn has as many messages as the floor handles in this time
 SQL = {"handler": "sql", "options": SQL_OPTIONS}
 PROGRAM = ["/usr/bin/python3", os.path.join(HERE, "program.py")]
 ONCE = {"workers": 1, "handler": "exec", "options": json.dumps({"command": PROGRAM})}
@@ -436,7 +436,7 @@ def turns(fast):
         if section == "classic":
             yield queue(section, "inboxd, batch 1, 10 workers", Inboxd(workers=10, batch=1), slow)
         yield queue(section, BATCHED[2], Peer("node", "batch"))
-        yield queue(section, BATCHED[0], Peer("go", "batch"), rounds=1)
+        yield queue(section, BATCHED[0], Peer("go", "batch"))
         yield queue(section, BATCHED[1], Peer("go", "sets"))
         yield queue(section, "inboxd, sql", Inboxd(**SQL))
         yield queue(section, "floor", Floor())
@@ -446,8 +446,7 @@ def turns(fast):
     yield queue("classic", "floor, set-based, one round trip", Floor("trip"))
     yield queue("classic", "inboxd, order by entity", Inboxd(workers=4, order="{entity: json:/e}"))
     yield queue("classic", "inboxd, order by version", Inboxd(workers=4, order="{entity: json:/e, version: json:/v}"))
-    yield queue("classic", "inboxd, sql, row by row", Inboxd(handler="sql", options=ROW_OPTIONS))
-    yield queue("classic", "inboxd, 1 % fail", Inboxd(), percent=0, failing=10, rounds=1)
+    yield queue("classic", "inboxd, 1 % fail", Inboxd(), percent=0, failing=10)
     yield queue("classic", "inboxd, no duplicates", Inboxd(), percent=0)
     yield queue("classic", "inboxd, 50 % duplicates", Inboxd(), percent=50)
     yield queue("quorum", "floor, set-based", Floor("set"))
@@ -470,6 +469,7 @@ def turns(fast):
     queues = tuple(f"bench{i}" for i in range(16))
     for name, contestant, count, more in (
             ("floor, index on age", Floor(table="bench_aged_keys"), fast, {}),
+            ("inboxd, sql, row by row", Inboxd(handler="sql", options=ROW_OPTIONS), fast, {}),
             ("floor, waits for each row, 2 copies", Floor("wait", copies=2), fast // 4, {}),
             ("inboxd, waits for each row", Inboxd(options="{wait: true}"), fast // 4, {}),
             ("inboxd, 1 worker", Inboxd(workers=1), fast, {}),
@@ -503,7 +503,6 @@ def targets():
     yield "classic", "inboxd, 4 workers", ["inboxd"], "rate", 0.95
     yield "classic", "inboxd, order by entity", ["inboxd, 4 workers"], "rate", 0.7
     yield "classic", "inboxd, order by version", ["inboxd, 4 workers"], "rate", 0.7
-    yield "classic", "inboxd, sql, row by row", ["floor"], "rate", None
     yield "classic", "floor, set-based, one round trip", ["floor"], "rate", None
     for figure in "rate", "postgres":
         yield "quorum", "floor, set-based, one round trip", ["floor, set-based"], figure, None
@@ -565,9 +564,9 @@ def table(runs, lines):
                f"{'' if line['met'] else '  MISSED'}").rstrip()
 
 
-def inbox_rows(stage, seconds, rows):
-    return subprocess.run([os.path.join(stage.build, "tests/bench/inbox_rows"), stage.admin_conninfo, str(seconds), "0",
-                           str(rows)], stdout=subprocess.PIPE, text=True, check=True).stdout
+def inbox_rows(stage, seconds, *rows):
+    return subprocess.run([os.path.join(stage.build, "tests/bench/inbox_rows"), stage.admin_conninfo, str(seconds),
+                           *map(str, rows)], stdout=subprocess.PIPE, text=True, check=True).stdout
 
 
 def steal_meter():
@@ -711,13 +710,13 @@ def main():
     elif args.large:
         print(*stage.sql("SELECT 'shared_buffers', current_setting('shared_buffers'), 'max_wal_size', "
                          "current_setting('max_wal_size')"))
-        print(inbox_rows(stage, 20, args.large), "targets for inboxd: rate x 0.85 or more, WAL x 2 or less", sep="")
+        print(inbox_rows(stage, 20, 0, args.large), "targets for inboxd: rate x 0.85 or more, WAL x 2 or less", sep="")
     else:
         runs = play(stage, args.only or (QUICK if args.quick else ""), 2 if args.quick else ROUNDS)
         lines = list(judge(runs))
         print(*table(runs, lines), sep="\n")
         if not args.only and not args.quick:
-            print("\nwhat an inbox row costs:", inbox_rows(stage, 1, 500000), sep="\n")
+            print("\nwhat an inbox row costs:", inbox_rows(stage, 1, 0), sep="\n")
         with open(args.out, "w", encoding="utf-8") as f:
             json.dump({"machine": machine(), "targets": lines,
                        "runs": [{"section": s, "name": n, "runs": r} for (s, n), r in runs.items()]}, f, indent=1)
