@@ -13,11 +13,10 @@
 
 enum {
 	JOIN_PAUSE_MS = 1000, /* after a failure, because the next one would cost a try more */
-	JOIN_ASK_MS =
-		60000, /* until the server is asked again about a statement that stays single */
-	USE_MS = 125,
-	FREQUENT_MS = 2000,
-	BUSY_MOST_MS = 16000, /* see is_frequent */
+	JOIN_ASK_MS = 60000,  /* until the server is asked again about a single statement */
+	USE_MS = 125,         /* see is_frequent */
+	FREQUENT_MS = 2000,   /* 16 uses in a short time */
+	BUSY_MOST_MS = 16000, /* after so long without a use, no statement is frequent */
 };
 
 /* ---- failures ------------------------------------------------------------------------ */
@@ -198,8 +197,7 @@ static void change_user(struct inboxd_call *call)
 void host_db_begin_joining(struct host *h)
 {
 	struct waiting *w = &h->waiting;
-	/* A failure costs a second try, and a message that has failed before may well fail again.
-	 */
+	/* A failure costs a second try, and a retry may well fail again. */
 	bool is_retry = h->n_calls == 1 && h->items[0].attempt != 0;
 	if (is_retry || host_uses_conn(h) || h->hooks.trace != NULL)
 		return;
