@@ -281,8 +281,9 @@ START_TEST(a_full_queue_gets_its_dead_letters_as_it_is_emptied_and_none_is_lost)
 	daemon_start_main(&w, &d);
 	publish_bad(&w, "bad", 3, "reject");
 	WAIT_FOR(waiting_for(&w, "refused") == 2, 30);
+	/* The broker confirms the first one when it is on the disk, which may be later. */
+	WAIT_FOR(sql_int(&w, "SELECT count(*) FROM outbox") == 2, 30);
 	ck_assert_int_eq(queue_state(dead).ready, 1);
-	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM outbox"), 2);
 	ck_assert_int_eq(parked(&w, "rejected"), 3);
 	WAIT_FOR(log_lines(&d, "event=publish_failed") == 1, 10);
 	fetch_each_once(&w, dead, "bad", 3);
