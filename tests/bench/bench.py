@@ -565,8 +565,9 @@ def table(runs, lines):
 
 
 def inbox_rows(stage, seconds, *rows):
-    return subprocess.run([os.path.join(stage.build, "tests/bench/inbox_rows"), stage.admin_conninfo, str(seconds),
-                           *map(str, rows)], stdout=subprocess.PIPE, text=True, check=True).stdout
+    sys.stdout.flush()
+    subprocess.run([os.path.join(stage.build, "tests/bench/inbox_rows"), stage.admin_conninfo, str(seconds),
+                    *map(str, rows)], check=True)
 
 
 def steal_meter():
@@ -710,13 +711,15 @@ def main():
     elif args.large:
         print(*stage.sql("SELECT 'shared_buffers', current_setting('shared_buffers'), 'max_wal_size', "
                          "current_setting('max_wal_size')"))
-        print(inbox_rows(stage, 20, 0, args.large), "targets for inboxd: rate x 0.85 or more, WAL x 2 or less", sep="")
+        print("targets for inboxd: rate x 0.85 or more, WAL x 2 or less")
+        inbox_rows(stage, 20, 0, args.large)
     else:
         runs = play(stage, args.only or (QUICK if args.quick else ""), 2 if args.quick else ROUNDS)
         lines = list(judge(runs))
         print(*table(runs, lines), sep="\n")
         if not args.only and not args.quick:
-            print("\nwhat an inbox row costs:", inbox_rows(stage, 1, 0), sep="\n")
+            print("\nwhat an inbox row costs:")
+            inbox_rows(stage, 1, 0)
         with open(args.out, "w", encoding="utf-8") as f:
             json.dump({"machine": machine(), "targets": lines,
                        "runs": [{"section": s, "name": n, "runs": r} for (s, n), r in runs.items()]}, f, indent=1)

@@ -150,10 +150,10 @@ static const struct contestant {
 	const char *row;
 	bool is_by_time;
 } contestants[] = {
-	{"text", SCHEMA ".text", claim_text, "'orders', encode(" KEY ", 'hex')::uuid"},
-	{"narrow", SCHEMA ".narrow", claim_narrow, "1, " KEY},
 	{"inboxd", SCHEMA ".inbox", claim_inboxd, INBOX_ROW},
 	{"by time", SCHEMA ".inbox", claim_inboxd, INBOX_ROW, true},
+	{"narrow", SCHEMA ".narrow", claim_narrow, "1, " KEY},
+	{"text", SCHEMA ".text", claim_text, "'orders', encode(" KEY ", 'hex')::uuid"},
 };
 
 /* ---- measuring ------------------------------------------------------------------------------ */
@@ -204,6 +204,7 @@ static void fill(struct bench *b, const struct contestant *c, int64_t rows)
 		"ALTER INDEX %s_pkey RESET (fillfactor); END $$",
 		c->table, c->table, c->table, c->row, rows, c->table);
 	AUTO(free) char *vacuum = xasprintf("VACUUM ANALYZE %s", c->table);
+	db_conn_patience(b->db, 0); /* the inbox has set a limit */
 	(void)ask(b, "SET default_transaction_read_only = off");
 	(void)ask(b, sql);
 	(void)ask(b, vacuum);
@@ -255,6 +256,7 @@ int main(int argc, char **argv)
 			else
 				(void)printf("  rate x %.2f, WAL x %.1f", cost.rate / first.rate, cost.wal / first.wal);
 			(void)printf("\n");
+			(void)fflush(stdout);
 		}
 		fill(&b, &contestants[k], 0);
 	}
