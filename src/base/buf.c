@@ -70,31 +70,15 @@ void buf_done(struct buf *b)
 	*b = (struct buf){0};
 }
 
-void buf_clear(struct buf *b)
+void buf_grow(struct buf *b, size_t n)
 {
-	b->size = 0;
-}
-
-uint8_t *buf_reserve(struct buf *b, size_t n)
-{
-	if (b->data == NULL || b->cap - b->size < n) {
-		size_t cap = b->cap != 0 ? b->cap : 256;
-		if (n > SIZE_MAX / 2 - b->size)
-			out_of_memory(n);
-		while (cap - b->size < n)
-			cap = cap + cap / 2;
-		b->data = xrealloc(b->data, cap);
-		b->cap = cap;
-	}
-	return b->data + b->size;
-}
-
-void buf_add(struct buf *b, const void *data, size_t n)
-{
-	if (n == 0)
-		return;
-	memcpy(buf_reserve(b, n), data, n);
-	b->size += n;
+	size_t cap = b->cap != 0 ? b->cap : 256;
+	if (n > SIZE_MAX / 2 - b->size)
+		out_of_memory(n);
+	while (cap - b->size < n)
+		cap = cap + cap / 2;
+	b->data = xrealloc(b->data, cap);
+	b->cap = cap;
 }
 
 void buf_add_str(struct buf *b, const char *s)
@@ -102,22 +86,10 @@ void buf_add_str(struct buf *b, const char *s)
 	buf_add(b, s, strlen(s));
 }
 
-void buf_add_byte(struct buf *b, uint8_t c)
-{
-	*buf_reserve(b, 1) = c;
-	b->size++;
-}
-
 void buf_put_number(struct buf *b, size_t at, uint64_t v, size_t size)
 {
 	v = htobe64(v << (64 - 8 * size));
 	memcpy(b->data + at, &v, size);
-}
-
-void buf_add_number(struct buf *b, uint64_t v, size_t size)
-{
-	v = htobe64(v << (64 - 8 * size));
-	buf_add(b, &v, size);
 }
 
 void buf_addf(struct buf *b, const char *fmt, ...)
@@ -147,14 +119,4 @@ const char *buf_str(struct buf *b)
 {
 	*buf_reserve(b, 1) = '\0';
 	return (const char *)b->data;
-}
-
-struct bytes reader_bytes(struct reader *r, size_t n)
-{
-	const uint8_t *p = r->p;
-	r->bad = r->bad || reader_left(r) < n;
-	if (r->bad)
-		return (struct bytes){0};
-	r->p += n;
-	return bytes_of(p, n);
 }

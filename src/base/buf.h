@@ -14,18 +14,48 @@ struct buf {
 	size_t cap;
 };
 
-void buf_done(struct buf *b);                  /* frees; the buffer is empty and usable again */
-void buf_clear(struct buf *b);                 /* keeps the memory */
-uint8_t *buf_reserve(struct buf *b, size_t n); /* returns room for n more bytes, behind size */
-void buf_add(struct buf *b, const void *data, size_t n);
-void buf_add_str(struct buf *b, const char *s);
-void buf_add_byte(struct buf *b, uint8_t c);
-/* Integers are big-endian, as on the AMQP wire; size: 1 to 8 bytes.  put overwrites bytes. */
-void buf_add_number(struct buf *b, uint64_t v, size_t size);
-void buf_put_number(struct buf *b, size_t at, uint64_t v, size_t size);
+void buf_done(struct buf *b);           /* frees; the buffer is empty and usable again */
+void buf_grow(struct buf *b, size_t n); /* for buf_reserve */
+
+/* Keeps the memory. */
+static inline void buf_clear(struct buf *b)
+{
+	b->size = 0;
+}
+
+/* Returns room for n more bytes, behind size. */
+static inline uint8_t *buf_reserve(struct buf *b, size_t n)
+{
+	if (b->data == NULL || b->cap - b->size < n)
+		buf_grow(b, n);
+	return b->data + b->size;
+}
+
+static inline void buf_add(struct buf *b, const void *data, size_t n)
+{
+	if (n == 0)
+		return;
+	memcpy(buf_reserve(b, n), data, n);
+	b->size += n;
+}
+
+static inline void buf_add_byte(struct buf *b, uint8_t c)
+{
+	buf_add(b, &c, 1);
+}
+
+/* Integers are big-endian, as on the AMQP wire; size: 1 to 8 bytes. */
+static inline void buf_add_number(struct buf *b, uint64_t v, size_t size)
+{
+	v = htobe64(v << (64 - 8 * size));
+	buf_add(b, &v, size);
+}
 #define buf_add_u16(b, v) buf_add_number((b), (v), 2)
 #define buf_add_u32(b, v) buf_add_number((b), (v), 4)
 #define buf_add_u64(b, v) buf_add_number((b), (v), 8)
+void buf_put_number(struct buf *b, size_t at, uint64_t v, size_t size); /* overwrites bytes */
+
+void buf_add_str(struct buf *b, const char *s);
 void buf_addf(struct buf *b, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 void buf_consume(struct buf *b, size_t n); /* drops the first n bytes */
 const char *buf_str(struct buf *b); /* NUL-terminates behind size; valid until the next change */
@@ -80,6 +110,16 @@ static inline uint64_t reader_number(struct reader *r, size_t size)
 #define reader_u16(r) ((uint16_t)reader_number((r), 2))
 #define reader_u32(r) ((uint32_t)reader_number((r), 4))
 #define reader_u64(r) reader_number((r), 8)
-struct bytes reader_bytes(struct reader *r, size_t n); /* borrowed from the message */
+
+/* They are borrowed from what is read. */
+static inline struct bytes reader_bytes(struct reader *r, size_t n)
+{
+	const uint8_t *p = r->p;
+	r->bad = r->bad || reader_left(r) < n;
+	if (r->bad)
+		return (struct bytes){0};
+	r->p += n;
+	return bytes_of(p, n);
+}
 
 #endif

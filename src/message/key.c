@@ -128,24 +128,24 @@ static void shorten(struct buf *b, size_t at)
 	buf_add(b, hash, sizeof hash);
 }
 
-/* Only the canonical text (lower case, hyphens), so that the bytes give the same text again. */
+/* Only the canonical text (lower case, hyphens), so that the bytes give the same text again.  The
+ * digits are random, so a branch on each would be mispredicted half of the time. */
 static bool uuid_parse(struct bytes text, uint8_t ret[16])
 {
-	size_t n = 0;
-	if (text.size != 36)
+	static const uint8_t places[16] = {
+		0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34};
+	static const uint8_t digits[256] = {
+		['0'] = 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, ['a'] = 26, 27, 28, 29, 30, 31};
+	const uint8_t *t = text.data;
+	unsigned all = 16; /* the bit that each digit has beside its value */
+	if (text.size != 36 || t[8] != '-' || t[13] != '-' || t[18] != '-' || t[23] != '-')
 		return false;
-	for (size_t i = 0; i < 36; i++) {
-		uint8_t c = text.data[i];
-		bool is_hyphen = i == 8 || i == 13 || i == 18 || i == 23;
-		int digit = c <= '9' ? c - '0' : c >= 'a' ? c - 'a' + 10 : -1;
-		if (is_hyphen ? c != '-' : digit < 0 || digit > 15)
-			return false;
-		if (!is_hyphen) {
-			ret[n / 2] = (uint8_t)(ret[n / 2] << 4 | digit);
-			n++;
-		}
+	for (size_t i = 0; i < sizeof places; i++) {
+		unsigned high = digits[t[places[i]]], low = digits[t[places[i] + 1]];
+		all &= high & low;
+		ret[i] = (uint8_t)(high << 4 | (low & 15));
 	}
-	return true;
+	return all != 0;
 }
 
 /* Appends a value as it stands in keys: the body as its hash. */
@@ -170,7 +170,7 @@ static enum source_result add_value(
 static enum source_result single_key(
 	const struct source *s, const struct source_message *sm, struct buf *out, struct err *err)
 {
-	uint8_t uuid[16] = {0};
+	uint8_t uuid[16];
 	size_t at = out->size;
 	buf_add_byte(out, s->kind == SOURCE_BODY ? KEY_BODY : KEY_GIVEN);
 	enum source_result result = add_value(s, sm, out, err);

@@ -106,6 +106,17 @@ START_TEST(only_a_canonical_uuid_is_shortened)
 			extract(NULL, 0, ON_MISSING_KEY_PARK, with_id(as_given[i])), KEY_OK);
 		expect_key(KEY_GIVEN, as_given[i], strlen(as_given[i]));
 	}
+	/* Every byte in every place: no two texts share a key. */
+	for (size_t i = 0; i < 36 * 255; i++) {
+		char id[] = "0b0c6f5e-5f8a-4a2b-9d1c-1234567890ab", *at = &id[i % 36];
+		const char *allowed = *at == '-' ? "-" : "0123456789abcdef";
+		*at = (char)(1 + i / 36);
+		ck_assert_int_eq(extract(NULL, 0, ON_MISSING_KEY_PARK, with_id(id)), KEY_OK);
+		if (strchr(allowed, *at) != NULL)
+			ck_assert_str_eq(shown(), id);
+		else
+			expect_key(KEY_GIVEN, id, 36);
+	}
 }
 END_TEST
 
