@@ -67,6 +67,11 @@ bool db_error_is_serialization(const char *state)
 	return starts_with_any(state, "40001 40P01 40003");
 }
 
+bool db_error_is_time_limit(const char *state)
+{
+	return starts_with_any(state, "55P03 57014");
+}
+
 const char *db_error_name(const char *state)
 {
 	/* The first that fits counts, so codes stand before their class. */

@@ -121,9 +121,9 @@ enum rc host_settle(struct host *h, size_t *ret_failed, struct err *err) MUST_CH
 
 /* Whether queued INSERTs wait in the host for those of the next messages. */
 bool host_has_waiting(const struct host *h);
-/* Whether the last host_handle has joined the INSERTs of several messages into one statement.  Its
- * failure names no message. */
-bool host_has_joined(const struct host *h);
+/* Whether a statement has failed in a transaction with joined statements.  The cause may be a
+ * change of the table, so only a try with is_one_by_one can blame a message. */
+bool host_has_failed_joined(const struct host *h);
 
 /* Whether the last message that ran let no other share its transaction (end_batch). */
 bool host_has_ended_batch(const struct host *h);

@@ -70,15 +70,15 @@ struct known {
 	bool is_insert;
 	struct buf types; /* uint32_t for each parameter, as `prepare` has found them */
 	struct joined joined;
-	uint64_t busy_until_ms; /* each use puts it off: see is_frequent */
+	uint64_t credit_until_ms; /* see is_frequent */
 };
 
 /* Queued INSERTs that wait here for those of the next messages: see host_db.c. */
 struct waiting {
-	bool is_on;       /* in this transaction */
-	bool was_joined;  /* likewise: a failure may be that of any message */
-	uint64_t now_ms;  /* when it began */
-	uint64_t from_ms; /* nothing is joined before, and older answers of the server are void */
+	bool is_on;          /* in this transaction */
+	bool was_joined;     /* likewise */
+	uint64_t now_ms;     /* when it began */
+	uint64_t failed_ms;  /* of a joined statement; older answers of the server are void */
 	struct known *known; /* the statement of the rows; only while there are some */
 	struct join_rows rows;
 };

@@ -12,11 +12,11 @@
 #include <stdio.h>
 
 enum {
-	JOIN_PAUSE_MS = 1000, /* after a failure, because the next one would cost a try more */
-	JOIN_ASK_MS = 60000,  /* until the server is asked again about a single statement */
-	USE_MS = 125,         /* see is_frequent */
-	FREQUENT_MS = 2000,   /* 16 uses in a short time */
-	BUSY_MOST_MS = 16000, /* after so long without a use, no statement is frequent */
+	SINGLY_MS = 1000,      /* see is_singly */
+	JOIN_ASK_MS = 60000,   /* until the server is asked again about a single statement */
+	CREDIT_MS = 125,       /* see is_frequent */
+	FREQUENT_MS = 2000,    /* the credit for 16 uses */
+	CREDIT_MAX_MS = 16000, /* after so long without a use, no statement is frequent */
 };
 
 /* ---- failures ------------------------------------------------------------------------ */
@@ -194,42 +194,49 @@ static void change_user(struct inboxd_call *call)
  * messages follow it, until the session is needed for something else.  Then they go as one
  * statement, without cleaning between the messages: see join.c. */
 
+/* For a while after a failure, each row is sent by itself.  Then the next failure names its
+ * message, which saves a try. */
+static bool is_singly(const struct waiting *w)
+{
+	return w->now_ms < w->failed_ms + SINGLY_MS;
+}
+
 void host_db_begin_joining(struct host *h)
 {
 	struct waiting *w = &h->waiting;
-	/* A failure costs a second try, and a retry may well fail again. */
-	bool is_retry = h->n_calls == 1 && h->items[0].attempt != 0;
-	if (is_retry || host_uses_conn(h) || h->hooks.trace != NULL)
+	if (host_uses_conn(h) || h->hooks.trace != NULL)
 		return;
 	w->now_ms = clock_ms();
-	if (h->hooks.is_one_by_one)
-		w->from_ms = w->now_ms + JOIN_PAUSE_MS;
-	w->is_on = w->now_ms >= w->from_ms;
+	if (h->hooks.is_one_by_one && !is_singly(w))
+		w->failed_ms = w->now_ms;
+	/* If a single message fails, that costs a second try. */
+	bool may_fail = h->n_calls == 1 && (h->items[0].attempt != 0 || is_singly(w));
+	w->is_on = !h->hooks.is_one_by_one && !may_fail;
 }
 
 static bool must_ask(const struct waiting *w, const struct joined *j)
 {
-	return j->asked_ms <= w->from_ms ||
+	return j->asked_ms <= w->failed_ms ||
 		(j->many == NULL && w->now_ms >= j->asked_ms + JOIN_ASK_MS);
 }
 
 /* The server checks the table each time it plans, which is once a second.  Single rows gain more
- * than that only from about eight a second on.  Each use adds USE_MS to a time that runs down. */
+ * than that only from about eight a second on.  Each use adds to a credit that runs down. */
 static bool is_frequent(const struct waiting *w)
 {
-	return w->known->busy_until_ms >= w->now_ms + FREQUENT_MS;
+	return w->known->credit_until_ms >= w->now_ms + FREQUENT_MS;
 }
 
 static void note_use(struct known *known, uint64_t now_ms)
 {
-	if (known->busy_until_ms < now_ms)
-		known->busy_until_ms = now_ms;
-	if (known->busy_until_ms < now_ms + BUSY_MOST_MS)
-		known->busy_until_ms += USE_MS;
+	if (known->credit_until_ms < now_ms)
+		known->credit_until_ms = now_ms;
+	if (known->credit_until_ms < now_ms + CREDIT_MAX_MS)
+		known->credit_until_ms += CREDIT_MS;
 }
 
-/* False: the first n waiting rows need single statements. */
-static bool send_joined(struct host *h, size_t n)
+/* Sends the first n waiting rows, `each` in one statement.  False: they need the handler's own. */
+static bool send_joined(struct host *h, size_t n, size_t each)
 {
 	struct waiting *w = &h->waiting;
 	struct joined *j = &w->known->joined;
@@ -243,12 +250,16 @@ static bool send_joined(struct host *h, size_t n)
 			return false;
 		rc = joined_ask(j, h->db, w->known->text, &err);
 	}
-	if (rc == RC_OK && !joined_takes(j, &w->rows, n))
+	if (rc == RC_OK && !joined_takes(j, w->rows.items, n, each))
 		return false;
 	w->was_joined = true;
-	if (rc != RC_OK || joined_queue(j, h->db, &w->rows, n, &err) != RC_OK)
+	for (const struct join_row *row = w->rows.items; rc == RC_OK && row < w->rows.items + n;
+		row += each) {
+		rc = joined_queue(j, h->db, row, each, &err);
+		note_owner(h, each == n ? h->n_calls : row->owner);
+	}
+	if (rc != RC_OK)
 		note_failure(h, h->n_calls, &err, true);
-	note_owner(h, h->n_calls);
 	return true;
 }
 
@@ -263,9 +274,10 @@ static void send_waiting(struct host *h, size_t next)
 		return;
 	while (n != 0 && w->rows.items[n - 1].owner == next)
 		n--;
-	bool may_pay =
-		n > 1 || (n == 1 && is_frequent(w) && h->consumer->database->prepared_statements);
-	for (size_t i = may_pay && send_joined(h, n) ? n : 0; i < w->rows.n; i++) {
+	size_t each = is_singly(w) ? 1 : n;
+	bool may_pay = n != 0 &&
+		(each > 1 || (is_frequent(w) && h->consumer->database->prepared_statements));
+	for (size_t i = may_pay && send_joined(h, n, each) ? n : 0; i < w->rows.n; i++) {
 		const struct join_row *row = &w->rows.items[i];
 		change_user(&h->calls[row->owner]);
 		if (db_queue_handlers(h->db, w->known->text, w->known->has_types, row->n,

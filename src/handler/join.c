@@ -158,10 +158,10 @@ static bool has_text(struct db_value v, uint32_t type)
 		memchr(v.data, '\0', v.size) == NULL;
 }
 
-bool joined_takes(const struct joined *j, const struct join_rows *rows, size_t n)
+bool joined_takes(const struct joined *j, const struct join_row *rows, size_t n, size_t each)
 {
-	bool takes = (n == 1 ? j->one : j->many) != NULL;
-	for (const struct join_row *row = rows->items; takes && row < rows->items + n; row++) {
+	bool takes = (each == 1 ? j->one : j->many) != NULL;
+	for (const struct join_row *row = rows; takes && row < rows + n; row++) {
 		takes = row->n == j->types.size / sizeof(uint32_t);
 		for (uint32_t i = 0; takes && i < row->n; i++)
 			takes = has_text(row->values[i], types_of(j)[i]);
@@ -196,19 +196,19 @@ static void add_element(struct buf *out, struct db_value v, uint32_t type)
 	out->size += (size_t)(stpcpy(to, "\",") - begin);
 }
 
-enum rc joined_queue(const struct joined *j, struct db_conn *db, const struct join_rows *rows,
+enum rc joined_queue(const struct joined *j, struct db_conn *db, const struct join_row *rows,
 	size_t n, struct err *err)
 {
 	AUTO(buf) struct buf texts = {0}; /* of the arrays, each with a NUL */
 	struct db_value arrays[DB_PARAMETERS_MAX];
 	const size_t n_arrays = j->types.size / sizeof(uint32_t);
 	if (n == 1)
-		return db_queue_plain(db, j->one, n_arrays, rows->items[0].values, err);
+		return db_queue_plain(db, j->one, n_arrays, rows->values, err);
 	for (size_t i = 0; i < n_arrays; i++) {
 		const size_t begin = texts.size;
 		buf_add_byte(&texts, '{');
 		for (size_t k = 0; k < n; k++)
-			add_element(&texts, rows->items[k].values[i], types_of(j)[i]);
+			add_element(&texts, rows[k].values[i], types_of(j)[i]);
 		texts.data[texts.size - 1] = '}';
 		arrays[i] = (struct db_value){.size = texts.size - begin};
 		buf_add_byte(&texts, '\0');

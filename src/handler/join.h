@@ -40,10 +40,10 @@ bool join_rows_add(struct join_rows *rows, struct join_row row);
 void join_rows_clear(struct join_rows *rows);
 void join_rows_done(struct join_rows *rows);
 
-/* Whether the joined statement would read the first n rows as single statements do. */
-bool joined_takes(const struct joined *j, const struct join_rows *rows, size_t n);
-/* Queues it for them. */
-enum rc joined_queue(const struct joined *j, struct db_conn *db, const struct join_rows *rows,
+/* Whether a statement for `each` rows would read these n rows as the handler's statement does. */
+bool joined_takes(const struct joined *j, const struct join_row *rows, size_t n, size_t each);
+/* Queues one statement for n rows. */
+enum rc joined_queue(const struct joined *j, struct db_conn *db, const struct join_row *rows,
 	size_t n, struct err *err) MUST_CHECK;
 
 #endif

@@ -32,6 +32,7 @@ struct batch {
 	size_t n_hosts;
 	struct job *first;      /* the first new message; with n_hosts 1, the one that runs */
 	size_t failed;          /* index in hosts of the message to blame; n_hosts: none is known */
+	unsigned n_left_out;    /* after their failures */
 	uint64_t until_us;      /* no handler is started after this, except the first */
 	bool is_lost_inside;    /* the session was lost by a handler's statement, before COMMIT */
 	bool is_one_by_one;     /* see host_hooks */
@@ -154,14 +155,18 @@ static void note_size(struct worker *w, const struct batch *b)
 	w->most_shared = w->most_shared < UINT16_MAX ? w->most_shared : UINT16_MAX;
 }
 
+/* A handler that holds the transaction promises to change nothing. */
+static bool may_change_process(const struct worker *w)
+{
+	return !host_holds_transaction(w->host);
+}
+
 /* After a success this waits until COMMIT is sent, so that the server works meanwhile. */
 static void restore_process_state(struct batch *b)
 {
-	struct worker *w = b->w;
-	if (host_holds_transaction(w->host)) /* such a handler promises to change nothing */
-		return;
-	w->is_changed = !process_state_restore(&w->process) || w->is_changed;
-	b->is_last = b->is_last || w->is_changed;
+	if (may_change_process(b->w))
+		worker_restore_process_state(b->w);
+	b->is_last = b->is_last || b->w->is_changed;
 }
 
 static enum rc handle(struct batch *b, struct err *err)
@@ -181,7 +186,7 @@ static enum rc handle(struct batch *b, struct err *err)
 		? host_perform(w->host, b->hosts, &w->lease.effect, &b->failed, err)
 		: host_handle(w->host, b->hosts, b->n_hosts, &b->failed, err);
 	stats_observe(w->slot, STATS_handler_seconds, clock_us() - begun_us);
-	if (!host_holds_transaction(w->host) && !w->is_checked)
+	if (may_change_process(w)) /* before COMMIT is written to a descriptor */
 		worker_require_process_state(w);
 	if (rc != RC_OK)
 		restore_process_state(b);
@@ -603,7 +608,7 @@ static bool accept_as_done(struct batch *b, const struct err *err)
 	bool was_alone = b->n_hosts == 1 ||
 		(b->n_hosts > 1 && b->failed == 0 && host_has_ended_batch(b->w->host) &&
 			!host_has_batch(b->w->host));
-	if (!was_alone || b->hosts[0].outcome != HOST_DONE ||
+	if (!was_alone || b->hosts[0].outcome != HOST_DONE || host_has_failed_joined(b->w->host) ||
 		db_error_class_of(b->w->consumer, err->sqlstate, RC_RETRY) != RC_OK)
 		return false;
 	struct job *job = b->first;
@@ -616,11 +621,11 @@ static bool accept_as_done(struct batch *b, const struct err *err)
 
 /* Leaves out the message that failed, which runs alone later.  If the worker is the only one, it
  * keeps the queue's order, so the messages behind wait, too.  False: it is not known which message
- * failed, or it was the only one. */
+ * failed, or it was the only one, or too many have failed. */
 static bool leave_out(struct batch *b)
 {
 	bool is_found = false, keeps_order = b->w->consumer->workers == 1;
-	if (b->failed >= b->n_hosts || b->n_hosts == 1)
+	if (b->failed >= b->n_hosts || b->n_hosts == 1 || b->n_left_out++ >= MOST_LEFT_OUT)
 		return false;
 	stats_add(b->w->slot, STATS_batch_failures, 1);
 	for (size_t i = 0; i < b->n; i++) {
@@ -637,16 +642,16 @@ static bool leave_out(struct batch *b)
 	return true;
 }
 
-/* handle_batch or a joined statement failed without naming a message, so each gets its own.  That
- * holds for a single message, too: its joined statement fails if the table has changed.  But it
- * does not wait for a time limit twice. */
+/* The failure is not known to be that of one message, so each gets its own call and statement.  A
+ * joined statement may also fail because its table has changed.  But a single message does not wait
+ * for a time limit twice. */
 static bool go_one_by_one(struct batch *b, const struct err *err)
 {
-	bool was_shared =
-		host_has_joined(b->w->host) || (b->n_hosts > 1 && host_has_batch(b->w->host));
-	bool has_waited = b->n_hosts == 1 &&
-		(strcmp(err->sqlstate, "55P03") == 0 || strcmp(err->sqlstate, "57014") == 0);
-	if (b->is_one_by_one || b->n_hosts == 0 || !was_shared || has_waited)
+	const struct host *h = b->w->host;
+	bool is_unclear = b->n_hosts == 1
+		? host_has_failed_joined(h) && !db_error_is_time_limit(err->sqlstate)
+		: b->failed == b->n_hosts && (host_has_failed_joined(h) || host_has_batch(h));
+	if (b->is_one_by_one || b->n_hosts == 0 || !is_unclear)
 		return false;
 	b->is_one_by_one = true;
 	return clean_session(b);
@@ -680,7 +685,7 @@ static void run(struct batch *b)
 	if (b->w->db == NULL)
 		return;
 	stats_set(b->w->slot, STATS_in_batch, b->n);
-	for (int conflicts = 0, left_out = 0; conflicts < MOST_CONFLICTS && b->n_claims != 0;) {
+	for (int conflicts = 0; conflicts < MOST_CONFLICTS && b->n_claims != 0;) {
 		rc = has_perform ? transact_with_lease(b, &err) : transact(b, &err);
 		if (has_perform && rc == RC_RETRY && b->n_hosts == 1 && b->hosts[0].is_again &&
 			clean_session(b))
@@ -693,10 +698,9 @@ static void run(struct batch *b)
 			break; /* it would happen again: the consumer makes smaller batches */
 		if (has_conflict)
 			conflicts++;
-		else if ((rc == RC_RETRY || rc == RC_REJECT) &&
-			((b->n_hosts == 1 && go_one_by_one(b, &err)) || accept_as_done(b, &err)))
+		else if ((rc == RC_RETRY || rc == RC_REJECT) && accept_as_done(b, &err))
 			continue;
-		else if (rc != RC_RETRY || left_out++ == MOST_LEFT_OUT ||
+		else if (rc != RC_RETRY ||
 			!(leave_out(b) || go_one_by_one(b, &err) || reopen_for_types(b)))
 			break;
 	}

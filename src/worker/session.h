@@ -40,7 +40,6 @@ struct worker {
 	uint64_t memory_at_ms;    /* when memory may be checked again */
 	size_t most_shared;       /* messages for one transaction: see note_size */
 	uint32_t unchecked;       /* calls of the handler since our descriptors were checked */
-	bool is_checked;          /* no call of the handler has ended since then */
 	bool is_changed;          /* something in this process cannot be restored */
 
 	/* The session. */
@@ -141,7 +140,7 @@ bool worker_connect(struct worker *w);
 void worker_succeeded(struct worker *w);
 /* Outside a transaction: closes and opens the handler, so that it learns the tables anew. */
 void worker_reopen_handler(struct worker *w);
-/* Ends this process if the handler has broken its descriptors. */
+/* Ends this process if a call of the handler has broken its descriptors since the last check. */
 void worker_require_process_state(struct worker *w);
 /* The same, and restores what the handler has changed. */
 void worker_restore_process_state(struct worker *w);

@@ -484,9 +484,9 @@ static int loop(struct worker *w)
 
 void worker_require_process_state(struct worker *w)
 {
+	if (w->unchecked != 0)
+		process_state_require(&w->process, w->db != NULL ? db_conn_fd(w->db) : -1);
 	w->unchecked = 0;
-	w->is_checked = true;
-	process_state_require(&w->process, w->db != NULL ? db_conn_fd(w->db) : -1);
 }
 
 void worker_restore_process_state(struct worker *w)
@@ -502,8 +502,7 @@ static void after_entry(void *arg)
 {
 	struct worker *w = arg;
 	process_state_require_parent(&w->process);
-	w->is_checked = false;
-	if (!host_has_waiting(w->host) && ++w->unchecked >= MOST_UNCHECKED)
+	if (++w->unchecked >= MOST_UNCHECKED && !host_has_waiting(w->host))
 		worker_require_process_state(w);
 }
 

@@ -828,12 +828,6 @@ static void start_frequent(struct world *w, struct daemon *d, const char *prefix
 	WAIT_FOR(sql_int(w, "SELECT count(*) FROM one") == 200 && is_settled(w->queue), 60);
 }
 
-static void publish_one(struct world *w, const char *id, const char *body)
-{
-	publish(w, w->queue, &(struct msg){.id = id, .body = body});
-	publish_confirm(w);
-}
-
 /* The check of the table fails with 22012, which must not count as done.  An error at COMMIT and a
  * time limit are the message's own. */
 START_TEST(a_single_message_is_judged_by_its_own_errors_only)
@@ -849,7 +843,7 @@ START_TEST(a_single_message_is_judged_by_its_own_errors_only)
 		"[routing_key]}\n");
 	start_frequent(&w, &d, "a");
 	sql(&w, "DELETE FROM one; ALTER TABLE one ADD y int");
-	publish_one(&w, "changed", "1");
+	publish_text(&w, "changed", "1");
 	WAIT_FOR(sql_int(&w, "SELECT count(*) FROM inbox") == 201, 60);
 	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM one"), 1);
 	ck_assert_int_eq(daemon_stop(&d), 0);
@@ -860,14 +854,38 @@ START_TEST(a_single_message_is_judged_by_its_own_errors_only)
 		"DEFERRED");
 	start_frequent(&w, &d, "b");
 	sql(&w, "BEGIN; LOCK TABLE one");
-	publish_one(&w, "locked", "1");
+	publish_text(&w, "locked", "1");
 	WAIT_FOR(log_lines(&d, "event=lock_timeout") != 0, 60);
 	sql(&w, "COMMIT");
 	WAIT_FOR(sql_int(&w, "SELECT count(*) FROM one") == 201, 60);
 	sql(&w, "SELECT setval('s', 1)");
-	publish_one(&w, "taken", "1");
+	publish_text(&w, "taken", "1");
 	WAIT_FOR(sql_int(&w, "SELECT count(*) FROM inbox") == 403, 60);
 	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM one"), 201);
+	nobody_was_blamed(&w, &d);
+	world_end(&w);
+}
+END_TEST
+
+/* Each try draws a number, and waits for the transaction that has inserted it. */
+START_TEST(a_single_message_waits_for_a_time_limit_once)
+{
+	struct world w;
+	struct daemon d;
+	world_begin(&w, "set_waits");
+	sql(&w, "SET ROLE inboxd; CREATE TABLE one (x text, n serial UNIQUE); RESET ROLE");
+	config_handler(&w, "sql",
+		"    workers: 1\n    handler_timeout: 3s\n"
+		"    options: {statement: 'INSERT INTO one VALUES ($1)', parameters: [body]}\n");
+	start_frequent(&w, &d, "a");
+	sql(&w, "SELECT setval('one_n_seq', 1000)");
+	sql(&w, "BEGIN; INSERT INTO one SELECT '', generate_series(1001, 2000)");
+	publish_text(&w, "waits", "1");
+	WAIT_FOR(log_lines(&d, "event=lock_timeout") != 0, 60);
+	sql(&w, "ROLLBACK");
+	WAIT_FOR(sql_int(&w, "SELECT count(*) FROM one") == 201, 60);
+	ck_assert_int_eq(
+		sql_int(&w, "SELECT max(n) - 1001 FROM one"), log_lines(&d, "event=lock_timeout"));
 	nobody_was_blamed(&w, &d);
 	world_end(&w);
 }
@@ -927,4 +945,5 @@ UNIT_SUITE_TIMEOUT(240, "integration/handlers",
 	a_statement_trigger_that_comes_later_fires_for_each_message,
 	so_does_that_of_a_table_that_takes_over_the_name,
 	a_single_message_is_judged_by_its_own_errors_only,
+	a_single_message_waits_for_a_time_limit_once,
 	after_a_change_of_its_table_a_batch_is_one_statement_again)

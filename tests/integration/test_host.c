@@ -456,8 +456,8 @@ START_TEST(an_error_of_a_queued_statement_fails_its_own_message)
 	(void)message("c", NULL, bytes_str("{\"n\": 2}"));
 	/* One statement for all of them knows only that it failed. */
 	ck_assert_msg(handle() == RC_OK, "%s", t.err.text);
-	ck_assert(host_has_joined(t.host));
 	ck_assert_int_eq(settle_and_commit(), RC_RETRY);
+	ck_assert(host_has_failed_joined(t.host));
 	ck_assert_uint_eq(t.failed, 3);
 	rollback();
 	host_hooks(t.host)->is_one_by_one = true;
@@ -844,11 +844,11 @@ START_TEST(a_joined_insert_leaves_nothing_to_clean_and_quotes_nothing)
 {
 	begin_letters();
 	ck_assert_str_eq(run_letters("i"), "a");
-	ck_assert(!host_has_joined(t.host) && db_is_used(t.db));
+	ck_assert(db_is_used(t.db));
 	make_frequent();
 	ck_assert_int_eq(db_conn_reset(t.db, &t.err), RC_OK);
 	ck_assert_str_eq(run_letters("i"), "a");
-	ck_assert(host_has_joined(t.host) && !db_is_used(t.db));
+	ck_assert(!db_is_used(t.db));
 	ck_assert_int_ne(db_exec(t.db, "SELECT lastval()", 0, NULL, false, NULL, &t.err), RC_OK);
 	ck_assert_str_eq(t.err.sqlstate, "55000");
 	/* Nor does one that fails. */
@@ -862,7 +862,8 @@ START_TEST(a_joined_insert_leaves_nothing_to_clean_and_quotes_nothing)
 	begin_letters();
 	(void)admin("ALTER TABLE t DROP id, ADD id regclass");
 	(void)message("secret", NULL, bytes_str("ii"));
-	ck_assert(handle() == RC_OK && settle_and_commit() == RC_RETRY && host_has_joined(t.host));
+	ck_assert(handle() == RC_OK && settle_and_commit() == RC_RETRY &&
+		host_has_failed_joined(t.host));
 	says(t.err.said, "secret");
 	ck_assert_ptr_null(strstr(t.err.text, "secret"));
 	rollback();
@@ -878,13 +879,38 @@ START_TEST(the_failure_of_a_joined_insert_is_not_charged_to_the_message_that_mee
 	(void)message("c", NULL, bytes_str("s"));
 	ck_assert_int_eq(handle(), RC_RETRY);
 	ck_assert_uint_eq(t.failed, 3);
-	ck_assert(host_has_joined(t.host));
+	ck_assert(host_has_failed_joined(t.host));
 	rollback();
 	host_hooks(t.host)->is_one_by_one = true;
 	ck_assert_int_eq(handle(), RC_RETRY);
 	ck_assert_uint_eq(t.failed, 1);
-	ck_assert(!host_has_joined(t.host));
+	ck_assert(!host_has_failed_joined(t.host));
 	rollback();
+	end();
+}
+END_TEST
+
+/* The time after a failure is a second, which a busy machine may let pass.  So it tries again. */
+START_TEST(after_a_failure_each_row_has_its_own_statement_and_needs_no_cleaning)
+{
+	static const char *const letters[] = {"i", "i", NULL};
+	begin_letters();
+	make_frequent();
+	int tries = 0;
+	do {
+		ck_assert_int_lt(tries++, 20);
+		add_letters(letters);
+		(void)message("bad", NULL, bytes_str("i"));
+		host_hooks(t.host)->is_one_by_one = true;
+		ck_assert(handle() == RC_OK && settle_and_commit() == RC_RETRY);
+		rollback();
+		host_hooks(t.host)->is_one_by_one = false;
+		ck_assert_int_eq(db_conn_reset(t.db, &t.err), RC_OK);
+		ck_assert(handle() == RC_OK && !db_is_used(t.db));
+		ck_assert(settle_and_commit() == RC_RETRY && host_has_failed_joined(t.host));
+		rollback();
+	} while (t.failed == 3);
+	ck_assert_uint_eq(t.failed, 2);
 	end();
 }
 END_TEST
@@ -934,7 +960,7 @@ START_TEST(changes_of_a_table_leave_no_prepared_statements_behind)
 	begin_letters();
 	ck_assert_str_eq(run_letters("i", "i"), "ab");
 	(void)admin("TRUNCATE t");
-	t.host->waiting.from_ms = clock_ms(); /* as after the pause that follows a failure */
+	t.host->waiting.known->joined.asked_ms = 0; /* as after a failure */
 	ck_assert_str_eq(run_letters("i", "i"), "ab");
 	ck_assert_int_eq(db_exec(t.db, count_sql, 0, NULL, true, &res, &t.err), RC_OK);
 	ck_assert_int_le(db_result_int(res, 0, 0), 1);
@@ -1187,6 +1213,7 @@ UNIT_SUITE_TIMEOUT(60, "handler/host", work_commits_with_the_transaction,
 	a_joined_insert_neither_sees_a_neighbours_settings_nor_misses_its_own,
 	a_message_finds_in_the_session_what_its_own_insert_has_left,
 	the_failure_of_a_joined_insert_is_not_charged_to_the_message_that_meets_it,
+	after_a_failure_each_row_has_its_own_statement_and_needs_no_cleaning,
 	a_joined_insert_fails_after_any_change_that_could_make_it_unsafe,
 	a_joined_insert_notices_the_change_whose_lock_it_has_waited_for,
 	changes_of_a_table_leave_no_prepared_statements_behind,

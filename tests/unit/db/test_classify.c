@@ -56,10 +56,13 @@ START_TEST(only_what_the_server_says_of_itself_is_believed_of_it)
 	static const char *const its_own[] = {"53100", "53200", "25006", "58030", "57P01"};
 	static const char *const elsewhere[] = {"08001", "08006", "28P01", "3D000", "F0000"};
 	for (size_t i = 0; i < 5; i++) {
-		ck_assert_int_eq(db_error_class_of_statement(its_own[i], "mdextend"), RC_UNAVAILABLE);
+		ck_assert_int_eq(
+			db_error_class_of_statement(its_own[i], "mdextend"), RC_UNAVAILABLE);
 		ck_assert_int_eq(db_error_class_of_statement(its_own[i], NULL), RC_UNAVAILABLE);
-		ck_assert_int_eq(db_error_class_of_statement(its_own[i], "exec_stmt_raise"), RC_RETRY);
-		ck_assert_int_eq(db_error_class_of_statement(elsewhere[i], "dblink_connect"), RC_RETRY);
+		ck_assert_int_eq(
+			db_error_class_of_statement(its_own[i], "exec_stmt_raise"), RC_RETRY);
+		ck_assert_int_eq(
+			db_error_class_of_statement(elsewhere[i], "dblink_connect"), RC_RETRY);
 	}
 	ck_assert_int_eq(db_error_class_of_statement("22000", "exec_stmt_raise"), RC_REJECT);
 }
@@ -67,9 +70,8 @@ END_TEST
 
 START_TEST(the_configuration_has_the_first_word_and_the_whole_code_before_its_class)
 {
-	struct config_sqlstate some[] = {
-		{"23", RC_RETRY}, {"23505", RC_REJECT}, {"P0", RC_REJECT}, {"P0002", RC_RETRY},
-		{"53100", RC_RETRY}, {"23P01", RC_OK}};
+	struct config_sqlstate some[] = {{"23", RC_RETRY}, {"23505", RC_REJECT}, {"P0", RC_REJECT},
+		{"P0002", RC_RETRY}, {"53100", RC_RETRY}, {"23P01", RC_OK}};
 	const struct config_consumer with = {.sqlstates = some, .n_sqlstates = 6}, without = {0};
 	static const struct {
 		const char *state;
@@ -88,8 +90,8 @@ START_TEST(the_configuration_has_the_first_word_and_the_whole_code_before_its_cl
 	};
 	for (size_t i = 0; i < sizeof states / sizeof states[0]; i++) {
 		ck_assert_msg(db_error_class_of(&with, states[i].state,
-				      db_error_class(states[i].state)) == states[i].with, "%s",
-			states[i].state);
+				      db_error_class(states[i].state)) == states[i].with,
+			"%s", states[i].state);
 		ck_assert_msg(db_error_class_of(&without, states[i].state,
 				      db_error_class(states[i].state)) == states[i].without,
 			"%s", states[i].state);
@@ -104,13 +106,16 @@ START_TEST(only_conflicts_between_transactions_run_again_at_once)
 	ck_assert(!db_error_is_serialization("40002"));
 	ck_assert(!db_error_is_serialization("57014"));
 	ck_assert(!db_error_is_serialization("55P03"));
+	ck_assert(db_error_is_time_limit("57014") && db_error_is_time_limit("55P03"));
+	ck_assert(!db_error_is_time_limit("40P01") && !db_error_is_time_limit(""));
 	ck_assert(!db_error_is_serialization(""));
 }
 END_TEST
 
 START_TEST(a_login_is_refused_for_good_by_what_an_edit_mends)
 {
-	static const char *const for_good[] = {"28P01", "28000", "3D000", "42501", "42704", "22023"};
+	static const char *const for_good[] = {
+		"28P01", "28000", "3D000", "42501", "42704", "22023"};
 	static const char *const for_now[] = {"57P03", "53300", "08P01", "58000", "XX000", ""};
 	for (size_t i = 0; i < sizeof for_good / sizeof for_good[0]; i++)
 		ck_assert_msg(db_error_is_refusal(for_good[i]), "%s", for_good[i]);
@@ -119,8 +124,8 @@ START_TEST(a_login_is_refused_for_good_by_what_an_edit_mends)
 }
 END_TEST
 
-UNIT_SUITE("db/classify", a_login_is_refused_for_good_by_what_an_edit_mends, data_errors_reject_the_message,
-	a_missing_foreign_key_may_still_arrive,
+UNIT_SUITE("db/classify", a_login_is_refused_for_good_by_what_an_edit_mends,
+	data_errors_reject_the_message, a_missing_foreign_key_may_still_arrive,
 	a_server_that_lacks_something_is_not_the_messages_fault, everything_else_is_tried_again,
 	a_statement_that_is_too_greedy_stops_no_other,
 	only_what_the_server_says_of_itself_is_believed_of_it,
