@@ -385,7 +385,9 @@ demo:
 QUICK ?=
 bench-retention: BENCH_OPTIONS := --retention 2000000
 bench-large: BENCH_OPTIONS := --large 30000000
-bench bench-retention bench-large:
+bench-sized: BENCH_OPTIONS := --large 30000000 --sized
+bench-sized: export BENCH_SETTINGS ?= shared_buffers=4GB max_wal_size=16GB
+bench bench-retention bench-large bench-sized:
 	$(Q)tests/deps.sh bench
 	$(Q)+$(MAKE) --no-print-directory bench-programs
 	$(Q)tests/bench/run.sh $(B) $(BENCH_OPTIONS) $(if $(QUICK),--quick)
@@ -592,7 +594,8 @@ Targets
   bench               inboxd beside the least that a program must do and what people write themselves, in
                       12 minutes; QUICK=1 in two
   bench-retention     latency at 500 messages a second while 2 000 000 old keys are deleted; 30 minutes
-  bench-large         claims in an inbox of 30 000 000 random keys, against an empty one; ten minutes and 8 GB
+  bench-large         claims in an inbox of 30 000 000 random keys, against an empty one; 12 minutes
+  bench-sized         the same on a server with enough buffers and WAL for it; 8 minutes, 5 GB of memory
   bench-programs      what bench runs of ours
   coverage            tests of COVERAGE_OF with line coverage: build/cov/coverage/index.html
   fuzz                each target of tests/fuzz/ for FUZZ_SECONDS, with clang
@@ -653,7 +656,7 @@ help:
 .DELETE_ON_ERROR:
 .SECONDARY:
 -include $(OBJECTS:.o=.d) $(patsubst %.c,$(B)/pic/%.d,$(EXEC_SRC) $(HTTP_SRC)) $(HANDLERS:.so=.d) $(TEST_HANDLERS:.so=.d)
-.PHONY: bench-large bench-retention check-page screenshot all check check-all check-unit check-install check-systemd check-monitoring check-examples check-instructions check-integration check-publishers check-drivers check-programs check-faults faults-build faults-programs check-model check-kills check-program-kills check-memory demo bench bench-programs coverage fuzz format install uninstall clean help
+.PHONY: bench-large bench-sized bench-retention check-page screenshot all check check-all check-unit check-install check-systemd check-monitoring check-examples check-instructions check-integration check-publishers check-drivers check-programs check-faults faults-build faults-programs check-model check-kills check-program-kills check-memory demo bench bench-programs coverage fuzz format install uninstall clean help
 .PHONY: check-completion lint lint-tools lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy
 .PHONY: deb image check-packages check-deb check-image
 .PHONY: lint lint-tools lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy

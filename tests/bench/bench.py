@@ -2,13 +2,16 @@
 # SPDX-License-Identifier: MIT
 """`make bench`: inboxd beside the floor and beside what its users would write themselves, in one run.
 
-    bench.py SERVERS BUILD OUT [--quick] [--only PATTERN] [--memory COUNT] [--retention ROWS] [--large ROWS]
+    bench.py SERVERS BUILD OUT [--quick] [--only PATTERN] [--memory COUNT] [--retention ROWS] [--large ROWS [--sized]]
 
 SERVERS is a directory of tests/servers.sh whose servers run; OUT is where the results go as JSON.  In each round
 every contestant empties a queue that was filled before; rounds are interleaved, so that what disturbs the machine
-disturbs all of them.  A ratio is the median of the rounds' ratios.  After each the effects are counted: exactly one for each id that was sent and nothing left
-in the queue, or the run ends.  Rates are messages (copies included) by the time between the first and the last
-commit, latencies from just before publishing to the commit, both as the database tells them.
+disturbs all of them.  A ratio is the median of the rounds' ratios.  After each turn the effects are counted: exactly
+one for each id that was sent and nothing left in the queue, or the run ends.
+
+Rates are messages (copies included) by the time between commits, latencies from just before publishing to the commit,
+both as the database tells them.  A rate is that of steady work.  The first fifth of a turn does not count, because
+processes start and compilers warm up.  The last prefetch does not count, because the broker has done its part of it.
 """
 
 import argparse
@@ -32,6 +35,7 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 DEADLINE_S = 240
 RETENTION_S = 3600  # messages are published for so long at most, while old keys are deleted
 ROUNDS = 5
+PREFETCH = 1000  # the largest that a contestant has
 TABLES = "bench_row, bench_inbox, bench_keys, bench_aged_keys"
 TICK = os.sysconf("SC_CLK_TCK")
 
@@ -81,14 +85,18 @@ class Stage:
         finally:
             connection.close()
 
-    def begin(self, queue_type, queues=("bench",)):
-        """Empty queues and empty tables."""
+    def begin(self, queue_type, queues=("bench",), is_for_backlog=False):
+        """Empty queues and empty tables.  A backlog is kept on disk, as RabbitMQ always does from 3.12 on.  In memory
+        it costs the broker between 30 and 50 us a message, as its garbage collector happens to run."""
+        arguments = {"x-queue-type": queue_type}
+        if is_for_backlog and queue_type == "classic":
+            arguments["x-queue-mode"] = "lazy"
         self.peer_env["BENCH_TYPE"] = queue_type
 
         def declare(channel):
             for queue in queues:
                 channel.queue_delete(queue)
-                channel.queue_declare(queue, durable=True, arguments={"x-queue-type": queue_type})
+                channel.queue_declare(queue, durable=True, arguments=arguments)
 
         self.sql(f"TRUNCATE {TABLES}")
         self.with_channel(declare)
@@ -121,12 +129,18 @@ class Stage:
     def rows(self):
         return self.sql("SELECT count(*) FROM bench_row")[0]
 
-    def commits(self):
-        """Seconds between the first and the last commit, rows, different ids, and the rows of the first commit."""
+    def effects(self):
+        """Rows, and different ids."""
+        return self.sql("SELECT count(*), count(DISTINCT id) FROM bench_row")
+
+    def rows_per_second(self, rows):
+        untimed = rows // 5
         return self.sql(
-            "WITH r AS (SELECT id, pg_xact_commit_timestamp(xmin) AS t FROM bench_row) "
-            "SELECT coalesce(extract(epoch FROM max(t) - min(t)), 0)::float, count(*), count(DISTINCT id), "
-            "count(*) FILTER (WHERE t = (SELECT min(t) FROM r)) FROM r")
+            "WITH r AS (SELECT pg_xact_commit_timestamp(xmin) AS t FROM bench_row) "
+            "SELECT count(*) / extract(epoch FROM max(t) - min(first))::float "
+            f"FROM r, (TABLE r ORDER BY t OFFSET {untimed} LIMIT 1) a (first), "
+            f"(TABLE r ORDER BY t DESC OFFSET {min(untimed, PREFETCH)} LIMIT 1) b (last) "
+            "WHERE t > first AND t <= last")[0]
 
     def latencies_ms(self, *windows_us):
         """p50 and p99 of the messages that were sent in these windows of time."""
@@ -329,11 +343,11 @@ def give_out(stage, count):
 
 
 def run(stage, contestant, queue_type, count, queues=("bench",), is_restart=False, **mix):
-    """One turn of one contestant.  CPU time is in microseconds for a message; that of the contestant counts from its
-    first commit, because starting is no part of a message's cost."""
+    """One turn of one contestant.  CPU time is in microseconds for a message; that of the contestant counts from the
+    second fifth on, because starting is no part of a message's cost."""
     stage.forget_slots()
     contestant.prepare(stage)
-    stage.begin(queue_type, queues)
+    stage.begin(queue_type, queues, is_for_backlog=True)
     expected = sum(contestant.fill(stage, count // len(queues), queue=queue, **mix) for queue in queues)
     if is_restart:
         give_out(stage, count)
@@ -341,7 +355,7 @@ def run(stage, contestant, queue_type, count, queues=("bench",), is_restart=Fals
     servers = stage.server_cpu()
     processes = contestant.start(stage, count)
     try:
-        until(stage.rows)
+        until(lambda: stage.rows() > expected // 5, 0.04)
         first_cpu, first_rows = cpu_s(processes), stage.rows()
         until_done(stage, processes, expected, queues)
         result = {"cpu": (cpu_s(processes) - first_cpu) * 1e6 / (count * (1 - first_rows / (expected + 1))),
@@ -350,11 +364,11 @@ def run(stage, contestant, queue_type, count, queues=("bench",), is_restart=Fals
         time.sleep(0.2)  # for the last acknowledgements
     finally:
         end(processes)
-    seconds, rows, ids, untimed = stage.commits()
+    rows, ids = stage.effects()
     left = stage.left(queues)
     if rows != expected or (ids != expected and len(queues) == 1) or left != 0:
         raise RuntimeError(f"{expected} ids sent, {rows} rows, {ids} ids, {left} messages left")
-    return {"rate": count * (1 - untimed / rows) / max(seconds, 1e-6), **result}
+    return {"rate": stage.rows_per_second(rows) * count / rows, **result}
 
 
 def latency(stage, contestant, rate, seconds=2):
@@ -411,33 +425,34 @@ def publish_from_memory(stage, count):
 
 # ---- who runs, and what is compared -------------------------------------------------------------------------
 
-LEAST, MOST, TURN_S = 16000, 32000, 1.1  # a turn has as many messages as the floor handles in this time
+LEAST, MOST, TURN_S = 16000, 40000, 1.4  # a turn has as many messages as the floor handles in this time
 SQL = {"handler": "sql", "options": SQL_OPTIONS}
 PROGRAM = ["/usr/bin/python3", os.path.join(HERE, "program.py")]
 ONCE = {"workers": 1, "handler": "exec", "options": json.dumps({"command": PROGRAM})}
 LONG = {**ONCE, "options": json.dumps({"command": PROGRAM + ["lines"], "long_running": True})}
-BATCHED = ["Go, batched", "Go, batched, set-based", "Node, batched, set-based"]
-SINGLES = ["Go, 10 connections", "Node, 10 connections"]
+BATCHED = ["Go, batched, set-based", "Node, batched, set-based"]
+SINGLES = ["Go, 10 connections"]
 QUICK = "^(classic|quorum): (floor|inboxd|inboxd, sql|Go, batched, set-based|Go, 10 connections)$|at 200/s"
 
 
 def turns(fast):
     """Yields section, name, what runs a turn, and how many rounds it has.  Turns that are compared stand together.
     fast: the number of messages for a quick contestant."""
-    slow = fast // 10
+    slow = 5 * PREFETCH
 
     def queue(section, name, contestant, count=fast, rounds=ROUNDS, **more):
         queue_type = "quorum" if section == "quorum" else "classic"
         return section, name, functools.partial(run, contestant=contestant, queue_type=queue_type, count=count, **more), rounds
 
     for section in "quorum", "classic":
-        yield queue(section, SINGLES[1], Peer("node", "pool"), slow)
+        # These two are far behind the next of their kind.
+        yield queue(section, "Node, 10 connections", Peer("node", "pool"), slow, rounds=1)
+        yield queue(section, "Go, batched", Peer("go", "batch"), rounds=1)
         yield queue(section, SINGLES[0], Peer("go", "pool"), slow)
         if section == "classic":
             yield queue(section, "inboxd, batch 1, 10 workers", Inboxd(workers=10, batch=1), slow)
-        yield queue(section, BATCHED[2], Peer("node", "batch"))
-        yield queue(section, BATCHED[0], Peer("go", "batch"))
-        yield queue(section, BATCHED[1], Peer("go", "sets"))
+        yield queue(section, BATCHED[1], Peer("node", "batch"))
+        yield queue(section, BATCHED[0], Peer("go", "sets"))
         yield queue(section, "inboxd, sql", Inboxd(**SQL))
         yield queue(section, "floor", Floor())
         yield queue(section, "inboxd", Inboxd())
@@ -496,7 +511,7 @@ def targets():
         yield section, "inboxd, sql", SINGLES, "rate", singles
         yield section, "inboxd", [], "cpu", 5
         yield section, "inboxd", [], "memory", 40
-    yield "classic", "inboxd, batch 1, 10 workers", SINGLES[:1], "rate", 1.1
+    yield "classic", "inboxd, batch 1, 10 workers", SINGLES, "rate", 1.1
     yield "classic", "inboxd, 50 % duplicates", ["inboxd, no duplicates"], "rate", 1.1
     yield "classic", "inboxd, 1 % fail", ["inboxd, no duplicates"], "rate", 0.5
     yield "classic", "inboxd, 2 daemons", ["inboxd"], "rate", 0.95
@@ -564,10 +579,23 @@ def table(runs, lines):
                f"{'' if line['met'] else '  MISSED'}").rstrip()
 
 
-def inbox_rows(stage, seconds, *rows):
+def inbox_rows(stage, names, seconds, rows=0, large_seconds=0):
     sys.stdout.flush()
-    subprocess.run([os.path.join(stage.build, "tests/bench/inbox_rows"), stage.admin_conninfo, str(seconds),
-                    *map(str, rows)], check=True)
+    subprocess.run([os.path.join(stage.build, "tests/bench/inbox_rows"), stage.admin_conninfo, str(seconds), str(rows),
+                    str(large_seconds), *names], check=True)
+
+
+def large(stage, rows, is_sized):
+    """A server that is sized for the inbox makes checkpoints by the clock, so a whole interval is measured.  A small
+    one makes them all the time."""
+    print(*stage.sql("SELECT 'shared_buffers', current_setting('shared_buffers'), 'max_wal_size', "
+                     "current_setting('max_wal_size')"))
+    print("targets for inboxd: rate x 0.85 or more, WAL x 2 or less")
+    if is_sized:
+        interval_s = stage.sql("SELECT setting FROM pg_settings WHERE name = 'checkpoint_timeout'")[0]
+        inbox_rows(stage, ["inboxd"], 20, rows, interval_s)
+    else:
+        inbox_rows(stage, ["inboxd", "by-time", "narrow", "turned"], 20, rows, 20)
 
 
 def steal_meter():
@@ -698,6 +726,7 @@ def main():
     parser.add_argument("--quick", action="store_true")
     parser.add_argument("--only", help="a regular expression for \"SECTION: NAME\" of the turns that run")
     parser.add_argument("--large", type=int, help="just this: claims in an inbox with so many keys")
+    parser.add_argument("--sized", action="store_true", help="the server is sized for that inbox")
     parser.add_argument("--memory", type=int, help="just this: so many messages, and the memory after each 100 000")
     parser.add_argument("--retention", type=int, help="just this: latency while so many old keys are deleted")
     args = parser.parse_args()
@@ -709,17 +738,14 @@ def main():
     elif args.retention:
         retention(stage, args.retention)
     elif args.large:
-        print(*stage.sql("SELECT 'shared_buffers', current_setting('shared_buffers'), 'max_wal_size', "
-                         "current_setting('max_wal_size')"))
-        print("targets for inboxd: rate x 0.85 or more, WAL x 2 or less")
-        inbox_rows(stage, 20, 0, args.large)
+        large(stage, args.large, args.sized)
     else:
         runs = play(stage, args.only or (QUICK if args.quick else ""), 2 if args.quick else ROUNDS)
         lines = list(judge(runs))
         print(*table(runs, lines), sep="\n")
         if not args.only and not args.quick:
             print("\nwhat an inbox row costs:")
-            inbox_rows(stage, 1, 0)
+            inbox_rows(stage, ["inboxd", "by-time", "narrow", "text"], 1)
         with open(args.out, "w", encoding="utf-8") as f:
             json.dump({"machine": machine(), "targets": lines,
                        "runs": [{"section": s, "name": n, "runs": r} for (s, n), r in runs.items()]}, f, indent=1)

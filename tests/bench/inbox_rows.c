@@ -2,12 +2,16 @@
 /* What an inbox row costs: claims of random UUIDs on one connection in batches of 100, nothing else in them, by
  * the inbox itself beside two plain tables, on tables that hold some rows already.
  *
- *   inbox_rows CONNINFO SECONDS ROWS...
+ *   inbox_rows CONNINFO SECONDS ROWS LARGE_SECONDS NAME...
  *
- * For each number of rows and each table a line: claims a second, the CPU time of the server's process and
- * the WAL for each, and what one row takes.  The plain tables are claimed by one INSERT with ON CONFLICT DO NOTHING and no lock, no look at parked messages, no
- * time, no fingerprint: `text` has consumer and key as text, `narrow` a smallint and 16 bytes.  `by time` is the
- * inbox with keys that begin with the time, as UUIDs of version 7 do.  Each measurement begins after a checkpoint. */
+ * For each name it prints a line about the empty table and, unless ROWS is 0, one about the large table: claims a
+ * second, the CPU time of the server's process and the WAL for each, and what one row takes.  Each measurement
+ * begins after a checkpoint.  The names are:
+ *   inboxd   the inbox
+ *   by-time  the inbox, with keys that begin with the time, as UUIDs of version 7 do
+ *   narrow   a smallint and 16 bytes, claimed by INSERT with ON CONFLICT DO NOTHING and nothing else
+ *   text     the same, with consumer and key as text
+ *   turned   the best case for generations: keys go into a new table like narrow, after a look into narrow */
 #include "base/backoff.h"
 #include "base/clock.h"
 #include "base/fd.h"
@@ -110,15 +114,26 @@ static void claim_plain(struct bench *b, const char *sql, struct array *keys)
 	MUST(db_run(b->db, &err));
 }
 
-static void claim_narrow(struct bench *b)
+static void claim_bytes(struct bench *b, const char *sql)
 {
 	AUTO(array) struct array keys = {.type = ARRAY_BYTEA};
 	for (int i = 0; i < BATCH; i++)
 		array_add_bytea(&keys, bytes_of(b->keys[i] + 1, UUID_SIZE));
-	claim_plain(b,
+	claim_plain(b, sql, &keys);
+}
+
+static void claim_narrow(struct bench *b)
+{
+	claim_bytes(b,
 		"INSERT INTO " SCHEMA ".narrow SELECT 1, k FROM unnest($1::bytea[]) k ON CONFLICT DO "
-		"NOTHING RETURNING key",
-		&keys);
+		"NOTHING RETURNING key");
+}
+
+static void claim_turned(struct bench *b)
+{
+	claim_bytes(b,
+		"INSERT INTO " SCHEMA ".generation SELECT 1, k FROM unnest($1::bytea[]) k WHERE (SELECT true FROM "
+		SCHEMA ".narrow WHERE consumer = 1 AND key = k) IS NULL ON CONFLICT DO NOTHING RETURNING key");
 }
 
 static void claim_text(struct bench *b)
@@ -151,9 +166,10 @@ static const struct contestant {
 	bool is_by_time;
 } contestants[] = {
 	{"inboxd", SCHEMA ".inbox", claim_inboxd, INBOX_ROW},
-	{"by time", SCHEMA ".inbox", claim_inboxd, INBOX_ROW, true},
+	{"by-time", SCHEMA ".inbox", claim_inboxd, INBOX_ROW, true},
 	{"narrow", SCHEMA ".narrow", claim_narrow, "1, " KEY},
 	{"text", SCHEMA ".text", claim_text, "'orders', encode(" KEY ", 'hex')::uuid"},
+	{"turned", SCHEMA ".narrow", claim_turned, "1, " KEY},
 };
 
 /* ---- measuring ------------------------------------------------------------------------------ */
@@ -183,8 +199,8 @@ static struct cost measure(struct bench *b, const struct contestant *c, int64_t 
 	uint64_t took = clock_us() - begin;
 	cpu_us = server_us(pid) - cpu_us;
 	wal = ask(b, "SELECT (pg_current_wal_insert_lsn() - '0/0'::pg_lsn)::bigint") - wal;
-	AUTO(free) char *heap = xasprintf("SELECT pg_relation_size('%s')", c->table);
-	AUTO(free) char *index = xasprintf("SELECT pg_indexes_size('%s')", c->table);
+	AUTO(free) char *heap = xasprintf("SELECT pg_relation_size('%s') + pg_relation_size('" SCHEMA ".generation')", c->table);
+	AUTO(free) char *index = xasprintf("SELECT pg_indexes_size('%s') + pg_indexes_size('" SCHEMA ".generation')", c->table);
 	int64_t all = rows + WARM * BATCH + (int64_t)n;
 	const struct cost cost = {(double)n * 1e6 / (double)took, (double)wal / (double)n};
 	(void)printf("%-8s %9" PRId64 " rows %8.0f/s  %5.1f us  WAL %4.0f  row %3" PRId64 "  indexes %3" PRId64
@@ -197,7 +213,7 @@ static struct cost measure(struct bench *b, const struct contestant *c, int64_t 
 static void fill(struct bench *b, const struct contestant *c, int64_t rows)
 {
 	AUTO(free) char *sql = xasprintf(
-		"DO $$ BEGIN TRUNCATE %s CASCADE; "
+		"DO $$ BEGIN TRUNCATE %s, " SCHEMA ".generation CASCADE; "
 		"ALTER INDEX %s_pkey SET (fillfactor = 70); "
 		"INSERT INTO %s SELECT %s FROM (SELECT generate_series(0, n - 1), n FROM "
 		"(SELECT %" PRId64 "::bigint) r (n) OFFSET 0) s (i, n); "
@@ -232,34 +248,40 @@ static void begin(struct bench *b, const char *conninfo)
 	(void)ask(b, "SET default_transaction_read_only = off");
 	(void)ask(b, "CREATE TABLE " SCHEMA ".text (consumer text, key text, PRIMARY KEY (consumer, key))");
 	(void)ask(b, "CREATE TABLE " SCHEMA ".narrow (consumer smallint, key bytea, PRIMARY KEY (consumer, key))");
+	(void)ask(b, "CREATE TABLE " SCHEMA ".generation (LIKE " SCHEMA ".narrow INCLUDING ALL)");
 	inbox_init(&b->x, b->db, consumer);
 	MUST(inbox_check_schema(&b->x, &err));
 	MUST(inbox_register(&b->x, &(struct inbox_origin){"", "", "/"}, &err));
 }
 
+static void compare(struct bench *b, const struct contestant *c, uint64_t seconds, int64_t rows, uint64_t large_seconds)
+{
+	fill(b, c, 0);
+	const struct cost empty = measure(b, c, 0, seconds);
+	if (rows != 0) {
+		(void)printf("\n");
+		fill(b, c, rows);
+		const struct cost large = measure(b, c, rows, large_seconds);
+		(void)printf("  rate x %.2f, WAL x %.1f", large.rate / empty.rate, large.wal / empty.wal);
+		fill(b, c, 0);
+	}
+	(void)printf("\n");
+	(void)fflush(stdout);
+}
+
 int main(int argc, char **argv)
 {
 	static struct bench b;
-	if (argc < 4) {
-		(void)fprintf(stderr, "usage: inbox_rows CONNINFO SECONDS ROWS...\n");
+	if (argc < 6) {
+		(void)fprintf(stderr, "usage: inbox_rows CONNINFO SECONDS ROWS LARGE_SECONDS NAME...\n");
 		return 64;
 	}
 	begin(&b, argv[1]);
-	for (size_t k = 0; k < sizeof contestants / sizeof contestants[0]; k++) {
-		struct cost first = {0};
-		for (int i = 3; i < argc; i++) {
-			int64_t rows = strtoll(argv[i], NULL, 10);
-			fill(&b, &contestants[k], rows);
-			struct cost cost = measure(&b, &contestants[k], rows, strtoull(argv[2], NULL, 10));
-			if (i == 3)
-				first = cost;
-			else
-				(void)printf("  rate x %.2f, WAL x %.1f", cost.rate / first.rate, cost.wal / first.wal);
-			(void)printf("\n");
-			(void)fflush(stdout);
-		}
-		fill(&b, &contestants[k], 0);
-	}
+	for (int i = 5; i < argc; i++)
+		for (size_t k = 0; k < sizeof contestants / sizeof contestants[0]; k++)
+			if (strcmp(argv[i], contestants[k].name) == 0)
+				compare(&b, &contestants[k], strtoull(argv[2], NULL, 10), strtoll(argv[3], NULL, 10),
+					strtoull(argv[4], NULL, 10));
 	(void)ask(&b, "SET client_min_messages = warning");
 	(void)ask(&b, "DROP SCHEMA " SCHEMA " CASCADE");
 	db_conn_close(b.db);
