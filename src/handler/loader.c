@@ -44,6 +44,8 @@ static enum rc not_found(const struct string_list *directories, const char *name
 		buf_clear(&names);
 		buf_addf(&names, "; did you mean %s?", near);
 	}
+	if (found.gl_pathc == 0)
+		buf_add_str(&names, "; install it, or set handlers.directory");
 	globfree(&found);
 	return err_set(err, RC_FATAL, "no handler \"%s\": there is no %s" SUFFIX " in %s%s", name,
 		name, buf_str(&searched), buf_str(&names));

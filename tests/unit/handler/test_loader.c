@@ -126,6 +126,7 @@ END_TEST
 START_TEST(a_missing_handler_is_told_with_what_there_is)
 {
 	begin();
+	refused_with("orders", "set handlers.directory");
 	put("orders", bytes_str("x"));
 	refused_with("order", "did you mean orders");
 	ck_assert_ptr_nonnull(strstr(err.text, place));
