@@ -41,8 +41,8 @@ struct host_hooks {
 	void *before_entry_arg;
 	/* Called after each entry, before the session is used again. */
 	void (*after_entry)(void *arg);
-	/* Called before the waiting statements of several messages are sent. */
-	void (*before_joined)(void *arg);
+	/* Called before statements are sent that have waited in the host. */
+	void (*before_waiting)(void *arg);
 	void *after_entry_arg; /* for both */
 	/* Called before each statement of the handler is sent, with its n parameters (0 for COPY);
 	 * then with its result or error, in the same order (both NULL: a COPY that succeeded).
@@ -122,7 +122,7 @@ enum rc host_settle(struct host *h, size_t *ret_failed, struct err *err) MUST_CH
 /* Whether queued INSERTs wait in the host for those of the next messages. */
 bool host_has_waiting(const struct host *h);
 /* Whether a statement has failed in a transaction with joined statements.  The cause may be a
- * change of the table, so only a try with is_one_by_one can blame a message. */
+ * change of the table.  So the error must not decide an outcome: try again with is_one_by_one. */
 bool host_has_failed_joined(const struct host *h);
 
 /* Whether the last message that ran let no other share its transaction (end_batch). */

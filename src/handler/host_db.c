@@ -28,6 +28,8 @@ static void note_failure(struct host *h, size_t index, struct err *err, bool is_
 	if (err->sqlstate[0] != '\0' && db_tx_state(h->db) != DB_TX_LOST)
 		err->rc = db_error_class_of(h->consumer, err->sqlstate, err->rc);
 	bool is_unavailable = err->rc == RC_UNAVAILABLE;
+	if (h->waiting.was_joined && is_final && index == h->n_calls)
+		h->waiting.failed_ms = h->waiting.now_ms;
 	if (!f->is_set || (is_unavailable && f->err.rc != RC_UNAVAILABLE))
 		*f = (struct failure){.is_set = true,
 			.is_final = is_final || is_unavailable,
@@ -109,7 +111,8 @@ bool host_take_queued(struct host *h)
 						 : take_result(h, &result, &err);
 		if (rc == RC_OK)
 			continue;
-		note_failure(h, index, &err, true);
+		bool is_unclear = h->waiting.was_joined && joined_may_be_stale(&err);
+		note_failure(h, is_unclear ? h->n_calls : index, &err, true);
 		buf_clear(&h->owners);
 		h->owners_taken = 0;
 		return false;
@@ -204,14 +207,12 @@ static bool is_singly(const struct waiting *w)
 void host_db_begin_joining(struct host *h)
 {
 	struct waiting *w = &h->waiting;
-	if (host_uses_conn(h) || h->hooks.trace != NULL)
+	if (h->hooks.is_one_by_one || host_uses_conn(h) || h->hooks.trace != NULL)
 		return;
 	w->now_ms = clock_ms();
-	if (h->hooks.is_one_by_one && !is_singly(w))
-		w->failed_ms = w->now_ms;
-	/* If a single message fails, that costs a second try. */
-	bool may_fail = h->n_calls == 1 && (h->items[0].attempt != 0 || is_singly(w));
-	w->is_on = !h->hooks.is_one_by_one && !may_fail;
+	/* A single message is not joined if it is likely to fail, because that costs a try more. */
+	bool is_suspect = h->n_calls == 1 && (h->items[0].attempt != 0 || is_singly(w));
+	w->is_on = !is_suspect;
 }
 
 static bool must_ask(const struct waiting *w, const struct joined *j)
@@ -235,15 +236,14 @@ static void note_use(struct known *known, uint64_t now_ms)
 		known->credit_until_ms += CREDIT_MS;
 }
 
-/* Sends the first n waiting rows, `each` in one statement.  False: they need the handler's own. */
+/* Sends the first n waiting rows in statements of `each` rows.  False: they need the handler's own
+ * statement. */
 static bool send_joined(struct host *h, size_t n, size_t each)
 {
 	struct waiting *w = &h->waiting;
 	struct joined *j = &w->known->joined;
 	struct err err;
 	enum rc rc = RC_OK;
-	if (h->hooks.before_joined != NULL)
-		h->hooks.before_joined(h->hooks.after_entry_arg);
 	pass_session(h, SIZE_MAX);
 	if (must_ask(w, j)) {
 		if (settle_now(&h->whole, NULL) != INBOXD_DONE)
@@ -272,6 +272,8 @@ static void send_waiting(struct host *h, size_t next)
 	size_t n = w->rows.n;
 	if (n == 0)
 		return;
+	if (h->hooks.before_waiting != NULL)
+		h->hooks.before_waiting(h->hooks.after_entry_arg);
 	while (n != 0 && w->rows.items[n - 1].owner == next)
 		n--;
 	size_t each = is_singly(w) ? 1 : n;

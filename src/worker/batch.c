@@ -601,6 +601,14 @@ static void prepare_again(struct batch *b)
 	prepare_claims(b);
 }
 
+/* A joined statement may fail because its table has changed.  That does not hold for a time limit,
+ * and no message should wait for one twice. */
+static bool is_doubtful(const struct batch *b, const struct err *err)
+{
+	return host_has_failed_joined(b->w->host) &&
+		(b->n_hosts > 1 || !db_error_is_time_limit(err->sqlstate));
+}
+
 /* The message ran alone and failed by an error for which retry.sqlstates says done, perhaps at
  * COMMIT.  Its handler does not run again, and its inbox row is committed. */
 static bool accept_as_done(struct batch *b, const struct err *err)
@@ -608,7 +616,7 @@ static bool accept_as_done(struct batch *b, const struct err *err)
 	bool was_alone = b->n_hosts == 1 ||
 		(b->n_hosts > 1 && b->failed == 0 && host_has_ended_batch(b->w->host) &&
 			!host_has_batch(b->w->host));
-	if (!was_alone || b->hosts[0].outcome != HOST_DONE || host_has_failed_joined(b->w->host) ||
+	if (!was_alone || b->hosts[0].outcome != HOST_DONE || is_doubtful(b, err) ||
 		db_error_class_of(b->w->consumer, err->sqlstate, RC_RETRY) != RC_OK)
 		return false;
 	struct job *job = b->first;
@@ -642,15 +650,12 @@ static bool leave_out(struct batch *b)
 	return true;
 }
 
-/* The failure is not known to be that of one message, so each gets its own call and statement.  A
- * joined statement may also fail because its table has changed.  But a single message does not wait
- * for a time limit twice. */
+/* The failure is not known to be that of one message, so each gets its own call and statement. */
 static bool go_one_by_one(struct batch *b, const struct err *err)
 {
-	const struct host *h = b->w->host;
 	bool is_unclear = b->n_hosts == 1
-		? host_has_failed_joined(h) && !db_error_is_time_limit(err->sqlstate)
-		: b->failed == b->n_hosts && (host_has_failed_joined(h) || host_has_batch(h));
+		? is_doubtful(b, err)
+		: b->failed == b->n_hosts && (is_doubtful(b, err) || host_has_batch(b->w->host));
 	if (b->is_one_by_one || b->n_hosts == 0 || !is_unclear)
 		return false;
 	b->is_one_by_one = true;

@@ -506,9 +506,11 @@ static void after_entry(void *arg)
 		worker_require_process_state(w);
 }
 
-static void before_joined(void *arg)
+static void before_waiting(void *arg)
 {
-	worker_require_process_state(arg);
+	struct worker *w = arg;
+	w->unchecked++; /* a call may be running */
+	worker_require_process_state(w);
 }
 
 enum rc worker_begin(struct worker *w, const struct config_consumer *consumer,
@@ -528,7 +530,7 @@ enum rc worker_begin(struct worker *w, const struct config_consumer *consumer,
 	process_state_begin(&w->process, channel_fd);
 	w->host = host_new(&w->handler, consumer);
 	host_hooks(w->host)->after_entry = after_entry;
-	host_hooks(w->host)->before_joined = before_joined;
+	host_hooks(w->host)->before_waiting = before_waiting;
 	host_hooks(w->host)->after_entry_arg = w;
 	watch(w, true);
 	enum rc checked = host_check(w->host, errors);

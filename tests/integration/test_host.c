@@ -890,27 +890,39 @@ START_TEST(the_failure_of_a_joined_insert_is_not_charged_to_the_message_that_mee
 }
 END_TEST
 
-/* The time after a failure is a second, which a busy machine may let pass.  So it tries again. */
+/* Runs three messages, of which the last is bad.  Returns the one that is blamed; 3: none. */
+static size_t fail_the_third(void)
+{
+	add_letters((const char *const[]){"i", "i", NULL});
+	(void)message("bad", NULL, bytes_str("i"));
+	ck_assert_int_eq(db_conn_reset(t.db, &t.err), RC_OK);
+	ck_assert(handle() == RC_OK && !db_is_used(t.db));
+	ck_assert(settle_and_commit() == RC_RETRY && host_has_failed_joined(t.host));
+	rollback();
+	return t.failed;
+}
+
+/* That time is a second, which a busy machine may let pass.  So the test prolongs it. */
+static void prolong_time_after_failure(void)
+{
+	struct waiting *w = &t.host->waiting;
+	ck_assert_uint_eq(w->failed_ms, w->now_ms);
+	w->failed_ms += 60000;
+}
+
 START_TEST(after_a_failure_each_row_has_its_own_statement_and_needs_no_cleaning)
 {
-	static const char *const letters[] = {"i", "i", NULL};
 	begin_letters();
 	make_frequent();
-	int tries = 0;
-	do {
-		ck_assert_int_lt(tries++, 20);
-		add_letters(letters);
-		(void)message("bad", NULL, bytes_str("i"));
-		host_hooks(t.host)->is_one_by_one = true;
-		ck_assert(handle() == RC_OK && settle_and_commit() == RC_RETRY);
-		rollback();
-		host_hooks(t.host)->is_one_by_one = false;
-		ck_assert_int_eq(db_conn_reset(t.db, &t.err), RC_OK);
-		ck_assert(handle() == RC_OK && !db_is_used(t.db));
-		ck_assert(settle_and_commit() == RC_RETRY && host_has_failed_joined(t.host));
-		rollback();
-	} while (t.failed == 3);
-	ck_assert_uint_eq(t.failed, 2);
+	ck_assert_uint_eq(fail_the_third(), 3);
+	prolong_time_after_failure();
+	ck_assert_uint_eq(fail_the_third(), 2);
+	/* A change of the table is no message's fault, and makes the server's answer void. */
+	t.host->waiting.known->joined.asked_ms = UINT64_MAX;
+	(void)admin("ALTER TABLE t ADD more int");
+	ck_assert_uint_eq(fail_the_third(), 3);
+	ck_assert_str_eq(t.err.sqlstate, "22012");
+	ck_assert_uint_eq(t.host->waiting.failed_ms, t.host->waiting.now_ms);
 	end();
 }
 END_TEST
