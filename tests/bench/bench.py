@@ -11,7 +11,8 @@ one for each id that was sent and nothing left in the queue, or the run ends.
 
 Rates are messages (copies included) by the time between commits, latencies from just before publishing to the commit,
 both as the database tells them.  A rate is that of steady work.  The first fifth of a turn does not count, because
-processes start and compilers warm up.  The last prefetch does not count, because the broker has done its part of it.
+processes start and compilers warm up.  The last 2000 rows (at most a fifth) do not count, because they may be delivered
+already.
 """
 
 import argparse
@@ -35,7 +36,7 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 DEADLINE_S = 240
 RETENTION_S = 3600  # messages are published for so long at most, while old keys are deleted
 ROUNDS = 5
-PREFETCH = 1000  # the largest that a contestant has
+PREFETCH = 2000  # no contestant of a ratio holds more messages at a time
 TABLES = "bench_row, bench_inbox, bench_keys, bench_aged_keys"
 TICK = os.sysconf("SC_CLK_TCK")
 
@@ -86,8 +87,8 @@ class Stage:
             connection.close()
 
     def begin(self, queue_type, queues=("bench",), is_for_backlog=False):
-        """Empty queues and empty tables.  A backlog is kept on disk, as RabbitMQ always does from 3.12 on.  In memory
-        it costs the broker between 30 and 50 us a message, as its garbage collector happens to run."""
+        """Empty queues and empty tables.  A classic queue keeps a backlog on disk; from RabbitMQ 3.12 on it always
+        does.  That costs 3.10 more, but steadily: in memory its cost varies by half, with its garbage collector."""
         arguments = {"x-queue-type": queue_type}
         if is_for_backlog and queue_type == "classic":
             arguments["x-queue-mode"] = "lazy"
@@ -438,14 +439,14 @@ QUICK = "^(classic|quorum): (floor|inboxd|inboxd, sql|Go, batched, set-based|Go,
 def turns(fast):
     """Yields section, name, what runs a turn, and how many rounds it has.  Turns that are compared stand together.
     fast: the number of messages for a quick contestant."""
-    slow = 5 * PREFETCH
+    slow = 5000  # a fifth of them is more than these contestants hold
 
     def queue(section, name, contestant, count=fast, rounds=ROUNDS, **more):
         queue_type = "quorum" if section == "quorum" else "classic"
         return section, name, functools.partial(run, contestant=contestant, queue_type=queue_type, count=count, **more), rounds
 
     for section in "quorum", "classic":
-        # These two are far behind the next of their kind.
+        # These two are slower than the other clients of their kind.
         yield queue(section, "Node, 10 connections", Peer("node", "pool"), slow, rounds=1)
         yield queue(section, "Go, batched", Peer("go", "batch"), rounds=1)
         yield queue(section, SINGLES[0], Peer("go", "pool"), slow)
@@ -579,15 +580,15 @@ def table(runs, lines):
                f"{'' if line['met'] else '  MISSED'}").rstrip()
 
 
-def inbox_rows(stage, names, seconds, rows=0, large_seconds=0):
+def inbox_rows(stage, names, seconds, rows=0, interval_s=0):
     sys.stdout.flush()
     subprocess.run([os.path.join(stage.build, "tests/bench/inbox_rows"), stage.admin_conninfo, str(seconds), str(rows),
-                    str(large_seconds), *names], check=True)
+                    str(interval_s), *names], check=True)
 
 
 def large(stage, rows, is_sized):
     """A server that is sized for the inbox makes checkpoints by the clock, so a whole interval is measured.  A small
-    one makes them all the time."""
+    one makes them all the time.  Claims come at full speed: fewer would share the same page images."""
     print(*stage.sql("SELECT 'shared_buffers', current_setting('shared_buffers'), 'max_wal_size', "
                      "current_setting('max_wal_size')"))
     print("targets for inboxd: rate x 0.85 or more, WAL x 2 or less")
@@ -595,7 +596,7 @@ def large(stage, rows, is_sized):
         interval_s = stage.sql("SELECT setting FROM pg_settings WHERE name = 'checkpoint_timeout'")[0]
         inbox_rows(stage, ["inboxd"], 20, rows, interval_s)
     else:
-        inbox_rows(stage, ["inboxd", "by-time", "narrow", "turned"], 20, rows, 20)
+        inbox_rows(stage, ["inboxd", "by-time", "narrow", "turned"], 20, rows)
 
 
 def steal_meter():
