@@ -100,11 +100,13 @@ uint64_t props_number(const struct props *p, enum prop which)
 
 bool props_text(const struct props *p, enum prop which, struct buf *out)
 {
-	if (prop_number_size(which) != 0 && p->value[which].data != NULL)
+	if (p->value[which].data == NULL)
+		return false;
+	if (prop_number_size(which) != 0)
 		buf_addf(out, "%" PRIu64, props_number(p, which));
 	else
 		buf_add(out, p->value[which].data, p->value[which].size);
-	return p->value[which].data != NULL;
+	return true;
 }
 
 /* By their letters, as RabbitMQ and all its clients use them.  RabbitMQ has no unsigned 64-bit

@@ -66,9 +66,9 @@ struct bytes wire_string(struct reader *r)
 		r->bad = true;
 		return bytes_str("");
 	}
-	struct bytes s = reader_bytes(r, (size_t)(end - r->p));
-	(void)reader_u8(r);
-	return s;
+	struct bytes s = bytes_of(r->p, (size_t)(end - r->p));
+	(void)reader_bytes(r, s.size + 1);
+	return r->bad ? bytes_str("") : s;
 }
 
 struct bytes wire_error_field(struct bytes body, uint8_t field)
