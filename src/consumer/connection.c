@@ -16,6 +16,7 @@ enum {
 	STABLE_AFTER_MS = 10000, /* then the back-off of earlier failures ends */
 	TOPOLOGY_RETRY_MS = 30000,
 	DEPTH_EVERY_MS = 2000,
+	BACKLOG_EVERY_MS = 100, /* see is_depth_due */
 	NOT_ALLOWED = 530,
 };
 
@@ -187,7 +188,7 @@ static void connection_closed(struct connection *c, const struct mq_event *ev)
 	char text[300];
 	(void)snprintf(text, sizeof text, "closed by the broker: %u %s", ev->code, ev->text);
 	if (ev->code == NOT_ALLOWED) /* a limit of channels: the depth needs a second one */
-		c->depth_at_ms = UINT64_MAX;
+		c->has_no_depth = true;
 	connection_fail(c, text);
 }
 
@@ -356,6 +357,15 @@ static void send_heartbeat(struct connection *c, uint64_t now_ms)
 		connection_fail(c, err.text);
 }
 
+/* Batches wait to become full while there is a backlog, so its end must be noticed soon. */
+static bool is_depth_due(const struct connection *c, uint64_t now_ms)
+{
+	bool is_taking_backlog =
+		mq_depth(c->mq) >= c->config->batch_max && c->received_at_ms >= c->depth_asked_ms;
+	uint64_t every_ms = is_taking_backlog ? BACKLOG_EVERY_MS : DEPTH_EVERY_MS;
+	return !c->has_no_depth && now_ms >= c->depth_asked_ms + every_ms;
+}
+
 static void ask_depth(struct connection *c, uint64_t now_ms)
 {
 	struct err err;
@@ -367,7 +377,7 @@ static void ask_depth(struct connection *c, uint64_t now_ms)
 	if (is_gone)
 		stats_set_error(c->slot, "the broker has no queue %s (404)", c->config->queue);
 	c->is_queue_gone = is_gone;
-	c->depth_at_ms = now_ms + DEPTH_EVERY_MS;
+	c->depth_asked_ms = now_ms;
 	if (mq_ask_depth(c->mq, c->config->queue, &err) != RC_OK)
 		connection_fail(c, err.text);
 }
@@ -400,7 +410,7 @@ void connection_check(struct connection *c, bool holds_none, uint64_t now_ms)
 	else if (c->asked_at_ms == 0 && c->state == CONNECTION_CONSUMING && holds_none &&
 		now_ms >= c->received_at_ms + connection_patience_ms(c))
 		probe(c, now_ms);
-	else if (now_ms >= c->depth_at_ms)
+	else if (is_depth_due(c, now_ms))
 		ask_depth(c, now_ms);
 }
 

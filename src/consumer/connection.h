@@ -46,8 +46,9 @@ struct connection {
 	uint64_t asked_at_ms;        /* when a request was sent that has no answer yet; 0: none */
 	uint64_t heartbeat_at_ms;    /* when to send our next one, while nothing is read */
 	uint64_t last_read_ms;       /* when all input had been read */
-	uint64_t depth_at_ms;        /* when to ask for the depth of the queue */
-	bool is_queue_gone;          /* by the last answer to that */
+	uint64_t depth_asked_ms;     /* when the broker was last asked for the depth of the queue */
+	bool has_no_depth;           /* the broker allows no second channel for that */
+	bool is_queue_gone;          /* by its last answer */
 	bool has_input;              /* there may be something to read */
 };
 

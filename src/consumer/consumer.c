@@ -857,12 +857,16 @@ static struct dispatch_facts facts_of(
 	const struct consumer *c, const struct worker_process *p, const struct delivery *d)
 {
 	const struct worker_counts n = workers_count(&c->workers);
+	uint64_t depth = connection_queue_depth(&c->connection);
 	return (struct dispatch_facts){
 		.now_us = clock_us(),
 		.batching = p != NULL ? p->batching : BATCHING_TOGETHER,
 		.n_free = n.free,
 		.n_batches = n.batches,
 		.n_several = n.several,
+		.n_queued = depth != STATS_UNKNOWN ? depth : 0,
+		.n_unacked = c->window.n_held + c->window.n_decided,
+		.are_small = c->window.bytes < c->config->batch_bytes && may_read(c),
 		.n_ready = c->window.by_entity == NULL ? c->window.n_ready
 						       : c->window.n_held - c->window.n_running,
 		.is_alone = (d->flags & ITEM_ALONE) != 0,

@@ -3,8 +3,9 @@
 #include "consumer/dispatch.h"
 
 enum {
-	WAIT_MS = 4,          /* the longest wait of a free worker for more messages */
-	BACKLOG_US = 100000,  /* for so long after a full batch, more messages are expected */
+	BURST_US = 100000,    /* for so long after a full batch, more messages are expected, */
+	BURST_WAIT_MS = 4,    /* and a free worker waits for them so long at most */
+	BACKLOG_WAIT_MS = 25, /* the same while the broker reports a backlog */
 	AVOID_TIMES = 20,     /* conflicts are avoided for 20 times as long as the last one took */
 	SERIES_MAX = 32,      /* messages in a series */
 	SERIES_TIME_PART = 4, /* a series should take a quarter of batch.time */
@@ -34,12 +35,22 @@ uint32_t dispatch_batch_limit(const struct dispatch *d, const struct dispatch_fa
 	return f->batching == BATCHING_SERIES ? series_limit(d, f) : d->limit;
 }
 
-/* A broker sends a backlog in bursts.  Between them a batch waits a moment to become full, because
- * that costs all three parties less for each message.  Without a backlog nothing waits. */
+/* How long a batch may wait to become full, which costs all three parties less for each message.
+ * Behind a backlog the wait delays nothing, as long as the broker can go on sending.  Before the
+ * broker reports a backlog, a full batch is the only sign of one. */
+static uint64_t wait_ms(const struct dispatch *d, const struct dispatch_facts *f)
+{
+	if (f->batching != BATCHING_TOGETHER || !f->is_plain || f->n_ready == 0 ||
+		f->n_ready >= dispatch_batch_limit(d, f))
+		return 0;
+	if (f->n_queued >= d->batch_max && f->are_small && f->n_unacked < d->prefetch / 2)
+		return BACKLOG_WAIT_MS;
+	return f->now_us < d->burst_until_us ? d->burst_wait_ms : 0;
+}
+
 bool dispatch_is_worth_waiting(const struct dispatch *d, const struct dispatch_facts *f)
 {
-	return f->n_ready != 0 && f->is_plain && !f->is_breaker_open && f->n_ready < d->limit &&
-		f->now_us < d->backlog_until_us;
+	return wait_ms(d, f) != 0;
 }
 
 bool dispatch_must_wait(struct dispatch *d, const struct dispatch_facts *f)
@@ -48,10 +59,10 @@ bool dispatch_must_wait(struct dispatch *d, const struct dispatch_facts *f)
 	if (must_take_turn && f->n_several != 0)
 		return true;
 	uint64_t now_ms = f->now_us / 1000;
-	bool is_worth = dispatch_is_worth_waiting(d, f);
-	if (is_worth && d->waiting_since_ms == 0)
+	if (d->waiting_since_ms == 0)
 		d->waiting_since_ms = now_ms;
-	if (is_worth && now_ms < d->waiting_since_ms + d->wait_ms)
+	d->waiting_until_ms = d->waiting_since_ms + wait_ms(d, f);
+	if (now_ms < d->waiting_until_ms)
 		return true;
 	d->waiting_since_ms = 0;
 	return false;
@@ -59,7 +70,7 @@ bool dispatch_must_wait(struct dispatch *d, const struct dispatch_facts *f)
 
 uint64_t dispatch_next_ms(const struct dispatch *d)
 {
-	return d->waiting_since_ms != 0 ? d->waiting_since_ms + d->wait_ms : UINT64_MAX;
+	return d->waiting_since_ms != 0 ? d->waiting_until_ms : UINT64_MAX;
 }
 
 /* Batches lock many rows in any order.  If two batches update the same rows, each deadlock costs
@@ -82,9 +93,9 @@ void dispatch_ended(struct dispatch *d, const struct dispatch_batch *batch)
 	uint64_t limit_us = is_series ? d->batch_time_us / SERIES_TIME_PART : d->batch_time_us;
 	uint64_t took_us = batch->now_us - batch->since_us;
 	if (batch->batching == BATCHING_TOGETHER && batch->n == max) {
-		d->backlog_until_us = batch->now_us + BACKLOG_US;
+		d->burst_until_us = batch->now_us + BURST_US;
 		/* Never longer than the batch itself would take. */
-		d->wait_ms = took_us / 1000 < WAIT_MS ? took_us / 1000 : WAIT_MS;
+		d->burst_wait_ms = took_us / 1000 < BURST_WAIT_MS ? took_us / 1000 : BURST_WAIT_MS;
 	}
 	if (batch->has_failed || took_us > limit_us)
 		d->limit = d->limit > 1 ? d->limit / 2 : 1;

@@ -12,13 +12,14 @@ struct dispatch {
 	uint32_t prefetch;
 	uint32_t n_workers;
 
-	uint32_t limit;            /* of the next batch */
-	uint64_t backlog_until_us; /* until then a batch waits to become full, */
-	uint64_t wait_ms;          /* for so long at most */
+	uint32_t limit; /* of the next batch */
+	/* After a full batch, the next ones wait to become full: until then, and for so long. */
+	uint64_t burst_until_us, burst_wait_ms;
 	/* After a conflict between two batches, one batch runs at a time in this period. */
 	uint64_t in_turn_since_us, in_turn_until_us;
 	uint64_t singly_until_us;  /* after a further conflict, one message per batch */
 	uint64_t waiting_since_ms; /* a free worker waits for more messages; 0: none does */
+	uint64_t waiting_until_ms; /* when that wait ends */
 };
 
 /* What the decisions depend on. */
@@ -28,6 +29,9 @@ struct dispatch_facts {
 	uint32_t n_free;        /* free workers, this one included */
 	uint32_t n_batches;     /* workers that run a batch */
 	uint32_t n_several;     /* workers that run a batch of several messages */
+	uint64_t n_queued;      /* ready in the broker, as it said last; 0 if that is not known */
+	size_t n_unacked;       /* deliveries that count against the prefetch */
+	bool are_small;         /* they stay below batch.bytes and prefetch_bytes */
 	size_t n_ready;         /* ready deliveries; about the first of them: */
 	bool is_alone;          /* it must run alone */
 	bool is_plain;          /* it may run, and has no flag */

@@ -204,6 +204,39 @@ START_TEST(daemons_do_not_all_begin_with_the_first_broker_of_the_list)
 }
 END_TEST
 
+/* How often the depth of the queue has changed in the metrics, as far as the calls have seen it. */
+static int depths_seen(struct world *w)
+{
+	static const char name[] = "inboxd_queue_messages{consumer=\"main\"} ";
+	static long last;
+	static int n;
+	const char *at = inboxctl(w, "inboxd", ARGS("metrics")) == 0 ? strstr(said, name) : NULL;
+	long depth = at != NULL ? atol(at + strlen(name)) : last;
+	n += depth != last;
+	last = depth;
+	return n;
+}
+
+/* Otherwise batches would wait for more messages long after the last one. */
+START_TEST(the_depth_is_asked_often_while_a_backlog_is_taken)
+{
+	struct world w;
+	struct daemon d;
+	char id[16];
+	world_begin(&w, "depth");
+	config_main(&w, "    workers: 1\n    batch: {max: 2}\n    prefetch: 2\n");
+	for (int i = 0; i < 400; i++) {
+		(void)snprintf(id, sizeof id, "m%d", i);
+		publish(&w, w.queue, &(struct msg){.id = id, .act = "sleep:50"});
+	}
+	publish_confirm(&w);
+	daemon_start_main(&w, &d);
+	WAIT_FOR(depths_seen(&w) != 0, 30);
+	WAIT_FOR(depths_seen(&w) > 10, 16); /* at the usual pace it would take 20 s */
+	world_end(&w);
+}
+END_TEST
+
 UNIT_SUITE_TIMEOUT(180, "integration/broker",
 	a_handler_that_sleeps_three_heartbeats_keeps_its_connection,
 	a_queue_that_is_deleted_and_made_again_is_consumed_within_30_s,
@@ -212,4 +245,5 @@ UNIT_SUITE_TIMEOUT(180, "integration/broker",
 	quorum_and_lazy_queues_are_consumed_alike,
 	a_quorum_queue_gets_nothing_back_because_the_database_was_away,
 	a_list_of_brokers_is_tried_in_turn,
-	daemons_do_not_all_begin_with_the_first_broker_of_the_list)
+	daemons_do_not_all_begin_with_the_first_broker_of_the_list,
+	the_depth_is_asked_often_while_a_backlog_is_taken)

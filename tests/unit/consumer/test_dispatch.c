@@ -104,7 +104,7 @@ START_TEST(after_a_conflict_one_batch_at_a_time_and_then_one_message)
 }
 END_TEST
 
-START_TEST(a_batch_waits_to_become_full_only_while_there_is_a_backlog)
+START_TEST(a_batch_waits_to_become_full_shortly_after_a_full_one)
 {
 	struct dispatch d = dispatch_of(100);
 	struct dispatch_facts f = quiet;
@@ -126,6 +126,37 @@ START_TEST(a_batch_waits_to_become_full_only_while_there_is_a_backlog)
 }
 END_TEST
 
+START_TEST(a_batch_waits_longer_while_the_broker_has_more_and_may_send_it)
+{
+	struct dispatch_facts backlog = quiet;
+	backlog.n_queued = 100;
+	backlog.n_unacked = 199;
+	backlog.are_small = true;
+	struct dispatch_facts f = backlog;
+	struct dispatch d = dispatch_of(100);
+	ck_assert(dispatch_must_wait(&d, &f));
+	f.now_us += 24000;
+	ck_assert(dispatch_must_wait(&d, &f));
+	ck_assert_uint_eq(dispatch_next_ms(&d), 1025);
+	f.now_us += 1000;
+	ck_assert(!dispatch_must_wait(&d, &f));
+
+	/* Each of these ends a wait at once. */
+	struct dispatch_facts others[] = {backlog, backlog, backlog, backlog, backlog, backlog};
+	others[0].n_queued = 99;
+	others[1].n_unacked = 200;
+	others[2].are_small = false;
+	others[3].n_ready = 100;
+	others[4].batching = BATCHING_SERIES;
+	others[5].is_plain = false;
+	for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
+		ck_assert(dispatch_must_wait(&d, &backlog));
+		ck_assert_msg(!dispatch_must_wait(&d, &others[i]), "case %zu", i);
+		ck_assert_uint_eq(dispatch_next_ms(&d), UINT64_MAX);
+	}
+}
+END_TEST
+
 START_TEST(a_batch_waits_no_longer_than_a_full_one_takes)
 {
 	struct dispatch d = dispatch_of(100);
@@ -140,5 +171,6 @@ END_TEST
 UNIT_SUITE("consumer/dispatch", batches_grow_from_one_to_the_most_and_halve,
 	a_message_goes_alone_where_several_would_be_wrong, a_series_leaves_free_workers_their_share,
 	after_a_conflict_one_batch_at_a_time_and_then_one_message,
-	a_batch_waits_to_become_full_only_while_there_is_a_backlog,
+	a_batch_waits_to_become_full_shortly_after_a_full_one,
+	a_batch_waits_longer_while_the_broker_has_more_and_may_send_it,
 	a_batch_waits_no_longer_than_a_full_one_takes)
