@@ -15,7 +15,6 @@
 
 enum {
 	MOST_CONFLICTS = 5, /* of one message with other transactions, before it is busy */
-	MOST_LEFT_OUT = 4,  /* failures in a batch, before each of its messages runs alone */
 	/* How much longer than one message several may take.  When that is over, no message is
 	 * blamed, and each runs alone. */
 	SHARED_MS = 5000,
@@ -32,7 +31,6 @@ struct batch {
 	size_t n_hosts;
 	struct job *first;      /* the first new message; with n_hosts 1, the one that runs */
 	size_t failed;          /* index in hosts of the message to blame; n_hosts: none is known */
-	unsigned n_left_out;    /* after their failures */
 	uint64_t until_us;      /* no handler is started after this, except the first */
 	bool is_lost_inside;    /* the session was lost by a handler's statement, before COMMIT */
 	bool is_one_by_one;     /* see host_hooks */
@@ -627,24 +625,21 @@ static bool accept_as_done(struct batch *b, const struct err *err)
 	return true;
 }
 
-/* Leaves out the message that failed, which runs alone later.  If the worker is the only one, it
- * keeps the queue's order, so the messages behind wait, too.  False: it is not known which message
- * failed, or it was the only one, or too many have failed. */
-static bool leave_out(struct batch *b)
+/* Only the messages in front of the one that failed run again now.  That one runs alone later.  The
+ * consumer puts those behind it into other batches: here each further failure among them would undo
+ * the same work again.  False: it is not known which message failed, or it was the only one. */
+static bool cut_at_failure(struct batch *b)
 {
-	bool is_found = false, keeps_order = b->w->consumer->workers == 1;
-	if (b->failed >= b->n_hosts || b->n_hosts == 1 || b->n_left_out++ >= MOST_LEFT_OUT)
+	bool is_found = false;
+	if (b->failed >= b->n_hosts || b->n_hosts == 1)
 		return false;
 	stats_add(b->w->slot, STATS_batch_failures, 1);
-	for (size_t i = 0; i < b->n; i++) {
-		struct job *job = &b->jobs[i];
+	for (struct job *job = b->jobs; job < b->jobs + b->n; job++) {
 		bool is_culprit = job->host == &b->hosts[b->failed];
-		if (!is_culprit && !(is_found && keeps_order))
-			continue;
-		if (!job->is_left_out)
-			job->outcome = is_culprit ? OUTCOME_ALONE : OUTCOME_AGAIN;
-		job->is_left_out = true;
-		is_found = true;
+		if (is_culprit && !job->is_left_out) /* park_committed may have parked it */
+			job->outcome = OUTCOME_ALONE;
+		is_found |= is_culprit;
+		job->is_left_out |= is_found;
 	}
 	prepare_again(b);
 	return true;
@@ -706,7 +701,7 @@ static void run(struct batch *b)
 		else if ((rc == RC_RETRY || rc == RC_REJECT) && accept_as_done(b, &err))
 			continue;
 		else if (rc != RC_RETRY ||
-			!(leave_out(b) || go_one_by_one(b, &err) || reopen_for_types(b)))
+			!(cut_at_failure(b) || go_one_by_one(b, &err) || reopen_for_types(b)))
 			break;
 	}
 	if (b->n_claims == 0)

@@ -103,6 +103,9 @@ START_TEST(a_commit_behind_close_all_is_told_for_each_message_that_it_took)
 	ck_assert_int_eq(sql_int(&w, "SELECT count(DISTINCT key) FROM (SELECT key FROM effect UNION "
 				     "SELECT key FROM parked_view) k"), MESSAGES);
 	ck_assert_int_eq(effect_keys(&w), effects(&w));
+	/* No message has run again after it was parked. */
+	ck_assert_int_eq(inboxctl(&w, "inboxd", ARGS("metrics")), 0);
+	ck_assert_ptr_nonnull(strstr(said, "outcome=\"duplicate\"} 0\n"));
 	world_end(&w);
 }
 END_TEST

@@ -128,7 +128,8 @@ static struct frame receive(enum frame_type type)
 				w.is_ready = f.type == FROM_READY;
 			if (f.type == type)
 				return f;
-			ck_assert_msg(f.type == FROM_READY || f.type == FROM_DOWN || f.type == FROM_PAUSE,
+			ck_assert_msg(
+				f.type == FROM_READY || f.type == FROM_DOWN || f.type == FROM_PAUSE,
 				"frame %u before %d", f.type, (int)type);
 		}
 		struct pollfd in = {.fd = w.channel.fd, .events = POLLIN};
@@ -165,6 +166,8 @@ static void begin_world(const char *more)
 		    "  PERFORM pg_sleep(10); "
 		    "WHEN 'conflict' THEN IF nextval('calls') = 1 THEN "
 		    "  RAISE 'again' USING ERRCODE = '40001'; END IF; "
+		    "WHEN 'bad again' THEN IF (SELECT is_called FROM calls) THEN "
+		    "  RAISE 'no good' USING ERRCODE = '22000'; END IF; "
 		    "WHEN 'slowly bad' THEN IF nextval('calls') = 1 THEN PERFORM pg_sleep(0.5); "
 		    "END IF; "
 		    "  RAISE 'no good' USING ERRCODE = '22000'; "
@@ -314,18 +317,22 @@ START_TEST(a_batch_is_done_and_a_second_time_it_is_a_duplicate)
 }
 END_TEST
 
-START_TEST(a_failure_among_several_goes_alone_and_the_others_without_it)
+START_TEST(a_batch_ends_in_front_of_its_first_failure)
 {
 	begin_acting("workers: 2");
-	RUN("a", "x", "b", "later", "c", "x", "d", "bad", "e", "x");
+	RUN("a", "x", "b", "x", "c", "later", "d", "bad", "e", "x");
 	outcome_is(0, OUTCOME_DONE);
-	outcome_is(1, OUTCOME_ALONE);
-	outcome_is(2, OUTCOME_DONE);
-	outcome_is(3, OUTCOME_ALONE);
-	outcome_is(4, OUTCOME_DONE);
-	ck_assert_str_eq(done(), "a,c,e");
+	outcome_is(1, OUTCOME_DONE);
+	outcome_is(2, OUTCOME_ALONE);
+	outcome_is(3, OUTCOME_AGAIN);
+	outcome_is(4, OUTCOME_AGAIN);
+	RUN("d", "bad", "e", "x");
+	outcome_is(0, OUTCOME_ALONE);
+	outcome_is(1, OUTCOME_AGAIN);
+	ck_assert_str_eq(done(), "a,b");
 	ck_assert_str_eq(parked_keys("waiting"), "");
-	ck_assert_int_eq(world_inbox_rows(), 3);
+	ck_assert_int_eq(world_inbox_rows(), 2);
+	ck_assert_uint_eq(stats_get(w.slot, STATS_batch_failures), 2);
 	end_world();
 }
 END_TEST
@@ -341,26 +348,13 @@ START_TEST(a_batch_that_nobody_is_blamed_for_is_run_message_by_message)
 		AT("z", "2024-01-02"));
 	outcome_is(0, OUTCOME_DONE);
 	outcome_is(1, OUTCOME_ALONE);
-	outcome_is(2, OUTCOME_DONE);
-	ck_assert_str_eq(
-		admin("SELECT string_agg(sensor, ',' ORDER BY sensor) FROM measurement"), "x,z");
+	outcome_is(2, OUTCOME_AGAIN);
+	ck_assert_str_eq(admin("SELECT string_agg(sensor, ',') FROM measurement"), "x");
 	RUN("d", AT("v", "2024-01-03"), "e", AT("w", "2024-01-04"));
 	outcome_is(0, OUTCOME_DONE);
 	outcome_is(1, OUTCOME_DONE);
 	end_world();
 #undef AT
-}
-END_TEST
-
-START_TEST(where_one_after_the_other_fails_each_goes_alone)
-{
-	begin_acting("workers: 2");
-	RUN("a", "bad", "b", "bad", "c", "bad", "d", "bad", "e", "bad", "f", "x", "g", "x");
-	for (size_t i = 0; i < 7; i++)
-		outcome_is(i, OUTCOME_ALONE);
-	ck_assert_str_eq(done(), "");
-	ck_assert_int_eq(world_inbox_rows(), 0);
-	end_world();
 }
 END_TEST
 
@@ -405,7 +399,7 @@ END_TEST
 /* Between the first run and the second, somebody else commits the key of the first message. */
 START_TEST(what_fails_in_the_second_run_is_not_blamed_on_who_was_in_the_first)
 {
-	static const char *const pairs[] = {"a", "x", "b", "slowly bad", "c", "slowly bad"};
+	static const char *const pairs[] = {"a", "x", "b", "bad again", "c", "slowly bad"};
 	begin_acting("workers: 2\n");
 	(void)admin("CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
 		    "IF current_user = 'inboxd' AND (SELECT is_called FROM \"%s\".calls) THEN "
@@ -420,9 +414,9 @@ START_TEST(what_fails_in_the_second_run_is_not_blamed_on_who_was_in_the_first)
 		(int)world.a.x.id); /* waits for the first run's end */
 	receive_outcomes();
 	outcome_is(0, OUTCOME_AGAIN);
-	outcome_is(1, OUTCOME_ALONE);
-	outcome_is(2, OUTCOME_PARKED);
-	ck_assert_str_eq(parked_keys("failed"), "c");
+	outcome_is(1, OUTCOME_PARKED);
+	outcome_is(2, OUTCOME_ALONE);
+	ck_assert_str_eq(parked_keys("failed"), "b");
 	RUN("a", "x");
 	outcome_is(0, OUTCOME_DUPLICATE);
 	ck_assert_str_eq(done(), "");
@@ -689,9 +683,8 @@ START_TEST(a_code_of_the_servers_own_that_a_handler_raised_itself_is_a_failure_o
 END_TEST
 
 UNIT_SUITE_TIMEOUT(60, "worker/process", a_batch_is_done_and_a_second_time_it_is_a_duplicate,
-	a_failure_among_several_goes_alone_and_the_others_without_it,
+	a_batch_ends_in_front_of_its_first_failure,
 	a_batch_that_nobody_is_blamed_for_is_run_message_by_message,
-	where_one_after_the_other_fails_each_goes_alone,
 	one_worker_alone_lets_nobody_pass_a_failure,
 	a_message_in_conflict_is_run_again_at_once_and_a_batch_is_given_back,
 	what_fails_in_the_second_run_is_not_blamed_on_who_was_in_the_first,
