@@ -121,9 +121,9 @@ enum rc host_settle(struct host *h, size_t *ret_failed, struct err *err) MUST_CH
 
 /* Whether queued INSERTs wait in the host for those of the next messages. */
 bool host_has_waiting(const struct host *h);
-/* Whether a statement has failed in a transaction with joined statements.  The cause may be a
- * change of the table.  So the error must not decide an outcome: try again with is_one_by_one. */
-bool host_has_failed_joined(const struct host *h);
+/* Whether the last failure may be that of a joined statement whose table has changed.  Then the
+ * error must not decide an outcome: try again with is_one_by_one. */
+bool host_suspects_join(const struct host *h);
 
 /* Whether the last message that ran let no other share its transaction (end_batch). */
 bool host_has_ended_batch(const struct host *h);

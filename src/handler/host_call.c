@@ -93,11 +93,6 @@ bool host_has_waiting(const struct host *h)
 	return h->waiting.rows.n != 0;
 }
 
-bool host_has_failed_joined(const struct host *h)
-{
-	return h->waiting.was_joined && h->failure.is_set;
-}
-
 bool host_has_perform(const struct host *h)
 {
 	return h->has_perform;

@@ -12,7 +12,7 @@
 #include <stdio.h>
 
 enum {
-	SINGLY_MS = 1000,      /* see is_singly */
+	ROW_BY_ROW_MS = 1000,  /* see is_row_by_row */
 	JOIN_ASK_MS = 60000,   /* until the server is asked again about a single statement */
 	CREDIT_MS = 125,       /* see is_frequent */
 	FREQUENT_MS = 2000,    /* the credit for 16 uses */
@@ -56,6 +56,22 @@ __attribute__((format(printf, 2, 3))) static int32_t refuse(
 	FORMAT_ARGUMENTS(text, fmt);
 	(void)err_set(&err, RC_REJECT, "%s", text);
 	return fail(call, &err);
+}
+
+/* After a change of the table, the condition of a joined statement divides by zero, unless the
+ * statement does not even fit any more.  No message is to blame for that. */
+static bool fails_all_rows(const struct err *err)
+{
+	return strcmp(err->sqlstate, "22012") == 0 || strncmp(err->sqlstate, "42", 2) == 0;
+}
+
+/* Other errors may come from such a change, too: values are read as the old types before the
+ * condition runs.  A time limit does not, and no message should wait for one twice. */
+bool host_suspects_join(const struct host *h)
+{
+	const struct failure *f = &h->failure;
+	return h->waiting.was_joined && f->is_set &&
+		(h->n_calls > 1 || !db_error_is_time_limit(f->err.sqlstate));
 }
 
 /* ---- what is queued ------------------------------------------------------------------ */
@@ -111,8 +127,8 @@ bool host_take_queued(struct host *h)
 						 : take_result(h, &result, &err);
 		if (rc == RC_OK)
 			continue;
-		bool is_unclear = h->waiting.was_joined && joined_may_be_stale(&err);
-		note_failure(h, is_unclear ? h->n_calls : index, &err, true);
+		note_failure(h, h->waiting.was_joined && fails_all_rows(&err) ? h->n_calls : index,
+			&err, true);
 		buf_clear(&h->owners);
 		h->owners_taken = 0;
 		return false;
@@ -199,9 +215,9 @@ static void change_user(struct inboxd_call *call)
 
 /* For a while after a failure, each row is sent by itself.  Then the next failure names its
  * message, which saves a try. */
-static bool is_singly(const struct waiting *w)
+static bool is_row_by_row(const struct waiting *w)
 {
-	return w->now_ms < w->failed_ms + SINGLY_MS;
+	return w->now_ms < w->failed_ms + ROW_BY_ROW_MS;
 }
 
 void host_db_begin_joining(struct host *h)
@@ -211,8 +227,7 @@ void host_db_begin_joining(struct host *h)
 		return;
 	w->now_ms = clock_ms();
 	/* A single message is not joined if it is likely to fail, because that costs a try more. */
-	bool is_suspect = h->n_calls == 1 && (h->items[0].attempt != 0 || is_singly(w));
-	w->is_on = !is_suspect;
+	w->is_on = h->n_calls > 1 || (h->items[0].attempt == 0 && !is_row_by_row(w));
 }
 
 static bool must_ask(const struct waiting *w, const struct joined *j)
@@ -276,7 +291,7 @@ static void send_waiting(struct host *h, size_t next)
 		h->hooks.before_waiting(h->hooks.after_entry_arg);
 	while (n != 0 && w->rows.items[n - 1].owner == next)
 		n--;
-	size_t each = is_singly(w) ? 1 : n;
+	size_t each = is_row_by_row(w) ? 1 : n;
 	bool may_pay = n != 0 &&
 		(each > 1 || (is_frequent(w) && h->consumer->database->prepared_statements));
 	for (size_t i = may_pay && send_joined(h, n, each) ? n : 0; i < w->rows.n; i++) {

@@ -105,12 +105,6 @@ void joined_done(struct joined *j)
 	*j = (struct joined){0};
 }
 
-/* The condition divides by zero, unless the statement does not even fit the table any more. */
-bool joined_may_be_stale(const struct err *err)
-{
-	return strcmp(err->sqlstate, "22012") == 0 || strncmp(err->sqlstate, "42", 2) == 0;
-}
-
 /* ---- rows ------------------------------------------------------------------------------------ */
 
 bool join_rows_add(struct join_rows *rows, struct join_row row)

@@ -42,8 +42,6 @@ void join_rows_done(struct join_rows *rows);
 
 /* Whether a statement for `each` rows would read these n rows as the handler's statement does. */
 bool joined_takes(const struct joined *j, const struct join_row *rows, size_t n, size_t each);
-/* Whether such a statement may have failed because its table has changed. */
-bool joined_may_be_stale(const struct err *err);
 /* Queues one statement for n rows. */
 enum rc joined_queue(const struct joined *j, struct db_conn *db, const struct join_row *rows,
 	size_t n, struct err *err) MUST_CHECK;

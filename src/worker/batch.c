@@ -599,14 +599,6 @@ static void prepare_again(struct batch *b)
 	prepare_claims(b);
 }
 
-/* A joined statement may fail because its table has changed.  That does not hold for a time limit,
- * and no message should wait for one twice. */
-static bool is_doubtful(const struct batch *b, const struct err *err)
-{
-	return host_has_failed_joined(b->w->host) &&
-		(b->n_hosts > 1 || !db_error_is_time_limit(err->sqlstate));
-}
-
 /* The message ran alone and failed by an error for which retry.sqlstates says done, perhaps at
  * COMMIT.  Its handler does not run again, and its inbox row is committed. */
 static bool accept_as_done(struct batch *b, const struct err *err)
@@ -614,7 +606,7 @@ static bool accept_as_done(struct batch *b, const struct err *err)
 	bool was_alone = b->n_hosts == 1 ||
 		(b->n_hosts > 1 && b->failed == 0 && host_has_ended_batch(b->w->host) &&
 			!host_has_batch(b->w->host));
-	if (!was_alone || b->hosts[0].outcome != HOST_DONE || is_doubtful(b, err) ||
+	if (!was_alone || b->hosts[0].outcome != HOST_DONE || host_suspects_join(b->w->host) ||
 		db_error_class_of(b->w->consumer, err->sqlstate, RC_RETRY) != RC_OK)
 		return false;
 	struct job *job = b->first;
@@ -646,12 +638,11 @@ static bool cut_at_failure(struct batch *b)
 }
 
 /* The failure is not known to be that of one message, so each gets its own call and statement. */
-static bool go_one_by_one(struct batch *b, const struct err *err)
+static bool go_one_by_one(struct batch *b)
 {
-	bool is_unclear = b->n_hosts == 1
-		? is_doubtful(b, err)
-		: b->failed == b->n_hosts && (is_doubtful(b, err) || host_has_batch(b->w->host));
-	if (b->is_one_by_one || b->n_hosts == 0 || !is_unclear)
+	const struct host *h = b->w->host;
+	bool was_one_call = b->n_hosts > 1 && b->failed == b->n_hosts && host_has_batch(h);
+	if (b->is_one_by_one || b->n_hosts == 0 || !(was_one_call || host_suspects_join(h)))
 		return false;
 	b->is_one_by_one = true;
 	return clean_session(b);
@@ -701,7 +692,7 @@ static void run(struct batch *b)
 		else if ((rc == RC_RETRY || rc == RC_REJECT) && accept_as_done(b, &err))
 			continue;
 		else if (rc != RC_RETRY ||
-			!(cut_at_failure(b) || go_one_by_one(b, &err) || reopen_for_types(b)))
+			!(cut_at_failure(b) || go_one_by_one(b) || reopen_for_types(b)))
 			break;
 	}
 	if (b->n_claims == 0)

@@ -457,7 +457,7 @@ START_TEST(an_error_of_a_queued_statement_fails_its_own_message)
 	/* One statement for all of them knows only that it failed. */
 	ck_assert_msg(handle() == RC_OK, "%s", t.err.text);
 	ck_assert_int_eq(settle_and_commit(), RC_RETRY);
-	ck_assert(host_has_failed_joined(t.host));
+	ck_assert(host_suspects_join(t.host));
 	ck_assert_uint_eq(t.failed, 3);
 	rollback();
 	host_hooks(t.host)->is_one_by_one = true;
@@ -862,8 +862,8 @@ START_TEST(a_joined_insert_leaves_nothing_to_clean_and_quotes_nothing)
 	begin_letters();
 	(void)admin("ALTER TABLE t DROP id, ADD id regclass");
 	(void)message("secret", NULL, bytes_str("ii"));
-	ck_assert(handle() == RC_OK && settle_and_commit() == RC_RETRY &&
-		host_has_failed_joined(t.host));
+	ck_assert(
+		handle() == RC_OK && settle_and_commit() == RC_RETRY && host_suspects_join(t.host));
 	says(t.err.said, "secret");
 	ck_assert_ptr_null(strstr(t.err.text, "secret"));
 	rollback();
@@ -879,12 +879,12 @@ START_TEST(the_failure_of_a_joined_insert_is_not_charged_to_the_message_that_mee
 	(void)message("c", NULL, bytes_str("s"));
 	ck_assert_int_eq(handle(), RC_RETRY);
 	ck_assert_uint_eq(t.failed, 3);
-	ck_assert(host_has_failed_joined(t.host));
+	ck_assert(host_suspects_join(t.host));
 	rollback();
 	host_hooks(t.host)->is_one_by_one = true;
 	ck_assert_int_eq(handle(), RC_RETRY);
 	ck_assert_uint_eq(t.failed, 1);
-	ck_assert(!host_has_failed_joined(t.host));
+	ck_assert(!host_suspects_join(t.host));
 	rollback();
 	end();
 }
@@ -897,7 +897,7 @@ static size_t fail_the_third(void)
 	(void)message("bad", NULL, bytes_str("i"));
 	ck_assert_int_eq(db_conn_reset(t.db, &t.err), RC_OK);
 	ck_assert(handle() == RC_OK && !db_is_used(t.db));
-	ck_assert(settle_and_commit() == RC_RETRY && host_has_failed_joined(t.host));
+	ck_assert(settle_and_commit() == RC_RETRY && host_suspects_join(t.host));
 	rollback();
 	return t.failed;
 }
@@ -993,6 +993,29 @@ START_TEST(a_joined_insert_notices_the_change_whose_lock_it_has_waited_for)
 		"AND NOT granted) LOOP PERFORM pg_sleep(0.01); END LOOP; END $$; COMMIT"));
 	ck_assert_int_eq(settle_and_commit(), RC_RETRY);
 	ck_assert_str_eq(t.err.sqlstate, "22012");
+	rollback();
+	end();
+}
+END_TEST
+
+START_TEST(a_single_joined_row_is_tried_again_after_any_error_but_a_time_limit)
+{
+	begin_letters();
+	make_frequent();
+	(void)admin("BEGIN; LOCK t");
+	db_queue(t.db, "SET lock_timeout = 10", 0, NULL, false, NULL);
+	ck_assert_int_eq(db_run(t.db, &t.err), RC_OK);
+	ck_assert(handle() == RC_OK && t.host->waiting.was_joined);
+	ck_assert_int_eq(settle_and_commit(), RC_RETRY);
+	ck_assert_str_eq(t.err.sqlstate, "55P03");
+	ck_assert(!host_suspects_join(t.host));
+	rollback();
+	(void)admin("ROLLBACK");
+	t.host->waiting.failed_ms = 0; /* or it would not be joined so soon */
+	clear_messages();
+	(void)message("bad", NULL, bytes_str("i"));
+	ck_assert(handle() == RC_OK && settle_and_commit() == RC_RETRY);
+	ck_assert(host_suspects_join(t.host));
 	rollback();
 	end();
 }
@@ -1230,6 +1253,7 @@ UNIT_SUITE_TIMEOUT(60, "handler/host", work_commits_with_the_transaction,
 	a_joined_insert_notices_the_change_whose_lock_it_has_waited_for,
 	changes_of_a_table_leave_no_prepared_statements_behind,
 	a_joined_insert_leaves_nothing_to_clean_and_quotes_nothing,
+	a_single_joined_row_is_tried_again_after_any_error_but_a_time_limit,
 	an_insert_into_a_table_that_is_missing_fails_like_any_other,
 	sql_finds_wrong_statements_when_it_connects, sql_statements_can_share_parameters,
 	sql_decides_by_the_rows_that_a_statement_touched,
