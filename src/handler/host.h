@@ -41,8 +41,8 @@ struct host_hooks {
 	void *before_entry_arg;
 	/* Called after each entry, before the session is used again. */
 	void (*after_entry)(void *arg);
-	/* Called before statements are sent that have waited in the host. */
-	void (*before_waiting)(void *arg);
+	/* Called before the host sends statements that it has kept back, also during an entry. */
+	void (*before_sending)(void *arg);
 	void *after_entry_arg; /* for both */
 	/* Called before each statement of the handler is sent, with its n parameters (0 for COPY);
 	 * then with its result or error, in the same order (both NULL: a COPY that succeeded).

@@ -287,8 +287,8 @@ static void send_waiting(struct host *h, size_t next)
 	size_t n = w->rows.n;
 	if (n == 0)
 		return;
-	if (h->hooks.before_waiting != NULL)
-		h->hooks.before_waiting(h->hooks.after_entry_arg);
+	if (h->hooks.before_sending != NULL)
+		h->hooks.before_sending(h->hooks.after_entry_arg);
 	while (n != 0 && w->rows.items[n - 1].owner == next)
 		n--;
 	size_t each = is_row_by_row(w) ? 1 : n;

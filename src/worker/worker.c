@@ -482,11 +482,17 @@ static int loop(struct worker *w)
 	}
 }
 
+static void require_process_state(void *arg)
+{
+	struct worker *w = arg;
+	process_state_require(&w->process, w->db != NULL ? db_conn_fd(w->db) : -1);
+	w->unchecked = 0;
+}
+
 void worker_require_process_state(struct worker *w)
 {
 	if (w->unchecked != 0)
-		process_state_require(&w->process, w->db != NULL ? db_conn_fd(w->db) : -1);
-	w->unchecked = 0;
+		require_process_state(w);
 }
 
 void worker_restore_process_state(struct worker *w)
@@ -503,14 +509,7 @@ static void after_entry(void *arg)
 	struct worker *w = arg;
 	process_state_require_parent(&w->process);
 	if (++w->unchecked >= MOST_UNCHECKED && !host_has_waiting(w->host))
-		worker_require_process_state(w);
-}
-
-static void before_waiting(void *arg)
-{
-	struct worker *w = arg;
-	w->unchecked++; /* a call may be running */
-	worker_require_process_state(w);
+		require_process_state(w);
 }
 
 enum rc worker_begin(struct worker *w, const struct config_consumer *consumer,
@@ -530,7 +529,7 @@ enum rc worker_begin(struct worker *w, const struct config_consumer *consumer,
 	process_state_begin(&w->process, channel_fd);
 	w->host = host_new(&w->handler, consumer);
 	host_hooks(w->host)->after_entry = after_entry;
-	host_hooks(w->host)->before_waiting = before_waiting;
+	host_hooks(w->host)->before_sending = require_process_state;
 	host_hooks(w->host)->after_entry_arg = w;
 	watch(w, true);
 	enum rc checked = host_check(w->host, errors);

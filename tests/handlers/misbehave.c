@@ -20,6 +20,7 @@
  *   sql, conn-sql    what the header `sql` holds, on the lent connection or on the raw one
  *   abort, _exit, stack, spin, eat  ends in other ways: eat allocates for ever
  *   close, close-std closes descriptors                         look  rejects what others changed
+ *   redirect:PORT    replaces its sockets by a connection to that port of this host
  *   mask, alarm, chdir, umask, limits, group  changes the process
  *   fork-return, fork-use  a child comes back from the handler, or uses the session before
  *   daemon:FILE      leaves a process in a session of its own, its pid in FILE
@@ -34,6 +35,7 @@
  */
 #include <inboxd/handler.h>
 
+#include <arpa/inet.h>
 #include <fcntl.h>
 #include <pthread.h>
 #include <signal.h>
@@ -347,7 +349,7 @@ static int32_t do_sql(struct run *r)
 	return execute(r, r->host->get(r->call, "header:sql").data);
 }
 
-/* ---- the process ------------------------------------------------------------------------------- */
+/* ---- the process ------------------------------------------------------------------------------ */
 
 static int32_t do_abort(struct run *r)
 {
@@ -400,6 +402,21 @@ static int32_t do_close_std(struct run *r)
 	(void)r;
 	for (int fd = 0; fd < 3; fd++)
 		(void)close(fd);
+	return INBOXD_DONE;
+}
+
+static int32_t do_redirect(struct run *r)
+{
+	const struct sockaddr_in to = {.sin_family = AF_INET,
+		.sin_port = htons((uint16_t)atoi(r->argument)),
+		.sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+	struct stat st;
+	int other = socket(AF_INET, SOCK_STREAM, 0);
+	if (other < 0 || connect(other, (const struct sockaddr *)&to, sizeof to) != 0)
+		abort();
+	for (int fd = 3; fd < 256; fd++)
+		if (fstat(fd, &st) == 0 && S_ISSOCK(st.st_mode))
+			(void)dup2(other, fd);
 	return INBOXD_DONE;
 }
 
@@ -462,7 +479,8 @@ static int32_t do_look(struct run *r)
 	(void)getrlimit(RLIMIT_NOFILE, &files);
 	if (sigismember(&mask, SIGTERM) || on_pipe.sa_handler == SIG_DFL)
 		return r->host->reject(r->call, "signals are not as they were");
-	if (bits == 0 || getcwd(directory, sizeof directory) == NULL || strcmp(directory, "/tmp") == 0)
+	if (bits == 0 || getcwd(directory, sizeof directory) == NULL ||
+		strcmp(directory, "/tmp") == 0)
 		return r->host->reject(r->call, "umask or directory is not as it was");
 	if (getpgrp() != getpid() || files.rlim_max == 32 || alarm(0) != 0)
 		return r->host->reject(r->call, "group, limits or timers are not as they were");
@@ -559,7 +577,7 @@ static int32_t do_thread_print(struct run *r)
 	return start_thread(print_for_ever, 0);
 }
 
-/* ---- the raw connection ------------------------------------------------------------------------ */
+/* ---- the raw connection ----------------------------------------------------------------------- */
 
 #ifdef MISBEHAVE_USES_CONN
 static int32_t do_conn_sql(struct run *r)
@@ -642,6 +660,7 @@ static const struct {
 	{"eat", do_eat},
 	{"close", do_close},
 	{"close-std", do_close_std},
+	{"redirect", do_redirect},
 	{"mask", do_mask},
 	{"alarm", do_alarm},
 	{"chdir", do_chdir},

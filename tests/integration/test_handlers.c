@@ -3,6 +3,7 @@
  * have one effect each, none of them is parked, and the broker's connection stays. */
 #include "harness.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
 #include <signal.h>
 #include <stdio.h>
@@ -132,6 +133,34 @@ START_TEST(every_way_to_end_the_process_costs_its_own_message_its_crashes)
 	world_begin(&w, "ends");
 	run_acts(&w, &d, acts, N_OF(acts), "misbehave", "ok", SHORT);
 	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM parked WHERE crashes = 2"), N_OF(acts));
+	world_end(&w);
+}
+END_TEST
+
+/* The INSERT waits in the host until the handler goes on to another statement. */
+START_TEST(a_statement_that_has_waited_is_not_sent_to_a_replaced_descriptor)
+{
+	struct sockaddr_in at = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+	socklen_t size = sizeof at;
+	int listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	ck_assert(listener >= 0 && bind(listener, (struct sockaddr *)&at, size) == 0 &&
+		listen(listener, 16) == 0 &&
+		getsockname(listener, (struct sockaddr *)&at, &size) == 0);
+	char step[64], byte;
+	(void)snprintf(step, sizeof step, "queue,redirect:%u,ok", ntohs(at.sin_port));
+	const struct act act = {
+		"redirect", step, NULL, "failed", "crashed", "%exited with code 70%"};
+	struct world w;
+	struct daemon d;
+	int n = 0;
+	world_begin(&w, "redirect");
+	run_acts(&w, &d, &act, 1, "misbehave", "queue", "    crash_limit: 1\n");
+	for (int fd; (fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC)) >= 0; n++) {
+		ck_assert_int_eq(read(fd, &byte, 1), 0);
+		(void)close(fd);
+	}
+	ck_assert_int_ge(n, 1);
+	(void)close(listener);
 	world_end(&w);
 }
 END_TEST
@@ -923,6 +952,7 @@ END_TEST
 
 UNIT_SUITE_TIMEOUT(240, "integration/handlers",
 	every_way_to_end_the_process_costs_its_own_message_its_crashes,
+	a_statement_that_has_waited_is_not_sent_to_a_replaced_descriptor,
 	what_never_ends_is_ended_the_statement_first_and_then_the_process,
 	an_exception_that_crosses_the_border_costs_its_own_message,
 	what_a_handler_changes_in_the_process_does_not_reach_the_next_message,
