@@ -31,8 +31,6 @@ enum {
 	EVENTS_PER_STEP = 2000, /* read at most so many from the broker, then serve the workers */
 	READ_EVERY_MS = 2,      /* while no worker is free for new messages */
 	PENDING_MAX = 1 << 20,  /* bytes of a large body that wait to be sent to a worker */
-	ACK_HOLD_MS = 100,      /* a single ack waits so long to become part of a multiple one */
-	ACKS_PER_MS = 16,       /* single ones that a broker takes, roughly */
 	PAUSE_AFTER_MS = 2000,  /* without any worker; a restart takes less */
 	DEATHS_NOT_CHARGED = 5, /* of workers that died before the handler ran */
 	STREAM_AGAIN_MS = 30000,
@@ -1030,16 +1028,6 @@ static uint64_t settle(struct consumer *c, uint64_t now_ms, uint64_t hold_ms)
 	return wait_ms != UINT64_MAX ? now_ms + wait_ms : UINT64_MAX;
 }
 
-/* The wait is shorter if the broker may send nothing more, because too much of the prefetch is
- * unacknowledged.  Then it is as long as the single acks would take. */
-static uint64_t ack_hold_ms(const struct consumer *c)
-{
-	bool is_starving = c->window.n_ready == 0 && c->window.n_decided > c->config->prefetch / 2;
-	if (c->is_draining)
-		return 0;
-	return is_starving ? earlier(c->window.n_decided / ACKS_PER_MS, ACK_HOLD_MS) : ACK_HOLD_MS;
-}
-
 /* ---- for status and metrics ------------------------------------------------------------------ */
 
 static bool is_working(const struct consumer *c)
@@ -1141,7 +1129,8 @@ static uint64_t step(struct consumer *c, uint64_t now_ms)
 	connection_check(&c->connection, c->window.n_held == 0, now_ms);
 	forget_if_connection_ended(c);
 	uint64_t next = give_work(c, now_ms);
-	next = earlier(next, settle(c, now_ms, ack_hold_ms(c)));
+	uint64_t hold_ms = c->is_draining ? 0 : window_ack_hold_ms(&c->window, c->config->prefetch);
+	next = earlier(next, settle(c, now_ms, hold_ms));
 	report(c, now_ms);
 	return earlier(next, next_step_ms(c, now_ms));
 }

@@ -8,6 +8,10 @@
 #include <utlist.h>
 
 enum { BUSY_FIRST_MS = 10, BUSY_CAP_MS = 5000, BUSY_HOLDS_UP_MS = 12000 };
+enum {
+	ACK_HOLD_MS = 100,
+	ACKS_PER_MS = 16, /* single ones that a broker takes, roughly */
+};
 
 void window_init(struct window *w, const struct key_rule *fingerprint)
 {
@@ -477,6 +481,15 @@ static bool next_prefix(struct window *w, uint64_t *ret_tag, bool *ret_multiple)
 	}
 	*ret_multiple = n > 1;
 	return n != 0;
+}
+
+/* The wait is shorter if the broker may send nothing more, because too much of the prefetch is
+ * unacknowledged.  Then it is as long as the single acks would take. */
+uint64_t window_ack_hold_ms(const struct window *w, uint32_t prefetch)
+{
+	bool is_starving = w->n_ready == 0 && w->n_decided > prefetch / 2;
+	uint64_t acks_ms = w->n_decided / ACKS_PER_MS;
+	return is_starving && acks_ms < ACK_HOLD_MS ? acks_ms : ACK_HOLD_MS;
 }
 
 bool window_next_settlement(struct window *w, uint64_t now_ms, uint64_t hold_ms,

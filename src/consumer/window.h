@@ -127,6 +127,9 @@ bool window_is_held_up(const struct window *w, const struct delivery *d);
 /* Ends the waits that are over; returns when the next one ends, UINT64_MAX if there is none. */
 uint64_t window_wake(struct window *w, uint64_t now_ms);
 
+/* How long a single ack should wait to become part of a multiple one. */
+uint64_t window_ack_hold_ms(const struct window *w, uint32_t prefetch);
+
 /* The next ack, nack or reject to send.  One ack with *ret_multiple settles the oldest deliveries
  * up to the first that is not done; others are acknowledged singly after hold_ms.  False: none for
  * now; then *ret_wait_ms says when to ask again, UINT64_MAX: after the next outcome. */

@@ -459,6 +459,21 @@ START_TEST(the_settled_prefix_goes_by_one_ack)
 }
 END_TEST
 
+START_TEST(single_acks_wait_less_when_they_hold_up_the_broker)
+{
+	struct delivery *all[40];
+	setup();
+	take_many(all, 40);
+	for (size_t i = 1; i <= 32; i++)
+		(void)outcome(all[i], OUTCOME_DONE);
+	ck_assert_uint_eq(window_ack_hold_ms(&w, 64), 100);
+	ck_assert_uint_eq(window_ack_hold_ms(&w, 63), 2);
+	(void)outcome(all[39], OUTCOME_AGAIN); /* the workers have something to do */
+	ck_assert_uint_eq(window_ack_hold_ms(&w, 63), 100);
+	done();
+}
+END_TEST
+
 /* And the prefix names a tag that the broker still knows. */
 START_TEST(what_is_settled_out_of_order_waits_a_little_then_goes_singly)
 {
@@ -845,7 +860,8 @@ UNIT_SUITE_TIMEOUT(120, "consumer/window", only_what_is_held_in_this_generation_
 	a_busy_key_is_offered_after_a_hundredth_of_a_second_doubling_to_five,
 	who_keeps_order_waits_ten_seconds_for_a_busy_key,
 	one_whose_session_is_lost_runs_again_ever_later_and_who_keeps_order_waits,
-	a_crash_is_charged_to_one_that_ran_alone, the_settled_prefix_goes_by_one_ack,
+	a_crash_is_charged_to_one_that_ran_alone,
+	single_acks_wait_less_when_they_hold_up_the_broker, the_settled_prefix_goes_by_one_ack,
 	what_is_settled_out_of_order_waits_a_little_then_goes_singly,
 	a_large_message_that_was_not_parked_is_held_and_given_back,
 	an_undecodable_message_is_rejected_once_it_is_parked_and_everything_else_is_told,
