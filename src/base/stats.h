@@ -13,7 +13,7 @@
 #include <stdint.h>
 
 #define STATS_MAGIC UINT32_C(0x696e6278)
-#define STATS_VERSION 7
+#define STATS_VERSION 8
 #define STATS_SLOTS 1024
 #define STATS_NAME_MAX 128
 #define STATS_TEXT_MAX 512
@@ -47,7 +47,7 @@ enum stats_counter {
 	STATS_retried,          /* parked until the next attempt */
 	STATS_crashed,          /* attempts that ended with their worker or session */
 	STATS_timed_out,        /* attempts that took too long */
-	STATS_batches,          /* transactions committed */
+	STATS_joined_rows,      /* committed, of statements that inserted several rows */
 	STATS_batch_failures,   /* batches that were rolled back and run again */
 	STATS_delivered,        /* deliveries received */
 	STATS_acked,            /* deliveries acknowledged */

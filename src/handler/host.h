@@ -121,6 +121,8 @@ enum rc host_settle(struct host *h, size_t *ret_failed, struct err *err) MUST_CH
 
 /* Whether queued INSERTs wait in the host for those of the next messages. */
 bool host_has_waiting(const struct host *h);
+/* How many rows of the last host_handle shared a statement with others. */
+size_t host_joined_rows(const struct host *h);
 /* Whether the last failure may be that of a joined statement whose table has changed.  Then the
  * error must not decide an outcome: try again with is_one_by_one. */
 bool host_suspects_join(const struct host *h);

@@ -93,6 +93,11 @@ bool host_has_waiting(const struct host *h)
 	return h->waiting.rows.n != 0;
 }
 
+size_t host_joined_rows(const struct host *h)
+{
+	return h->waiting.n_joined;
+}
+
 bool host_has_perform(const struct host *h)
 {
 	return h->has_perform;

@@ -77,6 +77,7 @@ struct known {
 struct waiting {
 	bool is_on;          /* in this transaction */
 	bool was_joined;     /* likewise */
+	size_t n_joined;     /* likewise: rows that shared a statement */
 	uint64_t now_ms;     /* when it began */
 	uint64_t failed_ms;  /* of a joined statement; older answers of the server are void */
 	struct known *known; /* the statement of the rows; only while there are some */

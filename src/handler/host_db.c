@@ -99,6 +99,7 @@ void host_db_begin(struct host *h)
 	h->last_user = SIZE_MAX;
 	h->is_shared = false;
 	h->waiting.is_on = h->waiting.was_joined = false;
+	h->waiting.n_joined = 0;
 	join_rows_clear(&h->waiting.rows);
 	note_owner(h, h->n_calls);
 }
@@ -268,6 +269,7 @@ static bool send_joined(struct host *h, size_t n, size_t each)
 	if (rc == RC_OK && !joined_takes(j, w->rows.items, n, each))
 		return false;
 	w->was_joined = true;
+	w->n_joined += each > 1 ? n : 0;
 	for (const struct join_row *row = w->rows.items; rc == RC_OK && row < w->rows.items + n;
 		row += each) {
 		rc = joined_queue(j, h->db, row, each, &err);

@@ -274,7 +274,8 @@ static enum rc transact(struct batch *b, struct err *err)
 	stats_set(w->slot, STATS_handler_until_ms, 0);
 	if (rc == RC_OK) {
 		w->has_outbox_rows |= w->consumer->outbox || w->consumer->reply;
-		stats_add(w->slot, STATS_batches, 1);
+		stats_add(w->slot, STATS_joined_rows,
+			b->n_hosts != 0 ? host_joined_rows(w->host) : 0);
 		stats_observe(w->slot, STATS_batch_messages, b->n_claims);
 		stats_observe(w->slot, STATS_transaction_seconds, clock_us() - begun_us);
 	}

@@ -337,6 +337,21 @@ START_TEST(a_batch_ends_in_front_of_its_first_failure)
 }
 END_TEST
 
+START_TEST(joined_rows_are_counted_when_they_are_committed)
+{
+	begin_world("options: {statement: 'INSERT INTO done VALUES ($1)', parameters: [body]}\n");
+	(void)admin("ALTER TABLE done ADD CHECK (key <> 'bad')");
+	RUN("a", "1", "b", "2", "c", "3");
+	ck_assert_uint_eq(stats_get(w.slot, STATS_joined_rows), 3);
+	RUN("a", "1", "b", "2"); /* duplicates */
+	RUN("d", "4");
+	RUN("e", "bad", "f", "5");
+	ck_assert_str_eq(done(), "1,2,3,4");
+	ck_assert_uint_eq(stats_get(w.slot, STATS_joined_rows), 3);
+	end_world();
+}
+END_TEST
+
 /* COPY fails as a whole, and says of no message that it is to blame. */
 START_TEST(a_batch_that_nobody_is_blamed_for_is_run_message_by_message)
 {
@@ -683,7 +698,7 @@ START_TEST(a_code_of_the_servers_own_that_a_handler_raised_itself_is_a_failure_o
 END_TEST
 
 UNIT_SUITE_TIMEOUT(60, "worker/process", a_batch_is_done_and_a_second_time_it_is_a_duplicate,
-	a_batch_ends_in_front_of_its_first_failure,
+	joined_rows_are_counted_when_they_are_committed, a_batch_ends_in_front_of_its_first_failure,
 	a_batch_that_nobody_is_blamed_for_is_run_message_by_message,
 	one_worker_alone_lets_nobody_pass_a_failure,
 	a_message_in_conflict_is_run_again_at_once_and_a_batch_is_given_back,

@@ -70,21 +70,21 @@ START_TEST(two_processes_never_run_beside_each_other_when_one_is_alone)
 		if (!alone_enter(stats, b))
 			continue;
 		stats_set(b, STATS_in_batch, 1);
-		stats_add(b, STATS_batches, 1);
+		stats_add(b, STATS_processed, 1);
 		stats_set(b, STATS_in_batch, 0);
 		alone_leave(stats, b);
 	}
 	for (int i = 0; i < 2000; i++) {
-		uint64_t before = stats_get(b, STATS_batches);
+		uint64_t before = stats_get(b, STATS_processed);
 		ck_assert(alone_ask(stats, a));
 		while (alone_has_others(stats, a))
 			;
-		uint64_t at = stats_get(b, STATS_batches);
+		uint64_t at = stats_get(b, STATS_processed);
 		for (int looks = 0; looks < 20; looks++)
 			ck_assert_uint_eq(stats_get(b, STATS_in_batch), 0);
-		ck_assert_uint_eq(stats_get(b, STATS_batches), at);
+		ck_assert_uint_eq(stats_get(b, STATS_processed), at);
 		alone_leave(stats, a);
-		while (i % 100 == 0 && stats_get(b, STATS_batches) == before)
+		while (i % 100 == 0 && stats_get(b, STATS_processed) == before)
 			;
 	}
 	ck_assert_int_eq(kill(child, SIGKILL), 0);
