@@ -596,7 +596,7 @@ def large(stage, rows, is_sized):
         interval_s = stage.sql("SELECT setting FROM pg_settings WHERE name = 'checkpoint_timeout'")[0]
         inbox_rows(stage, ["inboxd"], 20, rows, interval_s)
     else:
-        inbox_rows(stage, ["inboxd", "by-time", "narrow", "turned"], 20, rows)
+        inbox_rows(stage, ["inboxd", "by-time", "narrow", "two"], 20, rows)
 
 
 def steal_meter():

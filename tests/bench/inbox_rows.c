@@ -12,7 +12,7 @@
  *   by-time  the inbox, with keys that begin with the time, as UUIDs of version 7 do
  *   narrow   a smallint and 16 bytes, claimed by INSERT with ON CONFLICT DO NOTHING and nothing else
  *   text     the same, with consumer and key as text
- *   turned   the best case for generations: keys go into a new table like narrow, after a look into narrow */
+ *   two      the best case for two generations: keys go into a new table like narrow, after a look into narrow */
 #include "base/backoff.h"
 #include "base/clock.h"
 #include "base/fd.h"
@@ -130,7 +130,7 @@ static void claim_narrow(struct bench *b)
 		"NOTHING RETURNING key");
 }
 
-static void claim_turned(struct bench *b)
+static void claim_in_two(struct bench *b)
 {
 	claim_bytes(b,
 		"INSERT INTO " SCHEMA ".generation SELECT 1, k FROM unnest($1::bytea[]) k WHERE (SELECT true FROM "
@@ -170,7 +170,7 @@ static const struct contestant {
 	{"by-time", SCHEMA ".inbox", claim_inboxd, INBOX_ROW, true},
 	{"narrow", SCHEMA ".narrow", claim_narrow, "1, " KEY},
 	{"text", SCHEMA ".text", claim_text, "'orders', encode(" KEY ", 'hex')::uuid"},
-	{"turned", SCHEMA ".narrow", claim_turned, "1, " KEY},
+	{"two", SCHEMA ".narrow", claim_in_two, "1, " KEY},
 };
 
 /* ---- measuring ------------------------------------------------------------------------------ */
@@ -271,6 +271,15 @@ static void compare(struct bench *b, const struct contestant *c, uint64_t second
 	(void)fflush(stdout);
 }
 
+static const struct contestant *find_contestant(const char *name)
+{
+	for (size_t i = 0; i < sizeof contestants / sizeof contestants[0]; i++)
+		if (strcmp(name, contestants[i].name) == 0)
+			return &contestants[i];
+	(void)fprintf(stderr, "inbox_rows: unknown name \"%s\"; see tests/bench/inbox_rows.c\n", name);
+	exit(64);
+}
+
 int main(int argc, char **argv)
 {
 	static struct bench b;
@@ -278,12 +287,12 @@ int main(int argc, char **argv)
 		(void)fprintf(stderr, "usage: inbox_rows CONNINFO SECONDS ROWS INTERVAL NAME...\n");
 		return 64;
 	}
+	for (int i = 5; i < argc; i++)
+		(void)find_contestant(argv[i]);
 	begin(&b, argv[1]);
 	for (int i = 5; i < argc; i++)
-		for (size_t k = 0; k < sizeof contestants / sizeof contestants[0]; k++)
-			if (strcmp(argv[i], contestants[k].name) == 0)
-				compare(&b, &contestants[k], strtoull(argv[2], NULL, 10), strtoll(argv[3], NULL, 10),
-					strtoull(argv[4], NULL, 10));
+		compare(&b, find_contestant(argv[i]), strtoull(argv[2], NULL, 10), strtoll(argv[3], NULL, 10),
+			strtoull(argv[4], NULL, 10));
 	(void)ask(&b, "SET client_min_messages = warning");
 	(void)ask(&b, "DROP SCHEMA " SCHEMA " CASCADE");
 	db_conn_close(b.db);
