@@ -33,6 +33,7 @@
 
 #include "base/clock.h"
 #include "base/fd.h"
+#include "base/log.h"
 
 enum { MOST_BYTES = 1 << 20 }; /* of the values of one statement */
 
@@ -90,6 +91,13 @@ enum rc joined_ask(struct joined *j, struct db_conn *db, const char *sql, struct
 		return err->rc;
 	j->many = statement_of(res, 1);
 	j->one = statement_of(res, 2);
+	if (j->many == NULL)
+		log_event(L_DEBUG, "not_joined",
+			LS("reason",
+				db_result_text(res, 0, 0) == NULL
+					? "the INSERT is not plain"
+					: "the table or the parameters do not allow it"),
+			LS("next", "see Joined statements in inboxd-handler(7)"));
 	/* Otherwise each change of the table would leave prepared statements behind. */
 	if (former != NULL && (j->many == NULL || strcmp(former, j->many) != 0))
 		db_drop_statements(db);

@@ -278,6 +278,8 @@ static enum rc transact(struct batch *b, struct err *err)
 			b->n_hosts != 0 ? host_joined_rows(w->host) : 0);
 		stats_observe(w->slot, STATS_batch_messages, b->n_claims);
 		stats_observe(w->slot, STATS_transaction_seconds, clock_us() - begun_us);
+	} else if (b->n_hosts > 1) {
+		stats_add(w->slot, STATS_batch_failures, 1);
 	}
 	if (rc == RC_UNKNOWN && b->is_lost_inside)
 		rc = err->rc = RC_UNAVAILABLE;
@@ -435,7 +437,6 @@ static void conclude(struct batch *b, struct job *job)
 /* Several messages shared the transaction, and it is not known which one is to blame. */
 static void split(struct batch *b, enum outcome v)
 {
-	stats_add(b->w->slot, STATS_batch_failures, 1);
 	for (size_t i = 0; i < b->n; i++)
 		if (!b->jobs[i].is_left_out)
 			b->jobs[i].outcome = v;
@@ -626,7 +627,6 @@ static bool cut_at_failure(struct batch *b)
 	bool is_found = false;
 	if (b->failed >= b->n_hosts || b->n_hosts == 1)
 		return false;
-	stats_add(b->w->slot, STATS_batch_failures, 1);
 	for (struct job *job = b->jobs; job < b->jobs + b->n; job++) {
 		bool is_culprit = job->host == &b->hosts[b->failed];
 		if (is_culprit && !job->is_left_out) /* park_committed may have parked it */

@@ -538,6 +538,35 @@ START_TEST(a_message_that_makes_its_transaction_read_only_stops_no_others)
 }
 END_TEST
 
+static void check_not_joined(const char *name, const char *values, const char *reason)
+{
+	struct world w;
+	struct daemon d;
+	world_begin(&w, name);
+	sql(&w, "CREATE TABLE t (id text); GRANT ALL ON t TO PUBLIC; "
+		"CREATE RULE r AS ON INSERT TO t DO ALSO NOTIFY r");
+	config_write(&w, "inboxd", "log: {level: debug}\n",
+		"  main:\n    queue: %s\n    handler: sql\n    options: {statement: "
+		"'INSERT INTO %s.t VALUES (%s)', parameters: [message_id]}\n",
+		w.queue, w.name, values);
+	publish_many(&w, w.queue, "m", 50);
+	daemon_start_main(&w, &d);
+	WAIT_FOR(inbox_rows(&w) == 50 && log_lines(&d, reason) != 0, 30);
+	world_end(&w);
+}
+
+START_TEST(the_debug_log_says_that_a_statement_cannot_be_joined)
+{
+	check_not_joined("cast", "$1::text", "the INSERT is not plain");
+}
+END_TEST
+
+START_TEST(the_debug_log_says_that_a_table_allows_no_joining)
+{
+	check_not_joined("rule", "$1", "the table or the parameters");
+}
+END_TEST
+
 UNIT_SUITE_TIMEOUT(180, "integration/failures", a_rejected_message_is_parked,
 	a_data_error_of_sql_is_parked, a_message_that_crashes_its_worker_is_parked_after_the_limit,
 	a_message_that_ends_its_worker_is_parked_after_the_limit,
@@ -559,4 +588,6 @@ UNIT_SUITE_TIMEOUT(180, "integration/failures", a_rejected_message_is_parked,
 	a_lock_that_lasts_longer_than_all_attempts_costs_none,
 	many_retries_at_one_lock_come_no_faster_than_a_few,
 	a_message_that_makes_its_transaction_read_only_stops_no_others,
-	what_a_server_quotes_of_a_message_reaches_neither_log_nor_readers)
+	what_a_server_quotes_of_a_message_reaches_neither_log_nor_readers,
+	the_debug_log_says_that_a_statement_cannot_be_joined,
+	the_debug_log_says_that_a_table_allows_no_joining)

@@ -95,6 +95,8 @@ START_TEST(a_pause_lets_the_running_message_end_and_holds_the_others_in_order)
 	expect(0, "resumed", ARGS("resume", "main"));
 	all_once(&w, 10);
 	expect(0, "inboxd_deliveries_total{consumer=\"main\"} 10\n", ARGS("metrics"));
+	expect(0, "inboxd_joined_rows_total{consumer=\"main\"} ", ARGS("metrics"));
+	expect(0, "inboxd_batch_failures_total{consumer=\"main\"} ", ARGS("metrics"));
 	ck_assert_str_eq(sql_text(&w, "SELECT string_agg(key, ' ' ORDER BY seq) FROM effect"),
 		"first m0 m1 m2 m3 m4 m5 m6 m7 m8");
 	world_end(&w);

@@ -347,6 +347,7 @@ START_TEST(joined_rows_are_counted_when_they_are_committed)
 	RUN("d", "4");
 	RUN("e", "bad", "f", "5");
 	ck_assert_str_eq(done(), "1,2,3,4");
+	ck_assert_uint_eq(stats_get(w.slot, STATS_batch_failures), 2); /* joined, and row by row */
 	ck_assert_uint_eq(stats_get(w.slot, STATS_joined_rows), 3);
 	end_world();
 }
