@@ -78,7 +78,7 @@ static struct stats *map_counters(struct status *st, struct err *err)
 	if (fd < 0)
 		(void)err_set(err, RC_UNAVAILABLE,
 			"no inboxd runs with runtime directory %s (%s): if it does not start, run "
-			"inboxd --check; if it runs, give --runtime-directory, or see "
+			"inboxd --check; if it runs, give -c or --runtime-directory, or see "
 			"counters_private in its log",
 			st->directory, strerror(errno));
 	else if (stats_map(fd, false, &s, err) != RC_OK)

@@ -406,8 +406,8 @@ static bool set_up_stats(struct supervisor *s, const struct config *config)
 		RC_OK) {
 		log_event(L_WARNING, "counters_private", LS("error", err.text),
 			LS("next",
-				"running on without inboxctl status; to have it, make the "
-				"directory or set runtime_directory, and restart"));
+				"running on without inboxctl status; to have it, make a "
+				"writable directory or set runtime_directory, and restart"));
 		if (stats_create(NULL, &s->host.stats_fd, &s->host.stats, &err) != RC_OK) {
 			log_event(L_ERROR, "start_failed", LS("error", err.text));
 			return false;
