@@ -594,8 +594,10 @@ Targets
   bench               inboxd beside the least that a program must do and what people write themselves, in
                       12 minutes; QUICK=1 in two
   bench-retention     latency at 500 messages a second while 2 000 000 old keys are deleted; 30 minutes
-  bench-large         claims in an inbox of 30 000 000 random keys, against an empty one; 12 minutes
-  bench-sized         the same on a server with enough buffers and WAL for it; 14 minutes, 5 GB of memory
+  bench-large         claims in an inbox of 30 000 000 random keys, against an empty one; about 12 minutes,
+                      some GB of disk
+  bench-sized         the same on a server with enough buffers and WAL for it; 14 minutes, 4 GB of buffers,
+                      up to 16 GB of WAL
   bench-programs      what bench runs of ours
   coverage            tests of COVERAGE_OF with line coverage: build/cov/coverage/index.html
   fuzz                each target of tests/fuzz/ for FUZZ_SECONDS, with clang
