@@ -189,13 +189,21 @@ static enum source_result single_key(
 }
 
 /* Appends the length of a value and the value. */
-static enum source_result add_element(
-	const struct source *s, const struct source_message *sm, struct buf *out, struct err *err)
+static enum source_result add_element(const struct key_rule *rule, const struct source *s,
+	const struct source_message *sm, struct buf *out, struct err *err)
 {
-	buf_add_u32(out, 0);
+	size_t width = rule->has_first_form ? 2 : 4;
+	buf_add(out, "\xff\xff\xff\xff", width);
 	size_t at = out->size;
 	enum source_result result = add_value(s, sm, out, err);
-	buf_put_number(out, at - 4, out->size - at, 4);
+	size_t size = out->size - at;
+	if (rule->has_first_form && size >= UINT16_MAX) {
+		buf_add_u64(out, 0);
+		memmove(out->data + at + 8, out->data + at, size);
+		buf_put_number(out, at, size, 8);
+	} else {
+		buf_put_number(out, at - width, size, width);
+	}
 	return result;
 }
 
@@ -210,9 +218,9 @@ static enum source_result list_key(const struct key_rule *rule, const struct sou
 	for (size_t i = 0; i < rule->n && result == SOURCE_PRESENT; i++) {
 		const struct source *s = *ret_source = &rule->sources[i];
 		bool is_event = s->kind == SOURCE_CLOUDEVENTS;
-		result = add_element(is_event ? &event_source : s, sm, out, err);
+		result = add_element(rule, is_event ? &event_source : s, sm, out, err);
 		if (is_event && result == SOURCE_PRESENT)
-			result = add_element(&event_id, sm, out, err);
+			result = add_element(rule, &event_id, sm, out, err);
 	}
 	if (out->size - at - 1 > KEY_MAX) {
 		out->data[at] = KEY_LONG_LIST;
@@ -276,6 +284,9 @@ static bool add_field(
 	return result != SOURCE_UNUSABLE;
 }
 
+/* The first byte of a fingerprint in the first form. */
+enum { FIRST_OF_BODY = 1, FIRST_OF_FIELDS = 2, FIRST_HASH_SIZE = 16 };
+
 bool fingerprint_compute(const struct key_rule *rule, const struct source_message *sm,
 	struct buf *ret, struct err *err)
 {
@@ -293,7 +304,11 @@ bool fingerprint_compute(const struct key_rule *rule, const struct source_messag
 	if (is_good)
 		hash_sha256(content, hash);
 	ret->size = at;
-	if (is_good) {
+	if (is_good && rule->has_first_form) {
+		buf_add_byte(ret, rule->n == 0 ? FIRST_OF_BODY : FIRST_OF_FIELDS);
+		buf_add(ret, rule->hash, rule->n == 0 ? 0 : sizeof rule->hash);
+		buf_add(ret, hash, FIRST_HASH_SIZE);
+	} else if (is_good) {
 		buf_add(ret, rule->hash, sizeof rule->hash);
 		buf_add(ret, hash, FINGERPRINT_SIZE - sizeof rule->hash);
 	}
@@ -302,9 +317,16 @@ bool fingerprint_compute(const struct key_rule *rule, const struct source_messag
 
 bool fingerprints_differ(struct bytes a, struct bytes b)
 {
-	return a.size == FINGERPRINT_SIZE && b.size == FINGERPRINT_SIZE &&
-		memcmp(a.data, b.data, sizeof((struct key_rule *)NULL)->hash) == 0 &&
-		!bytes_equal(a, b);
+	size_t of_rule = sizeof((struct key_rule *)NULL)->hash; /* bytes that tell the rule */
+	if (a.size != b.size)
+		return false;
+	if (a.size == 1 + of_rule + FIRST_HASH_SIZE)
+		of_rule++;
+	else if (a.size != FINGERPRINT_SIZE)
+		return false;
+	else if (a.data[0] == FIRST_OF_BODY)
+		of_rule = 1;
+	return memcmp(a.data, b.data, of_rule) == 0 && !bytes_equal(a, b);
 }
 
 /* ---- forms for people and servers ------------------------------------------------ */
@@ -351,8 +373,11 @@ static bool add_list(struct buf *out, struct bytes list)
 {
 	struct reader r = reader_of(list);
 	size_t n = 0;
+	/* No value is empty, and none is longer than KEY_MAX. */
+	bool is_first_form = list.size < 2 || list.data[0] != 0 || list.data[1] != 0;
 	for (; reader_left(&r) != 0 && !r.bad; n++) {
-		struct bytes value = reader_bytes(&r, reader_u32(&r));
+		struct bytes value =
+			reader_bytes(&r, is_first_form ? reader_u16(&r) : reader_u32(&r));
 		if (n != 0)
 			buf_add_str(out, ", ");
 		add_visible(out, value, 0);

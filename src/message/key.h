@@ -16,7 +16,10 @@
  * of its text (u64) and the text as source.h has it.  So missing and empty differ, and the numbers
  * 1.0 and 1.00.
  *
- * Keys and fingerprints are stored, so a change of their form needs a migration. */
+ * Keys and fingerprints are stored, and hashes cannot be converted.  So a consumer keeps the form
+ * that it began with.  In KEY_FORM_FIRST a length in a list is a u16, or 0xffff and a u64; and a
+ * fingerprint is a byte 1, or for fields a byte 2 and the two of the rule, then 16 bytes of the
+ * SHA-256. */
 #ifndef INBOXD_MESSAGE_KEY_H
 #define INBOXD_MESSAGE_KEY_H
 
@@ -37,6 +40,9 @@ enum key_kind {
 	KEY_BODY = 6,
 };
 
+/* As in the column consumer.key_form. */
+enum key_form { KEY_FORM_FIRST = 1, KEY_FORM_SECOND = 2 };
+
 enum on_missing_key { ON_MISSING_KEY_PARK, ON_MISSING_KEY_BODY, ON_MISSING_KEY_PROCESS };
 
 /* How keys or fingerprints are made.
@@ -53,6 +59,7 @@ struct key_rule {
 	enum on_missing_key on_missing;
 	bool none;       /* of fingerprints: there are none */
 	uint8_t hash[2]; /* of fingerprints: the begin of the SHA-256 of text */
+	bool has_first_form; /* set by whoever knows the consumer's key_form, in a copy */
 };
 
 /* Compiles a rule from the texts of its sources; without any it is the default (message_id, body).
