@@ -35,10 +35,10 @@ BEGIN
   END IF;
   p_body := coalesce(p_body, @schema@.parked_body(p_id));
   INSERT INTO @schema@.parked (consumer, state, reason, detail, next_at, fingerprint, queue, exchange, routing_key,
-    redelivered, properties, body, body_size, entity, place, original)
+    redelivered, properties, body, body_size, entity, place, original, entry)
   VALUES (r.consumer, 'waiting', 'edited', '', clock_timestamp(), '', r.queue, coalesce(p_exchange, r.exchange),
     coalesce(p_routing_key, r.routing_key), false, coalesce(p_properties, r.properties), p_body, length(p_body),
-    r.entity, r.place, p_id)
+    r.entity, r.place, p_id, r.entry)
   RETURNING id INTO copy;
   UPDATE @schema@.parked x
   SET state = 'discarded', next_at = NULL, token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
@@ -47,12 +47,13 @@ BEGIN
     format('the copy is %s; SHA-256 of its body: %s', copy, encode(sha256(p_body), 'hex')));
 END $$;
 
--- The key that key_text shows so.  A value that is too long for a key may also be given whole.
-CREATE OR REPLACE FUNCTION @schema@.key_from_text(p_text text) RETURNS bytea
+-- The key that key_text shows so, in a consumer's key_form.  A value that is too long for a key may also be given whole.
+CREATE OR REPLACE FUNCTION @schema@.key_in_form(p_text text, p_form integer) RETURNS bytea
 LANGUAGE plpgsql IMMUTABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   v_hash  text[] := regexp_match(p_text COLLATE "C", '^(|list-|body-)sha256:([0-9a-f]{64})$');
-  v_list  bytea := '';
+  v_all   bytea[] := '{}';
+  v_list  bytea;
   v_value bytea := '';
   v_piece text;
 BEGIN
@@ -63,7 +64,7 @@ BEGIN
   END IF;
   FOR v_piece IN SELECT m[1] FROM regexp_matches(p_text COLLATE "C", '\\x[0-9a-f]{2}|\\[\\,]|, |.', 'g') m LOOP
     IF v_piece = ', ' THEN
-      v_list := v_list || int4send(length(v_value)) || v_value;
+      v_all := v_all || v_value;
       v_value := '';
     ELSIF length(v_piece) = 4 THEN
       v_value := v_value || decode(right(v_piece, 2), 'hex');
@@ -71,11 +72,25 @@ BEGIN
       v_value := v_value || convert_to(right(v_piece, 1), 'UTF8');
     END IF;
   END LOOP;
-  IF v_list = '' THEN
+  IF v_all = '{}' THEN
     RETURN CASE WHEN length(v_value) > 255 THEN '\x03' || sha256(v_value) ELSE '\x01' || v_value END;
   END IF;
-  v_list := v_list || int4send(length(v_value)) || v_value;
+  SELECT string_agg(CASE WHEN p_form <> 1 THEN int4send(length(v))
+      WHEN length(v) < 65535 THEN substr(int4send(length(v)), 3)
+      ELSE '\xffff' || int8send(length(v)) END || v, '' ORDER BY n)
+  INTO v_list FROM unnest(v_all || v_value) WITH ORDINALITY t (v, n);
   RETURN CASE WHEN length(v_list) > 255 THEN '\x05' || sha256(v_list) ELSE '\x04' || v_list END;
+END $$;
+
+-- The same in the form of new consumers.
+CREATE OR REPLACE FUNCTION @schema@.key_from_text(p_text text) RETURNS bytea
+LANGUAGE sql IMMUTABLE STRICT SET search_path = pg_catalog, pg_temp AS $$ SELECT @schema@.key_in_form(p_text, 2) $$;
+
+-- How the views may show that key, in any form.
+CREATE OR REPLACE FUNCTION @schema@.key_texts(p_text text) RETURNS text[]
+LANGUAGE plpgsql IMMUTABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN ARRAY(SELECT @schema@.key_text(@schema@.key_in_form(p_text, form)) FROM generate_series(1, 2) form);
 END $$;
 
 -- Finds and locks a key for the next two functions.
@@ -83,8 +98,8 @@ CREATE OR REPLACE FUNCTION @schema@.lock_message(
   p_name text, p_key text, OUT refused text, OUT consumer integer, OUT key bytea)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-  consumer := (SELECT c.id FROM @schema@.consumer c WHERE c.name = p_name);
-  key := @schema@.key_from_text(p_key);
+  SELECT c.id, @schema@.key_in_form(p_key, c.key_form) INTO consumer, key
+  FROM @schema@.consumer c WHERE c.name = @schema@.identity_of(p_name);
   IF consumer IS NULL THEN
     refused := format('there is no consumer "%s"', p_name);
   ELSIF key IS NULL THEN

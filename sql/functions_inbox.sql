@@ -1,10 +1,14 @@
 -- SPDX-License-Identifier: MIT
 -- Functions: keys, their locks, and how they are forgotten.
 
--- Whether two fingerprints prove different content.  Fingerprints of different rules prove nothing.
+-- Whether two fingerprints prove different content.  Fingerprints of different rules prove nothing.  The same
+-- as in src/message/key.c, for both forms.
 CREATE OR REPLACE FUNCTION @schema@.fingerprints_differ(a bytea, b bytea) RETURNS boolean
 LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
-  SELECT a <> b AND length(a) = 17 AND length(b) = 17 AND substr(a, 1, 2) = substr(b, 1, 2)
+  SELECT a <> b AND length(a) = length(b) AND CASE length(a)
+    WHEN 17 THEN substr(a, 1, 2) = substr(b, 1, 2) OR get_byte(a, 0) = 1 AND get_byte(b, 0) = 1
+    WHEN 19 THEN substr(a, 1, 3) = substr(b, 1, 3)
+    ELSE false END
 $$;
 
 -- The lock of a key, as the daemon computes it: the first 8 bytes of SHA-256 over the schema's name, a zero
@@ -169,6 +173,7 @@ DECLARE
   v_rest   bytea := substr(p_key, 2);
   v_values text[] := '{}';
   v_size   bigint;
+  v_width  integer; -- of the lengths in a list
 BEGIN
   IF v_kind IN (3, 5, 6) AND length(v_rest) = 32 THEN
     RETURN CASE v_kind WHEN 5 THEN 'list-' WHEN 6 THEN 'body-' ELSE '' END ||
@@ -180,11 +185,12 @@ BEGIN
   ELSIF v_kind = 1 THEN
     RETURN @schema@.value_text(v_rest);
   ELSIF v_kind = 4 THEN
-    WHILE length(v_rest) > 3 LOOP
-      v_size := ('x' || encode(substr(v_rest, 1, 4), 'hex'))::bit(32)::bigint;
-      EXIT WHEN length(v_rest) < 4 + v_size;
-      v_values := v_values || @schema@.value_text(substr(v_rest, 5, v_size::integer));
-      v_rest := substr(v_rest, 5 + v_size::integer);
+    v_width := CASE substr(v_rest, 1, 2) WHEN '\x0000' THEN 4 ELSE 2 END;
+    WHILE length(v_rest) >= v_width LOOP
+      v_size := ('x' || lpad(encode(substr(v_rest, 1, v_width), 'hex'), 8, '0'))::bit(32)::bigint;
+      EXIT WHEN length(v_rest) < v_width + v_size;
+      v_values := v_values || @schema@.value_text(substr(v_rest, v_width + 1, v_size::integer));
+      v_rest := substr(v_rest, v_width + 1 + v_size::integer);
     END LOOP;
     IF v_rest = '' AND cardinality(v_values) > 1 THEN
       RETURN array_to_string(v_values, ', ');

@@ -110,9 +110,9 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   IF NEW.state IN ('failed', 'mismatch') THEN
     INSERT INTO @schema@.outbox (broker, exchange, routing_key, parked)
-    SELECT c.dead_letter_broker, c.dead_letter_exchange, c.dead_letter_routing_key, NEW.id
-    FROM @schema@.consumer c
-    WHERE c.id = NEW.consumer AND c.dead_letter_exchange IS NOT NULL;
+    SELECT e.dead_letter_broker, e.dead_letter_exchange, e.dead_letter_routing_key, NEW.id
+    FROM @schema@.consumer c JOIN @schema@.entry_view e ON e.consumer = c.id AND e.entry = coalesce(NEW.entry, c.name)
+    WHERE c.id = NEW.consumer AND e.dead_letter_exchange IS NOT NULL;
   ELSE
     DELETE FROM @schema@.outbox o WHERE o.parked = NEW.id;
   END IF;

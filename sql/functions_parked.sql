@@ -1,5 +1,8 @@
 -- SPDX-License-Identifier: MIT
 -- Functions: parked messages, their retries, and what operators do with them.
+--
+-- A consumer with the option identity has two settings in these transactions: inboxd.entry is its name, and
+-- inboxd.other_entries names those of its configuration that have the same identity.
 
 -- Makes a parked message due now.  Unless it was waiting, it gets all its attempts again.
 CREATE OR REPLACE FUNCTION @schema@.make_due(p_id bigint) RETURNS void
@@ -133,10 +136,10 @@ BEGIN
   IF p_parked IS NULL THEN
     INSERT INTO @schema@.parked (consumer, state, reason, detail, sqlstate, attempts, crashes,
       next_at, key, fingerprint, queue, exchange, routing_key, redelivered, properties, body,
-      body_size, entity, place)
+      body_size, entity, place, entry)
     VALUES (p_consumer, v_state, p_reason, p_detail, p_sqlstate, p_attempts, p_crashes, v_next_at,
       p_key, p_fingerprint, p_queue, p_exchange, p_routing_key, p_redelivered, p_properties,
-      p_body, p_body_size, p_entity, v_place)
+      p_body, p_body_size, p_entity, v_place, nullif(current_setting('inboxd.entry', true), ''))
     RETURNING parked.id, parked.state INTO id, v_state;
   ELSE
     UPDATE @schema@.parked x
@@ -157,6 +160,9 @@ END $$;
 -- or failed, and is returned before the one that was taken, which still is waiting.  If no row is waiting, none was
 -- taken.  A message whose key is busy is due again a little later, so that the messages behind it can run.
 --
+-- Messages of the other entries are left to them.  All others belong to the caller's entry from now on: theirs may
+-- have another name, or be gone.
+--
 -- If nobody has reported how an attempt ended, the whole daemon ended, and each message that ran then may be the
 -- reason.  Such an attempt does not count.  But after the second one, the message must run alone in the daemon:
 -- without p_alone its row is returned unchanged, still due.  If that happens too often, the message has
@@ -173,12 +179,15 @@ DECLARE
   v_now        timestamptz := clock_timestamp();
   v_busy       boolean;
   v_token      bigint;
+  v_entry      text := nullif(current_setting('inboxd.entry', true), '');
+  v_others     text[] := string_to_array(nullif(current_setting('inboxd.other_entries', true), ''), ' ');
 BEGIN
   LOOP
     v_busy := false;
     FOR r IN
       SELECT * FROM @schema@.parked x
-      WHERE x.consumer = p_consumer AND x.state = 'waiting' AND x.next_at <= v_now
+      WHERE x.consumer = p_consumer AND x.state = 'waiting' AND x.next_at <= v_now AND (v_others IS NULL OR
+        coalesce(x.entry, (SELECT c.name FROM @schema@.consumer c WHERE c.id = p_consumer)) <> ALL (v_others))
       ORDER BY x.next_at LIMIT 20 FOR UPDATE SKIP LOCKED
     LOOP
       IF NOT pg_try_advisory_xact_lock(@schema@.key_lock(p_consumer, r.key)) THEN
@@ -220,7 +229,7 @@ BEGIN
         UPDATE @schema@.parked x
         SET attempts = x.attempts + (NOT v_unanswered)::integer,
             unanswered = CASE WHEN v_unanswered THEN x.unanswered + 1 ELSE 0 END,
-            token = v_token, run_token = v_token,
+            token = v_token, run_token = v_token, entry = v_entry,
             next_at = clock_timestamp() + p_lease_ms * interval '1 millisecond',
             changed_at = clock_timestamp()
         WHERE x.id = r.id
@@ -230,7 +239,7 @@ BEGIN
       RETURN QUERY
       UPDATE @schema@.parked x
       SET state = r.state, reason = r.reason, detail = r.detail, sqlstate = r.sqlstate, next_at = NULL,
-          token = v_token, changed_at = clock_timestamp()
+          token = v_token, entry = v_entry, changed_at = clock_timestamp()
       WHERE x.id = r.id
       RETURNING x.*;
     END LOOP;

@@ -22,8 +22,8 @@ CREATE OR REPLACE FUNCTION @schema@.claim(consumer text, key text, fingerprint t
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   v_key         bytea := @schema@.key_of(nullif(key, ''));
-  v_fingerprint bytea := coalesce(
-    substr(sha256('body'), 1, 2) || substr(sha256(convert_to(fingerprint, 'UTF8')), 1, 15), '');
+  v_hash        bytea := sha256(convert_to(fingerprint, 'UTF8'));
+  v_fingerprint bytea;
   v_consumer    integer;
   v_queue       text;
   v_known       bytea;
@@ -32,7 +32,9 @@ BEGIN
     RAISE EXCEPTION 'the key must not be NULL or empty' USING ERRCODE = 'invalid_parameter_value';
   END IF;
   LOOP
-    SELECT c.id, c.queue INTO v_consumer, v_queue FROM @schema@.consumer c WHERE c.name = claim.consumer;
+    SELECT c.id, c.queue, coalesce(CASE c.key_form WHEN 1 THEN '\x01' || substr(v_hash, 1, 16)
+      ELSE substr(sha256('body'), 1, 2) || substr(v_hash, 1, 15) END, '')
+    INTO v_consumer, v_queue, v_fingerprint FROM @schema@.consumer c WHERE c.name = claim.consumer;
     EXIT WHEN FOUND;
     IF (consumer COLLATE "C" ~ '^[A-Za-z0-9_.-]{1,63}$') IS NOT TRUE THEN
       RAISE EXCEPTION 'the name of a consumer has 1 to 63 letters, digits, "_", "." and "-"'

@@ -4,8 +4,8 @@
 REVOKE ALL ON ALL FUNCTIONS IN SCHEMA @schema@ FROM PUBLIC;
 GRANT USAGE ON SCHEMA @schema@ TO @role@;
 GRANT SELECT ON ALL TABLES IN SCHEMA @schema@ TO @role@;
-GRANT UPDATE ON @schema@.consumer TO @role@;
-GRANT UPDATE (state, reason, detail, sqlstate, attempts, crashes, next_at, token, changed_at)
+GRANT UPDATE ON @schema@.consumer, @schema@.consumer_entry TO @role@;
+GRANT UPDATE (state, reason, detail, sqlstate, attempts, crashes, next_at, token, changed_at, entry)
   ON @schema@.parked TO @role@;
 GRANT INSERT, DELETE ON @schema@.outbox TO @role@;
 GRANT INSERT, UPDATE, DELETE ON @schema@.in_progress, @schema@.entity, @schema@.stream TO @role@;
@@ -14,8 +14,11 @@ GRANT USAGE ON SEQUENCE @schema@.parked_token TO @role@;
 GRANT EXECUTE ON FUNCTION
   @schema@.schema_serves, @schema@.is_other_broker, @schema@.all_places,
   @schema@.fingerprints_differ, @schema@.key_lock, @schema@.key_text, @schema@.value_text,
-  @schema@.parked_body, @schema@.make_due, @schema@.accept_consumer, @schema@.rename_consumer, @schema@.parked_absent,
+  @schema@.parked_body, @schema@.make_due, @schema@.accept_entry, @schema@.rename_consumer, @schema@.parked_absent,
   @schema@.parked_retry, @schema@.parked_discard, @schema@.parked_restore, @schema@.pause_consumer,
   @schema@.resume_consumer, @schema@.keep_keys, @schema@.parked_resolve, @schema@.key_of, @schema@.key_from_text,
-  @schema@.record_action, @schema@.parked_edit, @schema@.message_forget, @schema@.message_mark, @schema@.error_pattern
+  @schema@.record_action, @schema@.parked_edit, @schema@.message_forget, @schema@.message_mark, @schema@.error_pattern,
+  @schema@.key_in_form, @schema@.key_texts, @schema@.identity_of, @schema@.is_key_taken,
+  @schema@.accept_consumer(text, text, text[], text, text, text, text, bigint),
+  @schema@.accept_consumer(text, text, text, text, text, text)
   TO @role@;

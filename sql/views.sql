@@ -18,7 +18,7 @@ CREATE OR REPLACE VIEW @schema@.parked_view AS
            THEN p.detail ELSE 'SQLSTATE ' || p.sqlstate END AS detail,
          p.sqlstate, p.attempts, p.crashes, p.next_at, p.parked_at, p.changed_at, p.queue,
          encode(p.exchange, 'escape') AS exchange, encode(p.routing_key, 'escape') AS routing_key,
-         p.redelivered, p.body_size
+         p.redelivered, p.body_size, coalesce(p.entry, c.name) AS entry
   FROM @schema@.parked p JOIN @schema@.consumer c ON c.id = p.consumer;
 
 -- Parked messages whose details differ only in values, as one row.
@@ -57,15 +57,49 @@ CREATE OR REPLACE VIEW @schema@.size_view AS
        (SELECT count(*) AS counted FROM (SELECT FROM @schema@.outbox LIMIT 10000) x) n
   WHERE i.oid = '@schema@.inbox'::regclass AND o.oid = '@schema@.outbox'::regclass;
 
+-- All entries, with the columns of consumer_entry.
+CREATE OR REPLACE VIEW @schema@.entry_view AS
+  SELECT c.id AS consumer, c.name AS entry, c.cluster, c.places, c.vhost, c.queue, c.dead_letter_broker,
+         c.dead_letter_exchange, c.dead_letter_routing_key
+  FROM @schema@.consumer c WHERE c.has_own_entry
+  UNION ALL
+  SELECT e.consumer, e.entry, e.cluster, e.places, e.vhost, e.queue, e.dead_letter_broker, e.dead_letter_exchange,
+         e.dead_letter_routing_key
+  FROM @schema@.consumer_entry e;
+
+-- A row for each entry.  Without the option identity, that is one for each consumer.
 CREATE OR REPLACE VIEW @schema@.consumer_view AS
-  SELECT c.name AS consumer, coalesce(c.cluster, array_to_string(c.places, ' ')) AS broker, c.vhost, c.queue,
+  SELECT c.name AS consumer, coalesce(e.cluster, array_to_string(e.places, ' ')) AS broker, e.vhost, e.queue,
          c.key_rule, c.fingerprint_rule, c.keep_s, c.registered_at, c.accepted_at,
-         c.dead_letter_exchange, c.dead_letter_routing_key, c.id, c.paused_at,
+         e.dead_letter_exchange, e.dead_letter_routing_key, c.id, c.paused_at,
          coalesce(c.paused_by, 'somebody') || ' paused it at '
            || to_char(c.paused_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"')
-           || coalesce(': ' || c.pause_reason, '') AS pause
-  FROM @schema@.consumer c;
+           || coalesce(': ' || c.pause_reason, '') AS pause, e.entry
+  FROM @schema@.consumer c LEFT JOIN @schema@.entry_view e ON e.consumer = c.id;
 
 CREATE OR REPLACE VIEW @schema@.action_view AS
   SELECT a.id, a.at, a.person, a.role, a.action, c.name AS consumer, @schema@.key_text(a.key) AS key, a.parked, a.detail
   FROM @schema@.action a LEFT JOIN @schema@.consumer c ON c.id = a.consumer;
+
+-- Old: the dead letters of outbox_view.
+CREATE OR REPLACE VIEW @schema@.outgoing_view AS
+  SELECT o.id, o.consumer, coalesce(p.entry, o.consumer) AS entry, 'dead_letter'::text AS kind, o.parked, o.exchange,
+         o.routing_key, o.attempts, o.next_at, o.error, o.created_at
+  FROM @schema@.outbox_view o JOIN @schema@.parked p ON p.id = o.parked;
+
+-- Old: two views that from_first_schema.sql has left, because views of users are built on them.
+DO $$
+BEGIN
+  IF to_regclass('@schema@.first_parked_view') IS NOT NULL THEN
+    CREATE OR REPLACE VIEW @schema@.first_parked_view AS
+      SELECT id, consumer, entry, key, state, reason, detail, sqlstate, attempts, crashes, next_at, parked_at,
+             changed_at, queue, exchange, routing_key, redelivered, body_size
+      FROM @schema@.parked_view;
+  END IF;
+  IF to_regclass('@schema@.first_consumer_view') IS NOT NULL THEN
+    CREATE OR REPLACE VIEW @schema@.first_consumer_view AS
+      SELECT consumer, entry, vhost, queue, key_rule, fingerprint_rule, registered_at, accepted_at,
+             dead_letter_exchange, dead_letter_routing_key
+      FROM @schema@.consumer_view;
+  END IF;
+END $$;

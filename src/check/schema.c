@@ -173,6 +173,8 @@ static void add_section(struct buf *out, enum section_id id)
 		"\"type\":[\"object\",\"null\"],\"additionalProperties\":false,\"properties\":{");
 	for (size_t i = 0; i < s->n; i++) {
 		const struct option *o = &s->options[i];
+		if ((o->flags & OPTION_OF_ROLES) != 0)
+			continue;
 		size_t n = strcspn(o->name, ".");
 		bool is_inner = o->name[n] == '.';
 		bool begins = is_inner &&

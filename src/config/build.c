@@ -41,7 +41,7 @@ bool read_names(
 			strchr(key->text, '.') == NULL ? schema_find(s, name) : NULL;
 		if (key->is_broken) {
 			continue;
-		} else if (o == NULL) {
+		} else if (o == NULL || ((o->flags & OPTION_OF_ROLES) != 0 && !r->is_role)) {
 			AUTO(buf) struct buf hint = {0};
 			schema_hint_unknown(s, prefix, key->text, &hint);
 			diag_add(r->diags, key->place, "unknown option \"%s\"%s%s\n%s",
@@ -264,6 +264,7 @@ void build_config(struct reading *r, struct yaml_node *root)
 	size_t mark = read_enter(r, "consumers");
 	if (consumers != NULL)
 		read_many(r, consumers, defaults, SECTION_CONSUMER);
+	check_identities(r);
 	for (size_t i = 0; i < c->n_databases; i++)
 		has_work = has_work || c->databases[i]->outbox; /* which is published */
 	if (!has_work)

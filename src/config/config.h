@@ -11,6 +11,7 @@
 
 /* No role is called so: "$user" on the search path would put the tables of users into it. */
 #define CONFIG_SCHEMA "messaging"
+#define CONFIG_OLD_SCHEMA "inboxd" /* see db/schema.h */
 #define CONFIG_NAME_MAX 63 /* of consumers, brokers, databases: [A-Za-z0-9_.-]+ */
 
 struct string_list {
@@ -51,7 +52,7 @@ struct config_database {
 	char *name;
 	char *conninfo;           /* secret as far as it holds a password */
 	char *password_file;      /* absolute path; read at each connect; NULL: none */
-	char *schema;             /* CONFIG_SCHEMA */
+	char *schema;             /* NULL: the database decides, see db/schema.h */
 	char *synchronous_commit; /* on, remote_apply, remote_write, local */
 	bool prepared_statements; /* false behind a pooler in transaction mode */
 	bool outbox;              /* is published, whether a consumer needs that or not */
@@ -84,6 +85,8 @@ enum dedup { DEDUP_INBOX, DEDUP_OWN_KEY, DEDUP_NONE, DEDUP_SHADOW };
 struct config_consumer {
 	struct config_origin *origin;
 	char *name;
+	char *identity;      /* the name that its keys have in the database */
+	char *other_entries; /* other consumers with that identity, with spaces; NULL: none */
 	char *queue;
 	char *handler;                     /* bare name, without .so */
 	char *broker_name, *database_name; /* NULL where broker and database are */

@@ -146,6 +146,7 @@ static void print_sections(struct printing *p, const char *one, enum section_id 
 void config_print(const struct config *c, enum config_part part, const char *only, struct buf *out)
 {
 	static const unsigned left_out[] = {
+		[CONFIG_FOR_PEOPLE] = OPTION_OF_ROLES,
 		[CONFIG_FOR_CONSUMER] = OPTION_OF_DATABASE | OPTION_OF_HANDLER | OPTION_OF_SERVICE,
 		[CONFIG_FOR_WORKER] = OPTION_OF_BROKER | OPTION_OF_SERVICE,
 		[CONFIG_FOR_PUBLISHER] = OPTION_OF_SERVICE,

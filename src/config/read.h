@@ -117,6 +117,9 @@ void check_rules(struct reading *r, struct config_consumer *c);
  * depends on them and on the topology. */
 void check_consumer(struct reading *r, struct config_consumer *c);
 
+/* After all consumers: gives each its identity, and compares those that share one. */
+void check_identities(struct reading *r);
+
 /* Finds the database of the page, and refuses what would open it to strangers. */
 void check_web(struct reading *r);
 void check_traces(struct reading *r);

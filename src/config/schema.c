@@ -113,7 +113,7 @@ static const struct option database[] = {
 		.others = " host hostname port user username dbname database url uri dsn "},
 	{"password_file", "file with the password", OPTION_PATH, DATABASE(password_file)},
 	{"schema", "the schema that holds inboxd's tables", OPTION_IDENTIFIER, DATABASE(schema),
-		CONFIG_SCHEMA},
+		.computed = CONFIG_SCHEMA ", or " CONFIG_OLD_SCHEMA " if the inbox is there"},
 	{"synchronous_commit", "how safe a commit must be before the message is acknowledged",
 		OPTION_WORD_TEXT, DATABASE(synchronous_commit), "on", .words = COMMITS,
 		.refused = REFUSED_COMMIT,
@@ -205,6 +205,10 @@ static const struct option consumer[] = {
 		CONSUMER(memory_max), "512MiB", 32 * MIB, 1024 * GIB},
 	{"worker.recycle_after", "messages after which a worker is restarted; 0: never",
 		OPTION_COUNT, CONSUMER(recycle_after), "0", 0, UINT32_MAX},
+	{"identity", "old: the name that its keys have; consumers may share one", OPTION_NAME,
+		CONSUMER(identity), .flags = OPTION_OWN, .computed = "the consumer's name"},
+	{"other_entries", "other consumers with this identity", OPTION_TEXT,
+		CONSUMER(other_entries), .flags = OPTION_OF_ROLES},
 	{"topology.type", "the queue's type", OPTION_WORD_TEXT, CONSUMER(topology.type), "classic",
 		.flags = OPTION_OWN, .words = WORDS("classic", "quorum", "stream")},
 	{"topology.durable", "whether the queue survives a restart of the broker", OPTION_BOOL,
@@ -270,7 +274,7 @@ static bool hint_home(const char *name, struct buf *out)
 			bool is_inner = *dot != '\0' && strcmp(dot + 1, name) == 0;
 			bool is_own = (size_t)(dot - o->name) == strlen(name) &&
 				strncmp(o->name, name, strlen(name)) == 0;
-			if (!is_inner && !is_own)
+			if ((!is_inner && !is_own) || (o->flags & OPTION_OF_ROLES) != 0)
 				continue;
 			buf_addf(out, "it belongs to %.*s", is_inner ? (int)(dot - o->name) : 99,
 				is_inner ? o->name : s->name);
@@ -287,7 +291,7 @@ static void hint_names(const struct section *s, const char *map, const char *nam
 	size_t n = 0, skip = strlen(map);
 	for (size_t i = 0; i < s->n; i++) {
 		const char *known = s->options[i].name;
-		if (strncmp(known, map, skip) != 0)
+		if (strncmp(known, map, skip) != 0 || (s->options[i].flags & OPTION_OF_ROLES) != 0)
 			continue;
 		names[n] = arena_printf(
 			&memory, "%.*s", (int)strcspn(known + skip, "."), known + skip);

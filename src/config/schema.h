@@ -64,6 +64,7 @@ enum {
 	OPTION_OF_SERVICE =
 		128,            /* left out for all roles but web: a change does not concern them */
 	OPTION_OF_TRACER = 256, /* left out for all other roles */
+	OPTION_OF_ROLES = 512,  /* computed for the roles: people neither write nor see it */
 };
 
 struct option {

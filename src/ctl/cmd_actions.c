@@ -15,8 +15,9 @@ struct actions {
 /* clang-format off */
 static const char list_sql[] =
 	"SELECT " CTL_UTC("at") ", person, role, action, consumer, parked, key, detail "
-	"FROM @.action_view WHERE ($1::text IS NULL OR consumer = $1) AND "
-	"($2::text IS NULL OR key = @.key_text(@.key_from_text($2))) AND "
+	"FROM @.action_view WHERE ($1::text IS NULL OR "
+	"consumer = (SELECT @.identity_of($1))) AND "
+	"($2::text IS NULL OR key = ANY (@.key_texts($2))) AND "
 	"at >= $3::timestamptz AND at < $4::timestamptz ORDER BY id DESC LIMIT $5::bigint + 1";
 /* clang-format on */
 
@@ -24,10 +25,10 @@ static int list(struct ctl *ctl)
 {
 	const struct actions *a = (struct actions *)ctl;
 	const size_t limit = a->limit != 0 ? a->limit : LIST_LIMIT;
-	ctl_use_database_of(ctl, a->consumer);
+	const char *identity = ctl_use_database_of(ctl, a->consumer);
 	const struct ctl_period period = ctl_period(ctl, a->since, a->until);
 	AUTO(result) struct db_result *res = ctl_query(ctl, list_sql,
-		VALUES(value_text(a->consumer), value_text(a->key), value_text(period.since),
+		VALUES(value_text(identity), value_text(a->key), value_text(period.since),
 			value_text(period.until), VALUE_INT(limit)),
 		false);
 	ctl_write_rows(ctl, "at person role action consumer #parked key detail", res, limit);

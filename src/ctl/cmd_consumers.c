@@ -10,7 +10,7 @@
 #include "mq/uri.h"
 
 /* What identifies a consumer, as parameters of the statements below. */
-enum { N_CONFIGURED = 6, N_IDENTITY = 8 };
+enum { N_CONFIGURED = 7, N_IDENTITY = 9 };
 struct identity {
 	struct db_value args[N_IDENTITY];
 	struct mq_uri uri;
@@ -27,18 +27,22 @@ static void identify(const struct ctl *ctl, const struct config_consumer *c,
 		(void)err_ctx(&err, "broker \"%s\"", b->name);
 		ctl_fail_err(ctl, &err);
 	}
-	const struct db_value args[N_IDENTITY] = {value_text(c->name),
+	const struct db_value args[N_IDENTITY] = {value_text(c->identity),
 		value_text(b->vhost != NULL ? b->vhost : ret->uri.vhost), value_text(c->queue),
 		value_text(c->key.text), value_text(c->fingerprint.text),
-		value_int(&ret->keep, c->keep_s), value_text(place->cluster),
+		value_int(&ret->keep, c->keep_s), value_text(c->name), value_text(place->cluster),
 		value_text(place->places)};
 	memcpy(ret->args, args, sizeof args);
 }
 
-/* A time that keys are known, as the configuration has it. */
+/* A time that keys are known, as the configuration has it.  NULL: no daemon has said it yet. */
 static void add_retention(struct table *t, const char *seconds)
 {
 	AUTO(buf) struct buf text = {0};
+	if (seconds == NULL) {
+		table_add(t, bytes_str(NULL));
+		return;
+	}
 	uint64_t keep_s = strtoull(seconds, NULL, 10);
 	if (keep_s != 0)
 		scalar_add(&text, SCALAR_DURATION, 1000 * keep_s);
@@ -48,28 +52,29 @@ static void add_retention(struct table *t, const char *seconds)
 /* ---- list ----------------------------------------------------------------------------------- */
 
 static const char columns[] = "consumer broker vhost queue key fingerprint retention registered_at "
-			      "accepted_at paused_at configuration";
-enum { COLUMN_RETENTION = 6, COLUMN_CONFIGURATION = 10 };
+			      "accepted_at paused_at configuration entry";
+enum { COLUMN_RETENTION = 6, COLUMN_CONFIGURATION = 10, SELECTED_ENTRY = 10 };
 
 static const char list_sql[] =
 	"SELECT consumer, broker, vhost, queue, key_rule, fingerprint_rule, "
 	"keep_s, " CTL_UTC("registered_at") ", " CTL_UTC("accepted_at") ", " CTL_UTC(
-		"paused_at") " FROM @.consumer_view "
-			     "ORDER BY consumer";
+		"paused_at") ", entry FROM @.consumer_view "
+			     "ORDER BY consumer, entry";
 
 static const char same_sql[] =
-	"SELECT (vhost, queue, key_rule, fingerprint_rule, keep_s) = ($2, $3, $4, $5, $6::bigint) "
-	"FROM @.consumer_view WHERE consumer = $1";
+	"SELECT (vhost, queue, key_rule, fingerprint_rule, coalesce(keep_s, $6)) = "
+	"($2, $3, $4, $5, $6::bigint) FROM @.consumer_view WHERE consumer = $1 AND entry = $7";
 
-/* How the configuration compares with a registered consumer; NULL: it was not read. */
-static const char *compare(struct ctl *ctl, const char *name)
+/* How the configuration compares with a registered entry; NULL: it was not read. */
+static const char *compare(struct ctl *ctl, const char *identity, const char *entry)
 {
 	const struct mq_place unknown = {0};
 	struct identity new;
 	if (ctl->config == NULL)
 		return NULL;
-	const struct config_consumer *c = config_find_consumer(ctl->config, name);
-	if (c == NULL)
+	const struct config_consumer *c =
+		entry != NULL ? config_find_consumer(ctl->config, entry) : NULL;
+	if (c == NULL || strcmp(c->identity, identity) != 0)
 		return "not in it";
 	identify(ctl, c, &unknown, &new);
 	AUTO(result) struct db_result *res =
@@ -88,7 +93,9 @@ static int list(struct ctl *ctl)
 				add_retention(&t, ctl_text(res, i, k));
 			else
 				table_add(&t, db_result_value(res, i, k));
-		table_add(&t, bytes_str(compare(ctl, ctl_text(res, i, 0))));
+		const char *entry = ctl_text(res, i, SELECTED_ENTRY);
+		table_add(&t, bytes_str(compare(ctl, ctl_text(res, i, 0), entry)));
+		table_add(&t, bytes_str(entry));
 	}
 	ctl_write_table(&t);
 	return EX_OK;
@@ -96,21 +103,21 @@ static int list(struct ctl *ctl)
 
 /* ---- accept --------------------------------------------------------------------------------- */
 
-#define BROKER "nullif($7, ''), pg_catalog.string_to_array(nullif($8, ''), ' ')"
+#define BROKER "nullif($8, ''), pg_catalog.string_to_array(nullif($9, ''), ' ')"
 
 /* A row for each difference; one of NULLs if there is none; no row if the consumer is not
- * registered. */
+ * registered.  A new entry differs only by the rules. */
 static const char differences_sql[] =
-	"SELECT f.name, f.old, f.new FROM @.consumer c LEFT JOIN LATERAL (VALUES "
-	"('broker', coalesce(c.cluster, pg_catalog.array_to_string(c.places, ' ')), "
-	"CASE WHEN @.is_other_broker(c.cluster, c.places, " BROKER
-	") THEN coalesce(nullif($7, ''), $8) END), "
-	"('vhost', c.vhost, $2), ('queue', c.queue, $3), ('key', c.key_rule, $4), "
+	"SELECT f.name, f.old, f.new FROM @.consumer c LEFT JOIN @.entry_view e "
+	"ON e.consumer = c.id AND e.entry = $7 LEFT JOIN LATERAL (VALUES "
+	"('broker', coalesce(e.cluster, pg_catalog.array_to_string(e.places, ' ')), "
+	"CASE WHEN @.is_other_broker(e.cluster, e.places, " BROKER
+	") THEN coalesce(nullif($8, ''), $9) END), "
+	"('vhost', e.vhost, $2), ('queue', e.queue, $3), ('key', c.key_rule, $4), "
 	"('fingerprint', c.fingerprint_rule, $5), ('retention', c.keep_s::text, $6)) "
-	"f(name, old, new) ON f.new IS DISTINCT FROM f.old AND f.new IS NOT NULL "
-	"WHERE c.name = $1";
+	"f(name, old, new) ON f.new <> f.old WHERE c.name = $1";
 static const char accept_sql[] =
-	"SELECT @.accept_consumer($1, " BROKER ", $2, $3, $4, $5, $6::bigint)";
+	"SELECT @.accept_entry($7, $1, " BROKER ", $2, $3, $4, $5, $6::bigint)";
 
 static void print_differences(const struct ctl *ctl, const char *name, const struct db_result *res)
 {

@@ -19,19 +19,19 @@ static const char facts_sql[] =
 	"WHEN p.ids IS NOT NULL THEN 'parked' WHEN EXISTS (SELECT FROM @.in_progress l "
 	"WHERE l.consumer = c.id AND l.key = k.key) THEN 'in_progress' ELSE 'unknown' END, "
 	CTL_UTC("i.at") ", pg_catalog.length(r.data), p.ids "
-	"FROM @.consumer c CROSS JOIN @.key_from_text($2) k (key) "
+	"FROM @.consumer c CROSS JOIN @.key_in_form($2, c.key_form) k (key) "
 	"LEFT JOIN @.inbox i ON i.consumer = c.id AND i.key = k.key "
 	"LEFT JOIN @.result r ON r.consumer = c.id AND r.key = k.key, "
 	"LATERAL (SELECT pg_catalog.string_agg(pg_catalog.concat(x.id, ' ', x.state), ', ' "
 	"ORDER BY x.id) FROM @.parked x WHERE x.consumer = c.id AND x.key = k.key) p (ids) "
-	"WHERE c.name = $1";
+	"WHERE c.name = @.identity_of($1)";
 /* clang-format on */
 
 static struct db_result *read_facts(struct ctl *ctl)
 {
-	ctl_use_database_of(ctl, ctl->operands[0]);
-	struct db_result *res = ctl_query(ctl, facts_sql,
-		VALUES(value_text(ctl->operands[0]), value_text(ctl->operands[1])), false);
+	const char *identity = ctl_use_database_of(ctl, ctl->operands[0]);
+	struct db_result *res = ctl_query(
+		ctl, facts_sql, VALUES(value_text(identity), value_text(ctl->operands[1])), false);
 	if (db_result_rows(res) == 0)
 		ctl_fail(ctl, CTL_NO, "there is no consumer \"%s\"", ctl->operands[0]);
 	return res;
@@ -61,7 +61,7 @@ static int change(struct ctl *ctl, bool must_be_done, const char *sql, const cha
 	if (!o->yes && !ctl_says_yes(""))
 		ctl_fail(ctl, CTL_NO, "nothing was done: add --yes");
 	if (ctl_change(ctl, sql,
-		    VALUES(value_text(ctl->operands[0]), value_text(ctl->operands[1]),
+		    VALUES(value_text(ctl_text(facts, 0, 0)), value_text(ctl->operands[1]),
 			    value_text(o->reason)),
 		    &res, &err) != RC_OK)
 		ctl_fail_err(ctl, &err);

@@ -7,6 +7,7 @@
 #include "base/fd.h"
 #include "base/json.h"
 #include "db/migrate.h"
+#include "db/schema.h"
 
 enum { MOST_GRANTS = 16 };
 
@@ -51,7 +52,7 @@ static void apply(struct ctl *ctl, const struct migrate_order *order)
 	size_t applied = 0;
 	if (migrate_run(ctl->db, order, &applied, &err) != RC_OK)
 		ctl_fail_err(ctl, &err);
-	if (applied != 0 && order->n_grants == 0)
+	if (applied == migrations_newest() && order->n_grants == 0)
 		(void)fprintf(stderr,
 			"if other roles than its owner use the schema, give them their rights by "
 			"the --grant options\n");
@@ -70,13 +71,18 @@ static int run(struct ctl *ctl)
 	if (m->all && !m->print)
 		ctl_fail(ctl, EX_USAGE, "--all goes with --print");
 	/* With the schema named as well, --all needs neither configuration nor database. */
-	const struct migrate_order order = {
-		.schema = m->all && ctl->schema != NULL ? ctl->schema : ctl_login(ctl).schema,
+	const char *given = m->all && ctl->schema != NULL ? ctl->schema : ctl_login(ctl).schema;
+	struct db_schema_choice schema;
+	struct err err;
+	if (db_schema_choose(m->all ? NULL : ctl_db(ctl), given, &schema, &err) != RC_OK)
+		ctl_fail_err(ctl, &err);
+	if (schema.note != NULL)
+		(void)fprintf(stderr, "%s\n", schema.note);
+	const struct migrate_order order = {.schema = schema.name,
+		.script = schema.script,
 		.grants = m->grants.items,
 		.n_grants = m->grants.n,
 		.progress = stderr}; /* steps are no data: --print stays clean */
-	if (!m->all)
-		(void)ctl_db(ctl);
 	(m->print ? print : apply)(ctl, &order);
 	return EX_OK;
 }
@@ -101,8 +107,8 @@ const struct ctl_command ctl_migrate = {.name = "migrate",
 		"\n"
 		"It may be run at any time and as often as wanted; two at once wait for each\n"
 		"other.  It has to log in as a role that owns the schema or may create it.  Other\n"
-		"roles must exist and are granted what they need by the --grant options, again\n"
-		"after each migration.",
+		"roles must exist and are granted what they need by the --grant options.  Later\n"
+		"migrations renew these grants.",
 	.options = options,
 	.n_options = sizeof options / sizeof options[0],
 	.shared = CTL_LOGIN,

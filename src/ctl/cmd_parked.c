@@ -18,11 +18,13 @@ struct parked {
 };
 
 /* Condition on parked_view for the parameters that select_parked fills. */
-#define SELECTED                                                                                \
-	" WHERE ($1::text IS NULL OR consumer = $1) AND ($3::text IS NULL OR reason = $3) AND " \
-	"CASE WHEN $2::text IS NULL THEN state = ANY ($4::text[]) ELSE state = $2 END AND "     \
-	"($5::text IS NULL OR key = @.key_text(@.key_from_text($5))) AND "                      \
+#define SELECTED                                                                            \
+	" WHERE ($1::text IS NULL OR consumer = (SELECT @.identity_of($1)) AND "            \
+	"$1 IN (consumer, entry)) AND ($3::text IS NULL OR reason = $3) AND "               \
+	"CASE WHEN $2::text IS NULL THEN state = ANY ($4::text[]) ELSE state = $2 END AND " \
+	"($5::text IS NULL OR key = ANY (@.key_texts($5))) AND "                            \
 	"parked_at >= $6::timestamptz AND parked_at < $7::timestamptz "
+#define KNOWN "SELECT FROM @.consumer_view WHERE consumer = @.identity_of($1)"
 enum { N_SELECTED = 7 };
 
 /* states: an array of PostgreSQL, used unless the option --state names one. */
@@ -76,8 +78,7 @@ static int list(struct ctl *ctl)
 	AUTO(result) struct db_result *res =
 		ctl_query(ctl, p->group ? group_sql : list_sql, N_SELECTED + 1, args, false);
 	if (db_result_rows(res) == 0 && p->consumer != NULL) {
-		AUTO(result) struct db_result *known = ctl_query(
-			ctl, "SELECT FROM @.consumer_view WHERE consumer = $1", 1, args, false);
+		AUTO(result) struct db_result *known = ctl_query(ctl, KNOWN, 1, args, false);
 		if (db_result_rows(known) == 0)
 			ctl_fail(ctl, CTL_NO, "there is no consumer \"%s\"", p->consumer);
 	}
@@ -92,8 +93,8 @@ static int list(struct ctl *ctl)
 /* The columns of facts_sql, without the message itself in JSON. */
 #define FACTS                                                                                \
 	"#id consumer state reason detail sqlstate #attempts #crashes parked_at changed_at " \
-	"next_at key fingerprint queue #body_size"
-enum { COLUMN_EXCHANGE = 15, COLUMN_ROUTING_KEY, COLUMN_REDELIVERED, COLUMN_PROPERTIES };
+	"next_at key fingerprint queue #body_size entry"
+enum { COLUMN_EXCHANGE = 16, COLUMN_ROUTING_KEY, COLUMN_REDELIVERED, COLUMN_PROPERTIES };
 
 /* clang-format off */
 static const char facts_sql[] =
@@ -101,7 +102,7 @@ static const char facts_sql[] =
 	"(SELECT v.detail FROM @.parked_view v WHERE v.id = p.id), p.sqlstate, "
 	"p.attempts::text, p.crashes::text, " CTL_UTC("p.parked_at") ", " CTL_UTC("p.changed_at") ", "
 	CTL_UTC("p.next_at") ", @.key_text(p.key), pg_catalog.encode(p.fingerprint, 'hex'), p.queue, "
-	"p.body_size::text, p.exchange, p.routing_key, "
+	"p.body_size::text, coalesce(p.entry, c.name), p.exchange, p.routing_key, "
 	"CASE WHEN p.redelivered THEN 'yes' ELSE 'no' END, p.properties "
 	"FROM @.parked p JOIN @.consumer c ON c.id = p.consumer WHERE p.id = $1::bigint";
 /* clang-format on */
@@ -204,7 +205,7 @@ static const struct action *take_action(struct ctl *ctl)
 /* clang-format off */
 static const char count_sql[] =
 	"SELECT pg_catalog.count(*)::text, coalesce(pg_catalog.max(id), 0)::text, $1::text IS NULL OR "
-	"EXISTS (SELECT FROM @.consumer_view WHERE consumer = $1) FROM @.parked_view" SELECTED;
+	"EXISTS (" KNOWN ") FROM @.parked_view" SELECTED;
 /* Messages that were parked after the count are left alone. */
 static const char selected_sql[] = "SELECT id FROM @.parked_view" SELECTED "AND id <= $8::bigint";
 static const char given_sql[] = "SELECT id FROM pg_catalog.unnest($1::bigint[]) id";

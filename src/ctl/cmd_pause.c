@@ -9,13 +9,15 @@ struct pause {
 	const char *reason;
 };
 
-/* Runs pause_consumer or resume_consumer.  Returns whether that changed anything. */
-static bool change(struct ctl *ctl, const char *sql, size_t n, const struct db_value *args)
+/* Runs pause_consumer, or with one argument resume_consumer.  Returns whether that changed
+ * anything. */
+static bool change(struct ctl *ctl, const char *sql, size_t n)
 {
 	AUTO(result) struct db_result *res = NULL;
 	struct err err;
 	const char *name = ctl->operands[0];
-	ctl_use_database_of(ctl, name);
+	const struct db_value args[] = {value_text(ctl_use_database_of(ctl, name)),
+		value_text(n == 2 ? ((const struct pause *)ctl)->reason : NULL)};
 	if (ctl_change(ctl, sql, n, args, &res, &err) != RC_OK)
 		ctl_fail_err(ctl, &err);
 	if (ctl_text(res, 0, 0) == NULL)
@@ -31,9 +33,7 @@ static bool change(struct ctl *ctl, const char *sql, size_t n, const struct db_v
 
 static int run_pause(struct ctl *ctl)
 {
-	const struct pause *p = (const struct pause *)ctl;
-	const struct db_value args[] = {value_text(ctl->operands[0]), value_text(p->reason)};
-	if (change(ctl, "SELECT @.pause_consumer($1, $2)", 2, args))
+	if (change(ctl, "SELECT @.pause_consumer($1, $2)", 2))
 		(void)fprintf(stderr, "paused: within 5 s no daemon begins further work\n");
 	else
 		(void)fprintf(stderr, "it is paused already; inboxctl status says by whom\n");
@@ -42,8 +42,7 @@ static int run_pause(struct ctl *ctl)
 
 static int run_resume(struct ctl *ctl)
 {
-	const struct db_value name = value_text(ctl->operands[0]);
-	if (change(ctl, "SELECT @.resume_consumer($1)", 1, &name))
+	if (change(ctl, "SELECT @.resume_consumer($1)", 1))
 		(void)fprintf(stderr, "resumed: all daemons go on within 5 s\n");
 	else
 		(void)fprintf(stderr, "no operator had paused it; see inboxctl status\n");

@@ -10,6 +10,7 @@
 
 #include "base/fd.h"
 #include "base/nearest.h"
+#include "db/migrate.h"
 #include "inbox/action.h"
 
 void ctl_exit(const struct ctl *ctl, int exit)
@@ -229,21 +230,37 @@ struct db_conn *ctl_db(struct ctl *ctl)
 	return ctl->db;
 }
 
+/* If a table, column or function is missing, the schema probably needs a migration. */
+static void blame_schema(struct ctl *ctl, struct err *err)
+{
+	struct err why;
+	if (err->sqlstate[0] == '\0' || strstr("3F000 42P01 42703 42883", err->sqlstate) == NULL)
+		return;
+	db_queue_rollback(ctl->db);
+	if (migrate_check(ctl->db, &why) == RC_FATAL)
+		*err = why;
+}
+
 struct db_result *ctl_query(
 	struct ctl *ctl, const char *sql, size_t n, const struct db_value *args, bool binary)
 {
 	struct err err;
 	struct db_result *res = NULL;
 	const char *text = db_sql(ctl_db(ctl), sql);
-	if (db_exec(ctl->db, text, n, args, binary, &res, &err) != RC_OK)
+	if (db_exec(ctl->db, text, n, args, binary, &res, &err) != RC_OK) {
+		blame_schema(ctl, &err);
 		ctl_fail_err(ctl, &err);
+	}
 	return res;
 }
 
 enum rc ctl_change(struct ctl *ctl, const char *sql, size_t n, const struct db_value *args,
 	struct db_result **ret, struct err *err)
 {
-	return action_run(ctl_db(ctl), ctl->person, sql, n, args, ret, err);
+	if (action_run(ctl_db(ctl), ctl->person, sql, n, args, ret, err) == RC_OK)
+		return RC_OK;
+	blame_schema(ctl, err);
+	return err->rc;
 }
 
 void ctl_write_rows(
@@ -266,12 +283,15 @@ bool ctl_says_yes(const char *text)
 	return fgets(line, sizeof line, stdin) != NULL && (line[0] == 'y' || line[0] == 'Y');
 }
 
-void ctl_use_database_of(struct ctl *ctl, const char *name)
+const char *ctl_use_database_of(struct ctl *ctl, const char *name)
 {
-	if (name == NULL || ctl->conninfo != NULL || ctl->database != NULL)
-		return;
+	if (name == NULL || (ctl->conninfo != NULL && ctl->database == NULL))
+		return name;
 	const struct config_consumer *c = config_find_consumer(ctl_config(ctl), name);
-	ctl->database = c != NULL ? c->database->name : NULL;
+	if (c == NULL || (ctl->database != NULL && strcmp(ctl->database, c->database->name) != 0))
+		return name;
+	ctl->database = c->database->name;
+	return c->identity;
 }
 
 static void read_time(struct ctl *ctl, const char *text, char *ret, size_t size)

@@ -149,8 +149,9 @@ void ctl_write_rows(
 /* Writes the text and asks whether to go on.  False without a terminal. */
 bool ctl_says_yes(const char *text);
 
-/* Unless options name a database: that of this consumer, if it is configured.  name may be NULL. */
-void ctl_use_database_of(struct ctl *ctl, const char *name);
+/* Unless options name a database: that of this consumer, if it is configured.  name may be NULL.
+ * Returns the consumer's identity if that is its database, and else the name. */
+const char *ctl_use_database_of(struct ctl *ctl, const char *name);
 
 /* The options --since and --until as timestamps; either may be NULL.  An age counts from now, by
  * the database's clock. */

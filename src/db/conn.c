@@ -6,6 +6,7 @@
 #include "base/fd.h"
 #include "config/service.h"
 #include "db/migrations.h"
+#include "db/schema.h"
 
 #include <stdio.h>
 
@@ -50,6 +51,20 @@ static char *given_options(const char *conninfo)
 	char *copy = xstrdup(options != NULL ? options : "");
 	PQfinish(pg);
 	return copy;
+}
+
+/* libpq tests target_session_attrs=read-write by default_transaction_read_only, which our sessions
+ * set themselves. */
+static bool asks_for_read_write(const char *conninfo)
+{
+	PQconninfoOption *options = PQconninfoParse(conninfo, NULL);
+	bool does = false;
+	for (const PQconninfoOption *o = options; o != NULL && o->keyword != NULL; o++)
+		does = does ||
+			(strcmp(o->keyword, "target_session_attrs") == 0 && o->val != NULL &&
+				strcmp(o->val, "read-write") == 0);
+	PQconninfoFree(options);
+	return does;
 }
 
 /* Appends the settings of our sessions, as columns of a SELECT or as options of the server.  Only
@@ -156,6 +171,8 @@ static enum rc connect_as_configured(struct db_conn *c, const struct config_data
 		{"application_name", application_name},
 		/* The configured conninfo overrides what stands before it. */
 		{"dbname", database->conninfo},
+		{"target_session_attrs",
+			asks_for_read_write(database->conninfo) ? "primary" : NULL},
 		{"client_encoding", "UTF8"},
 		/* A pooler takes none: see db_queue_begin. */
 		{"options", database->prepared_statements ? buf_str(&options) : NULL},
@@ -388,8 +405,16 @@ enum rc db_conn_open(const struct config_database *database, const char *applica
 	}
 	buf_add_str(&c->settings, "SELECT true");
 	add_settings(&c->settings, limits, true);
-	sql_add_identifier(&c->schema, database->schema);
 	(void)PQsetNoticeReceiver(c->pg, receive_notice, c);
+	const char *schema = database->schema;
+	db_conn_patience(c, database->connect_timeout_ms);
+	if (schema == NULL && db_schema_find(c, &schema, err) != RC_OK) {
+		db_conn_close(c);
+		err->rc = RC_UNAVAILABLE;
+		return err_ctx(err, "database \"%s\"", database->name);
+	}
+	c->schema_name = xstrdup(schema);
+	sql_add_identifier(&c->schema, schema);
 	db_conn_patience(c, limits.statement_ms);
 	*ret = c;
 	return RC_OK;
@@ -413,6 +438,7 @@ void db_conn_close(struct db_conn *c)
 		return;
 	forget_statements(c);
 	PQfinish(c->pg);
+	free(c->schema_name);
 	buf_done(&c->schema);
 	buf_done(&c->sql);
 	buf_done(&c->settings);
@@ -486,6 +512,11 @@ bool db_conn_is_alive(struct db_conn *c, bool is_readable)
 const char *db_conn_schema(struct db_conn *c)
 {
 	return buf_str(&c->schema);
+}
+
+const char *db_conn_schema_name(const struct db_conn *c)
+{
+	return c->schema_name;
 }
 
 const char *db_sql(struct db_conn *c, const char *text)

@@ -92,6 +92,8 @@ int db_conn_fd(const struct db_conn *c);
 bool db_conn_is_alive(struct db_conn *c, bool is_readable);
 /* The schema, quoted as an identifier, for statement texts. */
 const char *db_conn_schema(struct db_conn *c);
+/* Its plain name: as configured, or as it was found. */
+const char *db_conn_schema_name(const struct db_conn *c);
 /* A statement's text with that schema in place of each @; valid until the next call. */
 const char *db_sql(struct db_conn *c, const char *text);
 /* The server's process; 0 behind a pooler, where each transaction may have another one. */

@@ -6,9 +6,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/fd.h"
 #include "base/version.h"
-#include "db/session.h"
+#include "db/script.h"
 
 /* The keys of messages use advisory locks of one 64-bit number, which never collide with two of 32
  * bits. */
@@ -18,15 +19,19 @@
 /* The name of version 0. */
 #define DEFINITIONS "functions and views"
 
-static const struct {
-	const char *template, *rights;
-} parts[] = {
-	[MIGRATE_RUN] = {"grants_run", "to work as the daemon"},
-	[MIGRATE_OPERATOR] = {"grants_operator",
-		"to read everything and to decide on parked messages"},
-	[MIGRATE_READ] = {"grants_read", "to read the views"},
-	[MIGRATE_CLIENT] = {"grants_client", "to call the functions publish and claim"},
-};
+/* The first release had another migration 1.  CONVERSION brings that schema to version 2. */
+#define FIRST_SHA256 "be729e1647cfc2cad3189b3b8d4b473175f2137de3197265356b55720942c51a"
+#define CONVERSION "from_first_schema"
+enum { CONVERTED_VERSION = 2 };
+
+/* The tables that migrations alter, in the order in which the claims of daemons lock them. */
+#define ALTERED "parked consumer"
+#define CONVERTED "inbox parked consumer consumer_entry outgoing guard"
+
+static bool is_first_schema(const struct migrate_row *row)
+{
+	return row->version == 1 && strcmp(row->sha256, FIRST_SHA256) == 0;
+}
 
 enum rc migrate_plan(const struct sql_file *known, size_t n_known, const struct migrate_row *rows,
 	size_t n_rows, struct err *err)
@@ -46,7 +51,7 @@ enum rc migrate_plan(const struct sql_file *known, size_t n_known, const struct 
 				"restore the missing one by hand",
 				row->version, row->name, known[i].name);
 		sql_sha256(known[i].text, sha256);
-		if (strcmp(sha256, row->sha256) != 0)
+		if (strcmp(sha256, row->sha256) != 0 && !is_first_schema(row))
 			return err_set(err, RC_FATAL,
 				"%s was applied by inboxctl %s with other content than this "
 				"program has: use that program, or "
@@ -75,67 +80,25 @@ static enum rc check_schema_name(const char *schema, struct err *err)
 	return RC_OK;
 }
 
-/* ---- scripts -------------------------------------------------------------------------------- */
-
-size_t migrate_line(const char *text, size_t character)
-{
-	size_t line = 1;
-	for (size_t n = 1; *text != '\0' && n < character; text++) {
-		line += *text == '\n';
-		/* Bytes of the form 10xxxxxx go on with a character that is counted already. */
-		n += (text[1] & 0xC0) != 0x80;
-	}
-	return line;
-}
-
-static enum rc describe(const PGresult *res, const char *sql, struct err *err)
-{
-	const char *text = PQresultErrorField(res, PG_DIAG_MESSAGE_PRIMARY);
-	const char *position = PQresultErrorField(res, PG_DIAG_STATEMENT_POSITION);
-	const char *detail = PQresultErrorField(res, PG_DIAG_MESSAGE_DETAIL);
-	const char *hint = PQresultErrorField(res, PG_DIAG_MESSAGE_HINT);
-	const char *sqlstate = PQresultErrorField(res, PG_DIAG_SQLSTATE);
-	char where[40] = "";
-	if (position != NULL)
-		(void)snprintf(where, sizeof where, " (line %zu)",
-			migrate_line(sql, strtoul(position, NULL, 10)));
-	(void)err_set(err, RC_FATAL, "%s%s%s%s%s%s", text != NULL ? text : "unknown error", where,
-		detail != NULL ? "; " : "", detail != NULL ? detail : "",
-		hint != NULL ? "; hint: " : "", hint != NULL ? hint : "");
-	(void)snprintf(
-		err->sqlstate, sizeof err->sqlstate, "%.5s", sqlstate != NULL ? sqlstate : "");
-	return RC_FATAL;
-}
-
-/* Runs all statements of sql by the simple protocol, because the pipeline takes only single ones.
- * An error says the line of sql.  RC_UNAVAILABLE if the session is lost, else RC_FATAL. */
-static enum rc run_script(struct db_conn *c, const char *sql, struct err *err)
-{
-	PGconn *raw = db_raw_begin(c);
-	if (raw == NULL)
-		return db_lost(c, err);
-	PGresult *res = PQexec(raw, sql);
-	ExecStatusType status = PQresultStatus(res);
-	bool is_good = status == PGRES_COMMAND_OK || status == PGRES_TUPLES_OK ||
-		status == PGRES_EMPTY_QUERY;
-	enum rc rc = PQstatus(raw) != CONNECTION_OK ? db_lost(c, err)
-		: is_good                           ? RC_OK
-						    : describe(res, sql, err);
-	PQclear(res);
-	return db_raw_end_after(c, rc, err);
-}
-
 /* ---- parts ---------------------------------------------------------------------------------- */
 
 /* A schema, what it has, and where the missing parts go: to its database, or into a script. */
 struct target {
 	struct db_conn *db; /* NULL: the script is for an empty database */
 	struct buf *script; /* NULL: the parts are executed */
+	struct script_progress *progress;
 	const char *schema;
-	bool has_table;       /* the table migration */
-	uint32_t applied;     /* the newest migration */
-	bool has_definitions; /* the functions and views of this program */
+	bool has_table;            /* the table migration */
+	bool needs_conversion;     /* it is the first release's */
+	uint32_t applied;          /* the newest migration */
+	bool has_definitions;      /* the functions and views of this program */
+	struct db_result *granted; /* owned; see grants_find; NULL: the schema is new */
 };
+
+static void auto_target(struct target *to)
+{
+	db_result_free(to->granted);
+}
 
 /* Fills the names into the text of a part and runs it.  text NULL: the file of that name. */
 static enum rc run_part(const struct target *to, const char *name, const char *text,
@@ -143,26 +106,27 @@ static enum rc run_part(const struct target *to, const char *name, const char *t
 {
 	AUTO(buf) struct buf sql = {0};
 	sql_add_filled(&sql, text != NULL ? text : migrations_template(name), to->schema, role);
-	if (to->script == NULL)
-		return run_script(to->db, buf_str(&sql), err) == RC_OK ? RC_OK
-								       : err_ctx(err, "%s", name);
-	buf_addf(to->script, "\n-- %s\n%s", name, buf_str(&sql));
+	if (to->script != NULL)
+		buf_addf(to->script, "\n-- %s\n%s", name, buf_str(&sql));
+	else if (script_run(to->db, buf_str(&sql), name, to->progress, err) != RC_OK)
+		return err_ctx(err, "%s", name);
 	return RC_OK;
 }
 
-/* The same, followed by the row that records it in the table migration. */
+/* The same, followed by the row that records a version in the table migration. */
 static enum rc run_recorded(const struct target *to, uint32_t version, const char *name,
 	const char *text, struct err *err)
 {
+	const struct sql_file *f = version != 0 ? &migrations()[version - 1] : NULL;
 	char sha256[SQL_SHA256_SIZE];
-	sql_sha256(version != 0 ? text : NULL, sha256);
+	sql_sha256(f != NULL ? f->text : NULL, sha256);
 	AUTO(free) char *sql =
 		xasprintf("%sINSERT INTO @schema@.migration (version, name, sha256, program)\n"
 			  "VALUES (%u, '%s', decode('%s', 'hex'), '" INBOXD_VERSION "')\n"
 			  "ON CONFLICT (version) DO UPDATE SET sha256 = excluded.sha256, "
 			  "program = excluded.program,\n"
 			  "  applied_at = excluded.applied_at, applied_by = excluded.applied_by;\n",
-			text, version, name, sha256);
+			text, version, f != NULL ? f->name : name, sha256);
 	return run_part(to, name, sql, NULL, err);
 }
 
@@ -206,6 +170,9 @@ static enum rc read_state(struct target *to, struct err *err)
 	to->applied = (uint32_t)(n - n_definitions);
 	enum rc rc = migrate_plan(
 		migrations(), migrations_newest(), rows + n_definitions, to->applied, err);
+	to->needs_conversion = to->applied == 1 && is_first_schema(&rows[n_definitions]);
+	if (rc == RC_OK)
+		rc = grants_find(to->db, to->schema, &to->granted, err);
 	if (rc != RC_OK || n_definitions == 0)
 		return rc;
 	enum migrate_fit fit = migrate_definitions_fit(&rows[0]);
@@ -229,17 +196,72 @@ static const char begin_text[] =
 	"SET LOCAL statement_timeout = 0;\n"
 	"SET LOCAL lock_timeout = 0;\n";
 
-static enum rc take_lock(struct db_conn *c, const struct migrate_order *order, struct err *err)
+static enum rc take_lock(const struct target *to, struct err *err)
 {
-	AUTO(free) char *at_once = xasprintf(LOCK_SQL("pg_try_advisory_xact_lock"), order->schema);
-	AUTO(free) char *waiting = xasprintf(LOCK_SQL("pg_advisory_xact_lock"), order->schema);
+	AUTO(free) char *at_once = xasprintf(LOCK_SQL("pg_try_advisory_xact_lock"), to->schema);
+	AUTO(free) char *waiting = xasprintf(LOCK_SQL("pg_advisory_xact_lock"), to->schema);
 	AUTO(result) struct db_result *res = NULL;
-	enum rc rc = db_exec(c, at_once, 0, NULL, true, &res, err);
+	enum rc rc = db_exec(to->db, at_once, 0, NULL, true, &res, err);
 	if (rc != RC_OK || db_result_int(res, 0, 0) != 0)
 		return rc;
-	if (order->progress != NULL)
-		(void)fprintf(order->progress, "waiting for another migration of this schema\n");
-	return run_script(c, waiting, err);
+	if (to->progress->out != NULL)
+		(void)fprintf(to->progress->out, "waiting for another migration of this schema\n");
+	return db_exec(to->db, waiting, 0, NULL, true, NULL, err);
+}
+
+/* Creates the schema, or takes all its locks that daemons might wait for. */
+static enum rc prepare_schema(const struct target *to, struct err *err)
+{
+	const char *tables = to->applied != 0 && to->applied < migrations_newest() ? ALTERED : "";
+	if (!to->has_table)
+		return run_part(to, "migration_table", NULL, NULL, err);
+	AUTO(free) char *sql = xasprintf("SET LOCAL inboxd.tables = '%s';\n%s",
+		to->needs_conversion ? CONVERTED : tables, migrations_template("migration_locks"));
+	return run_part(to, "locks of tables and views", sql, NULL, err);
+}
+
+static enum rc run_migrations(const struct target *to, struct buf *done, struct err *err)
+{
+	for (uint32_t version = to->applied + 1; version <= migrations_newest(); version++) {
+		struct sql_file f = migrations()[version - 1];
+		if (to->needs_conversion && version == CONVERTED_VERSION)
+			f = (struct sql_file){CONVERSION, migrations_template(CONVERSION)};
+		if (run_recorded(to, version, f.name, f.text, err) != RC_OK)
+			return err->rc;
+		buf_addf(done, "applied %s\n", f.name);
+	}
+	return RC_OK;
+}
+
+static enum rc run_grant(
+	const struct target *to, struct migrate_grant g, struct buf *done, struct err *err)
+{
+	if (run_part(to, grants_template(g.part), NULL, g.role, err) != RC_OK)
+		return err_ctx(err, "role %s", g.role);
+	buf_addf(done, "\ngranted to role %s: %s", g.role, grants_rights(g.part));
+	return RC_OK;
+}
+
+/* Daemons that run need the new tables and functions from the moment of the commit.  So earlier
+ * grants are given again when something has changed. */
+static enum rc run_grants(const struct target *to, const struct migrate_order *order,
+	struct buf *done, struct err *err)
+{
+	bool is_changed = to->applied < migrations_newest() || !to->has_definitions;
+	for (size_t i = 0; i < order->n_grants; i++)
+		if (run_grant(to, order->grants[i], done, err) != RC_OK)
+			return err->rc;
+	for (size_t i = 0; is_changed && to->granted != NULL && i < db_result_rows(to->granted);
+		i++) {
+		const struct migrate_grant g = grants_at(to->granted, i);
+		bool is_given = false;
+		for (size_t k = 0; k < order->n_grants; k++)
+			is_given |= order->grants[k].part == g.part &&
+				strcmp(order->grants[k].role, g.role) == 0;
+		if (!is_given && run_grant(to, g, done, err) != RC_OK)
+			return err->rc;
+	}
+	return RC_OK;
 }
 
 /* Runs everything that is missing; `done` gets a line for each part. */
@@ -247,41 +269,33 @@ static enum rc run_parts(const struct target *to, const struct migrate_order *or
 	struct buf *done, struct err *err)
 {
 	const struct sql_file *f;
-	if (!to->has_table && run_part(to, "migration_table", NULL, NULL, err) != RC_OK)
+	if (prepare_schema(to, err) != RC_OK || run_migrations(to, done, err) != RC_OK)
 		return err->rc;
-	for (uint32_t i = to->applied; i < migrations_newest(); i++) {
-		f = &migrations()[i];
-		if (run_recorded(to, i + 1, f->name, f->text, err) != RC_OK)
-			return err->rc;
-		buf_addf(done, "applied %s\n", f->name);
-	}
 	for (size_t i = 0; (f = migrations_definition(i)) != NULL; i++)
 		if (run_part(to, f->name, f->text, NULL, err) != RC_OK)
 			return err->rc;
 	if (run_recorded(to, 0, DEFINITIONS, "", err) != RC_OK)
 		return err->rc;
 	buf_add_str(done, "created " DEFINITIONS);
-	for (size_t i = 0; i < order->n_grants; i++) {
-		const struct migrate_grant *g = &order->grants[i];
-		if (run_part(to, parts[g->part].template, NULL, g->role, err) != RC_OK)
-			return err_ctx(err, "role %s", g->role);
-		buf_addf(done, "\ngranted to role %s: %s", g->role, parts[g->part].rights);
-	}
-	return RC_OK;
+	if (order->script != NULL &&
+		run_part(to, "the default schema", order->script, NULL, err) != RC_OK)
+		return err->rc;
+	return run_grants(to, order, done, err);
 }
 
 enum rc migrate_run(
 	struct db_conn *c, const struct migrate_order *order, size_t *ret_applied, struct err *err)
 {
 	AUTO(buf) struct buf done = {0};
-	struct target to = {.db = c, .schema = order->schema};
+	struct script_progress progress = {.out = order->progress, .since_ms = clock_ms()};
+	AUTO(target) struct target to = {.db = c, .progress = &progress, .schema = order->schema};
 	if (check_schema_name(order->schema, err) != RC_OK ||
-		run_script(c, begin_text, err) != RC_OK || take_lock(c, order, err) != RC_OK ||
-		read_state(&to, err) != RC_OK)
+		script_run(c, begin_text, "BEGIN", &progress, err) != RC_OK ||
+		take_lock(&to, err) != RC_OK || read_state(&to, err) != RC_OK)
 		return err->rc;
 	if (run_parts(&to, order, &done, err) != RC_OK)
 		return err_ctx(err, "schema %s", order->schema);
-	enum rc rc = run_script(c, "COMMIT", err);
+	enum rc rc = script_run(c, "COMMIT", "COMMIT", &progress, err);
 	if (rc == RC_UNAVAILABLE)
 		return err_set(err, RC_UNKNOWN,
 			"the database session was lost during COMMIT: run it again, it does only "
@@ -298,13 +312,14 @@ enum rc migrate_print(
 	struct db_conn *c, const struct migrate_order *order, struct buf *out, struct err *err)
 {
 	AUTO(buf) struct buf done = {0};
-	struct target to = {.db = c, .script = out, .schema = order->schema};
+	AUTO(target) struct target to = {.db = c, .script = out, .schema = order->schema};
 	enum rc rc = check_schema_name(order->schema, err);
 	if (rc == RC_OK && c != NULL)
 		rc = read_state(&to, err);
 	if (rc != RC_OK)
 		return rc;
-	if (to.applied == migrations_newest() && to.has_definitions && order->n_grants == 0) {
+	if (to.applied == migrations_newest() && to.has_definitions && order->n_grants == 0 &&
+		order->script == NULL) {
 		buf_addf(out, "-- Nothing to do: schema %s is at version %u.\n", order->schema,
 			migrations_newest());
 		return RC_OK;
@@ -339,7 +354,8 @@ enum rc migrate_check(struct db_conn *c, struct err *err)
 	AUTO(free) char *sql =
 		xasprintf("SELECT " ROW_COLUMNS ", newest, newest_program, %s.schema_serves(%u) "
 			  "FROM %s.migration, (SELECT version AS newest, program AS newest_program "
-			  "FROM %s.migration ORDER BY version DESC LIMIT 1) m WHERE version = 0",
+			  "FROM %s.migration ORDER BY version DESC LIMIT 1) m "
+			  "WHERE version IN (0, 1) ORDER BY version LIMIT 1",
 			schema, migrations_newest(), schema, schema);
 	AUTO(result) struct db_result *res = NULL;
 	if (db_exec(c, sql, 0, NULL, true, &res, err) != RC_OK)

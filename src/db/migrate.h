@@ -5,6 +5,7 @@
 #define INBOXD_DB_MIGRATE_H
 
 #include "db/db.h"
+#include "db/grants.h"
 #include "db/migrations.h"
 
 #include <stdio.h>
@@ -19,8 +20,8 @@ struct migrate_row {
 };
 
 /* Whether the rows (sorted by version) are the first ones of the known migrations, unchanged and
- * without gaps. RC_FATAL, with what to do, when a file was changed after it was applied or when the
- * database is newer than this program.  Pure. */
+ * without gaps; version 1 may also be that of the first release.  RC_FATAL, with what to do, when a
+ * file was changed after it was applied or when the database is newer than this program.  Pure. */
 enum rc migrate_plan(const struct sql_file *known, size_t n_known, const struct migrate_row *rows,
 	size_t n_rows, struct err *err) MUST_CHECK;
 
@@ -28,24 +29,19 @@ enum rc migrate_plan(const struct sql_file *known, size_t n_known, const struct 
 enum migrate_fit { MIGRATE_SAME, MIGRATE_OLDER, MIGRATE_NEWER };
 enum migrate_fit migrate_definitions_fit(const struct migrate_row *row);
 
-/* What a role may do with the schema.  Roles must exist. */
-enum migrate_part { MIGRATE_RUN, MIGRATE_OPERATOR, MIGRATE_READ, MIGRATE_CLIENT };
-struct migrate_grant {
-	enum migrate_part part;
-	const char *role;
-};
-
 struct migrate_order {
 	const char *schema; /* not quoted */
+	const char *script; /* see struct db_schema_choice; may be NULL */
 	const struct migrate_grant *grants;
 	size_t n_grants;
 	FILE *progress; /* gets what is waited for, and each part that is committed; may be NULL */
 };
 
-/* Applies what is missing, creates functions and views anew, then grants.  One program at a time
- * for each schema: a second one waits.  *ret_applied counts numbered migrations. RC_FATAL also when
- * the server refuses a statement; RC_UNKNOWN when the session was lost during a COMMIT: running it
- * again tells, and is always safe.  After an error the caller closes the session. */
+/* Applies what is missing, creates functions and views anew, then grants, also what earlier
+ * migrations have granted.  One program at a time for each schema: a second one waits.
+ * *ret_applied counts numbered migrations. RC_FATAL also when the server refuses a statement;
+ * RC_UNKNOWN when the session was lost during a COMMIT: running it again tells, and is always safe.
+ * After an error the caller closes the session. */
 enum rc migrate_run(struct db_conn *c, const struct migrate_order *order, size_t *ret_applied,
 	struct err *err) MUST_CHECK;
 
@@ -55,8 +51,5 @@ enum rc migrate_print(struct db_conn *c, const struct migrate_order *order, stru
 
 /* Whether a daemon of this version may work with the schema: RC_FATAL, with what to do, if not. */
 enum rc migrate_check(struct db_conn *c, struct err *err) MUST_CHECK;
-
-/* Line (from 1) of the character (from 1, as PostgreSQL counts them) in UTF-8 text.  Pure. */
-size_t migrate_line(const char *text, size_t character);
 
 #endif

@@ -36,6 +36,7 @@ struct db_pending {
 
 struct db_conn {
 	PGconn *pg;
+	char *schema_name;
 	struct buf schema; /* quoted */
 	struct buf sql;    /* see db_sql */
 	struct db_limits limits;

@@ -92,7 +92,8 @@ static void check_missing_indexes(const struct visit *v)
 {
 	static const char sql[] =
 		"SELECT name, name LIKE '%key' OR name = 'outbox_parked' FROM unnest('{action_pkey,"
-		"consumer_name_key,consumer_pkey,entity_pkey,in_progress_pkey,inbox_pkey,"
+		"consumer_entry_pkey,consumer_name_key,consumer_pkey,entity_pkey,in_progress_pkey,"
+		"inbox_pkey,"
 		"migration_pkey,outbox_due,outbox_lease_pkey,outbox_order,outbox_parked,outbox_"
 		"pkey,"
 		"parked_chunk_pkey,parked_discarded,parked_due,parked_entity,parked_held,parked_"
@@ -200,7 +201,7 @@ static void check_pause(const struct visit *v, const struct config_consumer *c)
 				  "FROM @.consumer WHERE name = $1 AND keep_s <> 0 AND "
 				  "now() - paused_at > keep_s / 2 * interval '1 second'";
 	AUTO(result) struct db_result *res =
-		query(v, "retention", sql, VALUES(value_text(c->name)));
+		query(v, "retention", sql, VALUES(value_text(c->identity)));
 	if (res != NULL && db_result_rows(res) != 0 && c->dedup == DEDUP_INBOX)
 		findings_add(v->f, FINDING_WARNING, "retention",
 			"it has been paused for %s, and keys are forgotten after %s; then copies "

@@ -175,7 +175,7 @@ static void set_cause(struct inboxd_call *call, const char *occasion, uint32_t n
 		base64_encode(bytes_of(hash, sizeof hash), &step);
 	}
 	cause_add_json(&json,
-		&(struct cause){.consumer = h->consumer->name,
+		&(struct cause){.consumer = h->consumer->identity,
 			.broker = h->consumer->broker_name,
 			.key = call->item->key,
 			.props = &call->item->message->props,

@@ -208,7 +208,7 @@ struct inboxd_value lend_idempotency_key(struct inboxd_call *call, const char *s
 {
 	if (call->item->key.size == 0)
 		return inboxd_null();
-	key_idempotency(call->host->consumer->name, call->item->key, step, scratch(call));
+	key_idempotency(call->host->consumer->identity, call->item->key, step, scratch(call));
 	return copy_scratch(call);
 }
 

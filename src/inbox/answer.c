@@ -13,7 +13,7 @@ void inbox_queue_answer(struct inbox *x, const struct claim *c)
 	if (c->props->value[PROP_REPLY_TO].size == 0)
 		return;
 	cause_add_json(&json,
-		&(struct cause){.consumer = x->consumer->name,
+		&(struct cause){.consumer = x->consumer->identity,
 			.broker = x->consumer->broker_name,
 			.key = c->key,
 			.props = c->props,

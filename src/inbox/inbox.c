@@ -21,7 +21,7 @@ void inbox_init(struct inbox *x, struct db_conn *db, const struct config_consume
 
 int64_t inbox_lock_id(const struct inbox *x, struct bytes key)
 {
-	return (int64_t)key_lock_id(x->consumer->database->schema, (uint32_t)x->id, key);
+	return (int64_t)key_lock_id(db_conn_schema_name(x->db), (uint32_t)x->id, key);
 }
 
 void inbox_queue(struct inbox *x, const char *sql, size_t n, const struct db_value *args,
@@ -54,7 +54,14 @@ void inbox_queue_end(struct inbox *x, enum inbox_end end)
 void inbox_send(struct inbox *x, enum inbox_end end, const char *sql, size_t n,
 	const struct db_value *args, struct db_result **ret)
 {
+	/* See sql/functions_parked.sql. */
+	static const char entry_sql[] = "SELECT pg_catalog.set_config('inboxd.entry', $1, true), "
+					"pg_catalog.set_config('inboxd.other_entries', $2, true)";
+	const struct config_consumer *c = x->consumer;
 	db_queue_begin(x->db);
+	if (c->other_entries != NULL || strcmp(c->identity, c->name) != 0)
+		inbox_queue(x, entry_sql, VALUES(value_text(c->name), value_text(c->other_entries)),
+			NULL);
 	inbox_queue(x, sql, n, args, ret);
 	inbox_queue_end(x, end);
 	db_sync(x->db);
@@ -135,18 +142,20 @@ enum rc inbox_check_schema(struct inbox *x, struct err *err)
 enum rc inbox_register(struct inbox *x, const struct inbox_origin *origin, struct err *err)
 {
 	static const char register_sql[] =
-		"SELECT r.consumer, r.refused FROM @.register($1, nullif($2, ''), "
+		"SELECT r.consumer, r.refused, r.key_form "
+		"FROM @.register_entry($12, $1, nullif($2, ''), "
 		"pg_catalog.string_to_array(nullif($3, ''), ' '), $4, $5, $6, $7, $8::bigint, "
 		"$9, $10, $11) r";
 	const struct config_consumer *c = x->consumer;
-	const struct db_value args[] = {value_text(c->name), value_text(origin->cluster),
+	const struct db_value args[] = {value_text(c->identity), value_text(origin->cluster),
 		value_text(origin->places), value_text(origin->vhost), value_text(c->queue),
 		value_text(c->key.text), value_text(c->fingerprint.text), VALUE_INT(c->keep_s),
 		value_text(c->dead_letter.exchange), value_text(c->dead_letter.routing_key),
-		value_text(c->dead_letter.exchange != NULL ? c->broker_name : NULL)};
+		value_text(c->dead_letter.exchange != NULL ? c->broker_name : NULL),
+		value_text(c->name)};
 	AUTO(result) struct db_result *res = NULL;
 
-	inbox_send(x, END_SAFE, register_sql, 11, args, &res);
+	inbox_send(x, END_SAFE, register_sql, 12, args, &res);
 	if (inbox_wait(x, NULL, err) != RC_OK)
 		return err_ctx(err, "registering consumer \"%s\"", c->name);
 	const char *refused = db_result_text(res, 0, 1);
@@ -157,21 +166,24 @@ enum rc inbox_register(struct inbox *x, const struct inbox_origin *origin, struc
 			"%s`",
 			c->name, refused, c->name);
 	x->id = (int32_t)db_result_int(res, 0, 0);
+	x->key_form = (enum key_form)db_result_int(res, 0, 2);
 	return RC_OK;
 }
 
 enum rc inbox_try(struct inbox *x, struct err *err)
 {
 	const struct inbox_origin nowhere = {"", "", ""};
-	const struct db_value name = value_text(x->consumer->name);
+	const struct db_value name = value_text(x->consumer->identity);
 	AUTO(result) struct db_result *res = NULL;
 	db_conn_try(x->db);
-	inbox_send(x, END_SAFE, "SELECT id FROM @.consumer WHERE name = $1", 1, &name, &res);
+	inbox_send(
+		x, END_SAFE, "SELECT id, key_form FROM @.consumer WHERE name = $1", 1, &name, &res);
 	if (inbox_wait(x, NULL, err) != RC_OK)
 		return err_ctx(err, "looking for consumer \"%s\"", x->consumer->name);
 	if (db_result_rows(res) == 0)
 		return inbox_register(x, &nowhere, err);
 	x->id = (int32_t)db_result_int(res, 0, 0);
+	x->key_form = (enum key_form)db_result_int(res, 0, 1);
 	return RC_OK;
 }
 

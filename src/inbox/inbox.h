@@ -14,6 +14,7 @@ struct inbox {
 	struct db_conn *db;                     /* borrowed */
 	const struct config_consumer *consumer; /* borrowed */
 	int32_t id;                             /* of the consumer */
+	enum key_form key_form;                 /* of its stored keys and fingerprints */
 	int64_t server_since;                   /* start of the server, in microseconds */
 	uint64_t session;                       /* random */
 	char began_at[40]; /* now() of the transaction that claimed, in seconds */
@@ -58,8 +59,8 @@ struct inbox_origin {
 	const char *cluster, *places, *vhost;
 };
 
-/* Registers the consumer and learns its id.  RC_FATAL if it was registered with other properties:
- * err names both sides and the command that accepts the change. */
+/* Registers the consumer and learns its id and key_form.  RC_FATAL if it was registered with
+ * other properties: err names both sides and the command that accepts the change. */
 enum rc inbox_register(
 	struct inbox *x, const struct inbox_origin *origin, struct err *err) MUST_CHECK;
 

@@ -7,7 +7,7 @@
 /* Consumers have positive ids, so no key has this lock. */
 static int64_t entity_lock_id(const struct inbox *x, struct bytes entity)
 {
-	return (int64_t)key_lock_id(x->consumer->database->schema, (uint32_t)-x->id, entity);
+	return (int64_t)key_lock_id(db_conn_schema_name(x->db), (uint32_t)-x->id, entity);
 }
 
 void inbox_queue_entities(

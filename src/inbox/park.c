@@ -227,24 +227,28 @@ void due_done(struct due *d)
 	d->result = NULL;
 }
 
-/* The number 1000.0 has the type of what stands before it. */
+/* `waiting` has what take_due may take; $4: other_entries, $5: the identity.  The number 1000.0 has
+ * the type of what stands before it. */
 static const char summarize_sql[] =
+	"WITH waiting AS NOT MATERIALIZED (SELECT * FROM @.parked WHERE consumer = $1::integer AND "
+	"state = 'waiting' AND ($4::text IS NULL OR "
+	"coalesce(entry, $5::text) <> ALL (pg_catalog.string_to_array($4::text, ' ')))) "
 	"SELECT (SELECT (extract(epoch FROM pg_catalog.min(next_at) - "
-	"pg_catalog.clock_timestamp())::numeric * 1000.0)::bigint "
-	"FROM @.parked WHERE consumer = $1::integer AND state = 'waiting'), "
+	"pg_catalog.clock_timestamp())::numeric * 1000.0)::bigint FROM waiting), "
 	"(SELECT pg_catalog.count(*) FROM (SELECT FROM @.parked "
 	"WHERE consumer = $1::integer AND state <> 'discarded' LIMIT $2::bigint) p), "
-	"EXISTS (SELECT FROM @.parked WHERE consumer = $1::integer AND state = 'waiting' AND "
+	"EXISTS (SELECT FROM waiting WHERE "
 	"next_at <= pg_catalog.clock_timestamp() AND reason = 'redelivered' AND attempts = 0), "
-	"(SELECT pause FROM @.consumer_view WHERE id = $1::integer), "
+	"(SELECT pause FROM @.consumer_view WHERE id = $1::integer LIMIT 1), "
 	"s.next, s.mark FROM @.stream_position($1::integer, $3::text) s";
 
 enum rc inbox_summarize_parked(struct inbox *x, struct parked_summary *ret, struct err *err)
 {
 	const struct db_value args[] = {VALUE_INT(x->id), VALUE_INT(x->consumer->parked_max),
-		value_text(x->consumer->stream ? x->consumer->queue : NULL)};
+		value_text(x->consumer->stream ? x->consumer->queue : NULL),
+		value_text(x->consumer->other_entries), value_text(x->consumer->identity)};
 	AUTO(result) struct db_result *res = NULL;
-	inbox_send(x, END_SAFE, summarize_sql, 3, args, &res);
+	inbox_send(x, END_SAFE, summarize_sql, 5, args, &res);
 	if (inbox_wait(x, "looking for parked messages", err) != RC_OK)
 		return err->rc;
 	int64_t ms = db_result_int(res, 0, 0);

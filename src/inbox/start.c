@@ -57,7 +57,7 @@ enum rc inbox_start(struct inbox *x, int64_t life, uint32_t most, bool in_order,
 
 enum rc inbox_take_back(struct inbox *x, int64_t life, struct array *keys, struct err *err)
 {
-	const struct db_value args[] = {value_text(x->consumer->name), VALUE_INT(life),
+	const struct db_value args[] = {value_text(x->consumer->identity), VALUE_INT(life),
 		keys != NULL ? array_value(keys) : value_text(NULL)};
 	inbox_send(x, END_QUICK, "SELECT @.take_back($1, $2, $3)", 3, args, NULL);
 	return inbox_wait(x, "taking back counted attempts", err);

@@ -75,7 +75,7 @@ static enum rc find_consumers(
 	for (size_t i = 0; i < j->config->n_consumers; i++) {
 		const struct config_consumer *c = j->config->consumers[i];
 		if (c->keep_s != 0 && c->database == j->database)
-			buf_addf(&names, "%s ", c->name);
+			buf_addf(&names, "%s ", c->identity);
 	}
 	return db_exec(db, db_sql(db, sql), VALUES(value_text(buf_str(&names))), true, ret, err);
 }
@@ -228,13 +228,15 @@ static enum rc measure_parked(const struct janitor *j, struct db_conn *db, struc
 	AUTO(result) struct db_result *res = NULL;
 	if (query(db, "parked_count_view", &res, err) != RC_OK)
 		return err->rc;
-	for (size_t row = 0; row < db_result_rows(res); row++) {
-		struct bytes consumer = db_result_value(res, row, 0);
-		AUTO(free) char *name = xstrndup((const char *)consumer.data, consumer.size);
-		const struct config_consumer *c = config_find_consumer(j->config, name);
-		if (c == NULL || c->database != j->database)
-			continue; /* another daemon's */
-		struct stats_slot *slot = stats_slot_find(j->stats, STATS_CONSUMER, name, 0);
+	for (size_t k = 0; k < j->config->n_consumers; k++) {
+		const struct config_consumer *c = j->config->consumers[k];
+		size_t row = 0;
+		while (row < db_result_rows(res) &&
+			strcmp(db_result_text(res, row, 0), c->identity) != 0)
+			row++;
+		if (row == db_result_rows(res) || c->database != j->database)
+			continue;
+		struct stats_slot *slot = stats_slot_find(j->stats, STATS_CONSUMER, c->name, 0);
 		for (size_t i = 0; slot != NULL && i < sizeof states / sizeof states[0]; i++)
 			stats_set(slot, states[i], (uint64_t)db_result_int(res, row, i + 1));
 	}

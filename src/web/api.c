@@ -105,9 +105,10 @@ static enum rc prepare_edit(struct running *r, struct err *err)
 #define SELECTED \
 	"(SELECT p.*, left(encode(sha256(convert_to((consumer, state, reason, sqlstate, " \
 	"pattern)::text, 'UTF8')), 'hex'), 16) AS kind FROM (SELECT *, @.error_pattern(detail) AS " \
-	"pattern FROM @.parked_view WHERE ($1::text IS NULL OR consumer = $1) AND " \
+	"pattern FROM @.parked_view WHERE ($1::text IS NULL OR " \
+	"consumer = (SELECT @.identity_of($1)) AND $1 IN (consumer, entry)) AND " \
 	"CASE WHEN $2::text IS NULL THEN state <> 'discarded' ELSE state = $2 END AND " \
-	"($3::text IS NULL OR key = @.key_text(@.key_from_text($3))) OFFSET 0) p) s"
+	"($3::text IS NULL OR key = ANY (@.key_texts($3))) OFFSET 0) p) s"
 
 #define FOR_EACH_ID(call) \
 	ROWS("SELECT id, @." call " AS refused FROM (SELECT DISTINCT value::bigint AS id " \
@@ -115,8 +116,9 @@ static enum rc prepare_edit(struct running *r, struct err *err)
 
 static const struct api_call calls[] = {
 	{"consumers", false, {NULL},
-		ROWS("SELECT n.*, c.pause FROM @.consumer_view c JOIN @.parked_count_view n "
-		"USING (consumer) WHERE c.queue <> '' ORDER BY 1")},
+		ROWS("SELECT c.entry AS consumer, n.waiting, n.failed, n.mismatch, n.unresolved, "
+		"c.pause FROM @.consumer_view c JOIN @.parked_count_view n USING (consumer) "
+		"WHERE c.queue <> '' ORDER BY 1")},
 	{"groups", false, {"/consumer", "/state", "/key"},
 		ROWS("SELECT kind, consumer, state, reason, pattern, count(*) AS messages, "
 		"min(parked_at) AS oldest, max(changed_at) AS newest, count(*) OVER () AS groups "

@@ -717,7 +717,7 @@ void batch_prepare(struct worker *w, struct job *jobs, size_t i)
 	if (order_prepare(w->consumer, jobs, i, &err)) {
 		if (job->item.key.size == 0 ||
 			fingerprint_compute(
-				&w->consumer->fingerprint, &job->message, &job->fingerprint, &err))
+				&w->fingerprint, &job->message, &job->fingerprint, &err))
 			return;
 		(void)err_ctx(&err, "fingerprint");
 	}

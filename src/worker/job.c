@@ -2,9 +2,22 @@
 /* The beginning and the end of a job. */
 #include "worker/session.h"
 
+#include <assert.h>
+
+/* The consumer's process knows no database, so its keys have the second form. */
+static void make_first_key(const struct worker *w, struct job *job)
+{
+	struct err err;
+	enum key_result result = key_extract(&w->key, &job->message, &job->own_key, &err);
+	assert(result == KEY_OK); /* the same sources have given one */
+	job->item.key = buf_bytes(&job->own_key);
+}
+
 void job_begin(struct worker *w, struct job *job)
 {
 	source_message_init(&job->message, &job->item.message);
+	if (w->key.has_first_form && job->parked == 0 && job->item.key.size != 0)
+		make_first_key(w, job);
 	if (w->spans.is_on)
 		job->span = span_begin(&w->spans, SPAN_PROCESS, bytes_str(w->consumer->queue),
 			w->consumer->name, &job->message.props);
@@ -32,6 +45,7 @@ void job_end(struct worker *w, const struct job *job)
 
 void job_done(struct job *job)
 {
+	buf_done(&job->own_key);
 	buf_done(&job->fingerprint);
 	buf_done(&job->own_entity.name);
 	span_free(job->span);

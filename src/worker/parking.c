@@ -238,8 +238,9 @@ void parking_run(struct worker *w, struct bytes payload)
 	FAULT("parking-read");
 	request_read(w, payload, &r);
 	job_begin(w, &r.job);
+	r.park.key = r.job.item.key;
 	if (r.park.key.size != 0 &&
-		!fingerprint_compute(&w->consumer->fingerprint, &r.job.message, &fingerprint, &err))
+		!fingerprint_compute(&w->fingerprint, &r.job.message, &fingerprint, &err))
 		r.park.key = bytes_of(NULL, 0);
 	r.park.fingerprint = buf_bytes(&fingerprint);
 	if (w->consumer->order.entity.text != NULL &&

@@ -58,7 +58,7 @@ static enum outcome run_unkeyed(struct worker *w, struct job *job)
 	AUTO(buf) struct buf key = {0};
 	struct err err;
 	enum park_outcome outcome;
-	switch (key_extract(&w->consumer->key, &job->message, &key, &err)) {
+	switch (key_extract(&w->key, &job->message, &key, &err)) {
 	case KEY_OK:
 		break;
 	case KEY_NONE:
@@ -69,7 +69,7 @@ static enum outcome run_unkeyed(struct worker *w, struct job *job)
 		return worker_park_unkeyed(w, job, PARK_UNUSABLE_KEY, err.text);
 	}
 	buf_clear(&job->fingerprint);
-	if (!fingerprint_compute(&w->consumer->fingerprint, &job->message, &job->fingerprint, &err))
+	if (!fingerprint_compute(&w->fingerprint, &job->message, &job->fingerprint, &err))
 		return worker_park_unkeyed(w, job, PARK_UNUSABLE_KEY, err.text);
 	job->item.key = buf_bytes(&key);
 	if (inbox_adopt_key(&w->inbox, job->parked, job->parked_token, job->item.key,

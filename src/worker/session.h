@@ -19,6 +19,7 @@ struct worker {
 	struct stats_slot *slot;
 	struct stats *stats; /* NULL in a trial */
 	bool is_trial;       /* nothing is committed: see trial.h */
+	struct key_rule key, fingerprint; /* the consumer's, in the form that its database has */
 	struct inboxd_handler handler;
 	struct host *host;
 	struct process_state process;
@@ -90,6 +91,7 @@ enum turn {
 struct job {
 	struct item item;
 	struct source_message message; /* of item */
+	struct buf own_key;            /* what item.key points to, if it was made anew */
 	struct buf fingerprint;
 	uint32_t attempts;            /* with this one */
 	int64_t parked, parked_token; /* of a retry; parked 0: a delivery */
@@ -109,7 +111,8 @@ struct job {
 	struct open_span *span; /* owned; NULL: it is not traced */
 };
 
-/* Decodes the properties of a job that has its item, and begins its span. */
+/* Decodes the properties of a job that has its item, gives a delivery's key the form of the
+ * database, and begins its span. */
 void job_begin(struct worker *w, struct job *job);
 /* Ends the span, when the job has its outcome. */
 void job_end(struct worker *w, const struct job *job);

@@ -65,7 +65,7 @@ static enum outcome run(struct trial *t, const struct message *m)
 		return worker_park_unkeyed(
 			w, &job, PARK_TOO_LARGE, "the body is larger than max_message_bytes");
 	source_message_init(&sm, m);
-	switch (key_extract(&c->key, &sm, &t->key, &err)) {
+	switch (key_extract(&w->key, &sm, &t->key, &err)) {
 	case KEY_MISSING:
 		return worker_park_unkeyed(w, &job, PARK_NO_KEY, err.text);
 	case KEY_UNUSABLE:

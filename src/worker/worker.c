@@ -289,7 +289,10 @@ static enum rc connect_once(struct worker *w, struct parked_summary *ret, struct
 		rc = inbox_try(&w->inbox, err);
 	if (rc == RC_OK)
 		rc = inbox_summarize_parked(&w->inbox, ret, err);
-	if (rc != RC_OK)
+	if (rc == RC_OK)
+		w->key.has_first_form = w->fingerprint.has_first_form =
+			w->inbox.key_form == KEY_FORM_FIRST;
+	else
 		disconnect(w);
 	return rc;
 }
@@ -519,6 +522,8 @@ enum rc worker_begin(struct worker *w, const struct config_consumer *consumer,
 	*w = (struct worker){
 		.consumer = consumer,
 		.slot = slot,
+		.key = consumer->key,
+		.fingerprint = consumer->fingerprint,
 		.next_due_ms = UINT64_MAX,
 		.most_shared = UINT16_MAX,
 		.backoff = {.first_ms = RECONNECT_FIRST_MS, .cap_ms = RECONNECT_CAP_MS},

@@ -2,6 +2,7 @@
 /* inboxctl against real servers: migrations, messages sent and read back, and looking without
  * touching. */
 #include "base/fd.h"
+#include "db/migrations.h"
 #include "harness.h"
 
 #include "internal.h"
@@ -104,10 +105,11 @@ START_TEST(several_migrations_at_once_wait_for_each_other)
 		(void)snprintf(path, sizeof path, "%s/migrate-%d.out", w.dir, i);
 		file_read(path, said, sizeof said);
 		ck_assert_msg(WIFEXITED(status) && WEXITSTATUS(status) == 0, "%s", said);
-		applied += strstr(said, "(1 applied now)") != NULL;
+		applied += strstr(said, "(0 applied now)") == NULL;
 	}
 	ck_assert_int_eq(applied, 1);
-	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM \"%s\".migration WHERE version > 0", other_schema(&w)), 1);
+	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM \"%s\".migration WHERE version > 0", other_schema(&w)),
+		migrations_newest());
 	drop_other(&w);
 	world_end(&w);
 }
@@ -166,10 +168,10 @@ START_TEST(refuses_a_schema_that_is_newer_or_was_made_otherwise)
 	struct world w;
 	world_begin(&w, "newer");
 	sql(&w,
-		"INSERT INTO migration (version, name, sha256, program) VALUES (2, '0002_x', '', "
-		"'9.8.7')");
+		"INSERT INTO migration (version, name, sha256, program) VALUES (%u, 'x', '', "
+		"'9.8.7')", migrations_newest() + 1);
 	EXPECT(EX_CONFIG, "use inboxctl 9.8.7", ctl(&w, ARGS("migrate")));
-	sql(&w, "DELETE FROM migration WHERE version = 2");
+	sql(&w, "DELETE FROM migration WHERE name = 'x'");
 	sql(&w, "UPDATE migration SET sha256 = sha256('x')");
 	EXPECT(EX_CONFIG, "with other content", ctl(&w, ARGS("migrate")));
 	EXPECT(EX_CONFIG, "0001_tables", ctl(&w, ARGS("migrate", "--print")));
@@ -238,7 +240,7 @@ START_TEST(a_migration_that_fails_leaves_nothing_and_says_where)
 				 schema),
 		0);
 	sql(&w, "DROP DOMAIN \"%s\".parked_view", schema);
-	EXPECT(0, "(1 applied now)", ctl(&w, ARGS("migrate", "--schema", schema)));
+	EXPECT(0, "applied 0001_tables", ctl(&w, ARGS("migrate", "--schema", schema)));
 	drop_other(&w);
 	world_end(&w);
 }
@@ -252,13 +254,13 @@ START_TEST(a_schema_that_does_not_fit_is_refused_with_the_remedy)
 	EXPECT(0, "done", ctl(&w, try));
 	sql(&w,
 		"CREATE OR REPLACE FUNCTION schema_serves(p_version integer) RETURNS boolean "
-		"LANGUAGE sql AS 'SELECT p_version >= 2'");
+		"LANGUAGE sql AS 'SELECT p_version > %u'", migrations_newest());
 	sql(&w,
-		"INSERT INTO migration (version, name, sha256, program) VALUES (2, '0002_x', '', "
-		"'9.8.7')");
+		"INSERT INTO migration (version, name, sha256, program) VALUES (%u, 'x', '', "
+		"'9.8.7')", migrations_newest() + 1);
 	EXPECT(EX_CONFIG, "install inboxd 9.8.7 or a later one", ctl(&w, try));
 	sql(&w, "DELETE FROM migration");
-	EXPECT(EX_CONFIG, "is at version 0, this program needs 1: run inboxctl migrate",
+	EXPECT(EX_CONFIG, "is at version 0, this program needs 2: run inboxctl migrate",
 		ctl(&w, try));
 	sql(&w, "DROP TABLE migration");
 	EXPECT(EX_CONFIG, "not there or not complete: run inboxctl migrate", ctl(&w, try));

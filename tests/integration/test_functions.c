@@ -107,11 +107,52 @@ START_TEST(a_key_is_shown_and_locked_alike_in_sql_and_in_code)
 }
 END_TEST
 
+/* Lists around the size at which they become a hash, and around the largest short length. */
+START_TEST(a_list_has_the_same_key_in_sql_and_in_code_in_both_forms)
+{
+	static const size_t sizes[] = {1, 245, 246, 247, 249, 250, 251, 65534, 65535, 65536};
+	static const char *const sources[] = {"routing_key", "json:"};
+	struct world w;
+	struct key_rule rule;
+	struct err err;
+	size_t bad;
+	world_begin(&w, "forms");
+	ck_assert_int_eq(key_rule_parse(sources, 2, ON_MISSING_KEY_PARK, &rule, &bad, &err), RC_OK);
+	for (size_t i = 0; i < 2 * sizeof sizes / sizeof sizes[0]; i++) {
+		struct buf body = {0}, key = {0}, text = {0};
+		struct source_message sm;
+		char statement[200];
+		buf_addf(&body, "\"%0*d\"", (int)sizes[i / 2], 7);
+		const struct message m = {.routing_key = bytes_str("k"),
+			.properties = bytes_of("\0\0", 2),
+			.body = buf_bytes(&body),
+			.body_size = body.size};
+		rule.has_first_form = i % 2 == 0;
+		source_message_init(&sm, &m);
+		ck_assert_int_eq(key_extract(&rule, &sm, &key, &err), KEY_OK);
+		key_text(buf_bytes(&key), &text);
+		(void)snprintf(statement, sizeof statement,
+			"SELECT key_text($1) FROM lpad('7', %zu, '0') v WHERE $1 = key_in_form("
+			"'k, ' || v, %zu) AND key_text($1) = ANY (key_texts('k, ' || v))",
+			sizes[i / 2], 1 + i % 2);
+		PGresult *shown = call(&w, statement, &key);
+		ck_assert_str_eq(value_of(shown), buf_str(&text));
+		PQclear(shown);
+		buf_done(&body);
+		buf_done(&key);
+		buf_done(&text);
+	}
+	key_rule_done(&rule);
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(fingerprints_differ_alike_in_sql_and_in_code)
 {
 	static const char *const prints[] = {"", "x", "xyaaaaaaaaaaaaaaa", "xybbbbbbbbbbbbbbb",
 		"xzaaaaaaaaaaaaaaa", "zybbbbbbbbbbbbbbb", "xya", "xyb", "xyaaaaaaaaaaaaaaaa",
-		"xybbbbbbbbbbbbbbbb"};
+		"xybbbbbbbbbbbbbbbb", "\1aaaaaaaaaaaaaaaa", "\1bbbbbbbbbbbbbbbb",
+		"\2xyaaaaaaaaaaaaaaaa", "\2xybbbbbbbbbbbbbbbb", "\2xzbbbbbbbbbbbbbbbb"};
 	enum { N = sizeof prints / sizeof prints[0] };
 	struct world w;
 	world_begin(&w, "fingerprints");
@@ -134,4 +175,5 @@ START_TEST(fingerprints_differ_alike_in_sql_and_in_code)
 END_TEST
 
 UNIT_SUITE_TIMEOUT(120, "integration/functions", a_key_is_shown_and_locked_alike_in_sql_and_in_code,
+	a_list_has_the_same_key_in_sql_and_in_code_in_both_forms,
 	fingerprints_differ_alike_in_sql_and_in_code)

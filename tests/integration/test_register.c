@@ -374,6 +374,19 @@ START_TEST(a_database_whose_encoding_cannot_hold_every_text_is_refused)
 }
 END_TEST
 
+START_TEST(a_conninfo_may_ask_for_a_server_that_takes_writes)
+{
+	inbox_world_begin("");
+	struct config_database writing = *world.a.consumer->database;
+	struct db_conn *db = NULL;
+	writing.conninfo = xasprintf("%s target_session_attrs=read-write", writing.conninfo);
+	MUST_OK(db_conn_open(&writing, "test", (struct db_limits){0}, &db, &world.err));
+	db_conn_close(db);
+	free(writing.conninfo);
+	inbox_world_end();
+}
+END_TEST
+
 START_TEST(a_missing_schema_is_named_with_what_to_do)
 {
 	inbox_world_begin("");
@@ -519,6 +532,7 @@ UNIT_SUITE_TIMEOUT(60, "inbox/register", the_same_consumer_is_the_same_every_tim
 	a_broker_that_was_not_reached_at_first_is_not_another_one, two_that_come_at_once_become_one,
 	of_two_brokers_that_come_at_once_one_is_refused,
 	a_database_whose_encoding_cannot_hold_every_text_is_refused,
+	a_conninfo_may_ask_for_a_server_that_takes_writes,
 	a_missing_schema_is_named_with_what_to_do,
 	more_keys_at_once_than_the_server_can_lock_are_refused,
 	nothing_outside_our_transactions_can_write,

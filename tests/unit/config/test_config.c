@@ -36,7 +36,7 @@ START_TEST(fills_in_every_default)
 	ck_assert_str_eq(d->name, "default");
 	ck_assert_str_eq(d->conninfo, "");
 	ck_assert_ptr_null(d->password_file);
-	ck_assert_str_eq(d->schema, "messaging");
+	ck_assert_ptr_null(d->schema);
 	ck_assert_str_eq(d->synchronous_commit, "on");
 	ck_assert(d->prepared_statements);
 	ck_assert_uint_eq(d->connect_timeout_ms, 10000);

@@ -89,6 +89,8 @@ static size_t check_section(const char *text, enum section_id id, const char *pr
 	size_t checked = 0;
 	for (size_t i = 0; i < s->n; i++) {
 		const struct option *o = &s->options[i];
+		if ((o->flags & OPTION_OF_ROLES) != 0)
+			continue;
 		char *name = xasprintf("%s%s", prefix, o->name), *below = xasprintf("%s.", name);
 		char *item = item_of(text, name);
 		ck_assert_msg(item != NULL, "%s is missing", name);

@@ -287,7 +287,7 @@ START_TEST(prints_the_smallest_configuration_as_people_would_write_it)
 		"stop_timeout: 25s\n"
 		"broker:\n  uri: amqp://inboxd@localhost\n  auth: plain\n  heartbeat: 15s\n"
 		"  consumer_timeout: 30m\n  connect_timeout: 10s\n"
-		"database:\n  conninfo: \"\"\n  schema: messaging\n  synchronous_commit: \"on\"\n"
+		"database:\n  conninfo: \"\"\n  synchronous_commit: \"on\"\n"
 		"  prepared_statements: true\n  connect_timeout: 10s\n"
 		"  outbox: false\n"
 		"consumers:\n  orders:\n    queue: orders\n    handler: sql\n"
@@ -302,7 +302,7 @@ START_TEST(prints_the_smallest_configuration_as_people_would_write_it)
 		"  - 10m\n      jitter: 20%\n"
 		"    crash_limit: 3\n    delivery_limit: 20\n    breaker:\n      failures: 10\n"
 		"      pause: 30s\n    parked:\n      max: 10000\n    retention:\n      keep: 7d\n"
-		"    worker:\n      memory_max: 512MiB\n      recycle_after: 0\n"
+		"    worker:\n      memory_max: 512MiB\n      recycle_after: 0\n    identity: orders\n"
 		"    options:\n      statement: \"INSERT INTO orders VALUES ($1)\"\n"
 		"      parameters:\n        - json:/id\n");
 	config_free(c);

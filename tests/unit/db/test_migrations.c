@@ -7,6 +7,7 @@
 
 #include "base/fd.h"
 #include "base/version.h"
+#include "db/script.h"
 #include "unit.h"
 
 START_TEST(holds_every_file_of_sql_byte_for_byte)
@@ -125,13 +126,13 @@ END_TEST
 
 START_TEST(finds_the_line_of_a_character)
 {
-	ck_assert_uint_eq(migrate_line("SELECT 1", 1), 1);
-	ck_assert_uint_eq(migrate_line("a\nb\nc", 3), 2);
-	ck_assert_uint_eq(migrate_line("a\nb\nc", 5), 3);
+	ck_assert_uint_eq(script_line("SELECT 1", 1), 1);
+	ck_assert_uint_eq(script_line("a\nb\nc", 3), 2);
+	ck_assert_uint_eq(script_line("a\nb\nc", 5), 3);
 	/* Two bytes, one character. */
-	ck_assert_uint_eq(migrate_line("\xc3\xa4\xc3\xa4\nx", 3), 1);
-	ck_assert_uint_eq(migrate_line("\xc3\xa4\xc3\xa4\nx", 4), 2);
-	ck_assert_uint_eq(migrate_line("a", 99), 1);
+	ck_assert_uint_eq(script_line("\xc3\xa4\xc3\xa4\nx", 3), 1);
+	ck_assert_uint_eq(script_line("\xc3\xa4\xc3\xa4\nx", 4), 2);
+	ck_assert_uint_eq(script_line("a", 99), 1);
 }
 END_TEST
 
@@ -226,7 +227,7 @@ END_TEST
 static void expect_granted(const char *text, const char *what, const char *in)
 {
 	char head[60];
-	(void)snprintf(head, sizeof head, "CREATE %s @schema@.", what);
+	(void)snprintf(head, sizeof head, "\nCREATE %s @schema@.", what);
 	for (const char *p = text; (p = strstr(p, head)) != NULL;) {
 		char name[64];
 		p += strlen(head);

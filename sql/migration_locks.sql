@@ -1,0 +1,54 @@
+-- SPDX-License-Identifier: MIT
+-- Before a schema is changed: becomes its owner, and locks its views and the tables of the setting inboxd.tables.
+
+-- What is created must belong to the role that owns the rest, also if a superuser runs this.
+SELECT set_config('role', pg_get_userbyid(c.relowner), true) FROM pg_class c
+WHERE c.oid = '@schema@.migration'::regclass AND pg_get_userbyid(c.relowner) <> current_user AND
+  pg_has_role(c.relowner, 'MEMBER');
+
+-- Daemons wait behind a lock that is asked for.  So a try is short, and takes all locks or none.  The next one begins
+-- when the transactions that were in the way have ended, and is twice as long, until handlers fit into it.  Tables
+-- behind the first always have a short wait: whoever has one of them may wait for the first, which is a deadlock.
+DO $$
+DECLARE
+  v_tables   regclass[] := ARRAY(
+    SELECT format('@schema@.%I', t.name)::regclass
+    FROM unnest(string_to_array(current_setting('inboxd.tables'), ' ')) WITH ORDINALITY t (name, n) ORDER BY t.n);
+  v_views    regclass[] := ARRAY(
+    SELECT c.oid FROM pg_class c
+    WHERE c.relnamespace = '@schema@'::regnamespace AND c.relkind = 'v' AND c.relname LIKE '%view' AND
+      pg_has_role(c.relowner, 'USAGE') ORDER BY c.oid);
+  v_relation regclass;
+  v_wait_ms  integer := 250;
+  v_holders  text[];
+  v_pids     text;
+BEGIN
+  LOOP
+    BEGIN
+      PERFORM set_config('lock_timeout', v_wait_ms::text, true);
+      FOREACH v_relation IN ARRAY v_views LOOP
+        -- LOCK would lock the tables of the view, too.
+        EXECUTE format('ALTER VIEW %s OWNER TO %s', v_relation,
+          (SELECT c.relowner::regrole FROM pg_class c WHERE c.oid = v_relation));
+      END LOOP;
+      FOREACH v_relation IN ARRAY v_tables LOOP
+        EXECUTE format('LOCK TABLE %s', v_relation);
+        PERFORM set_config('lock_timeout', '250', true);
+      END LOOP;
+      PERFORM set_config('lock_timeout', '0', true);
+      RETURN;
+    EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
+      v_wait_ms := least(2 * v_wait_ms, 3600000);
+    END;
+    SELECT array_agg(l.virtualtransaction), string_agg(DISTINCT l.pid::text, ', ') INTO v_holders, v_pids
+    FROM pg_locks l JOIN pg_database d ON d.oid = l.database
+    WHERE d.datname = current_database() AND l.relation = v_relation AND l.granted;
+    IF v_holders IS NOT NULL THEN
+      RAISE INFO 'waiting for the transactions that use % (server processes %); daemons go on meanwhile',
+        v_relation, coalesce(v_pids, 'none: prepared transactions');
+    END IF;
+    WHILE EXISTS (SELECT FROM pg_locks l WHERE l.virtualtransaction = ANY (v_holders) AND l.relation = v_relation) LOOP
+      PERFORM pg_sleep(0.05);
+    END LOOP;
+  END LOOP;
+END $$;
