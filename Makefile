@@ -306,6 +306,18 @@ check-install: all
 check-examples: all
 	$(Q)tests/examples/run.sh "$(MAKE)" $(B)
 
+# What was released keeps working.  What is missing is installed first, as for check.
+check-released:
+	$(Q)tests/deps.sh check
+	$(Q)+$(MAKE) --no-print-directory all
+	$(Q)tests/released/run.sh $(B) $(SUITES)
+
+COMMIT ?=
+release-record:
+	@test -n "$(COMMIT)" || { echo "name the released commit: make release-record COMMIT=HASH" >&2; exit 64; }
+	$(Q)tests/deps.sh check
+	$(Q)tests/released/add.sh $(COMMIT)
+
 check-completion: all
 	$(Q)tests/deps.sh completion
 	$(Q)tests/completion/run.py $(B)
@@ -570,6 +582,8 @@ Targets
   check-integration   tests against private servers of RabbitMQ and PostgreSQL; SUITES=name... for some
   check-install       what install and uninstall put, leave and remove
   check-examples      handlers built outside the tree against what install puts
+  check-released      data, handlers, configurations and names of each release still work; SUITES=name... for some
+  release-record      builds the release COMMIT and writes tests/released/COMMIT/, which check-released reads
   check-publishers    messages of clients in other languages, of MQTT and STOMP
   check-drivers       programs of handler: exec with fifteen drivers and ORMs
   check-completion    the tab key in a real bash and a real zsh
@@ -627,6 +641,7 @@ Variables
   INBOXD_TEST_LANES=  how many tests run side by side; three for each processor
   INBOXD_FAULT_SECONDS=180 INBOXD_FAULT_SEED=   of the random run of check-faults
   QUICK=              1: bench does the shortest round only
+  COMMIT=             the commit that release-record records
   FUZZ_SECONDS=60     for each target
   COVERAGE_OF=check-unit   targets that coverage runs
   DEB_REVISION=1      what follows the version in the names of the packages
@@ -660,5 +675,6 @@ help:
 -include $(OBJECTS:.o=.d) $(patsubst %.c,$(B)/pic/%.d,$(EXEC_SRC) $(HTTP_SRC)) $(HANDLERS:.so=.d) $(TEST_HANDLERS:.so=.d)
 .PHONY: bench-large bench-sized bench-retention check-page screenshot all check check-all check-unit check-install check-systemd check-monitoring check-examples check-instructions check-integration check-publishers check-drivers check-programs check-faults faults-build faults-programs check-model check-kills check-program-kills check-memory demo bench bench-programs coverage fuzz format install uninstall clean help
 .PHONY: check-completion lint lint-tools lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy
+.PHONY: check-released release-record
 .PHONY: deb image check-packages check-deb check-image
 .PHONY: lint lint-tools lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy

@@ -38,6 +38,7 @@ python3-psycopg2 -
 CHECK="
 check             -
 g++               command -v c++
+git               command -v git
 pgbouncer         -
 locales           -
 postgresql-client command -v psql
