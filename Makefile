@@ -440,10 +440,21 @@ SOURCES := $(sort src/main.c $(LIB_SRC) $(ROLE_SRC) $(CTL_SRC) $(HANDLER_SRC) $(
 SCRIPTS := $(sort $(wildcard .ci/run tests/*.sh tests/*/*.sh conf/*/*.sh conf/completion/*.bash conf/debian/inboxd.p*))
 PLAIN_FLAGS = $(OUR_CPPFLAGS) $(PLACES) $(CPPFLAGS) -std=gnu11 $(PKG_CFLAGS)
 
-lint: lint-tools lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy
+lint: lint-tools lint-new lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy
 
 lint-tools:
 	$(Q)tests/deps.sh lint
+
+# The shell asks pkg-config here, since the first line may have to install it.
+lint-new check-lint: export PYTHONDONTWRITEBYTECODE := 1
+lint-new:
+	$(Q)tests/deps.sh lint-new
+	$(Q)CLANG_FORMAT="$(CLANG_FORMAT)" CLANG_TIDY="$(CLANG_TIDY)" CPPCHECK="$(CPPCHECK)" SHELLCHECK="$(SHELLCHECK)" \
+	  tests/lint/new.py $(OUR_CPPFLAGS) $(PLACES) $(CPPFLAGS) $$($(PKG_CONFIG) --cflags $(PKGS))
+
+check-lint:
+	$(Q)tests/deps.sh lint-new
+	$(Q)tests/lint/test_new.py $(SUITES)
 
 lint-licence:
 	$(Q)tests/lint/licence.sh
@@ -615,8 +626,10 @@ Targets
   bench-programs      what bench runs of ours
   coverage            tests of COVERAGE_OF with line coverage: build/cov/coverage/index.html
   fuzz                each target of tests/fuzz/ for FUZZ_SECONDS, with clang
-  lint                lint-tools lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy
+  lint                lint-tools lint-new lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy
   lint-tools          the packages that lint needs
+  lint-new            the linters of its language on each file that is new since d704742, committed or not
+  check-lint          lint-new finds an error in each language, and leaves older and moved files alone
   lint-licence        every file says its licence
   lint-scripts        shellcheck over the scripts
   lint-includes       files include each other in no circle
@@ -677,4 +690,4 @@ help:
 .PHONY: check-completion lint lint-tools lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy
 .PHONY: check-released release-record
 .PHONY: deb image check-packages check-deb check-image
-.PHONY: lint lint-tools lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy
+.PHONY: lint-new check-lint

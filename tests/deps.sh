@@ -2,12 +2,12 @@
 # SPDX-License-Identifier: MIT
 # Sees to it that Debian's packages for what comes next are there.
 #
-#   tests/deps.sh PURPOSE          installs them
-#   tests/deps.sh list PURPOSE     names them
+#   tests/deps.sh PURPOSE...       installs them
+#   tests/deps.sh list PURPOSE...  names them
 #
 # A purpose is build, demo, check, publishers, drivers, kills, systemd, monitoring, instructions, model, bench, deb, image,
 # page, packages or lint.  demo contains build, and check, kills and bench contain demo; the others add to check or to build
-# what they alone need.
+# what they alone need.  lint-new is what finds the new files; it then asks for the linters of their languages: lint-c, ...
 # As root it installs what is missing; otherwise it prints the one line that would, and fails.  The servers that come
 # along are not started by it.
 set -euo pipefail
@@ -162,29 +162,43 @@ if [ "${1:-}" = list ]; then
 	just_list=1
 	shift
 fi
-case "${1:-}" in
-build) wanted=$BUILD ;;
-demo) wanted=$BUILD$DEMO ;;
-check) wanted=$BUILD$DEMO$CHECK ;;
-publishers) wanted=$BUILD$DEMO$CHECK$PUBLISHERS ;;
-drivers) wanted=$BUILD$DEMO$CHECK$DRIVERS ;;
-kills) wanted="$BUILD$DEMO"$'python3-celery -\n' ;;
-systemd) wanted="systemd command -v systemd-analyze" ;;
-monitoring) wanted="$BUILD$DEMO"$'prometheus command -v promtool\n' ;;
-page) wanted="$BUILD$DEMO"$'chromium -\nchromium-driver -\npython3-selenium -\nfonts-inter -\nfonts-dejavu-core -\n' ;;
-completion) wanted=$'python3 command -v python3\nzsh command -v zsh' ;;
-instructions) wanted="valgrind command -v valgrind" ;;
-model) wanted=$MODEL ;;
-bench) wanted=$BUILD$DEMO$BENCH ;;
-deb) wanted=$BUILD$DEB ;;
-image) wanted=$IMAGE ;;
-packages) wanted=$DEMO$PACKAGES ;;
-lint) wanted=$BUILD$LINT ;;
-*)
-	echo "usage: $0 [list] build|demo|check|publishers|drivers|kills|systemd|monitoring|page|instructions|model|bench|deb|image|packages|lint" >&2
-	exit 64
-	;;
-esac
+wanted=
+for purpose in "${@:-}"; do
+	case $purpose in
+	build) wanted+=$BUILD ;;
+	demo) wanted+=$BUILD$DEMO ;;
+	check) wanted+=$BUILD$DEMO$CHECK ;;
+	publishers) wanted+=$BUILD$DEMO$CHECK$PUBLISHERS ;;
+	drivers) wanted+=$BUILD$DEMO$CHECK$DRIVERS ;;
+	kills) wanted+="$BUILD$DEMO"$'python3-celery -\n' ;;
+	systemd) wanted+="systemd command -v systemd-analyze" ;;
+	monitoring) wanted+="$BUILD$DEMO"$'prometheus command -v promtool\n' ;;
+	page) wanted+="$BUILD$DEMO"$'chromium -\nchromium-driver -\npython3-selenium -\nfonts-inter -\nfonts-dejavu-core -\n' ;;
+	completion) wanted+=$'python3 command -v python3\nzsh command -v zsh' ;;
+	instructions) wanted+="valgrind command -v valgrind" ;;
+	model) wanted+=$MODEL ;;
+	bench) wanted+=$BUILD$DEMO$BENCH ;;
+	deb) wanted+=$BUILD$DEB ;;
+	image) wanted+=$IMAGE ;;
+	packages) wanted+=$DEMO$PACKAGES ;;
+	lint) wanted+=$BUILD$LINT ;;
+	lint-new) wanted+="$BUILD"$'git command -v git\npython3 command -v python3' ;;
+	lint-c) wanted+=$'clang-format -\nclang-tidy -\ncppcheck -\ncheck -\ng++ command -v c++' ;;
+	lint-shell) wanted+="shellcheck -" ;;
+	lint-python) wanted+=$'flake8 -\nmypy -' ;;
+	lint-javascript) wanted+="nodejs command -v node" ;;
+	lint-go) wanted+="golang-go command -v gofmt" ;;
+	lint-php) wanted+="php-cli command -v php" ;;
+	lint-ruby) wanted+="ruby command -v ruby" ;;
+	lint-perl) wanted+="libperl-critic-perl -" ;;
+	lint-yaml) wanted+="yamllint -" ;;
+	*)
+		echo "usage: $0 [list] build|demo|check|publishers|drivers|kills|systemd|monitoring|page|instructions|model|bench|deb|image|packages|lint|lint-new|lint-LANGUAGE..." >&2
+		exit 64
+		;;
+	esac
+	wanted+=$'\n'
+done
 names=$(awk 'NF { printf "%s%s", n++ ? " " : "", $1 }' <<<"$wanted")
 
 if [ -n "$just_list" ]; then

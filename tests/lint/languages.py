@@ -1,0 +1,100 @@
+# SPDX-License-Identifier: MIT
+"""The table of languages: how a file of each is recognised, and which linters look at it."""
+import os
+import re
+from typing import NamedTuple
+
+
+class Linter(NamedTuple):
+    """Fails by its exit code.  In `command`, {NAME} is words from new.py; the file is {FILE} or last."""
+    name: str
+    command: list
+    below: str = ""  # only for files in this folder
+    reads_input: bool = False  # gets the file as standard input
+    cannot_read: str = ""  # characters of a name for which it gets a link with a plain name
+    fails_by_output: bool = False  # exits with 0 although it has found something
+
+
+class Language(NamedTuple):
+    purpose: str  # of tests/deps.sh
+    suffixes: str
+    interpreters: str  # a pattern for the program in a script's first line
+    linters: list
+
+
+def c_linters(language, standard):
+    # Each new header is looked at by itself, so findings in the headers that a file includes are left out.
+    return [
+        Linter("clang-format", ["{CLANG_FORMAT}", "--dry-run", "--Werror"]),
+        Linter("clang-tidy", ["{CLANG_TIDY}", "--quiet", "--config-file=.clang-tidy", "--header-filter=^$", "{FILE}",
+                              "--", "{FLAGS}", "-x", language, f"-std=gnu{standard}"], cannot_read="\\"),
+        # uninitvar: see lint-cppcheck in the Makefile.  The two macros are Check's.
+        Linter("cppcheck", ["{CPPCHECK}", "--quiet", "--error-exitcode=1", f"--language={language}",
+                            f"--std=c{standard}", "--enable=warning,performance,portability", "--inline-suppr",
+                            "--suppress=uninitvar", "--suppress=ctuuninitvar", "{OLDER_HEADERS}", "{OWN_FLAGS}",
+                            "-DSTART_TEST(name)=static void name(void)", "-DEND_TEST="], cannot_read='"\\'),
+    ]
+
+
+LANGUAGES = {
+    "C": Language("lint-c", ".c .h", "", c_linters("c", "11")),
+    "C++": Language("lint-c", ".cc .cpp .cxx .hh .hpp", "", c_linters("c++", "++20")),
+    "shell": Language("lint-shell", ".sh .bash", "(ba|da|k)?sh", [
+        Linter("shellcheck", ["{SHELLCHECK}", "--external-sources"])]),
+    "Python": Language("lint-python", ".py .pyi", r"python[0-9.]*", [
+        Linter("flake8", ["flake8", "--isolated", "--max-line-length=120"]),
+        Linter("mypy", ["mypy", "--strict", "--follow-imports=silent", "--cache-dir=/dev/null"], below="src/")]),
+    # Debian's eslint is too old to parse the page's scripts, so this checks the syntax only.
+    "JavaScript": Language("lint-javascript", ".js .mjs .cjs", "node(js)?", [
+        Linter("node --check", ["node", "--input-type=module", "--check"], reads_input=True)]),
+    "Go": Language("lint-go", ".go", "", [Linter("gofmt", ["gofmt", "-e", "-d"], fails_by_output=True)]),
+    "PHP": Language("lint-php", ".php", r"php[0-9.]*", [
+        Linter("php -l", ["php", "-n", "-d", "display_errors=1", "-l"])]),
+    "Ruby": Language("lint-ruby", ".rb", r"ruby[0-9.]*", [
+        Linter("ruby -w", ["ruby", "-w", "-e", "RubyVM::InstructionSequence.compile_file(ARGV[0])"],
+               fails_by_output=True)]),
+    "Perl": Language("lint-perl", ".pl .pm .t", r"perl[0-9.]*", [
+        Linter("perlcritic", ["perlcritic", "--noprofile", "--quiet"])]),
+    "YAML": Language("lint-yaml", ".yaml .yml", "", [
+        Linter("yamllint", ["yamllint", "--strict", "-d", "{extends: relaxed, rules: {line-length: disable, "
+                            "indentation: disable}}"])]),
+}
+
+# Texts, data and settings.  So is a file without a suffix whose first line names no interpreter.
+NO_CODE = """.md .txt .rst .json .csv .tsv .xml .toml .ini .cfg .conf .env .in .expect .out .log .lock .mod .sum .typed
+    .html .css .svg .png .jpg .ico .gz .bin .pem .1 .3 .5 .7 .8 .service .socket .timer .target .sysusers .tmpfiles
+    .install .lintian-overrides""".split()
+# Code that a test has the real thing read: PostgreSQL in `make check`, spin in `make check-model`.
+READ_BY_TESTS = [".sql", ".pml"]
+# Input that is wrong on purpose.
+WRONG_ON_PURPOSE = re.compile(r"tests/config/[^/]*\.yaml$|tests/fuzz/seeds/")
+
+
+class NoLinter(Exception):
+    """The file may be a program, and the table does not know its language."""
+
+
+def interpreter_of(path):
+    with open(path, "rb") as file:
+        line = file.readline(256).decode(errors="replace")
+    words = [os.path.basename(word) for word in line[2:].split()] if line.startswith("#!") else []
+    return next((word for word in words if word != "env" and not word.startswith("-") and "=" not in word), None)
+
+
+def language_of(path):
+    """A key of LANGUAGES, or None if there is nothing to lint."""
+    if WRONG_ON_PURPOSE.match(path):
+        return None
+    suffix = os.path.splitext(path)[1]
+    interpreter = interpreter_of(path)
+    for name, language in LANGUAGES.items():
+        if suffix in language.suffixes.split():
+            return name
+    for name, language in LANGUAGES.items():
+        if interpreter and re.fullmatch(language.interpreters, interpreter):
+            return name
+    if interpreter in (None, "make") and suffix in ["", *NO_CODE, *READ_BY_TESTS]:
+        return None
+    raise NoLinter(f"No linter is set up for {f'scripts of {interpreter}' if interpreter else f'{suffix} files'}: "
+                   "add one to LANGUAGES in tests/lint/languages.py, and its package to tests/deps.sh.  "
+                   "If this is no program, add its suffix to NO_CODE there.")

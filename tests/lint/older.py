@@ -1,0 +1,102 @@
+# SPDX-License-Identifier: MIT
+"""Tells the new files of a tree from the older ones, which the commit named in older.txt has, moved or not."""
+import os
+import re
+import subprocess
+import tempfile
+
+LIST = "tests/lint/older.txt"
+# Copies of released files.  They are neither new, nor the place to which an older file has moved.
+RELEASED = re.compile(r"tests/released/[0-9a-f]{7,40}/")
+
+
+def git(*arguments, feed=(), env=None):
+    """What git prints, split at NUL; `feed` is its input, joined in the same way."""
+    done = subprocess.run(["git", *arguments], check=True, stdout=subprocess.PIPE, env=env,
+                          input=b"".join(os.fsencode(item) + b"\0" for item in feed))
+    return [os.fsdecode(item) for item in done.stdout.split(b"\0") if item]
+
+
+def git_line(*arguments, **more):
+    return git(*arguments, **more)[0].rstrip("\n")
+
+
+def succeeds(*arguments):
+    return subprocess.run(["git", *arguments], capture_output=True).returncode == 0
+
+
+def read_list():
+    """The commit, and for each of its paths the beginning of the blob's hash."""
+    with open(LIST, encoding="utf-8") as lines:
+        rows = [line.rstrip("\n").split(" ", 1) for line in lines if not line.startswith("#")]
+    return rows[0][1], {path: blob for blob, path in rows[1:]}
+
+
+def make_scratch(directory, is_repository):
+    """The environment of a repository for this tree that git may write to.  It can read the real one's objects."""
+    env = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
+    git("init", "--quiet", "--bare", directory, env=env)
+    if is_repository:
+        with open(os.path.join(directory, "objects/info/alternates"), "wb") as alternates:
+            alternates.write(os.fsencode(os.path.abspath(git_line("rev-parse", "--git-path", "objects"))) + b"\n")
+    return {**env, "GIT_DIR": directory, "GIT_WORK_TREE": os.getcwd()}
+
+
+def changes(words):
+    """(old path, new path) for each file that `--name-status -z` names as renamed; None is the new path if deleted."""
+    words = iter(words)
+    for status in words:
+        yield next(words), next(words) if status.startswith("R") else None
+
+
+def moved_by_history(commit, listed, scratch):
+    """Where git finds the older files: step by step, which follows files that were edited later, and in one leap."""
+    options = ["--find-renames", "-l0", "--diff-filter=RD", "--name-status", "-z"]
+    released = [f"tests/released/{name}" for name in (os.listdir("tests/released") if os.path.isdir("tests/released")
+                                                      else []) if RELEASED.match(f"tests/released/{name}/")]
+    paths = ["--", ".", *(f":(exclude){folder}" for folder in released)]
+    steps = git("log", "--reverse", "--topo-order", "--format=", "--no-show-signature",
+                *options, f"{commit}..HEAD", *paths)
+    last = ["diff-index", "--cached", *options]
+    steps += git(*last, git_line("rev-parse", "HEAD^{tree}"), *paths, env=scratch)
+    moved = set()
+    for old, new in changes(steps):
+        if new is not None and (old in listed or old in moved):
+            moved.add(new)
+        moved.discard(old)
+    tree = git_line("rev-parse", commit + "^{tree}")
+    return moved | {new for _, new in changes(git(*last, tree, *paths, env=scratch))}
+
+
+def moved_by_content(listed, scratch):
+    """The files that are, byte for byte, an older file that is gone.  Each that is gone accounts for one."""
+    gone = [blob for path, blob in listed.items() if not os.path.lexists(path)]
+    moved = set()
+    for entry in git("ls-files", "--stage", "-z", env=scratch):
+        head, path = entry.split("\t", 1)
+        same = [blob for blob in gone if head.split()[1].startswith(blob)]
+        if same and path not in listed:
+            gone.remove(same[0])
+            moved.add(path)
+    return moved
+
+
+def split():
+    """The new files below the working directory, the older ones, and a note for the user or None."""
+    commit, listed = read_list()
+    is_repository = os.path.lexists(".git") and succeeds("rev-parse", "--verify", "HEAD")
+    with tempfile.TemporaryDirectory() as directory:
+        scratch = make_scratch(directory, is_repository)
+        found = git("ls-files", "--cached", "--others", "--exclude-standard", "-z",
+                    env=None if is_repository else scratch)
+        files = sorted(path for path in set(found)
+                       if os.path.isfile(path) and not os.path.islink(path) and not RELEASED.match(path))
+        git("update-index", "--add", "-z", "--stdin", feed=files, env=scratch)
+        if is_repository and succeeds("cat-file", "-e", commit + "^{commit}"):
+            moved, note = moved_by_history(commit, listed, scratch), None
+        else:
+            moved = moved_by_content(listed, scratch)
+            note = (f"git does not have the commit {commit[:7]} here, so {LIST} alone decides: a file that was moved "
+                    "and edited counts as new.  A full clone can tell these, too.")
+    older = {path for path in files if path in listed or path in moved}
+    return [path for path in files if path not in older], sorted(older), note
