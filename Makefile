@@ -348,7 +348,8 @@ check-kills: SUITES := integration/kills integration/outside integration/streams
 check-memory: SUITES := integration/messages
 check-memory: export INBOXD_TEST_ONLY := memory_does_not_grow
 check-memory: export CK_TIMEOUT_MULTIPLIER ?= 5
-check-kills check-memory: check-integration
+check-kills check-memory: all $(B)/tests/integration $(TEST_HANDLERS)
+	$(RUN) $(B)/tests/integration -- $(SUITES)
 
 # Programs that inboxd runs, their workers and the daemon are killed; beside it the same program under Celery.
 check-program-kills: INBOXD_TEST_MESSAGES ?= 10000
@@ -384,9 +385,12 @@ check:
 	$(Q)tests/deps.sh check
 	$(Q)+tests/check.sh $(B) $(FAULTS_B) $(MAKE)
 
-# Everything else that has no need of being quick.
-check-all: check check-completion check-publishers check-drivers check-systemd check-monitoring check-page \
-  check-instructions check-faults check-model
+# Every target that tests something, each in a make of its own and so at its full size.
+check-all:
+	$(Q)+tests/check-all.sh $(MAKE)
+
+check-runners:
+	$(Q)tests/runners/test_runners.py $(SUITES)
 
 demo:
 	$(Q)tests/deps.sh demo
@@ -587,10 +591,11 @@ define HELP
 Targets
   all                 programs and handlers, in build/VARIANT/ (the default)
   check               what every change must pass, in less than ten minutes
-  check-all           check, and what takes longer or needs more packages: check-publishers, check-drivers, check-systemd,
-                      check-monitoring, check-page, check-instructions, check-faults, check-model
+  check-all           every check-* target at its full size (check-packages only as root), and lint, demo, fuzz, coverage,
+                      bench-programs and VARIANT=asan check; goes on after a failure and ends with a list
   check-unit          unit tests; SUITES=name... for some
   check-integration   tests against private servers of RabbitMQ and PostgreSQL; SUITES=name... for some
+  check-runners       check-all forgets no target; .ci/run leaves no process behind
   check-install       what install and uninstall put, leave and remove
   check-examples      handlers built outside the tree against what install puts
   check-released      data, handlers, configurations and names of each release still work; SUITES=name... for some
@@ -690,4 +695,4 @@ help:
 .PHONY: check-completion lint lint-tools lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy
 .PHONY: check-released release-record
 .PHONY: deb image check-packages check-deb check-image
-.PHONY: lint-new check-lint
+.PHONY: lint-new check-lint check-runners

@@ -1,0 +1,106 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""`make check-runners`: tests/check-all.sh and .ci/run, with the real make and small Makefiles."""
+import os
+import re
+import shutil
+import subprocess
+import tempfile
+import time
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+ENV = {name: value for name, value in os.environ.items() if name not in ("MAKEFLAGS", "MAKELEVEL", "VARIANT")}
+OTHERS = ["lint", "demo", "fuzz", "coverage", "bench-programs"]
+# A server as the tests have them, in a session of its own.  This one does not even listen to SIGTERM.
+SERVER = "setsid sh -c 'trap \"\" TERM; echo $$$$ >pid.new; mv pid.new pid; exec sleep 300' >/dev/null 2>&1 &"
+
+
+def is_running(pid):
+    try:
+        return Path(f"/proc/{pid}/stat").read_text().rpartition(") ")[2][0] != "Z"
+    except (FileNotFoundError, ProcessLookupError):
+        return False
+
+
+class Scratch(unittest.TestCase):
+    def setUp(self):
+        self.tree = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (self.tree / ".ci").mkdir()
+        shutil.copy(ROOT / ".ci/run", self.tree / ".ci")
+
+    def start(self, makefile, *command):
+        """Targets without a rule only write down their name."""
+        (self.tree / "Makefile").write_text(makefile + "\n.DEFAULT: ; @echo $@ >>ran\n")
+        return subprocess.Popen(command, cwd=self.tree, env=ENV, text=True, stdout=subprocess.PIPE,
+                                stderr=subprocess.STDOUT)
+
+    def finish(self, process):
+        self.said = process.communicate(timeout=120)[0]
+        return process.returncode
+
+    def ran(self):
+        return (self.tree / "ran").read_text().splitlines()
+
+
+class CheckAll(Scratch):
+    def check_all(self, makefile, make="make"):
+        return self.finish(self.start(makefile, ROOT / "tests/check-all.sh", make))
+
+    def test_a_new_target_runs_with_its_own_variables_also_after_a_failure(self):
+        code = self.check_all("check: SIZE := small\ncheck check-new: shared\n"
+                              "shared: ; @echo $(or $(SIZE),full) >>ran\ncheck-broken: ; @false\n")
+        self.assertEqual(code, 1, self.said)
+        self.assertEqual(self.ran(), ["small", "full", *OTHERS, "small"])
+        self.assertRegex(self.said, r"passed +check .*\nFAILED +check-broken .*\npassed +check-new ")
+
+    def test_it_passes_if_all_pass(self):
+        self.assertEqual(self.check_all("check: ; @true\n"), 0, self.said)
+
+    def test_each_check_of_the_projects_help_is_run_or_is_part_of_another(self):
+        make = self.tree / "make"  # names the project's targets, and runs none
+        make.write_text(f'#!/bin/sh\ncase $1 in --print-data-base) exec make -C "{ROOT}" "$@" ;; esac\n')
+        make.chmod(0o755)
+        self.assertEqual(self.check_all("", make), 0, self.said)
+        help_text = subprocess.run(["make", "-C", ROOT, "help"], env=ENV, check=True, capture_output=True, text=True)
+        targets = set(re.findall(r"^  ([a-z][a-z-]*) ", help_text.stdout, re.M))
+        listed = set(re.findall(r"^(?:passed|skipped) +([a-z-]+) \(", self.said, re.M))
+        self.assertEqual(listed - targets, set())
+        self.assertEqual({name for name in targets if name.startswith("check")} - listed,
+                         {"check-all", "check-programs", "check-packages"})
+
+
+class Ci(Scratch):
+    def server(self):
+        until = time.monotonic() + 60
+        while not (self.tree / "pid").exists():
+            self.assertLess(time.monotonic(), until)
+            time.sleep(0.05)
+        return int((self.tree / "pid").read_text())
+
+    def test_a_finding_of_the_linters_ends_the_run(self):
+        self.assertEqual(self.finish(self.start("lint-new: ; @echo $@ >>ran; false\n", ".ci/run")), 1)
+        self.assertEqual(self.ran(), ["lint-new"])
+
+    def test_the_others_run_after_a_failure(self):
+        self.assertEqual(self.finish(self.start("check: ; @echo $@ >>ran; false\n", ".ci/run")), 1)
+        self.assertEqual(self.ran(), ["lint-new", "check", "check-released", "check-lint", "check-runners"])
+
+    def test_nothing_is_left_after_the_end(self):
+        ci = self.start(f"check:\n\t@{SERVER} until test -e pid; do sleep 0.05; done\n", ".ci/run")
+        self.assertEqual(self.finish(ci), 0, self.said)
+        self.assertFalse(is_running(self.server()))
+
+    def test_nothing_is_left_after_sigterm(self):
+        ci = self.start(f"check:\n\t@{SERVER} sleep 300; true\n", ".ci/run")
+        server = self.server()
+        self.assertTrue(is_running(server))
+        ci.terminate()
+        self.assertEqual(self.finish(ci), 143, self.said)  # its output ends only when the other sleep is gone, too
+        self.assertFalse(is_running(server))
+        self.assertEqual(self.ran(), ["lint-new"])
+
+
+if __name__ == "__main__":
+    unittest.main()
