@@ -376,8 +376,11 @@ faults-programs: all $(B)/tests/faults $(TEST_HANDLERS)
 
 check-programs: all $(B)/tests/unit $(B)/tests/integration $(TEST_HANDLERS) faults-build
 
-# What every change must pass, in ten minutes: of the faults a part of the grid (another one for each row)
-# and short runs.  What is missing is installed first; the build comes after it, in a make of its own.
+# What every change must pass, in seven minutes on two cores: large tests at a smaller size, of the faults a part
+# of the grid (another one for each row) and short runs.  Its lanes keep all processors busy, so deadlines are longer.
+# What is missing is installed first; the build comes after it, in a make of its own.
+check: export INBOXD_TEST_QUICK ?= 1
+check: export CK_TIMEOUT_MULTIPLIER ?= 2
 check: export INBOXD_FAULT_STRIDE ?= 8
 check: export INBOXD_FAULT_KILLS ?= 50
 check: export INBOXD_FAULT_SECONDS ?= 30
@@ -590,7 +593,7 @@ check-image: image
 define HELP
 Targets
   all                 programs and handlers, in build/VARIANT/ (the default)
-  check               what every change must pass, in less than ten minutes
+  check               what every change must pass, in less than seven minutes on two cores
   check-all           every check-* target at its full size (check-packages only as root), and lint, demo, fuzz, coverage,
                       bench-programs and VARIANT=asan check; goes on after a failure and ends with a list
   check-unit          unit tests; SUITES=name... for some
@@ -656,7 +659,9 @@ Variables
   CXX=g++             C++ compiler, for lint-headers and the test of a C++ handler
   CFLAGS= CPPFLAGS= LDFLAGS=   yours, behind ours
   PKG_CONFIG INSTALL CLANG CLANG_FORMAT CLANG_TIDY CPPCHECK SHELLCHECK   programs used
-  INBOXD_TEST_LANES=  how many tests run side by side; three for each processor
+  INBOXD_TEST_LANES=  how many tests run side by side; four for each processor
+  INBOXD_TEST_QUICK=  1: large tests at a smaller size, as in check
+  CK_TIMEOUT_MULTIPLIER=   stretches the deadlines of tests, for slow machines; 2 in check
   INBOXD_FAULT_SECONDS=180 INBOXD_FAULT_SEED=   of the random run of check-faults
   QUICK=              1: bench does the shortest round only
   COMMIT=             the commit that release-record records

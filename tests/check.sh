@@ -23,7 +23,8 @@ trap 'kill -TERM "${pids[@]}" 2>/dev/null; wait; exit 143' INT TERM HUP
 	echo $? >"$build/check-$part.code"
 done) &
 pids+=($!)
-"$here/run.sh" "$build/tests/unit" "$build/tests/integration" "$faults/tests/faults" >"$build/check.log" &
+# The programs with the longest tests first, so that no lane is left alone with one at the end.
+"$here/run.sh" "$faults/tests/faults" "$build/tests/integration" "$build/tests/unit" >"$build/check.log" &
 pids+=($!)
 tail -n +1 -f --pid=$! "$build/check.log" 2>/dev/null | sed '/^[0-9]* passed, [0-9]* failed$/d' &
 wait "${pids[@]}"

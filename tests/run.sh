@@ -7,7 +7,7 @@
 #
 # A program is BUILD/tests/NAME; `unit` needs no servers.  INBOXD_TEST_LANES says how many lanes there are.
 # With INBOXD_TEST_ENV=FILE (an env file of tests/servers.sh) there is one, on servers that already run.
-# The results, with how long each test took, stay in build/results/NAME/.
+# The results, with how long each test took, stay in BUILD/results/NAME/ of the last program.
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/servers.sh
@@ -19,15 +19,17 @@ while [ $# -gt 0 ] && [ "$1" != -- ]; do
 	shift
 done
 shift
-build=$(dirname "$(dirname "${programs[0]}")")
+build=$(dirname "$(dirname "${programs[-1]}")")
 results=$build/results
-lanes=${INBOXD_TEST_LANES:-$((3 * $(nproc)))}
+lanes=${INBOXD_TEST_LANES:-$((4 * $(nproc)))}
 wanted=$(($(for program in "${programs[@]}"; do "$program" --count "$@"; done | paste -sd+)))
 # Servers are worth their start for a dozen tests.
 [ "$lanes" -lt $((wanted / 12 + 1)) ] || lanes=$((wanted / 12 + 1))
 [ -z "${INBOXD_TEST_ENV:-}" ] || lanes=1
 rm -rf "$results" && mkdir -p "$results"
 export INBOXD_TEST_SOURCES=$here
+# With more brokers than processors, further threads of Erlang only wake each other.
+[ "$lanes" -le "$(nproc)" ] || export INBOXD_TEST_ERL_ARGS=${INBOXD_TEST_ERL_ARGS-+S 1:1 +SDcpu 1:1 +SDio 2 +P 65536}
 # Some tests preload a library into the daemon.
 export ASAN_OPTIONS=verify_asan_link_order=0${ASAN_OPTIONS:+:$ASAN_OPTIONS}
 
@@ -36,6 +38,7 @@ export ASAN_OPTIONS=verify_asan_link_order=0${ASAN_OPTIONS:+:$ASAN_OPTIONS}
 running=
 # shellcheck disable=SC2317 # called by the trap
 lane_end() {
+	trap '' INT TERM HUP # a second signal must not leave the servers behind
 	[ -z "$running" ] || { kill -TERM "$running" 2>/dev/null && wait "$running"; }
 	[ -n "${INBOXD_TEST_ENV:-}" ] || servers_stop "$1"
 }

@@ -11,7 +11,7 @@
 #
 # start puts into DIR: env (to be sourced: addresses and secrets), psql and rabbitmqctl (wrappers),
 # postgres.log and rabbitmq.log.  With --owner, the servers stop by themselves when that process is gone.
-# --set is a setting of PostgreSQL's.
+# --set is a setting of PostgreSQL's.  INBOXD_TEST_ERL_ARGS are further arguments for RabbitMQ's Erlang.
 # end and begin are for tests that take one server away for a while: it comes back at the same address with
 # the same data.  copy makes and begins a second PostgreSQL, a streaming standby of the first: standby.port
 # and standby.log; ended, it is gone for good with the next copy.
@@ -338,7 +338,7 @@ servers_rabbit_once() {
 	[ -z "$user" ] || chown -R "$user:" "$base/rabbitmq"
 	servers_launch "$dir" epmd "$@" epmd -port "$EPMD_PORT" -address 127.0.0.1
 	servers_launch "$dir" rabbitmq "$@" env "${settings[@]}" RUNNING_UNDER_SYSTEMD=1 \
-		RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="-pa $base/rabbitmq/ebin -s inboxd_console start" \
+		RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="${INBOXD_TEST_ERL_ARGS:-} -pa $base/rabbitmq/ebin -s inboxd_console start" \
 		"$rabbitbin/rabbitmq-server"
 	servers_await "$dir" rabbitmq
 }

@@ -47,6 +47,12 @@ int how_many(int usually)
 	return n != NULL ? atoi(n) : usually;
 }
 
+int sized(int quick, int full)
+{
+	const char *is_quick = getenv("INBOXD_TEST_QUICK");
+	return is_quick != NULL && strcmp(is_quick, "1") == 0 ? quick : full;
+}
+
 bool is_skipped(const char *test, bool can_be_done, const char *without)
 {
 	if (!can_be_done) {

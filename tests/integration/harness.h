@@ -64,6 +64,8 @@ double wait_factor(void);
 
 /* How many messages a test of many takes: as many as INBOXD_TEST_MESSAGES says. */
 int how_many(int usually);
+/* The size of a large test: `quick` in make check (INBOXD_TEST_QUICK), otherwise `full`. */
+int sized(int quick, int full);
 
 /* Ends a test that cannot be done here, and says so in the output. */
 #define SKIP_UNLESS(can_be_done, without_)                           \

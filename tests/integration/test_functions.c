@@ -84,7 +84,7 @@ START_TEST(a_key_is_shown_and_locked_alike_in_sql_and_in_code)
 	char lock[24];
 	world_begin(&w, "functions");
 	sql(&w, "CREATE TABLE seen (key bytea, text text)");
-	for (int i = 0; i < KEYS; i++) {
+	for (int i = 0; i < sized(KEYS / 4, KEYS); i++) {
 		buf_clear(&key);
 		buf_clear(&text);
 		add_key(&key);

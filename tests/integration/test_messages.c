@@ -342,7 +342,7 @@ static void publish_rich(struct world *w, int from, int to)
 
 START_TEST(memory_does_not_grow_message_by_message)
 {
-	int all = how_many(16000) / 20 * 20, first = all / 4;
+	int all = how_many(sized(8000, 16000)) / 20 * 20, first = all / 4;
 	struct world w;
 	struct daemon d;
 	world_begin(&w, "memory");

@@ -234,7 +234,7 @@ START_TEST(a_consumer_that_stands_still_is_found_and_replaced)
 	pid_t pid = role_pid(&d, "inboxd: consumer main");
 	ck_assert_int_eq(kill(pid, SIGSTOP), 0);
 	publish_many(&w, w.queue, "m", 5);
-	WAIT_FOR(log_lines(&d, "event=process_stuck") == 1, 60);
+	WAIT_FOR(log_lines(&d, "event=process_stuck") == 1, 90);
 	WAIT_FOR(effects(&w) == 5 && is_settled(w.queue), 60);
 	ck_assert_int_eq(effect_keys(&w), 5);
 	ck_assert_int_ne(role_pid(&d, "inboxd: consumer main"), pid);

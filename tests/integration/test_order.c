@@ -181,12 +181,14 @@ END_TEST
 
 /* 50 entities with 200 versions, and copies of earlier ones among them.  The active daemon is
  * killed twice.  act: of a few messages. */
-static void run_two_daemons(const char *name, const char *order, const char *act)
+/* Returns how many versions each entity has. */
+static int run_two_daemons(const char *name, const char *order, const char *act)
 {
 	static const char *const files[] = {"inboxd", "second"};
 	amqp_table_entry_t single = {amqp_cstring_bytes("x-single-active-consumer"),
 		{.kind = AMQP_FIELD_KIND_BOOLEAN, .value.boolean = 1}};
 	struct daemon both[2];
+	const int n = sized(4000, 10000);
 	world_begin(&w, name);
 	queue_delete(&w, w.queue);
 	queue_declare_with(&w, w.queue, 1, &single);
@@ -198,14 +200,14 @@ static void run_two_daemons(const char *name, const char *order, const char *act
 		daemon_start(&w, files[i], &both[i]);
 		WAIT_FOR(log_lines(&both[i], "event=consuming") != 0, 30);
 	}
-	for (int i = 0, active = 0; i < 10000; i++) {
+	for (int i = 0, active = 0; i < n; i++) {
 		int copy = (int)(random() % (i + 1));
 		put(i % 50, 1 + i / 50, i % 499 == 0 ? act : NULL);
 		if (i % 5 == 0)
 			put(copy % 50, 1 + copy / 50, NULL);
-		if (i % 4000 != 3999)
+		if ((i + 1) % (n * 2 / 5) != 0)
 			continue;
-		WAIT_FOR(effects(&w) > i - 3000, 90);
+		WAIT_FOR(effects(&w) > i - n * 3 / 10, 90);
 		ck_assert_int_eq(kill(both[active].pid, SIGKILL), 0);
 		(void)daemon_wait(&both[active], 10);
 		WAIT_FOR(session_size(&both[active]) == 0, 10);
@@ -213,21 +215,22 @@ static void run_two_daemons(const char *name, const char *order, const char *act
 		daemon_start(&w, files[active], &both[active]);
 		active = 1 - active;
 	}
-	all_once(&w, 10000);
+	all_once(&w, n);
 	ck_assert_int_eq(out_of_order(), 0);
+	return n / 50;
 }
 
 START_TEST(two_daemons_apply_all_versions_of_fifty_entities_in_their_order)
 {
-	run_two_daemons("orderversions", BY_VERSION, NULL);
-	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM entity WHERE version = 200"), 50);
+	int last = run_two_daemons("orderversions", BY_VERSION, NULL);
+	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM entity WHERE version = %d", last), 50);
 	world_end(&w);
 }
 END_TEST
 
 START_TEST(they_keep_the_order_without_versions_although_messages_are_retried)
 {
-	run_two_daemons("orderretries", BY_ENTITY, "retry:2");
+	(void)run_two_daemons("orderretries", BY_ENTITY, "retry:2");
 	world_end(&w);
 }
 END_TEST

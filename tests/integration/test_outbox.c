@@ -42,17 +42,27 @@ static int fetch(struct world *w, int n)
 {
 	int different = 0;
 	bool *seen = calloc((size_t)n, sizeof *seen);
-	for (int left = queue_state(w->queue).ready; left > 0; left--) {
-		amqp_message_t m = message_get(w, w->queue);
+	int left = queue_state(w->queue).ready;
+	/* As a consumer: on a busy machine a round trip for each message takes minutes. */
+	const amqp_bytes_t tag = amqp_cstring_bytes("fetch");
+	ck_assert_ptr_nonnull(amqp_basic_consume(
+		w->broker, 2, amqp_cstring_bytes(w->queue), tag, 0, 1, 0, amqp_empty_table));
+	for (; left > 0; left--) {
+		amqp_envelope_t e;
+		amqp_maybe_release_buffers(w->broker);
+		amqp_rpc_reply_t r =
+			amqp_consume_message(w->broker, &e, &(struct timeval){.tv_sec = 60}, 0);
+		ck_assert_int_eq(r.reply_type, AMQP_RESPONSE_NORMAL);
 		char body[32];
-		(void)snprintf(
-			body, sizeof body, "%.*s", (int)m.body.len, (const char *)m.body.bytes);
+		(void)snprintf(body, sizeof body, "%.*s", (int)e.message.body.len,
+			(const char *)e.message.body.bytes);
 		long number = strtol(body, NULL, 10);
 		ck_assert_msg(number >= 0 && number < n, "%s", body);
 		different += !seen[number];
 		seen[number] = true;
-		amqp_destroy_message(&m);
+		amqp_destroy_envelope(&e);
 	}
+	ck_assert_ptr_nonnull(amqp_basic_cancel(w->broker, 2, tag));
 	free(seen);
 	return different;
 }

@@ -226,7 +226,7 @@ static void converse(struct end *ends, unsigned random, struct buf *history)
 START_TEST(random_conversations_go_as_with_the_server_itself)
 {
 	begin();
-	int n = how_many(60);
+	int n = how_many(sized(25, 60));
 	for (int i = 1; i <= n; i++) {
 		struct buf history = {0};
 		make_tables(sides[0]);

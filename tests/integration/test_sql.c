@@ -151,7 +151,7 @@ static int compare(struct world *w, bool is_standard, int n)
 START_TEST(statements_end_where_the_server_says)
 {
 	struct world w;
-	int n = how_many(2000);
+	int n = how_many(sized(600, 2000));
 	world_begin(&w, "sql");
 	sql(&w,
 		"SET backslash_quote = on; SET escape_string_warning = off; SET "
@@ -164,4 +164,4 @@ START_TEST(statements_end_where_the_server_says)
 }
 END_TEST
 
-UNIT_SUITE("integration/sql", statements_end_where_the_server_says)
+UNIT_SUITE_TIMEOUT(180, "integration/sql", statements_end_where_the_server_says)

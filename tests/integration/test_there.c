@@ -99,5 +99,6 @@ START_TEST(a_worker_that_dies_between_rollback_and_commit_does_no_harm)
 }
 END_TEST
 
-UNIT_SUITE("integration/there", rows_from_before_are_done_when_the_configuration_says_so,
+UNIT_SUITE_TIMEOUT(90, "integration/there",
+	rows_from_before_are_done_when_the_configuration_says_so,
 	a_worker_that_dies_between_rollback_and_commit_does_no_harm)
