@@ -393,6 +393,7 @@ check-all:
 	$(Q)+tests/check-all.sh $(MAKE)
 
 check-runners:
+	$(Q)tests/deps.sh runners
 	$(Q)tests/runners/test_runners.py $(SUITES)
 
 demo:

@@ -6,7 +6,7 @@
 #   tests/deps.sh list PURPOSE...  names them
 #
 # A purpose is build, demo, check, publishers, drivers, kills, systemd, monitoring, instructions, model, bench, deb, image,
-# page, packages or lint.  demo contains build, and check, kills and bench contain demo; the others add to check or to build
+# page, runners, packages or lint.  demo contains build, and check, kills and bench contain demo; the others add to check or to build
 # what they alone need.  lint-new is what finds the new files; it then asks for the linters of their languages: lint-c, ...
 # As root it installs what is missing; otherwise it prints the one line that would, and fails.  The servers that come
 # along are not started by it.
@@ -176,6 +176,7 @@ for purpose in "${@:-}"; do
 	page) wanted+="$BUILD$DEMO"$'chromium -\nchromium-driver -\npython3-selenium -\nfonts-inter -\nfonts-dejavu-core -\n' ;;
 	completion) wanted+=$'python3 command -v python3\nzsh command -v zsh' ;;
 	instructions) wanted+="valgrind command -v valgrind" ;;
+	runners) wanted+="python3 command -v python3" ;;
 	model) wanted+=$MODEL ;;
 	bench) wanted+=$BUILD$DEMO$BENCH ;;
 	deb) wanted+=$BUILD$DEB ;;
@@ -193,7 +194,7 @@ for purpose in "${@:-}"; do
 	lint-perl) wanted+="libperl-critic-perl -" ;;
 	lint-yaml) wanted+="yamllint -" ;;
 	*)
-		echo "usage: $0 [list] build|demo|check|publishers|drivers|kills|systemd|monitoring|page|instructions|model|bench|deb|image|packages|lint|lint-new|lint-LANGUAGE..." >&2
+		echo "usage: $0 [list] build|demo|check|publishers|drivers|kills|systemd|monitoring|page|instructions|runners|model|bench|deb|image|packages|lint|lint-new|lint-LANGUAGE..." >&2
 		exit 64
 		;;
 	esac
