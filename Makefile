@@ -488,7 +488,8 @@ lint-cppcheck: | $(B)/.libraries
 	$(Q)$(call say,LINT)
 	@mkdir -p $(B)/lint/cppcheck
 	$(Q)$(Q)$(CPPCHECK) --quiet --error-exitcode=1 --std=c11 --enable=warning,performance,portability \
-	  --inline-suppr --suppress=uninitvar --suppress=ctuuninitvar --cppcheck-build-dir=$(B)/lint/cppcheck \
+	  --inline-suppr --suppress=uninitvar --suppress=ctuuninitvar --suppress=normalCheckLevelMaxBranches \
+	  --cppcheck-build-dir=$(B)/lint/cppcheck \
 	  $(filter -I% -D%,$(OUR_CPPFLAGS) $(PLACES)) $(filter src/%,$(SOURCES))
 
 # A file is looked at again when it, a header of its own or the list of checks has changed.

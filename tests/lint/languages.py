@@ -12,6 +12,7 @@ class Linter(NamedTuple):
     below: str = ""  # only for files in this folder
     reads_input: bool = False  # gets the file as standard input
     cannot_read: str = ""  # characters of a name for which it gets a link with a plain name
+    compiles: bool = False  # not for a header that is nothing but an #error
     fails_by_output: bool = False  # exits with 0 although it has found something
 
 
@@ -27,12 +28,14 @@ def c_linters(language, standard):
     return [
         Linter("clang-format", ["{CLANG_FORMAT}", "--dry-run", "--Werror"]),
         Linter("clang-tidy", ["{CLANG_TIDY}", "--quiet", "--config-file=.clang-tidy", "--header-filter=^$", "{FILE}",
-                              "--", "{FLAGS}", "-x", language, f"-std=gnu{standard}"], cannot_read="\\"),
-        # uninitvar: see lint-cppcheck in the Makefile.  The two macros are Check's.
+                              "--", "{FLAGS}", "-x", language, f"-std=gnu{standard}"],
+               cannot_read="\\", compiles=True),
+        # uninitvar: see lint-cppcheck in the Makefile.  MaxBranches is a remark, no finding.  The macros are Check's.
         Linter("cppcheck", ["{CPPCHECK}", "--quiet", "--error-exitcode=1", f"--language={language}",
                             f"--std=c{standard}", "--enable=warning,performance,portability", "--inline-suppr",
-                            "--suppress=uninitvar", "--suppress=ctuuninitvar", "{OLDER_HEADERS}", "{OWN_FLAGS}",
-                            "-DSTART_TEST(name)=static void name(void)", "-DEND_TEST="], cannot_read='"\\'),
+                            "--suppress=uninitvar", "--suppress=ctuuninitvar", "--suppress=normalCheckLevelMaxBranches",
+                            "{OLDER_HEADERS}", "{OWN_FLAGS}", "-DSTART_TEST(name)=static void name(void)",
+                            "-DEND_TEST="], cannot_read='"\\', compiles=True),
     ]
 
 
@@ -79,6 +82,15 @@ def interpreter_of(path):
         line = file.readline(256).decode(errors="replace")
     words = [os.path.basename(word) for word in line[2:].split()] if line.startswith("#!") else []
     return next((word for word in words if word != "env" and not word.startswith("-") and "=" not in word), None)
+
+
+def is_for(linter, path):
+    """Whether a linter of the file's language looks at this file."""
+    if linter.compiles and path.endswith(".h"):
+        with open(path, "rb") as file:
+            if re.fullmatch(rb"#error .*", re.sub(rb"(?s)/\*.*?\*/", b"", file.read()).strip()):
+                return False
+    return path.startswith(linter.below)
 
 
 def language_of(path):

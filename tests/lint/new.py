@@ -71,7 +71,7 @@ def main():
         if name is not None:
             language = languages.LANGUAGES[name]
             purposes.add(language.purpose)
-            jobs += [(path, linter) for linter in language.linters if path.startswith(linter.below)]
+            jobs += [(path, linter) for linter in language.linters if languages.is_for(linter, path)]
     if purposes and subprocess.run(["tests/deps.sh", *sorted(purposes)]).returncode != 0:
         failures.append(("tests/deps.sh", "packages", "The packages above are missing."))
 

@@ -123,6 +123,17 @@ class Linters(Scratch):
         self.write({"src/new.c": '#include "older.h"\n'})
         self.assert_failing()
 
+    def test_a_header_that_only_refuses_is_not_compiled(self):
+        self.begin_with({})
+        self.write({"src/only.h": '/* Why. */\n#error "gone"\n', "src/more.h": '#error "gone"\nint a;\n'})
+        self.assert_failing("src/more.h")
+
+    def test_a_function_with_many_branches_passes(self):
+        self.begin_with({})
+        branches = "".join(f"\tif (p[{i}] != 0)\n\t\tn += p[{i}];\n" for i in range(12))
+        self.write({"src/a.c": "int sum(const int *p)\n{\n\tint n = 0;\n" + branches + "\treturn n;\n}\n"})
+        self.assert_failing()
+
     def test_cppcheck_looks_into_tests_of_check(self):
         self.begin_with({})
         self.write({"tests/a.c": "#include <check.h>\n\nSTART_TEST(a)\n{\n\tint b[2];\n\tb[2] = 0;\n}\nEND_TEST\n"})
