@@ -144,7 +144,7 @@ def query(connection, statement, *parameters):
     """The rows of a statement, as tuples; %s stands for a parameter."""
     with connection.cursor() as cursor:
         cursor.execute(statement, parameters or None)
-        return cursor.fetchall() if cursor.description else []
+        return cursor.fetchall() if cursor.description is not None else []
 
 
 def administer(statement):
@@ -253,6 +253,7 @@ class Site(contextlib.ExitStack):
         for option, value in json.loads(json.dumps(options)).items():
             config[option] = {**config[option], **value} if isinstance(config.get(option), dict) else value
         path = self.directory / f"{name}.yaml"
+        path.touch(mode=0o600)  # it has passwords
         path.write_text(yaml.safe_dump(config, sort_keys=False, width=10000))
         return path
 
