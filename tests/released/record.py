@@ -1,0 +1,329 @@
+# SPDX-License-Identifier: MIT
+"""Lets the daemon and the inboxctl of a release write every kind of row, and keeps what test_stored.py needs.
+
+    record.py SOURCE-DIR OUT-DIR
+
+dump.sql     the schema with its rows; loads for any owner
+grants.sql   the rights that the --grant options have given
+stored.json  the configuration, each message with what became of it, and what else was stored
+"""
+import contextlib
+import dataclasses
+import json
+import os
+import re
+import sys
+from pathlib import Path
+
+import release
+import witness
+from witness import Message
+
+# Rules for keys, and for each the values of the headers a and b.  A list is hashed above 255 bytes, lengths included;
+# a length has 2 bytes in one release and 4 in another.
+KEYS = {
+    "single": ({"key": "header:a"}, {
+        "given": ["k-1"], "uuid": ["0f8fad5b-d9cb-469f-a165-70867728950e"], "255": ["x{254}"], "256": ["x{255}"],
+        "upper-uuid": ["0F8FAD5B-D9CB-469F-A165-70867728950E"], "bytes": ["\xff\x00\xc3"],
+        "escaped": [" a, \\ \xc3\xa4"], "like-a-hash": ["sha256:00"]}),
+    "list": ({"key": ["header:a", "header:b"]}, {
+        "short": ["k-1", "shop"], "bytes": ["\xff\x00", "a, b\\"], "long": ["x{600}", "y"],
+        "like-lengths": ["\x00\x00", "\x00\x01a"],
+        **{str(size): ["x{99}", f"y{{{size - 100}}}"] for size in (247, 248, 251, 252)},
+        **{str(size): ["k-1", f"y{{{size}}}"] for size in (65534, 65535, 70000)}}),
+    "event": ({"key": "cloudevents"}, {
+        "short": ["k-1", "/shop"], "249": ["x{148}", "y{100}"], "long": ["x{600}", "/shop"]}),
+    "mixed": ({"key": ["header:a", "header:b", "body"]}, {
+        "short": ["k-1", "shop"], **{str(size): ["x{99}", f"y{{{size - 132}}}"] for size in (243, 244, 249, 250)}}),
+    "body": ({"key": "body"}, {"body": []}),
+    "missing": ({"key": "header:a", "on_missing_key": "body"}, {"given": ["k-1"], "body": []}),
+}
+FINGERPRINTS = {"body": "body", "fields": ["header:amount", "header:absent"], "none": "none"}
+DEFAULTS = {"retry": {"immediate": 0, "delays": ["1h"], "jitter": "0%"}, "breaker": {"failures": 1000},
+            "crash_limit": 1, "handler_timeout": "10m"}
+
+
+def keyed_message(queue, case, values, digit, **headers):
+    """A message with these values in its key.  The last byte of the first value tells it from similar ones."""
+    name = f"{queue}.{case}.{digit}"
+    values = [value[:-1] + digit if "uuid" in case else value + digit for value in values[:1]] + values[1:]
+    headers |= zip(("ce-id", "ce-source") if queue.startswith("event") else "ab", values)
+    return Message(queue, name, {**headers, "amount": "1"}, body=name)
+
+
+class Recording:
+    """Each method whose name begins with store_ adds consumers and their rows, if the release has the feature."""
+
+    def __init__(self, build, site):
+        self.build, self.site = build, site
+        self.consumers, self.messages, self.facts = {}, [], {}
+        self.daemon = None
+        self.configure({"first": self.consumer("first")})
+        self.ctl("migrate", *site.grant_options(build))
+        self.schema, = site.schemas()
+
+    @staticmethod
+    def consumer(queue, **options):
+        return {"queue": queue, "handler": "witness", **options}
+
+    def configure(self, consumers):
+        return self.site.configure({"defaults": DEFAULTS, "consumers": consumers}, self.build)
+
+    def ctl(self, *arguments, **options):
+        return self.site.ctl(*arguments, build=self.build, env={**os.environ, "SUDO_USER": "ann"}, **options)
+
+    def sql(self, statement, *parameters):
+        return self.site.sql(statement.replace("@", self.schema), *parameters)
+
+    def has_options(self, **options):
+        config = self.configure({"asked": self.consumer("asked", **options)})
+        return release.run([self.build.inboxd, "-c", config, "--check"], None).returncode == 0
+
+    def has_command(self, name):
+        return self.ctl(name, "--help", status=None).returncode == 0
+
+    def has_table(self, name):
+        return self.site.value("SELECT to_regclass(%s) IS NOT NULL", f"{self.schema}.{name}")
+
+    def has_function(self, name):
+        return bool(self.sql("SELECT FROM pg_proc WHERE pronamespace = '@'::regnamespace AND proname = %s", name))
+
+    def add(self, name, **options):
+        """Adds a consumer, by default with a classic queue of its name."""
+        self.consumers[name] = self.consumer(**{"queue": name, **options})
+        self.site.declare(self.consumers[name]["queue"], **({"x-queue-type": "stream"} if "stream" in options else {}))
+        return name
+
+    def start(self, *names):
+        self.daemon = self.site.start(self.build, self.configure({name: self.consumers[name] for name in names}))
+
+    @contextlib.contextmanager
+    def running(self, *names):
+        self.start(*names)
+        yield
+        if self.daemon.stop() != 0:
+            raise AssertionError(self.daemon.log())
+
+    def kill_while_hanging(self):
+        hanging = "FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'PgSleep'"
+        self.daemon.wait_for("a handler that hangs", lambda: self.sql(f"SELECT {hanging}"))
+        self.daemon.kill()
+        self.sql(f"SELECT pg_terminate_backend(pid, 10000) {hanging}")
+
+    @contextlib.contextmanager
+    def noting(self, message):
+        """Notes in a message which row appears meanwhile, as the release's views show it."""
+        keys = set(self.sql("SELECT consumer, key FROM @.inbox_view"))
+        last = self.sql("SELECT coalesce(max(id), 0) FROM @.parked_view")[0][0]
+        yield
+        for row in self.sql("SELECT id, key, state, reason, detail FROM @.parked_view WHERE id > %s", last):
+            message.parked, message.key, message.state, message.reason, detail = row
+            if found := re.search(r"(?<![\w-])[\w-]{43}(?![\w-])", detail):
+                message.idempotency_key = found[0]
+        for _, key in set(self.sql("SELECT consumer, key FROM @.inbox_view")) - keys:
+            message.state, message.key = "done", key
+            message.idempotency_key = self.site.value(
+                "SELECT min(idempotency_key) FROM effect WHERE name = %s", message.name)
+        if message.state:
+            self.messages.append(message)
+
+    def deliver(self, message, expected):
+        """Lets the daemon handle a message, which must end in this state or with this reason."""
+        with self.noting(message):
+            self.site.send(message)
+            self.site.settle(self.daemon, message.queue)
+            self.daemon.wait_for("the end of all attempts", lambda: not self.sql(
+                "SELECT FROM @.parked_view WHERE queue = %s AND next_at < now() + interval '30 min'", message.queue))
+        if expected is not None and expected not in (message.state, message.reason):
+            raise AssertionError(f"expected {expected}: {message}\n{self.daemon.log()[-2000:]}")
+        return message
+
+    def deliver_each_state(self, queue):
+        for state, fault in ("done", {}), ("failed", {"fault": "reject"}), ("waiting", {"fault": "retry"}):
+            self.deliver(Message(queue, f"{queue}.{state}", fault, is_typed=True), state)
+
+    def store_keys(self):
+        for kind, (rule, cases) in KEYS.items():
+            queues = [self.add(f"{kind}_{name}", fingerprint=value, **rule) for name, value in FINGERPRINTS.items()]
+            with self.running(*queues):
+                for queue in queues:
+                    self.deliver_keys(queue, cases)
+
+    def deliver_keys(self, queue, cases):
+        for case, values in cases.items():
+            done = self.deliver(keyed_message(queue, case, values, "1"), "done")
+            if sum(len(witness.wire(value)) for value in values) < 1000:  # a parked row has the whole headers
+                self.deliver(keyed_message(queue, case, values, "2", fault="reject"), "failed")
+            if queue.endswith("fields") and case == next(iter(cases)):
+                self.deliver(dataclasses.replace(done.changed(amount="2"), name=f"{queue}.mismatch"), "mismatch")
+
+    def store_states(self):
+        with self.running(self.add("states", max_message_bytes="1KiB")):
+            self.deliver_each_state("states")
+            self.facts["seen"] = self.site.value("SELECT seen FROM effect WHERE name = 'states.done'").decode("latin-1")
+            self.deliver(Message("states", "states.done", body="other", is_typed=True), "mismatch")
+            large = self.deliver(Message("states", "states.large", body="\x00\xffx{1200}", is_typed=True), "too_large")
+            self.facts["shown"] = json.loads(self.ctl("parked", "show", str(large.parked), "--json").stdout)
+            for fault, reason in ("sql_error", "sql_error"), ("broken", "broken"), ("crash", "crashed"):
+                self.deliver(Message("states", f"states.{fault}", {"fault": fault}, is_typed=True), reason)
+            discarded = self.deliver(Message("states", "states.discarded", {"fault": "reject"}), "failed")
+            self.ctl("parked", "discard", str(discarded.parked))
+            discarded.state = "discarded"
+        with self.running(self.add("hasty", handler_timeout="1s", retry={"delays": []})):
+            self.deliver(Message("hasty", "hasty.retry", {"fault": "retry"}), "failed")
+            self.deliver(Message("hasty", "hasty.hang", {"fault": "hang"}), "failed")
+
+    def store_messages_without_key(self):
+        with self.running(self.add("keyless", key="header:a"),
+                          self.add("unkeyed", key="header:a", on_missing_key="process")):
+            self.deliver(Message("keyless", "keyless.missing", is_typed=True), "no_key")
+            self.deliver(Message("keyless", "keyless.table", {"a": None}), "unusable_key")
+            self.deliver(Message("unkeyed", "unkeyed.waiting", {"fault": "retry"}), "waiting")
+
+    def store_two_contents_of_a_parked_key(self):
+        with self.running(self.add("rivals")):
+            self.deliver(Message("rivals", "rivals.1", {"fault": "reject"}), "failed")
+            self.deliver(Message("rivals", "rivals.1", {"fault": "reject"}, body="other"), None)
+
+    def store_retentions(self):
+        names = [self.add(f"keep_{keep}", retention={"keep": keep}) for keep in ("1d", "30d", "forever")]
+        with self.running(*names):
+            for name in names:
+                self.deliver(Message(name, f"{name}.done"), "done")
+
+    def store_dead_letters(self):
+        """Their exchanges do not exist."""
+        with self.running(self.add("dead", dead_letter={"exchange": "dead_letters", "routing_key": "fixed"}),
+                          self.add("dead_own", dead_letter={"exchange": "dead_own_letters"})):
+            self.deliver_each_state("dead")
+            self.deliver_each_state("dead_own")
+
+    def store_identities(self):
+        if not self.has_options(identity="other"):
+            return
+        self.facts["identities"] = True
+        options = {"queue": "renamed", "dead_letter": {"exchange": "renamed_letters"}}
+        with self.running(self.add("old_name", **options)):
+            self.deliver_each_state("renamed")
+        del self.consumers["old_name"]
+        sides = [self.add(side, identity="shared", dead_letter={"exchange": f"{side}_letters"})
+                 for side in ("left", "right")]
+        with self.running(self.add("new_name", identity="old_name", **options), *sides):
+            self.deliver(Message("renamed", "renamed.later"), "done")
+            for side in sides:
+                self.deliver_each_state(side)
+
+    def store_attempts_that_ended_with_the_daemon(self):
+        """A release counts them in `started`, or parks a redelivered message before its attempt."""
+        is_counted = self.has_table("started")
+        for name in ("ended", "ended_often") if is_counted else ("ended",):
+            message = Message(self.add(name), f"{name}.hang", {"fault": "hang"})
+            with self.noting(message):
+                self.site.send_redelivered(message)
+                for _ in range(DEFAULTS["crash_limit"] + 2 if is_counted else 1):
+                    self.start(name)
+                    self.kill_while_hanging()
+                if name == "ended_often":
+                    with self.running(name):
+                        self.site.settle(self.daemon, name)
+            if not message.state:
+                self.facts["started"] = dataclasses.asdict(message)
+
+    def store_leases(self):
+        if not self.has_table("in_progress"):
+            return
+        self.start(self.add("outside", handler="outside"))
+        self.deliver(Message("outside", "outside.done"), "done")
+        for name in "outside.happened", "outside.lost":
+            self.deliver(Message("outside", name, {"fault": "unknown"}), "unresolved")
+        leased = Message("outside", "outside.leased", {"fault": "hang"})
+        self.site.send(leased)
+        self.kill_while_hanging()
+        self.facts["leased"] = dataclasses.asdict(leased)
+
+    def store_order(self):
+        if not self.has_options(order={"entity": "header:entity"}):
+            return
+        self.facts["order"] = True
+        with self.running(self.add("versions", order={"entity": "header:entity", "version": "header:version"}),
+                          self.add("bookings", order={"entity": "header:entity"})):
+            self.deliver(Message("versions", "versions.5", {"entity": "e", "version": "5"}), "done")
+            self.deliver(Message("bookings", "bookings.1", {"entity": "e", "fault": "reject"}), "failed")
+            for name in "bookings.2", "bookings.3":
+                self.deliver(Message("bookings", name, {"entity": "e"}), "behind")
+
+    def store_stream(self):
+        if not self.has_options(stream=True):
+            return
+        messages = [Message("stream", f"stream.{i}") for i in range(3)]
+        with self.running(self.add("stream", stream=True, dedup="none")):
+            self.site.send(*messages)
+            self.daemon.wait_for("the end of the stream", lambda: messages[-1].name in self.site.effects())
+        self.facts["stream"] = [dataclasses.asdict(message) for message in messages]
+
+    def store_actions(self):
+        if not self.has_command("actions"):
+            return
+        with self.running(self.add("paused"), self.add("operated")):
+            self.deliver(Message("paused", "paused.done"), "done")
+            original = self.deliver(Message("operated", "operated.edited", {"fault": "reject"}), "failed")
+        self.facts["paused"] = "a table is changed"
+        self.ctl("pause", "paused", "--reason", self.facts["paused"])
+        with self.noting(Message("operated", "operated.marked")):
+            self.ctl("message", "mark", "operated", "operated.marked", "--reason", "by hand", "--yes")
+        with self.noting(dataclasses.replace(original, body="edited")):
+            self.ctl("parked", "edit", str(original.parked), "-", "--body", input="edited")
+        original.state = "discarded"
+
+    def store_claims(self):
+        if not self.has_function("claim"):
+            return
+        keys = ["k-1", "0f8fad5b-d9cb-469f-a165-70867728950e", "x" * 256, "gr\xfcn, \\"]
+        for key in keys:
+            self.sql("SELECT @.claim('job', %s, 'content'); SELECT @.set_result('job', %s, %s)", key, key, key[:40])
+        self.sql("SELECT @.keep_keys('job', '30 days')")
+        self.facts["claims"] = {key: key[:40] for key in keys}
+
+    def store_outbox(self):
+        """The exchange does not exist, and the queue for answers refuses them."""
+        if not self.has_function("publish"):
+            return
+        self.site.declare("answers", **{"x-max-length": 0, "x-overflow": "reject-publish"})
+        self.facts["outbox"] = [{"routing_key": f"key.{i}", "body": f"\x00\xff{i}", "order_key": "e" if i else None,
+                                 "properties": {"message_id": f"sent-{i}", "headers": {"number": i}}} for i in range(4)]
+        with self.running(self.add("asked", reply=True)):
+            self.deliver(Message("asked", "asked.done", reply_to="answers"), "done")
+            for row in self.facts["outbox"]:
+                self.sql("SELECT @.publish('events', %s, %s, %s, order_key => %s)", row["routing_key"],
+                         witness.wire(row["body"]), json.dumps(row["properties"]), row["order_key"])
+            self.daemon.wait_for("a failed attempt of the publisher", lambda: self.sql(
+                "SELECT FROM @.outbox_view WHERE exchange = 'events' AND error <> ''"))
+
+    def write(self, out):
+        head = "-- SPDX-License-Identifier: MIT\n-- Written by this release for tests/released/record.py: {}.\n"
+        dump = self.site.dump("--schema", self.schema, "--no-privileges")
+        (out / "dump.sql").write_text(head.format("every kind of row") + dump, "utf-8")
+        grants = re.findall(r"(?m)^(?:GRANT|REVOKE) .*;\n", self.site.dump("--schema", self.schema, "--schema-only"))
+        (out / "grants.sql").write_text(head.format("the rights of roles") + "".join(grants), "utf-8")
+        facts = {"schema": self.schema, "at": self.site.value("SELECT now()::text"), "defaults": DEFAULTS,
+                 "consumers": self.consumers, **self.facts}
+        lines = [f"{json.dumps(name)}: {json.dumps(value)}" for name, value in facts.items()]
+        messages = [json.dumps({name: value for name, value in dataclasses.asdict(message).items() if value})
+                    for message in self.messages]
+        lines.append('"messages": [\n' + ",\n".join(messages) + "]")
+        (out / "stored.json").write_text("{\n" + ",\n".join(lines) + "\n}\n")
+
+
+def main(source, out):
+    with witness.Site("record") as site:
+        recording = Recording(release.Build.of(source), site)
+        for name, method in vars(Recording).items():
+            if name.startswith("store_"):
+                method(recording)
+        recording.write(Path(out))
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 3:
+        sys.exit(__doc__)
+    main(*sys.argv[1:])

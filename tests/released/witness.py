@@ -1,0 +1,166 @@
+# SPDX-License-Identifier: MIT
+"""A site whose consumers have the handler witness.c, and the messages for it."""
+import dataclasses
+import os
+import re
+import socket
+import struct
+
+import pika
+
+import release
+
+
+def wire(text):
+    """The bytes for a text of a message: a character is one byte, and x{300} stands for 300 of them."""
+    return re.sub(r"(.)\{(\d+)\}", lambda match: match[1] * int(match[2]), text).encode("latin-1")
+
+
+def sized(data):
+    return struct.pack(">I", len(data)) + data
+
+
+def table(fields):
+    """A field table of AMQP, from names and values that begin with their type."""
+    return sized(b"".join(bytes([len(name)]) + name.encode() + value for name, value in fields.items()))
+
+
+# pika can write only some of the types.
+TYPED_HEADERS = {f"typed-{value[:1].decode()}": value for value in (
+    b"t\x01", b"b\xfe", b"B\xfe", b"s\xff\xfe", b"u\xff\xfe", b"I\xff\xff\xff\xfe", b"i\xff\xff\xff\xfe",
+    b"l" + struct.pack(">q", -2**63), b"f" + struct.pack(">f", 1.5), b"d" + struct.pack(">d", -0.25),
+    b"D\x02" + struct.pack(">I", 1250), b"T" + struct.pack(">Q", 1700000000), b"V", b"S" + sized("gr\xfcn".encode()),
+    b"x" + sized(b"\x00\xff"), b"A" + sized(b"t\x00S" + sized(b"two")), b"F" + table({"inner": b"b\x07"}))}
+
+
+@dataclasses.dataclass
+class Message:
+    """A message, and what a release has made of it.  Its name is also its id, and the result of its work."""
+    queue: str
+    name: str
+    headers: dict = dataclasses.field(default_factory=dict)  # texts for wire(); None is a table
+    body: str = "body \x00\xff"
+    is_typed: bool = False  # it has TYPED_HEADERS and further properties
+    reply_to: str = None
+
+    state: str = None  # done, or that of its parked row
+    reason: str = None
+    parked: int = None
+    key: str = None  # as the views show it
+    idempotency_key: str = None
+
+    def changed(self, body=None, reply_to=None, **headers):
+        """A copy with another body, or other headers."""
+        return dataclasses.replace(self, body=body or self.body, reply_to=reply_to, headers={**self.headers, **headers})
+
+    def publish(self, channel):
+        channel.basic_publish("", self.queue, wire(self.body), Properties(self), mandatory=True)
+
+
+class Properties(pika.BasicProperties):
+    """The properties of a message in the wire form."""
+
+    def __init__(self, message):
+        super().__init__()
+        self.message = message
+
+    def encode(self):
+        def short(text):
+            return bytes([len(text)]) + text.encode()
+        message = self.message
+        headers = {name: b"F" + table({}) if text is None else b"S" + sized(wire(text))
+                   for name, text in {"name": message.name, **message.headers}.items()}
+        values = {self.FLAG_HEADERS: table(headers), self.FLAG_MESSAGE_ID: short(message.name)}
+        if message.is_typed:
+            values |= {self.FLAG_HEADERS: table(headers | TYPED_HEADERS), self.FLAG_PRIORITY: b"\x04",
+                       self.FLAG_CONTENT_TYPE: short("text/plain"), self.FLAG_TIMESTAMP: struct.pack(">Q", 1600000000)}
+        if message.reply_to:
+            values |= {self.FLAG_REPLY_TO: short(message.reply_to), self.FLAG_CORRELATION_ID: short(message.name)}
+        return [struct.pack(">H", sum(values)), *(values[flag] for flag in sorted(values, reverse=True))]
+
+
+class Site(release.Site):
+    """Has the tables of witness.sql, and a role for each --grant option."""
+
+    def __init__(self, label):
+        super().__init__(label)
+        self.sql((release.HERE / "witness.sql").read_text())
+        self.role_of = {kind: self.role(f"_{kind}") for kind in ("run", "operator", "read", "client")}
+
+    def grant_options(self, build):
+        """The --grant options that a build has, with the roles."""
+        usage = release.run([build.inboxctl, "migrate", "--help"]).stdout
+        return [word for kind, role in self.role_of.items() if f"--grant-{kind}" in usage
+                for word in (f"--grant-{kind}", role)]
+
+    def compile_handlers(self, build, names):
+        """Compiles witness or outside with the header of a build, once for all sites.  Returns their directory."""
+        directory = self.directory.parent / f"handlers-{build.source.name}"
+        directory.mkdir(mode=0o755, exist_ok=True)
+        for name in names:
+            if not (directory / f"{name}.so").exists():
+                release.run(["cc", "-shared", "-fPIC", "-I", build.source / "src" / "handler", f"-D{name.upper()}",
+                             "-o", directory / f"{name}.so", release.HERE / "witness.c"])
+        return directory
+
+    def configure(self, options, build=None, name="inboxd", role=None):
+        """As in release.Site; the handlers are compiled with the header of the build."""
+        names = {consumer["handler"] for consumer in options["consumers"].values()}
+        directory = self.compile_handlers(build or release.present(), names)
+        return super().configure({**options, "handlers": {"directory": str(directory)}}, build, name, role)
+
+    def send(self, *messages):
+        for message in messages:
+            message.publish(self.channel)
+
+    def send_redelivered(self, message):
+        """Puts a message into an empty queue without consumer, as one that was delivered before."""
+        self.send(message)
+        method, _, _ = self.channel.basic_get(message.queue)
+        self.channel.basic_nack(method.delivery_tag)
+
+    def settle(self, daemon, *queues):
+        """Waits until all messages of these queues are acknowledged."""
+        for queue in sorted(set(queues)):
+            daemon.wait_for(f"an empty queue {queue}", lambda: self.queued(queue) == 0)
+
+    def collect(self, exchange):
+        """Creates an exchange, and a queue of the same name that gets all its messages."""
+        self.declare(exchange)
+        self.channel.exchange_declare(exchange, "fanout")
+        self.channel.queue_bind(exchange, exchange)
+
+    def mend(self):
+        """No message fails from now on."""
+        self.sql("UPDATE public.cause SET is_mended = true")
+
+    def effects(self):
+        """The names of the messages that had an effect, in that order."""
+        return [name for name, in self.sql("SELECT name FROM public.effect ORDER BY position")]
+
+    def schemas(self):
+        """The schemas that hold an inbox."""
+        return [name for name, in self.sql(
+            "SELECT schemaname FROM pg_tables WHERE tablename = 'inbox' ORDER BY 1")]
+
+    def placeholders(self):
+        """What stands in a dump for the names of this site, and of the broker's address and node."""
+        port = os.environ["INBOXD_TEST_AMQP_PORT"]
+        return {"recorded_site": self.name, "recorded_address": f"{socket.gethostname()}:{port}",
+                "recorded_node": os.environ["INBOXD_TEST_NODENAME"]}
+
+    def dump(self, *options):
+        """What pg_dump writes, with placeholders, and without comments and what only some versions can load."""
+        text = release.run([release.postgres_program("pg_dump"), "--no-owner", *options, self.conninfo()],
+                           encoding="utf-8").stdout
+        text = re.sub(r"(?m)^(\\(un)?restrict .*|SET transaction_timeout .*|-- Dumped .*)\n", "", text)
+        for placeholder, name in self.placeholders().items():
+            text = text.replace(name, placeholder)
+        return re.sub(r"(?m)^\n*--\n-- .*\n--\n+", "\n", text)
+
+    def load(self, file):
+        """Executes a dump."""
+        text = file.read_text("utf-8")
+        for placeholder, name in self.placeholders().items():
+            text = text.replace(placeholder, name)
+        self.psql(f"BEGIN;\n{text}\nCOMMIT;")
