@@ -1,0 +1,78 @@
+# SPDX-License-Identifier: MIT
+"""A site with the rows that a release has stored, as record.py has written them down."""
+import json
+
+import release
+import witness
+
+
+def facts_of(folder):
+    return json.loads((folder / "stored.json").read_text())
+
+
+class Site(witness.Site):
+    """The owner migrates.  Daemons and operators log in with the roles that the release has granted."""
+
+    def __init__(self, folder):
+        super().__init__("stored")
+        self.folder = folder
+        self.facts = facts_of(folder)
+        self.schema = self.facts["schema"]
+        self.consumers = self.facts["consumers"]
+        self.messages = [witness.Message(**message) for message in self.facts["messages"]]
+
+    def sql(self, statement, *parameters):
+        """@ stands for the schema."""
+        return super().sql(statement.replace("@", getattr(self, "schema", "@")), *parameters)
+
+    def restore(self, age="0"):
+        """Loads the rows as if the recording had ended `age` ago; None leaves their times as they are."""
+        self.load(self.folder / "dump.sql")
+        self.load(self.folder / "grants.sql")
+        if age is not None:
+            shift = self.value("SELECT (now() - %s::timestamptz - %s::interval)::text", self.facts["at"], age)
+            for table, columns in self.sql(
+                    "SELECT c.oid::regclass, array_agg(a.attname::text) FROM pg_class c JOIN pg_attribute a "
+                    "ON a.attrelid = c.oid WHERE c.relnamespace = '@'::regnamespace AND c.relkind = 'r' "
+                    "AND a.atttypid = 'timestamptz'::regtype GROUP BY 1"):
+                self.sql(f"UPDATE {table} SET " + ", ".join(f"{name} = {name} + '{shift}'" for name in columns))
+
+    def configure_consumers(self, queues=None, name="inboxd", role=None, **defaults):
+        """The release's configuration, or its part for these queues, with further defaults."""
+        consumers = {name: options for name, options in self.consumers.items()
+                     if queues is None or options["queue"] in queues}
+        return self.configure({"defaults": self.facts["defaults"] | defaults, "consumers": consumers}, None, name, role)
+
+    def migrate(self, *options, status=0):
+        return self.ctl("migrate", *options, config=self.configure_consumers(name="owner"), status=status)
+
+    def operate(self, *arguments, **options):
+        """Runs inboxctl as an operator."""
+        if not (config := self.directory / "operator.yaml").exists():
+            self.configure_consumers(name="operator", role=self.role_of["operator"])
+        return self.ctl(*arguments, config=config, **options)
+
+    def run(self, queues, **defaults):
+        """Starts the present daemon for these queues."""
+        queues = set(queues)
+        self.declare(*queues - {"stream"})
+        return self.start(config=self.configure_consumers(queues, role=self.role_of["run"], **defaults))
+
+    def select(self, *states, queues=None, but=()):
+        """The messages that are in one of these states."""
+        found = [message for message in self.messages if message.state in states and message.queue not in but and
+                 (queues is None or message.queue in queues)]
+        assert found, f"no message is {states}"
+        return found
+
+    def consumer_of(self, message):
+        """The name and the options of the consumer of a message."""
+        return next(item for item in self.consumers.items() if item[1]["queue"] == message.queue)
+
+    def parked(self):
+        """The state of each parked message, by its id."""
+        return dict(self.sql("SELECT id, state FROM @.parked_view"))
+
+    def ask(self, kind, statement, *parameters):
+        """The rows of a statement that the role of a --grant option executes."""
+        return release.query(self.connect(self.role_of[kind]), statement.replace("@", self.schema), *parameters)

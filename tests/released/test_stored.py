@@ -1,0 +1,519 @@
+# SPDX-License-Identifier: MIT
+"""What a release has stored opens whole: after the present migrate each row does what it did."""
+import collections
+import difflib
+import hashlib
+import json
+import unittest
+
+import psycopg2
+
+import release
+import stored
+import witness
+from witness import Message
+
+# Its migration was replaced by another one with the same number, so no file has its checksum.
+FIRST_MIGRATION = "0001_inboxd"
+
+# Each statement describes one kind of object in the schema @.
+TABLES = "FROM pg_class c WHERE c.relnamespace = '@'::regnamespace"
+CATALOG = {
+    "relations": f"SELECT relname, relkind, relpersistence, reloptions::text, obj_description(c.oid) {TABLES}",
+    "columns": f"""
+        SELECT relname, attname, format_type(atttypid, atttypmod), attnotnull, attidentity, attstorage,
+            pg_get_expr(adbin, adrelid), col_description(attrelid, attnum)
+        FROM (SELECT oid, relname {TABLES} AND relkind IN ('r', 'v')) c JOIN pg_attribute ON attrelid = c.oid
+        LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum) WHERE attnum > 0 AND NOT attisdropped""",
+    "constraints": "SELECT conrelid::regclass::text, conname, pg_get_constraintdef(oid) FROM pg_constraint "
+                   "WHERE connamespace = '@'::regnamespace AND contype <> 'n'",
+    "indexes": "SELECT indexdef FROM pg_indexes WHERE schemaname = '@'",
+    "triggers": f"SELECT pg_get_triggerdef(oid) FROM pg_trigger WHERE NOT tgisinternal AND tgrelid IN "
+                f"(SELECT oid {TABLES})",
+    "functions": "SELECT pg_get_functiondef(oid) FROM pg_proc WHERE pronamespace = '@'::regnamespace",
+    "views": "SELECT viewname, definition FROM pg_views WHERE schemaname = '@'",
+    "migration": "SELECT max(version) FROM @.migration",
+}
+
+# What the role %(role)s may do in the schema @.
+RIGHTS = f"""
+    SELECT relname || '.' || attname || ' ' || p FROM (SELECT oid, relname {TABLES} AND relkind IN ('r', 'v')) c
+    JOIN pg_attribute ON attrelid = c.oid AND attnum > 0 AND NOT attisdropped,
+        unnest('{{SELECT,INSERT,UPDATE}}'::text[]) p
+    WHERE has_column_privilege(%(role)s, c.oid, attnum, p)
+    UNION SELECT relname || ' DELETE' {TABLES} AND has_table_privilege(%(role)s, c.oid, 'DELETE')
+    UNION SELECT oid::regprocedure::text FROM pg_proc
+    WHERE pronamespace = '@'::regnamespace AND has_function_privilege(%(role)s, oid, 'EXECUTE')"""
+
+
+def needs(fact):
+    """The test is for releases that have stored this."""
+    def mark(test):
+        test.fact = fact
+        return test
+    return mark
+
+
+def names(messages):
+    return [message.name for message in messages]
+
+
+def queues(messages):
+    return {message.queue for message in messages}
+
+
+class Base:
+    """load_tests gives it the folder of a release."""
+    folder = None
+    maxDiff = 4000
+
+    def restored(self, age="0"):
+        site = self.enterContext(stored.Site(self.folder))
+        site.restore(age)
+        return site
+
+    def migrated(self, age="0"):
+        site = self.restored(age)
+        site.migrate()
+        return site
+
+    def assert_effects(self, site, messages):
+        """These messages had one effect each, and the handler got what the release would have given it."""
+        self.assertCountEqual(site.effects(), names(messages))
+        effects = {name: rest for name, *rest in site.sql("SELECT name, body, seen, idempotency_key FROM effect")}
+        for message in messages:
+            body, seen, idempotency_key = effects[message.name]
+            self.assertEqual(body, witness.wire(message.body), message.name)
+            if message.is_typed:
+                self.assertEqual(seen.decode("latin-1"), site.facts["seen"], message.name)
+            if message.idempotency_key:
+                self.assertEqual(idempotency_key, message.idempotency_key, message.name)
+
+    @staticmethod
+    def await_done(site, daemon, messages):
+        """Waits until these parked messages have left."""
+        ids = {message.parked for message in messages}
+        daemon.wait_for("the end of parked messages", lambda: not ids & site.parked().keys())
+
+
+class Migration(Base):
+    """What migrate does to the schema."""
+
+    def assert_same_dump(self, got, expected):
+        if got != expected:
+            self.fail("\n".join(difflib.unified_diff(expected.split("\n"), got.split("\n"), n=1))[:self.maxDiff])
+
+    def test_the_views_show_the_same_rows(self):
+        site = self.restored()
+        # The dump has the release's own views.  The sizes of files are no rows.  Which numbers of an error the
+        # groups ignore differs between the releases.
+        statements = [statement for statement, in site.sql(
+            "SELECT format('SELECT %s FROM @.%I', string_agg(quote_ident(column_name) || '::text', ', '), table_name) "
+            "FROM information_schema.columns JOIN information_schema.views USING (table_schema, table_name) "
+            "WHERE table_schema = '@' AND column_name NOT IN ('inbox_rows', 'inbox_bytes') "
+            "AND (table_name, column_name) <> ('parked_group_view', 'detail') GROUP BY table_name")]
+        before = {statement: site.sql(statement) for statement in statements}
+        site.migrate()
+        self.assertEqual(site.schemas(), [site.schema])
+        for statement, rows in before.items():
+            with self.subTest(statement):
+                self.assertTrue(rows)
+                self.assertCountEqual(site.sql(statement), rows)
+                self.assertEqual(len(site.ask("read", statement)), len(rows))
+
+    def test_no_table_is_rewritten_and_no_key_or_message_is_updated(self):
+        site = self.restored()
+        large = "inbox", "result", "parked", "parked_chunk"
+        files = f"SELECT oid, relfilenode {TABLES} AND relkind IN ('r', 'i')"
+        rows = " UNION ALL ".join(f"SELECT tableoid, ctid, xmin::text FROM @.{table}" for table in large)
+        files_before, rows_before = dict(site.sql(files)), site.sql(rows)
+        site.migrate()
+        self.assertEqual([oid for oid, file in site.sql(files) if files_before.get(oid, file) != file], [])
+        self.assertCountEqual(site.sql(rows), rows_before)
+        for index, in site.sql("SELECT indexrelid FROM pg_index WHERE indrelid = '@.inbox'::regclass"):
+            self.assertIn(index, files_before, "an index of the inbox was built")
+
+    def test_the_schema_and_the_rights_are_those_of_a_fresh_one(self):
+        site, fresh = self.restored(), self.enterContext(stored.Site(self.folder))
+        granted = [kind for kind, role in site.role_of.items()
+                   if site.value("SELECT has_schema_privilege(%s, '@', 'USAGE')", role)]
+        site.migrate()
+        fresh.migrate("--schema", site.schema, *fresh.grant_options(release.present()))
+        for kind, statement in CATALOG.items():
+            with self.subTest(kind):
+                self.assertCountEqual(site.sql(statement), fresh.sql(statement))
+        self.assertLessEqual({"run", "operator", "read"}, set(granted))
+        for kind in granted:
+            with self.subTest(f"--grant-{kind}"):
+                self.assertCountEqual(*(each.sql(RIGHTS % {"role": f"'{each.role_of[kind]}'"})
+                                        for each in (site, fresh)))
+
+    def test_a_second_migrate_changes_nothing(self):
+        site = self.migrated()
+        before = site.dump("--exclude-table-data", "*.migration"), site.sql("SELECT version, sha256 FROM @.migration")
+        site.migrate()
+        self.assert_same_dump(site.dump("--exclude-table-data", "*.migration"), before[0])
+        self.assertCountEqual(site.sql("SELECT version, sha256 FROM @.migration"), before[1])
+
+    def test_the_printed_script_does_the_same(self):
+        site, printed = self.restored(None), self.restored(None)
+        site.migrate()
+        printed.psql(printed.migrate("--print").stdout)
+        self.assert_same_dump(*(each.dump("--exclude-table-data", "*.migration") for each in (printed, site)))
+        self.assertCountEqual(*(each.sql("SELECT version, name, sha256 FROM @.migration") for each in (printed, site)))
+
+    def test_released_migrations_have_their_checksums(self):
+        applied = self.restored().sql("SELECT name, sha256 FROM @.migration WHERE version > 0")
+        self.assertTrue(applied)
+        for name, checksum in applied:
+            file = release.ROOT / "sql" / f"{name}.sql"
+            if name != FIRST_MIGRATION:
+                self.assertEqual(hashlib.sha256(file.read_bytes()).digest(), checksum, f"{file} was released")
+
+    def test_views_of_users_survive(self):
+        site = self.restored()
+        views = [name for name, in site.sql("SELECT viewname FROM pg_views WHERE schemaname = '@'")]
+        for view in views:
+            site.sql(f"CREATE VIEW public.my_{view} AS SELECT * FROM @.{view}")
+        before = site.sql("SELECT * FROM my_parked_view")
+        counts = [site.value(f"SELECT count(*) FROM my_{view}") for view in views]
+        site.migrate()
+        self.assertCountEqual(site.sql("SELECT * FROM my_parked_view"), before)
+        self.assertEqual([len(site.sql(f"SELECT * FROM my_{view}")) for view in views], counts)
+
+    def test_a_failed_migration_leaves_everything_as_it_was(self):
+        site = self.restored()
+        # Version 0, the functions and views, is noted after all changes.
+        site.sql("CREATE FUNCTION public.refuse() RETURNS trigger LANGUAGE plpgsql AS "
+                 "$$ BEGIN RAISE 'refused by the test'; END $$;"
+                 "CREATE TRIGGER refuse BEFORE INSERT OR UPDATE ON @.migration FOR EACH ROW WHEN (NEW.version = 0) "
+                 "EXECUTE FUNCTION public.refuse()")
+        before = site.dump()
+        failed = site.migrate(status=None)
+        self.assertNotEqual(failed.returncode, 0)
+        self.assertIn("refused by the test", failed.stderr)
+        self.assert_same_dump(site.dump(), before)
+        site.sql("DROP FUNCTION public.refuse CASCADE")
+        site.migrate()
+
+
+class Keys(Base):
+    """Messages whose work is committed."""
+
+    def test_a_copy_has_no_effect_and_other_content_is_a_mismatch(self):
+        site = self.migrated()
+        done = site.select("done", but=["paused"])
+        before = site.parked()
+        waiting = site.select("waiting")
+        site.operate("parked", "discard", *(str(message.parked) for message in waiting))
+        daemon = site.run(queues(done))
+        site.send(*done)
+        site.settle(daemon, *queues(done))
+        self.assertEqual(site.effects(), [])
+        self.assertEqual(site.parked().keys(), before.keys())
+
+        expected = []
+        for message in done:
+            _, options = site.consumer_of(message)
+            # What was marked as done has no fingerprint.
+            rule = options.get("fingerprint", "body") if message.idempotency_key else "none"
+            copies = [(message.changed(amount="3"), isinstance(rule, list))]
+            if not message.key.startswith("body-") and not message.queue.startswith("mixed"):
+                copies.append((message.changed(body="changed"), rule == "body"))
+            site.send(*(copy for copy, _ in copies))
+            expected += [(message.queue, message.key, "mismatch") for _, differs in copies if differs]
+        site.settle(daemon, *queues(done))
+        self.assertEqual(site.effects(), [])
+        self.assertCountEqual(site.sql("SELECT queue, key, state FROM @.parked_view WHERE id > %s", max(before)),
+                              expected)
+
+    def test_a_copy_is_answered_with_the_stored_result(self):
+        site = self.migrated()
+        done = [message for message in site.select("done") if message.queue in ("single_none", "list_body", "left")]
+        site.declare("results")
+        daemon = site.run(queues(done), reply=True)
+        site.send(*(message.changed(reply_to="results") for message in done))
+        daemon.wait_for("all answers", lambda: site.queued("results") >= len(done))
+        self.assertCountEqual(
+            [(got.correlation_id, got.content_type, body.decode()) for _, got, body in site.take("results")],
+            [(name, "text/x-name", name) for name in names(done)])
+
+    def test_inboxctl_finds_each_key_and_a_forgotten_one_runs_with_its_idempotency_key(self):
+        site = self.migrated()
+        # The fingerprint plays no part here.
+        done = [message for message in site.select("done") if message.queue.endswith("_body") or
+                message.queue in ("renamed", "left", "right", "outside")]
+        for message in done:
+            consumer, _ = site.consumer_of(message)
+            shown, = json.loads(site.operate("--json", "message", "show", consumer, message.key).stdout)
+            self.assertEqual((shown["key"], shown["state"], shown["result_bytes"]),
+                             (message.key, "done", len(message.name)))
+            site.operate("message", "forget", consumer, message.key, "--yes")
+        daemon = site.run(queues(done))
+        site.send(*done, *done)
+        site.settle(daemon, *queues(done))
+        self.assert_effects(site, done)
+
+    def test_a_key_that_is_marked_is_that_of_the_parked_message_and_of_its_copies(self):
+        site = self.migrated()
+        failed = [message for message in site.select("failed") if message.queue.endswith("_fields")]
+        for message in failed:
+            site.operate("message", "mark", message.queue, message.key, "--yes")
+        site.mend()
+        daemon = site.run(queues(failed))
+        site.send(*failed)
+        site.settle(daemon, *queues(failed))
+        states = site.parked()
+        self.assertEqual({states[message.parked] for message in failed}, {"discarded"})
+        self.assertEqual(site.effects(), [])
+
+    def test_claim_shares_the_keys_of_a_daemon(self):
+        site = self.migrated()
+        for message in site.select("done", queues=["single_body"]):
+            if ".bytes." in message.name:  # no text
+                continue
+            key = witness.wire(message.headers["a"]).decode()
+            self.assertEqual(site.sql("SELECT @.claim('single_body', %s, %s), @.result('single_body', %s)",
+                                      key, message.body, key), [(False, message.name)])
+            with self.assertRaises(psycopg2.IntegrityError):
+                site.sql("SELECT @.claim('single_body', %s, 'other')", key)
+        self.assertTrue(site.value("SELECT @.claim('single_body', 'claimed', 'content')"))
+        before = site.parked()
+        daemon = site.run(["single_body"])
+        site.send(*(Message("single_body", "claimed", {"a": "claimed"}, body) for body in ("content", "other")))
+        site.settle(daemon, "single_body")
+        self.assertEqual(site.effects(), [])
+        self.assertEqual(site.sql("SELECT state, body_size FROM @.parked_view WHERE id > %s", max(before)),
+                         [("mismatch", len("other"))])
+
+    @needs("claims")
+    def test_keys_and_results_of_claim_are_known(self):
+        site = self.migrated()
+        for key, result in site.facts["claims"].items():
+            self.assertEqual(site.ask("client", "SELECT @.claim('job', %s, 'content'), @.result('job', %s)", key, key),
+                             [(False, result)])
+            with self.assertRaises(psycopg2.IntegrityError):
+                site.ask("client", "SELECT @.claim('job', %s, 'other')", key)
+
+    def test_each_consumer_keeps_its_retention_also_before_its_daemon_starts(self):
+        site = self.migrated("20 days")
+        kept = site.select("done", queues=["keep_30d", "keep_forever"])
+        # The janitor works for all consumers of the database.  The update moves a key behind those that must stay.
+        site.sql("UPDATE @.inbox SET at = at WHERE consumer = (SELECT id FROM @.consumer WHERE name = 'keep_1d')")
+        daemon = site.run(["keep_1d"])
+        daemon.wait_for("the janitor", lambda: not site.sql("SELECT FROM @.inbox_view WHERE consumer = 'keep_1d'"))
+        daemon.stop()
+        daemon = site.run(queues(kept))
+        site.send(*kept)
+        site.settle(daemon, *queues(kept))
+        self.assertEqual(site.effects(), [])
+
+    def test_a_changed_rule_is_still_refused(self):
+        site = self.migrated()
+        site.consumers["single_body"]["key"] = "header:b"
+        daemon = site.run(["single_body"])
+        daemon.wait_for("the refusal", lambda: "its keys were made by 'header:a'" in daemon.log())
+
+    @needs("identities")
+    def test_consumers_with_one_identity_share_their_keys(self):
+        site = self.migrated()
+        left, = site.select("done", queues=["left"])
+        new = Message("right", "new")
+        daemon = site.run(["left", "right"])
+        site.send(Message("right", left.name), new)
+        site.settle(daemon, "right")
+        site.send(Message("left", new.name))
+        site.settle(daemon, "left")
+        self.assertEqual(site.effects(), [new.name])
+
+
+class Parked(Base):
+    """Messages that wait for an attempt or for a person."""
+
+    def test_waiting_messages_run_once_when_they_are_due(self):
+        site = self.migrated("2 hours")
+        waiting = site.select("waiting", but=["bookings"])
+        others = {id: state for id, state in site.parked().items() if id not in [each.parked for each in waiting]}
+        site.mend()
+        daemon = site.run(queues(waiting))
+        self.await_done(site, daemon, waiting)
+        site.send(*(message for message in waiting if message.key))
+        site.settle(daemon, *queues(waiting))
+        self.assert_effects(site, waiting)
+        self.assertEqual(site.parked(), others)
+
+    def test_failed_messages_run_once_after_retry_as_they_were_published(self):
+        site = self.migrated()
+        failed = [message for message in site.select("failed", but=["rivals", "bookings"])
+                  if message.reason != "unusable_key"]
+        discarded, = site.select("discarded", queues=["states"])
+        site.mend()
+        site.consumers["states"]["max_message_bytes"] = "1MiB"
+        site.consumers["keyless"]["on_missing_key"] = "process"
+        site.operate("parked", "restore", str(discarded.parked))
+        failed.append(discarded)
+        site.operate("parked", "retry", *(str(message.parked) for message in failed))
+        daemon = site.run(queues(failed))
+        self.await_done(site, daemon, failed)
+        site.send(*(message for message in failed if message.reason != "no_key"))
+        site.settle(daemon, *queues(failed))
+        # The messages that wait are not due yet.
+        self.assert_effects(site, failed)
+
+    def test_a_resent_copy_makes_no_second_row(self):
+        site = self.migrated()
+        # A message without key has a row for each copy.
+        parked = [message for message in site.select("waiting", "failed", "mismatch", "unresolved", "discarded",
+                                                     but=["operated", "ended_often"]) if message.key]
+        before = site.parked()
+        daemon = site.run(queues(parked))
+        site.send(*parked)
+        site.settle(daemon, *queues(parked))
+        self.assertEqual(site.parked().keys(), before.keys())
+        self.assertEqual(site.effects(), [])
+
+    def test_inboxctl_shows_bodies_and_headers(self):
+        site = self.migrated()
+        for message in site.select("waiting", "failed", "mismatch", "discarded", queues=["states", "keyless"]):
+            shown = site.operate("parked", "show", str(message.parked), "--body", text=False)
+            self.assertEqual(shown.stdout, witness.wire(message.body))
+        recorded = site.facts["shown"]
+        shown = json.loads(site.operate("parked", "show", str(recorded["id"]), "--json").stdout)
+        self.assertEqual(shown["message"], recorded["message"])
+        self.assertLessEqual(witness.TYPED_HEADERS.keys(), shown["message"]["headers"].keys())
+
+    def test_of_two_contents_of_a_parked_key_one_has_an_effect(self):
+        site = self.migrated()
+        first, second = site.select("failed", "mismatch", queues=["rivals"])
+        site.mend()
+        site.operate("parked", "retry", str(first.parked))
+        daemon = site.run(["rivals"])
+        self.await_done(site, daemon, [first])
+        site.operate("parked", "retry", str(second.parked), status=None)  # a mismatch is refused
+        daemon.wait_for("a mismatch", lambda: site.parked()[second.parked] == "mismatch")
+        self.assert_effects(site, [first])
+
+    def test_dead_letters_are_sent_once_to_their_exchanges(self):
+        # After an hour a consumer takes over the dead letters of its former name.
+        site = self.migrated("70 minutes")
+        targets = {options["queue"]: options["dead_letter"] for options in site.consumers.values()
+                   if "dead_letter" in options}
+        for target in targets.values():
+            site.collect(target["exchange"])
+        # Those that waited fail now for the last time, so each exchange also gets a new dead letter.
+        messages = site.select("failed", "waiting", queues=targets)
+        daemon = site.run(targets)
+        daemon.wait_for("all dead letters", lambda: not site.sql(
+            "SELECT FROM @.parked_view p WHERE queue = ANY (%s) AND "
+            "(state = 'waiting' OR id IN (SELECT parked FROM @.outbox_view))", list(targets)))
+        for queue, target in targets.items():
+            letters = [(got.message_id, method.routing_key, body, got.headers["typed-F"], got.headers["inboxd-queue"])
+                       for method, got, body in site.take(target["exchange"])]
+            self.assertCountEqual(letters, [
+                (message.name, target.get("routing_key", queue), witness.wire(message.body), {"inner": 7}, queue)
+                for message in messages if message.queue == queue])
+
+    @needs("started")
+    def test_attempts_that_ended_with_the_daemon_still_count(self):
+        site = self.migrated()
+        message = Message(**site.facts["started"])
+        site.mend()
+        site.declare(message.queue)
+        site.send_redelivered(message)
+        site.settle(site.run([message.queue]), message.queue)
+        self.assertEqual(site.sql("SELECT reason FROM @.parked_view WHERE key = %s", message.name),
+                         [("daemon_crashed",)])
+        self.assertEqual(site.effects(), [])
+
+    @needs("leased")
+    def test_a_lease_holds_and_an_unknown_effect_is_not_repeated(self):
+        site = self.migrated()
+        leased = Message(**site.facts["leased"])
+        happened, lost = site.select("unresolved")
+        site.mend()
+        daemon = site.run(["outside"])
+        site.send(leased, Message("outside", "new"))
+        site.operate("parked", "resolve", "done", str(happened.parked))
+        site.operate("parked", "resolve", "again", str(lost.parked))
+        self.await_done(site, daemon, [happened])
+        daemon.wait_for("the new message", site.effects)
+        daemon.stop()
+        self.assertEqual(site.effects(), ["new"])
+        self.assertEqual(site.sql("SELECT FROM @.parked_view WHERE key = %s AND state <> 'waiting'", leased.name), [])
+
+        site.sql("UPDATE @.in_progress SET until = now(); UPDATE @.parked SET next_at = now() WHERE next_at > now()")
+        daemon = site.run(["outside"])
+        self.await_done(site, daemon, [lost])
+        daemon.wait_for("an unresolved message", lambda: site.sql(
+            "SELECT FROM @.parked_view WHERE key = %s AND state = 'unresolved'", leased.name))
+        self.assert_effects(site, [Message("outside", "new"), lost])
+
+
+class Progress(Base):
+    """Where consumers and publishers go on."""
+
+    @needs("outbox")
+    def test_the_outbox_is_sent_once_and_in_order(self):
+        site = self.migrated("1 minute")
+        site.collect("events")
+        site.declare("answers")
+        daemon = site.run(["asked"])
+        daemon.wait_for("an empty outbox", lambda: not site.sql("SELECT FROM @.outbox_view WHERE parked IS NULL"))
+        sent = [(got.message_id, got.headers, method.routing_key, body) for method, got, body in site.take("events")]
+        expected = collections.defaultdict(list)
+        for row in site.facts["outbox"]:
+            expected[row["order_key"]].append((row["properties"]["message_id"], row["properties"]["headers"],
+                                               row["routing_key"], witness.wire(row["body"])))
+        self.assertEqual(len(sent), len(site.facts["outbox"]))
+        for rows in expected.values():
+            self.assertEqual([row for row in sent if row in rows], rows)
+        self.assertEqual([(got.correlation_id, body) for _, got, body in site.take("answers")],
+                         [("asked.done", b"asked.done")])
+
+    @needs("order")
+    def test_versions_and_the_order_of_an_entity_hold(self):
+        site = self.migrated()
+        daemon = site.run(["versions", "bookings"])
+        site.send(*(Message("versions", f"new.{version}", {"entity": "e", "version": version}) for version in "456"))
+        site.send(Message("bookings", "bookings.4", {"entity": "e"}))
+        site.settle(daemon, "versions", "bookings")
+        self.assertEqual(site.effects(), ["new.6"])
+        site.mend()
+        first, = site.select("failed", queues=["bookings"])
+        site.operate("parked", "retry", str(first.parked))
+        daemon.wait_for("all bookings", lambda: not site.sql("SELECT FROM @.parked_view WHERE queue = 'bookings'"))
+        self.assertEqual(site.effects(), ["new.6", "bookings.1", "bookings.2", "bookings.3", "bookings.4"])
+
+    @needs("stream")
+    def test_a_stream_goes_on_at_its_offset(self):
+        site = self.migrated()
+        site.declare("stream", **{"x-queue-type": "stream"})
+        site.send(*(Message(**message) for message in site.facts["stream"]), Message("stream", "new"))
+        site.run(["stream"]).wait_for("the new message", lambda: "new" in site.effects())
+        self.assertEqual(site.effects(), ["new"])
+
+    @needs("paused")
+    def test_a_pause_holds_until_it_is_ended(self):
+        site = self.migrated()
+        site.declare("paused")
+        site.send(*site.select("done", queues=["paused"]), Message("paused", "new"))
+        daemon = site.run(["paused"])
+        daemon.wait_for("the pause", lambda: site.facts["paused"] in site.ctl("status", status=None).stdout)
+        self.assertEqual(site.effects(), [])
+        site.operate("resume", "paused")
+        site.settle(daemon, "paused")
+        self.assertEqual(site.effects(), ["new"])
+        actions = json.loads(site.operate("--json", "actions", "--consumer", "paused").stdout)
+        self.assertEqual([action["action"] for action in actions], ["resume", "pause"])
+
+
+def load_tests(loader, _tests, _pattern):
+    """One class for each group of tests and each release."""
+    suite = unittest.TestSuite()
+    for folder in release.releases():
+        facts = stored.facts_of(folder)
+        for group in Base.__subclasses__():
+            absent = {name: None for name, test in vars(group).items() if getattr(test, "fact", "at") not in facts}
+            case = type(f"{group.__name__}_{folder.name}", (group, unittest.TestCase), {"folder": folder, **absent})
+            suite.addTests(loader.loadTestsFromTestCase(case))
+    return suite
