@@ -1,0 +1,288 @@
+# SPDX-License-Identifier: MIT
+"""Upgrades from the real builds of releases: under load, and the choice of the schema without the option."""
+import itertools
+import json
+import subprocess
+import threading
+import unittest
+
+import pika
+
+import release
+import witness
+from witness import Message
+
+# Its daemons must be stopped before a migration, and its schema is `inboxd` by default.
+FIRST = "6a8179b"
+# The first release with the default `messaging`.
+SECOND = "d704742"
+
+ORDERS = {"queue": "orders", "handler": "witness"}
+BUSY_ORDERS = {**ORDERS, "key": ["message_id", "header:shop"], "workers": 2, "prefetch": 20,
+               "dead_letter": {"exchange": "letters"}, "retry": {"immediate": 0, "delays": ["100ms"] * 3}}
+LONGEST_WAIT_S = 5
+
+
+class Traffic(threading.Thread):
+    """Publishes until it is ended: good messages and those that fail once, each twice, and those that are rejected."""
+    FAULTS = (None, None, None, "once", None, None, None, "reject")
+
+    def __init__(self, site):
+        super().__init__()
+        self.site = site
+        self.sent = []
+        self.letters = set()
+        self.is_ended = threading.Event()
+        self.is_whole = False
+        site.callback(self.end)
+        self.start()
+
+    def run(self):
+        with pika.BlockingConnection(pika.URLParameters(self.site.uri + "?heartbeat=0")) as connection:
+            channel = connection.channel()
+            channel.confirm_delivery()
+            for number, fault in enumerate(itertools.cycle(self.FAULTS)):
+                self.sent.append(Message("orders", str(number), {"shop": "s", **({"fault": fault} if fault else {})}))
+                self.sent[-1].publish(channel)
+                # Some copies meet their original, and some come long after it.
+                copy = self.sent[number // 2 if number % 3 else number]
+                if copy.headers.get("fault") != "reject":
+                    copy.publish(channel)
+                if self.is_ended.wait(0.02):
+                    break
+        self.is_whole = True
+
+    def end(self):
+        self.is_ended.set()
+        self.join()
+
+    def names(self, *faults, since=0):
+        return {message.name for message in self.sent[since:] if message.headers.get("fault") in faults}
+
+    def dead_letters(self):
+        self.letters |= {properties.message_id for _, properties, _ in self.site.take("letters")}
+        return self.letters
+
+    def await_progress(self, daemon):
+        """Waits until a message of each kind that is published from now on has come to its end."""
+        since = len(self.sent)
+        for fault, ended in (None, self.site.effects), ("once", self.site.effects), ("reject", self.dead_letters):
+            daemon.wait_for(f"a new message with fault {fault}", lambda: self.names(fault, since=since) & set(ended()))
+
+
+class UnderLoad(unittest.TestCase):
+    """A daemon of a release works, with a role of its own, while the present inboxctl migrates."""
+
+    def begin(self, commit):
+        self.old = release.built(commit)
+        site = self.site = self.enterContext(witness.Site("load"))
+        options = {"consumers": {"orders": BUSY_ORDERS}}
+        self.old_config = site.configure(options, self.old, "old", site.role_of["run"])
+        self.new_config = site.configure(options, None, "new", site.role_of["run"])
+        site.ctl("migrate", *site.grant_options(self.old), build=self.old, config=site.configure(options, self.old))
+        site.configure(options)
+        self.schema, = site.schemas()
+        site.sql(f"""
+            CREATE TABLE public.parking (reason text, detail text);
+            CREATE FUNCTION public.note_parking() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER AS
+            'BEGIN INSERT INTO public.parking VALUES (NEW.reason, NEW.detail); RETURN NULL; END';
+            CREATE TRIGGER note_parking AFTER INSERT OR UPDATE OF reason ON {self.schema}.parked
+            FOR EACH ROW EXECUTE FUNCTION public.note_parking()""")
+        site.declare("orders")
+        site.collect("letters")
+        self.traffic = Traffic(site)
+        release.wait_for("a backlog", lambda: site.queued("orders") > 50)
+        daemon = site.start(self.old, self.old_config)
+        self.traffic.await_progress(daemon)
+        return daemon
+
+    def start_new(self):
+        daemon = self.site.start(config=self.new_config)
+
+        def processed():
+            status = self.site.ctl("--json", "status", config=self.new_config, status=None).stdout
+            return status and json.loads(status)["consumers"][0]["processed"]
+        daemon.wait_for("work of the new daemon", processed)
+        return daemon
+
+    def assert_none_lost_or_doubled(self, daemon):
+        site, traffic = self.site, self.traffic
+        traffic.end()
+        self.assertTrue(traffic.is_whole)
+        site.settle(daemon, "orders")
+        daemon.wait_for("all retries and dead letters", lambda: not site.sql(
+            f"SELECT FROM {self.schema}.parked_view WHERE state = 'waiting' "
+            f"UNION ALL SELECT FROM {self.schema}.outbox_view"))
+        self.assertCountEqual(site.effects(), traffic.names(None, "once"))
+        self.assertCountEqual(site.sql(f"SELECT key, state, reason FROM {self.schema}.parked_view"),
+                              [(f"{name}, s", "failed", "rejected") for name in traffic.names("reject")])
+        self.assertEqual(traffic.dead_letters(), traffic.names("reject"))
+        self.assertEqual(site.schemas(), [self.schema])
+
+    def assert_none_parked_by_the_upgrade(self):
+        self.assertEqual(self.site.sql("SELECT * FROM parking WHERE reason NOT IN ('retry', 'rejected')"), [])
+
+    def roll(self, commit):
+        old = self.begin(commit)
+        self.site.ctl("migrate")
+        self.traffic.await_progress(old)
+        self.assertEqual(old.stop(), 0)
+        old = self.site.start(self.old, self.old_config)
+        self.traffic.await_progress(old)
+        new = self.start_new()
+        self.traffic.await_progress(old)
+        self.assertEqual(old.stop(), 0)
+        self.traffic.await_progress(new)
+        self.assert_none_lost_or_doubled(new)
+        self.assert_none_parked_by_the_upgrade()
+
+    def test_an_old_daemon_goes_on_while_a_new_one_starts_beside_it(self):
+        for folder in release.releases():
+            if folder.name != FIRST:
+                with self.subTest(folder.name):
+                    self.roll(folder.name)
+
+    def test_a_daemon_of_the_first_release_that_was_left_running_loses_and_doubles_nothing(self):
+        old = self.begin(FIRST)
+        self.site.ctl("migrate")
+        since = len(self.traffic.sent)
+        release.wait_for("messages for the old daemon alone", lambda: len(self.traffic.sent) > since + 50)
+        new = self.start_new()
+        self.traffic.await_progress(new)
+        old.stop()
+        self.assert_none_lost_or_doubled(new)
+
+    def test_a_migration_that_waits_says_so_and_lets_daemons_work(self):
+        old = self.begin(release.releases()[-1].name)
+        site = self.site
+        # As a long report does.  Each migration writes to the last table, so it waits even if it changes no other.
+        report = site.connect()
+        tables = site.value("SELECT string_agg(schemaname || '.' || tablename, ', ') FROM pg_tables "
+                            "WHERE schemaname = %s", self.schema)
+        release.query(report, f"BEGIN; LOCK {tables} IN ACCESS SHARE MODE; LOCK {self.schema}.migration IN SHARE MODE")
+        errors = site.directory / "migrate.log"
+        with errors.open("w") as file:
+            migrate = subprocess.Popen([release.present().inboxctl, "-c", site.directory / "inboxd.yaml", "migrate"],
+                                       stdout=subprocess.DEVNULL, stderr=file)
+        site.callback(migrate.wait)
+        site.callback(migrate.kill)
+        release.wait_for("a word of migrate", lambda: "wait" in errors.read_text(), errors.read_text)
+
+        since = len(self.traffic.sent)
+
+        def has_worked_for_a_while():
+            self.assertEqual(site.sql(
+                "SELECT relation::regclass FROM pg_locks JOIN pg_stat_activity USING (pid) WHERE usename = %s "
+                "AND waitstart < now() - %s * interval '1 s'", site.role_of["run"], LONGEST_WAIT_S), [])
+            return self.traffic.names("once", since=since + 100) & set(site.effects())
+        old.wait_for("work while migrate waits", has_worked_for_a_while)
+        self.assertIsNone(migrate.poll(), errors.read_text())
+        release.query(report, "COMMIT")
+        self.assertEqual(migrate.wait(release.DEADLINE_S), 0, errors.read_text())
+        self.traffic.await_progress(old)
+        self.assert_none_lost_or_doubled(old)
+        self.assert_none_parked_by_the_upgrade()
+
+
+class Schema(unittest.TestCase):
+    """Which schema the programs use if the configuration names none."""
+
+    def setUp(self):
+        self.site = self.enterContext(witness.Site("schema"))
+        self.site.declare("orders")
+        self.site.configure({"consumers": {"orders": ORDERS}})
+
+    def install(self, build, *names, **database):
+        """Lets a build create its schema, and handle messages."""
+        config = self.site.configure({"database": database, "consumers": {"orders": ORDERS}}, build, "installed")
+        self.site.ctl("migrate", build=build, config=config)
+        if names:
+            self.handle(names, build, config)
+
+    def handle(self, names, build=None, config=None):
+        daemon = self.site.start(build, config)
+        self.site.send(*(Message("orders", name) for name in names))
+        self.site.settle(daemon, "orders")
+        self.assertEqual(daemon.stop(), 0)
+
+    def assert_chosen(self, schema, *known):
+        """migrate, the daemon and inboxctl use this schema, which knows these keys, and change no other one."""
+        site = self.site
+        schemas, others, effects = site.schemas(), site.dump("-N", schema, "-N", "public"), site.effects()
+        self.assertIn(f"schema {schema} ", site.ctl("migrate").stdout)
+        new = f"new-{len(effects)}"
+        self.handle([*known, new])
+        self.assertEqual(site.effects(), [*effects, new])
+        self.assertTrue(site.sql(f"SELECT FROM {schema}.inbox_view WHERE key = %s", new))
+        site.ctl("message", "show", "orders", new)
+        self.assertEqual(site.schemas(), sorted({*schemas, schema}))
+        self.assertEqual(site.dump("-N", schema, "-N", "public"), others)
+        return new
+
+    def test_an_empty_database_gets_messaging(self):
+        self.assert_chosen("messaging")
+
+    def test_a_schema_inboxd_without_an_inbox_is_left_alone(self):
+        self.site.sql("CREATE SCHEMA inboxd; CREATE TABLE inboxd.orders (); CREATE TABLE inboxd.migration ()")
+        self.assert_chosen("messaging")
+
+    def test_all_programs_ask_for_migrate_and_then_use_the_inbox_in_inboxd(self):
+        site = self.site
+        self.install(release.built(FIRST), "old")
+        message = site.directory / "message.json"
+        message.write_text(json.dumps({"properties": {"message_id": "old"}, "body_base64": "Ym9keSAA/w=="}))
+        commands = [[release.present().inboxd, "-c", site.directory / "inboxd.yaml", "--check", "--connect"], *(
+            [release.present().inboxctl, "-c", site.directory / "inboxd.yaml", *arguments] for arguments in (
+                ["consumers"], ["parked"], ["actions"], ["message", "show", "orders", "old"], ["pause", "orders"],
+                ["resume", "orders"], ["try", "orders", message, "--expect", "duplicate"],
+                ["once", "--consumer", "orders", "--key", "old", "--", "false"]))]
+        for command in commands:
+            with self.subTest(command[3]):
+                refused = release.run(command, None)
+                self.assertNotEqual(refused.returncode, 0)
+                self.assertIn("inboxctl migrate", refused.stdout + refused.stderr)
+        self.assertIn("inboxctl migrate", site.ctl("doctor", status=1).stdout)
+        daemon = site.start()
+        site.send(Message("orders", "old"))
+        release.wait_for("the daemon's refusal", lambda: "inboxctl migrate" in daemon.log(), daemon.log)
+        daemon.stop()
+        self.assertEqual((site.schemas(), site.effects(), site.queued("orders")), (["inboxd"], ["old"], 1))
+
+        self.assert_chosen("inboxd", "old")
+        for command in commands:
+            with self.subTest(command[3]):
+                release.run(command)
+        self.assertNotIn("inboxctl migrate", site.ctl("doctor", status=None).stdout)
+
+    def test_an_inbox_that_the_second_release_has_put_into_inboxd_is_found(self):
+        self.install(release.built(SECOND), "old", schema="inboxd")
+        self.assert_chosen("inboxd", "old")
+
+    def test_a_messaging_that_was_never_used_is_passed_over(self):
+        self.install(release.built(FIRST), "old")
+        self.install(release.built(SECOND))
+        self.assert_chosen("inboxd", "old")
+
+    def test_a_messaging_that_has_taken_over_stays(self):
+        self.install(release.built(FIRST), "old")
+        self.install(release.built(SECOND), "later")
+        self.assert_chosen("messaging", "later")
+
+    def test_two_schemas_that_were_used_side_by_side_need_the_option(self):
+        site = self.site
+        self.install(release.built(SECOND), "in-messaging")
+        self.install(release.built(FIRST), "in-inboxd")
+        before = site.dump()
+        refused = site.ctl("migrate", status=78)
+        for word in "inboxd", "messaging", "option", "schema":
+            self.assertIn(word, refused.stderr)
+        self.assertEqual(site.dump(), before)
+        for schema in "inboxd", "messaging":
+            site.configure({"database": {"schema": schema}, "consumers": {"orders": ORDERS}})
+            self.assert_chosen(schema, f"in-{schema}")
+
+    def test_a_later_messaging_does_not_change_the_choice(self):
+        self.install(release.built(FIRST), "old")
+        new = self.assert_chosen("inboxd", "old")
+        self.install(release.built(SECOND), "elsewhere")
+        self.assert_chosen("inboxd", "old", new)
