@@ -50,9 +50,11 @@ struct host *host_new(const struct inboxd_handler *handler, const struct config_
 {
 	struct host *h = xcalloc(1, sizeof *h);
 	h->handler = handler;
+	h->table = &host_table;
 	h->consumer = consumer;
-	h->has_perform = handler->perform != NULL;
-	h->has_reconcile = handler->reconcile != NULL;
+	first_abi_adapt(h);
+	h->has_perform = h->handler->perform != NULL;
+	h->has_reconcile = h->handler->reconcile != NULL;
 	h->no_item.message = &no_message;
 	begin_calls(h, NULL, 0);
 	return h;
@@ -67,6 +69,7 @@ void host_free(struct host *h)
 	known_forget(&h->statements);
 	arena_done(&h->arena);
 	arena_done(&h->bytes);
+	arena_done(&h->first.hex);
 	arena_done(&h->results);
 	buf_done(&h->savepoints);
 	buf_done(&h->scratch);
@@ -217,8 +220,8 @@ int32_t lend_is_failed(struct inboxd_call *call)
 	return call->mark != HOST_DONE || (f->is_set && (f->is_final || f->index == call->index));
 }
 
-int32_t lend_set_result(
-	struct inboxd_call *call, const char *data, size_t size, const char *content_type)
+int32_t call_set_result(struct inboxd_call *call, struct inboxd_value result,
+	const char *content_type, uint64_t max_bytes)
 {
 	struct arena *results = &call->host->results;
 	if (!call_has_message(call))
@@ -227,13 +230,21 @@ int32_t lend_set_result(
 	if (content_type != NULL && strlen(content_type) > CONTENT_TYPE_MAX)
 		return call_refuse(call, "the result's content type is longer than %d bytes",
 			CONTENT_TYPE_MAX);
-	if (size > call->host->consumer->max_result_bytes)
+	if (result.size > max_bytes)
 		return call_refuse(call, "the result is larger than max_result_bytes = %llu",
-			(unsigned long long)call->host->consumer->max_result_bytes);
-	call->item->result = arena_copy(results, size != 0 ? bytes_of(data, size) : bytes_str(""));
+			(unsigned long long)max_bytes);
+	call->item->result = arena_copy(
+		results, result.size != 0 ? bytes_of(result.data, result.size) : bytes_str(""));
 	call->item->content_type =
 		arena_printf(results, "%s", content_type != NULL ? content_type : "");
 	return INBOXD_DONE;
+}
+
+int32_t lend_set_result(
+	struct inboxd_call *call, const char *data, size_t size, const char *content_type)
+{
+	return call_set_result(call, (struct inboxd_value){data, size}, content_type,
+		call->host->consumer->max_result_bytes);
 }
 
 void lend_log(struct inboxd_call *call, int32_t level, const char *text)
@@ -506,7 +517,7 @@ static enum rc run_entry(struct host *h, enum entry entry, entry_fn *function,
 	if (h->lease_until_ms != 0 && h->lease_until_ms < h->until_ms)
 		h->until_ms = h->lease_until_ms;
 	buf_clear(&h->savepoints);
-	int32_t result = call->returned = function(&host_table, call);
+	int32_t result = call->returned = function(h->table, call);
 	if (h->hooks.after_entry != NULL)
 		h->hooks.after_entry(h->hooks.after_entry_arg);
 	host_db_end_entry(h, call);
@@ -518,6 +529,8 @@ static enum rc run_entry(struct host *h, enum entry entry, entry_fn *function,
 	call->body = inboxd_null();
 	arena_clear(&h->arena);
 	arena_clear(&h->bytes);
+	if (h->first.hex.last != NULL)
+		arena_clear(&h->first.hex);
 	h->entry = ENTRY_NONE;
 	return rc;
 }
@@ -539,7 +552,7 @@ static enum rc run_setup(
 enum rc host_check(struct host *h, struct buf *errors)
 {
 	struct err err;
-	if (!host_read_options(h, errors))
+	if (!h->has_free_options && !host_read_options(h, errors))
 		return RC_FATAL;
 	if (host_holds_transaction(h) && !h->consumer->database->prepared_statements) {
 		config_option_error(h->consumer, "",

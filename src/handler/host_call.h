@@ -53,6 +53,7 @@ struct failure {
 };
 
 struct inboxd_rows {
+	struct host *no_host;     /* NULL, where a call has its host: see first_abi.c */
 	struct db_result *result; /* owned */
 	struct inboxd_rows *next;
 };
@@ -84,8 +85,18 @@ struct waiting {
 	struct join_rows rows;
 };
 
+/* For a handler that is, or may be, written for the first layout: see first_abi.c. */
+struct first_abi {
+	struct inboxd_handler handler; /* in the present layout */
+	struct inboxd_host table;
+	struct arena hex; /* values of bytea, until the entry returns */
+};
+
 struct host {
 	const struct inboxd_handler *handler;
+	const struct inboxd_host *table; /* what its entries get */
+	bool has_free_options;           /* no table describes them, and none is refused */
+	struct first_abi first;
 	const struct config_consumer *consumer;
 	struct host_hooks hooks;
 	struct db_conn *db; /* borrowed; NULL before host_open and after host_close */
@@ -122,6 +133,7 @@ struct host {
 	size_t owners_taken;
 	size_t last_user; /* index of the item that used the session last; SIZE_MAX: none yet */
 	bool is_shared;   /* several messages used it */
+	bool is_one_user; /* they count as one, and it is not cleaned between them */
 	struct waiting waiting;
 
 	struct known *sources, *statements;
@@ -140,6 +152,10 @@ int32_t call_refuse(struct inboxd_call *call, const char *fmt, ...)
 	__attribute__((format(printf, 2, 3)));
 
 struct inboxd_value call_copy(struct inboxd_call *call, struct bytes b);
+
+/* set_result, with this limit in place of max_result_bytes. */
+int32_t call_set_result(struct inboxd_call *call, struct inboxd_value result,
+	const char *content_type, uint64_t max_bytes);
 
 /* What a handler is told of a statement that failed, or was refused: HOST_REJECT, also if
  * retry.sqlstates says done (RC_OK), or HOST_RETRY. */
@@ -169,6 +185,10 @@ void known_forget(struct known **table);
 /* Reads the options by the handler's table; false, with errors added, if some are wrong. */
 bool host_read_options(struct host *h, struct buf *errors);
 
+/* In host_new: changes handler, table and has_free_options, if the handler was built with the first
+ * layout of inboxd/handler.h or may have been written for it. */
+void first_abi_adapt(struct host *h);
+
 /* The functions of struct inboxd_host: lend_NAME does what inboxd/handler.h says of NAME. */
 /* clang-format off */
 #define LENT_FUNCTIONS(X) \
@@ -181,7 +201,7 @@ bool host_read_options(struct host *h, struct buf *errors);
 	X(set_result) X(result) X(publish) X(log) X(trace) \
 	X(option) X(option_number) X(option_count) X(option_name) X(bad_option) X(prepare) \
 	X(check_source) X(time_left) X(watch) X(consumer_option) X(omit_entry) \
-	X(set_state) X(state)
+	X(set_state) X(state) X(only_options) X(source_error) X(statement_error)
 /* clang-format on */
 #define DECLARE(name) __typeof__(*((struct inboxd_host *)NULL)->name) lend_##name;
 LENT_FUNCTIONS(DECLARE)

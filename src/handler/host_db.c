@@ -97,7 +97,7 @@ void host_db_begin(struct host *h)
 	buf_clear(&h->owners);
 	h->owners_taken = 0;
 	h->last_user = SIZE_MAX;
-	h->is_shared = false;
+	h->is_shared = h->is_one_user = false;
 	h->waiting.is_on = h->waiting.was_joined = false;
 	h->waiting.n_joined = 0;
 	join_rows_clear(&h->waiting.rows);
@@ -190,7 +190,7 @@ static void set_cause(struct inboxd_call *call, const char *occasion, uint32_t n
  * leaves nothing to undo. */
 static void pass_session(struct host *h, size_t user)
 {
-	if (h->last_user != SIZE_MAX) {
+	if (h->last_user != SIZE_MAX && !h->is_one_user) {
 		h->is_shared = true;
 		db_queue_clean(h->db, h->consumer->handler_timeout_ms);
 		note_owner(h, h->n_calls);

@@ -30,8 +30,7 @@ struct handler {
 	void *check;
 	void *open;
 	int32_t (*handle)(const struct host *host, void *call);
-	void *handle_batch;
-	void *close;
+	void *handle_batch, *idle, *close, *options, *after_commit, *perform, *reconcile;
 };
 
 static int32_t handle(const struct host *host, void *call)

@@ -50,7 +50,10 @@
  * handlers built with an older header go on working.  A handler that also works with an older
  * inboxd asks INBOXD_HAS(host, field) before it calls a newer function.
  *
- * 1.0  first version
+ * 1.0  Two layouts, which inboxd tells apart by the size of struct inboxd_handler.  In the first
+ *      one that struct ends with handle_batch and close.  This header has the second one.  See
+ *      inboxd-handler(7), Older handlers.
+ * 1.1  only_options, source_error, statement_error.  A handler without a table may have options.
  */
 #ifndef INBOXD_HANDLER_H
 #define INBOXD_HANDLER_H
@@ -68,7 +71,7 @@ extern "C" {
 #endif
 
 #define INBOXD_ABI_MAJOR 1
-#define INBOXD_ABI_MINOR 0
+#define INBOXD_ABI_MINOR 1
 
 struct inboxd_call; /* one run of an entry, for a message or a batch */
 struct inboxd_rows; /* the result of a statement */
@@ -423,6 +426,18 @@ struct inboxd_host {
 	/* A pointer for the handler's own data from open to close: set in open, freed in close. */
 	void (*set_state)(struct inboxd_call *call, void *state);
 	void *(*state)(struct inboxd_call *call);
+
+	/* ---- 1.1: old functions, for handlers without a table of options ------------- */
+
+	/* Old; a table of options does this.  In check and open: reports each name in the map at
+	 * path that is none of the n names, as by bad_option.  INBOXD_DONE or INBOXD_REJECT. */
+	int32_t (*only_options)(
+		struct inboxd_call *call, const char *path, uint32_t n, const char *const *names);
+
+	/* Old; the types INBOXD_SOURCE and INBOXD_STATEMENT do this.  Why get would refuse a
+	 * source, or why exec would refuse a statement before it sends it; NULL if it would not. */
+	const char *(*source_error)(struct inboxd_call *call, const char *source);
+	const char *(*statement_error)(struct inboxd_call *call, const char *sql);
 };
 
 /* Whether the running inboxd has a function of struct inboxd_host. */
@@ -490,7 +505,10 @@ struct inboxd_handler {
 	 * first. */
 	void (*close)(const struct inboxd_host *host, struct inboxd_call *call);
 
-	const struct inboxd_option *options; /* of the consumer; NULL: it has none */
+	/* Of the consumer.  NULL is the old way: the handler gets any options, unchecked.  But it
+	 * has none if it has idle, after_commit, perform or reconcile, or another flag than
+	 * INBOXD_USES_CONN. */
+	const struct inboxd_option *options;
 
 	/* For each message whose work was committed, for caches and the like.  It can read the
 	 * message, but has no database.  At most once: after a crash or a lost session it may not
@@ -529,14 +547,32 @@ struct inboxd_handler {
 #define INBOXD_EXTERN extern
 #endif
 
+/* Old.  Between these two, C++ does not warn of fields that an initialiser leaves out. */
+#if defined(__cplusplus) && defined(__GNUC__)
+#define INBOXD_QUIETLY                 \
+	_Pragma("GCC diagnostic push") \
+		_Pragma("GCC diagnostic ignored \"-Wmissing-field-initializers\"")
+#define INBOXD_ALOUD _Pragma("GCC diagnostic pop")
+#else
+#define INBOXD_QUIETLY
+#define INBOXD_ALOUD
+#endif
+
+/* Old.  Another name for the constant, for a program that has several handlers linked in. */
+#ifndef INBOXD_HANDLER_NAME
+#define INBOXD_HANDLER_NAME inboxd_handler
+#endif
+
 /* Defines the exported constant; the arguments are designated initialisers, in the order of the
  * fields. */
-#define INBOXD_HANDLER(...)                                                          \
-	INBOXD_EXTERN INBOXD_EXPORT const struct inboxd_handler inboxd_handler;      \
-	const struct inboxd_handler inboxd_handler = {.abi_major = INBOXD_ABI_MAJOR, \
-		.abi_minor = INBOXD_ABI_MINOR,                                       \
-		.size = sizeof(struct inboxd_handler),                               \
-		__VA_ARGS__};
+#define INBOXD_HANDLER(...)                                                               \
+	INBOXD_QUIETLY                                                                    \
+	INBOXD_EXTERN INBOXD_EXPORT const struct inboxd_handler INBOXD_HANDLER_NAME;      \
+	const struct inboxd_handler INBOXD_HANDLER_NAME = {.abi_major = INBOXD_ABI_MAJOR, \
+		.abi_minor = INBOXD_ABI_MINOR,                                            \
+		.size = sizeof(struct inboxd_handler),                                    \
+		__VA_ARGS__};                                                             \
+	INBOXD_ALOUD
 
 /* A C string as a value; NULL stays absent. */
 static inline struct inboxd_value inboxd_text(const char *text)
