@@ -24,8 +24,8 @@ enum {
 static void note_failure(struct host *h, size_t index, struct err *err, bool is_final)
 {
 	struct failure *f = &h->failure;
-	/* The option retry.sqlstates decides first, unless the session is lost. */
-	if (err->sqlstate[0] != '\0' && db_tx_state(h->db) != DB_TX_LOST)
+	/* The option retry.sqlstates decides first, unless the session is lost.  check has none. */
+	if (err->sqlstate[0] != '\0' && h->db != NULL && db_tx_state(h->db) != DB_TX_LOST)
 		err->rc = db_error_class_of(h->consumer, err->sqlstate, err->rc);
 	bool is_unavailable = err->rc == RC_UNAVAILABLE;
 	if (h->waiting.was_joined && is_final && index == h->n_calls)
@@ -633,23 +633,27 @@ int32_t lend_publish(struct inboxd_call *call, const char *exchange, const char 
 
 /* ---- rows ---------------------------------------------------------------------------- */
 
+/* rows is NULL for a handler that has not noticed that exec failed, as it does in check. */
+
 uint32_t lend_rows_count(const struct inboxd_rows *rows)
 {
-	return (uint32_t)db_result_rows(rows->result);
+	return rows != NULL ? (uint32_t)db_result_rows(rows->result) : 0;
 }
 
 uint32_t lend_rows_columns(const struct inboxd_rows *rows)
 {
-	return (uint32_t)db_result_columns(rows->result);
+	return rows != NULL ? (uint32_t)db_result_columns(rows->result) : 0;
 }
 
 uint64_t lend_rows_affected(const struct inboxd_rows *rows)
 {
-	return db_result_affected(rows->result);
+	return rows != NULL ? db_result_affected(rows->result) : 0;
 }
 
 struct inboxd_value lend_rows_value(const struct inboxd_rows *rows, uint32_t row, uint32_t column)
 {
+	if (rows == NULL)
+		return inboxd_null();
 	/* libpq puts a NUL behind each value. */
 	struct bytes v = db_result_value(rows->result, row, column);
 	return (struct inboxd_value){.data = (const char *)v.data, .size = v.size};
