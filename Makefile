@@ -442,7 +442,7 @@ $(B)/tests/fuzz_%: $(B)/obj/tests/fuzz/fuzz_%.o $(LIB)
 	  -artifact_prefix=$(B)/$(<F)- $(B)/corpus/$(<F) $(wildcard tests/fuzz/seeds/$(<F))
 
 # ---- lint ------------------------------------------------------------------------------------
-HEADERS := $(sort $(wildcard src/*/*.h src/*/*/*.h tests/*/*.h tests/*/*/*.h))
+HEADERS := $(filter-out %/testkit.h,$(sort $(wildcard src/*/*.h src/*/*/*.h tests/*/*.h tests/*/*/*.h)))
 SOURCES := $(sort src/main.c $(LIB_SRC) $(ROLE_SRC) $(CTL_SRC) $(HANDLER_SRC) $(EXEC_SRC) $(HTTP_SRC) $(UNIT_SRC) \
   $(INTEGRATION_SRC) $(FAULTS_SRC) $(PUBLISHERS_SRC) $(INSTRUCTIONS_SRC) $(wildcard tests/handlers/*.c tests/fuzz/*.c))
 SCRIPTS := $(sort $(wildcard .ci/run tests/*.sh tests/*/*.sh conf/*/*.sh conf/completion/*.bash conf/debian/inboxd.p*))
@@ -473,11 +473,11 @@ lint-includes:
 lint-scripts:
 	$(Q)$(SHELLCHECK) $(SCRIPTS)
 
-# Each header compiles alone; the public ones also as C99 and as C++.
+# Each header compiles alone; the public ones also as C99 and as C++.  testkit.h is only an #error.
 lint-headers: | $(B)/.libraries
 	@for h in $(HEADERS); do \
 	  echo "#include \"$$h\"" | $(CC) $(PLAIN_FLAGS) $(WARNINGS) -Wno-unused-function -Werror -I. -fsyntax-only -x c - || exit 1; done
-	@for h in $(wildcard src/handler/inboxd/*.h); do \
+	@for h in $(filter src/handler/inboxd/%,$(HEADERS)); do \
 	  echo "#include \"$$h\"" | $(CC) -std=c99 -Wall -Wextra -Wpedantic -Werror -I. -Isrc/handler -fsyntax-only -x c - && \
 	  echo "#include \"$$h\"" | $(CXX) -std=c++11 -Wall -Wextra -Wpedantic -Werror -I. -Isrc/handler -fsyntax-only -x c++ - || exit 1; done
 	@echo "$(words $(HEADERS)) headers compile alone"
