@@ -34,8 +34,8 @@ CREATE OR REPLACE FUNCTION @schema@.register_entry(
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   c @schema@.consumer;
-  e @schema@.consumer_entry; -- as it is stored; NULL: it is new
-  n @schema@.consumer_entry;
+  e record; -- the entry as it is stored; all NULL: it is new
+  n record; -- as it is to be
 BEGIN
   LOOP
     SELECT * INTO c FROM @schema@.consumer x WHERE x.name = p_name FOR NO KEY UPDATE;
@@ -67,8 +67,13 @@ BEGIN
   IF refused IS NOT NULL THEN
     RETURN;
   END IF;
-  n := ROW(c.id, p_entry, coalesce(p_cluster, e.cluster), @schema@.all_places(e.places, p_places), p_vhost, p_queue,
-    p_dead_letter_broker, p_dead_letter_exchange, p_dead_letter_routing_key);
+  n := e;
+  n.entry := p_entry;
+  n.cluster := coalesce(p_cluster, e.cluster);
+  n.places := @schema@.all_places(e.places, p_places);
+  n.dead_letter_broker := p_dead_letter_broker;
+  n.dead_letter_exchange := p_dead_letter_exchange;
+  n.dead_letter_routing_key := p_dead_letter_routing_key;
   UPDATE @schema@.consumer x SET keep_s = p_keep_s WHERE x.id = c.id AND x.keep_s IS DISTINCT FROM p_keep_s;
   IF n IS NOT DISTINCT FROM e THEN
     RETURN;
@@ -78,9 +83,12 @@ BEGIN
         dead_letter_exchange = n.dead_letter_exchange, dead_letter_routing_key = n.dead_letter_routing_key
     WHERE x.id = c.id;
   ELSE
-    INSERT INTO @schema@.consumer_entry SELECT n.* ON CONFLICT ON CONSTRAINT consumer_entry_pkey DO UPDATE
+    INSERT INTO @schema@.consumer_entry (consumer, entry, vhost, queue) VALUES (c.id, p_entry, p_vhost, p_queue)
+    ON CONFLICT DO NOTHING;
+    UPDATE @schema@.consumer_entry x
     SET cluster = n.cluster, places = n.places, dead_letter_broker = n.dead_letter_broker,
-        dead_letter_exchange = n.dead_letter_exchange, dead_letter_routing_key = n.dead_letter_routing_key;
+        dead_letter_exchange = n.dead_letter_exchange, dead_letter_routing_key = n.dead_letter_routing_key
+    WHERE x.consumer = c.id AND x.entry = p_entry;
   END IF;
   IF (n.dead_letter_broker, n.dead_letter_exchange, n.dead_letter_routing_key) IS NOT DISTINCT FROM
     (e.dead_letter_broker, e.dead_letter_exchange, e.dead_letter_routing_key) THEN

@@ -57,7 +57,7 @@ CREATE OR REPLACE VIEW @schema@.size_view AS
        (SELECT count(*) AS counted FROM (SELECT FROM @schema@.outbox LIMIT 10000) x) n
   WHERE i.oid = '@schema@.inbox'::regclass AND o.oid = '@schema@.outbox'::regclass;
 
--- All entries, with the columns of consumer_entry.
+-- The entries of both tables.
 CREATE OR REPLACE VIEW @schema@.entry_view AS
   SELECT c.id AS consumer, c.name AS entry, c.cluster, c.places, c.vhost, c.queue, c.dead_letter_broker,
          c.dead_letter_exchange, c.dead_letter_routing_key
