@@ -3,6 +3,9 @@
 -- apart from the order of columns.  No row of inbox, result, parked or parked_chunk is written: keys and fingerprints
 -- keep their form, which consumer.key_form names.
 
+COMMENT ON TABLE @schema@.migration IS
+  'versions of the schema that were applied, and by which program; 0: functions and views, as last created';
+
 -- ---- views and functions ----
 
 -- Two views get other columns.  Their rights go to the new ones, of which views.sql adds the rest.  If views of users

@@ -100,12 +100,15 @@ BEGIN
       routing_key = n.dead_letter_routing_key, next_at = clock_timestamp()
   FROM @schema@.parked p
   WHERE p.id = o.parked AND p.consumer = c.id AND coalesce(p.entry, p_name) = p_entry;
-  -- So do those of other entries that have no broker.  Their entry has an hour to come and take them back.
+  -- So do those of other entries that have no broker, an hour after they were due.  But an entry of the same
+  -- configuration (see functions_parked.sql) is about to give them its own.
   UPDATE @schema@.outbox o
   SET broker = n.dead_letter_broker, exchange = n.dead_letter_exchange,
-      routing_key = n.dead_letter_routing_key, next_at = clock_timestamp() + interval '1 hour'
+      routing_key = n.dead_letter_routing_key, next_at = o.next_at + interval '1 hour'
   FROM @schema@.parked p
-  WHERE p.id = o.parked AND p.consumer = c.id AND o.broker IS NULL AND n.dead_letter_broker IS NOT NULL;
+  WHERE p.id = o.parked AND p.consumer = c.id AND o.broker IS NULL AND n.dead_letter_broker IS NOT NULL AND (
+    o.exchange IS NOT NULL AND
+    coalesce(p.entry, p_name) = ANY (string_to_array(current_setting('inboxd.other_entries', true), ' '))) IS NOT TRUE;
 END $$;
 
 -- The same for the entry with the consumer's own name.
