@@ -89,4 +89,7 @@ static int32_t handle_batch(const struct inboxd_host *host, struct inboxd_call *
 	return result == INBOXD_DONE ? host->copy_end(call) : result;
 }
 
-INBOXD_HANDLER(.version = "1", .handle = handle, .handle_batch = handle_batch)
+static const struct inboxd_option no_options[] = {{NULL}};
+
+INBOXD_HANDLER(
+	.version = "1", .handle = handle, .handle_batch = handle_batch, .options = no_options)
