@@ -137,6 +137,7 @@ void ctl_print_help(FILE *out, const struct ctl_command *command)
 bool ctl_number(const char *text, uint64_t most, uint64_t *ret)
 {
 	uint64_t v;
+	text += strspn(text, "0"); /* a script may pad its numbers */
 	if (scalar_read(SCALAR_COUNT, text, &v) != NULL || v == 0 || v > most)
 		return false;
 	*ret = v;

@@ -132,6 +132,8 @@ START_TEST(reads_numbers_within_their_bounds)
 	uint64_t v = 0;
 	ck_assert(ctl_number("1", 10, &v));
 	ck_assert_uint_eq(v, 1);
+	ck_assert(ctl_number("010", 10, &v));
+	ck_assert_uint_eq(v, 10);
 	ck_assert(ctl_number("18446744073709551615", UINT64_MAX, &v));
 	ck_assert_uint_eq(v, UINT64_MAX);
 	static const char *const texts[] = {
