@@ -120,8 +120,9 @@ static bool parse(int argc, char **argv, struct options *o)
 		{"check", no_argument, &o->check, 1},
 		{"connect", no_argument, &o->connect, 1},
 		{"quiet", no_argument, &o->quiet, 1},
-		{"print-config", no_argument, &o->print_config, 1},
-		{"print-schema", no_argument, &o->print_schema, 1},
+		/* With one value for both, getopt takes `--print` for the first. */
+		{"print-config", no_argument, NULL, 'p'},
+		{"print-schema", no_argument, NULL, 'p'},
 		{"role", required_argument, NULL, 'r'},
 		{"unit", required_argument, NULL, 'n'},
 		{"index", required_argument, NULL, 'i'},
@@ -130,13 +131,19 @@ static bool parse(int argc, char **argv, struct options *o)
 		{"help", no_argument, NULL, 'h'},
 		{NULL, 0, NULL, 0},
 	};
-	int option;
-	while ((option = getopt_long(argc, argv, "c:hV", options, NULL)) != -1) {
+	int option, index = 0;
+	while ((option = getopt_long(argc, argv, "c:hV", options, &index)) != -1) {
 		switch (option) {
 		case 0:
 			break;
 		case 'c':
 			o->config = optarg;
+			break;
+		case 'p':
+			if (strcmp(options[index].name, "print-config") == 0)
+				o->print_config = 1;
+			else
+				o->print_schema = 1;
 			break;
 		case 'r':
 			o->role = xstrdup(optarg);
