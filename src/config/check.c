@@ -239,6 +239,25 @@ static void set_computed(struct reading *r, struct config_consumer *c)
 	c->topology.declare = yaml_find(c->origin->level.own, "topology") != NULL;
 }
 
+/* The handler sql takes an empty `parameters` as if it were left out.  The table of a handler's
+ * options cannot say that: its lists have at least one item. */
+static void drop_empty_parameters(struct yaml_node *map)
+{
+	const struct yaml_node *parameters = yaml_find(map, "parameters");
+	const struct yaml_node *statements = yaml_find(map, "statements");
+	for (size_t i = 0; statements != NULL && i < statements->n; i++)
+		drop_empty_parameters(statements->items[i]);
+	if (parameters == NULL || parameters->kind == NODE_SCALAR || parameters->n != 0)
+		return;
+	size_t n = 0;
+	for (size_t i = 0; i < map->n; i++) {
+		map->keys[n] = map->keys[i];
+		map->items[n] = map->items[i];
+		n += map->items[i] != parameters;
+	}
+	map->n = n;
+}
+
 static void check_stream(struct reading *r, struct config_consumer *c)
 {
 	const struct level *at = &c->origin->level;
@@ -279,6 +298,8 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 		"remove it, or write type: classic");
 	refuse_if(r, at, c->order_version != NULL && c->order_entity == NULL, "order.version",
 		"needs order.entity\nname what the versions belong to, as in entity: json:/id");
+	if (c->handler != NULL && strcmp(c->handler, "sql") == 0)
+		drop_empty_parameters(c->options);
 	set_computed(r, c);
 	check_stream(r, c);
 	check_rules(r, c);
