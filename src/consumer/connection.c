@@ -70,7 +70,7 @@ static void open_later(struct connection *c, enum log_level level, const char *e
 	c->open_at_ms = clock_ms() + wait_ms;
 	log_event(level, event, LS("queue", c->config->queue), LS("broker", c->place.address),
 		LS("vhost", c->place.vhost), LS("user", c->place.user), LS("error", text),
-		LS("next", next));
+		LU("retry_in_ms", wait_ms), LS("next", next));
 	(void)snprintf(c->error, sizeof c->error, "broker %.100s: %.400s", c->place.address, text);
 	stats_set_error(c->slot, "%s", c->error);
 }
