@@ -5,7 +5,7 @@
 
 #include "base/buf.h"
 
-enum { TABLE_COLUMNS_MAX = 32 };
+enum { TABLE_COLUMNS_MAX = 48 };
 
 struct table {
 	bool is_json;

@@ -15,6 +15,7 @@
 #include "base/json.h"
 #include "base/proc.h"
 #include "ctl/transcript.h"
+#include "ctl/try_old.h"
 #include "worker/trial.h"
 
 enum { MOST_QUERIES = 64, FILE_MAX = 1024 * 1024 * 1024, WATCH_MS = 10 };
@@ -154,7 +155,7 @@ static void ask_all(
 /* Whether all is as expected.  *ret_is_apart becomes true if the handler was done without a
  * statement in our session. */
 static bool try_message(const struct trying *t, struct trial *trial,
-	const struct config_consumer *c, struct test *test, bool *ret_is_apart)
+	const struct config_consumer *c, const char *handler, struct test *test, bool *ret_is_apart)
 {
 	AUTO(buf) struct buf failed = {0};
 	struct transcript script = {.json = t->ctl.json};
@@ -167,6 +168,8 @@ static bool try_message(const struct trying *t, struct trial *trial,
 	hooks->trace_result = trace_result;
 	hooks->trace_arg = &script;
 	const char *outcome = trial_run(trial, &m, transcript_fact, &script);
+	if (script.json)
+		try_old_add_members(&script, c, handler, &m, outcome);
 	if (strcmp(outcome, "done") == 0 && script.n == 0) {
 		*ret_is_apart = true;
 		transcript_fact(&script, "warning",
@@ -205,7 +208,8 @@ static int try_all(const struct trying *t, const struct config_consumer *c, stru
 			"back: add --outside to let it happen");
 	}
 	for (size_t i = 0; i < t->n; i++)
-		is_fine = try_message(t, trial, c, &t->tests[i], &is_apart) && is_fine;
+		is_fine = try_message(t, trial, c, copy.file.path, &t->tests[i], &is_apart) &&
+			is_fine;
 	trial_end(trial);
 	if (!t->ctl.json)
 		(void)printf("%s was rolled back; it ran outside the service's sandbox\n",

@@ -4,6 +4,7 @@
 #define INBOXD_PUBLISHER_CONFIRMS_H
 
 #include "base/bytes.h"
+#include "base/stats.h"
 #include "ipc/span.h"
 
 #include <stdbool.h>
@@ -16,6 +17,8 @@ struct confirm {
 	char *error;            /* owned; why it is not published; NULL: no reason is known */
 	struct open_span *span; /* owned, and set by the caller; NULL: none */
 	bool is_open;           /* the broker has not answered yet */
+	/* Set by the caller for a dead letter: the counters of its consumer; NULL: none. */
+	struct stats_slot *consumer;
 };
 
 struct confirms {

@@ -41,6 +41,7 @@ struct reason {
 struct publisher {
 	const struct config_broker *broker;
 	const struct config_database *database;
+	struct stats *stats;
 	struct stats_slot *slot;
 	struct spans spans;
 	int events;  /* epoll: the next two, and the broker's socket */
@@ -303,6 +304,16 @@ static struct open_span *begin_span(
 	return span;
 }
 
+/* The counters of a dead letter's consumer; NULL for other messages, or if it is not here. */
+static struct stats_slot *find_consumer(const struct publisher *p, const struct outbox_message *m)
+{
+	if (m->properties.data != NULL)
+		return NULL;
+	const struct bytes name = m->dead_letter.consumer;
+	AUTO(free) char *text = xstrndup((const char *)name.data, name.size);
+	return stats_slot_find(p->stats, STATS_CONSUMER, text, 0);
+}
+
 static void publish(struct publisher *p, const struct outbox_message *m)
 {
 	AUTO(buf) struct buf properties = {0};
@@ -322,6 +333,7 @@ static void publish(struct publisher *p, const struct outbox_message *m)
 		confirm_hash(m->exchange, m->routing_key, buf_bytes(&properties)),
 		rc == RC_REJECT ? err.text : NULL);
 	p->confirms.items[p->confirms.n - 1].span = span;
+	p->confirms.items[p->confirms.n - 1].consumer = find_consumer(p, m);
 	if (rc != RC_OK && rc != RC_REJECT)
 		broker_lost(p, err.text);
 }
@@ -394,6 +406,9 @@ static void report_outcomes(struct publisher *p)
 	size_t n = p->confirms.n - p->confirms.n_open, failed = 0;
 	for (size_t i = 0; i < p->confirms.n; i++) {
 		const struct confirm *f = &p->confirms.items[i];
+		if (!f->is_open && f->consumer != NULL)
+			stats_add(f->consumer,
+				f->error == NULL ? STATS_published : STATS_publish_failed, 1);
 		if (f->is_open || f->error == NULL)
 			continue;
 		failed++;
@@ -540,11 +555,12 @@ bool publisher_is_wanted(const struct config *config, const struct config_broker
 }
 
 int publisher_main(const struct config_broker *broker, const struct config_database *database,
-	int wake_fd, struct spans spans, struct stats_slot *slot)
+	int wake_fd, struct spans spans, struct stats *stats, struct stats_slot *slot)
 {
 	struct publisher p = {
 		.broker = broker,
 		.database = database,
+		.stats = stats,
 		.slot = slot,
 		.spans = spans,
 		.outbox = {.database = database, .broker = broker->name},

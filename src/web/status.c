@@ -172,7 +172,7 @@ static void add_consumer(
 #define DETAILS                                                                                  \
 	" reason next last_error last_error_at #workers #workers_running #batch_ms #unkeyed "    \
 	"#redelivered #republished #concurrent #mismatches #rejected #failed #retried #crashed " \
-	"#timed_out #forgotten #unresolved #stale #behind"
+	"#timed_out #forgotten #unresolved #stale #behind #sent #postponed"
 
 /* What only JSON has in its rows. */
 static void add_details(struct table *t, const struct stats *s, const struct consumer *c)
@@ -181,7 +181,8 @@ static void add_details(struct table *t, const struct stats *s, const struct con
 		STATS_BIT(duplicates_redelivered), STATS_BIT(duplicates_republished),
 		STATS_BIT(duplicates_concurrent), STATS_BIT(mismatches), STATS_BIT(rejected),
 		STATS_BIT(failed), STATS_BIT(retried), STATS_BIT(crashed), STATS_BIT(timed_out),
-		STATS_BIT(forgotten), STATS_BIT(unresolved), STATS_BIT(stale), STATS_BIT(behind)};
+		STATS_BIT(forgotten), STATS_BIT(unresolved), STATS_BIT(stale), STATS_BIT(behind),
+		STATS_BIT(published), STATS_BIT(publish_failed)};
 	add_text(t, c->reason);
 	add_text(t, c->next);
 	add_text(t, c->failed->error);

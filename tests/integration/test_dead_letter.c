@@ -2,6 +2,8 @@
 /* Messages that failed for good are sent on to those who watch queues, and never lost by it. */
 #include "harness.h"
 
+#include "base/json.h"
+
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -21,6 +23,15 @@ static void begin(struct world *w, const char *name)
 static bool is_drained(struct world *w)
 {
 	return is_settled(w->queue) && sql_int(w, "SELECT count(*) FROM outbox") == 0;
+}
+
+/* A number in the status. */
+static int64_t counted(struct world *w, const char *pointer)
+{
+	struct json value;
+	ck_assert_int_le(inboxctl(w, "inboxd", ARGS("status", "--json")), 1);
+	ck_assert(json_find(bytes_str(said), pointer, &value) && value.kind == JSON_NUMBER);
+	return strtoll((const char *)value.raw.data, NULL, 10);
 }
 
 /* ---- what arrived ---------------------------------------------------------------- */
@@ -240,6 +251,10 @@ START_TEST(what_cannot_be_routed_stays_with_one_warning_and_goes_once_there_is_a
 	fetch_each_once(&w, dead, "bad", 3);
 	WAIT_FOR(log_lines(&d, "event=publish_failed") == 2, 10);
 	ck_assert_int_eq(parked(&w, "rejected"), 3);
+	WAIT_FOR(counted(&w, "/consumers/0/sent") == 3, 10);
+	ck_assert_int_ge(counted(&w, "/consumers/0/postponed"), 2);
+	ck_assert_int_eq(
+		counted(&w, "/consumers/0/postponed"), counted(&w, "/publishers/0/failed"));
 	exchange_delete(&w, dlx);
 	world_end(&w);
 }
