@@ -1,0 +1,334 @@
+# SPDX-License-Identifier: MIT
+"""The names that a build shows while its daemon runs, with a message of each kind.
+
+    json parked-list [].id number           a member, with its type
+    value try-duplicate .outcome duplicate  a value that programs compare
+    exit inboxctl try-duplicate 1           the exit code in a situation
+    route GET /metrics
+    metric inboxd_parked gauge
+    metric inboxd_parked{consumer,state=failed}
+    variable exec INBOXD_KEY
+    header dead-letter inboxd-reason
+    attribute span messaging.system
+"""
+import http.server
+import json
+import re
+import socket
+import threading
+import urllib.error
+import urllib.request
+
+from release import DEADLINE_S, Site, run
+
+TOKEN = "a-token-for-the-tests-of-names"
+JSON_TYPES = {dict: "object", list: "array", str: "string", bool: "boolean", int: "number", float: "number",
+              type(None): "null"}
+VALUE_MEMBERS = ("outcome", "verdict", "claim", "end", "state", "action", "configuration")
+OPEN_LABELS = ("consumer", "publisher", "database", "version")
+
+# The consumer `orders` inserts the id.  A text is rejected, and 0 is retried in an hour.
+ORDERS = {"queue": "orders", "handler": "sql", "max_message_bytes": "1KiB",
+          "retry": {"immediate": 0, "delays": ["1h"]}, "dead_letter": {"exchange": "", "routing_key": "dead"},
+          "options": {"statement": "INSERT INTO orders SELECT $1::integer WHERE $1::integer <> 0",
+                      "parameters": ["json:/id"], "on_no_rows": "retry"}}
+# Situation: message id and body, for `inboxctl try` after the daemon has had its messages.
+TRIES = {"done": ("new", '{"id": 2}'), "duplicate": ("done", '{"id": 1}'), "mismatch": ("done", '{"id": 4}'),
+         "reject": ("new", '{"id": "a"}'), "retry": ("new", '{"id": 0}'), "parked": ("waiting", '{"id": 0}'),
+         "no-key": (None, '{"id": 2}'), "too-large": ("new", " " * 2000)}
+
+
+def members(label, value):
+    """The lines of a JSON value.  A member that is null in some rows has the type of the others."""
+    def walk(value, path):
+        yield path or ".", JSON_TYPES[type(value)], value
+        for name, inner in value.items() if isinstance(value, dict) else ():
+            yield from walk(inner, f"{path}.{name}")
+        for inner in value if isinstance(value, list) else ():
+            yield from walk(inner, f"{path}[]")
+
+    found = list(walk(value, ""))
+    typed = {path for path, kind, _ in found if kind != "null"}
+    for path, kind, inner in found:
+        if kind != "null" or path not in typed:
+            yield f"json {label} {path} {kind}"
+        if kind == "string" and path.rpartition(".")[2] in VALUE_MEMBERS:
+            yield f"value {label} {path} {inner}"
+
+
+class Endpoint(http.server.BaseHTTPRequestHandler):
+    """Stands for the endpoint of the handler http and for the collector of traces.  It keeps all requests."""
+
+    def do_POST(self):
+        self.server.requests.append((self.path, self.headers, self.rfile.read(int(self.headers["Content-Length"]))))
+        self.send_response(200)
+        self.send_header("Content-Length", "0")
+        self.end_headers()
+
+    def log_message(self, *_):
+        pass
+
+
+class Scene:
+    """A site with a configuration that uses what the build has, according to its options and commands in `known`."""
+
+    def __init__(self, site, build, known):
+        self.site, self.build, self.known = site, build, known
+        self.endpoint = site.enter_context(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Endpoint))
+        self.endpoint.requests = []
+        threading.Thread(target=self.endpoint.serve_forever, daemon=True).start()
+        site.callback(self.endpoint.shutdown)
+        self.closed_port, self.web_port = self.reserve_port(), self.reserve_port()
+        self.options = {"database": {"schema": "names"}, "consumers": {"orders": ORDERS}}
+        self.add_features(f"http://127.0.0.1:{self.endpoint.server_port}")
+        self.config = site.configure(self.options, build)
+
+    def reserve_port(self):
+        """A port that refuses connections until a server of ours listens on it."""
+        holder = self.site.enter_context(socket.socket())
+        holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        holder.bind(("127.0.0.1", 0))
+        return holder.getsockname()[1]
+
+    def add_features(self, url):
+        def add(name, handler, **options):
+            self.options["consumers"][name] = {"queue": name, "handler": handler, "options": options}
+
+        directory = self.site.directory
+        if "option exec.command" in self.known:
+            add("exec", "exec", command=["/bin/sh", "-c", "env >exec.env"], directory=str(directory))
+            add("lines", "exec", long_running=True, directory=str(directory),
+                command=["/bin/sh", "-c", 'while read -r line; do printf %s "$line" >line.json; echo ok; done'])
+        if "option http.url" in self.known:
+            add("http", "http", url=f"{url}/orders")
+        if "option traces.endpoint" in self.known:
+            self.options["traces"] = {"endpoint": url}
+        if "option web.listen" in self.known:
+            (directory / "tokens").write_text(f"tester:{TOKEN}\n")
+            self.options["web"] = {"listen": self.web_port, "database": "default", "write": True,
+                                   "token_file": str(directory / "tokens")}
+
+    def ctl(self, *arguments, **options):
+        return self.site.ctl(*arguments, build=self.build, **{"status": None, **options})
+
+    def command(self, situation, *arguments, **options):
+        """The exit code and the JSON of inboxctl, if the build has the command and its flags."""
+        if not self.has(*arguments):
+            return
+        done = self.ctl("--json", *arguments, **options)
+        yield f"exit inboxctl {situation} {done.returncode}"
+        if done.stdout:
+            yield from members(situation, json.loads(done.stdout))
+
+    def has(self, command, *rest):
+        name = f"command inboxctl {command}"
+        has_verbs = any(known.startswith(f"{name} ") for known in self.known)
+        return (f"{name} {rest[0]}" if has_verbs and rest else name) in self.known
+
+    def variant(self, name, role=None, **changes):
+        return self.site.configure({**self.options, **changes}, self.build, name, role)
+
+    def parked(self, reason):
+        return str(self.site.value("SELECT min(id) FROM names.parked_view WHERE reason = %s", reason))
+
+    def request(self, path, body=None):
+        """The status and the text of the web process's answer; (0, "") while it does not listen."""
+        request = urllib.request.Request(
+            f"http://127.0.0.1:{self.web_port}{path}", body and json.dumps(body).encode(),
+            {"Content-Type": "application/json", "Authorization": f"Bearer {TOKEN}"})
+        try:
+            with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, None, DEADLINE_S) as answer:
+                return answer.status, answer.read().decode()
+        except urllib.error.HTTPError as error:
+            return error.code, error.read().decode()
+        except urllib.error.URLError:
+            return 0, ""
+
+
+def collect(build, known):
+    with Site("names") as site:
+        scene = Scene(site, build, known)
+        site.sql("CREATE TABLE orders (id integer)")
+        site.declare("dead", "spare", *scene.options["consumers"])
+        yield from scene.command("parked-before-migrate", "parked")
+        yield from scene.command("migrate", "migrate")
+        yield from scene.command("status-without-daemon", "status")
+        daemon = site.start(build)
+        yield from send_messages(scene, daemon)
+        yield from of_status(scene, daemon)
+        yield from of_try(scene)
+        yield from of_operators(scene)
+        yield from of_page(scene, daemon)
+        yield from of_failures(scene)
+        yield f"exit inboxd sigterm {daemon.stop()}"
+        yield from of_endpoint(scene)
+        changed = scene.variant("changed", consumers={"orders": {**ORDERS, "queue": "spare"}})
+        yield from scene.command("consumers-changed", "consumers", config=changed)
+        yield from scene.command("consumers-accept", "consumers", "accept", "orders", config=changed)
+        yield from scene.command("consumers-rename-unknown", "consumers", "rename", "nobody", "other")
+
+
+def send_messages(scene, daemon):
+    site = scene.site
+
+    def send(queue, body, rows, **properties):
+        site.publish(queue, body, **properties)
+        daemon.wait_for(f"{rows} rows", lambda: rows == site.value(
+            "SELECT (SELECT count(*) FROM names.inbox_view) + (SELECT count(*) FROM names.parked_view)"))
+
+    send("orders", '{"id": 1}', 1, message_id="done")
+    send("orders", '{"id": 3}', 2, message_id="done")
+    send("orders", '{"id": 0}', 3, message_id="waiting")
+    send("orders", b"\xff", 4)
+    send("orders", " " * 2000, 5, message_id="large")
+    send("orders", '{"id": "a"}', 6, message_id="failed", content_type="application/json", content_encoding="utf-8",
+         delivery_mode=2, priority=1, correlation_id="c", reply_to="amq.rabbitmq.reply-to.a", expiration="600000",
+         timestamp=1700000000, type="t", user_id="inboxd", app_id="a",
+         headers={"CC": ["nowhere"], "x-delay": 1, "x-stream-" + "a" * 246: 1, "bytes": b"\xff"})
+    for rows, queue in enumerate(list(scene.options["consumers"])[1:], 7):
+        send(queue, "{}", rows, message_id="a", content_type="application/json", headers={"tenant": "t"})
+
+    letters = {}
+
+    def has_letters():
+        letters.update((properties.message_id, properties) for _, properties, _ in site.take("dead"))
+        return {"large", "failed"} <= letters.keys()
+
+    daemon.wait_for("dead letters", has_letters)
+    for properties in letters.values():
+        yield from (f"header dead-letter {name}" for name in properties.headers if name.startswith("inboxd-"))
+    if "exec" in scene.options["consumers"]:
+        yield from variables("exec", (site.directory / "exec.env").read_text())
+        yield from members("exec-line", json.loads((site.directory / "line.json").read_text()))
+
+
+def variables(program, environment):
+    """Those that inboxd sets, not those of the tests or of the shell."""
+    names = re.findall(r"^(PG\w+|DATABASE_URL|TRACEPARENT|INBOXD_(?!TEST_)\w+)=", environment, re.M)
+    return (f"variable {program} {name}" for name in names)
+
+
+def of_status(scene, daemon):
+    def whole_metrics():
+        """The text, once each metric has a value."""
+        text = scene.ctl("metrics").stdout
+        return all(re.search(f"^{name}[{{_]", text, re.M) for name in re.findall(r"# TYPE (\w+)", text)) and text
+
+    daemon.wait_for("all consumers", lambda: scene.ctl("status").returncode == 0)
+    if scene.has("metrics"):
+        text = daemon.wait_for("a value of each metric", whole_metrics)
+        yield from (f"metric {name} {kind}" for name, kind in re.findall(r"^# TYPE (\w+) (\w+)", text, re.M))
+        for name, labels in re.findall(r"^(\w+)\{(.*)\} ", text, re.M):
+            shown = (label if label in OPEN_LABELS else f"{label}={value}"
+                     for label, value in re.findall(r'(\w+)="([^"]*)"', labels))
+            yield f"metric {name}{{{','.join(sorted(shown))}}}"
+    yield from scene.command("status", "status")
+
+
+def of_try(scene):
+    for situation, (message_id, body) in TRIES.items():
+        message = {"properties": {"message_id": message_id} if message_id else {}, "body": body}
+        yield from scene.command(f"try-{situation}", "try", "orders", "-", input=json.dumps(message))
+    shown = scene.ctl("parked", "show", scene.parked("sql_error"), "--json", status=0).stdout
+    yield from scene.command("try-shown", "try", "orders", "-", "--id", "new", input=shown)
+    other = scene.variant("other", consumers={"other": {**ORDERS, "queue": "spare"}})
+    yield from scene.command("try-new-consumer", "try", "other", "-", "--id", "new", "--body", input='{"id": 2}',
+                             config=other)
+
+
+def of_operators(scene):
+    failed, mismatch, no_key = map(scene.parked, ("sql_error", "mismatch", "no_key"))
+    for situation, line in {
+        "consumers": "consumers list",
+        "parked-list": "parked list",
+        "parked-list-unknown-consumer": "parked list --consumer nobody",
+        "parked-group": "parked list --group",
+        "parked-show": f"parked show {failed}",
+        "parked-show-binary": f"parked show {no_key}",
+        "parked-show-unknown": "parked show 999999",
+        "parked-retry-dry-run": "parked retry --all --dry-run",
+        "parked-retry-unconfirmed": "parked retry --consumer orders",
+        "parked-retry-refused": f"parked retry {mismatch}",
+        "parked-retry-unknown-consumer": "parked retry --consumer nobody --yes",
+        "parked-discard": f"parked discard {failed}",
+        "parked-restore": f"parked restore {failed}",
+        "parked-resolve-refused": f"parked resolve done {failed}",
+        "publish": "publish spare -m text --header n:int=1 --property type=t --count 2 --transient",
+        "publish-unroutable": "publish nowhere -m text",
+        "publish-unknown-exchange": "publish --exchange nowhere -m text",
+        "message-show-done": "message show orders done",
+        "message-show-parked": "message show orders failed",
+        "message-show-unknown": "message show orders nothing",
+        "message-mark": "message mark orders marked --yes --reason test",
+        "message-forget": "message forget orders marked --yes",
+        "pause": "pause orders --reason test",
+        "resume": "resume orders",
+        "actions": "actions",
+    }.items():
+        yield from scene.command(situation, *line.split())
+    yield from scene.command("parked-edit", "parked", "edit", no_key, "-", "--body", input="{}")
+    once = ["once", "--consumer", "jobs", "--key"]
+    for situation, fingerprint in (("once", "a"), ("once-again", "a"), ("once-mismatch", "b")):
+        yield from scene.command(situation, *once, "1", "--fingerprint", fingerprint, "--sql", "-", input="SELECT 1")
+    yield from scene.command("once-failed", *once, "2", "--", "/bin/sh", "-c", "exit 3")
+    if scene.has("once"):
+        yield from variables("once", scene.ctl(*once, "3", "--", "/usr/bin/env", status=0).stdout)
+
+
+def of_page(scene, daemon):
+    """The sources name the routes, and the daemon confirms them."""
+    if "web" not in scene.options:
+        return
+    sources = "".join(file.read_text() for file in (scene.build.source / "src" / "web").rglob("*.c"))
+    daemon.wait_for("the page", lambda: scene.request("/readyz")[0] == 200)
+    for path in set(re.findall(r'\{"(/[\w.]*)", ', sources)):
+        if scene.request(path)[0] == 200:
+            yield f"route GET {path}"
+    failed = scene.parked("sql_error")
+    selection = {"consumer": "orders", "key": "failed"}
+    groups = json.loads(scene.request("/api/groups", selection)[1])
+    body = {**selection, "kind": groups[0]["kind"], "id": failed, "ids": [scene.parked("mismatch")],
+            "body_base64": "e30=", "reason": "test"}
+    for call in ["status", *re.findall(r'\{"([\w-]+)", (?:true|false), ', sources)]:
+        status, text = scene.request(f"/api/{call}", body)
+        if status == 200:
+            yield f"route POST /api/{call}"
+            # The history has its first point only after some seconds.
+            lines = members(f"/api/{call}", json.loads(text))
+            yield from (line for line in lines if line.startswith("json ") and " .history." not in line)
+
+
+def of_failures(scene):
+    site, port = scene.site, scene.closed_port
+    missing = site.directory / "missing"
+    wrong = scene.variant("wrong", stop_timeout="never")
+    no_database = scene.variant("no-database", database={"conninfo": f"host=127.0.0.1 port={port}", "schema": "names"})
+    no_broker = scene.variant("no-broker", broker={"uri": f"amqp://127.0.0.1:{port}"})
+    stranger = scene.variant("stranger", site.role("_stranger"))
+    yield from scene.command("unknown-flag", "status", "--no-such-flag")
+    yield from scene.command("wrong-configuration", "parked", config=wrong)
+    yield from scene.command("no-configuration", "parked", config=missing)
+    yield from scene.command("no-database", "parked", config=no_database)
+    yield from scene.command("no-broker", "publish", "spare", "-m", "text", config=no_broker)
+    yield from scene.command("no-privilege", "parked", config=stranger)
+    yield from scene.command("try-unknown-consumer", "try", "nobody", "-", input="{}")
+    yield from scene.command("try-no-file", "try", "orders", missing)
+    yield from scene.command("try-wrong-file", "try", "orders", "-", input="text")
+    yield from scene.command("doctor-wrong-configuration", "doctor", config=wrong)
+    yield f"exit inboxctl unknown-command {scene.ctl('no-such-command').returncode}"
+    done = run(["/bin/sh", "-c", '"$0" --version >/dev/full', scene.build.inboxctl], status=None)
+    yield f"exit inboxctl output-full {done.returncode}"
+    for situation, config, *flags in (
+            ("check", scene.config, "--check"), ("check-connect", scene.config, "--check", "--connect"),
+            ("check-wrong", wrong, "--check"), ("check-no-database", no_database, "--check", "--connect"),
+            ("check-no-broker", no_broker, "--check", "--connect"), ("print-wrong", wrong, "--print-config"),
+            ("start-wrong", wrong), ("unknown-flag", wrong, "--no-such-flag"), ("connect-alone", wrong, "--connect")):
+        yield f"exit inboxd {situation} {run([scene.build.inboxd, '-c', config, *flags], status=None).returncode}"
+
+
+def of_endpoint(scene):
+    for path, headers, body in scene.endpoint.requests:
+        if path == "/orders":
+            yield from (f"header http {name.lower()}" for name in headers)
+        else:
+            yield from (f"attribute span {name}" for name in re.findall(r'"key": ?"([^"]+)"', body.decode()))

@@ -1,0 +1,58 @@
+# SPDX-License-Identifier: MIT
+"""The configurations of all releases are accepted, and mean what they meant."""
+import fnmatch
+import unittest
+
+import configs
+import names
+from release import present, releases
+
+# Release, configuration, option: why its value is another one.  All are defaults.
+CHANGED = {
+    ("*", "*", "database*.schema"): "without the option, the database says which schema has the inbox",
+    ("6a8179b", "*", "consumers.*.identity"): "it is printed only where it is set",
+    ("6a8179b", "least", "consumers.computed.prefetch"): "d704742 holds at least 64 messages for each worker",
+}
+
+
+def values(value, path=""):
+    """Maps "consumers.a.batch.max" to its text.  A text and its list are the same, and empty ones are left out."""
+    if isinstance(value, str):
+        return {path: value} if value not in ("", "null") else {}
+    if isinstance(value, list):
+        inner = {f"{path}.{i}" if i else path: item for i, item in enumerate(value)}
+    else:
+        inner = {f"{path}.{name}".lstrip("."): item for name, item in value.items()}
+    return {name: text for inner_path, item in inner.items() for name, text in values(item, inner_path).items()}
+
+
+def is_excused(release, config, option):
+    """Whether CHANGED names the option, and the configuration leaves it to its default."""
+    written = {name for file in configs.files(config) for name in values(configs.load(file.read_text()))}
+    return option not in written and any(
+        all(map(fnmatch.fnmatchcase, (release.name, config.name, option), patterns)) for patterns in CHANGED)
+
+
+class Configs(unittest.TestCase):
+    maxDiff = None
+
+    def test_they_use_all_options_of_their_release(self):
+        for release in releases():
+            with self.subTest(release.name):
+                self.assertEqual(configs.unused(release, names.read(release)), [])
+
+    def test_their_release_has_accepted_them_as_they_are(self):
+        for release in releases():
+            for config in configs.of(release):
+                with self.subTest(f"{release.name} {config.name}"), open(config / "printed.yaml") as printed:
+                    self.assertEqual(printed.readline(), configs.first_line(config),
+                                     f"run `make release-record COMMIT={release.name}`")
+
+    def test_they_are_accepted_and_give_each_option_the_same_value(self):
+        for release in releases():
+            for config in configs.of(release):
+                with self.subTest(f"{release.name} {config.name}"):
+                    old = values(configs.load((config / "printed.yaml").read_text()))
+                    new = values(configs.load(configs.printed(present(), config)))
+                    self.assertEqual([f"{option}: was {value}, is {new.get(option)}" for option, value in old.items()
+                                      if new.get(option) != value and not is_excused(release, config, option)], [])
