@@ -17,10 +17,12 @@ CHANGED = {
 
 def values(value, path=""):
     """Maps "consumers.a.batch.max" to its text.  A text and its list are the same, and empty ones are left out."""
+    if isinstance(value, list) and all(isinstance(item, str) for item in value):
+        value = " | ".join(value)
     if isinstance(value, str):
         return {path: value} if value not in ("", "null") else {}
     if isinstance(value, list):
-        inner = {f"{path}.{i}" if i else path: item for i, item in enumerate(value)}
+        inner = {f"{path}.{i}": item for i, item in enumerate(value)}
     else:
         inner = {f"{path}.{name}".lstrip("."): item for name, item in value.items()}
     return {name: text for inner_path, item in inner.items() for name, text in values(item, inner_path).items()}
