@@ -155,7 +155,8 @@ static void ask_all(
 /* Whether all is as expected.  *ret_is_apart becomes true if the handler was done without a
  * statement in our session. */
 static bool try_message(const struct trying *t, struct trial *trial,
-	const struct config_consumer *c, const char *handler, struct test *test, bool *ret_is_apart)
+	const struct config_consumer *c, const struct try_old *old, struct test *test,
+	bool *ret_is_apart)
 {
 	AUTO(buf) struct buf failed = {0};
 	struct transcript script = {.json = t->ctl.json};
@@ -168,8 +169,7 @@ static bool try_message(const struct trying *t, struct trial *trial,
 	hooks->trace_result = trace_result;
 	hooks->trace_arg = &script;
 	const char *outcome = trial_run(trial, &m, transcript_fact, &script);
-	if (script.json)
-		try_old_add_members(&script, c, handler, &m, outcome);
+	try_old_add_members(old, &script, &m, outcome);
 	if (strcmp(outcome, "done") == 0 && script.n == 0) {
 		*ret_is_apart = true;
 		transcript_fact(&script, "warning",
@@ -207,9 +207,9 @@ static int try_all(const struct trying *t, const struct config_consumer *c, stru
 			"this handler has an effect outside the database, which cannot be rolled "
 			"back: add --outside to let it happen");
 	}
+	const struct try_old old = try_old_prepare(&t->ctl, c, copy.file.path);
 	for (size_t i = 0; i < t->n; i++)
-		is_fine = try_message(t, trial, c, copy.file.path, &t->tests[i], &is_apart) &&
-			is_fine;
+		is_fine = try_message(t, trial, c, &old, &t->tests[i], &is_apart) && is_fine;
 	trial_end(trial);
 	if (!t->ctl.json)
 		(void)printf("%s was rolled back; it ran outside the service's sandbox\n",

@@ -17,6 +17,23 @@ static const struct {
 	{"busy", "another transaction has the key in hand", "not run: try again"},
 };
 
+struct try_old try_old_prepare(
+	const struct ctl *ctl, const struct config_consumer *c, const char *handler)
+{
+	if (!ctl->json)
+		return (struct try_old){0};
+	struct ctl own = *ctl;
+	own.database = c->database->name;
+	const struct db_value identity = value_text(c->identity);
+	AUTO(result) struct db_result *res = ctl_query(&own,
+		"SELECT key_form::integer FROM @.consumer WHERE name = $1", 1, &identity, true);
+	struct try_old old = {c, handler, c->fingerprint, db_result_rows(res) != 0};
+	old.fingerprint.has_first_form =
+		old.is_registered && db_result_int(res, 0, 0) == KEY_FORM_FIRST;
+	db_conn_close(own.db);
+	return old;
+}
+
 static void add(struct transcript *t, const char *name, const char *text)
 {
 	transcript_fact(t, name, bytes_str(text));
@@ -25,8 +42,9 @@ static void add(struct transcript *t, const char *name, const char *text)
 /* Appends the fingerprint as text, or nothing if the message runs without a key.  False: a worker
  * parks the message before any claim, and err says why. */
 static bool find_fingerprint(
-	const struct config_consumer *c, const struct message *m, struct buf *ret, struct err *err)
+	const struct try_old *old, const struct message *m, struct buf *ret, struct err *err)
 {
+	const struct config_consumer *c = old->consumer;
 	AUTO(buf) struct buf key = {0}, fingerprint = {0};
 	struct source_message sm;
 	if (m->body_size > c->max_message_bytes) {
@@ -37,7 +55,7 @@ static bool find_fingerprint(
 	enum key_result found = key_extract(&c->key, &sm, &key, err);
 	if (found != KEY_OK)
 		return found == KEY_NONE;
-	if (!fingerprint_compute(&c->fingerprint, &sm, &fingerprint, err))
+	if (!fingerprint_compute(&old->fingerprint, &sm, &fingerprint, err))
 		return false;
 	for (size_t i = 0; i < fingerprint.size; i++)
 		buf_addf(ret, "%02x", fingerprint.data[i]);
@@ -46,12 +64,14 @@ static bool find_fingerprint(
 	return true;
 }
 
-void try_old_add_members(struct transcript *t, const struct config_consumer *c, const char *handler,
-	const struct message *m, const char *outcome)
+void try_old_add_members(const struct try_old *old, struct transcript *t, const struct message *m,
+	const char *outcome)
 {
 	AUTO(buf) struct buf fingerprint = {0};
 	struct err err;
-	if (!find_fingerprint(c, m, &fingerprint, &err)) {
+	if (old->consumer == NULL)
+		return;
+	if (!find_fingerprint(old, m, &fingerprint, &err)) {
 		add(t, "verdict", "not run: a worker would park it");
 		add(t, "detail", err.text);
 		return;
@@ -64,7 +84,9 @@ void try_old_add_members(struct transcript *t, const struct config_consumer *c, 
 		}
 	}
 	transcript_fact(t, "fingerprint", buf_bytes(&fingerprint));
-	add(t, "handler", handler);
+	add(t, "handler", old->handler);
+	if (!old->is_registered)
+		add(t, "identity", "not registered yet");
 	add(t, "claim", claim);
 	add(t, "verdict", verdict);
 	add(t, "end", "rolled back");

@@ -3,13 +3,24 @@
 #ifndef INBOXD_CTL_TRY_OLD_H
 #define INBOXD_CTL_TRY_OLD_H
 
-#include "config/config.h"
+#include "ctl/ctl.h"
 #include "ctl/transcript.h"
-#include "message/message.h"
 
-/* Adds verdict, and as far as they apply detail, fingerprint, handler, claim and end.  handler: the
- * path of its file.  outcome: what trial_run has returned for the message. */
-void try_old_add_members(struct transcript *t, const struct config_consumer *c, const char *handler,
-	const struct message *m, const char *outcome);
+/* What is the same for all messages.  It owns nothing. */
+struct try_old {
+	const struct config_consumer *consumer; /* NULL: the output is not JSON */
+	const char *handler;                    /* the path of its file */
+	struct key_rule fingerprint; /* the consumer's, in the form that its database has */
+	bool is_registered;
+};
+
+/* Asks the consumer's database in a session of its own, if the output is JSON. */
+struct try_old try_old_prepare(
+	const struct ctl *ctl, const struct config_consumer *c, const char *handler);
+
+/* Adds verdict, and as far as they apply detail, fingerprint, handler, identity, claim and end.
+ * outcome: what trial_run has returned for the message. */
+void try_old_add_members(const struct try_old *old, struct transcript *t, const struct message *m,
+	const char *outcome);
 
 #endif
