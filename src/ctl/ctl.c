@@ -230,7 +230,8 @@ struct db_conn *ctl_db(struct ctl *ctl)
 	return ctl->db;
 }
 
-/* If a table, column or function is missing, the schema probably needs a migration. */
+/* If a table, column or function is missing, the schema probably needs a migration.  The exit code
+ * stays "try again": scripts wait for a migration by it. */
 static void blame_schema(struct ctl *ctl, struct err *err)
 {
 	struct err why;
@@ -238,7 +239,7 @@ static void blame_schema(struct ctl *ctl, struct err *err)
 		return;
 	db_queue_rollback(ctl->db);
 	if (migrate_check(ctl->db, &why) == RC_FATAL)
-		*err = why;
+		(void)err_set(err, err->rc, "%s", why.text);
 }
 
 struct db_result *ctl_query(
