@@ -146,13 +146,23 @@ static enum rc forget_messages(struct janitor *j, struct db_conn *db,
 	return rc;
 }
 
+/* The counters of the first consumer that has this identity; NULL: this daemon has none. */
+static struct stats_slot *slot_of(const struct janitor *j, const char *identity)
+{
+	for (size_t i = 0; i < j->config->n_consumers; i++) {
+		const struct config_consumer *c = j->config->consumers[i];
+		if (c->database == j->database && strcmp(c->identity, identity) == 0)
+			return stats_slot_find(j->stats, STATS_CONSUMER, c->name, 0);
+	}
+	return NULL;
+}
+
 static void count_forgotten(const struct janitor *j, const struct db_result *consumers,
 	const struct db_result *res, uint64_t *totals)
 {
 	for (size_t i = 0; i < db_result_rows(res); i++) {
 		const uint64_t n = (uint64_t)db_result_int(res, i, 0);
-		struct stats_slot *slot = stats_slot_find(
-			j->stats, STATS_CONSUMER, db_result_text(consumers, i, CONSUMER_NAME), 0);
+		struct stats_slot *slot = slot_of(j, db_result_text(consumers, i, CONSUMER_NAME));
 		if (slot != NULL)
 			stats_add(slot, STATS_forgotten, n);
 		totals[i] += n;

@@ -201,9 +201,31 @@ START_TEST(a_pause_by_any_name_holds_for_all_entries)
 }
 END_TEST
 
+START_TEST(the_janitor_forgets_and_counts_by_the_identity)
+{
+	begin("janitor");
+	start_both("shop");
+	sql(&w, "INSERT INTO broken DEFAULT VALUES");
+	publish_text(&w, "bad", "x");
+	WAIT_FOR(parked(&w, NULL) == 1, 60);
+	ck_assert_int_eq(daemon_stop(&d), 0);
+	sql(&w,
+		"INSERT INTO inbox (at, consumer, key, fingerprint) "
+		"SELECT now() - interval '8 days', id, key_of('old'), '' FROM consumer");
+	start(2);
+	WAIT_FOR(inboxctl(&w, "inboxd", ARGS("status", "--json")) == 0 &&
+			strstr(said, "\"forgotten\": 1") != NULL,
+		60);
+	ck_assert_int_eq(inbox_rows(&w), 0);
+	inboxctl_ok(&w, ARGS("metrics"));
+	ck_assert_msg(strstr(said, "{consumer=\"a\",state=\"failed\"} 1") != NULL, "%s", said);
+	end();
+}
+END_TEST
+
 UNIT_SUITE_TIMEOUT(180, "integration/identity",
 	two_entries_share_keys_and_keep_their_dead_letters_and_retries,
 	so_they_do_if_the_identity_is_the_name_of_one,
 	a_consumer_with_a_new_name_and_queue_has_the_keys_and_messages_of_its_identity,
 	an_entry_with_another_queue_waits_until_that_is_accepted,
-	a_pause_by_any_name_holds_for_all_entries)
+	a_pause_by_any_name_holds_for_all_entries, the_janitor_forgets_and_counts_by_the_identity)
