@@ -9,10 +9,12 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -137,6 +139,12 @@ int main(int argc, char **argv)
 	int wanted = 0, failed = 0;
 	argc -= is_counting;
 	argv += is_counting;
+	/* Check passes SIGTERM on to its whole process group, which would end the caller of make,
+	 * too.  So a lane's program has a group of its own, and ends with the lane. */
+	if (results != NULL) {
+		(void)setpgid(0, 0);
+		(void)prctl(PR_SET_PDEATHSIG, SIGTERM);
+	}
 	qsort(tests, n_tests, sizeof tests[0], by_turn);
 	for (size_t i = 0; i < n_tests; i++) {
 		if (!is_wanted(&tests[i], argc, argv))
