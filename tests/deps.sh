@@ -107,6 +107,7 @@ clang-tidy   -
 cppcheck     -
 g++          command -v c++
 lcov         -
+libclang-rt-dev -
 shellcheck   -
 "
 
