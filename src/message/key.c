@@ -298,9 +298,10 @@ bool fingerprint_compute(const struct key_rule *rule, const struct source_messag
 		return true;
 	for (size_t i = 0; i < rule->n && is_good; i++)
 		is_good = add_field(&rule->sources[i], sm, ret, err);
-	content = bytes_of(ret->data + at, ret->size - at);
 	if (rule->n == 0)
 		is_good = source_body(sm, &content, err) == SOURCE_PRESENT;
+	else
+		content = bytes_of(ret->data + at, ret->size - at);
 	if (is_good)
 		hash_sha256(content, hash);
 	ret->size = at;
