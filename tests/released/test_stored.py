@@ -35,15 +35,19 @@ CATALOG = {
     "migration": "SELECT max(version) FROM @.migration",
 }
 
-# What the role %(role)s may do in the schema @.
+# What the role %(role)s may do in the schema @: object, right, column.
 RIGHTS = f"""
-    SELECT relname || '.' || attname || ' ' || p FROM (SELECT oid, relname {TABLES} AND relkind IN ('r', 'v')) c
+    SELECT relname::text, p, attname FROM (SELECT oid, relname {TABLES} AND relkind IN ('r', 'v')) c
     JOIN pg_attribute ON attrelid = c.oid AND attnum > 0 AND NOT attisdropped,
-        unnest('{{SELECT,INSERT,UPDATE}}'::text[]) p
+        unnest(ARRAY['SELECT', 'INSERT', 'UPDATE']) p
     WHERE has_column_privilege(%(role)s, c.oid, attnum, p)
-    UNION SELECT relname || ' DELETE' {TABLES} AND has_table_privilege(%(role)s, c.oid, 'DELETE')
-    UNION SELECT oid::regprocedure::text FROM pg_proc
+    UNION SELECT relname, 'DELETE', NULL {TABLES} AND has_table_privilege(%(role)s, c.oid, 'DELETE')
+    UNION SELECT oid::regprocedure::text, 'EXECUTE', NULL FROM pg_proc
     WHERE pronamespace = '@'::regnamespace AND has_function_privilege(%(role)s, oid, 'EXECUTE')"""
+
+
+def rights(site, kind):
+    return set(site.sql(RIGHTS % {"role": f"'{site.role_of[kind]}'"}))
 
 
 def needs(fact):
@@ -135,18 +139,20 @@ class Migration(Base):
 
     def test_the_schema_and_the_rights_are_those_of_a_fresh_one(self):
         site, fresh = self.restored(), self.enterContext(stored.Site(self.folder))
-        granted = [kind for kind, role in site.role_of.items()
-                   if site.value("SELECT has_schema_privilege(%s, '@', 'USAGE')", role)]
+        granted = {kind: {right[:2] for right in rights(site, kind)} for kind, role in site.role_of.items()
+                   if site.value("SELECT has_schema_privilege(%s, '@', 'USAGE')", role)}
         site.migrate()
         fresh.migrate("--schema", site.schema, *fresh.grant_options(release.present()))
         for kind, statement in CATALOG.items():
             with self.subTest(kind):
                 self.assertCountEqual(site.sql(statement), fresh.sql(statement))
         self.assertLessEqual({"run", "operator", "read"}, set(granted))
-        for kind in granted:
+        for kind, before in granted.items():
             with self.subTest(f"--grant-{kind}"):
-                self.assertCountEqual(*(each.sql(RIGHTS % {"role": f"'{each.role_of[kind]}'"})
-                                        for each in (site, fresh)))
+                got, needed = rights(site, kind), rights(fresh, kind)
+                self.assertEqual(needed - got, set())
+                # A role keeps what only its release has granted.
+                self.assertEqual({right[:2] for right in got - needed} - before, set())
 
     def test_a_second_migrate_changes_nothing(self):
         site = self.migrated()
@@ -307,6 +313,24 @@ class Keys(Base):
         site.send(*kept)
         site.settle(daemon, *queues(kept))
         self.assertEqual(site.effects(), [])
+
+    def test_consumers_start_again_and_again_without_accept(self):
+        site = self.migrated()
+        # Those whose registration has more than a name, and one that has not.
+        used = {options["queue"] for options in site.consumers.values() if options.keys() & {
+            "identity", "dead_letter", "retention"}} | {"single_body"}
+        registered = "SELECT consumer, queue, dead_letter_exchange, dead_letter_routing_key FROM @.consumer_view"
+        before = site.sql(registered)
+        sent = []
+        for start in range(2):
+            daemon = site.run(used)
+            sent += [Message(queue, f"{queue}.{start}", {"a": f"new.{start}"}) for queue in used]
+            site.send(*sent)
+            site.settle(daemon, *used)
+            self.assertEqual(daemon.stop(), 0)
+        self.assert_effects(site, sent)
+        self.assertCountEqual(site.sql(registered), before)
+        site.operate("consumers")
 
     def test_a_changed_rule_is_still_refused(self):
         site = self.migrated()
