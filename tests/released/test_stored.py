@@ -418,8 +418,7 @@ class Parked(Base):
         self.assert_effects(site, [first])
 
     def test_dead_letters_are_sent_once_to_their_exchanges(self):
-        # After an hour a consumer takes over the dead letters of its former name.
-        site = self.migrated("70 minutes")
+        site = self.migrated("2 hours")
         targets = {options["queue"]: options["dead_letter"] for options in site.consumers.values()
                    if "dead_letter" in options}
         for target in targets.values():
@@ -427,9 +426,14 @@ class Parked(Base):
         # Those that waited fail now for the last time, so each exchange also gets a new dead letter.
         messages = site.select("failed", "waiting", queues=targets)
         daemon = site.run(targets)
-        daemon.wait_for("all dead letters", lambda: not site.sql(
-            "SELECT FROM @.parked_view p WHERE queue = ANY (%s) AND "
-            "(state = 'waiting' OR id IN (SELECT parked FROM @.outbox_view))", list(targets)))
+        unsent = ("SELECT FROM @.parked_view WHERE queue = ANY (%s) AND "
+                  "(state = 'waiting' OR id IN (SELECT parked FROM @.outbox_view))")
+        daemon.wait_for("dead letters", lambda: not site.sql(unsent, list(targets.keys() - {"renamed"})))
+        # After an hour a consumer takes over the dead letters of its former name.
+        daemon.wait_for("the last attempts", lambda: not site.sql(
+            "SELECT FROM @.parked_view WHERE queue = 'renamed' AND state = 'waiting'"))
+        site.sql("UPDATE @.outbox SET next_at = next_at - interval '1 hour'")
+        daemon.wait_for("dead letters of the former name", lambda: not site.sql(unsent, list(targets)))
         for queue, target in targets.items():
             letters = [(got.message_id, method.routing_key, body, got.headers["typed-F"], got.headers["inboxd-queue"])
                        for method, got, body in site.take(target["exchange"])]
