@@ -304,15 +304,23 @@ class Keys(Base):
     def test_each_consumer_keeps_its_retention_also_before_its_daemon_starts(self):
         site = self.migrated("20 days")
         kept = site.select("done", queues=["keep_30d", "keep_forever"])
-        # The janitor works for all consumers of the database.  The update moves a key behind those that must stay.
-        site.sql("UPDATE @.inbox SET at = at WHERE consumer = (SELECT id FROM @.consumer WHERE name = 'keep_1d')")
         daemon = site.run(["keep_1d"])
+        site.send(Message("keep_1d", "new"))
+        site.settle(daemon, "keep_1d")
+        daemon.stop()
+        site.sql("UPDATE @.inbox SET at = at - interval '2 days' WHERE key = @.key_of('new')")
+        # With another key the consumers are not registered, so the janitor goes by what migrate has left.
+        for queue in queues(kept):
+            site.consumers[queue]["key"] = "header:other"
+        daemon = site.run(["keep_1d", *queues(kept)])
         daemon.wait_for("the janitor", lambda: not site.sql("SELECT FROM @.inbox_view WHERE consumer = 'keep_1d'"))
         daemon.stop()
+        for queue in queues(kept):
+            del site.consumers[queue]["key"]
         daemon = site.run(queues(kept))
         site.send(*kept)
         site.settle(daemon, *queues(kept))
-        self.assertEqual(site.effects(), [])
+        self.assertEqual(site.effects(), ["new"])
 
     def test_consumers_start_again_and_again_without_accept(self):
         site = self.migrated()
