@@ -8,29 +8,34 @@ COMMENT ON TABLE @schema@.migration IS
 
 -- ---- views and functions ----
 
--- Two views get other columns.  Their rights go to the new ones, of which views.sql adds the rest.  If views of users
--- are built on one, it stays under another name.
+-- Two views get another order of columns, so they are made anew, with the rights of the old ones.  views.sql gives them
+-- their queries, and drops the old ones.
+ALTER VIEW @schema@.parked_view RENAME TO first_parked_view;
+ALTER VIEW @schema@.consumer_view RENAME TO first_consumer_view;
+CREATE VIEW @schema@.parked_view AS
+  SELECT id, consumer, key, state, reason, detail, sqlstate, attempts, crashes, next_at, parked_at, changed_at, queue,
+         exchange, routing_key, redelivered, body_size, entry
+  FROM @schema@.first_parked_view;
+CREATE VIEW @schema@.consumer_view AS
+  SELECT consumer, NULL::text AS broker, vhost, queue, key_rule, fingerprint_rule, NULL::bigint AS keep_s, registered_at,
+         accepted_at, dead_letter_exchange, dead_letter_routing_key, NULL::integer AS id, NULL::timestamptz AS paused_at,
+         NULL::text AS pause, entry
+  FROM @schema@.first_consumer_view;
 DO $$
 DECLARE
-  v_view  record;
   v_grant record;
 BEGIN
-  FOR v_view IN
-    SELECT c.oid, c.relname, c.relacl FROM pg_class c
-    WHERE c.relnamespace = '@schema@'::regnamespace AND c.relname IN ('parked_view', 'consumer_view')
+  FOR v_grant IN
+    SELECT replace(c.relname, 'first_', '') AS view, o.columns, a.grantee
+    FROM pg_class c, LATERAL (
+      SELECT '', c.relacl UNION ALL
+      SELECT format('(%I)', x.attname), x.attacl FROM pg_attribute x WHERE x.attrelid = c.oid) o (columns, acl),
+      aclexplode(o.acl) a
+    WHERE c.oid IN ('@schema@.first_parked_view'::regclass, '@schema@.first_consumer_view'::regclass) AND
+      a.privilege_type = 'SELECT' AND a.grantee <> c.relowner
   LOOP
-    EXECUTE format('ALTER VIEW %s RENAME TO %I', v_view.oid::regclass, 'first_' || v_view.relname);
-    EXECUTE format('CREATE VIEW @schema@.%I AS SELECT %s', v_view.relname,
-      CASE v_view.relname WHEN 'parked_view' THEN 'NULL::bigint AS id' ELSE 'NULL::text AS consumer' END);
-    FOR v_grant IN SELECT * FROM aclexplode(v_view.relacl) a WHERE a.privilege_type = 'SELECT' LOOP
-      EXECUTE format('GRANT SELECT ON @schema@.%I TO %s', v_view.relname,
-        CASE v_grant.grantee WHEN 0 THEN 'PUBLIC' ELSE v_grant.grantee::regrole::text END);
-    END LOOP;
-    BEGIN
-      EXECUTE format('DROP VIEW %s', v_view.oid::regclass);
-    EXCEPTION WHEN dependent_objects_still_exist THEN
-      NULL;
-    END;
+    EXECUTE format('GRANT SELECT %s ON @schema@.%I TO %s', v_grant.columns, v_grant.view,
+      CASE v_grant.grantee WHEN 0 THEN 'PUBLIC' ELSE v_grant.grantee::regrole::text END);
   END LOOP;
 END $$;
 
@@ -104,7 +109,7 @@ COMMENT ON COLUMN @schema@.inbox.key IS
 COMMENT ON COLUMN @schema@.inbox.fingerprint IS
   'empty, or two bytes of the SHA-256 of the rule, then 15 bytes of the SHA-256 of the content';
 
--- With a constant default the table is not rewritten.  These messages share the place 0, before all later ones.
+-- With a constant default the table is not rewritten.  take_due replaces the place 0.
 ALTER TABLE @schema@.parked
   ALTER COLUMN entry DROP NOT NULL,
   ADD COLUMN unanswered integer NOT NULL DEFAULT 0,

@@ -230,6 +230,8 @@ BEGIN
         SET attempts = x.attempts + (NOT v_unanswered)::integer,
             unanswered = CASE WHEN v_unanswered THEN x.unanswered + 1 ELSE 0 END,
             token = v_token, run_token = v_token, entry = v_entry,
+            -- Messages of the first schema have no place.  Theirs are before all others, in the order of their ids.
+            place = CASE x.place WHEN 0 THEN coalesce(x.original, x.id) - 9223372036854775807 ELSE x.place END,
             next_at = clock_timestamp() + p_lease_ms * interval '1 millisecond',
             changed_at = clock_timestamp()
         WHERE x.id = r.id

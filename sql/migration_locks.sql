@@ -1,14 +1,14 @@
 -- SPDX-License-Identifier: MIT
--- Before a schema is changed: becomes its owner, and locks its views and the tables of the setting inboxd.tables.
-
--- What is created must belong to the role that owns the rest, also if a superuser runs this.
-SELECT set_config('role', pg_get_userbyid(c.relowner), true) FROM pg_class c
-WHERE c.oid = '@schema@.migration'::regclass AND pg_get_userbyid(c.relowner) <> current_user AND
-  pg_has_role(c.relowner, 'MEMBER');
+-- Before a schema is changed: notes what it has, and locks its views and the tables of the setting inboxd.tables.
+DO $$
+BEGIN
+  PERFORM set_config('inboxd.objects', ARRAY(
+    SELECT 'table ' || c.oid FROM pg_class c WHERE c.relnamespace = '@schema@'::regnamespace UNION ALL
+    SELECT 'function ' || p.oid FROM pg_proc p WHERE p.pronamespace = '@schema@'::regnamespace)::text, true);
+END $$;
 
 -- Daemons wait behind a lock that is asked for.  So a try is short, and takes all locks or none.  The next one begins
--- when the transactions that were in the way have ended, and is twice as long, until handlers fit into it.  Tables
--- behind the first always have a short wait: whoever has one of them may wait for the first, which is a deadlock.
+-- when the transactions that were in the way have ended, and is twice as long, until such transactions fit into it.
 DO $$
 DECLARE
   v_tables   regclass[] := ARRAY(
@@ -33,7 +33,6 @@ BEGIN
       END LOOP;
       FOREACH v_relation IN ARRAY v_tables LOOP
         EXECUTE format('LOCK TABLE %s', v_relation);
-        PERFORM set_config('lock_timeout', '250', true);
       END LOOP;
       PERFORM set_config('lock_timeout', '0', true);
       RETURN;
@@ -42,7 +41,9 @@ BEGIN
     END;
     SELECT array_agg(l.virtualtransaction), string_agg(DISTINCT l.pid::text, ', ') INTO v_holders, v_pids
     FROM pg_locks l JOIN pg_database d ON d.oid = l.database
-    WHERE d.datname = current_database() AND l.relation = v_relation AND l.granted;
+    WHERE d.datname = current_database() AND l.relation = v_relation AND l.granted AND (
+      -- The server cancels autovacuum for a try that lasts longer than deadlock_timeout.
+      l.mode <> 'ShareUpdateExclusiveLock' OR v_wait_ms * interval '1 ms' > 4 * current_setting('deadlock_timeout')::interval);
     IF v_holders IS NOT NULL THEN
       RAISE INFO 'waiting for the transactions that use % (server processes %); daemons go on meanwhile',
         v_relation, coalesce(v_pids, 'none: prepared transactions');

@@ -87,19 +87,24 @@ CREATE OR REPLACE VIEW @schema@.outgoing_view AS
          o.routing_key, o.attempts, o.next_at, o.error, o.created_at
   FROM @schema@.outbox_view o JOIN @schema@.parked p ON p.id = o.parked;
 
--- Old: two views that from_first_schema.sql has left, because views of users are built on them.
+-- Old: two views that from_first_schema.sql has left.  They stay for as long as views of users are built on them.
 DO $$
 BEGIN
-  IF to_regclass('@schema@.first_parked_view') IS NOT NULL THEN
+  SET LOCAL client_min_messages = warning;
+  BEGIN
+    DROP VIEW IF EXISTS @schema@.first_parked_view;
+  EXCEPTION WHEN dependent_objects_still_exist THEN
     CREATE OR REPLACE VIEW @schema@.first_parked_view AS
       SELECT id, consumer, entry, key, state, reason, detail, sqlstate, attempts, crashes, next_at, parked_at,
              changed_at, queue, exchange, routing_key, redelivered, body_size
       FROM @schema@.parked_view;
-  END IF;
-  IF to_regclass('@schema@.first_consumer_view') IS NOT NULL THEN
+  END;
+  BEGIN
+    DROP VIEW IF EXISTS @schema@.first_consumer_view;
+  EXCEPTION WHEN dependent_objects_still_exist THEN
     CREATE OR REPLACE VIEW @schema@.first_consumer_view AS
       SELECT consumer, entry, vhost, queue, key_rule, fingerprint_rule, registered_at, accepted_at,
              dead_letter_exchange, dead_letter_routing_key
       FROM @schema@.consumer_view;
-  END IF;
+  END;
 END $$;

@@ -36,12 +36,23 @@ static enum rc take_grant(void *to, const char *option, const char *argument, st
 	return RC_OK;
 }
 
+static _Noreturn void fail(const struct ctl *ctl, const struct err *err)
+{
+	if (strcmp(err->sqlstate, "42501") != 0)
+		ctl_fail_err(ctl, err);
+	ctl_fail(ctl, EX_NOPERM,
+		"%s; nothing was changed: log in by --conninfo as the role that owns the schema, "
+		"or "
+		"may create it",
+		err_words(err));
+}
+
 static void print(struct ctl *ctl, const struct migrate_order *order)
 {
 	AUTO(buf) struct buf out = {0};
 	struct err err;
 	if (migrate_print(ctl->db, order, &out, &err) != RC_OK)
-		ctl_fail_err(ctl, &err);
+		fail(ctl, &err);
 	ctl_write(buf_bytes(&out));
 }
 
@@ -51,7 +62,7 @@ static void apply(struct ctl *ctl, const struct migrate_order *order)
 	struct err err;
 	size_t applied = 0;
 	if (migrate_run(ctl->db, order, &applied, &err) != RC_OK)
-		ctl_fail_err(ctl, &err);
+		fail(ctl, &err);
 	if (applied == migrations_newest() && order->n_grants == 0)
 		(void)fprintf(stderr,
 			"if other roles than its owner use the schema, give them their rights by "
@@ -75,7 +86,7 @@ static int run(struct ctl *ctl)
 	struct db_schema_choice schema;
 	struct err err;
 	if (db_schema_choose(m->all ? NULL : ctl_db(ctl), given, &schema, &err) != RC_OK)
-		ctl_fail_err(ctl, &err);
+		fail(ctl, &err);
 	if (schema.note != NULL)
 		(void)fprintf(stderr, "%s\n", schema.note);
 	const struct migrate_order order = {.schema = schema.name,

@@ -24,7 +24,7 @@ struct parked {
 	"CASE WHEN $2::text IS NULL THEN state = ANY ($4::text[]) ELSE state = $2 END AND " \
 	"($5::text IS NULL OR key = ANY (@.key_texts($5))) AND "                            \
 	"parked_at >= $6::timestamptz AND parked_at < $7::timestamptz "
-#define KNOWN "SELECT FROM @.consumer_view WHERE consumer = @.identity_of($1)"
+#define KNOWN "SELECT consumer FROM @.consumer_view WHERE consumer = @.identity_of($1)"
 enum { N_SELECTED = 7 };
 
 /* states: an array of PostgreSQL, used unless the option --state names one. */
@@ -77,10 +77,16 @@ static int list(struct ctl *ctl)
 	select_parked(p, "{waiting,failed,mismatch,unresolved}", args);
 	AUTO(result) struct db_result *res =
 		ctl_query(ctl, p->group ? group_sql : list_sql, N_SELECTED + 1, args, false);
-	if (db_result_rows(res) == 0 && p->consumer != NULL) {
-		AUTO(result) struct db_result *known = ctl_query(ctl, KNOWN, 1, args, false);
-		if (db_result_rows(known) == 0)
+	if (p->consumer != NULL) {
+		AUTO(result) struct db_result *entries = ctl_query(ctl, KNOWN, 1, args, false);
+		if (db_result_rows(entries) == 0)
 			ctl_fail(ctl, CTL_NO, "there is no consumer \"%s\"", p->consumer);
+		if (db_result_rows(entries) > 1 &&
+			strcmp(ctl_text(entries, 0, 0), p->consumer) != 0)
+			(void)fprintf(stderr,
+				"these are the messages of one entry; status counts those of its "
+				"identity: see --consumer %s\n",
+				ctl_text(entries, 0, 0));
 	}
 	ctl_write_rows(ctl, p->group ? group_columns : list_columns, res, limit);
 	if (db_result_rows(res) > limit)

@@ -12,6 +12,9 @@ static const struct {
 		"to read everything and to decide on parked messages"},
 	[MIGRATE_READ] = {"grants_read", "to read the views"},
 	[MIGRATE_CLIENT] = {"grants_client", "to call the functions publish and claim"},
+	[MIGRATE_OTHER] = {"grants_other",
+		"to call new functions with its own rights; if it needs more, give it a --grant "
+		"option"},
 };
 
 const char *grants_template(enum migrate_part part)
@@ -44,9 +47,10 @@ static const char find_sql[] =
 	"(3, '{0}', '{EXECUTE publish, EXECUTE claim, EXECUTE set_result, EXECUTE result}')), "
 	"found AS (SELECT p.part, p.within, h.grantee FROM held h JOIN parts p "
 	"ON h.rights @> p.rights) "
-	"SELECT f.part, pg_get_userbyid(f.grantee)::text FROM found f WHERE NOT EXISTS ("
-	"SELECT FROM found w WHERE w.grantee = f.grantee AND w.part = ANY (f.within)) ORDER BY 1, "
-	"2";
+	"SELECT coalesce(f.part, 4), pg_get_userbyid(h.grantee)::text "
+	"FROM held h LEFT JOIN found f USING (grantee) WHERE NOT EXISTS ("
+	"SELECT FROM found w WHERE w.grantee = f.grantee AND w.part = ANY (f.within)) AND "
+	"'EXECUTE' = ANY (string_to_array(array_to_string(h.rights, ' '), ' ')) ORDER BY 1, 2";
 
 enum rc grants_find(struct db_conn *c, const char *schema, struct db_result **ret, struct err *err)
 {

@@ -5,8 +5,9 @@
 
 #include "db/db.h"
 
-/* What a role may do with the schema.  Roles must exist. */
-enum migrate_part { MIGRATE_RUN, MIGRATE_OPERATOR, MIGRATE_READ, MIGRATE_CLIENT };
+/* What a role may do with the schema.  Roles must exist.  MIGRATE_OTHER is only found: the role
+ * has rights on functions, but not those of a part. */
+enum migrate_part { MIGRATE_RUN, MIGRATE_OPERATOR, MIGRATE_READ, MIGRATE_CLIENT, MIGRATE_OTHER };
 struct migrate_grant {
 	enum migrate_part part;
 	const char *role;

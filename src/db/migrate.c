@@ -280,6 +280,8 @@ static enum rc run_parts(const struct target *to, const struct migrate_order *or
 	if (order->script != NULL &&
 		run_part(to, "the default schema", order->script, NULL, err) != RC_OK)
 		return err->rc;
+	if (to->has_table && run_part(to, "migration_owner", NULL, NULL, err) != RC_OK)
+		return err->rc;
 	return run_grants(to, order, done, err);
 }
 

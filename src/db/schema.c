@@ -62,19 +62,21 @@ static enum rc ask(struct db_conn *c, const char *sql, bool *ret, struct err *er
 static const char new_is_unused_sql[] = "SELECT NOT EXISTS (SELECT FROM " NEW ".consumer) AND "
 					"NOT (SELECT is_called FROM " NEW ".outbox_id_seq)";
 
-/* The index of the first schema finds the youngest key of each consumer. */
-static const char old_was_used_later_sql[] =
+/* The old one has keys, and the new one has stored nothing or got its first consumer before the
+ * last of them.  The index of the first schema finds the youngest key of each consumer. */
+static const char old_is_in_use_sql[] =
 	"SELECT coalesce(pg_catalog.max((SELECT pg_catalog.max(i.at) FROM " OLD ".inbox i "
-	"WHERE i.consumer = c.id)) > (SELECT pg_catalog.min(registered_at) FROM " NEW ".consumer), "
-	"false) FROM " OLD ".consumer c";
+	"WHERE i.consumer = c.id)) > CASE WHEN EXISTS (SELECT FROM " NEW ".inbox) OR "
+	"EXISTS (SELECT FROM " NEW ".parked) THEN (SELECT pg_catalog.min(registered_at) "
+	"FROM " NEW ".consumer) ELSE '-infinity' END, false) FROM " OLD ".consumer c";
 
 /* The new one is taken. */
 static enum rc check_old_is_over(struct db_conn *c, struct db_schema_choice *ret, struct err *err)
 {
-	bool was_used_later = false;
-	if (ask(c, old_was_used_later_sql, &was_used_later, err) != RC_OK)
+	bool is_in_use = false;
+	if (ask(c, old_is_in_use_sql, &is_in_use, err) != RC_OK)
 		return err->rc;
-	if (was_used_later)
+	if (is_in_use)
 		return err_set(err, RC_FATAL,
 			"the schemas " OLD " and " NEW " both hold an inbox in use, and neither "
 			"knows the keys of the other: set the option \"schema\" of the database "

@@ -30,6 +30,9 @@ static enum rc describe(const PGresult *res, const char *sql, struct err *err)
 	const char *hint = PQresultErrorField(res, PG_DIAG_MESSAGE_HINT);
 	const char *sqlstate = PQresultErrorField(res, PG_DIAG_SQLSTATE);
 	char where[40] = "";
+	if (sqlstate != NULL && strcmp(sqlstate, "2BP01") == 0) /* the server advises CASCADE */
+		hint = "drop what depends on it, and create that again after the migration: see "
+		       "UPGRADING in inboxd(8)";
 	if (position != NULL)
 		(void)snprintf(where, sizeof where, " (line %zu)",
 			script_line(sql, strtoul(position, NULL, 10)));

@@ -106,7 +106,7 @@ static enum rc prepare_edit(struct running *r, struct err *err)
 	"(SELECT p.*, left(encode(sha256(convert_to((consumer, state, reason, sqlstate, " \
 	"pattern)::text, 'UTF8')), 'hex'), 16) AS kind FROM (SELECT *, @.error_pattern(detail) AS " \
 	"pattern FROM @.parked_view WHERE ($1::text IS NULL OR " \
-	"consumer = (SELECT @.identity_of($1)) AND $1 IN (consumer, entry)) AND " \
+	"consumer = (SELECT @.identity_of($1))) AND " \
 	"CASE WHEN $2::text IS NULL THEN state <> 'discarded' ELSE state = $2 END AND " \
 	"($3::text IS NULL OR key = ANY (@.key_texts($3))) OFFSET 0) p) s"
 

@@ -99,6 +99,8 @@ static void check_own_failures(const char *identity)
 	WAIT_FOR(queue_state(dead_a).ready == 20 && queue_state(dead_b).ready == 30, 60);
 	ck_assert_int_eq(
 		sql_int(&w, "SELECT count(*) FROM parked_view WHERE entry = left(key, 1)"), 50);
+	inboxctl_ok(&w, ARGS("parked", "list", "--consumer", "a"));
+	ck_assert_msg(strstr(said, "status counts those of its identity") != NULL, "%s", said);
 	inboxctl_ok(&w, ARGS("parked", "discard", "--consumer", "b", "--dry-run"));
 	ck_assert_msg(strstr(said, strcmp(identity, "b") == 0 ? "50" : "30") != NULL, "%s", said);
 

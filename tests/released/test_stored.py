@@ -1,9 +1,14 @@
 # SPDX-License-Identifier: MIT
 """What a release has stored opens whole: after the present migrate each row does what it did."""
 import collections
+import concurrent.futures
+import contextlib
 import difflib
 import hashlib
+import itertools
 import json
+import os
+import threading
 import unittest
 
 import psycopg2
@@ -154,6 +159,64 @@ class Migration(Base):
                 # A role keeps what only its release has granted.
                 self.assertEqual({right[:2] for right in got - needed} - before, set())
 
+    def test_a_superuser_leaves_what_is_new_to_the_owner_of_the_tables(self):
+        site = self.restored()
+        admin = f"{os.environ['INBOXD_TEST_ADMIN_CONNINFO']} dbname={site.name}"
+        with contextlib.closing(release.connect(admin)) as connection:
+            release.query(connection, f"ALTER SCHEMA {site.schema} OWNER TO CURRENT_USER;"
+                                      f"GRANT USAGE ON SCHEMA {site.schema} TO {site.name}")
+        site.migrate("--conninfo", admin)
+        self.assertEqual(site.sql(f"SELECT relowner::regrole::text {TABLES} UNION SELECT proowner::regrole::text "
+                                  "FROM pg_proc WHERE pronamespace = '@'::regnamespace"), [(site.name,)])
+
+    def test_another_role_is_sent_to_the_owner(self):
+        site = self.restored()
+        config = site.configure_consumers(name="run", role=site.role_of["run"])
+        self.assertIn("--conninfo as the role that owns", site.ctl("migrate", config=config, status=77).stderr)
+
+    def test_a_role_with_single_rights_keeps_what_worked_and_gets_no_table(self):
+        site = self.restored()
+        role = site.role_of["read"]
+        site.sql(f"REVOKE ALL ON @.migration, @.parked_view FROM {role}; GRANT SELECT (key) ON @.parked_view TO {role}")
+        statement = "SELECT key FROM @.parked_view UNION ALL SELECT key FROM @.inbox_view"
+        tables = f"SELECT relname {TABLES} AND has_table_privilege(%s, c.oid, 'SELECT, INSERT, UPDATE, DELETE')"
+        rows, readable = site.ask("read", statement), site.sql(tables, role)
+        self.assertRegex(site.migrate().stderr, f"{role}: .*--grant option")
+        self.assertCountEqual(site.ask("read", statement), rows)
+        self.assertCountEqual(site.sql(tables, role), readable)
+
+    def test_transactions_that_overlap_on_any_table_do_not_keep_it_out(self):
+        for table in "consumer", "parked":
+            with self.subTest(table), concurrent.futures.ThreadPoolExecutor(3) as pool:
+                site, is_over = self.restored(), threading.Event()
+
+                def use(connection, first_s):
+                    for seconds in itertools.chain([first_s], itertools.repeat(0.9, 100)):
+                        release.query(connection, f"SELECT pg_sleep(%s) FROM {site.schema}.{table} LIMIT 1", seconds)
+                        if is_over.is_set():
+                            return True
+                    return False
+                users = [pool.submit(use, site.connect(), 0.3 * (i + 1)) for i in range(3)]
+                try:
+                    site.migrate()
+                finally:
+                    is_over.set()
+                self.assertEqual([user.result() for user in users], [True] * 3)
+
+    def test_parked_messages_have_places_in_the_order_of_their_ids_when_they_run(self):
+        site = self.migrated()
+        messages = site.select("waiting", but=["stream"])
+        site.sql("UPDATE @.parked SET next_at = now() - id * interval '1 ms' WHERE state = 'waiting' AND "
+                 "next_at IS NOT NULL")
+        tokens = dict(site.sql("SELECT id, token FROM @.parked"))
+        for consumer, in site.sql("SELECT id FROM @.consumer"):
+            while site.sql("SELECT FROM @.take_due(%s, 1000, 1000, 60000, 1 << 29, true)", consumer):
+                pass
+        taken = [(parked, place) for parked, token, place in site.sql(
+            "SELECT id, token, place FROM @.parked WHERE state = 'waiting' ORDER BY id") if token != tokens[parked]]
+        self.assertGreater(len(taken), len(messages) // 2)
+        self.assertEqual([place for _, place in taken], sorted({place for _, place in taken}))
+
     def test_a_second_migrate_changes_nothing(self):
         site = self.migrated()
         before = site.dump("--exclude-table-data", "*.migration"), site.sql("SELECT version, sha256 FROM @.migration")
@@ -186,6 +249,12 @@ class Migration(Base):
         site.migrate()
         self.assertCountEqual(site.sql("SELECT * FROM my_parked_view"), before)
         self.assertEqual([len(site.sql(f"SELECT * FROM my_{view}")) for view in views], counts)
+
+    @needs("identities")
+    def test_a_view_on_a_table_that_goes_is_named_with_the_next_step(self):
+        site = self.restored()
+        site.sql("CREATE VIEW public.mine AS SELECT * FROM @.outgoing")
+        self.assertRegex(site.migrate(status=78).stderr, "view public.mine .*hint: drop what depends on it")
 
     def test_a_failed_migration_leaves_everything_as_it_was(self):
         site = self.restored()

@@ -263,6 +263,13 @@ class Schema(unittest.TestCase):
         self.install(release.built(SECOND))
         self.assert_chosen("inboxd", "old")
 
+    def test_a_messaging_that_has_a_consumer_and_no_keys_needs_the_option(self):
+        self.install(release.built(FIRST), "old")
+        self.install(release.built(SECOND))
+        daemon = self.site.start(release.built(SECOND), self.site.directory / "installed.yaml")
+        daemon.wait_for("its consumer", lambda: self.site.sql("SELECT FROM messaging.consumer"))
+        self.assertIn('option "schema"', self.site.ctl("migrate", status=78).stderr)
+
     def test_a_messaging_that_has_taken_over_stays(self):
         self.install(release.built(FIRST), "old")
         self.install(release.built(SECOND), "later")

@@ -1,0 +1,20 @@
+-- SPDX-License-Identifier: MIT
+-- Rights of a role to which somebody has granted single functions.  Those may call new ones now.  A function that runs
+-- with its caller's rights lets the role do nothing more, and the two views show only what the table consumer did.
+SET LOCAL inboxd.role = @role@;
+DO $$
+DECLARE
+  v_before CONSTANT text[] := current_setting('inboxd.objects');
+  v_role   CONSTANT regrole := quote_ident(current_setting('inboxd.role'));
+  v_new    regprocedure;
+BEGIN
+  FOR v_new IN
+    SELECT p.oid FROM pg_proc p
+    WHERE p.pronamespace = '@schema@'::regnamespace AND NOT p.prosecdef AND 'function ' || p.oid <> ALL (v_before)
+  LOOP
+    EXECUTE format('GRANT EXECUTE ON FUNCTION %s TO %s', v_new, v_role);
+  END LOOP;
+  IF has_table_privilege(v_role, '@schema@.consumer'::regclass, 'SELECT') THEN
+    EXECUTE format('GRANT SELECT ON @schema@.consumer_view, @schema@.entry_view TO %s', v_role);
+  END IF;
+END $$;
