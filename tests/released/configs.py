@@ -74,14 +74,14 @@ def unused(folder, names):
 
 
 def record(build, names, out):
-    """Writes out/configs/ from the configurations of this release, or of the last one before it, and new ones.
+    """Writes out/configs/ from the configurations of this release and of earlier ones, and new ones.
 
     New ones lie in new-configs/ beside this file.
     """
     position = int((out / "position").read_text())
     earlier = [folder for folder in releases() if int((folder / "position").read_text()) <= position and of(folder)]
     new = HERE / "new-configs"
-    for source in (*(folder / "configs" for folder in earlier[-1:]), new):
+    for source in (*(folder / "configs" for folder in earlier), new):
         if source.is_dir() and source != out / "configs":
             shutil.copytree(source, out / "configs", dirs_exist_ok=True)
     if missing := unused(out, names):
