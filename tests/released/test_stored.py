@@ -181,6 +181,7 @@ class Migration(Base):
         statement = "SELECT key FROM @.parked_view UNION ALL SELECT key FROM @.inbox_view"
         tables = f"SELECT relname {TABLES} AND has_table_privilege(%s, c.oid, 'SELECT, INSERT, UPDATE, DELETE')"
         rows, readable = site.ask("read", statement), site.sql(tables, role)
+        site.sql("UPDATE @.migration SET sha256 = '' WHERE version = 0")  # also if no function has changed yet
         self.assertRegex(site.migrate().stderr, f"{role}: .*--grant option")
         self.assertCountEqual(site.ask("read", statement), rows)
         self.assertCountEqual(site.sql(tables, role), readable)
@@ -249,12 +250,6 @@ class Migration(Base):
         site.migrate()
         self.assertCountEqual(site.sql("SELECT * FROM my_parked_view"), before)
         self.assertEqual([len(site.sql(f"SELECT * FROM my_{view}")) for view in views], counts)
-
-    @needs("identities")
-    def test_a_view_on_a_table_that_goes_is_named_with_the_next_step(self):
-        site = self.restored()
-        site.sql("CREATE VIEW public.mine AS SELECT * FROM @.outgoing")
-        self.assertRegex(site.migrate(status=78).stderr, "view public.mine .*hint: drop what depends on it")
 
     def test_a_failed_migration_leaves_everything_as_it_was(self):
         site = self.restored()

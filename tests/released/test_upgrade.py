@@ -2,6 +2,7 @@
 """Upgrades from the real builds of releases: under load, and the choice of the schema without the option."""
 import itertools
 import json
+import re
 import subprocess
 import threading
 import unittest
@@ -166,7 +167,8 @@ class UnderLoad(unittest.TestCase):
                                        stdout=subprocess.DEVNULL, stderr=file)
         site.callback(migrate.wait)
         site.callback(migrate.kill)
-        release.wait_for("a word of migrate", lambda: "wait" in errors.read_text(), errors.read_text)
+        release.wait_for("a word of migrate", lambda: re.search("waiting for|working on", errors.read_text()),
+                         errors.read_text)
 
         since = len(self.traffic.sent)
 
@@ -287,6 +289,11 @@ class Schema(unittest.TestCase):
         for schema in "inboxd", "messaging":
             site.configure({"database": {"schema": schema}, "consumers": {"orders": ORDERS}})
             self.assert_chosen(schema, f"in-{schema}")
+
+    def test_a_view_on_a_table_that_goes_is_named_with_the_next_step(self):
+        self.install(release.built(FIRST))
+        self.site.sql("CREATE VIEW public.mine AS SELECT * FROM inboxd.outgoing")
+        self.assertRegex(self.site.ctl("migrate", status=78).stderr, "view public.mine .*hint: drop what depends on it")
 
     def test_a_later_messaging_does_not_change_the_choice(self):
         self.install(release.built(FIRST), "old")
