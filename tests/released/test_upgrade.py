@@ -2,7 +2,6 @@
 """Upgrades from the real builds of releases: under load, and the choice of the schema without the option."""
 import itertools
 import json
-import re
 import subprocess
 import threading
 import unittest
@@ -156,19 +155,18 @@ class UnderLoad(unittest.TestCase):
     def test_a_migration_that_waits_says_so_and_lets_daemons_work(self):
         old = self.begin(release.releases()[-1].name)
         site = self.site
-        # As a long report does.  Each migration writes to the last table, so it waits even if it changes no other.
+        # As a long report does.  Each migration replaces the views, so it waits even if it changes no table.
         report = site.connect()
         tables = site.value("SELECT string_agg(schemaname || '.' || tablename, ', ') FROM pg_tables "
                             "WHERE schemaname = %s", self.schema)
-        release.query(report, f"BEGIN; LOCK {tables} IN ACCESS SHARE MODE; LOCK {self.schema}.migration IN SHARE MODE")
+        release.query(report, f"BEGIN; LOCK {tables} IN ACCESS SHARE MODE; TABLE {self.schema}.action_view")
         errors = site.directory / "migrate.log"
         with errors.open("w") as file:
             migrate = subprocess.Popen([release.present().inboxctl, "-c", site.directory / "inboxd.yaml", "migrate"],
                                        stdout=subprocess.DEVNULL, stderr=file)
         site.callback(migrate.wait)
         site.callback(migrate.kill)
-        release.wait_for("a word of migrate", lambda: re.search("waiting for|working on", errors.read_text()),
-                         errors.read_text)
+        release.wait_for("a word of migrate", lambda: "wait" in errors.read_text(), errors.read_text)
 
         since = len(self.traffic.sent)
 
