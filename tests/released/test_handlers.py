@@ -24,7 +24,8 @@ FIRST, SECOND = RELEASED[:2]
 TABLES = """CREATE TABLE effect (consumer text, id text, data bytea,
                                  mark text DEFAULT nullif(current_setting('test.mark', true), ''))"""
 BODY = '{"n": 1.50, "nothing": null}'
-PROPERTIES = {"priority": 4, "headers": {"count": -5, "price": decimal.Decimal("1.25"),
+# RabbitMQ 4 sorts headers by name, so the first one is also the first in that order.
+PROPERTIES = {"priority": 4, "headers": {"amount": -5, "price": decimal.Decimal("1.25"),
                                          "at": datetime.datetime(2023, 11, 14, 22, 13, 20)}}
 OPTIONS = {"statement": "SELECT $1::bytea", "source": "json:/n", "list": ["a", "b"], "map": {"a/b": "1", "c": "2"}}
 FREE_OPTIONS = {**OPTIONS, "source": "cloudevents", "deep": [{"list": ["x", "007"]}, []], "nothing": None,
@@ -36,7 +37,7 @@ COMMON_FACTS = {
     "option_count list": "2", "option_count report": "1", "option_count missing": "0",
     "option_name map 0": "a/b", "option_name map 9": "NULL", "prepare n": "1", "prepare type": "17",
     "get json": "1.50", "get null": "NULL", "get header": "-5", "body": BODY, "header_kind": "5", "header_int": "1",
-    "header_int value": "-5", "header_int timestamp": "1700000000", "header_float": "125", "header_name": "count",
+    "header_int value": "-5", "header_int timestamp": "1700000000", "header_float": "125", "header_name": "amount",
     "property_int": "4", "redelivered": "0", "batch_size": "1", "batch_item": "1", "is_failed": "0",
     "rows_count": "2", "rows_columns": "3", "rows_affected": "2", "bytea binary": r"\x615c00ff",
     "bytea plain": r"\x6162", "bytea absent": "NULL", "savepoint": "0", "exec error": "2",

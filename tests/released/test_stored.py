@@ -94,7 +94,8 @@ class Base:
             body, seen, idempotency_key = effects[message.name]
             self.assertEqual(body, witness.wire(message.body), message.name)
             if message.is_typed:
-                self.assertEqual(seen.decode("latin-1"), site.facts["seen"], message.name)
+                compare = self.assertEqual if message.parked else self.assertCountEqual  # a broker may sort headers
+                compare(seen.decode("latin-1").split("typed-"), site.facts["seen"].split("typed-"), message.name)
             if message.idempotency_key:
                 self.assertEqual(idempotency_key, message.idempotency_key, message.name)
 

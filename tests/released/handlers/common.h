@@ -75,10 +75,10 @@ static inline void read_message(const struct inboxd_host *host, struct inboxd_ca
 	double real = 0;
 	NOTE("get json", host->get(call, "json:/n"));
 	NOTE("get null", host->get(call, "json:/nothing"));
-	NOTE("get header", host->get(call, "header:count"));
+	NOTE("get header", host->get(call, "header:amount"));
 	NOTE("body", host->body(call));
 	NOTE_NUMBER("header_kind", host->header_kind(call, "price"));
-	NOTE_NUMBER("header_int", host->header_int(call, "count", &integer));
+	NOTE_NUMBER("header_int", host->header_int(call, "amount", &integer));
 	NOTE_NUMBER("header_int value", integer);
 	(void)host->header_int(call, "at", &integer);
 	NOTE_NUMBER("header_int timestamp", integer);
