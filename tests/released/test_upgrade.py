@@ -101,7 +101,7 @@ class UnderLoad(unittest.TestCase):
 
         def processed():
             status = self.site.ctl("--json", "status", config=self.new_config, status=None).stdout
-            return status and json.loads(status)["consumers"][0]["processed"]
+            return status and any(consumer["processed"] for consumer in json.loads(status)["consumers"])
         daemon.wait_for("work of the new daemon", processed)
         return daemon
 
