@@ -140,7 +140,7 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 	if (rc == RC_OK)
 		rc = host_open(host, db, &errors, &err);
 	if (rc == RC_OK && place->vhost[0] != '\0') {
-		db_conn_try(db);
+		db_conn_try(db, DB_READ_COMMITTED);
 		rc = inbox_register(&inbox, &origin, &err);
 		db_conn_end_trial(db);
 	}

@@ -290,11 +290,17 @@ void db_note_clean(struct db_conn *c, const PGresult *res)
 /* ---- transactions --------------------------------------------------------------------------- */
 
 /* Instead of COMMIT it checks the deferred constraints, and defers them again. */
-void db_conn_try(struct db_conn *c)
+void db_conn_try(struct db_conn *c, enum db_isolation level)
 {
+	c->trial_isolation = level;
 	c->trial = "DO $$ BEGIN SET CONSTRAINTS ALL IMMEDIATE; "
 		   "RAISE EXCEPTION USING ERRCODE = 'IBXTR'; "
 		   "EXCEPTION WHEN SQLSTATE 'IBXTR' THEN NULL; END $$";
+}
+
+bool db_is_trial(const struct db_conn *c)
+{
+	return c->trial != NULL;
 }
 
 void db_conn_end_trial(struct db_conn *c)
@@ -324,8 +330,12 @@ static void queue_rollback(struct db_conn *c)
 	db_queue_as(c, AWAIT_QUERY, c->trial != NULL ? "ROLLBACK TO inboxd_trial" : "ROLLBACK");
 }
 
-void db_queue_begin(struct db_conn *c)
+void db_queue_begin_at(struct db_conn *c, enum db_isolation level)
 {
+	static const char *const begin[] = {
+		[DB_READ_COMMITTED] = "BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE",
+		[DB_REPEATABLE_READ] = "BEGIN ISOLATION LEVEL REPEATABLE READ READ WRITE",
+		[DB_SERIALIZABLE] = "BEGIN ISOLATION LEVEL SERIALIZABLE READ WRITE"};
 	uint64_t now_ms = clock_ms();
 	PGTransactionStatusType status = PQtransactionStatus(c->pg);
 	bool is_held = c->trial != NULL && status == PQTRANS_INTRANS;
@@ -333,8 +343,9 @@ void db_queue_begin(struct db_conn *c)
 		queue_rollback(c);
 	c->transaction++;
 	c->is_inside = true;
+	c->isolation = level;
 	if (!is_held)
-		db_queue_as(c, AWAIT_QUERY, "BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE");
+		db_queue_as(c, AWAIT_QUERY, begin[c->trial != NULL ? c->trial_isolation : level]);
 	if (c->trial != NULL)
 		db_queue_as(c, AWAIT_QUERY, "SAVEPOINT inboxd_trial");
 	/* A plan fits the size that the tables had when it was made.  One that was made for an
@@ -348,6 +359,16 @@ void db_queue_begin(struct db_conn *c)
 		db_queue_as(c, AWAIT_QUERY, buf_str(&c->settings));
 	if (c->has_changed_limits)
 		queue_ours(c);
+}
+
+void db_queue_begin(struct db_conn *c)
+{
+	db_queue_begin_at(c, DB_READ_COMMITTED);
+}
+
+enum db_isolation db_isolation(const struct db_conn *c)
+{
+	return c->isolation;
 }
 
 uint64_t db_transaction(const struct db_conn *c)
@@ -408,7 +429,9 @@ enum rc db_conn_open(const struct config_database *database, const char *applica
 	(void)PQsetNoticeReceiver(c->pg, receive_notice, c);
 	const char *schema = database->schema;
 	db_conn_patience(c, database->connect_timeout_ms);
-	if (schema == NULL && db_schema_find(c, &schema, err) != RC_OK) {
+	bool has_user = limits.is_for_handlers || limits.is_for_programs;
+	if ((has_user && db_read_user(c, err) != RC_OK) ||
+		(schema == NULL && db_schema_find(c, &schema, err) != RC_OK)) {
 		db_conn_close(c);
 		err->rc = RC_UNAVAILABLE;
 		return err_ctx(err, "database \"%s\"", database->name);
@@ -484,6 +507,11 @@ enum rc db_conn_reset(struct db_conn *c, struct err *err)
 void db_conn_keep_state(struct db_conn *c)
 {
 	c->keeps_state = true;
+}
+
+bool db_keeps_state(const struct db_conn *c)
+{
+	return c->keeps_state;
 }
 
 void db_conn_changed_limits(struct db_conn *c)

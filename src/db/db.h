@@ -34,6 +34,8 @@ struct db_limits {
 	/* Programs use this session.  Values have the forms, and notices the level, that the role
 	 * has by default, and db_conn_reset keeps what programs have prepared by the protocol. */
 	bool is_for_programs;
+	/* Handlers use this session, so the user's settings are read.  Programs are handlers. */
+	bool is_for_handlers;
 	/* db_conn_open returns RC_FATAL also when the server refuses until somebody changes
 	 * something (password, role, database, rights).  It connects twice to find that out. */
 	bool is_check;
@@ -72,6 +74,7 @@ enum rc db_conn_reset(struct db_conn *c, struct err *err) MUST_CHECK;
 
 /* From now on the session is never cleaned: a program relies on what it has set and prepared. */
 void db_conn_keep_state(struct db_conn *c);
+bool db_keeps_state(const struct db_conn *c);
 /* The program may have changed role or time limits.  From now on our transactions begin with our
  * own. */
 void db_conn_changed_limits(struct db_conn *c);
@@ -117,9 +120,18 @@ enum rc db_queue_plain(struct db_conn *c, const char *sql, size_t n, const struc
 /* Before a later transaction, the server lets go of all statements that it has parsed for us. */
 void db_drop_statements(struct db_conn *c);
 
-/* Queues BEGIN, whatever the defaults of the role are; a transaction that is still open is rolled
- * back first. */
+enum db_isolation { DB_READ_COMMITTED, DB_REPEATABLE_READ, DB_SERIALIZABLE };
+
+/* The user's default_transaction_isolation, in a session for handlers or programs. */
+enum db_isolation db_default_isolation(const struct db_conn *c);
+/* Queues BEGIN READ WRITE, whatever the defaults of the role are; a transaction that is still open
+ * is rolled back first.  Above READ COMMITTED, the next query takes the snapshot for the whole
+ * transaction, before it gets any lock. */
+void db_queue_begin_at(struct db_conn *c, enum db_isolation level);
+/* The same at READ COMMITTED, which our own transactions rely on. */
 void db_queue_begin(struct db_conn *c);
+/* The level at which the last transaction was begun. */
+enum db_isolation db_isolation(const struct db_conn *c);
 /* The number of the last transaction that was begun. */
 uint64_t db_transaction(const struct db_conn *c);
 /* Queues COMMIT, and behind it what removes a handler's traces from the session. */
@@ -128,8 +140,10 @@ void db_queue_commit(struct db_conn *c);
 void db_queue_rollback(struct db_conn *c);
 
 /* For trials: from now on nothing is committed.  Each transaction sees what those before it have
- * done, and everything is rolled back when the session ends. */
-void db_conn_try(struct db_conn *c);
+ * done, and everything is rolled back when the session ends.  For the server they are one
+ * transaction, at this level. */
+void db_conn_try(struct db_conn *c, enum db_isolation level);
+bool db_is_trial(const struct db_conn *c);
 /* Rolls back now and so releases the locks: the server may notice the end of a session late. */
 void db_conn_end_trial(struct db_conn *c);
 

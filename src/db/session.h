@@ -34,12 +34,18 @@ struct db_pending {
 	struct db_result **ret;         /* where the result goes; NULL: it is dropped */
 };
 
+/* What the user has set for the server, the database or the role, or in the conninfo. */
+struct db_user {
+	enum db_isolation isolation;
+};
+
 struct db_conn {
 	PGconn *pg;
 	char *schema_name;
 	struct buf schema; /* quoted */
 	struct buf sql;    /* see db_sql */
 	struct db_limits limits;
+	struct db_user user;
 	bool keep_statements;
 	struct buf settings; /* behind a pooler: the statement that gives them to a transaction */
 
@@ -58,6 +64,7 @@ struct db_conn {
 	bool is_inside;       /* it was begun and has not ended */
 	const char *trial;    /* the statement that replaces COMMIT: see db_conn_try; may be NULL */
 	uint64_t planned_ms;  /* when the server's plans were last discarded */
+	enum db_isolation isolation, trial_isolation;
 
 	struct db_statement *statements;
 	struct db_statement *last_statement; /* often the next one too; may be NULL */
@@ -86,6 +93,9 @@ bool db_wait_sent(struct db_conn *c);
 void db_queue_as(struct db_conn *c, enum db_awaited kind, const char *sql);
 /* Gets the result of each AWAIT_CLEAN statement. */
 void db_note_clean(struct db_conn *c, const PGresult *res);
+
+/* Fills c->user in a new session. */
+enum rc db_read_user(struct db_conn *c, struct err *err) MUST_CHECK;
 
 /* Class and text of a failed result, or of a lost session. */
 enum rc db_failure(struct db_conn *c, const PGresult *res, struct err *err);

@@ -27,6 +27,7 @@ struct host_item {
 	enum host_outcome outcome;
 	bool is_duplicate, is_mismatch; /* as the handler says, by its own key */
 	bool is_again;       /* with HOST_RETRY: reconcile says that the effect has not happened */
+	bool is_repeated;    /* with HOST_RETRY: the handler has called repeat */
 	struct err err;      /* why it is not HOST_DONE; err_words goes with the message */
 	uint64_t delay_ms;   /* wanted by the handler; 0: as configured */
 	struct bytes result; /* borrowed until the next host_handle; NULL: none */
@@ -118,6 +119,11 @@ enum rc host_perform(struct host *h, struct host_item *item, struct effect *effe
  * returned.  The first error gives its item an outcome and returns as above; the caller passes over
  * the rest (db_sync_end). */
 enum rc host_settle(struct host *h, size_t *ret_failed, struct err *err) MUST_CHECK;
+
+/* The level for the handler's next transaction: what it has asked for, or the session's default. */
+enum db_isolation host_isolation(const struct host *h);
+/* After each transaction in which the handler ran. */
+void host_note_end(struct host *h, bool is_committed);
 
 /* Whether queued INSERTs wait in the host for those of the next messages. */
 bool host_has_waiting(const struct host *h);

@@ -22,7 +22,7 @@ static void clear_outcome(struct host_item *item)
 	item->outcome = HOST_NOT_RUN;
 	item->err.text[0] = item->err.said[0] = item->err.sqlstate[0] = '\0';
 	item->err.is_raised = false;
-	item->is_duplicate = item->is_mismatch = item->is_again = false;
+	item->is_duplicate = item->is_mismatch = item->is_again = item->is_repeated = false;
 	item->delay_ms = 0;
 	item->result = bytes_of(NULL, 0);
 	item->content_type = "";
@@ -574,6 +574,7 @@ enum rc host_open(struct host *h, struct db_conn *db, struct buf *errors, struct
 	assert(h->db == NULL);
 	h->db = db;
 	h->state = NULL;
+	h->previous = INBOXD_COMMITTED;
 	return run_setup(h, ENTRY_OPEN, h->handler->open, errors, err);
 }
 

@@ -103,6 +103,9 @@ struct host {
 	void *state;
 	bool has_perform, has_reconcile;
 	struct buf watched; /* int for each descriptor */
+	bool has_isolation; /* repeat has asked for one */
+	enum db_isolation isolation;
+	int32_t previous; /* INBOXD_COMMITTED and following */
 
 	/* Of the entry that runs. */
 	enum entry entry;
@@ -201,7 +204,8 @@ void first_abi_adapt(struct host *h);
 	X(set_result) X(result) X(publish) X(log) X(trace) \
 	X(option) X(option_number) X(option_count) X(option_name) X(bad_option) X(prepare) \
 	X(check_source) X(time_left) X(watch) X(consumer_option) X(omit_entry) \
-	X(set_state) X(state) X(only_options) X(source_error) X(statement_error)
+	X(set_state) X(state) X(only_options) X(source_error) X(statement_error) \
+	X(isolation) X(repeat) X(previous)
 /* clang-format on */
 #define DECLARE(name) __typeof__(*((struct inboxd_host *)NULL)->name) lend_##name;
 LENT_FUNCTIONS(DECLARE)

@@ -92,7 +92,10 @@ AT(host, state, 464);
 AT(host, only_options, 472);
 AT(host, source_error, 480);
 AT(host, statement_error, 488);
-SIZE(host, 496);
+AT(host, isolation, 496);
+AT(host, repeat, 504);
+AT(host, previous, 512);
+SIZE(host, 520);
 
 AT(handler, abi_major, 0);
 AT(handler, abi_minor, 4);

@@ -125,7 +125,7 @@ static void queue_begin(struct inbox *x, struct claim *claims, size_t n, struct 
 		claims[i].is_handled = claims[i].is_known = false;
 		unkeyed += claims[i].key.size == 0;
 	}
-	db_queue_begin(x->db);
+	db_queue_begin_at(x->db, x->isolation);
 	if (claims[0].is_of_stream)
 		inbox_queue_offset(x, &ret->offset);
 	if (n - unkeyed > (inbox_decides(x) ? 1 : 0))
@@ -323,7 +323,8 @@ static void queue_commit(
 		inbox_queue(x, wal_sql, 0, NULL, NULL);
 	}
 	if (x->is_guarded)
-		inbox_queue(x, "CLOSE ALL", 0, NULL, NULL);
+		inbox_queue(x, db_keeps_state(x->db) ? "SELECT @.close_guard()" : "CLOSE ALL", 0,
+			NULL, NULL);
 	for (const struct claim *c = claims; c < claims + n; c++) {
 		if (c->result.data == NULL || !c->is_handled || c->state != CLAIM_NEW ||
 			!(inbox_decides(x) || is_new_in_shadow(c)))

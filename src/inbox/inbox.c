@@ -175,7 +175,7 @@ enum rc inbox_try(struct inbox *x, struct err *err)
 	const struct inbox_origin nowhere = {"", "", ""};
 	const struct db_value name = value_text(x->consumer->identity);
 	AUTO(result) struct db_result *res = NULL;
-	db_conn_try(x->db);
+	db_conn_try(x->db, x->isolation);
 	inbox_send(
 		x, END_SAFE, "SELECT id, key_form FROM @.consumer WHERE name = $1", 1, &name, &res);
 	if (inbox_wait(x, NULL, err) != RC_OK)

@@ -25,6 +25,9 @@ struct inbox {
 	/* Set by the caller.  inbox_commit does not wait for the disk and the standbys; inbox_flush
 	 * does that later for all commits of the session. */
 	bool is_flushed_later;
+	/* Set by the caller, for inbox_begin and inbox_try.  Above READ COMMITTED a transaction has
+	 * one claim. */
+	enum db_isolation isolation;
 	/* For deliveries of a stream, inbox_begin locks and reads its offset; OFFSET_UNKNOWN:
 	 * another transaction has the lock.  The caller sets `reached`, which inbox_commit writes
 	 * unless it is 0.

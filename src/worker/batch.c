@@ -252,6 +252,8 @@ static enum rc transact(struct batch *b, struct err *err)
 	clear_hosts(b); /* of an earlier try */
 	uint64_t begun_us = clock_us();
 	w->is_server_silent = false;
+	if (conflict_choose_level(w, err) != RC_OK)
+		return RC_UNAVAILABLE;
 	if (inbox_begin(&w->inbox, b->claims, b->n_claims, err) != RC_OK)
 		/* These were our own statements, so no message is to blame. */
 		return db_error_is_serialization(err->sqlstate) ? RC_RETRY : RC_UNAVAILABLE;
@@ -272,6 +274,8 @@ static enum rc transact(struct batch *b, struct err *err)
 		roll_back(b);
 	}
 	stats_set(w->slot, STATS_handler_until_ms, 0);
+	if (b->n_hosts != 0)
+		host_note_end(w->host, rc == RC_OK);
 	if (rc == RC_OK) {
 		w->has_outbox_rows |= w->consumer->outbox || w->consumer->reply;
 		stats_add(w->slot, STATS_joined_rows,
@@ -318,6 +322,10 @@ static enum rc transact_with_lease(struct batch *b, struct err *err)
 static void park_failed(struct worker *w, struct job *job)
 {
 	struct park park = worker_park_of(job);
+	if (job->wait_ms == 0 && conflict_is_free(w->consumer, job->host)) {
+		conflict_put_off(w, job, &job->host->err);
+		return;
+	}
 	if (job->wait_ms == 0 && outcome_is_lock_wait(w->consumer, job->host)) {
 		/* When many retries wait for a lock, only a few warnings are logged. */
 		bool is_warning =
@@ -638,6 +646,24 @@ static bool cut_at_failure(struct batch *b)
 	return true;
 }
 
+/* The handler has called repeat. */
+static bool is_repeated(const struct batch *b)
+{
+	return b->failed < b->n_hosts && b->hosts[b->failed].outcome == HOST_RETRY &&
+		b->hosts[b->failed].is_repeated;
+}
+
+/* The message that failed runs alone, and the consumer puts all others into new batches. */
+static void give_back(struct batch *b)
+{
+	for (struct job *job = b->jobs; job < b->jobs + b->n; job++) {
+		if (job->host == &b->hosts[b->failed])
+			job->outcome = OUTCOME_ALONE;
+		job->is_left_out = true;
+	}
+	prepare_claims(b);
+}
+
 /* The failure is not known to be that of one message, so each gets its own call and statement. */
 static bool go_one_by_one(struct batch *b)
 {
@@ -686,10 +712,13 @@ static void run(struct batch *b)
 			break;
 		bool has_conflict = rc == RC_RETRY && is_conflict(b, &err);
 		park_committed(b);
-		if (has_conflict && b->n_hosts > 1)
+		bool must_repeat = rc == RC_RETRY && is_repeated(b);
+		if (must_repeat && b->n > 1)
+			give_back(b);
+		else if (has_conflict && b->n_hosts > 1)
 			break; /* it would happen again: the consumer makes smaller batches */
-		if (has_conflict)
-			conflicts++;
+		else if (has_conflict || must_repeat)
+			conflicts = clean_session(b) ? conflicts + 1 : MOST_CONFLICTS;
 		else if ((rc == RC_RETRY || rc == RC_REJECT) && accept_as_done(b, &err))
 			continue;
 		else if (rc != RC_RETRY ||

@@ -19,6 +19,7 @@ struct worker {
 	struct stats_slot *slot;
 	struct stats *stats; /* NULL in a trial */
 	bool is_trial;       /* nothing is committed: see trial.h */
+	bool has_tried;      /* the transaction of the trial has the outcome of a message */
 	struct key_rule key, fingerprint; /* the consumer's, in the form that its database has */
 	struct inboxd_handler handler;
 	struct host *host;
@@ -52,6 +53,7 @@ struct worker {
 	uint32_t losses;         /* of sessions, since the last commit */
 	bool is_server_silent;   /* the last session had no answer, nor had another one */
 	bool is_standby_awaited; /* FROM_DOWN was sent, because COMMIT waits for a standby */
+	uint32_t put_off;        /* messages, after conflicts */
 	bool has_counted;        /* it has counted attempts of redelivered messages */
 
 	/* Retries. */
@@ -160,6 +162,13 @@ void batch_run(struct worker *w, struct bytes payload);
 void batch_prepare(struct worker *w, struct job *jobs, size_t i);
 /* Runs a message by itself. */
 enum outcome batch_run_one(struct worker *w, struct job *job);
+
+/* Sets the isolation level of the next transaction.  After an error the session is of no use. */
+enum rc conflict_choose_level(struct worker *w, struct err *err) MUST_CHECK;
+/* Whether a message that ran alone is not to blame for its failure, however often that happens. */
+bool conflict_is_free(const struct config_consumer *c, const struct host_item *item);
+/* The quick tries of such a message are over: it is offered again later. */
+void conflict_put_off(struct worker *w, struct job *job, const struct err *err);
 
 /* Reads entity and version of jobs[i]; the jobs before it have theirs. */
 bool order_prepare(const struct config_consumer *c, struct job *jobs, size_t i, struct err *err);

@@ -129,6 +129,7 @@ const char *trial_run(struct trial *t, const struct message *m, trial_say_fn *sa
 	t->say = say;
 	t->arg = arg;
 	enum outcome v = w->db != NULL || worker_connect(w) ? run(t, m) : OUTCOME_LOST;
+	w->has_tried = true;
 	if (w->db == NULL)
 		err = w->down;
 	if ((w->db == NULL || inbox_trace(&w->inbox, buf_bytes(&t->key), &trace, &err) != RC_OK) &&

@@ -87,6 +87,7 @@ void worker_answer(struct worker *w, const struct job *jobs, size_t n)
 enum batching worker_batching(const struct worker *w)
 {
 	bool takes_one = w->consumer->batch_max == 1 ||
+		host_isolation(w->host) != DB_READ_COMMITTED ||
 		(host_uses_conn(w->host) && !host_holds_transaction(w->host));
 	if (host_has_perform(w->host))
 		return BATCHING_NONE;
@@ -265,6 +266,7 @@ static enum rc connect_once(struct worker *w, struct parked_summary *ret, struct
 	const struct db_limits limits = {.statement_ms = inbox_statement_limit_ms(c),
 		.idle_ms = entries * c->handler_timeout_ms + c->batch_time_ms + IDLE_MARGIN_MS,
 		.is_for_programs = host_holds_transaction(w->host),
+		.is_for_handlers = true,
 		.broker = c->broker_name};
 	if (db_conn_open(c->database, name, limits, &w->db, err) != RC_OK)
 		return err->rc;
@@ -285,6 +287,7 @@ static enum rc connect_once(struct worker *w, struct parked_summary *ret, struct
 		if (rc != RC_OK)
 			send_pause(w);
 	}
+	w->inbox.isolation = host_isolation(w->host);
 	if (rc == RC_OK && w->is_trial)
 		rc = inbox_try(&w->inbox, err);
 	if (rc == RC_OK)

@@ -5,6 +5,9 @@
  *   program        the body is a script of the shell, what it prints is the row's body
  *   leave          the same, without waiting for it, in a process group of its own
  *   late           waits until its time is over, then says so
+ *   level:N        has the message repeated until it runs at that isolation level
+ *   repeat         has it repeated as long as the body returns true
+ *   previous       the row's body is the result of that function
  *   lost:SQLSTATE  says that the session has ended with that
  *
  * Option keep: keeps the session, with a statement prepared under the name "kept".
@@ -94,8 +97,15 @@ static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 	} else if (act.data != NULL && strncmp(act.data, "lost:", 5) == 0) {
 		(void)host->conn(call);
 		return host->lost(call, act.data + 5, "terminating connection");
+	} else if (act.data != NULL && strncmp(act.data, "level:", 6) == 0 &&
+		host->isolation(call) != act.data[6] - '0') {
+		return host->repeat(call, act.data[6] - '0', "it needs another level");
+	} else if (inboxd_is(act, "previous")) {
+		(void)snprintf(result, sizeof result, "%d", host->previous(call));
 	} else if (!run_sql(host->conn(call), body, result, sizeof result)) {
 		return host->reject(call, result);
+	} else if (inboxd_is(act, "repeat") && strcmp(result, "t") == 0) {
+		return host->repeat(call, host->isolation(call), "once more");
 	}
 	host->changed_limits(call);
 	const struct inboxd_value args[] = {

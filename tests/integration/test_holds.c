@@ -126,6 +126,76 @@ START_TEST(a_program_that_takes_too_long_is_ended_by_its_handler)
 }
 END_TEST
 
+START_TEST(a_repeated_message_runs_alone_at_its_level_which_the_worker_keeps)
+{
+	static const char level[] = "SHOW transaction_isolation";
+	struct world w;
+	struct daemon d;
+	world_begin(&w, "repeat");
+	config_handler(&w, "holds", ONE_WORKER);
+	send_to(&w, "before", NULL, level);
+	send_to(&w, "high", "level:2", level);
+	send_to(&w, "behind", NULL, level);
+	send_to(&w, "last", NULL, level);
+	daemon_start_main(&w, &d);
+	all_once(&w, 4);
+	ck_assert_str_eq(effects_in_order(&w), "before high behind last");
+	ck_assert_str_eq(answer_of(&w, "high"), "serializable");
+	ck_assert_int_eq(sql_int(&w, "SELECT count(DISTINCT xmin::text) FROM effect"), 4);
+	sql(&w, "SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity "
+		"WHERE application_name = 'inboxd main'");
+	ck_assert_str_eq(ask(&w, "new session", NULL, level), "serializable");
+	ck_assert_str_eq(ask(&w, "lower", "level:1", level), "repeatable read");
+	ck_assert_str_eq(ask(&w, "lowest", "level:0", level), "read committed");
+
+	sql(&w, "CREATE SEQUENCE runs; GRANT ALL ON runs TO inboxd");
+	ck_assert_str_eq(ask(&w, "often", "repeat", "SELECT nextval('runs') < 8"), "f");
+	ck_assert_int_eq(log_lines(&d, "event=conflict"), 1);
+	nobody_was_blamed(&w, &d);
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(a_handler_learns_what_became_of_its_last_transaction)
+{
+	struct world w;
+	struct daemon d;
+	world_begin(&w, "previous");
+	config_handler(&w, "holds", ONE_WORKER);
+	daemon_start_main(&w, &d);
+	ck_assert_str_eq(ask(&w, "first", "previous", ""), "0");
+	send_to(&w, "bad", NULL, "SELECT 1/0");
+	WAIT_FOR(parked(&w, NULL) == 1, 20);
+	/* Neither the parking nor a duplicate counts. */
+	send_to(&w, "first", "previous", "");
+	WAIT_FOR(has_outcomes(&w, "duplicate", 1), 20);
+	ck_assert_str_eq(ask(&w, "second", "previous", ""), "1");
+	ck_assert_str_eq(ask(&w, "third", "previous", ""), "0");
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(a_trial_changes_its_level_and_keeps_its_transaction)
+{
+	struct world w;
+	char path[300];
+	world_begin(&w, "tried");
+	config_handler(&w, "holds", ONE_WORKER);
+	(void)snprintf(path, sizeof path, "%s/messages.json", w.dir);
+	FILE *file = fopen(path, "we");
+	ck_assert_ptr_nonnull(file);
+	(void)fputs("[{\"properties\": {\"message_id\": \"a\"}, \"headers\": {\"do\": \"level:2\"}, "
+		    "\"body\": \"SHOW transaction_isolation\"}, "
+		    "{\"properties\": {\"message_id\": \"b\"}, \"headers\": {\"do\": \"previous\"}}]",
+		file);
+	(void)fclose(file);
+	inboxctl_ok(&w, ARGS("try", "main", path, "--query",
+		"SELECT string_agg(convert_from(body, 'UTF8'), ' ' ORDER BY key) FROM effect",
+		"--value", "serializable 2"));
+	world_end(&w);
+}
+END_TEST
+
 /* ---- the session --------------------------------------------------------------------- */
 
 START_TEST(a_kept_session_has_what_was_set_and_prepared_and_our_statements_do_not_mind)
@@ -160,6 +230,21 @@ START_TEST(a_kept_session_has_what_was_set_and_prepared_and_our_statements_do_no
 	WAIT_FOR(effects(&w) == 7 && is_settled(w.queue), 20);
 	ck_assert_int_eq(log_lines(&d, "event=worker_down"), 0);
 	sql(&w, "REVOKE pg_monitor FROM inboxd");
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(a_kept_session_keeps_its_cursors_and_may_close_all)
+{
+	struct world w;
+	struct daemon d;
+	world_begin(&w, "cursors");
+	config_handler(&w, "holds", ONE_WORKER "    options: {keep: true}\n");
+	daemon_start_main(&w, &d);
+	(void)ask(&w, "declare", NULL, "DECLARE own CURSOR WITH HOLD FOR SELECT 'held'");
+	ck_assert_str_eq(ask(&w, "fetch", NULL, "FETCH own"), "held");
+	(void)ask(&w, "close", NULL, "CLOSE ALL");
+	nobody_was_blamed(&w, &d);
 	world_end(&w);
 }
 END_TEST
@@ -250,7 +335,11 @@ UNIT_SUITE_TIMEOUT(90, "integration/holds",
 	a_commit_that_slips_through_costs_its_own_message,
 	a_commit_behind_close_all_is_told_for_each_message_that_it_took,
 	a_program_that_takes_too_long_is_ended_by_its_handler,
+	a_repeated_message_runs_alone_at_its_level_which_the_worker_keeps,
+	a_handler_learns_what_became_of_its_last_transaction,
+	a_trial_changes_its_level_and_keeps_its_transaction,
 	a_kept_session_has_what_was_set_and_prepared_and_our_statements_do_not_mind,
+	a_kept_session_keeps_its_cursors_and_may_close_all,
 	a_watched_descriptor_wakes_the_handler_outside_any_transaction,
 	a_program_gets_no_descriptor_of_ours_and_the_default_signals,
 	a_programs_own_group_ends_with_the_worker)

@@ -89,7 +89,10 @@ static const struct inboxd_rows *rows_of(const struct inboxd_host *h, struct inb
 	X(state,           "0000000", h->state(c) != NULL) \
 	X(only_options,    "2222222", h->only_options(c, "", 0, NULL)) \
 	X(source_error,    "1111111", h->source_error(c, "nonsense") != NULL) \
-	X(statement_error, "1111111", h->statement_error(c, "COMMIT") != NULL)
+	X(statement_error, "1111111", h->statement_error(c, "COMMIT") != NULL) \
+	X(isolation,       "0000000", h->isolation(c)) \
+	X(repeat,          "2222222", h->repeat(c, INBOXD_SERIALIZABLE, NULL)) \
+	X(previous,        "0000000", h->previous(c))
 /* clang-format on */
 
 #define DEFINE(name, results, expression)                                             \

@@ -356,6 +356,15 @@ class SecondHeader(Handlers):
         self.build = built(SECOND.name)
         self.run_each_function([SECOND])
 
+    def test_a_message_is_repeated_at_another_level(self):
+        for header in headers_for(SOURCES / "levels.c", SECOND):
+            self.add(f"levels_{header.name}", header, SOURCES / "levels.c")
+        self.install()
+        for name in self.consumers:
+            self.site.publish(name, BODY, message_id="first")
+        self.settle(self.site.start())
+        self.assertEqual([id for id, in self.site.sql("SELECT id FROM effect")], ["2 1 0"] * len(self.consumers))
+
     def test_bytea_fits_a_text_also_without_a_table(self):
         for header in headers_for(SOURCES / "plain.c", SECOND):
             self.add(f"plain_{header.name}", header, SOURCES / "plain.c")

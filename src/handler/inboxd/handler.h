@@ -54,6 +54,7 @@
  *      one that struct ends with handle_batch and close.  This header has the second one.  See
  *      inboxd-handler(7), Older handlers.
  * 1.1  only_options, source_error, statement_error.  A handler without a table may have options.
+ * 1.2  isolation, repeat, previous.
  */
 #ifndef INBOXD_HANDLER_H
 #define INBOXD_HANDLER_H
@@ -71,7 +72,7 @@ extern "C" {
 #endif
 
 #define INBOXD_ABI_MAJOR 1
-#define INBOXD_ABI_MINOR 1
+#define INBOXD_ABI_MINOR 2
 
 struct inboxd_call; /* one run of an entry, for a message or a batch */
 struct inboxd_rows; /* the result of a statement */
@@ -131,6 +132,20 @@ enum {
 	INBOXD_DEDUP_OWN_KEY = 1,
 	INBOXD_DEDUP_NONE = 2,
 	INBOXD_DEDUP_SHADOW = 3,
+};
+
+/* Isolation levels of a transaction. */
+enum {
+	INBOXD_READ_COMMITTED = 0,
+	INBOXD_REPEATABLE_READ = 1,
+	INBOXD_SERIALIZABLE = 2,
+};
+
+/* What became of a transaction. */
+enum {
+	INBOXD_COMMITTED = 0,
+	INBOXD_ROLLED_BACK = 1,
+	INBOXD_KEPT = 2, /* by `inboxctl try`: it counts as committed, but PostgreSQL's goes on */
 };
 
 /* Levels of log. */
@@ -285,12 +300,12 @@ struct inboxd_host {
 	 */
 	uint64_t (*transaction)(struct inboxd_call *call);
 
-	/* In open, with INBOXD_HOLDS_TRANSACTION: settings, role, temporary tables, session locks
-	 * and prepared statements stay until close.  Otherwise inboxd removes them after each
-	 * message, except statements that were prepared by the protocol (PQprepare).  Names of
-	 * prepared statements that are inboxd_ and a number belong to inboxd.  client_encoding and
-	 * standard_conforming_strings must be restored, and changed_limits must be called after
-	 * changes of others. */
+	/* In open, with INBOXD_HOLDS_TRANSACTION: settings, role, temporary tables, session locks,
+	 * cursors WITH HOLD and prepared statements stay until close.  Otherwise inboxd removes
+	 * them after each message, except statements that were prepared by the protocol
+	 * (PQprepare). Names of prepared statements that are inboxd_ and a number belong to inboxd.
+	 * client_encoding and standard_conforming_strings must be restored, and changed_limits must
+	 * be called after changes of others. */
 	void (*keep_session)(struct inboxd_call *call);
 
 	/* With keep_session: role, statement_timeout or lock_timeout of the session may have
@@ -438,6 +453,27 @@ struct inboxd_host {
 	 * source, or why exec would refuse a statement before it sends it; NULL if it would not. */
 	const char *(*source_error)(struct inboxd_call *call, const char *source);
 	const char *(*statement_error)(struct inboxd_call *call, const char *sql);
+
+	/* ---- 1.2: for handlers with INBOXD_HOLDS_TRANSACTION ------------------------- */
+
+	/* The level of the open transaction (INBOXD_READ_COMMITTED and following).  In open and
+	 * idle: that of the next one. */
+	int32_t (*isolation)(struct inboxd_call *call);
+
+	/* `return host->repeat(call, INBOXD_SERIALIZABLE, "why");`  Returns INBOXD_RETRY.  The
+	 * transaction is rolled back, and the message runs again at once, alone and at this level,
+	 * which may be higher, lower or the same.  That costs no attempt.  After a few repetitions
+	 * in a row the message is offered again later.  The worker keeps the level for its later
+	 * transactions, also in a new session.
+	 *
+	 * With perform the level is kept, but the attempt fails, and is not repeated by this.  Its
+	 * effect is unknown unless the handler calls retry, too.  In `inboxctl try` only the first
+	 * message can change the level of PostgreSQL's transaction. */
+	int32_t (*repeat)(struct inboxd_call *call, int32_t level, const char *reason);
+
+	/* In handle and idle: what became of the session's last transaction before this one in
+	 * which handle, perform or reconcile ran.  INBOXD_COMMITTED also if there was none. */
+	int32_t (*previous)(struct inboxd_call *call);
 };
 
 /* Whether the running inboxd has a function of struct inboxd_host. */
