@@ -34,13 +34,15 @@ END $$;
 
 -- Whether an older parked message of the entity will wake the one at this place.  The lock keeps that
 -- message until our commit, so its trigger sees ours.  One that is locked may be leaving, and does not count.
+-- The row is also written: a retry whose snapshot is older than our commit then fails, and runs again.
 CREATE OR REPLACE FUNCTION @schema@.will_be_woken(p_consumer integer, p_entity bytea, p_place bigint) RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-  PERFORM FROM @schema@.parked p
-  WHERE p.consumer = p_consumer AND p.entity = p_entity AND p.state NOT IN ('mismatch', 'discarded') AND
-    p.place < p_place
-  ORDER BY p.place DESC LIMIT 1 FOR SHARE SKIP LOCKED;
+  UPDATE @schema@.parked x SET losses = x.losses WHERE x.id = (
+    SELECT p.id FROM @schema@.parked p
+    WHERE p.consumer = p_consumer AND p.entity = p_entity AND p.state NOT IN ('mismatch', 'discarded') AND
+      p.place < p_place
+    ORDER BY p.place DESC LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED);
   RETURN FOUND;
 END $$;
 

@@ -143,7 +143,7 @@ static enum rc login_failed(
 
 /* Sets c->pg, also after an error. */
 static enum rc connect_as_configured(struct db_conn *c, const struct config_database *database,
-	const char *application_name, struct err *err)
+	const char *application_name, const char *given, struct err *err)
 {
 	AUTO(buf) struct buf password = {0};
 	AUTO(buf) struct buf options = {0};
@@ -152,7 +152,6 @@ static enum rc connect_as_configured(struct db_conn *c, const struct config_data
 	if (db_check_conninfo(database, err) != RC_OK)
 		return err->rc;
 	/* Given when the session begins, so that RESET brings them back. */
-	AUTO(free) char *given = given_options(database->conninfo);
 	buf_add_str(&options, given);
 	add_settings(&options, c->limits, false);
 	/* An operator may be replacing the file at this moment. */
@@ -366,6 +365,13 @@ void db_queue_begin(struct db_conn *c)
 	db_queue_begin_at(c, DB_READ_COMMITTED);
 }
 
+void db_queue_chain(struct db_conn *c, enum db_isolation level)
+{
+	c->is_inside = false;
+	db_queue_as(c, AWAIT_QUERY, "COMMIT");
+	db_queue_begin_at(c, level);
+}
+
 enum db_isolation db_isolation(const struct db_conn *c)
 {
 	return c->isolation;
@@ -419,7 +425,8 @@ enum rc db_conn_open(const struct config_database *database, const char *applica
 	c->limits = limits;
 	c->leaves_names = limits.is_for_programs;
 	c->transaction = 1;
-	if (connect_as_configured(c, database, application_name, err) != RC_OK ||
+	AUTO(free) char *given = given_options(database->conninfo);
+	if (connect_as_configured(c, database, application_name, given, err) != RC_OK ||
 		check_session(database, c->pg, err) != RC_OK) {
 		db_conn_close(c);
 		return err_ctx(err, "database \"%s\"", database->name);
@@ -430,7 +437,7 @@ enum rc db_conn_open(const struct config_database *database, const char *applica
 	const char *schema = database->schema;
 	db_conn_patience(c, database->connect_timeout_ms);
 	bool has_user = limits.is_for_handlers || limits.is_for_programs;
-	if ((has_user && db_read_user(c, err) != RC_OK) ||
+	if ((has_user && db_read_user(c, given, err) != RC_OK) ||
 		(schema == NULL && db_schema_find(c, &schema, err) != RC_OK)) {
 		db_conn_close(c);
 		err->rc = RC_UNAVAILABLE;

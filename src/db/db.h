@@ -130,6 +130,9 @@ enum db_isolation db_default_isolation(const struct db_conn *c);
 void db_queue_begin_at(struct db_conn *c, enum db_isolation level);
 /* The same at READ COMMITTED, which our own transactions rely on. */
 void db_queue_begin(struct db_conn *c);
+/* Commits a transaction that has written nothing, and begins the next one.  Unlike after
+ * db_queue_commit, db_sync_end returns the errors of both. */
+void db_queue_chain(struct db_conn *c, enum db_isolation level);
 /* The level at which the last transaction was begun. */
 enum db_isolation db_isolation(const struct db_conn *c);
 /* The number of the last transaction that was begun. */

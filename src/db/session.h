@@ -94,8 +94,8 @@ void db_queue_as(struct db_conn *c, enum db_awaited kind, const char *sql);
 /* Gets the result of each AWAIT_CLEAN statement. */
 void db_note_clean(struct db_conn *c, const PGresult *res);
 
-/* Fills c->user in a new session. */
-enum rc db_read_user(struct db_conn *c, struct err *err) MUST_CHECK;
+/* Fills c->user in a new session.  options: the user's own, for the server. */
+enum rc db_read_user(struct db_conn *c, const char *options, struct err *err) MUST_CHECK;
 
 /* Class and text of a failed result, or of a lost session. */
 enum rc db_failure(struct db_conn *c, const PGresult *res, struct err *err);

@@ -7,17 +7,32 @@
 /* PostgreSQL runs READ UNCOMMITTED as READ COMMITTED. */
 static enum db_isolation isolation_of(const char *name)
 {
-	if (strcmp(name, "serializable") == 0)
+	if (strncasecmp(name, "serializable", strlen("serializable")) == 0)
 		return DB_SERIALIZABLE;
-	return strcmp(name, "repeatable read") == 0 ? DB_REPEATABLE_READ : DB_READ_COMMITTED;
+	return strncasecmp(name, "repeatable", strlen("repeatable")) == 0 ? DB_REPEATABLE_READ
+									  : DB_READ_COMMITTED;
 }
 
-enum rc db_read_user(struct db_conn *c, struct err *err)
+/* A pooler may drop the options of the conninfo. */
+static void read_given_isolation(const char *options, enum db_isolation *level)
+{
+	static const char name[] = "default_transaction_isolation=";
+	AUTO(free) char *text = xstrdup(options);
+	for (char *dash = text; (dash = strchr(dash, '-')) != NULL;)
+		*dash = '_';
+	for (const char *at = text; (at = strcasestr(at, name)) != NULL;) {
+		at += strlen(name);
+		*level = isolation_of(at);
+	}
+}
+
+enum rc db_read_user(struct db_conn *c, const char *options, struct err *err)
 {
 	AUTO(result) struct db_result *res = NULL;
 	if (db_exec(c, "SHOW default_transaction_isolation", 0, NULL, false, &res, err) != RC_OK)
 		return err_ctx(err, "reading the settings");
 	c->user.isolation = isolation_of(db_result_text(res, 0, 0));
+	read_given_isolation(options, &c->user.isolation);
 	return RC_OK;
 }
 

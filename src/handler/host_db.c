@@ -226,6 +226,8 @@ void host_db_begin_joining(struct host *h)
 	struct waiting *w = &h->waiting;
 	if (h->hooks.is_one_by_one || host_uses_conn(h) || h->hooks.trace != NULL)
 		return;
+	if (db_isolation(h->db) != DB_READ_COMMITTED)
+		return; /* the snapshot would hide a change of the table */
 	w->now_ms = clock_ms();
 	/* A single message is not joined if it is likely to fail, because that costs a try more. */
 	w->is_on = h->n_calls > 1 || (h->items[0].attempt == 0 && !is_row_by_row(w));

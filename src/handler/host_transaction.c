@@ -10,7 +10,7 @@ enum db_isolation host_isolation(const struct host *h)
 {
 	if (h->has_isolation)
 		return h->isolation;
-	return DB_READ_COMMITTED;
+	return h->db != NULL ? db_default_isolation(h->db) : DB_READ_COMMITTED;
 }
 
 int32_t lend_isolation(struct inboxd_call *call)

@@ -5,6 +5,7 @@
 
 #include "base/fault.h"
 #include "base/fd.h"
+#include "inbox/early_lock.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -71,6 +72,7 @@ static const char guard_sql[] =
 /* Results of the statements above; NULL where one was not needed. */
 struct claimed {
 	struct db_result *locks, *inserted, *row, *lease, *entities, *offset;
+	struct early_lock early;
 };
 
 static void auto_claimed(struct claimed *r)
@@ -81,6 +83,7 @@ static void auto_claimed(struct claimed *r)
 	db_result_free(r->lease);
 	db_result_free(r->entities);
 	db_result_free(r->offset);
+	early_lock_done(&r->early);
 }
 
 /* Most batches have one message at low load, so there are simpler statements for one key. */
@@ -125,7 +128,7 @@ static void queue_begin(struct inbox *x, struct claim *claims, size_t n, struct 
 		claims[i].is_handled = claims[i].is_known = false;
 		unkeyed += claims[i].key.size == 0;
 	}
-	db_queue_begin_at(x->db, x->isolation);
+	early_lock_queue_begin(x, claims, n, &ret->early);
 	if (claims[0].is_of_stream)
 		inbox_queue_offset(x, &ret->offset);
 	if (n - unkeyed > (inbox_decides(x) ? 1 : 0))
@@ -200,8 +203,14 @@ enum rc inbox_begin(struct inbox *x, struct claim *claims, size_t n, struct err 
 		queue_begin(x, claims, n, &claimed);
 		db_sync(x->db);
 		FAULT("claim-sent");
-		if (inbox_wait(x, NULL, err) != RC_OK)
+		if (db_sync_end(x->db, err) != RC_OK) {
+			early_lock_abandon(x, &claimed.early);
 			return err->rc;
+		}
+		if (early_lock_is_refused(&claimed.early)) {
+			claims[0].state = CLAIM_BUSY;
+			return inbox_rollback(x, err);
+		}
 		read_begin(x, claims, n, &claimed);
 	}
 	if (claims[0].is_of_stream && inbox_decides(x) && look_early(x, claims, n, err) != RC_OK)
@@ -417,9 +426,12 @@ enum rc inbox_commit(struct inbox *x, struct claim *claims, size_t n,
 	if (rc == RC_OK && looked != NULL)
 		find_duplicates(claims, n, looked);
 	/* An error behind COMMIT does not undo it, and the next claim finds it again. */
-	if (rc == RC_OK && x->next.claims != NULL && db_tx_state(x->db) == DB_TX_OPEN) {
+	if (rc == RC_OK && x->next.claims != NULL && db_tx_state(x->db) == DB_TX_OPEN &&
+		!early_lock_is_refused(&next.early)) {
 		read_begin(x, x->next.claims, x->next.n, &next);
 		x->next.transaction = db_transaction(x->db);
+	} else if (rc == RC_OK) {
+		early_lock_abandon(x, &next.early);
 	} else {
 		inbox_abandon(x);
 	}

@@ -130,7 +130,8 @@ struct claim {
 
 /* One round trip: BEGIN, locks of the keys, inbox rows, guard.  The keys are different, and sorted
  * by bytes_compare.  The claim of a retry is the only one, and takes the parked row, too
- * (CLAIM_LOOK if that has changed).  After a failure no transaction is open. */
+ * (CLAIM_LOOK if that has changed).  After a failure no transaction is open.  Above READ COMMITTED
+ * the same may be so after RC_OK; then the claim is CLAIM_BUSY. */
 enum rc inbox_begin(struct inbox *x, struct claim *claims, size_t n, struct err *err) MUST_CHECK;
 
 /* The next inbox_commit also begins the transaction for these claims, in the same round trip, if it

@@ -5,7 +5,7 @@
 #include "base/fd.h"
 
 /* Consumers have positive ids, so no key has this lock. */
-static int64_t entity_lock_id(const struct inbox *x, struct bytes entity)
+int64_t inbox_entity_lock_id(const struct inbox *x, struct bytes entity)
 {
 	return (int64_t)key_lock_id(db_conn_schema_name(x->db), (uint32_t)-x->id, entity);
 }
@@ -23,7 +23,7 @@ void inbox_queue_entities(
 			continue;
 		e->row = entities.n;
 		array_add_bytea(&entities, buf_bytes(&e->name));
-		array_add_int8(&locks, entity_lock_id(x, buf_bytes(&e->name)));
+		array_add_int8(&locks, inbox_entity_lock_id(x, buf_bytes(&e->name)));
 	}
 	inbox_queue(x, "SELECT * FROM @.lock_entities($1, $2, $3, $4, $5)",
 		VALUES(VALUE_INT(x->id), array_value(&entities), array_value(&locks),

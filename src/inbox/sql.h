@@ -14,6 +14,7 @@
 
 /* The lock that whoever decides about a key holds. */
 int64_t inbox_lock_id(const struct inbox *x, struct bytes key);
+int64_t inbox_entity_lock_id(const struct inbox *x, struct bytes entity);
 
 /* Whether inbox rows decide what is a duplicate.  Keys are locked and parked in any case. */
 static inline bool inbox_decides(const struct inbox *x)

@@ -257,6 +257,8 @@ static enum rc transact(struct batch *b, struct err *err)
 	if (inbox_begin(&w->inbox, b->claims, b->n_claims, err) != RC_OK)
 		/* These were our own statements, so no message is to blame. */
 		return db_error_is_serialization(err->sqlstate) ? RC_RETRY : RC_UNAVAILABLE;
+	if (db_tx_state(w->db) == DB_TX_NONE)
+		return RC_OK; /* the only claim is busy */
 	FAULT("claimed");
 	if (config_is_ordered(w->consumer))
 		(void)order_decide(b->jobs, b->n, w->inbox.offset, false);
@@ -482,6 +484,8 @@ static void conclude_failure(struct batch *b, const struct err *err)
 	struct job *job = b->first;
 	if (b->n_hosts == 0) { /* the claim was in conflict with other transactions each time */
 		b->jobs[0].outcome = OUTCOME_BUSY;
+		if (db_error_is_serialization(err->sqlstate))
+			conflict_put_off(b->w, &b->jobs[0], err);
 		return;
 	}
 	if (job->host->outcome == HOST_NOT_RUN) { /* one of our own statements failed before */
@@ -713,7 +717,9 @@ static void run(struct batch *b)
 		bool has_conflict = rc == RC_RETRY && is_conflict(b, &err);
 		park_committed(b);
 		bool must_repeat = rc == RC_RETRY && is_repeated(b);
-		if (must_repeat && b->n > 1)
+		bool is_isolated =
+			rc == RC_RETRY && host_isolation(b->w->host) != DB_READ_COMMITTED;
+		if ((must_repeat || is_isolated) && b->n > 1)
 			give_back(b);
 		else if (has_conflict && b->n_hosts > 1)
 			break; /* it would happen again: the consumer makes smaller batches */

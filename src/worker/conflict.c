@@ -16,8 +16,10 @@ enum rc conflict_choose_level(struct worker *w, struct err *err)
 
 bool conflict_is_free(const struct config_consumer *c, const struct host_item *item)
 {
-	(void)c;
-	return item->outcome == HOST_RETRY && item->is_repeated;
+	const struct err *err = &item->err;
+	bool is_serialization_failure = strcmp(err->sqlstate, "40001") == 0 && !err->is_raised &&
+		db_error_class_of(c, err->sqlstate, RC_UNKNOWN) == RC_UNKNOWN;
+	return item->outcome == HOST_RETRY && (item->is_repeated || is_serialization_failure);
 }
 
 void conflict_put_off(struct worker *w, struct job *job, const struct err *err)
@@ -27,6 +29,7 @@ void conflict_put_off(struct worker *w, struct job *job, const struct err *err)
 	w->put_off++;
 	worker_log(is_warning ? L_WARNING : L_DEBUG, "conflict", job->item.key, &job->item.message,
 		job->attempts, "the message is run again, and this was no attempt", err->text);
-	stats_set_error(w->slot, "a transaction had to be repeated many times; it is tried again");
+	stats_set_error(
+		w->slot, "a transaction was in conflict with others many times; it is tried again");
 	job->outcome = OUTCOME_BUSY;
 }
