@@ -357,6 +357,15 @@ check-program-kills: all
 	$(Q)tests/deps.sh kills
 	$(Q)tests/kills/run.sh $(B) $(INBOXD_TEST_MESSAGES)
 
+# Generated programs, under inboxd and directly on PostgreSQL.
+DIFFERENTIAL_SEED ?= 0
+DIFFERENTIAL_COUNT ?= $(if $(filter 1,$(INBOXD_TEST_QUICK)),400,20000)
+DIFFERENTIAL_OPTIONS ?=
+check-differential:
+	$(Q)tests/deps.sh check
+	$(Q)+$(MAKE) --no-print-directory all
+	$(Q)tests/differential/run.sh $(B) --seed $(DIFFERENTIAL_SEED) --count $(DIFFERENTIAL_COUNT) $(DIFFERENTIAL_OPTIONS)
+
 # Every state of the models in tests/model/; CHECKS=PATTERN for some.
 CHECKS ?=
 check-model:
@@ -607,6 +616,8 @@ Targets
   release-record      builds the release COMMIT and writes tests/released/COMMIT/, which check-released reads
   check-publishers    messages of clients in other languages, of MQTT and STOMP
   check-drivers       programs of handler: exec with fifteen drivers and ORMs
+  check-differential  generated programs and statements leave the same tables under inboxd as on PostgreSQL itself;
+                      a quarter of an hour
   check-completion    the tab key in a real bash and a real zsh
   check-systemd       the units are valid and locked down
   check-monitoring    alert rules, dashboard and metrics, with a real Prometheus; what ten faults look like
@@ -665,6 +676,8 @@ Variables
   INBOXD_TEST_QUICK=  1: large tests at a smaller size, as in check
   CK_TIMEOUT_MULTIPLIER=   stretches the deadlines of tests, for slow machines; 2 in check
   INBOXD_FAULT_SECONDS=180 INBOXD_FAULT_SEED=   of the random run of check-faults
+  DIFFERENTIAL_SEED=0 DIFFERENTIAL_COUNT=20000   the first seed of check-differential, and the number of programs
+  DIFFERENTIAL_OPTIONS=   such as --keep-going or --mode long; tests/differential/run.sh --help lists them
   QUICK=              1: bench does the shortest round only
   COMMIT=             the commit that release-record records
   FUZZ_SECONDS=60     for each target
@@ -700,6 +713,6 @@ help:
 -include $(OBJECTS:.o=.d) $(patsubst %.c,$(B)/pic/%.d,$(EXEC_SRC) $(HTTP_SRC)) $(HANDLERS:.so=.d) $(TEST_HANDLERS:.so=.d)
 .PHONY: bench-large bench-sized bench-retention check-page screenshot all check check-all check-unit check-install check-systemd check-monitoring check-examples check-instructions check-integration check-publishers check-drivers check-programs check-faults faults-build faults-programs check-model check-kills check-program-kills check-memory demo bench bench-programs coverage fuzz format install uninstall clean help
 .PHONY: check-completion lint lint-tools lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy
-.PHONY: check-released release-record
+.PHONY: check-released release-record check-differential
 .PHONY: deb image check-packages check-deb check-image
 .PHONY: lint-new check-lint check-runners

@@ -1,0 +1,172 @@
+# SPDX-License-Identifier: MIT
+"""A generated program as data, its operations for program.py, and its form for people."""
+import json
+from dataclasses import dataclass
+
+LEVELS = ("read committed", "repeatable read", "serializable")
+RUN = "SELECT public.run($1, $2)"
+
+
+@dataclass(frozen=True)
+class Step:
+    """A statement on the connection `slot`.  `how` is simple, extended or named; close and drop end the connection."""
+    slot: int
+    sql: str
+    how: str = "simple"
+    values: tuple = ()
+    tags: frozenset = frozenset()  # see statements.py
+    copy_data: str = ""
+
+
+@dataclass(frozen=True)
+class Group:
+    """Steps and groups.  Any part of `body` may be left out, and the rest is still a valid program.
+
+    kind      what it does
+    turns     one step after the other
+    query     all steps in one Query
+    pipeline  all steps before one Sync
+    threads   each part of the body in a thread
+    repeat    head and body up to an error, then the tail; again after a conflict
+    sql       the statements of the handler sql; the body is given to the function run(), if there is the tag "run"
+    """
+    kind: str
+    head: tuple = ()
+    body: tuple = ()
+    tail: tuple = ()
+    tags: frozenset = frozenset()
+
+    @property
+    def parts(self):
+        return self.head + self.body + self.tail
+
+
+@dataclass(frozen=True)
+class Message:
+    work: Group
+    outcome: str = "ok"  # or reject
+
+
+@dataclass(frozen=True)
+class Setup:
+    """What the daemon is started with."""
+    mode: str
+    defaults: tuple = ()  # (name, value) of settings
+    by_conninfo: bool = False  # the defaults stand in the connection string, not in the database
+
+    @property
+    def level(self):
+        return dict(self.defaults).get("default_transaction_isolation", LEVELS[0])
+
+    @property
+    def is_long_running(self):
+        return self.mode in ("long", "batch")
+
+    @property
+    def is_parallel(self):
+        return self.mode.endswith("-workers")
+
+    @property
+    def is_sql(self):
+        return self.mode.startswith("sql")
+
+
+@dataclass(frozen=True)
+class Case:
+    seed: int
+    setup: Setup
+    startups: tuple  # the start-up parameters of each slot
+    messages: tuple
+
+
+def walk(node):
+    """A node and all below it, in their order."""
+    yield node
+    for part in node.parts if isinstance(node, Group) else ():
+        yield from walk(part)
+
+
+def steps_of(node):
+    return [part for part in walk(node) if isinstance(part, Step)]
+
+
+def as_options(settings):
+    """Pairs of name and value as the start-up parameter `options`."""
+    return " ".join(f"-c {name}=" + value.replace(" ", "\\ ") for name, value in settings)
+
+
+def statements_of(work):
+    """(sql, values) of each statement that the handler sql executes for a message."""
+    run = [(RUN, (json.dumps([step.sql for step in work.body]), str("catches" in work.tags)))]
+    return ([(step.sql, step.values) for step in work.head] + (run if "run" in work.tags else []) +
+            [(step.sql, step.values) for step in work.tail])
+
+
+def pipeline_of(steps):
+    return ("pipeline", steps[0].slot, [(step.sql, step.values, step.how == "named") for step in steps])
+
+
+def operation_of(step):
+    if step.how in ("close", "drop"):
+        return ("close", step.slot, step.how == "close")
+    operation = ("query", step.slot, step.sql, step.copy_data) if step.how == "simple" else pipeline_of([step])
+    return ("finish", step.slot, operation) if "end" in step.tags else operation
+
+
+def operations_of(*nodes):
+    """Each operation is the name of a method of program.Program, and its arguments."""
+    operations = []
+    for node in nodes:
+        if isinstance(node, Step):
+            operations.append(operation_of(node))
+        elif node.kind == "turns":
+            operations += operations_of(*node.parts)
+        elif node.kind == "threads":
+            operations.append(("threads", [operations_of(part) for part in node.body]))
+        elif node.kind == "repeat":
+            operations.append(("repeat", operations_of(*node.head, *node.body), operations_of(*node.tail)))
+        elif node.kind == "sql":
+            operations += [("pipeline", 0, [(sql, values, False)]) for sql, values in statements_of(node)]
+        elif steps := steps_of(node):
+            operations.append(pipeline_of(steps) if node.kind == "pipeline" else
+                              ("query", steps[0].slot, "; ".join(step.sql for step in steps), ""))
+    return operations
+
+
+def script_of(case, name):
+    """What program.py reads.  With several workers a program does not catch errors, so that inboxd repeats it."""
+    messages = [(operations_of(message.work), message.outcome) for message in case.messages]
+    return name, case.startups, case.setup.is_parallel, messages
+
+
+def lines_of(operation):
+    """An operation for people.  Connections are called A, B and C."""
+    kind, *arguments = operation
+    if kind == "threads":
+        return [line for number, operations in enumerate(arguments[0], 1)
+                for line in [f"-- thread {number}", *(f"  {line}" for part in operations for line in lines_of(part))]]
+    if kind == "repeat":
+        return [line for part in arguments[0] + arguments[1] for line in lines_of(part)]
+    if kind == "finish":
+        return [line if "ROLLBACK" in line else f"{line}  -- or ROLLBACK after an error"
+                for line in lines_of(arguments[1])]
+    name = "ABC"[arguments[0]]
+    if kind == "close":
+        return [f"{name}: -- closes" + ("" if arguments[1] else " without Terminate")]
+    if kind == "query":
+        return [f"{name}: {arguments[1]};" + (f"  -- data {arguments[2]!r}" if arguments[2] else "")]
+    lines = [f"{name}: {sql};  -- {'prepared' if is_named else 'extended'}" + (f" {list(values)}" if values else "")
+             for sql, values, is_named in arguments[1]]
+    return [f"{line}, no Sync" for line in lines[:-1]] + lines[-1:]
+
+
+def text_of(case):
+    """A case for people."""
+    place = "in the options of conninfo" if case.setup.by_conninfo else "by ALTER DATABASE"
+    lines = [f"-- {name} = '{value}', {place}" for name, value in case.setup.defaults]
+    slots = {step.slot for message in case.messages for step in steps_of(message.work)}
+    lines += [f"-- {'ABC'[slot]} connects with {case.startups[slot]}" for slot in sorted(slots) if case.startups[slot]]
+    for number, message in enumerate(case.messages, 1):
+        lines.append(f"-- message {number}" + (", which the program rejects" if message.outcome == "reject" else ""))
+        lines += [f"  {line}" for operation in operations_of(message.work) for line in lines_of(operation)]
+    return "\n".join(lines)

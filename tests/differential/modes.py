@@ -1,0 +1,181 @@
+# SPDX-License-Identifier: MIT
+"""Runs a case under inboxd, in the mode of its setup."""
+import contextlib
+import io
+import itertools
+import json
+import marshal
+import os
+import py_compile
+import subprocess
+import sys
+import time
+from pathlib import Path
+from typing import NamedTuple
+
+import pika
+
+from case import script_of, statements_of
+from databases import Database
+from program import MARK
+
+DEADLINE_S = int(os.environ.get("INBOXD_TEST_DEADLINE", "90"))
+# The time limit of a batch is long, so that batches form on a busy machine, too.
+OPTIONS = {
+    "each": {},
+    "long": {},
+    "batch": {"batch": {"max": 20, "time": "5s"}},
+    "sql": {"batch": {"time": "5s"}},
+    "each-workers": {"workers": 4, "batch": {"max": 1}},
+    "sql-workers": {"workers": 4, "batch": {"max": 2}},
+}
+OUTCOMES = """PREPARE outcomes (text[]) AS
+    SELECT key, at::text, NULL, NULL, NULL FROM messaging.inbox_view WHERE key = ANY ($1) UNION ALL
+    SELECT key, NULL, reason, sqlstate, detail FROM messaging.parked_view WHERE key = ANY ($1) AND state <> 'waiting'"""
+
+
+class Failure(NamedTuple):
+    """Why inboxd has not done a message, as in the table parked."""
+    reason: str
+    sqlstate: str
+    detail: str
+
+
+class Run(NamedTuple):
+    """A line of the journal of program.py."""
+    process: str
+    index: int
+    outcome: str
+    answers: list
+
+
+class Result(NamedTuple):
+    failures: list  # for each message; None if it is done
+    runs: list
+    rows: dict
+    shared: int  # messages that were committed in the transaction of another one
+
+
+class Stuck(Exception):
+    """inboxd has neither done nor failed a message."""
+
+
+def compile_program(directory):
+    """Puts the compiled program into `directory`: so it starts in half the time."""
+    for name in ("program", "wire"):
+        py_compile.compile(Path(__file__).with_name(f"{name}.py"), directory / f"{name}.pyc", doraise=True)
+
+
+class Lane:
+    """Runs one case at a time.  It has a database for inboxd, one for the direct run, and a directory."""
+
+    def __init__(self, build, directory, template):
+        self.build = build
+        self.name = f"{template}_{os.getpid()}"
+        self.directory = directory / f"lane-{os.getpid()}"
+        (self.directory / "run").mkdir(parents=True)
+        self.command = [sys.executable, "-BES", str(directory / "program.pyc"), str(self.directory)]
+        self.database = Database(self.name, template)
+        self.database.sql(OUTCOMES)
+        self.direct = Database(f"{self.name}_direct", template)
+        broker = pika.BlockingConnection(pika.URLParameters(os.environ["INBOXD_TEST_AMQP_URI"] + "?heartbeat=0"))
+        self.channel = broker.channel()
+        self.channel.tx_select()  # the messages of a case arrive together, as a backlog
+        self.numbers = itertools.count()
+        self.daemon = self.consumer = None
+
+    @contextlib.contextmanager
+    def started(self, case):
+        """Has all ready for cases with the setup, and the statements, of this one."""
+        self.consumer = f"{self.name}_{next(self.numbers)}"
+        for database in (self.database, self.direct):
+            database.set_defaults(case.setup)
+        self.database.sql("DELETE FROM messaging.parked; DELETE FROM messaging.inbox")
+        if case.setup.mode == "once":
+            yield
+            return
+        self.channel.queue_declare(self.consumer, durable=True)
+        config = self.directory / "inboxd.yaml"
+        config.touch(mode=0o600)
+        config.write_text(json.dumps(self.configuration(case), indent=1))
+        with open(self.directory / "inboxd.log", "w") as log:
+            self.daemon = subprocess.Popen(["setpriv", "--pdeathsig", "TERM", self.build / "inboxd", "-c", config],
+                                           stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        try:
+            yield
+        finally:
+            self.daemon.terminate()
+            self.daemon.wait(DEADLINE_S)
+            self.channel.queue_delete(self.consumer)
+
+    def configuration(self, case):
+        if case.setup.is_sql:
+            handler, options = "sql", {"statements": [
+                {"statement": sql, "parameters": [f"json:/{number}/{place}" for place in range(len(values))]}
+                if values else sql for number, (sql, values) in enumerate(statements_of(case.messages[0].work))]}
+        elif case.setup.is_long_running:
+            handler, options = "exec", {"command": [*self.command, "long"], "long_running": True}
+        else:
+            handler, options = "exec", {"command": [*self.command, "once"]}
+        consumer = {"queue": self.consumer, "handler": handler, "options": options,
+                    "retry": {"immediate": 0, "delays": []}, "breaker": {"failures": 1000000},
+                    **OPTIONS[case.setup.mode]}
+        return {"broker": {"uri": os.environ["INBOXD_TEST_AMQP_URI"]}, "database": {"conninfo": self.database.conninfo},
+                "handlers": {"directory": str(self.build / "handlers")}, "stop_timeout": "1s",
+                "runtime_directory": str(self.directory / "run"), "consumers": {self.consumer: consumer}}
+
+    def run(self, case):
+        """The Result of a case."""
+        name = f"case{next(self.numbers)}"
+        keys = [f"{name}-{index}" for index in range(len(case.messages))]
+        self.database.start_over()
+        (self.directory / "script").write_bytes(marshal.dumps(script_of(case, name)))
+        (self.directory / "journal").write_bytes(b"")
+        if case.setup.mode == "once":
+            failures, shared = [self.run_once(key, index) for index, key in enumerate(keys)], 0
+        else:
+            self.publish(case, keys)
+            failures, shared = self.wait_for(keys)
+        return Result(failures, self.read_journal(), self.database.rows(), shared)
+
+    def run_once(self, key, index):
+        command = [self.build / "inboxctl", "once", "--conninfo", self.database.conninfo, "--consumer", self.name,
+                   "--key", key, "--", *self.command, "once"]
+        try:
+            done = subprocess.run(command, input=f"{MARK}{index}{MARK}", capture_output=True, text=True,
+                                  timeout=DEADLINE_S)
+        except subprocess.TimeoutExpired as error:
+            raise Stuck(f"inboxctl once has not ended in {DEADLINE_S} s") from error
+        if done.returncode == 0:
+            return None
+        return Failure("crashed" if done.returncode < 0 else "failed", "", " ".join(done.stderr.split()))
+
+    def publish(self, case, keys):
+        for index, (key, message) in enumerate(zip(keys, case.messages)):
+            body = (json.dumps([values for _, values in statements_of(message.work)]) if case.setup.is_sql else
+                    f"{MARK}{index}{MARK}")
+            self.channel.basic_publish("", self.consumer, body, pika.BasicProperties(message_id=key))
+        self.channel.tx_commit()
+
+    def wait_for(self, keys):
+        """Waits until each message is done or has failed for good."""
+        begun = time.monotonic()
+        while True:
+            waited_s = time.monotonic() - begun
+            time.sleep(min(0.01 + waited_s / 8, 0.1))
+            rows = self.database.sql("EXECUTE outcomes (%s)", keys)
+            if len(rows) >= len(keys):
+                break
+            if waited_s > DEADLINE_S or self.daemon.poll() is not None:
+                log = (self.directory / "inboxd.log").read_text(errors="replace")
+                raise Stuck(f"{len(rows)} of {len(keys)} messages have an outcome; the log ends with\n{log[-1500:]}")
+        failures = {key: Failure(*failure) for key, _, *failure in rows if failure[0]}
+        times = [at for _, at, *_ in rows if at]
+        return [failures.get(key) for key in keys], len(times) - len(set(times))
+
+    def read_journal(self):
+        data = (self.directory / "journal").read_bytes()
+        journal, runs = io.BytesIO(data), []
+        while journal.tell() < len(data):
+            runs.append(Run(*marshal.load(journal)))
+        return runs

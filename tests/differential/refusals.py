@@ -1,0 +1,79 @@
+# SPDX-License-Identifier: MIT
+"""Says which messages inboxd may refuse.  It must give the result of PostgreSQL for all others."""
+from case import LEVELS, steps_of, walk
+
+
+def excuses(case, index):
+    """The reasons for which message `index` may fail; none if it must be done."""
+    if case.setup.is_sql or case.setup.is_parallel:
+        return set()
+    work = case.messages[index].work
+    earlier = case.messages[:index] if case.setup.is_long_running else ()
+    return (of_shape(case.setup, work) | of_levels(case.setup, steps_of(work)) |
+            of_sessions([step for message in earlier for step in steps_of(message.work)], steps_of(work)))
+
+
+def of_shape(setup, work):
+    tags = {tag for node in walk(work) for tag in node.tags}
+    found = {
+        "transactions overlap in turns": "overlap" in tags or ("idle_reader" in tags and setup.level != LEVELS[0]),
+        "a connection is closed inside a transaction": "abandoned" in tags,
+        "COMMIT may follow an error": "careless" in tags,
+        "the name or scope of a setting is computed": "computed" in tags,
+    }
+    return {reason for reason, applies in found.items() if applies}
+
+
+def of_levels(setup, steps):
+    default = LEVELS.index(setup.level)
+    levels, has_written, rises_after_write = {default}, False, False
+    for step in steps:
+        asked = {level for level in range(len(LEVELS)) if f"level{level}" in step.tags}
+        rises_after_write |= has_written and any(level > default for level in asked)
+        has_written |= bool(step.tags & {"write", "lock"})
+        levels |= asked
+    tags = {tag for step in steps for tag in step.tags}
+    # Any thread may be the first to write.
+    rises_after_write |= "write" in tags and max(levels) > default and any("counter" in step.sql for step in steps)
+    found = {
+        "LOCK TABLE or a session's advisory lock above READ COMMITTED":
+            max(levels) > 0 and bool(tags & {"table_lock", "session_lock"}),
+        "locks in a message that mixes isolation levels": len(levels) > 1 and "lock" in tags,
+        "a higher isolation level after a write, under once": setup.mode == "once" and rises_after_write,
+    }
+    return {reason for reason, applies in found.items() if applies}
+
+
+def of_sessions(earlier, steps):
+    """What connections that are open at the same time do to each other.
+
+    The `earlier` steps are those of other messages, which the same process may have run or not.  So a connection that
+    they close counts as open.
+    """
+    done, found = {}, set()  # the tags of each open connection
+    for position, step in enumerate(earlier + steps):
+        is_own = position >= len(earlier)
+        if step.how in ("close", "drop"):
+            if is_own:
+                done.pop(step.slot, None)
+            continue
+        own = done.setdefault(step.slot, set())
+        others = {tag for slot, tags in done.items() if slot != step.slot for tag in tags}
+        if is_own:
+            found |= of_step(step, own, others)
+        own |= step.tags - ({"session_lock"} if "released" in step.tags else set())
+        for slot, tags in done.items():
+            if slot != step.slot and "write" in step.tags:
+                tags.add("another_wrote")
+    return found
+
+
+def of_step(step, own, others):
+    found = {
+        "advisory locks on two connections": "advisory" in step.tags and "session_lock" in others,
+        "lastval or currval after another connection wrote":
+            "lastval" in step.tags and ("another_wrote" in own or "write" in others),
+        "the same name of a cursor or statement on two connections":
+            "shared_name" in step.tags and bool(step.tags & others & {"cursor", "prepare"}),
+    }
+    return {reason for reason, applies in found.items() if applies}

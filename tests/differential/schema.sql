@@ -1,0 +1,192 @@
+-- SPDX-License-Identifier: MIT
+-- The tables and functions that generated programs use.
+
+CREATE SCHEMA a;
+CREATE SCHEMA b;
+
+CREATE FUNCTION tenant() RETURNS text LANGUAGE sql STABLE RETURN nullif(current_setting('app.tenant', true), '');
+
+-- A row of item shows the settings with which it was written; its schema shows the search path.
+CREATE TABLE item (tag text, n int CHECK (n >= 0), day date, at timestamptz,
+                   tenant text DEFAULT tenant(), who text DEFAULT current_user);
+CREATE TABLE a.item (LIKE item INCLUDING ALL);
+CREATE TABLE b.item (LIKE item INCLUDING ALL);
+-- The handler sql may join the INSERTs of several messages into plain.
+CREATE TABLE plain (tag text, n int CHECK (n >= 0), day date UNIQUE, at timestamptz);
+CREATE TABLE stock (id int PRIMARY KEY, units int NOT NULL);
+-- Temporary tables shadow shelf.
+CREATE TABLE shelf (tag text, n int);
+
+CREATE TABLE private (tag text, tenant text DEFAULT tenant(), who text DEFAULT current_user);
+ALTER TABLE private ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+CREATE POLICY own ON private USING (tenant = tenant() OR who = current_user) WITH CHECK (tenant() IS DISTINCT FROM 't3');
+
+CREATE TABLE parent (id int PRIMARY KEY);
+CREATE TABLE child (tag text, parent int REFERENCES parent DEFERRABLE INITIALLY DEFERRED);
+CREATE TABLE place (tag text, n int CONSTRAINT one_place UNIQUE DEFERRABLE INITIALLY IMMEDIATE);
+CREATE TABLE account (id int PRIMARY KEY, balance int NOT NULL);
+CREATE TABLE audited_late (tag text);
+CREATE TABLE audited_soon (tag text);
+CREATE TABLE audit (tag text, items bigint, tenant text DEFAULT tenant(), who text DEFAULT current_user);
+
+CREATE FUNCTION check_balance() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  IF (SELECT balance FROM public.account WHERE id = NEW.id) < 0 THEN
+    RAISE check_violation;
+  END IF;
+  RETURN NULL;
+END $$;
+CREATE CONSTRAINT TRIGGER covered AFTER UPDATE ON account INITIALLY DEFERRED
+  FOR EACH ROW EXECUTE FUNCTION check_balance();
+
+-- The number of items shows when the trigger has run.
+CREATE FUNCTION write_audit() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  INSERT INTO public.audit (tag, items) SELECT NEW.tag, count(*) FROM public.item;
+  RETURN NULL;
+END $$;
+CREATE CONSTRAINT TRIGGER late AFTER INSERT ON audited_late INITIALLY DEFERRED
+  FOR EACH ROW EXECUTE FUNCTION write_audit();
+CREATE CONSTRAINT TRIGGER soon AFTER INSERT ON audited_soon DEFERRABLE INITIALLY IMMEDIATE
+  FOR EACH ROW EXECUTE FUNCTION write_audit();
+
+-- The two sequences have no value in common, so a value names its row.
+CREATE SEQUENCE low;
+CREATE SEQUENCE high START 1000000000000 CACHE 5;
+CREATE TABLE numbered (id bigint DEFAULT nextval('low'), tag text);
+
+CREATE FUNCTION enter(t text) RETURNS text LANGUAGE sql AS $$ SELECT set_config('app.tenant', t, true) $$;
+CREATE FUNCTION stay(t text) RETURNS text LANGUAGE sql AS $$ SELECT set_config('app.tenant', t, false) $$;
+CREATE FUNCTION enter_nested(t text) RETURNS text LANGUAGE plpgsql AS $$ BEGIN RETURN public.enter(t); END $$;
+CREATE FUNCTION stay_nested(t text) RETURNS text LANGUAGE plpgsql AS $$ BEGIN RETURN public.stay(t); END $$;
+CREATE FUNCTION enter_schema() RETURNS void LANGUAGE plpgsql AS $$ BEGIN SET LOCAL search_path = a, public; END $$;
+CREATE FUNCTION stay_in_schema() RETURNS void LANGUAGE plpgsql AS $$ BEGIN SET search_path = b, public; END $$;
+CREATE FUNCTION enter_role() RETURNS void LANGUAGE plpgsql AS $$ BEGIN SET LOCAL ROLE differential_ann; END $$;
+CREATE FUNCTION set_computed(name text, value text, is_local boolean) RETURNS text LANGUAGE plpgsql AS $$
+BEGIN
+  EXECUTE format('SET %s %s = %L', CASE WHEN is_local THEN 'LOCAL' END, name, value);
+  RETURN value;
+END $$;
+
+CREATE TABLE entrance (tenant text);
+CREATE FUNCTION enter_by_trigger() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  PERFORM set_config('app.tenant', NEW.tenant, true);
+  RETURN NEW;
+END $$;
+CREATE TRIGGER enter BEFORE INSERT ON entrance FOR EACH ROW EXECUTE FUNCTION enter_by_trigger();
+
+CREATE FUNCTION put(t text) RETURNS text LANGUAGE sql AS $$ INSERT INTO item (tag) VALUES (t) RETURNING tag $$;
+CREATE FUNCTION put_in_tokyo(t text) RETURNS text LANGUAGE sql SET timezone = 'Asia/Tokyo'
+  AS $$ INSERT INTO public.item (tag, tenant) VALUES (t, current_setting('timezone')) RETURNING tag $$;
+CREATE FUNCTION put_as_owner(t text) RETURNS text LANGUAGE sql SECURITY DEFINER AS $$ SELECT public.put(t) $$;
+CREATE FUNCTION put_or_catch(t text, v int) RETURNS text LANGUAGE plpgsql AS $$
+BEGIN
+  INSERT INTO item (tag, n) VALUES (t, 0), (t, v);
+  RETURN 'put';
+EXCEPTION WHEN check_violation THEN
+  RETURN SQLSTATE;
+END $$;
+
+CREATE FUNCTION stage(v int) RETURNS bigint LANGUAGE plpgsql AS $$
+BEGIN
+  CREATE TEMP TABLE IF NOT EXISTS emptied (tag text, n int) ON COMMIT DELETE ROWS;
+  INSERT INTO emptied (n) VALUES (v);
+  RETURN (SELECT sum(n) FROM emptied);
+END $$;
+CREATE FUNCTION scratch(v int) RETURNS bigint LANGUAGE plpgsql AS $$
+BEGIN
+  CREATE TEMP TABLE dropped ON COMMIT DROP AS SELECT 'scratch' AS tag, v AS n;
+  RETURN (SELECT sum(n) FROM dropped);
+END $$;
+
+CREATE FUNCTION open_items(c refcursor) RETURNS refcursor LANGUAGE plpgsql AS $$
+BEGIN
+  OPEN c FOR SELECT tag FROM public.item ORDER BY tag;
+  RETURN c;
+END $$;
+
+-- For threads and for several workers.  Nothing here shows who was first.
+CREATE TABLE counter (name text PRIMARY KEY, n int NOT NULL);
+CREATE TABLE job (id int PRIMARY KEY, taken int NOT NULL);
+CREATE TABLE booking (seat int);
+
+-- The pause stands for work between the read and the write.
+CREATE FUNCTION book(s int) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+  IF NOT EXISTS (SELECT FROM public.booking WHERE seat = s) THEN
+    PERFORM pg_sleep(0.005);
+    INSERT INTO public.booking VALUES (s);
+  END IF;
+END $$;
+CREATE FUNCTION count_up(is_locked boolean) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+  seen int;
+BEGIN
+  IF is_locked THEN
+    PERFORM FROM public.counter WHERE name = 'row' FOR UPDATE;
+  END IF;
+  SELECT n INTO seen FROM public.counter WHERE name = 'row';
+  PERFORM pg_sleep(0.002);
+  UPDATE public.counter SET n = seen + 1 WHERE name = 'row';
+END $$;
+
+-- The statements of the handler sql are fixed, so a message brings further ones to run().  It notes what they
+-- read, and the errors that it catches.
+CREATE TABLE seen (statement text, value text);
+CREATE FUNCTION run_one(statement text) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+  found_row record;
+BEGIN
+  IF statement !~ '^(SELECT|WITH|FETCH)' THEN
+    EXECUTE statement;
+    RETURN;
+  END IF;
+  FOR found_row IN EXECUTE statement LOOP
+    INSERT INTO public.seen VALUES (statement, found_row::text);
+  END LOOP;
+END $$;
+CREATE FUNCTION run(statements json, catches boolean) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+  statement text;
+BEGIN
+  FOR statement IN SELECT json_array_elements_text(statements) LOOP
+    IF NOT catches THEN
+      PERFORM public.run_one(statement);
+      CONTINUE;
+    END IF;
+    BEGIN
+      PERFORM public.run_one(statement);
+    EXCEPTION WHEN OTHERS THEN
+      INSERT INTO public.seen VALUES (statement, SQLSTATE);
+    END;
+  END LOOP;
+END $$;
+
+GRANT USAGE ON SCHEMA public, a, b TO PUBLIC;
+GRANT ALL ON ALL TABLES IN SCHEMA public, a, b TO PUBLIC;
+GRANT ALL ON ALL SEQUENCES IN SCHEMA public TO PUBLIC;
+
+-- The other roles have no rights on ledger.
+CREATE TABLE ledger (tag text);
+
+-- The test itself calls the rest, as a superuser.
+DO $$
+DECLARE
+  tables text[] := ARRAY(SELECT oid::regclass::text FROM pg_class
+    WHERE relkind = 'r' AND relnamespace::regnamespace::text IN ('public', 'a', 'b'));
+BEGIN
+  EXECUTE format('CREATE VIEW all_rows (name, content) AS %s', (
+    SELECT string_agg(format('SELECT %L, %s::text FROM %s t', name,
+      CASE name WHEN 'numbered' THEN 't.tag' WHEN 'job' THEN 't.taken' ELSE 't' END, name), ' UNION ALL ')
+    FROM unnest(tables) name));
+  EXECUTE format($f$CREATE PROCEDURE start_over() LANGUAGE plpgsql AS $p$
+    BEGIN
+      %s
+      INSERT INTO parent VALUES (1);
+      INSERT INTO stock VALUES (1, 0), (2, 0), (3, 0);
+      INSERT INTO account VALUES (1, 0), (2, 1), (3, 5);
+      INSERT INTO counter SELECT unnest('{row,advisory,session,table,level,atomic}'::text[]), 0;
+      INSERT INTO job SELECT generate_series(1, 12), 0;
+    END $p$ $f$, (SELECT string_agg(format('DELETE FROM %s;', name), ' ') FROM unnest(tables) name));
+END $$;
