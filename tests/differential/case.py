@@ -9,12 +9,15 @@ RUN = "SELECT public.run($1, $2)"
 
 @dataclass(frozen=True)
 class Step:
-    """A statement on the connection `slot`.  `how` is simple, extended or named; close and drop end the connection."""
+    """A statement on the connection `slot`.  `how` is simple, extended or named; close and drop end the connection.
+
+    The tag "end" marks the end of a transaction; for the others see statements.py and refusals.py.
+    """
     slot: int
     sql: str
     how: str = "simple"
     values: tuple = ()
-    tags: frozenset = frozenset()  # see statements.py
+    tags: frozenset = frozenset()
     copy_data: str = ""
 
 
@@ -160,6 +163,15 @@ def lines_of(operation):
     return [f"{line}, no Sync" for line in lines[:-1]] + lines[-1:]
 
 
+def lines_of_message(work):
+    if work.kind != "sql":
+        return [line for operation in operations_of(work) for line in lines_of(operation)]
+    head, tail = ([f"{step.sql};" + (f"  -- {list(step.values)}" if step.values else "") for step in steps]
+                  for steps in (work.head, work.tail))
+    note = "in the function run()" + (", which catches errors" if "catches" in work.tags else "")
+    return head + [f"{step.sql};  -- {note}" for step in work.body] + tail
+
+
 def text_of(case):
     """A case for people."""
     place = "in the options of conninfo" if case.setup.by_conninfo else "by ALTER DATABASE"
@@ -168,5 +180,5 @@ def text_of(case):
     lines += [f"-- {'ABC'[slot]} connects with {case.startups[slot]}" for slot in sorted(slots) if case.startups[slot]]
     for number, message in enumerate(case.messages, 1):
         lines.append(f"-- message {number}" + (", which the program rejects" if message.outcome == "reject" else ""))
-        lines += [f"  {line}" for operation in operations_of(message.work) for line in lines_of(operation)]
+        lines += [f"  {line}" for line in lines_of_message(message.work)]
     return "\n".join(lines)

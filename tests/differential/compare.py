@@ -44,8 +44,8 @@ def compare(case, result, direct):
     if not case.setup.is_parallel:
         for run, expected in answers:
             compare_answers(case, run, expected)
-    return [check_refusal(case, index, failure) for index, failure in enumerate(result.failures)
-            if failure and case.messages[index].outcome == "ok"]
+    refusals = [check_refusal(case, index, failure) for index, failure in enumerate(result.failures) if failure]
+    return list(filter(None, refusals))
 
 
 def reason_of(failure):
@@ -152,10 +152,10 @@ def compare_answers(case, run, answers):
     for operation, got, expected in zip(operations_of(case.messages[run.index].work), run.answers, answers):
         if got != expected:
             lines = lines_of(operation)
-            place = " ".join(errors_in(expected) + ["against"] + errors_in(got)) if errors_in(
-                got + expected) else re.sub(r"^.: (\w+).*", r"\1", lines[0])
-            raise Difference("answers differ", place, f"message {run.index + 1}, {' '.join(lines)}\n"
-                             f"  PostgreSQL: {text_of(expected)}\n  inboxd:     {text_of(got)}")
+            place = " instead of ".join(" ".join(errors_in(answer)) or "no error" for answer in (got, expected))
+            raise Difference("answers differ", place if errors_in(got) != errors_in(expected) else "values", "\n".join([
+                f"in message {run.index + 1}", *(f"  {line}" for line in lines),
+                f"  PostgreSQL: {text_of(expected)}", f"  inboxd:     {text_of(got)}"]))
 
 
 def text_of(answer):
@@ -163,9 +163,12 @@ def text_of(answer):
 
 
 def check_refusal(case, index, failure):
+    """Returns the Refusal, or None if the program itself has rejected the message."""
     text = f"message {index + 1} has failed: {failure.reason} {failure.sqlstate} {failure.detail}"
     if failure.reason in NO_REFUSALS or not failure.detail:
         raise Difference("failed without a reason", failure.reason, text)
+    if case.messages[index].outcome == "reject":
+        return None
     allowed = excuses(case, index)
     if not allowed:
         raise Difference("refused", reason_of(failure), f"{text}\n  it is of a kind that inboxd must give")

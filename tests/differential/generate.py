@@ -241,12 +241,23 @@ class Programs(Writer):
             work = self.phrases(slot, "block", 2)
         return work + ((self.closing(slot),) if self.has("closing", 0.4) else ())
 
+    def work(self, is_plain):
+        if is_plain:
+            return Group("turns", body=(self.transaction(self.rng.choice(self.slots)),))
+        count = self.rng.randint(1, 3) if self.setup.is_long_running else self.rng.randint(2, 5)
+        return Group("turns", body=sum((self.part() for _ in range(count)), ()))
+
     def messages(self):
-        count, parts = ((2, 6), (1, 3)) if self.setup.is_long_running else ((1, 2), (2, 5))
-        return tuple(
-            Message(Group("turns", body=sum((self.part() for _ in range(self.rng.randint(*parts))), ())),
-                    "reject" if self.has("rejects", 0.3) else "ok")
-            for _ in range(self.rng.randint(*count)))
+        """Many long-running programs have one transaction for each message, or do the same for several.
+
+        What one message leaves to the next shows best in those.
+        """
+        is_plain, repeats = (self.setup.is_long_running and self.rng.random() < chance for chance in (0.3, 0.5))
+        works = []
+        for _ in range(self.rng.randint(2, 6) if self.setup.is_long_running else self.rng.randint(1, 2)):
+            works.append(self.rng.choice(works) if works and repeats and self.rng.random() < 0.5 else
+                         self.work(is_plain))
+        return tuple(Message(work, "reject" if self.has("rejects", 0.3) else "ok") for work in works)
 
 
 def sql_messages(rng, series):

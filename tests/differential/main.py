@@ -2,6 +2,7 @@
 """Runs generated programs under inboxd and directly on PostgreSQL, and reports where the two differ."""
 import argparse
 import collections
+import contextlib
 import itertools
 import multiprocessing
 import os
@@ -10,10 +11,11 @@ import signal
 import sys
 import textwrap
 import time
+from dataclasses import replace
 from pathlib import Path
 
 import databases
-from case import steps_of, text_of
+from case import Message, steps_of, text_of
 from compare import Difference, compare
 from generate import MODES, SERIES, case_of
 from modes import Lane, Stuck, compile_program
@@ -51,9 +53,12 @@ class Tester:
         signal.signal(signal.SIGINT, signal.SIG_IGN)
         Tester.current = self
 
+    @contextlib.contextmanager
     def started(self, case):
         self.lane = self.lane or Lane(*self.lane_arguments)
-        return self.lane.started(case)
+        with self.lane.started(case):
+            self.warm_up(case)
+            yield
 
     def check(self, case, counts):
         """Returns the difference of a case, or None."""
@@ -69,11 +74,12 @@ class Tester:
                        (case.setup.mode, "in a batch"): result.shared, (case.setup.mode, "refused"): len(refusals)})
         return None
 
-    def check_first(self, case, counts):
-        """As check, but twice: a daemon that has just started has neither all its workers nor full batches."""
-        if case.setup.is_sql or case.setup.is_parallel or case.setup.mode == "batch":
-            return self.check(case, collections.Counter()) or self.check(case, counts)
-        return self.check(case, counts)
+    def warm_up(self, case):
+        """Sends messages with little work: a daemon that has just started has neither all workers nor full batches."""
+        if case.setup.mode not in ("each", "once"):
+            messages = tuple(Message(replace(message.work, body=())) for message in case.messages)
+            with contextlib.suppress(Stuck):
+                self.lane.run(replace(case, messages=messages))
 
     def check_series(self, seeds, mode):
         """Returns counts, and (case, difference, first seed of its daemon) for each case that differs."""
@@ -83,7 +89,7 @@ class Tester:
             with self.started(first):
                 while cases and not difference:
                     case = cases.pop(0)
-                    difference = self.check_first(case, counts) if case is first else self.check(case, counts)
+                    difference = self.check(case, counts)
                     counts[case.setup.mode, "programs"] += 1
             if difference:
                 counts[case.setup.mode, "differ"] += 1
@@ -94,7 +100,7 @@ class Tester:
 
     def check_alone(self, case):
         with self.started(case):
-            return self.check_first(case, collections.Counter())
+            return self.check(case, collections.Counter())
 
     def explain(self, case, difference, first_seed):
         """The report of a difference."""
@@ -186,10 +192,10 @@ def main():
             try:
                 counts, findings = check_all(pool, options)
                 seconds = time.monotonic() - begun
+                print_counts(counts)
                 print_findings(pool, options, findings)
             finally:
                 pool.terminate()
-    print_counts(counts)
     print(f"{sum(counts[mode, 'programs'] for mode in MODES)} programs in {seconds:.0f} s, {len(findings)} differ")
     if not findings:
         shutil.rmtree(directory)

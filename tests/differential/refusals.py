@@ -1,6 +1,11 @@
 # SPDX-License-Identifier: MIT
-"""Says which messages inboxd may refuse.  It must give the result of PostgreSQL for all others."""
-from case import LEVELS, steps_of, walk
+"""Says which messages inboxd may refuse.  It must give the result of PostgreSQL for all others.
+
+Besides the tags of statements.py, generate.py sets these: overlap, idle_reader and abandoned on a group; levelN where
+a transaction asks for LEVELS[N]; careless on a COMMIT that is sent also after an error; released on a session's lock
+that is unlocked at once; shared_name if all connections use the same names for cursors and statements.
+"""
+from case import LEVELS, Group, steps_of, walk
 
 
 def excuses(case, index):
@@ -9,7 +14,7 @@ def excuses(case, index):
         return set()
     work = case.messages[index].work
     earlier = case.messages[:index] if case.setup.is_long_running else ()
-    return (of_shape(case.setup, work) | of_levels(case.setup, steps_of(work)) |
+    return (of_shape(case.setup, work) | of_levels(case.setup, work) |
             of_sessions([step for message in earlier for step in steps_of(message.work)], steps_of(work)))
 
 
@@ -24,8 +29,8 @@ def of_shape(setup, work):
     return {reason for reason, applies in found.items() if applies}
 
 
-def of_levels(setup, steps):
-    default = LEVELS.index(setup.level)
+def of_levels(setup, work):
+    steps, default = steps_of(work), LEVELS.index(setup.level)
     levels, has_written, rises_after_write = {default}, False, False
     for step in steps:
         asked = {level for level in range(len(LEVELS)) if f"level{level}" in step.tags}
@@ -34,7 +39,8 @@ def of_levels(setup, steps):
         levels |= asked
     tags = {tag for step in steps for tag in step.tags}
     # Any thread may be the first to write.
-    rises_after_write |= "write" in tags and max(levels) > default and any("counter" in step.sql for step in steps)
+    rises_after_write |= max(levels) > default and any(
+        isinstance(node, Group) and node.kind == "threads" for node in walk(work))
     found = {
         "LOCK TABLE or a session's advisory lock above READ COMMITTED":
             max(levels) > 0 and bool(tags & {"table_lock", "session_lock"}),
