@@ -227,10 +227,15 @@ static void set_computed(struct reading *r, struct config_consumer *c)
 {
 	const struct config_argument *limit = find_delivery_limit(&c->topology);
 	bool is_usable = limit != NULL && limit->integer > 0 && limit->integer < DELIVERY_LIMIT_MAX;
-	uint64_t held = UINT64_C(4) * c->workers * (c->batch_max > 16 ? c->batch_max : 16);
+	/* Messages with a transaction each still share the wait for the disk, so as many are held.
+	 */
+	uint32_t batch = c->batch_max != 0 ? c->batch_max : 100;
+	uint64_t held = UINT64_C(4) * c->workers * (batch > 16 ? batch : 16);
 	AUTO(free) char *prefetch = xasprintf("%" PRIu64, held < UINT16_MAX ? held : UINT16_MAX);
 	AUTO(free) char *deliveries = xasprintf(
 		"%" PRId64, is_usable ? limit->integer : 20); /* quorum queues since RabbitMQ 4.0 */
+	read_computed(r, SECTION_CONSUMER, c, "batch.max",
+		c->handler != NULL && strcmp(c->handler, "exec") == 0 ? "1" : "100");
 	read_computed(r, SECTION_CONSUMER, c, "prefetch", prefetch);
 	read_computed(r, SECTION_CONSUMER, c, "delivery_limit", deliveries);
 	read_computed(r, SECTION_CONSUMER, c, "on_missing_key",
