@@ -261,6 +261,15 @@ bool sql_next(struct sql_cursor *c, struct sql_statement *ret)
 	return ret->n_words != 0;
 }
 
+struct bytes sql_next_word(struct sql_cursor *c)
+{
+	const uint8_t *text = c->text.data, *end = text + c->text.size;
+	const uint8_t *p = skip_blanks(text + c->at, end);
+	const uint8_t *next = p < end ? skip_word(p, end, c->is_standard) : p;
+	c->at = (size_t)(next - text);
+	return bytes_of(p, (size_t)(next - p));
+}
+
 bool sql_has(const struct sql_statement *s, const char *keywords)
 {
 	for (size_t i = 0; i < s->n_words; i++)

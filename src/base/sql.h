@@ -58,6 +58,10 @@ struct sql_cursor {
  * client encodings: SJIS, BIG5, GBK, UHC, GB18030, JOHAB, SHIFT_JIS_2004. */
 bool sql_next(struct sql_cursor *c, struct sql_statement *ret);
 
+/* The next word, in the form of those of a statement; a semicolon is one, too.  Empty at the end.
+ */
+struct bytes sql_next_word(struct sql_cursor *c);
+
 /* Whether these keywords follow each other among the first words: sql_has(s, "READ ONLY").  Upper
  * case, one blank between them. */
 bool sql_has(const struct sql_statement *s, const char *keywords);

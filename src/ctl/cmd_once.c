@@ -21,7 +21,8 @@ enum {
 	NOT_FOUND = 127,
 	BY_SIGNAL = 128,
 	WATCH_MS = 20,
-	STOP_MS = 5000, /* for the job, after a signal */
+	STOP_MS = 5000,     /* for the job, after a signal */
+	PATIENCE_MS = 2000, /* see struct relay_loan */
 };
 
 struct once {
@@ -30,6 +31,7 @@ struct once {
 	struct buf sql;
 	struct config_database login;
 	struct session session;
+	struct relay_loan loan;
 	struct db_result *claimed; /* whether the key is new, and two values for the gate */
 };
 
@@ -101,12 +103,20 @@ static bool can_commit(const struct session *s)
 	return stop_signal == 0 && !s->is_lost && relay_report(s->relay)->state == RELAY_RUNS;
 }
 
+static bool can_go_on(const struct session *s)
+{
+	return can_commit(s) && !relay_is_stopped(s->relay);
+}
+
 /* Moves data between the job's connections and the server.  False: there was none in time. */
 static bool move(struct session *s, int timeout_ms)
 {
 	AUTO(free) struct pollfd *fds = xcalloc(2 + s->n, sizeof *fds);
 	session_write(s);
 	bool is_pending = session_has_pending(s);
+	uint64_t due_ms = session_deadline_ms(s);
+	if (due_ms < clock_ms() + (uint64_t)timeout_ms)
+		timeout_ms = (int)clock_left_ms(due_ms);
 	int n_ready = poll(fds, session_poll(s, fds), is_pending ? 0 : timeout_ms);
 	session_move(s, fds);
 	return is_pending || n_ready != 0;
@@ -118,22 +128,28 @@ static void wait_until_quiet(struct session *s)
 		(void)move(s, WATCH_MS);
 }
 
-/* Returns the job's exit code; 0 also if it still runs, and the transaction cannot commit. */
-static int serve(struct session *s, pid_t pid)
+/* Serves the job until it has ended, or cannot go on in this transaction.  True: it has ended, with
+ * this status as by wait(2). */
+static bool serve(struct session *s, pid_t pid, int *ret_status)
 {
-	int status = 0;
-	while (can_commit(s) && waitpid(pid, &status, WNOHANG) != pid)
+	while (can_go_on(s)) {
+		if (waitpid(pid, ret_status, WNOHANG) == pid)
+			return true;
 		(void)move(s, WATCH_MS);
-	if (status != 0)
-		return WIFEXITED(status) ? WEXITSTATUS(status) : BY_SIGNAL + WTERMSIG(status);
-	do /* what it has sent is executed, as by any server */
+	}
+	return false;
+}
+
+/* What the job has sent is executed, as by any server. */
+static void finish(struct session *s)
+{
+	do
 		wait_until_quiet(s);
-	while (can_commit(s) && move(s, 0));
+	while (can_go_on(s) && move(s, 0));
 	session_drop_connections(s);
 	wait_until_quiet(s);
 	relay_end(s->relay);
 	wait_until_quiet(s);
-	return 0;
 }
 
 /* Passes a signal on, and gives the job time to clean up.  Returns our exit code. */
@@ -155,6 +171,9 @@ static const char *objection(const struct session *s)
 		return report->reason;
 	if (!can_commit(s))
 		return "the session or its transaction has ended";
+	if (relay_is_stopped(s->relay))
+		return "the job asked for a higher isolation level after it had written: set "
+		       "default_transaction_isolation, for example in PGOPTIONS";
 	if (report->has_left_open)
 		return "the job left a transaction open in which it had written";
 	return report->has_left_failed
@@ -172,33 +191,6 @@ static void warn_of_mistakes(const struct relay_report *report, bool is_good)
 		(void)fprintf(stderr,
 			"inboxctl once: warning: the job's last statement failed, but it exited "
 			"with 0, so it counts as done; psql needs -v ON_ERROR_STOP=1\n");
-}
-
-/* Returns only if the work may be committed.  Otherwise the end of the session rolls it back. */
-static void run_job(struct once *o, PGconn *conn)
-{
-	session_take(&o->session, conn, db_transaction(o->ctl.db));
-	proc_adopt();
-	(void)signal(SIGCHLD, SIG_DFL);
-	handle_signals(on_signal);
-	pid_t pid = fork();
-	if (pid < 0)
-		ctl_fail(&o->ctl, EX_OSERR, "cannot fork: %s", strerror(errno));
-	if (pid == 0)
-		be_job(o, conn);
-	int code = serve(&o->session, pid);
-	if (stop_signal != 0)
-		code = stop(&o->session, pid);
-	handle_signals(SIG_DFL);
-	const char *why = code != 0 ? "the job has failed" : objection(&o->session);
-	warn_of_mistakes(relay_report(o->session.relay), why == NULL);
-	if (why == NULL)
-		return;
-	proc_end_children(); /* before the key is free for the next start */
-	(void)fprintf(stderr,
-		"inboxctl once: %s; its transaction is rolled back, and it may run again\n", why);
-	session_close(&o->session);
-	ctl_exit(&o->ctl, code != 0 ? code : EX_TEMPFAIL);
 }
 
 /* ---- the transaction ------------------------------------------------------------------------- */
@@ -250,16 +242,94 @@ static bool claim(struct once *o)
 				    "SELECT 1 / n FROM pg_catalog.generate_series(0, 0) n";
 	struct db_conn *db = o->ctl.db;
 	struct err err;
-	db_queue_begin(db);
-	db_queue(db,
-		db_sql(db,
-			"SELECT @.claim($1, $2, $3), extract(epoch FROM pg_catalog.now()), "
-			"pg_catalog.current_setting('role')"),
-		VALUES(value_text(o->consumer), value_text(o->key), value_text(o->fingerprint)),
-		false, &o->claimed);
-	if (db_exec(db, guard, 0, NULL, false, NULL, &err) != RC_OK)
-		fail_to_claim(o, &err);
-	return ctl_text(o->claimed, 0, 0)[0] == 't';
+	for (;;) {
+		db_result_free(o->claimed);
+		o->claimed = NULL;
+		db_queue_begin_at(db, (enum db_isolation)o->loan.isolation);
+		db_queue(db, "SET LOCAL role TO DEFAULT", 0, NULL, false, NULL);
+		db_queue(db,
+			db_sql(db,
+				"SELECT @.claim($1, $2, $3), extract(epoch FROM pg_catalog.now()), "
+				"pg_catalog.current_setting('role')"),
+			VALUES(value_text(o->consumer), value_text(o->key),
+				value_text(o->fingerprint)),
+			false, &o->claimed);
+		if (db_exec(db, guard, 0, NULL, false, NULL, &err) == RC_OK)
+			return ctl_text(o->claimed, 0, 0)[0] == 't';
+		/* Another start has committed the key, and the snapshot is older than that. */
+		if (strcmp(err.sqlstate, "40001") != 0)
+			fail_to_claim(o, &err);
+	}
+}
+
+static void lend_session(struct once *o, PGconn *conn)
+{
+	o->loan.transaction = db_transaction(o->ctl.db);
+	session_take(&o->session, conn, &o->loan);
+}
+
+/* The job waits for a higher isolation level.  If it has nothing to lose yet, it gets a new
+ * transaction.  False: it has, or another start has done the job meanwhile. */
+static bool raise_isolation(struct once *o, bool *ret_is_new)
+{
+	struct session *s = &o->session;
+	const struct relay_report *report = relay_report(s->relay);
+	struct err err;
+	relay_end(s->relay);
+	wait_until_quiet(s);
+	if (!can_commit(s) || report->has_changed || report->has_left_open)
+		return false;
+	session_give_back(s);
+	require(o, db_raw_end(o->ctl.db, &err), &err);
+	o->loan.isolation = report->isolation;
+	o->loan.previous = PREVIOUS_ROLLED_BACK;
+	*ret_is_new = claim(o);
+	if (*ret_is_new)
+		lend_session(o, db_raw_begin(o->ctl.db));
+	return *ret_is_new;
+}
+
+/* Returns only if the transaction may be committed; false: another start has done the job.
+ * Otherwise the end of the session rolls it back. */
+static bool run_job(struct once *o)
+{
+	struct session *s = &o->session;
+	PGconn *conn = db_raw_begin(o->ctl.db);
+	struct err err;
+	int status = 0;
+	bool has_ended, is_new = true;
+	lend_session(o, conn);
+	proc_adopt();
+	(void)signal(SIGCHLD, SIG_DFL);
+	handle_signals(on_signal);
+	pid_t pid = fork();
+	if (pid < 0)
+		ctl_fail(&o->ctl, EX_OSERR, "cannot fork: %s", strerror(errno));
+	if (pid == 0)
+		be_job(o, conn);
+	do
+		has_ended = serve(s, pid, &status);
+	while (!has_ended && can_commit(s) && raise_isolation(o, &is_new));
+	if (has_ended && status == 0)
+		finish(s);
+	int code = WIFEXITED(status) ? WEXITSTATUS(status) : BY_SIGNAL + WTERMSIG(status);
+	if (stop_signal != 0)
+		code = stop(s, pid);
+	handle_signals(SIG_DFL);
+	const char *why = code != 0 && relay_report(s->relay)->reason == NULL ? "the job has failed"
+									      : objection(s);
+	warn_of_mistakes(relay_report(s->relay), why == NULL);
+	if (why == NULL) {
+		require(o, db_raw_end(o->ctl.db, &err), &err);
+		return true;
+	}
+	proc_end_children(); /* before the key is free for the next start */
+	if (!is_new)
+		return false;
+	(void)fprintf(stderr,
+		"inboxctl once: %s; its transaction is rolled back, and it may run again\n", why);
+	session_close(s);
+	ctl_exit(&o->ctl, code != 0 ? code : EX_TEMPFAIL);
 }
 
 static void commit(struct once *o)
@@ -280,7 +350,6 @@ static void commit(struct once *o)
 static int run(struct ctl *ctl)
 {
 	struct once *o = (struct once *)ctl;
-	struct err err;
 	if (o->consumer == NULL || o->key == NULL)
 		ctl_fail(ctl, EX_USAGE, "--consumer and --key are required");
 	if ((o->sql_path != NULL) == (ctl->n_operands != 0))
@@ -292,11 +361,9 @@ static int run(struct ctl *ctl)
 			o->sql_path);
 	(void)signal(SIGPIPE, SIG_IGN);
 	open_session(o);
-	bool is_new = claim(o);
-	if (is_new) {
-		run_job(o, db_raw_begin(ctl->db));
-		require(o, db_raw_end(ctl->db, &err), &err);
-	}
+	o->loan = (struct relay_loan){.isolation = (enum isolation)db_default_isolation(ctl->db),
+		.patience_ms = PATIENCE_MS};
+	bool is_new = claim(o) && run_job(o);
 	commit(o);
 	session_close(&o->session);
 	if (ctl->json)

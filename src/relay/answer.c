@@ -2,28 +2,54 @@
 #include "relay/answer.h"
 
 #include "base/fd.h"
+#include "relay/look.h"
 #include "relay/server.h"
 
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-void answer_end_transaction(struct relay_client *c, bool is_chain)
+void answer_default_modes(struct relay_client *c)
+{
+	struct transaction *t = &c->transaction;
+	const char *isolation = pairs_get(&t->settings.current, "default_transaction_isolation");
+	const char *is_read_only = pairs_get(&t->settings.current, "default_transaction_read_only");
+	t->isolation = isolation != NULL ? relay_isolation_of(isolation) : c->relay->isolation;
+	t->is_read_only = is_read_only != NULL && strcmp(is_read_only, "on") == 0;
+}
+
+void answer_close_portals(struct relay_client *c, bool keeps_held)
 {
 	struct name *portal, *next;
-	c->transaction.state = is_chain ? 'T' : 'I';
-	c->is_tried = false;
-	if (!is_chain) {
-		c->transaction.refusal = NULL;
-		c->transaction.is_read_only = c->transaction.is_read_only_by_default;
-	}
 	HASH_ITER (hh, c->portals, portal, next) {
-		if (portal->verb.is_held)
+		if (portal->verb.is_held && keeps_held)
 			continue;
 		if (!portal->verb.is_ours && portal->size != 0)
 			server_close_later(c->relay, 'P', portal->wire);
 		names_remove(&c->portals, portal);
 	}
+}
+
+void answer_end_transaction(struct relay_client *c, bool is_chain)
+{
+	c->transaction.state = is_chain ? 'T' : 'I';
+	c->is_checked = false;
+	if (!is_chain)
+		answer_default_modes(c);
+	answer_close_portals(c, true);
+}
+
+void answer_after_rollback(struct relay_client *c)
+{
+	struct relay *r = c->relay;
+	const struct name *portal, *next;
+	HASH_ITER (hh, c->portals, portal, next) {
+		if (portal->verb.kind == SQL_VERB_DECLARE)
+			r->looks.due.flags |= EFFECT_CURSORS;
+	}
+	temporary_rollback(&c->temporary);
+	if (r->looks.has_created && r->last_user == c)
+		r->looks.due.flags |= EFFECT_CREATES;
 }
 
 /* ---- outcomes -------------------------------------------------------------------------------- */
@@ -47,6 +73,7 @@ static void note_outcome(struct relay *r, struct bytes sqlstate, struct bytes te
 	else if (sqlstate.size == 0 && !bytes_equal(text, bytes_str("ROLLBACK")) &&
 		!bytes_equal(text, bytes_str("RELEASE")))
 		last[0] = '\0';
+	r->report.is_error_last = sqlstate.size != 0;
 	if (r->trace == NULL)
 		return;
 	buf_add(&outcome, sqlstate.data, sqlstate.size);
@@ -86,6 +113,9 @@ static void fail(struct relay_client *c, struct bytes sqlstate, struct bytes mes
 	c->has_failed = true;
 	c->is_skipping = c->task == TASK_NONE;
 	c->is_copying = false;
+	if (c->relay->last_user == c)
+		look_after_failure(c->relay);
+	answer_after_rollback(c);
 }
 
 bool answer_refuse(struct relay_client *c, const char *sqlstate, const char *fmt, ...)
@@ -125,7 +155,7 @@ static bool ends_with_ready(const struct awaited *a)
 /* The server counts characters, from the beginning of what it was sent. */
 static size_t characters_before(const struct relay_client *c, size_t at)
 {
-	const char *encoding = settings_value(&c->relay->settings, bytes_str("client_encoding"));
+	const char *encoding = reported_value(c, "client_encoding");
 	bool is_utf8 = encoding != NULL && strcmp(encoding, "UTF8") == 0;
 	size_t n = 0;
 	for (size_t i = 0; i < at; i++)
@@ -133,27 +163,94 @@ static size_t characters_before(const struct relay_client *c, size_t at)
 	return n;
 }
 
-static void forward_error(struct relay_client *c, struct bytes body, bool is_trial)
+/* Whether another connection has a statement or portal whose name this error quotes. */
+static bool quotes_name_of_other(const struct relay_client *c, struct bytes text, bool is_portal)
+{
+	const uint8_t *begin = memchr(text.data, '"', text.size),
+		      *end = memrchr(text.data, '"', text.size);
+	const struct relay_client *other;
+	DL_FOREACH (c->relay->clients, other) {
+		const struct name *names = is_portal ? other->portals : other->statements;
+		/* In another language the quotes are others. */
+		if (other != c && names != NULL &&
+			(begin == end ||
+				names_find(names, bytes_of(begin + 1, (size_t)(end - begin) - 1)) !=
+					NULL))
+			return true;
+	}
+	return false;
+}
+
+/* Why the connection would not get this error from a server of its own; NULL: it would.  The
+ * program may catch the error, so the whole message has to fail. */
+static const char *cause_in_relay(const struct relay_client *c, struct bytes body, bool is_commit)
+{
+	const struct relay *r = c->relay;
+	struct bytes state = wire_error_field(body, 'C'), routine = wire_error_field(body, 'R');
+	struct bytes text = bytes_or_empty(wire_error_field(body, 'M'));
+	bool is_alone = c->transaction.state == 'I';
+	if (bytes_match(routine, "exec_stmt_raise") && !is_commit)
+		return NULL;
+	if (is_commit && is_overlapping(c))
+		return "a commit failed by a deferred constraint while another connection had a "
+		       "transaction open, which may be to blame: end that transaction first";
+	if (!r->levels.may_write)
+		return NULL;
+	if ((is_alone && bytes_match(state, "2D000")) ||
+		(is_alone && bytes_match(state, "25001") &&
+			memmem(text.data, text.size, "VACUUM", 6) == NULL))
+		return "a statement of the program must not run inside a transaction, as a "
+		       "procedure "
+		       "that commits or CREATE INDEX CONCURRENTLY: run it outside of inboxd";
+	if (bytes_match(state, "55P04") && r->report.has_changed)
+		return "the program uses a value that it has added to an enum, which needs a real "
+		       "commit: add the value outside of inboxd";
+	if (bytes_match(state, "25006") && !c->transaction.is_read_only && is_overlapping(c))
+		return "a connection wrote while another one had a READ ONLY transaction open that "
+		       "holds locks: end that transaction first";
+	if (bytes_match(state, "55000") && c->has_lost_sequences &&
+		(bytes_match(routine, "lastval") || bytes_match(routine, "currval_oid")))
+		return "a connection asked for lastval or currval after another one had written: "
+		       "use "
+		       "INSERT … RETURNING";
+	if ((bytes_match(state, "42P03") && quotes_name_of_other(c, text, true)) ||
+		(bytes_match(state, "42P05") && quotes_name_of_other(c, text, false)))
+		return "two connections gave a cursor or a PREPARE the same name: use two names";
+	if (bytes_match(state, "34000") && r->levels.has_lost_cursors)
+		return "the rollback of one connection closed a cursor of another one: end one "
+		       "transaction before the next one begins";
+	return NULL;
+}
+
+/* The snapshot is that of the worker's transaction, so no retry inside of it can succeed. */
+static bool is_serialization_failure(const struct relay *r, struct bytes body)
+{
+	return r->loan.isolation != ISOLATION_READ_COMMITTED && r->levels.may_write &&
+		bytes_match(wire_error_field(body, 'C'), "40001") &&
+		!bytes_match(wire_error_field(body, 'R'), "exec_stmt_raise");
+}
+
+static void forward_error(struct relay_client *c, struct bytes body, bool is_commit)
 {
 	struct levels *l = &c->relay->levels;
-	if (is_trial)
+	const char *cause = cause_in_relay(c, body, is_commit);
+	if (cause != NULL)
+		fail_message(c->relay, cause);
+	if (is_commit)
 		buf_clear(&c->tag);
 	answer_release_tag(c);
 	size_t moved = c->task == TASK_QUERY ? characters_before(c, c->query_begin) : 0;
 	wire_forward_error(&c->out.buf, body, moved, c->task == TASK_SETTINGS);
 	fail(c, wire_error_field(body, 'C'), wire_error_field(body, 'M'));
-	if (is_trial) { /* its savepoint is still open */
-		c->is_tried = false;
+	if (c->task == TASK_SETTINGS) { /* they are tried in a savepoint that is no level */
 		levels_later(l, OP_UNDO);
 		levels_later(l, OP_RELEASE);
-	}
-	if (is_trial && !c->is_checking) { /* a COMMIT that fails ends the transaction, too */
+	} else if (is_commit) { /* a COMMIT that fails ends the transaction, too */
 		levels_rollback(l, &c->transaction);
 		answer_end_transaction(c, false);
 	} else {
 		levels_fail(l, &c->transaction);
 	}
-	c->is_checking = false;
 }
 
 static void report_error(
@@ -179,11 +276,13 @@ static void on_error(struct relay *r, struct bytes body)
 		report_error(r, RELAY_LOST, "", body);
 		return;
 	}
-	if (r->report.state == RELAY_RUNS && audience >= AUDIENCE_NOBODY)
+	if (r->report.state == RELAY_RUNS && is_serialization_failure(r, body))
+		report_error(r, RELAY_FAILED, "", body);
+	else if (r->report.state == RELAY_RUNS && audience >= AUDIENCE_NOBODY)
 		report_error(r, RELAY_FAILED, /* a cancellation or a time limit may hit it */
 			"an operation of inboxd failed inside the program's transaction: ", body);
 	else if (r->report.state == RELAY_RUNS && c != NULL && !c->has_failed)
-		forward_error(c, body, audience == AUDIENCE_TRIAL);
+		forward_error(c, body, audience == AUDIENCE_COMMIT);
 	if (a == NULL || !ends_with_ready(a)) {
 		while ((a = front(r)) != NULL && a->type != 'S') /* the server skips these */
 			answered(r);
@@ -192,8 +291,6 @@ static void on_error(struct relay *r, struct bytes body)
 	}
 	if (c == NULL && audience < AUDIENCE_NOBODY) /* its levels are undone later */
 		server_operation(r, OP_UNDO, AUDIENCE_NOBODY);
-	if (c == NULL && audience == AUDIENCE_TRIAL)
-		server_operation(r, OP_RELEASE, AUDIENCE_NOBODY);
 }
 
 /* ---- other messages of the server ------------------------------------------------------------ */
@@ -202,7 +299,7 @@ static void on_ready(struct relay *r, struct bytes body)
 {
 	const struct awaited *a = front(r);
 	bool is_idle = body.size == 1 && body.data[0] == 'I';
-	if (a == NULL || !ends_with_ready(a) || (is_idle && r->transaction != 0))
+	if (a == NULL || !ends_with_ready(a) || (is_idle && r->loan.transaction != 0))
 		r->report.state = RELAY_ENDED;
 	else
 		answered(r);
@@ -214,23 +311,25 @@ static struct buf *behind_tag(struct relay_client *c)
 	return c->tag.size != 0 ? &c->tag : &c->out.buf;
 }
 
+/* The connections hear of their settings from the relay.  The server's word matters only if no
+ * look is due that would find the change: then a function has made it whose source is not known. */
 static void on_setting(struct relay *r, struct bytes body)
 {
 	struct reader in = reader_of(body);
-	struct bytes name = wire_string(&in), value = wire_string(&in);
-	const struct awaited *a = front(r);
-	struct relay_client *c;
-	if (in.bad || (r->is_ending && settings_libpq_value(name) != NULL))
+	const char *name = (const char *)wire_string(&in).data;
+	const char *value = (const char *)wire_string(&in).data;
+	const struct relay_client *c = r->turn;
+	const char *reported = pairs_get(&r->settings.reported, name);
+	struct pairs *due = &r->looks.due.settings;
+	if (in.bad || c == NULL || c != r->last_user || c->has_failed || r->looks.is_looking ||
+		r->is_ending || reported == NULL || !pairs_are_empty(due) ||
+		!c->transaction.deeds.is_unseen || strcmp(value, reported_value(c, name)) == 0 ||
+		strcmp(name, "is_superuser") == 0 || strcmp(name, "in_hot_standby") == 0 ||
+		strcmp(name, "default_transaction_read_only") == 0)
 		return;
-	settings_put(&r->settings, name, value);
-	levels_mark(&r->levels, MARK_REPORTED);
-	/* Perhaps a function has changed it.  An operation only restores an earlier value. */
-	if (a != NULL && a->audience < AUDIENCE_NOBODY)
-		r->report.has_changed_session = true;
-	DL_FOREACH (r->clients, c) {
-		if (c->phase == PHASE_RUNS)
-			settings_report(behind_tag(c), name, value);
-	}
+	if (pairs_get(&r->settings.defaults, name) == NULL)
+		pairs_add(&r->settings.defaults, name, reported);
+	pairs_add_letters(due, name, SETS_LOCAL SETS_SESSION);
 }
 
 /* Notices of a commit come before the tag of the last statement. */
@@ -238,8 +337,8 @@ static void on_notice(struct relay *r, struct bytes raw)
 {
 	struct relay_client *c = r->turn;
 	const struct awaited *a = front(r);
-	bool is_of_commit = a != NULL && a->audience == AUDIENCE_TRIAL;
-	if (c != NULL)
+	bool is_of_commit = a != NULL && a->audience == AUDIENCE_COMMIT;
+	if (c != NULL && (a == NULL || a->audience < AUDIENCE_NOBODY))
 		buf_add(is_of_commit ? &c->out.buf : behind_tag(c), raw.data, raw.size);
 }
 
@@ -260,16 +359,6 @@ static void on_copy_in(struct relay *r, const struct awaited *a)
 	c->is_copying = true;
 	if (c->task == TASK_END) /* which waits for that Sync */
 		c->task = TASK_NONE;
-}
-
-/* The tag is SELECT and the number of rows, which is that of savepoints that have written. */
-static void on_count(struct relay *r, enum audience audience, struct bytes tag)
-{
-	unsigned long n = tag.size > 7 ? strtoul((const char *)tag.data + 7, NULL, 10) : 0;
-	if (audience == AUDIENCE_COUNT)
-		r->n_written = n;
-	else if (n < r->n_written)
-		r->report.has_left_open = true;
 }
 
 static void forward(struct relay_client *c, const struct message *m)
@@ -306,8 +395,8 @@ static void on_answer(struct relay *r, const struct message *m)
 	bool is_last = m->left == 0 && is_last_answer(a->type, m->type);
 	if (r->turn != NULL && a->audience == AUDIENCE_PROGRAM)
 		forward(r->turn, m);
-	else if (a->audience > AUDIENCE_NOBODY && m->type == 'C')
-		on_count(r, (enum audience)a->audience, m->body);
+	else if (a->audience > AUDIENCE_NOBODY)
+		look_take(r, (enum audience)a->audience, m);
 	if (m->type == 'G')
 		on_copy_in(r, a);
 	if (is_last)
@@ -334,4 +423,6 @@ void answer_read(struct relay *r)
 		if (next == WIRE_MESSAGE)
 			wire_took(&r->in, &m);
 	}
+	if (r->turn != NULL)
+		r->turn->active_ms = r->now_ms;
 }

@@ -1,9 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 #include "relay/client.h"
 
+#include "base/fd.h"
 #include "relay/answer.h"
+#include "relay/look.h"
 #include "relay/server.h"
+#include "relay/state.h"
 #include "relay/transaction.h"
+#include "relay/turn.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -16,7 +20,7 @@ static const char *ambiguous_encoding(const struct relay_client *c, struct bytes
 {
 	static const char *const encodings[] = {
 		"SJIS", "BIG5", "GBK", "UHC", "GB18030", "JOHAB", "SHIFT_JIS_2004"};
-	const char *encoding = settings_value(&c->relay->settings, bytes_str("client_encoding"));
+	const char *encoding = reported_value(c, "client_encoding");
 	size_t i = 0, at = 0, n = sizeof encodings / sizeof encodings[0];
 	while (i < n && (encoding == NULL || strcmp(encoding, encodings[i]) != 0))
 		i++;
@@ -33,8 +37,7 @@ static bool refuse_encoding(struct relay_client *c, const char *encoding)
 
 static bool is_standard(const struct relay_client *c)
 {
-	const char *value =
-		settings_value(&c->relay->settings, bytes_str("standard_conforming_strings"));
+	const char *value = reported_value(c, "standard_conforming_strings");
 	return value == NULL || strcmp(value, "off") != 0;
 }
 
@@ -50,60 +53,119 @@ static bool is_taken(const struct relay_client *c, struct bytes name)
 	return false;
 }
 
-/* The server is about to execute this statement: notes its effects. */
-static void note_statement(struct relay_client *c, const struct verb *v)
+/* Whether only another connection has a cursor, or a statement of PREPARE, of that name. */
+static bool is_foreign(const struct relay_client *c, const struct verb *v)
 {
-	struct relay *r = c->relay;
+	const struct relay_client *other;
+	bool is_found = false;
+	if (v->name[0] == '\0' || (!v->uses_cursor && v->kind != SQL_VERB_EXECUTE))
+		return false;
+	DL_FOREACH (c->relay->clients, other) {
+		if (names_find(v->uses_cursor ? other->portals : other->statements,
+			    bytes_str(v->name)) == NULL)
+			continue;
+		if (other == c)
+			return false;
+		is_found = true;
+	}
+	return is_found;
+}
+
+/* Whether the relay answers in place of the server, by refuse_statement or transaction_run. */
+static bool is_kept_back(const struct relay_client *c, const struct verb *v)
+{
+	return v->is_ours || transaction_bars(c, v) || is_foreign(c, v);
+}
+
+static bool answer_statement(struct relay_client *c, const struct verb *v)
+{
+	if (transaction_bars(c, v))
+		return transaction_refuse(c);
+	if (v->is_ours)
+		return transaction_run(c, v);
+	return v->uses_cursor
+		? answer_refuse(c, "34000", "cursor \"%s\" does not exist", v->name)
+		: answer_refuse(c, "26000", "prepared statement \"%s\" does not exist", v->name);
+}
+
+/* Adds to ret all that a statement may do, whose own text says `own`.  Looks are settled. */
+static void resolve(struct relay_client *c, const struct verb *v, const struct effects *own,
+	struct bytes parameters, struct effects *ret)
+{
+	struct catalog *catalog = &c->relay->catalog;
+	const struct name *executed =
+		v->kind == SQL_VERB_EXECUTE ? names_find(c->statements, bytes_str(v->name)) : NULL;
+	if (executed != NULL)
+		catalog_resolve(catalog, &executed->effects, bytes_of(NULL, 0), ret);
+	if (v->is_query)
+		catalog_resolve(catalog, own, parameters, ret);
+	else if (v->kind != SQL_VERB_PREPARE)
+		effects_add(ret, own, parameters);
+	if (v->kind == SQL_VERB_SET_CONSTRAINTS)
+		catalog_resolve_commit(catalog, ret);
+}
+
+/* The server is about to execute this statement.  own: the effects of its text alone. */
+static void note_statement(struct relay_client *c, const struct verb *v, const struct effects *own,
+	const struct effects *all)
+{
 	struct bytes name = bytes_str(v->name);
-	bool may_call = v->kind == SQL_VERB_OTHER || v->kind == SQL_VERB_EXECUTE ||
-		v->kind == SQL_VERB_COPY;
-	c->is_tried = false;
-	if (v->writes)
-		levels_mark(&r->levels, MARK_WROTE);
-	else if (r->transaction != 0 && may_call) /* between messages nothing can write */
-		levels_mark(&r->levels, MARK_CALLED);
+	c->is_checked = false;
 	c->may_copy |= v->kind == SQL_VERB_COPY;
-	if (v->kind == SQL_VERB_DECLARE && name.size != 0)
-		(void)names_put(&c->portals, name, v);
-	if (v->kind == SQL_VERB_PREPARE && name.size != 0 && !is_taken(c, name))
-		(void)names_put(&c->statements, name, v);
-	r->levels.n_losses += v->kind == SQL_VERB_RESET && name.size == 0;
-	r->report.has_changed_session |= v->sets == SCOPE_SESSION;
-	r->report.has_changed_transaction |= v->sets == SCOPE_TRANSACTION;
+	turn_note(c, all, v->is_query);
+	if (v->kind == SQL_VERB_PREPARE && name.size != 0 && !is_taken(c, name) &&
+		names_find(c->statements, name) == NULL)
+		effects_copy(&names_put(&c->statements, name, v)->effects, own);
 }
 
 /* ---- a simple Query -------------------------------------------------------------------------- */
 
-/* Outside of a transaction the end of a statement is a commit: tries deferred constraints first.
- * False: that is not necessary.  While a COPY runs, the server takes no other message. */
-static bool try_constraints(struct relay_client *c)
+/* Outside of a transaction the end of a statement is a commit.  Its deferred constraints are sent
+ * right behind it, which saves a round trip.  False: they are not.  While a COPY runs, the server
+ * takes no other message. */
+static bool check_at_once(struct relay_client *c)
 {
 	if (c->has_failed || c->may_copy || c->transaction.state != 'I' ||
-		!transaction_needs_trial(c))
+		!transaction_needs_check(c) || c->relay->last_user != c || look_is_due(c->relay) ||
+		c->relay->looks.is_looking)
 		return false;
-	server_try_constraints(c);
+	transaction_check(c);
 	return true;
 }
 
-/* Sends all statements up to the next that the relay executes, as one Query. */
-static void forward_statements(
+/* Whether a statement with these effects may follow the last one without a pause. */
+static bool may_follow(const struct relay_client *c, const struct effects *e)
+{
+	return (e->flags & ~(unsigned)(c->transaction.deeds.effects)) == 0 && state_is_ready(c, e);
+}
+
+/* Sends all statements up to the next that needs the relay, as one Query.  False: not now. */
+static bool forward_statements(
 	struct relay_client *c, struct sql_cursor *cursor, struct sql_statement *s)
 {
 	struct relay *r = c->relay;
 	struct verb v = verb_of(s);
-	size_t begin = s->begin, end;
-	bool is_last;
-	server_enter(c);
+	size_t begin = s->begin, end = begin;
+	bool is_last = false;
 	do {
-		note_statement(c, &v);
-		call_trace(
-			r, bytes_of(c->query.data + s->begin, s->end - s->begin), bytes_str(NULL));
+		AUTO(effects) struct effects own = {0}, all = {0};
+		struct bytes text = bytes_of(c->query.data + s->begin, s->end - s->begin);
+		effects_of_statement(&own, text, cursor->is_standard);
+		resolve(c, &v, &own, bytes_of(NULL, 0), &all);
+		if (end == begin && !turn_take(c, &all))
+			return false;
+		if (end != begin && !may_follow(c, &all))
+			break;
+		note_statement(c, &v, &own, &all);
+		call_trace(r, text, bytes_str(NULL));
 		end = s->end;
 		c->query_at = cursor->at;
 		is_last = !sql_next(cursor, s);
 		if (!is_last)
 			v = verb_of(s);
-	} while (!is_last && !v.is_ours);
+	} while (!is_last && !is_kept_back(c, &v) && !look_is_due(r));
+	if (r->report.state != RELAY_RUNS)
+		return false;
 
 	c->query_begin = begin;
 	r->unnamed_owner = NULL; /* a Query removes the unnamed statement */
@@ -111,14 +173,19 @@ static void forward_statements(
 	wire_add_string(&r->out.buf, bytes_of(c->query.data + begin, end - begin));
 	wire_end(&r->out.buf, message);
 	if (is_last)
-		(void)try_constraints(c); /* this saves a round trip at the end */
+		(void)check_at_once(c);
+	return true;
 }
 
-static void step_query(struct relay_client *c)
+/* False: it has to wait. */
+static bool step_query(struct relay_client *c)
 {
+	c->relay->turn = c;
+	if (!look_settle(c))
+		return false;
 	struct sql_cursor cursor = {.text = bytes_of(buf_str(&c->query), c->query.size),
 		.at = c->query_at,
-		.is_standard = is_standard(c)};
+		.is_standard = c->is_standard};
 	struct sql_statement s;
 	if (c->has_failed || !sql_next(&cursor, &s)) {
 		if (!c->has_failed && c->query_at == 0)
@@ -126,22 +193,21 @@ static void step_query(struct relay_client *c)
 		buf_done(&c->query);
 		c->is_traced = false;
 		c->task = TASK_END;
-		return;
+		return true;
 	}
 	struct verb v = verb_of(&s);
 	struct bytes text = bytes_of(c->query.data + s.begin, s.end - s.begin);
 	answer_release_tag(c);
-	if (!v.is_ours && !transaction_bars(c, &v)) {
-		forward_statements(c, &cursor, &s);
-		return;
-	}
+	if (!is_kept_back(c, &v))
+		return forward_statements(c, &cursor, &s);
 	if (!c->is_traced)
 		call_trace(c->relay, text, bytes_str(NULL));
 	c->is_traced = true;
-	if (transaction_bars(c, &v) ? transaction_refuse(c) : transaction_run(c, &v)) {
-		c->query_at = cursor.at;
-		c->is_traced = false;
-	}
+	if (!answer_statement(c, &v))
+		return false;
+	c->query_at = cursor.at;
+	c->is_traced = false;
+	return true;
 }
 
 static bool take_query(struct relay_client *c, struct bytes body)
@@ -161,24 +227,42 @@ static bool take_query(struct relay_client *c, struct bytes body)
 	names_forget(&c->portals, bytes_str(""));
 	buf_add(&c->query, text.data, text.size);
 	c->query_at = 0;
+	c->is_standard = is_standard(c);
 	return true;
 }
 
 /* ---- up to ReadyForQuery --------------------------------------------------------------------- */
 
-static void step_end(struct relay_client *c)
+static void report_settings(struct relay_client *c)
 {
-	c->may_copy = false;
-	if (try_constraints(c))
+	const struct pairs *current = &c->transaction.settings.current;
+	if (pairs_equal(&c->told, current))
 		return;
-	if (c->transaction.state == 'I') {
-		levels_commit(&c->relay->levels, &c->transaction);
-		answer_end_transaction(c, false);
+	PAIRS_EACH (&c->relay->settings.reported, p) {
+		const char *before = pairs_get(&c->told, p.name), *now = reported_value(c, p.name);
+		if (strcmp(before != NULL ? before : p.value, now) != 0)
+			settings_report(&c->out.buf, p.name, now);
 	}
+	pairs_copy(&c->told, current);
+}
+
+/* False: it has to wait. */
+static bool step_end(struct relay_client *c)
+{
+	c->relay->turn = c;
+	c->may_copy = false;
+	if (!look_settle(c) || (c->transaction.state == 'I' && !transaction_commit(c)))
+		return false;
+	if (c->transaction.state == 'I')
+		answer_end_transaction(c, false);
 	answer_release_tag(c);
+	report_settings(c);
 	wire_ready(&c->out.buf, c->transaction.state);
 	c->task = TASK_NONE;
 	c->has_failed = false;
+	c->active_ms = c->relay->now_ms;
+	c->waits_until_ms = 0;
+	return true;
 }
 
 static bool take_sync(struct relay_client *c, struct bytes body)
@@ -187,7 +271,7 @@ static bool take_sync(struct relay_client *c, struct bytes body)
 	c->relay->turn = c;
 	c->is_skipping = false;
 	c->task = TASK_END;
-	if (!try_constraints(c) && !c->relay->is_synced)
+	if (!check_at_once(c) && !c->relay->is_synced)
 		server_sync(c->relay);
 	return true;
 }
@@ -200,7 +284,8 @@ static bool is_reserved(struct bytes name)
 }
 
 /* The program has not prepared it by a message, but perhaps by PREPARE. */
-static const struct verb unknown = {.kind = SQL_VERB_OTHER};
+static const struct verb unknown = {.kind = SQL_VERB_OTHER, .is_query = true};
+static const struct effects no_effects;
 static const struct verb empty = {.kind = SQL_VERB_OTHER, .is_ours = true};
 
 static struct verb verb_of_text(const struct relay_client *c, struct bytes text)
@@ -283,7 +368,7 @@ static bool take_parse(struct relay_client *c, struct bytes body)
 			c, "42P05", "prepared statement \"%s\" already exists", known->wire);
 	if (encoding != NULL)
 		return refuse_encoding(c, encoding);
-	if (v.is_ours && !answer(c, "1"))
+	if (v.is_ours ? !answer(c, "1") : !turn_take(c, NULL))
 		return false;
 
 	struct name *statement = names_put(&c->statements, name, &v);
@@ -292,7 +377,7 @@ static bool take_parse(struct relay_client *c, struct bytes body)
 		buf_add(&statement->parse, body.data, body.size);
 	if (v.is_ours)
 		return true;
-	server_enter(c);
+	effects_of_statement(&statement->effects, text, is_standard(c));
 	statement->number = ++c->n_parses;
 	if (name.size == 0) {
 		r->unnamed_owner = c;
@@ -324,15 +409,22 @@ static bool take_bind(struct relay_client *c, struct bytes body)
 		return refuse_malformed(c);
 	if (is_refused(c, statement, name))
 		return refuse(c, 'S', statement, name);
-	if (v->is_ours && !answer(c, "2"))
+	if (v->is_ours ? !answer(c, "2") : !look_settle(c))
+		return false;
+	AUTO(effects) struct effects all = {0};
+	const struct effects *own = statement != NULL ? &statement->effects : &no_effects;
+	resolve(c, v, own, bytes_of(in.p, reader_left(&in)), &all);
+	if (!v->is_ours && !turn_take(c, &all))
 		return false;
 	if (statement != NULL && statement->parse.size != 0) /* the text is behind the name */
 		call_trace(c->relay, bytes_str((const char *)statement->parse.data + name.size + 1),
 			bytes_str(NULL));
-	(void)names_put(&c->portals, portal, v);
+	effects_copy(&names_put(&c->portals, portal, v)->effects,
+		v->kind == SQL_VERB_PREPARE ? own : &all);
 	if (v->is_ours)
 		return true;
-	server_enter(c);
+	if (portal.size != 0)
+		levels_mark(&c->relay->levels, MARK_OPENED);
 	if (name.size == 0)
 		own_unnamed(c, statement);
 	forward(c, 'B', body, name, statement);
@@ -351,7 +443,8 @@ static bool take_describe(struct relay_client *c, struct bytes body)
 		return answer(c, kind == 'S' ? "tn" : "n");
 	if (is_refused(c, known, name))
 		return refuse(c, kind, known, name);
-	server_enter(c);
+	if (!turn_take(c, NULL))
+		return false;
 	if (kind == 'S' && name.size == 0)
 		own_unnamed(c, known);
 	forward(c, 'D', body, name, known);
@@ -367,11 +460,13 @@ static bool take_close(struct relay_client *c, struct bytes body)
 	struct name *known = names_find(*names, name);
 	if (in.bad || (kind != 'S' && kind != 'P'))
 		return refuse_malformed(c);
-	bool is_ours = known != NULL ? known->verb.is_ours : is_reserved(name);
+	/* A name that the connection does not have may be another one's. */
+	bool is_ours = known != NULL ? known->verb.is_ours : name.size != 0;
 	if (is_ours && !answer(c, "3"))
 		return false;
 	if (!is_ours) {
-		server_speak(c);
+		c->relay->turn = c;
+		server_catch_up(c->relay);
 		forward(c, 'C', body, name, known);
 	}
 	if (known != NULL)
@@ -390,24 +485,30 @@ static bool take_execute(struct relay_client *c, struct bytes body)
 		return refuse_malformed(c);
 	if (is_refused(c, portal, name))
 		return refuse(c, 'P', portal, name);
-	if (v.is_ours)
-		return server_has_answered(c->relay) && transaction_run(c, &v);
-	server_enter(c);
-	note_statement(c, &v);
-	server_send(c->relay, 'E', body, AUDIENCE_PROGRAM);
+	if (is_kept_back(c, &v))
+		return server_has_answered(c->relay) && answer_statement(c, &v);
+	const struct effects *own = portal != NULL ? &portal->effects : &no_effects;
+	const struct effects *all = v.kind == SQL_VERB_PREPARE ? &no_effects : own;
+	if (!turn_take(c, all))
+		return false;
+	note_statement(c, &v, own, all);
+	if (c->relay->report.state == RELAY_RUNS)
+		server_send(c->relay, 'E', body, AUDIENCE_PROGRAM);
 	return true;
 }
 
+/* Drivers call the functions for large objects in this way. */
 static bool take_function(struct relay_client *c, struct bytes body)
 {
-	if (!server_has_answered(c->relay))
+	static const struct effects writes = {.flags = EFFECT_WRITES};
+	bool is_barred = transaction_bars(c, &unknown);
+	if (!server_has_answered(c->relay) || (!is_barred && !turn_take(c, &writes)))
 		return false;
 	c->relay->turn = c;
 	c->task = TASK_END;
-	if (transaction_bars(c, &unknown))
+	if (is_barred)
 		return transaction_refuse(c);
-	server_enter(c);
-	note_statement(c, &unknown);
+	note_statement(c, &unknown, &writes, &writes);
 	server_send(c->relay, 'F', body, AUDIENCE_PROGRAM);
 	return true;
 }
@@ -483,7 +584,8 @@ static bool take(struct relay_client *c, const struct message *m)
 void client_report(struct relay_client *c)
 {
 	struct relay_report *report = &c->relay->report;
-	report->has_left_open |= levels_has_written(&c->relay->levels, &c->transaction);
+	report->has_left_open |= levels_has_written(&c->relay->levels, &c->transaction) ||
+		(c->may_copy && !c->has_failed);
 	report->has_left_failed |= c->transaction.state == 'E';
 }
 
@@ -498,6 +600,11 @@ void client_abandon(struct relay_client *c)
 		r->turn = NULL;
 	if (r->unnamed_owner == c)
 		r->unnamed_owner = NULL;
+	if (r->last_user == c) {
+		r->last_user = NULL;
+		look_after_failure(r);
+	}
+	c->waits_until_ms = 0;
 	c->task = TASK_NONE;
 	c->phase = PHASE_OVER;
 }
@@ -515,26 +622,20 @@ static bool step(struct relay_client *c)
 {
 	struct message m;
 	bool is_answered = !server_is_awaited(c->relay);
-	if (c->relay->levels.is_stale && is_answered) {
-		/* The new settings decide where statements end, and the program must get them
-		 * before ReadyForQuery. */
-		c->relay->levels.is_stale = false;
-		server_speak(c);
-		server_sync(c->relay);
-		return true;
-	}
-	if (c->task == TASK_QUERY && is_answered) {
-		step_query(c);
-		return true;
-	}
+	if (c->task == TASK_QUERY && is_answered)
+		return step_query(c);
 	if (c->task == TASK_END && is_answered) {
-		step_end(c);
-		return c->task != TASK_NONE; /* the other connections come first now */
+		(void)step_end(c);
+		return false; /* the other connections come first now */
 	}
 	switch (c->is_leaving ? WIRE_MORE : next_message(c, &m)) {
 	case WIRE_MESSAGE:
-		if (!take(c, &m))
+		if (!take(c, &m)) {
+			if (server_is_awaited(c->relay)) /* the answers may be its own */
+				c->relay->turn = c;
 			return false;
+		}
+		c->waits_until_ms = 0;
 		wire_took(&c->in, &m);
 		return true;
 	case WIRE_BAD:

@@ -6,8 +6,7 @@
 
 enum { SAVEPOINTS_MAX = 100000 };
 
-static const struct refusal undone = {
-	"40001", "another connection of this program rolled back what this transaction stood on"};
+#define ADVICE ": end one transaction before the next one writes, or use one connection"
 
 void levels_done(struct levels *l)
 {
@@ -19,9 +18,9 @@ void levels_done(struct levels *l)
 void levels_clear(struct levels *l)
 {
 	while (l->n != 0)
-		l->stack[--l->n].owner->n_levels = 0;
+		l->stack[--l->n].owner->has_levels = false;
 	buf_clear(&l->later);
-	l->is_read_only = l->is_stale = false;
+	l->is_read_only = l->has_lost_cursors = false;
 	l->written = 0;
 	l->failure = NULL;
 }
@@ -50,17 +49,14 @@ static struct level *top_of(const struct levels *l)
 	return l->n != 0 ? &l->stack[l->n - 1] : NULL;
 }
 
-static void push(struct levels *l, struct transaction *t, const char *name)
+static void push(struct levels *l, struct transaction *t)
 {
 	if (l->n == l->cap) {
 		l->cap = l->cap != 0 ? 2 * l->cap : 8;
 		l->stack = xrealloc(l->stack, l->cap * sizeof l->stack[0]);
 	}
 	assert(l->stack != NULL);
-	struct level *top = &l->stack[l->n++];
-	*top = (struct level){.owner = t};
-	memcpy(top->name, name, strlen(name) + 1);
-	t->n_levels++;
+	l->stack[l->n++] = (struct level){.owner = t};
 	levels_later(l, OP_SAVEPOINT);
 }
 
@@ -71,13 +67,14 @@ static void release_top(struct levels *l)
 	const struct level *top = &l->stack[--l->n];
 	struct level *below = top_of(l);
 	unsigned marks = top->marks;
-	if (below != NULL && below->owner != top->owner) {
-		marks &= MARK_STARTED | MARK_REPORTED;
-		marks |= (top->marks & (MARK_WROTE | MARK_FOREIGN)) != 0 ? MARK_FOREIGN : 0;
+	if (below == NULL || below->owner != top->owner) {
+		top->owner->has_levels = false;
+		marks = ((marks & (MARK_WROTE | MARK_FOREIGN)) != 0 ? MARK_FOREIGN : 0) |
+			((marks & (MARK_OPENED | MARK_FOREIGN_OPENED)) != 0 ? MARK_FOREIGN_OPENED
+									    : 0);
 	}
 	if (below != NULL)
 		below->marks |= (uint8_t)marks;
-	top->owner->n_levels--;
 	levels_later(l, OP_RELEASE);
 }
 
@@ -108,94 +105,154 @@ bool levels_end(struct levels *l)
 	return has_more;
 }
 
-/* Undoes what was done in a level. */
-static void undo(struct levels *l, struct level *level)
-{
-	if ((level->marks & MARK_FOREIGN) != 0)
-		l->failure = "a rollback undid what another connection had written meanwhile";
-	l->n_losses += (level->marks & MARK_STARTED) != 0;
-	l->is_stale |= (level->marks & MARK_REPORTED) != 0;
-	level->marks &= MARK_UNDONE;
-	levels_later(l, OP_UNDO);
-}
+/* ---- savepoints of a transaction ------------------------------------------------------------- */
 
-/* Undoes and removes the top level, because t rolls back. */
-static void undo_top(struct levels *l, struct transaction *t)
+static void add_savepoint(struct transaction *t, const char *name)
 {
-	struct level *top = &l->stack[--l->n];
-	if (top->owner != t && (top->marks & MARK_WROTE) != 0) {
-		top->owner->state = 'E';
-		top->owner->refusal = &undone;
+	if (t->n_savepoints == t->cap) {
+		t->cap = t->cap != 0 ? 2 * t->cap : 2;
+		t->savepoints = xrealloc(t->savepoints, t->cap * sizeof t->savepoints[0]);
 	}
-	undo(l, top);
-	top->owner->n_levels--;
-	levels_later(l, OP_RELEASE);
+	assert(t->savepoints != NULL);
+	struct savepoint *s = &t->savepoints[t->n_savepoints++];
+	*s = (struct savepoint){0};
+	memcpy(s->name, name, strlen(name) + 1);
+	settings_copy(&s->settings, &t->settings);
 }
 
-/* A transaction that has only read needs no level while another connection uses the server: it gets
- * a new one later. */
-static bool is_needed(const struct level *top)
+/* Keeps the first n. */
+static void cut_savepoints(struct transaction *t, size_t n)
 {
-	return (top->marks & (MARK_WROTE | MARK_FOREIGN)) != 0 || top->owner->n_levels > 1;
+	while (t->n_savepoints > n) {
+		struct savepoint *s = &t->savepoints[--t->n_savepoints];
+		if (t->n_savepoints != 0)
+			s[-1].has_merged |= s->has_merged;
+		settings_done(&s->settings);
+	}
+	if (n == 0)
+		levels_forget_deeds(t);
+}
+
+void levels_begin(struct transaction *t)
+{
+	if (t->n_savepoints == 0)
+		add_savepoint(t, "");
+}
+
+void levels_forget_deeds(struct transaction *t)
+{
+	footprint_done(&t->deeds.footprint);
+	t->deeds = (struct deeds){0};
+	for (size_t i = 0; i < t->n_savepoints; i++)
+		t->savepoints[i].has_merged = false;
+}
+
+/* ---- taking turns ---------------------------------------------------------------------------- */
+
+void levels_make_way(struct levels *l, const struct transaction *t)
+{
+	struct level *top;
+	while ((top = top_of(l)) != NULL && top->owner != t &&
+		(t->has_levels || !top->owner->deeds.is_holding)) {
+		struct transaction *other = top->owner;
+		for (size_t i = other->n_savepoints; i-- > 0;) {
+			other->savepoints[i].has_merged |=
+				(l->stack[l->n - 1].marks & (MARK_WROTE | MARK_FOREIGN)) != 0;
+			release_top(l);
+		}
+	}
 }
 
 void levels_enter(struct levels *l, struct transaction *t)
 {
-	struct level *top;
-	while ((top = top_of(l)) != NULL && top->owner != t) {
-		if (top->owner->state == 'E') {
-			levels_rollback(l, top->owner);
-		} else if (t->n_levels != 0 || !is_needed(top)) {
-			top->owner->has_merged |= (top->marks & MARK_WROTE) != 0;
-			release_top(l);
-		} else {
-			break;
-		}
-	}
-	if (t->n_levels == 0) {
-		push(l, t, "");
-		if (t->is_read_only)
+	levels_begin(t);
+	levels_make_way(l, t);
+	for (size_t i = 0; !t->has_levels && i < t->n_savepoints; i++) {
+		push(l, t);
+		if (i == 0 && (t->is_read_only || !l->may_write))
 			levels_later(l, OP_READ_ONLY);
 	}
+	t->has_levels = true;
 }
 
 void levels_mark(struct levels *l, enum mark mark)
 {
 	struct level *top = top_of(l);
-	if (top == NULL || (mark == MARK_CALLED && top->owner->is_read_only))
+	if (top == NULL || (mark == MARK_CALLED && (top->owner->is_read_only || !l->may_write)))
 		return;
 	l->written += mark == MARK_WROTE && (top->marks & MARK_WROTE) == 0;
 	top->marks |= (uint8_t)mark;
+	if (mark == MARK_WROTE) {
+		top->owner->deeds.is_holding = true;
+		top->owner->deeds.effects |= EFFECT_WRITES;
+	}
 }
 
 bool levels_has_written(const struct levels *l, const struct transaction *t)
 {
-	for (size_t i = l->n, left = t->n_levels; i-- > 0 && left != 0;) {
-		const struct level *level = &l->stack[i];
-		if (level->owner == t && (level->marks & (MARK_WROTE | MARK_FOREIGN)) != 0)
+	for (size_t i = 0; t->has_levels && i < l->n; i++)
+		if (l->stack[i].owner == t &&
+			(l->stack[i].marks & (MARK_WROTE | MARK_FOREIGN)) != 0)
 			return true;
-		left -= level->owner == t;
-	}
-	return t->has_merged;
+	for (size_t i = 0; i < t->n_savepoints; i++)
+		if (t->savepoints[i].has_merged)
+			return true;
+	return false;
 }
+
+/* ---- the end of a transaction, or of a part of it -------------------------------------------- */
 
 void levels_commit(struct levels *l, struct transaction *t)
 {
-	if (t->n_levels != 0)
-		levels_enter(l, t);
-	while (t->n_levels != 0)
+	if (t->has_levels)
+		levels_make_way(l, t);
+	while (t->has_levels)
 		release_top(l);
-	t->has_merged = false;
+	cut_savepoints(t, 0);
+}
+
+/* Undoes what was done in the top level, because t rolls back. */
+static void undo_top(struct levels *l, const struct transaction *t)
+{
+	struct level *top = &l->stack[l->n - 1];
+	bool is_foreign = top->owner != t;
+	if ((top->marks & (is_foreign ? MARK_FOREIGN | MARK_WROTE : MARK_FOREIGN)) != 0)
+		l->failure =
+			"a rollback undid what another connection had written meanwhile" ADVICE;
+	l->has_lost_cursors |= (top->marks &
+				       (is_foreign ? MARK_FOREIGN_OPENED | MARK_OPENED
+						   : MARK_FOREIGN_OPENED)) != 0;
+	l->shown = top->owner->connection;
+	l->has_undone = true;
+	top->marks &= MARK_UNDONE;
+	levels_later(l, OP_UNDO);
+}
+
+/* Goes back to savepoint number i, which stays. */
+static void undo_to(struct levels *l, struct transaction *t, size_t i)
+{
+	for (size_t above = t->n_savepoints - 1 - i; t->has_levels;) {
+		bool is_own = l->stack[l->n - 1].owner == t;
+		undo_top(l, t);
+		if (is_own && above-- == 0)
+			break;
+		release_top(l);
+	}
+	cut_savepoints(t, i + 1);
+	if (t->savepoints[i].has_merged)
+		l->failure = "a connection rolled back work that another one's transaction had "
+			     "taken in" ADVICE;
+	t->savepoints[i].has_merged = false;
+	settings_copy(&t->settings, &t->savepoints[i].settings);
 }
 
 void levels_rollback(struct levels *l, struct transaction *t)
 {
-	if (t->has_merged)
-		l->failure =
-			"a connection rolled back work that another one's transaction had taken in";
-	t->has_merged = false;
-	while (t->n_levels != 0)
-		undo_top(l, t);
+	if (t->n_savepoints != 0)
+		undo_to(l, t, 0);
+	if (t->has_levels)
+		release_top(l);
+	cut_savepoints(t, 0);
 }
 
 void levels_abandon(struct levels *l, struct transaction *t)
@@ -210,9 +267,8 @@ void levels_abandon(struct levels *l, struct transaction *t)
  * stays, because the program may roll back to it. */
 void levels_fail(struct levels *l, struct transaction *t)
 {
-	struct level *top = top_of(l);
-	if (top != NULL && top->owner == t && t->n_levels > 1)
-		undo(l, top);
+	if (t->n_savepoints > 1)
+		undo_to(l, t, t->n_savepoints - 1);
 	else
 		levels_rollback(l, t);
 	if (t->state == 'T')
@@ -221,42 +277,43 @@ void levels_fail(struct levels *l, struct transaction *t)
 
 bool levels_savepoint(struct levels *l, struct transaction *t, const char *name)
 {
-	if (l->n >= SAVEPOINTS_MAX)
+	if (t->n_savepoints >= SAVEPOINTS_MAX)
 		return false;
-	levels_enter(l, t);
-	push(l, t, name);
+	levels_begin(t);
+	add_savepoint(t, name);
+	if (t->has_levels)
+		push(l, t);
 	return true;
 }
 
-/* The number of levels up to the newest savepoint of that name; 0: there is none. */
-static size_t find(const struct levels *l, const struct transaction *t, const char *name)
+/* The number of the newest savepoint of that name; 0: there is none. */
+static size_t find(const struct transaction *t, const char *name)
 {
-	size_t n = l->n;
-	while (n != 0 && (l->stack[n - 1].owner != t || strcmp(l->stack[n - 1].name, name) != 0))
+	size_t n = t->n_savepoints;
+	while (n > 1 && strcmp(t->savepoints[n - 1].name, name) != 0)
 		n--;
-	return n;
+	return n != 0 ? n - 1 : 0;
 }
 
 bool levels_release_to(struct levels *l, struct transaction *t, const char *name)
 {
-	size_t n = find(l, t, name);
-	if (n == 0)
+	size_t i = find(t, name);
+	if (i == 0)
 		return false;
-	levels_enter(l, t);
-	while (l->n >= n)
+	for (size_t n = t->n_savepoints; t->has_levels && n > i; n--)
 		release_top(l);
+	cut_savepoints(t, i);
 	return true;
 }
 
 bool levels_rollback_to(struct levels *l, struct transaction *t, const char *name)
 {
-	size_t n = find(l, t, name);
-	if (n == 0)
+	size_t i = find(t, name);
+	if (i == 0)
 		return false;
-	while (l->n > n)
-		undo_top(l, t);
-	undo(l, &l->stack[n - 1]);
-	l->stack[n - 1].marks |= MARK_UNDONE;
+	undo_to(l, t, i);
+	if (t->has_levels)
+		levels_mark(l, MARK_UNDONE);
 	t->state = 'T';
 	return true;
 }

@@ -21,6 +21,7 @@ struct name *names_put(struct name **names, struct bytes own, const struct verb 
 		HASH_ADD_KEYPTR(hh, *names, n->own, n->size, n);
 	}
 	n->verb = *v;
+	effects_done(&n->effects);
 	return n;
 }
 
@@ -28,6 +29,7 @@ void names_remove(struct name **names, struct name *n)
 {
 	HASH_DEL(*names, n);
 	buf_done(&n->parse);
+	effects_done(&n->effects);
 	free(n->wire);
 	free(n);
 }

@@ -3,13 +3,16 @@
 #ifndef INBOXD_RELAY_NAMES_H
 #define INBOXD_RELAY_NAMES_H
 
+#include "relay/effects.h"
 #include "relay/verb.h"
 
 #include <uthash.h>
 
 struct name {
 	char *wire; /* the name at the server, which differs if two connections use one name */
-	struct verb verb; /* of the statement, or of the one that a portal was bound to */
+	struct verb verb;       /* of the statement, or of the one that a portal was bound to */
+	struct effects effects; /* of the statement alone; of a portal, with its functions */
+	bool is_listed;         /* by the server, as a cursor */
 	struct buf
 		parse; /* body of its Parse; only of the unnamed statement, and if it is traced */
 	unsigned long number; /* of its Parse, counted for the connection */
@@ -20,7 +23,7 @@ struct name {
 
 /* NULL: there is none. */
 struct name *names_find(const struct name *names, struct bytes own);
-/* Adds the name if there is none, and sets its verb. */
+/* Adds the name if there is none, and sets its verb.  It has no effects then. */
 struct name *names_put(struct name **names, struct bytes own, const struct verb *v);
 void names_remove(struct name **names, struct name *n);
 void names_forget(struct name **names, struct bytes own); /* if there is one */

@@ -3,8 +3,10 @@
 
 #include "relay/answer.h"
 #include "relay/client.h"
+#include "relay/look.h"
 #include "relay/server.h"
 #include "relay/start.h"
+#include "relay/state.h"
 #include "relay/transaction.h"
 
 #include <stdlib.h>
@@ -12,23 +14,29 @@
 
 /* ---- making and freeing ---------------------------------------------------------------------- */
 
-struct relay *relay_new(const char *user, const char *database)
+struct relay *relay_new(const char *user, const char *database, enum isolation isolation)
 {
 	struct relay *r = xcalloc(1, sizeof *r);
 	r->user = xstrdup(user);
 	r->database = xstrdup(database);
+	r->isolation = isolation;
+	r->sequences = (struct sequences){.connection = SEQUENCES_OF_WORKER, .is_closed = true};
 	return r;
 }
 
 static void free_client(struct relay_client *c)
 {
+	levels_rollback(&c->relay->levels, &c->transaction);
 	transaction_discard_all(c);
 	if (c->relay->last_user == c)
 		c->relay->last_user = NULL;
 	DL_DELETE(c->relay->clients, c);
 	buf_done(&c->in.queue.buf);
 	buf_done(&c->out.buf);
-	buf_done(&c->settings);
+	pairs_done(&c->startup);
+	pairs_done(&c->told);
+	settings_done(&c->transaction.settings);
+	free(c->transaction.savepoints);
 	buf_done(&c->tag);
 	buf_done(&c->query);
 	free(c);
@@ -40,7 +48,9 @@ void relay_free(struct relay *r)
 		return;
 	while (r->clients != NULL)
 		free_client(r->clients);
-	settings_done(&r->settings);
+	state_done(r);
+	catalog_done(&r->catalog);
+	looks_done(&r->looks);
 	levels_done(&r->levels);
 	buf_done(&r->in.queue.buf);
 	buf_done(&r->out.buf);
@@ -53,8 +63,11 @@ void relay_free(struct relay *r)
 
 void relay_set_parameter(struct relay *r, const char *name, const char *value)
 {
+	/* The worker's sessions are read-only outside of its transactions, but drivers with
+	 * target_session_attrs=read-write would refuse such a server. */
 	if (value != NULL)
-		settings_put(&r->settings, bytes_str(name), bytes_str(value));
+		pairs_put(&r->settings.reported, name,
+			strcmp(name, "default_transaction_read_only") == 0 ? "off" : value);
 }
 
 void relay_set_trace(struct relay *r, relay_trace_fn *trace, void *arg)
@@ -65,15 +78,21 @@ void relay_set_trace(struct relay *r, relay_trace_fn *trace, void *arg)
 
 /* ---- the connections take turns -------------------------------------------------------------- */
 
-/* Whether it had its turn and has finished. */
+/* Whether others may get further now: it had its turn and has finished or yielded, or it has ended.
+ */
 static bool run_client(struct relay_client *c)
 {
 	struct relay *r = c->relay;
+	bool had_turn = r->turn == c, was_over = c->phase == PHASE_OVER;
 	start_run(c);
 	client_run(c);
+	if (r->levels.failure != NULL)
+		fail_message(r, r->levels.failure);
 	if (c->is_gone)
 		queue_take(&c->out, queue_size(&c->out));
-	if (r->turn != c || c->task != TASK_NONE || server_is_awaited(r))
+	if (r->turn != c)
+		return had_turn || (c->phase == PHASE_OVER && !was_over);
+	if (c->task != TASK_NONE || server_is_awaited(r))
 		return false;
 	r->turn = NULL;
 	DL_DELETE(r->clients, c); /* the other connections come first now */
@@ -104,6 +123,7 @@ static void end_own_transaction(struct relay *r)
 	server_operation(r, OP_COMMIT, AUDIENCE_NOBODY);
 	server_sync(r);
 	levels_clear(&r->levels);
+	state_end_transaction(r, PREVIOUS_COMMITTED);
 	r->is_open = false;
 }
 
@@ -112,12 +132,13 @@ static void give_back(struct relay *r)
 {
 	r->is_lent = false;
 	r->report.savepoints = r->levels.written;
+	if (r->report.state == RELAY_FAILED && !r->is_synced)
+		server_sync(r);
 	if (r->report.state != RELAY_RUNS)
 		return;
-	if (r->is_open ||
-		(r->transaction != 0 && (levels_end(&r->levels) || r->report.has_changed_session)))
+	if (r->is_open || (r->loan.transaction != 0 && levels_end(&r->levels)))
 		server_catch_up(r);
-	server_set_libpq(r, true);
+	state_give_back(r);
 	if (r->is_open)
 		end_own_transaction(r);
 	else if (!r->is_synced)
@@ -127,6 +148,8 @@ static void give_back(struct relay *r)
 static void run(struct relay *r)
 {
 	run_clients(r);
+	if (r->turn == NULL)
+		(void)server_has_answered(r);
 	server_flush(r); /* a program may never end its series by a Sync */
 	if (!r->is_lent || server_is_awaited(r))
 		return;
@@ -138,20 +161,30 @@ static void run(struct relay *r)
 
 /* ---- the session is lent --------------------------------------------------------------------- */
 
-void relay_begin(struct relay *r, uint64_t transaction, bool has_deferrable)
+void relay_begin(struct relay *r, const struct relay_loan *loan)
 {
 	struct relay_client *c;
-	if (transaction == 0 || transaction != r->transaction)
+	if (loan->transaction == 0 || loan->transaction != r->loan.transaction) {
 		levels_clear(&r->levels);
-	r->transaction = transaction;
-	r->has_deferrable = has_deferrable;
-	r->report = (struct relay_report){0};
-	r->is_lent = r->is_synced = r->has_libpq_settings = true;
-	r->is_ending = false;
+		if (r->loan.transaction != 0 || r->is_open)
+			state_end_transaction(
+				r, r->is_open ? PREVIOUS_ROLLED_BACK : loan->previous);
+		r->is_open = false;
+	}
+	if (loan->is_clean)
+		state_forget(r);
+	r->loan = *loan;
+	r->levels.may_write = loan->transaction != 0;
+	r->report = (struct relay_report){.patience_ms = loan->patience_ms};
+	r->is_lent = r->is_synced = true;
+	r->is_ending = r->has_locked_below = false;
 	r->unnamed_owner = NULL; /* the worker may have used it */
 	DL_FOREACH (r->clients, c) {
-		c->transaction.has_merged = false;
+		levels_forget_deeds(&c->transaction);
+		c->waits_until_ms = 0;
 	}
+	state_take(r);
+	look_at_catalog(r);
 	run(r);
 }
 
@@ -163,12 +196,44 @@ void relay_end(struct relay *r)
 		if (c->is_gone && c->phase == PHASE_RUNS)
 			client_abandon(c);
 		client_report(c);
-		r->report.has_left_open |= c->task != TASK_NONE;
+		r->report.has_left_open |= c->task != TASK_NONE && c->waits_until_ms != UINT64_MAX;
+		r->report.has_changed |= c->transaction.deeds.is_holding && relay_is_stopped(r);
 	}
-	if (r->report.reason == NULL)
-		r->report.reason = r->levels.failure;
+	if (r->levels.failure != NULL)
+		fail_message(r, r->levels.failure);
+	if (r->has_locked_below &&
+		(r->report.isolation == r->loan.isolation || !r->loan.may_repeat))
+		fail_message(r,
+			"a transaction takes locks at a lower isolation level than the message "
+			"has, so "
+			"its snapshot is older than they are: use one level, and make it the "
+			"default");
 	r->is_ending = true;
 	run(r);
+}
+
+void relay_tick(struct relay *r, uint64_t now_ms)
+{
+	r->now_ms = now_ms;
+	if (relay_deadline_ms(r) <= now_ms)
+		run(r);
+}
+
+uint64_t relay_deadline_ms(const struct relay *r)
+{
+	const struct relay_client *c;
+	uint64_t first_ms = UINT64_MAX;
+	DL_FOREACH (r->clients, c) {
+		if (c->waits_until_ms != 0 && c->waits_until_ms < first_ms && server_has_turn(c) &&
+			!server_is_awaited(r))
+			first_ms = c->waits_until_ms;
+	}
+	return first_ms;
+}
+
+bool relay_is_stopped(const struct relay *r)
+{
+	return r->report.state != RELAY_RUNS || r->report.isolation > r->loan.isolation;
 }
 
 bool relay_is_quiet(const struct relay *r)
@@ -183,10 +248,13 @@ bool relay_is_quiet(const struct relay *r)
 		return false;
 	if (r->is_ending)
 		return !r->is_lent;
+	if (relay_is_stopped(r))
+		return true;
 	if (r->turn != NULL && !is_copying)
 		return false;
 	DL_FOREACH (r->clients, c) {
-		if (c->phase == PHASE_RUNS && next_message(c, &m) == WIRE_MESSAGE)
+		if (c->phase == PHASE_RUNS &&
+			(c->waits_until_ms != 0 || next_message(c, &m) == WIRE_MESSAGE))
 			return false;
 	}
 	return true;
@@ -218,6 +286,7 @@ struct relay_client *relay_connect(struct relay *r)
 	if (getrandom(c->key, sizeof c->key, 0) != sizeof c->key)
 		abort();
 	c->key[0] &= 0x7f; /* the first half is a process id: no negative number */
+	r->has_had_several |= r->clients != NULL;
 	DL_APPEND(r->clients, c);
 	return c;
 }
@@ -226,6 +295,14 @@ void relay_disconnect(struct relay_client *c)
 {
 	c->is_gone = true;
 	run(c->relay);
+}
+
+void relay_forget_connections(struct relay *r)
+{
+	while (r->clients != NULL) {
+		client_abandon(r->clients);
+		free_client(r->clients);
+	}
 }
 
 bool relay_is_over(const struct relay_client *c)

@@ -21,25 +21,51 @@ struct relay_operation {
 };
 extern const struct relay_operation relay_operations[];
 
-/* user and database are those of the session.  Connections to others are refused. */
-struct relay *relay_new(const char *user, const char *database);
+enum isolation { ISOLATION_READ_COMMITTED, ISOLATION_REPEATABLE_READ, ISOLATION_SERIALIZABLE };
+/* name: a value of default_transaction_isolation. */
+enum isolation relay_isolation_of(const char *name);
+
+/* user and database are those of the session.  Connections to others are refused.  isolation: its
+ * default_transaction_isolation. */
+struct relay *relay_new(const char *user, const char *database, enum isolation isolation);
 void relay_free(struct relay *r); /* and all its connections */
 
-/* Call it with each name that PQparameterStatus knows; a value of NULL is ignored.  The relay
- * notices later changes itself. */
+/* Call it once with each name that PQparameterStatus knows; a value of NULL is ignored. */
 void relay_set_parameter(struct relay *r, const char *name, const char *value);
 
 /* ---- the session is lent --------------------------------------------------------------------- */
 
-/* From now on the session's socket belongs to the relay.  Nothing is under way on it.
- *
- * transaction is a number for the worker's open transaction.  The same number as before means the
- * same transaction, in which savepoints of the last message may still be open.  0 means that none
- * is open: programs may only read and change settings, in transactions of the relay's own.
- *
- * has_deferrable: the database has deferrable constraints (pg_constraint.condeferrable), which each
- * COMMIT of a program must check. */
-void relay_begin(struct relay *r, uint64_t transaction, bool has_deferrable);
+/* What became of the worker's transaction in which the relay had the session last. */
+enum previous {
+	PREVIOUS_COMMITTED,
+	PREVIOUS_ROLLED_BACK,
+	PREVIOUS_KEPT, /* its savepoints are gone, but PostgreSQL's transaction goes on: a trial */
+};
+
+struct relay_loan {
+	/* A number for the worker's open transaction.  The same number as before means the same
+	 * transaction, in which savepoints of the last message may still be open.  0 means that
+	 * none is open: programs may only read and change settings, in transactions of the relay's
+	 * own. */
+	uint64_t transaction;
+	enum isolation isolation; /* of that transaction */
+	enum previous previous;   /* if it is another one */
+	bool is_clean; /* the worker has removed what earlier connections left; none is open now */
+	bool may_repeat; /* the caller runs the message again if its level is higher than asked for
+			  */
+	/* How long a connection waits for the idle transaction of another one, before it is let in
+	 * beside it.  See the report, too. */
+	uint32_t patience_ms;
+};
+enum { RELAY_PATIENCE_MS = 250 }; /* enough for most threads */
+
+/* From now on the session's socket belongs to the relay.  Nothing is under way on it. */
+void relay_begin(struct relay *r, const struct relay_loan *loan);
+
+/* Tells the time, on any clock that never goes back.  Call it before relay_begin, after each wait,
+ * and at relay_deadline_ms at the latest, which is UINT64_MAX if nobody waits. */
+void relay_tick(struct relay *r, uint64_t now_ms);
+uint64_t relay_deadline_ms(const struct relay *r);
 
 /* Takes no more messages from the connections.  When relay_is_quiet, give the session back.
  * Connections may stay: what they send waits for the next relay_begin. */
@@ -48,6 +74,10 @@ void relay_end(struct relay *r);
 /* Nothing is under way at the server, and nothing is to be sent.  Before relay_end also: no
  * connection waits for an answer. */
 bool relay_is_quiet(const struct relay *r);
+
+/* The programs cannot go on in this loan: the state is not RELAY_RUNS, or one needs a higher
+ * isolation level. */
+bool relay_is_stopped(const struct relay *r);
 
 /* While the session is not lent: a connection has sent something, or has ended. */
 bool relay_is_wanted(const struct relay *r);
@@ -65,19 +95,29 @@ enum relay_state {
 /* What happened since relay_begin; complete when the session is quiet after relay_end. */
 struct relay_report {
 	enum relay_state state;
-	/* Why the whole message must fail: RELAY_FAILED, RELAY_LOST, or a rollback undid what
-	 * another connection had committed.  NULL: it need not. */
+	/* Why the whole message must fail, and what to change: with RELAY_FAILED and RELAY_LOST. */
 	const char *reason;
 	char sqlstate[6];     /* of the error that ended transaction or session, or "" */
 	char last_error[6];   /* SQLSTATE of the last statement that failed; "" if another one
 				 succeeded later */
+	bool is_error_last;   /* nothing followed that error, not even a ROLLBACK */
 	unsigned savepoints;  /* that have written, in the worker's transaction so far */
 	bool has_left_open;   /* a connection has written in a transaction that it did not end */
 	bool has_left_failed; /* an error undid a transaction, and the program did not notice: it
 				 tried to commit it, or did not end it */
 	bool has_connected;   /* a program has connected, or used the session */
-	bool has_changed_session;     /* by SET or RESET, which a rollback undoes */
-	bool has_changed_transaction; /* by SET LOCAL, until the worker's transaction ends */
+	bool has_executed;    /* a statement that may read or write */
+	/* The program relies on something that a rollback of the worker's transaction takes back.
+	 */
+	bool has_changed;
+	bool has_settings; /* the session has some of a connection's */
+	bool has_traces;   /* something may outlive the message, unless a real commit ends it */
+
+	/* The highest level that a transaction of the program has asked for.  If it is higher than
+	 * the loan's, that connection waits, and goes on in a loan with this level. */
+	enum isolation isolation;
+	/* For the next loan: it shrinks if the program's transactions overlap without threads. */
+	uint32_t patience_ms;
 };
 const struct relay_report *relay_report(const struct relay *r);
 
@@ -88,6 +128,8 @@ struct relay_client *relay_connect(struct relay *r);
 /* The connection is closed, by the program or by the caller, who does not use c any more.  What the
  * program had sent is still executed, as by any server. */
 void relay_disconnect(struct relay_client *c);
+/* While the session is not lent, and all connections are closed: drops what they have sent. */
+void relay_forget_connections(struct relay *r);
 /* The relay has ended it: write the rest, close it, and call relay_disconnect. */
 bool relay_is_over(const struct relay_client *c);
 

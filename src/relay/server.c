@@ -1,47 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "relay/server.h"
 
-#include <stdlib.h>
-
-/* Counts the savepoints that have written: such a savepoint has a transaction id, which is locked
- * until it ends.  Row locks and temporary tables need a transaction id, too, but a table that was
- * written has another lock than theirs.  inboxd itself always writes to its own tables; there only
- * a lock on the sequence of the outbox shows that a function has written. */
-#define COUNT(is_explained)                                                                      \
-	"WITH t AS MATERIALIZED (SELECT l.locktype, l.mode, c.relpersistence "                   \
-	"FROM pg_catalog.pg_locks l LEFT JOIN pg_catalog.pg_class c ON c.oid = l.relation "      \
-	"AND c.relkind = CASE WHEN EXISTS (SELECT FROM pg_catalog.pg_proc p "                    \
-	"WHERE p.proname = 'refuse_commit' AND p.pronamespace = c.relnamespace) "                \
-	"THEN 'S'::pg_catalog.\"char\" ELSE 'r' END WHERE l.pid = pg_catalog.pg_backend_pid()) " \
-	"SELECT FROM t WHERE t.locktype = 'transactionid' AND (EXISTS (SELECT FROM t "           \
-	"WHERE t.relpersistence <> 't' AND t.mode NOT IN ('AccessShareLock', 'RowShareLock')) "  \
-	"OR NOT " is_explained ")"
-
-/* Prepared, and executed by Bind and Execute: a Query would remove the unnamed statement of the
- * program. */
-const struct relay_operation relay_operations[] = {
-	[OP_SAVEPOINT] = {"inboxd_savepoint", "SAVEPOINT inboxd"},
-	[OP_RELEASE] = {"inboxd_release", "RELEASE inboxd"},
-	[OP_UNDO] = {"inboxd_undo", "ROLLBACK TO inboxd"},
-	[OP_READ_ONLY] = {"inboxd_read_only", "SET TRANSACTION READ ONLY"},
-	[OP_IMMEDIATE] = {"inboxd_immediate", "SET CONSTRAINTS ALL IMMEDIATE"},
-	[OP_BEGIN] = {"inboxd_begin", "BEGIN READ ONLY"},
-	[OP_COMMIT] = {"inboxd_commit", "COMMIT"},
-	[OP_SET] = {"inboxd_set", "SELECT pg_catalog.set_config($1, $2, false)"},
-	/* DISCARD ALL without the prepared statements, which connections share. */
-	[OP_DISCARD] = {"inboxd_discard",
-		"DO $$ BEGIN RESET SESSION AUTHORIZATION; RESET ALL; RESET ROLE; "
-		"PERFORM pg_catalog.pg_advisory_unlock_all(); DISCARD TEMP; DISCARD SEQUENCES; END "
-		"$$"},
-	[OP_COUNT] = {"inboxd_count",
-		COUNT("EXISTS (SELECT FROM t WHERE t.relpersistence = 't' OR t.mode = "
-		      "'RowShareLock')")},
-	[OP_COUNT_TABLES] = {"inboxd_count_tables", COUNT("true")},
-	[OP_COUNT_AGAIN] = {"inboxd_count_again",
-		"SELECT FROM pg_catalog.pg_locks l WHERE l.pid = pg_catalog.pg_backend_pid() "
-		"AND l.locktype = 'transactionid'"},
-	{NULL, NULL},
-};
+static const char own_portal[] = "inboxd_portal", own_statement[] = "inboxd_text";
 
 size_t server_begin(struct relay *r, uint8_t type, enum audience audience)
 {
@@ -85,57 +45,61 @@ void server_copy_fail(struct relay *r, const char *why)
 
 /* ---- operations ------------------------------------------------------------------------------ */
 
-static void execute(struct relay *r, enum operation op, const struct bytes *values, uint16_t n,
-	enum audience audience)
+static void close_name(struct relay *r, uint8_t kind, const char *name, enum audience audience)
 {
+	size_t begin = server_begin(r, 'C', audience);
+	buf_add_byte(&r->out.buf, kind);
+	wire_add_string(&r->out.buf, bytes_str(name));
+	wire_end(&r->out.buf, begin);
+}
+
+/* By Bind and Execute: a Query would remove the unnamed statement of the program. */
+static void execute(struct relay *r, const char *portal, const char *statement,
+	const char *const *values, uint16_t n, enum audience audience)
+{
+	static const uint8_t all_binary[] = {0, 1, 0, 1};
 	struct buf *out = &r->out.buf;
 	size_t begin = server_begin(r, 'B', audience);
-	buf_add_byte(out, 0); /* the unnamed portal */
-	wire_add_string(out, bytes_str(relay_operations[op].name));
-	buf_add_u16(out, 0); /* all values are text */
+	wire_add_string(out, bytes_str(portal));
+	wire_add_string(out, bytes_str(statement));
+	buf_add(out, all_binary, sizeof all_binary);
 	buf_add_u16(out, n);
 	for (uint16_t i = 0; i < n; i++) {
-		buf_add_u32(out, (uint32_t)values[i].size);
-		buf_add(out, values[i].data, values[i].size);
+		struct bytes value = bytes_str(values[i]);
+		buf_add_u32(out, value.data != NULL ? (uint32_t)value.size : UINT32_MAX);
+		buf_add(out, value.data, value.size);
 	}
-	buf_add_u16(out, 0);
+	buf_add(out, all_binary, sizeof all_binary);
 	wire_end(out, begin);
-	server_send(r, 'E', bytes_of("\0\0\0\0", 5), audience);
+	begin = server_begin(r, 'E', audience);
+	wire_add_string(out, bytes_str(portal));
+	buf_add_u32(out, 0);
+	wire_end(out, begin);
+	if (portal[0] != '\0')
+		close_name(r, 'P', portal, AUDIENCE_NOBODY);
+}
+
+void server_execute(struct relay *r, enum operation op, const char *const *values, uint16_t n,
+	enum audience audience)
+{
+	execute(r, op >= OP_DEFER ? own_portal : "", relay_operations[op].name, values, n,
+		audience);
 }
 
 void server_operation(struct relay *r, enum operation op, enum audience audience)
 {
-	execute(r, op, NULL, 0, audience);
+	server_execute(r, op, NULL, 0, audience);
 }
 
-static void set(struct relay *r, struct bytes name, struct bytes value, enum audience audience)
+void server_run(struct relay *r, const char *sql)
 {
-	execute(r, OP_SET, (const struct bytes[]){name, value}, 2, audience);
-}
-
-void server_set_all(struct relay_client *c, enum audience audience)
-{
-	struct reader in = reader_of(buf_bytes(&c->settings));
-	while (reader_left(&in) != 0) {
-		struct bytes name = wire_string(&in);
-		set(c->relay, name, wire_string(&in), audience);
-	}
-	levels_mark(&c->relay->levels, MARK_STARTED);
-	c->n_losses = c->relay->levels.n_losses;
-}
-
-void server_set_libpq(struct relay *r, bool is_for_libpq)
-{
-	if (r->has_libpq_settings == is_for_libpq)
-		return;
-	for (size_t i = 0; i < r->settings.n; i++) {
-		const struct setting *s = &r->settings.all[i];
-		if (s->libpq_value != NULL && strcmp(s->value, s->libpq_value) != 0)
-			set(r, bytes_str(s->name),
-				bytes_str(is_for_libpq ? s->libpq_value : s->value),
-				AUDIENCE_NOBODY);
-	}
-	r->has_libpq_settings = is_for_libpq;
+	close_name(r, 'S', own_statement, AUDIENCE_NOBODY);
+	size_t begin = server_begin(r, 'P', AUDIENCE_NOBODY);
+	wire_add_string(&r->out.buf, bytes_str(own_statement));
+	wire_add_string(&r->out.buf, bytes_str(sql));
+	buf_add_u16(&r->out.buf, 0);
+	wire_end(&r->out.buf, begin);
+	execute(r, own_portal, own_statement, NULL, 0, AUDIENCE_NOBODY);
 }
 
 void server_close_later(struct relay *r, char kind, const char *wire)
@@ -157,17 +121,16 @@ static void close_names(struct relay *r)
 
 void server_catch_up(struct relay *r)
 {
-	if (r->transaction == 0 && !r->is_open) {
+	if (r->loan.transaction == 0 && !r->is_open) {
 		server_operation(r, OP_BEGIN, AUDIENCE_NOBODY);
 		r->is_open = true;
 	}
-	server_set_libpq(r, false);
 	for (size_t i = 0; i < r->levels.later.size; i++) {
 		enum operation op = (enum operation)r->levels.later.data[i];
 		server_operation(r, op,
-			op == OP_COUNT_AGAIN     ? AUDIENCE_COUNT_AGAIN
-				: op >= OP_COUNT ? AUDIENCE_COUNT
-						 : AUDIENCE_NOBODY);
+			op == OP_COUNT_AGAIN                              ? AUDIENCE_COUNT_AGAIN
+				: op == OP_COUNT || op == OP_COUNT_TABLES ? AUDIENCE_COUNT
+									  : AUDIENCE_NOBODY);
 	}
 	buf_clear(&r->levels.later);
 	close_names(r);
@@ -180,35 +143,4 @@ bool server_has_turn(const struct relay_client *c)
 	const struct relay *r = c->relay;
 	return r->is_lent && !r->is_ending && r->report.state == RELAY_RUNS &&
 		(r->turn == NULL || r->turn == c);
-}
-
-void server_speak(struct relay_client *c)
-{
-	struct relay *r = c->relay;
-	struct relay_client *last = r->last_user;
-	const struct name *portal =
-		last != NULL && last != c ? names_find(last->portals, bytes_str("")) : NULL;
-	if (portal != NULL && !portal->verb.is_ours) /* all connections share the unnamed portal */
-		names_forget(&last->portals, bytes_str(""));
-	r->last_user = r->turn = c;
-	r->report.has_connected = true;
-	server_catch_up(r);
-	if (c->phase == PHASE_RUNS && c->n_losses != r->levels.n_losses)
-		server_set_all(c, AUDIENCE_NOBODY);
-}
-
-void server_enter(struct relay_client *c)
-{
-	levels_enter(&c->relay->levels, &c->transaction);
-	server_speak(c);
-}
-
-void server_try_constraints(struct relay_client *c)
-{
-	static const enum operation trial[] = {OP_SAVEPOINT, OP_IMMEDIATE, OP_UNDO, OP_RELEASE};
-	server_enter(c);
-	for (size_t i = 0; i < sizeof trial / sizeof trial[0]; i++)
-		server_operation(c->relay, trial[i], AUDIENCE_TRIAL);
-	server_sync(c->relay);
-	c->is_tried = true;
 }

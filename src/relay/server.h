@@ -17,10 +17,6 @@ void server_flush(struct relay *r);
 
 /* c may use the server now. */
 bool server_has_turn(const struct relay_client *c);
-/* c uses the server: sends what was left for later. */
-void server_speak(struct relay_client *c);
-/* The same with its savepoint on top, for messages that may fail. */
-void server_enter(struct relay_client *c);
 /* Sends what was left for later. */
 void server_catch_up(struct relay *r);
 
@@ -28,19 +24,18 @@ void server_catch_up(struct relay *r);
 size_t server_begin(struct relay *r, uint8_t type, enum audience audience);
 void server_send(struct relay *r, uint8_t type, struct bytes body, enum audience audience);
 void server_operation(struct relay *r, enum operation op, enum audience audience);
-/* Makes the settings of c's startup packet. */
-void server_set_all(struct relay_client *c, enum audience audience);
-/* Gives client_encoding and standard_conforming_strings the values that libpq relies on, or those
- * of the programs, unless they have them already. */
-void server_set_libpq(struct relay *r, bool is_for_libpq);
+/* The same with parameters; NULL is SQL's NULL. */
+void server_execute(struct relay *r, enum operation op, const char *const *values, uint16_t n,
+	enum audience audience);
+#define server_call(r, op, audience, ...)                         \
+	server_execute(r, op, (const char *const[]){__VA_ARGS__}, \
+		sizeof((const char *const[]){__VA_ARGS__}) / sizeof(char *), audience)
+/* A statement of the relay's own that is not prepared. */
+void server_run(struct relay *r, const char *sql);
 /* The program does not get its ReadyForQuery. */
 void server_sync(struct relay *r);
 void server_copy_fail(struct relay *r, const char *why);
 /* Later closes a prepared statement ('S') or a portal ('P'). */
 void server_close_later(struct relay *r, char kind, const char *wire);
-
-/* Checks the deferred constraints as a COMMIT does, and rolls the check back: they are checked
- * again when the worker commits.  One of them belongs to the worker; it is satisfied meanwhile. */
-void server_try_constraints(struct relay_client *c);
 
 #endif

@@ -8,12 +8,14 @@
 #ifndef INBOXD_RELAY_SESSION_H
 #define INBOXD_RELAY_SESSION_H
 
+#include "relay/catalog.h"
 #include "relay/levels.h"
 #include "relay/names.h"
 #include "relay/relay.h"
-#include "relay/settings.h"
+#include "relay/temporary.h"
 #include "relay/wire.h"
 
+#include <limits.h>
 #include <utlist.h>
 
 enum {
@@ -24,10 +26,22 @@ enum {
 enum audience { /* who gets the server's answer to a message */
 	AUDIENCE_PROGRAM,
 	AUDIENCE_ERRORS, /* the program, if it is an error */
-	AUDIENCE_TRIAL,  /* the same, and one savepoint more is open: server_try_constraints */
+	AUDIENCE_COMMIT, /* the same, and the error ends its transaction */
 	AUDIENCE_NOBODY, /* an operation, which does not fail */
-	AUDIENCE_COUNT,  /* the relay: OP_COUNT, OP_COUNT_TABLES */
+	/* Operations whose answers go to look.c. */
+	AUDIENCE_COUNT,
 	AUDIENCE_COUNT_AGAIN,
+	AUDIENCE_DEFAULT,
+	AUDIENCE_SETTING,
+	AUDIENCE_STARTUP,
+	AUDIENCE_STAMP,
+	AUDIENCE_FUNCTIONS,
+	AUDIENCE_FACTS,
+	AUDIENCE_TEMPORARY,
+	AUDIENCE_CURSORS,
+	AUDIENCE_BASELINE,
+	AUDIENCE_FOOTPRINT,
+	AUDIENCE_SESSION_LOCKS,
 };
 
 struct awaited {
@@ -35,32 +49,95 @@ struct awaited {
 	uint8_t audience;
 };
 
+/* The settings that the server has. */
+struct server_settings {
+	struct pairs reported; /* by ParameterStatus, to a connection that has set nothing */
+	struct pairs defaults; /* for each name that a connection may have set: its value before */
+	struct pairs applied;  /* the values that differ from these, if is_known */
+	bool is_known;
+	bool has_locals; /* a commit may change them */
+	/* It may have settings with unknown names that belong to no connection any more. */
+	bool has_stray_locals, has_strays;
+	bool has_reset; /* in the worker's transaction */
+};
+
+/* What the server is to be asked, and what is kept for its answers: see look.h. */
+struct looks {
+	struct effects due, asked;
+	bool is_footprint_due;
+	bool is_looking;
+	bool has_failed; /* the statement before the footprint */
+	bool is_holding; /* the footprint is that of a transaction that has written or locked */
+	struct footprint counts; /* see footprint_count */
+	uint64_t stamp_asked_ms, stamp_due_ms;
+	bool has_created; /* in the worker's transaction, so a rollback may change the catalog */
+	unsigned long n_written; /* savepoints, as OP_COUNT answered */
+	struct buf row;          /* the pieces of a DataRow */
+};
+
+/* What PostgreSQL does at a commit, and the server has not done yet.  It is done before the next
+ * statement, unless the real commit comes first. */
+struct after_commit {
+	struct commit_actions tables;
+	bool has_modes;       /* SET CONSTRAINTS is in force */
+	bool has_set_modes;   /* at any time in the worker's transaction */
+	const char *obstacle; /* why it cannot be done; NULL: it can */
+};
+
+/* All advisory locks of the server belong to one connection at a time. */
+struct advisory {
+	struct relay_client *owner; /* of locks for the session; NULL: there are none */
+	bool is_seen;               /* the server was asked whether it still has some */
+	bool is_pinned;             /* see OP_PIN */
+	bool has_strays;            /* of a connection that is closed */
+};
+
+/* Whose values currval and lastval return.  The worker takes some when it registers and parks. */
+#define SEQUENCES_OF_WORKER UINT_MAX
+struct sequences {
+	unsigned connection; /* 0: there are none; SEQUENCES_OF_WORKER */
+	bool is_closed;      /* that connection, and so its caches are of no use */
+	bool is_mixed;       /* with those of others */
+	bool is_asked;       /* a program has used one of the two functions */
+};
+
 struct relay {
 	char *user, *database;
-	uint64_t transaction; /* 0 between messages */
-	bool has_deferrable;
+	enum isolation isolation; /* of the session, by default */
+	struct relay_loan loan;   /* the relay lowers its patience */
+	uint64_t now_ms;
 	bool is_lent;   /* from relay_begin until the session can be given back */
 	bool is_ending; /* since relay_end */
 	bool is_open;   /* between messages: the relay has begun a transaction of its own */
 	bool has_cancel;
 	struct relay_report report;
-	char reason[400];         /* of the report, where it is not a constant */
-	struct settings settings; /* as the programs see them */
-	bool has_libpq_settings;  /* see server_set_libpq */
+	char reason[400]; /* of the report, where it is not a constant */
 	struct levels levels;
 	struct buf closing; /* names to close at the server: 'S' or 'P', the name, NUL */
 
+	struct catalog catalog;
+	struct looks looks;
+	struct server_settings settings;
+	struct after_commit after_commit;
+	struct advisory advisory;
+	struct sequences sequences;
+	bool has_temporary;      /* objects, perhaps */
+	unsigned shown_before;   /* levels.shown when the worker's transaction began */
+	unsigned n_transactions; /* of programs, in the worker's transaction */
+	bool has_had_several;    /* connections at once */
+	bool has_locked_below;   /* a transaction with a lower level than the loan's takes locks */
+
 	struct wire in;
 	struct queue out;
-	struct queue awaited;    /* of struct awaited */
-	bool is_synced;          /* the last message was a Sync or a Query */
-	bool is_flushed;         /* a Flush was sent behind the last message */
-	unsigned long n_written; /* savepoints, as OP_COUNT answered */
+	struct queue awaited; /* of struct awaited */
+	bool is_synced;       /* the last message was a Sync or a Query */
+	bool is_flushed;      /* a Flush was sent behind the last message */
 
 	struct relay_client *clients;       /* utlist */
 	struct relay_client *turn;          /* the only one whose messages go to the server now */
 	struct relay_client *unnamed_owner; /* the server has its unnamed statement */
-	struct relay_client *last_user;     /* of the server */
+	struct relay_client *last_user;     /* of the server, which has its state */
+	unsigned n_connections;             /* so far */
 	unsigned n_renamed;                 /* prepared statements, so far */
 
 	relay_trace_fn *trace;
@@ -87,26 +164,59 @@ struct relay_client {
 	struct wire in;
 	struct queue out;
 
-	struct buf settings; /* of its startup packet: names and values, each with its NUL */
-	unsigned n_losses;   /* levels.n_losses when they were made */
+	struct pairs startup; /* the settings of its startup packet */
+	struct pairs told;    /* its settings at the last ReadyForQuery */
 
 	struct transaction transaction;
+	struct temporary temporary;
+	bool has_sequences, has_lost_sequences; /* values for currval and lastval */
+	uint64_t active_ms;                     /* when it last used the server */
+	uint64_t waits_since_ms;
+	uint64_t waits_until_ms; /* for another connection; 0: it does not wait */
+
 	struct name *statements, *portals;
 	unsigned long n_parses, n_parsed; /* sent to the server, and answered */
-	struct buf tag; /* a CommandComplete that waits until deferred constraints are tried */
+	struct buf tag; /* a CommandComplete that waits until deferred constraints have run */
 
 	struct buf query;   /* text of a simple Query */
 	size_t query_at;    /* where the next step begins */
 	size_t query_begin; /* where the text began that is at the server */
 
+	bool is_standard; /* standard_conforming_strings when that Query came */
 	bool is_traced;   /* the statement at query_at was traced */
 	bool has_failed;  /* since the last ReadyForQuery */
 	bool is_skipping; /* ignores messages up to the next Sync */
 	bool is_copying;  /* the server takes CopyData */
 	bool may_copy;    /* a COPY was sent, perhaps from the program */
-	bool is_checking; /* the trial is for SET CONSTRAINTS ALL IMMEDIATE, not for a commit */
-	bool is_tried;    /* deferred constraints were tried after its last statement */
+	bool is_checked;  /* deferred constraints have run after its last statement */
 };
+
+/* The message cannot have the result that it would have on a server of its own. */
+static inline void fail_message(struct relay *r, const char *reason)
+{
+	if (r->report.state != RELAY_RUNS)
+		return;
+	r->report.state = RELAY_FAILED;
+	r->report.reason = reason;
+}
+
+/* The value of a setting that the server reports, for this connection; NULL: it reports none. */
+static inline const char *reported_value(const struct relay_client *c, const char *name)
+{
+	const char *own = pairs_get(&c->transaction.settings.current, name);
+	return own != NULL ? own : pairs_get(&c->relay->settings.reported, name);
+}
+
+/* Whether the open transaction of another connection has written or locked something. */
+static inline bool is_overlapping(const struct relay_client *c)
+{
+	const struct relay_client *other;
+	DL_FOREACH (c->relay->clients, other) {
+		if (other != c && other->transaction.deeds.is_holding)
+			return true;
+	}
+	return false;
+}
 
 static inline void call_trace(struct relay *r, struct bytes statement, struct bytes outcome)
 {

@@ -4,79 +4,95 @@
 #include "relay/wire.h"
 
 #include <ctype.h>
-#include <stdlib.h>
 #include <strings.h>
+
+void settings_copy(struct settings *to, const struct settings *from)
+{
+	pairs_copy(&to->current, &from->current);
+	pairs_copy(&to->session, &from->session);
+	pairs_copy(&to->doubts, &from->doubts);
+	to->has_unknown_local = from->has_unknown_local;
+	to->has_unknown_session = from->has_unknown_session;
+}
 
 void settings_done(struct settings *s)
 {
-	for (size_t i = 0; i < s->n; i++) {
-		free(s->all[i].name);
-		free(s->all[i].value);
-	}
-	free(s->all);
+	pairs_done(&s->current);
+	pairs_done(&s->session);
+	pairs_done(&s->doubts);
 	*s = (struct settings){0};
 }
 
-static struct setting *find(const struct settings *s, struct bytes name)
+void settings_set(struct settings *s, const char *name, const char *value, bool is_local)
 {
-	for (size_t i = 0; i < s->n; i++)
-		if (strlen(s->all[i].name) == name.size &&
-			strncasecmp(s->all[i].name, (const char *)name.data, name.size) == 0)
-			return &s->all[i];
-	return NULL;
+	pairs_put(&s->current, name, value);
+	if (is_local)
+		return;
+	pairs_put(&s->session, name, value);
+	pairs_put(&s->doubts, name, NULL);
 }
 
-const char *settings_libpq_value(struct bytes name)
+static bool has(
+	const struct pairs *list, const char *name, const char *value, const char *otherwise)
 {
-	if (bytes_equal(name, bytes_str("client_encoding")))
-		return "UTF8";
-	return bytes_equal(name, bytes_str("standard_conforming_strings")) ? "on" : NULL;
+	const char *known = pairs_get(list, name);
+	return strcmp(known != NULL ? known : otherwise, value) == 0;
 }
 
-void settings_put(struct settings *s, struct bytes name, struct bytes value)
+void settings_note(struct settings *s, const char *name, const char *letters, const char *value,
+	const char *otherwise)
 {
-	struct setting *setting = find(s, name);
-	if (setting == NULL) {
-		s->all = xrealloc(s->all, (s->n + 1) * sizeof s->all[0]);
-		setting = &s->all[s->n++];
-		*setting = (struct setting){.name = xstrndup((const char *)name.data, name.size),
-			.libpq_value = settings_libpq_value(name)};
+	bool may_be_local = strstr(letters, SETS_LOCAL) != NULL;
+	bool may_stay = strstr(letters, SETS_SESSION) != NULL;
+	bool is_changed = !has(&s->current, name, value, otherwise);
+	/* A function may not have come to its statement.  If the value is as it was, that matters
+	 * only where the statement would have made a local value stay. */
+	bool is_sure = is_changed || strstr(letters, SETS_SURELY) != NULL;
+	if (may_stay && !may_be_local && is_sure) {
+		settings_set(s, name, value, false);
+		return;
 	}
-	free(setting->value);
-	setting->value = xstrndup((const char *)value.data, value.size);
+	if (may_stay && !has(&s->session, name, value, otherwise))
+		pairs_put(&s->doubts, name, SETS_SESSION SETS_SURELY);
+	if (is_changed)
+		settings_set(s, name, value, true);
 }
 
-const char *settings_value(const struct settings *s, struct bytes name)
+static void reset(struct pairs *list, const struct pairs *startup)
 {
-	const struct setting *known = find(s, name);
-	return known != NULL ? known->value : NULL;
+	static const char *const kept[] = {"session_authorization", "role"};
+	struct pairs old = *list;
+	*list = (struct pairs){0};
+	pairs_copy(list, startup);
+	for (size_t i = 0; i < sizeof kept / sizeof kept[0]; i++)
+		pairs_put(list, kept[i], pairs_get(&old, kept[i]));
+	pairs_done(&old);
 }
 
-bool settings_has(const struct settings *s, struct bytes name, struct bytes value)
+void settings_reset(struct settings *s, const struct pairs *startup)
 {
-	const char *p = settings_value(s, name);
-	if (p == NULL)
-		return false;
-	for (size_t i = 0;; i++, p++) {
-		while (*p != '\0' && !isalnum((unsigned char)*p))
-			p++;
-		while (i < value.size && !isalnum(value.data[i]))
-			i++;
-		if (*p == '\0' || i == value.size)
-			return *p == '\0' && i == value.size;
-		if (toupper((unsigned char)*p) != toupper(value.data[i]))
-			return false;
+	reset(&s->current, startup);
+	reset(&s->session, startup);
+	pairs_done(&s->doubts);
+	s->has_unknown_local = s->has_unknown_session = false;
+}
+
+bool settings_are_alike(const char *name, const char *a, const char *b)
+{
+	if (strcasecmp(name, "client_encoding") != 0)
+		return strcmp(a, b) == 0;
+	for (;; a++, b++) {
+		a += strspn(a, "'-_");
+		b += strspn(b, "'-_");
+		if (*a == '\0' || toupper((unsigned char)*a) != toupper((unsigned char)*b))
+			return *a == *b;
 	}
 }
 
-void settings_report(struct buf *b, struct bytes name, struct bytes value)
+void settings_report(struct buf *b, const char *name, const char *value)
 {
-	/* The worker's sessions are read-only outside of its transactions, but drivers with
-	 * target_session_attrs=read-write would refuse such a server. */
-	if (bytes_equal(name, bytes_str("default_transaction_read_only")))
-		value = bytes_str("off");
 	size_t begin = wire_begin(b, 'S');
-	wire_add_string(b, name);
-	wire_add_string(b, value);
+	wire_add_string(b, bytes_str(name));
+	wire_add_string(b, bytes_str(value));
 	wire_end(b, begin);
 }

@@ -1,29 +1,34 @@
 /* SPDX-License-Identifier: MIT */
-/* The settings that the server reports by ParameterStatus, as the programs see them. */
+/* The settings of one connection, as far as they may differ from those of the worker's session.
+ * Pure.  The relay keeps them, and gives them to the server when the connection uses it. */
 #ifndef INBOXD_RELAY_SETTINGS_H
 #define INBOXD_RELAY_SETTINGS_H
 
-#include "base/buf.h"
-
-struct setting {
-	char *name, *value;
-	const char *libpq_value; /* that libpq relies on; NULL: any */
-};
+#include "relay/effects.h"
 
 struct settings {
-	struct setting *all; /* owned */
-	size_t n;
+	struct pairs current;
+	struct pairs session; /* those that hold after a commit */
+	struct pairs doubts;  /* names of which nobody knows whether they hold after a commit */
+	/* The server may have settings whose names are not known. */
+	bool has_unknown_local, has_unknown_session;
 };
 
+void settings_copy(struct settings *to, const struct settings *from);
 void settings_done(struct settings *s);
-void settings_put(struct settings *s, struct bytes name, struct bytes value);
-/* NULL: the server does not report it. */
-const char *settings_value(const struct settings *s, struct bytes name);
-/* Whether it has this value already; 'utf-8' is the same as UTF8. */
-bool settings_has(const struct settings *s, struct bytes name, struct bytes value);
-/* The value that libpq relies on, because it does not notice what programs set; NULL: any. */
-const char *settings_libpq_value(struct bytes name);
-/* Adds a ParameterStatus for one of them. */
-void settings_report(struct buf *b, struct bytes name, struct bytes value);
+
+/* Sets one for the session, or only until the transaction ends.  NULL removes it. */
+void settings_set(struct settings *s, const char *name, const char *value, bool is_local);
+/* After a statement that may have changed a setting as these letters SETS_… say, the server has
+ * this value.  otherwise: the value of a connection that has not set it. */
+void settings_note(struct settings *s, const char *name, const char *letters, const char *value,
+	const char *otherwise);
+/* RESET ALL, which leaves the role alone. */
+void settings_reset(struct settings *s, const struct pairs *startup);
+
+/* Whether two values of a setting are the same; the encoding 'utf-8' is the same as UTF8. */
+bool settings_are_alike(const char *name, const char *a, const char *b);
+/* Adds a ParameterStatus. */
+void settings_report(struct buf *b, const char *name, const char *value);
 
 #endif

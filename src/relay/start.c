@@ -2,8 +2,10 @@
 #include "relay/start.h"
 
 #include "base/fd.h"
+#include "relay/answer.h"
+#include "relay/look.h"
 #include "relay/server.h"
-#include "relay/transaction.h"
+#include "relay/state.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -25,16 +27,17 @@ static void refuse(struct relay_client *c, const char *sqlstate, const char *tex
 /* No password is asked for: only the worker's user can enter the directory of the socket. */
 static void welcome(struct relay_client *c)
 {
-	const struct settings *settings = &c->relay->settings;
 	struct buf *out = &c->out.buf;
+	state_discard(c); /* this gives it its number and its settings */
+	answer_default_modes(c);
+	pairs_copy(&c->told, &c->startup);
 	wire_add(out, 'R', bytes_of("\0\0\0", 4));
-	for (size_t i = 0; i < settings->n; i++)
-		settings_report(
-			out, bytes_str(settings->all[i].name), bytes_str(settings->all[i].value));
+	PAIRS_EACH (&c->relay->settings.reported, p) {
+		settings_report(out, p.name, reported_value(c, p.name));
+	}
 	wire_add(out, 'K', bytes_of(c->key, sizeof c->key));
 	wire_ready(out, c->transaction.state);
 	c->phase = PHASE_RUNS;
-	c->n_losses = c->relay->levels.n_losses;
 	c->relay->report.has_connected = true;
 }
 
@@ -49,33 +52,18 @@ static void cancel(struct relay *r, struct bytes key)
 struct startup {
 	struct buf unknown; /* names of protocol options, each with its NUL */
 	uint32_t n_unknown;
-	bool has_changes; /* to the session's settings */
-	const struct refusal *refusal;
 };
 
-/* Whether it is a default of transactions, which the relay itself applies. */
-static bool set_default(
-	struct relay_client *c, struct startup *s, struct bytes name, struct bytes value)
-{
-	AUTO(free) char *text = xasprintf("SET %.*s = '%.*s'", (int)name.size,
-		(const char *)name.data, (int)value.size, (const char *)value.data);
-	struct sql_cursor cursor = {.text = bytes_str(text), .is_standard = true};
-	struct sql_statement statement;
-	(void)sql_next(&cursor, &statement);
-	struct verb v = verb_of(&statement);
-	if (v.is_default && s->refusal == NULL)
-		s->refusal = transaction_set_default(&c->transaction, &v);
-	return v.is_default;
-}
+static const char read_only[] = "default_transaction_read_only";
 
-static void add_setting(
-	struct relay_client *c, struct startup *s, struct bytes name, struct bytes value)
+/* Leaves out those that the session has already. */
+static void add_setting(struct relay_client *c, struct bytes name_bytes, struct bytes value_bytes)
 {
-	if (set_default(c, s, name, value))
-		return;
-	s->has_changes |= !settings_has(&c->relay->settings, name, value);
-	wire_add_string(&c->settings, name);
-	wire_add_string(&c->settings, value);
+	AUTO(free) char *name = xstrndup((const char *)name_bytes.data, name_bytes.size);
+	AUTO(free) char *value = xstrndup((const char *)value_bytes.data, value_bytes.size);
+	const char *reported = pairs_get(&c->relay->settings.reported, name);
+	bool is_same = reported != NULL && settings_are_alike(name, reported, value);
+	pairs_put(&c->startup, name, is_same ? NULL : value);
 }
 
 /* The next word of `options`.  Behind a backslash a blank is part of the word. */
@@ -93,7 +81,7 @@ static bool next_word(struct reader *in, struct buf *ret)
 }
 
 /* "-c name=value", "-cname=value", "--name=value" */
-static void add_options(struct relay_client *c, struct startup *s, struct bytes options)
+static void add_options(struct relay_client *c, struct bytes options)
 {
 	struct reader in = reader_of(options);
 	AUTO(buf) struct buf word = {0};
@@ -109,7 +97,7 @@ static void add_options(struct relay_client *c, struct startup *s, struct bytes 
 		size_t n = (size_t)(equals - word.data);
 		for (size_t i = 0; i < n; i++)
 			word.data[i] = word.data[i] == '-' ? '_' : word.data[i];
-		add_setting(c, s, bytes_of(word.data, n), bytes_of(equals + 1, word.size - n - 1));
+		add_setting(c, bytes_of(word.data, n), bytes_of(equals + 1, word.size - n - 1));
 	}
 }
 
@@ -130,8 +118,8 @@ static bool read_startup(struct relay_client *c, struct bytes packet, struct sta
 {
 	struct reader in = reader_of(packet);
 	struct bytes name;
-	buf_clear(&c->settings);
-	add_options(c, s, value_of(packet, "options")); /* first, because the others win */
+	pairs_done(&c->startup);
+	add_options(c, value_of(packet, "options")); /* first, because the others win */
 	while ((name = wire_string(&in)).size != 0) {
 		struct bytes value = wire_string(&in);
 		if (bytes_match(name, "_pq_.*")) {
@@ -139,7 +127,7 @@ static bool read_startup(struct relay_client *c, struct bytes packet, struct sta
 			s->n_unknown++;
 		} else if (!bytes_match(name, "user") && !bytes_match(name, "database") &&
 			!bytes_match(name, "replication") && !bytes_match(name, "options")) {
-			add_setting(c, s, name, value);
+			add_setting(c, name, value);
 		}
 	}
 	return !in.bad;
@@ -151,7 +139,7 @@ static bool is_off(struct bytes value)
 		bytes_match(value, "no") || bytes_match(value, "0");
 }
 
-static bool is_refused(struct relay_client *c, struct bytes packet, const struct refusal *refusal)
+static bool is_refused(struct relay_client *c, struct bytes packet)
 {
 	const struct relay *r = c->relay;
 	struct bytes user = value_of(packet, "user"), database = value_of(packet, "database");
@@ -168,32 +156,42 @@ static bool is_refused(struct relay_client *c, struct bytes packet, const struct
 	} else if (!is_off(value_of(packet, "replication"))) {
 		refuse(c, "0A000", "replication is not available in a program that inboxd runs",
 			NULL);
-	} else if (refusal != NULL) {
-		refuse(c, refusal->sqlstate, refusal->text, NULL);
 	}
 	return c->phase == PHASE_OVER;
 }
 
 /* ---- settings -------------------------------------------------------------------------------- */
 
-static void send_settings(struct relay_client *c)
+/* The server checks them and says how it writes their values, in a savepoint that is undone.  They
+ * are made for good when the connection uses the server. */
+static void try_settings(struct relay_client *c)
 {
-	server_enter(c);
-	server_set_all(c, AUDIENCE_ERRORS);
-	server_sync(c->relay);
-	c->relay->report.has_changed_session = true;
+	struct relay *r = c->relay;
+	r->turn = c;
+	server_catch_up(r);
+	PAIRS_EACH (&c->startup, p) {
+		look_at_default(r, strcasecmp(p.name, read_only) != 0 ? p.name : "");
+	}
+	server_operation(r, OP_SAVEPOINT, AUDIENCE_NOBODY);
+	if (r->last_user != NULL || r->settings.has_strays)
+		server_operation(r, OP_RESET, AUDIENCE_NOBODY);
+	PAIRS_EACH (&c->startup, p) {
+		server_call(r, OP_FORCE, AUDIENCE_ERRORS, p.name, p.value);
+		server_call(r, OP_GET, AUDIENCE_STARTUP, p.name);
+	}
+	server_operation(r, OP_UNDO, AUDIENCE_NOBODY);
+	server_operation(r, OP_RELEASE, AUDIENCE_NOBODY);
+	server_sync(r);
 	c->task = TASK_SETTINGS;
 }
 
 static void end_settings(struct relay_client *c)
 {
 	c->task = TASK_NONE;
-	if (c->has_failed) {
+	if (c->has_failed)
 		c->phase = PHASE_OVER;
-		return;
-	}
-	levels_commit(&c->relay->levels, &c->transaction);
-	welcome(c);
+	else
+		welcome(c);
 }
 
 /* False: not now, because its settings need the server. */
@@ -205,8 +203,9 @@ static bool begin_session(struct relay_client *c, uint32_t version, struct bytes
 		refuse(c, "0A000", "unsupported frontend protocol: 3.0 is spoken here", NULL);
 	} else if (!read_startup(c, packet, &s)) {
 		refuse(c, "08P01", "invalid startup packet layout", NULL);
-	} else if (!is_refused(c, packet, s.refusal)) {
-		is_done = !s.has_changes || server_has_turn(c);
+	} else if (!is_refused(c, packet)) {
+		bool has_settings = !pairs_are_empty(&c->startup);
+		is_done = !has_settings || server_has_turn(c);
 		if (is_done && (version != PROTOCOL_3_0 || s.n_unknown != 0)) {
 			size_t begin = wire_begin(&c->out.buf, 'v');
 			buf_add_u32(&c->out.buf, PROTOCOL_3_0);
@@ -214,10 +213,10 @@ static bool begin_session(struct relay_client *c, uint32_t version, struct bytes
 			buf_add(&c->out.buf, s.unknown.data, s.unknown.size);
 			wire_end(&c->out.buf, begin);
 		}
-		if (!s.has_changes)
+		if (!has_settings)
 			welcome(c);
 		else if (is_done)
-			send_settings(c);
+			try_settings(c);
 	}
 	buf_done(&s.unknown);
 	return is_done;

@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include "relay/transaction.h"
 
+#include "base/fd.h"
 #include "relay/answer.h"
+#include "relay/look.h"
 #include "relay/server.h"
+#include "relay/state.h"
+#include "relay/turn.h"
 
 static void warn(struct relay_client *c, const char *sqlstate, const char *text)
 {
@@ -13,22 +17,13 @@ static void warn(struct relay_client *c, const char *sqlstate, const char *text)
 
 bool transaction_bars(const struct relay_client *c, const struct verb *v)
 {
-	const struct transaction *t = &c->transaction;
-	bool sets_modes = v->kind == SQL_VERB_BEGIN || v->kind == SQL_VERB_SET_TRANSACTION;
-	return !v->is_exit && (t->state == 'E' || (t->refusal != NULL && !sets_modes));
+	return !v->is_exit && c->transaction.state == 'E';
 }
 
 bool transaction_refuse(struct relay_client *c)
 {
-	static const struct refusal aborted = {"25P02",
-		"current transaction is aborted, commands ignored until end of transaction block"};
-	const struct refusal *why = c->transaction.refusal;
-	if (why == NULL)
-		why = &aborted;
-	if (!answer_refuse(c, why->sqlstate, "%s", why->text))
-		return false;
-	c->transaction.refusal = NULL;
-	return true;
+	return answer_refuse(c, "25P02",
+		"current transaction is aborted, commands ignored until end of transaction block");
 }
 
 static bool run_unavailable(struct relay_client *c, const struct verb *v)
@@ -38,21 +33,55 @@ static bool run_unavailable(struct relay_client *c, const struct verb *v)
 
 /* ---- transactions ---------------------------------------------------------------------------- */
 
-bool transaction_needs_trial(const struct relay_client *c)
+bool transaction_needs_check(const struct relay_client *c)
 {
 	const struct relay *r = c->relay;
-	return r->has_deferrable && r->transaction != 0 && !c->is_tried &&
-		levels_has_written(&r->levels, &c->transaction);
+	unsigned effects = c->transaction.deeds.effects;
+	return r->levels.may_write && !c->is_checked &&
+		((r->catalog.has_deferred && (effects & EFFECT_WRITES) != 0) ||
+			(effects & EFFECT_CONSTRAINTS) != 0);
 }
 
-/* An isolation level other than READ COMMITTED is accepted here, and the next statement fails:
- * drivers do not expect that BEGIN fails. */
+/* This also runs those of other connections.  A foreign key comes to no harm by that. */
+void transaction_check(struct relay_client *c)
+{
+	struct relay *r = c->relay;
+	AUTO(effects) struct effects triggers = {0};
+	if (r->catalog.has_deferred_triggers && is_overlapping(c))
+		fail_message(r,
+			"a connection committed while another one had a transaction open, and the "
+			"database has deferred triggers: end that transaction first");
+	server_operation(r, OP_IMMEDIATE, AUDIENCE_COMMIT);
+	server_sync(r);
+	catalog_resolve_commit(&r->catalog, &triggers);
+	look_expect(r, &triggers);
+	c->is_checked = true;
+}
+
+bool transaction_commit(struct relay_client *c)
+{
+	struct relay *r = c->relay;
+	bool needs_check = transaction_needs_check(c);
+	if ((needs_check || (c->transaction.has_levels && r->last_user != c)) &&
+		!turn_take(c, NULL))
+		return false;
+	if (needs_check)
+		transaction_check(c);
+	if (!server_has_answered(r))
+		return false;
+	if (c->is_checked)
+		r->after_commit.has_modes = r->after_commit.has_set_modes = true;
+	state_commit(c);
+	levels_commit(&r->levels, &c->transaction);
+	return true;
+}
+
 static void set_modes(struct relay_client *c, const struct verb *v)
 {
 	struct transaction *t = &c->transaction;
-	if (v->refusal != NULL)
-		t->refusal = v->refusal;
-	if (v->access == ACCESS_READ_ONLY && t->n_levels != 0 && !t->is_read_only)
+	if (v->has_isolation)
+		t->isolation = v->isolation;
+	if (v->access == ACCESS_READ_ONLY && t->has_levels && !t->is_read_only)
 		levels_later(&c->relay->levels, OP_READ_ONLY);
 	if (v->access != ACCESS_DEFAULT)
 		t->is_read_only = v->access == ACCESS_READ_ONLY;
@@ -67,23 +96,46 @@ static bool run_begin(struct relay_client *c, const struct verb *v)
 	return answer_done(c, v->tag);
 }
 
-const struct refusal *transaction_set_default(struct transaction *t, const struct verb *v)
+/* The server never gets default_transaction_read_only: it guards the worker's session. */
+static bool run_set_default(struct relay_client *c, const struct verb *v)
 {
-	if (v->refusal == NULL && v->access != ACCESS_DEFAULT)
-		t->is_read_only_by_default = v->access == ACCESS_READ_ONLY;
-	if (t->state == 'I')
-		t->is_read_only = t->is_read_only_by_default;
-	return v->refusal;
+	static const char *const levels[] = {"read committed", "repeatable read", "serializable"};
+	static const char read_only[] = "default_transaction_read_only";
+	static const char isolation[] = "default_transaction_isolation";
+	struct settings *s = &c->transaction.settings;
+	levels_begin(&c->transaction);
+	if (v->is_reset)
+		settings_set(s, read_only, pairs_get(&c->startup, read_only), v->is_local);
+	else if (v->access != ACCESS_DEFAULT)
+		settings_set(
+			s, read_only, v->access == ACCESS_READ_ONLY ? "on" : "off", v->is_local);
+	if (v->has_isolation && pairs_get(&c->relay->settings.defaults, isolation) == NULL)
+		pairs_add(&c->relay->settings.defaults, isolation, levels[c->relay->isolation]);
+	if (v->has_isolation)
+		settings_set(s, isolation, levels[v->isolation], v->is_local);
+	return answer_done(c, v->tag);
 }
 
 static bool run_set_transaction(struct relay_client *c, const struct verb *v)
 {
-	if (v->is_default && transaction_set_default(&c->transaction, v) != NULL)
-		return run_unavailable(c, v);
-	if (!v->is_default && c->transaction.state == 'T')
-		set_modes(c, v);
-	else if (!v->is_default)
+	const struct transaction *t = &c->transaction;
+	if (v->is_default)
+		return run_set_default(c, v);
+	if (v->has_isolation && v->isolation != t->isolation && t->deeds.has_run)
+		return answer_refuse(c, "25001",
+			"SET TRANSACTION ISOLATION LEVEL must be called before any query");
+	if (t->state == 'I' && c->task != TASK_QUERY)
 		warn(c, "25P01", "SET TRANSACTION can only be used in transaction blocks");
+	set_modes(c, v);
+	return answer_done(c, v->tag);
+}
+
+static bool run_reset_all(struct relay_client *c, const struct verb *v)
+{
+	struct relay *r = c->relay;
+	levels_begin(&c->transaction);
+	settings_reset(&c->transaction.settings, &c->startup);
+	r->settings.has_strays |= r->last_user == c;
 	return answer_done(c, v->tag);
 }
 
@@ -99,40 +151,20 @@ static bool run_end(struct relay_client *c, const struct verb *v)
 	struct relay *r = c->relay;
 	struct transaction *t = &c->transaction;
 	bool is_commit = v->kind == SQL_VERB_COMMIT;
-	if (is_commit && t->state == 'E' && t->refusal != NULL) {
-		/* Another connection undid this transaction.  The program does not know that, and
-		 * few drivers look at the tag. */
-		(void)transaction_refuse(c);
-		answer_end_transaction(c, false);
-		return true;
-	}
 	if (t->state == 'I' && v->has_chain)
 		return answer_refuse(
 			c, "25P01", "%s AND CHAIN can only be used in transaction blocks", v->tag);
-	if (t->state == 'I' && !(is_commit && c->is_tried))
-		warn(c, "25P01", "there is no transaction in progress");
-	if (!is_commit || t->state == 'E') {
-		r->report.has_left_failed |= is_commit;
-		levels_rollback(&r->levels, t);
-		return end(c, v, "ROLLBACK");
-	}
-	if (transaction_needs_trial(c)) {
-		server_try_constraints(c);
+	bool is_good = is_commit && t->state != 'E';
+	if (is_good && !transaction_commit(c))
 		return false;
-	}
-	levels_commit(&r->levels, t);
-	return end(c, v, "COMMIT");
-}
-
-/* Checks the constraints now, but leaves them deferred: what violates them later fails at COMMIT.
- */
-static bool run_set_constraints(struct relay_client *c, const struct verb *v)
-{
-	c->is_checking = c->transaction.state == 'T' && transaction_needs_trial(c);
-	if (!c->is_checking)
-		return answer_done(c, v->tag);
-	server_try_constraints(c);
-	return false;
+	if (t->state == 'I')
+		warn(c, "25P01", "there is no transaction in progress");
+	if (is_good)
+		return end(c, v, "COMMIT");
+	r->report.has_left_failed |= is_commit;
+	levels_rollback(&r->levels, t);
+	answer_after_rollback(c);
+	return end(c, v, "ROLLBACK");
 }
 
 static bool run_savepoint(struct relay_client *c, const struct verb *v)
@@ -149,6 +181,8 @@ static bool run_savepoint(struct relay_client *c, const struct verb *v)
 	if ((v->kind == SQL_VERB_RELEASE && !levels_release_to(l, t, v->name)) ||
 		(v->kind == SQL_VERB_ROLLBACK_TO && !levels_rollback_to(l, t, v->name)))
 		return answer_refuse(c, "3B001", "savepoint \"%s\" does not exist", v->name);
+	if (v->kind == SQL_VERB_ROLLBACK_TO)
+		answer_after_rollback(c);
 	return answer_done(c, v->tag);
 }
 
@@ -173,11 +207,9 @@ static bool deallocate(struct relay_client *c, const char *name)
 
 void transaction_discard_all(struct relay_client *c)
 {
-	struct name *portal, *next;
 	(void)deallocate(c, NULL);
-	HASH_ITER (hh, c->portals, portal, next) {
-		portal->verb.is_held = false;
-	}
+	answer_close_portals(c, false);
+	state_discard(c);
 	answer_end_transaction(c, false);
 }
 
@@ -190,21 +222,39 @@ static bool run_deallocate(struct relay_client *c, const struct verb *v)
 	return answer_done(c, v->tag);
 }
 
-static bool run_discard_all(struct relay_client *c, const struct verb *v)
+static bool run_discard_temp(struct relay_client *c, const struct verb *v)
 {
-	if (c->transaction.state == 'T')
-		return answer_refuse(
-			c, "25001", "DISCARD ALL cannot run inside a transaction block");
-	transaction_discard_all(c);
-	levels_later(&c->relay->levels, OP_DISCARD);
-	c->relay->levels.n_losses++;
-	c->relay->report.has_changed_session = true;
+	static const struct effects drops = {.flags = EFFECT_WRITES | EFFECT_CREATES};
+	if (!c->temporary.is_used)
+		return answer_done(c, v->tag);
+	if (!turn_take(c, &drops))
+		return false;
+	turn_note(c, &drops, true);
+	levels_mark(&c->relay->levels, MARK_WROTE);
+	state_drop_temporary(c);
+	(void)look_settle(c);
 	return answer_done(c, v->tag);
 }
 
-static bool run_empty(struct relay_client *c, const struct verb *v)
+static bool run_discard(struct relay_client *c, const struct verb *v)
 {
-	(void)v;
+	if (v->drops_temporary)
+		return run_discard_temp(c, v);
+	if (c->transaction.state == 'T' || c->transaction.deeds.has_run)
+		return answer_refuse(
+			c, "25001", "DISCARD ALL cannot run inside a transaction block");
+	levels_rollback(&c->relay->levels, &c->transaction);
+	transaction_discard_all(c);
+	return answer_done(c, v->tag);
+}
+
+/* CLOSE ALL, or the empty statement. */
+static bool run_other(struct relay_client *c, const struct verb *v)
+{
+	if (v->uses_cursor) {
+		answer_close_portals(c, false);
+		return answer_done(c, v->tag);
+	}
 	wire_add(&c->out.buf, 'I', bytes_str(""));
 	return true;
 }
@@ -212,7 +262,7 @@ static bool run_empty(struct relay_client *c, const struct verb *v)
 bool transaction_run(struct relay_client *c, const struct verb *v)
 {
 	static bool (*const run[])(struct relay_client *, const struct verb *) = {
-		[SQL_VERB_OTHER] = run_empty,
+		[SQL_VERB_OTHER] = run_other,
 		[SQL_VERB_BEGIN] = run_begin,
 		[SQL_VERB_COMMIT] = run_end,
 		[SQL_VERB_ROLLBACK] = run_end,
@@ -220,13 +270,20 @@ bool transaction_run(struct relay_client *c, const struct verb *v)
 		[SQL_VERB_RELEASE] = run_savepoint,
 		[SQL_VERB_ROLLBACK_TO] = run_savepoint,
 		[SQL_VERB_SET_TRANSACTION] = run_set_transaction,
-		[SQL_VERB_SET_CONSTRAINTS] = run_set_constraints,
+		[SQL_VERB_RESET] = run_reset_all,
 		[SQL_VERB_PREPARE_TRANSACTION] = run_unavailable,
 		[SQL_VERB_LISTEN] = run_unavailable,
 		[SQL_VERB_PREPARE] = run_unavailable,
 		[SQL_VERB_EXECUTE] = run_unavailable,
 		[SQL_VERB_DEALLOCATE] = run_deallocate,
-		[SQL_VERB_DISCARD] = run_discard_all,
+		[SQL_VERB_DISCARD] = run_discard,
 	};
+	/* These change the levels of the transaction, which must be on top for that. */
+	bool needs_top = v->kind == SQL_VERB_SAVEPOINT || v->kind == SQL_VERB_RELEASE ||
+		v->access == ACCESS_READ_ONLY;
+	if (!look_settle(c) ||
+		(needs_top && c->transaction.has_levels && c->relay->last_user != c &&
+			(!turn_take(c, NULL) || !server_has_answered(c->relay))))
+		return false;
 	return run[v->kind](c, v);
 }

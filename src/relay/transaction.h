@@ -14,13 +14,13 @@ bool transaction_refuse(struct relay_client *c);
 /* Nothing is awaited.  False: call it again when the server has answered. */
 bool transaction_run(struct relay_client *c, const struct verb *v);
 
-/* Notes what v says about later transactions.  NULL, or why that is not available. */
-const struct refusal *transaction_set_default(struct transaction *t, const struct verb *v);
+/* Whether a commit has to run deferred constraints first, and sending that.  c has the server. */
+bool transaction_needs_check(const struct relay_client *c);
+void transaction_check(struct relay_client *c);
+/* Commits, up to the end of the transaction.  False: call it again when the server has answered. */
+bool transaction_commit(struct relay_client *c);
 
-/* Whether a commit has to check deferred constraints first. */
-bool transaction_needs_trial(const struct relay_client *c);
-
-/* Removes all prepared statements and cursors of the connection. */
+/* Ends all that a connection has in a session.  It has no transaction. */
 void transaction_discard_all(struct relay_client *c);
 
 #endif

@@ -3,12 +3,6 @@
 
 #include <strings.h>
 
-static const struct refusal repeatable_read = {"0A000",
-	"isolation level REPEATABLE READ is not available: inboxd began this transaction as READ "
-	"COMMITTED; lock rows by SELECT FOR UPDATE instead"};
-static const struct refusal serializable = {"0A000",
-	"isolation level SERIALIZABLE is not available: inboxd began this transaction as READ "
-	"COMMITTED; lock rows by SELECT FOR UPDATE instead"};
 static const struct refusal prepare_transaction = {
 	"0A000", "PREPARE TRANSACTION is not available: inboxd commits this transaction"};
 static const struct refusal listen_refusal = {"0A000",
@@ -56,25 +50,23 @@ bool verb_tag_writes(struct bytes tag)
 	return !is_reading(blank != NULL ? bytes_of(tag.data, (size_t)(blank - tag.data)) : tag);
 }
 
-static bool writes(const struct sql_statement *s)
-{
-	if (is_word(s->words[0], "COPY"))
-		return s->n_words > 1 && !is_word(s->words[1], "(") && sql_has(s, "FROM");
-	if (is_word(s->words[0], "SELECT") || is_word(s->words[0], "WITH"))
-		return sql_has(s, "INTO") || sql_has(s, "( UPDATE") || sql_has(s, "( DELETE") ||
-			sql_has(s, "PUBLISH (") || sql_has(s, "CLAIM ("); /* our own functions */
-	return !is_reading(s->words[0]);
-}
-
 /* ---- transactions ---------------------------------------------------------------------------- */
 
-static const struct refusal *isolation_of(const struct sql_statement *s)
+enum isolation relay_isolation_of(const char *name)
+{
+	if (strcasecmp(name, "serializable") == 0)
+		return ISOLATION_SERIALIZABLE;
+	return strcasecmp(name, "repeatable read") == 0 ? ISOLATION_REPEATABLE_READ
+							: ISOLATION_READ_COMMITTED;
+}
+
+static enum isolation isolation_of(const struct sql_statement *s)
 {
 	if (has_value(s, "SERIALIZABLE"))
-		return &serializable;
+		return ISOLATION_SERIALIZABLE;
 	if (sql_has(s, "REPEATABLE READ") || has_value(s, "REPEATABLE READ"))
-		return &repeatable_read;
-	return NULL;
+		return ISOLATION_REPEATABLE_READ;
+	return ISOLATION_READ_COMMITTED;
 }
 
 static enum access access_of(const struct sql_statement *s)
@@ -97,16 +89,32 @@ static bool is_transaction_default(const struct verb *v, const struct sql_statem
 {
 	if (v->kind == SQL_VERB_SET_TRANSACTION)
 		return sql_has(s, "CHARACTERISTICS");
-	return v->kind == SQL_VERB_SET && strncmp(v->name, "default_transaction_", 20) == 0;
+	return (v->kind == SQL_VERB_SET || v->kind == SQL_VERB_RESET) &&
+		strcmp(v->name, "default_transaction_read_only") == 0;
 }
 
-static enum scope scope_of(const struct sql_statement *s)
+static void read_modes(struct verb *v, const struct sql_statement *s)
 {
-	if (s->verb == SQL_VERB_SET || s->verb == SQL_VERB_RESET)
-		return sql_has(s, "SET LOCAL") ? SCOPE_TRANSACTION : SCOPE_SESSION;
-	if (!sql_has(s, "SET_CONFIG ("))
-		return SCOPE_NONE;
-	return sql_has(s, "FALSE )") ? SCOPE_SESSION : SCOPE_TRANSACTION;
+	v->has_isolation = sql_has(s, "ISOLATION LEVEL") || sql_has(s, "transaction_isolation");
+	v->isolation = isolation_of(s);
+	v->access = access_of(s);
+	v->is_local = sql_has(s, "SET LOCAL");
+	v->is_reset = s->verb == SQL_VERB_RESET || sql_has(s, "DEFAULT");
+	if (s->verb == SQL_VERB_RESET)
+		v->tag = "RESET";
+}
+
+/* The name stands last.  The relay closes all cursors itself, since the others are not the
+ * connection's. */
+static void read_cursor(struct verb *v, const struct sql_statement *s)
+{
+	v->uses_cursor = true;
+	if (is_word(s->words[0], "CLOSE") && s->n_words == 2 && is_word(s->words[1], "ALL")) {
+		v->is_ours = true;
+		v->tag = "CLOSE CURSOR ALL";
+	} else {
+		sql_name(s->words[s->n_words - 1], v->name);
+	}
 }
 
 /* Statements that the relay executes, if they have these words. */
@@ -121,7 +129,7 @@ static const struct {
 	[SQL_VERB_RELEASE] = {"", "RELEASE", NULL},
 	[SQL_VERB_ROLLBACK_TO] = {"", "ROLLBACK", NULL},
 	[SQL_VERB_SET_TRANSACTION] = {"", "SET", NULL},
-	[SQL_VERB_SET_CONSTRAINTS] = {"ALL IMMEDIATE", "SET CONSTRAINTS", NULL}, /* see server.h */
+	[SQL_VERB_RESET] = {"RESET ALL", "RESET", NULL},
 	[SQL_VERB_DEALLOCATE] = {"", "DEALLOCATE", NULL},
 	[SQL_VERB_DISCARD] = {"DISCARD ALL", "DISCARD ALL", NULL},
 	[SQL_VERB_PREPARE_TRANSACTION] = {"", NULL, &prepare_transaction},
@@ -131,7 +139,7 @@ static const struct {
 
 struct verb verb_of(const struct sql_statement *s)
 {
-	struct verb v = {.kind = s->verb, .writes = writes(s), .sets = scope_of(s)};
+	struct verb v = {.kind = s->verb};
 	if (s->name.data != NULL)
 		sql_name(s->name, v.name);
 	if (is_transaction_default(&v, s)) {
@@ -145,10 +153,16 @@ struct verb verb_of(const struct sql_statement *s)
 	v.is_exit = v.kind == SQL_VERB_COMMIT || v.kind == SQL_VERB_ROLLBACK ||
 		v.kind == SQL_VERB_ROLLBACK_TO;
 	v.has_chain = v.is_exit && sql_has(s, "AND CHAIN");
-	v.is_held = v.kind == SQL_VERB_DECLARE && sql_has(s, "WITH HOLD");
-	if (v.kind == SQL_VERB_BEGIN || v.kind == SQL_VERB_SET_TRANSACTION) {
-		v.refusal = isolation_of(s);
-		v.access = access_of(s);
+	v.is_query = v.kind == SQL_VERB_OTHER || v.kind == SQL_VERB_EXECUTE ||
+		v.kind == SQL_VERB_COPY || v.kind == SQL_VERB_DECLARE;
+	if (v.kind == SQL_VERB_BEGIN || v.kind == SQL_VERB_SET_TRANSACTION)
+		read_modes(&v, s);
+	if (is_word(s->words[0], "FETCH") || is_word(s->words[0], "MOVE") ||
+		is_word(s->words[0], "CLOSE"))
+		read_cursor(&v, s);
+	if (v.kind == SQL_VERB_DISCARD && (sql_has(s, "TEMP") || sql_has(s, "TEMPORARY"))) {
+		v.is_ours = v.drops_temporary = true;
+		v.tag = "DISCARD TEMP";
 	}
 	if (is_word(s->words[0], "START"))
 		v.tag = "START TRANSACTION";

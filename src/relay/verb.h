@@ -4,20 +4,29 @@
 #define INBOXD_RELAY_VERB_H
 
 #include "base/sql.h"
-#include "relay/levels.h"
+#include "relay/relay.h"
+
+/* An error of the relay's own. */
+struct refusal {
+	const char *sqlstate, *text;
+};
 
 enum access { ACCESS_DEFAULT, ACCESS_READ_ONLY, ACCESS_READ_WRITE };
-enum scope { SCOPE_NONE, SCOPE_TRANSACTION, SCOPE_SESSION };
 
 struct verb {
 	enum sql_verb kind;
-	bool is_ours;    /* the relay executes it, not the server */
-	bool is_exit;    /* works in a failed transaction, too */
-	bool writes;     /* by its words; functions behind a SELECT may write, too */
-	bool has_chain;  /* COMMIT AND CHAIN */
-	bool is_held;    /* DECLARE … WITH HOLD */
-	bool is_default; /* SET_TRANSACTION for the later transactions of the session */
-	enum scope sets; /* how long the settings hold that it changes, by its words */
+	bool is_ours;         /* the relay executes it, not the server */
+	bool is_exit;         /* works in a failed transaction, too */
+	bool is_query;        /* it may read or write rows, or call functions */
+	bool uses_cursor;     /* FETCH, MOVE and CLOSE: that of `name` */
+	bool drops_temporary; /* DISCARD TEMP */
+	bool has_chain;       /* COMMIT AND CHAIN */
+	bool is_held;         /* of a cursor: WITH HOLD */
+	bool is_default;      /* SET_TRANSACTION for the later transactions of the session */
+	bool is_local;        /* of is_default: SET LOCAL */
+	bool is_reset;        /* likewise: RESET, or SET … TO DEFAULT */
+	bool has_isolation;
+	enum isolation isolation;
 	enum access access;
 	const struct refusal *refusal; /* what it asks for is not available; NULL: it is */
 	const char *tag;               /* what the relay answers */

@@ -169,7 +169,7 @@ def check_refusal(case, index, failure):
         raise Difference("failed without a reason", failure.reason, text)
     if case.messages[index].outcome == "reject":
         return None
-    allowed = excuses(case, index)
+    allowed = excuses(case, index, failure.detail)
     if not allowed:
         raise Difference("refused", reason_of(failure), f"{text}\n  it is of a kind that inboxd must give")
     return Refusal(min(allowed), reason_of(failure))

@@ -8,14 +8,26 @@ that is unlocked at once; shared_name if all connections use the same names for 
 from case import LEVELS, Group, steps_of, walk
 
 
-def excuses(case, index):
-    """The reasons for which message `index` may fail; none if it must be done."""
+def excuses(case, index, detail):
+    """The reasons for which message `index` may fail as `detail` says; none if it must be done."""
     if case.setup.is_sql or case.setup.is_parallel:
         return set()
     work = case.messages[index].work
     earlier = case.messages[:index] if case.setup.is_long_running else ()
-    return (of_shape(case.setup, work) | of_levels(case.setup, work) |
-            of_sessions([step for message in earlier for step in steps_of(message.work)], steps_of(work)))
+    before = [step for message in earlier for step in steps_of(message.work)]
+    return (of_shape(case.setup, work) | of_levels(case.setup, work) | of_sessions(before, steps_of(work)) |
+            of_settings(before, steps_of(work), detail))
+
+
+def of_settings(earlier, steps, detail):
+    found = {
+        "an earlier message has made a setting whose name is computed":
+            "name is computed" in detail and any("computed" in step.tags for step in earlier),
+        "a function sets for the session what a local setting has set already":
+            "for that transaction only" in detail and
+            any("stays" in step.tags and position > 0 for position, step in enumerate(steps)),
+    }
+    return {reason for reason, applies in found.items() if applies}
 
 
 def of_shape(setup, work):

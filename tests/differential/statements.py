@@ -11,7 +11,7 @@ A phrase is one statement, or several with "; " between them.  In its text
 
 Its tags say what it does, and where it may stand:
 
-    write, lock, advisory, session_lock, table_lock, lastval, cursor, prepare, computed   see refusals.py
+    write, lock, advisory, session_lock, table_lock, lastval, cursor, prepare, computed, stays   see refusals.py
     waits     it could wait for another transaction, so it is not used where two overlap
     block     only between BEGIN and COMMIT
     alone     only outside a transaction, and not together with other statements
@@ -94,11 +94,11 @@ FEATURES = {
     ),
     "setting functions": (
         Phrase("SELECT <enter|enter|enter_nested>(?tenant)"),
-        Phrase("SELECT <stay|stay_nested>(?tenant)"),
-        Phrase("SELECT <enter_schema|stay_in_schema|enter_role>()"),
+        Phrase("SELECT <stay|stay_nested>(?tenant)", "stays"),
+        Phrase("SELECT <enter_schema|stay_in_schema|enter_role>()", "stays"),
         Phrase("INSERT INTO entrance VALUES (?tenant)", "write"),
-        Phrase("DO $$ BEGIN PERFORM set_config('{name}', ?value, <true|false>);END $$"),
-        Phrase("DO $$ BEGIN SET <|LOCAL >{name} = {value};END $$"),
+        Phrase("DO $$ BEGIN PERFORM set_config('{name}', ?value, <true|false>);END $$", "stays"),
+        Phrase("DO $$ BEGIN SET <|LOCAL >{name} = {value};END $$", "stays"),
         Phrase("SELECT put_in_tokyo(?tag)", "write"),
     ),
     "computed settings": (

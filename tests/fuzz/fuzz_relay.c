@@ -17,7 +17,9 @@ static const char *const messages[] = {"Q BEGIN", "Q COMMIT", "Q ROLLBACK",
 	"Q SET CONSTRAINTS ALL IMMEDIATE", "Q COMMIT AND CHAIN", "Q ", "P - BEGIN", "P - COMMIT",
 	"P - INSERT 1", "P x SELECT 1", "P x SAVEPOINT s", "P - COPY t FROM STDIN", "B - -",
 	"B - x", "B p x", "D S -", "D P -", "C S x", "C P p", "E -", "E p", "S", "S", "S", "H",
-	"d data", "c", "f no", "F 1", "X", "Q DEALLOCATE x", "Q PREPARE x AS SELECT 1"};
+	"d data", "c", "f no", "F 1", "X", "Q DEALLOCATE x", "Q PREPARE x AS SELECT 1",
+	"Q SET a.b = 1", "Q SELECT set_config(name, '', true) FROM t", "Q DISCARD TEMP",
+	"Q CLOSE ALL", "Q SELECT pg_advisory_lock(1)", "Q CREATE TEMP TABLE x () ON COMMIT DROP"};
 
 /* ---- the server ------------------------------------------------------------------------------ */
 
@@ -28,9 +30,11 @@ struct server {
 	bool has_failed;  /* its transaction */
 	bool is_skipping; /* up to the next Sync */
 	bool is_copying;
+	bool has_deferred;  /* constraints */
 	char operation[32]; /* that the unnamed portal has, or "done"; "" for a statement of a
 			       program */
-	uint8_t asked;      /* what COPY was asked for by */
+	uint64_t now_ms;
+	uint8_t asked; /* what COPY was asked for by */
 };
 
 static void fail(struct server *s)
@@ -53,6 +57,10 @@ static void run_operation(struct server *s)
 	} else if (strcmp(s->operation, "release") == 0) {
 		assert(s->depth != 0);
 		s->depth--;
+	}
+	if (strcmp(s->operation, "stamp") == 0 || strcmp(s->operation, "facts") == 0) {
+		const uint8_t row[] = {0, 1, 0, 0, 0, 1, s->has_deferred};
+		wire_add(&s->out, 'D', bytes_of(row, sizeof row));
 	}
 	talk_answers(&s->out, "C OK");
 	memcpy(s->operation, "done", 5);
@@ -137,7 +145,7 @@ static void take(struct server *s, const struct message *m, bool may_fail)
 		talk_answers(&s->out, "3");
 		break;
 	case 'E':
-		if (wire_string(&body).size == 0 && s->operation[0] != '\0')
+		if (!bytes_match(wire_string(&body), "p") && s->operation[0] != '\0')
 			run_operation(s);
 		else
 			run_statement(s, 'E', bytes_str(""), may_fail);
@@ -155,6 +163,7 @@ static void take(struct server *s, const struct message *m, bool may_fail)
 static void serve(struct relay *r, struct server *s, int most, bool may_fail)
 {
 	struct message m;
+	relay_tick(r, s->now_ms += 100);
 	struct bytes b = relay_output(r, NULL);
 	buf_add(&s->in.queue.buf, b.data, b.size);
 	relay_wrote(r, NULL, b.size);
@@ -166,7 +175,7 @@ static void serve(struct relay *r, struct server *s, int most, bool may_fail)
 	s->out = (struct buf){0};
 	relay_receive(r, NULL, buf_bytes(&out));
 	buf_done(&out);
-	assert(relay_report(r)->state == RELAY_RUNS);
+	assert(relay_report(r)->state <= RELAY_FAILED && relay_report(r)->sqlstate[0] == '\0');
 }
 
 /* The next message in the same transaction; what the programs are about goes on in it. */
@@ -175,7 +184,19 @@ static void end_message(struct relay *r, struct server *s)
 	relay_end(r);
 	for (int i = 0; i < 10 && !relay_is_quiet(r); i++)
 		serve(r, s, 1000, false);
-	assert(relay_is_quiet(r) && !s->has_failed);
+	assert(relay_is_quiet(r) && (!s->has_failed || relay_is_stopped(r)));
+}
+
+/* A message that has failed is rolled back. */
+static void begin_message(struct relay *r, struct server *s, struct relay_loan *loan)
+{
+	if (relay_is_stopped(r)) {
+		loan->transaction++;
+		loan->previous = PREVIOUS_ROLLED_BACK;
+		s->depth = 0;
+		s->has_failed = false;
+	}
+	relay_begin(r, loan);
 }
 
 /* ---- the programs ---------------------------------------------------------------------------- */
@@ -221,10 +242,11 @@ static void talk_nonsense(struct relay *r, struct relay_client *c, struct reader
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	struct reader in = reader_of(bytes_of(data, size));
-	struct server s = {0};
-	struct relay *r = relay_new("u", "u");
+	struct server s = {.has_deferred = size % 2 == 0};
+	struct relay *r = relay_new("u", "u", ISOLATION_READ_COMMITTED);
+	struct relay_loan loan = {.transaction = 1, .patience_ms = 150};
 	relay_set_parameter(r, "client_encoding", "UTF8");
-	relay_begin(r, 1, size % 2 == 0);
+	begin_message(r, &s, &loan);
 	if (size != 0 && data[0] == 0xff) {
 		talk_nonsense(r, start(r), &in);
 		return 0;
@@ -241,7 +263,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 			say(r, c, &in, true);
 		} else if (op < 0xf0) {
 			end_message(r, &s);
-			relay_begin(r, 1, size % 2 == 0);
+			begin_message(r, &s, &loan);
 		} else {
 			relay_disconnect(c);
 			clients[which] = start(r);

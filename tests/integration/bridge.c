@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "bridge.h"
 
+#include "base/clock.h"
 #include "relay/relay.h"
 
 #include <err.h>
@@ -55,7 +56,7 @@ static void prepare_session(const char *conninfo)
 	query("SET default_transaction_read_only = on");
 	for (const struct relay_operation *o = relay_operations; o->name != NULL; o++)
 		PQclear(PQprepare(db, o->name, o->sql, 0, NULL));
-	relay = relay_new(PQuser(db), PQdb(db));
+	relay = relay_new(PQuser(db), PQdb(db), ISOLATION_READ_COMMITTED);
 	for (size_t i = 0; i < sizeof reported / sizeof reported[0]; i++)
 		relay_set_parameter(relay, reported[i], PQparameterStatus(db, reported[i]));
 }
@@ -83,7 +84,7 @@ static void move_server(short events)
 			errx(1, "the server has gone");
 		if (n > 0)
 			relay_receive(relay, NULL, bytes_of(buffer, (size_t)n));
-		if (relay_report(relay)->state != RELAY_RUNS)
+		if (relay_report(relay)->state > RELAY_FAILED)
 			errx(1, "the session has ended: state %d, SQLSTATE %s",
 				relay_report(relay)->state, relay_report(relay)->sqlstate);
 	}
@@ -128,7 +129,9 @@ static bool move(bool is_lent, bool is_controlled, int timeout_ms)
 		p[3 + i] = (struct pollfd){.fd = clients[i].fd,
 			.events = (short)((relay_reads(relay, clients[i].client) ? POLLIN : 0) |
 				(relay_output(relay, clients[i].client).size != 0 ? POLLOUT : 0))};
-	int got = poll(p, 3 + n, timeout_ms);
+	uint64_t due_ms = relay_deadline_ms(relay);
+	int got = poll(p, 3 + n, due_ms != UINT64_MAX ? (int)clock_left_ms(due_ms) : timeout_ms);
+	relay_tick(relay, clock_ms());
 	if (got < 0 && errno != EINTR)
 		err(1, "poll");
 	if (p[0].revents != 0) {
@@ -145,6 +148,11 @@ static bool move(bool is_lent, bool is_controlled, int timeout_ms)
 			move_client(i, p[3 + i].revents);
 	if (relay_take_cancel(relay))
 		cancel();
+	/* A worker ends the program. */
+	while (relay_is_stopped(relay) && relay_is_quiet(relay) && n_clients != 0) {
+		relay_disconnect(clients[--n_clients].client);
+		(void)close(clients[n_clients].fd);
+	}
 	return got == 0;
 }
 
@@ -153,15 +161,15 @@ static void serve(bool is_message)
 	const struct relay_report *report = relay_report(relay);
 	static uint64_t n;
 	char answer[512], c;
-	if (is_message) {
+	static enum previous previous;
+	if (is_message)
 		query("BEGIN READ WRITE; DECLARE inboxd_guard CURSOR WITH HOLD FOR SELECT "
 		      "bridge.refuse_commit()");
-		PGresult *res = PQexec(db, "SELECT 1 FROM pg_constraint WHERE condeferrable");
-		relay_begin(relay, ++n, PQntuples(res) != 0);
-		PQclear(res);
-	} else {
-		relay_begin(relay, 0, false);
-	}
+	relay_tick(relay, clock_ms());
+	relay_begin(relay,
+		&(struct relay_loan){.transaction = is_message ? ++n : 0,
+			.previous = previous,
+			.patience_ms = 20});
 	if (write(control, "", 1) != 1)
 		exit(0);
 	while (recv(control, &c, 1, MSG_DONTWAIT) < 0)
@@ -178,12 +186,13 @@ static void serve(bool is_message)
 						 : NULL;
 	(void)snprintf(answer, sizeof answer, "%s%s",
 		why == NULL ? "COMMIT" : "ROLLBACK: ", why != NULL ? why : "");
+	previous = why != NULL ? PREVIOUS_ROLLED_BACK : PREVIOUS_COMMITTED;
 	if (!is_message) {
 		answer[0] = '\0';
 	} else if (why != NULL) {
 		query("ROLLBACK");
 	} else {
-		query("CLOSE ALL");
+		query("CLOSE inboxd_guard");
 		PGresult *res = PQexec(db, "COMMIT");
 		if (PQresultStatus(res) != PGRES_COMMAND_OK ||
 			strcmp(PQcmdStatus(res), "COMMIT") != 0)

@@ -28,7 +28,7 @@ static const struct {
 	{"settings", "0/0 0 0 Asia/Tokyo,é", NULL},
 	{"vacuum", "0/0 0 0 done", "0/0 0 0 25001"},
 	{"deferred", "0/0 0 0 23503", NULL}, /* a constraint fails at COMMIT */
-	{"serializable", "1/1 1 0 -", "0/0 0 0 0A000"},
+	{"serializable", "1/1 1 0 -", NULL},
 	{"readonly", "1/2 1 0 25006", NULL},
 };
 enum { N = sizeof cases / sizeof cases[0] };

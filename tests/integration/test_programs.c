@@ -413,7 +413,7 @@ END_TEST
 
 START_TEST(a_long_running_program_shares_transactions_and_its_failures_cost_their_own_message)
 {
-	begin("lines", lines, LONG, SHORT);
+	begin("lines", lines, LONG, SHORT "    batch: {max: 100}\n");
 	publish_many(&w, w.queue, "before", 20);
 	publish(&w, w.queue, &(struct msg){.id = "refuses"});
 	publish_many(&w, w.queue, "between", 20);
@@ -471,7 +471,7 @@ START_TEST(programs_that_write_in_many_transactions_share_smaller_ones)
 {
 	static const char written[] = "SELECT n_tup_ins FROM pg_stat_user_tables WHERE "
 				      "relid = 'inbox'::regclass";
-	begin("many", writes_twenty, LONG, SHORT "    batch: {time: 10s}\n");
+	begin("many", writes_twenty, LONG, SHORT "    batch: {max: 100, time: 10s}\n");
 	publish_many(&w, w.queue, "message", 40);
 	daemon_start_main(&w, &d);
 	WAIT_FOR(effects(&w) == 800 && is_over(), 60);
@@ -846,10 +846,10 @@ START_TEST(errors_of_programs_say_what_to_do)
 		"if act == 'listens': psycopg2.connect('').cursor().execute('LISTEN x')\n"
 		"if act == 'isolates':\n"
 		"  db = psycopg2.connect('')\n"
-		"  db.set_session('SERIALIZABLE')\n"
-		"  db.cursor().execute('SELECT 1')\n";
+		"  db.set_session('REPEATABLE READ')\n"
+		"  db.cursor().execute('LOCK effect')\n";
 	static const char *const cases[][2] = {{"missing", "write absolute paths"},
-		{"listens", "listen in a separate service"}, {"isolates", "SELECT FOR UPDATE"}};
+		{"listens", "listen in a separate service"}, {"isolates", "use SERIALIZABLE or READ COMMITTED"}};
 	begin("errs", errs, "", "    retry: {immediate: 0, delays: []}\n");
 	ck_assert_int_eq(setenv("ELSEWHERE", environment("INBOXD_TEST_CONNINFO"), 1), 0);
 	daemon_start_main(&w, &d);

@@ -30,6 +30,7 @@ static void make_tables(const char *schema)
 	sql(&w, "SET client_min_messages = warning");
 	sql(&w, "DROP SCHEMA IF EXISTS %s CASCADE", schema);
 	sql(&w, "CREATE SCHEMA %s", schema);
+	sql(&w, "CREATE TYPE %s.mood AS ENUM ()", schema);
 	sql(&w, "CREATE TABLE %s.t (i int PRIMARY KEY)", schema);
 	sql(&w, "CREATE TABLE %s.kid (i int REFERENCES %s.t DEFERRABLE INITIALLY DEFERRED)", schema,
 		schema);
@@ -341,7 +342,7 @@ struct rarity {
 	const char *outcome;
 	struct {
 		char who;
-		const char *sql, *answer;
+		const char *sql, *answer; /* NULL: the program is ended meanwhile */
 	} steps[12];
 };
 
@@ -360,9 +361,8 @@ static const struct rarity rarities[] = {
 			 "length(E'\\'; COMMIT; --''\\'') "
 			 "/* ; /* COMMIT; */ */",
 			 "25"},
-			{'a', "DO 'BEGIN COMMIT; END'", "2D000"}, {'a', "VACUUM", "25001"},
-			{'a', "NOTIFY x", "NOTIFY"}, {'a', "LISTEN x", "0A000"},
-			{'a', "PREPARE TRANSACTION 'x'", "0A000"},
+			{'a', "VACUUM", "25001"}, {'a', "NOTIFY x", "NOTIFY"},
+			{'a', "LISTEN x", "0A000"}, {'a', "PREPARE TRANSACTION 'x'", "0A000"},
 			{'a', "PREPARE z AS SELECT 1", "PREPARE"},
 			{'a', "DISCARD ALL", "DISCARD ALL"}, {'a', "EXECUTE z", "26000"}}},
 	{"COMMIT",
@@ -370,6 +370,32 @@ static const struct rarity rarities[] = {
 			{'a', "DISCARD ALL", "DISCARD ALL"},
 			{'a', "SELECT current_setting('work_mem') = '99kB'", "f"},
 			{'a', "CREATE TEMP TABLE x ()", "CREATE TABLE"}}},
+	{"ROLLBACK: a statement of the program must not run inside a transaction",
+		{{'a', "DO 'BEGIN COMMIT; END'", NULL}}},
+	{"ROLLBACK: a statement of the program must not run inside a transaction",
+		{{'a', "CREATE INDEX CONCURRENTLY ON relayed.t (i)", NULL}}},
+	{"ROLLBACK: the program uses a value that it has added to an enum",
+		{{'a', "ALTER TYPE relayed.mood ADD VALUE 'glad'", "ALTER TYPE"},
+			{'a', "SELECT 'glad'::relayed.mood", NULL}}},
+	/* What the program itself has made counts at its commits. */
+	{"COMMIT",
+		{{'a', "INSERT INTO relayed.t VALUES (1)", "INSERT 0 1"},
+			{'a', "CREATE TABLE relayed.u (i int UNIQUE DEFERRABLE)", "CREATE TABLE"},
+			{'a', "BEGIN; INSERT INTO relayed.u VALUES (1), (1)", "23505"},
+			{'a', "ROLLBACK", "ROLLBACK"},
+			{'a',
+				"CREATE FUNCTION relayed.enter() RETURNS text "
+				"RETURN set_config('app.who', 'ann', true)",
+				"CREATE FUNCTION"},
+			{'a', "SELECT relayed.enter()", "ann"},
+			{'a', "SELECT current_setting('app.who')", ""}}},
+	/* A pool resets one connection, and the other keeps what it has. */
+	{"COMMIT",
+		{{'a', "DECLARE c CURSOR WITH HOLD FOR SELECT 7", "DECLARE CURSOR"},
+			{'a', "SET work_mem = '99kB'", "SET"}, {'b', "FETCH c", "34000"},
+			{'b', "SELECT pg_advisory_unlock_all(); CLOSE ALL; UNLISTEN *; RESET ALL",
+				"RESET"},
+			{'a', "FETCH c", "7"}, {'a', "SHOW work_mem", "99kB"}}},
 	{"ROLLBACK: left a transaction open",
 		{{'a', "BEGIN; INSERT INTO relayed.t VALUES (1)", "INSERT 0 1"}}},
 	/* Both write, in turn, and both commit. */
@@ -384,7 +410,16 @@ static const struct rarity rarities[] = {
 		{{'a', "BEGIN; INSERT INTO relayed.t VALUES (1)", "INSERT 0 1"},
 			{'b', "BEGIN; INSERT INTO relayed.t VALUES (2)", "INSERT 0 1"},
 			{'a', "INSERT INTO relayed.t VALUES (3)", "INSERT 0 1"},
-			{'b', "ROLLBACK", "ROLLBACK"}, {'a', "COMMIT", "COMMIT"}}},
+			{'b', "ROLLBACK", NULL}}},
+	/* It would see what the other has not committed. */
+	{"ROLLBACK: a connection used a table that the open transaction of another one",
+		{{'a', "BEGIN; INSERT INTO relayed.t VALUES (1)", "INSERT 0 1"},
+			{'b', "SELECT count(*) FROM relayed.t", NULL}}},
+	/* But what the other has committed before does not count. */
+	{"COMMIT",
+		{{'a', "INSERT INTO relayed.kid VALUES (NULL)", "INSERT 0 1"},
+			{'a', "BEGIN; INSERT INTO relayed.t VALUES (1)", "INSERT 0 1"},
+			{'b', "DELETE FROM relayed.kid", "DELETE 1"}, {'a', "COMMIT", "COMMIT"}}},
 	/* The same, but it has only read. */
 	{"COMMIT",
 		{{'a', "BEGIN; INSERT INTO relayed.t VALUES (1)", "INSERT 0 1"},
@@ -395,7 +430,7 @@ static const struct rarity rarities[] = {
 	{"ROLLBACK: a rollback undid what another connection had written meanwhile",
 		{{'a', "BEGIN; INSERT INTO relayed.t VALUES (1)", "INSERT 0 1"},
 			{'b', "INSERT INTO relayed.t VALUES (2)", "INSERT 0 1"},
-			{'a', "ROLLBACK", "ROLLBACK"}}},
+			{'a', "ROLLBACK", NULL}}},
 	/* A failed transaction, and another connection. */
 	{"COMMIT",
 		{{'a', "BEGIN; INSERT INTO relayed.t VALUES (1); SELECT 1/0", "22012"},
@@ -403,13 +438,10 @@ static const struct rarity rarities[] = {
 			{'a', "SELECT 1", "25P02"}, {'a', "ROLLBACK", "ROLLBACK"},
 			{'b', "SELECT string_agg(i::text, ' ') FROM relayed.t", "2"}}},
 	/* An open transaction on top of what another one rolls back. */
-	{"COMMIT",
+	{"ROLLBACK: a rollback undid what another connection had written meanwhile",
 		{{'a', "BEGIN; INSERT INTO relayed.t VALUES (1)", "INSERT 0 1"},
 			{'b', "BEGIN; INSERT INTO relayed.t VALUES (2)", "INSERT 0 1"},
-			{'a', "ROLLBACK", "ROLLBACK"},
-			{'b', "INSERT INTO relayed.t VALUES (3)", "40001"},
-			{'b', "ROLLBACK", "ROLLBACK"},
-			{'b', "INSERT INTO relayed.t VALUES (4)", "INSERT 0 1"}}},
+			{'a', "ROLLBACK", NULL}}},
 	/* A setting comes back with what had changed it. */
 	{"COMMIT",
 		{{'a', "BEGIN; SET TimeZone = 'Asia/Tokyo'", "SET"}, {'a', "ROLLBACK", "ROLLBACK"},
@@ -427,12 +459,16 @@ START_TEST(what_programs_do_less_often)
 			k++) {
 			const char *sql = rarities[i].steps[k].sql;
 			const char *answer = ask(rarities[i].steps[k].who == 'a' ? a : b, sql);
-			ck_assert_msg(strcmp(answer, rarities[i].steps[k].answer) == 0, "%s: %s",
+			const char *expected = rarities[i].steps[k].answer;
+			ck_assert_msg(expected == NULL || strcmp(answer, expected) == 0, "%s: %s",
 				sql, answer);
 		}
 		PQfinish(a);
 		PQfinish(b);
-		ck_assert_str_eq(bridge_end(&bridge), rarities[i].outcome);
+		const char *outcome = bridge_end(&bridge);
+		ck_assert_msg(
+			strncmp(outcome, rarities[i].outcome, strlen(rarities[i].outcome)) == 0,
+			"%zu: %s", i, outcome);
 	}
 	end();
 }

@@ -28,6 +28,7 @@ enum {
 	/* PostgreSQL caches 64 subtransactions of a transaction.  With more of them all other
 	   sessions become slower. */
 	MOST_SAVEPOINTS = 50,
+	PATIENCE_PART = 8, /* of handler_timeout: see patience_of */
 };
 
 /* ---- the loop -------------------------------------------------------------------------------- */
@@ -78,7 +79,8 @@ static int wait_for_some(struct exec *x, size_t n, int timeout)
 bool exec_move(struct exec *x, uint64_t until_ms)
 {
 	const struct program *p = &x->program;
-	uint64_t now_ms = clock_ms();
+	uint64_t now_ms = clock_ms(), due_ms = session_deadline_ms(&x->session);
+	until_ms = due_ms < until_ms ? due_ms : until_ms;
 	int timeout = until_ms <= now_ms      ? 0
 		: until_ms - now_ms > INT_MAX ? INT_MAX
 					      : (int)(until_ms - now_ms);
@@ -92,6 +94,7 @@ bool exec_move(struct exec *x, uint64_t until_ms)
 	size_t n = OWN_FDS + session_poll(&x->session, x->fds + OWN_FDS);
 	bool is_pending = session_has_pending(&x->session);
 	int n_ready = wait_for_some(x, n, is_pending ? 0 : timeout);
+	is_pending = is_pending || (n_ready <= 0 && due_ms <= clock_ms());
 	if (n_ready <= 0 && !is_pending)
 		return false;
 	x->has_ended = x->has_ended || x->fds[0].revents != 0;
@@ -152,18 +155,37 @@ static void trace(void *arg, struct bytes statement, struct bytes outcome)
 		(struct inboxd_value){(const char *)outcome.data, outcome.size});
 }
 
+/* An earlier attempt may have failed because a thread was slow. */
+static uint32_t patience_of(const struct exec *x)
+{
+	uint64_t long_ms = x->limit_ms / PATIENCE_PART;
+	return x->host->attempt(x->call) != 0 && long_ms > x->loan.patience_ms
+		? (uint32_t)long_ms
+		: x->loan.patience_ms;
+}
+
+void exec_take_session(struct exec *x, PGconn *conn)
+{
+	_Static_assert((int)ISOLATION_SERIALIZABLE == INBOXD_SERIALIZABLE &&
+			(int)PREVIOUS_KEPT == INBOXD_KEPT,
+		"the relay's enums have the order of those of the header");
+	x->loan.transaction = x->host->transaction(x->call);
+	x->loan.isolation = (enum isolation)x->host->isolation(x->call);
+	x->is_previous_due = x->loan.transaction != 0;
+	struct relay_loan loan = x->loan;
+	loan.patience_ms = patience_of(x);
+	session_take(&x->session, conn, &loan);
+	x->is_over = false;
+}
+
 bool exec_begin(struct exec *x)
 {
 	PGconn *conn = x->host->conn(x->call);
 	if (conn == NULL)
 		return false;
-	/* inboxd has reset the session since the last program, and libpq knows the values. */
-	if (!x->is_long_running && relay_report(x->session.relay)->has_changed_session)
-		session_tell_parameters(&x->session, conn);
 	bool is_watched = x->host->trace(x->call, inboxd_null(), inboxd_null()) != 0;
 	relay_set_trace(x->session.relay, is_watched ? trace : NULL, x);
-	session_take(&x->session, conn, x->host->transaction(x->call));
-	x->is_over = false;
+	exec_take_session(x, conn);
 	return true;
 }
 
@@ -171,7 +193,7 @@ bool exec_serve(struct exec *x, uint64_t until_ms)
 {
 	if (!x->has_ended && !x->is_over)
 		(void)exec_move(x, until_ms);
-	x->is_over = x->session.is_lost || relay_report(x->session.relay)->state != RELAY_RUNS;
+	x->is_over = x->session.is_lost || relay_is_stopped(x->session.relay);
 	return !x->has_ended && !x->is_over && clock_ms() < until_ms;
 }
 
@@ -237,15 +259,27 @@ static int32_t say_undone(struct exec *x)
 	return say_sql_failed(x, reason);
 }
 
-static int32_t judge(struct exec *x)
+/* The relay has stopped the program, whatever that says itself. */
+static int32_t say_stopped(struct exec *x)
 {
 	const struct relay_report *report = relay_report(x->session.relay);
 	/* A function has executed DEALLOCATE ALL, perhaps for an earlier message: a new session is
 	 * needed. */
-	if (report->state == RELAY_FAILED && strcmp(report->sqlstate, "26000") == 0)
+	if (strcmp(report->sqlstate, "26000") == 0)
 		return x->host->lost(x->call, "57P01", report->reason);
+	if (strcmp(report->sqlstate, "40001") == 0)
+		return x->host->failed(x->call, report->sqlstate, report->reason);
 	if (report->reason != NULL)
 		return x->host->retry(x->call, report->reason, 0);
+	return x->host->repeat(x->call, (int32_t)report->isolation,
+		"the program asked for a higher isolation level than its message had begun with: "
+		"set default_transaction_isolation");
+}
+
+/* The program says that the message is done. */
+static int32_t judge(struct exec *x)
+{
+	const struct relay_report *report = relay_report(x->session.relay);
 	if (report->has_left_open)
 		return x->host->retry(x->call,
 			"the program left a transaction open in which it, or a function that it "
@@ -254,6 +288,12 @@ static int32_t judge(struct exec *x)
 			0);
 	if (report->has_left_failed)
 		return say_undone(x);
+	/* On a higher level a statement that has waited for a lock would miss what it waited for.
+	 */
+	if (x->loan.may_repeat && report->has_changed && report->isolation < x->loan.isolation)
+		return x->host->repeat(x->call, (int32_t)report->isolation,
+			"the program asked for a lower isolation level than its message had begun "
+			"with");
 	return INBOXD_DONE;
 }
 
@@ -316,16 +356,20 @@ int32_t exec_end(struct exec *x, bool is_good)
 	if (x->program.pid == 0)
 		session_drop_connections(&x->session);
 	session_give_back(&x->session);
-	x->has_connected = x->has_connected || relay_report(relay)->has_connected;
-	if (relay_report(relay)->has_changed_session)
+	const struct relay_report *report = relay_report(relay);
+	x->has_connected = x->has_connected || report->has_connected;
+	x->loan.patience_ms = report->reason == NULL && report->patience_ms < RELAY_PATIENCE_MS
+		? report->patience_ms
+		: RELAY_PATIENCE_MS;
+	if (report->has_settings)
 		x->host->changed_limits(x->call);
-	/* SET LOCAL of this message must not hold for the next one. */
-	if (relay_report(relay)->savepoints >= MOST_SAVEPOINTS ||
-		(x->is_long_running && relay_report(relay)->has_changed_transaction))
+	if (report->savepoints >= MOST_SAVEPOINTS || (x->is_long_running && report->has_traces))
 		x->host->end_batch(x->call);
+	if (relay_is_stopped(relay))
+		return say_stopped(x);
 	if (is_late)
 		return exec_say_late(x, "");
-	return is_good || x->is_over ? judge(x) : INBOXD_DONE;
+	return is_good ? judge(x) : INBOXD_DONE;
 }
 
 /* ---- entries --------------------------------------------------------------------------------- */
@@ -340,6 +384,18 @@ static struct exec *enter(const struct inboxd_host *host, struct inboxd_call *ca
 	return x;
 }
 
+/* The same for an entry that runs in or between the worker's transactions. */
+static struct exec *enter_after_open(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	struct exec *x = enter(host, call);
+	if (!x->is_previous_due || host->transaction(call) == x->loan.transaction)
+		return x;
+	x->loan.previous = (enum previous)host->previous(call);
+	x->must_restart |= x->relies_on_commit && x->loan.previous == PREVIOUS_ROLLED_BACK;
+	x->is_previous_due = x->relies_on_commit = false;
+	return x;
+}
+
 static int32_t open_all(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	struct exec *x = xcalloc(1, sizeof *x);
@@ -349,6 +405,9 @@ static int32_t open_all(const struct inboxd_host *host, struct inboxd_call *call
 	x->has_result = host->option_number(call, "result") == 1;
 	x->is_outside = host->option_number(call, "outside") == 1;
 	x->result_max = (size_t)host->consumer_option(call, "max_result_bytes");
+	x->loan = (struct relay_loan){.is_clean = !x->is_long_running,
+		.may_repeat = !x->is_outside,
+		.patience_ms = RELAY_PATIENCE_MS};
 	program_init(&x->program, !x->is_long_running);
 	(void)enter(host, call);
 	PGconn *conn = host->conn(call);
@@ -369,13 +428,13 @@ static int32_t run_message(struct exec *x)
 
 static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 {
-	struct exec *x = enter(host, call);
+	struct exec *x = enter_after_open(host, call);
 	return x->is_outside ? INBOXD_DONE : run_message(x);
 }
 
 static int32_t perform(const struct inboxd_host *host, struct inboxd_call *call)
 {
-	struct exec *x = enter(host, call);
+	struct exec *x = enter_after_open(host, call);
 	int32_t result = run_message(x);
 	if (result == INBOXD_DONE)
 		return result;
@@ -386,12 +445,12 @@ static int32_t perform(const struct inboxd_host *host, struct inboxd_call *call)
 
 static int32_t reconcile(const struct inboxd_host *host, struct inboxd_call *call)
 {
-	return once_reconcile(enter(host, call));
+	return once_reconcile(enter_after_open(host, call));
 }
 
 static int32_t idle(const struct inboxd_host *host, struct inboxd_call *call)
 {
-	return long_running_idle(enter(host, call));
+	return long_running_idle(enter_after_open(host, call));
 }
 
 static void close_all(const struct inboxd_host *host, struct inboxd_call *call)

@@ -35,10 +35,13 @@ struct exec {
 	struct pollfd *fds;
 	bool has_connected; /* a program has used PostgreSQL, or the warning was logged */
 
-	/* Of a long-running program.  change: the transaction in which it last changed settings, 0
-	 * if that is known to be committed.  careful: so many messages are sent in a slower way
-	 * that shows answers to an earlier message. */
-	uint64_t change;
+	struct relay_loan loan; /* the last one, with what the next one needs to know */
+	bool is_previous_due;   /* nobody has asked yet what became of its transaction */
+
+	/* Of a long-running program. */
+	bool relies_on_commit; /* it has answered or committed in the transaction of the loan */
+	bool must_restart;     /* before the next message, and in the same session */
+	/* So many messages are sent in a slower way that shows answers to an earlier message. */
 	uint32_t careful;
 };
 
@@ -54,7 +57,9 @@ bool exec_start(struct exec *x, const char *option, char ret_reason[EXPLAIN_MAX]
  * wait(2), and describes it. */
 int exec_reap(struct exec *x, char ret_reason[EXPLAIN_MAX]);
 
-/* Takes the session over for a message.  False: there is none, and the entry returns INBOXD_RETRY.
+/* Lends the session to the relay. */
+void exec_take_session(struct exec *x, PGconn *conn);
+/* The same for a message.  False: there is none, and the entry returns INBOXD_RETRY.
  */
 bool exec_begin(struct exec *x);
 /* Serves the program once.  False: it has ended, the time is over, or the transaction can no longer

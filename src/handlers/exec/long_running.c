@@ -17,6 +17,7 @@ enum {
 	START_MS = 1000,       /* most programs that cannot run have ended by then */
 	END_MS = 3000,         /* for a program to end after the end of its input */
 	TERM_MS = 1000,        /* and after SIGTERM */
+	RESTART_MS = 200,      /* for one that is started anew, after the end of its input */
 	SERVE_MS = 50,         /* between messages, in one call of idle */
 	MOST_ANSWER = 1 << 20, /* or max_result_bytes, if that is more */
 	FIRST_CAREFUL = 3,     /* messages after the start, which show whether it answers twice */
@@ -43,6 +44,16 @@ void long_running_close(struct exec *x)
 	(void)program_end(&x->program);
 }
 
+static bool start(struct exec *x, char ret_reason[EXPLAIN_MAX])
+{
+	x->careful = x->careful != UINT32_MAX ? FIRST_CAREFUL : x->careful;
+	x->must_restart = x->relies_on_commit = false;
+	if (!exec_start(x, "command", ret_reason))
+		return false;
+	session_watch(&x->session, x->program.end_fd);
+	return true;
+}
+
 /* Waits for its first connection, because nearly all programs connect at once.  So a program that
  * cannot run is noticed before it gets a message. */
 int32_t long_running_open(struct exec *x)
@@ -50,12 +61,10 @@ int32_t long_running_open(struct exec *x)
 	char reason[EXPLAIN_MAX];
 	uint64_t until_ms = clock_ms() + START_MS;
 	x->host->keep_session(x->call);
-	x->careful = FIRST_CAREFUL;
-	if (!exec_start(x, "command", reason))
+	if (!start(x, reason))
 		return x->host->retry(x->call, reason, 0);
 	session_watch(&x->session, x->program.errors_fd);
 	session_watch(&x->session, x->program.output_fd);
-	session_watch(&x->session, x->program.end_fd);
 	while (!x->has_ended && x->session.n == 0 && clock_ms() < until_ms)
 		(void)exec_move(x, until_ms);
 	if (!x->has_ended)
@@ -64,34 +73,21 @@ int32_t long_running_open(struct exec *x)
 	return x->host->retry(x->call, reason, 0);
 }
 
-/* ---- settings that are lost in a rollback ---------------------------------------------------- */
-
-/* A program relies on the settings that it has made, and does not know that a rollback undid them.
- * So the number of the transaction is set together with them.  If it is gone later, the program is
- * started anew. */
-static void mark_change(struct exec *x, PGconn *conn, bool is_done)
+/* A program remembers what it has committed and answered, and does not know that a rollback has
+ * undone it.  So it is started anew.  The session stays: the relay removes what closed connections
+ * have left. */
+static bool restart(struct exec *x, char ret_reason[EXPLAIN_MAX])
 {
-	char sql[100];
-	if (!relay_report(x->session.relay)->has_changed_session)
-		return;
-	x->change = is_done ? x->host->transaction(x->call) : UINT64_MAX; /* that is rolled back */
-	(void)snprintf(sql, sizeof sql,
-		"SELECT pg_catalog.set_config('inboxd.program', '%" PRIu64 "', false)", x->change);
-	if (is_done)
-		PQclear(PQexec(conn, sql));
-}
-
-static bool has_lost_change(struct exec *x, PGconn *conn)
-{
-	/* The transaction may still be open. */
-	if (x->change == 0 || x->host->transaction(x->call) == x->change)
-		return false;
-	PGresult *found = PQexec(conn, "SELECT pg_catalog.current_setting('inboxd.program', true)");
-	bool is_lost =
-		PQntuples(found) != 1 || strtoull(PQgetvalue(found, 0, 0), NULL, 10) != x->change;
-	PQclear(found);
-	x->change = 0;
-	return is_lost;
+	x->host->log(x->call, INBOXD_LOG_INFO,
+		"the program is started anew, because a rollback has undone what it had committed");
+	session_drop_connections(&x->session);
+	program_end_input(&x->program);
+	if (x->program.pid != 0)
+		wait_for_end(x, RESTART_MS);
+	(void)exec_reap(x, ret_reason);
+	session_drop_connections(&x->session);
+	relay_forget_connections(x->session.relay);
+	return start(x, ret_reason);
 }
 
 /* ---- a message ------------------------------------------------------------------------------- */
@@ -294,14 +290,16 @@ static int32_t store_result(struct exec *x, struct bytes value)
 		value.data[0] == '"' ? NULL : "application/json");
 }
 
-static int32_t conclude(struct exec *x, PGconn *conn, const struct answer *answer)
+static int32_t conclude(struct exec *x, const struct answer *answer)
 {
 	int32_t result =
 		answer->result == RESULT_DUPLICATE ? x->host->duplicate(x->call) : answer->result;
 	int32_t ended = exec_end(x, result == INBOXD_DONE);
 	x->may_have_acted = result == INBOXD_DONE || answer->is_invalid;
 	x->careful -= x->careful != 0 && x->careful != UINT32_MAX;
-	mark_change(x, conn, ended == INBOXD_DONE && result == INBOXD_DONE);
+	const struct relay_report *report = relay_report(x->session.relay);
+	x->relies_on_commit |= result == INBOXD_DONE || report->has_changed ||
+		report->has_left_open || relay_is_stopped(x->session.relay);
 	if (ended != INBOXD_DONE)
 		return ended;
 	if (result != INBOXD_DONE)
@@ -327,6 +325,14 @@ static const char *without_output(const struct exec *x, int status, char reason[
 	return reason;
 }
 
+/* Whether the relay has stopped the program, and nothing is wrong with the session. */
+static bool was_stopped(const struct exec *x)
+{
+	const struct relay_report *report = relay_report(x->session.relay);
+	return x->is_over && !x->session.is_lost && report->state <= RELAY_FAILED &&
+		(report->sqlstate[0] == '\0' || strcmp(report->sqlstate, "40001") == 0);
+}
+
 /* There is no answer.  A descriptor that is always ready makes the worker call idle, which starts a
  * new program in a new session. */
 static int32_t give_up(struct exec *x)
@@ -337,6 +343,9 @@ static int32_t give_up(struct exec *x)
 	int status = exec_reap(x, reason);
 	int32_t ended = exec_end(x, false);
 	x->may_have_acted = has_read;
+	x->must_restart = was_stopped(x);
+	if (x->must_restart)
+		return ended;
 	x->host->end_batch(x->call);
 	(void)epoll_ctl(x->session.all_fd, EPOLL_CTL_ADD, x->program.output_end,
 		&(struct epoll_event){.events = EPOLLOUT});
@@ -354,13 +363,12 @@ static int32_t give_up(struct exec *x)
 
 int32_t long_running_handle(struct exec *x)
 {
-	PGconn *conn = x->host->conn(x->call);
+	char reason[EXPLAIN_MAX];
+	if (x->must_restart && !restart(x, reason))
+		return start_anew(x, reason);
 	exec_catch_up(x);
-	if (conn == NULL)
-		return INBOXD_RETRY;
-	if (x->program.pid == 0 || x->has_ended || has_lost_change(x, conn))
-		return start_anew(
-			x, "the program has ended, or a rollback has taken back its settings");
+	if (x->program.pid == 0 || x->has_ended)
+		return start_anew(x, "the program has ended");
 	drop_answers(x);
 	output_forget(&x->output);
 	if (!exec_begin(x))
@@ -369,7 +377,7 @@ int32_t long_running_handle(struct exec *x)
 	struct answer answer = wait_for_answer(x);
 	if (!answer.is_there)
 		return give_up(x);
-	int32_t result = conclude(x, conn, &answer);
+	int32_t result = conclude(x, &answer);
 	buf_consume(&x->captured, answer.size);
 	return result;
 }
@@ -381,6 +389,8 @@ int32_t long_running_idle(struct exec *x)
 {
 	char reason[EXPLAIN_MAX];
 	uint64_t until_ms = clock_ms() + SERVE_MS;
+	if (x->must_restart && !restart(x, reason))
+		return x->host->retry(x->call, reason, 0);
 	while (clock_ms() < until_ms && exec_move(x, 0))
 		;
 	drop_answers(x);
@@ -394,6 +404,6 @@ int32_t long_running_idle(struct exec *x)
 	PGconn *conn = x->host->conn(x->call);
 	if (conn == NULL)
 		return INBOXD_RETRY;
-	session_take(&x->session, conn, 0);
+	exec_take_session(x, conn);
 	return exec_end(x, true);
 }

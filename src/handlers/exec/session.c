@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "session.h"
 
+#include "base/clock.h"
 #include "base/fd.h"
 
 #include <ctype.h>
@@ -121,19 +122,18 @@ char *session_url_variable(PGconn *conn, const char *directory)
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
-static bool prepare(struct session *s, PGconn *conn)
+static bool prepare(PGconn *conn, enum isolation *ret_isolation)
 {
-	static const char find_deferrable[] =
-		"SELECT 1 FROM pg_catalog.pg_constraint WHERE condeferrable LIMIT 1";
 	bool is_good = true;
 	for (const struct relay_operation *o = relay_operations; o->name != NULL && is_good; o++) {
 		PGresult *prepared = PQprepare(conn, o->name, o->sql, 0, NULL);
 		is_good = PQresultStatus(prepared) == PGRES_COMMAND_OK;
 		PQclear(prepared);
 	}
-	PGresult *found = is_good ? PQexec(conn, find_deferrable) : NULL;
-	s->has_deferrable = PQntuples(found) == 1;
-	is_good = PQresultStatus(found) == PGRES_TUPLES_OK;
+	PGresult *found = is_good ? PQexec(conn, "SHOW default_transaction_isolation") : NULL;
+	is_good = PQntuples(found) == 1;
+	if (is_good)
+		*ret_isolation = relay_isolation_of(PQgetvalue(found, 0, 0));
 	PQclear(found);
 	return is_good;
 }
@@ -150,7 +150,7 @@ static bool is_shared(PGconn *conn)
 	return is_missing;
 }
 
-void session_tell_parameters(struct session *s, PGconn *conn)
+static void tell_parameters(struct session *s, PGconn *conn)
 {
 	static const char *const names[] = {"server_version", "server_encoding", "client_encoding",
 		"application_name", "default_transaction_read_only", "in_hot_standby",
@@ -170,11 +170,12 @@ void session_watch(struct session *s, int fd)
 
 char *session_open(struct session *s, PGconn *conn, bool has_all_fd)
 {
+	enum isolation isolation;
 	s->all_fd = has_all_fd ? epoll_create1(EPOLL_CLOEXEC) : -1;
 	if (PQgssEncInUse(conn))
 		return xstrdup("programs cannot use a session encrypted by GSSAPI: add "
 			       "gssencmode=disable to conninfo");
-	if (!prepare(s, conn))
+	if (!prepare(conn, &isolation))
 		return xstrdup(PQerrorMessage(conn));
 	if (is_shared(conn))
 		return xstrdup("a pooler in transaction mode shares this session: connect directly "
@@ -182,8 +183,8 @@ char *session_open(struct session *s, PGconn *conn, bool has_all_fd)
 	if (!open_directory(s))
 		return xasprintf(
 			"no private socket below %s: %s", base_directory(), strerror(errno));
-	s->relay = relay_new(PQuser(conn), PQdb(conn));
-	session_tell_parameters(s, conn);
+	s->relay = relay_new(PQuser(conn), PQdb(conn), isolation);
+	tell_parameters(s, conn);
 	session_watch(s, s->listener);
 	session_watch(s, PQsocket(conn));
 	return NULL;
@@ -223,13 +224,14 @@ void session_close(struct session *s)
 	free(s->connections);
 }
 
-void session_take(struct session *s, PGconn *conn, uint64_t transaction)
+void session_take(struct session *s, PGconn *conn, const struct relay_loan *loan)
 {
 	s->conn = conn;
 	s->server.fd = PQsocket(conn);
 	s->server.ssl = PQsslInUse(conn) ? PQsslStruct(conn, "OpenSSL") : NULL;
 	s->is_lost = false;
-	relay_begin(s->relay, transaction, s->has_deferrable);
+	relay_tick(s->relay, clock_ms());
+	relay_begin(s->relay, loan);
 }
 
 void session_give_back(struct session *s)
@@ -310,6 +312,11 @@ bool session_has_pending(const struct session *s)
 		relay_reads(s->relay, NULL);
 }
 
+uint64_t session_deadline_ms(const struct session *s)
+{
+	return is_served(s) ? relay_deadline_ms(s->relay) : UINT64_MAX;
+}
+
 /* Without events poll would still report the end of a connection: -1 prevents that. */
 static struct pollfd wish(const struct session *s, const struct connection *c)
 {
@@ -340,6 +347,8 @@ void session_write(struct session *s)
 
 void session_move(struct session *s, const struct pollfd *fds)
 {
+	if (s->relay != NULL)
+		relay_tick(s->relay, clock_ms());
 	for (size_t i = s->n; i-- != 0;)
 		if ((fds[2 + i].revents & ~POLLOUT) != 0 && !read_some(s, &s->connections[i]))
 			drop(s, i);

@@ -21,7 +21,6 @@ struct connection {
 
 struct session {
 	struct relay *relay;
-	bool has_deferrable; /* the database has deferrable constraints */
 
 	PGconn *conn; /* NULL while no program uses the session */
 	struct connection server;
@@ -47,12 +46,9 @@ void session_close(struct session *s); /* also after session_open has failed */
 /* "DATABASE_URL=…" for the private socket in this directory; owned. */
 char *session_url_variable(PGconn *conn, const char *directory);
 
-/* Tells the relay the settings that libpq knows.  session_open does it, too. */
-void session_tell_parameters(struct session *s, PGconn *conn);
-
-/* Takes the socket from libpq, which must have nothing under way.  transaction: see relay_begin.
- * Give it back after relay_end, when relay_is_quiet. */
-void session_take(struct session *s, PGconn *conn, uint64_t transaction);
+/* Takes the socket from libpq, which must have nothing under way.  Give it back after relay_end,
+ * when relay_is_quiet. */
+void session_take(struct session *s, PGconn *conn, const struct relay_loan *loan);
 void session_give_back(struct session *s);
 
 /* Writes what the sockets take now. */
@@ -63,6 +59,8 @@ size_t session_poll(const struct session *s, struct pollfd *ret);
 void session_move(struct session *s, const struct pollfd *fds);
 /* TLS has data that poll does not show: do not wait. */
 bool session_has_pending(const struct session *s);
+/* By clock_ms: when session_move is due even if no descriptor is ready; UINT64_MAX: never. */
+uint64_t session_deadline_ms(const struct session *s);
 
 /* Cancels the statement that runs at the server. */
 void session_cancel(struct session *s);

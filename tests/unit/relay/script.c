@@ -10,11 +10,23 @@ struct relay *relay;
 void script_begin(bool has_deferrable)
 {
 	relay_free(relay);
-	relay = relay_new("shop", "shopdb");
+	relay = relay_new("shop", "shopdb", ISOLATION_READ_COMMITTED);
 	relay_set_parameter(relay, "client_encoding", "UTF8");
 	relay_set_parameter(relay, "standard_conforming_strings", "on");
 	relay_set_parameter(relay, "default_transaction_read_only", "on");
-	relay_begin(relay, 1, has_deferrable);
+	script_lend(1);
+	server_says("done | row 1 | Z T");
+	struct relay_client *c = script_connect();
+	says(c, "S");
+	/* It has cached sequences, so their values are not discarded between connections. */
+	server_says(has_deferrable ? "done | row t,f,t | Z T" : "done | row f,f,t | Z T");
+	server_hears("<sequences> | <stamp> | S | <functions> | <facts> | S");
+	relay_disconnect(c);
+}
+
+void script_lend(uint64_t transaction)
+{
+	relay_begin(relay, &(struct relay_loan){.transaction = transaction, .patience_ms = 100});
 }
 
 void says(struct relay_client *c, const char *messages)

@@ -8,8 +8,10 @@
 
 extern struct relay *relay; /* lent inside a transaction; anew for each test */
 
-/* Makes it; has_deferrable as for relay_begin. */
+/* Makes it, for a database with or without deferred constraints. */
 void script_begin(bool has_deferrable);
+/* Lends the session again, in this transaction.  The one before was committed. */
+void script_lend(uint64_t transaction);
 
 /* A connection that has started. */
 struct relay_client *script_connect(void);

@@ -51,13 +51,34 @@ static void build(struct buf *b, const char *text)
 	wire_end(b, begin);
 }
 
+static void build_row(struct buf *b, const char *values)
+{
+	size_t begin = wire_begin(b, 'D');
+	buf_add_u16(b, 0); /* the relay knows the number of columns */
+	for (const char *p = values; *p != '\0';) {
+		size_t n = strcspn(p, ",");
+		buf_add_u32(b, (uint32_t)n);
+		if (n == 1 && (*p == 't' || *p == 'f'))
+			buf_add_byte(b, *p == 't');
+		else
+			buf_add(b, p, n);
+		p += n + (p[n] == ',');
+	}
+	wire_end(b, begin);
+}
+
 static void build_answer(struct buf *b, const char *text)
 {
 	struct bytes name;
 	size_t begin;
-	if (strcmp(text, "ok") == 0) {
+	bool has_row = strncmp(text, "row ", 4) == 0;
+	if (strcmp(text, "ok") == 0 || strcmp(text, "done") == 0 || has_row) {
 		wire_add(b, '2', bytes_str(""));
+		if (has_row)
+			build_row(b, text + 4);
 		wire_tag(b, bytes_str("OK"));
+		if (text[0] != 'o')
+			wire_add(b, '3', bytes_str(""));
 		return;
 	}
 	switch (text[0]) {
@@ -121,7 +142,8 @@ static void describe_request(struct buf *text, const struct message *m, bool *is
 {
 	struct reader r = reader_of(m->body);
 	struct bytes first, second;
-	if (*is_operation) { /* its Execute */
+	bool is_own_close = m->type == 'C' && bytes_match(m->body, "Pinboxd_portal*");
+	if (*is_operation || is_own_close) { /* its Execute, or its Close */
 		*is_operation = false;
 		text->size -= 3;
 		return;

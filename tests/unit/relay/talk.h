@@ -5,7 +5,8 @@
  * A program says   "Q SELECT 1", "P name SELECT 1", "B portal name", "D S name", "C P name", "E
  * portal", "S", "H", "F", "d data", "c", "f", "X"; "-" is the name that is empty. The server says
  * "C INSERT 0 1", "Z T", "E 23505", "N 01000", "S name value", "G", and types alone. An operation
- * of inboxd's own is "<savepoint>" when sent, and "ok" when it is answered. */
+ * of inboxd's own is "<savepoint>" when sent, and "ok" when it is answered; one with a portal
+ * of its own is answered by "done", or with a row by "row a,b", whose t and f are booleans. */
 #ifndef INBOXD_TESTS_UNIT_RELAY_TALK_H
 #define INBOXD_TESTS_UNIT_RELAY_TALK_H
 

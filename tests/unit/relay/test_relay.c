@@ -4,6 +4,8 @@
 
 #include "unit.h"
 
+#include <stdio.h>
+
 static struct relay_client *a, *b;
 
 static void begin(bool has_deferrable)
@@ -11,6 +13,18 @@ static void begin(bool has_deferrable)
 	script_begin(has_deferrable);
 	a = script_connect();
 	b = script_connect();
+}
+
+static void set_encoding(struct relay_client *c, const char *encoding)
+{
+	char text[100];
+	(void)snprintf(text, sizeof text, "Q SET client_encoding = %s", encoding);
+	says(c, text);
+	server_says("row client_encoding,UTF8 | ok | C SET | Z T");
+	(void)snprintf(text, sizeof text, "row client_encoding,%s | Z T", encoding);
+	server_says(text);
+	hears(c, "C SET | S client_encoding | Z I");
+	relay_wrote(relay, NULL, relay_output(relay, NULL).size);
 }
 
 /* ---- transactions ---------------------------------------------------------------------------- */
@@ -73,7 +87,7 @@ START_TEST(a_failed_transaction_answers_nothing_until_it_ends)
 }
 END_TEST
 
-START_TEST(a_commit_tries_deferred_constraints_and_takes_the_trial_back)
+START_TEST(a_commit_runs_deferred_constraints_once_and_the_next_statement_defers_them)
 {
 	begin(true);
 	says(a, "Q BEGIN | Q INSERT INTO t VALUES (1)");
@@ -81,10 +95,12 @@ START_TEST(a_commit_tries_deferred_constraints_and_takes_the_trial_back)
 	hears(a, "C BEGIN | Z T | C INSERT 0 1 | Z T");
 	server_hears("<savepoint> | Q INSERT INTO t VALUES (1)");
 	says(a, "Q COMMIT");
-	server_hears("<savepoint> | <immediate> | <undo> | <release> | S");
+	server_hears("<immediate> | S");
 	hears(a, "");
-	server_says("ok | ok | ok | ok | Z T");
+	server_says("ok | Z T");
 	hears(a, "C COMMIT | Z I");
+	says(a, "Q SELECT 1");
+	server_hears("<release> | <defer> | <savepoint> | Q SELECT 1");
 }
 END_TEST
 
@@ -94,32 +110,27 @@ START_TEST(a_commit_that_violates_a_deferred_constraint_fails_and_ends_the_trans
 	says(a, "Q BEGIN | Q INSERT INTO t VALUES (1)");
 	server_says("ok | C INSERT 0 1 | Z T");
 	says(a, "Q COMMIT");
-	server_says("ok | ok | 2 | E 23503 | Z E");
+	server_says("2 | E 23503 | Z E");
 	hears(a, "C BEGIN | Z T | C INSERT 0 1 | Z T | E 23503 | Z I");
-	server_hears("<savepoint> | Q INSERT INTO t VALUES (1) | <savepoint> | <immediate> "
-		     "| <undo> | "
-		     "<release> | S");
+	server_hears("<savepoint> | Q INSERT INTO t VALUES (1) | <immediate> | S");
 	says(a, "Q SELECT 1");
-	server_hears("<undo> | <release> | <undo> | Q SELECT 1");
+	server_hears("<undo> | Q SELECT 1");
 }
 END_TEST
 
-START_TEST(outside_a_transaction_the_trial_costs_no_trip)
+START_TEST(outside_a_transaction_deferred_constraints_cost_no_trip)
 {
 	begin(true);
 	says(a, "Q INSERT INTO t VALUES (1)");
-	server_hears("<savepoint> | Q INSERT INTO t VALUES (1) | <savepoint> | <immediate> "
-		     "| <undo> | "
-		     "<release> | S");
+	server_hears("<savepoint> | Q INSERT INTO t VALUES (1) | <immediate> | S");
 	server_says("ok | C INSERT 0 1 | Z T");
 	hears(a, ""); /* as the server, which says so behind its commit */
-	server_says("ok | ok | ok | ok | Z T");
+	server_says("ok | Z T");
 	hears(a, "C INSERT 0 1 | Z I");
 	says(a, "P - INSERT INTO t VALUES (1) | B - - | E - | S");
-	server_hears("<release> | <savepoint> | P - INSERT INTO t VALUES (1) | B - - | E - | "
-		     "<savepoint> | "
-		     "<immediate> | <undo> | <release> | S");
-	server_says("ok | ok | 1 | 2 | E 23505 | Z E");
+	server_hears("<release> | <defer> | <savepoint> | P - INSERT INTO t VALUES (1) | B - - | "
+		     "E - | <immediate> | S");
+	server_says("ok | done | ok | 1 | 2 | E 23505 | Z E");
 	hears(a, "1 | 2 | E 23505 | Z I");
 }
 END_TEST
@@ -161,30 +172,23 @@ START_TEST(a_read_only_transaction_is_one)
 }
 END_TEST
 
-START_TEST(another_isolation_level_fails_at_the_first_statement)
+START_TEST(a_higher_isolation_level_waits_for_a_transaction_that_has_it)
 {
 	begin(false);
-	says(a, "Q BEGIN ISOLATION LEVEL SERIALIZABLE | Q SET TRANSACTION READ WRITE");
-	hears(a, "C BEGIN | Z T | C SET | Z T");
-	says(a, "Q SELECT 1 | Q SELECT 2 | Q ROLLBACK");
-	hears(a, "E 0A000 | Z E | E 25P02 | Z E | C ROLLBACK | Z I");
-	says(a, "Q SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL REPEATABLE READ");
-	says(a, "Q SET default_transaction_isolation TO 'serializable' | Q LISTEN x");
-	hears(a, "E 0A000 | Z I | E 0A000 | Z I | E 0A000 | Z I");
+	says(a, "Q BEGIN ISOLATION LEVEL SERIALIZABLE | Q SELECT 1");
+	hears(a, "C BEGIN | Z T");
 	server_hears("");
-}
-END_TEST
-
-START_TEST(set_constraints_checks_and_leaves_them_deferred)
-{
-	begin(true);
-	says(a, "Q BEGIN | Q INSERT INTO t VALUES (1)");
-	server_says("ok | C INSERT 0 1 | Z T");
-	server_hears("<savepoint> | Q INSERT INTO t VALUES (1)");
-	says(a, "Q SET CONSTRAINTS ALL IMMEDIATE");
-	server_hears("<savepoint> | <immediate> | <undo> | <release> | S");
-	server_says("ok | 2 | E 23503 | Z E");
-	hears(a, "C BEGIN | Z T | C INSERT 0 1 | Z T | E 23503 | Z E");
+	ck_assert(relay_is_stopped(relay) && relay_is_quiet(relay));
+	ck_assert_int_eq(relay_report(relay)->isolation, ISOLATION_SERIALIZABLE);
+	relay_end(relay);
+	ck_assert(!relay_report(relay)->has_changed && !relay_report(relay)->has_left_open);
+	relay_begin(
+		relay, &(struct relay_loan){.transaction = 2, .isolation = ISOLATION_SERIALIZABLE});
+	server_hears("<savepoint> | Q SELECT 1");
+	server_says("ok | E 40001 | Z E");
+	hears(a, ""); /* a retry of its own would have the same snapshot */
+	ck_assert_int_eq(relay_report(relay)->state, RELAY_FAILED);
+	ck_assert_str_eq(relay_report(relay)->sqlstate, "40001");
 }
 END_TEST
 
@@ -209,7 +213,7 @@ START_TEST(a_notice_stands_where_the_server_gives_it)
 	begin(true);
 	says(a, "Q INSERT INTO t VALUES (1); SELECT f()");
 	server_says("ok | C INSERT 0 1 | N 01000 | T | C SELECT 1 | Z T");
-	server_says("ok | ok | 2 | N 01000 | C OK | ok | ok | Z T");
+	server_says("2 | N 01000 | C OK | Z T");
 	hears(a, "C INSERT 0 1 | N 01000 | T | N 01000 | C SELECT 1 | Z I");
 }
 END_TEST
@@ -260,10 +264,8 @@ END_TEST
 START_TEST(an_error_of_the_relay_comes_behind_earlier_answers)
 {
 	begin(false);
-	says(a, "Q SET client_encoding = SJIS");
-	server_says("ok | C SET | S client_encoding SJIS | Z T");
+	set_encoding(a, "SJIS");
 	says(a, "P one SELECT 1 | P two SELECT '\x95\\' | S");
-	hears(a, "C SET | S client_encoding | Z I");
 	server_says("ok | ok | 1 | Z T");
 	hears(a, "1 | E 0A000 | Z I");
 }
@@ -289,8 +291,8 @@ START_TEST(a_copy_swallows_the_sync_that_came_before_its_data)
 	server_hears("d | d | c | S");
 	server_says("C COPY 2 | Z T");
 	hears(a, "1 | 2 | G | C COPY 2");
-	server_hears("<savepoint> | <immediate> | <undo> | <release> | S");
-	server_says("ok | ok | ok | ok | Z T");
+	server_hears("<immediate> | S");
+	server_says("ok | Z T");
 	hears(a, "Z I");
 }
 END_TEST
@@ -310,7 +312,7 @@ START_TEST(a_copy_fails_that_its_message_does_not_end)
 	server_hears("<undo> | <release> | S");
 	server_says("ok | ok | Z T");
 	ck_assert(relay_is_quiet(relay));
-	relay_begin(relay, 2, false);
+	script_lend(2);
 	hears(a, "G | E 57014 | Z I");
 }
 END_TEST
@@ -325,10 +327,10 @@ START_TEST(an_error_of_a_program_that_has_gone_is_no_failure_of_inboxd)
 	server_says("ok | G");
 	server_hears("f");
 	server_says("E 57014 | Z E");
-	server_hears("<undo> | H");
-	server_says("ok");
-	server_hears("<undo> | <release> | S");
-	server_says("ok | ok | Z T");
+	server_hears("<undo> | S");
+	server_says("ok | Z T");
+	server_hears("<count> | <undo> | <release> | <count_again> | S");
+	server_says("ok | ok | ok | ok | Z T");
 	ck_assert(relay_is_quiet(relay) && relay_report(relay)->has_left_open);
 	ck_assert_int_eq(relay_report(relay)->state, RELAY_RUNS);
 }
@@ -352,8 +354,9 @@ START_TEST(a_transaction_that_only_reads_does_not_stand_below_others)
 	says(a, "Q BEGIN | Q SELECT 1");
 	server_says("ok | C SELECT 1 | Z T");
 	says(b, "Q INSERT INTO t VALUES (1)");
-	server_hears(
-		"<savepoint> | Q SELECT 1 | <release> | <savepoint> | Q INSERT INTO t VALUES (1)");
+	server_hears("<savepoint> | Q SELECT 1 | <footprint> | S");
+	server_says("done | Z T");
+	server_hears("<release> | <savepoint> | Q INSERT INTO t VALUES (1)");
 	server_says("ok | ok | C INSERT 0 1 | Z T");
 	says(a, "Q ROLLBACK");
 	relay_end(relay);
@@ -410,29 +413,34 @@ START_TEST(a_series_left_open_without_a_flush_does_neither)
 }
 END_TEST
 
-START_TEST(a_rollback_below_another_transaction_fails_that_one)
-{
-	begin(false);
-	says(a, "Q BEGIN | Q INSERT INTO t VALUES (1)");
-	server_says("ok | C INSERT 0 1 | Z T");
-	says(b, "Q BEGIN | Q INSERT INTO t VALUES (2)");
-	server_says("ok | C INSERT 0 1 | Z T");
-	says(a, "Q ROLLBACK");
-	says(b, "Q COMMIT | Q SELECT 1");
-	hears(b, "C BEGIN | Z T | C INSERT 0 1 | Z T | E 40001 | Z I");
-	ck_assert_ptr_null(relay_report(relay)->reason);
-}
-END_TEST
-
-START_TEST(what_was_committed_and_then_undone_fails_the_message)
+START_TEST(a_connection_waits_for_a_transaction_until_that_ends_or_stays_idle)
 {
 	begin(false);
 	says(a, "Q BEGIN | Q INSERT INTO t VALUES (1)");
 	server_says("ok | C INSERT 0 1 | Z T");
 	says(b, "Q INSERT INTO t VALUES (2)");
+	server_says("done | Z T");
+	server_hears("<savepoint> | Q INSERT INTO t VALUES (1) | <footprint> | S");
+	ck_assert(!relay_is_quiet(relay));
+	ck_assert_uint_eq(relay_deadline_ms(relay), 100);
+	says(a, "Q COMMIT");
+	server_hears("<release> | <savepoint> | Q INSERT INTO t VALUES (2)");
+
+	begin(false);
+	says(a, "Q BEGIN | Q INSERT INTO t VALUES (1)");
 	server_says("ok | C INSERT 0 1 | Z T");
+	says(b, "Q INSERT INTO t VALUES (2)");
+	server_says("done | Z T");
+	server_hears("<savepoint> | Q INSERT INTO t VALUES (1) | <footprint> | S");
+	relay_tick(relay, 99);
+	server_hears("");
+	relay_tick(relay, 100);
+	server_says("ok | C INSERT 0 1 | Z T");
+	server_says("done | Z T");
+	server_hears("<savepoint> | Q INSERT INTO t VALUES (2) | <footprint> | S");
+	ck_assert_uint_lt(relay_report(relay)->patience_ms, 100);
+	ck_assert_ptr_null(relay_report(relay)->reason);
 	says(a, "Q ROLLBACK");
-	relay_end(relay);
 	ck_assert_ptr_nonnull(relay_report(relay)->reason);
 }
 END_TEST
@@ -449,7 +457,7 @@ START_TEST(equal_names_on_two_connections_do_not_meet)
 	server_says("ok | ok | 1 | 2 | C SELECT 1 | Z T");
 	says(b, "X");
 	says(a, "B - x | S");
-	server_hears("<release> | <savepoint> | C S inboxd_1_renamed | B - x | S");
+	server_hears("<release> | C S inboxd_1_renamed | <reset> | <savepoint> | B - x | S");
 }
 END_TEST
 
@@ -484,7 +492,7 @@ START_TEST(the_unnamed_statement_is_sent_again_when_an_error_or_a_message_has_co
 	server_hears("<undo> | P - SELECT 1 | B - - | S");
 	server_says("ok | 1 | 2 | Z T");
 	relay_end(relay);
-	relay_begin(relay, 3, false);
+	script_lend(3);
 	says(a, "B - - | S");
 	server_hears("<savepoint> | P - SELECT 1 | B - - | S");
 }
@@ -501,7 +509,7 @@ START_TEST(a_connection_that_ends_inside_a_transaction_is_reported_if_it_has_wri
 	ck_assert(relay_is_over(a));
 	ck_assert(!relay_report(relay)->has_left_open);
 	says(b, "Q BEGIN | Q INSERT INTO t VALUES (1)");
-	server_says("ok | ok | ok | ok | ok | C INSERT 0 1 | Z T");
+	server_says("ok | ok | ok | ok | done | done | ok | C INSERT 0 1 | Z T");
 	ck_assert(!relay_report(relay)->has_left_open);
 	relay_disconnect(b);
 	ck_assert(relay_report(relay)->has_left_open);
@@ -522,10 +530,10 @@ START_TEST(what_functions_wrote_in_a_transaction_left_open_is_asked_of_the_serve
 	server_says("2 | C SELECT 2 | ok | ok | 2 | C SELECT 1 | Z T");
 	ck_assert(relay_is_quiet(relay) && relay_report(relay)->has_left_open);
 
-	relay_begin(relay, 2, false);
+	script_lend(2);
 	says(b, "Q BEGIN; SELECT 1");
-	server_hears("<savepoint> | Q  SELECT 1");
-	server_says("ok | C SELECT 1 | Z T");
+	server_hears("<reset> | <savepoint> | Q  SELECT 1");
+	server_says("done | ok | C SELECT 1 | Z T");
 	relay_end(relay);
 	server_hears("<count> | <release> | <count_again> | S");
 	server_says("2 | C SELECT 1 | ok | 2 | C SELECT 1 | Z T");
@@ -587,14 +595,14 @@ START_TEST(a_message_ends_without_a_trip_unless_something_must_be_undone)
 	server_says("ok | C INSERT 0 1 | Z T");
 	relay_end(relay);
 	ck_assert(relay_is_quiet(relay));
-	relay_begin(relay, 1, false);
+	script_lend(1);
 	says(a, "Q SELECT 1/0");
 	server_hears("<release> | <savepoint> | Q SELECT 1/0");
 	server_says("ok | ok | E 22012 | Z E");
 	relay_end(relay);
 	server_hears("<undo> | <release> | S");
 	server_says("ok | ok | Z T");
-	relay_begin(relay, 2, false);
+	script_lend(2);
 	says(a, "Q SELECT 1");
 	server_hears("<savepoint> | Q SELECT 1");
 }
@@ -616,32 +624,27 @@ START_TEST(settings_that_a_rollback_changes_are_known_before_anything_else)
 {
 	begin(false);
 	says(a, "Q BEGIN | Q SET standard_conforming_strings = off");
-	server_says("ok | C SET | S standard_conforming_strings off | Z T");
+	server_says("row standard_conforming_strings,on | ok | C SET | Z T");
+	server_says("row standard_conforming_strings,off | Z T");
 	hears(a, "C BEGIN | Z T | C SET | S standard_conforming_strings | Z T");
-	server_hears("<savepoint> | Q SET standard_conforming_strings = off");
+	server_hears("<get> | <savepoint> | Q SET standard_conforming_strings = off | <get> | S");
 	says(a, "Q ROLLBACK | Q SELECT 'a\\'; COMMIT; --'");
-	server_hears("<undo> | <release> | S");
-	hears(a, "");
-	server_says("ok | ok | S standard_conforming_strings on | Z T");
 	hears(a, "C ROLLBACK | S standard_conforming_strings | Z I");
-	server_hears("<savepoint> | Q SELECT 'a\\'");
+	server_hears("<undo> | <release> | <set> | <savepoint> | Q SELECT 'a\\'");
 }
 END_TEST
 
 START_TEST(settings_that_libpq_relies_on_are_put_back_and_come_again)
 {
 	begin(false);
-	says(a, "Q SET client_encoding = LATIN1");
-	server_says("ok | C SET | S client_encoding LATIN1 | Z T");
-	hears(a, "C SET | S client_encoding | Z I");
-	hears(b, "S client_encoding");
-	server_hears("<savepoint> | Q SET client_encoding = LATIN1");
+	set_encoding(a, "LATIN1");
+	hears(b, "");
 	relay_end(relay);
 	server_hears("<release> | <set> | S");
-	server_says("ok | ok | S client_encoding UTF8 | Z T");
+	server_says("ok | done | S client_encoding UTF8 | Z T");
 	hears(a, "");
-	ck_assert(relay_is_quiet(relay) && relay_report(relay)->has_changed_session);
-	relay_begin(relay, 2, false);
+	ck_assert(relay_is_quiet(relay) && relay_report(relay)->has_settings);
+	script_lend(2);
 	says(a, "Q SELECT 1");
 	server_hears("<set> | <savepoint> | Q SELECT 1");
 }
@@ -650,18 +653,11 @@ END_TEST
 START_TEST(the_client_encoding_of_one_program_does_not_reach_the_next)
 {
 	begin(false);
-	says(a, "Q SET client_encoding = LATIN1");
-	server_says("ok | C SET | S client_encoding LATIN1 | Z T");
+	set_encoding(a, "LATIN1");
 	relay_disconnect(a);
-	relay_disconnect(b);
-	relay_end(relay);
-	server_says("ok | ok | S client_encoding UTF8 | Z T");
-	relay_wrote(relay, NULL, relay_output(relay, NULL).size);
-	relay_set_parameter(
-		relay, "client_encoding", "UTF8"); /* the worker has reset the session */
-	relay_begin(relay, 2, false);
-	says(script_connect(), "Q SELECT 1");
-	server_hears("<savepoint> | Q SELECT 1");
+	says(b, "Q SELECT 1");
+	server_hears("<release> | <reset> | <set> | <savepoint> | Q SELECT 1");
+	hears(b, "");
 }
 END_TEST
 
@@ -671,63 +667,14 @@ static struct relay_client *start_with(const char *options)
 		"user", "shop", "database", "shopdb", "options", options, NULL});
 }
 
-START_TEST(the_settings_of_a_start_are_made_again_when_they_are_undone)
-{
-	begin(false);
-	says(a, "Q BEGIN | Q INSERT INTO t VALUES (1)");
-	server_says("ok | C INSERT 0 1 | Z T");
-	struct relay_client *c = start_with("-c search_path=shop");
-	server_hears("<savepoint> | Q INSERT INTO t VALUES (1) | <savepoint> | <set> | S");
-	server_says("ok | ok | Z T");
-	says(a, "Q ROLLBACK");
-	says(c, "Q SELECT 1");
-	server_hears("<release> | <undo> | <set> | Q SELECT 1");
-	server_says("ok | ok | ok | C SELECT 1 | Z T");
-	says(c, "Q RESET ALL");
-	server_hears("<release> | <savepoint> | Q RESET ALL");
-	server_says("ok | ok | C RESET | Z T");
-	says(c, "Q SELECT 1");
-	server_hears("<release> | <savepoint> | <set> | Q SELECT 1");
-	server_says("ok | ok | ok | C SELECT 1 | Z T");
-	says(c, "Q DISCARD ALL | Q SELECT 1");
-	server_hears("<release> | <discard> | <savepoint> | <set> | Q SELECT 1");
-}
-END_TEST
-
 START_TEST(a_start_may_say_what_transactions_are_like)
 {
 	begin(false);
-	struct relay_client *c = start_with("-c default_transaction_read_only=on");
-	server_hears("");
+	struct relay_client *c = start_with("-c default_transaction_read_only=1");
+	server_hears("<savepoint> | <force> | <get> | <undo> | <release> | S");
+	server_says("ok | done | row default_transaction_read_only,on | ok | ok | Z T");
 	says(c, "Q SELECT 1");
 	server_hears("<savepoint> | <read_only> | Q SELECT 1");
-	c = start_with("-c default_transaction_isolation=serializable");
-	hears(c, "E 0A000");
-	ck_assert(relay_is_over(c));
-}
-END_TEST
-
-START_TEST(what_is_set_is_reported_by_how_long_it_holds)
-{
-	static const struct {
-		const char *says;
-		bool is_of_session, is_of_transaction;
-	} cases[] = {{"Q SET a.b = 1", true, false}, {"Q SET LOCAL a.b = 1", false, true},
-		{"Q RESET ALL", true, false},
-		{"Q SELECT set_config('a.b', '1', false)", true, false},
-		{"P - SELECT pg_catalog.set_config($1, $2, true) | B - - | E - | S", false, true},
-		{"Q UPDATE t SET local = 1", false, false}};
-	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-		begin(false);
-		says(a, cases[i].says);
-		const struct relay_report *report = relay_report(relay);
-		ck_assert_int_eq(report->has_changed_session, cases[i].is_of_session);
-		ck_assert_int_eq(report->has_changed_transaction, cases[i].is_of_transaction);
-	}
-	begin(false);
-	says(a, "Q SELECT f()");
-	server_says("ok | S TimeZone Asia/Tokyo | C SELECT 1 | Z T");
-	ck_assert(relay_report(relay)->has_changed_session);
 }
 END_TEST
 
@@ -738,9 +685,9 @@ START_TEST(between_messages_programs_may_read)
 	ck_assert(relay_is_quiet(relay) && !relay_is_wanted(relay));
 	says(a, "Q SELECT 1");
 	ck_assert(relay_is_wanted(relay));
-	relay_begin(relay, 0, false);
-	server_hears("<begin> | <savepoint> | Q SELECT 1");
-	server_says("ok | ok | C SELECT 1 | Z T");
+	script_lend(0);
+	server_hears("<begin> | <savepoint> | <read_only> | Q SELECT 1");
+	server_says("ok | ok | ok | C SELECT 1 | Z T");
 	hears(a, "C SELECT 1 | Z I");
 	server_hears("<release> | <commit> | S");
 	ck_assert(!relay_is_quiet(relay));
@@ -846,7 +793,7 @@ START_TEST(whoever_watches_hears_of_statements_and_then_of_their_outcome)
 		"Q BEGIN; INSERT INTO t VALUES (1) | P - COMMIT | B - - | E - | S | Q ROLLBACK TO "
 		"s");
 	server_says("ok | C INSERT 0 1 | Z T");
-	server_says("ok | ok | ok | ok | ok | Z T");
+	server_says("ok | Z T");
 	ck_assert_str_eq(buf_str(&told),
 		"\nBEGIN -> BEGIN\n INSERT INTO t VALUES (1) -> INSERT 0 1\nCOMMIT -> COMMIT"
 		"\nROLLBACK TO s -> 25P01 ROLLBACK TO SAVEPOINT can only be used in "
@@ -921,28 +868,26 @@ UNIT_SUITE("relay/relay", whoever_asks_for_a_newer_protocol_is_told_which_one_is
 	a_rollback_undoes_what_was_done_since_its_begin,
 	each_statement_outside_a_transaction_stands_alone,
 	a_failed_transaction_answers_nothing_until_it_ends,
-	a_commit_tries_deferred_constraints_and_takes_the_trial_back,
+	a_commit_runs_deferred_constraints_once_and_the_next_statement_defers_them,
 	a_commit_that_violates_a_deferred_constraint_fails_and_ends_the_transaction,
-	outside_a_transaction_the_trial_costs_no_trip, savepoints_of_the_program_need_no_trip,
-	warnings_tell_what_is_out_of_place, a_read_only_transaction_is_one,
-	another_isolation_level_fails_at_the_first_statement,
-	set_constraints_checks_and_leaves_them_deferred,
+	outside_a_transaction_deferred_constraints_cost_no_trip,
+	savepoints_of_the_program_need_no_trip, warnings_tell_what_is_out_of_place,
+	a_read_only_transaction_is_one,
+	a_higher_isolation_level_waits_for_a_transaction_that_has_it,
 	statements_between_verbs_go_to_the_server_together,
 	a_notice_stands_where_the_server_gives_it, the_first_error_ends_a_query,
 	a_pipeline_from_begin_to_commit_needs_one_sync, an_error_skips_everything_up_to_the_sync,
 	prepared_commits_are_executed_many_times,
 	an_error_of_the_relay_comes_behind_earlier_answers,
 	a_copy_swallows_the_sync_that_came_before_its_data,
-	a_copy_fails_that_its_message_does_not_end,
-	the_settings_of_a_start_are_made_again_when_they_are_undone,
-	a_start_may_say_what_transactions_are_like, copy_data_without_a_copy_is_ignored,
+	a_copy_fails_that_its_message_does_not_end, a_start_may_say_what_transactions_are_like,
+	copy_data_without_a_copy_is_ignored,
 	an_error_of_a_program_that_has_gone_is_no_failure_of_inboxd,
 	a_transaction_that_only_reads_does_not_stand_below_others,
 	one_connection_waits_while_another_has_the_turn,
 	a_series_left_open_by_a_flush_keeps_nobody_waiting,
 	a_series_left_open_without_a_flush_does_neither,
-	a_rollback_below_another_transaction_fails_that_one,
-	what_was_committed_and_then_undone_fails_the_message,
+	a_connection_waits_for_a_transaction_until_that_ends_or_stays_idle,
 	equal_names_on_two_connections_do_not_meet,
 	the_unnamed_statement_is_sent_again_when_another_took_its_place,
 	the_unnamed_statement_is_sent_again_when_an_error_or_a_message_has_come_between,
@@ -955,9 +900,9 @@ UNIT_SUITE("relay/relay", whoever_asks_for_a_newer_protocol_is_told_which_one_is
 	settings_that_a_rollback_changes_are_known_before_anything_else,
 	settings_that_libpq_relies_on_are_put_back_and_come_again,
 	the_client_encoding_of_one_program_does_not_reach_the_next,
-	what_is_set_is_reported_by_how_long_it_holds, between_messages_programs_may_read,
-	an_operation_that_fails_fails_the_message, the_end_of_the_session_keeps_its_sqlstate,
-	a_transaction_that_something_ended_is_noticed, no_program_executes_the_statements_of_inboxd,
+	between_messages_programs_may_read, an_operation_that_fails_fails_the_message,
+	the_end_of_the_session_keeps_its_sqlstate, a_transaction_that_something_ended_is_noticed,
+	no_program_executes_the_statements_of_inboxd,
 	the_last_error_stays_until_something_else_succeeds,
 	a_failed_transaction_that_nobody_ends_is_reported,
 	a_commit_of_a_failed_transaction_is_reported, an_unknown_message_ends_its_connection_alone,

@@ -1,0 +1,137 @@
+/* SPDX-License-Identifier: MIT */
+/* Follows the calls from a statement through the functions of the database. */
+#include "relay/catalog.h"
+
+#include "base/fd.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <uthash.h>
+
+struct function {
+	struct effects own;
+	struct effects all; /* with those of the functions that it calls, if is_resolved */
+	bool is_resolved;
+	bool is_for_writes, is_always;
+	unsigned search; /* the last one that has reached it */
+	struct function *next_in_search;
+	UT_hash_handle hh;
+	char name[]; /* in lower case */
+};
+
+static const struct bytes no_parameters;
+
+static struct function *find(const struct catalog *c, const char *name)
+{
+	struct function *found = NULL;
+	char lower[128];
+	size_t n = 0;
+	for (; name[n] != '\0' && n < sizeof lower; n++)
+		lower[n] = (char)tolower((unsigned char)name[n]);
+	HASH_FIND(hh, c->functions, lower, n, found);
+	return found;
+}
+
+void catalog_forget_functions(struct catalog *c)
+{
+	struct function *f = c->functions;
+	HASH_CLEAR(hh, c->functions);
+	while (f != NULL) {
+		struct function *next = f->hh.next;
+		effects_done(&f->own);
+		effects_done(&f->all);
+		free(f);
+		f = next;
+	}
+	effects_done(&c->writes);
+	effects_done(&c->always);
+}
+
+void catalog_done(struct catalog *c)
+{
+	catalog_forget_functions(c);
+	buf_done(&c->stamp);
+	buf_done(&c->immediate);
+}
+
+void catalog_add_function(struct catalog *c, const char *name, enum use use, struct bytes source)
+{
+	struct function *f = find(c, name);
+	size_t n = strlen(name);
+	if (f == NULL) {
+		f = xcalloc(1, sizeof *f + n + 1);
+		for (size_t i = 0; i < n; i++)
+			f->name[i] = (char)tolower((unsigned char)name[i]);
+		HASH_ADD_KEYPTR(hh, c->functions, f->name, n, f);
+	}
+	effects_of_function(&f->own, source);
+	f->is_for_writes |= use == USE_WRITES;
+	f->is_always |= use == USE_ALWAYS;
+	c->has_calls = true;
+}
+
+static void add_every_function(const struct catalog *c, struct effects *ret)
+{
+	for (const struct function *f = c->functions; f != NULL; f = f->hh.next)
+		effects_add(ret, &f->own, no_parameters);
+}
+
+/* A search by breadth, in which each function joins the line once. */
+static const struct effects *resolve_function(struct catalog *c, struct function *first)
+{
+	if (first->is_resolved)
+		return &first->all;
+	struct function *last = first;
+	first->search = ++c->n_searches;
+	first->next_in_search = NULL;
+	for (const struct function *f = first; f != NULL; f = f->next_in_search) {
+		effects_add(&first->all, &f->own, no_parameters);
+		PAIRS_EACH (&f->own.calls, call) {
+			struct function *called = find(c, call.name);
+			if (called == NULL || called->search == c->n_searches)
+				continue;
+			called->search = c->n_searches;
+			called->next_in_search = NULL;
+			last = last->next_in_search = called;
+		}
+	}
+	if ((first->all.flags & EFFECT_MANY_CALLS) != 0)
+		add_every_function(c, &first->all);
+	first->is_resolved = true;
+	return &first->all;
+}
+
+static void resolve_uses(struct catalog *c)
+{
+	for (struct function *f = c->functions; c->has_calls && f != NULL; f = f->hh.next) {
+		if (f->is_for_writes)
+			effects_add(&c->writes, resolve_function(c, f), no_parameters);
+		if (f->is_always)
+			effects_add(&c->always, resolve_function(c, f), no_parameters);
+	}
+	c->has_calls = false;
+}
+
+void catalog_resolve(struct catalog *c, const struct effects *statement, struct bytes parameters,
+	struct effects *ret)
+{
+	resolve_uses(c);
+	effects_add(ret, statement, parameters);
+	PAIRS_EACH (&statement->calls, call) {
+		struct function *f = find(c, call.name);
+		if (f != NULL)
+			effects_add(ret, resolve_function(c, f), no_parameters);
+	}
+	if ((statement->flags & EFFECT_MANY_CALLS) != 0)
+		add_every_function(c, ret);
+	effects_add(ret, &c->always, no_parameters);
+	if ((ret->flags & EFFECT_WRITES) != 0)
+		effects_add(ret, &c->writes, no_parameters);
+}
+
+void catalog_resolve_commit(struct catalog *c, struct effects *ret)
+{
+	resolve_uses(c);
+	if (c->has_deferred_triggers)
+		effects_add(ret, &c->writes, no_parameters);
+}

@@ -1,0 +1,490 @@
+/* SPDX-License-Identifier: MIT */
+/* Reads a text word by word for what it may do. */
+#include "relay/effects.h"
+
+#include "base/fd.h"
+#include "base/sql.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <strings.h>
+
+enum {
+	LIST_MAX = 8 << 10, /* bytes; so the time for a text is linear */
+	DEPTH_MAX = 3,      /* of statements inside of literals */
+};
+
+struct scan {
+	struct effects *e;
+	struct sql_cursor cursor; /* behind word */
+	struct bytes word, before;
+	struct bytes verb; /* the first word of the statement */
+	size_t parens;
+	unsigned depth; /* 0: a statement of a program; more: code, where statements are nested */
+	bool has_execute;
+	char table[SQL_NAME_MAX]; /* that the statement creates */
+	const char *on_commit;    /* NULL: it creates none */
+};
+
+static void scan(struct effects *e, struct bytes text, bool is_standard, unsigned depth);
+
+/* ---- words ----------------------------------------------------------------------------------- */
+
+/* keywords: with blanks between them. */
+static bool is_any(struct bytes word, const char *keywords)
+{
+	size_t n;
+	for (const char *p = keywords; *p != '\0'; p += n + (p[n] == ' ')) {
+		n = strcspn(p, " ");
+		if (n == word.size && strncasecmp((const char *)word.data, p, n) == 0)
+			return true;
+	}
+	return false;
+}
+
+static struct bytes peek(struct sql_cursor cursor)
+{
+	return sql_next_word(&cursor);
+}
+
+/* Takes the next word if it is one of these. */
+static bool skip(struct sql_cursor *cursor, const char *keywords)
+{
+	bool is_there = is_any(peek(*cursor), keywords);
+	if (is_there)
+		(void)sql_next_word(cursor);
+	return is_there;
+}
+
+static bool is_name(struct bytes word)
+{
+	return word.size != 0 && word.data[word.size - 1] != '\'' &&
+		(isalpha(word.data[0]) || word.data[0] == '_' || word.data[0] == '"' ||
+			word.data[0] >= 0x80);
+}
+
+/* Appends the content of a literal.  False: the word is none. */
+static bool unquote(struct bytes word, struct buf *ret)
+{
+	if (word.size < 2)
+		return false;
+	const uint8_t *p = word.data, *last = p + word.size - 1;
+	if (*p == '$') {
+		const uint8_t *tag_end = memchr(p + 1, '$', word.size - 1);
+		size_t n = tag_end != NULL ? (size_t)(tag_end - p) + 1 : word.size;
+		if (2 * n <= word.size)
+			buf_add(ret, p + n, word.size - 2 * n);
+		return true;
+	}
+	bool has_escapes = (*p | 0x20) == 'e';
+	p += has_escapes;
+	if (*p != '\'')
+		return false;
+	for (p++; p < last; p++) {
+		bool is_escape = has_escapes && *p == '\\';
+		p += is_escape || *p == '\'';
+		buf_add_byte(ret, is_escape && strchr("nrt", *p) != NULL ? '\n' : *p);
+	}
+	return true;
+}
+
+static void add_letters(struct pairs *list, const char *name, const char *letters)
+{
+	pairs_add_letters(list, list->buf.size < LIST_MAX ? name : "", letters);
+}
+
+/* ---- settings -------------------------------------------------------------------------------- */
+
+static void add_setting(struct effects *e, const char *name, const char *letters)
+{
+	struct bytes word = bytes_str(name);
+	/* These are inboxd's own, or do not stay. */
+	if (strncasecmp(name, "inboxd.", 7) == 0 ||
+		is_any(word,
+			"seed default_transaction_read_only transaction_isolation "
+			"transaction_read_only transaction_deferrable"))
+		return;
+	add_letters(&e->settings, strchr(name, '%') == NULL ? name : "", letters);
+	if (is_any(word, "session_authorization"))
+		add_letters(&e->settings, "role", letters);
+}
+
+/* Appends a name with dots; nothing if a part of it is missing, as in 'SET app.' || name. */
+static void read_setting_name(struct sql_cursor *cursor, struct buf *ret)
+{
+	static const struct {
+		const char *word, *second, *name;
+	} phrases[] = {{"TIME", "ZONE", "timezone"}, {"XML", "OPTION", "xmloption"},
+		{"AUTHORIZATION", "", "session_authorization"}, {"SCHEMA", "", "search_path"},
+		{"NAMES", "", "client_encoding"}};
+	char part[SQL_NAME_MAX];
+	for (struct bytes word; is_name(word = sql_next_word(cursor));) {
+		sql_name(word, part);
+		buf_add_str(ret, part);
+		if (skip(cursor, ".")) {
+			buf_add_byte(ret, '.');
+			continue;
+		}
+		for (size_t i = 0; i < sizeof phrases / sizeof phrases[0]; i++) {
+			if (is_any(buf_bytes(ret), phrases[i].word)) {
+				(void)skip(cursor, phrases[i].second);
+				buf_clear(ret);
+				buf_add_str(ret, phrases[i].name);
+			}
+		}
+		return;
+	}
+	buf_clear(ret);
+}
+
+/* SET and RESET. */
+static void read_set(struct scan *s)
+{
+	struct sql_cursor cursor = s->cursor, ahead = s->cursor;
+	AUTO(buf) struct buf name = {0}, letters = {0};
+	bool is_local = skip(&ahead, "LOCAL") && !is_any(peek(ahead), ".");
+	cursor = is_local ? ahead : cursor;
+	for (ahead = cursor; skip(&ahead, "SESSION") && !is_any(peek(ahead), ".");)
+		cursor = ahead;
+	read_setting_name(&cursor, &name);
+	if (is_any(buf_bytes(&name), "constraints"))
+		s->e->flags |= EFFECT_CONSTRAINTS;
+	if (is_any(buf_bytes(&name), "constraints transaction characteristics"))
+		return;
+	if (is_any(buf_bytes(&name), "all"))
+		buf_clear(&name);
+	(void)skip(&cursor, "TO =");
+	buf_add_str(&letters, is_local ? SETS_LOCAL : SETS_SESSION);
+	buf_add_str(&letters, s->depth == 0 ? SETS_SURELY : "");
+	if (is_any(s->word, "RESET") || skip(&cursor, "DEFAULT LOCAL"))
+		buf_add_str(&letters, SETS_DEFAULT);
+	add_setting(s->e, buf_str(&name), buf_str(&letters));
+}
+
+/* Takes an argument with the sign behind it.  Appends its value, if it is one literal, TRUE, FALSE
+ * or parameter, with or without a cast. */
+static void read_argument(struct sql_cursor *cursor, struct buf *ret)
+{
+	struct bytes word = sql_next_word(cursor);
+	size_t parens = 0;
+	bool is_plain = true;
+	if (is_any(word, "$")) {
+		word = sql_next_word(cursor);
+		buf_addf(ret, "$%.*s", (int)word.size, (const char *)word.data);
+	} else if (is_any(word, "TRUE FALSE")) {
+		buf_add(ret, word.data, word.size);
+	} else {
+		is_plain = unquote(word, ret);
+	}
+	if (is_plain)
+		word = sql_next_word(cursor);
+	while (is_plain && is_any(word, ":") && skip(cursor, ":")) {
+		do
+			word = sql_next_word(cursor);
+		while (is_name(word) || is_any(word, "."));
+	}
+	for (; word.size != 0 && (parens != 0 || !is_any(word, ", )"));
+		word = sql_next_word(cursor)) {
+		buf_clear(ret);
+		parens += is_any(word, "( [");
+		parens -= parens != 0 && is_any(word, ") ]");
+	}
+}
+
+/* is_local: the third argument, as text or as the byte of a binary parameter. */
+static const char *scope_of(struct bytes is_local)
+{
+	if (is_any(is_local, "true t on yes y 1 \1"))
+		return SETS_LOCAL;
+	bool is_false = is_any(is_local, "false f off no n 0") ||
+		(is_local.size == 1 && is_local.data[0] == 0);
+	return is_false ? SETS_SESSION : SETS_LOCAL SETS_SESSION;
+}
+
+static void add_set_config(struct effects *e, const char *name, struct bytes is_local, bool is_sure)
+{
+	add_setting(e, name, scope_of(is_local));
+	if (is_sure)
+		add_setting(e, name, SETS_SURELY);
+}
+
+static void read_set_config(struct scan *s)
+{
+	struct sql_cursor cursor = s->cursor;
+	AUTO(buf) struct buf name = {0}, value = {0}, is_local = {0};
+	if (!skip(&cursor, "("))
+		return;
+	read_argument(&cursor, &name);
+	read_argument(&cursor, &value);
+	read_argument(&cursor, &is_local);
+	bool is_bound = buf_str(&name)[0] == '$' || buf_str(&is_local)[0] == '$';
+	if (is_bound && s->depth == 0 && s->e->bound.buf.size < LIST_MAX)
+		pairs_add(&s->e->bound, buf_str(&name), buf_str(&is_local));
+	else
+		add_set_config(s->e, buf_str(&name)[0] != '$' ? buf_str(&name) : "",
+			buf_bytes(&is_local), s->depth == 0);
+}
+
+/* The value of an argument, which may be like "$1".  Absent: it is not known. */
+static struct bytes value_of(const char *argument, struct bytes parameters)
+{
+	struct reader in = reader_of(parameters);
+	struct bytes value = {0};
+	if (argument[0] != '$')
+		return bytes_str(argument);
+	(void)reader_bytes(&in, 2 * (size_t)reader_u16(&in)); /* their formats */
+	unsigned long number = strtoul(argument + 1, NULL, 10), n = reader_u16(&in);
+	for (unsigned long i = 0; i < number && number <= n; i++) {
+		uint32_t size = reader_u32(&in);
+		value = size != UINT32_MAX ? reader_bytes(&in, size) : bytes_of(NULL, 0);
+	}
+	return value;
+}
+
+/* ---- tables ---------------------------------------------------------------------------------- */
+
+static void read_create(struct scan *s)
+{
+	struct sql_cursor cursor = s->cursor;
+	bool is_temporary = false;
+	while (skip(&cursor, "OR REPLACE GLOBAL LOCAL UNLOGGED"))
+		continue;
+	is_temporary = skip(&cursor, "TEMP TEMPORARY");
+	s->e->flags |= EFFECT_WRITES | EFFECT_CREATES | (is_temporary ? 0 : EFFECT_DEFINES);
+	if (!skip(&cursor, "TABLE"))
+		return;
+	while (skip(&cursor, "IF NOT EXISTS"))
+		continue;
+	struct bytes name = sql_next_word(&cursor);
+	while (skip(&cursor, "."))
+		name = sql_next_word(&cursor);
+	/* The name may be completed at run time: format('… t_%s', n), or '… t_' || n. */
+	bool is_whole = is_name(name) && peek(cursor).size != 0 && !is_any(peek(cursor), "%");
+	sql_name(is_whole ? name : bytes_str(""), s->table);
+	s->on_commit = ON_COMMIT_PRESERVE;
+}
+
+static void end_statement(struct scan *s)
+{
+	if (s->on_commit != NULL)
+		add_letters(&s->e->tables, s->table, s->on_commit);
+	s->on_commit = NULL;
+	s->table[0] = '\0';
+}
+
+static void read_commit(struct scan *s)
+{
+	struct bytes action = peek(s->cursor);
+	if (is_any(s->before, "ON") && is_any(action, "DROP DELETE"))
+		s->on_commit = is_any(action, "DROP") ? ON_COMMIT_DROP : ON_COMMIT_DELETE;
+}
+
+/* ---- other words ----------------------------------------------------------------------------- */
+
+static void read_update(struct scan *s)
+{
+	s->e->flags |= is_any(s->before, "FOR KEY") ? EFFECT_LOCKS_ROWS : EFFECT_WRITES;
+}
+
+static void read_share(struct scan *s)
+{
+	s->e->flags |= is_any(s->before, "FOR KEY") ? EFFECT_LOCKS_ROWS : 0;
+}
+
+static void read_from(struct scan *s)
+{
+	s->e->flags |= s->parens == 0 && is_any(s->verb, "COPY") ? EFFECT_WRITES : 0;
+}
+
+/* Outside of code SELECT … INTO makes a table. */
+static void read_into(struct scan *s)
+{
+	if (s->depth == 0 && !is_any(s->before, "INSERT MERGE"))
+		s->e->flags |= EFFECT_WRITES | EFFECT_CREATES |
+			(is_any(peek(s->cursor), "TEMP TEMPORARY") ? 0 : EFFECT_DEFINES);
+}
+
+static void read_execute(struct scan *s)
+{
+	s->has_execute = s->depth != 0;
+	s->e->flags |= s->has_execute ? EFFECT_RUNS_TEXT | EFFECT_WRITES : 0;
+}
+
+#define DEFINES (EFFECT_DEFINES | EFFECT_WRITES)
+
+static const struct keyword {
+	const char *word;
+	bool is_verb; /* it counts only as the first word of a statement */
+	unsigned flags;
+	void (*read)(struct scan *s);
+} keywords[] = {
+	{"alter", true, DEFINES | EFFECT_CREATES, NULL},
+	{"close", true, EFFECT_CURSORS, NULL},
+	{"comment", true, DEFINES, NULL},
+	{"commit", false, 0, read_commit},
+	{"create", true, 0, read_create},
+	{"currval", false, EFFECT_LASTVAL, NULL},
+	{"cursor", false, EFFECT_CURSORS, NULL},
+	{"delete", false, EFFECT_WRITES, NULL},
+	{"drop", true, DEFINES, NULL},
+	{"execute", false, 0, read_execute},
+	{"from", false, 0, read_from},
+	{"grant", true, DEFINES, NULL},
+	{"insert", false, EFFECT_WRITES, NULL},
+	{"into", false, 0, read_into},
+	{"lastval", false, EFFECT_LASTVAL, NULL},
+	{"lo_creat", false, DEFINES, NULL},
+	{"lo_create", false, DEFINES, NULL},
+	{"lo_from_bytea", false, DEFINES, NULL},
+	{"lo_import", false, DEFINES, NULL},
+	{"lo_put", false, DEFINES, NULL},
+	{"lo_unlink", false, DEFINES, NULL},
+	{"lock", true, EFFECT_LOCKS_TABLE, NULL},
+	{"lowrite", false, DEFINES, NULL},
+	{"merge", false, EFFECT_WRITES, NULL},
+	{"nextval", false, EFFECT_WRITES, NULL},
+	{"notify", true, EFFECT_NOTIFIES, NULL},
+	{"open", true, EFFECT_CURSORS, NULL},
+	{"pg_advisory_lock", false, EFFECT_SESSION_LOCK, NULL},
+	{"pg_advisory_lock_shared", false, EFFECT_SESSION_LOCK, NULL},
+	{"pg_advisory_unlock", false, EFFECT_UNLOCKS, NULL},
+	{"pg_advisory_unlock_all", false, EFFECT_UNLOCKS, NULL},
+	{"pg_advisory_unlock_shared", false, EFFECT_UNLOCKS, NULL},
+	{"pg_advisory_xact_lock", false, EFFECT_XACT_LOCK, NULL},
+	{"pg_advisory_xact_lock_shared", false, EFFECT_XACT_LOCK, NULL},
+	{"pg_notify", false, EFFECT_NOTIFIES, NULL},
+	{"pg_try_advisory_lock", false, EFFECT_SESSION_LOCK, NULL},
+	{"pg_try_advisory_lock_shared", false, EFFECT_SESSION_LOCK, NULL},
+	{"pg_try_advisory_xact_lock", false, EFFECT_XACT_LOCK, NULL},
+	{"pg_try_advisory_xact_lock_shared", false, EFFECT_XACT_LOCK, NULL},
+	{"refresh", true, DEFINES, NULL},
+	{"reset", true, 0, read_set},
+	{"revoke", true, DEFINES, NULL},
+	{"set", true, 0, read_set},
+	{"set_config", false, 0, read_set_config},
+	{"setval", false, EFFECT_WRITES, NULL},
+	{"share", false, 0, read_share},
+	{"truncate", true, DEFINES, NULL},
+	{"update", false, 0, read_update},
+};
+
+static int by_word(const void *name, const void *keyword)
+{
+	return strcmp(name, ((const struct keyword *)keyword)->word);
+}
+
+static void read_name(struct scan *s)
+{
+	char name[SQL_NAME_MAX];
+	sql_name(s->word, name);
+	const struct keyword *k = bsearch(
+		name, keywords, sizeof keywords / sizeof keywords[0], sizeof keywords[0], by_word);
+	if (k == NULL || (k->is_verb && s->word.data != s->verb.data))
+		return;
+	s->e->flags |= k->flags;
+	if (k->read != NULL)
+		k->read(s);
+}
+
+static void add_call(struct effects *e, struct bytes word)
+{
+	char name[SQL_NAME_MAX];
+	sql_name(word, name);
+	if (e->calls.buf.size >= LIST_MAX)
+		e->flags |= EFFECT_MANY_CALLS;
+	else if (pairs_get(&e->calls, name) == NULL)
+		pairs_add(&e->calls, name, "");
+}
+
+/* ---- texts ----------------------------------------------------------------------------------- */
+
+/* Reads the literals of a text as code, except for the messages of RAISE.  One that is appended to
+ * another one does not begin a statement. */
+static void scan_literals(struct effects *e, struct sql_cursor cursor, unsigned depth)
+{
+	AUTO(buf) struct buf code = {0};
+	bool is_message = false;
+	for (struct bytes word, before = {0}; (word = sql_next_word(&cursor)).size != 0;
+		before = word) {
+		is_message = is_any(word, "RAISE") || (is_message && !is_any(word, ";"));
+		buf_clear(&code);
+		buf_add_str(&code, is_any(before, "|") ? "- " : "");
+		if (!is_message && unquote(word, &code))
+			scan(e, bytes_of(buf_str(&code), code.size), true, depth);
+	}
+}
+
+static bool begins_statement(const struct scan *s)
+{
+	return s->before.size == 0 ||
+		(s->depth != 0 && is_any(s->before, "; BEGIN ATOMIC THEN ELSE LOOP"));
+}
+
+/* NOLINTNEXTLINE(misc-no-recursion): up to DEPTH_MAX */
+static void scan(struct effects *e, struct bytes text, bool is_standard, unsigned depth)
+{
+	const struct sql_cursor start = {.text = text, .is_standard = is_standard};
+	struct scan s = {.e = e, .cursor = start, .depth = depth};
+	for (; (s.word = sql_next_word(&s.cursor)).size != 0; s.before = s.word) {
+		uint8_t first = s.word.data[0];
+		if (begins_statement(&s))
+			s.verb = s.word;
+		if (first == '(' && is_name(s.before))
+			add_call(e, s.before);
+		else if (first == ';')
+			end_statement(&s);
+		else if (is_name(s.word))
+			read_name(&s);
+		s.parens += first == '(';
+		s.parens -= first == ')' && s.parens != 0;
+	}
+	end_statement(&s);
+	if (depth < DEPTH_MAX && (s.has_execute || is_any(peek(start), "DO")))
+		scan_literals(e, start, depth + 1);
+}
+
+void effects_of_statement(struct effects *e, struct bytes text, bool is_standard)
+{
+	scan(e, text, is_standard, 0);
+}
+
+void effects_of_function(struct effects *e, struct bytes source)
+{
+	scan(e, bytes_or_empty(source), true, 1);
+}
+
+/* ---- lists of effects ------------------------------------------------------------------------ */
+
+void effects_add(struct effects *e, const struct effects *from, struct bytes parameters)
+{
+	e->flags |= from->flags;
+	PAIRS_EACH (&from->settings, p) {
+		add_letters(&e->settings, p.name, p.value);
+	}
+	PAIRS_EACH (&from->tables, p) {
+		add_letters(&e->tables, p.name, p.value);
+	}
+	PAIRS_EACH (&from->bound, p) {
+		struct bytes given = bytes_or_empty(value_of(p.name, parameters));
+		AUTO(free) char *name = xstrndup((const char *)given.data, given.size);
+		add_set_config(e, name, value_of(p.value, parameters), true);
+	}
+}
+
+void effects_copy(struct effects *to, const struct effects *from)
+{
+	to->flags = from->flags;
+	pairs_copy(&to->settings, &from->settings);
+	pairs_copy(&to->tables, &from->tables);
+	pairs_copy(&to->calls, &from->calls);
+	pairs_copy(&to->bound, &from->bound);
+}
+
+void effects_done(struct effects *e)
+{
+	e->flags = 0;
+	pairs_done(&e->settings);
+	pairs_done(&e->tables);
+	pairs_done(&e->calls);
+	pairs_done(&e->bound);
+}

@@ -1,0 +1,149 @@
+/* SPDX-License-Identifier: MIT */
+/* The texts of the relay's own statements.  They run in the role and the search path of a program,
+ * so they use pg_catalog only. */
+#include "relay/operation.h"
+
+#include "relay/relay.h"
+
+#define TO_BYTES(text) "pg_catalog.convert_to(" text ", pg_catalog.getdatabaseencoding())"
+#define TO_TEXT(bytes) "pg_catalog.convert_from(" bytes ", pg_catalog.getdatabaseencoding())"
+#define OWN_LOCKS "pg_catalog.pg_locks WHERE pid = pg_catalog.pg_backend_pid()"
+#define IS_OF_USER ">= 16384" /* of an OID */
+#define IS_OWN_SCHEMA(oid)                                                            \
+	"EXISTS (SELECT FROM pg_catalog.pg_proc o WHERE o.proname = 'refuse_commit' " \
+	"AND o.pronamespace = " oid ")"
+
+/* Counts the savepoints that have written: such a savepoint has a transaction id, which is locked
+ * until it ends.  Row locks and temporary tables need a transaction id, too, but a table that was
+ * written has another lock than theirs.  inboxd itself always writes to its own tables; there only
+ * a lock on the sequence of the outbox shows that a function has written. */
+#define COUNT(is_explained)                                                                       \
+	"WITH t AS MATERIALIZED (SELECT l.locktype, l.mode, c.relpersistence "                    \
+	"FROM pg_catalog.pg_locks l LEFT JOIN pg_catalog.pg_class c ON c.oid = l.relation "       \
+	"AND c.relkind = CASE WHEN " IS_OWN_SCHEMA(                                               \
+		"c.relnamespace") " "                                                             \
+				  "THEN 'S'::pg_catalog.\"char\" ELSE 'r' END WHERE l.pid = "     \
+				  "pg_catalog.pg_backend_pid()) "                                 \
+				  "SELECT FROM t WHERE t.locktype = 'transactionid' AND (EXISTS " \
+				  "(SELECT FROM t "                                               \
+				  "WHERE t.relpersistence <> 't' AND t.mode NOT IN "              \
+				  "('AccessShareLock', 'RowShareLock')) "                         \
+				  "OR NOT " is_explained ")"
+
+/* Calls one of the functions for advisory locks for a row of pg_locks. */
+#define ONE_KEY "((classid::bigint << 32) | objid::bigint)"
+#define TWO_KEYS "(classid::integer, objid::integer)"
+#define FOR_LOCK(function)                                                                    \
+	"CASE WHEN objsubid = 1 AND mode = 'ShareLock' THEN " function "_shared" ONE_KEY      \
+	" WHEN objsubid = 1 THEN " function ONE_KEY " WHEN mode = 'ShareLock' THEN " function \
+	"_shared" TWO_KEYS " ELSE " function TWO_KEYS " END"
+#define ADVISORY_LOCKS \
+	"WITH l AS MATERIALIZED (SELECT * FROM " OWN_LOCKS " AND locktype = 'advisory') "
+
+#define STAMP_OF(rows)                                                                   \
+	"(SELECT pg_catalog.sum(pg_catalog.hashtid(ctid)::bigint + xmin::text::bigint) " \
+	"FROM pg_catalog." rows ")"
+#define HAS_CACHED_SEQUENCES "EXISTS (SELECT FROM pg_catalog.pg_sequence WHERE seqcache > 1)"
+#define IS_USED_IN(catalogs)                                                   \
+	"EXISTS (SELECT FROM pg_catalog.pg_depend d WHERE d.refobjid = p.oid " \
+	"AND d.refclassid = 'pg_catalog.pg_proc'::pg_catalog.regclass "        \
+	"AND d.classid = ANY ('{" catalogs "}'::pg_catalog.regclass[]))"
+
+/* clang-format off */
+const struct relay_operation relay_operations[] = {
+	[OP_SAVEPOINT] = {"inboxd_savepoint", "SAVEPOINT inboxd"},
+	[OP_RELEASE] = {"inboxd_release", "RELEASE inboxd"},
+	[OP_UNDO] = {"inboxd_undo", "ROLLBACK TO inboxd"},
+	[OP_READ_ONLY] = {"inboxd_read_only", "SET TRANSACTION READ ONLY"},
+	[OP_IMMEDIATE] = {"inboxd_immediate", "SET CONSTRAINTS ALL IMMEDIATE"},
+	[OP_BEGIN] = {"inboxd_begin", "BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE"},
+	[OP_COMMIT] = {"inboxd_commit", "COMMIT"},
+	[OP_COUNT] = {"inboxd_count",
+		COUNT("EXISTS (SELECT FROM t WHERE t.relpersistence = 't' OR t.mode = 'RowShareLock')")},
+	[OP_COUNT_TABLES] = {"inboxd_count_tables", COUNT("true")},
+	[OP_COUNT_AGAIN] = {"inboxd_count_again",
+		"SELECT FROM " OWN_LOCKS " AND locktype = 'transactionid'"},
+	[OP_DEFER] = {"inboxd_defer", "SET CONSTRAINTS ALL DEFERRED"},
+	[OP_SET] = {"inboxd_set",
+		"SELECT pg_catalog.set_config(" TO_TEXT("$1") ", " TO_TEXT("$2") ", false) IS NULL "
+		"WHERE coalesce(pg_catalog.current_setting(" TO_TEXT("$1") ", true), '') <> " TO_TEXT("$2")},
+	[OP_FORCE] = {"inboxd_force",
+		"SELECT pg_catalog.set_config(" TO_TEXT("$1") ", " TO_TEXT("$2") ", false) IS NULL"},
+	/* inboxd.cause describes the message to the function publish. */
+	[OP_RESET] = {"inboxd_reset",
+		"DO $$ DECLARE cause text := pg_catalog.current_setting('inboxd.cause', true); "
+		"statements text := pg_catalog.current_setting('statement_timeout'); "
+		"locks text := pg_catalog.current_setting('lock_timeout'); "
+		"BEGIN RESET SESSION AUTHORIZATION; RESET ALL; RESET ROLE; "
+		"PERFORM pg_catalog.set_config('inboxd.cause', cause, true), "
+		"pg_catalog.set_config('statement_timeout', statements, false), "
+		"pg_catalog.set_config('lock_timeout', locks, false); END $$"},
+	[OP_SEQUENCES] = {"inboxd_sequences", "DISCARD SEQUENCES"},
+	[OP_PIN] = {"inboxd_pin",
+		ADVISORY_LOCKS "SELECT " FOR_LOCK("pg_catalog.pg_try_advisory_xact_lock") " FROM l"},
+	[OP_UNLOCK] = {"inboxd_unlock", "SELECT pg_catalog.pg_advisory_unlock_all()"},
+	[OP_GET] = {"inboxd_get",
+		"SELECT $1::pg_catalog.bytea, " TO_BYTES("pg_catalog.current_setting(" TO_TEXT("$1") ", true)")},
+	[OP_STAMP] = {"inboxd_stamp",
+		"SELECT pg_catalog.concat(" STAMP_OF("pg_proc WHERE oid " IS_OF_USER) ", ' ', "
+		STAMP_OF("pg_constraint WHERE condeferrable") ", ' ', "
+		STAMP_OF("pg_depend WHERE refobjid " IS_OF_USER
+			" AND refclassid = 'pg_catalog.pg_proc'::pg_catalog.regclass") ", "
+		HAS_CACHED_SEQUENCES ")"},
+	/* A function whose source says nothing is taken to write, if it is volatile. */
+	[OP_FUNCTIONS] = {"inboxd_functions",
+		"SELECT " TO_BYTES("p.proname") ", CASE WHEN "
+		IS_USED_IN("pg_catalog.pg_rewrite, pg_catalog.pg_policy, pg_catalog.pg_operator, "
+			"pg_catalog.pg_cast") " THEN 'a' WHEN "
+		IS_USED_IN("pg_catalog.pg_trigger, pg_catalog.pg_event_trigger, pg_catalog.pg_attrdef, "
+			"pg_catalog.pg_constraint") " THEN 'w' ELSE 'n' END, "
+		TO_BYTES("pg_catalog.concat(CASE WHEN p.provolatile = 'v' AND "
+			"(is_own OR l.lanname NOT IN ('sql', 'plpgsql')) THEN 'INSERT; ' END, "
+			"CASE WHEN NOT is_own AND l.lanname NOT IN ('c', 'internal') "
+			"THEN coalesce(pg_catalog.pg_get_function_sqlbody(p.oid), p.prosrc) END)") " "
+		"FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_language l ON l.oid = p.prolang, "
+		"LATERAL (SELECT " IS_OWN_SCHEMA("p.pronamespace") ") x (is_own) WHERE p.oid " IS_OF_USER},
+	[OP_FACTS] = {"inboxd_facts",
+		"WITH c AS (SELECT pg_catalog.bool_or(condeferred) AS has_deferred, "
+		"pg_catalog.bool_or(NOT condeferred) AS has_immediate, "
+		"pg_catalog.bool_or(condeferred AND contype = 't') AS has_trigger, "
+		"pg_catalog.format('%s.%I', connamespace::pg_catalog.regnamespace, conname) AS name, "
+		"pg_catalog.has_schema_privilege(session_user, connamespace, 'USAGE') AS is_usable "
+		"FROM pg_catalog.pg_constraint WHERE condeferrable "
+		"AND NOT pg_catalog.pg_is_other_temp_schema(connamespace) GROUP BY connamespace, conname) "
+		"SELECT pg_catalog.bool_or(has_deferred), pg_catalog.bool_or(has_trigger), "
+		HAS_CACHED_SEQUENCES ", "
+		TO_BYTES("pg_catalog.string_agg(name, ', ') FILTER (WHERE has_immediate AND is_usable)") ", "
+		"pg_catalog.bool_or(has_deferred AND has_immediate) FROM c"},
+	[OP_TEMPORARY] = {"inboxd_temporary",
+		"SELECT d.objid::bigint, " TO_BYTES("c.relname") " FROM pg_catalog.pg_depend d "
+		"LEFT JOIN pg_catalog.pg_class c ON c.oid = d.objid AND c.relkind IN ('r', 'p') "
+		"WHERE d.refclassid = 'pg_catalog.pg_namespace'::pg_catalog.regclass "
+		"AND d.refobjid = pg_catalog.pg_my_temp_schema() "
+		"AND (c.relname ~ '^inboxd[0-9]+ ') IS NOT TRUE"},
+	[OP_CURSORS] = {"inboxd_cursors",
+		"SELECT name, is_holdable FROM pg_catalog.pg_cursors "
+		"WHERE name NOT IN ('', 'inboxd_portal', 'inboxd_guard')"},
+	[OP_FOOTPRINT] = {"inboxd_footprint",
+		"WITH l AS MATERIALIZED (SELECT locktype, relation, mode FROM " OWN_LOCKS "), "
+		"t AS (SELECT oid, pg_catalog.bool_or(mode NOT IN ('AccessShareLock', 'RowShareLock')) AS w, "
+		"pg_catalog.bool_or(mode = 'RowShareLock') AS r FROM (SELECT relation, mode FROM l "
+		"UNION ALL SELECT pg_catalog.unnest($1::text::pg_catalog.oid[]), NULL) u (oid, mode) "
+		"WHERE oid " IS_OF_USER " GROUP BY oid) "
+		"SELECT 0::bigint, pg_catalog.count(*), "
+		"pg_catalog.current_setting('track_counts')::boolean::integer::bigint, false, false "
+		"FROM l WHERE locktype = 'transactionid' UNION ALL "
+		"SELECT oid::bigint, pg_catalog.pg_stat_get_xact_numscans(oid) + "
+		"(SELECT coalesce(pg_catalog.sum(pg_catalog.pg_stat_get_xact_numscans(indexrelid)), 0) "
+		"FROM pg_catalog.pg_index WHERE indrelid = t.oid)::bigint, "
+		"pg_catalog.pg_stat_get_xact_tuples_inserted(oid) + "
+		"pg_catalog.pg_stat_get_xact_tuples_updated(oid) + "
+		"pg_catalog.pg_stat_get_xact_tuples_deleted(oid), w, r FROM t "
+		"WHERE (SELECT c.relkind FROM pg_catalog.pg_class c WHERE c.oid = t.oid) IN ('r', 'm')"},
+	/* pg_locks does not say whose a lock is.  Only the session's can be released. */
+	[OP_SESSION_LOCKS] = {"inboxd_session_locks",
+		ADVISORY_LOCKS "SELECT FROM l WHERE CASE WHEN " FOR_LOCK("pg_catalog.pg_advisory_unlock")
+		" THEN " FOR_LOCK("pg_catalog.pg_try_advisory_lock") " END"},
+	{NULL, NULL},
+};
+/* clang-format on */

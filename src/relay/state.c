@@ -1,0 +1,371 @@
+/* SPDX-License-Identifier: MIT */
+/* Compares what the server has with what a connection needs, and sends the difference.  It waits
+ * until the next statement, because most messages end first, and the real commit does the work. */
+#include "relay/state.h"
+
+#include "base/fd.h"
+#include "relay/look.h"
+#include "relay/server.h"
+
+#include <strings.h>
+
+/* ---- settings -------------------------------------------------------------------------------- */
+
+static bool is_role(const char *name)
+{
+	return strcasecmp(name, "role") == 0 || strcasecmp(name, "session_authorization") == 0;
+}
+
+static bool has_unknown(const struct settings *s)
+{
+	return s->has_unknown_local || s->has_unknown_session;
+}
+
+static bool has_strays(const struct relay *r)
+{
+	return r->settings.has_strays || r->settings.has_stray_locals;
+}
+
+static bool are_settings_ready(const struct relay_client *c)
+{
+	const struct server_settings *s = &c->relay->settings;
+	return !has_strays(c->relay) &&
+		(pairs_are_empty(&s->defaults) ||
+			(s->is_known && !c->relay->levels.has_undone &&
+				pairs_equal(&s->applied, &c->transaction.settings.current)));
+}
+
+static void set_role(struct relay *r, const struct pairs *values)
+{
+	static const char *const names[] = {"session_authorization", "role"};
+	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
+		if (pairs_get(values, names[i]) != NULL)
+			server_call(
+				r, OP_SET, AUDIENCE_NOBODY, names[i], pairs_get(values, names[i]));
+}
+
+/* The role of a connection may lack the right to make the other settings, so it comes last. */
+static void apply_settings(struct relay_client *c)
+{
+	struct relay *r = c->relay;
+	struct server_settings *s = &r->settings;
+	const struct settings *own = &c->transaction.settings;
+	server_catch_up(r);
+	if (has_strays(r)) {
+		server_operation(r, OP_RESET, AUDIENCE_NOBODY);
+		s->has_strays = s->has_stray_locals = false;
+		s->has_reset = true;
+	}
+	set_role(r, &s->defaults);
+	PAIRS_EACH (&s->defaults, p) {
+		const char *value = pairs_get(&own->current, p.name);
+		if (!is_role(p.name))
+			server_call(r, OP_SET, AUDIENCE_NOBODY, p.name,
+				value != NULL ? value : p.value);
+	}
+	set_role(r, &own->current);
+	pairs_copy(&s->applied, &own->current);
+	r->report.has_settings = true;
+	s->has_locals |= !pairs_equal(&own->current, &own->session);
+}
+
+/* libpq does not notice what programs set. */
+static void restore_libpq_settings(struct relay *r)
+{
+	static const struct pair needed[] = {
+		{"client_encoding", "UTF8"}, {"standard_conforming_strings", "on"}};
+	struct server_settings *s = &r->settings;
+	for (size_t i = 0; i < sizeof needed / sizeof needed[0]; i++) {
+		const char *value = pairs_get(&s->applied, needed[i].name);
+		bool is_known = s->is_known && !r->levels.has_undone;
+		if (pairs_get(&s->defaults, needed[i].name) == NULL ||
+			(is_known && (value == NULL || strcmp(value, needed[i].value) == 0)))
+			continue;
+		server_catch_up(r);
+		server_call(r, OP_SET, AUDIENCE_NOBODY, needed[i].name, needed[i].value);
+		pairs_put(&s->applied, needed[i].name, needed[i].value);
+	}
+}
+
+/* ---- what a commit leaves to do -------------------------------------------------------------- */
+
+static void set_obstacle(struct relay *r, const char *reason)
+{
+	r->after_commit.obstacle = reason;
+	r->report.has_traces = true;
+}
+
+static void commit_settings(struct relay_client *c)
+{
+	struct relay *r = c->relay;
+	struct settings *s = &c->transaction.settings;
+	if (!pairs_are_empty(&s->doubts) || (s->has_unknown_local && s->has_unknown_session))
+		set_obstacle(r,
+			"the program goes on after a commit, and nobody knows whether a setting "
+			"was "
+			"made for that transaction only: give set_config its name and its third "
+			"argument as constants, and set each name in one of the two ways");
+	r->settings.has_stray_locals |= s->has_unknown_local;
+	s->has_unknown_local = false;
+	pairs_copy(&s->current, &s->session);
+}
+
+void state_commit(struct relay_client *c)
+{
+	struct relay *r = c->relay;
+	struct relay_client *other;
+	commit_settings(c);
+	if ((c->transaction.deeds.effects & EFFECT_WRITES) == 0 || !r->levels.may_write)
+		return;
+	r->report.has_changed = true;
+	if (!temporary_commit(&c->temporary, &r->after_commit.tables))
+		set_obstacle(r,
+			"the program goes on after a commit, and nobody knows what ON COMMIT says "
+			"of "
+			"one of its temporary tables: write the table's name out, with one kind of "
+			"ON COMMIT");
+	/* An advisory lock that guards this work must last until others can see the work. */
+	if (r->advisory.owner != NULL && !r->advisory.is_pinned)
+		levels_later(&r->levels, OP_PIN);
+	r->advisory.is_pinned = r->advisory.owner != NULL;
+	DL_FOREACH (r->clients, other) {
+		struct transaction *t = &other->transaction;
+		t->deeds.is_outdated |=
+			t->deeds.has_run && t->isolation != ISOLATION_READ_COMMITTED;
+	}
+}
+
+static bool has_actions(const struct after_commit *a)
+{
+	return a->tables.delete_rows.size != 0 || a->tables.drop.size != 0;
+}
+
+/* No statement gives constraints their initial modes again, so these two do. */
+static void restore_modes(struct relay *r)
+{
+	AUTO(buf) struct buf sql = {0};
+	if (r->catalog.is_ambiguous)
+		fail_message(r,
+			"the program goes on after a commit, and a schema has two deferrable "
+			"constraints of one name, of which one is INITIALLY DEFERRED: rename one");
+	server_operation(r, OP_DEFER, AUDIENCE_NOBODY);
+	if (r->catalog.immediate.size == 0)
+		return;
+	/* The role of the program may have no right on their schemas. */
+	buf_addf(&sql,
+		"DO $inboxd$ DECLARE was text := pg_catalog.current_setting('role'); BEGIN "
+		"PERFORM pg_catalog.set_config('role', 'none', true); SET CONSTRAINTS %s "
+		"IMMEDIATE; "
+		"PERFORM pg_catalog.set_config('role', was, true); END $inboxd$",
+		buf_str(&r->catalog.immediate));
+	server_run(r, buf_str(&sql));
+}
+
+static void finish_commits(struct relay *r)
+{
+	struct after_commit *a = &r->after_commit;
+	AUTO(buf) struct buf sql = {0};
+	if (a->obstacle != NULL)
+		fail_message(r, a->obstacle);
+	if (has_actions(a)) {
+		server_catch_up(r);
+		temporary_add_actions(&sql, &a->tables);
+		server_run(r, buf_str(&sql));
+	}
+	if (a->has_modes && r->catalog.has_deferred) {
+		server_catch_up(r);
+		restore_modes(r);
+	}
+	a->has_modes = false;
+}
+
+/* ---- what belongs to one connection ---------------------------------------------------------- */
+
+/* shown: the connection whose tables have their own names now; 0: they are dropped. */
+static void show_temporary(struct relay_client *c, unsigned shown)
+{
+	struct relay *r = c->relay;
+	const struct relay_client *other;
+	AUTO(buf) struct buf open = {0}, sql = {0};
+	DL_FOREACH (r->clients, other) {
+		if (other->temporary.is_used && (other != c || shown != 0))
+			buf_addf(&open, ",%u", other->transaction.connection);
+	}
+	temporary_add_switch(&sql, shown, c->transaction.connection, buf_str(&open));
+	server_catch_up(r);
+	server_run(r, buf_str(&sql));
+}
+
+void state_drop_temporary(struct relay_client *c)
+{
+	show_temporary(c, 0);
+}
+
+/* To forget the values of another connection also drops the caches of the sequences, which uses up
+ * their numbers.  So where there are caches, that waits until a program asks for such a value. */
+static bool must_forget_sequences(const struct relay_client *c, const struct effects *e)
+{
+	const struct relay *r = c->relay;
+	const struct sequences *s = &r->sequences;
+	bool is_foreign = s->connection != 0 && s->connection != c->transaction.connection;
+	if ((e->flags & EFFECT_LASTVAL) != 0)
+		return is_foreign || s->is_mixed;
+	return is_foreign && (e->flags & EFFECT_WRITES) != 0 &&
+		(s->is_asked || s->is_closed || !r->catalog.has_cached_sequences);
+}
+
+static void forget_sequences(struct relay *r)
+{
+	struct relay_client *c;
+	server_catch_up(r);
+	server_operation(r, OP_SEQUENCES, AUDIENCE_NOBODY);
+	r->sequences = (struct sequences){.is_asked = r->sequences.is_asked};
+	DL_FOREACH (r->clients, c) {
+		c->has_lost_sequences = c->has_sequences;
+	}
+}
+
+static void release_stray_locks(struct relay *r)
+{
+	if (!r->advisory.has_strays)
+		return;
+	server_catch_up(r);
+	server_operation(r, OP_UNLOCK, AUDIENCE_NOBODY);
+	r->advisory.has_strays = false;
+}
+
+void state_discard(struct relay_client *c)
+{
+	struct relay *r = c->relay;
+	struct transaction *t = &c->transaction;
+	r->settings.has_strays |= r->last_user == c;
+	if (r->advisory.owner == c)
+		r->advisory = (struct advisory){.has_strays = true};
+	r->sequences.is_closed |= t->connection != 0 && r->sequences.connection == t->connection;
+	temporary_done(&c->temporary);
+	c->has_sequences = c->has_lost_sequences = false;
+	t->connection = ++r->n_connections; /* what has the old number belongs to nobody */
+	settings_done(&t->settings);
+	pairs_copy(&t->settings.current, &c->startup);
+	pairs_copy(&t->settings.session, &c->startup);
+}
+
+/* ---- before a statement ---------------------------------------------------------------------- */
+
+static bool are_defaults_known(const struct relay *r, const struct effects *e)
+{
+	PAIRS_EACH (&e->settings, p) {
+		if (p.name[0] != '\0' && pairs_get(&r->settings.defaults, p.name) == NULL)
+			return false;
+	}
+	return true;
+}
+
+bool state_is_ready(const struct relay_client *c, const struct effects *e)
+{
+	const struct relay *r = c->relay;
+	const struct after_commit *a = &r->after_commit;
+	return r->last_user == c && r->levels.shown == c->transaction.connection &&
+		!r->levels.has_undone && a->obstacle == NULL && !has_actions(a) && !a->has_modes &&
+		!r->advisory.has_strays && are_settings_ready(c) && are_defaults_known(r, e) &&
+		!must_forget_sequences(c, e);
+}
+
+void state_prepare(struct relay_client *c, const struct effects *e)
+{
+	struct relay *r = c->relay;
+	const struct relay_client *last = r->last_user;
+	if ((last != NULL && last != c && has_unknown(&last->transaction.settings)) ||
+		(has_strays(r) && has_unknown(&c->transaction.settings)))
+		fail_message(r,
+			"the program uses several connections, and makes a setting whose name is "
+			"computed: write the name as a constant, or use one connection");
+	finish_commits(r);
+	release_stray_locks(r);
+	if (r->has_temporary && r->levels.shown != c->transaction.connection)
+		show_temporary(c, r->levels.shown);
+	r->levels.shown = c->transaction.connection;
+	if (!are_settings_ready(c))
+		apply_settings(c);
+	r->settings.is_known = true;
+	r->levels.has_undone = false;
+	if (must_forget_sequences(c, e))
+		forget_sequences(r);
+	r->last_user = c;
+	PAIRS_EACH (&e->settings, p) {
+		look_at_default(r, p.name);
+	}
+}
+
+/* ---- the worker's transactions --------------------------------------------------------------- */
+
+/* After a real commit the server has the values that stay. */
+static void settle_doubts(struct relay *r)
+{
+	struct pairs *doubts =
+		r->last_user != NULL ? &r->last_user->transaction.settings.doubts : NULL;
+	if (doubts != NULL && r->last_user->transaction.n_savepoints == 0)
+		pairs_copy(&r->looks.due.settings, doubts);
+}
+
+void state_end_transaction(struct relay *r, enum previous previous)
+{
+	struct server_settings *s = &r->settings;
+	struct after_commit *a = &r->after_commit;
+	if (previous == PREVIOUS_ROLLED_BACK) {
+		r->levels.shown = r->shown_before;
+		r->sequences.connection = SEQUENCES_OF_WORKER;
+		s->has_strays |= s->has_reset;
+		r->looks.stamp_due_ms = r->looks.has_created ? 0 : r->looks.stamp_due_ms;
+		effects_done(&r->looks.due);
+		r->looks.is_footprint_due = false;
+	}
+	s->is_known = s->is_known && !s->has_locals && previous != PREVIOUS_ROLLED_BACK;
+	r->shown_before = r->levels.shown;
+	r->advisory.is_pinned = s->has_reset = false;
+	r->n_transactions = 0;
+	footprint_done(&r->looks.counts);
+	if (previous == PREVIOUS_KEPT)
+		return;
+	if (previous == PREVIOUS_COMMITTED)
+		settle_doubts(r);
+	temporary_forget_actions(&a->tables);
+	*a = (struct after_commit){0};
+	s->has_locals = s->has_stray_locals = r->looks.has_created = false;
+}
+
+static void forget_settings(struct server_settings *s)
+{
+	pairs_done(&s->defaults);
+	pairs_done(&s->applied);
+	*s = (struct server_settings){.reported = s->reported};
+}
+
+void state_forget(struct relay *r)
+{
+	forget_settings(&r->settings);
+	temporary_forget_actions(&r->after_commit.tables);
+	r->after_commit.obstacle = NULL;
+	r->has_temporary = false;
+	r->sequences = (struct sequences){.connection = SEQUENCES_OF_WORKER,
+		.is_closed = true,
+		.is_asked = r->sequences.is_asked};
+}
+
+void state_take(struct relay *r)
+{
+	if (r->sequences.connection == SEQUENCES_OF_WORKER && r->sequences.is_closed)
+		forget_sequences(r);
+}
+
+void state_give_back(struct relay *r)
+{
+	release_stray_locks(r);
+	restore_libpq_settings(r);
+}
+
+void state_done(struct relay *r)
+{
+	state_forget(r);
+	pairs_done(&r->settings.reported);
+}
