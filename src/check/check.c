@@ -3,6 +3,7 @@
 #include "check/check.h"
 
 #include "base/fd.h"
+#include "check/overrides.h"
 #include "config/config.h"
 #include "handler/host.h"
 #include "inbox/inbox.h"
@@ -127,8 +128,8 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 	AUTO(buf) struct buf errors = {0};
 	if (findings_is_away(f, c->database) || !has_secret(f, c->database->password_file))
 		return;
-	const struct db_limits limits = {
-		.is_for_programs = host_holds_transaction(host), .is_check = true};
+	struct db_limits limits = host_limits(host, inbox_statement_limit_ms(c));
+	limits.is_check = true;
 	enum rc rc = db_conn_open(c->database, "inboxd --check", limits, &db, &err);
 	if (rc == RC_OK) {
 		inbox_init(&inbox, db, c);
@@ -153,6 +154,8 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 			c->name, c->database->name);
 	host_close(host);
 	db_conn_close(db);
+	if (rc == RC_OK)
+		check_overrides(f, c->database, limits);
 }
 
 static void check_consumer(struct findings *f, const struct config *config,

@@ -10,7 +10,7 @@
 
 #include <sys/mman.h>
 
-static const char *const level_names[FINDING_LEVELS] = {"error", "warning", "skipped"};
+static const char *const level_names[FINDING_LEVELS] = {"error", "warning", "skipped", "note"};
 
 struct findings *findings_new(enum findings_form form, bool is_quiet)
 {
@@ -24,7 +24,8 @@ struct findings *findings_new(enum findings_form form, bool is_quiet)
 
 static size_t count(const struct findings *f)
 {
-	return f->n[FINDING_ERROR] + f->n[FINDING_WARNING] + f->n[FINDING_SKIPPED];
+	return f->n[FINDING_ERROR] + f->n[FINDING_WARNING] + f->n[FINDING_SKIPPED] +
+		f->n[FINDING_NOTE];
 }
 
 void findings_end(const struct findings *f)

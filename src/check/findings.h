@@ -10,6 +10,7 @@ enum finding_level {
 	FINDING_ERROR,   /* something does not work, or a guarantee does not hold */
 	FINDING_WARNING, /* it works, but not in every situation */
 	FINDING_SKIPPED, /* something could not be checked */
+	FINDING_NOTE,    /* nothing is wrong, but it may surprise */
 	FINDING_LEVELS,
 };
 

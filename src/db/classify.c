@@ -72,6 +72,13 @@ bool db_error_is_time_limit(const char *state)
 	return starts_with_any(state, "55P03 57014");
 }
 
+bool db_error_ends_short_wait(const struct err *err, enum db_wait wait)
+{
+	if (wait == DB_WAIT_FULL || err->is_raised)
+		return false;
+	return starts_with_any(err->sqlstate, wait == DB_WAIT_SHORT ? "55P03" : "55P03 57014");
+}
+
 const char *db_error_name(const char *state)
 {
 	/* The first that fits counts, so codes stand before their class. */

@@ -67,39 +67,6 @@ static bool asks_for_read_write(const char *conninfo)
 	return does;
 }
 
-/* Appends the settings of our sessions, as columns of a SELECT or as options of the server.  Only
- * our own transactions can write, the server notices when a client is gone, and values have the
- * same form everywhere. */
-static void add_settings(struct buf *out, struct db_limits limits, bool is_sql)
-{
-	char statement_ms[16], lock_ms[16], idle_ms[16];
-	const struct {
-		const char *name, *value;
-		bool is_form;
-	} settings[] = {
-		{"client_min_messages", "warning", true},
-		{"datestyle", "ISO,YMD", true},
-		{"intervalstyle", "postgres", true},
-		{"bytea_output", "hex", true},
-		{"extra_float_digits", "1", true},
-		{"default_transaction_read_only", "on", false},
-		{"standard_conforming_strings", "on", false},
-		{"client_connection_check_interval", "5s", false},
-		{"statement_timeout", statement_ms, false},
-		{"lock_timeout", lock_ms, false},
-		{"idle_in_transaction_session_timeout", idle_ms, false},
-		{"inboxd.broker", limits.broker, false},
-	};
-	(void)snprintf(statement_ms, sizeof statement_ms, "%u", limits.statement_ms);
-	(void)snprintf(lock_ms, sizeof lock_ms, "%u", limits.statement_ms / 2);
-	(void)snprintf(idle_ms, sizeof idle_ms, "%u", limits.idle_ms);
-	for (size_t i = 0; i < sizeof settings / sizeof settings[0]; i++)
-		if (settings[i].value != NULL && (!settings[i].is_form || !limits.is_for_programs))
-			buf_addf(out,
-				is_sql ? ", pg_catalog.set_config('%s', '%s', true)" : " -c %s=%s",
-				settings[i].name, settings[i].value);
-}
-
 /* libpq tells the SQLSTATE of a refused login only in its text, and only if it was asked to before
  * it connects: this connects, asks, and connects again. */
 static PGconn *connect_for_code(const char *const *names, const char *const *values)
@@ -153,7 +120,7 @@ static enum rc connect_as_configured(struct db_conn *c, const struct config_data
 		return err->rc;
 	/* Given when the session begins, so that RESET brings them back. */
 	buf_add_str(&options, given);
-	add_settings(&options, c->limits, false);
+	db_add_options(&options, c->limits);
 	/* An operator may be replacing the file at this moment. */
 	if (database->password_file != NULL &&
 		config_read_secret(database->password_file, &password, err) != RC_OK)
@@ -211,29 +178,6 @@ static void receive_notice(void *arg, const PGresult *res)
 		c->is_dismissed = true;
 }
 
-/* Until the transaction ends. */
-static void queue_limit(struct db_conn *c, uint32_t statement_ms)
-{
-	char sql[200];
-	(void)snprintf(sql, sizeof sql,
-		"SELECT pg_catalog.set_config('statement_timeout', '%u', true), "
-		"pg_catalog.set_config('lock_timeout', '%u', true)",
-		statement_ms, statement_ms / 2);
-	db_queue_as(c, AWAIT_QUERY, sql);
-}
-
-void db_queue_handler_limits(struct db_conn *c, uint32_t statement_ms)
-{
-	static const char restore[] =
-		"SELECT pg_catalog.set_config(name, "
-		"pg_catalog.current_setting('inboxd.' OPERATOR(pg_catalog.||) name), true) "
-		"FROM pg_catalog.unnest(ARRAY['statement_timeout', 'lock_timeout', 'role']) name";
-	if (c->keeps_state && c->has_changed_limits)
-		db_queue_as(c, AWAIT_QUERY, restore);
-	else if (!c->keeps_state && statement_ms != c->limits.statement_ms)
-		queue_limit(c, statement_ms);
-}
-
 /* ---- what handlers leave behind ------------------------------------------------------------- */
 
 #define DEALLOCATE_WHERE(condition)                                                                \
@@ -244,22 +188,23 @@ static void queue_undo(struct db_conn *c, enum db_awaited kind)
 {
 	/* What was prepared by the protocol is ours. */
 	static const char deallocate[] = DEALLOCATE_WHERE("from_sql");
-	/* The last three are rarely needed. */
-	static const char *const undo[] = {"RESET SESSION AUTHORIZATION", "RESET ALL", "RESET ROLE",
-		"DISCARD TEMP", "DISCARD SEQUENCES", "CLOSE ALL", "UNLISTEN *", deallocate};
-	size_t n = sizeof undo / sizeof undo[0] - (c->leaves_names ? 0 : 3);
-	for (size_t i = 0; i < n; i++)
-		db_queue_as(c, kind, undo[i]);
+	db_queue_as(c, kind, "DISCARD TEMP");
+	db_queue_as(c, kind, "DISCARD SEQUENCES");
+	if (!c->leaves_names) /* as nearly always */
+		return;
+	db_queue_as(c, kind, "CLOSE ALL");
+	db_queue_as(c, kind, "UNLISTEN *");
+	db_queue_as(c, kind, deallocate);
 }
 
-void db_queue_clean(struct db_conn *c, uint32_t statement_ms)
+void db_queue_clean(struct db_conn *c, enum db_wait wait)
 {
 	if (c->keeps_state)
 		return;
+	c->is_used = true; /* the session needs our settings again after the transaction */
+	db_queue_as(c, AWAIT_QUERY, "RESET SESSION AUTHORIZATION");
+	db_queue_reset_for_handler(c, wait);
 	queue_undo(c, AWAIT_QUERY);
-	if (!c->keep_statements)
-		db_queue_as(c, AWAIT_QUERY, buf_str(&c->settings));
-	db_queue_handler_limits(c, statement_ms);
 }
 
 /* Outside a transaction.  Session locks are released only here: they may protect what the
@@ -273,6 +218,8 @@ static void queue_clean_session(struct db_conn *c)
 		"EXISTS (SELECT FROM pg_catalog.pg_listening_channels())";
 	if (!db_is_used(c))
 		return;
+	db_queue_as(c, AWAIT_CLEAN, "RESET SESSION AUTHORIZATION");
+	db_queue_reset_session(c, AWAIT_CLEAN);
 	queue_undo(c, AWAIT_CLEAN);
 	db_queue_as(c, AWAIT_CLEAN, end);
 }
@@ -309,19 +256,6 @@ void db_conn_end_trial(struct db_conn *c)
 		(void)!db_exec(c, "ROLLBACK", 0, NULL, false, NULL, &ignored);
 }
 
-/* A program that keeps the session's state may have set limits or a role that our own statements
- * cannot work with. */
-static void queue_ours(struct db_conn *c)
-{
-	static const char save[] =
-		"SELECT pg_catalog.set_config('inboxd.' OPERATOR(pg_catalog.||) name, "
-		"pg_catalog.current_setting(name), true) "
-		"FROM pg_catalog.unnest(ARRAY['role', 'statement_timeout', 'lock_timeout']) name";
-	db_queue_as(c, AWAIT_QUERY, save);
-	queue_limit(c, c->limits.statement_ms);
-	db_queue_as(c, AWAIT_QUERY, "SET LOCAL role TO DEFAULT");
-}
-
 static void queue_rollback(struct db_conn *c)
 {
 	c->is_used = c->is_used || c->has_content; /* DISCARD SEQUENCES may have been skipped */
@@ -353,11 +287,7 @@ void db_queue_begin_at(struct db_conn *c, enum db_isolation level)
 		c->planned_ms = now_ms;
 		db_queue_as(c, AWAIT_QUERY, "DISCARD PLANS");
 	}
-	/* A pooler may give each transaction another session. */
-	if (!c->keep_statements)
-		db_queue_as(c, AWAIT_QUERY, buf_str(&c->settings));
-	if (c->has_changed_limits)
-		queue_ours(c);
+	db_queue_own_settings(c);
 }
 
 void db_queue_begin(struct db_conn *c)
@@ -396,8 +326,9 @@ void db_queue_rollback(struct db_conn *c)
 	queue_clean_session(c);
 }
 
-static enum rc check_session(const struct config_database *database, PGconn *pg, struct err *err)
+static enum rc check_session(const struct db_conn *c, struct err *err)
 {
+	const PGconn *pg = c->pg;
 	const char *encoding = PQparameterStatus(pg, "server_encoding");
 	const char *is_read_only = PQparameterStatus(pg, "default_transaction_read_only");
 	/* A message is parked with the text of its error, which may have any character. */
@@ -407,7 +338,7 @@ static enum rc check_session(const struct config_database *database, PGconn *pg,
 			"ENCODING 'UTF8' (SQL_ASCII will do too)",
 			encoding);
 	/* A pooler may accept options and ignore them. */
-	if (database->prepared_statements &&
+	if (c->keep_statements && !c->limits.is_bare &&
 		(is_read_only == NULL || strcmp(is_read_only, "on") != 0))
 		return err_set(err, RC_FATAL,
 			"the session has not got the options it was asked for.  PostgreSQL 14 or "
@@ -427,18 +358,19 @@ enum rc db_conn_open(const struct config_database *database, const char *applica
 	c->transaction = 1;
 	AUTO(free) char *given = given_options(database->conninfo);
 	if (connect_as_configured(c, database, application_name, given, err) != RC_OK ||
-		check_session(database, c->pg, err) != RC_OK) {
+		check_session(c, err) != RC_OK) {
 		db_conn_close(c);
 		return err_ctx(err, "database \"%s\"", database->name);
 	}
-	buf_add_str(&c->settings, "SELECT true");
-	add_settings(&c->settings, limits, true);
 	(void)PQsetNoticeReceiver(c->pg, receive_notice, c);
 	const char *schema = database->schema;
 	db_conn_patience(c, database->connect_timeout_ms);
-	bool has_user = limits.is_for_handlers || limits.is_for_programs;
-	if ((has_user && db_read_user(c, given, err) != RC_OK) ||
-		(schema == NULL && db_schema_find(c, &schema, err) != RC_OK)) {
+	enum rc rc = db_settings_begin(c, given, err);
+	if (rc == RC_OK && schema == NULL) {
+		db_queue_own_limits(c);
+		rc = db_schema_find(c, &schema, err);
+	}
+	if (rc != RC_OK) {
 		db_conn_close(c);
 		err->rc = RC_UNAVAILABLE;
 		return err_ctx(err, "database \"%s\"", database->name);
@@ -471,7 +403,7 @@ void db_conn_close(struct db_conn *c)
 	free(c->schema_name);
 	buf_done(&c->schema);
 	buf_done(&c->sql);
-	buf_done(&c->settings);
+	db_settings_done(c);
 	free(c->pending);
 	free(c);
 }
@@ -505,8 +437,10 @@ enum rc db_conn_reset(struct db_conn *c, struct err *err)
 	enum rc rc = db_exec(c, "DISCARD ALL", 0, NULL, false, NULL, err);
 	forget_statements(c);
 	/* DISCARD takes a role away that the login has by ALTER ROLE … SET role. */
-	if (rc == RC_OK)
-		rc = db_exec(c, "RESET ROLE", 0, NULL, false, NULL, err);
+	if (rc == RC_OK) {
+		db_queue_reset_session(c, AWAIT_QUERY);
+		rc = db_run(c, err);
+	}
 	c->is_used = c->is_used && rc != RC_OK;
 	return rc;
 }

@@ -34,8 +34,12 @@ struct db_limits {
 	/* Programs use this session.  Values have the forms, and notices the level, that the role
 	 * has by default, and db_conn_reset keeps what programs have prepared by the protocol. */
 	bool is_for_programs;
-	/* Handlers use this session, so the user's settings are read.  Programs are handlers. */
+	/* Handlers use this session, so the user's isolation level, order of dates and time limits
+	 * hold for their statements.  is_for_programs includes this. */
 	bool is_for_handlers;
+	bool has_user_forms; /* values have the forms that the user has set, as for programs */
+	uint32_t handler_ms; /* like statement_ms, for handlers; the user's limits may be shorter */
+	bool is_bare;        /* the session has only the user's settings, and is not READ ONLY */
 	/* db_conn_open returns RC_FATAL also when the server refuses until somebody changes
 	 * something (password, role, database, rights).  It connects twice to find that out. */
 	bool is_check;
@@ -78,15 +82,38 @@ bool db_keeps_state(const struct db_conn *c);
 /* The program may have changed role or time limits.  From now on our transactions begin with our
  * own. */
 void db_conn_changed_limits(struct db_conn *c);
-/* Queues what holds for the handler's statements until the transaction ends: the limit
- * statement_ms, or the role and the limits that a program has set. */
-void db_queue_handler_limits(struct db_conn *c, uint32_t statement_ms);
+/* How long a handler's statement waits for a lock.  A short wait ends well before deadlock_timeout.
+ */
+enum db_wait {
+	DB_WAIT_FULL,
+	DB_WAIT_SHORT,           /* by lock_timeout, with SQLSTATE 55P03 */
+	DB_WAIT_SHORT_STATEMENT, /* by statement_timeout, with 57014, also if it does not wait */
+	DB_WAITS,
+};
+
+/* Queues, unless they hold already, the limits for the handler's statements until the transaction
+ * ends, or the role and the limits that a program has set. */
+void db_queue_handler_limits(struct db_conn *c, enum db_wait wait);
+/* The same for our own statements.  Outside a transaction they hold until the next Sync. */
+void db_queue_own_limits(struct db_conn *c);
+/* Around our own statements between the handler's last one and COMMIT: the user's lock_timeout does
+ * not hold for them, but again for deferred triggers. */
+void db_queue_suspend_lock_limit(struct db_conn *c);
+void db_queue_resume_lock_limit(struct db_conn *c);
+/* Whether an error may come from a limit that is only there because of this kind of wait.  Pure. */
+bool db_error_ends_short_wait(const struct err *err, enum db_wait wait);
+
+/* Calls `found` for each setting that the user has made, and that has another value for a handler
+ * in a session with these limits.  It opens a session of its own. */
+enum rc db_find_overrides(const struct config_database *database, struct db_limits limits,
+	void (*found)(void *arg, const char *name, const char *theirs, const char *ours), void *arg,
+	struct err *err) MUST_CHECK;
 
 /* Queues, between two messages of one transaction, what undoes a handler's settings, role,
  * temporary tables and values of sequences.  Functions may change them unseen, so it is always
- * done.  Prepared statements, cursors and LISTEN are undone once a session has had some.
- * statement_ms: the limit from here on. */
-void db_queue_clean(struct db_conn *c, uint32_t statement_ms);
+ * done.  Prepared statements, cursors and LISTEN are undone once a session has had some.  Then the
+ * handler's limits hold, with this wait. */
+void db_queue_clean(struct db_conn *c, enum db_wait wait);
 /* Whether a handler used the session since it was last cleaned; db_conn_reset is due then. */
 bool db_is_used(const struct db_conn *c);
 

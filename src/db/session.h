@@ -34,9 +34,24 @@ struct db_pending {
 	struct db_result **ret;         /* where the result goes; NULL: it is dropped */
 };
 
+/* statement_timeout and lock_timeout; 0: none. */
+struct db_times {
+	uint32_t statement_ms, lock_ms;
+};
+
 /* What the user has set for the server, the database or the role, or in the conninfo. */
 struct db_user {
 	enum db_isolation isolation;
+	struct db_times times;
+	uint32_t deadlock_ms;
+	bool has_iso_dates;
+};
+
+/* Limits, and statements that set them. */
+struct db_setter {
+	struct db_times times;
+	struct buf set;     /* until the transaction ends */
+	struct buf restore; /* the same after RESET ALL, with the role and all else that we need */
 };
 
 struct db_conn {
@@ -48,6 +63,10 @@ struct db_conn {
 	struct db_user user;
 	bool keep_statements;
 	struct buf settings; /* behind a pooler: the statement that gives them to a transaction */
+	struct db_setter own, handlers[DB_WAITS];
+	struct db_times session; /* between transactions */
+	struct buf restore;      /* gives the session our settings after RESET ALL */
+	struct db_times times;   /* that we have set last in this transaction */
 
 	bool is_lost;
 	bool is_given_up;  /* by us: the server did not answer */
@@ -94,8 +113,17 @@ void db_queue_as(struct db_conn *c, enum db_awaited kind, const char *sql);
 /* Gets the result of each AWAIT_CLEAN statement. */
 void db_note_clean(struct db_conn *c, const PGresult *res);
 
-/* Fills c->user in a new session.  options: the user's own, for the server. */
-enum rc db_read_user(struct db_conn *c, const char *options, struct err *err) MUST_CHECK;
+/* Appends our settings as options of the server. */
+void db_add_options(struct buf *out, struct db_limits limits);
+/* In a new session: reads the user's settings, and makes ours.  options: the user's own. */
+enum rc db_settings_begin(struct db_conn *c, const char *options, struct err *err) MUST_CHECK;
+void db_settings_done(struct db_conn *c);
+/* Queues our settings behind BEGIN. */
+void db_queue_own_settings(struct db_conn *c);
+/* Queues RESET ALL and RESET ROLE, and then our settings: for the session, or for the handler's
+ * statements in this transaction. */
+void db_queue_reset_session(struct db_conn *c, enum db_awaited kind);
+void db_queue_reset_for_handler(struct db_conn *c, enum db_wait wait);
 
 /* Class and text of a failed result, or of a lost session. */
 enum rc db_failure(struct db_conn *c, const PGresult *res, struct err *err);

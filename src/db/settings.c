@@ -1,15 +1,176 @@
 /* SPDX-License-Identifier: MIT */
-/* The settings of a session: the user's, and ours. */
+/* The settings of a session: the user's, and ours.
+ *
+ * Ours are options of the session where possible, so that RESET brings them back.  But an option
+ * hides what the user has set for the server, the database or the role.  So where a handler gets
+ * the user's value, that is read in the session, and ours is set again after each RESET ALL. */
 #include "db/session.h"
 
 #include "base/fd.h"
 
-/* PostgreSQL runs READ UNCOMMITTED as READ COMMITTED. */
-static enum db_isolation isolation_of(const char *name)
+#include <stdio.h>
+
+enum { SHORT_WAIT_PART = 5 }; /* of deadlock_timeout */
+
+static bool is_for_handlers(struct db_limits limits)
 {
-	if (strncasecmp(name, "serializable", strlen("serializable")) == 0)
+	return limits.is_for_handlers || limits.is_for_programs;
+}
+
+static bool has_user_forms(struct db_limits limits)
+{
+	return limits.has_user_forms || limits.is_for_programs;
+}
+
+static struct db_times times_of(uint32_t statement_ms)
+{
+	return (struct db_times){statement_ms, statement_ms / 2};
+}
+
+static bool times_equal(struct db_times a, struct db_times b)
+{
+	return a.statement_ms == b.statement_ms && a.lock_ms == b.lock_ms;
+}
+
+static uint32_t shorter(uint32_t a_ms, uint32_t b_ms)
+{
+	return a_ms == 0 || (b_ms != 0 && b_ms < a_ms) ? b_ms : a_ms;
+}
+
+/* ---- ours ------------------------------------------------------------------------------------ */
+
+struct setting {
+	const char *name;
+	const char *value; /* NULL: the user's */
+	bool is_hiding;    /* as an option it would hide a value that handlers need */
+};
+
+/* Only our own transactions can write, the server notices when a client is gone, and values have
+ * the same form everywhere. */
+static void each_setting(struct db_limits limits, struct db_times times,
+	void (*take)(void *arg, const struct setting *s), void *arg)
+{
+	char statement_ms[16], lock_ms[16], idle_ms[16];
+	bool has_forms = !has_user_forms(limits), is_lent = is_for_handlers(limits);
+	const char *dates = is_lent ? "ISO" : "ISO,YMD"; /* ISO alone keeps the order */
+	const struct setting settings[] = {
+		{"client_min_messages", limits.is_for_programs ? NULL : "warning"},
+		{"datestyle", has_forms ? dates : NULL, is_lent},
+		{"intervalstyle", has_forms ? "postgres" : NULL},
+		{"bytea_output", has_forms ? "hex" : NULL},
+		{"extra_float_digits", has_forms ? "1" : NULL},
+		{"default_transaction_read_only", "on"},
+		{"standard_conforming_strings", "on"},
+		{"client_connection_check_interval", "5s"},
+		{"statement_timeout", statement_ms, is_lent},
+		{"lock_timeout", lock_ms, is_lent},
+		{"idle_in_transaction_session_timeout", idle_ms},
+		{"inboxd.broker", limits.broker},
+	};
+	(void)snprintf(statement_ms, sizeof statement_ms, "%u", times.statement_ms);
+	(void)snprintf(lock_ms, sizeof lock_ms, "%u", times.lock_ms);
+	(void)snprintf(idle_ms, sizeof idle_ms, "%u", limits.idle_ms);
+	for (size_t i = 0; i < sizeof settings / sizeof settings[0]; i++)
+		if (settings[i].value != NULL)
+			take(arg, &settings[i]);
+}
+
+static void add_option(void *out, const struct setting *s)
+{
+	if (!s->is_hiding)
+		buf_addf(out, " -c %s=%s", s->name, s->value);
+}
+
+void db_add_options(struct buf *out, struct db_limits limits)
+{
+	if (!limits.is_bare)
+		each_setting(limits, times_of(limits.statement_ms), add_option, out);
+}
+
+/* Statements that set something have calls of set_config between these two.  They return nothing.
+ */
+#define SET_BEGIN "SELECT WHERE pg_catalog.concat(''"
+#define SET_END ") IS NULL"
+#define RESET_ROLE ", pg_catalog.set_config('role', NULL, false)"
+
+static void add_call(void *out, const struct setting *s)
+{
+	buf_addf(out, ", pg_catalog.set_config('%s', '%s', true)", s->name, s->value);
+}
+
+static void add_times(struct buf *out, struct db_times times, const char *is_local)
+{
+	buf_addf(out,
+		", pg_catalog.set_config('statement_timeout', '%u', %s)"
+		", pg_catalog.set_config('lock_timeout', '%u', %s)",
+		times.statement_ms, is_local, times.lock_ms, is_local);
+}
+
+static void add_dates(struct buf *out, const struct db_conn *c, const char *is_local)
+{
+	if (is_for_handlers(c->limits) && !has_user_forms(c->limits) && !c->user.has_iso_dates)
+		buf_addf(out, ", pg_catalog.set_config('datestyle', 'ISO', %s)", is_local);
+}
+
+static void make_setter(const struct db_conn *c, struct db_times times, struct db_setter *ret)
+{
+	ret->times = times;
+	buf_add_str(&ret->set, SET_BEGIN);
+	add_times(&ret->set, times, "true");
+	buf_add_str(&ret->set, SET_END);
+	buf_add_str(&ret->restore, SET_BEGIN RESET_ROLE);
+	if (c->keep_statements) {
+		add_times(&ret->restore, times, "true");
+		add_dates(&ret->restore, c, "true");
+	} else {
+		each_setting(c->limits, times, add_call, &ret->restore);
+	}
+	buf_add_str(&ret->restore, SET_END);
+}
+
+static struct db_times times_for_handlers(struct db_limits limits, struct db_times user)
+{
+	struct db_times ours =
+		times_of(is_for_handlers(limits) ? limits.handler_ms : limits.statement_ms);
+	return (struct db_times){
+		shorter(ours.statement_ms, user.statement_ms), shorter(ours.lock_ms, user.lock_ms)};
+}
+
+static void make_statements(struct db_conn *c)
+{
+	const struct db_times full = times_for_handlers(c->limits, c->user.times);
+	struct db_times by_lock = full, by_statement = full;
+	uint32_t short_ms = (c->user.deadlock_ms + SHORT_WAIT_PART - 1) / SHORT_WAIT_PART;
+	by_lock.lock_ms = shorter(full.lock_ms, short_ms);
+	if (by_lock.lock_ms != full.lock_ms)
+		by_statement.statement_ms = shorter(full.statement_ms, short_ms);
+	make_setter(c, times_of(c->limits.statement_ms), &c->own);
+	make_setter(c, full, &c->handlers[DB_WAIT_FULL]);
+	make_setter(c, by_lock, &c->handlers[DB_WAIT_SHORT]);
+	make_setter(c, by_statement, &c->handlers[DB_WAIT_SHORT_STATEMENT]);
+
+	buf_add_str(&c->settings, SET_BEGIN);
+	each_setting(c->limits, c->own.times, add_call, &c->settings);
+	buf_add_str(&c->settings, SET_END);
+
+	/* Programs also use the session between transactions. */
+	c->session = c->limits.is_for_programs ? full : c->own.times;
+	buf_add_str(&c->restore, SET_BEGIN RESET_ROLE);
+	if (c->keep_statements) { /* a pooler gives its sessions to others */
+		add_times(&c->restore, c->session, "false");
+		add_dates(&c->restore, c, "false");
+	}
+	buf_add_str(&c->restore, SET_END);
+}
+
+/* ---- the user's ------------------------------------------------------------------------------ */
+
+/* By the beginning of the text.  PostgreSQL runs READ UNCOMMITTED as READ COMMITTED. */
+static enum db_isolation isolation_of(const char *text)
+{
+	if (strncasecmp(text, "serializable", strlen("serializable")) == 0)
 		return DB_SERIALIZABLE;
-	return strncasecmp(name, "repeatable", strlen("repeatable")) == 0 ? DB_REPEATABLE_READ
+	return strncasecmp(text, "repeatable", strlen("repeatable")) == 0 ? DB_REPEATABLE_READ
 									  : DB_READ_COMMITTED;
 }
 
@@ -26,17 +187,218 @@ static void read_given_isolation(const char *options, enum db_isolation *level)
 	}
 }
 
-enum rc db_read_user(struct db_conn *c, const char *options, struct err *err)
+/* As SHOW writes it. */
+static uint32_t ms_of(const char *text)
 {
-	AUTO(result) struct db_result *res = NULL;
-	if (db_exec(c, "SHOW default_transaction_isolation", 0, NULL, false, &res, err) != RC_OK)
-		return err_ctx(err, "reading the settings");
-	c->user.isolation = isolation_of(db_result_text(res, 0, 0));
+	static const struct {
+		const char *name;
+		uint32_t ms;
+	} units[] = {{"s", 1000}, {"min", 60000}, {"h", 3600000}, {"d", 86400000}};
+	char *unit;
+	uint32_t number = (uint32_t)strtoul(text, &unit, 10);
+	for (size_t i = 0; i < sizeof units / sizeof units[0]; i++)
+		if (strcmp(unit, units[i].name) == 0)
+			return number * units[i].ms;
+	return number;
+}
+
+/* The user's statement_timeout holds meanwhile, and SHOW is quicker than any query. */
+static enum rc read_user(struct db_conn *c, struct err *err)
+{
+	enum { ISOLATION, STATEMENT, LOCK, DEADLOCK, DATES, N };
+	static const char *const show[N] = {"SHOW default_transaction_isolation",
+		"SHOW statement_timeout", "SHOW lock_timeout", "SHOW deadlock_timeout",
+		"SHOW datestyle"};
+	struct db_result *shown[N] = {NULL};
+	for (size_t i = 0; i < N; i++)
+		db_queue(c, show[i], 0, NULL, false, &shown[i]);
+	enum rc rc = db_run(c, err);
+	if (rc == RC_OK)
+		c->user = (struct db_user){
+			.isolation = isolation_of(db_result_text(shown[ISOLATION], 0, 0)),
+			.times = {ms_of(db_result_text(shown[STATEMENT], 0, 0)),
+				ms_of(db_result_text(shown[LOCK], 0, 0))},
+			.deadlock_ms = ms_of(db_result_text(shown[DEADLOCK], 0, 0)),
+			.has_iso_dates =
+				strncmp(db_result_text(shown[DATES], 0, 0), "ISO", 3) == 0};
+	for (size_t i = 0; i < N; i++)
+		db_result_free(shown[i]);
+	return rc == RC_OK ? rc : err_ctx(err, "reading the settings");
+}
+
+enum rc db_settings_begin(struct db_conn *c, const char *options, struct err *err)
+{
+	if (is_for_handlers(c->limits) && read_user(c, err) != RC_OK)
+		return err->rc;
 	read_given_isolation(options, &c->user.isolation);
-	return RC_OK;
+	make_statements(c);
+	if (!is_for_handlers(c->limits) || c->limits.is_bare)
+		return RC_OK;
+	return db_exec(c, buf_str(&c->restore), 0, NULL, false, NULL, err);
+}
+
+static void setter_done(struct db_setter *s)
+{
+	buf_done(&s->set);
+	buf_done(&s->restore);
+}
+
+void db_settings_done(struct db_conn *c)
+{
+	setter_done(&c->own);
+	for (size_t i = 0; i < DB_WAITS; i++)
+		setter_done(&c->handlers[i]);
+	buf_done(&c->settings);
+	buf_done(&c->restore);
 }
 
 enum db_isolation db_default_isolation(const struct db_conn *c)
 {
 	return c->user.isolation;
+}
+
+/* ---- from one to the other ------------------------------------------------------------------- */
+
+static void queue_times(struct db_conn *c, struct db_setter *to)
+{
+	if (!times_equal(c->times, to->times))
+		db_queue_as(c, AWAIT_QUERY, buf_str(&to->set));
+	c->times = to->times;
+}
+
+static void queue_own_times_outside(struct db_conn *c, enum db_awaited kind)
+{
+	const struct db_times between = c->keep_statements ? c->session : c->user.times;
+	if (c->has_changed_limits || !times_equal(between, c->own.times))
+		db_queue_as(c, kind, buf_str(&c->own.set));
+}
+
+void db_queue_own_limits(struct db_conn *c)
+{
+	if (c->is_inside)
+		queue_times(c, &c->own);
+	else
+		queue_own_times_outside(c, AWAIT_QUERY);
+}
+
+void db_queue_own_settings(struct db_conn *c)
+{
+	static const char save[] =
+		"SELECT pg_catalog.set_config('inboxd.' OPERATOR(pg_catalog.||) name, "
+		"pg_catalog.current_setting(name), true) "
+		"FROM pg_catalog.unnest(ARRAY['role', 'statement_timeout', 'lock_timeout']) name";
+	c->times = c->own.times;
+	if (!c->keep_statements) { /* a pooler may give each transaction another session */
+		db_queue_as(c, AWAIT_QUERY, buf_str(&c->settings));
+		return;
+	}
+	/* A program that keeps the session's state may have set limits or a role that our own
+	 * statements cannot work with. */
+	if (c->has_changed_limits)
+		db_queue_as(c, AWAIT_QUERY, save);
+	/* A trial still has the limits of its last message. */
+	if (c->has_changed_limits || c->trial != NULL || !times_equal(c->session, c->own.times))
+		db_queue_as(c, AWAIT_QUERY, buf_str(&c->own.set));
+	if (c->has_changed_limits)
+		db_queue_as(c, AWAIT_QUERY, "SET LOCAL role TO DEFAULT");
+}
+
+void db_queue_handler_limits(struct db_conn *c, enum db_wait wait)
+{
+	static const char restore[] =
+		"SELECT pg_catalog.set_config(name, "
+		"pg_catalog.current_setting('inboxd.' OPERATOR(pg_catalog.||) name), true) "
+		"FROM pg_catalog.unnest(ARRAY['statement_timeout', 'lock_timeout', 'role']) name";
+	if (c->keeps_state && c->has_changed_limits)
+		db_queue_as(c, AWAIT_QUERY, restore);
+	else
+		queue_times(c, &c->handlers[wait]);
+}
+
+static bool has_user_lock_limit(const struct db_conn *c)
+{
+	return c->user.times.lock_ms != 0 &&
+		c->handlers[DB_WAIT_FULL].times.lock_ms == c->user.times.lock_ms;
+}
+
+void db_queue_suspend_lock_limit(struct db_conn *c)
+{
+	static const char sql[] =
+		SET_BEGIN ", pg_catalog.set_config('inboxd.lock_timeout', "
+			  "pg_catalog.current_setting('lock_timeout'), true), "
+			  "pg_catalog.set_config('lock_timeout', $1, true)" SET_END;
+	char ms[16];
+	if (!has_user_lock_limit(c))
+		return;
+	/* Several messages must not wait long, whichever statement it is. */
+	bool is_short = !times_equal(c->times, c->handlers[DB_WAIT_FULL].times);
+	(void)snprintf(ms, sizeof ms, "%u", is_short ? c->times.lock_ms : c->own.times.lock_ms);
+	db_queue(c, sql, 1, &(struct db_value){.data = ms}, false, NULL);
+}
+
+void db_queue_resume_lock_limit(struct db_conn *c)
+{
+	static const char sql[] =
+		SET_BEGIN ", pg_catalog.set_config('lock_timeout', "
+			  "pg_catalog.current_setting('inboxd.lock_timeout'), true)" SET_END;
+	if (has_user_lock_limit(c))
+		db_queue_as(c, AWAIT_QUERY, sql);
+}
+
+void db_queue_reset_session(struct db_conn *c, enum db_awaited kind)
+{
+	db_queue_as(c, kind, "RESET ALL");
+	db_queue_as(c, kind, buf_str(&c->restore));
+	queue_own_times_outside(c, kind);
+}
+
+void db_queue_reset_for_handler(struct db_conn *c, enum db_wait wait)
+{
+	db_queue_as(c, AWAIT_QUERY, "RESET ALL");
+	db_queue_as(c, AWAIT_QUERY, buf_str(&c->handlers[wait].restore));
+	c->times = c->handlers[wait].times;
+}
+
+/* ---- what we override ------------------------------------------------------------------------ */
+
+struct comparison {
+	struct db_conn *db;
+	void (*found)(void *arg, const char *name, const char *theirs, const char *ours);
+	void *arg;
+	enum rc rc;
+	struct err *err;
+};
+
+/* The server writes both values, so that they have the same form. */
+static void compare(void *arg, const struct setting *s)
+{
+	static const char sql[] =
+		"SELECT theirs, pg_catalog.set_config($1, $2, true) "
+		"FROM pg_catalog.pg_settings s, pg_catalog.current_setting($1, true) theirs "
+		"WHERE pg_catalog.lower(s.name) = $1 AND s.source <> 'default'";
+	struct comparison *x = arg;
+	AUTO(result) struct db_result *res = NULL;
+	const struct db_value args[] = {{.data = s->name}, {.data = s->value}};
+	/* A handler's transaction may write, whatever the default is. */
+	if (x->rc != RC_OK || strcmp(s->name, "default_transaction_read_only") == 0)
+		return;
+	x->rc = db_exec(x->db, sql, 2, args, false, &res, x->err);
+	if (x->rc == RC_OK && db_result_rows(res) != 0 &&
+		strcmp(db_result_text(res, 0, 0), db_result_text(res, 0, 1)) != 0)
+		x->found(x->arg, s->name, db_result_text(res, 0, 0), db_result_text(res, 0, 1));
+}
+
+enum rc db_find_overrides(const struct config_database *database, struct db_limits limits,
+	void (*found)(void *arg, const char *name, const char *theirs, const char *ours), void *arg,
+	struct err *err)
+{
+	const struct db_limits bare = {
+		.statement_ms = limits.statement_ms, .is_for_handlers = true, .is_bare = true};
+	struct comparison x = {.found = found, .arg = arg, .rc = RC_OK, .err = err};
+	if (db_conn_open(database, "inboxd --check", bare, &x.db, err) != RC_OK)
+		return err->rc;
+	each_setting(limits, times_for_handlers(limits, x.db->user.times), compare, &x);
+	compare(&x, &(struct setting){"synchronous_commit", database->synchronous_commit});
+	db_conn_close(x.db);
+	return x.rc;
 }

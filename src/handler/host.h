@@ -120,6 +120,8 @@ enum rc host_perform(struct host *h, struct host_item *item, struct effect *effe
  * the rest (db_sync_end). */
 enum rc host_settle(struct host *h, size_t *ret_failed, struct err *err) MUST_CHECK;
 
+/* What the handler needs of its session.  own_ms: the limit for our own statements. */
+struct db_limits host_limits(const struct host *h, uint32_t own_ms);
 /* The level for the handler's next transaction: what it has asked for, or the session's default. */
 enum db_isolation host_isolation(const struct host *h);
 /* After each transaction in which the handler ran. */

@@ -192,7 +192,7 @@ static void pass_session(struct host *h, size_t user)
 {
 	if (h->last_user != SIZE_MAX && !h->is_one_user) {
 		h->is_shared = true;
-		db_queue_clean(h->db, h->consumer->handler_timeout_ms);
+		db_queue_clean(h->db, DB_WAIT_FULL);
 		note_owner(h, h->n_calls);
 	}
 	h->last_user = user;
@@ -267,6 +267,8 @@ static bool send_joined(struct host *h, size_t n, size_t each)
 		if (settle_now(&h->whole, NULL) != INBOXD_DONE)
 			return false;
 		rc = joined_ask(j, h->db, w->known->text, &err);
+		db_queue_handler_limits(h->db, DB_WAIT_FULL);
+		note_owner(h, h->n_calls);
 	}
 	if (rc == RC_OK && !joined_takes(j, w->rows.items, n, each))
 		return false;

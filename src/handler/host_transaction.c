@@ -1,10 +1,25 @@
 /* SPDX-License-Identifier: MIT */
-/* What a handler may know and ask of its transactions: their isolation level, and their end. */
+/* A handler's transactions: their limits, their isolation level, and their end. */
 #include "handler/host_call.h"
 
 _Static_assert((int)DB_REPEATABLE_READ == INBOXD_REPEATABLE_READ &&
 		(int)DB_SERIALIZABLE == INBOXD_SERIALIZABLE,
 	"enum db_isolation has the order of INBOXD_READ_COMMITTED and following");
+
+enum { IDLE_MARGIN_MS = 60000 }; /* of a transaction, over the time that a handler may take */
+
+struct db_limits host_limits(const struct host *h, uint32_t own_ms)
+{
+	const struct config_consumer *c = h->consumer;
+	uint32_t entries = h->has_perform ? 2 : 1; /* for one message */
+	return (struct db_limits){.statement_ms = own_ms,
+		.idle_ms = entries * c->handler_timeout_ms + c->batch_time_ms + IDLE_MARGIN_MS,
+		.is_for_programs = host_holds_transaction(h),
+		.is_for_handlers = true,
+		.has_user_forms = (h->handler->flags & INBOXD_USER_FORMS) != 0,
+		.handler_ms = c->handler_timeout_ms,
+		.broker = c->broker_name};
+}
 
 enum db_isolation host_isolation(const struct host *h)
 {

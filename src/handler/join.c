@@ -87,6 +87,7 @@ enum rc joined_ask(struct joined *j, struct db_conn *db, const char *sql, struct
 	buf_add_byte(&list, '}');
 	const struct db_value args[] = {
 		{.data = sql}, {.data = buf_str(&list)}, {.data = plain_insert}};
+	db_queue_own_limits(db);
 	if (db_exec(db, db_sql(db, joined_sql), 3, args, false, &res, err) != RC_OK)
 		return err->rc;
 	j->many = statement_of(res, 1);

@@ -284,7 +284,9 @@ static enum rc copy_entries(
 	if (h.handle == NULL)
 		return err_set(
 			err, RC_FATAL, "its inboxd_handler has no `handle`, which is required");
-	if ((h.flags & ~(INBOXD_USES_CONN | INBOXD_HOLDS_TRANSACTION | INBOXD_BATCH_IN_ORDER)) != 0)
+	const uint64_t known = INBOXD_USES_CONN | INBOXD_HOLDS_TRANSACTION | INBOXD_BATCH_IN_ORDER |
+		INBOXD_USER_FORMS;
+	if ((h.flags & ~known) != 0)
 		return err_set(err, RC_FATAL,
 			"its flags 0x%llx ask for something that this inboxd (ABI %u.%u) does not "
 			"know: it needs a later one",

@@ -149,7 +149,7 @@ static void queue_begin(struct inbox *x, struct claim *claims, size_t n, struct 
 			&ret->lease);
 	if (x->is_guarded)
 		inbox_queue(x, guard_sql, 0, NULL, NULL);
-	db_queue_handler_limits(x->db, x->consumer->handler_timeout_ms);
+	db_queue_handler_limits(x->db, DB_WAIT_FULL);
 	FAULT("claim-queued");
 }
 
@@ -323,6 +323,7 @@ static void queue_commit(
 {
 	const char *level = x->is_flushed_later ? "off" : x->consumer->database->synchronous_commit;
 	inbox_queue_gate(x->db, x->began_at, level, x->role);
+	db_queue_suspend_lock_limit(x->db);
 	if (inbox_decides(x)) {
 		queue_for_some(x, look_sql, 2, claims, n, is_looked_up, ret_looked);
 		queue_for_some(x, forget_sql, 2, claims, n, is_unhandled, NULL);
@@ -353,6 +354,7 @@ static void queue_commit(
 		inbox_queue(x, complete_sql, VALUES(VALUE_INT(x->id), value_bytea(claims[0].key)),
 			NULL);
 	queue_for_some(x, end_sql, 3, claims, n, has_ended, NULL);
+	db_queue_resume_lock_limit(x->db);
 	db_queue_commit(x->db);
 }
 

@@ -120,8 +120,10 @@ enum rc inbox_check_schema(struct inbox *x, struct err *err)
 {
 	AUTO(result) struct db_result *limits = NULL;
 
+	db_queue_own_limits(x->db);
 	if (migrate_check(x->db, err) != RC_OK)
 		return err->rc;
+	db_queue_own_limits(x->db);
 	if (db_exec(x->db, limits_sql, 0, NULL, true, &limits, err) != RC_OK)
 		return err_ctx(err, "reading the server's limits");
 	x->server_since = db_result_int(limits, 0, 1);

@@ -15,7 +15,6 @@
 #include <sysexits.h>
 
 enum {
-	IDLE_MARGIN_MS = 60000, /* of a transaction, over the time that a handler may take */
 	RECONNECT_FIRST_MS = 200,
 	RECONNECT_CAP_MS = 5000,
 	SERVER_MS = 5000, /* for the server, to end a statement that takes too long */
@@ -262,12 +261,7 @@ static enum rc connect_once(struct worker *w, struct parked_summary *ret, struct
 {
 	const struct config_consumer *c = w->consumer;
 	AUTO(free) char *name = xasprintf("inboxd %s", c->name);
-	uint32_t entries = host_has_perform(w->host) ? 2 : 1; /* for one message */
-	const struct db_limits limits = {.statement_ms = inbox_statement_limit_ms(c),
-		.idle_ms = entries * c->handler_timeout_ms + c->batch_time_ms + IDLE_MARGIN_MS,
-		.is_for_programs = host_holds_transaction(w->host),
-		.is_for_handlers = true,
-		.broker = c->broker_name};
+	const struct db_limits limits = host_limits(w->host, inbox_statement_limit_ms(c));
 	if (db_conn_open(c->database, name, limits, &w->db, err) != RC_OK)
 		return err->rc;
 	process_state_set_session(&w->process, db_conn_fd(w->db));

@@ -54,7 +54,7 @@
  *      one that struct ends with handle_batch and close.  This header has the second one.  See
  *      inboxd-handler(7), Older handlers.
  * 1.1  only_options, source_error, statement_error.  A handler without a table may have options.
- * 1.2  isolation, repeat, previous.
+ * 1.2  isolation, repeat, previous, INBOXD_USER_FORMS.
  */
 #ifndef INBOXD_HANDLER_H
 #define INBOXD_HANDLER_H
@@ -501,6 +501,11 @@ struct inboxd_host {
 /* flags: handle_batch has the same effect as handle for each message in turn.  Without this flag it
  * is not called for a consumer with `order` or `stream`. */
 #define INBOXD_BATCH_IN_ORDER UINT64_C(4)
+
+/* flags: datestyle, intervalstyle, extra_float_digits and bytea_output are the user's, as with
+ * INBOXD_HOLDS_TRANSACTION.  Without it they are ISO (with the user's order of day and month),
+ * postgres, 1 and hex, so that the handler can read the values that it gets. */
+#define INBOXD_USER_FORMS UINT64_C(8)
 
 /*
  * A handler.  check and open return INBOXD_DONE, or INBOXD_REJECT if the configuration must be

@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: MIT */
+/* Settings of the user that do not hold for a consumer's handler. */
+#ifndef INBOXD_CHECK_OVERRIDES_H
+#define INBOXD_CHECK_OVERRIDES_H
+
+#include "check/findings.h"
+#include "db/db.h"
+
+/* Adds a note for each.  limits: those of the handler's sessions. */
+void check_overrides(
+	struct findings *f, const struct config_database *database, struct db_limits limits);
+
+#endif
