@@ -5,6 +5,7 @@
 #include "base/fd.h"
 #include "check/overrides.h"
 #include "config/config.h"
+#include "db/catalog.h"
 #include "handler/host.h"
 #include "inbox/inbox.h"
 #include "mq/mq.h"
@@ -119,6 +120,23 @@ static void check_broker(struct findings *f, const struct config_consumer *c, st
 		findings_note_away(f, c->broker);
 }
 
+static enum rc check_batches(struct findings *f, const struct config_consumer *c,
+	const struct host *host, struct db_conn *db, struct err *err)
+{
+	if (!host_takes_batches(host))
+		return RC_OK;
+	if (db_catalog_refresh(db, 0, err) != RC_OK)
+		return err->rc;
+	if (host_why_alone(host) == NULL)
+		findings_note_batches(f, c->database);
+	else
+		findings_add(f, FINDING_NOTE, "batches",
+			"each message has a transaction of its own, because %s" FINDING_NEXT
+			"change that if messages are too slow",
+			host_why_alone(host));
+	return RC_OK;
+}
+
 static void check_database(struct findings *f, const struct config_consumer *c, struct host *host,
 	const struct mq_place *place)
 {
@@ -140,6 +158,8 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 	const struct inbox_origin origin = {place->cluster, place->places, place->vhost};
 	if (rc == RC_OK)
 		rc = host_open(host, db, &errors, &err);
+	if (rc == RC_OK)
+		rc = check_batches(f, c, host, db, &err);
 	if (rc == RC_OK && place->vhost[0] != '\0') {
 		db_conn_try(db, DB_READ_COMMITTED);
 		rc = inbox_register(&inbox, &origin, &err);

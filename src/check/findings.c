@@ -84,6 +84,8 @@ void findings_add(
 	AUTO(free) char *text = NULL;
 	const char *colon = f->subject[0] != '\0' ? ": " : "";
 	va_list ap;
+	if (level == FINDING_NOTE && f->form == FINDINGS_LOG && f->is_quiet)
+		return;
 	va_start(ap, fmt);
 	if (vasprintf(&text, fmt, ap) < 0)
 		abort(); /* out of memory */
@@ -105,6 +107,20 @@ void findings_add(
 	}
 	(void)fflush(stdout); /* a handler may end this process */
 	f->n[level]++;
+}
+
+void findings_note_batches(struct findings *f, const void *database)
+{
+	if (!findings_has_batches(f, database))
+		f->batched[f->n_batched++ % FINDINGS_AWAY_MAX] = database;
+}
+
+bool findings_has_batches(const struct findings *f, const void *database)
+{
+	for (size_t i = 0; i < FINDINGS_AWAY_MAX; i++)
+		if (f->batched[i] == database)
+			return true;
+	return false;
 }
 
 void findings_note_away(struct findings *f, const void *server)

@@ -33,6 +33,9 @@ struct findings {
 	/* The last brokers and databases that did not answer: nobody else waits for them. */
 	const void *away[FINDINGS_AWAY_MAX];
 	size_t n_away;
+	/* The last databases in which messages share transactions. */
+	const void *batched[FINDINGS_AWAY_MAX];
+	size_t n_batched;
 };
 
 /* The memory is shared with child processes, and lasts as long as the process. */
@@ -50,6 +53,8 @@ void findings_add(struct findings *f, enum finding_level level, const char *chec
 
 void findings_note_away(struct findings *f, const void *server);
 bool findings_is_away(const struct findings *f, const void *server);
+void findings_note_batches(struct findings *f, const void *database);
+bool findings_has_batches(const struct findings *f, const void *database);
 
 /* A duration as the configuration has it, for the argument of a format: "90s". */
 struct duration_text {

@@ -573,8 +573,8 @@ static void note_outcomes(
 	uint32_t n = reader_u32(r);
 	look_for_retry(c, reader_u64(r), now_ms);
 	for (; n != 0 && next_outcome(r, &ref, &v); n--) {
-		has_failed = has_failed || v == OUTCOME_ALONE;
-		has_conflict = has_conflict || v == OUTCOME_CONFLICT;
+		has_failed = has_failed || v == OUTCOME_ALONE || v == OUTCOME_BLOCKED;
+		has_conflict = has_conflict || v == OUTCOME_CONFLICT || v == OUTCOME_BLOCKED;
 		has_done = has_done || v == OUTCOME_DONE;
 		has_settled = has_settled || outcome_settles(v);
 		note_outcome(c, p, &ref, v, now_ms);

@@ -389,6 +389,7 @@ size_t window_outcome(
 		wait_until(w, d, now_ms + window_busy_delay_ms(d->busy_times));
 		break;
 	case OUTCOME_ALONE:
+	case OUTCOME_BLOCKED:
 		d->flags |= ITEM_ALONE;
 		make_ready(w, d);
 		break;

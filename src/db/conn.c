@@ -189,7 +189,7 @@ static void queue_undo(struct db_conn *c, enum db_awaited kind)
 	/* What was prepared by the protocol is ours. */
 	static const char deallocate[] = DEALLOCATE_WHERE("from_sql");
 	db_queue_as(c, kind, "DISCARD TEMP");
-	db_queue_as(c, kind, "DISCARD SEQUENCES");
+	db_queue_discard_sequences(c, kind);
 	if (!c->leaves_names) /* as nearly always */
 		return;
 	db_queue_as(c, kind, "CLOSE ALL");
@@ -404,6 +404,7 @@ void db_conn_close(struct db_conn *c)
 	buf_done(&c->schema);
 	buf_done(&c->sql);
 	db_settings_done(c);
+	buf_done(&c->catalog.set_immediate);
 	free(c->pending);
 	free(c);
 }
@@ -425,6 +426,18 @@ void db_refresh_statements(struct db_conn *c)
 	forget_statements(c);
 }
 
+static enum rc discard_all(struct db_conn *c, struct err *err)
+{
+	static const char *const but_sequences[] = {"CLOSE ALL", "RESET SESSION AUTHORIZATION",
+		"RESET ALL", "UNLISTEN *", "SELECT pg_catalog.pg_advisory_unlock_all()",
+		"DISCARD PLANS", "DISCARD TEMP", "DEALLOCATE ALL"};
+	if (!c->catalog.has_cached_sequences)
+		return db_exec(c, "DISCARD ALL", 0, NULL, false, NULL, err);
+	for (size_t i = 0; i < sizeof but_sequences / sizeof but_sequences[0]; i++)
+		db_queue_as(c, AWAIT_QUERY, but_sequences[i]);
+	return db_run(c, err);
+}
+
 enum rc db_conn_reset(struct db_conn *c, struct err *err)
 {
 	if (c->keeps_state)
@@ -434,7 +447,7 @@ enum rc db_conn_reset(struct db_conn *c, struct err *err)
 		queue_clean_session(c);
 		return db_run(c, err);
 	}
-	enum rc rc = db_exec(c, "DISCARD ALL", 0, NULL, false, NULL, err);
+	enum rc rc = discard_all(c, err);
 	forget_statements(c);
 	/* DISCARD takes a role away that the login has by ALTER ROLE … SET role. */
 	if (rc == RC_OK) {

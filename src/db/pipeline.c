@@ -142,12 +142,18 @@ enum rc db_queue_handlers(struct db_conn *c, const char *sql, bool has_types, si
 	return c->is_lost ? db_lost(c, err) : RC_OK;
 }
 
+void db_queue_discard_sequences(struct db_conn *c, enum db_awaited kind)
+{
+	if (!c->catalog.has_cached_sequences || c->limits.is_for_programs)
+		db_queue_as(c, kind, "DISCARD SEQUENCES");
+}
+
 enum rc db_queue_plain(
 	struct db_conn *c, const char *sql, size_t n, const struct db_value *args, struct err *err)
 {
 	c->has_content = true;
 	db_queue(c, sql, n, args, false, NULL);
-	db_queue_as(c, AWAIT_QUERY, "DISCARD SEQUENCES");
+	db_queue_discard_sequences(c, AWAIT_QUERY);
 	return c->is_lost ? db_lost(c, err) : RC_OK;
 }
 

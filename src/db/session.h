@@ -3,6 +3,7 @@
 #ifndef INBOXD_DB_SESSION_H
 #define INBOXD_DB_SESSION_H
 
+#include "db/catalog.h"
 #include "db/db.h"
 
 #include <libpq-fe.h>
@@ -61,6 +62,7 @@ struct db_conn {
 	struct buf sql;    /* see db_sql */
 	struct db_limits limits;
 	struct db_user user;
+	struct db_catalog catalog;
 	bool keep_statements;
 	struct buf settings; /* behind a pooler: the statement that gives them to a transaction */
 	struct db_setter own, handlers[DB_WAITS];
@@ -110,6 +112,8 @@ bool db_wait_sent(struct db_conn *c);
 
 /* Queues a statement of any kind that has no parameters. */
 void db_queue_as(struct db_conn *c, enum db_awaited kind, const char *sql);
+/* Queues DISCARD SEQUENCES, unless that would waste the values that a sequence has cached. */
+void db_queue_discard_sequences(struct db_conn *c, enum db_awaited kind);
 /* Gets the result of each AWAIT_CLEAN statement. */
 void db_note_clean(struct db_conn *c, const PGresult *res);
 

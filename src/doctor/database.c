@@ -128,6 +128,37 @@ static void check_invalid_indexes(const struct visit *v)
 			db_result_text(res, i, 0), db_result_text(res, i, 2));
 }
 
+/* A key that also has a generated value is unique without its time. */
+static void check_keys_over_time(const struct visit *v)
+{
+	static const char sql[] =
+		"SELECT i.indexrelid::regclass::text, i.indrelid::regclass::text, "
+		"min(quote_ident(a.attname)) FILTER (WHERE is_now) "
+		"FROM pg_index i JOIN pg_class t ON t.oid = i.indrelid AND NOT t.relispartition "
+		"JOIN pg_attribute a ON a.attrelid = t.oid AND a.attnum > 0 AND (a.attnum = ANY "
+		"((i.indkey::smallint[])[0:i.indnkeyatts - 1]) OR "
+		"i.indexprs::text ~ format(':varattno %s ', a.attnum)) "
+		"JOIN pg_type y ON y.oid = a.atttypid "
+		"LEFT JOIN pg_attrdef d ON d.adrelid = t.oid AND d.adnum = a.attnum, "
+		"coalesce(pg_get_expr(d.adbin, t.oid), y.typdefault, '') given, "
+		"LATERAL (SELECT given ~* '\\m(now\\(|transaction_timestamp\\(|current_timestamp|"
+		"localtimestamp)' AND y.oid <> 'date'::regtype) n (is_now) "
+		"WHERE i.indisunique AND has_any_column_privilege(t.oid, 'INSERT') "
+		"GROUP BY i.indexrelid, i.indrelid HAVING bool_or(is_now) AND NOT "
+		"bool_or(a.attidentity <> '' OR given ~ "
+		"'nextval|random|uuid.*\\(|clock_timestamp') "
+		"ORDER BY 1";
+	AUTO(result) struct db_result *res = query(v, "batches", sql, 0, NULL);
+	for (size_t i = 0; res != NULL && i < db_result_rows(res); i++)
+		findings_add(v->f, FINDING_WARNING, "batches",
+			"unique index %s of table %s has the column %s, whose default is the time "
+			"of "
+			"the transaction; messages of one batch get the same" FINDING_NEXT
+			"make clock_timestamp() the default, or set batch.max to 1",
+			db_result_text(res, i, 0), db_result_text(res, i, 1),
+			db_result_text(res, i, 2));
+}
+
 /* ---- the server ------------------------------------------------------------------------------ */
 
 static void check_settings(const struct visit *v)
@@ -245,6 +276,8 @@ void doctor_check_database(
 		check_missing_indexes(&v);
 		check_invalid_indexes(&v);
 	}
+	if (findings_has_batches(f, database))
+		check_keys_over_time(&v);
 	for (size_t i = 0; i < config->n_consumers; i++) {
 		if (config->consumers[i]->database != database)
 			continue;

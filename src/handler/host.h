@@ -120,6 +120,15 @@ enum rc host_perform(struct host *h, struct host_item *item, struct effect *effe
  * the rest (db_sync_end). */
 enum rc host_settle(struct host *h, size_t *ret_failed, struct err *err) MUST_CHECK;
 
+/* Whether the handler, its configuration and its isolation level let messages share a transaction.
+ */
+bool host_takes_batches(const struct host *h);
+/* Why they cannot all the same, by what is known of the catalog; NULL: they can. */
+const char *host_why_alone(const struct host *h);
+/* Whether the last transaction had several messages and has failed with this error because it does
+ * not wait long for a lock.  No message is to blame. */
+bool host_has_given_up(const struct host *h, const struct err *err);
+
 /* What the handler needs of its session.  own_ms: the limit for our own statements. */
 struct db_limits host_limits(const struct host *h, uint32_t own_ms);
 /* The level for the handler's next transaction: what it has asked for, or the session's default. */

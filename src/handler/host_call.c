@@ -621,7 +621,7 @@ enum rc host_handle(
 	host_db_begin(h);
 	host_db_begin_joining(h);
 	(void)before_entry(h);
-	if (n > 1 && host_has_batch(h) && !h->hooks.is_one_by_one) {
+	if (n > 1 && host_has_batch(h) && !h->hooks.is_one_by_one && sharing_allows_batch(h)) {
 		rc = run_entry(h, ENTRY_BATCH, h->handler->handle_batch, &h->whole, err);
 	} else {
 		rc = run_entry(h, ENTRY_HANDLE, h->handler->handle, &h->calls[0], err);

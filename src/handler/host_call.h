@@ -6,6 +6,7 @@
 #include "base/arena.h"
 #include "handler/host.h"
 #include "handler/join.h"
+#include "handler/sharing.h"
 #include "handler/statement.h"
 
 #include <uthash.h>
@@ -69,6 +70,7 @@ struct known {
 	struct statement statement;
 	bool has_types; /* the text names the types of all parameters, and it returns nothing */
 	bool is_insert;
+	enum db_catching catching;
 	struct buf types; /* uint32_t for each parameter, as `prepare` has found them */
 	struct joined joined;
 	uint64_t credit_until_ms; /* see is_frequent */
@@ -138,6 +140,7 @@ struct host {
 	bool is_shared;   /* several messages used it */
 	bool is_one_user; /* they count as one, and it is not cleaned between them */
 	struct waiting waiting;
+	struct sharing sharing;
 
 	struct known *sources, *statements;
 	struct known *last_statement; /* most handlers have one */

@@ -24,8 +24,11 @@ enum {
 static void note_failure(struct host *h, size_t index, struct err *err, bool is_final)
 {
 	struct failure *f = &h->failure;
+	/* Alone the statement would still wait, so neither a savepoint nor an option has a say. */
+	if (host_has_given_up(h, err))
+		is_final = true;
 	/* The option retry.sqlstates decides first, unless the session is lost.  check has none. */
-	if (err->sqlstate[0] != '\0' && h->db != NULL && db_tx_state(h->db) != DB_TX_LOST)
+	else if (err->sqlstate[0] != '\0' && h->db != NULL && db_tx_state(h->db) != DB_TX_LOST)
 		err->rc = db_error_class_of(h->consumer, err->sqlstate, err->rc);
 	bool is_unavailable = err->rc == RC_UNAVAILABLE;
 	if (h->waiting.was_joined && is_final && index == h->n_calls)
@@ -101,6 +104,7 @@ void host_db_begin(struct host *h)
 	h->waiting.is_on = h->waiting.was_joined = false;
 	h->waiting.n_joined = 0;
 	join_rows_clear(&h->waiting.rows);
+	sharing_begin(h);
 	note_owner(h, h->n_calls);
 }
 
@@ -186,16 +190,34 @@ static void set_cause(struct inboxd_call *call, const char *occasion, uint32_t n
 	note_owner(h, h->n_calls);
 }
 
-/* Undoes the settings of the last user.  user: the index of a call; SIZE_MAX: one that
- * leaves nothing to undo. */
+/* Checks the deferred constraints of the last user, and undoes its settings.  user: the index of a
+ * call; SIZE_MAX: one that leaves nothing to undo. */
 static void pass_session(struct host *h, size_t user)
 {
+	const struct sharing *s = &h->sharing;
+	enum db_wait wait = sharing_wait(s, user == SIZE_MAX || s->is_over);
+	bool is_checked = s->checks_constraints && sharing_queue_check(h);
+	if (is_checked)
+		note_owner(h, s->unchecked);
 	if (h->last_user != SIZE_MAX && !h->is_one_user) {
 		h->is_shared = true;
-		db_queue_clean(h->db, DB_WAIT_FULL);
-		note_owner(h, h->n_calls);
+		db_queue_clean(h->db, wait);
+	} else if (s->is_on) {
+		db_queue_handler_limits(h->db, wait);
 	}
+	if (is_checked && !s->is_over)
+		db_queue_initial_constraints(h->db);
+	note_owner(h, h->n_calls);
 	h->last_user = user;
+}
+
+static void note_user(struct host *h, size_t index, size_t owner)
+{
+	struct err err;
+	if (h->sharing.is_over || sharing_note_use(h, index, owner))
+		return;
+	(void)err_set(&err, RC_RETRY, "handle_batch came back to a message that was checked");
+	note_failure(h, h->n_calls, &err, true);
 }
 
 static void change_user(struct inboxd_call *call)
@@ -204,6 +226,8 @@ static void change_user(struct inboxd_call *call)
 	if (h->last_user == call->index)
 		return;
 	pass_session(h, call->index);
+	if (h->sharing.checks_constraints)
+		note_user(h, call->index, call->index);
 	if (h->consumer->outbox && !is_outside(h))
 		set_cause(call, "turn", call->turns++); /* handle_batch may come back to it */
 }
@@ -267,13 +291,16 @@ static bool send_joined(struct host *h, size_t n, size_t each)
 		if (settle_now(&h->whole, NULL) != INBOXD_DONE)
 			return false;
 		rc = joined_ask(j, h->db, w->known->text, &err);
-		db_queue_handler_limits(h->db, DB_WAIT_FULL);
+		db_queue_handler_limits(h->db, sharing_wait(&h->sharing, true));
 		note_owner(h, h->n_calls);
 	}
 	if (rc == RC_OK && !joined_takes(j, w->rows.items, n, each))
 		return false;
 	w->was_joined = true;
 	w->n_joined += each > 1 ? n : 0;
+	/* One check is enough for all rows: no row of a plain table can make up for another. */
+	for (size_t i = 0; h->sharing.checks_constraints && i < n; i++)
+		note_user(h, w->rows.items[i].owner, h->n_calls);
 	for (const struct join_row *row = w->rows.items; rc == RC_OK && row < w->rows.items + n;
 		row += each) {
 		rc = joined_queue(j, h->db, row, each, &err);
@@ -329,9 +356,10 @@ static bool let_wait(
 bool host_db_end(struct host *h)
 {
 	send_waiting(h, SIZE_MAX);
-	/* Deferred triggers of all messages run at COMMIT, and must not see the settings of the
-	 * last one. */
-	if (h->is_shared) {
+	/* The last message is checked like the others.  If it was the only user, COMMIT does that.
+	 */
+	h->sharing.is_over = true;
+	if (h->is_shared || (h->sharing.checked_below != 0 && h->last_user != SIZE_MAX)) {
 		h->last_user = 0; /* also if the batch as a whole was the last user */
 		change_user(&h->whole);
 	}
@@ -502,6 +530,7 @@ static struct known *know_statement(struct host *h, const char *sql)
 	if (known_get(&h->statements, sql, &known)) {
 		known->statement = statement_parse(sql);
 		known->has_types = has_types(sql);
+		known->catching = sharing_learn(h, sql, known->statement.has_code);
 		known->is_insert = strncasecmp(sql + strspn(sql, " \t\r\n"), "insert", 6) == 0;
 	}
 	h->last_statement = known;
@@ -549,6 +578,12 @@ static int32_t queue(struct inboxd_call *call, bool has_result, const char *sql,
 		return refuse(call, "%s (\"%.40s\")", ret->error, sql);
 	if (!savepoints_allow(&h->savepoints, ret))
 		return refuse(call, "there is no savepoint \"%s\" of this message", ret->name);
+	if (known->catching != DB_CATCHES_NOTHING &&
+		!sharing_allows(&h->sharing, known->catching)) {
+		(void)err_set(&err, RC_RETRY, "the statement may catch the end of a short wait");
+		note_failure(h, call->index, &err, true);
+		return fail(call, &err);
+	}
 	struct db_value values[DB_PARAMETERS_MAX];
 	if (bind(call, n, args, values) != INBOXD_DONE)
 		return INBOXD_REJECT;

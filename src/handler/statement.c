@@ -38,6 +38,8 @@ struct statement statement_parse(const char *sql)
 	s.verb = first.verb;
 	s.error = rules[s.verb].error;
 	s.leaves_state = rules[s.verb].leaves_state;
+	sql_name(first.words[0], s.name);
+	s.has_code = strcmp(s.name, "do") == 0 || strcmp(s.name, "create") == 0;
 	sql_name(first.name, s.name);
 	return s;
 }

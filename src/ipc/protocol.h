@@ -70,6 +70,7 @@ enum outcome {
 	OUTCOME_AGAIN,    /* nothing happened, or nobody knows what happened */
 	OUTCOME_ALONE,    /* alone: its batch failed */
 	OUTCOME_CONFLICT, /* its batch and other transactions could not be serialised */
+	OUTCOME_BLOCKED,  /* alone: its batch has given up its wait for a lock */
 	OUTCOME_LOST,     /* the session was lost while the message ran alone: counted as a loss */
 	OUTCOME_CRASHED,  /* the same, and the message is to blame: a crash */
 	OUTCOME_COUNT,

@@ -552,6 +552,12 @@ static void conclude_lost(struct batch *b, enum rc rc, const struct err *err)
 		job->outcome = OUTCOME_CRASHED;
 }
 
+/* It has given up a wait for a lock, because it has several messages. */
+static bool is_blocked(const struct batch *b, const struct err *err)
+{
+	return b->n_hosts > 1 && host_has_given_up(b->w->host, err);
+}
+
 /* PostgreSQL could not serialise it with other transactions.  No message is to blame, and it will
  * probably succeed the next time.  But a handler may reject its message all the same. */
 static bool is_conflict(const struct batch *b, const struct err *err)
@@ -559,7 +565,7 @@ static bool is_conflict(const struct batch *b, const struct err *err)
 	const char *state = err->sqlstate;
 	if (b->failed < b->n_hosts && b->hosts[b->failed].outcome == HOST_RETRY)
 		state = b->hosts[b->failed].err.sqlstate;
-	return db_error_is_serialization(state);
+	return db_error_is_serialization(state) || is_blocked(b, err);
 }
 
 static void conclude_batch(struct batch *b, enum rc rc, const struct err *err)
@@ -634,7 +640,7 @@ static bool accept_as_done(struct batch *b, const struct err *err)
 /* Only the messages in front of the one that failed run again now.  That one runs alone later.  The
  * consumer puts those behind it into other batches: here each further failure among them would undo
  * the same work again.  False: it is not known which message failed, or it was the only one. */
-static bool cut_at_failure(struct batch *b)
+static bool cut_at_failure(struct batch *b, enum outcome alone)
 {
 	bool is_found = false;
 	if (b->failed >= b->n_hosts || b->n_hosts == 1)
@@ -642,7 +648,7 @@ static bool cut_at_failure(struct batch *b)
 	for (struct job *job = b->jobs; job < b->jobs + b->n; job++) {
 		bool is_culprit = job->host == &b->hosts[b->failed];
 		if (is_culprit && !job->is_left_out) /* park_committed may have parked it */
-			job->outcome = OUTCOME_ALONE;
+			job->outcome = alone;
 		is_found |= is_culprit;
 		job->is_left_out |= is_found;
 	}
@@ -721,6 +727,8 @@ static void run(struct batch *b)
 			rc == RC_RETRY && host_isolation(b->w->host) != DB_READ_COMMITTED;
 		if ((must_repeat || is_isolated) && b->n > 1)
 			give_back(b);
+		else if (has_conflict && is_blocked(b, &err) && cut_at_failure(b, OUTCOME_BLOCKED))
+			continue;
 		else if (has_conflict && b->n_hosts > 1)
 			break; /* it would happen again: the consumer makes smaller batches */
 		else if (has_conflict || must_repeat)
@@ -728,7 +736,8 @@ static void run(struct batch *b)
 		else if ((rc == RC_RETRY || rc == RC_REJECT) && accept_as_done(b, &err))
 			continue;
 		else if (rc != RC_RETRY ||
-			!(cut_at_failure(b) || go_one_by_one(b) || reopen_for_types(b)))
+			!(cut_at_failure(b, OUTCOME_ALONE) || go_one_by_one(b) ||
+				reopen_for_types(b)))
 			break;
 	}
 	if (b->n_claims == 0)
@@ -795,20 +804,11 @@ static bool goes_on(const struct batch *b)
 	return is_good;
 }
 
-/* How many messages of a frame share a transaction. */
-static size_t most_for_batch(const struct worker *w, size_t n)
-{
-	if (worker_batching(w) != BATCHING_TOGETHER)
-		return 1;
-	return w->consumer->database->prepared_statements && w->most_shared < n ? w->most_shared
-										: n;
-}
-
 /* One batch or several.  Several are flushed together at the end. */
 static void run_jobs(struct worker *w, struct job *jobs, size_t n)
 {
 	assert(n != 0 && w->most_shared != 0);
-	size_t most = most_for_batch(w, n), n_batches = (n + most - 1) / most;
+	size_t most = batch_size_for(w, n), n_batches = (n + most - 1) / most;
 	AUTO(free) struct batch *batches = xcalloc(n_batches, sizeof *batches);
 	AUTO(free) struct claim *claims = xcalloc(n, sizeof *claims);
 	AUTO(free) struct host_item *hosts = xmalloc(most * sizeof *hosts); /* large: not cleared */
@@ -824,13 +824,14 @@ static void run_jobs(struct worker *w, struct job *jobs, size_t n)
 			.next_until_us = until_us};
 		prepare_claims(&batches[i]);
 	}
-	w->inbox.is_flushed_later = n_batches > 1;
+	bool is_flushed_later = n_batches > 1 && w->consumer->database->prepared_statements;
+	w->inbox.is_flushed_later = is_flushed_later; /* see worker_batching */
 	for (struct batch *b = batches; b != NULL; b = goes_on(b) ? b->next : NULL)
 		run(b);
 	w->inbox.is_flushed_later = false;
 	if (w->db != NULL)
 		inbox_end_next(&w->inbox);
-	if (n_batches > 1)
+	if (is_flushed_later)
 		flush(w, session, jobs, n);
 	for (size_t i = 0; w->handler.after_commit != NULL && i < n; i++)
 		if (jobs[i].outcome == OUTCOME_DONE && !jobs[i].is_there)

@@ -41,6 +41,7 @@ struct worker {
 	uint64_t handled_checked; /* the same, when memory was checked last */
 	uint64_t memory_at_ms;    /* when memory may be checked again */
 	size_t most_shared;       /* messages for one transaction: see note_size */
+	const char *why_alone;    /* as logged last: see host_why_alone */
 	uint32_t unchecked;       /* calls of the handler since our descriptors were checked */
 	bool is_changed;          /* something in this process cannot be restored */
 
@@ -162,6 +163,10 @@ void batch_run(struct worker *w, struct bytes payload);
 void batch_prepare(struct worker *w, struct job *jobs, size_t i);
 /* Runs a message by itself. */
 enum outcome batch_run_one(struct worker *w, struct job *job);
+
+/* How many of a frame's n messages may share a transaction.  It may ask the server, and lose the
+ * session. */
+size_t batch_size_for(struct worker *w, size_t n);
 
 /* Sets the isolation level of the next transaction.  After an error the session is of no use. */
 enum rc conflict_choose_level(struct worker *w, struct err *err) MUST_CHECK;

@@ -85,12 +85,9 @@ void worker_answer(struct worker *w, const struct job *jobs, size_t n)
  * them safe. */
 enum batching worker_batching(const struct worker *w)
 {
-	bool takes_one = w->consumer->batch_max == 1 ||
-		host_isolation(w->host) != DB_READ_COMMITTED ||
-		(host_uses_conn(w->host) && !host_holds_transaction(w->host));
 	if (host_has_perform(w->host))
 		return BATCHING_NONE;
-	return !takes_one                                    ? BATCHING_TOGETHER
+	return host_takes_batches(w->host)                   ? BATCHING_TOGETHER
 		: w->consumer->database->prepared_statements ? BATCHING_SERIES
 							     : BATCHING_NONE;
 }

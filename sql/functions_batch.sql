@@ -1,0 +1,35 @@
+-- SPDX-License-Identifier: MIT
+-- Functions: what messages that share a transaction must take into account.
+
+-- See struct db_catalog in src/db/catalog.h.  Objects that users have made have OIDs from 16384 on.
+CREATE OR REPLACE FUNCTION @schema@.catalog_facts(
+  OUT has_cached_sequences boolean, OUT has_deferrable boolean, OUT has_deferred boolean, OUT is_ambiguous boolean,
+  OUT immediate_names text, OUT catching integer)
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET jit = off AS $$
+BEGIN
+  has_cached_sequences := EXISTS (SELECT FROM pg_sequence s WHERE s.seqcache > 1);
+
+  -- SET CONSTRAINTS takes all constraints of a schema that have the name, and needs the right to use that schema.
+  SELECT count(*) > 0, coalesce(bool_or(k.is_any_deferred), false),
+    coalesce(bool_or(k.is_any_deferred OR NOT has_schema_privilege(k.schema, 'USAGE')) FILTER (WHERE k.is_any_immediate), false),
+    string_agg(format('%s.%I', k.schema::regnamespace, k.name), ', ' ORDER BY k.schema, k.name) FILTER (WHERE k.is_any_immediate)
+  INTO has_deferrable, has_deferred, is_ambiguous, immediate_names
+  FROM (
+    SELECT c.connamespace AS schema, c.conname AS name, bool_or(c.condeferred) AS is_any_deferred,
+      bool_or(NOT c.condeferred) AS is_any_immediate
+    FROM pg_constraint c WHERE c.condeferrable AND NOT pg_is_other_temp_schema(c.connamespace) GROUP BY 1, 2) k;
+  is_ambiguous := is_ambiguous AND has_deferred;
+
+  -- A function in SQL may contain a DO.  In other languages, whatever catches errors may catch all of them.
+  SELECT coalesce(max(CASE
+      WHEN l.lanname NOT IN ('plpgsql', 'sql') THEN CASE WHEN f.source ~ '\m(except|catch|eval|try|x?pcall|rescue)\M' THEN 2 END
+      WHEN strpos(f.source, 'exception') = 0 OR strpos(f.source, 'when') = 0 THEN 0
+      WHEN f.source ~ '\mwhen\M[^;]*\m(query_canceled|operator_intervention|57014|57000)\M' THEN 2
+      WHEN f.source ~ '\mwhen\M[^;]*\m(others|lock_not_available|object_not_in_prerequisite_state|55p03|55000)\M' THEN 1
+    END), 0)
+  INTO catching
+  FROM (
+    SELECT p.prolang, lower(p.prosrc COLLATE "C") AS source FROM pg_proc p
+    WHERE p.oid >= 16384 AND p.proname <> 'catalog_facts' OFFSET 0) f
+  JOIN pg_language l ON l.oid = f.prolang AND (l.lanispl OR l.lanname = 'sql');
+END $$;
