@@ -77,6 +77,8 @@ consumers:
     #fingerprint: body
     # What finds duplicates: inbox, own_key (a unique key of your table), none, shadow (only counts them).
     #dedup: inbox
+    # A message whose work did not go through inboxd: warn, fail, allow.
+    #unprotected: warn
 
     # One statement for each message, in the transaction that remembers its key.
     handler: sql

@@ -119,3 +119,10 @@ tests:
     promql_expr_test:
       - {expr: *firing, eval_time: 12m, exp_samples: []}
       - {expr: *firing, eval_time: 20m, exp_samples: [{labels: '{alertname="InboxdOutboxStuck"}', value: 1}]}
+  - name: work has gone around inboxd, also long ago
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_unprotected_total{consumer="orders", instance="a"}', values: '0 0 1x90'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 1m, exp_samples: []}
+      - {expr: *firing, eval_time: 90m, exp_samples: [{labels: '{alertname="InboxdUnprotected"}', value: 1}]}

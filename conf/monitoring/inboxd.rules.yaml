@@ -49,6 +49,12 @@ groups:
         annotations:
           summary: "Consumer {{ $labels.consumer }} has parked messages as failed"
           next: "inboxctl parked list --consumer {{ $labels.consumer }} --group shows their errors"
+      - alert: InboxdUnprotected
+        expr: inboxd_unprotected_total > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Work of consumer {{ $labels.consumer }} does not go through inboxd, and may be done twice"
+          next: "the log has a line unprotected with the reason; if it is meant, set unprotected: allow"
       - alert: InboxdStalled
         expr: >
           (inboxd_in_flight > 0 unless inboxd_consumer_paused == 1)

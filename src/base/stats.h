@@ -8,12 +8,13 @@
 
 #include "base/err.h"
 
+#include <inttypes.h>
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stdint.h>
 
 #define STATS_MAGIC UINT32_C(0x696e6278)
-#define STATS_VERSION 8
+#define STATS_VERSION 9
 #define STATS_SLOTS 1024
 #define STATS_NAME_MAX 128
 #define STATS_TEXT_MAX 512
@@ -47,6 +48,8 @@ enum stats_counter {
 	STATS_retried,          /* parked until the next attempt */
 	STATS_crashed,          /* attempts that ended with their worker or session */
 	STATS_timed_out,        /* attempts that took too long */
+	STATS_unprotected,      /* done, but their work did not go through the transaction */
+	STATS_warned,           /* done, with a warning of the handler */
 	STATS_joined_rows,      /* committed, of statements that inserted several rows */
 	STATS_batch_failures,   /* batches that were rolled back and run again */
 	STATS_delivered,        /* deliveries received */
@@ -99,6 +102,14 @@ enum stats_counter {
 	STATS_outbox_since_s, /* Unix time at which the oldest of them was written; 0: none */
 	STATS_COUNT
 };
+
+/* What status and doctor say of the counter `unprotected`, with its value, and what to do. */
+#define STATS_UNPROTECTED                   \
+	"unprotected: the work of %" PRIu64 \
+	" messages did not go through inboxd, so it may be done twice"
+#define STATS_UNPROTECTED_NEXT                                                                   \
+	"see the event unprotected in the log; let a program connect by PGHOST or DATABASE_URL " \
+	"only, and restart the service; if it is meant, set `unprotected: allow`"
 
 /* Distributions.  Times are observed in microseconds. */
 enum stats_histogram {

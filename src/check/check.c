@@ -5,6 +5,7 @@
 #include "base/fd.h"
 #include "check/overrides.h"
 #include "config/config.h"
+#include "config/yaml.h"
 #include "db/catalog.h"
 #include "handler/host.h"
 #include "inbox/inbox.h"
@@ -178,6 +179,18 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 		check_overrides(f, c->database, limits);
 }
 
+/* Its other variables cannot be set at all. */
+static void check_program_url(struct findings *f, const struct config_consumer *c)
+{
+	const struct yaml_node *variables = yaml_find(c->options, "environment");
+	if (strcmp(c->handler, "exec") == 0 && c->unprotected != UNPROTECTED_ALLOW &&
+		yaml_find(variables, "DATABASE_URL") != NULL)
+		findings_add(f, FINDING_WARNING, "unprotected",
+			"options.environment replaces DATABASE_URL, which leads to the message's "
+			"transaction, so the program's work there may be done twice" FINDING_NEXT
+			"remove it; if it is meant, set `unprotected: allow`");
+}
+
 static void check_consumer(struct findings *f, const struct config *config,
 	const struct config_consumer *c, bool with_connect)
 {
@@ -192,6 +205,7 @@ static void check_consumer(struct findings *f, const struct config *config,
 		report(f, "handler", RC_FATAL, err.text);
 		return;
 	}
+	check_program_url(f, c);
 	struct host *host = host_new(&handler, c);
 	if (host_check(host, &errors) != RC_OK || errors.size != 0) {
 		if (errors.size == 0)

@@ -12,7 +12,7 @@
 /* No role is called so: "$user" on the search path would put the tables of users into it. */
 #define CONFIG_SCHEMA "messaging"
 #define CONFIG_OLD_SCHEMA "inboxd" /* see db/schema.h */
-#define CONFIG_NAME_MAX 63 /* of consumers, brokers, databases: [A-Za-z0-9_.-]+ */
+#define CONFIG_NAME_MAX 63         /* of consumers, brokers, databases: [A-Za-z0-9_.-]+ */
 
 struct string_list {
 	char **items; /* owned */
@@ -81,6 +81,8 @@ struct config_topology {
 
 /* What decides that a message is a duplicate. */
 enum dedup { DEDUP_INBOX, DEDUP_OWN_KEY, DEDUP_NONE, DEDUP_SHADOW };
+/* What becomes of a message whose work did not go through its transaction. */
+enum unprotected { UNPROTECTED_WARN, UNPROTECTED_FAIL, UNPROTECTED_ALLOW };
 
 struct config_consumer {
 	struct config_origin *origin;
@@ -97,6 +99,7 @@ struct config_consumer {
 	struct key_rule key;
 	struct key_rule fingerprint;
 	enum dedup dedup;
+	enum unprotected unprotected;
 	char *order_entity, *order_version; /* what order was made from */
 	struct order_rule order;
 	bool stream;

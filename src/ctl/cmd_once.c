@@ -183,10 +183,11 @@ static const char *objection(const struct session *s)
 
 static void warn_of_mistakes(const struct relay_report *report, bool is_good)
 {
-	if (!report->has_connected)
+	if (!report->has_connected || (is_good && !report->has_executed))
 		(void)fprintf(stderr,
-			"inboxctl once: warning: the job did not connect by PGHOST or "
-			"DATABASE_URL, so no transaction protects what it did\n");
+			"inboxctl once: warning: the job %s by PGHOST or DATABASE_URL, so no "
+			"transaction protects what it did\n",
+			report->has_connected ? "made no statement" : "did not connect");
 	else if (is_good && report->last_error[0] != '\0')
 		(void)fprintf(stderr,
 			"inboxctl once: warning: the job's last statement failed, but it exited "

@@ -170,7 +170,8 @@ static bool try_message(const struct trying *t, struct trial *trial,
 	hooks->trace_arg = &script;
 	const char *outcome = trial_run(trial, &m, transcript_fact, &script);
 	try_old_add_members(old, &script, &m, outcome);
-	if (strcmp(outcome, "done") == 0 && script.n == 0) {
+	if (strcmp(outcome, "unprotected") == 0 ||
+		(strcmp(outcome, "done") == 0 && script.n == 0)) {
 		*ret_is_apart = true;
 		transcript_fact(&script, "warning",
 			bytes_str("the handler did not use inboxd's session: what it did "

@@ -3,6 +3,7 @@
 #include "doctor/doctor.h"
 
 #include "base/fd.h"
+#include "base/stats.h"
 #include "check/check.h"
 #include "config/service.h"
 #include "doctor/database.h"
@@ -10,6 +11,7 @@
 #include "handler/loader.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <libgen.h>
 #include <systemd/sd-bus.h>
 
@@ -112,6 +114,27 @@ static void check_times(
 			DURATION(c->breaker_pause_ms), DURATION(c->broker->consumer_timeout_ms));
 }
 
+/* Only the counters of the daemon that runs with this configuration know it. */
+static void check_protection(struct findings *f, const struct config *config)
+{
+	AUTO(free) char *path = xasprintf("%s/stats", config->runtime_directory);
+	AUTO(fd) int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+	struct stats *s = NULL;
+	struct err ignored;
+	if (fd < 0 || stats_map(fd, false, &s, &ignored) != RC_OK)
+		return;
+	for (size_t i = 0; i < config->n_consumers; i++) {
+		const struct config_consumer *c = config->consumers[i];
+		const struct stats_slot *slot = stats_slot_find(s, STATS_CONSUMER, c->name, 0);
+		uint64_t n = slot != NULL ? stats_sum(s, slot, STATS_BIT(unprotected)) : 0;
+		findings_about(f, "consumer", c->name);
+		if (n != 0 && c->unprotected != UNPROTECTED_ALLOW)
+			findings_add(f, FINDING_WARNING, "unprotected",
+				STATS_UNPROTECTED FINDING_NEXT STATS_UNPROTECTED_NEXT, n);
+	}
+	stats_unmap(s);
+}
+
 static void check_all(struct findings *f, const struct config *config)
 {
 	for (size_t i = 0; i < config->handler_directories.n; i++)
@@ -122,6 +145,7 @@ static void check_all(struct findings *f, const struct config *config)
 		findings_about(f, "consumer", config->consumers[i]->name);
 		check_times(f, config, config->consumers[i]);
 	}
+	check_protection(f, config);
 	for (size_t i = 0; i < config->n_brokers; i++)
 		doctor_check_queues(f, config, config->brokers[i]);
 	for (size_t i = 0; i < config->n_databases; i++)

@@ -32,6 +32,8 @@ struct host_item {
 	uint64_t delay_ms;   /* wanted by the handler; 0: as configured */
 	struct bytes result; /* borrowed until the next host_handle; NULL: none */
 	const char *content_type; /* of result */
+	/* Of HOST_DONE, and borrowed likewise: see unprotected and warn.  NULL: nothing. */
+	const char *unprotected, *warning;
 };
 
 /* Functions of the caller, and its settings.  All may be 0 and may change between two calls. */

@@ -26,6 +26,7 @@ static void clear_outcome(struct host_item *item)
 	item->delay_ms = 0;
 	item->result = bytes_of(NULL, 0);
 	item->content_type = "";
+	item->unprotected = item->warning = NULL;
 }
 
 /* Calls for n messages, and one that is for none of them alone. */
@@ -319,6 +320,8 @@ int64_t lend_consumer_option(struct inboxd_call *call, const char *name)
 		"enum dedup has the order of INBOXD_DEDUP_...");
 	if (strcmp(name, "dedup") == 0)
 		return c->dedup;
+	if (strcmp(name, "unprotected") == 0)
+		return c->unprotected;
 	if (strcmp(name, "outbox") == 0)
 		return c->outbox;
 	return strcmp(name, "max_result_bytes") == 0 ? (int64_t)c->max_result_bytes : -1;
@@ -459,6 +462,8 @@ static enum rc judge_one(struct inboxd_call *call, int32_t result, struct err *e
 			"the handler returned %d, which is no result", result);
 		return fail_call(call, HOST_BROKEN, "", err);
 	}
+	if (!h->failure.is_set)
+		host_check_protection(call);
 	if (call->mark != HOST_DONE)
 		return fail_call(call, call->mark, no_reason, err);
 	if (h->failure.is_set)
@@ -482,6 +487,8 @@ static enum rc judge_batch(struct host *h, int32_t result, struct err *err)
 		return err_set(err, RC_RETRY, "the handler ended the transaction of a batch");
 	for (size_t i = 0; i < h->n_calls; i++) {
 		struct inboxd_call *call = &h->calls[i];
+		if (result == INBOXD_DONE)
+			host_check_protection(call);
 		if (call->mark == HOST_DONE) {
 			call->item->outcome = HOST_DONE;
 			continue;

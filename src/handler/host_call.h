@@ -183,6 +183,10 @@ bool host_take_queued(struct host *h);
 /* After the last entry of a transaction.  False: a failure is noted. */
 bool host_db_end(struct host *h);
 
+/* After handle or handle_batch has returned INBOXD_DONE: calls unprotected if the handler has not
+ * used the session. */
+void host_check_protection(struct inboxd_call *call);
+
 /* Finds a text in a table, or adds it: then true.  A table that is full is emptied first, because a
  * handler with that many texts makes them up. */
 bool known_get(struct known **table, const char *text, struct known **ret);
@@ -208,7 +212,7 @@ void first_abi_adapt(struct host *h);
 	X(option) X(option_number) X(option_count) X(option_name) X(bad_option) X(prepare) \
 	X(check_source) X(time_left) X(watch) X(consumer_option) X(omit_entry) \
 	X(set_state) X(state) X(only_options) X(source_error) X(statement_error) \
-	X(isolation) X(repeat) X(previous)
+	X(isolation) X(repeat) X(previous) X(unprotected) X(warn)
 /* clang-format on */
 #define DECLARE(name) __typeof__(*((struct inboxd_host *)NULL)->name) lend_##name;
 LENT_FUNCTIONS(DECLARE)

@@ -95,7 +95,9 @@ AT(host, statement_error, 488);
 AT(host, isolation, 496);
 AT(host, repeat, 504);
 AT(host, previous, 512);
-SIZE(host, 520);
+AT(host, unprotected, 520);
+AT(host, warn, 528);
+SIZE(host, 536);
 
 AT(handler, abi_major, 0);
 AT(handler, abi_minor, 4);

@@ -18,7 +18,7 @@ struct consumer {
 	const struct stats_slot *failed; /* the slot with the last error */
 	enum consumer_state state;
 	unsigned workers, workers_alive;
-	uint64_t error_at_s;
+	uint64_t error_at_s, n_unprotected;
 	char reason[STATS_TEXT_MAX], next[STATS_TEXT_MAX]; /* "": none */
 };
 
@@ -35,6 +35,9 @@ static void advise_consuming(struct consumer *c)
 			"if that is unusual, see what \"inboxd %s\" waits for in pg_stat_activity; "
 			"idle in transaction means the handler",
 			c->slot->name);
+	} else if (c->n_unprotected != 0) {
+		SAY(c->reason, STATS_UNPROTECTED, c->n_unprotected);
+		SAY(c->next, STATS_UNPROTECTED_NEXT);
 	} else if (stats_get(c->slot, STATS_parked_unresolved) != 0 &&
 		stats_get(c->slot, STATS_parked) != 0) {
 		SAY(c->next,
@@ -92,6 +95,7 @@ static struct consumer consumer_of(const struct stats *s, const struct stats_slo
 		}
 	}
 	memcpy(c.reason, slot->trouble, sizeof c.reason - 1);
+	c.n_unprotected = stats_sum(s, slot, STATS_BIT(unprotected));
 	advise(&c);
 	return c;
 }
@@ -172,7 +176,7 @@ static void add_consumer(
 #define DETAILS                                                                                  \
 	" reason next last_error last_error_at #workers #workers_running #batch_ms #unkeyed "    \
 	"#redelivered #republished #concurrent #mismatches #rejected #failed #retried #crashed " \
-	"#timed_out #forgotten #unresolved #stale #behind #sent #postponed"
+	"#timed_out #forgotten #unresolved #stale #behind #sent #postponed #unprotected #warnings"
 
 /* What only JSON has in its rows. */
 static void add_details(struct table *t, const struct stats *s, const struct consumer *c)
@@ -182,7 +186,8 @@ static void add_details(struct table *t, const struct stats *s, const struct con
 		STATS_BIT(duplicates_concurrent), STATS_BIT(mismatches), STATS_BIT(rejected),
 		STATS_BIT(failed), STATS_BIT(retried), STATS_BIT(crashed), STATS_BIT(timed_out),
 		STATS_BIT(forgotten), STATS_BIT(unresolved), STATS_BIT(stale), STATS_BIT(behind),
-		STATS_BIT(published), STATS_BIT(publish_failed)};
+		STATS_BIT(published), STATS_BIT(publish_failed), STATS_BIT(unprotected),
+		STATS_BIT(warned)};
 	add_text(t, c->reason);
 	add_text(t, c->next);
 	add_text(t, c->failed->error);

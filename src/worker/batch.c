@@ -362,6 +362,8 @@ static void conclude_handled(struct worker *w, struct job *job)
 	bool is_duplicate =
 		job->is_there ? w->consumer->dedup == DEDUP_OWN_KEY : job->host->is_duplicate;
 	job->outcome = is_duplicate ? OUTCOME_DUPLICATE : OUTCOME_DONE;
+	if (!job->is_there)
+		warning_note(w, job);
 	if (is_duplicate || job->claim->shadow == SHADOW_DUPLICATE) {
 		count_duplicate(w, job);
 	} else if (job->claim->shadow == SHADOW_MISMATCH) {

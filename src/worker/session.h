@@ -43,7 +43,8 @@ struct worker {
 	size_t most_shared;       /* messages for one transaction: see note_size */
 	const char *why_alone;    /* as logged last: see host_why_alone */
 	uint32_t unchecked;       /* calls of the handler since our descriptors were checked */
-	bool is_changed;          /* something in this process cannot be restored */
+	const char *last_unprotected, *last_warning; /* for a trial: see struct host_item */
+	bool is_changed; /* something in this process cannot be restored */
 
 	/* The session. */
 	struct db_conn *db; /* NULL: not connected */
@@ -207,6 +208,9 @@ enum outcome worker_park(struct worker *w, const struct job *job, const struct p
 /* The same for a message that has no usable key, and so has failed. */
 enum outcome worker_park_unkeyed(
 	struct worker *w, const struct job *job, enum park_reason reason, const char *detail);
+
+/* After the commit of a job whose handler has run. */
+void warning_note(struct worker *w, const struct job *job);
 
 /* Counts a message that was parked as unresolved. */
 void worker_note_unresolved(struct worker *w);

@@ -128,6 +128,7 @@ const char *trial_run(struct trial *t, const struct message *m, trial_say_fn *sa
 	struct err err = {.text = ""};
 	t->say = say;
 	t->arg = arg;
+	w->last_unprotected = w->last_warning = NULL;
 	enum outcome v = w->db != NULL || worker_connect(w) ? run(t, m) : OUTCOME_LOST;
 	w->has_tried = true;
 	if (w->db == NULL)
@@ -135,8 +136,15 @@ const char *trial_run(struct trial *t, const struct message *m, trial_say_fn *sa
 	if ((w->db == NULL || inbox_trace(&w->inbox, buf_bytes(&t->key), &trace, &err) != RC_OK) &&
 		v != OUTCOME_CRASHED)
 		v = OUTCOME_LOST;
-	const char *outcome = outcome_of(v, &trace);
+	/* A handler in C that makes no statement has mostly skipped its message on purpose. */
+	bool is_unprotected =
+		v == OUTCOME_DONE && w->last_unprotected != NULL && host_holds_transaction(w->host);
+	const char *outcome = is_unprotected ? "unprotected" : outcome_of(v, &trace);
 	say(arg, "outcome", bytes_str(outcome));
+	if (is_unprotected)
+		say(arg, "reason", bytes_str(w->last_unprotected));
+	else if (v == OUTCOME_DONE && w->last_warning != NULL)
+		say(arg, "reason", bytes_str(w->last_warning));
 	if (v == OUTCOME_LOST || v == OUTCOME_CRASHED) {
 		say(arg, "reason", bytes_str(err.text[0] != '\0' ? err_words(&err) : w->down.text));
 	} else if (strcmp(outcome, "parked") == 0) {

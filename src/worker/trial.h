@@ -21,7 +21,7 @@ struct host *trial_host(struct trial *t);
 
 /* Runs one message, calls `say` with its properties and results, and returns its outcome: "done",
  * "retry", "reject", "duplicate", "mismatch", "parked" (the same message was before), "busy",
- * "crashed" or "lost". */
+ * "crashed", "lost", or "unprotected" for a program whose work went around the transaction. */
 typedef void trial_say_fn(void *arg, const char *name, struct bytes value);
 const char *trial_run(struct trial *t, const struct message *m, trial_say_fn *say, void *arg);
 

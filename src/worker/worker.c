@@ -568,6 +568,8 @@ int worker_main(const struct config_consumer *consumer, struct handler_copy *han
 		return retry_undo(consumer, stats, slot);
 	}
 	stats_set(slot, STATS_retry, 0);
+	if (consumer->unprotected == UNPROTECTED_ALLOW) /* counters go on over a reload */
+		stats_set(slot, STATS_unprotected, 0);
 	memory_keep();
 	if (worker_begin(&w, consumer, handler, channel_fd, slot, &errors, &err) == RC_OK) {
 		process_state_set_wake(&w.process, wake_fd);

@@ -92,7 +92,9 @@ static const struct inboxd_rows *rows_of(const struct inboxd_host *h, struct inb
 	X(statement_error, "1111111", h->statement_error(c, "COMMIT") != NULL) \
 	X(isolation,       "0000000", h->isolation(c)) \
 	X(repeat,          "2222222", h->repeat(c, INBOXD_SERIALIZABLE, NULL)) \
-	X(previous,        "0000000", h->previous(c))
+	X(previous,        "0000000", h->previous(c)) \
+	X(unprotected,     "2220202", h->unprotected(c, "why")) \
+	X(warn,            "0000000", FAILS(h->warn(c, "why")))
 /* clang-format on */
 
 #define DEFINE(name, results, expression)                                             \

@@ -54,7 +54,7 @@
  *      one that struct ends with handle_batch and close.  This header has the second one.  See
  *      inboxd-handler(7), Older handlers.
  * 1.1  only_options, source_error, statement_error.  A handler without a table may have options.
- * 1.2  isolation, repeat, previous, INBOXD_USER_FORMS.
+ * 1.2  isolation, repeat, previous, unprotected, warn, INBOXD_USER_FORMS.
  */
 #ifndef INBOXD_HANDLER_H
 #define INBOXD_HANDLER_H
@@ -430,8 +430,8 @@ struct inboxd_host {
 	 * or INBOXD_REJECT if the handler has no idle. */
 	int32_t (*watch)(struct inboxd_call *call, int32_t fd, int32_t on);
 
-	/* An option of the consumer itself as a number, as by option_number: "dedup", "outbox" or
-	 * "max_result_bytes".  -1 for other names. */
+	/* An option of the consumer itself as a number, as by option_number: "dedup", "outbox",
+	 * "max_result_bytes" or "unprotected" (0 warn, 1 fail, 2 allow).  -1 for other names. */
 	int64_t (*consumer_option)(struct inboxd_call *call, const char *name);
 
 	/* In check: with these options the handler does not have the entry "perform" or
@@ -474,6 +474,17 @@ struct inboxd_host {
 	/* In handle and idle: what became of the session's last transaction before this one in
 	 * which handle, perform or reconcile ran.  INBOXD_COMMITTED also if there was none. */
 	int32_t (*previous)(struct inboxd_call *call);
+
+	/* ---- 1.2: for all handlers --------------------------------------------------- */
+
+	/* `return host->unprotected(call, "why");`  Says that work of the message did not go
+	 * through its transaction.  The consumer's option `unprotected` decides: INBOXD_DONE, or as
+	 * reject. inboxd does this itself if handle has made no statement and stored no result. */
+	int32_t (*unprotected)(struct inboxd_call *call, const char *reason);
+
+	/* If the message is done, this is logged and counted, and `inboxctl status` shows it to
+	 * every user of the host.  So it must quote nothing of the message. */
+	void (*warn)(struct inboxd_call *call, const char *reason);
 };
 
 /* Whether the running inboxd has a function of struct inboxd_host. */

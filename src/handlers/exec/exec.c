@@ -28,6 +28,10 @@ enum {
 	/* PostgreSQL caches 64 subtransactions of a transaction.  With more of them all other
 	   sessions become slower. */
 	MOST_SAVEPOINTS = 50,
+	WATCH_LEAST_MS = 2, /* see watch_program */
+	WATCH_MOST_MS = 100,
+	WATCH_PART = 8,
+	ALLOWED = 2,       /* as a value of the consumer's option unprotected */
 	PATIENCE_PART = 8, /* of handler_timeout: see patience_of */
 };
 
@@ -127,6 +131,8 @@ bool exec_start(struct exec *x, const char *option, char ret_reason[EXPLAIN_MAX]
 	if (error != 0)
 		explain_start(command[0], error, ret_reason);
 	x->has_ended = false;
+	x->started_ms = clock_ms();
+	x->watch_at_ms = x->started_ms + WATCH_LEAST_MS;
 	return error == 0;
 }
 
@@ -186,13 +192,30 @@ bool exec_begin(struct exec *x)
 	bool is_watched = x->host->trace(x->call, inboxd_null(), inboxd_null()) != 0;
 	relay_set_trace(x->session.relay, is_watched ? trace : NULL, x);
 	exec_take_session(x, conn);
+	x->watch_at_ms = x->has_bypassed ? 0 : x->watch_at_ms; /* it has probably still got it */
+	x->has_bypassed = false;
 	return true;
+}
+
+/* Looks for a connection of the program's own, less often as the program grows older.  Returns when
+ * to do that again. */
+static uint64_t watch_program(struct exec *x)
+{
+	if (!x->is_watching || x->has_bypassed || x->has_ended)
+		return UINT64_MAX;
+	uint64_t now_ms = clock_ms(), rest_ms = (now_ms - x->started_ms) / WATCH_PART;
+	if (now_ms < x->watch_at_ms)
+		return x->watch_at_ms;
+	x->has_bypassed = bypass_find(&x->bypass, x->program.pid, x->session.directory);
+	rest_ms = rest_ms < WATCH_MOST_MS ? rest_ms : WATCH_MOST_MS;
+	return x->watch_at_ms = clock_ms() + (rest_ms > WATCH_LEAST_MS ? rest_ms : WATCH_LEAST_MS);
 }
 
 bool exec_serve(struct exec *x, uint64_t until_ms)
 {
+	uint64_t watch_ms = watch_program(x);
 	if (!x->has_ended && !x->is_over)
-		(void)exec_move(x, until_ms);
+		(void)exec_move(x, watch_ms < until_ms ? watch_ms : until_ms);
 	x->is_over = x->session.is_lost || relay_is_stopped(x->session.relay);
 	return !x->has_ended && !x->is_over && clock_ms() < until_ms;
 }
@@ -325,14 +348,33 @@ int32_t exec_say_late(struct exec *x, const char *more)
 	return x->host->retry(x->call, reason, 0);
 }
 
-void exec_warn_unless_connected(struct exec *x)
+int32_t exec_check_work(struct exec *x, bool is_duplicate)
 {
-	if (!x->has_connected && !x->is_outside)
-		x->host->log(x->call, INBOXD_LOG_WARNING,
-			"the program succeeded without connecting to PostgreSQL by PGHOST or "
-			"DATABASE_URL: what it did may be done twice (if it names a host of its "
-			"own, let it use these)");
-	x->has_connected = true;
+	const struct relay_report *report = relay_report(x->session.relay);
+	char reason[200];
+	if (report->is_error_last) {
+		(void)snprintf(reason, sizeof reason,
+			"the program's last statement failed (SQLSTATE %s), but it said that the "
+			"message is done; psql needs -v ON_ERROR_STOP=1",
+			report->last_error);
+		x->host->warn(x->call, reason);
+	}
+	if (x->has_bypassed)
+		return x->host->unprotected(x->call,
+			"the program has a connection of its own to PostgreSQL: what it did there "
+			"may "
+			"be done twice (let it connect by PGHOST or DATABASE_URL only)");
+	if (report->has_executed || x->is_outside || is_duplicate)
+		return INBOXD_DONE;
+	return x->host->unprotected(x->call,
+		report->has_connected || x->session.n != 0
+			? "the program succeeded without a statement through PGHOST or "
+			  "DATABASE_URL: "
+			  "what it did elsewhere may be done twice"
+			: "the program succeeded without connecting to PostgreSQL by PGHOST or "
+			  "DATABASE_URL: what it did may be done twice (if it names a host of its "
+			  "own, "
+			  "let it use these)");
 }
 
 int32_t exec_end(struct exec *x, bool is_good)
@@ -357,7 +399,6 @@ int32_t exec_end(struct exec *x, bool is_good)
 		session_drop_connections(&x->session);
 	session_give_back(&x->session);
 	const struct relay_report *report = relay_report(relay);
-	x->has_connected = x->has_connected || report->has_connected;
 	x->loan.patience_ms = report->reason == NULL && report->patience_ms < RELAY_PATIENCE_MS
 		? report->patience_ms
 		: RELAY_PATIENCE_MS;
@@ -416,6 +457,8 @@ static int32_t open_all(const struct inboxd_host *host, struct inboxd_call *call
 	AUTO(free) char *error = session_open(&x->session, conn, x->is_long_running);
 	if (error != NULL)
 		return host->retry(call, error, 0);
+	bypass_init(&x->bypass, PQsocket(conn), PQport(conn));
+	x->is_watching = !x->is_outside && host->consumer_option(call, "unprotected") != ALLOWED;
 	environment_init(&x->environment, host, call, conn, x->session.directory);
 	return x->is_long_running ? long_running_open(x) : INBOXD_DONE;
 }
@@ -460,6 +503,7 @@ static void close_all(const struct inboxd_host *host, struct inboxd_call *call)
 		long_running_close(x);
 	session_close(&x->session);
 	program_done(&x->program);
+	bypass_done(&x->bypass);
 	environment_done(&x->environment);
 	output_done(&x->output);
 	buf_done(&x->captured);

@@ -4,6 +4,7 @@
 #ifndef INBOXD_HANDLERS_EXEC_EXEC_H
 #define INBOXD_HANDLERS_EXEC_EXEC_H
 
+#include "bypass.h"
 #include "environment.h"
 #include "explain.h"
 #include "options.h"
@@ -33,7 +34,12 @@ struct exec {
 	bool has_written_errors; /* to standard error */
 
 	struct pollfd *fds;
-	bool has_connected; /* a program has used PostgreSQL, or the warning was logged */
+
+	/* Whether the program has a connection of its own to the server: see watch_program. */
+	struct bypass bypass;
+	bool is_watching;
+	bool has_bypassed; /* during this message */
+	uint64_t started_ms, watch_at_ms;
 
 	struct relay_loan loan; /* the last one, with what the next one needs to know */
 	bool is_previous_due;   /* nobody has asked yet what became of its transaction */
@@ -70,8 +76,9 @@ bool exec_serve(struct exec *x, uint64_t until_ms);
  * reason is noted, and the entry returns the same. */
 int32_t exec_end(struct exec *x, bool is_good);
 
-/* A message is done: warns once if no program has ever connected to PostgreSQL. */
-void exec_warn_unless_connected(struct exec *x);
+/* A message is done: tells inboxd if work went around its transaction, or an error was passed
+ * over.  Returns INBOXD_DONE, or what the entry returns.  is_duplicate: so it has no work. */
+int32_t exec_check_work(struct exec *x, bool is_duplicate);
 /* These note why the message is not done, and return what the entry returns: the program has ended
  * with this status, or its time was over. */
 int32_t exec_say_failed(struct exec *x, int status, const char *reason);

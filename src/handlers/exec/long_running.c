@@ -304,8 +304,8 @@ static int32_t conclude(struct exec *x, const struct answer *answer)
 		return ended;
 	if (result != INBOXD_DONE)
 		return say_answer(x, answer);
-	exec_warn_unless_connected(x);
-	return store_result(x, answer->value);
+	result = exec_check_work(x, answer->result == RESULT_DUPLICATE);
+	return result == INBOXD_DONE ? store_result(x, answer->value) : result;
 }
 
 /* Has the worker open a new session, and with it start a new program.  This costs the message no

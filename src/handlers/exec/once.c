@@ -68,7 +68,8 @@ int32_t once_handle(struct exec *x)
 	int32_t result = is_in_time && WIFEXITED(status)
 		? options_result(x->host, x->call, WEXITSTATUS(status))
 		: RESULT_OPEN;
-	if (result == RESULT_DUPLICATE)
+	bool is_duplicate = result == RESULT_DUPLICATE;
+	if (is_duplicate)
 		result = x->host->duplicate(x->call);
 	x->may_have_acted = result == INBOXD_DONE || result == RESULT_OPEN;
 	int32_t ended = exec_end(x, result == INBOXD_DONE);
@@ -79,8 +80,8 @@ int32_t once_handle(struct exec *x)
 	if (result != INBOXD_DONE)
 		return is_in_time ? exec_say_failed(x, status, reason)
 				  : exec_say_late(x, "; raise the limit if it needs more time");
-	exec_warn_unless_connected(x);
-	return store_result(x);
+	result = exec_check_work(x, is_duplicate);
+	return result == INBOXD_DONE ? store_result(x) : result;
 }
 
 int32_t once_reconcile(struct exec *x)

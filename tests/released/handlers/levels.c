@@ -12,6 +12,9 @@ static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 	(void)snprintf(text, sizeof text, "%d %d %u", host->isolation(call), host->previous(call),
 		host->attempt(call));
 	const struct inboxd_value id = inboxd_text(text);
+	host->warn(call, "it has run twice");
+	if (host->unprotected(call, "it counts its calls") != INBOXD_DONE)
+		return INBOXD_REJECT;
 	return host->exec(call, "INSERT INTO effect (id) VALUES ($1)", 1, &id, NULL);
 }
 

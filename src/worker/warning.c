@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: MIT */
+/* Counts and logs what is doubtful about messages that are done. */
+#include "worker/session.h"
+
+/* Often each message has the same warning, so they become rarer. */
+static void say(struct worker *w, const struct job *job, enum stats_counter counter,
+	const char *event, const char *reason, const char *detail)
+{
+	uint64_t n = stats_get(w->slot, counter);
+	stats_add(w->slot, counter, 1);
+	worker_log((n & (n + 1)) == 0 && n != 1 ? L_WARNING : L_DEBUG, event, job->item.key,
+		&job->item.message, job->attempts, reason, detail);
+}
+
+void warning_note(struct worker *w, const struct job *job)
+{
+	const struct host_item *item = job->host;
+	w->last_unprotected = item->unprotected;
+	w->last_warning = item->warning;
+	if (item->unprotected != NULL)
+		say(w, job, STATS_unprotected, "unprotected", item->unprotected,
+			"if that is meant, set `unprotected: allow` for the consumer");
+	if (item->warning == NULL)
+		return;
+	say(w, job, STATS_warned, "done_with_warning", item->warning, NULL);
+	stats_set_error(w->slot, "%s", item->warning);
+}
