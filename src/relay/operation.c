@@ -13,22 +13,29 @@
 	"EXISTS (SELECT FROM pg_catalog.pg_proc o WHERE o.proname = 'refuse_commit' " \
 	"AND o.pronamespace = " oid ")"
 
+/* The user may have objects in inboxd's schema, too. */
+#define IS_OWN_TABLE                                                                       \
+	"c.relname IN ('consumer', 'inbox', 'result', 'in_progress', 'entity', 'stream', " \
+	"'started', 'parked', 'parked_chunk', 'outbox') AND " IS_OWN_SCHEMA("c.relnamespace")
+#define IS_OWN_FUNCTION                                                             \
+	"coalesce(p.proconfig @> ARRAY['search_path=pg_catalog, pg_temp'], false) " \
+	"AND " IS_OWN_SCHEMA("p.pronamespace")
+
 /* Counts the savepoints that have written: such a savepoint has a transaction id, which is locked
  * until it ends.  Row locks and temporary tables need a transaction id, too, but a table that was
  * written has another lock than theirs.  inboxd itself always writes to its own tables; there only
  * a lock on the sequence of the outbox shows that a function has written. */
-#define COUNT(is_explained)                                                                       \
-	"WITH t AS MATERIALIZED (SELECT l.locktype, l.mode, c.relpersistence "                    \
-	"FROM pg_catalog.pg_locks l LEFT JOIN pg_catalog.pg_class c ON c.oid = l.relation "       \
-	"AND c.relkind = CASE WHEN " IS_OWN_SCHEMA(                                               \
-		"c.relnamespace") " "                                                             \
-				  "THEN 'S'::pg_catalog.\"char\" ELSE 'r' END WHERE l.pid = "     \
-				  "pg_catalog.pg_backend_pid()) "                                 \
-				  "SELECT FROM t WHERE t.locktype = 'transactionid' AND (EXISTS " \
-				  "(SELECT FROM t "                                               \
-				  "WHERE t.relpersistence <> 't' AND t.mode NOT IN "              \
-				  "('AccessShareLock', 'RowShareLock')) "                         \
-				  "OR NOT " is_explained ")"
+/* clang-format off */
+#define COUNT(is_explained) \
+	"WITH t AS MATERIALIZED (SELECT l.locktype, l.mode, c.relpersistence " \
+	"FROM pg_catalog.pg_locks l LEFT JOIN pg_catalog.pg_class c ON c.oid = l.relation " \
+	"AND CASE c.relkind WHEN 'r' THEN NOT (" IS_OWN_TABLE ") " \
+	"WHEN 'S' THEN " IS_OWN_SCHEMA("c.relnamespace") " END " \
+	"WHERE l.pid = pg_catalog.pg_backend_pid()) " \
+	"SELECT FROM t WHERE t.locktype = 'transactionid' AND (EXISTS (SELECT FROM t " \
+	"WHERE t.relpersistence <> 't' AND t.mode NOT IN ('AccessShareLock', 'RowShareLock')) " \
+	"OR NOT " is_explained ")"
+/* clang-format on */
 
 /* Calls one of the functions for advisory locks for a row of pg_locks. */
 #define ONE_KEY "((classid::bigint << 32) | objid::bigint)"
@@ -102,7 +109,7 @@ const struct relay_operation relay_operations[] = {
 			"CASE WHEN NOT is_own AND l.lanname NOT IN ('c', 'internal') "
 			"THEN coalesce(pg_catalog.pg_get_function_sqlbody(p.oid), p.prosrc) END)") " "
 		"FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_language l ON l.oid = p.prolang, "
-		"LATERAL (SELECT " IS_OWN_SCHEMA("p.pronamespace") ") x (is_own) WHERE p.oid " IS_OF_USER},
+		"LATERAL (SELECT " IS_OWN_FUNCTION ") x (is_own) WHERE p.oid " IS_OF_USER},
 	[OP_FACTS] = {"inboxd_facts",
 		"WITH c AS (SELECT pg_catalog.bool_or(condeferred) AS has_deferred, "
 		"pg_catalog.bool_or(NOT condeferred) AS has_immediate, "

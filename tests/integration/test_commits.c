@@ -1,0 +1,174 @@
+/* SPDX-License-Identifier: MIT */
+/* What a program's commit means to its next messages and to other workers.  tests/differential/
+ * compares single programs with PostgreSQL. */
+#include "harness.h"
+
+#include "base/buf.h"
+#include "base/fd.h"
+
+#include <stdio.h>
+
+static struct world w;
+static struct daemon d;
+
+/* A long-running program.  `each` runs for a message with its `key`, and may change `answer`. */
+static void begin(const char *name, const char *each, const char *more)
+{
+	world_begin(&w, name);
+	AUTO(free) char *path = xasprintf("%s/program.py", w.dir);
+	FILE *f = fopen(path, "we");
+	ck_assert(f != NULL &&
+		fprintf(f,
+			"import json, os, sys, psycopg2\n"
+			"db = psycopg2.connect('')\n"
+			"db.autocommit = True\n"
+			"cursor, memory = db.cursor(), {}\n"
+			"def run(sql, *values):\n"
+			"  cursor.execute(sql, values)\n"
+			"  return cursor.description and cursor.fetchone()[0]\n"
+			"for line in sys.stdin:\n"
+			"  key, answer = json.loads(line)['key'], 'ok'\n"
+			"%s"
+			"  print(answer, flush=True)\n",
+			each) > 0 &&
+		fclose(f) == 0);
+	AUTO(free) char *lines =
+		xasprintf("%s    retry: {immediate: 0, delays: []}\n"
+			  "    options: {command: [/usr/bin/python3, %s], long_running: true}\n",
+			more, path);
+	config_handler(&w, "exec", lines);
+}
+
+static void create(const char *statements)
+{
+	sql(&w, "SET ROLE inboxd; %s; RESET ROLE", statements);
+}
+
+START_TEST(each_message_has_its_own_transaction_by_default)
+{
+	begin("own", "  run('INSERT INTO effect (key) VALUES (%s)', key)\n", "");
+	publish_many(&w, w.queue, "message", 50);
+	daemon_start_main(&w, &d);
+	all_once(&w, 50);
+	ck_assert_int_eq(sql_int(&w, "SELECT count(DISTINCT xmin::text) FROM inbox"), 50);
+	world_end(&w);
+}
+END_TEST
+
+/* The id that the program remembers is that of a row in a message that it rejects. */
+static void forget_what_is_undone(const char *more)
+{
+	begin("undone",
+		"  if key != 'reads' and 'id' not in memory:\n"
+		"    memory['id'] = run('INSERT INTO customer DEFAULT VALUES RETURNING id')\n"
+		"  if key in ('first', 'reads'): answer = run(\"SELECT 'reject'\")\n"
+		"  else: run('INSERT INTO effect (key, size, pid) VALUES (%s, %s, %s)', key, "
+		"memory['id'], os.getpid())\n",
+		more);
+	create("CREATE TABLE customer (id serial)");
+	publish_text(&w, "first", "x");
+	publish_many(&w, w.queue, "before", 5);
+	publish_text(&w, "reads", "x");
+	publish_many(&w, w.queue, "behind", 5);
+	daemon_start_main(&w, &d);
+	WAIT_FOR(effects(&w) == 10 && parked(&w, "rejected") == 2, 60);
+	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM effect JOIN customer ON id = size"), 10);
+}
+
+START_TEST(a_program_is_started_anew_only_if_a_rollback_undoes_its_commit)
+{
+	forget_what_is_undone("");
+	ck_assert_int_eq(sql_int(&w, "SELECT count(DISTINCT pid) FROM effect"), 1);
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(the_same_holds_for_what_it_has_answered_in_a_batch)
+{
+	forget_what_is_undone("    batch: {max: 20, time: 10s}\n");
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(a_deferred_trigger_runs_once_for_each_row_and_with_its_settings)
+{
+	begin("deferred",
+		"  for i in range(200):\n"
+		"    run(\"SET LOCAL app.who = '%s'; INSERT INTO kid VALUES (%s)\", i, i)\n",
+		"");
+	create("CREATE SEQUENCE runs; CREATE TABLE kid (i int); "
+	       "CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
+	       "INSERT INTO effect (key, size, pid) "
+	       "VALUES (current_setting('app.who'), nextval('runs'), NEW.i); RETURN NULL; END $$; "
+	       "CREATE CONSTRAINT TRIGGER note AFTER INSERT ON kid INITIALLY DEFERRED "
+	       "FOR EACH ROW EXECUTE FUNCTION note()");
+	publish_text(&w, "one", "x");
+	daemon_start_main(&w, &d);
+	WAIT_FOR(inbox_rows(&w) == 1, 60);
+	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM effect WHERE key = pid::text"), 200);
+	ck_assert_int_eq(sql_int(&w, "SELECT last_value FROM runs"), 200);
+	world_end(&w);
+}
+END_TEST
+
+/* The program unlocks after its commit, which is before the real one. */
+START_TEST(an_advisory_lock_guards_its_work_until_others_can_see_it)
+{
+	begin("advisory",
+		"  run('SELECT pg_advisory_lock(7)')\n"
+		"  run('UPDATE counter SET n = %s', run('SELECT n FROM counter') + 1)\n"
+		"  run('SELECT pg_advisory_unlock(7), pg_sleep(0.005)')\n",
+		"    workers: 4\n");
+	create("CREATE TABLE counter AS SELECT 0 AS n");
+	daemon_start_main(&w, &d);
+	publish_many(&w, w.queue, "message", 100);
+	WAIT_FOR(inbox_rows(&w) == 100, 60);
+	ck_assert_int_eq(sql_int(&w, "SELECT n FROM counter"), 100);
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(a_program_that_asks_for_serializable_gets_it_without_losing_attempts)
+{
+	begin("seats",
+		"  run('BEGIN ISOLATION LEVEL SERIALIZABLE')\n"
+		"  if run('SELECT count(*) FROM effect') < 10:\n"
+		"    run('SELECT pg_sleep(0.01); INSERT INTO effect (key) VALUES (%s)', key)\n"
+		"  run('COMMIT')\n",
+		"    workers: 3\n");
+	daemon_start_main(&w, &d);
+	publish_many(&w, w.queue, "message", 30);
+	WAIT_FOR(inbox_rows(&w) + parked(&w, NULL) == 30, 90);
+	nobody_was_blamed(&w, &d);
+	ck_assert_int_eq(effects(&w), 10);
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(a_function_that_is_created_while_the_program_runs_is_known)
+{
+	begin("catalog",
+		"  if key == 'enters': run('SELECT enter()')\n"
+		"  run(\"INSERT INTO effect (key) VALUES (coalesce(current_setting('app.who', "
+		"true), '') "
+		"|| %s)\", key)\n",
+		"");
+	daemon_start_main(&w, &d);
+	publish_text(&w, "before", "x");
+	WAIT_FOR(inbox_rows(&w) == 1 && is_settled(w.queue), 30);
+	create("CREATE FUNCTION enter() RETURNS text RETURN set_config('app.who', 'ann ', true)");
+	sleep_ms(1000); /* the longest time that the relay believes what it has read */
+	publish_text(&w, "enters", "x");
+	WAIT_FOR(inbox_rows(&w) == 2, 30);
+	ck_assert_str_eq(effects_in_order(&w), "before enters");
+	world_end(&w);
+}
+END_TEST
+
+UNIT_SUITE_TIMEOUT(120, "integration/commits", each_message_has_its_own_transaction_by_default,
+	a_program_is_started_anew_only_if_a_rollback_undoes_its_commit,
+	the_same_holds_for_what_it_has_answered_in_a_batch,
+	a_deferred_trigger_runs_once_for_each_row_and_with_its_settings,
+	an_advisory_lock_guards_its_work_until_others_can_see_it,
+	a_program_that_asks_for_serializable_gets_it_without_losing_attempts,
+	a_function_that_is_created_while_the_program_runs_is_known)
