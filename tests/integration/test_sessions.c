@@ -175,19 +175,23 @@ static void check_defaults(const char *name, const char *isolation)
 	daemon_start(&w, "second", &d[1]);
 	all_once(&w, 500);
 	ck_assert_str_eq(sql_text(&w, "SELECT string_agg(DISTINCT isolation, ' ') FROM effect"),
-		"read committed");
+		isolation);
+	/* Messages of a backlog share a flush, which follows their commits. */
+	sql(&w, "DELETE FROM durability");
+	publish_text(&w, "single", "x");
+	all_once(&w, 501);
 	ck_assert_str_eq(
 		sql_text(&w, "SELECT string_agg(DISTINCT level, ' ') FROM durability"), "on");
 	world_end(&w);
 }
 
-START_TEST(a_role_that_is_serializable_asynchronous_and_read_only_by_default_changes_nothing)
+START_TEST(a_role_that_is_serializable_asynchronous_and_read_only_by_default_has_only_its_level)
 {
 	check_defaults("serializable", "serializable");
 }
 END_TEST
 
-START_TEST(a_role_that_reads_repeatably_by_default_changes_nothing)
+START_TEST(a_role_that_reads_repeatably_by_default_has_that_level)
 {
 	check_defaults("repeatable", "repeatable read");
 }
@@ -554,8 +558,8 @@ UNIT_SUITE_TIMEOUT(180, "integration/sessions",
 	a_session_ended_between_two_statements_or_at_rest_costs_no_attempt,
 	a_statement_that_an_operator_cancels_is_tried_again,
 	a_short_time_limit_of_handlers_is_none_of_inboxds_own_statements,
-	a_role_that_is_serializable_asynchronous_and_read_only_by_default_changes_nothing,
-	a_role_that_reads_repeatably_by_default_changes_nothing,
+	a_role_that_is_serializable_asynchronous_and_read_only_by_default_has_only_its_level,
+	a_role_that_reads_repeatably_by_default_has_that_level,
 	a_server_that_speaks_german_is_understood_by_its_codes,
 	a_commit_whose_wait_for_a_standby_was_cancelled_is_acknowledged_only_after_one_that_waited,
 	a_warning_at_commit_is_no_lost_standby,

@@ -21,11 +21,11 @@
  * Transaction.  It belongs to inboxd.  BEGIN, COMMIT, ROLLBACK and their like are refused;
  * SAVEPOINT, RELEASE and ROLLBACK TO work for savepoints of the same message.  If a handler ends
  * the transaction all the same, inboxd does not commit it and parks the message at once.  The
- * isolation level is READ COMMITTED.  What a handler leaves in the session (SET, temporary tables,
- * advisory locks) does not reach the next message, neither does what open leaves there: settings
- * for all messages belong into `conninfo` (options='-c search_path=shop') or to the role.  If
- * messages share a transaction, their deferred triggers run at its end without such settings; a
- * handler whose triggers need them takes `batch: {max: 1}`.
+ * isolation level is the user's default_transaction_isolation.  What a handler leaves in the
+ * session (SET, temporary tables, advisory locks) does not reach the next message, neither does
+ * what open leaves there: settings for all messages belong into `conninfo`
+ * (options='-c search_path=shop') or to the role.  See inboxd-handler(7), SETTINGS AND ISOLATION,
+ * and WHAT A BATCH SHARES.
  *
  * Programs.  A handler may start programs, best with posix_spawn.  They inherit no descriptor of
  * inboxd and have the default signal actions; open your own descriptors with O_CLOEXEC, too.  A
@@ -504,9 +504,10 @@ struct inboxd_host {
  * client_min_messages are those of the database and the role.  inboxd sets
  * default_transaction_read_only = on (the transaction of handle may write),
  * standard_conforming_strings = on, client_encoding = UTF8, client_connection_check_interval,
- * idle_in_transaction_session_timeout, and for each message statement_timeout = handler_timeout and
- * half of that as lock_timeout.  With keep_session the session's own limits hold instead, which at
- * first are these or, if handler_timeout is shorter, 10 s. */
+ * idle_in_transaction_session_timeout, statement_timeout = handler_timeout and half of that as
+ * lock_timeout; where the user has set shorter limits, those hold.  The session has them from open
+ * on.  Between the messages of one transaction, inboxd neither checks deferred constraints nor
+ * shortens waits for locks. */
 #define INBOXD_HOLDS_TRANSACTION UINT64_C(2)
 
 /* flags: handle_batch has the same effect as handle for each message in turn.  Without this flag it
