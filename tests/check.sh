@@ -8,7 +8,7 @@ set -u
 here=$(cd "$(dirname "$0")" && pwd)
 build=$1 faults=$2
 shift 2
-parts=(install examples)
+parts=(differential install examples)
 
 case " ${MAKEFLAGS:-} " in
 *" -j"* | *jobserver*) ;;
@@ -38,7 +38,7 @@ for part in "${parts[@]}"; do
 	else
 		failed=$((failed + 1))
 		printf 'check-%s failed:\n' "$part"
-		tail -n 20 "$build/check-$part.log"
+		tail -n 60 "$build/check-$part.log"
 	fi
 done
 printf '%d passed, %d failed\n' "${passed:-0}" "$failed"
