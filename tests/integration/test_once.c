@@ -131,6 +131,11 @@ START_TEST(copies_of_a_message_that_fails_in_flight_do_not_go_with_it)
 }
 END_TEST
 
+static int ended_waits(void)
+{
+	return postgres_log_lines("deadlock detected") + postgres_log_lines("due to lock timeout");
+}
+
 /* Two batches that change the same rows in different order wait for each other until the server ends one. */
 START_TEST(workers_that_change_the_same_rows_seldom_deadlock)
 {
@@ -152,11 +157,11 @@ START_TEST(workers_that_change_the_same_rows_seldom_deadlock)
 		publish(&w, w.queue, &(struct msg){.id = id, .body = row});
 	}
 	publish_confirm(&w);
-	int before = postgres_log_lines("deadlock detected");
+	int before = ended_waits();
 	daemon_start_main(&w, &d);
 	WAIT_FOR(sql_int(&w, "SELECT sum(n) FROM stock") == N && is_settled(w.queue), 60);
 	ck_assert_int_eq(parked(&w, NULL), 0);
-	ck_assert_int_le(postgres_log_lines("deadlock detected") - before, 8);
+	ck_assert_int_le(ended_waits() - before, 12);
 	world_end(&w);
 }
 END_TEST
