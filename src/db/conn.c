@@ -190,9 +190,10 @@ static void queue_undo(struct db_conn *c, enum db_awaited kind)
 	static const char deallocate[] = DEALLOCATE_WHERE("from_sql");
 	db_queue_as(c, kind, "DISCARD TEMP");
 	db_queue_discard_sequences(c, kind);
+	if (kind == AWAIT_QUERY || c->leaves_names) /* a commit closes those without HOLD */
+		db_queue_as(c, kind, "CLOSE ALL");
 	if (!c->leaves_names) /* as nearly always */
 		return;
-	db_queue_as(c, kind, "CLOSE ALL");
 	db_queue_as(c, kind, "UNLISTEN *");
 	db_queue_as(c, kind, deallocate);
 }
@@ -205,6 +206,20 @@ void db_queue_clean(struct db_conn *c, enum db_wait wait)
 	db_queue_as(c, AWAIT_QUERY, "RESET SESSION AUTHORIZATION");
 	db_queue_reset_for_handler(c, wait);
 	queue_undo(c, AWAIT_QUERY);
+}
+
+void db_queue_check_names(struct db_conn *c)
+{
+	static const char check[] = "SELECT pg_catalog.int4div(1, (NOT EXISTS (SELECT FROM "
+				    "pg_catalog.pg_prepared_statements WHERE from_sql))::integer)";
+	if (!c->leaves_names && !c->keeps_state)
+		db_queue_as(c, AWAIT_QUERY, check);
+}
+
+void db_queue_forget_numbers(struct db_conn *c)
+{
+	if (c->limits.is_for_handlers && !c->limits.is_for_programs)
+		db_queue_discard_sequences(c, AWAIT_QUERY);
 }
 
 /* Outside a transaction.  Session locks are released only here: they may protect what the

@@ -110,10 +110,15 @@ enum rc db_find_overrides(const struct config_database *database, struct db_limi
 	struct err *err) MUST_CHECK;
 
 /* Queues, between two messages of one transaction, what undoes a handler's settings, role,
- * temporary tables and values of sequences (see struct db_catalog).  Functions may change them
- * unseen, so it is always done.  Prepared statements, cursors and LISTEN are undone once a session
- * has had some.  Then the handler's limits hold, with this wait. */
+ * temporary tables, cursors and values of sequences (see struct db_catalog).  Functions may change
+ * them unseen, so it is always done.  Prepared statements and LISTEN are undone once a session has
+ * had some.  Then the handler's limits hold, with this wait. */
 void db_queue_clean(struct db_conn *c, enum db_wait wait);
+/* After the last message of several: fails the transaction if a function has prepared a statement
+ * that db_queue_clean did not remove.  From then on it does. */
+void db_queue_check_names(struct db_conn *c);
+/* After our own statements that may have taken a number: no handler gets it from lastval. */
+void db_queue_forget_numbers(struct db_conn *c);
 /* Whether a handler used the session since it was last cleaned; db_conn_reset is due then. */
 bool db_is_used(const struct db_conn *c);
 

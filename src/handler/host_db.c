@@ -362,6 +362,8 @@ bool host_db_end(struct host *h)
 	if (h->is_shared || (h->sharing.checked_below != 0 && h->last_user != SIZE_MAX)) {
 		h->last_user = 0; /* also if the batch as a whole was the last user */
 		change_user(&h->whole);
+		db_queue_check_names(h->db);
+		note_owner(h, h->n_calls);
 	}
 	return !h->failure.is_set;
 }

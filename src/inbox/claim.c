@@ -5,6 +5,7 @@
 
 #include "base/fault.h"
 #include "base/fd.h"
+#include "db/catalog.h"
 #include "inbox/early_lock.h"
 
 #include <assert.h>
@@ -243,7 +244,11 @@ static const char gate_sql[] =
 	"pg_catalog.set_config('synchronous_commit', $2, true), "
 	"pg_catalog.set_config('statement_timeout', '0', true), "
 	"pg_catalog.set_config('client_min_messages', 'warning', true), "
+	"pg_catalog.set_config('inboxd.handler_role', pg_catalog.current_setting('role'), true), "
 	"pg_catalog.set_config('role', $3, true)";
+/* Deferred triggers run in the role that the handler has left. */
+static const char handler_role_sql[] = "SELECT pg_catalog.set_config('role', "
+				       "pg_catalog.current_setting('inboxd.handler_role'), true)";
 /* The fingerprints of keys that are taken.  The commits that these duplicates repeat may
  * not be on the disk or on the standbys yet, if nobody waited for that.  With a message in
  * the WAL our own COMMIT waits for both. */
@@ -355,6 +360,8 @@ static void queue_commit(
 			NULL);
 	queue_for_some(x, end_sql, 3, claims, n, has_ended, NULL);
 	db_queue_resume_lock_limit(x->db);
+	if (db_catalog(x->db)->has_deferred && db_is_used(x->db))
+		inbox_queue(x, handler_role_sql, 0, NULL, NULL);
 	db_queue_commit(x->db);
 }
 

@@ -47,6 +47,7 @@ void inbox_queue_end(struct inbox *x, enum inbox_end end)
 	const char *level = end == END_QUICK ? "off" : x->consumer->database->synchronous_commit;
 	if (end == END_LATER)
 		return;
+	db_queue_forget_numbers(x->db);
 	inbox_queue(x, durable_sql, VALUES(value_text(level)), NULL);
 	db_queue_commit(x->db);
 }

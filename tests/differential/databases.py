@@ -72,6 +72,8 @@ class Database:
     def set_defaults(self, setup):
         """Makes the defaults of a setup those of new sessions that use `login` or `conninfo`."""
         self.sql(f"ALTER DATABASE {self.name} RESET ALL")
+        # Where a sequence has a cache, lastval() of the handler sql may be that of an earlier message.
+        self.sql(f"ALTER SEQUENCE public.high CACHE {1 if setup.is_sql else 5}")
         self.login = {"user": USER, "database": self.name}
         if setup.by_conninfo and setup.defaults:
             self.login["options"] = as_options(setup.defaults)

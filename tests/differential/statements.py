@@ -159,7 +159,7 @@ FEATURES = {
         Phrase("SELECT pg_try_advisory_xact_lock<|_shared>(<1|2>)", "lock advisory"),
         Phrase("SELECT pg_advisory_lock({key})", "lock advisory session_lock"),
         Phrase("SELECT pg_try_advisory_lock(<1|2>)", "lock advisory session_lock"),
-        Phrase("SELECT pg_advisory_unlock(<1|2|{key}>)", "lock advisory session_lock"),
+        Phrase("SELECT pg_advisory_unlock(<1|2|{key}>)", "lock advisory session_lock client"),
         Phrase("SELECT pg_advisory_unlock_all()", "lock advisory session_lock"),
     ),
     "sequences": (
@@ -186,7 +186,7 @@ FEATURES = {
                "prepare write"),
         Phrase("PREPARE p{own} (int) AS SELECT $1 + count(*) FROM item", "prepare"),
         Phrase("EXECUTE p{own} (?signed)", "prepare write"),
-        Phrase("DEALLOCATE p{own}", "prepare"),
+        Phrase("DEALLOCATE p{own}", "prepare client"),
         Phrase("DEALLOCATE ALL", "client"),
     ),
     "copy": (
