@@ -6,7 +6,6 @@
 #include "check/overrides.h"
 #include "config/config.h"
 #include "config/yaml.h"
-#include "db/catalog.h"
 #include "handler/host.h"
 #include "inbox/inbox.h"
 #include "mq/mq.h"

@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 /* Keeps what is known of the catalog fresh; sql/functions_batch.sql has the query. */
-#include "db/catalog.h"
-
 #include "base/clock.h"
 #include "base/fd.h"
 #include "db/session.h"

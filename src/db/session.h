@@ -3,7 +3,6 @@
 #ifndef INBOXD_DB_SESSION_H
 #define INBOXD_DB_SESSION_H
 
-#include "db/catalog.h"
 #include "db/db.h"
 
 #include <libpq-fe.h>

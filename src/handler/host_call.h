@@ -6,7 +6,6 @@
 #include "base/arena.h"
 #include "handler/host.h"
 #include "handler/join.h"
-#include "handler/sharing.h"
 #include "handler/statement.h"
 
 #include <uthash.h>
@@ -85,6 +84,21 @@ struct waiting {
 	uint64_t failed_ms;  /* of a joined statement; older answers of the server are void */
 	struct known *known; /* the statement of the rows; only while there are some */
 	struct join_rows rows;
+};
+
+/* See sharing.c. */
+struct sharing {
+	/* What was learnt of the handler. */
+	enum db_catching catching; /* by its own statements */
+	bool interleaves;          /* handle_batch does not finish one message before the next */
+
+	/* Of the transaction. */
+	bool is_on, checks_constraints;
+	bool is_over;      /* the last entry has returned */
+	enum db_wait wait; /* of the handler's own statements */
+	bool has_unchecked;
+	size_t unchecked;                 /* index of the call whose work that is */
+	size_t used_below, checked_below; /* indexes of calls */
 };
 
 /* For a handler that is, or may be, written for the first layout: see first_abi.c. */
@@ -186,6 +200,25 @@ bool host_db_end(struct host *h);
 /* After handle or handle_batch has returned INBOXD_DONE: calls unprotected if the handler has not
  * used the session. */
 void host_check_protection(struct inboxd_call *call);
+
+/* Before each transaction's first entry. */
+void sharing_begin(struct host *h);
+/* For each new text of a statement; returns what it may catch. */
+enum db_catching sharing_learn(struct host *h, const char *sql, bool has_code);
+/* Whether a statement that catches so much may run in this transaction. */
+bool sharing_allows(const struct sharing *s, enum db_catching catching);
+/* How long the statements of a user may wait.  is_joined: they call no function of a user. */
+enum db_wait sharing_wait(const struct sharing *s, bool is_joined);
+
+/* The session has passed to the call with this index.  owner: whom a failed check is charged to.
+ * False: the call's earlier work was checked before it was complete, so the transaction must fail.
+ */
+bool sharing_note_use(struct host *h, size_t index, size_t owner);
+/* Before the session passes on.  True: a check was queued, and belongs to s->unchecked. */
+bool sharing_queue_check(struct host *h);
+
+/* Whether handle_batch may be called. */
+bool sharing_allows_batch(const struct host *h);
 
 /* Finds a text in a table, or adds it: then true.  A table that is full is emptied first, because a
  * handler with that many texts makes them up. */

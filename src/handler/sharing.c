@@ -1,5 +1,14 @@
 /* SPDX-License-Identifier: MIT */
-/* Deferred constraints and lock waits in a transaction of several messages. */
+/* Messages that share a transaction get the results that they would get alone, and keep nobody
+ * waiting.
+ *
+ * Deferred constraints are checked whenever the session passes from one message to the next.
+ *
+ * A wait for a lock is short, because the transaction holds the rows of other messages meanwhile.
+ * Then the transaction fails, and the message waits alone.  No code may catch that error, or the
+ * message would take a way that it does not take alone.
+ *
+ * A handler that holds the transaction does all this itself. */
 #include "handler/host_call.h"
 
 static enum db_catching catching_of(const struct host *h)

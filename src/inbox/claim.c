@@ -5,7 +5,6 @@
 
 #include "base/fault.h"
 #include "base/fd.h"
-#include "db/catalog.h"
 #include "inbox/early_lock.h"
 
 #include <assert.h>

@@ -26,7 +26,7 @@ static struct function *find(const struct catalog *c, const char *name)
 	struct function *found = NULL;
 	char lower[128];
 	size_t n = 0;
-	for (; name[n] != '\0' && n < sizeof lower; n++)
+	for (; n < sizeof lower && name[n] != '\0'; n++)
 		lower[n] = (char)tolower((unsigned char)name[n]);
 	HASH_FIND(hh, c->functions, lower, n, found);
 	return found;

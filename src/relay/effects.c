@@ -36,7 +36,7 @@ static bool is_any(struct bytes word, const char *keywords)
 	size_t n;
 	for (const char *p = keywords; *p != '\0'; p += n + (p[n] == ' ')) {
 		n = strcspn(p, " ");
-		if (n == word.size && strncasecmp((const char *)word.data, p, n) == 0)
+		if (n == word.size && n != 0 && strncasecmp((const char *)word.data, p, n) == 0)
 			return true;
 	}
 	return false;

@@ -16,7 +16,7 @@ struct pair {
 
 /* *p is zero at first.  False: there is no further pair. */
 bool pairs_next(const struct pairs *list, struct pair *p);
-#define PAIRS_EACH(list, p) for (struct pair p = {0}; pairs_next(list, &p);)
+#define PAIRS_EACH(list, p) for (struct pair p = {0}; pairs_next(list, &(p));)
 
 static inline bool pairs_are_empty(const struct pairs *list)
 {

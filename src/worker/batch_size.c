@@ -2,7 +2,6 @@
 /* How many messages share a transaction, by what the handler and the catalog allow. */
 #include "worker/session.h"
 
-#include "db/catalog.h"
 
 enum {
 	BATCH_FRESH_MS = 20,

@@ -129,8 +129,11 @@ START_TEST(a_trial_does_not_call_it_done)
 		inboxctl(&w, "inboxd", ARGS("try", "main", body, "--body", "--id", "relay")), 0);
 	ck_assert_int_eq(
 		inboxctl(&w, "inboxd", ARGS("try", "main", body, "--body", "--id", "relay tcp")),
-		1);
-	ck_assert_ptr_nonnull(strstr(said, "found unprotected"));
+		0);
+	ck_assert_ptr_nonnull(strstr(said, "outcome      unprotected"));
+	configure("    unprotected: fail\n", false);
+	ck_assert_int_eq(
+		inboxctl(&w, "inboxd", ARGS("try", "main", body, "--body", "--id", "none")), 1);
 	config_handler(&w, "exec",
 		"    options: {command: [/bin/true], environment: {DATABASE_URL: "
 		"'postgresql:///x'}}\n");

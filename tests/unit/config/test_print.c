@@ -297,7 +297,7 @@ START_TEST(prints_the_smallest_configuration_as_people_would_write_it)
 		"400\n"
 		"    prefetch_bytes: 256MiB\n    batch:\n      max: 100\n      bytes: 4MiB\n"
 		"      time: 100ms\n    max_message_bytes: 16MiB\n    max_result_bytes: 1MiB\n"
-		"    reply: false\n    outbox: false\n    handler_timeout: 30s\n"
+		"    reply: false\n    outbox: false\n    unprotected: warn\n    handler_timeout: 30s\n"
 		"    retry:\n      immediate: 2\n      delays:\n        - 10s\n        - 1m\n      "
 		"  - 10m\n      jitter: 20%\n"
 		"    crash_limit: 3\n    delivery_limit: 20\n    breaker:\n      failures: 10\n"
