@@ -48,7 +48,7 @@ enum stats_counter {
 	STATS_retried,          /* parked until the next attempt */
 	STATS_crashed,          /* attempts that ended with their worker or session */
 	STATS_timed_out,        /* attempts that took too long */
-	STATS_unprotected,      /* done, but their work did not go through the transaction */
+	STATS_unprotected,      /* attempts whose work did not go through the transaction */
 	STATS_warned,           /* done, with a warning of the handler */
 	STATS_joined_rows,      /* committed, of statements that inserted several rows */
 	STATS_batch_failures,   /* batches that were rolled back and run again */

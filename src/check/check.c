@@ -54,8 +54,7 @@ static void check_uris(const struct config_broker *b, struct buf *errors)
 		else if (strcmp(uri.vhost, first.vhost) != 0)
 			config_error(b->origin, "uri", i,
 				"has another virtual host than those before it; all are to lead to "
-				"the "
-				"same queues",
+				"the same queues",
 				errors);
 	}
 	explicit_bzero(&first, sizeof first);

@@ -183,7 +183,8 @@ static const char *objection(const struct session *s)
 
 static void warn_of_mistakes(const struct relay_report *report, bool is_good)
 {
-	if (!report->has_connected || (is_good && !report->has_executed))
+	if (report->reason == NULL &&
+		(!report->has_connected || (is_good && !report->has_executed)))
 		(void)fprintf(stderr,
 			"inboxctl once: warning: the job %s by PGHOST or DATABASE_URL, so no "
 			"transaction protects what it did\n",

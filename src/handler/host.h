@@ -32,7 +32,7 @@ struct host_item {
 	uint64_t delay_ms;   /* wanted by the handler; 0: as configured */
 	struct bytes result; /* borrowed until the next host_handle; NULL: none */
 	const char *content_type; /* of result */
-	/* Of HOST_DONE, and borrowed likewise: see unprotected and warn.  NULL: nothing. */
+	/* Borrowed likewise: see unprotected and warn.  NULL: nothing. */
 	const char *unprotected, *warning;
 };
 

@@ -19,16 +19,17 @@ int32_t lend_unprotected(struct inboxd_call *call, const char *reason)
 	if (!call_has_message(call))
 		return call_refuse(
 			call, "unprotected needs a message; in handle_batch use batch_item");
-	switch (call->host->consumer->unprotected) {
-	case UNPROTECTED_FAIL:
-		return lend_reject(call, copy_reason(call, reason));
-	case UNPROTECTED_WARN:
+	enum unprotected policy = call->host->consumer->unprotected;
+	if (policy != UNPROTECTED_ALLOW)
 		call->item->unprotected = copy_reason(call, reason);
-		break;
-	case UNPROTECTED_ALLOW:
-		break;
-	}
-	return INBOXD_DONE;
+	if (policy != UNPROTECTED_FAIL)
+		return INBOXD_DONE;
+	return lend_reject(call,
+		arena_printf(&call->host->results,
+			"%s; it is not rolled back, so check "
+			"it before a retry; if messages are skipped on purpose, `unprotected: "
+			"fail` does not fit",
+			call->item->unprotected));
 }
 
 void lend_warn(struct inboxd_call *call, const char *reason)

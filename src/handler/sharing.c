@@ -30,8 +30,7 @@ const char *host_why_alone(const struct host *h)
 		return NULL;
 	if (db_catalog(h->db)->is_ambiguous)
 		return "a constraint that is DEFERRABLE INITIALLY IMMEDIATE has the name of one "
-		       "that "
-		       "is INITIALLY DEFERRED, or lies in a schema that the role may not use";
+		       "that is INITIALLY DEFERRED, or lies in a schema that the role may not use";
 	if (catching_of(h) == DB_CATCHES_ALL)
 		return "a function or a DO may catch query_canceled, so a wait for a lock cannot "
 		       "be given up";

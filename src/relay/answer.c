@@ -22,7 +22,7 @@ void answer_close_portals(struct relay_client *c, bool keeps_held)
 {
 	struct name *portal, *next;
 	HASH_ITER (hh, c->portals, portal, next) {
-		if (portal->verb.is_held && keeps_held)
+		if (portal->verb.is_held && portal->is_committed && keeps_held)
 			continue;
 		if (!portal->verb.is_ours && portal->size != 0)
 			server_close_later(c->relay, 'P', portal->wire);
@@ -200,8 +200,8 @@ static const char *cause_in_relay(const struct relay_client *c, struct bytes bod
 		(is_alone && bytes_match(state, "25001") &&
 			memmem(text.data, text.size, "VACUUM", 6) == NULL))
 		return "a statement of the program must not run inside a transaction, as a "
-		       "procedure "
-		       "that commits or CREATE INDEX CONCURRENTLY: run it outside of inboxd";
+		       "procedure that commits or CREATE INDEX CONCURRENTLY: run it outside of "
+		       "inboxd";
 	if (bytes_match(state, "55P04") && r->report.has_changed)
 		return "the program uses a value that it has added to an enum, which needs a real "
 		       "commit: add the value outside of inboxd";
@@ -211,11 +211,14 @@ static const char *cause_in_relay(const struct relay_client *c, struct bytes bod
 	if (bytes_match(state, "55000") && c->has_lost_sequences &&
 		(bytes_match(routine, "lastval") || bytes_match(routine, "currval_oid")))
 		return "a connection asked for lastval or currval after another one had written: "
-		       "use "
-		       "INSERT … RETURNING";
+		       "use INSERT … RETURNING";
 	if ((bytes_match(state, "42P03") && quotes_name_of_other(c, text, true)) ||
 		(bytes_match(state, "42P05") && quotes_name_of_other(c, text, false)))
-		return "two connections gave a cursor or a PREPARE the same name: use two names";
+		return "two connections gave a cursor or a PREPARE the same name: use two names, "
+		       "or one connection";
+	if (bytes_match(state, "55006") && r->report.has_changed && r->report.has_traces)
+		return "the program changes a table that a cursor WITH HOLD still reads, since "
+		       "only a real commit computes its rows: close the cursor first";
 	if (bytes_match(state, "34000") && r->levels.has_lost_cursors)
 		return "the rollback of one connection closed a cursor of another one: end one "
 		       "transaction before the next one begins";
@@ -236,6 +239,8 @@ static void forward_error(struct relay_client *c, struct bytes body, bool is_com
 	const char *cause = cause_in_relay(c, body, is_commit);
 	if (cause != NULL)
 		fail_message(c->relay, cause);
+	c->relay->report.has_waited_below |= c->transaction.isolation < c->relay->loan.isolation &&
+		bytes_match(wire_error_field(body, 'C'), "23505");
 	if (is_commit)
 		buf_clear(&c->tag);
 	answer_release_tag(c);

@@ -19,7 +19,7 @@ bool answer_done(struct relay_client *c, const char *tag);
 void answer_release_tag(struct relay_client *c);
 /* The transaction is over, and its portals end with it.  is_chain: the next one begins. */
 void answer_end_transaction(struct relay_client *c, bool is_chain);
-/* Closes the portals of the connection, perhaps except cursors WITH HOLD. */
+/* Closes the portals of the connection, perhaps except committed cursors WITH HOLD. */
 void answer_close_portals(struct relay_client *c, bool keeps_held);
 /* Gives the next transaction the isolation level and access mode that the settings say. */
 void answer_default_modes(struct relay_client *c);

@@ -12,23 +12,33 @@ struct function {
 	struct effects own;
 	struct effects all; /* with those of the functions that it calls, if is_resolved */
 	bool is_resolved;
-	bool is_for_writes, is_always;
+	char uses[8];    /* each enum use once */
 	unsigned search; /* the last one that has reached it */
 	struct function *next_in_search;
 	UT_hash_handle hh;
-	char name[]; /* in lower case */
+	char name[]; /* see normalize */
 };
 
 static const struct bytes no_parameters;
 
+enum { NAME_MAX_SIZE = 128 };
+
+static size_t normalize(const char *name, char ret[NAME_MAX_SIZE])
+{
+	size_t n = 0;
+	for (; n < NAME_MAX_SIZE - 1 && name[n] != '\0'; n++)
+		ret[n] = (char)tolower((unsigned char)name[n]);
+	ret[n] = '\0';
+	effects_keep_ascii(ret);
+	return strlen(ret);
+}
+
 static struct function *find(const struct catalog *c, const char *name)
 {
 	struct function *found = NULL;
-	char lower[128];
-	size_t n = 0;
-	for (; n < sizeof lower && name[n] != '\0'; n++)
-		lower[n] = (char)tolower((unsigned char)name[n]);
-	HASH_FIND(hh, c->functions, lower, n, found);
+	char key[NAME_MAX_SIZE];
+	size_t n = normalize(name, key);
+	HASH_FIND(hh, c->functions, key, n, found);
 	return found;
 }
 
@@ -43,6 +53,8 @@ void catalog_forget_functions(struct catalog *c)
 		free(f);
 		f = next;
 	}
+	effects_done(&c->triggers);
+	effects_done(&c->deferred);
 	effects_done(&c->writes);
 	effects_done(&c->always);
 }
@@ -50,23 +62,23 @@ void catalog_forget_functions(struct catalog *c)
 void catalog_done(struct catalog *c)
 {
 	catalog_forget_functions(c);
-	buf_done(&c->stamp);
-	buf_done(&c->immediate);
+	buf_done(&c->function_stamp);
+	buf_done(&c->fact_stamp);
 }
 
 void catalog_add_function(struct catalog *c, const char *name, enum use use, struct bytes source)
 {
 	struct function *f = find(c, name);
-	size_t n = strlen(name);
 	if (f == NULL) {
+		char key[NAME_MAX_SIZE];
+		size_t n = normalize(name, key);
 		f = xcalloc(1, sizeof *f + n + 1);
-		for (size_t i = 0; i < n; i++)
-			f->name[i] = (char)tolower((unsigned char)name[i]);
+		memcpy(f->name, key, n);
 		HASH_ADD_KEYPTR(hh, c->functions, f->name, n, f);
 	}
 	effects_of_function(&f->own, source);
-	f->is_for_writes |= use == USE_WRITES;
-	f->is_always |= use == USE_ALWAYS;
+	if (strchr(f->uses, (int)use) == NULL && strlen(f->uses) + 1 < sizeof f->uses)
+		f->uses[strlen(f->uses)] = (char)use;
 	c->has_calls = true;
 }
 
@@ -104,10 +116,16 @@ static const struct effects *resolve_function(struct catalog *c, struct function
 static void resolve_uses(struct catalog *c)
 {
 	for (struct function *f = c->functions; c->has_calls && f != NULL; f = f->hh.next) {
-		if (f->is_for_writes)
-			effects_add(&c->writes, resolve_function(c, f), no_parameters);
-		if (f->is_always)
-			effects_add(&c->always, resolve_function(c, f), no_parameters);
+		for (const char *use = f->uses; *use != '\0'; use++) {
+			if (*use == USE_NAMED)
+				continue;
+			struct effects *of_use = *use == USE_ALWAYS ? &c->always
+				: *use == USE_WRITES                ? &c->writes
+								    : &c->triggers;
+			effects_add(of_use, resolve_function(c, f), no_parameters);
+			if (*use == USE_DEFERRED)
+				effects_add(&c->deferred, &f->all, no_parameters);
+		}
 	}
 	c->has_calls = false;
 }
@@ -127,11 +145,14 @@ void catalog_resolve(struct catalog *c, const struct effects *statement, struct 
 	effects_add(ret, &c->always, no_parameters);
 	if ((ret->flags & EFFECT_WRITES) != 0)
 		effects_add(ret, &c->writes, no_parameters);
+	if ((ret->flags & EFFECT_WRITES_ANY) != 0)
+		effects_add(ret, &c->triggers, no_parameters);
 }
 
 void catalog_resolve_commit(struct catalog *c, struct effects *ret)
 {
 	resolve_uses(c);
-	if (c->has_deferred_triggers)
-		effects_add(ret, &c->writes, no_parameters);
+	effects_add(ret, &c->deferred, no_parameters);
+	if ((c->deferred.flags & EFFECT_WRITES_ANY) != 0)
+		effects_add(ret, &c->triggers, no_parameters);
 }

@@ -88,6 +88,17 @@ static bool answer_statement(struct relay_client *c, const struct verb *v)
 		: answer_refuse(c, "26000", "prepared statement \"%s\" does not exist", v->name);
 }
 
+static const struct name *cursor_of(const struct relay_client *c, const struct verb *v)
+{
+	return v->uses_cursor ? names_find(c->portals, bytes_str(v->name)) : NULL;
+}
+
+/* Whether the statement can be resolved now. */
+static bool is_catalog_known(struct relay_client *c, const struct verb *v)
+{
+	return v->is_declaration ? look_settle(c) : look_settle_functions(c);
+}
+
 /* Adds to ret all that a statement may do, whose own text says `own`.  Looks are settled. */
 static void resolve(struct relay_client *c, const struct verb *v, const struct effects *own,
 	struct bytes parameters, struct effects *ret)
@@ -97,7 +108,9 @@ static void resolve(struct relay_client *c, const struct verb *v, const struct e
 		v->kind == SQL_VERB_EXECUTE ? names_find(c->statements, bytes_str(v->name)) : NULL;
 	if (executed != NULL)
 		catalog_resolve(catalog, &executed->effects, bytes_of(NULL, 0), ret);
-	if (v->is_query)
+	if (v->is_declaration)
+		ret->flags |= EFFECT_DEFINES | EFFECT_WRITES;
+	else if (v->is_query)
 		catalog_resolve(catalog, own, parameters, ret);
 	else if (v->kind != SQL_VERB_PREPARE)
 		effects_add(ret, own, parameters);
@@ -113,6 +126,10 @@ static void note_statement(struct relay_client *c, const struct verb *v, const s
 	c->is_checked = false;
 	c->may_copy |= v->kind == SQL_VERB_COPY;
 	turn_note(c, all, v->is_query);
+	if (v->kind == SQL_VERB_PREPARE || v->kind == SQL_VERB_DISCARD)
+		turn_note_snapshot(c);
+	if (v->is_declaration)
+		look_note_declaration(c->relay);
 	if (v->kind == SQL_VERB_PREPARE && name.size != 0 && !is_taken(c, name) &&
 		names_find(c->statements, name) == NULL)
 		effects_copy(&names_put(&c->statements, name, v)->effects, own);
@@ -134,8 +151,9 @@ static bool check_at_once(struct relay_client *c)
 }
 
 /* Whether a statement with these effects may follow the last one without a pause. */
-static bool may_follow(const struct relay_client *c, const struct effects *e)
+static bool may_follow(struct relay_client *c, const struct effects *e)
 {
+	state_choose(c, NULL);
 	return (e->flags & ~(unsigned)(c->transaction.deeds.effects)) == 0 && state_is_ready(c, e);
 }
 
@@ -152,7 +170,7 @@ static bool forward_statements(
 		struct bytes text = bytes_of(c->query.data + s->begin, s->end - s->begin);
 		effects_of_statement(&own, text, cursor->is_standard);
 		resolve(c, &v, &own, bytes_of(NULL, 0), &all);
-		if (end == begin && !turn_take(c, &all))
+		if (end == begin && !turn_take(c, &all, cursor_of(c, &v)))
 			return false;
 		if (end != begin && !may_follow(c, &all))
 			break;
@@ -163,7 +181,8 @@ static bool forward_statements(
 		is_last = !sql_next(cursor, s);
 		if (!is_last)
 			v = verb_of(s);
-	} while (!is_last && !is_kept_back(c, &v) && !look_is_due(r));
+	} while (!is_last && !is_kept_back(c, &v) && !look_is_due(r) && !v.uses_cursor &&
+		!v.unlocks_all && (v.is_declaration || !r->looks.has_new_functions));
 	if (r->report.state != RELAY_RUNS)
 		return false;
 
@@ -174,6 +193,20 @@ static bool forward_statements(
 	wire_end(&r->out.buf, message);
 	if (is_last)
 		(void)check_at_once(c);
+	return true;
+}
+
+/* Pools send this for each connection that they take back.  The locks of the server's session are
+ * another connection's, if there are any. */
+static bool unlock_nothing(struct relay_client *c, struct bytes text, size_t end)
+{
+	static const char same_answer[] = "SELECT pg_catalog.pg_sleep(0) AS pg_advisory_unlock_all";
+	if (!turn_take(c, NULL, NULL))
+		return false;
+	call_trace(c->relay, text, bytes_str(NULL));
+	c->query_at = end;
+	c->relay->unnamed_owner = NULL;
+	server_send(c->relay, 'Q', bytes_of(same_answer, sizeof same_answer), AUDIENCE_PROGRAM);
 	return true;
 }
 
@@ -198,8 +231,10 @@ static bool step_query(struct relay_client *c)
 	struct verb v = verb_of(&s);
 	struct bytes text = bytes_of(c->query.data + s.begin, s.end - s.begin);
 	answer_release_tag(c);
+	if (v.unlocks_all && c->relay->advisory.owner != c && !transaction_bars(c, &v))
+		return unlock_nothing(c, text, cursor.at);
 	if (!is_kept_back(c, &v))
-		return forward_statements(c, &cursor, &s);
+		return is_catalog_known(c, &v) && forward_statements(c, &cursor, &s);
 	if (!c->is_traced)
 		call_trace(c->relay, text, bytes_str(NULL));
 	c->is_traced = true;
@@ -368,7 +403,7 @@ static bool take_parse(struct relay_client *c, struct bytes body)
 			c, "42P05", "prepared statement \"%s\" already exists", known->wire);
 	if (encoding != NULL)
 		return refuse_encoding(c, encoding);
-	if (v.is_ours ? !answer(c, "1") : !turn_take(c, NULL))
+	if (v.is_ours ? !answer(c, "1") : !turn_take(c, NULL, NULL))
 		return false;
 
 	struct name *statement = names_put(&c->statements, name, &v);
@@ -378,6 +413,8 @@ static bool take_parse(struct relay_client *c, struct bytes body)
 	if (v.is_ours)
 		return true;
 	effects_of_statement(&statement->effects, text, is_standard(c));
+	if (v.is_query)
+		turn_note_snapshot(c);
 	statement->number = ++c->n_parses;
 	if (name.size == 0) {
 		r->unnamed_owner = c;
@@ -409,12 +446,12 @@ static bool take_bind(struct relay_client *c, struct bytes body)
 		return refuse_malformed(c);
 	if (is_refused(c, statement, name))
 		return refuse(c, 'S', statement, name);
-	if (v->is_ours ? !answer(c, "2") : !look_settle(c))
+	if (v->is_ours ? !answer(c, "2") : !is_catalog_known(c, v))
 		return false;
 	AUTO(effects) struct effects all = {0};
 	const struct effects *own = statement != NULL ? &statement->effects : &no_effects;
 	resolve(c, v, own, bytes_of(in.p, reader_left(&in)), &all);
-	if (!v->is_ours && !turn_take(c, &all))
+	if (!v->is_ours && !turn_take(c, &all, cursor_of(c, v)))
 		return false;
 	if (statement != NULL && statement->parse.size != 0) /* the text is behind the name */
 		call_trace(c->relay, bytes_str((const char *)statement->parse.data + name.size + 1),
@@ -443,7 +480,7 @@ static bool take_describe(struct relay_client *c, struct bytes body)
 		return answer(c, kind == 'S' ? "tn" : "n");
 	if (is_refused(c, known, name))
 		return refuse(c, kind, known, name);
-	if (!turn_take(c, NULL))
+	if (!turn_take(c, NULL, NULL))
 		return false;
 	if (kind == 'S' && name.size == 0)
 		own_unnamed(c, known);
@@ -489,7 +526,7 @@ static bool take_execute(struct relay_client *c, struct bytes body)
 		return server_has_answered(c->relay) && answer_statement(c, &v);
 	const struct effects *own = portal != NULL ? &portal->effects : &no_effects;
 	const struct effects *all = v.kind == SQL_VERB_PREPARE ? &no_effects : own;
-	if (!turn_take(c, all))
+	if (!turn_take(c, all, v.uses_cursor ? cursor_of(c, &v) : portal))
 		return false;
 	note_statement(c, &v, own, all);
 	if (c->relay->report.state == RELAY_RUNS)
@@ -502,7 +539,7 @@ static bool take_function(struct relay_client *c, struct bytes body)
 {
 	static const struct effects writes = {.flags = EFFECT_WRITES};
 	bool is_barred = transaction_bars(c, &unknown);
-	if (!server_has_answered(c->relay) || (!is_barred && !turn_take(c, &writes)))
+	if (!server_has_answered(c->relay) || (!is_barred && !turn_take(c, &writes, NULL)))
 		return false;
 	c->relay->turn = c;
 	c->task = TASK_END;
@@ -650,7 +687,8 @@ static bool step(struct relay_client *c)
 
 void client_run(struct relay_client *c)
 {
-	while (c->phase == PHASE_RUNS && server_has_turn(c) && queue_size(&c->out) < OUT_MAX &&
+	while (c->phase == PHASE_RUNS && server_has_turn(c) &&
+		(queue_size(&c->out) < OUT_MAX || c->relay->turn == c) &&
 		queue_size(&c->relay->out) < OUT_MAX && step(c))
 		continue;
 }

@@ -93,6 +93,35 @@ static void add_letters(struct pairs *list, const char *name, const char *letter
 	pairs_add_letters(list, list->buf.size < LIST_MAX ? name : "", letters);
 }
 
+void effects_keep_ascii(char *name)
+{
+	char *to = name;
+	for (; *name != '\0'; name++)
+		if ((unsigned char)*name < 0x80)
+			*to++ = *name;
+	*to = '\0';
+}
+
+static void add_call(struct effects *e, const char *kind, struct bytes word)
+{
+	char name[sizeof EFFECTS_TABLE + SQL_NAME_MAX];
+	sql_name(word, stpcpy(name, kind));
+	effects_keep_ascii(name);
+	if (e->calls.buf.size >= LIST_MAX)
+		e->flags |= EFFECT_MANY_CALLS;
+	else if (pairs_get(&e->calls, name) == NULL)
+		pairs_add(&e->calls, name, "");
+}
+
+/* The last part of a name with dots. */
+static struct bytes read_qualified(struct sql_cursor *cursor)
+{
+	struct bytes name = sql_next_word(cursor);
+	while (skip(cursor, "."))
+		name = sql_next_word(cursor);
+	return name;
+}
+
 /* ---- settings -------------------------------------------------------------------------------- */
 
 static void add_setting(struct effects *e, const char *name, const char *letters)
@@ -101,7 +130,7 @@ static void add_setting(struct effects *e, const char *name, const char *letters
 	/* These are inboxd's own, or do not stay. */
 	if (strncasecmp(name, "inboxd.", 7) == 0 ||
 		is_any(word,
-			"seed default_transaction_read_only transaction_isolation "
+			"seed transaction_isolation "
 			"transaction_read_only transaction_deferrable"))
 		return;
 	add_letters(&e->settings, strchr(name, '%') == NULL ? name : "", letters);
@@ -146,7 +175,12 @@ static void read_set(struct scan *s)
 	cursor = is_local ? ahead : cursor;
 	for (ahead = cursor; skip(&ahead, "SESSION") && !is_any(peek(ahead), ".");)
 		cursor = ahead;
+	/* What a function puts in there may begin with LOCAL. */
+	ahead = cursor;
+	bool may_be_local =
+		peek(ahead).size == 0 || (skip(&ahead, "%") && !is_any(peek(ahead), "I"));
 	read_setting_name(&cursor, &name);
+	buf_add_str(&letters, may_be_local && is_any(s->word, "SET") ? SETS_LOCAL : "");
 	if (is_any(buf_bytes(&name), "constraints"))
 		s->e->flags |= EFFECT_CONSTRAINTS;
 	if (is_any(buf_bytes(&name), "constraints transaction characteristics"))
@@ -255,12 +289,11 @@ static void read_create(struct scan *s)
 		return;
 	while (skip(&cursor, "IF NOT EXISTS"))
 		continue;
-	struct bytes name = sql_next_word(&cursor);
-	while (skip(&cursor, "."))
-		name = sql_next_word(&cursor);
+	struct bytes name = read_qualified(&cursor);
 	/* The name may be completed at run time: format('… t_%s', n), or '… t_' || n. */
 	bool is_whole = is_name(name) && peek(cursor).size != 0 && !is_any(peek(cursor), "%");
 	sql_name(is_whole ? name : bytes_str(""), s->table);
+	effects_keep_ascii(s->table);
 	s->on_commit = ON_COMMIT_PRESERVE;
 }
 
@@ -281,9 +314,30 @@ static void read_commit(struct scan *s)
 
 /* ---- other words ----------------------------------------------------------------------------- */
 
+/* The table behind INSERT, UPDATE and the like, whose triggers run. */
+static void read_target(struct scan *s, struct sql_cursor cursor)
+{
+	while (skip(&cursor, "INTO FROM ONLY"))
+		continue;
+	struct bytes name = read_qualified(&cursor);
+	s->e->flags |= EFFECT_WRITES | (is_name(name) ? 0 : EFFECT_WRITES_ANY);
+	if (is_name(name))
+		add_call(s->e, EFFECTS_TABLE, name);
+}
+
+/* Behind THEN in a MERGE, the table is that of the MERGE. */
+static void read_write(struct scan *s)
+{
+	if (!is_any(s->before, "THEN") || s->depth != 0)
+		read_target(s, s->cursor);
+}
+
 static void read_update(struct scan *s)
 {
-	s->e->flags |= is_any(s->before, "FOR KEY") ? EFFECT_LOCKS_ROWS : EFFECT_WRITES;
+	if (is_any(s->before, "FOR KEY"))
+		s->e->flags |= EFFECT_LOCKS_ROWS;
+	else
+		read_write(s);
 }
 
 static void read_share(struct scan *s)
@@ -293,7 +347,10 @@ static void read_share(struct scan *s)
 
 static void read_from(struct scan *s)
 {
-	s->e->flags |= s->parens == 0 && is_any(s->verb, "COPY") ? EFFECT_WRITES : 0;
+	struct sql_cursor behind_verb = s->cursor;
+	behind_verb.at = (size_t)(s->verb.data + s->verb.size - s->cursor.text.data);
+	if (s->parens == 0 && is_any(s->verb, "COPY"))
+		read_target(s, behind_verb);
 }
 
 /* Outside of code SELECT … INTO makes a table. */
@@ -304,10 +361,15 @@ static void read_into(struct scan *s)
 			(is_any(peek(s->cursor), "TEMP TEMPORARY") ? 0 : EFFECT_DEFINES);
 }
 
+static void read_condition(struct scan *s)
+{
+	s->e->is_conditional = true;
+}
+
 static void read_execute(struct scan *s)
 {
 	s->has_execute = s->depth != 0;
-	s->e->flags |= s->has_execute ? EFFECT_RUNS_TEXT | EFFECT_WRITES : 0;
+	s->e->flags |= s->has_execute ? EFFECT_RUNS_TEXT | EFFECT_WRITES | EFFECT_WRITES_ANY : 0;
 }
 
 #define DEFINES (EFFECT_DEFINES | EFFECT_WRITES)
@@ -319,18 +381,20 @@ static const struct keyword {
 	void (*read)(struct scan *s);
 } keywords[] = {
 	{"alter", true, DEFINES | EFFECT_CREATES, NULL},
+	{"case", false, 0, read_condition},
 	{"close", true, EFFECT_CURSORS, NULL},
 	{"comment", true, DEFINES, NULL},
 	{"commit", false, 0, read_commit},
 	{"create", true, 0, read_create},
+	{"ctid", false, EFFECT_UNCOUNTED, NULL},
 	{"currval", false, EFFECT_LASTVAL, NULL},
 	{"cursor", false, EFFECT_CURSORS, NULL},
-	{"delete", false, EFFECT_WRITES, NULL},
-	{"drop", true, DEFINES, NULL},
+	{"delete", false, 0, read_write},
+	{"drop", true, DEFINES | EFFECT_CREATES, NULL},
 	{"execute", false, 0, read_execute},
 	{"from", false, 0, read_from},
 	{"grant", true, DEFINES, NULL},
-	{"insert", false, EFFECT_WRITES, NULL},
+	{"insert", false, 0, read_write},
 	{"into", false, 0, read_into},
 	{"lastval", false, EFFECT_LASTVAL, NULL},
 	{"lo_creat", false, DEFINES, NULL},
@@ -341,7 +405,7 @@ static const struct keyword {
 	{"lo_unlink", false, DEFINES, NULL},
 	{"lock", true, EFFECT_LOCKS_TABLE, NULL},
 	{"lowrite", false, DEFINES, NULL},
-	{"merge", false, EFFECT_WRITES, NULL},
+	{"merge", false, 0, read_write},
 	{"nextval", false, EFFECT_WRITES, NULL},
 	{"notify", true, EFFECT_NOTIFIES, NULL},
 	{"open", true, EFFECT_CURSORS, NULL},
@@ -364,8 +428,9 @@ static const struct keyword {
 	{"set_config", false, 0, read_set_config},
 	{"setval", false, EFFECT_WRITES, NULL},
 	{"share", false, 0, read_share},
-	{"truncate", true, DEFINES, NULL},
+	{"truncate", true, DEFINES | EFFECT_WRITES_ANY, NULL},
 	{"update", false, 0, read_update},
+	{"where", false, 0, read_condition},
 };
 
 static int by_word(const void *name, const void *keyword)
@@ -384,16 +449,6 @@ static void read_name(struct scan *s)
 	s->e->flags |= k->flags;
 	if (k->read != NULL)
 		k->read(s);
-}
-
-static void add_call(struct effects *e, struct bytes word)
-{
-	char name[SQL_NAME_MAX];
-	sql_name(word, name);
-	if (e->calls.buf.size >= LIST_MAX)
-		e->flags |= EFFECT_MANY_CALLS;
-	else if (pairs_get(&e->calls, name) == NULL)
-		pairs_add(&e->calls, name, "");
 }
 
 /* ---- texts ----------------------------------------------------------------------------------- */
@@ -430,7 +485,7 @@ static void scan(struct effects *e, struct bytes text, bool is_standard, unsigne
 		if (begins_statement(&s))
 			s.verb = s.word;
 		if (first == '(' && is_name(s.before))
-			add_call(e, s.before);
+			add_call(e, "", s.before);
 		else if (first == ';')
 			end_statement(&s);
 		else if (is_name(s.word))
@@ -459,7 +514,9 @@ void effects_add(struct effects *e, const struct effects *from, struct bytes par
 {
 	e->flags |= from->flags;
 	PAIRS_EACH (&from->settings, p) {
-		add_letters(&e->settings, p.name, p.value);
+		for (const char *letter = p.value; *letter != '\0'; letter++)
+			if (*letter != *SETS_SURELY || !from->is_conditional)
+				add_letters(&e->settings, p.name, (const char[]){*letter, '\0'});
 	}
 	PAIRS_EACH (&from->tables, p) {
 		add_letters(&e->tables, p.name, p.value);
@@ -467,13 +524,14 @@ void effects_add(struct effects *e, const struct effects *from, struct bytes par
 	PAIRS_EACH (&from->bound, p) {
 		struct bytes given = bytes_or_empty(value_of(p.name, parameters));
 		AUTO(free) char *name = xstrndup((const char *)given.data, given.size);
-		add_set_config(e, name, value_of(p.value, parameters), true);
+		add_set_config(e, name, value_of(p.value, parameters), !from->is_conditional);
 	}
 }
 
 void effects_copy(struct effects *to, const struct effects *from)
 {
 	to->flags = from->flags;
+	to->is_conditional = from->is_conditional;
 	pairs_copy(&to->settings, &from->settings);
 	pairs_copy(&to->tables, &from->tables);
 	pairs_copy(&to->calls, &from->calls);
@@ -483,6 +541,7 @@ void effects_copy(struct effects *to, const struct effects *from)
 void effects_done(struct effects *e)
 {
 	e->flags = 0;
+	e->is_conditional = false;
 	pairs_done(&e->settings);
 	pairs_done(&e->tables);
 	pairs_done(&e->calls);

@@ -13,7 +13,8 @@ enum effect {
 	EFFECT_WRITES = 1 << 0, /* rows, or a sequence */
 	EFFECT_DEFINES =
 		1 << 1, /* changes tables as a whole, or other objects; not temporary ones */
-	EFFECT_CREATES = 1 << 2,    /* perhaps a function, a constraint or a temporary table */
+	EFFECT_CREATES =
+		1 << 2, /* or drops: perhaps a function, a constraint or a temporary table */
 	EFFECT_LOCKS_ROWS = 1 << 3, /* by FOR UPDATE and the like */
 	EFFECT_LOCKS_TABLE = 1 << 4,
 	EFFECT_XACT_LOCK = 1 << 5, /* advisory locks */
@@ -22,9 +23,11 @@ enum effect {
 	EFFECT_CURSORS = 1 << 8,     /* opens or closes one */
 	EFFECT_CONSTRAINTS = 1 << 9, /* SET CONSTRAINTS */
 	EFFECT_NOTIFIES = 1 << 10,
-	EFFECT_LASTVAL = 1 << 11,   /* or currval */
-	EFFECT_RUNS_TEXT = 1 << 12, /* a function executes a statement that it has put together */
-	EFFECT_MANY_CALLS = 1 << 13 /* more than `calls` holds */
+	EFFECT_LASTVAL = 1 << 11,    /* or currval */
+	EFFECT_RUNS_TEXT = 1 << 12,  /* a function executes a statement that it has put together */
+	EFFECT_WRITES_ANY = 1 << 13, /* a table that it does not name */
+	EFFECT_UNCOUNTED = 1 << 14,  /* reads by ctid, which the server counts as no scan */
+	EFFECT_MANY_CALLS = 1 << 15  /* more than `calls` holds */
 };
 #define EFFECTS_ADVISORY (EFFECT_XACT_LOCK | EFFECT_SESSION_LOCK | EFFECT_UNLOCKS)
 
@@ -39,12 +42,20 @@ enum effect {
 #define ON_COMMIT_DELETE "d"
 #define ON_COMMIT_DROP "x"
 
+#define EFFECTS_TABLE "table "
+
+/* Names of functions and tables have only their ASCII bytes, which are the same in each encoding.
+ */
+void effects_keep_ascii(char *name);
+
 /* The name "" stands for those that are computed when the text runs. */
 struct effects {
 	unsigned flags;        /* enum effect */
+	bool is_conditional;   /* so a call in it may not happen */
 	struct pairs settings; /* with letters SETS_… */
 	struct pairs tables;   /* that it creates, with letters ON_COMMIT_… */
-	struct pairs calls;    /* names of functions */
+	struct pairs calls;    /* names of functions; EFFECTS_TABLE and its name for a table that it
+				  writes */
 	struct pairs bound;    /* name and scope of a set_config, of which one is like "$1" */
 };
 

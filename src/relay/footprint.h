@@ -22,6 +22,7 @@ struct table_use {
 	uint32_t oid;
 	uint64_t scans, writes;
 	bool has_write_lock, has_row_lock; /* of the session, on the table */
+	bool has_deferrable;               /* constraints or triggers */
 	unsigned touches;
 };
 

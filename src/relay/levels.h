@@ -26,11 +26,12 @@ struct savepoint {
 
 /* What a transaction has done, as far as other connections are concerned. */
 struct deeds {
-	unsigned effects; /* enum effect, of its statements */
-	bool has_run;     /* any statement */
-	bool is_unseen;   /* the server was not asked since its last statement */
-	bool is_holding;  /* it has written or locked something, which a rollback must undo */
-	bool is_passed;   /* others wait for it no longer */
+	unsigned effects;       /* enum effect, of its statements */
+	bool has_run;           /* any statement */
+	bool is_unseen;         /* the server was not asked since its last statement */
+	bool is_holding;        /* it has written or locked something, which a rollback must undo */
+	bool may_have_deferred; /* checks, as far as the server was asked */
+	bool is_passed;         /* others wait for it no longer */
 	bool is_outdated; /* another connection has committed what its snapshot must not see */
 	struct footprint footprint;
 };

@@ -40,7 +40,21 @@ bool look_is_due(const struct relay *r)
 {
 	const struct looks *l = &r->looks;
 	return (l->due.flags & (EFFECT_CREATES | EFFECT_CURSORS)) != 0 ||
-		!pairs_are_empty(&l->due.settings) || l->is_footprint_due || r->catalog.is_outdated;
+		!pairs_are_empty(&l->due.settings) || l->is_footprint_due ||
+		r->catalog.needs_functions || r->catalog.needs_facts;
+}
+
+bool look_settle_functions(struct relay_client *c)
+{
+	struct looks *l = &c->relay->looks;
+	l->due.flags |= l->has_new_functions ? EFFECT_CREATES : 0;
+	l->has_new_functions = false;
+	return look_settle(c);
+}
+
+void look_note_declaration(struct relay *r)
+{
+	r->looks.has_new_functions = r->looks.has_created = true;
 }
 
 /* ---- questions ------------------------------------------------------------------------------- */
@@ -77,6 +91,7 @@ void look_at_default(struct relay *r, const char *name)
 	if (may_be_set) {
 		server_operation(r, OP_UNDO, AUDIENCE_NOBODY);
 		server_operation(r, OP_RELEASE, AUDIENCE_NOBODY);
+		server_call(r, OP_GET, AUDIENCE_FOUND, name);
 	}
 }
 
@@ -112,6 +127,8 @@ static void ask_settings(struct relay_client *c)
 		bool is_local = strstr(unknown, SETS_LOCAL) != NULL;
 		bool stays = strstr(unknown, SETS_SESSION) != NULL;
 		PAIRS_EACH (&r->settings.defaults, p) {
+			if (settings_is_guard(p.name))
+				continue;
 			pairs_add_letters(names, p.name, is_local ? SETS_LOCAL : "");
 			pairs_add_letters(names, p.name, stays ? SETS_SESSION : "");
 		}
@@ -149,11 +166,12 @@ static void ask(struct relay *r)
 	effects_done(&l->asked);
 	l->asked = l->due;
 	l->due = (struct effects){0};
-	if (r->catalog.is_outdated) {
+	if (r->catalog.needs_functions) {
 		catalog_forget_functions(&r->catalog);
 		server_operation(r, OP_FUNCTIONS, AUDIENCE_FUNCTIONS);
-		server_operation(r, OP_FACTS, AUDIENCE_FACTS);
 	}
+	if (r->catalog.needs_facts)
+		server_operation(r, OP_FACTS, AUDIENCE_FACTS);
 	if ((l->asked.flags & EFFECT_CREATES) != 0)
 		ask_stamp(r);
 	if ((l->asked.flags & EFFECT_CURSORS) != 0)
@@ -205,6 +223,20 @@ static void take_default(struct relay *r, struct reader *row)
 	pairs_put(&r->settings.defaults, name, value);
 }
 
+/* The setting may be one of those whose names were not known. */
+static void take_found(struct relay *r, struct reader *row)
+{
+	AUTO(free) char *name = next_text(row), *value = next_text(row);
+	const char *otherwise = pairs_get(&r->settings.defaults, name);
+	if (r->last_user == NULL || otherwise == NULL || strcmp(value, otherwise) == 0)
+		return;
+	struct transaction *t = &r->last_user->transaction;
+	settings_adopt(&t->settings, name, value);
+	for (size_t i = 0; i < t->n_savepoints; i++)
+		settings_adopt(&t->savepoints[i].settings, name, value);
+	pairs_put(&r->settings.applied, name, value);
+}
+
 static void take_startup(struct relay *r, struct reader *row)
 {
 	AUTO(free) char *name = next_text(row), *value = next_text(row);
@@ -222,8 +254,8 @@ static void take_setting(struct relay *r, struct reader *row)
 		return;
 	struct settings *s = &c->transaction.settings;
 	/* The server knows no startup packet, and its default of a time limit is not inboxd's. */
-	bool is_reset =
-		strstr(letters, SETS_DEFAULT) != NULL && strstr(letters, SETS_SURELY) != NULL;
+	bool is_reset = strstr(letters, SETS_DEFAULT) != NULL &&
+		(strstr(letters, SETS_SURELY) != NULL || strcmp(value, otherwise) == 0);
 	if (is_reset)
 		settings_set(s, name, pairs_get(&c->startup, name),
 			strstr(letters, SETS_SESSION) == NULL);
@@ -233,18 +265,24 @@ static void take_setting(struct relay *r, struct reader *row)
 		pairs_put(&r->settings.applied, name, value);
 }
 
+/* Returns whether it has changed. */
+static bool note_stamp(struct buf *known, struct bytes stamp)
+{
+	bool has_changed = !bytes_equal(stamp, buf_bytes(known));
+	buf_clear(known);
+	buf_add(known, stamp.data, stamp.size);
+	return has_changed;
+}
+
 static void take_stamp(struct relay *r, struct reader *row)
 {
-	struct bytes stamp = next_value(row);
+	struct catalog *c = &r->catalog;
 	uint64_t rest_ms = STAMP_FACTOR * (r->now_ms - r->looks.stamp_asked_ms);
 	rest_ms = rest_ms < STAMP_MOST_MS ? rest_ms : STAMP_MOST_MS;
 	/* The clock counts milliseconds, so a difference of one says nothing. */
 	r->looks.stamp_due_ms = r->now_ms + (rest_ms > STAMP_FACTOR ? rest_ms : STAMP_LEAST_MS);
-	if (bytes_equal(stamp, buf_bytes(&r->catalog.stamp)))
-		return;
-	r->catalog.is_outdated = true;
-	buf_clear(&r->catalog.stamp);
-	buf_add(&r->catalog.stamp, stamp.data, stamp.size);
+	c->needs_functions |= note_stamp(&c->function_stamp, next_value(row));
+	c->needs_facts |= note_stamp(&c->fact_stamp, next_value(row));
 }
 
 static void take_function(struct relay *r, struct reader *row)
@@ -259,11 +297,9 @@ static void take_facts(struct relay *r, struct reader *row)
 	c->has_deferred = next_number(row) != 0;
 	c->has_deferred_triggers = next_number(row) != 0;
 	c->has_cached_sequences = next_number(row) != 0;
-	struct bytes immediate = next_value(row);
-	buf_clear(&c->immediate);
-	buf_add(&c->immediate, immediate.data, immediate.size);
+	c->has_immediate = next_number(row) != 0;
 	c->is_ambiguous = next_number(row) != 0;
-	c->is_outdated = false;
+	c->needs_facts = false;
 	/* A new constraint must not get the mode that was set for all. */
 	r->after_commit.has_modes |= r->after_commit.has_set_modes &&
 		(r->last_user == NULL ||
@@ -323,6 +359,7 @@ static struct table_use read_table(struct reader *row)
 	t.writes = next_number(row);
 	t.has_write_lock = next_number(row) != 0;
 	t.has_row_lock = next_number(row) != 0;
+	t.has_deferrable = next_number(row) != 0;
 	return t;
 }
 
@@ -347,6 +384,11 @@ static void take_holding(struct relay_client *c, uint64_t n_ids, bool is_countin
 			"track_counts nobody knows whether they meet: use one connection");
 }
 
+static const char have_met[] =
+	"a connection, or the deferred checks of its commit, used a table that the open "
+	"transaction of another one has written or locked: end one transaction before the next one "
+	"begins, or use one connection";
+
 static void take_footprint(struct relay *r, struct reader *row)
 {
 	struct relay_client *c = r->last_user, *other;
@@ -366,17 +408,13 @@ static void take_footprint(struct relay *r, struct reader *row)
 		if (other != c &&
 			footprint_conflicts(&other->transaction.deeds.footprint, t.oid,
 				touches | (r->looks.has_failed ? TOUCH_FAILED : 0)))
-			fail_message(r,
-				"a connection used a table that the open transaction of another "
-				"one "
-				"has written or locked: end one transaction before the next one "
-				"begins, "
-				"or use one connection");
+			fail_message(r, have_met);
 	}
 	/* A row that the worker's transaction has locked before is locked again without an id. */
 	if ((!r->looks.is_holding && (touches & TOUCH_LOCKED) == 0) || !c->transaction.has_levels)
 		return;
 	footprint_add(&deeds->footprint, t.oid, touches);
+	deeds->may_have_deferred |= t.has_deferrable && (touches & TOUCH_WROTE) != 0;
 	deeds->is_holding |= (touches & TOUCH_LOCKED) != 0;
 	if ((touches & TOUCH_WROTE) != 0 && is_overlapping(c) && !r->looks.has_failed)
 		levels_mark(&r->levels, MARK_WROTE);
@@ -391,6 +429,8 @@ static void take_end(struct relay *r, enum audience audience, struct bytes tag)
 		r->looks.n_written = n;
 	else if (audience == AUDIENCE_COUNT_AGAIN && n < r->looks.n_written)
 		r->report.has_left_open = true;
+	else if (audience == AUDIENCE_FUNCTIONS)
+		r->catalog.needs_functions = false;
 	else if (audience == AUDIENCE_SESSION_LOCKS && n == 0)
 		r->advisory.owner = NULL;
 	else if (audience == AUDIENCE_CURSORS)
@@ -401,6 +441,7 @@ void look_take(struct relay *r, enum audience audience, const struct message *m)
 {
 	static void (*const takers[AUDIENCE_SESSION_LOCKS + 1])(struct relay *, struct reader *) = {
 		[AUDIENCE_DEFAULT] = take_default,
+		[AUDIENCE_FOUND] = take_found,
 		[AUDIENCE_SETTING] = take_setting,
 		[AUDIENCE_STARTUP] = take_startup,
 		[AUDIENCE_STAMP] = take_stamp,

@@ -12,6 +12,10 @@ void look_after_failure(struct relay *r);
 bool look_is_due(const struct relay *r);
 /* Whether all looks are answered.  If not, c takes the turn, and they are sent. */
 bool look_settle(struct relay_client *c);
+/* A statement may have created a function, and nothing else.  A script may have thousands of these,
+ * so the catalog is read only by look_settle_functions, before a statement that may call one. */
+void look_note_declaration(struct relay *r);
+bool look_settle_functions(struct relay_client *c);
 
 /* These are sent at once, in front of what follows. */
 

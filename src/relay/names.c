@@ -29,6 +29,7 @@ void names_remove(struct name **names, struct name *n)
 {
 	HASH_DEL(*names, n);
 	buf_done(&n->parse);
+	pairs_done(&n->settings);
 	effects_done(&n->effects);
 	free(n->wire);
 	free(n);

@@ -12,7 +12,11 @@ struct name {
 	char *wire; /* the name at the server, which differs if two connections use one name */
 	struct verb verb;       /* of the statement, or of the one that a portal was bound to */
 	struct effects effects; /* of the statement alone; of a portal, with its functions */
-	bool is_listed;         /* by the server, as a cursor */
+	/* Of a cursor WITH HOLD whose transaction has ended, but not the worker's: the settings at
+	 * that commit, where PostgreSQL computes its rows. */
+	bool is_committed, is_computed;
+	struct pairs settings;
+	bool is_listed; /* by the server, as a cursor */
 	struct buf
 		parse; /* body of its Parse; only of the unnamed statement, and if it is traced */
 	unsigned long number; /* of its Parse, counted for the connection */

@@ -3,6 +3,7 @@
  * so they use pg_catalog only. */
 #include "relay/operation.h"
 
+#include "relay/effects.h"
 #include "relay/relay.h"
 
 #define TO_BYTES(text) "pg_catalog.convert_to(" text ", pg_catalog.getdatabaseencoding())"
@@ -50,6 +51,15 @@
 #define STAMP_OF(rows)                                                                   \
 	"(SELECT pg_catalog.sum(pg_catalog.hashtid(ctid)::bigint + xmin::text::bigint) " \
 	"FROM pg_catalog." rows ")"
+#define DEFERRABLE                                              \
+	"pg_catalog.pg_constraint WHERE condeferrable AND NOT " \
+	"pg_catalog.pg_is_other_temp_schema(connamespace)"
+#define CALLS_SET_CONFIG(tree)                                                                    \
+	"pg_catalog.strpos(" tree                                                                 \
+	"::text, ':funcid ' || 'pg_catalog.set_config'::pg_catalog.regproc::pg_catalog.oid || ' " \
+	"') > 0"
+#define CASCADES \
+	"contype = 'f' AND (confupdtype NOT IN ('a', 'r') OR confdeltype NOT IN ('a', 'r'))"
 #define HAS_CACHED_SEQUENCES "EXISTS (SELECT FROM pg_catalog.pg_sequence WHERE seqcache > 1)"
 #define IS_USED_IN(catalogs)                                                   \
 	"EXISTS (SELECT FROM pg_catalog.pg_depend d WHERE d.refobjid = p.oid " \
@@ -71,9 +81,19 @@ const struct relay_operation relay_operations[] = {
 	[OP_COUNT_AGAIN] = {"inboxd_count_again",
 		"SELECT FROM " OWN_LOCKS " AND locktype = 'transactionid'"},
 	[OP_DEFER] = {"inboxd_defer", "SET CONSTRAINTS ALL DEFERRED"},
+	/* The role of the program may have no right on their schemas. */
+	[OP_UNDEFER] = {"inboxd_undefer",
+		"DO $$ DECLARE was text := pg_catalog.current_setting('role'); names text; BEGIN "
+		"PERFORM pg_catalog.set_config('role', 'none', true); "
+		"SELECT pg_catalog.string_agg(pg_catalog.format('%s.%I', "
+		"connamespace::pg_catalog.regnamespace, conname), ', ') INTO names FROM " DEFERRABLE
+		" AND NOT condeferred AND pg_catalog.has_schema_privilege(connamespace, 'USAGE'); "
+		"IF names IS NOT NULL THEN EXECUTE 'SET CONSTRAINTS ' || names || ' IMMEDIATE'; END IF; "
+		"PERFORM pg_catalog.set_config('role', was, true); END $$"},
 	[OP_SET] = {"inboxd_set",
 		"SELECT pg_catalog.set_config(" TO_TEXT("$1") ", " TO_TEXT("$2") ", false) IS NULL "
-		"WHERE coalesce(pg_catalog.current_setting(" TO_TEXT("$1") ", true), '') <> " TO_TEXT("$2")},
+		"WHERE coalesce(pg_catalog.current_setting(" TO_TEXT("$1") ", true), '') <> "
+		"coalesce(" TO_TEXT("$2") ", '')"},
 	[OP_FORCE] = {"inboxd_force",
 		"SELECT pg_catalog.set_config(" TO_TEXT("$1") ", " TO_TEXT("$2") ", false) IS NULL"},
 	/* inboxd.cause describes the message to the function publish. */
@@ -92,35 +112,54 @@ const struct relay_operation relay_operations[] = {
 	[OP_GET] = {"inboxd_get",
 		"SELECT $1::pg_catalog.bytea, " TO_BYTES("pg_catalog.current_setting(" TO_TEXT("$1") ", true)")},
 	[OP_STAMP] = {"inboxd_stamp",
-		"SELECT pg_catalog.concat(" STAMP_OF("pg_proc WHERE oid " IS_OF_USER) ", ' ', "
-		STAMP_OF("pg_constraint WHERE condeferrable") ", ' ', "
+		"SELECT pg_catalog.concat_ws(' ', " STAMP_OF("pg_proc WHERE oid " IS_OF_USER) ", "
 		STAMP_OF("pg_depend WHERE refobjid " IS_OF_USER
 			" AND refclassid = 'pg_catalog.pg_proc'::pg_catalog.regclass") ", "
-		HAS_CACHED_SEQUENCES ")"},
-	/* A function whose source says nothing is taken to write, if it is volatile. */
+		STAMP_OF("pg_rewrite WHERE oid " IS_OF_USER) ", " STAMP_OF("pg_inherits") ", "
+		STAMP_OF("pg_constraint WHERE " CASCADES) ", "
+		"(SELECT pg_catalog.sum(pg_catalog.hashname(c.relname)::bigint) FROM pg_catalog.pg_trigger t "
+		"JOIN pg_catalog.pg_class c ON c.oid = t.tgrelid WHERE NOT t.tgisinternal)), "
+		"pg_catalog.concat(" STAMP_OF("pg_constraint WHERE condeferrable") ", " HAS_CACHED_SEQUENCES ")"},
+	/* Four kinds of rows.  Functions: one whose source says nothing is taken to write, if it is
+	 * volatile.  Tables with their triggers.  Tables with those that a write to them reaches, by
+	 * inheritance, a foreign key, a view or a rule.  Views, rules and defaults that call set_config. */
 	[OP_FUNCTIONS] = {"inboxd_functions",
-		"SELECT " TO_BYTES("p.proname") ", CASE WHEN "
+		"WITH f (name, use, source) AS (SELECT p.proname::text, CASE WHEN "
 		IS_USED_IN("pg_catalog.pg_rewrite, pg_catalog.pg_policy, pg_catalog.pg_operator, "
 			"pg_catalog.pg_cast") " THEN 'a' WHEN "
-		IS_USED_IN("pg_catalog.pg_trigger, pg_catalog.pg_event_trigger, pg_catalog.pg_attrdef, "
-			"pg_catalog.pg_constraint") " THEN 'w' ELSE 'n' END, "
-		TO_BYTES("pg_catalog.concat(CASE WHEN p.provolatile = 'v' AND "
-			"(is_own OR l.lanname NOT IN ('sql', 'plpgsql')) THEN 'INSERT; ' END, "
-			"CASE WHEN NOT is_own AND l.lanname NOT IN ('c', 'internal') "
-			"THEN coalesce(pg_catalog.pg_get_function_sqlbody(p.oid), p.prosrc) END)") " "
+		IS_USED_IN("pg_catalog.pg_event_trigger, pg_catalog.pg_attrdef, pg_catalog.pg_constraint")
+		" THEN 'w' WHEN p.oid IN (SELECT tgfoid FROM pg_catalog.pg_trigger WHERE tgdeferrable) "
+		"THEN 'd' WHEN " IS_USED_IN("pg_catalog.pg_trigger") " THEN 't' ELSE 'n' END, "
+		"CASE WHEN is_own OR l.lanname IN ('c', 'internal') THEN "
+		"CASE p.provolatile WHEN 'v' THEN 'nextval' END "
+		"WHEN l.lanname IN ('sql', 'plpgsql') OR p.provolatile <> 'v' "
+		"THEN coalesce(pg_catalog.pg_get_function_sqlbody(p.oid), p.prosrc) "
+		"ELSE 'INSERT; ' || p.prosrc END "
 		"FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_language l ON l.oid = p.prolang, "
-		"LATERAL (SELECT " IS_OWN_FUNCTION ") x (is_own) WHERE p.oid " IS_OF_USER},
+		"LATERAL (SELECT " IS_OWN_FUNCTION ") x (is_own) WHERE p.oid " IS_OF_USER " "
+		"UNION ALL SELECT '" EFFECTS_TABLE "' || c.relname, 'n', pg_catalog.format('%I()', p.proname) "
+		"FROM pg_catalog.pg_trigger t JOIN pg_catalog.pg_class c ON c.oid = t.tgrelid "
+		"JOIN pg_catalog.pg_proc p ON p.oid = t.tgfoid WHERE NOT t.tgisinternal "
+		"UNION ALL SELECT '" EFFECTS_TABLE "' || a.relname, 'n', pg_catalog.format('UPDATE %I', b.relname) "
+		"FROM (SELECT inhparent, inhrelid FROM pg_catalog.pg_inherits "
+		"UNION SELECT confrelid, conrelid FROM pg_catalog.pg_constraint WHERE " CASCADES " "
+		"UNION SELECT r.ev_class, d.refobjid FROM pg_catalog.pg_rewrite r "
+		"JOIN pg_catalog.pg_depend d ON d.objid = r.oid WHERE r.oid " IS_OF_USER ") e (a, b) "
+		"JOIN pg_catalog.pg_class a ON a.oid = e.a AND a.relkind NOT IN ('i', 'I') "
+		"JOIN pg_catalog.pg_class b ON b.oid = e.b "
+		"UNION ALL SELECT '', use, pg_catalog.substring(text, 'set_config.*') FROM ("
+		"SELECT 'a', pg_catalog.pg_get_ruledef(oid) FROM pg_catalog.pg_rewrite "
+		"WHERE oid " IS_OF_USER " AND " CALLS_SET_CONFIG("ev_action") " UNION ALL "
+		"SELECT 'w', pg_catalog.pg_get_expr(adbin, adrelid) FROM pg_catalog.pg_attrdef "
+		"WHERE " CALLS_SET_CONFIG("adbin") ") s (use, text)) "
+		"SELECT " TO_BYTES("name") ", use, " TO_BYTES("source") " FROM f"},
 	[OP_FACTS] = {"inboxd_facts",
 		"WITH c AS (SELECT pg_catalog.bool_or(condeferred) AS has_deferred, "
 		"pg_catalog.bool_or(NOT condeferred) AS has_immediate, "
-		"pg_catalog.bool_or(condeferred AND contype = 't') AS has_trigger, "
-		"pg_catalog.format('%s.%I', connamespace::pg_catalog.regnamespace, conname) AS name, "
-		"pg_catalog.has_schema_privilege(session_user, connamespace, 'USAGE') AS is_usable "
-		"FROM pg_catalog.pg_constraint WHERE condeferrable "
-		"AND NOT pg_catalog.pg_is_other_temp_schema(connamespace) GROUP BY connamespace, conname) "
+		"pg_catalog.bool_or(condeferred AND contype = 't') AS has_trigger "
+		"FROM " DEFERRABLE " GROUP BY connamespace, conname) "
 		"SELECT pg_catalog.bool_or(has_deferred), pg_catalog.bool_or(has_trigger), "
-		HAS_CACHED_SEQUENCES ", "
-		TO_BYTES("pg_catalog.string_agg(name, ', ') FILTER (WHERE has_immediate AND is_usable)") ", "
+		HAS_CACHED_SEQUENCES ", pg_catalog.bool_or(has_immediate), "
 		"pg_catalog.bool_or(has_deferred AND has_immediate) FROM c"},
 	[OP_TEMPORARY] = {"inboxd_temporary",
 		"SELECT d.objid::bigint, " TO_BYTES("c.relname") " FROM pg_catalog.pg_depend d "
@@ -138,14 +177,15 @@ const struct relay_operation relay_operations[] = {
 		"UNION ALL SELECT pg_catalog.unnest($1::text::pg_catalog.oid[]), NULL) u (oid, mode) "
 		"WHERE oid " IS_OF_USER " GROUP BY oid) "
 		"SELECT 0::bigint, pg_catalog.count(*), "
-		"pg_catalog.current_setting('track_counts')::boolean::integer::bigint, false, false "
+		"pg_catalog.current_setting('track_counts')::boolean::integer::bigint, false, false, false "
 		"FROM l WHERE locktype = 'transactionid' UNION ALL "
 		"SELECT oid::bigint, pg_catalog.pg_stat_get_xact_numscans(oid) + "
 		"(SELECT coalesce(pg_catalog.sum(pg_catalog.pg_stat_get_xact_numscans(indexrelid)), 0) "
 		"FROM pg_catalog.pg_index WHERE indrelid = t.oid)::bigint, "
 		"pg_catalog.pg_stat_get_xact_tuples_inserted(oid) + "
 		"pg_catalog.pg_stat_get_xact_tuples_updated(oid) + "
-		"pg_catalog.pg_stat_get_xact_tuples_deleted(oid), w, r FROM t "
+		"pg_catalog.pg_stat_get_xact_tuples_deleted(oid), w, r, "
+		"EXISTS (SELECT FROM pg_catalog.pg_trigger WHERE tgrelid = t.oid AND tgdeferrable) FROM t "
 		"WHERE (SELECT c.relkind FROM pg_catalog.pg_class c WHERE c.oid = t.oid) IN ('r', 'm')"},
 	/* pg_locks does not say whose a lock is.  Only the session's can be released. */
 	[OP_SESSION_LOCKS] = {"inboxd_session_locks",

@@ -21,14 +21,15 @@ enum operation {
 
 	/* The following ones leave the unnamed portal of a program alone. */
 	OP_DEFER,     /* all deferrable constraints */
-	OP_SET,       /* name, value; only if it has another value */
+	OP_UNDEFER,   /* those that are INITIALLY IMMEDIATE */
+	OP_SET,       /* name, value or NULL for its default; only if it has another value */
 	OP_FORCE,     /* name, value */
 	OP_RESET,     /* all settings and the role, except those that inboxd needs */
 	OP_SEQUENCES, /* forgets what currval and lastval return */
 	OP_PIN, /* holds the advisory locks of the session until the worker's transaction ends */
 	OP_UNLOCK,
 	OP_GET,       /* name → name, value */
-	OP_STAMP,     /* → a text that changes with the answers to the next two */
+	OP_STAMP,     /* → two texts that change with the answers to the next two */
 	OP_FUNCTIONS, /* → name, enum use, source */
 	OP_FACTS,     /* → the members of struct catalog from has_deferred on */
 	OP_TEMPORARY, /* → oid, name of a table or NULL; for each temporary object that is shown */

@@ -35,6 +35,7 @@ static void free_client(struct relay_client *c)
 	buf_done(&c->out.buf);
 	pairs_done(&c->startup);
 	pairs_done(&c->told);
+	pairs_done(&c->wanted);
 	settings_done(&c->transaction.settings);
 	free(c->transaction.savepoints);
 	buf_done(&c->tag);
@@ -74,6 +75,32 @@ void relay_set_trace(struct relay *r, relay_trace_fn *trace, void *arg)
 {
 	r->trace = trace;
 	r->trace_arg = arg;
+}
+
+/* ---- a connection that is not read ----------------------------------------------------------- */
+
+/* A program may read a result piece by piece, and use another connection for each piece.  So the
+ * relay takes the rest of the result from the server, up to a limit. */
+enum { KEPT_MAX = 64 << 20, UNREAD_MS = 5000 };
+
+static bool is_another_waiting(const struct relay *r)
+{
+	const struct relay_client *c;
+	struct message m;
+	DL_FOREACH (r->clients, c) {
+		if (c != r->turn && c->phase != PHASE_OVER &&
+			(c->task != TASK_NONE || next_message(c, &m) == WIRE_MESSAGE))
+			return true;
+	}
+	return false;
+}
+
+/* When the message fails because neither connection can go on; UINT64_MAX: they can. */
+static uint64_t stalled_until_ms(const struct relay *r)
+{
+	bool is_stalled = r->turn != NULL && queue_size(&r->turn->out) >= KEPT_MAX &&
+		r->report.state == RELAY_RUNS && is_another_waiting(r);
+	return is_stalled ? r->turn->active_ms + UNREAD_MS : UINT64_MAX;
 }
 
 /* ---- the connections take turns -------------------------------------------------------------- */
@@ -201,13 +228,13 @@ void relay_end(struct relay *r)
 	}
 	if (r->levels.failure != NULL)
 		fail_message(r, r->levels.failure);
+	r->report.has_waited_below |= r->has_locked_below;
 	if (r->has_locked_below &&
 		(r->report.isolation == r->loan.isolation || !r->loan.may_repeat))
 		fail_message(r,
 			"a transaction takes locks at a lower isolation level than the message "
-			"has, so "
-			"its snapshot is older than they are: use one level, and make it the "
-			"default");
+			"has, so its snapshot is older than they are: use one level, and make it "
+			"the default");
 	r->is_ending = true;
 	run(r);
 }
@@ -215,6 +242,10 @@ void relay_end(struct relay *r)
 void relay_tick(struct relay *r, uint64_t now_ms)
 {
 	r->now_ms = now_ms;
+	if (stalled_until_ms(r) <= now_ms)
+		fail_message(r,
+			"the program uses one connection while it has not read more than 64 MiB "
+			"of a result on another one: read that by a cursor, or into a file first");
 	if (relay_deadline_ms(r) <= now_ms)
 		run(r);
 }
@@ -222,7 +253,7 @@ void relay_tick(struct relay *r, uint64_t now_ms)
 uint64_t relay_deadline_ms(const struct relay *r)
 {
 	const struct relay_client *c;
-	uint64_t first_ms = UINT64_MAX;
+	uint64_t first_ms = stalled_until_ms(r);
 	DL_FOREACH (r->clients, c) {
 		if (c->waits_until_ms != 0 && c->waits_until_ms < first_ms && server_has_turn(c) &&
 			!server_is_awaited(r))
@@ -314,7 +345,8 @@ bool relay_reads(const struct relay *r, const struct relay_client *c)
 {
 	struct message m;
 	if (c == NULL)
-		return r->turn == NULL || queue_size(&r->turn->out) < OUT_MAX;
+		return r->turn == NULL || queue_size(&r->turn->out) < OUT_MAX ||
+			(queue_size(&r->turn->out) < KEPT_MAX && is_another_waiting(r));
 	return c->phase != PHASE_OVER && !c->is_leaving &&
 		(queue_size(&c->in.queue) < IN_MAX || next_message(c, &m) == WIRE_MORE);
 }
@@ -335,6 +367,8 @@ struct bytes relay_output(const struct relay *r, const struct relay_client *c)
 void relay_wrote(struct relay *r, struct relay_client *c, size_t n)
 {
 	queue_take(c != NULL ? &c->out : &r->out, n);
+	if (c != NULL)
+		c->active_ms = r->now_ms;
 	run(r);
 }
 

@@ -116,6 +116,9 @@ struct relay_report {
 	/* The highest level that a transaction of the program has asked for.  If it is higher than
 	 * the loan's, that connection waits, and goes on in a loan with this level. */
 	enum isolation isolation;
+	/* A transaction of a lower level than the loan's may have waited for another session, by a
+	 * lock or a unique key, and then needs a new snapshot. */
+	bool has_waited_below;
 	/* For the next loan: it shrinks if the program's transactions overlap without threads. */
 	uint32_t patience_ms;
 };

@@ -93,6 +93,7 @@ void server_operation(struct relay *r, enum operation op, enum audience audience
 
 void server_run(struct relay *r, const char *sql)
 {
+	close_name(r, 'P', "", AUDIENCE_NOBODY); /* it keeps its tables in use */
 	close_name(r, 'S', own_statement, AUDIENCE_NOBODY);
 	size_t begin = server_begin(r, 'P', AUDIENCE_NOBODY);
 	wire_add_string(&r->out.buf, bytes_str(own_statement));

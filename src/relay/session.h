@@ -32,6 +32,7 @@ enum audience { /* who gets the server's answer to a message */
 	AUDIENCE_COUNT,
 	AUDIENCE_COUNT_AGAIN,
 	AUDIENCE_DEFAULT,
+	AUDIENCE_FOUND,
 	AUDIENCE_SETTING,
 	AUDIENCE_STARTUP,
 	AUDIENCE_STAMP,
@@ -65,6 +66,7 @@ struct server_settings {
 struct looks {
 	struct effects due, asked;
 	bool is_footprint_due;
+	bool has_new_functions;
 	bool is_looking;
 	bool has_failed; /* the statement before the footprint */
 	bool is_holding; /* the footprint is that of a transaction that has written or locked */
@@ -168,6 +170,7 @@ struct relay_client {
 	struct pairs told;    /* its settings at the last ReadyForQuery */
 
 	struct transaction transaction;
+	struct pairs wanted; /* the settings for its next statement */
 	struct temporary temporary;
 	bool has_sequences, has_lost_sequences; /* values for currval and lastval */
 	uint64_t active_ms;                     /* when it last used the server */

@@ -58,6 +58,20 @@ void settings_note(struct settings *s, const char *name, const char *letters, co
 		settings_set(s, name, value, true);
 }
 
+void settings_adopt(struct settings *s, const char *name, const char *value)
+{
+	if (s->has_unknown_local || s->has_unknown_session)
+		settings_set(s, name, value, s->has_unknown_local);
+	if (s->has_unknown_local && s->has_unknown_session)
+		pairs_put(&s->doubts, name, SETS_SESSION SETS_SURELY);
+}
+
+bool settings_is_guard(const char *name)
+{
+	return strcasecmp(name, "default_transaction_read_only") == 0 ||
+		strcasecmp(name, "idle_in_transaction_session_timeout") == 0;
+}
+
 static void reset(struct pairs *list, const struct pairs *startup)
 {
 	static const char *const kept[] = {"session_authorization", "role"};

@@ -23,6 +23,10 @@ void settings_set(struct settings *s, const char *name, const char *value, bool 
  * this value.  otherwise: the value of a connection that has not set it. */
 void settings_note(struct settings *s, const char *name, const char *letters, const char *value,
 	const char *otherwise);
+/* The server has this value of a setting that nobody has named so far. */
+void settings_adopt(struct settings *s, const char *name, const char *value);
+/* The server never gets a connection's value of these: they guard the worker's session. */
+bool settings_is_guard(const char *name);
 /* RESET ALL, which leaves the role alone. */
 void settings_reset(struct settings *s, const struct pairs *startup);
 

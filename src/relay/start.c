@@ -152,7 +152,9 @@ static bool is_refused(struct relay_client *c, struct bytes packet)
 	} else if (!bytes_equal(database.size != 0 ? database : user, bytes_str(r->database))) {
 		(void)snprintf(text, sizeof text, "this socket leads to the database \"%s\" only",
 			r->database);
-		refuse(c, "3D000", text, "PGDATABASE says which one");
+		refuse(c, "3D000", text,
+			"PGDATABASE says which one; for another database, give the driver its "
+			"host");
 	} else if (!is_off(value_of(packet, "replication"))) {
 		refuse(c, "0A000", "replication is not available in a program that inboxd runs",
 			NULL);

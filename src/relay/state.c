@@ -26,13 +26,26 @@ static bool has_strays(const struct relay *r)
 	return r->settings.has_strays || r->settings.has_stray_locals;
 }
 
+/* The server computes the rows of a cursor WITH HOLD when they are fetched, and not at the commit.
+ * So it gets the settings of that commit then, except for those that say how values are written. */
+void state_choose(struct relay_client *c, const struct name *cursor)
+{
+	static const char *const forms[] = {"client_encoding", "standard_conforming_strings",
+		"datestyle", "intervalstyle", "timezone", "extra_float_digits", "bytea_output"};
+	const struct pairs *current = &c->transaction.settings.current;
+	bool is_late = cursor != NULL && cursor->is_committed && !cursor->is_computed;
+	pairs_copy(&c->wanted, is_late ? &cursor->settings : current);
+	for (size_t i = 0; is_late && i < sizeof forms / sizeof forms[0]; i++)
+		pairs_put(&c->wanted, forms[i], pairs_get(current, forms[i]));
+}
+
 static bool are_settings_ready(const struct relay_client *c)
 {
 	const struct server_settings *s = &c->relay->settings;
 	return !has_strays(c->relay) &&
 		(pairs_are_empty(&s->defaults) ||
 			(s->is_known && !c->relay->levels.has_undone &&
-				pairs_equal(&s->applied, &c->transaction.settings.current)));
+				pairs_equal(&s->applied, &c->wanted)));
 }
 
 static void set_role(struct relay *r, const struct pairs *values)
@@ -44,12 +57,26 @@ static void set_role(struct relay *r, const struct pairs *values)
 				r, OP_SET, AUDIENCE_NOBODY, names[i], pairs_get(values, names[i]));
 }
 
+/* value: NULL if the connection has none of its own. */
+static void set_one(struct relay *r, struct pair by_default, const char *value)
+{
+	if (value == NULL || settings_is_guard(by_default.name)) {
+		/* It cannot change once a temporary table was used, and it changes no result. */
+		if (strcasecmp(by_default.name, "temp_buffers") == 0)
+			return;
+		/* An extension has its defaults only since it was loaded. */
+		value = by_default.value[0] != '\0' || strchr(by_default.name, '.') == NULL
+			? by_default.value
+			: NULL;
+	}
+	server_call(r, OP_SET, AUDIENCE_NOBODY, by_default.name, value);
+}
+
 /* The role of a connection may lack the right to make the other settings, so it comes last. */
 static void apply_settings(struct relay_client *c)
 {
 	struct relay *r = c->relay;
 	struct server_settings *s = &r->settings;
-	const struct settings *own = &c->transaction.settings;
 	server_catch_up(r);
 	if (has_strays(r)) {
 		server_operation(r, OP_RESET, AUDIENCE_NOBODY);
@@ -58,15 +85,13 @@ static void apply_settings(struct relay_client *c)
 	}
 	set_role(r, &s->defaults);
 	PAIRS_EACH (&s->defaults, p) {
-		const char *value = pairs_get(&own->current, p.name);
 		if (!is_role(p.name))
-			server_call(r, OP_SET, AUDIENCE_NOBODY, p.name,
-				value != NULL ? value : p.value);
+			set_one(r, p, pairs_get(&c->wanted, p.name));
 	}
-	set_role(r, &own->current);
-	pairs_copy(&s->applied, &own->current);
+	set_role(r, &c->wanted);
+	pairs_copy(&s->applied, &c->wanted);
 	r->report.has_settings = true;
-	s->has_locals |= !pairs_equal(&own->current, &own->session);
+	s->has_locals |= !pairs_equal(&c->wanted, &c->transaction.settings.session);
 }
 
 /* libpq does not notice what programs set. */
@@ -102,18 +127,39 @@ static void commit_settings(struct relay_client *c)
 	if (!pairs_are_empty(&s->doubts) || (s->has_unknown_local && s->has_unknown_session))
 		set_obstacle(r,
 			"the program goes on after a commit, and nobody knows whether a setting "
-			"was "
-			"made for that transaction only: give set_config its name and its third "
-			"argument as constants, and set each name in one of the two ways");
+			"was made for that transaction only: give set_config its name and its "
+			"third argument as constants, and set each name in one of the two ways");
 	r->settings.has_stray_locals |= s->has_unknown_local;
 	s->has_unknown_local = false;
 	pairs_copy(&s->current, &s->session);
+}
+
+static void commit_cursors(struct relay_client *c)
+{
+	struct name *portal, *next;
+	HASH_ITER (hh, c->portals, portal, next) {
+		if (portal->verb.is_held && !portal->is_committed)
+			pairs_copy(&portal->settings, &c->transaction.settings.current);
+		portal->is_committed = true;
+	}
+}
+
+static void note_computed_cursors(struct relay *r)
+{
+	struct relay_client *c;
+	struct name *portal, *next;
+	DL_FOREACH (r->clients, c) {
+		HASH_ITER (hh, c->portals, portal, next) {
+			portal->is_computed = portal->is_committed;
+		}
+	}
 }
 
 void state_commit(struct relay_client *c)
 {
 	struct relay *r = c->relay;
 	struct relay_client *other;
+	commit_cursors(c);
 	commit_settings(c);
 	if ((c->transaction.deeds.effects & EFFECT_WRITES) == 0 || !r->levels.may_write)
 		return;
@@ -121,9 +167,8 @@ void state_commit(struct relay_client *c)
 	if (!temporary_commit(&c->temporary, &r->after_commit.tables))
 		set_obstacle(r,
 			"the program goes on after a commit, and nobody knows what ON COMMIT says "
-			"of "
-			"one of its temporary tables: write the table's name out, with one kind of "
-			"ON COMMIT");
+			"of one of its temporary tables: write the table's name out, with one kind "
+			"of ON COMMIT");
 	/* An advisory lock that guards this work must last until others can see the work. */
 	if (r->advisory.owner != NULL && !r->advisory.is_pinned)
 		levels_later(&r->levels, OP_PIN);
@@ -143,22 +188,13 @@ static bool has_actions(const struct after_commit *a)
 /* No statement gives constraints their initial modes again, so these two do. */
 static void restore_modes(struct relay *r)
 {
-	AUTO(buf) struct buf sql = {0};
 	if (r->catalog.is_ambiguous)
 		fail_message(r,
 			"the program goes on after a commit, and a schema has two deferrable "
 			"constraints of one name, of which one is INITIALLY DEFERRED: rename one");
 	server_operation(r, OP_DEFER, AUDIENCE_NOBODY);
-	if (r->catalog.immediate.size == 0)
-		return;
-	/* The role of the program may have no right on their schemas. */
-	buf_addf(&sql,
-		"DO $inboxd$ DECLARE was text := pg_catalog.current_setting('role'); BEGIN "
-		"PERFORM pg_catalog.set_config('role', 'none', true); SET CONSTRAINTS %s "
-		"IMMEDIATE; "
-		"PERFORM pg_catalog.set_config('role', was, true); END $inboxd$",
-		buf_str(&r->catalog.immediate));
-	server_run(r, buf_str(&sql));
+	if (r->catalog.has_immediate)
+		server_operation(r, OP_UNDEFER, AUDIENCE_NOBODY);
 }
 
 static void finish_commits(struct relay *r)
@@ -275,11 +311,14 @@ void state_prepare(struct relay_client *c, const struct effects *e)
 {
 	struct relay *r = c->relay;
 	const struct relay_client *last = r->last_user;
-	if ((last != NULL && last != c && has_unknown(&last->transaction.settings)) ||
-		(has_strays(r) && has_unknown(&c->transaction.settings)))
+	if (last != NULL && last != c && has_unknown(&last->transaction.settings))
 		fail_message(r,
 			"the program uses several connections, and makes a setting whose name is "
 			"computed: write the name as a constant, or use one connection");
+	if (has_strays(r) && has_unknown(&c->transaction.settings))
+		fail_message(r,
+			"the program has settings whose name is computed, of which some must end "
+			"and others stay: write the names as constants");
 	finish_commits(r);
 	release_stray_locks(r);
 	if (r->has_temporary && r->levels.shown != c->transaction.connection)
@@ -316,7 +355,8 @@ void state_end_transaction(struct relay *r, enum previous previous)
 		r->levels.shown = r->shown_before;
 		r->sequences.connection = SEQUENCES_OF_WORKER;
 		s->has_strays |= s->has_reset;
-		r->looks.stamp_due_ms = r->looks.has_created ? 0 : r->looks.stamp_due_ms;
+		if (r->looks.has_created || r->report.state != RELAY_RUNS)
+			r->looks.stamp_due_ms = 0;
 		effects_done(&r->looks.due);
 		r->looks.is_footprint_due = false;
 	}
@@ -329,6 +369,7 @@ void state_end_transaction(struct relay *r, enum previous previous)
 		return;
 	if (previous == PREVIOUS_COMMITTED)
 		settle_doubts(r);
+	note_computed_cursors(r);
 	temporary_forget_actions(&a->tables);
 	*a = (struct after_commit){0};
 	s->has_locals = s->has_stray_locals = r->looks.has_created = false;

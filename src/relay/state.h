@@ -7,6 +7,8 @@
 
 #include "relay/session.h"
 
+/* Chooses the settings for the next statement, which may use a cursor; NULL: it uses none. */
+void state_choose(struct relay_client *c, const struct name *cursor);
 /* Whether the server has that state for a statement with these effects. */
 bool state_is_ready(const struct relay_client *c, const struct effects *e);
 /* Sends what makes it so.  Nothing of a program is awaited, and no level is in the way.  It may

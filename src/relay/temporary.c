@@ -2,6 +2,8 @@
 /* Follows the temporary tables of a connection, and writes the statements that end or hide them. */
 #include "relay/temporary.h"
 
+#include "base/fd.h"
+
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -17,17 +19,22 @@ void temporary_begin_list(struct temporary *t)
 		t->tables[i].is_absent = true;
 }
 
-/* A statement that is put together at run time may have its name and its ON COMMIT in two pieces.
- */
-static char on_commit_of(const char *name, const struct pairs *created)
+/* A statement that is put together at run time may have its name and its ON COMMIT in two
+ * pieces, and a function may rename a table. */
+static char on_commit_of(const char *whole_name, const struct pairs *created)
 {
+	AUTO(free) char *name = xstrdup(whole_name);
+	effects_keep_ascii(name);
 	const char *named = pairs_get(created, name), *unnamed = pairs_get(created, "");
-	const char *letters = named != NULL ? named
-		: unnamed != NULL           ? unnamed
-					    : ON_COMMIT_PRESERVE;
-	bool is_piece = strcmp(letters, ON_COMMIT_PRESERVE) == 0 && unnamed != NULL &&
-		strcmp(unnamed, ON_COMMIT_PRESERVE) != 0;
-	return strlen(letters) == 1 && !is_piece ? letters[0] : '?';
+	const char *letters = named != NULL ? named : unnamed;
+	if (letters != NULL && strcmp(letters, ON_COMMIT_PRESERVE) != 0)
+		return strlen(letters) == 1 ? letters[0] : '?';
+	PAIRS_EACH (created, p) {
+		if (strcmp(p.value, ON_COMMIT_PRESERVE) != 0 &&
+			(p.name[0] == '\0' || letters == NULL))
+			return '?';
+	}
+	return *ON_COMMIT_PRESERVE;
 }
 
 void temporary_note(
@@ -70,26 +77,43 @@ bool temporary_commit(struct temporary *t, struct commit_actions *actions)
 	return is_known;
 }
 
+/* clang-format off */
 /* Only its owner may change a table, and the program may have taken another role since. */
 #define DO_BEGIN "DO $$ DECLARE c record; was text := pg_catalog.current_setting('role'); BEGIN "
 #define AS_OWNER \
-	"PERFORM pg_catalog.set_config('role', pg_catalog.pg_get_userbyid(c.relowner), true); "
+	"IF NOT pg_catalog.pg_has_role(session_user, c.owner, 'MEMBER') THEN " \
+	"RAISE 'the program goes on after a commit or on another connection, and a SECURITY DEFINER " \
+	"function has made a temporary table that only its owner can end: drop it there'; END IF; " \
+	"PERFORM pg_catalog.set_config('role', pg_catalog.pg_get_userbyid(c.owner), true); "
 #define DO_END "PERFORM pg_catalog.set_config('role', was, true); END $$"
-#define IS_THERE "CONTINUE WHEN NOT EXISTS (SELECT FROM pg_catalog.pg_class WHERE oid = c.oid); "
-#define TEMPORARY "pg_catalog.pg_class WHERE relnamespace = pg_catalog.pg_my_temp_schema() "
+#define IN_SCHEMA \
+	"pg_catalog.pg_depend d WHERE d.refobjid = pg_catalog.pg_my_temp_schema() " \
+	"AND d.refclassid = 'pg_catalog.pg_namespace'::pg_catalog.regclass"
+#define TABLES \
+	"SELECT oid, relowner AS owner FROM pg_catalog.pg_class " \
+	"WHERE relnamespace = pg_catalog.pg_my_temp_schema() "
 
+/* DISCARD TEMP needs no right.  It serves if there is nothing else, but sequences of the tables. */
 void temporary_add_actions(struct buf *sql, struct commit_actions *actions)
 {
 	buf_addf(sql,
-		DO_BEGIN "FOR c IN SELECT oid, relowner FROM " TEMPORARY "AND oid IN (0%s) "
-			 "AND pg_catalog.pg_relation_size(oid) > 0 LOOP " AS_OWNER
-			 "EXECUTE 'TRUNCATE ONLY ' || c.oid::pg_catalog.regclass || ' CASCADE'; "
-			 "END LOOP; "
-			 "FOR c IN SELECT oid, relowner FROM " TEMPORARY
-			 "AND oid IN (0%s) LOOP " IS_THERE AS_OWNER
-			 "EXECUTE 'DROP TABLE ' || c.oid::pg_catalog.regclass || ' CASCADE'; "
-			 "END LOOP; " DO_END,
-		buf_str(&actions->delete_rows), buf_str(&actions->drop));
+		DO_BEGIN
+		"FOR c IN " TABLES "AND oid IN (0%s) AND pg_catalog.pg_relation_size(oid) > 0 LOOP "
+		AS_OWNER
+		"EXECUTE 'TRUNCATE ONLY ' || c.oid::pg_catalog.regclass || ' CASCADE'; END LOOP; ",
+		buf_str(&actions->delete_rows));
+	if (actions->drop.size != 0)
+		buf_addf(sql,
+			"IF NOT EXISTS (SELECT FROM " IN_SCHEMA " AND d.objid NOT IN (0%1$s) "
+			"AND NOT EXISTS (SELECT FROM pg_catalog.pg_depend o WHERE o.classid = d.classid "
+			"AND o.objid = d.objid AND o.refobjid IN (0%1$s) AND o.deptype IN ('a', 'i'))) "
+			"THEN DISCARD TEMP; END IF; "
+			"FOR c IN " TABLES "AND oid IN (0%1$s) LOOP "
+			"CONTINUE WHEN NOT EXISTS (SELECT FROM pg_catalog.pg_class WHERE oid = c.oid); "
+			AS_OWNER
+			"EXECUTE 'DROP TABLE ' || c.oid::pg_catalog.regclass || ' CASCADE'; END LOOP; ",
+			buf_str(&actions->drop));
+	buf_add_str(sql, DO_END);
 	temporary_forget_actions(actions);
 }
 
@@ -99,7 +123,7 @@ void temporary_forget_actions(struct commit_actions *actions)
 	buf_done(&actions->drop);
 }
 
-/* A hidden table is called "inboxd", the number of its connection, a blank and its own name.  An
+/* A hidden object is called "inboxd", the number of its connection, a blank and its own name.  An
  * index or sequence whose name is too long for that stays: PostgreSQL has chosen that name, and
  * chooses another one for the next.  Tables are dropped before their sequences, and hidden before
  * others are shown. */
@@ -111,23 +135,30 @@ void temporary_add_switch(struct buf *sql, unsigned shown, unsigned wanted, cons
 	}
 	buf_addf(sql,
 		DO_BEGIN
-		"FOR c IN SELECT oid, relowner, relkind, m IS NULL AS is_shown, "
-		"coalesce(m[1]::bigint, %u) AS owner, "
-		"coalesce(m[2], 'inboxd%u ' || relname) AS other_name "
-		"FROM pg_catalog.pg_class, "
-		"pg_catalog.regexp_match(relname, '^inboxd([0-9]+) (.*)$') m "
-		"WHERE relnamespace = pg_catalog.pg_my_temp_schema() "
-		"AND relkind IN ('r', 'p', 'v', 'S', 'i', 'I') "
-		"ORDER BY m IS NOT NULL, relkind = 'S' LOOP " IS_THERE
-		"IF c.owner NOT IN (-1%s) THEN CONTINUE WHEN c.relkind IN ('i', 'I'); " AS_OWNER
-		"EXECUTE 'DROP ' || CASE c.relkind WHEN 'v' THEN 'VIEW ' WHEN 'S' THEN 'SEQUENCE ' "
-		"ELSE 'TABLE ' END || c.oid::pg_catalog.regclass || ' CASCADE'; "
+		"FOR c IN SELECT o.*, m IS NULL AS is_shown, coalesce(m[1]::bigint, %u) AS connection, "
+		"coalesce(m[2], 'inboxd%u ' || name) AS other_name FROM ("
+		"SELECT tableoid, oid, relname, relowner, CASE relkind WHEN 'v' THEN 'VIEW' "
+		"WHEN 'S' THEN 'SEQUENCE' WHEN 'i' THEN 'INDEX' WHEN 'I' THEN 'INDEX' ELSE 'TABLE' END "
+		"FROM pg_catalog.pg_class WHERE relnamespace = pg_catalog.pg_my_temp_schema() "
+		"AND relkind <> 'c' UNION ALL "
+		"SELECT tableoid, oid, proname, proowner, 'ROUTINE' FROM pg_catalog.pg_proc "
+		"WHERE oid IN (SELECT objid FROM " IN_SCHEMA " AND classid = pg_proc.tableoid) UNION ALL "
+		"SELECT tableoid, oid, typname, typowner, 'TYPE' FROM pg_catalog.pg_type "
+		"WHERE oid IN (SELECT objid FROM " IN_SCHEMA " AND classid = pg_type.tableoid)"
+		") o (class, oid, name, owner, kind), "
+		"pg_catalog.regexp_match(name, '^inboxd([0-9]+) (.*)$') m "
+		"ORDER BY m IS NOT NULL, kind = 'SEQUENCE' LOOP "
+		"DECLARE it text := (pg_catalog.pg_identify_object(c.class, c.oid, 0)).identity; BEGIN "
+		"CONTINUE WHEN it IS NULL; "
+		"IF c.connection NOT IN (-1%s) THEN CONTINUE WHEN c.kind = 'INDEX'; " AS_OWNER
+		"EXECUTE 'DROP ' || c.kind || ' ' || it || ' CASCADE'; "
 		"ELSIF pg_catalog.octet_length(c.other_name) > 63 THEN "
-		"CONTINUE WHEN c.relkind IN ('S', 'i', 'I'); "
+		"CONTINUE WHEN c.kind IN ('SEQUENCE', 'INDEX'); "
 		"RAISE 'the name of a temporary table is too long for a program with several "
 		"connections: give it at most 45 bytes'; "
-		"ELSIF c.is_shown <> (c.owner = %u) THEN " AS_OWNER
-		"EXECUTE 'ALTER TABLE ' || c.oid::pg_catalog.regclass || ' RENAME TO ' || "
-		"pg_catalog.quote_ident(c.other_name); END IF; END LOOP; " DO_END,
+		"ELSIF c.is_shown <> (c.connection = %u) THEN " AS_OWNER
+		"EXECUTE 'ALTER ' || c.kind || ' ' || it || ' RENAME TO ' || "
+		"pg_catalog.quote_ident(c.other_name); END IF; END; END LOOP; " DO_END,
 		shown, shown, open, wanted);
 }
+/* clang-format on */

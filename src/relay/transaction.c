@@ -33,24 +33,32 @@ static bool run_unavailable(struct relay_client *c, const struct verb *v)
 
 /* ---- transactions ---------------------------------------------------------------------------- */
 
+/* Beside another transaction the server has been asked which tables this one has written. */
 bool transaction_needs_check(const struct relay_client *c)
 {
 	const struct relay *r = c->relay;
-	unsigned effects = c->transaction.deeds.effects;
+	const struct deeds *deeds = &c->transaction.deeds;
+	bool may_have_deferred = r->catalog.has_deferred && (deeds->effects & EFFECT_WRITES) != 0 &&
+		(deeds->may_have_deferred || deeds->is_unseen || !is_overlapping(c));
 	return r->levels.may_write && !c->is_checked &&
-		((r->catalog.has_deferred && (effects & EFFECT_WRITES) != 0) ||
-			(effects & EFFECT_CONSTRAINTS) != 0);
+		(may_have_deferred || (deeds->effects & EFFECT_CONSTRAINTS) != 0);
 }
 
-/* This also runs those of other connections.  A foreign key comes to no harm by that. */
+/* This also runs those of other connections.  A foreign key comes to no harm by that, unless it
+ * fails. */
 void transaction_check(struct relay_client *c)
 {
 	struct relay *r = c->relay;
+	const struct relay_client *other;
 	AUTO(effects) struct effects triggers = {0};
-	if (r->catalog.has_deferred_triggers && is_overlapping(c))
-		fail_message(r,
-			"a connection committed while another one had a transaction open, and the "
-			"database has deferred triggers: end that transaction first");
+	DL_FOREACH (r->clients, other) {
+		if (other != c && other->transaction.deeds.may_have_deferred &&
+			r->catalog.has_deferred_triggers)
+			fail_message(r,
+				"a connection committed while the open transaction of another one "
+				"may have had deferred triggers to run: end that transaction "
+				"first");
+	}
 	server_operation(r, OP_IMMEDIATE, AUDIENCE_COMMIT);
 	server_sync(r);
 	catalog_resolve_commit(&r->catalog, &triggers);
@@ -63,7 +71,7 @@ bool transaction_commit(struct relay_client *c)
 	struct relay *r = c->relay;
 	bool needs_check = transaction_needs_check(c);
 	if ((needs_check || (c->transaction.has_levels && r->last_user != c)) &&
-		!turn_take(c, NULL))
+		!turn_take(c, NULL, NULL))
 		return false;
 	if (needs_check)
 		transaction_check(c);
@@ -96,7 +104,7 @@ static bool run_begin(struct relay_client *c, const struct verb *v)
 	return answer_done(c, v->tag);
 }
 
-/* The server never gets default_transaction_read_only: it guards the worker's session. */
+/* The server never gets these: see settings_is_guard. */
 static bool run_set_default(struct relay_client *c, const struct verb *v)
 {
 	static const char *const levels[] = {"read committed", "repeatable read", "serializable"};
@@ -227,7 +235,7 @@ static bool run_discard_temp(struct relay_client *c, const struct verb *v)
 	static const struct effects drops = {.flags = EFFECT_WRITES | EFFECT_CREATES};
 	if (!c->temporary.is_used)
 		return answer_done(c, v->tag);
-	if (!turn_take(c, &drops))
+	if (!turn_take(c, &drops, NULL))
 		return false;
 	turn_note(c, &drops, true);
 	levels_mark(&c->relay->levels, MARK_WROTE);
@@ -283,7 +291,9 @@ bool transaction_run(struct relay_client *c, const struct verb *v)
 		v->access == ACCESS_READ_ONLY;
 	if (!look_settle(c) ||
 		(needs_top && c->transaction.has_levels && c->relay->last_user != c &&
-			(!turn_take(c, NULL) || !server_has_answered(c->relay))))
+			(!turn_take(c, NULL, NULL) || !server_has_answered(c->relay))))
 		return false;
+	if (v->kind == SQL_VERB_DEALLOCATE || v->uses_cursor || v->drops_temporary)
+		turn_note_snapshot(c);
 	return run[v->kind](c, v);
 }

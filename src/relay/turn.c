@@ -107,7 +107,8 @@ static bool may_pass_locks(struct relay_client *c, const struct effects *e)
 		return false;
 	}
 	DL_FOREACH (r->clients, other) {
-		if (other != c && (other->transaction.deeds.effects & EFFECT_XACT_LOCK) != 0)
+		if (other != c && (other->transaction.deeds.effects & EFFECT_XACT_LOCK) != 0 &&
+			(e->flags & (EFFECT_XACT_LOCK | EFFECT_SESSION_LOCK)) != 0)
 			holder = other;
 	}
 	if (holder == NULL)
@@ -117,8 +118,7 @@ static bool may_pass_locks(struct relay_client *c, const struct effects *e)
 	if (has_waited(c, holder, ms))
 		fail_message(r,
 			"a connection asked for an advisory lock while another one held one and "
-			"did "
-			"not go on: take all advisory locks on one connection");
+			"did not go on: take all advisory locks on one connection");
 	return false;
 }
 
@@ -142,12 +142,11 @@ static bool has_isolation(struct relay_client *c, const struct effects *e)
 			"a connection committed while another one had a transaction of REPEATABLE "
 			"READ or SERIALIZABLE open, which would see that: end that transaction "
 			"first");
-	else if (t->isolation == ISOLATION_REPEATABLE_READ &&
+	else if (t->isolation == ISOLATION_REPEATABLE_READ && !t->is_read_only &&
 		(e->flags & (EFFECT_LOCKS_TABLE | EFFECT_SESSION_LOCK)) != 0)
 		fail_message(r,
 			"at REPEATABLE READ the snapshot of a message is older than its LOCK TABLE "
-			"or "
-			"advisory lock: use SERIALIZABLE or READ COMMITTED");
+			"or advisory lock: use SERIALIZABLE or READ COMMITTED");
 	return r->report.state == RELAY_RUNS;
 }
 
@@ -171,13 +170,14 @@ static void take_unnamed_portal(struct relay_client *c)
 		names_forget(&last->portals, bytes_str(""));
 }
 
-bool turn_take(struct relay_client *c, const struct effects *e)
+bool turn_take(struct relay_client *c, const struct effects *e, const struct name *cursor)
 {
 	struct relay *r = c->relay;
 	const struct effects *known = e != NULL ? e : &no_effects;
 	if (!look_settle(c) || !is_last_user_seen(c) || (e != NULL && !has_isolation(c, e)) ||
 		!may_pass_transactions(c) || !may_pass_locks(c, known))
 		return false;
+	state_choose(c, cursor);
 	bool is_ready = state_is_ready(c, known);
 	/* After an error of the program the server would skip the operations. */
 	if (!is_ready && !server_has_answered(r))
@@ -211,6 +211,14 @@ static void note_sequences(struct relay_client *c, unsigned flags)
 	c->has_sequences = true;
 }
 
+void turn_note_snapshot(struct relay_client *c)
+{
+	if (c->transaction.state != 'T')
+		return;
+	levels_begin(&c->transaction);
+	c->transaction.deeds.has_run = true;
+}
+
 void turn_note(struct relay_client *c, const struct effects *e, bool is_query)
 {
 	struct relay *r = c->relay;
@@ -227,6 +235,10 @@ void turn_note(struct relay_client *c, const struct effects *e, bool is_query)
 		if (is_overlapping(c))
 			levels_mark(&r->levels, MARK_WROTE);
 	}
+	if ((e->flags & EFFECT_UNCOUNTED) != 0 && is_overlapping(c))
+		fail_message(r,
+			"a connection reads by ctid while the open transaction of another one has "
+			"written: end that transaction first");
 	if ((e->flags & EFFECT_SESSION_LOCK) != 0)
 		r->advisory = (struct advisory){.owner = c};
 	r->advisory.is_seen &= (e->flags & EFFECT_UNLOCKS) == 0;

@@ -11,10 +11,12 @@
 #include "relay/session.h"
 
 /* Gives c the server, with its state and its levels on top, for a statement with these effects.
- * NULL: for a message that executes nothing.  Looks are settled.  False: not now, and the caller
- * tries again later. */
-bool turn_take(struct relay_client *c, const struct effects *e);
+ * NULL: for a message that executes nothing.  cursor: the one that it uses, or NULL.  Looks are
+ * settled.  False: not now, and the caller tries again later. */
+bool turn_take(struct relay_client *c, const struct effects *e, const struct name *cursor);
 
+/* c has sent something for which PostgreSQL takes the snapshot of a transaction. */
+void turn_note_snapshot(struct relay_client *c);
 /* c has the server, and sends such a statement.  is_query: see struct verb. */
 void turn_note(struct relay_client *c, const struct effects *e, bool is_query);
 

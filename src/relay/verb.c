@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "relay/verb.h"
 
+#include "relay/settings.h"
+
 #include <strings.h>
 
 static const struct refusal prepare_transaction = {
@@ -89,8 +91,7 @@ static bool is_transaction_default(const struct verb *v, const struct sql_statem
 {
 	if (v->kind == SQL_VERB_SET_TRANSACTION)
 		return sql_has(s, "CHARACTERISTICS");
-	return (v->kind == SQL_VERB_SET || v->kind == SQL_VERB_RESET) &&
-		strcmp(v->name, "default_transaction_read_only") == 0;
+	return (v->kind == SQL_VERB_SET || v->kind == SQL_VERB_RESET) && settings_is_guard(v->name);
 }
 
 static void read_modes(struct verb *v, const struct sql_statement *s)
@@ -99,7 +100,8 @@ static void read_modes(struct verb *v, const struct sql_statement *s)
 	v->isolation = isolation_of(s);
 	v->access = access_of(s);
 	v->is_local = sql_has(s, "SET LOCAL");
-	v->is_reset = s->verb == SQL_VERB_RESET || sql_has(s, "DEFAULT");
+	v->is_reset = has_value(s, "default_transaction_read_only") &&
+		(s->verb == SQL_VERB_RESET || sql_has(s, "DEFAULT"));
 	if (s->verb == SQL_VERB_RESET)
 		v->tag = "RESET";
 }
@@ -115,6 +117,19 @@ static void read_cursor(struct verb *v, const struct sql_statement *s)
 	} else {
 		sql_name(s->words[s->n_words - 1], v->name);
 	}
+}
+
+static bool is_declaration(const struct sql_statement *s)
+{
+	static const char *const verbs[] = {"CREATE", "ALTER", "COMMENT", "GRANT", "REVOKE"};
+	size_t i = 0, n = sizeof verbs / sizeof verbs[0],
+	       kind = sql_has(s, "CREATE OR REPLACE") ? 3 : 1;
+	while (i < n && !is_word(s->words[0], verbs[i]))
+		i++;
+	if (i >= 2)
+		return i < n;
+	return kind < s->n_words && !sql_has(s, "pg_temp") &&
+		(is_word(s->words[kind], "FUNCTION") || is_word(s->words[kind], "PROCEDURE"));
 }
 
 /* Statements that the relay executes, if they have these words. */
@@ -155,6 +170,8 @@ struct verb verb_of(const struct sql_statement *s)
 	v.has_chain = v.is_exit && sql_has(s, "AND CHAIN");
 	v.is_query = v.kind == SQL_VERB_OTHER || v.kind == SQL_VERB_EXECUTE ||
 		v.kind == SQL_VERB_COPY || v.kind == SQL_VERB_DECLARE;
+	v.is_declaration = is_declaration(s);
+	v.unlocks_all = s->n_words == 4 && sql_has(s, "SELECT PG_ADVISORY_UNLOCK_ALL ( )");
 	if (v.kind == SQL_VERB_BEGIN || v.kind == SQL_VERB_SET_TRANSACTION)
 		read_modes(&v, s);
 	if (is_word(s->words[0], "FETCH") || is_word(s->words[0], "MOVE") ||

@@ -18,6 +18,8 @@ struct verb {
 	bool is_ours;         /* the relay executes it, not the server */
 	bool is_exit;         /* works in a failed transaction, too */
 	bool is_query;        /* it may read or write rows, or call functions */
+	bool is_declaration;  /* it calls no function, and creates nothing but functions */
+	bool unlocks_all;     /* it is SELECT pg_advisory_unlock_all(), and no more */
 	bool uses_cursor;     /* FETCH, MOVE and CLOSE: that of `name` */
 	bool drops_temporary; /* DISCARD TEMP */
 	bool has_chain;       /* COMMIT AND CHAIN */

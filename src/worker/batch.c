@@ -324,6 +324,7 @@ static enum rc transact_with_lease(struct batch *b, struct err *err)
 static void park_failed(struct worker *w, struct job *job)
 {
 	struct park park = worker_park_of(job);
+	warning_note(w, job);
 	if (job->wait_ms == 0 && conflict_is_free(w->consumer, job->host)) {
 		conflict_put_off(w, job, &job->host->err);
 		return;

@@ -209,7 +209,7 @@ enum outcome worker_park(struct worker *w, const struct job *job, const struct p
 enum outcome worker_park_unkeyed(
 	struct worker *w, const struct job *job, enum park_reason reason, const char *detail);
 
-/* After the commit of a job whose handler has run. */
+/* When a job whose handler has run is committed, or has failed. */
 void warning_note(struct worker *w, const struct job *job);
 
 /* Counts a message that was parked as unresolved. */

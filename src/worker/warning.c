@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Counts and logs what is doubtful about messages that are done. */
+/* Counts and logs what is doubtful about the work of messages. */
 #include "worker/session.h"
 
 /* Often each message has the same warning, so they become rarer. */
@@ -20,7 +20,7 @@ void warning_note(struct worker *w, const struct job *job)
 	if (item->unprotected != NULL)
 		say(w, job, STATS_unprotected, "unprotected", item->unprotected,
 			"if that is meant, set `unprotected: allow` for the consumer");
-	if (item->warning == NULL)
+	if (item->warning == NULL || item->outcome != HOST_DONE)
 		return;
 	say(w, job, STATS_warned, "done_with_warning", item->warning, NULL);
 	stats_set_error(w->slot, "%s", item->warning);

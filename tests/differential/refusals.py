@@ -22,7 +22,7 @@ def excuses(case, index, detail):
 def of_settings(earlier, steps, detail):
     found = {
         "an earlier message has made a setting whose name is computed":
-            "name is computed" in detail and any("computed" in step.tags for step in earlier),
+            "is computed" in detail and any("computed" in step.tags for step in earlier),
         "a function sets for the session what a local setting has set already":
             "for that transaction only" in detail and
             any("stays" in step.tags and position > 0 for position, step in enumerate(steps)),

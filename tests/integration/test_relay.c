@@ -336,6 +336,27 @@ START_TEST(large_results_and_copies_pass_in_pieces)
 }
 END_TEST
 
+START_TEST(a_program_may_use_one_connection_while_it_reads_a_result_of_another)
+{
+	begin();
+	bridge_begin(&bridge);
+	PGconn *a = client(), *b = client();
+	ck_assert_int_eq(
+		PQsendQuery(a, "SELECT repeat('x', 1000) FROM generate_series(1, 5000)"), 1);
+	ck_assert_int_eq(PQsetSingleRowMode(a), 1);
+	PQclear(PQgetResult(a));
+	ck_assert_str_eq(ask(b, "SELECT 7"), "7");
+	int n = 0;
+	for (PGresult *row; (row = PQgetResult(a)) != NULL; PQclear(row))
+		n += PQntuples(row);
+	ck_assert_int_eq(n, 4999);
+	PQfinish(a);
+	PQfinish(b);
+	ck_assert_str_eq(bridge_end(&bridge), "COMMIT");
+	end();
+}
+END_TEST
+
 /* What programs do less often: statements on two connections, their answers, and the outcome on the
  * message. */
 struct rarity {
@@ -389,13 +410,56 @@ static const struct rarity rarities[] = {
 				"CREATE FUNCTION"},
 			{'a', "SELECT relayed.enter()", "ann"},
 			{'a', "SELECT current_setting('app.who')", ""}}},
+	/* A cursor WITH HOLD has the rows of its commit. */
+	{"COMMIT",
+		{{'a', "SET app.who = 'ann'", "SET"},
+			{'a',
+				"DECLARE c CURSOR WITH HOLD FOR SELECT current_setting('app.who') "
+				"FROM generate_series(1, 2)",
+				"DECLARE CURSOR"},
+			{'a', "SET app.who = 'bob'", "SET"}, {'a', "FETCH c", "ann"},
+			{'a', "SHOW app.who", "bob"}}},
+	/* A setting whose name was computed keeps its value when it is named later. */
+	{"COMMIT",
+		{{'a', "SELECT set_config('app.' || 'late', 'ann', false)", "ann"},
+			{'a', "BEGIN; SET LOCAL app.late = 'bob'; COMMIT", "COMMIT"},
+			{'a', "SHOW app.late", "ann"}}},
+	/* A library defines its settings when it is loaded. */
+	{"COMMIT",
+		{{'a', "SET auto_explain.log_min_duration = 5; LOAD 'auto_explain'", "LOAD"},
+			{'b', "SHOW auto_explain.log_min_duration", "-1"}}},
+	/* Each has its own temporary objects of all kinds. */
+	{"COMMIT",
+		{{'a', "CREATE FUNCTION pg_temp.who() RETURNS text RETURN 'a'", "CREATE FUNCTION"},
+			{'b', "CREATE FUNCTION pg_temp.who() RETURNS text RETURN 'b'",
+				"CREATE FUNCTION"},
+			{'a', "CREATE TYPE pg_temp.pair AS (i int)", "CREATE TYPE"},
+			{'b', "CREATE TYPE pg_temp.pair AS (i int)", "CREATE TYPE"},
+			{'a', "SELECT pg_temp.who()", "a"}}},
+	/* The commit of one leaves the deferred checks of the other alone. */
+	{"COMMIT",
+		{{'a', "CREATE TABLE relayed.log ()", "CREATE TABLE"},
+			{'a', "BEGIN; INSERT INTO relayed.kid VALUES (1)", "INSERT 0 1"},
+			{'b', "INSERT INTO relayed.log DEFAULT VALUES", "INSERT 0 1"},
+			{'a', "INSERT INTO relayed.t VALUES (1); COMMIT", "COMMIT"}}},
+	/* A constraint that is dropped is forgotten. */
+	{"COMMIT",
+		{{'a', "CREATE TABLE relayed.u (i int UNIQUE DEFERRABLE)", "CREATE TABLE"},
+			{'a', "DROP TABLE relayed.u", "DROP TABLE"}, {'a', "SELECT 1", "1"}}},
+	/* The view of one statement sets something. */
+	{"COMMIT",
+		{{'a', "CREATE VIEW relayed.v AS SELECT set_config('app.view', 'x', true)",
+			 "CREATE VIEW"},
+			{'a', "TABLE relayed.v", "x"}, {'a', "SHOW app.view", ""}}},
 	/* A pool resets one connection, and the other keeps what it has. */
 	{"COMMIT",
 		{{'a', "DECLARE c CURSOR WITH HOLD FOR SELECT 7", "DECLARE CURSOR"},
-			{'a', "SET work_mem = '99kB'", "SET"}, {'b', "FETCH c", "34000"},
+			{'a', "SET work_mem = '99kB'; SELECT pg_try_advisory_lock(1)", "t"},
+			{'b', "FETCH c", "34000"},
 			{'b', "SELECT pg_advisory_unlock_all(); CLOSE ALL; UNLISTEN *; RESET ALL",
 				"RESET"},
-			{'a', "FETCH c", "7"}, {'a', "SHOW work_mem", "99kB"}}},
+			{'a', "FETCH c", "7"}, {'a', "SHOW work_mem", "99kB"},
+			{'a', "SELECT pg_advisory_unlock(1)", "t"}}},
 	{"ROLLBACK: left a transaction open",
 		{{'a', "BEGIN; INSERT INTO relayed.t VALUES (1)", "INSERT 0 1"}}},
 	/* Both write, in turn, and both commit. */
@@ -412,7 +476,7 @@ static const struct rarity rarities[] = {
 			{'a', "INSERT INTO relayed.t VALUES (3)", "INSERT 0 1"},
 			{'b', "ROLLBACK", NULL}}},
 	/* It would see what the other has not committed. */
-	{"ROLLBACK: a connection used a table that the open transaction of another one",
+	{"ROLLBACK: a connection, or the deferred checks of its commit, used a table",
 		{{'a', "BEGIN; INSERT INTO relayed.t VALUES (1)", "INSERT 0 1"},
 			{'b', "SELECT count(*) FROM relayed.t", NULL}}},
 	/* But what the other has committed before does not count. */
@@ -522,5 +586,6 @@ END_TEST
 
 UNIT_SUITE_TIMEOUT(120, "integration/relay", random_conversations_go_as_with_the_server_itself,
 	a_cancel_request_ends_the_statement_that_runs, large_results_and_copies_pass_in_pieces,
+	a_program_may_use_one_connection_while_it_reads_a_result_of_another,
 	what_programs_do_less_often, a_connection_that_asks_for_the_impossible_is_told_so,
 	between_messages_programs_read_and_prepare)

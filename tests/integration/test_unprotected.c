@@ -24,6 +24,7 @@ static const char program[] =
 	"    own = psycopg2.connect(os.environ['TCP' if 'tcp' in act else 'UNIX'])\n"
 	"    time.sleep(0.5)\n"
 	"    own.close()\n"
+	"  if 'raises' in act: sys.exit(1)\n"
 	"relay = psycopg2.connect('')\n"
 	"if 'INBOXD_MESSAGE_ID' in os.environ: do(os.environ['INBOXD_MESSAGE_ID'])\n"
 	"else:\n"
@@ -90,7 +91,8 @@ END_TEST
 static void expect_failures(bool is_long_running)
 {
 	static const char *const cases[][2] = {{"nothing", "without a statement through PGHOST"},
-		{"relay tcp", "a connection of its own"}, {"relay", NULL}};
+		{"relay tcp", "a connection of its own"}, {"relay", NULL},
+		{"tcp raises", "check it before a retry"}};
 	world_begin(&w, "fails");
 	configure("    unprotected: fail\n", is_long_running);
 	daemon_start_main(&w, &d);

@@ -165,11 +165,11 @@ static bool has_socket(struct bypass *b, pid_t pid, const char *own)
 	return is_found;
 }
 
-/* Appends those that its first thread has started. */
-static void add_children(pid_t pid, pid_t all[MOST_PROCESSES], size_t *n)
+static void add_children_of_thread(
+	pid_t pid, const char *thread, pid_t all[MOST_PROCESSES], size_t *n)
 {
 	char path[64], text[512] = "", *end;
-	(void)snprintf(path, sizeof path, "/proc/%d/task/%d/children", (int)pid, (int)pid);
+	(void)snprintf(path, sizeof path, "/proc/%d/task/%.10s/children", (int)pid, thread);
 	AUTO(fd) int fd = open(path, O_RDONLY | O_CLOEXEC);
 	if (fd < 0 || read(fd, text, sizeof text - 1) <= 0)
 		return;
@@ -180,6 +180,19 @@ static void add_children(pid_t pid, pid_t all[MOST_PROCESSES], size_t *n)
 		(*n)++;
 		end++;
 	}
+}
+
+static void add_children(pid_t pid, pid_t all[MOST_PROCESSES], size_t *n)
+{
+	char path[64];
+	(void)snprintf(path, sizeof path, "/proc/%d/task", (int)pid);
+	DIR *threads = opendir(path);
+	if (threads == NULL)
+		return;
+	for (const struct dirent *e; (e = readdir(threads)) != NULL;)
+		if (e->d_name[0] != '.')
+			add_children_of_thread(pid, e->d_name, all, n);
+	(void)closedir(threads);
 }
 
 bool bypass_find(struct bypass *b, pid_t pid, const char *own)

@@ -131,8 +131,6 @@ bool exec_start(struct exec *x, const char *option, char ret_reason[EXPLAIN_MAX]
 	if (error != 0)
 		explain_start(command[0], error, ret_reason);
 	x->has_ended = false;
-	x->started_ms = clock_ms();
-	x->watch_at_ms = x->started_ms + WATCH_LEAST_MS;
 	return error == 0;
 }
 
@@ -161,11 +159,12 @@ static void trace(void *arg, struct bytes statement, struct bytes outcome)
 		(struct inboxd_value){(const char *)outcome.data, outcome.size});
 }
 
-/* An earlier attempt may have failed because a thread was slow. */
+/* An attempt may have failed because a thread was slow.  But it may also fail always, so only every
+ * second one waits long. */
 static uint32_t patience_of(const struct exec *x)
 {
 	uint64_t long_ms = x->limit_ms / PATIENCE_PART;
-	return x->host->attempt(x->call) != 0 && long_ms > x->loan.patience_ms
+	return x->host->attempt(x->call) % 2 == 1 && long_ms > x->loan.patience_ms
 		? (uint32_t)long_ms
 		: x->loan.patience_ms;
 }
@@ -192,20 +191,25 @@ bool exec_begin(struct exec *x)
 	bool is_watched = x->host->trace(x->call, inboxd_null(), inboxd_null()) != 0;
 	relay_set_trace(x->session.relay, is_watched ? trace : NULL, x);
 	exec_take_session(x, conn);
-	x->watch_at_ms = x->has_bypassed ? 0 : x->watch_at_ms; /* it has probably still got it */
+	x->begun_ms = clock_ms();
+	/* A quick message is over before the first look, so now and then one begins with it. */
+	bool is_due = x->is_long_running &&
+		(x->has_bypassed || x->begun_ms >= x->watched_ms + WATCH_MOST_MS);
+	x->watch_at_ms = x->begun_ms + (is_due ? 0 : WATCH_LEAST_MS);
 	x->has_bypassed = false;
 	return true;
 }
 
-/* Looks for a connection of the program's own, less often as the program grows older.  Returns when
- * to do that again. */
+/* Looks for a connection of the program's own, less often as its message takes longer.  Returns
+ * when to do that again. */
 static uint64_t watch_program(struct exec *x)
 {
 	if (!x->is_watching || x->has_bypassed || x->has_ended)
 		return UINT64_MAX;
-	uint64_t now_ms = clock_ms(), rest_ms = (now_ms - x->started_ms) / WATCH_PART;
+	uint64_t now_ms = clock_ms(), rest_ms = (now_ms - x->begun_ms) / WATCH_PART;
 	if (now_ms < x->watch_at_ms)
 		return x->watch_at_ms;
+	x->watched_ms = now_ms;
 	x->has_bypassed = bypass_find(&x->bypass, x->program.pid, x->session.directory);
 	rest_ms = rest_ms < WATCH_MOST_MS ? rest_ms : WATCH_MOST_MS;
 	return x->watch_at_ms = clock_ms() + (rest_ms > WATCH_LEAST_MS ? rest_ms : WATCH_LEAST_MS);
@@ -311,9 +315,7 @@ static int32_t judge(struct exec *x)
 			0);
 	if (report->has_left_failed)
 		return say_undone(x);
-	/* On a higher level a statement that has waited for a lock would miss what it waited for.
-	 */
-	if (x->loan.may_repeat && report->has_changed && report->isolation < x->loan.isolation)
+	if (x->loan.may_repeat && report->has_waited_below && report->isolation < x->loan.isolation)
 		return x->host->repeat(x->call, (int32_t)report->isolation,
 			"the program asked for a lower isolation level than its message had begun "
 			"with");
@@ -359,22 +361,15 @@ int32_t exec_check_work(struct exec *x, bool is_duplicate)
 			report->last_error);
 		x->host->warn(x->call, reason);
 	}
-	if (x->has_bypassed)
-		return x->host->unprotected(x->call,
-			"the program has a connection of its own to PostgreSQL: what it did there "
-			"may "
-			"be done twice (let it connect by PGHOST or DATABASE_URL only)");
-	if (report->has_executed || x->is_outside || is_duplicate)
+	if (report->has_executed || x->has_bypassed || x->is_outside || is_duplicate)
 		return INBOXD_DONE;
 	return x->host->unprotected(x->call,
 		report->has_connected || x->session.n != 0
 			? "the program succeeded without a statement through PGHOST or "
-			  "DATABASE_URL: "
-			  "what it did elsewhere may be done twice"
+			  "DATABASE_URL: what it did elsewhere may be done twice"
 			: "the program succeeded without connecting to PostgreSQL by PGHOST or "
 			  "DATABASE_URL: what it did may be done twice (if it names a host of its "
-			  "own, "
-			  "let it use these)");
+			  "own, let it use these)");
 }
 
 int32_t exec_end(struct exec *x, bool is_good)
@@ -466,7 +461,15 @@ static int32_t open_all(const struct inboxd_host *host, struct inboxd_call *call
 static int32_t run_message(struct exec *x)
 {
 	x->may_have_acted = false;
-	return x->is_long_running ? long_running_handle(x) : once_handle(x);
+	int32_t result = x->is_long_running ? long_running_handle(x) : once_handle(x);
+	if (!x->has_bypassed)
+		return result;
+	/* Also after a failure: a retry would repeat that work. */
+	int32_t said = x->host->unprotected(x->call,
+		"the program has a connection of its own to PostgreSQL: "
+		"what it did there may be done twice (let it connect by PGHOST or DATABASE_URL "
+		"only)");
+	return said != INBOXD_DONE ? said : result;
 }
 
 static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)

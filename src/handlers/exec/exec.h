@@ -39,7 +39,7 @@ struct exec {
 	struct bypass bypass;
 	bool is_watching;
 	bool has_bypassed; /* during this message */
-	uint64_t started_ms, watch_at_ms;
+	uint64_t begun_ms, watched_ms, watch_at_ms;
 
 	struct relay_loan loan; /* the last one, with what the next one needs to know */
 	bool is_previous_due;   /* nobody has asked yet what became of its transaction */
@@ -76,7 +76,7 @@ bool exec_serve(struct exec *x, uint64_t until_ms);
  * reason is noted, and the entry returns the same. */
 int32_t exec_end(struct exec *x, bool is_good);
 
-/* A message is done: tells inboxd if work went around its transaction, or an error was passed
+/* A message is done: tells inboxd if it made no statement, or an error was passed
  * over.  Returns INBOXD_DONE, or what the entry returns.  is_duplicate: so it has no work. */
 int32_t exec_check_work(struct exec *x, bool is_duplicate);
 /* These note why the message is not done, and return what the entry returns: the program has ended

@@ -79,7 +79,8 @@ int32_t long_running_open(struct exec *x)
 static bool restart(struct exec *x, char ret_reason[EXPLAIN_MAX])
 {
 	x->host->log(x->call, INBOXD_LOG_INFO,
-		"the program is started anew, because a rollback has undone what it had committed");
+		"the program is started anew, because a rollback has undone what it had committed, "
+		"or its message needs another isolation level");
 	session_drop_connections(&x->session);
 	program_end_input(&x->program);
 	if (x->program.pid != 0)

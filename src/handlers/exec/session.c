@@ -34,9 +34,12 @@ static const char *base_directory(void)
 
 static void remove_directory(const char *directory)
 {
-	char path[256];
-	(void)snprintf(path, sizeof path, "%s/%s", directory, socket_name);
-	(void)unlink(path);
+	AUTO(free) char *pattern = xasprintf("%s/.s.PGSQL.*", directory);
+	glob_t found = {0};
+	(void)glob(pattern, GLOB_NOSORT, NULL, &found);
+	for (size_t i = 0; i < found.gl_pathc; i++)
+		(void)unlink(found.gl_pathv[i]);
+	globfree(&found);
 	(void)rmdir(directory);
 }
 
@@ -98,6 +101,15 @@ static bool open_directory(struct session *s)
 		close_directory(s);
 	}
 	return false;
+}
+
+/* Programs often keep the port of the server when they give up its host. */
+static void listen_on_port(const struct session *s, const char *port)
+{
+	char name[32];
+	(void)snprintf(
+		name, sizeof name, ".s.PGSQL.%lu", strtoul(port != NULL ? port : "", NULL, 10));
+	(void)!linkat(s->lock_fd, socket_name, s->lock_fd, name, 0);
 }
 
 static void add_escaped(struct buf *out, const char *text)
@@ -183,6 +195,7 @@ char *session_open(struct session *s, PGconn *conn, bool has_all_fd)
 	if (!open_directory(s))
 		return xasprintf(
 			"no private socket below %s: %s", base_directory(), strerror(errno));
+	listen_on_port(s, PQport(conn));
 	s->relay = relay_new(PQuser(conn), PQdb(conn), isolation);
 	tell_parameters(s, conn);
 	session_watch(s, s->listener);

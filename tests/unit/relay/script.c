@@ -15,7 +15,7 @@ void script_begin(bool has_deferrable)
 	relay_set_parameter(relay, "standard_conforming_strings", "on");
 	relay_set_parameter(relay, "default_transaction_read_only", "on");
 	script_lend(1);
-	server_says("done | row 1 | Z T");
+	server_says("done | row 1,1 | Z T");
 	struct relay_client *c = script_connect();
 	says(c, "S");
 	/* It has cached sequences, so their values are not discarded between connections. */

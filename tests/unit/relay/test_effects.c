@@ -7,7 +7,7 @@
 #define N(array) (sizeof(array) / sizeof((array)[0]))
 #define DEFINES (EFFECT_DEFINES | EFFECT_WRITES)
 #define CREATES (EFFECT_CREATES | EFFECT_WRITES)
-#define RUNS_TEXT (EFFECT_RUNS_TEXT | EFFECT_WRITES)
+#define RUNS_TEXT (EFFECT_RUNS_TEXT | EFFECT_WRITES | EFFECT_WRITES_ANY)
 
 /* "name=letters …", with the letters in one order (static). */
 static const char *text_of(const struct pairs *list)
@@ -51,6 +51,7 @@ static const struct {
 		"", ""},
 	{"DO 'BEGIN IF x THEN SET LOCAL a.b = ''c''; END IF; END'", 0, "a.b=l", ""},
 	{"DO $a$ BEGIN EXECUTE format($b$SET LOCAL %I = 1$b$, n); END $a$", RUNS_TEXT, "=l", ""},
+	{"DO $$ BEGIN EXECUTE format('SET %s a.b = 1', scope); END $$", RUNS_TEXT, "=ls", ""},
 	{"DO $$ BEGIN EXECUTE 'UPDATE ' || t || ' SET ' || c; RAISE 'Set % failed', t; END $$",
 		RUNS_TEXT, "", ""},
 	{"DO $$ BEGIN EXECUTE 'CREATE TEMP TABLE t_' || n || ' () ON COMMIT DROP'; END $$",
@@ -102,7 +103,15 @@ START_TEST(calls_are_followed_in_circles_and_to_triggers)
 	catalog_add_function(&c, "Ping", USE_NAMED, bytes_str("SELECT pong()"));
 	catalog_add_function(&c, "pong", USE_NAMED, bytes_str("SET a.b = 1; SELECT \"Ping\"()"));
 	catalog_add_function(&c, "book", USE_NAMED, bytes_str("INSERT INTO t VALUES (1)"));
-	catalog_add_function(&c, "audit", USE_WRITES, bytes_str("BEGIN SET LOCAL c.d = 1; END"));
+	catalog_add_function(&c, "audit", USE_TRIGGER, bytes_str("BEGIN SET LOCAL c.d = 1; END"));
+	catalog_add_function(&c, EFFECTS_TABLE "t", USE_NAMED, bytes_str("audit()"));
+	catalog_add_function(&c, EFFECTS_TABLE "view", USE_NAMED, bytes_str("UPDATE t"));
+	catalog_add_function(&c, "any", USE_NAMED, bytes_str("BEGIN EXECUTE sql; END"));
+	catalog_add_function(&c, "w\xc3\xa4hle", USE_NAMED, bytes_str("SET e.f = 1"));
+	ck_assert_str_eq(settings_of(&c, "UPDATE other SET t = 1"), "");
+	ck_assert_str_eq(settings_of(&c, "COPY s.view (a) FROM STDIN"), "c.d=l");
+	ck_assert_str_eq(settings_of(&c, "SELECT any()"), "c.d=l");
+	ck_assert_str_eq(settings_of(&c, "SELECT w\xe4hle()"), "e.f=s");
 	ck_assert_str_eq(settings_of(&c, "SELECT other()"), "");
 	ck_assert_str_eq(settings_of(&c, "SELECT s.\"Ping\"()"), "a.b=s");
 	ck_assert_str_eq(settings_of(&c, "SELECT book()"), "c.d=l");
