@@ -206,7 +206,8 @@ static void note_sequences(struct relay_client *c, unsigned flags)
 	s->is_asked |= (flags & EFFECT_LASTVAL) != 0;
 	if ((flags & EFFECT_WRITES) == 0)
 		return;
-	s->is_mixed |= s->connection != 0 && s->connection != c->transaction.connection;
+	s->is_mixed |= s->connection != 0 && s->connection != SEQUENCES_OF_WORKER &&
+		s->connection != c->transaction.connection;
 	s->connection = c->transaction.connection;
 	c->has_sequences = true;
 }

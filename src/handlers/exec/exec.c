@@ -287,7 +287,7 @@ static int32_t say_undone(struct exec *x)
 }
 
 /* The relay has stopped the program, whatever that says itself. */
-static int32_t say_stopped(struct exec *x)
+static int32_t say_stopped(struct exec *x, bool was_impatient)
 {
 	const struct relay_report *report = relay_report(x->session.relay);
 	/* A function has executed DEALLOCATE ALL, perhaps for an earlier message: a new session is
@@ -296,6 +296,10 @@ static int32_t say_stopped(struct exec *x)
 		return x->host->lost(x->call, "57P01", report->reason);
 	if (strcmp(report->sqlstate, "40001") == 0)
 		return x->host->failed(x->call, report->sqlstate, report->reason);
+	/* The relay has learnt from earlier messages not to wait, but this one may have threads. */
+	if (report->reason != NULL && was_impatient && x->loan.may_repeat &&
+		x->loan.transaction != 0)
+		return x->host->repeat(x->call, (int32_t)x->loan.isolation, report->reason);
 	if (report->reason != NULL)
 		return x->host->retry(x->call, report->reason, 0);
 	return x->host->repeat(x->call, (int32_t)report->isolation,
@@ -394,6 +398,7 @@ int32_t exec_end(struct exec *x, bool is_good)
 		session_drop_connections(&x->session);
 	session_give_back(&x->session);
 	const struct relay_report *report = relay_report(relay);
+	bool was_impatient = patience_of(x) < RELAY_PATIENCE_MS;
 	x->loan.patience_ms = report->reason == NULL && report->patience_ms < RELAY_PATIENCE_MS
 		? report->patience_ms
 		: RELAY_PATIENCE_MS;
@@ -402,7 +407,7 @@ int32_t exec_end(struct exec *x, bool is_good)
 	if (report->savepoints >= MOST_SAVEPOINTS || (x->is_long_running && report->has_traces))
 		x->host->end_batch(x->call);
 	if (relay_is_stopped(relay))
-		return say_stopped(x);
+		return say_stopped(x, was_impatient);
 	if (is_late)
 		return exec_say_late(x, "");
 	return is_good ? judge(x) : INBOXD_DONE;
