@@ -16,7 +16,14 @@ def excuses(case, index, detail):
     earlier = case.messages[:index] if case.setup.is_long_running else ()
     before = [step for message in earlier for step in steps_of(message.work)]
     return (of_shape(case.setup, work) | of_levels(case.setup, work) | of_sessions(before, steps_of(work)) |
-            of_settings(before, steps_of(work), detail))
+            of_settings(before, steps_of(work), detail) | of_numbers(case.setup, steps_of(work), detail))
+
+
+def of_numbers(setup, steps, detail):
+    """inboxd takes numbers, too, when it parks a message.  That is harmless right behind a nextval."""
+    asks_alone = any("lastval" in step.tags and "write" not in step.tags for step in steps)
+    applies = setup.is_long_running and asks_alone and "lastval or currval" in detail
+    return {"lastval or currval of a connection that has outlived a message"} if applies else set()
 
 
 def of_settings(earlier, steps, detail):
