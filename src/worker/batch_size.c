@@ -2,7 +2,6 @@
 /* How many messages share a transaction, by what the handler and the catalog allow. */
 #include "worker/session.h"
 
-
 enum {
 	BATCH_FRESH_MS = 20,
 	SINGLE_FRESH_MS = 2000, /* for a single message only the caches of sequences matter */

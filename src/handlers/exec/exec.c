@@ -365,7 +365,7 @@ int32_t exec_check_work(struct exec *x, bool is_duplicate)
 			report->last_error);
 		x->host->warn(x->call, reason);
 	}
-	if (report->has_executed || x->has_bypassed || x->is_outside || is_duplicate)
+	if (report->has_executed || x->is_outside || is_duplicate)
 		return INBOXD_DONE;
 	return x->host->unprotected(x->call,
 		report->has_connected || x->session.n != 0
@@ -467,7 +467,8 @@ static int32_t run_message(struct exec *x)
 {
 	x->may_have_acted = false;
 	int32_t result = x->is_long_running ? long_running_handle(x) : once_handle(x);
-	if (!x->has_bypassed)
+	bool is_reported = result == INBOXD_DONE && !relay_report(x->session.relay)->has_executed;
+	if (!x->has_bypassed || is_reported)
 		return result;
 	/* Also after a failure: a retry would repeat that work. */
 	int32_t said = x->host->unprotected(x->call,
