@@ -148,7 +148,7 @@ static void pool(PGconn *db)
 		insert_line(all[i], "a");
 	}
 	for (int i = 0; i < 3; i++) {
-		take(ask(all[i], "UPDATE lines SET item = item WHERE id = $1", NULL));
+		take(ask(all[i], "SELECT count(*) FROM orders WHERE id = $1", NULL));
 		plain(all[i], "COMMIT");
 	}
 	PQfinish(all[1]);
