@@ -181,6 +181,10 @@ static bool quotes_name_of_other(const struct relay_client *c, struct bytes text
 	return false;
 }
 
+static const char cursor_in_the_way[] =
+	"the program, or ON COMMIT, changes a table that a cursor WITH HOLD still reads, since "
+	"only a real commit computes its rows: close the cursor first";
+
 /* Why the connection would not get this error from a server of its own; NULL: it would.  The
  * program may catch the error, so the whole message has to fail. */
 static const char *cause_in_relay(const struct relay_client *c, struct bytes body, bool is_commit)
@@ -217,8 +221,7 @@ static const char *cause_in_relay(const struct relay_client *c, struct bytes bod
 		return "two connections gave a cursor or a PREPARE the same name: use two names, "
 		       "or one connection";
 	if (bytes_match(state, "55006") && r->report.has_changed && r->report.has_traces)
-		return "the program changes a table that a cursor WITH HOLD still reads, since "
-		       "only a real commit computes its rows: close the cursor first";
+		return cursor_in_the_way;
 	if (bytes_match(state, "34000") && r->levels.has_lost_cursors)
 		return "the rollback of one connection closed a cursor of another one: end one "
 		       "transaction before the next one begins";
@@ -281,6 +284,8 @@ static void on_error(struct relay *r, struct bytes body)
 		report_error(r, RELAY_LOST, "", body);
 		return;
 	}
+	if (audience >= AUDIENCE_NOBODY && bytes_match(wire_error_field(body, 'C'), "55006"))
+		fail_message(r, cursor_in_the_way);
 	if (r->report.state == RELAY_RUNS && is_serialization_failure(r, body))
 		report_error(r, RELAY_FAILED, "", body);
 	else if (r->report.state == RELAY_RUNS && audience >= AUDIENCE_NOBODY)

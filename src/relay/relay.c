@@ -115,7 +115,8 @@ static bool run_client(struct relay_client *c)
 	client_run(c);
 	if (r->levels.failure != NULL)
 		fail_message(r, r->levels.failure);
-	if (c->is_gone)
+	/* A program that is about to be ended must not hold up the end of its message. */
+	if (c->is_gone || (r->report.state != RELAY_RUNS && queue_size(&c->out) >= OUT_MAX))
 		queue_take(&c->out, queue_size(&c->out));
 	if (r->turn != c)
 		return had_turn || (c->phase == PHASE_OVER && !was_over);
@@ -242,11 +243,12 @@ void relay_end(struct relay *r)
 void relay_tick(struct relay *r, uint64_t now_ms)
 {
 	r->now_ms = now_ms;
+	bool is_due = relay_deadline_ms(r) <= now_ms;
 	if (stalled_until_ms(r) <= now_ms)
 		fail_message(r,
 			"the program uses one connection while it has not read more than 64 MiB "
 			"of a result on another one: read that by a cursor, or into a file first");
-	if (relay_deadline_ms(r) <= now_ms)
+	if (is_due)
 		run(r);
 }
 

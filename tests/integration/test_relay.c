@@ -357,6 +357,23 @@ START_TEST(a_program_may_use_one_connection_while_it_reads_a_result_of_another)
 }
 END_TEST
 
+START_TEST(but_not_while_more_than_the_limit_of_that_result_is_unread)
+{
+	begin();
+	bridge_begin(&bridge);
+	PGconn *a = client(), *b = client();
+	ck_assert_int_eq(
+		PQsendQuery(a, "SELECT repeat('x', 100000) FROM generate_series(1, 800)"), 1);
+	ck_assert_int_eq(PQsetSingleRowMode(a), 1);
+	PQclear(PQgetResult(a));
+	ck_assert_str_ne(ask(b, "SELECT 7"), "7");
+	PQfinish(a);
+	PQfinish(b);
+	ck_assert_ptr_nonnull(strstr(bridge_end(&bridge), "has not read more than 64 MiB"));
+	end();
+}
+END_TEST
+
 /* What programs do less often: statements on two connections, their answers, and the outcome on the
  * message. */
 struct rarity {
@@ -419,6 +436,12 @@ static const struct rarity rarities[] = {
 				"DECLARE CURSOR"},
 			{'a', "SET app.who = 'bob'", "SET"}, {'a', "FETCH c", "ann"},
 			{'a', "SHOW app.who", "bob"}}},
+	{"ROLLBACK: the program, or ON COMMIT, changes a table that a cursor WITH HOLD",
+		{{'a',
+			 "BEGIN; CREATE TEMP TABLE x ON COMMIT DROP AS SELECT 1; "
+			 "DECLARE c CURSOR WITH HOLD FOR TABLE x; COMMIT",
+			 "COMMIT"},
+			{'a', "FETCH c", NULL}}},
 	/* A setting whose name was computed keeps its value when it is named later. */
 	{"COMMIT",
 		{{'a', "SELECT set_config('app.' || 'late', 'ann', false)", "ann"},
@@ -587,5 +610,6 @@ END_TEST
 UNIT_SUITE_TIMEOUT(120, "integration/relay", random_conversations_go_as_with_the_server_itself,
 	a_cancel_request_ends_the_statement_that_runs, large_results_and_copies_pass_in_pieces,
 	a_program_may_use_one_connection_while_it_reads_a_result_of_another,
-	what_programs_do_less_often, a_connection_that_asks_for_the_impossible_is_told_so,
+	but_not_while_more_than_the_limit_of_that_result_is_unread, what_programs_do_less_often,
+	a_connection_that_asks_for_the_impossible_is_told_so,
 	between_messages_programs_read_and_prepare)

@@ -5,9 +5,13 @@
 #include "base/buf.h"
 #include "base/fd.h"
 
+#include <errno.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -175,7 +179,28 @@ START_TEST(a_unix_socket_is_seen_where_the_system_allows_it)
 }
 END_TEST
 
+/* As the systemd unit does, for this process and its children. */
+static bool forbid_copies_of_descriptors(void)
+{
+	struct sock_filter steps[] = {
+		BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_pidfd_getfd, 0, 1),
+		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EPERM),
+		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
+	};
+	const struct sock_fprog filter = {sizeof steps / sizeof steps[0], steps};
+	return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
+		prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter) == 0;
+}
+
+START_TEST(a_tcp_socket_is_seen_in_a_sandbox_too)
+{
+	SKIP_UNLESS(forbid_copies_of_descriptors(), "seccomp");
+	expect_failures(false);
+}
+END_TEST
+
 UNIT_SUITE_TIMEOUT(120, "integration/unprotected", a_unix_socket_is_seen_where_the_system_allows_it,
-	it_shows_everywhere_until_it_is_allowed, it_can_fail_the_message,
-	it_can_fail_the_message_of_a_long_running_program, a_trial_does_not_call_it_done,
-	a_script_whose_last_statement_failed_is_done_with_a_warning)
+	a_tcp_socket_is_seen_in_a_sandbox_too, it_shows_everywhere_until_it_is_allowed,
+	it_can_fail_the_message, it_can_fail_the_message_of_a_long_running_program,
+	a_trial_does_not_call_it_done, a_script_whose_last_statement_failed_is_done_with_a_warning)
