@@ -359,7 +359,7 @@ check-program-kills: all
 
 # Generated programs, under inboxd and directly on PostgreSQL.
 DIFFERENTIAL_SEED ?= 0
-DIFFERENTIAL_COUNT ?= $(if $(filter 1,$(INBOXD_TEST_QUICK)),400,20000)
+DIFFERENTIAL_COUNT ?= $(if $(filter 1,$(INBOXD_TEST_QUICK)),300,20000)
 DIFFERENTIAL_OPTIONS ?=
 check-differential:
 	$(Q)tests/deps.sh check

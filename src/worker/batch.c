@@ -728,20 +728,21 @@ static void run(struct batch *b)
 		bool must_repeat = rc == RC_RETRY && is_repeated(b);
 		bool is_isolated =
 			rc == RC_RETRY && host_isolation(b->w->host) != DB_READ_COMMITTED;
-		if ((must_repeat || is_isolated) && b->n > 1)
+		if ((must_repeat || is_isolated) && b->n > 1) {
 			give_back(b);
-		else if (has_conflict && is_blocked(b, &err) && cut_at_failure(b, OUTCOME_BLOCKED))
-			continue;
-		else if (has_conflict && b->n_hosts > 1)
-			break; /* it would happen again: the consumer makes smaller batches */
-		else if (has_conflict || must_repeat)
+		} else if (has_conflict && b->n_hosts > 1) {
+			/* It would happen again: the consumer makes smaller batches. */
+			if (!is_blocked(b, &err) || !cut_at_failure(b, OUTCOME_BLOCKED))
+				break;
+		} else if (has_conflict || must_repeat) {
 			conflicts = clean_session(b) ? conflicts + 1 : MOST_CONFLICTS;
-		else if ((rc == RC_RETRY || rc == RC_REJECT) && accept_as_done(b, &err))
+		} else if ((rc == RC_RETRY || rc == RC_REJECT) && accept_as_done(b, &err)) {
 			continue;
-		else if (rc != RC_RETRY ||
+		} else if (rc != RC_RETRY ||
 			!(cut_at_failure(b, OUTCOME_ALONE) || go_one_by_one(b) ||
-				reopen_for_types(b)))
+				reopen_for_types(b))) {
 			break;
+		}
 	}
 	if (b->n_claims == 0)
 		rc = RC_OK; /* all messages are left out */
