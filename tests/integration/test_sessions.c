@@ -52,6 +52,20 @@ static int64_t each_session(struct world *w, const char *function)
 		function);
 }
 
+/* Does it to the one session, which is in a statement, and waits for the end of that statement.
+ * The daemon may be in the next one at once, so a moment without any cannot be waited for. */
+static void end_statement(struct world *w, const char *function)
+{
+	char is_in_it[256];
+	(void)snprintf(is_in_it, sizeof is_in_it, "(pid, query_start, state) = (%s)",
+		sql_text(w,
+			"SELECT format('%%s, %%L, %%L', pid, query_start, state) "
+			"FROM pg_stat_activity WHERE application_name = 'inboxd main'"));
+	ck_assert_int_eq(sessions_where(w, is_in_it), 1);
+	ck_assert_int_eq(each_session(w, function), 1);
+	WAIT_FOR(sessions_where(w, is_in_it) == 0, 20);
+}
+
 START_TEST(a_session_ended_inside_the_handlers_statement_costs_no_attempt)
 {
 	struct world w;
@@ -64,8 +78,7 @@ START_TEST(a_session_ended_inside_the_handlers_statement_costs_no_attempt)
 	publish_many(&w, w.queue, "behind", 10);
 	for (int i = 0; i < 2; i++) {
 		WAIT_FOR(sessions_where(&w, "wait_event = 'PgSleep'") == 1, 20);
-		ck_assert_int_eq(each_session(&w, "pg_terminate_backend"), 1);
-		WAIT_FOR(sessions_where(&w, "wait_event = 'PgSleep'") == 0, 20);
+		end_statement(&w, "pg_terminate_backend");
 	}
 	sql(&w, "DELETE FROM gate");
 	WAIT_FOR(effect_keys(&w) == 11 && is_settled(w.queue), 30);
@@ -285,8 +298,7 @@ START_TEST(
 	for (int i = 0; i < 3; i++) {
 		WAIT_FOR(sessions_where(&w, "wait_event = 'SyncRep'") == 1, 20);
 		ck_assert_int_eq(queue_state(w.queue).unacked, 1);
-		ck_assert_int_eq(each_session(&w, "pg_cancel_backend"), 1);
-		WAIT_FOR(sessions_where(&w, "wait_event = 'SyncRep'") == 0, 20);
+		end_statement(&w, "pg_cancel_backend");
 		ck_assert_int_eq(effects(&w), 1); /* committed here, and not believed */
 	}
 	WAIT_FOR(sessions_where(&w, "wait_event = 'SyncRep'") == 1, 20);
