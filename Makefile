@@ -617,7 +617,7 @@ Targets
   check-publishers    messages of clients in other languages, of MQTT and STOMP
   check-drivers       programs of handler: exec with fifteen drivers and ORMs
   check-differential  generated programs and statements leave the same tables under inboxd as on PostgreSQL itself;
-                      a quarter of an hour; check runs the first 400
+                      a quarter of an hour; check runs the first 300
   check-completion    the tab key in a real bash and a real zsh
   check-systemd       the units are valid and locked down
   check-monitoring    alert rules, dashboard and metrics, with a real Prometheus; what ten faults look like

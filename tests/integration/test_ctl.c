@@ -608,10 +608,11 @@ START_TEST(a_handler_that_crashes_exits_or_hangs_is_told_of)
 {
 	struct world w;
 	world_begin(&w, "lost");
-	config_main(&w, "%s", "    handler_timeout: 300ms\n");
+	config_main(&w, "%s", "");
 	const char *m = message_file(&w, "{\"properties\": {\"message_id\": \"t-1\"}, \"body\": \"x\"}");
 	EXPECT(1, "outcome      crashed", ctl(&w, ARGS("try", "main", m, "--header", "act=crash")));
 	EXPECT(1, "with exit code", ctl(&w, ARGS("try", "main", m, "--header", "act=exit")));
+	config_main(&w, "%s", "    handler_timeout: 300ms\n");
 	EXPECT(1, "outcome      timed_out",
 		ctl(&w, ARGS("try", "main", m, "--header", "act=sleep:60000")));
 	EXPECT(1, "\"outcome\": \"timed_out\"",

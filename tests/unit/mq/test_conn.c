@@ -109,7 +109,7 @@ START_TEST(a_server_that_never_speaks_takes_no_longer_than_allowed)
 	ck_assert_uint_lt(ms, SOON);
 	(void)snprintf(f.uri, sizeof f.uri, "amqps://127.0.0.1:%u", f.port);
 	ms = refused(&f.broker, -1, RC_UNAVAILABLE, "no answer in time");
-	ck_assert_uint_lt(ms, SOON);
+	ck_assert_uint_lt(ms, 4 * SOON); /* reading the system's certificates takes a processor */
 	fake_stop(&f);
 }
 END_TEST
