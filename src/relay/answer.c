@@ -181,6 +181,9 @@ static bool quotes_name_of_other(const struct relay_client *c, struct bytes text
 	return false;
 }
 
+const char answer_same_name[] = "two connections gave a cursor or a PREPARE the same name: use two "
+				"names, or one connection";
+
 static const char cursor_in_the_way[] =
 	"the program, or ON COMMIT, changes a table that a cursor WITH HOLD still reads, since "
 	"only a real commit computes its rows: close the cursor first";
@@ -218,8 +221,7 @@ static const char *cause_in_relay(const struct relay_client *c, struct bytes bod
 		       "use INSERT … RETURNING";
 	if ((bytes_match(state, "42P03") && quotes_name_of_other(c, text, true)) ||
 		(bytes_match(state, "42P05") && quotes_name_of_other(c, text, false)))
-		return "two connections gave a cursor or a PREPARE the same name: use two names, "
-		       "or one connection";
+		return answer_same_name;
 	if (bytes_match(state, "55006") && r->report.has_changed && r->report.has_traces)
 		return cursor_in_the_way;
 	if (bytes_match(state, "34000") && r->levels.has_lost_cursors)

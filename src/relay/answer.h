@@ -6,6 +6,9 @@
 
 #include "relay/session.h"
 
+/* A reason for which a message fails. */
+extern const char answer_same_name[];
+
 /* Takes the messages that have come from the server. */
 void answer_read(struct relay *r);
 

@@ -53,16 +53,14 @@ static bool is_taken(const struct relay_client *c, struct bytes name)
 	return false;
 }
 
-/* Whether only another connection has a cursor, or a statement of PREPARE, of that name. */
-static bool is_foreign(const struct relay_client *c, const struct verb *v)
+/* Whether only another connection has a portal ('P') or a statement ('S') of that name.  The server
+ * would take that one. */
+static bool is_foreign_name(const struct relay_client *c, uint8_t kind, struct bytes name)
 {
 	const struct relay_client *other;
 	bool is_found = false;
-	if (v->name[0] == '\0' || (!v->uses_cursor && v->kind != SQL_VERB_EXECUTE))
-		return false;
 	DL_FOREACH (c->relay->clients, other) {
-		if (names_find(v->uses_cursor ? other->portals : other->statements,
-			    bytes_str(v->name)) == NULL)
+		if (names_find(kind == 'P' ? other->portals : other->statements, name) == NULL)
 			continue;
 		if (other == c)
 			return false;
@@ -71,10 +69,24 @@ static bool is_foreign(const struct relay_client *c, const struct verb *v)
 	return is_found;
 }
 
+static bool is_foreign(const struct relay_client *c, const struct verb *v)
+{
+	return v->name[0] != '\0' && (v->uses_cursor || v->kind == SQL_VERB_EXECUTE) &&
+		is_foreign_name(c, v->uses_cursor ? 'P' : 'S', bytes_str(v->name));
+}
+
+/* Whether it is an EXECUTE of a statement that has another name at the server. */
+static bool executes_renamed(const struct relay_client *c, const struct verb *v)
+{
+	const struct name *n =
+		v->kind == SQL_VERB_EXECUTE ? names_find(c->statements, bytes_str(v->name)) : NULL;
+	return n != NULL && strcmp(n->wire, v->name) != 0;
+}
+
 /* Whether the relay answers in place of the server, by refuse_statement or transaction_run. */
 static bool is_kept_back(const struct relay_client *c, const struct verb *v)
 {
-	return v->is_ours || transaction_bars(c, v) || is_foreign(c, v);
+	return v->is_ours || transaction_bars(c, v) || is_foreign(c, v) || executes_renamed(c, v);
 }
 
 static bool answer_statement(struct relay_client *c, const struct verb *v)
@@ -83,6 +95,8 @@ static bool answer_statement(struct relay_client *c, const struct verb *v)
 		return transaction_refuse(c);
 	if (v->is_ours)
 		return transaction_run(c, v);
+	if (executes_renamed(c, v))
+		fail_message(c->relay, answer_same_name);
 	return v->uses_cursor
 		? answer_refuse(c, "34000", "cursor \"%s\" does not exist", v->name)
 		: answer_refuse(c, "26000", "prepared statement \"%s\" does not exist", v->name);
@@ -333,10 +347,12 @@ static struct verb verb_of_text(const struct relay_client *c, struct bytes text)
 }
 
 /* Whether a message must fail that uses this statement or portal.  known: NULL if there is none. */
-static bool is_refused(const struct relay_client *c, const struct name *known, struct bytes name)
+static bool is_refused(
+	const struct relay_client *c, uint8_t kind, const struct name *known, struct bytes name)
 {
 	return transaction_bars(c, known != NULL ? &known->verb : &unknown) ||
-		(known == NULL && (name.size == 0 || is_reserved(name)));
+		(known == NULL &&
+			(name.size == 0 || is_reserved(name) || is_foreign_name(c, kind, name)));
 }
 
 static bool refuse(
@@ -444,7 +460,7 @@ static bool take_bind(struct relay_client *c, struct bytes body)
 	const struct verb *v = statement != NULL ? &statement->verb : &unknown;
 	if (in.bad)
 		return refuse_malformed(c);
-	if (is_refused(c, statement, name))
+	if (is_refused(c, 'S', statement, name))
 		return refuse(c, 'S', statement, name);
 	if (v->is_ours ? !answer(c, "2") : !is_catalog_known(c, v))
 		return false;
@@ -478,7 +494,7 @@ static bool take_describe(struct relay_client *c, struct bytes body)
 		return refuse_malformed(c);
 	if (known != NULL && known->verb.is_ours)
 		return answer(c, kind == 'S' ? "tn" : "n");
-	if (is_refused(c, known, name))
+	if (is_refused(c, kind, known, name))
 		return refuse(c, kind, known, name);
 	if (!turn_take(c, NULL, NULL))
 		return false;
@@ -520,7 +536,7 @@ static bool take_execute(struct relay_client *c, struct bytes body)
 	(void)reader_u32(&in);
 	if (in.bad)
 		return refuse_malformed(c);
-	if (is_refused(c, portal, name))
+	if (is_refused(c, 'P', portal, name))
 		return refuse(c, 'P', portal, name);
 	if (is_kept_back(c, &v))
 		return server_has_answered(c->relay) && answer_statement(c, &v);

@@ -461,6 +461,37 @@ START_TEST(equal_names_on_two_connections_do_not_meet)
 }
 END_TEST
 
+/* A driver learns from that error that it must prepare its statement again. */
+START_TEST(a_name_that_only_another_connection_has_does_not_exist)
+{
+	static const char *const uses[][2] = {{"B - x | E - | S", "E 26000 | Z I"},
+		{"D S x | S", "E 26000 | Z I"}, {"Q EXECUTE x", "E 26000 | Z I"},
+		{"D P c | S", "E 34000 | Z I"}, {"E c | S", "E 34000 | Z I"},
+		{"Q FETCH c", "E 34000 | Z I"}};
+	for (size_t i = 0; i < sizeof uses / sizeof uses[0]; i++) {
+		begin(false);
+		says(a, "Q BEGIN");
+		says(a, "P x SELECT 1 | B c x | S");
+		server_says("ok | 1 | 2 | Z T");
+		says(b, uses[i][0]);
+		hears(b, uses[i][1]);
+	}
+}
+END_TEST
+
+START_TEST(execute_does_not_run_the_statement_of_another_connection_with_the_same_name)
+{
+	begin(false);
+	says(a, "P x SELECT 1 | S");
+	server_says("ok | 1 | Z T");
+	says(b, "P x SELECT 2 | S");
+	server_says("ok | ok | 1 | Z T");
+	says(b, "Q EXECUTE x");
+	ck_assert_ptr_nonnull(relay_report(relay)->reason);
+	ck_assert_ptr_nonnull(strstr(relay_report(relay)->reason, "the same name"));
+}
+END_TEST
+
 START_TEST(the_unnamed_statement_is_sent_again_when_another_took_its_place)
 {
 	begin(false);
@@ -889,6 +920,8 @@ UNIT_SUITE("relay/relay", whoever_asks_for_a_newer_protocol_is_told_which_one_is
 	a_series_left_open_without_a_flush_does_neither,
 	a_connection_waits_for_a_transaction_until_that_ends_or_stays_idle,
 	equal_names_on_two_connections_do_not_meet,
+	a_name_that_only_another_connection_has_does_not_exist,
+	execute_does_not_run_the_statement_of_another_connection_with_the_same_name,
 	the_unnamed_statement_is_sent_again_when_another_took_its_place,
 	the_unnamed_statement_is_sent_again_when_an_error_or_a_message_has_come_between,
 	a_connection_that_ends_inside_a_transaction_is_reported_if_it_has_written,
