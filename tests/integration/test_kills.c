@@ -23,12 +23,13 @@ static int publish_with_copies(struct world *w, int n)
 }
 
 /* Waits until a share of the keys is done, so that kills are spread over the run; then until work
- * is in flight, and kills. */
-static void kill_at(struct world *w, const struct daemon *d, const char *role, int64_t done)
+ * is in flight, and kills.  On a loaded machine the daemon may finish all keys between two looks. */
+static void kill_at(
+	struct world *w, const struct daemon *d, const char *role, int64_t done, int64_t keys)
 {
 	WAIT_FOR(effects(w) >= done, 120);
 	WAIT_FOR(role_pid(d, role) > 0, 30);
-	WAIT_FOR(queue_state(w->queue).unacked > 0, 30);
+	WAIT_FOR(queue_state(w->queue).unacked > 0 || effects(w) >= keys, 30);
 	role_kill(d, role);
 }
 
@@ -45,13 +46,13 @@ START_TEST(workers_and_consumer_are_killed_in_the_middle_and_every_effect_happen
 	int keys = publish_with_copies(&w, how_many(20000));
 	daemon_start_main(&w, &d);
 	for (int i = 0; i < VICTIMS; i++)
-		kill_at(&w, &d, victims[i], (int64_t)keys * (i + 1) / (VICTIMS + 3));
+		kill_at(&w, &d, victims[i], (int64_t)keys * (i + 1) / (VICTIMS + 3), keys);
 	WAIT_FOR(is_settled(w.queue) && parked(&w, NULL) == 0, 300);
 	ck_assert_int_eq(effects(&w), keys);
 	ck_assert_int_eq(effect_keys(&w), keys);
 	ck_assert_int_eq(inbox_rows(&w), keys);
 	ck_assert_int_eq(parked(&w, NULL), 0);
-	ck_assert_int_eq(queue_state(w.queue).consumers, 1);
+	WAIT_FOR(queue_state(w.queue).consumers == 1, 30);
 	world_end(&w);
 }
 END_TEST

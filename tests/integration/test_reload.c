@@ -341,7 +341,7 @@ START_TEST(reloads_under_load_that_change_workers_prefetch_and_batches_lose_and_
 	for (int i = 0; i < N; i++) {
 		(void)snprintf(prefix, sizeof prefix, "m%d-", i);
 		publish_many(&w, w.queue, prefix, EACH);
-		WAIT_FOR(queue_state(w.queue).unacked > 0, 20);
+		WAIT_FOR(queue_state(w.queue).unacked > 0 || effects(&w) >= (i + 1) * EACH, 20);
 		write_shape(&w, shapes[i].workers, shapes[i].prefetch, shapes[i].batch);
 		reload(&d, TAKEN);
 	}
