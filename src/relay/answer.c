@@ -184,6 +184,9 @@ static bool quotes_name_of_other(const struct relay_client *c, struct bytes text
 const char answer_same_name[] = "two connections gave a cursor or a PREPARE the same name: use two "
 				"names, or one connection";
 
+const char answer_lost_cursor[] = "the rollback of one connection closed a cursor of another one: "
+				  "end one transaction before the next one begins";
+
 static const char cursor_in_the_way[] =
 	"the program, or ON COMMIT, changes a table that a cursor WITH HOLD still reads, since "
 	"only a real commit computes its rows: close the cursor first";
@@ -225,8 +228,7 @@ static const char *cause_in_relay(const struct relay_client *c, struct bytes bod
 	if (bytes_match(state, "55006") && r->report.has_changed && r->report.has_traces)
 		return cursor_in_the_way;
 	if (bytes_match(state, "34000") && r->levels.has_lost_cursors)
-		return "the rollback of one connection closed a cursor of another one: end one "
-		       "transaction before the next one begins";
+		return answer_lost_cursor;
 	return NULL;
 }
 

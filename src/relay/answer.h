@@ -6,8 +6,8 @@
 
 #include "relay/session.h"
 
-/* A reason for which a message fails. */
-extern const char answer_same_name[];
+/* Reasons for which a message fails. */
+extern const char answer_same_name[], answer_lost_cursor[];
 
 /* Takes the messages that have come from the server. */
 void answer_read(struct relay *r);

@@ -105,6 +105,24 @@ static uint64_t stalled_until_ms(const struct relay *r)
 
 /* ---- the connections take turns -------------------------------------------------------------- */
 
+/* A rollback may have undone what belongs to another connection.  A lost cursor fails the message
+ * only when it is used, unless it would outlive the message. */
+static void note_undone(struct relay *r)
+{
+	const struct relay_client *c;
+	const struct name *portal, *next;
+	if (r->levels.failure != NULL)
+		fail_message(r, r->levels.failure);
+	if (!r->levels.has_lost_cursors)
+		return;
+	DL_FOREACH (r->clients, c) {
+		HASH_ITER (hh, c->portals, portal, next) {
+			if (portal->verb.is_held)
+				fail_message(r, answer_lost_cursor);
+		}
+	}
+}
+
 /* Whether others may get further now: it had its turn and has finished or yielded, or it has ended.
  */
 static bool run_client(struct relay_client *c)
@@ -113,8 +131,7 @@ static bool run_client(struct relay_client *c)
 	bool had_turn = r->turn == c, was_over = c->phase == PHASE_OVER;
 	start_run(c);
 	client_run(c);
-	if (r->levels.failure != NULL)
-		fail_message(r, r->levels.failure);
+	note_undone(r);
 	/* A program that is about to be ended must not hold up the end of its message. */
 	if (c->is_gone || (r->report.state != RELAY_RUNS && queue_size(&c->out) >= OUT_MAX))
 		queue_take(&c->out, queue_size(&c->out));
@@ -227,8 +244,7 @@ void relay_end(struct relay *r)
 		r->report.has_left_open |= c->task != TASK_NONE && c->waits_until_ms != UINT64_MAX;
 		r->report.has_changed |= c->transaction.deeds.is_holding && relay_is_stopped(r);
 	}
-	if (r->levels.failure != NULL)
-		fail_message(r, r->levels.failure);
+	note_undone(r);
 	r->report.has_waited_below |= r->has_locked_below;
 	if (r->has_locked_below &&
 		(r->report.isolation == r->loan.isolation || !r->loan.may_repeat))

@@ -483,6 +483,11 @@ static const struct rarity rarities[] = {
 				"RESET"},
 			{'a', "FETCH c", "7"}, {'a', "SHOW work_mem", "99kB"},
 			{'a', "SELECT pg_advisory_unlock(1)", "t"}}},
+	/* A later message would miss the cursor. */
+	{"ROLLBACK: the rollback of one connection closed a cursor",
+		{{'a', "BEGIN; INSERT INTO relayed.t VALUES (1)", "INSERT 0 1"},
+			{'b', "DECLARE c CURSOR WITH HOLD FOR SELECT 7", "DECLARE CURSOR"},
+			{'a', "ROLLBACK", NULL}}},
 	{"ROLLBACK: left a transaction open",
 		{{'a', "BEGIN; INSERT INTO relayed.t VALUES (1)", "INSERT 0 1"}}},
 	/* Both write, in turn, and both commit. */
@@ -547,8 +552,8 @@ START_TEST(what_programs_do_less_often)
 			const char *sql = rarities[i].steps[k].sql;
 			const char *answer = ask(rarities[i].steps[k].who == 'a' ? a : b, sql);
 			const char *expected = rarities[i].steps[k].answer;
-			ck_assert_msg(expected == NULL || strcmp(answer, expected) == 0, "%s: %s",
-				sql, answer);
+			ck_assert_msg(expected == NULL || strcmp(answer, expected) == 0,
+				"%zu: %s: %s", i, sql, answer);
 		}
 		PQfinish(a);
 		PQfinish(b);
