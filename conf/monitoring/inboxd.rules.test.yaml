@@ -126,3 +126,17 @@ tests:
     promql_expr_test:
       - {expr: *firing, eval_time: 1m, exp_samples: []}
       - {expr: *firing, eval_time: 90m, exp_samples: [{labels: '{alertname="InboxdUnprotected"}', value: 1}]}
+  - name: a stream had a gap, also long ago
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_stream_skipped_total{consumer="orders", instance="a"}', values: '0 0 45x90'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 1m, exp_samples: []}
+      - {expr: *firing, eval_time: 90m, exp_samples: [{labels: '{alertname="InboxdStreamGap"}', value: 1}]}
+  - name: an endpoint is busy now and then, and later all the time
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_consumer_held_back{consumer="orders", instance="a"}', values: '0 1 0 1 0 1 0 1 0 1 0 1 0 1x30'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 14m, exp_samples: []}
+      - {expr: *firing, eval_time: 40m, exp_samples: [{labels: '{alertname="InboxdHeldBack"}', value: 1}]}

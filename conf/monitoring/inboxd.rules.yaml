@@ -55,6 +55,19 @@ groups:
         annotations:
           summary: "Work of consumer {{ $labels.consumer }} does not go through inboxd, and may be done twice"
           next: "the log has a line unprotected with the reason; if it is meant, set unprotected: allow"
+      - alert: InboxdStreamGap
+        expr: inboxd_stream_skipped_total > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The stream of consumer {{ $labels.consumer }} deleted messages before they were read"
+          next: "the log has a line stream_gap with their offsets; get them from their publisher"
+      - alert: InboxdHeldBack
+        expr: avg_over_time(inboxd_consumer_held_back[5m]) > 0.9
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Consumer {{ $labels.consumer }} waits for a busy endpoint nearly all the time"
+          next: "inboxctl status shows its answer; messages stay in the queue"
       - alert: InboxdStalled
         expr: >
           (inboxd_in_flight > 0 unless inboxd_consumer_paused == 1)

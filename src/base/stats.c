@@ -237,6 +237,7 @@ const char *stats_state_name(enum consumer_state state)
 		[CONSUMER_NO_WORKER] = "paused",
 		[CONSUMER_PARKED_FULL] = "paused",
 		[CONSUMER_BREAKER_OPEN] = "breaker open",
+		[CONSUMER_HELD_BACK] = "held back",
 		[CONSUMER_PAUSING] = "pausing",
 		[CONSUMER_PAUSED_BY_OPERATOR] = "paused by operator",
 		[CONSUMER_DRAINING] = "draining",

@@ -14,7 +14,7 @@
 #include <stdint.h>
 
 #define STATS_MAGIC UINT32_C(0x696e6278)
-#define STATS_VERSION 9
+#define STATS_VERSION 10
 #define STATS_SLOTS 1024
 #define STATS_NAME_MAX 128
 #define STATS_TEXT_MAX 512
@@ -61,6 +61,8 @@ enum stats_counter {
 	STATS_recycled,         /* times that a worker was replaced: see worker.recycle_after */
 	STATS_near_limit,     /* messages parked before they ran, near the queue's delivery limit */
 	STATS_breaker_opened, /* times that messages parked in a row paused the consumer */
+	STATS_held_back,      /* times that a handler has asked to hold back its consumer */
+	STATS_skipped,        /* offsets of a stream that were gone before they were read */
 	STATS_published,      /* messages of the outbox that the broker has taken */
 	STATS_publish_failed, /* attempts to publish one that failed */
 	STATS_forgotten,      /* keys older than retention.keep; counted by the janitor */
@@ -80,14 +82,6 @@ enum stats_counter {
 	STATS_error_at_s,                /* Unix time of the slot's error; 0: none */
 	STATS_in_flight,                 /* deliveries that are not acknowledged */
 	STATS_processed_at_s,            /* Unix time of the last commit of work; 0: none */
-	STATS_handler_until_ms, /* monotonic time limit of the running handler; 0: none runs */
-	STATS_in_batch,         /* messages in the worker's batch */
-	STATS_leaving,          /* why the worker is about to exit: enum leaving */
-	STATS_handler_ran,      /* 1: a handler has begun with messages that have no outcome yet */
-	STATS_retry,            /* id of the parked message that runs; 0: none */
-	STATS_retry_token,      /* the token that it was taken with */
-	STATS_counted_by, /* server process of the session that runs counted messages; 0: none */
-	STATS_lease,      /* token of a publisher's lease */
 
 	/* gauges that the janitor measures: in the slots of consumers, */
 	STATS_parked_waiting,
@@ -100,6 +94,16 @@ enum stats_counter {
 	STATS_inbox_bytes, /* with indexes */
 	STATS_outbox_rows,
 	STATS_outbox_since_s, /* Unix time at which the oldest of them was written; 0: none */
+
+	/* gauges that are never added up, and so need no STATS_BIT */
+	STATS_handler_until_ms, /* monotonic time limit of the running handler; 0: none runs */
+	STATS_in_batch,         /* messages in the worker's batch */
+	STATS_leaving,          /* why the worker is about to exit: enum leaving */
+	STATS_handler_ran,      /* 1: a handler has begun with messages that have no outcome yet */
+	STATS_retry,            /* id of the parked message that runs; 0: none */
+	STATS_retry_token,      /* the token that it was taken with */
+	STATS_counted_by, /* server process of the session that runs counted messages; 0: none */
+	STATS_lease,      /* token of a publisher's lease */
 	STATS_COUNT
 };
 
@@ -131,6 +135,7 @@ enum consumer_state {
 	CONSUMER_NO_WORKER,    /* no worker can work */
 	CONSUMER_PARKED_FULL,  /* parked.max is reached */
 	CONSUMER_BREAKER_OPEN, /* one message at a time is tried */
+	CONSUMER_HELD_BACK,    /* the other side of the handler is busy */
 	CONSUMER_PAUSING,      /* by an operator, but some work still runs */
 	CONSUMER_PAUSED_BY_OPERATOR,
 	CONSUMER_DRAINING,
@@ -193,7 +198,7 @@ uint64_t stats_sum(const struct stats *s, const struct stats_slot *place, uint64
 #define STATS_DUPLICATES                                                         \
 	(STATS_BIT(duplicates_redelivered) | STATS_BIT(duplicates_republished) | \
 		STATS_BIT(duplicates_concurrent))
-_Static_assert(STATS_COUNT <= 64, "counters do not fit into a set of bits");
+_Static_assert(STATS_handler_until_ms <= 64, "counters do not fit into a set of bits");
 
 /* The same for a histogram.  Each bucket includes those before it, so the last one has the count.
  */
@@ -219,8 +224,8 @@ const char *stats_state_name(enum consumer_state state);
 /* Whether a consumer does what it was asked to do. */
 static inline bool stats_state_is_well(enum consumer_state state)
 {
-	return state == CONSUMER_CONSUMING || state == CONSUMER_PAUSING ||
-		state == CONSUMER_PAUSED_BY_OPERATOR;
+	return state == CONSUMER_CONSUMING || state == CONSUMER_HELD_BACK ||
+		state == CONSUMER_PAUSING || state == CONSUMER_PAUSED_BY_OPERATOR;
 }
 
 static inline void stats_add(struct stats_slot *slot, enum stats_counter c, uint64_t n)

@@ -220,12 +220,19 @@ static void receive_body(struct consumer *c, struct bytes piece)
 static bool accept_offset(struct consumer *c, const struct mq_event *ev, const struct message *head)
 {
 	uint64_t offset = ev->kind == MQ_UNDECODABLE ? c->stream.next : receive_offset(head);
+	uint64_t lost = 0;
 	if (offset == OFFSET_UNKNOWN || offset < c->stream.next)
 		connection_fail(&c->connection,
 			"a message has no offset, or a lower one than before: is the queue a "
 			"stream?");
 	else
-		c->offsets = stream_accept(&c->stream, offset);
+		c->offsets = stream_accept(&c->stream, offset, &lost);
+	if (lost != 0) {
+		stats_add(c->slot, STATS_skipped, lost);
+		stats_set_error(c->slot,
+			"the stream has deleted up to %llu messages before they were read",
+			(unsigned long long)lost);
+	}
 	return connection_is_open(&c->connection);
 }
 

@@ -24,13 +24,13 @@ bool stream_begin(struct stream *s, uint64_t *ret_offset)
 {
 	if (s->settled != s->stored.offset)
 		return false;
-	s->is_silent = false;
+	s->is_silent = s->has_delivered = false;
 	s->awaited_mark = s->stored.mark;
 	*ret_offset = s->next = s->stored.offset - (s->awaited_mark != 0);
 	return true;
 }
 
-struct offsets stream_accept(struct stream *s, uint64_t offset)
+struct offsets stream_accept(struct stream *s, uint64_t offset, uint64_t *ret_lost)
 {
 	if (s->awaited_mark != 0 && offset != s->next) { /* retention has deleted it */
 		s->awaited_mark = 0;
@@ -39,13 +39,15 @@ struct offsets stream_accept(struct stream *s, uint64_t offset)
 	const struct offsets at = {.from = s->next, .to = offset + 1};
 	uint64_t gap = at.from != 0 ? offset - at.from : 0;
 	/* The broker uses an offset for each new segment, and for offsets that other clients store.
-	 */
-	if (gap > s->largest_gap) {
-		s->largest_gap = gap < SMALL_GAP ? gap : SMALL_GAP;
-		log_event(gap > 1 ? L_WARNING : L_INFO, "stream_gap", LS("queue", s->queue),
+	 * Behind a message that we have just read, a small gap is one of these. */
+	*ret_lost = gap > (s->has_delivered ? SMALL_GAP : 1) ? gap : 0;
+	if (*ret_lost != 0 || gap > s->largest_gap) {
+		s->largest_gap = gap;
+		log_event(*ret_lost != 0 ? L_WARNING : L_INFO, "stream_gap", LS("queue", s->queue),
 			LU("wanted", at.from), LU("delivered", offset),
 			LS("next", "going on; the stream's retention may have deleted messages"));
 	}
+	s->has_delivered = true;
 	s->next = at.to;
 	return at;
 }

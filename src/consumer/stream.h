@@ -14,6 +14,7 @@ struct stream {
 	uint64_t next;
 	uint64_t awaited_mark; /* of the first message, which is done already; 0: none */
 	bool is_silent;        /* that message has not come in time */
+	bool has_delivered;
 	uint64_t largest_gap;  /* that is not logged again */
 };
 
@@ -23,7 +24,8 @@ bool stream_note_stored(struct stream *s, struct position stored);
 /* Where a connection begins.  False: a worker must read the position again first. */
 bool stream_begin(struct stream *s, uint64_t *ret_offset);
 
-/* The next delivery has this offset, which is not below s->next. */
-struct offsets stream_accept(struct stream *s, uint64_t offset);
+/* The next delivery has this offset, which is not below s->next.  *ret_lost: so many offsets before
+ * it were probably messages that are gone. */
+struct offsets stream_accept(struct stream *s, uint64_t offset, uint64_t *ret_lost);
 
 #endif

@@ -61,6 +61,11 @@ static const struct family families[] = {
 			{"unresolved", STATS_BIT(parked_unresolved)}}},
 	{"inboxd_pauses_total", "counter", "Times that the consumer paused.", STATS_CONSUMER, NULL,
 		{{"", STATS_BIT(pauses)}}},
+	{"inboxd_held_back_total", "counter", "Times that an endpoint has said that it is busy.",
+		STATS_CONSUMER, NULL, {{"", STATS_BIT(held_back)}}},
+	{"inboxd_stream_skipped_total", "counter",
+		"Offsets of the stream that were deleted before they were read.", STATS_CONSUMER,
+		NULL, {{"", STATS_BIT(skipped)}}},
 	{"inboxd_restarts_total", "counter",
 		"Starts of the consumer's processes after an unexpected end.", STATS_CONSUMER, NULL,
 		{{"", STATS_BIT(restarts)}}},
@@ -128,13 +133,15 @@ static void add_states(struct buf *out, const struct stats *s)
 		unsigned states; /* in which it is 1 */
 	} metrics[] = {
 		{"inboxd_consumer_up", "Whether the consumer takes messages.",
-			1u << CONSUMER_CONSUMING},
+			1u << CONSUMER_CONSUMING | 1u << CONSUMER_HELD_BACK},
 		{"inboxd_consumer_breaker_open",
 			"Whether so many messages were parked in a row that one is tried at a "
 			"time.",
 			1u << CONSUMER_BREAKER_OPEN},
 		{"inboxd_consumer_paused", "Whether an operator has paused the consumer.",
 			1u << CONSUMER_PAUSING | 1u << CONSUMER_PAUSED_BY_OPERATOR},
+		{"inboxd_consumer_held_back", "Whether the consumer waits for a busy endpoint.",
+			1u << CONSUMER_HELD_BACK},
 	};
 	for (size_t i = 0; i < sizeof metrics / sizeof metrics[0]; i++) {
 		add_head(out, metrics[i].name, "gauge", metrics[i].help);

@@ -35,6 +35,13 @@ static void advise_consuming(struct consumer *c)
 			"if that is unusual, see what \"inboxd %s\" waits for in pg_stat_activity; "
 			"idle in transaction means the handler",
 			c->slot->name);
+	} else if (stats_get(c->slot, STATS_skipped) != 0) {
+		SAY(c->reason,
+			"gap: up to %" PRIu64 " messages of the stream were deleted unread",
+			stats_get(c->slot, STATS_skipped));
+		SAY(c->next,
+			"see the event stream_gap in the log; get them from their publisher, make "
+			"the stream's retention longer, and restart the service");
 	} else if (c->n_unprotected != 0) {
 		SAY(c->reason, STATS_UNPROTECTED, c->n_unprotected);
 		SAY(c->next, STATS_UNPROTECTED_NEXT);
@@ -66,6 +73,11 @@ static void advise(struct consumer *c)
 			"inboxctl parked list --consumer %s --group; fix the cause, then retry or "
 			"discard them",
 			c->slot->name);
+		break;
+	case CONSUMER_HELD_BACK:
+		SAY(c->next,
+			"it goes on by itself, and no message loses an attempt; if this lasts, "
+			"look at the endpoint");
 		break;
 	case CONSUMER_PAUSING:
 		SAY(c->next, "wait for the messages that still run");

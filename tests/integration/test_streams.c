@@ -150,7 +150,42 @@ START_TEST(a_stream_that_was_made_anew_is_not_read_until_the_offset_is_set_back)
 }
 END_TEST
 
-UNIT_SUITE_TIMEOUT(300, "integration/streams", five_kills_leave_no_gap_and_no_repeat,
+START_TEST(messages_that_retention_has_deleted_show_as_a_gap)
+{
+	static char body[10000];
+	amqp_table_entry_t small[] = {entry_text("x-queue-type", "stream"),
+		entry_int("x-max-length-bytes", 100000),
+		entry_int("x-stream-max-segment-size-bytes", 20000)};
+	world_begin(&w, "streamgap");
+	queue_delete(&w, w.queue);
+	queue_declare_with(&w, w.queue, 3, small);
+	config_main(&w, "    stream: true\n");
+	publish_many(&w, w.queue, "before", 3);
+	daemon_start_main(&w, &d);
+	WAIT_FOR(effects(&w) == 3, 30);
+	inboxctl_ok(&w, ARGS("metrics"));
+	ck_assert_ptr_nonnull(strstr(said, "inboxd_stream_skipped_total{consumer=\"main\"} 0\n"));
+	ck_assert_int_eq(daemon_stop(&d), 0);
+
+	memset(body, 'x', sizeof body - 1);
+	for (int i = 0; i < 100; i++) {
+		AUTO(free) char *id = xasprintf("m%d", i);
+		publish_text(&w, id, body);
+	}
+	daemon_start_main(&w, &d);
+	WAIT_FOR(sql_int(&w, "SELECT count(*) FROM effect WHERE key = 'm99'") == 1, 60);
+	inboxctl_ok(&w, ARGS("metrics"));
+	const char *series = strstr(said, "inboxd_stream_skipped_total{");
+	ck_assert_int_lt(effects(&w), 103);
+	ck_assert_int_ge(strtol(strchr(series, ' '), NULL, 10), 103 - effects(&w));
+	(void)inboxctl(&w, "inboxd", ARGS("status"));
+	ck_assert_ptr_nonnull(strstr(said, "reason: gap: up to "));
+	world_end(&w);
+}
+END_TEST
+
+UNIT_SUITE_TIMEOUT(300, "integration/streams", messages_that_retention_has_deleted_show_as_a_gap,
+	five_kills_leave_no_gap_and_no_repeat,
 	two_daemons_on_one_stream_handle_each_message_once,
 	what_fails_is_parked_and_the_stream_goes_on,
 	a_message_that_ends_the_daemon_is_parked_in_the_end,

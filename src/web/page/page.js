@@ -27,7 +27,7 @@ const messages = (n) => `${number(n)} ${n === 1 ? 'message' : 'messages'}`;
 
 function badge(state) {
   const tone = /^(consuming|running)$/.test(state) ? 'good'
-    : /^(waiting|starting|draining|pausing|discarded)$|operator/.test(state) ? 'warn' : 'bad';
+    : /^(waiting|starting|draining|pausing|held back|discarded)$|operator/.test(state) ? 'warn' : 'bad';
   return h('span', { class: `state ${tone}` }, state);
 }
 
