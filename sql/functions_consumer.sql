@@ -24,6 +24,35 @@ BEGIN
     HAVING count(DISTINCT v.consumer) = 1), p_name);
 END $$;
 
+-- The consumer that has had this name until it was renamed, if it has this queue.  Whoever comes with that name and
+-- queue has an old configuration.  NULL: there is none, or an operator has called accept_old_name.
+CREATE OR REPLACE FUNCTION @schema@.renamed_to(p_name text, p_vhost text, p_queue text) RETURNS integer
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  IF NOT has_table_privilege('@schema@.action'::regclass, 'SELECT') THEN -- a role with single grants
+    RETURN NULL;
+  END IF;
+  RETURN (
+    SELECT a.consumer FROM (
+      SELECT x.consumer, x.action FROM @schema@.action x
+      WHERE (x.action, x.detail) IN (('rename', 'it was ' || p_name), ('accept', 'a new consumer may be ' || p_name))
+      ORDER BY x.id DESC LIMIT 1) a
+    WHERE a.action = 'rename' AND EXISTS (
+      SELECT FROM @schema@.entry_view e WHERE e.consumer = a.consumer AND e.vhost = p_vhost AND e.queue = p_queue));
+END $$;
+
+-- Lets a new consumer have such a name.  Returns the present name of the renamed one; NULL: there is none.
+CREATE OR REPLACE FUNCTION @schema@.accept_old_name(p_name text, p_vhost text, p_queue text) RETURNS text
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  v_consumer integer := @schema@.renamed_to(p_name, p_vhost, p_queue);
+BEGIN
+  IF v_consumer IS NOT NULL THEN
+    PERFORM @schema@.record_action('accept', v_consumer, p_detail => 'a new consumer may be ' || p_name);
+  END IF;
+  RETURN (SELECT c.name FROM @schema@.consumer c WHERE c.id = v_consumer);
+END $$;
+
 -- Registers an entry of a consumer, or compares it with its registration.  If they differ, `refused` names both sides,
 -- and nothing is changed.  A longer retention and another place for dead letters are not refused.  p_places NULL: the
 -- broker has not been reached yet.
@@ -40,6 +69,11 @@ BEGIN
   LOOP
     SELECT * INTO c FROM @schema@.consumer x WHERE x.name = p_name FOR NO KEY UPDATE;
     EXIT WHEN FOUND;
+    SELECT format('it was renamed to %L, which has its keys: change the name in the configuration', x.name) INTO refused
+    FROM @schema@.consumer x WHERE x.id = (SELECT @schema@.renamed_to(p_name, p_vhost, p_queue));
+    IF refused IS NOT NULL THEN
+      RETURN;
+    END IF;
     INSERT INTO @schema@.consumer (name, vhost, queue, key_rule, fingerprint_rule, keep_s, has_own_entry)
     VALUES (p_name, p_vhost, p_queue, p_key_rule, p_fingerprint_rule, p_keep_s, p_entry = p_name) ON CONFLICT DO NOTHING;
   END LOOP;
@@ -155,21 +189,64 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
   SELECT @schema@.accept_entry($1, $1, $2, $3, $4, $5, $6, $7, $8)
 $$;
 
+-- NULL if no daemon runs a consumer, else the reason to refuse a change.  Registration needs the lock of the consumer's
+-- row, so the caller locks that first.
+--
+-- Behind a pooler a daemon has no session of its own, and users choose the names of sessions.  But a daemon asks for a
+-- summary every two seconds and after each long transaction, and shares a lock for that (src/inbox/inbox.c).  So this
+-- holds that lock for a while, and looks whether somebody waits.  Daemons of 0.1.0 are known only by their sessions' names.
+CREATE OR REPLACE FUNCTION @schema@.why_running(p_consumer integer) RETURNS text
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  v_class    CONSTANT regclass := '@schema@.consumer';
+  v_database CONSTANT oid := (SELECT d.oid FROM pg_database d WHERE d.datname = current_database());
+  v_begun    CONSTANT timestamptz := clock_timestamp();
+  v_until    timestamptz := v_begun + interval '4 seconds';
+  v_writers  text[]; -- transactions that may be the consumer's
+  v_pid      integer;
+  v_is_seen  boolean := NOT pg_try_advisory_xact_lock(v_class::integer, p_consumer) OR EXISTS (
+    SELECT FROM pg_stat_activity a, @schema@.entry_view e
+    WHERE a.datid = v_database AND e.consumer = p_consumer AND a.application_name = left('inboxd ' || e.entry, 63));
+BEGIN
+  WHILE NOT v_is_seen AND clock_timestamp() < v_until LOOP
+    PERFORM pg_sleep(0.05);
+    -- After three seconds the consumer begins no transaction without a summary.
+    SELECT bool_or(l.locktype = 'advisory'), array_agg(l.virtualtransaction) FILTER (WHERE l.locktype = 'relation'),
+      coalesce(min(l.pid) FILTER (WHERE l.locktype = 'relation'), 0)
+    INTO v_is_seen, v_writers, v_pid FROM pg_locks l
+    WHERE l.database = v_database AND l.pid IS DISTINCT FROM pg_backend_pid() AND (
+      (l.locktype, l.classid, l.objid, l.objsubid) = ('advisory', v_class::oid, p_consumer::oid, 2) OR
+      l.relation = '@schema@.inbox'::regclass AND l.mode = 'RowExclusiveLock' AND
+        (clock_timestamp() < v_begun + interval '3 seconds' OR l.virtualtransaction = ANY (v_writers)));
+    v_is_seen := coalesce(v_is_seen, false);
+    IF v_writers IS NOT NULL AND clock_timestamp() > v_begun + interval '1 minute' THEN
+      RETURN format('server process %s has been writing to the inbox for a minute, perhaps for this consumer: '
+        'try again when it has ended', v_pid);
+    ELSIF v_writers IS NOT NULL THEN
+      v_until := greatest(v_until, clock_timestamp() + interval '1 second');
+    END IF;
+  END LOOP;
+  RETURN (SELECT format('a daemon runs consumer "%s" at this moment: stop it first', c.name)
+    FROM @schema@.consumer c WHERE c.id = p_consumer AND v_is_seen);
+END $$;
+
 -- Gives a consumer another name.  It keeps its keys and parked messages.  Returns NULL, or the reason why nothing was
--- done.  No daemon may run it, because that would register the old name again, without keys.  Registration needs the
--- lock of the row, so the row is locked before sessions are looked for.
+-- done.  No daemon may run it: that would make idempotency keys of the old name, and could not register again.
 CREATE OR REPLACE FUNCTION @schema@.rename_consumer(p_old text, p_new text) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  v_consumer integer;
+  v_refused  text;
 BEGIN
-  PERFORM FROM @schema@.consumer x WHERE x.name = p_old FOR UPDATE;
+  SELECT x.id INTO v_consumer FROM @schema@.consumer x WHERE x.name = p_old FOR UPDATE;
   IF NOT FOUND THEN
     RETURN format('no consumer "%s" is registered in this database', p_old);
   ELSIF EXISTS (SELECT FROM @schema@.consumer x WHERE x.name = p_new) THEN
     RETURN format('there is a consumer "%s" already: choose a name that none has', p_new);
-  ELSIF EXISTS (
-    SELECT FROM pg_stat_activity a, @schema@.consumer_view v WHERE a.datname = current_database()
-      AND v.consumer = p_old AND a.application_name = left('inboxd ' || v.entry, 63)) THEN
-    RETURN format('a daemon runs consumer "%s" at this moment: stop it first', p_old);
+  END IF;
+  v_refused := @schema@.why_running(v_consumer);
+  IF v_refused IS NOT NULL THEN
+    RETURN v_refused;
   ELSIF EXISTS (
     SELECT FROM @schema@.in_progress i JOIN @schema@.consumer x ON x.id = i.consumer WHERE x.name = p_old) THEN
     RETURN 'calls of this consumer are in progress or unresolved, and their idempotency keys would change: '
@@ -184,6 +261,83 @@ BEGIN
   PERFORM @schema@.record_action('rename', x.id, p_detail => 'it was ' || p_old) FROM @schema@.consumer x WHERE x.name = p_new;
   RETURN NULL;
 END $$;
+
+-- One step of removing a consumer with all its rows; each has a transaction of its own.  The first is called with the
+-- name alone, and each further one with the two places that the last has returned, until is_done or refused.  Between
+-- the steps the consumer is paused, so that no daemon works with a part of its keys.
+CREATE OR REPLACE FUNCTION @schema@.remove_consumer(
+  p_name text, INOUT from_key bytea DEFAULT NULL, INOUT from_entity bytea DEFAULT NULL,
+  OUT refused text, OUT keys bigint, OUT is_done boolean)
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp
+SET enable_seqscan = off SET enable_bitmapscan = off SET enable_sort = off SET jit = off AS $$
+DECLARE
+  v_most     CONSTANT integer := 2000;
+  v_reason   CONSTANT text := 'it is being removed; inboxctl consumers remove completes that';
+  c          @schema@.consumer;
+  v_is_first boolean;
+  v_keys     bytea[];
+  v_entities bytea[];
+  v_inbox    tid[];
+  v_entity   tid[];
+  v_parked   bigint[];
+BEGIN
+  keys := 0;
+  is_done := false;
+  SELECT * INTO c FROM @schema@.consumer x WHERE x.name = p_name FOR UPDATE;
+  IF NOT FOUND THEN
+    refused := format('no consumer "%s" is registered in this database', p_name);
+    RETURN;
+  ELSIF EXISTS (SELECT FROM @schema@.parked x WHERE x.consumer = c.id AND x.state <> 'discarded') THEN
+    refused := format('it has parked messages, which would be lost: see `inboxctl parked --consumer %s`, '
+      'and let them run or discard them', p_name);
+    RETURN;
+  END IF;
+  v_is_first := from_key IS NULL OR from_entity IS NULL;
+  IF v_is_first THEN
+    from_key := '';
+    from_entity := '';
+  ELSIF c.pause_reason IS DISTINCT FROM v_reason THEN
+    refused := 'somebody has resumed it meanwhile';
+    RETURN;
+  END IF;
+  SELECT array_agg(t.ctid), array_agg(t.key) INTO v_inbox, v_keys FROM (
+    SELECT x.ctid, x.key FROM @schema@.inbox x WHERE x.consumer = c.id AND x.key >= from_key
+    ORDER BY x.key LIMIT v_most) t;
+  SELECT array_agg(t.ctid), array_agg(t.entity) INTO v_entity, v_entities FROM (
+    SELECT x.ctid, x.entity FROM @schema@.entity x WHERE x.consumer = c.id AND x.entity >= from_entity
+    ORDER BY x.entity LIMIT v_most) t;
+  v_parked := ARRAY(SELECT x.id FROM @schema@.parked x WHERE x.consumer = c.id AND x.state = 'discarded' LIMIT v_most);
+  is_done := greatest(cardinality(v_inbox), cardinality(v_entity), cardinality(v_parked)) < v_most;
+  IF v_is_first OR is_done THEN
+    refused := @schema@.why_running(c.id);
+  END IF;
+  IF refused IS NOT NULL THEN
+    is_done := false;
+    RETURN;
+  ELSIF c.pause_reason IS DISTINCT FROM v_reason THEN
+    UPDATE @schema@.consumer x SET paused_at = clock_timestamp(), paused_by = 'role ' || session_user, pause_reason = v_reason
+    WHERE x.id = c.id;
+    PERFORM @schema@.record_action('remove', c.id, p_detail => 'it was ' || p_name);
+  END IF;
+  DELETE FROM @schema@.parked x WHERE x.id = ANY (v_parked) AND x.state = 'discarded';
+  -- A vacuum may have given a place to another row meanwhile.  "+ 0" keeps the planner from the consumer's whole index.
+  DELETE FROM @schema@.entity x WHERE x.ctid = ANY (v_entity) AND x.consumer + 0 = c.id;
+  DELETE FROM @schema@.inbox x WHERE x.ctid = ANY (v_inbox) AND x.consumer + 0 = c.id;
+  GET DIAGNOSTICS keys = ROW_COUNT;
+  from_key := coalesce(v_keys[cardinality(v_keys)], from_key);
+  from_entity := coalesce(v_entities[cardinality(v_entities)], from_entity);
+  IF NOT is_done THEN
+    RETURN;
+  END IF;
+  -- The function claim knows no pause, and may have added keys behind the steps.
+  DELETE FROM @schema@.inbox x WHERE x.consumer = c.id;
+  DELETE FROM @schema@.started x WHERE x.consumer = c.id;
+  DELETE FROM @schema@.in_progress x WHERE x.consumer = c.id;
+  DELETE FROM @schema@.stream x WHERE x.consumer = c.id;
+  DELETE FROM @schema@.consumer_entry x WHERE x.consumer = c.id;
+  DELETE FROM @schema@.consumer x WHERE x.id = c.id;
+END $$;
+REVOKE ALL ON FUNCTION @schema@.remove_consumer FROM PUBLIC;
 
 -- Pauses a consumer in all its daemons.  Returns false if it was paused before; that pause stays as it is.
 -- NULL: there is no such consumer.

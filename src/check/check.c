@@ -4,6 +4,7 @@
 
 #include "base/fd.h"
 #include "check/overrides.h"
+#include "check/queues.h"
 #include "config/config.h"
 #include "config/yaml.h"
 #include "handler/host.h"
@@ -72,6 +73,7 @@ static void check_addresses(struct findings *f, const struct config *config)
 		if (db_check_conninfo(config->databases[i], &err) != RC_OK)
 			config_error(
 				config->databases[i]->origin, "conninfo", 0, err.text, &errors);
+	check_shared_queues(config, &errors);
 	report_all(f, &errors);
 }
 

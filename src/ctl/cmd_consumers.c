@@ -1,13 +1,21 @@
 /* SPDX-License-Identifier: MIT */
-/* inboxctl consumers: lists what the database remembers of consumers, accepts changes, renames. */
+/* inboxctl consumers: lists what the database remembers of consumers, accepts changes, renames,
+ * removes. */
 #include "ctl/ctl.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/fd.h"
 #include "config/scalar.h"
 #include "mq/uri.h"
+
+struct consumers_options {
+	struct ctl ctl;
+	bool yes;
+};
 
 /* What identifies a consumer, as parameters of the statements below. */
 enum { N_CONFIGURED = 7, N_IDENTITY = 9 };
@@ -138,6 +146,24 @@ static void print_differences(const struct ctl *ctl, const char *name, const str
 		(void)printf("}\n");
 }
 
+/* A consumer that is not registered can only be refused for its name. */
+static int accept_name(struct ctl *ctl, const char *name, const struct identity *new)
+{
+	static const char sql[] = "SELECT 'name', old, $1 FROM @.accept_old_name($1, $2, $3) old";
+	AUTO(result) struct db_result *res = NULL;
+	struct err err;
+	if (ctl_change(ctl, sql, 3, new->args, &res, &err) != RC_OK)
+		ctl_fail_err(ctl, &err);
+	if (ctl_text(res, 0, 1) == NULL)
+		ctl_fail(ctl, CTL_NO,
+			"consumer \"%s\" is not registered in this database: inboxd will do that "
+			"at its start",
+			name);
+	print_differences(ctl, name, res);
+	(void)fprintf(stderr, "accepted: it begins without keys\n");
+	return EX_OK;
+}
+
 static int accept_consumer(struct ctl *ctl)
 {
 	struct mq_conn *mq = NULL;
@@ -156,10 +182,7 @@ static int accept_consumer(struct ctl *ctl)
 		ctl_query(ctl, differences_sql, N_IDENTITY, new.args, false);
 	AUTO(result) struct db_result *none = NULL;
 	if (db_result_rows(differences) == 0)
-		ctl_fail(ctl, CTL_NO,
-			"consumer \"%s\" is not registered in this database: inboxd will do that "
-			"at its start",
-			c->name);
+		return accept_name(ctl, c->name, &new);
 	print_differences(ctl, c->name, differences);
 	if (ctl_text(differences, 0, 0) == NULL) {
 		(void)fprintf(stderr, "database and configuration say the same\n");
@@ -189,10 +212,69 @@ static int rename_consumer(struct ctl *ctl)
 	return EX_OK;
 }
 
+/* ---- remove --------------------------------------------------------------------------------- */
+
+/* A daemon with this configuration would register it again, without keys. */
+static void refuse_configured(struct ctl *ctl, const char *name)
+{
+	const struct config_database login = ctl_login(ctl);
+	for (size_t i = 0; ctl->config != NULL && i < ctl->config->n_consumers; i++) {
+		const struct config_consumer *c = ctl->config->consumers[i];
+		if (strcmp(c->database->name, login.name) == 0 &&
+			(strcmp(c->identity, name) == 0 || strcmp(c->name, name) == 0))
+			ctl_fail(ctl, CTL_NO,
+				"%s still has consumer \"%s\": take it out of the configuration of "
+				"all daemons first, and reload them",
+				ctl->config->path, c->name);
+	}
+}
+
+static int remove_consumer(struct ctl *ctl)
+{
+	enum { FROM_KEY, FROM_ENTITY, REFUSED, KEYS, IS_DONE, REPORT_EVERY_MS = 10000 };
+	const char *name = ctl->operands[0];
+	AUTO(result) struct db_result *last = NULL;
+	uint64_t keys = 0, report_at_ms = clock_ms() + REPORT_EVERY_MS;
+	struct err err;
+	refuse_configured(ctl, name);
+	(void)fputs("The consumer's keys, results, versions, offsets and discarded messages are "
+		    "deleted.\nIf it ever runs again, copies of its old messages take effect a "
+		    "second time.\n",
+		stderr);
+	if (!((struct consumers_options *)ctl)->yes && !ctl_says_yes(""))
+		ctl_fail(ctl, CTL_NO, "nothing was done: add --yes");
+	while (last == NULL || ctl_text(last, 0, IS_DONE)[0] != 't') {
+		struct db_result *res = NULL;
+		if (ctl_change(ctl, "SELECT * FROM @.remove_consumer($1, $2, $3)",
+			    VALUES(value_text(name),
+				    value_text(last != NULL ? ctl_text(last, 0, FROM_KEY) : NULL),
+				    value_text(
+					    last != NULL ? ctl_text(last, 0, FROM_ENTITY) : NULL)),
+			    &res, &err) != RC_OK)
+			ctl_fail_err(ctl, &err);
+		db_result_free(last);
+		last = res;
+		if (ctl_text(res, 0, REFUSED) != NULL)
+			ctl_fail(ctl, CTL_NO, "%s", ctl_text(res, 0, REFUSED));
+		keys += strtoull(ctl_text(res, 0, KEYS), NULL, 10);
+		if (clock_ms() >= report_at_ms) {
+			(void)fprintf(stderr, "%" PRIu64 " keys so far\n", keys);
+			report_at_ms = clock_ms() + REPORT_EVERY_MS;
+		}
+	}
+	if (ctl->json)
+		(void)printf("{\"consumer\": \"%s\", \"keys\": %" PRIu64 "}\n", name, keys);
+	(void)fprintf(stderr, "removed, with %" PRIu64 " key%s\n", keys, keys == 1 ? "" : "s");
+	return EX_OK;
+}
+
+static const struct ctl_option options[] = {
+	{0, "yes", NULL, "do not ask", offsetof(struct consumers_options, yes), .verbs = "remove"},
+};
+
 const struct ctl_command ctl_consumers = {.name = "consumers",
-	.operands = "[list | accept NAME | rename OLD NEW]",
-	.summary = "Lists the consumers that the database knows, accepts a change of one, or "
-		   "renames it",
+	.operands = "[list | accept NAME | rename OLD NEW | remove NAME]",
+	.summary = "Lists the consumers in the database; accepts a change, renames or removes one",
 	.details =
 		"\n"
 		"The database remembers each consumer's broker, vhost and queue, the rules by\n"
@@ -202,9 +284,14 @@ const struct ctl_command ctl_consumers = {.name = "consumers",
 		"configuration's word.\n"
 		"\n"
 		"\"rename\" gives a consumer another name; its keys and parked messages stay its\n"
-		"own.  Stop its daemons first, and change the name in their configuration.",
+		"own.  Stop its daemons first, and change the name in their configuration.\n"
+		"\n"
+		"\"remove\" deletes a consumer that no daemon runs any more, with all its keys.",
+	.options = options,
+	.n_options = sizeof options / sizeof options[0],
 	.shared = CTL_LOGIN,
-	.size = sizeof(struct ctl),
+	.size = sizeof(struct consumers_options),
 	.verbs = {{"list", 0, "no operand", list},
 		{"accept", 1, "one consumer", accept_consumer, true},
-		{"rename", 2, "the old name and the new one", rename_consumer, true}}};
+		{"rename", 2, "the old name and the new one", rename_consumer, true},
+		{"remove", 1, "one consumer", remove_consumer}}};

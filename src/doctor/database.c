@@ -6,6 +6,7 @@
 #include "base/fd.h"
 #include "db/migrate.h"
 #include "inbox/array.h"
+#include "mq/mq.h"
 #include "publisher/publisher.h"
 
 #include <inttypes.h>
@@ -49,13 +50,15 @@ static int64_t sessions_needed(const struct visit *v)
 }
 
 /* Sessions of this daemon look like those of another one.  So up to $1 sessions of inboxd
- * count as its own. */
+ * count as its own.  If the conninfo names them, this session has that name, too. */
 static void check_connections(const struct visit *v)
 {
 	static const char sql[] =
 		"SELECT name, most, others FROM (SELECT l.name, l.most::bigint, count(a.pid) - "
 		"least(count(*) FILTER (WHERE a.usename = session_user AND "
-		"a.application_name LIKE 'inboxd %'), $1::bigint) AS others FROM ("
+		"(a.application_name LIKE 'inboxd %' OR "
+		"a.application_name = current_setting('application_name'))), $1::bigint) "
+		"AS others FROM ("
 		"SELECT 1 AS scope, 'max_connections' AS name, sum(CASE name WHEN "
 		"'max_connections' "
 		"THEN 1 ELSE -1 END * setting::integer) AS most FROM pg_settings WHERE name IN "
@@ -243,6 +246,66 @@ static void check_pause(const struct visit *v, const struct config_consumer *c)
 			DURATION(db_result_int(res, 0, 1) * 1000));
 }
 
+/* Daemons know of each other only by what they have registered.  An entry of this configuration is
+ * left out: check_config has compared it. */
+static void check_queue_of(const struct visit *v, const struct config_consumer *c,
+	const struct mq_place *place, const char *configured)
+{
+	static const char sql[] =
+		"SELECT c.name FROM @.entry_view e JOIN @.consumer c ON c.id = e.consumer "
+		"WHERE e.vhost = $1 AND e.queue = $2 AND c.name IS DISTINCT FROM $3 AND NOT "
+		"@.is_other_broker(e.cluster, e.places, nullif($4, ''), string_to_array($5, ' ')) "
+		"AND c.name || '/' || e.entry <> ALL (string_to_array($6, ' ')) GROUP BY 1 "
+		"ORDER BY 1";
+	AUTO(result) struct db_result *res = query(v, "shared_queue", sql,
+		VALUES(value_text(place->vhost), value_text(c->queue),
+			value_text(c->database == v->database ? c->identity : NULL),
+			value_text(place->cluster), value_text(place->places),
+			value_text(configured)));
+	findings_about(v->f, "consumer", c->name);
+	for (size_t i = 0; res != NULL && i < db_result_rows(res); i++)
+		findings_add(v->f, FINDING_WARNING, "shared_queue",
+			"database \"%s\" knows consumer \"%s\" with the same queue; if another "
+			"daemon runs it, each gets a part of the messages, and a copy takes effect "
+			"again" FINDING_NEXT
+			"give each consumer a queue of its own; if none runs it any more: inboxctl "
+			"consumers remove %s",
+			v->database->name, db_result_text(res, i, 0), db_result_text(res, i, 0));
+}
+
+/* False if the broker does not answer, which another check reports. */
+static bool find_place(const struct visit *v, const struct config_broker *b, struct mq_place *ret)
+{
+	struct mq_conn *mq = NULL;
+	struct err ignored;
+	for (size_t i = 0; !findings_is_away(v->f, b) && i < b->uris.n; i++) {
+		if (mq_conn_open(b, i, "inboxctl doctor", -1, &mq, ret, &ignored) == RC_OK) {
+			mq_conn_close(mq, true);
+			return true;
+		}
+	}
+	return false;
+}
+
+/* Also for consumers of other databases.  Each consumer of a stream reads all its messages. */
+static void check_queues(const struct visit *v)
+{
+	const struct config *config = v->config;
+	AUTO(buf) struct buf configured = {0};
+	for (size_t i = 0; i < config->n_consumers; i++)
+		buf_addf(&configured, "%s/%s ", config->consumers[i]->identity,
+			config->consumers[i]->name);
+	for (size_t b = 0; b < config->n_brokers; b++) {
+		struct mq_place place;
+		bool is_found = find_place(v, config->brokers[b], &place);
+		for (size_t i = 0; is_found && i < config->n_consumers; i++) {
+			const struct config_consumer *c = config->consumers[i];
+			if (c->broker == config->brokers[b] && !c->stream)
+				check_queue_of(v, c, &place, buf_str(&configured));
+		}
+	}
+}
+
 /* Whether check_config has logged in to it, and has reported what is wrong. */
 static bool was_checked(const struct visit *v)
 {
@@ -286,5 +349,7 @@ void doctor_check_database(
 		if (has_schema)
 			check_pause(&v, config->consumers[i]);
 	}
+	if (has_schema)
+		check_queues(&v);
 	db_conn_close(v.db);
 }

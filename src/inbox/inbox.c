@@ -58,8 +58,14 @@ void inbox_send(struct inbox *x, enum inbox_end end, const char *sql, size_t n,
 	/* See sql/functions_parked.sql. */
 	static const char entry_sql[] = "SELECT pg_catalog.set_config('inboxd.entry', $1, true), "
 					"pg_catalog.set_config('inboxd.other_entries', $2, true)";
+	/* Shows that the consumer runs: see why_running in sql/functions_consumer.sql. */
+	static const char running_sql[] =
+		"SELECT pg_catalog.pg_advisory_xact_lock_shared("
+		"'@.consumer'::pg_catalog.regclass::integer, $1::integer)";
 	const struct config_consumer *c = x->consumer;
 	db_queue_begin(x->db);
+	if (x->id != 0)
+		inbox_queue(x, running_sql, VALUES(VALUE_INT(x->id)), NULL);
 	if (c->other_entries != NULL || strcmp(c->identity, c->name) != 0)
 		inbox_queue(x, entry_sql, VALUES(value_text(c->name), value_text(c->other_entries)),
 			NULL);

@@ -1,0 +1,96 @@
+/* SPDX-License-Identifier: MIT */
+/* A queue gives each message to one of its consumers, and a copy perhaps to another one. */
+#include "check/queues.h"
+
+#include "base/fd.h"
+#include "config/yaml.h"
+#include "mq/uri.h"
+
+#include <strings.h>
+
+static const char *plain_host(const char *host)
+{
+	return strcmp(host, "127.0.0.1") == 0 || strcmp(host, "::1") == 0 ? "localhost" : host;
+}
+
+/* Whether a URI of each broker leads to one virtual host.  A wrong URI has its own error. */
+static bool lead_together(const struct config_broker *a, const char *a_text,
+	const struct config_broker *b, const char *b_text)
+{
+	struct mq_uri x, y;
+	struct err ignored;
+	bool do_so = mq_uri_parse(a_text, &x, &ignored) == RC_OK &&
+		mq_uri_parse(b_text, &y, &ignored) == RC_OK && x.port == y.port &&
+		strcasecmp(plain_host(x.host), plain_host(y.host)) == 0 &&
+		strcmp(a->vhost != NULL ? a->vhost : x.vhost,
+			b->vhost != NULL ? b->vhost : y.vhost) == 0;
+	explicit_bzero(&x, sizeof x);
+	explicit_bzero(&y, sizeof y);
+	return do_so;
+}
+
+static bool have_one_queue(const struct config_consumer *a, const struct config_consumer *b)
+{
+	const struct string_list *ours = &a->broker->uris, *theirs = &b->broker->uris;
+	if (strcmp(a->queue, b->queue) != 0)
+		return false;
+	for (size_t i = 0; i < ours->n * theirs->n; i++)
+		if (lead_together(a->broker, ours->items[i / theirs->n], b->broker,
+			    theirs->items[i % theirs->n]))
+			return true;
+	return false;
+}
+
+/* The order of a map does not count. */
+static bool nodes_equal(const struct yaml_node *a, const struct yaml_node *b)
+{
+	if (b == NULL || a->kind != b->kind || a->n != b->n || strcmp(a->text, b->text) != 0)
+		return false;
+	for (size_t i = 0; i < a->n; i++)
+		if (!nodes_equal(a->items[i],
+			    a->kind == NODE_MAP ? yaml_find(b, a->keys[i]->text) : b->items[i]))
+			return false;
+	return true;
+}
+
+static bool is_one_database(const struct config_database *a, const struct config_database *b)
+{
+	return strcmp(a->conninfo, b->conninfo) == 0 &&
+		bytes_equal(bytes_str(a->schema), bytes_str(b->schema));
+}
+
+/* What goes wrong if they share a queue; NULL: nothing. */
+static const char *harm(const struct config_consumer *a, const struct config_consumer *b)
+{
+	if (a->stream && b->stream) /* each reads all messages */
+		return NULL;
+	if (a->stream || b->stream)
+		return "only one of them takes it for a stream";
+	if (strcmp(a->handler, b->handler) != 0 || !nodes_equal(a->options, b->options) ||
+		!is_one_database(a->database, b->database))
+		return "each would get a part of the messages, and they do different work";
+	if (a->dedup != b->dedup ||
+		(a->dedup == DEDUP_INBOX && strcmp(a->identity, b->identity) != 0))
+		return "each has its own keys, so a message and its copy would both take effect";
+	return NULL;
+}
+
+void check_shared_queues(const struct config *config, struct buf *errors)
+{
+	for (size_t i = 1; i < config->n_consumers; i++) {
+		const struct config_consumer *c = config->consumers[i];
+		for (size_t k = 0; k < i; k++) {
+			const struct config_consumer *other = config->consumers[k];
+			const char *why = have_one_queue(other, c) ? harm(other, c) : NULL;
+			if (why == NULL)
+				continue;
+			AUTO(free) char *text = xasprintf(
+				"is also the queue of consumers.%s: %s\n"
+				"give each consumer a queue of its own, bound to the same "
+				"exchange; for more throughput keep one, and raise its workers",
+				other->name, why);
+			config_error(c->origin, "queue", 0, text, errors);
+			break;
+		}
+	}
+}
