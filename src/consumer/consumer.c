@@ -13,6 +13,7 @@
 #include "consumer/breaker.h"
 #include "consumer/connection.h"
 #include "consumer/dispatch.h"
+#include "consumer/hold.h"
 #include "consumer/rate.h"
 #include "consumer/receive.h"
 #include "consumer/stream.h"
@@ -42,6 +43,7 @@ enum {
 	BUSY_RETRY_MS = 500,        /* until a retry or crash whose key was busy is tried again */
 	SLOW_MS = 10000,            /* a batch that runs longer is logged, */
 	SLOW_LOG_EVERY_MS = 300000, /* but only so often */
+	HOLD_LOG_EVERY_MS = 60000,  /* a limit of the rate causes a hold in every second */
 	HELD_SPARE = 10,            /* see consume_or_pause */
 };
 
@@ -71,6 +73,9 @@ struct consumer {
 	bool has_older_retry;  /* a parked message is due that is older than all deliveries */
 	bool was_retry;        /* the last work given was a retry: a delivery is next */
 	struct breaker breaker;
+	struct hold hold;
+	char hold_reason[STATS_TEXT_MAX];
+	uint64_t hold_log_at_ms;
 
 	bool is_paused;      /* no work is possible; the broker still has our consumer */
 	bool awaits_success; /* paused because no worker was ready; none has finished work since */
@@ -430,6 +435,25 @@ static void pause_consuming(struct consumer *c, const char *why, uint64_t now_ms
 		give_back_all(c, now_ms);
 }
 
+static uint32_t n_working(const struct consumer *c)
+{
+	const struct worker_counts n = workers_count(&c->workers);
+	return n.busy - n.summarizing;
+}
+
+static bool is_held_back(const struct consumer *c, bool is_retry)
+{
+	return c->hold.room != 0 &&
+		!hold_lets_through(&c->hold, is_retry, n_working(c), c->now_us / 1000);
+}
+
+static void give_back_if_held_long(struct consumer *c, uint64_t now_ms)
+{
+	if (c->hold.room != 0 && c->window.n_held != 0 && c->window.n_running == 0 &&
+		hold_gives_back(&c->hold, c->window.by_tag->received_at_us / 1000, now_ms))
+		give_back_all(c, now_ms);
+}
+
 /* While the breaker is open we ask for one message at a time, and for none while we hold one: what
  * we do not ask for is not redelivered again and again.  A stream counts no deliveries. */
 static uint16_t wanted_prefetch(const struct consumer *c, uint64_t now_ms)
@@ -465,8 +489,9 @@ static void consume_or_pause(struct consumer *c, uint64_t now_ms)
 	if (connection->state == CONNECTION_IDLE && !stream_begin(&c->stream, &connection->offset))
 		return;
 	if (may_change)
-		connection_consume(
-			connection, wanted_prefetch(c, now_ms), c->breaker.is_open, now_ms);
+		connection_consume(connection,
+			hold_prefetch(&c->hold, wanted_prefetch(c, now_ms), now_ms),
+			c->breaker.is_open || c->hold.has_given_back, now_ms);
 }
 
 /* ---- outcomes -------------------------------------------------------------------------------- */
@@ -516,7 +541,7 @@ static void note_outcome(struct consumer *c, const struct worker_process *p,
 		c->breaker.parked++;
 		c->has_older_retry = true;
 	}
-	c->breaker.parked += v == OUTCOME_BEHIND;
+	c->breaker.parked += v == OUTCOME_BEHIND || v == OUTCOME_SET_BACK;
 	update_breaker(c, d != NULL ? d->tag : 0, v, now_ms);
 	if (d == NULL || d->state != DELIVERY_RUNNING) {
 		stats_add(c->slot, STATS_dropped_outcomes, 1);
@@ -588,6 +613,8 @@ static void note_outcomes(
 	}
 	if (has_done)
 		stats_set(c->slot, STATS_processed_at_s, (uint64_t)time(NULL));
+	if (has_settled)
+		hold_answered(&c->hold, has_done, now_ms);
 	check_parked_max(c);
 	end_batch(c, p, has_failed, has_conflict);
 	if (p->is_ready && has_settled) {
@@ -608,6 +635,23 @@ static void note_pause(struct consumer *c, struct reader *r)
 	else if (!was_paused && is_paused_by_operator(c))
 		log_event(L_WARNING, "paused_by_operator", LS("queue", c->config->queue),
 			LS("reason", c->operator_pause), LS("next", "waiting for inboxctl resume"));
+}
+
+static void note_hold(struct consumer *c, struct reader *r, uint64_t now_ms)
+{
+	uint64_t least_ms = reader_u64(r);
+	hold_refused(&c->hold, least_ms, reader_u8(r) != 0, now_ms);
+	uint64_t for_ms = hold_next_ms(&c->hold, now_ms) - now_ms;
+	(void)snprintf(c->hold_reason, sizeof c->hold_reason, "%.*s", (int)reader_left(r),
+		(const char *)r->p);
+	c->was_retry = true; /* a retry that is refused would not hold back the deliveries */
+	stats_add(c->slot, STATS_held_back, 1);
+	bool is_warning = now_ms >= c->hold_log_at_ms || for_ms >= HOLD_LOG_EVERY_MS;
+	if (is_warning)
+		c->hold_log_at_ms = now_ms + HOLD_LOG_EVERY_MS;
+	log_event(is_warning ? L_WARNING : L_DEBUG, "held_back", LS("queue", c->config->queue),
+		LS("reason", c->hold_reason), LU("for_ms", for_ms),
+		LS("next", "one message is tried then; this costs no attempt"));
 }
 
 static void note_position(struct consumer *c, struct reader *r)
@@ -654,6 +698,8 @@ static void note_answer(
 		c->retry_at_ms = UINT64_MAX;
 	if (v == OUTCOME_DONE)
 		stats_set(c->slot, STATS_processed_at_s, (uint64_t)time(NULL));
+	if (p->task == TASK_RETRY && v != OUTCOME_AGAIN)
+		hold_answered(&c->hold, v == OUTCOME_DONE, now_ms);
 	if (v == OUTCOME_DONE && c->breaker.is_open) /* the handler works again */
 		update_breaker(c, 0, v, now_ms);
 	if (v == OUTCOME_CRASHED)
@@ -703,6 +749,9 @@ static void read_worker(struct consumer *c, struct worker_process *p, uint64_t n
 			break;
 		case FROM_OFFSET:
 			note_position(c, &r);
+			break;
+		case FROM_HELD_BACK:
+			note_hold(c, &r, now_ms);
 			break;
 		case FROM_LEAVING:
 			p->is_ready = false;
@@ -823,7 +872,7 @@ static bool read_supervisor(struct consumer *c, uint64_t now_ms)
  * that waits to run again is first. */
 static bool must_wait(const struct consumer *c, const struct delivery *d)
 {
-	return is_paused_by_operator(c) ||
+	return is_paused_by_operator(c) || is_held_back(c, false) ||
 		(c->config->workers == 1 &&
 			(c->has_older_retry || window_is_held_up(&c->window, d)));
 }
@@ -945,7 +994,7 @@ static bool give_retry(struct consumer *c, struct worker_process *p, uint64_t no
 	bool is_let_through = breaker_lets_through(&c->breaker, now_ms);
 	bool has_delivery = is_let_through && c->window.ready != NULL;
 	if (c->retry_at_ms > now_ms || n.looking != 0 || is_paused_by_operator(c) ||
-		(is_let_through && window_has_near_limit(&c->window)) ||
+		is_held_back(c, true) || (is_let_through && window_has_near_limit(&c->window)) ||
 		(has_delivery && n.retrying >= (c->workers.n + 1) / 2))
 		return false;
 	workers_retry(p);
@@ -1039,8 +1088,16 @@ static uint64_t settle(struct consumer *c, uint64_t now_ms, uint64_t hold_ms)
 
 static bool is_working(const struct consumer *c)
 {
-	const struct worker_counts n = workers_count(&c->workers);
-	return n.busy != n.summarizing;
+	return n_working(c) != 0;
+}
+
+static void report_hold(const struct consumer *c)
+{
+	char text[STATS_TEXT_MAX + 64];
+	uint64_t now_ms = c->now_us / 1000, next_ms = hold_next_ms(&c->hold, now_ms);
+	(void)snprintf(text, sizeof text, "%s; a message is tried in %llu s", c->hold_reason,
+		(unsigned long long)(next_ms != UINT64_MAX ? (next_ms - now_ms + 999) / 1000 : 0));
+	stats_set_state(c->slot, CONSUMER_HELD_BACK, text);
 }
 
 static void report_state(const struct consumer *c)
@@ -1067,6 +1124,9 @@ static void report_state(const struct consumer *c)
 	else if (is_open && c->breaker.is_open)
 		stats_set_state(c->slot, CONSUMER_BREAKER_OPEN,
 			"messages were parked one after another, so one is tried at a time");
+	else if (is_open && c->hold.room != 0 &&
+		hold_is_shown(&c->hold, n_working(c), c->now_us / 1000))
+		report_hold(c);
 	else
 		stats_set_state(c->slot, is_accepted ? CONSUMER_CONSUMING : CONSUMER_CONNECTING,
 			connection->error);
@@ -1118,6 +1178,7 @@ static uint64_t next_step_ms(const struct consumer *c, uint64_t now_ms)
 	if (c->no_worker_since_ms != 0)
 		next = earlier(next, if_future(now_ms, c->no_worker_since_ms + PAUSE_AFTER_MS));
 	next = earlier(next, if_future(now_ms, breaker_next_ms(&c->breaker)));
+	next = earlier(next, hold_next_ms(&c->hold, now_ms));
 	return earlier(next, connection_next_ms(&c->connection, now_ms));
 }
 
@@ -1129,6 +1190,7 @@ static uint64_t step(struct consumer *c, uint64_t now_ms)
 		connection_open(&c->connection, now_ms);
 	receive_messages(c, now_ms);
 	expect_mark(c, now_ms);
+	give_back_if_held_long(c, now_ms);
 	/* While draining we do not cancel: the next single active consumer would begin before the
 	 * queue has our messages back.  Closing the connection does both at once. */
 	if (!c->is_draining)
@@ -1226,6 +1288,9 @@ int consumer_main(const struct config_consumer *config, int control_fd, struct s
 		.breaker = {.limit = config->breaker_failures,
 			.pause_ms = config->breaker_pause_ms,
 			.max_parked = config->parked_max},
+		.hold = {.n_workers = config->workers,
+			.cap_ms = config->breaker_pause_ms,
+			.timeout_ms = config->broker->consumer_timeout_ms},
 	};
 	int code = begin(&c) ? run(&c) : EX_OSERR;
 	give_back_all(&c, clock_ms());

@@ -375,6 +375,7 @@ size_t window_outcome(
 	case OUTCOME_PARKED:
 	case OUTCOME_PRESENT:
 	case OUTCOME_BEHIND:
+	case OUTCOME_SET_BACK:
 	case OUTCOME_PARKED_DUE:
 		leave_key(w, d);
 		/* Rejected, an undecodable message can go whole to a dead-letter exchange. */
@@ -403,6 +404,10 @@ size_t window_outcome(
 		if (d->had_conflict)
 			d->flags |= ITEM_ALONE;
 		d->had_conflict = true;
+		make_ready(w, d);
+		break;
+	case OUTCOME_REFUSED:
+		d->flags |= ++d->refusals > 1 ? ITEM_ALONE | ITEM_REFUSED : ITEM_ALONE;
 		make_ready(w, d);
 		break;
 	case OUTCOME_AGAIN:

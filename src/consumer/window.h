@@ -42,6 +42,7 @@ struct delivery {
 	char *park_detail; /* owned; NULL: none */
 	uint16_t crashes;
 	uint16_t losses;     /* sessions lost while it ran alone, not counted as crashes so far */
+	uint8_t refusals;    /* outcomes OUTCOME_REFUSED */
 	uint32_t busy_times; /* outcomes OUTCOME_BUSY in a row */
 	uint64_t busy_since_ms;
 	uint64_t wait_until_ms;

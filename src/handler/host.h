@@ -28,12 +28,20 @@ struct host_item {
 	bool is_duplicate, is_mismatch; /* as the handler says, by its own key */
 	bool is_again;       /* with HOST_RETRY: reconcile says that the effect has not happened */
 	bool is_repeated;    /* with HOST_RETRY: the handler has called repeat */
+	bool is_held_back;   /* with HOST_RETRY: the handler has called hold_back */
+	bool is_least_delay; /* the configured delay holds if it is longer than delay_ms */
 	struct err err;      /* why it is not HOST_DONE; err_words goes with the message */
 	uint64_t delay_ms;   /* wanted by the handler; 0: as configured */
 	struct bytes result; /* borrowed until the next host_handle; NULL: none */
 	const char *content_type; /* of result */
 	/* Borrowed likewise: see unprotected and warn.  NULL: nothing. */
 	const char *unprotected, *warning;
+};
+
+/* What a handler has asked for by hold_back. */
+struct host_hold {
+	uint64_t least_ms;
+	char reason[160];
 };
 
 /* Functions of the caller, and its settings.  All may be 0 and may change between two calls. */
@@ -148,6 +156,9 @@ bool host_suspects_join(const struct host *h);
 
 /* Whether the last message that ran let no other share its transaction (end_batch). */
 bool host_has_ended_batch(const struct host *h);
+
+/* What was asked for since the last call, borrowed; NULL: nothing. */
+const struct host_hold *host_take_hold(struct host *h);
 
 /* Whether something since the last call may have left state in the session that db_queue_clean does
  * not undo. */

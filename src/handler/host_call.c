@@ -23,6 +23,7 @@ static void clear_outcome(struct host_item *item)
 	item->err.text[0] = item->err.said[0] = item->err.sqlstate[0] = '\0';
 	item->err.is_raised = false;
 	item->is_duplicate = item->is_mismatch = item->is_again = item->is_repeated = false;
+	item->is_held_back = item->is_least_delay = false;
 	item->delay_ms = 0;
 	item->result = bytes_of(NULL, 0);
 	item->content_type = "";
@@ -167,6 +168,7 @@ static int32_t mark_own(struct inboxd_call *call, enum host_outcome outcome, con
 int32_t lend_retry(struct inboxd_call *call, const char *reason, uint64_t delay_ms)
 {
 	call->item->delay_ms = delay_ms;
+	call->item->is_least_delay = false;
 	return mark_own(call, HOST_RETRY, reason);
 }
 

@@ -122,6 +122,8 @@ struct host {
 	bool has_isolation; /* repeat has asked for one */
 	enum db_isolation isolation;
 	int32_t previous; /* INBOXD_COMMITTED and following */
+	bool has_hold;    /* see host_take_hold */
+	struct host_hold hold;
 
 	/* Of the entry that runs. */
 	enum entry entry;
@@ -245,7 +247,8 @@ void first_abi_adapt(struct host *h);
 	X(option) X(option_number) X(option_count) X(option_name) X(bad_option) X(prepare) \
 	X(check_source) X(time_left) X(watch) X(consumer_option) X(omit_entry) \
 	X(set_state) X(state) X(only_options) X(source_error) X(statement_error) \
-	X(isolation) X(repeat) X(previous) X(unprotected) X(warn)
+	X(isolation) X(repeat) X(previous) X(unprotected) X(warn) \
+	X(hold_back) X(retry_after) X(key_value)
 /* clang-format on */
 #define DECLARE(name) __typeof__(*((struct inboxd_host *)NULL)->name) lend_##name;
 LENT_FUNCTIONS(DECLARE)

@@ -2,6 +2,7 @@
 /* The message for handlers: sources, headers, properties. */
 #include "handler/host_call.h"
 
+#include "base/fd.h"
 #include "message/draft.h"
 #include "message/key.h"
 
@@ -190,6 +191,14 @@ struct inboxd_value lend_key(struct inboxd_call *call)
 		return inboxd_null();
 	key_text(call->item->key, scratch(call));
 	return copy_scratch(call);
+}
+
+struct inboxd_value lend_key_value(struct inboxd_call *call)
+{
+	const struct host_item *item = call->item;
+	return key_value(&call->host->consumer->key, item->message, item->key, scratch(call))
+		? copy_scratch(call)
+		: inboxd_null();
 }
 
 /* ---- the delivery -------------------------------------------------------------------- */

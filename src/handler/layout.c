@@ -97,7 +97,10 @@ AT(host, repeat, 504);
 AT(host, previous, 512);
 AT(host, unprotected, 520);
 AT(host, warn, 528);
-SIZE(host, 536);
+AT(host, hold_back, 536);
+AT(host, retry_after, 544);
+AT(host, key_value, 552);
+SIZE(host, 560);
 
 AT(handler, abi_major, 0);
 AT(handler, abi_minor, 4);

@@ -45,6 +45,9 @@ enum frame_type {
 	FROM_PAUSE, /* the last part of a summary; before FROM_DOWN, if the handler does not open */
 	FROM_OFFSET,  /* u64 offset, u64 mark of a stream; comes before each summary */
 	FROM_LEAVING, /* comes before an answer: the worker ends after that answer */
+	/* Comes before an answer: u64 least_ms, u8 the message was refused and parked before, and
+	 * to the end of the frame the reason.  See hold_back in inboxd/handler.h. */
+	FROM_HELD_BACK,
 };
 
 /* A delivery, as the consumer knows it. */
@@ -64,6 +67,7 @@ enum outcome {
 	OUTCOME_PRESENT,    /* the message was parked before */
 	OUTCOME_STALE,      /* only the key is committed: its entity has a newer version */
 	OUTCOME_BEHIND,     /* the message is parked behind an older one of its entity */
+	OUTCOME_SET_BACK,   /* the message is parked, because the other side stays busy */
 	OUTCOME_PARKED_DUE, /* the message is parked, due now, before it ran */
 	/* The delivery is offered again: */
 	OUTCOME_BUSY,     /* later: another transaction has its key */
@@ -73,6 +77,7 @@ enum outcome {
 	OUTCOME_BLOCKED,  /* alone: its batch has given up its wait for a lock */
 	OUTCOME_LOST,     /* the session was lost while the message ran alone: counted as a loss */
 	OUTCOME_CRASHED,  /* the same, and the message is to blame: a crash */
+	OUTCOME_REFUSED,  /* after the hold: the other side is busy */
 	OUTCOME_COUNT,
 };
 /* Whether the delivery is to be settled. */
@@ -106,6 +111,7 @@ enum item_flag {
 	ITEM_NEAR_LIMIT = 4, /* a quorum queue would soon drop it: it is parked before it runs */
 	ITEM_OF_STREAM = 8,  /* it has offsets */
 	ITEM_RESUMED = 16, /* among the first from a stream: a daemon may have ended while it ran */
+	ITEM_REFUSED = 128, /* the other side was busy for it twice: the next time it is parked */
 };
 
 struct item {

@@ -422,6 +422,32 @@ void key_text(struct bytes key, struct buf *out)
 	add_hex(out, "\\x", key);
 }
 
+bool key_value(const struct key_rule *rule, const struct source_message *sm, struct bytes key,
+	struct buf *out)
+{
+	uint8_t hash[HASH_SIZE];
+	struct err err;
+	size_t at = out->size;
+	if (key.size == 0)
+		return false;
+	const struct bytes rest = bytes_of(key.data + 1, key.size - 1);
+	if (key.data[0] == KEY_GIVEN) {
+		buf_add(out, rest.data, rest.size);
+		return true;
+	}
+	if (key.data[0] != KEY_LONG) {
+		key_text(key, out);
+		return true;
+	}
+	if (rule->n == 1 && add_value(&rule->sources[0], sm, out, &err) == SOURCE_PRESENT) {
+		hash_sha256(bytes_of(out->data + at, out->size - at), hash);
+		if (bytes_equal(rest, bytes_of(hash, sizeof hash)))
+			return true;
+	}
+	out->size = at;
+	return false;
+}
+
 uint64_t key_lock_id(const char *schema, uint32_t consumer_id, struct bytes key)
 {
 	const uint32_t id = htobe32(consumer_id);

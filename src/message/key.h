@@ -97,6 +97,11 @@ bool fingerprints_differ(struct bytes a, struct bytes b);
  * of ours are ?\xNN… */
 void key_text(struct bytes key, struct buf *out);
 
+/* Appends the value that a key of one source was made of; of other keys their text.  A long value
+ * is read from the message again.  False: there is no key, or the rule does not give that one. */
+bool key_value(const struct key_rule *rule, const struct source_message *sm, struct bytes key,
+	struct buf *out);
+
 /* 64 bits to lock a key by (advisory lock): the first 8 bytes, big-endian, of the SHA-256 over
  * schema (with its zero), consumer_id (4 bytes, big-endian) and key.  The same in every process and
  * version. */

@@ -188,6 +188,7 @@ static enum rc handle(struct batch *b, struct err *err)
 		worker_require_process_state(w);
 	if (rc != RC_OK)
 		restore_process_state(b);
+	b->is_last |= hold_back_announce(w, b->first);
 	b->is_lost_inside = rc == RC_UNAVAILABLE;
 	FAULT("handled");
 	for (const struct job *job = b->jobs; w->spans.is_on && job < b->jobs + b->n; job++)
@@ -325,6 +326,8 @@ static void park_failed(struct worker *w, struct job *job)
 {
 	struct park park = worker_park_of(job);
 	warning_note(w, job);
+	if (hold_back_conclude(w, job))
+		return;
 	if (job->wait_ms == 0 && conflict_is_free(w->consumer, job->host)) {
 		conflict_put_off(w, job, &job->host->err);
 		return;

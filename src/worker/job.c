@@ -33,6 +33,7 @@ void job_end(struct worker *w, const struct job *job)
 		[OUTCOME_PRESENT] = "duplicate",
 		[OUTCOME_STALE] = "stale",
 		[OUTCOME_BEHIND] = "parked",
+		[OUTCOME_SET_BACK] = "parked",
 		[OUTCOME_PARKED_DUE] = "parked"};
 	const char *name = names[job->outcome];
 	if (job->span == NULL || (name == NULL && !job->span->has_run))

@@ -34,8 +34,9 @@ void outcome_dispose(const struct config_consumer *c, const struct host_item *it
 	park->attempts = attempts;
 	park->delay_ms = 0;
 	if (may_wait)
-		park->delay_ms =
-			item->delay_ms != 0 ? item->delay_ms : retry_delay_ms(c, attempts, random);
+		park->delay_ms = retry_delay_ms(c, attempts, random);
+	if (may_wait && item->delay_ms > (item->is_least_delay ? park->delay_ms : 0))
+		park->delay_ms = item->delay_ms;
 	/* A handler may return any number, but timestamps of the server have an end. */
 	if (park->delay_ms > OUTCOME_DELAY_MAX_MS)
 		park->delay_ms = OUTCOME_DELAY_MAX_MS;

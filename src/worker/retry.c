@@ -100,6 +100,7 @@ static enum outcome run_due(struct worker *w, const struct due *due)
 		.attempts = due->attempts,
 		.parked = due->parked,
 		.parked_token = due->token,
+		.was_refused = hold_back_is_reason(due->reason),
 		.outcome = OUTCOME_AGAIN,
 	};
 	job_begin(w, &job);

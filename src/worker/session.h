@@ -104,6 +104,7 @@ struct job {
 	bool is_left_out;             /* it does not run, or not again: outcome is final */
 	bool is_there;                /* its work is: only the inbox row is written */
 	bool is_mismatch;             /* an effect for other content of its key may have happened */
+	bool was_refused;             /* it may be parked because the other side was busy */
 	uint64_t wait_ms;             /* until a lease of its key is over; 0: none is known */
 	struct entity *entity; /* own_entity of the first job with the same name; NULL: none */
 	struct entity own_entity;
@@ -175,6 +176,15 @@ enum rc conflict_choose_level(struct worker *w, struct err *err) MUST_CHECK;
 bool conflict_is_free(const struct config_consumer *c, const struct host_item *item);
 /* The quick tries of such a message are over: it is offered again later. */
 void conflict_put_off(struct worker *w, struct job *job, const struct err *err);
+
+/* After the handler has run for jobs that begin with this one: tells the consumer if it is to hold
+ * back.  True: it is. */
+bool hold_back_announce(struct worker *w, const struct job *first);
+/* Gives a job that has failed its outcome, if the other side was busy.  False: this was an attempt
+ * like any other. */
+bool hold_back_conclude(struct worker *w, struct job *job);
+/* Whether a message that is parked for this reason may have met a busy other side. */
+bool hold_back_is_reason(struct bytes reason);
 
 /* Reads entity and version of jobs[i]; the jobs before it have theirs. */
 bool order_prepare(const struct config_consumer *c, struct job *jobs, size_t i, struct err *err);

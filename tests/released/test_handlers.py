@@ -365,6 +365,15 @@ class SecondHeader(Handlers):
         self.settle(self.site.start())
         self.assertEqual([id for id, in self.site.sql("SELECT id FROM effect")], ["2 1 0"] * len(self.consumers))
 
+    def test_a_message_that_is_held_back_loses_no_attempt(self):
+        for header in headers_for(SOURCES / "busy.c", SECOND):
+            self.add(f"busy_{header.name}", header, SOURCES / "busy.c")
+        self.install()
+        for name in self.consumers:
+            self.site.publish(name, BODY, message_id="a,b")
+        self.settle(self.site.start())
+        self.assertEqual([id for id, in self.site.sql("SELECT id FROM effect")], ["a,b 1"] * len(self.consumers))
+
     def test_bytea_fits_a_text_also_without_a_table(self):
         for header in headers_for(SOURCES / "plain.c", SECOND):
             self.add(f"plain_{header.name}", header, SOURCES / "plain.c")

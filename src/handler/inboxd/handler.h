@@ -55,6 +55,7 @@
  *      inboxd-handler(7), Older handlers.
  * 1.1  only_options, source_error, statement_error.  A handler without a table may have options.
  * 1.2  isolation, repeat, previous, unprotected, warn, INBOXD_USER_FORMS.
+ * 1.3  hold_back, retry_after, key_value.
  */
 #ifndef INBOXD_HANDLER_H
 #define INBOXD_HANDLER_H
@@ -72,7 +73,7 @@ extern "C" {
 #endif
 
 #define INBOXD_ABI_MAJOR 1
-#define INBOXD_ABI_MINOR 2
+#define INBOXD_ABI_MINOR 3
 
 struct inboxd_call; /* one run of an entry, for a message or a batch */
 struct inboxd_rows; /* the result of a statement */
@@ -485,6 +486,25 @@ struct inboxd_host {
 	/* If the message is done, this is logged and counted, and `inboxctl status` shows it to
 	 * every user of the host.  So it must quote nothing of the message. */
 	void (*warn)(struct inboxd_call *call, const char *reason);
+
+	/* ---- 1.3 --------------------------------------------------------------------- */
+
+	/* `return host->hold_back(call, "why", 0);`  Like retry, but the other side is busy, and
+	 * the message is not to blame: this costs no attempt.  The consumer begins no message for
+	 * least_ms (at most a day), or for longer if that happens again and again; see
+	 * inboxd-handler(7), A BUSY ENDPOINT.  `inboxctl status` shows the reason to every user of
+	 * the host, so it must quote nothing of the message.  In perform, call unknown as well if
+	 * the effect may have happened. */
+	int32_t (*hold_back)(struct inboxd_call *call, const char *reason, uint64_t least_ms);
+
+	/* Like retry, but least_ms only makes the configured delay longer. */
+	int32_t (*retry_after)(struct inboxd_call *call, const char *reason, uint64_t least_ms);
+
+	/* The key for other systems to find the message by.  A key of one source is the value as it
+	 * came, with any bytes and of any length.  One that inboxd has made of several values or of
+	 * the body is as key returns it.  data == NULL if the message has none, or if it is stored
+	 * as a hash and the consumer's `key` has changed since. */
+	struct inboxd_value (*key_value)(struct inboxd_call *call);
 };
 
 /* Whether the running inboxd has a function of struct inboxd_host. */
