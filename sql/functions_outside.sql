@@ -40,6 +40,67 @@ BEGIN
   END IF;
 END $$;
 
+-- The revision of a message's idempotency key.  p_parked: its row; 0 for a delivery.
+--
+-- An endpoint may remember a refusal by the idempotency key, so a correction needs a new one.  That is safe only if every
+-- earlier content of the key that has run was rejected, with no unknown outcome on its way.  Otherwise the message shares
+-- the idempotency key of the first one that may have had an effect.
+CREATE OR REPLACE FUNCTION @schema@.revision_of(p_consumer integer, p_key bytea, p_parked bigint) RETURNS bigint
+LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
+DECLARE
+  r          record;
+  v_ids      bigint[] := '{}';
+  v_original bigint;
+  v_revision bigint;
+BEGIN
+  SELECT x.revision, x.original INTO v_revision, v_original FROM @schema@.parked x WHERE x.id = p_parked;
+  IF v_revision IS NOT NULL THEN
+    RETURN v_revision;
+  END IF;
+  -- An original may have given its key to its edited copy.
+  WHILE v_original IS NOT NULL LOOP
+    v_ids := v_ids || v_original;
+    SELECT x.original INTO v_original FROM @schema@.parked x WHERE x.id = v_original;
+  END LOOP;
+  v_revision := 0;
+  FOR r IN
+    SELECT x.id, x.reason, x.was_unknown FROM @schema@.parked x WHERE x.consumer = p_consumer AND x.key = p_key
+    UNION ALL
+    SELECT x.id, x.reason, x.was_unknown FROM @schema@.parked x WHERE x.id = ANY (v_ids) AND x.key IS NULL
+    ORDER BY 1
+  LOOP
+    EXIT WHEN p_parked <> 0 AND r.id >= p_parked;
+    CONTINUE WHEN r.reason IN ('edited', 'behind', 'mismatch', 'no_key', 'unusable_key', 'too_large') AND NOT r.was_unknown;
+    IF r.reason <> 'rejected' OR r.was_unknown THEN
+      RETURN coalesce((SELECT x.revision FROM @schema@.parked x WHERE x.id = r.id), v_revision);
+    END IF;
+    v_revision := r.id;
+  END LOOP;
+  RETURN v_revision;
+END $$;
+
+-- After take_lease, with the effect that it has returned: the revision for this attempt.  It is stored, so that it stays
+-- when the earlier contents are deleted or change.
+CREATE OR REPLACE FUNCTION @schema@.revise_lease(p_consumer integer, p_key bytea, p_parked bigint, p_effect text)
+RETURNS bigint LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
+DECLARE
+  v_revision bigint;
+BEGIN
+  IF p_effect = 'none' THEN
+    v_revision := @schema@.revision_of(p_consumer, p_key, p_parked);
+    IF v_revision <> 0 THEN
+      UPDATE @schema@.in_progress x SET revision = v_revision WHERE x.consumer = p_consumer AND x.key = p_key;
+    END IF;
+  ELSE
+    SELECT x.revision INTO v_revision FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key;
+  END IF;
+  IF p_parked <> 0 THEN
+    UPDATE @schema@.parked x SET revision = v_revision, was_unknown = x.was_unknown OR p_effect = 'unknown'
+    WHERE x.id = p_parked AND (x.revision IS DISTINCT FROM v_revision OR p_effect = 'unknown' AND NOT x.was_unknown);
+  END IF;
+  RETURN v_revision;
+END $$;
+
 -- Ends the lease of an attempt that did not commit, unless somebody else has taken it over.  p_effect: what the attempt
 -- has found out, 'none' or 'done'; NULL: nothing, and it made no call.
 CREATE OR REPLACE FUNCTION @schema@.end_lease(

@@ -11,6 +11,7 @@ struct effect {
 	enum effect_state state;
 	struct buf result;  /* of EFFECT_DONE; data NULL: none */
 	char *content_type; /* owned; of result */
+	int64_t revision;   /* of the idempotency key; see revise_lease in sql/ */
 
 	bool is_called; /* perform has begun in this attempt */
 	/* By clock_ms: when perform must have returned, and when its process is killed otherwise.

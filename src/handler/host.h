@@ -23,6 +23,7 @@ struct host_item {
 	const struct source_message *message;
 	struct bytes key; /* as claimed; empty without one */
 	uint32_t attempt; /* attempts before this one */
+	int64_t revision; /* of its idempotency key; 0 for all but corrections */
 
 	enum host_outcome outcome;
 	bool is_duplicate, is_mismatch; /* as the handler says, by its own key */

@@ -215,9 +215,15 @@ int32_t lend_redelivered(struct inboxd_call *call)
 
 struct inboxd_value lend_idempotency_key(struct inboxd_call *call, const char *step)
 {
-	if (call->item->key.size == 0)
+	AUTO(buf) struct buf revised = {0};
+	struct bytes key = call->item->key;
+	if (key.size == 0)
 		return inboxd_null();
-	key_idempotency(call->host->consumer->identity, call->item->key, step, scratch(call));
+	if (call->item->revision != 0) {
+		key_revise(key, call->item->revision, &revised);
+		key = buf_bytes(&revised);
+	}
+	key_idempotency(call->host->consumer->identity, key, step, scratch(call));
 	return copy_scratch(call);
 }
 

@@ -13,15 +13,19 @@ enum rc inbox_take_lease(struct inbox *x, const struct claim *c, uint64_t lease_
 	struct lease_answer *ret, struct effect *ret_effect, struct err *err)
 {
 	AUTO(result) struct db_result *res = NULL;
-	inbox_send(x, END_SAFE, "SELECT * FROM @.take_lease($1, $2, $3, $4, $5, $6)",
+	inbox_send(x, END_SAFE,
+		"SELECT l.*, @.revise_lease($1, $2, $7, l.effect) "
+		"FROM @.take_lease($1, $2, $3, $4, $5, $6) l",
 		VALUES(VALUE_INT(x->id), value_bytea(c->key), value_bytea_or_empty(c->fingerprint),
-			VALUE_INT(c->parked != 0), VALUE_INT(c->lease), VALUE_INT(lease_ms)),
+			VALUE_INT(c->parked != 0), VALUE_INT(c->lease), VALUE_INT(lease_ms),
+			VALUE_INT(c->parked)),
 		&res);
 	if (inbox_wait(x, "taking the lease of a key", err) != RC_OK)
 		return err->rc;
 	*ret = (struct lease_answer){.is_taken = says(res, 0, "taken"),
 		.is_mismatch = says(res, 0, "mismatch"),
 		.wait_ms = (uint64_t)db_result_int(res, 0, 1)};
+	ret_effect->revision = db_result_int(res, 0, 5);
 	if (says(res, 2, "done"))
 		effect_set_done(ret_effect, db_result_value(res, 0, 3), db_result_text(res, 0, 4));
 	else

@@ -448,6 +448,13 @@ bool key_value(const struct key_rule *rule, const struct source_message *sm, str
 	return false;
 }
 
+void key_revise(struct bytes key, int64_t revision, struct buf *out)
+{
+	buf_add_byte(out, 0);
+	buf_add_u64(out, (uint64_t)revision);
+	buf_add(out, key.data, key.size);
+}
+
 uint64_t key_lock_id(const char *schema, uint32_t consumer_id, struct bytes key)
 {
 	const uint32_t id = htobe32(consumer_id);

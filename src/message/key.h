@@ -102,6 +102,10 @@ void key_text(struct bytes key, struct buf *out);
 bool key_value(const struct key_rule *rule, const struct source_message *sm, struct bytes key,
 	struct buf *out);
 
+/* Appends what stands for the key of a corrected message in key_idempotency: a byte 0, which is no
+ * kind of key, the revision (u64) and the key. */
+void key_revise(struct bytes key, int64_t revision, struct buf *out);
+
 /* 64 bits to lock a key by (advisory lock): the first 8 bytes, big-endian, of the SHA-256 over
  * schema (with its zero), consumer_id (4 bytes, big-endian) and key.  The same in every process and
  * version. */

@@ -106,6 +106,7 @@ static void collect_hosts(struct batch *b)
 		job->host->message = &job->message;
 		job->host->key = job->item.key;
 		job->host->attempt = job->attempts - 1;
+		job->host->revision = job->revision;
 	}
 	b->failed = b->n_hosts;
 }

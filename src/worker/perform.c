@@ -52,6 +52,7 @@ enum rc perform_begin(struct worker *w, struct job *job, struct err *err)
 		forget_lease(w);
 	job->wait_ms = answer.wait_ms;
 	job->is_mismatch = answer.is_mismatch;
+	job->revision = effect->revision;
 	return RC_OK;
 }
 

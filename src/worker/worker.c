@@ -320,6 +320,7 @@ void worker_note_committed(struct worker *w, const struct job *job)
 	buf_add(&w->committed, m->body.data, m->body.size);
 	short_encode(&w->committed, job->item.key);
 	buf_add_u32(&w->committed, job->attempts);
+	buf_add_u64(&w->committed, (uint64_t)job->revision);
 }
 
 /* The consumer has the outcomes already, so a crash here is charged to no message. */
@@ -332,6 +333,7 @@ static void run_after_commit(struct worker *w)
 	while (w->db != NULL && reader_left(&r) != 0 && message_decode(&r, &m)) {
 		struct host_item item = {.message = &sm, .key = short_decode(&r)};
 		item.attempt = reader_u32(&r) - 1;
+		item.revision = (int64_t)reader_u64(&r);
 		source_message_init(&sm, &m);
 		watch(w, true);
 		enum rc rc = host_after_commit(w->host, &item, &err);

@@ -78,5 +78,6 @@ if len(sys.argv) > 3:
     context.load_cert_chain(sys.argv[3])
     context.verify_mode = ssl.CERT_REQUIRED
     server.socket = context.wrap_socket(server.socket, server_side=True)
-sql("CREATE TABLE request (key text, method text, path text, headers jsonb, port integer); CREATE TABLE go ()")
+sql("CREATE TABLE request (key text, method text, path text, headers jsonb, port integer, "
+    "at timestamptz DEFAULT clock_timestamp()); CREATE TABLE go ()")
 server.serve_forever()

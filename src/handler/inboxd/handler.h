@@ -237,7 +237,8 @@ struct inboxd_host {
 
 	/* A key for other systems, as for the HTTP header Idempotency-Key: printable ASCII, at most
 	 * 64 characters, the same in all attempts, different for each consumer, message and step.
-	 * step may be NULL.  data == NULL if the message has no key. */
+	 * step may be NULL.  data == NULL if the message has no key.  The correction of a message
+	 * that perform has rejected is another message here. */
 	struct inboxd_value (*idempotency_key)(struct inboxd_call *call, const char *step);
 
 	/* In handle_batch: the number of messages, and the call of the i-th one (NULL after the
