@@ -5,10 +5,11 @@
 -- as in src/message/key.c, for both forms.
 CREATE OR REPLACE FUNCTION @schema@.fingerprints_differ(a bytea, b bytea) RETURNS boolean
 LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
-  SELECT a <> b AND length(a) = length(b) AND CASE length(a)
-    WHEN 17 THEN substr(a, 1, 2) = substr(b, 1, 2) OR get_byte(a, 0) = 1 AND get_byte(b, 0) = 1
-    WHEN 19 THEN substr(a, 1, 3) = substr(b, 1, 3)
+  SELECT x <> y AND length(x) = length(y) AND CASE length(x)
+    WHEN 17 THEN substr(x, 1, 2) = substr(y, 1, 2) OR get_byte(x, 0) = 1 AND get_byte(y, 0) = 1
+    WHEN 19 THEN substr(x, 1, 3) = substr(y, 1, 3)
     ELSE false END
+  FROM substr(a, 1, length(a) % 32) x, substr(b, 1, length(b) % 32) y -- see plain_fingerprint
 $$;
 
 -- The lock of a key, as the daemon computes it: the first 8 bytes of SHA-256 over the schema's name, a zero

@@ -25,14 +25,14 @@ $$;
 -- p_by_inbox false: the consumer's `dedup` is another one, so inbox rows decide nothing.
 --
 -- Only a committed inbox row decides between different contents of a key.  A parked row says something about its own
--- content alone.
+-- message alone: see functions_copies.sql.
 --
 -- outcome: parked     the row was inserted, or the retry's row changed, with this state
 --          mismatch   the same, but the state is mismatch: work for other content of this key is committed
 --          unresolved the same, but the state is unresolved: see mark_unresolved
 --          duplicate  the work for this key and content is committed
 --          present    this message is parked already
---          revived    the same, and it waits again with all its attempts
+--          revived    the same, and it waits again with all its attempts; or it is a copy that differs, and waits now
 --          busy       another transaction has locked the key: offer the message again later
 --          dropped    somebody else has changed the retry's row: do nothing
 --          again      nothing is known of the key: claim it
@@ -53,6 +53,7 @@ DECLARE
   v_committed bytea;
   v_next_at   timestamptz;
   v_place     bigint;
+  v_stored    bytea := p_fingerprint;
 BEGIN
   IF NOT pg_try_advisory_xact_lock(@schema@.key_lock(p_consumer, p_key)) THEN
     outcome := 'busy';
@@ -83,7 +84,7 @@ BEGIN
       SELECT x.fingerprint INTO STRICT v_committed FROM @schema@.inbox x
       WHERE x.consumer = p_consumer AND x.key = p_key;
       IF NOT @schema@.fingerprints_differ(v_committed, p_fingerprint) THEN
-        DELETE FROM @schema@.parked x WHERE x.id = p_parked;
+        PERFORM @schema@.finish_parked(p_parked, p_token);
         PERFORM pg_logical_emit_message(true, 'inboxd', '');
         outcome := 'duplicate';
         RETURN;
@@ -93,14 +94,24 @@ BEGIN
   END IF;
 
   IF p_key IS NOT NULL AND p_parked IS NULL THEN
+    v_stored := @schema@.stored_fingerprint(
+      p_consumer, p_key, p_fingerprint, p_exchange, p_routing_key, p_properties, p_body, NULL);
     SELECT * INTO v_row FROM @schema@.parked x
-    WHERE x.consumer = p_consumer AND x.key = p_key AND x.fingerprint = p_fingerprint;
+    WHERE x.consumer = p_consumer AND x.key = p_key AND x.fingerprint = v_stored;
     IF FOUND THEN
       id := v_row.id;
+      -- Any message of a stream may have been read before, but not one that lies behind those that the row has seen.
+      IF p_redelivered AND p_properties <> v_row.properties AND @schema@.offset_in_stream(p_properties) >
+        coalesce(CASE v_row.queue WHEN p_queue THEN @schema@.offset_in_stream(v_row.properties) END, '') THEN
+        p_redelivered := false;
+        UPDATE @schema@.parked x SET queue = p_queue, exchange = p_exchange, routing_key = p_routing_key,
+          properties = p_properties
+        WHERE x.id = (SELECT y.id FROM @schema@.parked y WHERE y.id = v_row.id FOR UPDATE SKIP LOCKED);
+      END IF;
       -- The publisher may have sent this copy, so the message gets all its attempts again.  But a redelivered copy
       -- does not revive a message that was discarded, that ended its transaction, or that ended the daemon.
-      IF p_state IS NULL AND v_row.state IN ('failed', 'discarded') AND NOT (p_redelivered AND (
-        v_row.state = 'discarded' OR v_row.reason IN ('broken', 'daemon_crashed'))) THEN
+      IF (p_state IS NULL OR p_reason = 'redelivered') AND v_row.state IN ('failed', 'discarded') AND
+        NOT (p_redelivered AND (v_row.state = 'discarded' OR v_row.reason IN ('broken', 'daemon_crashed'))) THEN
         PERFORM @schema@.make_due(v_row.id);
         outcome := 'revived';
       ELSE
@@ -111,15 +122,22 @@ BEGIN
     END IF;
   END IF;
 
-  IF v_state IS NULL THEN
+  IF v_state IS NULL AND v_stored <> p_fingerprint THEN
+    v_state := 'waiting';
+    p_reason := 'sent_again';
+    p_detail := 'it differs from a parked message with the same key and fingerprint';
+    p_delay_ms := 0;
+  ELSIF v_state IS NULL THEN
     outcome := 'again';
     RETURN;
   END IF;
 
-  -- All contents of a key share one place in the order, so a correction runs where its original failed.
-  IF p_entity IS NOT NULL AND p_by_inbox THEN
+  -- All contents of a key share one place in the order, so a correction runs where its original failed.  Without the
+  -- inbox, other content may be the next message of the key, which must not pass one that only waits.
+  IF p_entity IS NOT NULL THEN
     SELECT min(x.place) INTO v_place FROM @schema@.parked x
-    WHERE x.consumer = p_consumer AND x.key = p_key AND x.entity = p_entity AND x.state <> 'discarded';
+    WHERE x.consumer = p_consumer AND x.key = p_key AND x.entity = p_entity AND x.state <> 'discarded' AND
+      (p_by_inbox OR x.state <> 'waiting' OR @schema@.plain_fingerprint(x.fingerprint) = p_fingerprint);
   END IF;
   v_place := coalesce(v_row.place, v_place, nextval('@schema@.parked_token'));
 
@@ -138,7 +156,7 @@ BEGIN
       next_at, key, fingerprint, queue, exchange, routing_key, redelivered, properties, body,
       body_size, entity, place, entry)
     VALUES (p_consumer, v_state, p_reason, p_detail, p_sqlstate, p_attempts, p_crashes, v_next_at,
-      p_key, p_fingerprint, p_queue, p_exchange, p_routing_key, p_redelivered, p_properties,
+      p_key, v_stored, p_queue, p_exchange, p_routing_key, p_redelivered, p_properties,
       p_body, p_body_size, p_entity, v_place, nullif(current_setting('inboxd.entry', true), ''))
     RETURNING parked.id, parked.state INTO id, v_state;
   ELSE
@@ -149,7 +167,8 @@ BEGIN
     WHERE x.id = p_parked
     RETURNING x.id, x.state INTO id, v_state;
   END IF;
-  outcome := CASE WHEN v_state IN ('mismatch', 'unresolved') THEN v_state ELSE 'parked' END;
+  outcome := CASE WHEN v_state IN ('mismatch', 'unresolved') THEN v_state
+    WHEN p_state IS NULL THEN 'revived' ELSE 'parked' END;
 END $$;
 
 -- Takes a message that is due: attempts + 1, a new token, and due again after the lease.  So an attempt is counted
@@ -159,6 +178,9 @@ END $$;
 -- other content than the committed one, without attempts left, or with a body over p_body_max bytes becomes mismatch
 -- or failed, and is returned before the one that was taken, which still is waiting.  If no row is waiting, none was
 -- taken.  A message whose key is busy is due again a little later, so that the messages behind it can run.
+--
+-- A message that was parked before an operator accepted other rules is returned without key, so that the caller finds
+-- it anew.  One whose effect outside may have happened keeps the key that the other side knows.
 --
 -- Messages of the other entries are left to them.  All others belong to the caller's entry from now on: theirs may
 -- have another name, or be gone.
@@ -179,6 +201,7 @@ DECLARE
   v_now        timestamptz := clock_timestamp();
   v_busy       boolean;
   v_token      bigint;
+  v_is_old     boolean;
   v_entry      text := nullif(current_setting('inboxd.entry', true), '');
   v_others     text[] := string_to_array(nullif(current_setting('inboxd.other_entries', true), ''), ' ');
 BEGIN
@@ -199,12 +222,14 @@ BEGIN
       SELECT x.fingerprint INTO v_committed FROM @schema@.inbox x
       WHERE p_by_inbox AND x.consumer = p_consumer AND x.key = r.key;
       IF v_committed IS NOT NULL AND NOT @schema@.fingerprints_differ(v_committed, r.fingerprint) THEN
-        DELETE FROM @schema@.parked x WHERE x.id = r.id;
+        PERFORM @schema@.finish_parked(r.id, r.token);
         CONTINUE;
       END IF;
+      v_is_old := r.parked_at < (SELECT c.accepted_at FROM @schema@.consumer c WHERE c.id = p_consumer) AND
+        NOT EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = r.key);
       v_token := nextval('@schema@.parked_token');
       r.state := 'failed';
-      IF v_committed IS NOT NULL THEN
+      IF v_committed IS NOT NULL AND v_is_old IS NOT TRUE THEN
         r.state := 'mismatch';
         r.reason := 'mismatch';
         r.detail := 'the key is known with other content';
@@ -225,7 +250,6 @@ BEGIN
         RETURN QUERY SELECT * FROM @schema@.parked x WHERE x.id = r.id;
         RETURN;
       ELSE
-        RETURN QUERY
         UPDATE @schema@.parked x
         SET attempts = x.attempts + (NOT v_unanswered)::integer,
             unanswered = CASE WHEN v_unanswered THEN x.unanswered + 1 ELSE 0 END,
@@ -235,7 +259,10 @@ BEGIN
             next_at = clock_timestamp() + p_lease_ms * interval '1 millisecond',
             changed_at = clock_timestamp()
         WHERE x.id = r.id
-        RETURNING x.*;
+        RETURNING x.* INTO r;
+        r.key := CASE WHEN v_is_old IS NOT TRUE THEN r.key END;
+        r.fingerprint := @schema@.plain_fingerprint(r.fingerprint);
+        RETURN NEXT r;
         RETURN;
       END IF;
       RETURN QUERY
@@ -249,7 +276,7 @@ BEGIN
   END LOOP;
 END $$;
 
--- Writes the key that today's rule finds into the row of a retry without key.  The token stays.
+-- Writes the key that today's rule finds into the row of a retry that was taken without key.  The token stays.
 --
 -- outcome: parked    run it under that key
 --          present   the same message is parked with that key already: its row waits now, this one is deleted
@@ -259,8 +286,9 @@ CREATE OR REPLACE FUNCTION @schema@.adopt_key(
   p_parked bigint, p_token bigint, p_key bytea, p_fingerprint bytea) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-  r       @schema@.parked;
-  v_other bigint;
+  r        @schema@.parked;
+  v_other  @schema@.parked;
+  v_stored bytea;
 BEGIN
   SELECT * INTO r FROM @schema@.parked x
   WHERE x.id = p_parked AND x.state = 'waiting' AND x.token = p_token FOR UPDATE;
@@ -269,20 +297,19 @@ BEGIN
   ELSIF NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, p_key)) THEN
     RETURN 'busy';
   END IF;
-  -- An edit may leave key and fingerprint as they were.  Then the copy stands for this message, not the original.
-  UPDATE @schema@.parked x SET key = NULL
-  WHERE r.original IS NOT NULL AND x.state = 'discarded' AND x.consumer = r.consumer AND x.key = p_key AND
-    x.fingerprint = p_fingerprint;
-  SELECT x.id INTO v_other FROM @schema@.parked x
-  WHERE x.consumer = r.consumer AND x.key = p_key AND x.fingerprint = p_fingerprint;
-  IF FOUND THEN
-    UPDATE @schema@.parked x SET place = r.place WHERE x.id = v_other AND x.entity = r.entity AND x.place > r.place;
+  v_stored := @schema@.stored_fingerprint(
+    r.consumer, p_key, p_fingerprint, r.exchange, r.routing_key, r.properties, @schema@.parked_body(r.id), r.id);
+  SELECT * INTO v_other FROM @schema@.parked x
+  WHERE x.consumer = r.consumer AND x.key = p_key AND x.fingerprint = v_stored AND x.id <> r.id;
+  IF v_other.state = 'discarded' AND r.original IS NOT NULL THEN -- an edit has changed nothing, and its copy counts
+    UPDATE @schema@.parked x SET key = NULL WHERE x.id = v_other.id;
+  ELSIF FOUND THEN
+    UPDATE @schema@.parked x SET place = r.place WHERE x.id = v_other.id AND x.entity = r.entity AND x.place > r.place;
     DELETE FROM @schema@.parked x WHERE x.id = p_parked;
-    PERFORM @schema@.make_due(x.id) FROM @schema@.parked x
-    WHERE x.id = v_other AND x.state IN ('failed', 'discarded');
+    PERFORM @schema@.make_due(v_other.id) WHERE v_other.state IN ('failed', 'discarded');
     RETURN 'present';
   END IF;
-  UPDATE @schema@.parked x SET key = p_key, fingerprint = p_fingerprint WHERE x.id = p_parked;
+  UPDATE @schema@.parked x SET key = p_key, fingerprint = v_stored WHERE x.id = p_parked;
   RETURN 'parked';
 END $$;
 
@@ -356,7 +383,8 @@ BEGIN
   SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id FOR UPDATE SKIP LOCKED;
   IF NOT FOUND THEN
     RETURN @schema@.parked_absent(p_id);
-  ELSIF r.state = 'mismatch' THEN
+  ELSIF r.state = 'mismatch' AND
+    NOT EXISTS (SELECT FROM @schema@.consumer c WHERE c.id = r.consumer AND c.accepted_at > r.changed_at) THEN
     RETURN 'its key is taken by other content: discard it, or give it a key of its own by an edit';
   ELSIF r.state = 'discarded' THEN
     RETURN 'it is discarded: restore it first';

@@ -59,9 +59,7 @@ static const char select_many_sql[] =
 	"<> '0' AND ($4::boolean OR (SELECT true FROM @.parked p WHERE p.consumer = $1::integer "
 	"AND p.key = t.k AND p.fingerprint = t.f) IS NULL) ORDER BY t.o";
 /* The row of a retry is deleted by the transaction of its work. */
-static const char take_row_sql[] =
-	"DELETE FROM @.parked WHERE id = $1::bigint AND state = 'waiting' AND "
-	"token = $2::bigint RETURNING 1";
+static const char take_row_sql[] = "SELECT FROM @.finish_parked($1::bigint, $2::bigint)";
 static const char lease_sql[] = "SELECT FROM @.in_progress WHERE consumer = $1::integer AND "
 				"key = $2::bytea AND token = $3::bigint";
 /* COMMIT reads a cursor WITH HOLD to its end, and this one ends in an error.  So nobody can
