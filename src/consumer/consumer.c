@@ -668,7 +668,7 @@ static uint64_t note_summary(struct consumer *c, struct reader *r)
 	uint32_t parked = reader_u32(r);
 	bool has_never_run = reader_u8(r) != 0;
 	if (parked != UINT32_MAX) {
-		c->breaker.parked = parked;
+		c->breaker.parked = parked != PARKED_NOT_COUNTED ? parked : c->breaker.parked;
 		c->has_older_retry = has_never_run;
 		c->last_summary_ms = c->now_us / 1000;
 		check_parked_max(c);
@@ -694,8 +694,6 @@ static void note_answer(
 	enum outcome v = (enum outcome)reader_u8(r);
 	uint64_t due_in_ms = note_summary(c, r);
 	FAULT("retry-answer-read");
-	if (p->task == TASK_RETRY)
-		c->retry_at_ms = UINT64_MAX;
 	if (v == OUTCOME_DONE)
 		stats_set(c->slot, STATS_processed_at_s, (uint64_t)time(NULL));
 	if (p->task == TASK_RETRY && v != OUTCOME_AGAIN)
@@ -739,6 +737,7 @@ static void read_worker(struct consumer *c, struct worker_process *p, uint64_t n
 		case FROM_TAKEN:
 			p->parked_id = (int64_t)reader_u64(&r);
 			p->token = (int64_t)reader_u64(&r);
+			look_for_retry(c, 0, now_ms); /* there may be more */
 			FAULT("retry-noted");
 			break;
 		case FROM_SUMMARY:
@@ -827,6 +826,8 @@ static void note_death(struct consumer *c, const struct control *m, uint64_t now
 	note_lost_deliveries(c, p, m, detail);
 	if (p->task == TASK_RETRY && p->parked_id != 0)
 		add_crash(c, p, m->timed_out, detail);
+	else if (p->task == TASK_RETRY)
+		look_for_retry(c, 0, now_ms);
 	workers_disconnect(p);
 }
 
@@ -997,6 +998,7 @@ static bool give_retry(struct consumer *c, struct worker_process *p, uint64_t no
 		is_held_back(c, true) || (is_let_through && window_has_near_limit(&c->window)) ||
 		(has_delivery && n.retrying >= (c->workers.n + 1) / 2))
 		return false;
+	c->retry_at_ms = UINT64_MAX; /* now, since others may learn of new ones before it answers */
 	workers_retry(p);
 	return true;
 }

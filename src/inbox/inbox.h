@@ -287,8 +287,9 @@ struct parked_summary {
 	struct position position; /* of a stream */
 	char pause[400];          /* who paused the consumer, when and why; "": nobody */
 };
+/* Unless must_count, ret->parked is 0. */
 enum rc inbox_summarize_parked(
-	struct inbox *x, struct parked_summary *ret, struct err *err) MUST_CHECK;
+	struct inbox *x, bool must_count, struct parked_summary *ret, struct err *err) MUST_CHECK;
 
 /* A retry had no key, and today's rule has found one: writes it into the row, with its fingerprint.
  * PARK_PARKED: run it; PARK_PRESENT, PARK_BUSY, PARK_DROPPED: do not. */

@@ -242,9 +242,11 @@ static const char summarize_sql[] =
 	"(SELECT pause FROM @.consumer_view WHERE id = $1::integer LIMIT 1), "
 	"s.next, s.mark FROM @.stream_position($1::integer, $3::text) s";
 
-enum rc inbox_summarize_parked(struct inbox *x, struct parked_summary *ret, struct err *err)
+enum rc inbox_summarize_parked(
+	struct inbox *x, bool must_count, struct parked_summary *ret, struct err *err)
 {
-	const struct db_value args[] = {VALUE_INT(x->id), VALUE_INT(x->consumer->parked_max),
+	const struct db_value args[] = {VALUE_INT(x->id),
+		VALUE_INT(must_count ? x->consumer->parked_max : 0),
 		value_text(x->consumer->stream ? x->consumer->queue : NULL),
 		value_text(x->consumer->other_entries), value_text(x->consumer->identity)};
 	AUTO(result) struct db_result *res = NULL;

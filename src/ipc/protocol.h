@@ -33,9 +33,9 @@ enum frame_type {
 	TO_SUMMARIZE,  /* send a summary; answered by FROM_SUMMARY */
 
 	/* worker -> consumer.  A summary is: u64 next_due_ms; u32 parked messages without discarded
-	 * ones, up to parked.max (all bits set: the database did not answer); u8 one that is due
-	 * has never run; to the end of the frame, who paused the consumer and why (empty: nobody).
-	 */
+	 * ones, up to parked.max, or PARKED_NOT_COUNTED (all bits set: the database did not
+	 * answer); u8 one that is due has never run; to the end of the frame, who paused the
+	 * consumer and why (empty: nobody). */
 	FROM_READY = 64, /* u8 enum batching, summary: the worker is connected, registered, and its
 			    handler is open */
 	FROM_DOWN,       /* u8 rc, text: the worker cannot work now; it tries again by itself */
@@ -49,6 +49,8 @@ enum frame_type {
 	 * to the end of the frame the reason.  See hold_back in inboxd/handler.h. */
 	FROM_HELD_BACK,
 };
+
+#define PARKED_NOT_COUNTED (UINT32_MAX - 1)
 
 /* A delivery, as the consumer knows it. */
 struct delivery_ref {

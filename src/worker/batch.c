@@ -521,14 +521,13 @@ static void blame_unless_lacking(struct worker *w, struct job *job, const struct
 	park_failed(w, job);
 }
 
-/* The session is lost, or the server lacks something.  A message that ran alone is to blame if the
- * session ended without a word and the database answers at once.  Otherwise it is an outage:
- *   - the server names a cause,
- *   - COMMIT may have been sent,
- *   - or the server ended all sessions.
- * But the same message may not cause outages for ever: the consumer, or the row of a retry, counts
- * the lost sessions.  If the server was not restarted, crash_limit holds for them.  A crash is
- * returned as an outcome and parked later, because now the database may be away. */
+/* The session is lost, or the server lacks something.  That is an outage, but the same message may
+ * not cause outages for ever: the consumer, or the row of a retry, counts the lost sessions.  How
+ * many are believed depends on the cause:
+ *   - Somebody has ended this session, and the server runs on: crash_limit holds.
+ *   - The server has restarted: a few, or none if the handler's statement got no answer.
+ *   - The connection was cut, and the server runs on: many, since no message can do that.
+ * A crash is returned as an outcome and parked later, because now the database may be away. */
 static void conclude_lost(struct batch *b, enum rc rc, const struct err *err)
 {
 	struct worker *w = b->w;
@@ -536,7 +535,6 @@ static void conclude_lost(struct batch *b, enum rc rc, const struct err *err)
 	const char *named = w->is_server_silent ? "08006" : err->sqlstate;
 	bool is_certain = rc == RC_UNAVAILABLE && named[0] == '\0';
 	bool was_dismissed = w->db != NULL && db_was_dismissed(w->db);
-	int64_t server_since = w->inbox.server_since;
 	worker_lost(w, err);
 	if (b->n_hosts > 1)
 		split(b, OUTCOME_ALONE);
@@ -552,10 +550,14 @@ static void conclude_lost(struct batch *b, enum rc rc, const struct err *err)
 		return;
 	}
 	bool is_back = worker_connect(w);
-	if (is_back && w->inbox.server_since == server_since)
+	if (err->sqlstate[0] == '\0' && !w->has_server_restarted)
+		is_over = job->item.losses >= outcome_losses_believed("08006");
+	else if (is_back && !w->has_server_restarted)
 		is_over = is_over ||
 			job->item.crashes + job->item.losses + 1u >= w->consumer->crash_limit;
-	if (is_over || (is_certain && is_back))
+	else
+		is_over = is_over || (is_certain && is_back);
+	if (is_over)
 		job->outcome = OUTCOME_CRASHED;
 }
 

@@ -2,6 +2,7 @@
 /* Retries: takes a parked message that is due, and runs it alone. */
 #include "worker/session.h"
 
+#include "base/clock.h"
 #include "base/fault.h"
 #include "base/fd.h"
 #include "worker/redelivered.h"
@@ -16,16 +17,24 @@ enum {
 	BUSY_MS = 500,
 	BUSY_CAP_MS = 30000,
 	LEASE_MARGIN_MS = 30000, /* over handler_timeout: until the worker is killed and replaced */
-	UNDO_MS = 3000,          /* the supervisor waits no longer */
+	FEW_PARKED = 200,
+	COUNT_EVERY_MS = 2000,
+	UNDO_MS = 3000, /* the supervisor waits no longer */
 };
 
-/* Answers TO_RETRY, TO_CRASHED or TO_SUMMARIZE. */
+/* Answers TO_RETRY, TO_CRASHED or TO_SUMMARIZE.  Many parked messages are not counted each time, or
+ * the time for retrying all of them would grow with their square. */
 static void answer(struct worker *w, enum outcome outcome)
 {
 	struct parked_summary summary = {.next_due_ms = UINT64_MAX, .parked = PARKED_UNKNOWN};
 	struct err err;
-	if (w->db != NULL && inbox_summarize_parked(&w->inbox, &summary, &err) != RC_OK)
+	bool must_count = clock_ms() >= w->count_at_ms;
+	if (w->db != NULL && inbox_summarize_parked(&w->inbox, must_count, &summary, &err) != RC_OK)
 		worker_lost(w, &err);
+	else if (w->db != NULL && !must_count)
+		summary.parked = PARKED_NOT_COUNTED;
+	else if (w->db != NULL && summary.parked > FEW_PARKED)
+		w->count_at_ms = clock_ms() + COUNT_EVERY_MS;
 	worker_consider_leaving(w);
 	worker_send_summary(w, FROM_SUMMARY, (uint8_t)outcome, &summary);
 }
@@ -33,6 +42,7 @@ static void answer(struct worker *w, enum outcome outcome)
 void retry_summarize(struct worker *w, struct bytes nothing)
 {
 	(void)nothing;
+	w->count_at_ms = 0;
 	answer(w, OUTCOME_AGAIN);
 }
 

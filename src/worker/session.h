@@ -54,11 +54,14 @@ struct worker {
 	struct backoff backoff;
 	uint32_t losses;         /* of sessions, since the last commit */
 	bool is_server_silent;   /* the last session had no answer, nor had another one */
+	int64_t server_since;    /* see struct inbox; of the last session */
+	bool has_server_restarted; /* between that one and the one before it */
 	bool is_standby_awaited; /* FROM_DOWN was sent, because COMMIT waits for a standby */
 	uint32_t put_off;        /* messages, after conflicts */
 	bool has_counted;        /* it has counted attempts of redelivered messages */
 
 	/* Retries. */
+	uint64_t count_at_ms;          /* when to count the parked messages again */
 	uint32_t busy_retries;         /* how many were busy; halved by each that was not */
 	struct {                       /* its attempt is to be given back */
 		int64_t parked, token; /* parked 0: there is none */

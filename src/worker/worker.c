@@ -246,7 +246,7 @@ static void send_pause(struct worker *w)
 {
 	struct parked_summary summary;
 	struct err ignored;
-	if (w->is_trial || inbox_summarize_parked(&w->inbox, &summary, &ignored) != RC_OK)
+	if (w->is_trial || inbox_summarize_parked(&w->inbox, false, &summary, &ignored) != RC_OK)
 		return;
 	size_t at = channel_begin(&w->channel, FROM_PAUSE);
 	buf_add_str(&w->channel.out, summary.pause);
@@ -267,6 +267,11 @@ static enum rc connect_once(struct worker *w, struct parked_summary *ret, struct
 	db_conn_on_silence(w->db, on_silence, on_wait, w);
 	inbox_expect_own(&w->inbox);
 	enum rc rc = inbox_check_schema(&w->inbox, err);
+	if (rc == RC_OK) {
+		w->has_server_restarted =
+			w->server_since != 0 && w->server_since != w->inbox.server_since;
+		w->server_since = w->inbox.server_since;
+	}
 	if (rc == RC_OK && !w->is_trial)
 		rc = inbox_register(&w->inbox, &w->origin, err);
 	if (rc == RC_OK)
@@ -282,7 +287,7 @@ static enum rc connect_once(struct worker *w, struct parked_summary *ret, struct
 	if (rc == RC_OK && w->is_trial)
 		rc = inbox_try(&w->inbox, err);
 	if (rc == RC_OK)
-		rc = inbox_summarize_parked(&w->inbox, ret, err);
+		rc = inbox_summarize_parked(&w->inbox, true, ret, err);
 	if (rc == RC_OK)
 		w->key.has_first_form = w->fingerprint.has_first_form =
 			w->inbox.key_form == KEY_FORM_FIRST;

@@ -972,7 +972,7 @@ START_TEST(a_session_lost_while_parking_or_retrying_is_never_taken_for_success)
 	never_ok(inbox_count_crash(&world.a.x, 1, 1, "crashed", "", &outcome, &world.err),
 		"count_crash");
 	session_terminate(&world.a);
-	never_ok(inbox_summarize_parked(&world.a.x, &o, &world.err), "summarize_parked");
+	never_ok(inbox_summarize_parked(&world.a.x, true, &o, &world.err), "summarize_parked");
 	session_terminate(&world.a);
 	never_ok(inbox_register(&world.a.x, &(struct inbox_origin){"", "", "/"}, &world.err), "register");
 	session_terminate(&world.a);

@@ -67,6 +67,45 @@ START_TEST(a_lost_answer_to_commit_is_one_effect_and_nothing_is_parked)
 }
 END_TEST
 
+/* The trigger holds the message in its statement, or in its COMMIT, until the test lets it go. */
+static void cut_again_and_again(const char *timing, const char *act)
+{
+	static const char held[] = "FROM pg_stat_activity WHERE wait_event = 'PgSleep'";
+	start("cutagain", "    crash_limit: 1\n");
+	sql(&w,
+		"CREATE TABLE go (); GRANT SELECT ON go TO PUBLIC; "
+		"CREATE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
+		"PERFORM pg_sleep(60) WHERE NOT EXISTS (TABLE %s.go); RETURN NULL; END $$; "
+		"CREATE CONSTRAINT TRIGGER hold AFTER INSERT ON effect INITIALLY %s "
+		"FOR EACH ROW EXECUTE FUNCTION hold()",
+		w.name, timing);
+	publish_one(&(struct msg){.id = "0", .act = act});
+	for (int i = 0; i < 2; i++) {
+		WAIT_FOR(sql_int(&w, "SELECT count(*) %s", held) == 1, 30);
+		int64_t pid = sql_int(&w, "SELECT pid %s", held);
+		if (i == 1)
+			sql(&w, "INSERT INTO go DEFAULT VALUES");
+		(void)proxy_cut(database);
+		sql(&w, "SELECT pg_terminate_backend(%d, 10000)", (int)pid);
+	}
+	all_once(&w, 1);
+	ck_assert(has_outcomes(&w, "crashed", 0));
+	end();
+}
+
+START_TEST(a_connection_that_is_cut_at_commit_again_and_again_is_no_crash)
+{
+	cut_again_and_again("DEFERRED", NULL);
+	cut_again_and_again("DEFERRED", "retry:1");
+}
+END_TEST
+
+START_TEST(nor_is_one_that_is_cut_in_a_statement)
+{
+	cut_again_and_again("IMMEDIATE", NULL);
+}
+END_TEST
+
 /* The statements behind it, which clean the session, get no answer.  Without a key a second run
  * would be a second effect. */
 START_TEST(a_session_that_ends_behind_a_commit_is_replaced_and_the_commit_counts)
@@ -347,6 +386,8 @@ START_TEST(what_is_delayed_comes_later_and_whole)
 END_TEST
 
 UNIT_SUITE_TIMEOUT(90, "integration/proxy",
+	a_connection_that_is_cut_at_commit_again_and_again_is_no_crash,
+	nor_is_one_that_is_cut_in_a_statement,
 	a_frozen_proxy_passes_what_was_allowed_and_the_rest_when_it_thaws,
 	a_cut_closes_and_a_reset_resets_and_a_refusal_is_one, what_is_delayed_comes_later_and_whole,
 	a_lost_answer_to_commit_is_one_effect_and_nothing_is_parked,
