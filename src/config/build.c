@@ -23,6 +23,15 @@ struct place option_place(const struct level *at, const char *option, size_t ite
 	return node != NULL ? node->place : at->place;
 }
 
+/* In {password:sesame} the value is a part of the name. */
+static const char *quote_name(struct reading *r, const char *name)
+{
+	struct arena *memory = &r->pool->memory;
+	int n = (int)strcspn(name, ":= ");
+	return diag_quoted(
+		memory, name[n] == '\0' ? name : arena_printf(memory, "%.*s…", n + 1, name));
+}
+
 bool read_names(
 	struct reading *r, const struct section *s, const char *prefix, const struct yaml_node *map)
 {
@@ -45,8 +54,8 @@ bool read_names(
 			AUTO(buf) struct buf hint = {0};
 			schema_hint_unknown(s, prefix, key->text, &hint);
 			diag_add(r->diags, key->place, "unknown option \"%s\"%s%s\n%s",
-				diag_quoted(&r->pool->memory, key->text),
-				r->path.size != 0 ? " in " : "", buf_str(&r->path), buf_str(&hint));
+				quote_name(r, key->text), r->path.size != 0 ? " in " : "",
+				buf_str(&r->path), buf_str(&hint));
 		} else if (r->is_defaults && (o->flags & OPTION_OWN) != 0) {
 			diag_add(r->diags, key->place,
 				"\"%s\" is not allowed in defaults\neach consumer has its own",
@@ -86,7 +95,7 @@ static struct yaml_node *merge_options(
 	if (own != NULL && !own->is_broken && own->kind != NODE_MAP && own->kind != NODE_NULL)
 		read_error(r, own->place,
 			"must be a map, not %s\nthe handler's manual describes its options",
-			read_quote(r, o, own));
+			own->kind == NODE_LIST ? "a list" : "a text");
 	if (own == NULL || own->kind != NODE_MAP)
 		own = yaml_new(r->pool, NODE_MAP, place);
 	own->place = place;

@@ -16,6 +16,7 @@ static struct config *finish(
 	struct reading r = {.config = c, .pool = c->source, .diags = d, .is_role = is_role};
 	if (root != NULL) {
 		env_expand(c->source, root, &c->env_used, d);
+		privacy_mark(c->source, root);
 		build_config(&r, root);
 	}
 	if (read_end(&r, errors) && root != NULL)

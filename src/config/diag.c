@@ -5,12 +5,15 @@
 #include "base/fd.h"
 #include "base/utf8.h"
 #include "config/mask.h"
+#include "config/outline.h"
+#include "config/scalar.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
 enum {
 	LINE_SHOWN = 100, /* code points of a long line that are shown */
+	PART_MIN = 6,     /* bytes; a shorter part of a value is in an error's text by chance */
 };
 
 static size_t n_stored(const struct diags *d)
@@ -122,8 +125,71 @@ static void add_excerpt(struct buf *out, struct bytes line, uint32_t column)
 	buf_add_str(out, "^\n");
 }
 
+/* How much of the beginning of text is a part of the value. */
+static size_t common_size(const char *text, const char *value)
+{
+	size_t n = 0;
+	while (text[n] != '\0' && (value = memmem(value, strlen(value), text, n + 1)) != NULL)
+		n++;
+	return n;
+}
+
+/* Appends what may be seen of a part of the value with which text begins, and returns its size;
+ * 0: there is none. */
+static size_t add_instead(struct buf *out, const char *text, const struct diag_value *v)
+{
+	AUTO(buf) struct buf escaped = {0};
+	diag_quote(&escaped, v->text, SIZE_MAX);
+	size_t n = common_size(text, v->text), quoted = common_size(text, buf_str(&escaped));
+	const size_t shown = common_size(text, v->shown);
+	const bool is_whole = v->text[n] == '\0' && strncmp(text, v->text, n) == 0;
+	n = n > quoted ? n : quoted;
+	if (shown >= PART_MIN && shown >= n) {
+		buf_add(out, text, shown);
+		return shown;
+	}
+	if (n < PART_MIN)
+		return 0;
+	buf_add_str(out, is_whole ? v->shown : MASK);
+	return n;
+}
+
+/* Handlers and libraries write errors, too, and may quote a value of this line or a part of it. */
+static void add_without_values(struct buf *out, struct place at, const char *text)
+{
+	for (const char *p = text; *p != '\0';) {
+		const bool is_begin = p != text && strchr(SCALAR_LETTERS "_.", p[-1]) == NULL;
+		size_t n = 0;
+		for (const struct diag_value *v = at.file->values; is_begin && n == 0 && v != NULL;
+			v = v->next)
+			n = v->line == at.line ? add_instead(out, p, v) : 0;
+		if (n == 0)
+			buf_add_byte(out, (uint8_t)*p);
+		p += n != 0 ? n : 1;
+	}
+}
+
+/* A copy of the file's text; the caller frees it. */
+static char *hide_secrets(const struct diag_file *file)
+{
+	char *by_name = memcpy(xmalloc(file->size + 1), file->text, file->size + 1);
+	for (size_t i = 0; i < file->size; i++)
+		if (by_name[i] == MASK_BYTE || by_name[i] == '\0')
+			by_name[i] = MASK_BYTE + 1; /* shown alike */
+	AUTO(free) char *by_place = xstrdup(by_name);
+	mask_file(by_name);
+	outline_hide(by_place);
+	for (size_t i = 0; i < file->size; i++)
+		if (by_place[i] == MASK_BYTE)
+			by_name[i] = MASK_BYTE;
+	return by_name;
+}
+
 void diag_print(struct place at, const char *text, struct buf *out)
 {
+	AUTO(buf) struct buf harmless = {0};
+	add_without_values(&harmless, at, text);
+	text = buf_str(&harmless);
 	const char *hint = strchrnul(text, '\n');
 	buf_addf(out, "%s:", at.file->name);
 	if (at.line != 0)
@@ -131,11 +197,7 @@ void diag_print(struct place at, const char *text, struct buf *out)
 	buf_addf(out, " %.*s\n", (int)(hint - text), text);
 	if (at.line != 0) {
 		struct diag_file masked = *at.file;
-		masked.text = memcpy(xmalloc(masked.size + 1), at.file->text, masked.size + 1);
-		for (size_t i = 0; i < masked.size; i++)
-			if (masked.text[i] == MASK_BYTE || masked.text[i] == '\0')
-				masked.text[i] = MASK_BYTE + 1; /* shown alike */
-		mask_file(masked.text);
+		masked.text = hide_secrets(at.file);
 		add_excerpt(out, diag_line(&masked, at.line), at.column);
 		free(masked.text);
 	}

@@ -8,6 +8,14 @@
 
 #define DIAG_SHOWN_MAX 50 /* errors; the rest is a number */
 
+/* A value that no error about it may quote. */
+struct diag_value {
+	uint32_t line;
+	const char *text;
+	const char *shown; /* what may be seen of it */
+	struct diag_value *next;
+};
+
 /* A file as it was read. */
 struct diag_file {
 	char *name;      /* as shown */
@@ -16,6 +24,7 @@ struct diag_file {
 	size_t size;
 	uint32_t order; /* files are shown in this order */
 	struct diag_file *next;
+	struct diag_value *values;
 };
 
 struct place {

@@ -152,9 +152,16 @@ void mask_file(char *text)
 
 void mask_value(const char *text, struct buf *out)
 {
+	mask_more(text, text, out);
+}
+
+void mask_more(const char *text, const char *hidden, struct buf *out)
+{
 	char *masked = xstrdup(text);
 	mask_text(masked, false);
 	for (size_t i = 0; masked[i] != '\0'; i++) {
+		if (hidden[i] == MASK_BYTE)
+			masked[i] = MASK_BYTE;
 		if (masked[i] != MASK_BYTE || text[i] == MASK_BYTE)
 			buf_add_byte(out, (uint8_t)masked[i]);
 		else if (i == 0 || masked[i - 1] != MASK_BYTE)

@@ -9,6 +9,7 @@ struct printing {
 	struct buf *out;
 	int depth;
 	bool is_masked;
+	bool shows_variables; /* the values of the present option cannot be secrets */
 	unsigned left_out; /* options with one of these flags */
 };
 
@@ -33,19 +34,30 @@ static void put_text(struct buf *out, const char *text)
 	buf_add_byte(out, '"');
 }
 
-/* For people passwords are masked; "${" is escaped, because it is no variable any more. */
+/* "${DIRECTORY}/token" */
+static bool is_in_directory(const struct yaml_node *node)
+{
+	const char *end = strchr(node->written, '}');
+	return node->text[0] == '/' && node->written[0] == '$' && end != NULL && end[1] == '/' &&
+		strchr(end, '$') == NULL;
+}
+
+/* People see no secrets, and a variable instead of its value.  Elsewhere "${" is escaped, because
+ * it is no variable any more. */
 static void put_scalar(struct printing *p, const struct yaml_node *node, bool is_secret)
 {
 	AUTO(buf) struct buf shown = {0}, escaped = {0};
 	int64_t number;
+	bool is_as_written = p->is_masked && node->written != NULL && !node->is_literal &&
+		!p->shows_variables && !is_in_directory(node);
 	if (p->is_masked && is_secret)
 		buf_add_str(&shown, MASK);
 	else if (p->is_masked)
-		mask_value(node->text, &shown);
+		privacy_show(node->privacy, is_as_written ? node->written : node->text, &shown);
 	else
 		buf_add_str(&shown, node->text);
 	env_escape(buf_str(&shown), &escaped);
-	const char *text = buf_str(&escaped);
+	const char *text = buf_str(is_as_written ? &shown : &escaped);
 	if (node->is_literal || (!node->is_quoted && scalar_integer(text, &number) == NULL))
 		buf_add_str(p->out, text);
 	else
@@ -98,6 +110,15 @@ static bool has_effect(const struct option *o, const void *base)
 		((const struct config_consumer *)base)->topology.declare;
 }
 
+/* Words, directories, and names that the log has anyway. */
+static bool is_public(const struct option *o)
+{
+	return o->words != NULL || o->type == OPTION_PATHS || o->type == OPTION_DIRECTORY ||
+		o->type == OPTION_NAME || o->type == OPTION_HANDLER ||
+		o->type == OPTION_IDENTIFIER || o->type == OPTION_ADDRESS ||
+		strcmp(o->name, "queue") == 0;
+}
+
 /* base: a struct that begins with its origin. */
 static void print_section(struct printing *p, enum section_id id, const void *base)
 {
@@ -116,6 +137,7 @@ static void print_section(struct printing *p, enum section_id id, const void *ba
 		last = o->name;
 		p->depth += is_inner;
 		put_name(p, o->name + (is_inner ? n + 1 : 0));
+		p->shows_variables = is_public(o);
 		print_node(p, value, (o->flags & OPTION_SECRET) != 0);
 		p->depth -= is_inner;
 	}

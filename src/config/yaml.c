@@ -158,23 +158,16 @@ static struct yaml_node *take_scalar(struct parsing *p, struct place place)
 /* Scalars, lists and maps begin with the same two fields. */
 static void refuse_anchor_and_tag(struct parsing *p, struct place place)
 {
-	static const char standard[] = "tag:yaml.org,2002:"; /* written "!!" */
-	const char *anchor = (const char *)p->event.data.scalar.anchor;
-	const char *tag = (const char *)p->event.data.scalar.tag;
-	if (anchor != NULL)
+	/* Their names are not quoted: a password may begin with "&" or "!". */
+	if (p->event.data.scalar.anchor != NULL)
 		diag_add(p->diags, place,
-			"anchors (\"&%s\") are not read\n"
-			"write the value out; options that consumers share belong in \"defaults\"",
-			anchor);
-	if (tag == NULL)
-		return;
-	bool is_standard = strncmp(tag, standard, sizeof standard - 1) == 0;
-	tag += is_standard ? sizeof standard - 1 : 0;
-	diag_add(p->diags, place,
-		"tags (\"%s%s\") are not read\n"
-		"leave it out: a value is read as its option asks; "
-		"a text that begins with \"!\" must be quoted",
-		is_standard ? "!!" : "", diag_quoted(&p->pool->memory, tag));
+			"anchors (\"&…\") are not read\n"
+			"write the value out; options that consumers share belong in \"defaults\"");
+	if (p->event.data.scalar.tag != NULL)
+		diag_add(p->diags, place,
+			"tags (\"!…\") are not read\n"
+			"leave it out: a value is read as its option asks; "
+			"a text that begins with \"!\" must be quoted");
 }
 
 static int by_text(const void *a, const void *b)
@@ -260,9 +253,8 @@ static struct yaml_node *take_node(struct parsing *p)
 		struct yaml_node *node = yaml_new(p->pool, NODE_NULL, place);
 		node->is_broken = true;
 		diag_add(p->diags, place,
-			"aliases (\"*%s\") are not read\n"
-			"write the value out; a text that begins with \"*\" must be quoted",
-			p->event.data.alias.anchor);
+			"aliases (\"*…\") are not read\n"
+			"write the value out; a text that begins with \"*\" must be quoted");
 		return node;
 	}
 	refuse_anchor_and_tag(p, place);

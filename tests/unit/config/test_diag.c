@@ -44,11 +44,11 @@ END_TEST
 
 START_TEST(puts_the_caret_below_wide_lines_with_tabs_and_umlauts)
 {
-	char text[] = "\ta: \xc3\xbc\xe2\x82\xac x";
+	char text[] = "\t#: \xc3\xbc\xe2\x82\xac x";
 	struct diag_file a = file_of("a", text, 0);
 	struct diags d = {0};
 	diag_add(&d, (struct place){&a, 1, 8}, "x");
-	check(&d, "a:1:8: x\n  \ta: \xc3\xbc\xe2\x82\xac x\n  \t      ^\n");
+	check(&d, "a:1:8: x\n  \t#: \xc3\xbc\xe2\x82\xac x\n  \t      ^\n");
 }
 END_TEST
 

@@ -464,12 +464,12 @@ END_TEST
 START_TEST(tells_nothing_that_only_follows_from_another_error)
 {
 	expect_errors("consumers: *all\n",
-		"inboxd.yaml:1:12: aliases (\"*all\") are not read\n"
+		"inboxd.yaml:1:12: aliases (\"*…\") are not read\n"
 		"  consumers: *all\n"
 		"             ^\n"
 		"  hint: write the value out; a text that begins with \"*\" must be quoted\n");
 	expect_errors("broker: *main\nconsumers:\n  a: [x]\n  b: {queue: *q, handler: h}\n",
-		"inboxd.yaml:1:9: aliases (\"*main\") are not read\n"
+		"inboxd.yaml:1:9: aliases (\"*…\") are not read\n"
 		"  broker: *main\n"
 		"          ^\n"
 		"  hint: write the value out; a text that begins with \"*\" must be quoted\n"
@@ -477,7 +477,7 @@ START_TEST(tells_nothing_that_only_follows_from_another_error)
 		"    a: [x]\n"
 		"       ^\n"
 		"  hint: write each option as \"name: value\", indented, on a line of its own\n"
-		"inboxd.yaml:4:14: aliases (\"*q\") are not read\n"
+		"inboxd.yaml:4:14: aliases (\"*…\") are not read\n"
 		"    b: {queue: *q, handler: h}\n"
 		"               ^\n"
 		"  hint: write the value out; a text that begins with \"*\" must be quoted\n");

@@ -88,12 +88,14 @@ static void round_trip(const struct config *c, enum config_part part, const char
 {
 	struct buf first = {0}, second = {0};
 	print(c, part, consumer, &first);
-	(void)unsetenv("T_SECRET");
-	(void)unsetenv("T_NAME");
+	if (part != CONFIG_FOR_PEOPLE) { /* who see the variables */
+		(void)unsetenv("T_SECRET");
+		(void)unsetenv("T_NAME");
+	}
 	struct config *again = parse(&first);
 	print(again, part, consumer, &second);
 	ck_assert_str_eq(buf_str(&second), buf_str(&first));
-	ck_assert_uint_eq(again->env_used.n, 0);
+	ck_assert(again->env_used.n == 0 || part == CONFIG_FOR_PEOPLE);
 	config_free(again);
 	buf_done(&first);
 	buf_done(&second);
@@ -102,13 +104,13 @@ static void round_trip(const struct config *c, enum config_part part, const char
 START_TEST(reads_back_what_it_prints)
 {
 	struct config *c = rich_config();
+	round_trip(c, CONFIG_FOR_PEOPLE, NULL);
 	round_trip(c, CONFIG_FOR_PUBLISHER, NULL);
 	round_trip(c, CONFIG_FOR_CONSUMER, "captures");
 	round_trip(c, CONFIG_FOR_WORKER, "captures");
 	round_trip(c, CONFIG_FOR_CONSUMER, "plain");
 	round_trip(c, CONFIG_FOR_WORKER, "plain");
 	round_trip(c, CONFIG_FOR_JANITOR, NULL);
-	round_trip(c, CONFIG_FOR_PEOPLE, NULL);
 	config_free(c);
 	c = config_of(CONSUMER(""));
 	round_trip(c, CONFIG_FOR_PUBLISHER, NULL);
@@ -249,7 +251,7 @@ START_TEST(shows_people_everything_but_secrets)
 	ck_assert_ptr_nonnull(strstr(out, "api_token: \"********\"\n"));
 	ck_assert_ptr_nonnull(strstr(out, "password_file: /pw\n"));
 	ck_assert_ptr_nonnull(strstr(out, "user: u@x\n"));
-	ck_assert_ptr_nonnull(strstr(out, "note: beneath\n"));
+	ck_assert_ptr_nonnull(strstr(out, "note: \"********\"\n"));
 	config_free(c);
 	buf_done(&text);
 }

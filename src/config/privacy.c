@@ -1,0 +1,294 @@
+/* SPDX-License-Identifier: MIT */
+/* The places of values that may be shown. */
+#include "config/privacy.h"
+
+#include "base/fd.h"
+#include "config/mask.h"
+#include "config/schema.h"
+#include "config/yaml.h"
+
+#define DIGITS "0123456789"
+#define SMALL "abcdefghijklmnopqrstuvwxyz"
+#define NAME SCALAR_LETTERS DIGITS "_"
+
+/* ---- places ---------------------------------------------------------------------------------- */
+
+/* Options of the handlers that come with inboxd.  Only its handler knows what another one means. */
+static const struct {
+	const char *name;
+	enum privacy privacy;
+} handler_options[] = {
+	{"statement", PRIVACY_OPEN},
+	{"statements", PRIVACY_OPEN},
+	{"parameters", PRIVACY_OPEN},
+	{"on_no_rows", PRIVACY_OPEN},
+	{"compare", PRIVACY_OPEN},
+	{"result", PRIVACY_OPEN},
+	{"publish", PRIVACY_OPEN},
+	{"exit_codes", PRIVACY_OPEN},
+	{"method", PRIVACY_OPEN},
+	{"statuses", PRIVACY_OPEN},
+	{"header_files", PRIVACY_OPEN},
+	{"directory", PRIVACY_PATH},
+	{"tls", PRIVACY_PATH},
+	{"command", PRIVACY_TARGET},
+	{"reconcile", PRIVACY_TARGET},
+	{"url", PRIVACY_TARGET},
+	{"proxy", PRIVACY_TARGET},
+	{"environment", PRIVACY_PASSED},
+	{"headers", PRIVACY_PASSED},
+};
+
+static enum privacy of_handler_option(struct bytes name, bool is_first)
+{
+	for (size_t i = 0; i < sizeof handler_options / sizeof handler_options[0]; i++) {
+		enum privacy privacy = handler_options[i].privacy;
+		if (bytes_equal(name, bytes_str(handler_options[i].name)))
+			return privacy == PRIVACY_TARGET && !is_first ? PRIVACY_ARGUMENT : privacy;
+	}
+	return PRIVACY_UNKNOWN;
+}
+
+/* In any section and map, because errors show options that stand in the wrong one. */
+static const struct option *find_option(struct bytes name)
+{
+	for (enum section_id id = 0; id < SECTION_COUNT; id++) {
+		const struct section *s = schema_section(id);
+		for (const struct option *o = s->options; o < s->options + s->n; o++) {
+			const char *dot = strchrnul(o->name, '.');
+			if (bytes_equal(name, bytes_of(o->name, (size_t)(dot - o->name))) ||
+				(*dot != '\0' && bytes_equal(name, bytes_str(dot + 1))))
+				return o;
+		}
+	}
+	return NULL;
+}
+
+enum privacy privacy_of(const struct bytes *names, size_t n, bool is_first)
+{
+	const struct option *o = NULL;
+	for (size_t i = 0; i < n; i++) {
+		if (o != NULL && o->type == OPTION_MANY &&
+			++i == n) /* behind a name of the user's */
+			return PRIVACY_UNKNOWN;
+		o = find_option(names[i]);
+		if (o == NULL)
+			return PRIVACY_UNKNOWN;
+		if (o->type == OPTION_FREE)
+			return i + 1 < n ? of_handler_option(names[i + 1], is_first)
+					 : PRIVACY_UNKNOWN;
+		if (o->type == OPTION_ARGUMENTS || o->type == OPTION_SQLSTATES)
+			return PRIVACY_OPEN;
+	}
+	if (o == NULL)
+		return PRIVACY_OPEN;
+	if ((o->flags & OPTION_SECRET) != 0)
+		return PRIVACY_SECRET;
+	/* A text in the place of a section is probably an address. */
+	if (o->type == OPTION_URL || o->type == OPTION_ONE || o->type == OPTION_MANY)
+		return PRIVACY_TARGET;
+	return o->type == OPTION_URIS        ? PRIVACY_URI
+		: o->type == OPTION_CONNINFO ? PRIVACY_CONNINFO
+					     : PRIVACY_OPEN;
+}
+
+/* ---- values ---------------------------------------------------------------------------------- */
+
+static void hide(char *from, size_t size)
+{
+	for (size_t i = 0; i < size; i++)
+		from[i] = from[i] == '\n' ? '\n' : MASK_BYTE;
+}
+
+/* The length of a ${NAME} at the beginning; 0: there is none. */
+static size_t variable_size(const char *text)
+{
+	size_t n = strncmp(text, "${", 2) == 0 ? 2 + strspn(text + 2, NAME) : 0;
+	return n != 0 && text[n] == '}' ? n + 1 : 0;
+}
+
+/* Too short for a secret, or a number with its unit, a boolean, or a plain path. */
+static bool is_harmless(const char *text)
+{
+	static const char *const units[] = {
+		"", "%", "ms", "s", "m", "h", "d", "B", "KiB", "MiB", "GiB"};
+	size_t digits = strspn(text, DIGITS);
+	for (size_t i = 0; digits != 0 && digits <= 5 && i < sizeof units / sizeof units[0]; i++)
+		if (strcmp(text + digits, units[i]) == 0)
+			return true;
+	return strlen(text) <= 4 || scalar_is_word_of_yaml(text) ||
+		(text[0] == '/' && text[strspn(text, SMALL DIGITS "/_-.")] == '\0');
+}
+
+/* "eu", "--verbose", "{key}", "{header:tenant}". */
+static bool is_without_content(const char *text)
+{
+	enum { FLAG_MAX = 20 };
+	const size_t size = strlen(text);
+	if (size <= 3)
+		return true;
+	if (strncmp(text, "--", 2) == 0)
+		return size <= FLAG_MAX && strspn(text, SMALL "-") == size;
+	return text[0] == '{' && strcspn(text, "}") + 1 == size &&
+		(strspn(text + 1, SMALL "_") + 2 == size || strncmp(text, "{json:", 6) == 0 ||
+			strncmp(text, "{header:", 8) == 0 || strncmp(text, "{property:", 10) == 0);
+}
+
+static bool is_shown_whole(enum privacy privacy, const char *value)
+{
+	if (privacy == PRIVACY_PATH)
+		return value[0] == '/' || variable_size(value) != 0;
+	if (privacy == PRIVACY_UNKNOWN)
+		return is_harmless(value);
+	return privacy != PRIVACY_SECRET && is_without_content(value);
+}
+
+/* "orders", "v2", "{json:/id}"; not the token in the path of a webhook. */
+static bool is_plain_segment(const char *text, size_t size)
+{
+	enum { WORD_MAX = 20 };
+	size_t letters = strspn(text, SMALL "-_.");
+	if (text[0] == '{')
+		return strcspn(text, "}") + 1 == size;
+	return variable_size(text) == size || (letters == size && size <= WORD_MAX) ||
+		(text[0] == 'v' && size <= 3 && 1 + strspn(text + 1, DIGITS) == size);
+}
+
+static void hide_segments(char *path, const char *end)
+{
+	while (path < end && *path == '/') {
+		char *segment = ++path;
+		for (bool is_inside = false; path < end && (*path != '/' || is_inside); path++)
+			is_inside = *path == '{' || (is_inside && *path != '}');
+		if (path != segment && !is_plain_segment(segment, (size_t)(path - segment)))
+			hide(segment, (size_t)(path - segment));
+	}
+}
+
+/* The names of its parameters stay. */
+static void hide_query(char *query)
+{
+	while (*query != '\0') {
+		char *name = query + 1;
+		size_t size = strcspn(name, "&"), n = strcspn(name, "=&");
+		n = n < size ? n + 1 : 0;
+		if (variable_size(name + n) != size - n)
+			hide(name + n, size - n);
+		query = name + size;
+	}
+}
+
+/* A password may contain any character that should have been escaped, so the host follows the last
+ * "@".  A user without a password may be a token, except for a broker. */
+static void hide_url(char *text, bool is_broker)
+{
+	char *scheme_end = strstr(text, "://");
+	char *user = scheme_end != NULL ? scheme_end + 3 : text, *at = strrchr(user, '@');
+	char *query = user + strcspn(user, "?#"), *path = user + strcspn(user, "/?#");
+	char *colon = user + strcspn(user, ":@");
+	if (at != NULL && (at < path || colon < path)) {
+		char *from = *colon == ':' ? colon + 1 : is_broker ? at : user;
+		if (at > query) /* or the "@" belongs to the query */
+			at += strlen(at);
+		hide(from, (size_t)(at - from));
+		query = at + strcspn(at, "?#");
+		path = at + strcspn(at, "/?#");
+	}
+	if (!is_broker && (scheme_end != NULL || variable_size(text) != 0))
+		hide_segments(path, query);
+	hide_query(query);
+}
+
+static void hide_target(char *text)
+{
+	char *rest = text + strcspn(text, " \t\n");
+	const char blank = *rest;
+	*rest = '\0';
+	hide_url(text, false);
+	*rest = blank;
+	if (blank != '\0')
+		hide(rest + 1, strlen(rest + 1));
+}
+
+/* scram_client_key=…, and options='-c app.name=…'. */
+static void hide_settings(char *text)
+{
+	for (char *p = text; *p != '\0';) {
+		size_t n = strspn(p, NAME ".");
+		bool is_private =
+			memchr(p, '.', n) != NULL || (n > 4 && strncmp(p + n - 4, "_key", 4) == 0);
+		p += n != 0 ? n : 1;
+		size_t sign = *p == '=' ? 1 : strncasecmp(p, "%3D", 3) == 0 ? 3 : 0;
+		if (!is_private || sign == 0)
+			continue;
+		p += sign;
+		char *end = p + (*p == '\'');
+		while (strchr(" \t\n&'", *end) == NULL)
+			end += *end == '\\' && end[1] != '\0' ? 2 : 1;
+		hide(p, (size_t)(end - p));
+		p = end;
+	}
+}
+
+void privacy_hide(enum privacy privacy, char *text, size_t size)
+{
+	if (privacy == PRIVACY_OPEN)
+		return;
+	AUTO(free) char *value = xstrndup(text, size);
+	if (variable_size(value) == size)
+		return;
+	if (privacy == PRIVACY_CONNINFO)
+		hide_settings(value);
+	else if (privacy == PRIVACY_URI)
+		hide_url(value, true);
+	else if (privacy == PRIVACY_TARGET)
+		hide_target(value);
+	else if (!is_shown_whole(privacy, value))
+		hide(value, size);
+	memcpy(text, value, size);
+}
+
+void privacy_show(enum privacy privacy, const char *text, struct buf *out)
+{
+	AUTO(free) char *hidden = xstrdup(text);
+	privacy_hide(privacy, hidden, strlen(hidden));
+	mask_more(text, hidden, out);
+}
+
+/* ---- a configuration ------------------------------------------------------------------------- */
+
+static void note_value(struct yaml_pool *pool, const struct yaml_node *node)
+{
+	AUTO(buf) struct buf shown = {0};
+	struct diag_file *file = UNCONST(node->place.file);
+	privacy_show(node->privacy, node->written != NULL ? node->written : node->text, &shown);
+	if (strcmp(buf_str(&shown), node->text) == 0)
+		return;
+	struct diag_value *value = arena_alloc(&pool->memory, sizeof *value);
+	*value = (struct diag_value){node->place.line, node->text,
+		arena_printf(&pool->memory, "%s", buf_str(&shown)), file->values};
+	file->values = value;
+}
+
+static void mark(struct yaml_pool *pool, struct yaml_node *node, struct bytes *names, size_t n,
+	bool is_first)
+{
+	if (node->kind == NODE_SCALAR && !node->is_broken) {
+		node->privacy = privacy_of(names, n, is_first);
+		if (node->written != NULL ||
+			(node->privacy != PRIVACY_UNKNOWN && node->privacy != PRIVACY_ARGUMENT))
+			note_value(pool, node);
+	}
+	for (size_t i = 0; i < node->n; i++) {
+		bool is_map = node->kind == NODE_MAP;
+		if (is_map)
+			names[n] = bytes_str(node->keys[i]->text);
+		mark(pool, node->items[i], names, n + is_map, is_first && (is_map || i == 0));
+	}
+}
+
+void privacy_mark(struct yaml_pool *pool, struct yaml_node *root)
+{
+	struct bytes names[YAML_DEPTH_MAX + 1];
+	mark(pool, root, names, 0, true);
+}
