@@ -20,22 +20,32 @@ bool output_read(int fd, struct buf *ret, size_t most)
 	return ret->size != before;
 }
 
+static void log_left_out(struct output *o)
+{
+	char text[128];
+	(void)snprintf(text, sizeof text,
+		"%u more lines of the program were left out: at most %d a minute are logged",
+		o->left_out, OUTPUT_LINES_A_MINUTE);
+	if (o->left_out != 0)
+		o->host->log(o->call, INBOXD_LOG_WARNING, text);
+	o->left_out = 0;
+}
+
 static void log_line(struct output *o, struct bytes line)
 {
 	char text[OUTPUT_LINE_MAX + 1];
 	uint64_t minute = clock_ms() / 60000;
 	if (minute != o->minute) {
-		(void)snprintf(text, sizeof text,
-			"%u more lines of the program were left out: at most %d a minute are "
-			"logged",
-			o->left_out, OUTPUT_LINES_A_MINUTE);
-		if (o->left_out != 0)
-			o->host->log(o->call, INBOXD_LOG_WARNING, text);
+		log_left_out(o);
 		o->minute = minute;
-		o->lines = o->left_out = 0;
+		o->lines = 0;
 	}
 	if (o->lines >= OUTPUT_LINES_A_MINUTE) {
-		o->left_out++;
+		/* Their number follows with a later line, but there may be none for a long time. */
+		if (o->left_out++ == 0)
+			o->host->log(o->call, INBOXD_LOG_WARNING,
+				"the program writes too many lines: the others of this minute are "
+				"left out");
 		return;
 	}
 	o->lines++;
@@ -105,6 +115,7 @@ void output_forget(struct output *o)
 
 void output_done(struct output *o)
 {
+	log_left_out(o);
 	buf_done(&o->streams[STREAM_ERRORS].begun);
 	buf_done(&o->streams[STREAM_OUTPUT].begun);
 }

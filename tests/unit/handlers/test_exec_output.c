@@ -66,7 +66,7 @@ START_TEST(a_talkative_program_does_not_fill_the_log)
 	ck_assert_uint_eq(logged.size, OUTPUT_LINE_MAX + strlen("2 \n"));
 	for (int i = 0; i < 1000; i++)
 		log_line(&o, bytes_str("x"));
-	ck_assert_uint_le(lines, 2 * OUTPUT_LINES_A_MINUTE + 1); /* a minute may end meanwhile */
+	ck_assert_uint_le(lines, 2 * OUTPUT_LINES_A_MINUTE + 3); /* a minute may end meanwhile */
 	o.minute--;
 	o.left_out = 901;
 	buf_clear(&logged);
@@ -76,5 +76,19 @@ START_TEST(a_talkative_program_does_not_fill_the_log)
 }
 END_TEST
 
+START_TEST(lines_that_are_left_out_are_reported_without_a_later_line)
+{
+	struct output o = {.host = &host};
+	buf_clear(&logged);
+	while (o.left_out == 0)
+		log_line(&o, bytes_str("x"));
+	ck_assert_ptr_nonnull(strstr(buf_str(&logged), "1 the program writes too many lines"));
+	output_done(&o);
+	ck_assert_ptr_nonnull(strstr(buf_str(&logged), "1 1 more lines"));
+	buf_done(&logged);
+}
+END_TEST
+
 UNIT_SUITE("handlers/exec_output", the_last_words_are_those_that_say_why,
-	lines_come_whole_and_in_pieces, a_talkative_program_does_not_fill_the_log)
+	lines_come_whole_and_in_pieces, a_talkative_program_does_not_fill_the_log,
+	lines_that_are_left_out_are_reported_without_a_later_line)
