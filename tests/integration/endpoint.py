@@ -5,14 +5,18 @@
 
 The body lists what to do for the first, the second, ... request of a key; the last word holds for all later ones:
 status:N (no work), drop (no work, no answer), lose (work, no answer), cut (work, half an answer), hold (work and
-answer when the table go has a row).  Other words do the work.  GET says whether it is done, or answers /N with status N.
+answer when the table go has a row), late:N (work, then status N), limit (429 beyond five requests in a second),
+closed:N (status N until the table go has a row).  Other words do the work.  A further :TEXT behind N is Retry-After.
+GET says whether it is done, or answers /N with status N.  POST /echo/WAY answers with a value as it has arrived.
 """
 import http.server
 import json
 import socket
 import ssl
 import sys
+import threading
 import time
+import urllib.parse
 
 import psycopg2
 
@@ -24,6 +28,20 @@ def sql(text, *args):
     with db.cursor() as cursor:
         cursor.execute(text, args)
         return cursor.rowcount
+
+
+class Limit:
+    """Five requests in a second, which begins with the first of them."""
+    lock = threading.Lock()
+    until = taken = 0
+
+    @classmethod
+    def takes(cls):
+        with cls.lock:
+            if time.monotonic() >= cls.until:
+                cls.until, cls.taken = time.monotonic() + 1, 0
+            cls.taken += 1
+            return cls.taken <= 5
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -39,12 +57,12 @@ class Handler(http.server.BaseHTTPRequestHandler):
             json.dumps(dict(self.headers)), self.client_address[1])
         return key
 
-    def answer(self, status, body=b"", missing=0):
+    def answer(self, status, body=b"", missing=0, after=None):
         self.send_response(status)
         self.send_header("Content-Type", "text/plain")
         self.send_header("Content-Length", len(body) + missing)
-        if status in (429, 503):
-            self.send_header("Retry-After", 7200)
+        if after:
+            self.send_header("Retry-After", after)
         self.end_headers()
         self.wfile.write(body)
 
@@ -52,19 +70,36 @@ class Handler(http.server.BaseHTTPRequestHandler):
         is_done = sql("SELECT FROM effect WHERE key = %s", self.note())
         self.answer(int(self.path[1:]) if self.path[1:].isdigit() else 200 if is_done else 404, b"found")
 
+    def echo(self, way):
+        if way in ("path", "query"):
+            self.answer(200, urllib.parse.unquote_to_bytes(self.path.split("=", 1)[1]))
+        elif way in self.headers:
+            self.answer(200, self.headers[way].strip(" \t").encode("latin1"))
+        else:
+            self.answer(200, b"(absent)")
+
     def do_POST(self):
         body = self.rfile.read(int(self.headers["Content-Length"]))
         key = self.note()
+        if self.path.startswith("/echo/"):
+            self.echo(self.path.split("/")[2])
+            return
         n = sql("SELECT FROM request WHERE key = %s AND method <> 'GET'", key)
         word = (body.decode("latin1").split() or [""])[:n][-1]
         self.close_connection = word in ("drop", "lose", "cut")
         while word == "hold" and not sql("SELECT FROM go"):
             time.sleep(0.02)
-        if word.startswith("status:"):
-            self.answer(int(word[7:]))
+        word, status, after = (word.split(":", 2) + ["", ""])[:3]
+        after = after.replace("_", " ")
+        if word == "limit" and not Limit.takes():
+            self.answer(429, after="1")
+        elif word == "status" or word == "closed" and not sql("SELECT FROM go"):
+            self.answer(int(status), after=after)
         elif word != "drop":
             sql("INSERT INTO effect (key, body) VALUES (%s, %s)", key, body)
-            if word != "lose":
+            if word == "late":
+                self.answer(int(status), after=after)
+            elif word != "lose":
                 self.answer(201, b"made", word == "cut")
 
     do_PUT = do_POST

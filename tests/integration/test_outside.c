@@ -97,7 +97,7 @@ END_TEST
 START_TEST(statuses_mean_what_the_manual_says)
 {
 	static const char *const statuses[] = {
-		"204", "400", "409", "410", "418", "422", "429", "500", "503", "504"};
+		"204", "400", "409", "410", "418", "422", "500", "503", "504"};
 	begin("httpstatus", "http",
 		"    retry: {immediate: 0, delays: [10m]}\n" HTTP
 		"      statuses: {410: done, 418: mismatch}\n");
@@ -106,13 +106,9 @@ START_TEST(statuses_mean_what_the_manual_says)
 		publish_text(&w, statuses[i], body);
 	}
 	wait_for_parked_states(&w,
-		"400 failed, 409 waiting, 418 mismatch, 422 failed, 429 waiting, 500 waiting, 503 "
-		"waiting, 504 unresolved");
+		"400 failed, 409 waiting, 418 mismatch, 422 failed, 500 waiting, 503 unresolved, "
+		"504 unresolved");
 	ck_assert_int_eq(inbox_rows(&w), 2);
-	ck_assert_str_eq(sql_text(&w,
-				 "SELECT string_agg(key, ' ' ORDER BY id) FROM parked_view WHERE "
-				 "next_at > now() + '1h'"),
-		"429 503");
 	world_end(&w);
 }
 END_TEST
@@ -154,6 +150,34 @@ START_TEST(tls_checks_both_sides_and_a_request_that_was_not_sent_is_not_unresolv
 }
 END_TEST
 
+/* With TLS 1.3 the client sends before it learns that its certificate is refused. */
+START_TEST(a_refused_client_certificate_is_named_and_leaves_nothing_unresolved)
+{
+	static char large[4 << 20];
+	struct cert cert;
+	world_begin(&w, "httpnocert");
+	AUTO(free) char *pem = xasprintf("%s/cert.pem", w.dir);
+	cert_make(&cert, "endpoint", "IP:127.0.0.1", -1, 1, NULL);
+	cert_write(&cert, pem, NULL);
+	cert_free(&cert);
+	(void)setenv("PEM", pem, 1);
+	endpoint_start(&w, pem);
+	config_handler(&w, "http",
+		"    retry: {immediate: 9, delays: [10m]}\n" HTTP "      tls: {ca: \"${PEM}\"}\n");
+	daemon_start_main(&w, &d);
+	publish_text(&w, "small", "work");
+	publish_text(&w, "large", memset(large, 'x', sizeof large - 1));
+	WAIT_FOR(sql_int(&w,
+			 "SELECT count(*) FROM parked WHERE state <> 'waiting' OR "
+			 "next_at > now() + '5 min'") == 2,
+		60);
+	ck_assert_str_eq(parked_states(&w), "small waiting, large waiting");
+	ck_assert_int_eq(
+		sql_int(&w, "SELECT count(*) FROM parked WHERE detail ~ 'client certificate'"), 2);
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(wrong_options_are_refused_and_a_trial_calls_only_on_request)
 {
 	static const char *const cases[][3] = {
@@ -163,6 +187,9 @@ START_TEST(wrong_options_are_refused_and_a_trial_calls_only_on_request)
 		{"http", "url: 'http://a/{key'", "is not closed"},
 		{"http", "url: 'http://a/', headers: {'a b': c}", "the name of a header"},
 		{"http", "url: 'http://a/', tls: {ca: /nowhere}", "No such file"},
+		{"http", "url: 'http://a/', tls: {ca: /bin/true}", "no certificate in PEM"},
+		{"http", "url: 'http://a/', tls: {cert: /bin/true}", "no certificate in PEM"},
+		{"http", "url: 'http://a/#{key}'", "is not sent"},
 		{"http", "url: 'http://a/', reconcile: 'http://a/:id'", "by a placeholder"},
 		{"exec", "command: /bin/true, reconcile: /bin/true", "needs `outside: true`"},
 		{"exec", "command: /bin/true, outside: true, reconcile: /nowhere", "/nowhere"},
@@ -245,6 +272,24 @@ START_TEST(what_reconcile_cannot_answer_is_unresolved)
 	ck_assert_int_eq(requests("GET"), 1 + 2);
 	ck_assert_int_eq(requests("POST"), 2);
 	world_end(&w);
+}
+END_TEST
+
+START_TEST(with_reconcile_no_request_is_repeated_after_a_5xx_without_a_question)
+{
+	static const int statuses[] = {500, 501, 502, 504, 507, 519, 520, 599, 503};
+	const int n = sizeof statuses / sizeof statuses[0];
+	begin("asksfirst", "http", "    breaker: {failures: 100}\n" HTTP ASKS);
+	for (int i = 0; i < 2 * n; i++) {
+		AUTO(free) char *body =
+			xasprintf("%s:%d work", i % 2 == 0 ? "late" : "status", statuses[i / 2]);
+		AUTO(free) char *id = xasprintf("m%d", i);
+		publish_text(&w, id, body);
+	}
+	WAIT_FOR(pass_time() && inbox_rows(&w) == 2 * n, 60);
+	ck_assert_int_eq(effects(&w), 2 * n);
+	ck_assert_int_eq(requests("GET"), 2 * n);
+	end_with_all_once(2 * n);
 }
 END_TEST
 
@@ -425,10 +470,12 @@ UNIT_SUITE_TIMEOUT(300, "integration/outside",
 	statuses_mean_what_the_manual_says,
 	an_idempotent_endpoint_gets_the_same_idempotency_key_again,
 	tls_checks_both_sides_and_a_request_that_was_not_sent_is_not_unresolved,
+	a_refused_client_certificate_is_named_and_leaves_nothing_unresolved,
 	wrong_options_are_refused_and_a_trial_calls_only_on_request,
 	a_call_without_an_answer_is_not_repeated_until_a_person_resolves_it,
 	reconcile_is_asked_after_the_lease_and_its_answer_is_the_result,
 	what_reconcile_cannot_answer_is_unresolved,
+	with_reconcile_no_request_is_repeated_after_a_5xx_without_a_question,
 	an_unknown_outcome_holds_back_its_entity_although_it_has_versions,
 	another_daemon_waits_for_a_slow_owner_even_if_that_has_lost_its_session,
 	an_owner_that_is_stopped_with_its_supervisor_does_not_outlive_its_lease,

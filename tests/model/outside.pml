@@ -2,7 +2,8 @@
 /* Effects outside the transaction: src/worker/perform.c and sql/functions_outside.sql.
  *
  * One key; two workers, each with a copy of the message.  A retry is the same loop again.  A request is in flight
- * until the other side does or drops it; it does so before the lease is over, unless SLOW_REMOTE.
+ * until the other side does or drops it; it does so before the lease is over, unless SLOW_REMOTE.  A gateway may answer
+ * with a 5xx while the request is in flight.  A busy other side costs no attempt, and counts as a fault here.
  *
  * Switches (-D):
  *   MAXF=n        so many faults
@@ -63,13 +64,21 @@ NEXT:	atomic {                                /* take_lease */
 		if
 		:: happened++; known = DONE
 		:: goto REPORT                  /* refused */
-		:: flying++; goto DIE           /* no answer: the lease stays */
+		:: flying++; goto DIE           /* no answer, or a 5xx: the lease stays */
+		:: FAULT -> faults++; attempts--; goto REPORT                   /* 429 */
+		:: FAULT -> faults++; attempts--; flying++;                     /* 503 */
+#ifdef BUG_TRUST503
+			goto REPORT
+#else
+			goto DIE
+#endif
 		fi }
 	:: atomic { known == UNKNOWN ->         /* reconcile */
 		if
 		:: happened != 0 -> known = DONE
 		:: happened == 0 -> known = NONE; goto REPORT
 		:: goto REPORT
+		:: FAULT -> faults++; attempts--; goto REPORT                   /* busy */
 		fi }
 	:: known == DONE
 	fi;

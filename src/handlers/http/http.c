@@ -8,17 +8,19 @@
  * See inboxd-handler(7). */
 #include "request.h"
 #include "template.h"
+#include "tls.h"
 
 #include "base/fd.h"
+#include "handlers/common/unfit.h"
 
 #include <errno.h>
 #include <sys/stat.h>
 
 /* ---- options --------------------------------------------------------------------------------- */
 
-enum meaning { DONE, RETRY, REJECT, DUPLICATE, MISMATCH, UNKNOWN };
+enum meaning { DONE, RETRY, REJECT, DUPLICATE, MISMATCH, UNKNOWN, BUSY };
 static const char *const meanings[] = {
-	"done", "retry", "reject", "duplicate", "mismatch", "unknown", NULL};
+	"done", "retry", "reject", "duplicate", "mismatch", "unknown", "busy", NULL};
 static const char *const methods[] = {"POST", "PUT", "PATCH", "DELETE", NULL};
 
 static const struct inboxd_option tls_options[] = {
@@ -88,7 +90,7 @@ static const struct inboxd_option options[] = {
 		.type = INBOXD_OPTIONS,
 		.options = reconcile_options,
 		.help = "how to ask whether a request without an answer was done"},
-	{.name = NULL}};
+	UNFIT_OPTION, {.name = NULL}};
 
 static bool can_ask(const struct inboxd_host *host, struct inboxd_call *call)
 {
@@ -111,21 +113,24 @@ static bool check_name(const struct inboxd_host *host, struct inboxd_call *call,
 	return false;
 }
 
-static void check_file(const struct inboxd_host *host, struct inboxd_call *call, const char *option,
+/* True: there is a file that can be read. */
+static bool check_file(const struct inboxd_host *host, struct inboxd_call *call, const char *option,
 	bool is_secret)
 {
 	const char *path = host->option(call, option).data;
 	struct stat st;
 	if (path == NULL)
-		return;
+		return false;
 	AUTO(free) char *warning =
 		xasprintf("every user of this host may read the secret %s", path);
-	if (path[0] != '/')
-		(void)host->bad_option(call, option, "write an absolute path");
-	else if (access(path, R_OK) != 0 || stat(path, &st) != 0)
-		(void)host->bad_option(call, option, strerror(errno));
-	else if (is_secret && (st.st_mode & S_IROTH) != 0)
+	if (path[0] != '/' || access(path, R_OK) != 0 || stat(path, &st) != 0) {
+		(void)host->bad_option(
+			call, option, path[0] != '/' ? "write an absolute path" : strerror(errno));
+		return false;
+	}
+	if (is_secret && (st.st_mode & S_IROTH) != 0)
 		host->log(call, INBOXD_LOG_WARNING, warning);
+	return true;
 }
 
 static void check_headers(const struct inboxd_host *host, struct inboxd_call *call)
@@ -140,7 +145,7 @@ static void check_headers(const struct inboxd_host *host, struct inboxd_call *ca
 		AUTO(free) char *name = xasprintf("header_files/%u/name", i);
 		AUTO(free) char *file = xasprintf("header_files/%u/file", i);
 		(void)check_name(host, call, name, host->option(call, name).data);
-		check_file(host, call, file, true);
+		(void)check_file(host, call, file, true);
 	}
 }
 
@@ -161,9 +166,12 @@ static int32_t check(const struct inboxd_host *host, struct inboxd_call *call)
 	const char *proxy = host->option(call, "proxy").data;
 	template_check(host, call, "url", TEMPLATE_URL);
 	check_headers(host, call);
-	check_file(host, call, "tls/ca", false);
-	check_file(host, call, "tls/cert", false);
-	check_file(host, call, "tls/key", true);
+	if (check_file(host, call, "tls/ca", false))
+		tls_check_authorities(host, call);
+	bool has_key = check_file(host, call, "tls/key", true) ||
+		host->option(call, "tls/key").data == NULL;
+	if (check_file(host, call, "tls/cert", false) && has_key)
+		tls_check_certificate(host, call);
 	if (proxy != NULL && strstr(proxy, "://") == NULL)
 		(void)host->bad_option(call, "proxy", "write a URL, such as http://proxy:3128");
 	if (can_ask(host, call))
@@ -184,8 +192,8 @@ static const struct {
 	{408, 409, RETRY},   /* 409: a request with this Idempotency-Key is still running */
 	{425, 425, RETRY}, {429, 429, RETRY},
 	{300, 499, REJECT},  /* 422: invalid, or the Idempotency-Key is known with other content */
-	{502, 502, UNKNOWN}, /* a gateway has had no answer either */
-	{504, 504, UNKNOWN}, {500, 519, RETRY}, /* gateways use higher numbers for the same */
+	{502, 504, UNKNOWN}, /* a gateway may have passed the request on */
+	{500, 519, RETRY},   /* gateways use higher numbers for the same */
 };
 
 static enum meaning usual_meaning(const struct request *r)
@@ -201,12 +209,35 @@ static bool lacks_result(const struct request *r)
 	return r->body_max != 0 && r->error != NULL;
 }
 
-static enum meaning meaning_of(
+static bool says_busy(const struct request *r)
+{
+	return r->status == 429 || r->status == 503;
+}
+
+/* No 5xx proves that nothing has happened.  So we ask wherever we can. */
+static enum meaning default_meaning(
+	const struct inboxd_host *host, struct inboxd_call *call, const struct request *r)
+{
+	if (r->status >= 500 && can_ask(host, call))
+		return UNKNOWN;
+	if (r->status == 503 && host->option_number(call, "idempotent") == 1)
+		return RETRY;
+	return usual_meaning(r);
+}
+
+static int64_t configured_meaning(
 	const struct inboxd_host *host, struct inboxd_call *call, const struct request *r)
 {
 	AUTO(free) char *option = xasprintf("statuses/%ld", r->status);
-	int64_t configured = host->option_number(call, option);
-	enum meaning m = configured >= 0 ? (enum meaning)configured : usual_meaning(r);
+	return host->option_number(call, option);
+}
+
+static enum meaning meaning_of(
+	const struct inboxd_host *host, struct inboxd_call *call, const struct request *r)
+{
+	int64_t configured = configured_meaning(host, call, r);
+	enum meaning m =
+		configured >= 0 ? (enum meaning)configured : default_meaning(host, call, r);
 	return (m == DONE || m == DUPLICATE) && lacks_result(r) ? UNKNOWN : m;
 }
 
@@ -222,6 +253,14 @@ static char *describe(const struct request *r, const char *who)
 		"%s %s: %s", who, r->is_sent ? "did not answer" : "was not reached", r->error);
 }
 
+static int32_t say_later(const struct inboxd_host *host, struct inboxd_call *call,
+	const struct request *r, const char *reason)
+{
+	return says_busy(r) || configured_meaning(host, call, r) == BUSY
+		? host->hold_back(call, reason, r->retry_after_ms)
+		: host->retry_after(call, reason, r->retry_after_ms);
+}
+
 static int32_t store_result(
 	const struct inboxd_host *host, struct inboxd_call *call, struct request *r)
 {
@@ -231,6 +270,10 @@ static int32_t store_result(
 	for (size_t i = 0; type != NULL && type[i] != '\0'; i++)
 		if (i == 127 || type[i] < ' ' || type[i] > '~')
 			type = NULL;
+	if (type != r->content_type)
+		host->warn(call,
+			"the result is stored without its Content-Type, which is not ASCII or "
+			"longer than 127 bytes");
 	return host->set_result(call, buf_str(&r->body), r->body.size, type);
 }
 
@@ -256,12 +299,14 @@ static int32_t perform(const struct inboxd_host *host, struct inboxd_call *call)
 		(void)host->duplicate(call);
 		break;
 	case RETRY:
-		return host->retry(call, reason, r->retry_after_ms);
+	case BUSY:
+		return say_later(host, call, r, reason);
 	case REJECT:
 		return host->reject(call, reason);
 	case MISMATCH:
 		return host->mismatch(call);
 	case UNKNOWN:
+		(void)say_later(host, call, r, reason);
 		return host->unknown(call, reason);
 	}
 	return store_result(host, call, r);
@@ -280,8 +325,9 @@ static int32_t reconcile(const struct inboxd_host *host, struct inboxd_call *cal
 		return host->again(call);
 	if (usual_meaning(r) == DONE && r->status != 202 && !lacks_result(r))
 		return store_result(host, call, r);
-	return usual_meaning(r) == REJECT ? host->reject(call, reason)
-					  : host->retry(call, reason, r->retry_after_ms);
+	return usual_meaning(r) == REJECT && configured_meaning(host, call, r) != BUSY
+		? host->reject(call, reason)
+		: say_later(host, call, r, reason);
 }
 
 /* The inbox row and the result are all that is written. */

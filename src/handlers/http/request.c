@@ -3,14 +3,18 @@
 #include "request.h"
 
 #include "template.h"
+#include "tls.h"
 
 #include "base/clock.h"
 #include "base/fd.h"
 #include "base/version.h"
+#include "handlers/common/unfit.h"
 
 #include <errno.h>
+#include <netinet/in.h>
 #include <stdio.h>
 #include <strings.h>
+#include <time.h>
 
 enum {
 	CONNECT_MS = 10000,
@@ -18,7 +22,9 @@ enum {
 	/* A server may close an idle connection just when we send, and then the outcome is unknown.
 	 * Common servers wait two seconds or more. */
 	IDLE_MS = 1000,
+	MOST_VERDICT_MS = 1000,
 	MOST_RETRY_AFTER_S = 86400,
+	MOST_KEY = 4096, /* common servers refuse a request whose headers have 8 KiB in all */
 };
 
 /* ---- headers --------------------------------------------------------------------------------- */
@@ -30,15 +36,22 @@ static void add_line(struct curl_slist **list, const char *line)
 		abort(); /* out of memory */
 }
 
+static bool has_header(const struct curl_slist *list, const char *name)
+{
+	size_t n = strlen(name);
+	for (; list != NULL; list = list->next)
+		if (strncasecmp(list->data, name, n) == 0 &&
+			(list->data[n] == ':' || list->data[n] == ';'))
+			return true;
+	return false;
+}
+
 /* The first header of a name counts.  libcurl sends none whose value is empty. */
 static void add_header(struct curl_slist **list, const char *name, struct inboxd_value value)
 {
-	if (value.data == NULL || !template_fits_header(value))
+	if (value.data == NULL || !template_fits_header(value) || has_header(*list, name))
 		return;
 	AUTO(free) char *line = xasprintf("%s: %s", name, value.data);
-	for (const struct curl_slist *l = *list; l != NULL; l = l->next)
-		if (strncasecmp(l->data, line, strlen(name) + 1) == 0)
-			return;
 	add_line(list, line);
 }
 
@@ -48,13 +61,56 @@ static bool add_configured(
 	struct inboxd_value name;
 	for (uint32_t i = 0; (name = host->option_name(call, "headers", i)).data != NULL; i++) {
 		AUTO(free) char *option = xasprintf("headers/%s", name.data);
-		AUTO(buf) struct buf line = {0};
-		buf_addf(&line, "%s: ", name.data);
-		if (!template_fill(host, call, option, TEMPLATE_HEADER, &line))
+		AUTO(buf) struct buf value = {0};
+		if (!template_fill(host, call, option, TEMPLATE_HEADER, &value))
 			return false;
-		add_line(list, buf_str(&line));
+		const char *text = buf_str(&value);
+		/* An option without a placeholder may be empty to remove a header.  Otherwise the
+		 * header is sent empty, which libcurl wants written with a semicolon. */
+		bool is_empty = text[strspn(text, " \t")] == '\0' &&
+			strchr(host->option(call, option).data, '{') != NULL;
+		AUTO(free) char *line = is_empty ? xasprintf("%s;", name.data)
+						 : xasprintf("%s: %s", name.data, text);
+		add_line(list, line);
 	}
 	return true;
+}
+
+/* If the key does not fit, its text does. */
+static void add_key(
+	struct curl_slist **list, const struct inboxd_host *host, struct inboxd_call *call)
+{
+	static const char what[] =
+		"Inboxd-Key: the key has a control character, a blank at an end, "
+		"or more than 4 KiB, and does not fit a header as it came";
+	struct inboxd_value key = host->key_value(call), text = host->key(call);
+	const char *question = host->option(call, "reconcile/url").data;
+	if (text.data == NULL || has_header(*list, "Inboxd-Key"))
+		return;
+	if (key.data != NULL && key.size <= MOST_KEY && template_fits_header(key) &&
+		!template_has_outer_blank(key)) {
+		add_header(list, "Inboxd-Key", key);
+	} else if (question != NULL && strstr(question, "{key}") != NULL) {
+		/* An endpoint that has stored the header would not find the work. */
+		AUTO(free) char *reason =
+			xasprintf("%s, so reconcile.url would ask for another one; if the endpoint "
+				  "does not read that header, set `headers: {Inboxd-Key: \"\"}`",
+				what);
+		(void)host->reject(call, reason);
+	} else if (unfit_passes(host, call, what, "put {key} into the URL")) {
+		add_header(list, "Inboxd-Key", text);
+	}
+}
+
+static void add_type(
+	struct curl_slist **list, const struct inboxd_host *host, struct inboxd_call *call)
+{
+	struct inboxd_value type = host->get(call, "property:content_type");
+	if (type.data != NULL && !template_fits_header(type) && !has_header(*list, "Content-Type"))
+		(void)unfit_passes(host, call,
+			"Content-Type: the message's content type has a control character",
+			"put {property:content_type} into the URL");
+	add_header(list, "Content-Type", type);
 }
 
 static void add_standard(struct curl_slist **list, const struct inboxd_host *host,
@@ -63,7 +119,7 @@ static void add_standard(struct curl_slist **list, const struct inboxd_host *hos
 	AUTO(free) char *attempt = xasprintf("%u", host->attempt(call) + 1);
 	struct inboxd_value name;
 	add_header(list, "Idempotency-Key", host->idempotency_key(call, NULL));
-	add_header(list, "Inboxd-Key", host->key(call));
+	add_key(list, host, call);
 	add_header(list, "Inboxd-Attempt", inboxd_text(attempt));
 	for (uint32_t i = 0; (name = host->header_name(call, i)).data != NULL; i++)
 		if (inboxd_is(name, "traceparent") || inboxd_is(name, "tracestate"))
@@ -73,7 +129,7 @@ static void add_standard(struct curl_slist **list, const struct inboxd_host *hos
 	struct inboxd_value encoding = host->get(call, "property:content_encoding");
 	if (inboxd_is(encoding, "gzip") || inboxd_is(encoding, "deflate")) /* often it is "utf-8" */
 		add_header(list, "Content-Encoding", encoding);
-	add_header(list, "Content-Type", host->get(call, "property:content_type"));
+	add_type(list, host, call);
 	add_header(list, "Content-Type", inboxd_text("application/json"));
 	add_header(list, "Expect", inboxd_text(""));
 }
@@ -120,13 +176,54 @@ static void auto_headers(struct curl_slist **list)
 
 /* ---- libcurl --------------------------------------------------------------------------------- */
 
+static int on_socket(void *arg, curl_socket_t fd, curlsocktype purpose)
+{
+	struct request *r = arg;
+	(void)purpose;
+	r->sockets[r->n_sockets++ % (sizeof r->sockets / sizeof r->sockets[0])] = fd;
+	return CURL_SOCKOPT_OK;
+}
+
+/* -1: it is not known.  libcurl tells it only after the transfer. */
+static int socket_of(const struct request *r, int own_port)
+{
+	for (size_t i = 0; i < r->n_sockets && i < sizeof r->sockets / sizeof r->sockets[0]; i++) {
+		struct sockaddr_in6 at = {0}; /* IPv4 has its port in the same place */
+		socklen_t size = sizeof at;
+		if (getsockname(r->sockets[i], (struct sockaddr *)&at, &size) == 0 &&
+			(at.sin6_family == AF_INET || at.sin6_family == AF_INET6) &&
+			ntohs(at.sin6_port) == own_port)
+			return r->sockets[i];
+	}
+	return -1;
+}
+
+/* If we sent at once, a server that refuses our certificate would reset the connection.  Its alert
+ * may get lost then, and the outcome would be unknown. */
+static bool is_certificate_refused(struct request *r, int own_port)
+{
+	long n_new = 0;
+	(void)curl_easy_getinfo(r->curl, CURLINFO_NUM_CONNECTS, &n_new);
+	int fd = n_new != 0 && !r->gives_no_verdict && tls_is_verdict_due(r->curl)
+		? socket_of(r, own_port)
+		: -1;
+	if (fd < 0)
+		return false;
+	enum tls_verdict verdict = tls_await_verdict(fd, r->verdict_ms);
+	r->gives_no_verdict = verdict == TLS_NO_VERDICT;
+	return verdict == TLS_REFUSED;
+}
+
 /* If a connection that was used before ends without an answer, libcurl sends the request again by
  * itself.  But the server may have done the work. */
 static int before_send(void *arg, char *ip, char *own_ip, int port, int own_port)
 {
 	struct request *r = arg;
-	(void)ip, (void)own_ip, (void)port, (void)own_port;
+	(void)ip, (void)own_ip, (void)port;
 	if (r->is_sent)
+		return CURL_PREREQFUNC_ABORT;
+	r->is_refused = is_certificate_refused(r, own_port);
+	if (r->is_refused)
 		return CURL_PREREQFUNC_ABORT;
 	r->is_sent = true;
 	return CURL_PREREQFUNC_OK;
@@ -140,6 +237,27 @@ static size_t on_body(char *data, size_t one, size_t size, void *arg)
 	return one * size;
 }
 
+/* Seconds or a date.  libcurl reads it, too, but its versions have different limits. */
+static uint64_t retry_after_ms(const char *text)
+{
+	text += strspn(text, " \t");
+	size_t digits = strspn(text, "0123456789");
+	bool is_number = digits != 0 && text[digits + strspn(text + digits, " \t\r\n")] == '\0';
+	long long s = is_number ? strtoll(text, NULL, 10) : curl_getdate(text, NULL) - time(NULL);
+	return s <= 0 ? 0 : (uint64_t)(s < MOST_RETRY_AFTER_S ? s : MOST_RETRY_AFTER_S) * 1000;
+}
+
+static size_t on_header(char *data, size_t one, size_t size, void *arg)
+{
+	static const char name[] = "Retry-After:";
+	struct request *r = arg;
+	if (size >= sizeof name && strncasecmp(data, name, sizeof name - 1) == 0) {
+		AUTO(free) char *line = xstrndup(data, size);
+		r->retry_after_ms = retry_after_ms(line + sizeof name - 1);
+	}
+	return one * size;
+}
+
 int32_t request_open(struct request *r, const struct inboxd_host *host, struct inboxd_call *call)
 {
 	struct inboxd_value proxy = host->option(call, "proxy"), ca = host->option(call, "tls/ca");
@@ -149,8 +267,13 @@ int32_t request_open(struct request *r, const struct inboxd_host *host, struct i
 	if (host->option_number(call, "result") == 1)
 		r->body_max = (size_t)host->consumer_option(call, "max_result_bytes");
 	(void)curl_easy_setopt(c, CURLOPT_PREREQDATA, r);
+	(void)curl_easy_setopt(c, CURLOPT_SOCKOPTFUNCTION, on_socket);
+	(void)curl_easy_setopt(c, CURLOPT_SOCKOPTDATA, r);
 	(void)curl_easy_setopt(c, CURLOPT_WRITEFUNCTION, on_body);
 	(void)curl_easy_setopt(c, CURLOPT_WRITEDATA, r);
+	(void)curl_easy_setopt(c, CURLOPT_HEADERFUNCTION, on_header);
+	(void)curl_easy_setopt(c, CURLOPT_HEADERDATA, r);
+	(void)curl_easy_setopt(c, CURLOPT_ERRORBUFFER, r->detail);
 	(void)curl_easy_setopt(c, CURLOPT_NOSIGNAL, 1L);
 	(void)curl_easy_setopt(c, CURLOPT_QUICK_EXIT, 1L); /* no wait for a lookup that hangs */
 	(void)curl_easy_setopt(c, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
@@ -183,10 +306,12 @@ static long limit_ms(const struct inboxd_host *host, struct inboxd_call *call)
 	return (long)(wanted > 0 && wanted < left ? wanted : left + 1); /* 0 would be no limit */
 }
 
-static void transfer(struct request *r)
+static void transfer(struct request *r, long most_ms)
 {
-	curl_off_t after_s = 0;
-	r->is_sent = false;
+	r->retry_after_ms = 0;
+	r->is_sent = r->is_refused = false;
+	r->verdict_ms = most_ms / 4 < MOST_VERDICT_MS ? (int)(most_ms / 4) : MOST_VERDICT_MS;
+	(void)curl_easy_setopt(r->curl, CURLOPT_TIMEOUT_MS, most_ms);
 	buf_clear(&r->body);
 	(void)curl_easy_setopt(
 		r->curl, CURLOPT_FRESH_CONNECT, (long)(clock_ms() > r->used_at_ms + IDLE_MS));
@@ -197,9 +322,12 @@ static void transfer(struct request *r)
 	r->error = code != CURLE_OK ? curl_easy_strerror(code) : NULL;
 	(void)curl_easy_getinfo(r->curl, CURLINFO_RESPONSE_CODE, &r->status);
 	(void)curl_easy_getinfo(r->curl, CURLINFO_CONTENT_TYPE, &r->content_type);
-	(void)curl_easy_getinfo(r->curl, CURLINFO_RETRY_AFTER, &after_s);
-	after_s = after_s < MOST_RETRY_AFTER_S ? after_s : MOST_RETRY_AFTER_S;
-	r->retry_after_ms = after_s > 0 ? (uint64_t)after_s * 1000 : 0;
+	if (code != CURLE_OK)
+		r->gives_no_verdict = false;
+	if (r->is_refused || (code != CURLE_OK && r->status == 0 && tls_is_refusal(r->detail))) {
+		r->is_sent = false;
+		r->error = "it refuses our client certificate, or wants one: see tls.cert";
+	}
 	if (!r->is_sent)
 		r->status = 0;
 }
@@ -227,8 +355,7 @@ int32_t request_send(struct request *r, const struct inboxd_host *host, struct i
 	(void)curl_easy_setopt(r->curl, CURLOPT_CUSTOMREQUEST, method);
 	(void)curl_easy_setopt(r->curl, CURLOPT_URL, buf_str(&url));
 	(void)curl_easy_setopt(r->curl, CURLOPT_HTTPHEADER, headers);
-	(void)curl_easy_setopt(r->curl, CURLOPT_TIMEOUT_MS, limit_ms(host, call));
-	transfer(r);
+	transfer(r, limit_ms(host, call));
 	(void)curl_easy_setopt(r->curl, CURLOPT_HTTPHEADER, NULL);
 	return INBOXD_DONE;
 }

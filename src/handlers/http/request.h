@@ -12,8 +12,13 @@
 struct request {
 	CURL *curl;
 	size_t body_max; /* of an answer; 0: its body is not needed */
+	int sockets[4];  /* the last that libcurl has made; it tries several addresses at once */
+	unsigned n_sockets;
+	bool gives_no_verdict; /* the server accepts our certificate in silence; see tls.h */
 
 	/* Of the last request. */
+	int verdict_ms;           /* how long to wait for the verdict on our certificate */
+	bool is_refused;          /* by that verdict */
 	bool is_sent;             /* the server may have it */
 	long status;              /* 0: there was no answer */
 	const char *error;        /* static; NULL: the answer is complete */
@@ -21,6 +26,7 @@ struct request {
 	const char *content_type; /* may be NULL */
 	uint64_t retry_after_ms;
 	uint64_t used_at_ms;
+	char detail[CURL_ERROR_SIZE]; /* of error; it may name the URL */
 };
 
 /* In open, on a request that is zero; returns what open returns.  request_close is always due. */

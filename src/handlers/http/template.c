@@ -30,6 +30,16 @@ bool template_fits_header(struct inboxd_value value)
 	return value.size <= MOST_VALUE;
 }
 
+static bool is_blank(char c)
+{
+	return c == ' ' || c == '\t';
+}
+
+bool template_has_outer_blank(struct inboxd_value value)
+{
+	return value.size != 0 && (is_blank(value.data[0]) || is_blank(value.data[value.size - 1]));
+}
+
 /* example: the template with its placeholders filled.  Returns NULL if the URL is right. */
 static const char *url_error(const char *text, const char *example)
 {
@@ -39,6 +49,9 @@ static const char *url_error(const char *text, const char *example)
 	size_t n = strcspn(server, "/?{");
 	if (n == 0 || server[n] == '{')
 		return "it must name a host and a \"/\" before the first placeholder";
+	const char *fragment = strchr(example, '#');
+	if (fragment != NULL && strchr(strrchr(text, '#'), '{') != NULL)
+		return "what stands behind \"#\" is not sent, so no placeholder can stand there";
 	CURLU *url = curl_url();
 	CURLUcode code = curl_url_set(url, CURLUPART_URL, example, 0);
 	curl_url_cleanup(url);
@@ -70,15 +83,16 @@ void template_check(const struct inboxd_host *host, struct inboxd_call *call, co
 static const char *add_value(struct inboxd_value value, enum template_kind kind, struct buf *out)
 {
 	if (value.data == NULL)
-		return "is missing";
+		return "is missing; let the publisher send it, or remove the placeholder";
 	if (value.size > MOST_VALUE)
-		return "is longer than 8 KiB";
+		return "is longer than 8 KiB; let the endpoint read it from the body";
 	if (kind == TEMPLATE_HEADER) {
 		buf_add(out, value.data, value.size);
-		return template_fits_header(value) ? NULL : "has a control character";
+		return template_fits_header(value) ? NULL
+						   : "has a control character; put it into the URL";
 	}
 	if (value.size == 0 || inboxd_is(value, ".") || inboxd_is(value, ".."))
-		return "is empty or only dots";
+		return "is empty or only dots; put it into a header";
 	char *escaped = curl_easy_escape(NULL, value.data, (int)value.size);
 	if (escaped == NULL)
 		abort(); /* out of memory */
@@ -87,21 +101,47 @@ static const char *add_value(struct inboxd_value value, enum template_kind kind,
 	return NULL;
 }
 
+/* Whether a server would remove some of the bytes from `from` to `to` with the blanks at the ends
+ * of this header. */
+static bool is_trimmed(struct buf *header, size_t from, size_t to)
+{
+	const char *text = buf_str(header);
+	size_t end = header->size;
+	while (end != 0 && is_blank(text[end - 1]))
+		end--;
+	return from < to && (from < strspn(text, " \t") || to > end);
+}
+
+static bool refuse(const struct inboxd_host *host, struct inboxd_call *call, char *take_reason)
+{
+	(void)host->reject(call, host->is_failed(call) ? NULL : take_reason);
+	free(take_reason);
+	return false;
+}
+
 bool template_fill(const struct inboxd_host *host, struct inboxd_call *call, const char *option,
 	enum template_kind kind, struct buf *out)
 {
+	size_t from = SIZE_MAX, to = 0; /* the first and last bytes from the message */
 	for (const char *rest = host->option(call, option).data;;) {
 		AUTO(free) char *name = next_name(&rest, out);
 		if (name == NULL)
-			return true;
-		struct inboxd_value value = strcmp(name, "key") == 0 ? host->key(call)
+			break;
+		struct inboxd_value value = strcmp(name, "key") == 0 ? host->key_value(call)
 			: strcmp(name, "idempotency_key") == 0 ? host->idempotency_key(call, NULL)
 							       : host->get(call, name);
 		const char *error = add_value(value, kind, out);
-		if (error == NULL)
-			continue;
-		AUTO(free) char *reason = xasprintf("%s: {%s} %s", option, name, error);
-		(void)host->reject(call, host->is_failed(call) ? NULL : reason);
-		return false;
+		if (error != NULL)
+			return refuse(host, call, xasprintf("%s: {%s} %s", option, name, error));
+		if (value.size != 0) {
+			from = from != SIZE_MAX ? from : out->size - value.size;
+			to = out->size;
+		}
 	}
+	if (kind == TEMPLATE_URL || !is_trimmed(out, from, to))
+		return true;
+	return refuse(host, call,
+		xasprintf("%s: a server would remove the blank at an end of the value; put quotes "
+			  "around the placeholder, or put it into the URL",
+			option));
 }

@@ -21,5 +21,7 @@ bool template_fill(const struct inboxd_host *host, struct inboxd_call *call, con
 
 /* Whether the value of a header may have these bytes. */
 bool template_fits_header(struct inboxd_value value);
+/* Whether it has a space or a tab at an end.  Servers remove these from a header. */
+bool template_has_outer_blank(struct inboxd_value value);
 
 #endif

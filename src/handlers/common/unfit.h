@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: MIT */
+/* Values of a message that a handler passes on without being asked, and that do not fit their way.
+ * Only the user knows whether the other side reads them, so an option decides. */
+#ifndef INBOXD_HANDLERS_COMMON_UNFIT_H
+#define INBOXD_HANDLERS_COMMON_UNFIT_H
+
+#include <inboxd/handler.h>
+
+#include <stdbool.h>
+#include <stdio.h>
+
+enum { UNFIT_WARN, UNFIT_FAIL, UNFIT_ALLOW };
+
+#define UNFIT_OPTION                                                                               \
+	{                                                                                          \
+		.name = "unfit_values", .type = INBOXD_WORD,                                       \
+		.words = (const char *const[]){"warn", "fail", "allow", NULL}, .def = "warn",      \
+		.help = "what follows if a key, property or header cannot be passed on as it came" \
+	}
+
+/* what: the value and what is wrong with it, without a word of the message.  instead: how the other
+ * side can get it.  False: the message is rejected, and nothing must be sent or started. */
+static inline bool unfit_passes(const struct inboxd_host *host, struct inboxd_call *call,
+	const char *what, const char *instead)
+{
+	char text[400];
+	int64_t policy = host->option_number(call, "unfit_values");
+	(void)snprintf(text, sizeof text,
+		"%s; if it is needed, %s, and otherwise set `unfit_values: allow`", what, instead);
+	if (policy == UNFIT_FAIL)
+		(void)host->reject(call, text);
+	else if (policy == UNFIT_WARN)
+		host->warn(call, text);
+	return policy != UNFIT_FAIL;
+}
+
+#endif
