@@ -4,11 +4,12 @@
 #include "session.h"
 
 #include "base/fd.h"
+#include "handlers/common/unfit.h"
 
 #include <ctype.h>
 #include <stdio.h>
 
-enum { MOST_VALUE = 32 << 10 }; /* the kernel allows 128 KiB for name and value */
+enum { MOST_VALUE = 127 << 10 }; /* the kernel allows 128 KiB for name and value */
 
 static void take(struct environment *e, char *take_entry)
 {
@@ -24,14 +25,18 @@ static void cut(struct environment *e, size_t n)
 	e->entries[n] = NULL;
 }
 
-/* Whether there is a variable with this name; a value behind the name is ignored. */
+/* The index of the variable with this name, or e->n; a value behind the name is ignored. */
+static size_t find(const struct environment *e, const char *name)
+{
+	size_t n = strcspn(name, "="), i = 0;
+	while (i < e->n && (strncmp(e->entries[i], name, n) != 0 || e->entries[i][n] != '='))
+		i++;
+	return i;
+}
+
 static bool has(const struct environment *e, const char *name)
 {
-	size_t n = strcspn(name, "=");
-	for (size_t i = 0; i < e->n; i++)
-		if (strncmp(e->entries[i], name, n) == 0 && e->entries[i][n] == '=')
-			return true;
-	return false;
+	return find(e, name) != e->n;
 }
 
 /* Variables that lead to the worker's own session or to secrets, or that each message sets. */
@@ -81,16 +86,23 @@ void environment_done(struct environment *e)
 	*e = (struct environment){0};
 }
 
-static void add(struct environment *e, const char *name, struct inboxd_value value)
+/* False: a variable cannot have this value. */
+static bool add(struct environment *e, const char *name, struct inboxd_value value)
 {
-	if (value.data == NULL || value.size > MOST_VALUE ||
-		memchr(value.data, '\0', value.size) != NULL)
-		return;
+	if (value.data == NULL)
+		return true;
+	if (value.size > MOST_VALUE || memchr(value.data, '\0', value.size) != NULL)
+		return false;
 	take(e, xasprintf("%s=%.*s", name, (int)value.size, value.data));
+	return true;
 }
 
-/* Two headers may become the same variable: the first one counts. */
-static void add_header(struct environment *e, struct inboxd_value name, struct inboxd_value value)
+#define NO_FIT " has a NUL or more than 127 KiB, and does not fit a variable as it came"
+
+/* Two headers may become the same variable: the first one counts.  Returns NULL, or why the program
+ * does not get this one. */
+static const char *add_header(
+	struct environment *e, struct inboxd_value name, struct inboxd_value value)
 {
 	AUTO(buf) struct buf variable = {0};
 	buf_add_str(&variable, "INBOXD_HEADER_");
@@ -98,25 +110,42 @@ static void add_header(struct environment *e, struct inboxd_value name, struct i
 		unsigned char c = (unsigned char)name.data[i];
 		buf_add_byte(&variable, c < 128 && isalnum(c) ? (uint8_t)toupper(c) : '_');
 	}
-	if (!has(e, buf_str(&variable)))
-		add(e, buf_str(&variable), value);
+	size_t i = find(e, buf_str(&variable));
+	if (i == e->n)
+		return add(e, buf_str(&variable), value) ? NULL
+							 : "INBOXD_HEADER_*: a header" NO_FIT;
+	if (i < e->n_lasting || value.data == NULL ||
+		inboxd_is(value, e->entries[i] + variable.size + 1))
+		return NULL;
+	return "INBOXD_HEADER_*: two headers with different values give the same name, and only "
+	       "the first one fits";
 }
 
-void environment_set_message(
+bool environment_set_message(
 	struct environment *e, const struct inboxd_host *host, struct inboxd_call *call)
 {
 	char attempt[16];
-	struct inboxd_value name;
+	struct inboxd_value name, key = host->key_value(call);
+	const char *unfit = NULL;
 	cut(e, e->n_lasting);
 	(void)snprintf(attempt, sizeof attempt, "%u", host->attempt(call) + 1);
-	add(e, "INBOXD_KEY", host->key(call));
-	add(e, "INBOXD_IDEMPOTENCY_KEY", host->idempotency_key(call, NULL));
-	add(e, "INBOXD_MESSAGE_ID", host->get(call, "message_id"));
-	add(e, "INBOXD_ROUTING_KEY", host->get(call, "routing_key"));
-	add(e, "INBOXD_ATTEMPT", inboxd_text(attempt));
-	for (uint32_t i = 0; (name = host->header_name(call, i)).data != NULL; i++)
-		add_header(e, name, host->header_text(call, i));
-	add(e, "TRACEPARENT", environment_traceparent(host, call));
+	if ((key.data == NULL || !add(e, "INBOXD_KEY", key)) && host->key(call).data != NULL) {
+		(void)add(e, "INBOXD_KEY", host->key(call));
+		unfit = "INBOXD_KEY: the key" NO_FIT;
+	}
+	(void)add(e, "INBOXD_IDEMPOTENCY_KEY", host->idempotency_key(call, NULL));
+	if (!add(e, "INBOXD_MESSAGE_ID", host->get(call, "message_id")) && unfit == NULL)
+		unfit = "INBOXD_MESSAGE_ID: the id" NO_FIT;
+	if (!add(e, "INBOXD_ROUTING_KEY", host->get(call, "routing_key")) && unfit == NULL)
+		unfit = "INBOXD_ROUTING_KEY: the routing key" NO_FIT;
+	(void)add(e, "INBOXD_ATTEMPT", inboxd_text(attempt));
+	for (uint32_t i = 0; (name = host->header_name(call, i)).data != NULL; i++) {
+		const char *why = add_header(e, name, host->header_text(call, i));
+		unfit = unfit != NULL ? unfit : why;
+	}
+	(void)add(e, "TRACEPARENT", environment_traceparent(host, call));
+	return unfit == NULL ||
+		unfit_passes(host, call, unfit, "read it from the line of `long_running`");
 }
 
 struct inboxd_value environment_traceparent(

@@ -21,8 +21,9 @@ void environment_init(struct environment *e, const struct inboxd_host *host,
 	struct inboxd_call *call, PGconn *conn, const char *directory);
 void environment_done(struct environment *e);
 
-/* Replaces the variables of the last message. */
-void environment_set_message(
+/* Replaces the variables of the last message.  False: a value does not fit, and the message is
+ * rejected. */
+bool environment_set_message(
 	struct environment *e, const struct inboxd_host *host, struct inboxd_call *call);
 
 /* The trace context of the message, or absent. */

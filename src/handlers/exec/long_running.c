@@ -2,12 +2,12 @@
 /* One program for many messages: it gets a line of JSON for each, and answers with a line.  Its
  * connections, settings and prepared statements stay for as long as it runs. */
 #include "exec.h"
+#include "line.h"
 
 #include "base/clock.h"
 #include "base/fd.h"
 #include "base/json.h"
 
-#include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 #include <strings.h>
@@ -19,7 +19,8 @@ enum {
 	TERM_MS = 1000,        /* and after SIGTERM */
 	RESTART_MS = 200,      /* for one that is started anew, after the end of its input */
 	SERVE_MS = 50,         /* between messages, in one call of idle */
-	MOST_ANSWER = 1 << 20, /* or max_result_bytes, if that is more */
+	MOST_ANSWER = 1 << 20, /* without its result */
+	MOST_ESCAPED = 6,      /* bytes of JSON for one of a result: \u0001 */
 	FIRST_CAREFUL = 3,     /* messages after the start, which show whether it answers twice */
 };
 
@@ -92,31 +93,6 @@ static bool restart(struct exec *x, char ret_reason[EXPLAIN_MAX])
 }
 
 /* ---- a message ------------------------------------------------------------------------------- */
-
-static void add_member(struct buf *line, const char *name, struct inboxd_value value)
-{
-	if (value.data == NULL)
-		return;
-	buf_addf(line, "\"%s\": ", name);
-	json_add_string(line, bytes_of(value.data, value.size));
-	buf_add_str(line, ", ");
-}
-
-static void write_line(struct exec *x)
-{
-	struct buf *line = &x->program.input;
-	struct inboxd_value message = x->host->message_json(x->call);
-	buf_clear(line);
-	x->program.written = 0;
-	buf_add_str(line, "{");
-	add_member(line, "key", x->host->key(x->call));
-	add_member(line, "idempotency_key", x->host->idempotency_key(x->call, NULL));
-	buf_addf(line, "\"attempt\": %" PRIu32 ", ", x->host->attempt(x->call) + 1);
-	add_member(line, "traceparent", environment_traceparent(x->host, x->call));
-	buf_add_str(line, "\"message\": ");
-	buf_add(line, message.data, message.size);
-	buf_add_str(line, "}");
-}
 
 struct answer {
 	bool is_there;
@@ -228,7 +204,6 @@ static void drop_answers(struct exec *x)
 static void send_message(struct exec *x)
 {
 	struct program *p = &x->program;
-	write_line(x);
 	if (x->careful != 0) {
 		program_write(p);
 		while (!x->has_ended && !x->is_over && !program_has_read_all(p) &&
@@ -244,19 +219,26 @@ static void send_message(struct exec *x)
 /* Serves the program until it has answered or ended, or its time is over. */
 static struct answer wait_for_answer(struct exec *x)
 {
+	size_t most = MOST_ANSWER + MOST_ESCAPED * x->result_max;
+	size_t searched = 0; /* bytes of x->captured that have no end of a line */
 	for (bool goes_on = true;; goes_on = exec_serve(x, x->until_ms)) {
+		struct answer answer = {0};
 		if (x->captured.size != 0 && !program_has_read_all(&x->program))
 			drop_answers(x);
-		struct answer answer = find_answer(x);
+		if (x->captured.size > searched &&
+			memchr(x->captured.data + searched, '\n', x->captured.size - searched) !=
+				NULL)
+			answer = find_answer(x);
 		if (answer.is_there)
 			return answer;
 		buf_consume(&x->captured, answer.size);
-		bool is_long = x->captured.size > MOST_ANSWER && x->captured.size > x->result_max;
+		bool is_long = x->captured.size > most;
 		x->is_answer_too_long = is_long && x->captured.data[0] == '{';
 		if (!goes_on || x->is_answer_too_long)
 			return answer;
 		if (is_long)
 			log_captured(x);
+		searched = x->captured.size;
 	}
 }
 
@@ -372,8 +354,14 @@ int32_t long_running_handle(struct exec *x)
 		return start_anew(x, "the program has ended");
 	drop_answers(x);
 	output_forget(&x->output);
-	if (!exec_begin(x))
+	buf_clear(&x->program.input);
+	x->program.written = 0;
+	if (!line_write(x->host, x->call, &x->program.input))
+		return INBOXD_REJECT;
+	if (!exec_begin(x)) {
+		buf_clear(&x->program.input);
 		return INBOXD_RETRY;
+	}
 	send_message(x);
 	struct answer answer = wait_for_answer(x);
 	if (!answer.is_there)

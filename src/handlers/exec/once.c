@@ -15,7 +15,6 @@ enum { MOST_MARGIN_MS = 1000 };
 static void set_message(struct exec *x)
 {
 	struct inboxd_value body = x->host->body(x->call);
-	environment_set_message(&x->environment, x->host, x->call);
 	buf_add(&x->program.input, body.data, body.size);
 	output_forget(&x->output);
 	x->has_written_errors = false;
@@ -40,6 +39,8 @@ static bool run(struct exec *x)
 static int32_t start(struct exec *x, const char *option)
 {
 	char reason[EXPLAIN_MAX];
+	if (!environment_set_message(&x->environment, x->host, x->call))
+		return INBOXD_REJECT;
 	if (!exec_begin(x))
 		return INBOXD_RETRY;
 	set_message(x);

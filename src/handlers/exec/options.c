@@ -4,6 +4,7 @@
 #include "command.h"
 
 #include "base/buf.h"
+#include "handlers/common/unfit.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -49,7 +50,7 @@ const struct inboxd_option options_table[] = {
 		.flags = INBOXD_MAP,
 		.help = "variables that the program gets in addition"},
 	{.name = "directory", .type = INBOXD_TEXT, .min = 1, .help = "where the program starts"},
-	{.name = NULL}};
+	UNFIT_OPTION, {.name = NULL}};
 
 /* Whether the variable leads to the transaction of the message. */
 static bool is_ours(const char *variable)
