@@ -222,7 +222,8 @@ static void add_as_base64(struct buf *out, const struct field *f)
 	buf_add_str(out, "\"}");
 }
 
-/* False if it is nested too deep, or malformed. */
+/* False if it is nested too deep, or malformed, or has a name that JSON cannot carry.  The headers
+ * themselves stay an object in that case, so that the others can still be read. */
 static bool add_children(struct buf *out, const struct field *f, unsigned depth)
 {
 	const bool is_array = f->kind == FIELD_ARRAY;
@@ -234,6 +235,8 @@ static bool add_children(struct buf *out, const struct field *f, unsigned depth)
 	for (const char *comma = ""; field_next(&r, is_array, &child); comma = ", ") {
 		buf_add_str(out, comma);
 		if (!is_array) {
+			if (depth != 0 && !utf8_is_valid(child.name))
+				return false;
 			json_add_string(out, child.name);
 			buf_add_str(out, ": ");
 		}

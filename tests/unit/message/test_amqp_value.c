@@ -96,6 +96,8 @@ START_TEST(reads_back_what_it_shows)
 		"{\"$type\": \"base64\", \"$value\": \"AP8=\"}",
 		"{\"$type\": \"string-base64\", \"$value\": \"/w==\"}",
 		"{\"$type\": \"table\", \"$value\": {\"$type\": \"x\", \"$value\": 1}}",
+		/* A table with the name \xff. */
+		"[{\"$type\": \"table-base64\", \"$value\": \"Af9W\"}]",
 		"{\"$type\": \"table-base64\", \"$value\": \"/w==\"}"};
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		AUTO(buf) struct buf wire = {0}, text = {0};
