@@ -95,8 +95,9 @@ BEGIN
     SELECT x.revision INTO v_revision FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key;
   END IF;
   IF p_parked <> 0 THEN
-    UPDATE @schema@.parked x SET revision = v_revision, was_unknown = x.was_unknown OR p_effect = 'unknown'
-    WHERE x.id = p_parked AND (x.revision IS DISTINCT FROM v_revision OR p_effect = 'unknown' AND NOT x.was_unknown);
+    UPDATE @schema@.parked x SET revision = v_revision, was_unknown = x.was_unknown OR 'unknown' IN (p_effect, x.reason)
+    WHERE x.id = p_parked AND (
+      x.revision IS DISTINCT FROM v_revision OR 'unknown' IN (p_effect, x.reason) AND NOT x.was_unknown);
   END IF;
   RETURN v_revision;
 END $$;

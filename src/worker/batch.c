@@ -353,6 +353,9 @@ static void park_failed(struct worker *w, struct job *job)
 		park.reason = "unknown";
 		park.delay_ms = park.delay_ms > job->wait_ms ? park.delay_ms : job->wait_ms;
 	}
+	/* The lease is gone, so the row must tell that a correction keeps the idempotency key. */
+	if (job->has_met_unknown && job->host->outcome != HOST_BROKEN && park.sqlstate[0] == '\0')
+		park.reason = "unknown";
 	job->outcome = worker_park(w, job, &park);
 }
 

@@ -41,6 +41,7 @@ bool hold_back_conclude(struct worker *w, struct job *job)
 	if (item->outcome != HOST_RETRY || !item->is_held_back ||
 		(is_unknown && !host_has_reconcile(w->host)))
 		return false;
+	is_unknown |= job->has_met_unknown;
 	if (job->parked == 0 && !is_unknown && !w->is_trial &&
 		(job->item.flags & ITEM_REFUSED) == 0 && item->delay_ms < LONG_HOLD_MS) {
 		job->outcome = OUTCOME_REFUSED;

@@ -53,6 +53,8 @@ enum rc perform_begin(struct worker *w, struct job *job, struct err *err)
 	job->wait_ms = answer.wait_ms;
 	job->is_mismatch = answer.is_mismatch;
 	job->revision = effect->revision;
+	job->has_met_unknown |=
+		job->parked == 0 && answer.is_taken && effect->state == EFFECT_UNKNOWN;
 	return RC_OK;
 }
 

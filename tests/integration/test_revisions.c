@@ -9,8 +9,10 @@ static struct world w;
 static struct daemon d;
 
 /* The key of a case is its name.  Its steps are a letter and a body, which is read by the number of
- * the request: p publishes, e edits the newest parked message, h edits only its routing key, r
- * retries it, o marks all as parked by an earlier release, and x deletes those that are discarded.
+ * the request: p publishes, q too, with a further header, e edits the newest parked message, h
+ * edits only its routing key, r retries it, o marks all as parked by an earlier release, x deletes
+ * those that are discarded, and u leaves the lease of a daemon that has died in the call.
+ *
  * keys: a letter for the idempotency key of each request. */
 static const struct {
 	const char *name, *steps[5], *keys;
@@ -22,6 +24,7 @@ static const struct {
 	{"retry", {"pstatus:400 work", "r"}, "aa"},
 	{"resend", {"pstatus:400 work", "pstatus:400 work"}, "aa"},
 	{"correction", {"pstatus:400", "pwork"}, "ab"},
+	{"corrected header", {"pstatus:400 work", "qstatus:400 work"}, "ab"},
 	{"correction lost", {"pstatus:400", "p- drop work"}, "abb"},
 	{"correction retried", {"pstatus:400", "p- status:500 work"}, "abb"},
 	{"original gone", {"pstatus:400", "e- status:400 work", "x", "r"}, "abb"},
@@ -29,6 +32,9 @@ static const struct {
 	{"no refusal, then one", {"pstatus:500", "pstatus:422", "ework"}, "aaaa"},
 	{"refused, then none", {"pstatus:400", "estatus:500", "ework"}, "abbb"},
 	{"unknown before", {"pdrop status:401", "ework"}, "aaa"},
+	{"daemon died", {"u", "pstatus:401", "ework"}, "aa"},
+	{"daemon died, retry", {"u", "pstatus:401", "r", "ework"}, "aaa"},
+	{"daemon died, busy", {"u", "pstatus:429 status:401", "ework"}, "aaa"},
 	{"refused earlier", {"pstatus:400", "o", "ework"}, "ab"},
 	{"copied earlier", {"pstatus:400", "p- status:400 work", "o", "r"}, "aba"},
 };
@@ -41,6 +47,8 @@ static void take_step(const char *name, const char *step)
 	const char *refused = "";
 	if (step[0] == 'p')
 		publish_text(&w, name, step + 1);
+	else if (step[0] == 'q')
+		publish(&w, w.queue, &(struct msg){.id = name, .body = step + 1, .act = "x"});
 	else if (step[0] == 'e')
 		refused =
 			sql_text(&w, "SELECT refused FROM parked_edit(%s, '%s')", newest, step + 1);
@@ -49,6 +57,12 @@ static void take_step(const char *name, const char *step)
 			&w, "SELECT refused FROM parked_edit(%s, NULL, NULL, NULL, 'x')", newest);
 	else if (step[0] == 'r')
 		refused = sql_text(&w, "SELECT parked_retry(%s)", newest);
+	else if (step[0] == 'u')
+		sql(&w,
+			"INSERT INTO in_progress (consumer, key, fingerprint, token, until, "
+			"effect) "
+			"SELECT id, key_of('%s'), '', 1, now(), 'none' FROM consumer",
+			name);
 	else if (step[0] == 'o')
 		sql(&w, "UPDATE parked SET revision = 0 WHERE %s", own);
 	else
@@ -72,22 +86,23 @@ START_TEST(only_a_correction_of_what_was_definitely_refused_gets_a_new_idempoten
 	world_begin(&w, "revisions");
 	endpoint_start(&w, NULL);
 	config_handler(&w, "http",
-		"    retry: {immediate: 1, delays: []}\n    breaker: {failures: 1000}\n"
+		"    retry: {immediate: 1, delays: []}\n    breaker: {failures: 1000, pause: "
+		"100ms}\n"
 		"    options: {url: \"${ENDPOINT}/\", idempotent: true}\n");
 	daemon_start_main(&w, &d);
 	for (size_t step = 0; step < 4; step++) {
 		for (size_t i = 0; i < N_CASES; i++)
 			if (cases[i].steps[step] != NULL)
 				take_step(cases[i].name, cases[i].steps[step]);
+		publish_confirm(&w);
 		WAIT_FOR(is_at_rest(), 60);
 	}
 	for (size_t i = 0; i < N_CASES; i++) {
 		const char *keys = sql_text(&w,
 			"SELECT string_agg(chr(96 + n::integer), '' ORDER BY at) FROM (SELECT at, "
 			"dense_rank() OVER (ORDER BY first) n FROM (SELECT at, min(at) OVER "
-			"(PARTITION "
-			"BY headers -> 'Idempotency-Key') first FROM request WHERE headers ->> "
-			"'Inboxd-Key' = '%s') r) r",
+			"(PARTITION BY headers -> 'Idempotency-Key') first FROM request "
+			"WHERE headers ->> 'Inboxd-Key' = '%s') r) r",
 			cases[i].name);
 		ck_assert_msg(strcmp(keys, cases[i].keys) == 0, "%s: %s, not %s", cases[i].name,
 			keys, cases[i].keys);
