@@ -19,6 +19,7 @@ GRANT EXECUTE ON FUNCTION
   @schema@.resume_consumer, @schema@.keep_keys, @schema@.parked_resolve, @schema@.key_of, @schema@.key_from_text,
   @schema@.record_action, @schema@.parked_edit, @schema@.message_forget, @schema@.message_mark, @schema@.error_pattern,
   @schema@.key_in_form, @schema@.key_texts, @schema@.identity_of, @schema@.is_key_taken,
+  @schema@.why_running, @schema@.remove_consumer, @schema@.renamed_to, @schema@.accept_old_name,
   @schema@.accept_consumer(text, text, text[], text, text, text, text, bigint),
   @schema@.accept_consumer(text, text, text, text, text, text)
   TO @role@;
