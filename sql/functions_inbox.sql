@@ -21,6 +21,19 @@ RETURN ('x' || encode(substr(sha256(
   convert_to(trim('@schema@', '"'), 'UTF8') || '\x00' || int4send(p_consumer) || p_key),
   1, 8), 'hex'))::bit(64)::bigint;
 
+-- The server has room for some thousand locks in all.  So a function that users call for each of their rows asks this
+-- before it takes one, and calls count_lock afterwards.
+CREATE OR REPLACE FUNCTION @schema@.has_many_locks() RETURNS boolean
+LANGUAGE sql STABLE
+RETURN coalesce(nullif(current_setting('inboxd.locks', true), '')::bigint, 0) >= 500;
+
+-- p_command: cmin of a row that the caller has just written, or NULL.  That is the number of writing statements so far.
+-- It is at least the number of locks, and outlasts the RESET ALL between two messages of a batch.
+CREATE OR REPLACE FUNCTION @schema@.count_lock(p_command cid) RETURNS text
+LANGUAGE sql
+RETURN set_config('inboxd.locks',
+  (greatest(nullif(current_setting('inboxd.locks', true), '')::bigint, p_command::text::bigint, 0) + 1)::text, true);
+
 -- Deletes rows of `started`, because these attempts have ended.  It looks for them one by one: the table seems small
 -- to the planner, so a join would read it whole, with all rows that were deleted since the last vacuum.
 CREATE OR REPLACE FUNCTION @schema@.end_runs(p_consumer integer, p_keys bytea[], p_fingerprints bytea[]) RETURNS void
@@ -37,17 +50,31 @@ END $$;
 -- result, or for all of them after a stop (p_keys NULL).  It does not wait for locked rows: a transaction that is
 -- about to commit deletes them.
 CREATE OR REPLACE FUNCTION @schema@.take_back(p_name text, p_life bigint, p_keys bytea[]) RETURNS void
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 DECLARE
   v_consumer integer := (SELECT x.id FROM @schema@.consumer x WHERE x.name = p_name);
+  v_rows     tid[];
 BEGIN
-  WITH own AS MATERIALIZED (
-    SELECT x.key, x.fingerprint FROM @schema@.started x
-    WHERE x.consumer = v_consumer AND x.life = p_life AND (p_keys IS NULL OR x.key = ANY (p_keys))
-    FOR UPDATE SKIP LOCKED)
-  UPDATE @schema@.started x SET count = x.count - 1, life = 0 FROM own
-  WHERE x.consumer = v_consumer AND x.key = own.key AND x.fingerprint = own.fingerprint;
-  DELETE FROM @schema@.started x WHERE x.consumer = v_consumer AND x.count = 0;
+  IF p_keys IS NULL THEN
+    p_keys := ARRAY(SELECT x.key FROM @schema@.started x WHERE x.consumer = v_consumer AND x.life = p_life);
+  END IF;
+  v_rows := ARRAY(
+    SELECT own.ctid FROM unnest(p_keys) AS t (k), LATERAL (
+      SELECT x.ctid FROM @schema@.started x WHERE x.consumer = v_consumer AND x.key = t.k AND x.life = p_life
+      FOR UPDATE SKIP LOCKED) own);
+  DELETE FROM @schema@.started x WHERE x.ctid = ANY (v_rows) AND x.count = 1;
+  UPDATE @schema@.started x SET count = x.count - 1, life = 0 WHERE x.ctid = ANY (v_rows);
+END $$;
+
+-- Sixteen pages of a table, from a random one on.  A small table is read whole, and a large one in many calls.
+CREATE OR REPLACE FUNCTION @schema@.some_pages(p_table regclass, OUT first tid, OUT next tid)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  c_pages CONSTANT bigint := pg_relation_size(p_table) / current_setting('block_size')::bigint;
+  c_first CONSTANT bigint := greatest(least(floor(random() * (c_pages + 15))::bigint - 15, c_pages - 16), 0);
+BEGIN
+  first := format('(%s,0)', c_first);
+  next := format('(%s,0)', c_first + 16);
 END $$;
 
 -- False if another transaction deletes old rows of the same consumers.  A crash of the server may undo this transaction;
@@ -61,21 +88,37 @@ $$;
 -- Deletes what is left of a consumer's messages after the retention: discarded ones, and rows of `started` and
 -- `in_progress`.  It waits for no lock.  has_more: call it again.
 CREATE OR REPLACE FUNCTION @schema@.forget_messages(p_consumer bigint, OUT discarded bigint, OUT has_more boolean)
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
 DECLARE
   v_consumer integer := p_consumer;
   v_before   timestamptz;
   v_bytes    bigint := 0;
   v_message  record;
+  v_pages    record;
+  v_deleted  bigint;
+  v_has_more boolean;
 BEGIN
   discarded := 0;
   IF NOT @schema@.begin_forgetting(ARRAY[p_consumer]) THEN
     RETURN;
   END IF;
   SELECT now() - nullif(x.keep_s, 0) * interval '1 second' INTO v_before FROM @schema@.consumer x WHERE x.id = v_consumer;
-  DELETE FROM @schema@.started x WHERE x.consumer = v_consumer AND x.at < v_before;
-  DELETE FROM @schema@.in_progress x WHERE x.consumer = v_consumer AND x.until < v_before AND NOT EXISTS (
-    SELECT FROM @schema@.parked p WHERE p.consumer = x.consumer AND p.key = x.key);
+  -- With the consumer as a bigint expression, the planner has no index to prefer to the pages.
+  v_pages := @schema@.some_pages('@schema@.started');
+  DELETE FROM @schema@.started x WHERE x.ctid = ANY (ARRAY(
+    SELECT s.ctid FROM @schema@.started s
+    WHERE s.ctid >= v_pages.first AND s.ctid < v_pages.next AND s.consumer::bigint = p_consumer AND s.at < v_before
+    FOR UPDATE SKIP LOCKED));
+  GET DIAGNOSTICS v_deleted = ROW_COUNT;
+  v_has_more := v_deleted >= 500;
+  v_pages := @schema@.some_pages('@schema@.in_progress');
+  DELETE FROM @schema@.in_progress x WHERE x.ctid = ANY (ARRAY(
+    SELECT i.ctid FROM @schema@.in_progress i
+    WHERE i.ctid >= v_pages.first AND i.ctid < v_pages.next AND i.consumer::bigint = p_consumer AND i.until < v_before AND
+      (SELECT true FROM @schema@.parked p WHERE p.consumer = i.consumer AND p.key = i.key LIMIT 1) IS NULL
+    FOR UPDATE OF i SKIP LOCKED));
+  GET DIAGNOSTICS v_deleted = ROW_COUNT;
+  v_has_more := v_has_more OR v_deleted >= 500;
   FOR v_message IN
     SELECT x.id, x.body_size, x.key FROM @schema@.parked x
     WHERE x.consumer = v_consumer AND x.state = 'discarded' AND x.changed_at < v_before
@@ -89,6 +132,7 @@ BEGIN
     has_more := discarded = 500 OR v_bytes > 16777216;
     EXIT WHEN has_more;
   END LOOP;
+  has_more := has_more OR v_has_more;
 END $$;
 
 -- Deletes inbox rows of these consumers, if their work was committed too long ago by this server's clock.  The table has no

@@ -13,6 +13,46 @@ BEGIN
     jsonb_build_object('headers', coalesce(p_cause -> 'headers', '{}') || coalesce(p_own -> 'headers', '{}'));
 END $$;
 
+-- Waits until no other transaction holds this order key, and holds it until the end of this one.
+--
+-- Usually that is an advisory lock.  A transaction that has many of them goes on with rows of order_lock: a row that
+-- is inserted and deleted again holds up an equal insert until its transaction ends, and needs no memory.  While there
+-- is such a transaction, which a shared lock shows, all transactions take the rows, too.  Then the block below only
+-- waits for the advisory lock: its error gives the lock back.  See tests/model/order_key.pml.
+CREATE OR REPLACE FUNCTION @schema@.lock_order_key(p_broker text, p_key text) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
+DECLARE
+  c_keys     CONSTANT integer := '@schema@.outbox'::regclass;
+  c_rows     CONSTANT integer := '@schema@.order_lock'::regclass;
+  c_name     CONSTANT text := p_broker || ' ' || p_key;
+  c_has_many CONSTANT boolean := @schema@.has_many_locks();
+  v_row      tid;
+BEGIN
+  IF c_has_many THEN
+    PERFORM pg_advisory_xact_lock_shared(c_rows, 0);
+  END IF;
+  BEGIN
+    PERFORM pg_advisory_xact_lock(c_keys, hashtext(c_name));
+    -- One expression, so that no cancel comes between the lock and its release.
+    IF NOT c_has_many AND (CASE WHEN pg_try_advisory_lock(c_rows, 0) THEN pg_advisory_unlock(c_rows, 0) END) THEN
+      RETURN;
+    END IF;
+    RAISE SQLSTATE 'IB001';
+  EXCEPTION WHEN SQLSTATE 'IB001' THEN
+  END;
+  -- It must not wait for the row of a key that it holds, and each further row would have to pass all earlier ones.
+  IF pg_current_xact_id() = (
+    SELECT o.writer FROM @schema@.outbox o WHERE o.broker = p_broker AND o.order_key BETWEEN p_key AND p_key
+    ORDER BY o.order_key DESC, o.id DESC LIMIT 1) THEN
+    RETURN;
+  END IF;
+  INSERT INTO @schema@.order_lock VALUES (hashtextextended(c_name, 0)) RETURNING ctid INTO v_row;
+  DELETE FROM @schema@.order_lock l WHERE l.ctid = v_row;
+  IF NOT c_has_many THEN
+    PERFORM pg_advisory_xact_lock(c_keys, hashtext(c_name));
+  END IF;
+END $$;
+
 -- Publishes a message after the commit of the caller's transaction.  The caller needs no rights on the
 -- tables.  Unless properties has a message_id, one is made here, so that a second copy can be recognized.  Rows with
 -- the same order_key have ids in the order of their commits.
@@ -28,6 +68,7 @@ DECLARE
   v_cause   jsonb := nullif(current_setting('inboxd.cause', true), '');
   v_ordinal bigint;
   v_wrong   text;
+  v_command cid;
 BEGIN
   broker := coalesce(broker, v_cause ->> 'broker', nullif(current_setting('inboxd.broker', true), ''), 'default');
   IF exchange IS NULL OR routing_key IS NULL OR body IS NULL THEN
@@ -57,8 +98,7 @@ BEGIN
     END IF;
   END IF;
   IF order_key IS NOT NULL THEN
-    PERFORM pg_advisory_xact_lock(
-      '@schema@.outbox'::regclass::integer, hashtext(broker || ' ' || order_key));
+    PERFORM @schema@.lock_order_key(broker, order_key);
   END IF;
   IF v_cause IS NULL THEN
     properties := jsonb_build_object('message_id', gen_random_uuid(), 'delivery_mode', 2) || properties;
@@ -68,8 +108,13 @@ BEGIN
     properties := @schema@.caused_properties(
       v_cause, jsonb_build_array(v_ordinal, exchange, routing_key)::text, properties);
   END IF;
-  INSERT INTO @schema@.outbox (broker, order_key, exchange, routing_key, properties, body)
-  VALUES (broker, order_key, exchange, routing_key, properties, body);
+  INSERT INTO @schema@.outbox (broker, order_key, exchange, routing_key, properties, body, writer)
+  VALUES (broker, order_key, exchange, routing_key, properties, body,
+    CASE WHEN order_key IS NOT NULL THEN pg_current_xact_id() END)
+  RETURNING cmin INTO v_command;
+  IF order_key IS NOT NULL THEN
+    PERFORM @schema@.count_lock(v_command);
+  END IF;
 END $$;
 
 -- The same with a text as the body.  PostgreSQL chooses this one for a literal, and for a parameter without type.
@@ -118,111 +163,3 @@ BEGIN
   END IF;
   RETURN NULL;
 END $$;
-
--- Takes the next messages for a broker, oldest first: at most p_most, and no more once they have p_bytes (one at
--- least).  p_token belongs to the caller.  For p_lease_ms from now on, no other caller is given any messages.  The
--- lease ends if it is 0, or if no message is due.  p_held: messages that the caller has already.
---
--- An earlier message with the same order_key holds back the later ones.  They are due when it is published, so that
--- they are not looked at again and again.
---
--- p_commit: synchronous_commit for a transaction that returns messages.  Then the commits that wrote them are safe, too,
--- and no message is published that a crash of the server undoes.
--- has_closed: the last time, the broker closed the channel because of this message.  Then its error begins with a code.
-CREATE OR REPLACE FUNCTION @schema@.take_outbox(
-  p_broker text, p_token bigint, p_lease_ms bigint, p_held bigint[], p_most integer, p_bytes bigint, p_commit text)
-RETURNS TABLE (
-  id bigint, exchange text, routing_key bytea, properties text, body bytea, consumer text, parked bigint,
-  attempts integer, reason text, detail text, queue text, parked_exchange bytea, parked_routing_key bytea,
-  parked_properties bytea, body_size bigint, has_closed boolean, is_answer boolean, correlation_id bytea)
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp
--- The index has the order, whatever the statistics of a table say that is empty at one time and full at another.
-SET enable_seqscan = off SET enable_sort = off AS $$
-#variable_conflict use_column
-DECLARE
-  c_looked_at CONSTANT integer := p_most + cardinality(p_held) + 1000;
-BEGIN
-  IF p_lease_ms = 0 OR NOT EXISTS (
-    SELECT FROM @schema@.outbox o WHERE o.broker = p_broker AND o.next_at <= now()) THEN
-    DELETE FROM @schema@.outbox_lease l WHERE l.broker = p_broker AND l.token = p_token;
-    RETURN;
-  END IF;
-  INSERT INTO @schema@.outbox_lease AS l (broker, token, until)
-  VALUES (p_broker, p_token, clock_timestamp() + p_lease_ms * interval '1 millisecond')
-  ON CONFLICT (broker) DO UPDATE SET token = excluded.token, until = excluded.until
-    WHERE l.token = excluded.token OR l.until < clock_timestamp();
-  IF NOT FOUND THEN
-    RETURN;
-  END IF;
-  FOR i IN 1 .. 10 LOOP
-    EXIT WHEN NOT EXISTS (SELECT FROM @schema@.outbox o WHERE o.broker = p_broker AND o.order_key IS NOT NULL);
-    UPDATE @schema@.outbox o SET next_at = now() + interval '5 minutes'
-    WHERE o.id = ANY (ARRAY(
-      SELECT x.id FROM (
-        SELECT * FROM @schema@.outbox x
-        WHERE x.broker = p_broker AND x.next_at <= now() ORDER BY x.next_at, x.id LIMIT c_looked_at) x
-      WHERE x.order_key IS NOT NULL AND EXISTS (
-        SELECT FROM @schema@.outbox e
-        WHERE e.broker = x.broker AND e.order_key = x.order_key AND e.id < x.id)));
-    EXIT WHEN NOT FOUND;
-  END LOOP;
-  RETURN QUERY
-  SELECT o.id, o.exchange, o.routing_key, o.properties, o.body, o.consumer, o.parked, o.attempts, o.reason,
-         o.detail, o.queue, o.parked_exchange, o.parked_routing_key, o.parked_properties, o.body_size, o.has_closed,
-         o.is_answer, o.correlation_id
-  FROM (
-    SELECT o.id, o.exchange, o.properties::text, coalesce(o.body, p.body) AS body, o.is_answer, o.correlation_id,
-           CASE WHEN o.is_answer THEN decode(o.routing_key, 'escape')
-             ELSE convert_to(o.routing_key, 'UTF8') END AS routing_key,
-           p.consumer_name AS consumer, o.parked, p.attempts, p.reason, p.detail, p.queue, p.exchange AS parked_exchange,
-           p.routing_key AS parked_routing_key, p.properties AS parked_properties, p.body_size,
-           o.error ~ '^[0-9]' AS has_closed,
-           sum(octet_length(coalesce(o.body, p.body, ''))) OVER (
-             ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS before
-    FROM (
-      SELECT * FROM (
-        SELECT * FROM @schema@.outbox x
-        WHERE x.broker = p_broker AND x.next_at <= now() ORDER BY x.next_at, x.id LIMIT c_looked_at) x
-      WHERE x.id NOT IN (SELECT unnest(p_held)) AND (
-        x.order_key IS NULL OR NOT EXISTS (
-          SELECT FROM @schema@.outbox e
-          WHERE e.broker = x.broker AND e.order_key = x.order_key AND e.id < x.id))
-      LIMIT p_most) o
-    LEFT JOIN LATERAL (
-      SELECT p.*, c.name AS consumer_name FROM @schema@.parked p JOIN @schema@.consumer c ON c.id = p.consumer
-      WHERE p.id = o.parked OFFSET 0) p ON true) o
-  WHERE coalesce(o.before, 0) < p_bytes;
-  IF FOUND THEN
-    PERFORM set_config('synchronous_commit', p_commit, true);
-  END IF;
-END $$;
-
--- Deletes messages that were published.  The next message with the same order_key is due now.
-CREATE OR REPLACE FUNCTION @schema@.end_outbox(p_ids bigint[]) RETURNS void
-LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
-  WITH published AS (DELETE FROM @schema@.outbox o WHERE o.id = ANY (p_ids) RETURNING o.*)
-  UPDATE @schema@.outbox o SET next_at = now()
-  WHERE o.id = ANY (ARRAY(
-    SELECT (
-      SELECT n.id FROM @schema@.outbox n
-      WHERE n.broker = p.broker AND n.order_key = p.order_key AND n.id > p.id ORDER BY n.id LIMIT 1)
-    FROM published p WHERE p.order_key IS NOT NULL))
-$$;
-
--- A message that could not be published is due again after 1 s, then after twice as long each time, up to 5 min.
--- p_is_exchange: the exchange does not exist, so the same is true of all messages for it that are due.
--- Answers are dropped if the broker cannot read their address of direct reply-to: the sender of the request made it up.
-CREATE OR REPLACE FUNCTION @schema@.postpone_outbox(p_id bigint, p_error text, p_is_exchange boolean) RETURNS void
-LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
-  DELETE FROM @schema@.outbox o USING @schema@.outbox x
-  WHERE p_error LIKE '541 %' AND x.id = p_id AND x.routing_key LIKE 'amq.rabbitmq.reply-to.%'
-    AND o.is_answer AND o.routing_key = x.routing_key;
-  UPDATE @schema@.outbox o
-  SET attempts = o.attempts + 1, error = p_error,
-      next_at = clock_timestamp() +
-        least(300, 2 ^ least(o.attempts, 9)) * (0.8 + 0.4 * random()) * interval '1 second'
-  WHERE o.id = ANY (CASE WHEN p_is_exchange THEN ARRAY(
-      SELECT y.id FROM @schema@.outbox x JOIN @schema@.outbox y USING (broker, exchange)
-      WHERE x.id = p_id AND y.next_at <= now())
-    ELSE ARRAY[p_id] END)
-$$;

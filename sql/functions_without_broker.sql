@@ -27,6 +27,7 @@ DECLARE
   v_consumer    integer;
   v_queue       text;
   v_known       bytea;
+  v_command     cid;
 BEGIN
   IF v_key IS NULL THEN
     RAISE EXCEPTION 'the key must not be NULL or empty' USING ERRCODE = 'invalid_parameter_value';
@@ -43,24 +44,29 @@ BEGIN
     INSERT INTO @schema@.consumer (name, vhost, queue, key_rule, fingerprint_rule, keep_s)
     VALUES (consumer, '', '', 'claim()', 'body', 0) ON CONFLICT DO NOTHING;
   END LOOP;
-  -- A daemon must find the key busy, and not wait for it.  Others need no lock: a load may claim more keys than the
-  -- server has locks.
-  IF v_queue <> '' THEN
+  -- A daemon should find the key busy, and not wait for it.  But a load may claim more keys than the server has locks.
+  -- The insert decides in any case.
+  IF v_queue <> '' AND NOT @schema@.has_many_locks() THEN
     PERFORM pg_advisory_xact_lock(@schema@.key_lock(v_consumer, v_key));
+  END IF;
+  LOOP
+    INSERT INTO @schema@.inbox (consumer, key, fingerprint)
+    VALUES (v_consumer, v_key, v_fingerprint) ON CONFLICT DO NOTHING RETURNING cmin INTO v_command;
+    EXIT WHEN FOUND;
+    SELECT i.fingerprint INTO v_known FROM @schema@.inbox i WHERE i.consumer = v_consumer AND i.key = v_key;
+    EXIT WHEN FOUND; -- otherwise it was old, and has just been deleted
+  END LOOP;
+  IF v_queue <> '' THEN
+    PERFORM @schema@.count_lock(v_command);
+    -- A daemon commits that row, then inserts the inbox row, and then calls.  So no call begins after our insert.
     IF EXISTS (SELECT FROM @schema@.in_progress i WHERE i.consumer = v_consumer AND i.key = v_key) THEN
       RAISE EXCEPTION 'consumer "%" has the key "%" in progress', consumer, @schema@.key_text(v_key)
         USING ERRCODE = 'object_in_use', HINT = 'its effect may have happened; try again later';
     END IF;
   END IF;
-  LOOP
-    INSERT INTO @schema@.inbox (consumer, key, fingerprint)
-    VALUES (v_consumer, v_key, v_fingerprint) ON CONFLICT DO NOTHING;
-    IF FOUND THEN
-      RETURN true;
-    END IF;
-    SELECT i.fingerprint INTO v_known FROM @schema@.inbox i WHERE i.consumer = v_consumer AND i.key = v_key;
-    EXIT WHEN FOUND; -- otherwise it was old, and has just been deleted
-  END LOOP;
+  IF v_command IS NOT NULL THEN
+    RETURN true;
+  END IF;
   IF @schema@.fingerprints_differ(v_known, v_fingerprint) THEN
     RAISE EXCEPTION 'consumer "%" knows the key "%" with other content', consumer, @schema@.key_text(v_key)
       USING ERRCODE = 'integrity_constraint_violation', HINT = 'other content needs a key of its own';

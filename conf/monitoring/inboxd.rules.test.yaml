@@ -21,6 +21,9 @@ tests:
       - {series: 'inboxd_restarts_total{consumer="orders", instance="a"}', values: '1x90'}
       - {series: 'inboxd_outbox_rows{database="default", instance="a"}', values: '0x90'}
       - {series: 'inboxd_outbox_oldest_timestamp_seconds{database="default", instance="a"}', values: '0x90'}
+      - {series: 'inboxd_outbox_unserved_brokers{database="default", instance="a"}', values: '0x90'}
+      - {series: 'inboxd_publisher_up{publisher="default/default", instance="a"}', values: '1x90'}
+      - {series: 'inboxd_outbox_refused_rows{publisher="default/default", instance="a"}', values: '0x90'}
     promql_expr_test:
       - {expr: &firing 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 90m, exp_samples: []}
   - name: a daemon that is gone, but no other target
@@ -119,6 +122,29 @@ tests:
     promql_expr_test:
       - {expr: *firing, eval_time: 12m, exp_samples: []}
       - {expr: *firing, eval_time: 20m, exp_samples: [{labels: '{alertname="InboxdOutboxStuck"}', value: 1}]}
+  - name: a publisher is stalled, and is not named again when its database is away
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_publisher_up{publisher="default/default", instance="a"}', values: '1 0x30'}
+      - {series: 'inboxd_database_up{database="default", instance="a"}', values: '1x10 0x20'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 2m, exp_samples: []}
+      - {expr: *firing, eval_time: 5m, exp_samples: [{labels: '{alertname="InboxdPublisherStalled"}', value: 1}]}
+      - {expr: *firing, eval_time: 20m, exp_samples: [{labels: '{alertname="InboxdDatabaseDown"}', value: 1}]}
+  - name: the broker refuses messages for a moment, and then for good
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_outbox_refused_rows{publisher="default/default", instance="a"}', values: '3 3 0 0 3x30'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 7m, exp_samples: []}
+      - {expr: *firing, eval_time: 10m, exp_samples: [{labels: '{alertname="InboxdOutboxRefused"}', value: 1}]}
+  - name: messages have no publisher
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_outbox_unserved_brokers{database="default", instance="a"}', values: '0 1x30'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 2m, exp_samples: []}
+      - {expr: *firing, eval_time: 5m, exp_samples: [{labels: '{alertname="InboxdOutboxNotServed"}', value: 1}]}
   - name: work has gone around inboxd, also long ago
     interval: 1m
     input_series:

@@ -106,3 +106,24 @@ groups:
         annotations:
           summary: "Messages of the outbox in database {{ $labels.database }} wait to be published"
           next: "inboxctl status says why, below the consumers"
+      - alert: InboxdPublisherStalled
+        expr: inboxd_publisher_up == 0 unless on (job, instance) inboxd_database_up == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Publisher {{ $labels.publisher }} on {{ $labels.instance }} publishes nothing"
+          next: "inboxctl status says why; messages stay in the outbox"
+      - alert: InboxdOutboxRefused
+        expr: inboxd_outbox_refused_rows > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The broker refuses messages of publisher {{ $labels.publisher }}, or cannot route them"
+          next: "the view outbox_view has their destinations and errors"
+      - alert: InboxdOutboxNotServed
+        expr: inboxd_outbox_unserved_brokers > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Messages of the outbox in database {{ $labels.database }} have no publisher"
+          next: "the view outbox_view has their broker; configure it, and set outbox: true"

@@ -14,7 +14,7 @@
 #include <stdint.h>
 
 #define STATS_MAGIC UINT32_C(0x696e6278)
-#define STATS_VERSION 10
+#define STATS_VERSION 11
 #define STATS_SLOTS 1024
 #define STATS_NAME_MAX 128
 #define STATS_TEXT_MAX 512
@@ -82,6 +82,7 @@ enum stats_counter {
 	STATS_error_at_s,                /* Unix time of the slot's error; 0: none */
 	STATS_in_flight,                 /* deliveries that are not acknowledged */
 	STATS_processed_at_s,            /* Unix time of the last commit of work; 0: none */
+	STATS_refused, /* a publisher's messages whose last attempt has failed, up to 1000 */
 
 	/* gauges that the janitor measures: in the slots of consumers, */
 	STATS_parked_waiting,
@@ -94,6 +95,7 @@ enum stats_counter {
 	STATS_inbox_bytes, /* with indexes */
 	STATS_outbox_rows,
 	STATS_outbox_since_s, /* Unix time at which the oldest of them was written; 0: none */
+	STATS_unserved,       /* brokers whose messages wait, and for which no publisher works */
 
 	/* gauges that are never added up, and so need no STATS_BIT */
 	STATS_handler_until_ms, /* monotonic time limit of the running handler; 0: none runs */
@@ -104,6 +106,7 @@ enum stats_counter {
 	STATS_retry_token,      /* the token that it was taken with */
 	STATS_counted_by, /* server process of the session that runs counted messages; 0: none */
 	STATS_lease,      /* token of a publisher's lease */
+	STATS_stalled,    /* enum publisher_state */
 	STATS_COUNT
 };
 
@@ -140,6 +143,16 @@ enum consumer_state {
 	CONSUMER_PAUSED_BY_OPERATOR,
 	CONSUMER_DRAINING,
 	CONSUMER_NOT_RUNNING,
+};
+
+/* The gauge `stalled`: why a publisher publishes nothing at all. */
+enum publisher_state {
+	PUBLISHER_WELL,
+	PUBLISHER_NO_DATABASE, /* or its statements fail */
+	PUBLISHER_NO_BROKER,
+	PUBLISHER_BLOCKED,  /* by an alarm of the broker */
+	PUBLISHER_NO_LEASE, /* another publisher has it, and does not get on */
+	PUBLISHER_NOT_RUNNING,
 };
 
 /* Buckets with an upper bound; a last one has what is larger. */
@@ -252,6 +265,13 @@ static inline uint64_t stats_bound(enum stats_histogram h, size_t bucket)
 	static const uint64_t sizes[STATS_BUCKETS] = {
 		1, 2, 3, 5, 10, 20, 30, 50, 75, 100, 150, 200, 500, 1000};
 	return h == STATS_batch_messages ? sizes[bucket] : times[bucket];
+}
+
+static inline enum publisher_state stats_publisher_state(const struct stats_slot *slot)
+{
+	uint64_t state = stats_get(slot, STATS_stalled);
+	return state < PUBLISHER_NOT_RUNNING && stats_is_alive(slot) ? (enum publisher_state)state
+								     : PUBLISHER_NOT_RUNNING;
 }
 
 static inline void stats_observe(struct stats_slot *slot, enum stats_histogram h, uint64_t value)

@@ -4,6 +4,7 @@
 
 #include "base/fault.h"
 #include "base/fd.h"
+#include "base/utf8.h"
 
 enum rc outbox_is_due(struct outbox *x, bool *ret, struct err *err)
 {
@@ -17,35 +18,80 @@ enum rc outbox_is_due(struct outbox *x, bool *ret, struct err *err)
 	return RC_OK;
 }
 
-void outbox_begin(struct outbox *x)
+enum rc outbox_count_refused(struct outbox *x, struct outbox_refused *ret, struct err *err)
+{
+	AUTO(result) struct db_result *res = NULL;
+	if (db_exec(x->db, db_sql(x->db, "SELECT * FROM @.refused_outbox($1)"),
+		    VALUES(value_text(x->broker)), true, &res, err) != RC_OK)
+		return err_ctx(err, "counting the refused messages of the outbox");
+	ret->n = (uint64_t)db_result_int(res, 0, 0);
+	utf8_clean(db_result_value(res, 0, 1), ret->error, sizeof ret->error);
+	return RC_OK;
+}
+
+void outbox_outcomes_add(struct outbox_outcomes *o, int64_t id, const char *error)
+{
+	char clean[600];
+	array_add_int8(error == NULL ? &o->published : &o->failed, id);
+	if (error == NULL)
+		return;
+	/* The server would refuse a text that was cut inside a character, and all others with it.
+	 */
+	utf8_clean(bytes_str(error), clean, sizeof clean);
+	array_add_bytea(&o->errors, bytes_str(clean));
+}
+
+void auto_outbox_outcomes(struct outbox_outcomes *o)
+{
+	auto_array(&o->published);
+	auto_array(&o->failed);
+	auto_array(&o->errors);
+}
+
+static void begin(struct outbox *x)
 {
 	db_queue_begin(x->db);
-	/* take_outbox changes the setting if it returns any messages. */
+	/* read_outbox changes the setting if it returns any messages. */
 	db_queue(x->db, "SET LOCAL synchronous_commit = off", 0, NULL, false, NULL);
 }
 
-void outbox_postpone(struct outbox *x, int64_t id, const char *error, bool is_no_exchange)
+enum rc outbox_record(struct outbox *x, struct outbox_outcomes *o, struct err *err)
 {
-	db_queue(x->db, db_sql(x->db, "SELECT @.postpone_outbox($1, $2, $3)"),
-		VALUES(VALUE_INT(id), value_text(error), VALUE_INT(is_no_exchange)), false, NULL);
+	begin(x);
+	if (o->published.n != 0)
+		db_queue(x->db, db_sql(x->db, "SELECT @.end_outbox($1)"),
+			VALUES(array_value(&o->published)), false, NULL);
+	if (o->failed.n != 0)
+		db_queue(x->db, db_sql(x->db, "SELECT @.fail_outbox($1, $2)"),
+			VALUES(array_value(&o->failed), array_value(&o->errors)), false, NULL);
+	if (db_exec(x->db, "COMMIT", 0, NULL, false, NULL, err) != RC_OK)
+		return err_ctx(err, "recording what was published");
+	return RC_OK;
 }
 
-enum rc outbox_take(struct outbox *x, struct array *published, struct array *held, uint32_t most,
-	uint64_t bytes, uint64_t lease_ms, struct db_result **ret, struct err *err)
+enum rc outbox_take(struct outbox *x, const struct outbox_request *request,
+	struct outbox_taken *ret, struct err *err)
 {
-	static const char take[] = "SELECT * FROM @.take_outbox($1, $2, $3, $4, $5, $6, $7)";
-	const struct db_value ids = array_value(published);
-	const struct db_value args[] = {value_text(x->broker), VALUE_INT(x->token),
-		VALUE_INT(lease_ms), array_value(held), VALUE_INT(most), VALUE_INT(bytes),
-		value_text(x->database->synchronous_commit)};
-	if (published->n != 0)
-		db_queue(x->db, db_sql(x->db, "SELECT @.end_outbox($1)"), 1, &ids, false, NULL);
-	db_queue(x->db, db_sql(x->db, take), 7, args, true, ret);
+	/* Without messages it has one row, in which only the last two columns have values. */
+	static const char take[] = "SELECT m.*, c.has_more, c.waits_for FROM @.choose_outbox($1, "
+				   "$2, $3, $4, $5, $6) c "
+				   "LEFT JOIN @.read_outbox(c.ids, $7, $8) m ON true";
+	enum { HAS_MORE = 18, WAITS_FOR };
+	begin(x);
+	db_queue(x->db, db_sql(x->db, take),
+		VALUES(value_text(x->broker), VALUE_INT(x->token), VALUE_INT(request->lease_ms),
+			array_value(request->held), VALUE_INT(request->most),
+			VALUE_INT(request->are_failing), VALUE_INT(request->bytes),
+			value_text(x->database->synchronous_commit)),
+		true, &ret->rows);
 	db_queue(x->db, "COMMIT", 0, NULL, false, NULL);
 	db_sync(x->db);
 	FAULT("outbox-asked");
 	if (db_sync_end(x->db, err) != RC_OK)
 		return err_ctx(err, "taking messages from the outbox");
+	ret->n = db_result_value(ret->rows, 0, 0).data != NULL ? db_result_rows(ret->rows) : 0;
+	ret->has_more = ret->n != 0 || db_result_int(ret->rows, 0, HAS_MORE) != 0;
+	ret->waits_for = db_result_int(ret->rows, 0, WAITS_FOR);
 	return RC_OK;
 }
 
@@ -58,7 +104,7 @@ void outbox_read(const struct db_result *rows, size_t row, struct outbox_message
 		.exchange = db_result_value(rows, row, 1),
 		.properties = db_result_value(rows, row, 3),
 		.body = body,
-		.has_closed = db_result_value(rows, row, 15).data[0] != 0,
+		.error = db_result_value(rows, row, 15),
 		.is_answer = db_result_value(rows, row, 16).data[0] != 0,
 		.correlation_id = db_result_value(rows, row, 17),
 		.dead_letter =

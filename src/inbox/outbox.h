@@ -17,18 +17,52 @@ struct outbox {
 /* Whether a message is due. */
 enum rc outbox_is_due(struct outbox *x, bool *ret, struct err *err) MUST_CHECK;
 
-/* One round trip and transaction records outcomes and takes the next messages: outbox_begin,
- * outbox_postpone for each message that has failed, outbox_take.  If the server crashes, it may
- * forget the last outcomes, and those messages are published again. */
-void outbox_begin(struct outbox *x);
-/* is_no_exchange: the exchange does not exist, so other messages for it need not be tried. */
-void outbox_postpone(struct outbox *x, int64_t id, const char *error, bool is_no_exchange);
-/* Deletes the messages with the ids in published, and takes the next: at most `most`, and no more
- * once they have so many bytes (one at least), but none of held.  No other publisher is given any
- * for lease_ms; 0: takes none, and others may begin now.  *ret: rows for outbox_read, freed by the
- * caller also after an error. */
-enum rc outbox_take(struct outbox *x, struct array *published, struct array *held, uint32_t most,
-	uint64_t bytes, uint64_t lease_ms, struct db_result **ret, struct err *err) MUST_CHECK;
+/* The messages whose last attempt has failed. */
+struct outbox_refused {
+	uint64_t n;      /* up to 1000 */
+	char error[600]; /* of the oldest; it may quote the message */
+};
+enum rc outbox_count_refused(
+	struct outbox *x, struct outbox_refused *ret, struct err *err) MUST_CHECK;
+
+/* What has become of some messages.  Begins as OUTBOX_NO_OUTCOMES. */
+struct outbox_outcomes {
+	struct array published, failed, errors;
+};
+#define OUTBOX_NO_OUTCOMES                                  \
+	{                                                   \
+		{.type = ARRAY_INT8}, {.type = ARRAY_INT8}, \
+		{                                           \
+			.type = ARRAY_BYTEA                 \
+		}                                           \
+	}
+/* error NULL: it was published. */
+void outbox_outcomes_add(struct outbox_outcomes *o, int64_t id, const char *error);
+void auto_outbox_outcomes(struct outbox_outcomes *o);
+
+/* Deletes the published messages and delays the failed ones, in a transaction of its own.  If the
+ * server crashes, it may forget the last outcomes, and those messages are published again. */
+enum rc outbox_record(struct outbox *x, struct outbox_outcomes *o, struct err *err) MUST_CHECK;
+
+/* What a publisher asks for. */
+struct outbox_request {
+	struct array *held; /* ids of messages that it has already */
+	uint32_t most;
+	uint64_t bytes;    /* no more messages once they have so many; one at least */
+	uint64_t lease_ms; /* no other publisher is given any for so long; 0: takes none, and others
+			      may begin now */
+	bool are_failing;  /* messages have just failed, so those of other destinations go first */
+};
+
+struct outbox_taken {
+	struct db_result *rows; /* for outbox_read; freed by the caller, also after an error */
+	size_t n;               /* of messages */
+	bool has_more;          /* the next request may find messages at once */
+	int64_t waits_for; /* the first due message, if another publisher has the lease; or 0 */
+};
+
+enum rc outbox_take(struct outbox *x, const struct outbox_request *request,
+	struct outbox_taken *ret, struct err *err) MUST_CHECK;
 
 /* A message that was taken.  Borrowed from the rows. */
 struct outbox_message {
@@ -36,7 +70,7 @@ struct outbox_message {
 	struct bytes exchange, routing_key;
 	struct bytes body;
 	struct bytes properties; /* JSON; absent: it is a dead letter */
-	bool has_closed;         /* when it was last published, the broker closed the channel */
+	struct bytes error;      /* of its last attempt; empty: there was none */
 	bool is_answer;
 	struct bytes correlation_id; /* of an answer; may be absent */
 	struct dead_letter dead_letter;

@@ -84,11 +84,11 @@ bool confirms_return(struct confirms *c, uint64_t hash, const char *error)
 	return false;
 }
 
-static void forget(struct confirms *c, bool is_open)
+static void forget(struct confirms *c, bool is_open, size_t among)
 {
 	size_t n = 0;
 	for (size_t i = 0; i < c->n; i++)
-		if (c->items[i].is_open == is_open) {
+		if (i < among && c->items[i].is_open == is_open) {
 			free(c->items[i].error);
 			span_free(c->items[i].span);
 		} else {
@@ -101,7 +101,7 @@ void confirms_reset(struct confirms *c, const char *error)
 {
 	if (error != NULL && c->n_open == 1)
 		confirms_settle(c, c->tag, true, error);
-	forget(c, true);
+	forget(c, true, c->n);
 	c->n_open = 0;
 	c->tag = 0;
 	for (size_t i = 0; i < c->n; i++)
@@ -110,13 +110,18 @@ void confirms_reset(struct confirms *c, const char *error)
 
 void confirms_forget_answered(struct confirms *c)
 {
-	forget(c, false);
+	forget(c, false, c->n);
+}
+
+void confirms_forget_first(struct confirms *c, size_t n)
+{
+	forget(c, false, n);
 }
 
 void confirms_done(struct confirms *c)
 {
-	forget(c, true);
-	forget(c, false);
+	forget(c, true, c->n);
+	forget(c, false, c->n);
 	free(c->items);
 	*c = (struct confirms){0};
 }

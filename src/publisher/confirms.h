@@ -6,6 +6,7 @@
 #include "base/bytes.h"
 #include "base/stats.h"
 #include "ipc/span.h"
+#include "publisher/destinations.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -19,6 +20,7 @@ struct confirm {
 	bool is_open;           /* the broker has not answered yet */
 	/* Set by the caller for a dead letter: the counters of its consumer; NULL: none. */
 	struct stats_slot *consumer;
+	struct destination to; /* set by the caller */
 };
 
 struct confirms {
@@ -49,6 +51,8 @@ void confirms_reset(struct confirms *c, const char *error);
 
 /* Forgets the messages that the broker has answered for. */
 void confirms_forget_answered(struct confirms *c);
+/* The same among the first n items. */
+void confirms_forget_first(struct confirms *c, size_t n);
 
 void confirms_done(struct confirms *c);
 

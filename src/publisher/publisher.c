@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* The loop of a publisher.  One transaction records what the broker has answered and takes the next
- * messages, while the broker still works on others. */
+/* The loop of a publisher.  One transaction records what the broker has answered and a second one
+ * takes the next messages, while the broker still works on others. */
 #include "publisher/publisher.h"
 
 #include "base/backoff.h"
@@ -16,6 +16,7 @@
 #include <stdio.h>
 #include <sys/epoll.h>
 #include <sysexits.h>
+#include <time.h>
 
 enum {
 	WINDOW_MAX = 2048,        /* messages without an answer from the broker */
@@ -29,6 +30,16 @@ enum {
 	STATEMENT_MS = 30000,
 	N_REASONS = 8,
 	LOG_AGAIN_MS = 300000, /* the same reason */
+	ANSWER_MS =
+		2000,   /* how long a message that goes alone waits for answers, before and after */
+	ALONE_MS = 100, /* of one look for such messages; then the others have their turn */
+	ALONE_LEAST = 4,          /* so many go in any case */
+	FAILING_LOOKS = 8,        /* after a failure, in which other destinations go first */
+	RENEW_EVERY_MS = 10000,   /* the login, at most */
+	LEASE_STALLED_MS = 15000, /* another publisher has not got past one message */
+	QUICK_STEP_MS = 1000,     /* the next transaction may be larger */
+	ACCESS_REFUSED = 403,
+	NOT_FOUND = 404,
 	INTERNAL_ERROR = 541,
 };
 
@@ -52,9 +63,14 @@ struct publisher {
 	struct outbox outbox; /* its session is ours; NULL: not connected */
 	struct backoff db_backoff;
 	uint64_t next_db_ms;
-	uint64_t look_at_ms; /* next look into the outbox, at the latest */
-	bool has_more;       /* the last look found messages */
-	bool has_lease;      /* perhaps */
+	uint64_t look_at_ms;    /* next look into the outbox, at the latest */
+	bool has_more;          /* the last look found messages */
+	bool has_lease;         /* perhaps */
+	uint32_t step;          /* messages in one transaction: few after one has timed out */
+	uint32_t failing_looks; /* that are left */
+	int64_t waits_for;      /* see outbox_taken */
+	uint64_t waits_since_ms;
+	uint64_t next_count_ms; /* of the refused messages */
 
 	struct mq_conn *mq; /* NULL: not connected */
 	struct mq_place place;
@@ -64,12 +80,35 @@ struct publisher {
 	bool is_blocked;      /* the broker has an alarm and reads nothing from publishers */
 	uint64_t answered_ms; /* last answer, or begin of publishing while no message was open */
 	uint32_t channels;    /* number of channels so far */
+	uint64_t next_renew_ms;
+	struct destinations destinations;
+	uint64_t slow_tag; /* nobody waits for the answers up to this one */
 
 	struct confirms confirms;
 	uint32_t window; /* how many messages may be open: few while we search for the one that
 			    makes the broker close the channel */
 	struct reason reasons[N_REASONS];
+	/* By state: what is wrong; "": nothing.  PUBLISHER_WELL has the reason of refused messages.
+	 */
+	char troubles[PUBLISHER_NOT_RUNNING][STATS_TEXT_MAX];
 };
+
+/* ---- the status ------------------------------------------------------------------------------ */
+
+/* Each trouble stays until it is over itself.  The status shows the first one.  text "": it is
+ * over. */
+static void set_trouble(struct publisher *p, enum publisher_state of, const char *text)
+{
+	enum publisher_state state = PUBLISHER_WELL;
+	(void)snprintf(p->troubles[of], sizeof p->troubles[of], "%s", text);
+	for (int i = PUBLISHER_NOT_RUNNING - 1; i > PUBLISHER_WELL; i--)
+		if (p->troubles[i][0] != '\0')
+			state = (enum publisher_state)i;
+	if (stats_get(p->slot, STATS_stalled) != state)
+		stats_set(p->slot, STATS_state_since_s, (uint64_t)time(NULL));
+	stats_set_trouble(p->slot, p->troubles[state]);
+	stats_set(p->slot, STATS_stalled, state);
+}
 
 /* ---- the log --------------------------------------------------------------------------------- */
 
@@ -92,7 +131,6 @@ static bool is_new_reason(struct publisher *p, const char *text)
 
 static void log_server_lost(struct publisher *p, const char *event, const char *error)
 {
-	stats_set_trouble(p->slot, error);
 	if (is_new_reason(p, error))
 		log_event(L_WARNING, event, LS("broker", p->broker->name),
 			LS("database", p->database->name), LS("address", p->place.address),
@@ -134,7 +172,9 @@ static void disconnect(struct publisher *p, bool is_polite)
 	mq_conn_close(p->mq, is_polite && !p->is_blocked);
 	p->mq = NULL;
 	p->is_blocked = false;
+	set_trouble(p, PUBLISHER_BLOCKED, "");
 	p->channels++;
+	p->slow_tag = 0;
 	end_spans(p, "unconfirmed");
 	confirms_reset(&p->confirms, NULL);
 }
@@ -144,6 +184,7 @@ static void broker_lost(struct publisher *p, const char *error)
 	disconnect(p, false);
 	p->next_mq_ms = clock_ms() + backoff_next_ms(&p->mq_backoff, random_u32());
 	p->look_at_ms = 0; /* to record the answers, and to give the lease to another daemon */
+	set_trouble(p, PUBLISHER_NO_BROKER, error);
 	log_server_lost(p, "publisher_down", error);
 }
 
@@ -166,10 +207,21 @@ static void connect_broker(struct publisher *p)
 	}
 	p->answered_ms = clock_ms();
 	backoff_reset(&p->mq_backoff);
-	stats_set_trouble(p->slot, "");
+	set_trouble(p, PUBLISHER_NO_BROKER, "");
 	stats_add(p->slot, STATS_connects, 1);
 	log_event(L_INFO, "publisher_connected", LS("broker", p->place.address),
 		LS("vhost", p->place.vhost), LS("user", p->place.user));
+}
+
+/* The broker does not end a connection whose token has expired, but refuses all that it publishes.
+ * So no message is blamed for a refusal before a new login, which reads the password again. */
+static bool renew_login(struct publisher *p)
+{
+	if (clock_ms() < p->next_renew_ms)
+		return false;
+	disconnect(p, true);
+	p->next_renew_ms = clock_ms() + RENEW_EVERY_MS;
+	return true;
 }
 
 /* Over one bad message the broker closes the channel, and does not say which message it was.  So a
@@ -180,10 +232,21 @@ static void channel_closed(struct publisher *p, const struct mq_event *ev)
 	struct err err;
 	char text[300];
 	(void)snprintf(text, sizeof text, "%u %s", ev->code, ev->text);
+	p->has_more = true;
+	p->failing_looks = FAILING_LOOKS;
+	/* An exchange was deleted, or a right taken away: each destination is tried alone again. */
+	if (p->confirms.n_open > 1 && (ev->code == NOT_FOUND || ev->code == ACCESS_REFUSED))
+		destinations_done(&p->destinations);
+	if (ev->code == ACCESS_REFUSED && renew_login(p))
+		return;
+	for (size_t i = 0; p->confirms.n_open == 1 && i < p->confirms.n; i++)
+		if (p->confirms.items[i].is_open)
+			destinations_note_refused(
+				&p->destinations, p->confirms.items[i].to, text, clock_ms());
 	if (p->confirms.n_open > 1)
 		p->window = p->confirms.n_open > 4 ? (uint32_t)p->confirms.n_open / 4 : 1;
 	p->channels++;
-	p->has_more = true;
+	p->slow_tag = 0;
 	end_spans(p, p->confirms.n_open == 1 ? text : "unconfirmed");
 	confirms_reset(&p->confirms, text);
 	if (ev->kind == MQ_CLOSED)
@@ -214,7 +277,7 @@ static void set_blocked(struct publisher *p, const struct mq_event *ev)
 			LS("reason", ev->text), LS("next", "publishing when it is over"));
 	else
 		log_event(L_INFO, "broker_unblocked", LS("broker", p->place.address));
-	stats_set_trouble(p->slot, p->is_blocked ? ev->text : "");
+	set_trouble(p, PUBLISHER_BLOCKED, p->is_blocked ? ev->text : "");
 	p->look_at_ms = 0;
 }
 
@@ -262,10 +325,52 @@ static void check_silence(struct publisher *p, uint64_t now_ms)
 		char text[64];
 		(void)snprintf(
 			text, sizeof text, "no confirm within %d s", CONFIRM_TIMEOUT_MS / 1000);
+		/* Their queue may be the reason, so other messages must get ahead of them. */
+		confirms_settle(&p->confirms, p->confirms.tag, true, text);
 		broker_lost(p, text);
 	} else if (p->confirms.n == 0 && now_ms >= p->answered_ms + IDLE_MS) {
 		disconnect(p, true);
 	}
+}
+
+static void wait_for_something(struct publisher *p, uint64_t until_ms)
+{
+	struct epoll_event events[4];
+	int n = epoll_wait(p->events, events, 4, clock_left_ms(until_ms));
+	for (int i = 0; i < n; i++) {
+		if (events[i].data.fd == p->wake_fd)
+			p->look_at_ms = 0;
+		else if (events[i].data.fd == p->stop_fd)
+			p->is_stopping = true;
+	}
+}
+
+static bool may_publish(const struct publisher *p)
+{
+	return p->mq != NULL && !p->is_blocked && !p->is_stopping;
+}
+
+static bool awaits_answer(const struct publisher *p)
+{
+	for (size_t i = p->confirms.n; i > 0 && p->confirms.items[i - 1].tag > p->slow_tag; i--)
+		if (p->confirms.items[i - 1].is_open)
+			return true;
+	return false;
+}
+
+/* A queue that does not answer must not stop all others, so each message is waited for once. */
+static void await_answers(struct publisher *p)
+{
+	const uint64_t until_ms = clock_ms() + ANSWER_MS;
+	mq_fill_packets(p->mq, false);
+	read_broker(p);
+	while (may_publish(p) && awaits_answer(p) && clock_ms() < until_ms) {
+		wait_for_something(p, until_ms);
+		read_broker(p);
+	}
+	p->slow_tag = p->confirms.tag;
+	if (p->mq != NULL)
+		mq_fill_packets(p->mq, true);
 }
 
 /* ---- messages -------------------------------------------------------------------------------- */
@@ -314,7 +419,26 @@ static struct stats_slot *find_consumer(const struct publisher *p, const struct 
 	return stats_slot_find(p->stats, STATS_CONSUMER, text, 0);
 }
 
-static void publish(struct publisher *p, const struct outbox_message *m)
+static struct destination destination_of(const struct outbox_message *m)
+{
+	const struct bytes none = bytes_str("");
+	return (struct destination){.exchange = confirm_hash(m->exchange, none, none),
+		.routing_key = confirm_hash(m->exchange, m->routing_key, bytes_str("key"))};
+}
+
+/* error: why the message was not sent; NULL: it was. */
+static struct confirm *add_confirm(
+	struct publisher *p, const struct outbox_message *m, uint64_t hash, const char *error)
+{
+	confirms_add(&p->confirms, m->id, hash, error);
+	struct confirm *f = &p->confirms.items[p->confirms.n - 1];
+	f->consumer = find_consumer(p, m);
+	f->to = destination_of(m);
+	return f;
+}
+
+/* False if it was not sent. */
+static bool publish(struct publisher *p, const struct outbox_message *m)
 {
 	AUTO(buf) struct buf properties = {0};
 	struct err err;
@@ -329,36 +453,56 @@ static void publish(struct publisher *p, const struct outbox_message *m)
 	FAULT("publish-sent");
 	if (rc == RC_REJECT)
 		span_fail(span, bytes_str("invalid"));
-	confirms_add(&p->confirms, m->id,
-		confirm_hash(m->exchange, m->routing_key, buf_bytes(&properties)),
-		rc == RC_REJECT ? err.text : NULL);
-	p->confirms.items[p->confirms.n - 1].span = span;
-	p->confirms.items[p->confirms.n - 1].consumer = find_consumer(p, m);
+	const uint64_t hash = confirm_hash(m->exchange, m->routing_key, buf_bytes(&properties));
+	add_confirm(p, m, hash, rc == RC_REJECT ? err.text : NULL)->span = span;
 	if (rc != RC_OK && rc != RC_REJECT)
 		broker_lost(p, err.text);
+	return rc == RC_OK;
+}
+
+/* Publishes a message while no other one waits for its answer.  False if the channel was lost
+ * before: then those others come first again. */
+static bool publish_alone(struct publisher *p, const struct outbox_message *m)
+{
+	const uint32_t channel = p->channels;
+	await_answers(p);
+	if (channel != p->channels || !may_publish(p))
+		return false;
+	if (!publish(p, m))
+		return true;
+	await_answers(p);
+	if (channel == p->channels && may_publish(p))
+		destinations_note_taken(&p->destinations, destination_of(m));
+	return true;
 }
 
 /* Messages that are not published here stay due, and are taken again. */
-static void publish_all(struct publisher *p, const struct db_result *rows, uint64_t until_ms)
+static void publish_all(struct publisher *p, const struct outbox_taken *taken, uint64_t until_ms)
 {
-	uint32_t channel = p->channels;
+	uint32_t channel = p->channels, n_alone = 0;
+	const uint64_t alone_until_ms = clock_ms() + ALONE_MS;
 	if (p->confirms.n_open == 0)
 		p->answered_ms = clock_ms();
 	mq_fill_packets(p->mq, true);
-	for (size_t i = 0; i < db_result_rows(rows); i++) {
+	for (size_t i = 0; i < taken->n; i++) {
 		struct outbox_message m;
+		const char *error = NULL;
 		if (i % PUBLISH_BEFORE_READ == 0 && i != 0)
 			read_broker(p);
-		if (channel != p->channels || p->is_blocked || clock_ms() >= until_ms)
+		const uint64_t now_ms = clock_ms();
+		if (channel != p->channels || !may_publish(p) || now_ms >= until_ms)
 			break;
-		outbox_read(rows, i, &m);
-		/* A message that has closed the channel before may do it again, and then the
-		 * answers for others would be lost: it is published alone. */
-		if (!m.has_closed || p->confirms.n_open == 0)
-			publish(p, &m);
-		if (m.has_closed) {
-			p->has_more = false; /* until the broker has answered for all */
-			break;
+		outbox_read(taken->rows, i, &m);
+		const enum sending sending = destinations_choose(&p->destinations,
+			destination_of(&m), refusal_cause(m.error), now_ms, &error);
+		if (sending == SEND_TOGETHER) {
+			(void)publish(p, &m);
+		} else if (sending == SEND_NOT) {
+			(void)add_confirm(p, &m, 0, error);
+		} else if (n_alone++ < ALONE_LEAST || now_ms < alone_until_ms) {
+			if (!publish_alone(p, &m))
+				break;
+			channel = p->channels;
 		}
 	}
 	if (p->mq != NULL)
@@ -372,6 +516,9 @@ static void database_lost(struct publisher *p, const struct err *err)
 	db_conn_close(p->outbox.db);
 	p->outbox.db = NULL;
 	p->next_db_ms = clock_ms() + backoff_next_ms(&p->db_backoff, random_u32());
+	if (strcmp(err->sqlstate, "57014") == 0) /* the time limit of statements */
+		p->step = p->step > 8 ? p->step / 8 : 1;
+	set_trouble(p, PUBLISHER_NO_DATABASE, err->text);
 	log_server_lost(p, "outbox_unavailable", err->text);
 }
 
@@ -384,105 +531,156 @@ static void connect_database(struct publisher *p)
 		database_lost(p, &err);
 		return;
 	}
-	stats_set_trouble(p->slot, "");
 	/* The slot survives a restart of this process, and with it the token of the lease. */
 	if (stats_get(p->slot, STATS_lease) == 0)
 		stats_set(p->slot, STATS_lease, random_u64() >> 1 | 1);
 	p->outbox.token = (int64_t)stats_get(p->slot, STATS_lease);
 }
 
-/* Errors that quote a message's properties are cut in front of the quote, for the log. */
-static void copy_without_quotes(const char *error, char ret[300])
+/* Counts and logs the answers among the first n messages. */
+static void report_outcomes(struct publisher *p, size_t n)
 {
-	const char *end = strncmp(error, "406 ", 4) == 0 ? strstr(error, " - ")
-		: strncmp(error, "properties:", 11) == 0 ? error + 10
-							 : NULL;
-	(void)snprintf(ret, 300, "%.*s", end != NULL ? (int)(end - error) : 299, error);
-}
-
-static void report_outcomes(struct publisher *p)
-{
-	char error[300] = "";
-	size_t n = p->confirms.n - p->confirms.n_open, failed = 0;
-	for (size_t i = 0; i < p->confirms.n; i++) {
+	for (size_t i = 0; i < n; i++) {
+		char reason[REFUSAL_REASON_MAX];
 		const struct confirm *f = &p->confirms.items[i];
-		if (!f->is_open && f->consumer != NULL)
-			stats_add(f->consumer,
-				f->error == NULL ? STATS_published : STATS_publish_failed, 1);
-		if (f->is_open || f->error == NULL)
+		const enum stats_counter counter =
+			f->error == NULL ? STATS_published : STATS_publish_failed;
+		if (f->is_open)
 			continue;
-		failed++;
-		copy_without_quotes(f->error, error);
-		if (is_new_reason(p, error))
+		stats_add(p->slot, counter, 1);
+		if (f->consumer != NULL)
+			stats_add(f->consumer, counter, 1);
+		if (f->error == NULL)
+			continue;
+		p->failing_looks = FAILING_LOOKS;
+		refusal_reason(f->error, reason);
+		if (is_new_reason(p, reason))
 			log_event(L_WARNING, "publish_failed", LS("broker", p->broker->name),
-				LI("outbox", f->id), LS("error", error),
+				LI("outbox", f->id), LS("error", reason),
 				LS("next",
 					"it stays in the outbox, unless it answers to a forged "
 					"address; trying again"));
 	}
-	if (n != 0)
-		stats_set_trouble(p->slot, error);
-	stats_add(p->slot, STATS_published, n - failed);
-	stats_add(p->slot, STATS_publish_failed, failed);
 }
 
-/* Records what the broker has answered, and takes as many messages as the window has room for, in
- * one round trip.  Without a broker, or in a stop, it gives up the lease instead.  *ret: rows. */
-static enum rc exchange(struct publisher *p, struct db_result **ret, struct err *err)
+/* Records what the broker has answered.  Each step stays done, whatever becomes of the next. */
+static enum rc record(struct publisher *p, struct err *err)
 {
-	const struct confirms *c = &p->confirms;
-	const bool is_taking = p->mq != NULL && !p->is_stopping;
-	AUTO(array) struct array published = {.type = ARRAY_INT8};
-	AUTO(array) struct array held = {.type = ARRAY_INT8};
-	outbox_begin(&p->outbox);
-	for (size_t i = 0; i < c->n; i++) {
-		const struct confirm *f = &c->items[i];
-		if (f->is_open || f->error == NULL)
-			array_add_int8(f->is_open ? &held : &published, f->id);
-		else
-			outbox_postpone(
-				&p->outbox, f->id, f->error, strncmp(f->error, "404 ", 4) == 0);
-	}
-	uint32_t room = p->window > held.n && !p->is_blocked ? p->window - held.n : 0;
-	enum rc rc = outbox_take(&p->outbox, &published, &held, room, BATCH_BYTES,
-		is_taking ? LEASE_MS : 0, ret, err);
-	if (rc != RC_OK)
-		return rc;
-	FAULT("outcomes-recorded");
-	report_outcomes(p);
-	p->has_lease = is_taking;
+	struct confirms *c = &p->confirms;
 	/* The broker has answered, so the window may grow again. */
 	if (c->n != c->n_open)
 		p->window = p->window < WINDOW_MAX / 4 ? p->window * 4 : WINDOW_MAX;
-	confirms_forget_answered(&p->confirms);
-	return rc;
+	while (c->n != c->n_open) {
+		AUTO(outbox_outcomes) struct outbox_outcomes outcomes = OUTBOX_NO_OUTCOMES;
+		const uint64_t begun_ms = clock_ms();
+		size_t n = 0, n_answered = 0;
+		for (; n < c->n && n_answered < p->step; n++) {
+			if (!c->items[n].is_open)
+				outbox_outcomes_add(&outcomes, c->items[n].id, c->items[n].error);
+			n_answered += !c->items[n].is_open;
+		}
+		if (outbox_record(&p->outbox, &outcomes, err) != RC_OK)
+			return err->rc;
+		FAULT("outcomes-recorded");
+		report_outcomes(p, n);
+		confirms_forget_first(c, n);
+		stats_add(p->slot, STATS_progress, 1);
+		if (n_answered == p->step && c->n == c->n_open && p->step < WINDOW_MAX &&
+			clock_ms() < begun_ms + QUICK_STEP_MS)
+			p->step *= 2;
+	}
+	return RC_OK;
+}
+
+/* A publisher without the lease has nothing to do, unless the one with it does not get on. */
+static void note_lease(struct publisher *p, int64_t waits_for)
+{
+	if (waits_for != p->waits_for)
+		p->waits_since_ms = clock_ms();
+	p->waits_for = waits_for;
+	bool is_stalled = waits_for != 0 && clock_ms() >= p->waits_since_ms + LEASE_STALLED_MS;
+	set_trouble(p, PUBLISHER_NO_LEASE,
+		is_stalled ? "another publisher has the lease, and publishes nothing" : "");
+}
+
+/* Takes as many messages as the window has room for.  Without a broker, or in a stop, it gives up
+ * the lease instead.  The broker's answers must be recorded. */
+static enum rc take(struct publisher *p, struct outbox_taken *ret, struct err *err)
+{
+	const bool is_taking = p->mq != NULL && !p->is_stopping;
+	AUTO(array) struct array held = {.type = ARRAY_INT8};
+	for (size_t i = 0; i < p->confirms.n; i++)
+		array_add_int8(&held, p->confirms.items[i].id);
+	const uint32_t room = p->window > held.n && !p->is_blocked ? p->window - held.n : 0;
+	const struct outbox_request request = {.held = &held,
+		.most = room < p->step ? room : p->step,
+		.bytes = BATCH_BYTES,
+		.lease_ms = is_taking ? LEASE_MS : 0,
+		.are_failing = p->failing_looks != 0};
+	if (outbox_take(&p->outbox, &request, ret, err) != RC_OK)
+		return err->rc;
+	p->has_lease = is_taking;
+	if (is_taking && p->failing_looks != 0)
+		p->failing_looks--;
+	note_lease(p, ret->waits_for);
+	return RC_OK;
+}
+
+/* They are counted in the outbox: another daemon may have tried them, or an operator deleted them.
+ */
+static enum rc count_refused(struct publisher *p, struct err *err)
+{
+	struct outbox_refused refused;
+	char reason[REFUSAL_REASON_MAX];
+	if (outbox_count_refused(&p->outbox, &refused, err) != RC_OK)
+		return err->rc;
+	refusal_reason(refused.error, reason);
+	set_trouble(p, PUBLISHER_WELL, reason);
+	stats_set(p->slot, STATS_refused, refused.n);
+	return RC_OK;
+}
+
+/* A connection to the broker is opened only when there is a message for it. */
+static enum rc connect_if_due(struct publisher *p, struct err *err)
+{
+	bool is_due = false;
+	if (outbox_is_due(&p->outbox, &is_due, err) != RC_OK)
+		return err->rc;
+	if (is_due)
+		connect_broker(p);
+	else
+		set_trouble(p, PUBLISHER_NO_BROKER, "");
+	return RC_OK;
 }
 
 static void look(struct publisher *p)
 {
-	AUTO(result) struct db_result *rows = NULL;
+	struct outbox_taken taken = {0};
 	struct err err;
-	bool is_due = false;
 	uint64_t now = clock_ms();
-	enum rc rc = RC_OK;
 	p->look_at_ms = now + LOOK_EVERY_MS;
-	/* A connection to the broker is opened only when there is a message for it. */
-	if (p->mq == NULL && now >= p->next_mq_ms)
-		rc = outbox_is_due(&p->outbox, &is_due, &err);
-	if (is_due)
-		connect_broker(p);
-	if (rc == RC_OK && (p->mq != NULL || p->confirms.n != 0 || p->has_lease))
-		rc = exchange(p, &rows, &err);
+	enum rc rc = record(p, &err);
+	if (rc == RC_OK && now >= p->next_count_ms) {
+		p->next_count_ms = now + LOOK_EVERY_MS;
+		rc = count_refused(p, &err);
+	}
+	if (rc == RC_OK && p->mq == NULL && now >= p->next_mq_ms)
+		rc = connect_if_due(p, &err);
+	now = clock_ms(); /* the lease counts from here */
+	if (rc == RC_OK && (p->mq != NULL || p->has_lease))
+		rc = take(p, &taken, &err);
+	AUTO(result) struct db_result *rows = taken.rows;
 	if (rc != RC_OK) {
 		database_lost(p, &err);
 		return;
 	}
 	backoff_reset(&p->db_backoff);
-	p->has_more = rows != NULL && db_result_rows(rows) != 0;
-	if (!p->has_more)
+	set_trouble(p, PUBLISHER_NO_DATABASE, "");
+	p->has_more = taken.has_more;
+	if (taken.n == 0)
 		return;
 	FAULT("outbox-taken");
-	publish_all(p, rows, now + LEASE_MS);
+	publish_all(p, &taken, now + LEASE_MS);
 }
 
 /* The next messages are taken while a quarter of the window is still open. */
@@ -494,18 +692,6 @@ static bool is_time_to_look(const struct publisher *p, uint64_t now_ms)
 }
 
 /* ---- the loop -------------------------------------------------------------------------------- */
-
-static void wait_for_something(struct publisher *p, uint64_t until_ms)
-{
-	struct epoll_event events[4];
-	int n = epoll_wait(p->events, events, 4, clock_left_ms(until_ms));
-	for (int i = 0; i < n; i++) {
-		if (events[i].data.fd == p->wake_fd)
-			p->look_at_ms = 0;
-		else if (events[i].data.fd == p->stop_fd)
-			p->is_stopping = true;
-	}
-}
 
 static void run(struct publisher *p)
 {
@@ -528,6 +714,7 @@ static void run(struct publisher *p)
 static void finish(struct publisher *p)
 {
 	struct err err;
+	struct outbox_taken taken = {0};
 	uint64_t until_ms = clock_ms() + STOP_MS;
 	(void)epoll_ctl(p->events, EPOLL_CTL_DEL, p->stop_fd, NULL);
 	while (p->mq != NULL && !p->is_blocked && p->confirms.n_open != 0 &&
@@ -535,10 +722,11 @@ static void finish(struct publisher *p)
 		wait_for_something(p, until_ms);
 		read_broker(p);
 	}
-	if (p->outbox.db != NULL && exchange(p, NULL, &err) != RC_OK)
+	if (p->outbox.db != NULL && (record(p, &err) != RC_OK || take(p, &taken, &err) != RC_OK))
 		log_event(L_WARNING, "outbox_unavailable", LS("broker", p->broker->name),
 			LS("database", p->database->name), LS("error", err.text),
 			LS("next", "what was published last may be published again"));
+	db_result_free(taken.rows);
 	disconnect(p, true);
 }
 
@@ -571,6 +759,7 @@ int publisher_main(const struct config_broker *broker, const struct config_datab
 		.mq_backoff = {.first_ms = 500, .cap_ms = 10000},
 		.which_uri = random_u32(), /* not all daemons at the first node */
 		.window = WINDOW_MAX,
+		.step = WINDOW_MAX,
 	};
 	if (p.events < 0 || p.stop_fd < 0)
 		return EX_OSERR;
@@ -581,6 +770,7 @@ int publisher_main(const struct config_broker *broker, const struct config_datab
 	finish(&p);
 	db_conn_close(p.outbox.db);
 	confirms_done(&p.confirms);
+	destinations_done(&p.destinations);
 	spans_done(&p.spans);
 	(void)close(p.stop_fd);
 	(void)close(p.events);

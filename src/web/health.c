@@ -39,3 +39,15 @@ bool health_is_ready(const struct stats *s, struct buf *out)
 		buf_add_str(out, "ok\n");
 	return is_ready;
 }
+
+bool health_is_publishing(const struct stats *s)
+{
+	for (const struct stats_slot *slot = s->slot; slot < s->slot + STATS_SLOTS; slot++) {
+		enum stats_role role = atomic_load(&slot->role);
+		if (role == STATS_JANITOR && stats_get(slot, STATS_unserved) != 0)
+			return false;
+		if (role == STATS_PUBLISHER && stats_publisher_state(slot) != PUBLISHER_WELL)
+			return false;
+	}
+	return true;
+}

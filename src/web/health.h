@@ -13,4 +13,8 @@ bool health_is_alive(const struct stats *s, struct buf *out);
 /* Whether every consumer takes messages. */
 bool health_is_ready(const struct stats *s, struct buf *out);
 
+/* Whether each outbox has a publisher that works.  It is no part of readiness: the consumers work
+ * on. */
+bool health_is_publishing(const struct stats *s);
+
 #endif

@@ -72,6 +72,9 @@ static const struct family families[] = {
 	{"inboxd_published_total", "counter", "Attempts to publish a message of the outbox.",
 		STATS_PUBLISHER, "result",
 		{{"published", STATS_BIT(published)}, {"failed", STATS_BIT(publish_failed)}}},
+	{"inboxd_outbox_refused_rows", "gauge",
+		"Messages of the outbox whose last attempt has failed, counted up to 1000.",
+		STATS_PUBLISHER, NULL, {{"", STATS_BIT(refused)}}},
 	{"inboxd_spans_total", "counter", "Spans of traces by what became of them.", STATS_TRACER,
 		"result",
 		{{"exported", STATS_BIT(spans_exported)}, {"dropped", STATS_BIT(spans_dropped)}}},
@@ -88,6 +91,9 @@ static const struct family families[] = {
 	{"inboxd_outbox_oldest_timestamp_seconds", "gauge",
 		"When the oldest of them was written; 0: there is none.", STATS_JANITOR, NULL,
 		{{"", STATS_BIT(outbox_since_s)}}},
+	{"inboxd_outbox_unserved_brokers", "gauge",
+		"Brokers whose messages wait in the outbox while no publisher works for them.",
+		STATS_JANITOR, NULL, {{"", STATS_BIT(unserved)}}},
 };
 
 static const char *label_of(enum stats_role role)
@@ -153,6 +159,15 @@ static void add_states(struct buf *out, const struct stats *s)
 	}
 }
 
+static void add_publishers(struct buf *out, const struct stats *s)
+{
+	add_head(out, "inboxd_publisher_up", "gauge", "Whether the publisher can do its work.");
+	for (const struct stats_slot *p = s->slot; p < s->slot + STATS_SLOTS; p++)
+		if (atomic_load(&p->role) == STATS_PUBLISHER)
+			buf_addf(out, "inboxd_publisher_up{publisher=\"%s\"} %d\n", p->name,
+				stats_publisher_state(p) == PUBLISHER_WELL);
+}
+
 /* ---- histograms ------------------------------------------------------------------------------ */
 
 static const struct {
@@ -207,6 +222,7 @@ void metrics_add(struct buf *out, const struct stats *s)
 	add_head(out, "inboxd_build_info", "gauge", "1; the version is a label.");
 	buf_addf(out, "inboxd_build_info{version=\"%s\"} 1\n", INBOXD_VERSION);
 	add_states(out, s);
+	add_publishers(out, s);
 	for (size_t i = 0; i < sizeof families / sizeof families[0]; i++)
 		add_family(out, s, &families[i]);
 	for (int h = 0; h < STATS_HISTOGRAM_COUNT; h++)

@@ -36,8 +36,7 @@ static void advise_consuming(struct consumer *c)
 			"idle in transaction means the handler",
 			c->slot->name);
 	} else if (stats_get(c->slot, STATS_skipped) != 0) {
-		SAY(c->reason,
-			"gap: up to %" PRIu64 " messages of the stream were deleted unread",
+		SAY(c->reason, "gap: up to %" PRIu64 " messages of the stream were deleted unread",
 			stats_get(c->slot, STATS_skipped));
 		SAY(c->next,
 			"see the event stream_gap in the log; get them from their publisher, make "
@@ -234,14 +233,78 @@ static void add_note(struct buf *out, const struct consumer *c, uint64_t now_s)
 	add_line(out, "next", c->next);
 }
 
-static void add_publisher(struct table *t, const struct stats_slot *slot)
+#define PUBLISHER_COLUMNS "publisher state #in_flight #published #failed error"
+
+static const char *advise_publisher(const struct stats_slot *slot)
 {
+	switch (stats_publisher_state(slot)) {
+	case PUBLISHER_WELL:
+		break;
+	case PUBLISHER_NO_DATABASE:
+		return "fix the database, or see what \"inboxd publisher\" waits for in "
+		       "pg_stat_activity; the messages stay in the outbox";
+	case PUBLISHER_NO_BROKER:
+		return "fix the cause; inboxd keeps trying, and the messages stay in the outbox";
+	case PUBLISHER_BLOCKED:
+		return "end the alarm of the broker; the messages stay in the outbox";
+	case PUBLISHER_NO_LEASE:
+		return "run inboxctl status beside the other daemons of this database";
+	case PUBLISHER_NOT_RUNNING:
+		return "if this lasts, read the log";
+	}
+	if (stats_get(slot, STATS_refused) == 0)
+		return "";
+	return "see their destinations and errors in the view outbox_view, where attempts > 0; fix "
+	       "the cause, or delete them from the table outbox";
+}
+
+static void add_publisher(struct table *t, struct buf *notes, const struct stats_slot *slot)
+{
+	const enum publisher_state state = stats_publisher_state(slot);
+	const uint64_t refused = stats_get(slot, STATS_refused);
+	const char *next = advise_publisher(slot);
+	const char *name = state == PUBLISHER_WELL ? "running"
+		: state == PUBLISHER_NOT_RUNNING   ? "not running"
+						   : "stalled";
 	add_text(t, slot->name);
-	add_text(t, stats_is_alive(slot) ? "running" : "not running");
+	add_text(t, name);
 	table_add_number(t, stats_get(slot, STATS_in_flight));
 	table_add_number(t, stats_get(slot, STATS_published));
 	table_add_number(t, stats_get(slot, STATS_publish_failed));
 	add_text(t, slot->trouble);
+	if (t->is_json) {
+		table_add_number(t, refused);
+		add_text(t, next);
+	} else if (next[0] != '\0') {
+		buf_addf(notes, "\npublisher %s: %s", slot->name, name);
+		if (state == PUBLISHER_WELL)
+			buf_addf(notes,
+				", but the broker has refused %" PRIu64 " messages or more\n",
+				refused);
+		else if (state == PUBLISHER_NOT_RUNNING)
+			buf_add_byte(notes, '\n');
+		else
+			buf_addf(notes, " since %s\n",
+				time_text(stats_get(slot, STATS_state_since_s)).s);
+		add_line(notes, "next", next);
+	}
+}
+
+/* The table is for JSON only.  slot: the janitor's. */
+static void add_database(struct table *t, struct buf *notes, const struct stats_slot *slot)
+{
+	const uint64_t unserved = stats_get(slot, STATS_unserved);
+	const char *next = unserved == 0
+		? ""
+		: "see their broker in the view outbox_view; set `outbox: true`, and configure a "
+		  "broker of that name";
+	add_text(t, slot->name);
+	table_add_number(t, unserved);
+	add_text(t, next);
+	if (unserved != 0)
+		buf_addf(notes, "\ndatabase %s: messages of the outbox have no publisher\n",
+			slot->name);
+	add_line(notes, "next", next);
 }
 
 static int by_name(const void *a, const void *b)
@@ -264,7 +327,7 @@ static size_t find(
 void status_add(struct buf *out, const struct stats *s, bool is_json, uint64_t now_s)
 {
 	const struct stats_slot *found[STATS_SLOTS];
-	AUTO(table) struct table consumers = {0}, publishers = {0};
+	AUTO(table) struct table consumers = {0}, publishers = {0}, databases = {0};
 	AUTO(buf) struct buf notes = {0};
 	table_init(&consumers, is_json, is_json ? COLUMNS DETAILS : COLUMNS);
 	for (size_t i = 0, n = find(s, STATS_CONSUMER, found); i < n; i++) {
@@ -275,16 +338,24 @@ void status_add(struct buf *out, const struct stats *s, bool is_json, uint64_t n
 		else
 			add_note(&notes, &c, now_s);
 	}
-	table_init(&publishers, is_json, "publisher state #in_flight #published #failed error");
+	table_init(&publishers, is_json,
+		is_json ? PUBLISHER_COLUMNS " #refused next" : PUBLISHER_COLUMNS);
 	size_t n_publishers = find(s, STATS_PUBLISHER, found);
 	for (size_t i = 0; i < n_publishers; i++)
-		add_publisher(&publishers, found[i]);
+		add_publisher(&publishers, &notes, found[i]);
+	table_init(&databases, true, "database #unserved_brokers next");
+	for (size_t i = 0, n = find(s, STATS_JANITOR, found); i < n; i++)
+		add_database(&databases, &notes, found[i]);
 
 	buf_add_str(out, is_json ? "{\"consumers\": " : "");
 	table_print(&consumers, out);
 	if (is_json || n_publishers != 0) {
 		buf_add_str(out, is_json ? ", \"publishers\": " : "\n");
 		table_print(&publishers, out);
+	}
+	if (is_json) {
+		buf_add_str(out, ", \"databases\": ");
+		table_print(&databases, out);
 	}
 	buf_add_str(out, is_json ? "}\n" : buf_str(&notes));
 }

@@ -282,7 +282,7 @@ START_TEST(servers_that_are_away_are_waited_for)
 	broker_stop(&w, false);
 	sql(&w, "SELECT publish('', '%s', '1')", w.queue);
 	WAIT_FOR(log_lines(&d, "event=publisher_down") > 0, 20);
-	ck_assert(!is_well(&w));
+	WAIT_FOR(!is_well(&w), 20);
 	broker_start(&w);
 	WAIT_FOR(is_empty(&w) && is_well(&w), 60);
 	postgres_stop(&w, "fast");

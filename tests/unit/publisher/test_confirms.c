@@ -20,6 +20,19 @@ static void looks_like(const struct confirms *c, const char *states)
 	}
 }
 
+START_TEST(answers_are_forgotten_step_by_step)
+{
+	struct confirms c = {0};
+	publish(&c, 5);
+	confirms_settle(&c, 2, false, NULL);
+	confirms_settle(&c, 3, false, "full");
+	confirms_settle(&c, 5, false, NULL);
+	confirms_forget_first(&c, 2);
+	looks_like(&c, "ofod");
+	confirms_done(&c);
+}
+END_TEST
+
 START_TEST(an_answer_is_for_one_or_for_all_before_it)
 {
 	struct confirms c = {0};
@@ -118,7 +131,8 @@ START_TEST(a_hash_keeps_apart_what_stands_side_by_side)
 }
 END_TEST
 
-UNIT_SUITE("publisher/confirms", an_answer_is_for_one_or_for_all_before_it,
+UNIT_SUITE("publisher/confirms", answers_are_forgotten_step_by_step,
+	an_answer_is_for_one_or_for_all_before_it,
 	what_was_returned_has_failed_once_it_is_confirmed,
 	two_that_are_alike_are_returned_one_by_one,
 	a_return_that_nobody_knows_leaves_none_for_published,
