@@ -368,6 +368,9 @@ START_TEST(grants_are_enough_for_the_daemon_and_no_more_than_that)
 	EXPECT(EX_NOPERM, "permission denied",
 		inboxctl(&w, "run", ARGS("consumers", "accept", "main")));
 	EXPECT(0, "accepted", inboxctl(&w, "operator", ARGS("consumers", "accept", "main")));
+	EXPECT(0, "renamed", inboxctl(&w, "operator", ARGS("consumers", "rename", "main", "old")));
+	sql(&w, "DELETE FROM parked");
+	EXPECT(0, "removed", inboxctl(&w, "operator", ARGS("consumers", "remove", "old", "--yes")));
 	EXPECT(EX_CONFIG, "does not exist",
 		ctl(&w, ARGS("migrate", "--grant-read", "nobody_of_that_name")));
 	drop_role(&w, run);
