@@ -8,7 +8,7 @@
 #include "inbox/action.h"
 #include "message/draft.h"
 
-enum { PARAMETERS_MAX = 5 };
+enum { PARAMETERS_MAX = 5, IDS_MAX = 10000 };
 
 /* A call while it runs. */
 struct running {
@@ -95,6 +95,18 @@ static enum rc prepare_edit(struct running *r, struct err *err)
 	return RC_OK;
 }
 
+/* An action holds its locks, and the only session of the page, until it ends. */
+static enum rc prepare_ids(struct running *r, struct err *err)
+{
+	size_t n = 1;
+	for (const char *p = r->args[0].data; p != NULL && (p = strchr(p, ',')) != NULL; p++)
+		n++;
+	if (n <= IDS_MAX)
+		return RC_OK;
+	return err_set(err, RC_REJECT,
+		"one action takes at most %d messages, so nothing was done: use inboxctl", IDS_MAX);
+}
+
 /* ---- the table ------------------------------------------------------------------------------- */
 
 /* clang-format off */
@@ -141,11 +153,11 @@ static const struct api_call calls[] = {
 	{"actions", false, {"/before"},
 		ROWS("SELECT * FROM @.action_view WHERE id < coalesce($1, 9223372036854775807) "
 		"ORDER BY id DESC LIMIT 100")},
-	{"retry", true, {"/ids"}, FOR_EACH_ID("parked_retry(id)")},
-	{"discard", true, {"/ids"}, FOR_EACH_ID("parked_discard(id)")},
-	{"restore", true, {"/ids"}, FOR_EACH_ID("parked_restore(id)")},
-	{"resolve-done", true, {"/ids"}, FOR_EACH_ID("parked_resolve(id, true)")},
-	{"resolve-again", true, {"/ids"}, FOR_EACH_ID("parked_resolve(id, false)")},
+	{"retry", true, {"/ids"}, FOR_EACH_ID("parked_retry(id)"), prepare_ids},
+	{"discard", true, {"/ids"}, FOR_EACH_ID("parked_discard(id)"), prepare_ids},
+	{"restore", true, {"/ids"}, FOR_EACH_ID("parked_restore(id)"), prepare_ids},
+	{"resolve-done", true, {"/ids"}, FOR_EACH_ID("parked_resolve(id, true)"), prepare_ids},
+	{"resolve-again", true, {"/ids"}, FOR_EACH_ID("parked_resolve(id, false)"), prepare_ids},
 	{"edit", true, {"/id", "/body_base64", "/head"},
 		"SELECT to_json(e) FROM @.parked_edit($1, decode($2, 'base64'), $3, $4, $5) e",
 		prepare_edit},

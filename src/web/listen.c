@@ -9,7 +9,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-enum { BACKLOG = 64 };
+enum { BACKLOG = 1024 }; /* a client that finds it full tries again after a second or more */
 
 static int open_socket(const struct addrinfo *a)
 {

@@ -27,6 +27,9 @@ enum {
 	LISTEN_AGAIN_MS = 5000,
 	CONNECTIONS_MAX = 64,
 	CONNECTION_TIMEOUT_S = 10,
+	/* Browsers send the cookies of all other services on the host. */
+	HEAD_MAX = 64 << 10,
+	CONNECTION_MEMORY = 4 * HEAD_MAX, /* half is for reading, and cookies are copied */
 	LOG_DENIED_EVERY_MS = 10000,
 };
 
@@ -244,6 +247,10 @@ static enum MHD_Result handle_request(void *arg, struct MHD_Connection *connecti
 	(void)version;
 	if (r == NULL) {
 		*context = r = xcalloc(1, sizeof *r);
+		if (MHD_get_connection_info(connection, MHD_CONNECTION_INFO_REQUEST_HEADER_SIZE)
+				->header_size > HEAD_MAX)
+			return refuse(connection, MHD_HTTP_REQUEST_HEADER_FIELDS_TOO_LARGE,
+				"the headers are too large: delete the cookies of this host");
 		if (strcmp(method, "GET") == 0 || strcmp(method, "HEAD") == 0)
 			return MHD_YES;
 		if (strcmp(method, "POST") == 0 && strncmp(path, API, strlen(API)) == 0)
@@ -281,6 +288,7 @@ static void end_request(void *arg, struct MHD_Connection *connection, void **con
 struct clients {
 	struct MHD_Connection *all[CONNECTIONS_MAX];
 	size_t n;
+	bool has_lost_one; /* in the last run of the library */
 };
 
 /* The time-out ends idle connections only, so slow clients could keep all places.  When the last
@@ -295,6 +303,7 @@ static void note_connection(void *arg, struct MHD_Connection *connection, void *
 		if (c->all[i] != connection)
 			c->all[n++] = c->all[i];
 	c->n = n;
+	c->has_lost_one = c->has_lost_one || code == MHD_CONNECTION_NOTIFY_CLOSED;
 	if (code == MHD_CONNECTION_NOTIFY_STARTED && c->n < CONNECTIONS_MAX)
 		c->all[c->n++] = connection;
 	for (size_t i = 0; c->n == CONNECTIONS_MAX && i < c->n; i++) {
@@ -321,7 +330,8 @@ static struct MHD_Daemon *start(struct web *web, struct clients *clients, bool *
 			MHD_OPTION_LISTEN_SOCKET, fd, MHD_OPTION_CONNECTION_LIMIT,
 			(unsigned)CONNECTIONS_MAX, MHD_OPTION_CONNECTION_TIMEOUT,
 			(unsigned)CONNECTION_TIMEOUT_S, MHD_OPTION_NOTIFY_CONNECTION,
-			note_connection, clients, MHD_OPTION_END);
+			note_connection, clients, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
+			(size_t)CONNECTION_MEMORY, MHD_OPTION_END);
 		if (daemon == NULL) {
 			(void)close(fd);
 			(void)err_set(&err, RC_UNAVAILABLE, "the HTTP server does not start");
@@ -373,6 +383,9 @@ _Noreturn void web_main(
 			daemon = start(&web, &clients, &is_logged);
 			start_at_ms = now_ms + LISTEN_AGAIN_MS;
 		}
-		serve(&web, daemon, clock_left_ms(next_ms));
+		/* A library that was full watches its listening socket again in its next run. */
+		const int timeout_ms = clients.has_lost_one ? 0 : clock_left_ms(next_ms);
+		clients.has_lost_one = false;
+		serve(&web, daemon, timeout_ms);
 	}
 }

@@ -175,15 +175,42 @@ START_TEST(clients_that_never_finish_their_request_keep_nobody_out)
 	(void)close(listen_somewhere(&port));
 	begin(&w, "slow", &d, port, "");
 	WAIT_FOR(has(port, "/readyz", "200 OK"), 20);
-	const struct sockaddr_in a = address_of(port);
-	for (int i = 0; i < 64; i++) {
-		int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-		ck_assert_int_eq(connect(fd, (const struct sockaddr *)&a, sizeof a), 0);
-		(void)dprintf(fd, "GET /");
-	}
+	static const char *const beginnings[] = {"", "GET /",
+		"GET /livez HTTP/1.1\r\nHost: a\r\n\r\n",
+		"GET / HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\n"};
 	int64_t begun_ms = now_ms();
-	ck_assert(has(port, "/livez", "200 OK"));
-	ck_assert_int_lt(now_ms() - begun_ms, 8000); /* not by their time-out of 10 s */
+	for (int i = 0; i < 640; i++) {
+		ck_assert_int_ge(send_request(port, beginnings[i / 160]), 0);
+		if (i % 80 != 79)
+			continue;
+		ck_assert(has(port, "/livez", "200 OK"));
+		ck_assert_int_lt(now_ms() - begun_ms, 8000); /* not by their time-out of 10 s */
+	}
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(the_head_of_a_request_may_have_many_cookies_up_to_its_limit)
+{
+	enum { LIMIT = 64 << 10 };
+	static const int sizes[] = {17000, LIMIT, LIMIT + 1};
+	struct world w;
+	struct daemon d;
+	uint16_t port;
+	(void)close(listen_somewhere(&port));
+	begin(&w, "cookies", &d, port, "");
+	WAIT_FOR(has(port, "/readyz", "200 OK"), 20);
+	for (size_t i = 0; i < 2 * sizeof sizes / sizeof sizes[0]; i++) {
+		AUTO(buf) struct buf head = {0};
+		buf_add_str(
+			&head, "GET /livez HTTP/1.1\r\nHost: a\r\nConnection: close\r\nCookie: ");
+		for (int k = 0; i % 2 != 0 && k < 200; k++)
+			buf_addf(&head, "c%d=%060d; ", k, 0);
+		buf_addf(&head, "a=%0*d\r\n\r\n", sizes[i / 2] - (int)head.size - 6, 0);
+		const char *answer = take_answer(send_request(port, buf_str(&head)));
+		ck_assert_msg(strstr(answer, head.size <= LIMIT ? " 200 " : " 431 ") != NULL,
+			"%zu bytes: %.40s", head.size, answer);
+	}
 	world_end(&w);
 }
 END_TEST
@@ -269,6 +296,26 @@ START_TEST(an_action_needs_a_token_and_a_request_that_no_other_site_can_make)
 }
 END_TEST
 
+START_TEST(an_action_takes_a_limited_number_of_messages)
+{
+	static const char *const actions[] = {
+		"retry", "discard", "restore", "resolve-done", "resolve-again"};
+	struct world w;
+	struct daemon d;
+	AUTO(buf) struct buf ids = {0};
+	uint16_t port = begin_page(&w, "many", &d, WRITING);
+	for (int i = 1; i < 10000; i++)
+		buf_add_str(&ids, ",1");
+	AUTO(free) char *most = xasprintf("{\"ids\": [1%s]}", buf_str(&ids));
+	AUTO(free) char *more = xasprintf("{\"ids\": [1,1%s]}", buf_str(&ids));
+	for (size_t i = 0; i < sizeof actions / sizeof actions[0]; i++)
+		expect_call(port, SIGNED_IN, actions[i], more, "at most 10000 messages");
+	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM action"), 0);
+	expect_call(port, SIGNED_IN, "discard", most, "\"refused\":null");
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(the_page_is_read_only_and_for_this_host_unless_configured)
 {
 	static const char *const actions[] = {"retry", "discard", "restore", "resolve-done",
@@ -315,6 +362,8 @@ UNIT_SUITE_TIMEOUT(120, "integration/web", metrics_and_health_say_what_the_consu
 	messages_that_do_not_run_are_no_transaction, a_large_outbox_is_not_counted_row_by_row,
 	a_port_that_is_taken_is_tried_again_and_stops_nothing_else,
 	clients_that_never_finish_their_request_keep_nobody_out,
+	the_head_of_a_request_may_have_many_cookies_up_to_its_limit,
+	an_action_takes_a_limited_number_of_messages,
 	an_action_needs_a_token_and_a_request_that_no_other_site_can_make,
 	the_page_is_read_only_and_for_this_host_unless_configured,
 	metrics_do_not_wait_for_a_call_that_waits_for_the_database)
