@@ -272,6 +272,16 @@ static void check_secrets(struct findings *f, const struct config *config)
 		findings_add(f, FINDING_WARNING, "secrets", "%s", strsep(&rest, "\n"));
 }
 
+static void check_variables(struct findings *f, const struct config *config)
+{
+	AUTO(buf) struct buf names = {0};
+	tracer_name_ignored(config, &names);
+	if (names.size != 0)
+		findings_add(f, FINDING_NOTE, "configuration",
+			"inboxd does not read %s" FINDING_NEXT TRACER_IGNORED_NEXT,
+			buf_str(&names));
+}
+
 struct config *check_config(struct findings *f, const char *path, bool with_connect)
 {
 	AUTO(buf) struct buf errors = {0};
@@ -287,6 +297,7 @@ struct config *check_config(struct findings *f, const char *path, bool with_conn
 		return NULL;
 	}
 	check_addresses(f, config);
+	check_variables(f, config);
 	for (size_t i = 0; i < config->n_consumers; i++)
 		check_apart(f, config, config->consumers[i], with_connect);
 	findings_about(f, NULL, NULL);

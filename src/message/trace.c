@@ -78,7 +78,8 @@ bool trace_replace(const struct props *p, const struct trace_context *context, s
 		return false;
 	}
 	(void)snprintf(text, sizeof text, "00-%016" PRIx64 "%016" PRIx64 "-%016" PRIx64 "-%02x",
-		context->trace_id[0], context->trace_id[1], context->span_id, context->flags);
+		context->trace_id[0], context->trace_id[1], context->span_id,
+		context->flags & (TRACE_SAMPLED | TRACE_RANDOM));
 	field_add_string(out, "traceparent", bytes_str(text));
 	return true;
 }

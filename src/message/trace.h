@@ -6,7 +6,7 @@
 
 #include "message/props.h"
 
-enum { TRACE_SAMPLED = 1 }; /* a flag */
+enum { TRACE_SAMPLED = 1, TRACE_RANDOM = 2 }; /* flags; the standard asks to clear all others */
 
 /* Valid ids are not all zero. */
 struct trace_context {

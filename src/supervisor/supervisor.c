@@ -9,6 +9,7 @@
 #include "ipc/channel.h"
 #include "publisher/publisher.h"
 #include "supervisor/unit.h"
+#include "tracer/tracer.h"
 
 #include <inttypes.h>
 #include <signal.h>
@@ -419,6 +420,15 @@ static bool set_up_stats(struct supervisor *s, const struct config *config)
 	return true;
 }
 
+static void log_ignored(const struct config *config)
+{
+	AUTO(buf) struct buf names = {0};
+	tracer_name_ignored(config, &names);
+	if (names.size != 0)
+		log_event(L_INFO, "variables_ignored", LS("names", buf_str(&names)),
+			LS("next", TRACER_IGNORED_NEXT));
+}
+
 static bool set_up_channels(struct unit_host *host)
 {
 	struct err err;
@@ -442,6 +452,7 @@ int supervisor_main(const char *config_path)
 	}
 	log_init(config->log_level, config->log_format);
 	log_set_role("supervisor", NULL);
+	log_ignored(config);
 	bool is_started = set_up_channels(&s.host) && set_up_stats(&s, config) &&
 		apply(&s, config, "started");
 	config_free(config);

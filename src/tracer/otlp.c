@@ -7,6 +7,7 @@
 #include "base/version.h"
 #include "ipc/span.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 
 enum { KIND_PRODUCER = 4, KIND_CONSUMER = 5, STATUS_ERROR = 2 };
@@ -92,8 +93,9 @@ static void add_span(struct buf *out, const struct span *s)
 }
 
 size_t otlp_add_request(
-	struct buf *out, const char *service, const char *host, struct reader *r, size_t most)
+	struct buf *out, const char *service, const char *host, struct reader *r, size_t most_bytes)
 {
+	static const char end[] = "]}]}]}";
 	struct span span;
 	size_t n = 0;
 	buf_add_str(out, "{\"resourceSpans\":[{\"resource\":{\"attributes\":[");
@@ -103,11 +105,16 @@ size_t otlp_add_request(
 	buf_add_str(out,
 		"]},\"scopeSpans\":[{\"scope\":{\"name\":\"inboxd\",\"version\":\"" INBOXD_VERSION
 		"\"},\"spans\":[");
-	for (; n < most && span_decode(r, &span); n++) {
+	for (struct reader next = *r; span_decode(&next, &span); *r = next, n++) {
+		const size_t before = out->size;
 		buf_add_str(out, n != 0 ? "," : "");
 		add_span(out, &span);
+		if (n != 0 && out->size + strlen(end) > most_bytes) {
+			out->size = before;
+			break;
+		}
 	}
-	buf_add_str(out, "]}]}]}");
+	buf_add_str(out, end);
 	return n;
 }
 
@@ -118,4 +125,48 @@ uint64_t otlp_rejected(struct bytes answer)
 	if (json_find(bytes_or_empty(answer), "/partialSuccess/rejectedSpans", &value))
 		json_text(&value, &text);
 	return strtoull(buf_str(&text), NULL, 10);
+}
+
+/* The standard has a message in JSON.  Gateways answer with plain text, or with a page. */
+static void find_reason(struct bytes answer, struct buf *ret)
+{
+	struct json value;
+	if (!json_find(answer, "/message", &value)) {
+		if (answer.size != 0 && answer.data[0] != '<')
+			buf_add(ret, answer.data, answer.size);
+	} else if (value.kind == JSON_STRING ||
+		(json_find(answer, "/partialSuccess/errorMessage", &value) &&
+			value.kind == JSON_STRING)) {
+		json_text(&value, ret);
+	}
+}
+
+void otlp_add_reason(struct buf *out, struct bytes answer, struct bytes spans, struct bytes secrets)
+{
+	enum { SHOWN = 200, WORD_MIN = 4 }; /* bytes; a shorter word is in the spans by chance */
+	AUTO(buf) struct buf reason = {0}, hidden = {0};
+	struct span span;
+	find_reason(bytes_or_empty(answer), &reason);
+	buf_add(&hidden, secrets.data, secrets.size);
+	for (struct reader r = reader_of(spans); span_decode(&r, &span);) {
+		buf_add(&hidden, span.text[SPAN_CORRELATION_ID].data,
+			span.text[SPAN_CORRELATION_ID].size);
+		buf_add(&hidden, span.text[SPAN_TRACE_STATE].data,
+			span.text[SPAN_TRACE_STATE].size);
+	}
+	const char *text = buf_str(&reason);
+	size_t size = reason.size < SHOWN ? reason.size : SHOWN;
+	while (size != 0 && !isgraph((uint8_t)text[size - 1]))
+		size--;
+	for (size_t at = 0, n; at < size; at += n != 0 ? n : 1) {
+		for (n = 0; at + n < size && isalnum((uint8_t)text[at + n]);)
+			n++;
+		if (n == 0)
+			buf_add_byte(out, isprint((uint8_t)text[at]) ? (uint8_t)text[at] : ' ');
+		else if (n >= WORD_MIN &&
+			memmem(buf_str(&hidden), hidden.size, text + at, n) != NULL)
+			buf_add_str(out, "...");
+		else
+			buf_add(out, text + at, n);
+	}
 }

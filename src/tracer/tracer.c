@@ -14,7 +14,8 @@
 #include <sysexits.h>
 
 enum {
-	REQUEST_SPANS = 1000,
+	REQUEST_BYTES = 512 << 10, /* half of what nginx takes by default */
+	URGENT_SPANS = 1000,
 	QUEUE_BYTES = 16 << 20, /* about 100 000 spans */
 	DATAGRAMS_PER_STEP = 1000,
 	SEND_EVERY_MS = 1000,
@@ -38,13 +39,16 @@ struct tracer {
 	struct http http;
 	char *url;
 	struct curl_slist *headers;
-	struct buf request; /* its spans have left the queue */
-	size_t n_request;   /* 0: there is none */
+	struct buf request;
+	size_t n_request, request_end; /* its spans, which are the first of the queue; 0: none */
+	size_t most_bytes;             /* of a request; less after the status 413 */
 	bool is_sending;
 	uint64_t send_at_ms;
 	struct backoff backoff;
 
 	uint64_t logged_dropped, log_dropped_at_ms;
+	long failed_status;               /* of the last failure; 0: it got no answer */
+	char drop_reason[STATS_TEXT_MAX]; /* the collector's last, if it is not logged yet */
 };
 
 /* ---- from workers and publishers ------------------------------------------------------------- */
@@ -77,7 +81,9 @@ static void log_dropped(struct tracer *t, uint64_t now_ms)
 	if (dropped == t->logged_dropped || now_ms < t->log_dropped_at_ms)
 		return;
 	log_event(L_WARNING, "spans_dropped", LU("spans", dropped - t->logged_dropped),
+		LS("error", t->drop_reason[0] != '\0' ? t->drop_reason : NULL),
 		LS("next", "traces are incomplete; messages are not affected"));
+	t->drop_reason[0] = '\0';
 	t->logged_dropped = dropped;
 	t->log_dropped_at_ms = now_ms + LOG_DROPPED_EVERY_MS;
 }
@@ -119,12 +125,23 @@ enum rc tracer_check_headers(const char *path, struct err *err)
 	return rc;
 }
 
-static void note_failure(struct tracer *t, const char *error, uint64_t least_delay_ms)
+/* OTLP allows to repeat a request that got no answer, or one of four statuses. */
+static bool is_repeated(long status)
+{
+	return status == 0 || status == 429 || (status >= 502 && status <= 504);
+}
+
+/* status 0: there is no answer. */
+static void note_failure(struct tracer *t, long status, const char *error, uint64_t least_delay_ms)
 {
 	uint64_t delay_ms = backoff_next_ms(&t->backoff, random_u32());
-	if (t->slot->trouble[0] == '\0')
+	if (t->slot->trouble[0] == '\0' || is_repeated(status) != is_repeated(t->failed_status))
 		log_event(L_WARNING, "traces_failed", LS("error", error),
-			LS("next", "trying again; messages are not affected"));
+			LS("next",
+				is_repeated(status)
+					? "trying again; messages are not affected"
+					: "these spans are dropped; messages are not affected"));
+	t->failed_status = status;
 	stats_set_trouble(t->slot, error);
 	t->send_at_ms = clock_ms() + (delay_ms > least_delay_ms ? delay_ms : least_delay_ms);
 }
@@ -138,9 +155,8 @@ static void begin_request(struct tracer *t)
 		struct reader r = reader_of(buf_bytes(&t->queue));
 		buf_clear(&t->request);
 		t->n_request = otlp_add_request(
-			&t->request, t->config->service, t->host, &r, REQUEST_SPANS);
-		t->n_queued -= t->n_request;
-		buf_consume(&t->queue, t->queue.size - reader_left(&r));
+			&t->request, t->config->service, t->host, &r, t->most_bytes);
+		t->request_end = t->queue.size - reader_left(&r);
 	}
 	curl_slist_free_all(t->headers);
 	t->headers = NULL;
@@ -148,7 +164,7 @@ static void begin_request(struct tracer *t)
 	add_header(&t->headers, "Expect:");
 	if (t->config->headers_file != NULL &&
 		read_headers(t->config->headers_file, &t->headers, &err) != RC_OK) {
-		note_failure(t, err.text, 0);
+		note_failure(t, 0, err.text, 0);
 		return;
 	}
 	http_begin(&t->http, t->url);
@@ -165,10 +181,30 @@ static void forget_request(struct tracer *t, uint64_t n_dropped)
 	n_dropped = n_dropped < t->n_request ? n_dropped : t->n_request;
 	stats_add(t->slot, STATS_spans_exported, t->n_request - n_dropped);
 	stats_add(t->slot, STATS_spans_dropped, n_dropped);
+	t->n_queued -= t->n_request;
+	buf_consume(&t->queue, t->request_end);
 	t->n_request = 0;
 }
 
-/* OTLP allows to repeat a request that got no answer, or one of four statuses. */
+static void describe_answer(const struct tracer *t, struct err *ret)
+{
+	AUTO(buf) struct buf reason = {0}, secrets = {0};
+	for (const struct curl_slist *h = t->headers->next->next; h != NULL; h = h->next)
+		buf_add_str(&secrets, strchr(h->data, ':')); /* those of the file */
+	otlp_add_reason(&reason, buf_bytes(&t->http.answer),
+		bytes_of(t->queue.data, t->request_end), buf_bytes(&secrets));
+	(void)err_set(ret, RC_RETRY, "the collector answers with status %ld%s%s", t->http.status,
+		reason.size != 0 ? ": " : "", buf_str(&reason));
+}
+
+static void note_refusal(struct tracer *t, uint64_t n_dropped)
+{
+	struct err err;
+	describe_answer(t, &err);
+	(void)snprintf(t->drop_reason, sizeof t->drop_reason, "%.*s", STATS_TEXT_MAX - 1, err.text);
+	forget_request(t, n_dropped);
+}
+
 static void end_request(struct tracer *t, CURLcode code)
 {
 	struct err err;
@@ -176,38 +212,50 @@ static void end_request(struct tracer *t, CURLcode code)
 	(void)curl_multi_remove_handle(t->multi, t->http.curl);
 	t->is_sending = false;
 	if (http_end(&t->http, code, &err) != RC_OK) {
-		note_failure(t, err.text, 0);
+		note_failure(t, 0, err.text, 0);
 		return;
 	}
 	const long status = t->http.status;
+	if (status == 413 && t->n_request > 1) {
+		t->most_bytes = t->request.size / 2;
+		t->n_request = 0;
+		log_event(L_INFO, "traces_too_large", LU("bytes", t->request.size),
+			LS("next", "sending these spans, and all later ones, in smaller requests"));
+		return;
+	}
 	if (status / 100 != 2) {
 		(void)curl_easy_getinfo(t->http.curl, CURLINFO_RETRY_AFTER, &after_s);
 		after_s = after_s < RETRY_AFTER_MAX_S ? after_s : RETRY_AFTER_MAX_S;
-		(void)err_set(&err, RC_RETRY, "the collector answers with status %ld", status);
-		note_failure(t, err.text, after_s > 0 ? (uint64_t)after_s * 1000 : 0);
-		if (status != 429 && (status < 502 || status > 504))
-			forget_request(t, t->n_request);
+		describe_answer(t, &err);
+		note_failure(t, status, err.text, after_s > 0 ? (uint64_t)after_s * 1000 : 0);
+		if (!is_repeated(status))
+			note_refusal(t, t->n_request);
 		return;
 	}
-	forget_request(t, otlp_rejected(buf_bytes(&t->http.answer)));
+	const uint64_t n_rejected = otlp_rejected(buf_bytes(&t->http.answer));
+	const bool was_full = t->request.size > t->most_bytes / 2;
+	if (n_rejected != 0)
+		note_refusal(t, n_rejected);
+	else
+		forget_request(t, 0);
 	if (t->slot->trouble[0] != '\0')
 		log_event(L_INFO, "traces_resumed", LU("queued", t->n_queued));
 	stats_set_trouble(t->slot, "");
 	backoff_reset(&t->backoff);
-	t->send_at_ms = clock_ms() + SEND_EVERY_MS;
+	t->send_at_ms = clock_ms() + (was_full ? 0 : SEND_EVERY_MS);
 }
 
 /* ---- the loop -------------------------------------------------------------------------------- */
 
 static bool has_spans(const struct tracer *t)
 {
-	return t->n_queued + t->n_request != 0;
+	return t->n_queued != 0;
 }
 
 /* A full request does not wait for its time, unless the last one has failed. */
 static uint64_t next_request_ms(const struct tracer *t)
 {
-	bool is_urgent = t->n_queued >= REQUEST_SPANS || t->stop_at_ms != 0;
+	bool is_urgent = t->n_queued >= URGENT_SPANS || t->stop_at_ms != 0;
 	if (t->is_sending || !has_spans(t))
 		return UINT64_MAX;
 	return is_urgent && t->backoff.next_ms == 0 ? 0 : t->send_at_ms;
@@ -244,6 +292,18 @@ static void run(struct tracer *t)
 	} while (t->stop_at_ms == 0 || (has_spans(t) && clock_ms() < t->stop_at_ms));
 }
 
+void tracer_name_ignored(const struct config *config, struct buf *out)
+{
+	for (char **e = environ; *e != NULL; e++) {
+		const struct bytes name = bytes_of(*e, strcspn(*e, "="));
+		bool is_ignored = strncmp(*e, "OTEL_", 5) == 0;
+		for (size_t i = 0; is_ignored && i < config->env_used.n; i++)
+			is_ignored = !bytes_equal(name, bytes_str(config->env_used.items[i]));
+		if (is_ignored)
+			buf_addf(out, "%s%.*s", out->size != 0 ? ", " : "", (int)name.size, *e);
+	}
+}
+
 /* An endpoint without a path gets the standard one. */
 static char *url_of(const char *endpoint)
 {
@@ -258,6 +318,7 @@ int tracer_main(const struct config_traces *config, int spans_fd, struct stats_s
 	struct tracer t = {.config = config,
 		.slot = slot,
 		.spans_fd = spans_fd,
+		.most_bytes = REQUEST_BYTES,
 		.stop_fd = fd_stop_signals(),
 		.backoff = {.first_ms = 500, .cap_ms = 30000},
 		.logged_dropped = stats_get(slot, STATS_spans_dropped)};
@@ -269,7 +330,7 @@ int tracer_main(const struct config_traces *config, int spans_fd, struct stats_s
 	stats_set_trouble(slot, "");
 	http_init(&t.http, config->ca, TIMEOUT_MS);
 	run(&t);
-	stats_add(slot, STATS_spans_dropped, t.n_queued + t.n_request);
+	stats_add(slot, STATS_spans_dropped, t.n_queued);
 	log_dropped(&t, UINT64_MAX);
 	(void)curl_multi_remove_handle(t.multi, t.http.curl);
 	http_done(&t.http);

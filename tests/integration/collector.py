@@ -4,6 +4,7 @@
     collector.py FD CONNINFO
 
 A row in the table go says how to answer instead: with a status, with "partial", or not before the row is gone ("hold").
+"limit N" refuses a request of more than N bytes.  A refusal quotes the request's token.
 """
 import http.server
 import json
@@ -46,13 +47,17 @@ class Handler(http.server.BaseHTTPRequestHandler):
         (request,) = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["resourceSpans"]
         while (word := how()) == "hold":
             time.sleep(0.02)
+        if word and word.startswith("limit "):
+            word = "413" if int(self.headers["Content-Length"]) > int(word[6:]) else None
         if word is None:
             execute_values(cursor, "INSERT INTO span VALUES %s", [
                 row(span, attributes(request["resource"]), self.headers["Authorization"])
                 for span in request["scopeSpans"][0]["spans"]])
         self.send_response(int(word) if word and word.isdigit() else 200)
         self.end_headers()
-        self.wfile.write(b'{"partialSuccess": {"rejectedSpans": "1"}}' if word == "partial" else b"{}")
+        reason = f"no tenant for {self.headers['Authorization']}"
+        partial = {"partialSuccess": {"rejectedSpans": "1", "errorMessage": reason}}
+        self.wfile.write(json.dumps(partial if word == "partial" else {"message": reason} if word else {}).encode())
 
 
 server = http.server.HTTPServer(("", 0), Handler, False)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Traces, against the collector of collector.py. */
 #include "endpoint.h"
+#include "foreground.h"
 
 #include "base/fd.h"
 
@@ -186,6 +187,62 @@ START_TEST(no_message_waits_for_the_collector_or_the_tracer)
 }
 END_TEST
 
+/* The spans wait in the tracer, so that it could make the largest request. */
+static void send_long_spans(const char *limit, char first, int n)
+{
+	char prefix[86];
+	memset(prefix, 1, sizeof prefix); /* six times as long in JSON */
+	prefix[0] = first;
+	prefix[sizeof prefix - 1] = '\0';
+	const int before = (int)effects(&w);
+	sql(&w, "DELETE FROM go; INSERT INTO go VALUES ('hold')");
+	publish_many(&w, w.queue, prefix, n);
+	WAIT_FOR(effects(&w) == before + n, 60);
+	sql(&w, "UPDATE go SET how = 'limit %s'", limit);
+	WAIT_FOR(counted("exported") + counted("dropped") == before + n, 60);
+	ck_assert_int_eq(counted("dropped"), 0);
+	ck_assert_int_eq(spans(), before + n);
+}
+
+START_TEST(requests_fit_the_limit_of_a_gateway)
+{
+	begin("gateway", "", "");
+	send_long_spans("1048576", 'a', 2100);
+	ck_assert_int_eq(log_lines(&d, "event=traces_too_large"), 0);
+	send_long_spans("20000", 'b', 400);
+	ck_assert_int_ne(log_lines(&d, "event=traces_too_large"), 0);
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(the_log_says_why_spans_are_refused_and_what_becomes_of_them)
+{
+	world_begin(&w, "reasons");
+	collector_start(&w);
+	run_shell(&w, "umask 077; echo 'Authorization: s3cret' >$1/headers", w.dir);
+	AUTO(free) char *lines =
+		xasprintf("    handler: effect\n    options: {table: %s.effect}\n", w.name);
+	configure("headers_file: headers, service: \"${OTEL_SERVICE_NAME}\"", lines);
+	ck_assert_int_eq(setenv("OTEL_SERVICE_NAME", "shop", 1), 0);
+	ck_assert_int_eq(setenv("OTEL_EXPORTER_OTLP_HEADERS", "a=s3cret", 1), 0);
+	daemon_start_main(&w, &d);
+	sql(&w, "INSERT INTO go VALUES ('partial')");
+	publish_text(&w, "a", "x");
+	WAIT_FOR(log_lines(&d, "event=spans_dropped") != 0, 30);
+	ck_assert_int_eq(log_lines(&d, "status 200: no tenant for ...\""), 1);
+	sql(&w, "UPDATE go SET how = '503'");
+	publish_text(&w, "b", "x");
+	WAIT_FOR(log_lines(&d, "status 503: no tenant for ...\" next=\"trying again") != 0, 30);
+	sql(&w, "UPDATE go SET how = '400'");
+	WAIT_FOR(log_lines(&d, "400: no tenant for ...\" next=\"these spans are dropped") != 0, 30);
+	ck_assert_int_eq(log_lines(&d, "s3cret"), 0);
+	ck_assert_int_eq(log_lines(&d, "names=OTEL_EXPORTER_OTLP_HEADERS "), 1);
+	ck_assert_int_eq(run_inboxd(&w, "inboxd", ARGS("--check")), 0);
+	HAS_SAID("inboxd does not read OTEL_EXPORTER_OTLP_HEADERS\n");
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(traces_are_off_unless_configured_and_a_reload_changes_that)
 {
 	world_begin(&w, "off");
@@ -214,5 +271,6 @@ UNIT_SUITE_TIMEOUT(180, "integration/traces",
 	a_trace_goes_from_the_publisher_through_the_handler_to_the_next_message,
 	each_delivery_and_each_retry_has_a_span_with_its_outcome,
 	the_publisher_decides_about_sampling_and_a_stop_sends_the_last_spans,
-	no_message_waits_for_the_collector_or_the_tracer,
+	no_message_waits_for_the_collector_or_the_tracer, requests_fit_the_limit_of_a_gateway,
+	the_log_says_why_spans_are_refused_and_what_becomes_of_them,
 	traces_are_off_unless_configured_and_a_reload_changes_that)

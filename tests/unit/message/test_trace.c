@@ -55,6 +55,20 @@ START_TEST(a_new_context_keeps_other_headers_and_the_state_of_its_own_trace)
 }
 END_TEST
 
+START_TEST(only_the_flags_of_the_standard_are_passed_on)
+{
+	for (unsigned flags = 0; flags < 256; flags++) {
+		AUTO(buf) struct buf table = {0}, out = {0};
+		struct trace_context c = {{1, 2}, 3, (uint8_t)flags};
+		struct props p = props_of(&table, "x");
+		ck_assert(trace_replace(&p, &c, &out));
+		p.value[PROP_HEADERS] = buf_bytes(&out);
+		ck_assert(trace_read(&p, &c));
+		ck_assert_uint_eq(c.flags, flags % 4);
+	}
+}
+END_TEST
+
 START_TEST(malformed_and_very_large_headers_are_not_changed)
 {
 	static const char large[125 << 10];
@@ -72,4 +86,5 @@ END_TEST
 
 UNIT_SUITE("message/trace", only_a_traceparent_of_the_standard_is_read,
 	a_new_context_keeps_other_headers_and_the_state_of_its_own_trace,
+	only_the_flags_of_the_standard_are_passed_on,
 	malformed_and_very_large_headers_are_not_changed)
