@@ -376,7 +376,8 @@ static const char *const states[] = {
 	"waiting", "failed", "mismatch", "unresolved", "discarded", NULL};
 static const char *const reasons[] = {"mismatch", "no_key", "unusable_key", "too_large",
 	"undecodable", "rejected", "sql_error", "retry", "broken", "crashed", "timed_out",
-	"daemon_crashed", "redelivered", "unknown", "behind", "edited", "sent_again", NULL};
+	"daemon_crashed", "redelivered", "unknown", "behind", "edited", "sent_again", "held_back",
+	NULL};
 
 #define TO(member) offsetof(struct parked, member)
 #define SELECTING "list retry discard restore resolve"
