@@ -77,7 +77,7 @@ struct inboxd_value lend_get(struct inboxd_call *call, const char *source)
 		s->error = xstrdup(err.text);
 	if (s->error != NULL)
 		return refuse(call, source, s->error);
-	if (s->source.kind == SOURCE_BODY)
+	if (s->source.kind == SOURCE_BODY && !source_is_amqp1(call->item->message))
 		return lend_body(call);
 	enum source_result result =
 		source_get(&s->source, call->item->message, false, scratch(call), &err);

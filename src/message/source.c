@@ -2,6 +2,7 @@
 #include "message/source.h"
 
 #include "base/nearest.h"
+#include "message/section.h"
 
 #include <stdlib.h>
 #include <strings.h>
@@ -172,6 +173,11 @@ void source_message_init(struct source_message *sm, const struct message *m)
 /* Sets *err to why a value is unusable. */
 #define UNUSABLE(err_, ...) ((void)err_set((err_), RC_REJECT, __VA_ARGS__), SOURCE_UNUSABLE)
 
+bool source_is_amqp1(const struct source_message *sm)
+{
+	return sm->has_props && bytes_equal(sm->props.value[PROP_TYPE], bytes_str("amqp-1.0"));
+}
+
 enum source_result source_body(const struct source_message *sm, struct bytes *ret, struct err *err)
 {
 	const struct message *m = sm->message;
@@ -209,6 +215,11 @@ static enum source_result json_value(const struct source_message *sm, const char
 			(int)encoding.size, (const char *)encoding.data);
 	if (source_body(sm, &body, err) != SOURCE_PRESENT)
 		return SOURCE_UNUSABLE;
+	bool is_encoded = source_is_amqp1(sm) && !section_content(body, &body);
+	if (is_encoded && body.size != 0 && *(const uint8_t *)body.data == 0)
+		return UNUSABLE(err,
+			"the body is an AMQP 1.0 value that is neither text nor binary; let the "
+			"publisher send JSON as a string or in one data section");
 	if (!json_find_by(UNCONST(&sm->json), body, pointer, &v))
 		return UNUSABLE(err, "the body is not JSON: %s at byte %zu", v.why, v.at);
 	if (v.kind == JSON_ABSENT || v.kind == JSON_NULL)
@@ -322,6 +333,8 @@ static enum source_result get(const struct source *s, const struct source_messag
 		return SOURCE_PRESENT;
 	case SOURCE_BODY:
 		result = source_body(sm, &body, err);
+		if (result == SOURCE_PRESENT && !scalars_only && source_is_amqp1(sm))
+			(void)section_content(body, &body);
 		if (result == SOURCE_PRESENT)
 			buf_add(out, body.data, body.size);
 		return result;

@@ -65,6 +65,10 @@ enum source_result {
 enum source_result source_get(const struct source *s, const struct source_message *sm,
 	bool scalars_only, struct buf *out, struct err *err);
 
+/* Whether the broker says that the body is still encoded as AMQP 1.0.  Sources then read the text
+ * or binary value in it; only `body` in keys and fingerprints takes the body as it came. */
+bool source_is_amqp1(const struct source_message *sm);
+
 /* The whole body, borrowed; SOURCE_UNUSABLE if it is too large to be in memory. */
 enum source_result source_body(const struct source_message *sm, struct bytes *ret, struct err *err);
 

@@ -64,6 +64,47 @@ START_TEST(reads_every_kind_of_source)
 }
 END_TEST
 
+START_TEST(the_text_or_binary_value_of_an_amqp_1_body_is_its_content)
+{
+#define BODY(text)                     \
+	{                              \
+		text, sizeof(text) - 1 \
+	}
+	static const struct {
+		const char *data;
+		size_t size;
+	} good[] = {BODY("\0\x53\x77\xa1\x07{\"a\":1}"), BODY("\0\x53\x77\xa0\x07{\"a\":1}"),
+		BODY("\0\x53\x77\xb1\0\0\0\x07{\"a\":1}"),
+		BODY("\0\x53\x75\xb0\0\0\0\x07{\"a\":1}"), BODY("\0\x53\x77\xa3\x07{\"a\":1}"),
+		BODY("{\"a\":1}")},
+	  bad[] = {BODY("\0\x53\x77\xc1\x01\0"), BODY("\0\x53\x77\xa1\x08{\"a\":1}"),
+		  BODY("\0\x53\x77\xb1\0\0"), BODY("\0\x53\x76\xa1\x01x"), BODY("\0")};
+#undef BODY
+	const struct source body = {.kind = SOURCE_BODY};
+	for (size_t i = 0; i < sizeof good / sizeof good[0]; i++) {
+		maker_begin(&mk);
+		maker_text(&mk, PROP_TYPE, "amqp-1.0");
+		mk.message.body = bytes_of(good[i].data, mk.message.body_size = good[i].size);
+		const struct source_message *sm = maker_end(&mk);
+		expect("body", sm, "{\"a\":1}");
+		expect("json:/a", sm, "1");
+		buf_clear(&out); /* stored fingerprints are of the body as it came */
+		ck_assert_int_eq(source_get(&body, sm, true, &out, &err), SOURCE_PRESENT);
+		ck_assert_uint_eq(out.size, good[i].size);
+	}
+	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
+		maker_begin(&mk);
+		maker_text(&mk, PROP_TYPE, "amqp-1.0");
+		mk.message.body = bytes_of(bad[i].data, mk.message.body_size = bad[i].size);
+		expect_unusable("json:/a", maker_end(&mk), "AMQP 1.0");
+	}
+	maker_begin(&mk); /* without the type, these are bytes like any others */
+	mk.message.body = bytes_of(good[0].data, mk.message.body_size = good[0].size);
+	ck_assert_int_eq(get("body", maker_end(&mk)), SOURCE_PRESENT);
+	ck_assert_uint_eq(out.size, good[0].size);
+}
+END_TEST
+
 START_TEST(missing_is_neither_empty_nor_an_error)
 {
 	maker_begin(&mk);
@@ -421,6 +462,7 @@ END_TEST
 
 UNIT_SUITE("message/source", reads_every_kind_of_source, missing_is_neither_empty_nor_an_error,
 	json_strings_may_hold_a_nul_and_numbers_stay_tokens,
+	the_text_or_binary_value_of_an_amqp_1_body_is_its_content,
 	containers_are_texts_for_handlers_and_unusable_for_keys,
 	header_kinds_other_than_string_have_texts, an_encoded_body_is_not_taken_for_json,
 	a_body_that_is_no_json_is_unusable_and_says_where, a_streamed_body_is_unusable,

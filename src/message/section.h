@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: MIT */
+/* Bodies that were sent by AMQP 1.0.  Pure.
+ *
+ * RabbitMQ hands a single data section on as a plain body.  Any other body stays encoded, and the
+ * message gets the type "amqp-1.0". */
+#ifndef INBOXD_MESSAGE_SECTION_H
+#define INBOXD_MESSAGE_SECTION_H
+
+#include "base/bytes.h"
+
+/* Whether the body is one section with a text or a binary value.  ret lies within the body. */
+bool section_content(struct bytes body, struct bytes *ret);
+
+#endif
