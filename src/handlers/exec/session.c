@@ -376,9 +376,15 @@ void session_move(struct session *s, const struct pollfd *fds)
 
 void session_cancel(struct session *s)
 {
+#ifdef LIBPQ_HAS_ASYNC_CANCEL /* libpq 17: as encrypted as the session, and with its time limit */
+	PGcancelConn *cancel = PQcancelCreate(s->conn);
+	(void)PQcancelBlocking(cancel);
+	PQcancelFinish(cancel);
+#else
 	char ignored[256];
 	PGcancel *cancel = PQgetCancel(s->conn);
 	if (cancel != NULL)
 		(void)PQcancel(cancel, ignored, sizeof ignored);
 	PQfreeCancel(cancel);
+#endif
 }
