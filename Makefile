@@ -289,6 +289,14 @@ check-unit: $(B)/tests/unit $(TEST_HANDLERS)
 check-integration: all $(B)/tests/integration $(TEST_HANDLERS)
 	$(RUN) $(B)/tests/integration -- $(SUITES)
 
+# The newest servers, and the oldest PostgreSQL.  It needs micromamba.
+check-newest: export INBOXD_TEST_QUICK ?= 1
+check-newest: export CK_TIMEOUT_MULTIPLIER ?= 2
+check-newest:
+	$(Q)tests/deps.sh check
+	$(Q)+$(MAKE) --no-print-directory all $(B)/tests/integration $(TEST_HANDLERS)
+	$(Q)tests/newest.sh $(B)/tests/integration $(SUITES)
+
 # Publishers in other languages and protocols.
 check-publishers: all $(B)/tests/publishers $(TEST_HANDLERS)
 	$(Q)tests/deps.sh publishers
@@ -614,6 +622,8 @@ Targets
   check-examples      handlers built outside the tree against what install puts
   check-released      data, handlers, configurations and names of each release still work; SUITES=name... for some
   release-record      builds the release COMMIT and writes tests/released/COMMIT/, which check-released reads
+  check-newest        the integration tests on RabbitMQ 4.2 and PostgreSQL 18, and the core ones on PostgreSQL 14;
+                      micromamba installs these; SUITES=name... for some
   check-publishers    messages of clients in other languages, of MQTT and STOMP
   check-drivers       programs of handler: exec with fifteen drivers and ORMs
   check-differential  generated programs and statements leave the same tables under inboxd as on PostgreSQL itself;
@@ -673,6 +683,8 @@ Variables
   CFLAGS= CPPFLAGS= LDFLAGS=   yours, behind ours
   PKG_CONFIG INSTALL CLANG CLANG_FORMAT CLANG_TIDY CPPCHECK SHELLCHECK   programs used
   INBOXD_TEST_LANES=  how many tests run side by side; four for each processor
+  INBOXD_TEST_PGBIN= INBOXD_TEST_RABBITBIN=   directories with the programs of other servers than Debian's
+  INBOXD_TEST_CACHE=  where check-newest installs its servers; ~/.cache/inboxd-test, for root /var/cache/inboxd-test
   INBOXD_TEST_QUICK=  1: large tests at a smaller size, as in check
   CK_TIMEOUT_MULTIPLIER=   stretches the deadlines of tests, for slow machines; 2 in check
   INBOXD_FAULT_SECONDS=180 INBOXD_FAULT_SEED=   of the random run of check-faults
@@ -713,6 +725,6 @@ help:
 -include $(OBJECTS:.o=.d) $(patsubst %.c,$(B)/pic/%.d,$(EXEC_SRC) $(HTTP_SRC)) $(HANDLERS:.so=.d) $(TEST_HANDLERS:.so=.d)
 .PHONY: bench-large bench-sized bench-retention check-page screenshot all check check-all check-unit check-install check-systemd check-monitoring check-examples check-instructions check-integration check-publishers check-drivers check-programs check-faults faults-build faults-programs check-model check-kills check-program-kills check-memory demo bench bench-programs coverage fuzz format install uninstall clean help
 .PHONY: check-completion lint lint-tools lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy
-.PHONY: check-released release-record check-differential
+.PHONY: check-released release-record check-differential check-newest
 .PHONY: deb image check-packages check-deb check-image
 .PHONY: lint-new check-lint check-runners

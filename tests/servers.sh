@@ -12,6 +12,7 @@
 # start puts into DIR: env (to be sourced: addresses and secrets), psql and rabbitmqctl (wrappers),
 # postgres.log and rabbitmq.log.  With --owner, the servers stop by themselves when that process is gone.
 # --set is a setting of PostgreSQL's.  INBOXD_TEST_ERL_ARGS are further arguments for RabbitMQ's Erlang.
+# INBOXD_TEST_PGBIN and INBOXD_TEST_RABBITBIN name the directories with the programs of other servers than Debian's.
 # end and begin are for tests that take one server away for a while: it comes back at the same address with
 # the same data.  copy makes and begins a second PostgreSQL, a streaming standby of the first: standby.port
 # and standby.log; ended, it is gone for good with the next copy.
@@ -60,7 +61,7 @@ servers_pgbin() {
 }
 
 servers_rabbitbin() {
-	local bin=/usr/lib/rabbitmq/bin
+	local bin=${INBOXD_TEST_RABBITBIN:-/usr/lib/rabbitmq/bin}
 	[ -x "$bin/rabbitmq-server" ] || { servers_say "no RabbitMQ server in $bin"; return 1; }
 	printf '%s' "$bin"
 }
@@ -302,6 +303,7 @@ servers_rabbit_configure() {
 		{lookup, [file, native]}.
 	END
 	cat <<-END >"$base/rabbitmq/settings"
+		PATH=$PATH
 		HOME=$base/rabbitmq
 		ERL_INETRC=$base/rabbitmq/inetrc
 		ERL_EPMD_ADDRESS=127.0.0.1
@@ -336,7 +338,7 @@ servers_rabbit_once() {
 	servers_rabbit_configure "$base" "$plugins"
 	mapfile -t settings <"$base/rabbitmq/settings"
 	[ -z "$user" ] || chown -R "$user:" "$base/rabbitmq"
-	servers_launch "$dir" epmd "$@" epmd -port "$EPMD_PORT" -address 127.0.0.1
+	servers_launch "$dir" epmd "$@" "$(command -v epmd)" -port "$EPMD_PORT" -address 127.0.0.1
 	servers_launch "$dir" rabbitmq "$@" env "${settings[@]}" RUNNING_UNDER_SYSTEMD=1 \
 		RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="${INBOXD_TEST_ERL_ARGS:-} -pa $base/rabbitmq/ebin -s inboxd_console start" \
 		"$rabbitbin/rabbitmq-server"
@@ -345,6 +347,7 @@ servers_rabbit_once() {
 
 servers_rabbit() {
 	local dir=$1 base=$2 rabbitbin=$3 plugins=$4 user=$5 try setting
+	local PATH=${INBOXD_TEST_RABBITBIN:+$INBOXD_TEST_RABBITBIN:}$PATH # it brings its own Erlang
 	shift 5
 	mkdir -p "$base/rabbitmq/ebin" "$base/rabbitmq/log" "$base/rabbitmq/config"
 	(umask 077; servers_secret >"$base/rabbitmq/.erlang.cookie")
