@@ -212,7 +212,7 @@ static const struct option consumer[] = {
 		CONSUMER(identity), .flags = OPTION_OWN, .computed = "the consumer's name"},
 	{"other_entries", "other consumers with this identity", OPTION_TEXT,
 		CONSUMER(other_entries), .flags = OPTION_OF_ROLES},
-	{"topology.type", "the queue's type", OPTION_WORD_TEXT, CONSUMER(topology.type), "classic",
+	{"topology.type", "the queue's type", OPTION_WORD_TEXT, CONSUMER(topology.type), NULL,
 		.flags = OPTION_OWN, .words = WORDS("classic", "quorum", "stream")},
 	{"topology.durable", "whether the queue survives a restart of the broker", OPTION_BOOL,
 		CONSUMER(topology.durable), "true", .flags = OPTION_OWN},

@@ -18,6 +18,7 @@ enum {
 	DEPTH_EVERY_MS = 2000,
 	BACKLOG_EVERY_MS = 100, /* see is_depth_due */
 	NOT_ALLOWED = 530,
+	INTERNAL_ERROR = 541,
 };
 
 void connection_init(struct connection *c, const struct config_consumer *config,
@@ -185,8 +186,11 @@ static void channel_closed(struct connection *c, const struct mq_event *ev)
 
 static void connection_closed(struct connection *c, const struct mq_event *ev)
 {
-	char text[300];
-	(void)snprintf(text, sizeof text, "closed by the broker: %u %s", ev->code, ev->text);
+	static const char hint[] = "; if that repeats, the broker may be unable to deliver a "
+				   "message: see its log, and broker_lost in inboxd-trouble(7)";
+	char text[400];
+	(void)snprintf(text, sizeof text, "closed by the broker: %u %s%s", ev->code, ev->text,
+		ev->code == INTERNAL_ERROR ? hint : "");
 	if (ev->code == NOT_ALLOWED) /* a limit of channels: the depth needs a second one */
 		c->has_no_depth = true;
 	connection_fail(c, text);
@@ -205,6 +209,8 @@ static bool handle_event(struct connection *c, const struct mq_event *ev)
 		return true;
 	case MQ_CONSUMING:
 		c->asked_at_ms = 0;
+		if (c->is_widened)
+			break;
 		c->consuming_since_ms = clock_ms();
 		c->error[0] = '\0';
 		connection_log_consuming(c);
@@ -213,7 +219,9 @@ static bool handle_event(struct connection *c, const struct mq_event *ev)
 		c->asked_at_ms = 0;
 		break;
 	case MQ_CANCELLED:
-		fail(c, "cancelled_by_broker", "queue deleted or its node gone");
+		fail(c, "cancelled_by_broker",
+			"queue deleted or its node gone, or a message was held for longer than the "
+			"consumer timeout");
 		break;
 	case MQ_CANCEL_OK:
 		c->asked_at_ms = 0;
@@ -283,6 +291,7 @@ static void start_consuming(struct connection *c, uint16_t prefetch, bool is_tri
 	struct err err;
 	c->prefetch = c->usable_prefetch = prefetch;
 	c->is_trial = is_trial;
+	c->is_widened = false;
 	enum rc rc = c->config->stream
 		? mq_consume_stream(c->mq, c->config->queue, prefetch, c->offset, &err)
 		: mq_consume(c->mq, c->config->queue, prefetch, &err);
@@ -315,10 +324,27 @@ void connection_consume(struct connection *c, uint16_t prefetch, bool is_trial, 
 		start_consuming(c, prefetch, is_trial, now_ms);
 }
 
+void connection_widen(struct connection *c, uint16_t prefetch, uint64_t now_ms)
+{
+	struct err err;
+	if (c->state != CONNECTION_CONSUMING || c->is_trial || prefetch <= c->prefetch)
+		return;
+	c->prefetch = c->usable_prefetch = prefetch;
+	c->is_widened = true;
+	c->asked_at_ms = now_ms;
+	if (mq_consume_anew(c->mq, c->config->queue, prefetch, &err) != RC_OK)
+		write_failed(c, &err);
+}
+
+bool connection_is_sole(const struct connection *c)
+{
+	return c->mq != NULL && mq_consumers(c->mq) == 1;
+}
+
 void connection_log_consuming(const struct connection *c)
 {
 	log_event(c->is_trial ? L_DEBUG : L_INFO, "consuming", LS("queue", c->config->queue),
-		LU("prefetch", c->prefetch));
+		LU("prefetch", c->is_trial ? c->prefetch : c->config->prefetch));
 }
 
 void connection_reduce_prefetch(struct connection *c)

@@ -41,6 +41,7 @@ struct connection {
 	uint16_t prefetch;           /* of our consumer at the broker */
 	uint16_t usable_prefetch;    /* prefetch less the messages that will be held for long */
 	bool is_trial;               /* it asks for one message, to see whether work is possible */
+	bool is_widened;             /* it has replaced one with a smaller prefetch */
 	uint64_t consuming_since_ms; /* as the broker said; 0: not yet */
 	uint64_t received_at_ms;     /* when the broker last sent something */
 	uint64_t asked_at_ms;        /* when a request was sent that has no answer yet; 0: none */
@@ -72,6 +73,11 @@ uint64_t connection_queue_depth(const struct connection *c);
 /* Consumes with this prefetch; 0: does not consume.  Call it until the state is as wanted: a change
  * waits for answers of the broker. */
 void connection_consume(struct connection *c, uint16_t prefetch, bool is_trial, uint64_t now_ms);
+/* Asks for a larger prefetch, in addition to what we hold.  The queue is never without a consumer
+ * meanwhile, so it is not deleted for that. */
+void connection_widen(struct connection *c, uint16_t prefetch, uint64_t now_ms);
+/* Whether the queue has no other consumer, as connection_check has learned lately. */
+bool connection_is_sole(const struct connection *c);
 void connection_log_consuming(const struct connection *c);
 /* A message will be held for long and fills one slot of the prefetch.  Once no slot is free,
  * connection_consume begins anew with all of them. */

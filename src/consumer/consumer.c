@@ -14,6 +14,7 @@
 #include "consumer/connection.h"
 #include "consumer/dispatch.h"
 #include "consumer/hold.h"
+#include "consumer/probation.h"
 #include "consumer/rate.h"
 #include "consumer/receive.h"
 #include "consumer/stream.h"
@@ -59,7 +60,7 @@ struct consumer {
 
 	struct connection connection;
 	struct receive receive;
-	uint8_t flags;          /* enum item_flag, of the message that is being received */
+	bool is_near_limit;     /* the message that is being received */
 	struct offsets offsets; /* likewise */
 	struct worker_process *large_worker; /* gets the large message that is being received */
 	struct backoff large_backoff;        /* after large messages that could not be parked */
@@ -76,6 +77,7 @@ struct consumer {
 	struct hold hold;
 	char hold_reason[STATS_TEXT_MAX];
 	uint64_t hold_log_at_ms;
+	struct probation probation;
 
 	bool is_paused;      /* no work is possible; the broker still has our consumer */
 	bool awaits_success; /* paused because no worker was ready; none has finished work since */
@@ -91,6 +93,7 @@ struct consumer {
 	uint64_t now_us; /* when the present step began */
 	bool is_draining;
 	uint64_t drain_until_ms;
+	uint64_t drain_tag; /* deliveries from this one on have come during the drain */
 	bool has_more; /* the last step stopped reading at EVENTS_PER_STEP */
 };
 
@@ -120,6 +123,7 @@ static void forget_if_connection_ended(struct consumer *c)
 	}
 	c->receive.state = RECEIVE_NONE;
 	breaker_connection_lost(&c->breaker);
+	probation_connection_ended(&c->probation, c->now_us / 1000);
 	window_reset(&c->window, c->connection.n_ended);
 }
 
@@ -197,8 +201,11 @@ static void add_received(struct consumer *c)
 	struct receive *r = &c->receive;
 	struct delivery *d = r->must_park
 		? window_add_parking(&c->window, &r->item, r->park_reason, r->why.text)
-		: window_add(&c->window, &r->item, r->key_size, c->flags);
+		: window_add(&c->window, &r->item, r->key_size, 0);
 	d->received_at_us = c->now_us;
+	if (c->is_near_limit)
+		window_mark_near_limit(&c->window, d);
+	probation_note_delivery(&c->probation, c->is_near_limit, c->now_us / 1000);
 	if (c->config->stream)
 		add_to_stream(c, d);
 	else if (r->entity.size != 0)
@@ -290,7 +297,7 @@ static void begin_message(struct consumer *c, const struct mq_event *ev)
 	if (!accept_delivery(c, ev, &head))
 		return;
 	stats_add(c->slot, STATS_delivered, 1);
-	c->flags = receive_is_near_limit(c->config, &head) ? ITEM_NEAR_LIMIT : 0;
+	c->is_near_limit = receive_is_near_limit(c->config, &head);
 	FAULT("delivery-read");
 	if (ev->kind == MQ_UNDECODABLE) {
 		log_event(L_ERROR, "undecodable", LB("exchange", ev->exchange),
@@ -460,7 +467,22 @@ static uint16_t wanted_prefetch(const struct consumer *c, uint64_t now_ms)
 {
 	if (c->breaker.is_open && !c->config->stream)
 		return n_to_do(c) == 0 && breaker_lets_through(&c->breaker, now_ms) ? 1 : 0;
-	return (uint16_t)c->config->prefetch;
+	const struct worker_counts n = workers_count(&c->workers);
+	return probation_prefetch(&c->probation,
+		n.free + n.summarizing != 0 || c->connection.state == CONNECTION_CONSUMING);
+}
+
+static void update_probation(struct consumer *c, uint64_t now_ms)
+{
+	const struct probation_facts facts = {
+		.now_ms = now_ms,
+		.is_consuming = c->connection.consuming_since_ms != 0,
+		.is_sole = connection_is_sole(&c->connection),
+		.n_to_do = n_to_do(c),
+		.n_near_limit = c->window.n_near_limit,
+		.n_decided = c->window.n_decided,
+	};
+	probation_update(&c->probation, &facts);
 }
 
 static void consume_or_pause(struct consumer *c, uint64_t now_ms)
@@ -488,6 +510,8 @@ static void consume_or_pause(struct consumer *c, uint64_t now_ms)
 		: c->window.n_held <= c->config->prefetch / 2 + HELD_SPARE;
 	if (connection->state == CONNECTION_IDLE && !stream_begin(&c->stream, &connection->offset))
 		return;
+	if (c->probation.is_over && !c->breaker.is_open)
+		connection_widen(connection, (uint16_t)c->config->prefetch, now_ms);
 	if (may_change)
 		connection_consume(connection,
 			hold_prefetch(&c->hold, wanted_prefetch(c, now_ms), now_ms),
@@ -551,6 +575,8 @@ static void note_outcome(struct consumer *c, const struct worker_process *p,
 		give_back_large(c, d);
 		return;
 	}
+	if (outcome_settles(v))
+		probation_note_settled(&c->probation, now_ms);
 	if (d->offsets.to > c->stream.settled && outcome_settles(v))
 		c->stream.settled = d->offsets.to;
 	if (d->is_large)
@@ -837,6 +863,7 @@ static void begin_drain(struct consumer *c, uint64_t timeout_ms, uint64_t now_ms
 		return;
 	c->is_draining = true;
 	c->drain_until_ms = now_ms + timeout_ms;
+	c->drain_tag = c->window.next_tag;
 	log_event(L_INFO, "draining", LU("held", c->window.n_held),
 		LU("running", c->window.n_running), LU("timeout_ms", timeout_ms));
 }
@@ -942,11 +969,13 @@ static struct item item_of(const struct consumer *c, const struct delivery *d)
 	};
 }
 
-/* Messages of one entity stay together, so that other entities are left for other workers. */
+/* Messages of one entity stay together, so that other entities are left for other workers.  Those
+ * near the limit are parked, and their acks must not wait for a handler. */
 static void give_batch(
 	struct consumer *c, struct worker_process *p, struct delivery *d, uint32_t limit)
 {
 	uint64_t bytes = 0;
+	const uint8_t near_limit = d->flags & ITEM_NEAR_LIMIT;
 	workers_begin_batch(p);
 	do {
 		const struct item item = item_of(c, d);
@@ -956,7 +985,8 @@ static void give_batch(
 		d = window_follower(d);
 		d = d != NULL ? d : c->window.ready;
 	} while (d != NULL && p->n_deliveries < limit && !d->must_park &&
-		(d->flags & ITEM_ALONE) == 0 && bytes + d->item.size <= c->config->batch_bytes);
+		(d->flags & (ITEM_ALONE | ITEM_NEAR_LIMIT)) == near_limit &&
+		bytes + d->item.size <= c->config->batch_bytes);
 	workers_end_batch(p);
 }
 
@@ -995,7 +1025,8 @@ static bool give_retry(struct consumer *c, struct worker_process *p, uint64_t no
 	bool is_let_through = breaker_lets_through(&c->breaker, now_ms);
 	bool has_delivery = is_let_through && c->window.ready != NULL;
 	if (c->retry_at_ms > now_ms || n.looking != 0 || is_paused_by_operator(c) ||
-		is_held_back(c, true) || (is_let_through && window_has_near_limit(&c->window)) ||
+		is_held_back(c, true) || probation_holds_retries(&c->probation, now_ms) ||
+		(!c->breaker.is_full && window_has_near_limit(&c->window)) ||
 		(has_delivery && n.retrying >= (c->workers.n + 1) / 2))
 		return false;
 	c->retry_at_ms = UINT64_MAX; /* now, since others may learn of new ones before it answers */
@@ -1025,6 +1056,15 @@ static bool request_summary(struct consumer *c, struct worker_process *p, uint64
 	return true;
 }
 
+/* The end of a drain is one more delivery for all that we hold, so those near the limit are parked
+ * before it. */
+static bool must_park_in_drain(const struct consumer *c)
+{
+	const struct delivery *d = c->window.ready;
+	return d != NULL && (d->flags & ITEM_NEAR_LIMIT) != 0 && d->tag < c->drain_tag &&
+		!c->breaker.is_full && workers_count(&c->workers).ready != 0;
+}
+
 /* A large message comes first, since nothing is read before a worker has it.  Then deliveries and
  * retries take turns; neither can starve the other. */
 static bool give_task(struct consumer *c, struct worker_process *p, uint64_t now_ms)
@@ -1032,7 +1072,7 @@ static bool give_task(struct consumer *c, struct worker_process *p, uint64_t now
 	if (is_large_next(c, now_ms))
 		return give_delivery(c, p, now_ms);
 	if (c->is_draining)
-		return false;
+		return must_park_in_drain(c) && give_delivery(c, p, now_ms);
 	if (request_crash_count(c, p, now_ms))
 		return true;
 	bool is_retry = !c->was_retry;
@@ -1163,7 +1203,7 @@ static bool is_drained(const struct consumer *c, uint64_t now_ms)
 		return false;
 	if (now_ms >= c->drain_until_ms)
 		return true;
-	if (workers_count(&c->workers).busy != 0)
+	if (workers_count(&c->workers).busy != 0 || must_park_in_drain(c))
 		return false;
 	bool is_arriving =
 		c->receive.state != RECEIVE_NONE || c->connection.state == CONNECTION_CANCELLING;
@@ -1181,6 +1221,7 @@ static uint64_t next_step_ms(const struct consumer *c, uint64_t now_ms)
 		next = earlier(next, if_future(now_ms, c->no_worker_since_ms + PAUSE_AFTER_MS));
 	next = earlier(next, if_future(now_ms, breaker_next_ms(&c->breaker)));
 	next = earlier(next, hold_next_ms(&c->hold, now_ms));
+	next = earlier(next, probation_next_ms(&c->probation, now_ms));
 	return earlier(next, connection_next_ms(&c->connection, now_ms));
 }
 
@@ -1193,6 +1234,7 @@ static uint64_t step(struct consumer *c, uint64_t now_ms)
 	receive_messages(c, now_ms);
 	expect_mark(c, now_ms);
 	give_back_if_held_long(c, now_ms);
+	update_probation(c, now_ms);
 	/* While draining we do not cancel: the next single active consumer would begin before the
 	 * queue has our messages back.  Closing the connection does both at once. */
 	if (!c->is_draining)
@@ -1201,7 +1243,8 @@ static uint64_t step(struct consumer *c, uint64_t now_ms)
 	forget_if_connection_ended(c);
 	uint64_t next = give_work(c, now_ms);
 	uint64_t hold_ms = c->is_draining ? 0 : window_ack_hold_ms(&c->window, c->config->prefetch);
-	next = earlier(next, settle(c, now_ms, hold_ms));
+	if (c->is_draining || !probation_holds_acks(&c->probation, now_ms))
+		next = earlier(next, settle(c, now_ms, hold_ms));
 	report(c, now_ms);
 	return earlier(next, next_step_ms(c, now_ms));
 }
@@ -1293,6 +1336,11 @@ int consumer_main(const struct config_consumer *config, int control_fd, struct s
 		.hold = {.n_workers = config->workers,
 			.cap_ms = config->breaker_pause_ms,
 			.timeout_ms = config->broker->consumer_timeout_ms},
+		.probation = {.prefetch = (uint16_t)config->prefetch,
+			.n_workers = (uint16_t)config->workers,
+			.keeps_order = config->workers == 1 || config_is_ordered(config),
+			.is_needless = config->stream,
+			.started_ms = clock_ms()},
 	};
 	int code = begin(&c) ? run(&c) : EX_OSERR;
 	give_back_all(&c, clock_ms());

@@ -127,15 +127,13 @@ static bool has_integer(const struct message *head, const char *header, struct f
 		props_header(&props, bytes_str(header), ret) && ret->kind == FIELD_INTEGER;
 }
 
-/* A queue that we did not declare may be a quorum queue.  In a classic queue the header
- * x-delivery-count comes from a publisher. */
+/* Whatever we have declared, the queue may be a quorum queue: a broker may accept any type for one
+ * that exists.  If the header comes from a publisher, the message is parked and runs at once. */
 bool receive_is_near_limit(const struct config_consumer *c, const struct message *head)
 {
 	struct field count;
 	int64_t near = c->delivery_limit > 1 ? c->delivery_limit / 2 : 1;
-	return head->redelivered &&
-		(!c->topology.declare || strcmp(c->topology.type, "quorum") == 0) &&
-		has_integer(head, "x-delivery-count", &count) &&
+	return head->redelivered && has_integer(head, "x-delivery-count", &count) &&
 		(count.is_unsigned || count.integer >= near);
 }
 

@@ -196,6 +196,14 @@ struct delivery *window_add_parking(
 	return d;
 }
 
+void window_mark_near_limit(struct window *w, struct delivery *d)
+{
+	for (; d != NULL && (d->flags & ITEM_NEAR_LIMIT) == 0; d = d->tag_hh.prev) {
+		d->flags |= ITEM_NEAR_LIMIT;
+		w->n_near_limit += d->state != DELIVERY_DECIDED;
+	}
+}
+
 void window_keep_order(struct window *w, struct delivery *d, struct bytes entity)
 {
 	HASH_FIND(hh, w->by_entity, entity.data, entity.size, d->sequence);

@@ -94,6 +94,10 @@ struct delivery *window_add(
 struct delivery *window_add_parking(
 	struct window *w, struct buf *take_item, enum park_reason reason, const char *detail);
 
+/* The queue would soon drop the delivery that was added last.  It is parked before anything runs,
+ * and so are the older ones, which it must not overtake. */
+void window_mark_near_limit(struct window *w, struct delivery *d);
+
 /* The delivery that was added last must not run before older ones of this entity. */
 void window_keep_order(struct window *w, struct delivery *d, struct bytes entity);
 /* The next delivery of d's entity, if it may run behind d in the same batch; or NULL. */

@@ -323,6 +323,15 @@ static void check_queue(struct visit *v, struct bytes queue)
 			"%s" FINDING_NEXT
 			"make its consumer-timeout at least twice as long as that",
 			c->queue, DURATION(timeout_ms), DURATION(c->handler_timeout_ms));
+	AUTO(free) char *delays = text_setting(queue, "delayed-retry-type");
+	if (delays != NULL && strcmp(delays, "disabled") != 0 &&
+		(c->workers == 1 || config_is_ordered(c)))
+		findings_add(v->f, FINDING_WARNING, "queue",
+			"queue \"%s\" delays messages that come back, so later ones overtake "
+			"them after a restart" FINDING_NEXT
+			"if the order matters, remove its delayed-retry-type; inboxd has delays of "
+			"its own",
+			c->queue);
 	if (!has_type(queue, "stream"))
 		check_losses(v, queue);
 	if (has_type(queue, "stream") != c->stream)
@@ -379,7 +388,9 @@ void doctor_check_queues(
 		if (rc == RC_REJECT)
 			findings_add(f, FINDING_SKIPPED, "queue", "queue \"%s\" %s%s", c->queue,
 				v.mq != NULL ? "does not exist yet" : "needs a login to the broker",
-				is_planned ? ", so its topology is checked without policies" : "");
+				is_planned ? ", so its topology is checked without policies and "
+					     "defaults"
+					   : "");
 		if (is_planned)
 			describe_topology(&c->topology, &queue);
 		if (rc == RC_OK || is_planned)

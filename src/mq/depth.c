@@ -24,6 +24,7 @@ enum rc mq_read_depth(struct mq_conn *c, const amqp_method_t *method, struct err
 	if (method->id == AMQP_QUEUE_DECLARE_OK_METHOD) {
 		const amqp_queue_declare_ok_t *m = method->decoded;
 		c->depth = m->message_count;
+		c->n_consumers = m->consumer_count;
 		c->depth_state = DEPTH_ANSWERED;
 	} else if (method->id == AMQP_CHANNEL_CLOSE_METHOD) {
 		const amqp_channel_close_t *m = method->decoded;
@@ -38,4 +39,9 @@ enum rc mq_read_depth(struct mq_conn *c, const amqp_method_t *method, struct err
 int64_t mq_depth(const struct mq_conn *c)
 {
 	return c->depth;
+}
+
+uint32_t mq_consumers(const struct mq_conn *c)
+{
+	return c->n_consumers;
 }

@@ -146,6 +146,13 @@ enum rc mq_ask_depth(struct mq_conn *c, const char *queue, struct err *err) MUST
 /* The last answer, or one of these.  An answer waits behind the deliveries that are not read. */
 enum { MQ_NO_DEPTH = -1, MQ_NO_QUEUE = -2 };
 int64_t mq_depth(const struct mq_conn *c);
+/* The consumers of the queue, by the same answer; 0: there was none. */
+uint32_t mq_consumers(const struct mq_conn *c);
+
+/* While consuming: begins another consumer with this prefetch, and then cancels the first one.
+ * MQ_CONSUMING follows, and no MQ_CANCEL_OK. */
+enum rc mq_consume_anew(
+	struct mq_conn *c, const char *queue, uint16_t prefetch, struct err *err) MUST_CHECK;
 
 /* False while the connection can still be used. */
 bool mq_is_lost(const struct mq_conn *c);

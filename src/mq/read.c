@@ -32,6 +32,13 @@ static bool is_probe(const struct mq_conn *c, amqp_bytes_t tag)
 		bytes_equal(bytes_of(tag.bytes, tag.len), bytes_str(c->probe_tag));
 }
 
+/* Whether the end of the consumer with this tag is no event. */
+static bool is_passing(const struct mq_conn *c, amqp_bytes_t tag)
+{
+	return is_probe(c, tag) ||
+		bytes_equal(bytes_of(tag.bytes, tag.len), bytes_str(c->replaced_tag));
+}
+
 static enum rc on_basic_method(
 	struct mq_conn *c, const amqp_method_t *method, struct mq_event *ret, struct err *err)
 {
@@ -73,13 +80,13 @@ static enum rc on_basic_method(
 	}
 	case AMQP_BASIC_CANCEL_OK_METHOD: {
 		const amqp_basic_cancel_ok_t *m = method->decoded;
-		ret->kind = is_probe(c, m->consumer_tag) ? MQ_NONE : MQ_CANCEL_OK;
+		ret->kind = is_passing(c, m->consumer_tag) ? MQ_NONE : MQ_CANCEL_OK;
 		return RC_OK;
 	}
 	case AMQP_BASIC_CANCEL_METHOD: {
 		const amqp_basic_cancel_t *m = method->decoded;
 		const amqp_basic_cancel_ok_t ok = {.consumer_tag = m->consumer_tag};
-		ret->kind = is_probe(c, m->consumer_tag) ? MQ_NONE : MQ_CANCELLED;
+		ret->kind = is_passing(c, m->consumer_tag) ? MQ_NONE : MQ_CANCELLED;
 		return m->nowait
 			? RC_OK
 			: mq_send_method(c, MQ_CHANNEL, AMQP_BASIC_CANCEL_OK_METHOD, &ok, err);

@@ -47,8 +47,8 @@ static enum rc answer(struct mq_conn *c, enum rc rc, const char *what, struct er
 }
 
 /* just_try: with an argument that no server accepts, so that nothing is declared. */
-static enum rc declare_queue(struct mq_conn *c, const char *queue, const struct config_topology *t,
-	bool just_try, struct err *err)
+static enum rc declare_as(struct mq_conn *c, const char *queue, const struct config_topology *t,
+	const char *type, bool just_try, struct err *err)
 {
 	AUTO(free) char *what = xasprintf("declaring queue %s", queue);
 	AUTO(free) amqp_table_entry_t *entries = xcalloc(t->n_arguments + 1, sizeof *entries);
@@ -57,14 +57,36 @@ static enum rc declare_queue(struct mq_conn *c, const char *queue, const struct 
 		entries[n++] = mq_argument_entry(&t->arguments[i]);
 	if (just_try)
 		entries[n++] = mq_text_entry("x-expires", "none");
-	else if (t->type != NULL)
-		entries[n++] = mq_text_entry("x-queue-type", t->type);
+	else if (type != NULL)
+		entries[n++] = mq_text_entry("x-queue-type", type);
 	amqp_queue_declare_t m = {.queue = amqp_cstring_bytes(queue),
 		.durable = t->durable,
 		.arguments = {.num_entries = n, .entries = entries}};
 	enum rc rc = mq_call(c, AMQP_QUEUE_DECLARE_METHOD, AMQP_QUEUE_DECLARE_OK_METHOD, &m, err);
 	return just_try && c->refusal_code == AMQP_PRECONDITION_FAILED ? RC_OK
 								       : answer(c, rc, what, err);
+}
+
+/* Without a type of its own a queue gets the default of its virtual host.  If the broker refuses
+ * that, it is classic: it may be so already, or have arguments that no other type takes. */
+static enum rc declare_queue(struct mq_conn *c, const char *queue, const struct config_topology *t,
+	bool just_try, struct err *err)
+{
+	struct err as_classic;
+	const char *type = t->type == NULL && !t->durable ? "classic" : t->type;
+	enum rc rc = declare_as(c, queue, t, type, just_try, err);
+	if (rc != RC_OK && !t->durable && c->is_lost)
+		return err_set(err, rc,
+			"%.300s; from 4.3 on RabbitMQ refuses queues that are not durable: remove "
+			"topology.durable",
+			err->text);
+	if (rc != RC_FATAL || type != NULL)
+		return rc;
+	bool is_about_type = strstr(err->text, "x-queue-type") != NULL;
+	rc = declare_as(c, queue, t, "classic", just_try, &as_classic);
+	if (rc != RC_OK && (is_about_type || rc != RC_FATAL))
+		*err = as_classic;
+	return rc;
 }
 
 static enum rc bind_queue(

@@ -232,7 +232,7 @@ void redelivered_begin(struct worker *w, struct job *jobs, size_t n)
 	}
 	for (size_t i = 0; i < n; i++)
 		is_redelivered = is_redelivered || may_have_run(&jobs[i]);
-	if (is_redelivered && w->db != NULL)
+	if (w->db != NULL)
 		park_near_limit(w, jobs, n);
 	if (is_redelivered && w->db != NULL)
 		count_redelivered(w, jobs, n);

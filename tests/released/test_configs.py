@@ -10,6 +10,7 @@ from release import present, releases
 # Release, configuration, option: why its value is another one.  All are defaults.
 CHANGED = {
     ("*", "*", "consumers.*.batch.max"): "a batch changes the results of some programs, so exec has none by default",
+    ("*", "*", "consumers.*.topology.type"): "a new queue gets the default of its virtual host; a classic one opens",
     ("*", "*", "database*.schema"): "without the option, the database says which schema has the inbox",
     ("6a8179b", "*", "consumers.*.identity"): "it is printed only where it is set",
     ("6a8179b", "least", "consumers.computed.prefetch"): "d704742 holds at least 64 messages for each worker",

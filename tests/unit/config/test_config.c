@@ -211,7 +211,7 @@ START_TEST(declares_a_queue_only_where_topology_stands)
 {
 	struct config *c = config_of(CONSUMER("    topology:\n"));
 	ck_assert(c->consumers[0]->topology.declare);
-	ck_assert_str_eq(c->consumers[0]->topology.type, "classic");
+	ck_assert_ptr_null(c->consumers[0]->topology.type);
 	ck_assert(c->consumers[0]->topology.durable);
 	ck_assert_uint_eq(c->consumers[0]->topology.n_arguments, 0);
 	ck_assert_uint_eq(c->consumers[0]->topology.n_bindings, 0);

@@ -144,6 +144,8 @@ START_TEST(half_of_a_quorum_queues_limit_is_near)
 	ck_assert(!is_near_after(9, true, 20, NULL));
 	ck_assert(is_near_after(10, true, 20, NULL));
 	ck_assert(is_near_after(10, true, 20, "quorum"));
+	/* A broker may accept any type for a queue that exists. */
+	ck_assert(is_near_after(99, true, 20, "classic"));
 	ck_assert(is_near_after(1, true, 3, NULL));
 	ck_assert(is_near_after(1, true, 1, NULL));
 	ck_assert(!is_near_after(0, true, 1, NULL));
@@ -156,7 +158,6 @@ START_TEST(a_count_that_no_quorum_queue_has_written_says_nothing)
 	AUTO(buf) struct buf acquired = {0};
 	ck_assert(
 		!is_near_after(99, false, 20, NULL)); /* the first delivery: it is a publisher's */
-	ck_assert(!is_near_after(99, true, 20, "classic"));
 	ck_assert(!is_near(&(struct buf){0}, true, 20, NULL));
 	field_add_string(&text, "x-delivery-count", bytes_str("99"));
 	ck_assert(!is_near(&text, true, 20, NULL));

@@ -1,0 +1,219 @@
+/* SPDX-License-Identifier: MIT */
+/* A quorum queue drops a message after 20 deliveries, and each restart is one. */
+#include "harness.h"
+
+#include "base/buf.h"
+#include "base/fd.h"
+
+#include <signal.h>
+#include <stdlib.h>
+
+enum { MESSAGES = 300, LIMIT = 20 };
+
+static struct world w;
+static struct daemon d;
+
+/* counted: so often the messages were delivered before. */
+static void begin(const char *name, int n, int counted)
+{
+	world_begin(&w, name);
+	queue_delete(&w, w.queue);
+	queue_declare_limited(&w, w.queue, "quorum", LIMIT);
+	publish_many(&w, w.queue, "m", n);
+	for (int i = 0; i < counted; i++) {
+		ck_assert_int_eq(requeue_messages(&w, w.queue), n);
+		WAIT_FOR(queue_state(w.queue).ready == n, 30);
+	}
+}
+
+static void configure(int handler_ms, int workers)
+{
+	config_write(&w, "inboxd", "stop_timeout: 500ms\n",
+		"  main: {queue: %s, handler: effect, workers: %d, crash_limit: 1000, "
+		"options: {table: %s.effect, delay_ms: %d}}\n",
+		w.queue, workers, w.name, handler_ms);
+}
+
+static void end_with_all_done(int n)
+{
+	configure(0, 1);
+	daemon_start(&w, "inboxd", &d);
+	WAIT_FOR(queue_state(w.queue).ready == 0 && is_settled(w.queue), 60);
+	/* The attempts of daemons that were killed have leases. */
+	WAIT_FOR((sql(&w, "UPDATE parked SET next_at = now() WHERE next_at > now() + '5 s'"),
+			 parked(&w, NULL) == 0),
+		90);
+	ck_assert_int_eq(effect_keys(&w), n);
+	ck_assert_int_eq(effects(&w), n);
+	world_end(&w);
+}
+
+/* signal 0: either one.  Each life ends at a random moment after it has begun to consume. */
+static void restart_often(int signal, int counted, int most_handler_ms, int most_life_ms)
+{
+	unsigned seed = (unsigned)(signal + counted);
+	begin("restarts", MESSAGES, counted);
+	for (int i = 0; i < sized(LIMIT + 4 - counted, 50); i++) {
+		configure(rand_r(&seed) % (most_handler_ms + 1), signal != 0 ? 1 : 1 + i % 3);
+		daemon_start(&w, "inboxd", &d);
+		WAIT_FOR(log_lines(&d, "event=consuming") > i, 60);
+		sleep_ms((int)(rand_r(&seed) % most_life_ms * wait_factor()));
+		int how = signal != 0 ? signal : rand_r(&seed) % 2 != 0 ? SIGTERM : SIGKILL;
+		ck_assert_int_eq(kill(d.pid, how), 0);
+		(void)daemon_wait(&d, 30);
+		WAIT_FOR(session_size(&d) == 0 && queue_state(w.queue).consumers == 0, 30);
+	}
+	end_with_all_done(MESSAGES);
+}
+
+START_TEST(quick_stops_drop_nothing)
+{
+	restart_often(SIGTERM, 0, 800, 200);
+}
+END_TEST
+
+START_TEST(quick_kills_drop_nothing)
+{
+	restart_often(SIGKILL, 0, 10000, 400);
+}
+END_TEST
+
+START_TEST(nor_do_both_if_all_messages_are_near_the_limit)
+{
+	restart_often(0, 12, 10000, 200);
+}
+END_TEST
+
+/* The parking of the first one waits for our lock until the daemon is stopping. */
+START_TEST(messages_near_the_limit_are_parked_during_a_stop)
+{
+	begin("stop", 5, LIMIT - 1);
+	config_main(&w, "%s", "");
+	sql(&w,
+		"CREATE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
+		"PERFORM pg_advisory_xact_lock_shared(32); RETURN NULL; END $$; "
+		"CREATE TRIGGER hold AFTER INSERT ON parked EXECUTE FUNCTION hold(); "
+		"SELECT pg_advisory_lock(32)");
+	daemon_start_main(&w, &d);
+	WAIT_FOR(sql_int(&w, "SELECT count(*) FROM pg_locks WHERE NOT granted") == 1 &&
+			inboxctl(&w, "inboxd", ARGS("metrics")) == 0 &&
+			strstr(said, "inboxd_in_flight{consumer=\"main\"} 5\n") != NULL,
+		30);
+	ck_assert_int_eq(kill(d.pid, SIGTERM), 0);
+	WAIT_FOR(log_lines(&d, "event=draining") == 1, 30);
+	sql(&w, "SELECT pg_advisory_unlock(32)");
+	ck_assert_int_eq(daemon_wait(&d, 30), 0);
+	ck_assert_int_eq(parked(&w, "redelivered"), 5);
+	end_with_all_done(5);
+}
+END_TEST
+
+static void send_waiting(const char *id)
+{
+	AUTO(free) char *act = xasprintf("wait:%s/%s", w.dir, id);
+	publish(&w, w.queue, &(struct msg){.id = id, .act = act});
+}
+
+static void let_go(const char *id)
+{
+	AUTO(free) char *path = xasprintf("%s/%s", w.dir, id);
+	touch(path);
+}
+
+/* The queue would be deleted if it were without a consumer for a moment. */
+START_TEST(a_start_holds_few_deliveries_until_it_has_finished_some)
+{
+	world_begin(&w, "few");
+	queue_delete(&w, w.queue);
+	ck_assert_ptr_nonnull(amqp_queue_declare(
+		w.broker, 2, amqp_cstring_bytes(w.queue), 0, 1, 0, 1, amqp_empty_table));
+	config_main(&w, "    batch: {max: 1}\n    prefetch: 100\n");
+	send_waiting("first");
+	publish_many(&w, w.queue, "before", 30);
+	send_waiting("second");
+	publish_many(&w, w.queue, "behind", 200);
+	daemon_start_main(&w, &d);
+	WAIT_FOR(queue_state(w.queue).unacked == 10, 30);
+	let_go("first");
+	WAIT_FOR(queue_state(w.queue).unacked >= 100 && queue_state(w.queue).consumers == 1, 30);
+	let_go("second");
+	all_once(&w, 232);
+	ck_assert_int_eq(log_lines(&d, "event=consuming"), 1);
+	world_end(&w);
+}
+END_TEST
+
+/* ---- the type of a queue that inboxd declares ------------------------------------------------ */
+
+static const char *type_in(const char *vhost)
+{
+	return broker_eval("{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<\"%s\">>, queue, "
+			   "<<\"%s\">>)), amqqueue:get_type(Q)",
+		vhost, w.queue);
+}
+
+/* A virtual host whose default is quorum; the configuration leads there. */
+static void start_in_vhost(const char *topology)
+{
+	AUTO(free) char *broker = xasprintf(
+		"broker: {uri: \"amqp://inboxd:%s@127.0.0.1:%s/typed\"}\n",
+		environment("INBOXD_TEST_AMQP_PASSWORD"), environment("INBOXD_TEST_AMQP_PORT"));
+	AUTO(free) char *consumer = xasprintf(
+		"  main: {queue: %s, handler: effect, topology: %s, options: {table: effect}}\n",
+		w.queue, topology);
+	config_write(&w, "inboxd", broker, "%s", consumer);
+	int before = log_lines(&d, "event=consuming");
+	daemon_start(&w, "inboxd", &d);
+	WAIT_FOR(log_lines(&d, "event=consuming") > before, 30);
+	ck_assert_int_eq(daemon_stop(&d), 0);
+}
+
+START_TEST(a_new_queue_without_a_type_gets_the_default_of_its_virtual_host)
+{
+	static const struct {
+		const char *first, *then, *type;
+	} cases[] = {
+		{"{}", "{}", "rabbit_quorum_queue"},
+		{"{type: classic}", "{}", "rabbit_classic_queue"}, /* as a release has made it */
+		{"{arguments: {x-queue-mode: lazy}}", "{arguments: {x-queue-mode: lazy}}",
+			"rabbit_classic_queue"},
+	};
+	SKIP_UNLESS(strncmp(broker_eval("rabbit_misc:version()"), "\"3.10", 5) != 0,
+		"default types of virtual hosts");
+	world_begin(&w, "typed");
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		(void)broker_eval(
+			"rabbit_vhost:delete(<<\"typed\">>, <<\"test\">>), "
+			"rabbit_vhost:add(<<\"typed\">>, #{default_queue_type => "
+			"<<\"quorum\">>}, <<\"test\">>), "
+			"rabbit_auth_backend_internal:set_permissions(<<\"inboxd\">>, "
+			"<<\"typed\">>, <<\".*\">>, <<\".*\">>, <<\".*\">>, <<\"test\">>)");
+		start_in_vhost(cases[i].first);
+		start_in_vhost(cases[i].then);
+		ck_assert_str_eq(type_in("typed"), cases[i].type);
+	}
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(a_queue_that_was_declared_as_classic_still_opens_without_a_type)
+{
+	world_begin(&w, "classic");
+	queue_delete(&w, w.queue);
+	queue_declare(&w, w.queue, "classic");
+	config_main(&w, "    topology: {}\n");
+	AUTO(free) char *config = xasprintf("%s/inboxd.yaml", w.dir);
+	run_program(&w, "check.out", ARGS(built("inboxd"), "--check", "--connect", "-c", config));
+	daemon_start_main(&w, &d);
+	publish_text(&w, "a", "x");
+	all_once(&w, 1);
+	world_end(&w);
+}
+END_TEST
+
+UNIT_SUITE_TIMEOUT(400, "integration/delivery_limit", quick_stops_drop_nothing,
+	quick_kills_drop_nothing, nor_do_both_if_all_messages_are_near_the_limit,
+	messages_near_the_limit_are_parked_during_a_stop,
+	a_start_holds_few_deliveries_until_it_has_finished_some,
+	a_new_queue_without_a_type_gets_the_default_of_its_virtual_host,
+	a_queue_that_was_declared_as_classic_still_opens_without_a_type)
