@@ -81,7 +81,7 @@ END $$;
 CREATE OR REPLACE FUNCTION @schema@.stored_fingerprint(
   p_consumer integer, p_key bytea, p_fingerprint bytea, p_exchange bytea, p_routing_key bytea, p_properties bytea,
   p_body bytea, p_except bigint) RETURNS bytea
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 DECLARE
   r        @schema@.parked;
   v_digest bytea;
@@ -114,17 +114,17 @@ END $$;
 -- The work of a parked message is committed with this transaction, or was before.  Deletes its row if it still has this
 -- token, and the rows of its copies, which are duplicates now.  Discarded ones stay, as always.
 CREATE OR REPLACE FUNCTION @schema@.finish_parked(p_id bigint, p_token bigint) RETURNS SETOF bigint
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 DECLARE
   r record;
 BEGIN
-  DELETE FROM @schema@.parked x WHERE x.id = p_id AND x.state = 'waiting' AND x.token = p_token
+  DELETE FROM @schema@.parked x WHERE x.id = p_id AND x.state || '' = 'waiting' AND x.token = p_token
   RETURNING x.consumer, x.key, @schema@.plain_fingerprint(x.fingerprint) AS fingerprint INTO r;
   IF FOUND THEN
     RETURN NEXT p_id;
     DELETE FROM @schema@.parked WHERE id = ANY (ARRAY(
       SELECT x.id FROM @schema@.parked x
-      WHERE x.consumer = r.consumer AND x.key = r.key AND x.state <> 'discarded' AND
+      WHERE x.consumer = r.consumer AND x.key = r.key AND x.state || '' <> 'discarded' AND
         @schema@.plain_fingerprint(x.fingerprint) = r.fingerprint
       FOR UPDATE SKIP LOCKED));
   END IF;

@@ -3,6 +3,8 @@
 --
 -- A consumer with the option identity has two settings in these transactions: inboxd.entry is its name, and
 -- inboxd.other_entries names those of its configuration that have the same identity.
+--
+-- `state || ''` keeps the planner from a partial index that seems to be empty; see tests/integration/backlog.sql.
 
 -- Makes a parked message due now.  Unless it was waiting, it gets all its attempts again.
 CREATE OR REPLACE FUNCTION @schema@.make_due(p_id bigint) RETURNS void
@@ -46,7 +48,7 @@ CREATE OR REPLACE FUNCTION @schema@.park(
   p_queue text, p_exchange bytea, p_routing_key bytea, p_redelivered boolean,
   p_properties bytea, p_body bytea, p_body_size bigint, p_by_inbox boolean DEFAULT true,
   p_entity bytea DEFAULT NULL, OUT outcome text, OUT id bigint)
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 DECLARE
   v_state     text := p_state;
   v_row       @schema@.parked;
@@ -65,7 +67,7 @@ BEGIN
 
   IF p_parked IS NOT NULL THEN
     SELECT * INTO v_row FROM @schema@.parked x
-    WHERE x.id = p_parked AND x.state = 'waiting' AND x.token = p_token FOR UPDATE;
+    WHERE x.id = p_parked AND x.state || '' = 'waiting' AND x.token = p_token FOR UPDATE;
     IF NOT FOUND AND p_reason = 'broken' AND NOT EXISTS (SELECT FROM @schema@.parked x WHERE x.id = p_parked) THEN
       p_parked := NULL; -- the handler has committed the transaction that deleted it
     ELSIF NOT FOUND THEN
@@ -136,7 +138,7 @@ BEGIN
   -- inbox, other content may be the next message of the key, which must not pass one that only waits.
   IF p_entity IS NOT NULL THEN
     SELECT min(x.place) INTO v_place FROM @schema@.parked x
-    WHERE x.consumer = p_consumer AND x.key = p_key AND x.entity = p_entity AND x.state <> 'discarded' AND
+    WHERE x.consumer = p_consumer AND x.key = p_key AND x.entity = p_entity AND x.state || '' <> 'discarded' AND
       (p_by_inbox OR x.state <> 'waiting' OR @schema@.plain_fingerprint(x.fingerprint) = p_fingerprint);
   END IF;
   v_place := coalesce(v_row.place, v_place, nextval('@schema@.parked_token'));
@@ -193,7 +195,8 @@ CREATE OR REPLACE FUNCTION @schema@.take_due(
   p_consumer integer, p_attempts_max integer, p_crashes_max integer, p_lease_ms bigint,
   p_body_max bigint, p_alone boolean, p_by_inbox boolean DEFAULT true)
 RETURNS SETOF @schema@.parked
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp
+SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
 DECLARE
   r            @schema@.parked;
   v_committed  bytea;
@@ -284,14 +287,14 @@ END $$;
 --          dropped   somebody else has changed the row
 CREATE OR REPLACE FUNCTION @schema@.adopt_key(
   p_parked bigint, p_token bigint, p_key bytea, p_fingerprint bytea) RETURNS text
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 DECLARE
   r        @schema@.parked;
   v_other  @schema@.parked;
   v_stored bytea;
 BEGIN
   SELECT * INTO r FROM @schema@.parked x
-  WHERE x.id = p_parked AND x.state = 'waiting' AND x.token = p_token FOR UPDATE;
+  WHERE x.id = p_parked AND x.state || '' = 'waiting' AND x.token = p_token FOR UPDATE;
   IF NOT FOUND THEN
     RETURN 'dropped';
   ELSIF NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, p_key)) THEN
@@ -317,12 +320,12 @@ END $$;
 -- while the handler ran.  That may be the message's fault, so it is counted in losses.
 CREATE OR REPLACE FUNCTION @schema@.give_back(
   p_parked bigint, p_token bigint, p_delay_ms bigint, p_lost boolean) RETURNS void
-LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE sql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
   UPDATE @schema@.parked
   SET attempts = greatest(attempts - 1, 0), losses = losses + p_lost::integer,
       next_at = clock_timestamp() + p_delay_ms * interval '1 millisecond',
       token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
-  WHERE id = p_parked AND state = 'waiting' AND token = p_token
+  WHERE id = p_parked AND state || '' = 'waiting' AND token = p_token
 $$;
 
 -- Counts a crash of the worker that ran a retry.  After too many the message has failed.
@@ -334,12 +337,12 @@ $$;
 CREATE OR REPLACE FUNCTION @schema@.count_crash(
   p_parked bigint, p_token bigint, p_reason text, p_detail text, p_attempts_max integer,
   p_crashes_max integer, p_delay_ms bigint) RETURNS text
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 DECLARE
   r        @schema@.parked;
   v_failed boolean;
 BEGIN
-  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_parked AND x.state = 'waiting' AND x.token = p_token;
+  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_parked AND x.state || '' = 'waiting' AND x.token = p_token;
   IF NOT FOUND THEN
     RETURN 'dropped';
   ELSIF NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) THEN
@@ -398,7 +401,7 @@ END $$;
 
 -- The message does not run again, and is deleted when keys of its age are.
 CREATE OR REPLACE FUNCTION @schema@.parked_discard(p_id bigint) RETURNS text
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 BEGIN
   PERFORM FROM @schema@.parked x WHERE x.id = p_id FOR UPDATE SKIP LOCKED;
   IF NOT FOUND THEN
@@ -407,7 +410,7 @@ BEGIN
   UPDATE @schema@.parked x
   SET state = 'discarded', next_at = NULL, token = nextval('@schema@.parked_token'),
       changed_at = clock_timestamp()
-  WHERE x.id = p_id AND x.state <> 'discarded';
+  WHERE x.id = p_id AND x.state || '' <> 'discarded';
   IF NOT FOUND THEN
     RETURN 'it is discarded already';
   END IF;
