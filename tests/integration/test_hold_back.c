@@ -196,18 +196,17 @@ START_TEST(an_outage_beyond_the_consumer_timeout_costs_one_delivery)
 	world_begin(&w, "heldtimeout");
 	endpoint_start(&w, NULL);
 	AUTO(free) char *broker =
-		xasprintf("brokers: {main: {uri: \"%s\", consumer_timeout: 4s}}\n",
+		xasprintf("brokers: {main: {uri: \"%s\", consumer_timeout: 2s}}\n",
 			environment("INBOXD_TEST_AMQP_URI"));
 	config_write(&w, "inboxd", broker,
-		"  main:\n    queue: %s\n    handler: http\n    handler_timeout: 1s\n    prefetch: "
-		"20\n"
-		"    breaker: {pause: 300ms}\n" ONCE HTTP,
+		"  main:\n    queue: %s\n    handler: http\n    handler_timeout: 1s\n"
+		"    prefetch: 20\n    breaker: {pause: 300ms}\n" HTTP "      idempotent: true\n",
 		w.queue);
 	publish_all(20, "closed:429");
 	daemon_start_main(&w, &d);
 	WAIT_FOR(log_lines(&d, "event=given_back") == 1, 30);
 	int64_t before = requests();
-	WAIT_FOR(requests() >= before + 8, 30);
+	WAIT_FOR(requests() >= before + sized(4, 8), 30);
 	ck_assert_int_le(queue_state(w.queue).unacked, 1);
 	sql(&w, "INSERT INTO go DEFAULT VALUES");
 	all_once(&w, 20);

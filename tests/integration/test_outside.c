@@ -279,7 +279,9 @@ START_TEST(with_reconcile_no_request_is_repeated_after_a_5xx_without_a_question)
 {
 	static const int statuses[] = {500, 501, 502, 504, 507, 519, 520, 599, 503};
 	const int n = sizeof statuses / sizeof statuses[0];
-	begin("asksfirst", "http", "    breaker: {failures: 100}\n" HTTP ASKS);
+	begin("asksfirst", "http",
+		"    breaker: {failures: 100, pause: 100ms}\n" HTTP ASKS
+		"      statuses: {502: retry}\n");
 	for (int i = 0; i < 2 * n; i++) {
 		AUTO(free) char *body =
 			xasprintf("%s:%d work", i % 2 == 0 ? "late" : "status", statuses[i / 2]);

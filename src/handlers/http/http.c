@@ -214,15 +214,11 @@ static bool says_busy(const struct request *r)
 	return r->status == 429 || r->status == 503;
 }
 
-/* No 5xx proves that nothing has happened.  So we ask wherever we can. */
 static enum meaning default_meaning(
 	const struct inboxd_host *host, struct inboxd_call *call, const struct request *r)
 {
-	if (r->status >= 500 && can_ask(host, call))
-		return UNKNOWN;
-	if (r->status == 503 && host->option_number(call, "idempotent") == 1)
-		return RETRY;
-	return usual_meaning(r);
+	bool may_repeat = r->status == 503 && host->option_number(call, "idempotent") == 1;
+	return may_repeat ? RETRY : usual_meaning(r);
 }
 
 static int64_t configured_meaning(
@@ -238,6 +234,9 @@ static enum meaning meaning_of(
 	int64_t configured = configured_meaning(host, call, r);
 	enum meaning m =
 		configured >= 0 ? (enum meaning)configured : default_meaning(host, call, r);
+	/* No 5xx proves that nothing has happened.  So we ask wherever we can. */
+	if (m == RETRY && r->status >= 500 && can_ask(host, call))
+		return UNKNOWN;
 	return (m == DONE || m == DUPLICATE) && lacks_result(r) ? UNKNOWN : m;
 }
 
