@@ -173,6 +173,11 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 	else if (!f->is_quiet)
 		(void)printf("consumer \"%s\": database \"%s\": schema and handler are ready\n",
 			c->name, c->database->name);
+	if (db != NULL && db_has_lost_options(db))
+		findings_add(f, FINDING_WARNING, "settings",
+			"a pooler drops the options of database \"%s\"" FINDING_NEXT
+			"take them out of conninfo or PGOPTIONS, and use ALTER ROLE … SET",
+			c->database->name);
 	host_close(host);
 	db_conn_close(db);
 	if (rc == RC_OK)

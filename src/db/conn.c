@@ -11,6 +11,7 @@
 #include <stdio.h>
 
 enum { PLAN_MS = 1000 }; /* how long the server may use a plan */
+enum { OLDEST_SERVER = 14 };
 
 enum rc db_check_conninfo(const struct config_database *database, struct err *err)
 {
@@ -102,8 +103,16 @@ static enum rc login_failed(
 	/* A server that speaks another language gets no advice. */
 	if (strstr(said, "password authentication failed") != NULL)
 		service_advise(database->password_file, err);
-	if (strstr(said, "unsupported startup parameter: options") != NULL)
-		return err_ctx(err, "the pooler needs `ignore_startup_parameters = options`");
+	if (strstr(said, "unsupported startup parameter: options") != NULL ||
+		strstr(said, "unsupported startup parameter in options") != NULL)
+		return err_ctx(err,
+			"the pooler needs `ignore_startup_parameters = options`; in transaction "
+			"mode "
+			"set `prepared_statements: false` instead");
+	if (strstr(said, "command-line options") != NULL)
+		return err_ctx(err,
+			"the proxy takes no options: set `prepared_statements: false`, and leave "
+			"`options` out of the conninfo");
 	return lacks_password ? err_ctx(err, "it wants a password, and there is no `password_file`")
 			      : rc;
 }
@@ -159,6 +168,20 @@ static enum rc connect_as_configured(struct db_conn *c, const struct config_data
 	if (PQsetnonblocking(c->pg, 1) != 0 || PQenterPipelineMode(c->pg) != 1)
 		return err_set(err, RC_UNAVAILABLE, "no pipeline");
 	return RC_OK;
+}
+
+/* The name of a setting is the same in all languages of the server. */
+static enum rc log_in(struct db_conn *c, const struct config_database *database,
+	const char *application_name, const char *given, struct err *err)
+{
+	if (connect_as_configured(c, database, application_name, given, err) == RC_OK)
+		return RC_OK;
+	if (c->pg == NULL || strstr(PQerrorMessage(c->pg), DB_CLIENT_CHECK) == NULL)
+		return err->rc;
+	PQfinish(c->pg);
+	c->pg = NULL;
+	c->limits.has_no_client_check = true;
+	return connect_as_configured(c, database, application_name, given, err);
 }
 
 static void receive_notice(void *arg, const PGresult *res)
@@ -346,6 +369,10 @@ static enum rc check_session(const struct db_conn *c, struct err *err)
 	const PGconn *pg = c->pg;
 	const char *encoding = PQparameterStatus(pg, "server_encoding");
 	const char *is_read_only = PQparameterStatus(pg, "default_transaction_read_only");
+	if (PQserverVersion(pg) != 0 && PQserverVersion(pg) < OLDEST_SERVER * 10000)
+		return err_set(err, RC_FATAL,
+			"the server is PostgreSQL %s, and %d or later is needed",
+			PQparameterStatus(pg, "server_version"), OLDEST_SERVER);
 	/* A message is parked with the text of its error, which may have any character. */
 	if (encoding != NULL && strcmp(encoding, "UTF8") != 0 && strcmp(encoding, "SQL_ASCII") != 0)
 		return err_set(err, RC_FATAL,
@@ -356,8 +383,8 @@ static enum rc check_session(const struct db_conn *c, struct err *err)
 	if (c->keep_statements && !c->limits.is_bare &&
 		(is_read_only == NULL || strcmp(is_read_only, "on") != 0))
 		return err_set(err, RC_FATAL,
-			"the session has not got the options it was asked for.  PostgreSQL 14 or "
-			"later is needed; behind a pooler in session mode, ALTER ROLE … SET "
+			"the session has not got the options it was asked for: behind a pooler in "
+			"session mode, ALTER ROLE … SET "
 			"default_transaction_read_only = on; in transaction mode, "
 			"`prepared_statements: false`");
 	return RC_OK;
@@ -372,7 +399,7 @@ enum rc db_conn_open(const struct config_database *database, const char *applica
 	c->leaves_names = limits.is_for_programs;
 	c->transaction = 1;
 	AUTO(free) char *given = given_options(database->conninfo);
-	if (connect_as_configured(c, database, application_name, given, err) != RC_OK ||
+	if (log_in(c, database, application_name, given, err) != RC_OK ||
 		check_session(c, err) != RC_OK) {
 		db_conn_close(c);
 		return err_ctx(err, "database \"%s\"", database->name);

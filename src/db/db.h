@@ -43,8 +43,12 @@ struct db_limits {
 	/* db_conn_open returns RC_FATAL also when the server refuses until somebody changes
 	 * something (password, role, database, rights).  It connects twice to find that out. */
 	bool is_check;
+	bool has_no_client_check; /* db_conn_open finds that out: the server refuses the setting */
 	const char *broker; /* the default of the SQL function publish; may be NULL */
 };
+
+/* Whether a pooler has dropped `options` that the user has given in the conninfo. */
+bool db_has_lost_options(const struct db_conn *c);
 
 /* Connects (at most connect_timeout_ms); reads the password file each time.  The session is READ
  * ONLY by default and uses UTF8.  RC_UNAVAILABLE when a later try may succeed, RC_FATAL when the

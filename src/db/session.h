@@ -8,6 +8,9 @@
 #include <libpq-fe.h>
 #include <uthash.h>
 
+/* PostgreSQL 13 does not know this setting, and on Windows it can only be off. */
+#define DB_CLIENT_CHECK "client_connection_check_interval"
+
 /* What was sent and not answered yet. */
 enum db_awaited {
 	AWAIT_PREPARE,
@@ -63,6 +66,7 @@ struct db_conn {
 	struct db_user user;
 	struct db_catalog catalog;
 	bool keep_statements;
+	bool has_lost_ours, has_lost_theirs; /* a pooler in session mode has dropped the options */
 	struct buf settings; /* behind a pooler: the statement that gives them to a transaction */
 	struct db_setter own, handlers[DB_WAITS];
 	struct db_times session; /* between transactions */

@@ -61,7 +61,7 @@ static void each_setting(struct db_limits limits, struct db_times times,
 		{"extra_float_digits", has_forms ? "1" : NULL},
 		{"default_transaction_read_only", "on"},
 		{"standard_conforming_strings", "on"},
-		{"client_connection_check_interval", "5s"},
+		{DB_CLIENT_CHECK, limits.has_no_client_check ? NULL : "5s"},
 		{"statement_timeout", statement_ms, is_lent},
 		{"lock_timeout", lock_ms, is_lent},
 		{"idle_in_transaction_session_timeout", idle_ms},
@@ -83,8 +83,10 @@ static void add_option(void *out, const struct setting *s)
 
 void db_add_options(struct buf *out, struct db_limits limits)
 {
-	if (!limits.is_bare)
-		each_setting(limits, times_of(limits.statement_ms), add_option, out);
+	if (limits.is_bare)
+		return;
+	each_setting(limits, times_of(limits.statement_ms), add_option, out);
+	buf_add_str(out, " -c inboxd.options=sent");
 }
 
 /* Statements that set something have calls of set_config between these two.  They return nothing.
@@ -96,6 +98,21 @@ void db_add_options(struct buf *out, struct db_limits limits)
 static void add_call(void *out, const struct setting *s)
 {
 	buf_addf(out, ", pg_catalog.set_config('%s', '%s', true)", s->name, s->value);
+}
+
+static void add_session_call(void *out, const struct setting *s)
+{
+	if (!s->is_hiding)
+		buf_addf(out, ", pg_catalog.set_config('%s', '%s', false)", s->name, s->value);
+}
+
+/* The relay keeps them, too, if it finds this mark (OP_RESET). */
+static void add_lost_options(struct buf *out, const struct db_conn *c)
+{
+	if (!c->has_lost_ours)
+		return;
+	each_setting(c->limits, c->own.times, add_session_call, out);
+	add_session_call(out, &(struct setting){"inboxd.options", "lost"});
 }
 
 static void add_times(struct buf *out, struct db_times times, const char *is_local)
@@ -120,6 +137,7 @@ static void make_setter(const struct db_conn *c, struct db_times times, struct d
 	buf_add_str(&ret->set, SET_END);
 	buf_add_str(&ret->restore, SET_BEGIN RESET_ROLE);
 	if (c->keep_statements) {
+		add_lost_options(&ret->restore, c);
 		add_times(&ret->restore, times, "true");
 		add_dates(&ret->restore, c, "true");
 	} else {
@@ -157,6 +175,7 @@ static void make_statements(struct db_conn *c)
 	c->session = c->limits.is_for_programs ? full : c->own.times;
 	buf_add_str(&c->restore, SET_BEGIN RESET_ROLE);
 	if (c->keep_statements) { /* a pooler gives its sessions to others */
+		add_lost_options(&c->restore, c);
 		add_times(&c->restore, c->session, "false");
 		add_dates(&c->restore, c, "false");
 	}
@@ -226,15 +245,56 @@ static enum rc read_user(struct db_conn *c, struct err *err)
 	return rc == RC_OK ? rc : err_ctx(err, "reading the settings");
 }
 
+static enum rc note_lost_options(struct db_conn *c, const char *options, struct err *err)
+{
+	static const char sql[] = "SELECT pg_catalog.current_setting('inboxd.options', true)";
+	AUTO(result) struct db_result *res = NULL;
+	if (db_exec(c, sql, 0, NULL, false, &res, err) != RC_OK)
+		return err->rc;
+	c->has_lost_ours = !bytes_equal(db_result_value(res, 0, 0), bytes_str("sent"));
+	c->has_lost_theirs = c->has_lost_ours && options[0] != '\0';
+	return RC_OK;
+}
+
+/* Behind a pooler the server has not seen the setting at the login. */
+static enum rc try_client_check(struct db_conn *c, struct err *err)
+{
+	static const char sql[] =
+		SET_BEGIN ", pg_catalog.set_config('" DB_CLIENT_CHECK "', '5s', true)" SET_END;
+	if (db_exec(c, sql, 0, NULL, false, NULL, err) == RC_OK)
+		return RC_OK;
+	c->limits.has_no_client_check = strcmp(err->sqlstate, "22023") == 0;
+	return c->limits.has_no_client_check ? RC_OK : err->rc;
+}
+
 enum rc db_settings_begin(struct db_conn *c, const char *options, struct err *err)
 {
 	if (is_for_handlers(c->limits) && read_user(c, err) != RC_OK)
 		return err->rc;
 	read_given_isolation(options, &c->user.isolation);
+	if (!c->keep_statements && !c->limits.is_bare && try_client_check(c, err) != RC_OK)
+		return err->rc;
 	make_statements(c);
-	if (!is_for_handlers(c->limits) || c->limits.is_bare)
+	if (c->limits.is_bare)
 		return RC_OK;
+	/* First, because it ends the user's statement_timeout. */
+	if (is_for_handlers(c->limits) &&
+		db_exec(c, buf_str(&c->restore), 0, NULL, false, NULL, err) != RC_OK)
+		return err->rc;
+	if (c->keep_statements && note_lost_options(c, options, err) != RC_OK)
+		return err->rc;
+	if (!c->has_lost_ours)
+		return RC_OK;
+	if (try_client_check(c, err) != RC_OK)
+		return err->rc;
+	db_settings_done(c);
+	make_statements(c);
 	return db_exec(c, buf_str(&c->restore), 0, NULL, false, NULL, err);
+}
+
+bool db_has_lost_options(const struct db_conn *c)
+{
+	return c->has_lost_theirs;
 }
 
 static void setter_done(struct db_setter *s)

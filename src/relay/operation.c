@@ -96,12 +96,19 @@ const struct relay_operation relay_operations[] = {
 		"coalesce(" TO_TEXT("$2") ", '')"},
 	[OP_FORCE] = {"inboxd_force",
 		"SELECT pg_catalog.set_config(" TO_TEXT("$1") ", " TO_TEXT("$2") ", false) IS NULL"},
-	/* inboxd.cause describes the message to the function publish. */
+	/* inboxd.cause describes the message to the function publish.  If a pooler has dropped
+	 * the options of the session, RESET ALL does not bring them back. */
 	[OP_RESET] = {"inboxd_reset",
 		"DO $$ DECLARE cause text := pg_catalog.current_setting('inboxd.cause', true); "
 		"statements text := pg_catalog.current_setting('statement_timeout'); "
 		"locks text := pg_catalog.current_setting('lock_timeout'); "
-		"BEGIN RESET SESSION AUTHORIZATION; RESET ALL; RESET ROLE; "
+		"own text[] := ARRAY['inboxd.options', 'inboxd.broker', 'client_connection_check_interval', "
+		"'idle_in_transaction_session_timeout']; kept text[]; "
+		"BEGIN IF pg_catalog.current_setting('inboxd.options', true) OPERATOR(pg_catalog.=) 'lost' THEN "
+		"kept := ARRAY(SELECT pg_catalog.current_setting(n, true) FROM pg_catalog.unnest(own) n); END IF; "
+		"RESET SESSION AUTHORIZATION; RESET ALL; RESET ROLE; "
+		"IF kept IS NOT NULL THEN FOR i IN 1..4 LOOP "
+		"PERFORM pg_catalog.set_config(own[i], kept[i], false); END LOOP; END IF; "
 		"PERFORM pg_catalog.set_config('inboxd.cause', cause, true), "
 		"pg_catalog.set_config('statement_timeout', statements, false), "
 		"pg_catalog.set_config('lock_timeout', locks, false); END $$"},

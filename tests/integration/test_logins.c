@@ -1,0 +1,232 @@
+/* SPDX-License-Identifier: MIT */
+/* Servers and poolers that refuse or drop the settings of a session. */
+#include "foreground.h"
+#include "pooler.h"
+
+#include "base/fd.h"
+
+#include <arpa/inet.h>
+#include <poll.h>
+#include <signal.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sysexits.h>
+
+static struct world w;
+static struct daemon d;
+
+/* ---- a server of another kind ---------------------------------------------------------------- */
+
+/* It passes everything on to the real server, and replaces texts by others of the same length. */
+struct disguise {
+	const char *refusal; /* of a login with options */
+	struct bytes from[2], to[2];
+};
+
+#define TEXT(literal) bytes_of(literal, sizeof(literal) - 1)
+
+static struct sockaddr_in address_of(int port)
+{
+	return (struct sockaddr_in){.sin_family = AF_INET,
+		.sin_port = htons((uint16_t)port),
+		.sin_addr = {.s_addr = htonl(INADDR_LOOPBACK)}};
+}
+
+static void refuse(int client, const char *text)
+{
+	AUTO(buf) struct buf error = {0};
+	buf_add_byte(&error, 'E');
+	buf_add_u32(&error, (uint32_t)(4 + 7 + 7 + strlen(text) + 3));
+	buf_addf(&error, "SFATAL%cC08P01%cM%s%c%c", 0, 0, text, 0, 0);
+	(void)!fd_write_all(client, error.data, error.size);
+}
+
+static void pass_on(int client, int port, const struct disguise *how)
+{
+	static char data[1 << 16];
+	const struct sockaddr_in a = address_of(port);
+	struct pollfd fds[] = {{client, POLLIN}, {socket(AF_INET, SOCK_STREAM, 0), POLLIN}};
+	if (connect(fds[1].fd, (const struct sockaddr *)&a, sizeof a) != 0)
+		return;
+	while (poll(fds, 2, -1) > 0) {
+		const int from = fds[0].revents == 0;
+		const ssize_t got = read(fds[from].fd, data, sizeof data);
+		const size_t n = got > 0 ? (size_t)got : 0;
+		if (how->refusal != NULL && memmem(data, n, "\0options", 9) != NULL) {
+			refuse(client, how->refusal);
+			return;
+		}
+		for (size_t i = 0; i < 2 && how->from[i].size != 0; i++)
+			for (char *at;
+				(at = memmem(data, n, how->from[i].data, how->from[i].size));)
+				memcpy(at, how->to[i].data, how->to[i].size);
+		if (n == 0 || !fd_write_all(fds[!from].fd, data, n))
+			return;
+	}
+}
+
+/* Returns its port.  It ends with the test. */
+static int disguise(int port, const struct disguise *how)
+{
+	struct sockaddr_in a = address_of(0);
+	socklen_t size = sizeof a;
+	AUTO(fd) int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	ck_assert_int_eq(bind(fd, (struct sockaddr *)&a, size), 0);
+	ck_assert_int_eq(listen(fd, 16), 0);
+	ck_assert_int_eq(getsockname(fd, (struct sockaddr *)&a, &size), 0);
+	if (fork() != 0)
+		return ntohs(a.sin_port);
+	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
+	(void)signal(SIGCHLD, SIG_IGN);
+	for (int client; (client = accept(fd, NULL, NULL)) >= 0; (void)close(client))
+		if (fork() == 0) {
+			pass_on(client, port, how);
+			break;
+		}
+	_exit(0);
+}
+
+static int server_port(void)
+{
+	return (int)strtol(environment("INBOXD_TEST_PGPORT"), NULL, 10);
+}
+
+/* conninfo, database: more of them. */
+static void configure(int port, const char *conninfo, const char *database, const char *handler)
+{
+	AUTO(free) char *more = xasprintf("databases: {default: {conninfo: '%s port=%d "
+					  "sslmode=disable gssencmode=disable %s', "
+					  "schema: %s, %s}}\n",
+		environment("INBOXD_TEST_CONNINFO"), port, conninfo, w.name, database);
+	AUTO(free) char *effect = xasprintf("effect, options: {table: %s.effect}", w.name);
+	config_write(&w, "inboxd", more, "  main: {queue: %s, handler: %s}\n", w.queue,
+		handler != NULL ? handler : effect);
+}
+
+static int check(void)
+{
+	return run_inboxd(&w, "inboxd", ARGS("--check", "--connect"));
+}
+
+#define POOLED "prepared_statements: false"
+
+START_TEST(each_refusal_of_options_gets_a_hint_that_helps)
+{
+	static const char *const cases[][2] = {
+		{"unsupported startup parameter: options", "ignore_startup_parameters = options"},
+		{"unsupported startup parameter in options: client_min_messages",
+			"ignore_startup_parameters = options"},
+		{"this proxy doesn't support command-line options", "the proxy takes no options"},
+	};
+	world_begin(&w, "refusals");
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		const int port = disguise(server_port(), &(struct disguise){cases[i][0]});
+		configure(port, "", "", NULL);
+		ck_assert_int_ne(check(), EX_OK);
+		HAS_SAID(cases[i][1]);
+		HAS_SAID(POOLED);
+		configure(port, "", POOLED, NULL);
+		ck_assert_msg(check() == EX_OK, "%s", said);
+	}
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(an_old_server_is_told_which_version_is_needed)
+{
+	world_begin(&w, "old");
+	AUTO(buf) struct buf version = {0};
+	buf_addf(&version, "server_version%c%.2s", 0, sql_text(&w, "SHOW server_version"));
+	const struct disguise old = {.from = {buf_bytes(&version), TEXT("check_interval=5")},
+		.to = {TEXT("server_version\00013"), TEXT("check_interval_=")}};
+	const int port = disguise(server_port(), &old);
+	for (int is_pooled = 0; is_pooled <= 1; is_pooled++) {
+		configure(port, "", is_pooled ? POOLED : "", NULL);
+		ck_assert_int_eq(check(), EX_CONFIG);
+		HAS_SAID("the server is PostgreSQL 13");
+		ck_assert_int_ne(inboxctl(&w, "inboxd", ARGS("migrate")), EX_OK);
+		HAS_SAID(", and 14 or later is needed");
+	}
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(a_server_that_cannot_check_its_clients_is_used_without_that)
+{
+	const struct disguise windows = {.from = {TEXT("interval=5s"), TEXT("interval', '5s")},
+		.to = {TEXT("interval=5x"), TEXT("interval', '5x")}};
+	world_begin(&w, "unchecked");
+	sql(&w, "ALTER ROLE inboxd SET default_transaction_read_only = on");
+	const struct pooler pooler = pooler_start(&w, "session");
+	for (int way = 0; way < 3; way++) {
+		configure(disguise(way == 2 ? pooler.port : server_port(), &windows), "",
+			way == 1 ? POOLED : "", NULL);
+		ck_assert_msg(check() == EX_OK, "%s", said);
+		daemon_start(&w, "inboxd", &d);
+		publish_many(&w, w.queue, "m", way + 1);
+		all_once(&w, way + 1);
+		ck_assert_int_eq(daemon_stop(&d), 0);
+	}
+	pooler_stop(&pooler);
+	world_end(&w);
+}
+END_TEST
+
+/* ---- a pooler in session mode ---------------------------------------------------------------- */
+
+/* The settings under which several messages write, one text for all that are equal. */
+static char *settings_at(int port, const char *handler)
+{
+	sql(&w, "TRUNCATE effect, inbox CASCADE");
+	configure(port, "", "outbox: true", handler);
+	publish_many(&w, w.queue, "m", 5);
+	daemon_start(&w, "inboxd", &d);
+	WAIT_FOR(effects(&w) == 5, 60);
+	ck_assert_int_eq(daemon_stop(&d), 0);
+	return xstrdup(sql_text(&w, "SELECT string_agg(DISTINCT settings, ' / ') FROM effect"));
+}
+
+START_TEST(behind_a_pooler_in_session_mode_a_handler_has_the_same_settings)
+{
+	static const char *const handlers[] = {
+		"sql, options: {statement: 'INSERT INTO effect (key) SELECT $1', "
+		"parameters: [message_id]}",
+		/* The second connection gets a session whose settings were reset. */
+		"exec, options: {command: [/bin/sh, -ec, 'psql -Xqc \"$0\"; psql -Xqc \"$1\"', "
+		"'SELECT unknown_setting()', 'INSERT INTO effect (key) VALUES (random())']}"};
+	world_begin(&w, "same");
+	sql(&w,
+		"ALTER ROLE inboxd SET default_transaction_read_only = on; "
+		"ALTER ROLE inboxd SET search_path = %s; "
+		"ALTER ROLE inboxd SET intervalstyle = iso_8601; "
+		"CREATE FUNCTION unknown_setting() RETURNS text LANGUAGE sql AS "
+		"$$SELECT set_config('work' || '_mem', '5MB', false)$$; "
+		"CREATE FUNCTION settings() RETURNS text LANGUAGE sql AS $$"
+		"SELECT string_agg(name || '=' || setting, ' ' ORDER BY name) || "
+		"coalesce(current_setting('inboxd.broker', true), '') FROM pg_settings "
+		"WHERE name ~ "
+		"'^(client_|idle_in|interval|bytea|extra|work|statement|default_tr)'$$; "
+		"ALTER TABLE effect ADD settings text DEFAULT settings()",
+		w.name);
+	const struct pooler pooler = pooler_start(&w, "session");
+	for (size_t i = 0; i < sizeof handlers / sizeof handlers[0]; i++) {
+		AUTO(free) char *direct = settings_at(server_port(), handlers[i]);
+		AUTO(free) char *pooled = settings_at(pooler.port, handlers[i]);
+		ck_assert_ptr_nonnull(strstr(direct, "client_connection_check_interval=5000"));
+		ck_assert_str_eq(pooled, direct);
+	}
+	for (int is_pooled = 0; is_pooled <= 1; is_pooled++) {
+		configure(is_pooled ? pooler.port : server_port(), "options=-cwork_mem=5MB", "",
+			NULL);
+		ck_assert_int_eq(check(), EX_OK);
+		ck_assert_int_eq(strstr(said, "a pooler drops the options") != NULL, is_pooled);
+	}
+	pooler_stop(&pooler);
+	world_end(&w);
+}
+END_TEST
+
+UNIT_SUITE_TIMEOUT(180, "integration/logins", each_refusal_of_options_gets_a_hint_that_helps,
+	an_old_server_is_told_which_version_is_needed,
+	a_server_that_cannot_check_its_clients_is_used_without_that,
+	behind_a_pooler_in_session_mode_a_handler_has_the_same_settings)
