@@ -34,7 +34,7 @@ struct options {
 	const char *role, *unit, *handler; /* copies, because a role's arguments are erased: ps
 					      shows its title alone */
 	unsigned long index;
-	int check, connect, quiet, print_config, print_schema;
+	int check, connect, quiet, starting, print_config, print_schema;
 };
 
 /* Mapped, not read: other roles share the file and its offset. */
@@ -123,6 +123,7 @@ static bool parse(int argc, char **argv, struct options *o)
 		/* With one value for both, getopt takes `--print` for the first. */
 		{"print-config", no_argument, NULL, 'p'},
 		{"print-schema", no_argument, NULL, 'p'},
+		{"starting", no_argument, &o->starting, 1},
 		{"role", required_argument, NULL, 'r'},
 		{"unit", required_argument, NULL, 'n'},
 		{"index", required_argument, NULL, 'i'},
@@ -191,6 +192,8 @@ int main(int argc, char **argv)
 			memset(argv[i], 0, strlen(argv[i]));
 		return run_role(&o);
 	}
+	if (o.check && o.starting)
+		return check_for_start(o.config);
 	if (o.check)
 		return check_main(o.config, o.connect != 0, o.quiet != 0);
 	if (o.print_config)

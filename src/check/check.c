@@ -11,6 +11,7 @@
 #include "inbox/inbox.h"
 #include "mq/mq.h"
 #include "mq/uri.h"
+#include "supervisor/plan.h"
 #include "tracer/tracer.h"
 #include "web/access.h"
 #include "web/session.h"
@@ -20,6 +21,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <sysexits.h>
 #include <unistd.h>
@@ -28,17 +30,46 @@
 static void report(struct findings *f, const char *check, enum rc rc, const char *text)
 {
 	findings_add(f, FINDING_ERROR, check, "%s", text);
-	f->needs_person |= rc != RC_UNAVAILABLE && rc != RC_RETRY;
+	if (rc != RC_UNAVAILABLE && rc != RC_RETRY)
+		f->needs_person = f->is_lasting = true;
+}
+
+/* An error on this host.  A start may be tried again if it may pass, but no server is to blame. */
+static void report_here(struct findings *f, const char *check, bool may_pass, const char *text)
+{
+	report(f, check, may_pass ? RC_RETRY : RC_FATAL, text);
+	f->needs_person = true;
 }
 
 /* Errors that have their place in a file. */
-static void report_all(struct findings *f, const struct buf *errors)
+static void report_all(struct findings *f, bool may_pass, const struct buf *errors)
 {
 	if (errors->size == 0)
 		return;
 	AUTO(free) char *text = xstrndup((const char *)errors->data, errors->size - 1);
 	findings_about(f, NULL, NULL);
-	report(f, "configuration", RC_FATAL, text);
+	report_here(f, "configuration", may_pass, text);
+}
+
+/* The error stands at the last of the consumers with the most workers. */
+static bool has_room_for_processes(struct findings *f, const struct config *config)
+{
+	AUTO(buf) struct buf errors = {0};
+	const size_t n = plan_count_processes(config);
+	if (n <= STATS_SLOTS)
+		return true;
+	const struct config_consumer *largest = config->consumers[0];
+	for (size_t i = 1; i < config->n_consumers; i++)
+		if (config->consumers[i]->workers >= largest->workers)
+			largest = config->consumers[i];
+	AUTO(free) char *text = xasprintf(
+		"the configuration needs %zu processes, and a daemon has at most %d\n"
+		"each consumer needs one more than its workers: lower these, or divide the "
+		"consumers among several daemons",
+		n, STATS_SLOTS);
+	config_error(largest->origin, "workers", 0, text, &errors);
+	report_all(f, false, &errors);
+	return false;
 }
 
 /* All addresses must lead to the same virtual host, and so to the same queues. */
@@ -74,7 +105,7 @@ static void check_addresses(struct findings *f, const struct config *config)
 			config_error(
 				config->databases[i]->origin, "conninfo", 0, err.text, &errors);
 	check_shared_queues(config, &errors);
-	report_all(f, &errors);
+	report_all(f, false, &errors);
 }
 
 /* A daemon waits for a secret that is missing, since somebody may be about to write it; here it is
@@ -167,7 +198,7 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 		db_conn_end_trial(db);
 	}
 	if (errors.size != 0)
-		report_all(f, &errors);
+		report_all(f, false, &errors);
 	else if (rc != RC_OK)
 		report(f, "database", rc, err.text);
 	else if (!f->is_quiet)
@@ -196,6 +227,24 @@ static void check_program_url(struct findings *f, const struct config_consumer *
 			"remove it; if it is meant, set `unprotected: allow`");
 }
 
+/* Whether a handler's option `file`, `…_file`, or one below `tls` names a file that is missing or
+ * empty.  An agent that renews tokens or certificates may be about to write it. */
+static bool lacks_file(const struct yaml_node *node, bool is_file)
+{
+	struct stat st;
+	if (is_file && node->kind == NODE_SCALAR && node->text[0] == '/')
+		return stat(node->text, &st) != 0 ? errno == ENOENT : st.st_size == 0;
+	for (size_t i = 0; i < node->n; i++) {
+		const char *name = node->kind == NODE_MAP ? node->keys[i]->text : "";
+		const char *last = strrchr(name, '_');
+		if (lacks_file(node->items[i],
+			    is_file || strcmp(name, "tls") == 0 ||
+				    strcmp(last != NULL ? last + 1 : name, "file") == 0))
+			return true;
+	}
+	return false;
+}
+
 static void check_consumer(struct findings *f, const struct config *config,
 	const struct config_consumer *c, bool with_connect)
 {
@@ -207,7 +256,7 @@ static void check_consumer(struct findings *f, const struct config *config,
 	if (handler_copy_take(&config->handler_directories, c->handler, config->runtime_directory,
 		    &copy, &err) != RC_OK ||
 		handler_load(&copy, &handler, &err) != RC_OK) {
-		report(f, "handler", RC_FATAL, err.text);
+		report_here(f, "handler", err.rc == RC_RETRY, err.text);
 		return;
 	}
 	check_program_url(f, c);
@@ -217,7 +266,7 @@ static void check_consumer(struct findings *f, const struct config *config,
 			report(f, "handler", RC_FATAL,
 				"the handler's check failed and said no more");
 		else
-			report_all(f, &errors);
+			report_all(f, lacks_file(c->options, false), &errors);
 	} else if (with_connect) {
 		struct mq_place place = {.vhost = ""};
 		check_broker(f, c, &place);
@@ -255,7 +304,10 @@ static void check_apart(struct findings *f, const struct config *config,
 		c->handler, WIFEXITED(status) ? "exit code" : "signal",
 		WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status));
 	findings_about(f, "consumer", c->name);
-	report(f, "handler", RC_FATAL, text);
+	/* The kernel sends SIGKILL when it needs memory. */
+	report_here(f, "handler",
+		WIFSIGNALED(status) && (WTERMSIG(status) == SIGKILL || WTERMSIG(status) == SIGTERM),
+		text);
 }
 
 static void check_page(struct findings *f, const struct config_web *web)
@@ -292,9 +344,11 @@ struct config *check_config(struct findings *f, const char *path, bool with_conn
 	AUTO(buf) struct buf errors = {0};
 	struct err err;
 	struct config *config = config_load(path, &errors);
-	report_all(f, &errors);
-	if (config == NULL)
+	report_all(f, false, &errors);
+	if (config == NULL || !has_room_for_processes(f, config)) {
+		config_free(config);
 		return NULL;
+	}
 	check_secrets(f, config);
 	if (config_become_service(config, &err) != RC_OK) {
 		report(f, "secrets", RC_FATAL, err.text);
@@ -325,4 +379,13 @@ int check_main(const char *config_path, bool with_connect, bool is_quiet)
 	if (!is_quiet)
 		(void)printf("%s: ok, %zu consumer%s\n", config_path, n, n == 1 ? "" : "s");
 	return EX_OK;
+}
+
+int check_for_start(const char *config_path)
+{
+	struct findings *f = findings_new(FINDINGS_LOG, true);
+	config_free(check_config(f, config_path, false));
+	if (f->n[FINDING_ERROR] == 0)
+		return EX_OK;
+	return f->is_lasting ? EX_CONFIG : EX_TEMPFAIL;
 }

@@ -12,6 +12,10 @@
  * reach. */
 int check_main(const char *config_path, bool with_connect, bool is_quiet);
 
+/* The same for the supervisor: quiet, and without servers.  EX_TEMPFAIL: all errors may pass by
+ * themselves. */
+int check_for_start(const char *config_path);
+
 /* The checks alone.  Returns the configuration, which the caller frees; NULL if it cannot be used.
  */
 struct config *check_config(struct findings *f, const char *path, bool with_connect);

@@ -29,6 +29,7 @@ struct findings {
 	size_t n[FINDING_LEVELS];
 	/* For check.c: */
 	bool needs_person; /* not all errors are about servers that are unavailable */
+	bool is_lasting;   /* not all errors may pass by themselves */
 	bool is_done;      /* the check of the last consumer came to its end */
 	/* The last brokers and databases that did not answer: nobody else waits for them. */
 	const void *away[FINDINGS_AWAY_MAX];

@@ -114,6 +114,29 @@ static void raise_stack_limit(void)
 	(void)setrlimit(RLIMIT_STACK, &limit);
 }
 
+/* As we were started; 0: it is unchanged.  A limit belongs to the process, and so does this. */
+static rlim_t given_file_limit;
+
+void child_raise_file_limit(void)
+{
+	struct rlimit limit;
+	if (getrlimit(RLIMIT_NOFILE, &limit) != 0)
+		return;
+	given_file_limit = limit.rlim_cur;
+	limit.rlim_cur = limit.rlim_max;
+	(void)setrlimit(RLIMIT_NOFILE, &limit);
+}
+
+/* Handlers and their programs may use select, or close all possible descriptors. */
+static void restore_file_limit(void)
+{
+	struct rlimit limit;
+	if (given_file_limit == 0 || getrlimit(RLIMIT_NOFILE, &limit) != 0)
+		return;
+	limit.rlim_cur = given_file_limit;
+	(void)setrlimit(RLIMIT_NOFILE, &limit);
+}
+
 /* The supervisor watches resident memory, but only now and then.  This limit refuses a large
  * allocation at once.  It also counts untouched stacks of threads, hence the margin.  A sanitizer
  * reserves far more. */
@@ -156,8 +179,10 @@ _Noreturn static void become(const struct child_spec *spec)
 		"--index", index, spec->handler != NULL ? "--handler" : NULL, spec->handler, NULL};
 	raise_stack_limit();
 	limit_memory(spec->memory_limit);
-	if (place_descriptors(spec))
+	if (place_descriptors(spec)) {
+		restore_file_limit();
 		(void)execve(self, (char *const *)(uintptr_t)argv, spec->environment);
+	}
 	_exit(EX_OSERR);
 }
 
@@ -217,6 +242,7 @@ int child_run(const char *const argv[], unsigned timeout_s, bool (*is_stopping)(
 	if (pid == 0) {
 		if (output >= 0)
 			(void)dup2(output, STDERR_FILENO);
+		restore_file_limit();
 		(void)execv(self, (char *const *)(uintptr_t)argv);
 		_exit(EX_OSERR);
 	}

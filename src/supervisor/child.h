@@ -24,6 +24,10 @@ struct child_spec {
  * frees the array; the strings are those of environ. */
 char **child_environment(const struct role *role, const struct string_list *secrets);
 
+/* The supervisor holds four descriptors for each consumer, so it takes as many as the hard limit
+ * allows.  Its children get the limit that it was started with. */
+void child_raise_file_limit(void);
+
 enum rc child_start(const struct child_spec *spec, pid_t *ret, struct err *err) MUST_CHECK;
 
 /* Runs this program with arguments and waits, at most timeout_s and until is_stopping.  Returns its

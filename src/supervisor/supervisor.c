@@ -7,7 +7,7 @@
 #include "base/proc.h"
 #include "base/version.h"
 #include "ipc/channel.h"
-#include "publisher/publisher.h"
+#include "supervisor/plan.h"
 #include "supervisor/unit.h"
 #include "tracer/tracer.h"
 
@@ -55,27 +55,31 @@ static bool is_stop_pending(void)
 }
 
 /* Checks handlers and their options in another process, because a handler may crash it. */
-static bool handlers_are_good(const char *config_path, struct buf *errors)
+static int check_handlers(const char *config_path, struct buf *errors)
 {
-	const char *const argv[] = {"inboxd", "--check", "--quiet", "-c", config_path, NULL};
+	const char *const argv[] = {
+		"inboxd", "--check", "--quiet", "--starting", "-c", config_path, NULL};
 	int code = child_run(argv, CHECK_TIMEOUT_S, is_stop_pending, errors);
 	if (code < 0 && !is_stop_pending())
 		buf_addf(errors,
 			"%s: the check of the handlers was lost, or took more than %d s and was "
 			"ended\n",
 			config_path, CHECK_TIMEOUT_S);
-	return code == EX_OK;
+	return code == EX_OK || code == EX_CONFIG ? code : EX_TEMPFAIL;
 }
 
-static struct config *load(const char *config_path)
+/* Returns the exit code of a start that fails here.  systemd does not try again after EX_CONFIG. */
+static int load(const char *config_path, struct config **ret)
 {
 	AUTO(buf) struct buf errors = {0};
 	struct config *config = config_load(config_path, &errors);
-	bool is_good = config != NULL && handlers_are_good(config_path, &errors);
-	log_text(is_good ? L_WARNING : L_ERROR, "configuration", buf_bytes(&errors));
-	if (!is_good)
+	const int code = config != NULL ? check_handlers(config_path, &errors) : EX_CONFIG;
+	log_text(code == EX_OK ? L_WARNING : L_ERROR, "configuration", buf_bytes(&errors));
+	if (code == EX_OK)
+		*ret = config;
+	else
 		config_free(config);
-	return is_good ? config : NULL;
+	return code;
 }
 
 /* ---- status ---------------------------------------------------------------------------------- */
@@ -287,35 +291,20 @@ static void force_stop(struct supervisor *s)
 
 /* ---- reload ---------------------------------------------------------------------------------- */
 
-static bool add_unit(const struct supervisor *s, const struct config *config, const char *role,
-	const char *name, const struct config_consumer *consumer, struct unit **units)
-{
-	struct unit *u = unit_new(&s->host, config, role_find(role), name, consumer);
-	if (u != NULL)
-		DL_APPEND(*units, u);
-	return u != NULL;
-}
+struct making {
+	const struct unit_host *host;
+	const struct config *config;
+	struct unit **units;
+};
 
-/* Makes all units that the configuration asks for.  Returns false if one cannot be made. */
-static bool make_units(const struct supervisor *s, const struct config *config, struct unit **units)
+static bool add_unit(
+	void *arg, const char *role, const char *name, const struct config_consumer *consumer)
 {
-	bool is_fine = config->web.listen == NULL || add_unit(s, config, "web", "", NULL, units);
-	if (is_fine && config->traces.enabled)
-		is_fine = add_unit(s, config, "tracer", "", NULL, units);
-	for (size_t i = 0; is_fine && i < config->n_databases; i++)
-		is_fine = config_is_for_page_only(config, config->databases[i]) ||
-			add_unit(s, config, "janitor", config->databases[i]->name, NULL, units);
-	for (size_t i = 0; is_fine && i < config->n_consumers; i++)
-		is_fine = add_unit(s, config, "consumer", config->consumers[i]->name,
-			config->consumers[i], units);
-	for (size_t i = 0; is_fine && i < config->n_brokers * config->n_databases; i++) {
-		const struct config_broker *broker = config->brokers[i / config->n_databases];
-		const struct config_database *database = config->databases[i % config->n_databases];
-		AUTO(free) char *name = xasprintf("%s/%s", broker->name, database->name);
-		is_fine = !publisher_is_wanted(config, broker, database) ||
-			add_unit(s, config, "publisher", name, NULL, units);
-	}
-	return is_fine;
+	const struct making *m = arg;
+	struct unit *u = unit_new(m->host, m->config, role_find(role), name, consumer);
+	if (u != NULL)
+		DL_APPEND(*m->units, u);
+	return u != NULL;
 }
 
 /* Keeps the units that are the same in the new configuration, and replaces the others; at the start
@@ -324,7 +313,7 @@ static bool apply(struct supervisor *s, const struct config *config, const char 
 {
 	struct unit *wanted = NULL, *u, *next;
 	unsigned changed = 0, removed = 0;
-	if (!make_units(s, config, &wanted)) {
+	if (!plan_each_unit(config, add_unit, &(struct making){&s->host, config, &wanted})) {
 		DL_FOREACH_SAFE (wanted, u, next) {
 			unit_free(u);
 		}
@@ -355,8 +344,9 @@ static bool apply(struct supervisor *s, const struct config *config, const char 
 static void reload(struct supervisor *s)
 {
 	(void)sd_notifyf(0, "RELOADING=1\nMONOTONIC_USEC=%" PRIu64, clock_us());
-	struct config *config = load(s->config_path);
-	if ((config == NULL || !apply(s, config, "reloaded")) && !is_stop_pending())
+	struct config *config = NULL;
+	if ((load(s->config_path, &config) != EX_OK || !apply(s, config, "reloaded")) &&
+		!is_stop_pending())
 		log_event(L_ERROR, "reload_refused", LS("file", s->config_path),
 			LS("next", "the old configuration stays in force"));
 	config_free(config);
@@ -445,10 +435,12 @@ int supervisor_main(const char *config_path)
 	/* First of all: a stop must end the service in order, however early it comes. */
 	const sigset_t signals = block_signals();
 	proc_adopt(); /* also what the checks leave behind */
-	struct config *config = load(config_path);
-	if (config == NULL) {
+	child_raise_file_limit();
+	struct config *config = NULL;
+	const int code = load(config_path, &config);
+	if (code != EX_OK) {
 		proc_end_children();
-		return is_stop_pending() ? EX_OK : EX_CONFIG;
+		return is_stop_pending() ? EX_OK : code;
 	}
 	log_init(config->log_level, config->log_format);
 	log_set_role("supervisor", NULL);
