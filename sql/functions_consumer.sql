@@ -60,7 +60,7 @@ CREATE OR REPLACE FUNCTION @schema@.register_entry(
   p_entry text, p_name text, p_cluster text, p_places text[], p_vhost text, p_queue text, p_key_rule text,
   p_fingerprint_rule text, p_keep_s bigint, p_dead_letter_exchange text, p_dead_letter_routing_key text,
   p_dead_letter_broker text, OUT consumer integer, OUT refused text, OUT key_form smallint)
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 DECLARE
   c @schema@.consumer;
   e record; -- the entry as it is stored; all NULL: it is new
@@ -132,17 +132,17 @@ BEGIN
   UPDATE @schema@.outbox o
   SET broker = n.dead_letter_broker, exchange = n.dead_letter_exchange,
       routing_key = n.dead_letter_routing_key, next_at = clock_timestamp()
-  FROM @schema@.parked p
-  WHERE p.id = o.parked AND p.consumer = c.id AND coalesce(p.entry, p_name) = p_entry;
+  WHERE o.parked IS NOT NULL AND (
+    SELECT p.consumer = c.id AND coalesce(p.entry, p_name) = p_entry FROM @schema@.parked p WHERE p.id = o.parked);
   -- So do those of other entries that have no broker, an hour after they were due.  But an entry of the same
   -- configuration (see functions_parked.sql) is about to give them its own.
   UPDATE @schema@.outbox o
   SET broker = n.dead_letter_broker, exchange = n.dead_letter_exchange,
       routing_key = n.dead_letter_routing_key, next_at = o.next_at + interval '1 hour'
-  FROM @schema@.parked p
-  WHERE p.id = o.parked AND p.consumer = c.id AND o.broker IS NULL AND n.dead_letter_broker IS NOT NULL AND (
-    o.exchange IS NOT NULL AND
-    coalesce(p.entry, p_name) = ANY (string_to_array(current_setting('inboxd.other_entries', true), ' '))) IS NOT TRUE;
+  WHERE o.broker IS NULL AND n.dead_letter_broker IS NOT NULL AND (
+    SELECT p.consumer = c.id AND (o.exchange IS NOT NULL AND
+      coalesce(p.entry, p_name) = ANY (string_to_array(current_setting('inboxd.other_entries', true), ' '))) IS NOT TRUE
+    FROM @schema@.parked p WHERE p.id = o.parked);
 END $$;
 
 -- The same for the entry with the consumer's own name.
@@ -233,7 +233,7 @@ END $$;
 -- Gives a consumer another name.  It keeps its keys and parked messages.  Returns NULL, or the reason why nothing was
 -- done.  No daemon may run it: that would make idempotency keys of the old name, and could not register again.
 CREATE OR REPLACE FUNCTION @schema@.rename_consumer(p_old text, p_new text) RETURNS text
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 DECLARE
   v_consumer integer;
   v_refused  text;
@@ -247,13 +247,14 @@ BEGIN
   v_refused := @schema@.why_running(v_consumer);
   IF v_refused IS NOT NULL THEN
     RETURN v_refused;
-  ELSIF EXISTS (
-    SELECT FROM @schema@.in_progress i JOIN @schema@.consumer x ON x.id = i.consumer WHERE x.name = p_old) THEN
+  ELSIF EXISTS (SELECT FROM @schema@.in_progress i WHERE i.consumer = v_consumer) THEN
     RETURN 'calls of this consumer are in progress or unresolved, and their idempotency keys would change: '
       'let them end first';
   END IF;
-  UPDATE @schema@.parked p SET entry = NULL FROM @schema@.consumer x
-  WHERE x.name = p_old AND x.has_own_entry AND p.consumer = x.id AND p.entry = p_old;
+  -- Each of the two conditions on the state has an index.
+  UPDATE @schema@.parked p SET entry = NULL
+  WHERE p.consumer = v_consumer AND p.entry = p_old AND (p.state = 'discarded' OR p.state <> 'discarded') AND
+    (SELECT x.has_own_entry FROM @schema@.consumer x WHERE x.id = v_consumer);
   -- If the new name is that of one of its entries, that entry takes the place of its own.
   UPDATE @schema@.consumer x SET name = p_new, has_own_entry = x.has_own_entry AND NOT EXISTS (
     SELECT FROM @schema@.consumer_entry e WHERE e.consumer = x.id AND e.entry = p_new)
@@ -319,7 +320,7 @@ BEGIN
     WHERE x.id = c.id;
     PERFORM @schema@.record_action('remove', c.id, p_detail => 'it was ' || p_name);
   END IF;
-  DELETE FROM @schema@.parked x WHERE x.id = ANY (v_parked) AND x.state = 'discarded';
+  DELETE FROM @schema@.parked x WHERE x.id = ANY (v_parked) AND x.state || '' = 'discarded';
   -- A vacuum may have given a place to another row meanwhile.  "+ 0" keeps the planner from the consumer's whole index.
   DELETE FROM @schema@.entity x WHERE x.ctid = ANY (v_entity) AND x.consumer + 0 = c.id;
   DELETE FROM @schema@.inbox x WHERE x.ctid = ANY (v_inbox) AND x.consumer + 0 = c.id;

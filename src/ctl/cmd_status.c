@@ -134,7 +134,7 @@ static int run_status(struct ctl *ctl)
 	if (st->watch)
 		return watch(st);
 	const struct stats *s = need_counters(ctl);
-	bool is_ready = health_is_ready(s, &reasons);
+	bool is_ready = health_is_ready(s, &reasons) && health_is_publishing(s);
 	status_add(&out, s, ctl->json, (uint64_t)time(NULL));
 	ctl_write(buf_bytes(&out));
 	if (!ctl->json && st->is_own_directory && ctl->config == NULL && geteuid() == 0)
@@ -157,7 +157,8 @@ const struct ctl_command ctl_status = {.name = "status",
 	.details =
 		"\n"
 		"Every user may run it.  --json has all counters.  Exit code 0 if each consumer\n"
-		"consumes or was paused by an operator, 1 if not, 69 if no inboxd runs.",
+		"consumes or was paused by an operator and no outbox is stalled, 1 if not, 69 if\n"
+		"no inboxd runs.",
 	.options = options,
 	.n_options = 2,
 	.size = sizeof(struct status),

@@ -268,10 +268,8 @@ static enum rc measure(const struct janitor *j, struct db_conn *db, struct err *
 /* Warns of outbox messages that no publisher has tried, if this daemon has none for them. */
 static enum rc find_unserved(struct janitor *j, struct db_conn *db, struct err *err)
 {
-	static const char sql[] =
-		"SELECT DISTINCT o.broker FROM (SELECT * FROM @.outbox ORDER BY id LIMIT 1000) o "
-		"WHERE o.broker IS NOT NULL AND o.attempts = 0 AND o.next_at < pg_catalog.now() - "
-		"interval '15 seconds'";
+	static const char sql[] = "SELECT * FROM @.unserved_outbox()";
+	uint64_t n = 0;
 	AUTO(result) struct db_result *res = NULL;
 	const char *broker = NULL;
 	if (db_exec(db, db_sql(db, sql), 0, NULL, false, &res, err) != RC_OK)
@@ -279,9 +277,12 @@ static enum rc find_unserved(struct janitor *j, struct db_conn *db, struct err *
 	for (size_t i = 0; i < db_result_rows(res); i++) {
 		AUTO(free) char *pair =
 			xasprintf("%s/%s", db_result_text(res, i, 0), j->database->name);
-		if (stats_slot_find(j->stats, STATS_PUBLISHER, pair, 0) == NULL)
+		if (stats_slot_find(j->stats, STATS_PUBLISHER, pair, 0) == NULL) {
 			broker = db_result_text(res, i, 0);
+			n++;
+		}
 	}
+	stats_set(j->slot, STATS_unserved, n);
 	if (broker != NULL && !j->has_unserved)
 		log_event(L_WARNING, "outbox_not_served", LS("database", j->database->name),
 			LS("broker", broker),
