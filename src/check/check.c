@@ -227,6 +227,27 @@ static void check_program_url(struct findings *f, const struct config_consumer *
 			"remove it; if it is meant, set `unprotected: allow`");
 }
 
+/* Of the handler sql: each list `parameters`, at whatever level. */
+static void check_parameters(const struct config_consumer *c, const struct yaml_node *node,
+	const char *path, struct buf *errors)
+{
+	for (size_t i = 0; i < node->n; i++) {
+		const char *name = node->kind == NODE_MAP ? node->keys[i]->text : NULL;
+		AUTO(free) char *inner = name != NULL ? xasprintf("%s/%s", path, name)
+						      : xasprintf("%s/%zu", path, i);
+		if (name == NULL || strcmp(name, "parameters") != 0 ||
+			node->items[i]->n <= DB_PARAMETERS_MAX) {
+			check_parameters(c, node->items[i], inner, errors);
+			continue;
+		}
+		AUTO(free) char *text =
+			xasprintf("has %zu sources, and a statement takes at most %d\n"
+				  "pass the body, and take its fields apart in SQL",
+				node->items[i]->n, DB_PARAMETERS_MAX);
+		config_option_error(c, inner + 1, text, errors);
+	}
+}
+
 /* Whether a handler's option `file`, `…_file`, or one below `tls` names a file that is missing or
  * empty.  An agent that renews tokens or certificates may be about to write it. */
 static bool lacks_file(const struct yaml_node *node, bool is_file)
@@ -260,6 +281,8 @@ static void check_consumer(struct findings *f, const struct config *config,
 		return;
 	}
 	check_program_url(f, c);
+	if (strcmp(c->handler, "sql") == 0)
+		check_parameters(c, c->options, "", &errors);
 	struct host *host = host_new(&handler, c);
 	if (host_check(host, &errors) != RC_OK || errors.size != 0) {
 		if (errors.size == 0)

@@ -57,6 +57,30 @@ START_TEST(the_check_counts_the_processes_of_all_roles)
 }
 END_TEST
 
+START_TEST(the_check_counts_the_parameters_of_each_statement)
+{
+	static const char *const places[][3] = {
+		{"statement: SELECT 1, ", "", "options.parameters: has 1025 sources"},
+		{"statements: [{statement: SELECT 1}, {statement: SELECT 2, ", "}]",
+			"options.statements.1.parameters: has 1025 sources"}};
+	AUTO(buf) struct buf sources = {0};
+	world_begin(&w, "parameters");
+	for (int i = 1; i < 1024; i++)
+		buf_add_str(&sources, ", body");
+	for (size_t i = 0; i < 2 * sizeof places / sizeof places[0]; i++) {
+		const bool is_beyond = i % 2 != 0;
+		config_write(&w, "inboxd", "",
+			"  a: {queue: %s, handler: sql, options: {%sparameters: [body%s%s]%s}}\n",
+			w.queue, places[i / 2][0], is_beyond ? ", body" : "", buf_str(&sources),
+			places[i / 2][1]);
+		ck_assert_int_eq(
+			run_inboxd(&w, "inboxd", ARGS("--check")), is_beyond ? EX_CONFIG : EX_OK);
+		HAS_SAID(is_beyond ? places[i / 2][2] : "ok");
+	}
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(a_low_soft_limit_of_open_files_holds_for_handlers_only)
 {
 	enum { FILES = 32, CONSUMERS = 8 };
@@ -143,6 +167,7 @@ START_TEST(a_start_before_a_secret_is_written_may_be_tried_again)
 END_TEST
 
 UNIT_SUITE_TIMEOUT(120, "integration/startup", the_check_counts_the_processes_of_all_roles,
+	the_check_counts_the_parameters_of_each_statement,
 	a_low_soft_limit_of_open_files_holds_for_handlers_only,
 	a_start_whose_check_is_killed_may_be_tried_again,
 	a_start_before_a_secret_is_written_may_be_tried_again)
