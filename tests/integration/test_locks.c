@@ -28,7 +28,7 @@ static void register_main(void)
 START_TEST(the_number_of_keys_in_a_transaction_is_not_limited_by_locks)
 {
 	static const char *const calls[] = {PUBLISH("i::text"), "claim('main', i::text)"};
-	const int n = sized(20000, 50000);
+	const int n = sized(2000, 50000);
 	world_begin(&w, "manykeys");
 	register_main();
 	for (size_t c = 0; c < sizeof calls / sizeof calls[0]; c++) {

@@ -159,7 +159,8 @@ START_TEST(a_good_message_passes_a_backlog_of_any_kind)
 		"'good') "
 		"EXECUTE FUNCTION note_passed()");
 	daemon_start(&w, "inboxd", &d);
-	for (size_t i = 0; i < sizeof backlogs / sizeof backlogs[0]; i++) {
+	for (int i = sized(1, 0); i < (int)(sizeof backlogs / sizeof backlogs[0]);
+		i += sized(5, 1)) {
 		const struct backlog *b = &backlogs[i];
 		sql(&w, "BEGIN; TRUNCATE outbox; COMMIT; BEGIN");
 		add_rows(b->bad, "bad", b->is_last ? n : n - 1000);
@@ -177,16 +178,17 @@ END_TEST
 
 START_TEST(order_keys_keep_their_order_while_their_messages_overtake)
 {
-	enum { KEYS = 3, EACH = 15 };
+	enum { KEYS = 3 };
+	const int each = sized(4, 15);
 	int next[KEYS] = {0};
 	begin("overtake");
 	add_rows("'secret', '', NULL, '{}'", "bad", 10000);
 	sql(&w,
 		"SELECT publish(CASE i %% 2 WHEN 0 THEN 'amq.direct' ELSE 'amq.topic' END, 'good', "
 		"i::text, order_key => (i %% %d)::text) FROM generate_series(0, %d) i",
-		KEYS, KEYS * EACH - 1);
+		KEYS, KEYS * each - 1);
 	daemon_start(&w, "inboxd", &d);
-	for (int i = 0; i < KEYS * EACH; i++) {
+	for (int i = 0; i < KEYS * each; i++) {
 		amqp_message_t m = message_get(&w, w.queue);
 		AUTO(free) char *body = xstrndup(m.body.bytes, m.body.len);
 		int number = (int)strtol(body, NULL, 10);
@@ -334,18 +336,22 @@ START_TEST(statements_that_time_out_are_shown_and_become_smaller_until_they_succ
 }
 END_TEST
 
-START_TEST(a_lease_of_a_publisher_that_publishes_nothing_is_shown)
+static bool renew_other_lease(void)
+{
+	return sql_int(&w, "UPDATE outbox_lease SET until = now() + '1 minute' RETURNING 1") == 1;
+}
+
+START_TEST(a_lease_of_a_publisher_that_publishes_nothing_is_shown_and_ends)
 {
 	begin("lease");
 	sql(&w, "INSERT INTO outbox_lease VALUES ('default', 2, now() + '1 minute')");
 	add_rows(GOOD, "good", 1);
 	daemon_start(&w, "inboxd", &d);
-	WAIT_FOR(sql_int(&w, "UPDATE outbox_lease SET until = now() + '1 minute' RETURNING 1") ==
-				1 &&
-			shows("/publishers/0/state", "stalled"),
-		60);
-	is_troubled("another publisher has the lease");
-	has_metric("inboxd_publisher_up{publisher=\"default/default\"} 0\n");
+	if (sized(0, 1) == 1) { /* this takes 15 s */
+		WAIT_FOR(renew_other_lease() && shows("/publishers/0/state", "stalled"), 60);
+		is_troubled("another publisher has the lease");
+		has_metric("inboxd_publisher_up{publisher=\"default/default\"} 0\n");
+	}
 	/* As after the server's clock was set back. */
 	sql(&w, "UPDATE outbox_lease SET until = now() + '1 day'");
 	becomes_well();
@@ -373,5 +379,5 @@ UNIT_SUITE_TIMEOUT(600, "integration/stalls", a_good_message_passes_a_backlog_of
 	a_token_that_has_expired_is_replaced_by_the_one_in_the_file,
 	refused_messages_stay_in_the_status_while_others_are_published_and_over_a_restart,
 	statements_that_time_out_are_shown_and_become_smaller_until_they_succeed,
-	a_lease_of_a_publisher_that_publishes_nothing_is_shown,
+	a_lease_of_a_publisher_that_publishes_nothing_is_shown_and_ends,
 	a_row_that_somebody_has_locked_does_not_hold_up_others)
