@@ -128,7 +128,7 @@ END $$;
 
 -- Inserts the inbox row of a key without any work, for any content, and discards its parked messages.  Returns the same.
 CREATE OR REPLACE FUNCTION @schema@.message_mark(p_name text, p_key text, p_reason text DEFAULT NULL) RETURNS text
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 DECLARE
   m record := @schema@.lock_message(p_name, p_key);
 BEGIN

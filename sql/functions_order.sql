@@ -1,5 +1,7 @@
 -- SPDX-License-Identifier: MIT
 -- Functions: the order of an entity's messages, and the offsets of streams.
+--
+-- `state || ''` and `x BETWEEN a AND a` leave the planner only one index; see tests/integration/backlog.sql.
 
 -- Locks the entities of a transaction, and returns a row for each.  The second statement has a younger snapshot, so it
 -- sees what was committed before a lock was free.  p_rule NULL: messages have no versions.  p_parked: the row of a retry.
@@ -36,7 +38,7 @@ END $$;
 -- message until our commit, so its trigger sees ours.  One that is locked may be leaving, and does not count.
 -- The row is also written: a retry whose snapshot is older than our commit then fails, and runs again.
 CREATE OR REPLACE FUNCTION @schema@.will_be_woken(p_consumer integer, p_entity bytea, p_place bigint) RETURNS boolean
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
 BEGIN
   UPDATE @schema@.parked x SET losses = x.losses WHERE x.id = (
     SELECT p.id FROM @schema@.parked p
@@ -49,7 +51,7 @@ END $$;
 -- A parked message holds back its entity no longer, so the next one is due.  If that is still behind another one, its
 -- claim finds it.
 CREATE OR REPLACE FUNCTION @schema@.wake_next() RETURNS trigger
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
 DECLARE
   v_place bigint;
   v_id    bigint;
@@ -65,10 +67,11 @@ BEGIN
   FOR v_id IN
     SELECT p.id FROM @schema@.parked p
     WHERE p.consumer = OLD.consumer AND p.entity = OLD.entity AND p.state NOT IN ('mismatch', 'discarded') AND
-      p.place = v_place
-    ORDER BY p.id FOR NO KEY UPDATE
+      p.place BETWEEN v_place AND v_place
+    ORDER BY p.place, p.id FOR NO KEY UPDATE
   LOOP
-    UPDATE @schema@.parked p SET next_at = clock_timestamp() WHERE p.id = v_id AND p.state = 'waiting' AND p.next_at IS NULL;
+    UPDATE @schema@.parked p SET next_at = clock_timestamp()
+    WHERE p.id = v_id AND p.state || '' = 'waiting' AND p.next_at IS NULL;
   END LOOP;
   RETURN NULL;
 END $$;

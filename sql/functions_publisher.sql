@@ -79,6 +79,13 @@ BEGIN
     ORDER BY m.n, l.turn LIMIT p_most);
 END $$;
 
+-- Whether a message for this broker is due.
+CREATE OR REPLACE FUNCTION @schema@.is_outbox_due(p_broker text) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
+BEGIN
+  RETURN (SELECT o.next_at <= now() FROM @schema@.outbox o WHERE o.broker = p_broker ORDER BY o.next_at LIMIT 1) IS TRUE;
+END $$;
+
 -- Chooses the next messages for a broker, at most p_most.  p_token belongs to the caller.  For p_lease_ms from now on,
 -- no other caller is given any messages.  The lease ends if it is 0, or if no message is due.  p_held: messages that
 -- the caller has already.

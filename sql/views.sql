@@ -36,7 +36,7 @@ CREATE OR REPLACE VIEW @schema@.outbox_view AS
          CASE WHEN (SELECT has_table_privilege('@schema@.outbox'::regclass, 'SELECT')) THEN o.error
            ELSE regexp_replace(o.error, '^(406 [A-Z_]+|properties).*', '\1') END AS error, o.created_at
   FROM @schema@.outbox o
-  LEFT JOIN @schema@.parked p ON p.id = o.parked
+  LEFT JOIN LATERAL (SELECT x.consumer, x.routing_key FROM @schema@.parked x WHERE x.id = o.parked OFFSET 0) p ON true
   LEFT JOIN @schema@.consumer c ON c.id = p.consumer;
 
 -- What the janitor measures for metrics.
@@ -83,9 +83,9 @@ CREATE OR REPLACE VIEW @schema@.action_view AS
 
 -- Old: the dead letters of outbox_view.
 CREATE OR REPLACE VIEW @schema@.outgoing_view AS
-  SELECT o.id, o.consumer, coalesce(p.entry, o.consumer) AS entry, 'dead_letter'::text AS kind, o.parked, o.exchange,
-         o.routing_key, o.attempts, o.next_at, o.error, o.created_at
-  FROM @schema@.outbox_view o JOIN @schema@.parked p ON p.id = o.parked;
+  SELECT o.id, o.consumer, coalesce((SELECT p.entry FROM @schema@.parked p WHERE p.id = o.parked), o.consumer) AS entry,
+         'dead_letter'::text AS kind, o.parked, o.exchange, o.routing_key, o.attempts, o.next_at, o.error, o.created_at
+  FROM @schema@.outbox_view o WHERE o.parked IS NOT NULL;
 
 -- Old: two views that from_first_schema.sql has left.  They stay for as long as views of users are built on them.
 DO $$

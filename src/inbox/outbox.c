@@ -8,8 +8,7 @@
 
 enum rc outbox_is_due(struct outbox *x, bool *ret, struct err *err)
 {
-	static const char sql[] = "SELECT EXISTS (SELECT FROM @.outbox o WHERE o.broker = $1 AND "
-				  "o.next_at <= pg_catalog.now())";
+	static const char sql[] = "SELECT @.is_outbox_due($1)";
 	const struct db_value broker = value_text(x->broker);
 	AUTO(result) struct db_result *res = NULL;
 	if (db_exec(x->db, db_sql(x->db, sql), 1, &broker, true, &res, err) != RC_OK)
