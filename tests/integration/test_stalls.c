@@ -73,10 +73,10 @@ static void has_metric(const char *line)
 	ck_assert_msg(strstr(said, line) != NULL, "no %s in %s", line, said);
 }
 
-/* The status has this text and a next step. */
-static void is_troubled(const char *text)
+/* The status has this exit code, this text and a next step. */
+static void is_troubled(int code, const char *text)
 {
-	ck_assert_int_le(inboxctl(&w, "inboxd", ARGS("status")), 1);
+	ck_assert_int_eq(inboxctl(&w, "inboxd", ARGS("status")), code);
 	ck_assert_msg(strstr(said, text) != NULL && strstr(said, "next: ") != NULL, "%s", said);
 	ck_assert_ptr_null(strstr(said, "secret"));
 }
@@ -304,7 +304,7 @@ START_TEST(refused_messages_stay_in_the_status_while_others_are_published_and_ov
 	add_rows(GOOD, "good", 1);
 	daemon_start(&w, "inboxd", &d);
 	WAIT_FOR(shows("/publishers/0/published", "1"), 30);
-	is_troubled("404 NOT_FOUND");
+	is_troubled(0, "404 NOT_FOUND");
 	has_metric("inboxd_outbox_refused_rows{publisher=\"default/default\"} 3\n");
 	has_metric("inboxd_publisher_up{publisher=\"default/default\"} 1\n");
 	sql(&w, "DELETE FROM outbox");
@@ -327,7 +327,7 @@ START_TEST(statements_that_time_out_are_shown_and_become_smaller_until_they_succ
 	add_rows(GOOD, "good", N);
 	daemon_start(&w, "inboxd", &d);
 	WAIT_FOR(shows("/publishers/0/state", "stalled"), 30);
-	is_troubled("publisher default/default: stalled since");
+	is_troubled(1, "publisher default/default: stalled since");
 	has_metric("inboxd_publisher_up{publisher=\"default/default\"} 0\n");
 	sql(&w, "UPDATE most SET n = 100");
 	becomes_well();
@@ -349,12 +349,28 @@ START_TEST(a_lease_of_a_publisher_that_publishes_nothing_is_shown_and_ends)
 	daemon_start(&w, "inboxd", &d);
 	if (sized(0, 1) == 1) { /* this takes 15 s */
 		WAIT_FOR(renew_other_lease() && shows("/publishers/0/state", "stalled"), 60);
-		is_troubled("another publisher has the lease");
+		is_troubled(1, "another publisher has the lease");
 		has_metric("inboxd_publisher_up{publisher=\"default/default\"} 0\n");
 	}
 	/* As after the server's clock was set back. */
 	sql(&w, "UPDATE outbox_lease SET until = now() + '1 day'");
 	becomes_well();
+	end();
+}
+END_TEST
+
+START_TEST(messages_without_a_publisher_are_shown_also_behind_a_backlog)
+{
+	begin("nobody");
+	add_rows(GOOD, "later", 2000);
+	sql(&w,
+		"UPDATE outbox SET next_at = now() + '1 hour'; "
+		"SELECT publish('', 'q', 'x', broker => 'misspelled'); "
+		"UPDATE outbox SET next_at = now() - interval '1 hour' WHERE broker <> 'default'");
+	daemon_start(&w, "inboxd", &d);
+	WAIT_FOR(shows("/databases/0/unserved_brokers", "1"), 40);
+	is_troubled(1, "messages of the outbox have no publisher");
+	has_metric("inboxd_outbox_unserved_brokers{database=\"default\"} 1\n");
 	end();
 }
 END_TEST
@@ -380,4 +396,5 @@ UNIT_SUITE_TIMEOUT(600, "integration/stalls", a_good_message_passes_a_backlog_of
 	refused_messages_stay_in_the_status_while_others_are_published_and_over_a_restart,
 	statements_that_time_out_are_shown_and_become_smaller_until_they_succeed,
 	a_lease_of_a_publisher_that_publishes_nothing_is_shown_and_ends,
+	messages_without_a_publisher_are_shown_also_behind_a_backlog,
 	a_row_that_somebody_has_locked_does_not_hold_up_others)

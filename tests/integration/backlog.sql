@@ -1,0 +1,231 @@
+-- SPDX-License-Identifier: MIT
+-- For test_backlog.c: a statement for each function and view of the schema, tables with a backlog, and a measure.
+-- The schema is on the search path.
+--
+-- A statement that grows has mostly got one of these plans:
+--   a scan of a table whose rows are all alike    SET enable_seqscan = off SET jit = off, on the function
+--   a partial index that seems to be empty        `state || '' = 'waiting'`, if another index is meant
+--   another index, and a sort                     SET enable_sort = off, and an order that only one index has
+--   a join that reads one of its tables whole     a scalar subquery
+
+-- name: of the function or view that the statement runs
+-- grows: why its work may grow with the backlog; NULL: it must not
+-- bound: it grows up to so many rows
+CREATE TEMP TABLE cases (name text, statement text, grows text, bound integer);
+INSERT INTO cases (name, statement) VALUES
+  ('accept_consumer', $$SELECT accept_consumer('c', NULL, NULL, '/', 'q', 'id', 'body', 60)$$),
+  ('accept_consumer', $$SELECT accept_consumer('c', 'c', '/', 'q', 'id', 'body')$$),
+  ('accept_entry', $$SELECT accept_entry('c', 'c', NULL, NULL, '/', 'q', 'id', 'body', 60)$$),
+  ('accept_old_name', $$SELECT accept_old_name('old', '/', 'q')$$),
+  ('action_view', $$SELECT * FROM action_view ORDER BY id DESC LIMIT 20$$),
+  ('adopt_key', $$SELECT adopt_key(1000002, 2, 'new', '')$$),
+  ('adopt_key', $$SELECT adopt_key(1000002, 2, 'same', 'new')$$),
+  ('begin_forgetting', $$SELECT begin_forgetting('{1}')$$),
+  ('catalog_facts', $$SELECT catalog_facts()$$),
+  ('caused_properties', $$SELECT caused_properties('{"seed": "s"}', '', '{}')$$),
+  ('choose_outbox', $$SELECT choose_outbox('b', 1, 1000, '{1, 2}', 100, false)$$),
+  ('choose_outbox', $$SELECT choose_outbox('b', 1, 1000, '{1, 2}', 100, true)$$),
+  ('choose_outbox', $$SELECT choose_outbox('rare', 1, 1000, '{}', 100, true)$$),
+  ('claim', $$SELECT claim('c', 'new'), claim('c', 'done')$$),
+  ('close_guard', $$SELECT close_guard()$$),
+  ('consumer_view', $$SELECT * FROM consumer_view$$),
+  ('count_crash', $$SELECT count_crash(1000002, 2, 'crashed', '', 1, 1, 0)$$),
+  ('count_lock', $$SELECT count_lock(NULL)$$),
+  ('end_lease', $$SELECT end_lease(1, 'called', 1, 'done', NULL, NULL)$$),
+  ('end_outbox', $$SELECT end_outbox('{1, 2, 1000001}')$$),
+  ('end_runs', $$SELECT end_runs(1, '{running, new}', '{"", ""}')$$),
+  ('entry_view', $$SELECT * FROM entry_view$$),
+  ('fail_outbox', $$SELECT fail_outbox('{1, 1000001, 1000002}', '{a, b, "541 c"}')$$),
+  ('finish_parked', $$SELECT finish_parked(1000002, 2)$$),
+  ('forget_keys', $$SELECT forget_keys('{1}', 0, 8, 50)$$),
+  ('forget_messages', $$SELECT forget_messages(1)$$),
+  ('forget_messages', $$SELECT forget_messages(2)$$),
+  ('give_back', $$SELECT give_back(1000002, 2, 0, false)$$),
+  ('has_many_locks', $$SELECT has_many_locks()$$),
+  ('identity_of', $$SELECT identity_of('c')$$),
+  ('inbox_view', $$SELECT * FROM inbox_view LIMIT 20$$),
+  ('is_key_taken', $$SELECT is_key_taken(1, 'new', ''), is_key_taken(1, 'same', '')$$),
+  ('is_outbox_due', $$SELECT is_outbox_due('b'), is_outbox_due('rare'), is_outbox_due('none')$$),
+  ('joined_rows', $$SELECT joined_rows('effect'::regclass, 'effect', '$1', '{25}')$$),
+  ('keep_keys', $$SELECT keep_keys('job', '1 day')$$),
+  ('key_lock', $$SELECT key_lock(1, 'k')$$),
+  ('lock_entities', $$SELECT lock_entities(1, '{e, new}', '{1, 2}', 'rule', NULL)$$),
+  ('lock_entities', $$SELECT lock_entities(1, '{e}', '{1}', 'rule', 1000002)$$),
+  ('lock_message', $$SELECT lock_message('c', 'done')$$),
+  ('lock_order_key', $$SET LOCAL inboxd.locks = 1000; SELECT lock_order_key('b', 'k'), lock_order_key('b', 'new')$$),
+  ('make_due', $$SELECT make_due(1000001)$$),
+  ('mark_unresolved', $$UPDATE parked SET state = 'failed', next_at = NULL WHERE id = 1000002$$),
+  ('message_forget', $$SELECT message_forget('c', 'done')$$),
+  ('message_mark', $$SELECT message_mark('c', 'new')$$),
+  ('outbox_view', $$SELECT * FROM outbox_view WHERE id = 1000001$$),
+  ('outgoing_view', $$SELECT * FROM outgoing_view WHERE parked = 1000001$$),
+  ('overtake_outbox', $$SELECT overtake_outbox('b', '{1}', 50), overtake_outbox('rare', '{}', 50)$$),
+  ('park', $$SELECT park(1, 'new', '', 'failed', 'rejected', '', '', 1, 0, 0, NULL, NULL, 'q', '', '', false, '', '', 0)$$),
+  ('park', $$SELECT park(1, 'new', '', 'waiting', 'behind', '', '', 0, 0, 0, NULL, NULL, 'q', '', '', false, '', '', 0,
+    true, 'e')$$),
+  ('park', $$SELECT park(1, 'same', 'new', 'failed', 'rejected', '', '', 1, 0, 0, NULL, NULL, 'q', '', '', false, '', '', 0)$$),
+  ('park', $$SELECT park(1, 'waits', '', 'failed', 'retry', '', '', 2, 0, 0, 1000002, 2, 'q', '', '', false, '', '', 0)$$),
+  ('parked_absent', $$SELECT parked_absent(0)$$),
+  ('parked_body', $$SELECT parked_body(1000001)$$),
+  ('parked_discard', $$SELECT parked_discard(1), parked_discard(1000001)$$),
+  ('parked_edit', $$SELECT parked_edit(1000001, 'body')$$),
+  ('parked_resolve', $$SELECT parked_resolve(1000004, true)$$),
+  ('parked_restore', $$SELECT parked_restore(1000003)$$),
+  ('parked_retry', $$SELECT parked_retry(1000001)$$),
+  ('parked_view', $$SELECT * FROM parked_view WHERE id IN (2, 1000002)$$),
+  ('pause_consumer', $$SELECT pause_consumer('c')$$),
+  ('postpone_outbox', $$SELECT postpone_outbox(1, '403', false), postpone_outbox(1000002, '541 c', false)$$),
+  ('publish', $$SELECT publish('x', 'k', 'text', broker => 'b', order_key => 'k'), publish('x', 'k', 'bytes'::bytea)$$),
+  ('read_outbox', $$SELECT read_outbox('{1, 2, 1000001}', 1000, 'on')$$),
+  ('record_action', $$SELECT record_action('pause', 1)$$),
+  ('refuse_commit', $$DO 'BEGIN PERFORM refuse_commit(); EXCEPTION WHEN invalid_transaction_termination THEN END'$$),
+  ('refused_outbox', $$SELECT refused_outbox('b'), refused_outbox('rare')$$),
+  ('register', $$SELECT register('c', NULL, NULL, '/', 'q', 'id', 'body', 60, 'letters', NULL, 'b')$$),
+  ('register_entry', $$SELECT register_entry('d', 'd', NULL, NULL, '/', 'q', 'id', 'body', 60, 'letters', NULL, 'b')$$),
+  ('renamed_to', $$SELECT renamed_to('old', '/', 'q')$$),
+  ('rename_consumer', $$SELECT rename_consumer('d', 'new')$$),
+  ('result', $$SELECT result('c', 'done')$$),
+  ('resume_consumer', $$SELECT resume_consumer('c')$$),
+  ('revise_lease', $$SELECT revise_lease(1, 'called', 1000004, 'none'), revise_lease(1, 'called', 1000004, 'unknown')$$),
+  ('revision_of', $$SELECT revision_of(1, 'new', 0), revision_of(1, 'failed', 1000001)$$),
+  ('schema_serves', $$SELECT schema_serves(1)$$),
+  ('set_result', $$SELECT claim('c', 'new'), set_result('c', 'new', 'r')$$),
+  ('share_outbox', $$SELECT share_outbox('b', 50)$$),
+  ('some_pages', $$SELECT some_pages('started')$$),
+  ('stored_fingerprint', $$SELECT stored_fingerprint(1, 'new', '', '', '', '', '', NULL),
+    stored_fingerprint(1, 'same', '', '', '', '', '', NULL), stored_fingerprint(1, 'failed', '', '', '', '', 'x', NULL)$$),
+  ('stream_position', $$SELECT stream_position(1, 'q')$$),
+  ('table_is_plain', $$SELECT table_is_plain('effect'::regclass, '{}')$$),
+  ('table_version', $$SELECT table_version('effect'::regclass)$$),
+  ('take_back', $$SELECT take_back('c', 2, '{running}')$$),
+  ('take_due', $$SELECT take_due(1, 5, 5, 1000, 1000, false)$$),
+  ('take_due', $$SELECT take_due(2, 5, 5, 1000, 1000, false)$$),
+  ('take_lease', $$SELECT take_lease(1, 'new', '', false, 1, 1000), take_lease(1, 'same', 'new', false, 1, 1000)$$),
+  ('take_outbox', $$SELECT take_outbox('b', 1, 1000, '{}', 100, 100000, 'on')$$),
+  ('unserved_outbox', $$SELECT unserved_outbox()$$),
+  ('wake_next', $$DELETE FROM parked WHERE id IN (1, 1000002)$$),
+  ('why_running', $$SELECT why_running(1)$$),
+  ('will_be_woken', $$SELECT will_be_woken(1, 'e', 2000000), will_be_woken(1, 'new', 2000000)$$),
+  ('write_answer', $$SELECT write_answer(1, key_of('done'), '', '{"broker": "b"}', 'r', NULL, NULL, NULL)$$),
+  ('write_dead_letter', $$UPDATE parked SET state = 'unresolved' WHERE id = 1000001$$);
+INSERT INTO cases (name, statement, bound) VALUES
+  ('postpone_outbox', $$SELECT postpone_outbox(1, '404', true)$$, 3000),
+  ('remove_consumer', $$DELETE FROM parked WHERE id IN (1000001, 1000002, 1000004); SELECT remove_consumer('c')$$, 2000),
+  ('size_view', $$SELECT * FROM size_view$$, 10000);
+INSERT INTO cases (name, statement, grows) VALUES
+  ('parked_count_view', $$SELECT * FROM parked_count_view$$, 'it counts all parked messages'),
+  ('parked_group_view', $$SELECT * FROM parked_group_view$$, 'it groups all parked messages'),
+  ('register_entry', $$SELECT register_entry('d', 'd', NULL, NULL, '/', 'q', 'id', 'body', 60, 'new', NULL, 'b')$$,
+    'it moves the dead letters that wait to their new place'),
+  ('remove_consumer', $$SELECT remove_consumer('job')$$, 'its last step checks a foreign key of all parked messages'),
+  ('take_back', $$SELECT take_back('c', 2, NULL)$$, 'it reads the rows of the messages that were running');
+
+-- The real one watches the server's locks for some seconds, and reads no large table.
+CREATE OR REPLACE FUNCTION why_running(p_consumer integer) RETURNS text LANGUAGE sql RETURN NULL;
+
+-- What has no case.  An immutable function reads no table.
+CREATE TEMP VIEW missing AS
+  SELECT p.proname AS name FROM pg_proc p
+  WHERE p.pronamespace = current_schema()::regnamespace AND p.provolatile <> 'i'
+  UNION SELECT c.relname FROM pg_class c WHERE c.relnamespace = current_schema()::regnamespace AND c.relkind = 'v'
+  EXCEPT SELECT c.name FROM cases c;
+
+-- Fills the tables with n rows of consumer c and broker b, nearly all alike.  The few other rows come last.
+CREATE FUNCTION pg_temp.fill(p_shape text, n integer) RETURNS void LANGUAGE plpgsql
+SET session_replication_role = replica AS $$
+DECLARE
+  c_state CONSTANT text := CASE p_shape WHEN 'refused' THEN 'failed' WHEN 'one key' THEN 'mismatch'
+    WHEN 'old' THEN 'discarded' ELSE 'waiting' END;
+  c_at    CONSTANT timestamptz := now() - CASE p_shape WHEN 'old' THEN interval '1 day' ELSE '-1 day' END;
+BEGIN
+  TRUNCATE consumer, inbox, started, in_progress, entity, action, outbox, outbox_lease RESTART IDENTITY CASCADE;
+  INSERT INTO consumer (name, vhost, queue, key_rule, fingerprint_rule, keep_s, dead_letter_broker, dead_letter_exchange)
+  VALUES ('c', '/', 'q', 'id', 'body', 60, 'b', 'letters'), ('d', '/', 'q', 'id', 'body', 60, 'b', 'letters'),
+    ('job', '', '', 'claim()', 'body', 0, NULL, NULL);
+  INSERT INTO inbox SELECT c_at, 1, int8send(i), '' FROM generate_series(1, n) i UNION ALL VALUES (now(), 1, key_of('done'), ''::bytea);
+  INSERT INTO result (consumer, key, data) SELECT consumer, key, '' FROM inbox;
+  INSERT INTO entity SELECT 1, 1, int4send(i), 'rule' FROM generate_series(1, n) i;
+  INSERT INTO action (action, consumer) SELECT 'retry', 1 FROM generate_series(1, n);
+  INSERT INTO started SELECT 1, int4send(i), '', 1, 1, c_at FROM generate_series(1, n) i
+  UNION ALL VALUES (1, 'running'::bytea, ''::bytea, 1, 2, now());
+  INSERT INTO in_progress SELECT 1, int4send(i), '', 1, c_at, 'unknown' FROM generate_series(1, n) i
+  UNION ALL VALUES (1, 'called'::bytea, ''::bytea, 1, now(), 'unknown');
+
+  INSERT INTO parked (consumer, state, reason, next_at, changed_at, key, fingerprint, entity, place, queue, exchange,
+    routing_key, redelivered, properties, body, body_size)
+  SELECT 1, c_state, CASE p_shape WHEN 'ordered' THEN 'behind' ELSE 'retry' END,
+    CASE WHEN p_shape = 'due' OR (p_shape = 'ordered' AND i = 1) THEN now() - interval '1 hour' END, c_at,
+    CASE p_shape WHEN 'one key' THEN 'same' ELSE int4send(i) END, int4send(i),
+    CASE p_shape WHEN 'ordered' THEN 'e'::bytea END, i, 'q', '', '', false, '', '', 0
+  FROM generate_series(1, n) i;
+  INSERT INTO parked (id, token, consumer, state, reason, next_at, key, fingerprint, entity, place, queue, exchange,
+    routing_key, redelivered, properties, body_size) OVERRIDING SYSTEM VALUE
+  SELECT 1000000 + t.i, t.i, t.consumer, t.state, t.reason, t.next_at, t.key::bytea, '', t.entity::bytea, 1000000 + t.i,
+    'q', '', '', false, '', 0
+  FROM (VALUES (1, 1, 'failed', 'rejected', NULL, 'failed', NULL), (2, 1, 'waiting', 'behind', now(), 'waits', 'e'),
+    (3, 1, 'discarded', 'rejected', NULL, 'discarded', NULL), (4, 1, 'unresolved', 'unknown', NULL, 'called', NULL),
+    (5, 2, 'waiting', 'retry', now(), 'waits', NULL)) t (i, consumer, state, reason, next_at, key, entity);
+  INSERT INTO parked_chunk SELECT p.id, 0, '' FROM parked p;
+
+  INSERT INTO outbox (broker, next_at, attempts, order_key, exchange, routing_key, body, parked)
+  SELECT 'b', now() - interval '1 hour', (p_shape = 'refused')::integer,
+    CASE p_shape WHEN 'ordered' THEN 'k' WHEN 'one key' THEN (i % 50)::text WHEN 'old' THEN i::text END, 'x',
+    CASE p_shape WHEN 'due' THEN i::text ELSE 'k' END, '', CASE p_shape WHEN 'refused' THEN i END
+  FROM generate_series(1, n) i;
+  INSERT INTO outbox (id, broker, next_at, order_key, exchange, routing_key, body, parked, is_answer) OVERRIDING SYSTEM VALUE
+  VALUES (1000001, 'b', now(), 'rare', 'letters', NULL, NULL, 1000001, false),
+    (1000002, 'b', now(), NULL, '', 'amq.rabbitmq.reply-to.x', '', NULL, true),
+    (1000003, 'rare', now(), 'k', 'x', 'k', '', NULL, false);
+END $$;
+
+CREATE FUNCTION pg_temp.forget_statistics() RETURNS void LANGUAGE sql AS $$
+  DELETE FROM pg_statistic s USING pg_class c WHERE c.oid = s.starelid AND c.relnamespace = current_schema()::regnamespace
+$$;
+
+CREATE FUNCTION pg_temp.run(p_statement text) RETURNS void LANGUAGE plpgsql AS $$ BEGIN EXECUTE p_statement; END $$;
+
+-- The buffers that a statement reads, with its triggers.  What it does is undone.
+CREATE FUNCTION pg_temp.buffers(p_statement text) RETURNS bigint LANGUAGE plpgsql AS $$
+DECLARE
+  v_plan json;
+BEGIN
+  PERFORM setseed(0);
+  EXECUTE format('EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) SELECT pg_temp.run(%L)', p_statement) INTO v_plan;
+  RAISE SQLSTATE 'TEST0';
+EXCEPTION WHEN SQLSTATE 'TEST0' THEN
+  RETURN (v_plan #>> '{0, Plan, Shared Hit Blocks}')::bigint + (v_plan #>> '{0, Plan, Shared Read Blocks}')::bigint;
+END $$;
+
+CREATE TEMP TABLE measured (name text, statement text, situation text, n integer, buffers bigint);
+
+-- A statement runs twice, because the first time also reads the catalog.
+CREATE FUNCTION pg_temp.measure(p_situation text, p_rows integer, p_fewest integer, p_modes text[])
+RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+  v_mode text;
+BEGIN
+  FOREACH v_mode IN ARRAY p_modes LOOP
+    PERFORM set_config('plan_cache_mode', format('force_%s_plan', v_mode), true);
+    INSERT INTO measured
+    SELECT c.name, c.statement, p_situation || ', ' || v_mode || ' plans', p_rows,
+      least(pg_temp.buffers(c.statement), pg_temp.buffers(c.statement))
+    FROM cases c WHERE c.grows IS NULL AND coalesce(c.bound, 0) <= p_fewest;
+  END LOOP;
+END $$;
+
+-- The worst situation of each statement whose work has grown.  A larger index may have one more level.
+CREATE TEMP VIEW grown AS
+  SELECT DISTINCT ON (a.statement)
+    format('%s: %s buffers with %s rows, %s with %s (%s)', left(a.statement, 60), a.buffers, a.n, b.buffers, b.n, a.situation)
+  FROM measured a JOIN measured b ON (b.statement, b.situation) = (a.statement, a.situation) AND b.n > a.n
+  WHERE b.buffers > 2 * a.buffers + 20
+  ORDER BY a.statement, b.buffers DESC;
+
+DO $$
+DECLARE
+  v_table regclass;
+BEGIN
+  FOR v_table IN SELECT c.oid FROM pg_class c WHERE c.relnamespace = current_schema()::regnamespace AND c.relkind = 'r' LOOP
+    EXECUTE format('ALTER TABLE %s SET (autovacuum_enabled = off)', v_table);
+  END LOOP;
+END $$;
