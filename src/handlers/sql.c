@@ -268,6 +268,8 @@ static int32_t prepare(
 	int32_t result = host->prepare(call, st->text, st->path, types, &taken);
 	if (result != INBOXD_DONE)
 		return result;
+	if (taken > MOST_PARAMETERS)
+		return host->bad_option(call, st->path, "it has more than 1024 parameters");
 	result = match_parameters(host, call, st, taken);
 	for (uint32_t i = 0; result == INBOXD_DONE && i < st->n; i++)
 		st->parameters[i].form = form_of(types[i]);

@@ -304,9 +304,28 @@ START_TEST(the_limit_of_a_result_holds_for_its_bytes_and_not_for_their_escapes)
 }
 END_TEST
 
+START_TEST(a_trial_refuses_a_statement_with_too_many_parameters)
+{
+	AUTO(buf) struct buf places = {0}, sources = {0};
+	for (int i = 2; i <= 1025; i++) {
+		buf_addf(&places, " || $%d::text", i);
+		buf_add_str(&sources, ", body");
+	}
+	AUTO(free) char *options = xasprintf("    options:\n      statement: SELECT $1::text%s\n"
+					     "      parameters: [body%s]\n",
+		buf_str(&places), buf_str(&sources));
+	world_begin(&w, "valuesmany");
+	config_handler(&w, "sql", options);
+	int code = inboxctl(&w, "inboxd", ARGS("try", "main", "/dev/null", "--body", "--id", "a"));
+	ck_assert_msg(code != 0 && strstr(said, "more than 1024 parameters") != NULL, "%s", said);
+	world_end(&w);
+}
+END_TEST
+
 UNIT_SUITE_TIMEOUT(300, "integration/values",
 	a_value_arrives_unchanged_or_its_message_fails_before_the_call,
 	by_default_a_value_that_nobody_has_asked_for_gives_a_warning,
 	reconcile_finds_the_work_by_the_key_or_no_request_is_made,
 	two_headers_for_one_variable_are_reported_unless_they_agree,
-	the_limit_of_a_result_holds_for_its_bytes_and_not_for_their_escapes)
+	the_limit_of_a_result_holds_for_its_bytes_and_not_for_their_escapes,
+	a_trial_refuses_a_statement_with_too_many_parameters)
