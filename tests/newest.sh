@@ -11,9 +11,9 @@ here=$(cd "$(dirname "$0")" && pwd)
 program=$1
 shift
 
-RABBITMQ=rabbitmq-server=4.2
-NEWEST_POSTGRES=postgresql=18
-OLDEST_POSTGRES=postgresql=14
+RABBITMQ="rabbitmq-server=4.2"
+NEWEST_POSTGRES="postgresql=18"
+OLDEST_POSTGRES="postgresql=14"
 CORE=(claim commits copies failures functions inbox isolation messages modes order outbox outside parking retention sql)
 
 if [ "$(id -u)" -eq 0 ]; then
@@ -39,8 +39,8 @@ programs_of() {
 	echo "$prefix/bin"
 }
 
-rabbitmq=$(programs_of $RABBITMQ) && newest=$(programs_of $NEWEST_POSTGRES) && oldest=$(programs_of $OLDEST_POSTGRES) ||
-	exit 1
+rabbitmq=$(programs_of "$RABBITMQ") && newest=$(programs_of "$NEWEST_POSTGRES") &&
+	oldest=$(programs_of "$OLDEST_POSTGRES") || exit 1
 unset INBOXD_TEST_ENV
 failed=0
 echo "=== $RABBITMQ, $NEWEST_POSTGRES"
