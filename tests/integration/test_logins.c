@@ -177,7 +177,7 @@ END_TEST
 /* The settings under which several messages write, one text for all that are equal. */
 static char *settings_at(int port, const char *handler)
 {
-	sql(&w, "TRUNCATE effect, inbox CASCADE");
+	sql(&w, "DELETE FROM effect; DELETE FROM inbox");
 	configure(port, "", "outbox: true", handler);
 	publish_many(&w, w.queue, "m", 5);
 	daemon_start(&w, "inboxd", &d);
