@@ -2,6 +2,9 @@
 /* libcurl reads the files only when it connects, so OpenSSL is asked here. */
 #include "tls.h"
 
+#include "base/buf.h"
+#include "base/fd.h"
+
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <poll.h>
@@ -30,11 +33,20 @@ static void context_free(SSL_CTX *context)
 	ERR_clear_error();
 }
 
+/* No error: the daemon's other consumers can work, and the file is read anew for each connection.
+ */
+static void warn(const struct inboxd_host *host, struct inboxd_call *call, const char *option,
+	const char *what)
+{
+	AUTO(free) char *text = xasprintf("%s: %s, so no request can be made", option, what);
+	host->log(call, INBOXD_LOG_WARNING, text);
+}
+
 void tls_check_authorities(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	SSL_CTX *context = context_new();
 	if (SSL_CTX_load_verify_locations(context, host->option(call, "tls/ca").data, NULL) != 1)
-		(void)host->bad_option(call, "tls/ca", no_pem);
+		warn(host, call, "tls.ca", no_pem);
 	context_free(context);
 }
 
@@ -44,11 +56,11 @@ void tls_check_certificate(const struct inboxd_host *host, struct inboxd_call *c
 	const char *key = host->option(call, "tls/key").data;
 	SSL_CTX *context = context_new();
 	if (SSL_CTX_use_certificate_chain_file(context, cert) != 1)
-		(void)host->bad_option(call, "tls/cert", no_pem);
+		warn(host, call, "tls.cert", no_pem);
 	else if (SSL_CTX_use_PrivateKey_file(context, key != NULL ? key : cert, SSL_FILETYPE_PEM) !=
 			1 ||
 		SSL_CTX_check_private_key(context) != 1)
-		(void)host->bad_option(call, key != NULL ? "tls/key" : "tls/cert",
+		warn(host, call, key != NULL ? "tls.key" : "tls.cert",
 			"the file does not have the private key of tls.cert, in PEM and without a "
 			"password");
 	context_free(context);
