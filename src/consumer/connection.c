@@ -17,6 +17,7 @@ enum {
 	TOPOLOGY_RETRY_MS = 30000,
 	DEPTH_EVERY_MS = 2000,
 	BACKLOG_EVERY_MS = 100, /* see is_depth_due */
+	PRECONDITION_FAILED = 406,
 	NOT_ALLOWED = 530,
 	INTERNAL_ERROR = 541,
 };
@@ -132,6 +133,8 @@ static void opened(struct connection *c)
 	c->has_input = true; /* the library may have read something already */
 	c->received_at_ms = clock_ms();
 	watch_begin(&c->watch, c->event, mq_conn_fd(c->mq));
+	if (c->is_reopened)
+		return;
 	stats_add(c->slot, STATS_connects, 1);
 	FAULT("broker-connected");
 	log_event(L_INFO, "connected", LS("broker", c->place.address), LS("vhost", c->place.vhost),
@@ -159,6 +162,7 @@ static void finish_opening(struct connection *c)
 	else
 		open_later(c, L_WARNING, is_declaring ? "topology_failed" : "broker_unavailable",
 			err.text, next_wait_ms(c));
+	c->is_reopened = false;
 }
 
 void connection_open(struct connection *c, uint64_t now_ms)
@@ -177,6 +181,12 @@ void connection_open(struct connection *c, uint64_t now_ms)
 static void channel_closed(struct connection *c, const struct mq_event *ev)
 {
 	char text[400];
+	c->is_not_classic = c->is_reopened = strstr(ev->text, MQ_CLASSIC_ONLY) != NULL &&
+		ev->code == PRECONDITION_FAILED && connection_is_old_classic(c);
+	if (c->is_reopened) {
+		connection_close(c, 0);
+		return;
+	}
 	(void)snprintf(text, sizeof text, "%u %s; %s", ev->code, ev->text,
 		strstr(ev->text, "x-stream-offset") != NULL
 			? "the queue is no stream: remove `stream: true`"
@@ -219,6 +229,7 @@ static bool handle_event(struct connection *c, const struct mq_event *ev)
 		c->asked_at_ms = 0;
 		break;
 	case MQ_CANCELLED:
+		c->is_not_classic = false; /* it may come back with another type */
 		fail(c, "cancelled_by_broker",
 			"queue deleted or its node gone, or a message was held for longer than the "
 			"consumer timeout");
@@ -292,9 +303,14 @@ static void start_consuming(struct connection *c, uint16_t prefetch, bool is_tri
 	c->prefetch = c->usable_prefetch = prefetch;
 	c->is_trial = is_trial;
 	c->is_widened = false;
-	enum rc rc = c->config->stream
-		? mq_consume_stream(c->mq, c->config->queue, prefetch, c->offset, &err)
-		: mq_consume(c->mq, c->config->queue, prefetch, &err);
+	const char *queue = c->config->queue;
+	enum rc rc;
+	if (c->config->stream)
+		rc = mq_consume_stream(c->mq, queue, prefetch, c->offset, &err);
+	else if (connection_is_old_classic(c))
+		rc = mq_consume_classic(c->mq, queue, prefetch, &err);
+	else
+		rc = mq_consume(c->mq, queue, prefetch, &err);
 	if (rc != RC_OK) {
 		write_failed(c, &err);
 		return;
@@ -315,10 +331,28 @@ static void stop_consuming(struct connection *c, uint64_t now_ms)
 	c->asked_at_ms = now_ms;
 }
 
+static bool needs_new_consumer(const struct connection *c, uint16_t prefetch)
+{
+	return c->state == CONNECTION_CONSUMING &&
+		(prefetch != c->prefetch || c->usable_prefetch == 0);
+}
+
+bool connection_is_old_classic(const struct connection *c)
+{
+	const char *type = c->config->topology.type;
+	return c->mq != NULL && c->place.version == 3 && !c->is_not_classic && !c->config->stream &&
+		(type == NULL || strcmp(type, "quorum") != 0);
+}
+
+bool connection_must_not_cancel(const struct connection *c, uint16_t prefetch)
+{
+	return needs_new_consumer(c, prefetch) && connection_is_old_classic(c) &&
+		mq_consumers(c->mq) > 1;
+}
+
 void connection_consume(struct connection *c, uint16_t prefetch, bool is_trial, uint64_t now_ms)
 {
-	if (c->state == CONNECTION_CONSUMING &&
-		(prefetch != c->prefetch || c->usable_prefetch == 0))
+	if (needs_new_consumer(c, prefetch))
 		stop_consuming(c, now_ms);
 	else if (c->state == CONNECTION_IDLE && prefetch != 0)
 		start_consuming(c, prefetch, is_trial, now_ms);

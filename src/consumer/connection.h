@@ -42,6 +42,8 @@ struct connection {
 	uint16_t usable_prefetch;    /* prefetch less the messages that will be held for long */
 	bool is_trial;               /* it asks for one message, to see whether work is possible */
 	bool is_widened;             /* it has replaced one with a smaller prefetch */
+	bool is_not_classic;         /* the queue, as the broker has said */
+	bool is_reopened;            /* only for that reason, so it counts as the same connection */
 	uint64_t consuming_since_ms; /* as the broker said; 0: not yet */
 	uint64_t received_at_ms;     /* when the broker last sent something */
 	uint64_t asked_at_ms;        /* when a request was sent that has no answer yet; 0: none */
@@ -76,6 +78,12 @@ void connection_consume(struct connection *c, uint16_t prefetch, bool is_trial, 
 /* Asks for a larger prefetch, in addition to what we hold.  The queue is never without a consumer
  * meanwhile, so it is not deleted for that. */
 void connection_widen(struct connection *c, uint16_t prefetch, uint64_t now_ms);
+/* Whether the queue is a classic one of RabbitMQ 3; before the first answer to a consume, whether
+ * it may be.  Such a queue counts no deliveries.  And it can crash when its single active consumer
+ * is cancelled while another one waits. */
+bool connection_is_old_classic(const struct connection *c);
+/* Whether the change to this prefetch needs a new connection for that reason. */
+bool connection_must_not_cancel(const struct connection *c, uint16_t prefetch);
 /* Whether the queue has no other consumer, as connection_check has learned lately. */
 bool connection_is_sole(const struct connection *c);
 void connection_log_consuming(const struct connection *c);

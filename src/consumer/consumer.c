@@ -477,6 +477,7 @@ static void update_probation(struct consumer *c, uint64_t now_ms)
 	const struct probation_facts facts = {
 		.now_ms = now_ms,
 		.is_consuming = c->connection.consuming_since_ms != 0,
+		.is_needless = c->config->stream || connection_is_old_classic(&c->connection),
 		.is_sole = connection_is_sole(&c->connection),
 		.n_to_do = n_to_do(c),
 		.n_near_limit = c->window.n_near_limit,
@@ -512,10 +513,12 @@ static void consume_or_pause(struct consumer *c, uint64_t now_ms)
 		return;
 	if (c->probation.is_over && !c->breaker.is_open)
 		connection_widen(connection, (uint16_t)c->config->prefetch, now_ms);
-	if (may_change)
-		connection_consume(connection,
-			hold_prefetch(&c->hold, wanted_prefetch(c, now_ms), now_ms),
-			c->breaker.is_open || c->hold.has_given_back, now_ms);
+	uint16_t prefetch = hold_prefetch(&c->hold, wanted_prefetch(c, now_ms), now_ms);
+	if (may_change && connection_must_not_cancel(connection, prefetch))
+		give_back_all(c, now_ms);
+	else if (may_change)
+		connection_consume(
+			connection, prefetch, c->breaker.is_open || c->hold.has_given_back, now_ms);
 }
 
 /* ---- outcomes -------------------------------------------------------------------------------- */
@@ -1339,7 +1342,6 @@ int consumer_main(const struct config_consumer *config, int control_fd, struct s
 		.probation = {.prefetch = (uint16_t)config->prefetch,
 			.n_workers = (uint16_t)config->workers,
 			.keeps_order = config->workers == 1 || config_is_ordered(config),
-			.is_needless = config->stream,
 			.started_ms = clock_ms()},
 	};
 	int code = begin(&c) ? run(&c) : EX_OSERR;

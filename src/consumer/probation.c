@@ -52,7 +52,7 @@ void probation_update(struct probation *p, const struct probation_facts *f)
 {
 	if (f->is_consuming && p->begun_ms == 0)
 		p->begun_ms = p->active_ms = f->now_ms;
-	p->is_over = p->is_over || p->is_needless || (p->begun_ms != 0 && has_proved(p, f));
+	p->is_over = p->is_over || f->is_needless || (p->begun_ms != 0 && has_proved(p, f));
 	if (p->is_over || p->is_near || f->n_to_do == 0 || f->n_decided == 0)
 		p->acks_since_ms = 0;
 	else if (p->acks_since_ms == 0)

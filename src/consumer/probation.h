@@ -15,7 +15,6 @@
 struct probation {
 	uint16_t prefetch, n_workers; /* of the configuration */
 	bool keeps_order;
-	bool is_needless;    /* a stream counts no deliveries */
 	uint64_t started_ms; /* of the process */
 	uint32_t n_short;    /* connections in a row that did not last */
 	bool has_lasted;     /* any of them */
@@ -32,6 +31,7 @@ struct probation {
 struct probation_facts {
 	uint64_t now_ms;
 	bool is_consuming;
+	bool is_needless;    /* the queue counts no deliveries */
 	bool is_sole;        /* the queue has no other consumer */
 	size_t n_to_do;      /* deliveries that are not settled */
 	size_t n_near_limit; /* among them */

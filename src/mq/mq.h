@@ -95,6 +95,11 @@ enum rc mq_channel_reopen(struct mq_conn *c, struct err *err) MUST_CHECK;
  * MQ_CONSUMING or MQ_CHANNEL_CLOSED. */
 enum rc mq_consume(
 	struct mq_conn *c, const char *queue, uint16_t prefetch, struct err *err) MUST_CHECK;
+/* The same with an argument that changes nothing, and that RabbitMQ 3 takes only for a classic
+ * queue.  For another one it closes the channel with a text that has MQ_CLASSIC_ONLY. */
+#define MQ_CLASSIC_ONLY "x-cancel-on-ha-failover"
+enum rc mq_consume_classic(
+	struct mq_conn *c, const char *queue, uint16_t prefetch, struct err *err) MUST_CHECK;
 /* The same for a stream, from this offset or the nearest one that it has. */
 enum rc mq_consume_stream(struct mq_conn *c, const char *queue, uint16_t prefetch, uint64_t offset,
 	struct err *err) MUST_CHECK;

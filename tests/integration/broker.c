@@ -190,6 +190,8 @@ static void read_confirm(struct world *w)
 static void publish_raw(struct world *w, const char *queue,
 	const amqp_basic_properties_t *properties, amqp_bytes_t body)
 {
+	if (w->published == 0) /* a test may have one world after another */
+		confirms.size = confirms.count = confirms.all_below = 0;
 	if (++w->published >= confirms.size) {
 		uint64_t size = confirms.size == 0 ? 4096 : 2 * confirms.size;
 		confirms.taken = realloc(confirms.taken, size * sizeof *confirms.taken);

@@ -120,13 +120,9 @@ static void let_go(const char *id)
 	touch(path);
 }
 
-/* The queue would be deleted if it were without a consumer for a moment. */
 START_TEST(a_start_holds_few_deliveries_until_it_has_finished_some)
 {
-	world_begin(&w, "few");
-	queue_delete(&w, w.queue);
-	ck_assert_ptr_nonnull(amqp_queue_declare(
-		w.broker, 2, amqp_cstring_bytes(w.queue), 0, 1, 0, 1, amqp_empty_table));
+	begin("few", 0, 0);
 	config_main(&w, "    batch: {max: 1}\n    prefetch: 100\n");
 	send_waiting("first");
 	publish_many(&w, w.queue, "before", 30);
@@ -139,7 +135,82 @@ START_TEST(a_start_holds_few_deliveries_until_it_has_finished_some)
 	let_go("second");
 	all_once(&w, 232);
 	ck_assert_int_eq(log_lines(&d, "event=consuming"), 1);
+	ck_assert_int_eq(log_lines(&d, "event=connected"), 1);
 	world_end(&w);
+}
+END_TEST
+
+START_TEST(a_queue_that_ends_with_its_last_consumer_outlives_a_start)
+{
+	world_begin(&w, "ends");
+	queue_delete(&w, w.queue);
+	ck_assert_ptr_nonnull(amqp_queue_declare(
+		w.broker, 2, amqp_cstring_bytes(w.queue), 0, 1, 0, 1, amqp_empty_table));
+	publish_many(&w, w.queue, "m", MESSAGES);
+	daemon_start_main(&w, &d);
+	all_once(&w, MESSAGES);
+	world_end(&w);
+}
+END_TEST
+
+static void declare_single_active(const char *name, const char *type)
+{
+	amqp_table_entry_t arguments[] = {entry_text("x-queue-type", type),
+		{amqp_cstring_bytes("x-single-active-consumer"),
+			{.kind = AMQP_FIELD_KIND_BOOLEAN, .value.boolean = 1}}};
+	world_begin(&w, name);
+	queue_delete(&w, w.queue);
+	queue_declare_with(&w, w.queue, 2, arguments);
+}
+
+/* A classic queue of RabbitMQ 3 crashes if a message is published to a backlog just after its
+ * active consumer was cancelled.  So this publishes all the time. */
+static void publish_until_done(int n_before, int n_done)
+{
+	int n = n_before;
+	for (; effects(&w) < n_done && n < 100 * MESSAGES; n += 20) {
+		AUTO(free) char *prefix = xasprintf("%d-", n);
+		publish_many(&w, w.queue, prefix, 20);
+	}
+	WAIT_FOR(effects(&w) == n, 120);
+	ck_assert_int_eq(log_lines(&d, "event=cancelled_by_broker"), 0);
+	world_end(&w);
+}
+
+START_TEST(a_single_active_consumer_goes_on_after_its_start)
+{
+	static const char *const types[] = {"classic", "quorum"};
+	for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
+		declare_single_active(types[i], types[i]);
+		publish_many(&w, w.queue, "m", MESSAGES);
+		config_main(&w, "%s", "");
+		daemon_start(&w, "inboxd", &d);
+		publish_until_done(MESSAGES, MESSAGES);
+	}
+}
+END_TEST
+
+START_TEST(the_next_one_goes_on_when_its_breaker_opens)
+{
+	struct daemon next;
+	declare_single_active("breaker", "classic");
+	config_write(&w, "second", "",
+		"  main: {queue: %s, handler: effect, options: {table: %s.effect}}\n", w.queue,
+		w.name);
+	config_main(&w, "    prefetch: 1\n    breaker: {failures: 1, pause: 1h}\n");
+	daemon_start_main(&w, &d);
+	daemon_start(&w, "second", &next);
+	WAIT_FOR(queue_state(w.queue).consumers == 2, 30);
+	/* The first daemon learns of the other one together with the backlog. */
+	AUTO(free) char *act = xasprintf("wait:%s/first", w.dir);
+	publish(&w, w.queue, &(struct msg){.id = "first", .act = act});
+	publish(&w, w.queue, &(struct msg){.id = NULL});
+	publish_many(&w, w.queue, "m", MESSAGES);
+	WAIT_FOR(inboxctl(&w, "inboxd", ARGS("metrics")) == 0 &&
+			strstr(said, "inboxd_queue_messages{consumer=\"main\"} 301\n") != NULL,
+		30);
+	let_go("first");
+	publish_until_done(MESSAGES + 1, MESSAGES);
 }
 END_TEST
 
@@ -215,5 +286,8 @@ UNIT_SUITE_TIMEOUT(400, "integration/delivery_limit", quick_stops_drop_nothing,
 	quick_kills_drop_nothing, nor_do_both_if_all_messages_are_near_the_limit,
 	messages_near_the_limit_are_parked_during_a_stop,
 	a_start_holds_few_deliveries_until_it_has_finished_some,
+	a_queue_that_ends_with_its_last_consumer_outlives_a_start,
+	a_single_active_consumer_goes_on_after_its_start,
+	the_next_one_goes_on_when_its_breaker_opens,
 	a_new_queue_without_a_type_gets_the_default_of_its_virtual_host,
 	a_queue_that_was_declared_as_classic_still_opens_without_a_type)
