@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -358,7 +359,10 @@ void daemon_start_logging(struct world *w, const char *file, const char *log, st
 	ret->pid = fork();
 	ck_assert_int_ge(ret->pid, 0);
 	if (ret->pid == 0) {
+		const struct rlimit few = {w->most_descriptors, w->most_descriptors};
 		(void)setsid();
+		if (w->most_descriptors != 0)
+			(void)setrlimit(RLIMIT_NOFILE, &few);
 		become(log, argv);
 	}
 	for (size_t i = 0; i < MOST_DAEMONS; i++)

@@ -30,6 +30,7 @@ struct world {
 	/* What the configurations written from here on connect to instead of the servers' own
 	 * ports: those of proxies (proxy.h).  0: the servers. */
 	uint16_t broker_port, database_port;
+	unsigned most_descriptors; /* of its daemons, as the hard limit; 0: as ours */
 	/* The directory of handlers beside the shipped ones; "": that of the tests. */
 	char handlers[300];
 };

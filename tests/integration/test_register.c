@@ -222,8 +222,11 @@ START_TEST(a_renamed_consumer_keeps_its_keys_and_what_is_parked)
 	ck_assert_str_eq(admin("SELECT rename_consumer('main', 'new-name')"), "");
 	ck_assert_int_eq(register_as(renamed, "/"), id);
 	ck_assert_int_eq(run_one(&world.a, "\001k", 'x'), CLAIM_DUPLICATE);
-	/* Who comes with the old name is new. */
-	ck_assert_int_ne(register_as("  main: {queue: q, handler: sql}\n", "/"), id);
+	/* Who comes with the old name has an old configuration, unless it has another queue. */
+	ck_assert_int_eq(register_as("  main: {queue: q, handler: sql}\n", "/"), 0);
+	says("it was renamed to 'new-name'");
+	int other = register_as("  main: {queue: other, handler: sql}\n", "/");
+	ck_assert(other != 0 && other != id);
 	ck_assert_str_eq(admin("SELECT rename_consumer('main', 'new-name')"),
 		"there is a consumer \"new-name\" already: choose a name that none has");
 	ck_assert_str_eq(admin("SELECT rename_consumer('nobody', 'somebody')"),
@@ -242,8 +245,8 @@ START_TEST(a_start_during_a_renaming_waits_for_its_end)
 	commit_once_awaited();
 	int id = register_as("  main: {queue: q, handler: sql}\n", "/");
 	await_commit();
-	ck_assert_int_gt(id, 0);
-	ck_assert_int_ne(id, world.a.x.id);
+	ck_assert_int_eq(id, 0);
+	says("it was renamed to 'other'");
 	inbox_world_end();
 }
 END_TEST

@@ -274,13 +274,8 @@ END_TEST
 
 static void start_with_descriptors(struct world *w, rlim_t most, struct daemon *ret)
 {
-	struct rlimit own, few;
-	ck_assert_int_eq(getrlimit(RLIMIT_NOFILE, &own), 0);
-	few = own;
-	few.rlim_cur = most;
-	ck_assert_int_eq(setrlimit(RLIMIT_NOFILE, &few), 0);
+	w->most_descriptors = (unsigned)most; /* the supervisor would raise a soft limit */
 	daemon_start(w, "inboxd", ret);
-	ck_assert_int_eq(setrlimit(RLIMIT_NOFILE, &own), 0);
 }
 
 START_TEST(too_few_descriptors_are_said_so_and_end_or_calm_the_daemon)
