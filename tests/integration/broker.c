@@ -386,11 +386,15 @@ const char *consuming_connection(const char *queue)
 
 void close_consuming_connection(const char *queue)
 {
-	const char *answer = broker_eval(FOR_CONSUMER,
-		"[{connection, X}] = rabbit_channel:info(C, [connection]), "
-		"rabbit_reader:shutdown(X, \"test\")",
-		queue);
-	ck_assert_str_eq(answer, "[ok]");
+	/* The broker lists a consumer for a moment after its end, or after it was replaced. */
+	WAIT_FOR(queue_state(queue).consumers == 1 &&
+			strstr(broker_eval(FOR_CONSUMER,
+				       "catch "
+				       "rabbit_reader:shutdown(proplists:get_value(connection, "
+				       "rabbit_channel:info(C, [connection])), \"test\")",
+				       queue),
+				"ok") != NULL,
+		30);
 }
 
 bool is_settled(const char *queue)

@@ -65,7 +65,7 @@ START_TEST(a_connection_closed_by_the_operator_comes_back)
 		char prefix[32];
 		(void)snprintf(prefix, sizeof prefix, "r%d-", round);
 		publish_many(&w, w.queue, prefix, EACH);
-		WAIT_FOR(queue_state(w.queue).consumers == 1, 40);
+		WAIT_FOR(log_lines(&d, "event=consuming") > round, 40);
 		close_consuming_connection(w.queue);
 		WAIT_FOR(effects(&w) == EACH * (round + 1), 40);
 	}

@@ -227,7 +227,7 @@ static const char *type_in(const char *vhost)
 static void start_in_vhost(const char *topology)
 {
 	AUTO(free) char *broker = xasprintf(
-		"broker: {uri: \"amqp://inboxd:%s@127.0.0.1:%s/typed\"}\n",
+		"brokers: {main: {uri: \"amqp://inboxd:%s@127.0.0.1:%s/typed\"}}\n",
 		environment("INBOXD_TEST_AMQP_PASSWORD"), environment("INBOXD_TEST_AMQP_PORT"));
 	AUTO(free) char *consumer = xasprintf(
 		"  main: {queue: %s, handler: effect, topology: %s, options: {table: effect}}\n",
