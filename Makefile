@@ -90,7 +90,7 @@ $(call once,CURL_CFLAGS,$(PKG_CONFIG) --cflags libcurl)
 $(call once,CURL_LIBS,$(PKG_CONFIG) --libs libcurl)
 $(call once,CHECK_LIBS,$(PKG_CONFIG) --libs check)
 
-OUR_CPPFLAGS := -D_GNU_SOURCE -Isrc -Isrc/handler -Itests/unit -I$(B)/gen
+OUR_CPPFLAGS := -D_GNU_SOURCE -Isrc -Isrc/include -Itests/unit -I$(B)/gen
 # uthash's default falls through in a way that clang warns about.
 OUR_CPPFLAGS += -DHASH_FUNCTION=HASH_FNV
 OUR_CFLAGS = -std=gnu11 $(WARNINGS) $(MODE) $(HARDENING) $(CF_PROTECTION) -fPIE $(PKG_CFLAGS)
@@ -104,7 +104,7 @@ PLUGIN_CFLAGS = $(PLUGIN_MODE) $(HARDENING) $(CF_PROTECTION) -fPIC -fvisibility=
 PLUGIN_LDFLAGS := $(filter --coverage,$(MODE)) -shared $(HARDENING_LD)
 
 # ---- what is built ---------------------------------------------------------------------------
-ROOMS := base message config ipc mq db inbox handler relay
+ROOMS := base message config ipc mq db inbox host relay
 ROLES := supervisor consumer worker publisher janitor web tracer check doctor
 LIB_SRC := $(sort $(wildcard $(ROOMS:%=src/%/*.c)))
 ROLE_SRC := $(sort $(wildcard $(ROLES:%=src/%/*.c)))
@@ -194,7 +194,7 @@ $(B)/obj/%.o: %.c $(B)/flags | $(B)/.libraries
 $(B)/handlers/%.so: src/handlers/%.c $(B)/flags | $(B)/.libraries
 	@mkdir -p $(@D)
 	$(call say,SO)
-	$(Q)$(CC) -D_GNU_SOURCE -Isrc/handler -std=gnu11 $(WARNINGS) $(PLUGIN_CFLAGS) $(CPPFLAGS) $(CFLAGS) \
+	$(Q)$(CC) -D_GNU_SOURCE -Isrc/include -std=gnu11 $(WARNINGS) $(PLUGIN_CFLAGS) $(CPPFLAGS) $(CFLAGS) \
 	  -MMD -MP $(PLUGIN_LDFLAGS) $(LDFLAGS) -o $@ $<
 
 $(B)/pic/%.o: %.c $(B)/flags | $(B)/.libraries
@@ -255,7 +255,7 @@ $(BENCH): $(B)/tests/bench/%: $(B)/obj/tests/bench/%.o $(B)/obj/tests/bench/amqp
 $(B)/tests/bench/bench.so: tests/bench/bench_handler.c $(B)/flags
 	@mkdir -p $(@D)
 	$(call say,SO)
-	$(Q)$(CC) -D_GNU_SOURCE -Isrc/handler -std=gnu11 $(WARNINGS) $(PLUGIN_CFLAGS) $(CPPFLAGS) $(CFLAGS) \
+	$(Q)$(CC) -D_GNU_SOURCE -Isrc/include -std=gnu11 $(WARNINGS) $(PLUGIN_CFLAGS) $(CPPFLAGS) $(CFLAGS) \
 	  -MMD -MP $(PLUGIN_LDFLAGS) $(LDFLAGS) -o $@ $<
 
 $(B)/tests/bench/inbox_rows: $(B)/obj/tests/bench/inbox_rows.o $(LIB)
@@ -273,12 +273,12 @@ $(B)/tests/neighbours: $(call obj,$(INSTRUCTIONS_SRC)) $(LIB)
 $(B)/tests/handlers/%.so: tests/handlers/%.c $(B)/flags
 	@mkdir -p $(@D)
 	$(call say,SO)
-	$(Q)$(CC) -D_GNU_SOURCE -Isrc/handler -std=gnu11 -g -O1 -fPIC $(PQ_CFLAGS) -MMD -MP -shared -o $@ $<
+	$(Q)$(CC) -D_GNU_SOURCE -Isrc/include -std=gnu11 -g -O1 -fPIC $(PQ_CFLAGS) -MMD -MP -shared -o $@ $<
 
 $(B)/tests/handlers/%.so: tests/handlers/%.cc $(B)/flags
 	@mkdir -p $(@D)
 	$(call say,SO)
-	$(Q)$(CXX) -Isrc/handler -std=c++20 -Wall -Wextra -g -O1 -fPIC -MMD -MP -shared -o $@ $<
+	$(Q)$(CXX) -Isrc/include -std=c++20 -Wall -Wextra -g -O1 -fPIC -MMD -MP -shared -o $@ $<
 
 # ---- what runs them --------------------------------------------------------------------------
 RUN := $(Q)tests/run.sh
@@ -494,9 +494,9 @@ lint-scripts:
 lint-headers: | $(B)/.libraries
 	@for h in $(HEADERS); do \
 	  echo "#include \"$$h\"" | $(CC) $(PLAIN_FLAGS) $(WARNINGS) -Wno-unused-function -Werror -I. -fsyntax-only -x c - || exit 1; done
-	@for h in $(filter src/handler/inboxd/%,$(HEADERS)); do \
-	  echo "#include \"$$h\"" | $(CC) -std=c99 -Wall -Wextra -Wpedantic -Werror -I. -Isrc/handler -fsyntax-only -x c - && \
-	  echo "#include \"$$h\"" | $(CXX) -std=c++11 -Wall -Wextra -Wpedantic -Werror -I. -Isrc/handler -fsyntax-only -x c++ - || exit 1; done
+	@for h in $(filter src/include/inboxd/%,$(HEADERS)); do \
+	  echo "#include \"$$h\"" | $(CC) -std=c99 -Wall -Wextra -Wpedantic -Werror -I. -Isrc/include -fsyntax-only -x c - && \
+	  echo "#include \"$$h\"" | $(CXX) -std=c++11 -Wall -Wextra -Wpedantic -Werror -I. -Isrc/include -fsyntax-only -x c++ - || exit 1; done
 	@echo "$(words $(HEADERS)) headers compile alone"
 
 # uninitvar is left to gcc and the analyzer of clang: this one takes out-parameters and the loops of
@@ -527,7 +527,7 @@ EXAMPLES := $(filter-out src/handlers/sql.c,$(sort $(wildcard src/handlers/*.[ch
   systemd/examples/*.conf)))
 MONITORING := conf/monitoring/inboxd.rules.yaml conf/monitoring/dashboard.json
 MAN := $(sort $(wildcard conf/man/*.[1-9]))
-PUBLIC_HEADERS := $(sort $(wildcard src/handler/inboxd/*.h))
+PUBLIC_HEADERS := $(sort $(wildcard src/include/inboxd/*.h))
 man_place = $(MANDIR)/man$(subst .,,$(suffix $(1)))/$(notdir $(1))
 
 # The files of systemd/ and conf/ name the places of a distribution's package.

@@ -7,7 +7,7 @@
 #include "check/queues.h"
 #include "config/config.h"
 #include "config/yaml.h"
-#include "handler/host.h"
+#include "host/host.h"
 #include "inbox/inbox.h"
 #include "mq/mq.h"
 #include "mq/uri.h"

@@ -5,7 +5,7 @@
 #include "base/fd.h"
 #include "base/json.h"
 #include "config/schema.h"
-#include "handler/loader.h"
+#include "host/loader.h"
 
 #include <glob.h>
 #include <inttypes.h>

@@ -8,7 +8,7 @@
 #include "config/service.h"
 #include "doctor/database.h"
 #include "doctor/queue.h"
-#include "handler/loader.h"
+#include "host/loader.h"
 
 #include <errno.h>
 #include <fcntl.h>

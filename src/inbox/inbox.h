@@ -5,7 +5,7 @@
 #define INBOXD_INBOX_INBOX_H
 
 #include "db/db.h"
-#include "handler/effect.h"
+#include "host/effect.h"
 #include "inbox/array.h"
 #include "message/key.h"
 

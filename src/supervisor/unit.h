@@ -6,7 +6,7 @@
 
 #include "base/backoff.h"
 #include "base/stats.h"
-#include "handler/loader.h"
+#include "host/loader.h"
 #include "supervisor/child.h"
 
 #include <signal.h>

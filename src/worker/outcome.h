@@ -3,7 +3,7 @@
 #ifndef INBOXD_WORKER_OUTCOME_H
 #define INBOXD_WORKER_OUTCOME_H
 
-#include "handler/host.h"
+#include "host/host.h"
 #include "base/stats.h"
 #include "inbox/inbox.h"
 

@@ -5,7 +5,7 @@
 
 #include "base/backoff.h"
 #include "base/stats.h"
-#include "handler/host.h"
+#include "host/host.h"
 #include "inbox/inbox.h"
 #include "ipc/channel.h"
 #include "ipc/protocol.h"

@@ -3,7 +3,7 @@
 #include "worker/trial.h"
 
 #include "base/fd.h"
-#include "handler/statement.h"
+#include "host/statement.h"
 #include "worker/session.h"
 
 #include <fcntl.h>

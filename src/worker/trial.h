@@ -5,7 +5,7 @@
 #define INBOXD_WORKER_TRIAL_H
 
 #include "base/stats.h"
-#include "handler/host.h"
+#include "host/host.h"
 #include "message/message.h"
 
 struct trial;

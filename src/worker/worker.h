@@ -6,7 +6,7 @@
 
 #include "base/stats.h"
 #include "config/config.h"
-#include "handler/loader.h"
+#include "host/loader.h"
 #include "ipc/span.h"
 
 /* Runs until the consumer closes the channel; returns the exit code.  Takes the copy and

@@ -80,7 +80,7 @@ expected() {
 		d 755 usr/local/share/zsh/site-functions
 		f 644 usr/local/share/zsh/site-functions/_inboxctl
 	END
-	for file in src/handler/inboxd/*.h; do
+	for file in src/include/inboxd/*.h; do
 		echo "f 644 usr/local/include/inboxd/${file##*/}"
 	done
 	for file in src/handlers/*.c src/handlers/*.sql src/handlers/*.json; do

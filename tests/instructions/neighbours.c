@@ -8,7 +8,7 @@
  * itself, or what runs it. */
 #include "base/fd.h"
 #include "base/stats.h"
-#include "handler/loader.h"
+#include "host/loader.h"
 #include "ipc/channel.h"
 #include "ipc/control.h"
 #include "ipc/protocol.h"

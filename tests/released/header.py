@@ -66,5 +66,5 @@ class Header:
         output.chmod(0o644)
 
 
-PRESENT = Header("present", ROOT / "src" / "handler")
+PRESENT = Header("present", ROOT / "src" / "include")
 RELEASED = [Header(folder.name, folder / "include") for folder in releases()]

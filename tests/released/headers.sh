@@ -7,6 +7,6 @@ set -eu
 [ $# -eq 2 ] || { echo "usage: $0 SOURCE-DIR OUT-DIR" >&2; exit 64; }
 rm -rf "$2/include" "$2/examples"
 mkdir -p "$2/include/inboxd" "$2/examples"
-cp "$1"/src/handler/inboxd/*.h "$2/include/inboxd/"
+cp "$1"/src/*/inboxd/*.h "$2/include/inboxd/"
 # sql.c is not installed as an example, but it is the largest handler that needs the header only.
 cp "$1"/src/handlers/*.c "$1"/src/handlers/*.sql "$2/examples/"

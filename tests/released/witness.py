@@ -97,9 +97,10 @@ class Site(release.Site):
         """Compiles witness or outside with the header of a build, once for all sites.  Returns their directory."""
         directory = self.directory.parent / f"handlers-{build.source.name}"
         directory.mkdir(mode=0o755, exist_ok=True)
+        include = next(build.source.glob("src/*/inboxd")).parent  # its folder differs between releases
         for name in names:
             if not (directory / f"{name}.so").exists():
-                release.run(["cc", "-shared", "-fPIC", "-I", build.source / "src" / "handler", f"-D{name.upper()}",
+                release.run(["cc", "-shared", "-fPIC", "-I", include, f"-D{name.upper()}",
                              "-o", directory / f"{name}.so", release.HERE / "witness.c"])
         return directory
 

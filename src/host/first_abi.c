@@ -1,0 +1,334 @@
+/* SPDX-License-Identifier: MIT */
+/* Serves handlers that were written for the first layout of ABI 1.0.
+ *
+ * A binary of that layout is known by the size of its struct.  It gets a table of that layout, with
+ * the behaviour that the layout's header describes.
+ *
+ * Its source, built with the present header, cannot be told from a later handler that uses nothing
+ * new.  Such a handler gets functions that suit both; where none can, it gets the present one. */
+#include "host/host_call.h"
+
+#include "base/fd.h"
+#include "base/nearest.h"
+
+/* ---- the first layout ---------------------------------------------------------------- */
+
+struct first_handler {
+	uint32_t abi_major, abi_minor;
+	size_t size;
+	const char *version;
+	uint64_t flags;
+	int32_t (*check)(const struct inboxd_host *host, struct inboxd_call *call);
+	int32_t (*open)(const struct inboxd_host *host, struct inboxd_call *call);
+	int32_t (*handle)(const struct inboxd_host *host, struct inboxd_call *call);
+	int32_t (*handle_batch)(const struct inboxd_host *host, struct inboxd_call *call);
+	void (*close)(const struct inboxd_host *host, struct inboxd_call *call);
+};
+
+/* The functions in their order.  SAME: lend_NAME serves it.  OWN: first_NAME does. */
+/* clang-format off */
+#define FIRST_FUNCTIONS(SAME, OWN) \
+	SAME(get) SAME(body) SAME(header_kind) SAME(header_int) SAME(header_float) \
+	SAME(header_name) SAME(property_int) SAME(attempt) SAME(redelivered) \
+	SAME(idempotency_key) SAME(batch_size) SAME(batch_item) OWN(exec) OWN(queue) \
+	SAME(rows_count) OWN(rows_columns) OWN(rows_affected) SAME(rows_value) OWN(bytea) \
+	OWN(copy_begin) SAME(copy_data) SAME(copy_end) OWN(conn) SAME(retry) SAME(reject) \
+	SAME(is_failed) OWN(set_result) SAME(log) SAME(option) SAME(option_count) \
+	SAME(option_name) SAME(bad_option) SAME(only_options) SAME(prepare) SAME(source_error) \
+	SAME(statement_error) SAME(set_state) SAME(state)
+/* clang-format on */
+
+#define MEMBER(name) __typeof__(lend_##name) *(name);
+struct first_host {
+	uint32_t abi_major, abi_minor;
+	size_t size;
+	FIRST_FUNCTIONS(MEMBER, MEMBER)
+};
+
+/* ---- options without a table --------------------------------------------------------- */
+
+static bool is_one_of(struct inboxd_value name, uint32_t n, const char *const *names)
+{
+	for (uint32_t i = 0; i < n; i++)
+		if (inboxd_is(name, names[i]))
+			return true;
+	return false;
+}
+
+static void report_unknown(struct inboxd_call *call, const char *map, const char *name, uint32_t n,
+	const char *const *names)
+{
+	AUTO(buf) struct buf path = {0}, text = {0};
+	buf_addf(&path, "%s%s", map, *map != '\0' ? "/" : "");
+	for (const char *p = name; *p != '\0'; p++) {
+		if (*p == '~' || *p == '/')
+			buf_add_str(&path, *p == '~' ? "~0" : "~1");
+		else
+			buf_add_byte(&path, (uint8_t)*p);
+	}
+	const char *near = nearest_name(bytes_str(name), names, n);
+	buf_addf(&text, "this handler has no option \"%s\"; ", name);
+	if (near != NULL)
+		buf_addf(&text, "did you mean %s?", near);
+	else if (n == 0)
+		buf_add_str(&text, "it has none");
+	for (uint32_t i = 0; near == NULL && i < n; i++)
+		buf_addf(&text, "%s%s", i == 0 ? "it has " : ", ", names[i]);
+	(void)lend_bad_option(call, buf_str(&path), buf_str(&text));
+}
+
+int32_t lend_only_options(
+	struct inboxd_call *call, const char *path, uint32_t n, const char *const *names)
+{
+	int32_t result = INBOXD_DONE;
+	for (uint32_t i = 0;; i++) {
+		struct inboxd_value name = lend_option_name(call, path, i);
+		if (name.data == NULL)
+			return result;
+		if (!is_one_of(name, n, names)) {
+			report_unknown(call, path, name.data, n, names);
+			result = INBOXD_REJECT;
+		}
+	}
+}
+
+const char *lend_source_error(struct inboxd_call *call, const char *source)
+{
+	struct source parsed = {0};
+	struct err err;
+	if (source_parse(source, &parsed, &err) != RC_OK)
+		return call_copy(call, bytes_str(err.text)).data;
+	source_done(&parsed);
+	return NULL;
+}
+
+const char *lend_statement_error(struct inboxd_call *call, const char *sql)
+{
+	(void)call;
+	return statement_parse(sql).error;
+}
+
+/* ---- binaries of the first layout ---------------------------------------------------- */
+
+/* What handle_batch sets up with the batch's own call, such as a temporary table or a setting,
+ * holds for the statements of its items.  A joined INSERT would not be planned with it. */
+static int32_t keep_batch_state(struct inboxd_call *call, int32_t result)
+{
+	struct host *h = call->host;
+	if (h->entry == ENTRY_BATCH && call == &h->whole) {
+		h->is_one_user = true;
+		h->waiting.is_on = false;
+	}
+	return result;
+}
+
+static int32_t first_exec(struct inboxd_call *call, const char *sql, uint32_t n,
+	const struct inboxd_value *args, struct inboxd_rows **rows)
+{
+	return keep_batch_state(call, lend_exec(call, sql, n, args, rows));
+}
+
+static int32_t first_queue(
+	struct inboxd_call *call, const char *sql, uint32_t n, const struct inboxd_value *args)
+{
+	return keep_batch_state(call, lend_queue(call, sql, n, args));
+}
+
+static int32_t first_copy_begin(struct inboxd_call *call, const char *sql)
+{
+	return keep_batch_state(call, lend_copy_begin(call, sql));
+}
+
+/* A binding of the second layout whose struct ends after `idle` has the size of the first one.  Its
+ * exec and queue arrive at the next two functions, with a call in place of the rows.  Their 0 would
+ * mean INBOXD_DONE, and the message would be done without its work. */
+static bool refuse_second_layout(const struct inboxd_rows *rows)
+{
+	struct host *h = rows != NULL ? *(struct host *const *)(const void *)rows : NULL;
+	if (h != NULL)
+		(void)call_refuse(UNCONST((const struct inboxd_call *)(const void *)rows),
+			"inboxd_handler has the size of the first layout, but the handler calls "
+			"functions of the second: give the struct all fields of inboxd/handler.h");
+	return h != NULL;
+}
+
+static uint32_t first_rows_columns(const struct inboxd_rows *rows)
+{
+	return refuse_second_layout(rows) ? INBOXD_REJECT : lend_rows_columns(rows);
+}
+
+static uint64_t first_rows_affected(const struct inboxd_rows *rows)
+{
+	return refuse_second_layout(rows) ? INBOXD_REJECT : lend_rows_affected(rows);
+}
+
+static size_t hex_size(size_t size)
+{
+	return strlen("\\x") + 2 * size;
+}
+
+/* text has room for hex_size and a NUL. */
+static struct inboxd_value write_hex(char *text, struct inboxd_value bytes)
+{
+	static const char digits[] = "0123456789abcdef";
+	char *p = stpcpy(text, "\\x");
+	for (size_t i = 0; i < bytes.size; i++) {
+		*p++ = digits[(uint8_t)bytes.data[i] / 16];
+		*p++ = digits[(uint8_t)bytes.data[i] % 16];
+	}
+	*p = '\0';
+	return (struct inboxd_value){.data = text, .size = hex_size(bytes.size)};
+}
+
+/* The value is text, which the handler may also put into an array or a line for COPY. */
+static struct inboxd_value first_bytea(struct inboxd_call *call, struct inboxd_value bytes)
+{
+	if (bytes.data == NULL)
+		return bytes;
+	return write_hex(arena_alloc(&call->host->arena, hex_size(bytes.size) + 1), bytes);
+}
+
+/* A handler that gets NULL may go on without the connection. */
+static struct pg_conn *first_conn(struct inboxd_call *call)
+{
+	enum host_outcome mark = call->mark;
+	struct pg_conn *conn = lend_conn(call);
+	call->mark = mark;
+	return conn;
+}
+
+/* A handler may go on after a refusal.  Only an answer has a limit, because a broker must take it.
+ */
+static int32_t first_set_result(
+	struct inboxd_call *call, const char *data, size_t size, const char *content_type)
+{
+	const struct config_consumer *c = call->host->consumer;
+	enum host_outcome mark = call->mark;
+	bool is_too_large = c->reply && size > c->max_result_bytes;
+	int32_t result = call_set_result(call, (struct inboxd_value){data, size}, content_type,
+		c->reply ? c->max_result_bytes : UINT64_MAX);
+	if (!is_too_large)
+		call->mark = mark;
+	return result;
+}
+
+#define SAME(name) .name = lend_##name,
+#define OWN(name) .name = first_##name,
+static const struct first_host first_table = {.abi_major = 1,
+	.abi_minor = 0,
+	.size = sizeof(struct first_host),
+	FIRST_FUNCTIONS(SAME, OWN)};
+
+static void adapt_binary(struct host *h)
+{
+	struct first_handler first;
+	memcpy(&first, h->handler, sizeof first);
+	h->first.handler = (struct inboxd_handler){.abi_major = first.abi_major,
+		.size = first.size,
+		.version = first.version,
+		.flags = first.flags,
+		.check = first.check,
+		.open = first.open,
+		.handle = first.handle,
+		.handle_batch = first.handle_batch,
+		.close = first.close};
+	h->handler = &h->first.handler;
+	h->table = (const struct inboxd_host *)(const void *)&first_table;
+}
+
+/* ---- sources that may be written for it ---------------------------------------------- */
+
+/* The handler sees the text of first_bytea.  If it passes that on as a parameter, the server gets
+ * the value of lend_bytea, which fits a text, too. */
+struct either_bytea {
+	struct inboxd_value parameter;
+	char text[];
+};
+
+static struct inboxd_value either_bytea(struct inboxd_call *call, struct inboxd_value bytes)
+{
+	if (bytes.data == NULL)
+		return bytes;
+	struct either_bytea *both =
+		arena_alloc(&call->host->first.hex, sizeof *both + hex_size(bytes.size) + 1);
+	both->parameter = lend_bytea(call, call_copy(call, bytes_of(bytes.data, bytes.size)));
+	return write_hex(both->text, bytes);
+}
+
+static struct inboxd_value parameter_of(const struct host *h, struct inboxd_value v)
+{
+	/* Only the whole text begins with a backslash and is followed by a NUL. */
+	if (v.size == 0 || !arena_has(&h->first.hex, bytes_of(v.data, v.size)) || v.data[0] != '\\')
+		return v;
+	const void *both = v.data - offsetof(struct either_bytea, text);
+	return ((const struct either_bytea *)both)->parameter;
+}
+
+static const struct inboxd_value *parameters_of(
+	struct host *h, uint32_t n, const struct inboxd_value *args)
+{
+	if (h->first.hex.last == NULL || n == 0 || n > DB_PARAMETERS_MAX)
+		return args;
+	struct inboxd_value *parameters = arena_alloc(&h->arena, n * sizeof *parameters);
+	for (uint32_t i = 0; i < n; i++)
+		parameters[i] = parameter_of(h, args[i]);
+	return parameters;
+}
+
+static int32_t either_exec(struct inboxd_call *call, const char *sql, uint32_t n,
+	const struct inboxd_value *args, struct inboxd_rows **rows)
+{
+	return lend_exec(call, sql, n, parameters_of(call->host, n, args), rows);
+}
+
+static int32_t either_queue(
+	struct inboxd_call *call, const char *sql, uint32_t n, const struct inboxd_value *args)
+{
+	return lend_queue(call, sql, n, parameters_of(call->host, n, args));
+}
+
+/* Without a table no option has a type. */
+static int64_t either_option_number(struct inboxd_call *call, const char *path)
+{
+	(void)call;
+	(void)path;
+	return -1;
+}
+
+static void adapt_source(struct host *h)
+{
+	h->first.table = *h->table;
+	h->first.table.exec = either_exec;
+	h->first.table.queue = either_queue;
+	h->first.table.bytea = either_bytea;
+	h->first.table.conn = first_conn;
+	h->first.table.option_number = either_option_number;
+	h->table = &h->first.table;
+}
+
+/* ---- which one it is ----------------------------------------------------------------- */
+
+static bool is_first_binary(const struct inboxd_handler *handler)
+{
+	return handler->abi_minor == 0 && handler->size == sizeof(struct first_handler) &&
+		(handler->flags & ~INBOXD_USES_CONN) == 0;
+}
+
+static bool may_be_first_source(const struct inboxd_handler *handler)
+{
+	return handler->abi_minor != 0 && (handler->flags & ~INBOXD_USES_CONN) == 0 &&
+		handler->idle == NULL && handler->options == NULL &&
+		handler->after_commit == NULL && handler->perform == NULL &&
+		handler->reconcile == NULL;
+}
+
+void first_abi_adapt(struct host *h)
+{
+	if (is_first_binary(h->handler))
+		adapt_binary(h);
+	else if (may_be_first_source(h->handler))
+		adapt_source(h);
+	else
+		return;
+	h->has_free_options = true;
+}

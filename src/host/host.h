@@ -1,0 +1,168 @@
+/* SPDX-License-Identifier: MIT */
+/* Calls the entries of a handler, and gives it the functions of struct inboxd_host. */
+#ifndef INBOXD_HOST_HOST_H
+#define INBOXD_HOST_HOST_H
+
+#include "base/err.h"
+#include "config/config.h"
+#include "db/db.h"
+#include "host/effect.h"
+#include "host/loader.h"
+#include "message/source.h"
+
+enum host_outcome {
+	HOST_DONE = INBOXD_DONE,
+	HOST_RETRY = INBOXD_RETRY,
+	HOST_REJECT = INBOXD_REJECT,
+	HOST_BROKEN,  /* unknown result, or the handler ended the transaction: never run again */
+	HOST_NOT_RUN, /* see before_entry */
+};
+
+/* One message for the handler, and its outcome, which host_handle and host_settle set. */
+struct host_item {
+	const struct source_message *message;
+	struct bytes key; /* as claimed; empty without one */
+	uint32_t attempt; /* attempts before this one */
+	int64_t revision; /* of its idempotency key; 0 for all but corrections */
+
+	enum host_outcome outcome;
+	bool is_duplicate, is_mismatch; /* as the handler says, by its own key */
+	bool is_again;       /* with HOST_RETRY: reconcile says that the effect has not happened */
+	bool is_repeated;    /* with HOST_RETRY: the handler has called repeat */
+	bool is_held_back;   /* with HOST_RETRY: the handler has called hold_back */
+	bool is_least_delay; /* the configured delay holds if it is longer than delay_ms */
+	struct err err;      /* why it is not HOST_DONE; err_words goes with the message */
+	uint64_t delay_ms;   /* wanted by the handler; 0: as configured */
+	struct bytes result; /* borrowed until the next host_handle; NULL: none */
+	const char *content_type; /* of result */
+	/* Borrowed likewise: see unprotected and warn.  NULL: nothing. */
+	const char *unprotected, *warning;
+};
+
+/* What a handler has asked for by hold_back. */
+struct host_hold {
+	uint64_t least_ms;
+	char reason[160];
+};
+
+/* Functions of the caller, and its settings.  All may be 0 and may change between two calls. */
+struct host_hooks {
+	/* Called before handle and handle_batch.  False: this message and those after it are not
+	 * run; the first one is run all the same. */
+	bool (*before_entry)(void *arg);
+	void *before_entry_arg;
+	/* Called after each entry, before the session is used again. */
+	void (*after_entry)(void *arg);
+	/* Called before the host sends statements that it has kept back, also during an entry. */
+	void (*before_sending)(void *arg);
+	void *after_entry_arg; /* for both */
+	/* Called before each statement of the handler is sent, with its n parameters (0 for COPY);
+	 * then with its result or error, in the same order (both NULL: a COPY that succeeded).
+	 * Statements that the server skips after an error have no result. */
+	void (*trace)(void *arg, const char *sql, size_t n, const struct db_value *args);
+	void (*trace_result)(void *arg, const struct db_result *result, const struct err *err);
+	void *trace_arg;
+	bool is_one_by_one; /* call handle, not handle_batch, and join no statements */
+};
+
+struct host;
+
+/* handler and consumer are borrowed for the host's life. */
+struct host *host_new(const struct inboxd_handler *handler, const struct config_consumer *consumer);
+void host_free(struct host *h);
+struct host_hooks *host_hooks(struct host *h);
+
+/* Reads the options by the handler's table and runs `check`.  Errors are added to errors in the
+ * form of config_load.  RC_OK or RC_FATAL. */
+enum rc host_check(struct host *h, struct buf *errors) MUST_CHECK;
+
+/* Runs `open` on a fresh session, outside a transaction; db is borrowed until host_close. RC_FATAL,
+ * or RC_UNAVAILABLE when a later try may succeed, with what the handler or the server said; errors
+ * (may be NULL) as above. */
+enum rc host_open(
+	struct host *h, struct db_conn *db, struct buf *errors, struct err *err) MUST_CHECK;
+/* The *ret_n descriptors that the handler watches. */
+const int *host_watched(const struct host *h, size_t *ret_n);
+/* Runs `idle`, outside a transaction, when one of them is readable.  After an error the session
+ * must be closed. */
+enum rc host_idle(struct host *h, struct err *err) MUST_CHECK;
+/* Runs `after_commit`, which the handler must have, outside a transaction. */
+enum rc host_after_commit(struct host *h, struct host_item *item, struct err *err) MUST_CHECK;
+/* Runs `close` if host_open was called, even if that failed. */
+void host_close(struct host *h);
+
+/* Whether a statement that the handler has prepared now has parameters of other types.  Outside a
+ * transaction; takes a few round trips. */
+bool host_has_changed_types(struct host *h);
+
+bool host_has_batch(const struct host *h);
+/* Known after host_check. */
+bool host_has_perform(const struct host *h);
+bool host_has_reconcile(const struct host *h);
+/* The handler uses the raw connection: the caller writes the guard row in each transaction. */
+bool host_uses_conn(const struct host *h);
+/* It lets no COMMIT through: messages share transactions, and programs use its session. */
+bool host_holds_transaction(const struct host *h);
+
+/* Runs the handler for items inside the open transaction: handle for one; handle_batch, or handle
+ * for each in order, for several.  Statements that the caller queued before, and statements that
+ * the handler queued, may still be without a result: the outcomes are final only after host_settle.
+ *
+ * RC_OK: each item has an outcome: HOST_DONE, HOST_NOT_RUN, or, after handle_batch, HOST_RETRY or
+ * HOST_REJECT for items for which nothing was written; the others may commit without them.
+ *
+ * RC_RETRY: the transaction must be rolled back.  items[*ret_failed] has the outcome and the
+ * reason, and all items up to it were started; HOST_DONE means that retry.sqlstates says done of
+ * the error in err.  *ret_failed == n: no single item is to blame (err has the reason), run each by
+ * itself. The caller passes over the statements without result (db_sync, db_sync_end).
+ *
+ * RC_UNAVAILABLE: the session is lost, or the server lacks something; err. */
+enum rc host_handle(struct host *h, struct host_item *items, size_t n, size_t *ret_failed,
+	struct err *err) MUST_CHECK;
+
+/* The same for a handler with perform, and one item.  Before handle it runs perform, reconcile or
+ * neither, by what is known of the effect, and notes there what it learns. */
+enum rc host_perform(struct host *h, struct host_item *item, struct effect *effect,
+	size_t *ret_failed, struct err *err) MUST_CHECK;
+
+/* After host_handle returned RC_OK and db_sync has sent what was queued (perhaps with the gate and
+ * COMMIT behind it): takes the results of all statements that were queued before host_handle
+ * returned.  The first error gives its item an outcome and returns as above; the caller passes over
+ * the rest (db_sync_end). */
+enum rc host_settle(struct host *h, size_t *ret_failed, struct err *err) MUST_CHECK;
+
+/* Whether the handler, its configuration and its isolation level let messages share a transaction.
+ */
+bool host_takes_batches(const struct host *h);
+/* Why they cannot all the same, by what is known of the catalog; NULL: they can. */
+const char *host_why_alone(const struct host *h);
+/* Whether the last transaction had several messages and has failed with this error because it does
+ * not wait long for a lock.  No message is to blame. */
+bool host_has_given_up(const struct host *h, const struct err *err);
+
+/* What the handler needs of its session.  own_ms: the limit for our own statements. */
+struct db_limits host_limits(const struct host *h, uint32_t own_ms);
+/* The level for the handler's next transaction: what it has asked for, or the session's default. */
+enum db_isolation host_isolation(const struct host *h);
+/* After each transaction in which the handler ran. */
+void host_note_end(struct host *h, bool is_committed);
+
+/* Whether queued INSERTs wait in the host for those of the next messages. */
+bool host_has_waiting(const struct host *h);
+/* How many rows of the last host_handle shared a statement with others. */
+size_t host_joined_rows(const struct host *h);
+/* Whether the last failure may be that of a joined statement whose table has changed.  Then the
+ * error must not decide an outcome: try again with is_one_by_one. */
+bool host_suspects_join(const struct host *h);
+
+/* Whether the last message that ran let no other share its transaction (end_batch). */
+bool host_has_ended_batch(const struct host *h);
+
+/* What was asked for since the last call, borrowed; NULL: nothing. */
+const struct host_hold *host_take_hold(struct host *h);
+
+/* Whether something since the last call may have left state in the session that db_queue_clean does
+ * not undo. */
+bool host_take_dirty(struct host *h);
+
+#endif

@@ -1,0 +1,242 @@
+/* SPDX-License-Identifier: MIT */
+/* The message for handlers: sources, headers, properties. */
+#include "host/host_call.h"
+
+#include "base/fd.h"
+#include "message/draft.h"
+#include "message/key.h"
+
+#include <stdlib.h>
+
+enum { MOST_KNOWN = 1024 };
+
+static struct buf *scratch(struct inboxd_call *call)
+{
+	buf_clear(&call->host->scratch);
+	return &call->host->scratch;
+}
+
+/* Copies what was written to scratch.  An empty value is not NULL. */
+static struct inboxd_value copy_scratch(struct inboxd_call *call)
+{
+	return call_copy(call, bytes_or_empty(buf_bytes(&call->host->scratch)));
+}
+
+/* ---- known texts ---------------------------------------------------------------------- */
+
+void known_forget(struct known **table)
+{
+	/* HASH_CLEAR frees the table only; the entries remain a list. */
+	struct known *known = *table, *next;
+	HASH_CLEAR(hh, *table);
+	for (; known != NULL; known = next) {
+		next = known->hh.next;
+		source_done(&known->source);
+		free(known->error);
+		buf_done(&known->types);
+		joined_done(&known->joined);
+		free(known->text);
+		free(known);
+	}
+}
+
+bool known_get(struct known **table, const char *text, struct known **ret)
+{
+	struct known *known;
+	HASH_FIND_STR(*table, text, known);
+	*ret = known;
+	if (known != NULL)
+		return false;
+	if (HASH_COUNT(*table) == MOST_KNOWN)
+		known_forget(table);
+	*ret = known = xcalloc(1, sizeof *known);
+	known->text = xstrdup(text);
+	HASH_ADD_KEYPTR(hh, *table, known->text, strlen(text), known);
+	return true;
+}
+
+/* ---- sources ------------------------------------------------------------------------- */
+
+/* A broken value must not look like a missing one: the message fails even if the handler does not
+ * notice. */
+static struct inboxd_value refuse(struct inboxd_call *call, const char *source, const char *why)
+{
+	(void)call_refuse(call, "%s: %s", source, why);
+	return inboxd_null();
+}
+
+struct inboxd_value lend_get(struct inboxd_call *call, const char *source)
+{
+	struct err err;
+	if (!call_has_message(call))
+		return refuse(
+			call, source, "there is no message here; in handle_batch use batch_item");
+	struct known *s; /* each text is compiled once */
+	if (known_get(&call->host->sources, source, &s) &&
+		source_parse(source, &s->source, &err) != RC_OK)
+		s->error = xstrdup(err.text);
+	if (s->error != NULL)
+		return refuse(call, source, s->error);
+	if (s->source.kind == SOURCE_BODY && !source_is_amqp1(call->item->message))
+		return lend_body(call);
+	enum source_result result =
+		source_get(&s->source, call->item->message, false, scratch(call), &err);
+	if (result == SOURCE_UNUSABLE)
+		return refuse(call, source, err.text);
+	return result == SOURCE_PRESENT ? copy_scratch(call) : inboxd_null();
+}
+
+struct inboxd_value lend_body(struct inboxd_call *call)
+{
+	if (call_has_message(call) && call->body.data == NULL)
+		call->body = call_copy(call, bytes_or_empty(call->item->message->message->body));
+	return call->body;
+}
+
+/* ---- headers and properties ---------------------------------------------------------- */
+
+static struct field find_header(const struct inboxd_call *call, const char *name)
+{
+	struct field f = {.kind = FIELD_ABSENT};
+	(void)props_header(&call->item->message->props, bytes_str(name), &f);
+	return f;
+}
+
+_Static_assert(
+	(int)FIELD_TABLE == INBOXD_KIND_TABLE, "enum field_kind has the order of INBOXD_KIND_...");
+int32_t lend_header_kind(struct inboxd_call *call, const char *name)
+{
+	return (int32_t)find_header(call, name).kind;
+}
+
+int32_t lend_header_int(struct inboxd_call *call, const char *name, int64_t *ret)
+{
+	struct field f = find_header(call, name);
+	if (f.is_unsigned ||
+		(f.kind != FIELD_BOOL && f.kind != FIELD_INTEGER && f.kind != FIELD_TIMESTAMP))
+		return 0;
+	*ret = f.integer;
+	return 1;
+}
+
+int32_t lend_header_float(struct inboxd_call *call, const char *name, double *ret)
+{
+	struct field f = find_header(call, name);
+	double scale = 1;
+	if (f.kind != FIELD_INTEGER && f.kind != FIELD_FLOAT && f.kind != FIELD_DECIMAL)
+		return 0;
+	for (uint8_t i = 0; f.kind == FIELD_DECIMAL && i < f.scale; i++)
+		scale *= 10;
+	if (f.kind == FIELD_FLOAT)
+		*ret = f.real;
+	else if (f.is_unsigned)
+		*ret = (double)f.unsigned_integer;
+	else
+		*ret = (double)f.integer / scale;
+	return 1;
+}
+
+/* The i-th header, or NULL. */
+static const struct field *header_at(struct inboxd_call *call, uint32_t i)
+{
+	if (call->headers.read == 0 || i < call->headers.read - 1) {
+		call->headers.rest = reader_of(call->item->message->props.value[PROP_HEADERS]);
+		call->headers.read = 0;
+	}
+	while (call->headers.read <= i) {
+		if (!field_next(&call->headers.rest, false, &call->headers.last)) {
+			call->headers.read = 0;
+			return NULL;
+		}
+		call->headers.read++;
+	}
+	return &call->headers.last;
+}
+
+struct inboxd_value lend_header_name(struct inboxd_call *call, uint32_t i)
+{
+	const struct field *f = header_at(call, i);
+	return f != NULL ? call_copy(call, bytes_or_empty(f->name)) : inboxd_null();
+}
+
+struct inboxd_value lend_header_text(struct inboxd_call *call, uint32_t i)
+{
+	const struct field *f = header_at(call, i);
+	return f != NULL && field_text(f, scratch(call)) ? copy_scratch(call) : inboxd_null();
+}
+
+int32_t lend_property_int(struct inboxd_call *call, const char *name, uint64_t *ret)
+{
+	const struct props *props = &call->item->message->props;
+	enum prop p = prop_by_name(bytes_str(name));
+	if (p == PROP_COUNT || prop_number_size(p) == 0 || props->value[p].data == NULL)
+		return 0;
+	*ret = props_number(props, p);
+	return 1;
+}
+
+/* ---- the whole ----------------------------------------------------------------------- */
+
+struct inboxd_value lend_message_json(struct inboxd_call *call)
+{
+	if (!call_has_message(call))
+		return inboxd_null();
+	draft_print(scratch(call), call->item->message->message, NULL);
+	return copy_scratch(call);
+}
+
+struct inboxd_value lend_key(struct inboxd_call *call)
+{
+	if (call->item->key.size == 0)
+		return inboxd_null();
+	key_text(call->item->key, scratch(call));
+	return copy_scratch(call);
+}
+
+struct inboxd_value lend_key_value(struct inboxd_call *call)
+{
+	const struct host_item *item = call->item;
+	return key_value(&call->host->consumer->key, item->message, item->key, scratch(call))
+		? copy_scratch(call)
+		: inboxd_null();
+}
+
+/* ---- the delivery -------------------------------------------------------------------- */
+
+uint32_t lend_attempt(struct inboxd_call *call)
+{
+	return call->item->attempt;
+}
+
+int32_t lend_redelivered(struct inboxd_call *call)
+{
+	return call->item->message->message->redelivered;
+}
+
+struct inboxd_value lend_idempotency_key(struct inboxd_call *call, const char *step)
+{
+	AUTO(buf) struct buf revised = {0};
+	struct bytes key = call->item->key;
+	if (key.size == 0)
+		return inboxd_null();
+	if (call->item->revision != 0) {
+		key_revise(key, call->item->revision, &revised);
+		key = buf_bytes(&revised);
+	}
+	key_idempotency(call->host->consumer->identity, key, step, scratch(call));
+	return copy_scratch(call);
+}
+
+uint32_t lend_batch_size(struct inboxd_call *call)
+{
+	if (call_has_message(call))
+		return 1;
+	return call->host->entry == ENTRY_BATCH ? (uint32_t)call->host->n_calls : 0;
+}
+
+struct inboxd_call *lend_batch_item(struct inboxd_call *call, uint32_t i)
+{
+	if (i >= lend_batch_size(call))
+		return NULL;
+	return call_has_message(call) ? call : &call->host->calls[i];
+}

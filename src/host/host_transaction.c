@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: MIT */
+/* A handler's transactions: their limits, their isolation level, and their end. */
+#include "host/host_call.h"
+
+_Static_assert((int)DB_REPEATABLE_READ == INBOXD_REPEATABLE_READ &&
+		(int)DB_SERIALIZABLE == INBOXD_SERIALIZABLE,
+	"enum db_isolation has the order of INBOXD_READ_COMMITTED and following");
+
+enum { IDLE_MARGIN_MS = 60000 }; /* of a transaction, over the time that a handler may take */
+
+struct db_limits host_limits(const struct host *h, uint32_t own_ms)
+{
+	const struct config_consumer *c = h->consumer;
+	uint32_t entries = h->has_perform ? 2 : 1; /* for one message */
+	return (struct db_limits){.statement_ms = own_ms,
+		.idle_ms = entries * c->handler_timeout_ms + c->batch_time_ms + IDLE_MARGIN_MS,
+		.is_for_programs = host_holds_transaction(h),
+		.is_for_handlers = true,
+		.has_user_forms = (h->handler->flags & INBOXD_USER_FORMS) != 0,
+		.handler_ms = c->handler_timeout_ms,
+		.broker = c->broker_name};
+}
+
+enum db_isolation host_isolation(const struct host *h)
+{
+	if (h->has_isolation)
+		return h->isolation;
+	return h->db != NULL ? db_default_isolation(h->db) : DB_READ_COMMITTED;
+}
+
+int32_t lend_isolation(struct inboxd_call *call)
+{
+	const struct host *h = call->host;
+	bool is_inside = h->entry == ENTRY_HANDLE || h->entry == ENTRY_BATCH;
+	return (int32_t)(is_inside ? db_isolation(h->db) : host_isolation(h));
+}
+
+int32_t lend_repeat(struct inboxd_call *call, int32_t level, const char *reason)
+{
+	struct host *h = call->host;
+	if (h->entry != ENTRY_HANDLE || !host_holds_transaction(h))
+		return call_refuse(
+			call, "repeat is for handle, with the flag INBOXD_HOLDS_TRANSACTION");
+	if (level < INBOXD_READ_COMMITTED || level > INBOXD_SERIALIZABLE)
+		return call_refuse(call, "repeat got %d, which is no isolation level", level);
+	h->has_isolation = true;
+	h->isolation = (enum db_isolation)level;
+	call->item->is_repeated = !h->has_perform;
+	/* Unlike retry, this does not say that an effect outside has not happened. */
+	bool is_own_mark = call->is_own_mark;
+	int32_t result = lend_retry(call, reason, 0);
+	call->is_own_mark = is_own_mark;
+	return result;
+}
+
+void host_note_end(struct host *h, bool is_committed)
+{
+	if (!is_committed)
+		h->previous = INBOXD_ROLLED_BACK;
+	else
+		h->previous = db_is_trial(h->db) ? INBOXD_KEPT : INBOXD_COMMITTED;
+}
+
+int32_t lend_previous(struct inboxd_call *call)
+{
+	return call->host->previous;
+}

@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: MIT */
+/* Messages that share a transaction get the results that they would get alone, and keep nobody
+ * waiting.
+ *
+ * Deferred constraints are checked whenever the session passes from one message to the next.
+ *
+ * A wait for a lock is short, because the transaction holds the rows of other messages meanwhile.
+ * Then the transaction fails, and the message waits alone.  No code may catch that error, or the
+ * message would take a way that it does not take alone.
+ *
+ * A handler that holds the transaction does all this itself. */
+#include "host/host_call.h"
+
+static enum db_catching catching_of(const struct host *h)
+{
+	enum db_catching by_functions = db_catalog(h->db)->catching;
+	return by_functions > h->sharing.catching ? by_functions : h->sharing.catching;
+}
+
+bool host_takes_batches(const struct host *h)
+{
+	return h->consumer->batch_max > 1 && !h->has_perform &&
+		(!host_uses_conn(h) || host_holds_transaction(h)) &&
+		host_isolation(h) == DB_READ_COMMITTED;
+}
+
+const char *host_why_alone(const struct host *h)
+{
+	if (host_holds_transaction(h))
+		return NULL;
+	if (db_catalog(h->db)->is_ambiguous)
+		return "a constraint that is DEFERRABLE INITIALLY IMMEDIATE has the name of one "
+		       "that is INITIALLY DEFERRED, or lies in a schema that the role may not use";
+	if (catching_of(h) == DB_CATCHES_ALL)
+		return "a function or a DO may catch query_canceled, so a wait for a lock cannot "
+		       "be given up";
+	return NULL;
+}
+
+void sharing_begin(struct host *h)
+{
+	static const enum db_wait waits[] = {[DB_CATCHES_NOTHING] = DB_WAIT_SHORT,
+		[DB_CATCHES_LOCK] = DB_WAIT_SHORT_STATEMENT,
+		[DB_CATCHES_ALL] = DB_WAIT_FULL};
+	struct sharing *s = &h->sharing;
+	*s = (struct sharing){.catching = s->catching,
+		.interleaves = s->interleaves,
+		.is_on = h->n_calls > 1 && !host_holds_transaction(h)};
+	if (!s->is_on)
+		return;
+	s->checks_constraints = db_catalog(h->db)->has_deferrable;
+	s->wait = waits[catching_of(h)];
+}
+
+/* ---- lock waits ------------------------------------------------------------------------------ */
+
+static bool has_any(const char *sql, const char *const *words)
+{
+	while (*words != NULL && strcasestr(sql, *words) == NULL)
+		words++;
+	return *words != NULL;
+}
+
+/* As catalog_facts does for functions, but a word counts wherever it stands. */
+static enum db_catching catching_in(const char *sql)
+{
+	static const char *const cancelled[] = {
+		"query_canceled", "operator_intervention", "57014", "57000", NULL};
+	static const char *const languages[] = {
+		"plpython", "plperl", "pltcl", "plv8", "pllua", NULL};
+	const char *exception = strcasestr(sql, "exception");
+	const char *when = exception != NULL ? strcasestr(exception, "when") : NULL;
+	if (has_any(sql, languages) || (when != NULL && has_any(when, cancelled)))
+		return DB_CATCHES_ALL;
+	return when != NULL ? DB_CATCHES_LOCK : DB_CATCHES_NOTHING;
+}
+
+enum db_catching sharing_learn(struct host *h, const char *sql, bool has_code)
+{
+	enum db_catching catching = has_code ? catching_in(sql) : DB_CATCHES_NOTHING;
+	if (catching > h->sharing.catching)
+		h->sharing.catching = catching;
+	return catching;
+}
+
+bool sharing_allows(const struct sharing *s, enum db_catching catching)
+{
+	return s->wait == DB_WAIT_FULL ||
+		catching <= (s->wait == DB_WAIT_SHORT ? DB_CATCHES_NOTHING : DB_CATCHES_LOCK);
+}
+
+enum db_wait sharing_wait(const struct sharing *s, bool is_joined)
+{
+	return is_joined && s->wait != DB_WAIT_FULL ? DB_WAIT_SHORT : s->wait;
+}
+
+bool host_has_given_up(const struct host *h, const struct err *err)
+{
+	return db_error_ends_short_wait(err, h->sharing.wait);
+}
+
+/* ---- deferred constraints -------------------------------------------------------------------- */
+
+bool sharing_note_use(struct host *h, size_t index, size_t owner)
+{
+	struct sharing *s = &h->sharing;
+	if (h->is_one_user)
+		return true;
+	/* A statement of the batch as a whole may belong to the work of any message. */
+	bool is_back = index == h->n_calls ? s->checked_below != 0 : index < s->checked_below;
+	s->interleaves = s->interleaves || is_back;
+	s->has_unchecked = true;
+	s->unchecked = owner;
+	s->used_below = index < s->used_below ? s->used_below : index + 1;
+	return !is_back;
+}
+
+bool sharing_queue_check(struct host *h)
+{
+	struct sharing *s = &h->sharing;
+	if (!s->has_unchecked || h->is_one_user)
+		return false;
+	s->has_unchecked = false;
+	s->checked_below = s->used_below;
+	db_queue_check_constraints(h->db);
+	return true;
+}
+
+bool sharing_allows_batch(const struct host *h)
+{
+	return !h->sharing.interleaves || !h->sharing.checks_constraints;
+}

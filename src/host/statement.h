@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: MIT */
+/* Which statements a handler may run, and whose savepoint they are about.  Pure. */
+#ifndef INBOXD_HOST_STATEMENT_H
+#define INBOXD_HOST_STATEMENT_H
+
+#include "base/buf.h"
+#include "base/sql.h"
+
+struct statement {
+	enum sql_verb verb;
+	const char *error; /* why exec and queue refuse it; NULL: they do not */
+	bool has_code;     /* DO or CREATE, which may bring code that catches errors */
+	bool leaves_state; /* in the session: db_conn_reset undoes it, db_queue_clean does not */
+	char name[SQL_NAME_MAX]; /* of the savepoint */
+};
+
+struct statement statement_parse(const char *sql);
+
+/* The savepoints that one message has set, in order, SQL_NAME_MAX bytes each: it may go back to
+ * those and to no others, or a message could undo the work of others in its batch. */
+
+/* Whether the statement may run. */
+bool savepoints_allow(const struct buf *savepoints, const struct statement *statement);
+
+/* What a statement that succeeded has changed. */
+void savepoints_note(struct buf *savepoints, const struct statement *statement);
+
+#endif
