@@ -104,13 +104,13 @@ PLUGIN_CFLAGS = $(PLUGIN_MODE) $(HARDENING) $(CF_PROTECTION) -fPIC -fvisibility=
 PLUGIN_LDFLAGS := $(filter --coverage,$(MODE)) -shared $(HARDENING_LD)
 
 # ---- what is built ---------------------------------------------------------------------------
-ROOMS := base message config ipc mq db inbox host relay
-ROLES := supervisor consumer worker publisher janitor web tracer check doctor
+ROOMS := base stats message config ipc mq db inbox host relay
+ROLES := supervisor consumer worker publisher janitor web tracer check
 LIB_SRC := $(sort $(wildcard $(ROOMS:%=src/%/*.c)))
 ROLE_SRC := $(sort $(wildcard $(ROLES:%=src/%/*.c)))
 # `inboxctl once` lends its session to a program, as the handler exec does.
-CTL_SRC := $(sort $(wildcard src/ctl/*.c)) src/handlers/exec/session.c
-HANDLER_SRC := $(sort $(wildcard src/handlers/*.c))
+CTL_SRC := $(sort $(wildcard src/ctl/*.c src/ctl/*/*.c)) src/handlers/exec/session.c
+HANDLER_SRC := $(sort $(wildcard src/handlers/*.c src/handlers/examples/*.c))
 # The programs' handler is larger: it brings the relay, and what both use of base/.
 EXEC_SRC := $(sort $(wildcard src/handlers/exec/*.c src/relay/*.c)) \
   $(addprefix src/base/,buf.c err.c fd.c json.c proc.c sql.c utf8.c)
@@ -135,7 +135,7 @@ obj = $(patsubst %.c,$(B)/obj/%.o,$(1))
 LIB := $(B)/libinboxd.a
 ROLE_LIB := $(B)/libroles.a
 CTL_LIB := $(B)/libctl.a
-HANDLERS := $(HANDLER_SRC:src/handlers/%.c=$(B)/handlers/%.so) $(B)/handlers/exec.so $(B)/handlers/http.so
+HANDLERS := $(patsubst %,$(B)/handlers/%.so,$(basename $(notdir $(HANDLER_SRC))) exec http)
 TEST_HANDLERS := $(patsubst tests/handlers/%,$(B)/tests/handlers/%.so,$(basename $(wildcard tests/handlers/*.c tests/handlers/*.cc)))
 OBJECTS := $(call obj,src/main.c $(LIB_SRC) $(ROLE_SRC) $(CTL_SRC) $(UNIT_SRC) $(INTEGRATION_SRC) \
   $(FAULTS_SRC) $(PUBLISHERS_SRC) $(filter-out tests/bench/bench_handler.c,$(BENCH_SRC)) $(INSTRUCTIONS_SRC) \
@@ -191,11 +191,18 @@ $(B)/obj/%.o: %.c $(B)/flags | $(B)/.libraries
 	$(call say,CC)
 	$(Q)$(COMPILE) -c -o $@ $<
 
+# A handler that is one file.
+define plugin
+@mkdir -p $(@D)
+$(call say,SO)
+$(Q)$(CC) -D_GNU_SOURCE -Isrc/include -std=gnu11 $(WARNINGS) $(PLUGIN_CFLAGS) $(CPPFLAGS) $(CFLAGS) \
+  -MMD -MP $(PLUGIN_LDFLAGS) $(LDFLAGS) -o $@ $<
+endef
+
 $(B)/handlers/%.so: src/handlers/%.c $(B)/flags | $(B)/.libraries
-	@mkdir -p $(@D)
-	$(call say,SO)
-	$(Q)$(CC) -D_GNU_SOURCE -Isrc/include -std=gnu11 $(WARNINGS) $(PLUGIN_CFLAGS) $(CPPFLAGS) $(CFLAGS) \
-	  -MMD -MP $(PLUGIN_LDFLAGS) $(LDFLAGS) -o $@ $<
+	$(plugin)
+$(B)/handlers/%.so: src/handlers/examples/%.c $(B)/flags | $(B)/.libraries
+	$(plugin)
 
 $(B)/pic/%.o: %.c $(B)/flags | $(B)/.libraries
 	@mkdir -p $(@D)
@@ -253,10 +260,7 @@ $(BENCH): $(B)/tests/bench/%: $(B)/obj/tests/bench/%.o $(B)/obj/tests/bench/amqp
 	$(LINK) $(PKG_LIBS)
 
 $(B)/tests/bench/bench.so: tests/bench/bench_handler.c $(B)/flags
-	@mkdir -p $(@D)
-	$(call say,SO)
-	$(Q)$(CC) -D_GNU_SOURCE -Isrc/include -std=gnu11 $(WARNINGS) $(PLUGIN_CFLAGS) $(CPPFLAGS) $(CFLAGS) \
-	  -MMD -MP $(PLUGIN_LDFLAGS) $(LDFLAGS) -o $@ $<
+	$(plugin)
 
 $(B)/tests/bench/inbox_rows: $(B)/obj/tests/bench/inbox_rows.o $(LIB)
 	@mkdir -p $(@D)
@@ -523,8 +527,7 @@ format:
 # ---- install ---------------------------------------------------------------------------------
 D = $(DESTDIR)
 SHIPPED_HANDLERS := $(filter %/sql.so %/exec.so %/http.so,$(HANDLERS))
-EXAMPLES := $(filter-out src/handlers/sql.c,$(sort $(wildcard src/handlers/*.[ch] src/handlers/*.sql src/handlers/*.json \
-  systemd/examples/*.conf)))
+EXAMPLES := $(sort $(wildcard src/handlers/examples/* systemd/examples/*.conf))
 MONITORING := conf/monitoring/inboxd.rules.yaml conf/monitoring/dashboard.json
 MAN := $(sort $(wildcard conf/man/*.[1-9]))
 PUBLIC_HEADERS := $(sort $(wildcard src/include/inboxd/*.h))

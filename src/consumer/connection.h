@@ -4,7 +4,7 @@
 #define INBOXD_CONSUMER_CONNECTION_H
 
 #include "base/backoff.h"
-#include "base/stats.h"
+#include "stats/stats.h"
 #include "consumer/watch.h"
 #include "mq/mq.h"
 

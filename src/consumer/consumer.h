@@ -4,7 +4,7 @@
 #ifndef INBOXD_CONSUMER_CONSUMER_H
 #define INBOXD_CONSUMER_CONSUMER_H
 
-#include "base/stats.h"
+#include "stats/stats.h"
 #include "config/config.h"
 
 /* Runs until the supervisor asks it to stop, or is gone.  Returns the exit code; closes control_fd.

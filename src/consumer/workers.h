@@ -4,7 +4,7 @@
 #ifndef INBOXD_CONSUMER_WORKERS_H
 #define INBOXD_CONSUMER_WORKERS_H
 
-#include "base/stats.h"
+#include "stats/stats.h"
 #include "consumer/watch.h"
 #include "ipc/channel.h"
 #include "ipc/protocol.h"

@@ -2,7 +2,7 @@
 /* inboxctl doctor. */
 #include "ctl/ctl.h"
 
-#include "doctor/doctor.h"
+#include "ctl/doctor/doctor.h"
 
 static int run(struct ctl *ctl)
 {

@@ -11,9 +11,9 @@
 
 #include "base/fd.h"
 #include "config/service.h"
-#include "web/status.h"
-#include "web/health.h"
-#include "web/metrics.h"
+#include "stats/status.h"
+#include "stats/health.h"
+#include "stats/metrics.h"
 
 enum { WATCH_EVERY_S = 2 };
 

@@ -4,7 +4,7 @@
 #ifndef INBOXD_IPC_SPAN_H
 #define INBOXD_IPC_SPAN_H
 
-#include "base/stats.h"
+#include "stats/stats.h"
 #include "message/trace.h"
 
 #include <sys/types.h>

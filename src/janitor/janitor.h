@@ -4,7 +4,7 @@
 #ifndef INBOXD_JANITOR_JANITOR_H
 #define INBOXD_JANITOR_JANITOR_H
 
-#include "base/stats.h"
+#include "stats/stats.h"
 #include "config/config.h"
 
 /* Runs until SIGTERM, which ends it at once.  config: one database and its consumers.  slot: its

@@ -4,7 +4,7 @@
 #define INBOXD_PUBLISHER_CONFIRMS_H
 
 #include "base/bytes.h"
-#include "base/stats.h"
+#include "stats/stats.h"
 #include "ipc/span.h"
 #include "publisher/destinations.h"
 

@@ -5,7 +5,7 @@
 #ifndef INBOXD_PUBLISHER_PUBLISHER_H
 #define INBOXD_PUBLISHER_PUBLISHER_H
 
-#include "base/stats.h"
+#include "stats/stats.h"
 #include "config/config.h"
 #include "ipc/span.h"
 

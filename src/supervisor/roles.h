@@ -3,7 +3,7 @@
 #ifndef INBOXD_SUPERVISOR_ROLES_H
 #define INBOXD_SUPERVISOR_ROLES_H
 
-#include "base/stats.h"
+#include "stats/stats.h"
 #include "config/config.h"
 
 /* Descriptors that a process is started with. */

@@ -2,7 +2,7 @@
 /* Starts the processes of a unit, watches them, and starts them again. */
 #include "supervisor/unit.h"
 
-#include "base/alone.h"
+#include "stats/alone.h"
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/fd.h"

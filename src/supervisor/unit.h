@@ -5,7 +5,7 @@
 #define INBOXD_SUPERVISOR_UNIT_H
 
 #include "base/backoff.h"
-#include "base/stats.h"
+#include "stats/stats.h"
 #include "host/loader.h"
 #include "supervisor/child.h"
 

@@ -3,7 +3,7 @@
 #ifndef INBOXD_TRACER_TRACER_H
 #define INBOXD_TRACER_TRACER_H
 
-#include "base/stats.h"
+#include "stats/stats.h"
 #include "config/config.h"
 
 /* Runs until SIGTERM; returns the exit code.  spans_fd: see ipc/span.h. */

@@ -4,7 +4,7 @@
 #define INBOXD_WEB_HISTORY_H
 
 #include "base/buf.h"
-#include "base/stats.h"
+#include "stats/stats.h"
 
 enum { HISTORY_STEP_MS = 2000, HISTORY_POINTS = 150 };
 

@@ -9,12 +9,12 @@
 #include "base/log.h"
 #include "web/access.h"
 #include "web/api.h"
-#include "web/health.h"
+#include "stats/health.h"
 #include "web/history.h"
 #include "web/listen.h"
-#include "web/metrics.h"
+#include "stats/metrics.h"
 #include "web/session.h"
-#include "web/status.h"
+#include "stats/status.h"
 
 #include <microhttpd.h>
 #include <poll.h>

@@ -3,7 +3,7 @@
 #ifndef INBOXD_WEB_WEB_H
 #define INBOXD_WEB_WEB_H
 
-#include "base/stats.h"
+#include "stats/stats.h"
 #include "config/config.h"
 
 /* Runs until SIGTERM ends it.  A port that is taken is tried again. */

@@ -4,7 +4,7 @@
 #define INBOXD_WORKER_OUTCOME_H
 
 #include "host/host.h"
-#include "base/stats.h"
+#include "stats/stats.h"
 #include "inbox/inbox.h"
 
 /* Fills in state, reason and delay, after an attempt alone that did not end with HOST_DONE.

@@ -2,7 +2,7 @@
 /* Decides which redelivered messages may run now, and beside which others. */
 #include "worker/redelivered.h"
 
-#include "base/alone.h"
+#include "stats/alone.h"
 #include "base/clock.h"
 #include "base/fd.h"
 #include "worker/session.h"

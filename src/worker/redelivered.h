@@ -5,7 +5,7 @@
 #ifndef INBOXD_WORKER_REDELIVERED_H
 #define INBOXD_WORKER_REDELIVERED_H
 
-#include "base/stats.h"
+#include "stats/stats.h"
 #include "message/message.h"
 
 struct job;

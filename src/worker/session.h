@@ -4,7 +4,7 @@
 #define INBOXD_WORKER_SESSION_H
 
 #include "base/backoff.h"
-#include "base/stats.h"
+#include "stats/stats.h"
 #include "host/host.h"
 #include "inbox/inbox.h"
 #include "ipc/channel.h"

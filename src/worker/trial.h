@@ -4,7 +4,7 @@
 #ifndef INBOXD_WORKER_TRIAL_H
 #define INBOXD_WORKER_TRIAL_H
 
-#include "base/stats.h"
+#include "stats/stats.h"
 #include "host/host.h"
 #include "message/message.h"
 

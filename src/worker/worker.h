@@ -4,7 +4,7 @@
 #ifndef INBOXD_WORKER_WORKER_H
 #define INBOXD_WORKER_WORKER_H
 
-#include "base/stats.h"
+#include "stats/stats.h"
 #include "config/config.h"
 #include "host/loader.h"
 #include "ipc/span.h"

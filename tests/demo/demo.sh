@@ -55,7 +55,7 @@ say "  PostgreSQL $(query -c 'SHOW server_version') on port $INBOXD_TEST_PGPORT,
 
 # No unique constraint anywhere: nothing but inboxd keeps an effect from happening twice.
 query <"$here/orders.sql" || exit 1
-query <"$here/../../src/handlers/ledger.sql" || exit 1
+query <"$here/../../src/handlers/examples/ledger.sql" || exit 1
 
 cat >"$dir/inboxd.yaml" <<END
 broker: {uri: "$INBOXD_TEST_AMQP_URI"}

@@ -83,10 +83,7 @@ expected() {
 	for file in src/include/inboxd/*.h; do
 		echo "f 644 usr/local/include/inboxd/${file##*/}"
 	done
-	for file in src/handlers/*.c src/handlers/*.sql src/handlers/*.json; do
-		[ "$file" = src/handlers/sql.c ] || echo "f 644 usr/local/share/doc/inboxd/examples/${file##*/}"
-	done
-	for file in systemd/examples/*.conf; do
+	for file in src/handlers/examples/* systemd/examples/*.conf; do
 		echo "f 644 usr/local/share/doc/inboxd/examples/${file##*/}"
 	done
 	for file in conf/man/*.[1-9]; do

@@ -7,7 +7,7 @@
  * gives COUNT messages, numbered from FIRST on, to the only consumer of CONFIG.  COMMAND is inboxd
  * itself, or what runs it. */
 #include "base/fd.h"
-#include "base/stats.h"
+#include "stats/stats.h"
 #include "host/loader.h"
 #include "ipc/channel.h"
 #include "ipc/control.h"

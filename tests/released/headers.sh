@@ -9,4 +9,4 @@ rm -rf "$2/include" "$2/examples"
 mkdir -p "$2/include/inboxd" "$2/examples"
 cp "$1"/src/*/inboxd/*.h "$2/include/inboxd/"
 # sql.c is not installed as an example, but it is the largest handler that needs the header only.
-cp "$1"/src/handlers/*.c "$1"/src/handlers/*.sql "$2/examples/"
+find "$1/src/handlers" \( -name exec -o -name http \) -prune -o \( -name '*.c' -o -name '*.sql' \) -exec cp {} "$2/examples/" \;

@@ -595,8 +595,8 @@ START_TEST(the_example_passes_its_test)
 	AUTO(buf) struct buf text = {0};
 	struct err err;
 	const char *sources = getenv("INBOXD_TEST_SOURCES");
-	AUTO(free) char *tables = xasprintf("%s/../src/handlers/ledger.sql", sources);
-	AUTO(free) char *file = xasprintf("%s/../src/handlers/ledger.json", sources);
+	AUTO(free) char *tables = xasprintf("%s/../src/handlers/examples/ledger.sql", sources);
+	AUTO(free) char *file = xasprintf("%s/../src/handlers/examples/ledger.json", sources);
 	world_begin(&w, "example");
 	ck_assert_int_eq(fd_read_file(tables, 1 << 16, &text, &err), RC_OK);
 	sql(&w, "SET search_path = %s; %s; GRANT ALL ON ALL TABLES IN SCHEMA %s TO PUBLIC", w.name,

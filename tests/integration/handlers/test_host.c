@@ -1158,7 +1158,7 @@ static void make_ledger(void)
 {
 	AUTO(buf) struct buf sql = {0};
 	char path[4096];
-	(void)snprintf(path, sizeof path, "%s/../src/handlers/ledger.sql",
+	(void)snprintf(path, sizeof path, "%s/../src/handlers/examples/ledger.sql",
 		environment("INBOXD_TEST_SOURCES"));
 	ck_assert_msg(fd_read_file(path, 1 << 16, &sql, &t.err) == RC_OK, "%s", t.err.text);
 	(void)admin("SET ROLE inboxd");

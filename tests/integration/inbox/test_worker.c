@@ -6,7 +6,7 @@
 
 #include "base/clock.h"
 #include "base/fd.h"
-#include "base/stats.h"
+#include "stats/stats.h"
 #include "ipc/channel.h"
 #include "host/loader.h"
 #include "ipc/protocol.h"

@@ -3,7 +3,7 @@
 #include "foreground.h"
 
 #include "base/fd.h"
-#include "base/stats.h"
+#include "stats/stats.h"
 
 #include <fcntl.h>
 #include <signal.h>

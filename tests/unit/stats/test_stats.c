@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "base/stats.h"
+#include "stats/stats.h"
 
 #include "unit.h"
 
@@ -159,7 +159,7 @@ START_TEST(a_map_in_a_directory_is_fresh_and_has_one_owner)
 }
 END_TEST
 
-UNIT_SUITE("base/stats", another_process_sees_what_is_counted,
+UNIT_SUITE("stats/stats", another_process_sees_what_is_counted,
 	a_place_keeps_its_slot_and_its_counters, a_released_slot_is_taken_again_empty,
 	says_when_all_slots_are_taken, the_longest_names_are_told_apart_and_found_again,
 	refuses_a_map_that_is_not_of_this_version, a_map_in_a_directory_is_fresh_and_has_one_owner)

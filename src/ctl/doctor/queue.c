@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* A queue is described by a JSON object in the form of the management API. */
-#include "doctor/queue.h"
+#include "ctl/doctor/queue.h"
 
 #include "base/fd.h"
 #include "base/json.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "base/alone.h"
+#include "stats/alone.h"
 
 #include "unit.h"
 
@@ -93,6 +93,6 @@ START_TEST(two_processes_never_run_beside_each_other_when_one_is_alone)
 }
 END_TEST
 
-UNIT_SUITE("base/alone", nothing_begins_while_one_is_to_run_alone,
+UNIT_SUITE("stats/alone", nothing_begins_while_one_is_to_run_alone,
 	the_end_of_any_but_the_one_that_runs_alone_changes_nothing_for_the_others,
 	two_processes_never_run_beside_each_other_when_one_is_alone)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* The status: a table of consumers, a table of publishers, and below them what is wrong. */
-#include "web/status.h"
+#include "stats/status.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* The shared map of counters. */
-#include "base/stats.h"
+#include "stats/stats.h"
 
 #include "base/backoff.h"
 #include "base/fd.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* The table of metrics. */
-#include "web/metrics.h"
+#include "stats/metrics.h"
 
 #include "base/version.h"
 

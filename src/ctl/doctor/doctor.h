@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* `inboxctl doctor`: the checks of `inboxd --check --connect`, and settings that work today but
  * lose or repeat messages on a bad day.  It changes nothing. */
-#ifndef INBOXD_DOCTOR_DOCTOR_H
-#define INBOXD_DOCTOR_DOCTOR_H
+#ifndef INBOXD_CTL_DOCTOR_DOCTOR_H
+#define INBOXD_CTL_DOCTOR_DOCTOR_H
 
 #include <stdbool.h>
 

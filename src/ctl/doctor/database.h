@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Connections, indexes, settings and clock of a database. */
-#ifndef INBOXD_DOCTOR_DATABASE_H
-#define INBOXD_DOCTOR_DATABASE_H
+#ifndef INBOXD_CTL_DOCTOR_DATABASE_H
+#define INBOXD_CTL_DOCTOR_DATABASE_H
 
 #include "check/findings.h"
 #include "config/config.h"

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 /* The order of the checks, and those that need no server. */
-#include "doctor/doctor.h"
+#include "ctl/doctor/doctor.h"
 
 #include "base/fd.h"
-#include "base/stats.h"
+#include "stats/stats.h"
 #include "check/check.h"
 #include "config/service.h"
-#include "doctor/database.h"
-#include "doctor/queue.h"
+#include "ctl/doctor/database.h"
+#include "ctl/doctor/queue.h"
 #include "host/loader.h"
 
 #include <errno.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "base/alone.h"
+#include "stats/alone.h"
 
 static uint32_t number_of(const struct stats *s, const struct stats_slot *slot)
 {

@@ -3,8 +3,8 @@
  * janitor also writes what it counts for a consumer.  Every user of the host may read them, so no
  * text in them quotes a message.  A slot belongs to a place (consumer "orders", its worker 2), not
  * to a pid: counters go on over a restart. */
-#ifndef INBOXD_BASE_STATS_H
-#define INBOXD_BASE_STATS_H
+#ifndef INBOXD_STATS_STATS_H
+#define INBOXD_STATS_STATS_H
 
 #include "base/err.h"
 
@@ -166,7 +166,7 @@ struct stats_distribution {
 struct stats_slot {
 	_Atomic uint32_t role;
 	_Atomic int32_t pid;
-	_Atomic bool is_running;   /* a worker's: see base/alone.h */
+	_Atomic bool is_running;   /* a worker's: see stats/alone.h */
 	char name[STATS_NAME_MAX]; /* of its unit, as the supervisor calls it; written before role
 				    */
 	_Atomic uint32_t index;    /* of the worker */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Health, from the shared counters. */
-#include "web/health.h"
+#include "stats/health.h"
 
 /* A worker may be restarting: that is part of normal work. */
 static bool is_looked_at(enum stats_role role)

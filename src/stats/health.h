@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 /* What monitoring and load balancers ask: does it live, is it ready.  Each answer names what is
  * wrong, a line for each. */
-#ifndef INBOXD_WEB_HEALTH_H
-#define INBOXD_WEB_HEALTH_H
+#ifndef INBOXD_STATS_HEALTH_H
+#define INBOXD_STATS_HEALTH_H
 
 #include "base/buf.h"
-#include "base/stats.h"
+#include "stats/stats.h"
 
 /* Whether all processes run, whatever broker and database do. */
 bool health_is_alive(const struct stats *s, struct buf *out);

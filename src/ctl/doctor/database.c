@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Each check is one statement in a read-only transaction. */
-#include "doctor/database.h"
+#include "ctl/doctor/database.h"
 
 #include "base/clock.h"
 #include "base/fd.h"

@@ -2,10 +2,10 @@
 /* Lets one worker run a message alone in the whole daemon.  Each worker marks in the shared map
  * that it runs something, and one worker at a time may ask the others to begin nothing new. Nothing
  * here waits. */
-#ifndef INBOXD_BASE_ALONE_H
-#define INBOXD_BASE_ALONE_H
+#ifndef INBOXD_STATS_ALONE_H
+#define INBOXD_STATS_ALONE_H
 
-#include "base/stats.h"
+#include "stats/stats.h"
 
 /* Call it before each run.  False: another worker is to run alone, so nothing may begin now. */
 bool alone_enter(struct stats *s, struct stats_slot *slot);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-#include "web/metrics.h"
+#include "stats/metrics.h"
 
 #include "base/fd.h"
-#include "web/health.h"
+#include "stats/health.h"
 
 #include "unit.h"
 
@@ -135,6 +135,6 @@ START_TEST(health_names_what_is_wrong)
 }
 END_TEST
 
-UNIT_SUITE("web/metrics", a_consumer_has_the_sums_of_its_own_workers,
+UNIT_SUITE("stats/metrics", a_consumer_has_the_sums_of_its_own_workers,
 	buckets_of_a_histogram_contain_those_below_them, a_depth_that_is_not_known_has_no_sample,
 	a_consumer_is_up_while_it_consumes_and_its_process_lives, health_names_what_is_wrong)

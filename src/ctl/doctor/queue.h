@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Settings of queues by which the broker drops messages, or delivers them too late. */
-#ifndef INBOXD_DOCTOR_QUEUE_H
-#define INBOXD_DOCTOR_QUEUE_H
+#ifndef INBOXD_CTL_DOCTOR_QUEUE_H
+#define INBOXD_CTL_DOCTOR_QUEUE_H
 
 #include "check/findings.h"
 #include "config/config.h"

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /* The counters as metrics, in the text format of Prometheus. */
-#ifndef INBOXD_WEB_METRICS_H
-#define INBOXD_WEB_METRICS_H
+#ifndef INBOXD_STATS_METRICS_H
+#define INBOXD_STATS_METRICS_H
 
 #include "base/buf.h"
-#include "base/stats.h"
+#include "stats/stats.h"
 
 #define METRICS_TYPE "text/plain; version=0.0.4; charset=utf-8"
 
