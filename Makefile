@@ -23,11 +23,6 @@ ZSHCOMPDIR ?= $(PREFIX)/share/zsh/site-functions
 B := build/$(VARIANT)
 PKG_CONFIG ?= pkg-config
 INSTALL ?= install
-CLANG ?= clang
-CLANG_FORMAT ?= clang-format
-CLANG_TIDY ?= clang-tidy
-CPPCHECK ?= cppcheck
-SHELLCHECK ?= shellcheck
 
 # V=1 shows whole commands; otherwise a short line for each file made.
 ifdef V
@@ -88,9 +83,8 @@ $(call once,PQ_CFLAGS,$(PKG_CONFIG) --cflags libpq)
 $(call once,EXEC_LIBS,$(PKG_CONFIG) --libs libpq libssl libcrypto)
 $(call once,CURL_CFLAGS,$(PKG_CONFIG) --cflags libcurl)
 $(call once,CURL_LIBS,$(PKG_CONFIG) --libs libcurl)
-$(call once,CHECK_LIBS,$(PKG_CONFIG) --libs check)
 
-OUR_CPPFLAGS := -D_GNU_SOURCE -Isrc -Isrc/include -Itests/unit -I$(B)/gen
+OUR_CPPFLAGS := -D_GNU_SOURCE -Isrc -Isrc/include -I$(B)/gen
 # uthash's default falls through in a way that clang warns about.
 OUR_CPPFLAGS += -DHASH_FUNCTION=HASH_FNV
 OUR_CFLAGS = -std=gnu11 $(WARNINGS) $(MODE) $(HARDENING) $(CF_PROTECTION) -fPIE $(PKG_CFLAGS)
@@ -115,20 +109,12 @@ HANDLER_SRC := $(sort $(wildcard src/handlers/*.c src/handlers/examples/*.c))
 EXEC_SRC := $(sort $(wildcard src/handlers/exec/*.c src/relay/*.c)) \
   $(addprefix src/base/,buf.c err.c fd.c json.c proc.c sql.c utf8.c)
 HTTP_SRC := $(sort $(wildcard src/handlers/http/*.c)) src/base/buf.c
-UNIT_SRC := $(sort $(wildcard tests/unit/*.c tests/unit/*/*.c))
-INTEGRATION_SRC := $(sort $(wildcard tests/integration/*.c))
-FAULTS_SRC := $(sort $(wildcard tests/faults/*.c))
-PUBLISHERS_SRC := $(sort $(wildcard tests/publishers/*.c))
-BENCH_SRC := $(sort $(wildcard tests/bench/*.c))
-INSTRUCTIONS_SRC := $(sort $(wildcard tests/instructions/*.c))
 SQL := $(sort $(wildcard sql/*.sql))
 
 # The files that name an installed place: these alone are compiled anew when one changes.
 PLACES := -DINBOXD_SYSCONFDIR='"$(SYSCONFDIR)"' -DINBOXD_HANDLERDIR='"$(HANDLERDIR)"' \
   -DINBOXD_DOCDIR='"$(DOCDIR)"'
-PLACES_IN := src/main.c src/config/schema.c src/config/service.c src/ctl/args.c tests/unit/config/test_config.c \
-  tests/unit/config/test_print.c tests/unit/config/test_service.c tests/unit/handlers/test_exec_command.c \
-  tests/unit/handlers/test_exec_explain.c
+PLACES_IN := src/main.c src/config/schema.c src/config/service.c src/ctl/args.c
 EXEC_PLACES_IN := src/handlers/exec/command.c src/handlers/exec/explain.c
 
 obj = $(patsubst %.c,$(B)/obj/%.o,$(1))
@@ -136,35 +122,28 @@ LIB := $(B)/libinboxd.a
 ROLE_LIB := $(B)/libroles.a
 CTL_LIB := $(B)/libctl.a
 HANDLERS := $(patsubst %,$(B)/handlers/%.so,$(basename $(notdir $(HANDLER_SRC))) exec http)
-TEST_HANDLERS := $(patsubst tests/handlers/%,$(B)/tests/handlers/%.so,$(basename $(wildcard tests/handlers/*.c tests/handlers/*.cc)))
-OBJECTS := $(call obj,src/main.c $(LIB_SRC) $(ROLE_SRC) $(CTL_SRC) $(UNIT_SRC) $(INTEGRATION_SRC) \
-  $(FAULTS_SRC) $(PUBLISHERS_SRC) $(filter-out tests/bench/bench_handler.c,$(BENCH_SRC)) $(INSTRUCTIONS_SRC) \
-  $(wildcard tests/fuzz/*.c))
+OBJECTS := $(call obj,src/main.c $(LIB_SRC) $(ROLE_SRC) $(CTL_SRC))
 
 # $(call remember,FILE,TEXT) writes FILE when TEXT is not what it holds: whatever depends on it is made
 # again when compiler, flags or the list of sources change, and only then.
 define remember
+ifeq ($(findstring n,$(firstword -$(MAKEFLAGS))),) # but not by make -n
+ifneq ($(filter-out help clean format uninstall,$(or $(MAKECMDGOALS),all)),)
 ifneq ($$(file <$(1)),$$(strip $(2)))
 $$(shell mkdir -p $$(dir $(1)))
 $$(file >$(1),$$(strip $(2)))
 endif
+endif
+endif
 endef
-ifeq ($(findstring n,$(firstword -$(MAKEFLAGS))),) # but not by make -n
-ifneq ($(filter-out help clean format uninstall,$(or $(MAKECMDGOALS),all)),)
 $(eval $(call remember,$(B)/flags,$$(CC) $$(CPPFLAGS) $$(CFLAGS) $$(LDFLAGS) $$(WARNINGS) $$(MODE) \
   $$(HARDENING) $$(OUR_CPPFLAGS)))
 $(eval $(call remember,$(B)/gen/sql_files.h,$$(patsubst sql/%.sql,SQL_FILE(%),$$(SQL))))
 $(eval $(call remember,$(B)/places,$$(PLACES)))
-$(eval $(call remember,$(B)/sources,$$(LIB_SRC) $$(ROLE_SRC) $$(CTL_SRC) $$(UNIT_SRC) $$(INTEGRATION_SRC) \
-  $$(FAULTS_SRC) $$(EXEC_SRC) $$(HTTP_SRC)))
-endif
-endif
+$(eval $(call remember,$(B)/sources,$$(LIB_SRC) $$(ROLE_SRC) $$(CTL_SRC) $$(EXEC_SRC) $$(HTTP_SRC)))
 
 $(call obj,$(PLACES_IN)) $(EXEC_PLACES_IN:%.c=$(B)/pic/%.o): $(B)/places
 $(call obj,$(PLACES_IN)) $(EXEC_PLACES_IN:%.c=$(B)/pic/%.o): OUR_CPPFLAGS += $(PLACES)
-
-# The tests take longer to optimise than to run.
-$(call obj,$(UNIT_SRC) $(INTEGRATION_SRC) $(FAULTS_SRC)): MODE += -O0 -U_FORTIFY_SOURCE
 
 all: $(B)/inboxd $(B)/inboxctl $(HANDLERS)
 
@@ -231,299 +210,6 @@ $(B)/.libraries:
 	  echo "inboxd needs $(PKGS); on Debian: apt-get install $$(tests/deps.sh list build)" >&2; exit 1; }
 	@touch $@
 
-# ---- tests -----------------------------------------------------------------------------------
-$(B)/tests/unit: $(call obj,$(UNIT_SRC)) $(CTL_LIB) $(ROLE_LIB) $(LIB)
-	@mkdir -p $(@D)
-	$(call say,LD)
-	$(LINK) $(CHECK_LIBS) $(PKG_LIBS) -ldl -lm
-
-$(B)/tests/integration: $(call obj,$(INTEGRATION_SRC) tests/unit/unit.c tests/unit/mq/certs.c \
-  tests/unit/mq/relay.c tests/unit/relay/talk.c) $(LIB) $(B)/sources
-	@mkdir -p $(@D)
-	$(call say,LD)
-	$(LINK) $(CHECK_LIBS) $(PKG_LIBS) -ldl -lm
-
-# On the harness of the integration tests, without their suites.
-$(B)/tests/faults: $(call obj,$(FAULTS_SRC))
-$(B)/tests/publishers: $(call obj,$(PUBLISHERS_SRC))
-$(B)/tests/faults $(B)/tests/publishers: $(call obj,$(filter-out tests/integration/test_%,$(INTEGRATION_SRC)) \
-  tests/unit/unit.c) $(LIB) $(B)/sources
-	@mkdir -p $(@D)
-	$(call say,LD)
-	$(LINK) $(CHECK_LIBS) $(PKG_LIBS) -ldl -lm
-
-# The programs of the benchmark: what publishes, and the floor that inboxd is measured against.
-BENCH := $(B)/tests/bench/load $(B)/tests/bench/floor
-$(BENCH): $(B)/tests/bench/%: $(B)/obj/tests/bench/%.o $(B)/obj/tests/bench/amqp.o
-	@mkdir -p $(@D)
-	$(call say,LD)
-	$(LINK) $(PKG_LIBS)
-
-$(B)/tests/bench/bench.so: tests/bench/bench_handler.c $(B)/flags
-	$(plugin)
-
-$(B)/tests/bench/inbox_rows: $(B)/obj/tests/bench/inbox_rows.o $(LIB)
-	@mkdir -p $(@D)
-	$(call say,LD)
-	$(LINK) $(PKG_LIBS) -ldl
-
-bench-programs: all $(BENCH) $(B)/tests/bench/inbox_rows $(B)/tests/bench/bench.so
-
-$(B)/tests/neighbours: $(call obj,$(INSTRUCTIONS_SRC)) $(LIB)
-	@mkdir -p $(@D)
-	$(call say,LD)
-	$(LINK) $(PKG_LIBS) -ldl
-
-$(B)/tests/handlers/%.so: tests/handlers/%.c $(B)/flags
-	@mkdir -p $(@D)
-	$(call say,SO)
-	$(Q)$(CC) -D_GNU_SOURCE -Isrc/include -std=gnu11 -g -O1 -fPIC $(PQ_CFLAGS) -MMD -MP -shared -o $@ $<
-
-$(B)/tests/handlers/%.so: tests/handlers/%.cc $(B)/flags
-	@mkdir -p $(@D)
-	$(call say,SO)
-	$(Q)$(CXX) -Isrc/include -std=c++20 -Wall -Wextra -g -O1 -fPIC -MMD -MP -shared -o $@ $<
-
-# ---- what runs them --------------------------------------------------------------------------
-RUN := $(Q)tests/run.sh
-
-check-unit: $(B)/tests/unit $(TEST_HANDLERS)
-	$(RUN) $(B)/tests/unit -- $(SUITES)
-
-check-integration: all $(B)/tests/integration $(TEST_HANDLERS)
-	$(RUN) $(B)/tests/integration -- $(SUITES)
-
-# The newest servers, and the oldest PostgreSQL.  It needs micromamba.
-check-newest: export INBOXD_TEST_QUICK ?= 1
-check-newest: export CK_TIMEOUT_MULTIPLIER ?= 2
-check-newest:
-	$(Q)tests/deps.sh check
-	$(Q)+$(MAKE) --no-print-directory all $(B)/tests/integration $(TEST_HANDLERS)
-	$(Q)tests/newest.sh $(B)/tests/integration $(SUITES)
-
-# Publishers in other languages and protocols.
-check-publishers: all $(B)/tests/publishers $(TEST_HANDLERS)
-	$(Q)tests/deps.sh publishers
-	$(Q)tests/publishers/run.sh $(B)/tests/publishers
-
-# Programs of `handler: exec` with every driver; with INBOXD_TEST_DIRECT=1 they run without inboxd.
-check-drivers: all $(B)/tests/integration $(TEST_HANDLERS)
-	$(Q)tests/deps.sh drivers
-	$(Q)tests/drivers/run.sh $(B)/tests/integration
-
-# These run on what was just built, in a place of their own.
-check-install: all
-	$(Q)tests/install/run.sh "$(MAKE)" $(B)
-
-check-examples: all
-	$(Q)tests/examples/run.sh "$(MAKE)" $(B)
-
-# What was released keeps working.  What is missing is installed first, as for check.
-check-released:
-	$(Q)tests/deps.sh check
-	$(Q)+$(MAKE) --no-print-directory all
-	$(Q)tests/released/run.sh $(B) $(SUITES)
-
-COMMIT ?=
-release-record:
-	@test -n "$(COMMIT)" || { echo "name the released commit: make release-record COMMIT=HASH" >&2; exit 64; }
-	$(Q)tests/deps.sh check
-	$(Q)tests/released/add.sh $(COMMIT)
-
-check-completion: all
-	$(Q)tests/deps.sh completion
-	$(Q)tests/completion/run.py $(B)
-
-check-systemd: all
-	$(Q)tests/deps.sh systemd
-	$(Q)tests/systemd/run.sh $(B)
-
-check-monitoring: all $(B)/tests/handlers/effect.so
-	$(Q)tests/deps.sh monitoring
-	$(Q)tests/monitoring/run.sh $(B)
-
-check-page: all
-	$(Q)tests/deps.sh page
-	$(Q)tests/page/run.sh $(B) test_page.py $(SUITES)
-
-screenshot: all
-	$(Q)tests/deps.sh page
-	$(Q)tests/page/run.sh $(B) screenshot.py conf/man/page.png
-
-check-instructions: all $(B)/tests/neighbours
-	$(Q)tests/deps.sh instructions
-	$(Q)tests/instructions/run.sh $(B) $(VARIANT) $(filter-out cc gcc,$(CC)) $(CPPFLAGS) $(CFLAGS) $(LDFLAGS)
-
-# The same kills, and the same look at memory, over ten times as many messages.
-check-kills check-memory: export INBOXD_TEST_MESSAGES ?= 200000
-check-kills: SUITES := integration/kills integration/outside integration/streams
-check-memory: SUITES := integration/messages
-check-memory: export INBOXD_TEST_ONLY := memory_does_not_grow
-check-memory: export CK_TIMEOUT_MULTIPLIER ?= 5
-check-kills check-memory: all $(B)/tests/integration $(TEST_HANDLERS)
-	$(RUN) $(B)/tests/integration -- $(SUITES)
-
-# Programs that inboxd runs, their workers and the daemon are killed; beside it the same program under Celery.
-check-program-kills: INBOXD_TEST_MESSAGES ?= 10000
-check-program-kills: all
-	$(Q)tests/deps.sh kills
-	$(Q)tests/kills/run.sh $(B) $(INBOXD_TEST_MESSAGES)
-
-# Generated programs, under inboxd and directly on PostgreSQL.
-DIFFERENTIAL_SEED ?= 0
-DIFFERENTIAL_COUNT ?= $(if $(filter 1,$(INBOXD_TEST_QUICK)),300,20000)
-DIFFERENTIAL_OPTIONS ?=
-check-differential:
-	$(Q)tests/deps.sh check
-	$(Q)+$(MAKE) --no-print-directory all
-	$(Q)tests/differential/run.sh $(B) --seed $(DIFFERENTIAL_SEED) --count $(DIFFERENTIAL_COUNT) $(DIFFERENTIAL_OPTIONS)
-
-# Every state of the models in tests/model/; CHECKS=PATTERN for some.
-CHECKS ?=
-check-model:
-	$(Q)tests/deps.sh model
-	$(Q)tests/model/run.sh '$(CHECKS)'
-
-# Built apart, with fault points; the programs of this build must not have them.
-FAULTS_B := build/faults$(if $(filter-out build/$(VARIANT),$(B)),-$(notdir $(B)))
-check-faults check: export INBOXD_TEST_SHIPPED = $(abspath $(B))
-check-faults: all faults-build
-	$(RUN) $(FAULTS_B)/tests/faults -- $(SUITES)
-
-faults-build:
-	$(Q)+$(MAKE) --no-print-directory VARIANT=faults B=$(FAULTS_B) faults-programs
-
-faults-programs: all $(B)/tests/faults $(TEST_HANDLERS)
-
-check-programs: all $(B)/tests/unit $(B)/tests/integration $(TEST_HANDLERS) faults-build
-
-# What every change must pass, in seven minutes on two cores: large tests at a smaller size, of the faults a part
-# of the grid (another one for each row) and short runs.  Its lanes keep all processors busy, so deadlines are longer.
-# What is missing is installed first; the build comes after it, in a make of its own.
-check: export INBOXD_TEST_QUICK ?= 1
-check: export CK_TIMEOUT_MULTIPLIER ?= 2
-check: export INBOXD_FAULT_STRIDE ?= 8
-check: export INBOXD_FAULT_KILLS ?= 50
-check: export INBOXD_FAULT_SECONDS ?= 30
-check:
-	$(Q)tests/deps.sh check
-	$(Q)+tests/check.sh $(B) $(FAULTS_B) $(MAKE)
-
-# Every target that tests something, each in a make of its own and so at its full size.
-check-all:
-	$(Q)+tests/check-all.sh $(MAKE)
-
-check-runners:
-	$(Q)tests/deps.sh runners
-	$(Q)tests/runners/test_runners.py $(SUITES)
-
-demo:
-	$(Q)tests/deps.sh demo
-	$(Q)+$(MAKE) --no-print-directory all
-	$(Q)tests/demo/demo.sh $(B)
-
-# QUICK=1: fewer contestants and messages, in two minutes instead of twelve.
-QUICK ?=
-bench-retention: BENCH_OPTIONS := --retention 2000000
-bench-large: BENCH_OPTIONS := --large 30000000
-bench-sized: BENCH_OPTIONS := --large 30000000 --sized
-bench-sized: export BENCH_SETTINGS ?= shared_buffers=4GB max_wal_size=16GB
-bench bench-retention bench-large bench-sized:
-	$(Q)tests/deps.sh bench
-	$(Q)+$(MAKE) --no-print-directory bench-programs
-	$(Q)tests/bench/run.sh $(B) $(BENCH_OPTIONS) $(if $(QUICK),--quick)
-
-COVERAGE_OF ?= check-unit
-coverage:
-	$(Q)tests/deps.sh lint
-	$(Q)$(MAKE) VARIANT=cov $(COVERAGE_OF)
-	$(Q)lcov --quiet --capture --directory build/cov/obj/src --output-file build/cov/coverage.info
-	$(Q)genhtml --quiet --output-directory build/cov/coverage build/cov/coverage.info
-	@lcov --summary build/cov/coverage.info
-	@echo "see build/cov/coverage/index.html"
-
-# Each target for FUZZ_SECONDS, from what it found before; a crash leaves its input in build/fuzz/.
-FUZZ_SECONDS ?= 60
-FUZZ := $(patsubst tests/fuzz/%.c,$(B)/tests/%,$(wildcard tests/fuzz/fuzz_*.c))
-fuzz:
-	$(Q)tests/deps.sh lint
-	$(Q)$(MAKE) VARIANT=fuzz CC="$(CLANG)" fuzz-all
-
-fuzz-all: $(FUZZ:=.run)
-
-$(B)/tests/fuzz_relay: $(call obj,tests/unit/relay/talk.c)
-$(B)/tests/fuzz_%: $(B)/obj/tests/fuzz/fuzz_%.o $(LIB)
-	@mkdir -p $(@D)
-	$(Q)$(call say,LD)
-	$(Q)$(Q)$(CC) $(OUR_LDFLAGS) -fsanitize=fuzzer $(LDFLAGS) -o $@ $^ $(PKG_LIBS) -ldl
-
-%.run: %
-	@mkdir -p $(B)/corpus/$(<F)
-	$(Q)$< -max_total_time=$(FUZZ_SECONDS) -timeout=5 -rss_limit_mb=1024 -verbosity=0 -print_final_stats=1 \
-	  -artifact_prefix=$(B)/$(<F)- $(B)/corpus/$(<F) $(wildcard tests/fuzz/seeds/$(<F))
-
-# ---- lint ------------------------------------------------------------------------------------
-HEADERS := $(filter-out %/testkit.h,$(sort $(wildcard src/*/*.h src/*/*/*.h tests/*/*.h tests/*/*/*.h)))
-SOURCES := $(sort src/main.c $(LIB_SRC) $(ROLE_SRC) $(CTL_SRC) $(HANDLER_SRC) $(EXEC_SRC) $(HTTP_SRC) $(UNIT_SRC) \
-  $(INTEGRATION_SRC) $(FAULTS_SRC) $(PUBLISHERS_SRC) $(INSTRUCTIONS_SRC) $(wildcard tests/handlers/*.c tests/fuzz/*.c))
-SCRIPTS := $(sort $(wildcard .ci/run tests/*.sh tests/*/*.sh conf/*/*.sh conf/completion/*.bash conf/debian/inboxd.p*))
-PLAIN_FLAGS = $(OUR_CPPFLAGS) $(PLACES) $(CPPFLAGS) -std=gnu11 $(PKG_CFLAGS)
-
-lint: lint-tools lint-new lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy
-
-lint-tools:
-	$(Q)tests/deps.sh lint
-
-# The shell asks pkg-config here, since the first line may have to install it.
-lint-new check-lint: export PYTHONDONTWRITEBYTECODE := 1
-lint-new:
-	$(Q)tests/deps.sh lint-new
-	$(Q)CLANG_FORMAT="$(CLANG_FORMAT)" CLANG_TIDY="$(CLANG_TIDY)" CPPCHECK="$(CPPCHECK)" SHELLCHECK="$(SHELLCHECK)" \
-	  tests/lint/new.py $(OUR_CPPFLAGS) $(PLACES) $(CPPFLAGS) $$($(PKG_CONFIG) --cflags $(PKGS))
-
-check-lint:
-	$(Q)tests/deps.sh lint-new
-	$(Q)tests/lint/test_new.py $(SUITES)
-
-lint-licence:
-	$(Q)tests/lint/licence.sh
-
-lint-includes:
-	$(Q)tests/lint/includes.sh
-
-lint-scripts:
-	$(Q)$(SHELLCHECK) $(SCRIPTS)
-
-# Each header compiles alone; the public ones also as C99 and as C++.  testkit.h is only an #error.
-lint-headers: | $(B)/.libraries
-	@for h in $(HEADERS); do \
-	  echo "#include \"$$h\"" | $(CC) $(PLAIN_FLAGS) $(WARNINGS) -Wno-unused-function -Werror -I. -fsyntax-only -x c - || exit 1; done
-	@for h in $(filter src/include/inboxd/%,$(HEADERS)); do \
-	  echo "#include \"$$h\"" | $(CC) -std=c99 -Wall -Wextra -Wpedantic -Werror -I. -Isrc/include -fsyntax-only -x c - && \
-	  echo "#include \"$$h\"" | $(CXX) -std=c++11 -Wall -Wextra -Wpedantic -Werror -I. -Isrc/include -fsyntax-only -x c++ - || exit 1; done
-	@echo "$(words $(HEADERS)) headers compile alone"
-
-# uninitvar is left to gcc and the analyzer of clang: this one takes out-parameters and the loops of
-# uthash for uses of what is not set.
-lint-cppcheck: | $(B)/.libraries
-	$(Q)$(call say,LINT)
-	@mkdir -p $(B)/lint/cppcheck
-	$(Q)$(Q)$(CPPCHECK) --quiet --error-exitcode=1 --std=c11 --enable=warning,performance,portability \
-	  --inline-suppr --suppress=uninitvar --suppress=ctuuninitvar --suppress=normalCheckLevelMaxBranches \
-	  --cppcheck-build-dir=$(B)/lint/cppcheck \
-	  $(filter -I% -D%,$(OUR_CPPFLAGS) $(PLACES)) $(filter src/%,$(SOURCES))
-
-# A file is looked at again when it, a header of its own or the list of checks has changed.
-lint-tidy: $(patsubst %.c,$(B)/lint/%.tidy,$(filter-out src/handlers/%,$(filter src/%,$(SOURCES))))
-$(B)/lint/%.tidy: %.c $(B)/obj/%.o .clang-tidy
-	@mkdir -p $(@D)
-	$(Q)$(call say,TIDY)
-	$(Q)$(Q)$(CLANG_TIDY) --quiet $< -- $(PLAIN_FLAGS) 2>$@.log || { cat $@.log >&2; exit 1; }
-	@touch $@
-
-format:
-	$(Q)$(CLANG_FORMAT) -i $(SOURCES) $(HEADERS)
-
 # ---- install ---------------------------------------------------------------------------------
 D = $(DESTDIR)
 SHIPPED_HANDLERS := $(filter %/sql.so %/exec.so %/http.so,$(HANDLERS))
@@ -589,118 +275,21 @@ uninstall:
 clean:
 	rm -rf build
 
-# ---- packages --------------------------------------------------------------------------------
-DEB_REVISION ?= 1
-deb:
-	$(Q)tests/deps.sh deb
-	$(Q)conf/debian/build.sh $(VERSION)-$(DEB_REVISION)
-
-IMAGE_PACKAGES ?=
-image: deb
-	$(Q)tests/deps.sh image
-	$(Q)conf/image/build.sh $(VERSION) $(IMAGE_PACKAGES)
-
-check-packages: check-deb check-image
-
-RELEASES ?= bookworm trixie
-check-deb:
-	$(Q)tests/deps.sh packages
-	$(Q)$(foreach r,$(RELEASES),tests/packages/boot.sh $(r) &&) true
-
-check-image: image
-	$(Q)tests/deps.sh packages
-	$(Q)tests/packages/image.sh $(VERSION)
-
 # ---- help ------------------------------------------------------------------------------------
 define HELP
 Targets
   all                 programs and handlers, in build/VARIANT/ (the default)
-  check               what every change must pass, in less than seven minutes on two cores
-  check-all           every check-* target at its full size (check-packages only as root), and lint, demo, fuzz, coverage,
-                      bench-programs and VARIANT=asan check; goes on after a failure and ends with a list
-  check-unit          unit tests; SUITES=name... for some
-  check-integration   tests against private servers of RabbitMQ and PostgreSQL; SUITES=name... for some
-  check-runners       check-all forgets no target; .ci/run leaves no process behind
-  check-install       what install and uninstall put, leave and remove
-  check-examples      handlers built outside the tree against what install puts
-  check-released      data, handlers, configurations and names of each release still work; SUITES=name... for some
-  release-record      builds the release COMMIT and writes tests/released/COMMIT/, which check-released reads
-  check-newest        the integration tests on RabbitMQ 4.2 and PostgreSQL 18, and the core ones on PostgreSQL 14;
-                      micromamba installs these; SUITES=name... for some
-  check-publishers    messages of clients in other languages, of MQTT and STOMP
-  check-drivers       programs of handler: exec with fifteen drivers and ORMs
-  check-differential  generated programs and statements leave the same tables under inboxd as on PostgreSQL itself;
-                      a quarter of an hour; check runs the first 300
-  check-completion    the tab key in a real bash and a real zsh
-  check-systemd       the units are valid and locked down
-  check-monitoring    alert rules, dashboard and metrics, with a real Prometheus; what ten faults look like
-  check-page          the page in a real Chromium; pictures in build/VARIANT/page/
-  screenshot          the README's picture of the page
-  check-packages      check-deb and check-image; they need root and a mirror of Debian
-  check-deb           the packages and the service, under a real systemd in a container of each of RELEASES
-  check-image         the container image, run by podman
-  check-instructions  instructions per message of worker and consumer, against tests/instructions/expected
-  check-faults        a process held at each point of a message's way while something goes away, and
-                      all faults at random for INBOXD_FAULT_SECONDS; SUITES=name... for some
-  check-programs      what check runs; faults-build is its half with fault points
-  faults-programs     what check-faults runs; with VARIANT=faults
-  check-model         the protocol's models, state by state, in a quarter of an hour; CHECKS=PATTERN for some
-  check-kills         its kill -9 tests at full size, INBOXD_TEST_MESSAGES=200000
-  check-program-kills programs of the handler exec are killed, their workers, and the daemon; beside it the same
-                      under Celery; INBOXD_TEST_MESSAGES=2000 is quick
-  check-memory        its test that memory does not grow, over as many
-  demo                real messages, duplicates among them, and the sums
-  bench               inboxd beside the least that a program must do and what people write themselves, in
-                      12 minutes; QUICK=1 in two
-  bench-retention     latency at 500 messages a second while 2 000 000 old keys are deleted; 30 minutes
-  bench-large         claims in an inbox of 30 000 000 random keys, against an empty one; about 12 minutes,
-                      some GB of disk
-  bench-sized         the same on a server with enough buffers and WAL for it; 14 minutes, 4 GB of buffers,
-                      up to 16 GB of WAL
-  bench-programs      what bench runs of ours
-  coverage            tests of COVERAGE_OF with line coverage: build/cov/coverage/index.html
-  fuzz                each target of tests/fuzz/ for FUZZ_SECONDS, with clang
-  lint                lint-tools lint-new lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy
-  lint-tools          the packages that lint needs
-  lint-new            the linters of its language on each file that is new since d704742, committed or not
-  check-lint          lint-new finds an error in each language, and leaves older and moved files alone
-  lint-licence        every file says its licence
-  lint-scripts        shellcheck over the scripts
-  lint-includes       files include each other in no circle
-  lint-headers        every header compiles alone, the public ones as C99 and C++ too
-  lint-cppcheck       cppcheck over src/
-  lint-tidy           clang-tidy, file by file
-  format              clang-format all sources in place
   install             programs, handlers, header, units, manual; never overwrites a configuration
   uninstall           removes what install put, but for the configuration
-  deb                 Debian packages inboxd and inboxd-dev, in build/deb/
-  image               container image, as build/image/inboxd.tar; needs root
   clean               removes build/
   help                this text
-Variables
+with the variables
   VARIANT=release     release debug asan tsan cov faults fuzz
   WERROR=1            warnings are errors
   V=1                 shows the commands
   CC=cc               compiler
-  CXX=g++             C++ compiler, for lint-headers and the test of a C++ handler
   CFLAGS= CPPFLAGS= LDFLAGS=   yours, behind ours
-  PKG_CONFIG INSTALL CLANG CLANG_FORMAT CLANG_TIDY CPPCHECK SHELLCHECK   programs used
-  INBOXD_TEST_LANES=  how many tests run side by side; four for each processor
-  INBOXD_TEST_PGBIN= INBOXD_TEST_RABBITBIN=   directories with the programs of other servers than Debian's
-  INBOXD_TEST_CACHE=  where check-newest installs its servers; ~/.cache/inboxd-test, for root /var/cache/inboxd-test
-  INBOXD_TEST_QUICK=  1: large tests at a smaller size, as in check
-  CK_TIMEOUT_MULTIPLIER=   stretches the deadlines of tests, for slow machines; 2 in check
-  INBOXD_FAULT_SECONDS=180 INBOXD_FAULT_SEED=   of the random run of check-faults
-  DIFFERENTIAL_SEED=0 DIFFERENTIAL_COUNT=20000   the first seed of check-differential, and the number of programs
-  DIFFERENTIAL_OPTIONS=   such as --keep-going or --mode long; tests/differential/run.sh --help lists them
-  QUICK=              1: bench does the shortest round only
-  COMMIT=             the commit that release-record records
-  FUZZ_SECONDS=60     for each target
-  COVERAGE_OF=check-unit   targets that coverage runs
-  DEB_REVISION=1      what follows the version in the names of the packages
-  IMAGE_PACKAGES=     further packages of Debian in the image, such as python3-psycopg2
-  MIRROR= SECURITY_MIRROR=   of Debian, for image and check-packages; by default those of this host's apt
-  RELEASES="bookworm trixie"   where check-deb runs
+  PKG_CONFIG INSTALL  programs used
   B=build/VARIANT     where everything is built
   DESTDIR=            put in front of every path by install and uninstall
   PREFIX=/usr/local   beneath it BINDIR, SBINDIR, LIBDIR, INCLUDEDIR, MANDIR, DOCDIR
@@ -720,14 +309,13 @@ Variables
   ZSHCOMPDIR=PREFIX/share/zsh/site-functions             completion for zsh
 endef
 help:
-	@: $(info $(HELP))
+	@: $(info $(HELP))$(foreach part,PACKAGES TESTS LINT,$(if $(HELP_$(part)),$(info $(HELP_$(part)))))
+
+# The source of the Debian packages has no tests/.
+-include conf/packages.mk tests/tests.mk
 
 .DEFAULT_GOAL := all
 .DELETE_ON_ERROR:
 .SECONDARY:
--include $(OBJECTS:.o=.d) $(patsubst %.c,$(B)/pic/%.d,$(EXEC_SRC) $(HTTP_SRC)) $(HANDLERS:.so=.d) $(TEST_HANDLERS:.so=.d)
-.PHONY: bench-large bench-sized bench-retention check-page screenshot all check check-all check-unit check-install check-systemd check-monitoring check-examples check-instructions check-integration check-publishers check-drivers check-programs check-faults faults-build faults-programs check-model check-kills check-program-kills check-memory demo bench bench-programs coverage fuzz format install uninstall clean help
-.PHONY: check-completion lint lint-tools lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy
-.PHONY: check-released release-record check-differential check-newest
-.PHONY: deb image check-packages check-deb check-image
-.PHONY: lint-new check-lint check-runners
+-include $(OBJECTS:.o=.d) $(patsubst %.c,$(B)/pic/%.d,$(EXEC_SRC) $(HTTP_SRC)) $(HANDLERS:.so=.d)
+.PHONY: all install uninstall clean help

@@ -4,7 +4,7 @@
 -- A consumer with the option identity has two settings in these transactions: inboxd.entry is its name, and
 -- inboxd.other_entries names those of its configuration that have the same identity.
 --
--- `state || ''` keeps the planner from a partial index that seems to be empty; see tests/integration/backlog.sql.
+-- `state || ''` keeps the planner from a partial index that seems to be empty; see tests/integration/inbox/backlog.sql.
 
 -- Makes a parked message due now.  Unless it was waiting, it gets all its attempts again.
 CREATE OR REPLACE FUNCTION @schema@.make_due(p_id bigint) RETURNS void

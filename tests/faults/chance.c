@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "chance.h"
 
-#include "../integration/harness.h"
+#include "harness.h"
 
 #include <stdlib.h>
 #include <unistd.h>

@@ -4,9 +4,9 @@
 #ifndef INBOXD_TESTS_FAULTS_FIELD_H
 #define INBOXD_TESTS_FAULTS_FIELD_H
 
-#include "../integration/harness.h"
+#include "harness.h"
 #include "oracle.h"
-#include "../integration/proxy.h"
+#include "proxy.h"
 #include "standing.h"
 
 enum { FIELD_DAEMONS = 2 };

@@ -5,7 +5,7 @@
 #ifndef INBOXD_TESTS_FAULTS_ORACLE_H
 #define INBOXD_TESTS_FAULTS_ORACLE_H
 
-#include "../integration/harness.h"
+#include "harness.h"
 
 /* Where a message may end. */
 enum oracle_outcome {

@@ -2,7 +2,7 @@
 #include "standing.h"
 
 #include "base/fault.h"
-#include "../integration/harness.h"
+#include "harness.h"
 
 #include <errno.h>
 #include <fcntl.h>

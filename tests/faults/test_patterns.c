@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* The grid for chains of daemons, calls, order and streams.  Messages are numbered, and the effects
  * must be these numbers, each once. */
-#include "../integration/endpoint.h"
+#include "endpoint.h"
 #include "field.h"
 #include "points.h"
 

@@ -34,10 +34,10 @@ static void start(struct world *w, const char *script, const char *pem)
 
 void endpoint_start(struct world *w, const char *pem)
 {
-	start(w, "tests/integration/endpoint.py", pem);
+	start(w, "tests/harness/endpoint.py", pem);
 }
 
 void collector_start(struct world *w)
 {
-	start(w, "tests/integration/collector.py", NULL);
+	start(w, "tests/harness/collector.py", NULL);
 }

@@ -37,7 +37,7 @@ const char *environment(const char *name)
 {
 	const char *v = getenv(name);
 	if (v == NULL)
-		ck_abort_msg("%s is not set: run this by tests/integration/run.sh", name);
+		ck_abort_msg("%s is not set: run this by tests/run.sh", name);
 	return v;
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* What an integration test needs: a world of its own (directory, schema, queue names), the private
- * servers that tests/integration/run.sh has started, a running inboxd, and waiting for conditions
+ * servers that tests/run.sh has started, a running inboxd, and waiting for conditions
  * with a deadline. Anything unexpected fails the test, which ends its process at once: the daemons
  * die with it, the directory stays, and run.sh prints the ends of its logs. */
 #ifndef INBOXD_TESTS_INTEGRATION_HARNESS_H

@@ -130,7 +130,8 @@ env -u MAKEFLAGS "$make" -n B="$root/build" DESTDIR="$root" PREFIX=/opt/inboxd S
 
 # Every target and every variable that may be set is in the help.
 help=$(env -u MAKEFLAGS "$make" --no-print-directory help)
-for name in $(sed -n 's/^\.PHONY: //p' Makefile) $(sed -n 's/^\([A-Z_]*\) ?=.*/\1/p' Makefile); do
+makefiles=(Makefile conf/packages.mk tests/tests.mk tests/lint/lint.mk)
+for name in $(sed -n 's/^\.PHONY: //p; s/^\([A-Z_]*\) ?=.*/\1/p' "${makefiles[@]}"); do
 	grep -qw -e "$name" <<<"$help" || fail "make help says nothing about $name"
 done
 

@@ -30,7 +30,7 @@ def c_linters(language, standard):
         Linter("clang-tidy", ["{CLANG_TIDY}", "--quiet", "--config-file=.clang-tidy", "--header-filter=^$", "{FILE}",
                               "--", "{FLAGS}", "-x", language, f"-std=gnu{standard}"],
                cannot_read="\\", compiles=True),
-        # uninitvar: see lint-cppcheck in the Makefile.  MaxBranches is a remark, no finding.  The macros are Check's.
+        # uninitvar: see lint-cppcheck in lint.mk.  MaxBranches is a remark, no finding.  The macros are Check's.
         Linter("cppcheck", ["{CPPCHECK}", "--quiet", "--error-exitcode=1", f"--language={language}",
                             f"--std=c{standard}", "--enable=warning,performance,portability", "--inline-suppr",
                             "--suppress=uninitvar", "--suppress=ctuuninitvar", "--suppress=normalCheckLevelMaxBranches",
@@ -67,8 +67,8 @@ LANGUAGES = {
 NO_CODE = """.md .txt .rst .json .csv .tsv .xml .toml .ini .cfg .conf .env .in .expect .out .log .lock .mod .sum .typed
     .html .css .svg .png .jpg .ico .gz .bin .pem .1 .3 .5 .7 .8 .service .socket .timer .target .sysusers .tmpfiles
     .install .lintian-overrides""".split()
-# Code that a test has the real thing read: PostgreSQL in `make check`, spin in `make check-model`.
-READ_BY_TESTS = [".sql", ".pml"]
+# Code that a test has the real thing read: PostgreSQL in `make check`, spin in `make check-model`, make.
+READ_BY_TESTS = [".sql", ".pml", ".mk"]
 # Input that is wrong on purpose.
 WRONG_ON_PURPOSE = re.compile(r"tests/config/[^/]*\.yaml$|tests/fuzz/seeds/")
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""`make check-page`: the page in Chromium.  tests/integration/test_web.c tests what needs no browser."""
+"""`make check-page`: the page in Chromium.  tests/integration/service/test_web.c tests what needs no browser."""
 import re
 import unittest
 

@@ -2,7 +2,7 @@
 /* Messages of clients and plugins that know nothing of inboxd: with the key that
  * tests/publishers/README.md names for each, every message has one effect, and nothing stumbles
  * over its headers. */
-#include "../integration/harness.h"
+#include "harness.h"
 
 #include <stdio.h>
 

@@ -4,7 +4,7 @@
 #include "bridge.h"
 #include "harness.h"
 
-#include "../unit/relay/talk.h"
+#include "relay/talk.h"
 #include "base/fd.h"
 
 #include <poll.h>

@@ -12,7 +12,7 @@ static void begin(const char *name)
 {
 	static char script[1 << 16];
 	AUTO(free) char *path =
-		xasprintf("%s/integration/backlog.sql", environment("INBOXD_TEST_SOURCES"));
+		xasprintf("%s/integration/inbox/backlog.sql", environment("INBOXD_TEST_SOURCES"));
 	world_begin(&w, name);
 	file_read(path, script, sizeof script);
 	sql(&w, "SET client_min_messages = warning; SET jit = off; %s", script);

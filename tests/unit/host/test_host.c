@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* What is lent without a database: messages, options, check.  The rest is
- * tests/integration/test_host.c. */
+ * tests/integration/handlers/test_host.c. */
 #include "host/host_call.h"
 
 #include "base/fd.h"

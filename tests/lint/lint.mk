@@ -1,0 +1,88 @@
+# SPDX-License-Identifier: MIT
+# The linters; a part of the Makefile.
+
+CLANG_FORMAT ?= clang-format
+CLANG_TIDY ?= clang-tidy
+CPPCHECK ?= cppcheck
+SHELLCHECK ?= shellcheck
+
+HEADERS := $(filter-out %/testkit.h,$(sort $(wildcard src/*/*.h src/*/*/*.h tests/*/*.h tests/*/*/*.h)))
+SOURCES := $(sort src/main.c $(LIB_SRC) $(ROLE_SRC) $(CTL_SRC) $(HANDLER_SRC) $(EXEC_SRC) $(HTTP_SRC) $(UNIT_SRC) \
+  $(HARNESS_SRC) $(INTEGRATION_SRC) $(FAULTS_SRC) $(PUBLISHERS_SRC) $(INSTRUCTIONS_SRC) $(wildcard tests/handlers/*.c tests/fuzz/*.c))
+SCRIPTS := $(sort $(wildcard .ci/run tests/*.sh tests/*/*.sh conf/*/*.sh conf/completion/*.bash conf/debian/inboxd.p*))
+PLAIN_FLAGS = $(OUR_CPPFLAGS) $(TEST_CPPFLAGS) $(PLACES) $(CPPFLAGS) -std=gnu11 $(PKG_CFLAGS)
+
+lint: lint-tools lint-new lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy
+
+lint-tools:
+	$(Q)tests/deps.sh lint
+
+# The shell asks pkg-config here, since the first line may have to install it.
+lint-new check-lint: export PYTHONDONTWRITEBYTECODE := 1
+lint-new:
+	$(Q)tests/deps.sh lint-new
+	$(Q)CLANG_FORMAT="$(CLANG_FORMAT)" CLANG_TIDY="$(CLANG_TIDY)" CPPCHECK="$(CPPCHECK)" SHELLCHECK="$(SHELLCHECK)" \
+	  tests/lint/new.py $(OUR_CPPFLAGS) $(TEST_CPPFLAGS) $(PLACES) $(CPPFLAGS) $$($(PKG_CONFIG) --cflags $(PKGS))
+
+check-lint:
+	$(Q)tests/deps.sh lint-new
+	$(Q)tests/lint/test_new.py $(SUITES)
+
+lint-licence:
+	$(Q)tests/lint/licence.sh
+
+lint-includes:
+	$(Q)tests/lint/includes.sh
+
+lint-scripts:
+	$(Q)$(SHELLCHECK) $(SCRIPTS)
+
+# Each header compiles alone; the public ones also as C99 and as C++.  testkit.h is only an #error.
+lint-headers: | $(B)/.libraries
+	@for h in $(HEADERS); do \
+	  echo "#include \"$$h\"" | $(CC) $(PLAIN_FLAGS) $(WARNINGS) -Wno-unused-function -Werror -I. -fsyntax-only -x c - || exit 1; done
+	@for h in $(filter src/include/inboxd/%,$(HEADERS)); do \
+	  echo "#include \"$$h\"" | $(CC) -std=c99 -Wall -Wextra -Wpedantic -Werror -I. -Isrc/include -fsyntax-only -x c - && \
+	  echo "#include \"$$h\"" | $(CXX) -std=c++11 -Wall -Wextra -Wpedantic -Werror -I. -Isrc/include -fsyntax-only -x c++ - || exit 1; done
+	@echo "$(words $(HEADERS)) headers compile alone"
+
+# uninitvar is left to gcc and the analyzer of clang: this one takes out-parameters and the loops of
+# uthash for uses of what is not set.
+lint-cppcheck: | $(B)/.libraries
+	$(Q)$(call say,LINT)
+	@mkdir -p $(B)/lint/cppcheck
+	$(Q)$(CPPCHECK) --quiet --error-exitcode=1 --std=c11 --enable=warning,performance,portability \
+	  --inline-suppr --suppress=uninitvar --suppress=ctuuninitvar --suppress=normalCheckLevelMaxBranches \
+	  --cppcheck-build-dir=$(B)/lint/cppcheck \
+	  $(filter -I% -D%,$(OUR_CPPFLAGS) $(PLACES)) $(filter src/%,$(SOURCES))
+
+# A file is looked at again when it, a header of its own or the list of checks has changed.
+lint-tidy: $(patsubst %.c,$(B)/lint/%.tidy,$(filter-out src/handlers/%,$(filter src/%,$(SOURCES))))
+$(B)/lint/%.tidy: %.c $(B)/obj/%.o .clang-tidy
+	@mkdir -p $(@D)
+	$(Q)$(call say,TIDY)
+	$(Q)$(CLANG_TIDY) --quiet $< -- $(PLAIN_FLAGS) 2>$@.log || { cat $@.log >&2; exit 1; }
+	@touch $@
+
+format:
+	$(Q)$(CLANG_FORMAT) -i $(SOURCES) $(HEADERS)
+
+define HELP_LINT
+
+Linters
+  lint                lint-tools lint-new lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy
+  lint-tools          the packages that lint needs
+  lint-new            the linters of its language on each file that is new since d704742, committed or not
+  check-lint          lint-new finds an error in each language, and leaves older and moved files alone
+  lint-licence        every file says its licence
+  lint-scripts        shellcheck over the scripts
+  lint-includes       files include each other in no circle
+  lint-headers        every header compiles alone, the public ones as C99 and C++ too
+  lint-cppcheck       cppcheck over src/
+  lint-tidy           clang-tidy, file by file
+  format              clang-format all sources in place
+with the variables
+  CLANG_FORMAT CLANG_TIDY CPPCHECK SHELLCHECK   programs used
+endef
+
+.PHONY: lint lint-tools lint-new check-lint lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy format

@@ -1,0 +1,345 @@
+# SPDX-License-Identifier: MIT
+# Builds and runs the tests, the demo and the benchmarks; a part of the Makefile.
+
+CLANG ?= clang
+$(call once,CHECK_LIBS,$(PKG_CONFIG) --libs check)
+TEST_CPPFLAGS := -Itests/unit -Itests/harness
+
+# ---- what is built ---------------------------------------------------------------------------
+UNIT_SRC := $(sort $(wildcard tests/unit/*.c tests/unit/*/*.c))
+HARNESS_SRC := $(sort $(wildcard tests/harness/*.c))
+INTEGRATION_SRC := $(sort $(wildcard tests/integration/*/*.c))
+FAULTS_SRC := $(sort $(wildcard tests/faults/*.c))
+PUBLISHERS_SRC := $(sort $(wildcard tests/publishers/*.c))
+BENCH_SRC := $(sort $(wildcard tests/bench/*.c))
+INSTRUCTIONS_SRC := $(sort $(wildcard tests/instructions/*.c))
+TEST_HANDLERS := $(patsubst tests/handlers/%,$(B)/tests/handlers/%.so,$(basename $(wildcard tests/handlers/*.c tests/handlers/*.cc)))
+TEST_OBJECTS := $(call obj,$(UNIT_SRC) $(HARNESS_SRC) $(INTEGRATION_SRC) $(FAULTS_SRC) $(PUBLISHERS_SRC) \
+  $(filter-out tests/bench/bench_handler.c,$(BENCH_SRC)) $(INSTRUCTIONS_SRC) $(wildcard tests/fuzz/*.c))
+TEST_PLACES_IN := $(addprefix tests/unit/,config/test_config.c config/test_print.c config/test_service.c \
+  handlers/test_exec_command.c handlers/test_exec_explain.c)
+
+$(eval $(call remember,$(B)/test-sources,$$(UNIT_SRC) $$(HARNESS_SRC) $$(INTEGRATION_SRC) $$(FAULTS_SRC)))
+$(B)/test-sources: tests/tests.mk
+	@touch $@
+
+$(B)/obj/tests/%.o: OUR_CPPFLAGS += $(TEST_CPPFLAGS)
+$(call obj,$(TEST_PLACES_IN)): $(B)/places
+$(call obj,$(TEST_PLACES_IN)): OUR_CPPFLAGS += $(PLACES)
+# The tests take longer to optimise than to run.
+$(call obj,$(UNIT_SRC) $(HARNESS_SRC) $(INTEGRATION_SRC) $(FAULTS_SRC)): MODE += -O0 -U_FORTIFY_SOURCE
+
+$(B)/tests/unit: $(call obj,$(UNIT_SRC)) $(CTL_LIB) $(ROLE_LIB) $(LIB) $(B)/test-sources
+	@mkdir -p $(@D)
+	$(call say,LD)
+	$(LINK) $(CHECK_LIBS) $(PKG_LIBS) -ldl -lm
+
+$(B)/tests/integration: $(call obj,$(INTEGRATION_SRC) $(HARNESS_SRC) tests/unit/unit.c tests/unit/mq/certs.c \
+  tests/unit/mq/relay.c tests/unit/relay/talk.c) $(LIB) $(B)/test-sources
+	@mkdir -p $(@D)
+	$(call say,LD)
+	$(LINK) $(CHECK_LIBS) $(PKG_LIBS) -ldl -lm
+
+# On the harness of the integration tests, without their suites.
+$(B)/tests/faults: $(call obj,$(FAULTS_SRC))
+$(B)/tests/publishers: $(call obj,$(PUBLISHERS_SRC))
+$(B)/tests/faults $(B)/tests/publishers: $(call obj,$(HARNESS_SRC) tests/unit/unit.c) $(LIB) $(B)/test-sources
+	@mkdir -p $(@D)
+	$(call say,LD)
+	$(LINK) $(CHECK_LIBS) $(PKG_LIBS) -ldl -lm
+
+# The programs of the benchmark: what publishes, and the floor that inboxd is measured against.
+BENCH := $(B)/tests/bench/load $(B)/tests/bench/floor
+$(BENCH): $(B)/tests/bench/%: $(B)/obj/tests/bench/%.o $(B)/obj/tests/bench/amqp.o
+	@mkdir -p $(@D)
+	$(call say,LD)
+	$(LINK) $(PKG_LIBS)
+
+$(B)/tests/bench/bench.so: tests/bench/bench_handler.c $(B)/flags
+	$(plugin)
+
+$(B)/tests/bench/inbox_rows: $(B)/obj/tests/bench/inbox_rows.o $(LIB)
+	@mkdir -p $(@D)
+	$(call say,LD)
+	$(LINK) $(PKG_LIBS) -ldl
+
+bench-programs: all $(BENCH) $(B)/tests/bench/inbox_rows $(B)/tests/bench/bench.so
+
+$(B)/tests/neighbours: $(call obj,$(INSTRUCTIONS_SRC)) $(LIB)
+	@mkdir -p $(@D)
+	$(call say,LD)
+	$(LINK) $(PKG_LIBS) -ldl
+
+$(B)/tests/handlers/%.so: tests/handlers/%.c $(B)/flags
+	@mkdir -p $(@D)
+	$(call say,SO)
+	$(Q)$(CC) -D_GNU_SOURCE -Isrc/include -std=gnu11 -g -O1 -fPIC $(PQ_CFLAGS) -MMD -MP -shared -o $@ $<
+
+$(B)/tests/handlers/%.so: tests/handlers/%.cc $(B)/flags
+	@mkdir -p $(@D)
+	$(call say,SO)
+	$(Q)$(CXX) -Isrc/include -std=c++20 -Wall -Wextra -g -O1 -fPIC -MMD -MP -shared -o $@ $<
+
+# ---- what runs them --------------------------------------------------------------------------
+RUN := $(Q)tests/run.sh
+
+check-unit: $(B)/tests/unit $(TEST_HANDLERS)
+	$(RUN) $(B)/tests/unit -- $(SUITES)
+
+check-integration: all $(B)/tests/integration $(TEST_HANDLERS)
+	$(RUN) $(B)/tests/integration -- $(SUITES)
+
+# The newest servers, and the oldest PostgreSQL.  It needs micromamba.
+check-newest: export INBOXD_TEST_QUICK ?= 1
+check-newest: export CK_TIMEOUT_MULTIPLIER ?= 2
+check-newest:
+	$(Q)tests/deps.sh check
+	$(Q)+$(MAKE) --no-print-directory all $(B)/tests/integration $(TEST_HANDLERS)
+	$(Q)tests/newest.sh $(B)/tests/integration $(SUITES)
+
+# Publishers in other languages and protocols.
+check-publishers: all $(B)/tests/publishers $(TEST_HANDLERS)
+	$(Q)tests/deps.sh publishers
+	$(Q)tests/publishers/run.sh $(B)/tests/publishers
+
+# Programs of `handler: exec` with every driver; with INBOXD_TEST_DIRECT=1 they run without inboxd.
+check-drivers: all $(B)/tests/integration $(TEST_HANDLERS)
+	$(Q)tests/deps.sh drivers
+	$(Q)tests/drivers/run.sh $(B)/tests/integration
+
+# These run on what was just built, in a place of their own.
+check-install: all
+	$(Q)tests/install/run.sh "$(MAKE)" $(B)
+
+check-examples: all
+	$(Q)tests/examples/run.sh "$(MAKE)" $(B)
+
+# What was released keeps working.  What is missing is installed first, as for check.
+check-released:
+	$(Q)tests/deps.sh check
+	$(Q)+$(MAKE) --no-print-directory all
+	$(Q)tests/released/run.sh $(B) $(SUITES)
+
+COMMIT ?=
+release-record:
+	@test -n "$(COMMIT)" || { echo "name the released commit: make release-record COMMIT=HASH" >&2; exit 64; }
+	$(Q)tests/deps.sh check
+	$(Q)tests/released/add.sh $(COMMIT)
+
+check-completion: all
+	$(Q)tests/deps.sh completion
+	$(Q)tests/completion/run.py $(B)
+
+check-systemd: all
+	$(Q)tests/deps.sh systemd
+	$(Q)tests/systemd/run.sh $(B)
+
+check-monitoring: all $(B)/tests/handlers/effect.so
+	$(Q)tests/deps.sh monitoring
+	$(Q)tests/monitoring/run.sh $(B)
+
+check-page: all
+	$(Q)tests/deps.sh page
+	$(Q)tests/page/run.sh $(B) test_page.py $(SUITES)
+
+screenshot: all
+	$(Q)tests/deps.sh page
+	$(Q)tests/page/run.sh $(B) screenshot.py conf/man/page.png
+
+check-instructions: all $(B)/tests/neighbours
+	$(Q)tests/deps.sh instructions
+	$(Q)tests/instructions/run.sh $(B) $(VARIANT) $(filter-out cc gcc,$(CC)) $(CPPFLAGS) $(CFLAGS) $(LDFLAGS)
+
+# The same kills, and the same look at memory, over ten times as many messages.
+check-kills check-memory: export INBOXD_TEST_MESSAGES ?= 200000
+check-kills: SUITES := integration/kills integration/outside integration/streams
+check-memory: SUITES := integration/messages
+check-memory: export INBOXD_TEST_ONLY := memory_does_not_grow
+check-memory: export CK_TIMEOUT_MULTIPLIER ?= 5
+check-kills check-memory: all $(B)/tests/integration $(TEST_HANDLERS)
+	$(RUN) $(B)/tests/integration -- $(SUITES)
+
+# Programs that inboxd runs, their workers and the daemon are killed; beside it the same program under Celery.
+check-program-kills: INBOXD_TEST_MESSAGES ?= 10000
+check-program-kills: all
+	$(Q)tests/deps.sh kills
+	$(Q)tests/kills/run.sh $(B) $(INBOXD_TEST_MESSAGES)
+
+# Generated programs, under inboxd and directly on PostgreSQL.
+DIFFERENTIAL_SEED ?= 0
+DIFFERENTIAL_COUNT ?= $(if $(filter 1,$(INBOXD_TEST_QUICK)),300,20000)
+DIFFERENTIAL_OPTIONS ?=
+check-differential:
+	$(Q)tests/deps.sh check
+	$(Q)+$(MAKE) --no-print-directory all
+	$(Q)tests/differential/run.sh $(B) --seed $(DIFFERENTIAL_SEED) --count $(DIFFERENTIAL_COUNT) $(DIFFERENTIAL_OPTIONS)
+
+# Every state of the models in tests/model/; CHECKS=PATTERN for some.
+CHECKS ?=
+check-model:
+	$(Q)tests/deps.sh model
+	$(Q)tests/model/run.sh '$(CHECKS)'
+
+# Built apart, with fault points; the programs of this build must not have them.
+FAULTS_B := build/faults$(if $(filter-out build/$(VARIANT),$(B)),-$(notdir $(B)))
+check-faults check: export INBOXD_TEST_SHIPPED = $(abspath $(B))
+check-faults: all faults-build
+	$(RUN) $(FAULTS_B)/tests/faults -- $(SUITES)
+
+faults-build:
+	$(Q)+$(MAKE) --no-print-directory VARIANT=faults B=$(FAULTS_B) faults-programs
+
+faults-programs: all $(B)/tests/faults $(TEST_HANDLERS)
+
+check-programs: all $(B)/tests/unit $(B)/tests/integration $(TEST_HANDLERS) faults-build
+
+# What every change must pass, in seven minutes on two cores: large tests at a smaller size, of the faults a part
+# of the grid (another one for each row) and short runs.  Its lanes keep all processors busy, so deadlines are longer.
+# What is missing is installed first; the build comes after it, in a make of its own.
+check: export INBOXD_TEST_QUICK ?= 1
+check: export CK_TIMEOUT_MULTIPLIER ?= 2
+check: export INBOXD_FAULT_STRIDE ?= 8
+check: export INBOXD_FAULT_KILLS ?= 50
+check: export INBOXD_FAULT_SECONDS ?= 30
+check:
+	$(Q)tests/deps.sh check
+	$(Q)+tests/check.sh $(B) $(FAULTS_B) $(MAKE)
+
+# Every target that tests something, each in a make of its own and so at its full size.
+check-all:
+	$(Q)+tests/check-all.sh $(MAKE)
+
+check-runners:
+	$(Q)tests/deps.sh runners
+	$(Q)tests/runners/test_runners.py $(SUITES)
+
+demo:
+	$(Q)tests/deps.sh demo
+	$(Q)+$(MAKE) --no-print-directory all
+	$(Q)tests/demo/demo.sh $(B)
+
+# QUICK=1: fewer contestants and messages, in two minutes instead of twelve.
+QUICK ?=
+bench-retention: BENCH_OPTIONS := --retention 2000000
+bench-large: BENCH_OPTIONS := --large 30000000
+bench-sized: BENCH_OPTIONS := --large 30000000 --sized
+bench-sized: export BENCH_SETTINGS ?= shared_buffers=4GB max_wal_size=16GB
+bench bench-retention bench-large bench-sized:
+	$(Q)tests/deps.sh bench
+	$(Q)+$(MAKE) --no-print-directory bench-programs
+	$(Q)tests/bench/run.sh $(B) $(BENCH_OPTIONS) $(if $(QUICK),--quick)
+
+COVERAGE_OF ?= check-unit
+coverage:
+	$(Q)tests/deps.sh lint
+	$(Q)$(MAKE) VARIANT=cov $(COVERAGE_OF)
+	$(Q)lcov --quiet --capture --directory build/cov/obj/src --output-file build/cov/coverage.info
+	$(Q)genhtml --quiet --output-directory build/cov/coverage build/cov/coverage.info
+	@lcov --summary build/cov/coverage.info
+	@echo "see build/cov/coverage/index.html"
+
+# Each target for FUZZ_SECONDS, from what it found before; a crash leaves its input in build/fuzz/.
+FUZZ_SECONDS ?= 60
+FUZZ := $(patsubst tests/fuzz/%.c,$(B)/tests/%,$(wildcard tests/fuzz/fuzz_*.c))
+fuzz:
+	$(Q)tests/deps.sh lint
+	$(Q)$(MAKE) VARIANT=fuzz CC="$(CLANG)" fuzz-all
+
+fuzz-all: $(FUZZ:=.run)
+
+$(B)/tests/fuzz_relay: $(call obj,tests/unit/relay/talk.c)
+$(B)/tests/fuzz_%: $(B)/obj/tests/fuzz/fuzz_%.o $(LIB)
+	@mkdir -p $(@D)
+	$(Q)$(call say,LD)
+	$(Q)$(CC) $(OUR_LDFLAGS) -fsanitize=fuzzer $(LDFLAGS) -o $@ $^ $(PKG_LIBS) -ldl
+
+%.run: %
+	@mkdir -p $(B)/corpus/$(<F)
+	$(Q)$< -max_total_time=$(FUZZ_SECONDS) -timeout=5 -rss_limit_mb=1024 -verbosity=0 -print_final_stats=1 \
+	  -artifact_prefix=$(B)/$(<F)- $(B)/corpus/$(<F) $(wildcard tests/fuzz/seeds/$(<F))
+
+check-packages: check-deb check-image
+
+RELEASES ?= bookworm trixie
+check-deb:
+	$(Q)tests/deps.sh packages
+	$(Q)$(foreach r,$(RELEASES),tests/packages/boot.sh $(r) &&) true
+
+check-image: image
+	$(Q)tests/deps.sh packages
+	$(Q)tests/packages/image.sh $(VERSION)
+
+# ---- help ------------------------------------------------------------------------------------
+define HELP_TESTS
+
+Tests
+  check               what every change must pass, in less than seven minutes on two cores
+  check-all           every check-* target at its full size (check-packages only as root), and lint, demo, fuzz, coverage,
+                      bench-programs and VARIANT=asan check; goes on after a failure and ends with a list
+  check-unit          unit tests; SUITES=name... for some
+  check-integration   tests against private servers of RabbitMQ and PostgreSQL; SUITES=name... for some
+  check-runners       check-all forgets no target; .ci/run leaves no process behind
+  check-install       what install and uninstall put, leave and remove
+  check-examples      handlers built outside the tree against what install puts
+  check-released      data, handlers, configurations and names of each release still work; SUITES=name... for some
+  release-record      builds the release COMMIT and writes tests/released/COMMIT/, which check-released reads
+  check-newest        the integration tests on RabbitMQ 4.2 and PostgreSQL 18, and the core ones on PostgreSQL 14;
+                      micromamba installs these; SUITES=name... for some
+  check-publishers    messages of clients in other languages, of MQTT and STOMP
+  check-drivers       programs of handler: exec with fifteen drivers and ORMs
+  check-differential  generated programs and statements leave the same tables under inboxd as on PostgreSQL itself;
+                      a quarter of an hour; check runs the first 300
+  check-completion    the tab key in a real bash and a real zsh
+  check-systemd       the units are valid and locked down
+  check-monitoring    alert rules, dashboard and metrics, with a real Prometheus; what ten faults look like
+  check-page          the page in a real Chromium; pictures in build/VARIANT/page/
+  screenshot          the README's picture of the page
+  check-packages      check-deb and check-image; they need root and a mirror of Debian
+  check-deb           the packages and the service, under a real systemd in a container of each of RELEASES
+  check-image         the container image, run by podman
+  check-instructions  instructions per message of worker and consumer, against tests/instructions/expected
+  check-faults        a process held at each point of a message's way while something goes away, and
+                      all faults at random for INBOXD_FAULT_SECONDS; SUITES=name... for some
+  check-programs      what check runs; faults-build is its half with fault points
+  faults-programs     what check-faults runs; with VARIANT=faults
+  check-model         the protocol's models, state by state, in a quarter of an hour; CHECKS=PATTERN for some
+  check-kills         its kill -9 tests at full size, INBOXD_TEST_MESSAGES=200000
+  check-program-kills programs of the handler exec are killed, their workers, and the daemon; beside it the same
+                      under Celery; INBOXD_TEST_MESSAGES=2000 is quick
+  check-memory        its test that memory does not grow, over as many
+  demo                real messages, duplicates among them, and the sums
+  bench               inboxd beside the least that a program must do and what people write themselves, in
+                      12 minutes; QUICK=1 in two
+  bench-retention     latency at 500 messages a second while 2 000 000 old keys are deleted; 30 minutes
+  bench-large         claims in an inbox of 30 000 000 random keys, against an empty one; about 12 minutes,
+                      some GB of disk
+  bench-sized         the same on a server with enough buffers and WAL for it; 14 minutes, 4 GB of buffers,
+                      up to 16 GB of WAL
+  bench-programs      what bench runs of ours
+  coverage            tests of COVERAGE_OF with line coverage: build/cov/coverage/index.html
+  fuzz                each target of tests/fuzz/ for FUZZ_SECONDS, with clang
+with the variables
+  CLANG=clang         the compiler for fuzz
+  CXX=g++             C++ compiler, for lint-headers and the test of a C++ handler
+  INBOXD_TEST_LANES=  how many tests run side by side; four for each processor
+  INBOXD_TEST_PGBIN= INBOXD_TEST_RABBITBIN=   directories with the programs of other servers than Debian's
+  INBOXD_TEST_CACHE=  where check-newest installs its servers; ~/.cache/inboxd-test, for root /var/cache/inboxd-test
+  INBOXD_TEST_QUICK=  1: large tests at a smaller size, as in check
+  CK_TIMEOUT_MULTIPLIER=   stretches the deadlines of tests, for slow machines; 2 in check
+  INBOXD_FAULT_SECONDS=180 INBOXD_FAULT_SEED=   of the random run of check-faults
+  DIFFERENTIAL_SEED=0 DIFFERENTIAL_COUNT=20000   the first seed of check-differential, and the number of programs
+  DIFFERENTIAL_OPTIONS=   such as --keep-going or --mode long; tests/differential/run.sh --help lists them
+  QUICK=              1: bench does the shortest round only
+  COMMIT=             the commit that release-record records
+  FUZZ_SECONDS=60     for each target
+  COVERAGE_OF=check-unit   targets that coverage runs
+  RELEASES="bookworm trixie"   where check-deb runs
+endef
+
+include tests/lint/lint.mk
+-include $(TEST_OBJECTS:.o=.d) $(TEST_HANDLERS:.so=.d)
+.PHONY: check check-all check-unit check-integration check-newest check-publishers check-drivers check-install
+.PHONY: check-examples check-released release-record check-completion check-systemd check-monitoring check-page
+.PHONY: screenshot check-instructions check-kills check-memory check-program-kills check-differential check-model
+.PHONY: check-faults faults-build faults-programs check-programs check-runners check-packages check-deb check-image
+.PHONY: demo bench bench-large bench-sized bench-retention bench-programs coverage fuzz
