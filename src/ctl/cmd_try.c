@@ -203,7 +203,7 @@ static int try_all(const struct trying *t, const struct config_consumer *c, stru
 	if (trial == NULL) {
 		(void)fputs(buf_str(&errors), stderr);
 		ctl_fail_err(&t->ctl, &err);
-	} else if (host_has_perform(trial_host(trial)) && !t->is_outside) {
+	} else if (host_traits(trial_host(trial))->has_perform && !t->is_outside) {
 		trial_end(trial);
 		ctl_fail(&t->ctl, EX_USAGE,
 			"this handler has an effect outside the database, which cannot be rolled "

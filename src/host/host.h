@@ -18,7 +18,7 @@ enum host_outcome {
 	HOST_NOT_RUN, /* see before_entry */
 };
 
-/* One message for the handler, and its outcome, which host_handle and host_settle set. */
+/* One message for the handler, and its outcome, which host_handle and host_collect_results set. */
 struct host_item {
 	const struct source_message *message;
 	struct bytes key; /* as claimed; empty without one */
@@ -65,12 +65,41 @@ struct host_hooks {
 	bool is_one_by_one; /* call handle, not handle_batch, and join no statements */
 };
 
+/* What the handler can do, and what it needs.  Constant after host_check, which may omit entries.
+ */
+struct handler_traits {
+	bool has_batch; /* it has handle_batch, and the consumer's order allows calling it */
+	bool has_perform, has_reconcile, has_after_commit;
+	/* It uses the raw connection: the caller writes the guard row in each transaction. */
+	bool uses_conn;
+	/* It lets no COMMIT through: messages share transactions, and programs use its session.
+	 * Implies uses_conn. */
+	bool holds_transaction;
+};
+
+/* What happened in one transaction.  host_handle and host_perform write all of it, whatever they
+ * return.  host_collect_results writes all of it again; only failed and suspects_join can differ
+ * then.  Nothing later changes these facts: not a failed COMMIT, a rollback, or a reset or loss of
+ * the session.  So the last report is valid until the next try.  For a try in which the handler
+ * does not run, the caller zeroes it. */
+struct host_report {
+	size_t failed;        /* index of the item to blame; the number of items: no single one */
+	bool has_ended_batch; /* the last message that ran has called end_batch */
+	/* The failure may be that of a joined statement whose table has changed.  Then the error
+	 * must not decide an outcome: try again with is_one_by_one.  Never for an error of COMMIT.
+	 */
+	bool suspects_join;
+	size_t joined_rows; /* rows that shared a statement with others */
+};
+
 struct host;
 
 /* handler and consumer are borrowed for the host's life. */
 struct host *host_new(const struct inboxd_handler *handler, const struct config_consumer *consumer);
 void host_free(struct host *h);
 struct host_hooks *host_hooks(struct host *h);
+/* Valid for the host's life. */
+const struct handler_traits *host_traits(const struct host *h);
 
 /* Reads the options by the handler's table and runs `check`.  Errors are added to errors in the
  * form of config_load.  RC_OK or RC_FATAL. */
@@ -95,41 +124,33 @@ void host_close(struct host *h);
  * transaction; takes a few round trips. */
 bool host_has_changed_types(struct host *h);
 
-bool host_has_batch(const struct host *h);
-/* Known after host_check. */
-bool host_has_perform(const struct host *h);
-bool host_has_reconcile(const struct host *h);
-/* The handler uses the raw connection: the caller writes the guard row in each transaction. */
-bool host_uses_conn(const struct host *h);
-/* It lets no COMMIT through: messages share transactions, and programs use its session. */
-bool host_holds_transaction(const struct host *h);
-
 /* Runs the handler for items inside the open transaction: handle for one; handle_batch, or handle
  * for each in order, for several.  Statements that the caller queued before, and statements that
- * the handler queued, may still be without a result: the outcomes are final only after host_settle.
+ * the handler queued, may still be without a result: the outcomes are final only after
+ * host_collect_results.
  *
  * RC_OK: each item has an outcome: HOST_DONE, HOST_NOT_RUN, or, after handle_batch, HOST_RETRY or
  * HOST_REJECT for items for which nothing was written; the others may commit without them.
  *
- * RC_RETRY: the transaction must be rolled back.  items[*ret_failed] has the outcome and the
+ * RC_RETRY: the transaction must be rolled back.  items[ret->failed] has the outcome and the
  * reason, and all items up to it were started; HOST_DONE means that retry.sqlstates says done of
- * the error in err.  *ret_failed == n: no single item is to blame (err has the reason), run each by
+ * the error in err.  ret->failed == n: no single item is to blame (err has the reason), run each by
  * itself. The caller passes over the statements without result (db_sync, db_sync_end).
  *
  * RC_UNAVAILABLE: the session is lost, or the server lacks something; err. */
-enum rc host_handle(struct host *h, struct host_item *items, size_t n, size_t *ret_failed,
+enum rc host_handle(struct host *h, struct host_item *items, size_t n, struct host_report *ret,
 	struct err *err) MUST_CHECK;
 
 /* The same for a handler with perform, and one item.  Before handle it runs perform, reconcile or
  * neither, by what is known of the effect, and notes there what it learns. */
 enum rc host_perform(struct host *h, struct host_item *item, struct effect *effect,
-	size_t *ret_failed, struct err *err) MUST_CHECK;
+	struct host_report *ret, struct err *err) MUST_CHECK;
 
 /* After host_handle returned RC_OK and db_sync has sent what was queued (perhaps with the gate and
  * COMMIT behind it): takes the results of all statements that were queued before host_handle
  * returned.  The first error gives its item an outcome and returns as above; the caller passes over
  * the rest (db_sync_end). */
-enum rc host_settle(struct host *h, size_t *ret_failed, struct err *err) MUST_CHECK;
+enum rc host_collect_results(struct host *h, struct host_report *ret, struct err *err) MUST_CHECK;
 
 /* Whether the handler, its configuration and its isolation level let messages share a transaction.
  */
@@ -149,14 +170,6 @@ void host_note_end(struct host *h, bool is_committed);
 
 /* Whether queued INSERTs wait in the host for those of the next messages. */
 bool host_has_waiting(const struct host *h);
-/* How many rows of the last host_handle shared a statement with others. */
-size_t host_joined_rows(const struct host *h);
-/* Whether the last failure may be that of a joined statement whose table has changed.  Then the
- * error must not decide an outcome: try again with is_one_by_one. */
-bool host_suspects_join(const struct host *h);
-
-/* Whether the last message that ran let no other share its transaction (end_batch). */
-bool host_has_ended_batch(const struct host *h);
 
 /* What was asked for since the last call, borrowed; NULL: nothing. */
 const struct host_hold *host_take_hold(struct host *h);

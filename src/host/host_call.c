@@ -48,6 +48,21 @@ static void begin_calls(struct host *h, struct host_item *items, size_t n)
 static const struct message nothing;
 static const struct source_message no_message = {.message = &nothing};
 
+static struct handler_traits traits_of(
+	const struct inboxd_handler *handler, const struct config_consumer *consumer)
+{
+	bool keeps_order =
+		!config_is_ordered(consumer) || (handler->flags & INBOXD_BATCH_IN_ORDER) != 0;
+	return (struct handler_traits){
+		.has_batch = handler->handle_batch != NULL && keeps_order,
+		.has_perform = handler->perform != NULL,
+		.has_reconcile = handler->reconcile != NULL,
+		.has_after_commit = handler->after_commit != NULL,
+		.uses_conn = (handler->flags & (INBOXD_USES_CONN | INBOXD_HOLDS_TRANSACTION)) != 0,
+		.holds_transaction = (handler->flags & INBOXD_HOLDS_TRANSACTION) != 0,
+	};
+}
+
 struct host *host_new(const struct inboxd_handler *handler, const struct config_consumer *consumer)
 {
 	struct host *h = xcalloc(1, sizeof *h);
@@ -55,8 +70,7 @@ struct host *host_new(const struct inboxd_handler *handler, const struct config_
 	h->table = &host_table;
 	h->consumer = consumer;
 	first_abi_adapt(h);
-	h->has_perform = h->handler->perform != NULL;
-	h->has_reconcile = h->handler->reconcile != NULL;
+	h->traits = traits_of(h->handler, consumer);
 	h->no_item.message = &no_message;
 	begin_calls(h, NULL, 0);
 	return h;
@@ -86,41 +100,14 @@ struct host_hooks *host_hooks(struct host *h)
 	return &h->hooks;
 }
 
-bool host_has_batch(const struct host *h)
+const struct handler_traits *host_traits(const struct host *h)
 {
-	return h->handler->handle_batch != NULL &&
-		(!config_is_ordered(h->consumer) ||
-			(h->handler->flags & INBOXD_BATCH_IN_ORDER) != 0);
+	return &h->traits;
 }
 
 bool host_has_waiting(const struct host *h)
 {
 	return h->waiting.rows.n != 0;
-}
-
-size_t host_joined_rows(const struct host *h)
-{
-	return h->waiting.n_joined;
-}
-
-bool host_has_perform(const struct host *h)
-{
-	return h->has_perform;
-}
-
-bool host_has_reconcile(const struct host *h)
-{
-	return h->has_reconcile;
-}
-
-bool host_uses_conn(const struct host *h)
-{
-	return (h->handler->flags & (INBOXD_USES_CONN | INBOXD_HOLDS_TRANSACTION)) != 0;
-}
-
-bool host_holds_transaction(const struct host *h)
-{
-	return (h->handler->flags & INBOXD_HOLDS_TRANSACTION) != 0;
 }
 
 bool host_take_dirty(struct host *h)
@@ -205,9 +192,9 @@ void lend_omit_entry(struct inboxd_call *call, const char *name)
 {
 	struct host *h = call->host;
 	if (h->entry == ENTRY_CHECK && strcmp(name, "perform") == 0)
-		h->has_perform = false;
+		h->traits.has_perform = false;
 	else if (h->entry == ENTRY_CHECK && strcmp(name, "reconcile") == 0)
-		h->has_reconcile = false;
+		h->traits.has_reconcile = false;
 	else
 		(void)call_refuse(call, "omit_entry is for check, and omits perform or reconcile");
 }
@@ -563,7 +550,7 @@ enum rc host_check(struct host *h, struct buf *errors)
 	struct err err;
 	if (!h->has_free_options && !host_read_options(h, errors))
 		return RC_FATAL;
-	if (host_holds_transaction(h) && !h->consumer->database->prepared_statements) {
+	if (h->traits.holds_transaction && !h->consumer->database->prepared_statements) {
 		config_option_error(h->consumer, "",
 			"this handler needs sessions of its own, which a pooler in transaction "
 			"mode does not give: connect directly or in session mode, without "
@@ -621,8 +608,16 @@ static bool before_entry(const struct host *h)
 	return h->hooks.before_entry == NULL || h->hooks.before_entry(h->hooks.before_entry_arg);
 }
 
+static struct host_report report_of(const struct host *h)
+{
+	return (struct host_report){.failed = h->failed,
+		.has_ended_batch = h->is_last,
+		.suspects_join = join_is_suspected(h),
+		.joined_rows = h->waiting.n_joined};
+}
+
 enum rc host_handle(
-	struct host *h, struct host_item *items, size_t n, size_t *ret_failed, struct err *err)
+	struct host *h, struct host_item *items, size_t n, struct host_report *ret, struct err *err)
 {
 	enum rc rc = RC_OK;
 	assert(h->db != NULL && n > 0);
@@ -630,7 +625,7 @@ enum rc host_handle(
 	host_db_begin(h);
 	host_db_begin_joining(h);
 	(void)before_entry(h);
-	if (n > 1 && host_has_batch(h) && !h->hooks.is_one_by_one && sharing_allows_batch(h)) {
+	if (n > 1 && h->traits.has_batch && !h->hooks.is_one_by_one && sharing_allows_batch(h)) {
 		rc = run_entry(h, ENTRY_BATCH, h->handler->handle_batch, &h->whole, err);
 	} else {
 		rc = run_entry(h, ENTRY_HANDLE, h->handler->handle, &h->calls[0], err);
@@ -641,7 +636,7 @@ enum rc host_handle(
 	}
 	if (rc == RC_OK && !host_db_end(h))
 		rc = judge_failure(h, err);
-	*ret_failed = h->failed;
+	*ret = report_of(h);
 	return rc;
 }
 
@@ -679,7 +674,7 @@ static enum rc run_perform(struct host *h, struct effect *effect, struct err *er
 static enum rc run_reconcile(struct host *h, struct effect *effect, struct err *err)
 {
 	struct inboxd_call *call = &h->calls[0];
-	if (!h->has_reconcile)
+	if (!h->traits.has_reconcile)
 		return fail_call(call, HOST_REJECT,
 			"an earlier attempt ended without an outcome, and the handler has no "
 			"reconcile",
@@ -692,7 +687,7 @@ static enum rc run_reconcile(struct host *h, struct effect *effect, struct err *
 }
 
 enum rc host_perform(struct host *h, struct host_item *item, struct effect *effect,
-	size_t *ret_failed, struct err *err)
+	struct host_report *ret, struct err *err)
 {
 	enum rc rc = RC_OK;
 	begin_calls(h, item, 1);
@@ -714,15 +709,13 @@ enum rc host_perform(struct host *h, struct host_item *item, struct effect *effe
 		rc = run_entry(h, ENTRY_HANDLE, h->handler->handle, &h->calls[0], err);
 	}
 	item->is_again = item->is_again && effect->state == EFFECT_NONE && !effect->is_called;
-	*ret_failed = h->failed;
+	*ret = report_of(h);
 	return rc;
 }
 
-enum rc host_settle(struct host *h, size_t *ret_failed, struct err *err)
+enum rc host_collect_results(struct host *h, struct host_report *ret, struct err *err)
 {
-	if (host_take_queued(h))
-		return RC_OK;
-	enum rc rc = judge_failure(h, err);
-	*ret_failed = h->failed;
+	enum rc rc = host_take_queued(h) ? RC_OK : judge_failure(h, err);
+	*ret = report_of(h);
 	return rc;
 }

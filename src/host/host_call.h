@@ -117,7 +117,7 @@ struct host {
 	struct host_hooks hooks;
 	struct db_conn *db; /* borrowed; NULL before host_open and after host_close */
 	void *state;
-	bool has_perform, has_reconcile;
+	struct handler_traits traits;
 	struct buf watched; /* int for each descriptor */
 	bool has_isolation; /* repeat has asked for one */
 	enum db_isolation isolation;
@@ -188,6 +188,9 @@ void host_db_begin(struct host *h);
 
 /* Then, before handle or handle_batch: decides whether queued INSERTs may be joined. */
 void host_db_begin_joining(struct host *h);
+
+/* See suspects_join of struct host_report. */
+bool join_is_suspected(const struct host *h);
 
 /* Ends what the entry left open: a COPY, the use of the raw connection, rows. */
 void host_db_end_entry(struct host *h, struct inboxd_call *call);

@@ -70,7 +70,7 @@ static bool fails_all_rows(const struct err *err)
 
 /* Other errors may come from such a change, too: values are read as the old types before the
  * condition runs.  A time limit does not, and no message should wait for one twice. */
-bool host_suspects_join(const struct host *h)
+bool join_is_suspected(const struct host *h)
 {
 	const struct failure *f = &h->failure;
 	return h->waiting.was_joined && f->is_set &&
@@ -248,7 +248,7 @@ static bool is_row_by_row(const struct waiting *w)
 void host_db_begin_joining(struct host *h)
 {
 	struct waiting *w = &h->waiting;
-	if (h->hooks.is_one_by_one || host_uses_conn(h) || h->hooks.trace != NULL)
+	if (h->hooks.is_one_by_one || h->traits.uses_conn || h->hooks.trace != NULL)
 		return;
 	if (db_isolation(h->db) != DB_READ_COMMITTED)
 		return; /* the snapshot would hide a change of the table */
@@ -391,8 +391,8 @@ static bool end_raw(struct inboxd_call *call)
 struct pg_conn *lend_conn(struct inboxd_call *call)
 {
 	struct host *h = call->host;
-	if (!host_uses_conn(h) ||
-		(h->entry != ENTRY_HANDLE && !(is_outside(h) && host_holds_transaction(h)))) {
+	if (!h->traits.uses_conn ||
+		(h->entry != ENTRY_HANDLE && !(is_outside(h) && h->traits.holds_transaction))) {
 		(void)call_refuse(call,
 			"the raw connection is lent to handlers with the flag INBOXD_USES_CONN, in "
 			"handle, and with INBOXD_HOLDS_TRANSACTION, in open and idle too");
@@ -412,7 +412,7 @@ struct pg_conn *lend_conn(struct inboxd_call *call)
 	call->statements++;
 	/* A session that programs use is cleaned like between any two messages; a reset would take
 	 * away what they keep in it. */
-	h->is_dirty = h->is_dirty || !host_holds_transaction(h);
+	h->is_dirty = h->is_dirty || !h->traits.holds_transaction;
 	return h->raw;
 }
 
@@ -424,7 +424,7 @@ uint64_t lend_transaction(struct inboxd_call *call)
 
 void lend_keep_session(struct inboxd_call *call)
 {
-	if (call->host->entry == ENTRY_OPEN && host_holds_transaction(call->host))
+	if (call->host->entry == ENTRY_OPEN && call->host->traits.holds_transaction)
 		db_conn_keep_state(call->host->db);
 	else
 		(void)call_refuse(
@@ -440,11 +440,6 @@ void lend_changed_limits(struct inboxd_call *call)
 void lend_end_batch(struct inboxd_call *call)
 {
 	call->host->is_last = true;
-}
-
-bool host_has_ended_batch(const struct host *h)
-{
-	return h->is_last;
 }
 
 int32_t lend_lost(struct inboxd_call *call, const char *sqlstate, const char *text)

@@ -11,10 +11,10 @@ enum { IDLE_MARGIN_MS = 60000 }; /* of a transaction, over the time that a handl
 struct db_limits host_limits(const struct host *h, uint32_t own_ms)
 {
 	const struct config_consumer *c = h->consumer;
-	uint32_t entries = h->has_perform ? 2 : 1; /* for one message */
+	uint32_t entries = h->traits.has_perform ? 2 : 1; /* for one message */
 	return (struct db_limits){.statement_ms = own_ms,
 		.idle_ms = entries * c->handler_timeout_ms + c->batch_time_ms + IDLE_MARGIN_MS,
-		.is_for_programs = host_holds_transaction(h),
+		.is_for_programs = h->traits.holds_transaction,
 		.is_for_handlers = true,
 		.has_user_forms = (h->handler->flags & INBOXD_USER_FORMS) != 0,
 		.handler_ms = c->handler_timeout_ms,
@@ -38,14 +38,14 @@ int32_t lend_isolation(struct inboxd_call *call)
 int32_t lend_repeat(struct inboxd_call *call, int32_t level, const char *reason)
 {
 	struct host *h = call->host;
-	if (h->entry != ENTRY_HANDLE || !host_holds_transaction(h))
+	if (h->entry != ENTRY_HANDLE || !h->traits.holds_transaction)
 		return call_refuse(
 			call, "repeat is for handle, with the flag INBOXD_HOLDS_TRANSACTION");
 	if (level < INBOXD_READ_COMMITTED || level > INBOXD_SERIALIZABLE)
 		return call_refuse(call, "repeat got %d, which is no isolation level", level);
 	h->has_isolation = true;
 	h->isolation = (enum db_isolation)level;
-	call->item->is_repeated = !h->has_perform;
+	call->item->is_repeated = !h->traits.has_perform;
 	/* Unlike retry, this does not say that an effect outside has not happened. */
 	bool is_own_mark = call->is_own_mark;
 	int32_t result = lend_retry(call, reason, 0);

@@ -19,14 +19,14 @@ static enum db_catching catching_of(const struct host *h)
 
 bool host_takes_batches(const struct host *h)
 {
-	return h->consumer->batch_max > 1 && !h->has_perform &&
-		(!host_uses_conn(h) || host_holds_transaction(h)) &&
+	return h->consumer->batch_max > 1 && !h->traits.has_perform &&
+		(!h->traits.uses_conn || h->traits.holds_transaction) &&
 		host_isolation(h) == DB_READ_COMMITTED;
 }
 
 const char *host_why_alone(const struct host *h)
 {
-	if (host_holds_transaction(h))
+	if (h->traits.holds_transaction)
 		return NULL;
 	if (db_catalog(h->db)->is_ambiguous)
 		return "a constraint that is DEFERRABLE INITIALLY IMMEDIATE has the name of one "
@@ -45,7 +45,7 @@ void sharing_begin(struct host *h)
 	struct sharing *s = &h->sharing;
 	*s = (struct sharing){.catching = s->catching,
 		.interleaves = s->interleaves,
-		.is_on = h->n_calls > 1 && !host_holds_transaction(h)};
+		.is_on = h->n_calls > 1 && !h->traits.holds_transaction};
 	if (!s->is_on)
 		return;
 	s->checks_constraints = db_catalog(h->db)->has_deferrable;

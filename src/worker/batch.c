@@ -31,6 +31,7 @@ struct batch {
 	size_t n_hosts;
 	struct job *first;      /* the first new message; with n_hosts 1, the one that runs */
 	size_t failed;          /* index in hosts of the message to blame; n_hosts: none is known */
+	struct host_report report; /* of the last try */
 	uint64_t until_us;      /* no handler is started after this, except the first */
 	bool is_lost_inside;    /* the session was lost by a handler's statement, before COMMIT */
 	bool is_one_by_one;     /* see host_hooks */
@@ -83,6 +84,7 @@ static void clear_hosts(struct batch *b)
 	}
 	b->n_hosts = 0;
 	b->failed = 0;
+	b->report = (struct host_report){0};
 }
 
 static void collect_hosts(struct batch *b)
@@ -118,7 +120,7 @@ static void limit_handler(const struct batch *b, uint64_t now_ms, bool is_shared
 		now_ms + b->w->consumer->handler_timeout_ms + (is_shared ? SHARED_MS : 0);
 	if (b->w->inbox.next.claims != NULL) /* their statements are waited for, too */
 		until_ms += inbox_statement_limit_ms(b->w->consumer);
-	if (host_holds_transaction(b->w->host)) /* it ends its program itself */
+	if (host_traits(b->w->host)->holds_transaction) /* it ends its program itself */
 		until_ms += PROGRAM_MS;
 	stats_set(b->w->slot, STATS_handler_until_ms, until_ms);
 }
@@ -129,7 +131,7 @@ static bool before_entry(void *arg)
 	struct batch *b = arg;
 	uint64_t now_us = clock_us();
 	limit_handler(b, now_us / 1000,
-		b->n_hosts > 1 && host_has_batch(b->w->host) && !b->is_one_by_one);
+		b->n_hosts > 1 && host_traits(b->w->host)->has_batch && !b->is_one_by_one);
 	return now_us < b->until_us;
 }
 
@@ -149,7 +151,7 @@ static void note_size(struct worker *w, const struct batch *b)
 		n++;
 	if (n < b->n_hosts)
 		w->most_shared = n;
-	else if (!host_has_ended_batch(w->host))
+	else if (!b->report.has_ended_batch)
 		w->most_shared += w->most_shared / 4 + 1;
 	w->most_shared = w->most_shared < UINT16_MAX ? w->most_shared : UINT16_MAX;
 }
@@ -157,7 +159,7 @@ static void note_size(struct worker *w, const struct batch *b)
 /* A handler that holds the transaction promises to change nothing. */
 static bool may_change_process(const struct worker *w)
 {
-	return !host_holds_transaction(w->host);
+	return !host_traits(w->host)->holds_transaction;
 }
 
 /* After a success this waits until COMMIT is sent, so that the server works meanwhile. */
@@ -181,9 +183,10 @@ static enum rc handle(struct batch *b, struct err *err)
 	w->handled += b->n_hosts;
 	stats_set(w->slot, STATS_handler_ran, 1);
 	FAULT("before-handler");
-	enum rc rc = host_has_perform(w->host)
-		? host_perform(w->host, b->hosts, &w->lease.effect, &b->failed, err)
-		: host_handle(w->host, b->hosts, b->n_hosts, &b->failed, err);
+	enum rc rc = host_traits(w->host)->has_perform
+		? host_perform(w->host, b->hosts, &w->lease.effect, &b->report, err)
+		: host_handle(w->host, b->hosts, b->n_hosts, &b->report, err);
+	b->failed = b->report.failed;
 	stats_observe(w->slot, STATS_handler_seconds, clock_us() - begun_us);
 	if (may_change_process(w)) /* before COMMIT is written to a descriptor */
 		worker_require_process_state(w);
@@ -212,7 +215,8 @@ static enum rc settle_handlers(void *arg, struct err *err)
 		return RC_OK;
 	restore_process_state(b);
 	limit_handler(b, clock_ms(), b->n_hosts > 1);
-	enum rc rc = host_settle(b->w->host, &b->failed, err);
+	enum rc rc = host_collect_results(b->w->host, &b->report, err);
+	b->failed = b->report.failed;
 	/* With an SQLSTATE, it was a statement of the handler, and COMMIT was not executed. */
 	b->is_lost_inside = rc == RC_UNAVAILABLE && err->sqlstate[0] != '\0';
 	/* COMMIT runs deferred triggers on the handler's tables, so it has the same limit again. */
@@ -282,8 +286,7 @@ static enum rc transact(struct batch *b, struct err *err)
 		host_note_end(w->host, rc == RC_OK);
 	if (rc == RC_OK) {
 		w->has_outbox_rows |= w->consumer->outbox || w->consumer->reply;
-		stats_add(w->slot, STATS_joined_rows,
-			b->n_hosts != 0 ? host_joined_rows(w->host) : 0);
+		stats_add(w->slot, STATS_joined_rows, b->report.joined_rows);
 		stats_observe(w->slot, STATS_batch_messages, b->n_claims);
 		stats_observe(w->slot, STATS_transaction_seconds, clock_us() - begun_us);
 	} else if (b->n_hosts > 1) {
@@ -347,7 +350,8 @@ static void park_failed(struct worker *w, struct job *job)
 	}
 	outcome_dispose(w->consumer, job->host, job->attempts, random_u32(), &park);
 	if (job->wait_ms != 0) { /* nobody knows whether the effect has happened */
-		bool may_ask = host_has_reconcile(w->host) && job->host->outcome == HOST_RETRY &&
+		bool may_ask = host_traits(w->host)->has_reconcile &&
+			job->host->outcome == HOST_RETRY &&
 			job->attempts < retry_attempts_max(w->consumer);
 		park.state = may_ask ? "waiting" : "failed";
 		park.reason = "unknown";
@@ -625,7 +629,7 @@ static bool clean_session(struct batch *b)
 static void prepare_again(struct batch *b)
 {
 	bool is_clean = clean_session(b);
-	b->is_last = host_has_ended_batch(b->w->host);
+	b->is_last = b->report.has_ended_batch;
 	for (size_t i = 0; i < b->n; i++)
 		b->jobs[i].is_left_out |= !is_clean || (b->is_last && !b->jobs[i].is_there);
 	prepare_claims(b);
@@ -636,9 +640,9 @@ static void prepare_again(struct batch *b)
 static bool accept_as_done(struct batch *b, const struct err *err)
 {
 	bool was_alone = b->n_hosts == 1 ||
-		(b->n_hosts > 1 && b->failed == 0 && host_has_ended_batch(b->w->host) &&
-			!host_has_batch(b->w->host));
-	if (!was_alone || b->hosts[0].outcome != HOST_DONE || host_suspects_join(b->w->host) ||
+		(b->n_hosts > 1 && b->failed == 0 && b->report.has_ended_batch &&
+			!host_traits(b->w->host)->has_batch);
+	if (!was_alone || b->hosts[0].outcome != HOST_DONE || b->report.suspects_join ||
 		db_error_class_of(b->w->consumer, err->sqlstate, RC_RETRY) != RC_OK)
 		return false;
 	struct job *job = b->first;
@@ -690,8 +694,8 @@ static void give_back(struct batch *b)
 static bool go_one_by_one(struct batch *b)
 {
 	const struct host *h = b->w->host;
-	bool was_one_call = b->n_hosts > 1 && b->failed == b->n_hosts && host_has_batch(h);
-	if (b->is_one_by_one || b->n_hosts == 0 || !(was_one_call || host_suspects_join(h)))
+	bool was_one_call = b->n_hosts > 1 && b->failed == b->n_hosts && host_traits(h)->has_batch;
+	if (b->is_one_by_one || b->n_hosts == 0 || !(was_one_call || b->report.suspects_join))
 		return false;
 	b->is_one_by_one = true;
 	return clean_session(b);
@@ -721,7 +725,7 @@ static void run(struct batch *b)
 {
 	struct err err = {.rc = RC_OK};
 	enum rc rc = RC_OK;
-	bool has_perform = host_has_perform(b->w->host);
+	bool has_perform = host_traits(b->w->host)->has_perform;
 	if (b->w->db == NULL)
 		return;
 	stats_set(b->w->slot, STATS_in_batch, b->n);
@@ -846,7 +850,7 @@ static void run_jobs(struct worker *w, struct job *jobs, size_t n)
 		inbox_end_next(&w->inbox);
 	if (is_flushed_later)
 		flush(w, session, jobs, n);
-	for (size_t i = 0; w->handler.after_commit != NULL && i < n; i++)
+	for (size_t i = 0; host_traits(w->host)->has_after_commit && i < n; i++)
 		if (jobs[i].outcome == OUTCOME_DONE && !jobs[i].is_there)
 			worker_note_committed(w, &jobs[i]);
 }

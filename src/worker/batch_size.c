@@ -19,7 +19,7 @@ size_t batch_size_for(struct worker *w, size_t n)
 {
 	struct err err;
 	bool may_share = n > 1 && host_takes_batches(w->host);
-	if (w->db != NULL && !host_holds_transaction(w->host) &&
+	if (w->db != NULL && !host_traits(w->host)->holds_transaction &&
 		db_catalog_refresh(w->db, may_share ? BATCH_FRESH_MS : SINGLE_FRESH_MS, &err) !=
 			RC_OK)
 		worker_lost(w, &err);

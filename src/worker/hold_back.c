@@ -39,7 +39,7 @@ bool hold_back_conclude(struct worker *w, struct job *job)
 	const struct host_item *item = job->host;
 	bool is_unknown = job->wait_ms != 0;
 	if (item->outcome != HOST_RETRY || !item->is_held_back ||
-		(is_unknown && !host_has_reconcile(w->host)))
+		(is_unknown && !host_traits(w->host)->has_reconcile))
 		return false;
 	is_unknown |= job->has_met_unknown;
 	if (job->parked == 0 && !is_unknown && !w->is_trial &&

@@ -159,7 +159,7 @@ enum outcome worker_park(struct worker *w, const struct job *job, const struct p
 	clean.detail = detail;
 	/* Versions keep the order by themselves, unless an effect may be there without its version.
 	 */
-	if (w->consumer->order.version.text != NULL && !host_has_perform(w->host) &&
+	if (w->consumer->order.version.text != NULL && !host_traits(w->host)->has_perform &&
 		strcmp(park->reason, "behind") != 0)
 		clean.entity = bytes_of(NULL, 0);
 	/* If a handler has ended the transaction of a trial, the consumer is not registered any

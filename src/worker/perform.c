@@ -38,8 +38,8 @@ enum rc perform_begin(struct worker *w, struct job *job, struct err *err)
 	/* Our clock starts before the server's, so the worker is dead before its lease is over. */
 	uint64_t now_ms = clock_ms();
 	effect->until_ms = now_ms + CLAIM_MS + w->consumer->handler_timeout_ms;
-	effect->kill_at_ms =
-		effect->until_ms + (host_holds_transaction(w->host) ? PROGRAM_MS : RETURN_MS);
+	effect->kill_at_ms = effect->until_ms +
+		(host_traits(w->host)->holds_transaction ? PROGRAM_MS : RETURN_MS);
 	job->claim->lease = w->lease.token = (int64_t)(random_u64() | 1);
 	buf_clear(&w->lease.key);
 	buf_add(&w->lease.key, job->item.key.data, job->item.key.size);

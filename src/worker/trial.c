@@ -137,8 +137,8 @@ const char *trial_run(struct trial *t, const struct message *m, trial_say_fn *sa
 		v != OUTCOME_CRASHED)
 		v = OUTCOME_LOST;
 	/* A handler in C that makes no statement has mostly skipped its message on purpose. */
-	bool is_unprotected =
-		v == OUTCOME_DONE && w->last_unprotected != NULL && host_holds_transaction(w->host);
+	bool is_unprotected = v == OUTCOME_DONE && w->last_unprotected != NULL &&
+		host_traits(w->host)->holds_transaction;
 	const char *outcome = is_unprotected ? "unprotected" : outcome_of(v, &trace);
 	say(arg, "outcome", bytes_str(outcome));
 	if (is_unprotected)

@@ -85,7 +85,7 @@ void worker_answer(struct worker *w, const struct job *jobs, size_t n)
  * them safe. */
 enum batching worker_batching(const struct worker *w)
 {
-	if (host_has_perform(w->host))
+	if (host_traits(w->host)->has_perform)
 		return BATCHING_NONE;
 	return host_takes_batches(w->host)                   ? BATCHING_TOGETHER
 		: w->consumer->database->prepared_statements ? BATCHING_SERIES
@@ -263,7 +263,7 @@ static enum rc connect_once(struct worker *w, struct parked_summary *ret, struct
 		return err->rc;
 	process_state_set_session(&w->process, db_conn_fd(w->db));
 	inbox_init(&w->inbox, w->db, c);
-	w->inbox.is_guarded = host_uses_conn(w->host);
+	w->inbox.is_guarded = host_traits(w->host)->uses_conn;
 	db_conn_on_silence(w->db, on_silence, on_wait, w);
 	inbox_expect_own(&w->inbox);
 	enum rc rc = inbox_check_schema(&w->inbox, err);

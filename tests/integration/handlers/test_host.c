@@ -34,7 +34,7 @@ static struct {
 	struct source_message sources[MOST_ITEMS];
 	struct host_item items[MOST_ITEMS];
 	size_t n;
-	size_t failed; /* as host_handle told */
+	struct host_report report;
 } t;
 
 static const char *environment(const char *name)
@@ -189,9 +189,9 @@ static void exec(const char *sql)
 /* BEGIN, handle; the transaction stays open. */
 static enum rc handle(void)
 {
-	t.failed = 99;
+	t.report.failed = 99;
 	exec("BEGIN READ WRITE");
-	return host_handle(t.host, t.items, t.n, &t.failed, &t.err);
+	return host_handle(t.host, t.items, t.n, &t.report, &t.err);
 }
 
 /* As the worker does it: COMMIT travels behind what the handler queued. */
@@ -200,7 +200,7 @@ static enum rc settle_and_commit(void)
 	struct err err;
 	db_queue(t.db, "COMMIT", 0, NULL, false, NULL);
 	db_sync(t.db);
-	enum rc rc = host_settle(t.host, &t.failed, &t.err);
+	enum rc rc = host_collect_results(t.host, &t.report, &t.err);
 	if (rc == RC_OK)
 		ck_assert_msg(db_next(t.db, NULL, &t.err) == RC_OK, "%s", t.err.text);
 	(void)!db_sync_end(t.db, &err);
@@ -230,7 +230,7 @@ static const char *count(const char *table)
 		clear_messages();                                 \
 		(void)do_message("m", (act_));                    \
 		ck_assert_int_eq(handle(), RC_RETRY);             \
-		ck_assert_uint_eq(t.failed, 0);                   \
+		ck_assert_uint_eq(t.report.failed, 0);            \
 		ck_assert_int_eq(t.items[0].outcome, (outcome_)); \
 		says(err_words(&t.items[0].err), (part_));        \
 		rollback();                                       \
@@ -391,7 +391,7 @@ END_TEST
 START_TEST(a_commit_on_the_raw_connection_is_broken_for_good)
 {
 	begin_open("tests/handlers", "misbehave_conn", "{}");
-	ck_assert(host_uses_conn(t.host));
+	ck_assert(host_traits(t.host)->uses_conn);
 	(void)do_message("m", "ok,commit");
 	ck_assert_int_eq(handle(), RC_RETRY);
 	ck_assert_int_eq(t.items[0].outcome, HOST_BROKEN);
@@ -440,7 +440,7 @@ START_TEST(the_message_that_fails_is_named_among_its_neighbours)
 	(void)do_message("b", "ok,data-error");
 	(void)do_message("c", "ok");
 	ck_assert_int_eq(handle(), RC_RETRY);
-	ck_assert_uint_eq(t.failed, 1);
+	ck_assert_uint_eq(t.report.failed, 1);
 	ck_assert_int_eq(t.items[1].outcome, HOST_REJECT);
 	rollback();
 	end();
@@ -457,14 +457,14 @@ START_TEST(an_error_of_a_queued_statement_fails_its_own_message)
 	/* One statement for all of them knows only that it failed. */
 	ck_assert_msg(handle() == RC_OK, "%s", t.err.text);
 	ck_assert_int_eq(settle_and_commit(), RC_RETRY);
-	ck_assert(host_suspects_join(t.host));
-	ck_assert_uint_eq(t.failed, 3);
+	ck_assert(t.report.suspects_join);
+	ck_assert_uint_eq(t.report.failed, 3);
 	rollback();
 	host_hooks(t.host)->is_one_by_one = true;
 	ck_assert_msg(handle() == RC_OK, "%s", t.err.text);
 	ck_assert_uint_gt(db_queued(t.db), 3); /* and what keeps their settings apart */
 	ck_assert_int_eq(settle_and_commit(), RC_RETRY);
-	ck_assert_uint_eq(t.failed, 1);
+	ck_assert_uint_eq(t.report.failed, 1);
 	ck_assert_int_eq(t.items[1].outcome, HOST_REJECT);
 	ck_assert_str_eq(t.items[1].err.sqlstate, "23505");
 	rollback();
@@ -487,8 +487,8 @@ START_TEST(a_later_exec_finds_the_queued_error_and_blames_the_right_one)
 	exec("INSERT INTO numbers VALUES (1)");
 	(void)message("a", NULL, bytes_str("{\"n\": 1}"));
 	(void)message("b", NULL, bytes_str("{\"n\": 2}"));
-	ck_assert_int_eq(host_handle(t.host, t.items, t.n, &t.failed, &t.err), RC_RETRY);
-	ck_assert_uint_eq(t.failed, 0);
+	ck_assert_int_eq(host_handle(t.host, t.items, t.n, &t.report, &t.err), RC_RETRY);
+	ck_assert_uint_eq(t.report.failed, 0);
 	ck_assert_str_eq(t.items[0].err.sqlstate, "23505");
 	rollback();
 	end();
@@ -501,11 +501,11 @@ START_TEST(statements_of_the_caller_stand_in_front)
 	exec("BEGIN READ WRITE");
 	db_queue(t.db, "SELECT 1/0", 0, NULL, false, NULL);
 	(void)do_message("a", "queue");
-	ck_assert_int_eq(host_handle(t.host, t.items, t.n, &t.failed, &t.err), RC_OK);
+	ck_assert_int_eq(host_handle(t.host, t.items, t.n, &t.report, &t.err), RC_OK);
 	ck_assert_uint_eq(db_queued(t.db), 2);
 	ck_assert_int_eq(settle_and_commit(), RC_RETRY);
 	/* No message is to blame. */
-	ck_assert_uint_eq(t.failed, 1);
+	ck_assert_uint_eq(t.report.failed, 1);
 	says(t.err.text, "22012");
 	rollback();
 	end();
@@ -518,7 +518,7 @@ START_TEST(a_message_cannot_undo_its_neighbours_work)
 	(void)do_message("a", "savepoint,ok");
 	(void)do_message("b", "ok,rollback-to-here");
 	ck_assert_int_eq(handle(), RC_RETRY);
-	ck_assert_uint_eq(t.failed, 1);
+	ck_assert_uint_eq(t.report.failed, 1);
 	says(err_words(&t.items[1].err), "no savepoint \"here\" of this message");
 	rollback();
 	end();
@@ -538,7 +538,7 @@ START_TEST(a_batch_goes_in_by_copy)
 {
 	begin_open("handlers", "bulk", "{}");
 	make_measurements();
-	ck_assert(host_has_batch(t.host));
+	ck_assert(host_traits(t.host)->has_batch);
 	(void)message("a", NULL,
 		bytes_str("{\"sensor\": \"a \\\"quoted\\\", name\", \"at\": "
 			  "\"2024-05-01T12:00:00Z\", \"value\": 1.5}"));
@@ -584,7 +584,7 @@ START_TEST(an_error_in_a_copy_is_nobodys_alone)
 		"a", NULL, bytes_str("{\"sensor\": \"a\", \"at\": \"2024-05-01T12:00:00Z\"}"));
 	(void)message("b", NULL, bytes_str("{\"sensor\": \"b\", \"at\": \"yesterday-ish\"}"));
 	ck_assert_int_eq(handle(), RC_RETRY);
-	ck_assert_uint_eq(t.failed, 2);
+	ck_assert_uint_eq(t.report.failed, 2);
 	says(t.err.text, "22007");
 	rollback();
 	/* Alone, each has its own outcome. */
@@ -592,7 +592,7 @@ START_TEST(an_error_in_a_copy_is_nobodys_alone)
 	(void)message("b", NULL, bytes_str("{\"sensor\": \"b\", \"at\": \"yesterday-ish\"}"));
 	ck_assert_int_eq(handle(), RC_OK);
 	ck_assert_int_eq(settle_and_commit(), RC_RETRY);
-	ck_assert_uint_eq(t.failed, 0);
+	ck_assert_uint_eq(t.report.failed, 0);
 	ck_assert_int_eq(t.items[0].outcome, HOST_REJECT);
 	rollback();
 	end();
@@ -833,7 +833,7 @@ START_TEST(a_message_finds_in_the_session_what_its_own_insert_has_left)
 	/* And nothing of the others. */
 	add_letters((const char *const[]){"i", "i", "l", NULL});
 	ck_assert_int_eq(handle(), RC_RETRY);
-	ck_assert_uint_eq(t.failed, 2);
+	ck_assert_uint_eq(t.report.failed, 2);
 	ck_assert_str_eq(t.items[2].err.sqlstate, "55000");
 	rollback();
 	end();
@@ -862,8 +862,7 @@ START_TEST(a_joined_insert_leaves_nothing_to_clean_and_quotes_nothing)
 	begin_letters();
 	(void)admin("ALTER TABLE t DROP id, ADD id regclass");
 	(void)message("secret", NULL, bytes_str("ii"));
-	ck_assert(
-		handle() == RC_OK && settle_and_commit() == RC_RETRY && host_suspects_join(t.host));
+	ck_assert(handle() == RC_OK && settle_and_commit() == RC_RETRY && t.report.suspects_join);
 	says(t.err.said, "secret");
 	ck_assert_ptr_null(strstr(t.err.text, "secret"));
 	rollback();
@@ -878,13 +877,13 @@ START_TEST(the_failure_of_a_joined_insert_is_not_charged_to_the_message_that_mee
 	(void)message("bad", NULL, bytes_str("i"));
 	(void)message("c", NULL, bytes_str("s"));
 	ck_assert_int_eq(handle(), RC_RETRY);
-	ck_assert_uint_eq(t.failed, 3);
-	ck_assert(host_suspects_join(t.host));
+	ck_assert_uint_eq(t.report.failed, 3);
+	ck_assert(t.report.suspects_join);
 	rollback();
 	host_hooks(t.host)->is_one_by_one = true;
 	ck_assert_int_eq(handle(), RC_RETRY);
-	ck_assert_uint_eq(t.failed, 1);
-	ck_assert(!host_suspects_join(t.host));
+	ck_assert_uint_eq(t.report.failed, 1);
+	ck_assert(!t.report.suspects_join);
 	rollback();
 	end();
 }
@@ -897,9 +896,9 @@ static size_t fail_the_third(void)
 	(void)message("bad", NULL, bytes_str("i"));
 	ck_assert_int_eq(db_conn_reset(t.db, &t.err), RC_OK);
 	ck_assert(handle() == RC_OK && !db_is_used(t.db));
-	ck_assert(settle_and_commit() == RC_RETRY && host_suspects_join(t.host));
+	ck_assert(settle_and_commit() == RC_RETRY && t.report.suspects_join);
 	rollback();
-	return t.failed;
+	return t.report.failed;
 }
 
 /* That time is a second, which a busy machine may let pass.  So the test prolongs it. */
@@ -1008,14 +1007,14 @@ START_TEST(a_single_joined_row_is_tried_again_after_any_error_but_a_time_limit)
 	ck_assert(handle() == RC_OK && t.host->waiting.was_joined);
 	ck_assert_int_eq(settle_and_commit(), RC_RETRY);
 	ck_assert_str_eq(t.err.sqlstate, "55P03");
-	ck_assert(!host_suspects_join(t.host));
+	ck_assert(!t.report.suspects_join);
 	rollback();
 	(void)admin("ROLLBACK");
 	t.host->waiting.failed_ms = 0; /* or it would not be joined so soon */
 	clear_messages();
 	(void)message("bad", NULL, bytes_str("i"));
 	ck_assert(handle() == RC_OK && settle_and_commit() == RC_RETRY);
-	ck_assert(host_suspects_join(t.host));
+	ck_assert(t.report.suspects_join);
 	rollback();
 	end();
 }
@@ -1027,12 +1026,12 @@ START_TEST(an_insert_into_a_table_that_is_missing_fails_like_any_other)
 	(void)admin("DROP TABLE t");
 	add_letters((const char *const[]){"i", "i", NULL});
 	ck_assert_int_eq(handle(), RC_RETRY);
-	ck_assert_uint_eq(t.failed, 2);
+	ck_assert_uint_eq(t.report.failed, 2);
 	rollback();
 	/* The server is not asked again at once. */
 	ck_assert_int_eq(handle(), RC_OK);
 	ck_assert_int_eq(settle_and_commit(), RC_RETRY);
-	ck_assert_uint_eq(t.failed, 0);
+	ck_assert_uint_eq(t.report.failed, 0);
 	ck_assert_str_eq(t.items[0].err.sqlstate, "42P01");
 	rollback();
 	end();
@@ -1097,7 +1096,7 @@ START_TEST(sql_decides_by_the_rows_that_a_statement_touched)
 	(void)do_message("there", NULL);
 	(void)do_message("not there", NULL);
 	ck_assert_int_eq(handle(), RC_RETRY);
-	ck_assert_uint_eq(t.failed, 1);
+	ck_assert_uint_eq(t.report.failed, 1);
 	ck_assert_int_eq(t.items[1].outcome, HOST_RETRY);
 	says(err_words(&t.items[1].err), "touched no row");
 	rollback();

@@ -143,10 +143,10 @@ static void handle_and_roll_back(
 	struct host *host, struct db_conn *db, struct host_item *items, size_t n)
 {
 	struct err err;
-	size_t failed;
+	struct host_report report;
 	exec(db, "BEGIN READ WRITE");
 	exec(db, "CREATE TEMPORARY TABLE copied (n int)");
-	(void)!host_handle(host, items, n, &failed, &err);
+	(void)!host_handle(host, items, n, &report, &err);
 	if (db_tx_state(db) == DB_TX_LOST)
 		return;
 	if (db_queued(db) != 0) {
