@@ -15,7 +15,7 @@ enum rc err_set(struct err *err, enum rc rc, const char *fmt, ...)
 	FORMAT_ARGUMENTS(text, fmt);
 	err->rc = rc;
 	err->sqlstate[0] = err->said[0] = '\0';
-	err->is_raised = false;
+	err->is_raised = err->is_vague = false;
 	utf8_clean(bytes_str(text), err->text, sizeof err->text);
 	return rc;
 }
@@ -29,5 +29,6 @@ enum rc err_ctx(struct err *err, const char *fmt, ...)
 	size_t at = strlen(text);
 	(void)snprintf(text + at, sizeof text - at, ": %s", err->text);
 	utf8_clean(bytes_str(text), err->text, sizeof err->text);
+	err->is_vague = false;
 	return err->rc;
 }

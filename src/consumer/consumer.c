@@ -586,9 +586,7 @@ static void note_outcome(struct consumer *c, const struct worker_process *p,
 		backoff_reset(&c->large_backoff);
 	else if (outcome_settles(v))
 		stats_observe(c->slot, STATS_delivery_seconds, c->now_us - d->received_at_us);
-	/* libpq may know nothing but that the session was lost. */
-	bool is_known = p->trouble[0] != '\0' && strcmp(p->trouble, "the session was lost") != 0;
-	size_t copies = window_outcome(&c->window, d, v, is_known ? p->trouble : NULL, now_ms);
+	size_t copies = window_outcome(&c->window, d, v, workers_cause_of_loss(p), now_ms);
 	stats_add(c->slot, STATS_duplicates_concurrent, copies);
 }
 

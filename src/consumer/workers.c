@@ -157,6 +157,7 @@ void workers_note_trouble(
 	struct workers *w, struct worker_process *p, struct reader *r, uint64_t now_ms)
 {
 	enum rc rc = (enum rc)reader_u8(r);
+	p->is_trouble_vague = reader_u8(r) != 0;
 	char text[sizeof p->trouble];
 	(void)snprintf(text, sizeof text, "%.*s", (int)reader_left(r), (const char *)r->p);
 	if (is_news(w, text, now_ms))
@@ -164,6 +165,11 @@ void workers_note_trouble(
 			LU("worker", p->index + 1), LS("error", text), LS("next", "trying again"));
 	(void)snprintf(p->trouble, sizeof p->trouble, "%s", text);
 	p->is_ready = false;
+}
+
+const char *workers_cause_of_loss(const struct worker_process *p)
+{
+	return p->trouble[0] != '\0' && !p->is_trouble_vague ? p->trouble : NULL;
 }
 
 bool workers_next_frame(struct worker_process *p, struct frame *ret)

@@ -46,6 +46,7 @@ struct worker_process {
 	int64_t parked_id, token;     /* of TASK_RETRY; 0: it is still looking for a message */
 	struct crash *crash;          /* of TASK_CRASH; borrowed */
 	char trouble[STATS_TEXT_MAX]; /* why it is not ready */
+	bool is_trouble_vague;        /* see struct err */
 };
 
 struct workers {
@@ -102,6 +103,8 @@ bool workers_next_frame(struct worker_process *p, struct frame *ret);
 /* FROM_DOWN: notes why the worker cannot work, and logs it once for all workers. */
 void workers_note_trouble(
 	struct workers *w, struct worker_process *p, struct reader *r, uint64_t now_ms);
+/* Why the worker has lost its session; NULL: it is not known. */
+const char *workers_cause_of_loss(const struct worker_process *p);
 /* A worker has done some work: forgets why workers could not work before. */
 void workers_forget_trouble(struct workers *w);
 

@@ -589,8 +589,12 @@ enum rc db_lost(struct db_conn *c, struct err *err)
 		return err_set(err, RC_UNAVAILABLE, "no answer for %u ms: the session is given up",
 			c->patience_ms);
 	/* The text of libpq repeats the last error of the server, which may quote a message. */
-	return fail_with_text(
-		err, RC_UNAVAILABLE, may_quote_message(c) ? "the session was lost" : text);
+	if (!may_quote_message(c))
+		return fail_with_text(err, RC_UNAVAILABLE, text);
+	if (err != NULL)
+		*err = (struct err){
+			.rc = RC_UNAVAILABLE, .is_vague = true, .text = "the session was lost"};
+	return RC_UNAVAILABLE;
 }
 
 /* Whether the session ends with this error.  A pooler sends only the severity that may be

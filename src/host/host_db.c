@@ -448,6 +448,7 @@ int32_t lend_lost(struct inboxd_call *call, const char *sqlstate, const char *te
 	if (call->host->db == NULL)
 		return INBOXD_RETRY;
 	(void)err_set(&err, RC_UNAVAILABLE, "the session was lost");
+	err.is_vague = true;
 	if (sqlstate != NULL && sqlstate[0] != '\0') {
 		(void)err_set(&err, RC_UNAVAILABLE, "%s (SQLSTATE %.5s)",
 			text != NULL ? text : "FATAL", sqlstate);

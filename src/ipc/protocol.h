@@ -38,7 +38,7 @@ enum frame_type {
 	 * consumer and why (empty: nobody). */
 	FROM_READY = 64, /* u8 enum batching, summary: the worker is connected, registered, and its
 			    handler is open */
-	FROM_DOWN,       /* u8 rc, text: the worker cannot work now; it tries again by itself */
+	FROM_DOWN,       /* u8 rc, u8 is_vague, text: the worker cannot work now; it tries again */
 	FROM_OUTCOMES,   /* u32 n, u64 next_due_ms, then n times ref, u8 outcome */
 	FROM_TAKEN,      /* i64 parked, i64 token: the worker is about to run this retry */
 	FROM_SUMMARY,    /* u8 enum outcome, summary */

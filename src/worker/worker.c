@@ -116,6 +116,7 @@ static void send_down(struct worker *w, const struct err *err)
 	w->down = *err;
 	size_t at = channel_begin(&w->channel, FROM_DOWN);
 	buf_add_byte(&w->channel.out, (uint8_t)err->rc);
+	buf_add_byte(&w->channel.out, err->is_vague);
 	buf_add_str(&w->channel.out, err->text);
 	channel_end(&w->channel, at);
 }

@@ -25,6 +25,15 @@ START_TEST(puts_context_in_front_and_keeps_the_rest)
 }
 END_TEST
 
+START_TEST(a_new_text_or_a_context_is_not_vague)
+{
+	struct err set = {.is_vague = true}, with_context = set;
+	(void)err_set(&set, RC_UNAVAILABLE, "shut down");
+	(void)err_ctx(&with_context, "commit");
+	ck_assert(!set.is_vague && !with_context.is_vague);
+}
+END_TEST
+
 START_TEST(works_without_a_place_for_the_text)
 {
 	ck_assert_int_eq(err_set(NULL, RC_RETRY, "x"), RC_RETRY);
@@ -74,5 +83,5 @@ START_TEST(is_utf8_whatever_it_quotes)
 END_TEST
 
 UNIT_SUITE("base/err", says_what_to_do_and_what_happened, puts_context_in_front_and_keeps_the_rest,
-	works_without_a_place_for_the_text, may_quote_its_own_old_text,
-	cuts_long_texts_between_characters, is_utf8_whatever_it_quotes)
+	a_new_text_or_a_context_is_not_vague, works_without_a_place_for_the_text,
+	may_quote_its_own_old_text, cuts_long_texts_between_characters, is_utf8_whatever_it_quotes)
