@@ -5,6 +5,7 @@ CLANG_FORMAT ?= clang-format
 CLANG_TIDY ?= clang-tidy
 CPPCHECK ?= cppcheck
 SHELLCHECK ?= shellcheck
+NM ?= nm
 
 HEADERS := $(filter-out %/testkit.h,$(sort $(wildcard src/*/*.h src/*/*/*.h tests/*/*.h tests/*/*/*.h)))
 SOURCES := $(sort src/main.c $(LIB_SRC) $(ROLE_SRC) $(CTL_SRC) $(HANDLER_SRC) $(EXEC_SRC) $(HTTP_SRC) $(UNIT_SRC) \
@@ -12,7 +13,7 @@ SOURCES := $(sort src/main.c $(LIB_SRC) $(ROLE_SRC) $(CTL_SRC) $(HANDLER_SRC) $(
 SCRIPTS := $(sort $(wildcard .ci/run tests/*.sh tests/*/*.sh conf/*/*.sh conf/completion/*.bash conf/debian/inboxd.p*))
 PLAIN_FLAGS = $(OUR_CPPFLAGS) $(TEST_CPPFLAGS) $(PLACES) $(CPPFLAGS) -std=gnu11 $(PKG_CFLAGS)
 
-lint: lint-tools lint-new lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy
+lint: lint-tools lint-new lint-licence lint-scripts lint-includes lint-calls lint-headers lint-cppcheck lint-tidy
 
 lint-tools:
 	$(Q)tests/deps.sh lint
@@ -26,13 +27,19 @@ lint-new:
 
 check-lint:
 	$(Q)tests/deps.sh lint-new
-	$(Q)tests/lint/test_new.py $(SUITES)
+	$(Q)cd tests/lint && CC="$(CC)" python3 -m unittest $(addprefix -k ,$(SUITES))
 
 lint-licence:
 	$(Q)tests/lint/licence.sh
 
 lint-includes:
 	$(Q)tests/lint/includes.sh
+
+# The objects of inboxd, of inboxctl and of the two handlers that have several files.
+CALLS_GROUPS = $(call obj,src/main.c $(ROLE_SRC) $(LIB_SRC)) -- $(call obj,$(CTL_SRC) $(ROLE_SRC) $(LIB_SRC)) \
+  -- $(EXEC_SRC:%.c=$(B)/pic/%.o) -- $(HTTP_SRC:%.c=$(B)/pic/%.o)
+lint-calls: $(filter %.o,$(CALLS_GROUPS))
+	$(Q)NM="$(NM)" tests/lint/calls.py $(B) $(CALLS_GROUPS)
 
 lint-scripts:
 	$(Q)$(SHELLCHECK) $(SCRIPTS)
@@ -70,19 +77,23 @@ format:
 define HELP_LINT
 
 Linters
-  lint                lint-tools lint-new lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy
+  lint                lint-tools lint-new lint-licence lint-scripts lint-includes lint-calls lint-headers lint-cppcheck
+                      lint-tidy
   lint-tools          the packages that lint needs
   lint-new            the linters of its language on each file that is new since d704742, committed or not
-  check-lint          lint-new finds an error in each language, and leaves older and moved files alone
+  check-lint          lint-new finds an error in each language, and leaves older and moved files alone;
+                      lint-calls finds each kind of circle
   lint-licence        every file says its licence
   lint-scripts        shellcheck over the scripts
   lint-includes       files include each other in no circle
+  lint-calls          files and folders call each other in no circle, by the symbols of their objects
   lint-headers        every header compiles alone, the public ones as C99 and C++ too
   lint-cppcheck       cppcheck over src/
   lint-tidy           clang-tidy, file by file
   format              clang-format all sources in place
 with the variables
-  CLANG_FORMAT CLANG_TIDY CPPCHECK SHELLCHECK   programs used
+  CLANG_FORMAT CLANG_TIDY CPPCHECK SHELLCHECK NM   programs used
 endef
 
-.PHONY: lint lint-tools lint-new check-lint lint-licence lint-scripts lint-includes lint-headers lint-cppcheck lint-tidy format
+.PHONY: lint lint-tools lint-new check-lint lint-licence lint-scripts lint-includes lint-calls lint-headers
+.PHONY: lint-cppcheck lint-tidy format

@@ -1,0 +1,120 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""`make lint-calls`: finds files and folders of src/ that use each other's functions or variables in a circle.
+
+    tests/lint/calls.py BUILD OBJECT... [-- OBJECT...]...
+
+Each group of objects is one program or handler; two of them may define the same name.  The object of src/a/b.c is
+BUILD/KIND/src/a/b.o.  The symbols of the objects decide, since a shared header hides a circle from the includes.
+NM in the environment names another program than nm.
+"""
+import itertools
+import os
+import shlex
+import subprocess
+import sys
+from collections import defaultdict, deque
+from collections.abc import Callable, Iterator
+
+# For each file or folder: the others that it uses, and by which symbols.
+Graph = dict[str, dict[str, set[str]]]
+
+SYMBOLS_SHOWN = 6
+
+
+def new_graph() -> Graph:
+    return defaultdict(lambda: defaultdict(set))
+
+
+def source_of(build: str, path: str) -> str:
+    _, source = os.path.relpath(path, build).split("/", 1)
+    return source.removesuffix(".o") + ".c"
+
+
+def add_program(graph: Graph, build: str, objects: list[str]) -> None:
+    """Adds the uses between the objects that are linked together."""
+    command = [*shlex.split(os.environ.get("NM") or "nm"), "--print-file-name", "--portability", "--extern-only"]
+    listing = subprocess.run(command + objects, check=True, stdout=subprocess.PIPE, text=True).stdout
+    sources = {path: source_of(build, path) for path in objects}
+    defined_in, uses = {}, []
+    for line in listing.splitlines():
+        path, rest = line.rsplit(": ", 1)
+        symbol, kind = rest.split()[:2]
+        if kind in "Uvw":
+            uses.append((sources[path], symbol))
+        else:
+            defined_in[symbol] = sources[path]
+    for user, symbol in uses:
+        if symbol in defined_in:
+            graph[user][defined_in[symbol]].add(symbol)
+
+
+def grouped(files: Graph, group_of: Callable[[str], str]) -> Graph:
+    """The uses between groups of files."""
+    graph = new_graph()
+    for user, used in files.items():
+        for other, symbols in used.items():
+            if group_of(user) != group_of(other):
+                graph[group_of(user)][group_of(other)] |= symbols
+    return graph
+
+
+def folder_of(source: str) -> str:
+    return os.path.dirname(source) + "/"
+
+
+def top_folder_of(source: str) -> str:
+    return "/".join(os.path.dirname(source).split("/")[:2]) + "/"
+
+
+def shortest_circle_through(graph: Graph, start: str) -> list[str]:
+    """The members from `start` on, or none."""
+    paths, seen = deque([[start]]), {start}
+    while paths:
+        path = paths.popleft()
+        for other in sorted(graph.get(path[-1], ())):
+            if other == start:
+                return path
+            if other not in seen:
+                seen.add(other)
+                paths.append([*path, other])
+    return []
+
+
+def circles(graph: Graph) -> Iterator[str]:
+    """Describes circles, the shortest first.  Removes from each the use with the fewest symbols."""
+    members = sorted(graph)
+    while found := [circle for member in members if (circle := shortest_circle_through(graph, member))]:
+        members = [circle[0] for circle in found]
+        circle = min(found, key=len)
+        steps = list(zip(circle, circle[1:] + circle[:1]))
+        lines = ["circle: " + " -> ".join([*circle, circle[0]])]
+        for user, other in steps:
+            symbols = sorted(graph[user][other])
+            more = f" and {len(symbols) - SYMBOLS_SHOWN} more" if len(symbols) > SYMBOLS_SHOWN else ""
+            lines.append(f"  {user} uses of {other}: {' '.join(symbols[:SYMBOLS_SHOWN])}{more}")
+        yield "\n".join(lines)
+        user, other = min(steps, key=lambda step: len(graph[step[0]][step[1]]))
+        del graph[user][other]
+
+
+def main(build: str, arguments: list[str]) -> int:
+    files = new_graph()
+    for is_separator, objects in itertools.groupby(arguments, "--".__eq__):
+        if not is_separator:
+            add_program(files, build, list(objects))
+    n_uses = sum(len(used) for used in files.values())
+    graphs = [files, grouped(files, folder_of), grouped(files, top_folder_of)]
+    found = list(dict.fromkeys(circle for graph in graphs for circle in circles(graph)))
+    if found:
+        print(*found, f"lint-calls: {len(found)} found; move what both sides need into a file below them",
+              sep="\n", file=sys.stderr)
+        return 1
+    print(f"no circle in {n_uses} uses of one file by another")
+    return 0
+
+
+if __name__ == "__main__":
+    if len(sys.argv) < 3:
+        sys.exit(__doc__)
+    sys.exit(main(sys.argv[1], sys.argv[2:]))
