@@ -8,12 +8,9 @@
 #include "base/fd.h"
 #include "base/http.h"
 #include "base/json.h"
+#include "mq/classify.h"
 
 enum { ARGUMENTS_MAX = 32 };
-
-/* The broker compares this argument last, and its value is invalid.  So a queue that somebody has
- * just deleted is not made anew. */
-#define LAST "x-queue-leader-locator"
 
 struct settings {
 	bool durable, auto_delete;
@@ -30,7 +27,9 @@ static void auto_settings(struct settings *s)
 static enum rc declare(struct mq_conn *c, const char *queue, const struct settings *s,
 	bool is_passive, struct err *err)
 {
-	amqp_table_entry_t entries[1 + ARGUMENTS_MAX] = {mq_text_entry(LAST, "none")};
+	/* The broker compares this argument last, and its value is invalid.  So a queue that
+	 * somebody has just deleted is not made anew. */
+	amqp_table_entry_t entries[1 + ARGUMENTS_MAX] = {mq_text_entry(MQ_LEADER_LOCATOR, "none")};
 	for (size_t i = 0; i < s->n; i++)
 		entries[1 + i] = mq_argument_entry(&s->arguments[i]);
 	amqp_queue_declare_t m = {.queue = amqp_cstring_bytes(queue),
@@ -43,35 +42,24 @@ static enum rc declare(struct mq_conn *c, const char *queue, const struct settin
 	return mq_call(c, AMQP_QUEUE_DECLARE_METHOD, AMQP_QUEUE_DECLARE_OK_METHOD, &m, err);
 }
 
-/* The refusal is: "inequivalent arg 'NAME' for queue … but current is the value 'VALUE' of type
- * 'TYPE'", or for some settings "… but current is 'VALUE'".  False: it is another one, or was cut
- * at 255 bytes. */
+/* Takes the setting that the refusal names.  False: it names none. */
 static bool learn(struct settings *s, const char *refusal)
 {
-	char name[64], type[32] = "str";
-	const char *current = strstr(refusal, " but current is ");
-	const char *begin = current != NULL ? strchr(current, '\'') : NULL;
-	if (sscanf(refusal, "PRECONDITION_FAILED - inequivalent arg '%63[^']'", name) != 1 ||
-		begin == NULL || s->n == ARGUMENTS_MAX || refusal[strlen(refusal) - 1] != '\'')
+	struct mq_setting found;
+	if (s->n == ARGUMENTS_MAX || !mq_differing_setting(refusal, &found))
 		return false;
-	const char *end = strstr(++begin, "' of type '");
-	if (end != NULL)
-		(void)sscanf(end, "' of type '%31[^']'", type);
-	char *value = arena_printf(&s->memory, "%.*s",
-		(int)(end != NULL ? (size_t)(end - begin) : strlen(begin) - 1), begin);
-	bool is_true = strcmp(value, "true") == 0, is_bool = strcmp(type, "bool") == 0;
-	if (strcmp(name, "durable") == 0)
-		s->durable = is_true;
-	else if (strcmp(name, "auto_delete") == 0)
-		s->auto_delete = is_true;
+	if (found.kind == MQ_SETTING_DURABLE)
+		s->durable = found.number != 0;
+	else if (found.kind == MQ_SETTING_AUTO_DELETE)
+		s->auto_delete = found.number != 0;
 	else
 		s->arguments[s->n++] =
-			(struct config_argument){.name = arena_printf(&s->memory, "%s", name),
-				.kind = strstr(type, "str") != NULL ? ARGUMENT_STRING
-					: is_bool                   ? ARGUMENT_BOOL
-								    : ARGUMENT_INTEGER,
-				.string = value,
-				.integer = is_bool ? is_true : strtoll(value, NULL, 10)};
+			(struct config_argument){.name = arena_printf(&s->memory, "%s", found.name),
+				.kind = found.kind == MQ_SETTING_STRING ? ARGUMENT_STRING
+					: found.kind == MQ_SETTING_BOOL ? ARGUMENT_BOOL
+									: ARGUMENT_INTEGER,
+				.string = arena_printf(&s->memory, "%s", found.value),
+				.integer = found.number};
 	return true;
 }
 
@@ -95,8 +83,7 @@ enum rc mq_describe_queue(struct mq_conn *c, const char *queue, struct buf *out,
 		return c->refusal_code == AMQP_NOT_FOUND ? (err->rc = RC_REJECT) : err->rc;
 	for (int i = 0; i < ARGUMENTS_MAX; i++) {
 		if (declare(c, queue, &s, false, err) == RC_OK ||
-			(c->refusal_code != 0 &&
-				strstr(c->refusal.text, "arg '" LAST "'") != NULL)) {
+			(c->refusal_code != 0 && c->refusal.cause == MQ_CAUSE_LEADER_LOCATOR)) {
 			add_json(out, &s);
 			return RC_OK;
 		}

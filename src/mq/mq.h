@@ -34,6 +34,15 @@ enum mq_event_kind {
 			 * mq_conn_close may follow. */
 };
 
+/* Why the broker has closed the channel, where the reply code does not tell. */
+enum mq_cause {
+	MQ_CAUSE_OTHER,
+	MQ_CAUSE_NOT_CLASSIC,    /* mq_consume_classic: the queue is of another type */
+	MQ_CAUSE_NOT_STREAM,     /* mq_consume_stream: the queue is of another type */
+	MQ_CAUSE_QUEUE_TYPE,     /* a declaration: the queue has another type */
+	MQ_CAUSE_LEADER_LOCATOR, /* a declaration: the argument that the broker checks last */
+};
+
 /* Pointers live until the next call of mq_read or of anything that waits. */
 struct mq_event {
 	enum mq_event_kind kind;
@@ -45,6 +54,7 @@ struct mq_event {
 	uint64_t body_size;      /* MQ_DELIVERY */
 	struct bytes piece;      /* MQ_BODY */
 	uint16_t code;           /* …_CLOSED, MQ_RETURNED */
+	enum mq_cause cause;     /* MQ_CHANNEL_CLOSED */
 	char text[256];          /* escaped to printable ASCII */
 };
 
@@ -96,7 +106,7 @@ enum rc mq_channel_reopen(struct mq_conn *c, struct err *err) MUST_CHECK;
 enum rc mq_consume(
 	struct mq_conn *c, const char *queue, uint16_t prefetch, struct err *err) MUST_CHECK;
 /* The same with an argument that changes nothing, and that RabbitMQ 3 takes only for a classic
- * queue.  For another one it closes the channel with a text that has MQ_CLASSIC_ONLY. */
+ * queue.  For another one it closes the channel with MQ_CAUSE_NOT_CLASSIC. */
 #define MQ_CLASSIC_ONLY "x-cancel-on-ha-failover"
 enum rc mq_consume_classic(
 	struct mq_conn *c, const char *queue, uint16_t prefetch, struct err *err) MUST_CHECK;

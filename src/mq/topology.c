@@ -3,6 +3,7 @@
 #include "mq/conn.h"
 
 #include "base/fd.h"
+#include "mq/classify.h"
 
 amqp_table_entry_t mq_argument_entry(const struct config_argument *a)
 {
@@ -58,7 +59,7 @@ static enum rc declare_as(struct mq_conn *c, const char *queue, const struct con
 	if (just_try)
 		entries[n++] = mq_text_entry("x-expires", "none");
 	else if (type != NULL)
-		entries[n++] = mq_text_entry("x-queue-type", type);
+		entries[n++] = mq_text_entry(MQ_QUEUE_TYPE, type);
 	amqp_queue_declare_t m = {.queue = amqp_cstring_bytes(queue),
 		.durable = t->durable,
 		.arguments = {.num_entries = n, .entries = entries}};
@@ -82,7 +83,7 @@ static enum rc declare_queue(struct mq_conn *c, const char *queue, const struct 
 			err->text);
 	if (rc != RC_FATAL || type != NULL)
 		return rc;
-	bool is_about_type = strstr(err->text, "x-queue-type") != NULL;
+	bool is_about_type = c->refusal.cause == MQ_CAUSE_QUEUE_TYPE;
 	rc = declare_as(c, queue, t, "classic", just_try, &as_classic);
 	if (rc != RC_OK && (is_about_type || rc != RC_FATAL))
 		*err = as_classic;
