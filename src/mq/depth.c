@@ -2,7 +2,7 @@
 /* The depth of a queue, by a passive queue.declare.  It has a channel of its own: a refusal closes
  * the channel, and a slow answer delays all that was sent behind the question.  RabbitMQ 4.2.6 and
  * 4.3.0 refuse it to users who may only read (rabbitmq-server pull request 16272). */
-#include "mq/conn.h"
+#include "mq/internal.h"
 
 enum rc mq_ask_depth(struct mq_conn *c, const char *queue, struct err *err)
 {

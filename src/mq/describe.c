@@ -2,7 +2,7 @@
 /* The settings of a queue.  AMQP has no request for them.  But a broker that refuses a declaration
  * names the first setting that differs, with its value.  So the queue is declared again and again,
  * each time with one more setting.  Policies can be read from the management API only. */
-#include "mq/conn.h"
+#include "mq/internal.h"
 
 #include "base/arena.h"
 #include "base/fd.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* What tells one broker from another. */
-#include "mq/conn.h"
+#include "mq/internal.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Turns frames into events.  The library's own functions for consumers wait for whole messages
  * without a time limit, hold them in memory, and fail with methods that they do not expect. */
-#include "mq/conn.h"
+#include "mq/internal.h"
 
 #include <poll.h>
 #include <sys/time.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Declares a queue and its bindings on request, and explains refusals of the broker. */
-#include "mq/conn.h"
+#include "mq/internal.h"
 
 #include "base/fd.h"
 #include "mq/classify.h"

@@ -2,7 +2,7 @@
 /* What a consumer remembers of its broker. */
 #include "unit.h"
 
-#include "mq/conn.h"
+#include "mq/internal.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-/* What the files of this room share.  Other rooms include mq.h and never see rabbitmq-c. */
-#ifndef INBOXD_MQ_CONN_H
-#define INBOXD_MQ_CONN_H
+/* Private to src/mq/.  Other folders include mq.h and never see rabbitmq-c. */
+#ifndef INBOXD_MQ_INTERNAL_H
+#define INBOXD_MQ_INTERNAL_H
 
 #include "base/utf8.h"
 #include "mq/mq.h"
@@ -94,6 +94,9 @@ static inline amqp_bytes_t mq_amqp_bytes(struct bytes b)
 void mq_find_origin(
 	const struct config_broker *broker, const amqp_table_t *properties, struct mq_place *place);
 
+/* Says what a status of the library means, also by errno. */
+enum rc mq_explain(const struct mq_conn *c, int status, struct err *err);
+
 /* Marks the connection as lost and tells why; RC_UNAVAILABLE. */
 enum rc mq_lost(struct mq_conn *c, int status, struct err *err);
 
@@ -109,6 +112,9 @@ enum rc mq_send_method(struct mq_conn *c, amqp_channel_t channel, amqp_method_nu
  * mq_channel_reopen comes next), or when the connection is lost (refusal_code is 0). */
 enum rc mq_call(struct mq_conn *c, amqp_method_number_t id, amqp_method_number_t answer,
 	void *method, struct err *err) MUST_CHECK;
+
+/* The result of a function of the library that has waited for an answer, as mq_call returns it. */
+enum rc mq_take_reply(struct mq_conn *c, amqp_rpc_reply_t reply, struct err *err) MUST_CHECK;
 
 /* Handles a method on MQ_DEPTH_CHANNEL. */
 enum rc mq_read_depth(struct mq_conn *c, const amqp_method_t *method, struct err *err) MUST_CHECK;
