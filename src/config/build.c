@@ -85,7 +85,7 @@ struct yaml_node *read_default(struct reading *r, const struct option *o, struct
 }
 
 /* The consumer's own options merged with those in defaults, map by map.  Only the handler knows
- * what they mean: host/host_options.c. */
+ * what they mean: host/api_options.c. */
 static struct yaml_node *merge_options(
 	struct reading *r, const struct option *o, const struct level *at)
 {

@@ -6,7 +6,7 @@
  *
  * Its source, built with the present header, cannot be told from a later handler that uses nothing
  * new.  Such a handler gets functions that suit both; where none can, it gets the present one. */
-#include "host/host_call.h"
+#include "host/internal.h"
 
 #include "base/fd.h"
 #include "base/nearest.h"

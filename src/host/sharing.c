@@ -9,19 +9,12 @@
  * message would take a way that it does not take alone.
  *
  * A handler that holds the transaction does all this itself. */
-#include "host/host_call.h"
+#include "host/internal.h"
 
 static enum db_catching catching_of(const struct host *h)
 {
 	enum db_catching by_functions = db_catalog(h->db)->catching;
 	return by_functions > h->sharing.catching ? by_functions : h->sharing.catching;
-}
-
-bool host_takes_batches(const struct host *h)
-{
-	return h->consumer->batch_max > 1 && !h->traits.has_perform &&
-		(!h->traits.uses_conn || h->traits.holds_transaction) &&
-		host_isolation(h) == DB_READ_COMMITTED;
 }
 
 const char *host_why_alone(const struct host *h)

@@ -2,7 +2,7 @@
 /* Handlers in a real transaction: what is lent, whose failure it is, what is left behind.  Needs
  * PostgreSQL (INBOXD_TEST_CONNINFO, INBOXD_TEST_ADMIN_CONNINFO) and built handlers
  * (INBOXD_TEST_BUILD). */
-#include "host/host_call.h"
+#include "host/internal.h"
 
 #include "base/clock.h"
 #include "base/fd.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Calls each function of the host from each entry, also where it makes no sense. */
-#include "host/host_call.h"
+#include "host/internal.h"
 
 #include "base/fd.h"
 #include "unit.h"

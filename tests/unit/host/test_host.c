@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* What is lent without a database: messages, options, check.  The rest is
  * tests/integration/handlers/test_host.c. */
-#include "host/host_call.h"
+#include "host/internal.h"
 
 #include "base/fd.h"
 #include "unit.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Reads the options of a handler by its table, and gives them to the handler. */
-#include "host/host_call.h"
+#include "host/internal.h"
 
 #include "base/fd.h"
 #include "config/read.h"

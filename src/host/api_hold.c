@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* A handler passes on that the other side wants to be left alone for some time. */
-#include "host/host_call.h"
+#include "host/internal.h"
 
 #include "base/utf8.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Messages that are done, but perhaps not as their user believes. */
-#include "host/host_call.h"
+#include "host/internal.h"
 
 #include "base/utf8.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* A handler's transactions: their limits, their isolation level, and their end. */
-#include "host/host_call.h"
+#include "host/internal.h"
 
 _Static_assert((int)DB_REPEATABLE_READ == INBOXD_REPEATABLE_READ &&
 		(int)DB_SERIALIZABLE == INBOXD_SERIALIZABLE,

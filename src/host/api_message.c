@@ -1,14 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /* The message for handlers: sources, headers, properties. */
-#include "host/host_call.h"
+#include "host/internal.h"
 
 #include "base/fd.h"
 #include "message/draft.h"
 #include "message/key.h"
-
-#include <stdlib.h>
-
-enum { MOST_KNOWN = 1024 };
 
 static struct buf *scratch(struct inboxd_call *call)
 {
@@ -20,39 +16,6 @@ static struct buf *scratch(struct inboxd_call *call)
 static struct inboxd_value copy_scratch(struct inboxd_call *call)
 {
 	return call_copy(call, bytes_or_empty(buf_bytes(&call->host->scratch)));
-}
-
-/* ---- known texts ---------------------------------------------------------------------- */
-
-void known_forget(struct known **table)
-{
-	/* HASH_CLEAR frees the table only; the entries remain a list. */
-	struct known *known = *table, *next;
-	HASH_CLEAR(hh, *table);
-	for (; known != NULL; known = next) {
-		next = known->hh.next;
-		source_done(&known->source);
-		free(known->error);
-		buf_done(&known->types);
-		joined_done(&known->joined);
-		free(known->text);
-		free(known);
-	}
-}
-
-bool known_get(struct known **table, const char *text, struct known **ret)
-{
-	struct known *known;
-	HASH_FIND_STR(*table, text, known);
-	*ret = known;
-	if (known != NULL)
-		return false;
-	if (HASH_COUNT(*table) == MOST_KNOWN)
-		known_forget(table);
-	*ret = known = xcalloc(1, sizeof *known);
-	known->text = xstrdup(text);
-	HASH_ADD_KEYPTR(hh, *table, known->text, strlen(text), known);
-	return true;
 }
 
 /* ---- sources ------------------------------------------------------------------------- */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-/* Inside of a host; for the files of this room only. */
-#ifndef INBOXD_HOST_HOST_CALL_H
-#define INBOXD_HOST_HOST_CALL_H
+/* Private to src/host/. */
+#ifndef INBOXD_HOST_INTERNAL_H
+#define INBOXD_HOST_INTERNAL_H
 
 #include "base/arena.h"
 #include "host/host.h"
@@ -75,7 +75,7 @@ struct known {
 	uint64_t credit_until_ms; /* see is_frequent */
 };
 
-/* Queued INSERTs that wait here for those of the next messages: see host_db.c. */
+/* Queued INSERTs that wait here for those of the next messages: see join_buffer.c. */
 struct waiting {
 	bool is_on;          /* in this transaction */
 	bool was_joined;     /* likewise */
@@ -184,23 +184,54 @@ int32_t call_set_result(struct inboxd_call *call, struct inboxd_value result,
 enum host_outcome outcome_of(enum rc rc);
 
 /* Forgets what the last transaction left, and counts the statements that the caller has queued. */
-void host_db_begin(struct host *h);
+void entry_begin_session(struct host *h);
 
 /* Then, before handle or handle_batch: decides whether queued INSERTs may be joined. */
-void host_db_begin_joining(struct host *h);
+void join_buffer_enable(struct host *h);
 
 /* See suspects_join of struct host_report. */
-bool join_is_suspected(const struct host *h);
-
-/* Ends what the entry left open: a COPY, the use of the raw connection, rows. */
-void host_db_end_entry(struct host *h, struct inboxd_call *call);
+bool queue_suspects_join(const struct host *h);
 
 /* Takes the results of all queued statements after db_sync.  False at the first error, which is
  * noted: the server skips the rest, and nothing counts as queued any more. */
-bool host_take_queued(struct host *h);
+bool queue_take_results(struct host *h);
 
-/* After the last entry of a transaction.  False: a failure is noted. */
-bool host_db_end(struct host *h);
+/* After the last entry of a transaction. */
+void handover_end(struct host *h);
+
+/* In open and idle there is no transaction. */
+static inline bool is_outside_transaction(const struct host *h)
+{
+	return h->entry == ENTRY_OPEN || h->entry == ENTRY_IDLE;
+}
+
+typedef int32_t entry_fn(const struct inboxd_host *host, struct inboxd_call *call);
+void entry_begin_calls(struct host *h, struct host_item *items, size_t n);
+bool entry_announce(const struct host *h);
+enum rc entry_run(struct host *h, enum entry entry, entry_fn *function, struct inboxd_call *call,
+	struct err *err);
+struct host_report entry_report(const struct host *h);
+enum rc judge_session(const struct host *h, struct err *err);
+enum rc judge_setup(struct inboxd_call *call, int32_t result, struct err *err);
+enum rc judge_failure(struct host *h, struct err *err);
+enum rc judge_fail_call(struct inboxd_call *call, enum host_outcome outcome, const char *otherwise,
+	struct err *err);
+enum rc judge_one(struct inboxd_call *call, int32_t result, struct err *err);
+enum rc judge_batch(struct host *h, int32_t result, struct err *err);
+bool conn_take_back(struct inboxd_call *call);
+void join_buffer_send(struct host *h, size_t next);
+bool join_buffer_add(
+	struct inboxd_call *call, struct known *known, uint32_t n, const struct db_value *values);
+void handover_set_cause(struct inboxd_call *call, const char *occasion, uint32_t n);
+void handover_pass(struct host *h, size_t user);
+void handover_note_use(struct host *h, size_t index, size_t owner);
+void handover_to(struct inboxd_call *call);
+void queue_note_failure(struct host *h, size_t index, struct err *err, bool is_final);
+int32_t queue_fail_call(struct inboxd_call *call, struct err *err);
+void queue_note_owner(struct host *h, size_t index);
+void queue_trace_result(struct host *h, const struct db_result *result, const struct err *err);
+int32_t queue_run(struct inboxd_call *call, struct db_result **ret);
+struct known *cache_statement(struct host *h, const char *sql);
 
 /* After handle or handle_batch has returned INBOXD_DONE: calls unprotected if the handler has not
  * used the session. */

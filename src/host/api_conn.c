@@ -1,0 +1,104 @@
+/* SPDX-License-Identifier: MIT */
+/* Functions for handlers that use the raw connection. */
+#include "host/internal.h"
+
+#include "base/utf8.h"
+
+#include <stdio.h>
+
+struct pg_conn *lend_conn(struct inboxd_call *call)
+{
+	struct host *h = call->host;
+	if (!h->traits.uses_conn ||
+		(h->entry != ENTRY_HANDLE &&
+			!(is_outside_transaction(h) && h->traits.holds_transaction))) {
+		(void)call_refuse(call,
+			"the raw connection is lent to handlers with the flag INBOXD_USES_CONN, in "
+			"handle, and with INBOXD_HOLDS_TRANSACTION, in open and idle too");
+		return NULL;
+	}
+	if (h->copying != NULL) {
+		(void)call_refuse(
+			call, "the raw connection cannot be lent between copy_begin and copy_end");
+		return NULL;
+	}
+	if (h->raw != NULL || h->has_left_transaction)
+		return h->raw;
+	handover_to(call);
+	if (queue_run(call, NULL) != INBOXD_DONE)
+		return NULL;
+	h->raw = db_raw_begin(h->db);
+	call->statements++;
+	/* A session that programs use is cleaned like between any two messages; a reset would take
+	 * away what they keep in it. */
+	h->is_dirty = h->is_dirty || !h->traits.holds_transaction;
+	return h->raw;
+}
+
+/* Takes the raw connection back. */
+bool conn_take_back(struct inboxd_call *call)
+{
+	struct host *h = call->host;
+	struct err err;
+	if (h->raw == NULL)
+		return true;
+	h->raw = NULL;
+	if (db_raw_end(h->db, &err) != RC_OK) {
+		(void)queue_fail_call(call, &err);
+		return false;
+	}
+	if ((db_tx_state(h->db) == DB_TX_NONE) == is_outside_transaction(h))
+		return true;
+	h->has_left_transaction = true;
+	return false;
+}
+
+uint64_t lend_transaction(struct inboxd_call *call)
+{
+	const struct host *h = call->host;
+	return h->entry == ENTRY_HANDLE ? db_transaction(h->db) : 0;
+}
+
+void lend_keep_session(struct inboxd_call *call)
+{
+	if (call->host->entry == ENTRY_OPEN && call->host->traits.holds_transaction)
+		db_conn_keep_state(call->host->db);
+	else
+		(void)call_refuse(
+			call, "keep_session is for open, with the flag INBOXD_HOLDS_TRANSACTION");
+}
+
+void lend_changed_limits(struct inboxd_call *call)
+{
+	if (call->host->db != NULL)
+		db_conn_changed_limits(call->host->db);
+}
+
+int32_t lend_lost(struct inboxd_call *call, const char *sqlstate, const char *text)
+{
+	struct err err;
+	if (call->host->db == NULL)
+		return INBOXD_RETRY;
+	(void)err_set(&err, RC_UNAVAILABLE, "the session was lost");
+	err.is_vague = true;
+	if (sqlstate != NULL && sqlstate[0] != '\0') {
+		(void)err_set(&err, RC_UNAVAILABLE, "%s (SQLSTATE %.5s)",
+			text != NULL ? text : "FATAL", sqlstate);
+		(void)snprintf(err.sqlstate, sizeof err.sqlstate, "%s", sqlstate);
+	}
+	db_raw_lost(call->host->db, err.sqlstate);
+	return queue_fail_call(call, &err);
+}
+
+/* An SQLSTATE that means an outage may come from a function's RAISE, or from the program itself (a
+ * write in a read-only transaction).  So it fails the message only, and does not pause the
+ * consumer. */
+int32_t lend_failed(struct inboxd_call *call, const char *sqlstate, const char *reason)
+{
+	struct err err;
+	(void)err_set(&err, db_error_class(sqlstate) == RC_REJECT ? RC_REJECT : RC_RETRY,
+		"%s, SQLSTATE %.5s", db_error_name(sqlstate), sqlstate);
+	utf8_clean(bytes_str(reason != NULL ? reason : ""), err.said, sizeof err.said);
+	(void)snprintf(err.sqlstate, sizeof err.sqlstate, "%s", sqlstate);
+	return queue_fail_call(call, &err);
+}

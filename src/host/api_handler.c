@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: MIT */
+/* Functions for handlers: their own state, descriptors, time and log. */
+#include "host/internal.h"
+
+#include "base/clock.h"
+#include "base/fd.h"
+#include "base/log.h"
+#include "message/key.h"
+
+enum { LOG_TEXT_MAX = 8192 };
+
+void lend_set_state(struct inboxd_call *call, void *state)
+{
+	call->host->state = state;
+}
+
+void *lend_state(struct inboxd_call *call)
+{
+	return call->host->state;
+}
+
+void lend_omit_entry(struct inboxd_call *call, const char *name)
+{
+	struct host *h = call->host;
+	if (h->entry == ENTRY_CHECK && strcmp(name, "perform") == 0)
+		h->traits.has_perform = false;
+	else if (h->entry == ENTRY_CHECK && strcmp(name, "reconcile") == 0)
+		h->traits.has_reconcile = false;
+	else
+		(void)call_refuse(call, "omit_entry is for check, and omits perform or reconcile");
+}
+
+int64_t lend_consumer_option(struct inboxd_call *call, const char *name)
+{
+	const struct config_consumer *c = call->host->consumer;
+	_Static_assert((int)DEDUP_SHADOW == INBOXD_DEDUP_SHADOW,
+		"enum dedup has the order of INBOXD_DEDUP_...");
+	if (strcmp(name, "dedup") == 0)
+		return c->dedup;
+	if (strcmp(name, "unprotected") == 0)
+		return c->unprotected;
+	if (strcmp(name, "outbox") == 0)
+		return c->outbox;
+	return strcmp(name, "max_result_bytes") == 0 ? (int64_t)c->max_result_bytes : -1;
+}
+
+uint64_t lend_time_left(struct inboxd_call *call)
+{
+	return (uint64_t)clock_left_ms(call->host->until_ms);
+}
+
+int32_t lend_watch(struct inboxd_call *call, int32_t fd, int32_t on)
+{
+	struct host *h = call->host;
+	int *watched = (int *)(void *)h->watched.data;
+	size_t n = h->watched.size / sizeof fd, i = 0;
+	if (h->handler->idle == NULL || h->entry == ENTRY_CHECK || fd < 0)
+		return INBOXD_REJECT;
+	while (i < n && watched[i] != fd)
+		i++;
+	if (i == n && on != 0)
+		buf_add(&h->watched, &fd, sizeof fd);
+	if (i < n && on == 0) {
+		watched[i] = watched[n - 1];
+		h->watched.size -= sizeof fd;
+	}
+	return INBOXD_DONE;
+}
+
+const int *host_watched(const struct host *h, size_t *ret_n)
+{
+	*ret_n = h->watched.size / sizeof(int);
+	return (const int *)(const void *)h->watched.data;
+}
+
+void lend_log(struct inboxd_call *call, int32_t level, const char *text)
+{
+	_Static_assert(
+		(int)L_DEBUG == INBOXD_LOG_DEBUG, "enum log_level has the order of INBOXD_LOG_...");
+	enum log_level l = level < INBOXD_LOG_ERROR ? L_ERROR
+		: level > INBOXD_LOG_DEBUG          ? L_DEBUG
+						    : (enum log_level)level;
+	AUTO(buf) struct buf key = {0};
+	struct field trace = {.kind = FIELD_ABSENT};
+	if (!log_enabled(l))
+		return;
+	(void)props_header(&call->item->message->props, bytes_str("traceparent"), &trace);
+	if (call->item->key.size != 0)
+		key_text(call->item->key, &key);
+	log_event(l, "handler_says", LB("text", bytes_of(text, strnlen(text, LOG_TEXT_MAX))),
+		LS("handler", call->host->consumer->handler), LB("key", buf_bytes(&key)),
+		LB("traceparent", trace.content));
+}
+
+int32_t lend_trace(
+	struct inboxd_call *call, struct inboxd_value statement, struct inboxd_value outcome)
+{
+	const struct host_hooks *hooks = &call->host->hooks;
+	if (hooks->trace != NULL && statement.data != NULL) {
+		struct inboxd_value text =
+			call_copy(call, bytes_of(statement.data, statement.size));
+		hooks->trace(hooks->trace_arg, text.data, 0, NULL);
+	}
+	if (hooks->trace_result != NULL && outcome.data != NULL) {
+		struct err err;
+		(void)err_set(&err, RC_OK, "%.*s", (int)outcome.size, outcome.data);
+		hooks->trace_result(hooks->trace_arg, NULL, &err);
+	}
+	return hooks->trace != NULL;
+}

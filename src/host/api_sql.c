@@ -1,0 +1,300 @@
+/* SPDX-License-Identifier: MIT */
+/* Functions for handlers: statements, their rows, and COPY. */
+#include "host/internal.h"
+
+#include "base/fd.h"
+#include "base/utf8.h"
+
+/* ---- statements ------------------------------------------------------------------------------ */
+
+/* Refuses a statement before it is sent.  It counts as failed, so that a handler that did not
+ * notice cannot commit without it. */
+__attribute__((format(printf, 2, 3))) static int32_t refuse(
+	struct inboxd_call *call, const char *fmt, ...)
+{
+	struct err err;
+	char text[sizeof err.text];
+	FORMAT_ARGUMENTS(text, fmt);
+	(void)err_set(&err, RC_REJECT, "%s", text);
+	return queue_fail_call(call, &err);
+}
+
+/* Whether the handler may use the session now; takes the raw connection back. */
+static bool may_queue(struct inboxd_call *call, const char *what)
+{
+	struct host *h = call->host;
+	if (h->entry != ENTRY_HANDLE && h->entry != ENTRY_BATCH && !is_outside_transaction(h)) {
+		(void)refuse(call,
+			"%s needs the database, which check, after_commit and close do not have",
+			what);
+		return false;
+	}
+	if (h->copying != NULL) {
+		(void)refuse(call, "%s between copy_begin and copy_end", what);
+		return false;
+	}
+	return conn_take_back(call) && !h->has_left_transaction;
+}
+
+static void take_session(struct inboxd_call *call)
+{
+	join_buffer_send(call->host, call->index);
+	handover_to(call);
+}
+
+/* The same, and the session passes to this call. */
+static bool may_execute(struct inboxd_call *call, const char *what)
+{
+	if (!may_queue(call, what))
+		return false;
+	take_session(call);
+	return true;
+}
+
+/* The parameters for libpq.  It takes text up to the first NUL: a value with a NUL inside is
+ * refused, and one without a NUL behind it is copied.  Values of lend_bytea are sent as binary. */
+static int32_t bind(struct inboxd_call *call, uint32_t n, const struct inboxd_value *args,
+	struct db_value ret[DB_PARAMETERS_MAX])
+{
+	struct host *h = call->host;
+	if (n > DB_PARAMETERS_MAX)
+		return refuse(call, "a statement has at most %d parameters, not %u",
+			DB_PARAMETERS_MAX, n);
+	for (uint32_t i = 0; i < n; i++) {
+		struct bytes b = bytes_of(args[i].data, args[i].size);
+		bool is_binary = arena_has(&h->bytes, b);
+		if (!is_binary && b.data != NULL && memchr(b.data, '\0', b.size) != NULL)
+			return refuse(call,
+				"parameter $%u has a NUL inside, which text cannot hold (bytes for "
+				"a bytea go through the function bytea)",
+				i + 1);
+		if (!is_binary && !arena_has(&h->arena, b))
+			b = arena_copy(&h->arena, b);
+		ret[i] = (struct db_value){.data = b.data, .size = b.size, .binary = is_binary};
+	}
+	return INBOXD_DONE;
+}
+
+/* Checks, binds and queues a statement; *ret is what its text says. */
+static int32_t queue(struct inboxd_call *call, bool has_result, const char *sql, uint32_t n,
+	const struct inboxd_value *args, struct statement *ret)
+{
+	struct host *h = call->host;
+	struct err err;
+	if (!may_queue(call, has_result ? "exec" : "queue"))
+		return INBOXD_REJECT;
+	/* Before cache_statement, which may forget the statement of the rows that wait. */
+	if (h->waiting.rows.n != 0 && strcmp(h->waiting.known->text, sql) != 0)
+		join_buffer_send(h, call->index);
+	struct known *known = cache_statement(h, sql);
+	*ret = known->statement;
+	if (ret->error != NULL)
+		return refuse(call, "%s (\"%.40s\")", ret->error, sql);
+	if (!savepoints_allow(&h->savepoints, ret))
+		return refuse(call, "there is no savepoint \"%s\" of this message", ret->name);
+	if (known->catching != DB_CATCHES_NOTHING &&
+		!sharing_allows(&h->sharing, known->catching)) {
+		(void)err_set(&err, RC_RETRY, "the statement may catch the end of a short wait");
+		queue_note_failure(h, call->index, &err, true);
+		return queue_fail_call(call, &err);
+	}
+	struct db_value values[DB_PARAMETERS_MAX];
+	if (bind(call, n, args, values) != INBOXD_DONE)
+		return INBOXD_REJECT;
+	call->statements++;
+	if (!has_result && join_buffer_add(call, known, n, values))
+		return INBOXD_DONE;
+	take_session(call);
+	h->is_dirty = h->is_dirty || ret->leaves_state;
+	if (h->hooks.trace != NULL)
+		h->hooks.trace(h->hooks.trace_arg, sql, n, values);
+	if (db_queue_handlers(h->db, sql, known->has_types, n, values, &err) != RC_OK)
+		return queue_fail_call(call, &err);
+	return INBOXD_DONE;
+}
+
+/* After ROLLBACK TO.  The error stays if the handler has failed the message because of it: the log
+ * then needs its text, which quotes nothing of the message. */
+static void undo_failure(struct host *h)
+{
+	struct failure *f = &h->failure;
+	struct inboxd_call *call = f->index < h->n_calls ? &h->calls[f->index] : &h->whole;
+	if (f->is_set && !f->is_final && call->mark == HOST_DONE) {
+		f->is_set = false;
+		(void)err_set(&call->item->err, RC_OK, "%s", "");
+	}
+}
+
+int32_t lend_exec(struct inboxd_call *call, const char *sql, uint32_t n,
+	const struct inboxd_value *args, struct inboxd_rows **rows)
+{
+	struct host *h = call->host;
+	AUTO(result) struct db_result *result = NULL;
+	struct statement statement;
+	int32_t done = queue(call, true, sql, n, args, &statement);
+	if (done == INBOXD_DONE)
+		done = queue_run(call, &result);
+	if (done != INBOXD_DONE)
+		return done;
+	savepoints_note(&h->savepoints, &statement);
+	if (statement.verb == SQL_VERB_ROLLBACK_TO)
+		undo_failure(h);
+	if (rows != NULL) {
+		*rows = arena_alloc(&h->arena, sizeof **rows);
+		**rows = (struct inboxd_rows){.result = result, .next = h->rows};
+		h->rows = *rows;
+		result = NULL;
+	}
+	return INBOXD_DONE;
+}
+
+int32_t lend_queue(
+	struct inboxd_call *call, const char *sql, uint32_t n, const struct inboxd_value *args)
+{
+	struct statement statement;
+	if (is_outside_transaction(call->host))
+		return refuse(call, "queue needs a transaction, which open and idle have not");
+	int32_t queued = queue(call, false, sql, n, args, &statement);
+	if (queued == INBOXD_DONE) {
+		savepoints_note(&call->host->savepoints, &statement);
+		queue_note_owner(call->host, call->index);
+	}
+	return queued;
+}
+
+int32_t lend_publish(struct inboxd_call *call, const char *exchange, const char *routing_key,
+	struct inboxd_value body, const char *properties, const char *order_key)
+{
+	struct host *h = call->host;
+	if (!call_has_message(call))
+		return refuse(call, "publish needs a message; in handle_batch use batch_item");
+	if (!h->consumer->outbox)
+		return refuse(call,
+			"the handler publishes messages: set `outbox: true` for its consumer");
+	if (!may_execute(call, "publish"))
+		return INBOXD_REJECT;
+	handover_set_cause(call, "call", call->publications++); /* the same in each kind of batch */
+	const struct inboxd_value args[] = {inboxd_text(exchange), inboxd_text(routing_key),
+		lend_bytea(call, body), inboxd_text(properties != NULL ? properties : "{}"),
+		inboxd_text(h->consumer->broker_name), inboxd_text(order_key)};
+	return lend_queue(call,
+		arena_printf(&h->arena,
+			"SELECT %s.publish($1, $2, $3::pg_catalog.bytea, $4, $5, $6)",
+			db_conn_schema(h->db)),
+		sizeof args / sizeof args[0], args);
+}
+
+int32_t lend_prepare(struct inboxd_call *call, const char *sql, const char *option_path,
+	uint32_t *types, uint32_t *n)
+{
+	struct host *h = call->host;
+	size_t count = 0;
+	struct err err;
+	if (!may_execute(call, "prepare") || queue_run(call, NULL) != INBOXD_DONE)
+		return INBOXD_REJECT;
+	const char *wrong = statement_parse(sql).error;
+	if (wrong != NULL)
+		return lend_bad_option(call, option_path, wrong);
+	enum rc rc = db_prepare(h->db, sql, types, *n, &count, &err);
+	if (rc == RC_UNAVAILABLE)
+		return queue_fail_call(call, &err);
+	if (rc != RC_OK)
+		return lend_bad_option(call, option_path, err_words(&err));
+	if (count <= *n) {
+		struct known *known = cache_statement(h, sql);
+		buf_clear(&known->types);
+		buf_add(&known->types, types, count * sizeof *types);
+	}
+	*n = (uint32_t)count;
+	return INBOXD_DONE;
+}
+
+/* ---- rows ------------------------------------------------------------------------------------ */
+
+/* rows is NULL for a handler that has not noticed that exec failed, as it does in check. */
+
+uint32_t lend_rows_count(const struct inboxd_rows *rows)
+{
+	return rows != NULL ? (uint32_t)db_result_rows(rows->result) : 0;
+}
+
+uint32_t lend_rows_columns(const struct inboxd_rows *rows)
+{
+	return rows != NULL ? (uint32_t)db_result_columns(rows->result) : 0;
+}
+
+uint64_t lend_rows_affected(const struct inboxd_rows *rows)
+{
+	return rows != NULL ? db_result_affected(rows->result) : 0;
+}
+
+struct inboxd_value lend_rows_value(const struct inboxd_rows *rows, uint32_t row, uint32_t column)
+{
+	if (rows == NULL)
+		return inboxd_null();
+	/* libpq puts a NUL behind each value. */
+	struct bytes v = db_result_value(rows->result, row, column);
+	return (struct inboxd_value){.data = (const char *)v.data, .size = v.size};
+}
+
+/* The column's type may have changed since the handler asked for it.  So the value goes as text if
+ * bytea reads that text like any other type does, and else as binary, which bytea and text take
+ * alike and other types refuse. */
+struct inboxd_value lend_bytea(struct inboxd_call *call, struct inboxd_value bytes)
+{
+	struct bytes b = bytes_of(bytes.data, bytes.size);
+	if (b.data == NULL ||
+		(memchr(b.data, '\\', b.size) == NULL && memchr(b.data, '\0', b.size) == NULL &&
+			utf8_is_valid(b)))
+		return bytes;
+	b = arena_copy(&call->host->bytes, b);
+	return (struct inboxd_value){.data = (const char *)b.data, .size = b.size};
+}
+
+/* ---- COPY ------------------------------------------------------------------------------------ */
+
+int32_t lend_copy_begin(struct inboxd_call *call, const char *sql)
+{
+	struct host *h = call->host;
+	struct err err;
+	if (is_outside_transaction(h))
+		return refuse(call, "COPY needs a transaction, which open and idle have not");
+	if (!may_execute(call, "copy_begin"))
+		return INBOXD_REJECT;
+	if (statement_parse(sql).verb != SQL_VERB_COPY)
+		return refuse(call, "copy_begin is for COPY ... FROM STDIN only");
+	int32_t settled = queue_run(call, NULL);
+	if (settled != INBOXD_DONE)
+		return settled;
+	if (h->hooks.trace != NULL)
+		h->hooks.trace(h->hooks.trace_arg, sql, 0, NULL);
+	call->statements++;
+	if (db_copy_begin(h->db, sql, &err) != RC_OK) {
+		queue_trace_result(h, NULL, &err);
+		return queue_fail_call(call, &err);
+	}
+	h->copying = call;
+	return INBOXD_DONE;
+}
+
+int32_t lend_copy_data(struct inboxd_call *call, const char *data, size_t size)
+{
+	struct err err;
+	if (call->host->copying == NULL)
+		return refuse(call, "copy_data without copy_begin");
+	return db_copy_data(call->host->db, bytes_of(data, size), &err) == RC_OK
+		? INBOXD_DONE
+		: queue_fail_call(call, &err);
+}
+
+int32_t lend_copy_end(struct inboxd_call *call)
+{
+	struct host *h = call->host;
+	struct err err;
+	if (h->copying == NULL)
+		return refuse(call, "copy_end without copy_begin");
+	h->copying = NULL;
+	bool is_good = db_copy_end(h->db, &err) == RC_OK;
+	queue_trace_result(h, NULL, is_good ? NULL : &err);
+	return is_good ? INBOXD_DONE : queue_fail_call(call, &err);
+}

@@ -1,0 +1,162 @@
+/* SPDX-License-Identifier: MIT */
+/* Decides the outcome of an entry from what it returned and what happened meanwhile. */
+#include "host/internal.h"
+
+#include "base/utf8.h"
+
+#include <stdio.h>
+
+static const char no_reason[] = "the handler gave no reason";
+static const char ignored_error[] = "the handler returned done although a statement had failed: ";
+
+/* RC_UNAVAILABLE if the session is lost or the server lacks something: no message is to blame. */
+enum rc judge_session(const struct host *h, struct err *err)
+{
+	const struct failure *f = &h->failure;
+	if (f->is_set && f->err.rc == RC_UNAVAILABLE)
+		*err = f->err;
+	else if (h->db != NULL && db_tx_state(h->db) == DB_TX_LOST)
+		(void)err_set(err, RC_UNAVAILABLE, "the session was lost while the handler ran");
+	else
+		return RC_OK;
+	return RC_UNAVAILABLE;
+}
+
+/* After an entry that runs outside a transaction.  err says which one failed, and why. */
+enum rc judge_setup(struct inboxd_call *call, int32_t result, struct err *err)
+{
+	static const char *const names[] = {[ENTRY_CHECK] = "check",
+		[ENTRY_OPEN] = "open",
+		[ENTRY_AFTER_COMMIT] = "after_commit",
+		[ENTRY_IDLE] = "idle",
+		[ENTRY_CLOSE] = "close"};
+	const struct host *h = call->host;
+	struct err *reason = &call->item->err;
+	enum rc rc = RC_FATAL;
+	if (result == INBOXD_DONE && h->wrong_options == 0 && call->mark == HOST_DONE) {
+		if (!h->has_left_transaction)
+			return RC_OK;
+		rc = err_set(reason, RC_UNAVAILABLE, "it left a transaction open");
+	} else if (result == INBOXD_RETRY && h->wrong_options == 0) {
+		rc = RC_UNAVAILABLE;
+	}
+	if (reason->text[0] == '\0' && (uint32_t)result > INBOXD_REJECT)
+		(void)err_set(reason, rc, "it returned %d, which is no result", result);
+	else if (reason->text[0] == '\0')
+		(void)err_set(reason, rc, "it refused without giving a reason");
+	/* Not err_words: a server may quote rows, and err goes into the log. */
+	return err_set(err, rc, "handler \"%s\", %s: %s", h->consumer->handler, names[h->entry],
+		reason->text);
+}
+
+static bool has_left_transaction(const struct host *h)
+{
+	return h->has_left_transaction || db_tx_state(h->db) == DB_TX_NONE;
+}
+
+/* Fails the message whose statement failed.  `how` goes in front of the reason. */
+static enum rc fail_by_statement(struct host *h, const char *how, struct err *err)
+{
+	const struct failure *f = &h->failure;
+	char text[2 * sizeof err->text], said[2 * sizeof err->said];
+	(void)snprintf(text, sizeof text, "%s%s", how, f->err.text);
+	(void)snprintf(said, sizeof said, "%s%s", how, f->err.said);
+	*err = f->err;
+	utf8_clean(bytes_str(text), err->text, sizeof err->text);
+	if (f->err.said[0] != '\0')
+		utf8_clean(bytes_str(said), err->said, sizeof err->said);
+	h->failed = f->index;
+	if (f->index < h->n_calls) {
+		h->items[f->index].outcome = f->err.rc == RC_OK ? HOST_DONE : outcome_of(f->err.rc);
+		h->items[f->index].err = *err;
+	}
+	return err->rc = RC_RETRY;
+}
+
+/* A queued statement has failed after the entries returned. */
+enum rc judge_failure(struct host *h, struct err *err)
+{
+	enum rc rc = judge_session(h, err);
+	return rc == RC_OK ? fail_by_statement(h, "", err) : rc;
+}
+
+/* Fails the message of a call for the reason that it has already, or else for this one. */
+enum rc judge_fail_call(
+	struct inboxd_call *call, enum host_outcome outcome, const char *otherwise, struct err *err)
+{
+	struct host_item *item = call->item;
+	item->outcome = outcome;
+	if (item->err.text[0] == '\0')
+		(void)err_set(&item->err, RC_RETRY, "%s", otherwise);
+	call->host->failed = call->index;
+	return err_set(err, RC_RETRY, "%s", item->err.text);
+}
+
+/* After handle, for one message: RC_OK if it is done, RC_RETRY if something failed. */
+enum rc judge_one(struct inboxd_call *call, int32_t result, struct err *err)
+{
+	struct host *h = call->host;
+	if (has_left_transaction(h)) {
+		(void)err_set(&call->item->err, RC_RETRY, "the handler ended the transaction");
+		return judge_fail_call(call, HOST_BROKEN, "", err);
+	}
+	/* By retry.sqlstates the work is there already, and the handler returned what exec did. */
+	bool is_there = h->failure.is_set && h->failure.err.rc == RC_OK &&
+		result == INBOXD_REJECT && !call->is_own_mark;
+	if (is_there || (h->failure.is_set && h->failure.is_final))
+		return fail_by_statement(h, "", err);
+	if (result == INBOXD_RETRY || result == INBOXD_REJECT)
+		return judge_fail_call(call, (enum host_outcome)result, no_reason, err);
+	if (result != INBOXD_DONE) {
+		(void)err_set(&call->item->err, RC_RETRY,
+			"the handler returned %d, which is no result", result);
+		return judge_fail_call(call, HOST_BROKEN, "", err);
+	}
+	if (!h->failure.is_set)
+		host_check_protection(call);
+	if (call->mark != HOST_DONE)
+		return judge_fail_call(call, call->mark, no_reason, err);
+	if (h->failure.is_set)
+		return fail_by_statement(h, ignored_error, err);
+	if (db_tx_state(h->db) == DB_TX_FAILED)
+		return judge_fail_call(call, HOST_RETRY,
+			"the handler returned done although a statement on the raw connection had "
+			"failed",
+			err);
+	call->item->outcome = HOST_DONE;
+	return RC_OK;
+}
+
+enum rc judge_batch(struct host *h, int32_t result, struct err *err)
+{
+	const struct failure *f = &h->failure;
+	if (f->is_set)
+		return fail_by_statement(
+			h, f->is_final || result != INBOXD_DONE ? "" : ignored_error, err);
+	if (has_left_transaction(h))
+		return err_set(err, RC_RETRY, "the handler ended the transaction of a batch");
+	for (size_t i = 0; i < h->n_calls; i++) {
+		struct inboxd_call *call = &h->calls[i];
+		if (result == INBOXD_DONE)
+			host_check_protection(call);
+		if (call->mark == HOST_DONE) {
+			call->item->outcome = HOST_DONE;
+			continue;
+		}
+		/* A message that failed may be left out if the handler knows it and wrote nothing
+		 * for it: the rows of one message cannot be removed from a shared transaction, and
+		 * a handler that did not notice the failure may have written some.  With order,
+		 * younger messages must not overtake it. */
+		(void)judge_fail_call(call, call->mark, no_reason, err);
+		if (!call->is_own_mark || call->statements != 0 || config_is_ordered(h->consumer))
+			return err->rc;
+	}
+	h->failed = h->n_calls;
+	if (result != INBOXD_DONE || h->whole.mark != HOST_DONE)
+		return err_set(err, RC_RETRY, "handle_batch returned %d: %s", result,
+			h->no_item.err.text[0] != '\0' ? h->no_item.err.text : no_reason);
+	if (h->is_dirty && h->is_shared)
+		return err_set(err, RC_RETRY,
+			"a message left something in the session for others of its batch");
+	return RC_OK;
+}
