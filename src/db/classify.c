@@ -112,3 +112,13 @@ const char *db_error_name(const char *state)
 			return names[i].name;
 	return "statement failed";
 }
+
+bool db_error_is_division_by_zero(const char *state)
+{
+	return starts_with_any(state, "22012");
+}
+
+bool db_error_is_invalid_statement(const char *state)
+{
+	return starts_with_any(state, "42");
+}

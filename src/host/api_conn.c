@@ -10,58 +10,57 @@ struct pg_conn *lend_conn(struct inboxd_call *call)
 {
 	struct host *h = call->host;
 	if (!h->traits.uses_conn ||
-		(h->entry != ENTRY_HANDLE &&
+		(h->entry.kind != ENTRY_HANDLE &&
 			!(is_outside_transaction(h) && h->traits.holds_transaction))) {
 		(void)call_refuse(call,
 			"the raw connection is lent to handlers with the flag INBOXD_USES_CONN, in "
 			"handle, and with INBOXD_HOLDS_TRANSACTION, in open and idle too");
 		return NULL;
 	}
-	if (h->copying != NULL) {
+	if (h->sql.copying != NULL) {
 		(void)call_refuse(
 			call, "the raw connection cannot be lent between copy_begin and copy_end");
 		return NULL;
 	}
-	if (h->raw != NULL || h->has_left_transaction)
-		return h->raw;
+	if (h->raw.lent != NULL || h->raw.has_left_transaction)
+		return h->raw.lent;
 	handover_to(call);
 	if (queue_run(call, NULL) != INBOXD_DONE)
 		return NULL;
-	h->raw = db_raw_begin(h->db);
+	h->raw.lent = db_raw_begin(h->db);
 	call->statements++;
 	/* A session that programs use is cleaned like between any two messages; a reset would take
 	 * away what they keep in it. */
-	h->is_dirty = h->is_dirty || !h->traits.holds_transaction;
-	return h->raw;
+	h->handover.is_dirty = h->handover.is_dirty || !h->traits.holds_transaction;
+	return h->raw.lent;
 }
 
-/* Takes the raw connection back. */
 bool conn_take_back(struct inboxd_call *call)
 {
 	struct host *h = call->host;
 	struct err err;
-	if (h->raw == NULL)
+	if (h->raw.lent == NULL)
 		return true;
-	h->raw = NULL;
+	h->raw.lent = NULL;
 	if (db_raw_end(h->db, &err) != RC_OK) {
 		(void)queue_fail_call(call, &err);
 		return false;
 	}
 	if ((db_tx_state(h->db) == DB_TX_NONE) == is_outside_transaction(h))
 		return true;
-	h->has_left_transaction = true;
+	h->raw.has_left_transaction = true;
 	return false;
 }
 
 uint64_t lend_transaction(struct inboxd_call *call)
 {
 	const struct host *h = call->host;
-	return h->entry == ENTRY_HANDLE ? db_transaction(h->db) : 0;
+	return h->entry.kind == ENTRY_HANDLE ? db_transaction(h->db) : 0;
 }
 
 void lend_keep_session(struct inboxd_call *call)
 {
-	if (call->host->entry == ENTRY_OPEN && call->host->traits.holds_transaction)
+	if (call->host->entry.kind == ENTRY_OPEN && call->host->traits.holds_transaction)
 		db_conn_keep_state(call->host->db);
 	else
 		(void)call_refuse(

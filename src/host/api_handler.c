@@ -11,20 +11,20 @@ enum { LOG_TEXT_MAX = 8192 };
 
 void lend_set_state(struct inboxd_call *call, void *state)
 {
-	call->host->state = state;
+	call->host->data.state = state;
 }
 
 void *lend_state(struct inboxd_call *call)
 {
-	return call->host->state;
+	return call->host->data.state;
 }
 
 void lend_omit_entry(struct inboxd_call *call, const char *name)
 {
 	struct host *h = call->host;
-	if (h->entry == ENTRY_CHECK && strcmp(name, "perform") == 0)
+	if (h->entry.kind == ENTRY_CHECK && strcmp(name, "perform") == 0)
 		h->traits.has_perform = false;
-	else if (h->entry == ENTRY_CHECK && strcmp(name, "reconcile") == 0)
+	else if (h->entry.kind == ENTRY_CHECK && strcmp(name, "reconcile") == 0)
 		h->traits.has_reconcile = false;
 	else
 		(void)call_refuse(call, "omit_entry is for check, and omits perform or reconcile");
@@ -46,31 +46,31 @@ int64_t lend_consumer_option(struct inboxd_call *call, const char *name)
 
 uint64_t lend_time_left(struct inboxd_call *call)
 {
-	return (uint64_t)clock_left_ms(call->host->until_ms);
+	return (uint64_t)clock_left_ms(call->host->entry.until_ms);
 }
 
 int32_t lend_watch(struct inboxd_call *call, int32_t fd, int32_t on)
 {
 	struct host *h = call->host;
-	int *watched = (int *)(void *)h->watched.data;
-	size_t n = h->watched.size / sizeof fd, i = 0;
-	if (h->handler->idle == NULL || h->entry == ENTRY_CHECK || fd < 0)
+	int *watched = (int *)(void *)h->data.watched.data;
+	size_t n = h->data.watched.size / sizeof fd, i = 0;
+	if (h->handler->idle == NULL || h->entry.kind == ENTRY_CHECK || fd < 0)
 		return INBOXD_REJECT;
 	while (i < n && watched[i] != fd)
 		i++;
 	if (i == n && on != 0)
-		buf_add(&h->watched, &fd, sizeof fd);
+		buf_add(&h->data.watched, &fd, sizeof fd);
 	if (i < n && on == 0) {
 		watched[i] = watched[n - 1];
-		h->watched.size -= sizeof fd;
+		h->data.watched.size -= sizeof fd;
 	}
 	return INBOXD_DONE;
 }
 
 const int *host_watched(const struct host *h, size_t *ret_n)
 {
-	*ret_n = h->watched.size / sizeof(int);
-	return (const int *)(const void *)h->watched.data;
+	*ret_n = h->data.watched.size / sizeof(int);
+	return (const int *)(const void *)h->data.watched.data;
 }
 
 void lend_log(struct inboxd_call *call, int32_t level, const char *text)

@@ -18,22 +18,22 @@ int32_t lend_hold_back(struct inboxd_call *call, const char *reason, uint64_t le
 	struct host *h = call->host;
 	least_ms = least_ms < MOST_HOLD_MS ? least_ms : MOST_HOLD_MS;
 	int32_t result = lend_retry_after(call, reason, least_ms);
-	if (h->entry != ENTRY_HANDLE && h->entry != ENTRY_BATCH)
+	if (h->entry.kind != ENTRY_HANDLE && h->entry.kind != ENTRY_BATCH)
 		return result;
 	call->item->is_held_back = true;
-	if (!h->has_hold || least_ms > h->hold.least_ms)
-		h->hold.least_ms = least_ms;
-	h->has_hold = true;
+	if (!h->hold.is_set || least_ms > h->hold.request.least_ms)
+		h->hold.request.least_ms = least_ms;
+	h->hold.is_set = true;
 	/* Not the reason that was noted before: that may quote the message. */
 	utf8_clean(bytes_str(reason != NULL ? reason : "the handler gave no reason"),
-		h->hold.reason, sizeof h->hold.reason);
+		h->hold.request.reason, sizeof h->hold.request.reason);
 	return result;
 }
 
 const struct host_hold *host_take_hold(struct host *h)
 {
-	if (!h->has_hold)
+	if (!h->hold.is_set)
 		return NULL;
-	h->has_hold = false;
-	return &h->hold;
+	h->hold.is_set = false;
+	return &h->hold.request;
 }

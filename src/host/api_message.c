@@ -8,14 +8,14 @@
 
 static struct buf *scratch(struct inboxd_call *call)
 {
-	buf_clear(&call->host->scratch);
-	return &call->host->scratch;
+	buf_clear(&call->host->entry.scratch);
+	return &call->host->entry.scratch;
 }
 
 /* Copies what was written to scratch.  An empty value is not NULL. */
 static struct inboxd_value copy_scratch(struct inboxd_call *call)
 {
-	return call_copy(call, bytes_or_empty(buf_bytes(&call->host->scratch)));
+	return call_copy(call, bytes_or_empty(buf_bytes(&call->host->entry.scratch)));
 }
 
 /* ---- sources ------------------------------------------------------------------------- */
@@ -34,10 +34,7 @@ struct inboxd_value lend_get(struct inboxd_call *call, const char *source)
 	if (!call_has_message(call))
 		return refuse(
 			call, source, "there is no message here; in handle_batch use batch_item");
-	struct known *s; /* each text is compiled once */
-	if (known_get(&call->host->sources, source, &s) &&
-		source_parse(source, &s->source, &err) != RC_OK)
-		s->error = xstrdup(err.text);
+	const struct cached_text *s = cache_source(&call->host->cache, source);
 	if (s->error != NULL)
 		return refuse(call, source, s->error);
 	if (s->source.kind == SOURCE_BODY && !source_is_amqp1(call->item->message))
@@ -194,12 +191,12 @@ uint32_t lend_batch_size(struct inboxd_call *call)
 {
 	if (call_has_message(call))
 		return 1;
-	return call->host->entry == ENTRY_BATCH ? (uint32_t)call->host->n_calls : 0;
+	return call->host->entry.kind == ENTRY_BATCH ? (uint32_t)call->host->calls.n : 0;
 }
 
 struct inboxd_call *lend_batch_item(struct inboxd_call *call, uint32_t i)
 {
 	if (i >= lend_batch_size(call))
 		return NULL;
-	return call_has_message(call) ? call : &call->host->calls[i];
+	return call_has_message(call) ? call : &call->host->calls.each[i];
 }

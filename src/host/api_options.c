@@ -185,10 +185,10 @@ struct inboxd_value lend_option_name(struct inboxd_call *call, const char *path,
 int32_t lend_bad_option(struct inboxd_call *call, const char *path, const char *text)
 {
 	struct host *h = call->host;
-	if (h->entry == ENTRY_CHECK || h->entry == ENTRY_OPEN) {
-		h->wrong_options++;
-		if (h->errors != NULL)
-			config_option_error(h->consumer, path, text, h->errors);
+	if (h->entry.kind == ENTRY_CHECK || h->entry.kind == ENTRY_OPEN) {
+		h->entry.wrong_options++;
+		if (h->entry.errors != NULL)
+			config_option_error(h->consumer, path, text, h->entry.errors);
 	}
 	/* The first error becomes the reason. */
 	if (call->item->err.text[0] == '\0')

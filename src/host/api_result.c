@@ -59,19 +59,19 @@ int32_t lend_again(struct inboxd_call *call)
 
 int32_t lend_is_failed(struct inboxd_call *call)
 {
-	const struct failure *f = &call->host->failure;
+	const struct failure *f = &call->host->queue.failure;
 	return call->mark != HOST_DONE || (f->is_set && (f->is_final || f->index == call->index));
 }
 
 void lend_end_batch(struct inboxd_call *call)
 {
-	call->host->is_last = true;
+	call->host->calls.has_ended_batch = true;
 }
 
 int32_t call_set_result(struct inboxd_call *call, struct inboxd_value result,
 	const char *content_type, uint64_t max_bytes)
 {
-	struct arena *results = &call->host->results;
+	struct arena *results = &call->host->calls.results;
 	if (!call_has_message(call))
 		return call_refuse(
 			call, "a result belongs to a message; in handle_batch use batch_item");

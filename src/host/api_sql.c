@@ -23,17 +23,18 @@ __attribute__((format(printf, 2, 3))) static int32_t refuse(
 static bool may_queue(struct inboxd_call *call, const char *what)
 {
 	struct host *h = call->host;
-	if (h->entry != ENTRY_HANDLE && h->entry != ENTRY_BATCH && !is_outside_transaction(h)) {
+	if (h->entry.kind != ENTRY_HANDLE && h->entry.kind != ENTRY_BATCH &&
+		!is_outside_transaction(h)) {
 		(void)refuse(call,
 			"%s needs the database, which check, after_commit and close do not have",
 			what);
 		return false;
 	}
-	if (h->copying != NULL) {
+	if (h->sql.copying != NULL) {
 		(void)refuse(call, "%s between copy_begin and copy_end", what);
 		return false;
 	}
-	return conn_take_back(call) && !h->has_left_transaction;
+	return conn_take_back(call) && !h->raw.has_left_transaction;
 }
 
 static void take_session(struct inboxd_call *call)
@@ -42,7 +43,7 @@ static void take_session(struct inboxd_call *call)
 	handover_to(call);
 }
 
-/* The same, and the session passes to this call. */
+/* Like may_queue, and the session passes to this call. */
 static bool may_execute(struct inboxd_call *call, const char *what)
 {
 	if (!may_queue(call, what))
@@ -53,8 +54,8 @@ static bool may_execute(struct inboxd_call *call, const char *what)
 
 /* The parameters for libpq.  It takes text up to the first NUL: a value with a NUL inside is
  * refused, and one without a NUL behind it is copied.  Values of lend_bytea are sent as binary. */
-static int32_t bind(struct inboxd_call *call, uint32_t n, const struct inboxd_value *args,
-	struct db_value ret[DB_PARAMETERS_MAX])
+static int32_t bind_parameters(struct inboxd_call *call, uint32_t n,
+	const struct inboxd_value *args, struct db_value ret[DB_PARAMETERS_MAX])
 {
 	struct host *h = call->host;
 	if (n > DB_PARAMETERS_MAX)
@@ -62,67 +63,55 @@ static int32_t bind(struct inboxd_call *call, uint32_t n, const struct inboxd_va
 			DB_PARAMETERS_MAX, n);
 	for (uint32_t i = 0; i < n; i++) {
 		struct bytes b = bytes_of(args[i].data, args[i].size);
-		bool is_binary = arena_has(&h->bytes, b);
+		bool is_binary = arena_has(&h->entry.bytes, b);
 		if (!is_binary && b.data != NULL && memchr(b.data, '\0', b.size) != NULL)
 			return refuse(call,
 				"parameter $%u has a NUL inside, which text cannot hold (bytes for "
 				"a bytea go through the function bytea)",
 				i + 1);
-		if (!is_binary && !arena_has(&h->arena, b))
-			b = arena_copy(&h->arena, b);
+		if (!is_binary && !arena_has(&h->entry.arena, b))
+			b = arena_copy(&h->entry.arena, b);
 		ret[i] = (struct db_value){.data = b.data, .size = b.size, .binary = is_binary};
 	}
 	return INBOXD_DONE;
 }
 
 /* Checks, binds and queues a statement; *ret is what its text says. */
-static int32_t queue(struct inboxd_call *call, bool has_result, const char *sql, uint32_t n,
-	const struct inboxd_value *args, struct statement *ret)
+static int32_t queue_statement(struct inboxd_call *call, bool has_result, const char *sql,
+	uint32_t n, const struct inboxd_value *args, struct statement *ret)
 {
 	struct host *h = call->host;
 	struct err err;
 	if (!may_queue(call, has_result ? "exec" : "queue"))
 		return INBOXD_REJECT;
 	/* Before cache_statement, which may forget the statement of the rows that wait. */
-	if (h->waiting.rows.n != 0 && strcmp(h->waiting.known->text, sql) != 0)
+	if (h->join.rows.n != 0 && strcmp(h->join.statement->text, sql) != 0)
 		join_buffer_send(h, call->index);
-	struct known *known = cache_statement(h, sql);
-	*ret = known->statement;
+	struct cached_text *cached = cache_statement(h, sql);
+	*ret = cached->statement;
 	if (ret->error != NULL)
 		return refuse(call, "%s (\"%.40s\")", ret->error, sql);
-	if (!savepoints_allow(&h->savepoints, ret))
+	if (!savepoints_allow(&h->sql.savepoints, ret))
 		return refuse(call, "there is no savepoint \"%s\" of this message", ret->name);
-	if (known->catching != DB_CATCHES_NOTHING &&
-		!sharing_allows(&h->sharing, known->catching)) {
+	if (cached->catching != DB_CATCHES_NOTHING &&
+		!sharing_allows(&h->sharing, cached->catching)) {
 		(void)err_set(&err, RC_RETRY, "the statement may catch the end of a short wait");
 		queue_note_failure(h, call->index, &err, true);
 		return queue_fail_call(call, &err);
 	}
 	struct db_value values[DB_PARAMETERS_MAX];
-	if (bind(call, n, args, values) != INBOXD_DONE)
+	if (bind_parameters(call, n, args, values) != INBOXD_DONE)
 		return INBOXD_REJECT;
 	call->statements++;
-	if (!has_result && join_buffer_add(call, known, n, values))
+	if (!has_result && join_buffer_add(call, cached, n, values))
 		return INBOXD_DONE;
 	take_session(call);
-	h->is_dirty = h->is_dirty || ret->leaves_state;
+	h->handover.is_dirty = h->handover.is_dirty || ret->leaves_state;
 	if (h->hooks.trace != NULL)
 		h->hooks.trace(h->hooks.trace_arg, sql, n, values);
-	if (db_queue_handlers(h->db, sql, known->has_types, n, values, &err) != RC_OK)
+	if (db_queue_handlers(h->db, sql, cached->has_types, n, values, &err) != RC_OK)
 		return queue_fail_call(call, &err);
 	return INBOXD_DONE;
-}
-
-/* After ROLLBACK TO.  The error stays if the handler has failed the message because of it: the log
- * then needs its text, which quotes nothing of the message. */
-static void undo_failure(struct host *h)
-{
-	struct failure *f = &h->failure;
-	struct inboxd_call *call = f->index < h->n_calls ? &h->calls[f->index] : &h->whole;
-	if (f->is_set && !f->is_final && call->mark == HOST_DONE) {
-		f->is_set = false;
-		(void)err_set(&call->item->err, RC_OK, "%s", "");
-	}
 }
 
 int32_t lend_exec(struct inboxd_call *call, const char *sql, uint32_t n,
@@ -131,18 +120,18 @@ int32_t lend_exec(struct inboxd_call *call, const char *sql, uint32_t n,
 	struct host *h = call->host;
 	AUTO(result) struct db_result *result = NULL;
 	struct statement statement;
-	int32_t done = queue(call, true, sql, n, args, &statement);
+	int32_t done = queue_statement(call, true, sql, n, args, &statement);
 	if (done == INBOXD_DONE)
 		done = queue_run(call, &result);
 	if (done != INBOXD_DONE)
 		return done;
-	savepoints_note(&h->savepoints, &statement);
+	savepoints_note(&h->sql.savepoints, &statement);
 	if (statement.verb == SQL_VERB_ROLLBACK_TO)
-		undo_failure(h);
+		queue_undo_failure(h);
 	if (rows != NULL) {
-		*rows = arena_alloc(&h->arena, sizeof **rows);
-		**rows = (struct inboxd_rows){.result = result, .next = h->rows};
-		h->rows = *rows;
+		*rows = arena_alloc(&h->entry.arena, sizeof **rows);
+		**rows = (struct inboxd_rows){.result = result, .next = h->sql.rows};
+		h->sql.rows = *rows;
 		result = NULL;
 	}
 	return INBOXD_DONE;
@@ -154,9 +143,9 @@ int32_t lend_queue(
 	struct statement statement;
 	if (is_outside_transaction(call->host))
 		return refuse(call, "queue needs a transaction, which open and idle have not");
-	int32_t queued = queue(call, false, sql, n, args, &statement);
+	int32_t queued = queue_statement(call, false, sql, n, args, &statement);
 	if (queued == INBOXD_DONE) {
-		savepoints_note(&call->host->savepoints, &statement);
+		savepoints_note(&call->host->sql.savepoints, &statement);
 		queue_note_owner(call->host, call->index);
 	}
 	return queued;
@@ -178,7 +167,7 @@ int32_t lend_publish(struct inboxd_call *call, const char *exchange, const char 
 		lend_bytea(call, body), inboxd_text(properties != NULL ? properties : "{}"),
 		inboxd_text(h->consumer->broker_name), inboxd_text(order_key)};
 	return lend_queue(call,
-		arena_printf(&h->arena,
+		arena_printf(&h->entry.arena,
 			"SELECT %s.publish($1, $2, $3::pg_catalog.bytea, $4, $5, $6)",
 			db_conn_schema(h->db)),
 		sizeof args / sizeof args[0], args);
@@ -201,9 +190,9 @@ int32_t lend_prepare(struct inboxd_call *call, const char *sql, const char *opti
 	if (rc != RC_OK)
 		return lend_bad_option(call, option_path, err_words(&err));
 	if (count <= *n) {
-		struct known *known = cache_statement(h, sql);
-		buf_clear(&known->types);
-		buf_add(&known->types, types, count * sizeof *types);
+		struct cached_text *cached = cache_statement(h, sql);
+		buf_clear(&cached->types);
+		buf_add(&cached->types, types, count * sizeof *types);
 	}
 	*n = (uint32_t)count;
 	return INBOXD_DONE;
@@ -247,7 +236,7 @@ struct inboxd_value lend_bytea(struct inboxd_call *call, struct inboxd_value byt
 		(memchr(b.data, '\\', b.size) == NULL && memchr(b.data, '\0', b.size) == NULL &&
 			utf8_is_valid(b)))
 		return bytes;
-	b = arena_copy(&call->host->bytes, b);
+	b = arena_copy(&call->host->entry.bytes, b);
 	return (struct inboxd_value){.data = (const char *)b.data, .size = b.size};
 }
 
@@ -273,14 +262,14 @@ int32_t lend_copy_begin(struct inboxd_call *call, const char *sql)
 		queue_trace_result(h, NULL, &err);
 		return queue_fail_call(call, &err);
 	}
-	h->copying = call;
+	h->sql.copying = call;
 	return INBOXD_DONE;
 }
 
 int32_t lend_copy_data(struct inboxd_call *call, const char *data, size_t size)
 {
 	struct err err;
-	if (call->host->copying == NULL)
+	if (call->host->sql.copying == NULL)
 		return refuse(call, "copy_data without copy_begin");
 	return db_copy_data(call->host->db, bytes_of(data, size), &err) == RC_OK
 		? INBOXD_DONE
@@ -291,9 +280,9 @@ int32_t lend_copy_end(struct inboxd_call *call)
 {
 	struct host *h = call->host;
 	struct err err;
-	if (h->copying == NULL)
+	if (h->sql.copying == NULL)
 		return refuse(call, "copy_end without copy_begin");
-	h->copying = NULL;
+	h->sql.copying = NULL;
 	bool is_good = db_copy_end(h->db, &err) == RC_OK;
 	queue_trace_result(h, NULL, is_good ? NULL : &err);
 	return is_good ? INBOXD_DONE : queue_fail_call(call, &err);

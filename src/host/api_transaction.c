@@ -23,28 +23,28 @@ struct db_limits host_limits(const struct host *h, uint32_t own_ms)
 
 enum db_isolation host_isolation(const struct host *h)
 {
-	if (h->has_isolation)
-		return h->isolation;
+	if (h->transactions.has_isolation)
+		return h->transactions.isolation;
 	return h->db != NULL ? db_default_isolation(h->db) : DB_READ_COMMITTED;
 }
 
 int32_t lend_isolation(struct inboxd_call *call)
 {
 	const struct host *h = call->host;
-	bool is_inside = h->entry == ENTRY_HANDLE || h->entry == ENTRY_BATCH;
+	bool is_inside = h->entry.kind == ENTRY_HANDLE || h->entry.kind == ENTRY_BATCH;
 	return (int32_t)(is_inside ? db_isolation(h->db) : host_isolation(h));
 }
 
 int32_t lend_repeat(struct inboxd_call *call, int32_t level, const char *reason)
 {
 	struct host *h = call->host;
-	if (h->entry != ENTRY_HANDLE || !h->traits.holds_transaction)
+	if (h->entry.kind != ENTRY_HANDLE || !h->traits.holds_transaction)
 		return call_refuse(
 			call, "repeat is for handle, with the flag INBOXD_HOLDS_TRANSACTION");
 	if (level < INBOXD_READ_COMMITTED || level > INBOXD_SERIALIZABLE)
 		return call_refuse(call, "repeat got %d, which is no isolation level", level);
-	h->has_isolation = true;
-	h->isolation = (enum db_isolation)level;
+	h->transactions.has_isolation = true;
+	h->transactions.isolation = (enum db_isolation)level;
 	call->item->is_repeated = !h->traits.has_perform;
 	/* Unlike retry, this does not say that an effect outside has not happened. */
 	bool is_own_mark = call->is_own_mark;
@@ -56,12 +56,12 @@ int32_t lend_repeat(struct inboxd_call *call, int32_t level, const char *reason)
 void host_note_end(struct host *h, bool is_committed)
 {
 	if (!is_committed)
-		h->previous = INBOXD_ROLLED_BACK;
+		h->transactions.previous = INBOXD_ROLLED_BACK;
 	else
-		h->previous = db_is_trial(h->db) ? INBOXD_KEPT : INBOXD_COMMITTED;
+		h->transactions.previous = db_is_trial(h->db) ? INBOXD_KEPT : INBOXD_COMMITTED;
 }
 
 int32_t lend_previous(struct inboxd_call *call)
 {
-	return call->host->previous;
+	return call->host->transactions.previous;
 }

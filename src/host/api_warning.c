@@ -11,7 +11,7 @@ static const char *copy_reason(struct inboxd_call *call, const char *reason)
 	char text[WARNING_MAX];
 	utf8_clean(bytes_str(reason != NULL ? reason : "the handler gave no reason"), text,
 		sizeof text);
-	return arena_printf(&call->host->results, "%s", text);
+	return arena_printf(&call->host->calls.results, "%s", text);
 }
 
 int32_t lend_unprotected(struct inboxd_call *call, const char *reason)
@@ -25,7 +25,7 @@ int32_t lend_unprotected(struct inboxd_call *call, const char *reason)
 	if (policy != UNPROTECTED_FAIL)
 		return INBOXD_DONE;
 	return lend_reject(call,
-		arena_printf(&call->host->results,
+		arena_printf(&call->host->calls.results,
 			"%s; it is not rolled back, so check "
 			"it before a retry; if messages are skipped on purpose, `unprotected: "
 			"fail` does not fit",
@@ -42,7 +42,7 @@ void host_check_protection(struct inboxd_call *call)
 {
 	const struct host *h = call->host;
 	const struct host_item *item = call->item;
-	if (call->statements == 0 && h->whole.statements == 0 && call->mark == HOST_DONE &&
+	if (call->statements == 0 && h->calls.whole.statements == 0 && call->mark == HOST_DONE &&
 		!h->traits.has_perform && item->result.data == NULL && !item->is_duplicate)
 		(void)lend_unprotected(call,
 			"the handler was done without a statement through inboxd: what it did "

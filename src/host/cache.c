@@ -4,37 +4,55 @@
 
 #include <stdlib.h>
 
-enum { MOST_KNOWN = 1024 };
+enum { MOST_TEXTS = 1024 };
 
-void known_forget(struct known **table)
+static void clear_table(struct cached_text **table)
 {
 	/* HASH_CLEAR frees the table only; the entries remain a list. */
-	struct known *known = *table, *next;
+	struct cached_text *cached = *table, *next;
 	HASH_CLEAR(hh, *table);
-	for (; known != NULL; known = next) {
-		next = known->hh.next;
-		source_done(&known->source);
-		free(known->error);
-		buf_done(&known->types);
-		joined_done(&known->joined);
-		free(known->text);
-		free(known);
+	for (; cached != NULL; cached = next) {
+		next = cached->hh.next;
+		source_done(&cached->source);
+		free(cached->error);
+		buf_done(&cached->types);
+		joined_done(&cached->joined);
+		free(cached->text);
+		free(cached);
 	}
 }
 
-bool known_get(struct known **table, const char *text, struct known **ret)
+/* Finds a text in a table, or adds it: then true.  A full table is emptied first, because a handler
+ * with so many texts generates them and does not repeat them. */
+static bool find_or_add(struct cached_text **table, const char *text, struct cached_text **ret)
 {
-	struct known *known;
-	HASH_FIND_STR(*table, text, known);
-	*ret = known;
-	if (known != NULL)
+	struct cached_text *cached;
+	HASH_FIND_STR(*table, text, cached);
+	*ret = cached;
+	if (cached != NULL)
 		return false;
-	if (HASH_COUNT(*table) == MOST_KNOWN)
-		known_forget(table);
-	*ret = known = xcalloc(1, sizeof *known);
-	known->text = xstrdup(text);
-	HASH_ADD_KEYPTR(hh, *table, known->text, strlen(text), known);
+	if (HASH_COUNT(*table) == MOST_TEXTS)
+		clear_table(table);
+	*ret = cached = xcalloc(1, sizeof *cached);
+	cached->text = xstrdup(text);
+	HASH_ADD_KEYPTR(hh, *table, cached->text, strlen(text), cached);
 	return true;
+}
+
+void cache_done(struct text_cache *cache)
+{
+	clear_table(&cache->sources);
+	clear_table(&cache->statements);
+}
+
+const struct cached_text *cache_source(struct text_cache *cache, const char *text)
+{
+	struct cached_text *cached;
+	struct err err;
+	if (find_or_add(&cache->sources, text, &cached) &&
+		source_parse(text, &cached->source, &err) != RC_OK)
+		cached->error = xstrdup(err.text);
+	return cached;
 }
 
 /* INSERT, UPDATE or DELETE whose every parameter is like $1::text. */
@@ -52,32 +70,32 @@ static bool has_types(const char *sql)
 	return true;
 }
 
-struct known *cache_statement(struct host *h, const char *sql)
+struct cached_text *cache_statement(struct host *h, const char *sql)
 {
-	struct known *known = h->last_statement;
-	if (known != NULL && strcmp(known->text, sql) == 0)
-		return known;
-	if (known_get(&h->statements, sql, &known)) {
-		known->statement = statement_parse(sql);
-		known->has_types = has_types(sql);
-		known->catching = sharing_learn(h, sql, known->statement.has_code);
-		known->is_insert = strncasecmp(sql + strspn(sql, " \t\r\n"), "insert", 6) == 0;
+	struct cached_text *cached = h->cache.last_statement;
+	if (cached != NULL && strcmp(cached->text, sql) == 0)
+		return cached;
+	if (find_or_add(&h->cache.statements, sql, &cached)) {
+		cached->statement = statement_parse(sql);
+		cached->has_types = has_types(sql);
+		cached->catching = sharing_learn(h, sql, cached->statement.has_code);
+		cached->is_insert = strncasecmp(sql + strspn(sql, " \t\r\n"), "insert", 6) == 0;
 	}
-	h->last_statement = known;
-	return known;
+	h->cache.last_statement = cached;
+	return cached;
 }
 
 bool host_has_changed_types(struct host *h)
 {
 	uint32_t types[DB_PARAMETERS_MAX];
-	struct known *known, *next;
+	struct cached_text *cached, *next;
 	struct err ignored;
 	size_t n;
-	HASH_ITER (hh, h->statements, known, next) {
-		if (known->types.size != 0 &&
-			db_prepare(h->db, known->text, types, DB_PARAMETERS_MAX, &n, &ignored) ==
+	HASH_ITER (hh, h->cache.statements, cached, next) {
+		if (cached->types.size != 0 &&
+			db_prepare(h->db, cached->text, types, DB_PARAMETERS_MAX, &n, &ignored) ==
 				RC_OK &&
-			!bytes_equal(buf_bytes(&known->types), bytes_of(types, n * sizeof *types)))
+			!bytes_equal(buf_bytes(&cached->types), bytes_of(types, n * sizeof *types)))
 			return true;
 	}
 	return false;

@@ -16,7 +16,7 @@ int32_t call_refuse(struct inboxd_call *call, const char *fmt, ...)
 
 struct inboxd_value call_copy(struct inboxd_call *call, struct bytes b)
 {
-	b = arena_copy(&call->host->arena, b);
+	b = arena_copy(&call->host->entry.arena, b);
 	return (struct inboxd_value){.data = (const char *)b.data, .size = b.size};
 }
 

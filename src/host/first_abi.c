@@ -115,9 +115,9 @@ const char *lend_statement_error(struct inboxd_call *call, const char *sql)
 static int32_t keep_batch_state(struct inboxd_call *call, int32_t result)
 {
 	struct host *h = call->host;
-	if (h->entry == ENTRY_BATCH && call == &h->whole) {
-		h->is_one_user = true;
-		h->waiting.is_on = false;
+	if (h->entry.kind == ENTRY_BATCH && call == &h->calls.whole) {
+		h->sharing.is_one_user = true;
+		h->join.is_on = false;
 	}
 	return result;
 }
@@ -185,7 +185,7 @@ static struct inboxd_value first_bytea(struct inboxd_call *call, struct inboxd_v
 {
 	if (bytes.data == NULL)
 		return bytes;
-	return write_hex(arena_alloc(&call->host->arena, hex_size(bytes.size) + 1), bytes);
+	return write_hex(arena_alloc(&call->host->entry.arena, hex_size(bytes.size) + 1), bytes);
 }
 
 /* A handler that gets NULL may go on without the connection. */
@@ -269,7 +269,7 @@ static const struct inboxd_value *parameters_of(
 {
 	if (h->first.hex.last == NULL || n == 0 || n > DB_PARAMETERS_MAX)
 		return args;
-	struct inboxd_value *parameters = arena_alloc(&h->arena, n * sizeof *parameters);
+	struct inboxd_value *parameters = arena_alloc(&h->entry.arena, n * sizeof *parameters);
 	for (uint32_t i = 0; i < n; i++)
 		parameters[i] = parameter_of(h, args[i]);
 	return parameters;
@@ -330,5 +330,5 @@ void first_abi_adapt(struct host *h)
 		adapt_source(h);
 	else
 		return;
-	h->has_free_options = true;
+	h->first.has_free_options = true;
 }

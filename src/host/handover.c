@@ -6,9 +6,14 @@
 #include "base/fd.h"
 #include "message/cause.h"
 
-/* Tells the SQL function publish which message is handled.  That function counts from the start
- * each time, so `occasion` and `n` must not repeat for a message.  Without the inbox, messages with
- * one key and different bodies are all handled, and must not publish the same ids. */
+void handover_begin(struct handover *handover)
+{
+	handover->last_user = SIZE_MAX;
+	handover->is_shared = false;
+}
+
+/* Without the inbox, messages with one key and different bodies are all handled.  They must not
+ * publish the same ids, so the body counts then. */
 void handover_set_cause(struct inboxd_call *call, const char *occasion, uint32_t n)
 {
 	struct host *h = call->host;
@@ -28,28 +33,28 @@ void handover_set_cause(struct inboxd_call *call, const char *occasion, uint32_t
 	const struct db_value value = {.data = buf_str(&json), .size = json.size};
 	db_queue(h->db, "SELECT FROM pg_catalog.set_config('inboxd.cause', $1, true)", 1, &value,
 		false, NULL);
-	queue_note_owner(h, h->n_calls);
+	queue_note_owner(h, h->calls.n);
 }
 
 /* Checks the deferred constraints of the last user, and undoes its settings.  user: the index of a
  * call; SIZE_MAX: one that leaves nothing to undo. */
-void handover_pass(struct host *h, size_t user)
+static void pass_session(struct host *h, size_t user)
 {
 	const struct sharing *s = &h->sharing;
 	enum db_wait wait = sharing_wait(s, user == SIZE_MAX || s->is_over);
 	bool is_checked = s->checks_constraints && sharing_queue_check(h);
 	if (is_checked)
 		queue_note_owner(h, s->unchecked);
-	if (h->last_user != SIZE_MAX && !h->is_one_user) {
-		h->is_shared = true;
+	if (h->handover.last_user != SIZE_MAX && !h->sharing.is_one_user) {
+		h->handover.is_shared = true;
 		db_queue_clean(h->db, wait);
 	} else if (s->is_on) {
 		db_queue_handler_limits(h->db, wait);
 	}
 	if (is_checked && !s->is_over)
 		db_queue_initial_constraints(h->db);
-	queue_note_owner(h, h->n_calls);
-	h->last_user = user;
+	queue_note_owner(h, h->calls.n);
+	h->handover.last_user = user;
 }
 
 void handover_note_use(struct host *h, size_t index, size_t owner)
@@ -58,38 +63,43 @@ void handover_note_use(struct host *h, size_t index, size_t owner)
 	if (h->sharing.is_over || sharing_note_use(h, index, owner))
 		return;
 	(void)err_set(&err, RC_RETRY, "handle_batch came back to a message that was checked");
-	queue_note_failure(h, h->n_calls, &err, true);
+	queue_note_failure(h, h->calls.n, &err, true);
 }
 
 void handover_to(struct inboxd_call *call)
 {
 	struct host *h = call->host;
-	if (h->last_user == call->index)
+	if (h->handover.last_user == call->index)
 		return;
-	handover_pass(h, call->index);
+	pass_session(h, call->index);
 	if (h->sharing.checks_constraints)
 		handover_note_use(h, call->index, call->index);
+	/* With a number, because handle_batch may come back to a message. */
 	if (h->consumer->outbox && !is_outside_transaction(h))
-		handover_set_cause(
-			call, "turn", call->turns++); /* handle_batch may come back to it */
+		handover_set_cause(call, "turn", call->handovers++);
+}
+
+void handover_to_join(struct host *h)
+{
+	pass_session(h, SIZE_MAX);
 }
 
 void handover_end(struct host *h)
 {
-	/* The last message is checked like the others.  If it was the only user, COMMIT does that.
-	 */
+	/* The last message is checked like the others.  COMMIT checks an only user. */
 	h->sharing.is_over = true;
-	if (h->is_shared || (h->sharing.checked_below != 0 && h->last_user != SIZE_MAX)) {
-		h->last_user = 0; /* also if the batch as a whole was the last user */
-		handover_to(&h->whole);
+	if (h->handover.is_shared ||
+		(h->sharing.checked_below != 0 && h->handover.last_user != SIZE_MAX)) {
+		h->handover.last_user = 0; /* also if the batch as a whole was the last user */
+		handover_to(&h->calls.whole);
 		db_queue_check_names(h->db);
-		queue_note_owner(h, h->n_calls);
+		queue_note_owner(h, h->calls.n);
 	}
 }
 
 bool host_take_dirty(struct host *h)
 {
-	bool was_dirty = h->is_dirty;
-	h->is_dirty = false;
+	bool was_dirty = h->handover.is_dirty;
+	h->handover.is_dirty = false;
 	return was_dirty;
 }

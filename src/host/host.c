@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 #define FIELD(name) .name = lend_##name,
-const struct inboxd_host host_table = {.abi_major = INBOXD_ABI_MAJOR,
+static const struct inboxd_host host_table = {.abi_major = INBOXD_ABI_MAJOR,
 	.abi_minor = INBOXD_ABI_MINOR,
 	.size = sizeof(struct inboxd_host),
 	LENT_FUNCTIONS(FIELD)};
@@ -45,7 +45,7 @@ struct host *host_new(const struct inboxd_handler *handler, const struct config_
 	h->consumer = consumer;
 	first_abi_adapt(h);
 	h->traits = traits_of(h->handler, consumer);
-	h->no_item.message = &no_message;
+	h->calls.no_item.message = &no_message;
 	entry_begin_calls(h, NULL, 0);
 	return h;
 }
@@ -55,17 +55,16 @@ void host_free(struct host *h)
 	if (h == NULL)
 		return;
 	host_close(h);
-	known_forget(&h->sources);
-	known_forget(&h->statements);
-	arena_done(&h->arena);
-	arena_done(&h->bytes);
+	cache_done(&h->cache);
+	arena_done(&h->entry.arena);
+	arena_done(&h->entry.bytes);
 	arena_done(&h->first.hex);
-	arena_done(&h->results);
-	buf_done(&h->savepoints);
-	buf_done(&h->scratch);
-	buf_done(&h->owners);
-	join_rows_done(&h->waiting.rows);
-	buf_done(&h->watched);
+	arena_done(&h->calls.results);
+	buf_done(&h->sql.savepoints);
+	buf_done(&h->entry.scratch);
+	buf_done(&h->queue.owners);
+	join_rows_done(&h->join.rows);
+	buf_done(&h->data.watched);
 	free(h);
 }
 
@@ -89,23 +88,21 @@ bool host_takes_batches(const struct host *h)
 /* ---- entries outside a transaction ----------------------------------------------------------- */
 
 /* An entry without a message, outside a transaction.  function: NULL if the handler has none. */
-static enum rc run_setup(
-	struct host *h, enum entry entry, entry_fn *function, struct buf *errors, struct err *err)
+static enum rc run_setup(struct host *h, enum entry_kind kind, entry_fn *function,
+	struct buf *errors, struct err *err)
 {
 	if (function == NULL)
 		return RC_OK;
-	h->errors = errors;
-	h->wrong_options = 0;
+	h->entry.errors = errors;
+	h->entry.wrong_options = 0;
 	entry_begin_calls(h, NULL, 0);
-	if (h->db != NULL)
-		entry_begin_session(h);
-	return entry_run(h, entry, function, &h->whole, err);
+	return entry_run(h, kind, function, &h->calls.whole, err);
 }
 
 enum rc host_check(struct host *h, struct buf *errors)
 {
 	struct err err;
-	if (!h->has_free_options && !host_read_options(h, errors))
+	if (!h->first.has_free_options && !host_read_options(h, errors))
 		return RC_FATAL;
 	if (h->traits.holds_transaction && !h->consumer->database->prepared_statements) {
 		config_option_error(h->consumer, "",
@@ -117,8 +114,8 @@ enum rc host_check(struct host *h, struct buf *errors)
 	}
 	if (run_setup(h, ENTRY_CHECK, h->handler->check, errors, &err) == RC_OK)
 		return RC_OK;
-	if (h->wrong_options == 0)
-		config_option_error(h->consumer, "", h->no_item.err.text, errors);
+	if (h->entry.wrong_options == 0)
+		config_option_error(h->consumer, "", h->calls.no_item.err.text, errors);
 	return RC_FATAL;
 }
 
@@ -126,8 +123,8 @@ enum rc host_open(struct host *h, struct db_conn *db, struct buf *errors, struct
 {
 	assert(h->db == NULL);
 	h->db = db;
-	h->state = NULL;
-	h->previous = INBOXD_COMMITTED;
+	h->data.state = NULL;
+	h->transactions.previous = INBOXD_COMMITTED;
 	return run_setup(h, ENTRY_OPEN, h->handler->open, errors, err);
 }
 
@@ -138,11 +135,10 @@ enum rc host_idle(struct host *h, struct err *err)
 
 enum rc host_after_commit(struct host *h, struct host_item *item, struct err *err)
 {
-	h->errors = NULL;
-	h->wrong_options = 0;
+	h->entry.errors = NULL;
+	h->entry.wrong_options = 0;
 	entry_begin_calls(h, item, 1);
-	entry_begin_session(h);
-	return entry_run(h, ENTRY_AFTER_COMMIT, h->handler->after_commit, &h->calls[0], err);
+	return entry_run(h, ENTRY_AFTER_COMMIT, h->handler->after_commit, &h->calls.each[0], err);
 }
 
 static int32_t close_session(const struct inboxd_host *host, struct inboxd_call *call)
@@ -156,35 +152,40 @@ void host_close(struct host *h)
 	struct err ignored;
 	if (h->db != NULL && h->handler->close != NULL)
 		(void)!run_setup(h, ENTRY_CLOSE, close_session, NULL, &ignored);
-	buf_clear(&h->watched);
+	buf_clear(&h->data.watched);
 	h->db = NULL;
 }
 
 /* ---- messages -------------------------------------------------------------------------------- */
 
+static enum rc handle_each(struct host *h, struct err *err)
+{
+	enum rc rc;
+	size_t i = 0;
+	/* No message runs in a session with changes that db_queue_clean cannot undo. */
+	do
+		rc = entry_run(h, ENTRY_HANDLE, h->handler->handle, &h->calls.each[i], err);
+	while (++i < h->calls.n && rc == RC_OK && !h->handover.is_dirty &&
+		!h->calls.has_ended_batch && entry_announce(h));
+	return rc;
+}
+
 enum rc host_handle(
 	struct host *h, struct host_item *items, size_t n, struct host_report *ret, struct err *err)
 {
-	enum rc rc = RC_OK;
+	enum rc rc;
 	assert(h->db != NULL && n > 0);
 	entry_begin_calls(h, items, n);
-	entry_begin_session(h);
 	join_buffer_enable(h);
 	(void)entry_announce(h);
-	if (n > 1 && h->traits.has_batch && !h->hooks.is_one_by_one && sharing_allows_batch(h)) {
-		rc = entry_run(h, ENTRY_BATCH, h->handler->handle_batch, &h->whole, err);
-	} else {
-		rc = entry_run(h, ENTRY_HANDLE, h->handler->handle, &h->calls[0], err);
-		/* No message runs in a session with changes that db_queue_clean cannot undo. */
-		for (size_t i = 1;
-			i < n && rc == RC_OK && !h->is_dirty && !h->is_last && entry_announce(h);
-			i++)
-			rc = entry_run(h, ENTRY_HANDLE, h->handler->handle, &h->calls[i], err);
-	}
+	if (n > 1 && h->traits.has_batch && !h->hooks.is_one_by_one && sharing_allows_batch(h))
+		rc = entry_run(h, ENTRY_BATCH, h->handler->handle_batch, &h->calls.whole, err);
+	else
+		rc = handle_each(h, err);
 	if (rc == RC_OK) {
 		join_buffer_send(h, SIZE_MAX);
 		handover_end(h);
-		rc = h->failure.is_set ? judge_failure(h, err) : RC_OK;
+		rc = h->queue.failure.is_set ? judge_failure(h, err) : RC_OK;
 	}
 	*ret = entry_report(h);
 	return rc;

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-/* Private to src/host/. */
+/* Private to src/host/: the state of a host, and the functions that its files share.
+ *
+ * The sections of functions are in the order of calls: a file calls only files of later sections.
+ * host.c and perform.c are above all of them. */
 #ifndef INBOXD_HOST_INTERNAL_H
 #define INBOXD_HOST_INTERNAL_H
 
@@ -10,21 +13,12 @@
 
 #include <uthash.h>
 
-enum entry {
-	ENTRY_NONE,
-	ENTRY_CHECK,
-	ENTRY_OPEN,
-	ENTRY_HANDLE, /* also perform and reconcile */
-	ENTRY_BATCH,
-	ENTRY_AFTER_COMMIT,
-	ENTRY_IDLE,
-	ENTRY_CLOSE,
-};
+/* ---- state ----------------------------------------------------------------------------------- */
 
 /* What a handler knows as its call: one message, or the batch, or no message at all. */
 struct inboxd_call {
 	struct host *host;
-	struct host_item *item;   /* borrowed; host.no_item for all but one message */
+	struct host_item *item;   /* borrowed; calls.no_item for all but one message */
 	size_t index;             /* among the items; their number for all but one message */
 	struct inboxd_value body; /* in the arena, after the first use */
 	struct {                  /* position in the headers: they are mostly read in order */
@@ -39,17 +33,8 @@ struct inboxd_call {
 	bool is_unknown;        /* the handler called unknown */
 	int32_t returned;       /* by the last entry */
 	size_t statements;      /* executed or queued for it */
-	uint32_t turns;         /* how often the session has passed to it */
+	uint32_t handovers;     /* how often the session has passed to it */
 	uint32_t publications;
-};
-
-/* The first statement that failed, since later errors follow from it; but what is RC_UNAVAILABLE
- * takes the place of another error. */
-struct failure {
-	bool is_set;
-	bool is_final; /* ROLLBACK TO does not undo it: it was queued, or is RC_UNAVAILABLE */
-	size_t index;  /* of the item that it was for; their number: for none alone */
-	struct err err;
 };
 
 struct inboxd_rows {
@@ -58,8 +43,84 @@ struct inboxd_rows {
 	struct inboxd_rows *next;
 };
 
+/* The calls of one transaction, or of one entry outside a transaction. */
+struct calls {
+	struct host_item *items;  /* borrowed */
+	struct inboxd_call *each; /* one for each item; in results */
+	size_t n;
+	struct inboxd_call whole; /* the call of entries that are not about one message */
+	struct host_item no_item; /* its item, without a message */
+	struct arena results;     /* of the messages, until the next ones */
+	size_t failed;            /* index of the item to blame; n: no single one */
+	bool has_ended_batch;     /* no later message shares the transaction */
+};
+
+enum entry_kind {
+	ENTRY_NONE,
+	ENTRY_CHECK,
+	ENTRY_OPEN,
+	ENTRY_HANDLE, /* also perform and reconcile */
+	ENTRY_BATCH,
+	ENTRY_AFTER_COMMIT,
+	ENTRY_IDLE,
+	ENTRY_CLOSE,
+};
+
+/* The entry that runs. */
+struct entry {
+	enum entry_kind kind;
+	uint64_t until_ms;       /* when its time is over */
+	uint64_t lease_until_ms; /* upper limit for until_ms; 0: there is no lease */
+	struct arena arena;      /* values that the handler got */
+	struct arena bytes;      /* parameters that are sent as binary */
+	struct buf scratch;
+	struct buf *errors; /* of options, in check and open; may be NULL */
+	size_t wrong_options;
+};
+
+/* What the handler keeps from open to close: see api_handler.c. */
+struct handler_data {
+	void *state;
+	struct buf watched; /* int for each descriptor */
+};
+
+/* What carries over from one transaction to the next: see api_transaction.c. */
+struct transactions {
+	bool has_isolation; /* repeat has asked for one */
+	enum db_isolation isolation;
+	int32_t previous; /* INBOXD_COMMITTED and following */
+};
+
+/* See api_hold.c. */
+struct pending_hold {
+	bool is_set;
+	struct host_hold request;
+};
+
+/* What the statements of the running entry have opened: see api_sql.c. */
+struct open_sql {
+	struct inboxd_rows *rows;
+	struct inboxd_call *copying; /* whose COPY is open; or NULL */
+	struct buf savepoints;       /* see statement.h */
+};
+
+/* See api_conn.c. */
+struct raw_conn {
+	struct pg_conn *lent;      /* while the handler has it; or NULL */
+	bool has_left_transaction; /* or, outside one, has left one open */
+};
+
+/* Queued INSERTs that wait for those of the next messages: see join_buffer.c. */
+struct join_buffer {
+	bool is_on;                    /* in this transaction */
+	size_t n_joined;               /* its rows that shared a statement */
+	uint64_t now_ms;               /* when it began */
+	struct cached_text *statement; /* of the rows; valid only while there are some */
+	struct join_rows rows;
+};
+
 /* What is known of a text that handlers use again and again: a source, or a statement. */
-struct known {
+struct cached_text {
 	UT_hash_handle hh; /* by text */
 	char *text;
 
@@ -75,15 +136,34 @@ struct known {
 	uint64_t credit_until_ms; /* see is_frequent */
 };
 
-/* Queued INSERTs that wait here for those of the next messages: see join_buffer.c. */
-struct waiting {
-	bool is_on;          /* in this transaction */
-	bool was_joined;     /* likewise */
-	size_t n_joined;     /* likewise: rows that shared a statement */
-	uint64_t now_ms;     /* when it began */
-	uint64_t failed_ms;  /* of a joined statement; older answers of the server are void */
-	struct known *known; /* the statement of the rows; only while there are some */
-	struct join_rows rows;
+struct text_cache {
+	struct cached_text *sources, *statements;
+	struct cached_text *last_statement; /* most handlers have only one */
+};
+
+/* Who has used the session: see handover.c. */
+struct handover {
+	size_t last_user; /* index of the call that used it last; SIZE_MAX: none yet */
+	bool is_shared;   /* several messages have used it in this transaction */
+	bool is_dirty;    /* see host_take_dirty */
+};
+
+/* The first statement that failed, since later errors follow from it.  Only an error that is
+ * RC_UNAVAILABLE replaces it. */
+struct failure {
+	bool is_set;
+	bool is_final; /* ROLLBACK TO does not undo it: it was queued, or is RC_UNAVAILABLE */
+	size_t index;  /* of the item that it was for; their number: for no single one */
+	struct err err;
+};
+
+/* The statements of this transaction: see queue.c. */
+struct statement_queue {
+	struct buf owners; /* size_t for each statement: index of its item; calls.n: the host */
+	size_t taken;      /* how many of them have their result */
+	struct failure failure;
+	uint64_t joined_ms;      /* when it began, if it has a joined statement; otherwise 0 */
+	uint64_t join_failed_ms; /* joined_ms of the last transaction in which one has failed */
 };
 
 /* See sharing.c. */
@@ -94,6 +174,7 @@ struct sharing {
 
 	/* Of the transaction. */
 	bool is_on, checks_constraints;
+	bool is_one_user;  /* its messages count as one, with no cleaning between them */
 	bool is_over;      /* the last entry has returned */
 	enum db_wait wait; /* of the handler's own statements */
 	bool has_unchecked;
@@ -105,168 +186,76 @@ struct sharing {
 struct first_abi {
 	struct inboxd_handler handler; /* in the present layout */
 	struct inboxd_host table;
-	struct arena hex; /* values of bytea, until the entry returns */
+	bool has_free_options; /* no table describes them, and none is refused */
+	struct arena hex;      /* values of bytea, until the entry returns */
 };
 
 struct host {
 	const struct inboxd_handler *handler;
 	const struct inboxd_host *table; /* what its entries get */
-	bool has_free_options;           /* no table describes them, and none is refused */
-	struct first_abi first;
+	struct handler_traits traits;
 	const struct config_consumer *consumer;
 	struct host_hooks hooks;
 	struct db_conn *db; /* borrowed; NULL before host_open and after host_close */
-	void *state;
-	struct handler_traits traits;
-	struct buf watched; /* int for each descriptor */
-	bool has_isolation; /* repeat has asked for one */
-	enum db_isolation isolation;
-	int32_t previous; /* INBOXD_COMMITTED and following */
-	bool has_hold;    /* see host_take_hold */
-	struct host_hold hold;
 
-	/* Of the entry that runs. */
-	enum entry entry;
-	uint64_t until_ms;       /* its time is over then */
-	uint64_t lease_until_ms; /* and then at the latest; 0: there is no lease */
-	struct arena arena;
-	struct arena bytes;   /* parameters that are sent as binary */
-	struct arena results; /* of the messages, until the next ones */
-	struct buf scratch;
-	struct inboxd_call whole; /* the call of entries that are not about one message */
-	struct host_item no_item; /* its item, without a message */
-	struct inboxd_rows *rows;
-	bool is_last;                /* no message after this one shares its transaction */
-	struct inboxd_call *copying; /* whose COPY is open; or NULL */
-	struct pg_conn *raw;         /* while the handler has it; or NULL */
-	bool has_left_transaction;   /* or, outside one, has left one open */
-	struct buf *errors;          /* of options, in check and open; may be NULL */
-	size_t wrong_options;
-
-	/* Of the transaction. */
-	struct host_item *items;   /* borrowed */
-	struct inboxd_call *calls; /* one for each item; in results */
-	size_t n_calls;
-	size_t failed; /* index of the item to blame; n_calls: none alone */
-	struct failure failure;
-	struct buf savepoints; /* of the message that runs: see statement.h */
-	struct buf owners; /* size_t for each statement queued: index of its item; n_calls: ours */
-	size_t owners_taken;
-	size_t last_user; /* index of the item that used the session last; SIZE_MAX: none yet */
-	bool is_shared;   /* several messages used it */
-	bool is_one_user; /* they count as one, and it is not cleaned between them */
-	struct waiting waiting;
+	struct calls calls;
+	struct entry entry;
+	struct first_abi first;
+	struct handler_data data;
+	struct transactions transactions;
+	struct pending_hold hold;
+	struct open_sql sql;
+	struct raw_conn raw;
+	struct join_buffer join;
+	struct text_cache cache;
+	struct handover handover;
+	struct statement_queue queue;
 	struct sharing sharing;
-
-	struct known *sources, *statements;
-	struct known *last_statement; /* most handlers have one */
-	bool is_dirty;
 };
 
 static inline bool call_has_message(const struct inboxd_call *call)
 {
-	return call->item != &call->host->no_item;
+	return call->item != &call->host->calls.no_item;
 }
 
-/* Fails the message, whatever the entry returns, for this reason, unless the handler has given its
- * own.  Returns INBOXD_REJECT. */
-int32_t call_refuse(struct inboxd_call *call, const char *fmt, ...)
-	__attribute__((format(printf, 2, 3)));
-
-struct inboxd_value call_copy(struct inboxd_call *call, struct bytes b);
-
-/* set_result, with this limit in place of max_result_bytes. */
-int32_t call_set_result(struct inboxd_call *call, struct inboxd_value result,
-	const char *content_type, uint64_t max_bytes);
-
-/* What a handler is told of a statement that failed, or was refused: HOST_REJECT, also if
- * retry.sqlstates says done (RC_OK), or HOST_RETRY. */
-enum host_outcome outcome_of(enum rc rc);
-
-/* Forgets what the last transaction left, and counts the statements that the caller has queued. */
-void entry_begin_session(struct host *h);
-
-/* Then, before handle or handle_batch: decides whether queued INSERTs may be joined. */
-void join_buffer_enable(struct host *h);
-
-/* See suspects_join of struct host_report. */
-bool queue_suspects_join(const struct host *h);
-
-/* Takes the results of all queued statements after db_sync.  False at the first error, which is
- * noted: the server skips the rest, and nothing counts as queued any more. */
-bool queue_take_results(struct host *h);
-
-/* After the last entry of a transaction. */
-void handover_end(struct host *h);
-
-/* In open and idle there is no transaction. */
+/* Whether open or idle runs: they have the session, but no transaction. */
 static inline bool is_outside_transaction(const struct host *h)
 {
-	return h->entry == ENTRY_OPEN || h->entry == ENTRY_IDLE;
+	return h->entry.kind == ENTRY_OPEN || h->entry.kind == ENTRY_IDLE;
 }
 
+/* ---- entry.c --------------------------------------------------------------------------------- */
+
 typedef int32_t entry_fn(const struct inboxd_host *host, struct inboxd_call *call);
+
+/* Makes a call for each of n items, and one for all of them together.  With a session it also
+ * forgets the last transaction, and counts the statements that the caller has queued. */
 void entry_begin_calls(struct host *h, struct host_item *items, size_t n);
+/* Calls the hook before_entry.  False: no further message should run. */
 bool entry_announce(const struct host *h);
-enum rc entry_run(struct host *h, enum entry entry, entry_fn *function, struct inboxd_call *call,
-	struct err *err);
+/* Calls an entry, and judges what it returned and what happened meanwhile. */
+enum rc entry_run(struct host *h, enum entry_kind kind, entry_fn *function,
+	struct inboxd_call *call, struct err *err);
 struct host_report entry_report(const struct host *h);
-enum rc judge_session(const struct host *h, struct err *err);
-enum rc judge_setup(struct inboxd_call *call, int32_t result, struct err *err);
+
+/* ---- judge.c --------------------------------------------------------------------------------- */
+
+/* After the running entry has returned.  Sets the outcomes of the items and calls.failed.  Returns
+ * what host_handle does; for an entry outside a transaction, what host_open does. */
+enum rc judge_entry(struct inboxd_call *call, struct err *err);
+/* The same for a queued statement that has failed after the entries returned. */
 enum rc judge_failure(struct host *h, struct err *err);
+/* Fails the message for the reason that it has already, or else for this one.  RC_RETRY. */
 enum rc judge_fail_call(struct inboxd_call *call, enum host_outcome outcome, const char *otherwise,
 	struct err *err);
-enum rc judge_one(struct inboxd_call *call, int32_t result, struct err *err);
-enum rc judge_batch(struct host *h, int32_t result, struct err *err);
-bool conn_take_back(struct inboxd_call *call);
-void join_buffer_send(struct host *h, size_t next);
-bool join_buffer_add(
-	struct inboxd_call *call, struct known *known, uint32_t n, const struct db_value *values);
-void handover_set_cause(struct inboxd_call *call, const char *occasion, uint32_t n);
-void handover_pass(struct host *h, size_t user);
-void handover_note_use(struct host *h, size_t index, size_t owner);
-void handover_to(struct inboxd_call *call);
-void queue_note_failure(struct host *h, size_t index, struct err *err, bool is_final);
-int32_t queue_fail_call(struct inboxd_call *call, struct err *err);
-void queue_note_owner(struct host *h, size_t index);
-void queue_trace_result(struct host *h, const struct db_result *result, const struct err *err);
-int32_t queue_run(struct inboxd_call *call, struct db_result **ret);
-struct known *cache_statement(struct host *h, const char *sql);
 
-/* After handle or handle_batch has returned INBOXD_DONE: calls unprotected if the handler has not
- * used the session. */
-void host_check_protection(struct inboxd_call *call);
+/* ---- first_abi.c ----------------------------------------------------------------------------- */
 
-/* Before each transaction's first entry. */
-void sharing_begin(struct host *h);
-/* For each new text of a statement; returns what it may catch. */
-enum db_catching sharing_learn(struct host *h, const char *sql, bool has_code);
-/* Whether a statement that catches so much may run in this transaction. */
-bool sharing_allows(const struct sharing *s, enum db_catching catching);
-/* How long the statements of a user may wait.  is_joined: they call no function of a user. */
-enum db_wait sharing_wait(const struct sharing *s, bool is_joined);
-
-/* The session has passed to the call with this index.  owner: whom a failed check is charged to.
- * False: the call's earlier work was checked before it was complete, so the transaction must fail.
- */
-bool sharing_note_use(struct host *h, size_t index, size_t owner);
-/* Before the session passes on.  True: a check was queued, and belongs to s->unchecked. */
-bool sharing_queue_check(struct host *h);
-
-/* Whether handle_batch may be called. */
-bool sharing_allows_batch(const struct host *h);
-
-/* Finds a text in a table, or adds it: then true.  A table that is full is emptied first, because a
- * handler with that many texts makes them up. */
-bool known_get(struct known **table, const char *text, struct known **ret);
-void known_forget(struct known **table);
-
-/* Reads the options by the handler's table; false, with errors added, if some are wrong. */
-bool host_read_options(struct host *h, struct buf *errors);
-
-/* In host_new: changes handler, table and has_free_options, if the handler was built with the first
+/* In host_new: changes handler, table and first, if the handler was built with the first
  * layout of inboxd/handler.h or may have been written for it. */
 void first_abi_adapt(struct host *h);
+
+/* ---- api_*.c --------------------------------------------------------------------------------- */
 
 /* The functions of struct inboxd_host: lend_NAME does what inboxd/handler.h says of NAME. */
 /* clang-format off */
@@ -288,6 +277,114 @@ void first_abi_adapt(struct host *h);
 LENT_FUNCTIONS(DECLARE)
 #undef DECLARE
 
-extern const struct inboxd_host host_table;
+/* Reads the options by the handler's table; false, with errors added, if some are wrong. */
+bool host_read_options(struct host *h, struct buf *errors);
+
+/* After handle or handle_batch has returned INBOXD_DONE: calls unprotected if the handler has not
+ * used the session. */
+void host_check_protection(struct inboxd_call *call);
+
+/* set_result, with this limit in place of max_result_bytes. */
+int32_t call_set_result(struct inboxd_call *call, struct inboxd_value result,
+	const char *content_type, uint64_t max_bytes);
+
+/* Takes the raw connection back, if the handler has it.  False: that has failed, or the handler
+ * has ended or begun a transaction. */
+bool conn_take_back(struct inboxd_call *call);
+
+/* ---- join_buffer.c --------------------------------------------------------------------------- */
+
+/* Empties the buffer and turns it off. */
+void join_buffer_reset(struct join_buffer *buffer);
+/* Before handle or handle_batch: turns it on, if INSERTs may be joined in this transaction. */
+void join_buffer_enable(struct host *h);
+/* Keeps a row of a queued statement.  False: the statement must be queued now. */
+bool join_buffer_add(struct inboxd_call *call, struct cached_text *statement, uint32_t n,
+	const struct db_value *values);
+/* Queues the statements for all rows.  next: the index of the call that needs the session;
+ * SIZE_MAX: none does. */
+void join_buffer_send(struct host *h, size_t next);
+
+/* ---- cache.c --------------------------------------------------------------------------------- */
+
+/* Each finds or adds a text.  The result is valid until the next call of the same function. */
+const struct cached_text *cache_source(struct text_cache *cache, const char *text);
+struct cached_text *cache_statement(struct host *h, const char *sql);
+void cache_done(struct text_cache *cache);
+
+/* ---- handover.c ------------------------------------------------------------------------------ */
+
+/* Before each transaction's first entry. */
+void handover_begin(struct handover *handover);
+/* Passes the session to this call, unless it has the session already. */
+void handover_to(struct inboxd_call *call);
+/* Passes it to joined statements, which leave nothing to undo. */
+void handover_to_join(struct host *h);
+/* The session holds work of the call with this index.  owner: whom a failed check of deferred
+ * constraints is charged to. */
+void handover_note_use(struct host *h, size_t index, size_t owner);
+/* Tells the SQL function publish which message is handled.  That function counts from the start
+ * each time, so `occasion` and `n` must not repeat for a message. */
+void handover_set_cause(struct inboxd_call *call, const char *occasion, uint32_t n);
+/* After the last entry of a transaction. */
+void handover_end(struct host *h);
+
+/* ---- queue.c --------------------------------------------------------------------------------- */
+
+/* Forgets the last transaction.  What the caller has queued since then belongs to the host. */
+void queue_begin_transaction(struct host *h);
+/* The statements queued since the last call belong to the item with this index. */
+void queue_note_owner(struct host *h, size_t index);
+/* Takes the results of all queued statements after db_sync.  False at the first error, which is
+ * noted: the server skips the rest, and nothing counts as queued any more. */
+bool queue_take_results(struct host *h);
+/* Sends what is queued and takes the results.  ret: for the result of a statement of this call,
+ * which stands behind them; NULL: there is none.  Returns what the handler is told. */
+int32_t queue_run(struct inboxd_call *call, struct db_result **ret);
+/* Notes a failure for the item with this index, and changes err->rc as retry.sqlstates says. */
+void queue_note_failure(struct host *h, size_t index, struct err *err, bool is_final);
+/* The same for a statement of this call.  Returns what the handler is told. */
+int32_t queue_fail_call(struct inboxd_call *call, struct err *err);
+/* After ROLLBACK TO: forgets the failure, unless it is final. */
+void queue_undo_failure(struct host *h);
+/* See suspects_join of struct host_report. */
+bool queue_suspects_join(const struct host *h);
+/* Calls the hook trace_result. */
+void queue_trace_result(struct host *h, const struct db_result *result, const struct err *err);
+
+/* ---- sharing.c ------------------------------------------------------------------------------- */
+
+/* Before each transaction's first entry. */
+void sharing_begin(struct host *h);
+/* For each new text of a statement; returns what it may catch. */
+enum db_catching sharing_learn(struct host *h, const char *sql, bool has_code);
+/* Whether a statement that catches so much may run in this transaction. */
+bool sharing_allows(const struct sharing *s, enum db_catching catching);
+/* How long the statements of a user may wait.  is_joined: they call no function of a user. */
+enum db_wait sharing_wait(const struct sharing *s, bool is_joined);
+
+/* The session has passed to the call with this index.  owner: whom a failed check is charged to.
+ * False: the call's earlier work was checked before it was complete, so the transaction must fail.
+ */
+bool sharing_note_use(struct host *h, size_t index, size_t owner);
+/* Before the session passes on.  True: a check was queued, and belongs to s->unchecked. */
+bool sharing_queue_check(struct host *h);
+
+/* Whether handle_batch may be called. */
+bool sharing_allows_batch(const struct host *h);
+
+/* ---- call.c ---------------------------------------------------------------------------------- */
+
+/* Fails the message, whatever the entry returns, for this reason, unless the handler has given its
+ * own.  Returns INBOXD_REJECT. */
+int32_t call_refuse(struct inboxd_call *call, const char *fmt, ...)
+	__attribute__((format(printf, 2, 3)));
+
+/* The copy is valid until the entry returns. */
+struct inboxd_value call_copy(struct inboxd_call *call, struct bytes b);
+
+/* What a handler is told of a statement that failed, or was refused: HOST_REJECT, also if
+ * retry.sqlstates says done (RC_OK), or HOST_RETRY. */
+enum host_outcome outcome_of(enum rc rc);
 
 #endif

@@ -10,9 +10,9 @@ static const char no_reason[] = "the handler gave no reason";
 static const char ignored_error[] = "the handler returned done although a statement had failed: ";
 
 /* RC_UNAVAILABLE if the session is lost or the server lacks something: no message is to blame. */
-enum rc judge_session(const struct host *h, struct err *err)
+static enum rc judge_session(const struct host *h, struct err *err)
 {
-	const struct failure *f = &h->failure;
+	const struct failure *f = &h->queue.failure;
 	if (f->is_set && f->err.rc == RC_UNAVAILABLE)
 		*err = f->err;
 	else if (h->db != NULL && db_tx_state(h->db) == DB_TX_LOST)
@@ -23,7 +23,7 @@ enum rc judge_session(const struct host *h, struct err *err)
 }
 
 /* After an entry that runs outside a transaction.  err says which one failed, and why. */
-enum rc judge_setup(struct inboxd_call *call, int32_t result, struct err *err)
+static enum rc judge_setup(struct inboxd_call *call, int32_t result, struct err *err)
 {
 	static const char *const names[] = {[ENTRY_CHECK] = "check",
 		[ENTRY_OPEN] = "open",
@@ -33,11 +33,11 @@ enum rc judge_setup(struct inboxd_call *call, int32_t result, struct err *err)
 	const struct host *h = call->host;
 	struct err *reason = &call->item->err;
 	enum rc rc = RC_FATAL;
-	if (result == INBOXD_DONE && h->wrong_options == 0 && call->mark == HOST_DONE) {
-		if (!h->has_left_transaction)
+	if (result == INBOXD_DONE && h->entry.wrong_options == 0 && call->mark == HOST_DONE) {
+		if (!h->raw.has_left_transaction)
 			return RC_OK;
 		rc = err_set(reason, RC_UNAVAILABLE, "it left a transaction open");
-	} else if (result == INBOXD_RETRY && h->wrong_options == 0) {
+	} else if (result == INBOXD_RETRY && h->entry.wrong_options == 0) {
 		rc = RC_UNAVAILABLE;
 	}
 	if (reason->text[0] == '\0' && (uint32_t)result > INBOXD_REJECT)
@@ -45,19 +45,19 @@ enum rc judge_setup(struct inboxd_call *call, int32_t result, struct err *err)
 	else if (reason->text[0] == '\0')
 		(void)err_set(reason, rc, "it refused without giving a reason");
 	/* Not err_words: a server may quote rows, and err goes into the log. */
-	return err_set(err, rc, "handler \"%s\", %s: %s", h->consumer->handler, names[h->entry],
-		reason->text);
+	return err_set(err, rc, "handler \"%s\", %s: %s", h->consumer->handler,
+		names[h->entry.kind], reason->text);
 }
 
 static bool has_left_transaction(const struct host *h)
 {
-	return h->has_left_transaction || db_tx_state(h->db) == DB_TX_NONE;
+	return h->raw.has_left_transaction || db_tx_state(h->db) == DB_TX_NONE;
 }
 
 /* Fails the message whose statement failed.  `how` goes in front of the reason. */
 static enum rc fail_by_statement(struct host *h, const char *how, struct err *err)
 {
-	const struct failure *f = &h->failure;
+	const struct failure *f = &h->queue.failure;
 	char text[2 * sizeof err->text], said[2 * sizeof err->said];
 	(void)snprintf(text, sizeof text, "%s%s", how, f->err.text);
 	(void)snprintf(said, sizeof said, "%s%s", how, f->err.said);
@@ -65,22 +65,21 @@ static enum rc fail_by_statement(struct host *h, const char *how, struct err *er
 	utf8_clean(bytes_str(text), err->text, sizeof err->text);
 	if (f->err.said[0] != '\0')
 		utf8_clean(bytes_str(said), err->said, sizeof err->said);
-	h->failed = f->index;
-	if (f->index < h->n_calls) {
-		h->items[f->index].outcome = f->err.rc == RC_OK ? HOST_DONE : outcome_of(f->err.rc);
-		h->items[f->index].err = *err;
+	h->calls.failed = f->index;
+	if (f->index < h->calls.n) {
+		h->calls.items[f->index].outcome =
+			f->err.rc == RC_OK ? HOST_DONE : outcome_of(f->err.rc);
+		h->calls.items[f->index].err = *err;
 	}
 	return err->rc = RC_RETRY;
 }
 
-/* A queued statement has failed after the entries returned. */
 enum rc judge_failure(struct host *h, struct err *err)
 {
 	enum rc rc = judge_session(h, err);
 	return rc == RC_OK ? fail_by_statement(h, "", err) : rc;
 }
 
-/* Fails the message of a call for the reason that it has already, or else for this one. */
 enum rc judge_fail_call(
 	struct inboxd_call *call, enum host_outcome outcome, const char *otherwise, struct err *err)
 {
@@ -88,22 +87,23 @@ enum rc judge_fail_call(
 	item->outcome = outcome;
 	if (item->err.text[0] == '\0')
 		(void)err_set(&item->err, RC_RETRY, "%s", otherwise);
-	call->host->failed = call->index;
+	call->host->calls.failed = call->index;
 	return err_set(err, RC_RETRY, "%s", item->err.text);
 }
 
 /* After handle, for one message: RC_OK if it is done, RC_RETRY if something failed. */
-enum rc judge_one(struct inboxd_call *call, int32_t result, struct err *err)
+static enum rc judge_one(struct inboxd_call *call, int32_t result, struct err *err)
 {
 	struct host *h = call->host;
 	if (has_left_transaction(h)) {
 		(void)err_set(&call->item->err, RC_RETRY, "the handler ended the transaction");
 		return judge_fail_call(call, HOST_BROKEN, "", err);
 	}
-	/* By retry.sqlstates the work is there already, and the handler returned what exec did. */
-	bool is_there = h->failure.is_set && h->failure.err.rc == RC_OK &&
+	/* retry.sqlstates says that the work exists, and the handler passed on what exec returned.
+	 */
+	bool is_already_done = h->queue.failure.is_set && h->queue.failure.err.rc == RC_OK &&
 		result == INBOXD_REJECT && !call->is_own_mark;
-	if (is_there || (h->failure.is_set && h->failure.is_final))
+	if (is_already_done || (h->queue.failure.is_set && h->queue.failure.is_final))
 		return fail_by_statement(h, "", err);
 	if (result == INBOXD_RETRY || result == INBOXD_REJECT)
 		return judge_fail_call(call, (enum host_outcome)result, no_reason, err);
@@ -112,11 +112,11 @@ enum rc judge_one(struct inboxd_call *call, int32_t result, struct err *err)
 			"the handler returned %d, which is no result", result);
 		return judge_fail_call(call, HOST_BROKEN, "", err);
 	}
-	if (!h->failure.is_set)
+	if (!h->queue.failure.is_set)
 		host_check_protection(call);
 	if (call->mark != HOST_DONE)
 		return judge_fail_call(call, call->mark, no_reason, err);
-	if (h->failure.is_set)
+	if (h->queue.failure.is_set)
 		return fail_by_statement(h, ignored_error, err);
 	if (db_tx_state(h->db) == DB_TX_FAILED)
 		return judge_fail_call(call, HOST_RETRY,
@@ -127,16 +127,16 @@ enum rc judge_one(struct inboxd_call *call, int32_t result, struct err *err)
 	return RC_OK;
 }
 
-enum rc judge_batch(struct host *h, int32_t result, struct err *err)
+static enum rc judge_batch(struct host *h, int32_t result, struct err *err)
 {
-	const struct failure *f = &h->failure;
+	const struct failure *f = &h->queue.failure;
 	if (f->is_set)
 		return fail_by_statement(
 			h, f->is_final || result != INBOXD_DONE ? "" : ignored_error, err);
 	if (has_left_transaction(h))
 		return err_set(err, RC_RETRY, "the handler ended the transaction of a batch");
-	for (size_t i = 0; i < h->n_calls; i++) {
-		struct inboxd_call *call = &h->calls[i];
+	for (size_t i = 0; i < h->calls.n; i++) {
+		struct inboxd_call *call = &h->calls.each[i];
 		if (result == INBOXD_DONE)
 			host_check_protection(call);
 		if (call->mark == HOST_DONE) {
@@ -151,12 +151,25 @@ enum rc judge_batch(struct host *h, int32_t result, struct err *err)
 		if (!call->is_own_mark || call->statements != 0 || config_is_ordered(h->consumer))
 			return err->rc;
 	}
-	h->failed = h->n_calls;
-	if (result != INBOXD_DONE || h->whole.mark != HOST_DONE)
+	h->calls.failed = h->calls.n;
+	if (result != INBOXD_DONE || h->calls.whole.mark != HOST_DONE)
 		return err_set(err, RC_RETRY, "handle_batch returned %d: %s", result,
-			h->no_item.err.text[0] != '\0' ? h->no_item.err.text : no_reason);
-	if (h->is_dirty && h->is_shared)
+			h->calls.no_item.err.text[0] != '\0' ? h->calls.no_item.err.text
+							     : no_reason);
+	if (h->handover.is_dirty && h->handover.is_shared)
 		return err_set(err, RC_RETRY,
 			"a message left something in the session for others of its batch");
 	return RC_OK;
+}
+
+enum rc judge_entry(struct inboxd_call *call, struct err *err)
+{
+	struct host *h = call->host;
+	if (judge_session(h, err) != RC_OK)
+		return RC_UNAVAILABLE;
+	if (h->entry.kind == ENTRY_HANDLE)
+		return judge_one(call, call->returned, err);
+	if (h->entry.kind == ENTRY_BATCH)
+		return judge_batch(h, call->returned, err);
+	return judge_setup(call, call->returned, err);
 }

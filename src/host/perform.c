@@ -23,12 +23,12 @@ static timer_t arm_deadline(uint64_t at_ms)
 
 static enum rc run_perform(struct host *h, struct effect *effect, struct err *err)
 {
-	struct inboxd_call *call = &h->calls[0];
+	struct inboxd_call *call = &h->calls.each[0];
 	timer_t timer = arm_deadline(effect->kill_at_ms); /* 0 arms nothing */
 	effect->is_called = true;
-	h->lease_until_ms = effect->until_ms;
+	h->entry.lease_until_ms = effect->until_ms;
 	enum rc rc = entry_run(h, ENTRY_HANDLE, h->handler->perform, call, err);
-	h->lease_until_ms = 0;
+	h->entry.lease_until_ms = 0;
 	(void)timer_delete(timer);
 	FAULT("performed");
 	/* A function of ours may have failed after the call.  So only the handler's own word says
@@ -41,7 +41,7 @@ static enum rc run_perform(struct host *h, struct effect *effect, struct err *er
 
 static enum rc run_reconcile(struct host *h, struct effect *effect, struct err *err)
 {
-	struct inboxd_call *call = &h->calls[0];
+	struct inboxd_call *call = &h->calls.each[0];
 	if (!h->traits.has_reconcile)
 		return judge_fail_call(call, HOST_REJECT,
 			"an earlier attempt ended without an outcome, and the handler has no "
@@ -59,7 +59,6 @@ enum rc host_perform(struct host *h, struct host_item *item, struct effect *effe
 {
 	enum rc rc = RC_OK;
 	entry_begin_calls(h, item, 1);
-	entry_begin_session(h);
 	(void)entry_announce(h);
 	if (effect->state == EFFECT_NONE) {
 		rc = run_perform(h, effect, err);
@@ -70,11 +69,11 @@ enum rc host_perform(struct host *h, struct host_item *item, struct effect *effe
 		item->content_type = effect->content_type;
 	}
 	/* Writes of the entry itself would be missing if a later attempt ran handle only. */
-	if (rc == RC_OK && effect->state != EFFECT_DONE && h->calls[0].statements == 0)
+	if (rc == RC_OK && effect->state != EFFECT_DONE && h->calls.each[0].statements == 0)
 		effect_set_done(effect, item->result, item->content_type);
 	if (rc == RC_OK) {
 		(void)entry_announce(h);
-		rc = entry_run(h, ENTRY_HANDLE, h->handler->handle, &h->calls[0], err);
+		rc = entry_run(h, ENTRY_HANDLE, h->handler->handle, &h->calls.each[0], err);
 	}
 	item->is_again = item->is_again && effect->state == EFFECT_NONE && !effect->is_called;
 	*ret = entry_report(h);

@@ -9,16 +9,16 @@
 
 void queue_note_failure(struct host *h, size_t index, struct err *err, bool is_final)
 {
-	struct failure *f = &h->failure;
-	/* Alone the statement would still wait, so neither a savepoint nor an option has a say. */
+	struct failure *f = &h->queue.failure;
+	/* Alone the statement would still wait, so no savepoint and no option may undo this. */
 	if (host_has_given_up(h, err))
 		is_final = true;
 	/* The option retry.sqlstates decides first, unless the session is lost.  check has none. */
 	else if (err->sqlstate[0] != '\0' && h->db != NULL && db_tx_state(h->db) != DB_TX_LOST)
 		err->rc = db_error_class_of(h->consumer, err->sqlstate, err->rc);
 	bool is_unavailable = err->rc == RC_UNAVAILABLE;
-	if (h->waiting.was_joined && is_final && index == h->n_calls)
-		h->waiting.failed_ms = h->waiting.now_ms;
+	if (h->queue.joined_ms != 0 && is_final && index == h->calls.n)
+		h->queue.join_failed_ms = h->queue.joined_ms;
 	if (!f->is_set || (is_unavailable && f->err.rc != RC_UNAVAILABLE))
 		*f = (struct failure){.is_set = true,
 			.is_final = is_final || is_unavailable,
@@ -28,27 +28,41 @@ void queue_note_failure(struct host *h, size_t index, struct err *err, bool is_f
 
 int32_t queue_fail_call(struct inboxd_call *call, struct err *err)
 {
-	const struct failure *f = &call->host->failure;
+	const struct failure *f = &call->host->queue.failure;
 	queue_note_failure(call->host, call->index, err, false);
 	if (!call->has_own_reason)
 		call->item->err = f->index == call->index ? f->err : *err;
 	return outcome_of(err->rc);
 }
 
+/* The error stays if the handler has failed the message because of it: the log then needs its text,
+ * which quotes nothing of the message. */
+void queue_undo_failure(struct host *h)
+{
+	struct failure *f = &h->queue.failure;
+	struct inboxd_call *call =
+		f->index < h->calls.n ? &h->calls.each[f->index] : &h->calls.whole;
+	if (f->is_set && !f->is_final && call->mark == HOST_DONE) {
+		f->is_set = false;
+		(void)err_set(&call->item->err, RC_OK, "%s", "");
+	}
+}
+
 /* After a change of the table, the condition of a joined statement divides by zero, unless the
  * statement does not even fit any more.  No message is to blame for that. */
 static bool fails_all_rows(const struct err *err)
 {
-	return strcmp(err->sqlstate, "22012") == 0 || strncmp(err->sqlstate, "42", 2) == 0;
+	return db_error_is_division_by_zero(err->sqlstate) ||
+		db_error_is_invalid_statement(err->sqlstate);
 }
 
 /* Other errors may come from such a change, too: values are read as the old types before the
  * condition runs.  A time limit does not, and no message should wait for one twice. */
 bool queue_suspects_join(const struct host *h)
 {
-	const struct failure *f = &h->failure;
-	return h->waiting.was_joined && f->is_set &&
-		(h->n_calls > 1 || !db_error_is_time_limit(f->err.sqlstate));
+	const struct failure *f = &h->queue.failure;
+	return h->queue.joined_ms != 0 && f->is_set &&
+		(h->calls.n > 1 || !db_error_is_time_limit(f->err.sqlstate));
 }
 
 /* ---- owners and results ---------------------------------------------------------------------- */
@@ -56,14 +70,22 @@ bool queue_suspects_join(const struct host *h)
 /* Statements without result that were queued before and during host_handle. */
 static size_t n_queued(const struct host *h)
 {
-	return h->owners.size / sizeof(size_t) - h->owners_taken;
+	return h->queue.owners.size / sizeof(size_t) - h->queue.taken;
 }
 
-/* The statements queued since the last call are those of this item. */
 void queue_note_owner(struct host *h, size_t index)
 {
 	while (n_queued(h) < db_queued(h->db))
-		buf_add(&h->owners, &index, sizeof index);
+		buf_add(&h->queue.owners, &index, sizeof index);
+}
+
+void queue_begin_transaction(struct host *h)
+{
+	h->queue.failure.is_set = false;
+	h->queue.joined_ms = 0;
+	buf_clear(&h->queue.owners);
+	h->queue.taken = 0;
+	queue_note_owner(h, h->calls.n);
 }
 
 void queue_trace_result(struct host *h, const struct db_result *result, const struct err *err)
@@ -85,23 +107,22 @@ bool queue_take_results(struct host *h)
 	struct err err;
 	while (n_queued(h) != 0) {
 		AUTO(result) struct db_result *result = NULL;
-		size_t index = ((const size_t *)(const void *)h->owners.data)[h->owners_taken++];
-		enum rc rc = index == h->n_calls ? db_next(h->db, NULL, &err)
+		size_t index =
+			((const size_t *)(const void *)h->queue.owners.data)[h->queue.taken++];
+		enum rc rc = index == h->calls.n ? db_next(h->db, NULL, &err)
 						 : take_result(h, &result, &err);
 		if (rc == RC_OK)
 			continue;
 		queue_note_failure(h,
-			h->waiting.was_joined && fails_all_rows(&err) ? h->n_calls : index, &err,
+			h->queue.joined_ms != 0 && fails_all_rows(&err) ? h->calls.n : index, &err,
 			true);
-		buf_clear(&h->owners);
-		h->owners_taken = 0;
+		buf_clear(&h->queue.owners);
+		h->queue.taken = 0;
 		return false;
 	}
 	return true;
 }
 
-/* Sends what is queued and takes the results.  ret: for the result of a statement of this call,
- * which stands behind them; NULL: there is none. */
 int32_t queue_run(struct inboxd_call *call, struct db_result **ret)
 {
 	struct host *h = call->host;
@@ -115,5 +136,5 @@ int32_t queue_run(struct inboxd_call *call, struct db_result **ret)
 		rc = RC_UNAVAILABLE;
 	if (rc != RC_OK)
 		return queue_fail_call(call, &err);
-	return is_good ? INBOXD_DONE : outcome_of(h->failure.err.rc);
+	return is_good ? INBOXD_DONE : outcome_of(h->queue.failure.err.rc);
 }

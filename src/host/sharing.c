@@ -38,7 +38,7 @@ void sharing_begin(struct host *h)
 	struct sharing *s = &h->sharing;
 	*s = (struct sharing){.catching = s->catching,
 		.interleaves = s->interleaves,
-		.is_on = h->n_calls > 1 && !h->traits.holds_transaction};
+		.is_on = h->calls.n > 1 && !h->traits.holds_transaction};
 	if (!s->is_on)
 		return;
 	s->checks_constraints = db_catalog(h->db)->has_deferrable;
@@ -97,10 +97,10 @@ bool host_has_given_up(const struct host *h, const struct err *err)
 bool sharing_note_use(struct host *h, size_t index, size_t owner)
 {
 	struct sharing *s = &h->sharing;
-	if (h->is_one_user)
+	if (h->sharing.is_one_user)
 		return true;
 	/* A statement of the batch as a whole may belong to the work of any message. */
-	bool is_back = index == h->n_calls ? s->checked_below != 0 : index < s->checked_below;
+	bool is_back = index == h->calls.n ? s->checked_below != 0 : index < s->checked_below;
 	s->interleaves = s->interleaves || is_back;
 	s->has_unchecked = true;
 	s->unchecked = owner;
@@ -111,7 +111,7 @@ bool sharing_note_use(struct host *h, size_t index, size_t owner)
 bool sharing_queue_check(struct host *h)
 {
 	struct sharing *s = &h->sharing;
-	if (!s->has_unchecked || h->is_one_user)
+	if (!s->has_unchecked || h->sharing.is_one_user)
 		return false;
 	s->has_unchecked = false;
 	s->checked_below = s->used_below;

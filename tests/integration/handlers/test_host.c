@@ -904,9 +904,8 @@ static size_t fail_the_third(void)
 /* That time is a second, which a busy machine may let pass.  So the test prolongs it. */
 static void prolong_time_after_failure(void)
 {
-	struct waiting *w = &t.host->waiting;
-	ck_assert_uint_eq(w->failed_ms, w->now_ms);
-	w->failed_ms += 60000;
+	ck_assert_uint_eq(t.host->queue.join_failed_ms, t.host->join.now_ms);
+	t.host->queue.join_failed_ms += 60000;
 }
 
 START_TEST(after_a_failure_each_row_has_its_own_statement_and_needs_no_cleaning)
@@ -917,11 +916,11 @@ START_TEST(after_a_failure_each_row_has_its_own_statement_and_needs_no_cleaning)
 	prolong_time_after_failure();
 	ck_assert_uint_eq(fail_the_third(), 2);
 	/* A change of the table is no message's fault, and makes the server's answer void. */
-	t.host->waiting.known->joined.asked_ms = UINT64_MAX;
+	t.host->join.statement->joined.asked_ms = UINT64_MAX;
 	(void)admin("ALTER TABLE t ADD more int");
 	ck_assert_uint_eq(fail_the_third(), 3);
 	ck_assert_str_eq(t.err.sqlstate, "22012");
-	ck_assert_uint_eq(t.host->waiting.failed_ms, t.host->waiting.now_ms);
+	ck_assert_uint_eq(t.host->queue.join_failed_ms, t.host->join.now_ms);
 	end();
 }
 END_TEST
@@ -971,7 +970,7 @@ START_TEST(changes_of_a_table_leave_no_prepared_statements_behind)
 	begin_letters();
 	ck_assert_str_eq(run_letters("i", "i"), "ab");
 	(void)admin("TRUNCATE t");
-	t.host->waiting.known->joined.asked_ms = 0; /* as after a failure */
+	t.host->join.statement->joined.asked_ms = 0; /* as after a failure */
 	ck_assert_str_eq(run_letters("i", "i"), "ab");
 	ck_assert_int_eq(db_exec(t.db, count_sql, 0, NULL, true, &res, &t.err), RC_OK);
 	ck_assert_int_le(db_result_int(res, 0, 0), 1);
@@ -1004,13 +1003,13 @@ START_TEST(a_single_joined_row_is_tried_again_after_any_error_but_a_time_limit)
 	(void)admin("BEGIN; LOCK t");
 	db_queue(t.db, "SET lock_timeout = 10", 0, NULL, false, NULL);
 	ck_assert_int_eq(db_run(t.db, &t.err), RC_OK);
-	ck_assert(handle() == RC_OK && t.host->waiting.was_joined);
+	ck_assert(handle() == RC_OK && t.host->queue.joined_ms != 0);
 	ck_assert_int_eq(settle_and_commit(), RC_RETRY);
 	ck_assert_str_eq(t.err.sqlstate, "55P03");
 	ck_assert(!t.report.suspects_join);
 	rollback();
 	(void)admin("ROLLBACK");
-	t.host->waiting.failed_ms = 0; /* or it would not be joined so soon */
+	t.host->queue.join_failed_ms = 0; /* or it would not be joined so soon */
 	clear_messages();
 	(void)message("bad", NULL, bytes_str("i"));
 	ck_assert(handle() == RC_OK && settle_and_commit() == RC_RETRY);

@@ -112,6 +112,15 @@ START_TEST(only_conflicts_between_transactions_run_again_at_once)
 }
 END_TEST
 
+START_TEST(a_division_by_zero_and_an_invalid_statement_differ_from_wrong_values)
+{
+	ck_assert(db_error_is_division_by_zero("22012"));
+	ck_assert(!db_error_is_division_by_zero("22003") && !db_error_is_division_by_zero(""));
+	ck_assert(db_error_is_invalid_statement("42703") && db_error_is_invalid_statement("42P01"));
+	ck_assert(!db_error_is_invalid_statement("22P02") && !db_error_is_invalid_statement(""));
+}
+END_TEST
+
 START_TEST(a_login_is_refused_for_good_by_what_an_edit_mends)
 {
 	static const char *const for_good[] = {
@@ -130,4 +139,5 @@ UNIT_SUITE("db/classify", a_login_is_refused_for_good_by_what_an_edit_mends,
 	a_statement_that_is_too_greedy_stops_no_other,
 	only_what_the_server_says_of_itself_is_believed_of_it,
 	the_configuration_has_the_first_word_and_the_whole_code_before_its_class,
+	a_division_by_zero_and_an_invalid_statement_differ_from_wrong_values,
 	only_conflicts_between_transactions_run_again_at_once)

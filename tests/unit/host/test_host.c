@@ -27,7 +27,7 @@ static void begin_with(const char *options)
 	config = config_parse("test.yaml", buf_bytes(&text), &errors);
 	ck_assert_msg(config != NULL, "%s", buf_str(&errors));
 	host = host_new(&handler, config->consumers[0]);
-	call = &host->whole;
+	call = &host->calls.whole;
 }
 
 static void begin(const char *body)
@@ -214,7 +214,7 @@ START_TEST(a_million_made_up_sources_do_not_fill_the_memory)
 		(void)snprintf(text, sizeof text, "json:/%d", i);
 		ck_assert_ptr_null(lend_get(call, text).data);
 	}
-	ck_assert_uint_le(HASH_COUNT(host->sources), 1024);
+	ck_assert_uint_le(HASH_COUNT(host->cache.sources), 1024);
 	ck_assert_int_eq(call->mark, HOST_DONE);
 	end();
 }
@@ -422,6 +422,28 @@ START_TEST(check_always_says_why)
 }
 END_TEST
 
+static int32_t omit_reconcile(const struct inboxd_host *h, struct inboxd_call *c)
+{
+	h->omit_entry(c, "reconcile");
+	return INBOXD_DONE;
+}
+
+START_TEST(traits_follow_the_flags_and_the_entries_that_check_has_left)
+{
+	handler = (struct inboxd_handler){.flags = INBOXD_HOLDS_TRANSACTION,
+		.check = omit_reconcile,
+		.perform = check_silently,
+		.reconcile = check_silently};
+	begin_with("{}");
+	const struct handler_traits *traits = host_traits(host);
+	ck_assert_int_eq(host_check(host, &errors), RC_OK);
+	ck_assert(traits->has_perform && !traits->has_reconcile);
+	ck_assert(traits->holds_transaction && traits->uses_conn);
+	ck_assert(!traits->has_batch && !traits->has_after_commit);
+	end();
+}
+END_TEST
+
 UNIT_SUITE("host/host", gives_values_by_their_sources, garbage_is_not_taken_for_a_missing_value,
 	an_empty_body_is_there, gives_headers_with_their_types, gives_each_header_by_its_place,
 	gives_the_whole_message_and_its_key, gives_what_is_known_of_the_delivery,
@@ -430,4 +452,4 @@ UNIT_SUITE("host/host", gives_values_by_their_sources, garbage_is_not_taken_for_
 	a_table_gives_values_their_types_and_defaults,
 	a_table_tells_all_errors_at_once_each_with_its_place_and_a_hint,
 	check_reports_each_wrong_option_at_its_place, a_handler_without_a_table_has_no_options,
-	check_always_says_why)
+	check_always_says_why, traits_follow_the_flags_and_the_entries_that_check_has_left)
