@@ -23,6 +23,7 @@ ZSHCOMPDIR ?= $(PREFIX)/share/zsh/site-functions
 B := build/$(VARIANT)
 PKG_CONFIG ?= pkg-config
 INSTALL ?= install
+LOWDOWN ?= lowdown
 
 # V=1 shows whole commands; otherwise a short line for each file made.
 ifdef V
@@ -215,21 +216,27 @@ D = $(DESTDIR)
 SHIPPED_HANDLERS := $(filter %/sql.so %/exec.so %/http.so,$(HANDLERS))
 EXAMPLES := $(sort $(wildcard src/handlers/examples/* systemd/examples/*.conf))
 MONITORING := conf/monitoring/inboxd.rules.yaml conf/monitoring/dashboard.json
-MAN := $(sort $(wildcard conf/man/*.[1-9]))
+PAGES := $(sort $(wildcard docs/*.md docs/*.png))
+MAN := $(patsubst docs/%.md,%,$(sort $(wildcard docs/*.[1-9].md)))
 PUBLIC_HEADERS := $(sort $(wildcard src/include/inboxd/*.h))
-man_place = $(MANDIR)/man$(subst .,,$(suffix $(1)))/$(notdir $(1))
+man_place = $(MANDIR)/man$(subst .,,$(suffix $(1)))/$(1)
 
-# The files of systemd/ and conf/ name the places of a distribution's package.
+# The files of systemd/, conf/ and docs/ name the places of a distribution's package.
 PLACED = sed -e 's|/usr/sbin/|$(SBINDIR)/|g' -e 's|/etc/inboxd|$(SYSCONFDIR)/inboxd|g' \
+  -e 's|/usr/share/doc/inboxd|$(DOCDIR)|g' -e 's|/usr/lib/inboxd/handlers|$(HANDLERDIR)|g' \
   -e 's|@PREFIX@|$(PREFIX)|g' -e 's|@INCLUDEDIR@|$(INCLUDEDIR)|g' \
   -e 's|@HANDLERDIR@|$(HANDLERDIR)|g' -e 's|@VERSION@|$(VERSION)|g'
 # $(call put,SOURCE,PLACE): one file with its places filled in, as a recipe line.
 put = $(PLACED) $(1) >$(B)/put && $(INSTALL) -m 0644 $(B)/put $(D)$(2)
+# $(call put_man,NAME.SECTION): the same for a man page.
+put_man = $(PLACED) docs/$(1).md | LOWDOWN='$(LOWDOWN)' conf/manpage.sh $(1) $(VERSION) >$(B)/put && \
+  $(INSTALL) -d -m 0755 $(D)$(MANDIR) $(D)$(dir $(call man_place,$(1))) && \
+  $(INSTALL) -m 0644 $(B)/put $(D)$(call man_place,$(1))
 
 install: all
 	$(Q)$(INSTALL) -d -m 0755 $(addprefix $(D),$(BINDIR) $(SBINDIR) $(HANDLERDIR) $(INCLUDEDIR)/inboxd \
 	  $(PKGCONFIGDIR) $(UNITDIR) $(SYSUSERSDIR) $(TMPFILESDIR) $(DOCDIR)/examples $(DOCDIR)/monitoring \
-	  $(BASHCOMPDIR) $(ZSHCOMPDIR) $(SYSCONFDIR)/inboxd/conf.d $(sort $(dir $(foreach m,$(MAN),$(call man_place,$(m))))))
+	  $(DOCDIR)/docs $(BASHCOMPDIR) $(ZSHCOMPDIR) $(SYSCONFDIR)/inboxd/conf.d)
 	$(Q)$(INSTALL) -m 0755 $(B)/inboxd $(D)$(SBINDIR)/inboxd
 	$(Q)$(INSTALL) -m 0755 $(B)/inboxctl $(D)$(BINDIR)/inboxctl
 	$(Q)$(INSTALL) -m 0644 $(SHIPPED_HANDLERS) $(D)$(HANDLERDIR)/
@@ -239,11 +246,13 @@ install: all
 	$(Q)$(call put,systemd/inboxd@.service,$(UNITDIR)/inboxd@.service)
 	$(Q)$(call put,systemd/inboxd.sysusers,$(SYSUSERSDIR)/inboxd.conf)
 	$(Q)$(call put,systemd/inboxd.tmpfiles,$(TMPFILESDIR)/inboxd.conf)
-	$(Q)$(foreach m,$(MAN),$(call put,$(m),$(call man_place,$(m))) &&) true
+	$(Q)if command -v $(LOWDOWN) >/dev/null; then $(foreach m,$(MAN),$(call put_man,$(m)) &&) true; \
+	  else echo "  left out: the man pages, which need lowdown; their text is in $(DOCDIR)/docs"; fi
 	$(Q)$(INSTALL) -m 0644 conf/completion/inboxctl.bash $(D)$(BASHCOMPDIR)/inboxctl
 	$(Q)ln -sf inboxctl $(D)$(BASHCOMPDIR)/inboxd
 	$(Q)$(INSTALL) -m 0644 conf/completion/inboxctl.zsh $(D)$(ZSHCOMPDIR)/_inboxctl
 	$(Q)$(INSTALL) -m 0644 README.md CHANGELOG.md LICENSE $(D)$(DOCDIR)/
+	$(Q)$(INSTALL) -m 0644 $(PAGES) $(D)$(DOCDIR)/docs/
 	$(Q)$(INSTALL) -m 0644 $(EXAMPLES) $(D)$(DOCDIR)/examples/
 	$(Q)$(INSTALL) -m 0644 $(MONITORING) $(D)$(DOCDIR)/monitoring/
 	$(Q)printf 'handlers: {directory: "%s"}\nconsumers: {any: {queue: any, handler: sql}}\n' \
@@ -268,8 +277,9 @@ uninstall:
 	  $(addprefix $(D)$(HANDLERDIR)/,$(notdir $(SHIPPED_HANDLERS))) \
 	  $(addprefix $(D)$(INCLUDEDIR)/inboxd/,$(notdir $(PUBLIC_HEADERS))) \
 	  $(addprefix $(D)$(DOCDIR)/,README.md CHANGELOG.md LICENSE inboxd.schema.json $(addprefix examples/,$(notdir $(EXAMPLES))) \
-	    $(addprefix monitoring/,$(notdir $(MONITORING))))
-	@for d in $(HANDLERDIR) $(dir $(HANDLERDIR)) $(INCLUDEDIR)/inboxd $(DOCDIR)/examples $(DOCDIR)/monitoring $(DOCDIR); do \
+	    $(PAGES) $(addprefix monitoring/,$(notdir $(MONITORING))))
+	@for d in $(HANDLERDIR) $(dir $(HANDLERDIR)) $(INCLUDEDIR)/inboxd $(addprefix $(DOCDIR)/,docs examples monitoring) \
+	  $(DOCDIR); do \
 	  rmdir "$(D)$$d" 2>/dev/null || true; done
 
 clean:
@@ -290,6 +300,7 @@ with the variables
   CC=cc               compiler
   CFLAGS= CPPFLAGS= LDFLAGS=   yours, behind ours
   PKG_CONFIG INSTALL  programs used
+  LOWDOWN=lowdown     makes the man pages from docs/; without it install leaves them out
   B=build/VARIANT     where everything is built
   DESTDIR=            put in front of every path by install and uninstall
   PREFIX=/usr/local   beneath it BINDIR, SBINDIR, LIBDIR, INCLUDEDIR, MANDIR, DOCDIR
@@ -299,7 +310,7 @@ with the variables
   LIBDIR=PREFIX/lib   beneath it HANDLERDIR and PKGCONFIGDIR
   INCLUDEDIR=PREFIX/include   inboxd/handler.h
   MANDIR=PREFIX/share/man     manual pages
-  DOCDIR=PREFIX/share/doc/inboxd   this README and the examples
+  DOCDIR=PREFIX/share/doc/inboxd   the README, docs/ and the examples
   PKGCONFIGDIR=LIBDIR/pkgconfig    inboxd.pc
   HANDLERDIR=LIBDIR/inboxd/handlers   where handlers are looked for unless configured
   UNITDIR=PREFIX/lib/systemd/system   units

@@ -41,6 +41,8 @@ g++               command -v c++
 git               command -v git
 pgbouncer         -
 locales           -
+lowdown           command -v lowdown
+man-db            command -v man
 postgresql-client command -v psql
 python3-jsonschema -
 python3-yaml      -
@@ -87,6 +89,7 @@ postgresql-client                     command -v psql
 DEB="
 build-essential -
 debhelper       -
+lowdown         -
 "
 IMAGE="
 debootstrap -

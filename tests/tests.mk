@@ -144,7 +144,7 @@ check-page: all
 
 screenshot: all
 	$(Q)tests/deps.sh page
-	$(Q)tests/page/run.sh $(B) screenshot.py conf/man/page.png
+	$(Q)tests/page/run.sh $(B) screenshot.py docs/page.png
 
 check-instructions: all $(B)/tests/neighbours
 	$(Q)tests/deps.sh instructions
@@ -293,7 +293,7 @@ Tests
   check-systemd       the units are valid and locked down
   check-monitoring    alert rules, dashboard and metrics, with a real Prometheus; what ten faults look like
   check-page          the page in a real Chromium; pictures in build/VARIANT/page/
-  screenshot          the README's picture of the page
+  screenshot          the manual's picture of the page
   check-packages      check-deb and check-image; they need root and a mirror of Debian
   check-deb           the packages and the service, under a real systemd in a container of each of RELEASES
   check-image         the container image, run by podman

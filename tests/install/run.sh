@@ -21,6 +21,7 @@ run_make() {
 		cat "$root.log" >&2
 		exit 1
 	}
+	said=$(cat "$root.log")
 	rm -f "$root.log"
 }
 
@@ -63,6 +64,7 @@ expected() {
 		d 755 usr/local/share
 		d 755 usr/local/share/doc
 		d 755 usr/local/share/doc/inboxd
+		d 755 usr/local/share/doc/inboxd/docs
 		d 755 usr/local/share/doc/inboxd/examples
 		d 755 usr/local/share/doc/inboxd/monitoring
 		f 644 usr/local/share/doc/inboxd/monitoring/dashboard.json
@@ -86,11 +88,12 @@ expected() {
 	for file in src/handlers/examples/* systemd/examples/*.conf; do
 		echo "f 644 usr/local/share/doc/inboxd/examples/${file##*/}"
 	done
-	for file in conf/man/*.[1-9]; do
-		echo "f 644 usr/local/share/man/man${file##*.}/${file##*/}"
+	for file in docs/*; do
+		echo "f 644 usr/local/share/doc/inboxd/$file"
 	done
-	for file in conf/man/*.[1-9]; do
+	for file in inboxctl.8 inboxd{.7,.8,.yaml.5,-claim.7,-handler.7,-trouble.7}; do
 		echo "d 755 usr/local/share/man/man${file##*.}"
+		echo "f 644 usr/local/share/man/man${file##*.}/$file"
 	done | sort -u
 }
 
@@ -111,6 +114,24 @@ version=$(PKG_CONFIG_PATH="$root/usr/local/lib/pkgconfig" pkg-config --modversio
 [ "$(PKG_CONFIG_PATH="$root/usr/local/lib/pkgconfig" pkg-config --variable=handlerdir inboxd)" = \
 	/usr/local/lib/inboxd/handlers ] || fail "inboxd.pc names another handlerdir"
 
+# A man page has all words of its source in their order, and none of its marks.  whatis finds its name.
+words() {
+	LC_ALL=C tr -cs 'A-Za-z0-9' '\n' | LC_ALL=C tr '[:upper:]' '[:lower:]' | grep .
+}
+for page in "$root"/usr/local/share/man/*/*; do
+	name=${page##*/}
+	text=$(LC_ALL=C.UTF-8 MANWIDTH=80 man --warnings -l "$page" 2>"$root.log")
+	[ ! -s "$root.log" ] || fail "$name: $(cat "$root.log")"
+	rm -f "$root.log"
+	# The source without title, pictures, comments, targets of links, fences and heads of tables.
+	lost=$(diff --minimal <(sed -E '1d; /^!\[/d; s/<!--.*-->//; s/\]\([^)]*\)//g; /^ *```/d' "docs/$name.md" | tac |
+		sed '/^|-/,+1d' | tac | words) <(words <<<"$text") | grep '^<' || true)
+	[ -z "$lost" ] || fail "$name lacks words: $lost"
+	! grep -E '`|[A-Za-z.]\*\*|\.md[#)]|<!--|@(heading|row|wide|tab)|/usr/(share/doc|lib)/inboxd' <<<"$text" ||
+		fail "$name shows marks of Markdown, or a place of the package"
+	lexgrog "$page" | grep -qF "\"${name%.*} - " || fail "$name has no section NAME"
+done
+
 # Again, over an edited configuration and a handler of the user's.
 echo "# edited" >>"$root/etc/inboxd/inboxd.yaml"
 touch "$root/usr/local/lib/inboxd/handlers/own.so" "$root/etc/inboxd/conf.d/own.yaml"
@@ -123,6 +144,12 @@ run_make uninstall
 left=$(cd "$root" && find . -type f | sort | tr '\n' ' ')
 [ "$left" = "./etc/inboxd/conf.d/own.yaml ./etc/inboxd/inboxd.yaml ./usr/local/lib/inboxd/handlers/own.so " ] ||
 	fail "uninstall left: $left"
+
+# Without lowdown everything else is installed.
+rm -rf "${root:?}"/*
+run_make install LOWDOWN=no-lowdown
+diff <(expected | grep -v share/man | sort -k3) <(listing) || fail "install without lowdown puts other files"
+[ "$(grep -c 'left out: the man pages' <<<"$said")" = 1 ] || fail "install without lowdown says: $said"
 
 # Other places reach every file that names one.
 env -u MAKEFLAGS "$make" -n B="$root/build" DESTDIR="$root" PREFIX=/opt/inboxd SYSCONFDIR=/opt/etc install |

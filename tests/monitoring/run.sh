@@ -41,7 +41,7 @@ promtool test rules conf/monitoring/inboxd.rules.test.yaml
 	sed -n 's/.*alert: //p' conf/monitoring/inboxd.rules.yaml
 	grep -rhoE 'log_event\(L_(WARNING|ERROR), "[a-z_]+"' src | sed 's/.*"\(.*\)"/\1/'
 } | sort -u | while read -r name; do
-	grep -qw "$name" conf/man/inboxd-trouble.7 || {
+	grep -qw "$name" docs/inboxd-trouble.7.md || {
 		echo "inboxd-trouble(7) does not explain $name" >&2
 		exit 1
 	}

@@ -6,7 +6,7 @@ cd "$(dirname "$0")/../.."
 . tests/packages/common.sh
 . tests/packages/service.sh
 prints systemd-nspawn systemd-detect-virt --container
-cp -R Makefile ./*.md LICENSE conf sql src systemd tests /usr/src/
+cp -R Makefile ./*.md LICENSE conf docs sql src systemd tests /usr/src/
 cd /usr/src
 export DEBIAN_FRONTEND=noninteractive
 

@@ -62,8 +62,10 @@ def abbreviations(ask, words, flags):
 
 
 def of_inboxd(build, ask):
-    manual = (build.source / "conf" / "man" / "inboxd.8").read_text()
-    candidates = {f"-{name}" for name in re.findall(r"\bFl (-?\w[\w-]*)", manual)}
+    # The manual of the first two releases is in mdoc.
+    manual = next(path for path in (build.source / "docs/inboxd.8.md", build.source / "conf/man/inboxd.8")
+                  if path.exists()).read_text()
+    candidates = {f"-{name}" for name in re.findall(r"(?:\bFl |`-)(-?\w[\w-]*)", manual)}
     candidates |= set(re.findall(r"--[\w-]+", ask("inboxd", "--help").stdout))
     flags = [flag for flag in candidates if ask("inboxd", flag, "--help", "--help").returncode == 0]
     yield "command inboxd"

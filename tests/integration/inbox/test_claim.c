@@ -34,9 +34,9 @@ static void run_as_client(const char *script)
 			  "job() { inboxctl once --consumer c --key k \"$@\"; }\n"
 			  "exits() { want=$1 got=0; shift; \"$@\" || got=$?; echo \"$got: $*\"; [ "
 			  "$got = $want ]; }\n"
-			  "example() { sed -n \"/^.Ss $1/,/^.Ed/p\" "
-			  "$INBOXD_TEST_SOURCES/../conf/man/inboxd-claim.7 | "
-			  "sed '1,/^.Bd/d; $d; s/\\\\e/\\\\/; s/messaging[.]//'; }\n%s",
+			  "example() { sed -n \"/^### $1/,\"'/^```$/p' "
+			  "$INBOXD_TEST_SOURCES/../docs/inboxd-claim.7.md | "
+			  "sed '1,/^```/d; $d; s/messaging[.]//'; }\n%s",
 			w.dir, built("inboxctl"), script);
 	run_shell(&w, whole, w.name);
 }

@@ -9,11 +9,11 @@ START_TEST(the_manual_names_only_files_and_tests_that_exist)
 {
 	world_begin(&w, "manual");
 	run_shell(&w,
-		"test $(grep -c '^.Dl' $1) -gt 20\n"
-		"for file in $(sed -n 's/^.Pa //p' $1); do ls $file; done\n"
-		"for name in $(sed -n 's/^.Dl //p' $1); do echo $name; grep -rqF \"($name\" tests; "
-		"done",
-		"conf/man/inboxd.7");
+		"test $(grep -c '^- Test: ' $1) -gt 20\n"
+		"for file in $(sed -n 's/^- File: `\\(.*\\)`$/\\1/p' $1); do ls $file; done\n"
+		"for name in $(sed -n 's/^- Test: `\\(.*\\)`$/\\1/p' $1); do\n"
+		"echo $name; grep -rqF \"($name\" tests; done",
+		"docs/inboxd.7.md");
 	world_end(&w);
 }
 END_TEST

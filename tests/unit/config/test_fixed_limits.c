@@ -21,18 +21,17 @@ static char *read_whole(const char *path)
 /* Its lines; owned. */
 static char *read_table(void)
 {
-	AUTO(free) char *manual = read_whole("conf/man/inboxd.8");
-	const char *heading = strstr(manual, "\n.Ss Sizes and numbers\n");
-	ck_assert_ptr_nonnull(heading);
-	const char *begin = strchr(strstr(heading, "\n.Bl ") + 1, '\n') + 1;
-	return xstrndup(begin, (size_t)(strstr(begin, "\n.El\n") - begin));
+	AUTO(free) char *manual = read_whole("docs/inboxd.8.md");
+	const char *begin = strstr(manual, "\n### Sizes and numbers\n");
+	ck_assert_ptr_nonnull(begin);
+	return xstrndup(begin, (size_t)(strstr(begin + 1, "\n#") - begin));
 }
 
 /* In bytes or seconds, if it has a unit. */
 static uint64_t limit_in_row(const char *row)
 {
 	char *unit;
-	const uint64_t n = strtoull(strstr(row, " Ta ") + 4, &unit, 10);
+	const uint64_t n = strtoull(strstr(row, " | ") + 3, &unit, 10);
 	ck_assert_msg(n != 0, "%s", row);
 	return n *
 		(strncmp(unit, " KiB", 4) == 0                  ? 1 << 10
@@ -63,18 +62,19 @@ static uint64_t limit_in_code(const char *place)
 START_TEST(each_row_has_the_number_of_the_code)
 {
 	AUTO(free) char *table = read_table();
-	const char *places[4];
-	size_t n = 0, rows = 0;
+	size_t rows = 0;
 	for (char *rest = table, *line; (line = strsep(&rest, "\n")) != NULL;) {
-		if (strncmp(line, ".\\\" ", 4) == 0) {
-			ck_assert_uint_lt(n, sizeof places / sizeof places[0]);
-			places[n++] = line + 4;
-		} else if (strncmp(line, ".It Sy ", 7) != 0) {
-			ck_assert_msg(n != 0, "no comment names the code of %s", line);
-			for (rows++; n != 0; n--)
-				ck_assert_msg(strcmp(places[n - 1], "library") == 0 ||
-						limit_in_code(places[n - 1]) == limit_in_row(line),
-					"%s differs from %s", line, places[n - 1]);
+		if (strncmp(line, "| ", 2) != 0 || strstr(line, "| limit |") != NULL)
+			continue;
+		const char *comment = strstr(line, "<!-- ");
+		ck_assert_msg(comment != NULL, "no comment names the code of %s", line);
+		for (rows++; comment != NULL; comment = strstr(comment, "<!-- ")) {
+			comment += strlen("<!-- ");
+			AUTO(free) char *place =
+				xstrndup(comment, (size_t)(strstr(comment, " -->") - comment));
+			ck_assert_msg(strcmp(place, "library") == 0 ||
+					limit_in_code(place) == limit_in_row(line),
+				"%s differs from %s", line, place);
 		}
 	}
 	ck_assert_uint_gt(rows, 30);
@@ -130,12 +130,12 @@ START_TEST(a_configuration_may_reach_each_limit_and_an_error_beyond_names_it)
 	AUTO(free) char *table = read_table();
 	AUTO(buf) struct buf errors = {0};
 	for (size_t i = 0; i < sizeof makers / sizeof makers[0]; i++) {
-		AUTO(free) char *start = xasprintf(".It %s", makers[i].row);
+		AUTO(free) char *start = xasprintf("| %s", makers[i].row);
 		const char *row = strstr(table, start);
 		ck_assert_msg(row != NULL, "%s", start);
 		const uint64_t limit = limit_in_row(row);
-		const char *cell = strstr(row, " Ta ") + 3;
-		AUTO(free) char *number = xstrndup(cell, (size_t)(strstr(cell, " Ta ") - cell));
+		const char *cell = strstr(row, " | ") + 2;
+		AUTO(free) char *number = xstrndup(cell, (size_t)(strstr(cell, " | ") - cell));
 		ck_assert_msg(is_accepted(i, limit, &errors), "%s: %s", start, buf_str(&errors));
 		ck_assert_msg(!is_accepted(i, 10 * limit, &errors), "%s", start);
 		ck_assert_msg(!is_accepted(i, limit + 1, &errors), "%s", start);

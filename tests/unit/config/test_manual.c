@@ -11,7 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define MANUAL "conf/man/inboxd.yaml.5"
+#define MANUAL "docs/inboxd.yaml.5.md"
 #define SAMPLE "conf/inboxd.yaml"
 
 static char *read_whole(const char *path)
@@ -24,32 +24,32 @@ static char *read_whole(const char *path)
 	return copy;
 }
 
-/* The text of `.Sh HEADING` up to the next one; owned. */
+/* The text of `## HEADING` up to the next section; owned. */
 static char *heading_of(const char *manual, const char *heading)
 {
-	char *line = xasprintf("\n.Sh %s\n", heading);
+	char *line = xasprintf("\n## %s\n", heading);
 	const char *from = strstr(manual, line);
 	ck_assert_msg(from != NULL, "no heading %s", heading);
 	from += strlen(line);
 	free(line);
-	const char *to = strstr(from, "\n.Sh ");
+	const char *to = strstr(from, "\n## ");
 	ck_assert_ptr_nonnull(to);
 	return xstrndup(from, (size_t)(to - from) + 1);
 }
 
-/* The text of `.It Cm NAME` up to the next item; owned, NULL if there is none. */
+/* The text below an option's heading, as one line; owned, NULL if there is none. */
 static char *item_of(const char *section, const char *name)
 {
-	char *line = xasprintf(".It Cm %s\n", name);
+	AUTO(free) char *line = xasprintf("\n### `%s`\n", name);
 	const char *from = strstr(section, line);
-	free(line);
 	if (from == NULL)
 		return NULL;
-	from += strlen(".It Cm \n") + strlen(name);
-	const char *it = strstr(from, "\n.It "), *el = strstr(from, "\n.El\n");
-	const char *to = it != NULL && it < el ? it : el;
-	ck_assert_ptr_nonnull(to);
-	return xstrndup(from, (size_t)(to - from) + 1);
+	from += strlen(line);
+	const char *to = strstr(from, "\n#");
+	char *item = xstrndup(from, to != NULL ? (size_t)(to - from) : strlen(from));
+	for (char *p = item; (p = strchr(p, '\n')) != NULL;)
+		*p = ' ';
+	return item;
 }
 
 static void expect_in_item(const char *item, const char *name, const char *text)
@@ -70,12 +70,12 @@ static void expect_line(const struct option *o, const char *item, const char *na
 		buf_addf(&line, "; default: %s", strcmp(o->def, "\"\"") == 0 ? "empty" : o->def);
 	else if (o->type != OPTION_FREE)
 		buf_addf(&line, "; default: %s", o->computed != NULL ? o->computed : "none");
-	buf_add_str(&line, ".\n");
+	buf_add_str(&line, ". ");
 	expect_in_item(item, name, buf_str(&line));
 	if (o->refused != NULL) {
 		expect_in_item(item, name, "is refused");
 		buf_clear(&line);
-		buf_addf(&line, ".Li %s\n", o->refused);
+		buf_addf(&line, "`%s`", o->refused);
 		expect_in_item(item, name, buf_str(&line));
 	}
 	if ((o->flags & OPTION_AT_START) != 0)
@@ -106,26 +106,16 @@ static size_t check_section(const char *text, enum section_id id, const char *pr
 	return checked;
 }
 
-/* mdoc's times sign, and what the installation puts in. */
-static void plain(char **text)
+/* The page names the package's directory of handlers, and the installation puts in its own. */
+static char *read_installed_manual(void)
 {
-	struct buf out = {0};
-	for (const char *p = *text; *p != '\0';) {
-		if (strncmp(p, "\\(mu", 4) == 0) {
-			buf_add_str(&out, "×");
-			p += 4;
-		} else if (strncmp(p, "@HANDLERDIR@", 12) == 0) {
-			buf_add_str(&out,
-				schema_find(schema_section(SECTION_TOP), "handlers.directory")
-					->def);
-			p += 12;
-		} else {
-			buf_add_byte(&out, (uint8_t)*p++);
-		}
-	}
-	free(*text);
-	*text = xstrdup(buf_str(&out));
-	buf_done(&out);
+	static const char packaged[] = "/usr/lib/inboxd/handlers";
+	AUTO(free) char *text = read_whole(MANUAL);
+	const char *at = strstr(text, packaged);
+	ck_assert_ptr_nonnull(at);
+	return xasprintf("%.*s%s%s", (int)(at - text), text,
+		schema_find(schema_section(SECTION_TOP), "handlers.directory")->def,
+		at + strlen(packaged));
 }
 
 START_TEST(the_manual_page_describes_every_option_with_type_range_and_default)
@@ -133,11 +123,10 @@ START_TEST(the_manual_page_describes_every_option_with_type_range_and_default)
 	static const struct {
 		const char *heading;
 		enum section_id id;
-	} parts[] = {{"TOP LEVEL", SECTION_TOP}, {"BROKER", SECTION_BROKER},
-		{"DATABASE", SECTION_DATABASE}, {"CONSUMER", SECTION_CONSUMER}};
-	char *manual = read_whole(MANUAL);
+	} parts[] = {{"Top level", SECTION_TOP}, {"Broker options", SECTION_BROKER},
+		{"Database options", SECTION_DATABASE}, {"Consumer", SECTION_CONSUMER}};
+	char *manual = read_installed_manual();
 	size_t checked = 0;
-	plain(&manual);
 	for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
 		char *text = heading_of(manual, parts[i].heading);
 		checked += check_section(text, parts[i].id, "");
@@ -151,10 +140,10 @@ END_TEST
 START_TEST(the_manual_page_describes_no_option_that_is_none)
 {
 	char *manual = read_whole(MANUAL);
-	char *text = heading_of(manual, "CONSUMER");
-	for (const char *p = text; (p = strstr(p, ".It Cm ")) != NULL; p++) {
+	char *text = heading_of(manual, "Consumer options");
+	for (const char *p = text; (p = strstr(p, "### `")) != NULL; p++) {
 		char name[64];
-		ck_assert_int_eq(sscanf(p, ".It Cm %63s", name), 1);
+		ck_assert_int_eq(sscanf(p, "### `%63[^`]", name), 1);
 		static const char bindings[] = "topology.bindings.";
 		bool is_inner = strncmp(name, bindings, strlen(bindings)) == 0;
 		const struct section *s =

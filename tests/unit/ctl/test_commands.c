@@ -28,17 +28,17 @@ START_TEST(manual_names_every_command_and_option)
 	AUTO(buf) struct buf manual = {0};
 	struct err err;
 	char words[80];
-	ck_assert_int_eq(fd_read_file("conf/man/inboxctl.8", 1 << 20, &manual, &err), RC_OK);
+	ck_assert_int_eq(fd_read_file("docs/inboxctl.8.md", 1 << 20, &manual, &err), RC_OK);
 	const char *text = buf_str(&manual);
 	for (size_t i = 0; ctl_commands[i] != NULL; i++) {
-		(void)snprintf(words, sizeof words, ".Ss %s\n", ctl_commands[i]->name);
+		(void)snprintf(words, sizeof words, "\n### %s\n", ctl_commands[i]->name);
 		ck_assert_msg(i == 0 || strstr(text, words) != NULL, "%s", words);
 		for (const char *at = help_of(ctl_commands[i]); (at = next_option(at)) != NULL;) {
 			(void)snprintf(
-				words, sizeof words, "Fl -%.*s", (int)strcspn(at + 8, " "), at + 8);
+				words, sizeof words, "--%.*s", (int)strcspn(at + 8, " "), at + 8);
 			/* A short form may stand for the long one. */
 			if (at[4] == ',' && strstr(text, words) == NULL)
-				(void)snprintf(words, sizeof words, "Fl %c", at[3]);
+				(void)snprintf(words, sizeof words, "[-%c ", at[3]);
 			ck_assert_msg(strstr(text, words) != NULL, "%s: %s", ctl_commands[i]->name,
 				words);
 		}
