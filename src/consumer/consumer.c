@@ -35,7 +35,6 @@ enum {
 	PENDING_MAX = 1 << 20,  /* bytes of a large body that wait to be sent to a worker */
 	PAUSE_AFTER_MS = 2000,  /* without any worker; a restart takes less */
 	DEATHS_NOT_CHARGED = 5, /* of workers that died before the handler ran */
-	STREAM_AGAIN_MS = 30000,
 	LARGE_AGAIN_CAP_MS = 600000,
 	SUMMARY_EVERY_MS = 2000, /* operators and other daemons change the database too */
 	SUMMARY_STALE_MS = 4000, /* then no work begins before there is a new one */
@@ -60,11 +59,10 @@ struct consumer {
 
 	struct connection connection;
 	struct receive receive;
-	bool is_near_limit;     /* the message that is being received */
-	struct offsets offsets; /* likewise */
+	bool is_near_limit;                  /* the message that is being received */
+	struct offsets offsets;              /* likewise */
 	struct worker_process *large_worker; /* gets the large message that is being received */
 	struct backoff large_backoff;        /* after large messages that could not be parked */
-	unsigned n_stream_signs; /* connections in a row that began like one to a stream */
 	struct stream stream;
 	struct window window;
 	struct workers workers;
@@ -94,7 +92,7 @@ struct consumer {
 	bool is_draining;
 	uint64_t drain_until_ms;
 	uint64_t drain_tag; /* deliveries from this one on have come during the drain */
-	bool has_more; /* the last step stopped reading at EVENTS_PER_STEP */
+	bool has_more;      /* the last step stopped reading at EVENTS_PER_STEP */
 };
 
 static uint64_t earlier(uint64_t a, uint64_t b)
@@ -142,46 +140,13 @@ static void give_back_large(struct consumer *c, struct delivery *d)
 		LU("held_for_ms", wait_ms), LS("next", "given back then, to come again"));
 }
 
-static void leave_replaced_stream(struct consumer *c)
-{
-	connection_close(&c->connection, STREAM_AGAIN_MS);
-	(void)snprintf(c->connection.error, sizeof c->connection.error, "%s",
-		"the stream does not have the last message that was committed: if it was made "
-		"anew, see stream_replaced in inboxd-trouble(7)");
-	stats_set_error(c->slot, "%s", c->connection.error);
-	log_event(L_ERROR, "stream_replaced", LS("queue", c->config->queue),
-		LU("stored_offset", c->stream.stored.offset), LS("error", c->connection.error),
-		LS("next", "trying again in 30 s"));
-}
-
-/* A stream that is shorter than the stored offset sends nothing, but so does one that retention has
- * emptied.  Its next delivery will tell. */
-static void expect_mark(struct consumer *c, uint64_t now_ms)
-{
-	static const char text[] = "the stream does not have the last message that was committed: "
-				   "it is empty, or it was made anew";
-	const struct connection *connection = &c->connection;
-	if (c->stream.awaited_mark == 0 || c->stream.is_silent ||
-		connection->consuming_since_ms == 0 ||
-		now_ms < connection->received_at_ms + c->config->broker->connect_timeout_ms)
-		return;
-	c->stream.is_silent = true;
-	stats_set_error(c->slot, "%s", text);
-	log_event(L_WARNING, "stream_silent", LS("queue", c->config->queue),
-		LU("stored_offset", c->stream.stored.offset), LS("error", text),
-		LS("next", "waiting"));
-}
-
 /* The first delivery is done already, and only shows that the stream is the same. */
 static void check_mark(struct consumer *c, struct delivery *d)
 {
-	struct reader r = reader_of(buf_bytes(&d->item));
-	struct message m;
 	if (d->is_large)
 		c->receive.state = RECEIVE_DROPPING;
-	else if (!message_decode(&r, &m) || order_mark(&m) != c->stream.awaited_mark)
-		leave_replaced_stream(c);
-	c->stream.awaited_mark = 0;
+	stream_leave(&c->stream, stream_check_mark(&c->stream, buf_bytes(&d->item), d->is_large),
+		&c->connection);
 	window_take(&c->window, d);
 	(void)window_outcome(&c->window, d, OUTCOME_DUPLICATE, NULL, c->now_us / 1000);
 }
@@ -229,44 +194,10 @@ static void receive_body(struct consumer *c, struct bytes piece)
 }
 
 /* False: the connection is given up.  The offset of an undecodable message cannot be read. */
-static bool accept_offset(struct consumer *c, const struct mq_event *ev, const struct message *head)
-{
-	uint64_t offset = ev->kind == MQ_UNDECODABLE ? c->stream.next : receive_offset(head);
-	uint64_t lost = 0;
-	if (offset == OFFSET_UNKNOWN || offset < c->stream.next)
-		connection_fail(&c->connection,
-			"a message has no offset, or a lower one than before: is the queue a "
-			"stream?");
-	else
-		c->offsets = stream_accept(&c->stream, offset, &lost);
-	if (lost != 0) {
-		stats_add(c->slot, STATS_skipped, lost);
-		stats_set_error(c->slot,
-			"the stream has deleted up to %llu messages before they were read",
-			(unsigned long long)lost);
-	}
-	return connection_is_open(&c->connection);
-}
-
-/* Without the option we would get new messages only, never older ones. */
-static void leave_stream(struct consumer *c)
-{
-	bool is_sure = c->n_stream_signs > 1;
-	connection_close(&c->connection, is_sure ? STREAM_AGAIN_MS : 0);
-	(void)snprintf(c->connection.error, sizeof c->connection.error, "%s",
-		"the queue seems to be a stream (its messages have the header x-stream-offset), "
-		"so set `stream: true`");
-	log_event(is_sure ? L_ERROR : L_WARNING, is_sure ? "stream_refused" : "stream_suspected",
-		LS("queue", c->config->queue), LS("error", c->connection.error),
-		LS("next", is_sure ? "trying again in 30 s" : "looking again at once"));
-}
-
-/* False: the connection is given up.  A message of another queue may look like one from a stream,
- * if its header was copied from there; but after a reconnect it is redelivered.  So two connections
- * in a row that begin with such a message read from a stream. */
 static bool accept_delivery(
 	struct consumer *c, const struct mq_event *ev, const struct message *head)
 {
+	enum stream_problem problem = STREAM_OK;
 	if (ev->tag != c->window.next_tag) {
 		char text[64];
 		(void)snprintf(text, sizeof text, "delivery tag %llu is not the next one",
@@ -275,13 +206,14 @@ static bool accept_delivery(
 		return false;
 	}
 	if (c->config->stream)
-		return accept_offset(c, ev, head);
-	if (ev->tag != 1)
-		return true;
-	c->n_stream_signs = receive_is_like_stream(head) ? c->n_stream_signs + 1 : 0;
-	if (c->n_stream_signs != 0)
-		leave_stream(c);
-	return c->n_stream_signs == 0;
+		problem = stream_accept(&c->stream,
+			ev->kind == MQ_UNDECODABLE ? c->stream.next : receive_offset(head),
+			&c->offsets);
+	else if (ev->tag == 1)
+		problem = stream_check_first(&c->stream, receive_is_like_stream(head));
+	if (problem != STREAM_OK)
+		stream_leave(&c->stream, problem, &c->connection);
+	return problem == STREAM_OK;
 }
 
 static void begin_message(struct consumer *c, const struct mq_event *ev)
@@ -1233,7 +1165,7 @@ static uint64_t step(struct consumer *c, uint64_t now_ms)
 	if (!c->is_draining)
 		connection_open(&c->connection, now_ms);
 	receive_messages(c, now_ms);
-	expect_mark(c, now_ms);
+	stream_expect_mark(&c->stream, &c->connection, now_ms);
 	give_back_if_held_long(c, now_ms);
 	update_probation(c, now_ms);
 	/* While draining we do not cancel: the next single active consumer would begin before the
@@ -1323,7 +1255,7 @@ int consumer_main(const struct config_consumer *config, int control_fd, struct s
 		.config = config,
 		.slot = slot,
 		.control_fd = control_fd,
-		.stream = {.queue = config->queue},
+		.stream = {.queue = config->queue, .slot = slot},
 		.receive = {.config = config},
 		.large_backoff = {.first_ms = 5000, .cap_ms = large_cap_ms(config->broker)},
 		.dispatch = {.batch_max = config->batch_max,
