@@ -14,6 +14,7 @@
 #include "consumer/connection.h"
 #include "consumer/dispatch.h"
 #include "consumer/hold.h"
+#include "consumer/large.h"
 #include "consumer/probation.h"
 #include "consumer/rate.h"
 #include "consumer/receive.h"
@@ -30,12 +31,10 @@
 
 enum {
 	STEP_EVERY_MS = 1000,
-	EVENTS_PER_STEP = 2000, /* read at most so many from the broker, then serve the workers */
-	READ_EVERY_MS = 2,      /* while no worker is free for new messages */
-	PENDING_MAX = 1 << 20,  /* bytes of a large body that wait to be sent to a worker */
-	PAUSE_AFTER_MS = 2000,  /* without any worker; a restart takes less */
-	DEATHS_NOT_CHARGED = 5, /* of workers that died before the handler ran */
-	LARGE_AGAIN_CAP_MS = 600000,
+	EVENTS_PER_STEP = 2000,  /* read at most so many from the broker, then serve the workers */
+	READ_EVERY_MS = 2,       /* while no worker is free for new messages */
+	PAUSE_AFTER_MS = 2000,   /* without any worker; a restart takes less */
+	DEATHS_NOT_CHARGED = 5,  /* of workers that died before the handler ran */
 	SUMMARY_EVERY_MS = 2000, /* operators and other daemons change the database too */
 	SUMMARY_STALE_MS = 4000, /* then no work begins before there is a new one */
 	PAUSE_BELIEVED_MS =
@@ -59,10 +58,9 @@ struct consumer {
 
 	struct connection connection;
 	struct receive receive;
-	bool is_near_limit;                  /* the message that is being received */
-	struct offsets offsets;              /* likewise */
-	struct worker_process *large_worker; /* gets the large message that is being received */
-	struct backoff large_backoff;        /* after large messages that could not be parked */
+	bool is_near_limit;     /* the message that is being received */
+	struct offsets offsets; /* likewise */
+	struct large large;
 	struct stream stream;
 	struct window window;
 	struct workers workers;
@@ -114,11 +112,7 @@ static void forget_if_connection_ended(struct consumer *c)
 {
 	if (c->connection.n_ended == c->window.generation)
 		return;
-	if (c->receive.state == RECEIVE_PASSING) {
-		workers_add_frame(c->large_worker, TO_PARK_ABORT, bytes_of(NULL, 0));
-		workers_end_task(c->large_worker);
-		workers_send(c->large_worker);
-	}
+	large_abort(&c->large);
 	c->receive.state = RECEIVE_NONE;
 	breaker_connection_lost(&c->breaker);
 	probation_connection_ended(&c->probation, c->now_us / 1000);
@@ -130,7 +124,7 @@ static void forget_if_connection_ended(struct consumer *c)
  * drops the message past a limit. */
 static void give_back_large(struct consumer *c, struct delivery *d)
 {
-	uint64_t wait_ms = backoff_next_ms(&c->large_backoff, random_u32());
+	uint64_t wait_ms = backoff_next_ms(&c->large.backoff, random_u32());
 	window_give_back(&c->window, d, clock_ms() + wait_ms);
 	if (c->config->stream) /* it takes nothing back, but it can be read again */
 		connection_close(&c->connection, wait_ms);
@@ -180,17 +174,10 @@ static void add_received(struct consumer *c)
 static void receive_body(struct consumer *c, struct bytes piece)
 {
 	enum receive_state state = c->receive.state;
-	bool is_complete = receive_piece(&c->receive, piece);
-	if (state == RECEIVE_BODY && is_complete)
+	if (state == RECEIVE_PASSING)
+		large_pass(&c->large, piece);
+	else if (receive_piece(&c->receive, piece) && state == RECEIVE_BODY)
 		add_received(c);
-	if (state != RECEIVE_PASSING)
-		return;
-	workers_add_frame(c->large_worker, TO_PARK_PIECE, piece);
-	if (is_complete) {
-		workers_add_frame(c->large_worker, TO_PARK_END, bytes_of(NULL, 0));
-		FAULT("large-ends");
-	}
-	workers_send(c->large_worker);
 }
 
 /* False: the connection is given up.  The offset of an undecodable message cannot be read. */
@@ -249,7 +236,7 @@ static bool may_read(const struct consumer *c)
 	case RECEIVE_HELD:
 		return false;
 	case RECEIVE_PASSING:
-		return channel_pending(&c->large_worker->channel) < PENDING_MAX;
+		return large_has_room(&c->large);
 	case RECEIVE_DROPPING:
 		return true;
 	case RECEIVE_NONE:
@@ -515,7 +502,7 @@ static void note_outcome(struct consumer *c, const struct worker_process *p,
 	if (d->offsets.to > c->stream.settled && outcome_settles(v))
 		c->stream.settled = d->offsets.to;
 	if (d->is_large)
-		backoff_reset(&c->large_backoff);
+		backoff_reset(&c->large.backoff);
 	else if (outcome_settles(v))
 		stats_observe(c->slot, STATS_delivery_seconds, c->now_us - d->received_at_us);
 	size_t copies = window_outcome(&c->window, d, v, workers_cause_of_loss(p), now_ms);
@@ -777,8 +764,7 @@ static void note_death(struct consumer *c, const struct control *m, uint64_t now
 	FAULT("worker-gone");
 	workers_read_rest(p);
 	read_worker(c, p, now_ms);
-	if (c->receive.state == RECEIVE_PASSING && c->large_worker == p)
-		c->receive.state = RECEIVE_DROPPING;
+	large_note_death(&c->large, p);
 	breaker_undecided(&c->breaker);
 	describe_death(c, m, detail, sizeof detail);
 	end_batch(c, p, true, false);
@@ -941,10 +927,8 @@ static bool give_delivery(struct consumer *c, struct worker_process *p, uint64_t
 	const struct item item = item_of(c, d);
 	workers_park(p, &item, buf_bytes(&d->item), d->park_reason, d->park_detail);
 	window_take(&c->window, d);
-	if (d->is_large) {
-		c->receive.state = RECEIVE_PASSING;
-		c->large_worker = p;
-	}
+	if (d->is_large)
+		large_begin(&c->large, p);
 	return true;
 }
 
@@ -1205,13 +1189,6 @@ static int on_signal(sd_event_source *source, const struct signalfd_siginfo *si,
 	return 0;
 }
 
-/* The broker closes the channel of who holds a message for longer than consumer_timeout. */
-static uint32_t large_cap_ms(const struct config_broker *broker)
-{
-	uint32_t third = broker->consumer_timeout_ms / 3;
-	return third != 0 && third < LARGE_AGAIN_CAP_MS ? third : LARGE_AGAIN_CAP_MS;
-}
-
 static bool begin(struct consumer *c)
 {
 	const struct config_consumer *config = c->config;
@@ -1225,6 +1202,7 @@ static bool begin(struct consumer *c)
 	bool needs_copies = config->reply || config->stream || config->is_traced ||
 		config->dedup != DEDUP_INBOX;
 	window_init(&c->window, needs_copies ? NULL : &config->fingerprint);
+	large_init(&c->large, &c->receive, config->broker);
 	workers_init(&c->workers, config->workers, dispatch_largest_batch(config->batch_max));
 	if (sd_event_new(&c->event) < 0 ||
 		sd_event_add_signal(c->event, NULL, SIGTERM, on_signal, c) < 0 ||
@@ -1257,7 +1235,6 @@ int consumer_main(const struct config_consumer *config, int control_fd, struct s
 		.control_fd = control_fd,
 		.stream = {.queue = config->queue, .slot = slot},
 		.receive = {.config = config},
-		.large_backoff = {.first_ms = 5000, .cap_ms = large_cap_ms(config->broker)},
 		.dispatch = {.batch_max = config->batch_max,
 			.batch_time_us = (uint64_t)config->batch_time_ms * 1000,
 			.prefetch = config->prefetch,
