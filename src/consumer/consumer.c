@@ -10,15 +10,14 @@
 #include "base/fault.h"
 #include "base/fd.h"
 #include "base/log.h"
-#include "consumer/breaker.h"
 #include "consumer/connection.h"
 #include "consumer/dispatch.h"
-#include "consumer/hold.h"
 #include "consumer/large.h"
-#include "consumer/probation.h"
 #include "consumer/rate.h"
 #include "consumer/receive.h"
 #include "consumer/stream.h"
+#include "consumer/throttle.h"
+#include "consumer/timer.h"
 #include "consumer/window.h"
 #include "consumer/workers.h"
 #include "ipc/control.h"
@@ -42,7 +41,6 @@ enum {
 	BUSY_RETRY_MS = 500,        /* until a retry or crash whose key was busy is tried again */
 	SLOW_MS = 10000,            /* a batch that runs longer is logged, */
 	SLOW_LOG_EVERY_MS = 300000, /* but only so often */
-	HOLD_LOG_EVERY_MS = 60000,  /* a limit of the rate causes a hold in every second */
 	HELD_SPARE = 10,            /* see consume_or_pause */
 };
 
@@ -69,11 +67,7 @@ struct consumer {
 	struct crash *crashes; /* owned; those that are not counted in the database yet */
 	bool has_older_retry;  /* a parked message is due that is older than all deliveries */
 	bool was_retry;        /* the last work given was a retry: a delivery is next */
-	struct breaker breaker;
-	struct hold hold;
-	char hold_reason[STATS_TEXT_MAX];
-	uint64_t hold_log_at_ms;
-	struct probation probation;
+	struct throttle throttle;
 
 	bool is_paused;      /* no work is possible; the broker still has our consumer */
 	bool awaits_success; /* paused because no worker was ready; none has finished work since */
@@ -93,17 +87,6 @@ struct consumer {
 	bool has_more;      /* the last step stopped reading at EVENTS_PER_STEP */
 };
 
-static uint64_t earlier(uint64_t a, uint64_t b)
-{
-	return a < b ? a : b;
-}
-
-/* A time that has passed needs no timer: what was due at that time waits for an event now. */
-static uint64_t if_future(uint64_t now_ms, uint64_t t)
-{
-	return t > now_ms ? t : UINT64_MAX;
-}
-
 /* ---- from the broker ------------------------------------------------------------------------- */
 
 /* All deliveries of a lost connection are void.  Workers finish theirs all the same; when the
@@ -114,8 +97,7 @@ static void forget_if_connection_ended(struct consumer *c)
 		return;
 	large_abort(&c->large);
 	c->receive.state = RECEIVE_NONE;
-	breaker_connection_lost(&c->breaker);
-	probation_connection_ended(&c->probation, c->now_us / 1000);
+	throttle_connection_ended(&c->throttle, c->now_us / 1000);
 	window_reset(&c->window, c->connection.n_ended);
 }
 
@@ -164,7 +146,7 @@ static void add_received(struct consumer *c)
 	d->received_at_us = c->now_us;
 	if (c->is_near_limit)
 		window_mark_near_limit(&c->window, d);
-	probation_note_delivery(&c->probation, c->is_near_limit, c->now_us / 1000);
+	probation_note_delivery(&c->throttle.probation, c->is_near_limit, c->now_us / 1000);
 	if (c->config->stream)
 		add_to_stream(c, d);
 	else if (r->entity.size != 0)
@@ -313,7 +295,7 @@ static const char *reason_to_pause(struct consumer *c, uint64_t now_ms)
 {
 	if (lacks_worker(c, now_ms))
 		return workers_reason(c);
-	if (c->breaker.is_full)
+	if (c->throttle.breaker.is_full)
 		return PARKED_FULL;
 	/* A worker that has just connected may still be unable to write.  The messages that we hold
 	 * will show it, before we ask for more. */
@@ -369,26 +351,15 @@ static uint32_t n_working(const struct consumer *c)
 
 static bool is_held_back(const struct consumer *c, bool is_retry)
 {
-	return c->hold.room != 0 &&
-		!hold_lets_through(&c->hold, is_retry, n_working(c), c->now_us / 1000);
+	return c->throttle.hold.room != 0 &&
+		!hold_lets_through(&c->throttle.hold, is_retry, n_working(c), c->now_us / 1000);
 }
 
 static void give_back_if_held_long(struct consumer *c, uint64_t now_ms)
 {
-	if (c->hold.room != 0 && c->window.n_held != 0 && c->window.n_running == 0 &&
-		hold_gives_back(&c->hold, c->window.by_tag->received_at_us / 1000, now_ms))
+	if (c->throttle.hold.room != 0 && c->window.n_held != 0 && c->window.n_running == 0 &&
+		hold_gives_back(&c->throttle.hold, c->window.by_tag->received_at_us / 1000, now_ms))
 		give_back_all(c, now_ms);
-}
-
-/* While the breaker is open we ask for one message at a time, and for none while we hold one: what
- * we do not ask for is not redelivered again and again.  A stream counts no deliveries. */
-static uint16_t wanted_prefetch(const struct consumer *c, uint64_t now_ms)
-{
-	if (c->breaker.is_open && !c->config->stream)
-		return n_to_do(c) == 0 && breaker_lets_through(&c->breaker, now_ms) ? 1 : 0;
-	const struct worker_counts n = workers_count(&c->workers);
-	return probation_prefetch(&c->probation,
-		n.free + n.summarizing != 0 || c->connection.state == CONNECTION_CONSUMING);
 }
 
 static void update_probation(struct consumer *c, uint64_t now_ms)
@@ -402,7 +373,7 @@ static void update_probation(struct consumer *c, uint64_t now_ms)
 		.n_near_limit = c->window.n_near_limit,
 		.n_decided = c->window.n_decided,
 	};
-	probation_update(&c->probation, &facts);
+	probation_update(&c->throttle.probation, &facts);
 }
 
 static void consume_or_pause(struct consumer *c, uint64_t now_ms)
@@ -430,65 +401,27 @@ static void consume_or_pause(struct consumer *c, uint64_t now_ms)
 		: c->window.n_held <= c->config->prefetch / 2 + HELD_SPARE;
 	if (connection->state == CONNECTION_IDLE && !stream_begin(&c->stream, &connection->offset))
 		return;
-	if (c->probation.is_over && !c->breaker.is_open)
+	if (c->throttle.probation.is_over && !c->throttle.breaker.is_open)
 		connection_widen(connection, (uint16_t)c->config->prefetch, now_ms);
-	uint16_t prefetch = hold_prefetch(&c->hold, wanted_prefetch(c, now_ms), now_ms);
+	const struct worker_counts n = workers_count(&c->workers);
+	bool can_park = n.free + n.summarizing != 0 || connection->state == CONNECTION_CONSUMING;
+	uint16_t prefetch = throttle_prefetch(&c->throttle, n_to_do(c), can_park, now_ms);
 	if (may_change && connection_must_not_cancel(connection, prefetch))
 		give_back_all(c, now_ms);
 	else if (may_change)
-		connection_consume(
-			connection, prefetch, c->breaker.is_open || c->hold.has_given_back, now_ms);
+		connection_consume(connection, prefetch,
+			c->throttle.breaker.is_open || c->throttle.hold.has_given_back, now_ms);
 }
 
 /* ---- outcomes -------------------------------------------------------------------------------- */
-
-/* The number of parked messages may have changed: at parked.max the consumer pauses. */
-static void check_parked_max(struct consumer *c)
-{
-	stats_set(c->slot, STATS_parked, c->breaker.parked);
-	if (!breaker_check_full(&c->breaker))
-		return;
-	if (c->breaker.is_full)
-		log_event(L_ERROR, "parked_full", LS("queue", c->config->queue),
-			LU("parked", c->breaker.parked), LU("max", c->breaker.max_parked),
-			LS("next", "paused until some are done, discarded or deleted"));
-	else
-		log_event(L_INFO, "parked_room", LS("queue", c->config->queue),
-			LU("parked", c->breaker.parked), LU("max", c->breaker.max_parked));
-}
-
-static void note_parked(struct consumer *c, uint64_t tag, uint64_t now_ms)
-{
-	if (!breaker_parked(&c->breaker, tag, now_ms))
-		return;
-	stats_add(c->slot, STATS_breaker_opened, 1);
-	stats_add(c->slot, STATS_pauses, 1);
-	log_event(L_ERROR, "breaker_open", LS("queue", c->config->queue),
-		LU("parked_in_a_row", c->breaker.in_row), LU("try_every_ms", c->breaker.pause_ms),
-		LS("next", "paused; one message is tried at a time until one is done"));
-}
-
-/* tag: 0 for a void delivery. */
-static void update_breaker(struct consumer *c, uint64_t tag, enum outcome v, uint64_t now_ms)
-{
-	if (v == OUTCOME_PARKED)
-		note_parked(c, tag, now_ms);
-	else if (v != OUTCOME_DONE)
-		breaker_undecided(&c->breaker);
-	else if (breaker_succeeded(&c->breaker, tag))
-		log_event(L_INFO, "breaker_closed", LS("queue", c->config->queue));
-}
 
 static void note_outcome(struct consumer *c, const struct worker_process *p,
 	const struct delivery_ref *ref, enum outcome v, uint64_t now_ms)
 {
 	struct delivery *d = window_find(&c->window, ref);
-	if (v == OUTCOME_PARKED_DUE) {
-		c->breaker.parked++;
+	if (v == OUTCOME_PARKED_DUE)
 		c->has_older_retry = true;
-	}
-	c->breaker.parked += v == OUTCOME_BEHIND || v == OUTCOME_SET_BACK;
-	update_breaker(c, d != NULL ? d->tag : 0, v, now_ms);
+	throttle_note_outcome(&c->throttle, d != NULL ? d->tag : 0, v, now_ms);
 	if (d == NULL || d->state != DELIVERY_RUNNING) {
 		stats_add(c->slot, STATS_dropped_outcomes, 1);
 		return;
@@ -498,7 +431,7 @@ static void note_outcome(struct consumer *c, const struct worker_process *p,
 		return;
 	}
 	if (outcome_settles(v))
-		probation_note_settled(&c->probation, now_ms);
+		probation_note_settled(&c->throttle.probation, now_ms);
 	if (d->offsets.to > c->stream.settled && outcome_settles(v))
 		c->stream.settled = d->offsets.to;
 	if (d->is_large)
@@ -560,8 +493,8 @@ static void note_outcomes(
 	if (has_done)
 		stats_set(c->slot, STATS_processed_at_s, (uint64_t)time(NULL));
 	if (has_settled)
-		hold_answered(&c->hold, has_done, now_ms);
-	check_parked_max(c);
+		hold_answered(&c->throttle.hold, has_done, now_ms);
+	throttle_check_parked(&c->throttle, PARKED_NOT_COUNTED);
 	end_batch(c, p, has_failed, has_conflict);
 	if (p->is_ready && has_settled) {
 		c->awaits_success = false;
@@ -583,23 +516,6 @@ static void note_pause(struct consumer *c, struct reader *r)
 			LS("reason", c->operator_pause), LS("next", "waiting for inboxctl resume"));
 }
 
-static void note_hold(struct consumer *c, struct reader *r, uint64_t now_ms)
-{
-	uint64_t least_ms = reader_u64(r);
-	hold_refused(&c->hold, least_ms, reader_u8(r) != 0, now_ms);
-	uint64_t for_ms = hold_next_ms(&c->hold, now_ms) - now_ms;
-	(void)snprintf(c->hold_reason, sizeof c->hold_reason, "%.*s", (int)reader_left(r),
-		(const char *)r->p);
-	c->was_retry = true; /* a retry that is refused would not hold back the deliveries */
-	stats_add(c->slot, STATS_held_back, 1);
-	bool is_warning = now_ms >= c->hold_log_at_ms || for_ms >= HOLD_LOG_EVERY_MS;
-	if (is_warning)
-		c->hold_log_at_ms = now_ms + HOLD_LOG_EVERY_MS;
-	log_event(is_warning ? L_WARNING : L_DEBUG, "held_back", LS("queue", c->config->queue),
-		LS("reason", c->hold_reason), LU("for_ms", for_ms),
-		LS("next", "one message is tried then; this costs no attempt"));
-}
-
 static void note_position(struct consumer *c, struct reader *r)
 {
 	uint64_t offset = reader_u64(r);
@@ -614,10 +530,9 @@ static uint64_t note_summary(struct consumer *c, struct reader *r)
 	uint32_t parked = reader_u32(r);
 	bool has_never_run = reader_u8(r) != 0;
 	if (parked != UINT32_MAX) {
-		c->breaker.parked = parked != PARKED_NOT_COUNTED ? parked : c->breaker.parked;
 		c->has_older_retry = has_never_run;
 		c->last_summary_ms = c->now_us / 1000;
-		check_parked_max(c);
+		throttle_check_parked(&c->throttle, parked);
 		note_pause(c, r);
 	}
 	return due_in_ms;
@@ -642,10 +557,7 @@ static void note_answer(
 	FAULT("retry-answer-read");
 	if (v == OUTCOME_DONE)
 		stats_set(c->slot, STATS_processed_at_s, (uint64_t)time(NULL));
-	if (p->task == TASK_RETRY && v != OUTCOME_AGAIN)
-		hold_answered(&c->hold, v == OUTCOME_DONE, now_ms);
-	if (v == OUTCOME_DONE && c->breaker.is_open) /* the handler works again */
-		update_breaker(c, 0, v, now_ms);
+	throttle_note_answer(&c->throttle, p->task == TASK_RETRY, v, now_ms);
 	if (v == OUTCOME_CRASHED)
 		add_crash(c, p, false, "the session was lost while the handler ran");
 	if (v == OUTCOME_AGAIN && p->task != TASK_SUMMARY) {
@@ -696,7 +608,9 @@ static void read_worker(struct consumer *c, struct worker_process *p, uint64_t n
 			note_position(c, &r);
 			break;
 		case FROM_HELD_BACK:
-			note_hold(c, &r, now_ms);
+			throttle_note_refusal(&c->throttle, &r, now_ms);
+			/* A retry that is refused would not hold back the deliveries. */
+			c->was_retry = true;
 			break;
 		case FROM_LEAVING:
 			p->is_ready = false;
@@ -765,7 +679,7 @@ static void note_death(struct consumer *c, const struct control *m, uint64_t now
 	workers_read_rest(p);
 	read_worker(c, p, now_ms);
 	large_note_death(&c->large, p);
-	breaker_undecided(&c->breaker);
+	breaker_undecided(&c->throttle.breaker);
 	describe_death(c, m, detail, sizeof detail);
 	end_batch(c, p, true, false);
 	note_lost_deliveries(c, p, m, detail);
@@ -834,20 +748,20 @@ static bool is_large_next(const struct consumer *c, uint64_t now_ms)
 {
 	const struct delivery *ready = c->window.ready; /* in a stream it waits for its turn */
 	return c->receive.state == RECEIVE_HELD && ready != NULL && ready->prev->is_large &&
-		breaker_lets_through(&c->breaker, now_ms);
+		breaker_lets_through(&c->throttle.breaker, now_ms);
 }
 
 static struct delivery *next_delivery(const struct consumer *c, uint64_t now_ms)
 {
 	struct delivery *d = c->window.ready;
-	bool is_let_through = breaker_lets_through(&c->breaker, now_ms);
+	bool is_let_through = breaker_lets_through(&c->throttle.breaker, now_ms);
 	if (is_large_next(c, now_ms))
 		return d->prev; /* the youngest */
 	if (d == NULL || (is_let_through && !must_wait(c, d)))
 		return d;
 	/* A message that the queue would soon drop is only parked.  Neither an open breaker nor a
 	 * pause delays that. */
-	bool may_park = !c->breaker.is_full;
+	bool may_park = !c->throttle.breaker.is_full;
 	while (d != NULL && !is_crashed(d) && !(may_park && (d->flags & ITEM_NEAR_LIMIT) != 0))
 		d = d->next;
 	return d;
@@ -872,7 +786,7 @@ static struct dispatch_facts facts_of(
 						       : c->window.n_held - c->window.n_running,
 		.is_alone = (d->flags & ITEM_ALONE) != 0,
 		.is_plain = !d->must_park && d->flags == 0,
-		.is_breaker_open = c->breaker.is_open,
+		.is_breaker_open = c->throttle.breaker.is_open,
 	};
 }
 
@@ -917,8 +831,9 @@ static bool give_delivery(struct consumer *c, struct worker_process *p, uint64_t
 	const struct dispatch_facts facts = facts_of(c, p, d);
 	if (!d->must_park && dispatch_must_wait(&c->dispatch, &facts))
 		return false;
-	bool is_only_parked = must_wait(c, d) || !breaker_lets_through(&c->breaker, now_ms);
-	breaker_try(&c->breaker);
+	bool is_only_parked =
+		must_wait(c, d) || !breaker_lets_through(&c->throttle.breaker, now_ms);
+	breaker_try(&c->throttle.breaker);
 	if (!d->must_park) {
 		give_batch(
 			c, p, d, is_only_parked ? 1 : dispatch_batch_limit(&c->dispatch, &facts));
@@ -939,11 +854,11 @@ static bool give_delivery(struct consumer *c, struct worker_process *p, uint64_t
 static bool give_retry(struct consumer *c, struct worker_process *p, uint64_t now_ms)
 {
 	const struct worker_counts n = workers_count(&c->workers);
-	bool is_let_through = breaker_lets_through(&c->breaker, now_ms);
+	bool is_let_through = breaker_lets_through(&c->throttle.breaker, now_ms);
 	bool has_delivery = is_let_through && c->window.ready != NULL;
 	if (c->retry_at_ms > now_ms || n.looking != 0 || is_paused_by_operator(c) ||
-		is_held_back(c, true) || probation_holds_retries(&c->probation, now_ms) ||
-		(!c->breaker.is_full && window_has_near_limit(&c->window)) ||
+		is_held_back(c, true) || probation_holds_retries(&c->throttle.probation, now_ms) ||
+		(!c->throttle.breaker.is_full && window_has_near_limit(&c->window)) ||
 		(has_delivery && n.retrying >= (c->workers.n + 1) / 2))
 		return false;
 	c->retry_at_ms = UINT64_MAX; /* now, since others may learn of new ones before it answers */
@@ -979,7 +894,7 @@ static bool must_park_in_drain(const struct consumer *c)
 {
 	const struct delivery *d = c->window.ready;
 	return d != NULL && (d->flags & ITEM_NEAR_LIMIT) != 0 && d->tag < c->drain_tag &&
-		!c->breaker.is_full && workers_count(&c->workers).ready != 0;
+		!c->throttle.breaker.is_full && workers_count(&c->workers).ready != 0;
 }
 
 /* A large message comes first, since nothing is read before a worker has it.  Then deliveries and
@@ -1053,8 +968,9 @@ static bool is_working(const struct consumer *c)
 static void report_hold(const struct consumer *c)
 {
 	char text[STATS_TEXT_MAX + 64];
-	uint64_t now_ms = c->now_us / 1000, next_ms = hold_next_ms(&c->hold, now_ms);
-	(void)snprintf(text, sizeof text, "%s; a message is tried in %llu s", c->hold_reason,
+	uint64_t now_ms = c->now_us / 1000, next_ms = hold_next_ms(&c->throttle.hold, now_ms);
+	(void)snprintf(text, sizeof text, "%s; a message is tried in %llu s",
+		c->throttle.hold_reason,
 		(unsigned long long)(next_ms != UINT64_MAX ? (next_ms - now_ms + 999) / 1000 : 0));
 	stats_set_state(c->slot, CONSUMER_HELD_BACK, text);
 }
@@ -1074,17 +990,17 @@ static void report_state(const struct consumer *c)
 		stats_set_state(c->slot,
 			is_working(c) ? CONSUMER_PAUSING : CONSUMER_PAUSED_BY_OPERATOR,
 			c->operator_pause);
-	else if (is_open && c->breaker.is_full)
+	else if (is_open && c->throttle.breaker.is_full)
 		stats_set_state(c->slot, CONSUMER_PARKED_FULL, PARKED_FULL);
 	else if (is_open && c->last_summary_ms == 0 && workers_trouble(&c->workers) == NULL)
 		stats_set_state(c->slot, CONSUMER_STARTING, "");
 	else if (has_no_worker && (is_open || (c->is_paused && connection->error[0] == '\0')))
 		stats_set_state(c->slot, CONSUMER_NO_WORKER, workers_reason(c));
-	else if (is_open && c->breaker.is_open)
+	else if (is_open && c->throttle.breaker.is_open)
 		stats_set_state(c->slot, CONSUMER_BREAKER_OPEN,
 			"messages were parked one after another, so one is tried at a time");
-	else if (is_open && c->hold.room != 0 &&
-		hold_is_shown(&c->hold, n_working(c), c->now_us / 1000))
+	else if (is_open && c->throttle.hold.room != 0 &&
+		hold_is_shown(&c->throttle.hold, n_working(c), c->now_us / 1000))
 		report_hold(c);
 	else
 		stats_set_state(c->slot, is_accepted ? CONSUMER_CONSUMING : CONSUMER_CONNECTING,
@@ -1136,9 +1052,7 @@ static uint64_t next_step_ms(const struct consumer *c, uint64_t now_ms)
 		next = c->connection.last_read_ms + READ_EVERY_MS;
 	if (c->no_worker_since_ms != 0)
 		next = earlier(next, if_future(now_ms, c->no_worker_since_ms + PAUSE_AFTER_MS));
-	next = earlier(next, if_future(now_ms, breaker_next_ms(&c->breaker)));
-	next = earlier(next, hold_next_ms(&c->hold, now_ms));
-	next = earlier(next, probation_next_ms(&c->probation, now_ms));
+	next = earlier(next, throttle_next_ms(&c->throttle, now_ms));
 	return earlier(next, connection_next_ms(&c->connection, now_ms));
 }
 
@@ -1160,7 +1074,7 @@ static uint64_t step(struct consumer *c, uint64_t now_ms)
 	forget_if_connection_ended(c);
 	uint64_t next = give_work(c, now_ms);
 	uint64_t hold_ms = c->is_draining ? 0 : window_ack_hold_ms(&c->window, c->config->prefetch);
-	if (c->is_draining || !probation_holds_acks(&c->probation, now_ms))
+	if (c->is_draining || !probation_holds_acks(&c->throttle.probation, now_ms))
 		next = earlier(next, settle(c, now_ms, hold_ms));
 	report(c, now_ms);
 	return earlier(next, next_step_ms(c, now_ms));
@@ -1202,6 +1116,7 @@ static bool begin(struct consumer *c)
 	bool needs_copies = config->reply || config->stream || config->is_traced ||
 		config->dedup != DEDUP_INBOX;
 	window_init(&c->window, needs_copies ? NULL : &config->fingerprint);
+	throttle_init(&c->throttle, config, c->slot, clock_ms());
 	large_init(&c->large, &c->receive, config->broker);
 	workers_init(&c->workers, config->workers, dispatch_largest_batch(config->batch_max));
 	if (sd_event_new(&c->event) < 0 ||
@@ -1240,16 +1155,6 @@ int consumer_main(const struct config_consumer *config, int control_fd, struct s
 			.prefetch = config->prefetch,
 			.n_workers = config->workers,
 			.limit = 1},
-		.breaker = {.limit = config->breaker_failures,
-			.pause_ms = config->breaker_pause_ms,
-			.max_parked = config->parked_max},
-		.hold = {.n_workers = config->workers,
-			.cap_ms = config->breaker_pause_ms,
-			.timeout_ms = config->broker->consumer_timeout_ms},
-		.probation = {.prefetch = (uint16_t)config->prefetch,
-			.n_workers = (uint16_t)config->workers,
-			.keeps_order = config->workers == 1 || config_is_ordered(config),
-			.started_ms = clock_ms()},
 	};
 	int code = begin(&c) ? run(&c) : EX_OSERR;
 	give_back_all(&c, clock_ms());
