@@ -11,10 +11,10 @@
 #include "base/fd.h"
 #include "base/log.h"
 #include "consumer/connection.h"
-#include "consumer/dispatch.h"
 #include "consumer/large.h"
 #include "consumer/rate.h"
 #include "consumer/receive.h"
+#include "consumer/schedule.h"
 #include "consumer/stream.h"
 #include "consumer/throttle.h"
 #include "consumer/timer.h"
@@ -26,20 +26,16 @@
 #include <string.h>
 #include <sysexits.h>
 #include <time.h>
-#include <utlist.h>
 
 enum {
 	STEP_EVERY_MS = 1000,
-	EVENTS_PER_STEP = 2000,  /* read at most so many from the broker, then serve the workers */
-	READ_EVERY_MS = 2,       /* while no worker is free for new messages */
-	PAUSE_AFTER_MS = 2000,   /* without any worker; a restart takes less */
-	DEATHS_NOT_CHARGED = 5,  /* of workers that died before the handler ran */
-	SUMMARY_EVERY_MS = 2000, /* operators and other daemons change the database too */
-	SUMMARY_STALE_MS = 4000, /* then no work begins before there is a new one */
+	EVENTS_PER_STEP = 2000, /* read at most so many from the broker, then serve the workers */
+	READ_EVERY_MS = 2,      /* while no worker is free for new messages */
+	PAUSE_AFTER_MS = 2000,  /* without any worker; a restart takes less */
+	DEATHS_NOT_CHARGED = 5, /* of workers that died before the handler ran */
 	PAUSE_BELIEVED_MS =
-		15000, /* without a worker: a pause that may be over must not hide an outage */
-	BUSY_RETRY_MS = 500,        /* until a retry or crash whose key was busy is tried again */
-	SLOW_MS = 10000,            /* a batch that runs longer is logged, */
+		15000,   /* without a worker: a pause that may be over must not hide an outage */
+	SLOW_MS = 10000, /* a batch that runs longer is logged, */
 	SLOW_LOG_EVERY_MS = 300000, /* but only so often */
 	HELD_SPARE = 10,            /* see consume_or_pause */
 };
@@ -62,22 +58,16 @@ struct consumer {
 	struct stream stream;
 	struct window window;
 	struct workers workers;
-	struct dispatch dispatch;
-	uint64_t retry_at_ms;  /* when a worker should look for a parked message that is due */
-	struct crash *crashes; /* owned; those that are not counted in the database yet */
-	bool has_older_retry;  /* a parked message is due that is older than all deliveries */
-	bool was_retry;        /* the last work given was a retry: a delivery is next */
+	struct schedule schedule;
 	struct throttle throttle;
 
 	bool is_paused;      /* no work is possible; the broker still has our consumer */
 	bool awaits_success; /* paused because no worker was ready; none has finished work since */
 	uint64_t no_worker_since_ms;         /* 0: a worker is ready */
-	uint64_t last_summary_ms;            /* when a worker last sent a summary */
 	char operator_pause[STATS_TEXT_MAX]; /* who paused the consumer and why; "": nobody */
 	uint64_t last_pause_read_ms;
 
-	struct rate rate;       /* of acknowledgements */
-	uint64_t last_batch_us; /* how long it took */
+	struct rate rate; /* of acknowledgements */
 	uint64_t slow_log_at_ms;
 
 	uint64_t now_us; /* when the present step began */
@@ -229,8 +219,23 @@ static bool may_read(const struct consumer *c)
 	return c->window.bytes < c->config->prefetch_bytes || c->window.n_held == 0;
 }
 
-static struct dispatch_facts facts_of(
-	const struct consumer *c, const struct worker_process *p, const struct delivery *d);
+static struct schedule_facts schedule_facts_of(const struct consumer *c, enum batching batching)
+{
+	return (struct schedule_facts){
+		.now_ms = c->now_us / 1000,
+		.exact_us = clock_us(),
+		.window = &c->window,
+		.throttle = &c->throttle,
+		.workers = workers_count(&c->workers),
+		.batching = batching,
+		.n_queued = connection_queue_depth(&c->connection),
+		.may_read = may_read(c),
+		.is_large_held = c->receive.state == RECEIVE_HELD,
+		.is_paused = c->operator_pause[0] != '\0',
+		.is_draining = c->is_draining,
+		.drain_tag = c->drain_tag,
+	};
+}
 
 /* The broker sends a few new messages for each ack.  While no worker needs them, reading waits a
  * moment: a hundred messages then cost as many system calls as five. */
@@ -239,8 +244,8 @@ static bool should_delay_reading(const struct consumer *c, uint64_t now_ms)
 	if (c->connection.state != CONNECTION_CONSUMING || c->receive.state != RECEIVE_NONE ||
 		c->window.n_ready == 0 || now_ms >= c->connection.last_read_ms + READ_EVERY_MS)
 		return false;
-	const struct dispatch_facts facts = facts_of(c, NULL, c->window.ready);
-	return facts.n_free == 0 || dispatch_is_worth_waiting(&c->dispatch, &facts);
+	const struct schedule_facts facts = schedule_facts_of(c, BATCHING_TOGETHER);
+	return !schedule_is_due(&c->schedule, &facts);
 }
 
 static void receive_messages(struct consumer *c, uint64_t now_ms)
@@ -346,13 +351,7 @@ static void pause_consuming(struct consumer *c, const char *why, uint64_t now_ms
 static uint32_t n_working(const struct consumer *c)
 {
 	const struct worker_counts n = workers_count(&c->workers);
-	return n.busy - n.summarizing;
-}
-
-static bool is_held_back(const struct consumer *c, bool is_retry)
-{
-	return c->throttle.hold.room != 0 &&
-		!hold_lets_through(&c->throttle.hold, is_retry, n_working(c), c->now_us / 1000);
+	return workers_working(&n);
 }
 
 static void give_back_if_held_long(struct consumer *c, uint64_t now_ms)
@@ -420,7 +419,7 @@ static void note_outcome(struct consumer *c, const struct worker_process *p,
 {
 	struct delivery *d = window_find(&c->window, ref);
 	if (v == OUTCOME_PARKED_DUE)
-		c->has_older_retry = true;
+		c->schedule.has_older_retry = true;
 	throttle_note_outcome(&c->throttle, d != NULL ? d->tag : 0, v, now_ms);
 	if (d == NULL || d->state != DELIVERY_RUNNING) {
 		stats_add(c->slot, STATS_dropped_outcomes, 1);
@@ -442,29 +441,6 @@ static void note_outcome(struct consumer *c, const struct worker_process *p,
 	stats_add(c->slot, STATS_duplicates_concurrent, copies);
 }
 
-static void end_batch(
-	struct consumer *c, const struct worker_process *p, bool has_failed, bool has_conflict)
-{
-	const struct dispatch_batch batch = {
-		.batching = p->batching,
-		.since_us = p->since_us,
-		.now_us = clock_us(),
-		.n = p->n_deliveries,
-		.has_failed = has_failed,
-		.has_conflict = has_conflict,
-	};
-	if (p->task != TASK_BATCH)
-		return;
-	dispatch_ended(&c->dispatch, &batch);
-	c->last_batch_us = batch.now_us - batch.since_us;
-}
-
-static void look_for_retry(struct consumer *c, uint64_t in_ms, uint64_t now_ms)
-{
-	if (in_ms != UINT64_MAX)
-		c->retry_at_ms = earlier(c->retry_at_ms, now_ms + in_ms);
-}
-
 /* False: the frame is damaged. */
 static bool next_outcome(struct reader *r, struct delivery_ref *ret_ref, enum outcome *ret)
 {
@@ -482,7 +458,7 @@ static void note_outcomes(
 	bool has_done = false, has_settled = false, has_failed = false, has_conflict = false;
 	FAULT("outcomes-read");
 	uint32_t n = reader_u32(r);
-	look_for_retry(c, reader_u64(r), now_ms);
+	schedule_retry_in(&c->schedule, reader_u64(r), now_ms);
 	for (; n != 0 && next_outcome(r, &ref, &v); n--) {
 		has_failed = has_failed || v == OUTCOME_ALONE || v == OUTCOME_BLOCKED;
 		has_conflict = has_conflict || v == OUTCOME_CONFLICT || v == OUTCOME_BLOCKED;
@@ -495,7 +471,7 @@ static void note_outcomes(
 	if (has_settled)
 		hold_answered(&c->throttle.hold, has_done, now_ms);
 	throttle_check_parked(&c->throttle, PARKED_NOT_COUNTED);
-	end_batch(c, p, has_failed, has_conflict);
+	schedule_end_batch(&c->schedule, p, has_failed, has_conflict, clock_us());
 	if (p->is_ready && has_settled) {
 		c->awaits_success = false;
 		workers_forget_trouble(&c->workers);
@@ -530,22 +506,12 @@ static uint64_t note_summary(struct consumer *c, struct reader *r)
 	uint32_t parked = reader_u32(r);
 	bool has_never_run = reader_u8(r) != 0;
 	if (parked != UINT32_MAX) {
-		c->has_older_retry = has_never_run;
-		c->last_summary_ms = c->now_us / 1000;
+		c->schedule.has_older_retry = has_never_run;
+		c->schedule.last_summary_ms = c->now_us / 1000;
 		throttle_check_parked(&c->throttle, parked);
 		note_pause(c, r);
 	}
 	return due_in_ms;
-}
-
-static void add_crash(
-	struct consumer *c, const struct worker_process *p, bool timed_out, const char *detail)
-{
-	struct crash *crash = xcalloc(1, sizeof *crash);
-	*crash = (struct crash){
-		.parked_id = p->parked_id, .token = p->token, .timed_out = timed_out};
-	(void)snprintf(crash->detail, sizeof crash->detail, "%s", detail);
-	LL_PREPEND(c->crashes, crash);
 }
 
 /* The answer to a retry, to the count of a crash, or to the request for a summary. */
@@ -558,18 +524,7 @@ static void note_answer(
 	if (v == OUTCOME_DONE)
 		stats_set(c->slot, STATS_processed_at_s, (uint64_t)time(NULL));
 	throttle_note_answer(&c->throttle, p->task == TASK_RETRY, v, now_ms);
-	if (v == OUTCOME_CRASHED)
-		add_crash(c, p, false, "the session was lost while the handler ran");
-	if (v == OUTCOME_AGAIN && p->task != TASK_SUMMARY) {
-		c->has_older_retry = false;
-		due_in_ms = due_in_ms < BUSY_RETRY_MS ? BUSY_RETRY_MS : due_in_ms;
-	} else if (p->task == TASK_CRASH) {
-		LL_DELETE(c->crashes, p->crash);
-		free(p->crash);
-		p->crash = NULL;
-		due_in_ms = 0;
-	}
-	look_for_retry(c, due_in_ms, now_ms);
+	schedule_note_answer(&c->schedule, p, v, due_in_ms, now_ms);
 	workers_end_task(p);
 }
 
@@ -583,7 +538,7 @@ static void read_worker(struct consumer *c, struct worker_process *p, uint64_t n
 			p->batching = (enum batching)reader_u8(&r);
 			p->is_ready = true;
 			log_event(L_DEBUG, "worker_ready", LU("worker", p->index + 1));
-			look_for_retry(c, note_summary(c, &r), now_ms);
+			schedule_retry_in(&c->schedule, note_summary(c, &r), now_ms);
 			break;
 		case FROM_DOWN:
 			workers_note_trouble(&c->workers, p, &r, now_ms);
@@ -595,7 +550,7 @@ static void read_worker(struct consumer *c, struct worker_process *p, uint64_t n
 		case FROM_TAKEN:
 			p->parked_id = (int64_t)reader_u64(&r);
 			p->token = (int64_t)reader_u64(&r);
-			look_for_retry(c, 0, now_ms); /* there may be more */
+			schedule_retry_in(&c->schedule, 0, now_ms); /* there may be more */
 			FAULT("retry-noted");
 			break;
 		case FROM_SUMMARY:
@@ -610,7 +565,7 @@ static void read_worker(struct consumer *c, struct worker_process *p, uint64_t n
 		case FROM_HELD_BACK:
 			throttle_note_refusal(&c->throttle, &r, now_ms);
 			/* A retry that is refused would not hold back the deliveries. */
-			c->was_retry = true;
+			c->schedule.was_retry = true;
 			break;
 		case FROM_LEAVING:
 			p->is_ready = false;
@@ -681,12 +636,9 @@ static void note_death(struct consumer *c, const struct control *m, uint64_t now
 	large_note_death(&c->large, p);
 	breaker_undecided(&c->throttle.breaker);
 	describe_death(c, m, detail, sizeof detail);
-	end_batch(c, p, true, false);
+	schedule_end_batch(&c->schedule, p, true, false, clock_us());
 	note_lost_deliveries(c, p, m, detail);
-	if (p->task == TASK_RETRY && p->parked_id != 0)
-		add_crash(c, p, m->timed_out, detail);
-	else if (p->task == TASK_RETRY)
-		look_for_retry(c, 0, now_ms);
+	schedule_note_death(&c->schedule, p, m->timed_out, detail, now_ms);
 	workers_disconnect(p);
 }
 
@@ -729,67 +681,6 @@ static bool read_supervisor(struct consumer *c, uint64_t now_ms)
 
 /* ---- to the workers -------------------------------------------------------------------------- */
 
-/* Whether a message may not run now.  With one worker the queue's order is kept: an older message
- * that waits to run again is first. */
-static bool must_wait(const struct consumer *c, const struct delivery *d)
-{
-	return is_paused_by_operator(c) || is_held_back(c, false) ||
-		(c->config->workers == 1 &&
-			(c->has_older_retry || window_is_held_up(&c->window, d)));
-}
-
-/* A message that killed its worker is parked at once: breaker and order do not delay that. */
-static bool is_crashed(const struct delivery *d)
-{
-	return d->must_park && d->crashes != 0;
-}
-
-static bool is_large_next(const struct consumer *c, uint64_t now_ms)
-{
-	const struct delivery *ready = c->window.ready; /* in a stream it waits for its turn */
-	return c->receive.state == RECEIVE_HELD && ready != NULL && ready->prev->is_large &&
-		breaker_lets_through(&c->throttle.breaker, now_ms);
-}
-
-static struct delivery *next_delivery(const struct consumer *c, uint64_t now_ms)
-{
-	struct delivery *d = c->window.ready;
-	bool is_let_through = breaker_lets_through(&c->throttle.breaker, now_ms);
-	if (is_large_next(c, now_ms))
-		return d->prev; /* the youngest */
-	if (d == NULL || (is_let_through && !must_wait(c, d)))
-		return d;
-	/* A message that the queue would soon drop is only parked.  Neither an open breaker nor a
-	 * pause delays that. */
-	bool may_park = !c->throttle.breaker.is_full;
-	while (d != NULL && !is_crashed(d) && !(may_park && (d->flags & ITEM_NEAR_LIMIT) != 0))
-		d = d->next;
-	return d;
-}
-
-/* p: a free worker, or NULL.  d: the first message that it would get. */
-static struct dispatch_facts facts_of(
-	const struct consumer *c, const struct worker_process *p, const struct delivery *d)
-{
-	const struct worker_counts n = workers_count(&c->workers);
-	uint64_t depth = connection_queue_depth(&c->connection);
-	return (struct dispatch_facts){
-		.now_us = clock_us(),
-		.batching = p != NULL ? p->batching : BATCHING_TOGETHER,
-		.n_free = n.free,
-		.n_batches = n.batches,
-		.n_several = n.several,
-		.n_queued = depth != STATS_UNKNOWN ? depth : 0,
-		.n_unacked = c->window.n_held + c->window.n_decided,
-		.are_small = c->window.bytes < c->config->batch_bytes && may_read(c),
-		.n_ready = c->window.by_entity == NULL ? c->window.n_ready
-						       : c->window.n_held - c->window.n_running,
-		.is_alone = (d->flags & ITEM_ALONE) != 0,
-		.is_plain = !d->must_park && d->flags == 0,
-		.is_breaker_open = c->throttle.breaker.is_open,
-	};
-}
-
 static struct item item_of(const struct consumer *c, const struct delivery *d)
 {
 	return (struct item){
@@ -823,99 +714,42 @@ static void give_batch(
 	workers_end_batch(p);
 }
 
-static bool give_delivery(struct consumer *c, struct worker_process *p, uint64_t now_ms)
+static void give_parking(struct consumer *c, struct worker_process *p, struct delivery *d)
 {
-	struct delivery *d = next_delivery(c, now_ms);
-	if (d == NULL)
-		return false;
-	const struct dispatch_facts facts = facts_of(c, p, d);
-	if (!d->must_park && dispatch_must_wait(&c->dispatch, &facts))
-		return false;
-	bool is_only_parked =
-		must_wait(c, d) || !breaker_lets_through(&c->throttle.breaker, now_ms);
-	breaker_try(&c->throttle.breaker);
-	if (!d->must_park) {
-		give_batch(
-			c, p, d, is_only_parked ? 1 : dispatch_batch_limit(&c->dispatch, &facts));
-		return true;
-	}
 	const struct item item = item_of(c, d);
 	workers_park(p, &item, buf_bytes(&d->item), d->park_reason, d->park_detail);
 	window_take(&c->window, d);
 	if (d->is_large)
 		large_begin(&c->large, p);
-	return true;
 }
 
-/* One worker at a time looks for a retry; its answer says whether there are more.  While deliveries
- * are ready, retries get at most half of the workers: many slow ones must not stop the queue.
- * Messages that the queue would soon drop are parked first.  A retry may take down the daemon, and
- * that is one more delivery for each message that we hold. */
-static bool give_retry(struct consumer *c, struct worker_process *p, uint64_t now_ms)
+static void give_task(struct consumer *c, struct worker_process *p)
 {
-	const struct worker_counts n = workers_count(&c->workers);
-	bool is_let_through = breaker_lets_through(&c->throttle.breaker, now_ms);
-	bool has_delivery = is_let_through && c->window.ready != NULL;
-	if (c->retry_at_ms > now_ms || n.looking != 0 || is_paused_by_operator(c) ||
-		is_held_back(c, true) || probation_holds_retries(&c->throttle.probation, now_ms) ||
-		(!c->throttle.breaker.is_full && window_has_near_limit(&c->window)) ||
-		(has_delivery && n.retrying >= (c->workers.n + 1) / 2))
-		return false;
-	c->retry_at_ms = UINT64_MAX; /* now, since others may learn of new ones before it answers */
-	workers_retry(p);
-	return true;
-}
-
-static bool request_crash_count(struct consumer *c, struct worker_process *p, uint64_t now_ms)
-{
-	struct crash *crash = c->crashes;
-	while (crash != NULL && crash->count_at_ms > now_ms)
-		crash = crash->next;
-	if (crash != NULL)
-		workers_count_crash(p, crash);
-	return crash != NULL;
-}
-
-/* One worker is enough.  But after long tasks each free worker asks for itself, so that none begins
- * new work long after a pause. */
-static bool request_summary(struct consumer *c, struct worker_process *p, uint64_t now_ms)
-{
-	uint64_t age_ms = now_ms - c->last_summary_ms;
-	if (c->is_draining || age_ms < SUMMARY_EVERY_MS ||
-		(age_ms < SUMMARY_STALE_MS && workers_count(&c->workers).summarizing != 0))
-		return false;
-	workers_summarize(p);
-	return true;
-}
-
-/* The end of a drain is one more delivery for all that we hold, so those near the limit are parked
- * before it. */
-static bool must_park_in_drain(const struct consumer *c)
-{
-	const struct delivery *d = c->window.ready;
-	return d != NULL && (d->flags & ITEM_NEAR_LIMIT) != 0 && d->tag < c->drain_tag &&
-		!c->throttle.breaker.is_full && workers_count(&c->workers).ready != 0;
-}
-
-/* A large message comes first, since nothing is read before a worker has it.  Then deliveries and
- * retries take turns; neither can starve the other. */
-static bool give_task(struct consumer *c, struct worker_process *p, uint64_t now_ms)
-{
-	if (is_large_next(c, now_ms))
-		return give_delivery(c, p, now_ms);
-	if (c->is_draining)
-		return must_park_in_drain(c) && give_delivery(c, p, now_ms);
-	if (request_crash_count(c, p, now_ms))
-		return true;
-	bool is_retry = !c->was_retry;
-	bool is_given = is_retry ? give_retry(c, p, now_ms) : give_delivery(c, p, now_ms);
-	if (!is_given) {
-		is_retry = !is_retry;
-		is_given = is_retry ? give_retry(c, p, now_ms) : give_delivery(c, p, now_ms);
+	const struct schedule_facts facts = schedule_facts_of(c, p->batching);
+	const struct assignment a = schedule_next(&c->schedule, &facts);
+	if (a.first != NULL)
+		breaker_try(&c->throttle.breaker);
+	switch (a.task) {
+	case TASK_NONE:
+		return;
+	case TASK_BATCH:
+		give_batch(c, p, a.first, a.limit);
+		break;
+	case TASK_PARK:
+		give_parking(c, p, a.first);
+		break;
+	case TASK_RETRY:
+		workers_retry(p);
+		break;
+	case TASK_CRASH:
+		workers_count_crash(p, a.crash);
+		break;
+	case TASK_SUMMARY:
+		workers_summarize(p);
+		break;
 	}
-	if (is_given)
-		c->was_retry = is_retry;
-	return is_given;
+	workers_send(p);
+	FAULT("work-sent");
 }
 
 /* Returns when to call it again, if no event comes before. */
@@ -925,17 +759,12 @@ static uint64_t give_work(struct consumer *c, uint64_t now_ms)
 	for (uint32_t i = 0; i < c->workers.n; i++) {
 		struct worker_process *p = &c->workers.all[i];
 		workers_send_origin(p, c->connection.origin_number, &c->connection.origin);
-		if (workers_is_free(p) &&
-			(request_summary(c, p, now_ms) || give_task(c, p, now_ms))) {
-			workers_send(p);
-			FAULT("work-sent");
-		}
+		if (workers_is_free(p))
+			give_task(c, p);
 	}
 	if (workers_count(&c->workers).free == 0)
 		return next;
-	next = earlier(next, if_future(now_ms, c->retry_at_ms));
-	next = earlier(next, if_future(now_ms, c->last_summary_ms + SUMMARY_EVERY_MS));
-	return earlier(next, if_future(now_ms, dispatch_next_ms(&c->dispatch)));
+	return earlier(next, schedule_next_ms(&c->schedule, now_ms));
 }
 
 /* ---- back to the broker ---------------------------------------------------------------------- */
@@ -992,7 +821,8 @@ static void report_state(const struct consumer *c)
 			c->operator_pause);
 	else if (is_open && c->throttle.breaker.is_full)
 		stats_set_state(c->slot, CONSUMER_PARKED_FULL, PARKED_FULL);
-	else if (is_open && c->last_summary_ms == 0 && workers_trouble(&c->workers) == NULL)
+	else if (is_open && c->schedule.last_summary_ms == 0 &&
+		workers_trouble(&c->workers) == NULL)
 		stats_set_state(c->slot, CONSUMER_STARTING, "");
 	else if (has_no_worker && (is_open || (c->is_paused && connection->error[0] == '\0')))
 		stats_set_state(c->slot, CONSUMER_NO_WORKER, workers_reason(c));
@@ -1023,7 +853,8 @@ static void report(struct consumer *c, uint64_t now_ms)
 	stats_set(c->slot, STATS_acked_per_minute,
 		rate_update(&c->rate, stats_get(c->slot, STATS_acked), now_ms));
 	stats_set(c->slot, STATS_batch_ms,
-		(running_us > c->last_batch_us ? running_us : c->last_batch_us) / 1000);
+		(running_us > c->schedule.last_batch_us ? running_us : c->schedule.last_batch_us) /
+			1000);
 	stats_add(c->slot, STATS_progress, 1);
 }
 
@@ -1036,7 +867,8 @@ static bool is_drained(const struct consumer *c, uint64_t now_ms)
 		return false;
 	if (now_ms >= c->drain_until_ms)
 		return true;
-	if (workers_count(&c->workers).busy != 0 || must_park_in_drain(c))
+	const struct schedule_facts facts = schedule_facts_of(c, BATCHING_TOGETHER);
+	if (facts.workers.busy != 0 || schedule_must_park_in_drain(&facts))
 		return false;
 	bool is_arriving =
 		c->receive.state != RECEIVE_NONE || c->connection.state == CONNECTION_CANCELLING;
@@ -1117,6 +949,7 @@ static bool begin(struct consumer *c)
 		config->dedup != DEDUP_INBOX;
 	window_init(&c->window, needs_copies ? NULL : &config->fingerprint);
 	throttle_init(&c->throttle, config, c->slot, clock_ms());
+	schedule_init(&c->schedule, config);
 	large_init(&c->large, &c->receive, config->broker);
 	workers_init(&c->workers, config->workers, dispatch_largest_batch(config->batch_max));
 	if (sd_event_new(&c->event) < 0 ||
@@ -1132,10 +965,7 @@ static void end(struct consumer *c)
 {
 	watch_end(&c->control);
 	workers_done(&c->workers);
-	for (struct crash *next; c->crashes != NULL; c->crashes = next) {
-		next = c->crashes->next;
-		free(c->crashes);
-	}
+	schedule_done(&c->schedule);
 	window_done(&c->window);
 	receive_done(&c->receive);
 	c->event = sd_event_unref(c->event);
@@ -1150,11 +980,6 @@ int consumer_main(const struct config_consumer *config, int control_fd, struct s
 		.control_fd = control_fd,
 		.stream = {.queue = config->queue, .slot = slot},
 		.receive = {.config = config},
-		.dispatch = {.batch_max = config->batch_max,
-			.batch_time_us = (uint64_t)config->batch_time_ms * 1000,
-			.prefetch = config->prefetch,
-			.n_workers = config->workers,
-			.limit = 1},
 	};
 	int code = begin(&c) ? run(&c) : EX_OSERR;
 	give_back_all(&c, clock_ms());

@@ -85,6 +85,11 @@ struct worker_counts {
 	uint32_t summarizing;
 };
 struct worker_counts workers_count(const struct workers *w);
+/* Those with a task other than a summary. */
+static inline uint32_t workers_working(const struct worker_counts *n)
+{
+	return n->busy - n->summarizing;
+}
 /* For how long the oldest task has run; 0: there is none. */
 uint64_t workers_longest_task_us(const struct workers *w, uint64_t now_us);
 /* Why workers cannot work; NULL: none has given a reason. */

@@ -1,0 +1,304 @@
+/* SPDX-License-Identifier: MIT */
+/* Which task a free worker gets. */
+#include "consumer/schedule.h"
+
+#include "unit.h"
+
+enum { NOW_MS = 100000, LIMIT = 8 };
+
+enum condition {
+	RETRY_DUE = 1 << 0,
+	AFTER_RETRY = 1 << 1, /* the last work was a retry */
+	OLDER_RETRY = 1 << 2,
+	CRASH_DUE = 1 << 3,
+	CRASH_LATER = 1 << 4,
+	SUMMARY_DUE = 1 << 5,
+	SUMMARY_STALE = 1 << 6,
+	SUMMARIZING = 1 << 7, /* another worker is */
+	LOOKING = 1 << 8,     /* another worker is, for a retry */
+	HALF_RETRYING = 1 << 9,
+	ONE_WORKER = 1 << 10,
+	PAUSED = 1 << 11,
+	DRAINING = 1 << 12,
+	DRAINED_FIRST = 1 << 13, /* the drain began before the first delivery */
+	BREAKER_OPEN = 1 << 14,
+	BREAKER_TRIES = 1 << 15, /* open, and its pause is over */
+	FULL = 1 << 16,
+	HELD = 1 << 17,
+	RETRIES_HELD = 1 << 18,
+	PROBATION = 1 << 19,
+	BACKLOG = 1 << 20,
+};
+
+static struct config_broker broker;
+static struct config_consumer config;
+static struct window window;
+static struct throttle throttle;
+static struct schedule s;
+static struct schedule_facts facts;
+
+/* kind: p plain, n near the limit, k without a key, c has crashed, l large. */
+static void add(char kind)
+{
+	struct buf item = {0};
+	buf_add_str(&item, "message");
+	if (kind == 'k' || kind == 'l') {
+		(void)window_add_parking(
+			&window, &item, kind == 'k' ? PARK_NO_KEY : PARK_TOO_LARGE, "");
+		facts.is_large_held = kind == 'l';
+		return;
+	}
+	struct delivery *d = window_add(&window, &item, 0, 0);
+	if (kind == 'n')
+		window_mark_near_limit(&window, d);
+	if (kind == 'c') {
+		window_take(&window, d);
+		window_crashed(&window, d, PARK_CRASHED, "");
+	}
+}
+
+static void begin_throttle(unsigned is)
+{
+	throttle_init(&throttle, &config, NULL, NOW_MS);
+	throttle.probation.is_over = !(is & PROBATION);
+	throttle.breaker.is_open = is & (BREAKER_OPEN | BREAKER_TRIES);
+	throttle.breaker.try_at_ms = is & BREAKER_OPEN ? NOW_MS + 1 : NOW_MS;
+	throttle.breaker.is_full = is & FULL;
+	if (is & (HELD | RETRIES_HELD))
+		hold_refused(&throttle.hold, 1000, is & RETRIES_HELD, NOW_MS);
+}
+
+static void begin(const char *deliveries, unsigned is)
+{
+	config = (struct config_consumer){.broker = &broker,
+		.workers = is & ONE_WORKER ? 1 : 4,
+		.prefetch = 100,
+		.batch_max = 10,
+		.batch_bytes = 1000,
+		.batch_time_ms = 100};
+	facts = (struct schedule_facts){
+		.now_ms = NOW_MS,
+		.exact_us = NOW_MS * 1000,
+		.window = &window,
+		.throttle = &throttle,
+		.workers = {.ready = config.workers,
+			.free = 1,
+			.summarizing = !!(is & SUMMARIZING),
+			.busy = !!(is & SUMMARIZING),
+			.looking = !!(is & LOOKING),
+			.retrying = is & HALF_RETRYING ? 2 : 1},
+		.n_queued = is & BACKLOG ? 1000 : STATS_UNKNOWN,
+		.may_read = true,
+		.is_paused = is & PAUSED,
+		.is_draining = is & (DRAINING | DRAINED_FIRST),
+		.drain_tag = is & DRAINED_FIRST ? 1 : 100,
+	};
+	begin_throttle(is);
+	schedule_init(&s, &config);
+	s.dispatch.limit = LIMIT;
+	s.retry_at_ms = is & RETRY_DUE ? NOW_MS : UINT64_MAX;
+	s.was_retry = is & AFTER_RETRY;
+	s.has_older_retry = is & OLDER_RETRY;
+	s.last_summary_ms = NOW_MS - (is & SUMMARY_STALE ? 4000 : is & SUMMARY_DUE ? 2000 : 1999);
+	if (is & (CRASH_DUE | CRASH_LATER)) {
+		schedule_note_death(&s,
+			&(struct worker_process){.task = TASK_RETRY, .parked_id = 7}, false, "",
+			NOW_MS);
+		s.crashes->count_at_ms = is & CRASH_DUE ? NOW_MS : NOW_MS + 1;
+	}
+	window_init(&window, NULL);
+	while (*deliveries != '\0')
+		add(*deliveries++);
+}
+
+static void end(void)
+{
+	schedule_done(&s);
+	window_done(&window);
+}
+
+static const struct {
+	const char *deliveries;
+	unsigned conditions;
+	enum task task;
+	uint64_t tag;
+	uint32_t limit;
+} choices[] = {
+	{"", 0, TASK_NONE, 0, 0},
+	{"pp", 0, TASK_BATCH, 1, LIMIT},
+	{"kp", 0, TASK_PARK, 1, 0},
+	{"pp", BACKLOG, TASK_NONE, 0, 0},
+	{"kp", BACKLOG, TASK_PARK, 1, 0},
+
+	/* First a summary, then a large message, then the count of a crash. */
+	{"pl", SUMMARY_DUE | CRASH_DUE | RETRY_DUE, TASK_SUMMARY, 0, 0},
+	{"", SUMMARY_DUE | PAUSED, TASK_SUMMARY, 0, 0},
+	{"p", SUMMARY_DUE | SUMMARIZING, TASK_BATCH, 1, LIMIT},
+	{"p", SUMMARY_STALE | SUMMARIZING, TASK_SUMMARY, 0, 0},
+	{"pl", CRASH_DUE | RETRY_DUE, TASK_PARK, 2, 0},
+	{"pl", PAUSED | HELD, TASK_PARK, 2, 0},
+	{"pl", BREAKER_OPEN, TASK_NONE, 0, 0},
+	{"p", CRASH_DUE | RETRY_DUE | PAUSED, TASK_CRASH, 0, 0},
+	{"p", CRASH_LATER, TASK_BATCH, 1, LIMIT},
+
+	/* Retries. */
+	{"p", RETRY_DUE, TASK_RETRY, 0, 0},
+	{"p", RETRY_DUE | AFTER_RETRY, TASK_BATCH, 1, LIMIT},
+	{"", RETRY_DUE | AFTER_RETRY, TASK_RETRY, 0, 0},
+	{"p", RETRY_DUE | AFTER_RETRY | BACKLOG, TASK_RETRY, 0, 0},
+	{"", RETRY_DUE | LOOKING, TASK_NONE, 0, 0},
+	{"", RETRY_DUE | PROBATION, TASK_NONE, 0, 0},
+	{"p", RETRY_DUE | HALF_RETRYING, TASK_BATCH, 1, LIMIT},
+	{"", RETRY_DUE | HALF_RETRYING, TASK_RETRY, 0, 0},
+	{"p", RETRY_DUE | HALF_RETRYING | BREAKER_OPEN, TASK_RETRY, 0, 0},
+	{"n", RETRY_DUE, TASK_BATCH, 1, LIMIT},
+	{"n", RETRY_DUE | FULL, TASK_RETRY, 0, 0},
+	{"p", RETRY_DUE | RETRIES_HELD, TASK_BATCH, 1, LIMIT},
+	{"p", OLDER_RETRY, TASK_BATCH, 1, LIMIT},
+	{"p", OLDER_RETRY | ONE_WORKER, TASK_NONE, 0, 0},
+
+	/* While no message may run, urgent ones are parked, one at a time. */
+	{"pk", RETRY_DUE | PAUSED, TASK_NONE, 0, 0},
+	{"pk", RETRY_DUE | HELD, TASK_NONE, 0, 0},
+	{"pk", BREAKER_OPEN, TASK_NONE, 0, 0},
+	{"pp", BREAKER_TRIES, TASK_BATCH, 1, 1},
+	{"pc", PAUSED, TASK_PARK, 2, 0},
+	{"pc", FULL, TASK_PARK, 2, 0},
+	{"nn", PAUSED, TASK_BATCH, 1, 1},
+	{"nn", BREAKER_OPEN, TASK_BATCH, 1, 1},
+	{"nn", FULL, TASK_NONE, 0, 0},
+
+	/* A drain. */
+	{"p", DRAINING | SUMMARY_STALE | CRASH_DUE | RETRY_DUE, TASK_NONE, 0, 0},
+	{"pl", DRAINING, TASK_PARK, 2, 0},
+	{"n", DRAINING, TASK_BATCH, 1, LIMIT},
+	{"n", DRAINING | FULL, TASK_NONE, 0, 0},
+	{"n", DRAINED_FIRST, TASK_NONE, 0, 0},
+};
+
+START_TEST(a_free_worker_gets_the_task_of_the_table)
+{
+	for (size_t i = 0; i < sizeof choices / sizeof choices[0]; i++) {
+		begin(choices[i].deliveries, choices[i].conditions);
+		const struct assignment a = schedule_next(&s, &facts);
+		uint64_t tag = a.first != NULL ? a.first->tag : 0;
+		ck_assert_msg(a.task == choices[i].task && tag == choices[i].tag &&
+				a.limit == choices[i].limit,
+			"row %zu: task %d, tag %d, limit %u", i, (int)a.task, (int)tag, a.limit);
+		ck_assert_ptr_eq(a.crash, a.task == TASK_CRASH ? s.crashes : NULL);
+		end();
+	}
+}
+END_TEST
+
+START_TEST(retries_and_deliveries_take_turns)
+{
+	begin("p", 0);
+	for (int i = 0; i < 4; i++) {
+		schedule_retry_in(&s, 0, NOW_MS);
+		ck_assert_int_eq(
+			schedule_next(&s, &facts).task, i % 2 == 0 ? TASK_RETRY : TASK_BATCH);
+		ck_assert_uint_eq(s.retry_at_ms, i % 2 == 0 ? UINT64_MAX : NOW_MS);
+	}
+	end();
+}
+END_TEST
+
+START_TEST(ready_deliveries_are_due_if_a_worker_is_free_and_no_more_are_expected)
+{
+	begin("p", 0);
+	ck_assert(schedule_is_due(&s, &facts));
+	facts.workers.free = 0;
+	ck_assert(!schedule_is_due(&s, &facts));
+	end();
+	begin("p", BACKLOG);
+	ck_assert(!schedule_is_due(&s, &facts));
+	facts.may_read = false;
+	ck_assert(schedule_is_due(&s, &facts));
+	end();
+}
+END_TEST
+
+START_TEST(the_timer_is_for_the_next_summary_retry_or_batch)
+{
+	begin("p", BACKLOG);
+	s.last_summary_ms = NOW_MS;
+	ck_assert_uint_eq(schedule_next_ms(&s, NOW_MS), NOW_MS + 2000);
+	schedule_retry_in(&s, 700, NOW_MS);
+	schedule_retry_in(&s, 900, NOW_MS);
+	schedule_retry_in(&s, UINT64_MAX, NOW_MS);
+	ck_assert_uint_eq(schedule_next_ms(&s, NOW_MS), NOW_MS + 700);
+	ck_assert_int_eq(schedule_next(&s, &facts).task, TASK_NONE);
+	ck_assert_uint_eq(schedule_next_ms(&s, NOW_MS), NOW_MS + 25);
+	ck_assert_uint_eq(schedule_next_ms(&s, NOW_MS + 2000), UINT64_MAX);
+	end();
+}
+END_TEST
+
+START_TEST(an_answer_says_when_to_look_for_a_retry_and_which_crashes_remain)
+{
+	static const struct {
+		enum task task;
+		enum outcome v;
+		uint64_t due_in_ms, retry_in_ms;
+		bool has_crash, has_older_retry;
+	} rows[] = {
+		{TASK_RETRY, OUTCOME_DONE, 10, 10, false, true},
+		{TASK_RETRY, OUTCOME_AGAIN, 10, 500, false, false},
+		{TASK_RETRY, OUTCOME_AGAIN, 900, 900, false, false},
+		{TASK_RETRY, OUTCOME_CRASHED, 10, 10, true, true},
+		{TASK_SUMMARY, OUTCOME_AGAIN, 10, 10, false, true},
+		{TASK_CRASH, OUTCOME_AGAIN, 10, 500, true, false},
+		{TASK_CRASH, OUTCOME_PARKED, 900, 0, false, true},
+	};
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		begin("", OLDER_RETRY | (rows[i].task == TASK_CRASH ? CRASH_DUE : 0));
+		struct worker_process p = {.task = rows[i].task, .crash = s.crashes};
+		schedule_note_answer(&s, &p, rows[i].v, rows[i].due_in_ms, NOW_MS);
+		ck_assert_msg(s.retry_at_ms == NOW_MS + rows[i].retry_in_ms &&
+				(s.crashes != NULL) == rows[i].has_crash &&
+				s.has_older_retry == rows[i].has_older_retry,
+			"row %zu", i);
+		end();
+	}
+}
+END_TEST
+
+START_TEST(a_death_is_a_crash_of_a_retry_only_if_the_worker_had_taken_one)
+{
+	begin("", 0);
+	schedule_note_death(&s, &(struct worker_process){.task = TASK_BATCH}, true, "", NOW_MS);
+	ck_assert_uint_eq(s.retry_at_ms, UINT64_MAX);
+	struct worker_process p = {.task = TASK_RETRY};
+	schedule_note_death(&s, &p, true, "", NOW_MS);
+	ck_assert_uint_eq(s.retry_at_ms, NOW_MS);
+	ck_assert_ptr_null(s.crashes);
+	p.parked_id = 7;
+	p.token = 9;
+	schedule_note_death(&s, &p, true, "killed", NOW_MS);
+	ck_assert(s.crashes->parked_id == 7 && s.crashes->token == 9 && s.crashes->timed_out);
+	ck_assert_str_eq(s.crashes->detail, "killed");
+	end();
+}
+END_TEST
+
+START_TEST(only_the_end_of_a_batch_changes_the_size_of_the_next)
+{
+	struct worker_process p = {.task = TASK_PARK, .since_us = 1000, .n_deliveries = 1};
+	begin("", 0);
+	schedule_end_batch(&s, &p, true, false, 1300);
+	ck_assert(s.dispatch.limit == LIMIT && s.last_batch_us == 0);
+	p.task = TASK_BATCH;
+	schedule_end_batch(&s, &p, true, false, 1300);
+	ck_assert(s.dispatch.limit == LIMIT / 2 && s.last_batch_us == 300);
+	end();
+}
+END_TEST
+
+UNIT_SUITE("consumer/schedule", a_free_worker_gets_the_task_of_the_table,
+	retries_and_deliveries_take_turns,
+	ready_deliveries_are_due_if_a_worker_is_free_and_no_more_are_expected,
+	the_timer_is_for_the_next_summary_retry_or_batch,
+	an_answer_says_when_to_look_for_a_retry_and_which_crashes_remain,
+	a_death_is_a_crash_of_a_retry_only_if_the_worker_had_taken_one,
+	only_the_end_of_a_batch_changes_the_size_of_the_next)
