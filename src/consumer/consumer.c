@@ -12,6 +12,7 @@
 #include "base/log.h"
 #include "consumer/connection.h"
 #include "consumer/large.h"
+#include "consumer/pause.h"
 #include "consumer/rate.h"
 #include "consumer/receive.h"
 #include "consumer/schedule.h"
@@ -31,16 +32,11 @@ enum {
 	STEP_EVERY_MS = 1000,
 	EVENTS_PER_STEP = 2000, /* read at most so many from the broker, then serve the workers */
 	READ_EVERY_MS = 2,      /* while no worker is free for new messages */
-	PAUSE_AFTER_MS = 2000,  /* without any worker; a restart takes less */
 	DEATHS_NOT_CHARGED = 5, /* of workers that died before the handler ran */
-	PAUSE_BELIEVED_MS =
-		15000,   /* without a worker: a pause that may be over must not hide an outage */
-	SLOW_MS = 10000, /* a batch that runs longer is logged, */
+	SLOW_MS = 10000,        /* a batch that runs longer is logged, */
 	SLOW_LOG_EVERY_MS = 300000, /* but only so often */
-	HELD_SPARE = 10,            /* see consume_or_pause */
+	HELD_SPARE = 10,            /* see consume */
 };
-
-#define PARKED_FULL "parked.max is reached: see inboxctl parked"
 
 struct consumer {
 	const struct config_consumer *config;
@@ -60,12 +56,7 @@ struct consumer {
 	struct workers workers;
 	struct schedule schedule;
 	struct throttle throttle;
-
-	bool is_paused;      /* no work is possible; the broker still has our consumer */
-	bool awaits_success; /* paused because no worker was ready; none has finished work since */
-	uint64_t no_worker_since_ms;         /* 0: a worker is ready */
-	char operator_pause[STATS_TEXT_MAX]; /* who paused the consumer and why; "": nobody */
-	uint64_t last_pause_read_ms;
+	struct pause pause;
 
 	struct rate rate; /* of acknowledgements */
 	uint64_t slow_log_at_ms;
@@ -231,7 +222,7 @@ static struct schedule_facts schedule_facts_of(const struct consumer *c, enum ba
 		.n_queued = connection_queue_depth(&c->connection),
 		.may_read = may_read(c),
 		.is_large_held = c->receive.state == RECEIVE_HELD,
-		.is_paused = c->operator_pause[0] != '\0',
+		.is_paused = pause_is_by_operator(&c->pause),
 		.is_draining = c->is_draining,
 		.drain_tag = c->drain_tag,
 	};
@@ -278,40 +269,6 @@ static size_t n_to_do(const struct consumer *c)
 	return c->window.n_held - c->window.n_returning;
 }
 
-static bool lacks_worker(struct consumer *c, uint64_t now_ms)
-{
-	if (workers_count(&c->workers).ready != 0)
-		c->no_worker_since_ms = 0;
-	else if (c->no_worker_since_ms == 0)
-		c->no_worker_since_ms = now_ms;
-	return c->no_worker_since_ms != 0 &&
-		(c->connection.state != CONNECTION_CONSUMING ||
-			now_ms - c->no_worker_since_ms >= PAUSE_AFTER_MS);
-}
-
-static const char *workers_reason(const struct consumer *c)
-{
-	const char *trouble = workers_trouble(&c->workers);
-	return trouble != NULL ? trouble : "no worker is running";
-}
-
-/* Returns why no work is possible now, or NULL if it is possible. */
-static const char *reason_to_pause(struct consumer *c, uint64_t now_ms)
-{
-	if (lacks_worker(c, now_ms))
-		return workers_reason(c);
-	if (c->throttle.breaker.is_full)
-		return PARKED_FULL;
-	/* A worker that has just connected may still be unable to write.  The messages that we hold
-	 * will show it, before we ask for more. */
-	return c->awaits_success && n_to_do(c) != 0 ? workers_reason(c) : NULL;
-}
-
-static bool is_paused_by_operator(const struct consumer *c)
-{
-	return c->operator_pause[0] != '\0';
-}
-
 static uint64_t settle(struct consumer *c, uint64_t now_ms, uint64_t hold_ms);
 
 /* Gives back all messages by closing the connection: the queue then has them in their old places.
@@ -330,28 +287,25 @@ static void give_back_all(struct consumer *c, uint64_t now_ms)
 			LS("queue", c->config->queue));
 }
 
-/* We keep the messages that we hold, and the broker keeps our consumer; it sends no more than the
- * prefetch.  If we cancelled, the next single active consumer would overtake the messages we hold.
- * If we gave them back, each would come nearer to the queue's x-delivery-limit.
- * Without a worker for long, we do give them back: other daemons may still have a database. */
-static void pause_consuming(struct consumer *c, const char *why, uint64_t now_ms)
+static struct pause_facts pause_facts_of(const struct consumer *c)
 {
-	if (!c->is_paused) {
-		c->is_paused = true;
-		c->awaits_success = workers_count(&c->workers).ready == 0;
-		stats_add(c->slot, STATS_pauses, 1);
-		log_event(L_WARNING, "paused", LS("queue", c->config->queue), LS("reason", why),
-			LU("held", c->window.n_held), LS("next", "going on when that is over"));
-	}
-	if (c->no_worker_since_ms != 0 && workers_count(&c->workers).busy == 0 &&
-		now_ms >= c->no_worker_since_ms + connection_patience_ms(&c->connection))
-		give_back_all(c, now_ms);
-}
-
-static uint32_t n_working(const struct consumer *c)
-{
-	const struct worker_counts n = workers_count(&c->workers);
-	return workers_working(&n);
+	const struct connection *connection = &c->connection;
+	bool is_consuming = connection->state == CONNECTION_CONSUMING;
+	return (struct pause_facts){
+		.now_ms = c->now_us / 1000,
+		.throttle = &c->throttle,
+		.workers = workers_count(&c->workers),
+		.trouble = workers_trouble(&c->workers),
+		.has_summary = c->schedule.last_summary_ms != 0,
+		.n_held = c->window.n_held,
+		.n_to_do = n_to_do(c),
+		.is_draining = c->is_draining,
+		.is_open = connection_is_open(connection),
+		.is_consuming = is_consuming,
+		.is_accepted = connection->consuming_since_ms != 0,
+		.error = connection->error,
+		.patience_ms = is_consuming ? connection_patience_ms(connection) : 0,
+	};
 }
 
 static void give_back_if_held_long(struct consumer *c, uint64_t now_ms)
@@ -375,41 +329,40 @@ static void update_probation(struct consumer *c, uint64_t now_ms)
 	probation_update(&c->throttle.probation, &facts);
 }
 
-static void consume_or_pause(struct consumer *c, uint64_t now_ms)
+/* To change the prefetch we must cancel, and do so only when others can overtake nothing that we
+ * hold.  Each new consumer gets its whole prefetch from the broker, in addition to what we hold
+ * already, so that must be little; HELD_SPARE lets a queue with a small prefetch go on beside a few
+ * large bodies that cannot be parked. */
+static void consume(struct consumer *c, const struct worker_counts *n, uint64_t now_ms)
 {
 	struct connection *connection = &c->connection;
-	const char *why = reason_to_pause(c, now_ms);
-	/* We keep our messages and our consumer, as in pause_consuming, but begin no new consumer.
-	 */
-	if (is_paused_by_operator(c))
-		return;
-	if (why != NULL) {
-		if (connection->state == CONNECTION_CONSUMING)
-			pause_consuming(c, why, now_ms);
-		return;
-	}
-	if (c->is_paused && connection->state == CONNECTION_CONSUMING)
-		connection_log_consuming(connection);
-	c->is_paused = c->awaits_success = false;
-	/* To change the prefetch we must cancel, and do so only when others can overtake nothing
-	 * that we hold.  Each new consumer gets its whole prefetch from the broker, in addition to
-	 * what we hold already, so that must be little; HELD_SPARE lets a queue with a small
-	 * prefetch go on beside a few large bodies that cannot be parked. */
+	const struct throttle *t = &c->throttle;
 	bool may_change = connection->state == CONNECTION_CONSUMING
 		? n_to_do(c) == 0
 		: c->window.n_held <= c->config->prefetch / 2 + HELD_SPARE;
 	if (connection->state == CONNECTION_IDLE && !stream_begin(&c->stream, &connection->offset))
 		return;
-	if (c->throttle.probation.is_over && !c->throttle.breaker.is_open)
+	if (t->probation.is_over && !t->breaker.is_open)
 		connection_widen(connection, (uint16_t)c->config->prefetch, now_ms);
-	const struct worker_counts n = workers_count(&c->workers);
-	bool can_park = n.free + n.summarizing != 0 || connection->state == CONNECTION_CONSUMING;
-	uint16_t prefetch = throttle_prefetch(&c->throttle, n_to_do(c), can_park, now_ms);
+	bool can_park = n->free + n->summarizing != 0 || connection->state == CONNECTION_CONSUMING;
+	uint16_t prefetch = throttle_prefetch(t, n_to_do(c), can_park, now_ms);
 	if (may_change && connection_must_not_cancel(connection, prefetch))
 		give_back_all(c, now_ms);
 	else if (may_change)
-		connection_consume(connection, prefetch,
-			c->throttle.breaker.is_open || c->throttle.hold.has_given_back, now_ms);
+		connection_consume(
+			connection, prefetch, t->breaker.is_open || t->hold.has_given_back, now_ms);
+}
+
+static void consume_or_pause(struct consumer *c, uint64_t now_ms)
+{
+	const struct pause_facts facts = pause_facts_of(c);
+	enum pause_action action = pause_update(&c->pause, &facts);
+	if (action == PAUSE_ENDED)
+		connection_log_consuming(&c->connection);
+	if (action == PAUSE_GIVE_BACK)
+		give_back_all(c, now_ms);
+	else if (action != PAUSE_WAIT)
+		consume(c, &facts.workers, now_ms);
 }
 
 /* ---- outcomes -------------------------------------------------------------------------------- */
@@ -473,23 +426,10 @@ static void note_outcomes(
 	throttle_check_parked(&c->throttle, PARKED_NOT_COUNTED);
 	schedule_end_batch(&c->schedule, p, has_failed, has_conflict, clock_us());
 	if (p->is_ready && has_settled) {
-		c->awaits_success = false;
+		c->pause.awaits_success = false;
 		workers_forget_trouble(&c->workers);
 	}
 	workers_end_task(p);
-}
-
-static void note_pause(struct consumer *c, struct reader *r)
-{
-	bool was_paused = is_paused_by_operator(c);
-	c->last_pause_read_ms = c->now_us / 1000;
-	(void)snprintf(c->operator_pause, sizeof c->operator_pause, "%.*s", (int)reader_left(r),
-		(const char *)r->p);
-	if (was_paused && !is_paused_by_operator(c))
-		log_event(L_INFO, "resumed_by_operator", LS("queue", c->config->queue));
-	else if (!was_paused && is_paused_by_operator(c))
-		log_event(L_WARNING, "paused_by_operator", LS("queue", c->config->queue),
-			LS("reason", c->operator_pause), LS("next", "waiting for inboxctl resume"));
 }
 
 static void note_position(struct consumer *c, struct reader *r)
@@ -509,7 +449,7 @@ static uint64_t note_summary(struct consumer *c, struct reader *r)
 		c->schedule.has_older_retry = has_never_run;
 		c->schedule.last_summary_ms = c->now_us / 1000;
 		throttle_check_parked(&c->throttle, parked);
-		note_pause(c, r);
+		pause_note_operator(&c->pause, bytes_of(r->p, reader_left(r)), c->now_us / 1000);
 	}
 	return due_in_ms;
 }
@@ -557,7 +497,7 @@ static void read_worker(struct consumer *c, struct worker_process *p, uint64_t n
 			note_answer(c, p, &r, now_ms);
 			break;
 		case FROM_PAUSE:
-			note_pause(c, &r);
+			pause_note_operator(&c->pause, f.payload, now_ms);
 			break;
 		case FROM_OFFSET:
 			note_position(c, &r);
@@ -789,11 +729,6 @@ static uint64_t settle(struct consumer *c, uint64_t now_ms, uint64_t hold_ms)
 
 /* ---- for status and metrics ------------------------------------------------------------------ */
 
-static bool is_working(const struct consumer *c)
-{
-	return n_working(c) != 0;
-}
-
 static void report_hold(const struct consumer *c)
 {
 	char text[STATS_TEXT_MAX + 64];
@@ -806,35 +741,12 @@ static void report_hold(const struct consumer *c)
 
 static void report_state(const struct consumer *c)
 {
-	const struct connection *connection = &c->connection;
-	bool is_open = connection_is_open(connection),
-	     is_accepted = connection->consuming_since_ms != 0;
-	bool has_no_worker = c->is_paused ||
-		(c->no_worker_since_ms != 0 && connection->state != CONNECTION_CONSUMING);
-	if (c->is_draining)
-		stats_set_state(c->slot, CONSUMER_DRAINING, "");
-	else if (is_paused_by_operator(c) &&
-		(c->no_worker_since_ms == 0 ||
-			c->now_us / 1000 < c->last_pause_read_ms + PAUSE_BELIEVED_MS))
-		stats_set_state(c->slot,
-			is_working(c) ? CONSUMER_PAUSING : CONSUMER_PAUSED_BY_OPERATOR,
-			c->operator_pause);
-	else if (is_open && c->throttle.breaker.is_full)
-		stats_set_state(c->slot, CONSUMER_PARKED_FULL, PARKED_FULL);
-	else if (is_open && c->schedule.last_summary_ms == 0 &&
-		workers_trouble(&c->workers) == NULL)
-		stats_set_state(c->slot, CONSUMER_STARTING, "");
-	else if (has_no_worker && (is_open || (c->is_paused && connection->error[0] == '\0')))
-		stats_set_state(c->slot, CONSUMER_NO_WORKER, workers_reason(c));
-	else if (is_open && c->throttle.breaker.is_open)
-		stats_set_state(c->slot, CONSUMER_BREAKER_OPEN,
-			"messages were parked one after another, so one is tried at a time");
-	else if (is_open && c->throttle.hold.room != 0 &&
-		hold_is_shown(&c->throttle.hold, n_working(c), c->now_us / 1000))
+	const struct pause_facts facts = pause_facts_of(c);
+	const struct shown_state shown = pause_state(&c->pause, &facts);
+	if (shown.state == CONSUMER_HELD_BACK)
 		report_hold(c);
 	else
-		stats_set_state(c->slot, is_accepted ? CONSUMER_CONSUMING : CONSUMER_CONNECTING,
-			connection->error);
+		stats_set_state(c->slot, shown.state, shown.reason);
 }
 
 static void report(struct consumer *c, uint64_t now_ms)
@@ -882,8 +794,7 @@ static uint64_t next_step_ms(const struct consumer *c, uint64_t now_ms)
 		return now_ms;
 	if (should_delay_reading(c, now_ms))
 		next = c->connection.last_read_ms + READ_EVERY_MS;
-	if (c->no_worker_since_ms != 0)
-		next = earlier(next, if_future(now_ms, c->no_worker_since_ms + PAUSE_AFTER_MS));
+	next = earlier(next, pause_next_ms(&c->pause, now_ms));
 	next = earlier(next, throttle_next_ms(&c->throttle, now_ms));
 	return earlier(next, connection_next_ms(&c->connection, now_ms));
 }
@@ -979,6 +890,7 @@ int consumer_main(const struct config_consumer *config, int control_fd, struct s
 		.slot = slot,
 		.control_fd = control_fd,
 		.stream = {.queue = config->queue, .slot = slot},
+		.pause = {.queue = config->queue, .slot = slot},
 		.receive = {.config = config},
 	};
 	int code = begin(&c) ? run(&c) : EX_OSERR;
