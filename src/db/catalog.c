@@ -2,7 +2,7 @@
 /* Keeps what is known of the catalog fresh; sql/functions_batch.sql has the query. */
 #include "base/clock.h"
 #include "base/fd.h"
-#include "db/session.h"
+#include "db/internal.h"
 
 enum { REST_TIMES = 50 };
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Statements that travel together, and their results in order. */
-#include "db/session.h"
+#include "db/internal.h"
 
 #include "base/fd.h"
 
@@ -63,6 +63,37 @@ static struct db_statement *know_statement(struct db_conn *c, const char *sql)
 	return s;
 }
 
+void db_forget_statements(struct db_conn *c)
+{
+	struct db_statement *s, *next;
+	HASH_ITER (hh, c->statements, s, next) {
+		HASH_DEL(c->statements, s); /* NOLINT(clang-analyzer-unix.Malloc): not freed */
+		free(s->text);
+		free(s);
+	}
+	c->last_statement = NULL;
+	c->is_stale = false;
+}
+
+void db_drop_statements(struct db_conn *c)
+{
+	c->is_stale = c->keep_statements;
+}
+
+/* Between transactions, after a statement was found stale: deallocates all that the server has
+ * parsed. */
+static void refresh_statements(struct db_conn *c)
+{
+	/* A program that uses the session may have prepared others. */
+	static const char sql[] = DEALLOCATE_WHERE("name OPERATOR(pg_catalog.~) '^inboxd_[0-9]+$'");
+	struct err ignored; /* what stays does no harm: no name is used again */
+	if (!c->is_stale || c->pending_n != 0 || PQtransactionStatus(c->pg) != PQTRANS_IDLE)
+		return;
+	c->is_stale = false;
+	(void)!db_exec(c, sql, 0, NULL, false, NULL, &ignored);
+	db_forget_statements(c);
+}
+
 /* Sends it to be parsed under its name, in the place of what may have that name. */
 static void parse(struct db_conn *c, struct db_statement *s)
 {
@@ -80,7 +111,7 @@ static void parse(struct db_conn *c, struct db_statement *s)
  * is_volatile: the statement is parsed anew in each transaction. */
 static const char *prepare(struct db_conn *c, const char *sql, bool is_volatile)
 {
-	db_refresh_statements(c);
+	refresh_statements(c);
 	struct db_statement *s = c->keep_statements && !c->is_lost ? know_statement(c, sql) : NULL;
 	if (s == NULL)
 		return NULL;
@@ -212,6 +243,16 @@ static enum rc judge_commit(struct db_conn *c, PGresult *res, struct err *err)
 	return RC_OK;
 }
 
+/* Reads the result of an AWAIT_CLEAN statement: see db_queue_clean_session. */
+static void note_clean(struct db_conn *c, const PGresult *res)
+{
+	if (PQntuples(res) != 1)
+		return; /* not the last statement, or one before it failed */
+	bool has_names = strcmp(PQgetvalue(res, 0, 1), "t") == 0;
+	c->leaves_names = c->leaves_names || has_names;
+	c->is_used = has_names;
+}
+
 /* Takes the oldest result, which is that of p. */
 static enum rc take(struct db_conn *c, struct db_pending p, struct err *err)
 {
@@ -231,7 +272,7 @@ static enum rc take(struct db_conn *c, struct db_pending p, struct err *err)
 	if (p.kind == AWAIT_CLEAN && !c->is_lost) {
 		/* The transaction before it ended well.  The session still counts as used. */
 		rc = RC_OK;
-		db_note_clean(c, res);
+		note_clean(c, res);
 	}
 	if ((p.kind == AWAIT_SYNC) != (PQresultStatus(res) == PGRES_PIPELINE_SYNC) && !c->is_lost)
 		rc = db_lost(c, err);

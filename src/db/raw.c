@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* What cannot run inside a pipeline: COPY, and the raw connection lent to a handler. */
-#include "db/session.h"
+#include "db/internal.h"
 
 #include <assert.h>
 

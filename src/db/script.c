@@ -3,7 +3,7 @@
 #include "db/script.h"
 
 #include "base/clock.h"
-#include "db/session.h"
+#include "db/internal.h"
 
 #include <poll.h>
 #include <stdlib.h>

@@ -4,7 +4,7 @@
  * Ours are options of the session where possible, so that RESET brings them back.  But an option
  * hides what the user has set for the server, the database or the role.  So where a handler gets
  * the user's value, that is read in the session, and ours is set again after each RESET ALL. */
-#include "db/session.h"
+#include "db/internal.h"
 
 #include "base/fd.h"
 
@@ -448,17 +448,13 @@ static void compare(void *arg, const struct setting *s)
 		x->found(x->arg, s->name, db_result_text(res, 0, 0), db_result_text(res, 0, 1));
 }
 
-enum rc db_find_overrides(const struct config_database *database, struct db_limits limits,
+enum rc db_compare_settings(struct db_conn *bare, const struct config_database *database,
+	struct db_limits limits,
 	void (*found)(void *arg, const char *name, const char *theirs, const char *ours), void *arg,
 	struct err *err)
 {
-	const struct db_limits bare = {
-		.statement_ms = limits.statement_ms, .is_for_handlers = true, .is_bare = true};
-	struct comparison x = {.found = found, .arg = arg, .rc = RC_OK, .err = err};
-	if (db_conn_open(database, "inboxd --check", bare, &x.db, err) != RC_OK)
-		return err->rc;
-	each_setting(limits, times_for_handlers(limits, x.db->user.times), compare, &x);
+	struct comparison x = {.db = bare, .found = found, .arg = arg, .rc = RC_OK, .err = err};
+	each_setting(limits, times_for_handlers(limits, bare->user.times), compare, &x);
 	compare(&x, &(struct setting){"synchronous_commit", database->synchronous_commit});
-	db_conn_close(x.db);
 	return x.rc;
 }

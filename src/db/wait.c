@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /* Waits for the server's answers, with a time limit: the kernel of a server whose process hangs
  * still acknowledges what we send. */
-#include "db/session.h"
+#include "db/internal.h"
 
 #include "base/clock.h"
-#include "base/fd.h"
 
 #include <openssl/ssl.h>
 #include <poll.h>
@@ -89,24 +88,4 @@ bool db_wait_sent(struct db_conn *c)
 PGresult *db_answer(struct db_conn *c)
 {
 	return !c->is_given_up && wait_until(c, false) ? PQgetResult(c->pg) : NULL;
-}
-
-enum db_seen db_look_at(const struct config_database *database, const struct db_conn *c)
-{
-	AUTO(free) char *sql =
-		xasprintf("SELECT 1 FROM pg_catalog.pg_stat_activity WHERE wait_event = 'SyncRep' "
-			  "AND usename = current_user AND %d IN (0, pid) LIMIT 1",
-			db_conn_backend(c));
-	AUTO(result) struct db_result *rows = NULL;
-	struct db_conn *other = NULL;
-	struct err ignored;
-	enum db_seen seen = DB_SEEN_NOTHING;
-
-	if (db_conn_open(database, "inboxd", (struct db_limits){0}, &other, &ignored) != RC_OK)
-		return seen;
-	other->patience_ms = database->connect_timeout_ms;
-	if (db_exec(other, sql, 0, NULL, false, &rows, &ignored) == RC_OK)
-		seen = db_result_rows(rows) != 0 ? DB_SEEN_STANDBY : DB_SEEN_OTHER;
-	db_conn_close(other);
-	return seen;
 }

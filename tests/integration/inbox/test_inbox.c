@@ -6,7 +6,7 @@
 #include "harness.h"
 
 #include "base/fd.h"
-#include "db/session.h"
+#include "db/internal.h"
 
 #include <signal.h>
 #include <stdio.h>

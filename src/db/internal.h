@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-/* Inside of a session; for the files of this room only. */
-#ifndef INBOXD_DB_SESSION_H
-#define INBOXD_DB_SESSION_H
+/* Private to src/db/: the state of a session, and the functions that its files share. */
+#ifndef INBOXD_DB_INTERNAL_H
+#define INBOXD_DB_INTERNAL_H
 
 #include "db/db.h"
 
@@ -107,18 +107,22 @@ struct db_conn {
 	void *on_silence_arg;
 };
 
-/* The next result, as PQgetResult has it, waited for as long as patience lasts; NULL also when the
- * session was given up, which the next call of anything will find lost. */
-PGresult *db_answer(struct db_conn *c);
-/* Until all that was queued is on its way; false: the session is lost. */
-bool db_wait_sent(struct db_conn *c);
+/* A file calls only the files below it. */
 
-/* Queues a statement of any kind that has no parameters. */
-void db_queue_as(struct db_conn *c, enum db_awaited kind, const char *sql);
-/* Queues DISCARD SEQUENCES, unless that would waste the values that a sequence has cached. */
-void db_queue_discard_sequences(struct db_conn *c, enum db_awaited kind);
-/* Gets the result of each AWAIT_CLEAN statement. */
-void db_note_clean(struct db_conn *c, const PGresult *res);
+/* ---- login.c --------------------------------------------------------------------------------- */
+
+/* The `options` that libpq finds in conninfo, in the service it names, or in PGOPTIONS; owned. */
+char *db_given_options(const char *conninfo);
+/* Sets c->pg, also after an error.  given: of db_given_options. */
+enum rc db_log_in(struct db_conn *c, const struct config_database *database,
+	const char *application_name, const char *given, struct err *err) MUST_CHECK;
+
+/* ---- clean.c --------------------------------------------------------------------------------- */
+
+/* Outside a transaction: queues what removes all that handlers have left, if one has run. */
+void db_queue_clean_session(struct db_conn *c);
+
+/* ---- settings.c ------------------------------------------------------------------------------ */
 
 /* Appends our settings as options of the server. */
 void db_add_options(struct buf *out, struct db_limits limits);
@@ -131,18 +135,46 @@ void db_queue_own_settings(struct db_conn *c);
  * statements in this transaction. */
 void db_queue_reset_session(struct db_conn *c, enum db_awaited kind);
 void db_queue_reset_for_handler(struct db_conn *c, enum db_wait wait);
+/* db_find_overrides in a session with is_bare. */
+enum rc db_compare_settings(struct db_conn *bare, const struct config_database *database,
+	struct db_limits limits,
+	void (*found)(void *arg, const char *name, const char *theirs, const char *ours), void *arg,
+	struct err *err) MUST_CHECK;
 
-/* Class and text of a failed result, or of a lost session. */
-enum rc db_failure(struct db_conn *c, const PGresult *res, struct err *err);
-
-/* The session is of no use any more; err gets libpq's text. */
-enum rc db_lost(struct db_conn *c, struct err *err);
+/* ---- raw.c ----------------------------------------------------------------------------------- */
 
 /* db_raw_end after our own use of the raw connection; rc is the result so far. */
 enum rc db_raw_end_after(struct db_conn *c, enum rc rc, struct err *err);
 
-/* Between transactions, after a statement was found stale: lets go of all that the server has
- * parsed. */
-void db_refresh_statements(struct db_conn *c);
+/* ---- pipeline.c ------------------------------------------------------------------------------ */
+
+/* A statement that deallocates the prepared statements for which the condition holds. */
+#define DEALLOCATE_WHERE(condition)                                                                \
+	"DO $$ DECLARE n text; BEGIN FOR n IN SELECT name FROM pg_catalog.pg_prepared_statements " \
+	"WHERE " condition " LOOP EXECUTE pg_catalog.format('DEALLOCATE %I', n); END LOOP; END $$"
+
+/* Queues a statement of any kind that has no parameters. */
+void db_queue_as(struct db_conn *c, enum db_awaited kind, const char *sql);
+/* Queues DISCARD SEQUENCES, unless that would waste the values that a sequence has cached. */
+void db_queue_discard_sequences(struct db_conn *c, enum db_awaited kind);
+/* Empties our table of prepared statements.  The server is not told. */
+void db_forget_statements(struct db_conn *c);
+
+/* ---- wait.c ---------------------------------------------------------------------------------- */
+
+/* The next result, as PQgetResult has it, waited for as long as patience lasts; NULL also when the
+ * session was given up, which the next call of anything will find lost. */
+PGresult *db_answer(struct db_conn *c);
+/* Until all that was queued is on its way; false: the session is lost. */
+bool db_wait_sent(struct db_conn *c);
+
+/* ---- error.c --------------------------------------------------------------------------------- */
+
+/* Class and text of a failed result, or of a lost session. */
+enum rc db_failure(struct db_conn *c, const PGresult *res, struct err *err);
+/* The session is of no use any more; err gets libpq's text. */
+enum rc db_lost(struct db_conn *c, struct err *err);
+/* Sets err to a message of libpq in one line, without the place in the server's source. */
+enum rc db_fail_with_text(struct err *err, enum rc rc, const char *text);
 
 #endif

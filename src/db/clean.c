@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: MIT */
+/* Removes what handlers leave in a session: between two messages, and after a transaction. */
+#include "db/internal.h"
+
+void db_conn_keep_state(struct db_conn *c)
+{
+	c->keeps_state = true;
+}
+
+bool db_keeps_state(const struct db_conn *c)
+{
+	return c->keeps_state;
+}
+
+void db_conn_changed_limits(struct db_conn *c)
+{
+	c->has_changed_limits = true;
+}
+
+bool db_is_used(const struct db_conn *c)
+{
+	return c->is_used && !c->keeps_state;
+}
+
+static void queue_undo(struct db_conn *c, enum db_awaited kind)
+{
+	/* What was prepared by the protocol is ours. */
+	static const char deallocate[] = DEALLOCATE_WHERE("from_sql");
+	db_queue_as(c, kind, "DISCARD TEMP");
+	db_queue_discard_sequences(c, kind);
+	if (kind == AWAIT_QUERY || c->leaves_names) /* a commit closes those without HOLD */
+		db_queue_as(c, kind, "CLOSE ALL");
+	if (!c->leaves_names) /* as nearly always */
+		return;
+	db_queue_as(c, kind, "UNLISTEN *");
+	db_queue_as(c, kind, deallocate);
+}
+
+void db_queue_clean(struct db_conn *c, enum db_wait wait)
+{
+	if (c->keeps_state)
+		return;
+	c->is_used = true; /* the session needs our settings again after the transaction */
+	db_queue_as(c, AWAIT_QUERY, "RESET SESSION AUTHORIZATION");
+	db_queue_reset_for_handler(c, wait);
+	queue_undo(c, AWAIT_QUERY);
+}
+
+void db_queue_check_names(struct db_conn *c)
+{
+	static const char check[] = "SELECT pg_catalog.int4div(1, (NOT EXISTS (SELECT FROM "
+				    "pg_catalog.pg_prepared_statements WHERE from_sql))::integer)";
+	if (!c->leaves_names && !c->keeps_state)
+		db_queue_as(c, AWAIT_QUERY, check);
+}
+
+void db_queue_forget_numbers(struct db_conn *c)
+{
+	if (c->limits.is_for_handlers && !c->limits.is_for_programs)
+		db_queue_discard_sequences(c, AWAIT_QUERY);
+}
+
+/* Session locks are released only here: they may protect what the transaction has not committed
+ * yet. */
+void db_queue_clean_session(struct db_conn *c)
+{
+	static const char end[] =
+		"SELECT pg_catalog.pg_advisory_unlock_all(), "
+		"EXISTS (SELECT FROM pg_catalog.pg_prepared_statements WHERE from_sql) OR "
+		"EXISTS (SELECT FROM pg_catalog.pg_cursors WHERE is_holdable) OR "
+		"EXISTS (SELECT FROM pg_catalog.pg_listening_channels())";
+	if (!db_is_used(c))
+		return;
+	db_queue_as(c, AWAIT_CLEAN, "RESET SESSION AUTHORIZATION");
+	db_queue_reset_session(c, AWAIT_CLEAN);
+	queue_undo(c, AWAIT_CLEAN);
+	db_queue_as(c, AWAIT_CLEAN, end);
+}
+
+static enum rc discard_all(struct db_conn *c, struct err *err)
+{
+	static const char *const but_sequences[] = {"CLOSE ALL", "RESET SESSION AUTHORIZATION",
+		"RESET ALL", "UNLISTEN *", "SELECT pg_catalog.pg_advisory_unlock_all()",
+		"DISCARD PLANS", "DISCARD TEMP", "DEALLOCATE ALL"};
+	if (!c->catalog.has_cached_sequences)
+		return db_exec(c, "DISCARD ALL", 0, NULL, false, NULL, err);
+	for (size_t i = 0; i < sizeof but_sequences / sizeof but_sequences[0]; i++)
+		db_queue_as(c, AWAIT_QUERY, but_sequences[i]);
+	return db_run(c, err);
+}
+
+enum rc db_conn_reset(struct db_conn *c, struct err *err)
+{
+	if (c->keeps_state)
+		return RC_OK;
+	/* DISCARD runs in no transaction, and the one of a trial stays open. */
+	if (c->limits.is_for_programs || PQtransactionStatus(c->pg) == PQTRANS_INTRANS) {
+		db_queue_clean_session(c);
+		return db_run(c, err);
+	}
+	enum rc rc = discard_all(c, err);
+	db_forget_statements(c);
+	/* DISCARD takes a role away that the login has by ALTER ROLE … SET role. */
+	if (rc == RC_OK) {
+		db_queue_reset_session(c, AWAIT_QUERY);
+		rc = db_run(c, err);
+	}
+	c->is_used = c->is_used && rc != RC_OK;
+	return rc;
+}

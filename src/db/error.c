@@ -1,0 +1,96 @@
+/* SPDX-License-Identifier: MIT */
+/* Turns a failed result or a lost session into an error whose text quotes no message. */
+#include "db/internal.h"
+
+#include "base/fd.h"
+
+#include <stdio.h>
+
+enum rc db_fail_with_text(struct err *err, enum rc rc, const char *text)
+{
+	AUTO(free) char *lines = xstrdup(text);
+	AUTO(buf) struct buf flat = {0};
+	char *rest = lines;
+	for (char *line; (line = strsep(&rest, "\n")) != NULL;) {
+		line += strspn(line, "\t");
+		if (*line != '\0' && strncmp(line, "LOCATION:", 9) != 0)
+			buf_addf(&flat, "%s%s", flat.size != 0 ? "; " : "", line);
+	}
+	return err_set(err, rc, "%s", buf_str(&flat));
+}
+
+static bool may_quote_message(const struct db_conn *c)
+{
+	return c->is_used || c->has_content;
+}
+
+enum rc db_lost(struct db_conn *c, struct err *err)
+{
+	const char *text =
+		*PQerrorMessage(c->pg) != '\0' ? PQerrorMessage(c->pg) : "connection lost";
+	c->is_lost = true;
+	if (c->is_given_up)
+		return err_set(err, RC_UNAVAILABLE, "no answer for %u ms: the session is given up",
+			c->patience_ms);
+	/* The text of libpq repeats the last error of the server, which may quote a message. */
+	if (!may_quote_message(c))
+		return db_fail_with_text(err, RC_UNAVAILABLE, text);
+	if (err != NULL)
+		*err = (struct err){
+			.rc = RC_UNAVAILABLE, .is_vague = true, .text = "the session was lost"};
+	return RC_UNAVAILABLE;
+}
+
+/* Whether the session ends with this error.  A pooler sends only the severity that may be
+ * translated. */
+static bool is_fatal(const PGresult *res)
+{
+	const char *severity = PQresultErrorField(res, PG_DIAG_SEVERITY_NONLOCALIZED);
+	if (severity == NULL)
+		severity = PQresultErrorField(res, PG_DIAG_SEVERITY);
+	return severity != NULL &&
+		(strcmp(severity, "FATAL") == 0 || strcmp(severity, "PANIC") == 0);
+}
+
+/* Names of what an error is about; they are no content of a message. */
+static void add_names(const PGresult *res, struct buf *out)
+{
+	static const struct {
+		int field;
+		const char *name;
+	} names[] = {{PG_DIAG_TABLE_NAME, "table"}, {PG_DIAG_COLUMN_NAME, "column"},
+		{PG_DIAG_CONSTRAINT_NAME, "constraint"}, {PG_DIAG_DATATYPE_NAME, "type"}};
+	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+		const char *value = PQresultErrorField(res, names[i].field);
+		if (value != NULL)
+			buf_addf(out, ", %s %s", names[i].name, value);
+	}
+}
+
+enum rc db_failure(struct db_conn *c, const PGresult *res, struct err *err)
+{
+	const char *state = PQresultErrorField(res, PG_DIAG_SQLSTATE);
+	const char *text = PQresultErrorField(res, PG_DIAG_MESSAGE_PRIMARY);
+	const char *detail = PQresultErrorField(res, PG_DIAG_MESSAGE_DETAIL);
+	const char *source = PQresultErrorField(res, PG_DIAG_SOURCE_FUNCTION);
+	if (state == NULL || text == NULL)
+		return db_lost(c, err);
+	/* The status goes before the SQLSTATE: a lost session may have a misleading one. */
+	bool is_lost = PQstatus(c->pg) != CONNECTION_OK || is_fatal(res);
+	c->is_lost = c->is_lost || is_lost;
+	enum rc rc = is_lost ? RC_UNAVAILABLE : db_error_class_of_statement(state, source);
+	(void)err_set(err, rc, "%s (SQLSTATE %s)%s%s", text, state, detail != NULL ? ": " : "",
+		detail != NULL ? detail : "");
+	/* The text may quote values, which came with a message. */
+	if (may_quote_message(c) || strncmp(state, "22", 2) == 0 || strncmp(state, "23", 2) == 0) {
+		AUTO(buf) struct buf names = {0};
+		const struct err full = *err;
+		add_names(res, &names);
+		(void)err_set(
+			err, rc, "%s, SQLSTATE %s%s", db_error_name(state), state, buf_str(&names));
+		memcpy(err->said, full.text, sizeof err->said);
+	}
+	(void)snprintf(err->sqlstate, sizeof err->sqlstate, "%s", state);
+	err->is_raised = db_error_is_raised(source);
+	return rc;
+}

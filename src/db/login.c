@@ -1,0 +1,163 @@
+/* SPDX-License-Identifier: MIT */
+/* Connects and logs in with the parameters of the configuration, and explains a refusal. */
+#include "db/internal.h"
+
+#include "base/fd.h"
+#include "config/service.h"
+
+#include <stdio.h>
+
+enum rc db_check_conninfo(const struct config_database *database, struct err *err)
+{
+	/* Without libpq's text: it quotes pieces of the string, and a piece may be a password. */
+	PQconninfoOption *options = PQconninfoParse(database->conninfo, NULL);
+	if (options == NULL)
+		return err_set(err, RC_FATAL,
+			"conninfo of database \"%s\" is neither key=value pairs nor a "
+			"postgresql:// URI that libpq can read",
+			database->name);
+	PQconninfoFree(options);
+	return RC_OK;
+}
+
+/* libpq refuses port 0 before it looks for a server. */
+char *db_given_options(const char *conninfo)
+{
+	const char *const names[] = {"dbname", "port", NULL},
+			  *const values[] = {conninfo, "0", NULL};
+	PGconn *pg = PQconnectStartParams(names, values, 1);
+	const char *options = PQoptions(pg);
+	char *copy = xstrdup(options != NULL ? options : "");
+	PQfinish(pg);
+	return copy;
+}
+
+/* libpq tests target_session_attrs=read-write by default_transaction_read_only, which our sessions
+ * set themselves. */
+static bool asks_for_read_write(const char *conninfo)
+{
+	PQconninfoOption *options = PQconninfoParse(conninfo, NULL);
+	bool does = false;
+	for (const PQconninfoOption *o = options; o != NULL && o->keyword != NULL; o++)
+		does = does ||
+			(strcmp(o->keyword, "target_session_attrs") == 0 && o->val != NULL &&
+				strcmp(o->val, "read-write") == 0);
+	PQconninfoFree(options);
+	return does;
+}
+
+/* libpq tells the SQLSTATE of a refused login only in its text, and only if it was asked to before
+ * it connects: this connects, asks, and connects again. */
+static PGconn *connect_for_code(const char *const *names, const char *const *values)
+{
+	PGconn *pg = PQconnectStartParams(names, values, 1);
+	if (pg != NULL && PQstatus(pg) != CONNECTION_BAD) {
+		(void)PQsetErrorVerbosity(pg, PQERRORS_VERBOSE);
+		PQreset(pg);
+	}
+	return pg;
+}
+
+/* libpq says: "FATAL:  3D000: database "x" does not exist". */
+static bool is_refused(const char *text)
+{
+	char state[6] = "";
+	for (const char *p = text; (p = strstr(p, ":  ")) != NULL;) {
+		p += 3;
+		if (sscanf(p, "%5[0-9A-Z]:", state) == 1 && strlen(state) == 5 &&
+			db_error_is_refusal(state))
+			return true;
+	}
+	return false;
+}
+
+static enum rc login_failed(
+	const struct config_database *database, const PGconn *pg, bool is_check, struct err *err)
+{
+	const char *said = PQerrorMessage(pg);
+	bool lacks_password = PQconnectionNeedsPassword(pg) != 0;
+	bool is_final = is_check && (lacks_password || is_refused(said));
+	enum rc rc = db_fail_with_text(err, is_final ? RC_FATAL : RC_UNAVAILABLE, said);
+	/* A server that speaks another language gets no advice. */
+	if (strstr(said, "password authentication failed") != NULL)
+		service_advise(database->password_file, err);
+	if (strstr(said, "unsupported startup parameter: options") != NULL ||
+		strstr(said, "unsupported startup parameter in options") != NULL)
+		return err_ctx(err,
+			"the pooler needs `ignore_startup_parameters = options`; in transaction "
+			"mode "
+			"set `prepared_statements: false` instead");
+	if (strstr(said, "command-line options") != NULL)
+		return err_ctx(err,
+			"the proxy takes no options: set `prepared_statements: false`, and leave "
+			"`options` out of the conninfo");
+	return lacks_password ? err_ctx(err, "it wants a password, and there is no `password_file`")
+			      : rc;
+}
+
+/* Sets c->pg, also after an error. */
+static enum rc connect_as_configured(struct db_conn *c, const struct config_database *database,
+	const char *application_name, const char *given, struct err *err)
+{
+	AUTO(buf) struct buf password = {0};
+	AUTO(buf) struct buf options = {0};
+	char timeout[16];
+
+	if (db_check_conninfo(database, err) != RC_OK)
+		return err->rc;
+	/* Given when the session begins, so that RESET brings them back. */
+	buf_add_str(&options, given);
+	db_add_options(&options, c->limits);
+	/* An operator may be replacing the file at this moment. */
+	if (database->password_file != NULL &&
+		config_read_secret(database->password_file, &password, err) != RC_OK)
+		return err->rc = RC_UNAVAILABLE;
+	(void)snprintf(timeout, sizeof timeout, "%u", (database->connect_timeout_ms + 999) / 1000);
+	const char *const parameters[][2] = {
+		{"connect_timeout", timeout},
+		{"keepalives_idle", "10"},
+		{"keepalives_interval", "5"},
+		{"keepalives_count", "3"},
+		{"tcp_user_timeout", "20000"},
+		/* Of several hosts the one that takes writes. */
+		{"target_session_attrs", "primary"},
+		{"application_name", application_name},
+		/* The configured conninfo overrides what stands before it. */
+		{"dbname", database->conninfo},
+		{"target_session_attrs",
+			asks_for_read_write(database->conninfo) ? "primary" : NULL},
+		{"client_encoding", "UTF8"},
+		/* A pooler takes none: see db_queue_begin. */
+		{"options", database->prepared_statements ? buf_str(&options) : NULL},
+		{"password", buf_str(&password)}, /* "" is no password */
+		{NULL, NULL},
+	};
+	enum { N = sizeof parameters / sizeof parameters[0] };
+	const char *names[N], *values[N];
+	for (size_t i = 0; i < N; i++) {
+		names[i] = parameters[i][0];
+		values[i] = parameters[i][1];
+	}
+	c->pg = c->limits.is_check ? connect_for_code(names, values)
+				   : PQconnectdbParams(names, values, 1);
+	explicit_bzero(password.data, password.cap);
+	if (PQstatus(c->pg) != CONNECTION_OK)
+		return login_failed(database, c->pg, c->limits.is_check, err);
+	if (PQsetnonblocking(c->pg, 1) != 0 || PQenterPipelineMode(c->pg) != 1)
+		return err_set(err, RC_UNAVAILABLE, "no pipeline");
+	return RC_OK;
+}
+
+/* The name of a setting is the same in all languages of the server. */
+enum rc db_log_in(struct db_conn *c, const struct config_database *database,
+	const char *application_name, const char *given, struct err *err)
+{
+	if (connect_as_configured(c, database, application_name, given, err) == RC_OK)
+		return RC_OK;
+	if (c->pg == NULL || strstr(PQerrorMessage(c->pg), DB_CLIENT_CHECK) == NULL)
+		return err->rc;
+	PQfinish(c->pg);
+	c->pg = NULL;
+	c->limits.has_no_client_check = true;
+	return connect_as_configured(c, database, application_name, given, err);
+}

@@ -1,0 +1,109 @@
+/* SPDX-License-Identifier: MIT */
+/* BEGIN, COMMIT and ROLLBACK, and the savepoints that replace them in a trial. */
+#include "db/internal.h"
+
+#include "base/clock.h"
+
+enum { PLAN_MS = 1000 }; /* how long the server may use a plan */
+
+/* Instead of COMMIT it checks the deferred constraints, and defers them again. */
+void db_conn_try(struct db_conn *c, enum db_isolation level)
+{
+	c->trial_isolation = level;
+	c->trial = "DO $$ BEGIN SET CONSTRAINTS ALL IMMEDIATE; "
+		   "RAISE EXCEPTION USING ERRCODE = 'IBXTR'; "
+		   "EXCEPTION WHEN SQLSTATE 'IBXTR' THEN NULL; END $$";
+}
+
+bool db_is_trial(const struct db_conn *c)
+{
+	return c->trial != NULL;
+}
+
+void db_conn_end_trial(struct db_conn *c)
+{
+	struct err ignored;
+	if (c->trial != NULL)
+		(void)!db_exec(c, "ROLLBACK", 0, NULL, false, NULL, &ignored);
+}
+
+static void queue_rollback(struct db_conn *c)
+{
+	c->is_used = c->is_used || c->has_content; /* DISCARD SEQUENCES may have been skipped */
+	c->is_inside = c->has_content = false;
+	db_queue_as(c, AWAIT_QUERY, c->trial != NULL ? "ROLLBACK TO inboxd_trial" : "ROLLBACK");
+}
+
+void db_queue_begin_at(struct db_conn *c, enum db_isolation level)
+{
+	static const char *const begin[] = {
+		[DB_READ_COMMITTED] = "BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE",
+		[DB_REPEATABLE_READ] = "BEGIN ISOLATION LEVEL REPEATABLE READ READ WRITE",
+		[DB_SERIALIZABLE] = "BEGIN ISOLATION LEVEL SERIALIZABLE READ WRITE"};
+	uint64_t now_ms = clock_ms();
+	PGTransactionStatusType status = PQtransactionStatus(c->pg);
+	bool is_held = c->trial != NULL && status == PQTRANS_INTRANS;
+	if (c->is_inside && (status == PQTRANS_INTRANS || status == PQTRANS_INERROR))
+		queue_rollback(c);
+	c->transaction++;
+	c->is_inside = true;
+	c->isolation = level;
+	if (!is_held)
+		db_queue_as(c, AWAIT_QUERY, begin[c->trial != NULL ? c->trial_isolation : level]);
+	if (c->trial != NULL)
+		db_queue_as(c, AWAIT_QUERY, "SAVEPOINT inboxd_trial");
+	/* A plan fits the size that the tables had when it was made.  One that was made for an
+	 * empty table reads the whole table when it has grown, until somebody runs ANALYZE. */
+	if (now_ms - c->planned_ms >= PLAN_MS) {
+		c->planned_ms = now_ms;
+		db_queue_as(c, AWAIT_QUERY, "DISCARD PLANS");
+	}
+	db_queue_own_settings(c);
+}
+
+void db_queue_begin(struct db_conn *c)
+{
+	db_queue_begin_at(c, DB_READ_COMMITTED);
+}
+
+void db_queue_chain(struct db_conn *c, enum db_isolation level)
+{
+	c->is_inside = false;
+	db_queue_as(c, AWAIT_QUERY, "COMMIT");
+	db_queue_begin_at(c, level);
+}
+
+enum db_isolation db_isolation(const struct db_conn *c)
+{
+	return c->isolation;
+}
+
+uint64_t db_transaction(const struct db_conn *c)
+{
+	return c->transaction;
+}
+
+void db_queue_commit(struct db_conn *c)
+{
+	c->is_committing = c->trial == NULL;
+	c->is_inside = false;
+	db_queue_as(c, AWAIT_COMMIT, c->trial != NULL ? c->trial : "COMMIT");
+	db_queue_clean_session(c);
+}
+
+void db_queue_rollback(struct db_conn *c)
+{
+	queue_rollback(c);
+	db_queue_clean_session(c);
+}
+
+enum db_tx_state db_tx_state(const struct db_conn *c)
+{
+	PGTransactionStatusType status = PQtransactionStatus(c->pg);
+	if (c->is_lost || status == PQTRANS_UNKNOWN)
+		return DB_TX_LOST;
+	if (status == PQTRANS_INERROR)
+		return DB_TX_FAILED;
+	bool is_between_trials = c->trial != NULL && !c->is_inside;
+	return status == PQTRANS_IDLE || is_between_trials ? DB_TX_NONE : DB_TX_OPEN;
+}
