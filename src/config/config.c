@@ -1,56 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-/* The configuration as a whole: read, checked, frozen, freed. */
+/* What is asked of a configuration that has been loaded, and its end. */
 #include "config/config.h"
 
 #include "base/fd.h"
-#include "config/env.h"
-#include "config/files.h"
 #include "config/read.h"
 
 #include <arpa/inet.h>
-
-/* Makes the configuration from its tree, or returns NULL and all errors. */
-static struct config *finish(
-	struct config *c, struct yaml_node *root, bool is_role, struct diags *d, struct buf *errors)
-{
-	struct reading r = {.config = c, .pool = c->source, .diags = d, .is_role = is_role};
-	if (root != NULL) {
-		env_expand(c->source, root, &c->env_used, d);
-		privacy_mark(c->source, root);
-		build_config(&r, root);
-	}
-	if (read_end(&r, errors) && root != NULL)
-		return c;
-	config_free(c);
-	return NULL;
-}
-
-static struct config *config_new(void)
-{
-	struct config *c = xcalloc(1, sizeof *c);
-	c->source = xcalloc(1, sizeof *c->source);
-	return c;
-}
-
-struct config *config_load(const char *path, struct buf *errors)
-{
-	struct diags d = {0};
-	struct config *c = config_new();
-	AUTO(free) char *here = path[0] != '/' ? getcwd(NULL, 0) : NULL;
-	c->path = arena_printf(&c->source->memory, "%s%s%s", here != NULL ? here : "",
-		path[0] != '/' ? "/" : "", path);
-	AUTO(free) char *directory = xstrndup(c->path, (size_t)(strrchr(c->path, '/') - c->path));
-	return finish(c, files_read(c->source, path, directory, &d), false, &d, errors);
-}
-
-struct config *config_parse(const char *name, struct bytes text, struct buf *errors)
-{
-	struct diags d = {0};
-	struct config *c = config_new();
-	const struct diag_file *file = yaml_add_file(c->source, name, "", text);
-	c->path = file->name;
-	return finish(c, yaml_parse(c->source, file, &d), true, &d, errors);
-}
 
 void config_free(struct config *c)
 {

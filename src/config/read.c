@@ -160,11 +160,9 @@ bool read_scalar(struct reading *r, const struct option *o, struct yaml_node *no
 	return read_is_scalar(r, o, node) && types[o->type].check(r, o, node);
 }
 
-bool read_option(struct reading *r, const struct option *o, struct yaml_node *node, void *field)
+bool read_value(struct reading *r, const struct option *o, struct yaml_node *node, void *field)
 {
 	const struct type *t = &types[o->type];
-	if (t->check == NULL)
-		return read_list(r, o, node, field);
 	if (!read_scalar(r, o, node))
 		return false;
 	if (t->size == 0)

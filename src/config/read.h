@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* From YAML nodes to the typed configuration, with errors that say what would be right: what
- * read.c, read_list.c, build.c and check.c share. */
+ * load.c, check.c, identity.c, section.c and read.c share. */
 #ifndef INBOXD_CONFIG_READ_H
 #define INBOXD_CONFIG_READ_H
 
@@ -54,11 +54,9 @@ bool read_is_scalar(struct reading *r, const struct option *o, const struct yaml
 /* Checks a scalar by the option's type, and sets the node's number and the text to print. */
 bool read_scalar(struct reading *r, const struct option *o, struct yaml_node *node);
 
-/* Reads node into a field as enum option_type has it; texts belong to the pool.  If the value is
- * wrong, reports that, leaves the field unchanged and returns false. */
-typedef bool read_field(
-	struct reading *r, const struct option *o, struct yaml_node *node, void *field);
-read_field read_option, read_list;
+/* Reads a scalar into a field as enum option_type has it; texts belong to the pool.  If the value
+ * is wrong, reports that, leaves the field unchanged and returns false. */
+bool read_value(struct reading *r, const struct option *o, struct yaml_node *node, void *field);
 
 /* ---- sections ------------------------------------------------------------------------------ */
 
@@ -100,10 +98,6 @@ struct yaml_node **read_section(
 /* Sets an option that has no value yet to one that follows from other options. */
 void read_computed(
 	struct reading *r, enum section_id id, void *base, const char *option, const char *text);
-
-/* Fills r->config from the root; errors go to r->diags, and then the configuration can only be
- * freed. */
-void build_config(struct reading *r, struct yaml_node *root);
 
 /* ---- checks of options against each other -------------------------------------------------- */
 

@@ -1,0 +1,185 @@
+/* SPDX-License-Identifier: MIT */
+/* Makes the configuration from its files or from a text: reads each section, and has it checked. */
+#include "base/fd.h"
+#include "config/env.h"
+#include "config/files.h"
+#include "config/read.h"
+#include "config/service.h"
+
+/* ---- brokers, databases, consumers --------------------------------------------------------- */
+
+/* Reads a section into a struct that begins with its origin. */
+static void read_origin(
+	struct reading *r, enum section_id id, const char *name, const struct level *at, void *base)
+{
+	struct arena *memory = &r->pool->memory;
+	struct config_origin *origin = arena_alloc(memory, sizeof *origin);
+	*origin =
+		(struct config_origin){*at, r->pool, arena_printf(memory, "%s", buf_str(&r->path)),
+			arena_printf(memory, "%s", name), read_section(r, id, at, base)};
+	*(struct config_origin **)base = origin;
+}
+
+/* Adds a broker, database or consumer to its list in the configuration, which is sorted by name. */
+static void add_section(
+	struct reading *r, enum section_id id, const char *name, const struct level *at)
+{
+	const struct section *section = schema_section(id);
+	struct named {
+		struct config_origin *origin;
+		char *name;
+	} *new = arena_zalloc(&r->pool->memory, section->size);
+	struct {
+		struct named **items;
+		size_t n;
+	} list;
+	void *field = (char *)r->config + section->list;
+	read_origin(r, id, name, at, new);
+	new->name = new->origin->name;
+	memcpy(&list, field, sizeof list);
+	list.items = arena_grow(&r->pool->memory, list.items, list.n);
+	size_t i = list.n++;
+	for (; i > 0 && strcmp(list.items[i - 1]->name, name) > 0; i--)
+		list.items[i] = list.items[i - 1];
+	list.items[i] = new;
+	memcpy(field, &list, sizeof list);
+	if (id == SECTION_BROKER)
+		check_broker(r, (struct config_broker *)new);
+	if (id == SECTION_CONSUMER)
+		check_consumer(r, (struct config_consumer *)new);
+}
+
+/* A map of names to sections. */
+static void read_many(struct reading *r, const struct yaml_node *map, struct yaml_node *defaults,
+	enum section_id id)
+{
+	bool is_empty = map->kind == NODE_NULL || (map->kind == NODE_MAP && map->n == 0);
+	if (!map->is_broken && (is_empty || map->kind != NODE_MAP))
+		read_error(r, map->place, "%s\nwrite a name, and its options indented below it",
+			is_empty ? "is empty" : "must be a map of names");
+	for (size_t i = 0; map->kind == NODE_MAP && i < map->n; i++) {
+		const struct yaml_node *key = map->keys[i];
+		struct level at = {map->items[i], defaults, key->place};
+		if (!key->is_broken && !scalar_is_name(key->text))
+			read_error(r, key->place, ": \"%s\" cannot be a name\n" SCALAR_NAME_HINT,
+				diag_quoted(&r->pool->memory, key->text));
+		size_t mark = read_enter(r, key->text);
+		add_section(r, id, key->text, &at);
+		read_leave(r, mark);
+	}
+}
+
+/* `broker:` or `brokers:`.  Without both there is one with default options, but none in a role. */
+static void read_one_or_many(struct reading *r, const struct yaml_node *root, const char *one,
+	const char *many, enum section_id id)
+{
+	struct yaml_node *single = yaml_find(root, one), *map = yaml_find(root, many);
+	struct level at = {single, NULL, yaml_key_place(root, one)};
+	if (single != NULL && map != NULL)
+		diag_add(r->diags, yaml_key_place(root, many),
+			"\"%s\" and \"%s\" exclude each other\n"
+			"put the single one into \"%s\", under the name default",
+			one, many, many);
+	size_t mark = read_enter(r, map != NULL ? many : one);
+	if (map != NULL)
+		read_many(r, map, NULL, id);
+	else if (single != NULL || !r->is_role)
+		add_section(r, id, "default", &at);
+	read_leave(r, mark);
+}
+
+/* Values in defaults are wrong or right by themselves, whether a consumer uses them or not. */
+static void check_defaults(struct reading *r, struct yaml_node *defaults)
+{
+	struct config_consumer c = {0};
+	struct level at = {defaults, NULL, defaults->place};
+	size_t mark = read_enter(r, "defaults");
+	r->is_defaults = true;
+	read_origin(r, SECTION_CONSUMER, "", &at, &c);
+	check_rules(r, &c);
+	r->is_defaults = false;
+	read_leave(r, mark);
+	key_rule_done(&c.key);
+	key_rule_done(&c.fingerprint);
+	order_rule_done(&c.order);
+}
+
+/* ---- the whole ----------------------------------------------------------------------------- */
+
+static void set_runtime_directory(struct reading *r, const char *directory)
+{
+	AUTO(free) char *service = service_name(directory);
+	AUTO(free) char *text = service_runtime_directory(service != NULL ? service : "inboxd");
+	read_computed(r, SECTION_TOP, r->config, "runtime_directory", text);
+}
+
+/* After an error, which goes to r->diags, the configuration can only be freed. */
+static void build_config(struct reading *r, struct yaml_node *root)
+{
+	struct yaml_node *defaults = yaml_find(root, "defaults");
+	const struct yaml_node *consumers = yaml_find(root, "consumers");
+	const struct config *c = r->config;
+	struct level at = {root, NULL, root->place};
+	bool has_work = r->is_role || consumers != NULL;
+	read_origin(r, SECTION_TOP, "", &at, r->config);
+	set_runtime_directory(r, root->place.file->directory);
+	read_one_or_many(r, root, "broker", "brokers", SECTION_BROKER);
+	read_one_or_many(r, root, "database", "databases", SECTION_DATABASE);
+	check_web(r);
+	check_traces(r);
+	if (defaults != NULL)
+		check_defaults(r, defaults);
+	size_t mark = read_enter(r, "consumers");
+	if (consumers != NULL)
+		read_many(r, consumers, defaults, SECTION_CONSUMER);
+	check_identities(r);
+	for (size_t i = 0; i < c->n_databases; i++)
+		has_work = has_work || c->databases[i]->outbox; /* which is published */
+	if (!has_work)
+		read_error(r, root->place,
+			"is missing\nconsumers: the consumers, by name; at least one");
+	read_leave(r, mark);
+}
+
+/* Makes the configuration from its tree, or returns NULL and all errors. */
+static struct config *finish(
+	struct config *c, struct yaml_node *root, bool is_role, struct diags *d, struct buf *errors)
+{
+	struct reading r = {.config = c, .pool = c->source, .diags = d, .is_role = is_role};
+	if (root != NULL) {
+		env_expand(c->source, root, &c->env_used, d);
+		privacy_mark(c->source, root);
+		build_config(&r, root);
+	}
+	if (read_end(&r, errors) && root != NULL)
+		return c;
+	config_free(c);
+	return NULL;
+}
+
+static struct config *config_new(void)
+{
+	struct config *c = xcalloc(1, sizeof *c);
+	c->source = xcalloc(1, sizeof *c->source);
+	return c;
+}
+
+struct config *config_load(const char *path, struct buf *errors)
+{
+	struct diags d = {0};
+	struct config *c = config_new();
+	AUTO(free) char *here = path[0] != '/' ? getcwd(NULL, 0) : NULL;
+	c->path = arena_printf(&c->source->memory, "%s%s%s", here != NULL ? here : "",
+		path[0] != '/' ? "/" : "", path);
+	AUTO(free) char *directory = xstrndup(c->path, (size_t)(strrchr(c->path, '/') - c->path));
+	return finish(c, files_read(c->source, path, directory, &d), false, &d, errors);
+}
+
+struct config *config_parse(const char *name, struct bytes text, struct buf *errors)
+{
+	struct diags d = {0};
+	struct config *c = config_new();
+	const struct diag_file *file = yaml_add_file(c->source, name, "", text);
+	c->path = file->name;
+	return finish(c, yaml_parse(c->source, file, &d), true, &d, errors);
+}
