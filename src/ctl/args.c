@@ -1,20 +1,19 @@
 /* SPDX-License-Identifier: MIT */
-/* The command line: finds command, verb and options in their tables, and prints help from them. */
+/* The options of a command: takes them from the command line by their table, and prints its help.
+ */
 #include "ctl/ctl.h"
 
 #include <getopt.h>
-#include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
-#include "base/utf8.h"
 #include "base/version.h"
 #include "config/scalar.h"
 
-enum { MOST_NAMES = 16, FIRST_LONG = 0x100 };
+enum { FIRST_LONG = 0x100 };
 
-/* ---- options -------------------------------------------------------------------------------- */
+#define DEFAULT_CONFIG INBOXD_SYSCONFDIR "/inboxd/inboxd.yaml"
+const char ctl_default_config[] = DEFAULT_CONFIG;
 
 static enum rc take_draft(void *to, const char *option, const char *argument, struct err *err)
 {
@@ -42,8 +41,7 @@ static const struct ctl_option shared[] = {
 		.shared = CTL_LOGIN},
 	{0, "schema", "NAME", "schema of inboxd, if not as configured", TO(schema),
 		.shared = CTL_LOGIN},
-	{'c', "config", "FILE", "configuration (default " INBOXD_SYSCONFDIR "/inboxd/inboxd.yaml)",
-		TO(config_path)},
+	{'c', "config", "FILE", "configuration (default " DEFAULT_CONFIG ")", TO(config_path)},
 	{0, "json", NULL, "print data as JSON", TO(json)},
 	{'h', "help", NULL, "print this help", TO(help)},
 };
@@ -119,9 +117,9 @@ void ctl_print_help(FILE *out, const struct ctl_command *command)
 	(void)fprintf(out, "Usage: inboxctl %s%s[OPTION…]%s%s\n\n%s.\n", command->name,
 		command->name[0] != '\0' ? " " : "", command->operands[0] != '\0' ? " " : "",
 		command->operands, command->summary);
-	for (size_t i = 1; command == ctl_commands[0] && ctl_commands[i] != NULL; i++)
-		(void)fprintf(out, "%s  %-10s %s\n", i == 1 ? "\nCommands:\n" : "",
-			ctl_commands[i]->name, ctl_commands[i]->summary);
+	for (size_t i = 0; command->commands != NULL && command->commands[i] != NULL; i++)
+		(void)fprintf(out, "%s  %-10s %s\n", i == 0 ? "\nCommands:\n" : "",
+			command->commands[i]->name, command->commands[i]->summary);
 	if (command->details != NULL)
 		(void)fprintf(out, "%s\n", command->details);
 	(void)fprintf(out, "\nOptions:\n");
@@ -149,104 +147,4 @@ enum rc ctl_take_number(void *to, const char *option, const char *argument, stru
 	return ctl_number(argument, UINT32_MAX, to)
 		? RC_OK
 		: err_set(err, RC_REJECT, "--%s: \"%s\" is no number from 1 on", option, argument);
-}
-
-/* ---- commands ------------------------------------------------------------------------------- */
-
-static const struct ctl_option program_options[] = {
-	{'V', "version", NULL, "print the version", TO(version)},
-};
-
-static const struct ctl_command program = {.name = "",
-	.operands = "COMMAND …",
-	.summary = "Looks after inboxd and its messages",
-	.details = "\nExit codes: 0 done, 1 no, otherwise as in sysexits(3): 64 usage, 65 data, "
-		   "66 input file,\n"
-		   "69 server away, 74 output, 75 try again, 77 permission, 78 configuration.",
-	.options = program_options,
-	.n_options = 1,
-	.takes_command = true};
-
-const struct ctl_command *const ctl_commands[] = {&program, &ctl_migrate, &ctl_status, &ctl_doctor,
-	&ctl_metrics, &ctl_pause, &ctl_resume, &ctl_consumers, &ctl_parked, &ctl_message,
-	&ctl_actions, &ctl_publish, &ctl_try, &ctl_once, &ctl_complete, NULL};
-
-static const struct ctl_command *find_command(const struct ctl *ctl, const char *name)
-{
-	const char *names[MOST_NAMES] = {NULL};
-	struct err err;
-	for (size_t i = 1; ctl_commands[i] != NULL; i++)
-		names[i - 1] = ctl_commands[i]->name;
-	size_t at = ctl_find_name("command", name, names, &err);
-	if (at != SIZE_MAX)
-		return ctl_commands[at + 1];
-	for (size_t i = 1; ctl_commands[i] != NULL; i++)
-		for (const struct ctl_verb *v = ctl_commands[i]->verbs; v->name != NULL; v++)
-			if (strcmp(v->name, name) == 0)
-				ctl_fail(ctl, EX_USAGE,
-					"there is no command \"%s\"; did you mean \"%s %s\"?", name,
-					ctl_commands[i]->name, name);
-	ctl_fail(ctl, EX_USAGE, "%s", err.text);
-}
-
-static const struct ctl_verb *find_verb(const struct ctl *ctl, const char *name)
-{
-	const struct ctl_verb *verbs = ctl->command->verbs;
-	const char *names[MOST_NAMES] = {NULL};
-	struct err err;
-	if (verbs[0].name == NULL || name == NULL)
-		return &verbs[0];
-	for (size_t i = 0; verbs[i].run != NULL; i++)
-		names[i] = verbs[i].name;
-	size_t at = ctl_find_name("command", name, names, &err);
-	if (at == SIZE_MAX)
-		ctl_fail(ctl, EX_USAGE, "%s", err.text);
-	return &verbs[at];
-}
-
-static int run(struct ctl *ctl, int argc, char **argv)
-{
-	ctl_take_options(ctl, argc, argv);
-	const struct ctl_verb *verb = find_verb(ctl, argv[optind]);
-	/* `discard --all --limit 1` would discard everything. */
-	for (size_t i = 0; i < ctl->command->n_options; i++) {
-		const struct ctl_option *o = &ctl->command->options[i];
-		if ((ctl->given & 1u << i) != 0 && o->verbs != NULL &&
-			strstr(o->verbs, verb->name) == NULL)
-			ctl_fail(ctl, EX_USAGE, "--%s is not for %s", o->name, verb->name);
-	}
-	int first = optind + (verb->name != NULL && optind < argc);
-	ctl->verb = verb->name;
-	ctl->n_operands = argc - first;
-	ctl->operands = argv + first;
-	if (verb->operands >= 0 && ctl->n_operands != verb->operands)
-		ctl_fail(ctl, EX_USAGE, "%s takes %s", verb->name != NULL ? verb->name : "it",
-			verb->takes);
-	return verb->run(ctl);
-}
-
-static const char *person(void)
-{
-	const struct passwd *user = getpwuid(getuid());
-	const char *sudo_user = getenv("SUDO_USER");
-	return sudo_user != NULL ? sudo_user : user != NULL ? user->pw_name : "";
-}
-
-void ctl_main(int argc, char **argv)
-{
-	struct ctl start = {
-		.command = &program, .config_path = INBOXD_SYSCONFDIR "/inboxd/inboxd.yaml"};
-	ctl_take_options(&start, argc, argv);
-	if (optind == argc)
-		ctl_fail(&start, EX_USAGE, "a command is missing");
-	const struct ctl_command *command = find_command(&start, argv[optind]);
-	struct ctl *ctl = xcalloc(1, command->size);
-	*ctl = start;
-	ctl->command = command;
-	ctl->given = 0;
-	utf8_clean(bytes_str(person()), ctl->person, sizeof ctl->person);
-	argc -= optind;
-	argv += optind;
-	optind = 0; /* getopt begins anew */
-	ctl_exit(ctl, run(ctl, argc, argv));
 }

@@ -36,10 +36,10 @@ static void read_word(struct line *l, const char *word)
 	} else if (word[0] == '-' && word[1] != '\0') {
 		const struct ctl_option *o = find_option(l->command, word);
 		l->option = o != NULL && o->argument != NULL ? o : NULL;
-	} else if (l->command == ctl_commands[0]) {
-		for (size_t i = 1; ctl_commands[i] != NULL; i++)
-			if (strcmp(word, ctl_commands[i]->name) == 0)
-				l->command = ctl_commands[i];
+	} else if (l->command->commands != NULL) {
+		for (const struct ctl_command *const *c = l->command->commands; *c != NULL; c++)
+			if (strcmp(word, (*c)->name) == 0)
+				l->command = *c;
 		l->verb = l->command->verbs[0].name == NULL ? l->command->verbs : NULL;
 	} else if (l->verb == NULL) {
 		for (const struct ctl_verb *v = l->command->verbs; v->name != NULL; v++)
@@ -96,9 +96,9 @@ static bool offer_next(const struct line *l, const char *begun)
 	}
 	if (begun[0] == '-')
 		offer_options(l, begun);
-	else if (l->command == ctl_commands[0])
-		for (size_t i = 1; ctl_commands[i] != NULL; i++)
-			offer(begun, ctl_commands[i]->name, ctl_commands[i]->summary);
+	else if (l->command->commands != NULL)
+		for (const struct ctl_command *const *c = l->command->commands; *c != NULL; c++)
+			offer(begun, (*c)->name, (*c)->summary);
 	else if (l->verb == NULL)
 		for (const struct ctl_verb *v = l->command->verbs; v->name != NULL; v++)
 			offer(begun, v->name, "");
@@ -111,7 +111,7 @@ static bool offer_next(const struct line *l, const char *begun)
 
 static int run(struct ctl *ctl)
 {
-	struct line l = {.command = ctl_commands[0], .config_path = ctl->config_path};
+	struct line l = {.command = ctl->program, .config_path = ctl->config_path};
 	const int last = ctl->n_operands - 1;
 	for (int i = 0; i < last; i++)
 		read_word(&l, ctl->operands[i]);

@@ -21,6 +21,7 @@
 
 /* A command that runs.  The struct of a command with options of its own begins with it. */
 struct ctl {
+	const struct ctl_command *program; /* inboxctl itself, with all commands */
 	const struct ctl_command *command;
 	const char *verb; /* NULL: the command has none */
 	int n_operands;
@@ -77,18 +78,24 @@ struct ctl_command {
 	bool takes_command;       /* options behind its first operand are not its own */
 	size_t size;              /* of its struct */
 	struct ctl_verb verbs[8]; /* up to one without `run`; the first is the default */
+	const struct ctl_command *const *commands; /* up to a NULL; only the program has some */
 };
 
 extern const struct ctl_command ctl_migrate, ctl_publish, ctl_try, ctl_once, ctl_status,
 	ctl_metrics, ctl_pause, ctl_resume, ctl_consumers, ctl_parked, ctl_message, ctl_actions,
 	ctl_doctor, ctl_complete;
 
-/* ---- args.c --------------------------------------------------------------------------------- */
+/* ---- commands.c ----------------------------------------------------------------------------- */
 
-extern const struct ctl_command *const ctl_commands[]; /* up to a NULL */
+/* The program itself, and then its commands, up to a NULL. */
+extern const struct ctl_command *const ctl_commands[];
 
 /* Finds the command, takes its options and runs it. */
 _Noreturn void ctl_main(int argc, char **argv);
+
+/* ---- args.c --------------------------------------------------------------------------------- */
+
+extern const char ctl_default_config[]; /* a path */
 
 /* All options of a command, its own first.  Returns their number. */
 enum { CTL_OPTIONS_MAX = 24 };
@@ -98,7 +105,6 @@ size_t ctl_list_options(
 /* Stores the values of options, and answers --help.  The operands begin at argv[optind]. */
 void ctl_take_options(struct ctl *ctl, int argc, char **argv);
 
-/* ctl_commands[0] stands for the program itself. */
 void ctl_print_help(FILE *out, const struct ctl_command *command);
 
 /* Reads a decimal number from 1 to most; false if the text is anything else. */

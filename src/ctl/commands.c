@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: MIT */
+/* The table of the commands: finds the one that the command line names, and runs it. */
+#include "ctl/ctl.h"
+
+#include <getopt.h>
+#include <pwd.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/utf8.h"
+
+enum { MOST_NAMES = 16 };
+
+static const struct ctl_option program_options[] = {
+	{'V', "version", NULL, "print the version", offsetof(struct ctl, version)},
+};
+
+static const struct ctl_command program = {.name = "",
+	.operands = "COMMAND …",
+	.summary = "Looks after inboxd and its messages",
+	.details = "\nExit codes: 0 done, 1 no, otherwise as in sysexits(3): 64 usage, 65 data, "
+		   "66 input file,\n"
+		   "69 server away, 74 output, 75 try again, 77 permission, 78 configuration.",
+	.options = program_options,
+	.n_options = 1,
+	.takes_command = true,
+	.commands = ctl_commands + 1};
+
+const struct ctl_command *const ctl_commands[] = {&program, &ctl_migrate, &ctl_status, &ctl_doctor,
+	&ctl_metrics, &ctl_pause, &ctl_resume, &ctl_consumers, &ctl_parked, &ctl_message,
+	&ctl_actions, &ctl_publish, &ctl_try, &ctl_once, &ctl_complete, NULL};
+
+static const struct ctl_command *find_command(const struct ctl *ctl, const char *name)
+{
+	const char *names[MOST_NAMES] = {NULL};
+	struct err err;
+	for (size_t i = 1; ctl_commands[i] != NULL; i++)
+		names[i - 1] = ctl_commands[i]->name;
+	size_t at = ctl_find_name("command", name, names, &err);
+	if (at != SIZE_MAX)
+		return ctl_commands[at + 1];
+	for (size_t i = 1; ctl_commands[i] != NULL; i++)
+		for (const struct ctl_verb *v = ctl_commands[i]->verbs; v->name != NULL; v++)
+			if (strcmp(v->name, name) == 0)
+				ctl_fail(ctl, EX_USAGE,
+					"there is no command \"%s\"; did you mean \"%s %s\"?", name,
+					ctl_commands[i]->name, name);
+	ctl_fail(ctl, EX_USAGE, "%s", err.text);
+}
+
+static const struct ctl_verb *find_verb(const struct ctl *ctl, const char *name)
+{
+	const struct ctl_verb *verbs = ctl->command->verbs;
+	const char *names[MOST_NAMES] = {NULL};
+	struct err err;
+	if (verbs[0].name == NULL || name == NULL)
+		return &verbs[0];
+	for (size_t i = 0; verbs[i].run != NULL; i++)
+		names[i] = verbs[i].name;
+	size_t at = ctl_find_name("command", name, names, &err);
+	if (at == SIZE_MAX)
+		ctl_fail(ctl, EX_USAGE, "%s", err.text);
+	return &verbs[at];
+}
+
+static int run(struct ctl *ctl, int argc, char **argv)
+{
+	ctl_take_options(ctl, argc, argv);
+	const struct ctl_verb *verb = find_verb(ctl, argv[optind]);
+	/* `discard --all --limit 1` would discard everything. */
+	for (size_t i = 0; i < ctl->command->n_options; i++) {
+		const struct ctl_option *o = &ctl->command->options[i];
+		if ((ctl->given & 1u << i) != 0 && o->verbs != NULL &&
+			strstr(o->verbs, verb->name) == NULL)
+			ctl_fail(ctl, EX_USAGE, "--%s is not for %s", o->name, verb->name);
+	}
+	int first = optind + (verb->name != NULL && optind < argc);
+	ctl->verb = verb->name;
+	ctl->n_operands = argc - first;
+	ctl->operands = argv + first;
+	if (verb->operands >= 0 && ctl->n_operands != verb->operands)
+		ctl_fail(ctl, EX_USAGE, "%s takes %s", verb->name != NULL ? verb->name : "it",
+			verb->takes);
+	return verb->run(ctl);
+}
+
+static const char *person(void)
+{
+	const struct passwd *user = getpwuid(getuid());
+	const char *sudo_user = getenv("SUDO_USER");
+	return sudo_user != NULL ? sudo_user : user != NULL ? user->pw_name : "";
+}
+
+void ctl_main(int argc, char **argv)
+{
+	struct ctl start = {
+		.program = &program, .command = &program, .config_path = ctl_default_config};
+	ctl_take_options(&start, argc, argv);
+	if (optind == argc)
+		ctl_fail(&start, EX_USAGE, "a command is missing");
+	const struct ctl_command *command = find_command(&start, argv[optind]);
+	struct ctl *ctl = xcalloc(1, command->size);
+	*ctl = start;
+	ctl->command = command;
+	ctl->given = 0;
+	utf8_clean(bytes_str(person()), ctl->person, sizeof ctl->person);
+	argc -= optind;
+	argv += optind;
+	optind = 0; /* getopt begins anew */
+	ctl_exit(ctl, run(ctl, argc, argv));
+}
