@@ -103,8 +103,7 @@ ROOMS := base stats message config ipc mq db inbox host relay
 ROLES := supervisor consumer worker publisher janitor web tracer check
 LIB_SRC := $(sort $(wildcard $(ROOMS:%=src/%/*.c)))
 ROLE_SRC := $(sort $(wildcard $(ROLES:%=src/%/*.c)))
-# `inboxctl once` lends its session to a program, as the handler exec does.
-CTL_SRC := $(sort $(wildcard src/ctl/*.c src/ctl/*/*.c)) src/handlers/exec/session.c
+CTL_SRC := $(sort $(wildcard src/ctl/*.c src/ctl/*/*.c))
 HANDLER_SRC := $(sort $(wildcard src/handlers/*.c src/handlers/examples/*.c))
 # The programs' handler is larger: it brings the relay, and what both use of base/.
 EXEC_SRC := $(sort $(wildcard src/handlers/exec/*.c src/relay/*.c)) \

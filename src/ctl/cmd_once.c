@@ -12,8 +12,8 @@
 #include "base/clock.h"
 #include "base/fd.h"
 #include "base/proc.h"
-#include "handlers/exec/session.h"
 #include "inbox/inbox.h"
+#include "relay/sockets.h"
 
 enum {
 	FILE_MAX = 256 << 20,
@@ -30,7 +30,7 @@ struct once {
 	const char *consumer, *key, *fingerprint, *sql_path;
 	struct buf sql;
 	struct config_database login;
-	struct session session;
+	struct sockets sockets;
 	struct relay_loan loan;
 	struct db_result *claimed; /* whether the key is new, and two values for the gate */
 };
@@ -60,11 +60,11 @@ static void set_environment(const struct once *o, PGconn *conn)
 			unsetenv(name) != 0)
 			i++;
 	}
-	(void)setenv("PGHOST", o->session.directory, 1);
-	(void)setenv("PGPORT", SESSION_PORT, 1);
+	(void)setenv("PGHOST", o->sockets.directory, 1);
+	(void)setenv("PGPORT", SOCKETS_PORT, 1);
 	(void)setenv("PGUSER", PQuser(conn), 1);
 	(void)setenv("PGDATABASE", PQdb(conn), 1);
-	(void)putenv(session_url_variable(conn, o->session.directory));
+	(void)putenv(sockets_url_variable(conn, o->sockets.directory));
 	(void)setenv("INBOXD_KEY", o->key, 1);
 }
 
@@ -98,31 +98,31 @@ static _Noreturn void be_job(struct once *o, PGconn *conn)
 
 /* ---- serving it ------------------------------------------------------------------------------ */
 
-static bool can_commit(const struct session *s)
+static bool can_commit(const struct sockets *s)
 {
 	return stop_signal == 0 && !s->is_lost && relay_report(s->relay)->state == RELAY_RUNS;
 }
 
-static bool can_go_on(const struct session *s)
+static bool can_go_on(const struct sockets *s)
 {
 	return can_commit(s) && !relay_is_stopped(s->relay);
 }
 
 /* Moves data between the job's connections and the server.  False: there was none in time. */
-static bool move(struct session *s, int timeout_ms)
+static bool move(struct sockets *s, int timeout_ms)
 {
 	AUTO(free) struct pollfd *fds = xcalloc(2 + s->n, sizeof *fds);
-	session_write(s);
-	bool is_pending = session_has_pending(s);
-	uint64_t due_ms = session_deadline_ms(s);
+	sockets_write(s);
+	bool is_pending = sockets_has_pending(s);
+	uint64_t due_ms = sockets_deadline_ms(s);
 	if (due_ms < clock_ms() + (uint64_t)timeout_ms)
 		timeout_ms = (int)clock_left_ms(due_ms);
-	int n_ready = poll(fds, session_poll(s, fds), is_pending ? 0 : timeout_ms);
-	session_move(s, fds);
+	int n_ready = poll(fds, sockets_poll(s, fds), is_pending ? 0 : timeout_ms);
+	sockets_move(s, fds);
 	return is_pending || n_ready != 0;
 }
 
-static void wait_until_quiet(struct session *s)
+static void wait_until_quiet(struct sockets *s)
 {
 	while (can_commit(s) && !relay_is_quiet(s->relay))
 		(void)move(s, WATCH_MS);
@@ -130,7 +130,7 @@ static void wait_until_quiet(struct session *s)
 
 /* Serves the job until it has ended, or cannot go on in this transaction.  True: it has ended, with
  * this status as by wait(2). */
-static bool serve(struct session *s, pid_t pid, int *ret_status)
+static bool serve(struct sockets *s, pid_t pid, int *ret_status)
 {
 	while (can_go_on(s)) {
 		if (waitpid(pid, ret_status, WNOHANG) == pid)
@@ -141,19 +141,19 @@ static bool serve(struct session *s, pid_t pid, int *ret_status)
 }
 
 /* What the job has sent is executed, as by any server. */
-static void finish(struct session *s)
+static void finish(struct sockets *s)
 {
 	do
 		wait_until_quiet(s);
 	while (can_go_on(s) && move(s, 0));
-	session_drop_connections(s);
+	sockets_drop_connections(s);
 	wait_until_quiet(s);
 	relay_end(s->relay);
 	wait_until_quiet(s);
 }
 
 /* Passes a signal on, and gives the job time to clean up.  Returns our exit code. */
-static int stop(struct session *s, pid_t pid)
+static int stop(struct sockets *s, pid_t pid)
 {
 	uint64_t until_ms = clock_ms() + STOP_MS;
 	if (waitpid(pid, NULL, WNOHANG) == 0)
@@ -164,7 +164,7 @@ static int stop(struct session *s, pid_t pid)
 }
 
 /* Why the work of a job that has not failed must not be committed; NULL: it may. */
-static const char *objection(const struct session *s)
+static const char *objection(const struct sockets *s)
 {
 	const struct relay_report *report = relay_report(s->relay);
 	if (report->reason != NULL)
@@ -201,7 +201,7 @@ static void require(struct once *o, enum rc rc, const struct err *err)
 {
 	if (rc == RC_OK)
 		return;
-	session_close(&o->session);
+	sockets_close(&o->sockets);
 	ctl_fail_err(&o->ctl, err);
 }
 
@@ -209,7 +209,7 @@ static void open_session(struct once *o)
 {
 	struct ctl *ctl = &o->ctl;
 	struct err err;
-	o->session.listener = o->session.lock_fd = o->session.all_fd = -1;
+	o->sockets.listener = o->sockets.lock_fd = o->sockets.all_fd = -1;
 	o->login = ctl_login(ctl);
 	if (!o->login.prepared_statements)
 		ctl_fail(ctl, EX_CONFIG,
@@ -219,7 +219,7 @@ static void open_session(struct once *o)
 		db_conn_open(&o->login, "inboxctl once",
 			(struct db_limits){.is_for_programs = true}, &ctl->db, &err),
 		&err);
-	const char *error = session_open(&o->session, db_raw_begin(ctl->db), false);
+	const char *error = sockets_open(&o->sockets, db_raw_begin(ctl->db), false);
 	if (error != NULL)
 		ctl_fail(ctl, EX_UNAVAILABLE, "%s", error);
 	require(o, db_raw_end(ctl->db, &err), &err);
@@ -227,7 +227,7 @@ static void open_session(struct once *o)
 
 static _Noreturn void fail_to_claim(struct once *o, const struct err *err)
 {
-	session_close(&o->session);
+	sockets_close(&o->sockets);
 	if (strcmp(err->sqlstate, "3F000") == 0 || strcmp(err->sqlstate, "42883") == 0)
 		ctl_fail(&o->ctl, EX_CONFIG, "%s; run `inboxctl migrate`", err_words(err));
 	if (strcmp(err->sqlstate, "42501") == 0)
@@ -268,21 +268,21 @@ static bool claim(struct once *o)
 static void lend_session(struct once *o, PGconn *conn)
 {
 	o->loan.transaction = db_transaction(o->ctl.db);
-	session_take(&o->session, conn, &o->loan);
+	sockets_take(&o->sockets, conn, &o->loan);
 }
 
 /* The job waits for a higher isolation level.  If it has nothing to lose yet, it gets a new
  * transaction.  False: it has, or another start has done the job meanwhile. */
 static bool raise_isolation(struct once *o, bool *ret_is_new)
 {
-	struct session *s = &o->session;
+	struct sockets *s = &o->sockets;
 	const struct relay_report *report = relay_report(s->relay);
 	struct err err;
 	relay_end(s->relay);
 	wait_until_quiet(s);
 	if (!can_commit(s) || report->has_changed || report->has_left_open)
 		return false;
-	session_give_back(s);
+	sockets_release(s);
 	require(o, db_raw_end(o->ctl.db, &err), &err);
 	o->loan.isolation = report->isolation;
 	o->loan.previous = PREVIOUS_ROLLED_BACK;
@@ -296,7 +296,7 @@ static bool raise_isolation(struct once *o, bool *ret_is_new)
  * Otherwise the end of the session rolls it back. */
 static bool run_job(struct once *o)
 {
-	struct session *s = &o->session;
+	struct sockets *s = &o->sockets;
 	PGconn *conn = db_raw_begin(o->ctl.db);
 	struct err err;
 	int status = 0;
@@ -331,7 +331,7 @@ static bool run_job(struct once *o)
 		return false;
 	(void)fprintf(stderr,
 		"inboxctl once: %s; its transaction is rolled back, and it may run again\n", why);
-	session_close(s);
+	sockets_close(s);
 	ctl_exit(&o->ctl, code != 0 ? code : EX_TEMPFAIL);
 }
 
@@ -368,7 +368,7 @@ static int run(struct ctl *ctl)
 		.patience_ms = PATIENCE_MS};
 	bool is_new = claim(o) && run_job(o);
 	commit(o);
-	session_close(&o->session);
+	sockets_close(&o->sockets);
 	if (ctl->json)
 		(void)printf("{\"outcome\": \"%s\"}\n", is_new ? "done" : "duplicate");
 	else if (!is_new)

@@ -4,7 +4,7 @@
 #ifndef INBOXD_RELAY_ANSWER_H
 #define INBOXD_RELAY_ANSWER_H
 
-#include "relay/session.h"
+#include "relay/internal.h"
 
 /* Reasons for which a message fails. */
 extern const char answer_same_name[], answer_lost_cursor[];

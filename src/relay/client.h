@@ -3,7 +3,7 @@
 #ifndef INBOXD_RELAY_CLIENT_H
 #define INBOXD_RELAY_CLIENT_H
 
-#include "relay/session.h"
+#include "relay/internal.h"
 
 /* Takes its messages, as far as that is possible now. */
 void client_run(struct relay_client *c);

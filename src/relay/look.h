@@ -3,7 +3,7 @@
 #ifndef INBOXD_RELAY_LOOK_H
 #define INBOXD_RELAY_LOOK_H
 
-#include "relay/session.h"
+#include "relay/internal.h"
 
 /* The last user of the server runs something with these effects: looks are due after it. */
 void look_expect(struct relay *r, const struct effects *e);

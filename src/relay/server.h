@@ -3,7 +3,7 @@
 #ifndef INBOXD_RELAY_SERVER_H
 #define INBOXD_RELAY_SERVER_H
 
-#include "relay/session.h"
+#include "relay/internal.h"
 
 static inline bool server_is_awaited(const struct relay *r)
 {

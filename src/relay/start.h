@@ -3,7 +3,7 @@
 #ifndef INBOXD_RELAY_START_H
 #define INBOXD_RELAY_START_H
 
-#include "relay/session.h"
+#include "relay/internal.h"
 
 /* Takes the packets of a connection that has not started; that needs no turn unless it changes
  * settings. */

@@ -5,7 +5,7 @@
 #ifndef INBOXD_RELAY_STATE_H
 #define INBOXD_RELAY_STATE_H
 
-#include "relay/session.h"
+#include "relay/internal.h"
 
 /* Chooses the settings for the next statement, which may use a cursor; NULL: it uses none. */
 void state_choose(struct relay_client *c, const struct name *cursor);

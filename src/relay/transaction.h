@@ -4,7 +4,7 @@
 #ifndef INBOXD_RELAY_TRANSACTION_H
 #define INBOXD_RELAY_TRANSACTION_H
 
-#include "relay/session.h"
+#include "relay/internal.h"
 
 /* Whether an earlier statement makes this one fail.  Then transaction_refuse gives the error; it
  * returns the same as answer_refuse. */

@@ -8,7 +8,7 @@
 #ifndef INBOXD_RELAY_TURN_H
 #define INBOXD_RELAY_TURN_H
 
-#include "relay/session.h"
+#include "relay/internal.h"
 
 /* Gives c the server, with its state and its levels on top, for a statement with these effects.
  * NULL: for a message that executes nothing.  cursor: the one that it uses, or NULL.  Looks are

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "environment.h"
 
-#include "session.h"
+#include "relay/sockets.h"
 
 #include "base/fd.h"
 #include "handlers/common/unfit.h"
@@ -66,12 +66,12 @@ void environment_init(struct environment *e, const struct inboxd_host *host,
 {
 	*e = (struct environment){0};
 	take(e, xasprintf("PGHOST=%s", directory));
-	take(e, xstrdup("PGPORT=" SESSION_PORT));
+	take(e, xstrdup("PGPORT=" SOCKETS_PORT));
 	take(e, xasprintf("PGUSER=%s", PQuser(conn)));
 	take(e, xasprintf("PGDATABASE=%s", PQdb(conn)));
 	add_options(e, host, call);
 	if (!has(e, "DATABASE_URL"))
-		take(e, session_url_variable(conn, directory));
+		take(e, sockets_url_variable(conn, directory));
 	for (char **p = environ; *p != NULL; p++)
 		if (!is_private(*p) && !has(e, *p))
 			take(e, xstrdup(*p));

@@ -61,13 +61,13 @@ static int wait_for_some(struct exec *x, size_t n, int timeout)
 {
 	struct epoll_event events[EVENTS_AT_ONCE];
 	int n_ready = 0;
-	bool is_plain = x->session.all_fd >= 0;
+	bool is_plain = x->sockets.all_fd >= 0;
 	for (size_t i = 0; i < n && is_plain; i++)
 		is_plain = x->fds[i].fd < 0 ? i == INPUT_FD || timeout == 0
 					    : x->fds[i].events == POLLIN;
 	if (!is_plain)
 		return poll(x->fds, n, timeout);
-	int n_events = epoll_wait(x->session.all_fd, events, EVENTS_AT_ONCE, timeout);
+	int n_events = epoll_wait(x->sockets.all_fd, events, EVENTS_AT_ONCE, timeout);
 	for (int e = 0; e < n_events; e++) {
 		size_t i = 0;
 		while (i < n && x->fds[i].fd != events[e].data.fd)
@@ -83,20 +83,20 @@ static int wait_for_some(struct exec *x, size_t n, int timeout)
 bool exec_move(struct exec *x, uint64_t until_ms)
 {
 	const struct program *p = &x->program;
-	uint64_t now_ms = clock_ms(), due_ms = session_deadline_ms(&x->session);
+	uint64_t now_ms = clock_ms(), due_ms = sockets_deadline_ms(&x->sockets);
 	until_ms = due_ms < until_ms ? due_ms : until_ms;
 	int timeout = until_ms <= now_ms      ? 0
 		: until_ms - now_ms > INT_MAX ? INT_MAX
 					      : (int)(until_ms - now_ms);
-	x->fds = xrealloc(x->fds, (OWN_FDS + 2 + x->session.n) * sizeof *x->fds);
+	x->fds = xrealloc(x->fds, (OWN_FDS + 2 + x->sockets.n) * sizeof *x->fds);
 	x->fds[0] = (struct pollfd){.fd = x->has_ended ? -1 : p->end_fd, .events = POLLIN};
 	x->fds[INPUT_FD] =
 		(struct pollfd){.fd = program_has_input(p) ? p->input_fd : -1, .events = POLLOUT};
 	x->fds[2] = (struct pollfd){.fd = p->output_fd, .events = POLLIN};
 	x->fds[3] = (struct pollfd){.fd = p->errors_fd, .events = POLLIN};
-	session_write(&x->session);
-	size_t n = OWN_FDS + session_poll(&x->session, x->fds + OWN_FDS);
-	bool is_pending = session_has_pending(&x->session);
+	sockets_write(&x->sockets);
+	size_t n = OWN_FDS + sockets_poll(&x->sockets, x->fds + OWN_FDS);
+	bool is_pending = sockets_has_pending(&x->sockets);
 	int n_ready = wait_for_some(x, n, is_pending ? 0 : timeout);
 	is_pending = is_pending || (n_ready <= 0 && due_ms <= clock_ms());
 	if (n_ready <= 0 && !is_pending)
@@ -105,7 +105,7 @@ bool exec_move(struct exec *x, uint64_t until_ms)
 	if (x->fds[INPUT_FD].revents != 0)
 		program_write(&x->program);
 	take_output(x, x->fds[2].revents != 0, x->fds[3].revents != 0);
-	session_move(&x->session, x->fds + OWN_FDS);
+	sockets_move(&x->sockets, x->fds + OWN_FDS);
 	return is_pending || n_ready > (x->fds[2].revents != 0) + (x->fds[3].revents != 0);
 }
 
@@ -179,7 +179,7 @@ void exec_take_session(struct exec *x, PGconn *conn)
 	x->is_previous_due = x->loan.transaction != 0;
 	struct relay_loan loan = x->loan;
 	loan.patience_ms = patience_of(x);
-	session_take(&x->session, conn, &loan);
+	sockets_take(&x->sockets, conn, &loan);
 	x->is_over = false;
 }
 
@@ -189,7 +189,7 @@ bool exec_begin(struct exec *x)
 	if (conn == NULL)
 		return false;
 	bool is_watched = x->host->trace(x->call, inboxd_null(), inboxd_null()) != 0;
-	relay_set_trace(x->session.relay, is_watched ? trace : NULL, x);
+	relay_set_trace(x->sockets.relay, is_watched ? trace : NULL, x);
 	exec_take_session(x, conn);
 	x->begun_ms = clock_ms();
 	/* A quick message is over before the first look, so now and then one begins with it. */
@@ -210,7 +210,7 @@ static uint64_t watch_program(struct exec *x)
 	if (now_ms < x->watch_at_ms)
 		return x->watch_at_ms;
 	x->watched_ms = now_ms;
-	x->has_bypassed = bypass_find(&x->bypass, x->program.pid, x->session.directory);
+	x->has_bypassed = bypass_find(&x->bypass, x->program.pid, x->sockets.directory);
 	rest_ms = rest_ms < WATCH_MOST_MS ? rest_ms : WATCH_MOST_MS;
 	return x->watch_at_ms = clock_ms() + (rest_ms > WATCH_LEAST_MS ? rest_ms : WATCH_LEAST_MS);
 }
@@ -220,38 +220,38 @@ bool exec_serve(struct exec *x, uint64_t until_ms)
 	uint64_t watch_ms = watch_program(x);
 	if (!x->has_ended && !x->is_over)
 		(void)exec_move(x, watch_ms < until_ms ? watch_ms : until_ms);
-	x->is_over = x->session.is_lost || relay_is_stopped(x->session.relay);
+	x->is_over = x->sockets.is_lost || relay_is_stopped(x->sockets.relay);
 	return !x->has_ended && !x->is_over && clock_ms() < until_ms;
 }
 
 static bool is_broken(const struct exec *x)
 {
-	enum relay_state state = relay_report(x->session.relay)->state;
-	return x->session.is_lost || state == RELAY_LOST || state == RELAY_ENDED;
+	enum relay_state state = relay_report(x->sockets.relay)->state;
+	return x->sockets.is_lost || state == RELAY_LOST || state == RELAY_ENDED;
 }
 
 /* Executes what the program has sent, as any server does, even if the connection is closed now.
  * False: the time was over, and the running statement was cancelled. */
 static bool finish_statements(struct exec *x, bool is_good)
 {
-	struct relay *relay = x->session.relay;
+	struct relay *relay = x->sockets.relay;
 	uint64_t until_ms = is_good ? x->until_ms : clock_ms() + CANCEL_AFTER_MS;
 	bool has_more = true; /* perhaps in the sockets */
 	while (!is_broken(x) && (has_more || !relay_is_quiet(relay)) && clock_ms() < until_ms)
 		has_more = exec_move(x, relay_is_quiet(relay) ? 0 : until_ms);
 	if (x->program.pid == 0)
-		session_drop_connections(&x->session);
+		sockets_drop_connections(&x->sockets);
 	while (!is_broken(x) && !relay_is_quiet(relay) && clock_ms() < until_ms)
 		(void)exec_move(x, until_ms);
 	if (!is_broken(x) && !relay_is_quiet(relay))
-		session_cancel(&x->session);
+		sockets_cancel(&x->sockets);
 	return is_broken(x) || (!has_more && relay_is_quiet(relay));
 }
 
 /* The session or its transaction has ended. */
 static int32_t say_broken(struct exec *x)
 {
-	const struct relay_report *report = relay_report(x->session.relay);
+	const struct relay_report *report = relay_report(x->sockets.relay);
 	if (report->state == RELAY_ENDED) {
 		x->host->log(x->call, INBOXD_LOG_ERROR,
 			report->reason != NULL
@@ -260,8 +260,8 @@ static int32_t say_broken(struct exec *x)
 		program_end(&x->program);
 		_exit(EX_SOFTWARE);
 	}
-	session_drop_connections(&x->session); /* else a program waits for an answer for ever */
-	session_give_back(&x->session);
+	sockets_drop_connections(&x->sockets); /* else a program waits for an answer for ever */
+	sockets_release(&x->sockets);
 	return x->host->lost(
 		x->call, report->sqlstate[0] != '\0' ? report->sqlstate : NULL, report->reason);
 }
@@ -269,7 +269,7 @@ static int32_t say_broken(struct exec *x)
 /* The message failed: as its last SQL error says, or else to be tried again. */
 static int32_t say_sql_failed(struct exec *x, const char *reason)
 {
-	const char *sqlstate = relay_report(x->session.relay)->last_error;
+	const char *sqlstate = relay_report(x->sockets.relay)->last_error;
 	return sqlstate[0] != '\0' ? x->host->failed(x->call, sqlstate, reason)
 				   : x->host->retry(x->call, reason, 0);
 }
@@ -289,7 +289,7 @@ static int32_t say_undone(struct exec *x)
 /* The relay has stopped the program, whatever that says itself. */
 static int32_t say_stopped(struct exec *x, bool was_impatient)
 {
-	const struct relay_report *report = relay_report(x->session.relay);
+	const struct relay_report *report = relay_report(x->sockets.relay);
 	/* A function has executed DEALLOCATE ALL, perhaps for an earlier message: a new session is
 	 * needed. */
 	if (strcmp(report->sqlstate, "26000") == 0)
@@ -310,7 +310,7 @@ static int32_t say_stopped(struct exec *x, bool was_impatient)
 /* The program says that the message is done. */
 static int32_t judge(struct exec *x)
 {
-	const struct relay_report *report = relay_report(x->session.relay);
+	const struct relay_report *report = relay_report(x->sockets.relay);
 	if (report->has_left_open)
 		return x->host->retry(x->call,
 			"the program left a transaction open in which it, or a function that it "
@@ -335,7 +335,7 @@ int32_t exec_say_failed(struct exec *x, int status, const char *reason)
 		/* After a rollback of its own, or outside a transaction, the program may have
 		 * caught the error, and failed for another reason.  Then retry.sqlstates cannot
 		 * make it done: reject is the handler's own word. */
-		return result == INBOXD_REJECT && !relay_report(x->session.relay)->has_left_failed
+		return result == INBOXD_REJECT && !relay_report(x->sockets.relay)->has_left_failed
 			? x->host->reject(x->call, NULL)
 			: result;
 	}
@@ -356,7 +356,7 @@ int32_t exec_say_late(struct exec *x, const char *more)
 
 int32_t exec_check_work(struct exec *x, bool is_duplicate)
 {
-	const struct relay_report *report = relay_report(x->session.relay);
+	const struct relay_report *report = relay_report(x->sockets.relay);
 	char reason[200];
 	if (report->is_error_last) {
 		(void)snprintf(reason, sizeof reason,
@@ -368,7 +368,7 @@ int32_t exec_check_work(struct exec *x, bool is_duplicate)
 	if (report->has_executed || x->is_outside || is_duplicate)
 		return INBOXD_DONE;
 	return x->host->unprotected(x->call,
-		report->has_connected || x->session.n != 0
+		report->has_connected || x->sockets.n != 0
 			? "the program succeeded without a statement through PGHOST or "
 			  "DATABASE_URL: what it did elsewhere may be done twice"
 			: "the program succeeded without connecting to PostgreSQL by PGHOST or "
@@ -378,7 +378,7 @@ int32_t exec_check_work(struct exec *x, bool is_duplicate)
 
 int32_t exec_end(struct exec *x, bool is_good)
 {
-	struct relay *relay = x->session.relay;
+	struct relay *relay = x->sockets.relay;
 	bool is_late = !finish_statements(x, is_good) && is_good;
 	relay_end(relay);
 	while (!is_broken(x) && !relay_is_quiet(relay)) {
@@ -390,13 +390,13 @@ int32_t exec_end(struct exec *x, bool is_good)
 		}
 		is_late = true;
 		(void)program_end(&x->program);
-		session_drop_connections(&x->session);
+		sockets_drop_connections(&x->sockets);
 	}
 	if (is_broken(x))
 		return say_broken(x);
 	if (x->program.pid == 0)
-		session_drop_connections(&x->session);
-	session_give_back(&x->session);
+		sockets_drop_connections(&x->sockets);
+	sockets_release(&x->sockets);
 	const struct relay_report *report = relay_report(relay);
 	bool was_impatient = patience_of(x) < RELAY_PATIENCE_MS;
 	x->loan.patience_ms = report->reason == NULL && report->patience_ms < RELAY_PATIENCE_MS
@@ -440,7 +440,7 @@ static struct exec *enter_after_open(const struct inboxd_host *host, struct inbo
 static int32_t open_all(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	struct exec *x = xcalloc(1, sizeof *x);
-	x->session.listener = x->session.lock_fd = x->session.all_fd = -1;
+	x->sockets.listener = x->sockets.lock_fd = x->sockets.all_fd = -1;
 	host->set_state(call, x);
 	x->is_long_running = host->option_number(call, "long_running") == 1;
 	x->has_result = host->option_number(call, "result") == 1;
@@ -454,12 +454,12 @@ static int32_t open_all(const struct inboxd_host *host, struct inboxd_call *call
 	PGconn *conn = host->conn(call);
 	if (conn == NULL)
 		return INBOXD_RETRY;
-	AUTO(free) char *error = session_open(&x->session, conn, x->is_long_running);
+	AUTO(free) char *error = sockets_open(&x->sockets, conn, x->is_long_running);
 	if (error != NULL)
 		return host->retry(call, error, 0);
 	bypass_init(&x->bypass, PQsocket(conn), PQport(conn));
 	x->is_watching = !x->is_outside && host->consumer_option(call, "unprotected") != ALLOWED;
-	environment_init(&x->environment, host, call, conn, x->session.directory);
+	environment_init(&x->environment, host, call, conn, x->sockets.directory);
 	return x->is_long_running ? long_running_open(x) : INBOXD_DONE;
 }
 
@@ -467,7 +467,7 @@ static int32_t run_message(struct exec *x)
 {
 	x->may_have_acted = false;
 	int32_t result = x->is_long_running ? long_running_handle(x) : once_handle(x);
-	bool is_reported = result == INBOXD_DONE && !relay_report(x->session.relay)->has_executed;
+	bool is_reported = result == INBOXD_DONE && !relay_report(x->sockets.relay)->has_executed;
 	if (!x->has_bypassed || is_reported)
 		return result;
 	/* Also after a failure: a retry would repeat that work. */
@@ -510,7 +510,7 @@ static void close_all(const struct inboxd_host *host, struct inboxd_call *call)
 	struct exec *x = enter(host, call);
 	if (x->is_long_running)
 		long_running_close(x);
-	session_close(&x->session);
+	sockets_close(&x->sockets);
 	program_done(&x->program);
 	bypass_done(&x->bypass);
 	environment_done(&x->environment);

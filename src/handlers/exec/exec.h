@@ -10,7 +10,8 @@
 #include "options.h"
 #include "output.h"
 #include "program.h"
-#include "session.h"
+
+#include "relay/sockets.h"
 
 struct exec {
 	/* Of the entry that runs. */
@@ -22,7 +23,7 @@ struct exec {
 	bool is_long_running, has_result, is_outside; /* options */
 	size_t result_max;
 	struct environment environment;
-	struct session session;
+	struct sockets sockets;
 	struct program program;
 	bool has_ended;      /* the program has ended; exec_reap gets its status */
 	bool is_over;        /* the transaction can no longer commit, whatever the program does */

@@ -51,7 +51,7 @@ static bool start(struct exec *x, char ret_reason[EXPLAIN_MAX])
 	x->must_restart = x->relies_on_commit = false;
 	if (!exec_start(x, "command", ret_reason))
 		return false;
-	session_watch(&x->session, x->program.end_fd);
+	sockets_watch(&x->sockets, x->program.end_fd);
 	return true;
 }
 
@@ -64,12 +64,12 @@ int32_t long_running_open(struct exec *x)
 	x->host->keep_session(x->call);
 	if (!start(x, reason))
 		return x->host->retry(x->call, reason, 0);
-	session_watch(&x->session, x->program.errors_fd);
-	session_watch(&x->session, x->program.output_fd);
-	while (!x->has_ended && x->session.n == 0 && clock_ms() < until_ms)
+	sockets_watch(&x->sockets, x->program.errors_fd);
+	sockets_watch(&x->sockets, x->program.output_fd);
+	while (!x->has_ended && x->sockets.n == 0 && clock_ms() < until_ms)
 		(void)exec_move(x, until_ms);
 	if (!x->has_ended)
-		return x->host->watch(x->call, x->session.all_fd, 1);
+		return x->host->watch(x->call, x->sockets.all_fd, 1);
 	(void)exec_reap(x, reason);
 	return x->host->retry(x->call, reason, 0);
 }
@@ -82,13 +82,13 @@ static bool restart(struct exec *x, char ret_reason[EXPLAIN_MAX])
 	x->host->log(x->call, INBOXD_LOG_INFO,
 		"the program is started anew, because a rollback has undone what it had committed, "
 		"or its message needs another isolation level");
-	session_drop_connections(&x->session);
+	sockets_drop_connections(&x->sockets);
 	program_end_input(&x->program);
 	if (x->program.pid != 0)
 		wait_for_end(x, RESTART_MS);
 	(void)exec_reap(x, ret_reason);
-	session_drop_connections(&x->session);
-	relay_forget_connections(x->session.relay);
+	sockets_drop_connections(&x->sockets);
+	relay_forget_connections(x->sockets.relay);
 	return start(x, ret_reason);
 }
 
@@ -280,9 +280,9 @@ static int32_t conclude(struct exec *x, const struct answer *answer)
 	int32_t ended = exec_end(x, result == INBOXD_DONE);
 	x->may_have_acted = result == INBOXD_DONE || answer->is_invalid;
 	x->careful -= x->careful != 0 && x->careful != UINT32_MAX;
-	const struct relay_report *report = relay_report(x->session.relay);
+	const struct relay_report *report = relay_report(x->sockets.relay);
 	x->relies_on_commit |= result == INBOXD_DONE || report->has_changed ||
-		report->has_left_open || relay_is_stopped(x->session.relay);
+		report->has_left_open || relay_is_stopped(x->sockets.relay);
 	if (ended != INBOXD_DONE)
 		return ended;
 	if (result != INBOXD_DONE)
@@ -311,8 +311,8 @@ static const char *without_output(const struct exec *x, int status, char reason[
 /* Whether the relay has stopped the program, and nothing is wrong with the session. */
 static bool was_stopped(const struct exec *x)
 {
-	const struct relay_report *report = relay_report(x->session.relay);
-	return x->is_over && !x->session.is_lost && report->state <= RELAY_FAILED &&
+	const struct relay_report *report = relay_report(x->sockets.relay);
+	return x->is_over && !x->sockets.is_lost && report->state <= RELAY_FAILED &&
 		(report->sqlstate[0] == '\0' || strcmp(report->sqlstate, "40001") == 0);
 }
 
@@ -330,7 +330,7 @@ static int32_t give_up(struct exec *x)
 	if (x->must_restart)
 		return ended;
 	x->host->end_batch(x->call);
-	(void)epoll_ctl(x->session.all_fd, EPOLL_CTL_ADD, x->program.output_end,
+	(void)epoll_ctl(x->sockets.all_fd, EPOLL_CTL_ADD, x->program.output_end,
 		&(struct epoll_event){.events = EPOLLOUT});
 	if (ended != INBOXD_DONE)
 		return ended;
@@ -388,7 +388,7 @@ int32_t long_running_idle(struct exec *x)
 			"the program ended during the last message, and is started anew", 0);
 	if (x->has_ended)
 		return x->host->retry(x->call, without_output(x, exec_reap(x, reason), reason), 0);
-	if (!relay_is_wanted(x->session.relay))
+	if (!relay_is_wanted(x->sockets.relay))
 		return INBOXD_DONE;
 	PGconn *conn = x->host->conn(x->call);
 	if (conn == NULL)

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#include "session.h"
+/* Moves bytes between the sockets and the relay; the only file of this folder that does I/O. */
+#include "relay/sockets.h"
 
 #include "base/clock.h"
 #include "base/fd.h"
@@ -17,7 +18,7 @@
 #include <sys/stat.h>
 #include <sys/un.h>
 
-static const char socket_name[] = ".s.PGSQL." SESSION_PORT;
+static const char socket_name[] = ".s.PGSQL." SOCKETS_PORT;
 static const char directory_prefix[] = "inboxd-exec-";
 enum { MOST_BASE = 40, MOST_DIRECTORY_TRIES = 20, BACKLOG = 128 };
 
@@ -60,7 +61,7 @@ static void remove_stale(const char *base)
 	globfree(&found);
 }
 
-static bool listen_there(struct session *s)
+static bool listen_there(struct sockets *s)
 {
 	struct sockaddr_un address = {.sun_family = AF_UNIX};
 	(void)snprintf(
@@ -71,7 +72,7 @@ static bool listen_there(struct session *s)
 		listen(s->listener, BACKLOG) == 0;
 }
 
-static void close_directory(struct session *s)
+static void close_directory(struct sockets *s)
 {
 	if (s->listener >= 0)
 		(void)close(s->listener);
@@ -83,7 +84,7 @@ static void close_directory(struct session *s)
 	s->directory[0] = '\0';
 }
 
-static bool open_directory(struct session *s)
+static bool open_directory(struct sockets *s)
 {
 	const char *base = base_directory();
 	remove_stale(base);
@@ -104,7 +105,7 @@ static bool open_directory(struct session *s)
 }
 
 /* Programs often keep the port of the server when they give up its host. */
-static void listen_on_port(const struct session *s, const char *port)
+static void listen_on_port(const struct sockets *s, const char *port)
 {
 	char name[32];
 	(void)snprintf(
@@ -121,12 +122,12 @@ static void add_escaped(struct buf *out, const char *text)
 }
 
 /* Drivers accept several forms of this URL.  This one works with all of them. */
-char *session_url_variable(PGconn *conn, const char *directory)
+char *sockets_url_variable(PGconn *conn, const char *directory)
 {
 	struct buf url = {0};
 	buf_add_str(&url, "DATABASE_URL=postgresql:///");
 	add_escaped(&url, PQdb(conn));
-	buf_addf(&url, "?host=%s&port=" SESSION_PORT "&user=", directory);
+	buf_addf(&url, "?host=%s&port=" SOCKETS_PORT "&user=", directory);
 	add_escaped(&url, PQuser(conn));
 	(void)buf_str(&url);
 	return (char *)url.data;
@@ -162,7 +163,7 @@ static bool is_shared(PGconn *conn)
 	return is_missing;
 }
 
-static void tell_parameters(struct session *s, PGconn *conn)
+static void tell_parameters(struct sockets *s, PGconn *conn)
 {
 	static const char *const names[] = {"server_version", "server_encoding", "client_encoding",
 		"application_name", "default_transaction_read_only", "in_hot_standby",
@@ -173,14 +174,14 @@ static void tell_parameters(struct session *s, PGconn *conn)
 		relay_set_parameter(s->relay, names[i], PQparameterStatus(conn, names[i]));
 }
 
-void session_watch(struct session *s, int fd)
+void sockets_watch(struct sockets *s, int fd)
 {
 	struct epoll_event event = {.events = EPOLLIN, .data.fd = fd};
 	if (s->all_fd >= 0)
 		(void)epoll_ctl(s->all_fd, EPOLL_CTL_ADD, fd, &event);
 }
 
-char *session_open(struct session *s, PGconn *conn, bool has_all_fd)
+char *sockets_open(struct sockets *s, PGconn *conn, bool has_all_fd)
 {
 	enum isolation isolation;
 	s->all_fd = has_all_fd ? epoll_create1(EPOLL_CLOEXEC) : -1;
@@ -198,13 +199,13 @@ char *session_open(struct session *s, PGconn *conn, bool has_all_fd)
 	listen_on_port(s, PQport(conn));
 	s->relay = relay_new(PQuser(conn), PQdb(conn), isolation);
 	tell_parameters(s, conn);
-	session_watch(s, s->listener);
-	session_watch(s, PQsocket(conn));
+	sockets_watch(s, s->listener);
+	sockets_watch(s, PQsocket(conn));
 	return NULL;
 }
 
 /* A connection that cannot be accepted must not wake the worker again and again. */
-static void set_full(struct session *s, bool is_full)
+static void set_full(struct sockets *s, bool is_full)
 {
 	if (s->all_fd >= 0 && is_full != s->is_full)
 		(void)epoll_ctl(s->all_fd, EPOLL_CTL_MOD, s->listener,
@@ -213,7 +214,7 @@ static void set_full(struct session *s, bool is_full)
 	s->is_full = is_full;
 }
 
-static void drop(struct session *s, size_t i)
+static void drop(struct sockets *s, size_t i)
 {
 	relay_disconnect(s->connections[i].client);
 	(void)close(s->connections[i].fd);
@@ -221,15 +222,15 @@ static void drop(struct session *s, size_t i)
 	set_full(s, false);
 }
 
-void session_drop_connections(struct session *s)
+void sockets_drop_connections(struct sockets *s)
 {
 	while (s->n != 0)
 		drop(s, s->n - 1);
 }
 
-void session_close(struct session *s)
+void sockets_close(struct sockets *s)
 {
-	session_drop_connections(s);
+	sockets_drop_connections(s);
 	close_directory(s);
 	if (s->all_fd >= 0)
 		(void)close(s->all_fd);
@@ -237,7 +238,7 @@ void session_close(struct session *s)
 	free(s->connections);
 }
 
-void session_take(struct session *s, PGconn *conn, const struct relay_loan *loan)
+void sockets_take(struct sockets *s, PGconn *conn, const struct relay_loan *loan)
 {
 	s->conn = conn;
 	s->server.fd = PQsocket(conn);
@@ -247,16 +248,16 @@ void session_take(struct session *s, PGconn *conn, const struct relay_loan *loan
 	relay_begin(s->relay, loan);
 }
 
-void session_give_back(struct session *s)
+void sockets_release(struct sockets *s)
 {
 	s->conn = NULL;
-	session_write(s); /* closes ended connections, which would wake the worker for ever */
+	sockets_write(s); /* closes ended connections, which would wake the worker for ever */
 }
 
 /* ---- bytes ----------------------------------------------------------------------------------- */
 
 /* 0: the connection has ended; -1: there is nothing now. */
-static ssize_t receive(struct session *s, const struct connection *c)
+static ssize_t receive(struct sockets *s, const struct connection *c)
 {
 	if (c->ssl == NULL) {
 		ssize_t n = recv(c->fd, s->buffer, sizeof s->buffer, MSG_DONTWAIT);
@@ -269,11 +270,11 @@ static ssize_t receive(struct session *s, const struct connection *c)
 }
 
 /* False: the connection has ended. */
-static bool read_some(struct session *s, const struct connection *c)
+static bool read_some(struct sockets *s, const struct connection *c)
 {
-	ssize_t n = SESSION_READ_SIZE;
+	ssize_t n = SOCKETS_READ_SIZE;
 	while (relay_reads(s->relay, c->client) &&
-		(n == SESSION_READ_SIZE || (c->ssl != NULL && n > 0))) {
+		(n == SOCKETS_READ_SIZE || (c->ssl != NULL && n > 0))) {
 		n = receive(s, c);
 		if (n > 0)
 			relay_receive(s->relay, c->client, bytes_of(s->buffer, (size_t)n));
@@ -282,7 +283,7 @@ static bool read_some(struct session *s, const struct connection *c)
 }
 
 /* The same; with TLS only read_some notices it. */
-static bool write_some(struct session *s, const struct connection *c)
+static bool write_some(struct sockets *s, const struct connection *c)
 {
 	struct bytes out;
 	while ((out = relay_output(s->relay, c->client)).size != 0) {
@@ -301,44 +302,44 @@ static bool write_some(struct session *s, const struct connection *c)
 	return true;
 }
 
-static void accept_all(struct session *s)
+static void accept_all(struct sockets *s)
 {
 	int fd;
 	while ((fd = accept4(s->listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK)) >= 0) {
 		s->connections = xrealloc(s->connections, (s->n + 1) * sizeof *s->connections);
 		s->connections[s->n++] =
 			(struct connection){.fd = fd, .client = relay_connect(s->relay)};
-		session_watch(s, fd);
+		sockets_watch(s, fd);
 	}
 	set_full(s, errno == EMFILE || errno == ENFILE);
 }
 
 /* The socket of a session that has ended is always readable: it must not be polled. */
-static bool is_served(const struct session *s)
+static bool is_served(const struct sockets *s)
 {
 	return s->conn != NULL && !s->is_lost && relay_report(s->relay)->state < RELAY_LOST;
 }
 
-bool session_has_pending(const struct session *s)
+bool sockets_has_pending(const struct sockets *s)
 {
 	return is_served(s) && s->server.ssl != NULL && SSL_pending(s->server.ssl) > 0 &&
 		relay_reads(s->relay, NULL);
 }
 
-uint64_t session_deadline_ms(const struct session *s)
+uint64_t sockets_deadline_ms(const struct sockets *s)
 {
 	return is_served(s) ? relay_deadline_ms(s->relay) : UINT64_MAX;
 }
 
 /* Without events poll would still report the end of a connection: -1 prevents that. */
-static struct pollfd wish(const struct session *s, const struct connection *c)
+static struct pollfd wish(const struct sockets *s, const struct connection *c)
 {
 	short events = (short)((relay_reads(s->relay, c->client) ? POLLIN : 0) |
 		(relay_output(s->relay, c->client).size != 0 ? POLLOUT : 0));
 	return (struct pollfd){.fd = events != 0 ? c->fd : -1, .events = events};
 }
 
-size_t session_poll(const struct session *s, struct pollfd *ret)
+size_t sockets_poll(const struct sockets *s, struct pollfd *ret)
 {
 	ret[0] = (struct pollfd){.fd = s->is_full ? -1 : s->listener, .events = POLLIN};
 	ret[1] = is_served(s) ? wish(s, &s->server) : (struct pollfd){.fd = -1};
@@ -347,7 +348,7 @@ size_t session_poll(const struct session *s, struct pollfd *ret)
 	return 2 + s->n;
 }
 
-void session_write(struct session *s)
+void sockets_write(struct sockets *s)
 {
 	if (is_served(s))
 		(void)write_some(s, &s->server); /* read_some notices its end, and the reason */
@@ -358,7 +359,7 @@ void session_write(struct session *s)
 			drop(s, i);
 }
 
-void session_move(struct session *s, const struct pollfd *fds)
+void sockets_move(struct sockets *s, const struct pollfd *fds)
 {
 	if (s->relay != NULL)
 		relay_tick(s->relay, clock_ms());
@@ -367,14 +368,14 @@ void session_move(struct session *s, const struct pollfd *fds)
 			drop(s, i);
 	if (fds[0].revents != 0)
 		accept_all(s);
-	if (is_served(s) && ((fds[1].revents & ~POLLOUT) != 0 || session_has_pending(s)))
+	if (is_served(s) && ((fds[1].revents & ~POLLOUT) != 0 || sockets_has_pending(s)))
 		s->is_lost = !read_some(s, &s->server);
-	session_write(s);
+	sockets_write(s);
 	if (s->conn != NULL && relay_take_cancel(s->relay))
-		session_cancel(s);
+		sockets_cancel(s);
 }
 
-void session_cancel(struct session *s)
+void sockets_cancel(struct sockets *s)
 {
 #ifdef LIBPQ_HAS_ASYNC_CANCEL /* libpq 17: as encrypted as the session, and with its time limit */
 	PGcancelConn *cancel = PQcancelCreate(s->conn);

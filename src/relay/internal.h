@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-/* The state that the files of this folder share.
+/* Private to src/relay/: the state of the relay and of its connections.
  *
  * Two rules hold it together.  First, the server answers in the order of what was sent: `awaited`
  * has an entry for each message.  The relay's own answers, and the next step of a task, wait until
  * nothing is awaited.  Second, after an error the server's transaction is repaired at once
  * (levels.h), so that the next connection finds it healthy. */
-#ifndef INBOXD_RELAY_SESSION_H
-#define INBOXD_RELAY_SESSION_H
+#ifndef INBOXD_RELAY_INTERNAL_H
+#define INBOXD_RELAY_INTERNAL_H
 
 #include "relay/catalog.h"
 #include "relay/levels.h"

@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: MIT */
+/* The sockets of a relay: that of the session with PostgreSQL, which is taken from libpq while
+ * programs use it, and the private Unix socket on which programs connect. */
+#ifndef INBOXD_RELAY_SOCKETS_H
+#define INBOXD_RELAY_SOCKETS_H
+
+#include "relay/relay.h"
+
+#include <libpq-fe.h>
+#include <openssl/ssl.h>
+#include <poll.h>
+
+#define SOCKETS_PORT "5432"
+enum { SOCKETS_READ_SIZE = 64 << 10 };
+
+struct connection {
+	int fd;
+	SSL *ssl;                    /* NULL: without TLS */
+	struct relay_client *client; /* NULL: it is the connection to the server */
+};
+
+struct sockets {
+	struct relay *relay;
+
+	PGconn *conn; /* NULL while no program uses the session */
+	struct connection server;
+	bool is_lost; /* the connection to the server has ended */
+
+	char directory[80]; /* of the private socket */
+	int lock_fd;        /* locks the directory, as a sign that it is used */
+	int listener;
+	bool is_full; /* no descriptors are left: the next connection waits */
+	int all_fd;   /* epoll: readable when one of all descriptors is; -1: not needed */
+	struct connection *connections;
+	size_t n;
+	uint8_t buffer[SOCKETS_READ_SIZE];
+};
+
+/* Prepares the relay's statements on conn, which has no transaction open, and opens the private
+ * socket.  s is zero, with descriptors of -1.  Returns NULL, or why it failed (owned). */
+char *sockets_open(struct sockets *s, PGconn *conn, bool has_all_fd);
+/* Adds a descriptor to all_fd, until it is closed. */
+void sockets_watch(struct sockets *s, int fd);
+void sockets_close(struct sockets *s); /* also after sockets_open has failed */
+
+/* "DATABASE_URL=…" for the private socket in this directory; owned. */
+char *sockets_url_variable(PGconn *conn, const char *directory);
+
+/* Takes the socket from libpq, which must have nothing under way.  Release it after relay_end,
+ * when relay_is_quiet. */
+void sockets_take(struct sockets *s, PGconn *conn, const struct relay_loan *loan);
+void sockets_release(struct sockets *s);
+
+/* Writes what the sockets take now. */
+void sockets_write(struct sockets *s);
+/* Fills in what to poll for, 2 + n entries, and returns their number.  sockets_move then reads and
+ * writes. */
+size_t sockets_poll(const struct sockets *s, struct pollfd *ret);
+void sockets_move(struct sockets *s, const struct pollfd *fds);
+/* TLS has data that poll does not show: do not wait. */
+bool sockets_has_pending(const struct sockets *s);
+/* By clock_ms: when sockets_move is due even if no descriptor is ready; UINT64_MAX: never. */
+uint64_t sockets_deadline_ms(const struct sockets *s);
+
+/* Cancels the statement that runs at the server. */
+void sockets_cancel(struct sockets *s);
+
+/* Closes all connections.  What they had sent is still executed. */
+void sockets_drop_connections(struct sockets *s);
+
+#endif
