@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* The handler `exec` from open to close: a program, its connections to PostgreSQL, and the loop
- * that serves both. */
+/* The state of the handler `exec`, and the functions that its files share.  exec.c has the entries,
+ * and calls once.c or long_running.c.  These use loan.c, outcome.c and run.c. */
 #ifndef INBOXD_HANDLERS_EXEC_EXEC_H
 #define INBOXD_HANDLERS_EXEC_EXEC_H
 
@@ -52,6 +52,8 @@ struct exec {
 	uint32_t careful;
 };
 
+/* ---- run.c ----------------------------------------------------------------------------------- */
+
 /* Waits until data can be moved between program, connections and server, and moves it.  False:
  * there was none until then, or only output of the program, which may never end. */
 bool exec_move(struct exec *x, uint64_t until_ms);
@@ -63,6 +65,8 @@ bool exec_start(struct exec *x, const char *option, char ret_reason[EXPLAIN_MAX]
 /* Ends the program if it still runs, and logs the rest of its output.  Returns its status as by
  * wait(2), and describes it. */
 int exec_reap(struct exec *x, char ret_reason[EXPLAIN_MAX]);
+
+/* ---- loan.c ---------------------------------------------------------------------------------- */
 
 /* Lends the session to the relay. */
 void exec_take_session(struct exec *x, PGconn *conn);
@@ -77,6 +81,11 @@ bool exec_serve(struct exec *x, uint64_t until_ms);
  * reason is noted, and the entry returns the same. */
 int32_t exec_end(struct exec *x, bool is_good);
 
+/* ---- outcome.c ------------------------------------------------------------------------------- */
+
+/* The program says that the message is done.  Returns INBOXD_DONE if the relay's report agrees, or
+ * else what the entry returns. */
+int32_t exec_check_done(struct exec *x);
 /* A message is done: tells inboxd if it made no statement, or an error was passed
  * over.  Returns INBOXD_DONE, or what the entry returns.  is_duplicate: so it has no work. */
 int32_t exec_check_work(struct exec *x, bool is_duplicate);
@@ -84,6 +93,11 @@ int32_t exec_check_work(struct exec *x, bool is_duplicate);
  * with this status, or its time was over. */
 int32_t exec_say_failed(struct exec *x, int status, const char *reason);
 int32_t exec_say_late(struct exec *x, const char *more);
+/* The same if the relay has stopped the program.  was_impatient: the relay had a shorter time than
+ * usual to wait for other connections. */
+int32_t exec_say_stopped(struct exec *x, bool was_impatient);
+
+/* ---- once.c, long_running.c ------------------------------------------------------------------ */
 
 /* One start of the program for each message, or one program for all. */
 int32_t once_handle(struct exec *x);

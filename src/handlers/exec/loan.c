@@ -1,0 +1,171 @@
+/* SPDX-License-Identifier: MIT */
+/* Lends the worker's session to the program for one message, and takes it back. */
+#include "exec.h"
+
+#include "base/clock.h"
+
+#include <sysexits.h>
+#include <unistd.h>
+
+enum {
+	CANCEL_AFTER_MS = 50, /* the statement that a failed program has left running */
+	/* PostgreSQL caches 64 subtransactions of a transaction.  With more of them all other
+	   sessions become slower. */
+	MOST_SAVEPOINTS = 50,
+	WATCH_LEAST_MS = 2, /* see watch_program */
+	WATCH_MOST_MS = 100,
+	WATCH_PART = 8,
+	PATIENCE_PART = 8, /* of handler_timeout: see patience_of */
+};
+
+static void trace(void *arg, struct bytes statement, struct bytes outcome)
+{
+	const struct exec *x = arg;
+	(void)x->host->trace(x->call,
+		(struct inboxd_value){(const char *)statement.data, statement.size},
+		(struct inboxd_value){(const char *)outcome.data, outcome.size});
+}
+
+/* An attempt may have failed because a thread was slow.  But it may also fail always, so only every
+ * second one waits long. */
+static uint32_t patience_of(const struct exec *x)
+{
+	uint64_t long_ms = x->limit_ms / PATIENCE_PART;
+	return x->host->attempt(x->call) % 2 == 1 && long_ms > x->loan.patience_ms
+		? (uint32_t)long_ms
+		: x->loan.patience_ms;
+}
+
+void exec_take_session(struct exec *x, PGconn *conn)
+{
+	_Static_assert((int)ISOLATION_SERIALIZABLE == INBOXD_SERIALIZABLE &&
+			(int)PREVIOUS_KEPT == INBOXD_KEPT,
+		"the relay's enums have the order of those of the header");
+	x->loan.transaction = x->host->transaction(x->call);
+	x->loan.isolation = (enum isolation)x->host->isolation(x->call);
+	x->is_previous_due = x->loan.transaction != 0;
+	struct relay_loan loan = x->loan;
+	loan.patience_ms = patience_of(x);
+	sockets_take(&x->sockets, conn, &loan);
+	x->is_over = false;
+}
+
+bool exec_begin(struct exec *x)
+{
+	PGconn *conn = x->host->conn(x->call);
+	if (conn == NULL)
+		return false;
+	bool is_watched = x->host->trace(x->call, inboxd_null(), inboxd_null()) != 0;
+	relay_set_trace(x->sockets.relay, is_watched ? trace : NULL, x);
+	exec_take_session(x, conn);
+	x->begun_ms = clock_ms();
+	/* A quick message is over before the first look, so now and then one begins with it. */
+	bool is_due = x->is_long_running &&
+		(x->has_bypassed || x->begun_ms >= x->watched_ms + WATCH_MOST_MS);
+	x->watch_at_ms = x->begun_ms + (is_due ? 0 : WATCH_LEAST_MS);
+	x->has_bypassed = false;
+	return true;
+}
+
+/* Looks for a connection of the program's own, less often as its message takes longer.  Returns
+ * when to do that again. */
+static uint64_t watch_program(struct exec *x)
+{
+	if (!x->is_watching || x->has_bypassed || x->has_ended)
+		return UINT64_MAX;
+	uint64_t now_ms = clock_ms(), rest_ms = (now_ms - x->begun_ms) / WATCH_PART;
+	if (now_ms < x->watch_at_ms)
+		return x->watch_at_ms;
+	x->watched_ms = now_ms;
+	x->has_bypassed = bypass_find(&x->bypass, x->program.pid, x->sockets.directory);
+	rest_ms = rest_ms < WATCH_MOST_MS ? rest_ms : WATCH_MOST_MS;
+	return x->watch_at_ms = clock_ms() + (rest_ms > WATCH_LEAST_MS ? rest_ms : WATCH_LEAST_MS);
+}
+
+bool exec_serve(struct exec *x, uint64_t until_ms)
+{
+	uint64_t watch_ms = watch_program(x);
+	if (!x->has_ended && !x->is_over)
+		(void)exec_move(x, watch_ms < until_ms ? watch_ms : until_ms);
+	x->is_over = x->sockets.is_lost || relay_is_stopped(x->sockets.relay);
+	return !x->has_ended && !x->is_over && clock_ms() < until_ms;
+}
+
+static bool is_broken(const struct exec *x)
+{
+	enum relay_state state = relay_report(x->sockets.relay)->state;
+	return x->sockets.is_lost || state == RELAY_LOST || state == RELAY_ENDED;
+}
+
+/* Executes what the program has sent, as any server does, even if the connection is closed now.
+ * False: the time was over, and the running statement was cancelled. */
+static bool finish_statements(struct exec *x, bool is_good)
+{
+	struct relay *relay = x->sockets.relay;
+	uint64_t until_ms = is_good ? x->until_ms : clock_ms() + CANCEL_AFTER_MS;
+	bool has_more = true; /* perhaps in the sockets */
+	while (!is_broken(x) && (has_more || !relay_is_quiet(relay)) && clock_ms() < until_ms)
+		has_more = exec_move(x, relay_is_quiet(relay) ? 0 : until_ms);
+	if (x->program.pid == 0)
+		sockets_drop_connections(&x->sockets);
+	while (!is_broken(x) && !relay_is_quiet(relay) && clock_ms() < until_ms)
+		(void)exec_move(x, until_ms);
+	if (!is_broken(x) && !relay_is_quiet(relay))
+		sockets_cancel(&x->sockets);
+	return is_broken(x) || (!has_more && relay_is_quiet(relay));
+}
+
+/* The session or its transaction has ended. */
+static int32_t say_broken(struct exec *x)
+{
+	const struct relay_report *report = relay_report(x->sockets.relay);
+	if (report->state == RELAY_ENDED) {
+		x->host->log(x->call, INBOXD_LOG_ERROR,
+			report->reason != NULL
+				? report->reason
+				: "the transaction was ended; this worker ends, too");
+		program_end(&x->program);
+		_exit(EX_SOFTWARE);
+	}
+	sockets_drop_connections(&x->sockets); /* else a program waits for an answer for ever */
+	sockets_release(&x->sockets);
+	return x->host->lost(
+		x->call, report->sqlstate[0] != '\0' ? report->sqlstate : NULL, report->reason);
+}
+
+int32_t exec_end(struct exec *x, bool is_good)
+{
+	struct relay *relay = x->sockets.relay;
+	bool is_late = !finish_statements(x, is_good) && is_good;
+	relay_end(relay);
+	while (!is_broken(x) && !relay_is_quiet(relay)) {
+		/* Without a program only the server must answer.  The supervisor ends this process
+		 * if that takes too long. */
+		if (x->program.pid == 0 || clock_ms() < x->until_ms) {
+			(void)exec_move(x, x->program.pid != 0 ? x->until_ms : UINT64_MAX);
+			continue;
+		}
+		is_late = true;
+		(void)program_end(&x->program);
+		sockets_drop_connections(&x->sockets);
+	}
+	if (is_broken(x))
+		return say_broken(x);
+	if (x->program.pid == 0)
+		sockets_drop_connections(&x->sockets);
+	sockets_release(&x->sockets);
+	const struct relay_report *report = relay_report(relay);
+	bool was_impatient = patience_of(x) < RELAY_PATIENCE_MS;
+	x->loan.patience_ms = report->reason == NULL && report->patience_ms < RELAY_PATIENCE_MS
+		? report->patience_ms
+		: RELAY_PATIENCE_MS;
+	if (report->has_settings)
+		x->host->changed_limits(x->call);
+	if (report->savepoints >= MOST_SAVEPOINTS || (x->is_long_running && report->has_traces))
+		x->host->end_batch(x->call);
+	if (relay_is_stopped(relay))
+		return exec_say_stopped(x, was_impatient);
+	if (is_late)
+		return exec_say_late(x, "");
+	return is_good ? exec_check_done(x) : INBOXD_DONE;
+}

@@ -1,0 +1,114 @@
+/* SPDX-License-Identifier: MIT */
+/* Decides the outcome of a message from the program's exit status and the relay's report. */
+#include "exec.h"
+
+#include <stdio.h>
+#include <sys/wait.h>
+
+/* The message failed: as its last SQL error says, or else to be tried again. */
+static int32_t say_sql_failed(struct exec *x, const char *reason)
+{
+	const char *sqlstate = relay_report(x->sockets.relay)->last_error;
+	return sqlstate[0] != '\0' ? x->host->failed(x->call, sqlstate, reason)
+				   : x->host->retry(x->call, reason, 0);
+}
+
+/* The program says that the message is done, but its transaction failed and was undone. */
+static int32_t say_undone(struct exec *x)
+{
+	char reason[EXPLAIN_MAX];
+	const char *last = output_last(&x->output);
+	(void)snprintf(reason, sizeof reason,
+		"a statement of the program failed, and it neither rolled back nor failed "
+		"itself%s%s",
+		last[0] != '\0' ? "; it last said: " : "", last);
+	return say_sql_failed(x, reason);
+}
+
+int32_t exec_say_stopped(struct exec *x, bool was_impatient)
+{
+	const struct relay_report *report = relay_report(x->sockets.relay);
+	/* A function has executed DEALLOCATE ALL, perhaps for an earlier message: a new session is
+	 * needed. */
+	if (strcmp(report->sqlstate, "26000") == 0)
+		return x->host->lost(x->call, "57P01", report->reason);
+	if (strcmp(report->sqlstate, "40001") == 0)
+		return x->host->failed(x->call, report->sqlstate, report->reason);
+	/* The relay has learnt from earlier messages not to wait, but this one may have threads. */
+	if (report->reason != NULL && was_impatient && x->loan.may_repeat &&
+		x->loan.transaction != 0)
+		return x->host->repeat(x->call, (int32_t)x->loan.isolation, report->reason);
+	if (report->reason != NULL)
+		return x->host->retry(x->call, report->reason, 0);
+	return x->host->repeat(x->call, (int32_t)report->isolation,
+		"the program asked for a higher isolation level than its message had begun with: "
+		"set default_transaction_isolation");
+}
+
+int32_t exec_check_done(struct exec *x)
+{
+	const struct relay_report *report = relay_report(x->sockets.relay);
+	if (report->has_left_open)
+		return x->host->retry(x->call,
+			"the program left a transaction open in which it, or a function that it "
+			"called, had written: it must commit or roll back before it says that the "
+			"message is done",
+			0);
+	if (report->has_left_failed)
+		return say_undone(x);
+	if (x->loan.may_repeat && report->has_waited_below && report->isolation < x->loan.isolation)
+		return x->host->repeat(x->call, (int32_t)report->isolation,
+			"the program asked for a lower isolation level than its message had begun "
+			"with");
+	return INBOXD_DONE;
+}
+
+int32_t exec_say_failed(struct exec *x, int status, const char *reason)
+{
+	int32_t result = WIFEXITED(status) ? options_result(x->host, x->call, WEXITSTATUS(status))
+					   : INBOXD_RETRY;
+	if (result == RESULT_OPEN) {
+		result = say_sql_failed(x, reason);
+		/* After a rollback of its own, or outside a transaction, the program may have
+		 * caught the error, and failed for another reason.  Then retry.sqlstates cannot
+		 * make it done: reject is the handler's own word. */
+		return result == INBOXD_REJECT && !relay_report(x->sockets.relay)->has_left_failed
+			? x->host->reject(x->call, NULL)
+			: result;
+	}
+	/* A long-running program may have ended without having read this message. */
+	return result == INBOXD_REJECT && !x->is_long_running ? x->host->reject(x->call, reason)
+							      : x->host->retry(x->call, reason, 0);
+}
+
+int32_t exec_say_late(struct exec *x, const char *more)
+{
+	char reason[EXPLAIN_MAX];
+	const char *last = output_last(&x->output);
+	(void)snprintf(reason, sizeof reason,
+		"the program ran longer than %.1f s (handler_timeout) and was ended%s%s%s",
+		(double)x->limit_ms / 1000, more, last[0] != '\0' ? "; it last said: " : "", last);
+	return x->host->retry(x->call, reason, 0);
+}
+
+int32_t exec_check_work(struct exec *x, bool is_duplicate)
+{
+	const struct relay_report *report = relay_report(x->sockets.relay);
+	char reason[200];
+	if (report->is_error_last) {
+		(void)snprintf(reason, sizeof reason,
+			"the program's last statement failed (SQLSTATE %s), but it said that the "
+			"message is done; psql needs -v ON_ERROR_STOP=1",
+			report->last_error);
+		x->host->warn(x->call, reason);
+	}
+	if (report->has_executed || x->is_outside || is_duplicate)
+		return INBOXD_DONE;
+	return x->host->unprotected(x->call,
+		report->has_connected || x->sockets.n != 0
+			? "the program succeeded without a statement through PGHOST or "
+			  "DATABASE_URL: what it did elsewhere may be done twice"
+			: "the program succeeded without connecting to PostgreSQL by PGHOST or "
+			  "DATABASE_URL: what it did may be done twice (if it names a host of its "
+			  "own, let it use these)");
+}

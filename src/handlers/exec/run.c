@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: MIT */
+/* Starts and ends the program, and moves data between it, its connections and the server. */
+#include "exec.h"
+
+#include "base/clock.h"
+#include "base/fd.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/epoll.h>
+
+enum {
+	INPUT_FD = 1, /* index in fds */
+	OWN_FDS = 4,
+	EVENTS_AT_ONCE = 16,
+	MOST_MOVES = 100, /* a program may never pause */
+};
+
+static void take_output(struct exec *x, bool has_output, bool has_errors)
+{
+	AUTO(buf) struct buf text = {0};
+	bool is_long_running = x->is_long_running;
+	if (has_errors && output_read(x->program.errors_fd, &text, OUTPUT_AT_ONCE))
+		output_log(&x->output, STREAM_ERRORS, buf_bytes(&text));
+	x->has_written_errors |= text.size != 0;
+	buf_clear(&text);
+	if (has_output && (x->has_result || is_long_running))
+		(void)output_read(x->program.output_fd, &x->captured,
+			is_long_running ? OUTPUT_AT_ONCE : x->result_max);
+	else if (has_output && output_read(x->program.output_fd, &text, OUTPUT_AT_ONCE))
+		output_log(&x->output, STREAM_OUTPUT, buf_bytes(&text));
+	if (!is_long_running && x->captured.size > x->result_max)
+		x->captured.size = x->result_max + 1; /* too long, and the rest is not needed */
+}
+
+/* Uses epoll when all descriptors wait for input, which is the usual case: poll would look at each
+ * of about seven descriptors every time.  With a timeout of 0, those that are not polled are
+ * skipped. */
+static int wait_for_some(struct exec *x, size_t n, int timeout)
+{
+	struct epoll_event events[EVENTS_AT_ONCE];
+	int n_ready = 0;
+	bool is_plain = x->sockets.all_fd >= 0;
+	for (size_t i = 0; i < n && is_plain; i++)
+		is_plain = x->fds[i].fd < 0 ? i == INPUT_FD || timeout == 0
+					    : x->fds[i].events == POLLIN;
+	if (!is_plain)
+		return poll(x->fds, n, timeout);
+	int n_events = epoll_wait(x->sockets.all_fd, events, EVENTS_AT_ONCE, timeout);
+	for (int e = 0; e < n_events; e++) {
+		size_t i = 0;
+		while (i < n && x->fds[i].fd != events[e].data.fd)
+			i++;
+		if (i == n)
+			continue;
+		x->fds[i].revents = (short)events[e].events; /* the numbers are the same */
+		n_ready++;
+	}
+	return n_ready;
+}
+
+bool exec_move(struct exec *x, uint64_t until_ms)
+{
+	const struct program *p = &x->program;
+	uint64_t now_ms = clock_ms(), due_ms = sockets_deadline_ms(&x->sockets);
+	until_ms = due_ms < until_ms ? due_ms : until_ms;
+	int timeout = until_ms <= now_ms      ? 0
+		: until_ms - now_ms > INT_MAX ? INT_MAX
+					      : (int)(until_ms - now_ms);
+	x->fds = xrealloc(x->fds, (OWN_FDS + 2 + x->sockets.n) * sizeof *x->fds);
+	x->fds[0] = (struct pollfd){.fd = x->has_ended ? -1 : p->end_fd, .events = POLLIN};
+	x->fds[INPUT_FD] =
+		(struct pollfd){.fd = program_has_input(p) ? p->input_fd : -1, .events = POLLOUT};
+	x->fds[2] = (struct pollfd){.fd = p->output_fd, .events = POLLIN};
+	x->fds[3] = (struct pollfd){.fd = p->errors_fd, .events = POLLIN};
+	sockets_write(&x->sockets);
+	size_t n = OWN_FDS + sockets_poll(&x->sockets, x->fds + OWN_FDS);
+	bool is_pending = sockets_has_pending(&x->sockets);
+	int n_ready = wait_for_some(x, n, is_pending ? 0 : timeout);
+	is_pending = is_pending || (n_ready <= 0 && due_ms <= clock_ms());
+	if (n_ready <= 0 && !is_pending)
+		return false;
+	x->has_ended = x->has_ended || x->fds[0].revents != 0;
+	if (x->fds[INPUT_FD].revents != 0)
+		program_write(&x->program);
+	take_output(x, x->fds[2].revents != 0, x->fds[3].revents != 0);
+	sockets_move(&x->sockets, x->fds + OWN_FDS);
+	return is_pending || n_ready > (x->fds[2].revents != 0) + (x->fds[3].revents != 0);
+}
+
+void exec_catch_up(struct exec *x)
+{
+	for (int moves = 0; moves < MOST_MOVES && exec_move(x, 0); moves++)
+		continue;
+}
+
+bool exec_start(struct exec *x, const char *option, char ret_reason[EXPLAIN_MAX])
+{
+	uint32_t n = x->host->option_count(x->call, option);
+	AUTO(free) const char **command = xcalloc(n + 1, sizeof *command);
+	for (uint32_t i = 0; i < n; i++) {
+		char path[32];
+		(void)snprintf(path, sizeof path, "%s/%u", option, i);
+		command[i] = x->host->option(x->call, path).data;
+	}
+	int error = program_start(&x->program, command, x->environment.entries,
+		x->host->option(x->call, "directory").data);
+	if (error != 0)
+		explain_start(command[0], error, ret_reason);
+	x->has_ended = false;
+	return error == 0;
+}
+
+int exec_reap(struct exec *x, char ret_reason[EXPLAIN_MAX])
+{
+	int status = program_end(&x->program);
+	exec_catch_up(x);
+	if (x->is_long_running) { /* this was no answer */
+		if (!x->is_answer_too_long)
+			output_log(&x->output, STREAM_OUTPUT, buf_bytes(&x->captured));
+		buf_clear(&x->captured);
+	}
+	output_end(&x->output);
+	explain_status(
+		status, output_last(&x->output), getenv("INVOCATION_ID") != NULL, ret_reason);
+	return status;
+}
