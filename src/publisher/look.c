@@ -1,0 +1,206 @@
+/* SPDX-License-Identifier: MIT */
+/* A look into the outbox.  One transaction records what the broker has answered and a second one
+ * takes the next messages, while the broker still works on others. */
+#include "publisher/internal.h"
+
+#include "base/clock.h"
+#include "base/fault.h"
+#include "base/fd.h"
+#include "db/migrate.h"
+
+enum {
+	BATCH_BYTES = 16 << 20, /* taken from the outbox at once */
+	LOOK_EVERY_MS = 900,    /* other programs write to the outbox without waking us */
+	LEASE_MS = 10000,
+	LEASE_STALLED_MS = 15000, /* another publisher has not got past one message */
+	STATEMENT_MS = 30000,
+	QUICK_STEP_MS = 1000, /* the next transaction may be larger */
+};
+
+static void database_lost(struct publisher *p, const struct err *err)
+{
+	db_conn_close(p->outbox.db);
+	p->outbox.db = NULL;
+	p->next_db_ms = clock_ms() + backoff_next_ms(&p->db_backoff, random_u32());
+	if (strcmp(err->sqlstate, "57014") == 0) /* the time limit of statements */
+		p->step = p->step > 8 ? p->step / 8 : 1;
+	troubles_set(&p->troubles, PUBLISHER_NO_DATABASE, err->text);
+	publisher_log_lost(p, "outbox_unavailable", err->text);
+}
+
+void publisher_open_outbox(struct publisher *p)
+{
+	struct err err;
+	const struct db_limits limits = {.statement_ms = STATEMENT_MS, .idle_ms = STATEMENT_MS};
+	if (db_conn_open(p->database, "inboxd publisher", limits, &p->outbox.db, &err) != RC_OK ||
+		migrate_check(p->outbox.db, &err) != RC_OK) {
+		database_lost(p, &err);
+		return;
+	}
+	/* The slot survives a restart of this process, and with it the token of the lease. */
+	if (stats_get(p->slot, STATS_lease) == 0)
+		stats_set(p->slot, STATS_lease, random_u64() >> 1 | 1);
+	p->outbox.token = (int64_t)stats_get(p->slot, STATS_lease);
+}
+
+/* Counts and logs the answers among the first n messages. */
+static void report_outcomes(struct publisher *p, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		char reason[REFUSAL_REASON_MAX];
+		const struct confirm *f = &p->confirms.items[i];
+		const enum stats_counter counter =
+			f->error == NULL ? STATS_published : STATS_publish_failed;
+		if (f->is_open)
+			continue;
+		stats_add(p->slot, counter, 1);
+		if (f->consumer != NULL)
+			stats_add(f->consumer, counter, 1);
+		if (f->error == NULL)
+			continue;
+		p->failing_looks = FAILING_LOOKS;
+		refusal_reason(f->error, reason);
+		if (troubles_should_log(&p->troubles, reason, clock_ms()))
+			log_event(L_WARNING, "publish_failed", LS("broker", p->broker->name),
+				LI("outbox", f->id), LS("error", reason),
+				LS("next",
+					"it stays in the outbox, unless it answers to a forged "
+					"address; trying again"));
+	}
+}
+
+/* Records what the broker has answered.  Each step stays done, whatever becomes of the next. */
+static enum rc record(struct publisher *p, struct err *err)
+{
+	struct confirms *c = &p->confirms;
+	/* The broker has answered, so the window may grow again. */
+	if (c->n != c->n_open)
+		p->window = p->window < WINDOW_MAX / 4 ? p->window * 4 : WINDOW_MAX;
+	while (c->n != c->n_open) {
+		AUTO(outbox_outcomes) struct outbox_outcomes outcomes = OUTBOX_NO_OUTCOMES;
+		const uint64_t begun_ms = clock_ms();
+		size_t n = 0, n_answered = 0;
+		for (; n < c->n && n_answered < p->step; n++) {
+			if (!c->items[n].is_open)
+				outbox_outcomes_add(&outcomes, c->items[n].id, c->items[n].error);
+			n_answered += !c->items[n].is_open;
+		}
+		if (outbox_record(&p->outbox, &outcomes, err) != RC_OK)
+			return err->rc;
+		FAULT("outcomes-recorded");
+		report_outcomes(p, n);
+		confirms_forget_first(c, n);
+		stats_add(p->slot, STATS_progress, 1);
+		if (n_answered == p->step && c->n == c->n_open && p->step < WINDOW_MAX &&
+			clock_ms() < begun_ms + QUICK_STEP_MS)
+			p->step *= 2;
+	}
+	return RC_OK;
+}
+
+/* A publisher without the lease has nothing to do, unless the one with it does not get on. */
+static void note_lease(struct publisher *p, int64_t waits_for)
+{
+	if (waits_for != p->waits_for)
+		p->waits_since_ms = clock_ms();
+	p->waits_for = waits_for;
+	bool is_stalled = waits_for != 0 && clock_ms() >= p->waits_since_ms + LEASE_STALLED_MS;
+	troubles_set(&p->troubles, PUBLISHER_NO_LEASE,
+		is_stalled ? "another publisher has the lease, and publishes nothing" : "");
+}
+
+/* Takes as many messages as the window has room for.  Without a broker, or in a stop, it gives up
+ * the lease instead.  The broker's answers must be recorded. */
+static enum rc take(struct publisher *p, struct outbox_taken *ret, struct err *err)
+{
+	const bool is_taking = p->mq != NULL && !p->is_stopping;
+	AUTO(array) struct array held = {.type = ARRAY_INT8};
+	for (size_t i = 0; i < p->confirms.n; i++)
+		array_add_int8(&held, p->confirms.items[i].id);
+	const uint32_t room = p->window > held.n && !p->is_blocked ? p->window - held.n : 0;
+	const struct outbox_request request = {.held = &held,
+		.most = room < p->step ? room : p->step,
+		.bytes = BATCH_BYTES,
+		.lease_ms = is_taking ? LEASE_MS : 0,
+		.are_failing = p->failing_looks != 0};
+	if (outbox_take(&p->outbox, &request, ret, err) != RC_OK)
+		return err->rc;
+	p->has_lease = is_taking;
+	if (is_taking && p->failing_looks != 0)
+		p->failing_looks--;
+	note_lease(p, ret->waits_for);
+	return RC_OK;
+}
+
+/* They are counted in the outbox: another daemon may have tried them, or an operator deleted them.
+ */
+static enum rc count_refused(struct publisher *p, struct err *err)
+{
+	struct outbox_refused refused;
+	char reason[REFUSAL_REASON_MAX];
+	if (outbox_count_refused(&p->outbox, &refused, err) != RC_OK)
+		return err->rc;
+	refusal_reason(refused.error, reason);
+	troubles_set(&p->troubles, PUBLISHER_WELL, reason);
+	stats_set(p->slot, STATS_refused, refused.n);
+	return RC_OK;
+}
+
+/* A connection to the broker is opened only when there is a message for it. */
+static enum rc connect_if_due(struct publisher *p, struct err *err)
+{
+	bool is_due = false;
+	if (outbox_is_due(&p->outbox, &is_due, err) != RC_OK)
+		return err->rc;
+	if (is_due)
+		broker_connect(p);
+	else
+		troubles_set(&p->troubles, PUBLISHER_NO_BROKER, "");
+	return RC_OK;
+}
+
+void publisher_look(struct publisher *p)
+{
+	struct outbox_taken taken = {0};
+	struct err err;
+	uint64_t now = clock_ms();
+	p->look_at_ms = now + LOOK_EVERY_MS;
+	enum rc rc = record(p, &err);
+	if (rc == RC_OK && now >= p->next_count_ms) {
+		p->next_count_ms = now + LOOK_EVERY_MS;
+		rc = count_refused(p, &err);
+	}
+	if (rc == RC_OK && p->mq == NULL && now >= p->next_mq_ms)
+		rc = connect_if_due(p, &err);
+	now = clock_ms(); /* the lease counts from here */
+	if (rc == RC_OK && (p->mq != NULL || p->has_lease))
+		rc = take(p, &taken, &err);
+	AUTO(result) struct db_result *rows = taken.rows;
+	if (rc != RC_OK) {
+		database_lost(p, &err);
+		return;
+	}
+	backoff_reset(&p->db_backoff);
+	troubles_set(&p->troubles, PUBLISHER_NO_DATABASE, "");
+	p->has_more = taken.has_more;
+	if (taken.n == 0)
+		return;
+	FAULT("outbox-taken");
+	send_taken(p, &taken, now + LEASE_MS);
+}
+
+/* The next messages are taken while a quarter of the window is still open. */
+bool publisher_must_look(const struct publisher *p, uint64_t now_ms)
+{
+	const struct confirms *c = &p->confirms;
+	return now_ms >= p->look_at_ms || (p->has_more && c->n_open <= p->window / 4) ||
+		(c->n != 0 && c->n_open == 0);
+}
+
+enum rc publisher_last_look(struct publisher *p, struct err *err)
+{
+	struct outbox_taken taken = {0};
+	enum rc rc = record(p, err) == RC_OK ? take(p, &taken, err) : err->rc;
+	db_result_free(taken.rows);
+	return rc;
+}

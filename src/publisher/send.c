@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: MIT */
+/* Publishes the messages that were taken from the outbox: together, alone, or not at all. */
+#include "publisher/internal.h"
+
+#include "base/clock.h"
+#include "base/fault.h"
+#include "base/fd.h"
+#include "message/draft.h"
+
+enum {
+	PUBLISH_BEFORE_READ = 64, /* messages */
+	ALONE_MS =
+		100, /* for messages that go alone, in one look; then the others have their turn */
+	ALONE_LEAST = 4, /* so many go in any case */
+};
+
+static enum rc encode_properties(const struct outbox_message *m, struct buf *out, struct err *err)
+{
+	AUTO(draft) struct draft draft = {0};
+	if (m->properties.data == NULL) {
+		dead_letter_encode(&m->dead_letter, out);
+		return RC_OK;
+	}
+	enum rc rc = draft_properties(&draft, m->properties, err);
+	if (rc != RC_OK)
+		return rc;
+	if (m->is_answer)
+		draft.props.value[PROP_CORRELATION_ID] = m->correlation_id;
+	const struct message message = draft_message(&draft);
+	buf_add(out, message.properties.data, message.properties.size);
+	return RC_OK;
+}
+
+/* The span becomes the context of the message. */
+static struct open_span *begin_span(
+	struct publisher *p, const struct outbox_message *m, struct buf *properties)
+{
+	struct buf traced = {0};
+	struct props props;
+	if (!p->spans.is_on || !props_decode(buf_bytes(properties), &props))
+		return NULL;
+	struct open_span *span = span_begin(&p->spans, SPAN_PUBLISH,
+		m->exchange.size != 0 ? m->exchange : bytes_str("amq.default"), NULL, &props);
+	span_inject(span, &props);
+	props_encode(&traced, &props);
+	buf_done(properties);
+	*properties = traced;
+	return span;
+}
+
+/* The counters of a dead letter's consumer; NULL for other messages, or if it is not here. */
+static struct stats_slot *find_consumer(const struct publisher *p, const struct outbox_message *m)
+{
+	if (m->properties.data != NULL)
+		return NULL;
+	const struct bytes name = m->dead_letter.consumer;
+	AUTO(free) char *text = xstrndup((const char *)name.data, name.size);
+	return stats_slot_find(p->stats, STATS_CONSUMER, text, 0);
+}
+
+static struct destination destination_of(const struct outbox_message *m)
+{
+	const struct bytes none = bytes_str("");
+	return (struct destination){.exchange = confirm_hash(m->exchange, none, none),
+		.routing_key = confirm_hash(m->exchange, m->routing_key, bytes_str("key"))};
+}
+
+/* error: why the message was not sent; NULL: it was. */
+static struct confirm *add_confirm(
+	struct publisher *p, const struct outbox_message *m, uint64_t hash, const char *error)
+{
+	confirms_add(&p->confirms, m->id, hash, error);
+	struct confirm *f = &p->confirms.items[p->confirms.n - 1];
+	f->consumer = find_consumer(p, m);
+	f->to = destination_of(m);
+	return f;
+}
+
+/* False if it was not sent. */
+static bool publish(struct publisher *p, const struct outbox_message *m)
+{
+	AUTO(buf) struct buf properties = {0};
+	struct err err;
+	FAULT("before-publish");
+	enum rc rc = encode_properties(m, &properties, &err);
+	struct open_span *span = rc == RC_OK ? begin_span(p, m, &properties) : NULL;
+	if (rc == RC_OK && m->is_answer)
+		rc = mq_answer(p->mq, m->routing_key, buf_bytes(&properties), m->body, &err);
+	else if (rc == RC_OK)
+		rc = mq_publish(
+			p->mq, m->exchange, m->routing_key, buf_bytes(&properties), m->body, &err);
+	FAULT("publish-sent");
+	if (rc == RC_REJECT)
+		span_fail(span, bytes_str("invalid"));
+	const uint64_t hash = confirm_hash(m->exchange, m->routing_key, buf_bytes(&properties));
+	add_confirm(p, m, hash, rc == RC_REJECT ? err.text : NULL)->span = span;
+	if (rc != RC_OK && rc != RC_REJECT)
+		broker_lost(p, err.text);
+	return rc == RC_OK;
+}
+
+/* Publishes a message while no other one waits for its answer.  False if the channel was lost
+ * before: then those others come first again. */
+static bool publish_alone(struct publisher *p, const struct outbox_message *m)
+{
+	const uint32_t channel = p->channels;
+	broker_await_answers(p);
+	if (channel != p->channels || !broker_may_publish(p))
+		return false;
+	if (!publish(p, m))
+		return true;
+	broker_await_answers(p);
+	if (channel == p->channels && broker_may_publish(p))
+		destinations_note_taken(&p->destinations, destination_of(m));
+	return true;
+}
+
+void send_taken(struct publisher *p, const struct outbox_taken *taken, uint64_t until_ms)
+{
+	uint32_t channel = p->channels, n_alone = 0;
+	const uint64_t alone_until_ms = clock_ms() + ALONE_MS;
+	if (p->confirms.n_open == 0)
+		p->answered_ms = clock_ms();
+	mq_fill_packets(p->mq, true);
+	for (size_t i = 0; i < taken->n; i++) {
+		struct outbox_message m;
+		const char *error = NULL;
+		if (i % PUBLISH_BEFORE_READ == 0 && i != 0)
+			broker_read(p);
+		const uint64_t now_ms = clock_ms();
+		if (channel != p->channels || !broker_may_publish(p) || now_ms >= until_ms)
+			break;
+		outbox_read(taken->rows, i, &m);
+		const enum sending sending = destinations_choose(&p->destinations,
+			destination_of(&m), refusal_cause(m.error), now_ms, &error);
+		if (sending == SEND_TOGETHER) {
+			(void)publish(p, &m);
+		} else if (sending == SEND_NOT) {
+			(void)add_confirm(p, &m, 0, error);
+		} else if (n_alone++ < ALONE_LEAST || now_ms < alone_until_ms) {
+			if (!publish_alone(p, &m))
+				break;
+			channel = p->channels;
+		}
+	}
+	if (p->mq != NULL)
+		mq_fill_packets(p->mq, false);
+}
