@@ -38,7 +38,7 @@ static enum rc take_grant(void *to, const char *option, const char *argument, st
 
 static _Noreturn void fail(const struct ctl *ctl, const struct err *err)
 {
-	if (strcmp(err->sqlstate, "42501") != 0)
+	if (db_error_cause(err->sqlstate) != DB_CAUSE_NO_PRIVILEGE)
 		ctl_fail_err(ctl, err);
 	ctl_fail(ctl, EX_NOPERM,
 		"%s; nothing was changed: log in by --conninfo as the role that owns the schema, "

@@ -228,9 +228,10 @@ static void open_session(struct once *o)
 static _Noreturn void fail_to_claim(struct once *o, const struct err *err)
 {
 	sockets_close(&o->sockets);
-	if (strcmp(err->sqlstate, "3F000") == 0 || strcmp(err->sqlstate, "42883") == 0)
+	const enum db_cause cause = db_error_cause(err->sqlstate);
+	if (cause == DB_CAUSE_NO_SCHEMA || cause == DB_CAUSE_NO_FUNCTION)
 		ctl_fail(&o->ctl, EX_CONFIG, "%s; run `inboxctl migrate`", err_words(err));
-	if (strcmp(err->sqlstate, "42501") == 0)
+	if (cause == DB_CAUSE_NO_PRIVILEGE)
 		ctl_fail(&o->ctl, EX_NOPERM,
 			"%s; the owner gives the right by `inboxctl migrate --grant-client ROLE`",
 			err_words(err));
@@ -260,7 +261,7 @@ static bool claim(struct once *o)
 		if (db_exec(db, guard, 0, NULL, false, NULL, &err) == RC_OK)
 			return ctl_text(o->claimed, 0, 0)[0] == 't';
 		/* Another start has committed the key, and the snapshot is older than that. */
-		if (strcmp(err.sqlstate, "40001") != 0)
+		if (db_error_cause(err.sqlstate) != DB_CAUSE_SERIALIZATION)
 			fail_to_claim(o, &err);
 	}
 }

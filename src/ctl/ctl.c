@@ -63,8 +63,8 @@ void ctl_fail(const struct ctl *ctl, int exit, const char *fmt, ...)
 int ctl_exit_code(const struct err *err)
 {
 	assert(err != NULL);
-	/* Insufficient privilege, and logins that were refused. */
-	if (strcmp(err->sqlstate, "42501") == 0 || strncmp(err->sqlstate, "28", 2) == 0)
+	const enum db_cause cause = db_error_cause(err->sqlstate);
+	if (cause == DB_CAUSE_NO_PRIVILEGE || cause == DB_CAUSE_LOGIN_REFUSED)
 		return EX_NOPERM;
 	switch (err->rc) {
 	case RC_OK:
@@ -235,7 +235,9 @@ struct db_conn *ctl_db(struct ctl *ctl)
 static void blame_schema(struct ctl *ctl, struct err *err)
 {
 	struct err why;
-	if (err->sqlstate[0] == '\0' || strstr("3F000 42P01 42703 42883", err->sqlstate) == NULL)
+	const enum db_cause cause = db_error_cause(err->sqlstate);
+	if (cause != DB_CAUSE_NO_SCHEMA && cause != DB_CAUSE_NO_TABLE &&
+		cause != DB_CAUSE_NO_COLUMN && cause != DB_CAUSE_NO_FUNCTION)
 		return;
 	db_queue_rollback(ctl->db);
 	if (migrate_check(ctl->db, &why) == RC_FATAL)

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-/* What an error's SQLSTATE means to us; pure. */
+/* What the errors and notices of PostgreSQL and libpq mean to us; pure. */
+#include "db/classify.h"
+
 #include "db/db.h"
 
 /* prefixes: words with blanks between them. */
@@ -12,6 +14,81 @@ static bool starts_with_any(const char *state, const char *prefixes)
 		p += n;
 	}
 	return false;
+}
+
+enum db_cause db_error_cause(const char *state)
+{
+	static const char *const prefixes[] = {
+		[DB_CAUSE_LOGIN_REFUSED] = "28",
+		[DB_CAUSE_NO_PRIVILEGE] = "42501",
+		[DB_CAUSE_NO_SCHEMA] = "3F000",
+		[DB_CAUSE_NO_TABLE] = "42P01",
+		[DB_CAUSE_NO_COLUMN] = "42703",
+		[DB_CAUSE_NO_FUNCTION] = "42883",
+		[DB_CAUSE_HAS_DEPENDENTS] = "2BP01",
+		[DB_CAUSE_INVALID_SETTING] = "22023",
+		[DB_CAUSE_STALE_STATEMENT] = "0A000 26000",
+		[DB_CAUSE_SERIALIZATION] = "40001",
+		[DB_CAUSE_CANCELLED] = "57014",
+		[DB_CAUSE_SERVER_CRASHED] = "57P02",
+	};
+	for (size_t i = DB_CAUSE_OTHER + 1; i < sizeof prefixes / sizeof prefixes[0]; i++)
+		if (starts_with_any(state, prefixes[i]))
+			return (enum db_cause)i;
+	return DB_CAUSE_OTHER;
+}
+
+bool db_error_quotes_values(const char *state)
+{
+	return starts_with_any(state, "22 23");
+}
+
+bool db_severity_is_fatal(const char *severity)
+{
+	return severity != NULL &&
+		(strcmp(severity, "FATAL") == 0 || strcmp(severity, "PANIC") == 0);
+}
+
+enum db_notice db_notice_of(const char *state, const char *source)
+{
+	if (state == NULL)
+		return DB_NOTICE_OTHER;
+	/* The warning "canceling wait for synchronous replication" has the SQLSTATE of any warning
+	 * and may be translated, but the function that reports it always has this name. */
+	if (strcmp(state, "01000") == 0 &&
+		(source == NULL || strcmp(source, "SyncRepWaitForLSN") == 0))
+		return DB_NOTICE_UNSAFE_COMMIT;
+	/* Another session crashed, or the server is stopped at once.  A session that is ended alone
+	 * gets an error, not a notice. */
+	bool is_raised = source != NULL && strcmp(source, "exec_stmt_raise") == 0;
+	return starts_with_any(state, "57P") && !is_raised ? DB_NOTICE_DISMISSED : DB_NOTICE_OTHER;
+}
+
+/* libpq says: "FATAL:  3D000: database "x" does not exist". */
+static bool names_refusal(const char *text)
+{
+	char state[6] = "";
+	for (const char *p = text; (p = strstr(p, ":  ")) != NULL;) {
+		p += 3;
+		if (sscanf(p, "%5[0-9A-Z]:", state) == 1 && strlen(state) == 5 &&
+			db_error_is_refusal(state))
+			return true;
+	}
+	return false;
+}
+
+struct db_login_failure db_login_failure_of(const char *text)
+{
+	return (struct db_login_failure){
+		.is_refused = names_refusal(text),
+		.is_wrong_password = strstr(text, "password authentication failed") != NULL,
+		/* The name of a setting is the same in all languages of the server. */
+		.is_about_client_check = strstr(text, DB_CLIENT_CHECK) != NULL,
+		.pooler_refuses_options =
+			strstr(text, "unsupported startup parameter: options") != NULL ||
+			strstr(text, "unsupported startup parameter in options") != NULL,
+		.proxy_refuses_options = strstr(text, "command-line options") != NULL,
+	};
 }
 
 enum rc db_error_class(const char *state)

@@ -11,18 +11,10 @@ enum { OLDEST_SERVER = 14 };
 static void receive_notice(void *arg, const PGresult *res)
 {
 	struct db_conn *c = arg;
-	const char *state = PQresultErrorField(res, PG_DIAG_SQLSTATE);
-	const char *function = PQresultErrorField(res, PG_DIAG_SOURCE_FUNCTION);
-	/* The warning "canceling wait for synchronous replication" has the SQLSTATE of any warning
-	 * and may be translated, but the function that reports it always has this name. */
-	if (state != NULL && strcmp(state, "01000") == 0 &&
-		(function == NULL || strcmp(function, "SyncRepWaitForLSN") == 0))
-		c->is_unsafe = true;
-	bool is_raised = function != NULL && strcmp(function, "exec_stmt_raise") == 0;
-	/* The server ends all sessions: another one crashed, or it is stopped at once.  A session
-	 * that is ended alone gets an error, not a notice. */
-	if (state != NULL && strncmp(state, "57P", 3) == 0 && !is_raised)
-		c->is_dismissed = true;
+	const enum db_notice notice = db_notice_of(PQresultErrorField(res, PG_DIAG_SQLSTATE),
+		PQresultErrorField(res, PG_DIAG_SOURCE_FUNCTION));
+	c->is_unsafe = c->is_unsafe || notice == DB_NOTICE_UNSAFE_COMMIT;
+	c->is_dismissed = c->is_dismissed || notice == DB_NOTICE_DISMISSED;
 }
 
 static enum rc check_session(const struct db_conn *c, struct err *err)

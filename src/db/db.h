@@ -286,6 +286,24 @@ void db_queue_initial_constraints(struct db_conn *c);
 
 /* ---- errors ---------------------------------------------------------------------------------- */
 
+/* The errors for which some caller has a step or an advice of its own. */
+enum db_cause {
+	DB_CAUSE_OTHER, /* also without SQLSTATE */
+	DB_CAUSE_LOGIN_REFUSED,
+	DB_CAUSE_NO_PRIVILEGE,
+	DB_CAUSE_NO_SCHEMA,
+	DB_CAUSE_NO_TABLE,
+	DB_CAUSE_NO_COLUMN,
+	DB_CAUSE_NO_FUNCTION,
+	DB_CAUSE_HAS_DEPENDENTS, /* of an object that was to be dropped */
+	DB_CAUSE_INVALID_SETTING,
+	DB_CAUSE_STALE_STATEMENT, /* a prepared one is gone, or its result has other types now */
+	DB_CAUSE_SERIALIZATION,   /* 40001 alone */
+	DB_CAUSE_CANCELLED,       /* by statement_timeout, or on request */
+	DB_CAUSE_SERVER_CRASHED,
+};
+enum db_cause db_error_cause(const char *sqlstate); /* pure */
+
 /* Class of an SQLSTATE: RC_REJECT for data errors (22, 23 but 23503), RC_UNAVAILABLE for what the
  * server or what it depends on lacks (08, 53 but 53400, 57P, 25006, …), RC_RETRY for the rest.
  * Pure. */

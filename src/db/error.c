@@ -48,8 +48,7 @@ static bool is_fatal(const PGresult *res)
 	const char *severity = PQresultErrorField(res, PG_DIAG_SEVERITY_NONLOCALIZED);
 	if (severity == NULL)
 		severity = PQresultErrorField(res, PG_DIAG_SEVERITY);
-	return severity != NULL &&
-		(strcmp(severity, "FATAL") == 0 || strcmp(severity, "PANIC") == 0);
+	return db_severity_is_fatal(severity);
 }
 
 /* Names of what an error is about; they are no content of a message. */
@@ -82,7 +81,7 @@ enum rc db_failure(struct db_conn *c, const PGresult *res, struct err *err)
 	(void)err_set(err, rc, "%s (SQLSTATE %s)%s%s", text, state, detail != NULL ? ": " : "",
 		detail != NULL ? detail : "");
 	/* The text may quote values, which came with a message. */
-	if (may_quote_message(c) || strncmp(state, "22", 2) == 0 || strncmp(state, "23", 2) == 0) {
+	if (may_quote_message(c) || db_error_quotes_values(state)) {
 		AUTO(buf) struct buf names = {0};
 		const struct err full = *err;
 		add_names(res, &names);

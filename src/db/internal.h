@@ -3,13 +3,11 @@
 #ifndef INBOXD_DB_INTERNAL_H
 #define INBOXD_DB_INTERNAL_H
 
+#include "db/classify.h"
 #include "db/db.h"
 
 #include <libpq-fe.h>
 #include <uthash.h>
-
-/* PostgreSQL 13 does not know this setting, and on Windows it can only be off. */
-#define DB_CLIENT_CHECK "client_connection_check_interval"
 
 /* What was sent and not answered yet. */
 enum db_awaited {

@@ -58,36 +58,21 @@ static PGconn *connect_for_code(const char *const *names, const char *const *val
 	return pg;
 }
 
-/* libpq says: "FATAL:  3D000: database "x" does not exist". */
-static bool is_refused(const char *text)
-{
-	char state[6] = "";
-	for (const char *p = text; (p = strstr(p, ":  ")) != NULL;) {
-		p += 3;
-		if (sscanf(p, "%5[0-9A-Z]:", state) == 1 && strlen(state) == 5 &&
-			db_error_is_refusal(state))
-			return true;
-	}
-	return false;
-}
-
 static enum rc login_failed(
 	const struct config_database *database, const PGconn *pg, bool is_check, struct err *err)
 {
 	const char *said = PQerrorMessage(pg);
+	const struct db_login_failure failure = db_login_failure_of(said);
 	bool lacks_password = PQconnectionNeedsPassword(pg) != 0;
-	bool is_final = is_check && (lacks_password || is_refused(said));
+	bool is_final = is_check && (lacks_password || failure.is_refused);
 	enum rc rc = db_fail_with_text(err, is_final ? RC_FATAL : RC_UNAVAILABLE, said);
-	/* A server that speaks another language gets no advice. */
-	if (strstr(said, "password authentication failed") != NULL)
+	if (failure.is_wrong_password)
 		service_advise(database->password_file, err);
-	if (strstr(said, "unsupported startup parameter: options") != NULL ||
-		strstr(said, "unsupported startup parameter in options") != NULL)
+	if (failure.pooler_refuses_options)
 		return err_ctx(err,
 			"the pooler needs `ignore_startup_parameters = options`; in transaction "
-			"mode "
-			"set `prepared_statements: false` instead");
-	if (strstr(said, "command-line options") != NULL)
+			"mode set `prepared_statements: false` instead");
+	if (failure.proxy_refuses_options)
 		return err_ctx(err,
 			"the proxy takes no options: set `prepared_statements: false`, and leave "
 			"`options` out of the conninfo");
@@ -148,13 +133,12 @@ static enum rc connect_as_configured(struct db_conn *c, const struct config_data
 	return RC_OK;
 }
 
-/* The name of a setting is the same in all languages of the server. */
 enum rc db_log_in(struct db_conn *c, const struct config_database *database,
 	const char *application_name, const char *given, struct err *err)
 {
 	if (connect_as_configured(c, database, application_name, given, err) == RC_OK)
 		return RC_OK;
-	if (c->pg == NULL || strstr(PQerrorMessage(c->pg), DB_CLIENT_CHECK) == NULL)
+	if (c->pg == NULL || !db_login_failure_of(PQerrorMessage(c->pg)).is_about_client_check)
 		return err->rc;
 	PQfinish(c->pg);
 	c->pg = NULL;

@@ -340,11 +340,13 @@ enum rc migrate_print(
 static enum rc explain_check(struct db_conn *c, struct err *err)
 {
 	const char *schema = db_conn_schema(c);
-	if (strcmp(err->sqlstate, "42501") == 0)
+	const enum db_cause cause = db_error_cause(err->sqlstate);
+	if (cause == DB_CAUSE_NO_PRIVILEGE)
 		return err_set(err, RC_FATAL,
 			"schema %s: the role may not use it: run inboxctl migrate --grant-run ROLE",
 			schema);
-	if (err->sqlstate[0] != '\0' && strstr("42P01 3F000 42883", err->sqlstate) != NULL)
+	if (cause == DB_CAUSE_NO_SCHEMA || cause == DB_CAUSE_NO_TABLE ||
+		cause == DB_CAUSE_NO_FUNCTION)
 		return err_set(err, RC_FATAL,
 			"schema %s: it is not there or not complete: run inboxctl migrate", schema);
 	return err->rc == RC_UNAVAILABLE ? err->rc : err_ctx(err, "schema %s", schema);

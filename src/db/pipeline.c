@@ -260,8 +260,7 @@ static enum rc take(struct db_conn *c, struct db_pending p, struct err *err)
 	PGresult *res = fetch(c);
 	const char *state = PQresultErrorField(res, PG_DIAG_SQLSTATE);
 	enum rc rc = p.kind == AWAIT_COMMIT ? judge_commit(c, res, err) : judge(c, res, err);
-	/* "cached plan must not change result type", "prepared statement does not exist" */
-	if (state != NULL && (strcmp(state, "0A000") == 0 || strcmp(state, "26000") == 0))
+	if (state != NULL && db_error_cause(state) == DB_CAUSE_STALE_STATEMENT)
 		db_drop_statements(c);
 	if (p.statement != NULL && rc == RC_OK)
 		p.statement->is_there = p.kind == AWAIT_PREPARE;

@@ -105,5 +105,5 @@ void db_raw_lost(struct db_conn *c, const char *sqlstate)
 {
 	c->is_lost = true;
 	/* crash_shutdown goes to all sessions at once, never to a single one. */
-	c->is_dismissed = c->is_dismissed || strcmp(sqlstate, "57P02") == 0;
+	c->is_dismissed = c->is_dismissed || db_error_cause(sqlstate) == DB_CAUSE_SERVER_CRASHED;
 }

@@ -53,8 +53,8 @@ static enum rc ask(struct db_conn *c, const char *sql, bool *ret, struct err *er
 	AUTO(result) struct db_result *res = NULL;
 	enum rc rc = db_exec(c, sql, 0, NULL, true, &res, err);
 	*ret = rc == RC_OK && db_result_int(res, 0, 0) != 0;
-	if (rc == RC_OK || strcmp(err->sqlstate, "42501") == 0 ||
-		strcmp(err->sqlstate, "42P01") == 0)
+	if (rc == RC_OK || db_error_cause(err->sqlstate) == DB_CAUSE_NO_PRIVILEGE ||
+		db_error_cause(err->sqlstate) == DB_CAUSE_NO_TABLE)
 		return RC_OK;
 	return err_ctx(err, "comparing the schemas " OLD " and " NEW);
 }

@@ -30,7 +30,8 @@ static enum rc describe(const PGresult *res, const char *sql, struct err *err)
 	const char *hint = PQresultErrorField(res, PG_DIAG_MESSAGE_HINT);
 	const char *sqlstate = PQresultErrorField(res, PG_DIAG_SQLSTATE);
 	char where[40] = "";
-	if (sqlstate != NULL && strcmp(sqlstate, "2BP01") == 0) /* the server advises CASCADE */
+	/* The server would advise CASCADE. */
+	if (sqlstate != NULL && db_error_cause(sqlstate) == DB_CAUSE_HAS_DEPENDENTS)
 		hint = "drop what depends on it, and create that again after the migration: see "
 		       "UPGRADING in inboxd(8)";
 	if (position != NULL)

@@ -263,7 +263,7 @@ static enum rc try_client_check(struct db_conn *c, struct err *err)
 		SET_BEGIN ", pg_catalog.set_config('" DB_CLIENT_CHECK "', '5s', true)" SET_END;
 	if (db_exec(c, sql, 0, NULL, false, NULL, err) == RC_OK)
 		return RC_OK;
-	c->limits.has_no_client_check = strcmp(err->sqlstate, "22023") == 0;
+	c->limits.has_no_client_check = db_error_cause(err->sqlstate) == DB_CAUSE_INVALID_SETTING;
 	return c->limits.has_no_client_check ? RC_OK : err->rc;
 }
 

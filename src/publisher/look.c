@@ -22,7 +22,7 @@ static void database_lost(struct publisher *p, const struct err *err)
 	db_conn_close(p->outbox.db);
 	p->outbox.db = NULL;
 	p->next_db_ms = clock_ms() + backoff_next_ms(&p->db_backoff, random_u32());
-	if (strcmp(err->sqlstate, "57014") == 0) /* the time limit of statements */
+	if (db_error_cause(err->sqlstate) == DB_CAUSE_CANCELLED) /* by STATEMENT_MS */
 		p->step = p->step > 8 ? p->step / 8 : 1;
 	troubles_set(&p->troubles, PUBLISHER_NO_DATABASE, err->text);
 	publisher_log_lost(p, "outbox_unavailable", err->text);

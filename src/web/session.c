@@ -38,7 +38,7 @@ static enum rc open_db(
 		return err_ctx(err, "web.database");
 	if (db_exec(*db, db_sql(*db, "SELECT FROM @.parked LIMIT 0"), 0, NULL, false, NULL, err) !=
 			RC_OK &&
-		strcmp(err->sqlstate, "42501") == 0)
+		db_error_cause(err->sqlstate) == DB_CAUSE_NO_PRIVILEGE)
 		return err_set(err, RC_FATAL,
 			"web.database: its role is no operator: run inboxctl migrate "
 			"--grant-operator ROLE");
