@@ -11,16 +11,17 @@ struct message_options {
 };
 
 static const char columns[] = "consumer key state done_at #result_bytes parked";
-enum { COLUMN_STATE = 2, COLUMN_DONE_AT };
+enum { COLUMN_DONE_AT = 3, COLUMN_IS_KNOWN = 6 /* not printed */ };
 
 /* clang-format off */
 static const char facts_sql[] =
 	"SELECT c.name, @.key_text(k.key), CASE WHEN i.at IS NOT NULL THEN 'done' "
-	"WHEN p.ids IS NOT NULL THEN 'parked' WHEN EXISTS (SELECT FROM @.in_progress l "
-	"WHERE l.consumer = c.id AND l.key = k.key) THEN 'in_progress' ELSE 'unknown' END, "
-	CTL_UTC("i.at") ", pg_catalog.length(r.data), p.ids "
+	"WHEN p.ids IS NOT NULL THEN 'parked' WHEN l.key IS NOT NULL THEN 'in_progress' "
+	"ELSE 'unknown' END, " CTL_UTC("i.at") ", pg_catalog.length(r.data), p.ids, "
+	"i.at IS NOT NULL OR p.ids IS NOT NULL OR l.key IS NOT NULL "
 	"FROM @.consumer c CROSS JOIN @.key_in_form($2, c.key_form) k (key) "
 	"LEFT JOIN @.inbox i ON i.consumer = c.id AND i.key = k.key "
+	"LEFT JOIN @.in_progress l ON l.consumer = c.id AND l.key = k.key "
 	"LEFT JOIN @.result r ON r.consumer = c.id AND r.key = k.key, "
 	"LATERAL (SELECT pg_catalog.string_agg(pg_catalog.concat(x.id, ' ', x.state), ', ' "
 	"ORDER BY x.id) FROM @.parked x WHERE x.consumer = c.id AND x.key = k.key) p (ids) "
@@ -41,7 +42,7 @@ static int show(struct ctl *ctl)
 {
 	AUTO(result) struct db_result *res = read_facts(ctl);
 	ctl_write_rows(ctl, columns, res, 1);
-	return strcmp(ctl_text(res, 0, COLUMN_STATE), "unknown") != 0 ? EX_OK : CTL_NO;
+	return ctl_text(res, 0, COLUMN_IS_KNOWN)[0] == 't' ? EX_OK : CTL_NO;
 }
 
 static int change(struct ctl *ctl, bool must_be_done, const char *sql, const char *consequence)

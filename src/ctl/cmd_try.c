@@ -88,8 +88,7 @@ static void read_file(struct trying *t, const char *path)
 		add_test(t)->draft.message.body = buf_bytes(&t->file);
 	else if (read_tests(t, buf_bytes(&t->file), &err) != RC_OK)
 		ctl_fail(&t->ctl, EX_DATAERR, "%s: %s%s", path, err.text,
-			strncmp(err.text, "not JSON", 8) == 0 ||
-					strstr(err.text, "unknown member") != NULL
+			t->n != 0 && t->tests[t->n - 1].draft.looks_like_body
 				? " (--body takes a file that is the body)"
 				: "");
 }

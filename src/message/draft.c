@@ -208,8 +208,11 @@ enum rc draft_json(struct draft *d, struct bytes text, struct err *err)
 {
 	struct json v;
 	/* The message's own object: the whole, or its member "message". */
-	if (!json_find(text, "/message", &v) || (v.kind != JSON_OBJECT && !json_find(text, "", &v)))
+	if (!json_find(text, "/message", &v) ||
+		(v.kind != JSON_OBJECT && !json_find(text, "", &v))) {
+		d->looks_like_body = true;
 		return err_set(err, RC_REJECT, "not JSON at byte %zu: %s", v.at + 1, v.why);
+	}
 	if (v.kind != JSON_OBJECT)
 		return err_set(err, RC_REJECT, "this is no JSON object");
 	for (struct json_each e = json_each_of(&v); json_each_next(&e);) {
@@ -218,6 +221,7 @@ enum rc draft_json(struct draft *d, struct bytes text, struct err *err)
 		size_t i = 0;
 		while (i < MEMBERS && strcmp(members[i], buf_str(&name)) != 0)
 			i++;
+		d->looks_like_body = i == MEMBERS;
 		if (i == MEMBERS && prop_by_name(buf_bytes(&name)) != PROP_COUNT)
 			return err_set(err, RC_REJECT,
 				"unknown member \"%s\": put it inside \"properties\"",

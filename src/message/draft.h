@@ -20,6 +20,8 @@ struct draft {
 	struct buf headers;     /* owned; in wire form */
 	struct buf wire;        /* owned; of draft_message */
 	struct arena memory;    /* owned; of what the functions here put into message and props */
+	/* draft_json has failed at a text that is no JSON or has unknown members, as a body has. */
+	bool looks_like_body;
 };
 
 void draft_done(struct draft *d);

@@ -245,7 +245,29 @@ START_TEST(takes_properties_and_headers_from_one_object)
 }
 END_TEST
 
-UNIT_SUITE("message/draft", takes_properties_by_name, refuses_properties_that_amqp_cannot_carry,
-	takes_headers_with_types_and_names_with_colons, refuses_headers_without_name_or_value,
-	reads_a_file, takes_bodies_in_three_forms, says_where_a_file_is_wrong, prints_what_it_reads,
+START_TEST(a_body_is_told_from_a_message_with_a_mistake)
+{
+	static const struct {
+		const char *text;
+		bool looks_like_body;
+	} rows[] = {
+		{"plain text", true},
+		{"{\"amount\": 1}", true},
+		{"{\"body\": \"\", \"message_id\": \"a\"}", true},
+		{"{\"routing_key\": 1}", false},
+		{"1", false},
+	};
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		AUTO(draft) struct draft d = {0};
+		struct err err;
+		ck_assert_int_eq(draft_json(&d, bytes_str(rows[i].text), &err), RC_REJECT);
+		ck_assert_msg(d.looks_like_body == rows[i].looks_like_body, "%s", rows[i].text);
+	}
+}
+END_TEST
+
+UNIT_SUITE("message/draft", a_body_is_told_from_a_message_with_a_mistake, takes_properties_by_name,
+	refuses_properties_that_amqp_cannot_carry, takes_headers_with_types_and_names_with_colons,
+	refuses_headers_without_name_or_value, reads_a_file, takes_bodies_in_three_forms,
+	says_where_a_file_is_wrong, prints_what_it_reads,
 	takes_properties_and_headers_from_one_object)
