@@ -68,7 +68,8 @@ static void note_outcome(struct relay *r, struct bytes sqlstate, struct bytes te
 {
 	char *last = r->report.last_error;
 	AUTO(buf) struct buf outcome = {0};
-	if (sqlstate.size == 5 && (last[0] == '\0' || !bytes_equal(sqlstate, bytes_str("25P02"))))
+	if (sqlstate.size == 5 &&
+		(last[0] == '\0' || relay_cause_of(sqlstate) != RELAY_IN_FAILED_TRANSACTION))
 		memcpy(last, sqlstate.data, 5);
 	else if (sqlstate.size == 0 && !bytes_equal(text, bytes_str("ROLLBACK")) &&
 		!bytes_equal(text, bytes_str("RELEASE")))
@@ -196,48 +197,44 @@ static const char cursor_in_the_way[] =
 static const char *cause_in_relay(const struct relay_client *c, struct bytes body, bool is_commit)
 {
 	const struct relay *r = c->relay;
-	struct bytes state = wire_error_field(body, 'C'), routine = wire_error_field(body, 'R');
+	const struct relay_error e = relay_error_of(body);
 	struct bytes text = bytes_or_empty(wire_error_field(body, 'M'));
 	bool is_alone = c->transaction.state == 'I';
-	if (bytes_match(routine, "exec_stmt_raise") && !is_commit)
+	if (e.is_raised && !is_commit)
 		return NULL;
 	if (is_commit && is_overlapping(c))
 		return "a commit failed by a deferred constraint while another connection had a "
 		       "transaction open, which may be to blame: end that transaction first";
 	if (!r->levels.may_write)
 		return NULL;
-	if ((is_alone && bytes_match(state, "2D000")) ||
-		(is_alone && bytes_match(state, "25001") &&
-			memmem(text.data, text.size, "VACUUM", 6) == NULL))
+	if (is_alone && e.cause == RELAY_NEEDS_NO_TRANSACTION)
 		return "a statement of the program must not run inside a transaction, as a "
 		       "procedure that commits or CREATE INDEX CONCURRENTLY: run it outside of "
 		       "inboxd";
-	if (bytes_match(state, "55P04") && r->report.has_changed)
+	if (e.cause == RELAY_NEW_ENUM_VALUE && r->report.has_changed)
 		return "the program uses a value that it has added to an enum, which needs a real "
 		       "commit: add the value outside of inboxd";
-	if (bytes_match(state, "25006") && !c->transaction.is_read_only && is_overlapping(c))
+	if (e.cause == RELAY_READ_ONLY && !c->transaction.is_read_only && is_overlapping(c))
 		return "a connection wrote while another one had a READ ONLY transaction open that "
 		       "holds locks: end that transaction first";
-	if (bytes_match(state, "55000") && c->has_lost_sequences &&
-		(bytes_match(routine, "lastval") || bytes_match(routine, "currval_oid")))
+	if (e.cause == RELAY_NO_SEQUENCE_VALUE && c->has_lost_sequences)
 		return "a connection asked for lastval or currval after another one had written: "
 		       "use INSERT … RETURNING";
-	if ((bytes_match(state, "42P03") && quotes_name_of_other(c, text, true)) ||
-		(bytes_match(state, "42P05") && quotes_name_of_other(c, text, false)))
+	if ((e.cause == RELAY_DUPLICATE_CURSOR && quotes_name_of_other(c, text, true)) ||
+		(e.cause == RELAY_DUPLICATE_STATEMENT && quotes_name_of_other(c, text, false)))
 		return answer_same_name;
-	if (bytes_match(state, "55006") && r->report.has_changed && r->report.has_traces)
+	if (e.cause == RELAY_OBJECT_IN_USE && r->report.has_changed && r->report.has_traces)
 		return cursor_in_the_way;
-	if (bytes_match(state, "34000") && r->levels.has_lost_cursors)
+	if (e.cause == RELAY_NO_CURSOR && r->levels.has_lost_cursors)
 		return answer_lost_cursor;
 	return NULL;
 }
 
 /* The snapshot is that of the worker's transaction, so no retry inside of it can succeed. */
-static bool is_serialization_failure(const struct relay *r, struct bytes body)
+static bool is_serialization_failure(const struct relay *r, struct relay_error e)
 {
 	return r->loan.isolation != ISOLATION_READ_COMMITTED && r->levels.may_write &&
-		bytes_match(wire_error_field(body, 'C'), "40001") &&
-		!bytes_match(wire_error_field(body, 'R'), "exec_stmt_raise");
+		e.cause == RELAY_SERIALIZATION && !e.is_raised;
 }
 
 static void forward_error(struct relay_client *c, struct bytes body, bool is_commit)
@@ -247,7 +244,7 @@ static void forward_error(struct relay_client *c, struct bytes body, bool is_com
 	if (cause != NULL)
 		fail_message(c->relay, cause);
 	c->relay->report.has_waited_below |= c->transaction.isolation < c->relay->loan.isolation &&
-		bytes_match(wire_error_field(body, 'C'), "23505");
+		relay_error_of(body).cause == RELAY_DUPLICATE_KEY;
 	if (is_commit)
 		buf_clear(&c->tag);
 	answer_release_tag(c);
@@ -272,6 +269,7 @@ static void report_error(
 	size_t n = sqlstate.size < 5 ? sqlstate.size : 5;
 	memcpy(r->report.sqlstate, n != 0 ? sqlstate.data : (const uint8_t *)"", n);
 	r->report.sqlstate[n] = '\0';
+	r->report.cause = relay_error_of(body).cause;
 	(void)snprintf(r->reason, sizeof r->reason, "%s%.*s", before, (int)text.size,
 		(const char *)text.data);
 	r->report.reason = r->reason;
@@ -283,14 +281,14 @@ static void on_error(struct relay *r, struct bytes body)
 	struct relay_client *c = r->turn;
 	const struct awaited *a = front(r);
 	enum audience audience = a != NULL ? (enum audience)a->audience : AUDIENCE_NOBODY;
-	struct bytes severity = wire_error_field(body, 'V');
-	if (bytes_match(severity, "FATAL") || bytes_match(severity, "PANIC")) {
+	const struct relay_error e = relay_error_of(body);
+	if (e.is_fatal) {
 		report_error(r, RELAY_LOST, "", body);
 		return;
 	}
-	if (audience >= AUDIENCE_NOBODY && bytes_match(wire_error_field(body, 'C'), "55006"))
+	if (audience >= AUDIENCE_NOBODY && e.cause == RELAY_OBJECT_IN_USE)
 		fail_message(r, cursor_in_the_way);
-	if (r->report.state == RELAY_RUNS && is_serialization_failure(r, body))
+	if (r->report.state == RELAY_RUNS && is_serialization_failure(r, e))
 		report_error(r, RELAY_FAILED, "", body);
 	else if (r->report.state == RELAY_RUNS && audience >= AUDIENCE_NOBODY)
 		report_error(r, RELAY_FAILED, /* a cancellation or a time limit may hit it */

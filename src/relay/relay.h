@@ -5,11 +5,13 @@
  *
  * This is a state machine: it gets bytes and returns bytes.  It uses no descriptor and never waits,
  * and holds only a part of large results and of COPY.  After each call that is not const, write
- * what the relay has for the server and the connections, and ask again whom to read from. */
+ * what the relay has for the server and the connections, and ask again whom to read from. sockets.h
+ * does that. */
 #ifndef INBOXD_RELAY_RELAY_H
 #define INBOXD_RELAY_RELAY_H
 
 #include "base/buf.h"
+#include "relay/classify.h"
 
 struct relay;        /* a session with the server, and all connections of a program */
 struct relay_client; /* one connection of a program */
@@ -98,6 +100,7 @@ struct relay_report {
 	/* Why the whole message must fail, and what to change: with RELAY_FAILED and RELAY_LOST. */
 	const char *reason;
 	char sqlstate[6];     /* of the error that ended transaction or session, or "" */
+	enum relay_cause cause; /* of the same error */
 	char last_error[6];   /* SQLSTATE of the last statement that failed; "" if another one
 				 succeeded later */
 	bool is_error_last;   /* nothing followed that error, not even a ROLLBACK */

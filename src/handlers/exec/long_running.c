@@ -313,7 +313,7 @@ static bool was_stopped(const struct exec *x)
 {
 	const struct relay_report *report = relay_report(x->sockets.relay);
 	return x->is_over && !x->sockets.is_lost && report->state <= RELAY_FAILED &&
-		(report->sqlstate[0] == '\0' || strcmp(report->sqlstate, "40001") == 0);
+		(report->cause == RELAY_NO_ERROR || report->cause == RELAY_SERIALIZATION);
 }
 
 /* There is no answer.  A descriptor that is always ready makes the worker call idle, which starts a

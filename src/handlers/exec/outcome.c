@@ -30,9 +30,9 @@ int32_t exec_say_stopped(struct exec *x, bool was_impatient)
 	const struct relay_report *report = relay_report(x->sockets.relay);
 	/* A function has executed DEALLOCATE ALL, perhaps for an earlier message: a new session is
 	 * needed. */
-	if (strcmp(report->sqlstate, "26000") == 0)
+	if (report->cause == RELAY_NO_STATEMENT)
 		return x->host->lost(x->call, "57P01", report->reason);
-	if (strcmp(report->sqlstate, "40001") == 0)
+	if (report->cause == RELAY_SERIALIZATION)
 		return x->host->failed(x->call, report->sqlstate, report->reason);
 	/* The relay has learnt from earlier messages not to wait, but this one may have threads. */
 	if (report->reason != NULL && was_impatient && x->loan.may_repeat &&

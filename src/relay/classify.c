@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: MIT */
+/* The errors of PostgreSQL that the relay tells apart. */
+#include "relay/classify.h"
+
+#include "relay/wire.h"
+
+enum relay_cause relay_cause_of(struct bytes sqlstate)
+{
+	static const struct {
+		const char *sqlstate;
+		enum relay_cause cause;
+	} known[] = {
+		{"23505", RELAY_DUPLICATE_KEY},
+		{"25006", RELAY_READ_ONLY},
+		{"25P02", RELAY_IN_FAILED_TRANSACTION},
+		{"26000", RELAY_NO_STATEMENT},
+		{"2D000", RELAY_NEEDS_NO_TRANSACTION},
+		{"34000", RELAY_NO_CURSOR},
+		{"40001", RELAY_SERIALIZATION},
+		{"42P03", RELAY_DUPLICATE_CURSOR},
+		{"42P05", RELAY_DUPLICATE_STATEMENT},
+		{"55006", RELAY_OBJECT_IN_USE},
+		{"55P04", RELAY_NEW_ENUM_VALUE},
+	};
+	if (sqlstate.size == 0)
+		return RELAY_NO_ERROR;
+	for (size_t i = 0; i < sizeof known / sizeof known[0]; i++)
+		if (bytes_match(sqlstate, known[i].sqlstate))
+			return known[i].cause;
+	return RELAY_OTHER_ERROR;
+}
+
+struct relay_error relay_error_of(struct bytes body)
+{
+	const struct bytes sqlstate = wire_error_field(body, 'C');
+	const struct bytes routine = wire_error_field(body, 'R');
+	const struct bytes severity = wire_error_field(body, 'V');
+	const struct bytes text = bytes_or_empty(wire_error_field(body, 'M'));
+	struct relay_error e = {
+		.cause = relay_cause_of(sqlstate),
+		.is_raised = bytes_match(routine, "exec_stmt_raise"),
+		.is_fatal = bytes_match(severity, "FATAL") || bytes_match(severity, "PANIC"),
+	};
+	if (bytes_match(sqlstate, "25001") && memmem(text.data, text.size, "VACUUM", 6) == NULL)
+		e.cause = RELAY_NEEDS_NO_TRANSACTION;
+	if (bytes_match(sqlstate, "55000") &&
+		(bytes_match(routine, "lastval") || bytes_match(routine, "currval_oid")))
+		e.cause = RELAY_NO_SEQUENCE_VALUE;
+	return e;
+}
