@@ -3,6 +3,7 @@
 #include "base/fd.h"
 #include "config/env.h"
 #include "config/files.h"
+#include "config/mark.h"
 #include "config/read.h"
 #include "config/service.h"
 
@@ -148,7 +149,7 @@ static struct config *finish(
 	struct reading r = {.config = c, .pool = c->source, .diags = d, .is_role = is_role};
 	if (root != NULL) {
 		env_expand(c->source, root, &c->env_used, d);
-		privacy_mark(c->source, root);
+		mark_privacy(c->source, root);
 		build_config(&r, root);
 	}
 	if (read_end(&r, errors) && root != NULL)

@@ -5,7 +5,7 @@
 
 #include "config/privacy.h"
 #include "config/scalar.h"
-#include "config/yaml.h"
+#include "config/yaml_limits.h"
 
 enum { LEVELS_MAX = YAML_DEPTH_MAX + 1 };
 

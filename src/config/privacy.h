@@ -6,9 +6,6 @@
 
 #include "base/buf.h"
 
-struct yaml_node;
-struct yaml_pool;
-
 enum privacy {
 	PRIVACY_OPEN,
 	PRIVACY_CONNINFO, /* all but keys, and settings that are not PostgreSQL's own */
@@ -30,9 +27,5 @@ void privacy_hide(enum privacy privacy, char *text, size_t size);
 
 /* Appends what may be seen of a value, with MASK for the rest.  Pure. */
 void privacy_show(enum privacy privacy, const char *text, struct buf *out);
-
-/* Gives each scalar of a configuration its privacy, after env_expand.  The files learn the values
- * that errors must not quote. */
-void privacy_mark(struct yaml_pool *pool, struct yaml_node *root);
 
 #endif

@@ -10,9 +10,7 @@
 #include "base/arena.h"
 #include "config/diag.h"
 #include "config/privacy.h"
-
-#define YAML_DEPTH_MAX 32
-#define YAML_SIZE_MAX (1024 * 1024)
+#include "config/yaml_limits.h"
 
 enum node_kind { NODE_NULL, NODE_SCALAR, NODE_LIST, NODE_MAP };
 
@@ -21,7 +19,7 @@ struct yaml_node {
 	bool is_quoted;  /* scalar: not plain */
 	bool is_broken;  /* an error about it was reported already */
 	bool is_literal; /* a number, true or false by the option's type: never printed in quotes */
-	enum privacy privacy; /* scalar: see privacy_mark */
+	enum privacy privacy; /* scalar: see mark_privacy */
 	struct place place;
 	char *text;     /* scalar (and null: as written): UTF-8 without NUL; else empty */
 	char *written;  /* the text before environment variables were replaced; NULL: the same */
