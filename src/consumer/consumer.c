@@ -11,10 +11,10 @@
 #include "base/fd.h"
 #include "base/log.h"
 #include "consumer/connection.h"
+#include "consumer/intake.h"
 #include "consumer/large.h"
 #include "consumer/pause.h"
 #include "consumer/rate.h"
-#include "consumer/receive.h"
 #include "consumer/schedule.h"
 #include "consumer/stream.h"
 #include "consumer/throttle.h"
@@ -47,9 +47,7 @@ struct consumer {
 	bool stop_requested; /* by a signal */
 
 	struct connection connection;
-	struct receive receive;
-	bool is_near_limit;     /* the message that is being received */
-	struct offsets offsets; /* likewise */
+	struct intake intake;
 	struct large large;
 	struct stream stream;
 	struct window window;
@@ -77,7 +75,7 @@ static void forget_if_connection_ended(struct consumer *c)
 	if (c->connection.n_ended == c->window.generation)
 		return;
 	large_abort(&c->large);
-	c->receive.state = RECEIVE_NONE;
+	c->intake.receive.state = RECEIVE_NONE;
 	throttle_connection_ended(&c->throttle, c->now_us / 1000);
 	window_reset(&c->window, c->connection.n_ended);
 }
@@ -97,105 +95,29 @@ static void give_back_large(struct consumer *c, struct delivery *d)
 		LU("held_for_ms", wait_ms), LS("next", "given back then, to come again"));
 }
 
-/* The first delivery is done already, and only shows that the stream is the same. */
-static void check_mark(struct consumer *c, struct delivery *d)
-{
-	if (d->is_large)
-		c->receive.state = RECEIVE_DROPPING;
-	stream_leave(&c->stream, stream_check_mark(&c->stream, buf_bytes(&d->item), d->is_large),
-		&c->connection);
-	window_take(&c->window, d);
-	(void)window_outcome(&c->window, d, OUTCOME_DUPLICATE, NULL, c->now_us / 1000);
-}
-
-static void add_to_stream(struct consumer *c, struct delivery *d)
-{
-	bool is_resumed = d->tag <= 1 + dispatch_largest_batch(c->config->batch_max);
-	d->flags |= is_resumed ? ITEM_OF_STREAM | ITEM_RESUMED : ITEM_OF_STREAM;
-	d->offsets = c->offsets;
-	window_keep_order(&c->window, d, bytes_str("all"));
-	if (c->stream.awaited_mark != 0)
-		check_mark(c, d);
-}
-
-static void add_received(struct consumer *c)
-{
-	struct receive *r = &c->receive;
-	struct delivery *d = r->must_park
-		? window_add_parking(&c->window, &r->item, r->park_reason, r->why.text)
-		: window_add(&c->window, &r->item, r->key_size, 0);
-	d->received_at_us = c->now_us;
-	if (c->is_near_limit)
-		window_mark_near_limit(&c->window, d);
-	probation_note_delivery(&c->throttle.probation, c->is_near_limit, c->now_us / 1000);
-	if (c->config->stream)
-		add_to_stream(c, d);
-	else if (r->entity.size != 0)
-		window_keep_order(&c->window, d, buf_bytes(&r->entity));
-}
-
-static void receive_body(struct consumer *c, struct bytes piece)
-{
-	enum receive_state state = c->receive.state;
-	if (state == RECEIVE_PASSING)
-		large_pass(&c->large, piece);
-	else if (receive_piece(&c->receive, piece) && state == RECEIVE_BODY)
-		add_received(c);
-}
-
-/* False: the connection is given up.  The offset of an undecodable message cannot be read. */
-static bool accept_delivery(
-	struct consumer *c, const struct mq_event *ev, const struct message *head)
+static void take_event(struct consumer *c, const struct mq_event *ev)
 {
 	enum stream_problem problem = STREAM_OK;
-	if (ev->tag != c->window.next_tag) {
+	if (ev->kind == MQ_BODY && c->intake.receive.state == RECEIVE_PASSING) {
+		large_pass(&c->large, ev->piece);
+	} else if (ev->kind == MQ_BODY) {
+		problem = intake_piece(&c->intake, ev->piece, c->now_us);
+	} else if (ev->tag == c->window.next_tag) {
+		problem = intake_begin(&c->intake, ev, c->now_us);
+	} else {
 		char text[64];
 		(void)snprintf(text, sizeof text, "delivery tag %llu is not the next one",
 			(unsigned long long)ev->tag);
 		connection_fail(&c->connection, text);
-		return false;
 	}
-	if (c->config->stream)
-		problem = stream_accept(&c->stream,
-			ev->kind == MQ_UNDECODABLE ? c->stream.next : receive_offset(head),
-			&c->offsets);
-	else if (ev->tag == 1)
-		problem = stream_check_first(&c->stream, receive_is_like_stream(head));
 	if (problem != STREAM_OK)
 		stream_leave(&c->stream, problem, &c->connection);
-	return problem == STREAM_OK;
-}
-
-static void begin_message(struct consumer *c, const struct mq_event *ev)
-{
-	const struct message head = {
-		.exchange = ev->exchange,
-		.routing_key = ev->routing_key,
-		.properties = ev->properties,
-		.body = bytes_of(NULL, ev->body_size),
-		.body_size = ev->body_size,
-		.redelivered = ev->redelivered,
-	};
-	if (!accept_delivery(c, ev, &head))
-		return;
-	stats_add(c->slot, STATS_delivered, 1);
-	c->is_near_limit = receive_is_near_limit(c->config, &head);
-	FAULT("delivery-read");
-	if (ev->kind == MQ_UNDECODABLE) {
-		log_event(L_ERROR, "undecodable", LB("exchange", ev->exchange),
-			LB("routing_key", ev->routing_key),
-			LS("next", "parking what is known, rejecting, connecting again"));
-		receive_undecodable(&c->receive, &head);
-		add_received(c);
-	} else if (receive_begin(&c->receive, &head)) {
-		add_received(c);
-	}
 }
 
 /* Bounds the memory: of all messages held, and of a large body that passes through. */
 static bool may_read(const struct consumer *c)
 {
-	switch (c->receive.state) {
+	switch (c->intake.receive.state) {
 	case RECEIVE_HELD:
 		return false;
 	case RECEIVE_PASSING:
@@ -221,7 +143,7 @@ static struct schedule_facts schedule_facts_of(const struct consumer *c, enum ba
 		.batching = batching,
 		.n_queued = connection_queue_depth(&c->connection),
 		.may_read = may_read(c),
-		.is_large_held = c->receive.state == RECEIVE_HELD,
+		.is_large_held = c->intake.receive.state == RECEIVE_HELD,
 		.is_paused = pause_is_by_operator(&c->pause),
 		.is_draining = c->is_draining,
 		.drain_tag = c->drain_tag,
@@ -232,8 +154,9 @@ static struct schedule_facts schedule_facts_of(const struct consumer *c, enum ba
  * moment: a hundred messages then cost as many system calls as five. */
 static bool should_delay_reading(const struct consumer *c, uint64_t now_ms)
 {
-	if (c->connection.state != CONNECTION_CONSUMING || c->receive.state != RECEIVE_NONE ||
-		c->window.n_ready == 0 || now_ms >= c->connection.last_read_ms + READ_EVERY_MS)
+	if (c->connection.state != CONNECTION_CONSUMING ||
+		c->intake.receive.state != RECEIVE_NONE || c->window.n_ready == 0 ||
+		now_ms >= c->connection.last_read_ms + READ_EVERY_MS)
 		return false;
 	const struct schedule_facts facts = schedule_facts_of(c, BATCHING_TOGETHER);
 	return !schedule_is_due(&c->schedule, &facts);
@@ -254,10 +177,7 @@ static void receive_messages(struct consumer *c, uint64_t now_ms)
 		}
 		if (!connection_read(&c->connection, &ev, now_ms))
 			return;
-		if (ev.kind != MQ_BODY)
-			begin_message(c, &ev);
-		else
-			receive_body(c, ev.piece);
+		take_event(c, &ev);
 	}
 	c->has_more = true;
 }
@@ -782,8 +702,8 @@ static bool is_drained(const struct consumer *c, uint64_t now_ms)
 	const struct schedule_facts facts = schedule_facts_of(c, BATCHING_TOGETHER);
 	if (facts.workers.busy != 0 || schedule_must_park_in_drain(&facts))
 		return false;
-	bool is_arriving =
-		c->receive.state != RECEIVE_NONE || c->connection.state == CONNECTION_CANCELLING;
+	bool is_arriving = c->intake.receive.state != RECEIVE_NONE ||
+		c->connection.state == CONNECTION_CANCELLING;
 	return !is_arriving || !may_read(c);
 }
 
@@ -861,7 +781,7 @@ static bool begin(struct consumer *c)
 	window_init(&c->window, needs_copies ? NULL : &config->fingerprint);
 	throttle_init(&c->throttle, config, c->slot, clock_ms());
 	schedule_init(&c->schedule, config);
-	large_init(&c->large, &c->receive, config->broker);
+	large_init(&c->large, &c->intake.receive, config->broker);
 	workers_init(&c->workers, config->workers, dispatch_largest_batch(config->batch_max));
 	if (sd_event_new(&c->event) < 0 ||
 		sd_event_add_signal(c->event, NULL, SIGTERM, on_signal, c) < 0 ||
@@ -878,7 +798,7 @@ static void end(struct consumer *c)
 	workers_done(&c->workers);
 	schedule_done(&c->schedule);
 	window_done(&c->window);
-	receive_done(&c->receive);
+	receive_done(&c->intake.receive);
 	c->event = sd_event_unref(c->event);
 	(void)close(c->control_fd);
 }
@@ -889,9 +809,14 @@ int consumer_main(const struct config_consumer *config, int control_fd, struct s
 		.config = config,
 		.slot = slot,
 		.control_fd = control_fd,
+		.intake = {.config = config,
+			.slot = slot,
+			.window = &c.window,
+			.stream = &c.stream,
+			.probation = &c.throttle.probation,
+			.receive = {.config = config}},
 		.stream = {.queue = config->queue, .slot = slot},
 		.pause = {.queue = config->queue, .slot = slot},
-		.receive = {.config = config},
 	};
 	int code = begin(&c) ? run(&c) : EX_OSERR;
 	give_back_all(&c, clock_ms());
