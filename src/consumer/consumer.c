@@ -11,6 +11,7 @@
 #include "base/fd.h"
 #include "base/log.h"
 #include "consumer/connection.h"
+#include "consumer/death.h"
 #include "consumer/intake.h"
 #include "consumer/large.h"
 #include "consumer/pause.h"
@@ -24,7 +25,6 @@
 #include "ipc/control.h"
 
 #include <stdio.h>
-#include <string.h>
 #include <sysexits.h>
 #include <time.h>
 
@@ -32,7 +32,6 @@ enum {
 	STEP_EVERY_MS = 1000,
 	EVENTS_PER_STEP = 2000, /* read at most so many from the broker, then serve the workers */
 	READ_EVERY_MS = 2,      /* while no worker is free for new messages */
-	DEATHS_NOT_CHARGED = 5, /* of workers that died before the handler ran */
 	SLOW_MS = 10000,        /* a batch that runs longer is logged, */
 	SLOW_LOG_EVERY_MS = 300000, /* but only so often */
 	HELD_SPARE = 10,            /* see consume */
@@ -449,44 +448,8 @@ static void read_workers(struct consumer *c, uint64_t now_ms)
 
 /* ---- from the supervisor --------------------------------------------------------------------- */
 
-static void describe_death(
-	const struct consumer *c, const struct control *m, char *ret, size_t size)
-{
-	const char *memory = m->over_memory ? "; it held more than worker.memory_max" : "";
-	if (m->timed_out)
-		(void)snprintf(ret, size, "handler over its time limit of %u ms, killed",
-			c->config->handler_timeout_ms);
-	else if (m->was_killed)
-		(void)snprintf(ret, size, "worker killed by signal %d (SIG%s)%s", m->status,
-			sigabbrev_np(m->status) != NULL ? sigabbrev_np(m->status) : "?", memory);
-	else
-		(void)snprintf(ret, size, "worker exited with code %d%s", m->status, memory);
-}
-
-/* The worker died with these messages.  A message that ran alone is charged with the crash, if its
- * handler had begun. */
-static void note_lost_deliveries(struct consumer *c, const struct worker_process *p,
-	const struct control *m, const char *detail)
-{
-	bool was_alone = p->task == TASK_BATCH && p->n_deliveries == 1;
-	for (size_t i = 0; i < p->n_deliveries; i++) {
-		struct delivery *d = window_find(&c->window, &p->deliveries[i]);
-		if (d == NULL || d->state != DELIVERY_RUNNING)
-			continue;
-		if (d->is_large)
-			give_back_large(c, d);
-		else if (was_alone && (m->handler_ran || d->losses >= DEATHS_NOT_CHARGED))
-			window_crashed(&c->window, d, m->timed_out ? PARK_TIMED_OUT : PARK_CRASHED,
-				detail);
-		else
-			(void)window_outcome(&c->window, d,
-				was_alone ? OUTCOME_LOST : OUTCOME_ALONE, NULL, clock_ms());
-	}
-}
-
 static void note_death(struct consumer *c, const struct control *m, uint64_t now_ms)
 {
-	char detail[128];
 	struct worker_process *p = workers_find(&c->workers, m->index, m->life);
 	if (p == NULL)
 		return;
@@ -495,10 +458,18 @@ static void note_death(struct consumer *c, const struct control *m, uint64_t now
 	read_worker(c, p, now_ms);
 	large_note_death(&c->large, p);
 	breaker_undecided(&c->throttle.breaker);
-	describe_death(c, m, detail, sizeof detail);
+	const struct death death = death_of(p, m, c->config->handler_timeout_ms);
 	schedule_end_batch(&c->schedule, p, true, false, clock_us());
-	note_lost_deliveries(c, p, m, detail);
-	schedule_note_death(&c->schedule, p, m->timed_out, detail, now_ms);
+	for (size_t i = 0; i < p->n_deliveries; i++) {
+		struct delivery *d = window_find(&c->window, &p->deliveries[i]);
+		if (d == NULL || d->state != DELIVERY_RUNNING)
+			continue;
+		if (d->is_large)
+			give_back_large(c, d);
+		else
+			death_charge(&death, &c->window, d, clock_ms());
+	}
+	schedule_note_death(&c->schedule, p, death.timed_out, death.detail, now_ms);
 	workers_disconnect(p);
 }
 
