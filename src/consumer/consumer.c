@@ -15,7 +15,7 @@
 #include "consumer/intake.h"
 #include "consumer/large.h"
 #include "consumer/pause.h"
-#include "consumer/rate.h"
+#include "consumer/report.h"
 #include "consumer/schedule.h"
 #include "consumer/stream.h"
 #include "consumer/throttle.h"
@@ -32,9 +32,7 @@ enum {
 	STEP_EVERY_MS = 1000,
 	EVENTS_PER_STEP = 2000, /* read at most so many from the broker, then serve the workers */
 	READ_EVERY_MS = 2,      /* while no worker is free for new messages */
-	SLOW_MS = 10000,        /* a batch that runs longer is logged, */
-	SLOW_LOG_EVERY_MS = 300000, /* but only so often */
-	HELD_SPARE = 10,            /* see consume */
+	HELD_SPARE = 10,        /* see consume */
 };
 
 struct consumer {
@@ -54,9 +52,7 @@ struct consumer {
 	struct schedule schedule;
 	struct throttle throttle;
 	struct pause pause;
-
-	struct rate rate; /* of acknowledgements */
-	uint64_t slow_log_at_ms;
+	struct report report;
 
 	uint64_t now_us; /* when the present step began */
 	bool is_draining;
@@ -618,50 +614,18 @@ static uint64_t settle(struct consumer *c, uint64_t now_ms, uint64_t hold_ms)
 	return wait_ms != UINT64_MAX ? now_ms + wait_ms : UINT64_MAX;
 }
 
-/* ---- for status and metrics ------------------------------------------------------------------ */
-
-static void report_hold(const struct consumer *c)
-{
-	char text[STATS_TEXT_MAX + 64];
-	uint64_t now_ms = c->now_us / 1000, next_ms = hold_next_ms(&c->throttle.hold, now_ms);
-	(void)snprintf(text, sizeof text, "%s; a message is tried in %llu s",
-		c->throttle.hold_reason,
-		(unsigned long long)(next_ms != UINT64_MAX ? (next_ms - now_ms + 999) / 1000 : 0));
-	stats_set_state(c->slot, CONSUMER_HELD_BACK, text);
-}
-
-static void report_state(const struct consumer *c)
-{
-	const struct pause_facts facts = pause_facts_of(c);
-	const struct shown_state shown = pause_state(&c->pause, &facts);
-	if (shown.state == CONSUMER_HELD_BACK)
-		report_hold(c);
-	else
-		stats_set_state(c->slot, shown.state, shown.reason);
-}
-
-static void report(struct consumer *c, uint64_t now_ms)
-{
-	uint64_t running_us = workers_longest_task_us(&c->workers, c->now_us);
-	if (running_us / 1000 >= SLOW_MS && now_ms >= c->slow_log_at_ms) {
-		c->slow_log_at_ms = now_ms + SLOW_LOG_EVERY_MS;
-		log_event(L_INFO, "slow_batch", LS("queue", c->config->queue),
-			LU("running_ms", running_us / 1000),
-			LU("handler_timeout_ms", c->config->handler_timeout_ms));
-	}
-	report_state(c);
-	stats_set(c->slot, STATS_broker_up, connection_is_open(&c->connection));
-	stats_set(c->slot, STATS_queued, connection_queue_depth(&c->connection));
-	stats_set(c->slot, STATS_in_flight, c->window.n_held);
-	stats_set(c->slot, STATS_acked_per_minute,
-		rate_update(&c->rate, stats_get(c->slot, STATS_acked), now_ms));
-	stats_set(c->slot, STATS_batch_ms,
-		(running_us > c->schedule.last_batch_us ? running_us : c->schedule.last_batch_us) /
-			1000);
-	stats_add(c->slot, STATS_progress, 1);
-}
-
 /* ---- the loop -------------------------------------------------------------------------------- */
+
+static void report(struct consumer *c)
+{
+	const struct pause_facts state = pause_facts_of(c);
+	const struct report_facts facts = {
+		.n_queued = connection_queue_depth(&c->connection),
+		.running_us = workers_longest_task_us(&c->workers, c->now_us),
+		.last_batch_us = c->schedule.last_batch_us,
+	};
+	report_step(&c->report, &c->pause, &state, &facts);
+}
 
 /* Whether the process may end: no worker has a task, or the time of the drain is over. */
 static bool is_drained(const struct consumer *c, uint64_t now_ms)
@@ -710,7 +674,7 @@ static uint64_t step(struct consumer *c, uint64_t now_ms)
 	uint64_t hold_ms = c->is_draining ? 0 : window_ack_hold_ms(&c->window, c->config->prefetch);
 	if (c->is_draining || !probation_holds_acks(&c->throttle.probation, now_ms))
 		next = earlier(next, settle(c, now_ms, hold_ms));
-	report(c, now_ms);
+	report(c);
 	return earlier(next, next_step_ms(c, now_ms));
 }
 
@@ -788,6 +752,7 @@ int consumer_main(const struct config_consumer *config, int control_fd, struct s
 			.receive = {.config = config}},
 		.stream = {.queue = config->queue, .slot = slot},
 		.pause = {.queue = config->queue, .slot = slot},
+		.report = {.config = config, .slot = slot},
 	};
 	int code = begin(&c) ? run(&c) : EX_OSERR;
 	give_back_all(&c, clock_ms());
