@@ -2,8 +2,8 @@
 /* The loop of a consumer process.  Events only wake it.  Each time it runs one step, which does
  * everything that can be done now: read from the broker, give messages to workers, read their
  * outcomes, settle deliveries.
- * Only this file joins the parts of the folder.  They do not know each other; opening.c and watch.c
- * serve them. */
+ * Only this file acts on connection, window and workers together.  The other files of the folder
+ * change at most one of them, or make decisions from facts that this file collects. */
 #include "consumer/consumer.h"
 
 #include "base/clock.h"
@@ -309,15 +309,6 @@ static void note_outcome(struct consumer *c, const struct worker_process *p,
 	stats_add(c->slot, STATS_duplicates_concurrent, copies);
 }
 
-/* False: the frame is damaged. */
-static bool next_outcome(struct reader *r, struct delivery_ref *ret_ref, enum outcome *ret)
-{
-	*ret_ref = ref_decode(r);
-	uint8_t v = reader_u8(r);
-	*ret = v < OUTCOME_COUNT ? (enum outcome)v : OUTCOME_AGAIN;
-	return !r->bad;
-}
-
 static void note_outcomes(
 	struct consumer *c, struct worker_process *p, struct reader *r, uint64_t now_ms)
 {
@@ -327,7 +318,7 @@ static void note_outcomes(
 	FAULT("outcomes-read");
 	uint32_t n = reader_u32(r);
 	schedule_retry_in(&c->schedule, reader_u64(r), now_ms);
-	for (; n != 0 && next_outcome(r, &ref, &v); n--) {
+	for (; n != 0 && workers_next_outcome(r, &ref, &v); n--) {
 		has_failed = has_failed || v == OUTCOME_ALONE || v == OUTCOME_BLOCKED;
 		has_conflict = has_conflict || v == OUTCOME_CONFLICT || v == OUTCOME_BLOCKED;
 		has_done = has_done || v == OUTCOME_DONE;
@@ -508,18 +499,6 @@ static bool read_supervisor(struct consumer *c, uint64_t now_ms)
 
 /* ---- to the workers -------------------------------------------------------------------------- */
 
-static struct item item_of(const struct consumer *c, const struct delivery *d)
-{
-	return (struct item){
-		.ref = window_ref(&c->window, d),
-		.flags = d->flags,
-		.crashes = d->crashes,
-		.losses = d->losses,
-		.key = d->key,
-		.offsets = d->offsets,
-	};
-}
-
 /* Messages of one entity stay together, so that other entities are left for other workers.  Those
  * near the limit are parked, and their acks must not wait for a handler. */
 static void give_batch(
@@ -529,7 +508,7 @@ static void give_batch(
 	const uint8_t near_limit = d->flags & ITEM_NEAR_LIMIT;
 	workers_begin_batch(p);
 	do {
-		const struct item item = item_of(c, d);
+		const struct item item = window_item(&c->window, d);
 		bytes += d->item.size;
 		workers_add_item(p, &item, buf_bytes(&d->item));
 		window_take(&c->window, d);
@@ -543,7 +522,7 @@ static void give_batch(
 
 static void give_parking(struct consumer *c, struct worker_process *p, struct delivery *d)
 {
-	const struct item item = item_of(c, d);
+	const struct item item = window_item(&c->window, d);
 	workers_park(p, &item, buf_bytes(&d->item), d->park_reason, d->park_detail);
 	window_take(&c->window, d);
 	if (d->is_large)

@@ -106,6 +106,8 @@ struct delivery *window_follower(const struct delivery *d);
 /* NULL: void, or settled and forgotten. */
 struct delivery *window_find(const struct window *w, const struct delivery_ref *ref);
 struct delivery_ref window_ref(const struct window *w, const struct delivery *d);
+/* What a worker is told of the delivery, besides the message. */
+struct item window_item(const struct window *w, const struct delivery *d);
 
 void window_take(struct window *w, struct delivery *d); /* READY or a follower -> RUNNING */
 

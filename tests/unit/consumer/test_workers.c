@@ -29,4 +29,21 @@ START_TEST(a_vague_error_is_shown_but_is_no_cause_of_a_lost_session)
 }
 END_TEST
 
-UNIT_SUITE("consumer/workers", a_vague_error_is_shown_but_is_no_cause_of_a_lost_session)
+START_TEST(an_unknown_outcome_means_again_and_a_cut_entry_ends_the_frame)
+{
+	AUTO(buf) struct buf frame = {0};
+	struct delivery_ref ref = {.generation = 2, .tag = 7};
+	enum outcome v;
+	ref_encode(&frame, &ref);
+	buf_add_byte(&frame, OUTCOME_COUNT);
+	ref_encode(&frame, &ref);
+	struct reader r = reader_of(buf_bytes(&frame));
+	ref = (struct delivery_ref){0};
+	ck_assert(workers_next_outcome(&r, &ref, &v));
+	ck_assert(ref.generation == 2 && ref.tag == 7 && v == OUTCOME_AGAIN);
+	ck_assert(!workers_next_outcome(&r, &ref, &v));
+}
+END_TEST
+
+UNIT_SUITE("consumer/workers", an_unknown_outcome_means_again_and_a_cut_entry_ends_the_frame,
+	a_vague_error_is_shown_but_is_no_cause_of_a_lost_session)
