@@ -17,7 +17,6 @@ enum {
 	TOPOLOGY_RETRY_MS = 30000,
 	DEPTH_EVERY_MS = 2000,
 	BACKLOG_EVERY_MS = 100, /* see is_depth_due */
-	PRECONDITION_FAILED = 406,
 	NOT_ALLOWED = 530,
 	INTERNAL_ERROR = 541,
 };
@@ -181,14 +180,14 @@ void connection_open(struct connection *c, uint64_t now_ms)
 static void channel_closed(struct connection *c, const struct mq_event *ev)
 {
 	char text[400];
-	c->is_not_classic = c->is_reopened = strstr(ev->text, MQ_CLASSIC_ONLY) != NULL &&
-		ev->code == PRECONDITION_FAILED && connection_is_old_classic(c);
+	c->is_not_classic = c->is_reopened =
+		ev->cause == MQ_CAUSE_NOT_CLASSIC && connection_is_old_classic(c);
 	if (c->is_reopened) {
 		connection_close(c, 0);
 		return;
 	}
 	(void)snprintf(text, sizeof text, "%u %s; %s", ev->code, ev->text,
-		strstr(ev->text, "x-stream-offset") != NULL
+		ev->cause == MQ_CAUSE_NOT_STREAM
 			? "the queue is no stream: remove `stream: true`"
 			: mq_consume_remedy(ev->code, &c->config->topology));
 	fail(c, "channel_closed", text);
