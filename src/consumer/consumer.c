@@ -282,8 +282,9 @@ static void consume_or_pause(struct consumer *c, uint64_t now_ms)
 
 /* ---- outcomes -------------------------------------------------------------------------------- */
 
-static void note_outcome(struct consumer *c, const struct worker_process *p,
-	const struct delivery_ref *ref, enum outcome v, uint64_t now_ms)
+/* cause: why the worker has lost its session, if it has; see window_outcome. */
+static void note_outcome(struct consumer *c, const struct delivery_ref *ref, enum outcome v,
+	const char *cause, uint64_t now_ms)
 {
 	struct delivery *d = window_find(&c->window, ref);
 	if (v == OUTCOME_PARKED_DUE)
@@ -293,19 +294,20 @@ static void note_outcome(struct consumer *c, const struct worker_process *p,
 		stats_add(c->slot, STATS_dropped_outcomes, 1);
 		return;
 	}
-	if (d->is_large && !outcome_settles(v)) {
+	if (outcome_settles(v)) {
+		probation_note_settled(&c->throttle.probation, now_ms);
+		if (d->offsets.to > c->stream.settled)
+			c->stream.settled = d->offsets.to;
+		if (d->is_large)
+			backoff_reset(&c->large.backoff);
+		else
+			stats_observe(
+				c->slot, STATS_delivery_seconds, c->now_us - d->received_at_us);
+	} else if (d->is_large) {
 		give_back_large(c, d);
 		return;
 	}
-	if (outcome_settles(v))
-		probation_note_settled(&c->throttle.probation, now_ms);
-	if (d->offsets.to > c->stream.settled && outcome_settles(v))
-		c->stream.settled = d->offsets.to;
-	if (d->is_large)
-		backoff_reset(&c->large.backoff);
-	else if (outcome_settles(v))
-		stats_observe(c->slot, STATS_delivery_seconds, c->now_us - d->received_at_us);
-	size_t copies = window_outcome(&c->window, d, v, workers_cause_of_loss(p), now_ms);
+	size_t copies = window_outcome(&c->window, d, v, cause, now_ms);
 	stats_add(c->slot, STATS_duplicates_concurrent, copies);
 }
 
@@ -315,6 +317,7 @@ static void note_outcomes(
 	struct delivery_ref ref;
 	enum outcome v;
 	bool has_done = false, has_settled = false, has_failed = false, has_conflict = false;
+	const char *cause = workers_cause_of_loss(p);
 	FAULT("outcomes-read");
 	uint32_t n = reader_u32(r);
 	schedule_retry_in(&c->schedule, reader_u64(r), now_ms);
@@ -323,7 +326,7 @@ static void note_outcomes(
 		has_conflict = has_conflict || v == OUTCOME_CONFLICT || v == OUTCOME_BLOCKED;
 		has_done = has_done || v == OUTCOME_DONE;
 		has_settled = has_settled || outcome_settles(v);
-		note_outcome(c, p, &ref, v, now_ms);
+		note_outcome(c, &ref, v, cause, now_ms);
 	}
 	if (has_done)
 		stats_set(c->slot, STATS_processed_at_s, (uint64_t)time(NULL));
