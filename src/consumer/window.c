@@ -66,18 +66,6 @@ struct delivery_ref window_ref(const struct window *w, const struct delivery *d)
 	return (struct delivery_ref){.generation = w->generation, .tag = d->tag};
 }
 
-struct item window_item(const struct window *w, const struct delivery *d)
-{
-	return (struct item){
-		.ref = window_ref(w, d),
-		.flags = d->flags,
-		.crashes = d->crashes,
-		.losses = d->losses,
-		.key = d->key,
-		.offsets = d->offsets,
-	};
-}
-
 /* ---- ready, running, waiting ----------------------------------------------------------------- */
 
 /* Unless it must wait for an older delivery. */

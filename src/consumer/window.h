@@ -107,7 +107,17 @@ struct delivery *window_follower(const struct delivery *d);
 struct delivery *window_find(const struct window *w, const struct delivery_ref *ref);
 struct delivery_ref window_ref(const struct window *w, const struct delivery *d);
 /* What a worker is told of the delivery, besides the message. */
-struct item window_item(const struct window *w, const struct delivery *d);
+static inline struct item window_item(const struct window *w, const struct delivery *d)
+{
+	return (struct item){
+		.ref = window_ref(w, d),
+		.flags = d->flags,
+		.crashes = d->crashes,
+		.losses = d->losses,
+		.key = d->key,
+		.offsets = d->offsets,
+	};
+}
 
 void window_take(struct window *w, struct delivery *d); /* READY or a follower -> RUNNING */
 

@@ -186,14 +186,6 @@ bool workers_next_frame(struct worker_process *p, struct frame *ret)
 	return false;
 }
 
-bool workers_next_outcome(struct reader *r, struct delivery_ref *ret_ref, enum outcome *ret)
-{
-	*ret_ref = ref_decode(r);
-	uint8_t v = reader_u8(r);
-	*ret = v < OUTCOME_COUNT ? (enum outcome)v : OUTCOME_AGAIN;
-	return !r->bad;
-}
-
 void workers_end_task(struct worker_process *p)
 {
 	p->task = TASK_NONE;

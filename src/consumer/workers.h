@@ -106,7 +106,14 @@ void workers_read_rest(struct worker_process *p);
 /* The next frame that was read.  False: there is none for now. */
 bool workers_next_frame(struct worker_process *p, struct frame *ret);
 /* The next entry of FROM_OUTCOMES.  False: the frame is damaged. */
-bool workers_next_outcome(struct reader *r, struct delivery_ref *ret_ref, enum outcome *ret);
+static inline bool workers_next_outcome(
+	struct reader *r, struct delivery_ref *ret_ref, enum outcome *ret)
+{
+	*ret_ref = ref_decode(r);
+	uint8_t v = reader_u8(r);
+	*ret = v < OUTCOME_COUNT ? (enum outcome)v : OUTCOME_AGAIN;
+	return !r->bad;
+}
 /* FROM_DOWN: notes why the worker cannot work, and logs it once for all workers. */
 void workers_note_trouble(
 	struct workers *w, struct worker_process *p, struct reader *r, uint64_t now_ms);
