@@ -250,7 +250,7 @@ install: all
 	$(Q)$(INSTALL) -m 0644 conf/completion/inboxctl.bash $(D)$(BASHCOMPDIR)/inboxctl
 	$(Q)ln -sf inboxctl $(D)$(BASHCOMPDIR)/inboxd
 	$(Q)$(INSTALL) -m 0644 conf/completion/inboxctl.zsh $(D)$(ZSHCOMPDIR)/_inboxctl
-	$(Q)$(INSTALL) -m 0644 README.md CHANGELOG.md LICENSE $(D)$(DOCDIR)/
+	$(Q)$(INSTALL) -m 0644 README.md CHANGELOG.md CONTRIBUTING.md LICENSE $(D)$(DOCDIR)/
 	$(Q)$(INSTALL) -m 0644 $(PAGES) $(D)$(DOCDIR)/docs/
 	$(Q)$(INSTALL) -m 0644 $(EXAMPLES) $(D)$(DOCDIR)/examples/
 	$(Q)$(INSTALL) -m 0644 $(MONITORING) $(D)$(DOCDIR)/monitoring/
@@ -275,7 +275,8 @@ uninstall:
 	  $(foreach m,$(MAN),$(D)$(call man_place,$(m))) \
 	  $(addprefix $(D)$(HANDLERDIR)/,$(notdir $(SHIPPED_HANDLERS))) \
 	  $(addprefix $(D)$(INCLUDEDIR)/inboxd/,$(notdir $(PUBLIC_HEADERS))) \
-	  $(addprefix $(D)$(DOCDIR)/,README.md CHANGELOG.md LICENSE inboxd.schema.json $(addprefix examples/,$(notdir $(EXAMPLES))) \
+	  $(addprefix $(D)$(DOCDIR)/,README.md CHANGELOG.md CONTRIBUTING.md LICENSE inboxd.schema.json \
+	    $(addprefix examples/,$(notdir $(EXAMPLES))) \
 	    $(PAGES) $(addprefix monitoring/,$(notdir $(MONITORING))))
 	@for d in $(HANDLERDIR) $(dir $(HANDLERDIR)) $(INCLUDEDIR)/inboxd $(addprefix $(DOCDIR)/,docs examples monitoring) \
 	  $(DOCDIR); do \

@@ -11,7 +11,7 @@ time=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
 
 rm -rf "$out"
 mkdir -p "$out/source"
-cp -R Makefile README.md CHANGELOG.md LICENSE conf docs sql src systemd "$out/source/"
+cp -R Makefile README.md CHANGELOG.md CONTRIBUTING.md LICENSE conf docs sql src systemd "$out/source/"
 cd "$out/source"
 mv conf/debian debian
 cp LICENSE debian/copyright

@@ -71,6 +71,7 @@ expected() {
 		f 644 usr/local/share/doc/inboxd/monitoring/inboxd.rules.yaml
 		f 644 usr/local/share/doc/inboxd/inboxd.schema.json
 		f 644 usr/local/share/doc/inboxd/CHANGELOG.md
+		f 644 usr/local/share/doc/inboxd/CONTRIBUTING.md
 		f 644 usr/local/share/doc/inboxd/LICENSE
 		f 644 usr/local/share/doc/inboxd/README.md
 		d 755 usr/local/share/man

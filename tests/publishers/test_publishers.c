@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Messages of clients and plugins that know nothing of inboxd: with the key that
- * tests/publishers/README.md names for each, every message has one effect, and nothing stumbles
+ * inboxd.yaml(5) names for each, every message has one effect, and nothing stumbles
  * over its headers. */
 #include "harness.h"
 

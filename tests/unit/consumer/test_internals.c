@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* CONTRIBUTING.md leads from the socket to the acknowledgement, function by function. */
+/* docs/internals.md leads from the socket to the acknowledgement, function by function. */
 #include "base/fd.h"
 
 #include "unit.h"
@@ -33,18 +33,18 @@ START_TEST(each_function_on_the_way_of_a_message_is_in_the_file_that_the_page_na
 	AUTO(buf) struct buf page = {0};
 	char path[128], function[64];
 	size_t n = 0;
-	read_whole("CONTRIBUTING.md", &page);
+	read_whole("docs/internals.md", &page);
 	for (const char *at = buf_str(&page); (at = strstr(at, "\n| `src/")) != NULL; at++) {
 		AUTO(buf) struct buf source = {0};
 		ck_assert_int_eq(sscanf(at, "\n| `%127[^`]` | `%63[^`]` |", path, function), 2);
 		read_whole(path, &source);
 		ck_assert_msg(is_defined(buf_str(&source), function),
-			"CONTRIBUTING.md looks for %s in %s", function, path);
+			"docs/internals.md looks for %s in %s", function, path);
 		n++;
 	}
 	ck_assert_uint_gt(n, 15);
 }
 END_TEST
 
-UNIT_SUITE("consumer/contributing",
+UNIT_SUITE("consumer/internals",
 	each_function_on_the_way_of_a_message_is_in_the_file_that_the_page_names)
