@@ -8,7 +8,7 @@ set -u
 here=$(cd "$(dirname "$0")" && pwd)
 build=$1 faults=$2
 shift 2
-parts=(differential install examples)
+parts=(differential install examples docs)
 
 case " ${MAKEFLAGS:-} " in
 *" -j"* | *jobserver*) ;;

@@ -111,6 +111,9 @@ check-drivers: all $(B)/tests/integration $(TEST_HANDLERS)
 check-install: all
 	$(Q)tests/install/run.sh "$(MAKE)" $(B)
 
+check-docs: all
+	$(Q)tests/docs/run.sh "$(MAKE)" $(B)
+
 check-examples: all
 	$(Q)tests/examples/run.sh "$(MAKE)" $(B)
 
@@ -263,7 +266,8 @@ check-packages: check-deb check-image
 RELEASES ?= bookworm trixie
 check-deb:
 	$(Q)tests/deps.sh packages
-	$(Q)$(foreach r,$(RELEASES),tests/packages/boot.sh $(r) &&) true
+	$(Q)$(foreach r,$(RELEASES),tests/packages/boot.sh $(r) && \
+	  tests/packages/boot.sh $(r) /mnt/tests/packages/tutorial.sh &&) true
 
 check-image: image
 	$(Q)tests/deps.sh packages
@@ -280,6 +284,7 @@ Tests
   check-integration   tests against private servers of RabbitMQ and PostgreSQL; SUITES=name... for some
   check-runners       check-all forgets no target; .ci/run leaves no process behind
   check-install       what install and uninstall put, leave and remove
+  check-docs          links and paths of all pages; the commands of the tutorial and the README
   check-examples      handlers built outside the tree against what install puts
   check-released      data, handlers, configurations and names of each release still work; SUITES=name... for some
   release-record      builds the release COMMIT and writes tests/released/COMMIT/, which check-released reads
@@ -295,7 +300,7 @@ Tests
   check-page          the page in a real Chromium; pictures in build/VARIANT/page/
   screenshot          the manual's picture of the page
   check-packages      check-deb and check-image; they need root and a mirror of Debian
-  check-deb           the packages and the service, under a real systemd in a container of each of RELEASES
+  check-deb           the packages, the service and the tutorial, under a real systemd in a container of each of RELEASES
   check-image         the container image, run by podman
   check-instructions  instructions per message of worker and consumer, against tests/instructions/expected
   check-faults        a process held at each point of a message's way while something goes away, and
@@ -341,5 +346,6 @@ include tests/lint/lint.mk
 .PHONY: check check-all check-unit check-integration check-newest check-publishers check-drivers check-install
 .PHONY: check-examples check-released release-record check-completion check-systemd check-monitoring check-page
 .PHONY: screenshot check-instructions check-kills check-memory check-program-kills check-differential check-model
+.PHONY: check-docs
 .PHONY: check-faults faults-build faults-programs check-programs check-runners check-packages check-deb check-image
 .PHONY: demo bench bench-large bench-sized bench-retention bench-programs coverage fuzz

@@ -1,0 +1,74 @@
+# SPDX-License-Identifier: MIT
+"""Follows the tutorial, and then the example of the README, on the host that run.sh has prepared.
+
+Each block of code is one of these:
+
+    sh                       commands, of which none may fail
+    text                     what the commands of the block before it print
+    "# /PATH" as first line  the content of that file
+    no language              a picture
+
+Without INBOXD_TEST_HOST the commands change this host, as they are written; tests/packages/tutorial.sh does that in a
+container.
+"""
+import os
+import re
+import subprocess
+import time
+import unittest
+from pathlib import Path
+
+from pages import ROOT, blocks
+
+HOST = os.environ.get("INBOXD_TEST_HOST", "")
+DEADLINE_S = 60
+# The service works by itself, so commands that only look at its work are repeated until they print what the page shows.
+LOOKS = re.compile(r"(?:(?:inboxctl (?:status|parked list)|.* psql .* -c .SELECT .*)\n)+")
+# What differs from run to run: times, durations, and a rate.
+VARIES = re.compile(r"\d{4}-\d\d-\d\dT[\d:]+Z|(\d+[ms] ?)+ ago|[\d.]+/s")
+
+
+def placed(text):
+    if not HOST:
+        return text
+    text = re.sub(r"(?<![\w/])/(etc|srv)/", rf"{HOST}/\1/", text)
+    return text.replace("@localhost", f"@127.0.0.1:{os.environ.get('INBOXD_TEST_AMQP_PORT')}")
+
+
+def words(output):
+    return [line.split() for line in VARIES.sub("?", output).splitlines() if line.strip()]
+
+
+class Commands(unittest.TestCase):
+    def execute(self, block):
+        done = subprocess.run(["bash", "-euo", "pipefail", "-c", placed(block.text)], cwd=ROOT, text=True,
+                              stdin=subprocess.DEVNULL, capture_output=True)
+        self.assertEqual(0, done.returncode, f"{block.place}\n{done.stdout}{done.stderr}")
+        return done.stdout
+
+    def expect(self, block, shown):
+        deadline = time.monotonic() + (DEADLINE_S if LOOKS.fullmatch(block.text) else 0)
+        while words(output := self.execute(block)) != words(shown.text):
+            self.assertLess(time.monotonic(), deadline, f"{shown.place} differs from\n{output}")
+            time.sleep(0.1)
+
+    def follow(self, steps):
+        while steps:
+            block = steps.pop(0)
+            if block.language == "sh" and steps and steps[0].language == "text":
+                self.expect(block, steps.pop(0))
+            elif block.language == "sh":
+                self.execute(block)
+            elif block.language:
+                path = re.match(r"# (/\S+)\n", block.text)
+                self.assertTrue(path, f"{block.place} is neither a command, nor its output, nor a file")
+                Path(placed(path[1])).write_text(placed(block.text))
+
+    def test_the_tutorial_and_then_the_example_of_the_readme(self):
+        self.follow(blocks(ROOT / "docs/tutorial.md"))
+        self.follow([block for block in blocks(ROOT / "README.md") if not block.text.startswith("make ")])
+
+    def test_the_two_commands_of_the_readme(self):
+        [block] = [block for block in blocks(ROOT / "README.md") if block.text.startswith("make ")]
+        self.assertEqual(["demo", "check"], re.findall(r"^make (\S+)", block.text, re.M))
+        self.assertIn("every cent is there once", self.execute(block))

@@ -1,0 +1,64 @@
+# SPDX-License-Identifier: MIT
+"""Whatever a page or a program refers to exists."""
+import re
+import unittest
+
+from pages import PAGES, ROOT, anchors, headings, prose
+
+LINK = re.compile(r"\]\(([^)]*)\)")
+MANUAL = r"(inbox[\w.-]+)\((\d)\)"
+
+
+def targets(page):
+    for link in LINK.findall(prose(page)):
+        if "://" not in link:
+            path, _, anchor = link.partition("#")
+            yield link, (page.parent / path).resolve() if path else page, anchor
+
+
+def sources():
+    return [path for folder in ("src", "sql", "conf", "systemd") for path in (ROOT / folder).rglob("*")
+            if path.is_file()]
+
+
+class Links(unittest.TestCase):
+    def test_each_link_leads_to_a_file_and_a_heading(self):
+        links = [(page, *target) for page in PAGES for target in targets(page)]
+        self.assertGreater(len(links), 100)
+        self.assertEqual([], [f"{page.name}: {link}" for page, link, path, anchor in links
+                              if not path.exists() or anchor and anchor not in anchors(path)])
+
+    def test_the_readme_links_to_every_page(self):
+        readme = ROOT / "README.md"
+        self.assertEqual(set(), set(PAGES) - {readme, *(path for _, path, _ in targets(readme))})
+
+    def test_the_readme_is_short(self):
+        self.assertLessEqual((ROOT / "README.md").stat().st_size, 9000)
+
+    def test_each_path_of_the_repository_exists(self):
+        """A word in capitals stands for any name.  A folder of src/ may be named without src/."""
+        folders = "|".join(path.name for path in (ROOT / "src").iterdir() if path.is_dir())
+        whole = r"(?<![\w/.-])(?:src|sql|conf|docs|systemd|tests|\.ci)/[\w/.*@-]*[\w/*]"
+        short = rf"(?<=`)(?:{folders})/[\w/.*-]*(?=`)"
+        paths = [(page, prefix + path) for page in PAGES for pattern, prefix in ((whole, ""), (short, "src/"))
+                 for path in re.findall(pattern, page.read_text()) if "/new-configs/" not in path]
+        self.assertGreater(len(paths), 100)
+        self.assertEqual([], [f"{page.name}: {path}" for page, path in paths
+                              if not any(ROOT.glob(re.sub(r"\b[A-Z]{4,}|(?<=_)[A-Z]{4,}", "*", path).rstrip("/")))])
+
+    def test_each_source_file_that_is_named_without_its_folder_exists(self):
+        known = {path.name for path in [*sources(), *(ROOT / "tests").rglob("*")]}
+        self.assertEqual([], [f"{page.name}: {name}" for page in PAGES
+                              for name in re.findall(r"`(\w+\.(?:[ch]|sql|py|js))`", prose(page)) if name not in known])
+
+    def test_each_manual_and_section_that_a_program_names_exists(self):
+        """The forms are "see SECTION in inboxd(8)" and "inboxd(8), Section"."""
+        pattern = rf"(?:(?:\b[Ss]ee |\band |\"(?=[A-Z]+ ))([\w` ]+?) in )?{MANUAL}(?:, ([A-Z][\w ]+)[.,])?"
+        found = [(path, *match) for path in sources()
+                 for match in re.findall(pattern, re.sub(r"\n\s*\* ", " ", path.read_text(errors="replace")))]
+        self.assertGreater(sum(bool(before or behind) for _, before, _, _, behind in found), 10)
+        for path, before, name, number, behind in found:
+            section = (before or behind).strip("`").lower()
+            with self.subTest(path=path.name, section=section):
+                titles = headings(ROOT / "docs" / f"{name}.{number}.md")
+                self.assertTrue(any(section in title.lower() for title in titles))
