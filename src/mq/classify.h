@@ -6,6 +6,7 @@
 #include "mq/mq.h"
 
 /* Arguments that the broker names in its refusals. */
+#define MQ_CLASSIC_ONLY "x-cancel-on-ha-failover"
 #define MQ_STREAM_OFFSET "x-stream-offset"
 #define MQ_QUEUE_TYPE "x-queue-type"
 #define MQ_LEADER_LOCATOR "x-queue-leader-locator"

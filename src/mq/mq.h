@@ -107,7 +107,6 @@ enum rc mq_consume(
 	struct mq_conn *c, const char *queue, uint16_t prefetch, struct err *err) MUST_CHECK;
 /* The same with an argument that changes nothing, and that RabbitMQ 3 takes only for a classic
  * queue.  For another one it closes the channel with MQ_CAUSE_NOT_CLASSIC. */
-#define MQ_CLASSIC_ONLY "x-cancel-on-ha-failover"
 enum rc mq_consume_classic(
 	struct mq_conn *c, const char *queue, uint16_t prefetch, struct err *err) MUST_CHECK;
 /* The same for a stream, from this offset or the nearest one that it has. */
