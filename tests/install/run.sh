@@ -130,7 +130,7 @@ for page in "$root"/usr/local/share/man/*/*; do
 	[ -z "$lost" ] || fail "$name lacks words: $lost"
 	! grep -E '`|[A-Za-z.]\*\*|\.md[#)]|<!--|@(heading|row|wide|tab)|/usr/(share/doc|lib)/inboxd' <<<"$text" ||
 		fail "$name shows marks of Markdown, or a place of the package"
-	lexgrog "$page" | grep -qF "\"${name%.*} - " || fail "$name has no section NAME"
+	[[ $(lexgrog "$page") = *"\"${name%.*} - "* ]] || fail "$name has no section NAME"
 done
 
 # Again, over an edited configuration and a handler of the user's.
