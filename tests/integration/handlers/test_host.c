@@ -361,6 +361,7 @@ START_TEST(a_session_that_the_handler_saw_end_is_lost_for_the_reason_it_gives)
 		(void)do_message("m", ends[i].act);
 		ck_assert_int_eq(handle(), RC_UNAVAILABLE);
 		ck_assert_str_eq(t.err.sqlstate, ends[i].sqlstate);
+		ck_assert_int_eq(t.err.is_vague, ends[i].sqlstate[0] == '\0');
 		ck_assert_int_eq(db_tx_state(t.db), DB_TX_LOST);
 		ck_assert_int_eq(db_was_dismissed(t.db), ends[i].was_dismissed);
 		end();

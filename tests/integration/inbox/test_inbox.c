@@ -10,6 +10,7 @@
 
 #include <signal.h>
 #include <stdio.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -884,6 +885,19 @@ static void did_terminate(pid_t child)
 	ck_assert_msg(status == 0, "the session was never where it was to be ended");
 }
 
+START_TEST(a_connection_cut_after_a_handlers_statement_gives_a_vague_error)
+{
+	inbox_world_begin("");
+	MUST_OK(db_queue_handlers(world.a.db, "SELECT 1", false, 0, NULL, &world.err));
+	ck_assert_int_eq(shutdown(db_conn_fd(world.a.db), SHUT_RDWR), 0);
+	enum rc rc = db_exec(world.a.db, "SELECT 2", 0, NULL, false, NULL, &world.err);
+	ck_assert_int_eq(rc, RC_UNAVAILABLE);
+	ck_assert_str_eq(world.err.text, "the session was lost");
+	ck_assert(world.err.is_vague);
+	inbox_world_end();
+}
+END_TEST
+
 START_TEST(a_session_lost_before_or_inside_the_transaction_commits_nothing)
 {
 	inbox_world_begin("");
@@ -1108,8 +1122,8 @@ UNIT_SUITE_TIMEOUT(120, "inbox/claim", a_new_key_commits_with_its_work,
 	the_same_content_again_is_a_duplicate,
 	other_content_is_looked_at_and_what_cannot_be_compared_is_a_duplicate,
 	keys_are_bytes_to_their_last_one, a_rollback_leaves_nothing, identities_do_not_share_keys,
-	a_key_locked_elsewhere_is_busy_and_holds_nobody_up,
-	a_key_locked_in_another_schema_is_free, a_busy_key_alone_is_busy_and_free_after_a_rollback,
+	a_key_locked_elsewhere_is_busy_and_holds_nobody_up, a_key_locked_in_another_schema_is_free,
+	a_busy_key_alone_is_busy_and_free_after_a_rollback,
 	every_one_of_a_batch_may_be_the_busy_one,
 	a_claim_that_was_not_handled_is_forgotten_with_the_commit,
 	messages_without_key_leave_no_inbox_row_alone_or_among_others,
@@ -1133,6 +1147,7 @@ UNIT_SUITE_TIMEOUT(120, "inbox/claim", a_new_key_commits_with_its_work,
 	a_warning_of_the_handlers_casts_no_doubt_on_the_commit,
 	a_commit_that_gave_up_its_standby_is_not_believed,
 	a_duplicate_is_not_believed_before_the_commit_that_it_repeats_is_on_the_disk,
+	a_connection_cut_after_a_handlers_statement_gives_a_vague_error,
 	a_session_lost_before_or_inside_the_transaction_commits_nothing,
 	a_session_lost_in_commit_leaves_the_outcome_to_the_next_claim,
 	a_session_lost_while_parking_or_retrying_is_never_taken_for_success,
