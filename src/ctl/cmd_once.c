@@ -12,7 +12,7 @@
 #include "base/clock.h"
 #include "base/fd.h"
 #include "base/proc.h"
-#include "inbox/inbox.h"
+#include "inbox/tx.h"
 #include "relay/sockets.h"
 
 enum {

@@ -322,6 +322,7 @@ enum rc db_error_class_of(
 const char *db_error_name(const char *sqlstate);
 bool db_error_is_refusal(const char *sqlstate);       /* at login: waiting does not help */
 bool db_error_is_serialization(const char *sqlstate); /* 40001, 40P01, …: run again at once */
+bool db_error_is_division_by_zero(const char *sqlstate);
 bool db_error_is_time_limit(const char *sqlstate);    /* of a statement, or of a wait for a lock */
 bool db_error_is_division_by_zero(const char *sqlstate);
 bool db_error_is_invalid_statement(const char *sqlstate); /* its syntax, names, types or rights */

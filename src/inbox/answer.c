@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 /* Answers to messages that have a reply_to. */
-#include "inbox/sql.h"
+#include "inbox/part.h"
 
 #include "base/fd.h"
 #include "message/cause.h"
 
-void inbox_queue_answer(struct inbox *x, const struct claim *c)
+static void queue_answer(struct inbox *x, const struct claim *c)
 {
 	static const char sql[] = "SELECT @.write_answer($1, $2, $3, $4, $5, $6, $7, $8)";
 	AUTO(buf) struct buf json = {0};
@@ -31,12 +31,29 @@ void inbox_queue_answer(struct inbox *x, const struct claim *c)
 	inbox_queue(x, sql, sizeof args / sizeof args[0], args, NULL);
 }
 
+static bool is_needed(const struct config_consumer *c, const struct handler_traits *handler)
+{
+	(void)handler;
+	return c->reply;
+}
+
+/* A duplicate gets the stored result.  The function write_answer sees whether there is one. */
+static void queue_answers(struct inbox *x, struct tx *tx, struct db_result **ret)
+{
+	(void)ret;
+	for (const struct claim *c = tx->claims; c < tx->claims + tx->n; c++)
+		if (c->is_handled || (inbox_decides(x) && tx_may_be_duplicate(tx, c)))
+			queue_answer(x, c);
+}
+
+const struct tx_part answer_part = {.is_needed = is_needed, .queue_commit = queue_answers};
+
 enum rc inbox_answer_again(struct inbox *x, const struct park *duplicate, struct err *err)
 {
 	struct props props;
 	(void)props_decode(duplicate->message->properties, &props);
 	db_queue_begin(x->db);
-	inbox_queue_answer(x,
+	queue_answer(x,
 		&(struct claim){.key = duplicate->key,
 			.fingerprint = duplicate->fingerprint,
 			.props = &props});

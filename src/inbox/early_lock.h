@@ -10,7 +10,7 @@
 #ifndef INBOXD_INBOX_EARLY_LOCK_H
 #define INBOXD_INBOX_EARLY_LOCK_H
 
-#include "inbox/inbox.h"
+#include "inbox/tx.h"
 
 struct early_lock {
 	const struct claim *claim; /* NULL: it needs none */

@@ -24,6 +24,12 @@ int64_t inbox_lock_id(const struct inbox *x, struct bytes key)
 	return (int64_t)key_lock_id(db_conn_schema_name(x->db), (uint32_t)x->id, key);
 }
 
+/* Consumers have positive ids, so no key has this lock. */
+int64_t inbox_entity_lock_id(const struct inbox *x, struct bytes entity)
+{
+	return (int64_t)key_lock_id(db_conn_schema_name(x->db), (uint32_t)-x->id, entity);
+}
+
 void inbox_queue(struct inbox *x, const char *sql, size_t n, const struct db_value *args,
 	struct db_result **ret)
 {

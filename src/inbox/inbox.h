@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: MIT */
-/* The inbox: one transaction claims keys, carries the handlers' work, and commits only if it is
- * still the transaction that claimed. */
+/* The inbox of a consumer on one session: its registration, parked messages and retries.  tx.h has
+ * the transaction in which messages run. */
 #ifndef INBOXD_INBOX_INBOX_H
 #define INBOXD_INBOX_INBOX_H
 
 #include "db/db.h"
-#include "host/effect.h"
 #include "inbox/array.h"
 #include "message/key.h"
+
+enum { TX_PARTS_MAX = 16 };
 
 /* The inbox of a consumer, on one session. */
 struct inbox {
@@ -17,28 +18,11 @@ struct inbox {
 	enum key_form key_form;                 /* of its stored keys and fingerprints */
 	int64_t server_since;                   /* start of the server, in microseconds */
 	uint64_t session;                       /* random */
-	char began_at[40]; /* now() of the transaction that claimed, in seconds */
-	char role[64];     /* of the session, before handlers change it */
-	/* Set by the caller.  inbox_begin arms the guard: nobody but inbox_commit can commit, even
-	 * with the raw connection. */
-	bool is_guarded;
-	/* Set by the caller.  inbox_commit does not wait for the disk and the standbys; inbox_flush
-	 * does that later for all commits of the session. */
-	bool is_flushed_later;
+	char role[64];                          /* of the session, before handlers change it */
 	/* Set by the caller, for inbox_begin and inbox_try.  Above READ COMMITTED a transaction has
 	 * one claim. */
 	enum db_isolation isolation;
-	/* For deliveries of a stream, inbox_begin locks and reads its offset; OFFSET_UNKNOWN:
-	 * another transaction has the lock.  The caller sets `reached`, which inbox_commit writes
-	 * unless it is 0.
-	 */
-	uint64_t offset;
-	struct position reached;
-	struct {                      /* see inbox_begin_next */
-		struct claim *claims; /* NULL: none */
-		size_t n;
-		uint64_t transaction; /* 0: it has not begun */
-	} next;
+	const struct tx_part *parts[TX_PARTS_MAX + 1]; /* see inbox_choose_parts; NULL ends it */
 };
 
 void inbox_init(struct inbox *x, struct db_conn *db, const struct config_consumer *consumer);
@@ -81,105 +65,8 @@ struct inbox_trace {
 enum rc inbox_trace(
 	struct inbox *x, struct bytes key, struct inbox_trace *ret, struct err *err) MUST_CHECK;
 
-/* ---- the transaction of a batch -------------------------------------------------------------- */
-
-enum claim_state {
-	CLAIM_NEW,       /* run the handler; with `dedup: inbox` the inbox row was inserted */
-	CLAIM_BUSY,      /* another transaction has locked the key */
-	CLAIM_DUPLICATE, /* the work was committed before, with the same content */
-	CLAIM_LOOK,      /* none of these: inbox_park decides */
-	CLAIM_UNKEYED,   /* runs without deduplication */
-};
-
-/* With `dedup: shadow`: what the inbox would have decided. */
-enum shadow { SHADOW_OFF, SHADOW_NEW, SHADOW_DUPLICATE, SHADOW_MISMATCH };
-
-/* See the function lock_entities in sql/. */
-enum entity_state { ENTITY_FREE, ENTITY_BUSY, ENTITY_BEHIND };
-
-/* All claims of an entity share one. */
-struct entity {
-	struct buf name;
-	size_t row;              /* in the result of the claim */
-	enum entity_state state; /* set by inbox_begin */
-	int64_t committed;       /* likewise: its version, or VERSION_NONE */
-	int64_t version;         /* set by the caller; inbox_commit writes it */
-	bool is_held;            /* the caller's */
-};
-
-struct claim {
-	struct bytes key; /* empty: CLAIM_UNKEYED */
-	struct bytes fingerprint;
-	const struct props *props;    /* of the message, for its answer */
-	int64_t parked, parked_token; /* of a retry; parked 0: a delivery */
-	struct bytes started;         /* key of its row in `started`; empty: it has none */
-	bool has_effect;              /* outside: the commit of its work deletes its lease */
-	int64_t lease;                /* token that it needs; 0: none */
-	struct entity *entity;        /* NULL: the consumer has no order */
-	bool is_of_stream;
-	void *owner;            /* the caller's */
-	enum claim_state state; /* set by inbox_begin; inbox_commit finds duplicates */
-	enum shadow shadow;     /* likewise, of CLAIM_NEW */
-	bool has_lease;         /* likewise: the lease still has that token */
-	bool is_known;          /* likewise, of CLAIM_LOOK from a stream: it is a duplicate */
-	/* Set by the caller before inbox_commit: */
-	bool is_handled;          /* its work is done */
-	struct bytes result;      /* to be stored beside the inbox row; absent: none */
-	const char *content_type; /* of result */
-};
-
-/* One round trip: BEGIN, locks of the keys, inbox rows, guard.  The keys are different, and sorted
- * by bytes_compare.  The claim of a retry is the only one, and takes the parked row, too
- * (CLAIM_LOOK if that has changed).  After a failure no transaction is open.  Above READ COMMITTED
- * the same may be so after RC_OK; then the claim is CLAIM_BUSY. */
-enum rc inbox_begin(struct inbox *x, struct claim *claims, size_t n, struct err *err) MUST_CHECK;
-
-/* The next inbox_commit also begins the transaction for these claims, in the same round trip, if it
- * commits.  Then inbox_begin with these claims needs no round trip.  Any other transaction of the
- * session replaces it.  Does nothing if the session must be cleaned in between. */
-void inbox_begin_next(struct inbox *x, struct claim *claims, size_t n);
-/* Rolls back what was begun and not used.  Due before the claims are freed. */
-void inbox_end_next(struct inbox *x);
-
-/* One round trip, behind the statements of the handlers: checks the transaction, stores results and
- * answers, deletes the inbox rows of new claims that were not handled, looks at keys that were not
- * new, and commits.  `before` is called when all of that has been sent, and takes the results of
- * the handlers' statements; after an error the server does not execute COMMIT, and the error is
- * returned.
- * RC_OK: committed.  RC_RETRY, RC_REJECT: rolled back.  RC_UNKNOWN: COMMIT was sent, and its answer
- * is lost or not to be believed.  RC_UNAVAILABLE: the session is lost, and nothing was committed.
- * *ret_gate_failed: it was not our transaction any more. */
-enum rc inbox_commit(struct inbox *x, struct claim *claims, size_t n,
-	enum rc (*before)(void *arg, struct err *err), void *arg, bool *ret_gate_failed,
-	struct err *err) MUST_CHECK;
-
-/* Queues that check alone: it fails unless the transaction began at this time, see struct inbox.
- * It also sets synchronous_commit and the role. */
-void inbox_queue_gate(
-	struct db_conn *db, const char *began_at, const char *level, const char *role);
-
-/* Waits until all commits of this session are as safe as synchronous_commit asks for. */
-enum rc inbox_flush(struct inbox *x, struct err *err) MUST_CHECK;
-
 /* RC_UNAVAILABLE: the session is lost, and the server rolls back. */
 enum rc inbox_rollback(struct inbox *x, struct err *err) MUST_CHECK;
-
-/* ---- effects outside the transaction --------------------------------------------------------- */
-
-/* See the function take_lease in sql/. */
-struct lease_answer {
-	bool is_taken, is_mismatch;
-	uint64_t wait_ms; /* until another lease is over; 0: there is none */
-};
-
-/* Takes the lease of a claim's key with the token c->lease, committed.  ret_effect gets what is
- * known from earlier attempts.  After a failure the lease may have been taken all the same. */
-enum rc inbox_take_lease(struct inbox *x, const struct claim *c, uint64_t lease_ms,
-	struct lease_answer *ret, struct effect *ret_effect, struct err *err) MUST_CHECK;
-/* Ends the lease of an attempt that did not commit, and stores what is known; committed.  Not after
- * a call whose outcome is unknown. */
-enum rc inbox_end_lease(struct inbox *x, struct bytes key, int64_t token,
-	const struct effect *effect, struct err *err) MUST_CHECK;
 
 /* ---- redelivered messages -------------------------------------------------------------------- */
 

@@ -1,24 +1,67 @@
 /* SPDX-License-Identifier: MIT */
 /* Leases of keys whose effect lies outside the transaction.  Functions in sql/ decide. */
-#include "inbox/sql.h"
+#include "inbox/part.h"
 
 #include "base/fd.h"
+
+/* ---- the part -------------------------------------------------------------------------------- */
+
+static bool is_needed(const struct config_consumer *c, const struct handler_traits *handler)
+{
+	(void)c;
+	return handler->has_perform;
+}
+
+static void queue_verify(struct inbox *x, struct tx *tx, struct db_result **ret)
+{
+	static const char sql[] = "SELECT FROM @.in_progress WHERE consumer = $1::integer AND "
+				  "key = $2::bytea AND token = $3::bigint";
+	tx->lease.is_held = false;
+	if (tx->lease.token != 0)
+		inbox_queue(x, sql,
+			VALUES(VALUE_INT(x->id), value_bytea(tx->claims[0].key),
+				VALUE_INT(tx->lease.token)),
+			ret);
+}
+
+static void read_verified(struct inbox *x, struct tx *tx, const struct db_result *res)
+{
+	(void)x;
+	tx->lease.is_held = db_result_rows(res) != 0;
+}
+
+static void queue_complete(struct inbox *x, struct tx *tx, struct db_result **ret)
+{
+	static const char sql[] =
+		"DELETE FROM @.in_progress WHERE consumer = $1::integer AND key = $2::bytea";
+	(void)ret;
+	if (tx->lease.has_effect && tx->claims[0].is_handled)
+		inbox_queue(x, sql, VALUES(VALUE_INT(x->id), value_bytea(tx->claims[0].key)), NULL);
+}
+
+const struct tx_part lease_part = {.is_needed = is_needed,
+	.queue_claim = queue_verify,
+	.read_claim = read_verified,
+	.queue_commit = queue_complete};
+
+/* ---- around the transaction ------------------------------------------------------------------ */
 
 static bool says(const struct db_result *res, size_t column, const char *word)
 {
 	return bytes_equal(db_result_value(res, 0, column), bytes_str(word));
 }
 
-enum rc inbox_take_lease(struct inbox *x, const struct claim *c, uint64_t lease_ms,
+enum rc inbox_take_lease(struct inbox *x, const struct tx *tx, uint64_t lease_ms,
 	struct lease_answer *ret, struct effect *ret_effect, struct err *err)
 {
 	AUTO(result) struct db_result *res = NULL;
+	const struct claim *c = &tx->claims[0];
 	inbox_send(x, END_SAFE,
 		"SELECT l.*, @.revise_lease($1, $2, $7, l.effect) "
 		"FROM @.take_lease($1, $2, $3, $4, $5, $6) l",
 		VALUES(VALUE_INT(x->id), value_bytea(c->key), value_bytea_or_empty(c->fingerprint),
-			VALUE_INT(c->parked != 0), VALUE_INT(c->lease), VALUE_INT(lease_ms),
-			VALUE_INT(c->parked)),
+			VALUE_INT(tx->retry.id != 0), VALUE_INT(tx->lease.token),
+			VALUE_INT(lease_ms), VALUE_INT(tx->retry.id)),
 		&res);
 	if (inbox_wait(x, "taking the lease of a key", err) != RC_OK)
 		return err->rc;

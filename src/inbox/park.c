@@ -1,15 +1,13 @@
 /* SPDX-License-Identifier: MIT */
-/* Parked messages and their retries.  Functions in sql/ lock the key, decide, and store. */
+/* Parks messages.  Functions in sql/ lock the key, decide, and store. */
 #include "inbox/inbox.h"
 #include "inbox/sql.h"
 
-#include "base/backoff.h"
 #include "base/fault.h"
 #include "base/fd.h"
-#include "base/utf8.h"
+#include "inbox/stream.h"
 
-/* inbox_wait for a function that decides about a parked message; its answer comes to *res. */
-static enum rc wait_for_outcome(struct inbox *x, const char *doing, struct db_result *const *res,
+enum rc inbox_wait_for_outcome(struct inbox *x, const char *doing, struct db_result *const *res,
 	enum park_outcome *ret, struct err *err)
 {
 	static const char *const names[] = {
@@ -32,29 +30,6 @@ static enum rc wait_for_outcome(struct inbox *x, const char *doing, struct db_re
 			return RC_OK;
 		}
 	return err_set(err, RC_FATAL, "%s: the answer of the schema is not known", doing);
-}
-
-/* In the open transaction that has parked a message of a stream: compares and moves the offset, or
- * rolls back and changes the outcome. */
-static enum rc move_offset(struct inbox *x, const struct park *p, enum inbox_end end,
-	enum park_outcome *outcome, struct err *err)
-{
-	AUTO(result) struct db_result *res = NULL;
-	const struct offsets at = p->offsets;
-	inbox_queue_offset(x, &res);
-	db_sync(x->db);
-	if (inbox_wait(x, "reading the offset", err) != RC_OK)
-		return err->rc;
-	uint64_t offset = inbox_read_offset(res);
-	bool is_turn = offset >= at.from && offset < at.to;
-	if (!is_turn)
-		*outcome = offset != OFFSET_UNKNOWN && offset >= at.to ? PARK_PRESENT : PARK_BUSY;
-	if (!is_turn || *outcome == PARK_BUSY || *outcome == PARK_AGAIN)
-		return inbox_rollback(x, err);
-	inbox_queue_position(x, (struct position){at.to, order_mark(p->message)});
-	inbox_queue_end(x, end);
-	db_sync(x->db);
-	return inbox_wait(x, "moving the offset", err);
 }
 
 /* Where the transaction stays open, the body follows. */
@@ -93,11 +68,11 @@ static enum rc run_park(struct inbox *x, const struct park *p, enum inbox_end en
 	inbox_send(x, p->offsets.to != 0 ? END_LATER : end, sql, sizeof args / sizeof args[0], args,
 		&res);
 	FAULT("park-sent");
-	if (wait_for_outcome(x, "parking", &res, ret, err) != RC_OK)
+	if (inbox_wait_for_outcome(x, "parking", &res, ret, err) != RC_OK)
 		return err->rc;
 	if (ret_id != NULL)
 		*ret_id = db_result_int(res, 0, 1);
-	return p->offsets.to != 0 ? move_offset(x, p, end, ret, err) : RC_OK;
+	return p->offsets.to != 0 ? inbox_move_offset(x, p, end, ret, err) : RC_OK;
 }
 
 enum rc inbox_park(struct inbox *x, const struct park *park, enum park_outcome *ret,
@@ -135,162 +110,4 @@ enum rc inbox_park_end(struct inbox *x, struct err *err)
 	inbox_queue_end(x, END_SAFE);
 	db_sync(x->db);
 	return inbox_wait(x, "parking a large body", err);
-}
-
-/* ---- retries -------------------------------------------------------------------------------- */
-
-uint32_t retry_attempts_max(const struct config_consumer *c)
-{
-	return 1 + c->retry_immediate + (uint32_t)c->n_retry_delays;
-}
-
-uint64_t retry_delay_ms(const struct config_consumer *c, uint32_t attempts, uint32_t random)
-{
-	if (attempts <= c->retry_immediate || c->n_retry_delays == 0)
-		return 0;
-	size_t step = attempts - c->retry_immediate - 1;
-	if (step >= c->n_retry_delays)
-		step = c->n_retry_delays - 1;
-	return jitter(c->retry_delays_ms[step], c->retry_jitter_percent, random);
-}
-
-static const char take_due_sql[] =
-	"SELECT d.id, d.token, d.attempts, d.crashes, d.key, d.fingerprint, "
-	"d.exchange, d.routing_key, d.redelivered, d.properties, "
-	"CASE WHEN d.state = 'waiting' THEN coalesce(d.body, @.parked_body(d.id)) END, "
-	"d.state, d.reason, CASE WHEN d.sqlstate = '' THEN d.detail "
-	"ELSE 'SQLSTATE '::text || d.sqlstate END, d.losses, "
-	"d.state = 'waiting' AND d.next_at <= pg_catalog.clock_timestamp() "
-	"FROM @.take_due($1::integer, $2::integer, $3::integer, $4::bigint, $5::bigint, "
-	"$6::boolean, $7::boolean) d";
-
-static void read_due(struct due *d, struct db_result *res, size_t row)
-{
-	struct bytes body = db_result_value(res, row, 10);
-	*d = (struct due){
-		.parked = db_result_int(res, row, 0),
-		.token = db_result_int(res, row, 1),
-		.attempts = (uint32_t)db_result_int(res, row, 2),
-		.crashes = (uint32_t)db_result_int(res, row, 3),
-		.key = db_result_value(res, row, 4),
-		.fingerprint = db_result_value(res, row, 5),
-		.message =
-			{
-				.exchange = db_result_value(res, row, 6),
-				.routing_key = db_result_value(res, row, 7),
-				.redelivered = db_result_int(res, row, 8) != 0,
-				.properties = db_result_value(res, row, 9),
-				.body = body,
-				.body_size = body.size,
-			},
-		.state = db_result_value(res, row, 11),
-		.reason = db_result_value(res, row, 12),
-		.detail = db_result_value(res, row, 13),
-		.losses = (uint32_t)db_result_int(res, row, 14),
-		.must_be_alone = db_result_int(res, row, 15) != 0,
-		.result = res,
-	};
-}
-
-enum rc inbox_take_due(struct inbox *x, uint64_t lease_ms, bool is_alone,
-	void (*ended)(void *arg, const struct due *d), void *arg, bool *ret_found, struct due *ret,
-	struct err *err)
-{
-	const struct config_consumer *c = x->consumer;
-	const struct db_value args[] = {VALUE_INT(x->id), VALUE_INT(retry_attempts_max(c)),
-		VALUE_INT(c->crash_limit), VALUE_INT(lease_ms), VALUE_INT(c->max_message_bytes),
-		VALUE_INT(is_alone), VALUE_INT(inbox_decides(x))};
-	struct db_result *res = NULL;
-	FAULT("before-due-taken");
-	inbox_send(x, END_SAFE, take_due_sql, 7, args, &res);
-	if (inbox_wait(x, "taking a message that is due", err) != RC_OK) {
-		db_result_free(res);
-		return err->rc;
-	}
-	*ret_found = false;
-	for (size_t row = 0; row < db_result_rows(res) && !*ret_found; row++) {
-		read_due(ret, res, row);
-		*ret_found = bytes_equal(ret->state, bytes_str("waiting"));
-		if (!*ret_found)
-			ended(arg, ret);
-	}
-	if (!*ret_found)
-		db_result_free(res);
-	else
-		FAULT("due-taken");
-	return RC_OK;
-}
-
-void due_done(struct due *d)
-{
-	db_result_free(d->result);
-	d->result = NULL;
-}
-
-/* `waiting` has what take_due may take; $4: other_entries, $5: the identity.  The number 1000.0 has
- * the type of what stands before it. */
-static const char summarize_sql[] =
-	"WITH waiting AS NOT MATERIALIZED (SELECT * FROM @.parked WHERE consumer = $1::integer AND "
-	"state = 'waiting' AND ($4::text IS NULL OR "
-	"coalesce(entry, $5::text) <> ALL (pg_catalog.string_to_array($4::text, ' ')))) "
-	"SELECT (SELECT (extract(epoch FROM pg_catalog.min(next_at) - "
-	"pg_catalog.clock_timestamp())::numeric * 1000.0)::bigint FROM waiting), "
-	"(SELECT pg_catalog.count(*) FROM (SELECT FROM @.parked "
-	"WHERE consumer = $1::integer AND state <> 'discarded' LIMIT $2::bigint) p), "
-	"EXISTS (SELECT FROM waiting WHERE "
-	"next_at <= pg_catalog.clock_timestamp() AND reason = 'redelivered' AND attempts = 0), "
-	"(SELECT pause FROM @.consumer_view WHERE id = $1::integer LIMIT 1), "
-	"s.next, s.mark FROM @.stream_position($1::integer, $3::text) s";
-
-enum rc inbox_summarize_parked(
-	struct inbox *x, bool must_count, struct parked_summary *ret, struct err *err)
-{
-	const struct db_value args[] = {VALUE_INT(x->id),
-		VALUE_INT(must_count ? x->consumer->parked_max : 0),
-		value_text(x->consumer->stream ? x->consumer->queue : NULL),
-		value_text(x->consumer->other_entries), value_text(x->consumer->identity)};
-	AUTO(result) struct db_result *res = NULL;
-	inbox_send(x, END_SAFE, summarize_sql, 5, args, &res);
-	if (inbox_wait(x, "looking for parked messages", err) != RC_OK)
-		return err->rc;
-	int64_t ms = db_result_int(res, 0, 0);
-	bool does_one_wait = db_result_value(res, 0, 0).data != NULL;
-	ret->next_due_ms = !does_one_wait ? UINT64_MAX : ms > 0 ? (uint64_t)ms : 0;
-	ret->parked = (uint32_t)db_result_int(res, 0, 1);
-	ret->position.offset = (uint64_t)db_result_int(res, 0, 4);
-	ret->position.mark = (uint64_t)db_result_int(res, 0, 5);
-	ret->has_never_run = db_result_int(res, 0, 2) != 0;
-	utf8_clean(db_result_value(res, 0, 3), ret->pause, sizeof ret->pause);
-	return RC_OK;
-}
-
-enum rc inbox_adopt_key(struct inbox *x, int64_t parked, int64_t token, struct bytes key,
-	struct bytes fingerprint, enum park_outcome *ret, struct err *err)
-{
-	const struct db_value args[] = {VALUE_INT(parked), VALUE_INT(token), value_bytea(key),
-		value_bytea_or_empty(fingerprint)};
-	AUTO(result) struct db_result *res = NULL;
-	inbox_send(x, END_SAFE, "SELECT @.adopt_key($1, $2, $3, $4)", 4, args, &res);
-	return wait_for_outcome(x, "giving a parked message its key", &res, ret, err);
-}
-
-enum rc inbox_give_back(struct inbox *x, int64_t parked, int64_t token, uint64_t delay_ms,
-	bool is_lost, struct err *err)
-{
-	const struct db_value args[] = {
-		VALUE_INT(parked), VALUE_INT(token), VALUE_INT(delay_ms), VALUE_INT(is_lost)};
-	inbox_send(x, END_SAFE, "SELECT @.give_back($1, $2, $3, $4)", 4, args, NULL);
-	return inbox_wait(x, "giving an attempt back", err);
-}
-
-enum rc inbox_count_crash(struct inbox *x, int64_t parked, int64_t token, const char *reason,
-	const char *detail, enum park_outcome *ret, struct err *err)
-{
-	const struct config_consumer *c = x->consumer;
-	const struct db_value args[] = {VALUE_INT(parked), VALUE_INT(token), value_text(reason),
-		value_text(detail), VALUE_INT(retry_attempts_max(c)), VALUE_INT(c->crash_limit),
-		VALUE_INT(retry_delay_ms(c, c->retry_immediate + 1, random_u32()))};
-	AUTO(result) struct db_result *res = NULL;
-	inbox_send(x, END_SAFE, "SELECT @.count_crash($1, $2, $3, $4, $5, $6, $7)", 7, args, &res);
-	return wait_for_outcome(x, "counting a crash", &res, ret, err);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* How the files of this room run their statements.  @ stands for the schema.
+/* How the files of this folder run their statements.  @ stands for the schema.
  *
  * The search path is the handler's, and anybody may have made objects in it.  So functions are
  * named with their schema, and an operator is used only with exactly the types of a built-in one,
@@ -26,18 +26,8 @@ static inline bool inbox_decides(const struct inbox *x)
 void inbox_queue(struct inbox *x, const char *sql, size_t n, const struct db_value *args,
 	struct db_result **ret);
 
-/* Queues the answer to a message that has a reply_to, if it was handled or is a duplicate. */
-void inbox_queue_answer(struct inbox *x, const struct claim *c);
-
-/* Locks and reads the entities of the claims; writes the versions that have changed. */
-void inbox_queue_entities(
-	struct inbox *x, const struct claim *claims, size_t n, struct db_result **ret);
-void inbox_read_entities(const struct claim *claims, size_t n, const struct db_result *res);
-void inbox_queue_versions(struct inbox *x, const struct claim *claims, size_t n);
-/* The same for the offset of a stream. */
-void inbox_queue_offset(struct inbox *x, struct db_result **ret);
-uint64_t inbox_read_offset(const struct db_result *res);
-void inbox_queue_position(struct inbox *x, struct position to);
+/* Only a commit that wrote something is waited for, with all commits before it. */
+#define INBOX_WRITE_WAL_SQL "SELECT pg_catalog.pg_logical_emit_message(true, 'inboxd', '')"
 
 enum inbox_end {
 	END_SAFE,  /* COMMIT, as safe as synchronous_commit asks for */
@@ -51,6 +41,9 @@ void inbox_send(struct inbox *x, enum inbox_end end, const char *sql, size_t n,
 	const struct db_value *args, struct db_result **ret);
 /* db_sync_end.  After a failure no transaction is open, and `doing` (may be NULL) is in err. */
 enum rc inbox_wait(struct inbox *x, const char *doing, struct err *err) MUST_CHECK;
+/* inbox_wait for a function that decides about a parked message; its answer comes to *res. */
+enum rc inbox_wait_for_outcome(struct inbox *x, const char *doing, struct db_result *const *res,
+	enum park_outcome *ret, struct err *err) MUST_CHECK;
 /* Rolls back, if a transaction is open. */
 void inbox_abandon(struct inbox *x);
 

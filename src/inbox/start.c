@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Attempts of redelivered messages, counted before they begin. */
-#include "inbox/inbox.h"
-#include "inbox/sql.h"
+#include "inbox/part.h"
 
 #include "base/fault.h"
 #include "base/fd.h"
@@ -62,3 +61,21 @@ enum rc inbox_take_back(struct inbox *x, int64_t life, struct array *keys, struc
 	inbox_send(x, END_QUICK, "SELECT @.take_back($1, $2, $3)", 3, args, NULL);
 	return inbox_wait(x, "taking back counted attempts", err);
 }
+
+/* ---- the part -------------------------------------------------------------------------------- */
+
+/* Its attempt was counted, and its outcome is known now. */
+static bool has_ended(const struct tx *tx, const struct claim *c)
+{
+	(void)tx;
+	return c->started.size != 0 && (c->is_handled || c->state == CLAIM_EXISTS);
+}
+
+static void queue_end(struct inbox *x, struct tx *tx, struct db_result **ret)
+{
+	(void)ret;
+	tx_queue_for_some(x, tx, "SELECT @.end_runs($1::integer, $2::bytea[], $3::bytea[])", 3,
+		has_ended, NULL);
+}
+
+const struct tx_part started_part = {.queue_commit = queue_end};

@@ -25,8 +25,7 @@ struct batch {
 	struct worker *w;
 	struct job *jobs;
 	size_t n;
-	struct claim *claims; /* sorted by key */
-	size_t n_claims;
+	struct tx tx;
 	struct host_item *hosts; /* of new messages, in the order of delivery */
 	size_t n_hosts;
 	struct job *first;      /* the first new message; with n_hosts 1, the one that runs */
@@ -51,27 +50,27 @@ static int by_key(const void *a, const void *b)
 
 static void prepare_claims(struct batch *b)
 {
-	b->n_claims = 0;
+	b->tx.n = 0;
+	b->tx.retry.id = b->jobs[0].parked;
+	b->tx.retry.token = b->jobs[0].parked_token;
+	b->tx.stream.is_on = b->jobs[0].item.offsets.to != 0;
 	for (size_t i = 0; i < b->n; i++) {
 		struct job *job = &b->jobs[i];
 		job->claim = NULL;
 		if (job->is_left_out)
 			continue;
-		b->claims[b->n_claims++] = (struct claim){
+		b->tx.claims[b->tx.n++] = (struct claim){
 			.key = job->item.key,
 			.fingerprint = buf_bytes(&job->fingerprint),
 			.props = &job->message.props,
-			.parked = job->parked,
-			.parked_token = job->parked_token,
 			.started = job->started,
 			.entity = job->entity,
-			.is_of_stream = job->item.offsets.to != 0,
 			.owner = job,
 		};
 	}
-	qsort(b->claims, b->n_claims, sizeof *b->claims, by_key);
-	for (size_t i = 0; i < b->n_claims; i++)
-		((struct job *)b->claims[i].owner)->claim = &b->claims[i];
+	qsort(b->tx.claims, b->tx.n, sizeof *b->tx.claims, by_key);
+	for (size_t i = 0; i < b->tx.n; i++)
+		((struct job *)b->tx.claims[i].owner)->claim = &b->tx.claims[i];
 }
 
 /* ---- handlers -------------------------------------------------------------------------------- */
@@ -94,7 +93,7 @@ static void collect_hosts(struct batch *b)
 		if (job->claim == NULL ||
 			(job->claim->state != CLAIM_NEW && job->claim->state != CLAIM_UNKEYED))
 			continue;
-		if (job->turn == TURN_NOW && !perform_may_run(b->w, job))
+		if (job->turn == TURN_NOW && !perform_may_run(b->w, &b->tx))
 			job->turn = TURN_BUSY;
 		if (job->turn != TURN_NOW)
 			continue;
@@ -118,7 +117,7 @@ static void limit_handler(const struct batch *b, uint64_t now_ms, bool is_shared
 {
 	uint64_t until_ms =
 		now_ms + b->w->consumer->handler_timeout_ms + (is_shared ? SHARED_MS : 0);
-	if (b->w->inbox.next.claims != NULL) /* their statements are waited for, too */
+	if (b->tx.next != NULL) /* their statements are waited for, too */
 		until_ms += inbox_statement_limit_ms(b->w->consumer);
 	if (host_traits(b->w->host)->holds_transaction) /* it ends its program itself */
 		until_ms += PROGRAM_MS;
@@ -232,11 +231,11 @@ static void begin_next(struct batch *b)
 {
 	struct worker *w = b->w;
 	bool are_all_handled = true;
-	for (size_t i = 0; i < b->n_claims; i++)
-		are_all_handled = are_all_handled && b->claims[i].is_handled;
+	for (size_t i = 0; i < b->tx.n; i++)
+		are_all_handled = are_all_handled && b->tx.claims[i].is_handled;
 	b->is_last |= b->next == NULL || w->is_changed || clock_us() >= b->next_until_us;
-	if (!b->is_last && are_all_handled && b->next->n_claims != 0)
-		inbox_begin_next(&w->inbox, b->next->claims, b->next->n_claims);
+	if (!b->is_last && are_all_handled && b->next->tx.n != 0)
+		b->tx.next = &b->next->tx;
 }
 
 static void roll_back(struct batch *b)
@@ -254,30 +253,30 @@ static void roll_back(struct batch *b)
 static enum rc transact(struct batch *b, struct err *err)
 {
 	struct worker *w = b->w;
-	bool gate_failed = false;
+	b->tx.next = NULL;
 	clear_hosts(b); /* of an earlier try */
 	uint64_t begun_us = clock_us();
 	w->is_server_silent = false;
 	if (conflict_choose_level(w, err) != RC_OK)
 		return RC_UNAVAILABLE;
-	if (inbox_begin(&w->inbox, b->claims, b->n_claims, err) != RC_OK)
+	if (inbox_begin(&w->inbox, &b->tx, err) != RC_OK)
 		/* These were our own statements, so no message is to blame. */
 		return db_error_is_serialization(err->sqlstate) ? RC_RETRY : RC_UNAVAILABLE;
 	if (db_tx_state(w->db) == DB_TX_NONE)
 		return RC_OK; /* the only claim is busy */
 	FAULT("claimed");
 	if (config_is_ordered(w->consumer))
-		(void)order_decide(b->jobs, b->n, w->inbox.offset, false);
+		(void)order_decide(b->jobs, b->n, b->tx.stream.stored, false);
 	collect_hosts(b);
-	if (b->claims[0].parked != 0 && b->n_hosts == 0 && !b->claims[0].is_handled)
+	if (b->tx.retry.id != 0 && b->n_hosts == 0 && !b->tx.claims[0].is_handled)
 		return inbox_rollback(&w->inbox, err); /* the parked row must stay */
 	enum rc rc = handle(b, err);
 	if (rc == RC_OK) {
 		if (config_is_ordered(w->consumer))
-			w->inbox.reached = order_decide(b->jobs, b->n, w->inbox.offset, true);
+			b->tx.stream.reached =
+				order_decide(b->jobs, b->n, b->tx.stream.stored, true);
 		begin_next(b);
-		rc = inbox_commit(
-			&w->inbox, b->claims, b->n_claims, settle_handlers, b, &gate_failed, err);
+		rc = inbox_commit(&w->inbox, &b->tx, settle_handlers, b, err);
 	} else {
 		roll_back(b);
 	}
@@ -287,16 +286,16 @@ static enum rc transact(struct batch *b, struct err *err)
 	if (rc == RC_OK) {
 		w->has_outbox_rows |= w->consumer->outbox || w->consumer->reply;
 		stats_add(w->slot, STATS_joined_rows, b->report.joined_rows);
-		stats_observe(w->slot, STATS_batch_messages, b->n_claims);
+		stats_observe(w->slot, STATS_batch_messages, b->tx.n);
 		stats_observe(w->slot, STATS_transaction_seconds, clock_us() - begun_us);
 	} else if (b->n_hosts > 1) {
 		stats_add(w->slot, STATS_batch_failures, 1);
 	}
 	if (rc == RC_UNKNOWN && b->is_lost_inside)
 		rc = err->rc = RC_UNAVAILABLE;
-	b->is_ended = gate_failed ||
+	b->is_ended = b->tx.was_ended ||
 		(b->failed < b->n_hosts && b->hosts[b->failed].outcome == HOST_BROKEN);
-	if (gate_failed && b->n_hosts == 1) {
+	if (b->tx.was_ended && b->n_hosts == 1) {
 		b->failed = 0;
 		b->hosts[0].outcome = HOST_BROKEN;
 		(void)err_set(&b->hosts[0].err, RC_RETRY,
@@ -313,7 +312,7 @@ static enum rc transact_with_lease(struct batch *b, struct err *err)
 	struct err lost;
 	assert(b->n == 1);
 	clear_hosts(b);
-	if (perform_begin(w, job, err) != RC_OK)
+	if (perform_begin(w, job, &b->tx, err) != RC_OK)
 		return RC_UNAVAILABLE;
 	enum rc rc = transact(b, err);
 	perform_end(w, job, rc == RC_OK && job->claim->is_handled);
@@ -416,7 +415,7 @@ static void conclude_claim(struct worker *w, struct job *job)
 		job->outcome = OUTCOME_DUPLICATE;
 		count_duplicate(w, job);
 		break;
-	case CLAIM_LOOK:
+	case CLAIM_EXISTS:
 		park_unhandled(w, job, NULL, "");
 		break;
 	}
@@ -729,7 +728,7 @@ static void run(struct batch *b)
 	if (b->w->db == NULL)
 		return;
 	stats_set(b->w->slot, STATS_in_batch, b->n);
-	for (int conflicts = 0; conflicts < MOST_CONFLICTS && b->n_claims != 0;) {
+	for (int conflicts = 0; conflicts < MOST_CONFLICTS && b->tx.n != 0;) {
 		rc = has_perform ? transact_with_lease(b, &err) : transact(b, &err);
 		if (has_perform && rc == RC_RETRY && b->n_hosts == 1 && b->hosts[0].is_again &&
 			clean_session(b))
@@ -757,7 +756,7 @@ static void run(struct batch *b)
 			break;
 		}
 	}
-	if (b->n_claims == 0)
+	if (b->tx.n == 0)
 		rc = RC_OK; /* all messages are left out */
 	/* If the session cannot be cleaned, it is replaced, and the outcomes stay. */
 	if (rc != RC_UNKNOWN && rc != RC_UNAVAILABLE && !clean_session(b))
@@ -831,23 +830,21 @@ static void run_jobs(struct worker *w, struct job *jobs, size_t n)
 	AUTO(free) struct host_item *hosts = xmalloc(most * sizeof *hosts); /* large: not cleared */
 	uint64_t session = w->inbox.session,
 		 until_us = clock_us() + (uint64_t)w->consumer->batch_time_ms * 1000;
+	bool is_flushed_later = n_batches > 1 && w->consumer->database->prepared_statements;
 	for (size_t i = 0, at = 0; i < n_batches; i++, at += most) {
 		batches[i] = (struct batch){.w = w,
 			.jobs = jobs + at,
 			.n = n - at < most ? n - at : most,
-			.claims = claims + at,
+			.tx = {.claims = claims + at, .is_async = is_flushed_later},
 			.hosts = hosts,
 			.next = i + 1 < n_batches ? &batches[i + 1] : NULL,
 			.next_until_us = until_us};
 		prepare_claims(&batches[i]);
 	}
-	bool is_flushed_later = n_batches > 1 && w->consumer->database->prepared_statements;
-	w->inbox.is_flushed_later = is_flushed_later; /* see worker_batching */
 	for (struct batch *b = batches; b != NULL; b = goes_on(b) ? b->next : NULL)
 		run(b);
-	w->inbox.is_flushed_later = false;
-	if (w->db != NULL)
-		inbox_end_next(&w->inbox);
+	for (size_t i = 1; w->db != NULL && i < n_batches; i++)
+		inbox_cancel(&w->inbox, &batches[i].tx);
 	if (is_flushed_later)
 		flush(w, session, jobs, n);
 	for (size_t i = 0; host_traits(w->host)->has_after_commit && i < n; i++)

@@ -41,7 +41,7 @@ static enum turn turn_of(const struct job *job, uint64_t offset, bool is_held)
 		return TURN_PASSED;
 	if (job->claim->state == CLAIM_BUSY)
 		return TURN_BUSY;
-	if (e == NULL || job->claim->state == CLAIM_LOOK)
+	if (e == NULL || job->claim->state == CLAIM_EXISTS)
 		return TURN_NOW;
 	if (e->state != ENTITY_FREE)
 		return e->state == ENTITY_BUSY ? TURN_BUSY : TURN_BEHIND;
@@ -57,7 +57,7 @@ static bool lets_pass(const struct job *job, bool has_run)
 		return outcome_settles(job->outcome);
 	switch (job->turn) {
 	case TURN_NOW:
-		if (job->claim->state == CLAIM_LOOK)
+		if (job->claim->state == CLAIM_EXISTS)
 			return !is_of_stream || job->claim->is_known;
 		return !has_run || job->claim->is_handled;
 	case TURN_BEHIND:
@@ -79,7 +79,7 @@ static void set_turn(struct job *job, enum turn turn)
 	if (turn == TURN_NOW)
 		return;
 	job->claim->is_handled = turn == TURN_STALE;
-	if (job->claim->state == CLAIM_LOOK)
+	if (job->claim->state == CLAIM_EXISTS)
 		job->claim->state = CLAIM_BUSY;
 }
 
@@ -105,7 +105,7 @@ struct position order_decide(struct job *jobs, size_t n, uint64_t offset, bool h
 		} else if (!job->is_left_out && job->turn != TURN_PASSED) {
 			offset = job->item.offsets.to;
 			last = offset != 0 && has_run ? &job->item.message : NULL;
-			if (e != NULL && job->turn == TURN_NOW && job->claim->state != CLAIM_LOOK)
+			if (e != NULL && job->turn == TURN_NOW && job->claim->state != CLAIM_EXISTS)
 				e->version = job->version;
 		}
 	}

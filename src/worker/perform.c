@@ -23,15 +23,15 @@ static void forget_lease(struct worker *w)
 	effect_clear(&w->lease.effect);
 }
 
-enum rc perform_begin(struct worker *w, struct job *job, struct err *err)
+enum rc perform_begin(struct worker *w, struct job *job, struct tx *tx, struct err *err)
 {
 	struct effect *effect = &w->lease.effect;
 	struct lease_answer answer;
 	forget_lease(w);
-	job->claim->has_effect = job->item.key.size != 0 && w->consumer->dedup == DEDUP_INBOX;
-	job->claim->lease = 0;
+	tx->lease.has_effect = job->item.key.size != 0 && w->consumer->dedup == DEDUP_INBOX;
+	tx->lease.token = 0;
 	job->wait_ms = 0;
-	if (!job->claim->has_effect || job->is_there) {
+	if (!tx->lease.has_effect || job->is_there) {
 		effect->state = EFFECT_NONE;
 		return RC_OK;
 	}
@@ -40,12 +40,12 @@ enum rc perform_begin(struct worker *w, struct job *job, struct err *err)
 	effect->until_ms = now_ms + CLAIM_MS + w->consumer->handler_timeout_ms;
 	effect->kill_at_ms = effect->until_ms +
 		(host_traits(w->host)->holds_transaction ? PROGRAM_MS : RETURN_MS);
-	job->claim->lease = w->lease.token = (int64_t)(random_u64() | 1);
+	tx->lease.token = w->lease.token = (int64_t)(random_u64() | 1);
 	buf_clear(&w->lease.key);
 	buf_add(&w->lease.key, job->item.key.data, job->item.key.size);
 	FAULT("before-lease");
-	if (inbox_take_lease(&w->inbox, job->claim, effect->kill_at_ms + KILL_MS - now_ms, &answer,
-		    effect, err) != RC_OK)
+	if (inbox_take_lease(&w->inbox, tx, effect->kill_at_ms + KILL_MS - now_ms, &answer, effect,
+		    err) != RC_OK)
 		return err->rc;
 	FAULT("leased");
 	if (!answer.is_taken)
@@ -58,12 +58,12 @@ enum rc perform_begin(struct worker *w, struct job *job, struct err *err)
 	return RC_OK;
 }
 
-bool perform_may_run(struct worker *w, const struct job *job)
+bool perform_may_run(struct worker *w, const struct tx *tx)
 {
 	uint64_t needed_ms = w->consumer->handler_timeout_ms / 2;
-	if (job->claim->lease == 0)
+	if (tx->lease.token == 0)
 		return true;
-	if (!job->claim->has_lease)
+	if (!tx->lease.is_held)
 		return false;
 	if (clock_ms() + needed_ms <= w->lease.effect.until_ms)
 		return true;

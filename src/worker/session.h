@@ -6,7 +6,7 @@
 #include "base/backoff.h"
 #include "stats/stats.h"
 #include "host/host.h"
-#include "inbox/inbox.h"
+#include "inbox/tx.h"
 #include "ipc/channel.h"
 #include "ipc/protocol.h"
 #include "ipc/span.h"
@@ -203,8 +203,8 @@ struct position order_decide(struct job *jobs, size_t n, uint64_t offset, bool h
 /* For a handler with perform, around each transaction.  perform_begin takes the lease.
  * perform_may_run says after the claim whether it holds, with enough time.  perform_end decides
  * what is to be reported; perform_report does that, on this session or the next one. */
-enum rc perform_begin(struct worker *w, struct job *job, struct err *err) MUST_CHECK;
-bool perform_may_run(struct worker *w, const struct job *job);
+enum rc perform_begin(struct worker *w, struct job *job, struct tx *tx, struct err *err) MUST_CHECK;
+bool perform_may_run(struct worker *w, const struct tx *tx);
 void perform_end(struct worker *w, struct job *job, bool is_committed);
 enum rc perform_report(struct worker *w, struct err *err) MUST_CHECK;
 

@@ -264,7 +264,7 @@ static enum rc connect_once(struct worker *w, struct parked_summary *ret, struct
 		return err->rc;
 	process_state_set_session(&w->process, db_conn_fd(w->db));
 	inbox_init(&w->inbox, w->db, c);
-	w->inbox.is_guarded = host_traits(w->host)->uses_conn;
+	inbox_choose_parts(&w->inbox, host_traits(w->host));
 	db_conn_on_silence(w->db, on_silence, on_wait, w);
 	inbox_expect_own(&w->inbox);
 	enum rc rc = inbox_check_schema(&w->inbox, err);

@@ -18,7 +18,7 @@
 #include "base/fd.h"
 #include "db/migrate.h"
 #include "inbox/array.h"
-#include "inbox/inbox.h"
+#include "inbox/tx.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -96,14 +96,14 @@ static void claim_inboxd(struct bench *b)
 {
 	static const uint8_t fingerprint[FINGERPRINT_SIZE];
 	struct claim claims[BATCH];
-	bool gate_failed;
+	struct tx tx = {.claims = claims, .n = BATCH};
 	for (int i = 0; i < BATCH; i++)
 		claims[i] = (struct claim){.key = bytes_of(b->keys[i], KEY_SIZE),
 			.fingerprint = bytes_of(fingerprint, sizeof fingerprint)};
-	MUST(inbox_begin(&b->x, claims, BATCH, &err));
+	MUST(inbox_begin(&b->x, &tx, &err));
 	for (int i = 0; i < BATCH; i++)
 		claims[i].is_handled = claims[i].state == CLAIM_NEW;
-	MUST(inbox_commit(&b->x, claims, BATCH, NULL, NULL, &gate_failed, &err));
+	MUST(inbox_commit(&b->x, &tx, NULL, NULL, &err));
 }
 
 static void claim_plain(struct bench *b, const char *sql, struct array *keys)
@@ -252,6 +252,7 @@ static void begin(struct bench *b, const char *conninfo)
 	(void)ask(b, "CREATE TABLE " SCHEMA ".narrow (consumer smallint, key bytea, PRIMARY KEY (consumer, key))");
 	(void)ask(b, "CREATE TABLE " SCHEMA ".generation (LIKE " SCHEMA ".narrow INCLUDING ALL)");
 	inbox_init(&b->x, b->db, consumer);
+	inbox_choose_parts(&b->x, &(struct handler_traits){0});
 	MUST(inbox_check_schema(&b->x, &err));
 	MUST(inbox_register(&b->x, &(struct inbox_origin){"", "", "/"}, &err));
 }

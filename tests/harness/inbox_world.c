@@ -155,8 +155,14 @@ void session_open(struct session *s, const char *consumer)
 			config_find_consumer(world.config, consumer != NULL ? consumer : "main");
 	MUST_OK(db_conn_open(s->consumer->database, world.schema, (struct db_limits){30000, 60000}, &s->db, &world.err));
 	inbox_init(&s->x, s->db, s->consumer);
+	session_guard(s, false);
 	MUST_OK(inbox_check_schema(&s->x, &world.err));
 	MUST_OK(inbox_register(&s->x, &(struct inbox_origin){"", "", "/"}, &world.err));
+}
+
+void session_guard(struct session *s, bool is_guarded)
+{
+	inbox_choose_parts(&s->x, &(struct handler_traits){.uses_conn = is_guarded});
 }
 
 void session_open_elsewhere(struct session *s)
@@ -211,7 +217,12 @@ struct claim claim_of(const char *key, char content)
 
 enum rc begin(struct session *s, struct claim *claims, size_t n)
 {
-	return inbox_begin(&s->x, claims, n, &world.err);
+	if (s->tx.next != NULL && s->tx.next->claims == claims)
+		s->tx = *s->tx.next;
+	s->tx.claims = claims;
+	s->tx.n = n;
+	s->tx.next = NULL;
+	return inbox_begin(&s->x, &s->tx, &world.err);
 }
 
 void work(struct session *s, struct claim *claim)
@@ -240,13 +251,12 @@ enum rc commit(
 	struct session *s, struct claim *claims, size_t n, size_t statements, bool *ret_gate_failed)
 {
 	struct before before = {s, statements};
-	bool gate_failed;
-	enum rc rc =
-		inbox_commit(&s->x, claims, n, take_statements, &before, &gate_failed, &world.err);
+	ck_assert(s->tx.claims == claims && s->tx.n == n);
+	enum rc rc = inbox_commit(&s->x, &s->tx, take_statements, &before, &world.err);
 	if (ret_gate_failed != NULL)
-		*ret_gate_failed = gate_failed;
+		*ret_gate_failed = s->tx.was_ended;
 	else
-		ck_assert(!gate_failed);
+		ck_assert(!s->tx.was_ended);
 	return rc;
 }
 

@@ -5,7 +5,7 @@
 #ifndef INBOXD_TESTS_INTEGRATION_INBOX_WORLD_H
 #define INBOXD_TESTS_INTEGRATION_INBOX_WORLD_H
 
-#include "inbox/inbox.h"
+#include "inbox/tx.h"
 #include "unit.h"
 
 #include <libpq-fe.h>
@@ -15,6 +15,7 @@ struct session {
 	struct db_conn *db;
 	struct inbox x;
 	const struct config_consumer *consumer;
+	struct tx tx; /* of begin and commit; a test may set its other members */
 };
 
 struct inbox_world {
@@ -36,6 +37,8 @@ void inbox_world_end(void);
 void session_open(struct session *s, const char *consumer);
 /* The same consumer in a schema of its own, SCHEMA_2. */
 void session_open_elsewhere(struct session *s);
+/* From now on the session's handler has the raw connection, or has not. */
+void session_guard(struct session *s, bool is_guarded);
 void session_close(struct session *s);
 int session_pid(struct session *s);
 /* Ends the server's side of it and waits until it is gone. */

@@ -56,7 +56,7 @@ START_TEST(other_content_is_looked_at_and_what_cannot_be_compared_is_a_duplicate
 {
 	inbox_world_begin("");
 	(void)run_one(&world.a, "\001k", 'x');
-	ck_assert_int_eq(run_one(&world.a, "\001k", 'y'), CLAIM_LOOK);
+	ck_assert_int_eq(run_one(&world.a, "\001k", 'y'), CLAIM_EXISTS);
 	ck_assert_int_eq(run_one(&world.a, "\001k", '\0'), CLAIM_DUPLICATE);
 	(void)run_one(&world.a, "\001none", '\0');
 	ck_assert_int_eq(run_one(&world.a, "\001none", 'x'), CLAIM_DUPLICATE);
@@ -247,7 +247,7 @@ START_TEST(messages_without_key_leave_no_inbox_row_alone_or_among_others)
 		MUST_OK(begin(&world.a, mixed, n));
 		ck_assert_int_eq(mixed[0].state, CLAIM_UNKEYED);
 		ck_assert_int_eq(mixed[1].state, CLAIM_UNKEYED);
-		ck_assert_int_eq(mixed[2].state, n == 3 ? CLAIM_NEW : CLAIM_LOOK);
+		ck_assert_int_eq(mixed[2].state, n == 3 ? CLAIM_NEW : CLAIM_EXISTS);
 		mixed[2].is_handled = true;
 		if (n == 4)
 			work(&world.a, &mixed[3]);
@@ -292,7 +292,7 @@ START_TEST(a_batch_of_a_thousand_finds_each_key_as_it_is)
 		size_t kind = i % 10;
 		ck_assert_int_eq(claims[i].state,
 			kind == 5                        ? CLAIM_BUSY
-				: kind == 3 || kind == 4 ? CLAIM_LOOK
+				: kind == 3 || kind == 4 ? CLAIM_EXISTS
 							 : CLAIM_NEW);
 		if (claims[i].state == CLAIM_NEW && kind != 7) {
 			work(&world.a, &claims[i]);
@@ -304,7 +304,7 @@ START_TEST(a_batch_of_a_thousand_finds_each_key_as_it_is)
 		if (i % 10 == 3)
 			ck_assert_int_eq(claims[i].state, CLAIM_DUPLICATE);
 		if (i % 10 == 4)
-			ck_assert_int_eq(claims[i].state, CLAIM_LOOK);
+			ck_assert_int_eq(claims[i].state, CLAIM_EXISTS);
 	}
 	ck_assert_uint_eq(handled, 600);
 	ck_assert_int_eq(world_effects(), 600);
@@ -411,11 +411,11 @@ START_TEST(a_delivery_does_not_claim_what_is_parked_itself)
 	const struct park p = park_of(&m, "\001k", 'x', "waiting");
 	ck_assert_int_eq(park(&world.a, &p), PARK_PARKED);
 	for (int i = 0; i < 2; i++) {
-		ck_assert_int_eq(run_one(&world.a, "\001k", 'x'), CLAIM_LOOK);
+		ck_assert_int_eq(run_one(&world.a, "\001k", 'x'), CLAIM_EXISTS);
 		struct claim claims[] = {claim_of("\001j", 'x'), claim_of("\001k", 'x')};
 		MUST_OK(begin(&world.a, claims, 2));
 		ck_assert_int_eq(claims[0].state, CLAIM_NEW);
-		ck_assert_int_eq(claims[1].state, CLAIM_LOOK);
+		ck_assert_int_eq(claims[1].state, CLAIM_EXISTS);
 		roll_back(&world.a);
 		/* Other content does not wait for it. */
 		claims[1] = claim_of("\001k", 'y');
@@ -462,7 +462,8 @@ START_TEST(the_next_transaction_begins_in_the_round_trip_of_a_commit)
 	session_open(&world.b, NULL);
 	MUST_OK(begin(&world.a, &first, 1));
 	work(&world.a, &first);
-	inbox_begin_next(&world.a.x, &next, 1);
+	struct tx of_next = {.claims = &next, .n = 1};
+	world.a.tx.next = &of_next;
 	MUST_OK(commit(&world.a, &first, 1, 1, NULL));
 	ck_assert_int_eq(world_inbox_rows(), 1);
 	ck_assert_int_eq(next.state, CLAIM_NEW);
@@ -472,7 +473,8 @@ START_TEST(the_next_transaction_begins_in_the_round_trip_of_a_commit)
 
 	MUST_OK(begin(&world.a, &next, 1));
 	work(&world.a, &next);
-	inbox_begin_next(&world.a.x, &last, 1);
+	struct tx of_last = {.claims = &last, .n = 1};
+	world.a.tx.next = &of_last;
 	MUST_OK(commit(&world.a, &next, 1, 1, NULL));
 	MUST_OK(begin(&world.a, &last, 1));
 	MUST_OK(commit(&world.a, &last, 1, 0, NULL));
@@ -491,7 +493,8 @@ START_TEST(behind_a_commit_that_fails_nothing_begins)
 	MUST_OK(begin(&world.a, &first, 1));
 	work(&world.a, &first);
 	work(&world.a, &first);
-	inbox_begin_next(&world.a.x, &next, 1);
+	struct tx of_next = {.claims = &next, .n = 1};
+	world.a.tx.next = &of_next;
 	ck_assert_int_eq(commit(&world.a, &first, 1, 2, NULL), RC_REJECT);
 	ck_assert_int_eq(db_tx_state(world.a.db), DB_TX_NONE);
 	MUST_OK(begin(&world.a, &next, 1));
@@ -513,11 +516,12 @@ START_TEST(a_transaction_that_was_begun_and_is_not_used_leaves_nothing)
 		struct claim first = claim_of(i == 0 ? "\001a" : "\001b", 'x'), next = claim_of("\001c", 'x');
 		MUST_OK(begin(&world.a, &first, 1));
 		work(&world.a, &first);
-		inbox_begin_next(&world.a.x, &next, 1);
+		struct tx of_next = {.claims = &next, .n = 1};
+		world.a.tx.next = &of_next;
 		MUST_OK(commit(&world.a, &first, 1, 1, NULL));
 		if (i == 0)
 			ck_assert_int_eq(park(&world.a, &parked), PARK_PARKED);
-		inbox_end_next(&world.a.x);
+		inbox_cancel(&world.a.x, &of_next);
 		ck_assert_int_eq(db_tx_state(world.a.db), DB_TX_NONE);
 		ck_assert_int_eq(world_inbox_rows(), i + 1);
 	}
@@ -543,7 +547,7 @@ static void gate_refuses(bool guarded, size_t n, const char *const *statements)
 {
 	struct claim c = claim_of("\001k", 'x');
 	bool gate_failed = false;
-	world.a.x.is_guarded = guarded;
+	session_guard(&world.a, guarded);
 	MUST_OK(begin(&world.a, &c, 1));
 	raw(&world.a, statements, n);
 	c.is_handled = true;
@@ -606,7 +610,7 @@ START_TEST(with_the_guard_a_handlers_commit_takes_everything_back)
 	inbox_world_begin("");
 	struct claim c = claim_of("\001k", 'x');
 	bool gate_failed;
-	world.a.x.is_guarded = true;
+	session_guard(&world.a, true);
 	MUST_OK(begin(&world.a, &c, 1));
 	raw(&world.a, statements, 2);
 	c.is_handled = true;
@@ -622,7 +626,7 @@ START_TEST(the_guard_lets_our_own_commit_through_and_is_gone)
 	inbox_world_begin("");
 	for (int i = 0; i < 3; i++) {
 		struct claim c = claim_of(i == 0 ? "\001a" : i == 1 ? "\001b" : "\001c", 'x');
-		world.a.x.is_guarded = i < 2;
+		session_guard(&world.a, i < 2);
 		MUST_OK(begin(&world.a, &c, 1));
 		work(&world.a, &c);
 		MUST_OK(commit(&world.a, &c, 1, 1, NULL));
@@ -830,7 +834,7 @@ START_TEST(a_duplicate_is_not_believed_before_the_commit_that_it_repeats_is_on_t
 	inbox_world_begin("");
 	session_open(&world.b, NULL);
 	postgres_set("wal_writer_delay", "10s");
-	world.a.x.is_flushed_later = true;
+	world.a.tx.is_async = true;
 	for (int i = 0; i < 3; i++) {
 		ck_assert_int_eq(run_one(&world.a, keys[i], 'x'), CLAIM_NEW);
 		const char *end = admin("SELECT pg_current_wal_insert_lsn()");
@@ -1051,6 +1055,7 @@ static void reopen(struct session *s)
 	session_close(s);
 	MUST_OK(db_conn_open(s->consumer->database, world.schema, (struct db_limits){0}, &s->db, &world.err));
 	inbox_init(&s->x, s->db, s->consumer);
+	session_guard(s, false);
 	MUST_OK(inbox_check_schema(&s->x, &world.err));
 	s->x.id = id;
 }

@@ -612,12 +612,12 @@ END_TEST
 
 /* ---- running it ------------------------------------------------------------------------------ */
 
+/* From now on the transactions of session a are those of this retry. */
 static struct claim claim_of_due(const struct due *d)
 {
-	return (struct claim){.key = d->key,
-		.fingerprint = d->fingerprint,
-		.parked = d->parked,
-		.parked_token = d->token};
+	world.a.tx.retry.id = d->parked;
+	world.a.tx.retry.token = d->token;
+	return (struct claim){.key = d->key, .fingerprint = d->fingerprint};
 }
 
 static void take_one(const char *key, struct due *d)
@@ -631,10 +631,10 @@ static void run_due(const char *key, bool right_token)
 	struct due d;
 	take_one(key, &d);
 	struct claim c = claim_of_due(&d);
-	c.parked_token += !right_token;
+	world.a.tx.retry.token += !right_token;
 	MUST_OK(begin(&world.a, &c, 1));
 	ck_assert_int_eq(c.state,
-		!right_token          ? CLAIM_LOOK
+		!right_token          ? CLAIM_EXISTS
 			: key != NULL ? CLAIM_NEW
 				      : CLAIM_UNKEYED);
 	if (right_token) {
@@ -694,7 +694,7 @@ START_TEST(a_retry_whose_key_was_committed_or_is_busy_is_not_run)
 	(void)admin("INSERT INTO inbox (consumer, key, fingerprint) SELECT consumer, key, "
 		    "fingerprint FROM parked");
 	MUST_OK(begin(&world.a, &c, 1));
-	ck_assert_int_eq(c.state, CLAIM_LOOK);
+	ck_assert_int_eq(c.state, CLAIM_EXISTS);
 	roll_back(&world.a);
 	ck_assert_int_eq(rows("true"), 1);
 	due_done(&d);

@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: MIT */
+/* The part for `order`: the claim locks and reads the entities, the commit writes their versions.
+ */
+#include "inbox/part.h"
+
+#include "base/fd.h"
+
+static bool is_needed(const struct config_consumer *c, const struct handler_traits *handler)
+{
+	(void)handler;
+	return c->order.entity.text != NULL;
+}
+
+static void queue_entities(struct inbox *x, struct tx *tx, struct db_result **ret)
+{
+	AUTO(array) struct array entities = {.type = ARRAY_BYTEA};
+	AUTO(array) struct array locks = {.type = ARRAY_INT8};
+	for (size_t i = 0; i < tx->n; i++)
+		tx->claims[i].entity->row = SIZE_MAX;
+	for (size_t i = 0; i < tx->n; i++) {
+		struct entity *e = tx->claims[i].entity;
+		if (e->row != SIZE_MAX)
+			continue;
+		e->row = entities.n;
+		array_add_bytea(&entities, buf_bytes(&e->name));
+		array_add_int8(&locks, inbox_entity_lock_id(x, buf_bytes(&e->name)));
+	}
+	inbox_queue(x, "SELECT * FROM @.lock_entities($1, $2, $3, $4, $5)",
+		VALUES(VALUE_INT(x->id), array_value(&entities), array_value(&locks),
+			value_text(x->consumer->order.text),
+			tx->retry.id != 0 ? VALUE_INT(tx->retry.id) : value_text(NULL)),
+		ret);
+}
+
+static void read_entities(struct inbox *x, struct tx *tx, const struct db_result *res)
+{
+	(void)x;
+	for (size_t i = 0; i < tx->n; i++) {
+		struct entity *e = tx->claims[i].entity;
+		bool has_version = db_result_value(res, e->row, 1).data != NULL;
+		e->state = (enum entity_state)db_result_int(res, e->row, 0);
+		e->committed = has_version ? db_result_int(res, e->row, 1) : VERSION_NONE;
+	}
+}
+
+static void queue_versions(struct inbox *x, struct tx *tx, struct db_result **ret)
+{
+	static const char sql[] = "INSERT INTO @.entity (consumer, entity, version, rule) SELECT "
+				  "$1::integer, t.e, t.v, $4::text "
+				  "FROM ROWS FROM (pg_catalog.unnest((SELECT $2::bytea[])), "
+				  "pg_catalog.unnest((SELECT $3::bigint[]))) AS t (e, v) "
+				  "ON CONFLICT (consumer, entity) DO UPDATE SET version = "
+				  "excluded.version, rule = excluded.rule";
+	AUTO(array) struct array entities = {.type = ARRAY_BYTEA};
+	AUTO(array) struct array versions = {.type = ARRAY_INT8};
+	(void)ret;
+	for (size_t i = 0; i < tx->n; i++) {
+		struct entity *e = tx->claims[i].entity;
+		if (e->version == e->committed)
+			continue;
+		e->committed = e->version; /* each entity once */
+		array_add_bytea(&entities, buf_bytes(&e->name));
+		array_add_int8(&versions, e->version);
+	}
+	if (entities.n != 0)
+		inbox_queue(x, sql,
+			VALUES(VALUE_INT(x->id), array_value(&entities), array_value(&versions),
+				value_text(x->consumer->order.text)),
+			NULL);
+}
+
+const struct tx_part entity_part = {.is_needed = is_needed,
+	.queue_claim = queue_entities,
+	.read_claim = read_entities,
+	.queue_commit = queue_versions};

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: MIT */
+/* The part for a handler that has the raw connection: nobody but inbox_commit can commit. */
+#include "inbox/part.h"
+
+/* COMMIT reads a cursor WITH HOLD to its end, and this one ends in an error.  So nobody can
+ * commit before the cursor is closed. */
+static const char block_commit_sql[] =
+	"DECLARE inboxd_guard NO SCROLL CURSOR WITH HOLD FOR SELECT @.refuse_commit()";
+
+static bool is_needed(const struct config_consumer *c, const struct handler_traits *handler)
+{
+	(void)c;
+	return handler->uses_conn;
+}
+
+static void queue_open(struct inbox *x, struct tx *tx, struct db_result **ret)
+{
+	(void)tx, (void)ret;
+	inbox_queue(x, block_commit_sql, 0, NULL, NULL);
+}
+
+static void queue_close(struct inbox *x, struct tx *tx, struct db_result **ret)
+{
+	(void)tx, (void)ret;
+	inbox_queue(
+		x, db_keeps_state(x->db) ? "SELECT @.close_guard()" : "CLOSE ALL", 0, NULL, NULL);
+}
+
+const struct tx_part guard_part = {
+	.is_needed = is_needed, .queue_claim = queue_open, .queue_commit = queue_close};
