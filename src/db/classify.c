@@ -149,6 +149,43 @@ bool db_error_is_division_by_zero(const char *state)
 	return starts_with_any(state, "22012");
 }
 
+bool db_error_is_snapshot_conflict(const char *state)
+{
+	return starts_with_any(state, "40001");
+}
+
+bool db_error_is_lock_timeout(const char *state)
+{
+	return starts_with_any(state, "55P03");
+}
+
+bool db_error_is_cancel(const char *state)
+{
+	return starts_with_any(state, "57014");
+}
+
+bool db_error_is_intervention(const char *state)
+{
+	return starts_with_any(state, "57P");
+}
+
+bool db_error_is_handlers_loss(const char *state)
+{
+	/* A server becomes read-only (25006) only in a failover, and ends an idle (25P03) or long
+	 * (25P04) transaction only if the handler idles or has set a limit. */
+	return starts_with_any(state, "25006 25P0");
+}
+
+bool db_error_may_be_about_types(const char *state)
+{
+	return starts_with_any(state, "22 42 08P01 XX000");
+}
+
+bool db_error_is_duplicate_statement(const char *state)
+{
+	return starts_with_any(state, "42P05");
+}
+
 bool db_error_is_time_limit(const char *state)
 {
 	return starts_with_any(state, "55P03 57014");

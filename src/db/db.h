@@ -323,6 +323,16 @@ const char *db_error_name(const char *sqlstate);
 bool db_error_is_refusal(const char *sqlstate);       /* at login: waiting does not help */
 bool db_error_is_serialization(const char *sqlstate); /* 40001, 40P01, …: run again at once */
 bool db_error_is_division_by_zero(const char *sqlstate);
+bool db_error_is_snapshot_conflict(const char *sqlstate); /* 40001, but no deadlock */
+bool db_error_is_lock_timeout(const char *sqlstate);
+bool db_error_is_cancel(const char *sqlstate); /* by statement_timeout, or by somebody */
+/* A shutdown, the crash of another session, or an operator has ended this session. */
+bool db_error_is_intervention(const char *sqlstate);
+/* It ends the use of a session, and the handler is its likely cause. */
+bool db_error_is_handlers_loss(const char *sqlstate);
+/* The server may have been unable to read or use a parameter. */
+bool db_error_may_be_about_types(const char *sqlstate);
+bool db_error_is_duplicate_statement(const char *sqlstate); /* a prepared one */
 bool db_error_is_time_limit(const char *sqlstate);    /* of a statement, or of a wait for a lock */
 bool db_error_is_division_by_zero(const char *sqlstate);
 bool db_error_is_invalid_statement(const char *sqlstate); /* its syntax, names, types or rights */
