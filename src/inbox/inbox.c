@@ -205,6 +205,27 @@ enum rc inbox_try(struct inbox *x, struct err *err)
 	return RC_OK;
 }
 
+const char *park_state_name(enum park_state state)
+{
+	static const char *const names[] = {[PARK_STATE_WAITING] = "waiting",
+		[PARK_STATE_FAILED] = "failed",
+		[PARK_STATE_MISMATCH] = "mismatch",
+		[PARK_STATE_UNRESOLVED] = "unresolved",
+		[PARK_STATE_DISCARDED] = "discarded",
+		[PARK_STATE_OTHER] = "?"};
+	return names[state];
+}
+
+enum park_state park_state_of(struct bytes name)
+{
+	enum park_state state = PARK_STATE_WAITING;
+	if (name.data == NULL)
+		return PARK_STATE_NONE;
+	while (state < PARK_STATE_OTHER && !bytes_equal(name, bytes_str(park_state_name(state))))
+		state++;
+	return state;
+}
+
 static const char trace_sql[] =
 	"SELECT EXISTS (SELECT FROM @.inbox WHERE consumer = $1::integer AND key = $2::bytea), "
 	"p.state, CASE WHEN p.reason IN ('rejected', 'retry', 'sql_error') THEN p.detail "
@@ -227,7 +248,7 @@ enum rc inbox_trace(struct inbox *x, struct bytes key, struct inbox_trace *ret, 
 	*ret = (struct inbox_trace){
 		.result = res,
 		.is_committed = db_result_int(res, 0, 0) != 0,
-		.state = db_result_value(res, 0, 1),
+		.state = park_state_of(db_result_value(res, 0, 1)),
 		.reason = db_result_value(res, 0, 2),
 		.sqlstate = db_result_value(res, 0, 3),
 		.delay = db_result_value(res, 0, 4),

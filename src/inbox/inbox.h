@@ -6,6 +6,7 @@
 
 #include "db/db.h"
 #include "inbox/array.h"
+#include "ipc/protocol.h"
 #include "message/key.h"
 
 enum { TX_PARTS_MAX = 16 };
@@ -54,12 +55,27 @@ enum rc inbox_register(
 /* Begins a trial (see db_conn_try): learns the consumer's id, and registers it if it is new. */
 enum rc inbox_try(struct inbox *x, struct err *err) MUST_CHECK;
 
+/* The column parked.state. */
+enum park_state {
+	PARK_STATE_NONE, /* there is no row; to inbox_park: only if a row or the inbox asks for one
+			  */
+	PARK_STATE_WAITING,
+	PARK_STATE_FAILED,
+	PARK_STATE_MISMATCH,
+	PARK_STATE_UNRESOLVED,
+	PARK_STATE_DISCARDED,
+	PARK_STATE_OTHER, /* none that this program knows */
+};
+const char *park_state_name(enum park_state state); /* NULL for PARK_STATE_NONE */
+enum park_state park_state_of(struct bytes name);
+
 /* What is known of a key: its inbox row, and its parked message that changed last.  What is not
  * there is absent. */
 struct inbox_trace {
 	struct db_result *result; /* to be freed by the caller; the rest is borrowed from it */
 	bool is_committed;
-	struct bytes state, reason, sqlstate, delay, id;
+	enum park_state state;
+	struct bytes reason, sqlstate, delay, id;
 	struct bytes stored;
 };
 enum rc inbox_trace(
@@ -110,8 +126,8 @@ struct park {
 	struct bytes fingerprint;
 	struct bytes entity; /* that it holds back; absent: none */
 	struct offsets offsets;
-	const char *state; /* "waiting", "failed", "mismatch"; NULL: only look */
-	const char *reason;
+	enum park_state state;
+	enum park_reason reason;
 	const char *detail;
 	const char *summary; /* for the log, if detail may quote the message; or NULL */
 	const char *sqlstate;
@@ -153,7 +169,8 @@ struct due {
 	struct bytes key; /* absent: none */
 	struct bytes fingerprint;
 	struct message message;
-	struct bytes state, reason, detail; /* as in the row now */
+	enum park_state state;              /* as in the row now */
+	struct bytes reason, detail;        /* likewise */
 	bool must_be_alone;                 /* not taken: see inbox_take_due */
 	struct db_result *result;           /* owned; the rest is borrowed from it */
 };
@@ -189,7 +206,7 @@ enum rc inbox_give_back(struct inbox *x, int64_t parked, int64_t token, uint64_t
 	bool is_lost, struct err *err) MUST_CHECK;
 
 /* Counts, once, that a worker died while it ran this retry.  PARK_BUSY: ask again later. */
-enum rc inbox_count_crash(struct inbox *x, int64_t parked, int64_t token, const char *reason,
+enum rc inbox_count_crash(struct inbox *x, int64_t parked, int64_t token, enum park_reason reason,
 	const char *detail, enum park_outcome *ret, struct err *err) MUST_CHECK;
 
 /* How many attempts a message may have in all.  Pure. */

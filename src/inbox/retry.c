@@ -76,7 +76,7 @@ static void read_due(struct due *d, struct db_result *res, size_t row)
 				.body = body,
 				.body_size = body.size,
 			},
-		.state = db_result_value(res, row, 11),
+		.state = park_state_of(db_result_value(res, row, 11)),
 		.reason = db_result_value(res, row, 12),
 		.detail = db_result_value(res, row, 13),
 		.losses = (uint32_t)db_result_int(res, row, 14),
@@ -103,7 +103,7 @@ enum rc inbox_take_due(struct inbox *x, uint64_t lease_ms, bool is_alone,
 	*ret_found = false;
 	for (size_t row = 0; row < db_result_rows(res) && !*ret_found; row++) {
 		read_due(ret, res, row);
-		*ret_found = bytes_equal(ret->state, bytes_str("waiting"));
+		*ret_found = ret->state == PARK_STATE_WAITING;
 		if (!*ret_found)
 			ended(arg, ret);
 	}
@@ -176,12 +176,13 @@ enum rc inbox_give_back(struct inbox *x, int64_t parked, int64_t token, uint64_t
 	return inbox_wait(x, "giving an attempt back", err);
 }
 
-enum rc inbox_count_crash(struct inbox *x, int64_t parked, int64_t token, const char *reason,
+enum rc inbox_count_crash(struct inbox *x, int64_t parked, int64_t token, enum park_reason reason,
 	const char *detail, enum park_outcome *ret, struct err *err)
 {
 	const struct config_consumer *c = x->consumer;
-	const struct db_value args[] = {VALUE_INT(parked), VALUE_INT(token), value_text(reason),
-		value_text(detail), VALUE_INT(retry_attempts_max(c)), VALUE_INT(c->crash_limit),
+	const struct db_value args[] = {VALUE_INT(parked), VALUE_INT(token),
+		value_text(park_reason_name(reason)), value_text(detail),
+		VALUE_INT(retry_attempts_max(c)), VALUE_INT(c->crash_limit),
 		VALUE_INT(retry_delay_ms(c, c->retry_immediate + 1, random_u32()))};
 	AUTO(result) struct db_result *res = NULL;
 	inbox_send(x, END_SAFE, "SELECT @.count_crash($1, $2, $3, $4, $5, $6, $7)", 7, args, &res);

@@ -89,15 +89,25 @@ bool outcome_settles(enum outcome v);
  * have any cause, so it costs no time. */
 uint64_t loss_delay_ms(uint32_t losses);
 
-/* Why the consumer has a message parked without running it, and the text in the table `parked`. */
-#define PARK_REASONS(X)                      \
-	X(PARK_NO_KEY, "no_key")             \
-	X(PARK_UNUSABLE_KEY, "unusable_key") \
-	X(PARK_TOO_LARGE, "too_large")       \
-	X(PARK_UNDECODABLE, "undecodable")   \
-	X(PARK_CRASHED, "crashed")           \
-	X(PARK_TIMED_OUT, "timed_out")       \
-	X(PARK_REDELIVERED, "redelivered")
+/* Why a message is parked, and the text in the table `parked`.  The consumer gives the reasons up
+ * to PARK_TIMED_OUT; the functions in sql/ have a few of their own. */
+#define PARK_REASONS(X)                          \
+	X(PARK_NO_KEY, "no_key")                 \
+	X(PARK_UNUSABLE_KEY, "unusable_key")     \
+	X(PARK_TOO_LARGE, "too_large")           \
+	X(PARK_UNDECODABLE, "undecodable")       \
+	X(PARK_CRASHED, "crashed")               \
+	X(PARK_TIMED_OUT, "timed_out")           \
+	X(PARK_REDELIVERED, "redelivered")       \
+	X(PARK_DAEMON_CRASHED, "daemon_crashed") \
+	X(PARK_REJECTED, "rejected")             \
+	X(PARK_RETRY, "retry")                   \
+	X(PARK_SQL_ERROR, "sql_error")           \
+	X(PARK_BROKEN, "broken")                 \
+	X(PARK_UNKNOWN, "unknown")               \
+	X(PARK_HELD_BACK, "held_back")           \
+	X(PARK_BEHIND, "behind")                 \
+	X(PARK_NO_REASON, "") /* the function park finds one, if it parks */
 
 enum park_reason {
 #define X(reason, name) reason,
@@ -106,6 +116,8 @@ enum park_reason {
 		PARK_REASON_COUNT,
 };
 const char *park_reason_name(enum park_reason r);
+/* PARK_NO_REASON for any other text. */
+enum park_reason park_reason_of(struct bytes name);
 
 enum item_flag {
 	ITEM_ALONE = 1,      /* runs alone: a failure uses an attempt */

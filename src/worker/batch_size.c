@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* How many messages share a transaction, by what the handler and the catalog allow. */
+#include "worker/batch_size.h"
+
 #include "worker/session.h"
 
 enum {
@@ -9,25 +11,39 @@ enum {
 
 static void note_reason(struct worker *w, const char *why)
 {
-	if (why != NULL && why != w->why_alone)
+	if (why != NULL && why != w->size.why_alone)
 		log_event(L_INFO, "not_batched", LS("reason", why),
 			LS("next", "each message has a transaction of its own"));
-	w->why_alone = why;
+	w->size.why_alone = why;
 }
 
 size_t batch_size_for(struct worker *w, size_t n)
 {
 	struct err err;
 	bool may_share = n > 1 && host_takes_batches(w->host);
-	if (w->db != NULL && !host_traits(w->host)->holds_transaction &&
-		db_catalog_refresh(w->db, may_share ? BATCH_FRESH_MS : SINGLE_FRESH_MS, &err) !=
-			RC_OK)
-		worker_lost(w, &err);
-	if (w->db == NULL || !may_share)
+	if (w->session.db != NULL && !w->traits->holds_transaction &&
+		db_catalog_refresh(
+			w->session.db, may_share ? BATCH_FRESH_MS : SINGLE_FRESH_MS, &err) != RC_OK)
+		session_lost(w, &err);
+	if (w->session.db == NULL || !may_share)
 		return 1;
 	note_reason(w, host_why_alone(w->host));
-	if (w->why_alone != NULL)
+	if (w->size.why_alone != NULL)
 		return 1;
-	return w->consumer->database->prepared_statements && w->most_shared < n ? w->most_shared
-										: n;
+	return w->consumer->database->prepared_statements && w->size.most < n ? w->size.most : n;
+}
+
+/* A claim that is not handled is written and deleted for nothing.  So the next transactions are as
+ * large as this one came to be, or larger, if neither the time nor the handler has ended it. */
+void batch_size_note(
+	struct worker *w, const struct host_item *items, size_t n, const struct host_report *report)
+{
+	size_t n_run = 0;
+	while (n_run < n && items[n_run].outcome != HOST_NOT_RUN)
+		n_run++;
+	if (n_run < n)
+		w->size.most = n_run;
+	else if (!report->has_ended_batch)
+		w->size.most += w->size.most / 4 + 1;
+	w->size.most = w->size.most < UINT16_MAX ? w->size.most : UINT16_MAX;
 }

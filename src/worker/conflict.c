@@ -1,24 +1,25 @@
 /* SPDX-License-Identifier: MIT */
-/* Transactions that run again without costing an attempt: at another isolation level, or after a
- * conflict with other transactions. */
-#include "worker/session.h"
+/* Such a message is busy, like one whose key is locked. */
+#include "worker/conflict.h"
+
+#include "worker/outcome.h"
 
 enum rc conflict_choose_level(struct worker *w, struct err *err)
 {
-	enum db_isolation former = w->inbox.isolation;
-	w->inbox.isolation = host_isolation(w->host);
-	if (!w->is_trial || w->has_tried || w->inbox.isolation == former)
+	enum db_isolation former = w->session.inbox.isolation;
+	w->session.inbox.isolation = host_isolation(w->host);
+	if (!w->trial.is_on || w->trial.has_outcome || w->session.inbox.isolation == former)
 		return RC_OK;
 	/* A trial is one transaction, which can begin anew while it has nothing to lose. */
-	db_conn_end_trial(w->db);
-	return inbox_try(&w->inbox, err);
+	db_conn_end_trial(w->session.db);
+	return inbox_try(&w->session.inbox, err);
 }
 
-bool conflict_is_free(const struct config_consumer *c, const struct host_item *item)
+static bool is_free(const struct config_consumer *c, const struct host_item *item)
 {
 	const struct err *err = &item->err;
-	bool is_serialization_failure = strcmp(err->sqlstate, "40001") == 0 && !err->is_raised &&
-		db_error_class_of(c, err->sqlstate, RC_UNKNOWN) == RC_UNKNOWN;
+	bool is_serialization_failure = db_error_is_snapshot_conflict(err->sqlstate) &&
+		!err->is_raised && db_error_class_of(c, err->sqlstate, RC_UNKNOWN) == RC_UNKNOWN;
 	return item->outcome == HOST_RETRY && (item->is_repeated || is_serialization_failure);
 }
 
@@ -27,9 +28,32 @@ void conflict_put_off(struct worker *w, struct job *job, const struct err *err)
 	/* Hot rows may cause many, so warnings become rarer. */
 	bool is_warning = (w->put_off & (w->put_off + 1)) == 0;
 	w->put_off++;
-	worker_log(is_warning ? L_WARNING : L_DEBUG, "conflict", job->item.key, &job->item.message,
-		job->attempts, "the message is run again, and this was no attempt", err->text);
+	job_log(is_warning ? L_WARNING : L_DEBUG, "conflict", job,
+		"the message is run again, and this was no attempt", err->text);
 	stats_set_error(
 		w->slot, "a transaction was in conflict with others many times; it is tried again");
 	job->outcome = OUTCOME_BUSY;
+}
+
+static void note_lock_timeout(struct worker *w, struct job *job)
+{
+	/* When many retries wait for a lock, only a few warnings are logged. */
+	bool is_warning = job->parked == 0 || (w->busy_retries & (w->busy_retries + 1)) == 0;
+	job_log(is_warning ? L_WARNING : L_DEBUG, "lock_timeout", job,
+		"the message is run again, and this was no attempt", job->run->err.text);
+	stats_set_error(w->slot, "a statement waited too long for a lock; it is tried again");
+	job->outcome = OUTCOME_BUSY;
+}
+
+bool conflict_conclude(struct worker *w, struct job *job)
+{
+	if (job->wait_ms != 0) /* its call has no outcome, so it must be parked */
+		return false;
+	if (is_free(w->consumer, job->run))
+		conflict_put_off(w, job, &job->run->err);
+	else if (outcome_is_lock_wait(w->consumer, job->run))
+		note_lock_timeout(w, job);
+	else
+		return false;
+	return true;
 }

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /* Messages that the other side has refused because it is busy.  The consumer decides how long to
  * hold back (consumer/hold.h); this file decides where the message waits. */
-#include "worker/session.h"
+#include "worker/hold_back.h"
 
-#include "base/backoff.h"
+#include "worker/parking.h"
 
 /* A delivery that would wait so long is parked.  So another message is the first after the hold,
  * in case the other side refuses only this one. */
@@ -12,20 +12,14 @@ enum { LONG_HOLD_MS = 10000 };
 bool hold_back_announce(struct worker *w, const struct job *first)
 {
 	const struct host_hold *hold = host_take_hold(w->host);
-	if (hold == NULL)
-		return false;
-	size_t at = channel_begin(&w->channel, FROM_HELD_BACK);
-	buf_add_u64(&w->channel.out, hold->least_ms);
-	buf_add_byte(&w->channel.out, first->was_refused);
-	buf_add_str(&w->channel.out, hold->reason);
-	channel_end(&w->channel, at);
-	return true;
+	if (hold != NULL)
+		report_held_back(&w->report, hold, first->was_refused);
+	return hold != NULL;
 }
 
-bool hold_back_is_reason(struct bytes reason)
+bool hold_back_is_reason(enum park_reason reason)
 {
-	return bytes_equal(reason, bytes_str("held_back")) ||
-		bytes_equal(reason, bytes_str("unknown"));
+	return reason == PARK_HELD_BACK || reason == PARK_UNKNOWN;
 }
 
 static uint64_t longer(uint64_t a, uint64_t b)
@@ -36,27 +30,27 @@ static uint64_t longer(uint64_t a, uint64_t b)
 bool hold_back_conclude(struct worker *w, struct job *job)
 {
 	const struct config_consumer *c = w->consumer;
-	const struct host_item *item = job->host;
+	const struct host_item *item = job->run;
 	bool is_unknown = job->wait_ms != 0;
 	if (item->outcome != HOST_RETRY || !item->is_held_back ||
-		(is_unknown && !host_traits(w->host)->has_reconcile))
+		(is_unknown && !w->traits->has_reconcile))
 		return false;
 	is_unknown |= job->has_met_unknown;
-	if (job->parked == 0 && !is_unknown && !w->is_trial &&
+	if (job->parked == 0 && !is_unknown && !w->trial.is_on &&
 		(job->item.flags & ITEM_REFUSED) == 0 && item->delay_ms < LONG_HOLD_MS) {
 		job->outcome = OUTCOME_REFUSED;
 		return true;
 	}
-	struct park park = worker_park_of(job);
+	struct park park = job_to_park(job);
 	uint32_t step = job->attempts > c->retry_immediate ? job->attempts : c->retry_immediate + 1;
-	park.state = "waiting";
-	park.reason = is_unknown ? "unknown" : "held_back";
+	park.state = PARK_STATE_WAITING;
+	park.reason = is_unknown ? PARK_UNKNOWN : PARK_HELD_BACK;
 	park.detail = item->err.text;
 	park.attempts = job->attempts - 1;
 	park.delay_ms =
 		longer(longer(item->delay_ms, job->wait_ms), retry_delay_ms(c, step, random_u32()));
-	job->outcome = worker_park(w, job, &park);
-	if (job->outcome == OUTCOME_PARKED && !w->is_trial)
+	job->outcome = parking_store(w, job, &park);
+	if (job->outcome == OUTCOME_PARKED && !w->trial.is_on)
 		job->outcome = OUTCOME_SET_BACK;
 	return true;
 }

@@ -1,31 +1,32 @@
 /* SPDX-License-Identifier: MIT */
-/* The beginning and the end of a job. */
-#include "worker/session.h"
+/* The beginning and the end of a job, and its lines in the log. */
+#include "worker/job.h"
 
 #include <assert.h>
 
 /* The consumer's process knows no database, so its keys have the second form. */
-static void make_first_key(const struct worker *w, struct job *job)
+static void make_first_key(const struct job_context *context, struct job *job)
 {
 	struct err err;
-	enum key_result result = key_extract(&w->key, &job->message, &job->own_key, &err);
+	enum key_result result = key_extract(&context->key, &job->message, &job->own_key, &err);
 	assert(result == KEY_OK); /* the same sources have given one */
 	job->item.key = buf_bytes(&job->own_key);
 }
 
-void job_begin(struct worker *w, struct job *job)
+void job_begin(struct job_context *context, struct job *job)
 {
 	source_message_init(&job->message, &job->item.message);
-	if (w->key.has_first_form && job->parked == 0 && job->item.key.size != 0)
-		make_first_key(w, job);
-	if (w->spans.is_on)
-		job->span = span_begin(&w->spans, SPAN_PROCESS, bytes_str(w->consumer->queue),
-			w->consumer->name, &job->message.props);
+	if (context->key.has_first_form && job->parked == 0 && job->item.key.size != 0)
+		make_first_key(context, job);
+	if (context->spans.is_on)
+		job->span = span_begin(&context->spans, SPAN_PROCESS,
+			bytes_str(context->consumer->queue), context->consumer->name,
+			&job->message.props);
 }
 
 /* A message that is offered again has a span only if its handler ran: that may have recorded
  * children of the span. */
-void job_end(struct worker *w, const struct job *job)
+void job_end(struct job_context *context, const struct job *job)
 {
 	static const char *const names[OUTCOME_COUNT] = {[OUTCOME_DONE] = "processed",
 		[OUTCOME_PARKED] = "parked",
@@ -41,7 +42,7 @@ void job_end(struct worker *w, const struct job *job)
 	if (name == NULL)
 		span_fail(job->span, bytes_str("unfinished"));
 	job->span->span.attempt = job->attempts;
-	span_end(&w->spans, job->span, name != NULL ? name : "unfinished");
+	span_end(&context->spans, job->span, name != NULL ? name : "unfinished");
 }
 
 void job_done(struct job *job)
@@ -50,4 +51,62 @@ void job_done(struct job *job)
 	buf_done(&job->fingerprint);
 	buf_done(&job->own_entity.name);
 	span_free(job->span);
+}
+
+void job_fill_item(struct job *job)
+{
+	span_inject(job->span, &job->message.props);
+	job->run->message = &job->message;
+	job->run->key = job->item.key;
+	job->run->attempt = job->attempts - 1;
+	job->run->revision = job->revision;
+}
+
+void job_read_item(struct job *job, bool may_commit)
+{
+	if (job->span != NULL && job->run->outcome != HOST_NOT_RUN)
+		job->span->has_run = true;
+	if (!may_commit)
+		return;
+	job->claim->is_handled = job->run->outcome == HOST_DONE;
+	job->claim->result = job->run->result;
+	job->claim->content_type = job->run->content_type;
+}
+
+struct park job_to_park(const struct job *job)
+{
+	return (struct park){
+		.message = &job->item.message,
+		.key = job->item.key,
+		.fingerprint = buf_bytes(&job->fingerprint),
+		.entity = buf_bytes(&job->own_entity.name),
+		.offsets = job->item.offsets,
+		.crashes = job->item.crashes,
+		.parked = job->parked,
+		.parked_token = job->parked_token,
+	};
+}
+
+void worker_log(enum log_level level, const char *event, struct bytes key, const struct message *m,
+	uint32_t attempt, const char *reason, const char *detail)
+{
+	struct source_message sm;
+	struct field trace;
+	struct buf text = {0};
+	source_message_init(&sm, m);
+	props_header(&sm.props, bytes_str("traceparent"), &trace);
+	if (key.size != 0)
+		key_text(key, &text);
+	log_event(level, event, LB("key", buf_bytes(&text)),
+		LB("message_id", sm.props.value[PROP_MESSAGE_ID]),
+		LB("correlation_id", sm.props.value[PROP_CORRELATION_ID]),
+		LB("traceparent", trace.content), LU("attempt", attempt), LS("reason", reason),
+		LS("detail", detail));
+	buf_done(&text);
+}
+
+void job_log(enum log_level level, const char *event, const struct job *job, const char *reason,
+	const char *detail)
+{
+	worker_log(level, event, job->item.key, &job->item.message, job->attempts, reason, detail);
 }

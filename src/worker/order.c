@@ -2,7 +2,7 @@
 /* Which messages of a transaction may run.  The consumer sends a message only together with all
  * older ones of its entity, or of its stream, that are not settled.  So one rule keeps the order: a
  * message that this transaction does not finish holds back the younger ones. */
-#include "worker/session.h"
+#include "worker/order.h"
 
 bool order_prepare(const struct config_consumer *c, struct job *jobs, size_t i, struct err *err)
 {
@@ -83,7 +83,9 @@ static void set_turn(struct job *job, enum turn turn)
 		job->claim->state = CLAIM_BUSY;
 }
 
-struct position order_decide(struct job *jobs, size_t n, uint64_t offset, bool has_run)
+/* offset: the stored one of a stream.  With has_run, returns the position that was reached, or 0.
+ */
+static struct position decide(struct job *jobs, size_t n, uint64_t offset, bool has_run)
 {
 	const struct message *last = NULL;
 	bool is_stream_held = false;
@@ -110,4 +112,16 @@ struct position order_decide(struct job *jobs, size_t n, uint64_t offset, bool h
 		}
 	}
 	return last != NULL ? (struct position){offset, order_mark(last)} : (struct position){0};
+}
+
+void order_after_claim(const struct config_consumer *c, struct job *jobs, size_t n, struct tx *tx)
+{
+	if (config_is_ordered(c))
+		(void)decide(jobs, n, tx->stream.stored, false);
+}
+
+void order_before_commit(const struct config_consumer *c, struct job *jobs, size_t n, struct tx *tx)
+{
+	if (config_is_ordered(c))
+		tx->stream.reached = decide(jobs, n, tx->stream.stored, true);
 }

@@ -4,20 +4,20 @@
 
 #include "ipc/protocol.h"
 
-static const char *reason_of(const struct host_item *item)
+static enum park_reason reason_of(const struct host_item *item)
 {
 	if (item->outcome == HOST_BROKEN)
-		return "broken";
-	if (strcmp(item->err.sqlstate, "57014") == 0)
-		return "timed_out"; /* statement_timeout, or somebody cancelled the statement */
+		return PARK_BROKEN;
+	if (db_error_is_cancel(item->err.sqlstate))
+		return PARK_TIMED_OUT;
 	if (item->err.sqlstate[0] != '\0')
-		return "sql_error";
-	return item->outcome == HOST_REJECT ? "rejected" : "retry";
+		return PARK_SQL_ERROR;
+	return item->outcome == HOST_REJECT ? PARK_REJECTED : PARK_RETRY;
 }
 
 bool outcome_is_lock_wait(const struct config_consumer *c, const struct host_item *item)
 {
-	return item->outcome == HOST_RETRY && strcmp(item->err.sqlstate, "55P03") == 0 &&
+	return item->outcome == HOST_RETRY && db_error_is_lock_timeout(item->err.sqlstate) &&
 		!item->err.is_raised &&
 		db_error_class_of(c, item->err.sqlstate, RC_UNKNOWN) == RC_UNKNOWN;
 }
@@ -26,7 +26,9 @@ void outcome_dispose(const struct config_consumer *c, const struct host_item *it
 	uint32_t attempts, uint32_t random, struct park *park)
 {
 	bool may_wait = item->outcome == HOST_RETRY && attempts < retry_attempts_max(c);
-	park->state = may_wait ? "waiting" : item->is_mismatch ? "mismatch" : "failed";
+	park->state = may_wait      ? PARK_STATE_WAITING
+		: item->is_mismatch ? PARK_STATE_MISMATCH
+				    : PARK_STATE_FAILED;
 	park->reason = reason_of(item);
 	park->detail = err_words(&item->err);
 	park->summary = item->err.said[0] != '\0' ? item->err.text : NULL;
@@ -46,7 +48,7 @@ void outcome_dispose_crash(
 	const struct config_consumer *c, uint32_t attempts, uint32_t random, struct park *park)
 {
 	bool may_wait = park->crashes < c->crash_limit && attempts < retry_attempts_max(c);
-	park->state = may_wait ? "waiting" : "failed";
+	park->state = may_wait ? PARK_STATE_WAITING : PARK_STATE_FAILED;
 	park->attempts = attempts;
 	park->delay_ms = may_wait ? retry_delay_ms(c, attempts, random) : 0;
 }
@@ -55,12 +57,9 @@ uint32_t outcome_losses_believed(const char *sqlstate)
 {
 	/* About ten minutes, once the back-off has reached its end. */
 	enum { FEW = 5, MANY = 120 };
-	/* The handler is the likely cause: a server becomes read-only (25006) only in a failover,
-	 * and ends an idle (25P03) or long (25P04) transaction only if the handler idles or has set
-	 * a limit. */
-	if (strcmp(sqlstate, "25006") == 0 || strncmp(sqlstate, "25P0", 4) == 0)
+	if (db_error_is_handlers_loss(sqlstate))
 		return 1;
-	return sqlstate[0] == '\0' || strncmp(sqlstate, "57P", 3) == 0 ? FEW : MANY;
+	return sqlstate[0] == '\0' || db_error_is_intervention(sqlstate) ? FEW : MANY;
 }
 
 enum stats_counter outcome_duplicate_cause(uint8_t item_flags, bool redelivered)

@@ -5,6 +5,8 @@
 #include "stats/alone.h"
 #include "base/clock.h"
 #include "base/fd.h"
+#include "worker/order.h"
+#include "worker/parking.h"
 #include "worker/session.h"
 
 #include <stdio.h>
@@ -48,7 +50,7 @@ bool running_begin(struct worker *w)
 /* Behind a pooler the server's process is not known, and 1 is none of its processes. */
 void running_is_counted(struct worker *w)
 {
-	int backend = db_conn_backend(w->db);
+	int backend = db_conn_backend(w->session.db);
 	stats_set(w->slot, STATS_counted_by, backend != 0 ? (uint64_t)backend : 1);
 }
 
@@ -112,11 +114,11 @@ static void park_near_limit(struct worker *w, struct job *jobs, size_t n)
 		if (is_near && order_has_older(jobs, job)) {
 			leave_out(job, OUTCOME_AGAIN);
 		} else if (is_near) {
-			struct park park = worker_park_of(job);
-			park.state = "waiting";
-			park.reason = park_reason_name(PARK_REDELIVERED);
+			struct park park = job_to_park(job);
+			park.state = PARK_STATE_WAITING;
+			park.reason = PARK_REDELIVERED;
 			park.detail = "the queue would soon drop it";
-			enum outcome v = worker_park(w, job, &park);
+			enum outcome v = parking_store(w, job, &park);
 			leave_out(job, v == OUTCOME_PARKED ? OUTCOME_PARKED_DUE : v);
 			has_parked = true;
 		} else if (has_parked && keeps_order(w)) {
@@ -129,15 +131,15 @@ static void park_near_limit(struct worker *w, struct job *jobs, size_t n)
 static void park_failed(struct worker *w, struct job *job, int before)
 {
 	char detail[128];
-	struct park park = worker_park_of(job);
+	struct park park = job_to_park(job);
 	(void)snprintf(detail, sizeof detail,
 		"the daemon, or its consumer process, ended each of the last %d times that it ran",
 		before);
-	park.state = "failed";
-	park.reason = "daemon_crashed";
+	park.state = PARK_STATE_FAILED;
+	park.reason = PARK_DAEMON_CRASHED;
 	park.detail = detail;
 	park.attempts = (uint32_t)before;
-	leave_out(job, worker_park(w, job, &park));
+	leave_out(job, parking_store(w, job, &park));
 }
 
 /* Counts the attempts of the messages that were counted `most` times before, or less. */
@@ -146,11 +148,11 @@ static bool count(struct worker *w, uint32_t most, struct start *starts, size_t 
 	struct err err;
 	running_is_counted(w);
 	w->has_counted = true;
-	if (inbox_start(&w->inbox, redelivered_life(w->stats, w->consumer->name), most,
+	if (inbox_start(&w->session.inbox, redelivered_life(w->stats, w->consumer->name), most,
 		    keeps_order(w), starts, n, &err) == RC_OK)
 		return true;
 	if (!db_error_is_serialization(err.sqlstate))
-		worker_lost(w, &err);
+		session_lost(w, &err);
 	return false;
 }
 
@@ -232,9 +234,9 @@ void redelivered_begin(struct worker *w, struct job *jobs, size_t n)
 	}
 	for (size_t i = 0; i < n; i++)
 		is_redelivered = is_redelivered || may_have_run(&jobs[i]);
-	if (w->db != NULL)
+	if (w->session.db != NULL)
 		park_near_limit(w, jobs, n);
-	if (is_redelivered && w->db != NULL)
+	if (is_redelivered && w->session.db != NULL)
 		count_redelivered(w, jobs, n);
 }
 
@@ -245,8 +247,8 @@ static void take_back(struct worker *w, struct array *keys)
 {
 	struct err err;
 	int64_t life = redelivered_life(w->stats, w->consumer->name);
-	if (w->db != NULL && inbox_take_back(&w->inbox, life, keys, &err) != RC_OK)
-		worker_lost(w, &err);
+	if (w->session.db != NULL && inbox_take_back(&w->session.inbox, life, keys, &err) != RC_OK)
+		session_lost(w, &err);
 }
 
 void redelivered_end(struct worker *w, const struct job *jobs, size_t n)

@@ -1,15 +1,18 @@
 /* SPDX-License-Identifier: MIT */
 /* Retries: takes a parked message that is due, and runs it alone. */
-#include "worker/session.h"
+#include "worker/retry.h"
 
-#include "base/clock.h"
 #include "base/fault.h"
 #include "base/fd.h"
+#include "worker/answer.h"
+#include "worker/batch.h"
+#include "worker/hold_back.h"
+#include "worker/order.h"
+#include "worker/parking.h"
 #include "worker/redelivered.h"
+#include "worker/session.h"
 
-#include <inttypes.h>
 #include <stdio.h>
-#include <sysexits.h>
 
 enum {
 	/* Delay of a retry that was busy or waited too long for a lock.  It grows with each, so
@@ -17,34 +20,7 @@ enum {
 	BUSY_MS = 500,
 	BUSY_CAP_MS = 30000,
 	LEASE_MARGIN_MS = 30000, /* over handler_timeout: until the worker is killed and replaced */
-	FEW_PARKED = 200,
-	COUNT_EVERY_MS = 2000,
-	UNDO_MS = 3000, /* the supervisor waits no longer */
 };
-
-/* Answers TO_RETRY, TO_CRASHED or TO_SUMMARIZE.  Many parked messages are not counted each time, or
- * the time for retrying all of them would grow with their square. */
-static void answer(struct worker *w, enum outcome outcome)
-{
-	struct parked_summary summary = {.next_due_ms = UINT64_MAX, .parked = PARKED_UNKNOWN};
-	struct err err;
-	bool must_count = clock_ms() >= w->count_at_ms;
-	if (w->db != NULL && inbox_summarize_parked(&w->inbox, must_count, &summary, &err) != RC_OK)
-		worker_lost(w, &err);
-	else if (w->db != NULL && !must_count)
-		summary.parked = PARKED_NOT_COUNTED;
-	else if (w->db != NULL && summary.parked > FEW_PARKED)
-		w->count_at_ms = clock_ms() + COUNT_EVERY_MS;
-	worker_consider_leaving(w);
-	worker_send_summary(w, FROM_SUMMARY, (uint8_t)outcome, &summary);
-}
-
-void retry_summarize(struct worker *w, struct bytes nothing)
-{
-	(void)nothing;
-	w->count_at_ms = 0;
-	answer(w, OUTCOME_AGAIN);
-}
 
 /* If this process dies now, the consumer must know which retry ran; after a stop, the supervisor.
  */
@@ -53,12 +29,9 @@ static void announce(struct worker *w, const struct due *due)
 	stats_set(w->slot, STATS_retry_token, (uint64_t)due->token);
 	stats_set(w->slot, STATS_retry, (uint64_t)due->parked);
 	running_is_counted(w);
-	size_t at = channel_begin(&w->channel, FROM_TAKEN);
-	buf_add_u64(&w->channel.out, (uint64_t)due->parked);
-	buf_add_u64(&w->channel.out, (uint64_t)due->token);
-	channel_end(&w->channel, at);
+	report_taken(&w->report, due->parked, due->token);
 	FAULT("before-retry-announced");
-	(void)!channel_flush(&w->channel);
+	(void)!channel_flush(&w->report.channel);
 }
 
 /* It was parked without key.  But the rule may be another one now, or it was not applied, because
@@ -68,23 +41,23 @@ static enum outcome run_unkeyed(struct worker *w, struct job *job)
 	AUTO(buf) struct buf key = {0};
 	struct err err;
 	enum park_outcome outcome;
-	switch (key_extract(&w->key, &job->message, &key, &err)) {
+	switch (key_extract(&w->jobs.key, &job->message, &key, &err)) {
 	case KEY_OK:
 		break;
 	case KEY_NONE:
 		return batch_run_one(w, job);
 	case KEY_MISSING:
-		return worker_park_unkeyed(w, job, PARK_NO_KEY, err.text);
+		return parking_store_unkeyed(w, job, PARK_NO_KEY, err.text);
 	case KEY_UNUSABLE:
-		return worker_park_unkeyed(w, job, PARK_UNUSABLE_KEY, err.text);
+		return parking_store_unkeyed(w, job, PARK_UNUSABLE_KEY, err.text);
 	}
 	buf_clear(&job->fingerprint);
-	if (!fingerprint_compute(&w->fingerprint, &job->message, &job->fingerprint, &err))
-		return worker_park_unkeyed(w, job, PARK_UNUSABLE_KEY, err.text);
+	if (!fingerprint_compute(&w->jobs.fingerprint, &job->message, &job->fingerprint, &err))
+		return parking_store_unkeyed(w, job, PARK_UNUSABLE_KEY, err.text);
 	job->item.key = buf_bytes(&key);
-	if (inbox_adopt_key(&w->inbox, job->parked, job->parked_token, job->item.key,
+	if (inbox_adopt_key(&w->session.inbox, job->parked, job->parked_token, job->item.key,
 		    buf_bytes(&job->fingerprint), &outcome, &err) != RC_OK)
-		worker_lost(w, &err);
+		session_lost(w, &err);
 	else if (outcome == PARK_PARKED)
 		return batch_run_one(w, job);
 	else
@@ -110,18 +83,18 @@ static enum outcome run_due(struct worker *w, const struct due *due)
 		.attempts = due->attempts,
 		.parked = due->parked,
 		.parked_token = due->token,
-		.was_refused = hold_back_is_reason(due->reason),
+		.was_refused = hold_back_is_reason(park_reason_of(due->reason)),
 		.outcome = OUTCOME_AGAIN,
 	};
-	job_begin(w, &job);
+	job_begin(&w->jobs, &job);
 	buf_add(&job.fingerprint, due->fingerprint.data, due->fingerprint.size);
 	enum outcome v;
 	if (!order_prepare(w->consumer, &job, 0, &err))
-		v = worker_park_unkeyed(w, &job, PARK_UNUSABLE_KEY, err.text);
+		v = parking_store_unkeyed(w, &job, PARK_UNUSABLE_KEY, err.text);
 	else
 		v = due->key.size != 0 ? batch_run_one(w, &job) : run_unkeyed(w, &job);
 	job.outcome = v;
-	job_end(w, &job);
+	job_end(&w->jobs, &job);
 	job_done(&job);
 	if (v == OUTCOME_CRASHED)
 		return OUTCOME_CRASHED;
@@ -129,29 +102,17 @@ static enum outcome run_due(struct worker *w, const struct due *due)
 		w->busy_retries /= 2;
 		return v == OUTCOME_DONE ? OUTCOME_DONE : OUTCOME_PARKED;
 	}
-	w->unfinished.parked = due->parked;
-	w->unfinished.token = due->token;
-	w->unfinished.is_lost = v == OUTCOME_LOST;
-	w->unfinished.delay_ms = job.wait_ms != 0 ? job.wait_ms
-		: v == OUTCOME_BUSY               ? busy_delay_ms(w)
-		: v == OUTCOME_LOST               ? loss_delay_ms(due->losses + 1)
-						  : 0;
-	if (w->db != NULL && retry_give_back(w, &err) != RC_OK)
-		worker_lost(w, &err);
+	w->pending.retry.parked = due->parked;
+	w->pending.retry.token = due->token;
+	w->pending.retry.is_lost = v == OUTCOME_LOST;
+	w->pending.retry.delay_ms = job.wait_ms != 0 ? job.wait_ms
+		: v == OUTCOME_BUSY                  ? busy_delay_ms(w)
+		: v == OUTCOME_LOST                  ? loss_delay_ms(due->losses + 1)
+						     : 0;
+	if (w->session.db != NULL &&
+		pending_write_retry(&w->pending.retry, &w->session.inbox, &err) != RC_OK)
+		session_lost(w, &err);
 	return OUTCOME_PARKED;
-}
-
-enum rc retry_give_back(struct worker *w, struct err *err)
-{
-	if (w->unfinished.parked == 0)
-		return RC_OK;
-	FAULT("before-repay");
-	if (inbox_give_back(&w->inbox, w->unfinished.parked, w->unfinished.token,
-		    w->unfinished.delay_ms, w->unfinished.is_lost, err) != RC_OK)
-		return err->rc;
-	w->unfinished.parked = 0;
-	FAULT("repaid");
-	return RC_OK;
 }
 
 /* No other process logs it: the worker that ran it last is gone. */
@@ -160,12 +121,12 @@ static void note_ended(void *arg, const struct due *d)
 	struct worker *w = arg;
 	AUTO(buf) struct buf reason = {0};
 	AUTO(buf) struct buf detail = {0};
-	bool is_mismatch = bytes_equal(d->state, bytes_str("mismatch"));
+	bool is_mismatch = d->state == PARK_STATE_MISMATCH;
 	buf_add(&reason, d->reason.data, d->reason.size);
 	buf_add(&detail, d->detail.data, d->detail.size);
-	bool is_unresolved = bytes_equal(d->state, bytes_str("unresolved"));
+	bool is_unresolved = d->state == PARK_STATE_UNRESOLVED;
 	if (is_unresolved) {
-		worker_note_unresolved(w);
+		parking_note_unresolved(w);
 	} else {
 		stats_add(w->slot, is_mismatch ? STATS_mismatches : STATS_failed, 1);
 		w->has_outbox_rows = true;
@@ -180,10 +141,10 @@ static bool take(struct worker *w, bool is_alone, struct due *ret)
 	struct err err;
 	bool found = false;
 	uint64_t lease_ms = w->consumer->handler_timeout_ms + LEASE_MARGIN_MS;
-	if (w->db != NULL &&
-		inbox_take_due(&w->inbox, lease_ms, is_alone, note_ended, w, &found, ret, &err) !=
-			RC_OK)
-		worker_lost(w, &err);
+	if (w->session.db != NULL &&
+		inbox_take_due(&w->session.inbox, lease_ms, is_alone, note_ended, w, &found, ret,
+			&err) != RC_OK)
+		session_lost(w, &err);
 	if (!found || !ret->must_be_alone)
 		return found;
 	bool may_run = !is_alone && running_alone(w, ret->key, &ret->message, ret->attempts);
@@ -205,7 +166,7 @@ void retry_run(struct worker *w, struct bytes nothing)
 		due_done(&due);
 	}
 	running_end(w);
-	answer(w, outcome);
+	answer_summary(w, outcome);
 }
 
 /* ---- after the end of a worker --------------------------------------------------------------- */
@@ -216,70 +177,33 @@ void retry_crashed(struct worker *w, struct bytes payload)
 	int64_t parked = (int64_t)reader_u64(&r);
 	int64_t token = (int64_t)reader_u64(&r);
 	bool timed_out = reader_u8(&r) != 0;
-	const char *reason = park_reason_name(timed_out ? PARK_TIMED_OUT : PARK_CRASHED);
+	const enum park_reason reason = timed_out ? PARK_TIMED_OUT : PARK_CRASHED;
 	struct bytes detail = short_decode(&r);
 	enum park_outcome outcome = PARK_BUSY;
 	struct err err;
 	char text[256];
 
 	(void)snprintf(text, sizeof text, "%.*s", (int)detail.size, (const char *)detail.data);
-	if (w->db != NULL &&
-		inbox_count_crash(&w->inbox, parked, token, reason, text, &outcome, &err) != RC_OK)
-		worker_lost(w, &err);
+	if (w->session.db != NULL &&
+		inbox_count_crash(&w->session.inbox, parked, token, reason, text, &outcome, &err) !=
+			RC_OK)
+		session_lost(w, &err);
 	FAULT("crash-counted");
 	if (outcome == PARK_PARKED || outcome == PARK_FAILED || outcome == PARK_UNRESOLVED) {
 		w->has_outbox_rows = outcome == PARK_FAILED;
 		if (outcome == PARK_UNRESOLVED)
-			worker_note_unresolved(w);
+			parking_note_unresolved(w);
 		else
 			stats_add(
 				w->slot, outcome == PARK_FAILED ? STATS_failed : STATS_retried, 1);
 		stats_add(w->slot, timed_out ? STATS_timed_out : STATS_crashed, 1);
-		log_event(L_WARNING, "crash_counted", LI("parked", parked), LS("reason", reason),
-			LS("detail", text),
+		log_event(L_WARNING, "crash_counted", LI("parked", parked),
+			LS("reason", park_reason_name(reason)), LS("detail", text),
 			LS("state",
 				outcome == PARK_FAILED           ? "failed"
 					: outcome == PARK_PARKED ? "waiting"
 								 : "unresolved"));
 	}
 	/* Busy: the session of the dead worker still has the key, and the consumer asks again. */
-	answer(w, outcome != PARK_BUSY ? OUTCOME_PARKED : OUTCOME_AGAIN);
-}
-
-/* The server may not have noticed yet that the worker is gone; its session still locks the row. */
-static enum rc end_session(struct db_conn *db, uint64_t backend, struct err *err)
-{
-	static const char sql[] =
-		"SELECT pg_catalog.pg_terminate_backend(a.pid) FROM pg_catalog.pg_stat_activity a "
-		"WHERE a.pid = $1::integer AND a.usename = current_user";
-	const struct db_value pid = VALUE_INT(backend);
-	return db_exec(db, sql, 1, &pid, false, NULL, err);
-}
-
-int retry_undo(const struct config_consumer *c, struct stats *stats, struct stats_slot *slot)
-{
-	struct worker w = {.consumer = c, .slot = slot};
-	struct err err;
-	const struct db_limits limits = {.statement_ms = UNDO_MS, .idle_ms = UNDO_MS};
-	AUTO(free) char *name = xasprintf("inboxd %s", c->name);
-	w.unfinished.parked = (int64_t)stats_get(slot, STATS_retry);
-	w.unfinished.token = (int64_t)stats_get(slot, STATS_retry_token);
-	uint64_t backend = stats_get(slot, STATS_counted_by);
-	stats_set(slot, STATS_counted_by, 0);
-	enum rc rc = db_conn_open(c->database, name, limits, &w.db, &err);
-	if (rc == RC_OK) {
-		inbox_init(&w.inbox, w.db, c);
-		rc = end_session(w.db, backend, &err);
-		if (rc == RC_OK)
-			rc = retry_give_back(&w, &err);
-		if (rc == RC_OK)
-			rc = inbox_take_back(
-				&w.inbox, redelivered_life(stats, c->name), NULL, &err);
-		db_conn_close(w.db);
-	}
-	if (rc != RC_OK)
-		log_event(L_WARNING, "run_not_taken_back", LI("parked", w.unfinished.parked),
-			LS("error", err.text),
-			LS("next", "a retry runs again when its lease is over"));
-	return EX_OK;
+	answer_summary(w, outcome != PARK_BUSY ? OUTCOME_PARKED : OUTCOME_AGAIN);
 }

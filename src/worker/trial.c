@@ -4,6 +4,9 @@
 
 #include "base/fd.h"
 #include "host/statement.h"
+#include "worker/batch.h"
+#include "worker/life.h"
+#include "worker/parking.h"
 #include "worker/session.h"
 
 #include <fcntl.h>
@@ -25,10 +28,10 @@ struct trial *trial_begin(const struct config_consumer *consumer, struct handler
 	(void)unsetenv("PYTHONUNBUFFERED");
 	int no_consumer = open("/dev/null", O_RDWR | O_CLOEXEC);
 	if (worker_begin(w, consumer, handler, no_consumer, slot, errors, err) == RC_OK) {
-		w->is_trial = true;
-		if (worker_connect(w))
+		w->trial.is_on = true;
+		if (session_connect(w))
 			return t;
-		*err = w->down;
+		*err = w->session.down;
 	}
 	trial_end(t);
 	return NULL;
@@ -38,8 +41,8 @@ void trial_end(struct trial *t)
 {
 	if (t == NULL)
 		return;
-	if (t->worker.db != NULL)
-		db_conn_end_trial(t->worker.db);
+	if (t->worker.session.db != NULL)
+		db_conn_end_trial(t->worker.session.db);
 	worker_end(&t->worker);
 	buf_done(&t->key);
 	free(t);
@@ -62,14 +65,14 @@ static enum outcome run(struct trial *t, const struct message *m)
 	struct err err;
 	buf_clear(&t->key);
 	if (m->body_size > c->max_message_bytes)
-		return worker_park_unkeyed(
+		return parking_store_unkeyed(
 			w, &job, PARK_TOO_LARGE, "the body is larger than max_message_bytes");
 	source_message_init(&sm, m);
-	switch (key_extract(&w->key, &sm, &t->key, &err)) {
+	switch (key_extract(&w->jobs.key, &sm, &t->key, &err)) {
 	case KEY_MISSING:
-		return worker_park_unkeyed(w, &job, PARK_NO_KEY, err.text);
+		return parking_store_unkeyed(w, &job, PARK_NO_KEY, err.text);
 	case KEY_UNUSABLE:
-		return worker_park_unkeyed(w, &job, PARK_UNUSABLE_KEY, err.text);
+		return parking_store_unkeyed(w, &job, PARK_UNUSABLE_KEY, err.text);
 	case KEY_NONE:
 		buf_add_str(&text, "none: run without deduplication");
 		break;
@@ -100,10 +103,10 @@ static const char *outcome_of(enum outcome v, const struct inbox_trace *trace)
 		[OUTCOME_CRASHED] = "crashed",
 	};
 	if (v == OUTCOME_PARKED)
-		return bytes_equal(trace->state, bytes_str("waiting"))       ? "retry"
-			: bytes_equal(trace->state, bytes_str("failed"))     ? "reject"
-			: bytes_equal(trace->state, bytes_str("unresolved")) ? "unresolved"
-									     : "mismatch";
+		return trace->state == PARK_STATE_WAITING       ? "retry"
+			: trace->state == PARK_STATE_FAILED     ? "reject"
+			: trace->state == PARK_STATE_UNRESOLVED ? "unresolved"
+								: "mismatch";
 	return names[v] != NULL ? names[v] : "lost";
 }
 
@@ -128,26 +131,28 @@ const char *trial_run(struct trial *t, const struct message *m, trial_say_fn *sa
 	struct err err = {.text = ""};
 	t->say = say;
 	t->arg = arg;
-	w->last_unprotected = w->last_warning = NULL;
-	enum outcome v = w->db != NULL || worker_connect(w) ? run(t, m) : OUTCOME_LOST;
-	w->has_tried = true;
-	if (w->db == NULL)
-		err = w->down;
-	if ((w->db == NULL || inbox_trace(&w->inbox, buf_bytes(&t->key), &trace, &err) != RC_OK) &&
+	w->trial.unprotected = w->trial.warning = NULL;
+	enum outcome v = w->session.db != NULL || session_connect(w) ? run(t, m) : OUTCOME_LOST;
+	w->trial.has_outcome = true;
+	if (w->session.db == NULL)
+		err = w->session.down;
+	if ((w->session.db == NULL ||
+		    inbox_trace(&w->session.inbox, buf_bytes(&t->key), &trace, &err) != RC_OK) &&
 		v != OUTCOME_CRASHED)
 		v = OUTCOME_LOST;
 	/* A handler in C that makes no statement has mostly skipped its message on purpose. */
-	bool is_unprotected = v == OUTCOME_DONE && w->last_unprotected != NULL &&
-		host_traits(w->host)->holds_transaction;
+	bool is_unprotected =
+		v == OUTCOME_DONE && w->trial.unprotected != NULL && w->traits->holds_transaction;
 	const char *outcome = is_unprotected ? "unprotected" : outcome_of(v, &trace);
 	say(arg, "outcome", bytes_str(outcome));
 	if (is_unprotected)
-		say(arg, "reason", bytes_str(w->last_unprotected));
-	else if (v == OUTCOME_DONE && w->last_warning != NULL)
-		say(arg, "reason", bytes_str(w->last_warning));
+		say(arg, "reason", bytes_str(w->trial.unprotected));
+	else if (v == OUTCOME_DONE && w->trial.warning != NULL)
+		say(arg, "reason", bytes_str(w->trial.warning));
 	if (v == OUTCOME_LOST || v == OUTCOME_CRASHED) {
-		say(arg, "reason", bytes_str(err.text[0] != '\0' ? err_words(&err) : w->down.text));
-	} else if (strcmp(outcome, "parked") == 0) {
+		say(arg, "reason",
+			bytes_str(err.text[0] != '\0' ? err_words(&err) : w->session.down.text));
+	} else if (v == OUTCOME_PRESENT || v == OUTCOME_PARKED_DUE) {
 		say_parked(t, &trace);
 	} else if (v == OUTCOME_PARKED) {
 		say(arg, "reason", trace.reason);
@@ -180,11 +185,11 @@ enum rc trial_query(struct trial *t, const char *sql, struct buf *ret, struct er
 	const struct statement statement = statement_parse(sql);
 	if (statement.error != NULL)
 		return err_set(err, RC_REJECT, "%s", statement.error);
-	if (w->db == NULL)
+	if (w->session.db == NULL)
 		return err_set(err, RC_UNAVAILABLE, "there is no session any more");
-	db_queue_begin(w->db);
-	enum rc rc = db_exec(w->db, sql, 0, NULL, false, &rows, err);
-	(void)!inbox_rollback(&w->inbox, &later);
+	db_queue_begin(w->session.db);
+	enum rc rc = db_exec(w->session.db, sql, 0, NULL, false, &rows, err);
+	(void)!inbox_rollback(&w->session.inbox, &later);
 	for (size_t i = 0; rc == RC_OK && i < db_result_rows(rows); i++)
 		add_row(ret, rows, i);
 	return rc;

@@ -292,8 +292,8 @@ struct park park_of(const struct message *m, const char *key, char content, cons
 	return (struct park){.message = m,
 		.key = bytes_str(key),
 		.fingerprint = key != NULL ? fingerprint_of(content) : bytes_of(NULL, 0),
-		.state = state,
-		.reason = state != NULL ? "retry" : "",
+		.state = park_state_of(bytes_str(state)),
+		.reason = state != NULL ? PARK_RETRY : PARK_NO_REASON,
 		.detail = "why",
 		.attempts = state != NULL ? 1 : 0};
 }

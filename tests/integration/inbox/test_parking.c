@@ -288,8 +288,10 @@ START_TEST(empty_and_absent_parts_are_parked_as_empty)
 {
 	inbox_world_begin("");
 	const struct message m = {.body_size = 0};
-	const struct park p = {
-		.message = &m, .key = bytes_str("\001k"), .state = "failed", .reason = "rejected"};
+	const struct park p = {.message = &m,
+		.key = bytes_str("\001k"),
+		.state = PARK_STATE_FAILED,
+		.reason = PARK_REJECTED};
 	ck_assert_int_eq(park(&world.a, &p), PARK_PARKED);
 	ck_assert_str_eq(
 		row("concat_ws('|', exchange, routing_key, properties, body, fingerprint, detail)"),
@@ -367,9 +369,9 @@ static void note_ended(void *arg, const struct due *d)
 {
 	size_t n = strlen(ended);
 	(void)arg;
-	(void)snprintf(ended + n, sizeof ended - n, "%.*s %.*s %.*s;", (int)d->key.size - 1,
-		(const char *)d->key.data + 1, (int)d->state.size, (const char *)d->state.data,
-		(int)d->reason.size, (const char *)d->reason.data);
+	(void)snprintf(ended + n, sizeof ended - n, "%.*s %s %.*s;", (int)d->key.size - 1,
+		(const char *)d->key.data + 1, park_state_name(d->state), (int)d->reason.size,
+		(const char *)d->reason.data);
 }
 
 static bool take(struct due *d)
@@ -709,8 +711,8 @@ static struct park park_of_due(const struct due *d, const char *state)
 	struct park p = {.message = &d->message,
 		.key = d->key,
 		.fingerprint = d->fingerprint,
-		.state = state,
-		.reason = "rejected",
+		.state = park_state_of(bytes_str(state)),
+		.reason = PARK_REJECTED,
 		.detail = "no good",
 		.sqlstate = "23514",
 		.attempts = d->attempts,
@@ -865,7 +867,7 @@ static enum park_outcome count_crash(int64_t parked, int64_t token)
 {
 	enum park_outcome outcome = PARK_AGAIN;
 	MUST_OK(inbox_count_crash(
-		&world.a.x, parked, token, "crashed", "signal 11", &outcome, &world.err));
+		&world.a.x, parked, token, PARK_CRASHED, "signal 11", &outcome, &world.err));
 	return outcome;
 }
 
@@ -911,6 +913,7 @@ START_TEST(a_crash_is_not_counted_while_the_dead_session_holds_the_key)
 	take_one("\001k", &d);
 	session_open(&world.b, NULL);
 	struct claim c = claim_of_due(&d);
+	world.b.tx = world.a.tx;
 	MUST_OK(begin(&world.b, &c, 1));
 	ck_assert_int_eq(count_crash(d.parked, d.token), PARK_BUSY);
 	session_terminate(&world.b);
@@ -928,6 +931,7 @@ START_TEST(a_crash_without_key_waits_for_no_row_that_the_dead_session_holds)
 	take_one(NULL, &d);
 	session_open(&world.b, NULL);
 	struct claim c = claim_of_due(&d);
+	world.b.tx = world.a.tx;
 	MUST_OK(begin(&world.b, &c, 1));
 	MUST_OK(db_exec(world.a.db, "SET lock_timeout = '2s'", 0, NULL, false, NULL, &world.err));
 	ck_assert_int_eq(count_crash(d.parked, d.token), PARK_BUSY);

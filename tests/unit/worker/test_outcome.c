@@ -17,7 +17,10 @@ static struct park dispose(
 	item = (struct host_item){.outcome = v, .err = {.text = "because"}, .delay_ms = delay_ms};
 	(void)snprintf(item.err.sqlstate, sizeof item.err.sqlstate, "%s", sqlstate);
 	/* Nothing of what was there before may stay. */
-	struct park park = {.state = "?", .reason = "?", .attempts = 99, .delay_ms = 77};
+	struct park park = {.state = PARK_STATE_OTHER,
+		.reason = PARK_REASON_COUNT,
+		.attempts = 99,
+		.delay_ms = 77};
 	outcome_dispose(&two_and_two, &item, attempts, 0, &park);
 	ck_assert_str_eq(park.detail, "because");
 	ck_assert_str_eq(park.sqlstate, sqlstate);
@@ -44,7 +47,7 @@ START_TEST(only_a_retry_waits_and_only_while_attempts_are_left)
 	};
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct park park = dispose(cases[i].outcome, "", 0, cases[i].attempts);
-		ck_assert_str_eq(park.state, cases[i].state);
+		ck_assert_str_eq(park_state_name(park.state), cases[i].state);
 	}
 }
 END_TEST
@@ -68,7 +71,8 @@ START_TEST(the_reason_tells_what_happened)
 	};
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)
 		ck_assert_str_eq(
-			dispose(cases[i].outcome, cases[i].sqlstate, 0, 1).reason, cases[i].reason);
+			park_reason_name(dispose(cases[i].outcome, cases[i].sqlstate, 0, 1).reason),
+			cases[i].reason);
 }
 END_TEST
 
@@ -115,10 +119,10 @@ static struct park dispose_crash(uint32_t crashes, uint32_t attempts)
 
 START_TEST(a_crash_waits_until_there_are_enough_of_them_or_no_attempts_are_left)
 {
-	ck_assert_str_eq(dispose_crash(1, 1).state, "waiting");
-	ck_assert_str_eq(dispose_crash(2, 4).state, "waiting");
-	ck_assert_str_eq(dispose_crash(3, 3).state, "failed");
-	ck_assert_str_eq(dispose_crash(1, 5).state, "failed");
+	ck_assert_int_eq(dispose_crash(1, 1).state, PARK_STATE_WAITING);
+	ck_assert_int_eq(dispose_crash(2, 4).state, PARK_STATE_WAITING);
+	ck_assert_int_eq(dispose_crash(3, 3).state, PARK_STATE_FAILED);
+	ck_assert_int_eq(dispose_crash(1, 5).state, PARK_STATE_FAILED);
 	ck_assert_uint_eq(dispose_crash(1, 2).delay_ms, 0);
 	ck_assert_uint_eq(dispose_crash(1, 3).delay_ms, 10000);
 	ck_assert_uint_eq(dispose_crash(3, 3).delay_ms, 0);

@@ -1,0 +1,258 @@
+/* SPDX-License-Identifier: MIT */
+/* An outcome that settles a delivery is given only after a commit: of its work, or of its parking.
+ */
+#include "worker/conclude.h"
+
+#include "base/fault.h"
+#include "worker/conflict.h"
+#include "worker/hold_back.h"
+#include "worker/order.h"
+#include "worker/outcome.h"
+#include "worker/parking.h"
+#include "worker/perform.h"
+#include "worker/session.h"
+#include "worker/warning.h"
+
+/* Parks a message that its handler did not finish, unless that was no attempt. */
+static void park_failed(struct worker *w, struct job *job)
+{
+	struct park park = job_to_park(job);
+	warning_note(w, job);
+	if (hold_back_conclude(w, job) || conflict_conclude(w, job))
+		return;
+	outcome_dispose(w->consumer, job->run, job->attempts, random_u32(), &park);
+	perform_dispose(w, job, &park);
+	job->outcome = parking_store(w, job, &park);
+}
+
+/* ---- after COMMIT ---------------------------------------------------------------------------- */
+
+static void count_duplicate(struct worker *w, const struct job *job)
+{
+	stats_add(w->slot, outcome_duplicate_cause(job->item.flags, job->item.message.redelivered),
+		1);
+}
+
+static void conclude_handled(struct worker *w, struct job *job)
+{
+	bool is_duplicate =
+		job->is_already_done ? w->consumer->dedup == DEDUP_OWN_KEY : job->run->is_duplicate;
+	job->outcome = is_duplicate ? OUTCOME_DUPLICATE : OUTCOME_DONE;
+	if (!job->is_already_done)
+		warning_note(w, job);
+	if (is_duplicate || job->claim->shadow == SHADOW_DUPLICATE) {
+		count_duplicate(w, job);
+	} else if (job->claim->shadow == SHADOW_MISMATCH) {
+		stats_add(w->slot, STATS_mismatches, 1);
+		job_log(L_WARNING, "shadow_mismatch", job, "the key is known with other content",
+			"it was handled, and `dedup: inbox` would have parked it");
+	} else {
+		stats_add(w->slot, job->item.key.size == 0 ? STATS_unkeyed : STATS_processed, 1);
+	}
+}
+
+/* Parks a message whose handler did not run.  PARK_STATE_NONE: only if the function park finds that
+ * it must be parked. */
+static void park_unhandled(
+	struct worker *w, struct job *job, enum park_state state, enum park_reason reason)
+{
+	struct park park = job_to_park(job);
+	park.state = state;
+	park.reason = reason;
+	park.attempts = job->attempts - 1;
+	job->outcome = parking_store(w, job, &park);
+}
+
+static void conclude_claim(struct worker *w, struct job *job)
+{
+	switch (job->claim->state) {
+	case CLAIM_NEW:
+	case CLAIM_UNKEYED:
+		if (job->claim->is_handled)
+			conclude_handled(w, job);
+		else if (job->run->outcome != HOST_NOT_RUN)
+			park_failed(w, job);
+		break;
+	case CLAIM_BUSY:
+		job->outcome = OUTCOME_BUSY;
+		break;
+	case CLAIM_DUPLICATE:
+		job->outcome = OUTCOME_DUPLICATE;
+		count_duplicate(w, job);
+		break;
+	case CLAIM_EXISTS:
+		park_unhandled(w, job, PARK_STATE_NONE, PARK_NO_REASON);
+		break;
+	}
+}
+
+static void conclude_turn(struct batch *b, struct job *job)
+{
+	if (job->is_left_out)
+		return;
+	switch (job->turn) {
+	case TURN_NOW:
+		conclude_claim(b->w, job);
+		break;
+	case TURN_BUSY:
+		if (job->is_mismatch)
+			park_unhandled(b->w, job, PARK_STATE_MISMATCH, PARK_NO_REASON);
+		else
+			job->outcome = OUTCOME_BUSY;
+		break;
+	case TURN_LATER:
+		break;
+	case TURN_STALE:
+		job->outcome = OUTCOME_STALE;
+		stats_add(b->w->slot, STATS_stale, 1);
+		job_log(job->parked != 0 ? L_INFO : L_DEBUG, "stale", job,
+			"its entity has this version or a newer one", NULL);
+		break;
+	case TURN_BEHIND:
+		if (!order_has_older(b->jobs, job))
+			park_unhandled(b->w, job, PARK_STATE_WAITING, PARK_BEHIND);
+		break;
+	case TURN_PASSED:
+		job->outcome = OUTCOME_DUPLICATE;
+		stats_add(b->w->slot, STATS_duplicates_redelivered, 1);
+		break;
+	}
+}
+
+/* ---- after a failure ------------------------------------------------------------------------- */
+
+static void set_outcomes(struct batch *b, enum outcome outcome)
+{
+	for (size_t i = 0; i < b->n; i++)
+		if (!b->jobs[i].is_left_out)
+			b->jobs[i].outcome = outcome;
+}
+
+void conclude_ended(struct batch *b, const struct tx_result *t)
+{
+	struct worker *w = b->w;
+	for (size_t i = 0; t->was_ended && t->n_runnable > 1 && i < b->n && w->session.db != NULL;
+		i++) {
+		struct job *job = &b->jobs[i];
+		struct inbox_trace trace;
+		struct err err;
+		if (job->run == NULL || job->claim->state != CLAIM_NEW)
+			continue;
+		if (inbox_trace(&w->session.inbox, job->item.key, &trace, &err) != RC_OK) {
+			session_lost(w, &err);
+			return;
+		}
+		db_result_free(trace.result);
+		if (!trace.is_committed)
+			continue;
+		job->run->outcome = HOST_BROKEN;
+		(void)err_set(&job->run->err, RC_RETRY,
+			"a handler committed the transaction of several messages: this one's work "
+			"may be missing");
+		park_failed(w, job);
+		job->is_left_out = true;
+	}
+}
+
+static void conclude_failure(struct batch *b, const struct tx_result *t)
+{
+	const struct err *err = &t->err;
+	struct job *job = b->first;
+	if (t->n_runnable == 0) { /* the claim was in conflict with other transactions each time */
+		b->jobs[0].outcome = OUTCOME_BUSY;
+		if (db_error_is_serialization(err->sqlstate))
+			conflict_put_off(b->w, &b->jobs[0], err);
+		return;
+	}
+	if (job->run->outcome == HOST_NOT_RUN) { /* one of our own statements failed before */
+		session_lost(b->w, err);
+		return;
+	}
+	if (job->run->outcome == HOST_DONE) { /* COMMIT failed, or a joined statement */
+		enum rc class = db_error_class_of(b->w->consumer, err->sqlstate, err->rc);
+		job->run->outcome = class == RC_REJECT ? HOST_REJECT : HOST_RETRY;
+		job->run->err = *err;
+	}
+	park_failed(b->w, job);
+}
+
+/* ---- after an outage ------------------------------------------------------------------------- */
+
+/* The server was out of a resource, such as disk space, while this message ran alone.  If it is not
+ * now, the message is to blame. */
+static void fail_if_server_is_healthy(struct worker *w, struct job *job, const struct err *err)
+{
+	struct err probed;
+	if (inbox_probe(&w->session.inbox, &probed) != RC_OK) {
+		session_lost(w, &probed);
+		return;
+	}
+	job->run->outcome = HOST_RETRY;
+	job->run->err = *err;
+	park_failed(w, job);
+}
+
+/* The session is lost, or the server lacks something.  That is an outage, but the same message may
+ * not cause outages for ever: the consumer, or the row of a retry, counts the lost sessions.  How
+ * many are believed depends on the cause:
+ *   - Somebody has ended this session, and the server runs on: crash_limit holds.
+ *   - The server has restarted: a few, or none if the handler's statement got no answer.
+ *   - The connection was cut, and the server runs on: many, since no message can do that.
+ * A crash is returned as an outcome and parked later, because now the database may be away. */
+static void conclude_lost(struct batch *b, const struct tx_result *t)
+{
+	const struct err *err = &t->err;
+	struct worker *w = b->w;
+	/* A server that does not answer other sessions either is away. */
+	const char *named = w->session.is_server_silent ? DB_CONNECTION_FAILURE : err->sqlstate;
+	bool is_certain = t->rc == RC_UNAVAILABLE && named[0] == '\0';
+	bool was_dismissed = w->session.db != NULL && db_was_dismissed(w->session.db);
+	session_lost(w, err);
+	if (t->n_runnable > 1)
+		set_outcomes(b, OUTCOME_ALONE);
+	if (t->n_runnable != 1 || was_dismissed)
+		return;
+	struct job *job = b->first;
+	bool is_over = job->item.losses >= outcome_losses_believed(named);
+	job->outcome = OUTCOME_LOST;
+	if (err->sqlstate[0] != '\0' && !db_error_is_intervention(err->sqlstate)) {
+		if (is_over && session_connect(w))
+			fail_if_server_is_healthy(w, job, err);
+		return;
+	}
+	bool is_back = session_connect(w);
+	if (err->sqlstate[0] == '\0' && !w->session.has_server_restarted)
+		is_over = job->item.losses >= outcome_losses_believed(DB_CONNECTION_FAILURE);
+	else if (is_back && !w->session.has_server_restarted)
+		is_over = is_over ||
+			job->item.crashes + job->item.losses + 1u >= w->consumer->crash_limit;
+	else
+		is_over = is_over || (is_certain && is_back);
+	if (is_over)
+		job->outcome = OUTCOME_CRASHED;
+}
+
+void conclude(struct batch *b, enum verdict verdict, const struct tx_result *t)
+{
+	switch (verdict) {
+	case VERDICT_COMMITTED:
+		FAULT("committed");
+		if (b->w->session.db != NULL)
+			session_note_success(&b->w->session);
+		for (size_t i = 0; i < b->n; i++)
+			conclude_turn(b, &b->jobs[i]);
+		break;
+	case VERDICT_LOST:
+		conclude_lost(b, t);
+		break;
+	case VERDICT_FAILED:
+		conclude_failure(b, t);
+		break;
+	case VERDICT_ALONE:
+		set_outcomes(b, OUTCOME_ALONE);
+		break;
+	case VERDICT_CONFLICT:
+		set_outcomes(b, OUTCOME_CONFLICT);
+		break;
+	}
+}

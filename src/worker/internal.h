@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: MIT */
+/* The state of a worker; private to src/worker/.  The file that is named at a member changes it. */
+#ifndef INBOXD_WORKER_INTERNAL_H
+#define INBOXD_WORKER_INTERNAL_H
+
+#include "base/backoff.h"
+#include "stats/stats.h"
+#include "worker/pending.h"
+#include "worker/process_state.h"
+#include "worker/report.h"
+
+/* session.c */
+struct session {
+	struct db_conn *db; /* NULL: not connected */
+	struct inbox inbox; /* valid while db is there */
+	struct err down;    /* why it is not there */
+	uint64_t next_try_ms;
+	struct backoff backoff;
+	uint32_t losses;           /* since the last commit */
+	bool is_server_silent;     /* the last session had no answer, nor had another one */
+	bool is_standby_awaited;   /* FROM_DOWN was sent, because COMMIT waits for a standby */
+	int64_t server_since;      /* see struct inbox; of the last session */
+	bool has_server_restarted; /* between that one and the one before it */
+	struct buf origin_frame;
+	struct inbox_origin origin; /* in that frame; cluster NULL: TO_ORIGIN has not come */
+};
+
+/* process_check.c */
+struct process_check {
+	struct process_state state;
+	uint32_t unchecked; /* calls of the handler since our descriptors were checked */
+	bool is_changed;    /* something in this process cannot be restored */
+};
+
+/* leaving.c */
+struct leaving_state {
+	uint64_t handled;         /* messages whose handler was started */
+	uint64_t handled_checked; /* the same, when memory was checked last */
+	uint64_t memory_at_ms;    /* when memory may be checked again */
+	bool is_announced;        /* FROM_LEAVING was sent: the next answer is the last */
+};
+
+/* large.c: a body that is being parked in pieces. */
+struct large_body {
+	struct buf frame; /* TO_PARK_BEGIN; empty: there is none */
+	struct park_pieces pieces;
+	uint64_t session; /* whose open transaction has the pieces; 0: none has */
+};
+
+struct worker {
+	/* Constant after worker_begin. */
+	const struct config_consumer *consumer;
+	struct stats_slot *slot;
+	struct stats *stats; /* NULL in a trial */
+	struct inboxd_handler handler;
+	struct host *host;
+	const struct handler_traits *traits;
+
+	struct job_context jobs;
+	struct session session;
+	struct report report;
+	struct pending pending;
+	struct process_check process;
+	struct leaving_state leaving;
+	struct large_body large;
+	bool has_outbox_rows; /* this command may have written some */
+
+	struct {                                   /* trial.c */
+		bool is_on;                        /* nothing is committed */
+		bool has_outcome;                  /* its transaction has that of a message */
+		const char *unprotected, *warning; /* of the last message: see struct host_item */
+	} trial;
+	struct {                       /* batch_size.c */
+		size_t most;           /* messages for one transaction */
+		const char *why_alone; /* as logged last: see host_why_alone */
+	} size;
+	struct buf committed;  /* after_commit.c: the messages of this command */
+	uint32_t put_off;      /* conflict.c: messages */
+	uint32_t busy_retries; /* retry.c: how many were busy; halved by each that was not */
+	uint64_t count_at_ms;  /* answer.c: when to count the parked messages again */
+	bool has_counted;      /* redelivered.c: attempts of some messages */
+};
+
+#endif

@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: MIT */
+/* A message in a worker, from its frame or its parked row to its outcome. */
+#ifndef INBOXD_WORKER_JOB_H
+#define INBOXD_WORKER_JOB_H
+
+#include "base/log.h"
+#include "inbox/tx.h"
+#include "ipc/span.h"
+
+/* What all jobs of a worker share. */
+struct job_context {
+	const struct config_consumer *consumer;
+	struct key_rule key, fingerprint; /* the consumer's, in the form that its database has */
+	struct spans spans;
+};
+
+/* Whether a message may run in the transaction that has claimed its key. */
+enum turn {
+	TURN_NOW,
+	TURN_BUSY,   /* somebody else has its lease, its entity or its stream */
+	TURN_LATER,  /* an older message of its entity or stream is not finished */
+	TURN_STALE,  /* its entity has this version or a newer one */
+	TURN_BEHIND, /* an older message of its entity is parked */
+	TURN_PASSED, /* the offset of its stream has passed it */
+};
+
+/* It must not be moved. */
+struct job {
+	struct item item;
+	struct source_message message; /* of item */
+	struct buf own_key;            /* what item.key points to, if it was made anew */
+	struct buf fingerprint;
+	uint32_t attempts;            /* with this one */
+	int64_t parked, parked_token; /* of a retry; parked 0: a delivery */
+	struct bytes started;         /* see struct claim */
+	uint8_t body_key[33];         /* what started points to, if the message has no key */
+	bool is_left_out;             /* it does not run, or not again: outcome is final */
+	bool is_already_done;         /* its work exists, so only the inbox row is written */
+	bool is_mismatch;             /* an effect for other content of its key may have happened */
+	bool was_refused;             /* it may be parked because the other side was busy */
+	bool has_met_unknown;         /* it is a delivery, and an earlier call had no outcome */
+	int64_t revision;             /* see struct host_item */
+	uint64_t wait_ms;             /* until a lease of its key is over; 0: none is known */
+	struct entity *entity; /* own_entity of the first job with the same name; NULL: none */
+	struct entity own_entity;
+	int64_t version;
+	enum turn turn;
+	enum outcome outcome;
+	struct claim *claim;    /* NULL: left out */
+	struct host_item *run;  /* NULL: its handler does not run */
+	struct open_span *span; /* owned; NULL: it is not traced */
+};
+
+/* Decodes the properties of a job that has its item, gives a delivery's key the form of the
+ * database, and begins its span. */
+void job_begin(struct job_context *context, struct job *job);
+/* Ends the span, when the job has its outcome. */
+void job_end(struct job_context *context, const struct job *job);
+/* Frees what a job owns. */
+void job_done(struct job *job);
+
+/* Tells job->run, which is set, what the handler is to know. */
+void job_fill_item(struct job *job);
+/* After the handler was called for it.  may_commit: its claim learns the outcome. */
+void job_read_item(struct job *job, bool may_commit);
+
+/* The beginning of a parking: all that is known of the message. */
+struct park job_to_park(const struct job *job);
+
+/* Logs an event of a message, with its key, ids and traceparent. */
+void job_log(enum log_level level, const char *event, const struct job *job, const char *reason,
+	const char *detail);
+/* The same for a message that is no job. */
+void worker_log(enum log_level level, const char *event, struct bytes key, const struct message *m,
+	uint32_t attempt, const char *reason, const char *detail);
+
+#endif

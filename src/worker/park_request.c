@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: MIT */
+/* Reads the request, and parks a message that is whole. */
+#include "worker/park_request.h"
+
+#include "base/fault.h"
+#include "base/fd.h"
+#include "base/utf8.h"
+#include "worker/answer.h"
+#include "worker/outcome.h"
+#include "worker/parking.h"
+
+#include <assert.h>
+
+void park_request_read(const struct worker *w, struct bytes frame, struct park_request *ret)
+{
+	struct reader r = reader_of(frame);
+	ret->job = (struct job){0};
+	const enum park_reason reason = (enum park_reason)reader_u8(&r);
+	utf8_clean(short_decode(&r), ret->detail, sizeof ret->detail);
+	bool ok = item_decode(&r, &ret->job.item);
+	assert(ok && reason < PARK_REASON_COUNT); /* our own consumer encoded it */
+	ret->park = (struct park){
+		.message = &ret->job.item.message,
+		.key = ret->job.item.key,
+		.offsets = ret->job.item.offsets,
+		.state = PARK_STATE_FAILED,
+		.reason = reason,
+		.detail = ret->detail,
+	};
+	if (reason == PARK_CRASHED || reason == PARK_TIMED_OUT) {
+		ret->park.crashes = ret->job.item.crashes;
+		outcome_dispose_crash(w->consumer, ret->job.item.crashes, random_u32(), &ret->park);
+	}
+}
+
+void park_request_answer(struct worker *w, struct park_request *r, enum outcome outcome)
+{
+	r->job.outcome = outcome;
+	answer_outcomes(w, &r->job, 1);
+	job_done(&r->job);
+}
+
+void park_request_run(struct worker *w, struct bytes payload)
+{
+	AUTO(buf) struct buf fingerprint = {0}, entity = {0};
+	struct park_request r;
+	struct err err;
+
+	FAULT("parking-read");
+	park_request_read(w, payload, &r);
+	job_begin(&w->jobs, &r.job);
+	r.park.key = r.job.item.key;
+	if (r.park.key.size != 0 &&
+		!fingerprint_compute(&w->jobs.fingerprint, &r.job.message, &fingerprint, &err))
+		r.park.key = bytes_of(NULL, 0);
+	r.park.fingerprint = buf_bytes(&fingerprint);
+	if (w->consumer->order.entity.text != NULL &&
+		order_entity(&w->consumer->order, &r.job.message, &entity, &err))
+		r.park.entity = buf_bytes(&entity);
+	enum outcome outcome = parking_store(w, &r.job, &r.park);
+	/* Once for each crash, however often the parking has to be repeated. */
+	bool is_first = outcome == OUTCOME_PARKED || outcome == OUTCOME_DUPLICATE ||
+		outcome == OUTCOME_PRESENT;
+	if (is_first && r.park.reason == PARK_CRASHED)
+		stats_add(w->slot, STATS_crashed, 1);
+	if (is_first && r.park.reason == PARK_TIMED_OUT)
+		stats_add(w->slot, STATS_timed_out, 1);
+	park_request_answer(w, &r, outcome);
+}

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: MIT */
+/* Parks a message, and counts and logs that. */
+#ifndef INBOXD_WORKER_PARKING_H
+#define INBOXD_WORKER_PARKING_H
+
+#include "worker/internal.h"
+
+/* OUTCOME_PARKED, _BEHIND, _PARKED_DUE, _DUPLICATE, _PRESENT, _BUSY or _AGAIN.  session_lost has
+ * been called if the session is lost. */
+enum outcome parking_store(struct worker *w, const struct job *job, const struct park *park);
+/* The same for a message that has no usable key, and so has failed. */
+enum outcome parking_store_unkeyed(
+	struct worker *w, const struct job *job, enum park_reason reason, const char *detail);
+
+/* Counts and logs what the database has answered to a parking.  Returns the delivery's outcome. */
+enum outcome parking_conclude(struct worker *w, const struct job *job, const struct park *park,
+	enum park_outcome outcome);
+/* Counts a message that was parked as unresolved. */
+void parking_note_unresolved(struct worker *w);
+
+#endif

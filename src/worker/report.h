@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: MIT */
+/* All frames from a worker to its consumer; ipc/protocol.h describes them. */
+#ifndef INBOXD_WORKER_REPORT_H
+#define INBOXD_WORKER_REPORT_H
+
+#include "ipc/channel.h"
+#include "worker/job.h"
+
+/* The frames wait in the channel until the caller flushes it. */
+struct report {
+	struct channel channel; /* blocking */
+	uint64_t next_due_ms;   /* of retries that this command has parked; UINT64_MAX: none */
+};
+
+void report_outcomes(struct report *r, const struct job *jobs, size_t n);
+/* type: FROM_READY or FROM_SUMMARY, which differ in the meaning of `first`. */
+void report_summary(struct report *r, enum frame_type type, uint8_t first,
+	const struct parked_summary *summary);
+void report_offset(struct report *r, struct position position);
+void report_pause(struct report *r, const char *who_and_why);
+void report_down(struct report *r, const struct err *err);
+void report_taken(struct report *r, int64_t parked, int64_t token);
+void report_held_back(struct report *r, const struct host_hold *hold, bool was_refused);
+void report_leaving(struct report *r);
+
+#endif

@@ -1,0 +1,306 @@
+/* SPDX-License-Identifier: MIT */
+/* The stages of a try.  run_transaction has them in their order, which is the guarantee. */
+#include "worker/transact.h"
+
+#include "base/clock.h"
+#include "base/fault.h"
+#include "worker/batch_size.h"
+#include "worker/conflict.h"
+#include "worker/deadline.h"
+#include "worker/hold_back.h"
+#include "worker/order.h"
+#include "worker/perform.h"
+#include "worker/process_check.h"
+
+#include <stdlib.h>
+
+/* How much longer than one message several may take.  When that is over, no message is blamed, and
+ * each runs alone. */
+enum { SHARED_MS = 5000 };
+
+/* A try while it runs. */
+struct running {
+	struct worker *w;
+	struct batch *b;
+	struct tx_result *t;
+	uint64_t until_us;   /* no handler is started after this, except the first */
+	bool is_lost_inside; /* the session was lost by a handler's statement, before COMMIT */
+};
+
+/* ---- the claim ------------------------------------------------------------------------------- */
+
+static int by_key(const void *a, const void *b)
+{
+	return bytes_compare(((const struct claim *)a)->key, ((const struct claim *)b)->key);
+}
+
+void transact_prepare(struct batch *b)
+{
+	struct tx *tx = &b->tx;
+	tx->n = 0;
+	tx->retry.id = b->jobs[0].parked;
+	tx->retry.token = b->jobs[0].parked_token;
+	tx->stream.is_on = b->jobs[0].item.offsets.to != 0;
+	for (struct job *job = b->jobs; job < b->jobs + b->n; job++) {
+		job->claim = NULL;
+		if (!job->is_left_out)
+			tx->claims[tx->n++] = (struct claim){.key = job->item.key,
+				.fingerprint = buf_bytes(&job->fingerprint),
+				.props = &job->message.props,
+				.started = job->started,
+				.entity = job->entity,
+				.owner = job};
+	}
+	qsort(tx->claims, tx->n, sizeof *tx->claims, by_key);
+	for (size_t i = 0; i < tx->n; i++)
+		((struct job *)tx->claims[i].owner)->claim = &tx->claims[i];
+}
+
+/* These are our own statements, so no message is to blame for an error. */
+static enum rc claim(struct running *r)
+{
+	struct err *err = &r->t->err;
+	r->w->session.is_server_silent = false;
+	if (conflict_choose_level(r->w, err) != RC_OK)
+		return RC_UNAVAILABLE;
+	if (inbox_begin(&r->w->session.inbox, &r->b->tx, err) != RC_OK)
+		return db_error_is_serialization(err->sqlstate) ? RC_RETRY : RC_UNAVAILABLE;
+	return RC_OK;
+}
+
+/* ---- the handler ----------------------------------------------------------------------------- */
+
+static bool is_new(const struct job *job)
+{
+	return job->claim != NULL &&
+		(job->claim->state == CLAIM_NEW || job->claim->state == CLAIM_UNKEYED);
+}
+
+/* Gives an item to each job whose handler is to run. */
+static void collect_runnable(struct running *r)
+{
+	struct batch *b = r->b;
+	size_t n = 0;
+	for (struct job *job = b->jobs; job < b->jobs + b->n; job++) {
+		if (!is_new(job) || job->turn != TURN_NOW)
+			continue;
+		if (!perform_may_run(r->w, &b->tx)) {
+			job->turn = TURN_BUSY;
+		} else if (job->is_already_done) {
+			job->claim->is_handled = true;
+		} else {
+			b->first = n == 0 ? job : b->first;
+			job->run = &b->items[n++];
+			job_fill_item(job);
+		}
+	}
+	r->t->n_runnable = r->t->report.failed = n;
+}
+
+static void set_deadline(const struct running *r, uint64_t now_ms, bool is_shared)
+{
+	const struct worker *w = r->w;
+	uint64_t until_ms = now_ms + w->consumer->handler_timeout_ms + (is_shared ? SHARED_MS : 0);
+	if (r->b->tx.next != NULL) /* its statements are waited for, too */
+		until_ms += inbox_statement_limit_ms(w->consumer);
+	if (w->traits->holds_transaction) /* it ends its program itself */
+		until_ms += PROGRAM_MS;
+	deadline_set(w->slot, until_ms);
+}
+
+/* False: batch.time is over, and the other messages run later. */
+static bool before_entry(void *arg)
+{
+	const struct running *r = arg;
+	uint64_t now_us = clock_us();
+	set_deadline(r, now_us / 1000,
+		r->t->n_runnable > 1 && r->t->was_one_call && !r->b->tries.is_one_by_one);
+	return now_us < r->until_us;
+}
+
+/* A handler that holds the transaction promises to change nothing. */
+static void restore_process(struct running *r)
+{
+	if (!r->w->traits->holds_transaction)
+		process_check_restore(r->w);
+	r->b->is_last |= r->w->process.is_changed;
+}
+
+static enum rc call_handler(struct running *r)
+{
+	struct worker *w = r->w;
+	struct tx_result *t = r->t;
+	struct host_hooks *hooks = host_hooks(w->host);
+	const uint64_t begun_us = clock_us();
+	r->until_us = begun_us + (uint64_t)w->consumer->batch_time_ms * 1000;
+	hooks->before_entry = before_entry;
+	hooks->before_entry_arg = r;
+	hooks->is_one_by_one = r->b->tries.is_one_by_one;
+	w->leaving.handled += t->n_runnable;
+	stats_set(w->slot, STATS_handler_ran, 1);
+	FAULT("before-handler");
+	enum rc rc = w->traits->has_perform
+		? host_perform(w->host, r->b->items, &w->pending.lease.effect, &t->report, &t->err)
+		: host_handle(w->host, r->b->items, t->n_runnable, &t->report, &t->err);
+	stats_observe(w->slot, STATS_handler_seconds, clock_us() - begun_us);
+	if (!w->traits->holds_transaction) /* before COMMIT is written to a descriptor */
+		process_check_require(w);
+	return rc;
+}
+
+static enum rc handle(struct running *r)
+{
+	struct batch *b = r->b;
+	if (r->t->n_runnable == 0)
+		return RC_OK;
+	enum rc rc = call_handler(r);
+	if (rc != RC_OK) /* otherwise when COMMIT is sent, so that the server works meanwhile */
+		restore_process(r);
+	b->is_last |= hold_back_announce(r->w, b->first);
+	r->is_lost_inside = rc == RC_UNAVAILABLE;
+	FAULT("handled");
+	for (struct job *job = b->jobs; job < b->jobs + b->n; job++)
+		if (job->run != NULL)
+			job_read_item(job, rc == RC_OK);
+	if (rc == RC_OK)
+		batch_size_note(r->w, b->items, r->t->n_runnable, &r->t->report);
+	return rc;
+}
+
+/* ---- the end --------------------------------------------------------------------------------- */
+
+/* Takes the results of the handler's statements, when COMMIT has been sent behind them. */
+static enum rc collect_results(void *arg, struct err *err)
+{
+	struct running *r = arg;
+	const bool is_shared = r->t->n_runnable > 1;
+	if (r->t->n_runnable == 0)
+		return RC_OK;
+	restore_process(r);
+	set_deadline(r, clock_ms(), is_shared);
+	enum rc rc = host_collect_results(r->w->host, &r->t->report, err);
+	/* With an SQLSTATE, it was a statement of the handler, and COMMIT was not executed. */
+	r->is_lost_inside = rc == RC_UNAVAILABLE && err->sqlstate[0] != '\0';
+	/* COMMIT runs deferred triggers on the handler's tables, so it has the same limit again. */
+	set_deadline(r, clock_ms(), is_shared);
+	return rc;
+}
+
+/* Decides whether the next batch may run.  If this one leaves nothing to do, the next transaction
+ * begins in the round trip of its COMMIT. */
+static void choose_next(struct batch *b)
+{
+	bool are_all_handled = true;
+	for (size_t i = 0; i < b->tx.n; i++)
+		are_all_handled = are_all_handled && b->tx.claims[i].is_handled;
+	b->is_last |= b->next == NULL || b->w->process.is_changed || clock_us() >= b->next_until_us;
+	if (!b->is_last && are_all_handled && b->next->tx.n != 0)
+		b->tx.next = &b->next->tx;
+}
+
+static enum rc commit(struct running *r)
+{
+	choose_next(r->b);
+	enum rc rc = inbox_commit(&r->w->session.inbox, &r->b->tx, collect_results, r, &r->t->err);
+	deadline_clear(r->w->slot);
+	if (rc == RC_UNKNOWN && r->is_lost_inside)
+		rc = r->t->err.rc = RC_UNAVAILABLE;
+	return rc;
+}
+
+static void roll_back(struct worker *w)
+{
+	struct err ignored;
+	deadline_clear(w->slot);
+	if (db_queued(w->session.db) != 0)
+		(void)!db_run(w->session.db, &ignored);
+	if (db_tx_state(w->session.db) != DB_TX_NONE)
+		(void)!inbox_rollback(&w->session.inbox, &ignored);
+}
+
+static void count(struct running *r, bool is_committed, uint64_t begun_us)
+{
+	struct worker *w = r->w;
+	if (r->t->n_runnable != 0)
+		host_note_end(w->host, is_committed);
+	if (is_committed) {
+		w->has_outbox_rows |= w->consumer->outbox || w->consumer->reply;
+		stats_add(w->slot, STATS_joined_rows, r->t->report.joined_rows);
+		stats_observe(w->slot, STATS_batch_messages, r->b->tx.n);
+		stats_observe(w->slot, STATS_transaction_seconds, clock_us() - begun_us);
+	} else if (r->t->n_runnable > 1) {
+		stats_add(w->slot, STATS_batch_failures, 1);
+	}
+}
+
+/* ---- a try ----------------------------------------------------------------------------------- */
+
+/* The claim of a retry has deleted its row, which must stay unless the work is done. */
+static bool would_lose_retry(const struct running *r)
+{
+	const struct tx *tx = &r->b->tx;
+	return tx->retry.id != 0 && r->t->n_runnable == 0 && !tx->claims[0].is_handled;
+}
+
+/* RC_OK: committed, or there was nothing to do. */
+static enum rc run_transaction(struct running *r)
+{
+	struct worker *w = r->w;
+	struct batch *b = r->b;
+	const uint64_t begun_us = clock_us();
+
+	enum rc rc = claim(r);
+	if (rc != RC_OK || db_tx_state(w->session.db) == DB_TX_NONE) /* the only claim is busy */
+		return rc;
+	FAULT("claimed");
+	order_after_claim(w->consumer, b->jobs, b->n, &b->tx);
+	collect_runnable(r);
+	if (would_lose_retry(r))
+		return inbox_rollback(&w->session.inbox, &r->t->err);
+
+	rc = handle(r);
+	if (rc == RC_OK) {
+		order_before_commit(w->consumer, b->jobs, b->n, &b->tx);
+		rc = commit(r);
+	} else {
+		roll_back(w);
+	}
+	count(r, rc == RC_OK, begun_us);
+	return rc;
+}
+
+/* What only matters after a failure. */
+static void describe_failure(struct running *r)
+{
+	struct tx_result *t = r->t;
+	struct host_item *items = r->b->items;
+	if (r->b->tx.was_ended && t->n_runnable == 1) {
+		t->report.failed = 0;
+		items[0].outcome = HOST_BROKEN;
+		(void)err_set(&items[0].err, RC_RETRY,
+			"the handler ended the transaction that inboxd had begun for it");
+	}
+	const struct host_item *culprit = tx_result_culprit(t);
+	t->was_ended = r->b->tx.was_ended || (culprit != NULL && culprit->outcome == HOST_BROKEN);
+	t->has_given_up = t->n_runnable > 1 && host_has_given_up(r->w->host, &t->err);
+	t->is_isolated = host_isolation(r->w->host) != DB_READ_COMMITTED;
+	t->awaits_lease = r->b->jobs[0].wait_ms != 0;
+}
+
+void transact(struct batch *b, struct tx_result *ret)
+{
+	struct running r = {.w = b->w, .b = b, .t = ret};
+	*ret = (struct tx_result){
+		.n_jobs = b->n, .items = b->items, .was_one_call = b->w->traits->has_batch};
+	b->tx.next = NULL;
+	for (struct job *job = b->jobs; job < b->jobs + b->n; job++) {
+		job->run = NULL;
+		job->turn = TURN_NOW;
+	}
+	if (perform_begin(b->w, &b->jobs[0], &b->tx, &ret->err) != RC_OK)
+		ret->rc = RC_UNAVAILABLE;
+	else
+		ret->rc = perform_end(b->w, &b->jobs[0], run_transaction(&r), &ret->err);
+	if (ret->rc != RC_OK)
+		describe_failure(&r);
+}
