@@ -144,11 +144,6 @@ bool db_error_is_serialization(const char *state)
 	return starts_with_any(state, "40001 40P01 40003");
 }
 
-bool db_error_is_division_by_zero(const char *state)
-{
-	return starts_with_any(state, "22012");
-}
-
 bool db_error_is_snapshot_conflict(const char *state)
 {
 	return starts_with_any(state, "40001");

@@ -323,7 +323,6 @@ const char *db_error_name(const char *sqlstate);
 bool db_error_is_refusal(const char *sqlstate);       /* at login: waiting does not help */
 bool db_error_is_serialization(const char *sqlstate); /* 40001, 40P01, …: run again at once */
 #define DB_CONNECTION_FAILURE "08006"
-bool db_error_is_division_by_zero(const char *sqlstate);
 bool db_error_is_snapshot_conflict(const char *sqlstate); /* 40001, but no deadlock */
 bool db_error_is_lock_timeout(const char *sqlstate);
 bool db_error_is_cancel(const char *sqlstate); /* by statement_timeout, or by somebody */
