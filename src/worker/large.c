@@ -7,13 +7,13 @@
 #include "worker/parking.h"
 #include "worker/session.h"
 
-bool large_is_in_transaction(const struct worker *w)
+bool large_body_is_in_transaction(const struct worker *w)
 {
 	return w->large.session != 0 && w->session.db != NULL &&
 		w->large.session == w->session.inbox.session;
 }
 
-void large_begin(struct worker *w, struct bytes payload)
+void large_body_begin(struct worker *w, struct bytes payload)
 {
 	struct park_request r;
 	struct err err;
@@ -29,11 +29,11 @@ void large_begin(struct worker *w, struct bytes payload)
 }
 
 /* If the session was lost, the rest of the body is ignored, and the consumer sends it again. */
-void large_piece(struct worker *w, struct bytes piece)
+void large_body_piece(struct worker *w, struct bytes piece)
 {
 	struct err err;
 	FAULT("piece-read");
-	if (large_is_in_transaction(w) &&
+	if (large_body_is_in_transaction(w) &&
 		inbox_park_piece(&w->session.inbox, &w->large.pieces, piece, &err) != RC_OK)
 		session_lost(w, &err);
 }
@@ -41,7 +41,7 @@ void large_piece(struct worker *w, struct bytes piece)
 static enum outcome commit(struct worker *w, struct park_request *r)
 {
 	struct err err;
-	if (!large_is_in_transaction(w))
+	if (!large_body_is_in_transaction(w))
 		return OUTCOME_AGAIN;
 	if (inbox_park_end(&w->session.inbox, &err) != RC_OK) {
 		session_lost(w, &err);
@@ -58,7 +58,7 @@ static void forget(struct worker *w)
 	buf_done(&w->large.frame);
 }
 
-void large_end(struct worker *w, struct bytes nothing)
+void large_body_end(struct worker *w, struct bytes nothing)
 {
 	struct park_request r;
 	(void)nothing;
@@ -70,11 +70,11 @@ void large_end(struct worker *w, struct bytes nothing)
 	forget(w);
 }
 
-void large_abort(struct worker *w, struct bytes nothing)
+void large_body_abort(struct worker *w, struct bytes nothing)
 {
 	struct err err;
 	(void)nothing;
-	if (large_is_in_transaction(w) && inbox_rollback(&w->session.inbox, &err) != RC_OK)
+	if (large_body_is_in_transaction(w) && inbox_rollback(&w->session.inbox, &err) != RC_OK)
 		session_lost(w, &err);
 	forget(w);
 }

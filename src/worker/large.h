@@ -6,12 +6,12 @@
 #include "worker/internal.h"
 
 /* TO_PARK_BEGIN, _PIECE, _END and _ABORT */
-void large_begin(struct worker *w, struct bytes payload);
-void large_piece(struct worker *w, struct bytes piece);
-void large_end(struct worker *w, struct bytes nothing);
-void large_abort(struct worker *w, struct bytes nothing);
+void large_body_begin(struct worker *w, struct bytes payload);
+void large_body_piece(struct worker *w, struct bytes piece);
+void large_body_end(struct worker *w, struct bytes nothing);
+void large_body_abort(struct worker *w, struct bytes nothing);
 
 /* Whether the transaction that parks such a body is open. */
-bool large_is_in_transaction(const struct worker *w);
+bool large_body_is_in_transaction(const struct worker *w);
 
 #endif

@@ -24,10 +24,10 @@ static void (*const commands[])(struct worker *w, struct bytes payload) = {
 	[TO_ORIGIN] = session_set_origin,
 	[TO_BATCH] = batch_run,
 	[TO_PARK] = park_request_run,
-	[TO_PARK_BEGIN] = large_begin,
-	[TO_PARK_PIECE] = large_piece,
-	[TO_PARK_END] = large_end,
-	[TO_PARK_ABORT] = large_abort,
+	[TO_PARK_BEGIN] = large_body_begin,
+	[TO_PARK_PIECE] = large_body_piece,
+	[TO_PARK_END] = large_body_end,
+	[TO_PARK_ABORT] = large_body_abort,
 	[TO_RETRY] = retry_run,
 	[TO_CRASHED] = retry_crashed,
 	[TO_SUMMARIZE] = answer_summarize,
@@ -74,7 +74,7 @@ static const struct pollfd *wait_for_input(struct worker *w, struct buf *room, b
 {
 	size_t n;
 	const int *watched = host_watched(w->host, &n);
-	if (large_is_in_transaction(w))
+	if (large_body_is_in_transaction(w))
 		n = 0; /* idle must not run in it */
 	struct pollfd *fds =
 		(struct pollfd *)(void *)buf_reserve(room, (WATCHED + n) * sizeof *fds);
