@@ -129,6 +129,7 @@ static void note_origin(struct connection *c, bool is_logged_in)
 static void opened(struct connection *c)
 {
 	c->state = CONNECTION_IDLE;
+	c->has_internal_error = false;
 	c->has_input = true; /* the library may have read something already */
 	c->received_at_ms = clock_ms();
 	watch_begin(&c->watch, c->event, mq_conn_fd(c->mq));
@@ -200,6 +201,7 @@ static void connection_closed(struct connection *c, const struct mq_event *ev)
 	char text[400];
 	(void)snprintf(text, sizeof text, "closed by the broker: %u %s%s", ev->code, ev->text,
 		ev->code == INTERNAL_ERROR ? hint : "");
+	c->has_internal_error = ev->code == INTERNAL_ERROR;
 	if (ev->code == NOT_ALLOWED) /* a limit of channels: the depth needs a second one */
 		c->has_no_depth = true;
 	connection_fail(c, text);
@@ -367,11 +369,6 @@ void connection_widen(struct connection *c, uint16_t prefetch, uint64_t now_ms)
 	c->asked_at_ms = now_ms;
 	if (mq_consume_anew(c->mq, c->config->queue, prefetch, &err) != RC_OK)
 		write_failed(c, &err);
-}
-
-bool connection_is_sole(const struct connection *c)
-{
-	return c->mq != NULL && mq_consumers(c->mq) == 1;
 }
 
 void connection_log_consuming(const struct connection *c)

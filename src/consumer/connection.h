@@ -27,6 +27,7 @@ struct connection {
 	struct opening *opening; /* owned */
 	struct mq_conn *mq;      /* owned; NULL while DOWN or OPENING */
 	struct watch watch;      /* of mq, or of the opening */
+	bool has_internal_error; /* the broker has closed the last connection for that reason */
 	uint32_t n_ended;        /* connections that ended, and all their deliveries with them */
 	size_t which_uri;
 	struct backoff backoff;
@@ -84,8 +85,6 @@ void connection_widen(struct connection *c, uint16_t prefetch, uint64_t now_ms);
 bool connection_is_old_classic(const struct connection *c);
 /* Whether the change to this prefetch needs a new connection for that reason. */
 bool connection_must_not_cancel(const struct connection *c, uint16_t prefetch);
-/* Whether the queue has no other consumer, as connection_check has learned lately. */
-bool connection_is_sole(const struct connection *c);
 void connection_log_consuming(const struct connection *c);
 /* A message will be held for long and fills one slot of the prefetch.  Once no slot is free,
  * connection_consume begins anew with all of them. */

@@ -32,6 +32,7 @@ enum {
 	STEP_EVERY_MS = 1000,
 	EVENTS_PER_STEP = 2000, /* read at most so many from the broker, then serve the workers */
 	READ_EVERY_MS = 2,      /* while no worker is free for new messages */
+	MOST_NEAR_LIMIT = 20,   /* in a batch: even a process that lives briefly gets some done */
 	HELD_SPARE = 10,        /* see consume */
 };
 
@@ -71,7 +72,7 @@ static void forget_if_connection_ended(struct consumer *c)
 		return;
 	large_abort(&c->large);
 	c->intake.receive.state = RECEIVE_NONE;
-	throttle_connection_ended(&c->throttle, c->now_us / 1000);
+	throttle_connection_ended(&c->throttle, c->connection.has_internal_error, c->now_us / 1000);
 	window_reset(&c->window, c->connection.n_ended);
 }
 
@@ -236,10 +237,8 @@ static void update_probation(struct consumer *c, uint64_t now_ms)
 		.now_ms = now_ms,
 		.is_consuming = c->connection.consuming_since_ms != 0,
 		.is_needless = c->config->stream || connection_is_old_classic(&c->connection),
-		.is_sole = connection_is_sole(&c->connection),
 		.n_to_do = n_to_do(c),
 		.n_near_limit = c->window.n_near_limit,
-		.n_decided = c->window.n_decided,
 	};
 	probation_update(&c->throttle.probation, &facts);
 }
@@ -509,6 +508,8 @@ static void give_batch(
 {
 	uint64_t bytes = 0;
 	const uint8_t near_limit = d->flags & ITEM_NEAR_LIMIT;
+	if (near_limit != 0 && limit > MOST_NEAR_LIMIT)
+		limit = MOST_NEAR_LIMIT;
 	workers_begin_batch(p);
 	do {
 		const struct item item = window_item(&c->window, d);
@@ -654,8 +655,7 @@ static uint64_t step(struct consumer *c, uint64_t now_ms)
 	forget_if_connection_ended(c);
 	uint64_t next = give_work(c, now_ms);
 	uint64_t hold_ms = c->is_draining ? 0 : window_ack_hold_ms(&c->window, c->config->prefetch);
-	if (c->is_draining || !probation_holds_acks(&c->throttle.probation, now_ms))
-		next = earlier(next, settle(c, now_ms, hold_ms));
+	next = earlier(next, settle(c, now_ms, hold_ms));
 	report(c);
 	return earlier(next, next_step_ms(c, now_ms));
 }

@@ -34,6 +34,11 @@ static enum stream_problem add_received(struct intake *in, uint64_t now_us)
 		? window_add_parking(in->window, &r->item, r->park_reason, r->why.text)
 		: window_add(in->window, &r->item, r->key_size, 0);
 	d->received_at_us = now_us;
+	if (in->is_near_limit && d->tag == 1)
+		log_event(L_WARNING, "near_delivery_limit", LS("queue", in->config->queue),
+			LS("next",
+				"messages that the queue would soon drop are parked, and run from "
+				"there"));
 	if (in->is_near_limit)
 		window_mark_near_limit(in->window, d);
 	probation_note_delivery(in->probation, in->is_near_limit, now_us / 1000);

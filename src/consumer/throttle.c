@@ -100,10 +100,10 @@ void throttle_note_refusal(struct throttle *t, struct reader *r, uint64_t now_ms
 		LS("next", "one message is tried then; this costs no attempt"));
 }
 
-void throttle_connection_ended(struct throttle *t, uint64_t now_ms)
+void throttle_connection_ended(struct throttle *t, bool by_internal_error, uint64_t now_ms)
 {
 	breaker_connection_lost(&t->breaker);
-	probation_connection_ended(&t->probation, now_ms);
+	probation_connection_ended(&t->probation, by_internal_error, now_ms);
 }
 
 /* While the breaker is open we ask for one message at a time, and for none while we hold one: what
@@ -115,7 +115,9 @@ uint16_t throttle_prefetch(const struct throttle *t, size_t n_to_do, bool can_pa
 		usual = n_to_do == 0 && breaker_lets_through(&t->breaker, now_ms) ? 1 : 0;
 	else
 		usual = probation_prefetch(&t->probation, can_park);
-	return hold_prefetch(&t->hold, usual, now_ms);
+	uint16_t prefetch = hold_prefetch(&t->hold, usual, now_ms);
+	return prefetch != 0 && probation_needs_all(&t->probation) ? t->probation.prefetch
+								   : prefetch;
 }
 
 uint64_t throttle_next_ms(const struct throttle *t, uint64_t now_ms)

@@ -33,7 +33,7 @@ void throttle_note_answer(struct throttle *t, bool is_retry, enum outcome v, uin
 void throttle_check_parked(struct throttle *t, uint32_t counted);
 /* Reads a frame FROM_HELD_BACK. */
 void throttle_note_refusal(struct throttle *t, struct reader *r, uint64_t now_ms);
-void throttle_connection_ended(struct throttle *t, uint64_t now_ms);
+void throttle_connection_ended(struct throttle *t, bool by_internal_error, uint64_t now_ms);
 
 /* The prefetch to ask for; 0: none now.  n_to_do: deliveries that we hold and have to finish.
  * can_park: see probation_prefetch. */

@@ -52,6 +52,11 @@ struct inbox_origin {
 enum rc inbox_register(
 	struct inbox *x, const struct inbox_origin *origin, struct err *err) MUST_CHECK;
 
+/* Whether the database knows another consumer with the same queue: one of another daemon, or this
+ * one under an earlier name.  If so, appends what is wrong, a line feed, and what to do. */
+enum rc inbox_find_rival(struct inbox *x, const struct inbox_origin *origin, struct buf *ret,
+	struct err *err) MUST_CHECK;
+
 /* Begins a trial (see db_conn_try): learns the consumer's id, and registers it if it is new. */
 enum rc inbox_try(struct inbox *x, struct err *err) MUST_CHECK;
 
@@ -133,6 +138,7 @@ struct park {
 	const char *sqlstate;
 	uint32_t attempts, crashes;
 	uint64_t delay_ms;
+	bool is_async;                /* its commit is safe only after inbox_flush */
 	int64_t parked, parked_token; /* of a retry; parked 0: a delivery */
 };
 

@@ -79,7 +79,7 @@ enum rc inbox_park(struct inbox *x, const struct park *park, enum park_outcome *
 	int64_t *ret_id, struct err *err)
 {
 	FAULT("before-park");
-	return run_park(x, park, END_SAFE, ret, ret_id, err);
+	return run_park(x, park, park->is_async ? END_QUICK : END_SAFE, ret, ret_id, err);
 }
 
 enum rc inbox_park_begin(

@@ -102,9 +102,21 @@ static bool keeps_order(const struct worker *w)
 	return w->consumer->workers == 1;
 }
 
-/* Parks the messages that a quorum queue would soon drop. */
+/* Their outcomes hold only if their commits are safe. */
+static void flush_parked(struct worker *w, struct job *jobs, size_t n)
+{
+	struct err err;
+	if (w->session.db != NULL && inbox_flush(&w->session.inbox, &err) != RC_OK)
+		session_lost(w, &err);
+	for (size_t i = 0; w->session.db == NULL && i < n; i++)
+		leave_out(&jobs[i], OUTCOME_AGAIN);
+}
+
+/* Parks the messages that a quorum queue would soon drop.  The process may not live long, so they
+ * share one wait for the disk, except behind a pooler. */
 static void park_near_limit(struct worker *w, struct job *jobs, size_t n)
 {
+	const bool is_async = n > 1 && w->consumer->database->prepared_statements;
 	bool has_parked = false;
 	for (size_t i = 0; i < n; i++) {
 		struct job *job = &jobs[i];
@@ -118,14 +130,17 @@ static void park_near_limit(struct worker *w, struct job *jobs, size_t n)
 			park.state = PARK_STATE_WAITING;
 			park.reason = PARK_REDELIVERED;
 			park.detail = "the queue would soon drop it";
+			park.is_async = is_async;
 			enum outcome v = parking_store(w, job, &park);
 			leave_out(job, v == OUTCOME_PARKED ? OUTCOME_PARKED_DUE : v);
 			has_parked = true;
 		} else if (has_parked && keeps_order(w)) {
 			leave_out_all(job, n - i);
-			return;
+			break;
 		}
 	}
+	if (has_parked && is_async)
+		flush_parked(w, jobs, n);
 }
 
 static void park_failed(struct worker *w, struct job *job, int before)

@@ -108,9 +108,9 @@ START_TEST(messages_near_the_limit_are_parked_during_a_stop)
 }
 END_TEST
 
-static void send_waiting(const char *id)
+static void send_waiting(const char *file, const char *id)
 {
-	AUTO(free) char *act = xasprintf("wait:%s/%s", w.dir, id);
+	AUTO(free) char *act = xasprintf("wait:%s/%s", w.dir, file);
 	publish(&w, w.queue, &(struct msg){.id = id, .act = act});
 }
 
@@ -123,20 +123,59 @@ static void let_go(const char *id)
 START_TEST(a_start_holds_few_deliveries_until_it_has_finished_some)
 {
 	begin("few", 0, 0);
-	config_main(&w, "    batch: {max: 1}\n    prefetch: 100\n");
-	send_waiting("first");
+	config_main(&w, "    workers: 2\n    batch: {max: 1}\n    prefetch: 100\n");
+	send_waiting("first", "a");
+	send_waiting("first", "b");
 	publish_many(&w, w.queue, "before", 30);
-	send_waiting("second");
+	send_waiting("second", "c");
+	send_waiting("second", "d");
 	publish_many(&w, w.queue, "behind", 200);
 	daemon_start_main(&w, &d);
 	WAIT_FOR(queue_state(w.queue).unacked == 10, 30);
 	let_go("first");
 	WAIT_FOR(queue_state(w.queue).unacked >= 100 && queue_state(w.queue).consumers == 1, 30);
 	let_go("second");
-	all_once(&w, 232);
+	all_once(&w, 234);
 	ck_assert_int_eq(log_lines(&d, "event=consuming"), 1);
 	ck_assert_int_eq(log_lines(&d, "event=connected"), 1);
 	world_end(&w);
+}
+END_TEST
+
+/* The second life ends before it has finished anything; the last ones find all near the limit. */
+START_TEST(restarts_keep_the_order_of_a_quorum_queue)
+{
+	static const char *const options[] = {
+		"", "    workers: 2\n    order: {entity: routing_key}\n"};
+	for (int i = 0; i < 2; i++) {
+		AUTO(buf) struct buf expected = {0};
+		begin(i == 0 ? "one_worker" : "entity", 0, 0);
+		send_waiting("go", "first");
+		buf_add_str(&expected, "first");
+		for (int k = 0; k < 60; k++) {
+			AUTO(free) char *id = xasprintf("m%d", k);
+			publish_text(&w, id, "x");
+			buf_addf(&expected, " %s", id);
+		}
+		publish_confirm(&w);
+		ck_assert_int_eq(requeue_messages(&w, w.queue), 61);
+		config_main(&w, "    crash_limit: 1000\n%s", options[i]);
+		for (int life = 0; life < (i == 0 ? 2 : LIMIT / 2); life++) {
+			daemon_start(&w, "inboxd", &d);
+			WAIT_FOR(queue_state(w.queue).unacked >= 10 || parked(&w, NULL) != 0, 30);
+			ck_assert_int_eq(kill(d.pid, SIGKILL), 0);
+			(void)daemon_wait(&d, 30);
+			WAIT_FOR(session_size(&d) == 0 && queue_state(w.queue).consumers == 0, 30);
+		}
+		let_go("go");
+		daemon_start(&w, "inboxd", &d);
+		WAIT_FOR(
+			(sql(&w, "UPDATE parked SET next_at = now() WHERE next_at > now() + '5 s'"),
+				effects(&w) == 61),
+			90);
+		ck_assert_str_eq(effects_in_order(&w), buf_str(&expected));
+		world_end(&w);
+	}
 }
 END_TEST
 
@@ -147,6 +186,7 @@ START_TEST(a_queue_that_ends_with_its_last_consumer_outlives_a_start)
 	ck_assert_ptr_nonnull(amqp_queue_declare(
 		w.broker, 2, amqp_cstring_bytes(w.queue), 0, 1, 0, 1, amqp_empty_table));
 	publish_many(&w, w.queue, "m", MESSAGES);
+	config_main(&w, "    workers: 2\n");
 	daemon_start_main(&w, &d);
 	all_once(&w, MESSAGES);
 	world_end(&w);
@@ -183,7 +223,7 @@ START_TEST(a_single_active_consumer_goes_on_after_its_start)
 	for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
 		declare_single_active(types[i], types[i]);
 		publish_many(&w, w.queue, "m", MESSAGES);
-		config_main(&w, "%s", "");
+		config_main(&w, "    workers: 2\n");
 		daemon_start(&w, "inboxd", &d);
 		publish_until_done(MESSAGES, MESSAGES);
 	}
@@ -286,6 +326,7 @@ UNIT_SUITE_TIMEOUT(400, "integration/delivery_limit", quick_stops_drop_nothing,
 	quick_kills_drop_nothing, nor_do_both_if_all_messages_are_near_the_limit,
 	messages_near_the_limit_are_parked_during_a_stop,
 	a_start_holds_few_deliveries_until_it_has_finished_some,
+	restarts_keep_the_order_of_a_quorum_queue,
 	a_queue_that_ends_with_its_last_consumer_outlives_a_start,
 	a_single_active_consumer_goes_on_after_its_start,
 	the_next_one_goes_on_when_its_breaker_opens,

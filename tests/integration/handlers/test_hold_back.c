@@ -200,7 +200,8 @@ START_TEST(an_outage_beyond_the_consumer_timeout_costs_one_delivery)
 			environment("INBOXD_TEST_AMQP_URI"));
 	config_write(&w, "inboxd", broker,
 		"  main:\n    queue: %s\n    handler: http\n    handler_timeout: 1s\n"
-		"    prefetch: 20\n    breaker: {pause: 300ms}\n" HTTP "      idempotent: true\n",
+		"    workers: 2\n    prefetch: 20\n    breaker: {pause: 300ms}\n" HTTP
+		"      idempotent: true\n",
 		w.queue);
 	publish_all(20, "closed:429");
 	daemon_start_main(&w, &d);
@@ -210,6 +211,30 @@ START_TEST(an_outage_beyond_the_consumer_timeout_costs_one_delivery)
 	ck_assert_int_le(queue_state(w.queue).unacked, 1);
 	sql(&w, "INSERT INTO go DEFAULT VALUES");
 	all_once(&w, 20);
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(nor_does_it_change_the_order_of_a_quorum_queue)
+{
+	world_begin(&w, "heldquorum");
+	queue_delete(&w, w.queue);
+	queue_declare(&w, w.queue, "quorum");
+	endpoint_start(&w, NULL);
+	AUTO(free) char *broker =
+		xasprintf("brokers: {main: {uri: \"%s\", consumer_timeout: 2s}}\n",
+			environment("INBOXD_TEST_AMQP_URI"));
+	config_write(&w, "inboxd", broker,
+		"  main:\n    queue: %s\n    handler: http\n    handler_timeout: 1s\n"
+		"    order: {entity: routing_key}\n" HTTP "      idempotent: true\n",
+		w.queue);
+	for (char id[] = "a"; id[0] <= 'h'; id[0]++)
+		publish_text(&w, id, "closed:429:2");
+	daemon_start_main(&w, &d);
+	WAIT_FOR(log_lines(&d, "event=given_back") >= 2, 60);
+	sql(&w, "INSERT INTO go DEFAULT VALUES");
+	WAIT_FOR(pass_time() && effects(&w) == 8, 90);
+	ck_assert_str_eq(effects_in_order(&w), "a b c d e f g h");
 	world_end(&w);
 }
 END_TEST
@@ -267,5 +292,6 @@ UNIT_SUITE_TIMEOUT(300, "integration/hold_back",
 	messages_that_are_always_refused_neither_fail_nor_stop_the_others,
 	a_long_hold_is_a_state_that_keeps_no_delivery_and_delays_no_stop,
 	an_outage_beyond_the_consumer_timeout_costs_one_delivery,
+	nor_does_it_change_the_order_of_a_quorum_queue,
 	retry_after_makes_a_delay_longer_and_never_shorter, a_trial_says_retry_and_does_not_wait,
 	a_handler_in_c_holds_back_from_inside_a_batch)

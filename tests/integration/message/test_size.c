@@ -101,7 +101,6 @@ END_TEST
 START_TEST(a_queue_far_larger_than_prefetch_is_worked_off_within_prefetch_and_memory)
 {
 	enum { N = 4000, SIZE = 20000, PREFETCH = 400, ROOM_KIB = 16 * 1024, LOCK = 17 };
-	enum { FIRST = 10 }; /* what a new connection takes before the whole prefetch */
 	struct world w;
 	struct daemon d;
 	char *data = noise(SIZE);
@@ -126,18 +125,18 @@ START_TEST(a_queue_far_larger_than_prefetch_is_worked_off_within_prefetch_and_me
 
 	sql(&w, "SELECT pg_advisory_lock(%d)", LOCK);
 	daemon_start(&w, "inboxd", &d);
-	WAIT_FOR(queue_state(w.queue).unacked >= PREFETCH, 40);
+	WAIT_FOR(queue_state(w.queue).unacked == PREFETCH, 20);
 	WAIT_FOR(sql_int(&w,
 			 "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'inboxd "
 			 "main' AND wait_event_type = 'Lock'") == 1,
 		20);
-	ck_assert_int_ge(queue_state(w.queue).ready, N - PREFETCH - FIRST);
+	ck_assert_int_eq(queue_state(w.queue).ready, N - PREFETCH);
 	sql(&w, "SELECT pg_advisory_unlock(%d)", LOCK);
 	int most = 0;
 	WAIT_FOR((most = at_least(most, queue_state(w.queue).unacked), effects(&w) == N + 1), 60);
 	all_once(&w, N + 1);
 	ck_assert_int_gt(most, PREFETCH / 4);
-	ck_assert_int_le(most, PREFETCH + FIRST);
+	ck_assert_int_le(most, PREFETCH);
 	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM effect WHERE size <> %d", SIZE), 0);
 	assert_memory_lt(
 		memory_kib(role_pid(&d, "inboxd: consumer main"), true) - consumer, ROOM_KIB);

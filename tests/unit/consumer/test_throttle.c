@@ -126,7 +126,26 @@ START_TEST(the_prefetch_is_that_of_probation_unless_breaker_or_hold_allow_less)
 }
 END_TEST
 
+START_TEST(with_an_order_to_keep_no_connection_begins_with_a_part_of_the_prefetch)
+{
+	begin();
+	config.workers = 1;
+	throttle_init(&t, &config, &slot, 1);
+	open_breaker();
+	ck_assert_uint_eq(throttle_prefetch(&t, 0, true, NOW_MS), 0);
+	ck_assert_uint_eq(throttle_prefetch(&t, 0, true, NOW_MS + PAUSE_MS), 100);
+	probation_update(
+		&t.probation, &(struct probation_facts){.now_ms = NOW_MS, .is_consuming = true});
+	ck_assert_uint_eq(throttle_prefetch(&t, 0, true, NOW_MS + PAUSE_MS), 1);
+	throttle_connection_ended(&t, false, NOW_MS);
+	ck_assert_uint_eq(throttle_prefetch(&t, 0, true, NOW_MS + PAUSE_MS), 100);
+	probation_update(&t.probation, &(struct probation_facts){.is_needless = true});
+	ck_assert_uint_eq(throttle_prefetch(&t, 0, true, NOW_MS + PAUSE_MS), 1);
+}
+END_TEST
+
 UNIT_SUITE("consumer/throttle",
+	with_an_order_to_keep_no_connection_begins_with_a_part_of_the_prefetch,
 	each_newly_parked_message_is_counted_but_only_failures_open_the_breaker,
 	the_count_of_the_database_replaces_our_own,
 	a_retry_that_is_done_closes_an_open_breaker_but_ends_no_row_of_failures,
