@@ -111,6 +111,15 @@ BEGIN
     WHERE p.name = 'x-stream-offset' ORDER BY p.ordinality DESC LIMIT 1);
 END $$;
 
+-- Whether a message was parked before an operator accepted other rules.  Then its key may be that of another message
+-- today.  But one whose effect outside may have happened keeps the key that the other side knows.
+CREATE OR REPLACE FUNCTION @schema@.has_old_key(p_consumer integer, p_key bytea, p_parked_at timestamptz) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
+BEGIN
+  RETURN EXISTS (SELECT FROM @schema@.consumer c WHERE c.id = p_consumer AND c.accepted_at > p_parked_at) AND
+    NOT EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key);
+END $$;
+
 -- The work of a parked message is committed with this transaction, or was before.  Deletes its row if it still has this
 -- token, and the rows of its copies, which are duplicates now.  Discarded ones stay, as always.
 CREATE OR REPLACE FUNCTION @schema@.finish_parked(p_id bigint, p_token bigint) RETURNS SETOF bigint
@@ -125,7 +134,7 @@ BEGIN
     DELETE FROM @schema@.parked WHERE id = ANY (ARRAY(
       SELECT x.id FROM @schema@.parked x
       WHERE x.consumer = r.consumer AND x.key = r.key AND x.state || '' <> 'discarded' AND
-        @schema@.plain_fingerprint(x.fingerprint) = r.fingerprint
+        @schema@.plain_fingerprint(x.fingerprint) = r.fingerprint AND NOT @schema@.has_old_key(x.consumer, x.key, x.parked_at)
       FOR UPDATE SKIP LOCKED));
   END IF;
 END $$;

@@ -156,10 +156,14 @@ BEGIN
   IF p_parked IS NULL THEN
     INSERT INTO @schema@.parked (consumer, state, reason, detail, sqlstate, attempts, crashes,
       next_at, key, fingerprint, queue, exchange, routing_key, redelivered, properties, body,
-      body_size, entity, place, entry)
+      body_size, entity, place, entry, revision)
     VALUES (p_consumer, v_state, p_reason, p_detail, p_sqlstate, p_attempts, p_crashes, v_next_at,
       p_key, v_stored, p_queue, p_exchange, p_routing_key, p_redelivered, p_properties,
-      p_body, p_body_size, p_entity, v_place, nullif(current_setting('inboxd.entry', true), ''))
+      p_body, p_body_size, p_entity, v_place, nullif(current_setting('inboxd.entry', true), ''),
+      -- Whatever has run keeps its idempotency key, also when earlier contents change.
+      CASE WHEN p_attempts > 0 OR p_reason IN ('unknown', 'held_back') THEN coalesce(
+        (SELECT x.revision FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key),
+        @schema@.revision_of(p_consumer, p_key, 0)) END)
     RETURNING parked.id, parked.state INTO id, v_state;
   ELSE
     UPDATE @schema@.parked x
@@ -181,8 +185,7 @@ END $$;
 -- or failed, and is returned before the one that was taken, which still is waiting.  If no row is waiting, none was
 -- taken.  A message whose key is busy is due again a little later, so that the messages behind it can run.
 --
--- A message that was parked before an operator accepted other rules is returned without key, so that the caller finds
--- it anew.  One whose effect outside may have happened keeps the key that the other side knows.
+-- A message that has_old_key is returned without key, so that the caller finds it anew.
 --
 -- Messages of the other entries are left to them.  All others belong to the caller's entry from now on: theirs may
 -- have another name, or be gone.
@@ -222,17 +225,16 @@ BEGIN
         CONTINUE;
       END IF;
       v_unanswered := r.run_token IS NOT DISTINCT FROM r.token;
+      v_is_old := @schema@.has_old_key(p_consumer, r.key, r.parked_at);
       SELECT x.fingerprint INTO v_committed FROM @schema@.inbox x
-      WHERE p_by_inbox AND x.consumer = p_consumer AND x.key = r.key;
+      WHERE p_by_inbox AND NOT v_is_old AND x.consumer = p_consumer AND x.key = r.key;
       IF v_committed IS NOT NULL AND NOT @schema@.fingerprints_differ(v_committed, r.fingerprint) THEN
         PERFORM @schema@.finish_parked(r.id, r.token);
         CONTINUE;
       END IF;
-      v_is_old := r.parked_at < (SELECT c.accepted_at FROM @schema@.consumer c WHERE c.id = p_consumer) AND
-        NOT EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = r.key);
       v_token := nextval('@schema@.parked_token');
       r.state := 'failed';
-      IF v_committed IS NOT NULL AND v_is_old IS NOT TRUE THEN
+      IF v_committed IS NOT NULL THEN
         r.state := 'mismatch';
         r.reason := 'mismatch';
         r.detail := 'the key is known with other content';
@@ -263,7 +265,7 @@ BEGIN
             changed_at = clock_timestamp()
         WHERE x.id = r.id
         RETURNING x.* INTO r;
-        r.key := CASE WHEN v_is_old IS NOT TRUE THEN r.key END;
+        r.key := CASE WHEN NOT v_is_old THEN r.key END;
         r.fingerprint := @schema@.plain_fingerprint(r.fingerprint);
         RETURN NEXT r;
         RETURN;

@@ -214,13 +214,6 @@ static bool says_busy(const struct request *r)
 	return r->status == 429 || r->status == 503;
 }
 
-static enum meaning default_meaning(
-	const struct inboxd_host *host, struct inboxd_call *call, const struct request *r)
-{
-	bool may_repeat = r->status == 503 && host->option_number(call, "idempotent") == 1;
-	return may_repeat ? RETRY : usual_meaning(r);
-}
-
 static int64_t configured_meaning(
 	const struct inboxd_host *host, struct inboxd_call *call, const struct request *r)
 {
@@ -232,8 +225,7 @@ static enum meaning meaning_of(
 	const struct inboxd_host *host, struct inboxd_call *call, const struct request *r)
 {
 	int64_t configured = configured_meaning(host, call, r);
-	enum meaning m =
-		configured >= 0 ? (enum meaning)configured : default_meaning(host, call, r);
+	enum meaning m = configured >= 0 ? (enum meaning)configured : usual_meaning(r);
 	/* No 5xx proves that nothing has happened.  So we ask wherever we can. */
 	if (m == RETRY && r->status >= 500 && can_ask(host, call))
 		return UNKNOWN;

@@ -10,8 +10,9 @@ static struct daemon d;
 
 /* The key of a case is its name.  Its steps are a letter and a body, which is read by the number of
  * the request: p publishes, q too, with a further header, e edits the newest parked message, h
- * edits only its routing key, r retries it, o marks all as parked by an earlier release, x deletes
- * those that are discarded, and u leaves the lease of a daemon that has died in the call.
+ * edits only its routing key, r retries it, f the first one, o marks all as parked by an earlier
+ * release, x deletes those that are discarded, and u leaves the lease of a daemon that has died in
+ * the call.
  *
  * keys: a letter for the idempotency key of each request. */
 static const struct {
@@ -32,6 +33,11 @@ static const struct {
 	{"no refusal, then one", {"pstatus:500", "pstatus:422", "ework"}, "aaaa"},
 	{"refused, then none", {"pstatus:400", "estatus:500", "ework"}, "abbb"},
 	{"unknown before", {"pdrop status:401", "ework"}, "aaa"},
+	{"503 before", {"pstatus:503 status:401", "ework"}, "aaa"},
+	{"503 before a resend", {"pstatus:503 status:401 work", "qstatus:503 status:401 work"},
+		"aaa"},
+	{"original runs again", {"pstatus:400 - status:500", "p- status:400 - - work", "f", "r"},
+		"abaab"},
 	{"daemon died", {"u", "pstatus:401", "ework"}, "aa"},
 	{"daemon died, retry", {"u", "pstatus:401", "r", "ework"}, "aaa"},
 	{"daemon died, busy", {"u", "pstatus:429 status:401", "ework"}, "aaa"},
@@ -57,6 +63,8 @@ static void take_step(const char *name, const char *step)
 			&w, "SELECT refused FROM parked_edit(%s, NULL, NULL, NULL, 'x')", newest);
 	else if (step[0] == 'r')
 		refused = sql_text(&w, "SELECT parked_retry(%s)", newest);
+	else if (step[0] == 'f')
+		refused = sql_text(&w, "SELECT parked_retry(min(id)) FROM parked WHERE %s", own);
 	else if (step[0] == 'u')
 		sql(&w,
 			"INSERT INTO in_progress (consumer, key, fingerprint, token, until, "

@@ -349,8 +349,36 @@ START_TEST(parked_messages_follow_a_changed_key_rule)
 }
 END_TEST
 
+/* The old key of one message is the new key of another one. */
+START_TEST(a_key_of_the_old_rule_makes_no_parked_message_a_duplicate)
+{
+	static const char *const rules[][2] = {{"body", "[json:/n]"}, {"none", "none"}};
+	for (int i = 0; i < 2; i++) {
+		world_begin(&w, i == 0 ? "other_rules" : "no_fingerprint");
+		config_main(&w, "    fingerprint: %s\n", rules[i][0]);
+		daemon_start_main(&w, &d);
+		send_gated("7", "{\"id\": \"500\", \"n\": 1}");
+		WAIT_FOR(parked(&w, "rejected") == 1, 30);
+		ck_assert_int_eq(daemon_stop(&d), 0);
+		config_main(&w, "    key: json:/id\n    fingerprint: %s\n", rules[i][1]);
+		inboxctl_ok(&w, ARGS("consumers", "accept", "main"));
+		daemon_start(&w, "inboxd", &d);
+		publish_text(&w, "other", "{\"id\": \"7\", \"n\": 2}");
+		WAIT_FOR(effects(&w) == 1, 30);
+		mend();
+		ck_assert_int_eq(
+			sql_int(&w, "SELECT count(*) FROM parked WHERE parked_retry(id) IS NULL"),
+			1);
+		WAIT_FOR(parked(&w, NULL) == 0, 30);
+		ck_assert_int_eq(effects(&w), 2);
+		world_end(&w);
+	}
+}
+END_TEST
+
 UNIT_SUITE_TIMEOUT(240, "integration/copies", the_promises_hold_with_a_classic_queue,
 	the_promises_hold_with_a_quorum_queue, the_promises_hold_with_a_stream,
 	each_part_counts_but_not_what_the_broker_adds,
 	a_discarded_message_does_not_run_when_its_stream_is_read_again,
-	parked_messages_follow_a_changed_key_rule)
+	parked_messages_follow_a_changed_key_rule,
+	a_key_of_the_old_rule_makes_no_parked_message_a_duplicate)
