@@ -79,6 +79,25 @@ BEGIN
     ORDER BY m.n, l.turn LIMIT p_most);
 END $$;
 
+-- The newest untried messages of the lane whose messages are being refused, the last one first.  The broker may
+-- refuse them for a property, so nothing else tells a good one from the others.
+CREATE OR REPLACE FUNCTION @schema@.newest_outbox(p_broker text, p_held bigint[]) RETURNS bigint[]
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp
+SET enable_seqscan = off SET enable_sort = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
+DECLARE
+  c_lane CONSTANT bigint := (
+    SELECT @schema@.outbox_lane(o.exchange, o.is_answer, o.routing_key, NULL) FROM @schema@.outbox o
+    WHERE o.broker = p_broker AND o.attempts > 0 ORDER BY o.created_at LIMIT 1);
+BEGIN
+  RETURN ARRAY(
+    SELECT x.id FROM (
+      SELECT x.id, x.next_at FROM (
+        SELECT o.*, @schema@.outbox_lane(o.exchange, o.is_answer, o.routing_key, o.order_key) AS lane
+        FROM @schema@.outbox o WHERE o.broker = p_broker AND o.attempts = 0) x
+      WHERE x.lane BETWEEN c_lane AND c_lane ORDER BY x.lane DESC, x.id DESC LIMIT 4) x
+    WHERE x.next_at <= now() AND x.id NOT IN (SELECT unnest(p_held)));
+END $$;
+
 -- Whether a message for this broker is due.
 CREATE OR REPLACE FUNCTION @schema@.is_outbox_due(p_broker text) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
@@ -94,7 +113,7 @@ END $$;
 -- they are not looked at again and again.  One call puts off 1000 of them.
 --
 -- Messages go oldest first.  But if there are more than a call takes, and the oldest ones are held back or likely to
--- fail (p_are_failing), half of p_most goes to overtake_outbox.
+-- fail (p_are_failing), half of p_most goes to newest_outbox and overtake_outbox.
 --
 -- has_more: the next call may find messages, even if this one has found none
 -- waits_for: another publisher has the lease, and this is the first message that is due
@@ -148,7 +167,9 @@ BEGIN
   END IF;
   IF cardinality(v_followers) = c_followers OR (p_are_failing AND cardinality(ids) = p_most AND p_most > 0) THEN
     ids := ARRAY(
-      SELECT t.id FROM unnest(@schema@.overtake_outbox(p_broker, p_held, (p_most + 1) / 2) || ids) WITH ORDINALITY t (id, n)
+      SELECT t.id FROM unnest(
+        (@schema@.newest_outbox(p_broker, p_held))[:p_most / 2] ||
+        @schema@.overtake_outbox(p_broker, p_held, (p_most + 1) / 2) || ids) WITH ORDINALITY t (id, n)
       GROUP BY t.id ORDER BY min(t.n) LIMIT p_most);
   END IF;
 END $$;

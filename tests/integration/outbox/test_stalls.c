@@ -109,6 +109,8 @@ static const struct backlog {
 	{"no routes, same exchange", "'amq.direct', i::text, NULL, '{}'", GOOD, true},
 	{"missing exchanges", "'secret' || i, '', NULL, '{}'", GOOD, true},
 	{"wrong property", "'amq.direct', 'k', NULL, '{\"user_id\": \"secret\"}'", GOOD},
+	{"wrong property, same route", "'amq.direct', 'good', NULL, '{\"user_id\": \"secret\"}'",
+		GOOD, true},
 	{"one order key", "'amq.direct', 'good', 'key', '{}'", GOOD},
 	{"fifty order keys", "'amq.direct', 'good', (i % 50)::text, '{}'",
 		"'amq.direct', 'good', 'own', '{}'"},
