@@ -66,8 +66,11 @@ static void put_scalar(struct printing *p, const struct yaml_node *node, bool is
 
 static void put_name(struct printing *p, const char *name)
 {
+	const int n = (int)strcspn(name, "=: "); /* in {A=sesame} the value is a part of the name */
+	AUTO(free) char *masked =
+		p->is_masked && name[n] != '\0' ? xasprintf("%.*s" MASK, n + 1, name) : NULL;
 	buf_addf(p->out, "%*s", 2 * p->depth, "");
-	put_text(p->out, name);
+	put_text(p->out, masked != NULL ? masked : name);
 	buf_add_byte(p->out, ':');
 }
 

@@ -178,7 +178,7 @@ static void hide_query(char *query)
 }
 
 /* A password may contain any character that should have been escaped, so the host follows the last
- * "@".  A user without a password may be a token, except for a broker. */
+ * "@".  A user may be a token, except for a broker. */
 static void hide_url(char *text, bool is_broker)
 {
 	char *scheme_end = strstr(text, "://");
@@ -186,7 +186,7 @@ static void hide_url(char *text, bool is_broker)
 	char *query = user + strcspn(user, "?#"), *path = user + strcspn(user, "/?#");
 	char *colon = user + strcspn(user, ":@");
 	if (at != NULL && (at < path || colon < path)) {
-		char *from = *colon == ':' ? colon + 1 : is_broker ? at : user;
+		char *from = !is_broker ? user : *colon == ':' ? colon + 1 : at;
 		if (at > query) /* or the "@" belongs to the query */
 			at += strlen(at);
 		hide(from, (size_t)(at - from));
