@@ -169,6 +169,20 @@ static enum rc check_batches(struct findings *f, const struct config_consumer *c
 	return RC_OK;
 }
 
+/* inboxctl doctor has a check of its own, which also looks into the other databases. */
+static enum rc check_rival(
+	struct findings *f, struct inbox *inbox, const struct inbox_origin *origin, struct err *err)
+{
+	AUTO(buf) struct buf rival = {0};
+	if (f->form == FINDINGS_LOG && inbox_find_rival(inbox, origin, &rival, err) != RC_OK)
+		return err->rc;
+	const char *text = buf_str(&rival), *next = strchr(text, '\n');
+	if (next != NULL)
+		findings_add(f, FINDING_WARNING, "shared_queue", "%.*s" FINDING_NEXT "%s",
+			(int)(next - text), text, next + 1);
+	return RC_OK;
+}
+
 static void check_database(struct findings *f, const struct config_consumer *c, struct host *host,
 	const struct mq_place *place)
 {
@@ -195,6 +209,8 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 	if (rc == RC_OK && place->vhost[0] != '\0') {
 		db_conn_try(db, DB_READ_COMMITTED);
 		rc = inbox_register(&inbox, &origin, &err);
+		if (rc == RC_OK)
+			rc = check_rival(f, &inbox, &origin, &err);
 		db_conn_end_trial(db);
 	}
 	if (errors.size != 0)

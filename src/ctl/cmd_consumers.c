@@ -190,7 +190,9 @@ static int accept_consumer(struct ctl *ctl)
 	}
 	if (ctl_change(ctl, accept_sql, N_IDENTITY, new.args, &none, &err) != RC_OK)
 		ctl_fail_err(ctl, &err);
-	(void)fprintf(stderr, "accepted\n");
+	(void)fprintf(stderr,
+		"accepted; under another key, a copy of a message that is done takes effect "
+		"again\n");
 	return EX_OK;
 }
 
@@ -237,9 +239,10 @@ static int remove_consumer(struct ctl *ctl)
 	uint64_t keys = 0, report_at_ms = clock_ms() + REPORT_EVERY_MS;
 	struct err err;
 	refuse_configured(ctl, name);
-	(void)fputs("The consumer's keys, results, versions, offsets and discarded messages are "
-		    "deleted.\nIf it ever runs again, copies of its old messages take effect a "
-		    "second time.\n",
+	(void)fputs(
+		"This would delete the consumer's keys, results, versions, offsets and discarded "
+		"messages.\nIf it ever runs again, copies of its old messages take effect a "
+		"second time.\n",
 		stderr);
 	if (!((struct consumers_options *)ctl)->yes && !ctl_says_yes(""))
 		ctl_fail(ctl, CTL_NO, "nothing was done: add --yes");

@@ -179,12 +179,44 @@ enum rc inbox_register(struct inbox *x, const struct inbox_origin *origin, struc
 	const char *refused = db_result_text(res, 0, 1);
 	if (refused != NULL)
 		return err_set(err, RC_FATAL,
-			"consumer \"%s\" differs from its stored settings: %s; messages that are "
-			"done may then run again; if that is meant, run `inboxctl consumers accept "
-			"%s`",
+			"consumer \"%s\" differs from its stored settings: %s; to go on with this "
+			"configuration, although messages that are done may then run again, run "
+			"`inboxctl consumers accept %s`",
 			c->name, refused, c->name);
 	x->id = (int32_t)db_result_int(res, 0, 0);
 	x->key_form = (enum key_form)db_result_int(res, 0, 2);
+	return RC_OK;
+}
+
+/* Consumers of a stream each read all of it.  Those without the inbox have no keys to share. */
+enum rc inbox_find_rival(
+	struct inbox *x, const struct inbox_origin *origin, struct buf *ret, struct err *err)
+{
+	static const char sql[] =
+		"SELECT c.name FROM @.entry_view e JOIN @.consumer c ON c.id = e.consumer "
+		"WHERE e.vhost = $1::text AND e.queue = $2::text AND c.name <> $3::text AND NOT "
+		"@.is_other_broker(e.cluster, e.places, nullif($4::text, ''), "
+		"pg_catalog.string_to_array($5::text, ' ')) ORDER BY c.id LIMIT 1";
+	const struct config_consumer *c = x->consumer;
+	AUTO(result) struct db_result *res = NULL;
+	if (c->stream || !inbox_decides(x) || origin->places[0] == '\0')
+		return RC_OK;
+	inbox_send(x, END_QUICK, sql,
+		VALUES(value_text(origin->vhost), value_text(c->queue), value_text(c->identity),
+			value_text(origin->cluster), value_text(origin->places)),
+		&res);
+	if (inbox_wait(x, "looking for other consumers of the queue", err) != RC_OK)
+		return err->rc;
+	if (db_result_rows(res) == 0)
+		return RC_OK;
+	const char *other = db_result_text(res, 0, 0);
+	buf_addf(ret,
+		"consumer \"%s\" has the same queue, and its own keys and parked messages\n"
+		"if that is the old name of \"%s\", use `inboxctl consumers rename` before the new "
+		"one "
+		"runs, or set `identity: %s`; if another daemon runs it, give each a queue of its "
+		"own; if it is gone for good: `inboxctl consumers remove %s`",
+		other, c->name, other, other);
 	return RC_OK;
 }
 

@@ -76,7 +76,7 @@ static void advise(struct consumer *c)
 	case CONSUMER_HELD_BACK:
 		SAY(c->next,
 			"it goes on by itself, and no message loses an attempt; if this lasts, "
-			"look at the endpoint");
+			"look at the endpoint; a restart of the service ends the wait");
 		break;
 	case CONSUMER_PAUSING:
 		SAY(c->next, "wait for the messages that still run");

@@ -21,6 +21,7 @@ struct session {
 	bool is_standby_awaited;   /* FROM_DOWN was sent, because COMMIT waits for a standby */
 	int64_t server_since;      /* see struct inbox; of the last session */
 	bool has_server_restarted; /* between that one and the one before it */
+	bool has_found_rival;      /* and logged it: see inbox_find_rival */
 	struct buf origin_frame;
 	struct inbox_origin origin; /* in that frame; cluster NULL: TO_ORIGIN has not come */
 };

@@ -139,6 +139,27 @@ bool session_clean(struct worker *w)
 
 /* ---- the beginning of a session -------------------------------------------------------------- */
 
+/* No error: a consumer that begins anew under another name is allowed to. */
+static enum rc register_consumer(struct worker *w, struct err *err)
+{
+	struct session *s = &w->session;
+	AUTO(buf) struct buf rival = {0};
+	if (inbox_register(&s->inbox, &s->origin, err) != RC_OK ||
+		(!s->has_found_rival &&
+			inbox_find_rival(&s->inbox, &s->origin, &rival, err) != RC_OK))
+		return err->rc;
+	if (rival.size == 0)
+		return RC_OK;
+	const char *next = strchr(buf_str(&rival), '\n') + 1;
+	const struct bytes what = bytes_of(rival.data, (size_t)(next - buf_str(&rival)) - 1);
+	s->has_found_rival = true;
+	log_event(L_WARNING, "shared_queue", LS("queue", w->consumer->queue), LB("reason", what),
+		LS("next", next));
+	stats_set_error(
+		w->slot, "%.*s: see inboxctl doctor", (int)what.size, (const char *)what.data);
+	return RC_OK;
+}
+
 static enum rc log_in(struct worker *w, struct err *err)
 {
 	const struct config_consumer *c = w->consumer;
@@ -156,7 +177,7 @@ static enum rc log_in(struct worker *w, struct err *err)
 		return err->rc;
 	s->has_server_restarted = s->server_since != 0 && s->server_since != s->inbox.server_since;
 	s->server_since = s->inbox.server_since;
-	return w->trial.is_on ? RC_OK : inbox_register(&s->inbox, &s->origin, err);
+	return w->trial.is_on ? RC_OK : register_consumer(w, err);
 }
 
 /* Operators pause a consumer to change its tables, and the handler may not open meanwhile. */
@@ -248,7 +269,7 @@ void session_set_origin(struct worker *w, struct bytes payload)
 	s->origin.cluster = buf_str(&s->origin_frame);
 	s->origin.places = s->origin.cluster + strlen(s->origin.cluster) + 1;
 	s->origin.vhost = s->origin.places + strlen(s->origin.places) + 1;
-	if (s->db != NULL && inbox_register(&s->inbox, &s->origin, &err) != RC_OK)
+	if (s->db != NULL && register_consumer(w, &err) != RC_OK)
 		session_lost(w, &err);
 }
 

@@ -268,10 +268,13 @@ static void check_queue_of(const struct visit *v, const struct config_consumer *
 		findings_add(v->f, FINDING_WARNING, "shared_queue",
 			"database \"%s\" knows consumer \"%s\" with the same queue; if another "
 			"daemon runs it, each gets a part of the messages, and a copy takes effect "
-			"again" FINDING_NEXT
-			"give each consumer a queue of its own; if none runs it any more: inboxctl "
-			"consumers remove %s",
-			v->database->name, db_result_text(res, i, 0), db_result_text(res, i, 0));
+			"again" FINDING_NEXT "if that is this consumer's old name, `identity: %s` "
+					     "gives it those keys and "
+			"parked messages; if another daemon runs it, give each a queue of its own; "
+			"if "
+			"it is gone for good: inboxctl consumers remove %s",
+			v->database->name, db_result_text(res, i, 0), db_result_text(res, i, 0),
+			db_result_text(res, i, 0));
 }
 
 /* False if the broker does not answer, which another check reports. */

@@ -118,6 +118,18 @@ START_TEST(doctor_finds_the_consumer_of_another_daemon_on_the_queue)
 	HAS_SAID("warning [shared_queue]: consumer \"mail\": database \"default\" knows consumer "
 		 "\"sms\"");
 	ck_assert_int_eq(daemon_stop(&d), 0);
+	ck_assert_int_eq(log_lines(&d, "event=shared_queue"), 0);
+	AUTO(free) char *config = xasprintf("%s/inboxd.yaml", w.dir);
+	run_shell(&w,
+		"\"$INBOXD_TEST_BUILD/inboxd\" --check --connect -c \"$1\" 2>\"$1.out\" && "
+		"grep -q 'consumer \"sms\" has the same queue' \"$1.out\"",
+		config);
+	daemon_start(&w, "inboxd", &d);
+	WAIT_FOR(log_lines(&d, "event=shared_queue") == 1, 30);
+	WAIT_FOR(inboxctl(&w, "inboxd", ARGS("status")) == 0 &&
+			strstr(said, "\"sms\" has the same queue") != NULL,
+		30);
+	ck_assert_int_eq(daemon_stop(&d), 0);
 	sql(&w, "UPDATE consumer SET places = '{elsewhere:5672}'");
 	inboxctl_ok(&w, ARGS("doctor"));
 	world_end(&w);
