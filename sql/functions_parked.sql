@@ -29,6 +29,8 @@ $$;
 -- Only a committed inbox row decides between different contents of a key.  A parked row says something about its own
 -- message alone: see functions_copies.sql.
 --
+-- A delivery that has run with a lease has its revision (see revise_lease) in the setting inboxd.revision.
+--
 -- outcome: parked     the row was inserted, or the retry's row changed, with this state
 --          mismatch   the same, but the state is mismatch: work for other content of this key is committed
 --          unresolved the same, but the state is unresolved: see mark_unresolved
@@ -160,10 +162,7 @@ BEGIN
     VALUES (p_consumer, v_state, p_reason, p_detail, p_sqlstate, p_attempts, p_crashes, v_next_at,
       p_key, v_stored, p_queue, p_exchange, p_routing_key, p_redelivered, p_properties,
       p_body, p_body_size, p_entity, v_place, nullif(current_setting('inboxd.entry', true), ''),
-      -- Whatever has run keeps its idempotency key, also when earlier contents change.
-      CASE WHEN p_attempts > 0 OR p_reason IN ('unknown', 'held_back') THEN coalesce(
-        (SELECT x.revision FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key),
-        @schema@.revision_of(p_consumer, p_key, 0)) END)
+      nullif(current_setting('inboxd.revision', true), '')::bigint)
     RETURNING parked.id, parked.state INTO id, v_state;
   ELSE
     UPDATE @schema@.parked x

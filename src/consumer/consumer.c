@@ -32,7 +32,6 @@ enum {
 	STEP_EVERY_MS = 1000,
 	EVENTS_PER_STEP = 2000, /* read at most so many from the broker, then serve the workers */
 	READ_EVERY_MS = 2,      /* while no worker is free for new messages */
-	MOST_NEAR_LIMIT = 20,   /* in a batch: even a process that lives briefly gets some done */
 	HELD_SPARE = 10,        /* see consume */
 };
 
@@ -508,8 +507,6 @@ static void give_batch(
 {
 	uint64_t bytes = 0;
 	const uint8_t near_limit = d->flags & ITEM_NEAR_LIMIT;
-	if (near_limit != 0 && limit > MOST_NEAR_LIMIT)
-		limit = MOST_NEAR_LIMIT;
 	workers_begin_batch(p);
 	do {
 		const struct item item = window_item(&c->window, d);

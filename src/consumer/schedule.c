@@ -112,10 +112,15 @@ static struct assignment assign_delivery(struct schedule *s, const struct schedu
 		return nothing;
 	if (d->must_park)
 		return (struct assignment){.task = TASK_PARK, .first = d};
+	/* They are only parked, with one commit, whatever the handler allows. */
+	if ((d->flags & ITEM_NEAR_LIMIT) != 0)
+		return (struct assignment){.task = TASK_BATCH,
+			.first = d,
+			.limit = (uint32_t)dispatch_largest_batch(1)};
 	const struct dispatch_facts facts = dispatch_facts_of(s, f, d);
 	if (dispatch_must_wait(&s->dispatch, &facts))
 		return nothing;
-	uint32_t limit = may_run(s, f, d) ? dispatch_batch_limit(&s->dispatch, &facts) : 1;
+	uint32_t limit = dispatch_batch_limit(&s->dispatch, &facts);
 	return (struct assignment){.task = TASK_BATCH, .first = d, .limit = limit};
 }
 

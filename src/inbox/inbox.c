@@ -58,8 +58,7 @@ void inbox_queue_end(struct inbox *x, enum inbox_end end)
 	db_queue_commit(x->db);
 }
 
-void inbox_send(struct inbox *x, enum inbox_end end, const char *sql, size_t n,
-	const struct db_value *args, struct db_result **ret)
+void inbox_queue_begin(struct inbox *x)
 {
 	/* See sql/functions_parked.sql. */
 	static const char entry_sql[] = "SELECT pg_catalog.set_config('inboxd.entry', $1, true), "
@@ -75,10 +74,21 @@ void inbox_send(struct inbox *x, enum inbox_end end, const char *sql, size_t n,
 	if (c->other_entries != NULL || strcmp(c->identity, c->name) != 0)
 		inbox_queue(x, entry_sql, VALUES(value_text(c->name), value_text(c->other_entries)),
 			NULL);
-	inbox_queue(x, sql, n, args, ret);
+}
+
+void inbox_send_end(struct inbox *x, enum inbox_end end)
+{
 	inbox_queue_end(x, end);
 	db_sync(x->db);
 	FAULT("own-commit-sent");
+}
+
+void inbox_send(struct inbox *x, enum inbox_end end, const char *sql, size_t n,
+	const struct db_value *args, struct db_result **ret)
+{
+	inbox_queue_begin(x);
+	inbox_queue(x, sql, n, args, ret);
+	inbox_send_end(x, end);
 }
 
 enum rc inbox_wait(struct inbox *x, const char *doing, struct err *err)

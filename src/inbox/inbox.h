@@ -138,7 +138,8 @@ struct park {
 	const char *sqlstate;
 	uint32_t attempts, crashes;
 	uint64_t delay_ms;
-	bool is_async;                /* its commit is safe only after inbox_flush */
+	bool has_revision; /* it has run with a lease, and keeps that idempotency key */
+	int64_t revision;
 	int64_t parked, parked_token; /* of a retry; parked 0: a delivery */
 };
 
@@ -148,6 +149,11 @@ struct park {
  * passed it. */
 enum rc inbox_park(struct inbox *x, const struct park *park, enum park_outcome *ret,
 	int64_t *ret_id, struct err *err) MUST_CHECK;
+
+/* Parks n deliveries that are not of a stream, with one commit.  It does so only if each is then
+ * PARK_PARKED or PARK_PRESENT; otherwise *ret_is_done is false, and nothing has changed. */
+enum rc inbox_park_all(struct inbox *x, const struct park *parks, size_t n, enum park_outcome *ret,
+	bool *ret_is_done, struct err *err) MUST_CHECK;
 
 /* After PARK_DUPLICATE: writes the stored result as its answer, committed. */
 enum rc inbox_answer_again(

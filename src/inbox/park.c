@@ -7,8 +7,8 @@
 #include "base/fd.h"
 #include "inbox/stream.h"
 
-enum rc inbox_wait_for_outcome(struct inbox *x, const char *doing, struct db_result *const *res,
-	enum park_outcome *ret, struct err *err)
+static enum rc read_outcome(
+	const struct db_result *res, const char *doing, enum park_outcome *ret, struct err *err)
 {
 	static const char *const names[] = {
 		[PARK_PARKED] = "parked",
@@ -22,25 +22,25 @@ enum rc inbox_wait_for_outcome(struct inbox *x, const char *doing, struct db_res
 		[PARK_AGAIN] = "again",
 		[PARK_FAILED] = "failed",
 	};
-	if (inbox_wait(x, doing, err) != RC_OK)
-		return err->rc;
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
-		if (bytes_equal(db_result_value(*res, 0, 0), bytes_str(names[i]))) {
+		if (bytes_equal(db_result_value(res, 0, 0), bytes_str(names[i]))) {
 			*ret = (enum park_outcome)i;
 			return RC_OK;
 		}
 	return err_set(err, RC_FATAL, "%s: the answer of the schema is not known", doing);
 }
 
-/* Where the transaction stays open, the body follows. */
-static enum rc run_park(struct inbox *x, const struct park *p, enum inbox_end end,
-	enum park_outcome *ret, int64_t *ret_id, struct err *err)
+enum rc inbox_wait_for_outcome(struct inbox *x, const char *doing, struct db_result *const *res,
+	enum park_outcome *ret, struct err *err)
+{
+	return inbox_wait(x, doing, err) == RC_OK ? read_outcome(*res, doing, ret, err) : err->rc;
+}
+
+static void queue_park(struct inbox *x, const struct park *p, bool has_body, struct db_result **ret)
 {
 	static const char sql[] = "SELECT * FROM @.park($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, "
 				  "$11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21)";
-	AUTO(result) struct db_result *res = NULL;
 	const struct message *m = p->message;
-	bool has_body = end != END_LATER;
 	const struct db_value none = {0};
 	const struct db_value args[] = {
 		VALUE_INT(x->id),
@@ -65,8 +65,21 @@ static enum rc run_park(struct inbox *x, const struct park *p, enum inbox_end en
 		VALUE_INT(inbox_decides(x)),
 		value_key(p->entity),
 	};
-	inbox_send(x, p->offsets.to != 0 ? END_LATER : end, sql, sizeof args / sizeof args[0], args,
-		&res);
+	inbox_queue(x, sql, sizeof args / sizeof args[0], args, ret);
+}
+
+/* Where the transaction stays open, the body follows. */
+static enum rc run_park(struct inbox *x, const struct park *p, enum inbox_end end,
+	enum park_outcome *ret, int64_t *ret_id, struct err *err)
+{
+	AUTO(result) struct db_result *res = NULL;
+	inbox_queue_begin(x);
+	if (p->has_revision)
+		inbox_queue(x,
+			"SELECT pg_catalog.set_config('inboxd.revision', $1::bigint::text, true)",
+			VALUES(VALUE_INT(p->revision)), NULL);
+	queue_park(x, p, end != END_LATER, &res);
+	inbox_send_end(x, p->offsets.to != 0 ? END_LATER : end);
 	FAULT("park-sent");
 	if (inbox_wait_for_outcome(x, "parking", &res, ret, err) != RC_OK)
 		return err->rc;
@@ -79,7 +92,40 @@ enum rc inbox_park(struct inbox *x, const struct park *park, enum park_outcome *
 	int64_t *ret_id, struct err *err)
 {
 	FAULT("before-park");
-	return run_park(x, park, park->is_async ? END_QUICK : END_SAFE, ret, ret_id, err);
+	return run_park(x, park, END_SAFE, ret, ret_id, err);
+}
+
+static bool are_stored(const enum park_outcome *outcomes, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		if (outcomes[i] != PARK_PARKED && outcomes[i] != PARK_PRESENT)
+			return false;
+	return true;
+}
+
+enum rc inbox_park_all(struct inbox *x, const struct park *parks, size_t n, enum park_outcome *ret,
+	bool *ret_is_done, struct err *err)
+{
+	AUTO(free) struct db_result **res = xcalloc(n, sizeof(struct db_result *));
+	FAULT("before-park");
+	inbox_queue_begin(x);
+	for (size_t i = 0; i < n; i++)
+		queue_park(x, &parks[i], true, &res[i]);
+	db_sync(x->db);
+	enum rc rc = inbox_wait(x, "parking", err);
+	for (size_t i = 0; i < n; i++) {
+		if (rc == RC_OK)
+			rc = read_outcome(res[i], "parking", &ret[i], err);
+		db_result_free(res[i]);
+	}
+	*ret_is_done = rc == RC_OK && are_stored(ret, n);
+	if (!*ret_is_done) {
+		inbox_abandon(x);
+		return rc;
+	}
+	inbox_send_end(x, END_SAFE);
+	FAULT("park-sent");
+	return inbox_wait(x, "parking", err);
 }
 
 enum rc inbox_park_begin(

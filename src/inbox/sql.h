@@ -39,6 +39,9 @@ void inbox_queue_end(struct inbox *x, enum inbox_end end);
 /* Sends one statement in a transaction of its own; inbox_wait follows. */
 void inbox_send(struct inbox *x, enum inbox_end end, const char *sql, size_t n,
 	const struct db_value *args, struct db_result **ret);
+/* The two halves of inbox_send, for several statements. */
+void inbox_queue_begin(struct inbox *x);
+void inbox_send_end(struct inbox *x, enum inbox_end end);
 /* db_sync_end.  After a failure no transaction is open, and `doing` (may be NULL) is in err. */
 enum rc inbox_wait(struct inbox *x, const char *doing, struct err *err) MUST_CHECK;
 /* inbox_wait for a function that decides about a parked message; its answer comes to *res. */

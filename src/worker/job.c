@@ -82,6 +82,8 @@ struct park job_to_park(const struct job *job)
 		.entity = buf_bytes(&job->own_entity.name),
 		.offsets = job->item.offsets,
 		.crashes = job->item.crashes,
+		.has_revision = job->has_revision,
+		.revision = job->revision,
 		.parked = job->parked,
 		.parked_token = job->parked_token,
 	};

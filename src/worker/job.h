@@ -39,6 +39,7 @@ struct job {
 	bool is_mismatch;             /* an effect for other content of its key may have happened */
 	bool was_refused;             /* it may be parked because the other side was busy */
 	bool has_met_unknown;         /* it is a delivery, and an earlier call had no outcome */
+	bool has_revision;            /* it has had a lease */
 	int64_t revision;             /* see struct host_item */
 	uint64_t wait_ms;             /* until a lease of its key is over; 0: none is known */
 	struct entity *entity; /* own_entity of the first job with the same name; NULL: none */

@@ -3,6 +3,7 @@
 #include "worker/parking.h"
 
 #include "base/fault.h"
+#include "base/fd.h"
 #include "base/utf8.h"
 #include "worker/outcome.h"
 #include "worker/session.h"
@@ -120,6 +121,15 @@ enum outcome parking_conclude(
 	return OUTCOME_AGAIN;
 }
 
+/* Versions keep the order by themselves, unless an effect may be there without its version. */
+static struct bytes entity_to_hold(const struct worker *w, const struct park *park)
+{
+	bool has_version = w->consumer->order.version.text != NULL;
+	return has_version && !w->traits->has_perform && park->reason != PARK_BEHIND
+		? bytes_of(NULL, 0)
+		: park->entity;
+}
+
 enum outcome parking_store(struct worker *w, const struct job *job, const struct park *park)
 {
 	struct err err;
@@ -131,11 +141,7 @@ enum outcome parking_store(struct worker *w, const struct job *job, const struct
 		return OUTCOME_AGAIN;
 	utf8_clean(bytes_str(park->detail != NULL ? park->detail : ""), detail, sizeof detail);
 	clean.detail = detail;
-	/* Versions keep the order by themselves, unless an effect may be there without its version.
-	 */
-	if (w->consumer->order.version.text != NULL && !w->traits->has_perform &&
-		park->reason != PARK_BEHIND)
-		clean.entity = bytes_of(NULL, 0);
+	clean.entity = entity_to_hold(w, park);
 	/* If a handler has ended the transaction of a trial, the consumer is not registered any
 	 * more. */
 	if ((w->trial.is_on && inbox_try(&w->session.inbox, &err) != RC_OK) ||
@@ -149,6 +155,25 @@ enum outcome parking_store(struct worker *w, const struct job *job, const struct
 	}
 	FAULT("parked");
 	return parking_conclude(w, job, &clean, outcome);
+}
+
+bool parking_store_all(struct worker *w, struct job *jobs, struct park *parks, size_t n)
+{
+	AUTO(free) enum park_outcome *outcomes = xcalloc(n, sizeof *outcomes);
+	struct err err;
+	bool is_done;
+	for (size_t i = 0; i < n; i++)
+		parks[i].entity = entity_to_hold(w, &parks[i]);
+	if (inbox_park_all(&w->session.inbox, parks, n, outcomes, &is_done, &err) != RC_OK) {
+		session_lost(w, &err);
+		return false;
+	}
+	if (!is_done)
+		return false;
+	FAULT("parked");
+	for (size_t i = 0; i < n; i++)
+		jobs[i].outcome = parking_conclude(w, &jobs[i], &parks[i], outcomes[i]);
+	return true;
 }
 
 enum outcome parking_store_unkeyed(

@@ -49,6 +49,7 @@ enum rc perform_begin(struct worker *w, struct job *job, struct tx *tx, struct e
 		pending_forget_lease(&w->pending.lease);
 	job->wait_ms = answer.wait_ms;
 	job->is_mismatch = answer.is_mismatch;
+	job->has_revision = answer.is_taken;
 	job->revision = effect->revision;
 	job->has_met_unknown |=
 		job->parked == 0 && answer.is_taken && effect->state == EFFECT_UNKNOWN;

@@ -102,45 +102,61 @@ static bool keeps_order(const struct worker *w)
 	return w->consumer->workers == 1;
 }
 
-/* Their outcomes hold only if their commits are safe. */
-static void flush_parked(struct worker *w, struct job *jobs, size_t n)
+static bool is_near_limit(const struct job *job)
 {
-	struct err err;
-	if (w->session.db != NULL && inbox_flush(&w->session.inbox, &err) != RC_OK)
-		session_lost(w, &err);
-	for (size_t i = 0; w->session.db == NULL && i < n; i++)
-		leave_out(&jobs[i], OUTCOME_AGAIN);
+	return (job->item.flags & ITEM_NEAR_LIMIT) != 0;
 }
 
-/* Parks the messages that a quorum queue would soon drop.  The process may not live long, so they
- * share one wait for the disk, except behind a pooler. */
+static struct park park_due(const struct job *job)
+{
+	struct park park = job_to_park(job);
+	park.state = PARK_STATE_WAITING;
+	park.reason = PARK_REDELIVERED;
+	park.detail = "the queue would soon drop it";
+	return park;
+}
+
+static void leave_out_due(struct job *job, enum outcome of_parking)
+{
+	leave_out(job, of_parking == OUTCOME_PARKED ? OUTCOME_PARKED_DUE : of_parking);
+}
+
+/* The process may not live long, so a frame of such messages is parked at once if that works. */
+static void park_all_near_limit(struct worker *w, struct job *jobs, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		if (jobs[i].is_left_out || !is_near_limit(&jobs[i]) || jobs[i].item.offsets.to != 0)
+			return;
+	AUTO(free) struct park *parks = xcalloc(n, sizeof *parks);
+	for (size_t i = 0; i < n; i++)
+		parks[i] = park_due(&jobs[i]);
+	if (!parking_store_all(w, jobs, parks, n))
+		return;
+	for (size_t i = 0; i < n; i++)
+		leave_out_due(&jobs[i], jobs[i].outcome);
+}
+
+/* Parks the messages that a quorum queue would soon drop. */
 static void park_near_limit(struct worker *w, struct job *jobs, size_t n)
 {
-	const bool is_async = n > 1 && w->consumer->database->prepared_statements;
 	bool has_parked = false;
+	if (n > 1)
+		park_all_near_limit(w, jobs, n);
 	for (size_t i = 0; i < n; i++) {
 		struct job *job = &jobs[i];
 		if (job->is_left_out)
 			continue;
-		bool is_near = (job->item.flags & ITEM_NEAR_LIMIT) != 0;
-		if (is_near && order_has_older(jobs, job)) {
+		if (is_near_limit(job) && order_has_older(jobs, job)) {
 			leave_out(job, OUTCOME_AGAIN);
-		} else if (is_near) {
-			struct park park = job_to_park(job);
-			park.state = PARK_STATE_WAITING;
-			park.reason = PARK_REDELIVERED;
-			park.detail = "the queue would soon drop it";
-			park.is_async = is_async;
-			enum outcome v = parking_store(w, job, &park);
-			leave_out(job, v == OUTCOME_PARKED ? OUTCOME_PARKED_DUE : v);
+		} else if (is_near_limit(job)) {
+			const struct park park = park_due(job);
+			leave_out_due(job, parking_store(w, job, &park));
 			has_parked = true;
 		} else if (has_parked && keeps_order(w)) {
 			leave_out_all(job, n - i);
-			break;
+			return;
 		}
 	}
-	if (has_parked && is_async)
-		flush_parked(w, jobs, n);
 }
 
 static void park_failed(struct worker *w, struct job *job, int before)

@@ -142,27 +142,32 @@ START_TEST(a_start_holds_few_deliveries_until_it_has_finished_some)
 }
 END_TEST
 
-/* The second life ends before it has finished anything; the last ones find all near the limit. */
+/* The second life ends before it has finished anything; with an entity, the last one parks all. */
 START_TEST(restarts_keep_the_order_of_a_quorum_queue)
 {
+	enum { N = 45, QUICK = 15 };
 	static const char *const options[] = {
 		"", "    workers: 2\n    order: {entity: routing_key}\n"};
 	for (int i = 0; i < 2; i++) {
 		AUTO(buf) struct buf expected = {0};
 		begin(i == 0 ? "one_worker" : "entity", 0, 0);
-		send_waiting("go", "first");
-		buf_add_str(&expected, "first");
-		for (int k = 0; k < 60; k++) {
+		for (int k = 0; k < N; k++) {
 			AUTO(free) char *id = xasprintf("m%d", k);
-			publish_text(&w, id, "x");
-			buf_addf(&expected, " %s", id);
+			if (k == QUICK)
+				send_waiting("go", id);
+			else
+				publish_text(&w, id, "x");
+			buf_addf(&expected, "%s%s", k != 0 ? " " : "", id);
 		}
 		publish_confirm(&w);
-		ck_assert_int_eq(requeue_messages(&w, w.queue), 61);
-		config_main(&w, "    crash_limit: 1000\n%s", options[i]);
+		config_main(&w, "    crash_limit: 1000\n    batch: {max: 1}\n    prefetch: 100\n%s",
+			options[i]);
 		for (int life = 0; life < (i == 0 ? 2 : LIMIT / 2); life++) {
 			daemon_start(&w, "inboxd", &d);
-			WAIT_FOR(queue_state(w.queue).unacked >= 10 || parked(&w, NULL) != 0, 30);
+			WAIT_FOR(effects(&w) == QUICK &&
+					queue_state(w.queue).unacked >=
+						(life == 0 ? N - QUICK : 10),
+				30);
 			ck_assert_int_eq(kill(d.pid, SIGKILL), 0);
 			(void)daemon_wait(&d, 30);
 			WAIT_FOR(session_size(&d) == 0 && queue_state(w.queue).consumers == 0, 30);
@@ -171,7 +176,7 @@ START_TEST(restarts_keep_the_order_of_a_quorum_queue)
 		daemon_start(&w, "inboxd", &d);
 		WAIT_FOR(
 			(sql(&w, "UPDATE parked SET next_at = now() WHERE next_at > now() + '5 s'"),
-				effects(&w) == 61),
+				effects(&w) == N),
 			90);
 		ck_assert_str_eq(effects_in_order(&w), buf_str(&expected));
 		world_end(&w);

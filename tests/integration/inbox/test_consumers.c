@@ -130,7 +130,7 @@ START_TEST(doctor_finds_the_consumer_of_another_daemon_on_the_queue)
 			strstr(said, "\"sms\" has the same queue") != NULL,
 		30);
 	ck_assert_int_eq(daemon_stop(&d), 0);
-	sql(&w, "UPDATE consumer SET places = '{elsewhere:5672}'");
+	sql(&w, "UPDATE consumer SET places = '{elsewhere:5672}' WHERE name = 'sms'");
 	inboxctl_ok(&w, ARGS("doctor"));
 	world_end(&w);
 }

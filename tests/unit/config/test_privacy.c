@@ -32,7 +32,7 @@ static const struct {
 		"https://h/v2/orders/{json:/a/b}?sig=********&n=********"},
 	{OPTIONS("\n      url: https://h/services/" SECRET), "https://h/services/****"},
 	{OPTIONS("\n      url: https://h/?" SECRET), "https://h/?****"},
-	{OPTIONS("\n      url: https://h:8/?to=a@b&sig=" SECRET), "https://h:"},
+	{OPTIONS("\n      url: https://h:8/?to=a@b&sig=" SECRET), "https://****"},
 	{OPTIONS("\n      url: https://" SECRET "@h/"), "https://********@h/"},
 	{OPTIONS("\n      url: https://" SECRET ":@h/"), "https://********@h/"},
 	{OPTIONS("\n      url: https://" SECRET ":X@h/"), "https://********@h/"},
