@@ -167,18 +167,18 @@ static bool try_message(const struct trying *t, struct trial *trial,
 	hooks->trace = transcript_sql;
 	hooks->trace_result = trace_result;
 	hooks->trace_arg = &script;
-	const char *outcome = trial_run(trial, &m, transcript_fact, &script);
+	const enum trial_outcome outcome = trial_run(trial, &m, transcript_fact, &script);
+	const char *found = trial_outcome_name(outcome);
 	try_old_add_members(old, &script, &m, outcome);
-	bool is_unprotected =
-		strcmp(outcome, "unprotected") == 0; /* but done, so it may be expected */
-	if (is_unprotected || (strcmp(outcome, "done") == 0 && script.n == 0)) {
+	bool is_unprotected = outcome == TRIAL_UNPROTECTED; /* but done, so it may be expected */
+	if (is_unprotected || (outcome == TRIAL_DONE && script.n == 0)) {
 		*ret_is_apart = true;
 		transcript_fact(&script, "warning",
 			bytes_str("the handler did not use inboxd's session: what it did "
 				  "elsewhere, as by a connection of its own, was not rolled back"));
 	}
-	if (strcmp(outcome, expected) != 0 && !(is_unprotected && strcmp(expected, "done") == 0))
-		buf_addf(&failed, "outcome: found %s, expected %s", outcome, expected);
+	if (strcmp(found, expected) != 0 && !(is_unprotected && strcmp(expected, "done") == 0))
+		buf_addf(&failed, "outcome: found %s, expected %s", found, expected);
 	ask_all(trial, &script, &test->queries, &failed);
 	for (size_t i = 0; test == &t->tests[t->n - 1] && i < t->queries.n; i++)
 		ask(trial, &script, t->queries.items[i].sql, t->queries.items[i].value, &failed);

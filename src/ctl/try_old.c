@@ -8,13 +8,14 @@
 
 /* The outcomes for which the handler is not run.  Any other outcome is its own verdict. */
 static const struct {
-	const char *outcome, *claim, *verdict;
+	enum trial_outcome outcome;
+	const char *claim, *verdict;
 } not_run[] = {
-	{"duplicate", "the key is known, its work is committed", "not run: a duplicate"},
-	{"mismatch", "the key is known with other content",
+	{TRIAL_DUPLICATE, "the key is known, its work is committed", "not run: a duplicate"},
+	{TRIAL_MISMATCH, "the key is known with other content",
 		"not run: a worker would park it as a mismatch"},
-	{"parked", "the key is parked", "not run: the parked message decides"},
-	{"busy", "another transaction has the key in hand", "not run: try again"},
+	{TRIAL_PARKED, "the key is parked", "not run: the parked message decides"},
+	{TRIAL_BUSY, "another transaction has the key in hand", "not run: try again"},
 };
 
 struct try_old try_old_prepare(
@@ -65,7 +66,7 @@ static bool find_fingerprint(
 }
 
 void try_old_add_members(const struct try_old *old, struct transcript *t, const struct message *m,
-	const char *outcome)
+	enum trial_outcome outcome)
 {
 	AUTO(buf) struct buf fingerprint = {0};
 	struct err err;
@@ -76,9 +77,10 @@ void try_old_add_members(const struct try_old *old, struct transcript *t, const 
 		add(t, "detail", err.text);
 		return;
 	}
-	const char *claim = fingerprint.size != 0 ? "new" : "no key", *verdict = outcome;
+	const char *claim = fingerprint.size != 0 ? "new" : "no key",
+		   *verdict = trial_outcome_name(outcome);
 	for (size_t i = 0; i < sizeof not_run / sizeof not_run[0]; i++) {
-		if (strcmp(not_run[i].outcome, outcome) == 0) {
+		if (not_run[i].outcome == outcome) {
 			claim = not_run[i].claim;
 			verdict = not_run[i].verdict;
 		}

@@ -5,6 +5,7 @@
 
 #include "ctl/ctl.h"
 #include "ctl/transcript.h"
+#include "worker/trial.h"
 
 /* What is the same for all messages.  It owns nothing. */
 struct try_old {
@@ -21,6 +22,6 @@ struct try_old try_old_prepare(
 /* Adds verdict, and as far as they apply detail, fingerprint, handler, identity, claim and end.
  * outcome: what trial_run has returned for the message. */
 void try_old_add_members(const struct try_old *old, struct transcript *t, const struct message *m,
-	const char *outcome);
+	enum trial_outcome outcome);
 
 #endif

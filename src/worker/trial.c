@@ -90,24 +90,45 @@ static enum outcome run(struct trial *t, const struct message *m)
 
 /* ---- outcomes -------------------------------------------------------------------------------- */
 
-static const char *outcome_of(enum outcome v, const struct inbox_trace *trace)
+const char *trial_outcome_name(enum trial_outcome outcome)
 {
-	static const char *const names[OUTCOME_COUNT] = {
-		[OUTCOME_DONE] = "done",
-		[OUTCOME_DUPLICATE] = "duplicate",
-		[OUTCOME_PRESENT] = "parked",
-		[OUTCOME_STALE] = "stale",
-		[OUTCOME_BEHIND] = "behind",
-		[OUTCOME_BUSY] = "busy",
-		[OUTCOME_PARKED_DUE] = "parked",
-		[OUTCOME_CRASHED] = "crashed",
+	static const char *const names[] = {
+		[TRIAL_LOST] = "lost",
+		[TRIAL_DONE] = "done",
+		[TRIAL_UNPROTECTED] = "unprotected",
+		[TRIAL_RETRY] = "retry",
+		[TRIAL_REJECT] = "reject",
+		[TRIAL_UNRESOLVED] = "unresolved",
+		[TRIAL_DUPLICATE] = "duplicate",
+		[TRIAL_MISMATCH] = "mismatch",
+		[TRIAL_PARKED] = "parked",
+		[TRIAL_STALE] = "stale",
+		[TRIAL_BEHIND] = "behind",
+		[TRIAL_BUSY] = "busy",
+		[TRIAL_CRASHED] = "crashed",
 	};
-	if (v == OUTCOME_PARKED)
-		return trace->state == PARK_STATE_WAITING       ? "retry"
-			: trace->state == PARK_STATE_FAILED     ? "reject"
-			: trace->state == PARK_STATE_UNRESOLVED ? "unresolved"
-								: "mismatch";
-	return names[v] != NULL ? names[v] : "lost";
+	return names[outcome];
+}
+
+static enum trial_outcome outcome_of(enum outcome v, const struct inbox_trace *trace)
+{
+	static const enum trial_outcome unless_lost[OUTCOME_COUNT] = {
+		[OUTCOME_DONE] = TRIAL_DONE,
+		[OUTCOME_DUPLICATE] = TRIAL_DUPLICATE,
+		[OUTCOME_PRESENT] = TRIAL_PARKED,
+		[OUTCOME_STALE] = TRIAL_STALE,
+		[OUTCOME_BEHIND] = TRIAL_BEHIND,
+		[OUTCOME_BUSY] = TRIAL_BUSY,
+		[OUTCOME_PARKED_DUE] = TRIAL_PARKED,
+		[OUTCOME_CRASHED] = TRIAL_CRASHED,
+	};
+	if (v != OUTCOME_PARKED)
+		return unless_lost[v];
+	if (trace->state == PARK_STATE_WAITING)
+		return TRIAL_RETRY;
+	if (trace->state == PARK_STATE_FAILED)
+		return TRIAL_REJECT;
+	return trace->state == PARK_STATE_UNRESOLVED ? TRIAL_UNRESOLVED : TRIAL_MISMATCH;
 }
 
 static void say_parked(struct trial *t, const struct inbox_trace *trace)
@@ -124,7 +145,7 @@ static void say_parked(struct trial *t, const struct inbox_trace *trace)
 	t->say(t->arg, "hint", bytes_str(hint));
 }
 
-const char *trial_run(struct trial *t, const struct message *m, trial_say_fn *say, void *arg)
+enum trial_outcome trial_run(struct trial *t, const struct message *m, trial_say_fn *say, void *arg)
 {
 	struct worker *w = &t->worker;
 	struct inbox_trace trace = {.result = NULL};
@@ -143,8 +164,9 @@ const char *trial_run(struct trial *t, const struct message *m, trial_say_fn *sa
 	/* A handler in C that makes no statement has mostly skipped its message on purpose. */
 	bool is_unprotected =
 		v == OUTCOME_DONE && w->trial.unprotected != NULL && w->traits->holds_transaction;
-	const char *outcome = is_unprotected ? "unprotected" : outcome_of(v, &trace);
-	say(arg, "outcome", bytes_str(outcome));
+	const enum trial_outcome outcome =
+		is_unprotected ? TRIAL_UNPROTECTED : outcome_of(v, &trace);
+	say(arg, "outcome", bytes_str(trial_outcome_name(outcome)));
 	if (is_unprotected)
 		say(arg, "reason", bytes_str(w->trial.unprotected));
 	else if (v == OUTCOME_DONE && w->trial.warning != NULL)
@@ -152,7 +174,7 @@ const char *trial_run(struct trial *t, const struct message *m, trial_say_fn *sa
 	if (v == OUTCOME_LOST || v == OUTCOME_CRASHED) {
 		say(arg, "reason",
 			bytes_str(err.text[0] != '\0' ? err_words(&err) : w->session.down.text));
-	} else if (v == OUTCOME_PRESENT || v == OUTCOME_PARKED_DUE) {
+	} else if (outcome == TRIAL_PARKED) {
 		say_parked(t, &trace);
 	} else if (v == OUTCOME_PARKED) {
 		say(arg, "reason", trace.reason);

@@ -19,11 +19,28 @@ void trial_end(struct trial *t); /* NULL is fine */
 
 struct host *trial_host(struct trial *t);
 
-/* Runs one message, calls `say` with its properties and results, and returns its outcome: "done",
- * "retry", "reject", "duplicate", "mismatch", "parked" (the same message was before), "busy",
- * "crashed", "lost", or "unprotected" for a program whose work went around the transaction. */
+enum trial_outcome {
+	TRIAL_LOST,
+	TRIAL_DONE,
+	TRIAL_UNPROTECTED, /* done, but the work of a program went around the transaction */
+	TRIAL_RETRY,
+	TRIAL_REJECT,
+	TRIAL_UNRESOLVED,
+	TRIAL_DUPLICATE,
+	TRIAL_MISMATCH,
+	TRIAL_PARKED, /* the same message was parked before */
+	TRIAL_STALE,
+	TRIAL_BEHIND,
+	TRIAL_BUSY,
+	TRIAL_CRASHED,
+};
+/* As users see it and expect it. */
+const char *trial_outcome_name(enum trial_outcome outcome);
+
+/* Runs one message, and calls `say` with its properties and results. */
 typedef void trial_say_fn(void *arg, const char *name, struct bytes value);
-const char *trial_run(struct trial *t, const struct message *m, trial_say_fn *say, void *arg);
+enum trial_outcome trial_run(
+	struct trial *t, const struct message *m, trial_say_fn *say, void *arg);
 
 /* Runs a query after the messages and appends its values, with "|" between columns and a line feed
  * between rows. */
