@@ -6,6 +6,7 @@
 #ifndef INBOXD_INBOX_PART_H
 #define INBOXD_INBOX_PART_H
 
+#include "base/fd.h"
 #include "inbox/sql.h"
 #include "inbox/tx.h"
 
@@ -35,11 +36,33 @@ static inline bool tx_may_be_duplicate(const struct tx *tx, const struct claim *
 }
 
 /* The number of claims without a key.  They stand in front, because claims are sorted. */
-size_t tx_count_unkeyed(const struct tx *tx);
+static inline size_t tx_count_unkeyed(const struct tx *tx)
+{
+	size_t n = 0;
+	while (n < tx->n && tx->claims[n].key.size == 0)
+		n++;
+	return n;
+}
 
 /* Queues a statement about the claims that `is` selects, unless there are none.  n_args: 2 for the
- * consumer and the keys, 3 for the fingerprints, too. */
-void tx_queue_for_some(struct inbox *x, const struct tx *tx, const char *sql, size_t n_args,
-	bool (*is)(const struct tx *tx, const struct claim *c), struct db_result **ret);
+ * consumer and the keys, 3 for the fingerprints, too.  Inline, so that `is` costs no call. */
+static inline void tx_queue_for_some(struct inbox *x, const struct tx *tx, const char *sql,
+	size_t n_args, bool (*is)(const struct tx *tx, const struct claim *c),
+	struct db_result **ret)
+{
+	AUTO(array) struct array keys = {.type = ARRAY_BYTEA};
+	AUTO(array) struct array fingerprints = {.type = ARRAY_BYTEA};
+	for (const struct claim *c = tx->claims; c < tx->claims + tx->n; c++) {
+		if (!is(tx, c))
+			continue;
+		array_add_bytea(&keys, c->key.size != 0 ? c->key : c->started);
+		array_add_bytea(&fingerprints, c->fingerprint);
+	}
+	if (keys.n == 0)
+		return;
+	const struct db_value args[] = {
+		VALUE_INT(x->id), array_value(&keys), array_value(&fingerprints)};
+	inbox_queue(x, sql, n_args, args, ret);
+}
 
 #endif
