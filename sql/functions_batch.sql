@@ -1,7 +1,7 @@
 -- SPDX-License-Identifier: MIT
 -- Functions: what messages that share a transaction must take into account.
 
--- See struct db_catalog in src/db/catalog.h.  Objects that users have made have OIDs from 16384 on.
+-- See struct db_catalog in src/db/db.h.  Objects that users have made have OIDs from 16384 on.
 CREATE OR REPLACE FUNCTION @schema@.catalog_facts(
   OUT has_cached_sequences boolean, OUT has_deferrable boolean, OUT has_deferred boolean, OUT is_ambiguous boolean,
   OUT immediate_names text, OUT catching integer)

@@ -9,8 +9,8 @@
 
 enum {
 	PAUSE_AFTER_MS = 2000, /* without any worker; a restart takes less */
-	BELIEVED_MS =
-		15000, /* without a worker: a pause that may be over must not hide an outage */
+	/* Without a worker: a pause that may be over must not hide an outage. */
+	BELIEVED_MS = 15000,
 };
 
 static const char parked_full[] = "parked.max is reached: see inboxctl parked";

@@ -12,8 +12,8 @@ struct stream {
 	struct stats_slot *slot;
 	struct position stored; /* as a worker has read it last */
 	uint64_t settled;       /* its offset, or a later one that we have committed since */
-	unsigned
-		n_signs; /* without `stream: true`: connections in a row that began like a stream */
+	/* Without `stream: true`: connections in a row that began like a stream. */
+	unsigned n_signs;
 
 	/* Of the connection. */
 	uint64_t next;

@@ -9,8 +9,8 @@
 
 enum {
 	PUBLISH_BEFORE_READ = 64, /* messages */
-	ALONE_MS =
-		100, /* for messages that go alone, in one look; then the others have their turn */
+	/* For messages that go alone, in one look; then the others have their turn. */
+	ALONE_MS = 100,
 	ALONE_LEAST = 4, /* so many go in any case */
 };
 

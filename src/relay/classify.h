@@ -9,9 +9,9 @@
 enum relay_cause {
 	RELAY_NO_ERROR, /* there is no SQLSTATE */
 	RELAY_OTHER_ERROR,
-	RELAY_NEEDS_NO_TRANSACTION, /* a procedure that commits, CREATE INDEX CONCURRENTLY; not
-				       VACUUM */
-	RELAY_NEW_ENUM_VALUE,       /* it is used before its commit */
+	/* A procedure that commits, or CREATE INDEX CONCURRENTLY; not VACUUM. */
+	RELAY_NEEDS_NO_TRANSACTION,
+	RELAY_NEW_ENUM_VALUE, /* it is used before its commit */
 	RELAY_READ_ONLY,
 	RELAY_NO_SEQUENCE_VALUE, /* for lastval or currval */
 	RELAY_DUPLICATE_CURSOR,

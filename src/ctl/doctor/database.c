@@ -268,11 +268,10 @@ static void check_queue_of(const struct visit *v, const struct config_consumer *
 		findings_add(v->f, FINDING_WARNING, "shared_queue",
 			"database \"%s\" knows consumer \"%s\" with the same queue; if another "
 			"daemon runs it, each gets a part of the messages, and a copy takes effect "
-			"again" FINDING_NEXT "if that is this consumer's old name, `identity: %s` "
-					     "gives it those keys and "
-			"parked messages; if another daemon runs it, give each a queue of its own; "
-			"if "
-			"it is gone for good: inboxctl consumers remove %s",
+			"again" FINDING_NEXT
+			"if that is this consumer's old name, `identity: %s` gives it those keys "
+			"and parked messages; if another daemon runs it, give each a queue of its "
+			"own; if it is gone for good: inboxctl consumers remove %s",
 			v->database->name, db_result_text(res, i, 0), db_result_text(res, i, 0),
 			db_result_text(res, i, 0));
 }
