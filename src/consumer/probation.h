@@ -27,9 +27,9 @@ struct probation {
 	bool is_over;
 	bool is_needless;
 	bool has_delivery, has_settled;
-	bool is_near;           /* the last delivery was near the limit */
-	uint64_t begun_ms;      /* when the broker let it consume; 0: not yet */
-	uint64_t active_ms;     /* of that, or of the last delivery or outcome */
+	bool is_near;       /* the last delivery was near the limit */
+	uint64_t begun_ms;  /* when the broker let it consume; 0: not yet */
+	uint64_t active_ms; /* of that, or of the last delivery or outcome */
 };
 
 struct probation_facts {

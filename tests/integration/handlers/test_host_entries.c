@@ -245,5 +245,5 @@ START_TEST(each_function_answers_in_each_entry_and_leaves_the_session_usable)
 }
 END_TEST
 
-UNIT_SUITE_TIMEOUT(
-	60, "integration/host_entries", each_function_answers_in_each_entry_and_leaves_the_session_usable)
+UNIT_SUITE_TIMEOUT(60, "integration/host_entries",
+	each_function_answers_in_each_entry_and_leaves_the_session_usable)
