@@ -361,7 +361,7 @@ START_TEST(points_into_a_uri_without_showing_its_password)
 		"                  ^\n" ESCAPES);
 	expect_errors("broker: [amqp://u:sesame@h]\n" CONSUMER(""),
 		"inboxd.yaml:1:9: broker must be a map of options, not a list\n"
-		"  broker: [amqp://u:********@h]\n"
+		"  broker: [amqp://********@h]\n"
 		"          ^\n"
 		"  hint: write each option as \"name: value\", indented, on a line of its own\n");
 }
