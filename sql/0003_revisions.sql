@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- 0003: the correction of a message that was refused has another idempotency key.
+-- 0003: the correction of a message that was refused has another idempotency key; when the rules for keys changed.
 
 -- Messages that are parked now keep their idempotency keys.
 ALTER TABLE @schema@.parked
@@ -12,3 +12,7 @@ COMMENT ON COLUMN @schema@.parked.was_unknown IS 'one of its calls has ended wit
 
 ALTER TABLE @schema@.in_progress ADD COLUMN revision bigint NOT NULL DEFAULT 0;
 COMMENT ON COLUMN @schema@.in_progress.revision IS 'as in parked';
+
+ALTER TABLE @schema@.consumer ADD COLUMN rekeyed_at timestamptz;
+COMMENT ON COLUMN @schema@.consumer.rekeyed_at IS 'when an operator last accepted other rules for keys or fingerprints';
+UPDATE @schema@.consumer SET rekeyed_at = accepted_at WHERE accepted_at IS NOT NULL;

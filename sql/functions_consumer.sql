@@ -166,7 +166,9 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
   WHERE name = p_name AND queue = '';
   UPDATE @schema@.consumer
   SET key_rule = p_key_rule, fingerprint_rule = p_fingerprint_rule, keep_s = coalesce(p_keep_s, keep_s),
-      accepted_at = clock_timestamp()
+      accepted_at = clock_timestamp(),
+      rekeyed_at = CASE WHEN (key_rule, fingerprint_rule) = (p_key_rule, p_fingerprint_rule) THEN rekeyed_at
+        ELSE clock_timestamp() END
   WHERE name = p_name;
   UPDATE @schema@.consumer
   SET cluster = CASE WHEN p_places IS NULL THEN cluster ELSE p_cluster END,

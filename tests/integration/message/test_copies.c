@@ -376,9 +376,31 @@ START_TEST(a_key_of_the_old_rule_makes_no_parked_message_a_duplicate)
 }
 END_TEST
 
-UNIT_SUITE_TIMEOUT(240, "integration/copies", the_promises_hold_with_a_classic_queue,
-	the_promises_hold_with_a_quorum_queue, the_promises_hold_with_a_stream,
-	each_part_counts_but_not_what_the_broker_adds,
+START_TEST(an_accept_of_other_options_leaves_the_keys_of_parked_messages_valid)
+{
+	world_begin(&w, "same_rules");
+	config_main(&w, "%s", "");
+	daemon_start_main(&w, &d);
+	send_gated("7", "{}");
+	WAIT_FOR(parked(&w, "rejected") == 1, 30);
+	ck_assert_int_eq(daemon_stop(&d), 0);
+	static const char *const options[] = {"retention: {keep: 2d}", "key: json:/id"};
+	for (int i = 0; i < 2; i++) {
+		config_main(&w, "    %s\n", options[i]);
+		inboxctl_ok(&w, ARGS("consumers", "accept", "main"));
+		ck_assert_int_eq(
+			sql_int(&w,
+				"SELECT has_old_key(consumer, key, parked_at)::int FROM parked"),
+			i);
+	}
+	world_end(&w);
+}
+END_TEST
+
+UNIT_SUITE_TIMEOUT(240, "integration/copies",
+	an_accept_of_other_options_leaves_the_keys_of_parked_messages_valid,
+	the_promises_hold_with_a_classic_queue, the_promises_hold_with_a_quorum_queue,
+	the_promises_hold_with_a_stream, each_part_counts_but_not_what_the_broker_adds,
 	a_discarded_message_does_not_run_when_its_stream_is_read_again,
 	parked_messages_follow_a_changed_key_rule,
 	a_key_of_the_old_rule_makes_no_parked_message_a_duplicate)
