@@ -103,7 +103,7 @@ BEGIN
 END $$;
 
 -- Ends the lease of an attempt that did not commit, unless somebody else has taken it over.  p_effect: what the attempt
--- has found out, 'none' or 'done'; NULL: nothing, and it made no call.
+-- has found out, 'none' or 'done'; 'unknown': its call may be repeated at once; NULL: nothing, and it made no call.
 CREATE OR REPLACE FUNCTION @schema@.end_lease(
   p_consumer integer, p_key bytea, p_token bigint, p_effect text, p_result bytea, p_content_type text) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$

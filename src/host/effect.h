@@ -13,7 +13,8 @@ struct effect {
 	char *content_type; /* owned; of result */
 	int64_t revision;   /* of the idempotency key; see revise_lease in sql/ */
 
-	bool is_called; /* perform has begun in this attempt */
+	bool is_called;  /* perform has begun in this attempt */
+	bool may_repeat; /* it has no outcome, but the next call need not wait for its lease */
 	/* By clock_ms: when perform must have returned, and when its process is killed otherwise.
 	 * 0: the message has no lease. */
 	uint64_t until_ms, kill_at_ms;

@@ -36,6 +36,7 @@ static enum rc run_perform(struct host *h, struct effect *effect, struct err *er
 	bool is_denied = (call->returned == INBOXD_RETRY || call->returned == INBOXD_REJECT) &&
 		!call->is_unknown && (call->is_own_mark || !lend_is_failed(call));
 	effect->state = is_denied ? EFFECT_NONE : EFFECT_UNKNOWN;
+	effect->may_repeat = call->is_unknown && call->item->is_held_back && call->item->is_again;
 	return rc;
 }
 

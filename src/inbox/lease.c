@@ -82,8 +82,8 @@ enum rc inbox_end_lease(struct inbox *x, struct bytes key, int64_t token,
 	static const char *const words[] = {[EFFECT_NONE] = "none", [EFFECT_DONE] = "done"};
 	inbox_send(x, END_SAFE, "SELECT @.end_lease($1, $2, $3, $4, $5, $6)",
 		VALUES(VALUE_INT(x->id), value_bytea(key), VALUE_INT(token),
-			value_text(words[effect->state]), value_bytea(buf_bytes(&effect->result)),
-			value_text(effect->content_type)),
+			value_text(effect->may_repeat ? "unknown" : words[effect->state]),
+			value_bytea(buf_bytes(&effect->result)), value_text(effect->content_type)),
 		NULL);
 	return inbox_wait(x, "ending the lease of a key", err);
 }

@@ -78,7 +78,9 @@ enum rc perform_end(struct worker *w, struct job *job, enum rc rc, struct err *e
 		return rc;
 	const bool is_committed = rc == RC_OK && job->claim->is_handled;
 	/* The other side may still work on the call, so nobody asks before the lease is over. */
-	const bool is_open = lease->effect.is_called && lease->effect.state == EFFECT_UNKNOWN;
+	const bool is_open = lease->effect.is_called && lease->effect.state == EFFECT_UNKNOWN &&
+		!lease->effect.may_repeat;
+	job->has_met_unknown &= !lease->effect.may_repeat; /* the lease remembers it */
 	if (lease->token != 0 && is_open && !is_committed)
 		job->wait_ms = (uint64_t)clock_left_ms(lease->effect.kill_at_ms + KILL_MS) + 1;
 	if (is_open || is_committed)

@@ -297,6 +297,8 @@ static int32_t perform(const struct inboxd_host *host, struct inboxd_call *call)
 	case MISMATCH:
 		return host->mismatch(call);
 	case UNKNOWN:
+		if (!can_ask(host, call) && host->option_number(call, "idempotent") == 1)
+			(void)host->again(call); /* after a hold, without a wait for the lease */
 		(void)say_later(host, call, r, reason);
 		return host->unknown(call, reason);
 	}

@@ -352,7 +352,8 @@ struct inboxd_host {
 	/* In perform: `return host->unknown(call, "why");` if the effect may have happened, as
 	 * after a call without an answer.  NULL keeps the reason that was noted before.  In
 	 * reconcile: `return host->again(call);` if it is certain that the effect has not happened.
-	 */
+	 * In perform, again before hold_back and unknown says that the call may be repeated as soon
+	 * as the hold is over, because the other side is idempotent. */
 	int32_t (*unknown)(struct inboxd_call *call, const char *reason);
 	int32_t (*again)(struct inboxd_call *call);
 

@@ -95,6 +95,22 @@ static bool pass_time(void)
 	return true;
 }
 
+START_TEST(a_503_of_an_idempotent_endpoint_costs_neither_the_place_nor_the_time_of_a_lease)
+{
+	begin("idempotent503", "    handler_timeout: 10m\n" QUICK HTTP "      idempotent: true\n");
+	publish(&w, w.queue, &(struct msg){.id = "a", .body = "status:503 status:503 work"});
+	publish(&w, w.queue, &(struct msg){.id = "b", .body = "work"});
+	publish_confirm(&w);
+	daemon_start_main(&w, &d);
+	WAIT_FOR(inbox_rows(&w) == 2, 60);
+	ck_assert_str_eq(
+		sql_text(&w, "SELECT string_agg(key, '' ORDER BY at) FROM request"), "aaab");
+	ck_assert_int_eq(log_lines(&d, "event=parked"), 0);
+	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM in_progress"), 0);
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(an_outage_opens_no_breaker_and_keeps_the_order)
 {
 	static const char *const cases[][2] = {{"closed:429", ""},
@@ -288,6 +304,7 @@ END_TEST
 UNIT_SUITE_TIMEOUT(300, "integration/hold_back",
 	an_endpoint_that_takes_five_a_second_gets_that_rate_and_fails_none,
 	no_delivery_and_no_retry_runs_while_the_consumer_is_held_back,
+	a_503_of_an_idempotent_endpoint_costs_neither_the_place_nor_the_time_of_a_lease,
 	an_outage_opens_no_breaker_and_keeps_the_order,
 	messages_that_are_always_refused_neither_fail_nor_stop_the_others,
 	a_long_hold_is_a_state_that_keeps_no_delivery_and_delays_no_stop,
