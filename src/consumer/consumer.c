@@ -409,6 +409,9 @@ static void read_worker(struct consumer *c, struct worker_process *p, uint64_t n
 		case FROM_OFFSET:
 			note_position(c, &r);
 			break;
+		case FROM_AT_RISK:
+			probation_note_risk(&c->throttle.probation);
+			break;
 		case FROM_HELD_BACK:
 			throttle_note_refusal(&c->throttle, &r, now_ms);
 			/* A retry that is refused would not hold back the deliveries. */

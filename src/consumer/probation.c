@@ -18,6 +18,11 @@ void probation_note_delivery(struct probation *p, bool is_near_limit, uint64_t n
 	p->active_ms = now_ms;
 }
 
+void probation_note_risk(struct probation *p)
+{
+	p->is_at_risk = true;
+}
+
 void probation_note_settled(struct probation *p, uint64_t now_ms)
 {
 	p->has_settled = true;
@@ -51,7 +56,14 @@ void probation_update(struct probation *p, const struct probation_facts *f)
 	if (f->is_consuming && p->begun_ms == 0)
 		p->begun_ms = p->active_ms = f->now_ms;
 	p->is_needless = f->is_needless;
-	p->is_over = p->is_over || f->is_needless || (p->begun_ms != 0 && has_proved(p, f));
+	const bool is_proved = p->begun_ms != 0 && has_proved(p, f);
+	p->is_over = p->is_over || f->is_needless || is_proved;
+	p->is_at_risk = p->is_at_risk && !is_proved;
+}
+
+static bool takes_all(const struct probation *p)
+{
+	return p->keeps_order && !p->is_at_risk;
 }
 
 /* The broker would drop all that we hold together with the message that it cannot deliver.  That is
@@ -70,12 +82,12 @@ uint16_t probation_prefetch(const struct probation *p, bool can_park)
 		return 0;
 	if (is_suspicious(p))
 		return 1;
-	return !p->keeps_order && 2 * few <= p->prefetch ? (uint16_t)few : p->prefetch;
+	return !takes_all(p) && 2 * few <= p->prefetch ? (uint16_t)few : p->prefetch;
 }
 
 bool probation_needs_all(const struct probation *p)
 {
-	return p->keeps_order && !p->is_needless && p->begun_ms == 0 && !is_suspicious(p);
+	return takes_all(p) && !p->is_needless && p->begun_ms == 0 && !is_suspicious(p);
 }
 
 static uint64_t retries_at_ms(const struct probation *p)

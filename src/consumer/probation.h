@@ -8,7 +8,9 @@
  *
  * That is not for a consumer that keeps an order.  The queue puts each message that comes back
  * behind those that have come back before.  So whoever takes a part of them, and ends, has changed
- * their order.  Such a consumer begins with its whole prefetch, and only holds its retries. */
+ * their order.  Such a consumer begins with its whole prefetch, and only holds its retries.  But a
+ * loss is worse than another order: if earlier processes have lived too briefly to park so many, it
+ * holds few, too. */
 #ifndef INBOXD_CONSUMER_PROBATION_H
 #define INBOXD_CONSUMER_PROBATION_H
 
@@ -22,6 +24,7 @@ struct probation {
 	uint64_t started_ms; /* of the process */
 	uint32_t n_broken;   /* connections in a row that a message may have ended */
 	bool has_lasted;     /* any connection has proved itself */
+	bool is_at_risk;     /* messages of the queue may have few deliveries left */
 
 	/* Of the connection. */
 	bool is_over;
@@ -41,6 +44,7 @@ struct probation_facts {
 };
 
 void probation_note_delivery(struct probation *p, bool is_near_limit, uint64_t now_ms);
+void probation_note_risk(struct probation *p);
 void probation_note_settled(struct probation *p, uint64_t now_ms);
 /* by_internal_error: the broker has closed it, as it does when it cannot deliver a message. */
 void probation_connection_ended(struct probation *p, bool by_internal_error, uint64_t now_ms);

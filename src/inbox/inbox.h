@@ -207,6 +207,10 @@ struct parked_summary {
 enum rc inbox_summarize_parked(
 	struct inbox *x, bool must_count, struct parked_summary *ret, struct err *err) MUST_CHECK;
 
+/* Whether the last message that was parked near the queue's delivery limit, and has not run yet,
+ * had used two thirds of that limit.  Then those that are still in the queue have little left. */
+enum rc inbox_is_at_risk(struct inbox *x, bool *ret, struct err *err) MUST_CHECK;
+
 /* A retry had no key, and today's rule has found one: writes it into the row, with its fingerprint.
  * PARK_PARKED: run it; PARK_PRESENT, PARK_BUSY, PARK_DROPPED: do not. */
 enum rc inbox_adopt_key(struct inbox *x, int64_t parked, int64_t token, struct bytes key,

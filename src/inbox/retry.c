@@ -157,6 +157,25 @@ enum rc inbox_summarize_parked(
 	return RC_OK;
 }
 
+enum rc inbox_is_at_risk(struct inbox *x, bool *ret, struct err *err)
+{
+	static const char sql[] =
+		"SELECT properties FROM @.parked WHERE consumer = $1::integer AND state = "
+		"'waiting' "
+		"AND next_at <= pg_catalog.now() AND reason = 'redelivered' AND attempts = 0 "
+		"ORDER BY next_at DESC LIMIT 1";
+	AUTO(result) struct db_result *res = NULL;
+	struct props props;
+	struct field count;
+	inbox_send(x, END_QUICK, sql, VALUES(VALUE_INT(x->id)), &res);
+	if (inbox_wait(x, "looking for parked messages", err) != RC_OK)
+		return err->rc;
+	*ret = db_result_rows(res) != 0 && props_decode(db_result_value(res, 0, 0), &props) &&
+		props_header(&props, bytes_str("x-delivery-count"), &count) &&
+		count.kind == FIELD_INTEGER && count.integer >= x->consumer->delivery_limit * 2 / 3;
+	return RC_OK;
+}
+
 enum rc inbox_adopt_key(struct inbox *x, int64_t parked, int64_t token, struct bytes key,
 	struct bytes fingerprint, enum park_outcome *ret, struct err *err)
 {

@@ -48,6 +48,7 @@ enum frame_type {
 	/* Comes before an answer: u64 least_ms, u8 the message was refused and parked before, and
 	 * to the end of the frame the reason.  See hold_back in inboxd/handler.h. */
 	FROM_HELD_BACK,
+	FROM_AT_RISK, /* before FROM_READY: see inbox_is_at_risk */
 };
 
 #define PARKED_NOT_COUNTED (UINT32_MAX - 1)

@@ -70,6 +70,11 @@ void report_held_back(struct report *r, const struct host_hold *hold, bool was_r
 	channel_end(&r->channel, at);
 }
 
+void report_at_risk(struct report *r)
+{
+	channel_end(&r->channel, channel_begin(&r->channel, FROM_AT_RISK));
+}
+
 void report_leaving(struct report *r)
 {
 	channel_end(&r->channel, channel_begin(&r->channel, FROM_LEAVING));

@@ -21,6 +21,7 @@ void report_pause(struct report *r, const char *who_and_why);
 void report_down(struct report *r, const struct err *err);
 void report_taken(struct report *r, int64_t parked, int64_t token);
 void report_held_back(struct report *r, const struct host_hold *hold, bool was_refused);
+void report_at_risk(struct report *r);
 void report_leaving(struct report *r);
 
 #endif

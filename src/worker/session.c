@@ -193,6 +193,7 @@ static void say_pause(struct worker *w)
 static enum rc prepare(struct worker *w, struct parked_summary *ret, struct err *err)
 {
 	struct inbox *x = &w->session.inbox;
+	bool is_at_risk = false;
 	if (log_in(w, err) != RC_OK || pending_write_lease(&w->pending.lease, x, err) != RC_OK ||
 		pending_write_retry(&w->pending.retry, x, err) != RC_OK)
 		return err->rc;
@@ -204,6 +205,10 @@ static enum rc prepare(struct worker *w, struct parked_summary *ret, struct err 
 	if ((w->trial.is_on && inbox_try(x, err) != RC_OK) ||
 		inbox_summarize_parked(x, true, ret, err) != RC_OK)
 		return err->rc;
+	if (ret->has_never_run && inbox_is_at_risk(x, &is_at_risk, err) != RC_OK)
+		return err->rc;
+	if (is_at_risk)
+		report_at_risk(&w->report);
 	w->jobs.key.has_first_form = w->jobs.fingerprint.has_first_form =
 		x->key_form == KEY_FORM_FIRST;
 	return RC_OK;

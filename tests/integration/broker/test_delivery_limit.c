@@ -84,6 +84,29 @@ START_TEST(nor_do_both_if_all_messages_are_near_the_limit)
 }
 END_TEST
 
+/* A life lasts for about one commit of parked messages, and the prefetch needs thirteen. */
+START_TEST(nor_do_kills_that_leave_no_time_to_park_the_whole_prefetch)
+{
+	enum { MANY = 400, COUNTED = 13 };
+	begin("brief", MANY, COUNTED);
+	config_main(&w, "%s", "");
+	sql(&w,
+		"CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
+		"PERFORM pg_sleep(0.005); RETURN NULL; END $$; "
+		"CREATE TRIGGER slow AFTER INSERT ON parked EXECUTE FUNCTION slow()");
+	for (int i = COUNTED; i < LIMIT + 2; i++) {
+		const long before = parked(&w, NULL);
+		daemon_start(&w, "inboxd", &d);
+		WAIT_FOR(parked(&w, NULL) > before, 60);
+		ck_assert_int_eq(kill(d.pid, SIGKILL), 0);
+		(void)daemon_wait(&d, 30);
+		WAIT_FOR(session_size(&d) == 0 && queue_state(w.queue).consumers == 0, 30);
+	}
+	sql(&w, "DROP TRIGGER slow ON parked");
+	end_with_all_done(MANY);
+}
+END_TEST
+
 /* The parking of the first one waits for our lock until the daemon is stopping. */
 START_TEST(messages_near_the_limit_are_parked_during_a_stop)
 {
@@ -328,7 +351,8 @@ START_TEST(a_queue_that_was_declared_as_classic_still_opens_without_a_type)
 END_TEST
 
 UNIT_SUITE_TIMEOUT(400, "integration/delivery_limit", quick_stops_drop_nothing,
-	quick_kills_drop_nothing, nor_do_both_if_all_messages_are_near_the_limit,
+	nor_do_kills_that_leave_no_time_to_park_the_whole_prefetch, quick_kills_drop_nothing,
+	nor_do_both_if_all_messages_are_near_the_limit,
 	messages_near_the_limit_are_parked_during_a_stop,
 	a_start_holds_few_deliveries_until_it_has_finished_some,
 	restarts_keep_the_order_of_a_quorum_queue,

@@ -85,6 +85,22 @@ START_TEST(only_connections_that_a_message_may_have_ended_make_it_take_each_alon
 }
 END_TEST
 
-UNIT_SUITE("consumer/probation", the_whole_prefetch_comes_with_a_proof,
-	retries_wait_while_messages_near_the_limit_may_come,
+START_TEST(a_risk_goes_before_the_order_until_the_queue_has_no_more)
+{
+	struct probation p = {.prefetch = WHOLE, .n_workers = 1, .keeps_order = true};
+	probation_note_risk(&p);
+	probation_update(&p, &(struct probation_facts){.is_needless = true});
+	probation_update(&p, &(struct probation_facts){.is_needless = false});
+	probation_connection_ended(&p, false, 0); /* it was no classic queue */
+	ck_assert_uint_eq(probation_prefetch(&p, true), 10);
+	ck_assert(!probation_needs_all(&p));
+	probation_update(&p, &(struct probation_facts){.now_ms = BEGUN, .is_consuming = true});
+	probation_update(&p, &(struct probation_facts){.now_ms = BEGUN + 200});
+	probation_connection_ended(&p, false, BEGUN + 300);
+	ck_assert_uint_eq(probation_prefetch(&p, true), WHOLE);
+}
+END_TEST
+
+UNIT_SUITE("consumer/probation", a_risk_goes_before_the_order_until_the_queue_has_no_more,
+	the_whole_prefetch_comes_with_a_proof, retries_wait_while_messages_near_the_limit_may_come,
 	only_connections_that_a_message_may_have_ended_make_it_take_each_alone)
