@@ -171,7 +171,7 @@ static bool try_message(const struct trying *t, struct trial *trial,
 	const char *found = trial_outcome_name(outcome);
 	try_old_add_members(old, &script, &m, outcome);
 	bool is_unprotected = outcome == TRIAL_UNPROTECTED; /* but done, so it may be expected */
-	if (is_unprotected || (outcome == TRIAL_DONE && script.n == 0)) {
+	if (trial_was_unprotected(trial) || (outcome == TRIAL_DONE && script.n == 0)) {
 		*ret_is_apart = true;
 		transcript_fact(&script, "warning",
 			bytes_str("the handler did not use inboxd's session: what it did "

@@ -145,6 +145,12 @@ static void say_parked(struct trial *t, const struct inbox_trace *trace)
 	t->say(t->arg, "hint", bytes_str(hint));
 }
 
+/* A handler in C that makes no statement has mostly skipped its message on purpose. */
+bool trial_was_unprotected(const struct trial *t)
+{
+	return t->worker.trial.unprotected != NULL && t->worker.traits->holds_transaction;
+}
+
 enum trial_outcome trial_run(struct trial *t, const struct message *m, trial_say_fn *say, void *arg)
 {
 	struct worker *w = &t->worker;
@@ -161,9 +167,7 @@ enum trial_outcome trial_run(struct trial *t, const struct message *m, trial_say
 		    inbox_trace(&w->session.inbox, buf_bytes(&t->key), &trace, &err) != RC_OK) &&
 		v != OUTCOME_CRASHED)
 		v = OUTCOME_LOST;
-	/* A handler in C that makes no statement has mostly skipped its message on purpose. */
-	bool is_unprotected =
-		v == OUTCOME_DONE && w->trial.unprotected != NULL && w->traits->holds_transaction;
+	bool is_unprotected = v == OUTCOME_DONE && trial_was_unprotected(t);
 	const enum trial_outcome outcome =
 		is_unprotected ? TRIAL_UNPROTECTED : outcome_of(v, &trace);
 	say(arg, "outcome", bytes_str(trial_outcome_name(outcome)));

@@ -42,6 +42,9 @@ typedef void trial_say_fn(void *arg, const char *name, struct bytes value);
 enum trial_outcome trial_run(
 	struct trial *t, const struct message *m, trial_say_fn *say, void *arg);
 
+/* Whether work of the last message went around the transaction, whatever its outcome. */
+bool trial_was_unprotected(const struct trial *t);
+
 /* Runs a query after the messages and appends its values, with "|" between columns and a line feed
  * between rows. */
 enum rc trial_query(struct trial *t, const char *sql, struct buf *ret, struct err *err) MUST_CHECK;

@@ -140,6 +140,7 @@ START_TEST(a_trial_does_not_call_it_done)
 	configure("    unprotected: fail\n", false);
 	ck_assert_int_eq(
 		inboxctl(&w, "inboxd", ARGS("try", "main", body, "--body", "--id", "none")), 1);
+	ck_assert_ptr_nonnull(strstr(said, "all else was rolled back"));
 	config_handler(&w, "exec",
 		"    options: {command: [/bin/true], environment: {DATABASE_URL: "
 		"'postgresql:///x'}}\n");
