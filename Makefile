@@ -175,7 +175,7 @@ define plugin
 @mkdir -p $(@D)
 $(call say,SO)
 $(Q)$(CC) -D_GNU_SOURCE -Isrc/include -std=gnu11 $(WARNINGS) $(PLUGIN_CFLAGS) $(CPPFLAGS) $(CFLAGS) \
-  -MMD -MP $(PLUGIN_LDFLAGS) $(LDFLAGS) -o $@ $<
+  -MMD -MP -MF $@.d $(PLUGIN_LDFLAGS) $(LDFLAGS) -o $@ $<
 endef
 
 $(B)/handlers/%.so: src/handlers/%.c $(B)/flags | $(B)/.libraries
@@ -328,5 +328,5 @@ help:
 .DEFAULT_GOAL := all
 .DELETE_ON_ERROR:
 .SECONDARY:
--include $(OBJECTS:.o=.d) $(patsubst %.c,$(B)/pic/%.d,$(EXEC_SRC) $(HTTP_SRC)) $(HANDLERS:.so=.d)
+-include $(OBJECTS:.o=.d) $(patsubst %.c,$(B)/pic/%.d,$(EXEC_SRC) $(HTTP_SRC)) $(HANDLERS:=.d)
 .PHONY: all install uninstall clean help
