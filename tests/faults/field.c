@@ -172,9 +172,7 @@ void field_renew(struct field *f, struct daemon *d)
 
 void field_let_time_pass(struct field *f)
 {
-	sql(&f->w,
-		"UPDATE parked SET next_at = clock_timestamp() WHERE state = 'waiting' AND "
-		"next_at > clock_timestamp() + interval '10 s'");
+	make_due(&f->w, "state = 'waiting' AND next_at > clock_timestamp() + interval '10 s'");
 	sql(&f->w,
 		"UPDATE outbox SET next_at = clock_timestamp() WHERE next_at > clock_timestamp()");
 	sql(&f->w, "DELETE FROM outbox_lease");

@@ -216,6 +216,14 @@ int64_t inbox_rows(struct world *w)
 	return sql_int(w, "SELECT count(*) FROM inbox");
 }
 
+void make_due(struct world *w, const char *condition)
+{
+	sql(w,
+		"UPDATE parked SET next_at = clock_timestamp() WHERE id IN "
+		"(SELECT id FROM parked WHERE %s FOR UPDATE SKIP LOCKED)",
+		condition);
+}
+
 int64_t parked(struct world *w, const char *reason)
 {
 	if (reason == NULL)
@@ -225,8 +233,8 @@ int64_t parked(struct world *w, const char *reason)
 
 const char *parked_states(struct world *w)
 {
-	return sql_text(
-		w, "SELECT string_agg(concat_ws(' ', key, state), ', ' ORDER BY id) FROM parked_view");
+	return sql_text(w,
+		"SELECT string_agg(concat_ws(' ', key, state), ', ' ORDER BY id) FROM parked_view");
 }
 
 void wait_for_parked_states(struct world *w, const char *states)

@@ -40,9 +40,7 @@ static void end_with_all_done(int n)
 	daemon_start(&w, "inboxd", &d);
 	WAIT_FOR(queue_state(w.queue).ready == 0 && is_settled(w.queue), 60);
 	/* The attempts of daemons that were killed have leases. */
-	WAIT_FOR((sql(&w, "UPDATE parked SET next_at = now() WHERE next_at > now() + '5 s'"),
-			 parked(&w, NULL) == 0),
-		90);
+	WAIT_FOR((make_due(&w, "next_at > now() + '5 s'"), parked(&w, NULL) == 0), 90);
 	ck_assert_int_eq(effect_keys(&w), n);
 	ck_assert_int_eq(effects(&w), n);
 	world_end(&w);
@@ -197,10 +195,7 @@ START_TEST(restarts_keep_the_order_of_a_quorum_queue)
 		}
 		let_go("go");
 		daemon_start(&w, "inboxd", &d);
-		WAIT_FOR(
-			(sql(&w, "UPDATE parked SET next_at = now() WHERE next_at > now() + '5 s'"),
-				effects(&w) == N),
-			90);
+		WAIT_FOR((make_due(&w, "next_at > now() + '5 s'"), effects(&w) == N), 90);
 		ck_assert_str_eq(effects_in_order(&w), buf_str(&expected));
 		world_end(&w);
 	}

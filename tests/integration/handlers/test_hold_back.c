@@ -89,9 +89,7 @@ static bool pass_time(void)
 	sql(&w,
 		"UPDATE in_progress SET until = now() WHERE until > now() AND EXISTS (SELECT FROM "
 		"parked p WHERE p.key = in_progress.key AND p.token IS DISTINCT FROM p.run_token)");
-	sql(&w,
-		"UPDATE parked SET next_at = now() WHERE next_at > now() AND token IS DISTINCT "
-		"FROM run_token");
+	make_due(&w, "next_at > now() AND token IS DISTINCT FROM run_token");
 	return true;
 }
 

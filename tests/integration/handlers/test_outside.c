@@ -33,9 +33,7 @@ static int64_t requests(const char *method)
 static bool pass_time(void)
 {
 	sql(&w, "UPDATE in_progress SET until = now()");
-	sql(&w,
-		"UPDATE parked SET next_at = now() WHERE next_at > now() AND token IS DISTINCT "
-		"FROM run_token");
+	make_due(&w, "next_at > now() AND token IS DISTINCT FROM run_token");
 	return true;
 }
 

@@ -82,9 +82,7 @@ static void take_step(const char *name, const char *step)
 static bool is_at_rest(void)
 {
 	sql(&w, "UPDATE in_progress SET until = now()");
-	sql(&w,
-		"UPDATE parked SET next_at = now() WHERE next_at > now() AND token IS DISTINCT "
-		"FROM run_token");
+	make_due(&w, "next_at > now() AND token IS DISTINCT FROM run_token");
 	return is_settled(w.queue) &&
 		sql_int(&w, "SELECT count(*) FROM parked WHERE state = 'waiting'") == 0;
 }
