@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 /* AUTO(fd) int fd = open(…);  AUTO(free) char *s = …;  closed or freed when the block ends. */
-#define AUTO(kind) __attribute__((cleanup(auto_##kind)))
+#define AUTO(kind) __attribute__((cleanup(auto_##kind), unused))
 
 static inline void auto_fd(int *fd)
 {

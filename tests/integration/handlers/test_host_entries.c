@@ -113,10 +113,9 @@ static const struct row {
 	int64_t (*call)(const struct inboxd_host *h, struct inboxd_call *c);
 } table[] = {CALLS(ROW)};
 
-#define NAME(name) #name,
-static const char *const functions[] = {LENT_FUNCTIONS(NAME)};
-_Static_assert(sizeof table / sizeof table[0] == sizeof functions / sizeof functions[0],
-	"CALLS lacks a function");
+#define NUMBER(name) NUMBER_OF_##name,
+enum { LENT_FUNCTIONS(NUMBER) N_FUNCTIONS };
+_Static_assert(sizeof table / sizeof table[0] == N_FUNCTIONS, "CALLS lacks a function");
 
 static const struct row *row; /* that the entry calls */
 static int64_t returned;
