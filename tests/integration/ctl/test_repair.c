@@ -81,9 +81,9 @@ START_TEST(an_edited_message_keeps_its_place_and_cannot_be_edited_twice)
 	wait_for_parked_states(&w, "a failed, b waiting");
 	operate("ctl parked show 2 --json | ctl parked edit 1 - 2>&1 | grep 'another parked'\n"
 		"ctl parked edit 1 /dev/null --body 2>&1 | grep 'is empty'\n"
-		"printf good | ctl parked edit 1 - --body\n"
-		"printf twice | ctl parked edit 1 - --body 2>&1 | grep 'edited already'");
-	wait_for_parked_states(&w, "a discarded");
+		"printf good | ctl parked edit 1 - --body");
+	wait_for_parked_states(&w, "a discarded"); /* until then a worker may have the key */
+	operate("printf twice | ctl parked edit 1 - --body 2>&1 | grep 'edited already'");
 	ck_assert_str_eq(
 		sql_text(&w,
 			"SELECT string_agg(encode(body, 'escape'), ' ' ORDER BY seq) FROM effect"),

@@ -379,7 +379,9 @@ START_TEST(reloads_and_stops_are_no_deaths)
 	all_once(&w, RELOADS * 50);
 	ck_assert_int_eq(daemon_stop(&d), 0);
 	ck_assert_int_eq(log_lines(&d, "event=process_died"), 0);
-	ck_assert_int_eq(log_lines(&d, "signal="), 1); /* the one that stopped it */
+	/* The one that stopped it; and a janitor that has just begun does not catch it yet. */
+	ck_assert_int_le(log_lines(&d, "signal=TERM"), 1);
+	ck_assert_int_eq(log_lines(&d, "signal=") - log_lines(&d, "signal=TERM"), 1);
 	world_end(&w);
 }
 END_TEST
