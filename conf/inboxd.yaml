@@ -96,6 +96,7 @@ consumers:
       #bytes: 4MiB
       #time: 100ms
     #max_message_bytes: 16MiB
+    #body: {decode: false}
 
     # Whether the handler publishes messages, and whether its result is sent to a message's reply_to:
     #outbox: false

@@ -1,15 +1,33 @@
 -- SPDX-License-Identifier: MIT
 -- Functions: keys, their locks, and how they are forgotten.
 
+-- The parts of a fingerprint, as src/message/key.h has them.  What is not there is NULL.  content: the first bytes of the
+-- hash of the decoded body, or else of the only hash.
+CREATE OR REPLACE FUNCTION @schema@.fingerprint_parts(
+  p_stored bytea, OUT rule bytea, OUT hash bytea, OUT content bytea, OUT is_decoded boolean, OUT kind bytea)
+LANGUAGE plpgsql IMMUTABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  c_whole CONSTANT integer := length(p_stored) % 32; -- see plain_fingerprint
+  c_size  CONSTANT integer := 17 + (c_whole - 17) % 4;
+BEGIN
+  IF c_whole < 17 OR c_whole % 2 = 0 THEN
+    RETURN;
+  END IF;
+  rule := substr(p_stored, 1, CASE WHEN c_size = 19 THEN 3 WHEN get_byte(p_stored, 0) = 1 THEN 1 ELSE 2 END);
+  hash := substr(p_stored, length(rule) + 1, c_size - length(rule));
+  is_decoded := c_whole - c_size >= 8;
+  content := CASE WHEN is_decoded THEN substr(p_stored, c_size + 1, 8) ELSE substr(hash, 1, 8) END;
+  kind := CASE WHEN (c_whole - c_size) % 8 = 4 THEN substr(p_stored, c_whole - 3, 4) END;
+END $$;
+
 -- Whether two fingerprints prove different content.  Fingerprints of different rules prove nothing.  The same
--- as in src/message/key.c, for both forms.
+-- as in src/message/fingerprint.c.
 CREATE OR REPLACE FUNCTION @schema@.fingerprints_differ(a bytea, b bytea) RETURNS boolean
 LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
-  SELECT x <> y AND length(x) = length(y) AND CASE length(x)
-    WHEN 17 THEN substr(x, 1, 2) = substr(y, 1, 2) OR get_byte(x, 0) = 1 AND get_byte(y, 0) = 1
-    WHEN 19 THEN substr(x, 1, 3) = substr(y, 1, 3)
-    ELSE false END
-  FROM substr(a, 1, length(a) % 32) x, substr(b, 1, length(b) % 32) y -- see plain_fingerprint
+  SELECT CASE WHEN a = b THEN false WHEN a <> b THEN (
+    SELECT (substr(x.kind, 1, 1) = substr(y.kind, 1, 1) AND x.kind <> y.kind OR
+      x.rule = y.rule AND x.hash <> y.hash AND NOT ((x.is_decoded OR y.is_decoded) AND x.content = y.content)) IS TRUE
+    FROM @schema@.fingerprint_parts(a) x, @schema@.fingerprint_parts(b) y) END
 $$;
 
 -- The lock of a key, as the daemon computes it: the first 8 bytes of SHA-256 over the schema's name, a zero

@@ -13,7 +13,7 @@ GRANT INSERT (person, action, consumer, key, parked, detail) ON @schema@.action 
 GRANT USAGE ON SEQUENCE @schema@.parked_token TO @role@;
 GRANT EXECUTE ON FUNCTION
   @schema@.schema_serves, @schema@.is_other_broker, @schema@.all_places,
-  @schema@.fingerprints_differ, @schema@.key_lock, @schema@.key_text, @schema@.value_text,
+  @schema@.fingerprints_differ, @schema@.fingerprint_parts, @schema@.key_lock, @schema@.key_text, @schema@.value_text,
   @schema@.parked_body, @schema@.make_due, @schema@.accept_entry, @schema@.rename_consumer, @schema@.parked_absent,
   @schema@.parked_retry, @schema@.parked_discard, @schema@.parked_restore, @schema@.pause_consumer,
   @schema@.resume_consumer, @schema@.keep_keys, @schema@.parked_resolve, @schema@.key_of, @schema@.key_from_text,

@@ -26,6 +26,7 @@ libssl-dev      -
 libmicrohttpd-dev -
 libcurl4-openssl-dev pkg-config --exists libcurl
 uthash-dev      -
+zlib1g-dev      -
 "
 DEMO="
 postgresql       ls /usr/lib/postgresql/*/bin/postgres

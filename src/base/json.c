@@ -7,7 +7,6 @@
 
 #include "base/utf8.h"
 
-#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -16,6 +15,7 @@ struct scan {
 	struct json found;
 	size_t depth;
 	struct json_index *index; /* NULL: members are not noted */
+	bool *has_flaws;          /* NULL: a flaw is an error */
 };
 
 static struct scan scan_of(struct bytes text)
@@ -28,6 +28,15 @@ static bool fail(struct scan *s, const char *why)
 {
 	s->found.why = why;
 	return false;
+}
+
+/* A value is wrong, but it is clear where it ends.  False: that is an error. */
+static bool pass_flaw(struct scan *s, const char *why)
+{
+	if (s->has_flaws == NULL)
+		return fail(s, why);
+	*s->has_flaws = true;
+	return true;
 }
 
 static void skip_space(struct scan *s)
@@ -106,12 +115,17 @@ static bool scan_string(struct scan *s)
 			return fail(s, "string without end");
 		if (*s->p == '"')
 			break;
-		if (*s->p < 0x20)
-			return fail(s, "control character in a string");
+		if (*s->p < 0x20 && !pass_flaw(s, "control character in a string"))
+			return false;
 		n = *s->p == '\\' ? read_escape(s->p, s->end, &c, &why)
 				  : utf8_decode(s->p, (size_t)(s->end - s->p), NULL);
-		if (n == 0)
+		if (n != 0)
+			continue;
+		if (*s->p == '\\' && !read_unicode(s->p, s->end, &c))
 			return fail(s, why);
+		if (!pass_flaw(s, why))
+			return false;
+		n = 1;
 	}
 	s->p++;
 	return true;
@@ -151,15 +165,20 @@ static bool scan_scalar(struct scan *s, enum json_kind *ret_kind)
 	static const struct {
 		const char *text;
 		enum json_kind kind;
-	} words[] = {{"true", JSON_BOOL}, {"false", JSON_BOOL}, {"null", JSON_NULL}};
+	} words[] = {{"true", JSON_BOOL}, {"false", JSON_BOOL}, {"null", JSON_NULL},
+		{"NaN", JSON_NUMBER}, {"Infinity", JSON_NUMBER}, {"-Infinity", JSON_NUMBER}};
 	*ret_kind = *s->p == '"' ? JSON_STRING : JSON_NUMBER;
 	if (*s->p == '"')
 		return scan_string(s);
-	if (*s->p == '-' || (*s->p >= '0' && *s->p <= '9'))
+	if ((*s->p >= '0' && *s->p <= '9') ||
+		(*s->p == '-' && (s->end - s->p < 2 || s->p[1] != 'I')))
 		return scan_number(s);
 	for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
 		size_t n = strlen(words[i].text);
 		if ((size_t)(s->end - s->p) >= n && memcmp(s->p, words[i].text, n) == 0) {
+			if (words[i].kind == JSON_NUMBER &&
+				!pass_flaw(s, "value expected, not NaN or Infinity"))
+				return false;
 			s->p += n;
 			*ret_kind = words[i].kind;
 			return true;
@@ -275,6 +294,15 @@ static bool scan_container(struct scan *s, const char *rest)
 	return true;
 }
 
+/* rest begins with a slash. */
+static bool may_have_token(enum json_kind kind, const char *rest)
+{
+	if (kind != JSON_ARRAY)
+		return kind == JSON_OBJECT;
+	const size_t n = strcspn(++rest, "/");
+	return n != 0 && (strspn(rest, "0123456789") == n || (n == 1 && *rest == '-'));
+}
+
 static bool scan_value(struct scan *s, const char *rest)
 {
 	skip_space(s);
@@ -285,18 +313,23 @@ static bool scan_value(struct scan *s, const char *rest)
 	bool is_container = *begin == '{' || *begin == '[';
 	if (is_container ? !scan_container(s, rest) : !scan_scalar(s, &kind))
 		return false;
-	if (rest != NULL && *rest == '\0')
+	if (rest == NULL)
+		return true;
+	if (*rest == '\0')
 		s->found =
 			(struct json){.kind = kind, .raw = bytes_of(begin, (size_t)(s->p - begin))};
+	else if (!may_have_token(kind, rest))
+		s->found = (struct json){.obstacle = {kind, begin, rest}};
 	return true;
 }
 
 /* With an index, the pointer is "". */
-static bool scan_text(
-	struct bytes text, const char *pointer, struct json_index *index, struct json *ret)
+static bool scan_text(struct bytes text, const char *pointer, struct json_index *index,
+	bool *has_flaws, struct json *ret)
 {
 	struct scan s = scan_of(text);
 	s.index = index;
+	s.has_flaws = has_flaws;
 	if (text.size >= 3 && memcmp(s.p, "\xef\xbb\xbf", 3) == 0)
 		s.p += 3;
 	bool is_valid = scan_value(&s, pointer);
@@ -312,7 +345,7 @@ static bool scan_text(
 
 bool json_find(struct bytes text, const char *pointer, struct json *ret)
 {
-	return scan_text(text, pointer, NULL, ret);
+	return scan_text(text, pointer, NULL, NULL, ret);
 }
 
 /* The last member with the token's name, among those of one object; NULL: there is none. */
@@ -333,12 +366,13 @@ bool json_find_by(
 {
 	if (!index->is_made) {
 		index->is_made = true;
+		index->has_flaws = false;
 		index->n = 0;
-		if (text.size > UINT32_MAX || !scan_text(text, "", index, ret))
+		if (text.size > UINT32_MAX || !scan_text(text, "", index, &index->has_flaws, ret))
 			index->n = JSON_INDEX_MAX + 1;
 	}
 	if (index->n == 0 || index->n > JSON_INDEX_MAX || *pointer != '/')
-		return json_find(text, pointer, ret);
+		return scan_text(text, pointer, NULL, &index->has_flaws, ret);
 	for (size_t first = 0, end = index->n;;) {
 		const struct json_member *m = find_member(index, text, first, end, ++pointer);
 		*ret = (struct json){0};
@@ -350,7 +384,7 @@ bool json_find_by(
 		if (*pointer == '\0')
 			return true;
 		if (ret->kind != JSON_OBJECT)
-			return json_find(ret->raw, pointer, ret);
+			return scan_text(ret->raw, pointer, NULL, &index->has_flaws, ret);
 		first = (size_t)(m - index->members) + 1;
 		end = m->next;
 	}
@@ -391,9 +425,8 @@ void json_unescape(struct bytes raw, struct buf *out)
 			uint32_t c = 0;
 			const char *why;
 			size_t n = read_escape(p, end, &c, &why);
-			assert(n != 0);
-			utf8_add(out, c);
-			p += n;
+			utf8_add(out, n != 0 ? c : '\\');
+			p += n != 0 ? n : 1;
 		}
 	}
 }

@@ -24,6 +24,12 @@ struct json {
 	struct bytes raw; /* the value's own text, borrowed; strings with quotes and escapes */
 	const char *why;  /* if the text is not JSON: the reason (static) */
 	size_t at;        /* and the byte where it is */
+	/* Of JSON_ABSENT: a value on the way that cannot have the pointer's next token. */
+	struct json_obstacle {
+		enum json_kind kind; /* JSON_ABSENT: there is none */
+		const uint8_t *at;
+		const char *rest; /* of the pointer */
+	} obstacle;
 };
 
 /* Checks the whole text: bad UTF-8, lone surrogates, trailing bytes and nesting beyond
@@ -37,6 +43,7 @@ bool json_find(struct bytes text, const char *pointer, struct json *ret);
 enum { JSON_INDEX_MAX = 48 };
 struct json_index {
 	bool is_made;
+	bool has_flaws; /* see json_find_by */
 	uint8_t n; /* above JSON_INDEX_MAX: the index is of no use */
 	struct json_member {
 		uint32_t name, name_size, value, value_size;
@@ -46,7 +53,11 @@ struct json_index {
 };
 
 /* Like json_find, for many values of one text.  The first call checks the text and makes the index.
- * Later calls read it again only if it is not valid or has too many members. */
+ * Later calls read it again only if it is not valid or has too many members.
+ *
+ * It passes over flaws of single values, which some publishers write: NaN and Infinity, and strings
+ * with lone surrogates, control characters, or bytes that are not UTF-8.  If index->has_flaws, the
+ * value that is found may have them, too. */
 bool json_find_by(
 	struct json_index *index, struct bytes text, const char *pointer, struct json *ret);
 
@@ -62,7 +73,8 @@ struct json_each {
 struct json_each json_each_of(const struct json *container);
 bool json_each_next(struct json_each *e);
 
-/* Appends the text of a raw string token, with its escapes resolved. */
+/* Appends the text of a raw string token, with its escapes resolved; that of a lone surrogate
+ * stays. */
 void json_unescape(struct bytes raw, struct buf *out);
 
 /* Appends the text of a string, or the JSON text of any other value. */

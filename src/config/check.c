@@ -132,6 +132,7 @@ void check_rules(struct reading *r, struct config_consumer *c)
 	check_order_source(r, at, "order.version", c->order_version, &c->order.version);
 	if (c->order.entity.text != NULL && c->order.version.text != NULL)
 		c->order.text = xasprintf("%s %s", c->order.entity.text, c->order.version.text);
+	c->identifies_by_body = c->key.needs_body || source_needs_body(&c->order.entity);
 }
 
 /* Whether a dead letter comes back to its queue: it would fail again, for ever. */

@@ -112,6 +112,9 @@ struct config_consumer {
 	uint32_t batch_time_ms;
 	uint64_t max_message_bytes;
 	uint64_t max_result_bytes;
+	char *body_encoding;     /* for messages without content_encoding; NULL: none */
+	bool identifies_by_body; /* key, entity or route need the decoded body */
+	bool decodes_body;       /* the handler gets the decoded body in place of the sent one */
 	bool reply;  /* messages with a reply_to are answered */
 	bool outbox; /* its handler publishes messages */
 	uint32_t handler_timeout_ms;
@@ -144,6 +147,11 @@ struct config_consumer {
 static inline bool config_is_ordered(const struct config_consumer *c)
 {
 	return c->stream || c->order.entity.text != NULL;
+}
+
+static inline struct body_rule config_body_rule(const struct config_consumer *c)
+{
+	return (struct body_rule){c->max_message_bytes, c->body_encoding};
 }
 
 struct config_web {

@@ -31,8 +31,9 @@
 enum {
 	STEP_EVERY_MS = 1000,
 	EVENTS_PER_STEP = 2000, /* read at most so many from the broker, then serve the workers */
-	READ_EVERY_MS = 2,      /* while no worker is free for new messages */
-	HELD_SPARE = 10,        /* see consume */
+	UNPACKED_PER_STEP = 16 << 20, /* the same for the bytes that compressed bodies give */
+	READ_EVERY_MS = 2,            /* while no worker is free for new messages */
+	HELD_SPARE = 10,              /* see consume */
 };
 
 struct consumer {
@@ -165,7 +166,9 @@ static void receive_messages(struct consumer *c, uint64_t now_ms)
 		connection_stop_reading(&c->connection);
 		return;
 	}
-	for (int n = 0; n < EVENTS_PER_STEP; n++) {
+	c->intake.receive.unpacked_bytes = 0;
+	for (int n = 0; n < EVENTS_PER_STEP && c->intake.receive.unpacked_bytes < UNPACKED_PER_STEP;
+		n++) {
 		if (!may_read(c)) {
 			connection_stop_reading(&c->connection);
 			return;

@@ -21,21 +21,12 @@ static void park(struct receive *r, enum park_reason reason)
 	r->park_reason = reason;
 }
 
-static void find_key(struct receive *r)
+static void find_key(struct receive *r, const struct source_message *sm)
 {
-	struct reader reader = reader_of(buf_bytes(&r->item));
-	struct message m;
-	struct source_message sm;
-	if (!message_decode(&reader, &m)) { /* cannot be: we encoded it */
-		(void)err_set(&r->why, RC_REJECT, "it was damaged in memory");
-		park(r, PARK_UNDECODABLE);
-		return;
-	}
-	source_message_init(&sm, &m);
 	if (r->config->order.entity.text != NULL) /* if it has none, the worker parks it */
-		(void)order_entity(&r->config->order, &sm, &r->entity, &r->why);
+		(void)order_entity(&r->config->order, sm, &r->entity, &r->why);
 	buf_clear(&r->key);
-	switch (key_extract(&r->config->key, &sm, &r->key, &r->why)) {
+	switch (key_extract(&r->config->key, sm, &r->key, &r->why)) {
 	case KEY_OK:
 		buf_add(&r->item, r->key.data, r->key.size);
 		r->key_size = r->key.size;
@@ -51,12 +42,31 @@ static void find_key(struct receive *r)
 	}
 }
 
+static void read_message(struct receive *r)
+{
+	struct reader reader = reader_of(buf_bytes(&r->item));
+	const struct body_rule rule = config_body_rule(r->config);
+	struct message m;
+	struct source_message sm;
+	if (!message_decode(&reader, &m)) { /* cannot be: we encoded it */
+		(void)err_set(&r->why, RC_REJECT, "it was damaged in memory");
+		park(r, PARK_UNDECODABLE);
+		return;
+	}
+	source_message_init(&sm, &m);
+	if (r->config->identifies_by_body)
+		source_message_decode(&sm, &rule);
+	r->unpacked_bytes += sm.body.state > BODY_DECODED ? rule.max_bytes : sm.body.store.size;
+	find_key(r, &sm);
+	body_done(&sm.body);
+}
+
 static bool finish_if_complete(struct receive *r)
 {
 	if (r->left != 0)
 		return false;
 	if (r->state == RECEIVE_BODY)
-		find_key(r);
+		read_message(r);
 	r->state = RECEIVE_NONE;
 	return true;
 }

@@ -27,6 +27,7 @@ struct receive {
 	bool must_park;    /* it cannot be run; park_reason and why say why not */
 	enum park_reason park_reason;
 	struct err why;
+	uint64_t unpacked_bytes; /* grows with the work of decoding; the caller may reset it */
 };
 
 void receive_done(struct receive *r);

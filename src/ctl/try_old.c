@@ -52,12 +52,15 @@ static bool find_fingerprint(
 		(void)err_set(err, RC_REJECT, "the body is larger than max_message_bytes");
 		return false;
 	}
+	const struct body_rule rule = config_body_rule(c);
 	source_message_init(&sm, m);
+	source_message_decode(&sm, &rule);
 	enum key_result found = key_extract(&c->key, &sm, &key, err);
-	if (found != KEY_OK)
+	bool is_good =
+		found == KEY_OK && fingerprint_compute(&old->fingerprint, &sm, &fingerprint, err);
+	body_done(&sm.body);
+	if (!is_good)
 		return found == KEY_NONE;
-	if (!fingerprint_compute(&old->fingerprint, &sm, &fingerprint, err))
-		return false;
 	for (size_t i = 0; i < fingerprint.size; i++)
 		buf_addf(ret, "%02x", fingerprint.data[i]);
 	if (fingerprint.size == 0)

@@ -261,6 +261,15 @@ static enum form form_of(uint32_t type)
 	return type == BYTEA ? FORM_BYTEA : FORM_TEXT;
 }
 
+/* Only a bytea can hold the body as it was sent. */
+static void set_type(struct parameter *p, uint32_t type)
+{
+	p->form = form_of(type);
+	if (p->form != FORM_BYTEA &&
+		(strcmp(p->source, "body") == 0 || strcmp(p->source, "required:body") == 0))
+		p->source = "decoded_body";
+}
+
 static int32_t prepare(
 	const struct inboxd_host *host, struct inboxd_call *call, struct statement *st)
 {
@@ -272,7 +281,7 @@ static int32_t prepare(
 		return host->bad_option(call, st->path, "it has more than 1024 parameters");
 	result = match_parameters(host, call, st, taken);
 	for (uint32_t i = 0; result == INBOXD_DONE && i < st->n; i++)
-		st->parameters[i].form = form_of(types[i]);
+		set_type(&st->parameters[i], types[i]);
 	return result;
 }
 
@@ -398,11 +407,33 @@ static int32_t compare(
 	return set_result(host, call, host->rows_value(rows, 0, 1));
 }
 
+/* A body that is passed on as it came needs its label, too. */
+static int32_t publish_labelled(const struct inboxd_host *host, struct inboxd_call *call,
+	const struct publication *p, struct inboxd_value body)
+{
+	const char *compression = host->body_label(call, "compression").data;
+	const char *charset = host->body_label(call, "charset").data;
+	struct text properties = {0};
+	char label[128];
+	(void)snprintf(label, sizeof label, "%s%s%s", compression != NULL ? compression : "",
+		compression != NULL && charset != NULL ? ", " : "", charset != NULL ? charset : "");
+	add_text(&properties, p->properties.data);
+	properties.size--; /* its closing brace */
+	add_json_member(&properties, "content_encoding", label[0] != '\0' ? label : NULL);
+	add_text(&properties, "}");
+	int32_t result =
+		host->publish(call, p->exchange, p->routing_key, body, properties.data, NULL);
+	free(properties.data);
+	return result;
+}
+
 static int32_t publish(
 	const struct inboxd_host *host, struct inboxd_call *call, const struct publication *p)
 {
 	char reason[320];
 	struct inboxd_value body = host->get(call, p->body);
+	if (body.data != NULL && strcmp(p->body, "body") == 0)
+		return publish_labelled(host, call, p, body);
 	if (body.data != NULL)
 		return host->publish(
 			call, p->exchange, p->routing_key, body, p->properties.data, NULL);

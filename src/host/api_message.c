@@ -37,13 +37,25 @@ struct inboxd_value lend_get(struct inboxd_call *call, const char *source)
 	const struct cached_text *s = cache_source(&call->host->cache, source);
 	if (s->error != NULL)
 		return refuse(call, source, s->error);
-	if (s->source.kind == SOURCE_BODY && !source_is_amqp1(call->item->message))
+	const struct source_message *sm = call->item->message;
+	if (source_is_body(&s->source) && s->source.kind != SOURCE_SENT_BODY &&
+		sm->body.state == BODY_AS_SENT)
 		return lend_body(call);
 	enum source_result result =
-		source_get(&s->source, call->item->message, false, scratch(call), &err);
-	if (result == SOURCE_UNUSABLE)
-		return refuse(call, source, err.text);
-	return result == SOURCE_PRESENT ? copy_scratch(call) : inboxd_null();
+		source_get(&s->source, sm, SOURCE_AS_VALUE, scratch(call), &err);
+	if (result != SOURCE_UNUSABLE)
+		return result == SOURCE_PRESENT ? copy_scratch(call) : inboxd_null();
+	call->item->is_too_large =
+		sm->body.state == BODY_TOO_LARGE && source_needs_body(&s->source);
+	return refuse(call, source, err.text);
+}
+
+struct inboxd_value lend_body_label(struct inboxd_call *call, const char *name)
+{
+	const struct body *body = &call->item->message->body;
+	if (strcmp(name, "compression") == 0)
+		return call_copy(call, bytes_str(body->compression));
+	return strcmp(name, "charset") == 0 ? call_copy(call, body->charset) : inboxd_null();
 }
 
 struct inboxd_value lend_body(struct inboxd_call *call)

@@ -31,6 +31,7 @@ struct host_item {
 	bool is_repeated;    /* with HOST_RETRY: the handler has called repeat */
 	bool is_held_back;   /* with HOST_RETRY: the handler has called hold_back */
 	bool is_least_delay; /* the configured delay holds if it is longer than delay_ms */
+	bool is_too_large;   /* it has asked for a body that unpacks beyond the limit */
 	struct err err;      /* why it is not HOST_DONE; err_words goes with the message */
 	uint64_t delay_ms;   /* wanted by the handler; 0: as configured */
 	struct bytes result; /* borrowed until the next host_handle; NULL: none */

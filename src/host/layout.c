@@ -100,7 +100,8 @@ AT(host, warn, 528);
 AT(host, hold_back, 536);
 AT(host, retry_after, 544);
 AT(host, key_value, 552);
-SIZE(host, 560);
+AT(host, body_label, 560);
+SIZE(host, 568);
 
 AT(handler, abi_major, 0);
 AT(handler, abi_minor, 4);

@@ -44,8 +44,8 @@ static enum rc parse_source(
 	return RC_OK;
 }
 
-static enum rc parse_sources(const char *const *texts, size_t n, struct key_rule *rule,
-	struct buf *ret_text, size_t *ret_bad, struct err *err)
+static enum rc parse_sources(const char *const *texts, size_t n, bool needs_label,
+	struct key_rule *rule, struct buf *ret_text, size_t *ret_bad, struct err *err)
 {
 	*ret_bad = n <= KEY_SOURCES_MAX ? 0 : KEY_SOURCES_MAX;
 	if (n > KEY_SOURCES_MAX)
@@ -58,6 +58,10 @@ static enum rc parse_sources(const char *const *texts, size_t n, struct key_rule
 			key_rule_done(rule);
 			return RC_FATAL;
 		}
+	for (size_t i = 0; i < n; i++) {
+		rule->sources[i].needs_label = needs_label;
+		rule->needs_body |= source_needs_body(&rule->sources[i]);
+	}
 	return RC_OK;
 }
 
@@ -76,8 +80,8 @@ enum rc key_rule_parse(const char *const *sources, size_t n, enum on_missing_key
 	struct key_rule rule = {.on_missing = on_missing};
 	AUTO(buf) struct buf text = {0};
 	size_t shared = 0;
-	if (parse_sources(n != 0 ? sources : standard, n != 0 ? n : 1, &rule, &text, ret_bad,
-		    err) != RC_OK)
+	if (parse_sources(n != 0 ? sources : standard, n != 0 ? n : 1,
+		    on_missing == ON_MISSING_KEY_BODY, &rule, &text, ret_bad, err) != RC_OK)
 		return RC_FATAL;
 	while (shared < rule.n && is_shared(&rule.sources[shared]))
 		shared++;
@@ -108,7 +112,7 @@ enum rc fingerprint_rule_parse(const char *const *sources, size_t n, struct key_
 		}
 	if (rule.none || n == 0 || (n == 1 && strcmp(sources[0], "body") == 0))
 		buf_add_str(&text, rule.none ? "none" : "body");
-	else if (parse_sources(sources, n, &rule, &text, ret_bad, err) != RC_OK)
+	else if (parse_sources(sources, n, true, &rule, &text, ret_bad, err) != RC_OK)
 		return RC_FATAL;
 	rule.text = xstrdup(buf_str(&text));
 	hash_sha256(buf_bytes(&text), hash);
@@ -154,11 +158,11 @@ static enum source_result add_value(
 {
 	size_t at = out->size;
 	struct bytes body;
-	if (s->kind != SOURCE_BODY) {
-		enum source_result result = source_get(s, sm, true, out, err);
+	if (!source_is_body(s)) {
+		enum source_result result = source_get(s, sm, SOURCE_AS_KEY, out, err);
 		return result == SOURCE_PRESENT && out->size == at ? SOURCE_MISSING : result;
 	}
-	if (source_body(sm, &body, err) != SOURCE_PRESENT)
+	if (source_body(s->kind, sm, SOURCE_AS_KEY, &body, err) != SOURCE_PRESENT)
 		return SOURCE_UNUSABLE;
 	if (body.size == 0)
 		return SOURCE_MISSING;
@@ -172,9 +176,9 @@ static enum source_result single_key(
 {
 	uint8_t uuid[16];
 	size_t at = out->size;
-	buf_add_byte(out, s->kind == SOURCE_BODY ? KEY_BODY : KEY_GIVEN);
+	buf_add_byte(out, source_is_body(s) ? KEY_BODY : KEY_GIVEN);
 	enum source_result result = add_value(s, sm, out, err);
-	if (result != SOURCE_PRESENT || s->kind == SOURCE_BODY)
+	if (result != SOURCE_PRESENT || source_is_body(s))
 		return result;
 	struct bytes value = bytes_of(out->data + at + 1, out->size - at - 1);
 	if (value.size > KEY_MAX) {
@@ -207,20 +211,29 @@ static enum source_result add_element(const struct key_rule *rule, const struct 
 	return result;
 }
 
+static enum source_result add_event(const struct key_rule *rule, struct source part,
+	const struct source_message *sm, struct buf *out, struct err *err)
+{
+	part.kind = SOURCE_EVENT_SOURCE;
+	enum source_result result = add_element(rule, &part, sm, out, err);
+	part.kind = SOURCE_EVENT_ID;
+	return result == SOURCE_PRESENT ? add_element(rule, &part, sm, out, err) : result;
+}
+
 static enum source_result list_key(const struct key_rule *rule, const struct source_message *sm,
 	struct buf *out, const struct source **ret_source, struct err *err)
 {
-	static const struct source event_source = {.kind = SOURCE_EVENT_SOURCE},
-				   event_id = {.kind = SOURCE_EVENT_ID};
 	size_t at = out->size;
 	enum source_result result = SOURCE_PRESENT;
 	buf_add_byte(out, KEY_LIST);
+	if (rule->scope != NULL) {
+		buf_add_number(out, strlen(rule->scope), rule->has_first_form ? 2 : 4);
+		buf_add_str(out, rule->scope);
+	}
 	for (size_t i = 0; i < rule->n && result == SOURCE_PRESENT; i++) {
 		const struct source *s = *ret_source = &rule->sources[i];
-		bool is_event = s->kind == SOURCE_CLOUDEVENTS;
-		result = add_element(rule, is_event ? &event_source : s, sm, out, err);
-		if (is_event && result == SOURCE_PRESENT)
-			result = add_element(rule, &event_id, sm, out, err);
+		result = s->kind == SOURCE_CLOUDEVENTS ? add_event(rule, *s, sm, out, err)
+						       : add_element(rule, s, sm, out, err);
 	}
 	if (out->size - at - 1 > KEY_MAX) {
 		out->data[at] = KEY_LONG_LIST;
@@ -236,11 +249,20 @@ static enum key_result missing_key(const struct key_rule *rule, const struct sou
 	if (rule->on_missing == ON_MISSING_KEY_PROCESS)
 		return KEY_NONE;
 	if (rule->on_missing == ON_MISSING_KEY_PARK) {
-		(void)err_set(err, RC_REJECT, "%s is missing or empty", missing->text);
+		if (source_get(missing, sm, SOURCE_AS_VALUE, out, err) == SOURCE_UNUSABLE)
+			(void)err_ctx(err, "%s is missing", missing->text); /* by its shape */
+		else
+			(void)err_set(err, RC_REJECT, "%s is missing or empty", missing->text);
+		out->size = at;
 		return KEY_MISSING;
 	}
-	static const struct source body = {.kind = SOURCE_BODY};
-	enum source_result result = single_key(&body, sm, out, err);
+	struct source body = {.kind = SOURCE_BODY};
+	struct key_rule of_body = *rule;
+	const struct source *unused;
+	of_body.sources = &body;
+	of_body.n = 1;
+	enum source_result result = rule->scope == NULL ? single_key(&body, sm, out, err)
+							: list_key(&of_body, sm, out, &unused, err);
 	if (result == SOURCE_PRESENT)
 		return KEY_OK;
 	out->size = at;
@@ -256,7 +278,7 @@ enum key_result key_extract(const struct key_rule *rule, const struct source_mes
 {
 	size_t at = ret_key->size;
 	const struct source *s = &rule->sources[0];
-	bool is_single = rule->n == 1 && s->kind != SOURCE_CLOUDEVENTS;
+	bool is_single = rule->n == 1 && s->kind != SOURCE_CLOUDEVENTS && rule->scope == NULL;
 	enum source_result result =
 		is_single ? single_key(s, sm, ret_key, err) : list_key(rule, sm, ret_key, &s, err);
 	if (result == SOURCE_PRESENT)
@@ -265,69 +287,6 @@ enum key_result key_extract(const struct key_rule *rule, const struct source_mes
 	if (result == SOURCE_UNUSABLE)
 		return KEY_UNUSABLE;
 	return missing_key(rule, s, sm, ret_key, err);
-}
-
-/* ---- fingerprints ---------------------------------------------------------------- */
-
-static bool add_field(
-	const struct source *s, const struct source_message *sm, struct buf *out, struct err *err)
-{
-	buf_add_byte(out, 1);
-	buf_add_u64(out, 0);
-	size_t at = out->size;
-	enum source_result result = source_get(s, sm, true, out, err);
-	buf_put_number(out, at - 8, out->size - at, 8);
-	if (result == SOURCE_MISSING) {
-		out->size = at - 8;
-		out->data[at - 9] = 0;
-	}
-	return result != SOURCE_UNUSABLE;
-}
-
-/* The first byte of a fingerprint in the first form. */
-enum { FIRST_OF_BODY = 1, FIRST_OF_FIELDS = 2, FIRST_HASH_SIZE = 16 };
-
-bool fingerprint_compute(const struct key_rule *rule, const struct source_message *sm,
-	struct buf *ret, struct err *err)
-{
-	struct bytes content;
-	uint8_t hash[HASH_SIZE];
-	size_t at = ret->size;
-	bool is_good = true;
-	if (rule->none)
-		return true;
-	for (size_t i = 0; i < rule->n && is_good; i++)
-		is_good = add_field(&rule->sources[i], sm, ret, err);
-	if (rule->n == 0)
-		is_good = source_body(sm, &content, err) == SOURCE_PRESENT;
-	else
-		content = bytes_of(ret->data + at, ret->size - at);
-	if (is_good)
-		hash_sha256(content, hash);
-	ret->size = at;
-	if (is_good && rule->has_first_form) {
-		buf_add_byte(ret, rule->n == 0 ? FIRST_OF_BODY : FIRST_OF_FIELDS);
-		buf_add(ret, rule->hash, rule->n == 0 ? 0 : sizeof rule->hash);
-		buf_add(ret, hash, FIRST_HASH_SIZE);
-	} else if (is_good) {
-		buf_add(ret, rule->hash, sizeof rule->hash);
-		buf_add(ret, hash, FINGERPRINT_SIZE - sizeof rule->hash);
-	}
-	return is_good;
-}
-
-bool fingerprints_differ(struct bytes a, struct bytes b)
-{
-	size_t of_rule = sizeof((struct key_rule *)NULL)->hash; /* bytes that tell the rule */
-	if (a.size != b.size)
-		return false;
-	if (a.size == 1 + of_rule + FIRST_HASH_SIZE)
-		of_rule++;
-	else if (a.size != FINGERPRINT_SIZE)
-		return false;
-	else if (a.data[0] == FIRST_OF_BODY)
-		of_rule = 1;
-	return memcmp(a.data, b.data, of_rule) == 0 && !bytes_equal(a, b);
 }
 
 /* ---- forms for people and servers ------------------------------------------------ */

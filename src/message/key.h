@@ -14,7 +14,11 @@
  * A fingerprint is two bytes of the hash of its rule and 15 bytes of the SHA-256 of the body, or of
  * the fields: for each field a byte 0 if it is missing (also JSON null), else a byte 1, the length
  * of its text (u64) and the text as source.h has it.  So missing and empty differ, and the numbers
- * 1.0 and 1.00.
+ * 1.0 and 1.00.  A JSON array or object has a byte 2 and its form of message/canonical.h.
+ *
+ * Two parts may follow.  If the body counts and was sent encoded: the first 8 bytes of the hash
+ * that the decoded body gives.  Then, for a consumer with routes: a byte of the hash of the source
+ * that chooses them, and three of the hash of its value.  All sizes differ, and are below 32.
  *
  * Keys and fingerprints are stored, and hashes cannot be converted.  So a consumer keeps the form
  * that it began with.  In KEY_FORM_FIRST a length in a list is a u16, or 0xffff and a u64; and a
@@ -60,6 +64,12 @@ struct key_rule {
 	bool none;       /* of fingerprints: there are none */
 	uint8_t hash[2]; /* of fingerprints: the begin of the SHA-256 of text */
 	bool has_first_form; /* set by whoever knows the consumer's key_form, in a copy */
+	bool needs_body;     /* see source_needs_body */
+	/* Borrowed, and set by the caller.  Of keys: the name of the route whose own rule this is;
+	 * it is their first element.  Of fingerprints: the source that chooses routes.  NULL: none.
+	 */
+	const char *scope;
+	const struct source *kind;
 };
 
 /* Compiles a rule from the texts of its sources; without any it is the default (message_id, body).
@@ -86,7 +96,8 @@ enum key_result key_extract(const struct key_rule *rule, const struct source_mes
 bool fingerprint_compute(const struct key_rule *rule, const struct source_message *sm,
 	struct buf *ret, struct err *err);
 
-/* Whether two fingerprints prove different content: both are there, and by the same rule. */
+/* Whether two fingerprints prove different content: both are there, and by the same rule; or they
+ * are of different kinds of messages. */
 bool fingerprints_differ(struct bytes a, struct bytes b);
 
 /* Appends a key as visible UTF-8 for people; no two keys have the same text.  It is the value as

@@ -58,7 +58,7 @@ bool order_version(const struct order_rule *rule, const struct source_message *s
 {
 	AUTO(buf) struct buf value = {0};
 	int64_t version;
-	enum source_result result = source_get(&rule->version, sm, true, &value, err);
+	enum source_result result = source_get(&rule->version, sm, SOURCE_AS_KEY, &value, err);
 	const char *text = buf_str(&value);
 	if (result == SOURCE_PRESENT && strlen(text) == value.size &&
 		(parse_number(text, &version) || parse_time(text, &version)) &&

@@ -16,8 +16,10 @@ enum {
 	SIZE_AT = 4,
 };
 
-bool section_content(struct bytes body, struct bytes *ret)
+/* Takes the first section off *rest. */
+static bool take_section(struct bytes *rest, struct bytes *ret)
 {
+	const struct bytes body = *rest;
 	const uint8_t *p = body.data;
 	if (body.size <= SIZE_AT || p[0] != DESCRIBED || p[1] != SMALL_ULONG ||
 		(p[2] != VALUE && p[2] != DATA))
@@ -29,8 +31,25 @@ bool section_content(struct bytes body, struct bytes *ret)
 		return false;
 	for (size_t i = SIZE_AT; i < start; i++)
 		size = size << 8 | p[i];
-	if (size != body.size - start)
+	if (size > body.size - start)
 		return false;
 	*ret = bytes_of(p + start, size);
+	*rest = bytes_of(p + start + size, body.size - start - size);
 	return true;
+}
+
+bool section_content(struct bytes body, struct bytes *ret)
+{
+	struct bytes value;
+	if (!take_section(&body, &value) || body.size != 0)
+		return false;
+	*ret = value;
+	return true;
+}
+
+bool section_join(struct bytes body, struct buf *out)
+{
+	for (struct bytes value; take_section(&body, &value);)
+		buf_add(out, value.data, value.size);
+	return body.size == 0;
 }

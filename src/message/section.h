@@ -6,9 +6,11 @@
 #ifndef INBOXD_MESSAGE_SECTION_H
 #define INBOXD_MESSAGE_SECTION_H
 
-#include "base/bytes.h"
+#include "base/buf.h"
 
 /* Whether the body is one section with a text or a binary value.  ret lies within the body. */
 bool section_content(struct bytes body, struct bytes *ret);
+/* Whether it is several such sections.  If so, their values are appended. */
+bool section_join(struct bytes body, struct buf *out);
 
 #endif

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: MIT */
+/* Reads the text of a source.  source_value.c finds its value in a message. */
 #include "message/source.h"
 
+#include "base/fd.h"
 #include "base/nearest.h"
-#include "message/section.h"
+#include "message/pointer.h"
 
 #include <stdlib.h>
 #include <strings.h>
@@ -19,6 +21,9 @@ static const char *const names[] = {
 	[SOURCE_ROUTING_KEY] = "routing_key",
 	[SOURCE_BODY] = "body",
 	[SOURCE_CLOUDEVENTS] = "cloudevents",
+	[SOURCE_SENT_BODY] = "sent_body",
+	[SOURCE_DECODED_BODY] = "decoded_body",
+	[SOURCE_FIRST] = "first:",
 	"message_id", /* a property with a name of its own */
 };
 
@@ -78,7 +83,50 @@ static enum rc unknown_source(const char *text, struct bytes word, struct err *e
 	return err_set(err, RC_FATAL, "\"%s\" is no source; " HINT_KINDS, text);
 }
 
-enum rc source_parse(const char *text, struct source *ret, struct err *err)
+static enum rc parse_choice(const char *text, struct source *first, struct err *err)
+{
+	struct source *s = &first->choices[first->n_choices];
+	if (source_parse(text, s, err) != RC_OK)
+		return RC_FATAL;
+	first->n_choices++;
+	if (source_is_body(s) || s->kind == SOURCE_CLOUDEVENTS || s->is_required)
+		return err_set(err, RC_FATAL, "%s cannot stand behind first:", text);
+	return RC_OK;
+}
+
+/* list: "A|B". */
+static enum rc parse_first(const char *list, struct source *ret, struct err *err)
+{
+	enum { MOST_CHOICES = 16 };
+	AUTO(free) char *copy = xstrdup(list);
+	AUTO(buf) struct buf text = {0};
+	struct source s = {.kind = SOURCE_FIRST, .property = PROP_COUNT};
+	enum rc rc = RC_OK;
+	if (strchr(list, '|') == NULL)
+		return err_set(err, RC_FATAL,
+			"first: needs several sources, as in first:json:/after/id|json:/before/id");
+	s.choices = xcalloc(MOST_CHOICES, sizeof *s.choices);
+	for (char *rest = copy; rest != NULL && rc == RC_OK;) {
+		char *choice = strsep(&rest, "|");
+		choice += strspn(choice, " ");
+		for (char *end = strchr(choice, '\0'); end > choice && end[-1] == ' ';)
+			*--end = '\0';
+		rc = s.n_choices < MOST_CHOICES
+			? parse_choice(choice, &s, err)
+			: err_set(err, RC_FATAL, "first: takes at most %d sources", MOST_CHOICES);
+	}
+	if (rc != RC_OK) {
+		source_done(&s);
+		return rc;
+	}
+	for (size_t i = 0; i < s.n_choices; i++)
+		buf_addf(&text, "%s%s", i == 0 ? names[SOURCE_FIRST] : "|", s.choices[i].text);
+	s.argument = s.text = xstrdup(buf_str(&text));
+	*ret = s;
+	return RC_OK;
+}
+
+static enum rc parse_plain(const char *text, struct source *ret, struct err *err)
 {
 	struct source s = {.property = PROP_COUNT};
 	size_t i = 0;
@@ -93,9 +141,11 @@ enum rc source_parse(const char *text, struct source *ret, struct err *err)
 		i++;
 	if (i == COUNT(names))
 		return unknown_source(text, word, err);
-	s.kind = i <= SOURCE_CLOUDEVENTS ? (enum source_kind)i : SOURCE_PROPERTY;
+	s.kind = i <= SOURCE_FIRST ? (enum source_kind)i : SOURCE_PROPERTY;
 	const char *argument = text + word.size;
-	const char *why = s.kind == SOURCE_JSON ? json_pointer_error(argument) : NULL;
+	if (s.kind == SOURCE_FIRST)
+		return parse_first(argument, ret, err);
+	const char *why = s.kind == SOURCE_JSON ? pointer_error(argument) : NULL;
 	if (why != NULL)
 		return err_set(err, RC_FATAL, "json:%s: %s", argument, why);
 	if (s.kind == SOURCE_HEADER && *argument == '\0')
@@ -109,7 +159,42 @@ enum rc source_parse(const char *text, struct source *ret, struct err *err)
 		return unknown_property(argument, err);
 	s.text = xstrdup(text);
 	s.argument = s.text + word.size;
+	s.is_nested = s.kind == SOURCE_JSON && pointer_is_nested(argument);
 	*ret = s;
+	return RC_OK;
+}
+
+static void put_in_front(struct source *s, const char *prefix)
+{
+	char *text = xasprintf("%s%s", prefix, s->text);
+	s->argument = text + strlen(prefix) + (s->argument - s->text);
+	free(s->text);
+	s->text = text;
+}
+
+/* What follows the prefix; NULL: the text does not begin with it. */
+static const char *behind(const char *text, const char *prefix)
+{
+	const size_t n = strlen(prefix);
+	return strncmp(text, prefix, n) == 0 ? text + n + strspn(text + n, " ") : NULL;
+}
+
+enum rc source_parse(const char *text, struct source *ret, struct err *err)
+{
+	const char *required = behind(text, "required:");
+	const char *unique = behind(required != NULL ? required : text, "unique:");
+	if (unique != NULL && strcmp(unique, "correlation_id") != 0 &&
+		strcmp(unique, "property:correlation_id") != 0)
+		return err_set(err, RC_FATAL, "unique: is only needed for correlation_id");
+	text = unique != NULL ? "property:correlation_id" : required != NULL ? required : text;
+	if (parse_plain(text, ret, err) != RC_OK)
+		return RC_FATAL;
+	ret->is_unique = unique != NULL;
+	ret->is_required = required != NULL;
+	if (ret->is_unique)
+		put_in_front(ret, "unique:");
+	if (ret->is_required)
+		put_in_front(ret, "required:");
 	return RC_OK;
 }
 
@@ -117,16 +202,29 @@ void source_done(struct source *s)
 {
 	if (s == NULL)
 		return;
+	for (size_t i = 0; i < s->n_choices; i++)
+		source_done(&s->choices[i]);
+	free(s->choices);
 	free(s->text);
 	*s = (struct source){.property = PROP_COUNT};
+}
+
+bool source_needs_body(const struct source *s)
+{
+	for (size_t i = 0; i < s->n_choices; i++)
+		if (source_needs_body(&s->choices[i]))
+			return true;
+	return s->kind == SOURCE_JSON || s->kind == SOURCE_CLOUDEVENTS ||
+		s->kind == SOURCE_DECODED_BODY;
 }
 
 /* ---- fit for a key? -------------------------------------------------------------- */
 
 #define BY_BROKER "is written by the broker and changes from delivery to delivery"
 #define BY_ROUTE "is written by the brokers on the way and changes when a message takes another one"
-#define BY_CONVERSATION \
-	"is shared by all messages of one conversation (a request, its replies and what follows)"
+#define BY_CONVERSATION                                                                   \
+	"is shared by all messages of one conversation (a request, its replies and what " \
+	"follows); if each message of this queue has its own, write unique:correlation_id"
 #define BY_CLOCK "is a time: a copy sent again has another one, and many messages share it"
 
 /* x-stream-offset is fit: each message of a stream has its own, at every delivery. */
@@ -158,206 +256,8 @@ const char *source_unfit_for_key(const struct source *s)
 	for (size_t i = 0; s->kind == SOURCE_HEADER && i < COUNT(unfit_headers); i++)
 		if (bytes_match(bytes_str(s->argument), unfit_headers[i].header))
 			return unfit_headers[i].why;
-	return s->kind == SOURCE_PROPERTY ? unfit_properties[s->property] : NULL;
-}
-
-/* ---- values ---------------------------------------------------------------------- */
-
-void source_message_init(struct source_message *sm, const struct message *m)
-{
-	sm->message = m;
-	sm->json.is_made = false;
-	sm->has_props = props_decode(m->properties, &sm->props);
-}
-
-/* Sets *err to why a value is unusable. */
-#define UNUSABLE(err_, ...) ((void)err_set((err_), RC_REJECT, __VA_ARGS__), SOURCE_UNUSABLE)
-
-bool source_is_amqp1(const struct source_message *sm)
-{
-	return sm->has_props && bytes_equal(sm->props.value[PROP_TYPE], bytes_str("amqp-1.0"));
-}
-
-enum source_result source_body(const struct source_message *sm, struct bytes *ret, struct err *err)
-{
-	const struct message *m = sm->message;
-	if (m->body.size != m->body_size)
-		return UNUSABLE(err, "the body is too large to be looked into");
-	*ret = m->body;
-	return SOURCE_PRESENT;
-}
-
-static bool is_word(struct bytes text, const char *word)
-{
-	return text.size == strlen(word) &&
-		(text.size == 0 || strncasecmp((const char *)text.data, word, text.size) == 0);
-}
-
-/* Publishers use content-encoding for character sets and MIME encodings too. */
-static bool is_plain_text(struct bytes encoding)
-{
-	static const char *const plain[] = {
-		"", "identity", "binary", "7bit", "8bit", "utf-8", "utf8", "us-ascii", "ascii"};
-	for (size_t i = 0; i < COUNT(plain); i++)
-		if (is_word(encoding, plain[i]))
-			return true;
-	return false;
-}
-
-static enum source_result json_value(const struct source_message *sm, const char *pointer,
-	bool scalars_only, struct buf *out, struct err *err)
-{
-	struct bytes body;
-	struct json v;
-	const struct bytes encoding = sm->props.value[PROP_CONTENT_ENCODING];
-	if (!is_plain_text(encoding))
-		return UNUSABLE(err, "cannot read JSON from a body with content-encoding %.*s",
-			(int)encoding.size, (const char *)encoding.data);
-	if (source_body(sm, &body, err) != SOURCE_PRESENT)
-		return SOURCE_UNUSABLE;
-	bool is_encoded = source_is_amqp1(sm) && !section_content(body, &body);
-	if (is_encoded && body.size != 0 && *(const uint8_t *)body.data == 0)
-		return UNUSABLE(err,
-			"the body is an AMQP 1.0 value that is neither text nor binary; let the "
-			"publisher send JSON as a string or in one data section");
-	if (!json_find_by(UNCONST(&sm->json), body, pointer, &v))
-		return UNUSABLE(err, "the body is not JSON: %s at byte %zu", v.why, v.at);
-	if (v.kind == JSON_ABSENT || v.kind == JSON_NULL)
-		return SOURCE_MISSING;
-	if (scalars_only && (v.kind == JSON_ARRAY || v.kind == JSON_OBJECT))
-		return UNUSABLE(err, "json:%s is %s, not a single value", pointer,
-			v.kind == JSON_ARRAY ? "an array" : "an object");
-	json_text(&v, out);
-	return SOURCE_PRESENT;
-}
-
-static enum source_result field_value(const struct field *f, struct buf *out, struct err *err)
-{
-	if (f->kind == FIELD_ABSENT || f->kind == FIELD_VOID)
-		return SOURCE_MISSING;
-	if (field_text(f, out))
-		return SOURCE_PRESENT;
-	return UNUSABLE(err, "header:%.*s is %s, not a single value", (int)f->name.size,
-		(const char *)f->name.data, f->kind == FIELD_ARRAY ? "an array" : "a table");
-}
-
-/* ---- CloudEvents ----------------------------------------------------------------- */
-
-/* The AMQP binding of CloudEvents is written for AMQP 1.0; over 0-9-1 publishers use its prefixes
- * or those of the HTTP binding. */
-static bool is_attribute(struct bytes header, const char *name)
-{
-	static const char *const prefixes[] = {"cloudEvents:", "cloudEvents_", "ce-", "ce_"};
-	for (size_t i = 0; i < COUNT(prefixes); i++) {
-		size_t n = strlen(prefixes[i]);
-		if (header.size > n &&
-			strncasecmp((const char *)header.data, prefixes[i], n) == 0 &&
-			is_word(bytes_of(header.data + n, header.size - n), name))
-			return true;
-	}
-	return false;
-}
-
-/* Appends an attribute from the headers.  If there is already a value at start, it must be the
- * same. */
-static enum source_result event_headers(const struct source_message *sm, const char *name,
-	struct buf *out, size_t start, struct err *err)
-{
-	struct reader r = reader_of(sm->props.value[PROP_HEADERS]);
-	struct field f;
-	while (field_next(&r, false, &f)) {
-		size_t at = out->size;
-		if (!is_attribute(f.name, name))
-			continue;
-		enum source_result result = field_value(&f, out, err);
-		if (result == SOURCE_UNUSABLE)
-			return result;
-		if (result == SOURCE_MISSING || at == start)
-			continue;
-		if (!bytes_equal(bytes_of(out->data + start, at - start),
-			    bytes_of(out->data + at, out->size - at)))
-			return UNUSABLE(err, "the CloudEvent has two different values of %s", name);
-		out->size = at;
-	}
-	return r.bad ? UNUSABLE(err, "the message's headers are malformed") : SOURCE_PRESENT;
-}
-
-/* In binary mode attributes are headers; in structured mode the body is a JSON object of them. */
-static enum source_result event_value(
-	const struct source_message *sm, const char *name, struct buf *out, struct err *err)
-{
-	static const char event[] = "application/cloudevents";
-	size_t start = out->size;
-	struct bytes type = sm->props.value[PROP_CONTENT_TYPE];
-	enum source_result result = SOURCE_PRESENT;
-	for (size_t i = 0; i < type.size; i++)
-		if (strchr("; \t", type.data[i]) != NULL)
-			type.size = i;
-	if (is_word(type, "application/cloudevents+json"))
-		result =
-			json_value(sm, strcmp(name, "id") == 0 ? "/id" : "/source", true, out, err);
-	else if (is_word(type, "application/cloudevents-batch+json"))
-		return UNUSABLE(err,
-			"a batch of CloudEvents is many events in one message; publish each as a "
-			"message of its own");
-	else if (type.size >= strlen(event) && is_word(bytes_of(type.data, strlen(event)), event))
-		return UNUSABLE(err,
-			"of structured CloudEvents only application/cloudevents+json can be read");
-	if (result != SOURCE_UNUSABLE)
-		result = event_headers(sm, name, out, start, err);
-	return result == SOURCE_PRESENT && out->size == start ? SOURCE_MISSING : result;
-}
-
-/* ---- any ------------------------------------------------------------------------- */
-
-static enum source_result get(const struct source *s, const struct source_message *sm,
-	bool scalars_only, struct buf *out, struct err *err)
-{
-	const struct message *m = sm->message;
-	struct bytes body;
-	struct field header;
-	enum source_result result;
-	if (!sm->has_props && s->kind != SOURCE_ROUTING_KEY && s->kind != SOURCE_BODY)
-		return UNUSABLE(err, "the message's property list is malformed");
-	switch (s->kind) {
-	case SOURCE_HEADER:
-		if (!props_header(&sm->props, bytes_str(s->argument), &header))
-			return UNUSABLE(err, "the message's headers are malformed");
-		return field_value(&header, out, err);
-	case SOURCE_JSON:
-		return json_value(sm, s->argument, scalars_only, out, err);
-	case SOURCE_PROPERTY:
-		return props_text(&sm->props, s->property, out) ? SOURCE_PRESENT : SOURCE_MISSING;
-	case SOURCE_ROUTING_KEY:
-		buf_add(out, m->routing_key.data, m->routing_key.size);
-		return SOURCE_PRESENT;
-	case SOURCE_BODY:
-		result = source_body(sm, &body, err);
-		if (result == SOURCE_PRESENT && !scalars_only && source_is_amqp1(sm))
-			(void)section_content(body, &body);
-		if (result == SOURCE_PRESENT)
-			buf_add(out, body.data, body.size);
-		return result;
-	case SOURCE_CLOUDEVENTS:
-		result = event_value(sm, "source", out, err);
-		if (result != SOURCE_PRESENT)
-			return result;
-		buf_add_byte(out, '\0');
-		return event_value(sm, "id", out, err);
-	case SOURCE_EVENT_SOURCE:
-		return event_value(sm, "source", out, err);
-	case SOURCE_EVENT_ID:
-		return event_value(sm, "id", out, err);
-	}
-	return SOURCE_MISSING;
-}
-
-enum source_result source_get(const struct source *s, const struct source_message *sm,
-	bool scalars_only, struct buf *out, struct err *err)
-{
-	size_t start = out->size;
-	enum source_result result = get(s, sm, scalars_only, out, err);
-	if (result != SOURCE_PRESENT)
-		out->size = start;
-	return result;
+	for (size_t i = 0; i < s->n_choices; i++)
+		if (source_unfit_for_key(&s->choices[i]) != NULL)
+			return source_unfit_for_key(&s->choices[i]);
+	return s->kind == SOURCE_PROPERTY && !s->is_unique ? unfit_properties[s->property] : NULL;
 }

@@ -10,20 +10,25 @@
 
 #include "base/err.h"
 #include "base/json.h"
+#include "message/body.h"
 #include "message/message.h"
 #include "message/props.h"
 
 enum source_kind {
 	SOURCE_PROPERTY, /* property:NAME; property:message_id is also written message_id */
 	SOURCE_HEADER,   /* header:NAME */
-	SOURCE_JSON,     /* json:/pointer; json: alone is the whole body */
+	SOURCE_JSON,     /* json:/pointer; json: alone is the whole body; see message/pointer.h */
 	SOURCE_ROUTING_KEY,
 	SOURCE_BODY,
 	SOURCE_CLOUDEVENTS, /* its two parts, with a NUL byte between them */
+	SOURCE_SENT_BODY,
+	SOURCE_DECODED_BODY,
+	SOURCE_FIRST, /* first:A|B */
 	/* Parts of a CloudEvent, either one absent or empty: SOURCE_MISSING.  Binary mode: headers
 	 * cloudEvents:id, cloudEvents_id, ce-id, ce_id (any case) and the same of source;
-	 * structured mode: content type application/cloudevents+json, members of the body.  Where a
-	 * value stands in several places they must agree. */
+	 * structured mode: members of the body, if its content type is
+	 * application/cloudevents+json, or if it has a specversion and there are no such headers.
+	 * Where a value stands in several places they must agree. */
 	SOURCE_EVENT_SOURCE,
 	SOURCE_EVENT_ID,
 };
@@ -33,6 +38,14 @@ struct source {
 	enum prop property;   /* PROP_COUNT unless SOURCE_PROPERTY */
 	char *text;           /* owned; as source_parse reads it, the same for equal sources */
 	const char *argument; /* within text: the header's name, the pointer */
+	bool is_required;     /* required:SOURCE: a missing value is unusable */
+	bool is_unique;       /* unique:correlation_id: the user says that it is fit for a key */
+	bool is_nested;       /* its pointer leads into a string */
+	/* Of cloudevents: specversion alone is not enough.  Stored keys and fingerprints were made
+	 * of such messages as of those that are no events. */
+	bool needs_label;
+	struct source *choices; /* owned; of SOURCE_FIRST */
+	size_t n_choices;
 };
 
 /* Compiles a source; RC_FATAL with what is wrong and what would be right. */
@@ -43,33 +56,52 @@ void source_done(struct source *s);
  * a sentence after the source's name: "header:x-death " "is …". */
 const char *source_unfit_for_key(const struct source *s);
 
-/* A message with its properties decoded once, and its JSON scanned once. */
+/* Whether its value depends on the decoded body. */
+bool source_needs_body(const struct source *s);
+
+static inline bool source_is_body(const struct source *s)
+{
+	return s->kind == SOURCE_BODY || s->kind == SOURCE_SENT_BODY ||
+		s->kind == SOURCE_DECODED_BODY;
+}
+
+/* A message with its properties and its body decoded once, and its JSON scanned once. */
 struct source_message {
 	const struct message *message;
 	struct props props;
 	bool has_props;         /* false: the property list is malformed */
+	struct body body;
+	struct bytes sent;      /* the body of message, unless that is a decoded copy */
 	struct json_index json; /* a cache, which the first json: source fills */
 };
 void source_message_init(struct source_message *sm, const struct message *m);
+/* Before any source; without it, the body counts as decoded.  Then body_done is due. */
+void source_message_decode(struct source_message *sm, const struct body_rule *rule);
+
+/* What a value is wanted for. */
+enum source_use { SOURCE_AS_VALUE, SOURCE_AS_KEY, SOURCE_AS_FINGERPRINT };
 
 enum source_result {
 	SOURCE_PRESENT,
 	SOURCE_MISSING,  /* absent, JSON null, AMQP void; for keys empty counts as missing too */
 	SOURCE_UNUSABLE, /* the body is not JSON, its encoding unknown, the header a table, … */
+	/* Only for fingerprints: an array or object, in the form of message/canonical.h. */
+	SOURCE_STRUCTURE,
+	/* Only of pointer_get: the JSON has another shape than the pointer expects. */
+	SOURCE_MISSHAPEN,
 };
 
 /* Appends the value's text to out if the result is SOURCE_PRESENT; err says why it is
- * SOURCE_UNUSABLE.  JSON arrays and objects are given as they are written; for keys and
- * fingerprints (scalars_only) they are unusable, because the same content can be written in many
- * ways. */
+ * SOURCE_UNUSABLE.  JSON arrays and objects are given as they are written; for keys they are
+ * unusable, because the same content can be written in many ways.  JSON of a wrong shape makes a
+ * value unusable.  For keys and fingerprints it is missing, as in those that are stored. */
 enum source_result source_get(const struct source *s, const struct source_message *sm,
-	bool scalars_only, struct buf *out, struct err *err);
+	enum source_use use, struct buf *out, struct err *err);
 
-/* Whether the broker says that the body is still encoded as AMQP 1.0.  Sources then read the text
- * or binary value in it; only `body` in keys and fingerprints takes the body as it came. */
-bool source_is_amqp1(const struct source_message *sm);
-
-/* The whole body, borrowed; SOURCE_UNUSABLE if it is too large to be in memory. */
-enum source_result source_body(const struct source_message *sm, struct bytes *ret, struct err *err);
+/* The value of a source for which source_is_body, borrowed; SOURCE_UNUSABLE if it is too large to
+ * be in memory, or cannot be decoded.  `body` is as it was sent; but as a value it is taken out of
+ * a section of AMQP 1.0. */
+enum source_result source_body(enum source_kind kind, const struct source_message *sm,
+	enum source_use use, struct bytes *ret, struct err *err);
 
 #endif

@@ -21,23 +21,34 @@ void after_commit_note(struct worker *w, const struct job *jobs, size_t n)
 			keep(w, &jobs[i]);
 }
 
+/* The job only serves to give the handler the message as it has seen it before. */
+static void run_one(struct worker *w, struct job *job, struct host_item *item)
+{
+	const struct body_rule rule = config_body_rule(w->consumer);
+	struct err err;
+	source_message_init(&job->message, &job->item.message);
+	source_message_decode(&job->message, &rule);
+	job->run = item;
+	job_fill_item(&w->jobs, job);
+	process_check_enter(w);
+	enum rc rc = host_after_commit(w->host, item, &err);
+	process_check_leave(w);
+	if (rc != RC_OK)
+		job_log(L_WARNING, "after_commit_failed", job, "the work stays committed",
+			err.text);
+}
+
 void after_commit_run(struct worker *w)
 {
 	struct reader r = reader_of(buf_bytes(&w->committed));
-	struct source_message sm;
 	struct message m;
-	struct err err;
 	while (w->session.db != NULL && reader_left(&r) != 0 && message_decode(&r, &m)) {
-		struct host_item item = {.message = &sm, .key = short_decode(&r)};
-		item.attempt = reader_u32(&r) - 1;
-		item.revision = (int64_t)reader_u64(&r);
-		source_message_init(&sm, &m);
-		process_check_enter(w);
-		enum rc rc = host_after_commit(w->host, &item, &err);
-		process_check_leave(w);
-		if (rc != RC_OK)
-			worker_log(L_WARNING, "after_commit_failed", item.key, &m, item.attempt + 1,
-				"the work stays committed", err.text);
+		struct job job = {.item = {.message = m, .key = short_decode(&r)}};
+		struct host_item item = {0};
+		job.attempts = reader_u32(&r);
+		job.revision = (int64_t)reader_u64(&r);
+		run_one(w, &job, &item);
+		job_done(&job);
 	}
 	buf_done(&w->committed);
 }

@@ -5,12 +5,11 @@
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/fd.h"
+#include "worker/admit.h"
 #include "worker/after_commit.h"
 #include "worker/answer.h"
 #include "worker/batch_size.h"
 #include "worker/conclude.h"
-#include "worker/order.h"
-#include "worker/parking.h"
 #include "worker/redelivered.h"
 #include "worker/session.h"
 #include "worker/steps.h"
@@ -115,22 +114,30 @@ static void run_jobs(struct worker *w, struct job *jobs, size_t n)
 	after_commit_note(w, jobs, n);
 }
 
-void batch_prepare(struct worker *w, struct job *jobs, size_t i)
+static void prepare(struct worker *w, struct job *jobs, size_t i)
 {
 	struct job *job = &jobs[i];
-	struct err err;
 	job->attempts = 1u + job->item.crashes;
-	job->outcome = OUTCOME_AGAIN;
 	job_begin(&w->jobs, job);
-	if (order_prepare(w->consumer, jobs, i, &err)) {
-		if (job->item.key.size == 0 ||
-			fingerprint_compute(
-				&w->jobs.fingerprint, &job->message, &job->fingerprint, &err))
-			return;
-		(void)err_ctx(&err, "fingerprint");
+	if (admit(w, jobs, i))
+		(void)admit_fingerprint(w, job);
+}
+
+/* Returns how many are prepared.  The others come again, because these have unpacked to more than
+ * a batch may hold. */
+static size_t read_jobs(struct worker *w, struct reader *r, struct job *jobs, size_t n)
+{
+	size_t n_prepared = 0, unpacked = 0;
+	for (size_t i = 0; i < n; i++) {
+		bool ok = item_decode(r, &jobs[i].item);
+		assert(ok); /* our own consumer encoded it */
+		jobs[i].outcome = OUTCOME_AGAIN;
+		if (unpacked > w->consumer->batch_bytes)
+			continue;
+		prepare(w, jobs, n_prepared++);
+		unpacked += jobs[i].message.body.store.cap;
 	}
-	job->outcome = parking_store_unkeyed(w, job, PARK_UNUSABLE_KEY, err.text);
-	job->is_left_out = true;
+	return n_prepared;
 }
 
 void batch_run(struct worker *w, struct bytes payload)
@@ -139,15 +146,11 @@ void batch_run(struct worker *w, struct bytes payload)
 	size_t n = reader_u32(&r);
 	AUTO(free) struct job *jobs = xcalloc(n, sizeof *jobs);
 	assert(n > 0 && n <= UINT16_MAX);
-	for (size_t i = 0; i < n; i++) {
-		bool ok = item_decode(&r, &jobs[i].item);
-		assert(ok); /* our own consumer encoded it */
-		batch_prepare(w, jobs, i);
-	}
+	const size_t n_prepared = read_jobs(w, &r, jobs, n);
 	FAULT("batch-read");
-	redelivered_begin(w, jobs, n);
-	run_jobs(w, jobs, n);
-	redelivered_end(w, jobs, n);
+	redelivered_begin(w, jobs, n_prepared);
+	run_jobs(w, jobs, n_prepared);
+	redelivered_end(w, jobs, n_prepared);
 	answer_outcomes(w, jobs, n);
 	for (size_t i = 0; i < n; i++)
 		job_done(&jobs[i]);

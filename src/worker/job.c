@@ -15,7 +15,9 @@ static void make_first_key(const struct job_context *context, struct job *job)
 
 void job_begin(struct job_context *context, struct job *job)
 {
+	const struct body_rule rule = config_body_rule(context->consumer);
 	source_message_init(&job->message, &job->item.message);
+	source_message_decode(&job->message, &rule);
 	if (context->key.has_first_form && job->parked == 0 && job->item.key.size != 0)
 		make_first_key(context, job);
 	if (context->spans.is_on)
@@ -47,16 +49,20 @@ void job_end(struct job_context *context, const struct job *job)
 
 void job_done(struct job *job)
 {
+	decoded_free(job->decoded);
+	body_done(&job->message.body);
 	buf_done(&job->own_key);
 	buf_done(&job->fingerprint);
 	buf_done(&job->own_entity.name);
 	span_free(job->span);
 }
 
-void job_fill_item(struct job *job)
+void job_fill_item(const struct job_context *context, struct job *job)
 {
 	span_inject(job->span, &job->message.props);
-	job->run->message = &job->message;
+	job->run->message = context->consumer->decodes_body
+		? decoded_of(&job->message, &job->decoded)
+		: &job->message;
 	job->run->key = job->item.key;
 	job->run->attempt = job->attempts - 1;
 	job->run->revision = job->revision;

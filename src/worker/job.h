@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "inbox/tx.h"
 #include "ipc/span.h"
+#include "message/decoded.h"
 
 /* What all jobs of a worker share. */
 struct job_context {
@@ -28,6 +29,7 @@ enum turn {
 struct job {
 	struct item item;
 	struct source_message message; /* of item */
+	struct decoded *decoded;       /* owned; for a handler with body.decode */
 	struct buf own_key;            /* what item.key points to, if it was made anew */
 	struct buf fingerprint;
 	uint32_t attempts;            /* with this one */
@@ -52,7 +54,7 @@ struct job {
 	struct open_span *span; /* owned; NULL: it is not traced */
 };
 
-/* Decodes the properties of a job that has its item, gives a delivery's key the form of the
+/* Decodes properties and body of a job that has its item, gives a delivery's key the form of the
  * database, and begins its span. */
 void job_begin(struct job_context *context, struct job *job);
 /* Ends the span, when the job has its outcome. */
@@ -61,7 +63,7 @@ void job_end(struct job_context *context, const struct job *job);
 void job_done(struct job *job);
 
 /* Tells job->run, which is set, what the handler is to know. */
-void job_fill_item(struct job *job);
+void job_fill_item(const struct job_context *context, struct job *job);
 /* After the handler was called for it.  may_commit: its claim learns the outcome. */
 void job_read_item(struct job *job, bool may_commit);
 

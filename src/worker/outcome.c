@@ -8,6 +8,8 @@ static enum park_reason reason_of(const struct host_item *item)
 {
 	if (item->outcome == HOST_BROKEN)
 		return PARK_BROKEN;
+	if (item->is_too_large && item->outcome == HOST_REJECT)
+		return PARK_TOO_LARGE;
 	if (db_error_is_cancel(item->err.sqlstate))
 		return PARK_TIMED_OUT;
 	if (item->err.sqlstate[0] != '\0')

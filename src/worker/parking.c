@@ -142,6 +142,8 @@ enum outcome parking_store(struct worker *w, const struct job *job, const struct
 	utf8_clean(bytes_str(park->detail != NULL ? park->detail : ""), detail, sizeof detail);
 	clean.detail = detail;
 	clean.entity = entity_to_hold(w, park);
+	if (park->reason == PARK_UNUSABLE_KEY && job->message.body.state == BODY_TOO_LARGE)
+		clean.reason = PARK_TOO_LARGE;
 	/* If a handler has ended the transaction of a trial, the consumer is not registered any
 	 * more. */
 	if ((w->trial.is_on && inbox_try(&w->session.inbox, &err) != RC_OK) ||

@@ -4,10 +4,10 @@
 
 #include "base/fault.h"
 #include "base/fd.h"
+#include "worker/admit.h"
 #include "worker/answer.h"
 #include "worker/batch.h"
 #include "worker/hold_back.h"
-#include "worker/order.h"
 #include "worker/parking.h"
 #include "worker/redelivered.h"
 #include "worker/session.h"
@@ -51,10 +51,9 @@ static enum outcome run_unkeyed(struct worker *w, struct job *job)
 	case KEY_UNUSABLE:
 		return parking_store_unkeyed(w, job, PARK_UNUSABLE_KEY, err.text);
 	}
-	buf_clear(&job->fingerprint);
-	if (!fingerprint_compute(&w->jobs.fingerprint, &job->message, &job->fingerprint, &err))
-		return parking_store_unkeyed(w, job, PARK_UNUSABLE_KEY, err.text);
 	job->item.key = buf_bytes(&key);
+	if (!admit_fingerprint(w, job))
+		return job->outcome;
 	if (inbox_adopt_key(&w->session.inbox, job->parked, job->parked_token, job->item.key,
 		    buf_bytes(&job->fingerprint), &outcome, &err) != RC_OK)
 		session_lost(w, &err);
@@ -88,12 +87,9 @@ static enum outcome run_due(struct worker *w, const struct due *due)
 	};
 	job_begin(&w->jobs, &job);
 	buf_add(&job.fingerprint, due->fingerprint.data, due->fingerprint.size);
-	enum outcome v;
-	if (!order_prepare(w->consumer, &job, 0, &err))
-		v = parking_store_unkeyed(w, &job, PARK_UNUSABLE_KEY, err.text);
-	else
-		v = due->key.size != 0 ? batch_run_one(w, &job) : run_unkeyed(w, &job);
-	job.outcome = v;
+	if (admit(w, &job, 0))
+		job.outcome = due->key.size != 0 ? batch_run_one(w, &job) : run_unkeyed(w, &job);
+	const enum outcome v = job.outcome;
 	job_end(&w->jobs, &job);
 	job_done(&job);
 	if (v == OUTCOME_CRASHED)

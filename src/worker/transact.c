@@ -91,7 +91,7 @@ static void collect_runnable(struct running *r)
 		} else {
 			b->first = n == 0 ? job : b->first;
 			job->run = &b->items[n++];
-			job_fill_item(job);
+			job_fill_item(&r->w->jobs, job);
 		}
 	}
 	r->t->n_runnable = r->t->report.failed = n;

@@ -4,6 +4,7 @@
 
 #include "base/fd.h"
 #include "host/statement.h"
+#include "worker/admit.h"
 #include "worker/batch.h"
 #include "worker/life.h"
 #include "worker/parking.h"
@@ -55,24 +56,19 @@ struct host *trial_host(struct trial *t)
 
 /* ---- a message ------------------------------------------------------------------------------- */
 
-static enum outcome run(struct trial *t, const struct message *m)
+static enum outcome run_job(struct trial *t, struct job *job)
 {
-	const struct config_consumer *c = t->worker.consumer;
 	AUTO(buf) struct buf text = {0};
 	struct worker *w = &t->worker;
-	struct job job = {.item = {.message = *m}};
-	struct source_message sm;
 	struct err err;
-	buf_clear(&t->key);
-	if (m->body_size > c->max_message_bytes)
+	if (job->item.message.body_size > w->consumer->max_message_bytes)
 		return parking_store_unkeyed(
-			w, &job, PARK_TOO_LARGE, "the body is larger than max_message_bytes");
-	source_message_init(&sm, m);
-	switch (key_extract(&w->jobs.key, &sm, &t->key, &err)) {
+			w, job, PARK_TOO_LARGE, "the body is larger than max_message_bytes");
+	switch (key_extract(&w->jobs.key, &job->message, &t->key, &err)) {
 	case KEY_MISSING:
-		return parking_store_unkeyed(w, &job, PARK_NO_KEY, err.text);
+		return parking_store_unkeyed(w, job, PARK_NO_KEY, err.text);
 	case KEY_UNUSABLE:
-		return parking_store_unkeyed(w, &job, PARK_UNUSABLE_KEY, err.text);
+		return parking_store_unkeyed(w, job, PARK_UNUSABLE_KEY, err.text);
 	case KEY_NONE:
 		buf_add_str(&text, "none: run without deduplication");
 		break;
@@ -81,11 +77,18 @@ static enum outcome run(struct trial *t, const struct message *m)
 		break;
 	}
 	t->say(t->arg, "key", buf_bytes(&text));
-	job.item.key = buf_bytes(&t->key);
-	batch_prepare(w, &job, 0);
-	(void)batch_run_one(w, &job);
+	job->item.key = buf_bytes(&t->key);
+	return admit(w, job, 0) && admit_fingerprint(w, job) ? batch_run_one(w, job) : job->outcome;
+}
+
+static enum outcome run(struct trial *t, const struct message *m)
+{
+	struct job job = {.item = {.message = *m}, .attempts = 1, .outcome = OUTCOME_AGAIN};
+	buf_clear(&t->key);
+	job_begin(&t->worker.jobs, &job);
+	const enum outcome outcome = run_job(t, &job);
 	job_done(&job);
-	return job.outcome;
+	return outcome;
 }
 
 /* ---- outcomes -------------------------------------------------------------------------------- */

@@ -32,7 +32,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct json_index index = {0};
 	const bool is_valid = json_find(text, pointer, &v);
 	const bool is_valid_by_index = json_find_by(&index, text, pointer, &again);
+	if (is_valid_by_index && index.has_flaws) {
+		assert(!is_valid);
+		return 0;
+	}
 	assert(is_valid_by_index == is_valid && again.kind == v.kind);
+	assert(again.obstacle.at == v.obstacle.at && again.obstacle.rest == v.obstacle.rest);
 	assert(again.raw.data == v.raw.data && again.raw.size == v.raw.size);
 	if (!is_valid) {
 		assert(v.why != NULL && v.at <= text.size);

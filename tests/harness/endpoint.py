@@ -17,6 +17,7 @@ import sys
 import threading
 import time
 import urllib.parse
+import zlib
 
 import psycopg2
 
@@ -70,6 +71,14 @@ class Handler(http.server.BaseHTTPRequestHandler):
         is_done = sql("SELECT FROM effect WHERE key = %s", self.note())
         self.answer(int(self.path[1:]) if self.path[1:].isdigit() else 200 if is_done else 404, b"found")
 
+    def echo_labels(self, body):
+        """The body as its labels say that it is to be read, and these labels."""
+        encoding = self.headers.get("Content-Encoding", "(absent)")
+        if encoding != "(absent)":
+            body = zlib.decompress(body, {"gzip": 31, "deflate": 15}[encoding])
+        text = body.decode(self.headers.get_content_charset("utf-8-sig"))
+        self.answer(200, f"{text} {encoding} {self.headers['Content-Type']}".encode())
+
     def echo(self, way):
         if way in ("path", "query"):
             self.answer(200, urllib.parse.unquote_to_bytes(self.path.split("=", 1)[1]))
@@ -81,6 +90,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         body = self.rfile.read(int(self.headers["Content-Length"]))
         key = self.note()
+        if self.path == "/echo/labels":
+            self.echo_labels(body)
+            return
         if self.path.startswith("/echo/"):
             self.echo(self.path.split("/")[2])
             return

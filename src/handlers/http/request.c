@@ -110,7 +110,14 @@ static void add_type(
 		(void)unfit_passes(host, call,
 			"Content-Type: the message's content type has a control character",
 			"put {property:content_type} into the URL");
-	add_header(list, "Content-Type", type);
+	if (type.size == 0 || !template_fits_header(type))
+		type = inboxd_text("application/json");
+	/* The character set may be in content_encoding, or in a byte order mark. */
+	const char *charset = host->body_label(call, "charset").data;
+	AUTO(free) char *labelled = charset != NULL && strcasestr(type.data, charset) == NULL
+		? xasprintf("%.*s; charset=%s", (int)strcspn(type.data, ";"), type.data, charset)
+		: NULL;
+	add_header(list, "Content-Type", labelled != NULL ? inboxd_text(labelled) : type);
 }
 
 static void add_standard(struct curl_slist **list, const struct inboxd_host *host,
@@ -126,11 +133,8 @@ static void add_standard(struct curl_slist **list, const struct inboxd_host *hos
 			add_header(list, name.data, host->header_text(call, i));
 	if (!has_body)
 		return;
-	struct inboxd_value encoding = host->get(call, "property:content_encoding");
-	if (inboxd_is(encoding, "gzip") || inboxd_is(encoding, "deflate")) /* often it is "utf-8" */
-		add_header(list, "Content-Encoding", encoding);
+	add_header(list, "Content-Encoding", host->body_label(call, "compression"));
 	add_type(list, host, call);
-	add_header(list, "Content-Type", inboxd_text("application/json"));
 	add_header(list, "Expect", inboxd_text(""));
 }
 
@@ -345,7 +349,7 @@ int32_t request_send(struct request *r, const struct inboxd_host *host, struct i
 	if (!is_good || host->is_failed(call))
 		return host->reject(call, NULL);
 	if (method != NULL) {
-		struct inboxd_value body = host->body(call);
+		struct inboxd_value body = host->get(call, "body");
 		(void)curl_easy_setopt(r->curl, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)body.size);
 		(void)curl_easy_setopt(r->curl, CURLOPT_POSTFIELDS, body.data);
 	} else {

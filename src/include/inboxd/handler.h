@@ -56,6 +56,7 @@
  * 1.1  only_options, source_error, statement_error.  A handler without a table may have options.
  * 1.2  isolation, repeat, previous, unprotected, warn, INBOXD_USER_FORMS.
  * 1.3  hold_back, retry_after, key_value.
+ * 1.4  body_label.
  */
 #ifndef INBOXD_HANDLER_H
 #define INBOXD_HANDLER_H
@@ -73,7 +74,7 @@ extern "C" {
 #endif
 
 #define INBOXD_ABI_MAJOR 1
-#define INBOXD_ABI_MINOR 3
+#define INBOXD_ABI_MINOR 4
 
 struct inboxd_call; /* one run of an entry, for a message or a batch */
 struct inboxd_rows; /* the result of a statement */
@@ -190,14 +191,16 @@ struct inboxd_host {
 	 *     message_id  header:NAME  json:/pointer  property:NAME  routing_key  body  cloudevents
 	 * Text and bytes are unchanged, numbers are as they were written (also in JSON), booleans
 	 * are true or false, JSON objects and arrays are JSON text, cloudevents is source, NUL, id.
-	 * If the value is missing or JSON null, data is NULL.
+	 * If the value is missing or JSON null, data is NULL.  json: reads the decoded body, and so
+	 * does the source decoded_body: see SOURCES in inboxd.yaml(5).
 	 *
-	 * If the value cannot be read - json: of a body that is not JSON, a header that is a table,
-	 * a text that is no source - data is NULL and the message fails as by reject, whatever the
-	 * entry returns: a broken message must not become NULL in a table.  is_failed tells. */
+	 * If the value cannot be read - json: of a body that is not JSON or has another shape, a
+	 * header that is a table, a text that is no source - data is NULL and the message fails as
+	 * by reject, whatever the entry returns: a broken message must not become NULL in a table.
+	 * is_failed tells. */
 	struct inboxd_value (*get)(struct inboxd_call *call, const char *source);
 
-	/* The whole body, unchanged; never NULL. */
+	/* The whole body, unchanged unless the consumer has `body.decode`; never NULL. */
 	struct inboxd_value (*body)(struct inboxd_call *call);
 
 	/* Kind of a header (INBOXD_KIND_...). */
@@ -507,6 +510,13 @@ struct inboxd_host {
 	 * the body is as key returns it.  data == NULL if the message has none, or if it is stored
 	 * as a hash and the consumer's `key` has changed since. */
 	struct inboxd_value (*key_value)(struct inboxd_call *call);
+
+	/* ---- 1.4 --------------------------------------------------------------------- */
+
+	/* How the source `body` is encoded, by the names of HTTP, however the publisher has
+	 * labelled it.  name is "compression" (gzip, deflate, or a list) or "charset".  data ==
+	 * NULL: it is not compressed; it is UTF-8, or no text. */
+	struct inboxd_value (*body_label)(struct inboxd_call *call, const char *name);
 };
 
 /* Whether the running inboxd has a function of struct inboxd_host. */

@@ -97,7 +97,8 @@ static const struct inboxd_rows *rows_of(const struct inboxd_host *h, struct inb
 	X(warn,            "0000000", FAILS(h->warn(c, "why"))) \
 	X(hold_back,       "1111111", h->hold_back(c, NULL, UINT64_MAX)) \
 	X(retry_after,     "1111111", h->retry_after(c, NULL, 1)) \
-	X(key_value,       "0001010", THERE(h->key_value(c)))
+	X(key_value,       "0001010", THERE(h->key_value(c))) \
+	X(body_label,      "0000000", THERE(h->body_label(c, "compression")))
 /* clang-format on */
 
 #define DEFINE(name, results, expression)                                             \

@@ -94,8 +94,8 @@ START_TEST(a_key_is_shown_and_locked_alike_in_sql_and_in_code)
 		ck_assert_str_eq(value_of(shown), buf_str(&text));
 		PQclear(shown);
 		PGresult *locked = call(&w, "SELECT key_lock(7, $1)", &key);
-		(void)snprintf(
-			lock, sizeof lock, "%lld", (long long)key_lock_id(w.name, 7, buf_bytes(&key)));
+		(void)snprintf(lock, sizeof lock, "%lld",
+			(long long)key_lock_id(w.name, 7, buf_bytes(&key)));
 		ck_assert_str_eq(value_of(locked), lock);
 		PQclear(locked);
 	}
@@ -152,7 +152,14 @@ START_TEST(fingerprints_differ_alike_in_sql_and_in_code)
 	static const char *const prints[] = {"", "x", "xyaaaaaaaaaaaaaaa", "xybbbbbbbbbbbbbbb",
 		"xzaaaaaaaaaaaaaaa", "zybbbbbbbbbbbbbbb", "xya", "xyb", "xyaaaaaaaaaaaaaaaa",
 		"xybbbbbbbbbbbbbbbb", "\1aaaaaaaaaaaaaaaa", "\1bbbbbbbbbbbbbbbb",
-		"\2xyaaaaaaaaaaaaaaaa", "\2xybbbbbbbbbbbbbbbb", "\2xzbbbbbbbbbbbbbbbb"};
+		"\2xyaaaaaaaaaaaaaaaa", "\2xybbbbbbbbbbbbbbbb", "\2xzbbbbbbbbbbbbbbbb",
+		/* With the hash of the decoded body, with a kind, and with both. */
+		"xycccccccccccccccaaaaaaaa", "xydddddddddddddddaaaaaaaa",
+		"xycccccccccccccccbbbbbbbb", "\1ccccccccccccccccaaaaaaaa",
+		"\2xyccccccccccccccccaaaaaaaa", "xyaaaaaaaaaaaaaaaSone", "xyaaaaaaaaaaaaaaaStwo",
+		"xyaaaaaaaaaaaaaaaTtwo", "xzbbbbbbbbbbbbbbbStwo", "\2xyaaaaaaaaaaaaaaaaSone",
+		"xycccccccccccccccaaaaaaaaSone", "\2xyccccccccccccccccaaaaaaaaStwo",
+		"xyaaaaaaaaaaaaaabbb"};
 	enum { N = sizeof prints / sizeof prints[0] };
 	struct world w;
 	world_begin(&w, "fingerprints");

@@ -18,7 +18,10 @@ static bool find(struct bytes text, const char *pointer)
 	struct json v, same;
 	bool is_json = json_find(text, pointer, &v);
 	for (int i = 0; i < 2; i++) {
-		ck_assert_int_eq(json_find_by(&index, text, pointer, &same), is_json);
+		const bool is_read = json_find_by(&index, text, pointer, &same);
+		ck_assert_int_eq(is_read && !index.has_flaws, is_json);
+		if (index.has_flaws)
+			continue;
 		ck_assert(same.kind == v.kind && same.why == v.why && same.at == v.at);
 		ck_assert(same.raw.data == v.raw.data && same.raw.size == v.raw.size);
 	}

@@ -54,12 +54,15 @@ static inline const struct source_message *maker_end(struct maker *m)
 	buf_clear(&m->properties);
 	props_encode(&m->properties, &m->props);
 	m->message.properties = buf_bytes(&m->properties);
+	body_done(&m->view.body);
 	source_message_init(&m->view, &m->message);
+	source_message_decode(&m->view, &(struct body_rule){.max_bytes = 1 << 20});
 	return &m->view;
 }
 
 static inline void maker_done(struct maker *m)
 {
+	body_done(&m->view.body);
 	buf_done(&m->headers);
 	buf_done(&m->properties);
 }

@@ -473,8 +473,8 @@ END_TEST
 
 START_TEST(a_field_that_cannot_be_read_gives_no_fingerprint)
 {
-	ck_assert(!compute(SOURCES("header:h", "json:/a"), with_body("{\"a\":{}}")));
-	ck_assert_ptr_nonnull(strstr(err.text, "json:/a is an object"));
+	ck_assert(!compute(SOURCES("header:h", "json:/a"), with_body("{\"a\":")));
+	ck_assert_ptr_nonnull(strstr(err.text, "the body is not JSON"));
 	ck_assert_uint_eq(print.size, 0);
 	ck_assert(!compute(SOURCES("json:/a"), with_body("x")));
 	maker_begin(&mk);

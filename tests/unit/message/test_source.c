@@ -181,27 +181,16 @@ START_TEST(header_kinds_other_than_string_have_texts)
 }
 END_TEST
 
-START_TEST(an_encoded_body_is_not_taken_for_json)
+START_TEST(plain_json_is_read_whatever_its_label_says)
 {
-	static const char *const fine[] = {
-		"", "identity", "Binary", "7bit", "8BIT", "UTF-8", "utf8"};
-	static const char *const refused[] = {"gzip", "deflate", "br", "base64", "utf-16",
-		"latin-1", "gzip, identity", "utf-8x", "utf-"};
-	for (size_t i = 0; i < sizeof fine / sizeof fine[0]; i++) {
+	static const char *const labels[] = {"", "identity", "Binary", "7bit", "8BIT", "UTF-8",
+		"utf8", "gzip", "deflate", "br", "base64", "utf-16", "latin-1", "gzip, identity",
+		"utf-"};
+	for (size_t i = 0; i < sizeof labels / sizeof labels[0]; i++) {
 		maker_begin(&mk);
-		maker_text(&mk, PROP_CONTENT_ENCODING, fine[i]);
+		maker_text(&mk, PROP_CONTENT_ENCODING, labels[i]);
 		maker_body(&mk, "{\"id\":1}");
 		expect("json:/id", maker_end(&mk), "1");
-	}
-	for (size_t i = 0; i < sizeof refused / sizeof refused[0]; i++) {
-		maker_begin(&mk);
-		maker_text(&mk, PROP_CONTENT_ENCODING, refused[i]);
-		maker_body(&mk, "{\"id\":1}");
-		const struct source_message *sm = maker_end(&mk);
-		expect_unusable(
-			"json:/id", sm, "cannot read JSON from a body with content-encoding");
-		ck_assert_ptr_nonnull(strstr(err.text, refused[i]));
-		expect("body", sm, "{\"id\":1}");
 	}
 }
 END_TEST
@@ -209,7 +198,7 @@ END_TEST
 START_TEST(a_body_that_is_no_json_is_unusable_and_says_where)
 {
 	static const char *const bad[] = {
-		"{\"id\":\"\\ud800\"}", "nan", "{\"id\":1", "{\"id\":1}x", "", "\x1f\x8b\x08"};
+		"{\"id\":\"\\q\"}", "nan", "{\"id\":1", "{\"id\":1}x", "", "\x1f\x8b\x08"};
 	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
 		maker_begin(&mk);
 		maker_body(&mk, bad[i]);
@@ -309,7 +298,7 @@ START_TEST(structured_events_are_read_from_the_body)
 	expect_event(
 		structured_event("Application/CloudEvents+JSON;charset=UTF-8", body), "/a", "7");
 	expect_event(structured_event("application/cloudevents+json ;x=y", body), "/a", "7");
-	expect_missing("cloudevents", structured_event("application/json", body));
+	expect_event(structured_event("application/json", body), "/a", "7");
 	expect_missing(
 		"cloudevents", structured_event("application/cloudevents+json", "{\"id\":1}"));
 	expect_unusable("cloudevents", structured_event("application/cloudevents+json", "{"),
@@ -392,7 +381,7 @@ START_TEST(wrong_names_come_with_what_would_be_right)
 	expect_error("headers", "header:NAME");
 	expect_error("header:", "needs a name");
 	expect_error("json:id", "begins with a slash");
-	expect_error("json:/a~", "~0");
+	expect_error("json:/a~b", "~0");
 	expect_error("delivery_tag", "cannot tell a message from its copy");
 	expect_error("Delivery_Tag", "cannot tell a message from its copy");
 	expect_error("property:delivery_tag", "cannot tell a message from its copy");
@@ -464,7 +453,7 @@ UNIT_SUITE("message/source", reads_every_kind_of_source, missing_is_neither_empt
 	json_strings_may_hold_a_nul_and_numbers_stay_tokens,
 	the_text_or_binary_value_of_an_amqp_1_body_is_its_content,
 	containers_are_texts_for_handlers_and_unusable_for_keys,
-	header_kinds_other_than_string_have_texts, an_encoded_body_is_not_taken_for_json,
+	header_kinds_other_than_string_have_texts, plain_json_is_read_whatever_its_label_says,
 	a_body_that_is_no_json_is_unusable_and_says_where, a_streamed_body_is_unusable,
 	malformed_properties_make_their_sources_unusable_only,
 	headers_that_break_off_are_not_just_missing, binary_events_come_with_any_known_prefix,

@@ -1,0 +1,270 @@
+/* SPDX-License-Identifier: MIT */
+/* Each step leaves its result in `content`.  Compression is zlib's work, and character sets are
+ * iconv's. */
+#include "message/body.h"
+
+#include "base/fd.h"
+#include "base/utf8.h"
+#include "message/label.h"
+#include "message/section.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <iconv.h>
+#define ZLIB_CONST
+#include <zlib.h>
+
+enum {
+	PIECE = 4096, /* the output grows by at least so much */
+	MOST_LAYERS = 2,
+	CHARSET_MAX = 40, /* as IANA allows */
+};
+
+#define UTF8_MARK "\xef\xbb\xbf"
+
+static bool begins(struct bytes b, const char *with, size_t n)
+{
+	return b.size >= n && memcmp(b.data, with, n) == 0;
+}
+
+/* UTF-16 may be valid UTF-8, too, but it has zeros. */
+static bool is_plain_text(struct bytes b)
+{
+	return b.size == 0 || (memchr(b.data, '\0', b.size) == NULL && utf8_is_valid(b));
+}
+
+static void take_content(struct body *b, struct buf *take)
+{
+	buf_done(&b->store);
+	b->store = *take;
+	*take = (struct buf){0};
+	b->content = bytes_or_empty(buf_bytes(&b->store));
+}
+
+/* ---- compression ----------------------------------------------------------------------------- */
+
+static bool is_gzip(struct bytes b)
+{
+	return begins(b, "\x1f\x8b", 2);
+}
+
+/* RFC 1950.  Publishers also call the data without this head "deflate", and either one "gzip". */
+static bool is_zlib(struct bytes b)
+{
+	return b.size >= 2 && (b.data[0] & 0x8f) == 8 && (b.data[0] << 8 | b.data[1]) % 31 == 0;
+}
+
+static enum body_state run_inflate(z_stream *z, uint64_t max_bytes, struct buf *out)
+{
+	for (;;) {
+		z->next_out = buf_reserve(out, PIECE);
+		z->avail_out = PIECE;
+		const int result = inflate(z, Z_NO_FLUSH);
+		out->size += PIECE - z->avail_out;
+		if (result == Z_MEM_ERROR)
+			abort(); /* as in xmalloc */
+		if (out->size > max_bytes)
+			return BODY_TOO_LARGE;
+		if (result == Z_STREAM_END && z->avail_in == 0)
+			return BODY_DECODED;
+		/* A gzip file may have several members. */
+		if (result == Z_STREAM_END && is_gzip(bytes_of(z->next_in, z->avail_in)))
+			(void)inflateReset(z);
+		else if (result != Z_OK)
+			return BODY_DAMAGED;
+	}
+}
+
+static enum body_state unpack_once(struct body *b, uint64_t max_bytes)
+{
+	enum { GZIP_OR_ZLIB = MAX_WBITS + 32, NO_HEAD = -MAX_WBITS };
+	AUTO(buf) struct buf out = {0};
+	z_stream z = {.next_in = b->content.data, .avail_in = (uInt)b->content.size};
+	const bool has_head = is_gzip(b->content) || is_zlib(b->content);
+	if (inflateInit2(&z, has_head ? GZIP_OR_ZLIB : NO_HEAD) != Z_OK)
+		abort(); /* out of memory */
+	const enum body_state state = run_inflate(&z, max_bytes, &out);
+	(void)inflateEnd(&z);
+	if (state == BODY_DECODED)
+		take_content(b, &out);
+	return state;
+}
+
+static enum body_state unpack(struct body *b, const struct label *label, uint64_t max_bytes)
+{
+	/* By the outer layer, and by the inner one. */
+	static const char *const names[2][3] = {{"deflate", "deflate, deflate", "gzip, deflate"},
+		{"gzip", "deflate, gzip", "gzip, gzip"}};
+	const bool is_outer_gzip = is_gzip(b->content);
+	enum body_state state = label->other != NULL || label->layers > MOST_LAYERS
+		? BODY_UNKNOWN_COMPRESSION
+		: BODY_DECODED;
+	unsigned done = 0;
+	b->compression = label->other;
+	while (done < label->layers && state == BODY_DECODED) {
+		b->compression = names[is_outer_gzip][done == 0 ? 0 : 1 + is_gzip(b->content)];
+		state = unpack_once(b, max_bytes);
+		done += state == BODY_DECODED;
+	}
+	if (state == BODY_DECODED || state == BODY_TOO_LARGE || !is_plain_text(b->content))
+		return state;
+	b->compression = done != 0 ? names[is_outer_gzip][0] : NULL; /* the label says too much */
+	return done != 0 ? BODY_DECODED : BODY_AS_SENT;
+}
+
+/* ---- character sets -------------------------------------------------------------------------- */
+
+/* The character set that a byte order mark stands for, other than UTF-8; NULL: there is none. */
+static const char *marked_charset(struct bytes b)
+{
+	if (begins(b, "\xff\xfe\0\0", 4) || begins(b, "\0\0\xfe\xff", 4))
+		return "UTF-32";
+	return begins(b, "\xff\xfe", 2) || begins(b, "\xfe\xff", 2) ? "UTF-16" : NULL;
+}
+
+/* False: iconv does not know the name.  Python writes "latin-1" and "utf-16-le". */
+static bool open_converter(struct bytes charset, struct bytes text, iconv_t *ret)
+{
+	char name[CHARSET_MAX + 1] = "", bare[CHARSET_MAX + sizeof "be"] = "";
+	size_t n = 0;
+	if (charset.size > CHARSET_MAX)
+		return false;
+	for (size_t i = 0; i < charset.size; i++) {
+		const char c = (char)tolower(charset.data[i]);
+		if (isalnum((uint8_t)c) != 0)
+			bare[n++] = c;
+		else if (c != '-' && c != '_' && c != '.') /* a slash would bring options */
+			return false;
+		name[i] = c;
+	}
+	/* Without a mark, the first character tells the order: it is nearly always ASCII. */
+	if ((strcmp(bare, "utf16") == 0 || strcmp(bare, "utf32") == 0) &&
+		marked_charset(text) == NULL) {
+		(void)stpcpy(bare + n, text.data[0] == 0 ? "be" : "le");
+		name[0] = '\0';
+	}
+	const char *const names[] = {name, bare};
+	for (size_t i = 0; i < 2; i++)
+		if (names[i][0] != '\0' && (intptr_t)(*ret = iconv_open("UTF-8", names[i])) != -1)
+			return true;
+	return false;
+}
+
+static enum body_state convert(struct body *b, struct bytes charset, uint64_t max_bytes)
+{
+	AUTO(buf) struct buf out = {0};
+	char *from = UNCONST(b->content.data);
+	size_t left = b->content.size;
+	enum body_state state = BODY_DECODED;
+	iconv_t converter;
+	if (left == 0)
+		return BODY_AS_SENT;
+	if (!open_converter(charset, b->content, &converter))
+		return BODY_UNKNOWN_CHARSET;
+	for (bool is_over = false; !is_over && state == BODY_DECODED;) {
+		char *to = (char *)buf_reserve(&out, PIECE);
+		size_t room = PIECE;
+		is_over = left == 0; /* then it gives what it has kept back */
+		if (iconv(converter, is_over ? NULL : &from, &left, &to, &room) == (size_t)-1 &&
+			errno != E2BIG)
+			state = BODY_WRONG_CHARSET;
+		out.size += PIECE - room;
+		if (out.size > max_bytes)
+			state = BODY_TOO_LARGE;
+	}
+	(void)iconv_close(converter);
+	if (state == BODY_DECODED) {
+		take_content(b, &out);
+		b->charset = charset;
+	}
+	return state;
+}
+
+/* Binary data may begin like a mark, so a failure counts only if a label names a character set. */
+static enum body_state make_utf8(struct body *b, const struct label *label, uint64_t max_bytes)
+{
+	const char *marked = marked_charset(b->content);
+	const bool is_labelled = label->charset.size != 0;
+	enum body_state state = BODY_AS_SENT;
+	if (marked != NULL && (is_labelled || !label->is_binary))
+		state = convert(b, bytes_str(marked), max_bytes);
+	/* ISO 2022 looks like ASCII. */
+	if (state != BODY_DECODED && is_labelled &&
+		(!is_plain_text(b->content) ||
+			memmem(label->charset.data, label->charset.size, "2022", 4) != NULL))
+		state = convert(b, label->charset, max_bytes);
+	if (state == BODY_WRONG_CHARSET && !is_labelled)
+		state = BODY_AS_SENT;
+	if (state <= BODY_DECODED && begins(b->content, UTF8_MARK, 3) &&
+		utf8_is_valid(b->content)) {
+		b->content = bytes_of(b->content.data + 3, b->content.size - 3);
+		state = BODY_DECODED;
+	}
+	return state;
+}
+
+/* ---- all steps ------------------------------------------------------------------------------- */
+
+bool body_is_amqp1(const struct props *props)
+{
+	return bytes_equal(props->value[PROP_TYPE], bytes_str("amqp-1.0"));
+}
+
+static enum body_state open_sections(struct body *b)
+{
+	AUTO(buf) struct buf joined = {0};
+	if (section_content(b->content, &b->content))
+		return BODY_DECODED;
+	if (!section_join(b->content, &joined))
+		return b->content.data[0] == 0 ? BODY_NO_CONTENT : BODY_AS_SENT;
+	take_content(b, &joined);
+	return BODY_DECODED;
+}
+
+static enum body_state later_of(enum body_state before, enum body_state step)
+{
+	return step != BODY_AS_SENT ? step : before;
+}
+
+/* Nearly all bodies are JSON without a label.  No compression with a head begins
+ * with a bracket. */
+static bool is_usual(const struct props *props, struct bytes sent, const struct body_rule *rule)
+{
+	const struct bytes type = props->value[PROP_CONTENT_TYPE];
+	return (sent.data[0] == '{' || sent.data[0] == '[') && rule->encoding == NULL &&
+		props->value[PROP_CONTENT_ENCODING].size == 0 &&
+		(type.size == 0 || memchr(type.data, ';', type.size) == NULL);
+}
+
+void body_decode(
+	struct body *b, const struct props *props, struct bytes sent, const struct body_rule *rule)
+{
+	if (sent.size == 0 || is_usual(props, sent, rule))
+		return;
+	const struct label label = label_read(props, rule->encoding);
+	b->content = sent;
+	if (body_is_amqp1(props))
+		b->state = open_sections(b);
+	if (b->state <= BODY_DECODED && (label.layers != 0 || label.other != NULL))
+		b->state = later_of(b->state, unpack(b, &label, rule->max_bytes));
+	if (b->state <= BODY_DECODED)
+		b->state = later_of(b->state, make_utf8(b, &label, rule->max_bytes));
+	if (b->state > BODY_DECODED)
+		body_done(b);
+}
+
+enum rc body_check(const struct body *b, struct err *err)
+{
+	static const char *const texts[] = {
+		[BODY_TOO_LARGE] = "the body unpacks to more than max_message_bytes",
+		[BODY_UNKNOWN_COMPRESSION] = "the body has another compression than gzip or "
+					     "deflate; let the publisher use one of these",
+		[BODY_DAMAGED] = "the body is labelled as compressed, but cannot be unpacked",
+		[BODY_UNKNOWN_CHARSET] = "the body is not UTF-8, and its content_encoding or "
+					 "content_type names no known compression or character set",
+		[BODY_WRONG_CHARSET] = "the body is not in the character set of its label",
+		[BODY_NO_CONTENT] = "the body is an AMQP 1.0 value that is neither text nor "
+				    "binary; let the publisher send JSON as a string or as data",
+	};
+	return b->state <= BODY_DECODED ? RC_OK : err_set(err, RC_REJECT, "%s", texts[b->state]);
+}

@@ -1,0 +1,149 @@
+/* SPDX-License-Identifier: MIT */
+/* Makes and compares fingerprints; key.h has their form.  The function fingerprints_differ in sql/
+ * compares in the same way. */
+#include "message/key.h"
+
+enum {
+	/* The first byte of a fingerprint in the first form. */
+	FIRST_OF_BODY = 1,
+	FIRST_OF_FIELDS = 2,
+	FIRST_HASH_SIZE = 16,
+	RULE_SIZE = 2,
+	DECODED_SIZE = 8,
+	KIND_SIZE = 4,
+};
+
+/* ---- making ---------------------------------------------------------------------------------- */
+
+static bool add_field(
+	const struct source *s, const struct source_message *sm, struct buf *out, struct err *err)
+{
+	buf_add_byte(out, 1);
+	buf_add_u64(out, 0);
+	size_t at = out->size;
+	enum source_result result = source_get(s, sm, SOURCE_AS_FINGERPRINT, out, err);
+	buf_put_number(out, at - 8, out->size - at, 8);
+	if (result == SOURCE_MISSING) {
+		out->size = at - 8;
+		out->data[at - 9] = 0;
+	} else if (result == SOURCE_STRUCTURE) {
+		out->data[at - 9] = 2;
+	}
+	return result != SOURCE_UNUSABLE;
+}
+
+/* body: what the source `body` stands for.  The end of scratch is used, and stays as it is. */
+static bool hash_content(const struct key_rule *rule, const struct source_message *sm,
+	enum source_kind body, struct buf *scratch, uint8_t ret[HASH_SIZE], struct err *err)
+{
+	const size_t at = scratch->size;
+	struct bytes content;
+	bool is_good = true;
+	for (size_t i = 0; is_good && i < rule->n; i++)
+		is_good = rule->sources[i].kind != SOURCE_BODY
+			? add_field(&rule->sources[i], sm, scratch, err)
+			: add_field(&(struct source){.kind = body}, sm, scratch, err);
+	if (rule->n == 0)
+		is_good = source_body(body, sm, SOURCE_AS_FINGERPRINT, &content, err) ==
+			SOURCE_PRESENT;
+	else
+		content = bytes_of(scratch->data + at, scratch->size - at);
+	if (is_good)
+		hash_sha256(content, ret);
+	scratch->size = at;
+	return is_good;
+}
+
+static bool has_body(const struct key_rule *rule)
+{
+	for (size_t i = 0; i < rule->n; i++)
+		if (rule->sources[i].kind == SOURCE_BODY)
+			return true;
+	return rule->n == 0;
+}
+
+/* FNV-1a, folded to 24 bits: it only has to tell a few kinds of messages apart. */
+static uint32_t quick_hash(struct bytes b)
+{
+	uint32_t hash = UINT32_C(2166136261);
+	for (size_t i = 0; i < b.size; i++)
+		hash = (hash ^ b.data[i]) * UINT32_C(16777619);
+	return (hash >> 24 ^ hash) & 0xffffff;
+}
+
+static void add_kind(const struct source *kind, const struct source_message *sm, struct buf *out)
+{
+	struct err ignored;
+	buf_add_byte(out, (uint8_t)quick_hash(bytes_str(kind->text)));
+	const size_t at = out->size;
+	(void)source_get(kind, sm, SOURCE_AS_KEY, out, &ignored);
+	const uint32_t hash = quick_hash(bytes_of(out->data + at, out->size - at));
+	out->size = at;
+	buf_add_number(out, hash, KIND_SIZE - 1);
+}
+
+bool fingerprint_compute(const struct key_rule *rule, const struct source_message *sm,
+	struct buf *ret, struct err *err)
+{
+	uint8_t hash[HASH_SIZE];
+	if (rule->none)
+		return true;
+	if (!hash_content(rule, sm, SOURCE_BODY, ret, hash, err))
+		return false;
+	if (rule->has_first_form) {
+		buf_add_byte(ret, rule->n == 0 ? FIRST_OF_BODY : FIRST_OF_FIELDS);
+		buf_add(ret, rule->hash, rule->n == 0 ? 0 : RULE_SIZE);
+		buf_add(ret, hash, FIRST_HASH_SIZE);
+	} else {
+		buf_add(ret, rule->hash, RULE_SIZE);
+		buf_add(ret, hash, FINGERPRINT_SIZE - RULE_SIZE);
+	}
+	if (sm->body.state == BODY_DECODED && has_body(rule) &&
+		hash_content(rule, sm, SOURCE_DECODED_BODY, ret, hash, err))
+		buf_add(ret, hash, DECODED_SIZE);
+	if (rule->kind != NULL)
+		add_kind(rule->kind, sm, ret);
+	return true;
+}
+
+/* ---- comparing ------------------------------------------------------------------------------- */
+
+/* What is not there is empty. */
+struct parts {
+	struct bytes rule, hash, decoded, kind;
+};
+
+static struct parts parts_of(struct bytes f)
+{
+	struct parts p = {0};
+	if (f.size < FINGERPRINT_SIZE || f.size >= HASH_SIZE || f.size % 2 == 0)
+		return p;
+	const size_t size = FINGERPRINT_SIZE + (f.size - FINGERPRINT_SIZE) % KIND_SIZE;
+	const size_t of_rule = size != FINGERPRINT_SIZE ? 1 + RULE_SIZE
+		: f.data[0] == FIRST_OF_BODY            ? 1
+							: RULE_SIZE;
+	p.rule = bytes_of(f.data, of_rule);
+	p.hash = bytes_of(f.data + of_rule, size - of_rule);
+	if (f.size - size >= DECODED_SIZE)
+		p.decoded = bytes_of(f.data + size, DECODED_SIZE);
+	if ((f.size - size) % DECODED_SIZE != 0)
+		p.kind = bytes_of(f.data + f.size - KIND_SIZE, KIND_SIZE);
+	return p;
+}
+
+/* A body that was sent as it is has no second hash. */
+static struct bytes decoded_of(const struct parts *p)
+{
+	return p->decoded.size != 0 ? p->decoded : bytes_of(p->hash.data, DECODED_SIZE);
+}
+
+bool fingerprints_differ(struct bytes a, struct bytes b)
+{
+	const struct parts x = parts_of(a), y = parts_of(b);
+	if (x.kind.size != 0 && y.kind.size != 0 && x.kind.data[0] == y.kind.data[0] &&
+		!bytes_equal(x.kind, y.kind))
+		return true;
+	if (x.rule.size == 0 || !bytes_equal(x.rule, y.rule) || bytes_equal(x.hash, y.hash))
+		return false;
+	return x.decoded.size + y.decoded.size == 0 || !bytes_equal(decoded_of(&x), decoded_of(&y));
+}

@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: MIT */
+/* Follows a pointer, also into strings, and says why it leads nowhere. */
+#include "message/pointer.h"
+
+#include "base/fd.h"
+#include "message/canonical.h"
+
+/* One call of pointer_get. */
+struct lookup {
+	const struct source *source;
+	enum source_use use;
+	struct buf *out;
+	struct err *err;
+};
+
+/* The length of the part in front of the first "~" that leads into a string. */
+static size_t outer_size(const char *pointer)
+{
+	size_t n = 0;
+	while (pointer[n] != '\0' &&
+		(pointer[n] != '~' || (pointer[n + 1] != '/' && pointer[n + 1] != '\0')))
+		n++;
+	return n;
+}
+
+bool pointer_is_nested(const char *pointer)
+{
+	return pointer[outer_size(pointer)] != '\0';
+}
+
+const char *pointer_error(const char *pointer)
+{
+	const size_t n = outer_size(pointer);
+	AUTO(free) char *outer = xstrndup(pointer, n);
+	const char *why = json_pointer_error(outer);
+	return why != NULL || pointer[n] == '\0' ? why : pointer_error(pointer + n + 1);
+}
+
+static const char *const kinds[] = {[JSON_NULL] = "null",
+	[JSON_BOOL] = "true or false",
+	[JSON_NUMBER] = "a number",
+	[JSON_STRING] = "a string",
+	[JSON_ARRAY] = "an array",
+	[JSON_OBJECT] = "an object"};
+
+/* An optional object may be null, and PHP writes an empty one as [].  reached: the length of the
+ * whole pointer up to the obstacle. */
+static enum source_result explain_obstacle(
+	const struct lookup *l, const struct json_obstacle *v, int reached)
+{
+	const char *whole = l->source->argument;
+	const bool is_empty = v->kind == JSON_ARRAY &&
+		v->at[1 + strspn((const char *)v->at + 1, " \t\r\n")] == ']';
+	if (reached != 0 && (v->kind == JSON_NULL || is_empty))
+		return SOURCE_MISSING;
+	AUTO(free) char *hint = v->kind == JSON_STRING
+		? xasprintf("; if it contains JSON, write json:%.*s~%s", reached, whole,
+			  whole + reached)
+		: v->kind == JSON_ARRAY
+		? xasprintf("; its first element is json:%.*s/0", reached, whole)
+		: xstrdup("");
+	(void)err_set(l->err, RC_REJECT, "%s%.*s is %s, not an object%s",
+		reached == 0 ? "the body" : "json:", reached, whole, kinds[v->kind], hint);
+	return SOURCE_MISSHAPEN;
+}
+
+static enum source_result add_found(const struct lookup *l, const struct json *v, bool has_flaws)
+{
+	const bool is_structure = v->kind == JSON_ARRAY || v->kind == JSON_OBJECT;
+	const char *pointer = l->source->argument;
+	struct json strict;
+	if (is_structure && l->use == SOURCE_AS_FINGERPRINT) {
+		canonical_add(l->out, v);
+		return SOURCE_STRUCTURE;
+	}
+	if (is_structure && l->use == SOURCE_AS_KEY) {
+		(void)err_set(l->err, RC_REJECT, "json:%s is %s, not a single value", pointer,
+			kinds[v->kind]);
+		return SOURCE_UNUSABLE;
+	}
+	if (has_flaws && l->use != SOURCE_AS_FINGERPRINT && !json_find(v->raw, "", &strict)) {
+		(void)err_set(l->err, RC_REJECT, "json:%s is not JSON: %s", pointer, strict.why);
+		return SOURCE_UNUSABLE;
+	}
+	json_text(v, l->out);
+	return SOURCE_PRESENT;
+}
+
+/* done: how much of the whole pointer has led to this text. */
+static enum source_result follow(
+	const struct lookup *l, struct json_index *index, struct bytes text, size_t done);
+
+static enum source_result follow_inner(const struct lookup *l, const struct json *v, size_t done)
+{
+	AUTO(buf) struct buf text = {0};
+	struct json_index index = {.is_made = false};
+	json_text(v, &text);
+	return follow(l, &index, buf_bytes(&text), done);
+}
+
+static enum source_result follow(
+	const struct lookup *l, struct json_index *index, struct bytes text, size_t done)
+{
+	const char *whole = l->source->argument, *rest = whole + done;
+	const size_t n = l->source->is_nested ? outer_size(rest) : 0;
+	AUTO(free) char *outer = l->source->is_nested && rest[n] != '\0' ? xstrndup(rest, n) : NULL;
+	const char *pointer = outer != NULL ? outer : rest;
+	struct json v;
+	if (!json_find_by(index, text, pointer, &v)) {
+		(void)err_set(l->err, RC_REJECT, "%s%.*s is not JSON: %s at byte %zu",
+			done == 0 ? "the body" : "the string at json:", (int)done, whole, v.why,
+			v.at);
+		return SOURCE_UNUSABLE;
+	}
+	if (v.obstacle.kind != JSON_ABSENT)
+		return explain_obstacle(
+			l, &v.obstacle, (int)(done + (size_t)(v.obstacle.rest - pointer)));
+	if (v.kind == JSON_ABSENT || v.kind == JSON_NULL)
+		return SOURCE_MISSING;
+	return outer != NULL ? follow_inner(l, &v, done + n + 1)
+			     : add_found(l, &v, index->has_flaws);
+}
+
+enum source_result pointer_get(const struct source *s, struct json_index *index, struct bytes text,
+	enum source_use use, struct buf *out, struct err *err)
+{
+	return follow(&(struct lookup){s, use, out, err}, index, text, 0);
+}

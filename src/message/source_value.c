@@ -1,0 +1,238 @@
+/* SPDX-License-Identifier: MIT */
+/* Finds the value of a source in a message. */
+#include "message/pointer.h"
+#include "message/section.h"
+#include "message/source.h"
+
+#include <strings.h>
+
+#define COUNT(a) (sizeof(a) / sizeof(a)[0])
+
+void source_message_init(struct source_message *sm, const struct message *m)
+{
+	sm->message = m;
+	sm->body = (struct body){.state = BODY_AS_SENT};
+	sm->sent = m->body;
+	sm->json.is_made = false;
+	sm->has_props = props_decode(m->properties, &sm->props);
+}
+
+void source_message_decode(struct source_message *sm, const struct body_rule *rule)
+{
+	body_decode(&sm->body, &sm->props, sm->message->body, rule);
+}
+
+/* Sets *err to why a value is unusable. */
+#define UNUSABLE(err_, ...) ((void)err_set((err_), RC_REJECT, __VA_ARGS__), SOURCE_UNUSABLE)
+
+enum source_result source_body(enum source_kind kind, const struct source_message *sm,
+	enum source_use use, struct bytes *ret, struct err *err)
+{
+	const struct message *m = sm->message;
+	if (m->body.size != m->body_size)
+		return UNUSABLE(err, "the body is too large to be looked into");
+	*ret = kind == SOURCE_SENT_BODY ? sm->sent : m->body;
+	if (kind == SOURCE_BODY && use == SOURCE_AS_VALUE && body_is_amqp1(&sm->props))
+		(void)section_content(*ret, ret);
+	if (kind != SOURCE_DECODED_BODY || sm->body.state == BODY_AS_SENT)
+		return SOURCE_PRESENT;
+	*ret = sm->body.content;
+	return body_check(&sm->body, err) == RC_OK ? SOURCE_PRESENT : SOURCE_UNUSABLE;
+}
+
+static bool is_word(struct bytes text, const char *word)
+{
+	return text.size == strlen(word) &&
+		(text.size == 0 || strncasecmp((const char *)text.data, word, text.size) == 0);
+}
+
+static enum source_result json_value(const struct source *s, const struct source_message *sm,
+	enum source_use use, struct buf *out, struct err *err)
+{
+	struct bytes body;
+	if (source_body(SOURCE_DECODED_BODY, sm, use, &body, err) != SOURCE_PRESENT)
+		return SOURCE_UNUSABLE;
+	return pointer_get(s, UNCONST(&sm->json), body, use, out, err);
+}
+
+static enum source_result field_value(const struct field *f, struct buf *out, struct err *err)
+{
+	if (f->kind == FIELD_ABSENT || f->kind == FIELD_VOID)
+		return SOURCE_MISSING;
+	if (field_text(f, out))
+		return SOURCE_PRESENT;
+	return UNUSABLE(err, "header:%.*s is %s, not a single value", (int)f->name.size,
+		(const char *)f->name.data, f->kind == FIELD_ARRAY ? "an array" : "a table");
+}
+
+/* ---- CloudEvents ----------------------------------------------------------------- */
+
+/* The AMQP binding of CloudEvents is written for AMQP 1.0; over 0-9-1 publishers use its prefixes
+ * or those of the HTTP binding. */
+static bool is_attribute(struct bytes header, const char *name)
+{
+	static const char *const prefixes[] = {"cloudEvents:", "cloudEvents_", "ce-", "ce_"};
+	for (size_t i = 0; i < COUNT(prefixes); i++) {
+		size_t n = strlen(prefixes[i]);
+		if (header.size > n &&
+			strncasecmp((const char *)header.data, prefixes[i], n) == 0 &&
+			is_word(bytes_of(header.data + n, header.size - n), name))
+			return true;
+	}
+	return false;
+}
+
+/* Appends an attribute from the headers.  If there is already a value at start, it must be the
+ * same. */
+static enum source_result event_headers(const struct source_message *sm, const char *name,
+	struct buf *out, size_t start, struct err *err)
+{
+	struct reader r = reader_of(sm->props.value[PROP_HEADERS]);
+	struct field f;
+	while (field_next(&r, false, &f)) {
+		size_t at = out->size;
+		if (!is_attribute(f.name, name))
+			continue;
+		enum source_result result = field_value(&f, out, err);
+		if (result == SOURCE_UNUSABLE)
+			return result;
+		if (result == SOURCE_MISSING || at == start)
+			continue;
+		if (!bytes_equal(bytes_of(out->data + start, at - start),
+			    bytes_of(out->data + at, out->size - at)))
+			return UNUSABLE(err, "the CloudEvent has two different values of %s", name);
+		out->size = at;
+	}
+	return r.bad ? UNUSABLE(err, "the message's headers are malformed") : SOURCE_PRESENT;
+}
+
+static enum source_result event_member(
+	const struct source_message *sm, const char *pointer, struct buf *out, struct err *err)
+{
+	const struct source member = {.kind = SOURCE_JSON, .argument = pointer};
+	const enum source_result result = json_value(&member, sm, SOURCE_AS_KEY, out, err);
+	return result != SOURCE_MISSHAPEN ? result : SOURCE_MISSING;
+}
+
+/* Whether only the body says that it is an event. */
+static bool is_unlabelled_event(const struct source_message *sm, struct buf *scratch)
+{
+	struct reader r = reader_of(sm->props.value[PROP_HEADERS]);
+	const size_t size = scratch->size;
+	struct field f;
+	struct err ignored;
+	while (field_next(&r, false, &f))
+		if (is_attribute(f.name, "id"))
+			return false;
+	const bool is_event = event_member(sm, "/specversion", scratch, &ignored) == SOURCE_PRESENT;
+	scratch->size = size;
+	return is_event;
+}
+
+/* In binary mode attributes are headers; in structured mode the body is a JSON object of them. */
+static enum source_result event_value(const struct source *s, const struct source_message *sm,
+	const char *pointer, struct buf *out, struct err *err)
+{
+	static const char event[] = "application/cloudevents";
+	const char *name = pointer + 1;
+	size_t start = out->size;
+	struct bytes type = sm->props.value[PROP_CONTENT_TYPE];
+	enum source_result result = SOURCE_PRESENT;
+	for (size_t i = 0; i < type.size; i++)
+		if (strchr("; \t", type.data[i]) != NULL)
+			type.size = i;
+	if (is_word(type, "application/cloudevents+json") ||
+		(!s->needs_label && is_unlabelled_event(sm, out)))
+		result = event_member(sm, pointer, out, err);
+	else if (is_word(type, "application/cloudevents-batch+json"))
+		return UNUSABLE(err,
+			"a batch of CloudEvents is many events in one message; publish each as a "
+			"message of its own");
+	else if (type.size >= strlen(event) && is_word(bytes_of(type.data, strlen(event)), event))
+		return UNUSABLE(err,
+			"of structured CloudEvents only application/cloudevents+json can be read");
+	if (result != SOURCE_UNUSABLE)
+		result = event_headers(sm, name, out, start, err);
+	return result == SOURCE_PRESENT && out->size == start ? SOURCE_MISSING : result;
+}
+
+/* ---- any ------------------------------------------------------------------------- */
+
+static enum source_result get(const struct source *s, const struct source_message *sm,
+	enum source_use use, struct buf *out, struct err *err);
+
+/* A wrong shape counts only if no later choice is there. */
+static enum source_result first_value(const struct source *s, const struct source_message *sm,
+	enum source_use use, struct buf *out, struct err *err)
+{
+	const size_t start = out->size;
+	enum source_result otherwise = SOURCE_MISSING;
+	for (size_t i = 0; i < s->n_choices; i++) {
+		const enum source_result result = get(&s->choices[i], sm, use, out, err);
+		const bool is_empty = result == SOURCE_PRESENT && out->size == start;
+		if (result == SOURCE_MISSHAPEN)
+			otherwise = result;
+		else if (result != SOURCE_MISSING && (!is_empty || use != SOURCE_AS_KEY))
+			return result;
+	}
+	return otherwise;
+}
+
+static enum source_result get(const struct source *s, const struct source_message *sm,
+	enum source_use use, struct buf *out, struct err *err)
+{
+	const struct message *m = sm->message;
+	struct bytes body;
+	struct field header;
+	enum source_result result;
+	if (!sm->has_props && s->kind != SOURCE_ROUTING_KEY && !source_is_body(s))
+		return UNUSABLE(err, "the message's property list is malformed");
+	switch (s->kind) {
+	case SOURCE_HEADER:
+		if (!props_header(&sm->props, bytes_str(s->argument), &header))
+			return UNUSABLE(err, "the message's headers are malformed");
+		return field_value(&header, out, err);
+	case SOURCE_JSON:
+		return json_value(s, sm, use, out, err);
+	case SOURCE_PROPERTY:
+		return props_text(&sm->props, s->property, out) ? SOURCE_PRESENT : SOURCE_MISSING;
+	case SOURCE_ROUTING_KEY:
+		buf_add(out, m->routing_key.data, m->routing_key.size);
+		return SOURCE_PRESENT;
+	case SOURCE_BODY:
+	case SOURCE_SENT_BODY:
+	case SOURCE_DECODED_BODY:
+		result = source_body(s->kind, sm, use, &body, err);
+		if (result == SOURCE_PRESENT)
+			buf_add(out, body.data, body.size);
+		return result;
+	case SOURCE_FIRST:
+		return first_value(s, sm, use, out, err);
+	case SOURCE_CLOUDEVENTS:
+		result = event_value(s, sm, "/source", out, err);
+		if (result != SOURCE_PRESENT)
+			return result;
+		buf_add_byte(out, '\0');
+		return event_value(s, sm, "/id", out, err);
+	case SOURCE_EVENT_SOURCE:
+		return event_value(s, sm, "/source", out, err);
+	case SOURCE_EVENT_ID:
+		return event_value(s, sm, "/id", out, err);
+	}
+	return SOURCE_MISSING;
+}
+
+enum source_result source_get(const struct source *s, const struct source_message *sm,
+	enum source_use use, struct buf *out, struct err *err)
+{
+	const size_t start = out->size;
+	const enum source_result result = get(s, sm, use, out, err);
+	if (result == SOURCE_PRESENT || result == SOURCE_STRUCTURE)
+		return result;
+	out->size = start;
+	if (result == SOURCE_MISSHAPEN)
+		return use == SOURCE_AS_VALUE || s->is_required ? SOURCE_UNUSABLE : SOURCE_MISSING;
+	if (result == SOURCE_MISSING && s->is_required)
+		return UNUSABLE(err, "%s is missing or null", s->text + strlen("required:"));
+	return result;
+}

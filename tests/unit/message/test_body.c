@@ -1,0 +1,253 @@
+/* SPDX-License-Identifier: MIT */
+/* One text, sent in each combination of character set, compression and label. */
+#include "message/decoded.h"
+#include "message/key.h"
+
+#include "base/fd.h"
+#include "maker.h"
+#include "packing.h"
+#include "unit.h"
+
+#define COUNT(a) (sizeof(a) / sizeof(a)[0])
+#define TEXT "{\"id\": \"Grüße\", \"n\": 1}"
+
+static struct maker mk;
+static struct buf out;
+static struct err err;
+
+static const struct source_message *sent(struct bytes body, const char *type, const char *encoding)
+{
+	maker_text(&mk, PROP_CONTENT_TYPE, type);
+	maker_text(&mk, PROP_CONTENT_ENCODING, encoding);
+	mk.message.body = body;
+	mk.message.body_size = body.size;
+	return maker_end(&mk);
+}
+
+/* The value, or why there is none. */
+static const char *get(const char *source, const struct source_message *sm)
+{
+	struct source s;
+	ck_assert_int_eq(source_parse(source, &s, &err), RC_OK);
+	buf_clear(&out);
+	const enum source_result result = source_get(&s, sm, SOURCE_AS_VALUE, &out, &err);
+	source_done(&s);
+	return result == SOURCE_UNUSABLE ? err.text : buf_str(&out);
+}
+
+static void add_fingerprint(const struct source_message *sm, bool is_first_form, struct buf *ret)
+{
+	struct key_rule rule;
+	size_t bad;
+	ck_assert_int_eq(fingerprint_rule_parse(NULL, 0, &rule, &bad, &err), RC_OK);
+	rule.has_first_form = is_first_form;
+	ck_assert(fingerprint_compute(&rule, sm, ret, &err));
+	key_rule_done(&rule);
+}
+
+/* It is a copy of the plain text and of nothing else, and it matches what was stored for the bytes
+ * as they were sent. */
+static void expect_fingerprints(const struct source_message *sm)
+{
+	for (int form = 0; form < 2; form++) {
+		AUTO(buf) struct buf ours = {0}, stored = {0}, plain = {0}, other = {0};
+		struct message m = *sm->message;
+		struct source_message undecoded;
+		add_fingerprint(sm, form, &ours);
+		source_message_init(&undecoded, &m);
+		add_fingerprint(&undecoded, form, &stored);
+		m.body_size = (m.body = bytes_str(TEXT)).size;
+		add_fingerprint(&undecoded, form, &plain);
+		m.body_size = --m.body.size;
+		add_fingerprint(&undecoded, form, &other);
+		ck_assert_uint_eq(stored.size, FINGERPRINT_SIZE);
+		ck_assert_mem_eq(ours.data, stored.data, FINGERPRINT_SIZE);
+		ck_assert(!fingerprints_differ(buf_bytes(&ours), buf_bytes(&stored)));
+		ck_assert(!fingerprints_differ(buf_bytes(&plain), buf_bytes(&ours)));
+		ck_assert(fingerprints_differ(buf_bytes(&ours), buf_bytes(&other)));
+	}
+}
+
+static void expect_text(const struct source_message *sm, const char *about)
+{
+	struct decoded *copy = NULL;
+	ck_assert_msg(strcmp(get("decoded_body", sm), TEXT) == 0, "%s: %s", about,
+		get("decoded_body", sm));
+	ck_assert_str_eq(get("json:/id", sm), "Grüße");
+	expect_fingerprints(sm);
+	const struct source_message *view = decoded_of(sm, &copy);
+	ck_assert_str_eq(get("body", view), TEXT);
+	(void)get("sent_body", view);
+	ck_assert(bytes_equal(buf_bytes(&out), sm->message->body));
+	if (copy != NULL) {
+		ck_assert_str_eq(get("property:content_encoding", view), "");
+		ck_assert_str_eq(get("header:compression", view), "");
+	}
+	decoded_free(copy);
+}
+
+static const struct {
+	const char *label, *name; /* the publisher's, and iconv's */
+	const char *mark;
+} charsets[] = {
+	{"", "UTF-8", ""},
+	{"UTF-8", "UTF-8", ""},
+	{"", "UTF-8", "\xef\xbb\xbf"},
+	{"utf-8", "UTF-8", "\xef\xbb\xbf"},
+	{"ISO-8859-1", "ISO-8859-1", ""},
+	{"latin-1", "ISO-8859-1", ""},
+	{"windows-1252", "CP1252", ""},
+	{"utf-16", "UTF-16LE", ""},
+	{"UTF-16", "UTF-16BE", ""},
+	{"utf-16-le", "UTF-16LE", ""},
+	{"UTF-16", "UTF-16BE", "\xfe\xff"},
+	{"", "UTF-16LE", "\xff\xfe"},
+	{"utf-8", "UTF-16LE", "\xff\xfe"},
+	{"utf-32", "UTF-32LE", ""},
+	{"ISO-8859-1", "UTF-8", ""}, /* the label is wrong */
+	{"utf-16", "UTF-8", ""},
+	{"application/json", "UTF-8", ""},
+};
+
+static const struct {
+	enum packing packing;
+	const char *label, *header, *sent_as;
+} packings[] = {
+	{PACK_NOT, ""},
+	{PACK_NOT, "gzip"}, /* the label is wrong */
+	{PACK_GZIP, "gzip", NULL, "gzip"},
+	{PACK_GZIP, "x-gzip", NULL, "gzip"},
+	{PACK_GZIP, "GZIP", NULL, "gzip"},
+	{PACK_ZLIB, "deflate", NULL, "deflate"},
+	{PACK_ZLIB, "gzip", NULL, "deflate"},
+	{PACK_RAW, "deflate", NULL, "deflate"},
+	{PACK_ZLIB, "", "application/x-gzip", "deflate"},
+};
+
+static void try_labels(size_t c, size_t p, struct bytes body)
+{
+	static const char *const joints[] = {":", ", ", ",", NULL}; /* NULL: in content_type */
+	for (size_t j = 0; j < COUNT(joints); j++) {
+		const char *charset = charsets[c].label;
+		const bool is_in_type = joints[j] == NULL && charset[0] != '\0';
+		AUTO(free) char *type = is_in_type
+			? xasprintf("application/json; v=2; charset=\"%s\"", charset)
+			: xstrdup("application/json");
+		AUTO(free) char *encoding = joints[j] != NULL
+			? xasprintf("%s%s%s", packings[p].label, joints[j], charset)
+			: xstrdup(packings[p].label);
+		AUTO(free) char *about = xasprintf("charset %zu, packing %zu, joint %zu", c, p, j);
+		maker_begin(&mk);
+		if (packings[p].header != NULL)
+			maker_header(&mk, "compression", packings[p].header);
+		const struct source_message *sm = sent(body, type, encoding);
+		expect_text(sm, about);
+		ck_assert_pstr_eq(sm->body.compression, packings[p].sent_as);
+	}
+}
+
+START_TEST(each_encoding_gives_the_text_and_is_a_copy_of_it)
+{
+	for (size_t c = 0; c < COUNT(charsets); c++) {
+		for (size_t p = 0; p < COUNT(packings); p++) {
+			AUTO(buf) struct buf text = {0}, body = {0};
+			if (packings[p].packing == PACK_NOT && packings[p].label[0] != '\0' &&
+				strcmp(charsets[c].name, "UTF-8") != 0)
+				continue;
+			buf_add_str(&text, charsets[c].mark);
+			encode_text(&text, TEXT, charsets[c].name);
+			encode_packed(&body, buf_bytes(&text), packings[p].packing);
+			try_labels(c, p, buf_bytes(&body));
+		}
+	}
+}
+END_TEST
+
+START_TEST(members_layers_and_sections_are_joined)
+{
+	AUTO(buf) struct buf members = {0}, twice = {0}, sections = {0};
+	encode_packed(&members, bytes_of(TEXT, 5), PACK_GZIP);
+	encode_packed(&members, bytes_str(&TEXT[5]), PACK_GZIP);
+	encode_packed(&twice, buf_bytes(&members), PACK_ZLIB);
+	maker_begin(&mk);
+	expect_text(sent(buf_bytes(&members), NULL, "gzip"), "members");
+	expect_text(sent(buf_bytes(&twice), NULL, "gzip, deflate"), "twice");
+	ck_assert_str_eq(mk.view.body.compression, "gzip, deflate");
+	for (size_t at = 0; at < members.size; at += 7) {
+		const size_t n = members.size - at < 7 ? members.size - at : 7;
+		buf_add(&sections, "\0\x53\x75\xa0", 4);
+		buf_add_byte(&sections, (uint8_t)n);
+		buf_add(&sections, members.data + at, n);
+	}
+	maker_text(&mk, PROP_TYPE, "amqp-1.0");
+	expect_text(sent(buf_bytes(&sections), NULL, "gzip"), "sections");
+}
+END_TEST
+
+START_TEST(what_cannot_be_decoded_says_why_and_keeps_its_bytes)
+{
+	static const struct {
+		const char *body, *encoding, *why;
+	} cases[] = {
+		{"\x1f\x8b\x08 cut", "gzip", "cannot be unpacked"},
+		{"\x28\xb5\x2f\xfd", "zstd", "another compression"},
+		{"gr\xfc\xdf", "klingon", "no known compression or character set"},
+		{"gr\xfc\xdf", "latin1//TRANSLIT", "no known compression or character set"},
+		{"gr\x81", "windows-1252", "not in the character set"},
+	};
+	for (size_t i = 0; i < COUNT(cases); i++) {
+		maker_begin(&mk);
+		const struct source_message *sm =
+			sent(bytes_str(cases[i].body), NULL, cases[i].encoding);
+		ck_assert_ptr_nonnull(strstr(get("decoded_body", sm), cases[i].why));
+		ck_assert_ptr_nonnull(strstr(get("json:/id", sm), cases[i].why));
+		ck_assert_str_eq(get("body", sm), cases[i].body);
+	}
+}
+END_TEST
+
+START_TEST(binary_data_that_begins_like_a_mark_stays)
+{
+	static const char *const bodies[] = {"\xff\xfe\x90\x64", "\xef\xbb\xbf\xff"};
+	for (size_t i = 0; i < COUNT(bodies); i++) {
+		maker_begin(&mk);
+		ck_assert_str_eq(
+			get("decoded_body", sent(bytes_str(bodies[i]), "audio/mpeg", NULL)),
+			bodies[i]);
+	}
+}
+END_TEST
+
+START_TEST(the_limit_holds_to_the_byte_and_bounds_the_memory)
+{
+	static const size_t sizes[] = {1 << 20, (1 << 20) + 1, 40 << 20};
+	for (size_t i = 0; i < COUNT(sizes); i++) {
+		AUTO(free) char *zeros = xcalloc(sizes[i], 1);
+		AUTO(buf) struct buf body = {0};
+		encode_packed(&body, bytes_of(zeros, sizes[i]), PACK_GZIP);
+		maker_begin(&mk);
+		const struct source_message *sm = sent(buf_bytes(&body), NULL, "gzip");
+		ck_assert_int_eq(sm->body.state, i == 0 ? BODY_DECODED : BODY_TOO_LARGE);
+		ck_assert_uint_le(sm->body.store.cap, i == 0 ? 4 << 20 : 0);
+		ck_assert_str_eq(sm->body.compression, "gzip");
+	}
+}
+END_TEST
+
+START_TEST(the_consumer_may_say_the_label)
+{
+	AUTO(buf) struct buf body = {0};
+	encode_packed(&body, bytes_str(TEXT), PACK_GZIP);
+	maker_begin(&mk);
+	(void)sent(buf_bytes(&body), NULL, NULL);
+	ck_assert_ptr_nonnull(strstr(get("json:/id", &mk.view), "not JSON"));
+	source_message_init(&mk.view, &mk.message);
+	source_message_decode(&mk.view, &(struct body_rule){1000, "gzip"});
+	expect_text(&mk.view, "by the rule");
+}
+END_TEST
+
+UNIT_SUITE("message/body", each_encoding_gives_the_text_and_is_a_copy_of_it,
+	members_layers_and_sections_are_joined, what_cannot_be_decoded_says_why_and_keeps_its_bytes,
+	binary_data_that_begins_like_a_mark_stays,
+	the_limit_holds_to_the_byte_and_bounds_the_memory, the_consumer_may_say_the_label)
