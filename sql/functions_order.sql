@@ -87,3 +87,16 @@ BEGIN
     INSERT INTO @schema@.stream (consumer, queue, next_offset) VALUES (p_consumer, p_queue, 0) ON CONFLICT DO NOTHING;
   END LOOP;
 END $$;
+
+-- Stores where a stream begins, unless it is known already.  p_start_s NULL: now.  start_s is NULL once the stream has a
+-- position.
+CREATE OR REPLACE FUNCTION @schema@.begin_stream(
+  p_consumer integer, p_queue text, p_start_s bigint, OUT start_s bigint, OUT is_new boolean)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  INSERT INTO @schema@.stream (consumer, queue, next_offset, start_at)
+  VALUES (p_consumer, p_queue, 0, coalesce(to_timestamp(p_start_s), clock_timestamp())) ON CONFLICT DO NOTHING;
+  is_new := FOUND;
+  SELECT floor(extract(epoch FROM s.start_at)) INTO start_s FROM @schema@.stream s
+  WHERE s.consumer = p_consumer AND s.queue = p_queue AND s.next_offset = 0 AND s.marked_at IS NULL;
+END $$;

@@ -55,7 +55,8 @@ END $$;
 
 -- Publishes a message after the commit of the caller's transaction.  The caller needs no rights on the
 -- tables.  Unless properties has a message_id, one is made here, so that a second copy can be recognized.  Rows with
--- the same order_key have ids in the order of their commits.
+-- the same order_key have ids in the order of their commits.  A message with the member "delay" in its properties
+-- waits in outbox_delayed, and gets its place in that order when it is due.
 --
 -- While a handler runs, the setting inboxd.cause describes its message.  The number of messages published so far is
 -- kept there too, so a rollback to a savepoint takes back a row and its number together.  inboxd.broker is set for
@@ -69,6 +70,7 @@ DECLARE
   v_ordinal bigint;
   v_wrong   text;
   v_command cid;
+  v_delay   interval;
 BEGIN
   broker := coalesce(broker, v_cause ->> 'broker', nullif(current_setting('inboxd.broker', true), ''), 'default');
   IF exchange IS NULL OR routing_key IS NULL OR body IS NULL THEN
@@ -89,15 +91,19 @@ BEGIN
         THEN p.value::text ~ '^([0-9]|[1-9][0-9]|1[0-9][0-9]|2[0-4][0-9]|25[0-5])$'
       WHEN p.key = 'timestamp' THEN p.value::text ~ '^[0-9]{1,18}$'
       WHEN p.key = 'headers' THEN jsonb_typeof(p.value) = 'object'
+      WHEN p.key = 'delay' THEN p.value::text ~ '^".*[a-zA-Z:].*"$'
       ELSE false
     END LIMIT 1;
     IF FOUND THEN
       RAISE EXCEPTION 'properties: % is no property of AMQP, or not of its type and size', v_wrong
         USING ERRCODE = 'invalid_parameter_value',
-              HINT = 'texts have at most 255 bytes; headers is an object; delivery_mode, priority and timestamp are numbers';
+              HINT = 'texts have at most 255 bytes; headers is an object; delivery_mode, priority and timestamp are numbers; '
+                'delay is an interval with its unit, such as "10 minutes"';
     END IF;
+    v_delay := properties ->> 'delay';
+    properties := properties - 'delay';
   END IF;
-  IF order_key IS NOT NULL THEN
+  IF order_key IS NOT NULL AND (v_delay > '0') IS NOT TRUE THEN
     PERFORM @schema@.lock_order_key(broker, order_key);
   END IF;
   IF v_cause IS NULL THEN
@@ -107,6 +113,11 @@ BEGIN
     PERFORM set_config('inboxd.cause', (v_cause || jsonb_build_object('published', v_ordinal))::text, true);
     properties := @schema@.caused_properties(
       v_cause, jsonb_build_array(v_ordinal, exchange, routing_key)::text, properties);
+  END IF;
+  IF v_delay > '0' THEN
+    INSERT INTO @schema@.outbox_delayed (broker, due_at, order_key, exchange, routing_key, properties, body)
+    VALUES (broker, clock_timestamp() + v_delay, order_key, exchange, routing_key, properties, body);
+    RETURN;
   END IF;
   INSERT INTO @schema@.outbox (broker, order_key, exchange, routing_key, properties, body, writer)
   VALUES (broker, order_key, exchange, routing_key, properties, body,

@@ -17,6 +17,17 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
   WHERE id = p_id
 $$;
 
+-- The messages that count for parked.max, up to p_most.
+CREATE OR REPLACE FUNCTION @schema@.count_parked(p_consumer integer, p_most bigint) RETURNS bigint
+LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp
+SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
+BEGIN
+  RETURN (SELECT count(*) FROM (
+    SELECT FROM @schema@.parked x
+    WHERE x.consumer = p_consumer AND x.state <> 'discarded' AND (x.state <> 'waiting' OR x.reason <> 'not_before')
+    ORDER BY x.state LIMIT p_most) p);
+END $$;
+
 -- Parks a message, or finds that this is not necessary.  The caller commits before it settles the delivery.  The
 -- function locks the key first.  Its later statements have younger snapshots, so they see work that was committed
 -- after all.

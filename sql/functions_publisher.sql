@@ -98,11 +98,41 @@ BEGIN
     WHERE x.next_at <= now() AND x.id NOT IN (SELECT unnest(p_held)));
 END $$;
 
--- Whether a message for this broker is due.
+-- Whether a delayed message for this broker is due.
+CREATE OR REPLACE FUNCTION @schema@.is_delayed_due(p_broker text) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
+BEGIN
+  RETURN (SELECT d.due_at <= now() FROM @schema@.outbox_delayed d WHERE d.broker = p_broker ORDER BY d.due_at LIMIT 1) IS TRUE;
+END $$;
+
+-- Whether any message for this broker is due.
 CREATE OR REPLACE FUNCTION @schema@.is_outbox_due(p_broker text) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
 BEGIN
-  RETURN (SELECT o.next_at <= now() FROM @schema@.outbox o WHERE o.broker = p_broker ORDER BY o.next_at LIMIT 1) IS TRUE;
+  RETURN (SELECT o.next_at <= now() FROM @schema@.outbox o WHERE o.broker = p_broker ORDER BY o.next_at LIMIT 1) IS TRUE OR
+    @schema@.is_delayed_due(p_broker);
+END $$;
+
+-- Moves delayed messages that are due to the outbox: at most p_most, and no more once they have 16 MiB.  Only the publisher
+-- that has the lease calls this, so they keep their order.  They count as written now.
+CREATE OR REPLACE FUNCTION @schema@.release_delayed(p_broker text, p_most integer) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp
+SET enable_seqscan = off SET enable_sort = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
+DECLARE
+  r       record;
+  v_bytes bigint := 0;
+BEGIN
+  FOR r IN
+    SELECT d.due_at, d.id, octet_length(d.body) AS size FROM @schema@.outbox_delayed d
+    WHERE d.broker = p_broker AND d.due_at <= now() ORDER BY d.due_at, d.id LIMIT p_most
+  LOOP
+    WITH due AS (
+      DELETE FROM @schema@.outbox_delayed d WHERE d.broker = p_broker AND d.due_at = r.due_at AND d.id = r.id RETURNING d.*)
+    INSERT INTO @schema@.outbox (broker, next_at, order_key, exchange, routing_key, properties, body)
+    SELECT d.broker, now(), d.order_key, d.exchange, d.routing_key, d.properties, d.body FROM due d;
+    v_bytes := v_bytes + r.size;
+    EXIT WHEN v_bytes >= 16777216;
+  END LOOP;
 END $$;
 
 -- Chooses the next messages for a broker, at most p_most.  p_token belongs to the caller.  For p_lease_ms from now on,
@@ -127,13 +157,14 @@ DECLARE
   c_lease     CONSTANT interval := p_lease_ms * interval '1 millisecond';
   c_first     CONSTANT bigint := (
     SELECT o.id FROM @schema@.outbox o WHERE o.broker = p_broker AND o.next_at <= now() ORDER BY o.next_at, o.id LIMIT 1);
+  c_is_delayed_due CONSTANT boolean := @schema@.is_delayed_due(p_broker);
   v_followers bigint[] := '{}';
   v_id        bigint;
   v_head      bigint;
 BEGIN
   ids := '{}';
   has_more := false;
-  IF p_lease_ms = 0 OR c_first IS NULL THEN
+  IF p_lease_ms = 0 OR (c_first IS NULL AND NOT c_is_delayed_due) THEN
     DELETE FROM @schema@.outbox_lease l WHERE l.broker = p_broker AND l.token = p_token;
     RETURN;
   END IF;
@@ -144,6 +175,9 @@ BEGIN
   IF NOT FOUND THEN
     waits_for := c_first;
     RETURN;
+  ELSIF c_is_delayed_due THEN
+    PERFORM @schema@.release_delayed(p_broker, p_most);
+    has_more := p_most > 0;
   END IF;
   FOR v_id, v_head IN
     SELECT o.id, CASE WHEN o.order_key IS NOT NULL THEN (
@@ -163,7 +197,7 @@ BEGIN
   IF v_followers <> '{}' THEN
     UPDATE @schema@.outbox o SET next_at = now() + interval '5 minutes'
     WHERE o.id = ANY (ARRAY(SELECT x.id FROM @schema@.outbox x WHERE x.id = ANY (v_followers) FOR UPDATE SKIP LOCKED));
-    has_more := FOUND AND cardinality(v_followers) = c_followers;
+    has_more := has_more OR (FOUND AND cardinality(v_followers) = c_followers);
   END IF;
   IF cardinality(v_followers) = c_followers OR (p_are_failing AND cardinality(ids) = p_most AND p_most > 0) THEN
     ids := ARRAY(
@@ -266,17 +300,25 @@ END $$;
 CREATE OR REPLACE FUNCTION @schema@.unserved_outbox() RETURNS SETOF text
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
 DECLARE
-  r record;
+  r       record;
+  v_found text[] := '{}';
 BEGIN
   SELECT o.broker, o.next_at INTO r FROM @schema@.outbox o ORDER BY o.broker, o.next_at LIMIT 1;
   FOR i IN 1 .. 100 LOOP
     EXIT WHEN r.broker IS NULL;
-    IF r.next_at < now() - interval '15 seconds' AND NOT EXISTS (
-      SELECT FROM @schema@.outbox_lease l WHERE l.broker = r.broker AND l.until > now()) THEN
-      RETURN NEXT r.broker;
-    END IF;
+    v_found := v_found || CASE WHEN r.next_at < now() - interval '15 seconds' THEN r.broker END;
     SELECT o.broker, o.next_at INTO r FROM @schema@.outbox o WHERE o.broker > r.broker ORDER BY o.broker, o.next_at LIMIT 1;
   END LOOP;
+  SELECT d.broker, d.due_at AS next_at INTO r FROM @schema@.outbox_delayed d ORDER BY d.broker, d.due_at LIMIT 1;
+  FOR i IN 1 .. 100 LOOP
+    EXIT WHEN r.broker IS NULL;
+    v_found := v_found || CASE WHEN r.next_at < now() - interval '15 seconds' THEN r.broker END;
+    SELECT d.broker, d.due_at AS next_at INTO r FROM @schema@.outbox_delayed d
+    WHERE d.broker > r.broker ORDER BY d.broker, d.due_at LIMIT 1;
+  END LOOP;
+  RETURN QUERY SELECT DISTINCT b.name FROM unnest(v_found) b (name)
+  WHERE b.name IS NOT NULL AND NOT EXISTS (SELECT FROM @schema@.outbox_lease l WHERE l.broker = b.name AND l.until > now())
+  ORDER BY 1;
 END $$;
 
 -- Old: choose_outbox and read_outbox, for daemons that know only version 2 of the schema.

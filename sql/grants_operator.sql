@@ -7,7 +7,7 @@ GRANT SELECT ON ALL TABLES IN SCHEMA @schema@ TO @role@;
 GRANT UPDATE ON @schema@.consumer, @schema@.consumer_entry TO @role@;
 GRANT UPDATE (state, reason, detail, sqlstate, attempts, crashes, next_at, token, changed_at, entry)
   ON @schema@.parked TO @role@;
-GRANT INSERT, DELETE ON @schema@.outbox TO @role@;
+GRANT INSERT, DELETE ON @schema@.outbox, @schema@.outbox_delayed TO @role@;
 GRANT INSERT, UPDATE, DELETE ON @schema@.in_progress, @schema@.entity, @schema@.stream TO @role@;
 GRANT INSERT (person, action, consumer, key, parked, detail) ON @schema@.action TO @role@;
 GRANT USAGE ON SEQUENCE @schema@.parked_token TO @role@;

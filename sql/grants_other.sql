@@ -17,4 +17,7 @@ BEGIN
   IF has_table_privilege(v_role, '@schema@.consumer'::regclass, 'SELECT') THEN
     EXECUTE format('GRANT SELECT ON @schema@.consumer_view, @schema@.entry_view TO %s', v_role);
   END IF;
+  IF has_table_privilege(v_role, '@schema@.outbox_lease'::regclass, 'INSERT') THEN -- it publishes
+    EXECUTE format('GRANT SELECT, DELETE ON @schema@.outbox_delayed TO %s', v_role);
+  END IF;
 END $$;

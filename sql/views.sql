@@ -7,9 +7,10 @@ CREATE OR REPLACE VIEW @schema@.inbox_view AS
   FROM @schema@.inbox i JOIN @schema@.consumer c ON c.id = i.consumer;
 
 -- The server's text for a failed statement may quote the message.  Roles that may not read messages see only its
--- SQLSTATE.
+-- SQLSTATE.  A message that waits for the time of not_before has the state "delayed" here.
 CREATE OR REPLACE VIEW @schema@.parked_view AS
-  SELECT p.id, c.name AS consumer, @schema@.key_text(p.key) AS key, p.state, p.reason,
+  SELECT p.id, c.name AS consumer, @schema@.key_text(p.key) AS key,
+         CASE WHEN p.state = 'waiting' AND p.reason = 'not_before' THEN 'delayed' ELSE p.state END AS state, p.reason,
          CASE WHEN p.reason = 'behind' THEN coalesce((
              SELECT 'it waits for parked message ' || f.id FROM @schema@.parked f
              WHERE f.consumer = p.consumer AND f.entity = p.entity AND f.state NOT IN ('mismatch', 'discarded') AND
@@ -26,7 +27,7 @@ CREATE OR REPLACE VIEW @schema@.parked_group_view AS
   SELECT p.consumer, p.state, p.reason, p.sqlstate,
          @schema@.error_pattern(p.detail) AS detail, count(*) AS messages,
          min(p.parked_at) AS oldest, max(p.changed_at) AS newest, min(p.id) AS example
-  FROM @schema@.parked_view p
+  FROM @schema@.parked_view p WHERE p.state <> 'delayed'
   GROUP BY 1, 2, 3, 4, 5;
 
 -- The error of a message that could not be published may quote its properties.
@@ -41,12 +42,14 @@ CREATE OR REPLACE VIEW @schema@.outbox_view AS
 
 -- What the janitor measures for metrics.
 CREATE OR REPLACE VIEW @schema@.parked_count_view AS
-  SELECT c.name AS consumer, count(*) FILTER (WHERE p.state = 'waiting') AS waiting,
-         count(*) FILTER (WHERE p.state = 'failed') AS failed,
-         count(*) FILTER (WHERE p.state = 'mismatch') AS mismatch,
-         count(*) FILTER (WHERE p.state = 'unresolved') AS unresolved
-  FROM @schema@.consumer c LEFT JOIN @schema@.parked p ON p.consumer = c.id AND p.state <> 'discarded'
-  GROUP BY 1;
+  SELECT c.name AS consumer, n.*, (
+    SELECT count(*) FROM @schema@.parked p WHERE p.consumer = c.id AND p.state = 'waiting' AND p.reason = 'not_before') AS delayed
+  FROM @schema@.consumer c, LATERAL (
+    SELECT count(*) FILTER (WHERE p.state = 'waiting') AS waiting, count(*) FILTER (WHERE p.state = 'failed') AS failed,
+           count(*) FILTER (WHERE p.state = 'mismatch') AS mismatch,
+           count(*) FILTER (WHERE p.state = 'unresolved') AS unresolved
+    FROM @schema@.parked p
+    WHERE p.consumer = c.id AND p.state <> 'discarded' AND (p.state <> 'waiting' OR p.reason <> 'not_before')) n;
 -- A large table is never read whole: then the planner's estimate is good enough.
 CREATE OR REPLACE VIEW @schema@.size_view AS
   SELECT greatest(i.reltuples, 0)::bigint AS inbox_rows, pg_total_relation_size(i.oid) AS inbox_bytes,

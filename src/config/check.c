@@ -15,28 +15,6 @@ static const struct config_argument *find_delivery_limit(const struct config_top
 	return NULL;
 }
 
-/* Reports an error with its hint at an option's name, "tls.cert"; if that is not in the section
- * itself, at the map or section it belongs to. */
-__attribute__((format(printf, 5, 6))) static void refuse_if(struct reading *r,
-	const struct level *at, bool is_wrong, const char *option, const char *fmt, ...)
-{
-	const struct yaml_node *map = at->own;
-	struct place place = at->place;
-	char text[1400];
-	if (!is_wrong)
-		return;
-	FORMAT_ARGUMENTS(text, fmt);
-	AUTO(free) char *names = xstrdup(option);
-	for (char *rest = names, *name;
-		(name = strsep(&rest, ".")) != NULL && yaml_find(map, name) != NULL;) {
-		place = yaml_key_place(map, name);
-		map = yaml_find(map, name);
-	}
-	size_t mark = read_enter(r, option);
-	read_error(r, place, "%s", text);
-	read_leave(r, mark);
-}
-
 void check_broker(struct reading *r, const struct config_broker *b)
 {
 	const struct level *at = &b->origin->level;
@@ -130,6 +108,7 @@ void check_rules(struct reading *r, struct config_consumer *c)
 	check_sources(r, "fingerprint", &c->fingerprint_sources, c);
 	check_order_source(r, at, "order.entity", c->order_entity, &c->order.entity);
 	check_order_source(r, at, "order.version", c->order_version, &c->order.version);
+	check_order_source(r, at, "not_before", c->not_before_source, &c->not_before);
 	if (c->order.entity.text != NULL && c->order.version.text != NULL)
 		c->order.text = xasprintf("%s %s", c->order.entity.text, c->order.version.text);
 	c->identifies_by_body = c->key.needs_body || source_needs_body(&c->order.entity);
@@ -231,7 +210,7 @@ static void set_computed(struct reading *r, struct config_consumer *c)
 	/* Messages with a transaction each still share the wait for the disk, so as many are held.
 	 */
 	uint32_t batch = c->batch_max != 0 ? c->batch_max : 100;
-	uint64_t held = UINT64_C(4) * c->workers * (batch > 16 ? batch : 16);
+	uint64_t held = prefetch_for_rate(c, UINT64_C(4) * c->workers * (batch > 16 ? batch : 16));
 	AUTO(free) char *prefetch = xasprintf("%" PRIu64, held < UINT16_MAX ? held : UINT16_MAX);
 	AUTO(free) char *deliveries = xasprintf(
 		"%" PRId64, is_usable ? limit->integer : 20); /* quorum queues since RabbitMQ 4.0 */
@@ -276,6 +255,8 @@ static void check_stream(struct reading *r, struct config_consumer *c)
 		"for a stream write topology: {type: stream}, and leave this out");
 	refuse_if(r, at, declares_one && !c->topology.durable, "topology.durable",
 		"cannot be false: streams are durable\nremove it");
+	refuse_if(r, at, !c->stream && yaml_find(at->own, "stream_start") != NULL && !r->is_role,
+		"stream_start", "is only for streams\nset `stream: true`, or remove it");
 	refuse_if(r, at, c->stream && c->workers > 1, "workers",
 		"must be 1 for a stream, which has one offset\n"
 		"for more throughput use several streams, each with its consumer");
@@ -308,6 +289,11 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 		"needs order.entity\nname what the versions belong to, as in entity: json:/id");
 	if (c->handler != NULL && strcmp(c->handler, "sql") == 0)
 		drop_empty_parameters(c->options);
+	refuse_if(r, at,
+		c->order_version == NULL &&
+			yaml_at(at->own, "order.same_version", '.', NULL) != NULL && !r->is_role,
+		"order.same_version", "needs order.version\nname the source of the version");
+	check_times(r, c);
 	set_computed(r, c);
 	check_stream(r, c);
 	check_rules(r, c);
@@ -328,6 +314,7 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 		"say so there",
 		c->broker_name, most_ms / 1000);
 	check_keep(r, at, c);
+	check_rate(r, c);
 }
 
 /* ---- page and traces ----------------------------------------------------------------------- */

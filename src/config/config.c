@@ -7,15 +7,20 @@
 
 #include <arpa/inet.h>
 
+void config_free_rules(struct config_consumer *c)
+{
+	key_rule_done(&c->key);
+	key_rule_done(&c->fingerprint);
+	order_rule_done(&c->order);
+	source_done(&c->not_before);
+}
+
 void config_free(struct config *c)
 {
 	if (c == NULL)
 		return;
-	for (size_t i = 0; i < c->n_consumers; i++) {
-		key_rule_done(&c->consumers[i]->key);
-		key_rule_done(&c->consumers[i]->fingerprint);
-		order_rule_done(&c->consumers[i]->order);
-	}
+	for (size_t i = 0; i < c->n_consumers; i++)
+		config_free_rules(c->consumers[i]);
 	yaml_pool_done(c->source);
 	free(c->source);
 	free(c);

@@ -84,6 +84,8 @@ enum dedup { DEDUP_INBOX, DEDUP_OWN_KEY, DEDUP_NONE, DEDUP_SHADOW };
 /* What becomes of a message whose work did not go through its transaction. */
 enum unprotected { UNPROTECTED_WARN, UNPROTECTED_FAIL, UNPROTECTED_ALLOW };
 
+enum { STREAM_START_FIRST = 0, STREAM_START_END = -1 };
+
 struct config_consumer {
 	struct config_origin *origin;
 	char *name;
@@ -102,7 +104,17 @@ struct config_consumer {
 	enum unprotected unprotected;
 	char *order_entity, *order_version; /* what order was made from */
 	struct order_rule order;
+	enum { SAME_VERSION_SKIP, SAME_VERSION_RUN } same_version;
+	char *not_before_source;
+	struct source not_before; /* its text is NULL if there is none */
 	bool stream;
+	char *stream_start_text;
+	int64_t stream_start_s; /* a Unix time, STREAM_START_FIRST or STREAM_START_END */
+	char *rate_text;
+	struct config_rate {
+		uint32_t messages; /* 0: no limit */
+		uint32_t per_ms;
+	} rate;
 	bool is_traced; /* traces.enabled */
 	uint32_t workers;
 	uint32_t prefetch;       /* messages; never 0; see schema.c for the default */

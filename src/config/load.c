@@ -98,11 +98,10 @@ static void check_defaults(struct reading *r, struct yaml_node *defaults)
 	r->is_defaults = true;
 	read_origin(r, SECTION_CONSUMER, "", &at, &c);
 	check_rules(r, &c);
+	check_times(r, &c);
 	r->is_defaults = false;
 	read_leave(r, mark);
-	key_rule_done(&c.key);
-	key_rule_done(&c.fingerprint);
-	order_rule_done(&c.order);
+	config_free_rules(&c);
 }
 
 /* ---- the whole ----------------------------------------------------------------------------- */

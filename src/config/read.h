@@ -101,11 +101,26 @@ void read_computed(
 
 /* ---- checks of options against each other -------------------------------------------------- */
 
+/* Reports an error with its hint at an option's name, "tls.cert"; if that is not in the section
+ * itself, at the map or section it belongs to. */
+void refuse_if(struct reading *r, const struct level *at, bool is_wrong, const char *option,
+	const char *fmt, ...) __attribute__((format(printf, 5, 6)));
+
+/* Reads rate and stream_start; also in defaults. */
+void check_times(struct reading *r, struct config_consumer *c);
+/* The default of prefetch, which is less than `usual` if the rate is low. */
+uint64_t prefetch_for_rate(const struct config_consumer *c, uint64_t usual);
+/* Whether the rate lets all held messages run before the broker gives up on them. */
+void check_rate(struct reading *r, const struct config_consumer *c);
+
 /* A broker's login and TLS. */
 void check_broker(struct reading *r, const struct config_broker *b);
 
 /* What can be checked in defaults too: compiles key and fingerprint, and checks dead_letter. */
 void check_rules(struct reading *r, struct config_consumer *c);
+
+/* Frees what check_rules has made. */
+void config_free_rules(struct config_consumer *c);
 
 /* check_rules, sets options that follow from others, broker and database, and checks all that
  * depends on them and on the topology. */

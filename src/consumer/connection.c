@@ -306,7 +306,12 @@ static void start_consuming(struct connection *c, uint16_t prefetch, bool is_tri
 	c->is_widened = false;
 	const char *queue = c->config->queue;
 	enum rc rc;
-	if (c->config->stream)
+	/* A later connection must not skip what was published since the first one. */
+	const uint64_t since_s = c->start.is_end ? 0 : c->start.time_s;
+	c->start.is_end = false;
+	if (c->start.time_s != 0)
+		rc = mq_consume_stream_since(c->mq, queue, prefetch, since_s, &err);
+	else if (c->config->stream)
 		rc = mq_consume_stream(c->mq, queue, prefetch, c->offset, &err);
 	else if (connection_is_old_classic(c))
 		rc = mq_consume_classic(c->mq, queue, prefetch, &err);

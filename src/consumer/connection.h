@@ -6,6 +6,7 @@
 #include "base/backoff.h"
 #include "stats/stats.h"
 #include "consumer/watch.h"
+#include "message/order.h"
 #include "mq/mq.h"
 
 enum connection_state {
@@ -39,6 +40,7 @@ struct connection {
 	uint32_t origin_number; /* grows when origin changes; 0: unknown */
 
 	uint64_t offset;             /* where a stream begins; set before connection_consume */
+	struct stream_start start;   /* in its place, if it has a time */
 	uint16_t prefetch;           /* of our consumer at the broker */
 	uint16_t usable_prefetch;    /* prefetch less the messages that will be held for long */
 	bool is_trial;               /* it asks for one message, to see whether work is possible */

@@ -319,6 +319,7 @@ static void note_outcomes(
 	enum outcome v;
 	bool has_done = false, has_settled = false, has_failed = false, has_conflict = false;
 	const char *cause = workers_cause_of_loss(p);
+	size_t n_free = 0;
 	FAULT("outcomes-read");
 	uint32_t n = reader_u32(r);
 	schedule_retry_in(&c->schedule, reader_u64(r), now_ms);
@@ -327,8 +328,10 @@ static void note_outcomes(
 		has_conflict = has_conflict || v == OUTCOME_CONFLICT || v == OUTCOME_BLOCKED;
 		has_done = has_done || v == OUTCOME_DONE;
 		has_settled = has_settled || outcome_settles(v);
+		n_free += schedule_is_free(&c->schedule, v);
 		note_outcome(c, &ref, v, cause, now_ms);
 	}
+	pace_give_back(&c->schedule.pace, p, n_free);
 	if (has_done)
 		stats_set(c->slot, STATS_processed_at_s, (uint64_t)time(NULL));
 	if (has_settled)
@@ -345,6 +348,8 @@ static void note_outcomes(
 static void note_position(struct consumer *c, struct reader *r)
 {
 	uint64_t offset = reader_u64(r);
+	if (offset != 0)
+		c->connection.start.time_s = 0;
 	if (stream_note_stored(&c->stream, (struct position){offset, reader_u64(r)}))
 		connection_close(&c->connection, 0);
 }
@@ -411,6 +416,10 @@ static void read_worker(struct consumer *c, struct worker_process *p, uint64_t n
 			break;
 		case FROM_OFFSET:
 			note_position(c, &r);
+			break;
+		case FROM_START:
+			c->connection.start.time_s = reader_u64(&r);
+			c->connection.start.is_end = reader_u8(&r) != 0;
 			break;
 		case FROM_AT_RISK:
 			probation_note_risk(&c->throttle.probation);
@@ -561,6 +570,7 @@ static void give_task(struct consumer *c, struct worker_process *p)
 		workers_summarize(p);
 		break;
 	}
+	schedule_note_given(&c->schedule, p, &a, facts.exact_us);
 	workers_send(p);
 	FAULT("work-sent");
 }

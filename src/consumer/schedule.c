@@ -26,6 +26,7 @@ void schedule_init(struct schedule *s, const struct config_consumer *config)
 			.n_workers = config->workers,
 			.limit = 1},
 	};
+	pace_init(&s->pace, config->rate);
 }
 
 void schedule_done(struct schedule *s)
@@ -118,10 +119,14 @@ static struct assignment assign_delivery(struct schedule *s, const struct schedu
 			.first = d,
 			.limit = (uint32_t)dispatch_largest_batch(1)};
 	const struct dispatch_facts facts = dispatch_facts_of(s, f, d);
-	if (dispatch_must_wait(&s->dispatch, &facts))
+	const uint32_t room = pace_room(&s->pace, f->exact_us);
+	if (room == 0 || (room > facts.n_ready && dispatch_must_wait(&s->dispatch, &facts)))
 		return nothing;
 	uint32_t limit = dispatch_batch_limit(&s->dispatch, &facts);
-	return (struct assignment){.task = TASK_BATCH, .first = d, .limit = limit};
+	return (struct assignment){.task = TASK_BATCH,
+		.first = d,
+		.limit = limit < room ? limit : room,
+		.is_paced = true};
 }
 
 bool schedule_is_due(const struct schedule *s, const struct schedule_facts *f)
@@ -148,7 +153,7 @@ bool schedule_must_park_in_drain(const struct schedule_facts *f)
 static struct assignment assign_retry(struct schedule *s, const struct schedule_facts *f)
 {
 	if (s->retry_at_ms > f->now_ms || f->workers.looking != 0 || f->is_paused ||
-		is_held_back(f, true) ||
+		is_held_back(f, true) || pace_room(&s->pace, f->exact_us) == 0 ||
 		probation_holds_retries(&f->throttle->probation, f->now_ms))
 		return nothing;
 	if (!f->throttle->breaker.is_full && window_has_near_limit(f->window))
@@ -157,7 +162,7 @@ static struct assignment assign_retry(struct schedule *s, const struct schedule_
 	if (has_delivery && f->workers.retrying >= (s->config->workers + 1) / 2)
 		return nothing;
 	s->retry_at_ms = UINT64_MAX; /* now, since others may learn of new ones before it answers */
-	return (struct assignment){.task = TASK_RETRY};
+	return (struct assignment){.task = TASK_RETRY, .is_paced = true};
 }
 
 /* Deliveries and retries take turns, so that neither can starve the other. */
@@ -194,9 +199,23 @@ struct assignment schedule_next(struct schedule *s, const struct schedule_facts 
 	return assign_in_turn(s, f);
 }
 
+void schedule_note_given(struct schedule *s, const struct worker_process *p,
+	const struct assignment *a, uint64_t now_us)
+{
+	if (a->is_paced)
+		pace_take(&s->pace, p, a->task == TASK_BATCH ? p->n_deliveries : 1, now_us);
+}
+
+bool schedule_is_free(const struct schedule *s, enum outcome v)
+{
+	if (v == OUTCOME_DUPLICATE) /* with own_key, the handler has found that out */
+		return s->config->dedup == DEDUP_INBOX;
+	return v == OUTCOME_STALE || v == OUTCOME_BEHIND || v == OUTCOME_DELAYED;
+}
+
 uint64_t schedule_next_ms(const struct schedule *s, uint64_t now_ms)
 {
-	uint64_t next = if_future(now_ms, s->retry_at_ms);
+	uint64_t next = earlier(if_future(now_ms, s->retry_at_ms), pace_next_ms(&s->pace, now_ms));
 	next = earlier(next, if_future(now_ms, s->last_summary_ms + SUMMARY_EVERY_MS));
 	return earlier(next, if_future(now_ms, dispatch_next_ms(&s->dispatch)));
 }
@@ -239,6 +258,7 @@ static void add_crash(
 void schedule_note_answer(struct schedule *s, struct worker_process *p, enum outcome v,
 	uint64_t due_in_ms, uint64_t now_ms)
 {
+	pace_give_back(&s->pace, p, p->task == TASK_RETRY && v == OUTCOME_AGAIN);
 	if (v == OUTCOME_CRASHED)
 		add_crash(s, p, false, "the session was lost while the handler ran");
 	if (v == OUTCOME_AGAIN && p->task != TASK_SUMMARY) {

@@ -5,6 +5,7 @@
 #define INBOXD_CONSUMER_SCHEDULE_H
 
 #include "consumer/dispatch.h"
+#include "consumer/pace.h"
 #include "consumer/throttle.h"
 #include "consumer/window.h"
 #include "consumer/workers.h"
@@ -12,6 +13,7 @@
 struct schedule {
 	const struct config_consumer *config;
 	struct dispatch dispatch;
+	struct pace pace;
 	uint64_t retry_at_ms;     /* when a worker should look for a parked message that is due */
 	uint64_t last_summary_ms; /* when a worker last sent a summary; 0: none has */
 	uint64_t last_batch_us;   /* how long it took */
@@ -41,6 +43,7 @@ struct assignment {
 	struct delivery *first; /* of TASK_BATCH and TASK_PARK */
 	uint32_t limit;         /* of TASK_BATCH: at most so many deliveries */
 	struct crash *crash;    /* of TASK_CRASH */
+	bool is_paced;          /* a handler may run for it */
 };
 
 void schedule_init(struct schedule *s, const struct config_consumer *config);
@@ -48,6 +51,11 @@ void schedule_done(struct schedule *s);
 
 /* The task for a free worker.  The caller must give it. */
 struct assignment schedule_next(struct schedule *s, const struct schedule_facts *f);
+/* The worker has got a task; it counts against the rate. */
+void schedule_note_given(struct schedule *s, const struct worker_process *p,
+	const struct assignment *a, uint64_t now_us);
+/* Whether a message with this outcome does not count against the rate after all. */
+bool schedule_is_free(const struct schedule *s, enum outcome v);
 /* When a free worker may get a task without an event; UINT64_MAX: no timer is needed. */
 uint64_t schedule_next_ms(const struct schedule *s, uint64_t now_ms);
 

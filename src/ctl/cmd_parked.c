@@ -32,7 +32,9 @@ static void select_parked(struct parked *p, const char *states, struct db_value 
 {
 	p->period = ctl_period(&p->ctl, p->since, p->until);
 	ret[0] = value_text(p->consumer);
-	ret[1] = value_text(p->state);
+	bool is_delayed =
+		p->state == NULL && p->reason != NULL && strcmp(p->reason, "not_before") == 0;
+	ret[1] = value_text(is_delayed ? "delayed" : p->state);
 	ret[2] = value_text(p->reason);
 	ret[3] = value_text(states);
 	ret[4] = value_text(p->key);
@@ -73,8 +75,11 @@ static int list(struct ctl *ctl)
 	struct parked *p = (struct parked *)ctl;
 	const size_t limit = p->limit != 0 ? p->limit : LIST_LIMIT;
 	struct db_value args[] = {[N_SELECTED] = VALUE_INT(limit)};
-	/* Discarded messages are listed only if the option --state asks for them. */
-	select_parked(p, "{waiting,failed,mismatch,unresolved}", args);
+	/* Discarded and delayed messages are listed only if an option asks for them. */
+	select_parked(p,
+		p->key != NULL ? "{waiting,failed,mismatch,unresolved,delayed}"
+			       : "{waiting,failed,mismatch,unresolved}",
+		args);
 	AUTO(result) struct db_result *res =
 		ctl_query(ctl, p->group ? group_sql : list_sql, N_SELECTED + 1, args, false);
 	if (p->consumer != NULL) {
@@ -104,7 +109,7 @@ enum { COLUMN_EXCHANGE = 16, COLUMN_ROUTING_KEY, COLUMN_REDELIVERED, COLUMN_PROP
 
 /* clang-format off */
 static const char facts_sql[] =
-	"SELECT p.id::text, c.name, p.state, p.reason, "
+	"SELECT p.id::text, c.name, (SELECT v.state FROM @.parked_view v WHERE v.id = p.id), p.reason, "
 	"(SELECT v.detail FROM @.parked_view v WHERE v.id = p.id), p.sqlstate, "
 	"p.attempts::text, p.crashes::text, " CTL_UTC("p.parked_at") ", " CTL_UTC("p.changed_at") ", "
 	CTL_UTC("p.next_at") ", @.key_text(p.key), pg_catalog.encode(p.fingerprint, 'hex'), p.queue, "
@@ -373,11 +378,11 @@ static int edit(struct ctl *ctl)
 /* ---- the command line ------------------------------------------------------------------------ */
 
 static const char *const states[] = {
-	"waiting", "failed", "mismatch", "unresolved", "discarded", NULL};
+	"waiting", "failed", "mismatch", "unresolved", "discarded", "delayed", NULL};
 static const char *const reasons[] = {"mismatch", "no_key", "unusable_key", "too_large",
 	"undecodable", "rejected", "sql_error", "retry", "broken", "crashed", "timed_out",
 	"daemon_crashed", "redelivered", "unknown", "behind", "edited", "sent_again", "held_back",
-	NULL};
+	"not_before", NULL};
 
 #define TO(member) offsetof(struct parked, member)
 #define SELECTING "list retry discard restore resolve"
@@ -385,8 +390,8 @@ static const char *const reasons[] = {"mismatch", "no_key", "unusable_key", "too
 
 static const struct ctl_option options[] = {
 	{0, "consumer", "NAME", "only this one's", TO(consumer), .verbs = SELECTING},
-	{0, "state", "STATE", "only waiting, failed, mismatch, unresolved or discarded", TO(state),
-		.verbs = SELECTING, .values = states},
+	{0, "state", "STATE", "only waiting, failed, mismatch, unresolved, discarded, delayed",
+		TO(state), .verbs = SELECTING, .values = states},
 	{0, "reason", "REASON", "only crashed, rejected, sql_error, too_large, ...", TO(reason),
 		.verbs = SELECTING, .values = reasons},
 	{0, "key", "KEY", "only those with this key", TO(key), .verbs = SELECTING},

@@ -103,6 +103,8 @@ static const struct inboxd_option publication[] = {
 	{"body", INBOXD_SOURCE, .def = "body", .help = "the source of the body"},
 	{"content_type", INBOXD_TEXT, .max = 255, .help = "the property content_type"},
 	{"type", INBOXD_TEXT, .max = 255, .help = "the property type"},
+	{"delay", INBOXD_DURATION, .max = UINT64_C(3650) * 86400000,
+		.help = "how long after the work it is published"},
 	{.name = NULL},
 };
 static const struct inboxd_option options[] = {
@@ -211,6 +213,16 @@ static void add_json_member(struct text *t, const char *name, const char *value)
 	add_text(t, "\"");
 }
 
+static void add_delay(const struct inboxd_host *host, struct inboxd_call *call, uint32_t i,
+	struct text *properties)
+{
+	char text[64];
+	(void)snprintf(text, sizeof text, "publish/%u/delay", (unsigned)i);
+	const long long ms = host->option_number(call, text);
+	(void)snprintf(text, sizeof text, "%lld.%03lld seconds", ms / 1000, ms % 1000);
+	add_json_member(properties, "delay", ms > 0 ? text : NULL);
+}
+
 static void read_publications(
 	const struct inboxd_host *host, struct inboxd_call *call, struct sql *s)
 {
@@ -225,6 +237,7 @@ static void read_publications(
 		add_json_member(&p->properties, "content_type",
 			publication_option(host, call, i, "content_type"));
 		add_json_member(&p->properties, "type", publication_option(host, call, i, "type"));
+		add_delay(host, call, i, &p->properties);
 		add_text(&p->properties, "}");
 	}
 }

@@ -60,6 +60,10 @@ enum rc inbox_find_rival(struct inbox *x, const struct inbox_origin *origin, str
 /* Begins a trial (see db_conn_try): learns the consumer's id, and registers it if it is new. */
 enum rc inbox_try(struct inbox *x, struct err *err) MUST_CHECK;
 
+/* For a consumer with stream_start, before its first summary: stores that time if the stream is new
+ * to the database, and returns the stored one. */
+enum rc inbox_begin_stream(struct inbox *x, struct stream_start *ret, struct err *err) MUST_CHECK;
+
 /* The column parked.state. */
 enum park_state {
 	PARK_STATE_NONE, /* there is no row; to inbox_park: only if a row or the inbox asks for one
@@ -198,7 +202,7 @@ void due_done(struct due *d);
 #define PARKED_UNKNOWN UINT32_MAX
 struct parked_summary {
 	uint64_t next_due_ms;     /* until the next retry is due; UINT64_MAX: none waits */
-	uint32_t parked;          /* messages but discarded ones; counted up to parked.max */
+	uint32_t parked;          /* those that count for parked.max, and up to that */
 	bool has_never_run;       /* one that is due was parked before its first attempt */
 	struct position position; /* of a stream */
 	char pause[400];          /* who paused the consumer, when and why; "": nobody */

@@ -128,8 +128,7 @@ static const char summarize_sql[] =
 	"coalesce(entry, $5::text) <> ALL (pg_catalog.string_to_array($4::text, ' ')))) "
 	"SELECT (SELECT (extract(epoch FROM pg_catalog.min(next_at) - "
 	"pg_catalog.clock_timestamp())::numeric * 1000.0)::bigint FROM waiting), "
-	"(SELECT pg_catalog.count(*) FROM (SELECT FROM @.parked "
-	"WHERE consumer = $1::integer AND state <> 'discarded' LIMIT $2::bigint) p), "
+	"@.count_parked($1::integer, $2::bigint), "
 	"EXISTS (SELECT FROM waiting WHERE "
 	"next_at <= pg_catalog.clock_timestamp() AND reason = 'redelivered' AND attempts = 0), "
 	"(SELECT pause FROM @.consumer_view WHERE id = $1::integer LIMIT 1), "
@@ -139,7 +138,7 @@ enum rc inbox_summarize_parked(
 	struct inbox *x, bool must_count, struct parked_summary *ret, struct err *err)
 {
 	const struct db_value args[] = {VALUE_INT(x->id),
-		VALUE_INT(must_count ? x->consumer->parked_max : 0),
+		must_count ? VALUE_INT(x->consumer->parked_max) : value_text(NULL),
 		value_text(x->consumer->stream ? x->consumer->queue : NULL),
 		value_text(x->consumer->other_entries), value_text(x->consumer->identity)};
 	AUTO(result) struct db_result *res = NULL;

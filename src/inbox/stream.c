@@ -86,3 +86,19 @@ enum rc inbox_move_offset(struct inbox *x, const struct park *p, enum inbox_end 
 	db_sync(x->db);
 	return inbox_wait(x, "moving the offset", err);
 }
+
+enum rc inbox_begin_stream(struct inbox *x, struct stream_start *ret, struct err *err)
+{
+	const struct config_consumer *c = x->consumer;
+	const bool is_end = c->stream_start_s == STREAM_START_END;
+	AUTO(result) struct db_result *res = NULL;
+	inbox_send(x, END_SAFE, "SELECT * FROM @.begin_stream($1, $2, $3)",
+		VALUES(VALUE_INT(x->id), value_text(c->queue),
+			is_end ? value_text(NULL) : VALUE_INT(c->stream_start_s)),
+		&res);
+	if (inbox_wait(x, "storing where the stream begins", err) != RC_OK)
+		return err->rc;
+	*ret = (struct stream_start){
+		(uint64_t)db_result_int(res, 0, 0), is_end && db_result_int(res, 0, 1) != 0};
+	return RC_OK;
+}

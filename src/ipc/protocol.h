@@ -49,6 +49,7 @@ enum frame_type {
 	 * to the end of the frame the reason.  See hold_back in inboxd/handler.h. */
 	FROM_HELD_BACK,
 	FROM_AT_RISK, /* before FROM_READY: see inbox_is_at_risk */
+	FROM_START,   /* u64 time_s, u8 is_end, before FROM_OFFSET: see inbox_begin_stream */
 };
 
 #define PARKED_NOT_COUNTED (UINT32_MAX - 1)
@@ -71,6 +72,7 @@ enum outcome {
 	OUTCOME_STALE,      /* only the key is committed: its entity has a newer version */
 	OUTCOME_BEHIND,     /* the message is parked behind an older one of its entity */
 	OUTCOME_SET_BACK,   /* the message is parked, because the other side stays busy */
+	OUTCOME_DELAYED,    /* the message is parked until its time */
 	OUTCOME_PARKED_DUE, /* the message is parked, due now, before it ran */
 	/* The delivery is offered again: */
 	OUTCOME_BUSY,     /* later: another transaction has its key */
@@ -108,6 +110,7 @@ uint64_t loss_delay_ms(uint32_t losses);
 	X(PARK_UNKNOWN, "unknown")               \
 	X(PARK_HELD_BACK, "held_back")           \
 	X(PARK_BEHIND, "behind")                 \
+	X(PARK_NOT_BEFORE, "not_before")         \
 	X(PARK_NO_REASON, "") /* the function park finds one, if it parks */
 
 enum park_reason {

@@ -234,7 +234,7 @@ static enum rc query(struct db_conn *db, const char *view, struct db_result **re
 static enum rc measure_parked(const struct janitor *j, struct db_conn *db, struct err *err)
 {
 	static const enum stats_counter states[] = {STATS_parked_waiting, STATS_parked_failed,
-		STATS_parked_mismatch, STATS_parked_unresolved};
+		STATS_parked_mismatch, STATS_parked_unresolved, STATS_parked_delayed};
 	AUTO(result) struct db_result *res = NULL;
 	if (query(db, "parked_count_view", &res, err) != RC_OK)
 		return err->rc;

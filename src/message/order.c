@@ -3,11 +3,11 @@
 #include "message/order.h"
 
 #include "base/fd.h"
+#include "base/moment.h"
 #include "message/key.h"
 
 #include <ctype.h>
 #include <errno.h>
-#include <time.h>
 
 void order_rule_done(struct order_rule *rule)
 {
@@ -34,23 +34,39 @@ static bool parse_number(const char *text, int64_t *ret)
 	return isdigit((uint8_t)text[text[0] == '-']) && *end == '\0' && errno == 0;
 }
 
+enum { NS = 1000000000 };
+
+/* The years 2001 to 2103, in seconds.  Other numbers are no times. */
+static bool is_recent(int64_t seconds)
+{
+	return seconds >= 1000000000 && seconds < 4200000000;
+}
+
+/* A whole number is read before, as it stands. */
 static bool parse_time(const char *text, int64_t *ret)
 {
-	enum { NS = 1000000000 };
-	struct tm tm = {0}, zone = {0};
-	int64_t fraction = 0;
-	const char *p = strptime(text, "%Y-%m-%d", &tm);
-	p = p != NULL && (*p == 'T' || *p == ' ') ? strptime(p + 1, "%H:%M:%S", &tm) : NULL;
-	if (p == NULL)
-		return false;
-	if (*p == '.')
-		for (int64_t unit = NS / 10; isdigit((uint8_t) * ++p); unit /= 10)
-			fraction += unit * (*p - '0');
-	p = strptime(p, "%z", &zone);
-	int day = tm.tm_mday; /* timegm makes March of February 31 */
-	return p != NULL && *p == '\0' &&
-		!__builtin_mul_overflow((int64_t)timegm(&tm) - zone.tm_gmtoff, NS, ret) &&
-		tm.tm_mday == day && !__builtin_add_overflow(*ret, fraction, ret);
+	struct moment m;
+	bool is_time = moment_parse_number(text, &m)
+		? is_recent(m.seconds) && strpbrk(text, ".eE") != NULL
+		: moment_parse_date(text, &m);
+	return is_time && !__builtin_mul_overflow(m.seconds, NS, ret) &&
+		!__builtin_add_overflow(*ret, m.nanoseconds, ret);
+}
+
+/* A publisher that writes seconds with a fraction may leave out a fraction of zero. */
+static int64_t as_nanoseconds(int64_t version, int64_t other)
+{
+	if (!is_recent(other / NS))
+		return version;
+	if (is_recent(version))
+		return version * NS;
+	return is_recent(version / 1000) ? version * (NS / 1000) : version;
+}
+
+int order_compare(int64_t a, int64_t b)
+{
+	const int64_t x = as_nanoseconds(a, b), y = as_nanoseconds(b, a);
+	return (x > y) - (x < y);
 }
 
 bool order_version(const struct order_rule *rule, const struct source_message *sm, int64_t *ret,
@@ -72,6 +88,26 @@ bool order_version(const struct order_rule *rule, const struct source_message *s
 						 : "neither a whole number of 64 bits nor a time "
 						   "like 2026-01-31T12:00:00Z");
 	(void)err_ctx(err, "order.version");
+	return false;
+}
+
+bool order_delay(const struct source *not_before, const struct source_message *sm, uint64_t now_ms,
+	uint64_t *ret_ms, struct err *err)
+{
+	AUTO(buf) struct buf value = {0};
+	struct moment m = {0};
+	enum source_result result = source_get(not_before, sm, SOURCE_AS_VALUE, &value, err);
+	const char *text = buf_str(&value);
+	if (result != SOURCE_UNUSABLE &&
+		(value.size == 0 || (strlen(text) == value.size && moment_parse(text, &m)))) {
+		const int64_t at_ms = m.seconds * 1000 + (m.nanoseconds + 999999) / 1000000;
+		*ret_ms = at_ms > (int64_t)now_ms ? (uint64_t)at_ms - now_ms : 0;
+		return true;
+	}
+	if (result != SOURCE_UNUSABLE)
+		(void)err_set(err, RC_REJECT,
+			"%s is no time like 2026-01-31T12:00:00Z or 1769860800", not_before->text);
+	(void)err_ctx(err, "not_before");
 	return false;
 }
 

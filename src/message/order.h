@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Where a message stands among others: its entity, its version, its offset in a stream.  Pure. */
+/* Where a message stands among others: its entity, its version, its time, its offset in a
+ * stream.  Pure. */
 #ifndef INBOXD_MESSAGE_ORDER_H
 #define INBOXD_MESSAGE_ORDER_H
 
@@ -17,9 +18,16 @@ void order_rule_done(struct order_rule *rule);
 /* Appends the entity, which has the form of a key.  False with err: it is missing or unusable. */
 bool order_entity(const struct order_rule *rule, const struct source_message *sm, struct buf *ret,
 	struct err *err);
-/* A whole number, or a time of RFC 3339 as nanoseconds since 1970. */
+/* A whole number, or a time (base/moment.h) as nanoseconds since 1970. */
 bool order_version(const struct order_rule *rule, const struct source_message *sm, int64_t *ret,
 	struct err *err);
+/* Like strcmp.  Against a time, a whole number that looks like seconds or milliseconds since 1970
+ * counts as those. */
+int order_compare(int64_t a, int64_t b);
+
+/* How long the message must wait from this Unix time on; 0 also if it names no time. */
+bool order_delay(const struct source *not_before, const struct source_message *sm, uint64_t now_ms,
+	uint64_t *ret_ms, struct err *err);
 
 /* A message of a stream moves the stream's offset to `to`, which is its own offset + 1.  `from` is
  * `to` of the message before, because offsets may have gaps.  to 0: it is not from a stream. */
@@ -31,6 +39,11 @@ struct offsets {
 /* Where a stream goes on, and a hash of the message before that; mark 0: it is not known. */
 struct position {
 	uint64_t offset, mark;
+};
+/* Where a stream begins while nothing of it is committed. */
+struct stream_start {
+	uint64_t time_s; /* 0: with its oldest message */
+	bool is_end;     /* that time is now, so the end of the stream is more exact */
 };
 /* Of message id and body.  0 if the body is empty or not here. */
 uint64_t order_mark(const struct message *m);

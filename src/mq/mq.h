@@ -112,6 +112,9 @@ enum rc mq_consume_classic(
 /* The same for a stream, from this offset or the nearest one that it has. */
 enum rc mq_consume_stream(struct mq_conn *c, const char *queue, uint16_t prefetch, uint64_t offset,
 	struct err *err) MUST_CHECK;
+/* The same from the messages of this Unix time on; 0: from the end. */
+enum rc mq_consume_stream_since(struct mq_conn *c, const char *queue, uint16_t prefetch,
+	uint64_t time_s, struct err *err) MUST_CHECK;
 /* Asks whether a silent queue can still deliver, by a second consumer that is cancelled at once.
  * Only a consumer needs the queue's majority: a node that is cut off answers other questions from
  * memory. The answer is MQ_PROBED, MQ_CHANNEL_CLOSED, or nothing. */

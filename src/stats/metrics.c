@@ -7,7 +7,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { SERIES_MAX = 13 };
+enum { SERIES_MAX = 15 };
 
 /* A metric that is made from counters: one sample for each series and each place of the role. */
 struct family {
@@ -28,7 +28,8 @@ static const struct family families[] = {
 			{"rejected", STATS_BIT(rejected)}, {"failed", STATS_BIT(failed)},
 			{"unresolved", STATS_BIT(unresolved)}, {"stale", STATS_BIT(stale)},
 			{"behind", STATS_BIT(behind)}, {"retried", STATS_BIT(retried)},
-			{"crashed", STATS_BIT(crashed)}, {"timed_out", STATS_BIT(timed_out)}}},
+			{"crashed", STATS_BIT(crashed)}, {"timed_out", STATS_BIT(timed_out)},
+			{"delayed", STATS_BIT(delayed)}}},
 	{"inboxd_duplicates_total", "counter", "Copies of messages whose work was done already.",
 		STATS_CONSUMER, "cause",
 		{{"redelivered", STATS_BIT(duplicates_redelivered)},
@@ -59,6 +60,11 @@ static const struct family families[] = {
 		{{"waiting", STATS_BIT(parked_waiting)}, {"failed", STATS_BIT(parked_failed)},
 			{"mismatch", STATS_BIT(parked_mismatch)},
 			{"unresolved", STATS_BIT(parked_unresolved)}}},
+	{"inboxd_delayed", "gauge", "Messages that wait for the time of not_before.",
+		STATS_CONSUMER, NULL, {{"", STATS_BIT(parked_delayed)}}},
+	{"inboxd_same_version_total", "counter",
+		"Messages that were skipped because another one had their version.", STATS_CONSUMER,
+		NULL, {{"", STATS_BIT(same_version)}}},
 	{"inboxd_pauses_total", "counter", "Times that the consumer paused.", STATS_CONSUMER, NULL,
 		{{"", STATS_BIT(pauses)}}},
 	{"inboxd_held_back_total", "counter", "Times that an endpoint has said that it is busy.",

@@ -14,7 +14,7 @@
 #include <stdint.h>
 
 #define STATS_MAGIC UINT32_C(0x696e6278)
-#define STATS_VERSION 11
+#define STATS_VERSION 12
 #define STATS_SLOTS 1024
 #define STATS_NAME_MAX 128
 #define STATS_TEXT_MAX 512
@@ -45,6 +45,8 @@ enum stats_counter {
 	STATS_unresolved,       /* parked: nobody knows whether the effect outside has happened */
 	STATS_stale,            /* skipped: the entity has a newer version */
 	STATS_behind,           /* parked behind an older message of the entity */
+	STATS_delayed,          /* parked until the time of not_before */
+	STATS_same_version,     /* of the stale ones: the entity has this very version */
 	STATS_retried,          /* parked until the next attempt */
 	STATS_crashed,          /* attempts that ended with their worker or session */
 	STATS_timed_out,        /* attempts that took too long */
@@ -89,6 +91,7 @@ enum stats_counter {
 	STATS_parked_failed,
 	STATS_parked_mismatch,
 	STATS_parked_unresolved,
+	STATS_parked_delayed,
 	/* and in its own */
 	STATS_database_up, /* 1: the last connection succeeded */
 	STATS_inbox_rows,  /* an estimate of PostgreSQL */

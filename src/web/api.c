@@ -119,7 +119,8 @@ static enum rc prepare_ids(struct running *r, struct err *err)
 	"pattern)::text, 'UTF8')), 'hex'), 16) AS kind FROM (SELECT *, @.error_pattern(detail) AS " \
 	"pattern FROM @.parked_view WHERE ($1::text IS NULL OR " \
 	"consumer = (SELECT @.identity_of($1))) AND " \
-	"CASE WHEN $2::text IS NULL THEN state <> 'discarded' ELSE state = $2 END AND " \
+	"CASE WHEN $2::text IS NULL THEN state <> 'discarded' AND (state <> 'delayed' OR $3::text IS NOT NULL) " \
+	"ELSE state = $2 END AND " \
 	"($3::text IS NULL OR key = ANY (@.key_texts($3))) OFFSET 0) p) s"
 
 #define FOR_EACH_ID(call) \

@@ -2,6 +2,7 @@
 /* A message that fails here is parked without a key, and holds no other one back. */
 #include "worker/admit.h"
 
+#include "worker/delay.h"
 #include "worker/order.h"
 #include "worker/parking.h"
 
@@ -17,7 +18,7 @@ bool admit(struct worker *w, struct job *jobs, size_t i)
 {
 	struct job *job = &jobs[i];
 	struct err err;
-	if (!order_prepare(w->consumer, jobs, i, &err))
+	if (!order_prepare(w->consumer, jobs, i, &err) || !delay_prepare(w->consumer, job, &err))
 		return refuse(w, job, PARK_UNUSABLE_KEY, &err);
 	if (w->consumer->decodes_body && body_check(&job->message.body, &err) != RC_OK)
 		return refuse(w, job,

@@ -10,6 +10,7 @@
 #include "worker/answer.h"
 #include "worker/batch_size.h"
 #include "worker/conclude.h"
+#include "worker/delay.h"
 #include "worker/redelivered.h"
 #include "worker/session.h"
 #include "worker/steps.h"
@@ -148,6 +149,7 @@ void batch_run(struct worker *w, struct bytes payload)
 	assert(n > 0 && n <= UINT16_MAX);
 	const size_t n_prepared = read_jobs(w, &r, jobs, n);
 	FAULT("batch-read");
+	delay_park(w, jobs, n_prepared);
 	redelivered_begin(w, jobs, n_prepared);
 	run_jobs(w, jobs, n_prepared);
 	redelivered_end(w, jobs, n_prepared);
@@ -158,6 +160,8 @@ void batch_run(struct worker *w, struct bytes payload)
 
 enum outcome batch_run_one(struct worker *w, struct job *job)
 {
-	run_jobs(w, job, 1);
+	delay_park(w, job, 1);
+	if (!job->is_left_out)
+		run_jobs(w, job, 1);
 	return job->outcome;
 }

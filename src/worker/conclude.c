@@ -86,6 +86,24 @@ static void conclude_claim(struct worker *w, struct job *job)
 	}
 }
 
+/* Only the inbox knows that a message with the same version is no copy. */
+static void conclude_stale(struct worker *w, struct job *job)
+{
+	static const char same[] = "a message was skipped: another one of its entity had the same "
+				   "version; if both matter, set order.same_version: run";
+	job->outcome = OUTCOME_STALE;
+	stats_add(w->slot, STATS_stale, 1);
+	if (job->turn == TURN_STALE || w->consumer->dedup != DEDUP_INBOX ||
+		job->item.key.size == 0) {
+		job_log(job->parked != 0 ? L_INFO : L_DEBUG, "stale", job,
+			"its entity has this version or a newer one", NULL);
+		return;
+	}
+	stats_add(w->slot, STATS_same_version, 1);
+	stats_set_error(w->slot, "%s", same);
+	job_log(L_WARNING, "same_version", job, same, NULL);
+}
+
 static void conclude_turn(struct batch *b, struct job *job)
 {
 	if (job->is_left_out)
@@ -103,10 +121,8 @@ static void conclude_turn(struct batch *b, struct job *job)
 	case TURN_LATER:
 		break;
 	case TURN_STALE:
-		job->outcome = OUTCOME_STALE;
-		stats_add(b->w->slot, STATS_stale, 1);
-		job_log(job->parked != 0 ? L_INFO : L_DEBUG, "stale", job,
-			"its entity has this version or a newer one", NULL);
+	case TURN_SAME:
+		conclude_stale(b->w, job);
 		break;
 	case TURN_BEHIND:
 		if (!order_has_older(b->jobs, job))

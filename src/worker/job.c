@@ -37,6 +37,7 @@ void job_end(struct job_context *context, const struct job *job)
 		[OUTCOME_STALE] = "stale",
 		[OUTCOME_BEHIND] = "parked",
 		[OUTCOME_SET_BACK] = "parked",
+		[OUTCOME_DELAYED] = "parked",
 		[OUTCOME_PARKED_DUE] = "parked"};
 	const char *name = names[job->outcome];
 	if (job->span == NULL || (name == NULL && !job->span->has_run))

@@ -20,7 +20,8 @@ enum turn {
 	TURN_NOW,
 	TURN_BUSY,   /* somebody else has its lease, its entity or its stream */
 	TURN_LATER,  /* an older message of its entity or stream is not finished */
-	TURN_STALE,  /* its entity has this version or a newer one */
+	TURN_STALE,  /* its entity has a newer version */
+	TURN_SAME,   /* or this version, and such messages are skipped */
 	TURN_BEHIND, /* an older message of its entity is parked */
 	TURN_PASSED, /* the offset of its stream has passed it */
 };
@@ -40,10 +41,12 @@ struct job {
 	bool is_already_done;         /* its work exists, so only the inbox row is written */
 	bool is_mismatch;             /* an effect for other content of its key may have happened */
 	bool was_refused;             /* it may be parked because the other side was busy */
+	bool was_delayed;             /* it is a retry whose time the database has waited for */
 	bool has_met_unknown;         /* it is a delivery, and an earlier call had no outcome */
 	bool has_revision;            /* it has had a lease */
 	int64_t revision;             /* see struct host_item */
 	uint64_t wait_ms;             /* until a lease of its key is over; 0: none is known */
+	uint64_t delay_ms;            /* until its time of not_before */
 	struct entity *entity; /* own_entity of the first job with the same name; NULL: none */
 	struct entity own_entity;
 	int64_t version;

@@ -29,7 +29,8 @@ bool order_has_older(const struct job *jobs, const struct job *job)
 }
 
 /* offset: of the stream, after the older messages of the transaction. */
-static enum turn turn_of(const struct job *job, uint64_t offset, bool is_held)
+static enum turn turn_of(
+	const struct config_consumer *c, const struct job *job, uint64_t offset, bool is_held)
 {
 	const struct offsets *at = &job->item.offsets;
 	const struct entity *e = job->entity;
@@ -45,7 +46,10 @@ static enum turn turn_of(const struct job *job, uint64_t offset, bool is_held)
 		return TURN_NOW;
 	if (e->state != ENTITY_FREE)
 		return e->state == ENTITY_BUSY ? TURN_BUSY : TURN_BEHIND;
-	return job->version != VERSION_NONE && job->version <= e->version ? TURN_STALE : TURN_NOW;
+	const int age = job->version != VERSION_NONE ? order_compare(job->version, e->version) : 1;
+	if (age == 0)
+		return c->same_version == SAME_VERSION_RUN ? TURN_NOW : TURN_SAME;
+	return age < 0 ? TURN_STALE : TURN_NOW;
 }
 
 /* Whether younger messages may go on.  A message that is parked after the commit is in nobody's
@@ -63,6 +67,7 @@ static bool lets_pass(const struct job *job, bool has_run)
 	case TURN_BEHIND:
 		return !is_of_stream;
 	case TURN_STALE:
+	case TURN_SAME:
 	case TURN_PASSED:
 		return true;
 	case TURN_BUSY:
@@ -78,14 +83,15 @@ static void set_turn(struct job *job, enum turn turn)
 	job->turn = turn;
 	if (turn == TURN_NOW)
 		return;
-	job->claim->is_handled = turn == TURN_STALE;
+	job->claim->is_handled = turn == TURN_STALE || turn == TURN_SAME;
 	if (job->claim->state == CLAIM_EXISTS)
 		job->claim->state = CLAIM_BUSY;
 }
 
 /* offset: the stored one of a stream.  With has_run, returns the position that was reached, or 0.
  */
-static struct position decide(struct job *jobs, size_t n, uint64_t offset, bool has_run)
+static struct position decide(
+	const struct config_consumer *c, struct job *jobs, size_t n, uint64_t offset, bool has_run)
 {
 	const struct message *last = NULL;
 	bool is_stream_held = false;
@@ -99,7 +105,7 @@ static struct position decide(struct job *jobs, size_t n, uint64_t offset, bool 
 		struct entity *e = job->entity;
 		bool is_held = is_stream_held || (e != NULL && e->is_held);
 		if (!job->is_left_out && (!has_run || is_held))
-			set_turn(job, turn_of(job, offset, is_held));
+			set_turn(job, turn_of(c, job, offset, is_held));
 		if (!lets_pass(job, has_run)) {
 			is_stream_held = job->item.offsets.to != 0;
 			if (e != NULL)
@@ -117,11 +123,11 @@ static struct position decide(struct job *jobs, size_t n, uint64_t offset, bool 
 void order_after_claim(const struct config_consumer *c, struct job *jobs, size_t n, struct tx *tx)
 {
 	if (config_is_ordered(c))
-		(void)decide(jobs, n, tx->stream.stored, false);
+		(void)decide(c, jobs, n, tx->stream.stored, false);
 }
 
 void order_before_commit(const struct config_consumer *c, struct job *jobs, size_t n, struct tx *tx)
 {
 	if (config_is_ordered(c))
-		tx->stream.reached = decide(jobs, n, tx->stream.stored, true);
+		tx->stream.reached = decide(c, jobs, n, tx->stream.stored, true);
 }

@@ -66,6 +66,21 @@ static enum outcome conclude_behind(struct worker *w, const struct park *park)
 	return OUTCOME_BEHIND;
 }
 
+static void note_due(struct worker *w, const struct park *park)
+{
+	if (park->delay_ms < w->report.next_due_ms)
+		w->report.next_due_ms = park->delay_ms;
+}
+
+static enum outcome conclude_delayed(struct worker *w, const struct park *park)
+{
+	stats_add(w->slot, STATS_delayed, 1);
+	note_due(w, park);
+	if (log_enabled(L_DEBUG))
+		log_parked(w, L_DEBUG, "parked", park, park_reason_name(park->reason), NULL);
+	return OUTCOME_DELAYED;
+}
+
 enum outcome parking_conclude(
 	struct worker *w, const struct job *job, const struct park *park, enum park_outcome outcome)
 {
@@ -76,12 +91,14 @@ enum outcome parking_conclude(
 		session_note_success(&w->session);
 		if (park->reason == PARK_BEHIND)
 			return conclude_behind(w, park);
+		if (park->reason == PARK_NOT_BEFORE)
+			return conclude_delayed(w, park);
 		stats_add(w->slot, counter_of(park), 1);
 		note_error(w, job, park);
 		if (park->state != PARK_STATE_WAITING)
 			w->has_outbox_rows = true;
-		else if (park->delay_ms < w->report.next_due_ms)
-			w->report.next_due_ms = park->delay_ms;
+		else
+			note_due(w, park);
 		log_parked(w, level_of(park), "parked", park, reason, detail);
 		return OUTCOME_PARKED;
 	case PARK_MISMATCH:
@@ -159,7 +176,7 @@ enum outcome parking_store(struct worker *w, const struct job *job, const struct
 	return parking_conclude(w, job, &clean, outcome);
 }
 
-bool parking_store_all(struct worker *w, struct job *jobs, struct park *parks, size_t n)
+bool parking_store_all(struct worker *w, struct job *const *jobs, struct park *parks, size_t n)
 {
 	AUTO(free) enum park_outcome *outcomes = xcalloc(n, sizeof *outcomes);
 	struct err err;
@@ -174,7 +191,7 @@ bool parking_store_all(struct worker *w, struct job *jobs, struct park *parks, s
 		return false;
 	FAULT("parked");
 	for (size_t i = 0; i < n; i++)
-		jobs[i].outcome = parking_conclude(w, &jobs[i], &parks[i], outcomes[i]);
+		jobs[i]->outcome = parking_conclude(w, jobs[i], &parks[i], outcomes[i]);
 	return true;
 }
 

@@ -5,12 +5,12 @@
 
 #include "worker/internal.h"
 
-/* OUTCOME_PARKED, _BEHIND, _PARKED_DUE, _DUPLICATE, _PRESENT, _BUSY or _AGAIN.  session_lost has
- * been called if the session is lost. */
+/* OUTCOME_PARKED, _BEHIND, _DELAYED, _PARKED_DUE, _DUPLICATE, _PRESENT, _BUSY or _AGAIN.
+ * session_lost has been called if the session is lost. */
 enum outcome parking_store(struct worker *w, const struct job *job, const struct park *park);
 /* The same for n deliveries with one commit, on an open session; their details are valid UTF-8.
  * True: the jobs have their outcomes.  False: each must be parked by itself. */
-bool parking_store_all(struct worker *w, struct job *jobs, struct park *parks, size_t n);
+bool parking_store_all(struct worker *w, struct job *const *jobs, struct park *parks, size_t n);
 /* parking_store for a message that has no usable key, and so has failed. */
 enum outcome parking_store_unkeyed(
 	struct worker *w, const struct job *job, enum park_reason reason, const char *detail);

@@ -128,9 +128,10 @@ static void park_all_near_limit(struct worker *w, struct job *jobs, size_t n)
 		if (jobs[i].is_left_out || !is_near_limit(&jobs[i]) || jobs[i].item.offsets.to != 0)
 			return;
 	AUTO(free) struct park *parks = xcalloc(n, sizeof *parks);
+	AUTO(free) struct job **all = xcalloc(n, sizeof(struct job *));
 	for (size_t i = 0; i < n; i++)
-		parks[i] = park_due(&jobs[i]);
-	if (!parking_store_all(w, jobs, parks, n))
+		parks[i] = park_due(all[i] = &jobs[i]);
+	if (!parking_store_all(w, all, parks, n))
 		return;
 	for (size_t i = 0; i < n; i++)
 		leave_out_due(&jobs[i], jobs[i].outcome);

@@ -37,6 +37,14 @@ void report_offset(struct report *r, struct position position)
 	channel_end(&r->channel, at);
 }
 
+void report_start(struct report *r, const struct stream_start *start)
+{
+	size_t at = channel_begin(&r->channel, FROM_START);
+	buf_add_u64(&r->channel.out, start->time_s);
+	buf_add_byte(&r->channel.out, start->is_end);
+	channel_end(&r->channel, at);
+}
+
 void report_pause(struct report *r, const char *who_and_why)
 {
 	size_t at = channel_begin(&r->channel, FROM_PAUSE);

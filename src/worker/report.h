@@ -17,6 +17,7 @@ void report_outcomes(struct report *r, const struct job *jobs, size_t n);
 void report_summary(struct report *r, enum frame_type type, uint8_t first,
 	const struct parked_summary *summary);
 void report_offset(struct report *r, struct position position);
+void report_start(struct report *r, const struct stream_start *start);
 void report_pause(struct report *r, const char *who_and_why);
 void report_down(struct report *r, const struct err *err);
 void report_taken(struct report *r, int64_t parked, int64_t token);

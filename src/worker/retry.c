@@ -83,6 +83,7 @@ static enum outcome run_due(struct worker *w, const struct due *due)
 		.parked = due->parked,
 		.parked_token = due->token,
 		.was_refused = hold_back_is_reason(park_reason_of(due->reason)),
+		.was_delayed = park_reason_of(due->reason) == PARK_NOT_BEFORE,
 		.outcome = OUTCOME_AGAIN,
 	};
 	job_begin(&w->jobs, &job);

@@ -190,12 +190,25 @@ static void say_pause(struct worker *w)
 		report_pause(&w->report, summary.pause);
 }
 
+static enum rc begin_stream(struct worker *w, struct err *err)
+{
+	struct stream_start start;
+	if (!w->consumer->stream || w->consumer->stream_start_s == STREAM_START_FIRST)
+		return RC_OK;
+	if (inbox_begin_stream(&w->session.inbox, &start, err) != RC_OK)
+		return err->rc;
+	report_start(&w->report, &start);
+	return RC_OK;
+}
+
 static enum rc prepare(struct worker *w, struct parked_summary *ret, struct err *err)
 {
 	struct inbox *x = &w->session.inbox;
 	bool is_at_risk = false;
 	if (log_in(w, err) != RC_OK || pending_write_lease(&w->pending.lease, x, err) != RC_OK ||
 		pending_write_retry(&w->pending.retry, x, err) != RC_OK)
+		return err->rc;
+	if (!w->trial.is_on && begin_stream(w, err) != RC_OK)
 		return err->rc;
 	if (open_handler(w, err) != RC_OK) {
 		say_pause(w);

@@ -3,9 +3,11 @@
 #include "worker/trial.h"
 
 #include "base/fd.h"
+#include "config/scalar.h"
 #include "host/statement.h"
 #include "worker/admit.h"
 #include "worker/batch.h"
+#include "worker/delay.h"
 #include "worker/life.h"
 #include "worker/parking.h"
 #include "worker/session.h"
@@ -56,6 +58,20 @@ struct host *trial_host(struct trial *t)
 
 /* ---- a message ------------------------------------------------------------------------------- */
 
+/* It is tried now, whatever its time. */
+static bool say_delay(struct trial *t, struct job *job, struct err *err)
+{
+	AUTO(buf) struct buf text = {0};
+	if (!delay_prepare(t->worker.consumer, job, err))
+		return false;
+	scalar_add(&text, SCALAR_DURATION, (job->delay_ms + 999) / 1000 * 1000);
+	if (job->delay_ms != 0)
+		t->say(t->arg, "would_wait", buf_bytes(&text));
+	job->delay_ms = 0;
+	job->was_delayed = true;
+	return true;
+}
+
 static enum outcome run_job(struct trial *t, struct job *job)
 {
 	AUTO(buf) struct buf text = {0};
@@ -78,6 +94,8 @@ static enum outcome run_job(struct trial *t, struct job *job)
 	}
 	t->say(t->arg, "key", buf_bytes(&text));
 	job->item.key = buf_bytes(&t->key);
+	if (!say_delay(t, job, &err))
+		return parking_store_unkeyed(w, job, PARK_UNUSABLE_KEY, err.text);
 	return admit(w, job, 0) && admit_fingerprint(w, job) ? batch_run_one(w, job) : job->outcome;
 }
 

@@ -66,6 +66,7 @@ function consumerCard(c, row) {
       'Processed': number(c.processed),
       'Duplicates': number(c.duplicates),
       'Parked': row && parked ? link('parked', { consumer: c.consumer }, number(parked)) : number(parked),
+      'Delayed': c.delayed ? link('parked', { consumer: c.consumer, state: 'delayed' }, number(c.delayed)) : null,
       'Queued': number(c.queued),
       'In flight': number(c.in_flight),
       'Workers': `${c.workers_running} of ${c.workers}`,
@@ -96,9 +97,10 @@ function consumersView(rows) {
 
 // ---- parked messages ----
 
-const STATES = ['waiting', 'failed', 'mismatch', 'unresolved', 'discarded'];
+const STATES = ['waiting', 'failed', 'mismatch', 'unresolved', 'delayed', 'discarded'];
 const ACTIONS = [
-  { name: 'retry', verb: 'Retry', done: 'Retried', states: ['waiting', 'failed'], effect: 'The handler runs again now.' },
+  { name: 'retry', verb: 'Retry', done: 'Retried', states: ['waiting', 'failed', 'delayed'],
+    effect: 'The handler runs again now.' },
   { name: 'resolve-done', verb: 'Resolve as done', done: 'Resolved', states: ['unresolved'],
     effect: 'You confirm that the effect outside has happened. If it has not, it never will.' },
   { name: 'resolve-again', verb: 'Call again', done: 'Resolved', states: ['unresolved'],
@@ -133,7 +135,7 @@ function parkedView(groups, query) {
   const names = new Set([...daemon.status.consumers, ...groups, query].map((c) => c.consumer).filter(Boolean));
   return h('section', {}, h('h1', {}, 'Parked messages by error'),
     form({ class: 'row' }, (input) => { location.hash = address('parked', input); },
-      choice('Consumer', 'consumer', 'all', [...names]), choice('State', 'state', 'all but discarded', STATES),
+      choice('Consumer', 'consumer', 'all', [...names]), choice('State', 'state', 'all but delayed and discarded', STATES),
       h('label', {}, 'Key', h('input', { name: 'key', value: query.key })), h('button', {}, 'Find')),
     groups.length === 0 ? h('p', {}, 'No such message is parked.') : table(groups, {
       'Messages': (g) => number(g.messages),

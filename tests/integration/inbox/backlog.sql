@@ -21,6 +21,7 @@ INSERT INTO cases (name, statement) VALUES
   ('adopt_key', $$SELECT adopt_key(1000002, 2, 'new', '')$$),
   ('adopt_key', $$SELECT adopt_key(1000002, 2, 'same', 'new')$$),
   ('begin_forgetting', $$SELECT begin_forgetting('{1}')$$),
+  ('begin_stream', $$SELECT begin_stream(1, 'q', NULL)$$),
   ('catalog_facts', $$SELECT catalog_facts()$$),
   ('caused_properties', $$SELECT caused_properties('{"seed": "s"}', '', '{}')$$),
   ('choose_outbox', $$SELECT choose_outbox('b', 1, 1000, '{1, 2}', 100, false)$$),
@@ -30,6 +31,7 @@ INSERT INTO cases (name, statement) VALUES
   ('close_guard', $$SELECT close_guard()$$),
   ('consumer_view', $$SELECT * FROM consumer_view$$),
   ('count_crash', $$SELECT count_crash(1000002, 2, 'crashed', '', 1, 1, 0)$$),
+  ('count_parked', $$SELECT count_parked(1, 50)$$),
   ('count_lock', $$SELECT count_lock(NULL)$$),
   ('end_lease', $$SELECT end_lease(1, 'called', 1, 'done', NULL, NULL)$$),
   ('end_outbox', $$SELECT end_outbox('{1, 2, 1000001}')$$),
@@ -45,6 +47,7 @@ INSERT INTO cases (name, statement) VALUES
   ('has_many_locks', $$SELECT has_many_locks()$$),
   ('identity_of', $$SELECT identity_of('c')$$),
   ('inbox_view', $$SELECT * FROM inbox_view LIMIT 20$$),
+  ('is_delayed_due', $$SELECT is_delayed_due('b'), is_delayed_due('rare'), is_delayed_due('none')$$),
   ('is_key_taken', $$SELECT is_key_taken(1, 'new', ''), is_key_taken(1, 'same', '')$$),
   ('is_outbox_due', $$SELECT is_outbox_due('b'), is_outbox_due('rare'), is_outbox_due('none')$$),
   ('joined_rows', $$SELECT joined_rows('effect'::regclass, 'effect', '$1', '{25}')$$),
@@ -84,6 +87,7 @@ INSERT INTO cases (name, statement) VALUES
   ('refused_outbox', $$SELECT refused_outbox('b'), refused_outbox('rare')$$),
   ('register', $$SELECT register('c', NULL, NULL, '/', 'q', 'id', 'body', 60, 'letters', NULL, 'b')$$),
   ('register_entry', $$SELECT register_entry('d', 'd', NULL, NULL, '/', 'q', 'id', 'body', 60, 'letters', NULL, 'b')$$),
+  ('release_delayed', $$SELECT release_delayed('b', 50), release_delayed('rare', 50)$$),
   ('renamed_to', $$SELECT renamed_to('old', '/', 'q')$$),
   ('rename_consumer', $$SELECT rename_consumer('d', 'new')$$),
   ('result', $$SELECT result('c', 'done')$$),
@@ -140,7 +144,8 @@ DECLARE
     WHEN 'old' THEN 'discarded' ELSE 'waiting' END;
   c_at    CONSTANT timestamptz := now() - CASE p_shape WHEN 'old' THEN interval '1 day' ELSE '-1 day' END;
 BEGIN
-  TRUNCATE consumer, inbox, started, in_progress, entity, action, outbox, outbox_lease RESTART IDENTITY CASCADE;
+  TRUNCATE consumer, inbox, started, in_progress, entity, action, outbox, outbox_lease, outbox_delayed
+    RESTART IDENTITY CASCADE;
   INSERT INTO consumer (name, vhost, queue, key_rule, fingerprint_rule, keep_s, dead_letter_broker, dead_letter_exchange)
   VALUES ('c', '/', 'q', 'id', 'body', 60, 'b', 'letters'), ('d', '/', 'q', 'id', 'body', 60, 'b', 'letters'),
     ('job', '', '', 'claim()', 'body', 0, NULL, NULL);
@@ -155,8 +160,9 @@ BEGIN
 
   INSERT INTO parked (consumer, state, reason, next_at, changed_at, key, fingerprint, entity, place, queue, exchange,
     routing_key, redelivered, properties, body, body_size)
-  SELECT 1, c_state, CASE p_shape WHEN 'ordered' THEN 'behind' ELSE 'retry' END,
-    CASE WHEN p_shape = 'due' OR (p_shape = 'ordered' AND i = 1) THEN now() - interval '1 hour' END, c_at,
+  SELECT 1, c_state, CASE p_shape WHEN 'ordered' THEN 'behind' WHEN 'delayed' THEN 'not_before' ELSE 'retry' END,
+    CASE WHEN p_shape = 'due' OR (p_shape = 'ordered' AND i = 1) THEN now() - interval '1 hour'
+      WHEN p_shape = 'delayed' THEN c_at END, c_at,
     CASE p_shape WHEN 'one key' THEN 'same' ELSE int4send(i) END, int4send(i),
     CASE p_shape WHEN 'ordered' THEN 'e'::bytea END, i, 'q', '', '', false, '', '', 0
   FROM generate_series(1, n) i;
@@ -178,6 +184,8 @@ BEGIN
   VALUES (1000001, 'b', now(), 'rare', 'letters', NULL, NULL, 1000001, false),
     (1000002, 'b', now(), NULL, '', 'amq.rabbitmq.reply-to.x', '', NULL, true),
     (1000003, 'rare', now(), 'k', 'x', 'k', '', NULL, false);
+  INSERT INTO outbox_delayed (broker, due_at, exchange, routing_key, properties, body)
+  SELECT CASE WHEN i > n THEN 'rare' ELSE 'b' END, c_at, 'x', 'k', '{}', '' FROM generate_series(1, n + 1) i;
 END $$;
 
 CREATE FUNCTION pg_temp.forget_statistics() RETURNS void LANGUAGE sql AS $$

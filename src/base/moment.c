@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: MIT */
+/* Numbers are read digit by digit, because a double cannot hold nanoseconds since 1970. */
+#include "base/moment.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#define DIGITS "0123456789"
+
+enum { NS = 1000000000 };
+
+/* ---- dates ----------------------------------------------------------------------------------- */
+
+/* The following take the rest of a text, and return what is left of it; NULL for a wrong text, and
+ * for NULL. */
+
+static const char *read_fraction(const char *p, uint32_t *ret)
+{
+	if (p == NULL || (*p != '.' && *p != ','))
+		return p;
+	for (uint32_t unit = NS / 10; isdigit((uint8_t) * ++p); unit /= 10)
+		*ret += unit * (uint32_t)(*p - '0');
+	return p;
+}
+
+static const char *read_first(const char *p, const char *const *forms, struct tm *tm)
+{
+	for (; p != NULL && *forms != NULL; forms++) {
+		struct tm found = *tm;
+		const char *rest = strptime(p, *forms, &found);
+		if (rest != NULL) {
+			*tm = found;
+			return rest;
+		}
+	}
+	return NULL;
+}
+
+static const char *read_zone(const char *p, long *ret_offset_s)
+{
+	struct tm zone = {0};
+	if (p == NULL)
+		return NULL;
+	p += strspn(p, " ");
+	if (*p == '\0' || strcmp(p, "z") == 0 || strcmp(p, "UTC") == 0 || strcmp(p, "GMT") == 0)
+		return "";
+	p = strptime(p, "%z", &zone);
+	*ret_offset_s = zone.tm_gmtoff;
+	/* The name behind the offset says nothing more: "[Europe/Paris]", " CET". */
+	return p != NULL && (*p == '[' || (*p == ' ' && p[1] != '\0')) ? "" : p;
+}
+
+bool moment_parse_date(const char *text, struct moment *ret)
+{
+	static const char *const dates[] = {"%Y-%m-%d", "%a, %d %b %Y", NULL};
+	static const char *const basic_date[] = {"%Y%m%d", NULL};
+	static const char *const times[] = {"%H:%M:%S", "%H:%M", NULL};
+	static const char *const basic_time[] = {"%H%M%S", NULL};
+	const bool is_basic = strspn(text, DIGITS) == strlen("20260131");
+	struct tm tm = {0};
+	uint32_t nanoseconds = 0;
+	long offset_s = 0;
+	const char *p = read_first(text, is_basic ? basic_date : dates, &tm);
+	if (p != NULL && *p != '\0') {
+		p = strchr("Tt ", *p) != NULL ? p + 1 : NULL;
+		p = read_first(p, is_basic ? basic_time : times, &tm);
+		p = read_zone(read_fraction(p, &nanoseconds), &offset_s);
+	}
+	const int day = tm.tm_mday; /* timegm makes March of February 31 */
+	const int64_t seconds = (int64_t)timegm(&tm) - offset_s;
+	if (p == NULL || *p != '\0' || tm.tm_mday != day)
+		return false;
+	*ret = (struct moment){seconds, nanoseconds};
+	return true;
+}
+
+/* ---- numbers --------------------------------------------------------------------------------- */
+
+/* The digits of a number, without its point. */
+struct digits {
+	const char *whole, *fraction;
+	long n_whole, n_fraction;
+};
+
+static int digit_at(const struct digits *d, long i)
+{
+	if (i < 0 || i >= d->n_whole + d->n_fraction)
+		return 0;
+	return (i < d->n_whole ? d->whole[i] : d->fraction[i - d->n_whole]) - '0';
+}
+
+bool moment_parse_number(const char *text, struct moment *ret)
+{
+	enum { SECONDS_DIGITS = 11, MOST_DIGITS = 20, MOST_EXPONENT = 30 };
+	const bool is_negative = *text == '-';
+	struct digits d = {.whole = text + is_negative};
+	d.n_whole = (long)strspn(d.whole, DIGITS);
+	d.fraction = d.whole + d.n_whole + (d.whole[d.n_whole] == '.');
+	d.n_fraction = (long)strspn(d.fraction, DIGITS);
+	char *end = NULL;
+	const char *rest = d.fraction + d.n_fraction;
+	long exponent = 0, first = 0;
+	if ((*rest == 'e' || *rest == 'E') && rest[1] != '\0') {
+		exponent = strtol(rest + 1, &end, 10);
+		rest = end;
+	}
+	if (d.n_whole == 0 || *rest != '\0' || exponent > MOST_EXPONENT ||
+		exponent < -MOST_EXPONENT)
+		return false;
+	long point = d.n_whole + exponent;
+	while (first < point && digit_at(&d, first) == 0)
+		first++;
+	if (point - first > MOST_DIGITS)
+		return false;
+	while (point - first > SECONDS_DIGITS)
+		point -= 3;
+	*ret = (struct moment){0};
+	for (long i = first; i < point; i++)
+		ret->seconds = 10 * ret->seconds + digit_at(&d, i);
+	for (long i = point; i < point + 9; i++)
+		ret->nanoseconds = 10 * ret->nanoseconds + (uint32_t)digit_at(&d, i);
+	if (is_negative)
+		*ret = (struct moment){
+			-ret->seconds - (ret->nanoseconds != 0), (NS - ret->nanoseconds) % NS};
+	return true;
+}

@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: MIT */
+/* The options rate and stream_start. */
+#include "base/fd.h"
+#include "base/moment.h"
+#include "config/read.h"
+
+#include <ctype.h>
+#include <inttypes.h>
+
+enum {
+	MOST_MESSAGES = 1000000,
+	LONGEST_MS = 86400000,
+	HELD_MS = 5000, /* by default, a consumer holds the messages for so long a time */
+	/* Retries may take half of the rate, and half of the broker's time is for the handler. */
+	TIMEOUT_PART = 4,
+};
+
+/* "5/s", "100/10m" */
+static bool parse_rate(const char *text, struct config_rate *ret)
+{
+	const char *slash = strchr(text, '/');
+	if (slash == NULL)
+		return false;
+	const char *time = slash + 1 + strspn(slash + 1, " ");
+	AUTO(free) char *count = xstrndup(text, strcspn(text, " /"));
+	AUTO(free) char *duration = xasprintf("%s%s", isdigit((uint8_t)*time) ? "" : "1", time);
+	uint64_t messages, ms;
+	if (text + strlen(count) + strspn(text + strlen(count), " ") != slash ||
+		scalar_read(SCALAR_COUNT, count, &messages) != NULL ||
+		scalar_read(SCALAR_DURATION, duration, &ms) != NULL || messages == 0 ||
+		messages > MOST_MESSAGES || ms == 0 || ms > LONGEST_MS)
+		return false;
+	*ret = (struct config_rate){(uint32_t)messages, (uint32_t)ms};
+	return true;
+}
+
+/* A small number is more likely an offset than a time in 1970. */
+static bool parse_start(const char *text, int64_t *ret_s)
+{
+	enum { EARLIEST_S = 1000000000 };
+	struct moment m;
+	if (strcasecmp(text, "first") == 0)
+		*ret_s = STREAM_START_FIRST;
+	else if (strcasecmp(text, "end") == 0 || strcasecmp(text, "next") == 0)
+		*ret_s = STREAM_START_END;
+	else if (moment_parse(text, &m) && m.seconds >= EARLIEST_S)
+		*ret_s = m.seconds;
+	else
+		return false;
+	return true;
+}
+
+void check_times(struct reading *r, struct config_consumer *c)
+{
+	const struct level *at = &c->origin->level;
+	/* Errors in defaults were reported there. */
+	if (c->rate_text != NULL && !parse_rate(c->rate_text, &c->rate))
+		refuse_if(r, at, yaml_find(at->own, "rate") != NULL, "rate",
+			"must be a number of messages, a slash, and a time\n"
+			"write 5/s, 100/m or 1/10s: at most %d messages, in at most a day",
+			MOST_MESSAGES);
+	if (c->stream_start_text != NULL && !parse_start(c->stream_start_text, &c->stream_start_s))
+		refuse_if(r, at, yaml_find(at->own, "stream_start") != NULL, "stream_start",
+			"must be first, end, or a time\nwrite a time like 2026-01-31T12:00:00Z");
+}
+
+static uint64_t messages_in(struct config_rate rate, uint64_t ms)
+{
+	return rate.messages * ms / rate.per_ms;
+}
+
+uint64_t prefetch_for_rate(const struct config_consumer *c, uint64_t usual)
+{
+	if (c->rate.messages == 0)
+		return usual;
+	const uint64_t held = messages_in(c->rate, HELD_MS);
+	const uint64_t running = messages_in(c->rate, c->handler_timeout_ms);
+	const uint64_t enough = 1 + held + (running < c->workers ? running : c->workers);
+	return enough < usual ? enough : usual;
+}
+
+void check_rate(struct reading *r, const struct config_consumer *c)
+{
+	const struct level *at = &c->origin->level;
+	if (c->rate.messages == 0 || c->broker == NULL)
+		return;
+	const uint64_t most = messages_in(c->rate, c->broker->consumer_timeout_ms / TIMEOUT_PART);
+	refuse_if(r, at, most == 0, "rate",
+		"is so low that the broker would not wait for an acknowledgement\n"
+		"one message must run in a quarter of the broker's consumer_timeout");
+	refuse_if(r, at, most != 0 && c->prefetch > most, "prefetch",
+		"is more than the rate lets run while the broker waits for an acknowledgement\n"
+		"write at most %" PRIu64,
+		most);
+}

@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: MIT */
+/* Such a message is a retry that has had no attempt.  There may be very many, so those of a frame
+ * share one commit where no order is to be kept. */
+#include "worker/delay.h"
+
+#include "base/clock.h"
+#include "base/fd.h"
+#include "worker/order.h"
+#include "worker/parking.h"
+
+bool delay_prepare(const struct config_consumer *c, struct job *job, struct err *err)
+{
+	return c->not_before.text == NULL || job->was_delayed ||
+		order_delay(
+			&c->not_before, &job->message, clock_unix_us() / 1000, &job->delay_ms, err);
+}
+
+static bool must_wait(const struct job *job)
+{
+	return job->delay_ms != 0 && !job->is_left_out;
+}
+
+static struct park park_of(const struct job *job)
+{
+	struct park park = job_to_park(job);
+	park.state = PARK_STATE_WAITING;
+	park.reason = PARK_NOT_BEFORE;
+	park.detail = "its time has not come";
+	park.attempts = job->attempts - 1;
+	park.delay_ms = job->delay_ms;
+	return park;
+}
+
+static void park_together(struct worker *w, struct job *jobs, size_t n)
+{
+	AUTO(free) struct job **waiting = xcalloc(n, sizeof(struct job *));
+	AUTO(free) struct park *parks = xcalloc(n, sizeof *parks);
+	size_t k = 0;
+	for (struct job *job = jobs; job < jobs + n; job++) {
+		if (!must_wait(job))
+			continue;
+		parks[k] = park_of(job);
+		waiting[k++] = job;
+	}
+	if (parking_store_all(w, waiting, parks, k))
+		for (size_t i = 0; i < k; i++)
+			waiting[i]->is_left_out = true;
+}
+
+/* It would take a place in front of an older message, which may still be parked, too. */
+static bool is_too_early(const struct job *jobs, const struct job *job)
+{
+	const bool is_of_stream = job->item.offsets.to != 0;
+	return order_has_older(jobs, job) ||
+		(is_of_stream && job > jobs && !outcome_settles(job[-1].outcome));
+}
+
+void delay_park(struct worker *w, struct job *jobs, size_t n)
+{
+	size_t n_waiting = 0;
+	for (size_t i = 0; i < n; i++)
+		n_waiting += must_wait(&jobs[i]);
+	if (n_waiting == 0)
+		return;
+	if (n_waiting > 1 && w->session.db != NULL && !config_is_ordered(w->consumer))
+		park_together(w, jobs, n);
+	for (struct job *job = jobs; job < jobs + n; job++) {
+		if (!must_wait(job))
+			continue;
+		const struct park park = park_of(job);
+		job->outcome =
+			is_too_early(jobs, job) ? OUTCOME_AGAIN : parking_store(w, job, &park);
+		job->is_left_out = true;
+	}
+}
