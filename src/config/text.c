@@ -1,9 +1,46 @@
 /* SPDX-License-Identifier: MIT */
-/* Checks of a file's bytes, and translations of libyaml's errors.  libyaml says what its scanner
- * expected; an operator needs to know which quote, bracket or indentation is wrong. */
+/* Decodes and checks a file's bytes, and translates libyaml's errors.  libyaml says what its
+ * scanner expected; an operator needs to know which quote, bracket or indentation is wrong. */
 #include "config/text.h"
 
+#include "base/fd.h"
 #include "base/utf8.h"
+
+#include <iconv.h>
+
+bool text_decode(struct bytes text, struct buf *out)
+{
+	const bool is_utf16 = text.size >= 2 &&
+		(memcmp(text.data, "\xff\xfe", 2) == 0 || memcmp(text.data, "\xfe\xff", 2) == 0);
+	if (!is_utf16) {
+		const size_t mark =
+			text.size >= 3 && memcmp(text.data, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
+		if (text.size > mark)
+			buf_add(out, text.data + mark, text.size - mark);
+		return true;
+	}
+	iconv_t converter = iconv_open("UTF-8", "UTF-16");
+	if ((intptr_t)converter == -1)
+		return false;
+	size_t left = text.size, room = 2 * text.size; /* two bytes become at most three */
+	char *from = UNCONST(text.data), *to = (char *)buf_reserve(out, room);
+	(void)iconv(converter, &from, &left, &to, &room);
+	(void)iconv_close(converter);
+	out->size += 2 * text.size - room;
+	return left == 0;
+}
+
+void text_unify_line_ends(struct buf *text)
+{
+	size_t n = 0;
+	for (size_t i = 0; i < text->size; i++) {
+		const bool is_return = text->data[i] == '\r';
+		text->data[n++] = is_return ? '\n' : text->data[i];
+		if (is_return && i + 1 < text->size && text->data[i + 1] == '\n')
+			i++;
+	}
+	text->size = n;
+}
 
 bool text_check(const struct diag_file *file, struct diags *d)
 {
@@ -12,6 +49,10 @@ bool text_check(const struct diag_file *file, struct diags *d)
 	for (size_t n; p < end; p += n, at.column++) {
 		uint32_t code;
 		n = utf8_decode(p, (size_t)(end - p), &code);
+		if (n == 0 && file->is_damaged_utf16)
+			return diag_add(d, at,
+				"a byte that is not UTF-16\n"
+				"the file begins as UTF-16; save it again, best as UTF-8");
 		if (n == 0)
 			return diag_add(d, at,
 				"a byte that is not UTF-8 (0x%02X)\n"
@@ -21,14 +62,6 @@ bool text_check(const struct diag_file *file, struct diags *d)
 			return diag_add(d, at,
 				"a NUL byte: this is not a text file\n"
 				"is it the right file, and saved as UTF-8 (not UTF-16)?");
-		if (code == '\r' && p + 1 < end && p[1] == '\n')
-			return diag_add(d, at,
-				"the line ends in CR LF, as on Windows\n"
-				"save the file with line feeds alone; dos2unix does it");
-		if (code == '\r')
-			return diag_add(d, at,
-				"a carriage return inside the line\n"
-				"write \"\\r\" inside double quotes if it is meant");
 		if (code == 0x85 || code == 0x2028 || code == 0x2029)
 			return diag_add(d, at,
 				"an invisible character that ends the line (0x%02X)\n"

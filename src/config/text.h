@@ -5,6 +5,13 @@
 
 #include "config/diag.h"
 
+/* Appends text without its byte order mark, and as UTF-8 if the mark is that of UTF-16.  False if
+ * it is not UTF-16 after such a mark; the part before the damage is appended. */
+bool text_decode(struct bytes text, struct buf *out);
+
+/* Replaces each CR LF, and each other CR, with a line feed. */
+void text_unify_line_ends(struct buf *text);
+
 /* Whether the file is text that YAML can be read from: UTF-8, no NUL, no control characters, lines
  * that end in a line feed.  If not, the first thing that is wrong goes to d. */
 bool text_check(const struct diag_file *file, struct diags *d);

@@ -28,12 +28,17 @@ struct diag_file *yaml_add_file(
 	struct yaml_pool *pool, const char *name, const char *directory, struct bytes text)
 {
 	struct diag_file *file = arena_zalloc(&pool->memory, sizeof *file);
-	if (text.size >= 3 && memcmp(text.data, "\xef\xbb\xbf", 3) == 0)
-		text = bytes_of(text.data + 3, text.size - 3);
+	AUTO(buf) struct buf decoded = {0};
+	const bool is_damaged = !text_decode(text, &decoded);
+	if (is_damaged)
+		buf_add_byte(&decoded, 0xff);
+	text_unify_line_ends(&decoded);
+	text = buf_bytes(&decoded);
 	*file = (struct diag_file){.name = arena_printf(&pool->memory, "%s", name),
 		.directory = arena_printf(&pool->memory, "%s", directory),
 		.text = arena_zalloc(&pool->memory, text.size + 1),
 		.size = text.size,
+		.is_damaged_utf16 = is_damaged,
 		.order = pool->files != NULL ? pool->files->order + 1 : 0,
 		.next = pool->files};
 	if (text.size != 0)

@@ -186,12 +186,6 @@ END_TEST
 
 START_TEST(names_what_is_wrong_with_the_bytes_of_a_file)
 {
-	expect("a: 1\r\n",
-		"f:1:5: the line ends in CR LF, as on Windows\n  a: 1\xef\xbf\xbd\n      ^\n"
-		"  hint: save the file with line feeds alone; dos2unix does it\n");
-	expect("a: \r1\n",
-		"f:1:4: a carriage return inside the line\n  a: \xef\xbf\xbd"
-		"1\n     ^\n  hint: write \"\\r\" inside double quotes if it is meant\n");
 	expect("a: \x1b\n",
 		"f:1:4: a control character (0x1B)\n  a: \xef\xbf\xbd\n     ^\n"
 		"  hint: write \"\\x…\" inside double quotes if it is meant\n");
@@ -215,12 +209,6 @@ START_TEST(names_what_is_wrong_with_the_bytes_of_a_file)
 		"f:1:1: a control character (0x7F)\n  \xef\xbf\xbd"
 		"ELF\xef\xbf\xbd\xef\xbf\xbd\n  ^\n"
 		"  hint: write \"\\x…\" inside double quotes if it is meant\n");
-	expect_bytes("\xff\xfe"
-		     "a\0",
-		4,
-		"f:1:1: a byte that is not UTF-8 (0xFF)\n  \xef\xbf\xbd\xef\xbf\xbd"
-		"a\xef\xbf\xbd\n  ^\n"
-		"  hint: save the file as UTF-8; in vim: \":set fileencoding=utf-8\"\n");
 }
 END_TEST
 

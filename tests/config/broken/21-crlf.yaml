@@ -1,2 +1,0 @@
-# Saved on Windows.
-consumers: {}
