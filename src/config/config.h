@@ -242,6 +242,7 @@ bool config_is_for_page_only(const struct config *c, const struct config_databas
 bool config_is_loopback(const char *address);
 
 /* Reads a secret from a file into *ret (replaced): one trailing newline (LF or CR LF) is dropped.
+ * So is a byte order mark, and UTF-16 after one becomes UTF-8.
  * RC_UNAVAILABLE, as the file may be about to be written, if it cannot be read, is empty, contains
  * a NUL or another newline, or is longer than CONFIG_SECRET_MAX. */
 #define CONFIG_SECRET_MAX 4096

@@ -4,16 +4,33 @@
 #include "config/config.h"
 #include "config/diag.h"
 #include "config/mask.h"
+#include "config/text.h"
 #include "config/yaml.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <sys/stat.h>
 
+/* Bytes that only begin like UTF-16 stay as they are: a password need not be text. */
+static void decode(struct buf *secret)
+{
+	AUTO(buf) struct buf text = {0};
+	const bool may_be_utf16 = memchr(secret->data, '\0', secret->size) != NULL;
+	(void)buf_reserve(&text, 2 * secret->size + 1); /* once, as in read_file */
+	if (secret->size != 0 && (may_be_utf16 || secret->data[0] < 0xfe) &&
+		text_decode(buf_bytes(secret), &text)) {
+		explicit_bzero(secret->data, secret->size);
+		buf_clear(secret);
+		buf_add(secret, text.data, text.size);
+	}
+	explicit_bzero(text.data, text.cap);
+}
+
 static enum rc read_text(int fd, const char *path, bool is_line, struct buf *ret, struct err *err)
 {
 	if (fd_read_all(fd, is_line ? CONFIG_SECRET_MAX : CONFIG_SECRETS_MAX, ret, err) != RC_OK)
 		return err_set(err, RC_UNAVAILABLE, "%s: %s", path, err->text);
+	decode(ret);
 	if (ret->size > 0 && ret->data[ret->size - 1] == '\n')
 		ret->size -= ret->size > 1 && ret->data[ret->size - 2] == '\r' ? 2 : 1;
 	if (ret->size == 0)

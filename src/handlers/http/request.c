@@ -150,6 +150,10 @@ static const char *add_file(struct curl_slist **list, const char *name, const ch
 	while (value.size != 0 && (text[value.size - 1] == '\n' || text[value.size - 1] == '\r'))
 		value.size--;
 	text[value.size] = '\0';
+	if (strncmp(text, "\xff\xfe", 2) == 0 || strncmp(text, "\xfe\xff", 2) == 0)
+		return "the file is UTF-16; save it as UTF-8";
+	if (strncmp(text, "\xef\xbb\xbf", 3) == 0) /* a byte order mark */
+		value = (struct inboxd_value){text + 3, value.size - 3};
 	if (value.size == 0 || !template_fits_header(value))
 		return "the file must have one line of at most 8 KiB";
 	add_header(list, name, value);

@@ -61,7 +61,7 @@ START_TEST(a_request_has_the_body_the_keys_and_the_trace_and_a_duplicate_makes_n
 		.headers = {1, &trace}};
 	world_begin(&w, "httprequest");
 	endpoint_start(&w, NULL);
-	run_shell(&w, "echo 'Bearer t' >$1/token", w.dir);
+	run_shell(&w, "printf '\\357\\273\\277Bearer t\\r\\n' >$1/token", w.dir);
 	(void)setenv("DIR", w.dir, 1);
 	config_handler(&w, "http",
 		"    options:\n      url: ${ENDPOINT}/o/{json:/id}\n      method: PUT\n      "

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "config/config.h"
 
+#include "base/fd.h"
 #include "fixture.h"
 #include "unit.h"
 
@@ -53,6 +54,21 @@ START_TEST(drops_one_newline_at_the_end_and_nothing_else)
 	expect(" ses ame \n", " ses ame ");
 	expect("0123\n", "0123");
 	expect("p@:/#%\xc3\xa9\n", "p@:/#%\xc3\xa9");
+}
+END_TEST
+
+START_TEST(drops_a_byte_order_mark_and_converts_utf16)
+{
+	AUTO(buf) struct buf out = {0};
+	struct err err;
+	expect("\xef\xbb\xbfsesame", "sesame");
+	expect("\xef\xbb\xbfsesame\r\n", "sesame");
+	expect("\xef\xbbsesame\r", "\xef\xbbsesame\r");
+	expect("\xff\xfesesame", "\xff\xfesesame");
+	expect_refusal("\xef\xbb\xbf\r\n", 5, "is empty");
+	expect_refusal("\xff\xfes\0x", 5, "contains a NUL");
+	ck_assert_int_eq(read_from("\xff\xfes\0\xfc\0\r\0\n\0", 10, &out, &err), RC_OK);
+	ck_assert_str_eq(buf_str(&out), "s\xc3\xbc");
 }
 END_TEST
 
@@ -141,5 +157,5 @@ START_TEST(warns_of_secrets_that_everybody_may_read)
 END_TEST
 
 UNIT_SUITE("config/secret", warns_of_secrets_that_everybody_may_read,
-	drops_one_newline_at_the_end_and_nothing_else, refuses_files_that_cannot_hold_a_secret,
-	does_not_wait_for_a_fifo_and_tells_a_missing_file)
+	drops_a_byte_order_mark_and_converts_utf16, drops_one_newline_at_the_end_and_nothing_else,
+	refuses_files_that_cannot_hold_a_secret, does_not_wait_for_a_fifo_and_tells_a_missing_file)
