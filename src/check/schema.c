@@ -7,6 +7,7 @@
 #include "config/schema.h"
 #include "host/loader.h"
 
+#include <ctype.h>
 #include <glob.h>
 #include <inttypes.h>
 #include <string.h>
@@ -17,12 +18,7 @@ static const char definitions[] =
 	"\"text\":{\"type\":[\"string\",\"number\",\"boolean\"]},"
 	"\"texts\":{\"anyOf\":[{\"$ref\":\"#/definitions/text\"},"
 	"{\"type\":\"array\",\"minItems\":1,\"items\":{\"$ref\":\"#/definitions/text\"}}]},"
-	"\"boolean\":{\"anyOf\":[{\"type\":\"boolean\"},{\"$ref\":\"#/definitions/variable\"}]},"
-	"\"percentage\":{\"type\":\"string\",\"pattern\":\"^[0-9]+%$|\\\\$\\\\{\"},"
-	"\"duration\":{\"type\":[\"string\",\"integer\"],"
-	"\"pattern\":\"^[0-9]+(ms|s|m|h|d)?$|\\\\$\\\\{\"},"
-	"\"size\":{\"type\":[\"string\",\"integer\"],"
-	"\"pattern\":\"^[0-9]+(B|KiB|MiB|GiB)?$|\\\\$\\\\{\"}";
+	"\"percentage\":{\"type\":\"string\",\"pattern\":\"^[0-9]+ *%$|\\\\$\\\\{\"}";
 
 /* ---- values ---------------------------------------------------------------------------------- */
 
@@ -36,17 +32,51 @@ static void add_ref(struct buf *out, const char *definition)
 	buf_addf(out, "{\"$ref\":\"#/definitions/%s\"}", definition);
 }
 
+/* Matches a variable, or the whole text in any case, for which JSON Schema has no flag. */
+static void add_pattern(struct buf *out, const char *types, const char *pattern)
+{
+	AUTO(buf) struct buf text = {0};
+	buf_add_str(&text, "^(");
+	for (const char *p = pattern; *p != '\0'; p++)
+		if (isalpha((unsigned char)*p) != 0)
+			buf_addf(&text, "[%c%c]", tolower((unsigned char)*p),
+				toupper((unsigned char)*p));
+		else
+			buf_add_byte(&text, (uint8_t)*p);
+	buf_add_str(&text, ")$|\\$\\{");
+	buf_addf(out, "{\"type\":%s,\"pattern\":", types);
+	add_text(out, buf_str(&text));
+	buf_add_byte(out, '}');
+}
+
+static void add_quantity(struct buf *out, const char *name, enum scalar_kind kind)
+{
+	AUTO(buf) struct buf pattern = {0};
+	buf_add_str(&pattern, "[0-9]+|([0-9]+(\\.[0-9]+)? *(");
+	scalar_add_units(&pattern, kind);
+	buf_add_str(&pattern, kind == SCALAR_DURATION ? ") *)+" : "))");
+	buf_addf(out, ",\"%s\":", name);
+	add_pattern(out, "[\"string\",\"integer\"]", buf_str(&pattern));
+}
+
 /* A reader of YAML 1.1 takes some words for booleans. */
 static void add_words(struct buf *out, const char *const *words)
 {
+	AUTO(buf) struct buf pattern = {0};
 	buf_add_str(out, "{\"anyOf\":[{\"enum\":[");
 	for (const char *const *w = words; *w != NULL; w++) {
+		buf_add_str(&pattern, w != words ? "|" : "");
+		for (const char *p = *w; *p != '\0'; p++)
+			buf_addf(&pattern, "%s%c",
+				strchr("\\^$.|?*+()[]{}", *p) != NULL ? "\\" : "", *p);
 		buf_add_str(out, w != words ? "," : "");
 		add_text(out, *w);
 		if (scalar_is_word_of_yaml(*w))
 			buf_add_str(out, strcmp(*w, "on") == 0 ? ",true" : ",false");
 	}
-	buf_add_str(out, "]},{\"$ref\":\"#/definitions/variable\"}]}");
+	buf_add_str(out, "]},");
+	add_pattern(out, "\"string\"", buf_str(&pattern));
+	buf_add_str(out, "]}");
 }
 
 /* zero: a word for 0, or NULL. */
@@ -114,8 +144,10 @@ static void add_type(struct buf *out, const struct option *o)
 	case OPTION_SECONDS:
 	case OPTION_DURATION:
 		buf_add_str(out, "{\"anyOf\":[{\"$ref\":\"#/definitions/duration\"}");
-		if (o->zero != NULL)
-			buf_addf(out, ",{\"const\":\"%s\"}", o->zero);
+		if (o->zero != NULL) {
+			buf_add_byte(out, ',');
+			add_words(out, (const char *const[]){o->zero, NULL});
+		}
 		buf_add_str(out, "]}");
 		break;
 	case OPTION_SIZE:
@@ -285,6 +317,10 @@ void schema_print(const struct string_list *handler_directories, struct buf *out
 	add_handlers(&handlers, handler_directories);
 	buf_add_str(out, "{\"$schema\":\"http://json-schema.org/draft-07/schema#\",");
 	buf_addf(out, "\"title\":\"inboxd.yaml\",\"definitions\":{%s", definitions);
+	buf_add_str(out, ",\"boolean\":");
+	add_pattern(out, "[\"boolean\",\"string\"]", "true|false|yes|no|on|off");
+	add_quantity(out, "duration", SCALAR_DURATION);
+	add_quantity(out, "size", SCALAR_SIZE);
 	for (int id = SECTION_BROKER; id < SECTION_COUNT; id++) {
 		buf_addf(out, ",\"%s\":{", sections[id]);
 		add_section(out, (enum section_id)id);

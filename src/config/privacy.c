@@ -109,11 +109,14 @@ static size_t variable_size(const char *text)
 /* Too short for a secret, or a number with its unit, a boolean, or a plain path. */
 static bool is_harmless(const char *text)
 {
-	static const char *const units[] = {
-		"", "%", "ms", "s", "m", "h", "d", "B", "KiB", "MiB", "GiB"};
-	size_t digits = strspn(text, DIGITS);
-	for (size_t i = 0; digits != 0 && digits <= 5 && i < sizeof units / sizeof units[0]; i++)
-		if (strcmp(text + digits, units[i]) == 0)
+	size_t digits = 0;
+	uint64_t ignored;
+	for (const char *p = text; *p != '\0'; p++)
+		digits += strchr(DIGITS, *p) != NULL;
+	if (digits <= 5 && text[strspn(text, DIGITS)] == '\0')
+		return true;
+	for (enum scalar_kind kind = SCALAR_PERCENT; digits <= 5 && kind <= SCALAR_SIZE; kind++)
+		if (scalar_read(kind, text, &ignored) == NULL)
 			return true;
 	return strlen(text) <= 4 || scalar_is_word_of_yaml(text) ||
 		(text[0] == '/' && text[strspn(text, SMALL DIGITS "/_-.")] == '\0');

@@ -184,8 +184,10 @@ static bool check_number(struct reading *r, const struct option *o, struct yaml_
 	uint64_t value = 0, unit = o->type == OPTION_SECONDS ? 1000 : 1;
 	node->number = 0;
 	node->is_literal = true;
-	if (o->zero != NULL && strcmp(node->text, o->zero) == 0)
+	if (o->zero != NULL && strcasecmp(node->text, o->zero) == 0) {
+		node->text = arena_printf(&r->pool->memory, "%s", o->zero);
 		return true;
+	}
 	const char *hint = scalar_read(kind, node->text, &value);
 	if (o->refused != NULL && value == 0 &&
 		(hint == NULL || strcmp(node->text, o->refused) == 0))
@@ -207,12 +209,19 @@ static bool check_number(struct reading *r, const struct option *o, struct yaml_
 static bool check_word(struct reading *r, const struct option *o, struct yaml_node *node)
 {
 	size_t n = 0;
-	if (o->refused != NULL && strcmp(node->text, o->refused) == 0)
+	const char *word = NULL;
+	if (o->refused != NULL && strcasecmp(node->text, o->refused) == 0)
 		return read_error(r, node->place, "cannot be %s\n%s", o->refused, o->why);
+	/* The words of a handler may differ in their case alone. */
 	for (; o->words[n] != NULL; n++) {
+		if ((word == NULL ? strcasecmp : strcmp)(o->words[n], node->text) != 0)
+			continue;
+		word = o->words[n];
 		node->number = (int64_t)n;
-		if (strcmp(o->words[n], node->text) == 0)
-			return true;
+	}
+	if (word != NULL) {
+		node->text = arena_printf(&r->pool->memory, "%s", word);
+		return true;
 	}
 	const char *near = schema_nearest(node->text, o->words, n);
 	return read_must_be(r, o, node,
@@ -221,19 +230,18 @@ static bool check_word(struct reading *r, const struct option *o, struct yaml_no
 
 static bool check_bool(struct reading *r, const struct option *o, struct yaml_node *node)
 {
-	/* What people write for false and true, the right words first. */
-	static const char *const words[] = {
-		"false", "true", "no", "yes", "off", "on", "n", "y", "0", "1"};
-	size_t i = 0;
-	while (i < 10 && strcasecmp(node->text, words[i]) != 0)
-		i++;
-	node->number = i % 2;
+	bool value;
 	node->is_literal = true;
-	return strcmp(node->text, words[i % 2]) == 0 ||
-		read_must_be(r, o, node,
-			i == 10              ? NULL
-				: i % 2 == 1 ? "write true"
-					     : "write false");
+	if (scalar_boolean(node->text, &value)) {
+		node->number = value;
+		node->text = arena_printf(&r->pool->memory, "%s", value ? "true" : "false");
+		return true;
+	}
+	const bool is_letter = strlen(node->text) == 1;
+	if (is_letter && strchr("yY1", node->text[0]) != NULL)
+		return read_must_be(r, o, node, "write true");
+	return read_must_be(r, o, node,
+		is_letter && strchr("nN0", node->text[0]) != NULL ? "write false" : NULL);
 }
 
 /* ---- texts --------------------------------------------------------------------------------- */

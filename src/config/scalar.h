@@ -8,13 +8,22 @@
 enum scalar_kind {
 	SCALAR_COUNT,    /* decimal digits */
 	SCALAR_PERCENT,  /* "20%" */
-	SCALAR_DURATION, /* in ms; units ms s m h d */
-	SCALAR_SIZE,     /* in bytes; no unit or B KiB MiB GiB */
+	SCALAR_DURATION, /* in ms: "30s", "1h 30m", "1.5 days" */
+	SCALAR_SIZE,     /* in bytes: "100", "64 kB", "1.5GiB"; all units are powers of 1024 */
 };
 
 /* Reads the whole text into *ret.  Returns NULL, or a hint what is wrong with it; *ret is unchanged
  * then. */
 const char *scalar_read(enum scalar_kind kind, const char *text, uint64_t *ret);
+
+/* Whether the text is digits, followed by nothing or by a unit that scalar_add writes. */
+bool scalar_is_plain(enum scalar_kind kind, const char *text);
+
+/* Appends the names of all units in small letters, with "|" between them. */
+void scalar_add_units(struct buf *out, enum scalar_kind kind);
+
+/* Reads true, yes, on, false, no or off, in any case; false if the text is none of them. */
+bool scalar_boolean(const char *text, bool *ret);
 
 /* Reads -?digits without leading zeros, as scalar_read does; the hint is "" for a text that is no
  * number at all. */

@@ -4,6 +4,8 @@
 #include "base/fd.h"
 #include "config/read.h"
 
+#include <strings.h>
+
 /* Reads node into a field as enum option_type has it; texts belong to the pool.  If the value is
  * wrong, reports that, leaves the field unchanged and returns false. */
 typedef bool read_field(
@@ -31,13 +33,14 @@ static bool read_sqlstate(
 		return read_error(r, r->key->place,
 			"is the SQLSTATE of no error\n"
 			"classes 00, 01 and 02 are success, warnings and \"no data\"");
-	for (n = 0; n < N_WORDS && strcmp(node->text, words[n]) != 0; n++)
+	for (n = 0; n < N_WORDS && strcasecmp(node->text, words[n]) != 0; n++)
 		continue;
 	if (n == N_WORDS)
 		return read_error(r, node->place,
 			"must be retry, reject or done\n"
 			"retry: it may pass; reject: this message can never succeed; done: its "
 			"work is there already");
+	node->text = arena_printf(&r->pool->memory, "%s", words[n]);
 	ret->rc = (enum rc)n;
 	(void)stpcpy(ret->state, state);
 	return true;
@@ -65,14 +68,15 @@ static bool read_argument(
 			node->kind == NODE_NULL ? "nothing" : read_quote(r, o, node));
 	ret->name = r->key->text;
 	const char *error = node->is_quoted ? "" : scalar_integer(text, &ret->integer);
-	bool is_true = !node->is_quoted && strcmp(text, "true") == 0;
+	bool is_true = !node->is_quoted && strcasecmp(text, "true") == 0;
 	node->is_literal =
-		error == NULL || is_true || (!node->is_quoted && strcmp(text, "false") == 0);
+		error == NULL || is_true || (!node->is_quoted && strcasecmp(text, "false") == 0);
 	if (error == NULL) {
 		ret->kind = ARGUMENT_INTEGER;
 	} else if (node->is_literal) {
 		ret->kind = ARGUMENT_BOOL;
 		ret->integer = is_true;
+		node->text = arena_printf(&r->pool->memory, "%s", is_true ? "true" : "false");
 	} else if (error[0] == '\0' && (node->is_quoted || !scalar_is_word_of_yaml(text))) {
 		ret->kind = ARGUMENT_STRING;
 		ret->string = node->text;

@@ -4,12 +4,14 @@
 
 #include <assert.h>
 #include <errno.h>
+#include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "base/fd.h"
 #include "base/nearest.h"
+#include "config/scalar.h"
 #include "db/migrate.h"
 #include "inbox/action.h"
 
@@ -299,14 +301,22 @@ const char *ctl_use_database_of(struct ctl *ctl, const char *name)
 
 static void read_time(struct ctl *ctl, const char *text, char *ret, size_t size)
 {
-	enum { DATE = sizeof "2026-01-31" - 1 };
+	enum { DATE = sizeof "2026-01-31" - 1, DAY_MS = 86400000 };
 	AUTO(result) struct db_result *res = NULL;
 	struct err err = {.rc = RC_REJECT};
 	size_t digits = strspn(text, "0123456789"), n = strlen(text);
-	bool is_age = digits != 0 && digits + 1 == n && strchr("smhd", text[digits]) != NULL;
+	/* A script may pad its numbers. */
+	const size_t zeros = strspn(text, "0"), padding = zeros - (zeros != 0 && zeros == digits);
+	uint64_t age_ms = 0;
+	bool is_age = scalar_read(SCALAR_DURATION, text + padding, &age_ms) == NULL;
 	bool is_date = digits == 4 && n >= DATE && text[digits] == '-';
-	AUTO(free) char *whole = xasprintf(
-		"%s%s", text, is_date && strpbrk(text + DATE, "Z+-") == NULL ? " UTC" : "");
+	/* Days are those of the calendar, which differ from 24 hours when clocks change. */
+	const uint64_t days = strpbrk(text, "dDwW") != NULL ? age_ms / DAY_MS : 0;
+	AUTO(free) char *whole = is_age
+		? xasprintf("%" PRIu64 " days %" PRIu64 ".%03u seconds", days,
+			  (age_ms - days * DAY_MS) / 1000, (unsigned)(age_ms % 1000))
+		: xasprintf("%s%s", text,
+			  is_date && strpbrk(text + DATE, "Z+-") == NULL ? " UTC" : "");
 	const char *sql =
 		is_age ? "SELECT pg_catalog.now() - $1::interval" : "SELECT $1::timestamptz";
 	if ((is_age || is_date) &&

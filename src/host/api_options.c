@@ -66,7 +66,10 @@ static void check_value(struct reading *r, const struct inboxd_option *o, const 
 			wrap(r, node, o->options[0].name);
 		check_map(r, o->options, node);
 	} else if (read_scalar(r, as, node)) {
-		node->text = written; /* handlers get a number as it is written */
+		/* A handler may parse the text itself, so it gets one of few forms. */
+		if ((o->type == INBOXD_DURATION && scalar_is_plain(SCALAR_DURATION, written)) ||
+			(o->type == INBOXD_SIZE && scalar_is_plain(SCALAR_SIZE, written)))
+			node->text = written;
 		if (o->type == INBOXD_SOURCE && !is_source(written, &err))
 			read_error(r, node->place, ": %s", err.text);
 		if (o->type == INBOXD_STATEMENT && statement_parse(written).error != NULL)

@@ -5,12 +5,12 @@ consumers:
     handler: sql
     workers: 65
     prefetch: 0
-    batch: {max: 1e3, bytes: 4MB, time: -1s}
+    batch: {max: 1e3, bytes: 0.1MB, time: -1s}
     crash_limit: 0x10
     retry:
       immediate: 0123
-      delays: [10s, 60, 99999999999999999999d, 1.5h]
+      delays: [10s, 60, 99999999999999999999d, 1M]
       jitter: 20
-    prefetch_bytes: 256 MiB
+    prefetch_bytes: 256 Mbit
     max_message_bytes: 1GiB
     handler_timeout: 30

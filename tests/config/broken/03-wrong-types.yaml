@@ -3,7 +3,7 @@ log: verbose
 stop_timeout: [25s]
 database:
   conninfo: {host: db1}
-  prepared_statements: no
+  prepared_statements: n
   synchronous_commit:
 consumers:
   orders:

@@ -5,7 +5,7 @@ consumers:
     handler: sql
     topology:
       type: qorum
-      durable: "yes"
+      durable: "y"
       arguments:
         x-max-length: 1e5
         x-single-active-consumer: yes

@@ -130,6 +130,7 @@ START_TEST(parked_messages_are_selected_by_key_and_by_time)
 	sql(&w, "UPDATE parked SET parked_at = '2020-01-31 12:00Z' WHERE id = 2");
 	expect(0, "retry: 1;", ARGS("parked", "retry", "--dry-run", "--key", "a,b"));
 	expect(0, "retry: 2;", ARGS("parked", "retry", "--dry-run", "--since", "30m"));
+	expect(0, "retry: 2;", ARGS("parked", "retry", "--dry-run", "--since", "1h 30min"));
 	expect(0, "retry: 1;", ARGS("parked", "retry", "--dry-run", "--until", "2020-01-31T12:01"));
 	expect(0, "retry: 0;",
 		ARGS("parked", "retry", "--dry-run", "--until", "2020-01-31T12:01+01:00"));

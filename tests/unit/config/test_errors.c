@@ -49,8 +49,7 @@ START_TEST(refuses_counts_that_are_none)
 		{"workers: -1", 14, "workers " COUNT_RANGE "\"-1\"", "it cannot be negative"},
 		{"workers: two", 14, "workers " COUNT_RANGE "\"two\"", DECIMAL},
 		{"workers: \"\"", 14, "workers " COUNT_RANGE "an empty text", DECIMAL},
-		{"workers: 1.5", 14, "workers " COUNT_RANGE "\"1.5\"",
-			"write a whole number, of a smaller unit if there is one"},
+		{"workers: 1.5", 14, "workers " COUNT_RANGE "\"1.5\"", "write a whole number"},
 		{"workers: 99999999999999999999", 14,
 			"workers " COUNT_RANGE "\"99999999999999999999\"", "it is beyond 64 bits"},
 		{"workers: 4294967297", 14, "workers " COUNT_RANGE "\"4294967297\"",
@@ -102,13 +101,13 @@ START_TEST(refuses_durations_and_sizes_without_sense)
 {
 	CHECK({"handler_timeout: 30", 22,
 		      "handler_timeout must be a duration from 10ms to 1d, not \"30\"",
-		      "durations end in ms, s, m, h or d, without a space: 30s"},
+		      "durations end in ms, s, m, h, d or w: 30s, 1h30m"},
 		{"handler_timeout: 0s", 22,
 			"handler_timeout must be a duration from 10ms to 1d, not \"0s\"",
 			"the default is 30s"},
-		{"prefetch_bytes: 1GB", 21,
-			"prefetch_bytes must be a size from 1KiB to 64GiB, not \"1GB\"",
-			"sizes end in B, KiB, MiB or GiB, without a space: 16MiB"},
+		{"prefetch_bytes: 1Gbit", 21,
+			"prefetch_bytes must be a size from 1KiB to 64GiB, not \"1Gbit\"",
+			"sizes end in B, kB, MB or GB, or in KiB, MiB or GiB: 16MiB"},
 		{"retry: {jitter: 101%}", 21,
 			"retry.jitter must be a percentage from 0% to 100%, not \"101%\"",
 			"the default is 20%"},
@@ -370,22 +369,22 @@ END_TEST
 START_TEST(refuses_what_a_database_cannot_be)
 {
 	expect_errors("database: {schema: 1a, synchronous_commit: 'on ', prepared_statements: "
-		      "OFF}\n" CONSUMER(""),
+		      "0}\n" CONSUMER(""),
 		"inboxd.yaml:1:20: database.schema must be an SQL identifier: letters, digits and "
 		"\"_\", at "
 		"most 63, not \"1a\"\n"
-		"  database: {schema: 1a, synchronous_commit: 'on ', prepared_statements: OFF}\n"
+		"  database: {schema: 1a, synchronous_commit: 'on ', prepared_statements: 0}\n"
 		"                     ^\n"
 		"  hint: it begins with a letter or \"_\"; the default is messaging\n"
 		"inboxd.yaml:1:44: database.synchronous_commit must be on, remote_apply, "
 		"remote_write or "
 		"local, not \"on \"\n"
-		"  database: {schema: 1a, synchronous_commit: 'on ', prepared_statements: OFF}\n"
+		"  database: {schema: 1a, synchronous_commit: 'on ', prepared_statements: 0}\n"
 		"                                             ^\n"
 		"  hint: did you mean on?\n"
 		"inboxd.yaml:1:72: database.prepared_statements must be true or false, not "
-		"\"OFF\"\n"
-		"  database: {schema: 1a, synchronous_commit: 'on ', prepared_statements: OFF}\n"
+		"\"0\"\n"
+		"  database: {schema: 1a, synchronous_commit: 'on ', prepared_statements: 0}\n"
 		"                                                                         ^\n"
 		"  hint: write false\n");
 }

@@ -79,7 +79,7 @@ START_TEST(tells_the_errors_of_all_files_sorted_by_file)
 		"  hint: did you mean \"log\"?\n"
 		"conf.d/a.yaml:1:15: stop_timeout must be a duration from 100ms to 1h, not \"1\"\n"
 		"  stop_timeout: 1\n                ^\n"
-		"  hint: durations end in ms, s, m, h or d, without a space: 30s\n"
+		"  hint: durations end in ms, s, m, h, d or w: 30s, 1h30m\n"
 		"conf.d/b.yaml:1:10: unknown option \"hearbeat\" in broker\n"
 		"  broker: {hearbeat: 1s}\n           ^\n"
 		"  hint: did you mean \"heartbeat\"?\n");

@@ -36,6 +36,8 @@ static void check_samples(const struct sample *samples, size_t n, enum scalar_ki
 #define NEGATIVE "it cannot be negative"
 #define ZERO "write it without the leading zero"
 #define FRACTION "write a whole number"
+#define NOT_WHOLE "it is no whole number of"
+#define ORDER "write each unit once"
 #define DURATIONS "durations end in"
 #define SIZES "sizes end in"
 #define PERCENT "write a percent sign"
@@ -52,13 +54,21 @@ START_TEST(takes_counts_in_decimal_digits_and_nothing_else)
 }
 END_TEST
 
-START_TEST(takes_durations_with_exactly_one_unit)
+START_TEST(takes_durations_as_people_type_them)
 {
 	CHECK(SCALAR_DURATION, {"1ms", NULL, 1}, {"10s", NULL, 10000}, {"2m", NULL, 120000},
 		{"1h", NULL, 3600000}, {"7d", NULL, 604800000}, {"0s", NULL, 0}, {"10", DURATIONS},
-		{"10 s", DURATIONS}, {"10S", DURATIONS}, {"1m30s", DURATIONS}, {"10sec", DURATIONS},
-		{"-1s", NEGATIVE}, {"1.5h", FRACTION}, {"s", DURATIONS},
+		{"10 s", NULL, 10000}, {"10S", NULL, 10000}, {"10sec", NULL, 10000},
+		{"1h30m", NULL, 5400000}, {"1h 30m", NULL, 5400000}, {"1.5h", NULL, 5400000},
+		{"1 Hour 30 minutes", NULL, 5400000}, {"1m05s", NULL, 65000},
+		{"5min", NULL, 300000}, {"2 days", NULL, 172800000}, {"1w", NULL, 604800000},
+		{"0.001s", NULL, 1}, {"0.2500000000000000000000000s", NULL, 250},
+		{"0.5ms", NOT_WHOLE}, {"1.0001s", NOT_WHOLE}, {"1h30", DURATIONS}, {"30m1h", ORDER},
+		{"1m1m", ORDER}, {"1M", "write m or min"}, {"1 month", DURATIONS},
+		{"1,5h", DURATIONS}, {"1.h", DURATIONS}, {"1s ", DURATIONS}, {"1h-5m", DURATIONS},
+		{"-1s", NEGATIVE}, {"s", DURATIONS}, {"", DURATIONS}, {"1e3s", OTHER_FORM},
 		{"213503982334d", NULL, UINT64_C(18446744073657600000)},
+		{"213503982334d 23h", TOO_LARGE}, {"213503982334.9d", TOO_LARGE},
 		{"213503982335d", TOO_LARGE}, {"18446744073709551615s", TOO_LARGE}, {"010s", ZERO});
 }
 END_TEST
@@ -66,15 +76,19 @@ END_TEST
 START_TEST(takes_sizes_in_powers_of_1024_or_plain_bytes)
 {
 	CHECK(SCALAR_SIZE, {"1000", NULL, 1000}, {"1000B", NULL, 1000}, {"4KiB", NULL, 4096},
-		{"16MiB", NULL, 16777216}, {"2GiB", NULL, UINT64_C(2147483648)}, {"4KB", SIZES},
-		{"4k", SIZES}, {"4mib", SIZES}, {"17179869184GiB", TOO_LARGE});
+		{"16MiB", NULL, 16777216}, {"2GiB", NULL, UINT64_C(2147483648)},
+		{"512MB", NULL, 512 << 20}, {"512M", NULL, 512 << 20}, {"512mb", NULL, 512 << 20},
+		{"512Mi", NULL, 512 << 20}, {"1.5GiB", NULL, 1536 << 20}, {"64 kB", NULL, 65536},
+		{"4k", NULL, 4096}, {"9 bytes", NULL, 9}, {"1TB", NULL, UINT64_C(1) << 40},
+		{"1.5", NOT_WHOLE}, {"0.1MB", NOT_WHOLE}, {"1M 1K", SIZES}, {"4 ", SIZES},
+		{"4Mbit", SIZES}, {"1,024", SIZES}, {"17179869184GiB", TOO_LARGE});
 }
 END_TEST
 
 START_TEST(takes_percentages_with_their_sign)
 {
 	CHECK(SCALAR_PERCENT, {"20%", NULL, 20}, {"0%", NULL, 0}, {"20", PERCENT},
-		{"20 %", PERCENT}, {"0.2", "write a whole percentage"});
+		{"20 %", NULL, 20}, {"0.2", "write a whole percentage"});
 }
 END_TEST
 
@@ -121,6 +135,6 @@ START_TEST(writes_what_it_would_read)
 END_TEST
 
 UNIT_SUITE("config/scalar", takes_counts_in_decimal_digits_and_nothing_else,
-	takes_durations_with_exactly_one_unit, takes_sizes_in_powers_of_1024_or_plain_bytes,
+	takes_durations_as_people_type_them, takes_sizes_in_powers_of_1024_or_plain_bytes,
 	takes_percentages_with_their_sign, tells_integers_from_texts_by_their_form,
 	writes_what_it_would_read)

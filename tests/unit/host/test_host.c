@@ -315,10 +315,27 @@ START_TEST(a_table_gives_values_their_types_and_defaults)
 }
 END_TEST
 
+START_TEST(a_handler_gets_the_text_of_a_typed_option_in_a_plain_form)
+{
+	static const char *const samples[][3] = {{"loud", "Yes", "true"}, {"loud", "OFF", "false"},
+		{"colour", "Red", "red"}, {"wait", "1h 30m", "90m"}, {"wait", "60s", "60s"},
+		{"room", "1.5MB", "1536KiB"}, {"room", "2048", "2048"}};
+	handler = (struct inboxd_handler){.options = table};
+	for (size_t i = 0; i < sizeof samples / sizeof samples[0]; i++) {
+		AUTO(free) char *options =
+			xasprintf("{command: a, %s: %s}", samples[i][0], samples[i][1]);
+		begin_with(options);
+		ck_assert_msg(host_check(host, &errors) == RC_OK, "%s", buf_str(&errors));
+		is(lend_option(call, samples[i][0]), samples[i][2]);
+		end();
+	}
+}
+END_TEST
+
 START_TEST(a_table_tells_all_errors_at_once_each_with_its_place_and_a_hint)
 {
 	handler = (struct inboxd_handler){.options = table};
-	begin_with("\n      limt: 5\n      limit: 11\n      wait: 5\n      loud: yes\n      "
+	begin_with("\n      limt: 5\n      limit: 11\n      wait: 5\n      loud: y\n      "
 		   "colour: gren\n"
 		   "      from: [body, jsn:/x, cloudevents]\n      codes: {256: done, 1: don}\n"
 		   "      parts: [{colour: red}, COMMIT]\n      environment: [A]\n      room: []");
@@ -450,6 +467,7 @@ UNIT_SUITE("host/host", gives_values_by_their_sources, garbage_is_not_taken_for_
 	idempotency_keys_are_stable_and_differ_by_step,
 	a_million_made_up_sources_do_not_fill_the_memory, gives_options_by_their_paths,
 	a_table_gives_values_their_types_and_defaults,
+	a_handler_gets_the_text_of_a_typed_option_in_a_plain_form,
 	a_table_tells_all_errors_at_once_each_with_its_place_and_a_hint,
 	check_reports_each_wrong_option_at_its_place, a_handler_without_a_table_has_no_options,
 	check_always_says_why, traits_follow_the_flags_and_the_entries_that_check_has_left)
