@@ -329,6 +329,7 @@ void schema_print(const struct string_list *handler_directories, struct buf *out
 		buf_add_byte(out, '}');
 	}
 	buf_add_str(out, "},");
+	buf_add_str(out, "\"patternProperties\":{\"^x-\":{}},");
 	add_section(out, SECTION_TOP);
 	buf_add_str(out, "}\n");
 }

@@ -185,6 +185,22 @@ static char *hide_secrets(const struct diag_file *file)
 	return by_name;
 }
 
+static void hide_anchored(struct diag_file *masked, uint32_t number)
+{
+	const struct bytes line = diag_line(masked, number);
+	for (const struct diag_value *v = masked->values; v != NULL; v = v->next) {
+		if (v->line != number || !v->is_hidden_by_alias)
+			continue;
+		/* The value may be written with escapes, so all behind the first anchor is hidden.
+		 */
+		char *anchor = UNCONST(memchr(line.data, '&', line.size));
+		if (anchor != NULL)
+			memset(anchor, MASK_BYTE,
+				line.size - (size_t)(anchor - (const char *)line.data));
+		return;
+	}
+}
+
 void diag_print(struct place at, const char *text, struct buf *out)
 {
 	AUTO(buf) struct buf harmless = {0};
@@ -198,6 +214,7 @@ void diag_print(struct place at, const char *text, struct buf *out)
 	if (at.line != 0) {
 		struct diag_file masked = *at.file;
 		masked.text = hide_secrets(at.file);
+		hide_anchored(&masked, at.line);
 		add_excerpt(out, diag_line(&masked, at.line), at.column);
 		free(masked.text);
 	}

@@ -14,6 +14,7 @@ struct diag_value {
 	const char *text;
 	const char *shown; /* what may be seen of it */
 	struct diag_value *next;
+	bool is_hidden_by_alias; /* so its line does not tell that it is a secret */
 };
 
 /* A file as it was read. */

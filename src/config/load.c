@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Makes the configuration from its files or from a text: reads each section, and has it checked. */
 #include "base/fd.h"
+#include "config/alias.h"
 #include "config/env.h"
 #include "config/files.h"
 #include "config/mark.h"
@@ -181,5 +182,6 @@ struct config *config_parse(const char *name, struct bytes text, struct buf *err
 	struct config *c = config_new();
 	const struct diag_file *file = yaml_add_file(c->source, name, "", text);
 	c->path = file->name;
-	return finish(c, yaml_parse(c->source, file, &d), true, &d, errors);
+	struct yaml_node *root = alias_expand(c->source, yaml_parse(c->source, file, &d), &d);
+	return finish(c, root, true, &d, errors);
 }

@@ -140,10 +140,22 @@ static void take_plain(struct outline *o)
 	take_value(o, begin, (size_t)(end - begin));
 }
 
+/* It may be meant as a value, but the real one follows. */
+static void take_anchor(struct outline *o, size_t size)
+{
+	if (o->is_line_new && o->brackets == 0)
+		leave(o, (size_t)(o->p - o->line));
+	privacy_hide(privacy_of(o->names, o->n, true), o->p, size);
+	o->p += size;
+}
+
 static void take_next(struct outline *o)
 {
 	const char c = *o->p;
-	if (c == '#') {
+	const size_t anchor = c == '&' ? 1 + strspn(o->p + 1, SCALAR_LETTERS "0123456789_-") : 0;
+	if (anchor > 1 && is_blank(o->p[anchor])) {
+		take_anchor(o, anchor);
+	} else if (c == '#') {
 		o->p = strchrnul(o->p, '\n');
 	} else if (c == '-' && is_blank(o->p[1]) && !o->has_name) {
 		leave(o, (size_t)(o->p++ - o->line) + 1);

@@ -66,6 +66,8 @@ static const struct option *find_option(struct bytes name)
 enum privacy privacy_of(const struct bytes *names, size_t n, bool is_first)
 {
 	const struct option *o = NULL;
+	if (n != 0 && bytes_match(names[0], "x-*")) /* an alias may take it anywhere */
+		return PRIVACY_SECRET;
 	for (size_t i = 0; i < n; i++) {
 		if (o != NULL && o->type == OPTION_MANY &&
 			++i == n) /* behind a name of the user's */

@@ -341,9 +341,7 @@ void schema_hint_unknown(
 		buf_addf(out, "write it as a map: \"%.*s: {%s: …}\"", (int)(dot - name), name,
 			dot + 1);
 	else if (strcmp(name, "<<") == 0)
-		buf_add_str(out,
-			"maps are not merged by \"<<\"; options that consumers share belong in "
-			"\"defaults\"");
+		buf_add_str(out, "\"<<\" takes an alias of a map, or a list of them: <<: *name");
 	else if (!hint_home(name, out))
 		hint_names(s, map, name, out);
 }

@@ -161,13 +161,16 @@ static struct yaml_node *take_scalar(struct parsing *p, struct place place)
 }
 
 /* Scalars, lists and maps begin with the same two fields. */
-static void refuse_anchor_and_tag(struct parsing *p, struct place place)
+static void take_anchor_and_tag(struct parsing *p, struct yaml_node *node)
 {
-	/* Their names are not quoted: a password may begin with "&" or "!". */
+	const struct place place = node->place;
 	if (p->event.data.scalar.anchor != NULL)
-		diag_add(p->diags, place,
-			"anchors (\"&…\") are not read\n"
-			"write the value out; options that consumers share belong in \"defaults\"");
+		node->anchor = arena_printf(&p->pool->memory, "%s", p->event.data.scalar.anchor);
+	/* Their names are not quoted: a password may begin with "&" or "!". */
+	if (node->anchor != NULL && node->kind == NODE_NULL && node->text[0] == '\0')
+		node->is_broken = !diag_add(p->diags, place,
+			"this anchor has no value\n"
+			"a text that begins with \"&\" must be quoted");
 	if (p->event.data.scalar.tag != NULL)
 		diag_add(p->diags, place,
 			"tags (\"!…\") are not read\n"
@@ -213,7 +216,10 @@ static struct yaml_node *take_key(struct parsing *p)
 	if (key == NULL || key->kind == NODE_SCALAR)
 		return key;
 	bool is_missing = key->kind == NODE_NULL && key->text[0] == '\0' && !key->is_broken;
-	if (is_missing)
+	if (key->alias != NULL)
+		diag_add(p->diags, key->place,
+			"a key must be a text, not an alias\nwrite the name out");
+	else if (is_missing)
 		diag_add(p->diags, key->place,
 			"a key is missing before the colon\n"
 			"write \"name: value\"");
@@ -222,6 +228,7 @@ static struct yaml_node *take_key(struct parsing *p)
 			"a key must be a text, not a %s\nwrite \"name: value\"",
 			key->kind == NODE_LIST ? "list" : "map");
 	key->kind = NODE_SCALAR;
+	key->alias = NULL;
 	key->is_broken = key->text[0] == '\0';
 	return key;
 }
@@ -256,17 +263,16 @@ static struct yaml_node *take_node(struct parsing *p)
 	enum node_kind kind = p->event.type == YAML_SEQUENCE_START_EVENT ? NODE_LIST : NODE_MAP;
 	if (p->event.type == YAML_ALIAS_EVENT) {
 		struct yaml_node *node = yaml_new(p->pool, NODE_NULL, place);
-		node->is_broken = true;
-		diag_add(p->diags, place,
-			"aliases (\"*…\") are not read\n"
-			"write the value out; a text that begins with \"*\" must be quoted");
+		node->alias = arena_printf(&p->pool->memory, "%s", p->event.data.alias.anchor);
 		return node;
 	}
-	refuse_anchor_and_tag(p, place);
-	if (p->event.type == YAML_SCALAR_EVENT)
-		return take_scalar(p, place);
+	const bool is_scalar = p->event.type == YAML_SCALAR_EVENT;
+	struct yaml_node *node = is_scalar ? take_scalar(p, place) : yaml_new(p->pool, kind, place);
+	take_anchor_and_tag(p, node);
+	if (is_scalar)
+		return node;
 	if (p->depth++ < YAML_DEPTH_MAX)
-		return take_items(p, yaml_new(p->pool, kind, place));
+		return take_items(p, node);
 	diag_add(p->diags, place, "lists and maps are nested more than %d deep\nwrite it flatter",
 		YAML_DEPTH_MAX);
 	return NULL;
@@ -286,7 +292,8 @@ static struct yaml_node *take_document(struct parsing *p)
 		diag_add(p->diags, place_of(p, p->event.start_mark),
 			"a second document begins here; only one is read\n"
 			"remove the \"---\", or put the rest into a file of its own in conf.d");
-	if (root == NULL || (root->kind == NODE_NULL && root->text[0] == '\0'))
+	if (root == NULL ||
+		(root->kind == NODE_NULL && root->text[0] == '\0' && root->alias == NULL))
 		return yaml_new(
 			p->pool, NODE_MAP, (struct place){.file = p->file, .line = 1, .column = 1});
 	if (root->kind == NODE_MAP)

@@ -2,8 +2,8 @@
 /* YAML text to a tree of nodes with their places.  The only includer of libyaml.
  *
  * Less than YAML is read, so that a file says what it seems to say: one document, scalar keys, each
- * once in its map, no anchors, aliases or tags.  A scalar is text; whoever needs a number reads one
- * from the text.  Only null is told apart: a plain scalar that is empty, `~` or `null`. */
+ * once in its map, no tags.  A scalar is text; whoever needs a number reads one from the text.
+ * Only null is told apart: a plain scalar that is empty, `~` or `null`. */
 #ifndef INBOXD_CONFIG_YAML_H
 #define INBOXD_CONFIG_YAML_H
 
@@ -27,6 +27,10 @@ struct yaml_node {
 	struct yaml_node **keys;  /* map: n scalars, in order of the file */
 	struct yaml_node **items; /* map, list: n nodes */
 	size_t n;
+	const char *anchor; /* the name behind its "&"; NULL: none */
+	const char *alias;  /* the name behind its "*"; the node is null until alias_expand */
+	bool is_copy;       /* made by an alias */
+	enum privacy *shared_privacy; /* of a scalar and its copies; NULL: there are none */
 };
 
 /* Owns nodes, files and texts, so that trees may share parts. */

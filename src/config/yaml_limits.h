@@ -5,5 +5,8 @@
 
 #define YAML_DEPTH_MAX 32
 #define YAML_SIZE_MAX (1024 * 1024)
+/* What all aliases of a file may copy. */
+#define YAML_COPIES_MAX 100000
+#define YAML_COPIED_SIZE_MAX (4 << 20)
 
 #endif

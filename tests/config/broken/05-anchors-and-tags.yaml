@@ -1,7 +1,7 @@
-# What a reader of YAML must go and look up is not read.
+# Tags and a second document are not read, and an alias needs its anchor.
 broker: &main
   uri: amqp://localhost
-brokers: *main
+database: *other
 consumers:
   orders:
     <<: *main

@@ -463,23 +463,26 @@ END_TEST
 START_TEST(tells_nothing_that_only_follows_from_another_error)
 {
 	expect_errors("consumers: *all\n",
-		"inboxd.yaml:1:12: aliases (\"*…\") are not read\n"
+		"inboxd.yaml:1:12: this alias has no anchor before it in this file\n"
 		"  consumers: *all\n"
 		"             ^\n"
-		"  hint: write the value out; a text that begins with \"*\" must be quoted\n");
+		"  hint: write \"&name\" before the value that \"*name\" stands for; a text that "
+		"begins with \"*\" must be quoted\n");
 	expect_errors("broker: *main\nconsumers:\n  a: [x]\n  b: {queue: *q, handler: h}\n",
-		"inboxd.yaml:1:9: aliases (\"*…\") are not read\n"
+		"inboxd.yaml:1:9: this alias has no anchor before it in this file\n"
 		"  broker: *main\n"
 		"          ^\n"
-		"  hint: write the value out; a text that begins with \"*\" must be quoted\n"
+		"  hint: write \"&name\" before the value that \"*name\" stands for; a text that "
+		"begins with \"*\" must be quoted\n"
 		"inboxd.yaml:3:6: consumers.a must be a map of options, not a list\n"
 		"    a: [x]\n"
 		"       ^\n"
 		"  hint: write each option as \"name: value\", indented, on a line of its own\n"
-		"inboxd.yaml:4:14: aliases (\"*…\") are not read\n"
+		"inboxd.yaml:4:14: this alias has no anchor before it in this file\n"
 		"    b: {queue: *q, handler: h}\n"
 		"               ^\n"
-		"  hint: write the value out; a text that begins with \"*\" must be quoted\n");
+		"  hint: write \"&name\" before the value that \"*name\" stands for; a text that "
+		"begins with \"*\" must be quoted\n");
 }
 END_TEST
 
