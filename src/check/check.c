@@ -73,7 +73,7 @@ static bool has_room_for_processes(struct findings *f, const struct config *conf
 }
 
 /* All addresses must lead to the same virtual host, and so to the same queues. */
-static void check_uris(const struct config_broker *b, struct buf *errors)
+static void check_uris(struct findings *f, const struct config_broker *b, struct buf *errors)
 {
 	struct mq_uri first, uri;
 	struct err err;
@@ -89,6 +89,9 @@ static void check_uris(const struct config_broker *b, struct buf *errors)
 				"the same queues",
 				errors);
 	}
+	if (n_good != 0 && b->vhost == NULL && first.vhost[0] == '\0')
+		findings_add(f, FINDING_WARNING, "configuration", "broker \"%s\": %s", b->name,
+			MQ_EMPTY_VHOST_HINT);
 	explicit_bzero(&first, sizeof first);
 	explicit_bzero(&uri, sizeof uri);
 }
@@ -99,7 +102,7 @@ static void check_addresses(struct findings *f, const struct config *config)
 	AUTO(buf) struct buf errors = {0};
 	struct err err;
 	for (size_t i = 0; i < config->n_brokers; i++)
-		check_uris(config->brokers[i], &errors);
+		check_uris(f, config->brokers[i], &errors);
 	for (size_t i = 0; i < config->n_databases; i++)
 		if (db_check_conninfo(config->databases[i], &err) != RC_OK)
 			config_error(

@@ -5,6 +5,7 @@
 #include "config/env.h"
 #include "config/files.h"
 #include "config/mark.h"
+#include "config/query.h"
 #include "config/read.h"
 #include "config/service.h"
 
@@ -149,6 +150,7 @@ static struct config *finish(
 	struct reading r = {.config = c, .pool = c->source, .diags = d, .is_role = is_role};
 	if (root != NULL) {
 		env_expand(c->source, root, &c->env_used, d);
+		query_lift(c->source, root, d);
 		mark_privacy(c->source, root);
 		build_config(&r, root);
 	}

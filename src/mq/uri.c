@@ -128,8 +128,8 @@ static enum rc parse(const struct place *p, struct mq_uri *ret)
 	const char *special = strpbrk(host, "?#");
 	if (special != NULL)
 		return bad(p, special,
-			"parameters are options of the broker here, not part of the URI; "
-			"within user, password or vhost ? is written as %3F and # as %23");
+			"within user, password or vhost ? is written as %3F and # as %23; "
+			"within a parameter @ is written as %40");
 	if (at == NULL && strchr(slash, '@') != NULL)
 		return bad(p, slash,
 			"a / within user or password is written as %2F, an @ within the vhost as "
@@ -141,7 +141,8 @@ static enum rc parse(const struct place *p, struct mq_uri *ret)
 		rc = parse_host(p, at != NULL ? at + 1 : host, slash, ret);
 	if (rc != RC_OK || *slash == '\0')
 		return rc;
-	const char *again = strchr(slash + 1, '/');
+	/* Many clients take "//" for the virtual host "/". */
+	const char *again = strchr(slash + (slash[1] == '/' ? 2 : 1), '/');
 	if (again != NULL)
 		return bad(p, again, "a / within the vhost is written as %2F");
 	return decode(p, "vhost", slash + 1, slash + strlen(slash), ret->vhost, sizeof ret->vhost);

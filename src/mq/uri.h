@@ -18,7 +18,12 @@ struct mq_uri {
 	char vhost[256]; /* "/" if absent; "" if the path is a lone "/" */
 };
 
-/* RC_FATAL with what is wrong and where in the text; the message never holds the password. */
+#define MQ_EMPTY_VHOST_HINT                                                                    \
+	"a URI that ends in a lone \"/\" means the virtual host with the empty name; for the " \
+	"default one, \"/\", leave the slash out or write /%2F"
+
+/* RC_FATAL with what is wrong and where in the text; the message never holds the password.  The
+ * text has no parameters: see config/query.h. */
 enum rc mq_uri_parse(const char *text, struct mq_uri *ret, struct err *err) MUST_CHECK;
 
 #endif

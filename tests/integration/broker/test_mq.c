@@ -365,6 +365,14 @@ START_TEST(a_wrong_vhost_is_named)
 }
 END_TEST
 
+START_TEST(an_empty_vhost_gets_a_hint)
+{
+	AUTO(free) char *login = xasprintf("inboxd:%s", environment("INBOXD_TEST_AMQP_PASSWORD"));
+	AUTO(free) char *uri = uri_for(login, "");
+	client_refused(client_broker(uri), RC_FATAL, "the virtual host with the empty name");
+}
+END_TEST
+
 START_TEST(odd_users_passwords_and_vhosts_log_in_by_uri_and_by_option)
 {
 	char user[] = "u@x", password[] = "p@:/#%\xc3\xa9hunter2", vhost[] = "a/b";
@@ -687,7 +695,7 @@ UNIT_SUITE_TIMEOUT(60, "mq/broker", messages_are_acked_given_back_and_rejected, 
 	cancel_stops_deliveries_and_consuming_can_begin_again,
 	the_broker_knows_who_we_are_and_what_we_understand,
 	a_wrong_password_is_a_clear_refusal_without_the_password, a_wrong_vhost_is_named,
-	odd_users_passwords_and_vhosts_log_in_by_uri_and_by_option,
+	an_empty_vhost_gets_a_hint, odd_users_passwords_and_vhosts_log_in_by_uri_and_by_option,
 	read_permission_alone_is_enough_to_consume, a_deleted_queue_cancels_its_consumer,
 	an_unknown_tag_costs_the_channel_alone,
 	the_brokers_consumer_timeout_costs_the_channel_alone,

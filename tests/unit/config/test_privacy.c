@@ -50,7 +50,7 @@ static const struct {
 	{TOP("defaults: {options: {headers: {A: " SECRET "}}}"), "A: \"****"},
 	{TOP("traces: {endpoint: 'https://h/v1/traces?k=" SECRET "'}"), "https://h/v1/traces?k="},
 	{TOP("broker: {management: 'http://" SECRET "@h'}"), "@h"},
-	{TOP("broker:\n  uri: amqp://me@h/pay?k=" SECRET), "amqp://me@h/pay?k="},
+	{TOP("broker:\n  uri: amqp://me:a?k=" SECRET "@h/pay"), "amqp://me:****"},
 	{TOP("broker:\n  user: ${HIDDEN}\n  heartbeat: ${UNSET:-20s}"), "heartbeat: 20s\n"},
 	{TOP("database:\n  schema: ${UNSET:-pay}\n  conninfo: ${HIDDEN}"), "schema: pay\n"},
 	{TOP("broker:\n  password_file: ${HIDDEN}"), "password_file: \"${HIDDEN}\"\n"},

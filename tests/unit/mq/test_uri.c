@@ -75,6 +75,10 @@ START_TEST(an_absent_vhost_is_not_an_empty_one)
 	ck_assert_str_eq(parsed("amqp://localhost/%2F").vhost, "/");
 	ck_assert_str_eq(parsed("amqp://localhost/%2f").vhost, "/");
 	ck_assert_str_eq(parsed("amqp://localhost/%2Fa").vhost, "/a");
+	ck_assert_str_eq(parsed("amqp://localhost//").vhost, "/");
+	ck_assert_str_eq(parsed("amqp://u:p@localhost:1//a").vhost, "/a");
+	refused("amqp://localhost///", "%2F");
+	refused("amqp://localhost//a/", "%2F");
 }
 END_TEST
 
@@ -150,7 +154,7 @@ START_TEST(a_forgotten_escape_is_named)
 	refused("amqp://u:p#ss@localhost", "%23");
 	refused("amqp://u:p?ss@localhost", "%3F");
 	refused("amqp://localhost/a/b", "%2F");
-	refused("amqp://localhost/v?heartbeat=5", "options");
+	refused("amqps://localhost/v?keyfile=a@b", "%40");
 }
 END_TEST
 
