@@ -105,8 +105,8 @@ static void check_addresses(struct findings *f, const struct config *config)
 		check_uris(f, config->brokers[i], &errors);
 	for (size_t i = 0; i < config->n_databases; i++)
 		if (db_check_conninfo(config->databases[i], &err) != RC_OK)
-			config_error(
-				config->databases[i]->origin, "conninfo", 0, err.text, &errors);
+			config_harmless_error(
+				config->databases[i]->origin, "conninfo", err.text, &errors);
 	check_shared_queues(config, &errors);
 	report_all(f, false, &errors);
 }

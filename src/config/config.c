@@ -57,6 +57,13 @@ void config_error(const struct config_origin *origin, const char *option, size_t
 	diag_print(option_place(&origin->level, option, item), whole, errors);
 }
 
+void config_harmless_error(const struct config_origin *origin, const char *option, const char *text,
+	struct buf *errors)
+{
+	AUTO(free) char *whole = xasprintf("%s.%s: %s", origin->path, option, text);
+	diag_print_harmless(option_place(&origin->level, option, 0), whole, errors);
+}
+
 void config_option_error(
 	const struct config_consumer *c, const char *path, const char *text, struct buf *errors)
 {

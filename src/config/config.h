@@ -266,4 +266,8 @@ void config_option_error(
 void config_error(const struct config_origin *origin, const char *option, size_t item,
 	const char *text, struct buf *errors);
 
+/* The same for a text that has no secret, and is shown whole although it quotes a hidden value. */
+void config_harmless_error(const struct config_origin *origin, const char *option, const char *text,
+	struct buf *errors);
+
 #endif

@@ -205,7 +205,11 @@ void diag_print(struct place at, const char *text, struct buf *out)
 {
 	AUTO(buf) struct buf harmless = {0};
 	add_without_values(&harmless, at, text);
-	text = buf_str(&harmless);
+	diag_print_harmless(at, buf_str(&harmless), out);
+}
+
+void diag_print_harmless(struct place at, const char *text, struct buf *out)
+{
 	const char *hint = strchrnul(text, '\n');
 	buf_addf(out, "%s:", at.file->name);
 	if (at.line != 0)

@@ -63,6 +63,8 @@ void diags_done(struct diags *d);
 void diags_print(const struct diags *d, struct buf *out);
 /* One error; text as for diag_add. */
 void diag_print(struct place at, const char *text, struct buf *out);
+/* The same without hiding the parts of the line's values that the text has. */
+void diag_print_harmless(struct place at, const char *text, struct buf *out);
 
 /* Appends the first characters of text, escaped as in YAML's double quotes; "…" stands for the
  * rest. */

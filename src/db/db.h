@@ -22,7 +22,8 @@ struct db_value {
 	bool binary;
 };
 
-/* Whether libpq can read the conninfo: RC_OK, or RC_FATAL with a text that quotes none of it. */
+/* Whether libpq can read the conninfo: RC_OK, or RC_FATAL with a text that quotes at most an
+ * unknown name, and may have a hint after a line feed. */
 enum rc db_check_conninfo(const struct config_database *database, struct err *err) MUST_CHECK;
 
 /* Time limits that the server enforces; 0: none.  Behind a pooler they hold inside our transactions

@@ -7,19 +7,6 @@
 
 #include <stdio.h>
 
-enum rc db_check_conninfo(const struct config_database *database, struct err *err)
-{
-	/* Without libpq's text: it quotes pieces of the string, and a piece may be a password. */
-	PQconninfoOption *options = PQconninfoParse(database->conninfo, NULL);
-	if (options == NULL)
-		return err_set(err, RC_FATAL,
-			"conninfo of database \"%s\" is neither key=value pairs nor a "
-			"postgresql:// URI that libpq can read",
-			database->name);
-	PQconninfoFree(options);
-	return RC_OK;
-}
-
 /* libpq refuses port 0 before it looks for a server. */
 char *db_given_options(const char *conninfo)
 {

@@ -57,6 +57,30 @@ START_TEST(the_check_counts_the_processes_of_all_roles)
 }
 END_TEST
 
+START_TEST(the_check_explains_the_slips_in_addresses)
+{
+	static const struct {
+		const char *more, *says;
+		int code;
+	} cases[] = {
+		{"brokers: {b: {uri: 'amqp://localhost/?heartbeat=5'}}\n",
+			"means the virtual host with the empty name", EX_OK},
+		{"databases: {d: {conninfo: '${URL}'}}\n", "unknown parameter \"schema\"",
+			EX_CONFIG},
+	};
+	world_begin(&w, "addresses");
+	ck_assert_int_eq(setenv("URL", "postgresql://localhost/shop?schema=public", 1), 0);
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		config_write(&w, "inboxd", cases[i].more,
+			"  a: {queue: %s, handler: sql, options: {statement: SELECT 1}}\n",
+			w.queue);
+		ck_assert_int_eq(run_inboxd(&w, "inboxd", ARGS("--check")), cases[i].code);
+		HAS_SAID(cases[i].says);
+	}
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(the_check_counts_the_parameters_of_each_statement)
 {
 	static const char *const places[][3] = {
@@ -167,6 +191,7 @@ START_TEST(a_start_before_a_secret_is_written_may_be_tried_again)
 END_TEST
 
 UNIT_SUITE_TIMEOUT(120, "integration/startup", the_check_counts_the_processes_of_all_roles,
+	the_check_explains_the_slips_in_addresses,
 	the_check_counts_the_parameters_of_each_statement,
 	a_low_soft_limit_of_open_files_holds_for_handlers_only,
 	a_start_whose_check_is_killed_may_be_tried_again,
