@@ -57,6 +57,27 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp SET jit = off AS $$
       WHERE y.oid = ANY (p_domains) AND (b.typtype NOT IN ('b', 'e') OR b.typarray = 0))
 $$;
 
+-- What an INSERT into a plain table changes, and what it reads, as OIDs.  It changes the table and its sequences.  A clock
+-- counts as one more sequence, 0, because users may order rows by it.  Foreign keys read their tables.
+-- A sequence whose name is found at run time could be any, so then all count.
+CREATE OR REPLACE FUNCTION @schema@.join_footprint(p_table oid, OUT changes oid[], OUT reads oid[])
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp SET jit = off AS $$
+  WITH defaults (oid, text) AS (
+    SELECT d.oid, pg_get_expr(d.adbin, d.adrelid) FROM pg_attrdef d WHERE d.adrelid = p_table
+    UNION ALL SELECT y.oid, y.typdefault FROM pg_attribute a JOIN pg_type y ON y.oid = a.atttypid
+    WHERE a.attrelid = p_table AND y.typdefault IS NOT NULL)
+  SELECT
+    ARRAY(
+      SELECT p_table
+      UNION SELECT d.refobjid FROM defaults JOIN pg_depend d ON d.objid = defaults.oid
+      WHERE d.classid IN ('pg_attrdef'::regclass, 'pg_type'::regclass) AND d.refclassid = 'pg_class'::regclass
+      UNION SELECT d.objid FROM pg_depend d
+      WHERE d.refclassid = 'pg_class'::regclass AND d.refobjid = p_table AND d.classid = 'pg_class'::regclass AND d.deptype = 'i'
+      UNION SELECT 0 FROM defaults WHERE defaults.text ~ 'clock_timestamp|timeofday|uuidv7'
+      UNION SELECT s.seqrelid FROM defaults, pg_sequence s WHERE defaults.text ~ 'nextval\((?!'')'),
+    ARRAY(SELECT k.confrelid FROM pg_constraint k WHERE k.conrelid = p_table AND k.contype = 'f')
+$$;
+
 -- What replaces the clause VALUES (p_values) of an INSERT whose parameters have the types p_types: for one row, and for
 -- arrays.  p_name is the table as that statement names it.  Both fail with a division by zero when the table is no longer
 -- what it is now.  They are NULL unless the table is plain, and each parameter is there once and has a usable array type.

@@ -40,7 +40,8 @@ END $$;
 -- Only a committed inbox row decides between different contents of a key.  A parked row says something about its own
 -- message alone: see functions_copies.sql.
 --
--- A delivery that has run with a lease has its revision (see revise_lease) in the setting inboxd.revision.
+-- A delivery that has run with a lease has its revision (see revise_lease) in the setting inboxd.revision.  The
+-- setting inboxd.route has what belongs into the column route.
 --
 -- outcome: parked     the row was inserted, or the retry's row changed, with this state
 --          mismatch   the same, but the state is mismatch: work for other content of this key is committed
@@ -169,16 +170,17 @@ BEGIN
   IF p_parked IS NULL THEN
     INSERT INTO @schema@.parked (consumer, state, reason, detail, sqlstate, attempts, crashes,
       next_at, key, fingerprint, queue, exchange, routing_key, redelivered, properties, body,
-      body_size, entity, place, entry, revision)
+      body_size, entity, place, entry, revision, route)
     VALUES (p_consumer, v_state, p_reason, p_detail, p_sqlstate, p_attempts, p_crashes, v_next_at,
       p_key, v_stored, p_queue, p_exchange, p_routing_key, p_redelivered, p_properties,
       p_body, p_body_size, p_entity, v_place, nullif(current_setting('inboxd.entry', true), ''),
-      nullif(current_setting('inboxd.revision', true), '')::bigint)
+      nullif(current_setting('inboxd.revision', true), '')::bigint, nullif(current_setting('inboxd.route', true), ''))
     RETURNING parked.id, parked.state INTO id, v_state;
   ELSE
     UPDATE @schema@.parked x
     SET state = v_state, reason = p_reason, detail = p_detail, sqlstate = p_sqlstate,
         attempts = p_attempts, crashes = p_crashes, losses = 0, next_at = v_next_at, entity = p_entity,
+        route = nullif(current_setting('inboxd.route', true), ''),
         token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
     WHERE x.id = p_parked
     RETURNING x.id, x.state INTO id, v_state;

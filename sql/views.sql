@@ -7,7 +7,8 @@ CREATE OR REPLACE VIEW @schema@.inbox_view AS
   FROM @schema@.inbox i JOIN @schema@.consumer c ON c.id = i.consumer;
 
 -- The server's text for a failed statement may quote the message.  Roles that may not read messages see only its
--- SQLSTATE.  A message that waits for the time of not_before has the state "delayed" here.
+-- SQLSTATE, and not the value of a message without a route.  A message that waits for the time of not_before has the
+-- state "delayed" here.
 CREATE OR REPLACE VIEW @schema@.parked_view AS
   SELECT p.id, c.name AS consumer, @schema@.key_text(p.key) AS key,
          CASE WHEN p.state = 'waiting' AND p.reason = 'not_before' THEN 'delayed' ELSE p.state END AS state, p.reason,
@@ -19,16 +20,18 @@ CREATE OR REPLACE VIEW @schema@.parked_view AS
            THEN p.detail ELSE 'SQLSTATE ' || p.sqlstate END AS detail,
          p.sqlstate, p.attempts, p.crashes, p.next_at, p.parked_at, p.changed_at, p.queue,
          encode(p.exchange, 'escape') AS exchange, encode(p.routing_key, 'escape') AS routing_key,
-         p.redelivered, p.body_size, coalesce(p.entry, c.name) AS entry
+         p.redelivered, p.body_size, coalesce(p.entry, c.name) AS entry,
+         CASE WHEN p.reason <> 'no_route' OR (SELECT has_table_privilege('@schema@.parked'::regclass, 'SELECT'))
+           THEN p.route END AS route
   FROM @schema@.parked p JOIN @schema@.consumer c ON c.id = p.consumer;
 
 -- Parked messages whose details differ only in values, as one row.
 CREATE OR REPLACE VIEW @schema@.parked_group_view AS
   SELECT p.consumer, p.state, p.reason, p.sqlstate,
          @schema@.error_pattern(p.detail) AS detail, count(*) AS messages,
-         min(p.parked_at) AS oldest, max(p.changed_at) AS newest, min(p.id) AS example
+         min(p.parked_at) AS oldest, max(p.changed_at) AS newest, min(p.id) AS example, p.route
   FROM @schema@.parked_view p WHERE p.state <> 'delayed'
-  GROUP BY 1, 2, 3, 4, 5;
+  GROUP BY 1, 2, 3, 4, 5, 10;
 
 -- The error of a message that could not be published may quote its properties.
 CREATE OR REPLACE VIEW @schema@.outbox_view AS

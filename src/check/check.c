@@ -7,7 +7,7 @@
 #include "check/queues.h"
 #include "config/config.h"
 #include "config/yaml.h"
-#include "host/host.h"
+#include "host/handlers.h"
 #include "inbox/inbox.h"
 #include "mq/mq.h"
 #include "mq/uri.h"
@@ -72,6 +72,22 @@ static bool has_room_for_processes(struct findings *f, const struct config *conf
 	return false;
 }
 
+/* Each has counters, and so have the messages of a consumer that have no route. */
+static void check_room_for_routes(const struct config *config, struct buf *errors)
+{
+	for (size_t i = 0, n = 0; i < config->n_consumers && n <= STATS_ROUTES; i++) {
+		const struct config_consumer *c = config->consumers[i];
+		n += config_has_routes(c) ? c->n_routes + 1 : 0;
+		if (n <= STATS_ROUTES)
+			continue;
+		AUTO(free) char *text = xasprintf("a daemon has at most %d routes, and one less "
+						  "for each consumer with routes\n"
+						  "divide the consumers among several daemons",
+			STATS_ROUTES);
+		config_error(c->origin, "route", 0, text, errors);
+	}
+}
+
 /* All addresses must lead to the same virtual host, and so to the same queues. */
 static void check_uris(struct findings *f, const struct config_broker *b, struct buf *errors)
 {
@@ -108,6 +124,7 @@ static void check_addresses(struct findings *f, const struct config *config)
 			config_harmless_error(
 				config->databases[i]->origin, "conninfo", err.text, &errors);
 	check_shared_queues(config, &errors);
+	check_room_for_routes(config, &errors);
 	report_all(f, false, &errors);
 }
 
@@ -186,6 +203,7 @@ static enum rc check_rival(
 	return RC_OK;
 }
 
+/* place: NULL for all but the last host of the consumer. */
 static void check_database(struct findings *f, const struct config_consumer *c, struct host *host,
 	const struct mq_place *place)
 {
@@ -204,12 +222,12 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 	} else if (rc == RC_UNAVAILABLE) {
 		findings_note_away(f, c->database);
 	}
-	const struct inbox_origin origin = {place->cluster, place->places, place->vhost};
 	if (rc == RC_OK)
 		rc = host_open(host, db, &errors, &err);
 	if (rc == RC_OK)
 		rc = check_batches(f, c, host, db, &err);
-	if (rc == RC_OK && place->vhost[0] != '\0') {
+	if (rc == RC_OK && place != NULL && place->vhost[0] != '\0') {
+		const struct inbox_origin origin = {place->cluster, place->places, place->vhost};
 		db_conn_try(db, DB_READ_COMMITTED);
 		rc = inbox_register(&inbox, &origin, &err);
 		if (rc == RC_OK)
@@ -220,17 +238,17 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 		report_all(f, false, &errors);
 	else if (rc != RC_OK)
 		report(f, "database", rc, err.text);
-	else if (!f->is_quiet)
+	else if (!f->is_quiet && place != NULL)
 		(void)printf("consumer \"%s\": database \"%s\": schema and handler are ready\n",
 			c->name, c->database->name);
-	if (db != NULL && db_has_lost_options(db))
+	if (db != NULL && place != NULL && db_has_lost_options(db))
 		findings_add(f, FINDING_WARNING, "settings",
 			"a pooler drops the options of database \"%s\"" FINDING_NEXT
 			"take them out of conninfo or PGOPTIONS, and use ALTER ROLE … SET",
 			c->database->name);
 	host_close(host);
 	db_conn_close(db);
-	if (rc == RC_OK)
+	if (rc == RC_OK && place != NULL)
 		check_overrides(f, c->database, limits);
 }
 
@@ -285,36 +303,46 @@ static bool lacks_file(const struct yaml_node *node, bool is_file)
 	return false;
 }
 
+static bool check_route(struct findings *f, const struct config_consumer *route, struct host *host)
+{
+	AUTO(buf) struct buf errors = {0};
+	check_program_url(f, route);
+	if (strcmp(route->handler, "sql") == 0)
+		check_parameters(route, route->options, "", &errors);
+	if (host_check(host, &errors) == RC_OK && errors.size == 0)
+		return true;
+	if (errors.size == 0)
+		report(f, "handler", RC_FATAL, "the handler's check failed and said no more");
+	else
+		report_all(f, lacks_file(route->options, false), &errors);
+	return false;
+}
+
 static void check_consumer(struct findings *f, const struct config *config,
 	const struct config_consumer *c, bool with_connect)
 {
-	struct inboxd_handler handler;
-	struct handler_copy copy;
+	struct handler_copies copies = {0};
+	struct handlers handlers = {0};
+	struct mq_place place = {.vhost = ""};
 	struct err err;
-	AUTO(buf) struct buf errors = {0};
-
-	if (handler_copy_take(&config->handler_directories, c->handler, config->runtime_directory,
-		    &copy, &err) != RC_OK ||
-		handler_load(&copy, &handler, &err) != RC_OK) {
+	const bool is_loaded = handler_copies_take(config, c, &copies, &err) == RC_OK &&
+		handlers_load(c, &copies, &handlers, &err) == RC_OK;
+	bool is_good = is_loaded;
+	if (!is_loaded)
 		report_here(f, "handler", err.rc == RC_RETRY, err.text);
-		return;
-	}
-	check_program_url(f, c);
-	if (strcmp(c->handler, "sql") == 0)
-		check_parameters(c, c->options, "", &errors);
-	struct host *host = host_new(&handler, c);
-	if (host_check(host, &errors) != RC_OK || errors.size != 0) {
-		if (errors.size == 0)
-			report(f, "handler", RC_FATAL,
-				"the handler's check failed and said no more");
-		else
-			report_all(f, lacks_file(c->options, false), &errors);
-	} else if (with_connect) {
-		struct mq_place place = {.vhost = ""};
+	for (size_t i = 0; is_loaded && i < c->n_routes; i++)
+		if (route_owns_plugin(c, c->routes[i]))
+			is_good = check_route(f, c->routes[i],
+					  handlers_choose(&handlers, c->routes[i])) &&
+				is_good;
+	if (is_good && with_connect) {
 		check_broker(f, c, &place);
-		check_database(f, c, host, &place);
+		for (size_t i = 0; i < handlers.n_hosts; i++)
+			check_database(
+				f, c, handlers.hosts[i], i + 1 == handlers.n_hosts ? &place : NULL);
 	}
-	host_free(host);
+	handlers_done(&handlers);
+	handler_copies_done(&copies);
 }
 
 /* Checks in a process of its own: a handler may crash or exit, and the errors of the others are
@@ -342,8 +370,10 @@ static void check_apart(struct findings *f, const struct config *config,
 		continue;
 	if (f->is_done)
 		return;
-	AUTO(free) char *text = xasprintf("handler \"%s\" ended the process that checks it (%s %d)",
-		c->handler, WIFEXITED(status) ? "exit code" : "signal",
+	AUTO(free) char *who = config_has_routes(c) ? xstrdup("the handler of a route")
+						    : xasprintf("handler \"%s\"", c->handler);
+	AUTO(free) char *text = xasprintf("%s ended the process that checks it (%s %d)", who,
+		WIFEXITED(status) ? "exit code" : "signal",
 		WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status));
 	findings_about(f, "consumer", c->name);
 	/* The kernel sends SIGKILL when it needs memory. */

@@ -41,16 +41,19 @@ static bool have_one_queue(const struct config_consumer *a, const struct config_
 	return false;
 }
 
-/* The order of a map does not count. */
-static bool nodes_equal(const struct yaml_node *a, const struct yaml_node *b)
+static bool do_same_work(const struct config_consumer *a, const struct config_consumer *b)
 {
-	if (b == NULL || a->kind != b->kind || a->n != b->n || strcmp(a->text, b->text) != 0)
-		return false;
-	for (size_t i = 0; i < a->n; i++)
-		if (!nodes_equal(a->items[i],
-			    a->kind == NODE_MAP ? yaml_find(b, a->keys[i]->text) : b->items[i]))
-			return false;
-	return true;
+	bool is_same = a->n_routes == b->n_routes &&
+		bytes_equal(bytes_str(a->route.text), bytes_str(b->route.text));
+	for (size_t i = 0; is_same && i < a->n_routes; i++) {
+		const struct config_consumer *x = a->routes[i], *y = b->routes[i];
+		is_same = bytes_equal(bytes_str(x->as_route.name), bytes_str(y->as_route.name)) &&
+			x->as_route.is_ignored == y->as_route.is_ignored &&
+			(x->as_route.is_ignored ||
+				(strcmp(x->handler, y->handler) == 0 &&
+					yaml_equal(x->options, y->options)));
+	}
+	return is_same;
 }
 
 static bool is_one_database(const struct config_database *a, const struct config_database *b)
@@ -66,8 +69,7 @@ static const char *harm(const struct config_consumer *a, const struct config_con
 		return NULL;
 	if (a->stream || b->stream)
 		return "only one of them takes it for a stream";
-	if (strcmp(a->handler, b->handler) != 0 || !nodes_equal(a->options, b->options) ||
-		!is_one_database(a->database, b->database))
+	if (!do_same_work(a, b) || !is_one_database(a->database, b->database))
 		return "each would get a part of the messages, and they do different work";
 	if (a->dedup != b->dedup ||
 		(a->dedup == DEDUP_INBOX && strcmp(a->identity, b->identity) != 0))
@@ -87,7 +89,8 @@ void check_shared_queues(const struct config *config, struct buf *errors)
 			AUTO(free) char *text = xasprintf(
 				"is also the queue of consumers.%s: %s\n"
 				"give each consumer a queue of its own, bound to the same "
-				"exchange; for more throughput keep one, and raise its workers",
+				"exchange; or keep one, with routes for the kinds of messages, or "
+				"with more workers",
 				other->name, why);
 			config_error(c->origin, "queue", 0, text, errors);
 			break;

@@ -115,11 +115,14 @@ static const char *const sections[] = {
 	[SECTION_DATABASE] = "database",
 	[SECTION_CONSUMER] = "consumer",
 	[SECTION_BINDING] = "binding",
+	[SECTION_ROUTE] = "route",
 };
 
-/* The definition that an option of the top level refers to. */
+/* The definition that an option with sections refers to. */
 static const char *section_of(const char *name)
 {
+	if (strcmp(name, "routes") == 0)
+		return "route_or_ignore";
 	return strncmp(name, "broker", 6) == 0      ? "broker"
 		: strncmp(name, "database", 8) == 0 ? "database"
 						    : "consumer";
@@ -321,10 +324,13 @@ void schema_print(const struct string_list *handler_directories, struct buf *out
 	add_pattern(out, "[\"boolean\",\"string\"]", "true|false|yes|no|on|off");
 	add_quantity(out, "duration", SCALAR_DURATION);
 	add_quantity(out, "size", SCALAR_SIZE);
+	buf_add_str(out, ",\"route_or_ignore\":{\"anyOf\":[{\"$ref\":\"#/definitions/route\"},");
+	add_words(out, (const char *const[]){"ignore", NULL});
+	buf_add_str(out, "]}");
 	for (int id = SECTION_BROKER; id < SECTION_COUNT; id++) {
 		buf_addf(out, ",\"%s\":{", sections[id]);
 		add_section(out, (enum section_id)id);
-		if (id == SECTION_CONSUMER && handlers.size != 0)
+		if ((id == SECTION_CONSUMER || id == SECTION_ROUTE) && handlers.size != 0)
 			buf_addf(out, ",\"allOf\":[%s]", buf_str(&handlers));
 		buf_add_byte(out, '}');
 	}

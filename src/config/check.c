@@ -109,9 +109,11 @@ void check_rules(struct reading *r, struct config_consumer *c)
 	check_order_source(r, at, "order.entity", c->order_entity, &c->order.entity);
 	check_order_source(r, at, "order.version", c->order_version, &c->order.version);
 	check_order_source(r, at, "not_before", c->not_before_source, &c->not_before);
+	check_order_source(r, at, "route", c->route_source, &c->route);
 	if (c->order.entity.text != NULL && c->order.version.text != NULL)
 		c->order.text = xasprintf("%s %s", c->order.entity.text, c->order.version.text);
-	c->identifies_by_body = c->key.needs_body || source_needs_body(&c->order.entity);
+	c->identifies_by_body = c->key.needs_body || source_needs_body(&c->order.entity) ||
+		source_needs_body(&c->route);
 }
 
 /* Whether a dead letter comes back to its queue: it would fail again, for ever. */
@@ -182,8 +184,9 @@ static uint64_t rounded_up(uint64_t ms)
 
 /* A copy of a message that arrives while the message may still be tried, or while another daemon
  * may still have it, must find the key. */
-static void check_keep(struct reading *r, const struct level *at, const struct config_consumer *c)
+void check_keep(struct reading *r, const struct config_consumer *c)
 {
+	const struct level *at = &c->origin->level;
 	uint64_t tries_ms =
 		(uint64_t)c->handler_timeout_ms * (1 + c->retry_immediate + c->n_retry_delays);
 	for (size_t i = 0; i < c->n_retry_delays; i++)
@@ -202,6 +205,13 @@ static void check_keep(struct reading *r, const struct level *at, const struct c
 				     "consumer_timeout of the broker");
 }
 
+uint32_t usual_batch_max(const struct config_consumer *c)
+{
+	return c->route_source == NULL && c->handler != NULL && strcmp(c->handler, "exec") == 0
+		? 1
+		: 100;
+}
+
 /* Options that follow from others unless they are set. */
 static void set_computed(struct reading *r, struct config_consumer *c)
 {
@@ -214,8 +224,8 @@ static void set_computed(struct reading *r, struct config_consumer *c)
 	AUTO(free) char *prefetch = xasprintf("%" PRIu64, held < UINT16_MAX ? held : UINT16_MAX);
 	AUTO(free) char *deliveries = xasprintf(
 		"%" PRId64, is_usable ? limit->integer : 20); /* quorum queues since RabbitMQ 4.0 */
-	read_computed(r, SECTION_CONSUMER, c, "batch.max",
-		c->handler != NULL && strcmp(c->handler, "exec") == 0 ? "1" : "100");
+	AUTO(free) char *most = xasprintf("%u", usual_batch_max(c));
+	read_computed(r, SECTION_CONSUMER, c, "batch.max", most);
 	read_computed(r, SECTION_CONSUMER, c, "prefetch", prefetch);
 	read_computed(r, SECTION_CONSUMER, c, "delivery_limit", deliveries);
 	read_computed(r, SECTION_CONSUMER, c, "on_missing_key",
@@ -243,6 +253,33 @@ static void drop_empty_parameters(struct yaml_node *map)
 		n += map->items[i] != parameters;
 	}
 	map->n = n;
+}
+
+void complete_options(struct config_consumer *c)
+{
+	if (c->handler != NULL && strcmp(c->handler, "sql") == 0)
+		drop_empty_parameters(c->options);
+}
+
+static void check_handler(struct reading *r, struct config_consumer *c)
+{
+	const struct level *at = &c->origin->level;
+	const bool is_map = at->own == NULL ||
+		(!at->own->is_broken && (at->own->kind == NODE_MAP || at->own->kind == NODE_NULL));
+	refuse_if(r, at,
+		is_map && level_find(at, "handler") == NULL &&
+			yaml_find(at->own, "route") == NULL && yaml_find(at->own, "routes") == NULL,
+		"handler", "is missing\nhandler: the name of the handler, such as sql");
+	complete_options(c);
+}
+
+static bool has_publish(const struct config_consumer *c)
+{
+	const struct yaml_node *routes = yaml_find(c->origin->level.own, "routes");
+	for (size_t i = 0; routes != NULL && i < routes->n; i++)
+		if (yaml_find(yaml_find(routes->items[i], "options"), "publish") != NULL)
+			return true;
+	return yaml_find(c->options, "publish") != NULL;
 }
 
 static void check_stream(struct reading *r, struct config_consumer *c)
@@ -287,8 +324,7 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 		"remove it, or write type: classic");
 	refuse_if(r, at, c->order_version != NULL && c->order_entity == NULL, "order.version",
 		"needs order.entity\nname what the versions belong to, as in entity: json:/id");
-	if (c->handler != NULL && strcmp(c->handler, "sql") == 0)
-		drop_empty_parameters(c->options);
+	check_handler(r, c);
 	refuse_if(r, at,
 		c->order_version == NULL &&
 			yaml_at(at->own, "order.same_version", '.', NULL) != NULL && !r->is_role,
@@ -301,8 +337,7 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 		r, c, "broker", c->broker_name, (void *const *)all->brokers, all->n_brokers);
 	c->database = find_server(r, c, "database", c->database_name, (void *const *)all->databases,
 		all->n_databases);
-	bool publishes = (c->database != NULL && c->database->outbox) ||
-		yaml_find(c->options, "publish") != NULL;
+	bool publishes = (c->database != NULL && c->database->outbox) || has_publish(c);
 	read_computed(r, SECTION_CONSUMER, c, "outbox", publishes ? "true" : "false");
 	/* The broker closes the channel of a delivery that is not settled in time, which affects
 	 * all others on it.  Half of that time, because a message waits for its turn before it
@@ -313,7 +348,7 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 		"that is consumer_timeout of broker \"%s\", now %u s; if RabbitMQ waits longer, "
 		"say so there",
 		c->broker_name, most_ms / 1000);
-	check_keep(r, at, c);
+	check_keep(r, c);
 	check_rate(r, c);
 }
 

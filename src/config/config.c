@@ -13,6 +13,10 @@ void config_free_rules(struct config_consumer *c)
 	key_rule_done(&c->fingerprint);
 	order_rule_done(&c->order);
 	source_done(&c->not_before);
+	source_done(&c->route);
+	for (size_t i = 0; i < c->n_routes; i++)
+		if (c->routes[i] != c)
+			config_free_rules(c->routes[i]);
 }
 
 void config_free(struct config *c)

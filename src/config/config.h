@@ -92,7 +92,7 @@ struct config_consumer {
 	char *identity;      /* the name that its keys have in the database */
 	char *other_entries; /* other consumers with that identity, with spaces; NULL: none */
 	char *queue;
-	char *handler;                     /* bare name, without .so */
+	char *handler; /* bare name, without .so; with routes only their default, or NULL */
 	char *broker_name, *database_name; /* NULL where broker and database are */
 	struct config_broker *broker;      /* borrowed; NULL in a worker's own copy */
 	struct config_database *database;  /* borrowed; NULL in a consumer process's own copy */
@@ -153,6 +153,19 @@ struct config_consumer {
 	uint32_t recycle_after; /* messages; 0: never */
 	struct config_topology topology;
 	struct yaml_node *options; /* the handler's own, a map; only workers have any */
+
+	/* See config/route.h. */
+	char *route_source;
+	struct source route;             /* its text is NULL if there is none */
+	struct config_consumer **routes; /* in the order in which they are tried */
+	size_t n_routes, n_exact_routes;
+	struct {
+		const char *name; /* NULL: this is the consumer itself */
+		bool is_ignored;
+		uint32_t index;  /* among the routes */
+		uint32_t plugin; /* the same for routes with the same handler and options */
+		uint32_t file;   /* the same for routes that can share a copy of their handler */
+	} as_route;
 };
 
 /* Whether a message that is not finished holds back others. */

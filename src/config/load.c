@@ -11,18 +11,6 @@
 
 /* ---- brokers, databases, consumers --------------------------------------------------------- */
 
-/* Reads a section into a struct that begins with its origin. */
-static void read_origin(
-	struct reading *r, enum section_id id, const char *name, const struct level *at, void *base)
-{
-	struct arena *memory = &r->pool->memory;
-	struct config_origin *origin = arena_alloc(memory, sizeof *origin);
-	*origin =
-		(struct config_origin){*at, r->pool, arena_printf(memory, "%s", buf_str(&r->path)),
-			arena_printf(memory, "%s", name), read_section(r, id, at, base)};
-	*(struct config_origin **)base = origin;
-}
-
 /* Adds a broker, database or consumer to its list in the configuration, which is sorted by name. */
 static void add_section(
 	struct reading *r, enum section_id id, const char *name, const struct level *at)
@@ -135,6 +123,11 @@ static void build_config(struct reading *r, struct yaml_node *root)
 	if (consumers != NULL)
 		read_many(r, consumers, defaults, SECTION_CONSUMER);
 	check_identities(r);
+	for (size_t i = 0; i < c->n_consumers; i++) {
+		size_t inner = read_enter(r, c->consumers[i]->name);
+		read_routes(r, c->consumers[i]);
+		read_leave(r, inner);
+	}
 	for (size_t i = 0; i < c->n_databases; i++)
 		has_work = has_work || c->databases[i]->outbox; /* which is published */
 	if (!has_work)

@@ -4,6 +4,7 @@
 #include "config/env.h"
 #include "config/mask.h"
 #include "config/read.h"
+#include "config/route.h"
 
 struct printing {
 	struct buf *out;
@@ -146,6 +147,24 @@ static void print_section(struct printing *p, enum section_id id, const void *ba
 	}
 }
 
+/* A name is not masked: it is a label of the metrics anyway. */
+static void print_routes(struct printing *p, const struct config_consumer *c)
+{
+	if (!config_has_routes(c))
+		return;
+	buf_addf(p->out, "%*sroutes:\n", 2 * p->depth++, "");
+	for (size_t i = 0; i < c->n_routes; i++) {
+		const struct config_consumer *route = c->routes[i];
+		buf_addf(p->out, "%*s", 2 * p->depth++, "");
+		put_text(p->out, route->as_route.name);
+		buf_add_str(p->out, route->as_route.is_ignored ? ": " ROUTE_IGNORE "\n" : ":\n");
+		if (!route->as_route.is_ignored)
+			print_section(p, SECTION_ROUTE, route);
+		p->depth--;
+	}
+	p->depth--;
+}
+
 /* The brokers, databases or consumers: all, or the one named `only`.  A single broker or database
  * with the name default needs no name. */
 static void print_sections(struct printing *p, const char *one, enum section_id id,
@@ -164,6 +183,8 @@ static void print_sections(struct printing *p, const char *one, enum section_id 
 		buf_add_byte(p->out, '\n');
 		p->depth++;
 		print_section(p, id, sections[i]);
+		if (id == SECTION_CONSUMER)
+			print_routes(p, sections[i]);
 		p->depth -= 1 + !is_single;
 	}
 }

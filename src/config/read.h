@@ -95,6 +95,10 @@ struct yaml_node *read_default(struct reading *r, const struct option *o, struct
 struct yaml_node **read_section(
 	struct reading *r, enum section_id id, const struct level *at, void *base);
 
+/* The same for a struct that begins with its origin, which this sets. */
+void read_origin(struct reading *r, enum section_id id, const char *name, const struct level *at,
+	void *base);
+
 /* Sets an option that has no value yet to one that follows from other options. */
 void read_computed(
 	struct reading *r, enum section_id id, void *base, const char *option, const char *text);
@@ -126,8 +130,16 @@ void config_free_rules(struct config_consumer *c);
  * depends on them and on the topology. */
 void check_consumer(struct reading *r, struct config_consumer *c);
 
+/* These are for consumers and routes. */
+void check_keep(struct reading *r, const struct config_consumer *c);
+void complete_options(struct config_consumer *c);
+uint32_t usual_batch_max(const struct config_consumer *c);
+
 /* After all consumers: gives each its identity, and compares those that share one. */
 void check_identities(struct reading *r);
+
+/* After that. */
+void read_routes(struct reading *r, struct config_consumer *c);
 
 /* Finds the database of the page, and refuses what would open it to strangers. */
 void check_web(struct reading *r);

@@ -131,7 +131,10 @@ static const struct option consumer[] = {
 	{"queue", "the queue to take messages from", OPTION_TEXT, CONSUMER(queue), NULL, 1, 255,
 		OPTION_REQUIRED | OPTION_OWN},
 	{"handler", "the name of the handler, such as sql", OPTION_HANDLER, CONSUMER(handler),
-		.flags = OPTION_REQUIRED},
+		.computed = "none, but only routes can do without"},
+	{"route", "what tells the kinds of messages apart", OPTION_SOURCE, CONSUMER(route_source),
+		.flags = OPTION_OWN},
+	{"routes", "a handler for each value of route", OPTION_MANY, .flags = OPTION_OWN},
 	{"broker", "one of brokers", OPTION_NAME, CONSUMER(broker_name),
 		.computed = "the only one, or default"},
 	{"database", "one of databases", OPTION_NAME, CONSUMER(database_name),
@@ -237,6 +240,35 @@ static const struct option consumer[] = {
 		.flags = OPTION_OF_HANDLER},
 };
 
+#define OF_CONSUMER .computed = "the consumer's"
+static const struct option route[] = {
+	{"handler", "the name of the handler, or ignore", OPTION_HANDLER, CONSUMER(handler),
+		OF_CONSUMER},
+	{"key", "what makes two deliveries of this route the same message", OPTION_SOURCES,
+		CONSUMER(key_sources), OF_CONSUMER},
+	{"on_missing_key", "what to do with a message without key", OPTION_WORD,
+		CONSUMER(key.on_missing), OF_CONSUMER, .words = WORDS("park", "body", "process")},
+	{"fingerprint", "content that must not change under one key", OPTION_SOURCES,
+		CONSUMER(fingerprint_sources), OF_CONSUMER},
+	{"not_before", "the time at which a message may run", OPTION_SOURCE,
+		CONSUMER(not_before_source), OF_CONSUMER},
+	{"batch.max", "messages in one transaction", OPTION_COUNT, CONSUMER(batch_max), NULL, 1,
+		1000,
+		.computed = "the consumer's if that is set; else 100, but 1 for the handler exec"},
+	{"body.decode", "the handler gets the decoded body, not the bytes that were sent",
+		OPTION_BOOL, CONSUMER(decodes_body), OF_CONSUMER},
+	{"retry.immediate", "attempts without delay", OPTION_COUNT, CONSUMER(retry_immediate), NULL,
+		0, 100, OF_CONSUMER},
+	{"retry.delays", "then one attempt after each of these", OPTION_DURATIONS,
+		CONSUMER(retry_delays_ms), NULL, 1, 30 * DAY, OF_CONSUMER},
+	{"retry.jitter", "delays are spread by this share", OPTION_PERCENT,
+		CONSUMER(retry_jitter_percent), NULL, 0, 100, OF_CONSUMER},
+	{"retry.sqlstates", "errors of statements, or classes of them: retry, reject or done",
+		OPTION_SQLSTATES, CONSUMER(sqlstates), OF_CONSUMER},
+	{"options", "the handler's own options", OPTION_FREE, CONSUMER(options),
+		.flags = OPTION_OF_HANDLER},
+};
+
 static const struct option binding[] = {
 	{"exchange", "an exchange that exists", OPTION_TEXT, BINDING(exchange), NULL, 1, 255,
 		OPTION_REQUIRED},
@@ -254,6 +286,7 @@ static const struct section sections[SECTION_COUNT] = {
 	[SECTION_CONSUMER] = {"a consumer", consumer, COUNT_OF(consumer),
 		sizeof(struct config_consumer), TOP(consumers)},
 	[SECTION_BINDING] = {"a binding", binding, COUNT_OF(binding)},
+	[SECTION_ROUTE] = {"a route", route, COUNT_OF(route)},
 };
 
 const struct section *schema_section(enum section_id id)

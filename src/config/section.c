@@ -318,6 +318,17 @@ struct yaml_node **read_section(
 	return values;
 }
 
+void read_origin(
+	struct reading *r, enum section_id id, const char *name, const struct level *at, void *base)
+{
+	struct arena *memory = &r->pool->memory;
+	struct config_origin *origin = arena_alloc(memory, sizeof *origin);
+	*origin =
+		(struct config_origin){*at, r->pool, arena_printf(memory, "%s", buf_str(&r->path)),
+			arena_printf(memory, "%s", name), read_section(r, id, at, base)};
+	*(struct config_origin **)base = origin;
+}
+
 void read_computed(
 	struct reading *r, enum section_id id, void *base, const char *option, const char *text)
 {

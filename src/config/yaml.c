@@ -373,3 +373,14 @@ struct place yaml_place_in(const struct yaml_node *scalar, size_t offset)
 		p += diag_step(p, (size_t)(stop - p), &code);
 	return place;
 }
+
+bool yaml_equal(const struct yaml_node *a, const struct yaml_node *b)
+{
+	if (b == NULL || a->kind != b->kind || a->n != b->n || strcmp(a->text, b->text) != 0)
+		return false;
+	for (size_t i = 0; i < a->n; i++)
+		if (!yaml_equal(a->items[i],
+			    a->kind == NODE_MAP ? yaml_find(b, a->keys[i]->text) : b->items[i]))
+			return false;
+	return true;
+}

@@ -58,6 +58,9 @@ struct yaml_node *yaml_find(const struct yaml_node *map, const char *key);
 struct yaml_node *yaml_at(
 	struct yaml_node *root, const char *path, char separator, struct place *ret_place);
 
+/* The order of a map does not count.  b may be NULL. */
+bool yaml_equal(const struct yaml_node *a, const struct yaml_node *b);
+
 /* Place of the key, or of the node if it has no such key. */
 struct place yaml_key_place(const struct yaml_node *map, const char *key);
 

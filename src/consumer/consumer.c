@@ -10,6 +10,7 @@
 #include "base/fault.h"
 #include "base/fd.h"
 #include "base/log.h"
+#include "config/route.h"
 #include "consumer/connection.h"
 #include "consumer/death.h"
 #include "consumer/intake.h"
@@ -707,7 +708,7 @@ static bool begin(struct consumer *c)
 	memory_keep();
 	stats_set(c->slot, STATS_parked, STATS_UNKNOWN);
 	bool needs_copies = config->reply || config->stream || config->is_traced ||
-		config->dedup != DEDUP_INBOX;
+		config->dedup != DEDUP_INBOX || config_has_routes(config);
 	window_init(&c->window, needs_copies ? NULL : &config->fingerprint);
 	throttle_init(&c->throttle, config, c->slot, clock_ms());
 	schedule_init(&c->schedule, config);

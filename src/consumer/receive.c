@@ -2,6 +2,7 @@
 /* Messages that are being received. */
 #include "consumer/receive.h"
 
+#include "config/route.h"
 #include "message/props.h"
 
 #include <string.h>
@@ -25,8 +26,13 @@ static void find_key(struct receive *r, const struct source_message *sm)
 {
 	if (r->config->order.entity.text != NULL) /* if it has none, the worker parks it */
 		(void)order_entity(&r->config->order, sm, &r->entity, &r->why);
+	const struct config_consumer *route = config_has_routes(r->config)
+		? route_find(r->config, sm, &r->key, &r->why)
+		: r->config;
+	if (route == NULL || route->as_route.is_ignored) /* the worker sees that, too */
+		return;
 	buf_clear(&r->key);
-	switch (key_extract(&r->config->key, sm, &r->key, &r->why)) {
+	switch (key_extract(&route->key, sm, &r->key, &r->why)) {
 	case KEY_OK:
 		buf_add(&r->item, r->key.data, r->key.size);
 		r->key_size = r->key.size;

@@ -210,7 +210,8 @@ bool schedule_is_free(const struct schedule *s, enum outcome v)
 {
 	if (v == OUTCOME_DUPLICATE) /* with own_key, the handler has found that out */
 		return s->config->dedup == DEDUP_INBOX;
-	return v == OUTCOME_STALE || v == OUTCOME_BEHIND || v == OUTCOME_DELAYED;
+	return v == OUTCOME_STALE || v == OUTCOME_BEHIND || v == OUTCOME_DELAYED ||
+		v == OUTCOME_UNROUTED || v == OUTCOME_IGNORED;
 }
 
 uint64_t schedule_next_ms(const struct schedule *s, uint64_t now_ms)

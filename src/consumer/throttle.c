@@ -53,8 +53,8 @@ void throttle_note_outcome(struct throttle *t, uint64_t tag, enum outcome v, uin
 		note_parked(t, tag, now_ms);
 	} else {
 		/* These are parked, too, but not because the handler has failed. */
-		t->breaker.parked +=
-			v == OUTCOME_PARKED_DUE || v == OUTCOME_BEHIND || v == OUTCOME_SET_BACK;
+		t->breaker.parked += v == OUTCOME_PARKED_DUE || v == OUTCOME_BEHIND ||
+			v == OUTCOME_SET_BACK || v == OUTCOME_UNROUTED;
 		breaker_undecided(&t->breaker);
 	}
 }

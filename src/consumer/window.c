@@ -385,6 +385,8 @@ size_t window_outcome(
 	case OUTCOME_BEHIND:
 	case OUTCOME_SET_BACK:
 	case OUTCOME_DELAYED:
+	case OUTCOME_UNROUTED:
+	case OUTCOME_IGNORED:
 	case OUTCOME_PARKED_DUE:
 		leave_key(w, d);
 		/* Rejected, an undecodable message can go whole to a dead-letter exchange. */

@@ -9,7 +9,9 @@
 
 #include "base/clock.h"
 #include "base/fd.h"
+#include "config/route_keys.h"
 #include "config/scalar.h"
+#include "inbox/routes.h"
 #include "mq/uri.h"
 
 struct consumers_options {
@@ -20,7 +22,7 @@ struct consumers_options {
 /* What identifies a consumer, as parameters of the statements below. */
 enum { N_CONFIGURED = 7, N_IDENTITY = 9 };
 struct identity {
-	struct db_value args[N_IDENTITY];
+	struct db_value args[N_IDENTITY + 2]; /* and two about routes */
 	struct mq_uri uri;
 	struct number_text keep;
 };
@@ -57,6 +59,30 @@ static void add_retention(struct table *t, const char *seconds)
 	table_add(t, bytes_str(keep_s != 0 ? buf_str(&text) : "forever"));
 }
 
+struct route_change {
+	struct buf record; /* of the configuration */
+	struct buf was, is;
+};
+
+static void auto_route_change(struct route_change *change)
+{
+	buf_done(&change->record);
+	buf_done(&change->was);
+	buf_done(&change->is);
+}
+
+/* Whether the routes give some messages other keys than before. */
+static bool find_route_change(
+	struct ctl *ctl, const struct config_consumer *c, struct route_change *ret)
+{
+	AUTO(buf) struct buf stored = {0};
+	AUTO(result) struct db_result *res =
+		ctl_query(ctl, STORED_ROUTES_SQL, VALUES(value_text(c->identity)), true);
+	routes_read_stored(c, res, &stored);
+	route_keys_add(c, &ret->record);
+	return route_keys_differ(buf_bytes(&stored), buf_bytes(&ret->record), &ret->was, &ret->is);
+}
+
 /* ---- list ----------------------------------------------------------------------------------- */
 
 static const char columns[] = "consumer broker vhost queue key fingerprint retention registered_at "
@@ -87,7 +113,11 @@ static const char *compare(struct ctl *ctl, const char *identity, const char *en
 	identify(ctl, c, &unknown, &new);
 	AUTO(result) struct db_result *res =
 		ctl_query(ctl, same_sql, N_CONFIGURED, new.args, false);
-	return db_result_rows(res) != 0 && ctl_text(res, 0, 0)[0] == 't' ? "same" : "differs";
+	AUTO(route_change) struct route_change change = {0};
+	return db_result_rows(res) != 0 && ctl_text(res, 0, 0)[0] == 't' &&
+			!find_route_change(ctl, c, &change)
+		? "same"
+		: "differs";
 }
 
 static int list(struct ctl *ctl)
@@ -122,10 +152,12 @@ static const char differences_sql[] =
 	"CASE WHEN @.is_other_broker(e.cluster, e.places, " BROKER
 	") THEN coalesce(nullif($8, ''), $9) END), "
 	"('vhost', e.vhost, $2), ('queue', e.queue, $3), ('key', c.key_rule, $4), "
-	"('fingerprint', c.fingerprint_rule, $5), ('retention', c.keep_s::text, $6)) "
+	"('fingerprint', c.fingerprint_rule, $5), ('retention', c.keep_s::text, $6), ('routes', "
+	"$10, $11)) "
 	"f(name, old, new) ON f.new <> f.old WHERE c.name = $1";
 static const char accept_sql[] =
-	"SELECT @.accept_entry($7, $1, " BROKER ", $2, $3, $4, $5, $6::bigint)";
+	"SELECT @.accept_entry($7, $1, " BROKER ", $2, $3, $4, $5, $6::bigint), "
+	"CASE WHEN $10::bytea IS NOT NULL THEN @.accept_routes($1, $10::bytea) END";
 
 static void print_differences(const struct ctl *ctl, const char *name, const struct db_result *res)
 {
@@ -178,8 +210,12 @@ static int accept_consumer(struct ctl *ctl)
 		(void)fprintf(stderr, "the broker is not compared: %s\n", err.text);
 	mq_conn_close(mq, true);
 	identify(ctl, c, &place, &new);
+	AUTO(route_change) struct route_change change = {0};
+	const bool has_changed_routes = find_route_change(ctl, c, &change);
+	new.args[N_IDENTITY] = value_text(buf_str(&change.was));
+	new.args[N_IDENTITY + 1] = value_text(buf_str(&change.is));
 	AUTO(result) struct db_result *differences =
-		ctl_query(ctl, differences_sql, N_IDENTITY, new.args, false);
+		ctl_query(ctl, differences_sql, N_IDENTITY + 2, new.args, false);
 	AUTO(result) struct db_result *none = NULL;
 	if (db_result_rows(differences) == 0)
 		return accept_name(ctl, c->name, &new);
@@ -188,7 +224,9 @@ static int accept_consumer(struct ctl *ctl)
 		(void)fprintf(stderr, "database and configuration say the same\n");
 		return EX_OK;
 	}
-	if (ctl_change(ctl, accept_sql, N_IDENTITY, new.args, &none, &err) != RC_OK)
+	new.args[N_IDENTITY] =
+		has_changed_routes ? value_bytea(buf_bytes(&change.record)) : value_text(NULL);
+	if (ctl_change(ctl, accept_sql, N_IDENTITY + 1, new.args, &none, &err) != RC_OK)
 		ctl_fail_err(ctl, &err);
 	(void)fprintf(stderr,
 		"accepted; under another key, a copy of a message that is done takes effect "

@@ -11,21 +11,22 @@ enum { LIST_LIMIT = 100, FILE_MAX = 1024 * 1024 * 1024 };
 
 struct parked {
 	struct ctl ctl;
-	const char *consumer, *state, *reason, *key, *since, *until; /* NULL: any */
+	const char *consumer, *state, *reason, *key, *route, *since, *until; /* NULL: any */
 	struct ctl_period period;
 	uint64_t limit; /* 0: not given */
 	bool body, group, all, yes, dry_run;
 };
 
 /* Condition on parked_view for the parameters that select_parked fills. */
-#define SELECTED                                                                            \
-	" WHERE ($1::text IS NULL OR consumer = (SELECT @.identity_of($1)) AND "            \
-	"$1 IN (consumer, entry)) AND ($3::text IS NULL OR reason = $3) AND "               \
-	"CASE WHEN $2::text IS NULL THEN state = ANY ($4::text[]) ELSE state = $2 END AND " \
-	"($5::text IS NULL OR key = ANY (@.key_texts($5))) AND "                            \
-	"parked_at >= $6::timestamptz AND parked_at < $7::timestamptz "
+#define SELECTED                                                                                 \
+	" WHERE ($1::text IS NULL OR consumer = (SELECT @.identity_of($1)) AND "                 \
+	"$1 IN (consumer, entry)) AND ($3::text IS NULL OR reason = $3) AND "                    \
+	"CASE WHEN $2::text IS NULL THEN state = ANY ($4::text[]) ELSE state = $2 END AND "      \
+	"($5::text IS NULL OR key = ANY (@.key_texts($5))) AND "                                 \
+	"parked_at >= $6::timestamptz AND parked_at < $7::timestamptz AND ($8::text IS NULL OR " \
+	"route = $8) "
 #define KNOWN "SELECT consumer FROM @.consumer_view WHERE consumer = @.identity_of($1)"
-enum { N_SELECTED = 7 };
+enum { N_SELECTED = 8 };
 
 /* states: an array of PostgreSQL, used unless the option --state names one. */
 static void select_parked(struct parked *p, const char *states, struct db_value ret[N_SELECTED])
@@ -40,6 +41,7 @@ static void select_parked(struct parked *p, const char *states, struct db_value 
 	ret[4] = value_text(p->key);
 	ret[5] = value_text(p->period.since);
 	ret[6] = value_text(p->period.until);
+	ret[7] = value_text(p->route);
 }
 
 /* All operands must be ids. */
@@ -56,19 +58,28 @@ static void check_ids(const struct ctl *ctl)
 /* ---- list ----------------------------------------------------------------------------------- */
 
 static const char list_columns[] =
-	"#id consumer state reason #attempts parked_at next_at key detail";
+	"#id consumer state reason #attempts parked_at next_at key detail route";
 static const char group_columns[] =
-	"#messages consumer state reason sqlstate oldest newest #example detail";
+	"#messages consumer state reason sqlstate oldest newest #example detail route";
 /* clang-format off */
 static const char list_sql[] =
 	"SELECT id, consumer, state, reason, attempts, " CTL_UTC("parked_at") ", " CTL_UTC("next_at")
-	", key, detail FROM @.parked_view" SELECTED "ORDER BY id LIMIT $8::bigint + 1";
+	", key, detail, route FROM @.parked_view" SELECTED "ORDER BY id LIMIT $9::bigint + 1";
 static const char group_sql[] =
 	"SELECT pg_catalog.count(*), consumer, state, reason, nullif(sqlstate, ''), "
 	CTL_UTC("pg_catalog.min(parked_at)") ", " CTL_UTC("pg_catalog.max(changed_at)") ", "
-	"pg_catalog.min(id), @.error_pattern(detail) FROM @.parked_view" SELECTED
-	"GROUP BY 2, 3, 4, 5, 9 ORDER BY 1 DESC, 8 LIMIT $8::bigint + 1";
+	"pg_catalog.min(id), @.error_pattern(detail), route FROM @.parked_view" SELECTED
+	"GROUP BY 2, 3, 4, 5, 9, 10 ORDER BY 1 DESC, 8 LIMIT $9::bigint + 1";
 /* clang-format on */
+
+/* The route is the last column. */
+static bool has_routes(const struct db_result *res)
+{
+	for (size_t i = 0; i < db_result_rows(res); i++)
+		if (db_result_value(res, i, db_result_columns(res) - 1).data != NULL)
+			return true;
+	return false;
+}
 
 static int list(struct ctl *ctl)
 {
@@ -93,7 +104,11 @@ static int list(struct ctl *ctl)
 				"identity: see --consumer %s\n",
 				ctl_text(entries, 0, 0));
 	}
-	ctl_write_rows(ctl, p->group ? group_columns : list_columns, res, limit);
+	const char *all = p->group ? group_columns : list_columns;
+	AUTO(free) char *columns = ctl->json || has_routes(res)
+		? xstrdup(all)
+		: xstrndup(all, strlen(all) - strlen(" route"));
+	ctl_write_rows(ctl, columns, res, limit);
 	if (db_result_rows(res) > limit)
 		(void)fprintf(stderr, "and more: see --limit, --consumer, --state, --reason\n");
 	return EX_OK;
@@ -104,8 +119,8 @@ static int list(struct ctl *ctl)
 /* The columns of facts_sql, without the message itself in JSON. */
 #define FACTS                                                                                \
 	"#id consumer state reason detail sqlstate #attempts #crashes parked_at changed_at " \
-	"next_at key fingerprint queue #body_size entry"
-enum { COLUMN_EXCHANGE = 16, COLUMN_ROUTING_KEY, COLUMN_REDELIVERED, COLUMN_PROPERTIES };
+	"next_at key fingerprint queue #body_size entry route"
+enum { COLUMN_EXCHANGE = 17, COLUMN_ROUTING_KEY, COLUMN_REDELIVERED, COLUMN_PROPERTIES };
 
 /* clang-format off */
 static const char facts_sql[] =
@@ -113,7 +128,7 @@ static const char facts_sql[] =
 	"(SELECT v.detail FROM @.parked_view v WHERE v.id = p.id), p.sqlstate, "
 	"p.attempts::text, p.crashes::text, " CTL_UTC("p.parked_at") ", " CTL_UTC("p.changed_at") ", "
 	CTL_UTC("p.next_at") ", @.key_text(p.key), pg_catalog.encode(p.fingerprint, 'hex'), p.queue, "
-	"p.body_size::text, coalesce(p.entry, c.name), p.exchange, p.routing_key, "
+	"p.body_size::text, coalesce(p.entry, c.name), p.route, p.exchange, p.routing_key, "
 	"CASE WHEN p.redelivered THEN 'yes' ELSE 'no' END, p.properties "
 	"FROM @.parked p JOIN @.consumer c ON c.id = p.consumer WHERE p.id = $1::bigint";
 /* clang-format on */
@@ -218,7 +233,7 @@ static const char count_sql[] =
 	"SELECT pg_catalog.count(*)::text, coalesce(pg_catalog.max(id), 0)::text, $1::text IS NULL OR "
 	"EXISTS (" KNOWN ") FROM @.parked_view" SELECTED;
 /* Messages that were parked after the count are left alone. */
-static const char selected_sql[] = "SELECT id FROM @.parked_view" SELECTED "AND id <= $8::bigint";
+static const char selected_sql[] = "SELECT id FROM @.parked_view" SELECTED "AND id <= $9::bigint";
 static const char given_sql[] = "SELECT id FROM pg_catalog.unnest($1::bigint[]) id";
 /* clang-format on */
 
@@ -294,7 +309,8 @@ static int change(struct ctl *ctl)
 	const char *count = VALUE_INT(ctl->n_operands).data;
 	struct db_value args[N_SELECTED + 2];
 	bool is_selection = p->consumer != NULL || p->state != NULL || p->reason != NULL ||
-		p->key != NULL || p->since != NULL || p->until != NULL || p->all;
+		p->key != NULL || p->route != NULL || p->since != NULL || p->until != NULL ||
+		p->all;
 	if ((ctl->n_operands > 0) == is_selection)
 		ctl_fail(ctl, EX_USAGE,
 			"%s takes ids, or --consumer, --state, --reason, --key, --since, --until "
@@ -382,7 +398,7 @@ static const char *const states[] = {
 static const char *const reasons[] = {"mismatch", "no_key", "unusable_key", "too_large",
 	"undecodable", "rejected", "sql_error", "retry", "broken", "crashed", "timed_out",
 	"daemon_crashed", "redelivered", "unknown", "behind", "edited", "sent_again", "held_back",
-	"not_before", NULL};
+	"not_before", "no_route", NULL};
 
 #define TO(member) offsetof(struct parked, member)
 #define SELECTING "list retry discard restore resolve"
@@ -395,6 +411,8 @@ static const struct ctl_option options[] = {
 	{0, "reason", "REASON", "only crashed, rejected, sql_error, too_large, ...", TO(reason),
 		.verbs = SELECTING, .values = reasons},
 	{0, "key", "KEY", "only those with this key", TO(key), .verbs = SELECTING},
+	{0, "route", "NAME", "only those of this route, or with this value and no route", TO(route),
+		.verbs = SELECTING},
 	{0, "since", "TIME", "parked from then on: 2026-01-31T12:00 (UTC), or an age: 2h",
 		TO(since), .verbs = SELECTING},
 	{0, "until", "TIME", "parked before then", TO(until), .verbs = SELECTING},

@@ -160,13 +160,12 @@ static bool try_message(const struct trying *t, struct trial *trial,
 	AUTO(buf) struct buf failed = {0};
 	struct transcript script = {.json = t->ctl.json};
 	const char *expected = expected_of(t, test);
-	complete(t, &test->draft, c);
 	const struct message m = draft_message(&test->draft);
 	transcript_fact(&script, "consumer", bytes_str(c->name));
-	struct host_hooks *hooks = host_hooks(trial_host(trial));
-	hooks->trace = transcript_sql;
-	hooks->trace_result = trace_result;
-	hooks->trace_arg = &script;
+	trial_trace(trial,
+		&(struct host_hooks){.trace = transcript_sql,
+			.trace_result = trace_result,
+			.trace_arg = &script});
 	const enum trial_outcome outcome = trial_run(trial, &m, transcript_fact, &script);
 	const char *found = trial_outcome_name(outcome);
 	try_old_add_members(old, &script, &m, outcome);
@@ -188,30 +187,43 @@ static bool try_message(const struct trying *t, struct trial *trial,
 	return failed.size == 0;
 }
 
+/* Completes the messages, too. */
+static bool has_effect_outside(
+	const struct trying *t, struct trial *trial, const struct config_consumer *c)
+{
+	bool has_one = false;
+	for (size_t i = 0; i < t->n; i++) {
+		complete(t, &t->tests[i].draft, c);
+		const struct message m = draft_message(&t->tests[i].draft);
+		has_one = has_one || trial_has_effect_outside(trial, &m);
+	}
+	return has_one;
+}
+
 static int try_all(const struct trying *t, const struct config_consumer *c, struct stats_slot *slot)
 {
 	const struct config *config = t->ctl.config;
 	struct buf errors = {0};
-	struct handler_copy copy = {.fd = -1};
+	struct handler_copies copies = {0};
 	struct err err;
 	bool is_fine = true, is_apart = false;
-	if (handler_copy_take(&config->handler_directories, c->handler, config->runtime_directory,
-		    &copy, &err) != RC_OK)
+	if (handler_copies_take(config, c, &copies, &err) != RC_OK)
 		ctl_fail_err(&t->ctl, &err);
-	struct trial *trial = trial_begin(c, &copy, slot, &errors, &err);
+	struct trial *trial = trial_begin(c, &copies, slot, &errors, &err);
 	if (trial == NULL) {
 		(void)fputs(buf_str(&errors), stderr);
 		ctl_fail_err(&t->ctl, &err);
-	} else if (host_traits(trial_host(trial))->has_perform && !t->is_outside) {
+	} else if (has_effect_outside(t, trial, c) && !t->is_outside) {
 		trial_end(trial);
 		ctl_fail(&t->ctl, EX_USAGE,
 			"this handler has an effect outside the database, which cannot be rolled "
 			"back: add --outside to let it happen");
 	}
-	const struct try_old old = try_old_prepare(&t->ctl, c, copy.file.path);
+	const struct try_old old = try_old_prepare(&t->ctl, c, copies.each[0].file.path);
 	for (size_t i = 0; i < t->n; i++)
 		is_fine = try_message(t, trial, c, &old, &t->tests[i], &is_apart) && is_fine;
 	trial_end(trial);
+	handler_copies_done(&copies);
 	if (!t->ctl.json)
 		(void)printf("%s was rolled back; it ran outside the service's sandbox\n",
 			t->is_outside      ? "only the database"
@@ -350,7 +362,8 @@ const struct ctl_command ctl_try = {.name = "try",
 		"A list of either runs one after the other, and each finds what those before it\n"
 		"have done.  Exit code 0 if each is done, or what it is expected to be, and each\n"
 		"query finds its value; 1 if not.  Outcomes: done, retry, reject, duplicate,\n"
-		"mismatch, stale, behind, unresolved, parked, busy, crashed, timed_out, lost.\n"
+		"mismatch, stale, behind, unresolved, parked, busy, crashed, timed_out, lost,\n"
+		"ignored, no_route.\n"
 		"Statements and their results are shown as the handler runs them; effects\n"
 		"outside the database are not undone.",
 	.options = options,

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/fd.h"
+#include "config/route.h"
 
 /* The outcomes for which the handler is not run.  Any other outcome is its own verdict. */
 static const struct {
@@ -21,7 +22,7 @@ static const struct {
 struct try_old try_old_prepare(
 	const struct ctl *ctl, const struct config_consumer *c, const char *handler)
 {
-	if (!ctl->json)
+	if (!ctl->json || config_has_routes(c)) /* no old script knows routes */
 		return (struct try_old){0};
 	struct ctl own = *ctl;
 	own.database = c->database->name;

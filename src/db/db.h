@@ -39,6 +39,7 @@ struct db_limits {
 	 * hold for their statements.  is_for_programs includes this. */
 	bool is_for_handlers;
 	bool has_user_forms; /* values have the forms that the user has set, as for programs */
+	bool has_both_forms; /* but some handlers need db_queue_plain_forms */
 	uint32_t handler_ms; /* like statement_ms, for handlers; the user's limits may be shorter */
 	bool is_bare;        /* the session has only the user's settings, and is not READ ONLY */
 	/* db_conn_open returns RC_FATAL also when the server refuses until somebody changes
@@ -95,6 +96,11 @@ enum db_wait {
 	DB_WAIT_SHORT_STATEMENT, /* by statement_timeout, with 57014, also if it does not wait */
 	DB_WAITS,
 };
+
+/* With has_both_forms: whether the user's forms are not the plain ones. */
+bool db_has_other_forms(const struct db_conn *c);
+/* Queues the plain ones, until the transaction ends or the session is cleaned. */
+void db_queue_plain_forms(struct db_conn *c);
 
 /* Queues, unless they hold already, the limits for the handler's statements until the transaction
  * ends, or the role and the limits that a program has set. */

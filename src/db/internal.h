@@ -46,6 +46,7 @@ struct db_user {
 	struct db_times times;
 	uint32_t deadlock_ms;
 	bool has_iso_dates;
+	bool has_other_forms; /* see db_has_other_forms */
 };
 
 /* Limits, and statements that set them. */

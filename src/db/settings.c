@@ -245,6 +245,35 @@ static enum rc read_user(struct db_conn *c, struct err *err)
 	return rc == RC_OK ? rc : err_ctx(err, "reading the settings");
 }
 
+static enum rc read_forms(struct db_conn *c, struct err *err)
+{
+	static const char sql[] = "SELECT WHERE pg_catalog.concat_ws(' ', "
+				  "pg_catalog.current_setting('intervalstyle'), "
+				  "pg_catalog.current_setting('bytea_output'), "
+				  "pg_catalog.current_setting('extra_float_digits')) "
+				  "OPERATOR(pg_catalog.=) 'postgres hex 1'";
+	AUTO(result) struct db_result *res = NULL;
+	if (db_exec(c, sql, 0, NULL, false, &res, err) != RC_OK)
+		return err_ctx(err, "reading the settings");
+	c->user.has_other_forms = !c->user.has_iso_dates || db_result_rows(res) == 0;
+	return RC_OK;
+}
+
+bool db_has_other_forms(const struct db_conn *c)
+{
+	return c->user.has_other_forms;
+}
+
+void db_queue_plain_forms(struct db_conn *c)
+{
+	static const char sql[] =
+		SET_BEGIN ", pg_catalog.set_config('datestyle', 'ISO', true)"
+			  ", pg_catalog.set_config('intervalstyle', 'postgres', true)"
+			  ", pg_catalog.set_config('bytea_output', 'hex', true)"
+			  ", pg_catalog.set_config('extra_float_digits', '1', true)" SET_END;
+	db_queue_as(c, AWAIT_QUERY, sql);
+}
+
 static enum rc note_lost_options(struct db_conn *c, const char *options, struct err *err)
 {
 	static const char sql[] = "SELECT pg_catalog.current_setting('inboxd.options', true)";
@@ -280,6 +309,8 @@ enum rc db_settings_begin(struct db_conn *c, const char *options, struct err *er
 	/* First, because it ends the user's statement_timeout. */
 	if (is_for_handlers(c->limits) &&
 		db_exec(c, buf_str(&c->restore), 0, NULL, false, NULL, err) != RC_OK)
+		return err->rc;
+	if (c->limits.has_both_forms && read_forms(c, err) != RC_OK)
 		return err->rc;
 	if (c->keep_statements && note_lost_options(c, options, err) != RC_OK)
 		return err->rc;

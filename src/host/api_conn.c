@@ -9,9 +9,9 @@
 struct pg_conn *lend_conn(struct inboxd_call *call)
 {
 	struct host *h = call->host;
-	if (!h->traits.uses_conn ||
+	if (!h->plugin->traits.uses_conn ||
 		(h->entry.kind != ENTRY_HANDLE &&
-			!(is_outside_transaction(h) && h->traits.holds_transaction))) {
+			!(is_outside_transaction(h) && h->plugin->traits.holds_transaction))) {
 		(void)call_refuse(call,
 			"the raw connection is lent to handlers with the flag INBOXD_USES_CONN, in "
 			"handle, and with INBOXD_HOLDS_TRANSACTION, in open and idle too");
@@ -31,7 +31,7 @@ struct pg_conn *lend_conn(struct inboxd_call *call)
 	call->statements++;
 	/* A session that programs use is cleaned like between any two messages; a reset would take
 	 * away what they keep in it. */
-	h->handover.is_dirty = h->handover.is_dirty || !h->traits.holds_transaction;
+	h->handover.is_dirty = h->handover.is_dirty || !h->plugin->traits.holds_transaction;
 	return h->raw.lent;
 }
 
@@ -60,7 +60,7 @@ uint64_t lend_transaction(struct inboxd_call *call)
 
 void lend_keep_session(struct inboxd_call *call)
 {
-	if (call->host->entry.kind == ENTRY_OPEN && call->host->traits.holds_transaction)
+	if (call->host->entry.kind == ENTRY_OPEN && call->host->plugin->traits.holds_transaction)
 		db_conn_keep_state(call->host->db);
 	else
 		(void)call_refuse(

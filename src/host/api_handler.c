@@ -11,21 +11,21 @@ enum { LOG_TEXT_MAX = 8192 };
 
 void lend_set_state(struct inboxd_call *call, void *state)
 {
-	call->host->data.state = state;
+	call->host->plugin->data.state = state;
 }
 
 void *lend_state(struct inboxd_call *call)
 {
-	return call->host->data.state;
+	return call->host->plugin->data.state;
 }
 
 void lend_omit_entry(struct inboxd_call *call, const char *name)
 {
 	struct host *h = call->host;
 	if (h->entry.kind == ENTRY_CHECK && strcmp(name, "perform") == 0)
-		h->traits.has_perform = false;
+		h->plugin->traits.has_perform = false;
 	else if (h->entry.kind == ENTRY_CHECK && strcmp(name, "reconcile") == 0)
-		h->traits.has_reconcile = false;
+		h->plugin->traits.has_reconcile = false;
 	else
 		(void)call_refuse(call, "omit_entry is for check, and omits perform or reconcile");
 }
@@ -52,25 +52,25 @@ uint64_t lend_time_left(struct inboxd_call *call)
 int32_t lend_watch(struct inboxd_call *call, int32_t fd, int32_t on)
 {
 	struct host *h = call->host;
-	int *watched = (int *)(void *)h->data.watched.data;
-	size_t n = h->data.watched.size / sizeof fd, i = 0;
-	if (h->handler->idle == NULL || h->entry.kind == ENTRY_CHECK || fd < 0)
+	int *watched = (int *)(void *)h->plugin->data.watched.data;
+	size_t n = h->plugin->data.watched.size / sizeof fd, i = 0;
+	if (h->plugin->handler->idle == NULL || h->entry.kind == ENTRY_CHECK || fd < 0)
 		return INBOXD_REJECT;
 	while (i < n && watched[i] != fd)
 		i++;
 	if (i == n && on != 0)
-		buf_add(&h->data.watched, &fd, sizeof fd);
+		buf_add(&h->plugin->data.watched, &fd, sizeof fd);
 	if (i < n && on == 0) {
 		watched[i] = watched[n - 1];
-		h->data.watched.size -= sizeof fd;
+		h->plugin->data.watched.size -= sizeof fd;
 	}
 	return INBOXD_DONE;
 }
 
 const int *host_watched(const struct host *h, size_t *ret_n)
 {
-	*ret_n = h->data.watched.size / sizeof(int);
-	return (const int *)(const void *)h->data.watched.data;
+	*ret_n = h->plugin->data.watched.size / sizeof(int);
+	return (const int *)(const void *)h->plugin->data.watched.data;
 }
 
 void lend_log(struct inboxd_call *call, int32_t level, const char *text)

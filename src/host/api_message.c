@@ -168,7 +168,8 @@ struct inboxd_value lend_key(struct inboxd_call *call)
 struct inboxd_value lend_key_value(struct inboxd_call *call)
 {
 	const struct host_item *item = call->item;
-	return key_value(&call->host->consumer->key, item->message, item->key, scratch(call))
+	return key_value(&route_of(call->host, call->index)->key, item->message, item->key,
+		       scratch(call))
 		? copy_scratch(call)
 		: inboxd_null();
 }

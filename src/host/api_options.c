@@ -147,7 +147,7 @@ bool host_read_options(struct host *h, struct buf *errors)
 	struct diags diags = {0};
 	struct reading r = {.pool = h->consumer->origin->pool, .diags = &diags};
 	buf_addf(&r.path, "%s.options", h->consumer->origin->path);
-	check_map(&r, h->handler->options, h->consumer->options);
+	check_map(&r, h->plugin->handler->options, h->consumer->options);
 	return read_end(&r, errors);
 }
 

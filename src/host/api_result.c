@@ -53,7 +53,7 @@ int32_t lend_unknown(struct inboxd_call *call, const char *reason)
 
 int32_t lend_again(struct inboxd_call *call)
 {
-	call->item->is_again = call->host->traits.has_perform;
+	call->item->is_again = call->host->plugin->traits.has_perform;
 	return mark_own(call, HOST_RETRY, "the effect has not happened");
 }
 

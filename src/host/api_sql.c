@@ -85,9 +85,10 @@ static int32_t queue_statement(struct inboxd_call *call, bool has_result, const 
 	if (!may_queue(call, has_result ? "exec" : "queue"))
 		return INBOXD_REJECT;
 	/* Before cache_statement, which may forget the statement of the rows that wait. */
-	if (h->join.rows.n != 0 && strcmp(h->join.statement->text, sql) != 0)
+	if (cache_is_full(&h->cache))
 		join_buffer_send(h, call->index);
 	struct cached_text *cached = cache_statement(h, sql);
+	join_buffer_make_way(call, cached);
 	*ret = cached->statement;
 	if (ret->error != NULL)
 		return refuse(call, "%s (\"%.40s\")", ret->error, sql);

@@ -11,12 +11,22 @@ enum { IDLE_MARGIN_MS = 60000 }; /* of a transaction, over the time that a handl
 struct db_limits host_limits(const struct host *h, uint32_t own_ms)
 {
 	const struct config_consumer *c = h->consumer;
-	uint32_t entries = h->traits.has_perform ? 2 : 1; /* for one message */
+	uint32_t entries = 1; /* for one message */
+	bool has_user_forms = false, has_plain_forms = false;
+	for (size_t i = 0; i < h->n_plugins; i++) {
+		const struct plugin *p = h->plugins[i];
+		if (p == NULL)
+			continue;
+		entries = p->traits.has_perform ? 2 : entries;
+		has_user_forms |= (p->handler->flags & INBOXD_USER_FORMS) != 0;
+		has_plain_forms |= (p->handler->flags & INBOXD_USER_FORMS) == 0;
+	}
 	return (struct db_limits){.statement_ms = own_ms,
 		.idle_ms = entries * c->handler_timeout_ms + c->batch_time_ms + IDLE_MARGIN_MS,
-		.is_for_programs = h->traits.holds_transaction,
+		.is_for_programs = h->plugin->traits.holds_transaction,
 		.is_for_handlers = true,
-		.has_user_forms = (h->handler->flags & INBOXD_USER_FORMS) != 0,
+		.has_user_forms = has_user_forms,
+		.has_both_forms = has_user_forms && has_plain_forms,
 		.handler_ms = c->handler_timeout_ms,
 		.broker = c->broker_name};
 }
@@ -38,14 +48,14 @@ int32_t lend_isolation(struct inboxd_call *call)
 int32_t lend_repeat(struct inboxd_call *call, int32_t level, const char *reason)
 {
 	struct host *h = call->host;
-	if (h->entry.kind != ENTRY_HANDLE || !h->traits.holds_transaction)
+	if (h->entry.kind != ENTRY_HANDLE || !h->plugin->traits.holds_transaction)
 		return call_refuse(
 			call, "repeat is for handle, with the flag INBOXD_HOLDS_TRANSACTION");
 	if (level < INBOXD_READ_COMMITTED || level > INBOXD_SERIALIZABLE)
 		return call_refuse(call, "repeat got %d, which is no isolation level", level);
 	h->transactions.has_isolation = true;
 	h->transactions.isolation = (enum db_isolation)level;
-	call->item->is_repeated = !h->traits.has_perform;
+	call->item->is_repeated = !h->plugin->traits.has_perform;
 	/* Unlike retry, this does not say that an effect outside has not happened. */
 	bool is_own_mark = call->is_own_mark;
 	int32_t result = lend_retry(call, reason, 0);
@@ -55,13 +65,19 @@ int32_t lend_repeat(struct inboxd_call *call, int32_t level, const char *reason)
 
 void host_note_end(struct host *h, bool is_committed)
 {
-	if (!is_committed)
-		h->transactions.previous = INBOXD_ROLLED_BACK;
-	else
-		h->transactions.previous = db_is_trial(h->db) ? INBOXD_KEPT : INBOXD_COMMITTED;
+	const int32_t end = !is_committed ? INBOXD_ROLLED_BACK
+		: db_is_trial(h->db)      ? INBOXD_KEPT
+					  : INBOXD_COMMITTED;
+	for (size_t i = 0; i < h->n_plugins; i++) {
+		struct plugin *p = h->plugins[i];
+		if (p != NULL && p->has_run) {
+			p->previous = end;
+			p->has_run = false;
+		}
+	}
 }
 
 int32_t lend_previous(struct inboxd_call *call)
 {
-	return call->host->transactions.previous;
+	return call->host->plugin->previous;
 }

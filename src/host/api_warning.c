@@ -43,7 +43,7 @@ void host_check_protection(struct inboxd_call *call)
 	const struct host *h = call->host;
 	const struct host_item *item = call->item;
 	if (call->statements == 0 && h->calls.whole.statements == 0 && call->mark == HOST_DONE &&
-		!h->traits.has_perform && item->result.data == NULL && !item->is_duplicate)
+		!h->plugin->traits.has_perform && item->result.data == NULL && !item->is_duplicate)
 		(void)lend_unprotected(call,
 			"the handler was done without a statement through inboxd: what it did "
 			"elsewhere may be done twice");

@@ -39,6 +39,11 @@ static bool find_or_add(struct cached_text **table, const char *text, struct cac
 	return true;
 }
 
+bool cache_is_full(const struct text_cache *cache)
+{
+	return HASH_COUNT(cache->statements) == MOST_TEXTS;
+}
+
 void cache_done(struct text_cache *cache)
 {
 	clear_table(&cache->sources);

@@ -69,7 +69,8 @@ enum rc entry_run(struct host *h, enum entry_kind kind, entry_fn *function,
 	if (h->entry.lease_until_ms != 0 && h->entry.lease_until_ms < h->entry.until_ms)
 		h->entry.until_ms = h->entry.lease_until_ms;
 	buf_clear(&h->sql.savepoints);
-	call->returned = function(h->table, call);
+	h->plugin->has_run = kind == ENTRY_HANDLE || kind == ENTRY_BATCH;
+	call->returned = function(h->plugin->table, call);
 	if (h->hooks.after_entry != NULL)
 		h->hooks.after_entry(h->hooks.after_entry_arg);
 	end_entry(h, call);
@@ -77,8 +78,8 @@ enum rc entry_run(struct host *h, enum entry_kind kind, entry_fn *function,
 	call->body = inboxd_null();
 	arena_clear(&h->entry.arena);
 	arena_clear(&h->entry.bytes);
-	if (h->first.hex.last != NULL)
-		arena_clear(&h->first.hex);
+	if (h->hex.last != NULL)
+		arena_clear(&h->hex);
 	h->entry.kind = ENTRY_NONE;
 	return rc;
 }

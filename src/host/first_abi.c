@@ -222,8 +222,8 @@ static const struct first_host first_table = {.abi_major = 1,
 static void adapt_binary(struct host *h)
 {
 	struct first_handler first;
-	memcpy(&first, h->handler, sizeof first);
-	h->first.handler = (struct inboxd_handler){.abi_major = first.abi_major,
+	memcpy(&first, h->plugin->handler, sizeof first);
+	h->plugin->first.handler = (struct inboxd_handler){.abi_major = first.abi_major,
 		.size = first.size,
 		.version = first.version,
 		.flags = first.flags,
@@ -232,8 +232,8 @@ static void adapt_binary(struct host *h)
 		.handle = first.handle,
 		.handle_batch = first.handle_batch,
 		.close = first.close};
-	h->handler = &h->first.handler;
-	h->table = (const struct inboxd_host *)(const void *)&first_table;
+	h->plugin->handler = &h->plugin->first.handler;
+	h->plugin->table = (const struct inboxd_host *)(const void *)&first_table;
 }
 
 /* ---- sources that may be written for it ---------------------------------------------- */
@@ -250,7 +250,7 @@ static struct inboxd_value either_bytea(struct inboxd_call *call, struct inboxd_
 	if (bytes.data == NULL)
 		return bytes;
 	struct either_bytea *both =
-		arena_alloc(&call->host->first.hex, sizeof *both + hex_size(bytes.size) + 1);
+		arena_alloc(&call->host->hex, sizeof *both + hex_size(bytes.size) + 1);
 	both->parameter = lend_bytea(call, call_copy(call, bytes_of(bytes.data, bytes.size)));
 	return write_hex(both->text, bytes);
 }
@@ -258,7 +258,7 @@ static struct inboxd_value either_bytea(struct inboxd_call *call, struct inboxd_
 static struct inboxd_value parameter_of(const struct host *h, struct inboxd_value v)
 {
 	/* Only the whole text begins with a backslash and is followed by a NUL. */
-	if (v.size == 0 || !arena_has(&h->first.hex, bytes_of(v.data, v.size)) || v.data[0] != '\\')
+	if (v.size == 0 || !arena_has(&h->hex, bytes_of(v.data, v.size)) || v.data[0] != '\\')
 		return v;
 	const void *both = v.data - offsetof(struct either_bytea, text);
 	return ((const struct either_bytea *)both)->parameter;
@@ -267,7 +267,7 @@ static struct inboxd_value parameter_of(const struct host *h, struct inboxd_valu
 static const struct inboxd_value *parameters_of(
 	struct host *h, uint32_t n, const struct inboxd_value *args)
 {
-	if (h->first.hex.last == NULL || n == 0 || n > DB_PARAMETERS_MAX)
+	if (h->hex.last == NULL || n == 0 || n > DB_PARAMETERS_MAX)
 		return args;
 	struct inboxd_value *parameters = arena_alloc(&h->entry.arena, n * sizeof *parameters);
 	for (uint32_t i = 0; i < n; i++)
@@ -297,18 +297,18 @@ static int64_t either_option_number(struct inboxd_call *call, const char *path)
 
 static void adapt_source(struct host *h)
 {
-	h->first.table = *h->table;
-	h->first.table.exec = either_exec;
-	h->first.table.queue = either_queue;
-	h->first.table.bytea = either_bytea;
-	h->first.table.conn = first_conn;
-	h->first.table.option_number = either_option_number;
-	h->table = &h->first.table;
+	h->plugin->first.table = *h->plugin->table;
+	h->plugin->first.table.exec = either_exec;
+	h->plugin->first.table.queue = either_queue;
+	h->plugin->first.table.bytea = either_bytea;
+	h->plugin->first.table.conn = first_conn;
+	h->plugin->first.table.option_number = either_option_number;
+	h->plugin->table = &h->plugin->first.table;
 }
 
 /* ---- which one it is ----------------------------------------------------------------- */
 
-static bool is_first_binary(const struct inboxd_handler *handler)
+bool first_abi_is_binary(const struct inboxd_handler *handler)
 {
 	return handler->abi_minor == 0 && handler->size == sizeof(struct first_handler) &&
 		(handler->flags & ~INBOXD_USES_CONN) == 0;
@@ -324,11 +324,11 @@ static bool may_be_first_source(const struct inboxd_handler *handler)
 
 void first_abi_adapt(struct host *h)
 {
-	if (is_first_binary(h->handler))
+	if (first_abi_is_binary(h->plugin->handler))
 		adapt_binary(h);
-	else if (may_be_first_source(h->handler))
+	else if (may_be_first_source(h->plugin->handler))
 		adapt_source(h);
 	else
 		return;
-	h->first.has_free_options = true;
+	h->plugin->first.has_free_options = true;
 }

@@ -69,9 +69,16 @@ void handover_note_use(struct host *h, size_t index, size_t owner)
 void handover_to(struct inboxd_call *call)
 {
 	struct host *h = call->host;
-	if (h->handover.last_user == call->index)
+	const bool has_it = h->handover.last_user == call->index;
+	if (!has_it)
+		pass_session(h, call->index);
+	/* Outside a transaction the forms hold for one statement. */
+	if (needs_plain_forms(call) && (!has_it || is_outside_transaction(h))) {
+		db_queue_plain_forms(h->db);
+		queue_note_owner(h, h->calls.n);
+	}
+	if (has_it)
 		return;
-	pass_session(h, call->index);
 	if (h->sharing.checks_constraints)
 		handover_note_use(h, call->index, call->index);
 	/* With a number, because handle_batch may come back to a message. */

@@ -37,14 +37,41 @@ static struct handler_traits traits_of(
 	};
 }
 
+bool host_can_share(const struct inboxd_handler *handler)
+{
+	return first_abi_is_binary(handler) ||
+		((handler->flags & INBOXD_HOLDS_TRANSACTION) == 0 && handler->idle == NULL);
+}
+
+void host_add(
+	struct host *h, const struct inboxd_handler *handler, const struct config_consumer *route)
+{
+	const size_t n = route->as_route.plugin + 1;
+	assert(n > h->n_plugins);
+	h->plugins = xrealloc(h->plugins, n * sizeof(struct plugin *));
+	while (h->n_plugins < n)
+		h->plugins[h->n_plugins++] = NULL;
+	struct plugin *p = h->plugins[n - 1] = xcalloc(1, sizeof *p);
+	*p = (struct plugin){.handler = handler, .table = &host_table, .route = route};
+	choose_route(h, route);
+	first_abi_adapt(h);
+	p->traits = traits_of(p->handler, route);
+}
+
+void host_choose(struct host *h, const struct config_consumer *route)
+{
+	choose_route(h, route);
+}
+
+const struct config_consumer *host_route(const struct host *h)
+{
+	return h->consumer;
+}
+
 struct host *host_new(const struct inboxd_handler *handler, const struct config_consumer *consumer)
 {
 	struct host *h = xcalloc(1, sizeof *h);
-	h->handler = handler;
-	h->table = &host_table;
-	h->consumer = consumer;
-	first_abi_adapt(h);
-	h->traits = traits_of(h->handler, consumer);
+	host_add(h, handler, consumer);
 	h->calls.no_item.message = &no_message;
 	entry_begin_calls(h, NULL, 0);
 	return h;
@@ -58,13 +85,18 @@ void host_free(struct host *h)
 	cache_done(&h->cache);
 	arena_done(&h->entry.arena);
 	arena_done(&h->entry.bytes);
-	arena_done(&h->first.hex);
+	arena_done(&h->hex);
 	arena_done(&h->calls.results);
 	buf_done(&h->sql.savepoints);
 	buf_done(&h->entry.scratch);
 	buf_done(&h->queue.owners);
 	join_rows_done(&h->join.rows);
-	buf_done(&h->data.watched);
+	for (size_t i = 0; i < h->n_plugins; i++) {
+		if (h->plugins[i] != NULL)
+			buf_done(&h->plugins[i]->data.watched);
+		free(h->plugins[i]);
+	}
+	free(h->plugins);
 	free(h);
 }
 
@@ -75,13 +107,13 @@ struct host_hooks *host_hooks(struct host *h)
 
 const struct handler_traits *host_traits(const struct host *h)
 {
-	return &h->traits;
+	return &h->plugin->traits;
 }
 
 bool host_takes_batches(const struct host *h)
 {
-	return h->consumer->batch_max > 1 && !h->traits.has_perform &&
-		(!h->traits.uses_conn || h->traits.holds_transaction) &&
+	return h->consumer->batch_max > 1 && !h->plugin->traits.has_perform &&
+		(!h->plugin->traits.uses_conn || h->plugin->traits.holds_transaction) &&
 		host_isolation(h) == DB_READ_COMMITTED;
 }
 
@@ -102,9 +134,9 @@ static enum rc run_setup(struct host *h, enum entry_kind kind, entry_fn *functio
 enum rc host_check(struct host *h, struct buf *errors)
 {
 	struct err err;
-	if (!h->first.has_free_options && !host_read_options(h, errors))
+	if (!h->plugin->first.has_free_options && !host_read_options(h, errors))
 		return RC_FATAL;
-	if (h->traits.holds_transaction && !h->consumer->database->prepared_statements) {
+	if (h->plugin->traits.holds_transaction && !h->consumer->database->prepared_statements) {
 		config_option_error(h->consumer, "",
 			"this handler needs sessions of its own, which a pooler in transaction "
 			"mode does not give: connect directly or in session mode, without "
@@ -112,7 +144,7 @@ enum rc host_check(struct host *h, struct buf *errors)
 			errors);
 		return RC_FATAL;
 	}
-	if (run_setup(h, ENTRY_CHECK, h->handler->check, errors, &err) == RC_OK)
+	if (run_setup(h, ENTRY_CHECK, h->plugin->handler->check, errors, &err) == RC_OK)
 		return RC_OK;
 	if (h->entry.wrong_options == 0)
 		config_option_error(h->consumer, "", h->calls.no_item.err.text, errors);
@@ -123,14 +155,27 @@ enum rc host_open(struct host *h, struct db_conn *db, struct buf *errors, struct
 {
 	assert(h->db == NULL);
 	h->db = db;
-	h->data.state = NULL;
-	h->transactions.previous = INBOXD_COMMITTED;
-	return run_setup(h, ENTRY_OPEN, h->handler->open, errors, err);
+	const struct config_consumer *chosen = h->consumer;
+	enum rc rc = RC_OK;
+	for (size_t i = 0; rc == RC_OK && i < h->n_plugins; i++) {
+		struct plugin *p = h->plugins[i];
+		if (p == NULL)
+			continue;
+		choose_route(h, p->route);
+		p->is_open = true;
+		p->data.state = NULL;
+		p->previous = INBOXD_COMMITTED;
+		rc = run_setup(h, ENTRY_OPEN, p->handler->open, errors, err);
+		if (rc != RC_OK && p->route->as_route.name != NULL)
+			(void)err_ctx(err, "route \"%s\"", p->route->as_route.name);
+	}
+	choose_route(h, chosen);
+	return rc;
 }
 
 enum rc host_idle(struct host *h, struct err *err)
 {
-	return run_setup(h, ENTRY_IDLE, h->handler->idle, NULL, err);
+	return run_setup(h, ENTRY_IDLE, h->plugin->handler->idle, NULL, err);
 }
 
 enum rc host_after_commit(struct host *h, struct host_item *item, struct err *err)
@@ -138,21 +183,31 @@ enum rc host_after_commit(struct host *h, struct host_item *item, struct err *er
 	h->entry.errors = NULL;
 	h->entry.wrong_options = 0;
 	entry_begin_calls(h, item, 1);
-	return entry_run(h, ENTRY_AFTER_COMMIT, h->handler->after_commit, &h->calls.each[0], err);
+	return entry_run(
+		h, ENTRY_AFTER_COMMIT, h->plugin->handler->after_commit, &h->calls.each[0], err);
 }
 
 static int32_t close_session(const struct inboxd_host *host, struct inboxd_call *call)
 {
-	call->host->handler->close(host, call);
+	call->host->plugin->handler->close(host, call);
 	return INBOXD_DONE;
 }
 
 void host_close(struct host *h)
 {
 	struct err ignored;
-	if (h->db != NULL && h->handler->close != NULL)
-		(void)!run_setup(h, ENTRY_CLOSE, close_session, NULL, &ignored);
-	buf_clear(&h->data.watched);
+	const struct config_consumer *chosen = h->consumer;
+	for (size_t i = 0; i < h->n_plugins; i++) {
+		struct plugin *p = h->plugins[i];
+		if (p == NULL)
+			continue;
+		choose_route(h, p->route);
+		if (p->is_open && p->handler->close != NULL)
+			(void)!run_setup(h, ENTRY_CLOSE, close_session, NULL, &ignored);
+		p->is_open = false;
+		buf_clear(&p->data.watched);
+	}
+	choose_route(h, chosen);
 	h->db = NULL;
 }
 
@@ -163,9 +218,10 @@ static enum rc handle_each(struct host *h, struct err *err)
 	enum rc rc;
 	size_t i = 0;
 	/* No message runs in a session with changes that db_queue_clean cannot undo. */
-	do
-		rc = entry_run(h, ENTRY_HANDLE, h->handler->handle, &h->calls.each[i], err);
-	while (++i < h->calls.n && rc == RC_OK && !h->handover.is_dirty &&
+	do {
+		choose_route(h, route_of(h, i));
+		rc = entry_run(h, ENTRY_HANDLE, h->plugin->handler->handle, &h->calls.each[i], err);
+	} while (++i < h->calls.n && rc == RC_OK && !h->handover.is_dirty &&
 		!h->calls.has_ended_batch && entry_announce(h));
 	return rc;
 }
@@ -178,8 +234,10 @@ enum rc host_handle(
 	entry_begin_calls(h, items, n);
 	join_buffer_enable(h);
 	(void)entry_announce(h);
-	if (n > 1 && h->traits.has_batch && !h->hooks.is_one_by_one && sharing_allows_batch(h))
-		rc = entry_run(h, ENTRY_BATCH, h->handler->handle_batch, &h->calls.whole, err);
+	if (n > 1 && h->plugin->traits.has_batch && !h->hooks.is_one_by_one && !h->hooks.is_mixed &&
+		sharing_allows_batch(h))
+		rc = entry_run(
+			h, ENTRY_BATCH, h->plugin->handler->handle_batch, &h->calls.whole, err);
 	else
 		rc = handle_each(h, err);
 	if (rc == RC_OK) {

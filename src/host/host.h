@@ -20,6 +20,7 @@ enum host_outcome {
 
 /* One message for the handler, and its outcome, which host_handle and host_collect_results set. */
 struct host_item {
+	const struct config_consumer *route; /* NULL: the one that is chosen */
 	const struct source_message *message;
 	struct bytes key; /* as claimed; empty without one */
 	uint32_t attempt; /* attempts before this one */
@@ -64,6 +65,7 @@ struct host_hooks {
 	void (*trace_result)(void *arg, const struct db_result *result, const struct err *err);
 	void *trace_arg;
 	bool is_one_by_one; /* call handle, not handle_batch, and join no statements */
+	bool is_mixed;      /* call handle: the messages may have different handlers */
 };
 
 /* What the handler can do, and what it needs.  Constant after host_check, which may omit entries.
@@ -95,8 +97,18 @@ struct host_report {
 
 struct host;
 
-/* handler and consumer are borrowed for the host's life. */
+/* A host has the handlers that use one session.  handler and consumer, which may be a route, are
+ * borrowed for its life. */
 struct host *host_new(const struct inboxd_handler *handler, const struct config_consumer *consumer);
+/* Whether a handler can share its host with others. */
+bool host_can_share(const struct inboxd_handler *handler);
+/* Adds the plugin of another route, and chooses it. */
+void host_add(
+	struct host *h, const struct inboxd_handler *handler, const struct config_consumer *route);
+/* The functions below are about the handler of this route from now on, unless they say otherwise.
+ * host_handle leaves the route of one of its items chosen. */
+void host_choose(struct host *h, const struct config_consumer *route);
+const struct config_consumer *host_route(const struct host *h);
 void host_free(struct host *h);
 struct host_hooks *host_hooks(struct host *h);
 /* Valid for the host's life. */
@@ -106,9 +118,9 @@ const struct handler_traits *host_traits(const struct host *h);
  * form of config_load.  RC_OK or RC_FATAL. */
 enum rc host_check(struct host *h, struct buf *errors) MUST_CHECK;
 
-/* Runs `open` on a fresh session, outside a transaction; db is borrowed until host_close. RC_FATAL,
- * or RC_UNAVAILABLE when a later try may succeed, with what the handler or the server said; errors
- * (may be NULL) as above. */
+/* Runs `open` of all handlers on a fresh session, outside a transaction; db is borrowed until
+ * host_close. RC_FATAL, or RC_UNAVAILABLE when a later try may succeed, with what the handler or
+ * the server said; errors (may be NULL) as above. */
 enum rc host_open(
 	struct host *h, struct db_conn *db, struct buf *errors, struct err *err) MUST_CHECK;
 /* The *ret_n descriptors that the handler watches. */
@@ -118,7 +130,7 @@ const int *host_watched(const struct host *h, size_t *ret_n);
 enum rc host_idle(struct host *h, struct err *err) MUST_CHECK;
 /* Runs `after_commit`, which the handler must have, outside a transaction. */
 enum rc host_after_commit(struct host *h, struct host_item *item, struct err *err) MUST_CHECK;
-/* Runs `close` if host_open was called, even if that failed. */
+/* Runs `close` of each handler whose `open` was called, even if that failed. */
 void host_close(struct host *h);
 
 /* Whether a statement that the handler has prepared now has parameters of other types.  Outside a
@@ -162,7 +174,7 @@ const char *host_why_alone(const struct host *h);
  * not wait long for a lock.  No message is to blame. */
 bool host_has_given_up(const struct host *h, const struct err *err);
 
-/* What the handler needs of its session.  own_ms: the limit for our own statements. */
+/* What all handlers need of the session.  own_ms: the limit for our own statements. */
 struct db_limits host_limits(const struct host *h, uint32_t own_ms);
 /* The level for the handler's next transaction: what it has asked for, or the session's default. */
 enum db_isolation host_isolation(const struct host *h);

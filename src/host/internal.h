@@ -88,7 +88,6 @@ struct handler_data {
 struct transactions {
 	bool has_isolation; /* repeat has asked for one */
 	enum db_isolation isolation;
-	int32_t previous; /* INBOXD_COMMITTED and following */
 };
 
 /* See api_hold.c. */
@@ -110,13 +109,17 @@ struct raw_conn {
 	bool has_left_transaction; /* or, outside one, has left one open */
 };
 
+enum { JOIN_LANES = 32 };
+
 /* Queued INSERTs that wait for those of the next messages: see join_buffer.c. */
 struct join_buffer {
-	bool is_on;                    /* in this transaction */
-	size_t n_joined;               /* its rows that shared a statement */
-	uint64_t now_ms;               /* when it began */
-	struct cached_text *statement; /* of the rows; valid only while there are some */
+	bool is_on;      /* in this transaction */
+	size_t n_joined; /* its rows that shared a statement */
+	uint64_t now_ms; /* when it began */
 	struct join_rows rows;
+	/* The statements of the rows, by their member `lane`; valid only while there are rows. */
+	struct cached_text *lanes[JOIN_LANES];
+	size_t n_lanes;
 };
 
 /* What is known of a text that handlers use again and again: a source, or a statement. */
@@ -187,21 +190,33 @@ struct first_abi {
 	struct inboxd_handler handler; /* in the present layout */
 	struct inboxd_host table;
 	bool has_free_options; /* no table describes them, and none is refused */
-	struct arena hex;      /* values of bytea, until the entry returns */
+};
+
+/* A handler with its options.  Several routes may have the same. */
+struct plugin {
+	const struct inboxd_handler *handler;
+	const struct inboxd_host *table;     /* what its entries get */
+	const struct config_consumer *route; /* the first that has it */
+	struct handler_traits traits;
+	struct first_abi first;
+	struct handler_data data;
+	bool is_open;     /* close is due */
+	bool has_run;     /* in this transaction */
+	int32_t previous; /* INBOXD_COMMITTED and following */
 };
 
 struct host {
-	const struct inboxd_handler *handler;
-	const struct inboxd_host *table; /* what its entries get */
-	struct handler_traits traits;
+	struct plugin **plugins; /* owned; by their number, NULL for those of other hosts */
+	size_t n_plugins;
+	/* Those that run, or are to run next: see host_choose. */
+	struct plugin *plugin;
 	const struct config_consumer *consumer;
 	struct host_hooks hooks;
 	struct db_conn *db; /* borrowed; NULL before host_open and after host_close */
 
 	struct calls calls;
 	struct entry entry;
-	struct first_abi first;
-	struct handler_data data;
+	struct arena hex; /* of first_abi.c: values of bytea, until the entry returns */
 	struct transactions transactions;
 	struct pending_hold hold;
 	struct open_sql sql;
@@ -216,6 +231,29 @@ struct host {
 static inline bool call_has_message(const struct inboxd_call *call)
 {
 	return call->item != &call->host->calls.no_item;
+}
+
+static inline void choose_route(struct host *h, const struct config_consumer *route)
+{
+	h->consumer = route;
+	h->plugin = h->plugins[route->as_route.plugin];
+}
+
+/* In handle_batch it may be another one than h->consumer. */
+static inline const struct config_consumer *route_of(const struct host *h, size_t index)
+{
+	return index < h->calls.n && h->calls.items[index].route != NULL
+		? h->calls.items[index].route
+		: h->consumer;
+}
+
+/* Whether the session has other forms of values than the handler of this call expects. */
+static inline bool needs_plain_forms(const struct inboxd_call *call)
+{
+	const struct host *h = call->host;
+	return h->n_plugins > 1 && db_has_other_forms(h->db) &&
+		(h->plugins[route_of(h, call->index)->as_route.plugin]->handler->flags &
+			INBOXD_USER_FORMS) == 0;
 }
 
 /* Whether open or idle runs: they have the session, but no transaction. */
@@ -251,8 +289,9 @@ enum rc judge_fail_call(struct inboxd_call *call, enum host_outcome outcome, con
 
 /* ---- first_abi.c ----------------------------------------------------------------------------- */
 
-/* In host_new: changes handler, table and first, if the handler was built with the first
- * layout of inboxd/handler.h or may have been written for it. */
+bool first_abi_is_binary(const struct inboxd_handler *handler);
+/* In host_add: changes handler, table and first of the plugin, if the handler was built with the
+ * first layout of inboxd/handler.h or may have been written for it. */
 void first_abi_adapt(struct host *h);
 
 /* ---- api_*.c --------------------------------------------------------------------------------- */
@@ -298,6 +337,8 @@ bool conn_take_back(struct inboxd_call *call);
 void join_buffer_reset(struct join_buffer *buffer);
 /* Before handle or handle_batch: turns it on, if INSERTs may be joined in this transaction. */
 void join_buffer_enable(struct host *h);
+/* Before each statement of a handler: sends the rows, unless this one's may wait beside them. */
+void join_buffer_make_way(struct inboxd_call *call, const struct cached_text *statement);
 /* Keeps a row of a queued statement.  False: the statement must be queued now. */
 bool join_buffer_add(struct inboxd_call *call, struct cached_text *statement, uint32_t n,
 	const struct db_value *values);
@@ -310,6 +351,8 @@ void join_buffer_send(struct host *h, size_t next);
 /* Each finds or adds a text.  The result is valid until the next call of the same function. */
 const struct cached_text *cache_source(struct text_cache *cache, const char *text);
 struct cached_text *cache_statement(struct host *h, const char *sql);
+/* Whether the next call of cache_statement may make all earlier results invalid. */
+bool cache_is_full(const struct text_cache *cache);
 void cache_done(struct text_cache *cache);
 
 /* ---- handover.c ------------------------------------------------------------------------------ */

@@ -55,8 +55,20 @@ static const char plain_insert[] =
 /* The statements for $1, whose parameters have the types $2; $3 is plain_insert.  The name of the
  * table is looked up here, in the handler's search path. */
 static const char joined_sql[] =
-	"SELECT m[1], r.many, r.one, m[4] FROM pg_catalog.regexp_match($1, $3, 'i') AS m, "
-	"@.joined_rows(pg_catalog.to_regclass(m[2]), m[2], m[3], $2) AS r";
+	"SELECT m[1], r.many, r.one, m[4], f.changes, f.reads "
+	"FROM pg_catalog.regexp_match($1, $3, 'i') AS m, "
+	"@.joined_rows(pg_catalog.to_regclass(m[2]), m[2], m[3], $2) AS r, "
+	"@.join_footprint(pg_catalog.to_regclass(m[2])) AS f";
+
+static void read_oids(const char *array, struct buf *ret)
+{
+	for (const char *p = array; p != NULL && *p != '}' && p[1] != '}';) {
+		char *end;
+		const uint32_t oid = (uint32_t)strtoul(p + 1, &end, 10);
+		buf_add(ret, &oid, sizeof oid);
+		p = end;
+	}
+}
 
 /* NULL: there is none. */
 static char *statement_of(const struct db_result *res, size_t column)
@@ -92,6 +104,8 @@ enum rc joined_ask(struct joined *j, struct db_conn *db, const char *sql, struct
 		return err->rc;
 	j->many = statement_of(res, 1);
 	j->one = statement_of(res, 2);
+	read_oids(db_result_text(res, 0, 4), &j->changes);
+	read_oids(db_result_text(res, 0, 5), &j->reads);
 	if (j->many == NULL)
 		log_event(L_DEBUG, "not_joined",
 			LS("reason",
@@ -111,7 +125,24 @@ void joined_done(struct joined *j)
 	free(j->one);
 	free(j->many);
 	buf_done(&j->types);
+	buf_done(&j->changes);
+	buf_done(&j->reads);
 	*j = (struct joined){0};
+}
+
+static bool have_common(const struct buf *a, const struct buf *b)
+{
+	for (size_t i = 0; i < a->size; i += sizeof(uint32_t))
+		for (size_t k = 0; k < b->size; k += sizeof(uint32_t))
+			if (memcmp(a->data + i, b->data + k, sizeof(uint32_t)) == 0)
+				return true;
+	return false;
+}
+
+bool joined_commute(const struct joined *a, const struct joined *b)
+{
+	return a->many != NULL && b->many != NULL && !have_common(&a->changes, &b->changes) &&
+		!have_common(&a->changes, &b->reads) && !have_common(&a->reads, &b->changes);
 }
 
 /* ---- rows ------------------------------------------------------------------------------------ */

@@ -9,10 +9,11 @@
 
 /* What the server has said about one statement.  Begins as {0}. */
 struct joined {
-	char *many;        /* owned; it takes an array for each parameter.  NULL: there is none */
-	char *one;         /* owned; the same for one row.  NULL: there is none */
-	struct buf types;  /* uint32_t for each parameter */
-	uint64_t asked_ms; /* 0: never */
+	char *many;       /* owned; it takes an array for each parameter.  NULL: there is none */
+	char *one;        /* owned; the same for one row.  NULL: there is none */
+	struct buf types; /* uint32_t for each parameter */
+	struct buf changes, reads; /* uint32_t each: see join_footprint in sql/ */
+	uint64_t asked_ms;         /* 0: never */
 };
 
 /* Asks anew.  It takes two round trips, and nothing may be queued. */
@@ -20,11 +21,16 @@ enum rc joined_ask(
 	struct joined *j, struct db_conn *db, const char *sql, struct err *err) MUST_CHECK;
 void joined_done(struct joined *j);
 
+/* Whether both can be joined, and the order between a row of one and a row of the other changes
+ * nothing. */
+bool joined_commute(const struct joined *a, const struct joined *b);
+
 /* The parameters of one execution. */
 struct join_row {
 	size_t owner; /* the caller's */
 	uint32_t n;
 	const struct db_value *values;
+	uint32_t lane; /* the caller's */
 };
 
 /* Rows in their order.  Begins as {0}. */

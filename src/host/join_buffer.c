@@ -3,10 +3,14 @@
  *
  * A message's INSERT waits if the message has not used the session yet.  Those of the next messages
  * follow it, until the session is needed for something else.  Then they go as one statement,
- * without cleaning between the messages.  join.c says when that is correct. */
+ * without cleaning between the messages.  join.c says when that is correct.
+ *
+ * Messages with different INSERTs, as routes have them, wait in a lane for each statement, if the
+ * order between the lanes changes nothing. */
 #include "host/internal.h"
 
 #include "base/clock.h"
+#include "base/fd.h"
 
 enum {
 	ROW_BY_ROW_MS = 1000,  /* see is_row_by_row */
@@ -33,7 +37,7 @@ void join_buffer_reset(struct join_buffer *buffer)
 void join_buffer_enable(struct host *h)
 {
 	struct join_buffer *buffer = &h->join;
-	if (h->hooks.is_one_by_one || h->traits.uses_conn || h->hooks.trace != NULL)
+	if (h->hooks.is_one_by_one || h->plugin->traits.uses_conn || h->hooks.trace != NULL)
 		return;
 	if (db_isolation(h->db) != DB_READ_COMMITTED)
 		return; /* the snapshot would hide a change of the table */
@@ -53,7 +57,7 @@ static bool must_ask(const struct host *h, const struct joined *j)
  * than that only from about eight a second on.  Each use adds to a credit that runs down. */
 static bool is_frequent(const struct join_buffer *buffer)
 {
-	return buffer->statement->credit_until_ms >= buffer->now_ms + FREQUENT_MS;
+	return buffer->lanes[0]->credit_until_ms >= buffer->now_ms + FREQUENT_MS;
 }
 
 static void note_use(struct cached_text *statement, uint64_t now_ms)
@@ -69,14 +73,14 @@ static void note_use(struct cached_text *statement, uint64_t now_ms)
 static bool send_joined(struct host *h, size_t n, size_t each)
 {
 	struct join_buffer *buffer = &h->join;
-	struct joined *j = &buffer->statement->joined;
+	struct joined *j = &buffer->lanes[0]->joined;
 	struct err err;
 	enum rc rc = RC_OK;
 	handover_to_join(h);
 	if (must_ask(h, j)) {
 		if (queue_run(&h->calls.whole, NULL) != INBOXD_DONE)
 			return false;
-		rc = joined_ask(j, h->db, buffer->statement->text, &err);
+		rc = joined_ask(j, h->db, buffer->lanes[0]->text, &err);
 		db_queue_handler_limits(h->db, sharing_wait(&h->sharing, true));
 		queue_note_owner(h, h->calls.n);
 	}
@@ -91,6 +95,41 @@ static bool send_joined(struct host *h, size_t n, size_t each)
 		rc == RC_OK && row < buffer->rows.items + n; row += each) {
 		rc = joined_queue(j, h->db, row, each, &err);
 		queue_note_owner(h, each == n ? h->calls.n : row->owner);
+	}
+	if (rc != RC_OK)
+		queue_note_failure(h, h->calls.n, &err, true);
+	return true;
+}
+
+/* The same for the rows of several lanes, each with one statement. */
+static bool send_lanes(struct host *h, size_t n)
+{
+	struct join_buffer *buffer = &h->join;
+	AUTO(free) struct join_row *sorted = xmalloc(n * sizeof *sorted);
+	size_t begin[JOIN_LANES + 1] = {0}, k = 0;
+	struct err err;
+	enum rc rc = RC_OK;
+	for (size_t lane = 0; lane < buffer->n_lanes; begin[++lane] = k) {
+		for (size_t i = 0; i < n; i++)
+			if (buffer->rows.items[i].lane == lane)
+				sorted[k++] = buffer->rows.items[i];
+		const size_t size = k - begin[lane];
+		if (size != 0 &&
+			!joined_takes(
+				&buffer->lanes[lane]->joined, sorted + begin[lane], size, size))
+			return false;
+	}
+	handover_to_join(h);
+	h->queue.joined_ms = buffer->now_ms;
+	for (size_t i = 0; h->sharing.checks_constraints && i < n; i++)
+		handover_note_use(h, buffer->rows.items[i].owner, h->calls.n);
+	for (size_t lane = 0; rc == RC_OK && lane < buffer->n_lanes; lane++) {
+		const size_t size = begin[lane + 1] - begin[lane];
+		buffer->n_joined += size > 1 ? size : 0;
+		if (size != 0)
+			rc = joined_queue(&buffer->lanes[lane]->joined, h->db, sorted + begin[lane],
+				size, &err);
+		queue_note_owner(h, h->calls.n);
 	}
 	if (rc != RC_OK)
 		queue_note_failure(h, h->calls.n, &err, true);
@@ -113,15 +152,53 @@ void join_buffer_send(struct host *h, size_t next)
 	size_t each = is_row_by_row(h) ? 1 : n;
 	bool may_pay = n != 0 &&
 		(each > 1 || (is_frequent(buffer) && h->consumer->database->prepared_statements));
-	for (size_t i = may_pay && send_joined(h, n, each) ? n : 0; i < buffer->rows.n; i++) {
+	const bool are_sent = buffer->n_lanes > 1 ? n != 0 && send_lanes(h, n)
+						  : may_pay && send_joined(h, n, each);
+	for (size_t i = are_sent ? n : 0; i < buffer->rows.n; i++) {
 		const struct join_row *row = &buffer->rows.items[i];
+		const struct cached_text *statement = buffer->lanes[row->lane];
 		handover_to(&h->calls.each[row->owner]);
-		if (db_queue_handlers(h->db, buffer->statement->text, buffer->statement->has_types,
-			    row->n, row->values, &err) != RC_OK)
+		if (db_queue_handlers(h->db, statement->text, statement->has_types, row->n,
+			    row->values, &err) != RC_OK)
 			queue_note_failure(h, row->owner, &err, true);
 		queue_note_owner(h, row->owner);
 	}
 	join_rows_clear(&buffer->rows);
+}
+
+/* n_lanes: it has none yet. */
+static size_t lane_of(const struct join_buffer *buffer, const struct cached_text *statement)
+{
+	size_t lane = 0;
+	while (lane < buffer->n_lanes && buffer->lanes[lane] != statement)
+		lane++;
+	return lane;
+}
+
+static bool may_add_lane(const struct host *h, const struct cached_text *statement)
+{
+	const struct join_buffer *buffer = &h->join;
+	bool may = buffer->n_lanes < JOIN_LANES && !is_row_by_row(h) &&
+		!must_ask(h, &statement->joined);
+	for (size_t i = 0; may && i < buffer->n_lanes; i++)
+		may = !must_ask(h, &buffer->lanes[i]->joined) &&
+			joined_commute(&buffer->lanes[i]->joined, &statement->joined);
+	return may;
+}
+
+/* The rows of one message stay in one lane, and so in their order. */
+void join_buffer_make_way(struct inboxd_call *call, const struct cached_text *statement)
+{
+	struct host *h = call->host;
+	const struct join_buffer *buffer = &h->join;
+	if (buffer->rows.n == 0)
+		return;
+	const struct join_row *last = &buffer->rows.items[buffer->rows.n - 1];
+	if (buffer->lanes[last->lane] == statement)
+		return;
+	if (last->owner >= call->index ||
+		(lane_of(buffer, statement) == buffer->n_lanes && !may_add_lane(h, statement)))
+		join_buffer_send(h, call->index);
 }
 
 bool join_buffer_add(struct inboxd_call *call, struct cached_text *statement, uint32_t n,
@@ -130,13 +207,18 @@ bool join_buffer_add(struct inboxd_call *call, struct cached_text *statement, ui
 	struct host *h = call->host;
 	struct join_buffer *buffer = &h->join;
 	if (!buffer->is_on || !statement->is_insert || !call_has_message(call) ||
-		h->handover.is_dirty || h->queue.failure.is_set ||
+		needs_plain_forms(call) || h->handover.is_dirty || h->queue.failure.is_set ||
 		(buffer->rows.n == 0 && h->handover.last_user == call->index) ||
 		(statement->joined.many == NULL && !must_ask(h, &statement->joined)))
 		return false;
-	buffer->statement = statement;
+	if (buffer->rows.n == 0)
+		buffer->n_lanes = 0;
+	const size_t lane = lane_of(buffer, statement);
+	buffer->lanes[lane] = statement;
+	buffer->n_lanes += lane == buffer->n_lanes;
 	note_use(statement, buffer->now_ms);
-	return join_rows_add(&buffer->rows, (struct join_row){call->index, n, values});
+	return join_rows_add(
+		&buffer->rows, (struct join_row){call->index, n, values, (uint32_t)lane});
 }
 
 bool host_has_waiting(const struct host *h)

@@ -27,7 +27,7 @@ static enum rc run_perform(struct host *h, struct effect *effect, struct err *er
 	timer_t timer = arm_deadline(effect->kill_at_ms); /* 0 arms nothing */
 	effect->is_called = true;
 	h->entry.lease_until_ms = effect->until_ms;
-	enum rc rc = entry_run(h, ENTRY_HANDLE, h->handler->perform, call, err);
+	enum rc rc = entry_run(h, ENTRY_HANDLE, h->plugin->handler->perform, call, err);
 	h->entry.lease_until_ms = 0;
 	(void)timer_delete(timer);
 	FAULT("performed");
@@ -43,12 +43,12 @@ static enum rc run_perform(struct host *h, struct effect *effect, struct err *er
 static enum rc run_reconcile(struct host *h, struct effect *effect, struct err *err)
 {
 	struct inboxd_call *call = &h->calls.each[0];
-	if (!h->traits.has_reconcile)
+	if (!h->plugin->traits.has_reconcile)
 		return judge_fail_call(call, HOST_REJECT,
 			"an earlier attempt ended without an outcome, and the handler has no "
 			"reconcile",
 			err);
-	enum rc rc = entry_run(h, ENTRY_HANDLE, h->handler->reconcile, call, err);
+	enum rc rc = entry_run(h, ENTRY_HANDLE, h->plugin->handler->reconcile, call, err);
 	FAULT("reconciled");
 	if (call->item->is_again)
 		effect->state = EFFECT_NONE;
@@ -74,7 +74,7 @@ enum rc host_perform(struct host *h, struct host_item *item, struct effect *effe
 		effect_set_done(effect, item->result, item->content_type);
 	if (rc == RC_OK) {
 		(void)entry_announce(h);
-		rc = entry_run(h, ENTRY_HANDLE, h->handler->handle, &h->calls.each[0], err);
+		rc = entry_run(h, ENTRY_HANDLE, h->plugin->handler->handle, &h->calls.each[0], err);
 	}
 	item->is_again = item->is_again && effect->state == EFFECT_NONE && !effect->is_called;
 	*ret = entry_report(h);

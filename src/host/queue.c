@@ -15,7 +15,7 @@ void queue_note_failure(struct host *h, size_t index, struct err *err, bool is_f
 		is_final = true;
 	/* The option retry.sqlstates decides first, unless the session is lost.  check has none. */
 	else if (err->sqlstate[0] != '\0' && h->db != NULL && db_tx_state(h->db) != DB_TX_LOST)
-		err->rc = db_error_class_of(h->consumer, err->sqlstate, err->rc);
+		err->rc = db_error_class_of(route_of(h, index), err->sqlstate, err->rc);
 	bool is_unavailable = err->rc == RC_UNAVAILABLE;
 	if (h->queue.joined_ms != 0 && is_final && index == h->calls.n)
 		h->queue.join_failed_ms = h->queue.joined_ms;

@@ -19,7 +19,7 @@ static enum db_catching catching_of(const struct host *h)
 
 const char *host_why_alone(const struct host *h)
 {
-	if (h->traits.holds_transaction)
+	if (h->plugin->traits.holds_transaction)
 		return NULL;
 	if (db_catalog(h->db)->is_ambiguous)
 		return "a constraint that is DEFERRABLE INITIALLY IMMEDIATE has the name of one "
@@ -38,7 +38,7 @@ void sharing_begin(struct host *h)
 	struct sharing *s = &h->sharing;
 	*s = (struct sharing){.catching = s->catching,
 		.interleaves = s->interleaves,
-		.is_on = h->calls.n > 1 && !h->traits.holds_transaction};
+		.is_on = h->calls.n > 1 && !h->plugin->traits.holds_transaction};
 	if (!s->is_on)
 		return;
 	s->checks_constraints = db_catalog(h->db)->has_deferrable;

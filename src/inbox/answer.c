@@ -10,7 +10,7 @@ static void queue_answer(struct inbox *x, const struct claim *c)
 	static const char sql[] = "SELECT @.write_answer($1, $2, $3, $4, $5, $6, $7, $8)";
 	AUTO(buf) struct buf json = {0};
 	bool is_stored = inbox_decides(x) && c->key.size != 0;
-	if (c->props->value[PROP_REPLY_TO].size == 0)
+	if (c->props == NULL || c->props->value[PROP_REPLY_TO].size == 0)
 		return;
 	cause_add_json(&json,
 		&(struct cause){.consumer = x->consumer->identity,

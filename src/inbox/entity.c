@@ -16,10 +16,11 @@ static void queue_entities(struct inbox *x, struct tx *tx, struct db_result **re
 	AUTO(array) struct array entities = {.type = ARRAY_BYTEA};
 	AUTO(array) struct array locks = {.type = ARRAY_INT8};
 	for (size_t i = 0; i < tx->n; i++)
-		tx->claims[i].entity->row = SIZE_MAX;
+		if (tx->claims[i].entity != NULL) /* a message that is ignored has none */
+			tx->claims[i].entity->row = SIZE_MAX;
 	for (size_t i = 0; i < tx->n; i++) {
 		struct entity *e = tx->claims[i].entity;
-		if (e->row != SIZE_MAX)
+		if (e == NULL || e->row != SIZE_MAX)
 			continue;
 		e->row = entities.n;
 		array_add_bytea(&entities, buf_bytes(&e->name));
@@ -37,6 +38,8 @@ static void read_entities(struct inbox *x, struct tx *tx, const struct db_result
 	(void)x;
 	for (size_t i = 0; i < tx->n; i++) {
 		struct entity *e = tx->claims[i].entity;
+		if (e == NULL)
+			continue;
 		bool has_version = db_result_value(res, e->row, 1).data != NULL;
 		e->state = (enum entity_state)db_result_int(res, e->row, 0);
 		e->committed = has_version ? db_result_int(res, e->row, 1) : VERSION_NONE;
@@ -56,7 +59,7 @@ static void queue_versions(struct inbox *x, struct tx *tx, struct db_result **re
 	(void)ret;
 	for (size_t i = 0; i < tx->n; i++) {
 		struct entity *e = tx->claims[i].entity;
-		if (e->version == e->committed)
+		if (e == NULL || e->version == e->committed)
 			continue;
 		e->committed = e->version; /* each entity once */
 		array_add_bytea(&entities, buf_bytes(&e->name));

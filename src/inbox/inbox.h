@@ -135,6 +135,7 @@ struct park {
 	struct bytes fingerprint;
 	struct bytes entity; /* that it holds back; absent: none */
 	struct offsets offsets;
+	const char *route; /* or the value that has none; NULL: nothing is known */
 	enum park_state state;
 	enum park_reason reason;
 	const char *detail;
@@ -187,6 +188,7 @@ struct due {
 	struct message message;
 	enum park_state state;              /* as in the row now */
 	struct bytes reason, detail;        /* likewise */
+	struct bytes route;                 /* likewise */
 	bool must_be_alone;                 /* not taken: see inbox_take_due */
 	struct db_result *result;           /* owned; the rest is borrowed from it */
 };
@@ -225,9 +227,14 @@ enum rc inbox_adopt_key(struct inbox *x, int64_t parked, int64_t token, struct b
 enum rc inbox_give_back(struct inbox *x, int64_t parked, int64_t token, uint64_t delay_ms,
 	bool is_lost, struct err *err) MUST_CHECK;
 
+/* The route of a parked message; the consumer itself if none is known. */
+enum rc inbox_find_route(struct inbox *x, int64_t parked, const struct config_consumer **ret,
+	struct err *err) MUST_CHECK;
+
 /* Counts, once, that a worker died while it ran this retry.  PARK_BUSY: ask again later. */
-enum rc inbox_count_crash(struct inbox *x, int64_t parked, int64_t token, enum park_reason reason,
-	const char *detail, enum park_outcome *ret, struct err *err) MUST_CHECK;
+enum rc inbox_count_crash(struct inbox *x, const struct config_consumer *route, int64_t parked,
+	int64_t token, enum park_reason reason, const char *detail, enum park_outcome *ret,
+	struct err *err) MUST_CHECK;
 
 /* How many attempts a message may have in all.  Pure. */
 uint32_t retry_attempts_max(const struct config_consumer *c);

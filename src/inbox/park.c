@@ -5,6 +5,7 @@
 
 #include "base/fault.h"
 #include "base/fd.h"
+#include "config/route.h"
 #include "inbox/stream.h"
 
 static enum rc read_outcome(
@@ -65,6 +66,9 @@ static void queue_park(struct inbox *x, const struct park *p, bool has_body, str
 		VALUE_INT(inbox_decides(x)),
 		value_key(p->entity),
 	};
+	if (config_has_routes(x->consumer))
+		inbox_queue(x, "SELECT pg_catalog.set_config('inboxd.route', $1, true)",
+			VALUES(value_text(p->route != NULL ? p->route : "")), NULL);
 	inbox_queue(x, sql, sizeof args / sizeof args[0], args, ret);
 }
 

@@ -6,6 +6,7 @@
 #include "base/fault.h"
 #include "base/fd.h"
 #include "base/utf8.h"
+#include "config/route.h"
 
 #include <assert.h>
 
@@ -53,7 +54,7 @@ static const char take_due_sql[] =
 	"CASE WHEN d.state = 'waiting' THEN coalesce(d.body, @.parked_body(d.id)) END, "
 	"d.state, d.reason, CASE WHEN d.sqlstate = '' THEN d.detail "
 	"ELSE 'SQLSTATE '::text || d.sqlstate END, d.losses, "
-	"d.state = 'waiting' AND d.next_at <= pg_catalog.clock_timestamp() "
+	"d.state = 'waiting' AND d.next_at <= pg_catalog.clock_timestamp(), d.route "
 	"FROM @.take_due($1::integer, $2::integer, $3::integer, $4::bigint, $5::bigint, "
 	"$6::boolean, $7::boolean) d";
 
@@ -81,8 +82,19 @@ static void read_due(struct due *d, struct db_result *res, size_t row)
 		.detail = db_result_value(res, row, 13),
 		.losses = (uint32_t)db_result_int(res, row, 14),
 		.must_be_alone = db_result_int(res, row, 15) != 0,
+		.route = db_result_value(res, row, 16),
 		.result = res,
 	};
+}
+
+/* A route's own limit holds when an attempt has failed. */
+static uint32_t attempts_of_any_route(const struct config_consumer *c)
+{
+	uint32_t most = retry_attempts_max(c);
+	for (size_t i = 0; i < c->n_routes; i++)
+		if (retry_attempts_max(c->routes[i]) > most)
+			most = retry_attempts_max(c->routes[i]);
+	return most;
 }
 
 enum rc inbox_take_due(struct inbox *x, uint64_t lease_ms, bool is_alone,
@@ -90,7 +102,7 @@ enum rc inbox_take_due(struct inbox *x, uint64_t lease_ms, bool is_alone,
 	struct err *err)
 {
 	const struct config_consumer *c = x->consumer;
-	const struct db_value args[] = {VALUE_INT(x->id), VALUE_INT(retry_attempts_max(c)),
+	const struct db_value args[] = {VALUE_INT(x->id), VALUE_INT(attempts_of_any_route(c)),
 		VALUE_INT(c->crash_limit), VALUE_INT(lease_ms), VALUE_INT(c->max_message_bytes),
 		VALUE_INT(is_alone), VALUE_INT(inbox_decides(x))};
 	struct db_result *res = NULL;
@@ -194,10 +206,26 @@ enum rc inbox_give_back(struct inbox *x, int64_t parked, int64_t token, uint64_t
 	return inbox_wait(x, "giving an attempt back", err);
 }
 
-enum rc inbox_count_crash(struct inbox *x, int64_t parked, int64_t token, enum park_reason reason,
-	const char *detail, enum park_outcome *ret, struct err *err)
+enum rc inbox_find_route(
+	struct inbox *x, int64_t parked, const struct config_consumer **ret, struct err *err)
 {
-	const struct config_consumer *c = x->consumer;
+	AUTO(result) struct db_result *res = NULL;
+	*ret = x->consumer;
+	if (!config_has_routes(x->consumer))
+		return RC_OK;
+	inbox_send(x, END_QUICK, "SELECT (SELECT route FROM @.parked WHERE id = $1::bigint)",
+		VALUES(VALUE_INT(parked)), &res);
+	if (inbox_wait(x, "looking for the route of a parked message", err) != RC_OK)
+		return err->rc;
+	*ret = route_named(x->consumer, db_result_value(res, 0, 0));
+	return RC_OK;
+}
+
+enum rc inbox_count_crash(struct inbox *x, const struct config_consumer *route, int64_t parked,
+	int64_t token, enum park_reason reason, const char *detail, enum park_outcome *ret,
+	struct err *err)
+{
+	const struct config_consumer *c = route;
 	const struct db_value args[] = {VALUE_INT(parked), VALUE_INT(token),
 		value_text(park_reason_name(reason)), value_text(detail),
 		VALUE_INT(retry_attempts_max(c)), VALUE_INT(c->crash_limit),

@@ -35,7 +35,7 @@ struct entity {
 struct claim {
 	struct bytes key; /* empty: CLAIM_UNKEYED */
 	struct bytes fingerprint;
-	const struct props *props; /* of the message, for its answer */
+	const struct props *props; /* of the message, for its answer; NULL: it gets none */
 	struct bytes started;      /* key of its row in `started`; empty: it has none */
 	struct entity *entity;     /* NULL: the consumer has no order */
 	void *owner;               /* the caller's */

@@ -73,6 +73,8 @@ enum outcome {
 	OUTCOME_BEHIND,     /* the message is parked behind an older one of its entity */
 	OUTCOME_SET_BACK,   /* the message is parked, because the other side stays busy */
 	OUTCOME_DELAYED,    /* the message is parked until its time */
+	OUTCOME_UNROUTED,   /* the message is parked, because it has no route */
+	OUTCOME_IGNORED,    /* by its route; only the offset of a stream is committed */
 	OUTCOME_PARKED_DUE, /* the message is parked, due now, before it ran */
 	/* The delivery is offered again: */
 	OUTCOME_BUSY,     /* later: another transaction has its key */
@@ -111,6 +113,7 @@ uint64_t loss_delay_ms(uint32_t losses);
 	X(PARK_HELD_BACK, "held_back")           \
 	X(PARK_BEHIND, "behind")                 \
 	X(PARK_NOT_BEFORE, "not_before")         \
+	X(PARK_NO_ROUTE, "no_route")             \
 	X(PARK_NO_REASON, "") /* the function park finds one, if it parks */
 
 enum park_reason {

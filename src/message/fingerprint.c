@@ -86,6 +86,10 @@ bool fingerprint_compute(const struct key_rule *rule, const struct source_messag
 	struct buf *ret, struct err *err)
 {
 	uint8_t hash[HASH_SIZE];
+	if (rule->none && rule->kind != NULL) {
+		buf_add(ret, (const uint8_t[FINGERPRINT_SIZE]){0}, FINGERPRINT_SIZE);
+		add_kind(rule->kind, sm, ret);
+	}
 	if (rule->none)
 		return true;
 	if (!hash_content(rule, sm, SOURCE_BODY, ret, hash, err))

@@ -19,6 +19,7 @@
  * Two parts may follow.  If the body counts and was sent encoded: the first 8 bytes of the hash
  * that the decoded body gives.  Then, for a consumer with routes: a byte of the hash of the source
  * that chooses them, and three of the hash of its value.  All sizes differ, and are below 32.
+ * With routes, the fingerprint `none` is zeros and that last part.
  *
  * Keys and fingerprints are stored, and hashes cannot be converted.  So a consumer keeps the form
  * that it began with.  In KEY_FORM_FIRST a length in a list is a u16, or 0xffff and a u64; and a
@@ -92,7 +93,8 @@ enum key_result {
 enum key_result key_extract(const struct key_rule *rule, const struct source_message *sm,
 	struct buf *ret_key, struct err *err);
 
-/* Appends the fingerprint; nothing for `none`.  false with err: a field cannot be used. */
+/* Appends the fingerprint; nothing for `none` without routes.  false with err: a field cannot be
+ * used. */
 bool fingerprint_compute(const struct key_rule *rule, const struct source_message *sm,
 	struct buf *ret, struct err *err);
 

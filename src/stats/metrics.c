@@ -7,7 +7,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { SERIES_MAX = 15 };
+enum { SERIES_MAX = 16 };
 
 /* A metric that is made from counters: one sample for each series and each place of the role. */
 struct family {
@@ -29,7 +29,7 @@ static const struct family families[] = {
 			{"unresolved", STATS_BIT(unresolved)}, {"stale", STATS_BIT(stale)},
 			{"behind", STATS_BIT(behind)}, {"retried", STATS_BIT(retried)},
 			{"crashed", STATS_BIT(crashed)}, {"timed_out", STATS_BIT(timed_out)},
-			{"delayed", STATS_BIT(delayed)}}},
+			{"delayed", STATS_BIT(delayed)}, {"ignored", STATS_BIT(ignored)}}},
 	{"inboxd_duplicates_total", "counter", "Copies of messages whose work was done already.",
 		STATS_CONSUMER, "cause",
 		{{"redelivered", STATS_BIT(duplicates_redelivered)},
@@ -114,11 +114,55 @@ static void add_head(struct buf *out, const char *name, const char *type, const 
 	buf_addf(out, "# HELP %s %s\n# TYPE %s %s\n", name, help, name, type);
 }
 
+static void add_label_value(struct buf *out, const char *text)
+{
+	for (const char *p = text; *p != '\0'; p++) {
+		if (strchr("\\\"\n", *p) != NULL)
+			buf_add_byte(out, '\\');
+		buf_add_byte(out, *p == '\n' ? 'n' : (uint8_t)*p);
+	}
+}
+
+static uint64_t sum_of_route(const struct stats_route *r, uint64_t counters)
+{
+	uint64_t total = 0;
+	for (; counters != 0; counters &= counters - 1)
+		total += atomic_load(&r->counter[__builtin_ctzll(counters)]);
+	return total;
+}
+
+/* The samples of a consumer's routes stand in place of its own.  False: it has none. */
+static bool add_routes(
+	struct buf *out, const struct stats *s, const char *consumer, const struct family *f)
+{
+	const size_t before = out->size;
+	for (const struct stats_route *r = s->route; r < s->route + STATS_ROUTES; r++) {
+		if (!stats_route_is_of(r, consumer))
+			continue;
+		for (const struct series *series = f->series; series->counters != 0; series++) {
+			buf_addf(out, "%s{consumer=\"%s\",%s=\"%s\",route=\"", f->name, consumer,
+				f->by, series->value);
+			add_label_value(out, r->name);
+			buf_addf(out, "\"} %" PRIu64 "\n", sum_of_route(r, series->counters));
+		}
+	}
+	return out->size != before;
+}
+
+static bool is_kept_by_route(const struct family *f)
+{
+	bool is_kept = f->role == STATS_CONSUMER && f->by != NULL;
+	for (const struct series *series = f->series; series->counters != 0; series++)
+		is_kept = is_kept && series->counters >> STATS_ROUTE_COUNT == 0;
+	return is_kept;
+}
+
 static void add_family(struct buf *out, const struct stats *s, const struct family *f)
 {
 	add_head(out, f->name, f->type, f->help);
 	for (const struct stats_slot *place = s->slot; place < s->slot + STATS_SLOTS; place++) {
-		if (atomic_load(&place->role) != f->role)
+		if (atomic_load(&place->role) != f->role ||
+			(is_kept_by_route(f) && add_routes(out, s, place->name, f)))
 			continue;
 		for (const struct series *series = f->series; series->counters != 0; series++) {
 			uint64_t value = stats_sum(s, place, series->counters);

@@ -6,6 +6,7 @@
 #ifndef INBOXD_STATS_STATS_H
 #define INBOXD_STATS_STATS_H
 
+#include "base/buf.h"
 #include "base/err.h"
 
 #include <inttypes.h>
@@ -16,6 +17,7 @@
 #define STATS_MAGIC UINT32_C(0x696e6278)
 #define STATS_VERSION 12
 #define STATS_SLOTS 1024
+#define STATS_ROUTES 1024
 #define STATS_NAME_MAX 128
 #define STATS_TEXT_MAX 512
 #define STATS_UNKNOWN UINT64_MAX /* a gauge that has no value now */
@@ -42,25 +44,28 @@ enum stats_counter {
 	STATS_mismatches,             /* parked: the key is known with other content */
 	STATS_rejected,               /* parked: no usable key, too large or undecodable */
 	STATS_failed,                 /* parked as failed by the handler */
-	STATS_unresolved,       /* parked: nobody knows whether the effect outside has happened */
-	STATS_stale,            /* skipped: the entity has a newer version */
-	STATS_behind,           /* parked behind an older message of the entity */
-	STATS_delayed,          /* parked until the time of not_before */
-	STATS_same_version,     /* of the stale ones: the entity has this very version */
-	STATS_retried,          /* parked until the next attempt */
-	STATS_crashed,          /* attempts that ended with their worker or session */
-	STATS_timed_out,        /* attempts that took too long */
-	STATS_unprotected,      /* attempts whose work did not go through the transaction */
-	STATS_warned,           /* done, with a warning of the handler */
-	STATS_joined_rows,      /* committed, of statements that inserted several rows */
-	STATS_batch_failures,   /* batches that were rolled back and run again */
-	STATS_delivered,        /* deliveries received */
-	STATS_acked,            /* deliveries acknowledged */
-	STATS_dropped_outcomes, /* outcomes of deliveries of an earlier connection */
-	STATS_pauses,           /* times that the consumer paused */
-	STATS_connects,         /* connections opened */
-	STATS_restarts,         /* times that the process was started again after a failure */
-	STATS_recycled,         /* times that a worker was replaced: see worker.recycle_after */
+	STATS_unresolved,   /* parked: nobody knows whether the effect outside has happened */
+	STATS_stale,        /* skipped: the entity has a newer version */
+	STATS_behind,       /* parked behind an older message of the entity */
+	STATS_delayed,      /* parked until the time of not_before */
+	STATS_same_version, /* of the stale ones: the entity has this very version */
+	STATS_retried,      /* parked until the next attempt */
+	STATS_crashed,      /* attempts that ended with their worker or session */
+	STATS_timed_out,    /* attempts that took too long */
+	STATS_ignored,      /* by their route */
+	STATS_ROUTE_COUNT,  /* the counters above are also kept for each route */
+	STATS_unprotected =
+		STATS_ROUTE_COUNT, /* attempts whose work did not go through the transaction */
+	STATS_warned,              /* done, with a warning of the handler */
+	STATS_joined_rows,         /* committed, of statements that inserted several rows */
+	STATS_batch_failures,      /* batches that were rolled back and run again */
+	STATS_delivered,           /* deliveries received */
+	STATS_acked,               /* deliveries acknowledged */
+	STATS_dropped_outcomes,    /* outcomes of deliveries of an earlier connection */
+	STATS_pauses,              /* times that the consumer paused */
+	STATS_connects,            /* connections opened */
+	STATS_restarts,            /* times that the process was started again after a failure */
+	STATS_recycled,            /* times that a worker was replaced: see worker.recycle_after */
 	STATS_near_limit,     /* messages parked before they ran, near the queue's delivery limit */
 	STATS_breaker_opened, /* times that messages parked in a row paused the consumer */
 	STATS_held_back,      /* times that a handler has asked to hold back its consumer */
@@ -179,6 +184,13 @@ struct stats_slot {
 	char error[STATS_TEXT_MAX];   /* the last one, also when it is over */
 };
 
+/* Of all workers of a consumer.  The name "" is for messages without a route. */
+struct stats_route {
+	_Atomic bool is_taken;
+	char consumer[64], name[256]; /* written before that */
+	_Atomic uint64_t counter[STATS_ROUTE_COUNT];
+};
+
 struct stats {
 	uint32_t magic, version;
 	uint64_t life; /* random: a daemon that is started again has another one */
@@ -186,6 +198,7 @@ struct stats {
 		alone;     /* number of the slot, from 1, whose worker is to run alone; 0: none */
 	char config[1024]; /* the supervisor's file; written before it has a slot */
 	struct stats_slot slot[STATS_SLOTS];
+	struct stats_route route[STATS_ROUTES];
 };
 
 /* Makes an empty map: the file `stats` in a directory, where `inboxctl status` finds it, or
@@ -205,6 +218,16 @@ struct stats_slot *stats_slot_take(
 void stats_slot_release(struct stats_slot *slot);
 /* Adds all counters and histograms of another slot, but no gauges. */
 void stats_add_all(struct stats_slot *slot, const struct stats_slot *other);
+
+/* For the supervisor: a consumer has these routes from now on, each name with a NUL.  Those that it
+ * had before keep their counters. */
+void stats_routes_set(struct stats *s, const char *consumer, struct bytes names);
+/* NULL: there was no room for it. */
+struct stats_route *stats_route_find(struct stats *s, const char *consumer, const char *name);
+static inline bool stats_route_is_of(const struct stats_route *r, const char *consumer)
+{
+	return atomic_load(&r->is_taken) && strcmp(r->consumer, consumer) == 0;
+}
 
 /* Whether a slot counts for a place: the place's own, and for a consumer those of its workers. */
 bool stats_belongs_to(const struct stats_slot *slot, const struct stats_slot *place);

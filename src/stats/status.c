@@ -188,7 +188,7 @@ static void add_consumer(
 	" reason next last_error last_error_at #workers #workers_running #batch_ms #unkeyed "      \
 	"#redelivered #republished #concurrent #mismatches #rejected #failed #retried #crashed "   \
 	"#timed_out #forgotten #unresolved #stale #behind #sent #postponed #unprotected #warnings" \
-	" #delayed"
+	" #delayed #ignored"
 
 /* What only JSON has in its rows. */
 static void add_details(struct table *t, const struct stats *s, const struct consumer *c)
@@ -199,7 +199,7 @@ static void add_details(struct table *t, const struct stats *s, const struct con
 		STATS_BIT(failed), STATS_BIT(retried), STATS_BIT(crashed), STATS_BIT(timed_out),
 		STATS_BIT(forgotten), STATS_BIT(unresolved), STATS_BIT(stale), STATS_BIT(behind),
 		STATS_BIT(published), STATS_BIT(publish_failed), STATS_BIT(unprotected),
-		STATS_BIT(warned), STATS_BIT(parked_delayed)};
+		STATS_BIT(warned), STATS_BIT(parked_delayed), STATS_BIT(ignored)};
 	add_text(t, c->reason);
 	add_text(t, c->next);
 	add_text(t, c->failed->error);

@@ -34,9 +34,17 @@ static struct spans spans_of(const struct role_start *s)
 
 static int run_worker(const struct role_start *s)
 {
-	struct handler_copy handler = {.fd = ROLE_HANDLER_FD};
-	(void)snprintf(handler.file.path, sizeof handler.file.path, "%s", s->handler);
-	return worker_main(s->consumer, &handler, ROLE_CHANNEL_FD, ROLE_WAKE_FD, spans_of(s),
+	struct handler_copies copies = {0};
+	for (size_t i = 0; i < s->consumer->n_routes; i++) {
+		const struct config_consumer *route = s->consumer->routes[i];
+		struct handler_copy copy = {.fd = role_handler_fd(copies.n)};
+		if (!route_owns_file(s->consumer, route))
+			continue;
+		(void)snprintf(copy.file.path, sizeof copy.file.path, "%s",
+			copies.n == 0 ? s->handler : route->handler);
+		handler_copies_add(&copies, &copy);
+	}
+	return worker_main(s->consumer, &copies, ROLE_CHANNEL_FD, ROLE_WAKE_FD, spans_of(s),
 		s->stats, s->slot);
 }
 

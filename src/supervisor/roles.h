@@ -4,7 +4,7 @@
 #define INBOXD_SUPERVISOR_ROLES_H
 
 #include "stats/stats.h"
-#include "config/config.h"
+#include "config/route.h"
 
 /* Descriptors that a process is started with. */
 enum role_fd {
@@ -14,14 +14,20 @@ enum role_fd {
 	ROLE_WAKE_FD,    /* an eventfd: workers write when something is to be published */
 	ROLE_HANDLER_FD, /* workers only */
 	ROLE_SPANS_FD,   /* see ipc/span.h; only with traces */
-	ROLE_FD_END,
+	ROLE_MORE_HANDLERS_FD,
+	ROLE_FD_END = ROLE_MORE_HANDLERS_FD + ROUTE_FILES_MAX - 1,
 };
+
+static inline int role_handler_fd(size_t file)
+{
+	return file == 0 ? ROLE_HANDLER_FD : ROLE_MORE_HANDLERS_FD + (int)file - 1;
+}
 
 /* What a process of a role runs with. */
 struct role_start {
 	const struct config *config;            /* its part */
 	const struct config_consumer *consumer; /* NULL: it belongs to none */
-	const char *handler;                    /* path of a worker's handler */
+	const char *handler;                    /* path of a worker's first handler */
 	struct stats *stats;
 	struct stats_slot *slot; /* its own */
 };

@@ -76,9 +76,10 @@ static uint64_t longest_connecting_ms(const struct config *config)
 static enum rc take_workers_files(struct unit *u, const struct config *config,
 	const struct config_consumer *consumer, struct err *err)
 {
-	if (handler_copy_take(&config->handler_directories, consumer->handler,
-		    config->runtime_directory, &u->handler, err) != RC_OK)
+	if (handler_copies_take(config, consumer, &u->handlers, err) != RC_OK)
 		return err->rc;
+	for (size_t i = 0; config_has_routes(consumer) && i < consumer->n_routes; i++)
+		buf_addf(&u->routes, "%s%c", consumer->routes[i]->as_route.name, 0);
 	return add_config(u, config, role_find("worker"), &u->config_fds[1], err);
 }
 
@@ -94,12 +95,15 @@ static void init_process(struct unit *u, struct process *p, const struct config 
 			.unit = u->name,
 			.index = is_worker ? (uint32_t)(p - u->workers) : 0,
 			.fds = {-1, u->config_fds[is_worker], u->host->stats_fd, u->host->wake_fd,
-				is_worker ? u->handler.fd : -1,
+				is_worker ? u->handlers.each[0].fd : -1,
 				config->traces.enabled ? spans_fd : -1},
-			.handler = is_worker ? u->handler.file.path : NULL,
+			.handler = is_worker ? u->handlers.each[0].file.path : NULL,
 			.environment = child_environment(role, &config->env_used),
 			.memory_limit = is_worker ? u->memory_limit : 0},
 	};
+	for (size_t i = 1; i < ROUTE_FILES_MAX; i++)
+		p->spec.fds[role_handler_fd(i) - ROLE_CHANNEL_FD] =
+			is_worker && i < u->handlers.n ? u->handlers.each[i].fd : -1;
 }
 
 struct unit *unit_new(const struct unit_host *host, const struct config *config,
@@ -109,7 +113,7 @@ struct unit *unit_new(const struct unit_host *host, const struct config *config,
 	struct unit *u = xcalloc(1, sizeof *u);
 	u->host = host;
 	u->name = xstrdup(name);
-	u->config_fds[0] = u->config_fds[1] = u->control_fd = u->handler.fd = -1;
+	u->config_fds[0] = u->config_fds[1] = u->control_fd = -1;
 	u->stuck_limit_ms = lead->stuck_ms + 2 * longest_connecting_ms(config);
 	if (add_config(u, config, lead, &u->config_fds[0], &err) != RC_OK ||
 		(consumer != NULL && take_workers_files(u, config, consumer, &err) != RC_OK)) {
@@ -160,7 +164,8 @@ void unit_free(struct unit *u)
 	auto_fd(&u->config_fds[0]);
 	auto_fd(&u->config_fds[1]);
 	auto_fd(&u->control_fd);
-	handler_copy_done(&u->handler);
+	handler_copies_done(&u->handlers);
+	buf_done(&u->routes);
 	free(u->lead);
 	free(u->name);
 	free(u);
@@ -169,7 +174,7 @@ void unit_free(struct unit *u)
 bool unit_equals(const struct unit *a, const struct unit *b)
 {
 	return bytes_equal(buf_bytes(&a->config), buf_bytes(&b->config)) &&
-		handler_file_equal(&a->handler.file, &b->handler.file);
+		handler_copies_equal(&a->handlers, &b->handlers);
 }
 
 /* ---- the end of a process ------------------------------------------------------------------- */
@@ -338,6 +343,8 @@ static enum rc start_process(struct process *p, int channel_fd, struct err *err)
 	if (p->slot == NULL)
 		return err_set(err, RC_FATAL, "more processes than there are counters for (%d)",
 			STATS_SLOTS);
+	if (p->life == 0 && spec->role->counters == STATS_CONSUMER)
+		stats_routes_set(p->unit->host->stats, spec->unit, buf_bytes(&p->unit->routes));
 	if (child_start(spec, &p->pid, err) != RC_OK)
 		return err->rc;
 	FAULT("child-started");

@@ -6,7 +6,7 @@
 
 #include "base/backoff.h"
 #include "stats/stats.h"
-#include "host/loader.h"
+#include "host/handlers.h"
 #include "supervisor/child.h"
 
 #include <signal.h>
@@ -47,7 +47,8 @@ struct unit {
 	char *name;
 	struct buf config;           /* the configurations of leader and workers, with secrets */
 	int config_fds[2];           /* the same as files: of the leader, of the workers */
-	struct handler_copy handler; /* workers load this copy even if the file has changed */
+	struct handler_copies handlers; /* workers load these even if the files have changed */
+	struct buf routes;              /* their names, each with a NUL */
 	uint64_t memory_limit;       /* bytes that a worker may use while its handler runs */
 	uint64_t stuck_limit_ms;     /* a leader without progress for this time is killed */
 	int control_fd;              /* our end of the channel to the leader; -1: none */

@@ -116,7 +116,7 @@ static enum rc prepare_ids(struct running *r, struct err *err)
  * is a hash, so that no error text comes into a browser's history. */
 #define SELECTED \
 	"(SELECT p.*, left(encode(sha256(convert_to((consumer, state, reason, sqlstate, " \
-	"pattern)::text, 'UTF8')), 'hex'), 16) AS kind FROM (SELECT *, @.error_pattern(detail) AS " \
+	"pattern)::text || coalesce(route, ''), 'UTF8')), 'hex'), 16) AS kind FROM (SELECT *, @.error_pattern(detail) AS " \
 	"pattern FROM @.parked_view WHERE ($1::text IS NULL OR " \
 	"consumer = (SELECT @.identity_of($1))) AND " \
 	"CASE WHEN $2::text IS NULL THEN state <> 'discarded' AND (state <> 'delayed' OR $3::text IS NOT NULL) " \
@@ -134,8 +134,8 @@ static const struct api_call calls[] = {
 		"WHERE c.queue <> '' ORDER BY 1")},
 	{"groups", false, {"/consumer", "/state", "/key"},
 		ROWS("SELECT kind, consumer, state, reason, pattern, count(*) AS messages, "
-		"min(parked_at) AS oldest, max(changed_at) AS newest, count(*) OVER () AS groups "
-		"FROM " SELECTED " GROUP BY 1, 2, 3, 4, 5 ORDER BY 6 DESC, 7 LIMIT 200")},
+		"min(parked_at) AS oldest, max(changed_at) AS newest, count(*) OVER () AS groups, route "
+		"FROM " SELECTED " GROUP BY 1, 2, 3, 4, 5, route ORDER BY 6 DESC, 7 LIMIT 200")},
 	{"group", false, {"/consumer", "/state", "/key", "/kind", "/after"},
 		"WITH g AS (SELECT * FROM " SELECTED " WHERE kind = $4) "
 		"SELECT json_build_object('count', count(*), 'last', max(id), 'pattern', "

@@ -3,6 +3,7 @@
 #include "worker/after_commit.h"
 
 #include "worker/process_check.h"
+#include "worker/session.h"
 
 static void keep(struct worker *w, const struct job *job)
 {
@@ -16,20 +17,20 @@ static void keep(struct worker *w, const struct job *job)
 
 void after_commit_note(struct worker *w, const struct job *jobs, size_t n)
 {
-	for (size_t i = 0; w->traits->has_after_commit && i < n; i++)
-		if (jobs[i].outcome == OUTCOME_DONE && !jobs[i].is_already_done)
+	for (size_t i = 0; i < n; i++)
+		if (traits_of(w, &jobs[i])->has_after_commit && jobs[i].outcome == OUTCOME_DONE &&
+			!jobs[i].is_already_done)
 			keep(w, &jobs[i]);
 }
 
 /* The job only serves to give the handler the message as it has seen it before. */
 static void run_one(struct worker *w, struct job *job, struct host_item *item)
 {
-	const struct body_rule rule = config_body_rule(w->consumer);
 	struct err err;
-	source_message_init(&job->message, &job->item.message);
-	source_message_decode(&job->message, &rule);
+	job_read(&w->jobs, job);
+	session_choose(w, job->route);
 	job->run = item;
-	job_fill_item(&w->jobs, job);
+	job_fill_item(job);
 	process_check_enter(w);
 	enum rc rc = host_after_commit(w->host, item, &err);
 	process_check_leave(w);

@@ -24,7 +24,7 @@ static void summarize(struct worker *w, struct parked_summary *summary)
 {
 	struct err err;
 	bool must_count = clock_ms() >= w->count_at_ms;
-	if (inbox_summarize_parked(&w->session.inbox, must_count, summary, &err) != RC_OK)
+	if (inbox_summarize_parked(w->session.inbox, must_count, summary, &err) != RC_OK)
 		session_lost(w, &err);
 	else if (!must_count)
 		summary->parked = PARKED_NOT_COUNTED;

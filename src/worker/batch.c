@@ -11,6 +11,7 @@
 #include "worker/batch_size.h"
 #include "worker/conclude.h"
 #include "worker/delay.h"
+#include "worker/group.h"
 #include "worker/redelivered.h"
 #include "worker/session.h"
 #include "worker/steps.h"
@@ -24,7 +25,11 @@ static enum verdict try_until_decided(struct batch *b, struct tx_result *t)
 	while (b->tx.n != 0) {
 		transact(b, t);
 		conclude_ended(b, t);
-		const struct recovery next = recover_decide(b->w->consumer, &b->tries, t);
+		const struct host_item *culprit = tx_result_culprit(t);
+		const struct config_consumer *route = culprit != NULL ? culprit->route
+			: t->n_runnable != 0                          ? b->first->route
+								      : b->w->route;
+		const struct recovery next = recover_decide(route, &b->tries, t);
 		if (!step_take(b, next.step, t))
 			return next.verdict;
 	}
@@ -53,17 +58,18 @@ static void run(struct batch *b)
 static bool waits_for_flush(const struct job *job)
 {
 	return job->outcome == OUTCOME_DONE || job->outcome == OUTCOME_DUPLICATE ||
-		job->outcome == OUTCOME_PRESENT || job->outcome == OUTCOME_STALE;
+		job->outcome == OUTCOME_PRESENT || job->outcome == OUTCOME_STALE ||
+		(job->outcome == OUTCOME_IGNORED && !job->is_left_out);
 }
 
 static void flush(struct worker *w, uint64_t session, struct job *jobs, size_t n)
 {
 	struct err err;
-	bool is_same = w->session.db != NULL && w->session.inbox.session == session;
+	bool is_same = w->session.db != NULL && w->session.inbox->session == session;
 	size_t n_waiting = 0;
 	for (size_t i = 0; i < n; i++)
 		n_waiting += waits_for_flush(&jobs[i]);
-	if (n_waiting == 0 || (is_same && inbox_flush(&w->session.inbox, &err) == RC_OK))
+	if (n_waiting == 0 || (is_same && inbox_flush(w->session.inbox, &err) == RC_OK))
 		return;
 	if (is_same)
 		session_lost(w, &err);
@@ -74,23 +80,27 @@ static void flush(struct worker *w, uint64_t session, struct job *jobs, size_t n
 
 /* After a failure, the consumer decides what runs next.  If the handler has changed this process,
  * the next messages run in another worker. */
+static bool are_good(const struct job *jobs, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		if (!outcome_settles(jobs[i].outcome) || jobs[i].outcome == OUTCOME_PARKED)
+			return false;
+	return true;
+}
+
 static bool goes_on(const struct batch *b)
 {
-	bool is_good = !b->is_last;
-	for (size_t i = 0; i < b->n; i++)
-		is_good = is_good && outcome_settles(b->jobs[i].outcome) &&
-			b->jobs[i].outcome != OUTCOME_PARKED;
-	return is_good;
+	return !b->is_last && are_good(b->jobs, b->n);
 }
 
 /* One batch or several.  Several are flushed together at the end, except behind a pooler. */
-static void run_jobs(struct worker *w, struct job *jobs, size_t n)
+static void run_group(struct worker *w, const struct group *g, uint64_t until_us)
 {
-	assert(n != 0);
+	struct job *jobs = g->jobs;
+	const size_t n = g->n;
 	const size_t most = batch_size_for(w, n), n_batches = (n + most - 1) / most;
 	const bool is_async = n_batches > 1 && w->consumer->database->prepared_statements;
-	const uint64_t session = w->session.inbox.session;
-	const uint64_t until_us = clock_us() + (uint64_t)w->consumer->batch_time_ms * 1000;
+	const uint64_t session = w->session.inbox->session;
 	AUTO(free) struct batch *batches = xcalloc(n_batches, sizeof *batches);
 	AUTO(free) struct claim *claims = xcalloc(n, sizeof *claims);
 	AUTO(free) struct host_item *items = xmalloc(most * sizeof *items); /* large: not cleared */
@@ -100,6 +110,7 @@ static void run_jobs(struct worker *w, struct job *jobs, size_t n)
 			.n = n - at < most ? n - at : most,
 			.tx = {.claims = claims + at, .is_async = is_async},
 			.items = items,
+			.is_mixed = g->is_mixed,
 			.tries = {.is_reopened = w->trial.is_on}, /* a trial is one transaction */
 			.next = i + 1 < n_batches ? &batches[i + 1] : NULL,
 			.next_until_us = until_us};
@@ -109,10 +120,28 @@ static void run_jobs(struct worker *w, struct job *jobs, size_t n)
 	for (run(b); b->next != NULL && goes_on(b); run(b))
 		b = b->next;
 	if (b->next != NULL && w->session.db != NULL)
-		inbox_cancel(&w->session.inbox, &b->next->tx);
+		inbox_cancel(w->session.inbox, &b->next->tx);
 	if (is_async)
 		flush(w, session, jobs, n);
 	after_commit_note(w, jobs, n);
+}
+
+static void run_jobs(struct worker *w, struct job *jobs, size_t n)
+{
+	const uint64_t until_us = clock_us() + (uint64_t)w->consumer->batch_time_ms * 1000;
+	assert(n != 0);
+	w->has_held_back = false;
+	for (;;) {
+		const struct group g = group_first(w, jobs, n);
+		if (g.route != w->route)
+			session_choose(w, g.route);
+		run_group(w, &g, until_us);
+		jobs += g.n;
+		n -= g.n;
+		if (n == 0 || !are_good(g.jobs, g.n) || w->has_held_back || w->process.is_changed ||
+			clock_us() >= until_us)
+			return;
+	}
 }
 
 static void prepare(struct worker *w, struct job *jobs, size_t i)

@@ -30,6 +30,7 @@ size_t batch_size_for(struct worker *w, size_t n)
 	note_reason(w, host_why_alone(w->host));
 	if (w->size.why_alone != NULL)
 		return 1;
+	n = n < w->route->batch_max ? n : w->route->batch_max;
 	return w->consumer->database->prepared_statements && w->size.most < n ? w->size.most : n;
 }
 

@@ -20,7 +20,7 @@ static void park_failed(struct worker *w, struct job *job)
 	warning_note(w, job);
 	if (hold_back_conclude(w, job) || conflict_conclude(w, job))
 		return;
-	outcome_dispose(w->consumer, job->run, job->attempts, random_u32(), &park);
+	outcome_dispose(job->route, job->run, job->attempts, random_u32(), &park);
 	perform_dispose(w, job, &park);
 	job->outcome = parking_store(w, job, &park);
 }
@@ -29,8 +29,8 @@ static void park_failed(struct worker *w, struct job *job)
 
 static void count_duplicate(struct worker *w, const struct job *job)
 {
-	stats_add(w->slot, outcome_duplicate_cause(job->item.flags, job->item.message.redelivered),
-		1);
+	job_count(&w->jobs, job->route,
+		outcome_duplicate_cause(job->item.flags, job->item.message.redelivered));
 }
 
 static void conclude_handled(struct worker *w, struct job *job)
@@ -43,12 +43,19 @@ static void conclude_handled(struct worker *w, struct job *job)
 	if (is_duplicate || job->claim->shadow == SHADOW_DUPLICATE) {
 		count_duplicate(w, job);
 	} else if (job->claim->shadow == SHADOW_MISMATCH) {
-		stats_add(w->slot, STATS_mismatches, 1);
+		job_count(&w->jobs, job->route, STATS_mismatches);
 		job_log(L_WARNING, "shadow_mismatch", job, "the key is known with other content",
 			"it was handled, and `dedup: inbox` would have parked it");
 	} else {
-		stats_add(w->slot, job->item.key.size == 0 ? STATS_unkeyed : STATS_processed, 1);
+		job_count(&w->jobs, job->route,
+			job->item.key.size == 0 ? STATS_unkeyed : STATS_processed);
 	}
+}
+
+static void conclude_ignored(struct worker *w, struct job *job)
+{
+	job->outcome = OUTCOME_IGNORED;
+	job_count(&w->jobs, job->route, STATS_ignored);
 }
 
 /* Parks a message whose handler did not run.  PARK_STATE_NONE: only if the function park finds that
@@ -68,7 +75,9 @@ static void conclude_claim(struct worker *w, struct job *job)
 	switch (job->claim->state) {
 	case CLAIM_NEW:
 	case CLAIM_UNKEYED:
-		if (job->claim->is_handled)
+		if (job->claim->is_handled && !job->has_handler)
+			conclude_ignored(w, job);
+		else if (job->claim->is_handled)
 			conclude_handled(w, job);
 		else if (job->run->outcome != HOST_NOT_RUN)
 			park_failed(w, job);
@@ -92,14 +101,14 @@ static void conclude_stale(struct worker *w, struct job *job)
 	static const char same[] = "a message was skipped: another one of its entity had the same "
 				   "version; if both matter, set order.same_version: run";
 	job->outcome = OUTCOME_STALE;
-	stats_add(w->slot, STATS_stale, 1);
+	job_count(&w->jobs, job->route, STATS_stale);
 	if (job->turn == TURN_STALE || w->consumer->dedup != DEDUP_INBOX ||
 		job->item.key.size == 0) {
 		job_log(job->parked != 0 ? L_INFO : L_DEBUG, "stale", job,
 			"its entity has this version or a newer one", NULL);
 		return;
 	}
-	stats_add(w->slot, STATS_same_version, 1);
+	job_count(&w->jobs, job->route, STATS_same_version);
 	stats_set_error(w->slot, "%s", same);
 	job_log(L_WARNING, "same_version", job, same, NULL);
 }
@@ -130,7 +139,7 @@ static void conclude_turn(struct batch *b, struct job *job)
 		break;
 	case TURN_PASSED:
 		job->outcome = OUTCOME_DUPLICATE;
-		stats_add(b->w->slot, STATS_duplicates_redelivered, 1);
+		job_count(&b->w->jobs, job->route, STATS_duplicates_redelivered);
 		break;
 	}
 }
@@ -154,7 +163,7 @@ void conclude_ended(struct batch *b, const struct tx_result *t)
 		struct err err;
 		if (job->run == NULL || job->claim->state != CLAIM_NEW)
 			continue;
-		if (inbox_trace(&w->session.inbox, job->item.key, &trace, &err) != RC_OK) {
+		if (inbox_trace(w->session.inbox, job->item.key, &trace, &err) != RC_OK) {
 			session_lost(w, &err);
 			return;
 		}
@@ -185,7 +194,7 @@ static void conclude_failure(struct batch *b, const struct tx_result *t)
 		return;
 	}
 	if (job->run->outcome == HOST_DONE) { /* COMMIT failed, or a joined statement */
-		enum rc class = db_error_class_of(b->w->consumer, err->sqlstate, err->rc);
+		enum rc class = db_error_class_of(job->route, err->sqlstate, err->rc);
 		job->run->outcome = class == RC_REJECT ? HOST_REJECT : HOST_RETRY;
 		job->run->err = *err;
 	}
@@ -199,7 +208,7 @@ static void conclude_failure(struct batch *b, const struct tx_result *t)
 static void fail_if_server_is_healthy(struct worker *w, struct job *job, const struct err *err)
 {
 	struct err probed;
-	if (inbox_probe(&w->session.inbox, &probed) != RC_OK) {
+	if (inbox_probe(w->session.inbox, &probed) != RC_OK) {
 		session_lost(w, &probed);
 		return;
 	}

@@ -6,13 +6,13 @@
 
 enum rc conflict_choose_level(struct worker *w, struct err *err)
 {
-	enum db_isolation former = w->session.inbox.isolation;
-	w->session.inbox.isolation = host_isolation(w->host);
-	if (!w->trial.is_on || w->trial.has_outcome || w->session.inbox.isolation == former)
+	enum db_isolation former = w->session.inbox->isolation;
+	w->session.inbox->isolation = host_isolation(w->host);
+	if (!w->trial.is_on || w->trial.has_outcome || w->session.inbox->isolation == former)
 		return RC_OK;
 	/* A trial is one transaction, which can begin anew while it has nothing to lose. */
 	db_conn_end_trial(w->session.db);
-	return inbox_try(&w->session.inbox, err);
+	return inbox_try(w->session.inbox, err);
 }
 
 static bool is_free(const struct config_consumer *c, const struct host_item *item)
@@ -49,9 +49,9 @@ bool conflict_conclude(struct worker *w, struct job *job)
 {
 	if (job->wait_ms != 0) /* its call has no outcome, so it must be parked */
 		return false;
-	if (is_free(w->consumer, job->run))
+	if (is_free(job->route, job->run))
 		conflict_put_off(w, job, &job->run->err);
-	else if (outcome_is_lock_wait(w->consumer, job->run))
+	else if (outcome_is_lock_wait(job->route, job->run))
 		note_lock_timeout(w, job);
 	else
 		return false;

@@ -47,14 +47,6 @@ static void park_together(struct worker *w, struct job *jobs, size_t n)
 			waiting[i]->is_left_out = true;
 }
 
-/* It would take a place in front of an older message, which may still be parked, too. */
-static bool is_too_early(const struct job *jobs, const struct job *job)
-{
-	const bool is_of_stream = job->item.offsets.to != 0;
-	return order_has_older(jobs, job) ||
-		(is_of_stream && job > jobs && !outcome_settles(job[-1].outcome));
-}
-
 void delay_park(struct worker *w, struct job *jobs, size_t n)
 {
 	size_t n_waiting = 0;
@@ -69,7 +61,7 @@ void delay_park(struct worker *w, struct job *jobs, size_t n)
 			continue;
 		const struct park park = park_of(job);
 		job->outcome =
-			is_too_early(jobs, job) ? OUTCOME_AGAIN : parking_store(w, job, &park);
+			order_is_early(jobs, job) ? OUTCOME_AGAIN : parking_store(w, job, &park);
 		job->is_left_out = true;
 	}
 }

@@ -14,6 +14,7 @@ bool hold_back_announce(struct worker *w, const struct job *first)
 	const struct host_hold *hold = host_take_hold(w->host);
 	if (hold != NULL)
 		report_held_back(&w->report, hold, first->was_refused);
+	w->has_held_back |= hold != NULL;
 	return hold != NULL;
 }
 
@@ -29,7 +30,7 @@ static uint64_t longer(uint64_t a, uint64_t b)
 
 bool hold_back_conclude(struct worker *w, struct job *job)
 {
-	const struct config_consumer *c = w->consumer;
+	const struct config_consumer *c = job->route;
 	const struct host_item *item = job->run;
 	bool is_unknown = job->wait_ms != 0;
 	if (item->outcome != HOST_RETRY || !item->is_held_back ||

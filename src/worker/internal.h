@@ -4,16 +4,18 @@
 #define INBOXD_WORKER_INTERNAL_H
 
 #include "base/backoff.h"
+#include "host/handlers.h"
 #include "stats/stats.h"
 #include "worker/pending.h"
 #include "worker/process_state.h"
 #include "worker/report.h"
 
-/* session.c */
+/* session.c.  Each host has a session; they begin and end together, and one is in use. */
 struct session {
-	struct db_conn *db; /* NULL: not connected */
-	struct inbox inbox; /* valid while db is there */
-	struct err down;    /* why it is not there */
+	struct inbox *all;   /* owned; by host.  Their db is NULL while they are not connected */
+	struct inbox *inbox; /* the one in use */
+	struct db_conn *db;  /* its connection; NULL: not connected */
+	struct err down;     /* why it is not there */
 	uint64_t next_try_ms;
 	struct backoff backoff;
 	uint32_t losses;           /* since the last commit */
@@ -53,7 +55,10 @@ struct worker {
 	const struct config_consumer *consumer;
 	struct stats_slot *slot;
 	struct stats *stats; /* NULL in a trial */
-	struct inboxd_handler handler;
+	struct handlers handlers;
+
+	/* Of the route that runs: see session_choose. */
+	const struct config_consumer *route;
 	struct host *host;
 	const struct handler_traits *traits;
 
@@ -64,6 +69,7 @@ struct worker {
 	struct process_check process;
 	struct leaving_state leaving;
 	struct large_body large;
+	bool has_held_back;   /* a handler has asked for that in this command */
 	bool has_outbox_rows; /* this command may have written some */
 
 	struct {                                   /* trial.c */
@@ -81,5 +87,11 @@ struct worker {
 	uint64_t count_at_ms;  /* answer.c: when to count the parked messages again */
 	bool has_counted;      /* redelivered.c: attempts of some messages */
 };
+
+static inline const struct handler_traits *traits_of(const struct worker *w, const struct job *job)
+{
+	static const struct handler_traits none;
+	return job->has_handler ? w->handlers.places[job->route->as_route.plugin].traits : &none;
+}
 
 #endif

@@ -2,23 +2,84 @@
 /* The beginning and the end of a job, and its lines in the log. */
 #include "worker/job.h"
 
+#include "config/route.h"
+
 #include <assert.h>
+#include <stdlib.h>
+
+void job_context_count(struct job_context *context, struct stats *stats)
+{
+	const struct config_consumer *c = context->consumer;
+	if (!config_has_routes(c))
+		return;
+	context->counters = xcalloc(c->n_routes + 1, sizeof(struct stats_route *));
+	for (size_t i = 0; i <= c->n_routes; i++)
+		context->counters[i] = stats_route_find(
+			stats, c->name, i < c->n_routes ? c->routes[i]->as_route.name : "");
+}
+
+void job_context_done(struct job_context *context)
+{
+	spans_done(&context->spans);
+	buf_done(&context->scratch);
+	free(context->counters);
+}
+
+void job_count(const struct job_context *context, const struct config_consumer *route,
+	enum stats_counter counter)
+{
+	stats_add(context->slot, counter, 1);
+	if (context->counters == NULL || counter >= STATS_ROUTE_COUNT)
+		return;
+	struct stats_route *r = context->counters[route != context->consumer ? route->as_route.index
+									     : route->n_routes];
+	if (r != NULL)
+		atomic_fetch_add(&r->counter[counter], 1);
+}
+
+enum key_result job_find_key(
+	const struct job_context *context, const struct job *job, struct buf *ret, struct err *err)
+{
+	struct key_rule rule = job->route->key;
+	rule.has_first_form = context->has_first_form;
+	return key_extract(&rule, &job->message, ret, err);
+}
+
+bool job_find_fingerprint(
+	const struct job_context *context, const struct job *job, struct buf *ret, struct err *err)
+{
+	struct key_rule rule = job->route->fingerprint;
+	rule.has_first_form = context->has_first_form;
+	return fingerprint_compute(&rule, &job->message, ret, err);
+}
 
 /* The consumer's process knows no database, so its keys have the second form. */
 static void make_first_key(const struct job_context *context, struct job *job)
 {
 	struct err err;
-	enum key_result result = key_extract(&context->key, &job->message, &job->own_key, &err);
+	enum key_result result = job_find_key(context, job, &job->own_key, &err);
 	assert(result == KEY_OK); /* the same sources have given one */
 	job->item.key = buf_bytes(&job->own_key);
 }
 
-void job_begin(struct job_context *context, struct job *job)
+void job_read(struct job_context *context, struct job *job)
 {
-	const struct body_rule rule = config_body_rule(context->consumer);
+	const struct config_consumer *c = context->consumer;
+	const struct body_rule rule = config_body_rule(c);
+	struct err ignored;
 	source_message_init(&job->message, &job->item.message);
 	source_message_decode(&job->message, &rule);
-	if (context->key.has_first_form && job->parked == 0 && job->item.key.size != 0)
+	const struct config_consumer *route = config_has_routes(c)
+		? route_find(c, &job->message, &context->scratch, &ignored)
+		: c;
+	job->route = route != NULL ? route : c;
+	job->has_handler = route != NULL && !route->as_route.is_ignored;
+}
+
+void job_begin(struct job_context *context, struct job *job)
+{
+	job_read(context, job);
+	if (context->has_first_form && job->parked == 0 && job->item.key.size != 0)
 		make_first_key(context, job);
 	if (context->spans.is_on)
 		job->span = span_begin(&context->spans, SPAN_PROCESS,
@@ -38,6 +99,8 @@ void job_end(struct job_context *context, const struct job *job)
 		[OUTCOME_BEHIND] = "parked",
 		[OUTCOME_SET_BACK] = "parked",
 		[OUTCOME_DELAYED] = "parked",
+		[OUTCOME_UNROUTED] = "parked",
+		[OUTCOME_IGNORED] = "ignored",
 		[OUTCOME_PARKED_DUE] = "parked"};
 	const char *name = names[job->outcome];
 	if (job->span == NULL || (name == NULL && !job->span->has_run))
@@ -58,12 +121,12 @@ void job_done(struct job *job)
 	span_free(job->span);
 }
 
-void job_fill_item(const struct job_context *context, struct job *job)
+void job_fill_item(struct job *job)
 {
 	span_inject(job->span, &job->message.props);
-	job->run->message = context->consumer->decodes_body
-		? decoded_of(&job->message, &job->decoded)
-		: &job->message;
+	job->run->route = job->route;
+	job->run->message =
+		job->route->decodes_body ? decoded_of(&job->message, &job->decoded) : &job->message;
 	job->run->key = job->item.key;
 	job->run->attempt = job->attempts - 1;
 	job->run->revision = job->revision;
@@ -88,6 +151,7 @@ struct park job_to_park(const struct job *job)
 		.fingerprint = buf_bytes(&job->fingerprint),
 		.entity = buf_bytes(&job->own_entity.name),
 		.offsets = job->item.offsets,
+		.route = job->route->as_route.name,
 		.crashes = job->item.crashes,
 		.has_revision = job->has_revision,
 		.revision = job->revision,

@@ -7,11 +7,15 @@
 #include "inbox/tx.h"
 #include "ipc/span.h"
 #include "message/decoded.h"
+#include "stats/stats.h"
 
 /* What all jobs of a worker share. */
 struct job_context {
 	const struct config_consumer *consumer;
-	struct key_rule key, fingerprint; /* the consumer's, in the form that its database has */
+	bool has_first_form; /* the keys and fingerprints of its database */
+	struct stats_slot *slot;
+	struct stats_route **counters; /* owned; by route, then of no route.  NULL: none */
+	struct buf scratch;
 	struct spans spans;
 };
 
@@ -29,9 +33,11 @@ enum turn {
 /* It must not be moved. */
 struct job {
 	struct item item;
-	struct source_message message; /* of item */
-	struct decoded *decoded;       /* owned; for a handler with body.decode */
-	struct buf own_key;            /* what item.key points to, if it was made anew */
+	struct source_message message;       /* of item */
+	const struct config_consumer *route; /* the consumer, if it has none */
+	bool has_handler;                    /* it has a route that is not ignored */
+	struct decoded *decoded;             /* owned; for a handler with body.decode */
+	struct buf own_key;                  /* what item.key points to, if it was made anew */
 	struct buf fingerprint;
 	uint32_t attempts;            /* with this one */
 	int64_t parked, parked_token; /* of a retry; parked 0: a delivery */
@@ -57,16 +63,31 @@ struct job {
 	struct open_span *span; /* owned; NULL: it is not traced */
 };
 
-/* Decodes properties and body of a job that has its item, gives a delivery's key the form of the
- * database, and begins its span. */
+/* Finds the counters of the routes. */
+void job_context_count(struct job_context *context, struct stats *stats);
+void job_context_done(struct job_context *context);
+
+/* Decodes properties and body of a job that has its item, and finds its route. */
+void job_read(struct job_context *context, struct job *job);
+/* Does that, gives a delivery's key the form of the database, and begins its span. */
 void job_begin(struct job_context *context, struct job *job);
 /* Ends the span, when the job has its outcome. */
 void job_end(struct job_context *context, const struct job *job);
 /* Frees what a job owns. */
 void job_done(struct job *job);
 
+/* As key_extract and fingerprint_compute, by its route and in the form of the database. */
+enum key_result job_find_key(
+	const struct job_context *context, const struct job *job, struct buf *ret, struct err *err);
+bool job_find_fingerprint(
+	const struct job_context *context, const struct job *job, struct buf *ret, struct err *err);
+
+/* Counts an outcome for the worker and for the route. */
+void job_count(const struct job_context *context, const struct config_consumer *route,
+	enum stats_counter counter);
+
 /* Tells job->run, which is set, what the handler is to know. */
-void job_fill_item(const struct job_context *context, struct job *job);
+void job_fill_item(struct job *job);
 /* After the handler was called for it.  may_commit: its claim learns the outcome. */
 void job_read_item(struct job *job, bool may_commit);
 

@@ -10,7 +10,7 @@
 bool large_body_is_in_transaction(const struct worker *w)
 {
 	return w->large.session != 0 && w->session.db != NULL &&
-		w->large.session == w->session.inbox.session;
+		w->large.session == w->session.inbox->session;
 }
 
 void large_body_begin(struct worker *w, struct bytes payload)
@@ -19,13 +19,13 @@ void large_body_begin(struct worker *w, struct bytes payload)
 	struct err err;
 	buf_clear(&w->large.frame);
 	buf_add(&w->large.frame, payload.data, payload.size);
-	park_request_read(w, payload, &r);
+	park_request_read(payload, &r);
 	if (w->session.db == NULL)
 		return;
-	if (inbox_park_begin(&w->session.inbox, &r.park, &w->large.pieces, &err) != RC_OK)
+	if (inbox_park_begin(w->session.inbox, &r.park, &w->large.pieces, &err) != RC_OK)
 		session_lost(w, &err);
 	else if (w->large.pieces.id != 0)
-		w->large.session = w->session.inbox.session;
+		w->large.session = w->session.inbox->session;
 }
 
 /* If the session was lost, the rest of the body is ignored, and the consumer sends it again. */
@@ -34,7 +34,7 @@ void large_body_piece(struct worker *w, struct bytes piece)
 	struct err err;
 	FAULT("piece-read");
 	if (large_body_is_in_transaction(w) &&
-		inbox_park_piece(&w->session.inbox, &w->large.pieces, piece, &err) != RC_OK)
+		inbox_park_piece(w->session.inbox, &w->large.pieces, piece, &err) != RC_OK)
 		session_lost(w, &err);
 }
 
@@ -43,7 +43,7 @@ static enum outcome commit(struct worker *w, struct park_request *r)
 	struct err err;
 	if (!large_body_is_in_transaction(w))
 		return OUTCOME_AGAIN;
-	if (inbox_park_end(&w->session.inbox, &err) != RC_OK) {
+	if (inbox_park_end(w->session.inbox, &err) != RC_OK) {
 		session_lost(w, &err);
 		return OUTCOME_AGAIN;
 	}
@@ -64,7 +64,7 @@ void large_body_end(struct worker *w, struct bytes nothing)
 	(void)nothing;
 	if (w->large.frame.size == 0)
 		return;
-	park_request_read(w, buf_bytes(&w->large.frame), &r);
+	park_request_read(buf_bytes(&w->large.frame), &r);
 	job_begin(&w->jobs, &r.job);
 	park_request_answer(w, &r, commit(w, &r));
 	forget(w);
@@ -74,7 +74,7 @@ void large_body_abort(struct worker *w, struct bytes nothing)
 {
 	struct err err;
 	(void)nothing;
-	if (large_body_is_in_transaction(w) && inbox_rollback(&w->session.inbox, &err) != RC_OK)
+	if (large_body_is_in_transaction(w) && inbox_rollback(w->session.inbox, &err) != RC_OK)
 		session_lost(w, &err);
 	forget(w);
 }

@@ -6,43 +6,52 @@
 #include "worker/process_check.h"
 #include "worker/session.h"
 
+static enum rc check_handlers(struct worker *w, struct buf *errors)
+{
+	const struct config_consumer *c = w->consumer;
+	enum rc rc = RC_OK;
+	for (size_t i = c->n_routes; rc == RC_OK && i-- != 0;) {
+		if (!route_owns_plugin(c, c->routes[i]))
+			continue;
+		session_choose(w, c->routes[i]);
+		deadline_set_for_entry(w->slot, c);
+		rc = host_check(w->host, errors);
+		process_check_require(w);
+		deadline_clear(w->slot);
+	}
+	return rc;
+}
+
 enum rc worker_begin(struct worker *w, const struct config_consumer *consumer,
-	struct handler_copy *handler, int channel_fd, struct stats_slot *slot, struct buf *errors,
+	struct handler_copies *copies, int channel_fd, struct stats_slot *slot, struct buf *errors,
 	struct err *err)
 {
 	*w = (struct worker){
 		.consumer = consumer,
 		.slot = slot,
-		.jobs = {.consumer = consumer,
-			.key = consumer->key,
-			.fingerprint = consumer->fingerprint},
+		.jobs = {.consumer = consumer, .slot = slot},
 		.report = {.next_due_ms = UINT64_MAX},
 		.size = {.most = UINT16_MAX},
 	};
-	session_init(&w->session);
 	channel_init(&w->report.channel, channel_fd);
-	if (handler_load(handler, &w->handler, err) != RC_OK)
+	if (handlers_load(consumer, copies, &w->handlers, err) != RC_OK)
 		return err->rc;
-	w->host = host_new(&w->handler, consumer);
-	w->traits = host_traits(w->host);
+	session_init(&w->session, w->handlers.n_hosts);
 	process_check_begin(w, channel_fd);
-	deadline_set_for_entry(slot, consumer);
-	enum rc checked = host_check(w->host, errors);
-	process_check_require(w);
-	deadline_clear(slot);
-	if (checked != RC_OK)
+	if (check_handlers(w, errors) != RC_OK)
 		return err_set(err, RC_FATAL, "the handler refuses its options");
-	log_event(L_DEBUG, "handler_loaded", LS("file", handler->file.path),
-		LS("version", w->handler.version));
+	for (size_t i = 0; i < copies->n; i++)
+		log_event(L_DEBUG, "handler_loaded", LS("file", copies->each[i].file.path),
+			LS("version", w->handlers.loaded[i].version));
 	return RC_OK;
 }
 
 void worker_end(struct worker *w)
 {
 	session_done(w);
-	host_free(w->host);
+	handlers_done(&w->handlers);
 	channel_done(&w->report.channel);
-	spans_done(&w->jobs.spans);
+	job_context_done(&w->jobs);
 	pending_done(&w->pending);
 	buf_done(&w->committed);
 }

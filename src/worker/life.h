@@ -8,7 +8,7 @@
 /* Loads the handler, takes its copy, and lets it check its options; what is wrong with them is
  * added to errors.  worker_end is due in any case. */
 enum rc worker_begin(struct worker *w, const struct config_consumer *consumer,
-	struct handler_copy *handler, int channel_fd, struct stats_slot *slot, struct buf *errors,
+	struct handler_copies *copies, int channel_fd, struct stats_slot *slot, struct buf *errors,
 	struct err *err) MUST_CHECK;
 void worker_end(struct worker *w);
 

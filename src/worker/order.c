@@ -28,6 +28,13 @@ bool order_has_older(const struct job *jobs, const struct job *job)
 	return false;
 }
 
+bool order_is_early(const struct job *jobs, const struct job *job)
+{
+	const bool is_of_stream = job->item.offsets.to != 0;
+	return order_has_older(jobs, job) ||
+		(is_of_stream && job > jobs && !outcome_settles(job[-1].outcome));
+}
+
 /* offset: of the stream, after the older messages of the transaction. */
 static enum turn turn_of(
 	const struct config_consumer *c, const struct job *job, uint64_t offset, bool is_held)

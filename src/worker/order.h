@@ -9,6 +9,9 @@
 bool order_prepare(const struct config_consumer *c, struct job *jobs, size_t i, struct err *err);
 /* Whether an older one of the jobs has the same entity, and is not settled. */
 bool order_has_older(const struct job *jobs, const struct job *job);
+/* Whether parking it now would give it a place in front of an older one, of its entity or stream.
+ */
+bool order_is_early(const struct job *jobs, const struct job *job);
 
 /* Gives each job its turn. */
 void order_after_claim(const struct config_consumer *c, struct job *jobs, size_t n, struct tx *tx);

@@ -11,7 +11,7 @@
 
 #include <assert.h>
 
-void park_request_read(const struct worker *w, struct bytes frame, struct park_request *ret)
+void park_request_read(struct bytes frame, struct park_request *ret)
 {
 	struct reader r = reader_of(frame);
 	ret->job = (struct job){0};
@@ -27,10 +27,6 @@ void park_request_read(const struct worker *w, struct bytes frame, struct park_r
 		.reason = reason,
 		.detail = ret->detail,
 	};
-	if (reason == PARK_CRASHED || reason == PARK_TIMED_OUT) {
-		ret->park.crashes = ret->job.item.crashes;
-		outcome_dispose_crash(w->consumer, ret->job.item.crashes, random_u32(), &ret->park);
-	}
 }
 
 void park_request_answer(struct worker *w, struct park_request *r, enum outcome outcome)
@@ -47,11 +43,15 @@ void park_request_run(struct worker *w, struct bytes payload)
 	struct err err;
 
 	FAULT("parking-read");
-	park_request_read(w, payload, &r);
+	park_request_read(payload, &r);
 	job_begin(&w->jobs, &r.job);
 	r.park.key = r.job.item.key;
-	if (r.park.key.size != 0 &&
-		!fingerprint_compute(&w->jobs.fingerprint, &r.job.message, &fingerprint, &err))
+	r.park.route = r.job.route->as_route.name;
+	if (r.park.reason == PARK_CRASHED || r.park.reason == PARK_TIMED_OUT) {
+		r.park.crashes = r.job.item.crashes;
+		outcome_dispose_crash(r.job.route, r.job.item.crashes, random_u32(), &r.park);
+	}
+	if (r.park.key.size != 0 && !job_find_fingerprint(&w->jobs, &r.job, &fingerprint, &err))
 		r.park.key = bytes_of(NULL, 0);
 	r.park.fingerprint = buf_bytes(&fingerprint);
 	if (w->consumer->order.entity.text != NULL &&
@@ -62,8 +62,8 @@ void park_request_run(struct worker *w, struct bytes payload)
 	bool is_first = outcome == OUTCOME_PARKED || outcome == OUTCOME_DUPLICATE ||
 		outcome == OUTCOME_PRESENT;
 	if (is_first && r.park.reason == PARK_CRASHED)
-		stats_add(w->slot, STATS_crashed, 1);
+		job_count(&w->jobs, r.job.route, STATS_crashed);
 	if (is_first && r.park.reason == PARK_TIMED_OUT)
-		stats_add(w->slot, STATS_timed_out, 1);
+		job_count(&w->jobs, r.job.route, STATS_timed_out);
 	park_request_answer(w, &r, outcome);
 }

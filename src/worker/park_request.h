@@ -13,7 +13,7 @@ struct park_request {
 };
 
 /* After a crash the message waits for its next attempt, if it has one; all others fail. */
-void park_request_read(const struct worker *w, struct bytes frame, struct park_request *ret);
+void park_request_read(struct bytes frame, struct park_request *ret);
 /* Sends the outcome, and frees the job. */
 void park_request_answer(struct worker *w, struct park_request *r, enum outcome outcome);
 

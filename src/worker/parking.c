@@ -10,7 +10,7 @@
 
 static enum stats_counter counter_of(const struct park *park)
 {
-	if (park->reason <= PARK_UNDECODABLE)
+	if (park->reason <= PARK_UNDECODABLE || park->reason == PARK_NO_ROUTE)
 		return STATS_rejected;
 	if (park->state != PARK_STATE_WAITING)
 		return STATS_failed;
@@ -50,17 +50,19 @@ static void note_error(struct worker *w, const struct job *job, const struct par
 			is_crash ? park->detail : reason);
 }
 
-void parking_note_unresolved(struct worker *w)
+void parking_note_unresolved(struct worker *w, const struct config_consumer *route)
 {
-	stats_add(w->slot, STATS_unresolved, 1);
+	job_count(&w->jobs, route, STATS_unresolved);
 	stats_set_error(
 		w->slot, "a message was parked as unresolved: its effect may have happened");
 }
 
 /* It has not failed, so the error of the message before it stays in the status. */
-static enum outcome conclude_behind(struct worker *w, const struct park *park)
+static enum outcome conclude_behind(
+	struct worker *w, const struct job *job, const struct park *park)
 {
-	stats_add(w->slot, STATS_behind, park->parked == 0);
+	if (park->parked == 0)
+		job_count(&w->jobs, job->route, STATS_behind);
 	log_parked(w, L_INFO, "parked", park, park_reason_name(park->reason),
 		"an older message of its entity is parked");
 	return OUTCOME_BEHIND;
@@ -72,9 +74,10 @@ static void note_due(struct worker *w, const struct park *park)
 		w->report.next_due_ms = park->delay_ms;
 }
 
-static enum outcome conclude_delayed(struct worker *w, const struct park *park)
+static enum outcome conclude_delayed(
+	struct worker *w, const struct job *job, const struct park *park)
 {
-	stats_add(w->slot, STATS_delayed, 1);
+	job_count(&w->jobs, job->route, STATS_delayed);
 	note_due(w, park);
 	if (log_enabled(L_DEBUG))
 		log_parked(w, L_DEBUG, "parked", park, park_reason_name(park->reason), NULL);
@@ -90,21 +93,21 @@ enum outcome parking_conclude(
 	case PARK_PARKED:
 		session_note_success(&w->session);
 		if (park->reason == PARK_BEHIND)
-			return conclude_behind(w, park);
+			return conclude_behind(w, job, park);
 		if (park->reason == PARK_NOT_BEFORE)
-			return conclude_delayed(w, park);
-		stats_add(w->slot, counter_of(park), 1);
+			return conclude_delayed(w, job, park);
+		job_count(&w->jobs, job->route, counter_of(park));
 		note_error(w, job, park);
 		if (park->state != PARK_STATE_WAITING)
 			w->has_outbox_rows = true;
 		else
 			note_due(w, park);
 		log_parked(w, level_of(park), "parked", park, reason, detail);
-		return OUTCOME_PARKED;
+		return park->reason == PARK_NO_ROUTE ? OUTCOME_UNROUTED : OUTCOME_PARKED;
 	case PARK_MISMATCH:
 		span_fail(job->span, bytes_str("mismatch"));
 		w->has_outbox_rows = true;
-		stats_add(w->slot, STATS_mismatches, 1);
+		job_count(&w->jobs, job->route, STATS_mismatches);
 		stats_set_error(w->slot,
 			"a message was parked as mismatch: its key is known with other content");
 		log_parked(w, L_WARNING, "parked", park, "mismatch",
@@ -112,21 +115,20 @@ enum outcome parking_conclude(
 		return OUTCOME_PARKED;
 	case PARK_UNRESOLVED:
 		span_fail(job->span, bytes_str("unresolved"));
-		parking_note_unresolved(w);
+		parking_note_unresolved(w, job->route);
 		log_parked(w, level_of(park), "unresolved", park, reason, detail);
 		return OUTCOME_PARKED;
 	case PARK_DUPLICATE:
 	case PARK_PRESENT:
 	case PARK_DROPPED:
 		if (park->parked == 0)
-			stats_add(w->slot,
+			job_count(&w->jobs, job->route,
 				outcome_duplicate_cause(
-					job->item.flags, park->message->redelivered),
-				1);
+					job->item.flags, park->message->redelivered));
 		return outcome == PARK_DUPLICATE ? OUTCOME_DUPLICATE : OUTCOME_PRESENT;
 	case PARK_REVIVED:
 		w->report.next_due_ms = 0;
-		stats_add(w->slot, STATS_retried, 1);
+		job_count(&w->jobs, job->route, STATS_retried);
 		log_parked(w, level_of(park), "revived", park, "sent_again", NULL);
 		return OUTCOME_PARKED_DUE;
 	case PARK_BUSY:
@@ -139,10 +141,11 @@ enum outcome parking_conclude(
 }
 
 /* Versions keep the order by themselves, unless an effect may be there without its version. */
-static struct bytes entity_to_hold(const struct worker *w, const struct park *park)
+static struct bytes entity_to_hold(
+	const struct worker *w, const struct job *job, const struct park *park)
 {
 	bool has_version = w->consumer->order.version.text != NULL;
-	return has_version && !w->traits->has_perform && park->reason != PARK_BEHIND
+	return has_version && !traits_of(w, job)->has_perform && park->reason != PARK_BEHIND
 		? bytes_of(NULL, 0)
 		: park->entity;
 }
@@ -158,15 +161,16 @@ enum outcome parking_store(struct worker *w, const struct job *job, const struct
 		return OUTCOME_AGAIN;
 	utf8_clean(bytes_str(park->detail != NULL ? park->detail : ""), detail, sizeof detail);
 	clean.detail = detail;
-	clean.entity = entity_to_hold(w, park);
-	if (park->reason == PARK_UNUSABLE_KEY && job->message.body.state == BODY_TOO_LARGE)
+	clean.entity = entity_to_hold(w, job, park);
+	if ((park->reason == PARK_UNUSABLE_KEY || park->reason == PARK_NO_ROUTE) &&
+		job->message.body.state == BODY_TOO_LARGE)
 		clean.reason = PARK_TOO_LARGE;
 	/* If a handler has ended the transaction of a trial, the consumer is not registered any
 	 * more. */
-	if ((w->trial.is_on && inbox_try(&w->session.inbox, &err) != RC_OK) ||
-		inbox_park(&w->session.inbox, &clean, &outcome, NULL, &err) != RC_OK ||
+	if ((w->trial.is_on && inbox_try(w->session.inbox, &err) != RC_OK) ||
+		inbox_park(w->session.inbox, &clean, &outcome, NULL, &err) != RC_OK ||
 		(outcome == PARK_DUPLICATE && w->consumer->reply &&
-			inbox_answer_again(&w->session.inbox, park, &err) != RC_OK)) {
+			inbox_answer_again(w->session.inbox, park, &err) != RC_OK)) {
 		/* The session is lost, or the schema is another one: connect again in both cases.
 		 */
 		session_lost(w, &err);
@@ -182,8 +186,8 @@ bool parking_store_all(struct worker *w, struct job *const *jobs, struct park *p
 	struct err err;
 	bool is_done;
 	for (size_t i = 0; i < n; i++)
-		parks[i].entity = entity_to_hold(w, &parks[i]);
-	if (inbox_park_all(&w->session.inbox, parks, n, outcomes, &is_done, &err) != RC_OK) {
+		parks[i].entity = entity_to_hold(w, jobs[i], &parks[i]);
+	if (inbox_park_all(w->session.inbox, parks, n, outcomes, &is_done, &err) != RC_OK) {
 		session_lost(w, &err);
 		return false;
 	}

@@ -5,7 +5,7 @@
 
 #include "worker/internal.h"
 
-/* OUTCOME_PARKED, _BEHIND, _DELAYED, _PARKED_DUE, _DUPLICATE, _PRESENT, _BUSY or _AGAIN.
+/* OUTCOME_PARKED, _BEHIND, _DELAYED, _UNROUTED, _PARKED_DUE, _DUPLICATE, _PRESENT, _BUSY or _AGAIN.
  * session_lost has been called if the session is lost. */
 enum outcome parking_store(struct worker *w, const struct job *job, const struct park *park);
 /* The same for n deliveries with one commit, on an open session; their details are valid UTF-8.
@@ -19,6 +19,6 @@ enum outcome parking_store_unkeyed(
 enum outcome parking_conclude(struct worker *w, const struct job *job, const struct park *park,
 	enum park_outcome outcome);
 /* Counts a message that was parked as unresolved. */
-void parking_note_unresolved(struct worker *w);
+void parking_note_unresolved(struct worker *w, const struct config_consumer *route);
 
 #endif

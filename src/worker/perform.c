@@ -41,7 +41,7 @@ enum rc perform_begin(struct worker *w, struct job *job, struct tx *tx, struct e
 	buf_clear(&w->pending.lease.key);
 	buf_add(&w->pending.lease.key, job->item.key.data, job->item.key.size);
 	FAULT("before-lease");
-	if (inbox_take_lease(&w->session.inbox, tx, effect->kill_at_ms + KILL_MS - now_ms, &answer,
+	if (inbox_take_lease(w->session.inbox, tx, effect->kill_at_ms + KILL_MS - now_ms, &answer,
 		    effect, err) != RC_OK)
 		return err->rc;
 	FAULT("leased");
@@ -86,7 +86,7 @@ enum rc perform_end(struct worker *w, struct job *job, enum rc rc, struct err *e
 	if (is_open || is_committed)
 		pending_forget_lease(lease);
 	if (rc == RC_UNKNOWN || rc == RC_UNAVAILABLE ||
-		pending_write_lease(lease, &w->session.inbox, &lost) == RC_OK)
+		pending_write_lease(lease, w->session.inbox, &lost) == RC_OK)
 		return rc;
 	*err = lost;
 	return RC_UNKNOWN;
@@ -96,7 +96,7 @@ void perform_dispose(const struct worker *w, const struct job *job, struct park 
 {
 	if (job->wait_ms != 0) {
 		bool may_ask = w->traits->has_reconcile && job->run->outcome == HOST_RETRY &&
-			job->attempts < retry_attempts_max(w->consumer);
+			job->attempts < retry_attempts_max(job->route);
 		park->state = may_ask ? PARK_STATE_WAITING : PARK_STATE_FAILED;
 		park->reason = PARK_UNKNOWN;
 		park->delay_ms = park->delay_ms > job->wait_ms ? park->delay_ms : job->wait_ms;

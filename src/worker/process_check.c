@@ -27,9 +27,12 @@ static void after_entry(void *arg)
 void process_check_begin(struct worker *w, int channel_fd)
 {
 	process_state_begin(&w->process.state, channel_fd);
-	host_hooks(w->host)->after_entry = after_entry;
-	host_hooks(w->host)->before_sending = require;
-	host_hooks(w->host)->after_entry_arg = w;
+	for (size_t i = 0; i < w->handlers.n_hosts; i++) {
+		struct host_hooks *hooks = host_hooks(w->handlers.hosts[i]);
+		hooks->after_entry = after_entry;
+		hooks->before_sending = require;
+		hooks->after_entry_arg = w;
+	}
 }
 
 void process_check_require(struct worker *w)

@@ -180,7 +180,7 @@ static bool count(struct worker *w, uint32_t most, struct start *starts, size_t 
 	struct err err;
 	running_is_counted(w);
 	w->has_counted = true;
-	if (inbox_start(&w->session.inbox, redelivered_life(w->stats, w->consumer->name), most,
+	if (inbox_start(w->session.inbox, redelivered_life(w->stats, w->consumer->name), most,
 		    keeps_order(w), starts, n, &err) == RC_OK)
 		return true;
 	if (!db_error_is_serialization(err.sqlstate))
@@ -279,7 +279,7 @@ static void take_back(struct worker *w, struct array *keys)
 {
 	struct err err;
 	int64_t life = redelivered_life(w->stats, w->consumer->name);
-	if (w->session.db != NULL && inbox_take_back(&w->session.inbox, life, keys, &err) != RC_OK)
+	if (w->session.db != NULL && inbox_take_back(w->session.inbox, life, keys, &err) != RC_OK)
 		session_lost(w, &err);
 }
 

@@ -41,7 +41,7 @@ static enum outcome run_unkeyed(struct worker *w, struct job *job)
 	AUTO(buf) struct buf key = {0};
 	struct err err;
 	enum park_outcome outcome;
-	switch (key_extract(&w->jobs.key, &job->message, &key, &err)) {
+	switch (job_find_key(&w->jobs, job, &key, &err)) {
 	case KEY_OK:
 		break;
 	case KEY_NONE:
@@ -54,7 +54,7 @@ static enum outcome run_unkeyed(struct worker *w, struct job *job)
 	job->item.key = buf_bytes(&key);
 	if (!admit_fingerprint(w, job))
 		return job->outcome;
-	if (inbox_adopt_key(&w->session.inbox, job->parked, job->parked_token, job->item.key,
+	if (inbox_adopt_key(w->session.inbox, job->parked, job->parked_token, job->item.key,
 		    buf_bytes(&job->fingerprint), &outcome, &err) != RC_OK)
 		session_lost(w, &err);
 	else if (outcome == PARK_PARKED)
@@ -89,7 +89,8 @@ static enum outcome run_due(struct worker *w, const struct due *due)
 	job_begin(&w->jobs, &job);
 	buf_add(&job.fingerprint, due->fingerprint.data, due->fingerprint.size);
 	if (admit(w, &job, 0))
-		job.outcome = due->key.size != 0 ? batch_run_one(w, &job) : run_unkeyed(w, &job);
+		job.outcome = due->key.size != 0 || !job.has_handler ? batch_run_one(w, &job)
+								     : run_unkeyed(w, &job);
 	const enum outcome v = job.outcome;
 	job_end(&w->jobs, &job);
 	job_done(&job);
@@ -107,7 +108,7 @@ static enum outcome run_due(struct worker *w, const struct due *due)
 		: v == OUTCOME_LOST                  ? loss_delay_ms(due->losses + 1)
 						     : 0;
 	if (w->session.db != NULL &&
-		pending_write_retry(&w->pending.retry, &w->session.inbox, &err) != RC_OK)
+		pending_write_retry(&w->pending.retry, w->session.inbox, &err) != RC_OK)
 		session_lost(w, &err);
 	return OUTCOME_PARKED;
 }
@@ -118,14 +119,15 @@ static void note_ended(void *arg, const struct due *d)
 	struct worker *w = arg;
 	AUTO(buf) struct buf reason = {0};
 	AUTO(buf) struct buf detail = {0};
+	const struct config_consumer *route = route_named(w->consumer, d->route);
 	bool is_mismatch = d->state == PARK_STATE_MISMATCH;
 	buf_add(&reason, d->reason.data, d->reason.size);
 	buf_add(&detail, d->detail.data, d->detail.size);
 	bool is_unresolved = d->state == PARK_STATE_UNRESOLVED;
 	if (is_unresolved) {
-		parking_note_unresolved(w);
+		parking_note_unresolved(w, route);
 	} else {
-		stats_add(w->slot, is_mismatch ? STATS_mismatches : STATS_failed, 1);
+		job_count(&w->jobs, route, is_mismatch ? STATS_mismatches : STATS_failed);
 		w->has_outbox_rows = true;
 		stats_set_error(w->slot, "a message was parked: %s", buf_str(&reason));
 	}
@@ -139,7 +141,7 @@ static bool take(struct worker *w, bool is_alone, struct due *ret)
 	bool found = false;
 	uint64_t lease_ms = w->consumer->handler_timeout_ms + LEASE_MARGIN_MS;
 	if (w->session.db != NULL &&
-		inbox_take_due(&w->session.inbox, lease_ms, is_alone, note_ended, w, &found, ret,
+		inbox_take_due(w->session.inbox, lease_ms, is_alone, note_ended, w, &found, ret,
 			&err) != RC_OK)
 		session_lost(w, &err);
 	if (!found || !ret->must_be_alone)
@@ -181,19 +183,21 @@ void retry_crashed(struct worker *w, struct bytes payload)
 	char text[256];
 
 	(void)snprintf(text, sizeof text, "%.*s", (int)detail.size, (const char *)detail.data);
+	const struct config_consumer *route = w->consumer;
 	if (w->session.db != NULL &&
-		inbox_count_crash(&w->session.inbox, parked, token, reason, text, &outcome, &err) !=
-			RC_OK)
+		(inbox_find_route(w->session.inbox, parked, &route, &err) != RC_OK ||
+			inbox_count_crash(w->session.inbox, route, parked, token, reason, text,
+				&outcome, &err) != RC_OK))
 		session_lost(w, &err);
 	FAULT("crash-counted");
 	if (outcome == PARK_PARKED || outcome == PARK_FAILED || outcome == PARK_UNRESOLVED) {
 		w->has_outbox_rows = outcome == PARK_FAILED;
 		if (outcome == PARK_UNRESOLVED)
-			parking_note_unresolved(w);
+			parking_note_unresolved(w, route);
 		else
-			stats_add(
-				w->slot, outcome == PARK_FAILED ? STATS_failed : STATS_retried, 1);
-		stats_add(w->slot, timed_out ? STATS_timed_out : STATS_crashed, 1);
+			job_count(&w->jobs, route,
+				outcome == PARK_FAILED ? STATS_failed : STATS_retried);
+		job_count(&w->jobs, route, timed_out ? STATS_timed_out : STATS_crashed);
 		log_event(L_WARNING, "crash_counted", LI("parked", parked),
 			LS("reason", park_reason_name(reason)), LS("detail", text),
 			LS("state",

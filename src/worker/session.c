@@ -10,6 +10,30 @@
 
 enum { RECONNECT_FIRST_MS = 200, RECONNECT_CAP_MS = 5000 };
 
+/* ---- the one in use -------------------------------------------------------------------------- */
+
+static void use(struct worker *w, size_t host)
+{
+	struct session *s = &w->session;
+	w->host = w->handlers.hosts[host];
+	s->inbox = &s->all[host];
+	if (s->db != s->inbox->db)
+		process_state_set_session(
+			&w->process.state, s->inbox->db != NULL ? db_conn_fd(s->inbox->db) : -1);
+	s->db = s->inbox->db;
+}
+
+static void use_route(struct worker *w, const struct config_consumer *route)
+{
+	const struct handler_place *place = &w->handlers.places[route->as_route.plugin];
+	use(w, place->host);
+	host_choose(w->host, route);
+	w->route = route;
+	w->traits = place->traits;
+	if (w->session.db != NULL)
+		inbox_choose_parts(w->session.inbox, w->traits);
+}
+
 /* ---- the end of a session -------------------------------------------------------------------- */
 
 static void say_down(struct worker *w, const struct err *err)
@@ -21,14 +45,18 @@ static void say_down(struct worker *w, const struct err *err)
 static void disconnect(struct worker *w)
 {
 	struct session *s = &w->session;
-	if (s->db == NULL)
+	if (s->all == NULL || s->all[0].db == NULL)
 		return;
-	deadline_set_for_entry(w->slot, w->consumer);
-	host_close(w->host);
-	deadline_clear(w->slot);
-	process_state_set_session(&w->process.state, -1);
-	db_conn_close(s->db);
-	s->db = NULL;
+	for (size_t i = w->handlers.n_hosts; i-- != 0;) {
+		use(w, i);
+		deadline_set_for_entry(w->slot, w->consumer);
+		host_close(w->host);
+		deadline_clear(w->slot);
+		process_state_set_session(&w->process.state, -1);
+		db_conn_close(s->db);
+		s->db = s->inbox->db = NULL;
+	}
+	use_route(w, w->route);
 	s->is_standby_awaited = false;
 }
 
@@ -45,20 +73,35 @@ void session_lost(struct worker *w, const struct err *err)
 		clock_ms() + (s->losses++ != 0 ? backoff_next_ms(&s->backoff, random_u32()) : 0);
 }
 
+/* A trial is one transaction of one session. */
+void session_choose(struct worker *w, const struct config_consumer *route)
+{
+	struct db_conn *former = w->session.db;
+	struct err err;
+	use_route(w, route);
+	if (!w->trial.is_on || w->session.db == former)
+		return;
+	db_conn_end_trial(former);
+	w->trial.has_outcome = false;
+	w->session.inbox->isolation = host_isolation(w->host);
+	if (inbox_try(w->session.inbox, &err) != RC_OK)
+		session_lost(w, &err);
+}
+
 void session_note_success(struct session *s)
 {
 	s->losses = 0;
 	backoff_reset(&s->backoff);
 }
 
-void session_notice_end(struct worker *w, bool is_readable)
+void session_notice_end(struct worker *w, size_t host, bool is_readable)
 {
 	static const struct err closed = {.rc = RC_UNAVAILABLE, .text = "closed by the server"};
 	/* FROM_DOWN was sent, because COMMIT waited.  A new session sends FROM_READY. */
 	if (w->session.is_standby_awaited)
 		disconnect(w);
 	/* Between two commands, the server sends only that the session ends. */
-	if (w->session.db != NULL && !db_conn_is_alive(w->session.db, is_readable))
+	if (w->session.db != NULL && !db_conn_is_alive(w->session.all[host].db, is_readable))
 		session_lost(w, &closed);
 }
 
@@ -144,9 +187,9 @@ static enum rc register_consumer(struct worker *w, struct err *err)
 {
 	struct session *s = &w->session;
 	AUTO(buf) struct buf rival = {0};
-	if (inbox_register(&s->inbox, &s->origin, err) != RC_OK ||
+	if (inbox_register(s->inbox, &s->origin, err) != RC_OK ||
 		(!s->has_found_rival &&
-			inbox_find_rival(&s->inbox, &s->origin, &rival, err) != RC_OK))
+			inbox_find_rival(s->inbox, &s->origin, &rival, err) != RC_OK))
 		return err->rc;
 	if (rival.size == 0)
 		return RC_OK;
@@ -160,6 +203,7 @@ static enum rc register_consumer(struct worker *w, struct err *err)
 	return RC_OK;
 }
 
+/* Opens the session in use. */
 static enum rc log_in(struct worker *w, struct err *err)
 {
 	const struct config_consumer *c = w->consumer;
@@ -169,15 +213,41 @@ static enum rc log_in(struct worker *w, struct err *err)
 	if (db_conn_open(c->database, name, limits, &s->db, err) != RC_OK)
 		return err->rc;
 	process_state_set_session(&w->process.state, db_conn_fd(s->db));
-	inbox_init(&s->inbox, s->db, c);
-	inbox_choose_parts(&s->inbox, w->traits);
+	inbox_init(s->inbox, s->db, c);
 	db_conn_on_silence(s->db, on_silence, on_wait, w);
-	inbox_expect_own(&s->inbox);
-	if (inbox_check_schema(&s->inbox, err) != RC_OK)
+	inbox_expect_own(s->inbox);
+	return inbox_check_schema(s->inbox, err);
+}
+
+static enum rc log_in_all(struct worker *w, struct err *err)
+{
+	struct session *s = &w->session;
+	for (size_t i = 0; i < w->handlers.n_hosts; i++) {
+		use(w, i);
+		if (log_in(w, err) != RC_OK)
+			return err->rc;
+	}
+	s->has_server_restarted = s->server_since != 0 && s->server_since != s->inbox->server_since;
+	s->server_since = s->inbox->server_since;
+	if (!w->trial.is_on && register_consumer(w, err) != RC_OK)
 		return err->rc;
-	s->has_server_restarted = s->server_since != 0 && s->server_since != s->inbox.server_since;
-	s->server_since = s->inbox.server_since;
-	return w->trial.is_on ? RC_OK : register_consumer(w, err);
+	for (size_t i = 0; i < w->handlers.n_hosts; i++) {
+		s->all[i].id = s->inbox->id;
+		s->all[i].key_form = s->inbox->key_form;
+	}
+	return RC_OK;
+}
+
+static enum rc open_all(struct worker *w, struct err *err)
+{
+	for (size_t i = 0; i < w->handlers.n_hosts; i++) {
+		use(w, i);
+		if (open_handler(w, err) != RC_OK)
+			return err->rc;
+		w->session.inbox->isolation = host_isolation(w->host);
+	}
+	use_route(w, w->route);
+	return RC_OK;
 }
 
 /* Operators pause a consumer to change its tables, and the handler may not open meanwhile. */
@@ -186,7 +256,7 @@ static void say_pause(struct worker *w)
 	struct parked_summary summary;
 	struct err ignored;
 	if (!w->trial.is_on &&
-		inbox_summarize_parked(&w->session.inbox, false, &summary, &ignored) == RC_OK)
+		inbox_summarize_parked(w->session.inbox, false, &summary, &ignored) == RC_OK)
 		report_pause(&w->report, summary.pause);
 }
 
@@ -195,7 +265,7 @@ static enum rc begin_stream(struct worker *w, struct err *err)
 	struct stream_start start;
 	if (!w->consumer->stream || w->consumer->stream_start_s == STREAM_START_FIRST)
 		return RC_OK;
-	if (inbox_begin_stream(&w->session.inbox, &start, err) != RC_OK)
+	if (inbox_begin_stream(w->session.inbox, &start, err) != RC_OK)
 		return err->rc;
 	report_start(&w->report, &start);
 	return RC_OK;
@@ -203,18 +273,18 @@ static enum rc begin_stream(struct worker *w, struct err *err)
 
 static enum rc prepare(struct worker *w, struct parked_summary *ret, struct err *err)
 {
-	struct inbox *x = &w->session.inbox;
 	bool is_at_risk = false;
-	if (log_in(w, err) != RC_OK || pending_write_lease(&w->pending.lease, x, err) != RC_OK ||
-		pending_write_retry(&w->pending.retry, x, err) != RC_OK)
+	if (log_in_all(w, err) != RC_OK ||
+		pending_write_lease(&w->pending.lease, w->session.inbox, err) != RC_OK ||
+		pending_write_retry(&w->pending.retry, w->session.inbox, err) != RC_OK)
 		return err->rc;
 	if (!w->trial.is_on && begin_stream(w, err) != RC_OK)
 		return err->rc;
-	if (open_handler(w, err) != RC_OK) {
+	if (open_all(w, err) != RC_OK) {
 		say_pause(w);
 		return err->rc;
 	}
-	x->isolation = host_isolation(w->host);
+	struct inbox *x = w->session.inbox;
 	if ((w->trial.is_on && inbox_try(x, err) != RC_OK) ||
 		inbox_summarize_parked(x, true, ret, err) != RC_OK)
 		return err->rc;
@@ -222,8 +292,7 @@ static enum rc prepare(struct worker *w, struct parked_summary *ret, struct err 
 		return err->rc;
 	if (is_at_risk)
 		report_at_risk(&w->report);
-	w->jobs.key.has_first_form = w->jobs.fingerprint.has_first_form =
-		x->key_form == KEY_FORM_FIRST;
+	w->jobs.has_first_form = x->key_form == KEY_FORM_FIRST;
 	return RC_OK;
 }
 
@@ -231,11 +300,17 @@ static enum rc prepare(struct worker *w, struct parked_summary *ret, struct err 
  * them safe. */
 static enum batching batching_of(const struct worker *w)
 {
-	if (w->traits->has_perform)
-		return BATCHING_NONE;
-	if (host_takes_batches(w->host))
-		return BATCHING_TOGETHER;
-	return w->consumer->database->prepared_statements ? BATCHING_SERIES : BATCHING_NONE;
+	const struct config_consumer *c = w->consumer;
+	bool has_series = false;
+	for (size_t i = 0; i < c->n_routes; i++) {
+		if (c->routes[i]->as_route.is_ignored)
+			continue;
+		const struct host *host = handlers_choose(&w->handlers, c->routes[i]);
+		if (host_takes_batches(host))
+			return BATCHING_TOGETHER;
+		has_series |= !host_traits(host)->has_perform;
+	}
+	return has_series && c->database->prepared_statements ? BATCHING_SERIES : BATCHING_NONE;
 }
 
 bool session_connect(struct worker *w)
@@ -250,6 +325,7 @@ bool session_connect(struct worker *w)
 		if (w->consumer->stream)
 			report_offset(&w->report, summary.position);
 		report_summary(&w->report, FROM_READY, (uint8_t)batching_of(w), &summary);
+		use_route(w, w->route);
 		return true;
 	}
 	disconnect(w);
@@ -291,14 +367,15 @@ void session_set_origin(struct worker *w, struct bytes payload)
 		session_lost(w, &err);
 }
 
-void session_init(struct session *s)
+void session_init(struct session *s, size_t n_hosts)
 {
-	*s = (struct session){
+	*s = (struct session){.all = xcalloc(n_hosts, sizeof *s->all),
 		.backoff = {.first_ms = RECONNECT_FIRST_MS, .cap_ms = RECONNECT_CAP_MS}};
 }
 
 void session_done(struct worker *w)
 {
 	disconnect(w);
+	free(w->session.all);
 	buf_done(&w->session.origin_frame);
 }

@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: MIT */
-/* The worker's session with PostgreSQL, and the handler that is open on it. */
+/* The worker's sessions with PostgreSQL, and the handlers that are open on them. */
 #ifndef INBOXD_WORKER_SESSION_H
 #define INBOXD_WORKER_SESSION_H
 
 #include "worker/internal.h"
 
-void session_init(struct session *s);
+void session_init(struct session *s, size_t n_hosts);
 /* Closes it, and frees all. */
 void session_done(struct worker *w);
+
+/* Without a transaction: sets the route that runs, which has a handler, and uses its session. */
+void session_choose(struct worker *w, const struct config_consumer *route);
 
 /* TO_ORIGIN.  The first session is opened when that has come. */
 void session_set_origin(struct worker *w, struct bytes payload);
@@ -17,8 +20,9 @@ bool session_connect(struct worker *w);
 /* How long the loop may wait before session_connect_if_due, as the timeout of poll. */
 int session_wait_ms(const struct session *s);
 void session_connect_if_due(struct worker *w);
-/* Between two commands: notices a session that has ended.  is_readable: its descriptor is. */
-void session_notice_end(struct worker *w, bool is_readable);
+/* Between two commands: notices that the session of a host has ended.  is_readable: its descriptor
+ * is. */
+void session_notice_end(struct worker *w, size_t host, bool is_readable);
 
 /* Closes the session after an error, and tells the consumer.  The loop connects again. */
 void session_lost(struct worker *w, const struct err *err);

@@ -46,7 +46,7 @@ void transact_prepare(struct batch *b)
 		if (!job->is_left_out)
 			tx->claims[tx->n++] = (struct claim){.key = job->item.key,
 				.fingerprint = buf_bytes(&job->fingerprint),
-				.props = &job->message.props,
+				.props = job->has_handler ? &job->message.props : NULL,
 				.started = job->started,
 				.entity = job->entity,
 				.owner = job};
@@ -63,7 +63,7 @@ static enum rc claim(struct running *r)
 	r->w->session.is_server_silent = false;
 	if (conflict_choose_level(r->w, err) != RC_OK)
 		return RC_UNAVAILABLE;
-	if (inbox_begin(&r->w->session.inbox, &r->b->tx, err) != RC_OK)
+	if (inbox_begin(r->w->session.inbox, &r->b->tx, err) != RC_OK)
 		return db_error_is_serialization(err->sqlstate) ? RC_RETRY : RC_UNAVAILABLE;
 	return RC_OK;
 }
@@ -91,7 +91,7 @@ static void collect_runnable(struct running *r)
 		} else {
 			b->first = n == 0 ? job : b->first;
 			job->run = &b->items[n++];
-			job_fill_item(&r->w->jobs, job);
+			job_fill_item(job);
 		}
 	}
 	r->t->n_runnable = r->t->report.failed = n;
@@ -135,6 +135,7 @@ static enum rc call_handler(struct running *r)
 	r->until_us = begun_us + (uint64_t)w->consumer->batch_time_ms * 1000;
 	hooks->before_entry = before_entry;
 	hooks->before_entry_arg = r;
+	hooks->is_mixed = r->b->is_mixed;
 	hooks->is_one_by_one = r->b->tries.is_one_by_one;
 	w->leaving.handled += t->n_runnable;
 	stats_set(w->slot, STATS_handler_ran, 1);
@@ -143,6 +144,7 @@ static enum rc call_handler(struct running *r)
 		? host_perform(w->host, r->b->items, &w->pending.lease.effect, &t->report, &t->err)
 		: host_handle(w->host, r->b->items, t->n_runnable, &t->report, &t->err);
 	stats_observe(w->slot, STATS_handler_seconds, clock_us() - begun_us);
+	host_choose(w->host, w->route);
 	if (!w->traits->holds_transaction) /* before COMMIT is written to a descriptor */
 		process_check_require(w);
 	return rc;
@@ -201,7 +203,7 @@ static void choose_next(struct batch *b)
 static enum rc commit(struct running *r)
 {
 	choose_next(r->b);
-	enum rc rc = inbox_commit(&r->w->session.inbox, &r->b->tx, collect_results, r, &r->t->err);
+	enum rc rc = inbox_commit(r->w->session.inbox, &r->b->tx, collect_results, r, &r->t->err);
 	deadline_clear(r->w->slot);
 	if (rc == RC_UNKNOWN && r->is_lost_inside)
 		rc = r->t->err.rc = RC_UNAVAILABLE;
@@ -215,7 +217,7 @@ static void roll_back(struct worker *w)
 	if (db_queued(w->session.db) != 0)
 		(void)!db_run(w->session.db, &ignored);
 	if (db_tx_state(w->session.db) != DB_TX_NONE)
-		(void)!inbox_rollback(&w->session.inbox, &ignored);
+		(void)!inbox_rollback(w->session.inbox, &ignored);
 }
 
 static void count(struct running *r, bool is_committed, uint64_t begun_us)
@@ -256,7 +258,7 @@ static enum rc run_transaction(struct running *r)
 	order_after_claim(w->consumer, b->jobs, b->n, &b->tx);
 	collect_runnable(r);
 	if (would_lose_retry(r))
-		return inbox_rollback(&w->session.inbox, &r->t->err);
+		return inbox_rollback(w->session.inbox, &r->t->err);
 
 	rc = handle(r);
 	if (rc == RC_OK) {
@@ -290,8 +292,9 @@ static void describe_failure(struct running *r)
 void transact(struct batch *b, struct tx_result *ret)
 {
 	struct running r = {.w = b->w, .b = b, .t = ret};
-	*ret = (struct tx_result){
-		.n_jobs = b->n, .items = b->items, .was_one_call = b->w->traits->has_batch};
+	*ret = (struct tx_result){.n_jobs = b->n,
+		.items = b->items,
+		.was_one_call = b->w->traits->has_batch && !b->is_mixed};
 	b->tx.next = NULL;
 	for (struct job *job = b->jobs; job < b->jobs + b->n; job++) {
 		job->run = NULL;

@@ -15,6 +15,7 @@ struct batch {
 	struct host_item *items; /* room for n: those that the handler gets */
 	struct job *first;       /* of these, in the last try */
 	struct tries tries;
+	bool is_mixed; /* the jobs may have different handlers */
 
 	struct batch *next;     /* of the same frame; NULL: this is the last one */
 	uint64_t next_until_us; /* no batch begins after this, except the first */

@@ -22,7 +22,7 @@ struct trial {
 	void *arg;
 };
 
-struct trial *trial_begin(const struct config_consumer *consumer, struct handler_copy *handler,
+struct trial *trial_begin(const struct config_consumer *consumer, struct handler_copies *copies,
 	struct stats_slot *slot, struct buf *errors, struct err *err)
 {
 	struct trial *t = xcalloc(1, sizeof *t);
@@ -30,7 +30,7 @@ struct trial *trial_begin(const struct config_consumer *consumer, struct handler
 	/* The service has no such variable, and it hides that a program does not flush. */
 	(void)unsetenv("PYTHONUNBUFFERED");
 	int no_consumer = open("/dev/null", O_RDWR | O_CLOEXEC);
-	if (worker_begin(w, consumer, handler, no_consumer, slot, errors, err) == RC_OK) {
+	if (worker_begin(w, consumer, copies, no_consumer, slot, errors, err) == RC_OK) {
 		w->trial.is_on = true;
 		if (session_connect(w))
 			return t;
@@ -51,9 +51,23 @@ void trial_end(struct trial *t)
 	free(t);
 }
 
-struct host *trial_host(struct trial *t)
+void trial_trace(struct trial *t, const struct host_hooks *tracing)
 {
-	return t->worker.host;
+	for (size_t i = 0; i < t->worker.handlers.n_hosts; i++) {
+		struct host_hooks *hooks = host_hooks(t->worker.handlers.hosts[i]);
+		hooks->trace = tracing->trace;
+		hooks->trace_result = tracing->trace_result;
+		hooks->trace_arg = tracing->trace_arg;
+	}
+}
+
+bool trial_has_effect_outside(struct trial *t, const struct message *m)
+{
+	struct job job = {.item = {.message = *m}};
+	job_read(&t->worker.jobs, &job);
+	const bool has_one = traits_of(&t->worker, &job)->has_perform;
+	job_done(&job);
+	return has_one;
 }
 
 /* ---- a message ------------------------------------------------------------------------------- */
@@ -62,7 +76,7 @@ struct host *trial_host(struct trial *t)
 static bool say_delay(struct trial *t, struct job *job, struct err *err)
 {
 	AUTO(buf) struct buf text = {0};
-	if (!delay_prepare(t->worker.consumer, job, err))
+	if (!delay_prepare(job->route, job, err))
 		return false;
 	scalar_add(&text, SCALAR_DURATION, (job->delay_ms + 999) / 1000 * 1000);
 	if (job->delay_ms != 0)
@@ -70,6 +84,17 @@ static bool say_delay(struct trial *t, struct job *job, struct err *err)
 	job->delay_ms = 0;
 	job->was_delayed = true;
 	return true;
+}
+
+static void choose_session(struct trial *t, const struct config_consumer *route)
+{
+	struct worker *w = &t->worker;
+	const bool had_outcome = w->trial.has_outcome;
+	session_choose(w, route);
+	if (had_outcome && !w->trial.has_outcome)
+		t->say(t->arg, "note",
+			bytes_str("this route has another session, so the messages before it are "
+				  "rolled back"));
 }
 
 static enum outcome run_job(struct trial *t, struct job *job)
@@ -80,7 +105,12 @@ static enum outcome run_job(struct trial *t, struct job *job)
 	if (job->item.message.body_size > w->consumer->max_message_bytes)
 		return parking_store_unkeyed(
 			w, job, PARK_TOO_LARGE, "the body is larger than max_message_bytes");
-	switch (key_extract(&w->jobs.key, &job->message, &t->key, &err)) {
+	if (job->route != w->consumer)
+		t->say(t->arg, "route", bytes_str(job->route->as_route.name));
+	if (!job->has_handler)
+		return admit(w, job, 0) ? batch_run_one(w, job) : job->outcome;
+	choose_session(t, job->route);
+	switch (job_find_key(&w->jobs, job, &t->key, &err)) {
 	case KEY_MISSING:
 		return parking_store_unkeyed(w, job, PARK_NO_KEY, err.text);
 	case KEY_UNUSABLE:
@@ -127,6 +157,8 @@ const char *trial_outcome_name(enum trial_outcome outcome)
 		[TRIAL_BEHIND] = "behind",
 		[TRIAL_BUSY] = "busy",
 		[TRIAL_CRASHED] = "crashed",
+		[TRIAL_IGNORED] = "ignored",
+		[TRIAL_NO_ROUTE] = "no_route",
 	};
 	return names[outcome];
 }
@@ -142,6 +174,8 @@ static enum trial_outcome outcome_of(enum outcome v, const struct inbox_trace *t
 		[OUTCOME_BUSY] = TRIAL_BUSY,
 		[OUTCOME_PARKED_DUE] = TRIAL_PARKED,
 		[OUTCOME_CRASHED] = TRIAL_CRASHED,
+		[OUTCOME_IGNORED] = TRIAL_IGNORED,
+		[OUTCOME_UNROUTED] = TRIAL_NO_ROUTE,
 	};
 	if (v != OUTCOME_PARKED)
 		return unless_lost[v];
@@ -156,7 +190,7 @@ static void say_parked(struct trial *t, const struct inbox_trace *trace)
 {
 	AUTO(free) char *reason = xasprintf("the same message is parked, with id %.*s",
 		(int)trace->id.size, (const char *)trace->id.data);
-	const char *rule = t->worker.consumer->key.text;
+	const char *rule = t->worker.route->key.text;
 	AUTO(free) char *hint =
 		xasprintf("`inboxctl parked retry %.*s` runs it again; to try it here as another "
 			  "message, change its %s%s",
@@ -185,7 +219,7 @@ enum trial_outcome trial_run(struct trial *t, const struct message *m, trial_say
 	if (w->session.db == NULL)
 		err = w->session.down;
 	if ((w->session.db == NULL ||
-		    inbox_trace(&w->session.inbox, buf_bytes(&t->key), &trace, &err) != RC_OK) &&
+		    inbox_trace(w->session.inbox, buf_bytes(&t->key), &trace, &err) != RC_OK) &&
 		v != OUTCOME_CRASHED)
 		v = OUTCOME_LOST;
 	bool is_unprotected = v == OUTCOME_DONE && trial_was_unprotected(t);
@@ -201,7 +235,7 @@ enum trial_outcome trial_run(struct trial *t, const struct message *m, trial_say
 			bytes_str(err.text[0] != '\0' ? err_words(&err) : w->session.down.text));
 	} else if (outcome == TRIAL_PARKED) {
 		say_parked(t, &trace);
-	} else if (v == OUTCOME_PARKED) {
+	} else if (v == OUTCOME_PARKED || v == OUTCOME_UNROUTED) {
 		say(arg, "reason", trace.reason);
 		say(arg, "sqlstate", trace.sqlstate);
 		say(arg, "delay", trace.delay);
@@ -236,7 +270,7 @@ enum rc trial_query(struct trial *t, const char *sql, struct buf *ret, struct er
 		return err_set(err, RC_UNAVAILABLE, "there is no session any more");
 	db_queue_begin(w->session.db);
 	enum rc rc = db_exec(w->session.db, sql, 0, NULL, false, &rows, err);
-	(void)!inbox_rollback(&w->session.inbox, &later);
+	(void)!inbox_rollback(w->session.inbox, &later);
 	for (size_t i = 0; rc == RC_OK && i < db_result_rows(rows); i++)
 		add_row(ret, rows, i);
 	return rc;

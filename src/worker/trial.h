@@ -5,19 +5,22 @@
 #define INBOXD_WORKER_TRIAL_H
 
 #include "stats/stats.h"
-#include "host/host.h"
+#include "host/handlers.h"
 #include "message/message.h"
 
 struct trial;
 
-/* Takes the handler's copy, and connects.  A handler may end this process or never return;
+/* Loads the copies, and connects.  A handler may end this process or never return;
  * STATS_handler_until_ms in slot says how long it may run.  NULL: see errors (of options, in the
  * form of config_load) or err.  Only once in a process. */
-struct trial *trial_begin(const struct config_consumer *consumer, struct handler_copy *handler,
+struct trial *trial_begin(const struct config_consumer *consumer, struct handler_copies *copies,
 	struct stats_slot *slot, struct buf *errors, struct err *err);
 void trial_end(struct trial *t); /* NULL is fine */
 
-struct host *trial_host(struct trial *t);
+/* Sets the hooks of all hosts that trace statements. */
+void trial_trace(struct trial *t, const struct host_hooks *tracing);
+/* Whether the handler of this message has perform. */
+bool trial_has_effect_outside(struct trial *t, const struct message *m);
 
 enum trial_outcome {
 	TRIAL_LOST,
@@ -33,6 +36,8 @@ enum trial_outcome {
 	TRIAL_BEHIND,
 	TRIAL_BUSY,
 	TRIAL_CRASHED,
+	TRIAL_IGNORED,
+	TRIAL_NO_ROUTE,
 };
 /* As users see it and expect it. */
 const char *trial_outcome_name(enum trial_outcome outcome);

@@ -66,58 +66,77 @@ static bool take_commands(struct worker *w)
 	return got == 0;
 }
 
-enum { CHANNEL, SESSION, WATCHED };
-
-/* Returns an array by the enum above, in `room`.  *ret_is_watched: the handler watches a descriptor
- * that is readable. */
-static const struct pollfd *wait_for_input(struct worker *w, struct buf *room, bool *ret_is_watched)
+static void add_input(struct buf *fds, int fd)
 {
+	buf_add(fds, &(struct pollfd){.fd = fd, .events = POLLIN}, sizeof(struct pollfd));
+}
+
+enum { CHANNEL, SESSIONS };
+
+/* Returns an array in `room`: the channel, the session of each host, and what handlers watch.
+ * ret_woken: for each host, whether its handler watches a descriptor that is readable. */
+static const struct pollfd *wait_for_input(struct worker *w, struct buf *room, bool *ret_woken)
+{
+	const size_t n_hosts = w->handlers.n_hosts;
+	const bool may_wake = !large_body_is_in_transaction(w); /* idle must not run in it */
 	size_t n;
-	const int *watched = host_watched(w->host, &n);
-	if (large_body_is_in_transaction(w))
-		n = 0; /* idle must not run in it */
-	struct pollfd *fds =
-		(struct pollfd *)(void *)buf_reserve(room, (WATCHED + n) * sizeof *fds);
-	fds[CHANNEL] = (struct pollfd){.fd = w->report.channel.fd, .events = POLLIN};
-	fds[SESSION] = (struct pollfd){
-		.fd = w->session.db != NULL ? db_conn_fd(w->session.db) : -1, .events = POLLIN};
-	for (size_t i = 0; i < n; i++)
-		fds[WATCHED + i] = (struct pollfd){.fd = watched[i], .events = POLLIN};
-	int n_readable = poll(fds, WATCHED + n, session_wait_ms(&w->session));
-	*ret_is_watched = n_readable > (fds[CHANNEL].revents != 0) + (fds[SESSION].revents != 0);
+	buf_clear(room);
+	add_input(room, w->report.channel.fd);
+	for (size_t i = 0; i < n_hosts; i++)
+		add_input(room, w->session.db != NULL ? db_conn_fd(w->session.all[i].db) : -1);
+	for (size_t i = 0; i < n_hosts; i++) {
+		const int *watched = host_watched(w->handlers.hosts[i], &n);
+		for (size_t k = 0; k < n; k++)
+			add_input(room, may_wake ? watched[k] : -1);
+	}
+	struct pollfd *fds = (struct pollfd *)(void *)room->data;
+	(void)poll(fds, room->size / sizeof *fds, session_wait_ms(&w->session));
+	const struct pollfd *fd = fds + SESSIONS + n_hosts;
+	for (size_t i = 0; i < n_hosts; i++) {
+		(void)host_watched(w->handlers.hosts[i], &n);
+		for (ret_woken[i] = false; n != 0; n--)
+			ret_woken[i] |= fd++->revents != 0;
+	}
 	return fds;
 }
 
-static void run_idle(struct worker *w)
+static void run_idle(struct worker *w, const struct config_consumer *route)
 {
 	struct err err;
+	session_choose(w, route);
 	process_check_enter(w);
 	enum rc rc = host_idle(w->host, &err);
 	process_check_leave(w);
 	if (rc != RC_OK)
 		session_lost(w, &err);
-	session_connect_if_due(w);
 }
 
 static int loop(struct worker *w)
 {
 	AUTO(buf) struct buf room = {0};
+	AUTO(free) bool *is_woken = xcalloc(w->handlers.n_hosts, sizeof *is_woken);
 	for (;;) {
-		bool is_watched;
-		const struct pollfd *fds = wait_for_input(w, &room, &is_watched);
+		const struct pollfd *fds = wait_for_input(w, &room, is_woken);
 		/* Before the next command, so that no message goes to a program that has ended. */
-		if (is_watched)
-			run_idle(w);
+		bool has_idled = false;
+		for (size_t i = 0; i < w->handlers.n_hosts && w->session.db != NULL; i++) {
+			if (is_woken[i])
+				run_idle(w, host_route(w->handlers.hosts[i]));
+			has_idled |= is_woken[i];
+		}
+		if (has_idled)
+			session_connect_if_due(w);
 		if (fds[CHANNEL].revents != 0 && !take_commands(w))
 			return EX_OK;
-		session_notice_end(w, fds[SESSION].revents != 0);
+		for (size_t i = 0; i < w->handlers.n_hosts; i++)
+			session_notice_end(w, i, fds[SESSIONS + i].revents != 0);
 		session_connect_if_due(w);
 		if (channel_flush(&w->report.channel) != RC_OK)
 			return EX_OK;
 	}
 }
 
-int worker_main(const struct config_consumer *consumer, struct handler_copy *handler,
+int worker_main(const struct config_consumer *consumer, struct handler_copies *copies,
 	int channel_fd, int wake_fd, struct spans spans, struct stats *stats,
 	struct stats_slot *slot)
 {
@@ -127,17 +146,18 @@ int worker_main(const struct config_consumer *consumer, struct handler_copy *han
 	int code = EX_CONFIG;
 
 	if (stats_get(slot, STATS_counted_by) != 0) {
-		handler_copy_done(handler);
+		handler_copies_done(copies);
 		return undo_main(consumer, stats, slot);
 	}
 	stats_set(slot, STATS_retry, 0);
 	if (consumer->unprotected == UNPROTECTED_ALLOW) /* counters go on over a reload */
 		stats_set(slot, STATS_unprotected, 0);
 	memory_keep();
-	if (worker_begin(&w, consumer, handler, channel_fd, slot, &errors, &err) == RC_OK) {
+	if (worker_begin(&w, consumer, copies, channel_fd, slot, &errors, &err) == RC_OK) {
 		process_state_set_wake(&w.process.state, wake_fd);
 		w.stats = stats;
 		w.jobs.spans = spans;
+		job_context_count(&w.jobs, stats);
 		code = loop(&w);
 		redelivered_take_back(&w);
 	} else {
@@ -148,5 +168,6 @@ int worker_main(const struct config_consumer *consumer, struct handler_copy *han
 		(void)!channel_flush(&w.report.channel);
 	}
 	worker_end(&w);
+	handler_copies_done(copies);
 	return code;
 }

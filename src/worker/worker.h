@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: MIT */
-/* A worker: one PostgreSQL session, one loaded handler, one batch at a time.  It knows nothing of
+/* A worker: its handlers, their sessions with PostgreSQL, one batch at a time.  It knows nothing of
  * AMQP. */
 #ifndef INBOXD_WORKER_WORKER_H
 #define INBOXD_WORKER_WORKER_H
 
 #include "stats/stats.h"
 #include "config/config.h"
-#include "host/loader.h"
+#include "host/handlers.h"
 #include "ipc/span.h"
 
-/* Runs until the consumer closes the channel; returns the exit code.  Takes the copy and
+/* Runs until the consumer closes the channel; returns the exit code.  Takes the copies and
  * channel_fd. wake_fd: eventfd of the publishers, written to after the commit of a dead letter. */
-int worker_main(const struct config_consumer *consumer, struct handler_copy *handler,
+int worker_main(const struct config_consumer *consumer, struct handler_copies *copies,
 	int channel_fd, int wake_fd, struct spans spans, struct stats *stats,
 	struct stats_slot *slot);
 

@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/fd.h"
+#include "config/route.h"
 #include "db/migrate.h"
 #include "inbox/array.h"
 #include "mq/mq.h"
@@ -34,14 +35,31 @@ static struct db_result *query(const struct visit *v, const char *check, const c
 
 /* ---- connections ----------------------------------------------------------------------------- */
 
+/* Each program has a session of its own.  So may a handler in C, which is not loaded here. */
+static uint32_t sessions_of_worker(const struct config_consumer *c)
+{
+	uint32_t n_programs = 0;
+	bool has_others = false;
+	for (size_t i = 0; i < c->n_routes; i++) {
+		if (!route_owns_plugin(c, c->routes[i]))
+			continue;
+		if (strcmp(c->routes[i]->handler, "exec") == 0)
+			n_programs++;
+		else
+			has_others = true;
+	}
+	return n_programs + has_others;
+}
+
 /* The last one is for the janitor, or for the page. */
 static int64_t sessions_needed(const struct visit *v)
 {
 	const struct config *config = v->config;
 	int64_t n = 1;
 	for (size_t i = 0; i < config->n_consumers; i++)
-		n += config->consumers[i]->database == v->database ? config->consumers[i]->workers
-								   : 0;
+		n += config->consumers[i]->database == v->database
+			? config->consumers[i]->workers * sessions_of_worker(config->consumers[i])
+			: 0;
 	for (size_t i = 0; i < config->n_brokers; i++)
 		n += publisher_is_wanted(config, config->brokers[i], v->database);
 	return n +

@@ -23,9 +23,13 @@ static bool is_used(const struct config *config, char *directory)
 	const struct string_list only = {&directory, 1};
 	struct handler_file file;
 	struct err err;
-	for (size_t i = 0; i < config->n_consumers; i++)
-		if (handler_find(&only, config->consumers[i]->handler, &file, &err) == RC_OK)
-			return true;
+	for (size_t i = 0; i < config->n_consumers; i++) {
+		const struct config_consumer *c = config->consumers[i];
+		for (size_t k = 0; k < c->n_routes; k++)
+			if (!c->routes[k]->as_route.is_ignored &&
+				handler_find(&only, c->routes[k]->handler, &file, &err) == RC_OK)
+				return true;
+	}
 	return false;
 }
 

@@ -142,6 +142,7 @@ function parkedView(groups, query) {
       'Error': ({ consumer, state, kind, reason, pattern }) =>
         link('group', { consumer, state, kind, key: query.key }, code(pattern ? `${reason}: ${pattern}` : reason)),
       'Consumer': (g) => g.consumer,
+      ...(groups.some((g) => g.route) && { 'Route': (g) => code(g.route) }),
       'State': (g) => badge(g.state),
       'First seen': (g) => time(g.oldest),
       'Last seen': (g) => time(g.newest),
@@ -225,6 +226,7 @@ function messageView(message, query) {
         'give it a key of its own.'),
       facts({
         'Consumer': link('parked', { consumer: m.consumer }, m.consumer),
+        'Route': code(m.route),
         'Key': code(m.key) ?? 'none',
         'Queue': code(m.queue),
         'Exchange': code(m.exchange),

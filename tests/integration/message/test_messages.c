@@ -93,7 +93,7 @@ static void publish_body(struct world *w, const char *body, size_t size, const c
 
 #define GOOD(n_) "{\"id\":\"good" n_ "\"}"
 
-START_TEST(a_body_that_is_compressed_has_no_json_key_and_is_parked_as_it_is)
+START_TEST(a_body_that_cannot_be_unpacked_has_no_json_key_and_is_parked_as_it_is)
 {
 	static const char gzip[] = "\x1f\x8b\x08\x00\x00\x00\x00\x00\x00\x03\x01\x05\x00";
 	struct world w;
@@ -106,8 +106,8 @@ START_TEST(a_body_that_is_compressed_has_no_json_key_and_is_parked_as_it_is)
 	publish_body(&w, GOOD("2"), 0, "utf-8");
 	publish_confirm(&w);
 	WAIT_FOR(is_settled(w.queue), 30);
-	ck_assert_int_eq(effects(&w), 2);
-	ck_assert_int_eq(parked(&w, NULL), 3);
+	ck_assert_int_eq(effects(&w), 4); /* plain text is read, whatever its label */
+	ck_assert_int_eq(parked(&w, NULL), 1);
 	ck_assert_int_eq(
 		sql_int(&w,
 			"SELECT count(*) FROM parked WHERE body = '\\x1f8b0800000000000003010500"
@@ -365,7 +365,7 @@ END_TEST
 
 UNIT_SUITE_TIMEOUT(200, "integration/messages",
 	an_event_is_the_same_by_source_and_id_in_every_spelling,
-	a_body_that_is_compressed_has_no_json_key_and_is_parked_as_it_is,
+	a_body_that_cannot_be_unpacked_has_no_json_key_and_is_parked_as_it_is,
 	json_of_every_kind_is_done_or_parked_and_holds_nobody_up,
 	bytes_that_are_no_text_harm_neither_keys_nor_logs, a_publishers_clock_is_no_concern,
 	headers_nested_without_end_are_parked_and_those_behind_them_are_done,

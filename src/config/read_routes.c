@@ -1,0 +1,190 @@
+/* SPDX-License-Identifier: MIT */
+/* Reads the routes of a consumer that is complete otherwise. */
+#include "base/fd.h"
+#include "config/read.h"
+#include "config/route.h"
+
+#include <stdlib.h>
+
+static bool is_ignore(const struct yaml_node *node)
+{
+	return node != NULL && node->kind == NODE_SCALAR &&
+		strcasecmp(node->text, ROUTE_IGNORE) == 0;
+}
+
+static bool is_by_routing_key(const struct config_consumer *c)
+{
+	return c->route.kind == SOURCE_ROUTING_KEY;
+}
+
+/* ---- one route ------------------------------------------------------------------------------- */
+
+/* The copy has no compiled rules and no routes. */
+static struct config_consumer *copy_of(
+	struct reading *r, const struct config_consumer *c, const struct yaml_node *name)
+{
+	struct config_consumer *route = arena_alloc(&r->pool->memory, sizeof *route);
+	*route = *c;
+	route->key = (struct key_rule){.on_missing = c->key.on_missing};
+	route->fingerprint = (struct key_rule){0};
+	route->order = (struct order_rule){0};
+	route->not_before = route->route = (struct source){0};
+	route->route_source = NULL;
+	route->routes = NULL;
+	route->n_routes = 0;
+	route->as_route.name = name->text;
+	return route;
+}
+
+/* The consumer's options are meant for the consumer's handler, if it names one. */
+static void complete_handler(
+	struct reading *r, const struct config_consumer *c, struct config_consumer *route)
+{
+	const struct level *at = &route->origin->level;
+	if (route->handler == NULL) {
+		refuse_if(r, at, yaml_find(at->own, "handler") == NULL, "handler",
+			"is missing\nname the route's handler, or write " ROUTE_IGNORE
+			" in place of its options");
+		return;
+	}
+	if (c->options != NULL && (c->handler == NULL || strcmp(c->handler, route->handler) == 0))
+		yaml_merge(r->pool, route->options, c->options, NULL);
+	complete_options(route);
+	const bool is_given = level_find(&c->origin->level, "batch.max") != NULL;
+	AUTO(free) char *most = xasprintf("%u", is_given ? c->batch_max : usual_batch_max(route));
+	read_computed(r, SECTION_ROUTE, route, "batch.max", most);
+	refuse_if(r, at, route->batch_max > c->batch_max, "batch.max",
+		"is more than the consumer's, which is %u\nraise that one, too", c->batch_max);
+}
+
+static struct config_consumer *read_route(struct reading *r, struct config_consumer *c,
+	const struct yaml_node *name, struct yaml_node *node)
+{
+	struct config_consumer *route = copy_of(r, c, name);
+	struct level at = {is_ignore(node) ? NULL : node, NULL, name->place};
+	route->as_route.is_ignored = is_ignore(node) || is_ignore(yaml_find(node, "handler"));
+	const bool is_wrong = at.own != NULL && node->kind == NODE_SCALAR && !node->is_broken;
+	if (is_wrong) {
+		read_error(r, node->place,
+			"must be " ROUTE_IGNORE ", or a map of options\n"
+			"as in {handler: sql, options: {statement: …}}");
+		at.own = NULL;
+	}
+	read_origin(r, SECTION_ROUTE, name->text, &at, route);
+	if (!route->as_route.is_ignored && !is_wrong)
+		complete_handler(r, c, route);
+	check_rules(r, route);
+	if (yaml_find(at.own, "retry") != NULL)
+		check_keep(r, route);
+	if (yaml_find(at.own, "key") != NULL)
+		route->key.scope = name->text;
+	route->fingerprint.kind = &c->route;
+	refuse_if(r, &at,
+		c->other_entries != NULL &&
+			(route->key.scope != NULL || route->key.on_missing != c->key.on_missing),
+		route->key.scope != NULL ? "key" : "on_missing_key",
+		"cannot be set in a consumer that shares its identity\nuse the consumer's");
+	return route;
+}
+
+/* ---- all routes ------------------------------------------------------------------------------ */
+
+static int by_precedence(const void *a, const void *b, void *consumer)
+{
+	return route_compare((*(struct config_consumer *const *)a)->as_route.name,
+		(*(struct config_consumer *const *)b)->as_route.name, is_by_routing_key(consumer));
+}
+
+/* Any other handler may keep its options in static variables. */
+static bool can_be_shared(const char *handler)
+{
+	return strcmp(handler, "sql") == 0 || strcmp(handler, "exec") == 0 ||
+		strcmp(handler, "http") == 0;
+}
+
+static void number_handlers(struct reading *r, struct config_consumer *c)
+{
+	uint32_t n_plugins = 0, n_files = 0;
+	bool is_anything_done = false;
+	for (size_t i = 0; i < c->n_routes; i++) {
+		struct config_consumer *route = c->routes[i];
+		is_anything_done |= !route->as_route.is_ignored;
+		if (route->as_route.is_ignored || route->handler == NULL)
+			continue;
+		route->as_route.plugin = n_plugins;
+		route->as_route.file = n_files;
+		for (size_t k = 0; k < i && route->as_route.plugin == n_plugins; k++) {
+			const struct config_consumer *other = c->routes[k];
+			if (other->as_route.is_ignored || other->handler == NULL ||
+				strcmp(other->handler, route->handler) != 0)
+				continue;
+			if (yaml_equal(other->options, route->options))
+				route->as_route.plugin = other->as_route.plugin;
+			if (route->as_route.plugin != n_plugins || can_be_shared(route->handler))
+				route->as_route.file = other->as_route.file;
+		}
+		n_plugins += route->as_route.plugin == n_plugins;
+		n_files += route->as_route.file == n_files;
+	}
+	refuse_if(r, &c->origin->level, !is_anything_done, "routes",
+		"ignores every message\ngive at least one route a handler");
+	refuse_if(r, &c->origin->level, n_files > ROUTE_FILES_MAX, "routes",
+		"needs %u copies of handlers, and at most %d are possible\n"
+		"a handler in C needs one for each set of options",
+		n_files, ROUTE_FILES_MAX);
+}
+
+static void read_all(struct reading *r, struct config_consumer *c, const struct yaml_node *map)
+{
+	const size_t mark = read_enter(r, "routes");
+	c->routes = arena_alloc(&r->pool->memory, map->n * sizeof(struct config_consumer *));
+	c->n_routes = 0;
+	for (size_t i = 0; i < map->n; i++) {
+		const struct yaml_node *name = map->keys[i];
+		if (name->is_broken)
+			continue;
+		if (name->text[0] == '\0' || strlen(name->text) > ROUTE_NAME_MAX) {
+			read_error(r, name->place,
+				"has a name of %zu bytes\nfrom 1 to %d are possible; the route "
+				"\"#\" "
+				"takes messages without a value",
+				strlen(name->text), ROUTE_NAME_MAX);
+			continue;
+		}
+		const size_t inner = read_enter(r, diag_quoted(&r->pool->memory, name->text));
+		c->routes[c->n_routes++] = read_route(r, c, name, map->items[i]);
+		read_leave(r, inner);
+	}
+	read_leave(r, mark);
+	qsort_r(c->routes, c->n_routes, sizeof(struct config_consumer *), by_precedence, c);
+	for (size_t i = 0; i < c->n_routes; i++) {
+		struct config_consumer *route = c->routes[i];
+		route->as_route.index = (uint32_t)i;
+		c->n_exact_routes += !route_is_pattern(route->as_route.name, is_by_routing_key(c));
+		c->identifies_by_body |= route->identifies_by_body;
+	}
+	if (c->n_routes == map->n)
+		number_handlers(r, c);
+}
+
+void read_routes(struct reading *r, struct config_consumer *c)
+{
+	const struct level *at = &c->origin->level;
+	const struct yaml_node *map = yaml_find(at->own, "routes");
+	const bool has_source = yaml_find(at->own, "route") != NULL;
+	c->routes = arena_alloc(&r->pool->memory, sizeof(struct config_consumer *));
+	c->routes[c->n_routes++] = c;
+	refuse_if(r, at, has_source && map == NULL, "route",
+		"needs routes\nwrite each of its values below `routes:`, with a handler");
+	refuse_if(r, at, !has_source && map != NULL, "routes",
+		"needs route\nname what chooses them, as in `route: routing_key`");
+	if (map == NULL || map->is_broken)
+		return;
+	const bool is_good = map->kind == NODE_MAP && map->n != 0 && map->n <= ROUTES_MAX;
+	refuse_if(r, at, !is_good, "routes",
+		"must be a map of 1 to %d names\nas in {order.placed: {handler: sql, options: …}, "
+		"ping: " ROUTE_IGNORE "}",
+		ROUTES_MAX);
+	if (is_good)
+		read_all(r, c, map);
+}

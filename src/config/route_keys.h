@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: MIT */
+/* A route may have a key of its own.  So a change of the routes can give the copy of a message that
+ * is done another key, and the database remembers the routes to refuse that.  Pure.
+ *
+ * The record, in consumer.routes, has four texts for each route that there ever was, each ended by
+ * a NUL: the source that chose it, its name, a letter (i: it is ignored; o: it has its own key; c:
+ * the consumer's), and the text of its key rule.  A consumer without routes counts as the route "#"
+ * of an empty source. */
+#ifndef INBOXD_CONFIG_ROUTE_KEYS_H
+#define INBOXD_CONFIG_ROUTE_KEYS_H
+
+#include "config/config.h"
+
+/* Appends the record of the consumer's present routes. */
+void route_keys_add(const struct config_consumer *c, struct buf *out);
+/* The same for the consumer as it would be without routes. */
+void route_keys_add_plain(const struct config_consumer *c, struct buf *out);
+
+/* Whether a message may get another key by the present routes than by the stored ones.  If so,
+ * appends how its key was made, and how it would be made now. */
+bool route_keys_differ(
+	struct bytes stored, struct bytes present, struct buf *ret_was, struct buf *ret_is);
+
+/* Appends the record to be stored, if they do not differ. */
+void route_keys_merge(struct bytes stored, struct bytes present, struct buf *out);
+
+#endif

@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: MIT */
+/* All handlers share one host, except those that keep the session for themselves. */
+#include "host/handlers.h"
+
+#include <stdlib.h>
+
+void handler_copies_add(struct handler_copies *copies, const struct handler_copy *copy)
+{
+	copies->each = xrealloc(copies->each, (copies->n + 1) * sizeof *copies->each);
+	copies->each[copies->n++] = *copy;
+}
+
+enum rc handler_copies_take(const struct config *config, const struct config_consumer *c,
+	struct handler_copies *ret, struct err *err)
+{
+	for (size_t i = 0; i < c->n_routes; i++) {
+		const struct config_consumer *route = c->routes[i];
+		struct handler_copy copy;
+		if (!route_owns_file(c, route))
+			continue;
+		if (handler_copy_take(&config->handler_directories, route->handler,
+			    config->runtime_directory, &copy, err) != RC_OK)
+			return route == c ? err->rc
+					  : err_ctx(err, "route \"%s\"", route->as_route.name);
+		handler_copies_add(ret, &copy);
+	}
+	return RC_OK;
+}
+
+bool handler_copies_equal(const struct handler_copies *a, const struct handler_copies *b)
+{
+	bool are_equal = a->n == b->n;
+	for (size_t i = 0; are_equal && i < a->n; i++)
+		are_equal = handler_file_equal(&a->each[i].file, &b->each[i].file);
+	return are_equal;
+}
+
+void handler_copies_done(struct handler_copies *copies)
+{
+	for (size_t i = 0; i < copies->n; i++)
+		handler_copy_done(&copies->each[i]);
+	free(copies->each);
+	*copies = (struct handler_copies){0};
+}
+
+enum rc handlers_load(const struct config_consumer *c, struct handler_copies *copies,
+	struct handlers *ret, struct err *err)
+{
+	size_t shared = SIZE_MAX;
+	ret->loaded = xcalloc(copies->n, sizeof *ret->loaded);
+	ret->hosts = xcalloc(c->n_routes, sizeof(struct host *));
+	ret->places = xcalloc(c->n_routes, sizeof *ret->places);
+	for (size_t i = 0; i < copies->n; i++)
+		if (handler_load(&copies->each[i], &ret->loaded[i], err) != RC_OK)
+			return err->rc;
+	for (size_t i = 0; i < c->n_routes; i++) {
+		const struct config_consumer *route = c->routes[i];
+		if (!route_owns_plugin(c, route))
+			continue;
+		const struct inboxd_handler *handler = &ret->loaded[route->as_route.file];
+		const bool can_share = host_can_share(handler);
+		const size_t k = can_share && shared != SIZE_MAX ? shared : ret->n_hosts;
+		if (k == ret->n_hosts)
+			ret->hosts[ret->n_hosts++] = host_new(handler, route);
+		else
+			host_add(ret->hosts[k], handler, route);
+		shared = can_share ? k : shared;
+		ret->places[route->as_route.plugin] =
+			(struct handler_place){k, host_traits(ret->hosts[k])};
+	}
+	return RC_OK;
+}
+
+void handlers_done(struct handlers *h)
+{
+	for (size_t i = 0; i < h->n_hosts; i++)
+		host_free(h->hosts[i]);
+	free(h->hosts);
+	free(h->places);
+	free(h->loaded);
+	*h = (struct handlers){0};
+}
+
+struct host *handlers_choose(const struct handlers *h, const struct config_consumer *route)
+{
+	struct host *host = h->hosts[h->places[route->as_route.plugin].host];
+	host_choose(host, route);
+	return host;
+}

@@ -1,0 +1,131 @@
+/* SPDX-License-Identifier: MIT */
+/* Registers a consumer, with its routes. */
+#include "inbox/routes.h"
+
+#include "base/fd.h"
+#include "config/route.h"
+#include "config/route_keys.h"
+#include "inbox/sql.h"
+
+void routes_read_stored(
+	const struct config_consumer *c, const struct db_result *res, struct buf *out)
+{
+	if (db_result_rows(res) == 0)
+		return;
+	const struct bytes record = db_result_value(res, 0, 0);
+	if (record.data != NULL)
+		buf_add(out, record.data, record.size);
+	else if (db_result_int(res, 0, 1) != 0)
+		route_keys_add_plain(c, out);
+}
+
+/* Adds the new routes to the stored ones.  But if a message may get another key, it appends the
+ * reason to *ret_refused. */
+static enum rc register_routes(struct inbox *x, struct buf *ret_refused, struct err *err)
+{
+	AUTO(result) struct db_result *res = NULL;
+	AUTO(buf) struct buf stored = {0}, present = {0}, merged = {0}, was = {0}, is = {0};
+	const struct config_consumer *c = x->consumer;
+	inbox_send(x, END_LATER, STORED_ROUTES_SQL " FOR NO KEY UPDATE",
+		VALUES(value_text(c->identity)), &res);
+	if (inbox_wait(x, NULL, err) != RC_OK)
+		return err->rc;
+	routes_read_stored(c, res, &stored);
+	route_keys_add(c, &present);
+	route_keys_merge(buf_bytes(&stored), buf_bytes(&present), &merged);
+	if (route_keys_differ(buf_bytes(&stored), buf_bytes(&present), &was, &is))
+		buf_addf(ret_refused, "keys that were made by %s would now be made by %s",
+			buf_str(&was), buf_str(&is));
+	if (ret_refused->size != 0 || merged.size == stored.size)
+		return inbox_rollback(x, err);
+	inbox_queue(x, "UPDATE @.consumer SET routes = $2::bytea WHERE name = $1::text",
+		VALUES(value_text(c->identity), value_bytea(buf_bytes(&merged))), NULL);
+	inbox_send_end(x, END_SAFE);
+	return inbox_wait(x, NULL, err);
+}
+
+enum rc inbox_register(struct inbox *x, const struct inbox_origin *origin, struct err *err)
+{
+	static const char register_sql[] =
+		"SELECT r.consumer, r.refused, r.key_form, "
+		"(SELECT c.routes IS NOT NULL FROM @.consumer c WHERE c.name = $1) "
+		"FROM @.register_entry($12, $1, nullif($2, ''), "
+		"pg_catalog.string_to_array(nullif($3, ''), ' '), $4, $5, $6, $7, $8::bigint, "
+		"$9, $10, $11) r";
+	const struct config_consumer *c = x->consumer;
+	const struct db_value args[] = {value_text(c->identity), value_text(origin->cluster),
+		value_text(origin->places), value_text(origin->vhost), value_text(c->queue),
+		value_text(c->key.text), value_text(c->fingerprint.text), VALUE_INT(c->keep_s),
+		value_text(c->dead_letter.exchange), value_text(c->dead_letter.routing_key),
+		value_text(c->dead_letter.exchange != NULL ? c->broker_name : NULL),
+		value_text(c->name)};
+	AUTO(result) struct db_result *res = NULL;
+
+	inbox_send(x, END_SAFE, register_sql, 12, args, &res);
+	if (inbox_wait(x, NULL, err) != RC_OK)
+		return err_ctx(err, "registering consumer \"%s\"", c->name);
+	const char *refused = db_result_text(res, 0, 1);
+	AUTO(buf) struct buf of_routes = {0};
+	if (refused == NULL && (config_has_routes(c) || db_result_int(res, 0, 3) != 0) &&
+		register_routes(x, &of_routes, err) != RC_OK)
+		return err_ctx(err, "registering the routes of consumer \"%s\"", c->name);
+	refused = of_routes.size != 0 ? buf_str(&of_routes) : refused;
+	if (refused != NULL)
+		return err_set(err, RC_FATAL,
+			"consumer \"%s\" differs from its stored settings: %s; to go on with this "
+			"configuration, although messages that are done may then run again, run "
+			"`inboxctl consumers accept %s`",
+			c->name, refused, c->name);
+	x->id = (int32_t)db_result_int(res, 0, 0);
+	x->key_form = (enum key_form)db_result_int(res, 0, 2);
+	return RC_OK;
+}
+
+/* Consumers of a stream each read all of it.  Those without the inbox have no keys to share. */
+enum rc inbox_find_rival(
+	struct inbox *x, const struct inbox_origin *origin, struct buf *ret, struct err *err)
+{
+	static const char sql[] =
+		"SELECT c.name FROM @.entry_view e JOIN @.consumer c ON c.id = e.consumer "
+		"WHERE e.vhost = $1::text AND e.queue = $2::text AND c.name <> $3::text AND NOT "
+		"@.is_other_broker(e.cluster, e.places, nullif($4::text, ''), "
+		"pg_catalog.string_to_array($5::text, ' ')) ORDER BY c.id LIMIT 1";
+	const struct config_consumer *c = x->consumer;
+	AUTO(result) struct db_result *res = NULL;
+	if (c->stream || !inbox_decides(x) || origin->places[0] == '\0')
+		return RC_OK;
+	inbox_send(x, END_QUICK, sql,
+		VALUES(value_text(origin->vhost), value_text(c->queue), value_text(c->identity),
+			value_text(origin->cluster), value_text(origin->places)),
+		&res);
+	if (inbox_wait(x, "looking for other consumers of the queue", err) != RC_OK)
+		return err->rc;
+	if (db_result_rows(res) == 0)
+		return RC_OK;
+	const char *other = db_result_text(res, 0, 0);
+	buf_addf(ret,
+		"consumer \"%s\" has the same queue, and its own keys and parked messages\n"
+		"if that is the old name of \"%s\", use `inboxctl consumers rename` before the new "
+		"one "
+		"runs, or set `identity: %s`; if another daemon runs it, give each a queue of its "
+		"own; if it is gone for good: `inboxctl consumers remove %s`",
+		other, c->name, other, other);
+	return RC_OK;
+}
+
+enum rc inbox_try(struct inbox *x, struct err *err)
+{
+	const struct inbox_origin nowhere = {"", "", ""};
+	const struct db_value name = value_text(x->consumer->identity);
+	AUTO(result) struct db_result *res = NULL;
+	db_conn_try(x->db, x->isolation);
+	inbox_send(
+		x, END_SAFE, "SELECT id, key_form FROM @.consumer WHERE name = $1", 1, &name, &res);
+	if (inbox_wait(x, NULL, err) != RC_OK)
+		return err_ctx(err, "looking for consumer \"%s\"", x->consumer->name);
+	if (db_result_rows(res) == 0)
+		return inbox_register(x, &nowhere, err);
+	x->id = (int32_t)db_result_int(res, 0, 0);
+	x->key_form = (enum key_form)db_result_int(res, 0, 1);
+	return RC_OK;
+}
