@@ -70,7 +70,7 @@ class Stage:
             PGUSER=names["user"], PGDATABASE=names["dbname"], PGPASSWORD=names["password"])
         self.log = open(os.path.join(self.work, "log"), "w", encoding="utf-8")
         self.sql(f"ALTER ROLE {names['user']} REPLICATION")
-        self.sql(f"DROP TABLE IF EXISTS {TABLES}, bench_sum")
+        self.sql(f"DROP TABLE IF EXISTS {TABLES}, bench_other_row, bench_sum")
         with open(os.path.join(HERE, "schema.sql"), encoding="utf-8") as f:
             self.sql(f.read())
 
@@ -289,6 +289,22 @@ consumers:
                                  stderr=stage.log) for i in range(self.daemons)]
 
 
+class Routed(Inboxd):
+    """Fifty kinds of messages that come in turn: the even ones for the handler sql, the odd ones for another table."""
+
+    def __init__(self, odd):
+        super().__init__(handler="sql")
+        self.odd = odd
+
+    def config(self, stage, i=0):
+        path = super().config(stage, i)
+        even = f"{{options: {SQL_OPTIONS.replace('bench_row', 'bench_other_row')}}}"
+        with open(path, "a", encoding="utf-8") as f:
+            f.write("    route: json:/e\n    routes:\n")
+            f.writelines(f"      {kind}: {self.odd if kind % 2 else even}\n" for kind in range(50))
+        return path
+
+
 class ByHand(Contestant):
     """The program of `handler: exec` without inboxd, and without a queue: messages are lines of a file."""
 
@@ -455,6 +471,8 @@ def turns(fast):
         yield queue(section, BATCHED[1], Peer("node", "batch"))
         yield queue(section, BATCHED[0], Peer("go", "sets"))
         yield queue(section, "inboxd, sql", Inboxd(**SQL))
+        yield queue(section, "inboxd, routes: sql", Routed(f"{{options: {SQL_OPTIONS}}}"))
+        yield queue(section, "inboxd, routes: sql and C", Routed("{handler: bench}"))
         yield queue(section, "floor", Floor())
         yield queue(section, "inboxd", Inboxd())
     yield queue("classic", "inboxd, 2 daemons", Inboxd(daemons=2))
@@ -510,6 +528,8 @@ def targets():
         yield section, "inboxd, sql", ["floor"], "rate", 1.05
         yield section, "inboxd, sql", BATCHED, "rate", batched
         yield section, "inboxd, sql", SINGLES, "rate", singles
+        yield section, "inboxd, routes: sql", ["inboxd, sql"], "rate", 0.9
+        yield section, "inboxd, routes: sql and C", ["inboxd, sql"], "rate", 0.9
         yield section, "inboxd", [], "cpu", 5
         yield section, "inboxd", [], "memory", 40
     yield "classic", "inboxd, batch 1, 10 workers", SINGLES, "rate", 1.1

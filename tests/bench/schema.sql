@@ -2,6 +2,8 @@
 -- What every contestant of `make bench` writes to: one row of business for each message that is new, and a
 -- inbox row for those that keep their own.  No unique constraint on the row: only the inbox row decides.
 CREATE TABLE public.bench_row (id text NOT NULL, account text NOT NULL, amount numeric NOT NULL, sent_us bigint NOT NULL);
+-- Routes write half of their rows here.  They are counted with the others.
+CREATE TABLE public.bench_other_row () INHERITS (public.bench_row);
 CREATE TABLE public.bench_inbox (consumer integer NOT NULL, key text NOT NULL, PRIMARY KEY (consumer, key));
 -- The floor keeps UUIDs as 16 bytes, as inboxd does.  The second table could also forget old keys.
 CREATE TABLE public.bench_keys (consumer integer NOT NULL, key uuid NOT NULL, PRIMARY KEY (consumer, key));
@@ -10,4 +12,5 @@ CREATE INDEX ON public.bench_aged_keys (consumer, at);
 -- And what the program of `handler: exec` adds up.
 CREATE TABLE public.bench_sum (amount numeric NOT NULL);
 INSERT INTO public.bench_sum VALUES (0);
-GRANT ALL ON public.bench_row, public.bench_inbox, public.bench_keys, public.bench_aged_keys, public.bench_sum TO PUBLIC;
+GRANT ALL ON public.bench_row, public.bench_other_row, public.bench_inbox, public.bench_keys, public.bench_aged_keys,
+  public.bench_sum TO PUBLIC;
