@@ -63,7 +63,10 @@ bool moment_parse_date(const char *text, struct moment *ret)
 	uint32_t nanoseconds = 0;
 	long offset_s = 0;
 	const char *p = read_first(text, is_basic ? basic_date : dates, &tm);
-	if (p != NULL && *p != '\0') {
+	/* strptime takes "31-01-26" for a day in the year 31. */
+	if (p == NULL || (tm.tm_year + 1900 < 1000 && strspn(text, DIGITS) < strlen("0001")))
+		return false;
+	if (*p != '\0') {
 		p = strchr("Tt ", *p) != NULL ? p + 1 : NULL;
 		p = read_first(p, is_basic ? basic_time : times, &tm);
 		p = read_zone(read_fraction(p, &nanoseconds), &offset_s);

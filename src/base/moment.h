@@ -20,9 +20,10 @@ bool moment_parse_date(const char *text, struct moment *ret);
  * then milliseconds, from 10^14 microseconds, and from 10^17 nanoseconds. */
 bool moment_parse_number(const char *text, struct moment *ret);
 
+/* Either one.  Eight digits are a date if they can be one. */
 static inline bool moment_parse(const char *text, struct moment *ret)
 {
-	return moment_parse_number(text, ret) || moment_parse_date(text, ret);
+	return moment_parse_date(text, ret) || moment_parse_number(text, ret);
 }
 
 #endif
