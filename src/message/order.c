@@ -58,9 +58,10 @@ static int64_t as_nanoseconds(int64_t version, int64_t other)
 {
 	if (!is_recent(other / NS))
 		return version;
-	if (is_recent(version))
-		return version * NS;
-	return is_recent(version / 1000) ? version * (NS / 1000) : version;
+	for (int64_t per_second = 1; per_second < NS; per_second *= 1000)
+		if (is_recent(version / per_second))
+			return version * (NS / per_second);
+	return version;
 }
 
 int order_compare(int64_t a, int64_t b)

@@ -38,5 +38,66 @@ START_TEST(what_cannot_be_compared_exactly_is_no_version)
 }
 END_TEST
 
+static int compare(const char *a, const char *b)
+{
+	const int order = order_compare(version_of(a), version_of(b));
+	ck_assert_int_eq(order_compare(version_of(b), version_of(a)), -order);
+	return order;
+}
+
+START_TEST(a_whole_number_is_compared_with_a_time_in_its_own_unit)
+{
+	static const char *const noon[] = {
+		"1769860800", "1769860800000", "1769860800000000", "1769860800000000000"};
+	for (size_t i = 0; i < sizeof noon / sizeof noon[0]; i++) {
+		ck_assert_int_eq(compare(noon[i], "2026-01-31T12:00:00Z"), 0);
+		ck_assert_int_eq(compare(noon[i], "1769860799.75"), 1);
+		ck_assert_int_eq(compare(noon[i], "1769860800.25"), -1);
+	}
+	ck_assert_int_eq(compare("7", "2026-01-31"), -1);
+	ck_assert_int_eq(compare("1769860801", "1769860800"), 1);
+	ck_assert_int_eq(compare("-9223372036854775807", "9223372036854775807"), -1);
+	ck_assert_int_eq(order_compare(version_of("2026-01-31"), VERSION_NONE), 1);
+}
+END_TEST
+
+/* From 2026-01-31T12:00:00Z on; -1: it is refused. */
+static int64_t delay_of(const char *body)
+{
+	const struct message m = {.body = bytes_str(body),
+		.body_size = strlen(body),
+		.properties = bytes_of("\0", 2)};
+	struct source at;
+	struct source_message sm;
+	struct err err;
+	uint64_t ms;
+	ck_assert_int_eq(source_parse("json:/at", &at, &err), RC_OK);
+	source_message_init(&sm, &m);
+	const bool is_good = order_delay(&at, &sm, UINT64_C(1769860800000), &ms, &err);
+	source_done(&at);
+	ck_assert(is_good || strncmp(err.text, "not_before: ", 12) == 0);
+	return is_good ? (int64_t)ms : -1;
+}
+
+START_TEST(a_delay_never_ends_early_and_a_message_without_a_time_has_none)
+{
+	ck_assert_int_eq(delay_of("{\"at\": \"2026-01-31T12:01:00Z\"}"), 60000);
+	ck_assert_int_eq(delay_of("{\"at\": 1769860800.0000001}"), 1);
+	ck_assert_int_eq(delay_of("{\"at\": \"9999-12-31\"}"), INT64_C(251632353600000));
+	ck_assert_int_eq(delay_of("{\"at\": 1769860800}"), 0);
+	ck_assert_int_eq(delay_of("{\"at\": \"0001-01-01T00:00:00\"}"), 0);
+	ck_assert_int_eq(delay_of("{\"at\": \"\"}"), 0);
+	ck_assert_int_eq(delay_of("{\"at\": null}"), 0);
+	ck_assert_int_eq(delay_of("{}"), 0);
+	ck_assert_int_eq(delay_of("{\"at\": \"soon\"}"), -1);
+	ck_assert_int_eq(delay_of("{\"at\": \"1\\u0000\"}"), -1);
+	ck_assert_int_eq(delay_of("{\"at\": {}}"), -1);
+	ck_assert_int_eq(delay_of("[1]"), -1);
+	ck_assert_int_eq(delay_of("no JSON"), -1);
+}
+END_TEST
+
 UNIT_SUITE("message/order", a_version_is_a_whole_number_or_a_time,
-	what_cannot_be_compared_exactly_is_no_version)
+	what_cannot_be_compared_exactly_is_no_version,
+	a_whole_number_is_compared_with_a_time_in_its_own_unit,
+	a_delay_never_ends_early_and_a_message_without_a_time_has_none)
