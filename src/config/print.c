@@ -101,12 +101,16 @@ static void print_node(struct printing *p, const struct yaml_node *node, bool is
 
 /* ---- sections ------------------------------------------------------------------------------ */
 
-/* Whether the option means something: some do only with TLS, with traces, or if the queue is
- * declared. */
+/* Whether the option means something: some do only with TLS, with traces, with a stream, with
+ * versions, or if the queue is declared. */
 static bool has_effect(const struct option *o, const void *base)
 {
 	if (strncmp(o->name, "traces.", 7) == 0)
 		return ((const struct config *)base)->traces.enabled;
+	if (strcmp(o->name, "stream_start") == 0)
+		return ((const struct config_consumer *)base)->stream;
+	if (strcmp(o->name, "order.same_version") == 0)
+		return ((const struct config_consumer *)base)->order_version != NULL;
 	if (strncmp(o->name, "tls.", 4) == 0)
 		return strncmp(((const struct config_broker *)base)->uris.items[0], "amqps", 5) ==
 			0;

@@ -32,6 +32,8 @@ static const char rich[] =
 	"    on_missing_key: process\n    prefetch: 7\n    prefetch_bytes: 12345\n"
 	"    batch: {max: 3, bytes: 5KiB, time: 1500ms}\n    handler_timeout: 90m\n"
 	"    body: {encoding: gzip, decode: true}\n"
+	"    not_before: header:at\n    rate: 100/1m30s\n"
+	"    order: {entity: json:/e, version: json:/v, same_version: run}\n"
 	"    max_message_bytes: 1048577\n    crash_limit: 9\n    delivery_limit: 8\n"
 	"    breaker: {failures: 2, pause: 7s}\n    parked: {max: 11}\n    retention: {keep: "
 	"forever}\n"
@@ -58,7 +60,8 @@ static const char rich[] =
 	"      \"0123\": a\n      \"no\": b\n      \"\": c\n      \"a: b\": d\n      ${X}: e\n     "
 	" ~: f\n"
 	"      deep: {a: {b: [{c: d, e: [f]}, {g: h}]}}\n"
-	"  plain: {queue: p, handler: sql, broker: west, database: two}\n";
+	"  plain: {queue: p, handler: sql, broker: west, database: two,\n"
+	"    workers: 1, stream: true, stream_start: 2026-01-31 12:00}\n";
 
 static struct config *rich_config(void)
 {
