@@ -208,7 +208,8 @@ void schedule_note_given(struct schedule *s, const struct worker_process *p,
 
 bool schedule_is_free(const struct schedule *s, enum outcome v)
 {
-	if (v == OUTCOME_DUPLICATE) /* with own_key, the handler has found that out */
+	/* With own_key, the handler has found that out. */
+	if (v == OUTCOME_DUPLICATE || v == OUTCOME_PRESENT)
 		return s->config->dedup == DEDUP_INBOX;
 	return v == OUTCOME_STALE || v == OUTCOME_BEHIND || v == OUTCOME_DELAYED ||
 		v == OUTCOME_UNROUTED || v == OUTCOME_IGNORED;
