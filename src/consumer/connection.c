@@ -69,6 +69,7 @@ static void open_later(struct connection *c, enum log_level level, const char *e
 	char next[64];
 	(void)snprintf(next, sizeof next, "connecting again in %" PRIu64 " ms", wait_ms);
 	c->open_at_ms = clock_ms() + wait_ms;
+	c->start.is_end = false; /* the stream may grow meanwhile */
 	log_event(level, event, LS("queue", c->config->queue), LS("broker", c->place.address),
 		LS("vhost", c->place.vhost), LS("user", c->place.user), LS("error", text),
 		LU("retry_in_ms", wait_ms), LS("next", next));

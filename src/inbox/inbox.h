@@ -60,7 +60,7 @@ enum rc inbox_find_rival(struct inbox *x, const struct inbox_origin *origin, str
 /* Begins a trial (see db_conn_try): learns the consumer's id, and registers it if it is new. */
 enum rc inbox_try(struct inbox *x, struct err *err) MUST_CHECK;
 
-/* For a consumer with stream_start, before its first summary: stores that time if the stream is new
+/* For a stream, before its first summary: stores the time of stream_start if the stream is new
  * to the database, and returns the stored one. */
 enum rc inbox_begin_stream(struct inbox *x, struct stream_start *ret, struct err *err) MUST_CHECK;
 

@@ -263,7 +263,7 @@ static void say_pause(struct worker *w)
 static enum rc begin_stream(struct worker *w, struct err *err)
 {
 	struct stream_start start;
-	if (!w->consumer->stream || w->consumer->stream_start_s == STREAM_START_FIRST)
+	if (!w->consumer->stream)
 		return RC_OK;
 	if (inbox_begin_stream(w->session.inbox, &start, err) != RC_OK)
 		return err->rc;
