@@ -5,6 +5,9 @@
 
 #include "worker/internal.h"
 
+/* Whether a retry has had its time, or an operator has ended its wait. */
+bool delay_is_over(const struct due *due);
+
 /* Sets job->delay_ms.  False with err: its time cannot be read. */
 bool delay_prepare(const struct config_consumer *c, struct job *job, struct err *err);
 

@@ -47,7 +47,7 @@ struct job {
 	bool is_already_done;         /* its work exists, so only the inbox row is written */
 	bool is_mismatch;             /* an effect for other content of its key may have happened */
 	bool was_refused;             /* it may be parked because the other side was busy */
-	bool was_delayed;             /* it is a retry whose time the database has waited for */
+	bool was_delayed;             /* it is a retry that does not wait for its time again */
 	bool has_met_unknown;         /* it is a delivery, and an earlier call had no outcome */
 	bool has_revision;            /* it has had a lease */
 	int64_t revision;             /* see struct host_item */

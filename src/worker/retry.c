@@ -7,6 +7,7 @@
 #include "worker/admit.h"
 #include "worker/answer.h"
 #include "worker/batch.h"
+#include "worker/delay.h"
 #include "worker/hold_back.h"
 #include "worker/parking.h"
 #include "worker/redelivered.h"
@@ -83,7 +84,7 @@ static enum outcome run_due(struct worker *w, const struct due *due)
 		.parked = due->parked,
 		.parked_token = due->token,
 		.was_refused = hold_back_is_reason(park_reason_of(due->reason)),
-		.was_delayed = park_reason_of(due->reason) == PARK_NOT_BEFORE,
+		.was_delayed = delay_is_over(due),
 		.outcome = OUTCOME_AGAIN,
 	};
 	job_begin(&w->jobs, &job);
