@@ -28,6 +28,18 @@ BEGIN
     ORDER BY x.state LIMIT p_most) p);
 END $$;
 
+-- When take_due has its next message; NULL: none waits.  p_others: the other entries of p_identity, or NULL.
+CREATE OR REPLACE FUNCTION @schema@.next_due(p_consumer integer, p_others text, p_identity text) RETURNS timestamptz
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp
+SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
+BEGIN
+  RETURN (
+    SELECT x.next_at FROM @schema@.parked x
+    WHERE x.consumer = p_consumer AND x.state = 'waiting' AND x.next_at IS NOT NULL AND
+      (p_others IS NULL OR coalesce(x.entry, p_identity) <> ALL (string_to_array(p_others, ' ')))
+    ORDER BY x.next_at LIMIT 1);
+END $$;
+
 -- Parks a message, or finds that this is not necessary.  The caller commits before it settles the delivery.  The
 -- function locks the key first.  Its later statements have younger snapshots, so they see work that was committed
 -- after all.
