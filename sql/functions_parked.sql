@@ -138,10 +138,16 @@ BEGIN
       END IF;
       -- The publisher may have sent this copy, so the message gets all its attempts again.  But a redelivered copy
       -- does not revive a message that was discarded, that ended its transaction, or that ended the daemon.
-      IF (p_state IS NULL OR p_reason = 'redelivered') AND v_row.state IN ('failed', 'discarded') AND
+      IF (p_state IS NULL OR p_reason IN ('redelivered', 'not_before')) AND v_row.state IN ('failed', 'discarded') AND
         NOT (p_redelivered AND (v_row.state = 'discarded' OR v_row.reason IN ('broken', 'daemon_crashed'))) THEN
         PERFORM @schema@.make_due(v_row.id);
         outcome := 'revived';
+        IF p_reason = 'not_before' THEN
+          UPDATE @schema@.parked x
+          SET reason = p_reason, detail = p_detail, sqlstate = '', next_at = x.next_at + p_delay_ms * interval '1 millisecond'
+          WHERE x.id = v_row.id;
+          outcome := 'parked';
+        END IF;
       ELSE
         PERFORM pg_logical_emit_message(true, 'inboxd', '');
         outcome := 'present';
