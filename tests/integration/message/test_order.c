@@ -84,6 +84,32 @@ START_TEST(an_old_version_is_stale_also_as_a_retry_and_a_failed_one_does_not_cou
 }
 END_TEST
 
+START_TEST(another_message_with_the_same_version_is_skipped_with_a_warning_or_runs)
+{
+	for (int runs = 0; runs < 2; runs++) {
+		begin("ordersame",
+			runs ? "    order: {entity: json:/e, version: json:/v, same_version: run}\n"
+			     : BY_VERSION);
+		publish_text(&w, "a", "{\"e\": 1, \"v\": 1769860800}");
+		publish_text(&w, "b", "{\"e\": 1, \"v\": \"2026-01-31 12:00\"}");
+		publish_text(&w, "older", "{\"e\": 1, \"v\": 1769860799.5}");
+		publish_text(&w, "a", "{\"e\": 1, \"v\": 1769860800}");
+		publish_text(&w, "c", "{\"e\": 1, \"v\": 1769860800.5}");
+		daemon_start_main(&w, &d);
+		WAIT_FOR(has_outcomes(&w, "processed", 2 + runs) &&
+				has_outcomes(&w, "stale", 2 - runs) &&
+				has_outcomes(&w, "duplicate", 1),
+			30);
+		AUTO(free) char *metric =
+			xasprintf("inboxd_same_version_total{consumer=\"main\"} %d\n", !runs);
+		ck_assert_ptr_nonnull(strstr(said, metric));
+		ck_assert_str_eq(effects_in_order(&w), runs ? "a b c" : "a c");
+		ck_assert_int_eq(log_lines(&d, "level=warning event=same_version"), !runs);
+		world_end(&w);
+	}
+}
+END_TEST
+
 START_TEST(without_a_version_messages_wait_behind_a_failed_one_until_it_is_retried_or_discarded)
 {
 	begin("orderbehind", BY_ENTITY "    crash_limit: 1\n");
@@ -237,8 +263,10 @@ END_TEST
 
 UNIT_SUITE_TIMEOUT(300, "integration/order", a_slow_message_holds_back_its_own_entity_only,
 	an_old_version_is_stale_also_as_a_retry_and_a_failed_one_does_not_count,
+	another_message_with_the_same_version_is_skipped_with_a_warning_or_runs,
 	without_a_version_messages_wait_behind_a_failed_one_until_it_is_retried_or_discarded,
-	a_correction_takes_the_place_of_the_failed_message, a_discard_of_many_is_one_transaction_so_that_none_of_them_runs,
+	a_correction_takes_the_place_of_the_failed_message,
+	a_discard_of_many_is_one_transaction_so_that_none_of_them_runs,
 	a_batch_that_ends_early_commits_no_version_that_did_not_run,
 	a_message_that_is_refused_inside_one_insert_for_all_is_not_overtaken,
 	two_daemons_apply_all_versions_of_fifty_entities_in_their_order,
