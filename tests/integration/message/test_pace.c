@@ -68,7 +68,7 @@ END_TEST
 
 START_TEST(messages_whose_time_comes_together_keep_the_rate)
 {
-	begin("    rate: 10/s\n    workers: 4\n    not_before: body\n");
+	begin("    rate: 5/s\n    workers: 4\n    not_before: body\n");
 	for (int i = 0; i < 15; i++) {
 		AUTO(free) char *id = xasprintf("%d", i);
 		publish_text(&w, id, "2999-01-01");
@@ -77,7 +77,7 @@ START_TEST(messages_whose_time_comes_together_keep_the_rate)
 	sql(&w, "UPDATE begun SET t = clock_timestamp()");
 	make_due(&w, "true");
 	all_once(&w, 15);
-	ck_assert_int_le(lead(10), 1);
+	ck_assert_int_le(lead(5), 1);
 	ck_assert_int_ge(
 		sql_int(&w, "SELECT ceil(extract(epoch FROM max(at) - min(at))) FROM effect"), 2);
 	world_end(&w);
