@@ -191,14 +191,6 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
   SELECT @schema@.accept_entry($1, $1, $2, $3, $4, $5, $6, $7, $8)
 $$;
 
--- Whether any message has got a key from the consumer.
-CREATE OR REPLACE FUNCTION @schema@.has_keys(p_consumer integer) RETURNS boolean
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
-BEGIN
-  RETURN (SELECT x.key FROM @schema@.inbox x WHERE x.consumer = p_consumer ORDER BY x.key LIMIT 1) IS NOT NULL OR
-    (SELECT x.key FROM @schema@.parked x WHERE x.consumer = p_consumer AND x.key IS NOT NULL ORDER BY x.key LIMIT 1) IS NOT NULL;
-END $$;
-
 -- Accepts routes that give messages other keys than before.  p_routes: for the column of that name.
 CREATE OR REPLACE FUNCTION @schema@.accept_routes(p_name text, p_routes bytea) RETURNS void
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$

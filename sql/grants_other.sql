@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: MIT
 -- Rights of a role to which somebody has granted single functions.  Those may call new ones now.  A function that runs
--- with its caller's rights lets the role do nothing more, and the two views show only what the table consumer did.
+-- with its caller's rights lets the role do nothing more, and the views show little more than the table consumer.
 SET LOCAL inboxd.role = @role@;
 DO $$
 DECLARE
@@ -15,7 +15,7 @@ BEGIN
     EXECUTE format('GRANT EXECUTE ON FUNCTION %s TO %s', v_new, v_role);
   END LOOP;
   IF has_table_privilege(v_role, '@schema@.consumer'::regclass, 'SELECT') THEN
-    EXECUTE format('GRANT SELECT ON @schema@.consumer_view, @schema@.entry_view TO %s', v_role);
+    EXECUTE format('GRANT SELECT ON @schema@.consumer_view, @schema@.entry_view, @schema@.routes_view TO %s', v_role);
   END IF;
   IF has_table_privilege(v_role, '@schema@.outbox_lease'::regclass, 'INSERT') THEN -- it publishes
     EXECUTE format('GRANT SELECT, DELETE ON @schema@.outbox_delayed TO %s', v_role);

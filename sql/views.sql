@@ -114,3 +114,11 @@ BEGIN
       FROM @schema@.consumer_view;
   END;
 END $$;
+
+-- For src/config/route_keys.h: the stored routes, and whether any message has got a key from the consumer.
+CREATE OR REPLACE VIEW @schema@.routes_view AS
+  SELECT c.name AS consumer, c.routes,
+         coalesce((SELECT x.key FROM @schema@.inbox x WHERE x.consumer = c.id ORDER BY x.key LIMIT 1),
+           (SELECT x.key FROM @schema@.parked x WHERE x.consumer = c.id AND x.key IS NOT NULL ORDER BY x.key LIMIT 1))
+           IS NOT NULL AS has_keys
+  FROM @schema@.consumer c;

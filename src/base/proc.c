@@ -36,33 +36,37 @@ void proc_adopt(void)
 	(void)prctl(PR_SET_CHILD_SUBREAPER, 1);
 }
 
-void proc_kill_children(bool (*is_known)(void *arg, pid_t pid), void *arg)
+size_t proc_kill_children(bool (*is_known)(void *arg, pid_t pid), void *arg)
 {
 	AUTO(buf) struct buf list = {0};
 	struct err err;
 	char path[64], *end;
 	(void)snprintf(path, sizeof path, "/proc/self/task/%d/children", (int)getpid());
 	if (fd_read_file(path, MOST_LIST, &list, &err) != RC_OK)
-		return; /* a kernel without the list */
+		return 0; /* a kernel without the list */
 	const char *at = buf_str(&list);
+	size_t n = 0;
 	for (long pid; (pid = strtol(at, &end, 10)) > 0 && end != at; at = end) {
 		if (is_known != NULL && is_known(arg, (pid_t)pid))
 			continue;
 		(void)kill(-(pid_t)pid, SIGKILL); /* if it leads a group */
 		(void)kill((pid_t)pid, SIGKILL);
 		(void)waitpid((pid_t)pid, NULL, WNOHANG); /* or the next time */
+		n++;
 	}
+	return n;
 }
 
-void proc_end_children(void)
+void proc_end_children(bool (*is_known)(void *arg, pid_t pid), void *arg)
 {
 	uint64_t until_ms = clock_ms() + END_MS;
-	for (pid_t found; (found = waitpid(-1, NULL, WNOHANG)) >= 0 || errno == EINTR;) {
-		if (found > 0)
-			continue;
-		if (clock_ms() > until_ms)
+	siginfo_t ended = {0};
+	for (; waitid(P_ALL, 0, &ended, WEXITED | WNOHANG | WNOWAIT) == 0; ended.si_pid = 0) {
+		if (ended.si_pid != 0 && (is_known == NULL || !is_known(arg, ended.si_pid)))
+			(void)waitpid(ended.si_pid, NULL, 0);
+		else if (clock_ms() > until_ms || proc_kill_children(is_known, arg) == 0)
 			return;
-		proc_kill_children(NULL, NULL);
-		(void)poll(NULL, 0, 1);
+		else
+			(void)poll(NULL, 0, 1);
 	}
 }

@@ -19,11 +19,11 @@ struct proc_memory proc_memory(pid_t pid);
 void proc_adopt(void);
 
 /* Kills our children except those for which is_known is true, and reaps them if they have ended.
- * Their own children become ours. */
-void proc_kill_children(bool (*is_known)(void *arg, pid_t pid), void *arg);
+ * Their own children become ours.  Returns how many it has killed. */
+size_t proc_kill_children(bool (*is_known)(void *arg, pid_t pid), void *arg);
 
-/* Kills and reaps all our children, and theirs.  It gives up after two seconds, because a process
+/* Kills and reaps those children, and theirs.  It gives up after two seconds, because a process
  * can hang in the kernel. */
-void proc_end_children(void);
+void proc_end_children(bool (*is_known)(void *arg, pid_t pid), void *arg);
 
 #endif

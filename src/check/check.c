@@ -88,6 +88,17 @@ static void check_room_for_routes(const struct config *config, struct buf *error
 	}
 }
 
+static void check_patterns(struct findings *f, const struct config_consumer *c)
+{
+	for (size_t i = 0; config_has_routes(c) && i < c->n_exact_routes; i++)
+		if (route_is_pattern(c->routes[i]->as_route.name, true))
+			findings_add(f, FINDING_WARNING, "routes",
+				"the route \"%s\" takes only this very text, because patterns need "
+				"`route: routing_key`" FINDING_NEXT
+				"name each value, or write \"#\" for all others",
+				c->routes[i]->as_route.name);
+}
+
 /* All addresses must lead to the same virtual host, and so to the same queues. */
 static void check_uris(struct findings *f, const struct config_broker *b, struct buf *errors)
 {
@@ -328,6 +339,7 @@ static void check_consumer(struct findings *f, const struct config *config,
 	const bool is_loaded = handler_copies_take(config, c, &copies, &err) == RC_OK &&
 		handlers_load(c, &copies, &handlers, &err) == RC_OK;
 	bool is_good = is_loaded;
+	check_patterns(f, c);
 	if (!is_loaded)
 		report_here(f, "handler", err.rc == RC_RETRY, err.text);
 	for (size_t i = 0; is_loaded && i < c->n_routes; i++)

@@ -79,11 +79,10 @@ static struct config_consumer *read_route(struct reading *r, struct config_consu
 	if (yaml_find(at.own, "key") != NULL)
 		route->key.scope = name->text;
 	route->fingerprint.kind = &c->route;
-	refuse_if(r, &at,
-		c->other_entries != NULL &&
-			(route->key.scope != NULL || route->key.on_missing != c->key.on_missing),
-		route->key.scope != NULL ? "key" : "on_missing_key",
-		"cannot be set in a consumer that shares its identity\nuse the consumer's");
+	static const char *const rules[] = {"key", "on_missing_key", "fingerprint"};
+	for (size_t i = 0; c->other_entries != NULL && i < sizeof rules / sizeof rules[0]; i++)
+		refuse_if(r, &at, yaml_find(at.own, rules[i]) != NULL, rules[i],
+			"cannot be set in a consumer that shares its identity\nuse the consumer's");
 	return route;
 }
 
@@ -178,6 +177,10 @@ void read_routes(struct reading *r, struct config_consumer *c)
 		"needs routes\nwrite each of its values below `routes:`, with a handler");
 	refuse_if(r, at, !has_source && map != NULL, "routes",
 		"needs route\nname what chooses them, as in `route: routing_key`");
+	refuse_if(r, at, config_has_routes(c) && c->route.kind == SOURCE_CLOUDEVENTS, "route",
+		"cannot be cloudevents, which is another value for each event\nwrite where the "
+		"type of the events stands, such as json:/type");
+	c->route.is_of_origin = true;
 	if (map == NULL || map->is_broken)
 		return;
 	const bool is_good = map->kind == NODE_MAP && map->n != 0 && map->n <= ROUTES_MAX;

@@ -7,7 +7,7 @@
 #include "message/topic.h"
 
 struct entry {
-	const char *source, *name, *kind, *rule;
+	const char *source, *name, *kind, *rule, *fingerprint;
 	bool is_in_both;      /* the other record has the same */
 	bool is_name_in_both; /* or at least its source and name */
 };
@@ -19,12 +19,14 @@ struct record {
 
 static void add_entry(struct buf *out, const struct entry *e)
 {
-	buf_addf(out, "%s%c%s%c%s%c%s%c", e->source, 0, e->name, 0, e->kind, 0, e->rule, 0);
+	buf_addf(out, "%s%c%s%c%s%c%s%c%s%c", e->source, 0, e->name, 0, e->kind, 0, e->rule, 0,
+		e->fingerprint, 0);
 }
 
 void route_keys_add_plain(const struct config_consumer *c, struct buf *out)
 {
-	add_entry(out, &(struct entry){"", ROUTE_FOR_OTHERS, "c", c->key.text});
+	add_entry(
+		out, &(struct entry){"", ROUTE_FOR_OTHERS, "c", c->key.text, c->fingerprint.text});
 }
 
 void route_keys_add(const struct config_consumer *c, struct buf *out)
@@ -34,7 +36,9 @@ void route_keys_add(const struct config_consumer *c, struct buf *out)
 	for (size_t i = 0; config_has_routes(c) && i < c->n_routes; i++) {
 		const struct config_consumer *r = c->routes[i];
 		const char *kind = r->as_route.is_ignored ? "i" : r->key.scope != NULL ? "o" : "c";
-		add_entry(out, &(struct entry){c->route.text, r->as_route.name, kind, r->key.text});
+		add_entry(out,
+			&(struct entry){c->route.text, r->as_route.name, kind, r->key.text,
+				r->fingerprint.text});
 	}
 }
 
@@ -58,7 +62,8 @@ static struct record record_of(struct bytes rest)
 		e->name = take_text(&rest);
 		e->kind = take_text(&rest);
 		e->rule = take_text(&rest);
-		if (e->rule == NULL || strlen(e->name) > ROUTE_NAME_MAX)
+		e->fingerprint = take_text(&rest);
+		if (e->fingerprint == NULL || strlen(e->name) > ROUTE_NAME_MAX)
 			return r;
 		r.n++;
 	}
@@ -69,6 +74,12 @@ static bool is_same(const char *a, const char *b)
 	return strcmp(a, b) == 0;
 }
 
+static bool have_same_rules(const struct entry *a, const struct entry *b)
+{
+	return is_same(a->kind, b->kind) && is_same(a->rule, b->rule) &&
+		is_same(a->fingerprint, b->fingerprint);
+}
+
 static void mark_common(struct record *a, struct record *b)
 {
 	for (size_t i = 0; i < a->n * b->n; i++) {
@@ -76,7 +87,7 @@ static void mark_common(struct record *a, struct record *b)
 		if (!is_same(x->name, y->name) || !is_same(x->source, y->source))
 			continue;
 		x->is_name_in_both = y->is_name_in_both = true;
-		if (is_same(x->kind, y->kind) && is_same(x->rule, y->rule))
+		if (have_same_rules(x, y))
 			x->is_in_both = y->is_in_both = true;
 	}
 }
@@ -84,8 +95,7 @@ static void mark_common(struct record *a, struct record *b)
 /* An own key begins with the name of its route. */
 static bool make_same_keys(const struct entry *a, const struct entry *b)
 {
-	return is_same(a->kind, b->kind) && is_same(a->rule, b->rule) &&
-		(a->kind[0] != 'o' || is_same(a->name, b->name));
+	return have_same_rules(a, b) && (a->kind[0] != 'o' || is_same(a->name, b->name));
 }
 
 /* Whether a message that the old route has handled may go to the new one now. */
@@ -108,7 +118,7 @@ static bool may_move(const struct entry *old, const struct entry *new)
 
 static void describe(const struct entry *e, struct buf *out)
 {
-	buf_addf(out, "'%s'", e->rule);
+	buf_addf(out, "'%s' with the fingerprint '%s'", e->rule, e->fingerprint);
 	if (e->source[0] == '\0')
 		buf_add_str(out, " without routes");
 	else

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-/* A route may have a key of its own.  So a change of the routes can give the copy of a message that
- * is done another key, and the database remembers the routes to refuse that.  Pure.
+/* A route may have a key and a fingerprint of its own.  So a change of the routes can hide that a
+ * message is a copy or a mismatch, and the database remembers the routes to refuse that.  Pure.
  *
- * The record, in consumer.routes, has four texts for each route that there ever was, each ended by
+ * The record, in consumer.routes, has five texts for each route that there ever was, each ended by
  * a NUL: the source that chose it, its name, a letter (i: it is ignored; o: it has its own key; c:
- * the consumer's), and the text of its key rule.  A consumer without routes counts as the route "#"
- * of an empty source. */
+ * the consumer's), and the rules of key and fingerprint.  A consumer without routes counts as the
+ * route "#" of an empty source. */
 #ifndef INBOXD_CONFIG_ROUTE_KEYS_H
 #define INBOXD_CONFIG_ROUTE_KEYS_H
 
@@ -16,8 +16,8 @@ void route_keys_add(const struct config_consumer *c, struct buf *out);
 /* The same for the consumer as it would be without routes. */
 void route_keys_add_plain(const struct config_consumer *c, struct buf *out);
 
-/* Whether a message may get another key by the present routes than by the stored ones.  If so,
- * appends how its key was made, and how it would be made now. */
+/* Whether a message may get another key or fingerprint by the present routes than by the stored
+ * ones.  If so, appends how its key was made, and how it would be made now. */
 bool route_keys_differ(
 	struct bytes stored, struct bytes present, struct buf *ret_was, struct buf *ret_is);
 

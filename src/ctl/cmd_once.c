@@ -327,7 +327,7 @@ static bool run_job(struct once *o)
 		require(o, db_raw_end(o->ctl.db, &err), &err);
 		return true;
 	}
-	proc_end_children(); /* before the key is free for the next start */
+	proc_end_children(NULL, NULL); /* before the key is free for the next start */
 	if (!is_new)
 		return false;
 	(void)fprintf(stderr,

@@ -266,7 +266,7 @@ static bool watch(pid_t pid, const struct stats_slot *slot, int *ret_status)
 			(void)kill(pid, SIGKILL);
 		(void)nanosleep(&pause, NULL);
 	}
-	proc_end_children();
+	proc_end_children(NULL, NULL);
 	return is_late;
 }
 

@@ -50,14 +50,26 @@ void cache_done(struct text_cache *cache)
 	clear_table(&cache->statements);
 }
 
-const struct cached_text *cache_source(struct text_cache *cache, const char *text)
+static struct cached_text *find_source(struct text_cache *cache, const char *text)
 {
 	struct cached_text *cached;
 	struct err err;
+	const bool may_forget = HASH_COUNT(cache->sources) == MOST_TEXTS;
 	if (find_or_add(&cache->sources, text, &cached) &&
 		source_parse(text, &cached->source, &err) != RC_OK)
 		cached->error = xstrdup(err.text);
+	if (cache->last_source != NULL && !may_forget)
+		cache->last_source->follower = cached;
 	return cached;
+}
+
+/* A handler mostly asks each message for the same sources, in the same order. */
+const struct cached_text *cache_source(struct text_cache *cache, const char *text)
+{
+	struct cached_text *last = cache->last_source;
+	if (last != NULL && last->follower != NULL && strcmp(last->follower->text, text) == 0)
+		return cache->last_source = last->follower;
+	return cache->last_source = find_source(cache, text);
 }
 
 /* INSERT, UPDATE or DELETE whose every parameter is like $1::text. */

@@ -131,6 +131,13 @@ static enum rc run_setup(struct host *h, enum entry_kind kind, entry_fn *functio
 	return entry_run(h, kind, function, &h->calls.whole, err);
 }
 
+static enum rc in_route(const struct host *h, enum rc rc, struct err *err)
+{
+	if (rc != RC_OK && h->consumer->as_route.name != NULL)
+		(void)err_ctx(err, "route \"%s\"", h->consumer->as_route.name);
+	return rc;
+}
+
 enum rc host_check(struct host *h, struct buf *errors)
 {
 	struct err err;
@@ -165,9 +172,7 @@ enum rc host_open(struct host *h, struct db_conn *db, struct buf *errors, struct
 		p->is_open = true;
 		p->data.state = NULL;
 		p->previous = INBOXD_COMMITTED;
-		rc = run_setup(h, ENTRY_OPEN, p->handler->open, errors, err);
-		if (rc != RC_OK && p->route->as_route.name != NULL)
-			(void)err_ctx(err, "route \"%s\"", p->route->as_route.name);
+		rc = in_route(h, run_setup(h, ENTRY_OPEN, p->handler->open, errors, err), err);
 	}
 	choose_route(h, chosen);
 	return rc;
@@ -175,7 +180,7 @@ enum rc host_open(struct host *h, struct db_conn *db, struct buf *errors, struct
 
 enum rc host_idle(struct host *h, struct err *err)
 {
-	return run_setup(h, ENTRY_IDLE, h->plugin->handler->idle, NULL, err);
+	return in_route(h, run_setup(h, ENTRY_IDLE, h->plugin->handler->idle, NULL, err), err);
 }
 
 enum rc host_after_commit(struct host *h, struct host_item *item, struct err *err)

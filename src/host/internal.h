@@ -128,7 +128,8 @@ struct cached_text {
 	char *text;
 
 	struct source source;
-	char *error; /* owned; NULL: the text is a source */
+	char *error;                  /* owned; NULL: the text is a source */
+	struct cached_text *follower; /* the source that was asked for after it, last time */
 
 	struct statement statement;
 	bool has_types; /* the text names the types of all parameters, and it returns nothing */
@@ -141,6 +142,7 @@ struct cached_text {
 
 struct text_cache {
 	struct cached_text *sources, *statements;
+	struct cached_text *last_source;
 	struct cached_text *last_statement; /* most handlers have only one */
 };
 

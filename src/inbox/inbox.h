@@ -189,6 +189,7 @@ struct due {
 	enum park_state state;              /* as in the row now */
 	struct bytes reason, detail;        /* likewise */
 	struct bytes route;                 /* likewise */
+	bool has_lease;                     /* its key has a row in in_progress */
 	bool must_be_alone;                 /* not taken: see inbox_take_due */
 	struct db_result *result;           /* owned; the rest is borrowed from it */
 };

@@ -54,7 +54,8 @@ static const char take_due_sql[] =
 	"CASE WHEN d.state = 'waiting' THEN coalesce(d.body, @.parked_body(d.id)) END, "
 	"d.state, d.reason, CASE WHEN d.sqlstate = '' THEN d.detail "
 	"ELSE 'SQLSTATE '::text || d.sqlstate END, d.losses, "
-	"d.state = 'waiting' AND d.next_at <= pg_catalog.clock_timestamp(), d.route "
+	"d.state = 'waiting' AND d.next_at <= pg_catalog.clock_timestamp(), d.route, "
+	"(SELECT true FROM @.in_progress i WHERE i.consumer = d.consumer AND i.key = d.key) "
 	"FROM @.take_due($1::integer, $2::integer, $3::integer, $4::bigint, $5::bigint, "
 	"$6::boolean, $7::boolean) d";
 
@@ -83,6 +84,7 @@ static void read_due(struct due *d, struct db_result *res, size_t row)
 		.losses = (uint32_t)db_result_int(res, row, 14),
 		.must_be_alone = db_result_int(res, row, 15) != 0,
 		.route = db_result_value(res, row, 16),
+		.has_lease = db_result_value(res, row, 17).data != NULL,
 		.result = res,
 	};
 }

@@ -7,7 +7,7 @@
 
 /* The stored record of the consumer with the name $1, or NULL; and, without one, whether it has
  * keys. */
-#define STORED_ROUTES_SQL "SELECT routes, @.has_keys(id) FROM @.consumer WHERE name = $1::text"
+#define STORED_ROUTES_SQL "SELECT routes, has_keys FROM @.routes_view WHERE consumer = $1::text"
 
 /* Appends the record that a binary result of that statement stands for. */
 void routes_read_stored(

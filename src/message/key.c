@@ -407,6 +407,23 @@ bool key_value(const struct key_rule *rule, const struct source_message *sm, str
 	return false;
 }
 
+static const char preliminary[] = "(no route) ";
+
+void key_add_preliminary(struct bytes key, struct buf *out)
+{
+	struct buf text = {0};
+	key_text(key, &text);
+	buf_addf(out, "%c%s%.*s", KEY_GIVEN, preliminary, (int)(KEY_MAX - strlen(preliminary)),
+		buf_str(&text));
+	buf_done(&text);
+}
+
+bool key_is_preliminary(struct bytes key)
+{
+	return key.size > strlen(preliminary) && key.data[0] == KEY_GIVEN &&
+		memcmp(key.data + 1, preliminary, strlen(preliminary)) == 0;
+}
+
 void key_revise(struct bytes key, int64_t revision, struct buf *out)
 {
 	buf_add_byte(out, 0);

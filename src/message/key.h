@@ -115,6 +115,11 @@ void key_text(struct bytes key, struct buf *out);
 bool key_value(const struct key_rule *rule, const struct source_message *sm, struct bytes key,
 	struct buf *out);
 
+/* A message without a route may get one with a key of its own.  Until then it has a preliminary
+ * key, which only lets its copies find it: "(no route) " and the text of the consumer's key. */
+void key_add_preliminary(struct bytes key, struct buf *out);
+bool key_is_preliminary(struct bytes key);
+
 /* Appends what stands for the key of a corrected message in key_idempotency: a byte 0, which is no
  * kind of key, the revision (u64) and the key. */
 void key_revise(struct bytes key, int64_t revision, struct buf *out);

@@ -44,6 +44,8 @@ struct source {
 	/* Of cloudevents: specversion alone is not enough.  Stored keys and fingerprints were made
 	 * of such messages as of those that are no events. */
 	bool needs_label;
+	/* Of routing_key: a dead letter that was moved back to its queue has its first one. */
+	bool is_of_origin;
 	struct source *choices; /* owned; of SOURCE_FIRST */
 	size_t n_choices;
 };

@@ -178,10 +178,22 @@ static enum source_result first_value(const struct source *s, const struct sourc
 	return otherwise;
 }
 
+static void add_routing_key(
+	const struct source *s, const struct source_message *sm, struct buf *out)
+{
+	struct bytes key = sm->message->routing_key;
+	struct field queue, first;
+	if (s->is_of_origin && sm->has_props && sm->message->exchange.size == 0 &&
+		props_header(&sm->props, bytes_str("inboxd-queue"), &queue) &&
+		bytes_equal(queue.content, key) &&
+		props_header(&sm->props, bytes_str("inboxd-routing-key"), &first))
+		key = first.content;
+	buf_add(out, key.data, key.size);
+}
+
 static enum source_result get(const struct source *s, const struct source_message *sm,
 	enum source_use use, struct buf *out, struct err *err)
 {
-	const struct message *m = sm->message;
 	struct bytes body;
 	struct field header;
 	enum source_result result;
@@ -197,7 +209,7 @@ static enum source_result get(const struct source *s, const struct source_messag
 	case SOURCE_PROPERTY:
 		return props_text(&sm->props, s->property, out) ? SOURCE_PRESENT : SOURCE_MISSING;
 	case SOURCE_ROUTING_KEY:
-		buf_add(out, m->routing_key.data, m->routing_key.size);
+		add_routing_key(s, sm, out);
 		return SOURCE_PRESENT;
 	case SOURCE_BODY:
 	case SOURCE_SENT_BODY:
@@ -226,7 +238,10 @@ enum source_result source_get(const struct source *s, const struct source_messag
 	enum source_use use, struct buf *out, struct err *err)
 {
 	const size_t start = out->size;
-	const enum source_result result = get(s, sm, use, out, err);
+	const enum source_result result =
+		s->kind == SOURCE_JSON && sm->has_props /* the usual case */
+		? json_value(s, sm, use, out, err)
+		: get(s, sm, use, out, err);
 	if (result == SOURCE_PRESENT || result == SOURCE_STRUCTURE)
 		return result;
 	out->size = start;

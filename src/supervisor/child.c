@@ -77,20 +77,23 @@ char **child_environment(const struct role *role, const struct string_list *secr
  * needed. */
 static bool place_descriptors(const struct child_spec *spec)
 {
-	int spare[N_FDS];
-	for (int i = 0; i < N_FDS; i++) {
-		spare[i] =
-			spec->fds[i] < 0 ? -1 : fcntl(spec->fds[i], F_DUPFD_CLOEXEC, ROLE_FD_END);
+	int spare[N_FDS], n = N_FDS;
+	while (n > ROLE_MORE_HANDLERS_FD - ROLE_CHANNEL_FD && spec->fds[n - 1] < 0)
+		n--;
+	for (int i = 0; i < n; i++) {
+		spare[i] = spec->fds[i] < 0
+			? -1
+			: fcntl(spec->fds[i], F_DUPFD_CLOEXEC, ROLE_CHANNEL_FD + n);
 		if (spec->fds[i] >= 0 && spare[i] < 0)
 			return false;
 	}
-	for (int i = 0; i < N_FDS; i++) {
+	for (int i = 0; i < n; i++) {
 		if (spare[i] < 0)
 			(void)close(ROLE_CHANNEL_FD + i);
 		else if (dup2(spare[i], ROLE_CHANNEL_FD + i) < 0)
 			return false;
 	}
-	return close_range(ROLE_FD_END, ~0u, 0) == 0;
+	return close_range((unsigned)(ROLE_CHANNEL_FD + n), ~0u, 0) == 0;
 }
 
 static void reset_signals(void)

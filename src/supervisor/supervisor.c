@@ -252,7 +252,7 @@ static uint64_t step(struct supervisor *s)
 		drain_units(s, now);
 	reap(s);
 	uint64_t next = step_units(s, now);
-	proc_kill_children(is_ours, s);
+	(void)proc_kill_children(is_ours, s);
 	notify_ready(s, now);
 	notify_status(s, now);
 	if (s->ready_until_ms == 0 && sd_watchdog_enabled(0, NULL) > 0)
@@ -439,7 +439,7 @@ int supervisor_main(const char *config_path)
 	struct config *config = NULL;
 	const int code = load(config_path, &config);
 	if (code != EX_OK) {
-		proc_end_children();
+		proc_end_children(NULL, NULL);
 		return is_stop_pending() ? EX_OK : code;
 	}
 	log_init(config->log_level, config->log_format);
@@ -452,7 +452,7 @@ int supervisor_main(const char *config_path)
 		return EX_OSERR;
 	s.ready_until_ms = clock_ms() + READY_AT_LATEST_MS;
 	run(&s, &signals);
-	proc_end_children();
+	proc_end_children(NULL, NULL);
 	log_event(L_INFO, "ended", LI("exit_code", EX_OK));
 	return EX_OK;
 }

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-/* A message that fails here is parked without a key.  Unless it lacks only its route, it holds no
- * other one back. */
+/* A message that fails here is parked without a key, and holds no other one back, unless it
+ * lacks only its route. */
 #include "worker/admit.h"
 
+#include "base/fd.h"
 #include "base/utf8.h"
 #include "worker/delay.h"
 #include "worker/order.h"
@@ -16,6 +17,18 @@ static bool refuse(
 	return false;
 }
 
+static void add_preliminary_key(struct worker *w, struct job *job, struct buf *out)
+{
+	AUTO(buf) struct buf key = {0};
+	struct key_rule content = job->route->fingerprint;
+	struct err ignored;
+	content.kind = &job->route->route;
+	if (job_find_key(&w->jobs, job, &key, &ignored) != KEY_OK ||
+		!fingerprint_compute(&content, &job->message, &job->fingerprint, &ignored))
+		return;
+	key_add_preliminary(buf_bytes(&key), out);
+}
+
 /* It holds back its entity, because it is expected to run when its route is there. */
 static bool refuse_unrouted(struct worker *w, struct job *jobs, size_t i)
 {
@@ -25,8 +38,11 @@ static bool refuse_unrouted(struct worker *w, struct job *jobs, size_t i)
 	(void)order_prepare(w->consumer, jobs, i, &ignored);
 	(void)route_find(w->consumer, &job->message, &w->jobs.scratch, &why);
 	utf8_clean(buf_bytes(&w->jobs.scratch), value, sizeof value);
+	AUTO(buf) struct buf key = {0};
+	if (job->parked == 0)
+		add_preliminary_key(w, job, &key);
 	struct park park = job_to_park(job);
-	park.key = bytes_of(NULL, 0);
+	park.key = buf_bytes(&key);
 	park.route = value;
 	park.state = PARK_STATE_FAILED;
 	park.reason = PARK_NO_ROUTE;
@@ -39,6 +55,12 @@ static bool refuse_unrouted(struct worker *w, struct job *jobs, size_t i)
 /* It needs a transaction only to move the offset of a stream, or to delete its parked row. */
 static bool ignore(struct worker *w, struct job *job)
 {
+	struct err err;
+	if (job->has_lease) {
+		(void)err_set(&err, RC_REJECT,
+			"its route is ignore now, but its effect may have happened");
+		return refuse(w, job, PARK_UNKNOWN, &err);
+	}
 	job->item.key = bytes_of(NULL, 0);
 	job->version = VERSION_NONE;
 	job->is_already_done = true;

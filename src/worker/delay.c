@@ -14,7 +14,7 @@ bool delay_is_over(const struct due *due)
 	const enum park_reason r = park_reason_of(due->reason);
 	return r == PARK_NOT_BEFORE || r == PARK_BEHIND || r == PARK_RETRY || r == PARK_SQL_ERROR ||
 		r == PARK_BROKEN || r == PARK_UNKNOWN || r == PARK_HELD_BACK ||
-		(r == PARK_REJECTED && due->key.size != 0);
+		(r == PARK_REJECTED && due->key.size != 0 && !key_is_preliminary(due->key));
 }
 
 bool delay_prepare(const struct config_consumer *c, struct job *job, struct err *err)

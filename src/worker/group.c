@@ -16,20 +16,21 @@ static bool go_together(
 struct group group_first(const struct worker *w, struct job *jobs, size_t n)
 {
 	struct group g = {.jobs = jobs, .n = n, .route = w->route};
-	bool has_route = false;
 	if (!config_has_routes(w->consumer))
 		return g;
+	g.has_no_handler = true;
 	for (g.n = 0; g.n < n; g.n++) {
 		const struct job *job = &jobs[g.n];
 		if (job->is_left_out || !job->has_handler)
 			continue;
 		if (traits_of(w, job)->has_perform)
-			return g.n != 0 ? g : (struct group){jobs, 1, job->route, false};
-		if (has_route && !go_together(w, g.route, job->route))
+			return g.n != 0 ? g
+					: (struct group){.jobs = jobs, .n = 1, .route = job->route};
+		if (!g.has_no_handler && !go_together(w, g.route, job->route))
 			break;
-		g.route = has_route ? g.route : job->route;
+		g.route = g.has_no_handler ? job->route : g.route;
 		g.is_mixed |= job->route->as_route.plugin != g.route->as_route.plugin;
-		has_route = true;
+		g.has_no_handler = false;
 	}
 	return g;
 }

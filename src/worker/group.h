@@ -10,6 +10,7 @@ struct group {
 	struct job *jobs;
 	size_t n;
 	const struct config_consumer *route; /* to be chosen for it */
+	bool has_no_handler;                 /* none runs for it */
 	bool is_mixed;                       /* it has more than one plugin */
 };
 

@@ -20,6 +20,9 @@ void large_body_begin(struct worker *w, struct bytes payload)
 	buf_clear(&w->large.frame);
 	buf_add(&w->large.frame, payload.data, payload.size);
 	park_request_read(payload, &r);
+	job_read(&w->jobs, &r.job);
+	r.park.route = r.job.route->as_route.name;
+	job_done(&r.job);
 	if (w->session.db == NULL)
 		return;
 	if (inbox_park_begin(w->session.inbox, &r.park, &w->large.pieces, &err) != RC_OK)

@@ -76,7 +76,7 @@ static enum outcome run_due(struct worker *w, const struct due *due)
 {
 	struct err err;
 	struct job job = {
-		.item = {.key = due->key,
+		.item = {.key = key_is_preliminary(due->key) ? bytes_of(NULL, 0) : due->key,
 			.crashes = (uint16_t)due->crashes,
 			.losses = (uint16_t)due->losses,
 			.message = due->message},
@@ -84,14 +84,15 @@ static enum outcome run_due(struct worker *w, const struct due *due)
 		.parked = due->parked,
 		.parked_token = due->token,
 		.was_refused = hold_back_is_reason(park_reason_of(due->reason)),
+		.has_lease = due->has_lease,
 		.was_delayed = delay_is_over(due),
 		.outcome = OUTCOME_AGAIN,
 	};
 	job_begin(&w->jobs, &job);
 	buf_add(&job.fingerprint, due->fingerprint.data, due->fingerprint.size);
 	if (admit(w, &job, 0))
-		job.outcome = due->key.size != 0 || !job.has_handler ? batch_run_one(w, &job)
-								     : run_unkeyed(w, &job);
+		job.outcome = job.item.key.size != 0 || !job.has_handler ? batch_run_one(w, &job)
+									 : run_unkeyed(w, &job);
 	const enum outcome v = job.outcome;
 	job_end(&w->jobs, &job);
 	job_done(&job);

@@ -13,6 +13,9 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
+/* Those that run.  With routes a process has several, and its children belong to all of them. */
+static struct program *running;
+
 static void open_pipe(int *ret_read, int *ret_write)
 {
 	int ends[2];
@@ -110,6 +113,8 @@ int program_start(struct program *p, const char *const command[], char *const en
 	for (int i = 0; i < 2; i++)
 		(void)fcntl(p->lifeline[i], F_SETOWN, -p->pid);
 	p->end_fd = (int)syscall(SYS_pidfd_open, p->pid, 0);
+	p->next = running;
+	running = p;
 	return 0;
 }
 
@@ -156,6 +161,25 @@ void program_signal(const struct program *p, int signal)
 		(void)kill(-p->pid, signal);
 }
 
+/* The children of a handler in C are in the group of this process. */
+static bool is_of_another(void *arg, pid_t pid)
+{
+	const pid_t group = getpgid(pid);
+	(void)arg;
+	for (const struct program *p = running; p != NULL; p = p->next)
+		if (pid == p->pid || group == p->pid)
+			return true;
+	return group == getpgrp();
+}
+
+static void forget(const struct program *p)
+{
+	struct program **link = &running;
+	while (*link != p)
+		link = &(*link)->next;
+	*link = p->next;
+}
+
 int program_end(struct program *p)
 {
 	int status = 0;
@@ -169,6 +193,7 @@ int program_end(struct program *p)
 		;
 	p->pid = 0;
 	close_fd(&p->end_fd);
-	proc_end_children();
+	forget(p);
+	proc_end_children(is_of_another, NULL);
 	return status;
 }

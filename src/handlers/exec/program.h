@@ -19,6 +19,7 @@ struct program {
 	int output_fd, errors_fd;
 	int output_end, errors_end;
 	int lifeline[2]; /* see open_lifeline */
+	struct program *next; /* of those that run */
 };
 
 void program_init(struct program *p, bool has_one_input);

@@ -111,7 +111,7 @@ START_TEST(a_body_that_cannot_be_unpacked_has_no_json_key_and_is_parked_as_it_is
 	ck_assert_int_eq(
 		sql_int(&w,
 			"SELECT count(*) FROM parked WHERE body = '\\x1f8b0800000000000003010500"
-			"00' AND detail LIKE '%%gzip%%'"),
+			"00' AND detail LIKE '%%cannot be unpacked%%'"),
 		1);
 	world_end(&w);
 }

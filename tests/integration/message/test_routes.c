@@ -146,6 +146,101 @@ START_TEST(a_message_without_a_route_is_parked_and_runs_after_a_reload_and_a_ret
 }
 END_TEST
 
+START_TEST(the_copies_of_a_message_without_a_route_have_one_effect_in_each_mode)
+{
+	static const char *const modes[] = {"    dedup: inbox\n", "    dedup: none\n"};
+	for (size_t i = 0; i < COUNT(modes); i++) {
+		begin("old: {" INTO("effect") "}", modes[i]);
+		send_one("old", "1", "{\"order\": 7}");
+		for (int copy = 0; copy < 3; copy++)
+			send_one("new", "1", "{\"order\": 7}");
+		daemon_start_main(&w, &d);
+		WAIT_FOR(counted("duplicate", "") == 2, 30);
+		ck_assert_str_eq(parked_states(&w), "(no route) 1 failed");
+		configure("old: {" INTO("effect") "}, new: {key: json:/order, " BY_C "}", modes[i]);
+		reload();
+		inboxctl_ok(&w, ARGS("parked", "retry", "--all", "--yes"));
+		WAIT_FOR(parked(&w, NULL) == 0, 30);
+		ck_assert_int_eq(effects(&w), 2);
+		ck_assert_str_eq(
+			sql_text(&w, "SELECT string_agg(key, '; ' ORDER BY key) FROM inbox_view"),
+			i == 0 ? "1; new, 7" : "");
+		world_end(&w);
+	}
+}
+END_TEST
+
+#define LONG_RUNNING(name)                                                            \
+	"handler: exec, options: {long_running: true, command: [/bin/sh, -c, "        \
+	"'echo " name " starts >&2; while read -r line; do echo ok; done; echo " name \
+	" ends >&2']}"
+
+START_TEST(the_end_of_a_program_leaves_those_of_other_routes_alone)
+{
+	static const char *const types[] = {"once", "a", "b"};
+	begin("once: {" BY_PROGRAM "}, a: {" LONG_RUNNING("a") "}, b: {" LONG_RUNNING("b") "}",
+		"    unprotected: allow\n");
+	send_in_turn(15, types, COUNT(types));
+	daemon_start_main(&w, &d);
+	WAIT_FOR(inbox_rows(&w) == 15, 60);
+	nobody_was_blamed(&w, &d);
+	ck_assert_int_eq(daemon_stop(&d), 0);
+	ck_assert_int_eq(log_lines(&d, "a starts") + log_lines(&d, "b starts"), 2);
+	ck_assert_int_eq(log_lines(&d, "a ends") + log_lines(&d, "b ends"), 2);
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(a_dead_letter_that_is_moved_back_has_its_first_route)
+{
+	world_begin(&w, "routes");
+	AUTO(free) char *letters = xasprintf("%s.letters", w.name);
+	AUTO(free) char *key = xasprintf("%s.placed", w.name);
+	AUTO(free) char *more =
+		xasprintf("    route: routing_key\n    max_message_bytes: 1KiB\n"
+			  "    routes: {'*.placed': {" INTO(
+				  "strict") "}, '#': ignore}\n"
+					    "    dead_letter: {exchange: '', routing_key: %s}\n",
+			letters);
+	const amqp_basic_properties_t properties = {
+		._flags = AMQP_BASIC_MESSAGE_ID_FLAG, .message_id = amqp_cstring_bytes("1")};
+	static char large[2000];
+	sql(&w, "CREATE TABLE strict (key text, n int NOT NULL); GRANT ALL ON strict TO inboxd");
+	config_handler(&w, "sql", more);
+	queue_declare(&w, letters, NULL);
+	queue_bind(&w, w.queue, "amq.topic", key);
+	daemon_start_main(&w, &d);
+	amqp_basic_publish(w.broker, 2, amqp_cstring_bytes("amq.topic"), amqp_cstring_bytes(key), 0,
+		0, &properties, amqp_cstring_bytes("{}"));
+	WAIT_FOR(queue_state(letters).ready == 1, 30);
+	sql(&w, "ALTER TABLE strict ALTER n SET DEFAULT 0");
+	ck_assert_int_eq(move_messages(&w, letters, w.queue), 1);
+	WAIT_FOR(inbox_rows(&w) == 1 && parked(&w, NULL) == 0, 30);
+	amqp_basic_publish(w.broker, 2, amqp_cstring_bytes("amq.topic"), amqp_cstring_bytes(key), 0,
+		0, &properties, (amqp_bytes_t){sizeof large, large});
+	WAIT_FOR(parked(&w, "too_large") == 1, 30);
+	ck_assert_str_eq(sql_text(&w, "SELECT route FROM parked"), "*.placed");
+	queue_delete(&w, letters);
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(a_message_whose_effect_may_have_happened_is_not_ignored)
+{
+	begin("a: {handler: exec, options: {outside: true, command: [/bin/sh, -c, 'kill -9 $$']}}",
+		"");
+	send_one("a", "1", "{}");
+	daemon_start_main(&w, &d);
+	wait_for_parked_states(&w, "1 unresolved");
+	configure("a: ignore, b: {" BY_C "}", "");
+	reload();
+	inboxctl_ok(&w, ARGS("parked", "retry", "--state", "unresolved", "--yes"));
+	WAIT_FOR(log_lines(&d, "its route is ignore now") == 1, 60);
+	ck_assert_str_eq(parked_states(&w), "1 unresolved");
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(a_route_has_its_own_key_fingerprint_and_retries)
 {
 	begin("placed: {key: json:/order, " BY_C "}, "
@@ -201,9 +296,7 @@ START_TEST(routes_that_give_done_messages_other_keys_need_consent)
 	configure("a: {key: json:/order, " INTO("effect") "}", "");
 	send_one("a", "2", "{\"order\": 8}");
 	daemon_start(&w, "inboxd", &d);
-	WAIT_FOR(log_lines(&d, "would now be made by 'json:/order' as the own key of the route") !=
-			0,
-		30);
+	WAIT_FOR(log_lines(&d, "as the own key of the route") != 0, 30);
 	ck_assert_int_eq(effects(&w), 1);
 	inboxctl_ok(&w, ARGS("consumers"));
 	ck_assert_ptr_nonnull(strstr(said, "differs"));
@@ -255,6 +348,11 @@ START_TEST(a_stream_passes_messages_that_are_ignored_or_have_no_route)
 	ck_assert(is_in_order());
 	ck_assert_int_eq(parked(&w, "no_route"), 4);
 	WAIT_FOR(counted("ignored", "ping") == 8, 30);
+	send_one("p", "20", "{}");
+	WAIT_FOR(effects(&w) == 9, 30);
+	send_in_turn(1000, &types[1], 1);
+	WAIT_FOR(counted("ignored", "ping") == 1008, 30);
+	ck_assert_int_lt(metric("inboxd_batch_messages_count{"), 500);
 	world_end(&w);
 }
 END_TEST
@@ -404,6 +502,10 @@ END_TEST
 UNIT_SUITE_TIMEOUT(180, "integration/routes",
 	each_kind_has_its_handler_and_all_keep_the_order_of_the_queue,
 	a_message_without_a_route_is_parked_and_runs_after_a_reload_and_a_retry,
+	the_copies_of_a_message_without_a_route_have_one_effect_in_each_mode,
+	the_end_of_a_program_leaves_those_of_other_routes_alone,
+	a_dead_letter_that_is_moved_back_has_its_first_route,
+	a_message_whose_effect_may_have_happened_is_not_ignored,
 	a_route_has_its_own_key_fingerprint_and_retries,
 	another_kind_of_message_with_a_known_key_is_a_mismatch,
 	routes_that_give_done_messages_other_keys_need_consent,

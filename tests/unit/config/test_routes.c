@@ -103,6 +103,7 @@ START_TEST(each_mistake_has_one_error)
 		{"route: routing_key, routes: {a: sql}", "routes.a must be ignore, or a map"},
 		{"route: routing_key, routes: {a: ignore}", "ignores every message"},
 		{"route: routing_key, routes: [a]", "must be a map of 1 to 500 names"},
+		{"handler: sql, route: cloudevents, routes: {a: {}}", "such as json:/type"},
 		{"handler: sql, route: type, routes: {a: {}}", "orders.route: "},
 		{"handler: sql, route: routing_key, routes: {'': {}}", "has a name of 0 bytes"},
 		{"handler: sql, route: routing_key, routes: {a: {workers: 2}}",
@@ -151,6 +152,7 @@ START_TEST(routes_need_consent_if_a_message_may_get_another_key)
 		{KEY, "a: " OWN, "header:t", "a: " OWN ", b: {}", true},
 		{KEY, "a: {}", KEY, "a: " OWN, true},
 		{KEY, "a: {}", KEY, "a: {on_missing_key: body}", true},
+		{KEY, "a: {}", KEY, "a: {fingerprint: json:/n}", true},
 		{KEY, "a: " OWN, KEY, "a: " OWN ", b: " OWN ", '#': {}", false},
 		{KEY, "a: " OWN ", '#': {}", KEY, "'#': {}", true},
 		{KEY, "a: " OWN ", '#': {}", KEY, "a: ignore, '#': {}", false},
@@ -182,8 +184,9 @@ START_TEST(a_route_that_was_removed_is_remembered)
 	add_record(KEY, "b: {}, '#': {}", &third);
 	route_keys_merge(buf_bytes(&first), buf_bytes(&second), &merged);
 	ck_assert(route_keys_differ(buf_bytes(&merged), buf_bytes(&third), &was, &is));
-	ck_assert_str_eq(
-		buf_str(&was), "'json:/id' as the own key of the route \"a\" of routing_key");
+	ck_assert_str_eq(buf_str(&was),
+		"'json:/id' with the fingerprint 'body' as the own key of the route \"a\" of "
+		"routing_key");
 }
 END_TEST
 
