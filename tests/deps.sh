@@ -52,6 +52,13 @@ PUBLISHERS="
 amqp-tools        -
 python3-celery    -
 mosquitto-clients -
+python3-qpid-proton -
+php-cli           command -v php
+php-amqp          -
+php-xml           -
+php-symfony-amqp-messenger -
+php-symfony-property-access -
+php-symfony-serializer -
 nodejs            command -v node
 npm               command -v npm
 ca-certificates   -

@@ -290,7 +290,7 @@ Tests
   release-record      builds the release COMMIT and writes tests/released/COMMIT/, which check-released reads
   check-newest        the integration tests on RabbitMQ 4.2 and PostgreSQL 18, and the core ones on PostgreSQL 14;
                       micromamba installs these; SUITES=name... for some
-  check-publishers    messages of clients in other languages, of MQTT and STOMP
+  check-publishers    messages of clients in other languages, of MQTT, STOMP and AMQP 1.0
   check-drivers       programs of handler: exec with fifteen drivers and ORMs
   check-differential  generated programs and statements leave the same tables under inboxd as on PostgreSQL itself;
                       a quarter of an hour; check runs the first 300

@@ -15,7 +15,7 @@ for i in range(count):
         channel.basic_publish(
             "", queue, b'{"id": "pika-%d"}' % i,
             pika.BasicProperties(
-                message_id="pika-%d" % i, content_type="application/json", delivery_mode=2,
+                message_id="pika-%d" % i, type="order.placed", content_type="application/json", delivery_mode=2,
                 headers={"text": "é", "number": 2**40, "nothing": None, "list": [1, "x", {"y": True}]}),
             mandatory=True)
 connection.close()

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-/* Messages of clients and plugins that know nothing of inboxd: with the key that
- * inboxd.yaml(5) names for each, every message has one effect, and nothing stumbles
+/* Messages of clients and plugins that know nothing of inboxd: with the options that
+ * docs/publishers.md names for each, every message has one effect, and nothing stumbles
  * over its headers. */
-#include "harness.h"
+#include "publishers.h"
+
+#include "base/buf.h"
+#include "base/fd.h"
 
 #include <stdio.h>
 
@@ -10,7 +13,9 @@ enum { MESSAGES = 20 };
 
 struct publisher {
 	const char *program[3]; /* below tests/publishers */
-	const char *key;        /* as in the configuration */
+	const char *name;       /* its row on the page */
+	const char *route;      /* of all its messages; NULL: the row has none */
+	const char *key;        /* instead of a row */
 	const char *effect_key; /* what the handler writes */
 	const char *exchange; /* the queue is bound there by its own name; NULL: default exchange */
 	const char *prefix;   /* of its keys */
@@ -18,13 +23,17 @@ struct publisher {
 
 static void configure(struct world *w, const struct publisher *p)
 {
+	const char *route = p->exchange != NULL ? w->queue : p->route;
+	AUTO(free) char *routes = route != NULL ? xasprintf("'%s': {}", route) : NULL;
+	AUTO(free) char *options = p->name != NULL ? publisher_options(p->name, routes)
+						   : xasprintf("    key: %s\n", p->key);
 	config_write(w, "inboxd", "",
 		"  main:\n"
 		"    queue: %s\n"
 		"    handler: effect\n"
-		"    key: %s\n"
+		"%s"
 		"    options: {table: %s.effect, key: %s}\n",
-		w->queue, p->key, w->name, p->effect_key);
+		w->queue, options, w->name, p->effect_key);
 }
 
 static void run_publisher(struct world *w, const struct publisher *p)
@@ -66,7 +75,8 @@ static void check_publisher(const struct publisher *p)
 START_TEST(python_pika)
 {
 	check_publisher(&(struct publisher){.program = {"pika_publish.py"},
-		.key = "message_id",
+		.name = "pika",
+		.route = "order.placed",
 		.effect_key = "message_id",
 		.prefix = "pika"});
 }
@@ -75,7 +85,7 @@ END_TEST
 START_TEST(amqp_publish)
 {
 	check_publisher(&(struct publisher){.program = {"amqp-publish.sh"},
-		.key = "header:id",
+		.name = "amqp-publish",
 		.effect_key = "header:id",
 		.prefix = "tools"});
 }
@@ -93,7 +103,8 @@ END_TEST
 START_TEST(node_amqplib)
 {
 	check_publisher(&(struct publisher){.program = {"node/amqplib.js", "node"},
-		.key = "message_id",
+		.name = "amqplib",
+		.route = "order.placed",
 		.effect_key = "message_id",
 		.prefix = "amqplib"});
 }
@@ -102,7 +113,7 @@ END_TEST
 START_TEST(node_rabbitmq_client)
 {
 	check_publisher(&(struct publisher){.program = {"node/rabbitmq-client.js", "node"},
-		.key = "message_id",
+		.name = "rabbitmq-client",
 		.effect_key = "message_id",
 		.prefix = "client"});
 }
@@ -111,16 +122,47 @@ END_TEST
 START_TEST(celery)
 {
 	check_publisher(&(struct publisher){.program = {"celery_publish.py"},
-		.key = "header:id",
-		.effect_key = "header:id",
+		.name = "Celery",
+		.route = "orders.book",
+		.effect_key = "json:/0/0",
 		.prefix = "celery"});
+}
+END_TEST
+
+START_TEST(nestjs)
+{
+	check_publisher(&(struct publisher){.program = {"node/nestjs.js", "node"},
+		.name = "NestJS",
+		.route = "order.placed",
+		.effect_key = "json:/data/id",
+		.prefix = "nest"});
+}
+END_TEST
+
+START_TEST(symfony_messenger)
+{
+	check_publisher(&(struct publisher){.program = {"symfony_publish.php", "php"},
+		.name = "Symfony Messenger",
+		.route = "App\\Message\\OrderPlaced",
+		.effect_key = "json:/id",
+		.prefix = "symfony"});
+}
+END_TEST
+
+START_TEST(amqp_1_0_by_qpid_proton)
+{
+	check_publisher(&(struct publisher){.program = {"proton_publish.py"},
+		.name = "AMQP 1.0",
+		.route = "order.placed",
+		.effect_key = "json:/id",
+		.prefix = "proton"});
 }
 END_TEST
 
 START_TEST(mqtt_plugin)
 {
 	check_publisher(&(struct publisher){.program = {"mqtt-publish.sh"},
-		.key = "json:/id",
+		.name = "MQTT",
 		.effect_key = "json:/id",
 		.exchange = "amq.topic",
 		.prefix = "mqtt"});
@@ -130,7 +172,7 @@ END_TEST
 START_TEST(stomp_plugin)
 {
 	check_publisher(&(struct publisher){.program = {"stomp_publish.py"},
-		.key = "message_id",
+		.name = "STOMP",
 		.effect_key = "message_id",
 		.prefix = "stomp"});
 }
@@ -144,7 +186,7 @@ START_TEST(event_exchange)
 	struct daemon d;
 	char other[96];
 	world_begin(&w, "events");
-	configure(&w, &(struct publisher){.key = "header:name", .effect_key = "header:name"});
+	configure(&w, &(struct publisher){.name = "event exchange", .effect_key = "header:name"});
 	(void)snprintf(other, sizeof other, "%s-other", w.name);
 	queue_declare(&w, other, NULL);
 	queue_bind(&w, w.queue, "amq.rabbitmq.event", "user.created");
@@ -167,5 +209,5 @@ START_TEST(event_exchange)
 END_TEST
 
 UNIT_SUITE_TIMEOUT(120, "integration/publishers", python_pika, amqp_publish,
-	amqp_publish_without_any_id_by_its_body, node_amqplib, node_rabbitmq_client, celery,
-	mqtt_plugin, stomp_plugin, event_exchange)
+	amqp_publish_without_any_id_by_its_body, node_amqplib, node_rabbitmq_client, celery, nestjs,
+	symfony_messenger, amqp_1_0_by_qpid_proton, mqtt_plugin, stomp_plugin, event_exchange)

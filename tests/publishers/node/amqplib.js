@@ -12,6 +12,7 @@ async function main(queue, count) {
 			channel.sendToQueue(queue, Buffer.from(JSON.stringify({ id: `amqplib-${i}` })), {
 				messageId: `amqplib-${i}`,
 				contentType: 'application/json',
+				type: 'order.placed',
 				persistent: true,
 				headers: { text: 'é', fraction: 1.5, big: 2 ** 40, flag: true, nothing: null, list: [1, 'x'] },
 			});
