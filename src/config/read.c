@@ -141,6 +141,16 @@ bool read_must_be(
 
 /* ---- any value ----------------------------------------------------------------------------- */
 
+/* place: of a value that is left out, which is behind its colon. */
+static bool is_before_comment(struct place place)
+{
+	const char *p = place.file->text;
+	for (uint32_t line = 1; line < place.line && strchr(p, '\n') != NULL; line++)
+		p = strchr(p, '\n') + 1;
+	p += strcspn(p, ":\n");
+	return *p == ':' && p[1 + strspn(p + 1, " \t")] == '#';
+}
+
 bool read_is_scalar(struct reading *r, const struct option *o, const struct yaml_node *node)
 {
 	if (node->is_broken || node->kind == NODE_SCALAR)
@@ -151,6 +161,10 @@ bool read_is_scalar(struct reading *r, const struct option *o, const struct yaml
 		return read_error(r, node->place,
 			"has no value\n%s means no value; put it in quotes if the text is meant",
 			node->text);
+	if (is_before_comment(node->place))
+		return read_error(r, node->place,
+			"has no value\n# begins a comment; put the value in quotes if it begins "
+			"with one");
 	return read_error(r, node->place, "has no value\ngive it one, or remove the line%s%s",
 		o->def != NULL ? ": the default is " : "", o->def != NULL ? o->def : "");
 }

@@ -370,7 +370,17 @@ void schema_hint_unknown(
 			return;
 		}
 	}
-	if (dot != NULL && schema_find(s, name) != NULL)
+	AUTO(free) char *whole = xasprintf("%s%s", map, name);
+	if (s == &sections[SECTION_ROUTE] && dot == NULL &&
+		schema_find(&sections[SECTION_CONSUMER], whole) != NULL)
+		buf_addf(out,
+			"only a consumer has %s, for all its routes together; a kind of message "
+			"that needs its own needs its own queue",
+			whole);
+	else if (s == &sections[SECTION_BINDING] && strcmp(name, "type") == 0)
+		buf_add_str(out,
+			"remove it: inboxd declares no exchange, and binds to one that exists");
+	else if (dot != NULL && schema_find(s, name) != NULL)
 		buf_addf(out, "write it as a map: \"%.*s: {%s: …}\"", (int)(dot - name), name,
 			dot + 1);
 	else if (strcmp(name, "<<") == 0)

@@ -23,7 +23,8 @@ static const char facts_sql[] =
 	"LEFT JOIN @.inbox i ON i.consumer = c.id AND i.key = k.key "
 	"LEFT JOIN @.in_progress l ON l.consumer = c.id AND l.key = k.key "
 	"LEFT JOIN @.result r ON r.consumer = c.id AND r.key = k.key, "
-	"LATERAL (SELECT pg_catalog.string_agg(pg_catalog.concat(x.id, ' ', x.state), ', ' "
+	"LATERAL (SELECT pg_catalog.string_agg(pg_catalog.concat(x.id, ' ', "
+	"(SELECT v.state FROM @.parked_view v WHERE v.id = x.id)), ', ' "
 	"ORDER BY x.id) FROM @.parked x WHERE x.consumer = c.id AND x.key = k.key) p (ids) "
 	"WHERE c.name = @.identity_of($1)";
 /* clang-format on */

@@ -81,6 +81,40 @@ static bool has_routes(const struct db_result *res)
 	return false;
 }
 
+/* For people, the route stands in front of the detail, and only if there is one. */
+static void write_list(
+	const struct ctl *ctl, const char *all, const struct db_result *res, size_t limit)
+{
+	AUTO(table) struct table t = {0};
+	if (ctl->json) {
+		ctl_write_rows(ctl, all, res, limit);
+		return;
+	}
+	const size_t detail = db_result_columns(res) - 2;
+	const bool shows_routes = has_routes(res);
+	AUTO(free) char *columns = xasprintf("%.*s%s detail",
+		(int)(strlen(all) - strlen(" detail route")), all, shows_routes ? " route" : "");
+	table_init(&t, false, columns);
+	for (size_t i = 0; i < db_result_rows(res) && i < limit; i++) {
+		for (size_t k = 0; k < detail; k++)
+			table_add(&t, db_result_value(res, i, k));
+		if (shows_routes)
+			table_add(&t, db_result_value(res, i, detail + 1));
+		table_add(&t, db_result_value(res, i, detail));
+	}
+	ctl_write_table(&t);
+}
+
+static void mention_delayed(struct ctl *ctl, struct db_value args[N_SELECTED])
+{
+	args[1] = value_text("delayed");
+	args[2] = value_text("not_before");
+	AUTO(result) struct db_result *res = ctl_query(
+		ctl, "SELECT FROM @.parked_view" SELECTED "LIMIT 1", N_SELECTED, args, false);
+	if (db_result_rows(res) != 0)
+		(void)fprintf(stderr, "other messages wait for their time: see --state delayed\n");
+}
+
 static int list(struct ctl *ctl)
 {
 	struct parked *p = (struct parked *)ctl;
@@ -104,11 +138,9 @@ static int list(struct ctl *ctl)
 				"identity: see --consumer %s\n",
 				ctl_text(entries, 0, 0));
 	}
-	const char *all = p->group ? group_columns : list_columns;
-	AUTO(free) char *columns = ctl->json || has_routes(res)
-		? xstrdup(all)
-		: xstrndup(all, strlen(all) - strlen(" route"));
-	ctl_write_rows(ctl, columns, res, limit);
+	write_list(ctl, p->group ? group_columns : list_columns, res, limit);
+	if (!ctl->json && p->state == NULL && p->reason == NULL && p->key == NULL)
+		mention_delayed(ctl, args);
 	if (db_result_rows(res) > limit)
 		(void)fprintf(stderr, "and more: see --limit, --consumer, --state, --reason\n");
 	return EX_OK;

@@ -27,8 +27,10 @@ static void skip_separators(struct text *t)
 /* The whole form that begins there. */
 static struct bytes form_at(const uint8_t *p)
 {
-	struct reader size = reader_of(bytes_of(p + 1, HEAD_SIZE - 1));
-	return bytes_of(p, HEAD_SIZE + reader_u32(&size));
+	size_t size = 0;
+	for (size_t i = 1; i < HEAD_SIZE; i++)
+		size = size << 8 | p[i];
+	return bytes_of(p, HEAD_SIZE + size);
 }
 
 static int by_name_and_place(const void *a, const void *b)

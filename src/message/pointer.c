@@ -3,6 +3,7 @@
 #include "message/pointer.h"
 
 #include "base/fd.h"
+#include "base/utf8.h"
 #include "message/canonical.h"
 
 /* One call of pointer_get. */
@@ -64,6 +65,15 @@ static enum source_result explain_obstacle(
 	return SOURCE_MISSHAPEN;
 }
 
+/* For a text that is no JSON, perhaps because its encoding has no label. */
+static const char *hint_for(struct bytes text)
+{
+	if (text.size >= 2 && text.data[0] == 0x1f && text.data[1] == 0x8b)
+		return "; it looks like gzip: set its content_encoding, or body.encoding";
+	return utf8_is_valid(text) ? ""
+				   : "; name its encoding in content_encoding, or in body.encoding";
+}
+
 static enum source_result add_found(const struct lookup *l, const struct json *v, bool has_flaws)
 {
 	const bool is_structure = v->kind == JSON_ARRAY || v->kind == JSON_OBJECT;
@@ -79,7 +89,8 @@ static enum source_result add_found(const struct lookup *l, const struct json *v
 		return SOURCE_UNUSABLE;
 	}
 	if (has_flaws && l->use != SOURCE_AS_FINGERPRINT && !json_find(v->raw, "", &strict)) {
-		(void)err_set(l->err, RC_REJECT, "json:%s is not JSON: %s", pointer, strict.why);
+		(void)err_set(l->err, RC_REJECT, "json:%s is not JSON: %s%s", pointer, strict.why,
+			hint_for(v->raw));
 		return SOURCE_UNUSABLE;
 	}
 	json_text(v, l->out);
@@ -107,9 +118,9 @@ static enum source_result follow(
 	const char *pointer = outer != NULL ? outer : rest;
 	struct json v;
 	if (!json_find_by(index, text, pointer, &v)) {
-		(void)err_set(l->err, RC_REJECT, "%s%.*s is not JSON: %s at byte %zu",
+		(void)err_set(l->err, RC_REJECT, "%s%.*s is not JSON: %s at byte %zu%s",
 			done == 0 ? "the body" : "the string at json:", (int)done, whole, v.why,
-			v.at);
+			v.at, hint_for(text));
 		return SOURCE_UNUSABLE;
 	}
 	if (v.obstacle.kind != JSON_ABSENT)

@@ -25,7 +25,7 @@ static struct bytes take_word(struct bytes text, size_t *at)
 	return bytes_of(text.data + begin, (*at)++ - begin);
 }
 
-static bool is_sign(struct bytes word, char sign)
+static bool is_sign(struct bytes word, uint8_t sign)
 {
 	return word.size == 1 && word.data[0] == sign;
 }
@@ -101,7 +101,7 @@ static size_t split(struct bytes text, struct bytes ret[MOST_WORDS])
 bool topics_overlap(struct bytes a, struct bytes b)
 {
 	struct bytes x[MOST_WORDS], y[MOST_WORDS];
-	bool meet[2][MOST_WORDS + 1];
+	bool meet[2][MOST_WORDS + 1] = {0};
 	const size_t n = split(a, x), m = split(b, y);
 	for (size_t i = n + 1; i-- != 0;) {
 		bool *row = meet[i % 2];

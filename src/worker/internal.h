@@ -72,9 +72,10 @@ struct worker {
 	bool has_held_back;   /* a handler has asked for that in this command */
 	bool has_outbox_rows; /* this command may have written some */
 
-	struct {                                   /* trial.c */
-		bool is_on;                        /* nothing is committed */
-		bool has_outcome;                  /* its transaction has that of a message */
+	struct {                  /* trial.c */
+		bool is_on;       /* nothing is committed */
+		bool has_outcome; /* its transaction has that of a message */
+		struct buf key;   /* of the last message, as it was claimed or parked */
 		const char *unprotected, *warning; /* of the last message: see struct host_item */
 	} trial;
 	struct {                       /* batch_size.c */

@@ -47,7 +47,10 @@ static void note_error(struct worker *w, const struct job *job, const struct par
 			db_error_name(park->sqlstate), park->sqlstate);
 	else
 		stats_set_error(w->slot, "a message was parked as %s: %s", state,
-			is_crash ? park->detail : reason);
+			is_crash ? park->detail
+				: park->reason == PARK_NO_ROUTE
+				? "no_route; inboxctl parked --group shows its value"
+				: reason);
 }
 
 void parking_note_unresolved(struct worker *w, const struct config_consumer *route)
@@ -165,6 +168,10 @@ enum outcome parking_store(struct worker *w, const struct job *job, const struct
 	if ((park->reason == PARK_UNUSABLE_KEY || park->reason == PARK_NO_ROUTE) &&
 		job->message.body.state == BODY_TOO_LARGE)
 		clean.reason = PARK_TOO_LARGE;
+	if (w->trial.is_on) {
+		buf_clear(&w->trial.key);
+		buf_add(&w->trial.key, park->key.data, park->key.size);
+	}
 	/* If a handler has ended the transaction of a trial, the consumer is not registered any
 	 * more. */
 	if ((w->trial.is_on && inbox_try(w->session.inbox, &err) != RC_OK) ||

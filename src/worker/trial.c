@@ -47,6 +47,7 @@ void trial_end(struct trial *t)
 	if (t->worker.session.db != NULL)
 		db_conn_end_trial(t->worker.session.db);
 	worker_end(&t->worker);
+	buf_done(&t->worker.trial.key);
 	buf_done(&t->key);
 	free(t);
 }
@@ -124,6 +125,7 @@ static enum outcome run_job(struct trial *t, struct job *job)
 	}
 	t->say(t->arg, "key", buf_bytes(&text));
 	job->item.key = buf_bytes(&t->key);
+	buf_add(&w->trial.key, t->key.data, t->key.size);
 	if (!say_delay(t, job, &err))
 		return parking_store_unkeyed(w, job, PARK_UNUSABLE_KEY, err.text);
 	return admit(w, job, 0) && admit_fingerprint(w, job) ? batch_run_one(w, job) : job->outcome;
@@ -133,6 +135,7 @@ static enum outcome run(struct trial *t, const struct message *m)
 {
 	struct job job = {.item = {.message = *m}, .attempts = 1, .outcome = OUTCOME_AGAIN};
 	buf_clear(&t->key);
+	buf_clear(&t->worker.trial.key);
 	job_begin(&t->worker.jobs, &job);
 	const enum outcome outcome = run_job(t, &job);
 	job_done(&job);
@@ -219,7 +222,8 @@ enum trial_outcome trial_run(struct trial *t, const struct message *m, trial_say
 	if (w->session.db == NULL)
 		err = w->session.down;
 	if ((w->session.db == NULL ||
-		    inbox_trace(w->session.inbox, buf_bytes(&t->key), &trace, &err) != RC_OK) &&
+		    inbox_trace(w->session.inbox, buf_bytes(&w->trial.key), &trace, &err) !=
+			    RC_OK) &&
 		v != OUTCOME_CRASHED)
 		v = OUTCOME_LOST;
 	bool is_unprotected = v == OUTCOME_DONE && trial_was_unprotected(t);

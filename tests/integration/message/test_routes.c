@@ -127,7 +127,7 @@ START_TEST(a_message_without_a_route_is_parked_and_runs_after_a_reload_and_a_ret
 	ck_assert_int_eq(counted("rejected", ""), 6);
 	inboxctl_ok(&w, ARGS("parked", "--group"));
 	ck_assert_ptr_nonnull(strstr(said, "there is no route for its property:type"));
-	ck_assert_ptr_nonnull(strstr(said, "  new\n"));
+	ck_assert_ptr_nonnull(strstr(said, "  new    there is no route"));
 
 	configure("old: {" INTO("effect") "}, new: {key: message_id, " BY_C "}", "");
 	reload();
@@ -479,6 +479,7 @@ END_TEST
 START_TEST(try_runs_each_message_by_its_route)
 {
 	begin("s: {" INTO("effect") "}, p: {" BY_PROGRAM "}, ping: ignore, "
+				    "t: {not_before: 'required:header:at', " BY_C "}, "
 				    "h: {handler: http, options: {url: 'http://127.0.0.1:9/'}}",
 		"");
 	AUTO(free) char *path = xasprintf("%s/messages.json", w.dir);
@@ -487,10 +488,12 @@ START_TEST(try_runs_each_message_by_its_route)
 		"\\\"message_id\\\": \\\"$2\\\"}}, \\\"expect\\\": \\\"$3\\\"}\"; }; "
 		"echo \"[$(m s 1 done), $(m s 1 duplicate), $(m ping 2 ignored), $(m x 3 "
 		"no_route), "
-		"$(m p 4 done), $(m s 1 done)]\" >\"$1\"; m h 5 done >\"$1.h\"",
+		"$(m t 6 reject), $(m p 4 done), $(m s 1 done)]\" >\"$1\"; m h 5 done >\"$1.h\"",
 		path);
 	inboxctl_ok(&w, ARGS("try", "main", path));
 	ck_assert_ptr_nonnull(strstr(said, "the messages before it are rolled back"));
+	ck_assert_ptr_nonnull(strstr(said, "no_route: there is no route for its property:type"));
+	ck_assert_ptr_nonnull(strstr(said, "unusable_key: not_before: "));
 	ck_assert_int_eq(effects(&w) + inbox_rows(&w) + parked(&w, NULL), 0);
 	AUTO(free) char *outside = xasprintf("%s.h", path);
 	ck_assert_int_ne(inboxctl(&w, "inboxd", ARGS("try", "main", outside)), 0);

@@ -107,7 +107,11 @@ START_TEST(each_mistake_has_one_error)
 		{"handler: sql, route: type, routes: {a: {}}", "orders.route: "},
 		{"handler: sql, route: routing_key, routes: {'': {}}", "has a name of 0 bytes"},
 		{"handler: sql, route: routing_key, routes: {a: {workers: 2}}",
-			"belongs to a consumer"},
+			"only a consumer has workers"},
+		{"handler: sql, route: routing_key, routes: {a: {body: {encoding: x}}}",
+			"only a consumer has body.encoding"},
+		{"handler: sql, topology: {bindings: [{exchange: x, type: topic}]}",
+			"declares no exchange"},
 		{"handler: sql, route: routing_key, routes: {a: {key: id}}", "routes.a.key: "},
 		{"handler: sql, route: routing_key, key: id, routes: {a: {}}", "orders.key: "},
 		{"handler: sql, route: routing_key, routes: {a: {batch: {max: 101}}}",
@@ -126,6 +130,18 @@ START_TEST(each_mistake_has_one_error)
 			"%s: %s", cases[i][0], errors);
 		fixture_done(&f);
 	}
+}
+END_TEST
+
+START_TEST(a_pattern_without_quotes_is_explained)
+{
+	struct fixture f;
+	fixture_open(&f,
+		CONSUMER("    topology:\n      bindings:\n        - exchange: x\n          "
+			 "routing_key: #\n"));
+	ck_assert_msg(
+		strstr(buf_str(&f.errors), "# begins a comment") != NULL, "%s", buf_str(&f.errors));
+	fixture_done(&f);
 }
 END_TEST
 
@@ -192,5 +208,5 @@ END_TEST
 
 UNIT_SUITE("config/routes", the_narrowest_route_takes_a_message_whatever_the_order_of_the_file,
 	a_route_has_the_options_of_its_consumer_also_when_it_is_printed, each_mistake_has_one_error,
-	routes_need_consent_if_a_message_may_get_another_key,
+	a_pattern_without_quotes_is_explained, routes_need_consent_if_a_message_may_get_another_key,
 	a_route_that_was_removed_is_remembered)

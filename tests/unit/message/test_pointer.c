@@ -64,6 +64,8 @@ static const struct {
 	{"json:/id", "{\"id\":\"\\ud83d\"}", "!lone surrogate"},
 	{"json:", "{\"x\":NaN}", "!NaN or Infinity", "!an object"},
 	{"json:/id", "{\"x\":nan,\"id\":1}", "!the body is not JSON"},
+	{"json:/id", "\x1f\x8b\x08", "!looks like gzip"},
+	{"json:/id", "{\"id\":\"Gr\xfc\"}", "!or in body.encoding"},
 	/* JSON in a string. */
 	{"json:~/id", "\"{\\\"id\\\":\\\"a\\\"}\"", "a"},
 	{"json:~/id", "{\"id\":\"a\"}", "a"},
