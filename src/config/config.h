@@ -159,6 +159,7 @@ struct config_consumer {
 	struct source route;             /* its text is NULL if there is none */
 	struct config_consumer **routes; /* in the order in which they are tried */
 	size_t n_routes, n_exact_routes;
+	bool has_keys_by_route; /* some route has another rule for keys than the consumer */
 	struct {
 		const char *name; /* NULL: this is the consumer itself */
 		bool is_ignored;

@@ -160,6 +160,8 @@ static void read_all(struct reading *r, struct config_consumer *c, const struct 
 		struct config_consumer *route = c->routes[i];
 		route->as_route.index = (uint32_t)i;
 		c->n_exact_routes += !route_is_pattern(route->as_route.name, is_by_routing_key(c));
+		c->has_keys_by_route |=
+			route->key.scope != NULL || route->key.on_missing != c->key.on_missing;
 		c->identifies_by_body |= route->identifies_by_body;
 	}
 	if (c->n_routes == map->n)

@@ -22,17 +22,28 @@ static void park(struct receive *r, enum park_reason reason)
 	r->park_reason = reason;
 }
 
+/* The route is looked for only if it matters for the key.  The worker finds it anyway. */
+static enum key_result extract_key(struct receive *r, const struct source_message *sm)
+{
+	const struct config_consumer *c = r->config;
+	buf_clear(&r->key);
+	if (!c->has_keys_by_route) {
+		const enum key_result result = key_extract(&c->key, sm, &r->key, &r->why);
+		if (result == KEY_OK || !config_has_routes(c))
+			return result;
+	}
+	const struct config_consumer *route = route_find(c, sm, &r->key, &r->why);
+	buf_clear(&r->key);
+	return route == NULL || route->as_route.is_ignored
+		? KEY_NONE
+		: key_extract(&route->key, sm, &r->key, &r->why);
+}
+
 static void find_key(struct receive *r, const struct source_message *sm)
 {
 	if (r->config->order.entity.text != NULL) /* if it has none, the worker parks it */
 		(void)order_entity(&r->config->order, sm, &r->entity, &r->why);
-	const struct config_consumer *route = config_has_routes(r->config)
-		? route_find(r->config, sm, &r->key, &r->why)
-		: r->config;
-	if (route == NULL || route->as_route.is_ignored) /* the worker sees that, too */
-		return;
-	buf_clear(&r->key);
-	switch (key_extract(&route->key, sm, &r->key, &r->why)) {
+	switch (extract_key(r, sm)) {
 	case KEY_OK:
 		buf_add(&r->item, r->key.data, r->key.size);
 		r->key_size = r->key.size;

@@ -61,7 +61,6 @@ static bool ignore(struct worker *w, struct job *job)
 			"its route is ignore now, but its effect may have happened");
 		return refuse(w, job, PARK_UNKNOWN, &err);
 	}
-	job->item.key = bytes_of(NULL, 0);
 	job->version = VERSION_NONE;
 	job->is_already_done = true;
 	if (job->parked != 0 || job->item.offsets.to != 0 || w->trial.is_on)

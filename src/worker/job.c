@@ -74,6 +74,8 @@ void job_read(struct job_context *context, struct job *job)
 		: c;
 	job->route = route != NULL ? route : c;
 	job->has_handler = route != NULL && !route->as_route.is_ignored;
+	if (!job->has_handler) /* its route decides what its key is */
+		job->item.key = bytes_of(NULL, 0);
 }
 
 void job_begin(struct job_context *context, struct job *job)
