@@ -72,8 +72,8 @@ END_TEST
 
 START_TEST(nothing_is_missed_while_the_first_start_cannot_reach_the_broker)
 {
-	struct proxy *proxy =
-		proxy_new(PROXY_BYTES, (uint16_t)atoi(environment("INBOXD_TEST_AMQP_PORT")));
+	struct proxy *proxy = proxy_new(
+		PROXY_BYTES, (uint16_t)strtol(environment("INBOXD_TEST_AMQP_PORT"), NULL, 10));
 	(void)begin();
 	w.broker_port = proxy_port(proxy);
 	proxy_refuse(proxy, true);
