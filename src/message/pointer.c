@@ -5,6 +5,7 @@
 #include "base/fd.h"
 #include "base/utf8.h"
 #include "message/canonical.h"
+#include "message/nesting.h"
 
 /* One call of pointer_get. */
 struct lookup {
@@ -13,29 +14,6 @@ struct lookup {
 	struct buf *out;
 	struct err *err;
 };
-
-/* The length of the part in front of the first "~" that leads into a string. */
-static size_t outer_size(const char *pointer)
-{
-	size_t n = 0;
-	while (pointer[n] != '\0' &&
-		(pointer[n] != '~' || (pointer[n + 1] != '/' && pointer[n + 1] != '\0')))
-		n++;
-	return n;
-}
-
-bool pointer_is_nested(const char *pointer)
-{
-	return pointer[outer_size(pointer)] != '\0';
-}
-
-const char *pointer_error(const char *pointer)
-{
-	const size_t n = outer_size(pointer);
-	AUTO(free) char *outer = xstrndup(pointer, n);
-	const char *why = json_pointer_error(outer);
-	return why != NULL || pointer[n] == '\0' ? why : pointer_error(pointer + n + 1);
-}
 
 static const char *const kinds[] = {[JSON_NULL] = "null",
 	[JSON_BOOL] = "true or false",
@@ -113,7 +91,7 @@ static enum source_result follow(
 	const struct lookup *l, struct json_index *index, struct bytes text, size_t done)
 {
 	const char *whole = l->source->argument, *rest = whole + done;
-	const size_t n = l->source->is_nested ? outer_size(rest) : 0;
+	const size_t n = l->source->is_nested ? nesting_outer_size(rest) : 0;
 	AUTO(free) char *outer = l->source->is_nested && rest[n] != '\0' ? xstrndup(rest, n) : NULL;
 	const char *pointer = outer != NULL ? outer : rest;
 	struct json v;

@@ -8,10 +8,6 @@
 
 #include "message/source.h"
 
-/* What is wrong with a pointer; NULL: nothing. */
-const char *pointer_error(const char *pointer);
-bool pointer_is_nested(const char *pointer);
-
 /* Like source_get, for a source of kind SOURCE_JSON in this text, which index belongs to.  err also
  * explains SOURCE_MISSHAPEN. */
 enum source_result pointer_get(const struct source *s, struct json_index *index, struct bytes text,

@@ -4,7 +4,7 @@
 
 #include "base/fd.h"
 #include "base/nearest.h"
-#include "message/pointer.h"
+#include "message/nesting.h"
 
 #include <stdlib.h>
 #include <strings.h>
