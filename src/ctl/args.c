@@ -75,17 +75,21 @@ static enum rc take(struct ctl *ctl, const struct ctl_option *o, struct err *err
 void ctl_take_options(struct ctl *ctl, int argc, char **argv)
 {
 	const struct ctl_option *options[CTL_OPTIONS_MAX];
-	struct option longs[CTL_OPTIONS_MAX + 1] = {0};
+	struct option longs[2 * CTL_OPTIONS_MAX + 1] = {0};
 	/* "+": options behind the name of a command are the command's. */
 	char shorts[2 * CTL_OPTIONS_MAX + 2] = "+";
 	size_t n_shorts = 1;
 	struct err err;
 	int id, n = (int)ctl_list_options(ctl->command, options);
-	for (int i = 0; i < n; i++) {
+	for (int i = 0, n_longs = n; i < n; i++) {
 		const struct ctl_option *o = options[i];
 		longs[i] = (struct option){.name = o->name,
 			.has_arg = o->argument != NULL,
 			.val = o->letter != 0 ? o->letter : FIRST_LONG + i};
+		if (o->abbreviation != NULL) {
+			longs[n_longs] = longs[i];
+			longs[n_longs++].name = o->abbreviation;
+		}
 		if (o->letter != 0)
 			shorts[n_shorts++] = o->letter;
 		if (o->letter != 0 && o->argument != NULL)

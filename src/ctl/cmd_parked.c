@@ -441,7 +441,7 @@ static const struct ctl_option options[] = {
 	{0, "state", "STATE", "only waiting, failed, mismatch, unresolved, discarded, delayed",
 		TO(state), .verbs = SELECTING, .values = states},
 	{0, "reason", "REASON", "only crashed, rejected, sql_error, too_large, ...", TO(reason),
-		.verbs = SELECTING, .values = reasons},
+		.verbs = SELECTING, .values = reasons, .abbreviation = "r"},
 	{0, "key", "KEY", "only those with this key", TO(key), .verbs = SELECTING},
 	{0, "route", "NAME", "only those of this route, or with this value and no route", TO(route),
 		.verbs = SELECTING},

@@ -50,6 +50,7 @@ struct ctl_option {
 	const char *verbs;         /* that take the option; NULL: all */
 	const char *const *values; /* allowed values, up to a NULL; NULL: any */
 	unsigned shared;           /* enum ctl_shared: by the commands with this bit */
+	const char *abbreviation;  /* that keeps its meaning, although a later option begins so */
 };
 
 /* Options that several commands take. */
