@@ -183,7 +183,7 @@ START_TEST(a_long_hold_is_a_state_that_keeps_no_delivery_and_delays_no_stop)
 	begin("heldlong", ONCE HTTP);
 	publish_text(&w, "first", "status:429:7200 work");
 	publish_all(5, "work");
-	daemon_start_main(&w, &d);
+	daemon_start(&w, "inboxd", &d); /* it consumes only for a moment */
 	wait_for_parked_states(&w, "first waiting");
 	WAIT_FOR(queue_state(w.queue).ready == 5 && queue_state(w.queue).consumers == 0, 30);
 	WAIT_FOR(status_has("held") && status_has("the endpoint answered with status 429"), 30);
