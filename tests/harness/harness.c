@@ -233,8 +233,8 @@ int64_t parked(struct world *w, const char *reason)
 
 const char *parked_states(struct world *w)
 {
-	return sql_text(w,
-		"SELECT string_agg(concat_ws(' ', key, state), ', ' ORDER BY id) FROM parked_view");
+	return sql_text(
+		w, "SELECT string_agg(concat_ws(' ', key, state), ', ' ORDER BY id) FROM parked_view");
 }
 
 void wait_for_parked_states(struct world *w, const char *states)

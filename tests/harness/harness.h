@@ -85,7 +85,7 @@ void sql(struct world *w, const char *fmt, ...) PRINTF(2, 3);
 
 int64_t effects(struct world *w);                    /* rows of effect */
 int64_t effect_keys(struct world *w);                /* distinct keys in it */
-int64_t inbox_rows(struct world *w);                 /* rows of inbox */
+int64_t inbox_rows(struct world *w);                    /* rows of inbox */
 int64_t parked(struct world *w, const char *reason); /* rows of parked; NULL: of any reason */
 const char *effects_in_order(struct world *w);       /* their keys: "a b c" */
 /* Ends the wait of the parked messages that meet an SQL condition.  It skips those that a worker
@@ -130,8 +130,7 @@ void publish_text(struct world *w, const char *id, const char *body);
 void publish_many(struct world *w, const char *queue, const char *prefix, int n);
 /* Gets everything that is in a queue and gives it back: the next delivery is a redelivery. */
 int requeue_messages(struct world *w, const char *queue);
-/* Moves what is in one queue to another, every property and byte as it is; not what comes
- * meanwhile. */
+/* Moves what is in one queue to another, every property and byte as it is; not what comes meanwhile. */
 int move_messages(struct world *w, const char *from, const char *to);
 
 /* The oldest message of a queue, waited for and taken; freed by amqp_destroy_message. */

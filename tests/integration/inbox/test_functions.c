@@ -94,8 +94,8 @@ START_TEST(a_key_is_shown_and_locked_alike_in_sql_and_in_code)
 		ck_assert_str_eq(value_of(shown), buf_str(&text));
 		PQclear(shown);
 		PGresult *locked = call(&w, "SELECT key_lock(7, $1)", &key);
-		(void)snprintf(lock, sizeof lock, "%lld",
-			(long long)key_lock_id(w.name, 7, buf_bytes(&key)));
+		(void)snprintf(
+			lock, sizeof lock, "%lld", (long long)key_lock_id(w.name, 7, buf_bytes(&key)));
 		ck_assert_str_eq(value_of(locked), lock);
 		PQclear(locked);
 	}

@@ -310,8 +310,7 @@ START_TEST(prints_the_smallest_configuration_as_people_would_write_it)
 		"  - 10m\n      jitter: 20%\n"
 		"    crash_limit: 3\n    delivery_limit: 20\n    breaker:\n      failures: 10\n"
 		"      pause: 30s\n    parked:\n      max: 10000\n    retention:\n      keep: 7d\n"
-		"    worker:\n      memory_max: 512MiB\n      recycle_after: 0\n    identity: "
-		"orders\n"
+		"    worker:\n      memory_max: 512MiB\n      recycle_after: 0\n    identity: orders\n"
 		"    options:\n      statement: \"INSERT INTO orders VALUES ($1)\"\n"
 		"      parameters:\n        - json:/id\n");
 	config_free(c);
