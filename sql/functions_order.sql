@@ -89,11 +89,15 @@ BEGIN
 END $$;
 
 -- Stores where a stream begins, unless it is known already.  p_start_s NULL: now.  start_s is NULL once the stream has a
--- position.
+-- position.  is_new is NULL if the time has not come: the broker would take it for the end, and send earlier messages.
 CREATE OR REPLACE FUNCTION @schema@.begin_stream(
   p_consumer integer, p_queue text, p_start_s bigint, OUT start_s bigint, OUT is_new boolean)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
+  IF to_timestamp(p_start_s) > clock_timestamp() AND
+    NOT EXISTS (SELECT FROM @schema@.stream s WHERE s.consumer = p_consumer AND s.queue = p_queue) THEN
+    RETURN;
+  END IF;
   INSERT INTO @schema@.stream (consumer, queue, next_offset, start_at)
   VALUES (p_consumer, p_queue, 0, coalesce(to_timestamp(p_start_s), clock_timestamp())) ON CONFLICT DO NOTHING;
   is_new := FOUND;

@@ -61,7 +61,7 @@ enum rc inbox_find_rival(struct inbox *x, const struct inbox_origin *origin, str
 enum rc inbox_try(struct inbox *x, struct err *err) MUST_CHECK;
 
 /* For a stream, before its first summary: stores the time of stream_start if the stream is new
- * to the database, and returns the stored one. */
+ * to the database, and returns the stored one.  RC_UNAVAILABLE until that time has come. */
 enum rc inbox_begin_stream(struct inbox *x, struct stream_start *ret, struct err *err) MUST_CHECK;
 
 /* The column parked.state. */

@@ -98,6 +98,9 @@ enum rc inbox_begin_stream(struct inbox *x, struct stream_start *ret, struct err
 		&res);
 	if (inbox_wait(x, "storing where the stream begins", err) != RC_OK)
 		return err->rc;
+	if (db_result_value(res, 0, 1).data == NULL)
+		return err_set(err, RC_UNAVAILABLE, "the consumer waits for its stream_start, %s",
+			c->stream_start_text);
 	*ret = (struct stream_start){
 		(uint64_t)db_result_int(res, 0, 0), is_end && db_result_int(res, 0, 1) != 0};
 	return RC_OK;

@@ -101,7 +101,25 @@ START_TEST(a_time_skips_what_the_broker_got_before_it)
 }
 END_TEST
 
+START_TEST(a_time_that_has_not_come_is_waited_for_and_can_still_be_changed)
+{
+	(void)begin();
+	start("2999-01-01");
+	WAIT_FOR(inboxctl(&w, "inboxd", ARGS("status")) == 1 &&
+			strstr(said, "waits for its stream_start") != NULL,
+		30);
+	ck_assert_ptr_nonnull(strstr(said, "paused"));
+	ck_assert_int_eq(daemon_stop(&d), 0);
+	publish_text(&w, "early", "x");
+	AUTO(free) char *soon = xasprintf("%lld", (long long)time(NULL) + 3);
+	start(soon);
+	WAIT_FOR(log_lines(&d, "event=consuming") != 0, 30);
+	end_with("last");
+}
+END_TEST
+
 UNIT_SUITE_TIMEOUT(180, "integration/stream_start", the_end_skips_all_that_is_there_but_only_once,
 	the_place_holds_before_any_message_whatever_the_option_says_later,
 	nothing_is_missed_while_the_first_start_cannot_reach_the_broker,
-	a_time_skips_what_the_broker_got_before_it)
+	a_time_skips_what_the_broker_got_before_it,
+	a_time_that_has_not_come_is_waited_for_and_can_still_be_changed)
