@@ -196,7 +196,7 @@ faults-programs: all $(B)/tests/faults $(TEST_HANDLERS)
 
 check-programs: all $(B)/tests/unit $(B)/tests/integration $(TEST_HANDLERS) faults-build
 
-# What every change must pass, in seven minutes on two cores: large tests at a smaller size, of the faults a part
+# What every change must pass, in about ten minutes on two cores: large tests at a smaller size, of the faults a part
 # of the grid (another one for each row) and short runs.  Its lanes keep all processors busy, so deadlines are longer.
 # What is missing is installed first; the build comes after it, in a make of its own.
 check: export INBOXD_TEST_QUICK ?= 1
@@ -277,7 +277,7 @@ check-image: image
 define HELP_TESTS
 
 Tests
-  check               what every change must pass, in less than seven minutes on two cores
+  check               what every change must pass, in about ten minutes on two cores
   check-all           every check-* target at its full size (check-packages only as root), and lint, demo, fuzz, coverage,
                       bench-programs and VARIANT=asan check; goes on after a failure and ends with a list
   check-unit          unit tests; SUITES=name... for some
