@@ -343,7 +343,7 @@ static void check_consumer(struct findings *f, const struct config *config,
 	if (!is_loaded)
 		report_here(f, "handler", err.rc == RC_RETRY, err.text);
 	for (size_t i = 0; is_loaded && i < c->n_routes; i++)
-		if (route_owns_plugin(c, c->routes[i]))
+		if (c->routes[i]->as_route.owns_plugin)
 			is_good = check_route(f, c->routes[i],
 					  handlers_choose(&handlers, c->routes[i])) &&
 				is_good;

@@ -166,6 +166,7 @@ struct config_consumer {
 		uint32_t index;  /* among the routes */
 		uint32_t plugin; /* the same for routes with the same handler and options */
 		uint32_t file;   /* the same for routes that can share a copy of their handler */
+		bool owns_plugin, owns_file; /* it is the first route with them */
 	} as_route;
 };
 

@@ -122,8 +122,10 @@ static void number_handlers(struct reading *r, struct config_consumer *c)
 			if (route->as_route.plugin != n_plugins || can_be_shared(route->handler))
 				route->as_route.file = other->as_route.file;
 		}
-		n_plugins += route->as_route.plugin == n_plugins;
-		n_files += route->as_route.file == n_files;
+		route->as_route.owns_plugin = route->as_route.plugin == n_plugins;
+		route->as_route.owns_file = route->as_route.file == n_files;
+		n_plugins += route->as_route.owns_plugin;
+		n_files += route->as_route.owns_file;
 	}
 	refuse_if(r, &c->origin->level, !is_anything_done, "routes",
 		"ignores every message\ngive at least one route a handler");
@@ -145,8 +147,7 @@ static void read_all(struct reading *r, struct config_consumer *c, const struct 
 		if (name->text[0] == '\0' || strlen(name->text) > ROUTE_NAME_MAX) {
 			read_error(r, name->place,
 				"has a name of %zu bytes\nfrom 1 to %d are possible; the route "
-				"\"#\" "
-				"takes messages without a value",
+				"\"#\" takes messages without a value",
 				strlen(name->text), ROUTE_NAME_MAX);
 			continue;
 		}
@@ -183,6 +184,7 @@ void read_routes(struct reading *r, struct config_consumer *c)
 		"cannot be cloudevents, which is another value for each event\nwrite where the "
 		"type of the events stands, such as json:/type");
 	c->route.is_of_origin = true;
+	c->as_route.owns_plugin = c->as_route.owns_file = map == NULL;
 	if (map == NULL || map->is_broken)
 		return;
 	const bool is_good = map->kind == NODE_MAP && map->n != 0 && map->n <= ROUTES_MAX;

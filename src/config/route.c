@@ -4,26 +4,6 @@
 
 #include "message/topic.h"
 
-bool route_owns_plugin(const struct config_consumer *c, const struct config_consumer *route)
-{
-	size_t i = 0;
-	while (c->routes[i] != route &&
-		(c->routes[i]->as_route.is_ignored ||
-			c->routes[i]->as_route.plugin != route->as_route.plugin))
-		i++;
-	return c->routes[i] == route && !route->as_route.is_ignored;
-}
-
-bool route_owns_file(const struct config_consumer *c, const struct config_consumer *route)
-{
-	size_t i = 0;
-	while (c->routes[i] != route &&
-		(c->routes[i]->as_route.is_ignored ||
-			c->routes[i]->as_route.file != route->as_route.file))
-		i++;
-	return c->routes[i] == route && !route->as_route.is_ignored;
-}
-
 static bool is_for_others(const char *name)
 {
 	return strcmp(name, ROUTE_FOR_OTHERS) == 0;

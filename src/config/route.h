@@ -18,11 +18,6 @@ static inline bool config_has_routes(const struct config_consumer *c)
 	return c->route.text != NULL;
 }
 
-/* Whether it is the first route with its plugin, or with its file: the one that they are made for.
- */
-bool route_owns_plugin(const struct config_consumer *c, const struct config_consumer *route);
-bool route_owns_file(const struct config_consumer *c, const struct config_consumer *route);
-
 /* Whether a route of this name takes more than one value. */
 bool route_is_pattern(const char *name, bool is_by_routing_key);
 /* Like strcmp: which of two routes is tried first.  Their order in the file does not count. */

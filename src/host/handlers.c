@@ -16,7 +16,7 @@ enum rc handler_copies_take(const struct config *config, const struct config_con
 	for (size_t i = 0; i < c->n_routes; i++) {
 		const struct config_consumer *route = c->routes[i];
 		struct handler_copy copy;
-		if (!route_owns_file(c, route))
+		if (!route->as_route.owns_file)
 			continue;
 		if (handler_copy_take(&config->handler_directories, route->handler,
 			    config->runtime_directory, &copy, err) != RC_OK)
@@ -55,7 +55,7 @@ enum rc handlers_load(const struct config_consumer *c, struct handler_copies *co
 			return err->rc;
 	for (size_t i = 0; i < c->n_routes; i++) {
 		const struct config_consumer *route = c->routes[i];
-		if (!route_owns_plugin(c, route))
+		if (!route->as_route.owns_plugin)
 			continue;
 		const struct inboxd_handler *handler = &ret->loaded[route->as_route.file];
 		const bool can_share = host_can_share(handler);

@@ -38,7 +38,7 @@ static int run_worker(const struct role_start *s)
 	for (size_t i = 0; i < s->consumer->n_routes; i++) {
 		const struct config_consumer *route = s->consumer->routes[i];
 		struct handler_copy copy = {.fd = role_handler_fd(copies.n)};
-		if (!route_owns_file(s->consumer, route))
+		if (!route->as_route.owns_file)
 			continue;
 		(void)snprintf(copy.file.path, sizeof copy.file.path, "%s",
 			copies.n == 0 ? s->handler : route->handler);

@@ -78,8 +78,7 @@ static void flush(struct worker *w, uint64_t session, struct job *jobs, size_t n
 			jobs[i].outcome = OUTCOME_AGAIN;
 }
 
-/* After a failure, the consumer decides what runs next.  If the handler has changed this process,
- * the next messages run in another worker. */
+/* After a failure, the consumer decides what runs next. */
 static bool are_good(const struct job *jobs, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
@@ -88,6 +87,7 @@ static bool are_good(const struct job *jobs, size_t n)
 	return true;
 }
 
+/* If the handler has changed this process, the next messages run in another worker. */
 static bool goes_on(const struct batch *b)
 {
 	return !b->is_last && are_good(b->jobs, b->n);
