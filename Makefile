@@ -107,7 +107,7 @@ CTL_SRC := $(sort $(wildcard src/ctl/*.c src/ctl/*/*.c))
 HANDLER_SRC := $(sort $(wildcard src/handlers/*.c src/handlers/examples/*.c))
 # The programs' handler is larger: it brings the relay, and what both use of base/.
 EXEC_SRC := $(sort $(wildcard src/handlers/exec/*.c src/relay/*.c)) \
-  $(addprefix src/base/,buf.c err.c fd.c json.c proc.c sql.c utf8.c)
+  $(addprefix src/base/,base64.c buf.c err.c fd.c json.c proc.c sql.c utf8.c)
 HTTP_SRC := $(sort $(wildcard src/handlers/http/*.c)) src/base/buf.c
 SQL := $(sort $(wildcard sql/*.sql))
 

@@ -56,7 +56,8 @@ END $$;
 -- Publishes a message after the commit of the caller's transaction.  The caller needs no rights on the
 -- tables.  Unless properties has a message_id, one is made here, so that a second copy can be recognized.  Rows with
 -- the same order_key have ids in the order of their commits.  A message with the member "delay" in its properties
--- waits in outbox_delayed, and gets its place in that order when it is due.
+-- waits in outbox_delayed, and gets its place in that order when it is due.  One with "answer": true is dropped if
+-- its queue is gone, like those of write_answer.
 --
 -- While a handler runs, the setting inboxd.cause describes its message.  The number of messages published so far is
 -- kept there too, so a rollback to a savepoint takes back a row and its number together.  inboxd.broker is set for
@@ -71,6 +72,7 @@ DECLARE
   v_wrong   text;
   v_command cid;
   v_delay   interval;
+  v_answer  boolean := false;
 BEGIN
   broker := coalesce(broker, v_cause ->> 'broker', nullif(current_setting('inboxd.broker', true), ''), 'default');
   IF exchange IS NULL OR routing_key IS NULL OR body IS NULL THEN
@@ -92,16 +94,18 @@ BEGIN
       WHEN p.key = 'timestamp' THEN p.value::text ~ '^[0-9]{1,18}$'
       WHEN p.key = 'headers' THEN jsonb_typeof(p.value) = 'object'
       WHEN p.key = 'delay' THEN p.value::text ~ '^".*[a-zA-Z:].*"$'
+      WHEN p.key = 'answer' THEN p.value = 'true' AND exchange = '' AND NOT properties ? 'delay'
       ELSE false
     END LIMIT 1;
     IF FOUND THEN
       RAISE EXCEPTION 'properties: % is no property of AMQP, or not of its type and size', v_wrong
         USING ERRCODE = 'invalid_parameter_value',
               HINT = 'texts have at most 255 bytes; headers is an object; delivery_mode, priority and timestamp are numbers; '
-                'delay is an interval with its unit, such as "10 minutes"';
+                'delay is an interval with its unit, such as "10 minutes"; answer is true, for the default exchange';
     END IF;
     v_delay := properties ->> 'delay';
-    properties := properties - 'delay';
+    v_answer := properties ? 'answer';
+    properties := properties - 'delay' - 'answer';
   END IF;
   IF order_key IS NOT NULL AND (v_delay > '0') IS NOT TRUE THEN
     PERFORM @schema@.lock_order_key(broker, order_key);
@@ -119,9 +123,11 @@ BEGIN
     VALUES (broker, clock_timestamp() + v_delay, order_key, exchange, routing_key, properties, body);
     RETURN;
   END IF;
-  INSERT INTO @schema@.outbox (broker, order_key, exchange, routing_key, properties, body, writer)
-  VALUES (broker, order_key, exchange, routing_key, properties, body,
-    CASE WHEN order_key IS NOT NULL THEN pg_current_xact_id() END)
+  INSERT INTO @schema@.outbox (broker, order_key, exchange, routing_key, properties, body, writer, is_answer, correlation_id)
+  VALUES (broker, order_key, exchange,
+    CASE WHEN v_answer THEN encode(convert_to(routing_key, 'UTF8'), 'escape') ELSE routing_key END, properties, body,
+    CASE WHEN order_key IS NOT NULL THEN pg_current_xact_id() END, v_answer,
+    CASE WHEN v_answer THEN convert_to(properties ->> 'correlation_id', 'UTF8') END)
   RETURNING cmin INTO v_command;
   IF order_key IS NOT NULL THEN
     PERFORM @schema@.count_lock(v_command);

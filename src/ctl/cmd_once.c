@@ -64,7 +64,9 @@ static void set_environment(const struct once *o, PGconn *conn)
 	(void)setenv("PGPORT", SOCKETS_PORT, 1);
 	(void)setenv("PGUSER", PQuser(conn), 1);
 	(void)setenv("PGDATABASE", PQdb(conn), 1);
-	(void)putenv(sockets_url_variable(conn, o->sockets.directory));
+	(void)putenv(sockets_url_variable(&o->sockets));
+	if (o->sockets.loopback != NULL && getenv("JDBC_DATABASE_URL") == NULL)
+		(void)putenv(sockets_jdbc_variable(&o->sockets));
 	(void)setenv("INBOXD_KEY", o->key, 1);
 }
 
@@ -111,7 +113,7 @@ static bool can_go_on(const struct sockets *s)
 /* Moves data between the job's connections and the server.  False: there was none in time. */
 static bool move(struct sockets *s, int timeout_ms)
 {
-	AUTO(free) struct pollfd *fds = xcalloc(2 + s->n, sizeof *fds);
+	AUTO(free) struct pollfd *fds = xcalloc(SOCKETS_FDS + s->n, sizeof *fds);
 	sockets_write(s);
 	bool is_pending = sockets_has_pending(s);
 	uint64_t due_ms = sockets_deadline_ms(s);
@@ -222,6 +224,7 @@ static void open_session(struct once *o)
 	const char *error = sockets_open(&o->sockets, db_raw_begin(ctl->db), false);
 	if (error != NULL)
 		ctl_fail(ctl, EX_UNAVAILABLE, "%s", error);
+	sockets_open_loopback(&o->sockets);
 	require(o, db_raw_end(ctl->db, &err), &err);
 }
 

@@ -97,6 +97,8 @@ enum db_wait {
 	DB_WAITS,
 };
 
+bool db_is_check(const struct db_conn *c);
+
 /* With has_both_forms: whether the user's forms are not the plain ones. */
 bool db_has_other_forms(const struct db_conn *c);
 /* Queues the plain ones, until the transaction ends or the session is cleaned. */

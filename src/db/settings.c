@@ -259,6 +259,11 @@ static enum rc read_forms(struct db_conn *c, struct err *err)
 	return RC_OK;
 }
 
+bool db_is_check(const struct db_conn *c)
+{
+	return c->limits.is_check;
+}
+
 bool db_has_other_forms(const struct db_conn *c)
 {
 	return c->user.has_other_forms;

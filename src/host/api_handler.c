@@ -41,7 +41,22 @@ int64_t lend_consumer_option(struct inboxd_call *call, const char *name)
 		return c->unprotected;
 	if (strcmp(name, "outbox") == 0)
 		return c->outbox;
+	if (strcmp(name, "reply") == 0)
+		return c->reply;
+	if (strcmp(name, "checking") == 0)
+		return call->host->db != NULL && db_is_check(call->host->db);
 	return strcmp(name, "max_result_bytes") == 0 ? (int64_t)c->max_result_bytes : -1;
+}
+
+struct inboxd_value lend_consumer_text(struct inboxd_call *call, const char *name)
+{
+	const struct config_consumer *c = call->host->consumer;
+	const char *const texts[][2] = {{"name", c->name}, {"queue", c->queue},
+		{"key", c->key.text}, {"not_before", c->not_before.text}};
+	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
+		if (strcmp(name, texts[i][0]) == 0)
+			return inboxd_text(texts[i][1]);
+	return inboxd_null();
 }
 
 uint64_t lend_time_left(struct inboxd_call *call)

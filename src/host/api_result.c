@@ -68,6 +68,17 @@ void lend_end_batch(struct inboxd_call *call)
 	call->host->calls.has_ended_batch = true;
 }
 
+void lend_suspend(struct inboxd_call *call)
+{
+	const struct host *h = call->host;
+	if (h->entry.kind != ENTRY_HANDLE || h->plugin->handler->resume == NULL) {
+		(void)call_refuse(call, "suspend is for handle, and needs the entry resume");
+		return;
+	}
+	call->item->is_suspended = true;
+	lend_end_batch(call);
+}
+
 int32_t call_set_result(struct inboxd_call *call, struct inboxd_value result,
 	const char *content_type, uint64_t max_bytes)
 {

@@ -254,6 +254,15 @@ enum rc host_handle(
 	return rc;
 }
 
+enum rc host_resume(struct host *h, struct host_item *item, struct err *err)
+{
+	entry_begin_calls(h, item, 1);
+	/* What it publishes must not get the ids of what handle has published. */
+	h->calls.each[0].publications = UINT32_MAX / 2;
+	enum rc rc = entry_run(h, ENTRY_HANDLE, h->plugin->handler->resume, &h->calls.each[0], err);
+	return rc == RC_OK && h->queue.failure.is_set ? judge_failure(h, err) : rc;
+}
+
 enum rc host_collect_results(struct host *h, struct host_report *ret, struct err *err)
 {
 	enum rc rc = queue_take_results(h) ? RC_OK : judge_failure(h, err);

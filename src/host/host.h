@@ -33,6 +33,7 @@ struct host_item {
 	bool is_held_back;   /* with HOST_RETRY: the handler has called hold_back */
 	bool is_least_delay; /* the configured delay holds if it is longer than delay_ms */
 	bool is_too_large;   /* it has asked for a body that unpacks beyond the limit */
+	bool is_suspended;   /* host_resume is due after its commit */
 	struct err err;      /* why it is not HOST_DONE; err_words goes with the message */
 	uint64_t delay_ms;   /* wanted by the handler; 0: as configured */
 	struct bytes result; /* borrowed until the next host_handle; NULL: none */
@@ -130,6 +131,8 @@ const int *host_watched(const struct host *h, size_t *ret_n);
 enum rc host_idle(struct host *h, struct err *err) MUST_CHECK;
 /* Runs `after_commit`, which the handler must have, outside a transaction. */
 enum rc host_after_commit(struct host *h, struct host_item *item, struct err *err) MUST_CHECK;
+/* Runs `resume` in a transaction, like host_handle. */
+enum rc host_resume(struct host *h, struct host_item *item, struct err *err) MUST_CHECK;
 /* Runs `close` of each handler whose `open` was called, even if that failed. */
 void host_close(struct host *h);
 

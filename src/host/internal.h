@@ -312,7 +312,8 @@ void first_abi_adapt(struct host *h);
 	X(check_source) X(time_left) X(watch) X(consumer_option) X(omit_entry) \
 	X(set_state) X(state) X(only_options) X(source_error) X(statement_error) \
 	X(isolation) X(repeat) X(previous) X(unprotected) X(warn) \
-	X(hold_back) X(retry_after) X(key_value) X(body_label)
+	X(hold_back) X(retry_after) X(key_value) X(body_label) \
+	X(consumer_text) X(suspend)
 /* clang-format on */
 #define DECLARE(name) __typeof__(*((struct inboxd_host *)NULL)->name) lend_##name;
 LENT_FUNCTIONS(DECLARE)

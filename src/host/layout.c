@@ -101,7 +101,9 @@ AT(host, hold_back, 536);
 AT(host, retry_after, 544);
 AT(host, key_value, 552);
 AT(host, body_label, 560);
-SIZE(host, 568);
+AT(host, consumer_text, 568);
+AT(host, suspend, 576);
+SIZE(host, 584);
 
 AT(handler, abi_major, 0);
 AT(handler, abi_minor, 4);
@@ -118,4 +120,5 @@ AT(handler, options, 80);
 AT(handler, after_commit, 88);
 AT(handler, perform, 96);
 AT(handler, reconcile, 104);
-SIZE(handler, 112);
+AT(handler, resume, 112);
+SIZE(handler, 120);

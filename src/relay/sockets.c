@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Moves bytes between the sockets and the relay; the only file of this folder that does I/O. */
+/* Moves bytes between the sockets and the relay; no other file but loopback.c does I/O. */
 #include "relay/sockets.h"
 
 #include "base/clock.h"
@@ -117,20 +117,30 @@ static void add_escaped(struct buf *out, const char *text)
 {
 	for (const char *p = text; *p != '\0'; p++)
 		buf_addf(out,
-			isalnum((unsigned char)*p) || strchr("-._~/", *p) != NULL ? "%c" : "%%%02X",
+			isalnum((unsigned char)*p) || strchr("-._~", *p) != NULL ? "%c" : "%%%02X",
 			(unsigned char)*p);
+	(void)buf_str(out);
 }
 
-/* Drivers accept several forms of this URL.  This one works with all of them. */
-char *sockets_url_variable(PGconn *conn, const char *directory)
+/* Only the first form is read by all frameworks.  Of those for a Unix socket, the second one works
+ * with all drivers. */
+char *sockets_url_variable(const struct sockets *s)
 {
-	struct buf url = {0};
-	buf_add_str(&url, "DATABASE_URL=postgresql:///");
-	add_escaped(&url, PQdb(conn));
-	buf_addf(&url, "?host=%s&port=" SOCKETS_PORT "&user=", directory);
-	add_escaped(&url, PQuser(conn));
-	(void)buf_str(&url);
-	return (char *)url.data;
+	const char *user = (const char *)s->user.data, *database = (const char *)s->database.data;
+	if (s->loopback != NULL)
+		return xasprintf("DATABASE_URL=postgresql://%s:%s@127.0.0.1:%u/%s", user,
+			loopback_password(s->loopback), loopback_port(s->loopback), database);
+	return xasprintf("DATABASE_URL=postgresql:///%s?host=%s&port=" SOCKETS_PORT "&user=%s",
+		database, s->directory, user);
+}
+
+char *sockets_jdbc_variable(const struct sockets *s)
+{
+	if (s->loopback == NULL)
+		return NULL;
+	return xasprintf("JDBC_DATABASE_URL=jdbc:postgresql://127.0.0.1:%u/%s?user=%s&password=%s",
+		loopback_port(s->loopback), (const char *)s->database.data,
+		(const char *)s->user.data, loopback_password(s->loopback));
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */
@@ -198,25 +208,46 @@ char *sockets_open(struct sockets *s, PGconn *conn, bool has_all_fd)
 			"no private socket below %s: %s", base_directory(), strerror(errno));
 	listen_on_port(s, PQport(conn));
 	s->relay = relay_new(PQuser(conn), PQdb(conn), isolation);
+	add_escaped(&s->user, PQuser(conn));
+	add_escaped(&s->database, PQdb(conn));
 	tell_parameters(s, conn);
 	sockets_watch(s, s->listener);
 	sockets_watch(s, PQsocket(conn));
 	return NULL;
 }
 
+void sockets_open_loopback(struct sockets *s)
+{
+	s->loopback = loopback_open();
+	if (s->loopback != NULL)
+		sockets_watch(s, loopback_fd(s->loopback));
+}
+
+void sockets_change_password(struct sockets *s)
+{
+	if (s->loopback != NULL)
+		loopback_change_password(s->loopback);
+}
+
+static int port_fd(const struct sockets *s)
+{
+	return s->loopback != NULL ? loopback_fd(s->loopback) : -1;
+}
+
 /* A connection that cannot be accepted must not wake the worker again and again. */
 static void set_full(struct sockets *s, bool is_full)
 {
-	if (s->all_fd >= 0 && is_full != s->is_full)
-		(void)epoll_ctl(s->all_fd, EPOLL_CTL_MOD, s->listener,
-			&(struct epoll_event){
-				.events = is_full ? 0 : EPOLLIN, .data.fd = s->listener});
+	const int fds[] = {s->listener, port_fd(s)};
+	for (size_t i = 0; i < 2 && s->all_fd >= 0 && is_full != s->is_full; i++)
+		(void)epoll_ctl(s->all_fd, EPOLL_CTL_MOD, fds[i],
+			&(struct epoll_event){.events = is_full ? 0 : EPOLLIN, .data.fd = fds[i]});
 	s->is_full = is_full;
 }
 
 static void drop(struct sockets *s, size_t i)
 {
 	relay_disconnect(s->connections[i].client);
+	SSL_free(s->connections[i].ssl);
 	(void)close(s->connections[i].fd);
 	s->connections[i] = s->connections[--s->n];
 	set_full(s, false);
@@ -234,6 +265,9 @@ void sockets_close(struct sockets *s)
 	close_directory(s);
 	if (s->all_fd >= 0)
 		(void)close(s->all_fd);
+	loopback_close(s->loopback);
+	buf_done(&s->user);
+	buf_done(&s->database);
 	relay_free(s->relay);
 	free(s->connections);
 }
@@ -256,6 +290,12 @@ void sockets_release(struct sockets *s)
 
 /* ---- bytes ----------------------------------------------------------------------------------- */
 
+static bool must_wait(const SSL *ssl, int result)
+{
+	const int error = SSL_get_error(ssl, result);
+	return error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE;
+}
+
 /* 0: the connection has ended; -1: there is nothing now. */
 static ssize_t receive(struct sockets *s, const struct connection *c)
 {
@@ -265,8 +305,7 @@ static ssize_t receive(struct sockets *s, const struct connection *c)
 	}
 	ERR_clear_error();
 	int n = SSL_read(c->ssl, s->buffer, sizeof s->buffer);
-	int error = n > 0 ? 0 : SSL_get_error(c->ssl, n);
-	return n > 0 ? n : error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE ? -1 : 0;
+	return n > 0 ? n : must_wait(c->ssl, n) ? -1 : 0;
 }
 
 /* False: the connection has ended. */
@@ -282,7 +321,7 @@ static bool read_some(struct sockets *s, const struct connection *c)
 	return n != 0;
 }
 
-/* The same; with TLS only read_some notices it. */
+/* The same. */
 static bool write_some(struct sockets *s, const struct connection *c)
 {
 	struct bytes out;
@@ -296,22 +335,38 @@ static bool write_some(struct sockets *s, const struct connection *c)
 				(int)(out.size < INT32_MAX ? out.size : INT32_MAX));
 		}
 		if (n <= 0)
-			return c->ssl != NULL || errno == EAGAIN || errno == EINTR;
+			return c->ssl != NULL ? must_wait(c->ssl, (int)n)
+					      : errno == EAGAIN || errno == EINTR;
 		relay_wrote(s->relay, c->client, (size_t)n);
 	}
 	return true;
 }
 
+static struct relay_client *add_connection(struct sockets *s, int fd, SSL *ssl)
+{
+	s->connections = xrealloc(s->connections, (s->n + 1) * sizeof *s->connections);
+	s->connections[s->n] = (struct connection){fd, ssl, relay_connect(s->relay)};
+	sockets_watch(s, fd);
+	return s->connections[s->n++].client;
+}
+
 static void accept_all(struct sockets *s)
 {
 	int fd;
-	while ((fd = accept4(s->listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK)) >= 0) {
-		s->connections = xrealloc(s->connections, (s->n + 1) * sizeof *s->connections);
-		s->connections[s->n++] =
-			(struct connection){.fd = fd, .client = relay_connect(s->relay)};
-		sockets_watch(s, fd);
-	}
+	while ((fd = accept4(s->listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK)) >= 0)
+		(void)add_connection(s, fd, NULL);
 	set_full(s, errno == EMFILE || errno == ENFILE);
+}
+
+static void admit_all(struct sockets *s)
+{
+	struct admitted c;
+	enum loopback_result result;
+	while ((result = loopback_next(s->loopback, &c)) == LOOPBACK_ADMITTED) {
+		relay_receive(s->relay, add_connection(s, c.fd, c.ssl), buf_bytes(&c.input));
+		buf_done(&c.input);
+	}
+	set_full(s, result == LOOPBACK_FULL);
 }
 
 /* The socket of a session that has ended is always readable: it must not be polled. */
@@ -343,9 +398,10 @@ size_t sockets_poll(const struct sockets *s, struct pollfd *ret)
 {
 	ret[0] = (struct pollfd){.fd = s->is_full ? -1 : s->listener, .events = POLLIN};
 	ret[1] = is_served(s) ? wish(s, &s->server) : (struct pollfd){.fd = -1};
+	ret[2] = (struct pollfd){.fd = s->is_full ? -1 : port_fd(s), .events = POLLIN};
 	for (size_t i = 0; i < s->n; i++)
-		ret[2 + i] = wish(s, &s->connections[i]);
-	return 2 + s->n;
+		ret[SOCKETS_FDS + i] = wish(s, &s->connections[i]);
+	return SOCKETS_FDS + s->n;
 }
 
 void sockets_write(struct sockets *s)
@@ -364,10 +420,13 @@ void sockets_move(struct sockets *s, const struct pollfd *fds)
 	if (s->relay != NULL)
 		relay_tick(s->relay, clock_ms());
 	for (size_t i = s->n; i-- != 0;)
-		if ((fds[2 + i].revents & ~POLLOUT) != 0 && !read_some(s, &s->connections[i]))
+		if ((fds[SOCKETS_FDS + i].revents & ~POLLOUT) != 0 &&
+			!read_some(s, &s->connections[i]))
 			drop(s, i);
 	if (fds[0].revents != 0)
 		accept_all(s);
+	if (fds[2].revents != 0)
+		admit_all(s);
 	if (is_served(s) && ((fds[1].revents & ~POLLOUT) != 0 || sockets_has_pending(s)))
 		s->is_lost = !read_some(s, &s->server);
 	sockets_write(s);

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /* The sockets of a relay: that of the session with PostgreSQL, which is taken from libpq while
- * programs use it, and the private Unix socket on which programs connect. */
+ * programs use it, and the private Unix socket and the port on which programs connect. */
 #ifndef INBOXD_RELAY_SOCKETS_H
 #define INBOXD_RELAY_SOCKETS_H
 
+#include "relay/loopback.h"
 #include "relay/relay.h"
 
 #include <libpq-fe.h>
@@ -12,6 +13,7 @@
 
 #define SOCKETS_PORT "5432"
 enum { SOCKETS_READ_SIZE = 64 << 10 };
+enum { SOCKETS_FDS = 3 }; /* to poll, beside one for each connection */
 
 struct connection {
 	int fd;
@@ -29,6 +31,8 @@ struct sockets {
 	char directory[80]; /* of the private socket */
 	int lock_fd;        /* locks the directory, as a sign that it is used */
 	int listener;
+	struct loopback *loopback; /* NULL: there is no port */
+	struct buf user, database; /* escaped for a URL */
 	bool is_full; /* no descriptors are left: the next connection waits */
 	int all_fd;   /* epoll: readable when one of all descriptors is; -1: not needed */
 	struct connection *connections;
@@ -43,8 +47,14 @@ char *sockets_open(struct sockets *s, PGconn *conn, bool has_all_fd);
 void sockets_watch(struct sockets *s, int fd);
 void sockets_close(struct sockets *s); /* also after sockets_open has failed */
 
-/* "DATABASE_URL=…" for the private socket in this directory; owned. */
-char *sockets_url_variable(PGconn *conn, const char *directory);
+/* Also listens on a port, if the process can. */
+void sockets_open_loopback(struct sockets *s);
+void sockets_change_password(struct sockets *s);
+
+/* "DATABASE_URL=…" for the port, or else for the private socket; owned. */
+char *sockets_url_variable(const struct sockets *s);
+/* "JDBC_DATABASE_URL=…"; NULL without a port. */
+char *sockets_jdbc_variable(const struct sockets *s);
 
 /* Takes the socket from libpq, which must have nothing under way.  Release it after relay_end,
  * when relay_is_quiet. */
@@ -53,8 +63,8 @@ void sockets_release(struct sockets *s);
 
 /* Writes what the sockets take now. */
 void sockets_write(struct sockets *s);
-/* Fills in what to poll for, 2 + n entries, and returns their number.  sockets_move then reads and
- * writes. */
+/* Fills in what to poll for, SOCKETS_FDS + n entries, and returns their number.  sockets_move then
+ * reads and writes. */
 size_t sockets_poll(const struct sockets *s, struct pollfd *ret);
 void sockets_move(struct sockets *s, const struct pollfd *fds);
 /* TLS has data that poll does not show: do not wait. */

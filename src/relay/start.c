@@ -11,12 +11,7 @@
 #include <stdio.h>
 #include <strings.h>
 
-enum {
-	PROTOCOL_3_0 = 3 << 16,
-	CANCEL_REQUEST = 1234 << 16 | 5678,
-	SSL_REQUEST = 1234 << 16 | 5679,
-	GSSENC_REQUEST = 1234 << 16 | 5680,
-};
+enum { PROTOCOL_3_0 = 3 << 16 };
 
 static void refuse(struct relay_client *c, const char *sqlstate, const char *text, const char *hint)
 {
@@ -24,7 +19,8 @@ static void refuse(struct relay_client *c, const char *sqlstate, const char *tex
 	c->phase = PHASE_OVER;
 }
 
-/* No password is asked for: only the worker's user can enter the directory of the socket. */
+/* No password is asked for: only the worker's user can enter the directory of the socket, and
+ * loopback.c has asked. */
 static void welcome(struct relay_client *c)
 {
 	struct buf *out = &c->out.buf;
@@ -232,11 +228,11 @@ static bool take(struct relay_client *c, struct bytes packet)
 	uint32_t code = reader_u32(&in);
 	struct bytes rest = bytes_of(in.p, reader_left(&in));
 	switch (code) {
-	case SSL_REQUEST:
-	case GSSENC_REQUEST:
+	case WIRE_SSL_REQUEST:
+	case WIRE_GSSENC_REQUEST:
 		buf_add_byte(&c->out.buf, 'N');
 		return true;
-	case CANCEL_REQUEST:
+	case WIRE_CANCEL_REQUEST:
 		cancel(c->relay, rest);
 		c->phase = PHASE_OVER;
 		return true;

@@ -5,6 +5,13 @@
 
 #include "base/buf.h"
 
+/* What a client may send in place of its startup packet. */
+enum {
+	WIRE_CANCEL_REQUEST = 1234 << 16 | 5678,
+	WIRE_SSL_REQUEST = 1234 << 16 | 5679,
+	WIRE_GSSENC_REQUEST = 1234 << 16 | 5680,
+};
+
 /* Bytes that are added at the end and taken from the front. */
 struct queue {
 	struct buf buf;

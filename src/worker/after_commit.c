@@ -3,6 +3,7 @@
 #include "worker/after_commit.h"
 
 #include "worker/process_check.h"
+#include "worker/resume.h"
 #include "worker/session.h"
 
 static void keep(struct worker *w, const struct job *job)
@@ -13,13 +14,14 @@ static void keep(struct worker *w, const struct job *job)
 	short_encode(&w->committed, job->item.key);
 	buf_add_u32(&w->committed, job->attempts);
 	buf_add_u64(&w->committed, (uint64_t)job->revision);
+	buf_add_byte(&w->committed, job->is_suspended);
 }
 
 void after_commit_note(struct worker *w, const struct job *jobs, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
-		if (traits_of(w, &jobs[i])->has_after_commit && jobs[i].outcome == OUTCOME_DONE &&
-			!jobs[i].is_already_done)
+		if ((jobs[i].is_suspended || traits_of(w, &jobs[i])->has_after_commit) &&
+			jobs[i].outcome == OUTCOME_DONE && !jobs[i].is_already_done)
 			keep(w, &jobs[i]);
 }
 
@@ -32,7 +34,9 @@ static void run_one(struct worker *w, struct job *job, struct host_item *item)
 	job->run = item;
 	job_fill_item(job);
 	process_check_enter(w);
-	enum rc rc = host_after_commit(w->host, item, &err);
+	enum rc rc = job->is_suspended ? resume_run(w, job, &err) : RC_OK;
+	if (rc == RC_OK && w->session.db != NULL && w->traits->has_after_commit)
+		rc = host_after_commit(w->host, item, &err);
 	process_check_leave(w);
 	if (rc != RC_OK)
 		job_log(L_WARNING, "after_commit_failed", job, "the work stays committed",
@@ -48,6 +52,7 @@ void after_commit_run(struct worker *w)
 		struct host_item item = {0};
 		job.attempts = reader_u32(&r);
 		job.revision = (int64_t)reader_u64(&r);
+		job.is_suspended = reader_u8(&r) != 0;
 		run_one(w, &job, &item);
 		job_done(&job);
 	}

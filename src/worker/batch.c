@@ -78,11 +78,12 @@ static void flush(struct worker *w, uint64_t session, struct job *jobs, size_t n
 			jobs[i].outcome = OUTCOME_AGAIN;
 }
 
-/* After a failure, the consumer decides what runs next. */
+/* After a failure, the consumer decides what runs next.  A suspended message is resumed first. */
 static bool are_good(const struct job *jobs, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
-		if (!outcome_settles(jobs[i].outcome) || jobs[i].outcome == OUTCOME_PARKED)
+		if (!outcome_settles(jobs[i].outcome) || jobs[i].outcome == OUTCOME_PARKED ||
+			jobs[i].is_suspended)
 			return false;
 	return true;
 }

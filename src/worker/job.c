@@ -141,6 +141,7 @@ void job_read_item(struct job *job, bool may_commit)
 	if (!may_commit)
 		return;
 	job->claim->is_handled = job->run->outcome == HOST_DONE;
+	job->is_suspended = job->run->is_suspended;
 	job->claim->result = job->run->result;
 	job->claim->content_type = job->run->content_type;
 }

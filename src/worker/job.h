@@ -50,6 +50,7 @@ struct job {
 	bool was_delayed;             /* it is a retry that does not wait for its time again */
 	bool has_met_unknown;         /* it is a delivery, and an earlier call had no outcome */
 	bool has_lease;               /* it is a retry, and an earlier call has left a trace */
+	bool is_suspended;            /* see struct host_item */
 	bool has_revision;            /* it has had a lease */
 	int64_t revision;             /* see struct host_item */
 	uint64_t wait_ms;             /* until a lease of its key is over; 0: none is known */

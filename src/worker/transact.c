@@ -162,8 +162,10 @@ static enum rc handle(struct running *r)
 	r->is_lost_inside = rc == RC_UNAVAILABLE;
 	FAULT("handled");
 	for (struct job *job = b->jobs; job < b->jobs + b->n; job++)
-		if (job->run != NULL)
+		if (job->run != NULL) {
 			job_read_item(job, rc == RC_OK);
+			b->is_last |= job->is_suspended;
+		}
 	if (rc == RC_OK)
 		batch_size_note(r->w, b->items, r->t->n_runnable, &r->t->report);
 	return rc;

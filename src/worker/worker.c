@@ -60,6 +60,7 @@ static bool take_commands(struct worker *w)
 		FAULT("answered");
 		spans_send(&w->jobs.spans);
 		after_commit_run(w);
+		wake_publisher(w);
 		if (w->leaving.is_announced)
 			return false;
 	}

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "environment.h"
 
-#include "relay/sockets.h"
+#include "answer.h"
 
 #include "base/fd.h"
+#include "base/json.h"
 #include "handlers/common/unfit.h"
 
 #include <ctype.h>
@@ -61,20 +62,71 @@ static void add_options(
 	}
 }
 
+/* What an adapter needs to know, and to check. */
+static void add_protocol(
+	struct environment *e, const struct inboxd_host *host, struct inboxd_call *call)
+{
+	static const char *const texts[] = {"name", "queue", "key", "not_before"};
+	static const char *const flags[] = {"outbox", "reply"};
+	AUTO(buf) struct buf json = {0};
+	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+		const struct inboxd_value value = host->consumer_text(call, texts[i]);
+		buf_addf(&json, "\"%s\": ", texts[i]);
+		if (value.data != NULL)
+			json_add_string(&json, bytes_of(value.data, value.size));
+		buf_add_str(&json, value.data != NULL ? ", " : "null, ");
+	}
+	for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++)
+		buf_addf(&json, "\"%s\": %s, ", flags[i],
+			host->consumer_option(call, flags[i]) == 1 ? "true" : "false");
+	take(e,
+		xasprintf("INBOXD_CONSUMER={%s\"result\": %s}", buf_str(&json),
+			host->option_number(call, "result") == 1 ? "true" : "false"));
+	take(e, xasprintf("INBOXD_PROTOCOL=%d", PROTOCOL_NEWEST));
+	take(e,
+		xasprintf("INBOXD_PROBE=SELECT count(*) AS inboxd FROM "
+			  "pg_catalog.pg_prepared_statements WHERE name = '%s'",
+			relay_operations[0].name));
+}
+
+/* Keeps a place for a variable whose value comes with each start. */
+static size_t reserve(struct environment *e, const char *name)
+{
+	if (has(e, name))
+		return SIZE_MAX;
+	take(e, xasprintf("%s=", name));
+	return e->n - 1;
+}
+
+static void put(struct environment *e, size_t place, char *take_entry)
+{
+	free(place != SIZE_MAX ? e->entries[place] : take_entry);
+	if (place != SIZE_MAX)
+		e->entries[place] = take_entry;
+}
+
+void environment_set_urls(struct environment *e, const struct sockets *s)
+{
+	put(e, e->url, sockets_url_variable(s));
+	put(e, e->jdbc_url, sockets_jdbc_variable(s));
+}
+
 void environment_init(struct environment *e, const struct inboxd_host *host,
-	struct inboxd_call *call, PGconn *conn, const char *directory)
+	struct inboxd_call *call, PGconn *conn, const struct sockets *s)
 {
 	*e = (struct environment){0};
-	take(e, xasprintf("PGHOST=%s", directory));
+	take(e, xasprintf("PGHOST=%s", s->directory));
 	take(e, xstrdup("PGPORT=" SOCKETS_PORT));
 	take(e, xasprintf("PGUSER=%s", PQuser(conn)));
 	take(e, xasprintf("PGDATABASE=%s", PQdb(conn)));
 	add_options(e, host, call);
-	if (!has(e, "DATABASE_URL"))
-		take(e, sockets_url_variable(conn, directory));
+	if (host->option_number(call, "long_running") == 1)
+		add_protocol(e, host, call);
+	e->url = reserve(e, "DATABASE_URL");
 	for (char **p = environ; *p != NULL; p++)
 		if (!is_private(*p) && !has(e, *p))
 			take(e, xstrdup(*p));
+	e->jdbc_url = s->loopback != NULL ? reserve(e, "JDBC_DATABASE_URL") : SIZE_MAX;
 	e->n_lasting = e->n;
 }
 

@@ -6,20 +6,22 @@
 
 #include <inboxd/handler.h>
 
-#include "base/buf.h"
-
-#include <libpq-fe.h>
+#include "relay/sockets.h"
 
 struct environment {
 	char **entries; /* NAME=VALUE, NULL behind the last */
 	size_t n;
 	size_t n_lasting; /* entries that do not come from the message */
+	size_t url, jdbc_url; /* their places; SIZE_MAX: they are not ours */
 };
 
-/* conn: the session; directory: of the private socket that leads to it. */
+/* conn: the session; s: the sockets that lead to it. */
 void environment_init(struct environment *e, const struct inboxd_host *host,
-	struct inboxd_call *call, PGconn *conn, const char *directory);
+	struct inboxd_call *call, PGconn *conn, const struct sockets *s);
 void environment_done(struct environment *e);
+
+/* Before each start of the program. */
+void environment_set_urls(struct environment *e, const struct sockets *s);
 
 /* Replaces the variables of the last message.  False: a value does not fit, and the message is
  * rejected. */

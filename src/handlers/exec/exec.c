@@ -45,6 +45,7 @@ static int32_t open_all(const struct inboxd_host *host, struct inboxd_call *call
 	x->is_long_running = host->option_number(call, "long_running") == 1;
 	x->has_result = host->option_number(call, "result") == 1;
 	x->is_outside = host->option_number(call, "outside") == 1;
+	x->is_checking = host->consumer_option(call, "checking") == 1;
 	x->result_max = (size_t)host->consumer_option(call, "max_result_bytes");
 	x->loan = (struct relay_loan){.is_clean = !x->is_long_running,
 		.may_repeat = !x->is_outside,
@@ -59,7 +60,9 @@ static int32_t open_all(const struct inboxd_host *host, struct inboxd_call *call
 		return host->retry(call, error, 0);
 	bypass_init(&x->bypass, PQsocket(conn), PQport(conn));
 	x->is_watching = !x->is_outside && host->consumer_option(call, "unprotected") != ALLOWED;
-	environment_init(&x->environment, host, call, conn, x->sockets.directory);
+	if (host->option_number(call, "tcp") == 1)
+		sockets_open_loopback(&x->sockets);
+	environment_init(&x->environment, host, call, conn, &x->sockets);
 	return x->is_long_running ? long_running_open(x) : INBOXD_DONE;
 }
 
@@ -81,7 +84,10 @@ static int32_t run_message(struct exec *x)
 static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	struct exec *x = enter_after_open(host, call);
-	return x->is_outside ? INBOXD_DONE : run_message(x);
+	const int32_t result = x->is_outside ? INBOXD_DONE : run_message(x);
+	if (result == INBOXD_DONE && x->awaits_commit)
+		host->suspend(call);
+	return result;
 }
 
 static int32_t perform(const struct inboxd_host *host, struct inboxd_call *call)
@@ -98,6 +104,11 @@ static int32_t perform(const struct inboxd_host *host, struct inboxd_call *call)
 static int32_t reconcile(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	return once_reconcile(enter_after_open(host, call));
+}
+
+static int32_t resume(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	return long_running_resume(enter_after_open(host, call));
 }
 
 static int32_t idle(const struct inboxd_host *host, struct inboxd_call *call)
@@ -122,4 +133,4 @@ static void close_all(const struct inboxd_host *host, struct inboxd_call *call)
 
 INBOXD_HANDLER(.flags = INBOXD_HOLDS_TRANSACTION, .options = options_table, .check = options_check,
 	.open = open_all, .handle = handle, .idle = idle, .close = close_all, .perform = perform,
-	.reconcile = reconcile)
+	.reconcile = reconcile, .resume = resume)

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /* The state of the handler `exec`, and the functions that its files share.  exec.c has the entries,
- * and calls once.c or long_running.c.  These use loan.c, outcome.c and run.c. */
+ * and calls once.c or long_running.c.  These use dialogue.c, loan.c, outcome.c and run.c. */
 #ifndef INBOXD_HANDLERS_EXEC_EXEC_H
 #define INBOXD_HANDLERS_EXEC_EXEC_H
 
+#include "answer.h"
 #include "bypass.h"
 #include "environment.h"
 #include "explain.h"
@@ -13,6 +14,8 @@
 
 #include "relay/sockets.h"
 
+enum { FIRST_CAREFUL = 3 }; /* messages after the start, which show whether it answers twice */
+
 struct exec {
 	/* Of the entry that runs. */
 	const struct inboxd_host *host;
@@ -21,6 +24,7 @@ struct exec {
 	uint64_t until_ms; /* when it must have returned, by clock_ms */
 
 	bool is_long_running, has_result, is_outside; /* options */
+	bool is_checking;                             /* no message will come */
 	size_t result_max;
 	struct environment environment;
 	struct sockets sockets;
@@ -48,6 +52,9 @@ struct exec {
 	/* Of a long-running program. */
 	bool relies_on_commit; /* it has answered or committed in the transaction of the loan */
 	bool must_restart;     /* before the next message, and in the same session */
+	bool has_greeted, is_ready;
+	bool awaits_commit; /* it takes no message before the word of its commit */
+	bool is_resumed;    /* it has got that word */
 	/* So many messages are sent in a slower way that shows answers to an earlier message. */
 	uint32_t careful;
 };
@@ -87,8 +94,9 @@ int32_t exec_end(struct exec *x, bool is_good);
  * else what the entry returns. */
 int32_t exec_check_done(struct exec *x);
 /* A message is done: tells inboxd if it made no statement, or an error was passed
- * over.  Returns INBOXD_DONE, or what the entry returns.  is_duplicate: so it has no work. */
-int32_t exec_check_work(struct exec *x, bool is_duplicate);
+ * over.  Returns INBOXD_DONE, or what the entry returns.  needs_none: it is a duplicate, or has
+ * other work. */
+int32_t exec_check_work(struct exec *x, bool needs_none);
 /* These note why the message is not done, and return what the entry returns: the program has ended
  * with this status, or its time was over. */
 int32_t exec_say_failed(struct exec *x, int status, const char *reason);
@@ -97,6 +105,16 @@ int32_t exec_say_late(struct exec *x, const char *more);
  * usual to wait for other connections. */
 int32_t exec_say_stopped(struct exec *x, bool was_impatient);
 
+/* ---- dialogue.c ------------------------------------------------------------------------------ */
+
+/* Takes all that the program has written, while it has no message to answer. */
+void dialogue_drop_answers(struct exec *x);
+/* Sends the program's input, and the end of the line. */
+void dialogue_send(struct exec *x);
+/* Serves the program until it has answered or ended, or its time is over.  An answer borrows from
+ * the first *ret_size bytes of x->captured. */
+struct answer dialogue_await(struct exec *x, size_t *ret_size);
+
 /* ---- once.c, long_running.c ------------------------------------------------------------------ */
 
 /* One start of the program for each message, or one program for all. */
@@ -104,6 +122,7 @@ int32_t once_handle(struct exec *x);
 int32_t once_reconcile(struct exec *x);
 int32_t long_running_open(struct exec *x);
 int32_t long_running_handle(struct exec *x);
+int32_t long_running_resume(struct exec *x);
 int32_t long_running_idle(struct exec *x);
 void long_running_close(struct exec *x);
 

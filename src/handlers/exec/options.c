@@ -50,6 +50,10 @@ const struct inboxd_option options_table[] = {
 		.flags = INBOXD_MAP,
 		.help = "variables that the program gets in addition"},
 	{.name = "directory", .type = INBOXD_TEXT, .min = 1, .help = "where the program starts"},
+	{.name = "tcp",
+		.type = INBOXD_BOOLEAN,
+		.def = "true",
+		.help = "DATABASE_URL names a port on 127.0.0.1, not the Unix socket"},
 	UNFIT_OPTION, {.name = NULL}};
 
 /* Whether the variable leads to the transaction of the message. */

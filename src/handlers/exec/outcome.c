@@ -91,7 +91,7 @@ int32_t exec_say_late(struct exec *x, const char *more)
 	return x->host->retry(x->call, reason, 0);
 }
 
-int32_t exec_check_work(struct exec *x, bool is_duplicate)
+int32_t exec_check_work(struct exec *x, bool needs_none)
 {
 	const struct relay_report *report = relay_report(x->sockets.relay);
 	char reason[200];
@@ -102,7 +102,7 @@ int32_t exec_check_work(struct exec *x, bool is_duplicate)
 			report->last_error);
 		x->host->warn(x->call, reason);
 	}
-	if (report->has_executed || x->is_outside || is_duplicate)
+	if (report->has_executed || x->is_outside || needs_none)
 		return INBOXD_DONE;
 	return x->host->unprotected(x->call,
 		report->has_connected || x->sockets.n != 0

@@ -13,6 +13,7 @@
 enum {
 	INPUT_FD = 1, /* index in fds */
 	OWN_FDS = 4,
+	PORT_FD = OWN_FDS + 2,
 	EVENTS_AT_ONCE = 16,
 	MOST_MOVES = 100, /* a program may never pause */
 };
@@ -43,7 +44,8 @@ static int wait_for_some(struct exec *x, size_t n, int timeout)
 	int n_ready = 0;
 	bool is_plain = x->sockets.all_fd >= 0;
 	for (size_t i = 0; i < n && is_plain; i++)
-		is_plain = x->fds[i].fd < 0 ? i == INPUT_FD || timeout == 0
+		is_plain = x->fds[i].fd < 0 ? i == INPUT_FD || timeout == 0 ||
+				(i == PORT_FD && x->sockets.loopback == NULL)
 					    : x->fds[i].events == POLLIN;
 	if (!is_plain)
 		return poll(x->fds, n, timeout);
@@ -68,7 +70,7 @@ bool exec_move(struct exec *x, uint64_t until_ms)
 	int timeout = until_ms <= now_ms      ? 0
 		: until_ms - now_ms > INT_MAX ? INT_MAX
 					      : (int)(until_ms - now_ms);
-	x->fds = xrealloc(x->fds, (OWN_FDS + 2 + x->sockets.n) * sizeof *x->fds);
+	x->fds = xrealloc(x->fds, (OWN_FDS + SOCKETS_FDS + x->sockets.n) * sizeof *x->fds);
 	x->fds[0] = (struct pollfd){.fd = x->has_ended ? -1 : p->end_fd, .events = POLLIN};
 	x->fds[INPUT_FD] =
 		(struct pollfd){.fd = program_has_input(p) ? p->input_fd : -1, .events = POLLOUT};
@@ -104,6 +106,8 @@ bool exec_start(struct exec *x, const char *option, char ret_reason[EXPLAIN_MAX]
 		(void)snprintf(path, sizeof path, "%s/%u", option, i);
 		command[i] = x->host->option(x->call, path).data;
 	}
+	sockets_change_password(&x->sockets);
+	environment_set_urls(&x->environment, &x->sockets);
 	int error = program_start(&x->program, command, x->environment.entries,
 		x->host->option(x->call, "directory").data);
 	if (error != 0)

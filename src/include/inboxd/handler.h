@@ -57,6 +57,7 @@
  * 1.2  isolation, repeat, previous, unprotected, warn, INBOXD_USER_FORMS.
  * 1.3  hold_back, retry_after, key_value.
  * 1.4  body_label.
+ * 1.5  consumer_text, suspend, and the entry resume.
  */
 #ifndef INBOXD_HANDLER_H
 #define INBOXD_HANDLER_H
@@ -74,7 +75,7 @@ extern "C" {
 #endif
 
 #define INBOXD_ABI_MAJOR 1
-#define INBOXD_ABI_MINOR 4
+#define INBOXD_ABI_MINOR 5
 
 struct inboxd_call; /* one run of an entry, for a message or a batch */
 struct inboxd_rows; /* the result of a statement */
@@ -437,7 +438,8 @@ struct inboxd_host {
 	int32_t (*watch)(struct inboxd_call *call, int32_t fd, int32_t on);
 
 	/* An option of the consumer itself as a number, as by option_number: "dedup", "outbox",
-	 * "max_result_bytes" or "unprotected" (0 warn, 1 fail, 2 allow).  -1 for other names. */
+	 * "max_result_bytes" or "unprotected" (0 warn, 1 fail, 2 allow); since 1.5 also "reply",
+	 * and "checking", which is 1 in the session of `inboxd --check`.  -1 for other names. */
 	int64_t (*consumer_option)(struct inboxd_call *call, const char *name);
 
 	/* In check: with these options the handler does not have the entry "perform" or
@@ -517,6 +519,16 @@ struct inboxd_host {
 	 * labelled it.  name is "compression" (gzip, deflate, or a list) or "charset".  data ==
 	 * NULL: it is not compressed; it is UTF-8, or no text. */
 	struct inboxd_value (*body_label)(struct inboxd_call *call, const char *name);
+
+	/* ---- 1.5 --------------------------------------------------------------------- */
+
+	/* An option of the consumer itself as a text: "name", "queue", "key" or "not_before".  data
+	 * == NULL if it is not set, and for other names. */
+	struct inboxd_value (*consumer_text)(struct inboxd_call *call, const char *name);
+
+	/* In handle, for a handler with the entry resume: the worker begins no further message
+	 * before it has committed this one and called resume. */
+	void (*suspend)(struct inboxd_call *call);
 };
 
 /* Whether the running inboxd has a function of struct inboxd_host. */
@@ -591,7 +603,7 @@ struct inboxd_handler {
 	void (*close)(const struct inboxd_host *host, struct inboxd_call *call);
 
 	/* Of the consumer.  NULL is the old way: the handler gets any options, unchecked.  But it
-	 * has none if it has idle, after_commit, perform or reconcile, or another flag than
+	 * has none if it has idle, after_commit, perform, reconcile or resume, or another flag than
 	 * INBOXD_USES_CONN. */
 	const struct inboxd_option *options;
 
@@ -618,6 +630,11 @@ struct inboxd_handler {
 	 * INBOXD_REJECT or the last attempt, and without this entry, the message is parked as
 	 * unresolved. */
 	int32_t (*reconcile)(const struct inboxd_host *host, struct inboxd_call *call);
+
+	/* After the commit of a message for which handle has called suspend.  It is like handle,
+	 * with a transaction of its own, but runs at most once, as after_commit does.  Another
+	 * result than INBOXD_DONE rolls this transaction back, and is logged. */
+	int32_t (*resume)(const struct inboxd_host *host, struct inboxd_call *call);
 };
 
 #if defined(__GNUC__)

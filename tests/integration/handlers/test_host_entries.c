@@ -98,7 +98,9 @@ static const struct inboxd_rows *rows_of(const struct inboxd_host *h, struct inb
 	X(hold_back,       "1111111", h->hold_back(c, NULL, UINT64_MAX)) \
 	X(retry_after,     "1111111", h->retry_after(c, NULL, 1)) \
 	X(key_value,       "0001010", THERE(h->key_value(c))) \
-	X(body_label,      "0000000", THERE(h->body_label(c, "compression")))
+	X(body_label,      "0000000", THERE(h->body_label(c, "compression"))) \
+	X(consumer_text,   "1111111", THERE(h->consumer_text(c, "queue"))) \
+	X(suspend,         "1111111", FAILS(h->suspend(c)))
 /* clang-format on */
 
 #define DEFINE(name, results, expression)                                             \

@@ -1,0 +1,257 @@
+/* SPDX-License-Identifier: MIT */
+/* The first steps of PostgreSQL's protocol: the request for TLS, the startup packet, the password.
+ * Strangers get little: a few kilobytes each, and the place of the oldest one of them. */
+#include "relay/loopback.h"
+
+#include "base/fd.h"
+#include "relay/certificate.h"
+#include "relay/wire.h"
+
+#include <errno.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <openssl/err.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/epoll.h>
+#include <sys/random.h>
+
+enum {
+	MOST_LOGINS = 256,
+	MOST_PACKET = 10000, /* as in PostgreSQL */
+	MOST_EVENTS = 64,    /* in one call */
+	PASSWORD_BYTES = 16,
+	RECORD_SIZE = 16 << 10, /* of TLS, which then keeps nothing back */
+};
+
+struct login {
+	struct admitted c;
+	size_t startup_size; /* of the packet at the beginning of its input; 0: not there yet */
+};
+
+struct loopback {
+	int listener, all_fd;
+	unsigned port;
+	char password[2 * PASSWORD_BYTES + 1];
+	SSL_CTX *tls;                     /* NULL until it is asked for */
+	struct login logins[MOST_LOGINS]; /* the oldest first */
+	size_t n;
+};
+
+static bool watch(const struct loopback *l, int fd)
+{
+	return epoll_ctl(l->all_fd, EPOLL_CTL_ADD, fd,
+		       &(struct epoll_event){.events = EPOLLIN, .data.fd = fd}) == 0;
+}
+
+static struct admitted take_out(struct loopback *l, size_t i)
+{
+	const struct admitted c = l->logins[i].c;
+	(void)epoll_ctl(l->all_fd, EPOLL_CTL_DEL, c.fd, NULL);
+	memmove(&l->logins[i], &l->logins[i + 1], (--l->n - i) * sizeof l->logins[0]);
+	return c;
+}
+
+static void drop(struct loopback *l, size_t i)
+{
+	struct admitted c = take_out(l, i);
+	SSL_free(c.ssl);
+	(void)close(c.fd);
+	buf_done(&c.input);
+}
+
+struct loopback *loopback_open(void)
+{
+	struct loopback *l = xcalloc(1, sizeof *l);
+	struct sockaddr_in address = {
+		.sin_family = AF_INET, .sin_addr = {.s_addr = htonl(INADDR_LOOPBACK)}};
+	socklen_t size = sizeof address;
+	l->all_fd = epoll_create1(EPOLL_CLOEXEC);
+	l->listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	if (l->listener < 0 || bind(l->listener, (struct sockaddr *)&address, size) != 0 ||
+		listen(l->listener, MOST_LOGINS) != 0 ||
+		getsockname(l->listener, (struct sockaddr *)&address, &size) != 0 ||
+		!watch(l, l->listener)) {
+		loopback_close(l);
+		return NULL;
+	}
+	l->port = ntohs(address.sin_port);
+	loopback_change_password(l);
+	return l;
+}
+
+void loopback_close(struct loopback *l)
+{
+	if (l == NULL)
+		return;
+	while (l->n != 0)
+		drop(l, l->n - 1);
+	auto_fd(&l->listener);
+	auto_fd(&l->all_fd);
+	SSL_CTX_free(l->tls);
+	free(l);
+}
+
+unsigned loopback_port(const struct loopback *l)
+{
+	return l->port;
+}
+
+const char *loopback_password(const struct loopback *l)
+{
+	return l->password;
+}
+
+void loopback_change_password(struct loopback *l)
+{
+	uint8_t random[PASSWORD_BYTES];
+	if (getrandom(random, sizeof random, 0) != sizeof random)
+		abort(); /* it does not fail for so few bytes */
+	for (size_t i = 0; i < sizeof random; i++)
+		(void)snprintf(l->password + 2 * i, 3, "%02x", random[i]);
+}
+
+int loopback_fd(const struct loopback *l)
+{
+	return l->all_fd;
+}
+
+/* ---- one login ------------------------------------------------------------------------------- */
+
+enum progress { PROGRESS_WAITS, PROGRESS_OVER, PROGRESS_ADMITTED };
+
+/* All that is sent here fits into the buffer of a new socket. */
+static enum progress say(const struct admitted *c, struct bytes b)
+{
+	const ssize_t n = c->ssl != NULL ? SSL_write(c->ssl, b.data, (int)b.size)
+					 : send(c->fd, b.data, b.size, MSG_NOSIGNAL);
+	return n == (ssize_t)b.size ? PROGRESS_WAITS : PROGRESS_OVER;
+}
+
+/* False: the connection has ended. */
+static bool receive(struct admitted *c)
+{
+	void *room = buf_reserve(&c->input, RECORD_SIZE);
+	ERR_clear_error();
+	const ssize_t n = c->ssl != NULL ? SSL_read(c->ssl, room, RECORD_SIZE)
+					 : recv(c->fd, room, RECORD_SIZE, 0);
+	if (n > 0) {
+		c->input.size += (size_t)n;
+		return true;
+	}
+	return c->ssl != NULL ? SSL_get_error(c->ssl, (int)n) == SSL_ERROR_WANT_READ
+			      : n < 0 && (errno == EAGAIN || errno == EINTR);
+}
+
+static enum progress answer_request(struct loopback *l, struct admitted *c, bool is_for_tls)
+{
+	buf_clear(&c->input);
+	if (c->ssl != NULL)
+		return PROGRESS_OVER;
+	if (is_for_tls && l->tls == NULL)
+		l->tls = certificate_new_context();
+	if (!is_for_tls || l->tls == NULL)
+		return say(c, bytes_str("N"));
+	if (say(c, bytes_str("S")) == PROGRESS_OVER || (c->ssl = SSL_new(l->tls)) == NULL ||
+		SSL_set_fd(c->ssl, c->fd) != 1)
+		return PROGRESS_OVER;
+	SSL_set_accept_state(c->ssl);
+	return PROGRESS_WAITS;
+}
+
+static enum progress take_packet(struct loopback *l, struct login *login)
+{
+	static const char ask_for_password[] = {'R', 0, 0, 0, 8, 0, 0, 0, 3};
+	struct reader in = reader_of(buf_bytes(&login->c.input));
+	const uint32_t size = reader_u32(&in), code = reader_u32(&in);
+	if (in.bad)
+		return PROGRESS_WAITS;
+	if (size < 2 * sizeof code || size > MOST_PACKET)
+		return PROGRESS_OVER;
+	if (login->c.input.size < size)
+		return PROGRESS_WAITS;
+	if (code == WIRE_SSL_REQUEST || code == WIRE_GSSENC_REQUEST)
+		return answer_request(l, &login->c, code == WIRE_SSL_REQUEST);
+	if (code == WIRE_CANCEL_REQUEST) /* it has a secret of its own, and ends the connection */
+		return PROGRESS_ADMITTED;
+	login->startup_size = size;
+	return say(&login->c, bytes_of(ask_for_password, sizeof ask_for_password));
+}
+
+static enum progress refuse(const struct admitted *c)
+{
+	AUTO(buf) struct buf out = {0};
+	wire_error(&out, 'E', "FATAL", "28P01", "this port of inboxd has another password",
+		"it is new for each start of the program, so take it from DATABASE_URL");
+	(void)say(c, buf_bytes(&out));
+	return PROGRESS_OVER;
+}
+
+static enum progress take_password(const struct loopback *l, struct login *login)
+{
+	struct buf *input = &login->c.input;
+	struct reader in = reader_of(
+		bytes_of(input->data + login->startup_size, input->size - login->startup_size));
+	const uint8_t type = reader_u8(&in);
+	const uint32_t size = reader_u32(&in);
+	if (in.bad)
+		return PROGRESS_WAITS;
+	if (type != 'p' || size != sizeof size + sizeof l->password)
+		return refuse(&login->c);
+	if (reader_left(&in) < sizeof l->password)
+		return PROGRESS_WAITS;
+	if (CRYPTO_memcmp(in.p, l->password, sizeof l->password) != 0)
+		return refuse(&login->c);
+	memmove(input->data + login->startup_size, in.p + sizeof l->password,
+		reader_left(&in) - sizeof l->password);
+	input->size -= sizeof type + size;
+	return PROGRESS_ADMITTED;
+}
+
+static enum progress go_on(struct loopback *l, struct login *login)
+{
+	if (!receive(&login->c))
+		return PROGRESS_OVER;
+	const enum progress p = login->startup_size == 0 ? take_packet(l, login) : PROGRESS_WAITS;
+	return p == PROGRESS_WAITS && login->startup_size != 0 ? take_password(l, login) : p;
+}
+
+/* ---- all logins ------------------------------------------------------------------------------ */
+
+/* False: there is no descriptor for it. */
+static bool accept_one(struct loopback *l)
+{
+	const int fd = accept4(l->listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
+	if (fd < 0)
+		return errno != EMFILE && errno != ENFILE;
+	if (l->n == MOST_LOGINS)
+		drop(l, 0);
+	(void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
+	l->logins[l->n++] = (struct login){.c = {.fd = fd}};
+	if (!watch(l, fd))
+		drop(l, l->n - 1);
+	return true;
+}
+
+enum loopback_result loopback_next(struct loopback *l, struct admitted *ret)
+{
+	struct epoll_event event;
+	for (int n = 0; n < MOST_EVENTS && epoll_wait(l->all_fd, &event, 1, 0) == 1; n++) {
+		size_t i = 0;
+		while (i < l->n && l->logins[i].c.fd != event.data.fd)
+			i++;
+		if (i == l->n) {
+			if (!accept_one(l))
+				return LOOPBACK_FULL;
+			continue;
+		}
+		const enum progress p = go_on(l, &l->logins[i]);
+		if (p == PROGRESS_OVER)
+			drop(l, i);
+		if (p == PROGRESS_ADMITTED) {
+			*ret = take_out(l, i);
+			return LOOPBACK_ADMITTED;
+		}
+	}
+	return LOOPBACK_NOTHING;
+}
