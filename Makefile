@@ -232,7 +232,12 @@ put_man = $(PLACED) docs/$(1).md | LOWDOWN='$(LOWDOWN)' conf/manpage.sh $(1) $(V
   $(INSTALL) -d -m 0755 $(D)$(MANDIR) $(D)$(dir $(call man_place,$(1))) && \
   $(INSTALL) -m 0644 $(B)/put $(D)$(call man_place,$(1))
 
-install: all
+# Each adapter adds to install-adapters, uninstall-adapters and adapter-packages.
+ADAPTER_PACKAGES = $(B)/adapters
+include $(sort $(wildcard src/adapters/*/adapter.mk))
+.PHONY: install-adapters uninstall-adapters adapter-packages
+
+install: all install-adapters
 	$(Q)$(INSTALL) -d -m 0755 $(addprefix $(D),$(BINDIR) $(SBINDIR) $(HANDLERDIR) $(INCLUDEDIR)/inboxd \
 	  $(PKGCONFIGDIR) $(UNITDIR) $(SYSUSERSDIR) $(TMPFILESDIR) $(DOCDIR)/examples $(DOCDIR)/monitoring \
 	  $(DOCDIR)/docs $(BASHCOMPDIR) $(ZSHCOMPDIR) $(SYSCONFDIR)/inboxd/conf.d)
@@ -265,7 +270,7 @@ install: all
 
 # Leaves the configuration, and handlers that are not ours.  Without its unit a service could neither be
 # stopped nor disabled in order.
-uninstall:
+uninstall: uninstall-adapters
 	@test -n "$(D)" || ! systemctl is-active --quiet 'inboxd*' 2>/dev/null || { \
 	  echo "inboxd still runs; first: systemctl disable --now inboxd, and each inboxd@NAME" >&2; exit 1; }
 	$(Q)rm -f $(D)$(SBINDIR)/inboxd $(D)$(BINDIR)/inboxctl $(D)$(PKGCONFIGDIR)/inboxd.pc \

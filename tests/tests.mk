@@ -107,6 +107,12 @@ check-drivers: all $(B)/tests/integration $(TEST_HANDLERS)
 	$(Q)tests/deps.sh drivers
 	$(Q)tests/drivers/run.sh $(B)/tests/integration
 
+# Applications of each framework, under their own workers and under inboxd.
+check-applications:
+	$(Q)tests/deps.sh applications
+	$(Q)+$(MAKE) --no-print-directory all
+	$(Q)+tests/applications/run.sh "$(MAKE)" $(B) $(SUITES)
+
 # These run on what was just built, in a place of their own.
 check-install: all
 	$(Q)tests/install/run.sh "$(MAKE)" $(B)
@@ -292,6 +298,8 @@ Tests
                       micromamba installs these; SUITES=name... for some
   check-publishers    messages of clients in other languages, of MQTT, STOMP and AMQP 1.0
   check-drivers       programs of handler: exec with fifteen drivers and ORMs
+  check-applications  the adapters, as installed; applications of each framework under their own workers and under
+                      inboxd, with kills; SUITES=name... for some
   check-differential  generated programs and statements leave the same tables under inboxd as on PostgreSQL itself;
                       a quarter of an hour; check runs the first 300
   check-completion    the tab key in a real bash and a real zsh
