@@ -270,9 +270,10 @@ install: all install-adapters
 
 # Leaves the configuration, and handlers that are not ours.  Without its unit a service could neither be
 # stopped nor disabled in order.
-uninstall: uninstall-adapters
+uninstall:
 	@test -n "$(D)" || ! systemctl is-active --quiet 'inboxd*' 2>/dev/null || { \
 	  echo "inboxd still runs; first: systemctl disable --now inboxd, and each inboxd@NAME" >&2; exit 1; }
+	$(Q)+$(MAKE) -s --no-print-directory uninstall-adapters
 	$(Q)rm -f $(D)$(SBINDIR)/inboxd $(D)$(BINDIR)/inboxctl $(D)$(PKGCONFIGDIR)/inboxd.pc \
 	  $(D)$(UNITDIR)/inboxd.service $(D)$(UNITDIR)/inboxd@.service \
 	  $(D)$(SYSUSERSDIR)/inboxd.conf $(D)$(TMPFILESDIR)/inboxd.conf \
