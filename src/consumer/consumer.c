@@ -242,6 +242,8 @@ static void update_probation(struct consumer *c, uint64_t now_ms)
 		.is_needless = c->config->stream || connection_is_old_classic(&c->connection),
 		.n_to_do = n_to_do(c),
 		.n_near_limit = c->window.n_near_limit,
+		.has_free_worker =
+			!c->throttle.probation.is_over && workers_count(&c->workers).free != 0,
 	};
 	probation_update(&c->throttle.probation, &facts);
 }

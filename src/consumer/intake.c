@@ -41,7 +41,7 @@ static enum stream_problem add_received(struct intake *in, uint64_t now_us)
 				"there"));
 	if (in->is_near_limit)
 		window_mark_near_limit(in->window, d);
-	probation_note_delivery(in->probation, in->is_near_limit, now_us / 1000);
+	probation_note_delivery(in->probation, in->is_returned, in->is_near_limit, now_us / 1000);
 	if (in->config->stream)
 		return add_to_stream(in, d, now_us);
 	if (r->entity.size != 0)
@@ -76,7 +76,8 @@ enum stream_problem intake_begin(struct intake *in, const struct mq_event *ev, u
 	if (problem != STREAM_OK)
 		return problem;
 	stats_add(in->slot, STATS_delivered, 1);
-	in->is_near_limit = receive_is_near_limit(in->config, &head);
+	in->is_returned = head.redelivered && receive_is_counted(&head);
+	in->is_near_limit = in->is_returned && receive_is_near_limit(in->config, &head);
 	FAULT("delivery-read");
 	if (ev->kind != MQ_UNDECODABLE)
 		return receive_begin(&in->receive, &head) ? add_received(in, now_us) : STREAM_OK;

@@ -18,7 +18,7 @@ struct intake {
 
 	/* Of the message that is being received. */
 	struct receive receive;
-	bool is_near_limit;
+	bool is_returned, is_near_limit;
 	struct offsets offsets;
 };
 

@@ -11,11 +11,13 @@ enum {
 	BROKEN_IN_A_ROW = 2, /* after so many of these, each message is taken alone */
 };
 
-void probation_note_delivery(struct probation *p, bool is_near_limit, uint64_t now_ms)
+void probation_note_delivery(
+	struct probation *p, bool is_returned, bool is_near_limit, uint64_t now_ms)
 {
 	p->has_delivery = true;
+	p->is_returned = is_returned;
 	p->is_near = is_near_limit;
-	p->active_ms = now_ms;
+	p->active_ms = p->asked_ms = now_ms;
 }
 
 void probation_note_risk(struct probation *p)
@@ -37,6 +39,7 @@ void probation_connection_ended(struct probation *p, bool by_internal_error, uin
 		p->has_lasted = p->has_lasted || p->is_over;
 	}
 	p->is_over = p->has_delivery = p->has_settled = p->is_near = false;
+	p->is_returned = p->has_gathered = false;
 	p->begun_ms = p->active_ms = 0;
 }
 
@@ -48,6 +51,8 @@ static bool has_proved(const struct probation *p, const struct probation_facts *
 		return true;
 	if (p->is_near || f->n_near_limit != 0 || (p->keeps_order && f->n_to_do != 0))
 		return false;
+	if (p->is_returned && !f->has_free_worker)
+		return false;
 	return p->has_settled || f->now_ms >= p->begun_ms + PATIENCE_MS;
 }
 
@@ -57,8 +62,15 @@ void probation_update(struct probation *p, const struct probation_facts *f)
 		p->begun_ms = p->active_ms = f->now_ms;
 	p->is_needless = f->is_needless;
 	const bool is_proved = p->begun_ms != 0 && has_proved(p, f);
+	const uint16_t before = probation_prefetch(p, true);
+	const bool has_all = f->n_to_do >= before || f->now_ms >= p->asked_ms + QUIET_MS;
+	p->has_gathered = p->has_gathered || (p->has_delivery && has_all);
 	p->is_over = p->is_over || f->is_needless || is_proved;
 	p->is_at_risk = p->is_at_risk && !is_proved;
+	if (probation_prefetch(p, true) > before) {
+		p->has_gathered = false;
+		p->asked_ms = f->now_ms;
+	}
 }
 
 static bool takes_all(const struct probation *p)
@@ -97,15 +109,20 @@ static uint64_t retries_at_ms(const struct probation *p)
 	return p->begun_ms != 0 ? p->active_ms + QUIET_MS : p->started_ms + CONNECT_MS;
 }
 
+bool probation_holds_deliveries(const struct probation *p)
+{
+	return p->is_returned && !p->has_gathered;
+}
+
 bool probation_holds_retries(const struct probation *p, uint64_t now_ms)
 {
-	return now_ms < retries_at_ms(p);
+	return now_ms < retries_at_ms(p) || probation_holds_deliveries(p);
 }
 
 uint64_t probation_next_ms(const struct probation *p, uint64_t now_ms)
 {
 	const uint64_t times[] = {retries_at_ms(p), p->active_ms + QUIET_MS};
-	uint64_t next = UINT64_MAX;
+	uint64_t next = probation_holds_deliveries(p) ? p->asked_ms + QUIET_MS : UINT64_MAX;
 	for (size_t i = 0; i < sizeof times / sizeof times[0] && !p->is_over; i++)
 		next = times[i] > now_ms && times[i] < next ? times[i] : next;
 	return next;

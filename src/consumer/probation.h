@@ -10,7 +10,10 @@
  * behind those that have come back before.  So whoever takes a part of them, and ends, has changed
  * their order.  Such a consumer begins with its whole prefetch, and only holds its retries.  But a
  * loss is worse than another order: if earlier processes have lived too briefly to park so many, it
- * holds few, too. */
+ * holds few, too.
+ *
+ * Messages that have come back need not be in the order of their counts, and only a free worker can
+ * park.  So while they are arriving for a new prefetch, no handler begins. */
 #ifndef INBOXD_CONSUMER_PROBATION_H
 #define INBOXD_CONSUMER_PROBATION_H
 
@@ -31,6 +34,9 @@ struct probation {
 	bool is_needless;
 	bool has_delivery, has_settled;
 	bool is_near;       /* the last delivery was near the limit */
+	bool is_returned;   /* the queue had counted an earlier delivery of it */
+	bool has_gathered;  /* what the present prefetch lets come is here */
+	uint64_t asked_ms;  /* of the last delivery, or of asking for the whole prefetch */
 	uint64_t begun_ms;  /* when the broker let it consume; 0: not yet */
 	uint64_t active_ms; /* of that, or of the last delivery or outcome */
 };
@@ -41,9 +47,11 @@ struct probation_facts {
 	bool is_needless;    /* the queue counts no deliveries */
 	size_t n_to_do;      /* deliveries that are not settled */
 	size_t n_near_limit; /* among them */
+	bool has_free_worker;
 };
 
-void probation_note_delivery(struct probation *p, bool is_near_limit, uint64_t now_ms);
+void probation_note_delivery(
+	struct probation *p, bool is_returned, bool is_near_limit, uint64_t now_ms);
 void probation_note_risk(struct probation *p);
 void probation_note_settled(struct probation *p, uint64_t now_ms);
 /* by_internal_error: the broker has closed it, as it does when it cannot deliver a message. */
@@ -58,6 +66,8 @@ bool probation_needs_all(const struct probation *p);
 /* Whether retries must leave the workers free, because messages near the limit may be on their way.
  */
 bool probation_holds_retries(const struct probation *p, uint64_t now_ms);
+/* The same for deliveries that are not near the limit. */
+bool probation_holds_deliveries(const struct probation *p);
 /* When one of these answers may change without an event; UINT64_MAX: never. */
 uint64_t probation_next_ms(const struct probation *p, uint64_t now_ms);
 

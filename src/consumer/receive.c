@@ -154,6 +154,12 @@ static bool has_integer(const struct message *head, const char *header, struct f
 		props_header(&props, bytes_str(header), ret) && ret->kind == FIELD_INTEGER;
 }
 
+bool receive_is_counted(const struct message *head)
+{
+	struct field count;
+	return has_integer(head, "x-delivery-count", &count);
+}
+
 /* Whatever we have declared, the queue may be a quorum queue: a broker may accept any type for one
  * that exists.  If the header comes from a publisher, the message is parked and runs at once. */
 bool receive_is_near_limit(const struct config_consumer *c, const struct message *head)

@@ -41,7 +41,9 @@ void receive_undecodable(struct receive *r, const struct message *head);
 bool receive_piece(struct receive *r, struct bytes piece);
 
 /* A quorum queue counts the deliveries of a message and drops it past a limit (x-delivery-limit).
- * True: it has delivered this one half as often as the limit allows. */
+ * Whether this one has a count. */
+bool receive_is_counted(const struct message *head);
+/* Whether it was delivered half as often as the limit allows. */
 bool receive_is_near_limit(const struct config_consumer *c, const struct message *head);
 /* Whether the message is like those from a stream: they have the header x-stream-offset, and are
  * never marked redelivered. */

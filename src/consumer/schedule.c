@@ -54,7 +54,8 @@ static bool is_held_back(const struct schedule_facts *f, bool is_retry)
 static bool may_run(
 	const struct schedule *s, const struct schedule_facts *f, const struct delivery *d)
 {
-	if (!is_let_through(f) || f->is_paused || is_held_back(f, false))
+	if (!is_let_through(f) || f->is_paused || is_held_back(f, false) ||
+		probation_holds_deliveries(&f->throttle->probation))
 		return false;
 	return s->config->workers != 1 || !(s->has_older_retry || window_is_held_up(f->window, d));
 }

@@ -86,9 +86,8 @@ void field_end(struct field *f)
 static int kill_role(const struct daemon *d, const char *role)
 {
 	pid_t pid = role_pid(d, role);
-	if (pid <= 0)
+	if (pid <= 0 || kill(pid, SIGKILL) != 0)
 		return 0;
-	ck_assert_int_eq(kill(pid, SIGKILL), 0);
 	WAIT_FOR(role_pid(d, role) != pid, 10);
 	return 1;
 }

@@ -263,6 +263,23 @@ int requeue_messages(struct world *w, const char *queue)
 	}
 }
 
+uint64_t message_hold(struct world *w, const char *queue)
+{
+	amqp_rpc_reply_t r = amqp_basic_get(w->broker, PLAIN, text_bytes(queue), 0);
+	ck_assert(r.reply_type == AMQP_RESPONSE_NORMAL && r.reply.id == AMQP_BASIC_GET_OK_METHOD);
+	const uint64_t tag = ((amqp_basic_get_ok_t *)r.reply.decoded)->delivery_tag;
+	amqp_message_t m;
+	ck_assert_int_eq(
+		amqp_read_message(w->broker, PLAIN, &m, 0).reply_type, AMQP_RESPONSE_NORMAL);
+	amqp_destroy_message(&m);
+	return tag;
+}
+
+void message_give_back(struct world *w, uint64_t tag)
+{
+	ck_assert_int_eq(amqp_basic_nack(w->broker, PLAIN, tag, 0, 1), 0);
+}
+
 int move_messages(struct world *w, const char *from, const char *to)
 {
 	int n = queue_state(from).ready;
@@ -359,17 +376,19 @@ const char *broker_eval(const char *fmt, ...)
 struct queue_state queue_state(const char *queue)
 {
 	struct queue_state s = {-1, -1, -1};
-	/* What a quorum queue tells with the others is some seconds old. */
+	/* What a quorum queue tells with the others is some seconds old.  Without the 0, three
+	 * numbers may be printed as letters. */
 	const char *answer = broker_eval(
 		"case rabbit_amqqueue:lookup(rabbit_misc:r(<<\"/\">>, queue, <<\"%s\">>)) of "
 		"{ok, Q} -> case amqqueue:get_type(Q) of rabbit_quorum_queue -> "
 		"[begin {ok, {_, N}, _} = ra:local_query(amqqueue:get_pid(Q), F), N end || F <- "
 		"[fun rabbit_fifo:query_messages_ready/1, fun "
-		"rabbit_fifo:query_messages_checked_out/1, fun rabbit_fifo:query_consumer_count/1]]; "
+		"rabbit_fifo:query_messages_checked_out/1, fun "
+		"rabbit_fifo:query_consumer_count/1]] ++ [0]; "
 		"_ -> [V || {_, V} <- rabbit_amqqueue:info(Q, "
 		"[messages_ready, messages_unacknowledged, consumers])] end; E -> E end",
 		queue);
-	if (sscanf(answer, "[%d,%d,%d]", &s.ready, &s.unacked, &s.consumers) != 3)
+	if (sscanf(answer, "[%d,%d,%d", &s.ready, &s.unacked, &s.consumers) != 3)
 		return (struct queue_state){-1, -1, -1};
 	return s;
 }

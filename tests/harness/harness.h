@@ -130,6 +130,9 @@ void publish_text(struct world *w, const char *id, const char *body);
 void publish_many(struct world *w, const char *queue, const char *prefix, int n);
 /* Gets everything that is in a queue and gives it back: the next delivery is a redelivery. */
 int requeue_messages(struct world *w, const char *queue);
+/* Gets the first message and returns its tag, without an ack; gives such a one back. */
+uint64_t message_hold(struct world *w, const char *queue);
+void message_give_back(struct world *w, uint64_t tag);
 /* Moves what is in one queue to another, every property and byte as it is; not what comes meanwhile. */
 int move_messages(struct world *w, const char *from, const char *to);
 

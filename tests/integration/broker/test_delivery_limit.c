@@ -141,6 +141,49 @@ static void let_go(const char *id)
 	touch(path);
 }
 
+/* What comes back last is delivered last, whatever its count. */
+static void return_the_first_ones_last(int first, int n)
+{
+	uint64_t begin = 0;
+	WAIT_FOR(queue_state(w.queue).ready == n, 30);
+	for (int i = 0; i < n; i++) {
+		const uint64_t tag = message_hold(&w, w.queue);
+		begin = i == 0 ? tag : begin;
+	}
+	for (int i = 0; i < n; i++) {
+		message_give_back(&w, begin + (uint64_t)((i + first) % n));
+		WAIT_FOR(queue_state(w.queue).ready == i + 1, 30);
+	}
+}
+
+START_TEST(slow_handlers_do_not_hide_messages_near_the_limit_behind_them)
+{
+	enum { NEAR = 10, SLOW = 40, SIZE = 50000 };
+	static const char *const options[] = {
+		"    batch: {max: 1}\n", "    batch: {max: 1}\n    workers: 2\n"};
+	AUTO(free) char *body = memset(xcalloc(1, SIZE + 1), 'x', SIZE);
+	for (int k = 0; k < 2; k++) {
+		begin(k == 0 ? "hidden" : "hidden_two", NEAR, LIMIT - 3);
+		AUTO(free) char *act = xasprintf("wait:%s/go", w.dir);
+		publish_text(&w, "quick", "x");
+		for (int i = 0; i < SLOW; i++) {
+			AUTO(free) char *id = xasprintf("slow%d", i);
+			publish(&w, w.queue, &(struct msg){.id = id, .body = body, .act = act});
+		}
+		return_the_first_ones_last(NEAR, NEAR + 1 + SLOW);
+		config_main(&w, "%s", options[k]);
+		daemon_start_main(&w, &d);
+		WAIT_FOR(
+			sql_int(&w, "SELECT count(*) FROM parked WHERE key_text(key) LIKE 'm%%'") ==
+				NEAR,
+			20);
+		let_go("go");
+		all_once(&w, NEAR + 1 + SLOW);
+		world_end(&w);
+	}
+}
+END_TEST
+
 START_TEST(a_start_holds_few_deliveries_until_it_has_finished_some)
 {
 	begin("few", 0, 0);
@@ -349,6 +392,7 @@ UNIT_SUITE_TIMEOUT(400, "integration/delivery_limit", quick_stops_drop_nothing,
 	nor_do_kills_that_leave_no_time_to_park_the_whole_prefetch, quick_kills_drop_nothing,
 	nor_do_both_if_all_messages_are_near_the_limit,
 	messages_near_the_limit_are_parked_during_a_stop,
+	slow_handlers_do_not_hide_messages_near_the_limit_behind_them,
 	a_start_holds_few_deliveries_until_it_has_finished_some,
 	restarts_keep_the_order_of_a_quorum_queue,
 	a_queue_that_ends_with_its_last_consumer_outlives_a_start,

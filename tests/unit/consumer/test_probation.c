@@ -33,7 +33,7 @@ START_TEST(the_whole_prefetch_comes_with_a_proof)
 	};
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct probation p = begun(cases[i].keeps_order);
-		probation_note_delivery(&p, cases[i].is_near, BEGUN);
+		probation_note_delivery(&p, cases[i].is_near, cases[i].is_near, BEGUN);
 		if (cases[i].has_settled)
 			probation_note_settled(&p, BEGUN);
 		probation_update(&p,
@@ -55,11 +55,48 @@ START_TEST(retries_wait_while_messages_near_the_limit_may_come)
 	ck_assert_uint_eq(probation_prefetch(&p, false), 0);
 	p = begun(true);
 	ck_assert(probation_holds_retries(&p, BEGUN + 199));
-	probation_note_delivery(&p, true, BEGUN + 150);
+	probation_note_delivery(&p, true, true, BEGUN + 150);
 	ck_assert(probation_holds_retries(&p, BEGUN + 349));
 	ck_assert_uint_eq(probation_next_ms(&p, BEGUN + 300), BEGUN + 350);
-	probation_note_delivery(&p, false, BEGUN + 160);
+	probation_note_delivery(&p, false, false, BEGUN + 160);
 	ck_assert(!probation_holds_retries(&p, BEGUN + 160));
+}
+END_TEST
+
+static bool holds_at(struct probation *p, uint64_t after_ms, size_t n_to_do, bool has_free_worker)
+{
+	probation_update(p,
+		&(struct probation_facts){.now_ms = BEGUN + after_ms,
+			.is_consuming = true,
+			.n_to_do = n_to_do,
+			.has_free_worker = has_free_worker});
+	return probation_holds_deliveries(p);
+}
+
+START_TEST(no_handler_begins_while_returned_messages_arrive)
+{
+	struct probation p = begun(false);
+	probation_note_delivery(&p, true, false, BEGUN);
+	ck_assert(holds_at(&p, 1, 9, true));
+	ck_assert(probation_holds_retries(&p, BEGUN + 1));
+	ck_assert(!holds_at(&p, 2, 10, true));
+	probation_note_settled(&p, BEGUN + 300);
+	ck_assert(!holds_at(&p, 6000, 9, false));
+	ck_assert_uint_eq(probation_prefetch(&p, true), 10); /* nobody could park the others */
+	ck_assert(holds_at(&p, 6001, 9, true));
+	ck_assert_uint_eq(probation_prefetch(&p, true), WHOLE);
+	probation_note_delivery(&p, true, false, BEGUN + 6100);
+	ck_assert(holds_at(&p, 6299, 20, true));
+	ck_assert_uint_eq(probation_next_ms(&p, BEGUN + 6299), BEGUN + 6300);
+	ck_assert(!holds_at(&p, 6300, 20, true));
+	probation_note_delivery(&p, true, false, BEGUN + 7000);
+	ck_assert(!holds_at(&p, 7000, 1, true));
+
+	p = begun(true);
+	probation_note_delivery(&p, true, false, BEGUN);
+	ck_assert(holds_at(&p, 1, 10, true));
+	probation_note_delivery(&p, false, false, BEGUN + 2); /* new ones come last */
+	ck_assert(!holds_at(&p, 2, 11, true));
 }
 END_TEST
 
@@ -103,4 +140,5 @@ END_TEST
 
 UNIT_SUITE("consumer/probation", a_risk_goes_before_the_order_until_the_queue_has_no_more,
 	the_whole_prefetch_comes_with_a_proof, retries_wait_while_messages_near_the_limit_may_come,
+	no_handler_begins_while_returned_messages_arrive,
 	only_connections_that_a_message_may_have_ended_make_it_take_each_alone)
