@@ -1,0 +1,191 @@
+<?php
+
+// SPDX-License-Identifier: MIT
+
+declare(strict_types=1);
+
+namespace Inboxd;
+
+/**
+ * The dialogue with inboxd on standard input and output: see "Programs that greet" in inboxd-handler(7).
+ *
+ * @internal
+ */
+final class Channel
+{
+    private const PROTOCOL = 2;
+    private const EX_IOERR = 74;
+    private const EX_CONFIG = 78;
+
+    private static ?self $open = null;
+    /** The message that waits for an answer. */
+    private ?Message $message = null;
+    /** @var list<string> what the answer will publish, as JSON */
+    private array $outbox = [];
+
+    /** @param array<string, mixed> $consumer INBOXD_CONSUMER */
+    private function __construct(public readonly array $consumer)
+    {
+    }
+
+    /** The first call greets. */
+    public static function open(): self
+    {
+        if (self::$open !== null) {
+            return self::$open;
+        }
+        if ((int) getenv('INBOXD_PROTOCOL') < self::PROTOCOL) {
+            self::refuse('this program runs under inboxd: name it in options.command of a consumer'
+                . ' with handler: exec and options.long_running: true');
+        }
+        self::write(Json::encode(['inboxd' => 'hello', 'protocol' => self::PROTOCOL]));
+        // All that PHP prints, also its warnings, goes through this buffer.
+        ob_start(static function (string $text): string {
+            fwrite(STDERR, $text);
+            return '';
+        }, 1);
+        // PHP usually leaves $_ENV empty, and a file .env may have replaced the address.
+        if (($url = getenv('DATABASE_URL')) !== false) {
+            $_ENV['DATABASE_URL'] = $_SERVER['DATABASE_URL'] = $url;
+        }
+        return self::$open = new self(Json::decode((string) getenv('INBOXD_CONSUMER')));
+    }
+
+    public static function isOpen(): bool
+    {
+        return self::$open !== null;
+    }
+
+    /** Ends a program that cannot start. inboxd shows its last line. */
+    public static function refuse(string $reason): never
+    {
+        fwrite(STDERR, self::oneLine($reason) . "\n");
+        exit(self::EX_CONFIG);
+    }
+
+    /**
+     * Returns null if a connection leads through inboxd, and otherwise what is wrong with it.
+     *
+     * @param callable(string): mixed $probe
+     */
+    public function probe(callable $probe): ?string
+    {
+        try {
+            $value = $probe((string) getenv('INBOXD_PROBE'));
+        } catch (\Throwable $error) {
+            return 'fails (' . $error->getMessage() . ')';
+        }
+        return $value === 1 || $value === '1' ? null : 'does not lead through inboxd';
+    }
+
+    /** @param callable(string): mixed $probe */
+    public function requireProbe(callable $probe, string $advice): void
+    {
+        if (($wrong = $this->probe($probe)) !== null) {
+            self::refuse("$advice: the connection to the database $wrong");
+        }
+    }
+
+    public function ready(): void
+    {
+        self::write(Json::encode(['inboxd' => 'ready']));
+    }
+
+    /** Whether there is input, or its end, within a second. A signal ends the wait, too. */
+    public function poll(): bool
+    {
+        [$read, $none] = [[STDIN], null];
+        return (bool) @stream_select($read, $none, $none, 1);
+    }
+
+    /** Waits for the next message. Null: there will be no more. */
+    public function receive(): ?Message
+    {
+        $line = self::read();
+        return $this->message = $line === null ? null : new Message($this, $line);
+    }
+
+    /** The message that waits for an answer. */
+    public function message(): ?Message
+    {
+        return $this->message;
+    }
+
+    /** @param array<string, mixed> $outgoing */
+    public function publish(Message $cause, array $outgoing): void
+    {
+        if ($cause !== $this->message) {
+            throw new \LogicException('publish() was called on a message that is answered already');
+        }
+        if (!$this->consumer['outbox']) {
+            throw new \LogicException('set outbox: true for the consumer, so that its handler can publish');
+        }
+        $this->outbox[] = Json::encode($outgoing);
+    }
+
+    /** With $awaitCommit it returns after the commit, and the message then needs a second answer. */
+    public function done(mixed $result = null, ?string $warning = null, bool $awaitCommit = false): void
+    {
+        $members = Json::encode([
+            'outcome' => 'done',
+            'result' => $this->consumer['result'] ? $result : null,
+            'warning' => $warning,
+            'after_commit' => $awaitCommit,
+        ]);
+        self::write(substr($members, 0, -1) . ',"publish":[' . implode(',', $this->outbox) . ']}');
+        $this->outbox = [];
+        if (!$awaitCommit) {
+            $this->message = null;
+        } elseif (self::read() !== ['inboxd' => 'committed']) {
+            exit(0);
+        }
+    }
+
+    /** Answers reject for a Reject, and retry for all else. Errors that nobody meant get their stack trace. */
+    public function fail(\Throwable $error): void
+    {
+        $isMeant = $error instanceof Retry || $error instanceof Reject;
+        if (($cause = $isMeant ? $error->getPrevious() : $error) !== null) {
+            fwrite(STDERR, "$cause\n");
+        }
+        $delay = $error instanceof Retry ? $error->delay : null;
+        self::write(json_encode([
+            'outcome' => $error instanceof Reject ? 'reject' : 'retry',
+            'reason' => self::oneLine($isMeant ? $error->getMessage() : self::describe($error)),
+            // For inboxd 0 is no delay of its own.
+            'delay_ms' => $delay === null ? null : (int) min(max(1, ceil($delay * 1000)), 1e15),
+        ], JSON_THROW_ON_ERROR | JSON_INVALID_UTF8_SUBSTITUTE));
+        [$this->message, $this->outbox] = [null, []];
+    }
+
+    public static function describe(\Throwable $error): string
+    {
+        return get_debug_type($error) . ': ' . $error->getMessage();
+    }
+
+    private static function oneLine(string $text): string
+    {
+        return trim((string) preg_replace('/[\x00-\x20]+/', ' ', substr($text, 0, 2000)));
+    }
+
+    /** @return ?array<string, mixed> */
+    private static function read(): ?array
+    {
+        for ($line = ''; !str_ends_with($line, "\n"); $line .= (string) @fgets(STDIN)) {
+            if (feof(STDIN)) {
+                return null;
+            }
+        }
+        return Json::decode($line);
+    }
+
+    private static function write(string $line): void
+    {
+        // Code that writes to STDOUT itself may have left a line without its end.
+        for ($rest = "\n$line\n"; $rest !== ''; $rest = substr($rest, $written)) {
+            if (($written = @fwrite(STDOUT, $rest)) === false) {
+                exit(self::EX_IOERR);
+            }
+        }
+    }
+}

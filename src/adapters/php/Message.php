@@ -1,0 +1,114 @@
+<?php
+
+// SPDX-License-Identifier: MIT
+
+declare(strict_types=1);
+
+namespace Inboxd;
+
+/** One attempt of a message. */
+final class Message
+{
+    /** Null only if the consumer handles messages without a key. */
+    public readonly ?string $key;
+    /** A key to pass on to other systems, the same in every attempt. */
+    public readonly ?string $idempotencyKey;
+    /** 1 the first time. */
+    public readonly int $attempt;
+    public readonly string $exchange;
+    public readonly string $routingKey;
+    public readonly string $body;
+    /** @var array<string, mixed> */
+    public readonly array $headers;
+    /** @var array<string, int|string> those of AMQP by their names, such as message_id */
+    public readonly array $properties;
+    /** @var list<callable(): mixed> */
+    private array $hooks = [];
+
+    /**
+     * @internal
+     * @param array<string, mixed> $line
+     */
+    public function __construct(private readonly Channel $channel, array $line)
+    {
+        $message = $line['message'];
+        $this->key = $line['key'] ?? null;
+        $this->idempotencyKey = $line['idempotency_key'] ?? null;
+        $this->attempt = $line['attempt'];
+        $this->exchange = $message['exchange'] ?? '';
+        $this->routingKey = $message['routing_key'] ?? '';
+        $this->body = $message['body'] ?? base64_decode($message['body_base64'] ?? '');
+        $this->headers = array_map(Json::fromHeader(...), $message['headers'] ?? []);
+        $this->properties = $message['properties'] ?? [];
+    }
+
+    /**
+     * The body, with objects as arrays, and integers that are too large for PHP as strings.
+     *
+     * @throws Reject if it is not JSON
+     */
+    public function json(): mixed
+    {
+        try {
+            return Json::decode($this->body);
+        } catch (\JsonException $error) {
+            throw new Reject('the body is not JSON: ' . $error->getMessage());
+        }
+    }
+
+    /**
+     * Writes a message to the outbox. It is published if this message's work is committed.
+     *
+     * @param string|array<mixed>|\JsonSerializable $body a string is sent as it is, all else as JSON
+     * @param array<string, mixed> $headers
+     * @param array<string, int|string> $properties
+     * @param float $delay in seconds
+     * @param ?string $orderKey messages with the same one are published in the order of their commits
+     */
+    public function publish(
+        string $routingKey,
+        string|array|\JsonSerializable $body,
+        string $exchange = '',
+        array $headers = [],
+        array $properties = [],
+        float $delay = 0,
+        ?string $orderKey = null,
+    ): void {
+        if (!is_string($body)) {
+            $body = Json::encode($body);
+            $properties += ['content_type' => 'application/json'];
+        }
+        if ($headers !== []) {
+            $properties['headers'] = (object) Json::toHeader($headers);
+        }
+        if ($delay > 0) {
+            $properties['delay'] = sprintf('%.3F seconds', $delay);
+        }
+        $this->channel->publish($this, [
+            'exchange' => $exchange,
+            'routing_key' => $routingKey,
+            'properties' => (object) $properties,
+            'order_key' => $orderKey,
+        ] + (Json::isText($body) ? ['body' => $body] : ['body_base64' => base64_encode($body)]));
+    }
+
+    /**
+     * Calls $hook after the real commit, at most once. What hooks write and publish has a transaction of its own.
+     *
+     * @param callable(): mixed $hook
+     */
+    public function afterCommit(callable $hook): void
+    {
+        $this->hooks[] = $hook;
+    }
+
+    /**
+     * @internal
+     * @return list<callable(): mixed>
+     */
+    public function takeHooks(): array
+    {
+        [$hooks, $this->hooks] = [$this->hooks, []];
+        return $hooks;
+    }
+}

@@ -1,0 +1,30 @@
+<?php
+
+// SPDX-License-Identifier: MIT
+
+declare(strict_types=1);
+
+namespace Inboxd\Symfony;
+
+use Inboxd\Channel;
+use Symfony\Component\DependencyInjection\Compiler\PassConfig;
+use Symfony\Component\DependencyInjection\ContainerBuilder;
+use Symfony\Component\HttpKernel\Bundle\Bundle;
+
+/** Adds the command inboxd:consume. In all other processes it only gives a message id to what is sent by AMQP. */
+final class InboxdBundle extends Bundle
+{
+    public function __construct()
+    {
+        // This runs before the container is compiled. Commands that a handler starts inherit the variable.
+        if (getenv('INBOXD_PROTOCOL') !== false && in_array(ConsumeCommand::NAME, $_SERVER['argv'] ?? [], true)) {
+            Channel::open();
+        }
+    }
+
+    public function build(ContainerBuilder $container): void
+    {
+        // After Messenger's own pass, which makes the locators of handlers.
+        $container->addCompilerPass(new ServicesPass(), PassConfig::TYPE_BEFORE_OPTIMIZATION, -100);
+    }
+}

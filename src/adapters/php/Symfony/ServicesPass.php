@@ -1,0 +1,63 @@
+<?php
+
+// SPDX-License-Identifier: MIT
+
+declare(strict_types=1);
+
+namespace Inboxd\Symfony;
+
+use Doctrine\DBAL\Connection;
+use Symfony\Component\DependencyInjection\Compiler\CompilerPassInterface;
+use Symfony\Component\DependencyInjection\Compiler\ServiceLocatorTagPass;
+use Symfony\Component\DependencyInjection\ContainerBuilder;
+use Symfony\Component\DependencyInjection\ContainerInterface;
+use Symfony\Component\DependencyInjection\Reference;
+
+/**
+ * Registers the services of the bundle.
+ *
+ * @internal
+ */
+final class ServicesPass implements CompilerPassInterface
+{
+    private const FAILURE_LISTENER = 'messenger.failure.send_failed_message_to_failure_transport_listener';
+
+    public function process(ContainerBuilder $container): void
+    {
+        if (!$container->has('messenger.transport_factory')) {
+            return;
+        }
+        $container->register('inboxd.database', Database::class)->setArguments([
+            ServiceLocatorTagPass::register($container, [
+                'registry' => new Reference('doctrine', ContainerInterface::IGNORE_ON_INVALID_REFERENCE),
+                'connection' => new Reference(Connection::class, ContainerInterface::IGNORE_ON_INVALID_REFERENCE),
+            ]),
+        ]);
+        $container->register('inboxd.consumer', Consumer::class);
+        $container->register('inboxd.transport_factory', TransportFactory::class)
+            ->setDecoratedService('messenger.transport_factory')
+            ->setArguments([
+                new Reference('inboxd.transport_factory.inner'),
+                new Reference('inboxd.consumer'),
+                new Reference('inboxd.database'),
+            ]);
+        $container->register('inboxd.command', ConsumeCommand::class)
+            ->addTag('console.command', ['command' => ConsumeCommand::NAME])
+            ->setArguments([
+                new Reference('inboxd.consumer'),
+                new Reference('inboxd.database'),
+                new Reference('inboxd.transport_factory'),
+                new Reference('event_dispatcher'),
+                $container->hasDefinition(self::FAILURE_LISTENER)
+                    ? $container->getDefinition(self::FAILURE_LISTENER)->getArgument(0)
+                    : null,
+            ]);
+        foreach (array_keys($container->findTaggedServiceIds('messenger.bus')) as $bus) {
+            if ($container->has("$bus.messenger.handlers_locator")) {
+                $container->register("inboxd.handlers.$bus", HandlersLocator::class)
+                    ->setDecoratedService("$bus.messenger.handlers_locator")
+                    ->setArguments([new Reference("inboxd.handlers.$bus.inner")]);
+            }
+        }
+    }
+}

@@ -1,0 +1,77 @@
+<?php
+
+// SPDX-License-Identifier: MIT
+
+declare(strict_types=1);
+
+namespace Inboxd\Symfony;
+
+use Symfony\Component\Messenger\Envelope;
+use Symfony\Component\Messenger\Exception\UnrecoverableMessageHandlingException;
+use Symfony\Component\Messenger\Transport\Receiver\MessageCountAwareInterface;
+use Symfony\Component\Messenger\Transport\TransportInterface;
+
+/**
+ * A transport under inboxd. It sends only if that happens in the transaction of the handled message.
+ *
+ * @internal
+ */
+class Transport implements TransportInterface, MessageCountAwareInterface
+{
+    public function __construct(
+        protected readonly string $name,
+        protected readonly TransportInterface $own,
+        protected readonly Consumer $consumer,
+        private readonly ?string $obstacle = null,
+    ) {
+    }
+
+    /** Why this transport cannot send. Null: it can. */
+    final public function refusal(): ?string
+    {
+        $obstacle = $this->obstacle();
+        return $obstacle === null ? null : "inboxd cannot send once to the transport $this->name: it $obstacle";
+    }
+
+    final public function send(Envelope $envelope): Envelope
+    {
+        if (($refusal = $this->refusal()) !== null) {
+            throw new UnrecoverableMessageHandlingException($refusal);
+        }
+        $envelope = $this->write($envelope);
+        $this->consumer->noteSent($envelope);
+        return $envelope;
+    }
+
+    public function get(): iterable
+    {
+        return $this->own->get();
+    }
+
+    public function ack(Envelope $envelope): void
+    {
+        $this->own->ack($envelope);
+    }
+
+    public function reject(Envelope $envelope): void
+    {
+        $this->own->reject($envelope);
+    }
+
+    public function getMessageCount(): int
+    {
+        return $this->own instanceof MessageCountAwareInterface
+            ? $this->own->getMessageCount()
+            : throw new \LogicException("the transport $this->name cannot count its messages");
+    }
+
+    protected function obstacle(): ?string
+    {
+        return $this->obstacle;
+    }
+
+    protected function write(Envelope $envelope): Envelope
+    {
+        return $this->own->send($envelope);
+    }
+}

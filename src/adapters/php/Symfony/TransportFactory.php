@@ -1,0 +1,73 @@
+<?php
+
+// SPDX-License-Identifier: MIT
+
+declare(strict_types=1);
+
+namespace Inboxd\Symfony;
+
+use Inboxd\Channel;
+use Symfony\Component\Messenger\Bridge\Amqp\Transport\AmqpTransport;
+use Symfony\Component\Messenger\Bridge\Amqp\Transport\Connection;
+use Symfony\Component\Messenger\Bridge\Doctrine\Transport\DoctrineTransport;
+use Symfony\Component\Messenger\Transport\Serialization\SerializerInterface;
+use Symfony\Component\Messenger\Transport\Sync\SyncTransport;
+use Symfony\Component\Messenger\Transport\TransportFactoryInterface;
+use Symfony\Component\Messenger\Transport\TransportInterface;
+
+/**
+ * Decides what becomes of each transport of the application, under inboxd and outside.
+ *
+ * @internal
+ */
+final class TransportFactory implements TransportFactoryInterface
+{
+    /** @var array<string, Address> by the name of the transport */
+    private array $addresses = [];
+
+    public function __construct(
+        private readonly TransportFactoryInterface $inner,
+        private readonly Consumer $consumer,
+        private readonly Database $database,
+    ) {
+    }
+
+    public function supports(#[\SensitiveParameter] string $dsn, array $options): bool
+    {
+        return $this->inner->supports($dsn, $options);
+    }
+
+    public function createTransport(
+        #[\SensitiveParameter] string $dsn,
+        array $options,
+        SerializerInterface $serializer,
+    ): TransportInterface {
+        $own = $this->inner->createTransport($dsn, $options, $serializer);
+        $name = (string) ($options['transport_name'] ?? '');
+        unset($options['transport_name']);
+        $isAmqp = $own::class === AmqpTransport::class;
+        if (!Channel::isOpen()) {
+            return $isAmqp ? new AmqpTransportWithIds(Connection::fromDsn($dsn, $options), $serializer) : $own;
+        }
+        if ($isAmqp) {
+            $address = $this->addresses[$name] = new Address($dsn, $options);
+            return new OutboxTransport($name, $own, $this->consumer, $address, $serializer);
+        }
+        if ($own instanceof SyncTransport) {
+            return $own;
+        }
+        $refusal = 'is neither AMQP nor Doctrine';
+        if ($own instanceof DoctrineTransport) {
+            $connection = (string) parse_url($dsn, PHP_URL_HOST);
+            $wrong = Channel::open()->probe(fn (string $query): mixed => $this->database->ask($query, $connection));
+            $refusal = $wrong === null ? null : "uses the connection $connection, which $wrong";
+        }
+        return new Transport($name, $own, $this->consumer, $refusal);
+    }
+
+    /** Null unless this is an AMQP transport that has been created. */
+    public function addressOf(string $name): ?Address
+    {
+        return $this->addresses[$name] ?? null;
+    }
+}
