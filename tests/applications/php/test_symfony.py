@@ -77,10 +77,10 @@ class Trial(Case):
 
     def test_a_failure_transport_in_the_database_takes_the_last_failure(self):
         spy = self.spy()
-        self.stage.run("php", CONSOLE, "messenger:setup-transports", "failed")
         self.consume("json", "fail")
-        self.stage.wait_for(lambda: self.stage.count("messenger_messages") == 1)
         self.stage.wait_for(lambda: "went to the failure transport after DomainException" in self.stage.log())
+        self.stage.wait_for(lambda: self.stage.sql("SELECT to_regclass('messenger_messages')") != [(None,)])
+        self.assertEqual(self.stage.count("messenger_messages"), 1)
         self.assertEqual([(event["retries"], event["type"]) for event in self.events("received")],
                          [(0, "Shop\\Trial\\Step"), (1, "Shop\\Trial\\Step")])
         shown = self.stage.run("php", CONSOLE, "messenger:failed:show", "--transport=failed")
@@ -129,6 +129,15 @@ class Trial(Case):
         self.stage.wait_for(lambda: len(self.events("running")) == 2)
         self.assertEqual([event["visible"] for event in self.events("handled")], [0, 1])
         self.assertEqual([event["visible"] for event in self.events("running")], [1, 2])
+
+    def test_an_idle_worker_obeys_stop_workers_and_is_started_again(self):
+        self.consume("retrying", "one")
+        self.stage.wait_for(self.orders)
+        self.stage.run("php", CONSOLE, "messenger:stop-workers")
+        self.stage.wait_for(lambda: len(self.events("started")) == 2)
+        self.stage.run("php", CONSOLE, "trial:send", "retrying", "two")
+        self.stage.wait_for(lambda: self.orders() == ["one", "two"])
+        self.assertEqual(self.stage.parked(), [])
 
     def test_a_refusal_to_start_names_the_setting(self):
         good = self.application.consumer("json")

@@ -18,11 +18,12 @@ use Symfony\Component\Messenger\Transport\TransportInterface;
  */
 class Transport implements TransportInterface, MessageCountAwareInterface
 {
+    /** @param null|\Closure(): ?string $findObstacle is asked until it finds none, because a probe may fail once */
     public function __construct(
         protected readonly string $name,
         protected readonly TransportInterface $own,
         protected readonly Consumer $consumer,
-        private readonly ?string $obstacle = null,
+        private ?\Closure $findObstacle = null,
     ) {
     }
 
@@ -67,7 +68,11 @@ class Transport implements TransportInterface, MessageCountAwareInterface
 
     protected function obstacle(): ?string
     {
-        return $this->obstacle;
+        $obstacle = $this->findObstacle?->__invoke();
+        if ($obstacle === null) {
+            $this->findObstacle = null;
+        }
+        return $obstacle;
     }
 
     protected function write(Envelope $envelope): Envelope

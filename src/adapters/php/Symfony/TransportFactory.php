@@ -56,18 +56,21 @@ final class TransportFactory implements TransportFactoryInterface
         if ($own instanceof SyncTransport) {
             return $own;
         }
-        $refusal = 'is neither AMQP nor Doctrine';
-        if ($own instanceof DoctrineTransport) {
-            $connection = (string) parse_url($dsn, PHP_URL_HOST);
-            $wrong = Channel::open()->probe(fn (string $query): mixed => $this->database->ask($query, $connection));
-            $refusal = $wrong === null ? null : "uses the connection $connection, which $wrong";
-        }
-        return new Transport($name, $own, $this->consumer, $refusal);
+        $findObstacle = $own instanceof DoctrineTransport
+            ? fn (): ?string => $this->probe((string) parse_url($dsn, PHP_URL_HOST))
+            : static fn (): string => 'is neither AMQP nor Doctrine';
+        return new Transport($name, $own, $this->consumer, $findObstacle);
     }
 
     /** Null unless this is an AMQP transport that has been created. */
     public function addressOf(string $name): ?Address
     {
         return $this->addresses[$name] ?? null;
+    }
+
+    private function probe(string $connection): ?string
+    {
+        $wrong = Channel::open()->probe(fn (string $query): mixed => $this->database->ask($query, $connection));
+        return $wrong === null ? null : "uses the connection $connection, which $wrong";
     }
 }

@@ -3,7 +3,6 @@ framework:
   secret: none
   http_method_override: false
   messenger:
-    reset_on_message: true
     transports:
       async:
         # The exchange and the queue have the same name.  With these flags the exchange is deleted with the queue.

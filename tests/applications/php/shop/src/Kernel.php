@@ -9,6 +9,7 @@ namespace Shop;
 use Inboxd\Symfony\InboxdBundle;
 use Symfony\Bundle\FrameworkBundle\FrameworkBundle;
 use Symfony\Component\Config\Loader\LoaderInterface;
+use Symfony\Component\DependencyInjection\ContainerBuilder;
 
 final class Kernel extends \Symfony\Component\HttpKernel\Kernel
 {
@@ -20,6 +21,11 @@ final class Kernel extends \Symfony\Component\HttpKernel\Kernel
     public function registerContainerConfiguration(LoaderInterface $loader): void
     {
         $loader->load($this->getProjectDir() . "/config/$this->environment.yaml");
+        if (self::MAJOR_VERSION < 6) {
+            $loader->load(static function (ContainerBuilder $container): void {
+                $container->loadFromExtension('framework', ['messenger' => ['reset_on_message' => true]]);
+            });
+        }
     }
 
     public function getProjectDir(): string

@@ -12,6 +12,7 @@ use Symfony\Component\Messenger\Event\WorkerMessageFailedEvent;
 use Symfony\Component\Messenger\Event\WorkerMessageHandledEvent;
 use Symfony\Component\Messenger\Event\WorkerMessageReceivedEvent;
 use Symfony\Component\Messenger\Event\WorkerRunningEvent;
+use Symfony\Component\Messenger\Event\WorkerStartedEvent;
 use Symfony\Component\Messenger\Stamp\RedeliveryStamp;
 
 /** Writes the worker's events to a file, which no rollback undoes. */
@@ -20,10 +21,16 @@ final class Listener implements EventSubscriberInterface
     public static function getSubscribedEvents(): array
     {
         return [
+            WorkerStartedEvent::class => 'started',
             WorkerMessageReceivedEvent::class => 'received',
             WorkerMessageHandledEvent::class => 'handled',
             WorkerMessageFailedEvent::class => 'failed',
         ] + (getenv('OBSERVER') ? [WorkerRunningEvent::class => 'running'] : []);
+    }
+
+    public function started(): void
+    {
+        self::note('started', []);
     }
 
     public function received(WorkerMessageReceivedEvent $event): void
