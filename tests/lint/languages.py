@@ -67,8 +67,9 @@ LANGUAGES = {
 NO_CODE = """.md .txt .rst .json .csv .tsv .xml .toml .ini .cfg .conf .env .in .expect .out .log .lock .mod .sum .typed
     .html .css .svg .png .jpg .ico .gz .bin .pem .1 .3 .5 .7 .8 .service .socket .timer .target .sysusers .tmpfiles
     .install .lintian-overrides""".split()
-# Code that a test has the real thing read: PostgreSQL in `make check`, spin in `make check-model`, make.
-READ_BY_TESTS = [".sql", ".pml", ".mk"]
+# Code that a test has the real thing read: PostgreSQL in `make check`, spin in `make check-model`, make, and
+# `tsc --strict` in `make check-applications`.
+READ_BY_TESTS = [".sql", ".pml", ".mk", ".ts"]
 # Input that is wrong on purpose.
 WRONG_ON_PURPOSE = re.compile(r"tests/config/[^/]*\.yaml$|tests/fuzz/seeds/")
 
