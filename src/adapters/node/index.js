@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: MIT
+// The library for plain consumers; index.d.ts describes it.
+'use strict';
+const { greet } = require('./lib/process.js');
+
+greet();
+
+const { Reject, Retry } = require('./lib/message.js');
+const { checkConnection, currentMessage, serveMessages } = require('./lib/serve.js');
+
+/** @type {typeof import('./index.js').serve} */
+async function serve(handler, { probe, close } = {}) {
+  if (probe) await checkConnection("the application's connection", probe, 'connect to DATABASE_URL');
+  return serveMessages(handler, close);
+}
+
+module.exports = { Reject, Retry, currentMessage, serve };

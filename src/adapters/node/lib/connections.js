@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: MIT
+// Finds the database connections among the providers of a Nest application, and checks where they lead.
+'use strict';
+const { refuseToStart } = require('./process.js');
+const { checkConnection } = require('./serve.js');
+
+/**
+ * Libraries are recognised by their shape, so that none of them has to be loaded.
+ * @type {{name: string, setting: string, is: (o: any) => unknown, rows: (o: any, query: string) => Promise<any[]>}[]}
+ */
+const LIBRARIES = [{
+  name: 'TypeORM', setting: 'url',
+  is: o => o['@instanceof'] === Symbol.for('DataSource'),
+  rows: (o, query) => o.query(query),
+}, {
+  name: 'Sequelize', setting: 'uri',
+  is: o => o.getDialect && o.connectionManager,
+  rows: (o, query) => o.query(query, { type: 'SELECT', useMaster: true, logging: false }),
+}, {
+  name: 'Prisma', setting: 'url or connectionString',
+  is: o => o.$queryRawUnsafe,
+  rows: (o, query) => o.$queryRawUnsafe(query),
+}, {
+  name: 'Knex', setting: 'connection',
+  is: o => typeof o === 'function' && o.raw && o.client?.driverName,
+  rows: async (o, query) => (await o.raw(query)).rows,
+}, {
+  name: 'MikroORM', setting: 'clientUrl',
+  is: o => o.em?.getConnection && o.config && o.isConnected,
+  rows: (o, query) => o.em.getConnection('write').execute(query),
+}, {
+  name: 'pg', setting: 'connectionString',
+  is: o => o.query && (typeof o.idleCount === 'number' || o.connectionParameters),
+  rows: async (o, query) => (await o.query(query)).rows,
+}];
+
+/** @param {unknown} object */
+function libraryOf(object) {
+  try {
+    // A proxy may have every member.
+    if (!object || /** @type {any} */ (object).inboxdHasNoSuchMember) return undefined;
+    return LIBRARIES.find(library => library.is(object));
+  } catch {
+    return undefined; // a proxy that works within a request only
+  }
+}
+
+/**
+ * @param {any} container
+ * @returns {Map<unknown, string>} each connection, with the name of the provider that is it or else holds it
+ */
+function findConnections(container) {
+  const providers = [...container.getModules().values()]
+    .flatMap(module => [...module.providers.values(), ...module.controllers.values()])
+    .filter(provider => provider.instance && provider.isDependencyTreeStatic());
+  const found = new Map();
+  const add = (/** @type {unknown} */ object, /** @type {string | symbol} */ name) => {
+    if (!found.has(object) && libraryOf(object)) found.set(object, typeof name === 'symbol' ? name.description : name);
+  };
+  for (const { instance, name } of providers) add(instance, name);
+  for (const { instance, name } of providers.filter(provider => !found.has(provider.instance))) {
+    for (const { value } of Object.values(Object.getOwnPropertyDescriptors(instance))) add(value, name);
+  }
+  return found;
+}
+
+/**
+ * @param {unknown} container
+ * @param {string[]} except names of providers
+ */
+async function checkConnections(container, except) {
+  const connections = [...findConnections(container)].filter(([, name]) => !except.includes(name));
+  if (connections.length === 0) {
+    refuseToStart(`no provider has a connection of ${LIBRARIES.map(library => library.name).join(', ')}: ` +
+      'use InboxdServer as the strategy, with the option probe');
+  }
+  for (const [connection, name] of connections) {
+    const library = libraryOf(connection);
+    await checkConnection(`the connection ${name} of ${library?.name}`,
+      async query => Object.values((await library?.rows(connection, query))?.[0])[0],
+      `set its ${library?.setting} to process.env.DATABASE_URL` +
+        (connections.length > 1 ? `, or pass --except=${name} if it is another database` : ''));
+  }
+}
+
+module.exports = { checkConnections };

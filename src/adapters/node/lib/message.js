@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: MIT
+// A message, what its handler has asked for, and the two exceptions that name an outcome.
+'use strict';
+const { readProperties, readValue, writeProperties } = require('./amqp.js');
+const { shared } = require('./process.js');
+
+// Not `instanceof`: the exception may come from another copy of this package.
+const OUTCOME = Symbol.for('inboxd.outcome');
+
+class Retry extends Error {
+  name = 'Retry';
+  [OUTCOME] = 'retry';
+
+  /** @param {{delayMs?: number, cause?: unknown}} options */
+  constructor(reason = 'the handler has asked for a retry', options = {}) {
+    super(reason, options);
+    this.delayMs = options.delayMs;
+  }
+}
+
+class Reject extends Error {
+  name = 'Reject';
+  [OUTCOME] = 'reject';
+
+  /** @param {{cause?: unknown}} options */
+  constructor(reason = 'the handler has rejected the message', options = {}) {
+    super(reason, options);
+  }
+}
+
+/**
+ * @param {any} error
+ * @returns {'retry' | 'reject' | undefined}
+ */
+function outcomeOf(error) {
+  return error?.[OUTCOME];
+}
+
+/** @typedef {import('../index.js').Message} PublicMessage */
+/** @implements {PublicMessage} */
+class Message {
+  /** @type {object[]} */
+  outbox = [];
+  /** @type {(() => unknown)[]} */
+  hooks = [];
+  /** @type {string | undefined} */
+  warning;
+  /** @type {Reject | undefined} fails the message even if the handler catches it */
+  refusal;
+  /** @type {any} what a framework keeps about this message */
+  delivery;
+  isRunning = false;
+  #hasOutbox;
+
+  /**
+   * @param {any} line
+   * @param {boolean} hasOutbox
+   */
+  constructor(line, hasOutbox) {
+    const { message } = line;
+    this.#hasOutbox = hasOutbox;
+    this.key = line.key;
+    this.idempotencyKey = line.idempotency_key;
+    this.attempt = line.attempt;
+    this.traceparent = line.traceparent;
+    this.exchange = message.exchange ?? '';
+    this.routingKey = message.routing_key ?? '';
+    this.redelivered = message.redelivered ?? false;
+    this.properties = readProperties(message.properties ?? {});
+    this.headers = readValue(message.headers ?? {});
+    this.body = 'body_base64' in message ? Buffer.from(message.body_base64, 'base64') : Buffer.from(message.body ?? '');
+  }
+
+  text() {
+    return this.body.toString();
+  }
+
+  json() {
+    try {
+      return JSON.parse(this.text());
+    } catch {
+      throw new Reject('the body is not JSON'); // the parser's text quotes the body
+    }
+  }
+
+  /**
+   * @param {string} routingKey
+   * @param {unknown} body
+   * @param {import('../index.js').PublishOptions} options
+   */
+  publish(routingKey, body, options = {}) {
+    this.requireRunning('publish');
+    if (!this.#hasOutbox) throw this.refuse('publish needs "outbox: true" in the consumer');
+    const properties = writeProperties(options);
+    if (options.delayMs) properties.delay = `${Math.ceil(options.delayMs)} milliseconds`;
+    if (options.answer) properties.answer = true;
+    const head = { exchange: options.exchange, routing_key: routingKey, order_key: options.orderKey, properties };
+    if (body instanceof Uint8Array) {
+      this.outbox.push({ ...head, body_base64: Buffer.from(body).toString('base64') });
+    } else if (typeof body === 'string') {
+      this.outbox.push({ ...head, body });
+    } else {
+      properties.content_type ??= 'application/json';
+      this.outbox.push({ ...head, body: JSON.stringify(body) });
+    }
+  }
+
+  /** @param {() => unknown} hook */
+  afterCommit(hook) {
+    this.requireRunning('afterCommit');
+    this.hooks.push(hook);
+  }
+
+  /** @param {string} reason */
+  refuse(reason) {
+    return (this.refusal ??= new Reject(reason));
+  }
+
+  /** @param {string} call */
+  requireRunning(call) {
+    if (this.isRunning) return;
+    shared.warning = `${call} was called after its message was done, and has failed: await it in the handler`;
+    throw new Error(shared.warning);
+  }
+}
+
+module.exports = { Message, Reject, Retry, outcomeOf };

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: MIT
+// Runs the handler for each line of inboxd, and answers it.
+'use strict';
+const { AsyncLocalStorage } = require('node:async_hooks');
+const { Message, outcomeOf } = require('./message.js');
+const { describe, logTrace, readLines, refuseToStart, requireInboxd, shared, writeLine } = require('./process.js');
+const { finishStatements, watchStatements } = require('./statements.js');
+
+const context = (shared.context ??= new AsyncLocalStorage());
+
+function currentMessage() {
+  const message = context.getStore();
+  return message?.isRunning ? message : undefined;
+}
+
+/**
+ * @param {string} name
+ * @param {(query: string) => unknown} probe
+ * @param {string} remedy
+ */
+async function checkConnection(name, probe, remedy) {
+  requireInboxd();
+  let value;
+  try {
+    value = await probe(process.env.INBOXD_PROBE ?? '');
+  } catch (error) {
+    refuseToStart(`${name} cannot be checked (${describe(error)}): ${remedy}`);
+  }
+  if (Number.isNaN(Number(value))) refuseToStart('the option probe must return the only value of its query');
+  if (Number(value) !== 1) refuseToStart(`${name} does not lead through inboxd: ${remedy}`);
+}
+
+/** @param {any} error */
+function answerFailure(error) {
+  const outcome = outcomeOf(error);
+  logTrace(outcome === 'retry' ? error.cause : error);
+  if (outcome === undefined) return { outcome: 'retry', reason: describe(error) };
+  return { outcome, reason: error.message, delay_ms: error.delayMs >= 0 ? Math.ceil(error.delayMs) || 1 : undefined };
+}
+
+/**
+ * @param {Message} message
+ * @param {(message: Message) => unknown} work
+ * @param {boolean} hasResult
+ * @returns {Promise<string>} the answer
+ */
+async function run(message, work, hasResult) {
+  message.outbox = [];
+  message.warning = undefined;
+  message.isRunning = shared.isHandling = true;
+  try {
+    let result;
+    try {
+      result = await context.run(message, work, message);
+    } finally {
+      await finishStatements();
+      message.isRunning = shared.isHandling = false;
+    }
+    if (message.refusal) throw message.refusal;
+    const warning = message.warning ?? shared.warning;
+    if (warning === shared.warning) shared.warning = undefined;
+    return JSON.stringify({
+      outcome: 'done', result: hasResult ? result : undefined, publish: message.outbox, warning,
+      after_commit: message.hooks.length !== 0,
+    });
+  } catch (error) {
+    message.hooks = [];
+    return JSON.stringify(answerFailure(message.refusal ?? error));
+  }
+}
+
+/** @param {Message} message */
+async function runHooks(message) {
+  while (message.hooks.length !== 0) await message.hooks.shift()?.();
+}
+
+/**
+ * @param {(message: Message) => unknown} handler
+ * @param {() => unknown} [close]
+ * @returns {Promise<never>}
+ */
+async function serveMessages(handler, close) {
+  const consumer = requireInboxd();
+  if (shared.serves) refuseToStart('a process serves one consumer: call serve once');
+  shared.serves = true;
+  shared.lastWords = undefined;
+  watchStatements();
+  writeLine(JSON.stringify({ inboxd: 'ready' }));
+  let message;
+  for await (const line of readLines()) {
+    if (line.message) {
+      message = new Message(line, consumer.outbox);
+      writeLine(await run(message, handler, consumer.result));
+    } else if (message && line.inboxd === 'committed') {
+      writeLine(await run(message, runHooks, false));
+    }
+  }
+  await close?.();
+  process.exit(0);
+}
+
+module.exports = { checkConnection, context, currentMessage, serveMessages };

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: MIT
+// The transport for NestJS, and ids for its publishers; nestjs.d.ts describes them.
+'use strict';
+const { currentMessage } = require('./index.js');
+const { randomUUID } = require('node:crypto');
+const { InboxdServer, load } = require('./lib/server.js');
+
+/** @type {typeof import('./nestjs.js').messageIds} */
+function messageIds(idOf, serializer) {
+  const { RmqRecordSerializer } = load('@nestjs/microservices/serializers/rmq-record.serializer.js');
+  const records = new RmqRecordSerializer();
+  return {
+    serialize(packet) {
+      const serialized = (serializer ?? records).serialize(packet);
+      // The outbox derives a better id than a random one.
+      const messageId = serialized.options?.messageId ?? idOf?.(records.serialize(packet)) ??
+        (currentMessage() ? undefined : randomUUID());
+      return { ...serialized, options: { ...serialized.options, messageId: messageId?.toString() } };
+    },
+  };
+}
+
+module.exports = { InboxdServer, messageIds };
