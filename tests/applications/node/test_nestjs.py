@@ -77,6 +77,15 @@ class Handlers(Case):
         self.emit("stream", 1)
         stage.wait_for(lambda: "bypassed the outbox" in stage.log())
 
+    def test_a_statement_after_its_message_causes_a_warning(self):
+        stage = self.stage
+        stage.configure(consumer(LAUNCHER, MAIN, options="workers: 1\nunprotected: allow\n"))
+        self.emit("forgotten")
+        stage.start()
+        stage.wait_for(lambda: "has read" in stage.log())
+        self.emit("stream")
+        stage.wait_for(lambda: "a statement ran after its message was done" in stage.log())
+
     def test_a_failed_event_is_rolled_back_and_parked_with_its_reason(self):
         stage = self.stage
         stage.configure(consumer(LAUNCHER, MAIN, options="workers: 1\nretry: {delays: [10m]}\n"))

@@ -33,6 +33,6 @@ before(load('@nestjs/core').NestApplication.prototype, 'listen', () => refuseToS
 before(load('@nestjs/core/errors/exception-handler.js').ExceptionHandler.prototype, 'handle', (_, error) => {
   if (!shared.serves) shared.lastWords = describe(error);
 });
-process.on('beforeExit', () => refuseToStart(NO_RMQ));
+process.on('beforeExit', () => shared.serves || refuseToStart(NO_RMQ));
 
 require('node:module').runMain();

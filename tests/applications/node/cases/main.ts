@@ -120,6 +120,9 @@ class Events {
   @EventPattern('late')
   late() { setTimeout(() => this.next.emit('late', 3), 100); }
 
+  @EventPattern('forgotten')
+  forgotten() { setTimeout(() => this.orders.db.query('SELECT 1').then(() => console.log('has read')), 100); }
+
   @EventPattern('pool')
   pool() {
     return Promise.all([1, 2, 3].map(n => this.orders.db.transaction(
