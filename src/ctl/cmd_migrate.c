@@ -7,6 +7,7 @@
 #include "base/fd.h"
 #include "base/json.h"
 #include "db/migrate.h"
+#include "db/rights.h"
 #include "db/schema.h"
 
 enum { MOST_GRANTS = 16 };
@@ -47,12 +48,42 @@ static _Noreturn void fail(const struct ctl *ctl, const struct err *err)
 		err_words(err));
 }
 
+/* Names the statements that help, if a right or a role is missing. */
+static _Noreturn void fail_order(
+	struct ctl *ctl, const struct migrate_order *order, const struct err *err)
+{
+	static const char undefined_object[] = "42704";
+	AUTO(buf) struct buf missing = {0}, text = {0};
+	struct err ignored;
+	if (db_error_cause(err->sqlstate) != DB_CAUSE_NO_PRIVILEGE &&
+		strcmp(err->sqlstate, undefined_object) != 0)
+		fail(ctl, err);
+	db_conn_close(ctl->db);
+	ctl->db = NULL;
+	if (rights_find_missing(ctl_db(ctl), order->schema, order->grants, order->n_grants,
+		    ((struct migrate *)ctl)->print, &missing, &ignored) != RC_OK ||
+		missing.size == 0)
+		fail(ctl, err);
+	buf_add_str(&text, "inboxctl migrate: ");
+	table_add_visible(&text, bytes_str(err_words(err)));
+	buf_add_str(&text,
+		"\nNothing was changed. Log in by --conninfo as a role that has the rights, or let "
+		"an\n"
+		"administrator run this in the same database, and try again:\n");
+	for (char *rest = UNCONST(buf_str(&missing)); rest != NULL && *rest != '\0';) {
+		buf_add_str(&text, "\n    ");
+		table_add_visible(&text, bytes_str(strsep(&rest, "\n")));
+	}
+	(void)fprintf(stderr, "%s\n", buf_str(&text));
+	ctl_exit(ctl, ctl_exit_code(err));
+}
+
 static void print(struct ctl *ctl, const struct migrate_order *order)
 {
 	AUTO(buf) struct buf out = {0};
 	struct err err;
 	if (migrate_print(ctl->db, order, &out, &err) != RC_OK)
-		fail(ctl, &err);
+		fail_order(ctl, order, &err);
 	ctl_write(buf_bytes(&out));
 }
 
@@ -62,7 +93,7 @@ static void apply(struct ctl *ctl, const struct migrate_order *order)
 	struct err err;
 	size_t applied = 0;
 	if (migrate_run(ctl->db, order, &applied, &err) != RC_OK)
-		fail(ctl, &err);
+		fail_order(ctl, order, &err);
 	if (applied == migrations_newest() && order->n_grants == 0)
 		(void)fprintf(stderr,
 			"if other roles than its owner use the schema, give them their rights by "

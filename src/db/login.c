@@ -4,8 +4,10 @@
 
 #include "base/fd.h"
 #include "config/service.h"
+#include "db/migrations.h"
 
 #include <stdio.h>
+#include <string.h>
 
 /* libpq refuses port 0 before it looks for a server. */
 char *db_given_options(const char *conninfo)
@@ -45,6 +47,25 @@ static PGconn *connect_for_code(const char *const *names, const char *const *val
 	return pg;
 }
 
+/* Only a server that speaks English tells which right it is. */
+static void advise_grant(const PGconn *pg, const char *said, struct err *err)
+{
+	AUTO(buf) struct buf advice = {0};
+	const bool lacks_connect = strstr(said, "permission denied for database") != NULL ||
+		strstr(said, "CONNECT privilege") != NULL;
+	if (!lacks_connect && strstr(said, "is not permitted to log in") == NULL)
+		return;
+	buf_add_str(&advice, "an administrator can permit it: ");
+	if (lacks_connect) {
+		buf_add_str(&advice, "GRANT CONNECT ON DATABASE ");
+		sql_add_identifier(&advice, PQdb(pg));
+	}
+	buf_add_str(&advice, lacks_connect ? " TO " : "ALTER ROLE ");
+	sql_add_identifier(&advice, PQuser(pg));
+	buf_add_str(&advice, lacks_connect ? ";" : " LOGIN;");
+	(void)err_set(err, err->rc, "%s; %s", err->text, buf_str(&advice));
+}
+
 static enum rc login_failed(
 	const struct config_database *database, const PGconn *pg, bool is_check, struct err *err)
 {
@@ -55,6 +76,7 @@ static enum rc login_failed(
 	enum rc rc = db_fail_with_text(err, is_final ? RC_FATAL : RC_UNAVAILABLE, said);
 	if (failure.is_wrong_password)
 		service_advise(database->password_file, err);
+	advise_grant(pg, said, err);
 	if (failure.pooler_refuses_options)
 		return err_ctx(err,
 			"the pooler needs `ignore_startup_parameters = options`; in transaction "
