@@ -3,8 +3,10 @@
 #include "base/fd.h"
 #include "base/version.h"
 #include "check/check.h"
+#include "check/programs.h"
 #include "check/schema.h"
 #include "config/config.h"
+#include "supervisor/probe.h"
 #include "supervisor/roles.h"
 #include "supervisor/supervisor.h"
 
@@ -84,6 +86,21 @@ static int run_role(const struct options *o)
 			code = role->run(&start);
 	}
 	stats_unmap(stats);
+	config_free(config);
+	return code;
+}
+
+static int run_probe(const struct options *o)
+{
+	struct config *config = inherited_config();
+	if (config == NULL)
+		return EX_CONFIG;
+	log_init(config->log_level, config->log_format);
+	log_set_role(PROBE_ROLE, o->unit);
+	(void)fcntl(ROLE_HANDLER_FD, F_SETFD, FD_CLOEXEC);
+	const struct config_consumer *consumer = config_find_consumer(config, o->unit);
+	struct handler_copies copies = role_handlers(consumer, o->handler);
+	const int code = check_programs(consumer, &copies, ROLE_CHANNEL_FD);
 	config_free(config);
 	return code;
 }
@@ -190,7 +207,7 @@ int main(int argc, char **argv)
 	if (o.role != NULL) {
 		for (int i = 1; i < argc; i++)
 			memset(argv[i], 0, strlen(argv[i]));
-		return run_role(&o);
+		return strcmp(o.role, PROBE_ROLE) == 0 ? run_probe(&o) : run_role(&o);
 	}
 	if (o.check && o.starting)
 		return check_for_start(o.config);

@@ -395,6 +395,7 @@ static void read_worker(struct consumer *c, struct worker_process *p, uint64_t n
 		case FROM_READY:
 			p->batching = (enum batching)reader_u8(&r);
 			p->is_ready = true;
+			p->ready_life = p->life;
 			log_event(L_DEBUG, "worker_ready", LU("worker", p->index + 1));
 			schedule_retry_in(&c->schedule, note_summary(c, &r), now_ms);
 			break;
@@ -490,6 +491,27 @@ static void begin_drain(struct consumer *c, uint64_t timeout_ms, uint64_t now_ms
 		LU("running", c->window.n_running), LU("timeout_ms", timeout_ms));
 }
 
+/* Only a worker that is ready is ended.  Another one may still have to tell the database that an
+ * attempt did not count. */
+static void replace_worker(struct consumer *c, const struct control *m)
+{
+	struct worker_process *p = &c->workers.all[m->index];
+	struct control_answer answer = {.index = m->index, .life = m->life};
+	p->must_leave = p->is_alive && p->life == m->life;
+	if (p->ready_life > m->life)
+		answer.progress = CONTROL_REPLACED;
+	else if (p->down_life > m->life)
+		answer.progress = CONTROL_FAILED;
+	else if (p->task != TASK_NONE)
+		answer.progress = CONTROL_BUSY;
+	else if (c->connection.origin_number == 0 && c->connection.error[0] != '\0')
+		answer.progress = CONTROL_NO_BROKER;
+	(void)snprintf(answer.trouble, sizeof answer.trouble, "%.*s",
+		(int)sizeof answer.trouble - 1,
+		answer.progress == CONTROL_NO_BROKER ? c->connection.error : p->trouble);
+	(void)control_send_answer(c->control_fd, &answer);
+}
+
 /* False: the supervisor is gone. */
 static bool read_supervisor(struct consumer *c, uint64_t now_ms)
 {
@@ -510,6 +532,9 @@ static bool read_supervisor(struct consumer *c, uint64_t now_ms)
 			break;
 		case CONTROL_DRAIN:
 			begin_drain(c, m.timeout_ms, now_ms);
+			break;
+		case CONTROL_REPLACE:
+			replace_worker(c, &m);
 			break;
 		}
 	}
@@ -585,7 +610,9 @@ static uint64_t give_work(struct consumer *c, uint64_t now_ms)
 	for (uint32_t i = 0; i < c->workers.n; i++) {
 		struct worker_process *p = &c->workers.all[i];
 		workers_send_origin(p, c->connection.origin_number, &c->connection.origin);
-		if (workers_is_free(p))
+		if (workers_is_free(p) && p->must_leave)
+			workers_dismiss(p);
+		else if (workers_is_free(p))
 			give_task(c, p);
 	}
 	if (workers_count(&c->workers).free == 0)

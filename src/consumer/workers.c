@@ -34,7 +34,7 @@ void workers_disconnect(struct worker_process *p)
 	workers_end_task(p);
 	watch_end(&p->watch);
 	channel_done(&p->channel);
-	p->is_alive = p->is_ready = false;
+	p->is_alive = p->is_ready = p->must_leave = false;
 	p->origin_number = 0;
 }
 
@@ -66,6 +66,13 @@ void workers_connect(struct workers *w, uint32_t index, uint32_t life, int take_
 struct worker_process *workers_find(struct workers *w, uint32_t index, uint32_t life)
 {
 	return index < w->n && w->all[index].life == life ? &w->all[index] : NULL;
+}
+
+/* The worker sees end of file, closes its handlers and exits. */
+void workers_dismiss(struct worker_process *p)
+{
+	(void)shutdown(p->channel.fd, SHUT_WR);
+	p->is_ready = false;
 }
 
 bool workers_is_free(const struct worker_process *p)
@@ -164,6 +171,7 @@ void workers_note_trouble(
 		log_event(rc == RC_FATAL ? L_ERROR : L_WARNING, "worker_down",
 			LU("worker", p->index + 1), LS("error", text), LS("next", "trying again"));
 	(void)snprintf(p->trouble, sizeof p->trouble, "%s", text);
+	p->down_life = p->life;
 	p->is_ready = false;
 }
 

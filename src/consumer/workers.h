@@ -35,6 +35,9 @@ struct worker_process {
 	bool is_alive;          /* its channel is open */
 	bool is_ready;          /* it is connected to the database and takes work */
 	uint32_t origin_number; /* of the origin that it was sent last; 0: none */
+	uint32_t ready_life;    /* the last life in which it became ready, */
+	uint32_t down_life;     /* and in which it said why it is not */
+	bool must_leave;        /* for a restart: it gets no further task */
 	enum batching batching;
 	struct channel channel;
 	size_t frame; /* position of a TO_BATCH frame that is being written */
@@ -70,6 +73,9 @@ void workers_connect(
 void workers_disconnect(struct worker_process *p);
 /* NULL: no such worker, or it has been started anew since. */
 struct worker_process *workers_find(struct workers *w, uint32_t index, uint32_t life);
+
+/* Ends a worker that is free.  The supervisor starts another one. */
+void workers_dismiss(struct worker_process *p);
 
 /* Ready, and without a task. */
 bool workers_is_free(const struct worker_process *p);

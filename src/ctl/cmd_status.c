@@ -99,6 +99,13 @@ static const struct stats *need_counters(struct ctl *ctl)
 	return s;
 }
 
+const char *ctl_find_daemon(struct ctl *ctl, const char *given)
+{
+	struct status st = {.ctl = *ctl, .directory = given};
+	(void)need_counters(&st.ctl);
+	return st.directory;
+}
+
 static int run_metrics(struct ctl *ctl)
 {
 	AUTO(buf) struct buf out = {0};

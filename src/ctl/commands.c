@@ -10,7 +10,7 @@
 
 #include "base/utf8.h"
 
-enum { MOST_NAMES = 16 };
+enum { MOST_NAMES = 32 };
 
 static const struct ctl_option program_options[] = {
 	{'V', "version", NULL, "print the version", offsetof(struct ctl, version)},
@@ -29,7 +29,7 @@ static const struct ctl_command program = {.name = "",
 
 const struct ctl_command *const ctl_commands[] = {&program, &ctl_migrate, &ctl_status, &ctl_doctor,
 	&ctl_metrics, &ctl_pause, &ctl_resume, &ctl_consumers, &ctl_parked, &ctl_message,
-	&ctl_actions, &ctl_publish, &ctl_try, &ctl_once, &ctl_complete, NULL};
+	&ctl_actions, &ctl_publish, &ctl_try, &ctl_once, &ctl_complete, &ctl_restart, NULL};
 
 static const struct ctl_command *find_command(const struct ctl *ctl, const char *name)
 {

@@ -84,7 +84,7 @@ struct ctl_command {
 
 extern const struct ctl_command ctl_migrate, ctl_publish, ctl_try, ctl_once, ctl_status,
 	ctl_metrics, ctl_pause, ctl_resume, ctl_consumers, ctl_parked, ctl_message, ctl_actions,
-	ctl_doctor, ctl_complete;
+	ctl_doctor, ctl_complete, ctl_restart;
 
 /* ---- commands.c ----------------------------------------------------------------------------- */
 
@@ -93,6 +93,12 @@ extern const struct ctl_command *const ctl_commands[];
 
 /* Finds the command, takes its options and runs it. */
 _Noreturn void ctl_main(int argc, char **argv);
+
+/* ---- cmd_status.c --------------------------------------------------------------------------- */
+
+/* The runtime directory of the inboxd that runs with the configuration, or in `given` if that is
+ * not NULL. */
+const char *ctl_find_daemon(struct ctl *ctl, const char *given);
 
 /* ---- args.c --------------------------------------------------------------------------------- */
 

@@ -51,3 +51,15 @@ int control_receive(int socket, struct control *ret, int *ret_fd)
 		memcpy(ret_fd, CMSG_DATA(h), sizeof *ret_fd);
 	return 1;
 }
+
+bool control_send_answer(int socket, const struct control_answer *a)
+{
+	return send(socket, a, sizeof *a, MSG_NOSIGNAL | MSG_DONTWAIT) == (ssize_t)sizeof *a;
+}
+
+bool control_receive_answer(int socket, struct control_answer *ret)
+{
+	const bool has_one = recv(socket, ret, sizeof *ret, MSG_DONTWAIT) == (ssize_t)sizeof *ret;
+	ret->trouble[sizeof ret->trouble - 1] = '\0';
+	return has_one;
+}

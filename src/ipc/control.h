@@ -14,6 +14,7 @@ enum control_kind {
 	CONTROL_WORKER = 1, /* a worker was started; its channel comes with it */
 	CONTROL_GONE,       /* that worker is reaped */
 	CONTROL_DRAIN,      /* stop taking, finish what runs, give the rest back, exit */
+	CONTROL_REPLACE,    /* end that worker when it is free; answered by struct control_answer */
 };
 
 struct control {
@@ -28,6 +29,25 @@ struct control {
 	uint8_t handler_ran; /* a handler had been started for what it had not answered for */
 	uint64_t timeout_ms; /* CONTROL_DRAIN */
 };
+
+/* How far the replacement of a worker is.  The supervisor repeats CONTROL_REPLACE to learn that. */
+enum control_progress {
+	CONTROL_WAITING,   /* for a worker to get ready, or to end */
+	CONTROL_BUSY,      /* the old one has a task */
+	CONTROL_REPLACED,  /* a later one has become ready */
+	CONTROL_FAILED,    /* a later one has said why it cannot work */
+	CONTROL_NO_BROKER, /* no worker gets ready before the broker was reached once */
+};
+
+struct control_answer {
+	uint32_t index, life; /* of the question */
+	uint32_t progress;
+	char trouble[512];
+};
+
+/* Neither waits.  False: nothing was sent, or there is no answer. */
+bool control_send_answer(int socket, const struct control_answer *a);
+bool control_receive_answer(int socket, struct control_answer *ret);
 
 /* fd < 0: none goes with it.  The peer gets a copy. */
 enum rc control_send(int socket, const struct control *c, int fd, struct err *err) MUST_CHECK;

@@ -32,18 +32,24 @@ static struct spans spans_of(const struct role_start *s)
 	return spans;
 }
 
-static int run_worker(const struct role_start *s)
+struct handler_copies role_handlers(const struct config_consumer *consumer, const char *first)
 {
 	struct handler_copies copies = {0};
-	for (size_t i = 0; i < s->consumer->n_routes; i++) {
-		const struct config_consumer *route = s->consumer->routes[i];
+	for (size_t i = 0; i < consumer->n_routes; i++) {
+		const struct config_consumer *route = consumer->routes[i];
 		struct handler_copy copy = {.fd = role_handler_fd(copies.n)};
 		if (!route->as_route.owns_file)
 			continue;
 		(void)snprintf(copy.file.path, sizeof copy.file.path, "%s",
-			copies.n == 0 ? s->handler : route->handler);
+			copies.n == 0 ? first : route->handler);
 		handler_copies_add(&copies, &copy);
 	}
+	return copies;
+}
+
+static int run_worker(const struct role_start *s)
+{
+	struct handler_copies copies = role_handlers(s->consumer, s->handler);
 	return worker_main(s->consumer, &copies, ROLE_CHANNEL_FD, ROLE_WAKE_FD, spans_of(s),
 		s->stats, s->slot);
 }

@@ -5,6 +5,7 @@
 
 #include "stats/stats.h"
 #include "config/route.h"
+#include "host/handlers.h"
 
 /* Descriptors that a process is started with. */
 enum role_fd {
@@ -45,6 +46,9 @@ struct role {
 			      limit for connecting */
 	uint32_t again_ms; /* it is not started again sooner */
 };
+
+/* The handlers that a worker was started with.  first: the path of the first one. */
+struct handler_copies role_handlers(const struct config_consumer *consumer, const char *first);
 
 /* Returns NULL if there is no such role. */
 const struct role *role_find(const char *name);

@@ -8,6 +8,7 @@
 #include "base/version.h"
 #include "ipc/channel.h"
 #include "supervisor/plan.h"
+#include "supervisor/restart.h"
 #include "supervisor/unit.h"
 #include "tracer/tracer.h"
 
@@ -31,11 +32,20 @@ enum {
 	READY_EVERY_MS = 50,
 };
 
+/* A configuration that is not in force yet. */
+struct change {
+	struct config *config; /* owned; NULL: there is no change */
+	struct unit *units;    /* all that it asks for; none is started */
+};
+
 struct supervisor {
 	const char *config_path;
 	struct unit_host host; /* what the units share */
 	struct stats_slot *slot;
 	struct unit *units;
+	struct change change;
+	struct probe *probes;
+	struct restarts restarts;
 	uint32_t stop_timeout_ms;
 	uint64_t stopping_since_ms; /* 0: not stopping */
 	uint64_t ready_until_ms;    /* 0: READY=1 was sent */
@@ -190,7 +200,8 @@ static struct process *find_process(const struct supervisor *s, pid_t pid)
 
 static bool is_ours(void *arg, pid_t pid)
 {
-	return find_process(arg, pid) != NULL;
+	const struct supervisor *s = arg;
+	return find_process(s, pid) != NULL || probe_find(s->probes, pid) != NULL;
 }
 
 /* Reaps all children that have ended. */
@@ -200,11 +211,14 @@ static void reap(const struct supervisor *s)
 	struct rusage usage;
 	while (waitid(P_ALL, 0, &si, WEXITED | WNOHANG | WNOWAIT) == 0 && si.si_pid != 0) {
 		struct process *p = find_process(s, si.si_pid);
+		struct probe *probe = probe_find(s->probes, si.si_pid);
 		/* Processes that a handler has left behind must not keep its session alive.  The
 		 * pid is not used again before the process is reaped. */
 		(void)kill(-si.si_pid, SIGKILL);
 		if (wait4(si.si_pid, NULL, 0, &usage) == si.si_pid && p != NULL)
 			unit_process_ended(p, &si, (uint64_t)usage.ru_maxrss * 1024);
+		if (probe != NULL)
+			probe_process_ended(probe, &si);
 		si.si_pid = 0;
 	}
 }
@@ -244,33 +258,13 @@ static uint64_t step_units(struct supervisor *s, uint64_t now_ms)
 	return next;
 }
 
-/* Returns when to call it again. */
-static uint64_t step(struct supervisor *s)
-{
-	uint64_t now = clock_ms();
-	if (is_stopping(s))
-		drain_units(s, now);
-	reap(s);
-	uint64_t next = step_units(s, now);
-	(void)proc_kill_children(is_ours, s);
-	notify_ready(s, now);
-	notify_status(s, now);
-	if (s->ready_until_ms == 0 && sd_watchdog_enabled(0, NULL) > 0)
-		(void)sd_notify(0, "WATCHDOG=1");
-	stats_add(s->slot, STATS_progress, 1);
-	if (s->status_at_ms < next)
-		next = s->status_at_ms;
-	if (s->ready_until_ms != 0 && now + READY_EVERY_MS < next)
-		next = now + READY_EVERY_MS;
-	return next;
-}
-
 /* ---- stop ------------------------------------------------------------------------------------ */
 
 static void stop(struct supervisor *s, const char *signal_name)
 {
 	s->stopping_since_ms = clock_ms();
 	(void)sd_notify(0, "STOPPING=1");
+	restarts_close(&s->restarts);
 	log_event(L_INFO, "stopping", LS("signal", signal_name),
 		LU("timeout_ms", s->stop_timeout_ms));
 }
@@ -307,18 +301,33 @@ static bool add_unit(
 	return u != NULL;
 }
 
-/* Keeps the units that are the same in the new configuration, and replaces the others; at the start
- * there are none.  If a new unit cannot be made, nothing changes.  event: for the log. */
-static bool apply(struct supervisor *s, const struct config *config, const char *event)
+static void drop_change(struct supervisor *s)
 {
-	struct unit *wanted = NULL, *u, *next;
-	unsigned changed = 0, removed = 0;
-	if (!plan_each_unit(config, add_unit, &(struct making){&s->host, config, &wanted})) {
-		DL_FOREACH_SAFE (wanted, u, next) {
-			unit_free(u);
-		}
-		return false;
+	struct unit *u, *next;
+	DL_FOREACH_SAFE (s->change.units, u, next) {
+		probe_end(&s->probes, u->probe);
+		unit_free(u);
 	}
+	config_free(s->change.config);
+	s->change = (struct change){0};
+}
+
+/* Makes the units of s->change.config.  False: one of them cannot be made. */
+static bool make_units(struct supervisor *s)
+{
+	const struct config *config = s->change.config;
+	return plan_each_unit(
+		config, add_unit, &(struct making){&s->host, config, &s->change.units});
+}
+
+/* Keeps the units that are the same in the new configuration, and replaces the others; at the start
+ * there are none.  event: for the log. */
+static void apply(struct supervisor *s, const char *event)
+{
+	const struct config *config = s->change.config;
+	struct unit *wanted = s->change.units, *u;
+	unsigned changed = 0, removed = 0;
+	s->change.units = NULL;
 	DL_FOREACH (s->units, u) {
 		struct unit *new = find_unit(wanted, u);
 		if (u->state == UNIT_RUNNING && new != NULL && unit_equals(u, new)) {
@@ -338,23 +347,91 @@ static bool apply(struct supervisor *s, const struct config *config, const char 
 	log_event(L_INFO, event, LS("version", INBOXD_VERSION), LS("file", config->path),
 		LU("changed", changed), LU("removed", removed),
 		LU("consumers", config->n_consumers));
-	return true;
 }
 
-static void reload(struct supervisor *s)
+static void end_reload(struct supervisor *s, bool is_good)
 {
-	(void)sd_notifyf(0, "RELOADING=1\nMONOTONIC_USEC=%" PRIu64, clock_us());
-	struct config *config = NULL;
-	if ((load(s->config_path, &config) != EX_OK || !apply(s, config, "reloaded")) &&
-		!is_stop_pending())
+	if (is_good)
+		apply(s, "reloaded");
+	else if (!is_stop_pending())
 		log_event(L_ERROR, "reload_refused", LS("file", s->config_path),
 			LS("next", "the old configuration stays in force"));
-	config_free(config);
+	drop_change(s);
 	if (s->ready_until_ms == 0)
 		(void)sd_notify(0, "READY=1");
 }
 
+/* Programs may take long to start, so the loop goes on while probes try those of new and changed
+ * consumers.  A further reload takes the place of this one. */
+static void begin_reload(struct supervisor *s)
+{
+	struct unit *u;
+	(void)sd_notifyf(0, "RELOADING=1\nMONOTONIC_USEC=%" PRIu64, clock_us());
+	drop_change(s);
+	if (load(s->config_path, &s->change.config) != EX_OK || !make_units(s)) {
+		end_reload(s, false);
+		return;
+	}
+	DL_FOREACH (s->change.units, u) {
+		const struct unit *old = unit_find_consumer(s->units, u->name);
+		if (u->has_programs && (old == NULL || !unit_equals(old, u)))
+			u->probe = probe_begin(&s->probes, u);
+	}
+}
+
+/* Ends the reload when a probe has failed, or when all have ended. */
+static void finish_reload(struct supervisor *s, uint64_t now_ms)
+{
+	bool has_failed = false, is_running = false;
+	struct unit *u;
+	if (is_stopping(s))
+		drop_change(s);
+	DL_FOREACH (s->change.units, u) {
+		if (u->probe == NULL)
+			continue;
+		const enum probe_result result = probe_look(u->probe, now_ms);
+		is_running = is_running || result == PROBE_RUNNING;
+		has_failed = has_failed || result == PROBE_FAILS;
+		if (result == PROBE_RUNNING)
+			continue;
+		if (result == PROBE_FAILS)
+			log_event(L_ERROR, "program_failed", LS("consumer", u->name),
+				LS("error", u->probe->reason));
+		if (result == PROBE_UNKNOWN)
+			log_event(L_WARNING, "program_not_checked", LS("consumer", u->name),
+				LS("error", u->probe->reason), LS("next", "the reload goes on"));
+		probe_end(&s->probes, u->probe);
+		u->probe = NULL;
+	}
+	if (s->change.config != NULL && (has_failed || !is_running))
+		end_reload(s, !has_failed);
+}
+
 /* ---- the loop -------------------------------------------------------------------------------- */
+
+/* Returns when to call it again. */
+static uint64_t step(struct supervisor *s)
+{
+	uint64_t now = clock_ms();
+	if (is_stopping(s))
+		drain_units(s, now);
+	reap(s);
+	finish_reload(s, now);
+	const uint64_t restarts_at = restarts_step(&s->restarts, s->units, now);
+	uint64_t next = step_units(s, now);
+	next = restarts_at < next ? restarts_at : next;
+	(void)proc_kill_children(is_ours, s);
+	notify_ready(s, now);
+	notify_status(s, now);
+	if (s->ready_until_ms == 0 && sd_watchdog_enabled(0, NULL) > 0)
+		(void)sd_notify(0, "WATCHDOG=1");
+	stats_add(s->slot, STATS_progress, 1);
+	if (s->status_at_ms < next)
+		next = s->status_at_ms;
+	if (s->ready_until_ms != 0 && now + READY_EVERY_MS < next)
+		next = now + READY_EVERY_MS;
+	return next;
+}
 
 /* Blocks the signals that run() waits for. */
 static sigset_t block_signals(void)
@@ -382,7 +459,7 @@ static void run(struct supervisor *s, const sigset_t *signals)
 			&(struct timespec){.tv_sec = (time_t)(wait_ms / 1000),
 				.tv_nsec = (long)(wait_ms % 1000) * 1000000});
 		if (signal == SIGHUP && !is_stopping(s))
-			reload(s);
+			begin_reload(s);
 		else if ((signal == SIGTERM || signal == SIGINT) && is_stopping(s))
 			force_stop(s);
 		else if (signal == SIGTERM || signal == SIGINT)
@@ -403,6 +480,8 @@ static bool set_up_stats(struct supervisor *s, const struct config *config)
 			log_event(L_ERROR, "start_failed", LS("error", err.text));
 			return false;
 		}
+	} else {
+		restarts_open(&s->restarts, config->runtime_directory); /* the directory is ours */
 	}
 	(void)snprintf(s->host.stats->config, sizeof s->host.stats->config, "%s", config->path);
 	s->slot = stats_slot_take(s->host.stats, STATS_SUPERVISOR, "", 0);
@@ -432,6 +511,7 @@ static bool set_up_channels(struct unit_host *host)
 int supervisor_main(const char *config_path)
 {
 	struct supervisor s = {.config_path = config_path, .host = {.stats_fd = -1}};
+	s.restarts = (struct restarts){.listener = -1, .probes = &s.probes};
 	/* First of all: a stop must end the service in order, however early it comes. */
 	const sigset_t signals = block_signals();
 	proc_adopt(); /* also what the checks leave behind */
@@ -445,11 +525,15 @@ int supervisor_main(const char *config_path)
 	log_init(config->log_level, config->log_format);
 	log_set_role("supervisor", NULL);
 	log_ignored(config);
-	bool is_started = set_up_channels(&s.host) && set_up_stats(&s, config) &&
-		apply(&s, config, "started");
-	config_free(config);
-	if (!is_started)
+	s.change.config = config;
+	bool is_started = set_up_channels(&s.host) && set_up_stats(&s, config) && make_units(&s);
+	if (is_started)
+		apply(&s, "started");
+	drop_change(&s);
+	if (!is_started) {
+		restarts_close(&s.restarts);
 		return EX_OSERR;
+	}
 	s.ready_until_ms = clock_ms() + READY_AT_LATEST_MS;
 	run(&s, &signals);
 	proc_end_children(NULL, NULL);

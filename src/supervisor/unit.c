@@ -7,6 +7,8 @@
 #include "base/fault.h"
 #include "base/fd.h"
 #include "base/proc.h"
+#include "config/scalar.h"
+#include "config/yaml.h"
 #include "ipc/channel.h"
 #include "ipc/control.h"
 
@@ -26,6 +28,7 @@ enum {
 	BUSY_END_MS = 1000,    /* the same for busy ones: nobody waits for their results */
 	DRAIN_GRACE_MS = 2000, /* over the stop's time limit: a consumer closes its connection */
 	UNDO_MS = 3000,        /* for taking back the attempts that a stop has cut off */
+	PROGRAM_MS = 10000,    /* over handler_timeout, for the start and the end of a program */
 	MESSAGE_COPIES = 5,    /* of one message in a worker, in all forms it has there */
 };
 
@@ -83,6 +86,21 @@ static enum rc take_workers_files(struct unit *u, const struct config *config,
 	return add_config(u, config, role_find("worker"), &u->config_fds[1], err);
 }
 
+static uint64_t count_programs(const struct config_consumer *consumer)
+{
+	uint64_t n = 0;
+	for (size_t i = 0; i < consumer->n_routes; i++) {
+		const struct config_consumer *route = consumer->routes[i];
+		const struct yaml_node *option = yaml_find(route->options, "long_running");
+		bool is_on = false;
+		if (route->as_route.owns_plugin && strcmp(route->handler, "exec") == 0 &&
+			option != NULL && option->kind == NODE_SCALAR &&
+			scalar_boolean(option->text, &is_on))
+			n += is_on;
+	}
+	return n;
+}
+
 static void init_process(struct unit *u, struct process *p, const struct config *config,
 	const struct role *role, char *take_name)
 {
@@ -123,6 +141,10 @@ struct unit *unit_new(const struct unit_host *host, const struct config *config,
 		return NULL;
 	}
 	if (consumer != NULL) {
+		const uint64_t n_programs = count_programs(consumer);
+		u->has_programs = n_programs != 0;
+		u->start_limit_ms = u->stuck_limit_ms +
+			n_programs * (consumer->handler_timeout_ms + (uint64_t)PROGRAM_MS);
 		u->n_workers = consumer->workers;
 		u->memory_limit = consumer->memory_max +
 			MESSAGE_COPIES * larger(consumer->batch_bytes, consumer->max_message_bytes);
@@ -175,6 +197,15 @@ bool unit_equals(const struct unit *a, const struct unit *b)
 {
 	return bytes_equal(buf_bytes(&a->config), buf_bytes(&b->config)) &&
 		handler_copies_equal(&a->handlers, &b->handlers);
+}
+
+struct unit *unit_find_consumer(struct unit *units, const char *name)
+{
+	struct unit *u = units;
+	while (u != NULL &&
+		(!unit_consumes(u) || u->state != UNIT_RUNNING || strcmp(u->name, name) != 0))
+		u = u->next;
+	return u;
 }
 
 /* ---- the end of a process ------------------------------------------------------------------- */
@@ -232,7 +263,7 @@ static void log_end(const struct process *p, const siginfo_t *si, uint64_t delay
 }
 
 /* A worker that wants to be started anew sets the counter `leaving` and exits with 0.  Returns
- * whether it did. */
+ * whether it did, or has ended for a restart. */
 static bool log_recycling(struct process *p, const siginfo_t *si)
 {
 	static const char *const reasons[] = {[LEAVING_MEMORY] = "memory",
@@ -240,12 +271,14 @@ static bool log_recycling(struct process *p, const siginfo_t *si)
 		[LEAVING_CHANGED] = "handler_changed_process"};
 	uint64_t why = stats_get(p->slot, STATS_leaving);
 	stats_set(p->slot, STATS_leaving, LEAVING_NOT);
-	if (why == LEAVING_NOT || why >= sizeof reasons / sizeof reasons[0] ||
-		!is_exit(si, EX_OK) || p->unit->state != UNIT_RUNNING)
+	const char *reason = why < sizeof reasons / sizeof reasons[0] ? reasons[why] : NULL;
+	if (p->is_replaced && stats_get(p->slot, STATS_in_batch) == 0)
+		reason = "restart";
+	if (reason == NULL || !is_exit(si, EX_OK) || p->unit->state != UNIT_RUNNING)
 		return false;
 	stats_add(p->slot, STATS_recycled, 1);
 	log_event(L_INFO, "worker_recycled", LS("consumer", p->unit->name),
-		LU("worker", p->spec.index + 1), LI("pid", p->pid), LS("reason", reasons[why]),
+		LU("worker", p->spec.index + 1), LI("pid", p->pid), LS("reason", reason),
 		LS("next", "starting again at once"));
 	return true;
 }
@@ -327,7 +360,7 @@ void unit_process_ended(struct process *p, const siginfo_t *si, uint64_t max_mem
 		worker_ended(p, si);
 	else
 		lead_ended(p->unit);
-	p->timed_out = p->over_memory = false;
+	p->timed_out = p->over_memory = p->is_replaced = false;
 }
 
 /* ---- starts --------------------------------------------------------------------------------- */

@@ -20,6 +20,7 @@ struct process {
 	bool timed_out;   /* killed by us: its handler took too long */
 	bool over_memory; /* it used more memory than it may; perhaps we killed it for that */
 	bool is_cut_off;  /* a stop killed it while it ran a message whose attempt was counted */
+	bool is_replaced; /* a restart has asked for its end */
 	uint64_t started_ms;
 	uint64_t start_at_ms;           /* not started again before this time */
 	uint64_t progress, progress_ms; /* the counter `progress`, and when it changed last */
@@ -51,6 +52,9 @@ struct unit {
 	struct buf routes;              /* their names, each with a NUL */
 	uint64_t memory_limit;       /* bytes that a worker may use while its handler runs */
 	uint64_t stuck_limit_ms;     /* a leader without progress for this time is killed */
+	uint64_t start_limit_ms;     /* a worker that can start at all is ready within this time */
+	bool has_programs;           /* long-running ones */
+	struct probe *probe;         /* borrowed; of a reload, before the unit is started */
 	int control_fd;              /* our end of the channel to the leader; -1: none */
 	enum unit_state state;
 	uint64_t drain_until_ms; /* then all processes are killed */
@@ -79,6 +83,9 @@ static inline bool unit_consumes(const struct unit *u)
 {
 	return u->n_workers != 0;
 }
+
+/* The consumer of that name that is not being stopped; NULL: the list has none. */
+struct unit *unit_find_consumer(struct unit *units, const char *name);
 
 /* Starts the processes that are due, and kills those that hang.  Returns when to call it again. */
 uint64_t unit_step(struct unit *u, uint64_t now_ms);

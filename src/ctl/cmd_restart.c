@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: MIT */
+/* inboxctl restart: asks the inboxd on this host to replace the workers of a consumer. */
+#include "ctl/ctl.h"
+
+#include "base/fd.h"
+#include "base/json.h"
+#include "ipc/request.h"
+
+#include <errno.h>
+#include <string.h>
+
+struct restart {
+	struct ctl ctl;
+	const char *directory;
+};
+
+static int connect_daemon(struct ctl *ctl)
+{
+	const char *directory = ctl_find_daemon(ctl, ((const struct restart *)ctl)->directory);
+	const int fd = request_connect(directory);
+	if (fd < 0 && (errno == EACCES || errno == EPERM))
+		ctl_fail(ctl, EX_NOPERM,
+			"%s/" REQUEST_SOCKET ": %s: run this as root, or as the user of inboxd",
+			directory, strerror(errno));
+	if (fd < 0)
+		ctl_fail(ctl, EX_UNAVAILABLE,
+			"%s/" REQUEST_SOCKET ": %s: inboxd is stopping, is older than this "
+			"program, or has logged control_failed",
+			directory, strerror(errno));
+	return fd;
+}
+
+/* Shows the steps, and returns only after success. */
+static void follow(const struct ctl *ctl, int fd)
+{
+	char reply[REQUEST_TEXT_MAX];
+	for (int code = REQUEST_GOES_ON; code != EX_OK;) {
+		if (request_receive(fd, reply) != 1)
+			ctl_fail(ctl, EX_UNAVAILABLE, "inboxd has ended");
+		const char *text = request_read_reply(reply, &code);
+		if (code == REQUEST_GOES_ON)
+			(void)fprintf(stderr, "%s\n", text);
+		else if (code != EX_OK)
+			ctl_fail(ctl, code, "%s", text);
+	}
+}
+
+static int run(struct ctl *ctl)
+{
+	AUTO(buf) struct buf name = {0};
+	AUTO(free) char *request = xasprintf(REQUEST_RESTART "%s", ctl->operands[0]);
+	AUTO(fd) int fd = connect_daemon(ctl);
+	if (!request_send(fd, request))
+		ctl_fail(ctl, EX_UNAVAILABLE, "inboxd has ended");
+	follow(ctl, fd);
+	json_add_string(&name, bytes_str(ctl->operands[0]));
+	(void)printf(ctl->json ? "{\"consumer\": %s, \"restarted\": true}\n"
+			       : "consumer %s is restarted\n",
+		buf_str(&name));
+	return EX_OK;
+}
+
+static const struct ctl_option options[] = {
+	{0, "runtime-directory", "DIR", "of the daemon; the configuration is not read then",
+		offsetof(struct restart, directory)},
+};
+
+const struct ctl_command ctl_restart = {.name = "restart",
+	.operands = "CONSUMER",
+	.summary = "Starts the programs of a consumer anew, one worker after the other",
+	.details = "\n"
+		   "Use it after a change of their code, on each host.  It first starts them on\n"
+		   "trial: if that fails, no worker is stopped, and the exit code is 1.  Running\n"
+		   "messages are finished.  It waits until all workers are ready again.",
+	.options = options,
+	.n_options = 1,
+	.size = sizeof(struct restart),
+	.verbs = {{NULL, 1, "one consumer", run, true}}};
