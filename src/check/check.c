@@ -244,8 +244,6 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 		rc = inbox_register(&inbox, &origin, &err);
 		if (rc == RC_OK)
 			rc = check_rival(f, &inbox, &origin, &err);
-		if (rc != RC_OK)
-			rc = rights_advise_daemon(db, &err);
 		db_conn_end_trial(db);
 	}
 	if (errors.size != 0)

@@ -4,6 +4,7 @@
 
 #include "base/fd.h"
 #include "config/route.h"
+#include "db/rights.h"
 #include "config/route_keys.h"
 #include "inbox/sql.h"
 
@@ -65,8 +66,10 @@ enum rc inbox_register(struct inbox *x, const struct inbox_origin *origin, struc
 	AUTO(result) struct db_result *res = NULL;
 
 	inbox_send(x, END_SAFE, register_sql, 12, args, &res);
-	if (inbox_wait(x, NULL, err) != RC_OK)
+	if (inbox_wait(x, NULL, err) != RC_OK) {
+		(void)rights_advise_daemon(x->db, err);
 		return err_ctx(err, "registering consumer \"%s\"", c->name);
+	}
 	const char *refused = db_result_text(res, 0, 1);
 	AUTO(buf) struct buf of_routes = {0};
 	if (refused == NULL && (config_has_routes(c) || db_result_int(res, 0, 3) != 0) &&

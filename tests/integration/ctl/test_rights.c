@@ -139,6 +139,10 @@ START_TEST(a_check_names_the_remedy_for_a_role_that_may_only_read)
 	ck_assert_int_ne(run_inboxd(&w, "reader", ARGS("--check", "--connect")), 0);
 	HAS_SAID("--grant-run ROLE");
 	HAS_SAID("the role is Rights owner");
+	struct daemon d;
+	daemon_start(&w, "reader", &d);
+	WAIT_FOR(log_lines(&d, "the role is Rights owner") != 0, 30);
+	ck_assert_int_eq(daemon_stop(&d), 0);
 	inboxctl_ok(&w, ARGS("migrate", "--grant-run", "Rights owner"));
 	ck_assert_msg(run_inboxd(&w, "reader", ARGS("--check", "--connect")) == 0, "%.2000s", said);
 	remove_all();
