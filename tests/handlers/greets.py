@@ -22,7 +22,7 @@ if start == "dies":
 print("has started", os.environ["INBOXD_CONSUMER"], file=sys.stderr, flush=True)
 print(json.dumps({"inboxd": "ready"}), flush=True)
 
-answers, key = [], None
+answers, key, goes_on = [], None, True
 for line in sys.stdin:
     order = json.loads(line)
     if "message" in order:
@@ -34,3 +34,6 @@ for line in sys.stdin:
     cursor.execute("INSERT INTO effect (key) VALUES (%s)", (key,))
     exec(answer.pop("do", ""))
     print("ok", json.dumps(answer), sep="\n", flush=True)
+    if not goes_on:
+        time.sleep(0.05)
+        break

@@ -53,6 +53,8 @@ struct exec {
 	bool relies_on_commit; /* it has answered or committed in the transaction of the loan */
 	bool must_restart;     /* before the next message, and in the same session */
 	bool has_greeted, is_ready;
+	bool has_retired; /* it has ended by itself, and that is no fault */
+	uint64_t started_ms;
 	bool awaits_commit; /* it takes no message before the word of its commit */
 	bool is_resumed;    /* it has got that word */
 	/* So many messages are sent in a slower way that shows answers to an earlier message. */

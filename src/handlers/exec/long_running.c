@@ -49,7 +49,8 @@ static bool start(struct exec *x, char ret_reason[EXPLAIN_MAX])
 {
 	x->careful = x->careful != UINT32_MAX ? FIRST_CAREFUL : x->careful;
 	x->must_restart = x->relies_on_commit = x->awaits_commit = false;
-	x->has_greeted = x->is_ready = false;
+	x->has_greeted = x->is_ready = x->has_retired = false;
+	x->started_ms = clock_ms();
 	if (!exec_start(x, "command", ret_reason))
 		return false;
 	sockets_watch(&x->sockets, x->program.end_fd);
@@ -120,8 +121,10 @@ int32_t long_running_open(struct exec *x)
 static bool restart(struct exec *x, char ret_reason[EXPLAIN_MAX])
 {
 	x->host->log(x->call, INBOXD_LOG_INFO,
-		"the program is started anew, because a rollback has undone what it had committed, "
-		"or its message needs another isolation level");
+		x->has_retired
+			? "the program has ended well between messages, and is started anew"
+			: "the program is started anew, because a rollback has undone what it had "
+			  "committed, or its message needs another isolation level");
 	sockets_drop_connections(&x->sockets);
 	program_end_input(&x->program);
 	if (x->program.pid != 0)
@@ -130,6 +133,13 @@ static bool restart(struct exec *x, char ret_reason[EXPLAIN_MAX])
 	sockets_drop_connections(&x->sockets);
 	relay_forget_connections(x->sockets.relay);
 	return start(x, ret_reason);
+}
+
+/* Frameworks end a worker after so many messages or seconds.  One that ends at once has a fault. */
+static bool is_retirement(const struct exec *x, int status)
+{
+	return x->is_ready && status == 0 && !x->is_resumed &&
+		(x->careful != FIRST_CAREFUL || clock_ms() - x->started_ms >= START_MS);
 }
 
 /* ---- a message ------------------------------------------------------------------------------- */
@@ -239,9 +249,10 @@ static int32_t give_up(struct exec *x)
 	int status = exec_reap(x, reason);
 	int32_t ended = exec_end(x, false);
 	x->may_have_acted = has_read;
-	x->must_restart = was_stopped(x);
+	x->has_retired = !has_read && ended == INBOXD_DONE && is_retirement(x, status);
+	x->must_restart = x->has_retired || was_stopped(x);
 	if (x->must_restart)
-		return ended;
+		return x->has_retired ? INBOXD_RETRY : ended;
 	x->host->end_batch(x->call);
 	(void)epoll_ctl(x->sockets.all_fd, EPOLL_CTL_ADD, x->program.output_end,
 		&(struct epoll_event){.events = EPOLLOUT});
@@ -290,16 +301,25 @@ static bool must_restart(const struct exec *x)
 	return x->must_restart || x->awaits_commit;
 }
 
-int32_t long_running_handle(struct exec *x)
+static int32_t offer(struct exec *x)
 {
 	char reason[EXPLAIN_MAX];
 	if (must_restart(x) && !restart(x, reason))
 		return start_anew(x, reason);
 	exec_catch_up(x);
-	if (x->program.pid == 0 || x->has_ended)
+	if (x->program.pid == 0 || (x->has_ended && !x->is_ready))
 		return start_anew(x, "the program has ended");
 	begin_input(x);
 	return line_write(x->host, x->call, &x->program.input) ? converse(x) : INBOXD_REJECT;
+}
+
+int32_t long_running_handle(struct exec *x)
+{
+	int32_t result = offer(x);
+	if (x->has_retired)
+		result = offer(x);
+	return x->has_retired ? start_anew(x, "the program ends without reading a message")
+			      : result;
 }
 
 int32_t long_running_resume(struct exec *x)
@@ -327,7 +347,11 @@ int32_t long_running_idle(struct exec *x)
 	if (x->program.pid == 0)
 		return x->host->retry(x->call,
 			"the program ended during the last message, and is started anew", 0);
-	if (x->has_ended)
-		return x->host->retry(x->call, without_output(x, exec_reap(x, reason), reason), 0);
-	return serve_without_message(x);
+	if (!x->has_ended)
+		return serve_without_message(x);
+	const int status = exec_reap(x, reason);
+	x->has_retired = is_retirement(x, status);
+	if (!x->has_retired)
+		return x->host->retry(x->call, without_output(x, status, reason), 0);
+	return restart(x, reason) ? INBOXD_DONE : x->host->retry(x->call, reason, 0);
 }

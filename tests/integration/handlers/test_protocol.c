@@ -255,6 +255,24 @@ START_TEST(a_check_also_waits_for_a_program_that_does_not_greet)
 }
 END_TEST
 
+/* The first ends while the next message is on its way, and the last one while none is. */
+START_TEST(a_program_may_end_well_between_messages)
+{
+	static const char *const batches[] = {"", "    batch: {max: 10}\n"};
+	for (size_t k = 0; k < 2; k++) {
+		begin("well", batches[k]);
+		for (char id[] = "a"; id[0] <= 'd'; id[0]++)
+			put(id, "[{\"outcome\": \"done\", \"do\": \"goes_on = False\"}]");
+		daemon_start_main(&w, &d);
+		all_once(&w, 4);
+		WAIT_FOR(log_lines(&d, "has started") == 5, 30);
+		ck_assert_int_eq(log_lines(&d, "has ended well"), 4);
+		ck_assert_int_eq(log_lines(&d, "level=warning"), 0);
+		end();
+	}
+}
+END_TEST
+
 UNIT_SUITE_TIMEOUT(240, "integration/protocol",
 	what_it_publishes_is_sent_once_and_only_with_its_work,
 	a_wrong_answer_fails_its_message_with_a_reason,
@@ -262,5 +280,5 @@ UNIT_SUITE_TIMEOUT(240, "integration/protocol",
 	it_hears_of_the_real_commit_before_the_next_message_in_each_kind_of_batch,
 	it_hears_of_no_commit_that_has_failed_and_a_failure_after_one_undoes_only_itself,
 	a_trial_has_no_commit_to_tell_of, a_greeting_that_comes_late_still_counts,
-	a_check_fails_if_the_program_does_not_get_ready,
+	a_check_fails_if_the_program_does_not_get_ready, a_program_may_end_well_between_messages,
 	a_check_also_waits_for_a_program_that_does_not_greet)
