@@ -183,7 +183,7 @@ for purpose in "${@:-}"; do
 	publishers) wanted+=$BUILD$DEMO$CHECK$PUBLISHERS ;;
 	drivers) wanted+=$BUILD$DEMO$CHECK$DRIVERS ;;
 	applications) # each folder names the packages that it needs, one in a line
-		wanted+=$BUILD$DEMO$(sed 's/^[^ ]*$/& -/' "$(dirname "$0")"/applications/*/packages.txt) ;;
+		wanted+=$BUILD$DEMO$(sed '/^#/d; s/^[^ ]*$/& -/' "$(dirname "$0")"/applications/*/packages.txt) ;;
 	kills) wanted+="$BUILD$DEMO"$'python3-celery -\n' ;;
 	systemd) wanted+="systemd command -v systemd-analyze" ;;
 	monitoring) wanted+="$BUILD$DEMO"$'prometheus command -v promtool\n' ;;

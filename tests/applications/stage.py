@@ -128,5 +128,5 @@ class Stage:
     def wait_for(self, condition, seconds=90):
         until = time.monotonic() + seconds
         while not condition():
-            assert time.monotonic() < until, f"not within {seconds} s; the log ends with:\n{self.log()[-5000:]}"
+            assert time.monotonic() < until, f"not within {seconds} s; the log ends with:\n{self.log()[-3000:]}"
             time.sleep(0.05)

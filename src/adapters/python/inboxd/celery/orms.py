@@ -1,0 +1,134 @@
+# SPDX-License-Identifier: MIT
+"""Django and SQLAlchemy, as far as the application has loaded them: where they connect, their hooks, their writes."""
+from __future__ import annotations
+
+import contextlib
+import functools
+import gc
+import sys
+from importlib import import_module
+from typing import Any, Callable, ContextManager, Iterator, Protocol
+
+from .. import channel
+from . import hooks
+
+
+class Orm(Protocol):
+    def telling(self, tell: Callable[[str], None]) -> ContextManager[None]:
+        """Within this, `tell` gets each statement."""
+
+
+def _refuse(what: str, setting: str, error: Exception | None = None) -> None:
+    cause = f" ({' '.join(str(error).split())[:200]})" if error is not None else ""
+    sys.exit(f"{what} does not lead through inboxd: {setting}{cause}")
+
+
+class Django:
+    def __init__(self) -> None:
+        self.connections = import_module("django.db").connections
+        self.check()
+        wrapper = import_module("django.db.backends.base.base").BaseDatabaseWrapper
+        on_commit = wrapper.on_commit
+
+        def on_real_commit(connection: Any, func: Any, *arguments: Any, **options: Any) -> None:
+            hook = functools.wraps(func, updated=())(lambda: self.run_hook(func)) if callable(func) else func
+            on_commit(connection, hook, *arguments, **options)
+
+        wrapper.on_commit = on_real_commit
+
+    def check(self) -> None:
+        default = self.connections["default"]
+        what = "Django's DATABASES['default']"
+        setting = "take it from DATABASE_URL, or leave its HOST, PORT and PASSWORD empty"
+        if default.vendor != "postgresql":
+            _refuse(what, "its ENGINE must be that of PostgreSQL; " + setting)
+        try:
+            with default.cursor() as cursor:
+                cursor.execute(channel.probe_query())
+                if cursor.fetchone()[0] != 1:
+                    _refuse(what, setting)
+        except Exception as error:
+            _refuse(what, setting, error)
+
+    def run_hook(self, hook: Callable[[], object]) -> None:
+        """It gets the connections of the task, of which only one of them makes use at a time."""
+        mine = self.connections.all()
+
+        def share() -> None:
+            for connection in mine:
+                if not connection.allow_thread_sharing:
+                    connection.inc_thread_sharing()
+                self.connections[connection.alias] = connection
+
+        hooks.run(hook, share)
+
+    @contextlib.contextmanager
+    def telling(self, tell: Callable[[str], None]) -> Iterator[None]:
+        def wrapper(execute: Any, statement: Any, *arguments: Any) -> Any:
+            tell(str(statement))
+            return execute(statement, *arguments)
+
+        with self.connections["default"].execute_wrapper(wrapper):
+            yield
+
+
+class SqlAlchemy:
+    def __init__(self) -> None:
+        self.engine = import_module("sqlalchemy.engine").Engine
+        self.event = import_module("sqlalchemy.event")
+        listeners = import_module("sqlalchemy.event.attr")
+        for kind in listeners._EmptyListener, listeners._CompoundListener:
+            kind.__call__ = self.with_hooks(kind.__call__)
+
+    @staticmethod
+    def with_hooks(call: Callable[..., None]) -> Callable[..., None]:
+        def call_all(listeners: Any, /, *arguments: Any, **options: Any) -> None:
+            if listeners.name != "after_commit":
+                call(listeners, *arguments, **options)
+                return
+            for listener in list(listeners):
+                hooks.run(functools.partial(listener, *arguments, **options))
+
+        return call_all
+
+    def check(self) -> None:
+        """An application may have engines for other databases, too."""
+        engines = [each for each in gc.get_objects() if issubclass(type(each), self.engine)]
+        failure = None
+        for engine in engines:
+            try:
+                if engine.dialect.name == "postgresql":
+                    with engine.connect() as connection:
+                        if connection.exec_driver_sql(channel.probe_query()).scalar() == 1:
+                            return
+            except Exception as error:
+                failure = error
+        if engines:
+            _refuse(f"SQLAlchemy's engine for {engines[0].url!r}", "give create_engine the value of DATABASE_URL",
+                    failure)
+
+    @contextlib.contextmanager
+    def telling(self, tell: Callable[[str], None]) -> Iterator[None]:
+        def listener(connection: Any, cursor: Any, statement: str, *more: Any) -> None:
+            tell(statement)
+
+        self.event.listen(self.engine, "before_cursor_execute", listener)
+        try:
+            yield
+        finally:
+            self.event.remove(self.engine, "before_cursor_execute", listener)
+
+
+def adapt() -> list[Orm]:
+    """Ends the program unless the application's connection leads through inboxd."""
+    orms: list[Orm] = []
+    settings = getattr(sys.modules.get("django.conf"), "settings", None)
+    if settings is not None and settings.configured:
+        if settings.DATABASES.get("default", {}).get("ENGINE", "dummy").rpartition(".")[2] != "dummy":
+            orms.append(Django())
+    if "sqlalchemy" in sys.modules:
+        sqlalchemy = SqlAlchemy()
+        if not orms:
+            sqlalchemy.check()
+        orms.append(sqlalchemy)
+    return orms

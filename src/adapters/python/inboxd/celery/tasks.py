@@ -1,0 +1,140 @@
+# SPDX-License-Identifier: MIT
+# mypy: disable-error-code="import"
+"""Gives a message to Celery's own tracer, and tells from the task's state what becomes of it."""
+from __future__ import annotations
+
+import contextlib
+import faulthandler
+import signal
+import sys
+from typing import Any, Callable, Iterator
+
+import kombu.message
+from celery import exceptions, signals, states
+from celery.app import trace
+from celery.worker.request import Request
+from celery.worker.state import revoked
+from kombu.serialization import prepare_accept_content
+
+from ..message import Message, Reject, Retry
+from . import hooks, running
+from .orms import Orm
+from .sending import Sending, counts_chords_outside
+
+
+@contextlib.contextmanager
+def time_limits(hard: float | None, soft: float | None) -> Iterator[None]:
+    """At the hard limit the program ends, with its stack on standard error."""
+    def interrupt(*_: object) -> None:
+        raise exceptions.SoftTimeLimitExceeded()
+
+    with contextlib.ExitStack() as undo:
+        if hard:
+            faulthandler.dump_traceback_later(hard, exit=True, file=2)
+            undo.callback(faulthandler.cancel_dump_traceback_later)
+        if soft:
+            undo.callback(signal.signal, signal.SIGALRM, signal.signal(signal.SIGALRM, interrupt))
+            signal.setitimer(signal.ITIMER_REAL, soft)
+            undo.callback(signal.setitimer, signal.ITIMER_REAL, 0)
+        yield
+
+
+class Tasks:
+    def __init__(self, app: Any, worker: Any, queue: str, orms: list[Orm], commits_failures: bool) -> None:
+        self.app, self.worker, self.orms, self.commits_failures = app, worker, orms, commits_failures
+        self.accept = prepare_accept_content(app.conf.accept_content)
+        self.sending = Sending(app, queue)
+        self.tracers: dict[str, Callable[..., Any]] = {}
+        # Of the task that runs, from its failure on.
+        self.watching = contextlib.ExitStack()
+        self.sent_before_failure = 0
+        self.has_recorded_failure = False
+        tasks = self
+
+        class Info(trace.TraceInfo):  # type: ignore[misc]
+            def handle_failure(self, *arguments: Any, **options: Any) -> Any:
+                tasks.note_failure()
+                return super().handle_failure(*arguments, **options)
+
+        self.info = Info
+
+    def run(self, message: Message) -> None:
+        running.latest, running.is_committed = message, False
+        self.sending.results, self.has_recorded_failure = [], False
+        try:
+            request = self.read(message)
+            if request.expires is not None and request.revoked():
+                revoked.discard(request.id)
+            else:
+                signals.task_received.send(sender=self.worker, request=request)
+                self.conclude(message, request.task, self.execute(request))
+        except Exception as error:
+            running.is_committed = True
+            hooks.abandon()
+            if isinstance(error, Reject):  # its caller waits
+                for store in self.sending.results:
+                    store()
+            raise
+        running.is_committed = True
+        message.hooks += self.sending.results
+
+    def read(self, message: Message) -> Any:
+        headers, properties = dict(message.headers), message.properties
+        if "task" not in headers:
+            raise Reject("the message has no header task: inboxd reads only Celery's task_protocol 2")
+        if headers["task"] not in self.app.tasks:
+            raise Reject(f"the application has no task {headers['task']}")
+        if headers.get("compression") == "application/x-gzip" and not message.body.startswith(b"\x78"):
+            del headers["compression"]  # inboxd has unpacked it
+        delivery = {"exchange": message.exchange, "routing_key": message.routing_key,
+                    "redelivered": message.redelivered}
+        try:
+            sent = kombu.message.Message(
+                message.body, content_type=properties.get("content_type"), headers=headers, properties=properties,
+                content_encoding=properties.get("content_encoding"), delivery_info=delivery, accept=self.accept)
+            if sent.errors:
+                sent._reraise_error()
+            request = Request(sent, hostname=self.worker.hostname, app=self.app, utc=self.app.uses_utc_timezone())
+            request.request_dict.update(sent.payload[2] or {}, is_eager=False)
+        except Exception as error:
+            raise Reject(f"Celery cannot read the message: {type(error).__name__}: {error}") from error
+        if request.request_dict.get("chord") and counts_chords_outside(request.task.backend):
+            raise Reject(f"a chord is not kept with {type(request.task.backend).__name__}, which counts its parts "
+                         "outside the transaction: make result_backend django-db or db+postgresql")
+        return request
+
+    def execute(self, request: Any) -> Any:
+        task = request.task
+        if task.name not in self.tracers:
+            self.tracers[task.name] = trace.build_tracer(
+                task.name, task, self.app.loader, self.worker.hostname, Info=self.info, app=self.app)
+        hard, soft = request.time_limits
+        with self.watching, time_limits(hard or task.time_limit or self.app.conf.task_time_limit,
+                                        soft or task.soft_time_limit or self.app.conf.task_soft_time_limit):
+            return self.tracers[task.name](request.id, request.args, request.kwargs, request.request_dict)
+
+    def note_failure(self) -> None:
+        self.sent_before_failure = len(running.latest.outgoing) if running.latest is not None else 0
+        for orm in self.orms:
+            self.watching.enter_context(orm.telling(self.note_statement))
+
+    def note_statement(self, statement: str) -> None:
+        self.has_recorded_failure |= statement.lstrip()[:6].upper() in ("INSERT", "UPDATE", "DELETE")
+
+    def conclude(self, message: Message, task: Any, traced: Any) -> None:
+        """A retry has sent its own message.  A failure that the application has dealt with must not be rolled back."""
+        if traced.info is None:
+            return
+        state, error = traced.info.state, traced.info.retval
+        if state == states.REJECTED:
+            reason = f"{task.name} has rejected the message: {error.reason}"
+            raise Retry(reason) if error.requeue else Reject(reason)
+        if state != states.FAILURE:
+            return
+        if signals.setup_logging.receivers or not self.app.conf.worker_hijack_root_logger:
+            print(traced.retval.traceback, file=sys.stderr)  # the log may go elsewhere
+        if isinstance(error, tuple(task.throws)):
+            return
+        if not (self.commits_failures or self.has_recorded_failure or len(message.outgoing) > self.sent_before_failure):
+            raise Reject(f"{task.name} has raised {type(error).__name__}: {error}")
+        message.warning = f"{task.name} has raised {type(error).__name__}, and is not parked: see the log"

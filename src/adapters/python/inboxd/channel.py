@@ -1,0 +1,56 @@
+# SPDX-License-Identifier: MIT
+"""The lines that go to inboxd and come from it: see "Programs that greet" in inboxd-handler(7)."""
+from __future__ import annotations
+
+import json
+import os
+import sys
+from typing import Any, BinaryIO
+
+PROTOCOL = 2
+
+_pipes: tuple[BinaryIO, BinaryIO] | None = None
+
+
+def greet() -> None:
+    """Takes standard input and output, so that neither the application nor its children can disturb them."""
+    global _pipes
+    if os.environ.pop("INBOXD_PROTOCOL", None) is None:
+        return
+    _pipes = open(os.dup(0), "rb"), open(os.dup(1), "wb")
+    with open(os.devnull, "rb") as nothing:
+        os.dup2(nothing.fileno(), 0)
+    os.dup2(2, 1)
+    send({"inboxd": "hello", "protocol": PROTOCOL})
+
+
+def _open_pipes() -> tuple[BinaryIO, BinaryIO]:
+    if _pipes is None:
+        sys.exit("inboxd must start this program: make it the command of a consumer with handler: exec, "
+                 "and set long_running: true")
+    return _pipes
+
+
+def consumer() -> dict[str, Any]:
+    """What inboxd says of the consumer's configuration."""
+    _open_pipes()
+    return dict(json.loads(os.environ["INBOXD_CONSUMER"]))
+
+
+def probe_query() -> str:
+    """Its only value is 1 on a connection that leads through inboxd."""
+    return os.environ["INBOXD_PROBE"]
+
+
+def send(line: dict[str, Any]) -> None:
+    sys.stdout.flush()
+    sys.stderr.flush()
+    out = _open_pipes()[1]
+    out.write(json.dumps(line).encode() + b"\n")
+    out.flush()
+
+
+def receive() -> dict[str, Any] | None:
+    """None: inboxd stops."""
+    line = _open_pipes()[0].readline()
+    return dict(json.loads(line)) if line.endswith(b"\n") else None

@@ -1,0 +1,56 @@
+# SPDX-License-Identifier: MIT
+"""Converts headers between Python's values and inboxd's JSON, which marks some types: see `try` in inboxctl(8)."""
+from __future__ import annotations
+
+import base64
+import calendar
+import math
+from datetime import datetime, timezone
+from decimal import Decimal
+from typing import Any
+
+
+def read_table(table: dict[str, Any]) -> dict[str, Any]:
+    return {name: _read(value) for name, value in table.items()}
+
+
+def _read(value: Any) -> Any:
+    if isinstance(value, list):
+        return [_read(each) for each in value]
+    if not isinstance(value, dict):
+        return value
+    kind, content = value.get("$type"), value.get("$value")
+    if not isinstance(kind, str) or kind == "table":
+        return read_table(value if content is None else content)
+    if kind.endswith("base64"):
+        return base64.b64decode(value["$value"])
+    if kind == "timestamp" and value["$value"] < 2 ** 37:  # a larger one is no time in seconds
+        return datetime.fromtimestamp(value["$value"], timezone.utc)
+    if kind == "decimal":
+        return Decimal(str(content))
+    return float(value["$value"]) if kind in ("float", "double") else content
+
+
+def write(value: object) -> Any:
+    if isinstance(value, dict):
+        table = {str(name): write(each) for name, each in value.items()}
+        return _typed("table", table) if "$type" in table else table
+    if isinstance(value, (list, tuple)):
+        return [write(each) for each in value]
+    if isinstance(value, (bytes, bytearray)):
+        return _typed("base64", base64.b64encode(value).decode())
+    if isinstance(value, datetime):
+        return _typed("timestamp", calendar.timegm(value.utctimetuple()))
+    if isinstance(value, Decimal):
+        return _typed("decimal", f"{value:f}")
+    if isinstance(value, float) and (not math.isfinite(value) or value.is_integer()):
+        return _typed("double", repr(value))
+    if isinstance(value, int) and -2 ** 31 <= value < 0:  # some clients read an int64 without its sign
+        return _typed("int32", value)
+    if value is None or isinstance(value, (str, int, float)):
+        return value
+    raise TypeError(f"AMQP has no header of type {type(value).__name__}: make it a text or a number")
+
+
+def _typed(kind: str, content: object) -> dict[str, object]:
+    return {"$type": kind, "$value": content}

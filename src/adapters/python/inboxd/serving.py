@@ -1,0 +1,88 @@
+# SPDX-License-Identifier: MIT
+"""Runs a callback for one message after the other, and answers for it."""
+from __future__ import annotations
+
+import inspect
+import json
+import sys
+import traceback
+from typing import Any, Callable
+
+from . import channel
+from .message import Message, Reject, Retry
+
+
+def serve(callback: Callable[[Message], object], *, connection: Any = None) -> None:
+    """Returns when inboxd stops.  Any exception but Reject leads to a retry.
+
+    With a `connection` of psycopg or another driver of the DB-API, the program ends at once unless that leads through
+    inboxd.  It is committed after the callback, or rolled back after an exception.  With the consumer's option
+    `result`, what the callback returns is stored.
+    """
+    consumer = channel.consumer()
+    if inspect.iscoroutinefunction(callback):
+        sys.exit("the callback of inboxd.serve must not be async: give it one that calls run_until_complete")
+    if connection is not None and not _leads_through(connection):
+        sys.exit("the connection does not lead through inboxd: connect with an empty string, or to DATABASE_URL")
+    channel.send({"inboxd": "ready"})
+    while (line := channel.receive()) is not None:
+        message = Message(line)
+        answer = _attempt(callback, message, connection, consumer["result"])
+        if answer["outcome"] == "done" and message.hooks:
+            channel.send({**answer, "after_commit": True})
+            if channel.receive() is None:
+                return
+            message.warning = None
+            answer = _attempt(_run_hooks, message, connection, False)
+        message.is_over = True
+        channel.send(answer)
+
+
+def _leads_through(connection: Any) -> bool:
+    cursor = connection.cursor()
+    cursor.execute(channel.probe_query())
+    row = cursor.fetchone()
+    connection.commit()
+    return list(row.values() if isinstance(row, dict) else row) == [1]
+
+
+def _attempt(work: Callable[[Message], object], message: Message, connection: Any, has_result: bool) -> dict[str, Any]:
+    message.outgoing = []
+    try:
+        value = work(message)
+        answer: dict[str, Any] = {"outcome": "done", "publish": message.outgoing}
+        if has_result and value is not None:
+            answer["result"] = json.loads(json.dumps(value, allow_nan=False))
+        if message.warning is not None:
+            answer["warning"] = message.warning
+        if connection is not None:
+            connection.commit()
+        return answer
+    except Exception as error:
+        answer = _failure(error)
+    if connection is not None:
+        connection.rollback()
+    return answer
+
+
+def _failure(error: Exception) -> dict[str, Any]:
+    is_said = isinstance(error, (Reject, Retry))
+    if not is_said or error.__cause__ is not None:
+        traceback.print_exception(type(error), error, error.__traceback__)
+    reason = str(error) if is_said else f"{type(error).__name__}: {error}"
+    answer: dict[str, Any] = {
+        "outcome": "reject" if isinstance(error, Reject) else "retry",
+        "reason": reason.encode(errors="replace").decode().strip()[:2000]}
+    if isinstance(error, Retry) and error.delay is not None:
+        answer["delay_ms"] = max(1, round(error.delay * 1000))
+    return answer
+
+
+def _run_hooks(message: Message) -> None:
+    """One that fails does not keep the others from running."""
+    while message.hooks:
+        try:
+            message.hooks.pop(0)()
+        except Exception as error:
+            traceback.print_exc()
+            message.warning = f"a hook after the commit has raised {type(error).__name__}: see the log"

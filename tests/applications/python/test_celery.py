@@ -1,0 +1,209 @@
+# SPDX-License-Identifier: MIT
+"""Celery's behaviour under inboxd.  Where it must be the same, Celery's own worker runs the same test."""
+import json
+import os
+import socket
+import time
+import unittest
+
+from python.application import FOR_CELERY, Alchemy, Application
+from stage import Stage
+
+
+class Case(unittest.TestCase):
+    application = Application
+
+    def setUp(self):
+        self.stage = self.enterContext(Stage())
+        self.stage.environment.update(DIRECT=self.stage.conninfo, DIRECT_URL=self.stage.environment["DATABASE_URL"])
+        self.app = self.application(self.stage)
+        self.set()
+
+    def set(self, **settings):
+        self.stage.environment["SETTINGS"] = json.dumps(
+            {"CELERY_IMPORTS": ["shop.cases"], "CELERY_ACCEPT_CONTENT": ["json", "pickle"], **settings})
+
+    def start(self, *arguments, options=""):
+        self.stage.configure(self.app.consumer(*arguments) + "unprotected: allow\n" + options)
+        self.stage.start()
+
+    def send(self, task, *arguments, **options):
+        self.app.send(f"shop.cases.{task}", *arguments, **options)
+
+    def mails(self, n):
+        self.stage.wait_for(lambda: self.stage.count("mails") >= n)
+        return sorted(text for text, in self.stage.sql("SELECT order_id FROM mails"))
+
+    def failed(self, n=1):
+        def details():
+            return [detail for state, _, detail in self.stage.parked() if state == "failed"]
+        self.stage.wait_for(lambda: len(details()) >= n)
+        return details()
+
+    def lines(self, name, n):
+        path = os.path.join(self.stage.directory, name)
+
+        def read():
+            with open(path, "a+", encoding="utf-8") as file:
+                file.seek(0)
+                return file.read().splitlines()
+        self.stage.wait_for(lambda: len(read()) >= n)
+        return read()
+
+    def use_redis(self, **settings):
+        with socket.create_server(("127.0.0.1", 0)) as free:
+            port = free.getsockname()[1]
+        self.stage.start("redis-server", "--bind", "127.0.0.1", "--port", str(port), "--save", "")
+        self.stage.wait_for(lambda: "Ready to accept" in self.stage.log())
+        self.set(CELERY_RESULT_BACKEND=f"redis://127.0.0.1:{port}", **settings)
+
+
+class Same(Case):
+    def test_chains_groups_links_serializers_and_headers(self):
+        self.start()
+        self.send("flow", task_id="root")
+        self.assertEqual(self.mails(10), [
+            "('a',)", "('b',)", "('bzip2',)", "('c',)", "('errback',)", "('packed',)", "(10, 'link')",
+            "(13, 'chain')", "(datetime.date(2020, 1, 2), b'\\xff')",
+            "root root [('ids', [1, -1, 2.0, None, Decimal('1.25')]), ('name', 'é')]"])
+        self.send("record", "last", countdown=2.5)
+        self.assertNotIn("('expired',)", self.mails(11))
+
+    def test_a_retry_has_its_delay_count_and_arguments(self):
+        self.start()
+        self.send("flaky", 7)
+        self.stage.wait_for(lambda: self.stage.count("orders") == 3)
+        ids, times = zip(*self.stage.sql("SELECT id, total FROM orders ORDER BY id"))
+        self.assertEqual(ids, ("try 0 with 7", "try 1 with 8", "try 2 with 9"))
+        self.assertGreater(min(times[1] - times[0], times[2] - times[1]), 0.98)
+
+    def test_a_countdown_holds_back_its_task_alone(self):
+        self.send("record", "in an hour", countdown=3600)
+        self.send("record", "soon", countdown=2)
+        self.start()
+        self.assertEqual(self.mails(1), ["('soon',)"])
+
+    def test_hooks_act_after_the_commit_and_send_with_it(self):
+        self.start()
+        self.send("hooks", "end")
+        names = ["atomic", "file", "program"]
+        self.assertEqual(self.mails(6), sorted(names + [f"partial {name}" for name in names]))
+        self.assertEqual(self.lines("hooks", 3), ["file True", "atomic True", "program True"])
+
+    def test_on_failure_keeps_its_row(self):
+        self.start()
+        self.send("fail_and_record")
+        self.send("reject", True)
+        self.assertEqual(self.mails(2), ["on_failure recorded", "requeued"])
+
+    def test_results_reach_the_caller(self):
+        for backend in lambda: self.set(CELERY_RESULT_BACKEND="rpc://"), self.use_redis:
+            backend()
+            self.start()
+            self.assertEqual(self.app.call(
+                "print(app.send_task('shop.cases.add', (2, 3)).get(60))\n"
+                "print(repr(app.send_task('shop.cases.fail', ('x',)).get(60, propagate=False)))"),
+                "5\nValueError('no such x')\n")
+            self.stage.kill(self.stage.processes[-1])
+
+    def test_a_task_for_another_queue_declares_it(self):
+        queue = self.stage.queue + "_other"
+        self.stage.queues.append(queue)
+        self.start()
+        self.send("elsewhere", queue)
+        self.send("record", "behind")
+        self.mails(1)
+        with self.stage.broker() as broker:
+            self.stage.wait_for(lambda: broker.channel().queue_declare(queue, passive=True).method.message_count == 1)
+
+    def test_signals(self):
+        self.send("hopeless")
+        self.start()
+        self.assertEqual([name for name in self.lines("signals", 9) if name != "worker_ready"], [
+            "worker_process_init", "task_prerun", "before_task_publish", "task_retry", "task_postrun", "task_prerun",
+            "task_failure", "task_postrun"])
+
+
+class OwnWorker(Same):
+    def start(self):
+        self.app.worker()
+
+
+class UnderInboxd(Case):
+    def test_a_failed_task_is_parked_with_its_trace_and_leaves_nothing(self):
+        self.start()
+        self.send("hooks", "fail")
+        self.assertEqual(self.failed(), ["shop.cases.hooks has raised ValueError: late"])
+        self.assertIn('raise ValueError(\\"late\\")', self.stage.log())
+        self.send("record", "next")
+        self.assertEqual(self.mails(1), ["('next',)"])
+        self.assertEqual((self.stage.count("orders"), self.lines("hooks", 0)), (0, []))
+
+    def test_failures_may_be_committed(self):
+        self.start("--commit-failures")
+        self.send("fail", "kept")
+        self.stage.wait_for(lambda: self.stage.count("orders") == 1)
+        self.stage.wait_for(lambda: "has raised ValueError, and is not parked" in self.stage.log())
+
+    def test_a_kill_after_the_commit_loses_no_task_of_a_hook(self):
+        self.start()
+        self.send("die_after_commit")
+        self.assertEqual(self.mails(1), ["dies"])
+        self.assertEqual(self.stage.count("orders"), 1)
+
+    def test_time_limits(self):
+        self.start(options="retry: {immediate: 0, delays: []}\n")
+        self.send("slow")
+        self.assertEqual(self.mails(1), ["soft limit"])
+        begun = time.monotonic()
+        self.send("stuck")
+        self.stage.wait_for(lambda: "in stuck" in self.stage.log())
+        self.assertLess(time.monotonic() - begun, 15)
+
+    def test_what_cannot_run_is_parked_by_name(self):
+        self.use_redis(CELERY_ACCEPT_CONTENT=["json"])
+        self.start()
+        self.app.send("shop.gone")
+        self.send("record", serializer="pickle")
+        self.send("reject", False)
+        self.send("unfit")
+        self.app.call("import celery\ncelery.chord([app.signature('shop.cases.add', (1, 1)), "
+                      "app.signature('shop.cases.add', (2, 2))])(app.signature('shop.cases.record'))")
+        for detail, part in zip(self.failed(6), ["no task shop.gone", "ContentDisallowed", "not now", "type set",
+                                                 "chord is not kept", "chord is not kept"], strict=True):
+            self.assertIn(part, detail)
+
+    def test_an_answer_for_a_caller_who_has_gone_is_dropped(self):
+        self.set(CELERY_RESULT_BACKEND="rpc://")
+        self.send("record", "late", reply_to="nobody")
+        self.start()
+        self.mails(1)
+        self.stage.wait_for(lambda: self.stage.count("messaging.outbox") == 0)
+
+    def test_the_check_names_what_to_change(self):
+        rate = {"CELERY_TASK_DEFAULT_RATE_LIMIT": "5/s"}
+        cases = [
+            *((self.app.consumer().replace(line, ""), {}, {}, line.strip()) for line in FOR_CELERY.splitlines(True)),
+            (self.app.consumer(), {}, {"URL_IN": "DIRECT_URL"}, "DATABASES['default'] does not lead through inboxd"),
+            (self.app.consumer(), rate, {}, "--without rate_limit"),
+            (self.app.consumer(), {"CELERY_WORKER_SEND_TASK_EVENTS": True}, {}, "--without events"),
+            (self.app.consumer(), {"CELERY_BROKER_URL": "memory://"}, {}, "broker_url"),
+            (self.app.consumer(), {"CELERY_IMPORTS": ["shop.missing"]}, {}, "shop.missing"),
+            (Alchemy(self.stage).consumer(), {}, {"URL_IN": "DIRECT_URL"}, "give create_engine the value of"),
+            (self.app.consumer("--without", "rate_limit"), rate, {}, None)]
+        for consumer, settings, variables, hint in cases:
+            with self.subTest(hint):
+                self.set(**settings)
+                self.stage.configure(consumer)
+                done = self.stage.check(**variables)
+                self.assertEqual(done.returncode, 78 if hint else 0, done.stdout)
+                self.assertIn(hint or "", done.stdout)
+
+
+class WithSqlAlchemy(Case):
+    application = Alchemy
+
+    def test_listeners_act_after_the_commit(self):
+        self.start()
+        self.app.send("alchemy.hooks")
+        self.assertEqual(self.mails(2), ["hooked", "saw 1"])

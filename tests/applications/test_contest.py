@@ -1,0 +1,164 @@
+# SPDX-License-Identifier: MIT
+"""Each shop under its own worker and under inboxd, with the same files.  Prints the table of docs/applications.md.
+
+An order writes a row and sends a second message, whose handler writes a row, too.  INBOXD_TEST_MESSAGES is the number
+of orders in one run of the rates, and INBOXD_TEST_ROUNDS that of the pairs of runs.  Rates are printed, not judged.
+"""
+import contextlib
+import os
+import random
+import signal
+import statistics
+import time
+import unittest
+
+import node.application
+import php.application
+import python.application
+from stage import Stage
+
+PROCESSES = 2
+KILLS = 6
+ORDERS = int(os.environ.get("INBOXD_TEST_MESSAGES", "500"))
+ROUNDS = int(os.environ.get("INBOXD_TEST_ROUNDS", "1"))
+
+
+def children(pid):
+    with contextlib.suppress(OSError), open(f"/proc/{pid}/task/{pid}/children", encoding="ascii") as file:
+        return [int(child) for child in file.read().split()]
+    return []
+
+
+class OwnWorker:
+    name = "its own worker"
+
+    def __init__(self, stage, application):
+        self.stage, self.application = stage, application
+        self.processes = [application.worker() for _ in range(PROCESSES)]
+
+    def kill(self, n):
+        self.stage.kill(self.processes[n % PROCESSES])
+        self.processes[n % PROCESSES] = self.application.worker()
+
+    def is_idle(self):
+        return True
+
+
+class Inboxd:
+    name = "inboxd"
+
+    def __init__(self, stage, application):
+        self.stage = stage
+        # No message is to blame for being killed.
+        stage.configure(application.consumer() + f"workers: {PROCESSES}\nretry: {{immediate: 100}}\ncrash_limit: 100\n")
+        self.daemon = stage.start()
+
+    def kill(self, n):
+        """In turn a program, a worker, and the whole daemon."""
+        workers = [pid for pid in children(self.daemon.pid) if children(pid)]
+        victims = [[pid for worker in workers for pid in children(worker)], workers, []][n % 3]
+        with contextlib.suppress(IndexError, ProcessLookupError):
+            return os.kill(victims[0], signal.SIGKILL)
+        self.stage.kill(self.daemon)
+        self.daemon = self.stage.start()
+
+    def is_idle(self):
+        return self.stage.sql("SELECT count(*) FROM messaging.parked WHERE state = 'waiting'") == [(0,)] and \
+            self.stage.count("messaging.outbox") == 0
+
+
+def effects(stage):
+    return stage.count("orders") + stage.count("mails")
+
+
+def ready(stage):
+    with stage.broker() as broker:
+        return broker.channel().queue_declare(stage.queue, passive=True).method.message_count
+
+
+def with_copies(ids, rng):
+    """A tenth comes again a little later."""
+    copies = [(place + rng.uniform(1, 50), ids[place]) for place in rng.sample(range(len(ids)), len(ids) // 10)]
+    return [each for _, each in sorted([*enumerate(ids), *copies])]
+
+
+def wait_until_quiet(stage, contestant, expected):
+    """With effects missing it waits longer, so that a slow start is not taken for a loss."""
+    before, since = None, time.monotonic()
+    while time.monotonic() - since < (1.5 if before is not None and before >= expected else 20):
+        if (now := effects(stage)) != before or ready(stage) != 0 or not contestant.is_idle():
+            before, since = now, time.monotonic()
+        assert time.monotonic() - stage.begun < 600, stage.log()[-3000:]
+        time.sleep(0.2)
+
+
+def run_with_kills(kind, contestant_kind):
+    """A kill comes each second, if there were effects since the last one.  Orders are sent for as long as it takes."""
+    with Stage() as stage:
+        stage.begun = time.monotonic()
+        application, rng, ids = kind(stage), random.Random(1), []
+
+        def send_more():
+            more = [f"o-{len(ids) + i}" for i in range(1500)]
+            application.publish(with_copies(more, rng))
+            ids.extend(more)
+
+        send_more()
+        contestant = contestant_kind(stage, application)
+        for n in range(KILLS):
+            before, until = effects(stage), time.monotonic() + 1
+            if 2 * len(ids) - before < 2000:
+                send_more()
+            stage.wait_for(lambda: effects(stage) > before and time.monotonic() >= until)
+            contestant.kill(n)
+        wait_until_quiet(stage, contestant, 2 * len(ids))
+        counts = [stage.sql(f"SELECT %s - count(DISTINCT {key}), count(*) - count(DISTINCT {key}) FROM {table}",
+                            len(ids))[0] for table, key in (("orders", "id"), ("mails", "order_id"))]
+        return len(ids), [*counts[0], *counts[1]], stage.log()
+
+
+def rate(kind, contestant_kind):
+    """Messages a second over a backlog, from the first tenth to the last twentieth."""
+    with Stage() as stage:
+        application = kind(stage)
+        application.publish(f"o-{i}" for i in range(ORDERS))
+        contestant_kind(stage, application)
+        marks = []
+        for part in 0.1, 0.95:
+            stage.wait_for(lambda: effects(stage) >= part * 2 * ORDERS, 600)
+            marks.append((effects(stage), time.monotonic()))
+        return (marks[1][0] - marks[0][0]) / (marks[1][1] - marks[0][1])
+
+
+class Contest(unittest.TestCase):
+    rows = []
+
+    @classmethod
+    def tearDownClass(cls):
+        print("\n| application | under | orders | rows lost | doubled | follow-ups lost | doubled | messages/s |",
+              "|---|---|---|---|---|---|---|---|", *cls.rows, sep="\n")
+
+    def contest(self, kind):
+        pairs = [(rate(kind, OwnWorker), rate(kind, Inboxd)) for _ in range(ROUNDS)]
+        rates = [f"{statistics.median(side):.0f}" for side in zip(*pairs)]
+        rates[1] += f" ({statistics.median(ours / theirs for theirs, ours in pairs):.2f})"
+        for contestant_kind, its_rate in zip((OwnWorker, Inboxd), rates):
+            orders, counts, log = run_with_kills(kind, contestant_kind)
+            self.rows.append("| " + " | ".join(map(str, [kind.name, contestant_kind.name, orders, *counts, its_rate]))
+                             + " |")
+            if contestant_kind is Inboxd:
+                self.assertEqual(counts, [0, 0, 0, 0], log[-3000:])
+            else:
+                self.assertNotEqual(counts, [0, 0, 0, 0], "the copies must show")
+
+    def test_django(self):
+        self.contest(python.application.Application)
+
+    def test_sqlalchemy(self):
+        self.contest(python.application.Alchemy)
+
+    def test_nestjs(self):
+        self.contest(node.application.Application)
+
+    def test_symfony(self):
+        self.contest(php.application.Application)
