@@ -399,6 +399,25 @@ BEGIN
   RETURN CASE WHEN v_failed THEN r.state ELSE 'parked' END;
 END $$;
 
+-- Keeps an attempt with its message, behind park or count_crash and in their transaction.  p_outcome is their answer.
+-- If they have changed the row, it has the reason.  The texts may be NULL.
+CREATE OR REPLACE FUNCTION @schema@.note_attempt(
+  p_parked bigint, p_outcome text, p_host text, p_output text, p_statement text, p_error text) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
+DECLARE
+  c_attempts_kept CONSTANT integer := 5;
+BEGIN
+  IF p_outcome IN ('parked', 'failed', 'mismatch', 'unresolved') THEN
+    UPDATE @schema@.parked x
+    SET last_attempts = jsonb_build_array(jsonb_build_object(
+        'attempt', x.attempts, 'at', to_char(x.changed_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"'),
+        'host', p_host, 'reason', x.reason, 'detail', x.detail,
+        'output', p_output, 'statement', p_statement, 'error', p_error)) ||
+      (coalesce(x.last_attempts, '[]') - (c_attempts_kept - 1))
+    WHERE x.id = p_parked;
+  END IF;
+END $$;
+
 -- For operators.  Each function returns NULL, or the reason why it did nothing.  It does not wait for a row that a
 -- worker has locked.  The new token makes void what a worker began with the old one.
 CREATE OR REPLACE FUNCTION @schema@.parked_absent(p_id bigint) RETURNS text

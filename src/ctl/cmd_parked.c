@@ -6,6 +6,7 @@
 
 #include "base/fd.h"
 #include "base/json.h"
+#include "ctl/attempts.h"
 
 enum { LIST_LIMIT = 100, FILE_MAX = 1024 * 1024 * 1024 };
 
@@ -153,6 +154,7 @@ static int list(struct ctl *ctl)
 	"#id consumer state reason detail sqlstate #attempts #crashes parked_at changed_at " \
 	"next_at key fingerprint queue #body_size entry route"
 enum { COLUMN_EXCHANGE = 17, COLUMN_ROUTING_KEY, COLUMN_REDELIVERED, COLUMN_PROPERTIES };
+enum { COLUMN_ATTEMPTS = COLUMN_PROPERTIES + 1 };
 
 /* clang-format off */
 static const char facts_sql[] =
@@ -161,7 +163,7 @@ static const char facts_sql[] =
 	"p.attempts::text, p.crashes::text, " CTL_UTC("p.parked_at") ", " CTL_UTC("p.changed_at") ", "
 	CTL_UTC("p.next_at") ", @.key_text(p.key), pg_catalog.encode(p.fingerprint, 'hex'), p.queue, "
 	"p.body_size::text, coalesce(p.entry, c.name), p.route, p.exchange, p.routing_key, "
-	"CASE WHEN p.redelivered THEN 'yes' ELSE 'no' END, p.properties "
+	"CASE WHEN p.redelivered THEN 'yes' ELSE 'no' END, p.properties, p.last_attempts::text "
 	"FROM @.parked p JOIN @.consumer c ON c.id = p.consumer WHERE p.id = $1::bigint";
 /* clang-format on */
 
@@ -215,11 +217,14 @@ static int show(struct ctl *ctl)
 	buf_add_str(&out, ctl->json ? "{\n" : "");
 	table_print_row(&t, &out);
 	if (ctl->json) { /* the member "message" is what `inboxctl try` takes */
-		buf_add_str(&out, "  \"message\": ");
+		buf_add_str(&out, "  \"last_attempts\": ");
+		attempts_print(&out, db_result_value(res, 0, COLUMN_ATTEMPTS));
+		buf_add_str(&out, ",\n  \"message\": ");
 		draft_print(&out, &m, "  ");
 		buf_add_str(&out, "\n}\n");
 	} else {
 		draft_describe(&out, &m);
+		attempts_describe(&out, db_result_value(res, 0, COLUMN_ATTEMPTS));
 	}
 	ctl_write(buf_bytes(&out));
 	return EX_OK;

@@ -112,6 +112,8 @@ static int32_t queue_statement(struct inboxd_call *call, bool has_result, const 
 		h->hooks.trace(h->hooks.trace_arg, sql, n, values);
 	if (db_queue_handlers(h->db, sql, cached->has_types, n, values, &err) != RC_OK)
 		return queue_fail_call(call, &err);
+	if (!has_result)
+		queue_note_text(h, sql);
 	return INBOXD_DONE;
 }
 
@@ -121,9 +123,11 @@ int32_t lend_exec(struct inboxd_call *call, const char *sql, uint32_t n,
 	struct host *h = call->host;
 	AUTO(result) struct db_result *result = NULL;
 	struct statement statement;
+	h->queue.text = sql;
 	int32_t done = queue_statement(call, true, sql, n, args, &statement);
 	if (done == INBOXD_DONE)
 		done = queue_run(call, &result);
+	h->queue.text = NULL;
 	if (done != INBOXD_DONE)
 		return done;
 	savepoints_note(&h->sql.savepoints, &statement);
@@ -144,7 +148,9 @@ int32_t lend_queue(
 	struct statement statement;
 	if (is_outside_transaction(call->host))
 		return refuse(call, "queue needs a transaction, which open and idle have not");
+	call->host->queue.text = sql;
 	int32_t queued = queue_statement(call, false, sql, n, args, &statement);
+	call->host->queue.text = NULL;
 	if (queued == INBOXD_DONE) {
 		savepoints_note(&call->host->sql.savepoints, &statement);
 		queue_note_owner(call->host, call->index);
@@ -243,6 +249,14 @@ struct inboxd_value lend_bytea(struct inboxd_call *call, struct inboxd_value byt
 
 /* ---- COPY ------------------------------------------------------------------------------------ */
 
+/* err NULL: it has succeeded. */
+static int32_t end_copy(struct inboxd_call *call, struct err *err)
+{
+	const int32_t result = err != NULL ? queue_fail_call(call, err) : INBOXD_DONE;
+	call->host->queue.text = NULL;
+	return result;
+}
+
 int32_t lend_copy_begin(struct inboxd_call *call, const char *sql)
 {
 	struct host *h = call->host;
@@ -259,9 +273,10 @@ int32_t lend_copy_begin(struct inboxd_call *call, const char *sql)
 	if (h->hooks.trace != NULL)
 		h->hooks.trace(h->hooks.trace_arg, sql, 0, NULL);
 	call->statements++;
+	h->queue.text = (const char *)arena_copy(&h->calls.attached, bytes_str(sql)).data;
 	if (db_copy_begin(h->db, sql, &err) != RC_OK) {
 		queue_trace_result(h, NULL, &err);
-		return queue_fail_call(call, &err);
+		return end_copy(call, &err);
 	}
 	h->sql.copying = call;
 	return INBOXD_DONE;
@@ -286,5 +301,5 @@ int32_t lend_copy_end(struct inboxd_call *call)
 	h->sql.copying = NULL;
 	bool is_good = db_copy_end(h->db, &err) == RC_OK;
 	queue_trace_result(h, NULL, is_good ? NULL : &err);
-	return is_good ? INBOXD_DONE : queue_fail_call(call, &err);
+	return end_copy(call, is_good ? NULL : &err);
 }

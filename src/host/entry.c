@@ -15,6 +15,7 @@ static void clear_outcome(struct host_item *item)
 	item->result = bytes_of(NULL, 0);
 	item->content_type = "";
 	item->unprotected = item->warning = NULL;
+	item->attached = (struct attached){0};
 }
 
 static void begin_transaction(struct host *h)
@@ -29,6 +30,8 @@ static void begin_transaction(struct host *h)
 void entry_begin_calls(struct host *h, struct host_item *items, size_t n)
 {
 	arena_clear(&h->calls.results);
+	if (n != 0 && h->calls.attached.last != NULL)
+		arena_clear(&h->calls.attached);
 	h->calls.each = arena_alloc(&h->calls.results, n * sizeof *h->calls.each);
 	h->calls.items = items;
 	h->calls.has_ended_batch = false;

@@ -87,6 +87,8 @@ void host_free(struct host *h)
 	arena_done(&h->entry.bytes);
 	arena_done(&h->hex);
 	arena_done(&h->calls.results);
+	arena_done(&h->calls.attached);
+	buf_done(&h->queue.texts);
 	buf_done(&h->sql.savepoints);
 	buf_done(&h->entry.scratch);
 	buf_done(&h->queue.owners);

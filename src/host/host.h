@@ -6,6 +6,7 @@
 #include "base/err.h"
 #include "config/config.h"
 #include "db/db.h"
+#include "host/attached.h"
 #include "host/effect.h"
 #include "host/loader.h"
 #include "message/source.h"
@@ -40,6 +41,7 @@ struct host_item {
 	const char *content_type; /* of result */
 	/* Borrowed likewise: see unprotected and warn.  NULL: nothing. */
 	const char *unprotected, *warning;
+	struct attached attached; /* borrowed until the host gets other messages */
 };
 
 /* What a handler has asked for by hold_back. */

@@ -51,6 +51,7 @@ struct calls {
 	struct inboxd_call whole; /* the call of entries that are not about one message */
 	struct host_item no_item; /* its item, without a message */
 	struct arena results;     /* of the messages, until the next ones */
+	struct arena attached;    /* likewise, but it outlasts the end of the session */
 	size_t failed;            /* index of the item to blame; n: no single one */
 	bool has_ended_batch;     /* no later message shares the transaction */
 };
@@ -162,10 +163,17 @@ struct failure {
 	struct err err;
 };
 
+struct queued_text {
+	size_t position; /* in owners */
+	const char *text;
+};
+
 /* The statements of this transaction: see queue.c. */
 struct statement_queue {
 	struct buf owners; /* size_t for each statement: index of its item; calls.n: the host */
 	size_t taken;      /* how many of them have their result */
+	struct buf texts;  /* struct queued_text: only of a message that runs alone */
+	const char *text;  /* of the statement that a failure would be about now; or NULL */
 	struct failure failure;
 	uint64_t joined_ms;      /* when it began, if it has a joined statement; otherwise 0 */
 	uint64_t join_failed_ms; /* joined_ms of the last transaction in which one has failed */
@@ -313,7 +321,7 @@ void first_abi_adapt(struct host *h);
 	X(set_state) X(state) X(only_options) X(source_error) X(statement_error) \
 	X(isolation) X(repeat) X(previous) X(unprotected) X(warn) \
 	X(hold_back) X(retry_after) X(key_value) X(body_label) \
-	X(consumer_text) X(suspend)
+	X(consumer_text) X(suspend) X(attach)
 /* clang-format on */
 #define DECLARE(name) __typeof__(*((struct inboxd_host *)NULL)->name) lend_##name;
 LENT_FUNCTIONS(DECLARE)
@@ -381,6 +389,8 @@ void handover_end(struct host *h);
 void queue_begin_transaction(struct host *h);
 /* The statements queued since the last call belong to the item with this index. */
 void queue_note_owner(struct host *h, size_t index);
+/* The statement that was queued last has this text. */
+void queue_note_text(struct host *h, const char *sql);
 /* Takes the results of all queued statements after db_sync.  False at the first error, which is
  * noted: the server skips the rest, and nothing counts as queued any more. */
 bool queue_take_results(struct host *h);
@@ -418,6 +428,11 @@ bool sharing_queue_check(struct host *h);
 
 /* Whether handle_batch may be called. */
 bool sharing_allows_batch(const struct host *h);
+
+/* ---- api_attach.c ---------------------------------------------------------------------------- */
+
+/* The beginning of a text, cleaned and valid as long as what is attached to a message. */
+const char *attached_copy(struct host *h, struct bytes text);
 
 /* ---- call.c ---------------------------------------------------------------------------------- */
 

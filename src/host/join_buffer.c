@@ -161,6 +161,8 @@ void join_buffer_send(struct host *h, size_t next)
 		if (db_queue_handlers(h->db, statement->text, statement->has_types, row->n,
 			    row->values, &err) != RC_OK)
 			queue_note_failure(h, row->owner, &err, true);
+		else
+			queue_note_text(h, statement->text);
 		queue_note_owner(h, row->owner);
 	}
 	join_rows_clear(&buffer->rows);

@@ -103,7 +103,8 @@ AT(host, key_value, 552);
 AT(host, body_label, 560);
 AT(host, consumer_text, 568);
 AT(host, suspend, 576);
-SIZE(host, 584);
+AT(host, attach, 584);
+SIZE(host, 592);
 
 AT(handler, abi_major, 0);
 AT(handler, abi_minor, 4);

@@ -7,6 +7,15 @@
 
 /* ---- failures -------------------------------------------------------------------------------- */
 
+static void attach_statement(struct host *h, size_t index, const struct err *err)
+{
+	if (h->queue.text == NULL || index >= h->calls.n)
+		return;
+	struct attached *to = &h->calls.items[index].attached;
+	to->statement = attached_copy(h, bytes_str(h->queue.text));
+	to->error = attached_copy(h, bytes_str(err_words(err)));
+}
+
 void queue_note_failure(struct host *h, size_t index, struct err *err, bool is_final)
 {
 	struct failure *f = &h->queue.failure;
@@ -19,6 +28,8 @@ void queue_note_failure(struct host *h, size_t index, struct err *err, bool is_f
 	bool is_unavailable = err->rc == RC_UNAVAILABLE;
 	if (h->queue.joined_ms != 0 && is_final && index == h->calls.n)
 		h->queue.join_failed_ms = h->queue.joined_ms;
+	if (!f->is_set)
+		attach_statement(h, index, err);
 	if (!f->is_set || (is_unavailable && f->err.rc != RC_UNAVAILABLE))
 		*f = (struct failure){.is_set = true,
 			.is_final = is_final || is_unavailable,
@@ -79,11 +90,37 @@ void queue_note_owner(struct host *h, size_t index)
 		buf_add(&h->queue.owners, &index, sizeof index);
 }
 
+/* A message that fails among others runs again alone, and only that is an attempt. */
+void queue_note_text(struct host *h, const char *sql)
+{
+	if (h->calls.n != 1)
+		return;
+	const struct queued_text *texts = (const void *)h->queue.texts.data;
+	const size_t n = h->queue.texts.size / sizeof *texts;
+	const struct queued_text added = {.position = h->queue.taken + db_queued(h->db) - 1,
+		.text = n != 0 && strcmp(texts[n - 1].text, sql) == 0
+			? texts[n - 1].text
+			: (const char *)arena_copy(&h->calls.attached, bytes_str(sql)).data};
+	buf_add(&h->queue.texts, &added, sizeof added);
+}
+
+/* NULL: it is not known, or the statement is one of ours. */
+static const char *text_at(const struct host *h, size_t position)
+{
+	const struct queued_text *texts = (const void *)h->queue.texts.data;
+	for (size_t i = 0; i < h->queue.texts.size / sizeof *texts; i++)
+		if (texts[i].position == position)
+			return texts[i].text;
+	return NULL;
+}
+
 void queue_begin_transaction(struct host *h)
 {
 	h->queue.failure.is_set = false;
 	h->queue.joined_ms = 0;
 	buf_clear(&h->queue.owners);
+	buf_clear(&h->queue.texts);
+	h->queue.text = NULL;
 	h->queue.taken = 0;
 	queue_note_owner(h, h->calls.n);
 }
@@ -113,10 +150,13 @@ bool queue_take_results(struct host *h)
 						 : take_result(h, &result, &err);
 		if (rc == RC_OK)
 			continue;
+		h->queue.text = text_at(h, h->queue.taken - 1);
 		queue_note_failure(h,
 			h->queue.joined_ms != 0 && fails_all_rows(&err) ? h->calls.n : index, &err,
 			true);
+		h->queue.text = NULL;
 		buf_clear(&h->queue.owners);
+		buf_clear(&h->queue.texts);
 		h->queue.taken = 0;
 		return false;
 	}

@@ -5,6 +5,7 @@
 #define INBOXD_INBOX_INBOX_H
 
 #include "db/db.h"
+#include "host/attached.h"
 #include "inbox/array.h"
 #include "ipc/protocol.h"
 #include "message/key.h"
@@ -141,6 +142,7 @@ struct park {
 	const char *detail;
 	const char *summary; /* for the log, if detail may quote the message; or NULL */
 	const char *sqlstate;
+	const struct attached *attached; /* of the attempt that has failed; NULL: there was none */
 	uint32_t attempts, crashes;
 	uint64_t delay_ms;
 	bool has_revision; /* it has run with a lease, and keeps that idempotency key */

@@ -37,10 +37,17 @@ enum rc inbox_wait_for_outcome(struct inbox *x, const char *doing, struct db_res
 	return inbox_wait(x, doing, err) == RC_OK ? read_outcome(*res, doing, ret, err) : err->rc;
 }
 
+enum { N_PARK_ARGS = 21 };
+
 static void queue_park(struct inbox *x, const struct park *p, bool has_body, struct db_result **ret)
 {
 	static const char sql[] = "SELECT * FROM @.park($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, "
 				  "$11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21)";
+	static const char attempt_sql[] =
+		"SELECT p.*, @.note_attempt(p.id, p.outcome, $22, $23, $24, $25) "
+		"FROM @.park($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, "
+		"$11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21) p";
+	const struct attached *a = p->attached;
 	const struct message *m = p->message;
 	const struct db_value none = {0};
 	const struct db_value args[] = {
@@ -65,11 +72,18 @@ static void queue_park(struct inbox *x, const struct park *p, bool has_body, str
 		VALUE_INT(m->body_size),
 		VALUE_INT(inbox_decides(x)),
 		value_key(p->entity),
+		[N_PARK_ARGS] = a != NULL ? inbox_host_name() : none,
+		a != NULL ? value_text(a->output) : none,
+		a != NULL ? value_text(a->statement) : none,
+		a != NULL ? value_text(a->error) : none,
 	};
 	if (config_has_routes(x->consumer))
 		inbox_queue(x, "SELECT pg_catalog.set_config('inboxd.route', $1, true)",
 			VALUES(value_text(p->route != NULL ? p->route : "")), NULL);
-	inbox_queue(x, sql, sizeof args / sizeof args[0], args, ret);
+	if (a != NULL)
+		inbox_queue(x, attempt_sql, sizeof args / sizeof args[0], args, ret);
+	else
+		inbox_queue(x, sql, N_PARK_ARGS, args, ret);
 }
 
 /* Where the transaction stays open, the body follows. */

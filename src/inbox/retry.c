@@ -231,8 +231,12 @@ enum rc inbox_count_crash(struct inbox *x, const struct config_consumer *route, 
 	const struct db_value args[] = {VALUE_INT(parked), VALUE_INT(token),
 		value_text(park_reason_name(reason)), value_text(detail),
 		VALUE_INT(retry_attempts_max(c)), VALUE_INT(c->crash_limit),
-		VALUE_INT(retry_delay_ms(c, c->retry_immediate + 1, random_u32()))};
+		VALUE_INT(retry_delay_ms(c, c->retry_immediate + 1, random_u32())),
+		inbox_host_name()};
 	AUTO(result) struct db_result *res = NULL;
-	inbox_send(x, END_SAFE, "SELECT @.count_crash($1, $2, $3, $4, $5, $6, $7)", 7, args, &res);
+	inbox_send(x, END_SAFE,
+		"SELECT c.outcome, @.note_attempt($1, c.outcome, $8, NULL, NULL, NULL) "
+		"FROM @.count_crash($1, $2, $3, $4, $5, $6, $7) c (outcome)",
+		8, args, &res);
 	return inbox_wait_for_outcome(x, "counting a crash", &res, ret, err);
 }

@@ -47,6 +47,8 @@ enum rc inbox_wait(struct inbox *x, const char *doing, struct err *err) MUST_CHE
 /* inbox_wait for a function that decides about a parked message; its answer comes to *res. */
 enum rc inbox_wait_for_outcome(struct inbox *x, const char *doing, struct db_result *const *res,
 	enum park_outcome *ret, struct err *err) MUST_CHECK;
+/* The name of this host, as an argument of note_attempt. */
+struct db_value inbox_host_name(void);
 /* Rolls back, if a transaction is open. */
 void inbox_abandon(struct inbox *x);
 

@@ -98,6 +98,14 @@ bool answer_done(struct relay_client *c, const char *tag)
 	return true;
 }
 
+/* 25P02 only follows from an earlier error. */
+static void note_failure(
+	struct relay *r, struct bytes sqlstate, struct bytes message, struct bytes detail)
+{
+	if (r->failed.error.size == 0 || relay_cause_of(sqlstate) != RELAY_IN_FAILED_TRANSACTION)
+		failed_note_error(&r->failed, r->n_answered, sqlstate, message, detail);
+}
+
 /* A statement has failed: the server skips what was sent behind it. */
 static void fail(struct relay_client *c, struct bytes sqlstate, struct bytes message)
 {
@@ -130,6 +138,7 @@ bool answer_refuse(struct relay_client *c, const char *sqlstate, const char *fmt
 	va_end(ap);
 	answer_release_tag(c);
 	wire_error(&c->out.buf, 'E', "ERROR", sqlstate, text, NULL);
+	note_failure(c->relay, bytes_str(sqlstate), bytes_str(text), bytes_str(NULL));
 	fail(c, bytes_str(sqlstate), bytes_str(text));
 	levels_fail(&c->relay->levels, &c->transaction);
 	return true;
@@ -146,6 +155,7 @@ static const struct awaited *front(const struct relay *r)
 static void answered(struct relay *r)
 {
 	queue_take(&r->awaited, sizeof(struct awaited));
+	r->n_answered++;
 }
 
 static bool ends_with_ready(const struct awaited *a)
@@ -282,6 +292,9 @@ static void on_error(struct relay *r, struct bytes body)
 	const struct awaited *a = front(r);
 	enum audience audience = a != NULL ? (enum audience)a->audience : AUDIENCE_NOBODY;
 	const struct relay_error e = relay_error_of(body);
+	if (audience < AUDIENCE_NOBODY && (c == NULL || !c->has_failed))
+		note_failure(r, bytes_or_empty(wire_error_field(body, 'C')),
+			wire_error_field(body, 'M'), wire_error_field(body, 'D'));
 	if (e.is_fatal) {
 		report_error(r, RELAY_LOST, "", body);
 		return;

@@ -109,8 +109,8 @@ bool extended_parse(struct relay_client *c, struct bytes body)
 
 	struct name *statement = names_put(&c->statements, name, &v);
 	buf_clear(&statement->parse);
-	if (name.size == 0 || r->trace != NULL)
-		buf_add(&statement->parse, body.data, body.size);
+	buf_add(&statement->parse, body.data, body.size);
+	note_statement(r, text);
 	if (v.is_ours)
 		return true;
 	effects_of_statement(&statement->effects, text, statement_is_standard(c));
@@ -154,9 +154,11 @@ bool extended_bind(struct relay_client *c, struct bytes body)
 	statement_resolve(c, v, own, bytes_of(in.p, reader_left(&in)), &all);
 	if (!v->is_ours && !turn_take(c, &all, statement_cursor(c, v)))
 		return false;
-	if (statement != NULL && statement->parse.size != 0) /* the text is behind the name */
-		call_trace(c->relay, bytes_str((const char *)statement->parse.data + name.size + 1),
-			bytes_str(NULL));
+	if (statement != NULL && statement->parse.size != 0) { /* the text is behind the name */
+		struct bytes text = bytes_str((const char *)statement->parse.data + name.size + 1);
+		note_statement(c->relay, text);
+		call_trace(c->relay, text, bytes_str(NULL));
+	}
 	effects_copy(&names_put(&c->portals, portal, v)->effects,
 		v->kind == SQL_VERB_PREPARE ? own : &all);
 	if (v->is_ours)

@@ -9,6 +9,7 @@
 #define INBOXD_RELAY_INTERNAL_H
 
 #include "relay/catalog.h"
+#include "relay/failed.h"
 #include "relay/levels.h"
 #include "relay/names.h"
 #include "relay/relay.h"
@@ -132,6 +133,8 @@ struct relay {
 	struct wire in;
 	struct queue out;
 	struct queue awaited; /* of struct awaited */
+	size_t n_answered;    /* messages that have left awaited */
+	struct failed failed;
 	bool is_synced;       /* the last message was a Sync or a Query */
 	bool is_flushed;      /* a Flush was sent behind the last message */
 
@@ -219,6 +222,13 @@ static inline bool is_overlapping(const struct relay_client *c)
 			return true;
 	}
 	return false;
+}
+
+/* The messages that are sent from now on belong to this statement. */
+static inline void note_statement(struct relay *r, struct bytes text)
+{
+	const size_t n_awaited = queue_size(&r->awaited) / sizeof(struct awaited);
+	failed_note_statement(&r->failed, r->n_answered, r->n_answered + n_awaited, text);
 }
 
 static inline void call_trace(struct relay *r, struct bytes statement, struct bytes outcome)

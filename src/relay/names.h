@@ -17,8 +17,7 @@ struct name {
 	bool is_committed, is_computed;
 	struct pairs settings;
 	bool is_listed; /* by the server, as a cursor */
-	struct buf
-		parse; /* body of its Parse; only of the unnamed statement, and if it is traced */
+	struct buf parse;     /* body of its Parse */
 	unsigned long number; /* of its Parse, counted for the connection */
 	UT_hash_handle hh;
 	size_t size;

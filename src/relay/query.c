@@ -48,6 +48,7 @@ static bool forward_statements(
 		return false;
 
 	c->query_begin = begin;
+	note_statement(r, bytes_of(c->query.data + begin, end - begin));
 	r->unnamed_owner = NULL; /* a Query removes the unnamed statement */
 	size_t message = server_begin(r, 'Q', AUDIENCE_PROGRAM);
 	wire_add_string(&r->out.buf, bytes_of(c->query.data + begin, end - begin));
@@ -95,8 +96,10 @@ bool query_step(struct relay_client *c)
 		return unlock_nothing(c, text, cursor.at);
 	if (!statement_is_kept_back(c, &v))
 		return statement_can_resolve(c, &v) && forward_statements(c, &cursor, &s);
-	if (!c->is_traced)
+	if (!c->is_traced) {
+		note_statement(c->relay, text);
 		call_trace(c->relay, text, bytes_str(NULL));
+	}
 	c->is_traced = true;
 	if (!statement_answer(c, &v))
 		return false;

@@ -57,6 +57,7 @@ void relay_free(struct relay *r)
 	buf_done(&r->out.buf);
 	buf_done(&r->awaited.buf);
 	buf_done(&r->closing);
+	failed_done(&r->failed);
 	free(r->user);
 	free(r->database);
 	free(r);
@@ -318,6 +319,20 @@ bool relay_is_wanted(const struct relay *r)
 			return true;
 	}
 	return false;
+}
+
+bool relay_last_failure(const struct relay *r, struct bytes *ret_statement, struct bytes *ret_error)
+{
+	if (r->failed.error.size == 0)
+		return false;
+	*ret_statement = buf_bytes(&r->failed.statement);
+	*ret_error = buf_bytes(&r->failed.error);
+	return true;
+}
+
+void relay_forget_failure(struct relay *r)
+{
+	failed_clear(&r->failed);
 }
 
 const struct relay_report *relay_report(const struct relay *r)

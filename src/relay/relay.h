@@ -127,6 +127,12 @@ struct relay_report {
 };
 const struct relay_report *relay_report(const struct relay *r);
 
+/* The last statement of a program that has failed since relay_forget_failure, and its error, valid
+ * until the next call that is not const.  False: there is none. */
+bool relay_last_failure(
+	const struct relay *r, struct bytes *ret_statement, struct bytes *ret_error);
+void relay_forget_failure(struct relay *r);
+
 /* ---- the connections ------------------------------------------------------------------------- */
 
 /* A program has connected. */

@@ -22,6 +22,7 @@ static void park_failed(struct worker *w, struct job *job)
 		return;
 	outcome_dispose(job->route, job->run, job->attempts, random_u32(), &park);
 	perform_dispose(w, job, &park);
+	park.attached = &job->run->attached;
 	job->outcome = parking_store(w, job, &park);
 }
 

@@ -47,6 +47,7 @@ bool hold_back_conclude(struct worker *w, struct job *job)
 	park.state = PARK_STATE_WAITING;
 	park.reason = is_unknown ? PARK_UNKNOWN : PARK_HELD_BACK;
 	park.detail = item->err.text;
+	park.attached = &item->attached;
 	park.attempts = job->attempts - 1;
 	park.delay_ms =
 		longer(longer(item->delay_ms, job->wait_ms), retry_delay_ms(c, step, random_u32()));

@@ -48,6 +48,8 @@ void park_request_run(struct worker *w, struct bytes payload)
 	r.park.key = r.job.item.key;
 	r.park.route = r.job.route->as_route.name;
 	if (r.park.reason == PARK_CRASHED || r.park.reason == PARK_TIMED_OUT) {
+		static const struct attached nothing; /* it has ended with its worker */
+		r.park.attached = &nothing;
 		r.park.crashes = r.job.item.crashes;
 		outcome_dispose_crash(r.job.route, r.job.item.crashes, random_u32(), &r.park);
 	}

@@ -7,6 +7,7 @@ The body lists what to do for the first, the second, ... request of a key; the l
 status:N (no work), drop (no work, no answer), lose (work, no answer), cut (work, half an answer), hold (work and
 answer when the table go has a row), late:N (work, then status N), limit (429 beyond five requests in a second),
 closed:N (status N until the table go has a row).  Other words do the work.  A further :TEXT behind N is Retry-After.
+With "trace" anywhere in the body, status:N has a long answer.
 GET says whether it is done, or answers /N with status N.  POST /echo/WAY answers with a value as it has arrived.
 """
 import http.server
@@ -106,7 +107,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if word == "limit" and not Limit.takes():
             self.answer(429, after="1")
         elif word == "status" or word == "closed" and not sql("SELECT FROM go"):
-            self.answer(int(status), after=after)
+            self.answer(int(status), b"Traceback:\r\n" + body * 1000 if b"trace" in body else b"", after=after)
         elif word != "drop":
             sql("INSERT INTO effect (key, body) VALUES (%s, %s)", key, body)
             if word == "late":

@@ -66,10 +66,20 @@ static int32_t open_all(const struct inboxd_host *host, struct inboxd_call *call
 	return x->is_long_running ? long_running_open(x) : INBOXD_DONE;
 }
 
+static int32_t run_program(struct exec *x, int32_t (*run)(struct exec *x))
+{
+	output_forget(&x->output);
+	relay_forget_failure(x->sockets.relay);
+	const int32_t result = run(x);
+	if (result != INBOXD_DONE)
+		exec_attach(x);
+	return result;
+}
+
 static int32_t run_message(struct exec *x)
 {
 	x->may_have_acted = false;
-	int32_t result = x->is_long_running ? long_running_handle(x) : once_handle(x);
+	int32_t result = run_program(x, x->is_long_running ? long_running_handle : once_handle);
 	bool is_reported = result == INBOXD_DONE && !relay_report(x->sockets.relay)->has_executed;
 	if (!x->has_bypassed || is_reported)
 		return result;
@@ -103,7 +113,7 @@ static int32_t perform(const struct inboxd_host *host, struct inboxd_call *call)
 
 static int32_t reconcile(const struct inboxd_host *host, struct inboxd_call *call)
 {
-	return once_reconcile(enter_after_open(host, call));
+	return run_program(enter_after_open(host, call), once_reconcile);
 }
 
 static int32_t resume(const struct inboxd_host *host, struct inboxd_call *call)

@@ -69,6 +69,9 @@ bool exec_move(struct exec *x, uint64_t until_ms);
 /* Moves what is there now. */
 void exec_catch_up(struct exec *x);
 
+/* A message is not done: attaches the end of the program's output and its last failed statement. */
+void exec_attach(struct exec *x);
+
 /* Starts the program that this option names.  False, and why. */
 bool exec_start(struct exec *x, const char *option, char ret_reason[EXPLAIN_MAX]);
 /* Ends the program if it still runs, and logs the rest of its output.  Returns its status as by

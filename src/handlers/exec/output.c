@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 enum { READ_SIZE = 64 << 10 };
+enum { TAIL_SIZE = 32 << 10 }; /* more than is stored, so that the cut is marked there */
 
 bool output_read(int fd, struct buf *ret, size_t most)
 {
@@ -80,10 +81,18 @@ static void take_line(struct output *o, enum stream stream, struct bytes line)
 	log_line(o, line);
 }
 
+static void add_to_tail(struct buf *tail, struct bytes text)
+{
+	buf_add(tail, text.data, text.size);
+	if (tail->size > 2 * (size_t)TAIL_SIZE)
+		buf_consume(tail, tail->size - TAIL_SIZE);
+}
+
 void output_log(struct output *o, enum stream stream, struct bytes text)
 {
 	struct buf *begun = &o->streams[stream].begun;
 	const uint8_t *end;
+	add_to_tail(&o->streams[stream].tail, text);
 	while (text.size != 0 && (end = memchr(text.data, '\n', text.size)) != NULL) {
 		size_t n = (size_t)(end - text.data);
 		buf_add(begun, text.data, n);
@@ -108,14 +117,27 @@ const char *output_last(const struct output *o)
 	return error[0] != '\0' ? error : o->streams[STREAM_OUTPUT].last;
 }
 
+struct bytes output_tail(const struct output *o)
+{
+	const struct bytes errors = buf_bytes(&o->streams[STREAM_ERRORS].tail);
+	for (size_t i = 0; i < errors.size; i++)
+		if (!isspace(errors.data[i]))
+			return errors;
+	return buf_bytes(&o->streams[STREAM_OUTPUT].tail);
+}
+
 void output_forget(struct output *o)
 {
+	buf_clear(&o->streams[STREAM_ERRORS].tail);
+	buf_clear(&o->streams[STREAM_OUTPUT].tail);
 	o->streams[STREAM_ERRORS].last[0] = o->streams[STREAM_OUTPUT].last[0] = '\0';
 }
 
 void output_done(struct output *o)
 {
 	log_left_out(o);
+	buf_done(&o->streams[STREAM_ERRORS].tail);
+	buf_done(&o->streams[STREAM_OUTPUT].tail);
 	buf_done(&o->streams[STREAM_ERRORS].begun);
 	buf_done(&o->streams[STREAM_OUTPUT].begun);
 }

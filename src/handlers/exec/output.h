@@ -19,6 +19,7 @@ struct output {
 
 	struct {
 		struct buf begun;               /* a line whose end has not come yet */
+		struct buf tail;                /* the end of all since output_forget */
 		char last[OUTPUT_LINE_MAX + 1]; /* the last line that is no detail, or "" */
 	} streams[2];
 	uint64_t minute;          /* in which these were counted: */
@@ -37,6 +38,8 @@ void output_end(struct output *o);
 
 /* The last line of standard error, or else of standard output, or "". */
 const char *output_last(const struct output *o);
+/* The end of standard error, or else of standard output: also lines that were not logged. */
+struct bytes output_tail(const struct output *o);
 /* Another message begins: forgets the last lines. */
 void output_forget(struct output *o);
 void output_done(struct output *o);

@@ -97,6 +97,22 @@ void exec_catch_up(struct exec *x)
 		continue;
 }
 
+static void attach(const struct exec *x, const char *name, struct bytes text)
+{
+	x->host->attach(x->call, name, (struct inboxd_value){(const char *)text.data, text.size});
+}
+
+void exec_attach(struct exec *x)
+{
+	struct bytes statement, error;
+	take_output(x, false, true); /* a stack trace comes just before the answer */
+	attach(x, "output", output_tail(&x->output));
+	if (!relay_last_failure(x->sockets.relay, &statement, &error))
+		return;
+	attach(x, "statement", statement);
+	attach(x, "error", error);
+}
+
 bool exec_start(struct exec *x, const char *option, char ret_reason[EXPLAIN_MAX])
 {
 	uint32_t n = x->host->option_count(x->call, option);

@@ -237,11 +237,15 @@ static int before_send(void *arg, char *ip, char *own_ip, int port, int own_port
 	return CURL_PREREQFUNC_OK;
 }
 
+enum { BEGINNING_MAX = 4096 };
+
 static size_t on_body(char *data, size_t one, size_t size, void *arg)
 {
 	struct request *r = arg;
 	size_t room = r->body_max + 1 - r->body.size;
 	buf_add(&r->body, data, size < room ? size : room);
+	room = BEGINNING_MAX - r->beginning.size;
+	buf_add(&r->beginning, data, size < room ? size : room);
 	return one * size;
 }
 
@@ -304,6 +308,7 @@ void request_close(struct request *r)
 {
 	curl_easy_cleanup(r->curl);
 	buf_done(&r->body);
+	buf_done(&r->beginning);
 }
 
 static long limit_ms(const struct inboxd_host *host, struct inboxd_call *call)
@@ -321,6 +326,7 @@ static void transfer(struct request *r, long most_ms)
 	r->verdict_ms = most_ms / 4 < MOST_VERDICT_MS ? (int)(most_ms / 4) : MOST_VERDICT_MS;
 	(void)curl_easy_setopt(r->curl, CURLOPT_TIMEOUT_MS, most_ms);
 	buf_clear(&r->body);
+	buf_clear(&r->beginning);
 	(void)curl_easy_setopt(
 		r->curl, CURLOPT_FRESH_CONNECT, (long)(clock_ms() > r->used_at_ms + IDLE_MS));
 	CURLcode code = curl_easy_perform(r->curl);
@@ -365,5 +371,7 @@ int32_t request_send(struct request *r, const struct inboxd_host *host, struct i
 	(void)curl_easy_setopt(r->curl, CURLOPT_HTTPHEADER, headers);
 	transfer(r, limit_ms(host, call));
 	(void)curl_easy_setopt(r->curl, CURLOPT_HTTPHEADER, NULL);
+	host->attach(call, "output",
+		(struct inboxd_value){(const char *)r->beginning.data, r->beginning.size});
 	return INBOXD_DONE;
 }

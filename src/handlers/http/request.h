@@ -22,6 +22,7 @@ struct request {
 	bool is_sent;             /* the server may have it */
 	long status;              /* 0: there was no answer */
 	const char *error;        /* static; NULL: the answer is complete */
+	struct buf beginning;     /* of the body, for operators */
 	struct buf body;          /* cut off behind body_max + 1 bytes */
 	const char *content_type; /* may be NULL */
 	uint64_t retry_after_ms;

@@ -57,7 +57,7 @@
  * 1.2  isolation, repeat, previous, unprotected, warn, INBOXD_USER_FORMS.
  * 1.3  hold_back, retry_after, key_value.
  * 1.4  body_label.
- * 1.5  consumer_text, suspend, and the entry resume.
+ * 1.5  consumer_text, suspend, attach, and the entry resume.
  */
 #ifndef INBOXD_HANDLER_H
 #define INBOXD_HANDLER_H
@@ -529,6 +529,13 @@ struct inboxd_host {
 	/* In handle, for a handler with the entry resume: the worker begins no further message
 	 * before it has committed this one and called resume. */
 	void (*suspend)(struct inboxd_call *call);
+
+	/* Keeps a text with this attempt, in case that it fails.  Operators see it with the parked
+	 * message.  It is not logged, so it may quote the message.  name is "output" (such as a
+	 * stack trace; the end of a long one is kept), "statement" (the last one that failed) or
+	 * "error" (of that statement); other names are ignored.  A later text replaces an earlier
+	 * one. inboxd attaches the statements of exec, queue and copy_begin itself. */
+	void (*attach)(struct inboxd_call *call, const char *name, struct inboxd_value text);
 };
 
 /* Whether the running inboxd has a function of struct inboxd_host. */

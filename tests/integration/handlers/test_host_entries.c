@@ -100,7 +100,8 @@ static const struct inboxd_rows *rows_of(const struct inboxd_host *h, struct inb
 	X(key_value,       "0001010", THERE(h->key_value(c))) \
 	X(body_label,      "0000000", THERE(h->body_label(c, "compression"))) \
 	X(consumer_text,   "1111111", THERE(h->consumer_text(c, "queue"))) \
-	X(suspend,         "1111111", FAILS(h->suspend(c)))
+	X(suspend,         "1111111", FAILS(h->suspend(c))) \
+	X(attach,          "0000000", FAILS(h->attach(c, "output", inboxd_text("trace"))))
 /* clang-format on */
 
 #define DEFINE(name, results, expression)                                             \

@@ -64,6 +64,7 @@ INSERT INTO cases (name, statement) VALUES
   ('message_forget', $$SELECT message_forget('c', 'done')$$),
   ('message_mark', $$SELECT message_mark('c', 'new')$$),
   ('next_due', $$SELECT next_due(1, NULL, 'c'), next_due(2, NULL, 'd')$$),
+  ('note_attempt', $$SELECT note_attempt(1000002, 'parked', 'h', 'o', 's', 'e')$$),
   ('outbox_view', $$SELECT * FROM outbox_view WHERE id = 1000001$$),
   ('outgoing_view', $$SELECT * FROM outgoing_view WHERE parked = 1000001$$),
   ('newest_outbox', $$SELECT newest_outbox('b', '{1}'), newest_outbox('rare', '{}')$$),
