@@ -32,7 +32,7 @@ static const struct ctl_option shared[] = {
 	{0, "header", "NAME[:TYPE]=V", "a header; may be given again", TO(draft), take_draft,
 		.shared = CTL_MESSAGE},
 	{0, "property", "NAME=VALUE", "a property by its AMQP name; may be given again", TO(draft),
-		take_draft, .shared = CTL_MESSAGE},
+		take_draft, .shared = CTL_MESSAGE, .abbreviation = "p"},
 	{0, "content-type", "TYPE", "property content_type", TO(draft), take_draft,
 		.shared = CTL_MESSAGE},
 	{0, "database", "NAME", "which of several configured databases", TO(database),

@@ -16,6 +16,7 @@
 #include "base/proc.h"
 #include "ctl/transcript.h"
 #include "ctl/try_old.h"
+#include "ctl/try_parked.h"
 #include "worker/trial.h"
 
 enum { MOST_QUERIES = 64, FILE_MAX = 1024 * 1024 * 1024, WATCH_MS = 10 };
@@ -31,6 +32,8 @@ struct trying {
 	struct ctl ctl; /* its draft wins over the file */
 	bool is_body, is_outside;
 	const char *routing_key, *expect;
+	uint64_t parked_id; /* 0: the messages are in a file */
+	struct try_parked parked;
 	struct queries { /* after the last message */
 		struct {
 			const char *sql, *value; /* value NULL: any */
@@ -104,6 +107,41 @@ static void complete(const struct trying *t, struct draft *d, const struct confi
 		d->message.routing_key = bytes_str(c->queue);
 }
 
+static const struct config_consumer *read_parked(struct trying *t)
+{
+	struct ctl *ctl = &t->ctl;
+	struct draft none = {0};
+	const bool has_properties = !bytes_equal(
+		draft_message(&ctl->draft).properties, draft_message(&none).properties);
+	draft_done(&none);
+	if (ctl->n_operands > 1 || t->is_body || t->routing_key != NULL || has_properties)
+		ctl_fail(ctl, EX_USAGE,
+			"--parked takes the message as it is; to change it, try the file that "
+			"\"inboxctl parked show --json\" prints");
+	t->parked =
+		try_parked_read(ctl, t->parked_id, ctl->n_operands != 0 ? ctl->operands[0] : NULL);
+	(void)add_test(t);
+	return t->parked.consumer;
+}
+
+/* Returns their consumer. */
+static const struct config_consumer *read_messages(struct trying *t)
+{
+	if (t->parked_id != 0)
+		return read_parked(t);
+	if (t->ctl.n_operands != 2)
+		ctl_fail(&t->ctl, EX_USAGE, "it takes a consumer and a file, or --parked");
+	/* The file first: perhaps only root may read it, and reading the configuration makes us the
+	 * service's user. */
+	read_file(t, t->ctl.operands[1]);
+	return ctl_find_consumer(&t->ctl, t->ctl.operands[0]);
+}
+
+static struct message message_of(const struct trying *t, struct test *test)
+{
+	return t->parked_id != 0 ? t->parked.message : draft_message(&test->draft);
+}
+
 static const char *expected_of(const struct trying *t, struct test *test)
 {
 	if (test->expect.size != 0)
@@ -151,6 +189,16 @@ static void ask_all(
 	}
 }
 
+static enum trial_outcome run_parked(
+	const struct try_parked *p, struct trial *trial, struct transcript *script)
+{
+	transcript_fact(script, "state", bytes_str(p->state));
+	if (p->is_key_taken && p->consumer->dedup == DEDUP_INBOX)
+		transcript_fact(script, "note",
+			bytes_str("work for its key is committed, so a daemon would not run it"));
+	return trial_run_parked(trial, &p->message, &p->row, transcript_fact, script);
+}
+
 /* Whether all is as expected.  *ret_is_apart becomes true if the handler was done without a
  * statement in our session. */
 static bool try_message(const struct trying *t, struct trial *trial,
@@ -160,13 +208,15 @@ static bool try_message(const struct trying *t, struct trial *trial,
 	AUTO(buf) struct buf failed = {0};
 	struct transcript script = {.json = t->ctl.json};
 	const char *expected = expected_of(t, test);
-	const struct message m = draft_message(&test->draft);
+	const struct message m = message_of(t, test);
 	transcript_fact(&script, "consumer", bytes_str(c->name));
 	trial_trace(trial,
 		&(struct host_hooks){.trace = transcript_sql,
 			.trace_result = trace_result,
 			.trace_arg = &script});
-	const enum trial_outcome outcome = trial_run(trial, &m, transcript_fact, &script);
+	const enum trial_outcome outcome = t->parked_id != 0
+		? run_parked(&t->parked, trial, &script)
+		: trial_run(trial, &m, transcript_fact, &script);
 	const char *found = trial_outcome_name(outcome);
 	try_old_add_members(old, &script, &m, outcome);
 	bool is_unprotected = outcome == TRIAL_UNPROTECTED; /* but done, so it may be expected */
@@ -194,7 +244,7 @@ static bool has_effect_outside(
 	bool has_one = false;
 	for (size_t i = 0; i < t->n; i++) {
 		complete(t, &t->tests[i].draft, c);
-		const struct message m = draft_message(&t->tests[i].draft);
+		const struct message m = message_of(t, &t->tests[i]);
 		has_one = has_one || trial_has_effect_outside(trial, &m);
 	}
 	return has_one;
@@ -219,7 +269,9 @@ static int try_all(const struct trying *t, const struct config_consumer *c, stru
 			"this handler has an effect outside the database, which cannot be rolled "
 			"back: add --outside to let it happen");
 	}
-	const struct try_old old = try_old_prepare(&t->ctl, c, copies.each[0].file.path);
+	const struct try_old old = t->parked_id != 0
+		? (struct try_old){0}
+		: try_old_prepare(&t->ctl, c, copies.each[0].file.path);
 	for (size_t i = 0; i < t->n; i++)
 		is_fine = try_message(t, trial, c, &old, &t->tests[i], &is_apart) && is_fine;
 	trial_end(trial);
@@ -282,10 +334,7 @@ static int run(struct ctl *ctl)
 	struct trying *t = (struct trying *)ctl;
 	int status = 0;
 	sigset_t stops, before;
-	/* The file first: perhaps only root may read it, and reading the configuration makes us the
-	 * service's user. */
-	read_file(t, ctl->operands[1]);
-	const struct config_consumer *c = ctl_find_consumer(ctl, ctl->operands[0]);
+	const struct config_consumer *c = read_messages(t);
 	log_init(ctl->config->log_level, LOG_LOGFMT); /* the handler's log: to standard error */
 	struct shared *shared = mmap(
 		NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
@@ -341,6 +390,8 @@ static const struct ctl_option options[] = {
 	{0, "query", "SQL", "shows what it finds after the last message; may be given again",
 		TO(queries), take_query},
 	{0, "value", "TEXT", "what the query in front of it must find", TO(queries), take_query},
+	{0, "parked", "ID", "this parked message, in place of CONSUMER and FILE", TO(parked_id),
+		ctl_take_number},
 };
 
 const struct ctl_command ctl_try = {.name = "try",
@@ -370,4 +421,4 @@ const struct ctl_command ctl_try = {.name = "try",
 	.n_options = sizeof options / sizeof options[0],
 	.shared = CTL_MESSAGE,
 	.size = sizeof(struct trying),
-	.verbs = {{NULL, 2, "a consumer and a file", run, true}}};
+	.verbs = {{NULL, -1, NULL, run, true}}};

@@ -129,7 +129,7 @@ void job_fill_item(struct job *job)
 	job->run->route = job->route;
 	job->run->message =
 		job->route->decodes_body ? decoded_of(&job->message, &job->decoded) : &job->message;
-	job->run->key = job->item.key;
+	job->run->key = job->item.key.size != 0 ? job->item.key : job->unclaimed_key;
 	job->run->attempt = job->attempts - 1;
 	job->run->revision = job->revision;
 }

@@ -38,6 +38,7 @@ struct job {
 	bool has_handler;                    /* it has a route that is not ignored */
 	struct decoded *decoded;             /* owned; for a handler with body.decode */
 	struct buf own_key;                  /* what item.key points to, if it was made anew */
+	struct bytes unclaimed_key;          /* what the handler gets, if item has no key */
 	struct buf fingerprint;
 	uint32_t attempts;            /* with this one */
 	int64_t parked, parked_token; /* of a retry; parked 0: a delivery */

@@ -18,6 +18,7 @@
 struct trial {
 	struct worker worker;
 	struct buf key;
+	const struct trial_parked *parked; /* of the message that runs; or NULL */
 	trial_say_fn *say;
 	void *arg;
 };
@@ -98,14 +99,35 @@ static void choose_session(struct trial *t, const struct config_consumer *route)
 				  "rolled back"));
 }
 
+/* To the inbox it is a message without key and entity. */
+static enum outcome run_unclaimed(struct trial *t, struct job *job)
+{
+	struct worker *w = &t->worker;
+	job->unclaimed_key = job->item.key;
+	job->item.key = bytes_of(NULL, 0);
+	job->attempts = t->parked->attempts + 1;
+	job->revision = t->parked->revision;
+	buf_clear(&w->trial.key);
+	if (!admit(w, job, 0))
+		return job->outcome;
+	job->entity = NULL;
+	job->version = VERSION_NONE;
+	buf_clear(&job->own_entity.name);
+	return batch_run_one(w, job);
+}
+
 static enum outcome run_job(struct trial *t, struct job *job)
 {
 	AUTO(buf) struct buf text = {0};
 	struct worker *w = &t->worker;
 	struct err err;
-	if (job->item.message.body_size > w->consumer->max_message_bytes)
-		return parking_store_unkeyed(
-			w, job, PARK_TOO_LARGE, "the body is larger than max_message_bytes");
+	if (job->item.message.body_size > w->consumer->max_message_bytes) {
+		if (t->parked == NULL)
+			return parking_store_unkeyed(w, job, PARK_TOO_LARGE,
+				"the body is larger than max_message_bytes");
+		t->say(t->arg, "too_large",
+			bytes_str("a daemon runs it only with a higher max_message_bytes"));
+	}
 	if (job->route != w->consumer)
 		t->say(t->arg, "route", bytes_str(job->route->as_route.name));
 	if (!job->has_handler)
@@ -128,6 +150,8 @@ static enum outcome run_job(struct trial *t, struct job *job)
 	buf_add(&w->trial.key, t->key.data, t->key.size);
 	if (!say_delay(t, job, &err))
 		return parking_store_unkeyed(w, job, PARK_UNUSABLE_KEY, err.text);
+	if (t->parked != NULL)
+		return run_unclaimed(t, job);
 	return admit(w, job, 0) && admit_fingerprint(w, job) ? batch_run_one(w, job) : job->outcome;
 }
 
@@ -247,6 +271,15 @@ enum trial_outcome trial_run(struct trial *t, const struct message *m, trial_say
 		say(arg, "stored", trace.stored);
 	}
 	db_result_free(trace.result);
+	return outcome;
+}
+
+enum trial_outcome trial_run_parked(struct trial *t, const struct message *m,
+	const struct trial_parked *parked, trial_say_fn *say, void *arg)
+{
+	t->parked = parked;
+	const enum trial_outcome outcome = trial_run(t, m, say, arg);
+	t->parked = NULL;
 	return outcome;
 }
 

@@ -47,6 +47,16 @@ typedef void trial_say_fn(void *arg, const char *name, struct bytes value);
 enum trial_outcome trial_run(
 	struct trial *t, const struct message *m, trial_say_fn *say, void *arg);
 
+/* What a parked message has besides its content. */
+struct trial_parked {
+	uint32_t attempts; /* before the next one */
+	int64_t revision;  /* see struct host_item */
+};
+/* The same for a parked message.  It claims neither key nor entity, and leaves its row alone.  So
+ * it runs in any state, and no daemon has to wait for these. */
+enum trial_outcome trial_run_parked(struct trial *t, const struct message *m,
+	const struct trial_parked *parked, trial_say_fn *say, void *arg);
+
 /* Whether work of the last message went around the transaction, whatever its outcome. */
 bool trial_was_unprotected(const struct trial *t);
 

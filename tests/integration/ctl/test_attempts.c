@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-/* A parked message keeps its last attempts, and inboxctl shows them. */
+/* A parked message keeps its last attempts, inboxctl shows them, and tries the message. */
 #include "endpoint.h"
 
 #include "base/buf.h"
 #include "base/fd.h"
+
+#include <sysexits.h>
 
 #define ONCE "    retry: {immediate: 0, delays: []}\n"
 
@@ -189,6 +191,78 @@ START_TEST(an_endpoint_leaves_the_beginning_of_its_answer)
 	ck_assert_int_le(
 		sql_int(&w, "SELECT length(last_attempts -> 0 ->> 'output') FROM parked"), 4096);
 	ck_assert_int_eq(log_lines(&d, "Traceback"), 0);
+	ck_assert_int_eq(ctl_with_id("try", "--parked", "a", NULL), EX_USAGE);
+	has(said, "--outside");
+
+	publish_text(&w, "b", "lose");
+	wait_for_failed(2);
+	ck_assert_int_eq(ctl_with_id("try", "--parked", "b", "--outside"), 1);
+	has(said, "may have happened");
+	ck_assert_int_eq(effects(&w), 1);
+	world_end(&w);
+}
+END_TEST
+
+static const char *all_tables(void)
+{
+	return sql_text(&w,
+		"SELECT md5(string_agg(p::text, '' ORDER BY id)) || (SELECT count(*) FROM inbox) "
+		"|| "
+		"(SELECT count(*) FROM effect) FROM parked p");
+}
+
+START_TEST(a_trial_runs_a_parked_message_in_any_state_and_changes_nothing)
+{
+	static const char *const keys[] = {"failed", "behind", "taken", "later"};
+	amqp_table_entry_t at = entry_text("at", "2030-01-01T00:00:00Z");
+	AUTO(free) char *large = xcalloc(300001, 1);
+	memset(large, 'x', 300000);
+	world_begin(&w, "attempts");
+	sql(&w, "ALTER TABLE effect ADD CONSTRAINT refuses CHECK (key <> 'failed')");
+	config_main(&w,
+		"    max_message_bytes: 100kB\n    not_before: header:at\n"
+		"    order: {entity: 'property:type'}\n");
+	for (int i = 0; i < 6; i++) {
+		const char *id = i < 4 ? keys[i] : i == 4 ? "taken" : "large";
+		const amqp_basic_properties_t p = {._flags = AMQP_BASIC_MESSAGE_ID_FLAG |
+				AMQP_BASIC_TYPE_FLAG | AMQP_BASIC_HEADERS_FLAG,
+			.message_id = amqp_cstring_bytes(id),
+			.type = amqp_cstring_bytes(i < 2 ? "same" : id),
+			.headers = {i == 3, &at}};
+		publish(&w, w.queue,
+			&(struct msg){.properties = &p,
+				.body = i == 5   ? large
+					: i == 4 ? "other"
+						 : "x"});
+	}
+	publish_confirm(&w);
+	daemon_start_main(&w, &d);
+	WAIT_FOR(parked(&w, NULL) == 5, 60);
+	AUTO(free) char *before = xstrdup(all_tables());
+	ck_assert_int_eq(ctl_with_id("try", "--parked", "failed", NULL), 1);
+	has(said, "outcome      reject\n");
+	has(said, "refuses");
+
+	/* A trial needs none of the locks that a daemon takes. */
+	sql(&w, "ALTER TABLE effect DROP CONSTRAINT refuses");
+	sql(&w,
+		"BEGIN; SELECT pg_advisory_xact_lock(key_lock(consumer, key)) FROM parked FOR "
+		"UPDATE");
+	for (int i = 0; i < 4; i++) {
+		ck_assert_msg(ctl_with_id("try", "--parked", keys[i], NULL) == 0, "%s", said);
+		has(said, "INSERT INTO");
+		ck_assert((strstr(said, "a daemon would not run it") != NULL) == (i == 2));
+	}
+	sql(&w, "ROLLBACK");
+	AUTO(free) char *id = xstrdup(sql_text(&w, "SELECT id FROM parked WHERE body IS NULL"));
+	AUTO(free) char *query = xasprintf("SELECT max(size) FROM %s.effect", w.name);
+	inboxctl_ok(&w, ARGS("try", "main", "--parked", id, "--query", query, "--value", "300000"));
+	ck_assert_str_eq(all_tables(), before);
+
+	ck_assert_int_eq(inboxctl(&w, "inboxd", ARGS("try", "--parked", "999")), 1);
+	ck_assert_int_eq(
+		inboxctl(&w, "inboxd", ARGS("try", "--parked", id, "--id", "x")), EX_USAGE);
+	ck_assert_int_eq(inboxctl(&w, "inboxd", ARGS("try", "main")), EX_USAGE);
 	world_end(&w);
 }
 END_TEST
@@ -199,4 +273,5 @@ UNIT_SUITE_TIMEOUT(240, "integration/attempts",
 	the_statement_that_failed_is_found_in_a_pipeline_and_among_prepared_ones,
 	of_several_statements_the_one_that_failed_is_kept_also_in_a_batch,
 	a_handler_in_c_leaves_its_statement_or_its_crashes_and_other_messages_nothing,
-	an_endpoint_leaves_the_beginning_of_its_answer)
+	an_endpoint_leaves_the_beginning_of_its_answer,
+	a_trial_runs_a_parked_message_in_any_state_and_changes_nothing)

@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: MIT */
+/* One statement reads the row and its body.  It locks nothing. */
+#include "ctl/try_parked.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+enum {
+	COLUMN_IDENTITY,
+	COLUMN_ENTRY,
+	COLUMN_STATE,
+	COLUMN_IS_UNDECODABLE,
+	COLUMN_HAS_LEASE,
+	COLUMN_IS_KEY_TAKEN,
+	COLUMN_ATTEMPTS,
+	COLUMN_REVISION,
+	COLUMN_EXCHANGE,
+	COLUMN_ROUTING_KEY,
+	COLUMN_REDELIVERED,
+	COLUMN_PROPERTIES,
+	COLUMN_BODY,
+};
+
+/* The attempts are those that a retry would find: see make_due. */
+static const char read_sql[] =
+	"SELECT c.name, coalesce(p.entry, c.name), "
+	"(SELECT v.state FROM @.parked_view v WHERE v.id = p.id), p.reason = 'undecodable', "
+	"EXISTS (SELECT FROM @.in_progress i WHERE i.consumer = p.consumer AND i.key = p.key), "
+	"EXISTS (SELECT FROM @.inbox i WHERE i.consumer = p.consumer AND i.key = p.key), "
+	"CASE p.state WHEN 'waiting' THEN p.attempts ELSE 0 END, p.revision, "
+	"p.exchange, p.routing_key, p.redelivered, p.properties, @.parked_body(p.id) "
+	"FROM @.parked p JOIN @.consumer c ON c.id = p.consumer WHERE p.id = $1::bigint";
+
+/* The entry of the message may be gone.  Then another one with its identity runs it. */
+static const struct config_consumer *find_consumer(
+	struct ctl *ctl, const struct db_result *res, const char *name)
+{
+	const struct config *config = ctl_config(ctl);
+	const char *database = ctl_find_database(ctl, ctl->database)->name;
+	const char *identity = ctl_text(res, 0, COLUMN_IDENTITY);
+	const char *entry = name != NULL ? name : ctl_text(res, 0, COLUMN_ENTRY);
+	const struct config_consumer *found = NULL;
+	for (size_t i = 0; i < config->n_consumers; i++) {
+		const struct config_consumer *c = config->consumers[i];
+		if (strcmp(c->identity, identity) != 0 || strcmp(c->database->name, database) != 0)
+			continue;
+		if (strcmp(c->name, entry) == 0 || (found == NULL && name == NULL))
+			found = c;
+	}
+	if (found == NULL && name != NULL)
+		ctl_fail(ctl, EX_USAGE, "it is a message of \"%s\", and not of \"%s\"", identity,
+			name);
+	if (found == NULL)
+		ctl_fail(ctl, EX_CONFIG,
+			"it is a message of \"%s\", which is not configured for database \"%s\"",
+			identity, database);
+	return found;
+}
+
+struct try_parked try_parked_read(struct ctl *ctl, uint64_t id, const char *name)
+{
+	if (name != NULL)
+		(void)ctl_use_database_of(ctl, ctl_find_consumer(ctl, name)->name);
+	struct db_result *res = ctl_query(ctl, read_sql, VALUES(VALUE_INT(id)), true);
+	db_conn_close(ctl->db);
+	ctl->db = NULL;
+	if (db_result_rows(res) == 0)
+		ctl_fail(ctl, CTL_NO, "no message %" PRIu64 " is parked", id);
+	if (db_result_int(res, 0, COLUMN_IS_UNDECODABLE) != 0)
+		ctl_fail(ctl, CTL_NO, "its content is not here: it was never readable");
+	if (db_result_int(res, 0, COLUMN_HAS_LEASE) != 0)
+		ctl_fail(ctl, CTL_NO,
+			"its effect outside may have happened, and a trial could repeat it: see "
+			"\"inboxctl parked resolve\"");
+	const struct bytes body = db_result_value(res, 0, COLUMN_BODY);
+	return (struct try_parked){.consumer = find_consumer(ctl, res, name),
+		.message = {.exchange = db_result_value(res, 0, COLUMN_EXCHANGE),
+			.routing_key = db_result_value(res, 0, COLUMN_ROUTING_KEY),
+			.redelivered = db_result_int(res, 0, COLUMN_REDELIVERED) != 0,
+			.properties = db_result_value(res, 0, COLUMN_PROPERTIES),
+			.body = body,
+			.body_size = body.size},
+		.row = {.attempts = (uint32_t)db_result_int(res, 0, COLUMN_ATTEMPTS),
+			.revision = db_result_int(res, 0, COLUMN_REVISION)},
+		.state = ctl_text(res, 0, COLUMN_STATE),
+		.is_key_taken = db_result_int(res, 0, COLUMN_IS_KEY_TAKEN) != 0,
+		.result = res};
+}
