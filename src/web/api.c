@@ -143,7 +143,8 @@ static const struct api_call calls[] = {
 		"'messages', (" ROWS("SELECT id, key, attempts, parked_at, detail FROM g "
 		"WHERE id > coalesce($5::bigint, 0) ORDER BY id LIMIT 50") ")) FROM g"},
 	{"message", false, {"/id"},
-		"SELECT to_jsonb(v) || jsonb_build_object('original', p.original), "
+		"SELECT to_jsonb(v) || jsonb_build_object('original', p.original, "
+		"'last_attempts', p.last_attempts), "
 		"encode(p.exchange, 'base64'), encode(p.routing_key, 'base64'), "
 		"encode(p.properties, 'base64'), encode(substr(coalesce(p.body, (SELECT "
 		"string_agg(data, '' ORDER BY seq) FROM (SELECT seq, data, sum(length(data)) OVER "

@@ -2,15 +2,22 @@
 /* A ring of points for each consumer.  A point is the difference between two readings. */
 #include "web/history.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 
+/* A crash is counted in one of these, too. */
+#define FAILURES                                                                                \
+	(STATS_BIT(failed) | STATS_BIT(retried) | STATS_BIT(rejected) | STATS_BIT(mismatches) | \
+		STATS_BIT(unresolved))
+
 struct reading {
-	uint64_t at_ms, processed, duplicates;
+	uint64_t at_ms, processed, duplicates, failures, backlog;
 	struct stats_buckets latency;
 };
 
 struct point {
-	double processed, duplicates; /* a second */
+	double processed, duplicates, failures; /* a second */
+	uint64_t backlog;                       /* or STATS_UNKNOWN */
 	bool has_latency;
 	double mean_ms, p99_ms;
 };
@@ -67,12 +74,21 @@ static struct point point_between(const struct reading *a, const struct reading 
 	double n = growth(a->latency.up_to[STATS_BUCKETS], b->latency.up_to[STATS_BUCKETS]);
 	struct point p = {.processed = growth(a->processed, b->processed) / seconds,
 		.duplicates = growth(a->duplicates, b->duplicates) / seconds,
+		.failures = growth(a->failures, b->failures) / seconds,
+		.backlog = b->backlog,
 		.has_latency = n > 0};
 	if (p.has_latency) {
 		p.mean_ms = growth(a->latency.sum, b->latency.sum) / n / 1000;
 		p.p99_ms = latency_us(&a->latency, &b->latency, 0.99 * n) / 1000;
 	}
 	return p;
+}
+
+/* A consumer that does not work may still hold deliveries, up to its prefetch. */
+static uint64_t backlog_of(const struct stats_slot *slot)
+{
+	const uint64_t queued = stats_get(slot, STATS_queued);
+	return queued != STATS_UNKNOWN ? queued + stats_get(slot, STATS_in_flight) : STATS_UNKNOWN;
 }
 
 /* Takes the slot's series, and returns it or the one that replaces it. */
@@ -86,6 +102,8 @@ static struct series *sample_slot(struct series *series, const struct stats *s,
 	const struct reading now = {.at_ms = now_ms,
 		.processed = stats_sum(s, slot, STATS_BIT(processed) | STATS_BIT(unkeyed)),
 		.duplicates = stats_sum(s, slot, STATS_DUPLICATES),
+		.failures = stats_sum(s, slot, FAILURES),
+		.backlog = backlog_of(slot),
 		.latency = stats_sum_buckets(s, slot, STATS_delivery_seconds)};
 	if (series != NULL && strcmp(series->name, slot->name) == 0) {
 		series->points[series->n++ % HISTORY_POINTS] = point_between(&series->last, &now);
@@ -114,9 +132,13 @@ static void add_points(struct buf *out, const struct series *series)
 		const struct point *p = &series->points[i % HISTORY_POINTS];
 		buf_addf(out, "%s[%.5g,%.5g,", i != first ? "," : "", p->processed, p->duplicates);
 		if (p->has_latency)
-			buf_addf(out, "%.5g,%.5g]", p->mean_ms, p->p99_ms);
+			buf_addf(out, "%.5g,%.5g,", p->mean_ms, p->p99_ms);
 		else
-			buf_add_str(out, "null,null]");
+			buf_add_str(out, "null,null,");
+		if (p->backlog != STATS_UNKNOWN)
+			buf_addf(out, "%.5g,%" PRIu64 "]", p->failures, p->backlog);
+		else
+			buf_addf(out, "%.5g,null]", p->failures);
 	}
 }
 

@@ -16,8 +16,9 @@ void history_free(struct history *h);
 uint64_t history_sample(struct history *h, const struct stats *s, uint64_t now_ms);
 
 /* Appends {"step_ms": N, "consumers": {NAME: [POINT, …]}}, the oldest point first.  A point is
- * [processed a second, duplicates a second, mean latency, 99th percentile].  Latencies are in
- * milliseconds, and null without deliveries. */
+ * [processed a second, duplicates a second, mean latency, 99th percentile, failures a second,
+ * messages queued or in flight].  Latencies are in milliseconds, and null without deliveries.  The
+ * last one is null if it is not known. */
 void history_add_json(struct buf *out, const struct history *h);
 
 #endif

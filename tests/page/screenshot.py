@@ -10,9 +10,9 @@ from shop import Browser, Shop
 with contextlib.closing(Shop({"orders": {"workers": 2}, "payments": {}})) as shop, Browser() as browser:
     browser.device(1100, 700)
     browser.sign_in(shop.url)
-    for n in range(3):
-        shop.publish(f"wrong-{n}", '{"total": "12,50"}', "payments")
     for tick in range(640):
+        if 400 < tick < 520 and tick % 3 == 0:
+            shop.publish(f"wrong-{tick}", '{"total": "12,50"}', "payments")
         for consumer, size, period in ("orders", 60, 70), ("payments", 14, 45):
             keys = [f"{tick}-{n}" for n in range(int(size * (1.6 + 0.6 * math.sin(tick / period))))]
             for key in keys + keys[:size // 2 if 5 < tick / period < 6 else size // 12]:

@@ -80,6 +80,42 @@ class Page(unittest.TestCase):
             return sum(2 * peak * (98 - float(y)) / 94 for y in re.findall(r",([\d.]+)", line))
         wait_for(lambda: [round(area(n) / total, 1) for n, total in enumerate(totals)], [1, 1])
         self.assertGreater(area(2), 0)
+        wait_for(lambda: round(area(3)), 10)
+
+    def test_twenty_consumers_fit_in_one_table_and_one_that_fails_is_not_green(self):
+        shop, b = self.begin({f"shop-{n:02}": {} for n in range(20)})
+        b.device(1200, 800)
+        wait_for(lambda: b.texts(".state.good"), ["consuming"] * 20)
+        wait_for(lambda: set(self.column("Failures/s")), {"0"})
+        shop.publish("a", '{"total": "x"}', "shop-03")
+        wait_for(lambda: b.texts(".state.bad"), ["consuming, messages fail"])
+        shop.sql("SELECT messaging.pause_consumer('shop-05')")
+        b.shows("paused by operator")
+        for n in range(7):
+            shop.publish(str(n), consumer="shop-05")
+        wait_for(lambda: self.column("Backlog")[5], "7")
+        b.save_screenshot(f"{DIRECTORY}/twenty.png")
+        self.assertLessEqual(b.execute_script("return document.querySelector('table').getBoundingClientRect().bottom"), 800)
+        b.device(360, 800)
+        self.assertEqual(b.execute_script("return document.documentElement.scrollWidth"), 360)
+        b.click("shop-05")
+        wait_for(lambda: b.texts("figcaption")[4:], ["Backlog7 messages"])
+        b.click("All consumers")
+        # A message that was parked long ago.
+        shop.sql("UPDATE messaging.parked SET consumer = (SELECT id FROM messaging.consumer WHERE name = 'shop-07')")
+        wait_for(lambda: self.column("State")[7], "consuming, messages parked")
+
+    def test_the_attempts_of_a_message_are_shown_as_text(self):
+        shop, b = self.begin({"orders": {"handler": "exec", "options": {"command": ["/bin/sh"]},
+                                         "retry": {"immediate": 1, "delays": []}}})
+        shop.publish("a", f"psql -c 'SELECT 1/0 AS \"<img src=x>\"'\ncat >&2 <<'END'\n{HOSTILE}\nEND\nexit 75")
+        shop.wait_for_parked(1)
+        b.get(f"{shop.url}#message?id=1")
+        wait_for(lambda: b.texts("h3"), ["Attempt 2", "Attempt 1"])
+        self.assertEqual(b.texts("#attempts pre"), ['SELECT 1/0 AS "<img src=x>"', "division by zero (SQLSTATE 22012)",
+                                                    f"ERROR:  division by zero\n{HOSTILE}"] * 2)
+        self.assertEqual(b.texts("main img, body script"), [])
+        b.save_screenshot(f"{DIRECTORY}/attempts.png")
 
     def test_groups_equal_the_database(self):
         shop, b = self.begin()

@@ -63,21 +63,27 @@ export const table = (rows, columns) => h('table', {},
   h('tbody', {}, rows.map((row) => h('tr', {},
     Object.entries(columns).map(([name, cell]) => h('td', { 'data-name': name }, cell(row)))))));
 
+const stepsOf = (values) => Math.max(values.length - 1, 30);
+const peakOf = (values) => Math.max(0, ...values);
+
 // The newest value is on the right, and null is a gap.
-export function chart(title, unit, values, stepMs, remark) {
-  const steps = Math.max(values.length - 1, 30), peak = Math.max(0, ...values);
+export function line(unit, values) {
+  const steps = stepsOf(values), peak = peakOf(values);
   const runs = [[]];
   values.forEach((value, i) => value === null ? runs.push([])
     : runs.at(-1).push([steps - values.length + 1 + i, (98 - 94 * value / (peak || 1)).toFixed(1)]));
   const path = (end) => runs.filter((run) => run.length).map((run) => `M${run.join('L')}${end(run)}`).join('');
-  const now = `${number(values.at(-1))} ${unit}`, most = `peak ${number(peak)} ${unit}`;
-  return h('figure', {},
-    h('figcaption', { class: 'row' }, title, h('span', { class: 'end' }, remark), h('b', {}, now)),
-    h('svg', { viewBox: `0 0 ${steps} 100`, preserveAspectRatio: 'none', role: 'img', 'aria-label': `${now}, ${most}` },
-      h('path', { class: 'area', d: path((run) => `V100H${run[0][0]}Z`) }),
-      h('path', { d: path(() => 'h0') })),
-    h('div', { class: 'row quiet' }, `last ${number(steps * stepMs / 60000)} min`, h('span', { class: 'end' }, most)));
+  const label = `${number(values.at(-1))} ${unit}, peak ${number(peak)} ${unit}`;
+  return h('svg', { viewBox: `0 0 ${steps} 100`, preserveAspectRatio: 'none', role: 'img', 'aria-label': label },
+    h('path', { class: 'area', d: path((run) => `V100H${run[0][0]}Z`) }),
+    h('path', { d: path(() => 'h0') }));
 }
+
+export const chart = (title, unit, values, stepMs, remark) => h('figure', {},
+  h('figcaption', { class: 'row' }, title, h('span', { class: 'end' }, remark), h('b', {}, `${number(values.at(-1))} ${unit}`)),
+  line(unit, values),
+  h('div', { class: 'row quiet' }, `last ${number(stepsOf(values) * stepMs / 60000)} min`,
+    h('span', { class: 'end' }, `peak ${number(peakOf(values))} ${unit}`)));
 
 // Asks before an action.  If `act` fails, the dialog shows why and keeps the input.
 export function ask(question, content, verb, act) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 // The views of the page.  The fragment of the address names one, and it is drawn again every two seconds.
-import { ask, button, chart, code, facts, form, h, number, table, time, update, visible } from './dom.js';
+import { ask, button, chart, code, facts, form, h, line, number, table, time, update, visible } from './dom.js';
 
 const REFRESH_MS = 2000, TIMEOUT_MS = 60000;
 const [header, main, trouble, notice] = ['header', 'main', '#trouble', '#notice'].map((s) => document.querySelector(s));
@@ -25,11 +25,9 @@ const heading = (tag, text, beside, ...buttons) => h('div', { class: 'row' }, h(
   h('div', { class: 'row end' }, daemon?.may_write && buttons));
 const messages = (n) => `${number(n)} ${n === 1 ? 'message' : 'messages'}`;
 
-function badge(state) {
-  const tone = /^(consuming|running)$/.test(state) ? 'good'
-    : /^(waiting|starting|draining|pausing|held back|discarded)$|operator/.test(state) ? 'warn' : 'bad';
-  return h('span', { class: `state ${tone}` }, state);
-}
+const toneOf = (state) => /^(consuming|running)$/.test(state) ? 'good'
+  : /^(waiting|starting|draining|pausing|held back|discarded)$|operator/.test(state) ? 'warn' : 'bad';
+const badge = (state, tone = toneOf(state)) => h('span', { class: `state ${tone}` }, state);
 
 function report(...text) {
   update(notice, text);
@@ -53,36 +51,75 @@ function pauseButton({ consumer, pause }) {
   ], 'Pause', act('pause', 'paused')));
 }
 
+// The members of a point of the history.
+const [PROCESSED, DUPLICATES, MEAN, P99, FAILURES, BACKLOG] = [0, 1, 2, 3, 4, 5];
+const FAILING_MS = 60000, CARDS_MAX = 2;
+
+function seriesOf({ consumer }, member) {
+  const { consumers } = daemon.history;
+  return Object.hasOwn(consumers, consumer) ? consumers[consumer].map((point) => point[member]) : [];
+}
+
 // row: what the database says of the consumer, if it is known.
+const parkedOf = (c, row) => row ? row.waiting + row.failed + row.mismatch + row.unresolved : c.parked;
+const parkedLink = (c, row) => row && parkedOf(c, row)
+  ? link('parked', { consumer: c.consumer }, number(parkedOf(c, row))) : number(parkedOf(c, row));
+
+// A consumer is green only if its messages succeed.
+function consumerBadge(c, row) {
+  if (c.state !== 'consuming') return badge(c.state);
+  if (seriesOf(c, FAILURES).slice(-FAILING_MS / daemon.history.step_ms).some(Boolean))
+    return badge('consuming, messages fail', 'bad');
+  return parkedOf(c, row) ? badge('consuming, messages parked', 'warn') : badge(c.state);
+}
+
+function consumersTable(consumers, rowOf) {
+  const trend = (tone, unit, values) =>
+    h('span', { class: `trend ${tone}` }, line(unit, values), h('span', {}, number(values.at(-1))));
+  return h('section', { id: 'consumers' }, h('h1', {}, 'Consumers'), table(consumers, {
+    'Consumer': (c) => link('consumers', { consumer: c.consumer }, c.consumer),
+    'State': (c) => consumerBadge(c, rowOf(c)),
+    'Processed/s': (c) => trend('processed', '/s', seriesOf(c, PROCESSED)),
+    'Failures/s': (c) => trend('bad', '/s', seriesOf(c, FAILURES)),
+    'Backlog': (c) => trend('warn', 'messages', seriesOf(c, BACKLOG)),
+    'Parked': (c) => parkedLink(c, rowOf(c)),
+    'Workers': (c) => `${c.workers_running} of ${c.workers}`,
+  }));
+}
+
 function consumerCard(c, row) {
-  const { step_ms: stepMs, consumers } = daemon.history;
-  const series = (i) => Object.hasOwn(consumers, c.consumer) ? consumers[c.consumer].map((point) => point[i]) : [];
-  const parked = row ? row.waiting + row.failed + row.mismatch + row.unresolved : c.parked;
+  const stepMs = daemon.history.step_ms, series = (member) => seriesOf(c, member);
   return h('section', { id: `consumer-${c.consumer}` },
-    heading('h2', c.consumer, [badge(c.state), c.since && h('span', { class: 'quiet' }, 'since ', time(c.since))],
+    heading('h2', c.consumer, [consumerBadge(c, row), c.since && h('span', { class: 'quiet' }, 'since ', time(c.since))],
       row && pauseButton(row)),
     h('div', {}, c.reason && h('p', { class: 'warn' }, c.reason)),
     facts({
       'Processed': number(c.processed),
       'Duplicates': number(c.duplicates),
-      'Parked': row && parked ? link('parked', { consumer: c.consumer }, number(parked)) : number(parked),
+      'Parked': parkedLink(c, row),
       'Delayed': c.delayed ? link('parked', { consumer: c.consumer, state: 'delayed' }, number(c.delayed)) : null,
       'Queued': number(c.queued),
       'In flight': number(c.in_flight),
       'Workers': `${c.workers_running} of ${c.workers}`,
     }, 'numbers'),
     h('div', { class: 'charts' },
-      chart('Processed', '/s', series(0), stepMs),
-      chart('Duplicates', '/s', series(1), stepMs),
-      chart('Latency, p99', 'ms', series(3), stepMs, `mean ${number(series(2).at(-1))} ms`)),
+      chart('Processed', '/s', series(PROCESSED), stepMs),
+      chart('Duplicates', '/s', series(DUPLICATES), stepMs),
+      chart('Latency, p99', 'ms', series(P99), stepMs, `mean ${number(series(MEAN).at(-1))} ms`),
+      chart('Failures', '/s', series(FAILURES), stepMs),
+      chart('Backlog', 'messages', series(BACKLOG), stepMs)),
     c.last_error && h('p', { class: 'quiet' }, 'Last error, ', time(c.last_error_at), `: ${c.last_error}`));
 }
 
 // The counters are shown also while the database is away.
-function consumersView(rows) {
+function consumersView(rows, query) {
   const { consumers, publishers } = daemon.status;
+  const rowOf = (c) => rows?.find((row) => row.consumer === c.consumer);
+  const chosen = consumers.find((c) => c.consumer === query.consumer);
+  if (chosen)
+    return [consumerCard(chosen, rowOf(chosen)), h('p', {}, link('consumers', {}, 'All consumers'))];
   return [
-    consumers.map((c) => consumerCard(c, rows?.find((row) => row.consumer === c.consumer))),
+    consumers.length > CARDS_MAX ? consumersTable(consumers, rowOf) : consumers.map((c) => consumerCard(c, rowOf(c))),
     publishers.length > 0 && h('section', {}, h('h2', {}, 'Outbox'), table(publishers, {
       'Publisher': (p) => p.publisher,
       'State': (p) => badge(p.state),
@@ -212,6 +249,15 @@ function edit({ facts: { id }, head }, { bytes, isCut, text }) {
   });
 }
 
+// The error of a statement is often the detail, too.
+function attemptView(a) {
+  const part = (name, text) => text && [h('p', { class: 'quiet' }, name), h('pre', {}, text)];
+  return h('article', {},
+    h('div', { class: 'row' }, h('h3', {}, `Attempt ${a.attempt}`), h('span', { class: 'quiet' }, time(a.at), ` on ${a.host}`)),
+    h('p', {}, code(`${a.reason}: ${a.detail}`)),
+    part('Last failed statement', a.statement), part('Its error', a.error !== a.detail && a.error), part('Output', a.output));
+}
+
 function messageView(message, query) {
   if (message === null)
     return h('section', {}, h('h1', {}, `Message #${query.id} is not parked`),
@@ -239,6 +285,9 @@ function messageView(message, query) {
         'Next attempt': time(m.next_at),
         'Copy of': messageLink(m.original),
       })),
+    m.last_attempts && h('section', { id: 'attempts' }, h('h2', {}, 'Last attempts'),
+      h('p', {}, 'To run it and roll back: ', code(`inboxctl try ${m.entry} --parked ${m.id}`)),
+      m.last_attempts.map(attemptView)),
     h('section', {}, h('h2', {}, 'Properties and headers'), h('pre', { id: 'head' }, message.description)),
     h('section', {}, heading('h2', 'Body', h('span', { class: 'quiet' }, `${number(m.body_size)} bytes`)),
       body.isCut && h('p', {}, 'This is its beginning. For all of it: ', code(`inboxctl parked show ${m.id} --body`)),

@@ -50,9 +50,14 @@ START_TEST(a_point_has_the_rates_and_latencies_since_the_one_before)
 	stats_add(orders, STATS_duplicates_concurrent, 10);
 	for (int i = 0; i < 100; i++)
 		stats_observe(orders, STATS_delivery_seconds, i < 98 ? 500 : 8000);
+	stats_add(orders, STATS_retried, 5);
+	stats_add(orders, STATS_failed, 1);
+	stats_set(orders, STATS_queued, 1234560);
+	stats_set(orders, STATS_in_flight, 7);
 	sample();
+	stats_set(orders, STATS_queued, STATS_UNKNOWN);
 	sample();
-	expect("/consumers/orders", "[[50,5,0.65,7.5],[0,0,null,null]]");
+	expect("/consumers/orders", "[[50,5,0.65,7.5,3,1234567],[0,0,null,null,0,null]]");
 	end();
 }
 END_TEST
