@@ -89,7 +89,8 @@ enum rc outbox_take(struct outbox *x, const struct outbox_request *request,
 	if (db_sync_end(x->db, err) != RC_OK)
 		return err_ctx(err, "taking messages from the outbox");
 	ret->n = db_result_value(ret->rows, 0, 0).data != NULL ? db_result_rows(ret->rows) : 0;
-	ret->has_more = ret->n != 0 || db_result_int(ret->rows, 0, HAS_MORE) != 0;
+	ret->has_more = (ret->n != 0 && ret->n >= request->most) ||
+		db_result_int(ret->rows, 0, HAS_MORE) != 0;
 	ret->waits_for = db_result_int(ret->rows, 0, WAITS_FOR);
 	return RC_OK;
 }

@@ -31,7 +31,7 @@ struct publisher {
 	struct backoff db_backoff;
 	uint64_t next_db_ms;
 	uint64_t look_at_ms;    /* next look into the outbox, at the latest */
-	bool has_more;          /* the last look found messages */
+	bool has_more;          /* the last look has left messages behind */
 	bool has_lease;         /* perhaps */
 	uint32_t step;          /* messages in one transaction: few after one has timed out */
 	uint32_t failing_looks; /* that are left */

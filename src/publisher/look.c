@@ -186,7 +186,9 @@ void publisher_look(struct publisher *p)
 	if (taken.n == 0)
 		return;
 	FAULT("outbox-taken");
+	const size_t n_before = p->confirms.n;
 	send_taken(p, &taken, now + LEASE_MS);
+	p->has_more = p->has_more || p->confirms.n < n_before + taken.n;
 }
 
 /* The next messages are taken while a quarter of the window is still open. */
