@@ -151,6 +151,12 @@ class UnderInboxd(Case):
         self.assertEqual(self.mails(1), ["dies"])
         self.assertEqual(self.stage.count("orders"), 1)
 
+    def test_hooks_beyond_the_limit_run_in_their_order(self):
+        self.start()
+        self.send("many_hooks", 1000)
+        self.assertEqual(self.mails(1), ["1000"])
+        self.assertIn("more than 200 hooks wait", self.stage.log())
+
     def test_time_limits(self):
         self.start(options="retry: {immediate: 0, delays: []}\n")
         self.send("slow")

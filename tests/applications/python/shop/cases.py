@@ -152,6 +152,15 @@ def hooks(then):
 
 
 @shared_task
+def many_hooks(n):
+    with transaction.atomic():
+        Order.objects.create(id="many")
+        for _ in range(n):
+            transaction.on_commit(lambda: os.mkdir(f"{os.environ['SCRATCH']}/hook-{time.monotonic_ns()}"))
+        transaction.on_commit(lambda: mail.delay(str(sum("hook-" in x for x in os.listdir(os.environ["SCRATCH"])))))
+
+
+@shared_task
 def die_after_commit():
     with transaction.atomic():
         Order.objects.create(id="dies")

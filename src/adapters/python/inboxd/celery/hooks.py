@@ -16,7 +16,7 @@ import threading
 from types import FrameType, FunctionType, MethodType, ModuleType
 from typing import Any, Callable
 
-from celery import _state
+from celery import Celery, Task, _state
 
 from . import running
 
@@ -30,14 +30,15 @@ HARMLESS = frozenset("""
     time.time time.time_ns time.monotonic time.perf_counter time.gmtime time.localtime time.strftime""".split())
 ACTING = frozenset({"builtins.print", "builtins.input"})
 # What is called below these goes into the transaction, or is no effect of the hook.
-SENDING = frozenset({("celery.app.task", "apply_async"), ("celery.app.base", "send_task"),
-                     ("celery.canvas", "apply_async"), ("kombu.messaging", "publish")})
+SENDING = frozenset({("celery.canvas", "apply_async"), ("kombu.messaging", "publish")})
 TRUSTED = ("importlib.", "logging.", "django.db.backends.", "django.db.models.sql.compiler.")
 # A hook must not be halted within a transaction.
 BEGINNING = ("django.db.transaction", "__enter__")
 HEAP_TYPE = 1 << 9
+MOST_HALTED = 200
 
 _halted: list[_Hook] = []
+_idle: list[_Runner] = []
 
 
 class _Abandoned(BaseException):
@@ -62,9 +63,27 @@ def _is_python(function: object) -> bool:
     return isinstance(function, FunctionType) or isinstance(getattr(type(function), "__call__", None), FunctionType)
 
 
-class _Hook(threading.Thread):
-    def __init__(self, function: Callable[[], object], prepare: Callable[[], None]) -> None:
+class _Runner(threading.Thread):
+    """It is used again, because Celery makes a result backend for each thread."""
+
+    def __init__(self) -> None:
         super().__init__(daemon=True)
+        self.hooks: queue.SimpleQueue[_Hook] = queue.SimpleQueue()
+        self.start()
+
+    def run(self) -> None:
+        while True:
+            hook = self.hooks.get()
+            try:
+                hook.variables.run(hook.run)
+            except BaseException as error:
+                hook.error = error
+            _idle.append(self)
+            hook.has_ended.put(True)
+
+
+class _Hook:
+    def __init__(self, function: Callable[[], object], prepare: Callable[[], None]) -> None:
         self.function, self.prepare = function, prepare
         self.variables = contextvars.copy_context()
         self.task = _state.get_current_task()
@@ -75,26 +94,21 @@ class _Hook(threading.Thread):
         self.is_committed: queue.SimpleQueue[bool] = queue.SimpleQueue()
 
     def run(self) -> None:
-        try:
-            self.variables.run(self.run_watched)
-        except BaseException as error:
-            self.error = error
-        self.has_ended.put(True)
-
-    def run_watched(self) -> None:
         self.prepare()
         if self.task is not None:
             _state.push_current_task(self.task)
             self.task.request_stack.push(self.request)
-        stop_watching = functools.partial(sys.setprofile, None)
-        if _is_python(self.function):
-            sys.setprofile(self.watch)
-        else:
-            self.halt()
         try:
+            if _is_python(self.function):
+                sys.setprofile(self.watch)
+            else:
+                self.halt()
             self.function()
         finally:
-            stop_watching()
+            sys.setprofile(None)
+            if self.task is not None:
+                self.task.request_stack.pop()
+                _state.pop_current_task()
 
     def watch(self, frame: FrameType, event: str, argument: Any) -> None:
         if self.trusted is not None:
@@ -128,17 +142,41 @@ class _Hook(threading.Thread):
         self.wait()
 
 
+def _unwatched(send: Callable[..., object]) -> Callable[..., object]:
+    @functools.wraps(send)
+    def send_unwatched(*arguments: Any, **options: Any) -> object:
+        watch = sys.getprofile()
+        if not isinstance(getattr(watch, "__self__", None), _Hook):
+            return send(*arguments, **options)
+        sys.setprofile(None)
+        try:
+            return send(*arguments, **options)
+        finally:
+            sys.setprofile(watch)
+
+    return send_unwatched
+
+
+def install() -> None:
+    """The usual ways to send are trusted, too.  To watch them would take several times as long as to run them."""
+    Task.apply_async = _unwatched(Task.apply_async)
+    Celery.send_task = _unwatched(Celery.send_task)
+
+
 def run(function: Callable[[], object], prepare: Callable[[], None] = lambda: None) -> None:
     """Runs a hook as far as it may go now.  `prepare` is called in its thread."""
     message = running.uncommitted()
-    if message is None or isinstance(threading.current_thread(), _Hook):
+    if message is None or isinstance(threading.current_thread(), _Runner):
         function()
-        return
-    hook = _Hook(function, prepare)
-    hook.start()
-    if not hook.wait():
-        _halted.append(hook)
-        message.after_commit(hook.resume)
+    elif len(_halted) >= MOST_HALTED:
+        message.after_commit(function)
+        message.warning = f"more than {MOST_HALTED} hooks wait for the commit, so later ones begin only after it"
+    else:
+        hook = _Hook(function, prepare)
+        (_idle.pop() if _idle else _Runner()).hooks.put(hook)
+        if not hook.wait():
+            _halted.append(hook)
+            message.after_commit(hook.resume)
 
 
 def abandon() -> None:

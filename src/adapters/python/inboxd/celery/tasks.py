@@ -44,6 +44,7 @@ class Tasks:
         self.app, self.worker, self.orms, self.commits_failures = app, worker, orms, commits_failures
         self.accept = prepare_accept_content(app.conf.accept_content)
         self.sending = Sending(app, queue)
+        hooks.install()
         self.tracers: dict[str, Callable[..., Any]] = {}
         # Of the task that runs, from its failure on.
         self.watching = contextlib.ExitStack()
