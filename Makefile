@@ -297,6 +297,9 @@ Targets
   all                 programs and handlers, in build/VARIANT/ (the default)
   install             programs, handlers, header, units, manual; never overwrites a configuration
   uninstall           removes what install put, but for the configuration
+  install-adapters uninstall-adapters   only the libraries for Python, Node and PHP
+  adapter-packages    these as a wheel and as archives for npm and Composer, in build/VARIANT/adapters/; needs
+                      python3-pip, python3-setuptools, python3-wheel and npm
   clean               removes build/
   help                this text
 with the variables
@@ -324,6 +327,8 @@ with the variables
   TMPFILESDIR=PREFIX/lib/tmpfiles.d   directories
   BASHCOMPDIR=PREFIX/share/bash-completion/completions   completion for bash
   ZSHCOMPDIR=PREFIX/share/zsh/site-functions             completion for zsh
+  PYTHONDIR=PREFIX/lib/python3.N/dist-packages   a link to the adapter for Python; below /usr without .N
+  NODEDIR=PREFIX/share/nodejs         the adapter for Node
 endef
 help:
 	@: $(info $(HELP))$(foreach part,PACKAGES TESTS LINT,$(if $(HELP_$(part)),$(info $(HELP_$(part)))))

@@ -14,7 +14,11 @@ trap 'rm -rf "$root"; [ -n "${INBOXD_TEST_ENV:-}" ] || "$here/../servers.sh" sto
 trap 'exit 130' INT
 trap 'exit 143' TERM
 
-$make -s -C "$here/../.." install DESTDIR="$root" LOWDOWN=none >/dev/null
+if [ -n "${INBOXD_TEST_DEB:-}" ]; then
+	dpkg-deb --extract "$INBOXD_TEST_DEB" "$root"
+else
+	$make -s -C "$here/../.." install DESTDIR="$root" LOWDOWN=none >/dev/null
+fi
 INBOXD_TEST_PREFIX=$(dirname "$(dirname "$(find "$root" -path '*/sbin/inboxd')")")
 export PYTHONDONTWRITEBYTECODE=1 INBOXD_TEST_PREFIX
 [ -n "${INBOXD_TEST_ENV:-}" ] || "$here/../servers.sh" start "$servers" --owner $$

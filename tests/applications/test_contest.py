@@ -17,7 +17,6 @@ import php.application
 import python.application
 from stage import Stage
 
-PROCESSES = 2
 KILLS = 6
 ORDERS = int(os.environ.get("INBOXD_TEST_MESSAGES", "500"))
 ROUNDS = int(os.environ.get("INBOXD_TEST_ROUNDS", "1"))
@@ -32,13 +31,13 @@ def children(pid):
 class OwnWorker:
     name = "its own worker"
 
-    def __init__(self, stage, application):
+    def __init__(self, stage, application, processes):
         self.stage, self.application = stage, application
-        self.processes = [application.worker() for _ in range(PROCESSES)]
+        self.processes = [application.worker() for _ in range(processes)]
 
     def kill(self, n):
-        self.stage.kill(self.processes[n % PROCESSES])
-        self.processes[n % PROCESSES] = self.application.worker()
+        self.stage.kill(self.processes.pop(0))
+        self.processes.append(self.application.worker())
 
     def is_idle(self):
         return True
@@ -47,10 +46,10 @@ class OwnWorker:
 class Inboxd:
     name = "inboxd"
 
-    def __init__(self, stage, application):
+    def __init__(self, stage, application, processes):
         self.stage = stage
         # No message is to blame for being killed.
-        stage.configure(application.consumer() + f"workers: {PROCESSES}\nretry: {{immediate: 100}}\ncrash_limit: 100\n")
+        stage.configure(application.consumer() + f"workers: {processes}\nretry: {{immediate: 100}}\ncrash_limit: 100\n")
         self.daemon = stage.start()
 
     def kill(self, n):
@@ -104,7 +103,7 @@ def run_with_kills(kind, contestant_kind):
             ids.extend(more)
 
         send_more()
-        contestant = contestant_kind(stage, application)
+        contestant = contestant_kind(stage, application, 2)
         for n in range(KILLS):
             before, until = effects(stage), time.monotonic() + 1
             if 2 * len(ids) - before < 2000:
@@ -118,11 +117,11 @@ def run_with_kills(kind, contestant_kind):
 
 
 def rate(kind, contestant_kind):
-    """Messages a second over a backlog, from the first tenth to the last twentieth."""
+    """Messages a second of one process over a backlog, from the first tenth to the last twentieth."""
     with Stage() as stage:
         application = kind(stage)
         application.publish(f"o-{i}" for i in range(ORDERS))
-        contestant_kind(stage, application)
+        contestant_kind(stage, application, 1)
         marks = []
         for part in 0.1, 0.95:
             stage.wait_for(lambda: effects(stage) >= part * 2 * ORDERS, 600)

@@ -30,6 +30,12 @@ listing() {
 	(cd "$root" && find . -mindepth 1 -printf '%y %m %P\n' | sort -k3)
 }
 
+# adapter PLACE SOURCE
+adapter() {
+	find "$2" \( -name __pycache__ -o -name adapter.mk -o -name composer.json \) -prune -o -printf "%y %m usr/local/$1/%P\n" |
+		sed 's,/$,,; s/^d .../d 755/; s/^f 6../f 644/; s/^f 7../f 755/'
+}
+
 expected() {
 	local file
 	cat <<-'END'
@@ -89,6 +95,12 @@ expected() {
 	for file in src/handlers/examples/* systemd/examples/*.conf; do
 		echo "f 644 usr/local/share/doc/inboxd/examples/${file##*/}"
 	done
+	adapter share/inboxd/python/inboxd src/adapters/python/inboxd
+	adapter share/nodejs/inboxd src/adapters/node
+	adapter share/php/Inboxd src/adapters/php
+	file=lib/$(/usr/bin/python3 -c 'import sys; print("python%d.%d" % sys.version_info[:2])' || echo python3)
+	printf 'd 755 usr/local/%s\n' share/{inboxd,inboxd/python,nodejs,php} "$file"{,/dist-packages}
+	echo "l 777 usr/local/$file/dist-packages/inboxd"
 	for file in docs/*; do
 		echo "f 644 usr/local/share/doc/inboxd/$file"
 	done

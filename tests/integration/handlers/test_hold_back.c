@@ -244,7 +244,7 @@ START_TEST(nor_does_it_change_the_order_of_a_quorum_queue)
 		w.queue);
 	for (char id[] = "a"; id[0] <= 'h'; id[0]++)
 		publish_text(&w, id, "closed:429:2");
-	daemon_start_main(&w, &d);
+	daemon_start(&w, "inboxd", &d);
 	WAIT_FOR(log_lines(&d, "event=given_back") >= 2, 60);
 	sql(&w, "INSERT INTO go DEFAULT VALUES");
 	WAIT_FOR(pass_time() && effects(&w) == 8, 90);
