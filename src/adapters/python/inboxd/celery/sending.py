@@ -56,6 +56,8 @@ class Sending:
             given["reply_to"] = given["reply_to"].name
         if self.is_answering and not exchange:
             given["answer"] = True
+        # A retry copies the headers of its message, but the outbox names the cause itself.
+        headers = {name: value for name, value in headers.items() if name not in ("inboxd-consumer", "inboxd-key")}
         message.publish(routing_key, body, exchange=exchange or "", priority=priority, content_type=content_type,
                         content_encoding=content_encoding, headers=headers, **given)
         return True
