@@ -8,6 +8,7 @@
 #   tests/servers.sh end DIR postgres|rabbitmq|standby [SIGNAL]
 #   tests/servers.sh begin DIR postgres|rabbitmq|standby
 #   tests/servers.sh copy DIR
+#   tests/servers.sh join DIR rabbitmq-N
 #
 # start puts into DIR: env (to be sourced: addresses and secrets), psql and rabbitmqctl (wrappers),
 # postgres.log and rabbitmq.log.  With --owner, the servers stop by themselves when that process is gone.
@@ -15,7 +16,8 @@
 # INBOXD_TEST_PGBIN and INBOXD_TEST_RABBITBIN name the directories with the programs of other servers than Debian's.
 # end and begin are for tests that take one server away for a while: it comes back at the same address with
 # the same data.  copy makes and begins a second PostgreSQL, a streaming standby of the first: standby.port
-# and standby.log; ended, it is gone for good with the next copy.
+# and standby.log; ended, it is gone for good with the next copy.  join makes and begins a further node of the
+# broker's cluster, whose name end and begin take, too: rabbitmq-N.port and rabbitmq-N.log.
 # As root the servers run as the user that Debian's packages made; otherwise as the caller.  Data lives in
 # DIR where that user can use it, else below /tmp.  Can be sourced: servers_start, servers_stop.
 
@@ -175,7 +177,7 @@ servers_answers() {
 	read -r sockets <"$dir/places"
 	case $2 in
 	# The console is started last, when everything else listens.
-	rabbitmq) [ -S "$sockets/console" ] ;;
+	rabbitmq*) [ -S "$sockets/console${2#rabbitmq}" ] ;;
 	*) "$(servers_pgbin)/pg_isready" -q -h "$sockets" -p "$(cat "$dir/$2.port")" ;;
 	esac
 }
@@ -186,7 +188,7 @@ servers_begin() {
 	local dir=$1 name=$2 sockets try
 	read -r sockets <"$dir/places" || return 1
 	for ((try = 0; try < SERVERS_TRIES; try++)); do
-		[ "$name" != rabbitmq ] || rm -f "$sockets/console"
+		[[ $name != rabbitmq* ]] || rm -f "$sockets/console${name#rabbitmq}"
 		(cd / && servers_spawn "$dir" "$name" "$(servers_log "$dir" "$name")" sh "$dir/$name.start" &&
 			servers_await "$dir" "$name") && return 0
 		servers_end "$dir" "$name"
@@ -278,7 +280,7 @@ servers_copy() {
 # ---- RabbitMQ --------------------------------------------------------------------------------
 
 servers_rabbit_configure() {
-	local base=$1 plugins=$2
+	local base=$1 plugins=$2 console=${3:-console}
 	cat <<-END >"$base/rabbitmq/rabbitmq.conf"
 		listeners.tcp.1 = 127.0.0.1:$AMQP_PORT
 		default_user = inboxd
@@ -289,12 +291,16 @@ servers_rabbit_configure() {
 		log.console.level = info
 		disk_free_limit.absolute = 1MB
 		max_message_size = 134217728
+		cluster_partition_handling = pause_minority
 	END
 	case ",$plugins," in *,rabbitmq_mqtt,*)
 		echo "mqtt.listeners.tcp.1 = 127.0.0.1:$MQTT_PORT" >>"$base/rabbitmq/rabbitmq.conf" ;;
 	esac
 	case ",$plugins," in *,rabbitmq_stomp,*)
 		echo "stomp.listeners.tcp.1 = 127.0.0.1:$STOMP_PORT" >>"$base/rabbitmq/rabbitmq.conf" ;;
+	esac
+	case ",$plugins," in *,rabbitmq_management,*)
+		printf 'management.tcp.%s\n' "ip = 127.0.0.1" "port = $MANAGEMENT_PORT" >>"$base/rabbitmq/rabbitmq.conf" ;;
 	esac
 	echo "[$plugins]." >"$base/rabbitmq/enabled_plugins"
 	# The name "localhost" must work even where nothing resolves it (a bare chroot).
@@ -309,7 +315,7 @@ servers_rabbit_configure() {
 		ERL_EPMD_ADDRESS=127.0.0.1
 		ERL_EPMD_PORT=$EPMD_PORT
 		ERL_CRASH_DUMP=/dev/null
-		INBOXD_CONSOLE=$SOCKETS/console
+		INBOXD_CONSOLE=$SOCKETS/$console
 		RABBITMQ_NODENAME=inboxd-$AMQP_PORT@localhost
 		RABBITMQ_USE_LONGNAME=false
 		RABBITMQ_DIST_PORT=$DIST_PORT
@@ -329,20 +335,26 @@ servers_rabbit_configure() {
 	END
 }
 
-servers_rabbit_once() {
-	local dir=$1 base=$2 rabbitbin=$3 plugins=$4 user=$5 settings
+servers_rabbit_launch() {
+	local dir=$1 name=$2 base=$3 rabbitbin=$4 user=$5 settings
 	shift 5
-	{ read -r AMQP_PORT; read -r DIST_PORT; read -r EPMD_PORT; read -r MQTT_PORT; read -r STOMP_PORT; } \
-		< <(servers_ports 5)
-	rm -rf "$base/rabbitmq/mnesia"
-	servers_rabbit_configure "$base" "$plugins"
 	mapfile -t settings <"$base/rabbitmq/settings"
 	[ -z "$user" ] || chown -R "$user:" "$base/rabbitmq"
-	servers_launch "$dir" epmd "$@" "$(command -v epmd)" -port "$EPMD_PORT" -address 127.0.0.1
-	servers_launch "$dir" rabbitmq "$@" env "${settings[@]}" RUNNING_UNDER_SYSTEMD=1 \
+	servers_launch "$dir" "$name" "$@" env "${settings[@]}" RUNNING_UNDER_SYSTEMD=1 \
 		RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="${INBOXD_TEST_ERL_ARGS:-} -pa $base/rabbitmq/ebin -s inboxd_console start" \
 		"$rabbitbin/rabbitmq-server"
-	servers_await "$dir" rabbitmq
+	servers_await "$dir" "$name"
+}
+
+servers_rabbit_once() {
+	local dir=$1 base=$2 rabbitbin=$3 plugins=$4 user=$5
+	shift 5
+	{ read -r AMQP_PORT; read -r DIST_PORT; read -r EPMD_PORT; read -r MQTT_PORT; read -r STOMP_PORT; \
+		read -r MANAGEMENT_PORT; } < <(servers_ports 6)
+	rm -rf "$base/rabbitmq/mnesia"
+	servers_rabbit_configure "$base" "$plugins"
+	servers_launch "$dir" epmd "$@" "$(command -v epmd)" -port "$EPMD_PORT" -address 127.0.0.1
+	servers_rabbit_launch "$dir" rabbitmq "$base" "$rabbitbin" "$user" "$@"
 }
 
 servers_rabbit() {
@@ -365,6 +377,7 @@ servers_rabbit() {
 		export INBOXD_TEST_AMQP_PASSWORD='$AMQP_PASSWORD'
 		export INBOXD_TEST_MQTT_PORT='$MQTT_PORT'
 		export INBOXD_TEST_STOMP_PORT='$STOMP_PORT'
+		export INBOXD_TEST_MANAGEMENT_PORT='$MANAGEMENT_PORT'
 		export INBOXD_TEST_NODENAME='inboxd-$AMQP_PORT@localhost'
 		export INBOXD_TEST_CONSOLE='$SOCKETS/console'
 		export INBOXD_TEST_RABBITMQCTL='$dir/rabbitmqctl'
@@ -382,6 +395,37 @@ servers_rabbit() {
 		printf " RABBITMQ_CTL_ERL_ARGS='+S 1:1 +sbwt none' '%s/rabbitmqctl' "'"$@"\n' "$rabbitbin"
 	} >"$dir/rabbitmqctl"
 	chmod +x "$dir/rabbitmqctl"
+}
+
+# A further node, without plugins, in a cluster with the one that runs.
+servers_join() {
+	local dir=$1 name=$2 first base rabbitbin user as try
+	local PATH=${INBOXD_TEST_RABBITBIN:+$INBOXD_TEST_RABBITBIN:}$PATH
+	[[ $name = rabbitmq-[0-9] ]] || { servers_say "a further node is called rabbitmq-N"; return 64; }
+	{ read -r SOCKETS; read -r first; } <"$dir/places" || return 1
+	user=$(servers_user) && rabbitbin=$(servers_rabbitbin) || return 69
+	mapfile -t as < <(servers_as "$user")
+	# shellcheck source=/dev/null
+	. "$dir/env"
+	AMQP_PASSWORD=$INBOXD_TEST_AMQP_PASSWORD
+	EPMD_PORT=$(sed -n 's/^ERL_EPMD_PORT=//p' "$first/rabbitmq/settings")
+	base=$first/$name
+	for ((try = 0; try < SERVERS_TRIES; try++)); do
+		{ read -r AMQP_PORT; read -r DIST_PORT; } < <(servers_ports 2)
+		rm -rf "$base"
+		mkdir -p "$base/rabbitmq/log" "$base/rabbitmq/config"
+		chmod 711 "$base"
+		cp -a "$first/rabbitmq/.erlang.cookie" "$first/rabbitmq/ebin" "$base/rabbitmq/"
+		servers_rabbit_configure "$base" "" "console${name#rabbitmq}"
+		printf 'cluster_formation.%s\n' "peer_discovery_backend = classic_config" \
+			"classic_config.nodes.1 = $INBOXD_TEST_NODENAME" \
+			"classic_config.nodes.2 = inboxd-$AMQP_PORT@localhost" >>"$base/rabbitmq/rabbitmq.conf"
+		echo "$AMQP_PORT" >"$dir/$name.port"
+		(cd / && servers_rabbit_launch "$dir" "$name" "$base" "$rabbitbin" "$user" "${as[@]}") && return 0
+		servers_end "$dir" "$name"
+	done
+	tail -n 20 "$dir/$name.log" >&2
+	return 1
 }
 
 # ---- both ------------------------------------------------------------------------------------
@@ -468,7 +512,7 @@ servers_start() {
 
 servers_stop() {
 	local dir=$1 place name
-	for name in rabbitmq epmd standby postgres; do
+	for name in rabbitmq-{0..9} rabbitmq epmd standby postgres; do
 		servers_end "$dir" "$name"
 	done
 	[ -f "$dir/places" ] || return 0
@@ -483,15 +527,15 @@ servers_stop() {
 
 if [ "${BASH_SOURCE[0]}" = "$0" ]; then
 	case "${1:-}" in
-	start | stop | end | begin | copy)
-		[ $# -ge 2 ] || { servers_say "usage: $0 start|stop|end|begin|copy DIR"; exit 64; }
+	start | stop | end | begin | copy | join)
+		[ $# -ge 2 ] || { servers_say "usage: $0 start|stop|end|begin|copy|join DIR"; exit 64; }
 		"servers_$1" "${@:2}"
 		exit
 		;;
 	*)
 		servers_say "usage: $0 start DIR [--plugins NAME,...] [--owner PID]" \
 			"[--set NAME=VALUE]... | stop DIR | end DIR" \
-			"SERVER [SIGNAL] | begin DIR SERVER | copy DIR"
+			"SERVER [SIGNAL] | begin DIR SERVER | copy DIR | join DIR NODE"
 		exit 64
 		;;
 	esac
