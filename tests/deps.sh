@@ -184,6 +184,7 @@ for purpose in "${@:-}"; do
 	drivers) wanted+=$BUILD$DEMO$CHECK$DRIVERS ;;
 	applications) # each folder names the packages that it needs, one in a line
 		wanted+=$BUILD$DEMO$(sed '/^#/d; s/^[^ ]*$/& -/' "$(dirname "$0")"/applications/*/packages.txt) ;;
+	cluster) wanted+="$BUILD$DEMO"$'postgresql-client command -v psql\n' ;;
 	kills) wanted+="$BUILD$DEMO"$'python3-celery -\n' ;;
 	systemd) wanted+="systemd command -v systemd-analyze" ;;
 	monitoring) wanted+="$BUILD$DEMO"$'prometheus command -v promtool\n' ;;
@@ -208,7 +209,7 @@ for purpose in "${@:-}"; do
 	lint-perl) wanted+="libperl-critic-perl -" ;;
 	lint-yaml) wanted+="yamllint -" ;;
 	*)
-		echo "usage: $0 [list] build|demo|check|publishers|drivers|applications|kills|systemd|monitoring|page|instructions|runners|model|bench|deb|image|packages|lint|lint-new|lint-LANGUAGE..." >&2
+		echo "usage: $0 [list] build|demo|check|publishers|drivers|applications|cluster|kills|systemd|monitoring|page|instructions|runners|model|bench|deb|image|packages|lint|lint-new|lint-LANGUAGE..." >&2
 		exit 64
 		;;
 	esac

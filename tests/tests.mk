@@ -113,6 +113,12 @@ check-applications:
 	$(Q)+$(MAKE) --no-print-directory all
 	$(Q)+tests/applications/run.sh "$(MAKE)" $(B) $(SUITES)
 
+# Failovers in a cluster of both servers, and the steps of docs/shards.md, under load.
+check-cluster:
+	$(Q)tests/deps.sh cluster
+	$(Q)+$(MAKE) --no-print-directory all
+	$(Q)+exec tests/cluster/run.sh "$(MAKE)" $(B) $(SUITES)
+
 # These run on what was just built, in a place of their own.
 check-install: all
 	$(Q)tests/install/run.sh "$(MAKE)" $(B)
@@ -300,6 +306,8 @@ Tests
   check-drivers       programs of handler: exec with fifteen drivers and ORMs
   check-applications  the adapters, as installed; applications of each framework under their own workers and under
                       inboxd, with kills; SUITES=name... for some
+  check-cluster       three nodes of RabbitMQ, a standby of PostgreSQL and two daemons, with failovers under load; a
+                      shard is added as the manual says; SUITES=test_failover or test_shards for one
   check-differential  generated programs and statements leave the same tables under inboxd as on PostgreSQL itself;
                       a quarter of an hour; check runs the first 300
   check-completion    the tab key in a real bash and a real zsh
@@ -354,6 +362,6 @@ include tests/lint/lint.mk
 .PHONY: check check-all check-unit check-integration check-newest check-publishers check-drivers check-install
 .PHONY: check-examples check-released release-record check-completion check-systemd check-monitoring check-page
 .PHONY: screenshot check-instructions check-kills check-memory check-program-kills check-differential check-model
-.PHONY: check-docs
+.PHONY: check-docs check-cluster
 .PHONY: check-faults faults-build faults-programs check-programs check-runners check-packages check-deb check-image
 .PHONY: demo bench bench-large bench-sized bench-retention bench-programs coverage fuzz

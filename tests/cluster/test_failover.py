@@ -1,0 +1,270 @@
+# SPDX-License-Identifier: MIT
+"""Two daemons under load, while leaders of queues, a daemon and the primary die: Clusters in inboxd(8)."""
+import http.server
+import json
+import os
+import signal
+import sys
+import threading
+import time
+import unittest
+
+import psycopg2.extensions
+
+from cluster import Cluster
+from load import CLEAN, Publisher, compare
+from stage import PREFIX, connect
+
+NODES = ["rabbitmq", "rabbitmq-2", "rabbitmq-3"]
+# Messages a second.  The consumer "outbox" publishes its messages to "relayed".
+RATES = {"plain": 60, "ordered": 60, "outbox": 30, "http": 30}
+CONSUMERS = [*RATES, "relayed"]
+ORDERED = ["ordered", "outbox", "relayed"]
+CONFIGURATION = """
+x-unordered: &unordered
+  topology: {type: quorum}
+x-ordered: &ordered
+  order: {entity: json:/account}
+  topology: {type: quorum, arguments: {x-single-active-consumer: true}}
+defaults: {workers: 2}
+consumers:
+  plain:
+    <<: *unordered
+    queue: plain
+    dedup: ${DEDUP:-inbox}
+    handler: sql
+    options: {statement: "INSERT INTO effects VALUES ('plain', $1)", parameters: [json:/id]}
+  ordered:
+    <<: *ordered
+    queue: ordered
+    handler: sql
+    options: {statement: "INSERT INTO effects VALUES ('ordered', $1)", parameters: [json:/id]}
+  outbox:
+    <<: *ordered
+    queue: outbox
+    outbox: true
+    handler: sql
+    options:
+      parameters: [json:/id]
+      statements:
+        - INSERT INTO effects VALUES ('outbox', $1)
+        - statement: SELECT messaging.publish('', 'relayed', $1::text, order_key => $2)
+          parameters: [body, json:/account]
+  relayed:
+    <<: *ordered
+    queue: relayed
+    handler: sql
+    options: {statement: "INSERT INTO effects VALUES ('relayed', $1)", parameters: [json:/id]}
+  http:
+    <<: *unordered
+    queue: http
+    handler: http
+    handler_timeout: 15s
+    options:
+      url: ${ENDPOINT}
+      reconcile: {url: "${ENDPOINT}{json:/id}"}
+"""
+
+
+def say(text):
+    print(f"\n  {time.strftime('%H:%M:%S')} {text}", end=" ", file=sys.stderr, flush=True)
+
+
+class Endpoint(http.server.BaseHTTPRequestHandler):
+    """It ignores the idempotency key, so a repeated call is a repeated effect."""
+
+    def do_POST(self):
+        self.server.effects.append(json.loads(self.rfile.read(int(self.headers["Content-Length"])))["id"])
+        self.answer(200)
+
+    def do_GET(self):
+        self.answer(200 if int(self.path[1:]) in self.server.effects else 404)
+
+    def answer(self, status):
+        self.send_response(status)
+        self.send_header("Content-Length", "0")
+        self.end_headers()
+
+    def log_message(self, *_):
+        pass
+
+
+class Failover(unittest.TestCase):
+    def begin(self, name, nodes, is_synchronous, configuration=CONFIGURATION, **variables):
+        self.cluster = cluster = Cluster(self, name)
+        for node in nodes[1:]:
+            cluster.join(node)
+        cluster.sql("CREATE TABLE effects (consumer text, number integer, place bigserial)")
+        self.endpoint = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Endpoint)
+        self.endpoint.effects = []
+        threading.Thread(target=self.endpoint.serve_forever, daemon=True).start()
+        self.addCleanup(self.endpoint.server_close)
+        self.addCleanup(self.endpoint.shutdown)
+        cluster.environment.update(variables, ENDPOINT=f"http://127.0.0.1:{self.endpoint.server_port}/")
+
+        # The standby must not connect anew while the replication is held.  It is copied before the second setting, so
+        # it needs no standby of its own when it is promoted.
+        cluster.admin.cursor().execute("ALTER SYSTEM SET wal_receiver_timeout = 0")
+        cluster.servers("copy")
+        cluster.admin.cursor().execute(f"ALTER SYSTEM SET synchronous_standby_names = '{'*' * is_synchronous}'")
+        self.as_admin("SELECT pg_reload_conf()")
+        cluster.wait_for(lambda: self.as_admin("SELECT state, sync_state FROM pg_stat_replication")
+                         == [("streaming", "sync" if is_synchronous else "async")])
+
+        # The standby is the first host, and must be passed over.
+        conninfo = psycopg2.extensions.make_dsn(cluster.conninfo, host="127.0.0.1,127.0.0.1",
+                                                port=f"{cluster.port('standby')},{cluster.port('postgres')}")
+        with open(cluster.config, "w", encoding="utf-8") as file:
+            file.write(f"broker: {{uri: {json.dumps(list(cluster.urls.values()))}}}\n"
+                       f'database: {{conninfo: "{conninfo}"}}\n'
+                       f'handlers: {{directory: "{PREFIX}/lib/inboxd/handlers"}}\n{configuration}')
+        cluster.run(f"{PREFIX}/bin/inboxctl", "-c", cluster.config, "migrate")
+        self.daemons = {}
+        for daemon in ("first", "second"):  # the first is the single active consumer
+            self.start_daemon(daemon)
+
+        self.publishers = {queue: Publisher(cluster.urls.values(), rate, queue=queue) for queue, rate in RATES.items()}
+        for publisher in self.publishers.values():
+            self.addCleanup(publisher.abandon)
+            publisher.start()
+        self.wait_for_new_work()
+
+    def as_admin(self, statement):
+        with self.cluster.admin.cursor() as cursor:
+            cursor.execute(statement)
+            return cursor.fetchall()
+
+    def start_daemon(self, name):
+        os.makedirs(self.directory_of(name), exist_ok=True)
+        self.daemons[name] = self.cluster.start_daemon(RUNTIME_DIRECTORY=self.directory_of(name))
+        self.wait_until_consuming(name)
+
+    def directory_of(self, daemon):
+        return os.path.join(self.cluster.directory, daemon)
+
+    def wait_until_consuming(self, daemon):
+        directory = self.directory_of(daemon)
+        self.cluster.wait_for(lambda: self.cluster.states(directory) == ["consuming"] * len(CONSUMERS))
+
+    def effects(self, consumer):
+        if consumer == "http":
+            return list(self.endpoint.effects)
+        return [row[0] for row in self.cluster.sql("SELECT number FROM effects WHERE consumer = %s ORDER BY place",
+                                                   consumer)]
+
+    def published(self, consumer):
+        return self.publishers["outbox" if consumer == "relayed" else consumer].count
+
+    def wait_for_new_work(self):
+        """Until each consumer has handled a message that is yet to be published.  Returns the seconds."""
+        begun = time.monotonic()
+        for consumer, number in [(consumer, self.published(consumer) + 10) for consumer in CONSUMERS]:
+            self.cluster.wait_for(lambda: max(self.effects(consumer), default=0) >= number)
+        return time.monotonic() - begun
+
+    def leader_of(self, queue):
+        """The node, if all three are members and it says itself that it leads."""
+        for node in NODES:
+            if self.cluster.ask_queue(queue, "case ra:members({element(1, Server), node()}) of "
+                                      "{ok, [_, _, _], {_, Leader}} -> Leader =:= node(); _ -> false end",
+                                      node) == "true":
+                return node
+        return None
+
+    def leaders(self):
+        leaders = {}
+        self.cluster.wait_for(lambda: leaders.update({queue: self.leader_of(queue) for queue in CONSUMERS})
+                              or all(leaders.values()))
+        return leaders
+
+    def kill_leaders(self):
+        """Each queue loses its leader at least once, and each node dies at least once."""
+        queues, nodes = list(CONSUMERS), list(NODES)
+        while queues or nodes:
+            leaders = self.leaders()
+            node = leaders[queues[0]] if queues else nodes[0]
+            self.cluster.servers("end", node, "KILL")
+            led = [queue for queue in CONSUMERS if leaders[queue] == node]
+            say(f"killed {node}, leader of {', '.join(led) or 'none'}: new work after {self.wait_for_new_work():.1f} s")
+            self.cluster.servers("begin", node)
+            self.wait_for_new_work()
+            queues = [queue for queue in queues if queue not in led]
+            nodes = [each for each in nodes if each != node]
+
+    def kill_daemon(self, name):
+        self.cluster.kill(self.daemons[name])
+        say(f"killed the {name} daemon: new work after {self.wait_for_new_work():.1f} s")
+        self.start_daemon(name)
+
+    def waiting_commits(self):
+        return set(self.as_admin("SELECT pid, backend_xid::text FROM pg_stat_activity WHERE wait_event = 'SyncRep'"))
+
+    def hold_replication(self):
+        """From now on the primary has commits that the standby will never get."""
+        [(sender,)] = self.as_admin("SELECT pid FROM pg_stat_replication")
+        os.kill(sender, signal.SIGSTOP)
+
+    def end_waiting_commits(self):
+        """Their keys become visible on the primary alone.  So the next attempt must not acknowledge at once."""
+        for how in ("cancel", "terminate"):
+            ended = self.wait_for_waiting_commits()
+            self.as_admin(f"SELECT pg_{how}_backend(pid) FROM unnest(ARRAY{[pid for pid, _ in ended]}) pid")
+            self.cluster.wait_for(lambda: not ended & self.waiting_commits())
+        self.wait_for_waiting_commits()
+
+    def wait_for_waiting_commits(self):
+        """Until each consumer that gets messages from the publishers has one."""
+        self.cluster.wait_for(lambda: {(f"inboxd {consumer}",) for consumer in RATES} <= set(self.as_admin(
+            "SELECT application_name FROM pg_stat_activity WHERE wait_event = 'SyncRep'")))
+        return self.waiting_commits()
+
+    def promote(self):
+        cluster = self.cluster
+        cluster.servers("end", "postgres", "QUIT")
+        cluster.admin = connect(os.environ["INBOXD_TEST_ADMIN_CONNINFO"], port=cluster.port("standby"))
+        self.assertEqual([(True,)], self.as_admin("SELECT pg_promote(wait_seconds => 180)"))
+        cluster.db = connect(cluster.conninfo, port=cluster.port("standby"))
+        say(f"promoted the standby: new work after {self.wait_for_new_work():.1f} s")
+
+    def is_at_rest(self):
+        """In the order of a message's way, so that none is missed between two places."""
+        cluster = self.cluster
+        return (all(cluster.is_empty(queue) for queue in RATES)
+                and not any(state == "waiting" for state, _, _ in cluster.parked())
+                and cluster.count("messaging.outbox") == 0 and cluster.is_empty("relayed")
+                and not any(state == "waiting" for state, _, _ in cluster.parked()))
+
+    def finish(self):
+        for publisher in self.publishers.values():
+            publisher.finish()
+        self.cluster.wait_for(self.is_at_rest)
+        findings = {consumer: compare(self.published(consumer), self.effects(consumer), consumer in ORDERED)
+                    for consumer in CONSUMERS}
+        for consumer in CONSUMERS:
+            say(f"{consumer}: {self.published(consumer)} messages, {findings[consumer]}")
+        return findings
+
+    def test_nothing_is_lost_doubled_or_out_of_order(self):
+        self.begin("failover", NODES, is_synchronous=True)
+        self.kill_daemon("first")
+        self.kill_leaders()
+        self.hold_replication()
+        self.end_waiting_commits()
+        self.promote()
+        self.assertEqual(dict.fromkeys(CONSUMERS, CLEAN), self.finish())
+        self.assertEqual([], self.cluster.parked())
+        for daemon in self.daemons:
+            self.wait_until_consuming(daemon)
+
+    def test_control_an_asynchronous_standby_loses_no_inbox_doubles_and_no_order_mixes(self):
+        unordered = CONFIGURATION.replace("*ordered\n    queue: ordered", "*unordered\n    queue: ordered")
+        self.begin("control", NODES[:1], is_synchronous=False, configuration=unordered, DEDUP="none")
+        self.hold_replication()
+        self.wait_for_new_work()
+        self.wait_for_new_work()
+        self.promote()
+        findings = self.finish()
+        for consumer in ("plain", "ordered", "outbox", "relayed"):
+            self.assertTrue(findings[consumer].lost, consumer)
+        self.assertTrue(findings["plain"].doubled)
+        self.assertTrue(findings["ordered"].out_of_order)
