@@ -45,18 +45,27 @@ static void follow(const struct ctl *ctl, int fd)
 	}
 }
 
-static int run(struct ctl *ctl)
+static void restart(struct ctl *ctl, const char *consumer)
 {
 	AUTO(buf) struct buf name = {0};
-	AUTO(free) char *request = xasprintf(REQUEST_RESTART "%s", ctl->operands[0]);
+	AUTO(free) char *request = xasprintf(REQUEST_RESTART "%s", consumer);
 	AUTO(fd) int fd = connect_daemon(ctl);
 	if (!request_send(fd, request))
 		ctl_fail(ctl, EX_UNAVAILABLE, "inboxd has ended");
 	follow(ctl, fd);
-	json_add_string(&name, bytes_str(ctl->operands[0]));
+	json_add_string(&name, bytes_str(consumer));
 	(void)printf(ctl->json ? "{\"consumer\": %s, \"restarted\": true}\n"
 			       : "consumer %s is restarted\n",
 		buf_str(&name));
+	(void)fflush(stdout);
+}
+
+static int run(struct ctl *ctl)
+{
+	if (ctl->n_operands == 0)
+		ctl_fail(ctl, EX_USAGE, "it takes one consumer or more");
+	for (int i = 0; i < ctl->n_operands; i++)
+		restart(ctl, ctl->operands[i]);
 	return EX_OK;
 }
 
@@ -66,7 +75,7 @@ static const struct ctl_option options[] = {
 };
 
 const struct ctl_command ctl_restart = {.name = "restart",
-	.operands = "CONSUMER",
+	.operands = "CONSUMER...",
 	.summary = "Starts the programs of a consumer anew, one worker after the other",
 	.details = "\n"
 		   "Use it after a change of their code, on each host.  It first starts them on\n"
@@ -75,4 +84,4 @@ const struct ctl_command ctl_restart = {.name = "restart",
 	.options = options,
 	.n_options = 1,
 	.size = sizeof(struct restart),
-	.verbs = {{NULL, 1, "one consumer", run, true}}};
+	.verbs = {{NULL, -1, NULL, run, true}}};

@@ -110,7 +110,7 @@ static void await_probe(struct restart *r, struct unit *u, uint64_t now_ms)
 		turn_to(r, u, 0, now_ms);
 	else if (result != PROBE_RUNNING)
 		reply(r, result == PROBE_FAILS ? EXIT_NO : EX_UNAVAILABLE,
-			"%s; no worker was stopped", r->probe->reason);
+			"%s; see the log for more; no worker was stopped", r->probe->reason);
 }
 
 static void say_not_ready(struct restart *r, const struct unit *u, const char *why)

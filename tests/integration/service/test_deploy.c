@@ -322,7 +322,9 @@ START_TEST(a_restart_says_what_it_lacks)
 {
 	struct stat st;
 	begin(1);
-	ck_assert_int_eq(inboxctl(&w, "inboxd", ARGS("restart", "mian")), EX_CONFIG);
+	ck_assert_int_eq(inboxctl(&w, "inboxd", ARGS("restart")), EX_USAGE);
+	ck_assert_int_eq(inboxctl(&w, "inboxd", ARGS("restart", "main", "mian")), EX_CONFIG);
+	HAS_SAID("consumer \"main\" is restarted");
 	HAS_SAID("no consumer \"mian\", only: main");
 	inboxctl_ok(&w, ARGS("complete", "--", "restart", "m"));
 	HAS_SAID("main\t");
