@@ -45,6 +45,7 @@ struct db_limits {
 	/* db_conn_open returns RC_FATAL also when the server refuses until somebody changes
 	 * something (password, role, database, rights).  It connects twice to find that out. */
 	bool is_check;
+	bool is_for_trial;        /* db_conn_try will follow */
 	bool has_no_client_check; /* db_conn_open finds that out: the server refuses the setting */
 	const char *broker; /* the default of the SQL function publish; may be NULL */
 };
@@ -98,6 +99,7 @@ enum db_wait {
 };
 
 bool db_is_check(const struct db_conn *c);
+bool db_is_for_trial(const struct db_conn *c);
 
 /* With has_both_forms: whether the user's forms are not the plain ones. */
 bool db_has_other_forms(const struct db_conn *c);

@@ -494,3 +494,8 @@ enum rc db_compare_settings(struct db_conn *bare, const struct config_database *
 	compare(&x, &(struct setting){"synchronous_commit", database->synchronous_commit});
 	return x.rc;
 }
+
+bool db_is_for_trial(const struct db_conn *c)
+{
+	return c->limits.is_for_trial;
+}

@@ -45,6 +45,8 @@ int64_t lend_consumer_option(struct inboxd_call *call, const char *name)
 		return c->reply;
 	if (strcmp(name, "checking") == 0)
 		return call->host->db != NULL && db_is_check(call->host->db);
+	if (strcmp(name, "trial") == 0)
+		return call->host->db != NULL && db_is_for_trial(call->host->db);
 	return strcmp(name, "max_result_bytes") == 0 ? (int64_t)c->max_result_bytes : -1;
 }
 

@@ -209,7 +209,8 @@ static enum rc log_in(struct worker *w, struct err *err)
 	const struct config_consumer *c = w->consumer;
 	struct session *s = &w->session;
 	AUTO(free) char *name = xasprintf("inboxd %s", c->name);
-	const struct db_limits limits = host_limits(w->host, inbox_statement_limit_ms(c));
+	struct db_limits limits = host_limits(w->host, inbox_statement_limit_ms(c));
+	limits.is_for_trial = w->trial.is_on;
 	if (db_conn_open(c->database, name, limits, &s->db, err) != RC_OK)
 		return err->rc;
 	process_state_set_session(&w->process.state, db_conn_fd(s->db));

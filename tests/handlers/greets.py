@@ -17,7 +17,13 @@ cursor = db.cursor()
 cursor.execute(os.environ["INBOXD_PROBE"])
 assert cursor.fetchone()[0] == 1
 time.sleep({"dies": 1.5, "hangs": 1000}.get(start, 0))
-if start == "dies":
+if start in ("writes", "catches"):
+    try:
+        cursor.execute("BEGIN; CREATE TABLE early ()")
+    except psycopg2.errors.ReadOnlySqlTransaction:
+        time.sleep(0.3)
+        cursor.execute("ROLLBACK")
+if start in ("dies", "writes"):
     sys.exit("a module is missing")
 print("has started", os.environ["INBOXD_CONSUMER"], file=sys.stderr, flush=True)
 print(json.dumps({"inboxd": "ready"}), flush=True)

@@ -67,7 +67,7 @@ static void add_protocol(
 	struct environment *e, const struct inboxd_host *host, struct inboxd_call *call)
 {
 	static const char *const texts[] = {"name", "queue", "key", "not_before"};
-	static const char *const flags[] = {"outbox", "reply"};
+	static const char *const flags[] = {"outbox", "reply", "checking", "trial"};
 	AUTO(buf) struct buf json = {0};
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		const struct inboxd_value value = host->consumer_text(call, texts[i]);

@@ -54,6 +54,7 @@ struct exec {
 	bool must_restart;     /* before the next message, and in the same session */
 	bool has_greeted, is_ready;
 	bool has_retired; /* it has ended by itself, and that is no fault */
+	bool has_written_early; /* without a message, which has failed */
 	uint64_t started_ms;
 	bool awaits_commit; /* it takes no message before the word of its commit */
 	bool is_resumed;    /* it has got that word */
@@ -92,6 +93,8 @@ bool exec_serve(struct exec *x, uint64_t until_ms);
  * says that the message is done.  Returns INBOXD_DONE if nothing contradicts that.  Otherwise the
  * reason is noted, and the entry returns the same. */
 int32_t exec_end(struct exec *x, bool is_good);
+/* The same between messages, when the program may still deal with an error. */
+int32_t exec_take_back(struct exec *x, bool is_good);
 
 /* ---- outcome.c ------------------------------------------------------------------------------- */
 

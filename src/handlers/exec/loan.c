@@ -133,7 +133,7 @@ static int32_t say_broken(struct exec *x)
 		x->call, report->sqlstate[0] != '\0' ? report->sqlstate : NULL, report->reason);
 }
 
-int32_t exec_end(struct exec *x, bool is_good)
+int32_t exec_take_back(struct exec *x, bool is_good)
 {
 	struct relay *relay = x->sockets.relay;
 	bool is_late = !finish_statements(x, is_good) && is_good;
@@ -167,5 +167,11 @@ int32_t exec_end(struct exec *x, bool is_good)
 		return exec_say_stopped(x, was_impatient);
 	if (is_late)
 		return exec_say_late(x, "");
-	return is_good ? exec_check_done(x) : INBOXD_DONE;
+	return INBOXD_DONE;
+}
+
+int32_t exec_end(struct exec *x, bool is_good)
+{
+	const int32_t result = exec_take_back(x, is_good);
+	return result == INBOXD_DONE && is_good ? exec_check_done(x) : result;
 }

@@ -49,7 +49,7 @@ static bool start(struct exec *x, char ret_reason[EXPLAIN_MAX])
 {
 	x->careful = x->careful != UINT32_MAX ? FIRST_CAREFUL : x->careful;
 	x->must_restart = x->relies_on_commit = x->awaits_commit = false;
-	x->has_greeted = x->is_ready = x->has_retired = false;
+	x->has_greeted = x->is_ready = x->has_retired = x->has_written_early = false;
 	x->started_ms = clock_ms();
 	if (!exec_start(x, "command", ret_reason))
 		return false;
@@ -66,7 +66,10 @@ static int32_t serve_without_message(struct exec *x)
 	if (conn == NULL)
 		return INBOXD_RETRY;
 	exec_take_session(x, conn);
-	return exec_end(x, true);
+	const int32_t result = exec_take_back(x, true);
+	const char *error = relay_report(x->sockets.relay)->last_error;
+	x->has_written_early |= relay_cause_of(bytes_str(error)) == RELAY_READ_ONLY;
+	return result;
 }
 
 /* A program that greets says when it is ready.  Nearly all others connect at once.  A check can
@@ -83,8 +86,13 @@ static bool has_started(const struct exec *x, uint64_t waited_ms)
 /* A daemon tries again, but a check must refuse the reload. */
 static int32_t say_not_started(struct exec *x, const char *reason)
 {
-	return x->is_checking ? x->host->bad_option(x->call, "command", reason)
-			      : x->host->retry(x->call, reason, 0);
+	AUTO(free) char *text = xasprintf("%s%s",
+		x->has_written_early ? "the program must not write before its first message, so "
+				       "run migrations as a step of their own: "
+				     : "",
+		reason);
+	return x->is_checking ? x->host->bad_option(x->call, "command", text)
+			      : x->host->retry(x->call, text, 0);
 }
 
 /* So a program that cannot run is noticed before it gets a message. */

@@ -115,6 +115,48 @@ static int32_t check_command(
 	return INBOXD_DONE;
 }
 
+/* Whether an argument is this word, or a path that ends with it. */
+static bool has_word(const struct inboxd_host *host, struct inboxd_call *call, const char *word)
+{
+	for (uint32_t i = 0; i < host->option_count(call, "command"); i++) {
+		char path[32];
+		(void)snprintf(path, sizeof path, "command/%u", i);
+		const struct inboxd_value v = host->option(call, path);
+		const size_t at = v.size > strlen(word) ? v.size - strlen(word) : 0;
+		if (strcmp(v.data + at, word) == 0 && (at == 0 || v.data[at - 1] == '/'))
+			return true;
+	}
+	return false;
+}
+
+/* The worker of a framework would take messages from the queue by itself, even in a check, and
+ * fail them all. */
+static int32_t check_framework(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	static const char needs[] = "an adapter needs `long_running: true`";
+	static const struct {
+		const char *word, *other_word;
+		bool is_long_running;
+		const char *error;
+	} mistakes[] = {
+		{"celery", "worker", true,
+			"this is Celery's own worker: write [python3, -m, inboxd.celery, -A, APP]"},
+		{"messenger:consume", NULL, true,
+			"this is Symfony's own worker: write inboxd:consume in its place"},
+		{"inboxd.celery", NULL, false, needs},
+		{"inboxd:consume", NULL, false, needs},
+		{"inboxd/bin/nestjs.js", NULL, false, needs},
+	};
+	const bool is_long_running = host->option_number(call, "long_running") == 1;
+	for (size_t i = 0; i < sizeof mistakes / sizeof mistakes[0]; i++)
+		if (mistakes[i].is_long_running == is_long_running &&
+			has_word(host, call, mistakes[i].word) &&
+			(mistakes[i].other_word == NULL ||
+				has_word(host, call, mistakes[i].other_word)))
+			return host->bad_option(call, "command", mistakes[i].error);
+	return INBOXD_DONE;
+}
+
 static int32_t check_outside(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	bool is_outside = host->option_number(call, "outside") == 1;
@@ -138,6 +180,7 @@ int32_t options_check(const struct inboxd_host *host, struct inboxd_call *call)
 	bool is_good = check_environment(host, call) == INBOXD_DONE;
 	is_good &= check_directory(host, call) == INBOXD_DONE;
 	is_good &= check_command(host, call, "command") == INBOXD_DONE;
+	is_good &= check_framework(host, call) == INBOXD_DONE;
 	is_good &= check_outside(host, call) == INBOXD_DONE;
 	return is_good ? INBOXD_DONE : INBOXD_REJECT;
 }

@@ -273,6 +273,40 @@ START_TEST(a_program_may_end_well_between_messages)
 }
 END_TEST
 
+START_TEST(a_write_before_the_first_message_is_the_programs_own_error)
+{
+	begin("writes", "");
+	ck_assert_int_eq(run_inboxd(&w, "inboxd", ARGS("--check", "--connect")), EX_CONFIG);
+	ck_assert_msg(strstr(said, "must not write before its first message") != NULL, "%s", said);
+	configure("catches", "", "");
+	ck_assert_msg(run_inboxd(&w, "inboxd", ARGS("--check", "--connect")) == EX_OK, "%s", said);
+	end();
+}
+END_TEST
+
+START_TEST(a_check_does_not_start_the_worker_of_a_framework)
+{
+	static const char *const cases[][2] = {
+		{"true, command: [/bin/true, -m, celery, -A, shop, worker]", "inboxd.celery"},
+		{"true, command: [/bin/true, venv/bin/celery, worker]", "inboxd.celery"},
+		{"true, command: [/bin/true, \"messenger:consume\"]", "inboxd:consume"},
+		{"false, command: [/bin/true, -m, inboxd.celery]", "long_running: true"},
+		{"false, command: [/bin/true, \"inboxd:consume\"]", "long_running: true"},
+		{"false, command: [/bin/true, node_modules/inboxd/bin/nestjs.js]",
+			"long_running: true"},
+		{"true, command: [/bin/true, -m, inboxd.celery, -A, worker]", ": ok"},
+	};
+	world_begin(&w, "protocol");
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		AUTO(free) char *text = xasprintf("    options: {long_running: %s}\n", cases[i][0]);
+		config_handler(&w, "exec", text);
+		(void)run_inboxd(&w, "inboxd", ARGS("--check"));
+		ck_assert_msg(strstr(said, cases[i][1]) != NULL, "%s: %s", cases[i][0], said);
+	}
+	world_end(&w);
+}
+END_TEST
+
 UNIT_SUITE_TIMEOUT(240, "integration/protocol",
 	what_it_publishes_is_sent_once_and_only_with_its_work,
 	a_wrong_answer_fails_its_message_with_a_reason,
@@ -281,4 +315,6 @@ UNIT_SUITE_TIMEOUT(240, "integration/protocol",
 	it_hears_of_no_commit_that_has_failed_and_a_failure_after_one_undoes_only_itself,
 	a_trial_has_no_commit_to_tell_of, a_greeting_that_comes_late_still_counts,
 	a_check_fails_if_the_program_does_not_get_ready, a_program_may_end_well_between_messages,
+	a_write_before_the_first_message_is_the_programs_own_error,
+	a_check_does_not_start_the_worker_of_a_framework,
 	a_check_also_waits_for_a_program_that_does_not_greet)
