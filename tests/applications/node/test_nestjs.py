@@ -77,6 +77,12 @@ class Handlers(Case):
         self.emit("stream", 1)
         stage.wait_for(lambda: "bypassed the outbox" in stage.log())
 
+    def test_a_message_that_is_sent_again_with_its_properties_is_no_duplicate(self):
+        self.stage.configure(consumer(LAUNCHER, MAIN))
+        self.stage.start()
+        self.emit("again")
+        self.stage.wait_for(lambda: self.column("SELECT id FROM orders") == ["again 0", "again 1", "again 2"])
+
     def test_a_statement_after_its_message_causes_a_warning(self):
         stage = self.stage
         stage.configure(consumer(LAUNCHER, MAIN, options="workers: 1\nunprotected: allow\n"))

@@ -39,6 +39,9 @@ function readValue(value) {
  * @returns {unknown}
  */
 function writeValue(value) {
+  if (typeof value === 'string' && value.includes('\0')) { // jsonb has no NUL
+    return { $type: 'string-base64', $value: Buffer.from(value).toString('base64') };
+  }
   if (typeof value === 'bigint') return { $type: 'int64', $value: String(value) };
   if (value === null || typeof value !== 'object' || value instanceof Date) return value;
   if (Array.isArray(value)) return value.map(writeValue);

@@ -54,6 +54,8 @@ class Channel {
     this.#message.publish(routingKey, content, {
       ...options,
       exchange,
+      // With the id of the message that runs, a retry would be a duplicate.
+      messageId: options?.messageId === this.#message.properties.messageId ? undefined : options?.messageId,
       deliveryMode: undefined, // always persistent
       headers: CC || BCC ? { ...headers, CC: CC && [CC].flat(), BCC: BCC && [BCC].flat() } : headers,
       answer: exchange === '' && routingKey === this.#message.properties.replyTo,

@@ -101,6 +101,17 @@ class Events {
     context.getChannelRef().nack(context.getMessage(), false, requeue);
   }
 
+  @EventPattern('again')
+  async again(@Ctx() context: RmqContext) {
+    const { content, properties } = context.getMessage();
+    const tried = properties.headers?.tried ?? '';
+    await this.orders.add(`again ${tried.length}`);
+    if (tried.length < 2) {
+      const headers = { tried: `${tried}\0` };
+      context.getChannelRef().sendToQueue(process.env.QUEUE, content, { ...properties, headers });
+    }
+  }
+
   @EventPattern('stream')
   stream() { return timer(30).pipe(concatMap(() => this.orders.add('stream'))); }
 
