@@ -9,6 +9,8 @@ from sqlalchemy.orm import declarative_base, sessionmaker
 app = Celery("alchemy", broker=os.environ["AMQP_URL"])
 app.conf.update(task_default_queue=os.environ["QUEUE"], task_acks_late=True,
                 broker_transport_options={"confirm_publish": True})
+if "RESULTS" in os.environ:
+    app.conf.result_backend = "db+" + os.environ["DATABASE_URL"]
 Session = sessionmaker(create_engine(os.environ[os.environ.get("URL_IN", "DATABASE_URL")]))
 Base = declarative_base()
 
@@ -50,3 +52,10 @@ def hooks():
         event.listen(session, "after_commit", lambda _: mail.delay(order.id))
         session.add(order)
         session.commit()
+
+    with Session() as session:
+        event.listen(session, "after_commit", lambda done: [mail.delay(each) for each in done.info.pop("mails")])
+        for each in "first", "second":
+            session.connection()
+            session.info["mails"] = [each]
+            session.commit()

@@ -9,7 +9,7 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 ADAPTER = f"{PREFIX}/share/inboxd/python"
 # Another interpreter brings other versions of the frameworks.
 PYTHON = os.environ.get("INBOXD_TEST_PYTHON", "/usr/bin/python3")
-FOR_CELERY = "key: [header:id, header:retries]\nnot_before: header:eta\noutbox: true\n"
+FOR_CELERY = "key: ['first:header:inboxd-id|header:id', header:retries]\nnot_before: header:eta\noutbox: true\n"
 
 
 def program(*command, options=""):
@@ -26,7 +26,8 @@ class Application:
     def call(self, code):
         """Runs code as a part of the application that has `app`.  Returns what it prints."""
         return self.stage.run(PYTHON, "-c", "from celery.app.utils import find_app\n"
-                              f"app = find_app({self.module!r})\n{code}", cwd=HERE).stdout
+                              f"app = find_app({self.module!r})\napp.loader.import_default_modules()\n{code}",
+                              cwd=HERE).stdout
 
     def send(self, task, *arguments, **options):
         self.call(f"app.send_task({task!r}, {arguments!r}, **{options!r})")

@@ -1,13 +1,14 @@
 # SPDX-License-Identifier: MIT
 """Celery's behaviour under inboxd.  Where it must be the same, Celery's own worker runs the same test."""
+import glob
 import json
 import os
 import socket
 import time
 import unittest
 
-from python.application import FOR_CELERY, Alchemy, Application
-from stage import Stage
+from python.application import FOR_CELERY, HERE, PYTHON, Alchemy, Application
+from stage import PREFIX, Stage
 
 
 class Case(unittest.TestCase):
@@ -18,6 +19,9 @@ class Case(unittest.TestCase):
         self.stage.environment.update(DIRECT=self.stage.conninfo, DIRECT_URL=self.stage.environment["DATABASE_URL"])
         self.app = self.application(self.stage)
         self.set()
+
+    def tearDown(self):
+        self.assertNotIn("Signal handler", self.stage.log())
 
     def set(self, **settings):
         self.stage.environment["SETTINGS"] = json.dumps(
@@ -50,6 +54,13 @@ class Case(unittest.TestCase):
         self.stage.wait_for(lambda: len(read()) >= n)
         return read()
 
+    def use_rpc(self, **settings):
+        self.set(CELERY_RESULT_BACKEND="rpc://", **settings)
+
+    def use_django(self, **settings):
+        self.set(CELERY_RESULT_BACKEND="django-db", INSTALLED_APPS=["shop", "django_celery_results"], **settings)
+        self.stage.run(PYTHON, "-m", "django", "migrate", "--settings=shop.settings", cwd=HERE)
+
     def use_redis(self, **settings):
         with socket.create_server(("127.0.0.1", 0)) as free:
             port = free.getsockname()[1]
@@ -62,12 +73,12 @@ class Same(Case):
     def test_chains_groups_links_serializers_and_headers(self):
         self.start()
         self.send("flow", task_id="root")
-        self.assertEqual(self.mails(10), [
-            "('a',)", "('b',)", "('bzip2',)", "('c',)", "('errback',)", "('packed',)", "(10, 'link')",
-            "(13, 'chain')", "(datetime.date(2020, 1, 2), b'\\xff')",
+        self.assertEqual(self.mails(12), [
+            "('\\x00',)", "('a',)", "('b',)", "('bzip2',)", "('c',)", "('child',)", "('errback',)", "('packed',)",
+            "(10, 'link')", "(13, 'chain')", "(datetime.date(2020, 1, 2), b'\\xff')",
             "root root [('ids', [1, -1, 2.0, None, Decimal('1.25')]), ('name', 'é')]"])
         self.send("record", "last", countdown=2.5)
-        self.assertNotIn("('expired',)", self.mails(11))
+        self.assertNotIn("('expired',)", self.mails(13))
 
     def test_a_retry_has_its_delay_count_and_arguments(self):
         self.start()
@@ -90,6 +101,24 @@ class Same(Case):
         self.assertEqual(self.mails(6), sorted(names + [f"partial {name}" for name in names]))
         self.assertEqual(self.lines("hooks", 3), ["file True", "atomic True", "program True"])
 
+    def test_each_kind_of_hook_has_its_effect_once(self):
+        self.start()
+        self.send("kinds_of_hooks", "end")
+        self.assertEqual(self.mails(11), ["(2,)", "00000000-0000-0000-0000-000000000001", "20", "calls 1", "de",
+                                          "local", "order", "row order", "si", "total 1.5", '{"a": 1}'])
+        self.assertEqual(glob.glob(f"{self.stage.directory}/acting-*"), [])
+        self.assertNotIn("level=warning", self.stage.log())
+
+    def test_no_task_passes_a_hook_before_it(self):
+        self.start(options="workers: 2\n")
+        self.app.call("(app.signature('shop.cases.upload') | app.signature('shop.cases.read_file')).delay()")
+        self.assertEqual(self.mails(2), ["upload True"] * 2)
+
+    def test_a_replacement_runs_under_the_same_id(self):
+        self.start(options="fingerprint: [json:/0, json:/1]\n")
+        self.send("replacements")
+        self.assertEqual(self.mails(3), ["(12, 'chain')", "(3, 'again')", "(3, 'task')"])
+
     def test_on_failure_keeps_its_row(self):
         self.start()
         self.send("fail_and_record")
@@ -97,7 +126,7 @@ class Same(Case):
         self.assertEqual(self.mails(2), ["on_failure recorded", "requeued"])
 
     def test_results_reach_the_caller(self):
-        for backend in lambda: self.set(CELERY_RESULT_BACKEND="rpc://"), self.use_redis:
+        for backend in self.use_rpc, self.use_django, self.use_redis:
             backend()
             self.start()
             self.assertEqual(self.app.call(
@@ -105,6 +134,14 @@ class Same(Case):
                 "print(repr(app.send_task('shop.cases.fail', ('x',)).get(60, propagate=False)))"),
                 "5\nValueError('no such x')\n")
             self.stage.kill(self.stage.processes[-1])
+
+    def test_a_chord_in_the_database(self):
+        self.use_django()
+        self.start()
+        self.app.call("import celery\n"
+                      "parts = [app.signature('shop.cases.add', (i, i)) for i in (1, 2)]\n"
+                      "celery.chord(parts)(app.signature('shop.cases.record'))")
+        self.assertEqual(self.mails(1), ["([2, 4],)"])
 
     def test_a_task_for_another_queue_declares_it(self):
         queue = self.stage.queue + "_other"
@@ -119,25 +156,47 @@ class Same(Case):
     def test_signals(self):
         self.send("hopeless")
         self.start()
-        self.assertEqual([name for name in self.lines("signals", 9) if name != "worker_ready"], [
+        self.assertEqual([name for name in self.lines("signals", 10)[1:] if name != "worker_ready"], [
             "worker_process_init", "task_prerun", "before_task_publish", "task_retry", "task_postrun", "task_prerun",
             "task_failure", "task_postrun"])
 
 
 class OwnWorker(Same):
-    def start(self):
+    def start(self, options=""):
         self.app.worker()
 
 
 class UnderInboxd(Case):
     def test_a_failed_task_is_parked_with_its_trace_and_leaves_nothing(self):
         self.start()
-        self.send("hooks", "fail")
-        self.assertEqual(self.failed(), ["shop.cases.hooks has raised ValueError: late"])
+        self.send("kinds_of_hooks", "fail")
+        self.assertEqual(self.failed(), ["shop.cases.kinds_of_hooks has raised ValueError: late"])
         self.assertIn('raise ValueError(\\"late\\")', self.stage.log())
         self.send("record", "next")
         self.assertEqual(self.mails(1), ["('next',)"])
-        self.assertEqual((self.stage.count("orders"), self.lines("hooks", 0)), (0, []))
+        self.assertEqual((self.stage.count("orders"), len(glob.glob(f"{self.stage.directory}/acting-*"))), (0, 10))
+
+    def test_no_result_backend_keeps_a_failure_from_being_parked(self):
+        for n, backend in enumerate([self.use_rpc, self.use_django, self.use_redis], 1):
+            backend()
+            self.start()
+            self.assertIn("no such x", self.app.call(
+                "print(app.send_task('shop.cases.fail', ('x',)).get(60, propagate=False))"))
+            self.assertEqual((len(self.failed(n)), self.stage.count("orders")), (n, 0))
+            self.stage.kill(self.stage.processes[-1])
+
+    def test_a_trial_changes_no_result(self):
+        self.use_redis(CELERY_TASK_TRACK_STARTED=True)
+        self.start()
+        self.send("fail", "x", task_id="tried")
+        self.failed()
+        said = "print(app.AsyncResult('tried').date_done, app.AsyncResult('tried').state)"
+        before = self.app.call(said)
+        parked, = self.stage.sql("SELECT id::text FROM messaging.parked")[0]
+        trial = self.stage.run(f"{PREFIX}/bin/inboxctl", "-c", self.stage.config, "try", "--parked", parked,
+                               check=False)
+        self.assertIn("no such x", trial.stdout)
+        self.assertEqual(self.app.call(said), before)
 
     def test_failures_may_be_committed(self):
         self.start("--commit-failures")
@@ -148,14 +207,40 @@ class UnderInboxd(Case):
     def test_a_kill_after_the_commit_loses_no_task_of_a_hook(self):
         self.start()
         self.send("die_after_commit")
+        self.stage.wait_for(lambda: self.stage.count("messaging.outbox_delayed") == 1)
+        self.stage.sql("UPDATE messaging.outbox_delayed SET due_at = now()")
         self.assertEqual(self.mails(1), ["dies"])
         self.assertEqual(self.stage.count("orders"), 1)
 
-    def test_hooks_beyond_the_limit_run_in_their_order(self):
+    def test_a_hook_that_acts_and_sends_runs_once_with_a_warning(self):
         self.start()
-        self.send("many_hooks", 1000)
-        self.assertEqual(self.mails(1), ["1000"])
-        self.assertIn("more than 200 hooks wait", self.stage.log())
+        self.send("mixed")
+        self.stage.wait_for(lambda: "send them from a hook of their own" in self.stage.log())
+        self.send("record", "z")
+        self.assertEqual(self.mails(3), ["('z',)", "before", "behind"])
+
+    def test_a_task_behind_a_hook_runs_once_although_its_carrier_comes_twice(self):
+        self.start()
+        self.send("upload")
+        self.mails(1)
+        self.stage.sql("UPDATE messaging.outbox_delayed SET due_at = now()")
+        self.stage.wait_for(lambda: self.stage.count("messaging.outbox_delayed") + self.stage.count("messaging.outbox")
+                            == 0)
+        self.app.call("(app.signature('shop.cases.add', (1, 1)) | app.signature('shop.cases.record')).delay()")
+        self.assertEqual(self.mails(2), ["(2,)", "upload True"])
+
+    def test_each_address_of_a_broker_leads_into_the_outbox(self):
+        queue = self.stage.queue + "_other"
+        self.stage.queues.append(queue)
+        self.send("die_after_sending", queue)
+        with socket.socket() as refusing:
+            refusing.bind(("127.0.0.1", 0))
+            self.set(CELERY_BROKER_URL=f"amqp://127.0.0.1:{refusing.getsockname()[1]};{self.stage.amqp_url}")
+            self.start(options="retry: {delays: [100ms]}\n")
+            self.stage.wait_for(lambda: self.stage.count("messaging.inbox") >= 2 and not self.stage.parked())
+        self.set()
+        self.send("record", "z")
+        self.assertEqual(self.mails(2), ["('z',)", "once"])
 
     def test_time_limits(self):
         self.start(options="retry: {immediate: 0, delays: []}\n")
@@ -164,6 +249,7 @@ class UnderInboxd(Case):
         begun = time.monotonic()
         self.send("stuck")
         self.stage.wait_for(lambda: "in stuck" in self.stage.log())
+        self.assertIn("exceeded its time_limit", self.failed()[0])
         self.assertLess(time.monotonic() - begun, 15)
 
     def test_what_cannot_run_is_parked_by_name(self):
@@ -180,7 +266,7 @@ class UnderInboxd(Case):
             self.assertIn(part, detail)
 
     def test_an_answer_for_a_caller_who_has_gone_is_dropped(self):
-        self.set(CELERY_RESULT_BACKEND="rpc://")
+        self.use_rpc()
         self.send("record", "late", reply_to="nobody")
         self.start()
         self.mails(1)
@@ -212,4 +298,11 @@ class WithSqlAlchemy(Case):
     def test_listeners_act_after_the_commit(self):
         self.start()
         self.app.send("alchemy.hooks")
-        self.assertEqual(self.mails(2), ["hooked", "saw 1"])
+        self.assertEqual(self.mails(4), ["first", "hooked", "saw 1", "second"])
+
+    def test_a_chord_with_results_in_the_same_database(self):
+        self.stage.environment["RESULTS"] = "yes"
+        self.start()
+        self.app.call("import celery\nparts = [app.signature('alchemy.mail', (each,)) for each in 'ab']\n"
+                      "celery.chord(parts)(app.signature('alchemy.mail', ('c',), immutable=True)).get(60)")
+        self.assertEqual(self.mails(3), ["a", "b", "c"])

@@ -47,6 +47,8 @@ def write(value: object) -> Any:
         return _typed("double", repr(value))
     if isinstance(value, int) and -2 ** 31 <= value < 0:  # some clients read an int64 without its sign
         return _typed("int32", value)
+    if isinstance(value, str) and "\0" in value:  # jsonb has no NUL
+        return _typed("string-base64", base64.b64encode(value.encode()).decode())
     if value is None or isinstance(value, (str, int, float)):
         return value
     raise TypeError(f"AMQP has no header of type {type(value).__name__}: make it a text or a number")

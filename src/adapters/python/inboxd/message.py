@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import json
+import os
 from typing import Any, Callable
 
 from .headers import read_table, write
@@ -41,6 +42,10 @@ class Message:
         self.hooks: list[Callable[[], object]] = []
         self.warning: str | None = None
         self.is_over = False
+        self._pid = os.getpid()
+
+    def is_running(self) -> bool:
+        return not self.is_over and self._pid == os.getpid()
 
     def text(self) -> str:
         try:
@@ -79,5 +84,5 @@ class Message:
         self.hooks.append(hook)
 
     def _must_run(self, call: str) -> None:
-        if self.is_over:
-            raise RuntimeError(f"{call} was called after the end of its message")
+        if not self.is_running():
+            raise RuntimeError(f"{call} was called after the end of its message, or in another process")

@@ -1,15 +1,22 @@
 # SPDX-License-Identifier: MIT
 """Tasks that use what Celery and Django offer."""
+import concurrent.futures
 import datetime
 import decimal
 import functools
+import json
 import os
+import pathlib
 import subprocess
+import threading
 import time
+import uuid
 
 import psycopg2
 from celery import Task, exceptions, shared_task, signals
+from django.core.cache import cache
 from django.db import transaction
+from django.utils import timezone, translation
 
 from .models import Mail, Order
 from .tasks import mail
@@ -36,6 +43,11 @@ def flow():
     record.chunks([("a",), ("b",), ("c",)], 2).group().delay()
     add.apply_async((5, 5), link=record.s("link"))
     fail.apply_async(("linked",), link_error=record.si("errback"))
+    record.delay("\0")
+    if (child := os.fork()) == 0:
+        record.delay("child")
+        os._exit(0)
+    os.waitpid(child, 0)
     record.apply_async(("packed",), compression="gzip")
     record.apply_async(("bzip2",), compression="bzip2")
     record.apply_async((datetime.date(2020, 1, 2), b"\xff"), serializer="pickle")
@@ -152,12 +164,86 @@ def hooks(then):
 
 
 @shared_task
-def many_hooks(n):
-    with transaction.atomic():
-        Order.objects.create(id="many")
-        for _ in range(n):
-            transaction.on_commit(lambda: os.mkdir(f"{os.environ['SCRATCH']}/hook-{time.monotonic_ns()}"))
-        transaction.on_commit(lambda: mail.delay(str(sum("hook-" in x for x in os.listdir(os.environ["SCRATCH"])))))
+def read_file(name):
+    note(f"{name} {os.path.exists(os.path.join(os.environ['SCRATCH'], name))}")
+
+
+def write_slowly(name):
+    time.sleep(1)
+    open(os.path.join(os.environ["SCRATCH"], name), "w").close()
+
+
+@shared_task
+def upload():
+    transaction.on_commit(lambda: write_slowly("upload"))
+    transaction.on_commit(lambda: read_file.delay("upload"))
+    return "upload"
+
+
+def remove_in_the_end(path):
+    try:
+        os.stat(path)
+    finally:
+        os.remove(path)
+
+
+def remove_counted(path, counts):
+    counts["calls"] += 1
+    os.remove(path)
+
+
+@shared_task
+def kinds_of_hooks(then):
+    """Each of the first ones removes a file, and each of the others sends a task."""
+    counts, tenant, pool = {"calls": 0}, threading.local(), concurrent.futures.ThreadPoolExecutor()
+    tenant.name = "local"
+    order = Order.objects.create(id="order", total=decimal.Decimal("1.5"))
+    acting = [lambda path: os.remove(path), lambda path: list(map(os.remove, [path])), remove_in_the_end,
+              lambda path: functools.partial(os.remove, path)(), lambda path: pathlib.Path(path).unlink(),
+              lambda path: remove_counted(path, counts), lambda path: pool.submit(os.remove, path).result(),
+              lambda path: (cache.delete("key"), os.remove(path)), lambda path: subprocess.run(["rm", path]), os.remove]
+    sending = [lambda: mail.delay(order.pk), lambda: mail.delay(f"total {order.total}"),
+               lambda: mail.delay(tenant.name), lambda: mail.apply_async([str(uuid.UUID(int=1))], countdown=0),
+               lambda: [mail.delay(f"row {row.id}") for row in Order.objects.filter(total__gt=1)], mail.si("si").delay,
+               lambda: (add.s(1, 1) | record.s()).delay(), lambda: mail.delay(translation.get_language()),
+               lambda: mail.delay(timezone.now().isoformat()[:2]), lambda: mail.delay(json.dumps({"a": 1}))]
+    with translation.override("de"), transaction.atomic():
+        for hook in sending:
+            transaction.on_commit(hook)
+        for n, hook in enumerate(acting):
+            open(path := f"{os.environ['SCRATCH']}/acting-{n}", "w").close()
+            transaction.on_commit(functools.partial(hook, path))
+        transaction.on_commit(lambda: note(f"calls {counts['calls']}"))
+    cache.get("key")
+    if then == "fail":
+        raise ValueError("late")
+
+
+@shared_task
+def mixed():
+    transaction.on_commit(lambda: (mail.delay("before"), os.stat("."), mail.delay("behind")))
+
+
+@shared_task(bind=True)
+def replaced(self, how):
+    if how == "again":
+        return self.replace(replaced.s("task"))
+    return self.replace(add.s(1, 2) if how == "task" else add.s(3, 4) | add.s(5))
+
+
+@shared_task
+def replacements():
+    for how in "task", "chain", "again":
+        (replaced.s(how) | record.s(how)).delay()
+
+
+@shared_task
+def die_after_sending(queue):
+    record.apply_async(queue=queue)
+    mail.delay("once")
+    if not os.path.exists(seen := f"{os.environ['SCRATCH']}/seen"):
+        open(seen, "w").close()
+        os._exit(1)
 
 
 @shared_task

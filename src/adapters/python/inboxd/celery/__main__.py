@@ -10,6 +10,7 @@ from typing import Any
 
 from celery import _state, signals
 from celery.app.utils import find_app
+from celery.concurrency import solo
 from celery.utils.nodenames import default_nodename
 
 from .. import channel, serve
@@ -29,6 +30,7 @@ class Worker:
 
     def __init__(self, app: Any) -> None:
         self.app, self.hostname = app, default_nodename(None)
+        self.pool_cls, self.concurrency = solo.TaskPool, 1
 
 
 def read_options() -> argparse.Namespace:
@@ -47,7 +49,7 @@ def read_options() -> argparse.Namespace:
 def check_consumer(consumer: dict[str, Any]) -> None:
     wanted = {
         "outbox: true": consumer["outbox"],
-        "key: [header:id, header:retries]": "header:retries" in str(consumer["key"]),
+        "key: ['first:header:inboxd-id|header:id', header:retries]": "header:retries" in str(consumer["key"]),
         "not_before: header:eta": "header:eta" in str(consumer["not_before"]),
         "reply: false": not consumer["reply"],
     }
@@ -98,8 +100,9 @@ def main() -> None:
     worker = Worker(app)
     start(app, worker, options.loglevel)
     check_application(app, options.without)
-    tasks = Tasks(app, worker, consumer["queue"], orms.adapt(), options.commit_failures)
-    signals.worker_ready.send(sender=worker)
+    tasks = Tasks(app, worker, consumer, orms.adapt(), options.commit_failures)
+    if not consumer["checking"] and not consumer["trial"]:  # applications send tasks from it
+        signals.worker_ready.send(sender=worker)
     serve(tasks.run)
     signals.worker_process_shutdown.send(sender=None, pid=os.getpid(), exitcode=0)
     signals.worker_shutdown.send(sender=worker)

@@ -3,58 +3,66 @@
 """Hooks that an application runs after its commit, which under inboxd is not yet the real one.
 
 A hook that sends a task belongs into the transaction, or a crash could lose that task.  A hook that sends a mail must
-wait for the real commit.  Only running a hook tells which it is.  So it begins at its usual time, in a thread for which
-the task waits, and is halted before its first call that may act on the world.  It goes on after the real commit.
+wait for the real commit.  So a hook is tried at its usual time, for as long as it only reads and sends.  Before
+anything else it is stopped, which leaves no trace, and it runs from its beginning after the real commit.
 """
 from __future__ import annotations
 
 import contextvars
+import dis
 import functools
-import queue
 import sys
-import threading
-from types import FrameType, FunctionType, MethodType, ModuleType
+from types import CellType, CodeType, FrameType, FunctionType, MethodType, ModuleType
 from typing import Any, Callable
 
 from celery import Celery, Task, _state
 
 from . import running
 
-# Python acts only through code in C.  That of these modules and functions stays within the process.
-HARMLESS = frozenset("""
-    builtins sys _abc _bisect _blake2 _codecs _collections _contextvars _datetime datetime _decimal decimal
-    collections _functools functools _hashlib _heapq _json _operator operator _pickle _random _sre re _string _struct
-    _uuid _warnings _weakref weakref _zoneinfo zoneinfo binascii itertools math unicodedata zlib _typing typing types
-    posix.fspath posix.getpid posix.urandom _thread.get_ident _thread.allocate_lock _thread._local _thread.RLock
-    _asyncio._get_running_loop _asyncio.get_running_loop _asyncio.current_task
-    time.time time.time_ns time.monotonic time.perf_counter time.gmtime time.localtime time.strftime""".split())
-ACTING = frozenset({"builtins.print", "builtins.input"})
-# What is called below these goes into the transaction, or is no effect of the hook.
-SENDING = frozenset({("celery.canvas", "apply_async"), ("kombu.messaging", "publish")})
-TRUSTED = ("importlib.", "logging.", "django.db.backends.", "django.db.models.sql.compiler.")
-# A hook must not be halted within a transaction.
-BEGINNING = ("django.db.transaction", "__enter__")
-HEAP_TYPE = 1 << 9
-MOST_HALTED = 200
-
-_halted: list[_Hook] = []
-_idle: list[_Runner] = []
-
-
-class _Abandoned(BaseException):
-    """Ends a hook whose commit does not come."""
+# Functions and methods in C that change nothing: all of a module or type, or a single one.
+PURE = frozenset("""
+    builtins.str builtins.bytes builtins.int builtins.float builtins.tuple builtins.frozenset builtins.dict.get
+    builtins.dict.items builtins.dict.keys builtins.dict.values builtins.dict.copy builtins.abs builtins.all
+    builtins.any builtins.format builtins.getattr builtins.hasattr builtins.isinstance builtins.issubclass builtins.len
+    builtins.max builtins.min builtins.repr builtins.round builtins.sorted builtins.sum datetime decimal math time.time
+    """.split())
+# So it is with what these call, or it is harmless to do twice: all of a package or module, or a single function.
+TRUSTED = tuple(f"{name}." for name in """
+    importlib logging json uuid enum datetime celery.canvas celery.local.__getattr__ celery.local._get_current_object
+    celery.app.task.s celery.app.task.si celery.app.task.signature celery.app.task.delay celery.app.task.apply_async
+    django.utils.timezone django.utils.translation django.db.models.query django.db.models.query_utils
+    django.db.models.fields django.db.models.manager.__get__ django.db.models.manager.get_queryset
+    django.db.models.base._get_pk_val sqlalchemy.orm.attributes.__get__""".split()) + (f"{__name__}.send_unwatched.",)
+EXCEPT = frozenset("""
+    __call__ __set__ apply create acreate update delete bulk_create bulk_update get_or_create update_or_create add
+    remove set clear save open raw select_for_update""".split())
+# Code with these changes objects, or would go on when it is stopped.
+IMPURE = frozenset("""
+    STORE_ATTR STORE_SUBSCR STORE_SLICE STORE_GLOBAL DELETE_ATTR DELETE_SUBSCR DELETE_GLOBAL PUSH_EXC_INFO SETUP_FINALLY
+    SETUP_WITH""".split())
 
 
-def _may_act(function: Any) -> bool:
-    owner, name = getattr(function, "__self__", None), function.__name__
+class _Stop(BaseException):
+    pass
+
+
+def _is_pure_builtin(function: Any) -> bool:
+    owner = getattr(function, "__self__", None)
     if owner is None or isinstance(owner, ModuleType):
-        module = function.__module__ or "builtins"
-        return f"{module}.{name}" in ACTING or not {module, f"{module}.{name}"} & HARMLESS
-    for kind in (owner.__mro__ if isinstance(owner, type) else ()) + type(owner).__mro__:
-        if name in vars(kind) and not isinstance(vars(kind)[name], (FunctionType, classmethod, staticmethod)):
-            is_foreign = kind.__module__ == "builtins" and kind.__flags__ & HEAP_TYPE != 0  # it names no module
-            return is_foreign or not {kind.__module__, f"{kind.__module__}.{kind.__name__}"} & HARMLESS
-    return True
+        places = [str(function.__module__)]
+    else:
+        kinds = (owner.__mro__ if isinstance(owner, type) else ()) + type(owner).__mro__
+        places = [name for kind in kinds if function.__name__ in vars(kind)
+                  for name in (f"{kind.__module__}.{kind.__name__}", kind.__module__)]
+    return any(place in PURE or f"{place}.{function.__name__}" in PURE for place in places)
+
+
+@functools.lru_cache(maxsize=1000)
+def _is_pure_code(code: CodeType) -> bool:
+    """What map and the like call is not seen."""
+    return not {"map", "starmap", "reduce", "partial"} & set(code.co_names) and not any(
+        each.opname in IMPURE or (each.opname == "STORE_DEREF" and each.argval in code.co_freevars)
+        for each in dis.get_instructions(code))
 
 
 def _is_python(function: object) -> bool:
@@ -63,90 +71,34 @@ def _is_python(function: object) -> bool:
     return isinstance(function, FunctionType) or isinstance(getattr(type(function), "__call__", None), FunctionType)
 
 
-class _Runner(threading.Thread):
-    """It is used again, because Celery makes a result backend for each thread."""
+def _calls_c_unseen(frame: FrameType) -> bool:
+    values = [*frame.f_locals.values(), *map(frame.f_globals.get, frame.f_code.co_names)]
+    return any(type(value) is functools.partial and not _is_python(value) for value in values)
 
+
+class _Watch:
     def __init__(self) -> None:
-        super().__init__(daemon=True)
-        self.hooks: queue.SimpleQueue[_Hook] = queue.SimpleQueue()
-        self.start()
-
-    def run(self) -> None:
-        while True:
-            hook = self.hooks.get()
-            try:
-                hook.variables.run(hook.run)
-            except BaseException as error:
-                hook.error = error
-            _idle.append(self)
-            hook.has_ended.put(True)
-
-
-class _Hook:
-    def __init__(self, function: Callable[[], object], prepare: Callable[[], None]) -> None:
-        self.function, self.prepare = function, prepare
-        self.variables = contextvars.copy_context()
-        self.task = _state.get_current_task()
-        self.request = self.task.request if self.task is not None else None
         self.trusted: FrameType | None = None
-        self.error: BaseException | None = None
-        self.has_ended: queue.SimpleQueue[bool] = queue.SimpleQueue()
-        self.is_committed: queue.SimpleQueue[bool] = queue.SimpleQueue()
 
-    def run(self) -> None:
-        self.prepare()
-        if self.task is not None:
-            _state.push_current_task(self.task)
-            self.task.request_stack.push(self.request)
-        try:
-            if _is_python(self.function):
-                sys.setprofile(self.watch)
-            else:
-                self.halt()
-            self.function()
-        finally:
-            sys.setprofile(None)
-            if self.task is not None:
-                self.task.request_stack.pop()
-                _state.pop_current_task()
-
-    def watch(self, frame: FrameType, event: str, argument: Any) -> None:
+    def __call__(self, frame: FrameType, event: str, argument: Any) -> None:
         if self.trusted is not None:
             if event == "return" and frame is self.trusted:
                 self.trusted = None
         elif event == "call":
-            module = str(frame.f_globals.get("__name__"))
-            if (module, frame.f_code.co_name) == BEGINNING:
-                self.halt()
-            elif (module, frame.f_code.co_name) in SENDING or f"{module}.".startswith(TRUSTED):
+            name = frame.f_code.co_name
+            if f"{frame.f_globals.get('__name__')}.{name}.".startswith(TRUSTED) and name not in EXCEPT:
                 self.trusted = frame
-        elif event == "c_call" and _may_act(argument):
-            self.halt()
-
-    def halt(self) -> None:
-        sys.setprofile(None)
-        self.has_ended.put(False)
-        if not self.is_committed.get():
-            raise _Abandoned
-
-    def wait(self) -> bool:
-        """Whether it has ended; its exception is raised here."""
-        has_ended = self.has_ended.get()
-        if self.error is not None and not isinstance(self.error, _Abandoned):
-            raise self.error
-        return has_ended
-
-    def resume(self, is_committed: bool = True) -> None:
-        _halted.remove(self)
-        self.is_committed.put(is_committed)
-        self.wait()
+            elif name in EXCEPT or not _is_pure_code(frame.f_code) or _calls_c_unseen(frame):
+                raise _Stop
+        elif event == "c_call" and argument is not sys.setprofile and not _is_pure_builtin(argument):
+            raise _Stop
 
 
 def _unwatched(send: Callable[..., object]) -> Callable[..., object]:
     @functools.wraps(send)
     def send_unwatched(*arguments: Any, **options: Any) -> object:
         watch = sys.getprofile()
-        if not isinstance(getattr(watch, "__self__", None), _Hook):
+        if not isinstance(watch, _Watch):
             return send(*arguments, **options)
         sys.setprofile(None)
         try:
@@ -158,28 +110,63 @@ def _unwatched(send: Callable[..., object]) -> Callable[..., object]:
 
 
 def install() -> None:
-    """The usual ways to send are trusted, too.  To watch them would take several times as long as to run them."""
+    """To watch a send would take several times as long as to run it."""
     Task.apply_async = _unwatched(Task.apply_async)
     Celery.send_task = _unwatched(Celery.send_task)
 
 
-def run(function: Callable[[], object], prepare: Callable[[], None] = lambda: None) -> None:
-    """Runs a hook as far as it may go now.  `prepare` is called in its thread."""
-    message = running.uncommitted()
-    if message is None or isinstance(threading.current_thread(), _Runner):
-        function()
-    elif len(_halted) >= MOST_HALTED:
-        message.after_commit(function)
-        message.warning = f"more than {MOST_HALTED} hooks wait for the commit, so later ones begin only after it"
-    else:
-        hook = _Hook(function, prepare)
-        (_idle.pop() if _idle else _Runner()).hooks.put(hook)
-        if not hook.wait():
-            _halted.append(hook)
-            message.after_commit(hook.resume)
+def _only_sends(hook: Callable[[], object]) -> bool:
+    """If so, it has run."""
+    before = sys.getprofile()
+    sys.setprofile(_Watch())
+    try:
+        hook()
+    except _Stop:
+        return False
+    finally:
+        sys.setprofile(before)
+    return True
 
 
-def abandon() -> None:
-    """The message is rolled back."""
-    while _halted:
-        _halted[0].resume(is_committed=False)
+def _as_of_now(hook: Callable[[], object]) -> Callable[[], object]:
+    """A loop may give its variables other values before the hook runs."""
+    if not isinstance(hook, FunctionType) or hook.__closure__ is None:
+        return hook
+    try:
+        cells = tuple(CellType(cell.cell_contents) for cell in hook.__closure__)
+    except ValueError:  # one has no value yet
+        return hook
+    copy = FunctionType(hook.__code__, hook.__globals__, hook.__name__, hook.__defaults__, cells)
+    copy.__kwdefaults__ = hook.__kwdefaults__
+    return copy
+
+
+def _run_late(hook: Callable[[], object], task: Any, request: Any) -> None:
+    message = running.latest
+    assert message is not None
+    n_sent = len(message.outgoing)
+    _state.push_current_task(task)
+    task.request_stack.push(request)
+    try:
+        hook()
+    finally:
+        task.request_stack.pop()
+        _state.pop_current_task()
+    if len(message.outgoing) > n_sent:
+        message.warning = (f"a hook of {task.name} sends tasks but does more than that, so a crash right after the "
+                           "commit would lose them: send them from a hook of their own")
+
+
+def run(hook: Callable[[], object]) -> None:
+    message, task = running.uncommitted(), _state.get_current_task() or running.task
+    if message is None or task is None:
+        hook()
+        return
+    n_sent = len(message.outgoing)
+    if _is_python(hook) and _only_sends(hook):
+        return
+    del message.outgoing[n_sent:]
+    if not message.hooks:
+        running.sent_before_hooks = n_sent
+    message.after_commit(functools.partial(
+        contextvars.copy_context().run, _run_late, _as_of_now(hook), task, task.request))

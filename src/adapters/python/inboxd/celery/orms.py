@@ -31,7 +31,7 @@ class Django:
         on_commit = wrapper.on_commit
 
         def on_real_commit(connection: Any, func: Any, *arguments: Any, **options: Any) -> None:
-            hook = functools.wraps(func, updated=())(lambda: self.run_hook(func)) if callable(func) else func
+            hook = functools.wraps(func, updated=())(lambda: hooks.run(func)) if callable(func) else func
             on_commit(connection, hook, *arguments, **options)
 
         wrapper.on_commit = on_real_commit
@@ -39,7 +39,7 @@ class Django:
     def check(self) -> None:
         default = self.connections["default"]
         what = "Django's DATABASES['default']"
-        setting = "take it from DATABASE_URL, or leave its HOST, PORT and PASSWORD empty"
+        setting = "take it from DATABASE_URL, which no file .env may override, or leave HOST, PORT and PASSWORD empty"
         if default.vendor != "postgresql":
             _refuse(what, "its ENGINE must be that of PostgreSQL; " + setting)
         try:
@@ -49,18 +49,6 @@ class Django:
                     _refuse(what, setting)
         except Exception as error:
             _refuse(what, setting, error)
-
-    def run_hook(self, hook: Callable[[], object]) -> None:
-        """It gets the connections of the task, of which only one of them makes use at a time."""
-        mine = self.connections.all()
-
-        def share() -> None:
-            for connection in mine:
-                if not connection.allow_thread_sharing:
-                    connection.inc_thread_sharing()
-                self.connections[connection.alias] = connection
-
-        hooks.run(hook, share)
 
     @contextlib.contextmanager
     def telling(self, tell: Callable[[str], None]) -> Iterator[None]:
@@ -87,7 +75,11 @@ class SqlAlchemy:
                 call(listeners, *arguments, **options)
                 return
             for listener in list(listeners):
-                hooks.run(functools.partial(listener, *arguments, **options))
+                # One that empties a list must do so before the next transaction adds to it, or rolls back.
+                if {"info", "pop", "popleft", "clear"} & set(getattr(getattr(listener, "__code__", 0), "co_names", ())):
+                    listener(*arguments, **options)
+                else:
+                    hooks.run(functools.partial(listener, *arguments, **options))
 
         return call_all
 

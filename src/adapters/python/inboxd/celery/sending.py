@@ -1,51 +1,72 @@
 # SPDX-License-Identifier: MIT
 # mypy: disable-error-code="import"
-"""Turns what a task sends to its broker into messages of the outbox, and keeps its result until the commit."""
+"""Turns what a task sends to its broker into messages of the outbox."""
 from __future__ import annotations
 
 import functools
-from typing import Any, Callable
+import uuid
+from typing import Any
 
-from celery import states
-from celery.backends.base import BaseKeyValueStoreBackend, DisabledBackend
-from celery.backends.rpc import RPCBackend
-from kombu import Producer, Queue
+from celery import Task
+from kombu import Connection, Producer, Queue
 
+from ..message import Message
 from . import running
 
 PROPERTIES = ("correlation_id", "reply_to", "expiration", "message_id", "type", "user_id", "app_id", "timestamp",
               "delivery_mode")
+# A task that replaces another one gets its id.  The first header is then its key; the second one lists such ids.
+OWN_ID, REPLACED = "inboxd-id", "inboxd-replaced"
+# A retry copies the headers of its message.
+NOT_COPIED = ("inboxd-consumer", "inboxd-key", OWN_ID, REPLACED)
+SEND_HELD = "inboxd.send_held"
+HELD_S = 60
 
 
 def _address(connection: Any) -> tuple[object, ...]:
     return connection.hostname, connection.port or 5672, connection.virtual_host
 
 
+def send_to_self(app: Any, queue: str, name: str, *arguments: object, **options: Any) -> None:
+    app.send_task(name, arguments, ignore_result=True, queue=Queue(queue, no_declare=True), exchange="",
+                  routing_key=queue, **options)
+
+
 class Sending:
-    def __init__(self, app: Any, queue: str) -> None:
-        self.broker = _address(app.connection_for_write())
+    def __init__(self, app: Any, consumer: dict[str, Any]) -> None:
+        self.app, self.queue = app, consumer["queue"]
+        broker = app.connection_for_write()
+        self.brokers = {_address(broker), *(_address(Connection(url)) for url in broker.alt)}
         # Events and remote control are no work, and their senders may wait for an answer.
         self.at_once = {app.conf.event_exchange, f"{app.conf.control_exchange}.pidbox"}
-        self.declared = {(Queue, queue)}
-        self.is_answering = False
-        self.results: list[Callable[[], object]] = []
-        publish = Producer._publish
+        self.declared = {(Queue, self.queue)}
+        publish, replace = Producer._publish, Task.replace
 
         def publish_or_keep(producer: Any, *arguments: Any, **options: Any) -> Any:
             return None if self.keep(producer, *arguments[:11]) else publish(producer, *arguments, **options)
 
-        Producer._publish = publish_or_keep
-        for backend in {id(task.backend): task.backend for task in app.tasks.values()}.values():
-            if isinstance(backend, RPCBackend):
-                backend.store_result = functools.partial(self.answer, backend.store_result)
-            elif not is_in_transaction(backend):
-                backend.store_result = functools.partial(self.store_later, backend, backend.store_result)
+        def note_and_replace(task: Any, signature: Any) -> Any:
+            if f"header:{OWN_ID}" not in consumer["key"]:
+                raise RuntimeError("a replacement would be a duplicate: give the consumer the key "
+                                   f"['first:header:{OWN_ID}|header:id', header:retries]")
+            running.replaced.append(task.request.id)
+            return replace(task, signature)
+
+        def send_held(held: list[dict[str, Any]]) -> None:
+            assert running.latest is not None
+            running.latest.outgoing += held
+
+        Producer._publish, Task.replace = publish_or_keep, note_and_replace
+        app.task(name=SEND_HELD, ignore_result=True, shared=False)(send_held)
 
     def keep(self, producer: Any, body: str | bytes, priority: int | None, content_type: str, content_encoding: str,
              headers: dict[str, Any], properties: dict[str, Any], routing_key: str, mandatory: bool, immediate: bool,
              exchange: str, declare: list[Any]) -> bool:
         message = running.message()
-        if message is None or exchange in self.at_once or _address(producer.connection) != self.broker:
+        if message is None or exchange in self.at_once:
+            return False
+        if _address(producer.connection) not in self.brokers:
+            message.warning = "a task has sent a message to another broker than broker_url, which a crash may repeat"
             return False
         for entity in declare:
             if (type(entity), entity.name) not in self.declared:
@@ -54,39 +75,27 @@ class Sending:
         given = {name: properties[name] for name in PROPERTIES if name in properties}
         if isinstance(given.get("reply_to"), Queue):
             given["reply_to"] = given["reply_to"].name
-        if self.is_answering and not exchange:
-            given["answer"] = True
-        # A retry copies the headers of its message, but the outbox names the cause itself.
-        headers = {name: value for name, value in headers.items() if name not in ("inboxd-consumer", "inboxd-key")}
+        if running.is_storing and not exchange:
+            given["answer"] = True  # the caller may be gone, and its queue with it
+        headers = {name: value for name, value in headers.items() if name not in NOT_COPIED}
+        if running.replaced:
+            headers[REPLACED] = sorted(set(running.replaced))
+        if headers.get("id") in running.replaced:
+            headers[OWN_ID] = str(uuid.uuid4())
         message.publish(routing_key, body, exchange=exchange or "", priority=priority, content_type=content_type,
                         content_encoding=content_encoding, headers=headers, **given)
         return True
 
-    def answer(self, store: Callable[..., Any], *arguments: Any, **options: Any) -> Any:
-        """The caller may be gone, and its queue with it."""
-        self.is_answering = True
-        try:
-            return store(*arguments, **options)
-        finally:
-            self.is_answering = False
+    def hold_behind_hooks(self, message: Message) -> None:
+        """What was sent behind a hook must neither pass it nor be lost with it.
 
-    def store_later(self, backend: Any, store: Callable[..., Any], task_id: str, result: Any, state: str,
-                    *arguments: Any, **options: Any) -> Any:
-        """Whoever sees a result must also see the rows.  Progress is stored at once."""
-        if running.uncommitted() is None or state not in states.READY_STATES | {states.RETRY}:
-            return store(task_id, result, state, *arguments, **options)
-        if isinstance(backend, BaseKeyValueStoreBackend):
-            backend.encode(backend.encode_result(result, state))  # one that cannot be stored fails its task
-        self.results.append(functools.partial(store, task_id, result, state, *arguments, **options))
-        return result
-
-
-def is_in_transaction(backend: Any) -> bool:
-    return isinstance(backend, (DisabledBackend, RPCBackend)) or any(
-        kind.__module__ == "django_celery_results.backends.database" for kind in type(backend).__mro__)
-
-
-def counts_chords_outside(backend: Any) -> bool:
-    return isinstance(backend, BaseKeyValueStoreBackend) and (
-        backend.implements_incr or type(backend).on_chord_part_return is not
-        BaseKeyValueStoreBackend.on_chord_part_return)
+        A task of ours carries it, which is sent twice under one id: with the commit and a delay, and after the hooks.
+        """
+        later = message.outgoing[running.sent_before_hooks:]
+        held = [each for each in later if "answer" not in each["properties"]]
+        if held:
+            message.outgoing[running.sent_before_hooks:] = [each for each in later if "answer" in each["properties"]]
+            send = functools.partial(send_to_self, self.app, self.queue, SEND_HELD, held, task_id=str(uuid.uuid4()))
+            send()
+            message.outgoing[-1]["properties"]["delay"] = f"{HELD_S} seconds"
+            message.after_commit(send)

@@ -5,8 +5,10 @@ from __future__ import annotations
 
 import contextlib
 import faulthandler
+import os
 import signal
 import sys
+import threading
 from typing import Any, Callable, Iterator
 
 import kombu.message
@@ -19,7 +21,8 @@ from kombu.serialization import prepare_accept_content
 from ..message import Message, Reject, Retry
 from . import hooks, running
 from .orms import Orm
-from .sending import Sending, counts_chords_outside
+from .results import Results, is_within
+from .sending import REPLACED, Sending
 
 
 @contextlib.contextmanager
@@ -28,10 +31,16 @@ def time_limits(hard: float | None, soft: float | None) -> Iterator[None]:
     def interrupt(*_: object) -> None:
         raise exceptions.SoftTimeLimitExceeded()
 
+    def end() -> None:
+        faulthandler.dump_traceback(2)
+        os.write(2, f"the task has exceeded its time_limit of {hard} s\n".encode())
+        os._exit(1)
+
     with contextlib.ExitStack() as undo:
         if hard:
-            faulthandler.dump_traceback_later(hard, exit=True, file=2)
-            undo.callback(faulthandler.cancel_dump_traceback_later)
+            timer = threading.Timer(hard, end)
+            timer.start()
+            undo.callback(timer.cancel)
         if soft:
             undo.callback(signal.signal, signal.SIGALRM, signal.signal(signal.SIGALRM, interrupt))
             signal.setitimer(signal.ITIMER_REAL, soft)
@@ -40,10 +49,12 @@ def time_limits(hard: float | None, soft: float | None) -> Iterator[None]:
 
 
 class Tasks:
-    def __init__(self, app: Any, worker: Any, queue: str, orms: list[Orm], commits_failures: bool) -> None:
+    def __init__(self, app: Any, worker: Any, consumer: dict[str, Any], orms: list[Orm],
+                 commits_failures: bool) -> None:
         self.app, self.worker, self.orms, self.commits_failures = app, worker, orms, commits_failures
         self.accept = prepare_accept_content(app.conf.accept_content)
-        self.sending = Sending(app, queue)
+        self.sending = Sending(app, consumer)
+        self.results = Results(app, consumer["queue"], consumer["trial"])
         hooks.install()
         self.tracers: dict[str, Callable[..., Any]] = {}
         # Of the task that runs, from its failure on.
@@ -61,7 +72,9 @@ class Tasks:
 
     def run(self, message: Message) -> None:
         running.latest, running.is_committed = message, False
-        self.sending.results, self.has_recorded_failure = [], False
+        running.replaced = list(message.headers.get(REPLACED) or [])
+        self.has_recorded_failure = False
+        self.results.begin()
         try:
             request = self.read(message)
             if request.expires is not None and request.revoked():
@@ -71,13 +84,16 @@ class Tasks:
                 self.conclude(message, request.task, self.execute(request))
         except Exception as error:
             running.is_committed = True
-            hooks.abandon()
-            if isinstance(error, Reject):  # its caller waits
-                for store in self.sending.results:
+            message.is_over = True  # so what is sent now goes straight to the broker
+            if isinstance(error, Reject):
+                for store in self.results.after_rollback:
                     store()
             raise
         running.is_committed = True
-        message.hooks += self.sending.results
+        has_hooks = bool(message.hooks)
+        message.hooks += self.results.after_commit
+        if has_hooks:
+            self.sending.hold_behind_hooks(message)
 
     def read(self, message: Message) -> Any:
         headers, properties = dict(message.headers), message.properties
@@ -99,13 +115,13 @@ class Tasks:
             request.request_dict.update(sent.payload[2] or {}, is_eager=False)
         except Exception as error:
             raise Reject(f"Celery cannot read the message: {type(error).__name__}: {error}") from error
-        if request.request_dict.get("chord") and counts_chords_outside(request.task.backend):
+        if request.request_dict.get("chord") and not is_within(request.task.backend):
             raise Reject(f"a chord is not kept with {type(request.task.backend).__name__}, which counts its parts "
-                         "outside the transaction: make result_backend django-db or db+postgresql")
+                         "outside the transaction: make result_backend django-db, or db+ and DATABASE_URL")
         return request
 
     def execute(self, request: Any) -> Any:
-        task = request.task
+        task = running.task = request.task
         if task.name not in self.tracers:
             self.tracers[task.name] = trace.build_tracer(
                 task.name, task, self.app.loader, self.worker.hostname, Info=self.info, app=self.app)
@@ -120,7 +136,8 @@ class Tasks:
             self.watching.enter_context(orm.telling(self.note_statement))
 
     def note_statement(self, statement: str) -> None:
-        self.has_recorded_failure |= statement.lstrip()[:6].upper() in ("INSERT", "UPDATE", "DELETE")
+        if not running.is_storing and statement.lstrip()[:6].upper() in ("INSERT", "UPDATE", "DELETE"):
+            self.has_recorded_failure = True
 
     def conclude(self, message: Message, task: Any, traced: Any) -> None:
         """A retry has sent its own message.  A failure that the application has dealt with must not be rolled back."""
@@ -136,6 +153,8 @@ class Tasks:
             print(traced.retval.traceback, file=sys.stderr)  # the log may go elsewhere
         if isinstance(error, tuple(task.throws)):
             return
-        if not (self.commits_failures or self.has_recorded_failure or len(message.outgoing) > self.sent_before_failure):
+        has_sent = any("answer" not in each["properties"] for each in message.outgoing[self.sent_before_failure:])
+        if not (self.commits_failures or self.has_recorded_failure or has_sent):
             raise Reject(f"{task.name} has raised {type(error).__name__}: {error}")
-        message.warning = f"{task.name} has raised {type(error).__name__}, and is not parked: see the log"
+        why = "of --commit-failures" if self.commits_failures else "the application has written or sent in answer"
+        message.warning = f"{task.name} has raised {type(error).__name__}, and is not parked because {why}"
