@@ -104,8 +104,9 @@ class Same(Case):
     def test_each_kind_of_hook_has_its_effect_once(self):
         self.start()
         self.send("kinds_of_hooks", "end")
-        self.assertEqual(self.mails(11), ["(2,)", "00000000-0000-0000-0000-000000000001", "20", "calls 1", "de",
-                                          "local", "order", "row order", "si", "total 1.5", '{"a": 1}'])
+        self.assertEqual(self.mails(12), [
+            "('called',)", "(2,)", "00000000-0000-0000-0000-000000000001", "20", "calls 1", "de", "local", "order",
+            "row order", "si", "total 1.5", '{"a": 1}'])
         self.assertEqual(glob.glob(f"{self.stage.directory}/acting-*"), [])
         self.assertNotIn("level=warning", self.stage.log())
 

@@ -205,7 +205,7 @@ def kinds_of_hooks(then):
     sending = [lambda: mail.delay(order.pk), lambda: mail.delay(f"total {order.total}"),
                lambda: mail.delay(tenant.name), lambda: mail.apply_async([str(uuid.UUID(int=1))], countdown=0),
                lambda: [mail.delay(f"row {row.id}") for row in Order.objects.filter(total__gt=1)], mail.si("si").delay,
-               lambda: (add.s(1, 1) | record.s()).delay(), lambda: mail.delay(translation.get_language()),
+               lambda: (add.s(1, 1) | record.s())(), lambda: mail.delay(translation.get_language()),
                lambda: mail.delay(timezone.now().isoformat()[:2]), lambda: mail.delay(json.dumps({"a": 1}))]
     with translation.override("de"), transaction.atomic():
         for hook in sending:
@@ -213,6 +213,7 @@ def kinds_of_hooks(then):
         for n, hook in enumerate(acting):
             open(path := f"{os.environ['SCRATCH']}/acting-{n}", "w").close()
             transaction.on_commit(functools.partial(hook, path))
+        transaction.on_commit(record.s("called"))
         transaction.on_commit(lambda: note(f"calls {counts['calls']}"))
     cache.get("key")
     if then == "fail":

@@ -16,6 +16,7 @@ from types import CellType, CodeType, FrameType, FunctionType, MethodType, Modul
 from typing import Any, Callable
 
 from celery import Celery, Task, _state
+from celery.canvas import Signature
 
 from . import running
 
@@ -33,8 +34,8 @@ TRUSTED = tuple(f"{name}." for name in """
     django.utils.timezone django.utils.translation django.db.models.query django.db.models.query_utils
     django.db.models.fields django.db.models.manager.__get__ django.db.models.manager.get_queryset
     django.db.models.base._get_pk_val sqlalchemy.orm.attributes.__get__""".split()) + (f"{__name__}.send_unwatched.",)
-EXCEPT = frozenset("""
-    __call__ __set__ apply create acreate update delete bulk_create bulk_update get_or_create update_or_create add
+WRITING = frozenset("""
+    __set__ apply create acreate update delete bulk_create bulk_update get_or_create update_or_create add
     remove set clear save open raw select_for_update""".split())
 # Code with these changes objects, or would go on when it is stopped.
 IMPURE = frozenset("""
@@ -86,9 +87,13 @@ class _Watch:
                 self.trusted = None
         elif event == "call":
             name = frame.f_code.co_name
-            if f"{frame.f_globals.get('__name__')}.{name}.".startswith(TRUSTED) and name not in EXCEPT:
+            if name in WRITING:
+                raise _Stop
+            # To call a chain or a group sends it, but to call a signature runs its task.
+            runs_task = name == "__call__" and type(frame.f_locals.get("self")) is Signature
+            if not runs_task and f"{frame.f_globals.get('__name__')}.{name}.".startswith(TRUSTED):
                 self.trusted = frame
-            elif name in EXCEPT or not _is_pure_code(frame.f_code) or _calls_c_unseen(frame):
+            elif not _is_pure_code(frame.f_code) or _calls_c_unseen(frame):
                 raise _Stop
         elif event == "c_call" and argument is not sys.setprofile and not _is_pure_builtin(argument):
             raise _Stop
