@@ -7,11 +7,16 @@
  *
  * Switches (-D):
  *   MAXF=n        so many faults
+ *   CALLS         `concurrency` (src/worker/call_start.c): only the lease guards the call.  The claim follows it, and
+ *                 does not look at the token.  With CALLS=1 only worker 1 is like that, with CALLS=2 both are
  *   SLOW_REMOTE   a documented limit, which must be found: a request takes effect after the lease
  *   BUG_*         a mistake that must be found
  */
 #ifndef MAXF
 #define MAXF 2
+#endif
+#ifndef CALLS
+#define CALLS 0
 #endif
 #define LIMIT 3
 #define FAULT (faults < MAXF)
@@ -51,7 +56,8 @@ NEXT:	atomic {                                /* take_lease */
 #endif
 		attempts++; token = w; lease = 1; expired[w] = 0; known = effect }
 	if                                      /* the claim */
-	:: atomic { lock == 0 && !inbox && parked == ABSENT && token == w -> lock = w }
+	:: w <= CALLS
+	:: atomic { w > CALLS && lock == 0 && !inbox && parked == ABSENT && token == w -> lock = w }
 	:: atomic { lock != 0 || inbox || parked != ABSENT || token != w -> goto REPORT }
 	:: atomic { FAULT -> faults++; known = UNKNOWN; goto REPORT }      /* the answer of take_lease is lost */
 	:: atomic { FAULT -> faults++; goto DIE }
@@ -81,6 +87,14 @@ NEXT:	atomic {                                /* take_lease */
 		:: FAULT -> faults++; attempts--; goto REPORT                   /* busy */
 		fi }
 	:: known == DONE
+	fi;
+	if                                      /* the claim behind the call, perhaps when the lease is over */
+#ifdef BUG_NOCLAIM
+	:: atomic { w <= CALLS && lock == 0 -> lock = w }
+#else
+	:: atomic { w <= CALLS && lock == 0 && !inbox && parked == ABSENT -> lock = w }
+#endif
+	:: else
 	fi;
 	if                                      /* handle, and COMMIT */
 	:: atomic { lock == w -> assert(!inbox && happened == 1); inbox = 1; effect = ABSENT; token = 0; lease = 0 }
