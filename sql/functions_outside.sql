@@ -116,6 +116,84 @@ BEGIN
   WHERE x.consumer = p_consumer AND x.key = p_key AND x.token = p_token;
 END $$;
 
+-- take_lease and revise_lease for different keys, which share the token.  p_locks has their key_lock.  p_parked: the row
+-- of a retry, which is the only key; 0 for deliveries.
+--
+-- Most keys are new in every table, and one statement takes their leases.  No row is returned for these: they are taken,
+-- with the effect none and the revision 0.  Each other key has a row with its position n, from 1.
+CREATE OR REPLACE FUNCTION @schema@.take_leases(
+  p_consumer integer, p_keys bytea[], p_fingerprints bytea[], p_locks bigint[], p_parked bigint, p_token bigint,
+  p_lease_ms bigint)
+RETURNS TABLE (outcome text, wait_ms bigint, effect text, result bytea, content_type text, revision bigint, n bigint)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off
+SET plan_cache_mode = force_generic_plan AS $$
+DECLARE
+  v_locked boolean[] := ARRAY(SELECT pg_try_advisory_xact_lock(l) FROM unnest(p_locks) l);
+  v_until  timestamptz := clock_timestamp() + p_lease_ms * interval '1 ms';
+  v_others bigint[];
+BEGIN
+  WITH taken AS (
+    INSERT INTO @schema@.in_progress AS x (consumer, key, fingerprint, token, until, effect)
+    SELECT p_consumer, t.key, t.fingerprint, p_token, v_until, 'none'
+    FROM unnest(p_keys, p_fingerprints, v_locked) t (key, fingerprint, is_locked)
+    WHERE t.is_locked AND p_parked = 0 AND
+      (SELECT true FROM @schema@.inbox i WHERE i.consumer = p_consumer AND i.key = t.key) IS NULL AND
+      (SELECT true FROM @schema@.parked p WHERE p.consumer = p_consumer AND p.key = t.key LIMIT 1) IS NULL
+    ON CONFLICT DO NOTHING RETURNING x.key)
+  SELECT ARRAY(SELECT t.o FROM unnest(p_keys) WITH ORDINALITY t (key, o) WHERE t.key NOT IN (SELECT k.key FROM taken k))
+  INTO v_others;
+  FOREACH n IN ARRAY v_others LOOP
+    SELECT * INTO outcome, wait_ms, effect, result, content_type
+    FROM @schema@.take_lease(p_consumer, p_keys[n], p_fingerprints[n], p_parked <> 0, p_token, p_lease_ms);
+    revision := @schema@.revise_lease(p_consumer, p_keys[n], p_parked, effect);
+    RETURN NEXT;
+  END LOOP;
+END $$;
+
+-- A call without a transaction holds no lock on its entity, so it leases the entity, too.  That is a row of in_progress
+-- with this key, which no message has.  Its column fingerprint has the key of the message.
+CREATE OR REPLACE FUNCTION @schema@.entity_lease_key(p_entity bytea) RETURNS bytea
+LANGUAGE sql IMMUTABLE STRICT SET search_path = pg_catalog, pg_temp AS $$ SELECT '\xff'::bytea || sha256(p_entity) $$;
+
+-- After take_leases: leases the entities, which differ, of the keys that have p_token, for the same time.  p_locks are
+-- those of lock_entities.  Returns the positions of those that it has leased, from 1.
+CREATE OR REPLACE FUNCTION @schema@.lease_entities(
+  p_consumer integer, p_keys bytea[], p_entities bytea[], p_locks bigint[], p_token bigint) RETURNS SETOF bigint
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off
+SET plan_cache_mode = force_generic_plan AS $$
+DECLARE
+  v_locked boolean[] := ARRAY(SELECT pg_try_advisory_xact_lock(l) FROM unnest(p_locks) l);
+BEGIN
+  RETURN QUERY
+  WITH wanted AS MATERIALIZED (
+    SELECT @schema@.entity_lease_key(t.entity) AS name, t.key, t.o, (
+      SELECT i.until FROM @schema@.in_progress i WHERE i.consumer = p_consumer AND i.key = t.key AND i.token = p_token)
+    FROM unnest(p_keys, p_entities, v_locked) WITH ORDINALITY t (key, entity, is_locked, o) WHERE t.is_locked),
+  taken AS (
+    INSERT INTO @schema@.in_progress AS x (consumer, key, fingerprint, token, until, effect)
+    SELECT p_consumer, w.name, w.key, p_token, w.until, 'none' FROM wanted w
+    WHERE w.until IS NOT NULL AND (
+      SELECT i.until > clock_timestamp() AND i.fingerprint <> w.key FROM @schema@.in_progress i
+      WHERE i.consumer = p_consumer AND i.key = w.name) IS NOT TRUE
+    ON CONFLICT (consumer, key) DO UPDATE
+    SET fingerprint = excluded.fingerprint, token = excluded.token, until = excluded.until
+    RETURNING x.key)
+  SELECT w.o FROM wanted w WHERE w.name IN (SELECT k.key FROM taken k);
+END $$;
+
+-- With the commit of their work: deletes the leases of these keys, and those that they have on these entities.
+-- p_entities is empty without order.
+CREATE OR REPLACE FUNCTION @schema@.complete_leases(p_consumer integer, p_keys bytea[], p_entities bytea[]) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off
+SET plan_cache_mode = force_generic_plan AS $$
+BEGIN
+  DELETE FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = ANY (p_keys);
+  FOR i IN 1 .. cardinality(p_entities) LOOP
+    DELETE FROM @schema@.in_progress x
+    WHERE x.consumer = p_consumer AND x.key = @schema@.entity_lease_key(p_entities[i]) AND x.fingerprint = p_keys[i];
+  END LOOP;
+END $$;
+
 -- "Failed" says that it is safe to run the message again.  If nobody knows whether its effect has happened, it is
 -- unresolved instead, whoever stores it.
 CREATE OR REPLACE FUNCTION @schema@.mark_unresolved() RETURNS trigger

@@ -348,6 +348,11 @@ static void check_consumer(struct findings *f, const struct config *config,
 			is_good = check_route(f, c->routes[i],
 					  handlers_choose(&handlers, c->routes[i])) &&
 				is_good;
+	AUTO(buf) struct buf errors = {0};
+	if (is_good && !handlers_check_concurrency(&handlers, c, &errors)) {
+		report_all(f, false, &errors);
+		is_good = false;
+	}
 	if (is_good && with_connect) {
 		check_broker(f, c, &place);
 		for (size_t i = 0; i < handlers.n_hosts; i++)

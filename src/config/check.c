@@ -220,7 +220,9 @@ static void set_computed(struct reading *r, struct config_consumer *c)
 	/* Messages with a transaction each still share the wait for the disk, so as many are held.
 	 */
 	uint32_t batch = c->batch_max != 0 ? c->batch_max : 100;
-	uint64_t held = prefetch_for_rate(c, UINT64_C(4) * c->workers * (batch > 16 ? batch : 16));
+	uint64_t usual = UINT64_C(4) * c->workers * (batch > 16 ? batch : 16);
+	uint64_t for_calls = UINT64_C(2) * config_side_by_side(c);
+	uint64_t held = prefetch_for_rate(c, usual > for_calls ? usual : for_calls);
 	AUTO(free) char *prefetch = xasprintf("%" PRIu64, held < UINT16_MAX ? held : UINT16_MAX);
 	AUTO(free) char *deliveries = xasprintf(
 		"%" PRId64, is_usable ? limit->integer : 20); /* quorum queues since RabbitMQ 4.0 */
@@ -299,6 +301,35 @@ static void check_stream(struct reading *r, struct config_consumer *c)
 		"for more throughput use several streams, each with its consumer");
 }
 
+/* Only its lease guards a call that has no transaction, and only a key of the inbox has one. */
+void check_call_keys(struct reading *r, const struct config_consumer *c)
+{
+	refuse_if(r, &c->origin->level,
+		config_is_concurrent(c) && c->dedup == DEDUP_INBOX &&
+			c->key.on_missing == ON_MISSING_KEY_PROCESS,
+		"on_missing_key",
+		"cannot be process with concurrency: a call needs a key for its lease\n"
+		"write park or body, or remove concurrency");
+}
+
+static void check_concurrency(struct reading *r, const struct config_consumer *c)
+{
+	const struct level *at = &c->origin->level;
+	if (!config_is_concurrent(c))
+		return;
+	refuse_if(r, at, c->stream, "concurrency",
+		"must be 1 for a stream, which has one offset\n"
+		"for more throughput use several streams, each with its consumer");
+	refuse_if(r, at, c->dedup != DEDUP_INBOX, "concurrency",
+		"needs `dedup: inbox`: only then a call has a lease\nremove one of the two");
+	refuse_if(r, at, c->rate.messages == 0 && c->prefetch < config_side_by_side(c),
+		"concurrency",
+		"cannot be reached: workers × concurrency is %u, but prefetch is %u\n"
+		"lower it, or raise prefetch, which is at most 65535",
+		config_side_by_side(c), c->prefetch);
+	check_call_keys(r, c);
+}
+
 void check_consumer(struct reading *r, struct config_consumer *c)
 {
 	const struct config *all = r->config;
@@ -333,6 +364,7 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 	set_computed(r, c);
 	check_stream(r, c);
 	check_rules(r, c);
+	check_concurrency(r, c);
 	c->broker = find_server(
 		r, c, "broker", c->broker_name, (void *const *)all->brokers, all->n_brokers);
 	c->database = find_server(r, c, "database", c->database_name, (void *const *)all->databases,

@@ -117,6 +117,7 @@ struct config_consumer {
 	} rate;
 	bool is_traced; /* traces.enabled */
 	uint32_t workers;
+	uint32_t concurrency;    /* calls in flight, in each worker */
 	uint32_t prefetch;       /* messages; never 0; see schema.c for the default */
 	uint64_t prefetch_bytes; /* of bodies held; reading pauses above it */
 	uint32_t batch_max;
@@ -127,8 +128,8 @@ struct config_consumer {
 	char *body_encoding;     /* for messages without content_encoding; NULL: none */
 	bool identifies_by_body; /* key, entity or route need the decoded body */
 	bool decodes_body;       /* the handler gets the decoded body in place of the sent one */
-	bool reply;  /* messages with a reply_to are answered */
-	bool outbox; /* its handler publishes messages */
+	bool reply;              /* messages with a reply_to are answered */
+	bool outbox;             /* its handler publishes messages */
 	uint32_t handler_timeout_ms;
 	uint32_t retry_immediate; /* attempts without delay before delays[] */
 	uint32_t *retry_delays_ms;
@@ -174,6 +175,18 @@ struct config_consumer {
 static inline bool config_is_ordered(const struct config_consumer *c)
 {
 	return c->stream || c->order.entity.text != NULL;
+}
+
+/* Whether calls run without a transaction, many in each worker. */
+static inline bool config_is_concurrent(const struct config_consumer *c)
+{
+	return c->concurrency > 1;
+}
+
+/* How many handlers or calls may run side by side.  1: the queue's order is kept. */
+static inline uint32_t config_side_by_side(const struct config_consumer *c)
+{
+	return config_is_concurrent(c) ? c->workers * c->concurrency : c->workers;
 }
 
 static inline struct body_rule config_body_rule(const struct config_consumer *c)

@@ -132,6 +132,7 @@ void check_consumer(struct reading *r, struct config_consumer *c);
 
 /* These are for consumers and routes. */
 void check_keep(struct reading *r, const struct config_consumer *c);
+void check_call_keys(struct reading *r, const struct config_consumer *c);
 void complete_options(struct config_consumer *c);
 uint32_t usual_batch_max(const struct config_consumer *c);
 

@@ -76,6 +76,8 @@ static struct config_consumer *read_route(struct reading *r, struct config_consu
 	check_rules(r, route);
 	if (yaml_find(at.own, "retry") != NULL)
 		check_keep(r, route);
+	if (yaml_find(at.own, "on_missing_key") != NULL)
+		check_call_keys(r, route);
 	if (yaml_find(at.own, "key") != NULL)
 		route->key.scope = name->text;
 	route->fingerprint.kind = &c->route;

@@ -165,6 +165,8 @@ static const struct option consumer[] = {
 		NULL, 1, 255, .computed = "no limit"},
 	{"workers", "processes, each with a connection; more than one loses order", OPTION_COUNT,
 		CONSUMER(workers), "1", 1, 64},
+	{"concurrency", "outside calls that each worker keeps in flight; more than one loses order",
+		OPTION_COUNT, CONSUMER(concurrency), "1", 1, 10000},
 	{"prefetch", "messages held at a time", OPTION_COUNT, CONSUMER(prefetch), NULL, 1, 65535,
 		.computed = "4 × workers × batch.max, at least 64 × workers", .refused = "0",
 		.why = "0 would ask the broker for the whole queue at once"},

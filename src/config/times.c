@@ -75,7 +75,8 @@ uint64_t prefetch_for_rate(const struct config_consumer *c, uint64_t usual)
 		return usual;
 	const uint64_t held = messages_in(c->rate, HELD_MS);
 	const uint64_t running = messages_in(c->rate, c->handler_timeout_ms);
-	const uint64_t enough = 1 + held + (running < c->workers ? running : c->workers);
+	const uint64_t most = config_side_by_side(c);
+	const uint64_t enough = 1 + held + (running < most ? running : most);
 	return enough < usual ? enough : usual;
 }
 

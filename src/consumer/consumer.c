@@ -315,6 +315,18 @@ static void note_outcome(struct consumer *c, const struct delivery_ref *ref, enu
 	stats_add(c->slot, STATS_duplicates_concurrent, copies);
 }
 
+static void note_progress(
+	struct consumer *c, const struct worker_process *p, bool has_done, bool has_settled)
+{
+	if (has_done)
+		stats_set(c->slot, STATS_processed_at_s, (uint64_t)time(NULL));
+	throttle_check_parked(&c->throttle, PARKED_NOT_COUNTED);
+	if (p->is_ready && has_settled) {
+		c->pause.awaits_success = false;
+		workers_forget_trouble(&c->workers);
+	}
+}
+
 static void note_outcomes(
 	struct consumer *c, struct worker_process *p, struct reader *r, uint64_t now_ms)
 {
@@ -335,17 +347,51 @@ static void note_outcomes(
 		note_outcome(c, &ref, v, cause, now_ms);
 	}
 	pace_give_back(&c->schedule.pace, p, n_free);
-	if (has_done)
-		stats_set(c->slot, STATS_processed_at_s, (uint64_t)time(NULL));
 	if (has_settled)
 		hold_answered(&c->throttle.hold, has_done, now_ms);
-	throttle_check_parked(&c->throttle, PARKED_NOT_COUNTED);
 	schedule_end_batch(&c->schedule, p, has_failed, has_conflict, clock_us());
-	if (p->is_ready && has_settled) {
-		c->pause.awaits_success = false;
-		workers_forget_trouble(&c->workers);
-	}
+	note_progress(c, p, has_done, has_settled);
 	workers_end_task(p);
+}
+
+/* Each call that is done lets one more begin after a hold, so their number doubles. */
+static void note_calls(
+	struct consumer *c, struct worker_process *p, struct reader *r, uint64_t now_ms)
+{
+	struct delivery_ref ref;
+	enum outcome v;
+	bool has_done = false, has_settled = false;
+	const char *cause = workers_cause_of_loss(p);
+	size_t n_free = 0;
+	FAULT("outcomes-read");
+	uint32_t n = reader_u32(r);
+	schedule_retry_in(&c->schedule, reader_u64(r), now_ms);
+	for (; n != 0 && workers_next_outcome(r, &ref, &v); n--) {
+		const uint64_t since_us = in_flight_remove(&p->calls, &ref);
+		has_done = has_done || v == OUTCOME_DONE;
+		has_settled = has_settled || outcome_settles(v);
+		n_free += p->task == TASK_CALLS && since_us == p->since_us &&
+			schedule_is_free(&c->schedule, v);
+		c->schedule.last_batch_us = c->now_us > since_us ? c->now_us - since_us : 0;
+		if (outcome_settles(v))
+			hold_answered(&c->throttle.hold, v == OUTCOME_DONE, now_ms);
+		note_outcome(c, &ref, v, cause, now_ms);
+	}
+	if (n_free != 0)
+		pace_give_back(&c->schedule.pace, p, n_free);
+	note_progress(c, p, has_done, has_settled);
+}
+
+static void note_retry_call(
+	struct consumer *c, struct worker_process *p, struct reader *r, uint64_t now_ms)
+{
+	const int64_t parked_id = (int64_t)reader_u64(r);
+	const int64_t token = (int64_t)reader_u64(r);
+	const enum outcome v = (enum outcome)reader_u8(r);
+	in_flight_remove_retry(&p->calls, token);
+	note_progress(c, p, v == OUTCOME_DONE, false);
+	throttle_note_answer(&c->throttle, true, v, now_ms);
+	schedule_note_retry_call(&c->schedule, parked_id, token, v, now_ms);
 }
 
 static void note_position(struct consumer *c, struct reader *r)
@@ -381,7 +427,10 @@ static void note_answer(
 	FAULT("retry-answer-read");
 	if (v == OUTCOME_DONE)
 		stats_set(c->slot, STATS_processed_at_s, (uint64_t)time(NULL));
-	throttle_note_answer(&c->throttle, p->task == TASK_RETRY, v, now_ms);
+	if (v == OUTCOME_CALLING)
+		in_flight_add_retry(&p->calls, p->token, p->since_us);
+	else
+		throttle_note_answer(&c->throttle, p->task == TASK_RETRY, v, now_ms);
 	schedule_note_answer(&c->schedule, p, v, due_in_ms, now_ms);
 	workers_end_task(p);
 }
@@ -405,6 +454,15 @@ static void read_worker(struct consumer *c, struct worker_process *p, uint64_t n
 			break;
 		case FROM_OUTCOMES:
 			note_outcomes(c, p, &r, now_ms);
+			break;
+		case FROM_CALLING:
+			workers_end_task(p);
+			break;
+		case FROM_CALLS:
+			note_calls(c, p, &r, now_ms);
+			break;
+		case FROM_RETRY_CALL:
+			note_retry_call(c, p, &r, now_ms);
 			break;
 		case FROM_TAKEN:
 			p->parked_id = (int64_t)reader_u64(&r);
@@ -467,7 +525,7 @@ static void note_death(struct consumer *c, const struct control *m, uint64_t now
 	breaker_undecided(&c->throttle.breaker);
 	const struct death death = death_of(p, m, c->config->handler_timeout_ms);
 	schedule_end_batch(&c->schedule, p, true, false, clock_us());
-	for (size_t i = 0; i < p->n_deliveries; i++) {
+	for (size_t i = 0; p->task != TASK_CALLS && i < p->n_deliveries; i++) {
 		struct delivery *d = window_find(&c->window, &p->deliveries[i]);
 		if (d == NULL || d->state != DELIVERY_RUNNING)
 			continue;
@@ -477,6 +535,11 @@ static void note_death(struct consumer *c, const struct control *m, uint64_t now
 			death_charge(&death, &c->window, d, clock_ms());
 	}
 	schedule_note_death(&c->schedule, p, death.timed_out, death.detail, now_ms);
+	for (struct delivery_ref ref; in_flight_take(&p->calls, &ref);) {
+		struct delivery *d = window_find(&c->window, &ref);
+		if (d != NULL && d->state == DELIVERY_RUNNING)
+			window_call_lost(&c->window, d);
+	}
 	workers_disconnect(p);
 }
 
@@ -502,7 +565,7 @@ static void replace_worker(struct consumer *c, const struct control *m)
 		answer.progress = CONTROL_REPLACED;
 	else if (p->down_life > m->life)
 		answer.progress = CONTROL_FAILED;
-	else if (p->task != TASK_NONE)
+	else if (p->task != TASK_NONE || p->calls.n != 0)
 		answer.progress = CONTROL_BUSY;
 	else if (c->connection.origin_number == 0 && c->connection.error[0] != '\0')
 		answer.progress = CONTROL_NO_BROKER;
@@ -564,6 +627,24 @@ static void give_batch(
 	workers_end_batch(p);
 }
 
+/* Of an entity only the oldest message is ready, and no follower goes with it. */
+static void give_calls(struct consumer *c, struct worker_process *p, uint32_t limit)
+{
+	struct delivery *d = c->window.ready;
+	uint64_t bytes = 0;
+	workers_begin_calls(p);
+	do {
+		const struct item item = window_item(&c->window, d);
+		bytes += d->item.size;
+		workers_add_call(p, &item, buf_bytes(&d->item));
+		window_take(&c->window, d);
+		d = c->window.ready;
+	} while (d != NULL && p->n_deliveries < limit && !d->must_park &&
+		(d->flags & (ITEM_SOLO | ITEM_NEAR_LIMIT)) == 0 &&
+		bytes + d->item.size <= c->config->batch_bytes);
+	workers_end_calls(p);
+}
+
 static void give_parking(struct consumer *c, struct worker_process *p, struct delivery *d)
 {
 	const struct item item = window_item(&c->window, d);
@@ -575,7 +656,8 @@ static void give_parking(struct consumer *c, struct worker_process *p, struct de
 
 static void give_task(struct consumer *c, struct worker_process *p)
 {
-	const struct schedule_facts facts = schedule_facts_of(c, p->batching);
+	struct schedule_facts facts = schedule_facts_of(c, p->batching);
+	facts.calls = p->calls.n != 0 ? &p->calls : NULL;
 	const struct assignment a = schedule_next(&c->schedule, &facts);
 	if (a.first != NULL)
 		breaker_try(&c->throttle.breaker);
@@ -584,6 +666,9 @@ static void give_task(struct consumer *c, struct worker_process *p)
 		return;
 	case TASK_BATCH:
 		give_batch(c, p, a.first, a.limit);
+		break;
+	case TASK_CALLS:
+		give_calls(c, p, a.limit);
 		break;
 	case TASK_PARK:
 		give_parking(c, p, a.first);
@@ -610,10 +695,10 @@ static uint64_t give_work(struct consumer *c, uint64_t now_ms)
 	for (uint32_t i = 0; i < c->workers.n; i++) {
 		struct worker_process *p = &c->workers.all[i];
 		workers_send_origin(p, c->connection.origin_number, &c->connection.origin);
-		if (workers_is_free(p) && p->must_leave)
-			workers_dismiss(p);
-		else if (workers_is_free(p))
+		if (workers_is_free(p) && !p->must_leave)
 			give_task(c, p);
+		else if (workers_is_free(p) && p->calls.n == 0)
+			workers_dismiss(p);
 	}
 	if (workers_count(&c->workers).free == 0)
 		return next;
@@ -653,7 +738,7 @@ static void report(struct consumer *c)
 	report_step(&c->report, &c->pause, &state, &facts);
 }
 
-/* Whether the process may end: no worker has a task, or the time of the drain is over. */
+/* Whether the process may end: no worker has a task or a call, or the time of the drain is over. */
 static bool is_drained(const struct consumer *c, uint64_t now_ms)
 {
 	if (!c->is_draining)
@@ -661,7 +746,7 @@ static bool is_drained(const struct consumer *c, uint64_t now_ms)
 	if (now_ms >= c->drain_until_ms)
 		return true;
 	const struct schedule_facts facts = schedule_facts_of(c, BATCHING_TOGETHER);
-	if (facts.workers.busy != 0 || schedule_must_park_in_drain(&facts))
+	if (facts.workers.busy + facts.workers.calls != 0 || schedule_must_park_in_drain(&facts))
 		return false;
 	bool is_arriving = c->intake.receive.state != RECEIVE_NONE ||
 		c->connection.state == CONNECTION_CANCELLING;

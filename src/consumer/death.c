@@ -11,7 +11,7 @@ struct death death_of(
 	const struct worker_process *p, const struct control *m, uint32_t handler_timeout_ms)
 {
 	struct death death = {
-		.had_one = p->task == TASK_BATCH && p->n_deliveries == 1,
+		.had_one = p->task == TASK_BATCH && p->n_deliveries == 1 && p->calls.n == 0,
 		.handler_ran = m->handler_ran,
 		.timed_out = m->timed_out,
 	};

@@ -8,7 +8,7 @@
 #include <stdint.h>
 
 struct hold {
-	uint32_t n_workers;
+	uint32_t n_workers;  /* or all their calls, with `concurrency` */
 	uint32_t cap_ms;     /* of holds that grow by themselves */
 	uint32_t timeout_ms; /* the broker's consumer_timeout; 0: none */
 

@@ -11,9 +11,11 @@
 enum {
 	SUMMARY_EVERY_MS = 2000, /* operators and other daemons change the database too */
 	SUMMARY_STALE_MS = 4000, /* then no work begins before there is a new one */
+	MEMORY_PART = 8,         /* of worker.memory_max, for the messages in flight */
 	BUSY_RETRY_MS = 500,     /* until a retry or crash whose key was busy is tried again */
 };
 
+static const char session_lost[] = "the session was lost while the handler ran";
 static const struct assignment nothing = {.task = TASK_NONE};
 
 void schedule_init(struct schedule *s, const struct config_consumer *config)
@@ -48,6 +50,24 @@ static bool is_held_back(const struct schedule_facts *f, bool is_retry)
 		&f->throttle->hold, is_retry, workers_working(&f->workers), f->now_ms);
 }
 
+/* How many more calls the free worker may begin. */
+static uint32_t room_for_calls(const struct schedule *s, const struct schedule_facts *f)
+{
+	if (f->calls == NULL)
+		return s->config->concurrency;
+	return f->calls->bytes < s->config->memory_max / MEMORY_PART
+		? s->config->concurrency - f->calls->n
+		: 0;
+}
+
+/* d NULL: for a retry. */
+static bool has_room(
+	const struct schedule *s, const struct schedule_facts *f, const struct delivery *d)
+{
+	return f->calls == NULL ||
+		(room_for_calls(s, f) != 0 && (d == NULL || (d->flags & ITEM_SOLO) == 0));
+}
+
 /* ---- deliveries ------------------------------------------------------------------------------ */
 
 /* With one worker the queue's order is kept: an older message that waits to run again is first. */
@@ -55,9 +75,10 @@ static bool may_run(
 	const struct schedule *s, const struct schedule_facts *f, const struct delivery *d)
 {
 	if (!is_let_through(f) || f->is_paused || is_held_back(f, false) ||
-		probation_holds_deliveries(&f->throttle->probation))
+		probation_holds_deliveries(&f->throttle->probation) || !has_room(s, f, d))
 		return false;
-	return s->config->workers != 1 || !(s->has_older_retry || window_is_held_up(f->window, d));
+	return config_side_by_side(s->config) != 1 ||
+		!(s->has_older_retry || window_is_held_up(f->window, d));
 }
 
 /* A message that killed its worker, or that the queue would soon drop, is only parked.  Neither an
@@ -107,6 +128,29 @@ static struct dispatch_facts dispatch_facts_of(
 	};
 }
 
+static uint32_t fewer(uint32_t a, uint32_t b)
+{
+	return a < b ? a : b;
+}
+
+/* Calls wait for no others.  What becomes ready during one commit of the worker shares the next. */
+static struct assignment assign_calls(
+	const struct schedule *s, const struct schedule_facts *f, struct delivery *d)
+{
+	const struct hold *hold = &f->throttle->hold;
+	uint32_t limit = fewer(room_for_calls(s, f), s->config->batch_max);
+	limit = fewer(limit, pace_room(&s->pace, f->exact_us));
+	if (hold->room != 0)
+		limit = fewer(limit, hold->room - workers_working(&f->workers));
+	if (limit == 0)
+		return nothing;
+	const bool is_solo = (d->flags & ITEM_SOLO) != 0;
+	return (struct assignment){.task = is_solo ? TASK_BATCH : TASK_CALLS,
+		.first = d,
+		.limit = is_solo || f->throttle->breaker.is_open ? 1 : limit,
+		.is_paced = true};
+}
+
 static struct assignment assign_delivery(struct schedule *s, const struct schedule_facts *f)
 {
 	struct delivery *d = next_delivery(s, f);
@@ -119,6 +163,8 @@ static struct assignment assign_delivery(struct schedule *s, const struct schedu
 		return (struct assignment){.task = TASK_BATCH,
 			.first = d,
 			.limit = (uint32_t)dispatch_largest_batch(1)};
+	if (config_is_concurrent(s->config))
+		return assign_calls(s, f, d);
 	const struct dispatch_facts facts = dispatch_facts_of(s, f, d);
 	const uint32_t room = pace_room(&s->pace, f->exact_us);
 	if (room == 0 || (room > facts.n_ready && dispatch_must_wait(&s->dispatch, &facts)))
@@ -154,13 +200,19 @@ bool schedule_must_park_in_drain(const struct schedule_facts *f)
 static struct assignment assign_retry(struct schedule *s, const struct schedule_facts *f)
 {
 	if (s->retry_at_ms > f->now_ms || f->workers.looking != 0 || f->is_paused ||
-		is_held_back(f, true) || pace_room(&s->pace, f->exact_us) == 0 ||
+		!has_room(s, f, NULL) || is_held_back(f, true) ||
+		pace_room(&s->pace, f->exact_us) == 0 ||
 		probation_holds_retries(&f->throttle->probation, f->now_ms))
 		return nothing;
 	if (!f->throttle->breaker.is_full && window_has_near_limit(f->window))
 		return nothing;
 	bool has_delivery = is_let_through(f) && f->window->ready != NULL;
-	if (has_delivery && f->workers.retrying >= (s->config->workers + 1) / 2)
+	if (has_delivery &&
+		f->workers.retrying + f->workers.retry_calls >=
+			(config_side_by_side(s->config) + 1) / 2)
+		return nothing;
+	if (has_delivery &&
+		!has_room(s, f, f->window->ready)) /* it waits for the end of all calls */
 		return nothing;
 	s->retry_at_ms = UINT64_MAX; /* now, since others may learn of new ones before it answers */
 	return (struct assignment){.task = TASK_RETRY, .is_paced = true};
@@ -204,7 +256,7 @@ void schedule_note_given(struct schedule *s, const struct worker_process *p,
 	const struct assignment *a, uint64_t now_us)
 {
 	if (a->is_paced)
-		pace_take(&s->pace, p, a->task == TASK_BATCH ? p->n_deliveries : 1, now_us);
+		pace_take(&s->pace, p, a->task != TASK_RETRY ? p->n_deliveries : 1, now_us);
 }
 
 bool schedule_is_free(const struct schedule *s, enum outcome v)
@@ -249,11 +301,10 @@ void schedule_end_batch(struct schedule *s, const struct worker_process *p, bool
 }
 
 static void add_crash(
-	struct schedule *s, const struct worker_process *p, bool timed_out, const char *detail)
+	struct schedule *s, int64_t parked_id, int64_t token, bool timed_out, const char *detail)
 {
 	struct crash *crash = xcalloc(1, sizeof *crash);
-	*crash = (struct crash){
-		.parked_id = p->parked_id, .token = p->token, .timed_out = timed_out};
+	*crash = (struct crash){.parked_id = parked_id, .token = token, .timed_out = timed_out};
 	(void)snprintf(crash->detail, sizeof crash->detail, "%s", detail);
 	LL_PREPEND(s->crashes, crash);
 }
@@ -263,7 +314,7 @@ void schedule_note_answer(struct schedule *s, struct worker_process *p, enum out
 {
 	pace_give_back(&s->pace, p, p->task == TASK_RETRY && v == OUTCOME_AGAIN);
 	if (v == OUTCOME_CRASHED)
-		add_crash(s, p, false, "the session was lost while the handler ran");
+		add_crash(s, p->parked_id, p->token, false, session_lost);
 	if (v == OUTCOME_AGAIN && p->task != TASK_SUMMARY) {
 		s->has_older_retry = false;
 		due_in_ms = due_in_ms < BUSY_RETRY_MS ? BUSY_RETRY_MS : due_in_ms;
@@ -276,11 +327,22 @@ void schedule_note_answer(struct schedule *s, struct worker_process *p, enum out
 	schedule_retry_in(s, due_in_ms, now_ms);
 }
 
+/* It may have made others due, or itself. */
+void schedule_note_retry_call(
+	struct schedule *s, int64_t parked_id, int64_t token, enum outcome v, uint64_t now_ms)
+{
+	if (v == OUTCOME_CRASHED)
+		add_crash(s, parked_id, token, false, session_lost);
+	schedule_retry_in(s, 0, now_ms);
+}
+
+/* With calls in flight nobody knows which message is to blame.  The rows of such retries show an
+ * attempt without an answer, as after the end of a daemon. */
 void schedule_note_death(struct schedule *s, const struct worker_process *p, bool timed_out,
 	const char *detail, uint64_t now_ms)
 {
-	if (p->task == TASK_RETRY && p->parked_id != 0)
-		add_crash(s, p, timed_out, detail);
+	if (p->task == TASK_RETRY && p->parked_id != 0 && p->calls.n == 0)
+		add_crash(s, p->parked_id, p->token, timed_out, detail);
 	else if (p->task == TASK_RETRY)
 		schedule_retry_in(s, 0, now_ms);
 }

@@ -29,19 +29,20 @@ struct schedule_facts {
 	const struct window *window;
 	const struct throttle *throttle;
 	struct worker_counts workers;
-	enum batching batching; /* of the free worker */
-	uint64_t n_queued;      /* ready in the broker, as it said last; or STATS_UNKNOWN */
-	bool may_read;          /* there is room for more from the broker */
-	bool is_large_held;     /* nothing is read before a worker has the large message */
-	bool is_paused;         /* by an operator */
+	enum batching batching;        /* of the free worker */
+	const struct in_flight *calls; /* likewise; NULL: it has none */
+	uint64_t n_queued;             /* ready in the broker, as it said last; or STATS_UNKNOWN */
+	bool may_read;                 /* there is room for more from the broker */
+	bool is_large_held;            /* nothing is read before a worker has the large message */
+	bool is_paused;                /* by an operator */
 	bool is_draining;
 	uint64_t drain_tag; /* deliveries from this one on have come during the drain */
 };
 
 struct assignment {
 	enum task task;         /* TASK_NONE: nothing for now */
-	struct delivery *first; /* of TASK_BATCH and TASK_PARK */
-	uint32_t limit;         /* of TASK_BATCH: at most so many deliveries */
+	struct delivery *first; /* of TASK_BATCH, TASK_CALLS and TASK_PARK */
+	uint32_t limit;         /* of the first two: at most so many deliveries */
 	struct crash *crash;    /* of TASK_CRASH */
 	bool is_paced;          /* a handler may run for it */
 };
@@ -73,6 +74,9 @@ void schedule_end_batch(struct schedule *s, const struct worker_process *p, bool
 /* It has answered a retry, the count of a crash, or the request for a summary. */
 void schedule_note_answer(struct schedule *s, struct worker_process *p, enum outcome v,
 	uint64_t due_in_ms, uint64_t now_ms);
+/* The call of a retry has ended. */
+void schedule_note_retry_call(
+	struct schedule *s, int64_t parked_id, int64_t token, enum outcome v, uint64_t now_ms);
 /* It has died.  If it had taken a retry, that is a crash with this detail. */
 void schedule_note_death(struct schedule *s, const struct worker_process *p, bool timed_out,
 	const char *detail, uint64_t now_ms);

@@ -18,12 +18,13 @@ void throttle_init(struct throttle *t, const struct config_consumer *config,
 		.breaker = {.limit = config->breaker_failures,
 			.pause_ms = config->breaker_pause_ms,
 			.max_parked = config->parked_max},
-		.hold = {.n_workers = config->workers,
+		.hold = {.n_workers = config_side_by_side(config),
 			.cap_ms = config->breaker_pause_ms,
 			.timeout_ms = config->broker->consumer_timeout_ms},
 		.probation = {.prefetch = (uint16_t)config->prefetch,
 			.n_workers = (uint16_t)config->workers,
-			.keeps_order = config->workers == 1 || config_is_ordered(config),
+			.keeps_order =
+				config_side_by_side(config) == 1 || config_is_ordered(config),
 			.started_ms = now_ms},
 	};
 }

@@ -421,7 +421,12 @@ size_t window_outcome(
 		d->flags |= ++d->refusals > 1 ? ITEM_ALONE | ITEM_REFUSED : ITEM_ALONE;
 		make_ready(w, d);
 		break;
+	case OUTCOME_SOLO:
+		d->flags |= ITEM_ALONE | ITEM_SOLO;
+		make_ready(w, d);
+		break;
 	case OUTCOME_AGAIN:
+	case OUTCOME_CALLING:
 	case OUTCOME_COUNT:
 		make_ready(w, d);
 		break;
@@ -434,6 +439,12 @@ void window_crashed(
 {
 	stopped_running(w, d);
 	charge_crash(w, d, reason, detail);
+}
+
+void window_call_lost(struct window *w, struct delivery *d)
+{
+	(void)window_outcome(w, d, d->had_death ? OUTCOME_SOLO : OUTCOME_AGAIN, NULL, 0);
+	d->had_death = true;
 }
 
 void window_give_back(struct window *w, struct delivery *d, uint64_t until_ms)

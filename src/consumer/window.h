@@ -36,6 +36,7 @@ struct delivery {
 	uint8_t flags;     /* enum item_flag */
 	bool must_park;    /* not to be run: park_reason says why */
 	bool is_large;     /* its body goes to a worker piece by piece, and is not in item */
+	bool had_death;    /* its worker has ended while it was in flight */
 	bool had_conflict; /* its batch had one with another transaction */
 	bool is_copy;      /* an older delivery with its key is not settled */
 	enum park_reason park_reason;
@@ -129,6 +130,10 @@ size_t window_outcome(
 /* The running delivery was alone in its worker, and its handler has ended the worker. */
 void window_crashed(
 	struct window *w, struct delivery *d, enum park_reason reason, const char *detail);
+
+/* The running delivery was in flight, and its worker has ended.  It runs again beside others, and
+ * after the second time without them. */
+void window_call_lost(struct window *w, struct delivery *d);
 
 /* Keeps a running delivery until until_ms, and then gives it back to the broker. */
 void window_give_back(struct window *w, struct delivery *d, uint64_t until_ms);

@@ -31,6 +31,9 @@ void workers_init(struct workers *w, uint32_t n, size_t max_deliveries)
 
 void workers_disconnect(struct worker_process *p)
 {
+	struct delivery_ref ignored;
+	while (in_flight_take(&p->calls, &ignored))
+		;
 	workers_end_task(p);
 	watch_end(&p->watch);
 	channel_done(&p->channel);
@@ -93,6 +96,11 @@ struct worker_counts workers_count(const struct workers *w)
 		n.retrying += p->task == TASK_RETRY;
 		n.looking += p->task == TASK_RETRY && p->parked_id == 0;
 		n.summarizing += p->task == TASK_SUMMARY;
+		if (p->calls.n == 0 && p->task != TASK_CALLS)
+			continue;
+		n.starting += p->task == TASK_CALLS;
+		n.calls += p->calls.n;
+		n.retry_calls += p->calls.n_retries;
 	}
 	return n;
 }
@@ -100,9 +108,12 @@ struct worker_counts workers_count(const struct workers *w)
 uint64_t workers_longest_task_us(const struct workers *w, uint64_t now_us)
 {
 	uint64_t since_us = now_us;
-	for (uint32_t i = 0; i < w->n; i++)
-		if (w->all[i].task != TASK_NONE && w->all[i].since_us < since_us)
-			since_us = w->all[i].since_us;
+	for (const struct worker_process *p = w->all; p < w->all + w->n; p++) {
+		if (p->task != TASK_NONE && p->since_us < since_us)
+			since_us = p->since_us;
+		if (p->calls.n != 0 && p->calls.oldest->since_us < since_us)
+			since_us = p->calls.oldest->since_us;
+	}
 	return now_us - since_us;
 }
 
@@ -258,6 +269,27 @@ void workers_end_batch(struct worker_process *p)
 	buf_put_number(&p->channel.out, p->frame + FRAME_HEADER_SIZE, p->n_deliveries, 4);
 	channel_end(&p->channel, p->frame);
 	begin_task(p, TASK_BATCH);
+	FAULT("batch-formed");
+}
+
+void workers_begin_calls(struct worker_process *p)
+{
+	assert(p->task == TASK_NONE);
+	begin_task(p, TASK_CALLS);
+	p->frame = channel_begin(&p->channel, TO_CALLS);
+	buf_add_u32(&p->channel.out, 0);
+}
+
+void workers_add_call(struct worker_process *p, const struct item *item, struct bytes encoded)
+{
+	workers_add_item(p, item, encoded);
+	in_flight_add(&p->calls, &item->ref, encoded.size, p->since_us);
+}
+
+void workers_end_calls(struct worker_process *p)
+{
+	buf_put_number(&p->channel.out, p->frame + FRAME_HEADER_SIZE, p->n_deliveries, 4);
+	channel_end(&p->channel, p->frame);
 	FAULT("batch-formed");
 }
 

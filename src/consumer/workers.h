@@ -5,6 +5,7 @@
 #define INBOXD_CONSUMER_WORKERS_H
 
 #include "stats/stats.h"
+#include "consumer/in_flight.h"
 #include "consumer/watch.h"
 #include "ipc/channel.h"
 #include "ipc/protocol.h"
@@ -17,6 +18,7 @@ enum task {
 	TASK_RETRY,
 	TASK_CRASH,   /* counts the crash of a retry */
 	TASK_SUMMARY, /* asks the database for parked messages and for a pause */
+	TASK_CALLS,   /* begins the calls of deliveries */
 };
 
 /* A retry that ended its worker or its session.  A worker must count that in the database, which is
@@ -47,6 +49,7 @@ struct worker_process {
 	struct delivery_ref *deliveries; /* of the task; owned */
 	size_t n_deliveries;
 	int64_t parked_id, token;     /* of TASK_RETRY; 0: it is still looking for a message */
+	struct in_flight calls;       /* those of TASK_CALLS are among them */
 	struct crash *crash;          /* of TASK_CRASH; borrowed */
 	char trouble[STATS_TEXT_MAX]; /* why it is not ready */
 	bool is_trouble_vague;        /* see struct err */
@@ -89,14 +92,16 @@ struct worker_counts {
 	uint32_t retrying; /* with a retry */
 	uint32_t looking;  /* for a retry */
 	uint32_t summarizing;
+	uint32_t calls, retry_calls; /* in flight, in all workers */
+	uint32_t starting;           /* with TASK_CALLS */
 };
 struct worker_counts workers_count(const struct workers *w);
-/* Those with a task other than a summary. */
+/* Those with a task other than a summary, and the calls in flight. */
 static inline uint32_t workers_working(const struct worker_counts *n)
 {
-	return n->busy - n->summarizing;
+	return n->busy - n->summarizing - n->starting + n->calls;
 }
-/* For how long the oldest task has run; 0: there is none. */
+/* For how long the oldest task or call has run; 0: there is none. */
 uint64_t workers_longest_task_us(const struct workers *w, uint64_t now_us);
 /* Why workers cannot work; NULL: none has given a reason. */
 const char *workers_trouble(const struct workers *w);
@@ -139,6 +144,10 @@ void workers_send_origin(struct worker_process *p, uint32_t number, const struct
 void workers_begin_batch(struct worker_process *p);
 void workers_add_item(struct worker_process *p, const struct item *item, struct bytes encoded);
 void workers_end_batch(struct worker_process *p);
+/* The same for TASK_CALLS.  Each message is in flight from then on. */
+void workers_begin_calls(struct worker_process *p);
+void workers_add_call(struct worker_process *p, const struct item *item, struct bytes encoded);
+void workers_end_calls(struct worker_process *p);
 
 /* The body of a large message is not in encoded: frames TO_PARK_PIECE and TO_PARK_END follow. */
 void workers_park(struct worker_process *p, const struct item *item, struct bytes encoded,

@@ -9,7 +9,7 @@
 struct pg_conn *lend_conn(struct inboxd_call *call)
 {
 	struct host *h = call->host;
-	if (!h->plugin->traits.uses_conn ||
+	if (!h->plugin->traits.uses_conn || h->db == NULL ||
 		(h->entry.kind != ENTRY_HANDLE &&
 			!(is_outside_transaction(h) && h->plugin->traits.holds_transaction))) {
 		(void)call_refuse(call,

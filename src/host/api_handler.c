@@ -26,8 +26,11 @@ void lend_omit_entry(struct inboxd_call *call, const char *name)
 		h->plugin->traits.has_perform = false;
 	else if (h->entry.kind == ENTRY_CHECK && strcmp(name, "reconcile") == 0)
 		h->plugin->traits.has_reconcile = false;
+	else if (h->entry.kind == ENTRY_CHECK && strcmp(name, "collect") == 0)
+		h->plugin->traits.has_collect = false;
 	else
-		(void)call_refuse(call, "omit_entry is for check, and omits perform or reconcile");
+		(void)call_refuse(
+			call, "omit_entry is for check, and omits perform, reconcile or collect");
 }
 
 int64_t lend_consumer_option(struct inboxd_call *call, const char *name)
@@ -43,6 +46,8 @@ int64_t lend_consumer_option(struct inboxd_call *call, const char *name)
 		return c->outbox;
 	if (strcmp(name, "reply") == 0)
 		return c->reply;
+	if (strcmp(name, "concurrency") == 0)
+		return config_is_concurrent(c) ? c->concurrency : 1;
 	if (strcmp(name, "checking") == 0)
 		return call->host->db != NULL && db_is_check(call->host->db);
 	if (strcmp(name, "trial") == 0)

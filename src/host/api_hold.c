@@ -18,7 +18,8 @@ int32_t lend_hold_back(struct inboxd_call *call, const char *reason, uint64_t le
 	struct host *h = call->host;
 	least_ms = least_ms < MOST_HOLD_MS ? least_ms : MOST_HOLD_MS;
 	int32_t result = lend_retry_after(call, reason, least_ms);
-	if (h->entry.kind != ENTRY_HANDLE && h->entry.kind != ENTRY_BATCH)
+	if (h->entry.kind != ENTRY_HANDLE && h->entry.kind != ENTRY_BATCH &&
+		h->entry.kind != ENTRY_CALL)
 		return result;
 	call->item->is_held_back = true;
 	if (!h->hold.is_set || least_ms > h->hold.request.least_ms)

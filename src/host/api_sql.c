@@ -24,10 +24,11 @@ static bool may_queue(struct inboxd_call *call, const char *what)
 {
 	struct host *h = call->host;
 	if (h->entry.kind != ENTRY_HANDLE && h->entry.kind != ENTRY_BATCH &&
-		!is_outside_transaction(h)) {
-		(void)refuse(call,
-			"%s needs the database, which check, after_commit and close do not have",
-			what);
+		(!is_outside_transaction(h) || h->db == NULL)) {
+		(void)refuse(call, "%s needs the database, which %s not have", what,
+			h->entry.kind == ENTRY_CALL || h->entry.kind == ENTRY_IDLE
+				? "a call with `concurrency` does"
+				: "check, after_commit and close do");
 		return false;
 	}
 	if (h->sql.copying != NULL) {

@@ -3,6 +3,9 @@
 #include "host/handlers.h"
 
 #include <stdlib.h>
+#include <sys/resource.h>
+
+enum { OTHER_FILES = 256 }; /* of a worker, beside one for each call */
 
 void handler_copies_add(struct handler_copies *copies, const struct handler_copy *copy)
 {
@@ -69,6 +72,42 @@ enum rc handlers_load(const struct config_consumer *c, struct handler_copies *co
 			(struct handler_place){k, host_traits(ret->hosts[k])};
 	}
 	return RC_OK;
+}
+
+bool handlers_check_concurrency(
+	const struct handlers *h, const struct config_consumer *c, struct buf *errors)
+{
+	struct rlimit files = {.rlim_max = RLIM_INFINITY};
+	bool has_calls = false;
+	if (!config_is_concurrent(c))
+		return true;
+	for (size_t i = 0; i < c->n_routes; i++)
+		has_calls |= c->routes[i]->as_route.owns_plugin &&
+			h->places[c->routes[i]->as_route.plugin].traits->has_perform;
+	(void)getrlimit(RLIMIT_NOFILE, &files);
+	if (!has_calls)
+		config_error(c->origin, "concurrency", 0,
+			"has no effect: no route makes outside calls\nremove it", errors);
+	else if (files.rlim_max < c->concurrency + OTHER_FILES)
+		config_error(c->origin, "concurrency", 0,
+			"needs more open files than a process may have\n"
+			"lower it, or raise the hard limit (LimitNOFILE, ulimit -Hn)",
+			errors);
+	else
+		return true;
+	return false;
+}
+
+/* Each route may keep a connection for each call, and each may try two addresses at once. */
+void handlers_allow_files(const struct config_consumer *c)
+{
+	struct rlimit files;
+	const rlim_t wanted = (rlim_t)c->concurrency * (c->n_routes + 1) + OTHER_FILES;
+	if (!config_is_concurrent(c) || getrlimit(RLIMIT_NOFILE, &files) != 0 ||
+		files.rlim_cur >= wanted)
+		return;
+	files.rlim_cur = wanted < files.rlim_max ? wanted : files.rlim_max;
+	(void)setrlimit(RLIMIT_NOFILE, &files);
 }
 
 void handlers_done(struct handlers *h)

@@ -33,6 +33,12 @@ struct handlers {
 /* Loads the copies, and makes the hosts.  After an error, too, handlers_done is due. */
 enum rc handlers_load(const struct config_consumer *c, struct handler_copies *copies,
 	struct handlers *ret, struct err *err) MUST_CHECK;
+/* After host_check of all: adds an error if the consumer has `concurrency`, and no route uses it,
+ * or this process may not open enough files for it. */
+bool handlers_check_concurrency(
+	const struct handlers *h, const struct config_consumer *c, struct buf *errors) MUST_CHECK;
+/* Raises the soft limit of open files, for a consumer with `concurrency`. */
+void handlers_allow_files(const struct config_consumer *c);
 void handlers_done(struct handlers *h);
 
 /* The host of a route that is not ignored, with that route chosen. */

@@ -31,6 +31,7 @@ static struct handler_traits traits_of(
 		.has_batch = handler->handle_batch != NULL && keeps_order,
 		.has_perform = handler->perform != NULL,
 		.has_reconcile = handler->reconcile != NULL,
+		.has_collect = handler->collect != NULL,
 		.has_after_commit = handler->after_commit != NULL,
 		.uses_conn = (handler->flags & (INBOXD_USES_CONN | INBOXD_HOLDS_TRANSACTION)) != 0,
 		.holds_transaction = (handler->flags & INBOXD_HOLDS_TRANSACTION) != 0,
@@ -81,6 +82,9 @@ void host_free(struct host *h)
 {
 	if (h == NULL)
 		return;
+	for (size_t i = 0; i < h->n_plugins; i++)
+		if (h->plugins[i] != NULL)
+			h->plugins[i]->n_deferred = 0;
 	host_close(h);
 	cache_done(&h->cache);
 	arena_done(&h->entry.arena);
@@ -114,7 +118,8 @@ const struct handler_traits *host_traits(const struct host *h)
 
 bool host_takes_batches(const struct host *h)
 {
-	return h->consumer->batch_max > 1 && !h->plugin->traits.has_perform &&
+	return h->consumer->batch_max > 1 &&
+		(!h->plugin->traits.has_perform || h->hooks.has_effects) &&
 		(!h->plugin->traits.uses_conn || h->plugin->traits.holds_transaction) &&
 		host_isolation(h) == DB_READ_COMMITTED;
 }
@@ -140,6 +145,24 @@ static enum rc in_route(const struct host *h, enum rc rc, struct err *err)
 	return rc;
 }
 
+/* With routes, handlers without calls may stand beside the others. */
+static enum rc check_concurrency(const struct host *h, struct buf *errors)
+{
+	const struct handler_traits *traits = &h->plugin->traits;
+	const struct config_consumer *c = h->consumer;
+	if (!config_is_concurrent(c) ||
+		(traits->has_perform ? traits->has_collect : c->as_route.name != NULL))
+		return RC_OK;
+	config_option_error(c, "",
+		traits->has_perform
+			? "this handler waits for each of its calls, so it cannot have "
+			  "`concurrency`: use `workers`"
+			: "this handler makes no outside calls, so it cannot have `concurrency`: "
+			  "use `workers`",
+		errors);
+	return RC_FATAL;
+}
+
 enum rc host_check(struct host *h, struct buf *errors)
 {
 	struct err err;
@@ -154,7 +177,7 @@ enum rc host_check(struct host *h, struct buf *errors)
 		return RC_FATAL;
 	}
 	if (run_setup(h, ENTRY_CHECK, h->plugin->handler->check, errors, &err) == RC_OK)
-		return RC_OK;
+		return check_concurrency(h, errors);
 	if (h->entry.wrong_options == 0)
 		config_option_error(h->consumer, "", h->calls.no_item.err.text, errors);
 	return RC_FATAL;
@@ -168,7 +191,7 @@ enum rc host_open(struct host *h, struct db_conn *db, struct buf *errors, struct
 	enum rc rc = RC_OK;
 	for (size_t i = 0; rc == RC_OK && i < h->n_plugins; i++) {
 		struct plugin *p = h->plugins[i];
-		if (p == NULL)
+		if (p == NULL || p->is_open)
 			continue;
 		choose_route(h, p->route);
 		p->is_open = true;
@@ -206,7 +229,7 @@ void host_close(struct host *h)
 	const struct config_consumer *chosen = h->consumer;
 	for (size_t i = 0; i < h->n_plugins; i++) {
 		struct plugin *p = h->plugins[i];
-		if (p == NULL)
+		if (p == NULL || p->n_deferred != 0)
 			continue;
 		choose_route(h, p->route);
 		if (p->is_open && p->handler->close != NULL)
@@ -233,12 +256,26 @@ static enum rc handle_each(struct host *h, struct err *err)
 	return rc;
 }
 
+/* As if the calls had been made in this transaction. */
+static void pass_on_effects(struct host_item *items, size_t n)
+{
+	for (struct host_item *item = items; item < items + n; item++) {
+		item->result = buf_bytes(&item->effect->result);
+		item->content_type = item->effect->content_type;
+		item->is_duplicate = item->call->is_duplicate;
+		item->unprotected = item->call->unprotected;
+		item->warning = item->call->warning;
+	}
+}
+
 enum rc host_handle(
 	struct host *h, struct host_item *items, size_t n, struct host_report *ret, struct err *err)
 {
 	enum rc rc;
 	assert(h->db != NULL && n > 0);
 	entry_begin_calls(h, items, n);
+	if (h->hooks.has_effects)
+		pass_on_effects(items, n);
 	join_buffer_enable(h);
 	(void)entry_announce(h);
 	if (n > 1 && h->plugin->traits.has_batch && !h->hooks.is_one_by_one && !h->hooks.is_mixed &&

@@ -9,6 +9,7 @@
 #include "host/attached.h"
 #include "host/effect.h"
 #include "host/loader.h"
+#include "host/tickets.h"
 #include "message/source.h"
 
 enum host_outcome {
@@ -42,6 +43,18 @@ struct host_item {
 	/* Borrowed likewise: see unprotected and warn.  NULL: nothing. */
 	const char *unprotected, *warning;
 	struct attached attached; /* borrowed until the host gets other messages */
+
+	/* Set by the caller, with the hook has_effects: the call that went before, and its effect.
+	 */
+	const struct host_item *call;
+	const struct effect *effect;
+};
+
+/* A call of perform or reconcile that has no transaction.  It must not be moved. */
+struct host_call {
+	struct host_item item;
+	struct inboxd_ticket ticket;
+	char *texts[5]; /* owned; those of item */
 };
 
 /* What a handler has asked for by hold_back. */
@@ -69,13 +82,14 @@ struct host_hooks {
 	void *trace_arg;
 	bool is_one_by_one; /* call handle, not handle_batch, and join no statements */
 	bool is_mixed;      /* call handle: the messages may have different handlers */
+	bool has_effects; /* the calls of a handler with perform are over, and only handle is due */
 };
 
 /* What the handler can do, and what it needs.  Constant after host_check, which may omit entries.
  */
 struct handler_traits {
 	bool has_batch; /* it has handle_batch, and the consumer's order allows calling it */
-	bool has_perform, has_reconcile, has_after_commit;
+	bool has_perform, has_reconcile, has_collect, has_after_commit;
 	/* It uses the raw connection: the caller writes the guard row in each transaction. */
 	bool uses_conn;
 	/* It lets no COMMIT through: messages share transactions, and programs use its session.
@@ -135,7 +149,8 @@ enum rc host_idle(struct host *h, struct err *err) MUST_CHECK;
 enum rc host_after_commit(struct host *h, struct host_item *item, struct err *err) MUST_CHECK;
 /* Runs `resume` in a transaction, like host_handle. */
 enum rc host_resume(struct host *h, struct host_item *item, struct err *err) MUST_CHECK;
-/* Runs `close` of each handler whose `open` was called, even if that failed. */
+/* Runs `close` of each handler whose `open` was called, even if that failed.  One that has calls in
+ * flight stays open, for the next session. */
 void host_close(struct host *h);
 
 /* Whether a statement that the handler has prepared now has parameters of other types.  Outside a
@@ -163,6 +178,15 @@ enum rc host_handle(struct host *h, struct host_item *items, size_t n, struct ho
  * neither, by what is known of the effect, and notes there what it learns. */
 enum rc host_perform(struct host *h, struct host_item *item, struct effect *effect,
 	struct host_report *ret, struct err *err) MUST_CHECK;
+
+/* Without a transaction: runs perform or reconcile for c->item, by what is known of the effect,
+ * which is not that it is done.  True: the handler has deferred the call, and host_call_collect is
+ * due when tickets_take returns owner.  Otherwise, and after that, item and effect have the
+ * outcome. */
+bool host_call_begin(struct host *h, struct tickets *all, struct host_call *c,
+	struct effect *effect, void *owner) MUST_CHECK;
+void host_call_collect(struct host *h, struct host_call *c, struct effect *effect);
+void host_call_done(struct host_call *c);
 
 /* After host_handle returned RC_OK and db_sync has sent what was queued (perhaps with the gate and
  * COMMIT behind it): takes the results of all statements that were queued before host_handle

@@ -62,6 +62,7 @@ enum entry_kind {
 	ENTRY_OPEN,
 	ENTRY_HANDLE, /* also perform and reconcile */
 	ENTRY_BATCH,
+	ENTRY_CALL, /* perform, reconcile and collect, without a transaction */
 	ENTRY_AFTER_COMMIT,
 	ENTRY_IDLE,
 	ENTRY_CLOSE,
@@ -70,10 +71,11 @@ enum entry_kind {
 /* The entry that runs. */
 struct entry {
 	enum entry_kind kind;
-	uint64_t until_ms;       /* when its time is over */
-	uint64_t lease_until_ms; /* upper limit for until_ms; 0: there is no lease */
-	struct arena arena;      /* values that the handler got */
-	struct arena bytes;      /* parameters that are sent as binary */
+	uint64_t until_ms;            /* when its time is over */
+	uint64_t lease_until_ms;      /* upper limit for until_ms; 0: there is no lease */
+	struct inboxd_ticket *ticket; /* of ENTRY_CALL; otherwise NULL */
+	struct arena arena;           /* values that the handler got */
+	struct arena bytes;           /* parameters that are sent as binary */
 	struct buf scratch;
 	struct buf *errors; /* of options, in check and open; may be NULL */
 	size_t wrong_options;
@@ -210,9 +212,10 @@ struct plugin {
 	struct handler_traits traits;
 	struct first_abi first;
 	struct handler_data data;
-	bool is_open;     /* close is due */
-	bool has_run;     /* in this transaction */
-	int32_t previous; /* INBOXD_COMMITTED and following */
+	size_t n_deferred; /* calls that are not collected yet */
+	bool is_open;      /* close is due */
+	bool has_run;      /* in this transaction */
+	int32_t previous;  /* INBOXD_COMMITTED and following */
 };
 
 struct host {
@@ -321,7 +324,8 @@ void first_abi_adapt(struct host *h);
 	X(set_state) X(state) X(only_options) X(source_error) X(statement_error) \
 	X(isolation) X(repeat) X(previous) X(unprotected) X(warn) \
 	X(hold_back) X(retry_after) X(key_value) X(body_label) \
-	X(consumer_text) X(suspend) X(attach)
+	X(consumer_text) X(suspend) X(attach) \
+	X(defer) X(complete) X(deferred)
 /* clang-format on */
 #define DECLARE(name) __typeof__(*((struct inboxd_host *)NULL)->name) lend_##name;
 LENT_FUNCTIONS(DECLARE)

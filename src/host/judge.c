@@ -91,6 +91,15 @@ enum rc judge_fail_call(
 	return err_set(err, RC_RETRY, "%s", item->err.text);
 }
 
+static enum rc fail_by_result(struct inboxd_call *call, int32_t result, struct err *err)
+{
+	if (result == INBOXD_RETRY || result == INBOXD_REJECT)
+		return judge_fail_call(call, (enum host_outcome)result, no_reason, err);
+	(void)err_set(
+		&call->item->err, RC_RETRY, "the handler returned %d, which is no result", result);
+	return judge_fail_call(call, HOST_BROKEN, "", err);
+}
+
 /* After handle, for one message: RC_OK if it is done, RC_RETRY if something failed. */
 static enum rc judge_one(struct inboxd_call *call, int32_t result, struct err *err)
 {
@@ -105,13 +114,8 @@ static enum rc judge_one(struct inboxd_call *call, int32_t result, struct err *e
 		result == INBOXD_REJECT && !call->is_own_mark;
 	if (is_already_done || (h->queue.failure.is_set && h->queue.failure.is_final))
 		return fail_by_statement(h, "", err);
-	if (result == INBOXD_RETRY || result == INBOXD_REJECT)
-		return judge_fail_call(call, (enum host_outcome)result, no_reason, err);
-	if (result != INBOXD_DONE) {
-		(void)err_set(&call->item->err, RC_RETRY,
-			"the handler returned %d, which is no result", result);
-		return judge_fail_call(call, HOST_BROKEN, "", err);
-	}
+	if (result != INBOXD_DONE)
+		return fail_by_result(call, result, err);
 	if (!h->queue.failure.is_set)
 		host_check_protection(call);
 	if (call->mark != HOST_DONE)
@@ -123,6 +127,19 @@ static enum rc judge_one(struct inboxd_call *call, int32_t result, struct err *e
 			"the handler returned done although a statement on the raw connection had "
 			"failed",
 			err);
+	call->item->outcome = HOST_DONE;
+	return RC_OK;
+}
+
+/* The same for an entry that has no session. */
+static enum rc judge_call(struct inboxd_call *call, int32_t result, struct err *err)
+{
+	if (result != INBOXD_DONE)
+		return fail_by_result(call, result, err);
+	if (call->mark != HOST_DONE)
+		return judge_fail_call(call, call->mark, no_reason, err);
+	if (call->host->queue.failure.is_set)
+		return fail_by_statement(call->host, ignored_error, err);
 	call->item->outcome = HOST_DONE;
 	return RC_OK;
 }
@@ -171,5 +188,7 @@ enum rc judge_entry(struct inboxd_call *call, struct err *err)
 		return judge_one(call, call->returned, err);
 	if (h->entry.kind == ENTRY_BATCH)
 		return judge_batch(h, call->returned, err);
+	if (h->entry.kind == ENTRY_CALL)
+		return judge_call(call, call->returned, err);
 	return judge_setup(call, call->returned, err);
 }

@@ -104,7 +104,10 @@ AT(host, body_label, 560);
 AT(host, consumer_text, 568);
 AT(host, suspend, 576);
 AT(host, attach, 584);
-SIZE(host, 592);
+AT(host, defer, 592);
+AT(host, complete, 600);
+AT(host, deferred, 608);
+SIZE(host, 616);
 
 AT(handler, abi_major, 0);
 AT(handler, abi_minor, 4);
@@ -122,4 +125,5 @@ AT(handler, after_commit, 88);
 AT(handler, perform, 96);
 AT(handler, reconcile, 104);
 AT(handler, resume, 112);
-SIZE(handler, 120);
+AT(handler, collect, 120);
+SIZE(handler, 128);

@@ -4,32 +4,12 @@
 
 #include "base/fault.h"
 
-#include <signal.h>
 #include <stdlib.h>
-#include <time.h>
 
-/* The kernel kills this process at that time, even if it is stopped, or its supervisor is. */
-static timer_t arm_deadline(uint64_t at_ms)
-{
-	struct sigevent event = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGKILL};
-	const struct itimerspec at = {
-		.it_value = {(time_t)(at_ms / 1000), (long)(at_ms % 1000) * 1000000}};
-	timer_t timer;
-	if (timer_create(CLOCK_MONOTONIC, &event, &timer) != 0 ||
-		timer_settime(timer, TIMER_ABSTIME, &at, NULL) != 0)
-		abort(); /* out of memory; no call may begin without its deadline */
-	return timer;
-}
+/* ---- what an entry says of the effect -------------------------------------------------------- */
 
-static enum rc run_perform(struct host *h, struct effect *effect, struct err *err)
+static void note_performed(struct inboxd_call *call, struct effect *effect)
 {
-	struct inboxd_call *call = &h->calls.each[0];
-	timer_t timer = arm_deadline(effect->kill_at_ms); /* 0 arms nothing */
-	effect->is_called = true;
-	h->entry.lease_until_ms = effect->until_ms;
-	enum rc rc = entry_run(h, ENTRY_HANDLE, h->plugin->handler->perform, call, err);
-	h->entry.lease_until_ms = 0;
-	(void)timer_delete(timer);
 	FAULT("performed");
 	/* A function of ours may have failed after the call.  So only the handler's own word says
 	 * that nothing has happened. */
@@ -37,6 +17,39 @@ static enum rc run_perform(struct host *h, struct effect *effect, struct err *er
 		!call->is_unknown && (call->is_own_mark || !lend_is_failed(call));
 	effect->state = is_denied ? EFFECT_NONE : EFFECT_UNKNOWN;
 	effect->may_repeat = call->is_unknown && call->item->is_held_back && call->item->is_again;
+}
+
+static void note_reconciled(const struct inboxd_call *call, struct effect *effect)
+{
+	FAULT("reconciled");
+	if (call->item->is_again)
+		effect->state = EFFECT_NONE;
+}
+
+static enum rc fail_unasked(struct inboxd_call *call, struct err *err)
+{
+	return judge_fail_call(call, HOST_REJECT,
+		"an earlier attempt ended without an outcome, and the handler has no reconcile",
+		err);
+}
+
+static bool may_perform_again(const struct host_item *item, const struct effect *effect)
+{
+	return item->is_again && effect->state == EFFECT_NONE && !effect->is_called;
+}
+
+/* ---- inside the transaction ------------------------------------------------------------------ */
+
+static enum rc run_perform(struct host *h, struct effect *effect, struct err *err)
+{
+	struct inboxd_call *call = &h->calls.each[0];
+	timer_t timer = kill_timer_new(effect->kill_at_ms);
+	effect->is_called = true;
+	h->entry.lease_until_ms = effect->until_ms;
+	enum rc rc = entry_run(h, ENTRY_HANDLE, h->plugin->handler->perform, call, err);
+	h->entry.lease_until_ms = 0;
+	(void)timer_delete(timer);
+	note_performed(call, effect);
 	return rc;
 }
 
@@ -44,14 +57,9 @@ static enum rc run_reconcile(struct host *h, struct effect *effect, struct err *
 {
 	struct inboxd_call *call = &h->calls.each[0];
 	if (!h->plugin->traits.has_reconcile)
-		return judge_fail_call(call, HOST_REJECT,
-			"an earlier attempt ended without an outcome, and the handler has no "
-			"reconcile",
-			err);
+		return fail_unasked(call, err);
 	enum rc rc = entry_run(h, ENTRY_HANDLE, h->plugin->handler->reconcile, call, err);
-	FAULT("reconciled");
-	if (call->item->is_again)
-		effect->state = EFFECT_NONE;
+	note_reconciled(call, effect);
 	return rc;
 }
 
@@ -76,7 +84,86 @@ enum rc host_perform(struct host *h, struct host_item *item, struct effect *effe
 		(void)entry_announce(h);
 		rc = entry_run(h, ENTRY_HANDLE, h->plugin->handler->handle, &h->calls.each[0], err);
 	}
-	item->is_again = item->is_again && effect->state == EFFECT_NONE && !effect->is_called;
+	item->is_again = may_perform_again(item, effect);
 	*ret = entry_report(h);
 	return rc;
+}
+
+/* ---- without a transaction ------------------------------------------------------------------- */
+
+/* The session is hidden, so that the entry can neither use it nor be judged by its state. */
+static enum rc run_without_session(struct host *h, entry_fn *function, struct host_call *c)
+{
+	struct db_conn *db = h->db;
+	struct err ignored; /* the item has the reason */
+	h->db = NULL;
+	h->queue.failure.is_set = false;
+	h->entry.ticket = &c->ticket;
+	entry_begin_calls(h, &c->item, 1);
+	enum rc rc = function != NULL
+		? entry_run(h, ENTRY_CALL, function, &h->calls.each[0], &ignored)
+		: fail_unasked(&h->calls.each[0], &ignored);
+	h->entry.ticket = NULL;
+	h->db = db;
+	return rc;
+}
+
+/* What the item borrows from the host would be gone with the next entry. */
+static void keep_texts(struct host_call *c)
+{
+	struct host_item *item = &c->item;
+	const char **texts[] = {&item->unprotected, &item->warning, &item->attached.output,
+		&item->attached.statement, &item->attached.error};
+	_Static_assert(sizeof texts == sizeof c->texts, "each text has a copy");
+	host_call_done(c);
+	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
+		*texts[i] = c->texts[i] = *texts[i] != NULL ? xstrdup(*texts[i]) : NULL;
+}
+
+static void note_end(struct host *h, struct host_call *c, struct effect *effect, enum rc rc)
+{
+	struct host_item *item = &c->item;
+	if (effect->is_called)
+		note_performed(&h->calls.each[0], effect);
+	else
+		note_reconciled(&h->calls.each[0], effect);
+	if (rc == RC_OK)
+		effect_set_done(effect, item->result, item->content_type);
+	item->result = bytes_of(NULL, 0);
+	item->content_type = "";
+	item->is_again = may_perform_again(item, effect);
+	keep_texts(c);
+}
+
+bool host_call_begin(struct host *h, struct tickets *all, struct host_call *c,
+	struct effect *effect, void *owner)
+{
+	const struct inboxd_handler *handler = h->plugin->handler;
+	effect->is_called = effect->state == EFFECT_NONE;
+	entry_fn *function = effect->is_called    ? handler->perform
+		: h->plugin->traits.has_reconcile ? handler->reconcile
+						  : NULL;
+	ticket_begin(all, &c->ticket, owner, effect->kill_at_ms);
+	h->entry.lease_until_ms = effect->until_ms;
+	enum rc rc = run_without_session(h, function, c);
+	h->entry.lease_until_ms = 0;
+	if (c->ticket.is_deferred) {
+		h->plugin->n_deferred++;
+		return true;
+	}
+	ticket_cancel(&c->ticket);
+	note_end(h, c, effect, rc);
+	return false;
+}
+
+void host_call_collect(struct host *h, struct host_call *c, struct effect *effect)
+{
+	h->plugin->n_deferred--;
+	note_end(h, c, effect, run_without_session(h, h->plugin->handler->collect, c));
+}
+
+void host_call_done(struct host_call *c)
+{
+	for (size_t i = 0; i < sizeof c->texts / sizeof c->texts[0]; i++)
+		free(c->texts[i]);
 }

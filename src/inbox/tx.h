@@ -65,11 +65,13 @@ struct tx {
 	struct {
 		int64_t id, token; /* id 0: the claims are deliveries */
 	} retry;
-	/* The only claim has an effect outside the database. */
+	/* The only claim has an effect outside the database; or all have, and their calls are over.
+	 */
 	struct {
-		bool has_effect; /* the commit of its work deletes the lease */
-		int64_t token;   /* that the lease must have; 0: none is needed */
-		bool is_held;    /* set by inbox_begin: it has */
+		bool has_effect;    /* the commit of its work deletes the lease */
+		bool follows_calls; /* which had no transaction, and have leased their entities */
+		int64_t token;      /* that the lease must have; 0: none is needed */
+		bool is_held;       /* set by inbox_begin: it has */
 	} lease;
 	/* The claims are deliveries from a stream. */
 	struct {
@@ -133,5 +135,23 @@ enum rc inbox_take_lease(struct inbox *x, const struct tx *tx, uint64_t lease_ms
  * a call whose outcome is unknown. */
 enum rc inbox_end_lease(struct inbox *x, struct bytes key, int64_t token,
 	const struct effect *effect, struct err *err) MUST_CHECK;
+
+/* The lease of a call that has no transaction. */
+struct lease {
+	struct bytes key, fingerprint;
+	struct bytes entity; /* empty: the consumer has no order */
+	int64_t token;
+	struct effect *effect;
+	struct lease_answer answer; /* set by inbox_take_leases */
+	bool has_entity;            /* likewise: its entity is leased, too, or it has none */
+};
+
+/* inbox_take_lease with one commit, for leases with the same token, and with different keys and
+ * entities.  parked: the row of a retry, which is the only one; 0: they are deliveries. */
+enum rc inbox_take_leases(struct inbox *x, struct lease *leases, size_t n, int64_t parked,
+	uint64_t lease_ms, struct err *err) MUST_CHECK;
+/* inbox_end_lease with one commit. */
+enum rc inbox_end_leases(
+	struct inbox *x, const struct lease *leases, size_t n, struct err *err) MUST_CHECK;
 
 #endif

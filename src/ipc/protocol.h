@@ -3,7 +3,9 @@
  *
  * The consumer gives a worker one command at a time.  Each command gets exactly one answer,
  * whatever happens to the database meanwhile, except TO_ORIGIN, TO_PARK_PIECE and TO_PARK_ABORT.
- * FROM_READY and FROM_DOWN may come at any time; they only say whether further work makes sense. */
+ * FROM_READY and FROM_DOWN may come at any time; they only say whether further work makes sense.
+ * With `concurrency`, calls outlast the command that has begun them.  FROM_CALLS, FROM_RETRY_CALL
+ * and FROM_HELD_BACK then come at any time, too. */
 #ifndef INBOXD_IPC_PROTOCOL_H
 #define INBOXD_IPC_PROTOCOL_H
 
@@ -31,6 +33,8 @@ enum frame_type {
 	TO_RETRY,      /* take one due message and run it; answered by FROM_SUMMARY */
 	TO_CRASHED,    /* i64 parked, i64 token, u8 timed out, detail; answered by FROM_SUMMARY */
 	TO_SUMMARIZE,  /* send a summary; answered by FROM_SUMMARY */
+	TO_CALLS, /* as TO_BATCH; answered by FROM_CALLING.  Each item gets one entry of FROM_CALLS
+		   */
 
 	/* worker -> consumer.  A summary is: u64 next_due_ms; u32 parked messages without discarded
 	 * ones, up to parked.max, or PARKED_NOT_COUNTED (all bits set: the database did not
@@ -48,8 +52,12 @@ enum frame_type {
 	/* Comes before an answer: u64 least_ms, u8 the message was refused and parked before, and
 	 * to the end of the frame the reason.  See hold_back in inboxd/handler.h. */
 	FROM_HELD_BACK,
-	FROM_AT_RISK, /* before FROM_READY: see inbox_is_at_risk */
-	FROM_START,   /* u64 time_s, u8 is_end, before FROM_OFFSET: see inbox_begin_stream */
+	FROM_AT_RISK,    /* before FROM_READY: see inbox_is_at_risk */
+	FROM_START,      /* u64 time_s, u8 is_end, before FROM_OFFSET: see inbox_begin_stream */
+	FROM_CALLING,    /* the worker takes the next command */
+	FROM_CALLS,      /* as FROM_OUTCOMES, for items of any TO_CALLS */
+	FROM_RETRY_CALL, /* i64 parked, i64 token, u8 outcome as in FROM_SUMMARY: after
+			    OUTCOME_CALLING */
 };
 
 #define PARKED_NOT_COUNTED (UINT32_MAX - 1)
@@ -85,6 +93,8 @@ enum outcome {
 	OUTCOME_LOST,     /* the session was lost while the message ran alone: counted as a loss */
 	OUTCOME_CRASHED,  /* the same, and the message is to blame: a crash */
 	OUTCOME_REFUSED,  /* after the hold: the other side is busy */
+	OUTCOME_SOLO,     /* when its worker has no call in flight: it may have ended a daemon */
+	OUTCOME_CALLING,  /* only in FROM_SUMMARY: the call of the retry goes on */
 	OUTCOME_COUNT,
 };
 /* Whether the delivery is to be settled. */
@@ -132,6 +142,7 @@ enum item_flag {
 	ITEM_NEAR_LIMIT = 4, /* a quorum queue would soon drop it: it is parked before it runs */
 	ITEM_OF_STREAM = 8,  /* it has offsets */
 	ITEM_RESUMED = 16, /* among the first from a stream: a daemon may have ended while it ran */
+	ITEM_SOLO = 32,    /* with `concurrency`: it runs as without, and no call beside it */
 	ITEM_REFUSED = 128, /* the other side was busy for it twice: the next time it is parked */
 };
 

@@ -43,6 +43,7 @@ enum key_kind {
 	KEY_LIST = 4,
 	KEY_LONG_LIST = 5,
 	KEY_BODY = 6,
+	/* 255 is taken: see entity_lease_key in sql/. */
 };
 
 /* As in the column consumer.key_form. */
@@ -62,8 +63,8 @@ struct key_rule {
 	size_t n;
 	char *text; /* owned; what messaging.consumer remembers */
 	enum on_missing_key on_missing;
-	bool none;       /* of fingerprints: there are none */
-	uint8_t hash[2]; /* of fingerprints: the begin of the SHA-256 of text */
+	bool none;           /* of fingerprints: there are none */
+	uint8_t hash[2];     /* of fingerprints: the begin of the SHA-256 of text */
 	bool has_first_form; /* set by whoever knows the consumer's key_form, in a copy */
 	bool needs_body;     /* see source_needs_body */
 	/* Borrowed, and set by the caller.  Of keys: the name of the route whose own rule this is;

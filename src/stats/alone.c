@@ -6,13 +6,18 @@ static uint32_t number_of(const struct stats *s, const struct stats_slot *slot)
 	return (uint32_t)(slot - s->slot) + 1;
 }
 
+bool alone_may_go_on(const struct stats *s, const struct stats_slot *slot)
+{
+	uint32_t alone = atomic_load(&s->alone);
+	return alone == 0 || alone == number_of(s, slot);
+}
+
 /* This worker first marks that it runs, then reads `alone`.  A worker that wants to be alone first
  * writes `alone`, then reads the marks.  So at least one of the two sees the other. */
 bool alone_enter(struct stats *s, struct stats_slot *slot)
 {
 	atomic_store(&slot->is_running, true);
-	uint32_t alone = atomic_load(&s->alone);
-	if (alone == 0 || alone == number_of(s, slot))
+	if (alone_may_go_on(s, slot))
 		return true;
 	atomic_store(&slot->is_running, false);
 	return false;

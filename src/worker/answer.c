@@ -15,7 +15,7 @@ void answer_outcomes(struct worker *w, const struct job *jobs, size_t n)
 	FAULT("before-outcomes");
 	for (size_t i = 0; i < n; i++)
 		job_end(&w->jobs, &jobs[i]);
-	report_outcomes(&w->report, jobs, n);
+	report_outcomes(&w->report, FROM_OUTCOMES, jobs, n);
 }
 
 /* Many parked messages are not counted each time, or the time for retrying all of them would grow

@@ -146,7 +146,7 @@ static void run_jobs(struct worker *w, struct job *jobs, size_t n)
 	}
 }
 
-static void prepare(struct worker *w, struct job *jobs, size_t i)
+void batch_prepare(struct worker *w, struct job *jobs, size_t i)
 {
 	struct job *job = &jobs[i];
 	job->attempts = 1u + job->item.crashes;
@@ -166,7 +166,7 @@ static size_t read_jobs(struct worker *w, struct reader *r, struct job *jobs, si
 		jobs[i].outcome = OUTCOME_AGAIN;
 		if (unpacked > w->consumer->batch_bytes)
 			continue;
-		prepare(w, jobs, n_prepared++);
+		batch_prepare(w, jobs, n_prepared++);
 		unpacked += jobs[i].message.body.store.cap;
 	}
 	return n_prepared;
@@ -195,4 +195,14 @@ enum outcome batch_run_one(struct worker *w, struct job *job)
 	if (!job->is_left_out)
 		run_jobs(w, job, 1);
 	return job->outcome;
+}
+
+void batch_run_together(struct worker *w, struct job *jobs, size_t n)
+{
+	AUTO(free) struct claim *claims = xcalloc(n, sizeof *claims);
+	AUTO(free) struct host_item *items = xmalloc(n * sizeof *items);
+	struct batch b = {.w = w, .jobs = jobs, .n = n, .tx = {.claims = claims}, .items = items};
+	transact_prepare(&b);
+	run(&b);
+	after_commit_note(w, jobs, n);
 }

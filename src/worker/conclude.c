@@ -154,6 +154,12 @@ static void set_outcomes(struct batch *b, enum outcome outcome)
 			b->jobs[i].outcome = outcome;
 }
 
+void conclude_failed_call(struct worker *w, struct job *job)
+{
+	job->run = &job->call->host.item;
+	park_failed(w, job);
+}
+
 void conclude_ended(struct batch *b, const struct tx_result *t)
 {
 	struct worker *w = b->w;

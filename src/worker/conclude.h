@@ -13,4 +13,7 @@ void conclude(struct batch *b, enum verdict verdict, const struct tx_result *t);
  * out. */
 void conclude_ended(struct batch *b, const struct tx_result *t);
 
+/* Gives a job its outcome whose call has failed without a transaction, and whose lease is ended. */
+void conclude_failed_call(struct worker *w, struct job *job);
+
 #endif

@@ -6,6 +6,7 @@
 #include "base/backoff.h"
 #include "host/handlers.h"
 #include "stats/stats.h"
+#include "worker/call.h"
 #include "worker/pending.h"
 #include "worker/process_state.h"
 #include "worker/report.h"
@@ -69,6 +70,7 @@ struct worker {
 	struct process_check process;
 	struct leaving_state leaving;
 	struct large_body large;
+	struct calls calls;   /* call_start.c, call_finish.c */
 	bool has_held_back;   /* a handler has asked for that in this command */
 	bool has_outbox_rows; /* this command may have written some */
 
@@ -82,6 +84,10 @@ struct worker {
 		size_t most;           /* messages for one transaction */
 		const char *why_alone; /* as logged last: see host_why_alone */
 	} size;
+	struct { /* retry.c: the command waits until no call is in flight */
+		bool is_waiting;
+		struct due due; /* that it has found */
+	} lone_retry;
 	struct buf committed;  /* after_commit.c: the messages of this command */
 	uint32_t put_off;      /* conflict.c: messages */
 	uint32_t busy_retries; /* retry.c: how many were busy; halved by each that was not */

@@ -30,7 +30,7 @@ enum turn {
 	TURN_PASSED, /* the offset of its stream has passed it */
 };
 
-/* It must not be moved. */
+/* Only job_move may move it. */
 struct job {
 	struct item item;
 	struct source_message message;       /* of item */
@@ -63,6 +63,7 @@ struct job {
 	enum outcome outcome;
 	struct claim *claim;    /* NULL: left out */
 	struct host_item *run;  /* NULL: its handler does not run */
+	struct call *call;      /* that it belongs to; NULL: it ends with its command */
 	struct open_span *span; /* owned; NULL: it is not traced */
 };
 
@@ -76,6 +77,8 @@ void job_read(struct job_context *context, struct job *job);
 void job_begin(struct job_context *context, struct job *job);
 /* Ends the span, when the job has its outcome. */
 void job_end(struct job_context *context, const struct job *job);
+/* Outside a transaction.  Afterwards it shares its entity with no other job. */
+void job_move(struct job *to, const struct job *take_from);
 /* Frees what a job owns. */
 void job_done(struct job *job);
 

@@ -19,7 +19,7 @@ static enum rc check_handlers(struct worker *w, struct buf *errors)
 		process_check_require(w);
 		deadline_clear(w->slot);
 	}
-	return rc;
+	return rc == RC_OK && !handlers_check_concurrency(&w->handlers, c, errors) ? RC_FATAL : rc;
 }
 
 enum rc worker_begin(struct worker *w, const struct config_consumer *consumer,
@@ -37,6 +37,9 @@ enum rc worker_begin(struct worker *w, const struct config_consumer *consumer,
 	if (handlers_load(consumer, copies, &w->handlers, err) != RC_OK)
 		return err->rc;
 	session_init(&w->session, w->handlers.n_hosts);
+	handlers_allow_files(consumer); /* before the limits are noted */
+	if (config_is_concurrent(consumer))
+		w->calls.tickets = tickets_new();
 	process_check_begin(w, channel_fd);
 	if (check_handlers(w, errors) != RC_OK)
 		return err_set(err, RC_FATAL, "the handler refuses its options");
@@ -50,6 +53,8 @@ void worker_end(struct worker *w)
 {
 	session_done(w);
 	handlers_done(&w->handlers);
+	tickets_free(w->calls.tickets);
+	due_done(&w->lone_retry.due);
 	channel_done(&w->report.channel);
 	job_context_done(&w->jobs);
 	pending_done(&w->pending);

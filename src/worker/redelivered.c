@@ -15,6 +15,7 @@
 enum {
 	LOOK_EVERY_MS = 2,
 	TURN_MS = 500,      /* while another worker runs alone; then the consumer asks again */
+	SHORT_TURN_MS = 20, /* the same, if that worker waits for calls that we must finish */
 	ENDING_MS = 600000, /* less than a broker waits for an acknowledgement (30 minutes) */
 };
 
@@ -39,8 +40,10 @@ static bool wait_a_little(const struct worker *w, uint64_t until_ms)
 bool running_begin(struct worker *w)
 {
 	uint64_t until_ms = 0;
-	while (!alone_enter(w->stats, w->slot)) {
-		until_ms = until_ms != 0 ? until_ms : clock_ms() + TURN_MS;
+	const bool has_calls = w->calls.n != 0; /* then it runs, whatever the answer is */
+	while (!(has_calls ? alone_may_go_on(w->stats, w->slot) : alone_enter(w->stats, w->slot))) {
+		if (until_ms == 0)
+			until_ms = clock_ms() + (has_calls ? SHORT_TURN_MS : TURN_MS);
 		if (!wait_a_little(w, until_ms))
 			return false;
 	}
@@ -56,6 +59,8 @@ void running_is_counted(struct worker *w)
 
 void running_end(struct worker *w)
 {
+	if (w->calls.n != 0)
+		return;
 	stats_set(w->slot, STATS_counted_by, 0);
 	alone_leave(w->stats, w->slot);
 }
@@ -99,7 +104,13 @@ static void leave_out_all(struct job *jobs, size_t n)
  * now wait for it. */
 static bool keeps_order(const struct worker *w)
 {
-	return w->consumer->workers == 1;
+	return config_side_by_side(w->consumer) == 1;
+}
+
+/* Whether nothing else runs in this worker. */
+static bool is_single(const struct job *jobs, size_t n)
+{
+	return n == 1 && jobs[0].call == NULL;
 }
 
 static bool is_near_limit(const struct job *job)
@@ -211,14 +222,14 @@ static void decide(struct worker *w, struct job *jobs, struct start *starts, siz
 		int before = starts[i].before;
 		if (job->is_left_out)
 			continue;
-		if (before != START_BUSY && before <= (n == 1)) {
+		if (before != START_BUSY && before <= is_single(jobs, n)) {
 			job->started = starts[i].key;
 			continue;
 		}
 		if (before == START_BUSY)
 			leave_out(job, OUTCOME_BUSY);
-		else if (n > 1)
-			leave_out(job, OUTCOME_ALONE);
+		else if (!is_single(jobs, n))
+			leave_out(job, job->call != NULL ? OUTCOME_SOLO : OUTCOME_ALONE);
 		else if ((uint32_t)before >= w->consumer->crash_limit + 2)
 			park_failed(w, job, before);
 		else
@@ -251,7 +262,7 @@ static void count_redelivered(struct worker *w, struct job *jobs, size_t n)
 			starts[i].key = bytes_of(job->body_key, sizeof job->body_key);
 		}
 	}
-	if (count(w, n == 1, starts, n))
+	if (count(w, is_single(jobs, n), starts, n))
 		decide(w, jobs, starts, n);
 	else
 		leave_out_all(jobs, n);

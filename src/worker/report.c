@@ -2,10 +2,10 @@
 /* Encodes the frames. */
 #include "worker/report.h"
 
-void report_outcomes(struct report *r, const struct job *jobs, size_t n)
+void report_outcomes(struct report *r, enum frame_type type, const struct job *jobs, size_t n)
 {
 	struct buf *out = &r->channel.out;
-	size_t at = channel_begin(&r->channel, FROM_OUTCOMES);
+	size_t at = channel_begin(&r->channel, (uint8_t)type);
 	buf_add_u32(out, (uint32_t)n);
 	buf_add_u64(out, r->next_due_ms);
 	for (size_t i = 0; i < n; i++) {
@@ -66,6 +66,20 @@ void report_taken(struct report *r, int64_t parked, int64_t token)
 	size_t at = channel_begin(&r->channel, FROM_TAKEN);
 	buf_add_u64(&r->channel.out, (uint64_t)parked);
 	buf_add_u64(&r->channel.out, (uint64_t)token);
+	channel_end(&r->channel, at);
+}
+
+void report_calling(struct report *r)
+{
+	channel_end(&r->channel, channel_begin(&r->channel, FROM_CALLING));
+}
+
+void report_retry_call(struct report *r, const struct job *job, enum outcome outcome)
+{
+	size_t at = channel_begin(&r->channel, FROM_RETRY_CALL);
+	buf_add_u64(&r->channel.out, (uint64_t)job->parked);
+	buf_add_u64(&r->channel.out, (uint64_t)job->parked_token);
+	buf_add_byte(&r->channel.out, (uint8_t)outcome);
 	channel_end(&r->channel, at);
 }
 

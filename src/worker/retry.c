@@ -7,19 +7,17 @@
 #include "worker/admit.h"
 #include "worker/answer.h"
 #include "worker/batch.h"
+#include "worker/call_start.h"
 #include "worker/delay.h"
 #include "worker/hold_back.h"
 #include "worker/parking.h"
 #include "worker/redelivered.h"
+#include "worker/retry_end.h"
 #include "worker/session.h"
 
 #include <stdio.h>
 
 enum {
-	/* Delay of a retry that was busy or waited too long for a lock.  It grows with each, so
-	 * that many of them use no more of the worker's time than one. */
-	BUSY_MS = 500,
-	BUSY_CAP_MS = 30000,
 	LEASE_MARGIN_MS = 30000, /* over handler_timeout: until the worker is killed and replaced */
 };
 
@@ -36,43 +34,34 @@ static void announce(struct worker *w, const struct due *due)
 }
 
 /* It was parked without key.  But the rule may be another one now, or it was not applied, because
- * the body was too large. */
-static enum outcome run_unkeyed(struct worker *w, struct job *job)
+ * the body was too large.  False: it does not run, and has its outcome. */
+static bool find_key(struct worker *w, struct job *job)
 {
-	AUTO(buf) struct buf key = {0};
 	struct err err;
 	enum park_outcome outcome;
-	switch (job_find_key(&w->jobs, job, &key, &err)) {
-	case KEY_OK:
-		break;
-	case KEY_NONE:
-		return batch_run_one(w, job);
-	case KEY_MISSING:
-		return parking_store_unkeyed(w, job, PARK_NO_KEY, err.text);
-	case KEY_UNUSABLE:
-		return parking_store_unkeyed(w, job, PARK_UNUSABLE_KEY, err.text);
+	const enum key_result found = job_find_key(&w->jobs, job, &job->own_key, &err);
+	if (found == KEY_NONE)
+		return true;
+	if (found != KEY_OK) {
+		job->outcome = parking_store_unkeyed(
+			w, job, found == KEY_MISSING ? PARK_NO_KEY : PARK_UNUSABLE_KEY, err.text);
+		return false;
 	}
-	job->item.key = buf_bytes(&key);
+	job->item.key = buf_bytes(&job->own_key);
 	if (!admit_fingerprint(w, job))
-		return job->outcome;
+		return false;
 	if (inbox_adopt_key(w->session.inbox, job->parked, job->parked_token, job->item.key,
 		    buf_bytes(&job->fingerprint), &outcome, &err) != RC_OK)
 		session_lost(w, &err);
 	else if (outcome == PARK_PARKED)
-		return batch_run_one(w, job);
+		return true;
 	else
 		job->outcome = outcome == PARK_BUSY ? OUTCOME_BUSY : OUTCOME_PARKED;
-	return job->outcome;
+	return false;
 }
 
-static uint64_t busy_delay_ms(struct worker *w)
-{
-	uint64_t delay_ms = (uint64_t)BUSY_MS * ++w->busy_retries;
-	return delay_ms < BUSY_CAP_MS ? delay_ms : BUSY_CAP_MS;
-}
-
-/* Returns the outcome for the answer. */
-static enum outcome run_due(struct worker *w, const struct due *due)
+/* Returns the outcome for the answer.  is_alone: it makes no call that goes on. */
+static enum outcome run_due(struct worker *w, struct due *due, bool is_alone)
 {
 	struct err err;
 	struct job job = {
@@ -90,29 +79,19 @@ static enum outcome run_due(struct worker *w, const struct due *due)
 	};
 	job_begin(&w->jobs, &job);
 	buf_add(&job.fingerprint, due->fingerprint.data, due->fingerprint.size);
-	if (admit(w, &job, 0))
-		job.outcome = job.item.key.size != 0 || !job.has_handler ? batch_run_one(w, &job)
-									 : run_unkeyed(w, &job);
-	const enum outcome v = job.outcome;
-	job_end(&w->jobs, &job);
-	job_done(&job);
-	if (v == OUTCOME_CRASHED)
-		return OUTCOME_CRASHED;
-	if (v != OUTCOME_AGAIN && v != OUTCOME_BUSY && v != OUTCOME_LOST) {
-		w->busy_retries /= 2;
-		return v == OUTCOME_DONE ? OUTCOME_DONE : OUTCOME_PARKED;
+	if (admit(w, &job, 0) &&
+		(job.item.key.size != 0 || !job.has_handler || find_key(w, &job))) {
+		if (!is_alone && call_start_retry(w, &job, due))
+			return OUTCOME_CALLING;
+		job.outcome = batch_run_one(w, &job);
 	}
-	w->pending.retry.parked = due->parked;
-	w->pending.retry.token = due->token;
-	w->pending.retry.is_lost = v == OUTCOME_LOST;
-	w->pending.retry.delay_ms = job.wait_ms != 0 ? job.wait_ms
-		: v == OUTCOME_BUSY                  ? busy_delay_ms(w)
-		: v == OUTCOME_LOST                  ? loss_delay_ms(due->losses + 1)
-						     : 0;
+	job_end(&w->jobs, &job);
+	retry_end(w, &job, &w->pending.retry);
+	job_done(&job);
 	if (w->session.db != NULL &&
 		pending_write_retry(&w->pending.retry, w->session.inbox, &err) != RC_OK)
 		session_lost(w, &err);
-	return OUTCOME_PARKED;
+	return retry_answer(&job);
 }
 
 /* No other process logs it: the worker that ran it last is gone. */
@@ -137,37 +116,71 @@ static void note_ended(void *arg, const struct due *d)
 		d->attempts, buf_str(&reason), buf_str(&detail));
 }
 
+/* With `concurrency`, reconcile and perform may follow the wait for other calls. */
 static bool take(struct worker *w, bool is_alone, struct due *ret)
 {
 	struct err err;
 	bool found = false;
-	uint64_t lease_ms = w->consumer->handler_timeout_ms + LEASE_MARGIN_MS;
+	uint64_t lease_ms = (config_is_concurrent(w->consumer) ? UINT64_C(3) : 1) *
+			w->consumer->handler_timeout_ms +
+		LEASE_MARGIN_MS;
 	if (w->session.db != NULL &&
 		inbox_take_due(w->session.inbox, lease_ms, is_alone, note_ended, w, &found, ret,
 			&err) != RC_OK)
 		session_lost(w, &err);
-	if (!found || !ret->must_be_alone)
-		return found;
-	bool may_run = !is_alone && running_alone(w, ret->key, &ret->message, ret->attempts);
-	due_done(ret);
-	return may_run && take(w, true, ret);
+	if (!found)
+		*ret = (struct due){0};
+	return found;
+}
+
+static bool take_alone(struct worker *w, struct due *due)
+{
+	bool may_run = running_alone(w, due->key, &due->message, due->attempts);
+	due_done(due);
+	return may_run && take(w, true, due) && !due->must_be_alone;
+}
+
+/* A message that may end its worker must not end other calls with it. */
+static bool must_be_alone(const struct worker *w, const struct due *due)
+{
+	return due->must_be_alone || due->crashes != 0 || calls_are_large(&w->calls, w->consumer);
+}
+
+static void run_and_answer(struct worker *w, struct due *due, bool is_found)
+{
+	enum outcome outcome = OUTCOME_AGAIN;
+	const bool is_alone = w->lone_retry.is_waiting || (is_found && must_be_alone(w, due));
+	w->lone_retry.is_waiting = is_alone && w->calls.n != 0;
+	if (w->lone_retry.is_waiting)
+		return;
+	if (is_found && (!due->must_be_alone || take_alone(w, due))) {
+		announce(w, due);
+		FAULT("before-retry");
+		outcome = run_due(w, due, is_alone);
+		FAULT("retried");
+		stats_set(w->slot, STATS_retry, 0);
+	}
+	due_done(due);
+	running_end(w);
+	answer_summary(w, outcome);
 }
 
 void retry_run(struct worker *w, struct bytes nothing)
 {
-	struct due due;
-	enum outcome outcome = OUTCOME_AGAIN;
+	struct due *due = &w->lone_retry.due;
 	(void)nothing;
-	if (running_begin(w) && take(w, false, &due)) {
-		announce(w, &due);
-		FAULT("before-retry");
-		outcome = run_due(w, &due);
-		FAULT("retried");
-		stats_set(w->slot, STATS_retry, 0);
-		due_done(&due);
-	}
-	running_end(w);
-	answer_summary(w, outcome);
+	run_and_answer(w, due, running_begin(w) && take(w, false, due));
+}
+
+bool retry_can_go_on(const struct worker *w)
+{
+	return w->lone_retry.is_waiting && w->calls.n == 0 && w->session.db != NULL;
+}
+
+void retry_go_on(struct worker *w)
+{
+	if (running_begin(w))
+		run_and_answer(w, &w->lone_retry.due, true);
 }
 
 /* ---- after the end of a worker --------------------------------------------------------------- */

@@ -10,4 +10,9 @@ void retry_run(struct worker *w, struct bytes nothing);
 /* TO_CRASHED */
 void retry_crashed(struct worker *w, struct bytes payload);
 
+/* A retry that must run alone has waited for the calls in flight, and TO_RETRY is not answered yet.
+ */
+bool retry_can_go_on(const struct worker *w);
+void retry_go_on(struct worker *w);
+
 #endif

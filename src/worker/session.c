@@ -326,6 +326,8 @@ bool session_connect(struct worker *w)
 		if (w->consumer->stream)
 			report_offset(&w->report, summary.position);
 		report_summary(&w->report, FROM_READY, (uint8_t)batching_of(w), &summary);
+		if (w->leaving.is_announced) /* it only finishes its calls */
+			report_leaving(&w->report);
 		use_route(w, w->route);
 		return true;
 	}

@@ -84,7 +84,7 @@ static void collect_runnable(struct running *r)
 	for (struct job *job = b->jobs; job < b->jobs + b->n; job++) {
 		if (!is_new(job) || job->turn != TURN_NOW)
 			continue;
-		if (!perform_may_run(r->w, &b->tx)) {
+		if (!perform_may_run(r->w, job, &b->tx)) {
 			job->turn = TURN_BUSY;
 		} else if (job->is_already_done) {
 			job->claim->is_handled = true;
@@ -126,6 +126,16 @@ static void restore_process(struct running *r)
 	r->b->is_last |= r->w->process.is_changed;
 }
 
+static void pass_on_calls(const struct batch *b)
+{
+	for (const struct job *job = b->jobs; job < b->jobs + b->n; job++) {
+		if (job->run == NULL)
+			continue;
+		job->run->call = &job->call->host.item;
+		job->run->effect = &job->call->lease.effect;
+	}
+}
+
 static enum rc call_handler(struct running *r)
 {
 	struct worker *w = r->w;
@@ -140,10 +150,13 @@ static enum rc call_handler(struct running *r)
 	w->leaving.handled += t->n_runnable;
 	stats_set(w->slot, STATS_handler_ran, 1);
 	FAULT("before-handler");
-	enum rc rc = w->traits->has_perform
+	if (hooks->has_effects)
+		pass_on_calls(r->b);
+	enum rc rc = w->traits->has_perform && !hooks->has_effects
 		? host_perform(w->host, r->b->items, &w->pending.lease.effect, &t->report, &t->err)
 		: host_handle(w->host, r->b->items, t->n_runnable, &t->report, &t->err);
-	stats_observe(w->slot, STATS_handler_seconds, clock_us() - begun_us);
+	if (!hooks->has_effects) /* then the time of the call has counted */
+		stats_observe(w->slot, STATS_handler_seconds, clock_us() - begun_us);
 	host_choose(w->host, w->route);
 	if (!w->traits->holds_transaction) /* before COMMIT is written to a descriptor */
 		process_check_require(w);
@@ -305,7 +318,7 @@ void transact(struct batch *b, struct tx_result *ret)
 	if (perform_begin(b->w, &b->jobs[0], &b->tx, &ret->err) != RC_OK)
 		ret->rc = RC_UNAVAILABLE;
 	else
-		ret->rc = perform_end(b->w, &b->jobs[0], run_transaction(&r), &ret->err);
+		ret->rc = perform_end(b->w, b->jobs, b->n, run_transaction(&r), &ret->err);
 	if (ret->rc != RC_OK)
 		describe_failure(&r);
 }

@@ -7,6 +7,7 @@
 #include "worker/after_commit.h"
 #include "worker/answer.h"
 #include "worker/batch.h"
+#include "worker/call_finish.h"
 #include "worker/large.h"
 #include "worker/life.h"
 #include "worker/park_request.h"
@@ -31,6 +32,7 @@ static void (*const commands[])(struct worker *w, struct bytes payload) = {
 	[TO_RETRY] = retry_run,
 	[TO_CRASHED] = retry_crashed,
 	[TO_SUMMARIZE] = answer_summarize,
+	[TO_CALLS] = calls_run,
 };
 
 static void wake_publisher(struct worker *w)
@@ -39,6 +41,21 @@ static void wake_publisher(struct worker *w)
 	if (w->has_outbox_rows && process_state_has_wake(&w->process.state))
 		(void)!write(w->process.state.wake.fd, &one, sizeof one);
 	w->has_outbox_rows = false;
+}
+
+/* Sends what a command or the calls have left.  False: the consumer is gone. */
+static bool answer(struct worker *w)
+{
+	wake_publisher(w);
+	stats_add(w->slot, STATS_progress, 1);
+	if (channel_flush(&w->report.channel) != RC_OK)
+		return false;
+	stats_set(w->slot, STATS_handler_ran, 0);
+	FAULT("answered");
+	spans_send(&w->jobs.spans);
+	after_commit_run(w);
+	wake_publisher(w);
+	return true;
 }
 
 /* False: the consumer is gone, or this worker leaves. */
@@ -52,19 +69,25 @@ static bool take_commands(struct worker *w)
 		assert(f.type < sizeof commands / sizeof commands[0] && commands[f.type] != NULL);
 		w->report.next_due_ms = UINT64_MAX;
 		commands[f.type](w, f.payload);
-		wake_publisher(w);
-		stats_add(w->slot, STATS_progress, 1);
-		if (channel_flush(&w->report.channel) != RC_OK)
-			return false;
-		stats_set(w->slot, STATS_handler_ran, 0);
-		FAULT("answered");
-		spans_send(&w->jobs.spans);
-		after_commit_run(w);
-		wake_publisher(w);
-		if (w->leaving.is_announced)
+		if (!answer(w) || w->leaving.is_announced)
 			return false;
 	}
 	return got == 0;
+}
+
+static void advance_calls(struct worker *w)
+{
+	w->report.next_due_ms = UINT64_MAX;
+	calls_advance(w);
+	if (channel_pending(&w->report.channel) != 0)
+		(void)answer(w);
+}
+
+static bool go_on_with_retry(struct worker *w)
+{
+	w->report.next_due_ms = UINT64_MAX;
+	retry_go_on(w);
+	return answer(w) && !w->leaving.is_announced;
 }
 
 static void add_input(struct buf *fds, int fd)
@@ -72,17 +95,25 @@ static void add_input(struct buf *fds, int fd)
 	buf_add(fds, &(struct pollfd){.fd = fd, .events = POLLIN}, sizeof(struct pollfd));
 }
 
+/* Without a session only for the sake of calls, and not in the transaction of a large body. */
+static bool may_idle(const struct worker *w)
+{
+	return (w->session.db != NULL || w->calls.n != 0) && !large_body_is_in_transaction(w);
+}
+
 enum { CHANNEL, SESSIONS };
 
-/* Returns an array in `room`: the channel, the session of each host, and what handlers watch.
- * ret_woken: for each host, whether its handler watches a descriptor that is readable. */
-static const struct pollfd *wait_for_input(struct worker *w, struct buf *room, bool *ret_woken)
+/* Returns an array in `room`: the channel, the session of each host, what handlers watch, and
+ * completed calls.  ret_woken: for each host, whether its handler watches a descriptor that is
+ * readable. */
+static const struct pollfd *wait_for_input(
+	struct worker *w, bool takes_commands, struct buf *room, bool *ret_woken)
 {
 	const size_t n_hosts = w->handlers.n_hosts;
-	const bool may_wake = !large_body_is_in_transaction(w); /* idle must not run in it */
+	const bool may_wake = may_idle(w);
 	size_t n;
 	buf_clear(room);
-	add_input(room, w->report.channel.fd);
+	add_input(room, takes_commands ? w->report.channel.fd : -1);
 	for (size_t i = 0; i < n_hosts; i++)
 		add_input(room, w->session.db != NULL ? db_conn_fd(w->session.all[i].db) : -1);
 	for (size_t i = 0; i < n_hosts; i++) {
@@ -90,8 +121,11 @@ static const struct pollfd *wait_for_input(struct worker *w, struct buf *room, b
 		for (size_t k = 0; k < n; k++)
 			add_input(room, may_wake ? watched[k] : -1);
 	}
+	if (w->calls.n != 0)
+		add_input(room, tickets_fd(w->calls.tickets));
+	const bool has_work = (w->calls.n != 0 && calls_can_advance(w)) || retry_can_go_on(w);
 	struct pollfd *fds = (struct pollfd *)(void *)room->data;
-	(void)poll(fds, room->size / sizeof *fds, session_wait_ms(&w->session));
+	(void)poll(fds, room->size / sizeof *fds, has_work ? 0 : session_wait_ms(&w->session));
 	const struct pollfd *fd = fds + SESSIONS + n_hosts;
 	for (size_t i = 0; i < n_hosts; i++) {
 		(void)host_watched(w->handlers.hosts[i], &n);
@@ -116,25 +150,32 @@ static int loop(struct worker *w)
 {
 	AUTO(buf) struct buf room = {0};
 	AUTO(free) bool *is_woken = xcalloc(w->handlers.n_hosts, sizeof *is_woken);
-	for (;;) {
-		const struct pollfd *fds = wait_for_input(w, &room, is_woken);
+	/* Without commands it still finishes its calls, for as long as the supervisor lets it. */
+	for (bool takes_commands = true; takes_commands || w->calls.n != 0;) {
+		const struct pollfd *fds = wait_for_input(w, takes_commands, &room, is_woken);
 		/* Before the next command, so that no message goes to a program that has ended. */
 		bool has_idled = false;
-		for (size_t i = 0; i < w->handlers.n_hosts && w->session.db != NULL; i++) {
+		for (size_t i = 0; i < w->handlers.n_hosts && may_idle(w); i++) {
 			if (is_woken[i])
 				run_idle(w, host_route(w->handlers.hosts[i]));
 			has_idled |= is_woken[i];
 		}
 		if (has_idled)
 			session_connect_if_due(w);
-		if (fds[CHANNEL].revents != 0 && !take_commands(w))
-			return EX_OK;
+		if (fds[CHANNEL].revents != 0)
+			takes_commands = take_commands(w);
+		else if (retry_can_go_on(w))
+			takes_commands = go_on_with_retry(w);
+		if (w->calls.n != 0)
+			advance_calls(w);
+		if (!takes_commands && w->calls.n == 0)
+			break;
 		for (size_t i = 0; i < w->handlers.n_hosts; i++)
 			session_notice_end(w, i, fds[SESSIONS + i].revents != 0);
 		session_connect_if_due(w);
-		if (channel_flush(&w->report.channel) != RC_OK)
-			return EX_OK;
+		takes_commands &= channel_flush(&w->report.channel) == RC_OK;
 	}
+	return EX_OK;
 }
 
 int worker_main(const struct config_consumer *consumer, struct handler_copies *copies,

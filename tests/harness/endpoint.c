@@ -13,7 +13,7 @@ static void start(struct world *w, const char *script, const char *pem)
 	struct sockaddr_in at = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
 	socklen_t size = sizeof at;
 	int fd = socket(AF_INET, SOCK_STREAM, 0);
-	ck_assert(bind(fd, (struct sockaddr *)&at, size) == 0 && listen(fd, 64) == 0 &&
+	ck_assert(bind(fd, (struct sockaddr *)&at, size) == 0 && listen(fd, 1024) == 0 &&
 		getsockname(fd, (struct sockaddr *)&at, &size) == 0);
 	AUTO(free) char *number = xasprintf("%d", fd);
 	AUTO(free) char *url =

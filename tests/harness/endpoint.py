@@ -6,7 +6,8 @@
 The body lists what to do for the first, the second, ... request of a key; the last word holds for all later ones:
 status:N (no work), drop (no work, no answer), lose (work, no answer), cut (work, half an answer), hold (work and
 answer when the table go has a row), late:N (work, then status N), limit (429 beyond five requests in a second),
-closed:N (status N until the table go has a row).  Other words do the work.  A further :TEXT behind N is Retry-After.
+closed:N (status N until the table go has a row), stall (drop, when go has a row).
+Other words do the work.  A further :TEXT behind N is Retry-After.
 With "trace" anywhere in the body, status:N has a long answer.
 GET says whether it is done, or answers /N with status N.  POST /echo/WAY answers with a value as it has arrived.
 """
@@ -44,6 +45,13 @@ class Limit:
                 cls.until, cls.taken = time.monotonic() + 1, 0
             cls.taken += 1
             return cls.taken <= 5
+
+
+def wait_for_go(lock=threading.Lock()):
+    """Hundreds may wait, and one of them asks."""
+    with lock:
+        while not sql("SELECT FROM go"):
+            time.sleep(0.02)
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -99,9 +107,10 @@ class Handler(http.server.BaseHTTPRequestHandler):
             return
         n = sql("SELECT FROM request WHERE key = %s AND method <> 'GET'", key)
         word = (body.decode("latin1").split() or [""])[:n][-1]
+        if word in ("hold", "stall"):
+            wait_for_go()
+        word = "drop" if word == "stall" else word
         self.close_connection = word in ("drop", "lose", "cut")
-        while word == "hold" and not sql("SELECT FROM go"):
-            time.sleep(0.02)
         word, status, after = (word.split(":", 2) + ["", ""])[:3]
         after = after.replace("_", " ")
         if word == "limit" and not Limit.takes():

@@ -325,7 +325,7 @@ static void check_queue(struct visit *v, struct bytes queue)
 			c->queue, DURATION(timeout_ms), DURATION(c->handler_timeout_ms));
 	AUTO(free) char *delays = text_setting(queue, "delayed-retry-type");
 	if (delays != NULL && strcmp(delays, "disabled") != 0 &&
-		(c->workers == 1 || config_is_ordered(c)))
+		(config_side_by_side(c) == 1 || config_is_ordered(c)))
 		findings_add(v->f, FINDING_WARNING, "queue",
 			"queue \"%s\" delays messages that come back, so later ones overtake "
 			"them after a restart" FINDING_NEXT

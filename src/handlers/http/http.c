@@ -6,7 +6,7 @@
  *       reconcile: {url: "http://localhost:8000/orders/{json:/id}"}
  *
  * See inboxd-handler(7). */
-#include "request.h"
+#include "pool.h"
 #include "template.h"
 #include "tls.h"
 
@@ -268,20 +268,9 @@ static int32_t store_result(
 	return host->set_result(call, buf_str(&r->body), r->body.size, type);
 }
 
-/* ---- entries --------------------------------------------------------------------------------- */
-
-static int32_t perform(const struct inboxd_host *host, struct inboxd_call *call)
+static int32_t read_answer(
+	const struct inboxd_host *host, struct inboxd_call *call, struct request *r)
 {
-	struct request *r = host->state(call);
-	AUTO(buf) struct buf question = {0};
-	/* No request is sent about which we could not ask later. */
-	if (can_ask(host, call) &&
-		!template_fill(host, call, "reconcile/url", TEMPLATE_URL, &question))
-		return INBOXD_REJECT;
-	int32_t sent =
-		request_send(r, host, call, "url", methods[host->option_number(call, "method")]);
-	if (sent != INBOXD_DONE)
-		return sent;
 	AUTO(free) char *reason = describe(r, "the endpoint");
 	switch (meaning_of(host, call, r)) {
 	case DONE:
@@ -305,14 +294,9 @@ static int32_t perform(const struct inboxd_host *host, struct inboxd_call *call)
 	return store_result(host, call, r);
 }
 
-static int32_t reconcile(const struct inboxd_host *host, struct inboxd_call *call)
+static int32_t read_reply_to_question(
+	const struct inboxd_host *host, struct inboxd_call *call, struct request *r)
 {
-	struct request *r = host->state(call);
-	if (!can_ask(host, call)) /* it is idempotent */
-		return host->again(call);
-	int32_t sent = request_send(r, host, call, "reconcile/url", NULL);
-	if (sent != INBOXD_DONE)
-		return sent;
 	AUTO(free) char *reason = describe(r, "reconcile.url");
 	if (r->status == 404)
 		return host->again(call);
@@ -321,6 +305,70 @@ static int32_t reconcile(const struct inboxd_host *host, struct inboxd_call *cal
 	return usual_meaning(r) == REJECT && configured_meaning(host, call, r) != BUSY
 		? host->reject(call, reason)
 		: say_later(host, call, r, reason);
+}
+
+/* ---- entries --------------------------------------------------------------------------------- */
+
+struct state {
+	struct request own; /* for calls that are not deferred */
+	struct request_peers peers;
+	struct pool *pool; /* NULL: the consumer has no `concurrency` */
+};
+
+static int32_t read_any(const struct inboxd_host *host, struct inboxd_call *call, struct request *r)
+{
+	host->attach(call, "output",
+		(struct inboxd_value){(const char *)r->beginning.data, r->beginning.size});
+	return r->is_question ? read_reply_to_question(host, call, r) : read_answer(host, call, r);
+}
+
+static int32_t send_request(const struct inboxd_host *host, struct inboxd_call *call,
+	const char *url_option, const char *method)
+{
+	struct state *s = host->state(call);
+	struct request *r = s->pool != NULL ? pool_take(s->pool, call) : &s->own;
+	int32_t result =
+		r != NULL ? request_prepare(r, host, call, url_option, method) : INBOXD_REJECT;
+	if (r != NULL && r != &s->own) {
+		struct inboxd_ticket *ticket = result == INBOXD_DONE ? host->defer(call, r) : NULL;
+		if (ticket != NULL) {
+			pool_send(s->pool, r, ticket);
+			return INBOXD_DONE;
+		}
+		pool_put(s->pool, r);
+		if (result == INBOXD_DONE)
+			result = request_prepare(&s->own, host, call, url_option, method);
+	}
+	if (result != INBOXD_DONE)
+		return result;
+	request_send(&s->own);
+	return read_any(host, call, &s->own);
+}
+
+static int32_t perform(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	AUTO(buf) struct buf question = {0};
+	/* No request is sent about which we could not ask later. */
+	if (can_ask(host, call) &&
+		!template_fill(host, call, "reconcile/url", TEMPLATE_URL, &question))
+		return INBOXD_REJECT;
+	return send_request(host, call, "url", methods[host->option_number(call, "method")]);
+}
+
+static int32_t reconcile(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	if (!can_ask(host, call)) /* it is idempotent */
+		return host->again(call);
+	return send_request(host, call, "reconcile/url", NULL);
+}
+
+static int32_t collect(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	const struct state *s = host->state(call);
+	struct request *r = host->deferred(call);
+	const int32_t result = read_any(host, call, r);
+	pool_put(s->pool, r);
+	return result;
 }
 
 /* The inbox row and the result are all that is written. */
@@ -332,15 +380,23 @@ static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 
 static int32_t open_all(const struct inboxd_host *host, struct inboxd_call *call)
 {
-	host->set_state(call, xcalloc(1, sizeof(struct request)));
-	return request_open(host->state(call), host, call);
+	struct state *s = xcalloc(1, sizeof *s);
+	const int64_t concurrency = host->consumer_option(call, "concurrency");
+	host->set_state(call, s);
+	if (request_open(&s->own, &s->peers, host, call) != INBOXD_DONE)
+		return INBOXD_REJECT;
+	if (concurrency > 1 && (s->pool = pool_new(host, (long)concurrency)) == NULL)
+		return host->retry(call, "the thread for the requests cannot start", 0);
+	return request_check_secrets(host, call);
 }
 
 static void close_all(const struct inboxd_host *host, struct inboxd_call *call)
 {
-	request_close(host->state(call));
-	free(host->state(call));
+	struct state *s = host->state(call);
+	pool_free(s->pool);
+	request_close(&s->own);
+	free(s);
 }
 
 INBOXD_HANDLER(.check = check, .open = open_all, .handle = handle, .close = close_all,
-	.options = options, .perform = perform, .reconcile = reconcile)
+	.options = options, .perform = perform, .reconcile = reconcile, .collect = collect)

@@ -11,6 +11,7 @@
 #include "handlers/common/unfit.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <netinet/in.h>
 #include <stdio.h>
 #include <strings.h>
@@ -184,10 +185,25 @@ static void auto_headers(struct curl_slist **list)
 
 /* ---- libcurl --------------------------------------------------------------------------------- */
 
+static void set_resolving(struct request *r, bool is_resolving)
+{
+	r->peers->n_resolving = r->peers->n_resolving - r->is_resolving + is_resolving;
+	r->is_resolving = is_resolving;
+}
+
+static int on_lookup(void *resolver, void *reserved, void *arg)
+{
+	(void)resolver, (void)reserved;
+	set_resolving(arg, true);
+	return 0;
+}
+
 static int on_socket(void *arg, curl_socket_t fd, curlsocktype purpose)
 {
 	struct request *r = arg;
 	(void)purpose;
+	(void)fcntl(fd, F_SETFD, FD_CLOEXEC); /* another route may start programs */
+	set_resolving(r, false);
 	r->sockets[r->n_sockets++ % (sizeof r->sockets / sizeof r->sockets[0])] = fd;
 	return CURL_SOCKOPT_OK;
 }
@@ -212,13 +228,15 @@ static bool is_certificate_refused(struct request *r, int own_port)
 {
 	long n_new = 0;
 	(void)curl_easy_getinfo(r->curl, CURLINFO_NUM_CONNECTS, &n_new);
-	int fd = n_new != 0 && !r->gives_no_verdict && tls_is_verdict_due(r->curl)
+	int fd = n_new != 0 && !r->peers->skips_verdict && tls_is_verdict_due(r->curl)
 		? socket_of(r, own_port)
 		: -1;
 	if (fd < 0)
 		return false;
 	enum tls_verdict verdict = tls_await_verdict(fd, r->verdict_ms);
-	r->gives_no_verdict = verdict == TLS_NO_VERDICT;
+	/* The wait holds up a whole pool, so there one verdict counts for all connections. */
+	r->peers->skips_verdict =
+		verdict == TLS_NO_VERDICT || (verdict == TLS_ACCEPTED && r->peers->is_pool);
 	return verdict == TLS_REFUSED;
 }
 
@@ -270,15 +288,33 @@ static size_t on_header(char *data, size_t one, size_t size, void *arg)
 	return one * size;
 }
 
-int32_t request_open(struct request *r, const struct inboxd_host *host, struct inboxd_call *call)
+/* The connections of a pool belong to no request, so libcurl must watch their age.  And it shares
+ * the authorities among them only if these come from one file. */
+static void prepare_for_pool(CURL *c)
+{
+	enum { EXACT_AGE_SINCE = 0x080f00, CA_CACHE_S = 60 }; /* before, it drops the fraction */
+	const curl_version_info_data *version = curl_version_info(CURLVERSION_NOW);
+	(void)curl_easy_setopt(c, CURLOPT_MAXAGE_CONN,
+		(long)(IDLE_MS / 1000 - (version->version_num < EXACT_AGE_SINCE)));
+	(void)curl_easy_setopt(c, CURLOPT_CA_CACHE_TIMEOUT, (long)CA_CACHE_S);
+	if (version->cainfo != NULL)
+		(void)curl_easy_setopt(c, CURLOPT_CAPATH, NULL);
+}
+
+int32_t request_open(struct request *r, struct request_peers *peers, const struct inboxd_host *host,
+	struct inboxd_call *call)
 {
 	struct inboxd_value proxy = host->option(call, "proxy"), ca = host->option(call, "tls/ca");
 	CURL *c = r->curl = curl_easy_init();
+	r->peers = peers;
 	if (c == NULL || curl_easy_setopt(c, CURLOPT_PREREQFUNCTION, before_send) != CURLE_OK)
 		return host->reject(call, "libcurl cannot start, or is older than 7.80");
 	if (host->option_number(call, "result") == 1)
 		r->body_max = (size_t)host->consumer_option(call, "max_result_bytes");
+	(void)curl_easy_setopt(c, CURLOPT_PRIVATE, r);
 	(void)curl_easy_setopt(c, CURLOPT_PREREQDATA, r);
+	(void)curl_easy_setopt(c, CURLOPT_RESOLVER_START_FUNCTION, on_lookup);
+	(void)curl_easy_setopt(c, CURLOPT_RESOLVER_START_DATA, r);
 	(void)curl_easy_setopt(c, CURLOPT_SOCKOPTFUNCTION, on_socket);
 	(void)curl_easy_setopt(c, CURLOPT_SOCKOPTDATA, r);
 	(void)curl_easy_setopt(c, CURLOPT_WRITEFUNCTION, on_body);
@@ -300,6 +336,13 @@ int32_t request_open(struct request *r, const struct inboxd_host *host, struct i
 		(void)curl_easy_setopt(c, CURLOPT_CAINFO, ca.data);
 		(void)curl_easy_setopt(c, CURLOPT_CAPATH, NULL);
 	}
+	if (peers->is_pool)
+		prepare_for_pool(c);
+	return INBOXD_DONE;
+}
+
+int32_t request_check_secrets(const struct inboxd_host *host, struct inboxd_call *call)
+{
 	AUTO(headers) struct curl_slist *tried = NULL;
 	return add_secrets(&tried, host, call);
 }
@@ -307,6 +350,13 @@ int32_t request_open(struct request *r, const struct inboxd_host *host, struct i
 void request_close(struct request *r)
 {
 	curl_easy_cleanup(r->curl);
+	curl_slist_free_all(r->headers);
+	buf_done(&r->body);
+}
+
+void request_forget(struct request *r)
+{
+	(void)curl_easy_setopt(r->curl, CURLOPT_POSTFIELDS, NULL);
 	buf_done(&r->body);
 	buf_done(&r->beginning);
 }
@@ -319,25 +369,28 @@ static long limit_ms(const struct inboxd_host *host, struct inboxd_call *call)
 	return (long)(wanted > 0 && wanted < left ? wanted : left + 1); /* 0 would be no limit */
 }
 
-static void transfer(struct request *r, long most_ms)
+void request_begin(struct request *r)
 {
+	const uint64_t now_ms = clock_ms();
+	const long most_ms = r->until_ms > now_ms ? (long)(r->until_ms - now_ms) : 1;
 	r->retry_after_ms = 0;
 	r->is_sent = r->is_refused = false;
 	r->verdict_ms = most_ms / 4 < MOST_VERDICT_MS ? (int)(most_ms / 4) : MOST_VERDICT_MS;
 	(void)curl_easy_setopt(r->curl, CURLOPT_TIMEOUT_MS, most_ms);
 	buf_clear(&r->body);
 	buf_clear(&r->beginning);
-	(void)curl_easy_setopt(
-		r->curl, CURLOPT_FRESH_CONNECT, (long)(clock_ms() > r->used_at_ms + IDLE_MS));
-	CURLcode code = curl_easy_perform(r->curl);
-	r->used_at_ms = clock_ms();
+}
+
+void request_end(struct request *r, CURLcode code)
+{
+	set_resolving(r, false);
 	if (code == CURLE_ABORTED_BY_CALLBACK)
 		code = CURLE_GOT_NOTHING;
 	r->error = code != CURLE_OK ? curl_easy_strerror(code) : NULL;
 	(void)curl_easy_getinfo(r->curl, CURLINFO_RESPONSE_CODE, &r->status);
 	(void)curl_easy_getinfo(r->curl, CURLINFO_CONTENT_TYPE, &r->content_type);
-	if (code != CURLE_OK)
-		r->gives_no_verdict = false;
+	if (code != CURLE_OK && (code != CURLE_OPERATION_TIMEDOUT || !r->peers->is_pool))
+		r->peers->skips_verdict = false;
 	if (r->is_refused || (code != CURLE_OK && r->status == 0 && tls_is_refusal(r->detail))) {
 		r->is_sent = false;
 		r->error = "it refuses our client certificate, or wants one: see tls.cert";
@@ -346,7 +399,16 @@ static void transfer(struct request *r, long most_ms)
 		r->status = 0;
 }
 
-int32_t request_send(struct request *r, const struct inboxd_host *host, struct inboxd_call *call,
+void request_send(struct request *r)
+{
+	request_begin(r);
+	(void)curl_easy_setopt(
+		r->curl, CURLOPT_FRESH_CONNECT, (long)(clock_ms() > r->used_at_ms + IDLE_MS));
+	request_end(r, curl_easy_perform(r->curl));
+	r->used_at_ms = clock_ms();
+}
+
+int32_t request_prepare(struct request *r, const struct inboxd_host *host, struct inboxd_call *call,
 	const char *url_option, const char *method)
 {
 	AUTO(buf) struct buf url = {0};
@@ -361,7 +423,10 @@ int32_t request_send(struct request *r, const struct inboxd_host *host, struct i
 	if (method != NULL) {
 		struct inboxd_value body = host->get(call, "body");
 		(void)curl_easy_setopt(r->curl, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)body.size);
-		(void)curl_easy_setopt(r->curl, CURLOPT_POSTFIELDS, body.data);
+		if (curl_easy_setopt(r->curl,
+			    r->peers->is_pool ? CURLOPT_COPYPOSTFIELDS : CURLOPT_POSTFIELDS,
+			    body.data) != CURLE_OK)
+			abort(); /* out of memory */
 	} else {
 		(void)curl_easy_setopt(r->curl, CURLOPT_HTTPGET, 1L);
 		add_header(&headers, "Cache-Control", inboxd_text("no-cache"));
@@ -369,9 +434,10 @@ int32_t request_send(struct request *r, const struct inboxd_host *host, struct i
 	(void)curl_easy_setopt(r->curl, CURLOPT_CUSTOMREQUEST, method);
 	(void)curl_easy_setopt(r->curl, CURLOPT_URL, buf_str(&url));
 	(void)curl_easy_setopt(r->curl, CURLOPT_HTTPHEADER, headers);
-	transfer(r, limit_ms(host, call));
-	(void)curl_easy_setopt(r->curl, CURLOPT_HTTPHEADER, NULL);
-	host->attach(call, "output",
-		(struct inboxd_value){(const char *)r->beginning.data, r->beginning.size});
+	curl_slist_free_all(r->headers);
+	r->headers = headers;
+	headers = NULL;
+	r->is_question = method == NULL;
+	r->until_ms = clock_ms() + (uint64_t)limit_ms(host, call);
 	return INBOXD_DONE;
 }

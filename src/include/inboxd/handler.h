@@ -58,6 +58,7 @@
  * 1.3  hold_back, retry_after, key_value.
  * 1.4  body_label.
  * 1.5  consumer_text, suspend, attach, and the entry resume.
+ * 1.6  defer, complete, deferred, and the entry collect.
  */
 #ifndef INBOXD_HANDLER_H
 #define INBOXD_HANDLER_H
@@ -75,11 +76,12 @@ extern "C" {
 #endif
 
 #define INBOXD_ABI_MAJOR 1
-#define INBOXD_ABI_MINOR 5
+#define INBOXD_ABI_MINOR 6
 
-struct inboxd_call; /* one run of an entry, for a message or a batch */
-struct inboxd_rows; /* the result of a statement */
-struct pg_conn;     /* PGconn of libpq-fe.h */
+struct inboxd_call;   /* one run of an entry, for a message or a batch */
+struct inboxd_rows;   /* the result of a statement */
+struct inboxd_ticket; /* a call that goes on after its entry has returned */
+struct pg_conn;       /* PGconn of libpq-fe.h */
 
 /* Bytes.  data == NULL: absent; as a parameter SQL NULL. */
 struct inboxd_value {
@@ -440,11 +442,11 @@ struct inboxd_host {
 	/* An option of the consumer itself as a number, as by option_number: "dedup", "outbox",
 	 * "max_result_bytes" or "unprotected" (0 warn, 1 fail, 2 allow); since 1.5 also "reply",
 	 * and "checking" and "trial", which are 1 in the sessions of `inboxd --check` and of
-	 * `inboxctl try`.  -1 for other names. */
+	 * `inboxctl try`; since 1.6 "concurrency".  -1 for other names. */
 	int64_t (*consumer_option)(struct inboxd_call *call, const char *name);
 
-	/* In check: with these options the handler does not have the entry "perform" or
-	 * "reconcile". */
+	/* In check: with these options the handler does not have the entry "perform",
+	 * "reconcile" or "collect". */
 	void (*omit_entry)(struct inboxd_call *call, const char *name);
 
 	/* A pointer for the handler's own data from open to close: set in open, freed in close. */
@@ -537,6 +539,25 @@ struct inboxd_host {
 	 * "error" (of that statement); other names are ignored.  A later text replaces an earlier
 	 * one. inboxd attaches the statements of exec, queue and copy_begin itself. */
 	void (*attach)(struct inboxd_call *call, const char *name, struct inboxd_value text);
+
+	/* ---- 1.6: many calls at once, for handlers with the entry collect ------------ */
+
+	/* In perform and reconcile: the call goes on after the entry has returned, and what the
+	 * entry returns is ignored.  Copy what the call needs of the message.  Call complete within
+	 * time_left; otherwise the worker is killed, with all its calls.
+	 *
+	 * NULL: this call cannot be deferred, so make it now and wait for it.  That is so without
+	 * the consumer's option `concurrency`, in `inboxctl try`, and for a message that must run
+	 * alone after crashes. */
+	struct inboxd_ticket *(*defer)(struct inboxd_call *call, void *data);
+
+	/* The call has ended, in whichever way, and collect is due.  Once for each ticket; NULL
+	 * does nothing.  Unlike all other functions, any thread may call this one at any time
+	 * before close returns. */
+	void (*complete)(struct inboxd_ticket *ticket);
+
+	/* In collect: the data that defer was given.  Elsewhere NULL. */
+	void *(*deferred)(struct inboxd_call *call);
 };
 
 /* Whether the running inboxd has a function of struct inboxd_host. */
@@ -643,6 +664,15 @@ struct inboxd_handler {
 	 * with a transaction of its own, but runs at most once, as after_commit does.  Another
 	 * result than INBOXD_DONE rolls this transaction back, and is logged. */
 	int32_t (*resume)(const struct inboxd_host *host, struct inboxd_call *call);
+
+	/* After complete, with the message of that ticket: says how the call has ended, as the
+	 * perform or reconcile that deferred it would have, and sets the result.
+	 *
+	 * A handler with this entry allows the option `concurrency`.  With that option perform,
+	 * reconcile and collect have no database, and the handle of several messages shares a
+	 * transaction.  While calls are in flight, a new session causes no close and no open, and
+	 * idle also runs when there is no session.  If the worker ends, close may come first. */
+	int32_t (*collect)(const struct inboxd_host *host, struct inboxd_call *call);
 };
 
 #if defined(__GNUC__)

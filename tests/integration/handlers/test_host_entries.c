@@ -101,7 +101,10 @@ static const struct inboxd_rows *rows_of(const struct inboxd_host *h, struct inb
 	X(body_label,      "0000000", THERE(h->body_label(c, "compression"))) \
 	X(consumer_text,   "1111111", THERE(h->consumer_text(c, "queue"))) \
 	X(suspend,         "1111111", FAILS(h->suspend(c))) \
-	X(attach,          "0000000", FAILS(h->attach(c, "output", inboxd_text("trace"))))
+	X(attach,          "0000000", FAILS(h->attach(c, "output", inboxd_text("trace")))) \
+	X(defer,           "0000000", h->defer(c, &real) != NULL) \
+	X(complete,        "0000000", FAILS(h->complete(NULL))) \
+	X(deferred,        "0000000", h->deferred(c) != NULL)
 /* clang-format on */
 
 #define DEFINE(name, results, expression)                                             \

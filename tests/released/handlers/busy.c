@@ -11,6 +11,7 @@ static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 	if (++calls == 1)
 		return host->hold_back(call, "it is busy", 10);
 	host->suspend(call);
+	host->complete(host->defer(call, host->deferred(call))); /* nothing, in handle */
 	host->attach(call, "output", inboxd_text("a trace"));
 	if (calls == 2 || host->consumer_text(call, "queue").data == NULL ||
 		host->body_label(call, "compression").data != NULL)

@@ -60,6 +60,7 @@ static const char rich[] =
 	"      \"0123\": a\n      \"no\": b\n      \"\": c\n      \"a: b\": d\n      ${X}: e\n     "
 	" ~: f\n"
 	"      deep: {a: {b: [{c: d, e: [f]}, {g: h}]}}\n"
+	"  slow: {queue: c, handler: http, broker: west, database: two, concurrency: 9}\n"
 	"  plain: {queue: p, handler: sql, broker: west, database: two,\n"
 	"    workers: 1, stream: true, stream_start: 2026-01-31 12:00}\n";
 
@@ -224,7 +225,7 @@ START_TEST(gives_the_janitor_the_databases_and_nothing_of_brokers_and_handlers)
 	struct config *role = parse(&text);
 	ck_assert_uint_eq(role->n_brokers, 0);
 	ck_assert_uint_eq(role->n_databases, 2);
-	ck_assert_uint_eq(role->n_consumers, 2);
+	ck_assert_uint_eq(role->n_consumers, 3);
 	ck_assert_uint_eq(role->consumers[0]->options->n, 0);
 	ck_assert_str_eq(role->consumers[0]->database->name, "one");
 	ck_assert_uint_eq(role->consumers[0]->keep_s, 0);
@@ -299,7 +300,7 @@ START_TEST(prints_the_smallest_configuration_as_people_would_write_it)
 		"consumers:\n  orders:\n    queue: orders\n    handler: sql\n"
 		"    broker: default\n    database: default\n    key: message_id\n"
 		"    on_missing_key: park\n    fingerprint: body\n    dedup: inbox\n"
-		"    stream: false\n    workers: 1\n    prefetch: "
+		"    stream: false\n    workers: 1\n    concurrency: 1\n    prefetch: "
 		"400\n"
 		"    prefetch_bytes: 256MiB\n    batch:\n      max: 100\n      bytes: 4MiB\n"
 		"      time: 100ms\n    max_message_bytes: 16MiB\n    body:\n      decode: false\n"
@@ -310,7 +311,8 @@ START_TEST(prints_the_smallest_configuration_as_people_would_write_it)
 		"  - 10m\n      jitter: 20%\n"
 		"    crash_limit: 3\n    delivery_limit: 20\n    breaker:\n      failures: 10\n"
 		"      pause: 30s\n    parked:\n      max: 10000\n    retention:\n      keep: 7d\n"
-		"    worker:\n      memory_max: 512MiB\n      recycle_after: 0\n    identity: orders\n"
+		"    worker:\n      memory_max: 512MiB\n      recycle_after: 0\n    identity: "
+		"orders\n"
 		"    options:\n      statement: \"INSERT INTO orders VALUES ($1)\"\n"
 		"      parameters:\n        - json:/id\n");
 	config_free(c);

@@ -1,0 +1,160 @@
+/* SPDX-License-Identifier: MIT */
+/* What a call has found out is kept until a session has stored it.  Only then the consumer hears of
+ * the message again. */
+#include "worker/call_finish.h"
+
+#include "base/clock.h"
+#include "base/fault.h"
+#include "base/fd.h"
+#include "worker/batch.h"
+#include "worker/batch_size.h"
+#include "worker/call_start.h"
+#include "worker/conclude.h"
+#include "worker/large.h"
+#include "worker/leaving.h"
+#include "worker/perform.h"
+#include "worker/redelivered.h"
+#include "worker/retry_end.h"
+#include "worker/session.h"
+
+enum { PARK_AT_ONCE = 16 }; /* each has a commit of its own, and other calls wait meanwhile */
+
+/* ---- calls that have succeeded, and messages without a call ---------------------------------- */
+
+static bool fits_batch(const struct call *first, const struct call *c)
+{
+	return first->job.route->as_route.plugin == c->job.route->as_route.plugin &&
+		first->job.route->batch_max == c->job.route->batch_max &&
+		((first->job.item.flags | c->job.item.flags) & ITEM_ALONE) == 0;
+}
+
+static void commit_some(struct worker *w)
+{
+	struct calls *all = &w->calls;
+	if (all->to_commit->job.route != w->route)
+		session_choose(w, all->to_commit->job.route);
+	struct host_hooks *hooks = host_hooks(w->host);
+	hooks->has_effects = w->traits->has_perform;
+	size_t n = batch_size_for(w, all->to_commit->next != NULL ? w->consumer->batch_max : 1);
+	if (w->session.db != NULL) {
+		AUTO(free) struct job *jobs = calls_lend(&all->to_commit, n, fits_batch, &n);
+		batch_run_together(w, jobs, n);
+		for (size_t i = 0; i < n; i++)
+			(void)call_put(&jobs[i], &all->to_answer);
+	}
+	hooks->has_effects = false;
+}
+
+/* ---- calls that have failed ------------------------------------------------------------------ */
+
+/* The lease ends first: a trigger looks at it when the message is parked. */
+static void park_some(struct worker *w)
+{
+	struct calls *all = &w->calls;
+	struct err err;
+	size_t n;
+	AUTO(free) struct job *jobs = calls_lend(&all->to_park, PARK_AT_ONCE, NULL, &n);
+	if (perform_end_leases(w, jobs, n, &err) != RC_OK)
+		session_lost(w, &err);
+	for (struct job *job = jobs; job < jobs + n; job++) {
+		struct call *c = job->call;
+		if (w->session.db == NULL) {
+			(void)call_put(job, &all->to_park);
+		} else if (c->host.item.is_again && !c->is_performing_again) {
+			c->is_performing_again = true;
+			(void)call_put(job, &all->to_lease);
+		} else {
+			if (job->route != w->route)
+				session_choose(w, job->route);
+			conclude_failed_call(w, job);
+			(void)call_put(job, &all->to_answer);
+		}
+	}
+}
+
+/* ---- the answer ------------------------------------------------------------------------------ */
+
+static bool is_stored(const struct call *c)
+{
+	return c->lease.token == 0 && c->retry.parked == 0;
+}
+
+static void store(struct worker *w, struct job *jobs, size_t n)
+{
+	struct err err;
+	if (w->session.db != NULL && perform_end_leases(w, jobs, n, &err) != RC_OK)
+		session_lost(w, &err);
+	for (struct job *job = jobs; job < jobs + n; job++) {
+		struct pending_retry *retry = &job->call->retry;
+		if (job->parked != 0 && retry->token == 0)
+			retry_end(w, job, retry);
+		if (w->session.db != NULL &&
+			pending_write_retry(retry, w->session.inbox, &err) != RC_OK)
+			session_lost(w, &err);
+	}
+}
+
+static void answer_all(struct worker *w)
+{
+	struct calls *all = &w->calls;
+	size_t n, n_deliveries = 0;
+	AUTO(free) struct job *jobs = calls_lend(&all->to_answer, SIZE_MAX, NULL, &n);
+	store(w, jobs, n);
+	for (struct job *job = jobs; job < jobs + n; job++) {
+		if (!is_stored(job->call)) {
+			(void)call_put(job, &all->to_answer);
+			continue;
+		}
+		job_end(&w->jobs, job);
+		if (job->parked != 0) {
+			report_retry_call(&w->report, job, retry_answer(job));
+			calls_remove(all, job);
+		} else if (job != &jobs[n_deliveries++]) {
+			job_move(&jobs[n_deliveries - 1], job);
+		}
+	}
+	redelivered_end(w, jobs, n_deliveries);
+	FAULT("before-outcomes");
+	if (n_deliveries != 0)
+		report_outcomes(&w->report, FROM_CALLS, jobs, n_deliveries);
+	for (size_t i = 0; i < n_deliveries; i++)
+		calls_remove(all, &jobs[i]);
+	running_end(w);
+}
+
+/* ---- all queues ------------------------------------------------------------------------------ */
+
+bool calls_can_advance(const struct worker *w)
+{
+	const struct calls *all = &w->calls;
+	if (large_body_is_in_transaction(w))
+		return false;
+	return all->to_lease != NULL ||
+		(w->session.db != NULL &&
+			(all->to_commit != NULL || all->to_park != NULL || all->to_answer != NULL));
+}
+
+void calls_advance(struct worker *w)
+{
+	struct calls *all = &w->calls;
+	const bool has_session = !large_body_is_in_transaction(w);
+	stats_set(w->slot, STATS_in_batch, all->n);
+	if (has_session && all->to_lease != NULL)
+		call_start_some(w);
+	call_collect_all(w);
+	if (has_session && all->to_park != NULL && w->session.db != NULL)
+		park_some(w);
+	if (has_session && all->to_commit != NULL && w->session.db != NULL)
+		commit_some(w);
+	if (has_session && all->to_answer != NULL)
+		answer_all(w);
+	stats_set(w->slot, STATS_in_batch, all->n);
+}
+
+void calls_run(struct worker *w, struct bytes payload)
+{
+	call_start_deliveries(w, payload);
+	calls_advance(w);
+	leaving_consider(w);
+	report_calling(&w->report);
+}

@@ -1,0 +1,194 @@
+/* SPDX-License-Identifier: MIT */
+/* Nothing but its lease guards a call.  So the lease must exclude all that a claim would. */
+#include "worker/call_start.h"
+
+#include "base/clock.h"
+#include "base/fault.h"
+#include "base/fd.h"
+#include "worker/batch.h"
+#include "worker/deadline.h"
+#include "worker/delay.h"
+#include "worker/hold_back.h"
+#include "worker/order.h"
+#include "worker/perform.h"
+#include "worker/process_check.h"
+#include "worker/redelivered.h"
+#include "worker/session.h"
+#include "worker/transact.h"
+
+#include <assert.h>
+
+/* ---- from a command -------------------------------------------------------------------------- */
+
+/* The frame is gone with the next command, so the call gets a copy of its item. */
+static void read_item(struct reader *r, struct job *job)
+{
+	const uint8_t *begin = r->p;
+	struct call *c = job->call = xcalloc(1, sizeof *c);
+	bool ok = item_decode(r, &job->item);
+	buf_add(&c->item, begin, (size_t)(r->p - begin));
+	struct reader own = reader_of(buf_bytes(&c->item));
+	ok = ok && item_decode(&own, &job->item);
+	assert(ok); /* our own consumer encoded it */
+	job->outcome = OUTCOME_AGAIN;
+}
+
+static void enqueue(struct worker *w, struct job *job)
+{
+	struct calls *all = &w->calls;
+	calls_add(all, job->call);
+	(void)call_put(job,
+		job->is_left_out                         ? &all->to_answer
+			: traits_of(w, job)->has_perform ? &all->to_lease
+							 : &all->to_commit);
+}
+
+void call_start_deliveries(struct worker *w, struct bytes payload)
+{
+	struct reader r = reader_of(payload);
+	const size_t n = reader_u32(&r);
+	AUTO(free) struct job *jobs = xcalloc(n, sizeof *jobs);
+	struct calls with_these = w->calls;
+	for (size_t i = 0; i < n; i++) {
+		struct job *job = &jobs[i];
+		read_item(&r, job);
+		if (calls_are_large(&with_these, w->consumer)) {
+			job->outcome = OUTCOME_BUSY;
+			job->is_left_out = true;
+			continue;
+		}
+		batch_prepare(w, jobs, i);
+		job->call->bytes = job->call->item.size + job->message.body.store.cap;
+		with_these.bytes += job->call->bytes;
+	}
+	FAULT("batch-read");
+	delay_park(w, jobs, n);
+	redelivered_begin(w, jobs, n);
+	for (size_t i = 0; i < n; i++) {
+		jobs[i].is_left_out |= w->session.db == NULL;
+		enqueue(w, &jobs[i]);
+	}
+}
+
+bool call_start_retry(struct worker *w, struct job *job, struct due *due)
+{
+	if (w->calls.tickets == NULL || !traits_of(w, job)->has_perform)
+		return false;
+	delay_park(w, job, 1);
+	struct call *c = job->call = xcalloc(1, sizeof *c);
+	c->due = *due;
+	c->bytes = due->message.body.size + job->message.body.store.cap;
+	due->result = NULL;
+	enqueue(w, job);
+	return true;
+}
+
+/* ---- the call -------------------------------------------------------------------------------- */
+
+static void enter(struct worker *w, struct call *c)
+{
+	if (c->job.route != w->route)
+		session_choose(w, c->job.route);
+	c->job.run = &c->host.item;
+	job_fill_item(&c->job);
+	process_check_enter(w);
+}
+
+static void note_end(struct worker *w, struct call *c)
+{
+	stats_observe(w->slot, STATS_handler_seconds, clock_us() - c->begun_us);
+	job_read_item(&c->job, false);
+	(void)hold_back_announce(w, &c->job);
+	c->may_commit = c->lease.effect.state == EFFECT_DONE;
+	if (!c->may_commit)
+		perform_note_failure(&c->job);
+	(void)call_put(&c->job, c->may_commit ? &w->calls.to_commit : &w->calls.to_park);
+}
+
+static void begin(struct worker *w, struct call *c)
+{
+	enter(w, c);
+	c->begun_us = clock_us();
+	w->leaving.handled++;
+	FAULT("before-call");
+	if (!host_call_begin(w->host, w->calls.tickets, &c->host, &c->lease.effect, c))
+		note_end(w, c);
+}
+
+void call_collect_all(struct worker *w)
+{
+	struct call *c = tickets_take(w->calls.tickets);
+	if (c == NULL)
+		return;
+	for (; c != NULL; c = tickets_take(w->calls.tickets)) {
+		enter(w, c);
+		host_call_collect(w->host, &c->host, &c->lease.effect);
+		note_end(w, c);
+	}
+	process_check_leave(w);
+}
+
+/* ---- the lease ------------------------------------------------------------------------------- */
+
+/* A lease says that the key is new.  Whether it is the turn of the message in its entity, and
+ * whether a retry's row is unchanged, is shown by a claim that is rolled back. */
+static enum rc look(struct worker *w, struct job *jobs, size_t n, struct err *err)
+{
+	AUTO(free) struct claim *claims = xcalloc(n, sizeof *claims);
+	struct batch b = {.w = w, .jobs = jobs, .n = n, .tx = {.claims = claims}};
+	for (size_t i = 0; i < n; i++)
+		jobs[i].is_left_out = jobs[i].turn != TURN_NOW;
+	transact_prepare(&b);
+	w->session.inbox->isolation = DB_READ_COMMITTED;
+	enum rc rc = b.tx.n != 0 ? inbox_begin(w->session.inbox, &b.tx, err) : RC_OK;
+	if (rc == RC_OK && b.tx.n != 0) {
+		order_after_claim(w->consumer, jobs, n, &b.tx);
+		rc = inbox_rollback(w->session.inbox, err);
+	}
+	for (size_t i = 0; i < n; i++) {
+		if (!jobs[i].is_left_out && jobs[i].claim->state != CLAIM_NEW)
+			jobs[i].turn = TURN_BUSY;
+		jobs[i].is_left_out = false;
+	}
+	return rc;
+}
+
+static bool lease(struct worker *w, struct job *jobs, size_t n)
+{
+	struct err err;
+	if (w->session.db == NULL)
+		return false;
+	if (jobs[0].route != w->route)
+		session_choose(w, jobs[0].route);
+	const bool must_look = jobs[0].parked != 0 || config_is_ordered(w->consumer);
+	if (perform_take_leases(w, jobs, n, &err) == RC_OK &&
+		(!must_look || look(w, jobs, n, &err) == RC_OK))
+		return true;
+	session_lost(w, &err);
+	return false;
+}
+
+static bool fits_any(const struct call *first, const struct call *c)
+{
+	(void)first, (void)c;
+	return true;
+}
+
+void call_start_some(struct worker *w)
+{
+	struct calls *all = &w->calls;
+	size_t n;
+	AUTO(free) struct job *jobs =
+		calls_lend(&all->to_lease, w->consumer->batch_max, fits_any, &n);
+	const bool is_leased = lease(w, jobs, n);
+	for (struct job *job = jobs; job < jobs + n; job++) {
+		struct call *c = job->call;
+		const bool has_turn = is_leased && job->turn == TURN_NOW;
+		c->may_commit = has_turn && c->lease.effect.state == EFFECT_DONE;
+		if (has_turn && !c->may_commit && perform_has_time(w, &c->lease))
+			begin(w, call_put(job, NULL));
+		else
+			(void)call_put(job, is_leased ? &all->to_commit : &all->to_answer);
+	}
+	process_check_leave(w);
+}
