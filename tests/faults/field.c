@@ -40,7 +40,7 @@ static void write_configuration(struct field *f, const char *file, const char *m
 	config_write(&f->w, file, "stop_timeout: 5s\n",
 		"  main:\n"
 		"    queue: %s\n"
-		"    handler: effect\n"
+		"    handler: %s\n"
 		"    options: {table: %s.effect}\n"
 		"    dead_letter: {exchange: \"\", routing_key: %s}\n"
 		"    max_message_bytes: 16KiB\n"
@@ -48,12 +48,13 @@ static void write_configuration(struct field *f, const char *file, const char *m
 		"    retry: {immediate: 100}\n"
 		"    breaker: {failures: 1000000}\n"
 		"%s",
-		f->w.queue, f->w.name, f->dead, more);
+		f->w.queue, f->oracle.has_calls ? "defers" : "effect", f->w.name, f->dead, more);
 }
 
 void field_begin(struct field *f, const char *name, int n_daemons, const char *more)
 {
 	memset(f, 0, sizeof *f);
+	f->oracle.has_calls = strstr(more, "concurrency:") != NULL;
 	world_begin(&f->w, name);
 	(void)snprintf(f->dead, sizeof f->dead, "%s-dead", f->w.name);
 	queue_declare(&f->w, f->dead, NULL);
@@ -175,12 +176,15 @@ void field_let_time_pass(struct field *f)
 	sql(&f->w,
 		"UPDATE outbox SET next_at = clock_timestamp() WHERE next_at > clock_timestamp()");
 	sql(&f->w, "DELETE FROM outbox_lease");
+	sql(&f->w,
+		"UPDATE in_progress SET until = now() WHERE key IN (SELECT key FROM in_progress "
+		"WHERE until > now() FOR UPDATE SKIP LOCKED)");
 }
 
 /* ---- messages -------------------------------------------------------------------- */
 
-void field_publish(
-	struct field *f, const char *id, const char *body, const char *act, enum oracle_outcome outcome)
+void field_publish(struct field *f, const char *id, const char *body, const char *act,
+	enum oracle_outcome outcome)
 {
 	char key[64];
 	(void)snprintf(key, sizeof key, "%s", id != NULL ? id : body);

@@ -38,7 +38,8 @@ enum fault_action {
 };
 extern const char *const fault_action_names[];
 
-/* `more` are lines of the consumer; the daemons consume when it returns. */
+/* `more` are lines of the consumer; the daemons consume when it returns.  With `concurrency`
+ * among them, each message has a call, which may be repeated. */
 void field_begin(struct field *f, const char *name, int n_daemons, const char *more);
 void field_end(struct field *f);
 
@@ -56,8 +57,8 @@ void field_renew(struct field *f, struct daemon *d);
 void field_let_time_pass(struct field *f);
 
 /* Publishes and tells the oracle. */
-void field_publish(
-	struct field *f, const char *id, const char *body, const char *act, enum oracle_outcome outcome);
+void field_publish(struct field *f, const char *id, const char *body, const char *act,
+	enum oracle_outcome outcome);
 /* One of everything: some that are simply done, a copy, a retry, a rejected one, a mismatch, one
  * without key and a large one; confirmed. */
 void field_publish_mix(struct field *f);

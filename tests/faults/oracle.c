@@ -138,7 +138,7 @@ static void note(struct judgement *j, const char *what, const struct told *t)
 			t->body, t->effects, t->parked, t->reason);
 }
 
-static bool is_parked_rightly(const struct told *t)
+static bool is_parked_rightly(const struct told *t, bool has_calls)
 {
 	switch (t->outcome) {
 	case ORACLE_EFFECT:
@@ -146,7 +146,8 @@ static bool is_parked_rightly(const struct told *t)
 	case ORACLE_EITHER:
 		return strcmp(t->reason, "mismatch") == 0;
 	case ORACLE_REJECTED:
-		return strcmp(t->reason, "rejected") == 0;
+		return strcmp(t->reason, "rejected") == 0 ||
+			(has_calls && strcmp(t->reason, "unknown") == 0);
 	case ORACLE_KEYLESS:
 		return strcmp(t->reason, "no_key") == 0;
 	case ORACLE_LARGE:
@@ -165,7 +166,7 @@ static bool has_no_key(const struct told *t)
 	return t->outcome == ORACLE_KEYLESS || t->outcome == ORACLE_LARGE;
 }
 
-static void judge_one(struct judgement *j, const struct told *t)
+static void judge_one(struct judgement *j, const struct told *t, bool has_calls)
 {
 	/* Nothing tells copies without key apart: after a lost ack one is parked again. */
 	size_t most = has_no_key(t) ? t->effects + t->parked : 1;
@@ -178,7 +179,7 @@ static void judge_one(struct judgement *j, const struct told *t)
 	} else if (t->effects + t->parked > most) {
 		j->doubled++;
 		note(j, "doubled", t);
-	} else if (t->parked != 0 ? !is_parked_rightly(t) : !is_worked(t)) {
+	} else if (t->parked != 0 ? !is_parked_rightly(t, has_calls) : !is_worked(t)) {
 		j->misplaced++;
 		note(j, "misplaced", t);
 	}
@@ -222,7 +223,7 @@ struct judgement oracle_judge(const struct oracle *o, struct world *w)
 	struct told *t = sorted(o);
 	size_t strangers = collect(w, t, o->n);
 	for (size_t i = 0; i < o->n; i++)
-		judge_one(&j, &t[i]);
+		judge_one(&j, &t[i], o->has_calls);
 	for (size_t i = 0; o->has_fetched && i < o->n; i++)
 		judge_dead(&j, &t[i]);
 	judge_keys(&j, t, o->n);

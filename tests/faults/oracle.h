@@ -18,9 +18,10 @@ enum oracle_outcome {
 };
 
 struct oracle {
+	bool has_calls;    /* then a rejection after an unknown outcome has that reason */
 	struct told *told; /* by body, in order of publication */
 	size_t n, room;
-	size_t copies; /* messages published, copies included */
+	size_t copies;    /* messages published, copies included */
 	bool has_fetched; /* the dead letters */
 };
 

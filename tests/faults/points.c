@@ -77,6 +77,29 @@ const struct fault_at fault_points[] = {
 };
 const size_t n_fault_points = sizeof fault_points / sizeof fault_points[0];
 
+const struct fault_at call_points[] = {
+	{.point = "batch-formed"},
+	{.point = "batch-read"},
+	{.point = "before-lease"},
+	{.point = "leased"},
+	{.point = "before-call"},
+	{.point = "performed"},
+	{.point = "claimed"},
+	{.point = "handled"},
+	{.point = "commit-sent"},
+	{.point = "committed"},
+	{.point = "before-lease-ended"},
+	{.point = "lease-ended"},
+	{.point = "parked"},
+	{.point = "due-taken"},
+	{.point = "retried"},
+	{.point = "before-outcomes"},
+	{.point = "outcomes-read"},
+	{.point = "reconciled", .via = "performed", .by = KILL_STANDING},
+	{.point = "before-drain", .via = "before-call", .by = TERMINATE},
+};
+const size_t n_call_points = sizeof call_points / sizeof call_points[0];
+
 size_t fault_stride(void)
 {
 	const char *v = getenv("INBOXD_FAULT_STRIDE");

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Every fault point of the daemon, and how it is come to; those of leases are in test_patterns.c. */
+/* Every fault point of the daemon, and how it is come to; those of leases are in test_patterns.c.
+ */
 #ifndef INBOXD_TESTS_FAULTS_POINTS_H
 #define INBOXD_TESTS_FAULTS_POINTS_H
 
@@ -13,6 +14,9 @@ struct fault_at {
 
 extern const struct fault_at fault_points[];
 extern const size_t n_fault_points;
+/* Those of a consumer with `concurrency`. */
+extern const struct fault_at call_points[];
+extern const size_t n_call_points;
 
 /* One point in so many, for a short run. */
 size_t fault_stride(void);

@@ -24,8 +24,11 @@ static struct daemon *come_to(struct field *f, const struct fault_at *at)
 	standing_arm(s, at->point);
 	ck_assert_int_ge(field_act(f, d, at->by), 1);
 	standing_let_go(s);
-	ck_assert_msg(standing_wait(s, HIT_S), "nobody comes to %s by %s at %s", at->point,
-		fault_action_names[at->by], at->via);
+	/* Nobody asks about a call before its lease is over. */
+	for (int i = 0; f->oracle.has_calls && i < HIT_S && !standing_wait(s, 1); i++)
+		field_let_time_pass(f);
+	ck_assert_msg(s->fd >= 0 || standing_wait(s, HIT_S), "nobody comes to %s by %s at %s",
+		at->point, fault_action_names[at->by], at->via);
 	return field_daemon_of(f, s->pid);
 }
 
@@ -43,9 +46,9 @@ static void wait_until_quiet(struct field *f, const char *point, enum fault_acti
 	}
 }
 
-/* There may be no connection at this moment: another process is about to make one.  Unless it is the supervisor
- * that stands, without whom nobody might, or a consumer that has said goodbye to the broker.  In a stop the
- * publisher may have ended already. */
+/* There may be no connection at this moment: another process is about to make one.  Unless it is
+ * the supervisor that stands, without whom nobody might, or a consumer that has said goodbye to the
+ * broker.  In a stop the publisher may have ended already. */
 static bool act(
 	struct field *f, struct daemon *d, const struct fault_at *at, enum fault_action action)
 {
@@ -85,23 +88,24 @@ static void run_cell(struct field *f, const struct fault_at *at, enum fault_acti
 		field_renew(f, d);
 }
 
-static void run_row(enum fault_action action)
+static void run_row(
+	enum fault_action action, const struct fault_at *points, size_t n, const char *more)
 {
 	struct field f;
 	char name[32];
 	size_t cells = 0;
 	(void)snprintf(name, sizeof name, "grid%d", (int)action);
-	field_begin(&f, name, 1, "    workers: 2\n    batch: {max: 3}\n");
+	field_begin(&f, name, 1, more);
 	const char *only = getenv("INBOXD_FAULT_POINT");
-	for (size_t i = (size_t)action % fault_stride(); i < n_fault_points; i += fault_stride()) {
+	for (size_t i = (size_t)action % fault_stride(); i < n; i += fault_stride()) {
 		int64_t begun = now_ms();
-		if (only != NULL && strstr(fault_points[i].point, only) == NULL)
+		if (only != NULL && strstr(points[i].point, only) == NULL)
 			continue;
 		cells++;
-		run_cell(&f, &fault_points[i], action);
+		run_cell(&f, &points[i], action);
 		if (getenv("INBOXD_FAULT_TIMES") != NULL)
 			(void)fprintf(stderr, "%5lld ms  %s at %s\n", (long long)(now_ms() - begun),
-				fault_action_names[action], fault_points[i].point);
+				fault_action_names[action], points[i].point);
 	}
 	oracle_fetch_dead(&f.oracle, &f.w, f.dead);
 	oracle_expect_clean(&f.oracle, &f.w);
@@ -114,11 +118,21 @@ static void run_row(enum fault_action action)
 	field_end(&f);
 }
 
-#define ROW(name_, action_)         \
-	START_TEST(name_)           \
-	{                           \
-		run_row((action_)); \
-	}                           \
+#define TWO_WORKERS "    workers: 2\n    batch: {max: 3}\n"
+
+#define CALLS_ROW(name_, action_)                              \
+	START_TEST(name_)                                      \
+	{                                                      \
+		run_row((action_), call_points, n_call_points, \
+			TWO_WORKERS "    concurrency: 5\n");   \
+	}                                                      \
+	END_TEST
+
+#define ROW(name_, action_)                                                    \
+	START_TEST(name_)                                                      \
+	{                                                                      \
+		run_row((action_), fault_points, n_fault_points, TWO_WORKERS); \
+	}                                                                      \
 	END_TEST
 
 ROW(a_worker_killed_at_any_point_loses_nothing_and_doubles_nothing, KILL_WORKER)
@@ -130,7 +144,13 @@ ROW(a_database_reset_at_any_point_loses_nothing_and_doubles_nothing, RESET_DATAB
 ROW(a_broker_cut_off_at_any_point_loses_nothing_and_doubles_nothing, CUT_BROKER)
 ROW(a_broker_reset_at_any_point_loses_nothing_and_doubles_nothing, RESET_BROKER)
 
-/* Two suites, so that they can run side by side. */
+CALLS_ROW(a_worker_killed_with_calls_in_flight_loses_nothing_and_doubles_nothing, KILL_WORKER)
+CALLS_ROW(
+	a_supervisor_killed_with_calls_in_flight_loses_nothing_and_doubles_nothing, KILL_SUPERVISOR)
+CALLS_ROW(a_database_cut_off_with_calls_in_flight_loses_nothing_and_doubles_nothing, CUT_DATABASE)
+CALLS_ROW(a_broker_cut_off_with_calls_in_flight_loses_nothing_and_doubles_nothing, CUT_BROKER)
+
+/* Three suites, so that they can run side by side. */
 __attribute__((constructor)) static void register_suites(void)
 {
 	const TTest *const kills[] = {
@@ -143,6 +163,12 @@ __attribute__((constructor)) static void register_suites(void)
 		a_database_reset_at_any_point_loses_nothing_and_doubles_nothing,
 		a_broker_cut_off_at_any_point_loses_nothing_and_doubles_nothing,
 		a_broker_reset_at_any_point_loses_nothing_and_doubles_nothing};
+	const TTest *const calls[] = {
+		a_worker_killed_with_calls_in_flight_loses_nothing_and_doubles_nothing,
+		a_supervisor_killed_with_calls_in_flight_loses_nothing_and_doubles_nothing,
+		a_database_cut_off_with_calls_in_flight_loses_nothing_and_doubles_nothing,
+		a_broker_cut_off_with_calls_in_flight_loses_nothing_and_doubles_nothing};
+	unit_register("faults/grid/calls", calls, sizeof calls / sizeof calls[0], 900);
 	unit_register("faults/grid/kill", kills, sizeof kills / sizeof kills[0], 900);
 	unit_register("faults/grid/cut", cuts, sizeof cuts / sizeof cuts[0], 900);
 }
