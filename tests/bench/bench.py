@@ -130,6 +130,11 @@ class Stage:
     def rows(self):
         return self.sql("SELECT count(*) FROM bench_row")[0]
 
+    def sessions(self):
+        """Of the contestant."""
+        return self.sql("SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend' AND "
+                        "pid <> pg_backend_pid() AND application_name <> 'endpoint'")[0]
+
     def effects(self):
         """Rows, and different ids."""
         return self.sql("SELECT count(*), count(DISTINCT id) FROM bench_row")
@@ -251,9 +256,10 @@ class Peer(Contestant):
 
 class Inboxd(Contestant):
     def __init__(self, workers=2, batch=100, handler="bench", options="{}", daemons=1, queues=("bench",), order="{}",
-                 keep="7d"):
+                 keep="7d", concurrency=1):
         self.workers, self.batch, self.handler, self.options = workers, batch, handler, options
         self.daemons, self.queues, self.order, self.keep = daemons, queues, order, keep
+        self.concurrency = concurrency
 
     def config(self, stage, i=0):
         directory = os.path.join(stage.work, f"run{i}")
@@ -272,6 +278,7 @@ consumers:
     handler: {self.handler}
     options: {self.options}
     workers: {self.workers}
+    concurrency: {self.concurrency}
     order: {self.order}
     retention: {{keep: {self.keep}}}
     batch: {{max: {self.batch}}}
@@ -373,10 +380,10 @@ def run(stage, contestant, queue_type, count, queues=("bench",), is_restart=Fals
     processes = contestant.start(stage, count)
     try:
         until(lambda: stage.rows() > expected // 5, 0.04)
-        first_cpu, first_rows = cpu_s(processes), stage.rows()
+        first_cpu, first_rows, sessions = cpu_s(processes), stage.rows(), stage.sessions()
         until_done(stage, processes, expected, queues)
         result = {"cpu": (cpu_s(processes) - first_cpu) * 1e6 / (count * (1 - first_rows / (expected + 1))),
-                  "memory": memory_mib(processes),
+                  "memory": memory_mib(processes), "sessions": sessions,
                   **{name: (now - servers[name]) * 1e6 / count for name, now in stage.server_cpu().items()}}
         time.sleep(0.2)  # for the last acknowledgements
     finally:
@@ -386,6 +393,16 @@ def run(stage, contestant, queue_type, count, queues=("bench",), is_restart=Fals
     if rows != expected or (ids != expected and len(queues) == 1) or left != 0:
         raise RuntimeError(f"{expected} ids sent, {rows} rows, {ids} ids, {left} messages left")
     return {"rate": stage.rows_per_second(rows) * count / rows, **result}
+
+
+def run_calls(stage, contestant, count):
+    """A turn in which each message is a request to an endpoint that takes 100 ms.  The endpoint writes the rows."""
+    with Peer("node", "endpoint").run(stage, "endpoint", stdout=subprocess.PIPE, text=True) as endpoint:
+        try:
+            stage.peer_env["BENCH_ENDPOINT"] = os.environ["BENCH_ENDPOINT"] = endpoint.stdout.readline().strip()
+            return run(stage, contestant, "classic", count, percent=0)
+        finally:
+            endpoint.terminate()
 
 
 def latency(stage, contestant, rate, seconds=2):
@@ -449,6 +466,7 @@ ONCE = {"workers": 1, "handler": "exec", "options": json.dumps({"command": PROGR
 LONG = {**ONCE, "options": json.dumps({"command": PROGRAM + ["lines"], "long_running": True})}
 BATCHED = ["Go, batched, set-based", "Node, batched, set-based"]
 SINGLES = ["Go, 10 connections"]
+CALLS = ["inboxd, concurrency 500", "Node, 500 in flight"]
 QUICK = "^(classic|quorum): (floor|inboxd|inboxd, sql|Go, batched, set-based|Go, 10 connections)$|at 200/s"
 
 
@@ -496,6 +514,10 @@ def turns(fast):
             ("a start for each, shell loop", ByHand(["sh", "-c", loop]), 30),
             ("a start for each", Inboxd(**ONCE), 30)):
         yield queue("program", name, contestant, count, percent=0)
+    for name, contestant in (
+            (CALLS[0], Inboxd(workers=1, concurrency=500, handler="http", options='{url: "${BENCH_ENDPOINT}"}')),
+            (CALLS[1], Peer("node", "calls"))):
+        yield "calls", name, functools.partial(run_calls, contestant=contestant, count=LEAST), ROUNDS
     yield "outbox", "published from memory", functools.partial(publish_from_memory, count=fast), ROUNDS
     yield "outbox", "inboxd", functools.partial(publish_outbox, count=fast), ROUNDS
 
@@ -548,6 +570,9 @@ def targets():
     yield "program", "long-running, singly", ["long-running, by hand"], "rate", 0.8
     yield "program", "long-running, in batches", ["long-running, by hand"], "rate", 1.2
     yield "program", "a start for each", ["a start for each, shell loop"], "rate", 0.9
+    yield "calls", CALLS[0], CALLS[1:], "rate", 1.0
+    yield "calls", CALLS[0], [], "sessions", 4
+    yield "calls", CALLS[0], [], "memory", 60
     yield "outbox", "inboxd", ["published from memory"], "rate", 0.7
 
 
@@ -587,7 +612,7 @@ def judge(runs):
 
 def table(runs, lines):
     columns = {"rate": ("messages/s", 0), "cpu": ("own us", 1), "postgres": ("PG us", 1), "broker": ("broker us", 1),
-               "memory": ("MiB", 1), "p50": ("p50 ms", 2), "p99": ("p99 ms", 2)}
+               "memory": ("MiB", 1), "sessions": ("sessions", 0), "p50": ("p50 ms", 2), "p99": ("p99 ms", 2)}
     yield f"{'medians; us: CPU time for one message':54}" + "".join(f"{head:>11}" for head, _ in columns.values())
     for (section, name), results in sorted(runs.items(), key=lambda item: item[0][0]):
         yield (f"{section:10}{name:44}" + "".join(

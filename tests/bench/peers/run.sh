@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: MIT
 # run.sh BUILD PEER MODE: becomes the peer, which empties BENCH_QUEUE until SIGTERM.
 #
-#   node pool|one|batch, go pool|one|batch|sets, python pika, celery worker, shell psql, outbox polling|replication
+#   node pool|one|batch|calls, go pool|one|batch|sets, python pika, celery worker, shell psql,
+#   outbox polling|replication
+#
+# `node endpoint` is no consumer, but the endpoint that `node calls` needs.
 #
 # Before the queue is filled, `outbox setup` makes its inbox table anew, and instead of tests/bench/load
 # `celery load COUNT PERCENT` fills the queue for celery.  outbox replication needs wal_level=logical and a role
@@ -20,6 +23,9 @@ shift 2
 : "${BENCH_AMQP_URI:?}" "${BENCH_QUEUE:?}"
 
 case "$peer $1" in
+"node endpoint")
+	NODE_PATH=$peers/node/node_modules exec node "$here/node/endpoint.js"
+	;;
 "node "* | "outbox "*)
 	NODE_PATH=$peers/$peer/node_modules exec node "$here/$peer/peer.js" "$@"
 	;;

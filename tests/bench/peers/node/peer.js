@@ -1,22 +1,29 @@
 // SPDX-License-Identifier: MIT
-// peer.js pool|one|batch: a consumer written by hand on amqplib and pg, for `make bench`.
+// peer.js pool|one|batch|calls: a consumer written by hand on amqplib and pg, for `make bench`.
 // pool is a transaction for each message, one the same in a single statement, batch takes up to a hundred.
+// calls posts each message to BENCH_ENDPOINT, and records its key afterwards.
 //
 // As amqplib's documentation has it: manual acks with a prefetch, and a channel that fails is not used again.
 // As that of pg has it: a pool, one client of it for all statements of a transaction, named statements,
 // which are planned once for each connection.
 'use strict';
 
+const http = require('node:http');
 const amqplib = require('amqplib');
 const { Pool } = require('pg');
 
 const POOL = 10;
 const PREFETCH = 10 * POOL;
 const BATCH = 100;
+const CALLS = 500;
 
 const claim = {
 	name: 'claim',
 	text: 'INSERT INTO bench_inbox (consumer, key) VALUES (1, $1) ON CONFLICT DO NOTHING',
+};
+const known = {
+	name: 'known',
+	text: 'SELECT FROM bench_inbox WHERE consumer = 1 AND key = $1',
 };
 const row = {
 	name: 'row',
@@ -124,6 +131,41 @@ async function consume_batches(connection, pool) {
 	});
 }
 
+function post(agent, message) {
+	const headers = { 'Content-Type': 'application/json', 'Idempotency-Key': message.properties.messageId };
+	return new Promise((resolve, reject) => {
+		http.request(process.env.BENCH_ENDPOINT, { method: 'POST', agent, headers }, (response) => {
+			response.resume().on('end', () => response.statusCode < 300 ? resolve() : reject(new Error('refused')));
+		}).on('error', reject).end(message.content);
+	});
+}
+
+// CALLS messages are in work, and as many wait.  A call that a crash interrupts is repeated.
+async function consume_calls(connection, pool) {
+	const channel = await open_channel(connection, 2 * CALLS);
+	const agent = new http.Agent({ keepAlive: true, maxFreeSockets: CALLS });
+	const waiting = [];
+	let n_working = 0;
+	const work = async () => {
+		n_working++;
+		for (let message; (message = waiting.shift()) !== undefined; channel.ack(message)) {
+			const values = [message.properties.messageId];
+			if ((await pool.query({ ...known, values })).rowCount !== 0)
+				continue;
+			await post(agent, message);
+			await pool.query({ ...claim, values });
+		}
+		n_working--;
+	};
+	await channel.consume(process.env.BENCH_QUEUE, (message) => {
+		if (message === null)
+			return fail(new Error('cancelled by the broker'));
+		waiting.push(message);
+		if (n_working < CALLS)
+			work().catch(fail);
+	});
+}
+
 async function main(mode) {
 	const pool = new Pool({ max: POOL });
 	pool.on('error', fail);
@@ -136,8 +178,10 @@ async function main(mode) {
 		await consume_each(connection, pool, in_statement);
 	else if (mode === 'batch')
 		await consume_batches(connection, pool);
+	else if (mode === 'calls')
+		await consume_calls(connection, pool);
 	else
-		throw new Error('usage: peer.js pool|one|batch');
+		throw new Error('usage: peer.js pool|one|batch|calls');
 }
 
 main(process.argv[2]).catch(fail);
