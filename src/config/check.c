@@ -207,7 +207,10 @@ void check_keep(struct reading *r, const struct config_consumer *c)
 
 uint32_t usual_batch_max(const struct config_consumer *c)
 {
-	return c->route_source == NULL && c->handler != NULL && strcmp(c->handler, "exec") == 0
+	/* With concurrency the program has no transaction, unless it is one route among others. */
+	const bool has_transaction = !config_is_concurrent(c) || c->as_route.name != NULL;
+	return c->route_source == NULL && c->handler != NULL && strcmp(c->handler, "exec") == 0 &&
+			has_transaction
 		? 1
 		: 100;
 }

@@ -9,13 +9,18 @@
 #include <strings.h>
 
 struct members {
-	struct json inboxd, protocol, outcome, delay_ms, after_commit;
+	struct json inboxd, protocol, outcome, delay_ms, after_commit, concurrent, call;
 };
 
 static bool is_string(const struct json *v, const char *text)
 {
 	return v->kind == JSON_STRING &&
 		bytes_equal(bytes_of(v->raw.data + 1, v->raw.size - 2), bytes_str(text));
+}
+
+static bool is_true(const struct json *v)
+{
+	return v->kind == JSON_BOOL && v->raw.data[0] == 't';
 }
 
 static void find_members(const struct json *object, struct members *m, struct answer *a)
@@ -26,7 +31,7 @@ static void find_members(const struct json *object, struct members *m, struct an
 	} known[] = {{"inboxd", &m->inboxd}, {"protocol", &m->protocol}, {"outcome", &m->outcome},
 		{"delay_ms", &m->delay_ms}, {"after_commit", &m->after_commit},
 		{"reason", &a->reason}, {"result", &a->value}, {"publish", &a->publish},
-		{"warning", &a->warning}};
+		{"warning", &a->warning}, {"concurrent", &m->concurrent}, {"call", &m->call}};
 	for (struct json_each e = json_each_of(object); json_each_next(&e);)
 		for (size_t i = 0; i < sizeof known / sizeof known[0]; i++)
 			if (is_string(&(struct json){JSON_STRING, e.name}, known[i].name))
@@ -88,7 +93,7 @@ static const char *read_additions(const struct members *m, struct answer *a)
 		return "the program's answer has an after_commit that is neither true nor false";
 	if (a->publish.kind != JSON_ABSENT && a->publish.kind != JSON_ARRAY)
 		return "the program's answer has a publish that is no array";
-	a->awaits_commit = m->after_commit.kind == JSON_BOOL && m->after_commit.raw.data[0] == 't';
+	a->awaits_commit = is_true(&m->after_commit);
 	return NULL;
 }
 
@@ -111,14 +116,34 @@ struct answer answer_of(struct bytes line, bool has_greeted)
 			a.kind = LINE_HELLO;
 		else if (is_string(&m.inboxd, "ready") && has_greeted)
 			a.kind = LINE_READY;
+		a.is_concurrent = is_true(&m.concurrent);
 		return a;
 	}
 	a.kind = LINE_ANSWER;
 	a.invalid = read_outcome(&m.outcome, &a.result);
+	a.is_unknown = a.invalid != NULL && is_string(&m.outcome, "unknown");
+	if (!read_count(&m.call, &a.call))
+		a.call = 0;
 	if (!has_greeted)
 		a.publish = a.warning = (struct json){0};
 	else if (a.invalid == NULL)
 		a.invalid = read_additions(&m, &a);
 	a.result = a.invalid != NULL ? INBOXD_RETRY : a.result;
 	return a;
+}
+
+struct buf answer_text(const struct json *member)
+{
+	struct buf text = {0};
+	if (member->kind != JSON_ABSENT)
+		json_text(member, &text);
+	return text;
+}
+
+bool answer_publishes(const struct answer *a)
+{
+	if (a->publish.kind != JSON_ARRAY)
+		return false;
+	struct json_each e = json_each_of(&a->publish);
+	return json_each_next(&e);
 }

@@ -17,7 +17,8 @@ enum line_kind {
 /* The members are borrowed from the line, and absent if it has none. */
 struct answer {
 	enum line_kind kind;
-	uint64_t protocol; /* of LINE_HELLO */
+	uint64_t protocol;  /* of LINE_HELLO */
+	bool is_concurrent; /* likewise */
 
 	int32_t result;      /* INBOXD_DONE and following, or RESULT_... */
 	const char *invalid; /* what is wrong with it; then the result is INBOXD_RETRY */
@@ -27,9 +28,16 @@ struct answer {
 	struct json publish, warning;
 	uint64_t delay_ms;
 	bool awaits_commit;
+
+	/* For concurrent.c. */
+	uint64_t call;   /* that it answers; 0: it names none */
+	bool is_unknown; /* its outcome, which is invalid elsewhere */
 };
 
 /* has_greeted: then only objects are answers. */
 struct answer answer_of(struct bytes line, bool has_greeted);
+/* A string, or any other value as it is written.  The caller frees it. */
+struct buf answer_text(const struct json *member);
+bool answer_publishes(const struct answer *a);
 
 #endif

@@ -8,11 +8,7 @@
 #include <inttypes.h>
 #include <signal.h>
 
-enum {
-	MOST_ANSWER = 1 << 20,     /* without its result */
-	MOST_PUBLISHED = 64 << 20, /* more, after a greeting */
-	MOST_ESCAPED = 6,          /* bytes of JSON for one of a result: \u0001 */
-};
+enum { MOST_PUBLISHED = 64 << 20 }; /* bytes beyond MOST_ANSWER, after a greeting */
 
 static void log_captured(struct exec *x)
 {

@@ -115,18 +115,22 @@ void environment_init(struct environment *e, const struct inboxd_host *host,
 	struct inboxd_call *call, PGconn *conn, const struct sockets *s)
 {
 	*e = (struct environment){0};
-	take(e, xasprintf("PGHOST=%s", s->directory));
-	take(e, xstrdup("PGPORT=" SOCKETS_PORT));
-	take(e, xasprintf("PGUSER=%s", PQuser(conn)));
-	take(e, xasprintf("PGDATABASE=%s", PQdb(conn)));
+	if (s != NULL) {
+		take(e, xasprintf("PGHOST=%s", s->directory));
+		take(e, xstrdup("PGPORT=" SOCKETS_PORT));
+		take(e, xasprintf("PGUSER=%s", PQuser(conn)));
+		take(e, xasprintf("PGDATABASE=%s", PQdb(conn)));
+	} else { /* or libpq would find the server of this host, outside any transaction of ours */
+		take(e, xstrdup("PGHOST=/dev/null/no-database-with-concurrency"));
+	}
 	add_options(e, host, call);
 	if (host->option_number(call, "long_running") == 1)
 		add_protocol(e, host, call);
-	e->url = reserve(e, "DATABASE_URL");
+	e->url = s != NULL ? reserve(e, "DATABASE_URL") : SIZE_MAX;
 	for (char **p = environ; *p != NULL; p++)
 		if (!is_private(*p) && !has(e, *p))
 			take(e, xstrdup(*p));
-	e->jdbc_url = s->loopback != NULL ? reserve(e, "JDBC_DATABASE_URL") : SIZE_MAX;
+	e->jdbc_url = s != NULL && s->loopback != NULL ? reserve(e, "JDBC_DATABASE_URL") : SIZE_MAX;
 	e->n_lasting = e->n;
 }
 

@@ -11,11 +11,11 @@
 struct environment {
 	char **entries; /* NAME=VALUE, NULL behind the last */
 	size_t n;
-	size_t n_lasting; /* entries that do not come from the message */
+	size_t n_lasting;     /* entries that do not come from the message */
 	size_t url, jdbc_url; /* their places; SIZE_MAX: they are not ours */
 };
 
-/* conn: the session; s: the sockets that lead to it. */
+/* conn: the session; s: the sockets that lead to it.  Both NULL: the program has no database. */
 void environment_init(struct environment *e, const struct inboxd_host *host,
 	struct inboxd_call *call, PGconn *conn, const struct sockets *s);
 void environment_done(struct environment *e);

@@ -52,6 +52,8 @@ static int32_t open_all(const struct inboxd_host *host, struct inboxd_call *call
 		.patience_ms = RELAY_PATIENCE_MS};
 	program_init(&x->program, !x->is_long_running);
 	(void)enter(host, call);
+	if (x->is_outside && host->consumer_option(call, "concurrency") > 1)
+		return concurrent_open(x);
 	PGconn *conn = host->conn(call);
 	if (conn == NULL)
 		return INBOXD_RETRY;
@@ -103,6 +105,8 @@ static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 static int32_t perform(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	struct exec *x = enter_after_open(host, call);
+	if (x->concurrent != NULL)
+		return concurrent_perform(x);
 	int32_t result = run_message(x);
 	if (result == INBOXD_DONE)
 		return result;
@@ -116,6 +120,11 @@ static int32_t reconcile(const struct inboxd_host *host, struct inboxd_call *cal
 	return run_program(enter_after_open(host, call), once_reconcile);
 }
 
+static int32_t collect(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	return concurrent_collect(enter(host, call));
+}
+
 static int32_t resume(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	return long_running_resume(enter_after_open(host, call));
@@ -123,13 +132,16 @@ static int32_t resume(const struct inboxd_host *host, struct inboxd_call *call)
 
 static int32_t idle(const struct inboxd_host *host, struct inboxd_call *call)
 {
-	return long_running_idle(enter_after_open(host, call));
+	struct exec *x = enter_after_open(host, call);
+	return x->concurrent != NULL ? concurrent_idle(x) : long_running_idle(x);
 }
 
 static void close_all(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	struct exec *x = enter(host, call);
-	if (x->is_long_running)
+	if (x->concurrent != NULL)
+		concurrent_close(x);
+	else if (x->is_long_running)
 		long_running_close(x);
 	sockets_close(&x->sockets);
 	program_done(&x->program);
@@ -143,4 +155,4 @@ static void close_all(const struct inboxd_host *host, struct inboxd_call *call)
 
 INBOXD_HANDLER(.flags = INBOXD_HOLDS_TRANSACTION, .options = options_table, .check = options_check,
 	.open = open_all, .handle = handle, .idle = idle, .close = close_all, .perform = perform,
-	.reconcile = reconcile, .resume = resume)
+	.reconcile = reconcile, .resume = resume, .collect = collect)

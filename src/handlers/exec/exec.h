@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* The state of the handler `exec`, and the functions that its files share.  exec.c has the entries,
- * and calls once.c or long_running.c.  These use dialogue.c, loan.c, outcome.c and run.c. */
+ * and calls once.c, long_running.c or concurrent.c.  The first two use dialogue.c, loan.c,
+ * outcome.c and run.c. */
 #ifndef INBOXD_HANDLERS_EXEC_EXEC_H
 #define INBOXD_HANDLERS_EXEC_EXEC_H
 
@@ -14,7 +15,9 @@
 
 #include "relay/sockets.h"
 
-enum { FIRST_CAREFUL = 3 }; /* messages after the start, which show whether it answers twice */
+enum { MOST_ANSWER = 1 << 20 }; /* bytes, without its result */
+enum { MOST_ESCAPED = 6 };      /* bytes of JSON for one of a result: \u0001 */
+enum { FIRST_CAREFUL = 3 };     /* messages after the start, which show whether it answers twice */
 
 struct exec {
 	/* Of the entry that runs. */
@@ -60,6 +63,8 @@ struct exec {
 	bool is_resumed;    /* it has got that word */
 	/* So many messages are sent in a slower way that shows answers to an earlier message. */
 	uint32_t careful;
+
+	struct concurrent *concurrent; /* owned; NULL: the program has one message at a time */
 };
 
 /* ---- run.c ----------------------------------------------------------------------------------- */
@@ -112,6 +117,10 @@ int32_t exec_say_late(struct exec *x, const char *more);
 /* The same if the relay has stopped the program.  was_impatient: the relay had a shorter time than
  * usual to wait for other connections. */
 int32_t exec_say_stopped(struct exec *x, bool was_impatient);
+/* The same for an answer that does not say done. */
+int32_t exec_say_answer(struct exec *x, const struct answer *answer);
+/* With the option result: stores that member of an answer.  Returns what the entry returns. */
+int32_t exec_store_result(struct exec *x, const struct json *value);
 
 /* ---- dialogue.c ------------------------------------------------------------------------------ */
 
@@ -133,5 +142,14 @@ int32_t long_running_handle(struct exec *x);
 int32_t long_running_resume(struct exec *x);
 int32_t long_running_idle(struct exec *x);
 void long_running_close(struct exec *x);
+
+/* ---- concurrent.c ---------------------------------------------------------------------------- */
+
+/* One program for many calls at once.  It has no database, so there are no sockets. */
+int32_t concurrent_open(struct exec *x);
+int32_t concurrent_perform(struct exec *x);
+int32_t concurrent_collect(struct exec *x);
+int32_t concurrent_idle(struct exec *x);
+void concurrent_close(struct exec *x);
 
 #endif

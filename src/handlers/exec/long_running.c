@@ -152,50 +152,10 @@ static bool is_retirement(const struct exec *x, int status)
 
 /* ---- a message ------------------------------------------------------------------------------- */
 
-/* A string, or any other value as it is written. */
-static struct buf text_of(const struct json *v)
-{
-	struct buf text = {0};
-	if (v->kind != JSON_ABSENT)
-		json_text(v, &text);
-	return text;
-}
-
-static int32_t say_answer(struct exec *x, const struct answer *answer)
-{
-	AUTO(buf) struct buf reason = text_of(&answer->reason);
-	if (answer->invalid != NULL)
-		return x->host->retry(x->call, answer->invalid, 0);
-	if (answer->result == RESULT_MISMATCH)
-		return x->host->mismatch(x->call);
-	if (reason.size == 0)
-		buf_add_str(&reason, "the program gave no reason");
-	return answer->result == INBOXD_REJECT
-		? x->host->reject(x->call, buf_str(&reason))
-		: x->host->retry(x->call, buf_str(&reason), answer->delay_ms);
-}
-
-static int32_t store_result(struct exec *x, const struct json *value)
-{
-	if (!x->has_result || value->kind == JSON_ABSENT)
-		return INBOXD_DONE;
-	AUTO(buf) struct buf text = text_of(value);
-	return x->host->set_result(x->call, buf_str(&text), text.size,
-		value->kind == JSON_STRING ? NULL : "application/json");
-}
-
-static bool has_messages(const struct json *publish)
-{
-	if (publish->kind != JSON_ARRAY)
-		return false;
-	struct json_each e = json_each_of(publish);
-	return json_each_next(&e);
-}
-
 static int32_t finish(struct exec *x, const struct answer *answer)
 {
-	AUTO(buf) struct buf warning = text_of(&answer->warning);
-	const bool publishes = has_messages(&answer->publish);
+	AUTO(buf) struct buf warning = answer_text(&answer->warning);
+	const bool publishes = answer_publishes(answer);
 	int32_t result = exec_check_work(x,
 		answer->result == RESULT_DUPLICATE || publishes || answer->awaits_commit ||
 			x->is_resumed);
@@ -203,7 +163,7 @@ static int32_t finish(struct exec *x, const struct answer *answer)
 		result = publish_all(x->host, x->call, &answer->publish);
 	if (warning.size != 0)
 		x->host->warn(x->call, buf_str(&warning));
-	return result == INBOXD_DONE ? store_result(x, &answer->value) : result;
+	return result == INBOXD_DONE ? exec_store_result(x, &answer->value) : result;
 }
 
 static int32_t conclude(struct exec *x, const struct answer *answer)
@@ -219,7 +179,7 @@ static int32_t conclude(struct exec *x, const struct answer *answer)
 		report->has_left_open || relay_is_stopped(x->sockets.relay);
 	if (ended != INBOXD_DONE)
 		return ended;
-	return result == INBOXD_DONE ? finish(x, answer) : say_answer(x, answer);
+	return result == INBOXD_DONE ? finish(x, answer) : exec_say_answer(x, answer);
 }
 
 /* Has the worker open a new session, and with it start a new program.  This costs the message no

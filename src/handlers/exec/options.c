@@ -162,6 +162,8 @@ static int32_t check_outside(const struct inboxd_host *host, struct inboxd_call 
 	bool is_outside = host->option_number(call, "outside") == 1;
 	if (!is_outside)
 		host->omit_entry(call, "perform");
+	if (host->option_number(call, "long_running") != 1)
+		host->omit_entry(call, "collect");
 	if (host->option_count(call, "reconcile") == 0) {
 		host->omit_entry(call, "reconcile");
 		return INBOXD_DONE;

@@ -2,6 +2,8 @@
 /* Decides the outcome of a message from the program's exit status and the relay's report. */
 #include "exec.h"
 
+#include "base/fd.h"
+
 #include <stdio.h>
 #include <sys/wait.h>
 
@@ -111,4 +113,27 @@ int32_t exec_check_work(struct exec *x, bool needs_none)
 			: "the program succeeded without connecting to PostgreSQL by PGHOST or "
 			  "DATABASE_URL: what it did may be done twice (if it names a host of its "
 			  "own, let it use these)");
+}
+
+int32_t exec_say_answer(struct exec *x, const struct answer *answer)
+{
+	AUTO(buf) struct buf reason = answer_text(&answer->reason);
+	if (answer->invalid != NULL)
+		return x->host->retry(x->call, answer->invalid, 0);
+	if (answer->result == RESULT_MISMATCH)
+		return x->host->mismatch(x->call);
+	if (reason.size == 0)
+		buf_add_str(&reason, "the program gave no reason");
+	return answer->result == INBOXD_REJECT
+		? x->host->reject(x->call, buf_str(&reason))
+		: x->host->retry(x->call, buf_str(&reason), answer->delay_ms);
+}
+
+int32_t exec_store_result(struct exec *x, const struct json *value)
+{
+	if (!x->has_result || value->kind == JSON_ABSENT)
+		return INBOXD_DONE;
+	AUTO(buf) struct buf text = answer_text(value);
+	return x->host->set_result(x->call, buf_str(&text), text.size,
+		value->kind == JSON_STRING ? NULL : "application/json");
 }

@@ -122,8 +122,10 @@ bool exec_start(struct exec *x, const char *option, char ret_reason[EXPLAIN_MAX]
 		(void)snprintf(path, sizeof path, "%s/%u", option, i);
 		command[i] = x->host->option(x->call, path).data;
 	}
-	sockets_change_password(&x->sockets);
-	environment_set_urls(&x->environment, &x->sockets);
+	if (x->concurrent == NULL) {
+		sockets_change_password(&x->sockets);
+		environment_set_urls(&x->environment, &x->sockets);
+	}
 	int error = program_start(&x->program, command, x->environment.entries,
 		x->host->option(x->call, "directory").data);
 	if (error != 0)

@@ -542,6 +542,71 @@ START_TEST(so_is_one_whose_call_is_never_completed)
 }
 END_TEST
 
+/* ---- programs -------------------------------------------------------------------------------- */
+
+#define DONE "{\"outcome\": \"done\"}"
+
+static void begin_program(const char *name, int together, const char *more)
+{
+	AUTO(free) char *script = realpath("tests/handlers/concurrent_calls.py", NULL);
+	AUTO(free) char *all =
+		xasprintf(MANY "%s    options: {outside: true, long_running: true, result: true, "
+			       "command: [/usr/bin/python3, %s, \"%d\"]}\n",
+			more, script, together);
+	begin(name, "exec", all);
+}
+
+START_TEST(a_program_answers_its_calls_in_any_order)
+{
+	static char large[200000];
+	(void)snprintf(large, sizeof large, "%*s", (int)sizeof large - 1, DONE);
+	begin_program("callsprogram", 105, "    retry: {immediate: 0, delays: [10m]}\n");
+	publish_all("m", 100, DONE);
+	publish_text(&w, "large", large);
+	publish_text(&w, "a", "{\"outcome\": \"reject\"}");
+	publish_text(&w, "b", "{\"outcome\": \"retry\"}");
+	publish_text(&w, "c", "{\"outcome\": \"unknown\", \"reason\": \"no answer\"}");
+	publish_text(&w, "d", "{\"outcome\": \"done\", \"publish\": [{}]}");
+	WAIT_FOR(inbox_rows(&w) == 101 && parked(&w, NULL) == 4, 30);
+	ck_assert_str_eq(states_by_key(), "a failed, b waiting, c unresolved, d unresolved");
+	ck_assert_int_eq(sql_int(&w,
+				 "SELECT count(*) FROM result WHERE convert_from(data, 'UTF8') = "
+				 "key_text(key)"),
+		101);
+	ck_assert_int_lt(sql_int(&w, "SELECT count(DISTINCT xmin::text) FROM inbox"), 101);
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(a_program_that_ends_or_is_late_leaves_its_calls_unresolved_and_is_started_anew)
+{
+	begin_program("callsends", 2, "    handler_timeout: 3s\n");
+	publish_text(&w, "a", DONE);
+	publish_text(&w, "b", "exit");
+	WAIT_FOR(parked(&w, NULL) == 2 && log_lines(&d, "event=worker_down") == 1, 30);
+	publish_text(&w, "c", DONE);
+	publish_text(&w, "d", "never");
+	WAIT_FOR(parked(&w, NULL) == 3 && log_lines(&d, "event=worker_down") == 2, 30);
+	publish_all("m", 2, DONE);
+	WAIT_FOR(inbox_rows(&w) == 3, 30);
+	ck_assert_str_eq(states_by_key(), "a unresolved, b unresolved, d unresolved");
+	inboxctl_ok(&w, ARGS("restart", "main"));
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(a_program_must_say_that_it_takes_many_calls)
+{
+	world_begin(&w, "callsmute");
+	config_handler(&w, "exec",
+		MANY "    handler_timeout: 1s\n"
+		     "    options: {outside: true, long_running: true, command: /bin/cat}\n");
+	daemon_start(&w, "inboxd", &d);
+	WAIT_FOR(log_lines(&d, "the program must begin with the line") != 0, 30);
+	world_end(&w);
+}
+END_TEST
+
 UNIT_SUITE_TIMEOUT(300, "integration/calls",
 	so_many_calls_are_in_flight_without_a_transaction_and_they_share_commits,
 	each_call_ends_by_its_own_status_or_time_limit,
@@ -563,4 +628,6 @@ UNIT_SUITE_TIMEOUT(300, "integration/calls",
 	with_neither_each_call_is_unresolved_and_none_is_repeated,
 	a_handle_that_fails_in_a_batch_is_repeated_without_any_call,
 	a_message_that_ends_its_worker_is_found_by_running_alone,
-	so_is_one_whose_call_is_never_completed)
+	so_is_one_whose_call_is_never_completed, a_program_answers_its_calls_in_any_order,
+	a_program_that_ends_or_is_late_leaves_its_calls_unresolved_and_is_started_anew,
+	a_program_must_say_that_it_takes_many_calls)

@@ -1,0 +1,20 @@
+# SPDX-License-Identifier: MIT
+"""A program for `concurrency`.  It answers when it has as many calls as its argument says, the youngest first.
+
+A body is its answer; "exit" ends the program then, and "never" gets no answer.
+"""
+import json
+import sys
+
+print('{"inboxd": "hello", "protocol": 2, "concurrent": true}\n{"inboxd": "ready"}', flush=True)
+calls = []
+for line in sys.stdin:
+    calls.append(json.loads(line))
+    while len(calls) >= int(sys.argv[1]):
+        for call in reversed(calls):
+            body = call["message"]["body"]
+            if body == "exit":
+                sys.exit(3)
+            if body != "never" and call["time_left_ms"] > 0:
+                print(json.dumps({"call": call["call"], "result": call["key"], **json.loads(body)}), flush=True)
+        calls = []
