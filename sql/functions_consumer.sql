@@ -255,7 +255,7 @@ BEGIN
   v_refused := @schema@.why_running(v_consumer);
   IF v_refused IS NOT NULL THEN
     RETURN v_refused;
-  ELSIF EXISTS (SELECT FROM @schema@.in_progress i WHERE i.consumer = v_consumer) THEN
+  ELSIF EXISTS (SELECT FROM @schema@.in_progress i WHERE i.consumer = v_consumer AND i.key < '\xff'::bytea) THEN
     RETURN 'calls of this consumer are in progress or unresolved, and their idempotency keys would change: '
       'let them end first';
   END IF;

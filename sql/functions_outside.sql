@@ -125,7 +125,7 @@ CREATE OR REPLACE FUNCTION @schema@.take_leases(
   p_consumer integer, p_keys bytea[], p_fingerprints bytea[], p_locks bigint[], p_parked bigint, p_token bigint,
   p_lease_ms bigint)
 RETURNS TABLE (outcome text, wait_ms bigint, effect text, result bytea, content_type text, revision bigint, n bigint)
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off
 SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
   v_locked boolean[] := ARRAY(SELECT pg_try_advisory_xact_lock(l) FROM unnest(p_locks) l);

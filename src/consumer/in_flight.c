@@ -20,6 +20,7 @@ static uint64_t drop(struct in_flight *f, uint64_t kind, uint64_t number)
 {
 	const uint64_t id[2] = {kind, number};
 	struct in_flight_call *c;
+	/* NOLINTNEXTLINE(clang-analyzer-core.UndefinedBinaryOperatorResult): id is whole */
 	HASH_FIND(hh, f->oldest, id, sizeof id, c);
 	if (c == NULL)
 		return 0;

@@ -137,16 +137,17 @@ bool calls_can_advance(const struct worker *w)
 void calls_advance(struct worker *w)
 {
 	struct calls *all = &w->calls;
-	const bool has_session = !large_body_is_in_transaction(w);
+	if (large_body_is_in_transaction(w)) /* no other route may be chosen */
+		return;
 	stats_set(w->slot, STATS_in_batch, all->n);
-	if (has_session && all->to_lease != NULL)
+	if (all->to_lease != NULL)
 		call_start_some(w);
 	call_collect_all(w);
-	if (has_session && all->to_park != NULL && w->session.db != NULL)
+	if (all->to_park != NULL && w->session.db != NULL)
 		park_some(w);
-	if (has_session && all->to_commit != NULL && w->session.db != NULL)
+	if (all->to_commit != NULL && w->session.db != NULL)
 		commit_some(w);
-	if (has_session && all->to_answer != NULL)
+	if (all->to_answer != NULL)
 		answer_all(w);
 	stats_set(w->slot, STATS_in_batch, all->n);
 }

@@ -121,7 +121,7 @@ static const struct pollfd *wait_for_input(
 		for (size_t k = 0; k < n; k++)
 			add_input(room, may_wake ? watched[k] : -1);
 	}
-	if (w->calls.n != 0)
+	if (w->calls.n != 0 && may_wake)
 		add_input(room, tickets_fd(w->calls.tickets));
 	const bool has_work = (w->calls.n != 0 && calls_can_advance(w)) || retry_can_go_on(w);
 	struct pollfd *fds = (struct pollfd *)(void *)room->data;

@@ -74,6 +74,7 @@ static void write_input(struct exec *x)
 
 static void end_call(struct exec *x, struct pending *p)
 {
+	/* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): the hash has it */
 	HASH_DEL(x->concurrent->unanswered, p);
 	p->has_ended = true;
 	x->host->complete(p->ticket);

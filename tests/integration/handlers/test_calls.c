@@ -131,7 +131,9 @@ START_TEST(each_call_ends_by_its_own_status_or_time_limit)
 		"unresolved");
 	ck_assert_str_eq(sql_text(&w, "SELECT key_text(key) FROM parked ORDER BY id DESC"), "slow");
 	ck_assert_int_eq(inbox_rows(&w), 2);
-	ck_assert_int_eq(log_lines(&d, "event=process_died"), 0);
+	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM parked WHERE crashes <> 0"), 0);
+	inboxctl_ok(&w, ARGS("try", "main", "/dev/null", "--body", "--id", "tried", "--outside"));
+	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM request WHERE key = 'tried'"), 1);
 	world_end(&w);
 }
 END_TEST
@@ -393,6 +395,18 @@ START_TEST(a_worker_that_is_recycled_finishes_its_calls_first)
 }
 END_TEST
 
+START_TEST(a_large_body_is_parked_while_calls_are_in_flight)
+{
+	static char large[3 << 20];
+	begin_held("callslarge", MANY "    max_message_bytes: 64KiB\n" HTTP);
+	publish_text(&w, "large", memset(large, 'x', sizeof large - 1));
+	WAIT_FOR(parked(&w, "too_large") == 1, 30);
+	go();
+	WAIT_FOR(inbox_rows(&w) == 1 + N, 30);
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(calls_outlive_their_session_and_their_connection_to_the_broker)
 {
 	begin_held("callsoutage", MANY HTTP "      result: true\n");
@@ -595,6 +609,16 @@ START_TEST(a_program_that_ends_or_is_late_leaves_its_calls_unresolved_and_is_sta
 }
 END_TEST
 
+START_TEST(a_trial_waits_for_the_answer_of_such_a_program)
+{
+	begin_program("callstrial", 1, "");
+	AUTO(free) char *file = xasprintf("%s/body", w.dir);
+	run_shell(&w, "echo '" DONE "' >$1", file);
+	inboxctl_ok(&w, ARGS("try", "main", file, "--body", "--id", "a", "--outside"));
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(a_program_must_say_that_it_takes_many_calls)
 {
 	world_begin(&w, "callsmute");
@@ -621,6 +645,7 @@ UNIT_SUITE_TIMEOUT(300, "integration/calls",
 	a_message_near_the_delivery_limit_is_parked_while_calls_are_in_flight,
 	a_stop_waits_for_the_calls_in_flight_and_begins_no_others,
 	a_worker_that_is_recycled_finishes_its_calls_first,
+	a_large_body_is_parked_while_calls_are_in_flight,
 	calls_outlive_their_session_and_their_connection_to_the_broker,
 	answers_count_although_the_database_stalls_for_longer_than_the_leases,
 	after_a_killed_daemon_an_idempotent_endpoint_gets_the_same_keys_again,
@@ -630,4 +655,4 @@ UNIT_SUITE_TIMEOUT(300, "integration/calls",
 	a_message_that_ends_its_worker_is_found_by_running_alone,
 	so_is_one_whose_call_is_never_completed, a_program_answers_its_calls_in_any_order,
 	a_program_that_ends_or_is_late_leaves_its_calls_unresolved_and_is_started_anew,
-	a_program_must_say_that_it_takes_many_calls)
+	a_trial_waits_for_the_answer_of_such_a_program, a_program_must_say_that_it_takes_many_calls)

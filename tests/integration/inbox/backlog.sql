@@ -112,7 +112,7 @@ INSERT INTO cases (name, statement) VALUES
   ('take_due', $$SELECT take_due(1, 5, 5, 1000, 1000, false)$$),
   ('take_due', $$SELECT take_due(2, 5, 5, 1000, 1000, false)$$),
   ('take_lease', $$SELECT take_lease(1, 'new', '', false, 1, 1000), take_lease(1, 'same', 'new', false, 1, 1000)$$),
-  ('take_leases', $$SELECT take_leases(1, '{new,same}', '{"",new}', '{1,2}', 0, 1, 1000)$$),
+  ('take_leases', $$SELECT take_leases(1, '{new,running}', '{"",new}', '{1,2}', 0, 1, 1000)$$),
   ('lease_entities', $$SELECT lease_entities(1, '{new,running}', '{e,new}', '{1,2}', 1)$$),
   ('complete_leases', $$SELECT complete_leases(1, '{new,same}', '{e,new}')$$),
   ('take_outbox', $$SELECT take_outbox('b', 1, 1000, '{}', 100, 100000, 'on')$$),
