@@ -352,6 +352,7 @@ void request_close(struct request *r)
 	curl_easy_cleanup(r->curl);
 	curl_slist_free_all(r->headers);
 	buf_done(&r->body);
+	buf_done(&r->beginning);
 }
 
 void request_forget(struct request *r)

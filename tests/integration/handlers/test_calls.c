@@ -458,8 +458,8 @@ static void kill_in_flight(const char *name, const char *more, bool is_daemon)
 		role_kill(&d, "inboxd: worker main 1");
 	}
 	go();
-	WAIT_FOR(effects(&w) == 1 + N / 2, 30);
-	stays_calm(&d, 1);
+	WAIT_FOR(effects(&w) == 1 + N / 2 && queue_state(w.queue).unacked == N, 30);
+	WAIT_FOR(sql_int(&w, "SELECT (max(at) < now() - '2 s'::interval)::int FROM effect"), 30);
 	ck_assert_int_eq(requests("POST") + requests("GET"), 1 + N);
 	sql(&w, "UPDATE in_progress SET until = now()");
 }
