@@ -9,9 +9,9 @@
 
 /* Call it before each run.  False: another worker is to run alone, so nothing may begin now. */
 bool alone_enter(struct stats *s, struct stats_slot *slot);
-/* Call it after each run.  If this worker ran alone, the others may begin again. */
 /* For a worker that has entered and not left: whether it may begin more. */
 bool alone_may_go_on(const struct stats *s, const struct stats_slot *slot);
+/* Call it after each run.  If this worker ran alone, the others may begin again. */
 void alone_leave(struct stats *s, struct stats_slot *slot);
 
 /* Asks the other workers to begin nothing new.  False: another worker has asked before. */
