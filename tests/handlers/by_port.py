@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
-"""Connects to the port of DATABASE_URL in the way that its message names, and writes that name if all is as it must be."""
+"""Connects to the port of DATABASE_URL in the way that its message names, and writes that name if all is as
+it must be."""
 import os
 import socket
 import struct
