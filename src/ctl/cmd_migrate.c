@@ -67,9 +67,9 @@ static _Noreturn void fail_order(
 	buf_add_str(&text, "inboxctl migrate: ");
 	table_add_visible(&text, bytes_str(err_words(err)));
 	buf_add_str(&text,
-		"\nNothing was changed. Log in by --conninfo as a role that has the rights, or let "
-		"an\n"
-		"administrator run this in the same database, and try again:\n");
+		"\nNothing was changed. Log in by --conninfo as the role that owns the schema or "
+		"the\ndatabase. Or let an administrator run this in the same database, and try "
+		"again:\n");
 	for (char *rest = UNCONST(buf_str(&missing)); rest != NULL && *rest != '\0';) {
 		buf_add_str(&text, "\n    ");
 		table_add_visible(&text, bytes_str(strsep(&rest, "\n")));
