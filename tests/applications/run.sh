@@ -25,4 +25,6 @@ export PYTHONDONTWRITEBYTECODE=1 INBOXD_TEST_PREFIX
 # shellcheck source=/dev/null
 . "${INBOXD_TEST_ENV:-$servers/env}"
 cd "$here"
-/usr/bin/python3 -m unittest -v "$@"
+# Discovery would import the applications, which change the environment.
+[ $# -ne 0 ] || set -- test_*.py ./*/test_*.py
+/usr/bin/python3 -m unittest -v "${@#./}"
