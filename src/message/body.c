@@ -189,7 +189,7 @@ static enum body_state make_utf8(struct body *b, const struct label *label, uint
 	if (marked != NULL && (is_labelled || !label->is_binary))
 		state = convert(b, bytes_str(marked), max_bytes);
 	/* ISO 2022 looks like ASCII. */
-	if (state != BODY_DECODED && is_labelled &&
+	if (state != BODY_DECODED && state != BODY_TOO_LARGE && is_labelled &&
 		(!is_plain_text(b->content) ||
 			memmem(label->charset.data, label->charset.size, "2022", 4) != NULL))
 		state = convert(b, label->charset, max_bytes);

@@ -234,6 +234,18 @@ START_TEST(the_limit_holds_to_the_byte_and_bounds_the_memory)
 }
 END_TEST
 
+START_TEST(the_limit_does_not_choose_between_mark_and_label)
+{
+	/* These 12 bytes become 15 as UTF-16, and 14 as Latin-1. */
+	(void)sent(bytes_str("\xfe\xff"
+			     "abcdefghij"),
+		NULL, "latin1");
+	source_message_init(&mk.view, &mk.message);
+	source_message_decode(&mk.view, &(struct body_rule){.max_bytes = 14});
+	ck_assert_int_eq(mk.view.body.state, BODY_TOO_LARGE);
+}
+END_TEST
+
 START_TEST(the_consumer_may_say_the_label)
 {
 	AUTO(buf) struct buf body = {0};
@@ -250,4 +262,5 @@ END_TEST
 UNIT_SUITE("message/body", each_encoding_gives_the_text_and_is_a_copy_of_it,
 	members_layers_and_sections_are_joined, what_cannot_be_decoded_says_why_and_keeps_its_bytes,
 	binary_data_that_begins_like_a_mark_stays,
-	the_limit_holds_to_the_byte_and_bounds_the_memory, the_consumer_may_say_the_label)
+	the_limit_holds_to_the_byte_and_bounds_the_memory,
+	the_limit_does_not_choose_between_mark_and_label, the_consumer_may_say_the_label)
