@@ -2,9 +2,12 @@
 -- Functions: what messages that share a transaction must take into account.
 
 -- See struct db_catalog in src/db/db.h.  Objects that users have made have OIDs from 16384 on.
-CREATE OR REPLACE FUNCTION @schema@.catalog_facts(
+--
+-- Reading the functions takes ten times as long as the rest.  So `functions` stands for their versions, and `catching`
+-- is NULL if the caller has passed the same value.
+CREATE OR REPLACE FUNCTION @schema@.catalog_facts(p_functions text,
   OUT has_cached_sequences boolean, OUT has_deferrable boolean, OUT has_deferred boolean, OUT is_ambiguous boolean,
-  OUT immediate_names text, OUT catching integer)
+  OUT immediate_names text, OUT catching integer, OUT functions text)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET jit = off AS $$
 BEGIN
   has_cached_sequences := EXISTS (SELECT FROM pg_sequence s WHERE s.seqcache > 1);
@@ -19,6 +22,12 @@ BEGIN
       bool_or(NOT c.condeferred) AS is_any_immediate
     FROM pg_constraint c WHERE c.condeferrable AND NOT pg_is_other_temp_schema(c.connamespace) GROUP BY 1, 2) k;
   is_ambiguous := is_ambiguous AND has_deferred;
+
+  SELECT count(*) || ' ' || sum(hashtid(p.ctid)::bigint + p.xmin::text::bigint) INTO functions
+  FROM pg_proc p WHERE p.oid >= 16384;
+  IF functions = p_functions THEN
+    RETURN;
+  END IF;
 
   -- A function in SQL may contain a DO.  In other languages, whatever catches errors may catch all of them.
   SELECT coalesce(max(CASE

@@ -4,6 +4,8 @@
 #include "base/fd.h"
 #include "db/internal.h"
 
+#include <stdio.h>
+
 enum { REST_TIMES = 50 };
 
 enum rc db_catalog_refresh(struct db_conn *c, uint32_t fresh_ms, struct err *err)
@@ -14,9 +16,10 @@ enum rc db_catalog_refresh(struct db_conn *c, uint32_t fresh_ms, struct err *err
 	if (known->asked_us != 0 &&
 		(age_us < (uint64_t)fresh_ms * 1000 || age_us < REST_TIMES * known->took_us))
 		return RC_OK;
+	const struct db_value functions = {.data = known->functions};
 	db_queue_own_limits(c);
-	if (db_exec(c, db_sql(c, "SELECT * FROM @.catalog_facts()"), 0, NULL, true, &res, err) !=
-		RC_OK)
+	if (db_exec(c, db_sql(c, "SELECT * FROM @.catalog_facts($1)"), 1, &functions, true, &res,
+		    err) != RC_OK)
 		return err_ctx(err, "reading the catalog");
 	known->has_cached_sequences = db_result_int(res, 0, 0) != 0;
 	known->has_deferrable = db_result_int(res, 0, 1) != 0;
@@ -26,7 +29,9 @@ enum rc db_catalog_refresh(struct db_conn *c, uint32_t fresh_ms, struct err *err
 	if (db_result_text(res, 0, 4) != NULL)
 		buf_addf(&known->set_immediate, "SET CONSTRAINTS %s IMMEDIATE",
 			db_result_text(res, 0, 4));
-	known->catching = (enum db_catching)db_result_int(res, 0, 5);
+	if (db_result_text(res, 0, 5) != NULL)
+		known->catching = (enum db_catching)db_result_int(res, 0, 5);
+	(void)snprintf(known->functions, sizeof known->functions, "%s", db_result_text(res, 0, 6));
 	/* The first call of a session also fills the server's caches. */
 	known->took_us = known->asked_us != 0 ? clock_us() - now_us : 0;
 	known->asked_us = clock_us();

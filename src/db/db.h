@@ -282,6 +282,7 @@ struct db_catalog {
 	bool is_ambiguous;         /* and the others cannot be named apart from them */
 	struct buf set_immediate;  /* the statement that names the others; empty: there are none */
 	enum db_catching catching; /* by its functions */
+	char functions[64];        /* stands for the versions of those that were read */
 	uint64_t asked_us, took_us;
 };
 

@@ -227,6 +227,32 @@ START_TEST(a_function_cannot_catch_the_end_of_that_wait)
 }
 END_TEST
 
+START_TEST(functions_are_read_again_after_each_change_and_only_then)
+{
+	static const struct {
+		const char *change, *catching;
+	} steps[] = {
+		{"SELECT", ""},
+		{"CREATE FUNCTION f() RETURNS void LANGUAGE plpgsql AS 'BEGIN END'", "0"},
+		{"CREATE OR REPLACE FUNCTION f() RETURNS void LANGUAGE plpgsql AS "
+		 "'BEGIN EXCEPTION WHEN OTHERS THEN END'",
+			"1"},
+		{"CREATE TABLE t ()", ""},
+		{"DROP FUNCTION f", "0"},
+	};
+	begin("versions", "CREATE TABLE seen AS SELECT * FROM catalog_facts('')");
+	for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
+		sql(&w, "%s", steps[i].change);
+		ck_assert_str_eq(
+			sql_text(&w,
+				"UPDATE seen SET (catching, functions) = (SELECT catching, "
+				"functions FROM catalog_facts(seen.functions)) RETURNING catching"),
+			steps[i].catching);
+	}
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(nor_can_one_that_catches_a_cancel)
 {
 	begin("cancels", ROWS);
@@ -265,7 +291,7 @@ END_TEST
 START_TEST(a_slow_statement_does_not_end_a_batch_unless_something_catches_errors)
 {
 	begin("slow", ROWS);
-	ck_assert_int_eq(sql_int(&w, "SELECT catching FROM catalog_facts()"), 0);
+	ck_assert_int_eq(sql_int(&w, "SELECT catching FROM catalog_facts('')"), 0);
 	define_work("PERFORM pg_sleep(0.3) WHERE b = '1';" WRITE);
 	publish_many(&w, w.queue, "m", 3);
 	start("sql", ONE_WORKER CALLS);
@@ -329,6 +355,7 @@ UNIT_SUITE_TIMEOUT(60, "integration/sharing",
 	no_trigger_sees_half_of_a_message_whose_batch_comes_back_to_it,
 	a_batch_gives_up_its_wait_whatever_the_options_say_of_that_error,
 	a_function_cannot_catch_the_end_of_that_wait, nor_can_one_that_catches_a_cancel,
-	nor_can_a_block_of_code, nor_can_a_handler_with_a_savepoint,
+	functions_are_read_again_after_each_change_and_only_then, nor_can_a_block_of_code,
+	nor_can_a_handler_with_a_savepoint,
 	a_slow_statement_does_not_end_a_batch_unless_something_catches_errors,
 	a_sequence_keeps_its_cache, doctor_warns_of_a_unique_key_over_the_time_of_the_transaction)

@@ -23,7 +23,7 @@ INSERT INTO cases (name, statement) VALUES
   ('adopt_key', $$SELECT adopt_key(1000002, 2, 'same', 'new')$$),
   ('begin_forgetting', $$SELECT begin_forgetting('{1}')$$),
   ('begin_stream', $$SELECT begin_stream(1, 'q', NULL)$$),
-  ('catalog_facts', $$SELECT catalog_facts()$$),
+  ('catalog_facts', $$SELECT catalog_facts('')$$),
   ('caused_properties', $$SELECT caused_properties('{"seed": "s"}', '', '{}')$$),
   ('choose_outbox', $$SELECT choose_outbox('b', 1, 1000, '{1, 2}', 100, false)$$),
   ('choose_outbox', $$SELECT choose_outbox('b', 1, 1000, '{1, 2}', 100, true)$$),
