@@ -174,11 +174,11 @@ int32_t lend_publish(struct inboxd_call *call, const char *exchange, const char 
 	const struct inboxd_value args[] = {inboxd_text(exchange), inboxd_text(routing_key),
 		lend_bytea(call, body), inboxd_text(properties != NULL ? properties : "{}"),
 		inboxd_text(h->consumer->broker_name), inboxd_text(order_key)};
-	return lend_queue(call,
-		arena_printf(&h->entry.arena,
-			"SELECT %s.publish($1, $2, $3::pg_catalog.bytea, $4, $5, $6)",
-			db_conn_schema(h->db)),
-		sizeof args / sizeof args[0], args);
+	const char *sql = arena_printf(&h->entry.arena,
+		"SELECT %s.publish($1, $2, $3::pg_catalog.bytea, $4, $5, $6)",
+		db_conn_schema(h->db));
+	cache_statement(h, sql)->has_types = true; /* no change of a table changes them */
+	return lend_queue(call, sql, sizeof args / sizeof args[0], args);
 }
 
 int32_t lend_prepare(struct inboxd_call *call, const char *sql, const char *option_path,

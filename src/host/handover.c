@@ -14,25 +14,41 @@ void handover_begin(struct handover *handover)
 
 /* Without the inbox, messages with one key and different bodies are all handled.  They must not
  * publish the same ids, so the body counts then. */
+static void add_cause(struct buf *out, const struct config_consumer *c, struct bytes key,
+	const struct source_message *m, const char *occasion, uint32_t n)
+{
+	AUTO(buf) struct buf step = {0};
+	buf_addf(&step, "inboxd %s %u ", occasion, n);
+	if (c->dedup != DEDUP_INBOX) {
+		uint8_t hash[HASH_SIZE];
+		hash_sha256(bytes_or_empty(m->message->body), hash);
+		base64_encode(bytes_of(hash, sizeof hash), &step);
+	}
+	cause_add_json(out,
+		&(struct cause){.consumer = c->identity,
+			.broker = c->broker_name,
+			.key = key,
+			.props = &m->props,
+			.step = buf_str(&step)});
+}
+
+void host_add_first_cause(struct buf *out, const struct config_consumer *c, struct bytes key,
+	const struct source_message *m)
+{
+	add_cause(out, c, key, m, "turn", 0);
+}
+
 void handover_set_cause(struct inboxd_call *call, const char *occasion, uint32_t n)
 {
 	struct host *h = call->host;
-	AUTO(buf) struct buf step = {0}, json = {0};
-	buf_addf(&step, "inboxd %s %u ", occasion, n);
-	if (h->consumer->dedup != DEDUP_INBOX) {
-		uint8_t hash[HASH_SIZE];
-		hash_sha256(bytes_or_empty(call->item->message->message->body), hash);
-		base64_encode(bytes_of(hash, sizeof hash), &step);
-	}
-	cause_add_json(&json,
-		&(struct cause){.consumer = h->consumer->identity,
-			.broker = h->consumer->broker_name,
-			.key = call->item->key,
-			.props = &call->item->message->props,
-			.step = buf_str(&step)});
+	AUTO(buf) struct buf json = {0};
+	add_cause(&json, h->consumer, call->item->key, call->item->message, occasion, n);
+	const bool is_set = h->hooks.cause != NULL && strcmp(h->hooks.cause, buf_str(&json)) == 0;
+	h->hooks.cause = NULL;
+	if (is_set)
+		return;
 	const struct db_value value = {.data = buf_str(&json), .size = json.size};
-	db_queue(h->db, "SELECT FROM pg_catalog.set_config('inboxd.cause', $1, true)", 1, &value,
-		false, NULL);
+	db_queue(h->db, CAUSE_SQL, 1, &value, false, NULL);
 	queue_note_owner(h, h->calls.n);
 }
 

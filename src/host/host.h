@@ -80,7 +80,9 @@ struct host_hooks {
 	void (*trace)(void *arg, const char *sql, size_t n, const struct db_value *args);
 	void (*trace_result)(void *arg, const struct db_result *result, const struct err *err);
 	void *trace_arg;
+	const char *cause; /* what inboxd.cause is already; NULL: not known.  The host clears it. */
 	bool is_one_by_one; /* call handle, not handle_batch, and join no statements */
+	bool has_passed;    /* the messages did not fail in the last try; a later one did */
 	bool is_mixed;      /* call handle: the messages may have different handlers */
 	bool has_effects; /* the calls of a handler with perform are over, and only handle is due */
 };
@@ -219,5 +221,9 @@ const struct host_hold *host_take_hold(struct host *h);
 /* Whether something since the last call may have left state in the session that db_queue_clean does
  * not undo. */
 bool host_take_dirty(struct host *h);
+
+/* Appends what the host sets inboxd.cause to when this message first uses the session. */
+void host_add_first_cause(struct buf *out, const struct config_consumer *c, struct bytes key,
+	const struct source_message *m);
 
 #endif

@@ -21,10 +21,10 @@ enum {
 };
 
 /* For a while after a failure, each row is sent by itself.  Then the next failure names its
- * message, which saves a try. */
+ * message, which saves a try.  The rows in front of that message have shown that they are good. */
 static bool is_row_by_row(const struct host *h)
 {
-	return h->join.now_ms < h->queue.join_failed_ms + ROW_BY_ROW_MS;
+	return !h->hooks.has_passed && h->join.now_ms < h->queue.join_failed_ms + ROW_BY_ROW_MS;
 }
 
 void join_buffer_reset(struct join_buffer *buffer)

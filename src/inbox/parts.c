@@ -12,6 +12,7 @@
 	X(retry_part)   /* retry.c: the row of a parked message */                             \
 	X(lease_part)   /* lease.c: effects outside the database */                            \
 	X(guard_part)   /* guard.c: no handler can commit */                                   \
+	X(cause_part)   /* cause.c: for the ids of what a program publishes */                 \
 	X(result_part)  /* result.c: stored results; behind the keys, to which they refer */   \
 	X(answer_part)  /* answer.c: `reply`; behind the results, which it sends */            \
 	X(started_part) /* start.c: attempts of redelivered messages */

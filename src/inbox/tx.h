@@ -60,6 +60,7 @@ struct tx {
 	/* Begins in the round trip of this one's COMMIT, so that its inbox_begin takes none.
 	 * inbox_commit clears this if the session must be cleaned in between. */
 	struct tx *next;
+	const char *cause; /* of the only claim, for inboxd.cause; NULL: it is not set here */
 
 	/* The only claim is a parked message, whose row is deleted with the commit of its work. */
 	struct {

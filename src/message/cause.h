@@ -6,6 +6,9 @@
 
 #include "message/props.h"
 
+/* Sets the cause, which is $1, until the end of the transaction. */
+#define CAUSE_SQL "SELECT FROM pg_catalog.set_config('inboxd.cause', $1, true)"
+
 struct cause {
 	const char *consumer, *broker; /* their names */
 	struct bytes key;              /* empty: none, and ids are random */

@@ -130,6 +130,7 @@ void job_done(struct job *job)
 	body_done(&job->message.body);
 	buf_done(&job->own_key);
 	buf_done(&job->fingerprint);
+	buf_done(&job->cause);
 	buf_done(&job->own_entity.name);
 	span_free(job->span);
 }

@@ -40,6 +40,7 @@ struct job {
 	struct buf own_key;                  /* what item.key points to, if it was made anew */
 	struct bytes unclaimed_key;          /* what the handler gets, if item has no key */
 	struct buf fingerprint;
+	struct buf cause;             /* see struct tx */
 	uint32_t attempts;            /* with this one */
 	int64_t parked, parked_token; /* of a retry; parked 0: a delivery */
 	struct bytes started;         /* see struct claim */

@@ -27,6 +27,7 @@ struct tries {
 	uint32_t repeats;
 	bool is_performing_again; /* the last step was that one */
 	bool is_one_by_one;
+	bool is_cut;      /* the last step has left only the messages in front of a failed one */
 	bool is_reopened; /* or it must not be */
 };
 

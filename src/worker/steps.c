@@ -57,6 +57,7 @@ static bool reopen(struct batch *b)
 bool step_take(struct batch *b, enum step step, const struct tx_result *t)
 {
 	b->tries.is_performing_again = step == STEP_PERFORM_AGAIN;
+	b->tries.is_cut = step == STEP_CUT;
 	switch (step) {
 	case STEP_STOP:
 		return false;

@@ -34,6 +34,18 @@ static int by_key(const void *a, const void *b)
 	return bytes_compare(((const struct claim *)a)->key, ((const struct claim *)b)->key);
 }
 
+static const char *first_cause(const struct batch *b)
+{
+	if (b->tx.n != 1 || !b->w->consumer->outbox || !b->w->traits->uses_conn)
+		return NULL;
+	struct job *job = b->tx.claims[0].owner;
+	if (!job->has_handler)
+		return NULL;
+	buf_clear(&job->cause);
+	host_add_first_cause(&job->cause, job->route, job->item.key, &job->message);
+	return buf_str(&job->cause);
+}
+
 void transact_prepare(struct batch *b)
 {
 	struct tx *tx = &b->tx;
@@ -54,6 +66,7 @@ void transact_prepare(struct batch *b)
 	qsort(tx->claims, tx->n, sizeof *tx->claims, by_key);
 	for (size_t i = 0; i < tx->n; i++)
 		((struct job *)tx->claims[i].owner)->claim = &tx->claims[i];
+	tx->cause = first_cause(b);
 }
 
 /* These are our own statements, so no message is to blame for an error. */
@@ -146,6 +159,8 @@ static enum rc call_handler(struct running *r)
 	hooks->before_entry = before_entry;
 	hooks->before_entry_arg = r;
 	hooks->is_mixed = r->b->is_mixed;
+	hooks->cause = r->b->tx.cause;
+	hooks->has_passed = r->b->tries.is_cut;
 	hooks->is_one_by_one = r->b->tries.is_one_by_one;
 	w->leaving.handled += t->n_runnable;
 	stats_set(w->slot, STATS_handler_ran, 1);
@@ -155,6 +170,7 @@ static enum rc call_handler(struct running *r)
 	enum rc rc = w->traits->has_perform && !hooks->has_effects
 		? host_perform(w->host, r->b->items, &w->pending.lease.effect, &t->report, &t->err)
 		: host_handle(w->host, r->b->items, t->n_runnable, &t->report, &t->err);
+	hooks->cause = NULL;
 	if (!hooks->has_effects) /* then the time of the call has counted */
 		stats_observe(w->slot, STATS_handler_seconds, clock_us() - begun_us);
 	host_choose(w->host, w->route);

@@ -349,6 +349,9 @@ START_TEST(joined_rows_are_counted_when_they_are_committed)
 	ck_assert_str_eq(done(), "1,2,3,4");
 	ck_assert_uint_eq(stats_get(w.slot, STATS_batch_failures), 2); /* joined, and row by row */
 	ck_assert_uint_eq(stats_get(w.slot, STATS_joined_rows), 3);
+	RUN("g", "6", "h", "7", "i", "bad"); /* what stands in front of a failure is joined */
+	ck_assert_str_eq(done(), "1,2,3,4,6,7");
+	ck_assert_uint_eq(stats_get(w.slot, STATS_joined_rows), 5);
 	end_world();
 }
 END_TEST
