@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "base/fd.h"
 #include "config/route.h"
+#include "ctl/doctor/size.h"
 #include "db/migrate.h"
 #include "inbox/array.h"
 #include "mq/mq.h"
@@ -360,6 +361,7 @@ void doctor_check_database(
 	if (has_schema) {
 		check_missing_indexes(&v);
 		check_invalid_indexes(&v);
+		doctor_check_size(f, v.db);
 	}
 	if (findings_has_batches(f, database))
 		check_keys_over_time(&v);

@@ -187,6 +187,36 @@ START_TEST(every_missing_index_and_an_invalid_one_are_found)
 }
 END_TEST
 
+/* 100 000 keys in the time given, whose index has more than 100 MB. */
+static void fill_inbox(const char *key, const char *within)
+{
+	sql(&w,
+		"TRUNCATE inbox CASCADE; ALTER INDEX inbox_pkey SET (fillfactor = 10); "
+		"INSERT INTO inbox SELECT now() - (1 - i / 1e5) * interval '%s', 1, "
+		"%s || convert_to(repeat('x', 80), 'UTF8'), '' FROM generate_series(1, 100000) i; "
+		"REINDEX INDEX inbox_pkey",
+		within, key);
+}
+
+START_TEST(a_large_inbox_of_random_keys_gets_settings_for_the_server)
+{
+	static const char random_key[] = "uuid_send(md5(i::text)::uuid)";
+	begin("size", "");
+	fill_inbox("uuid_send(lpad(to_hex(i), 32, '0')::uuid)", "2 minutes");
+	EXPECT("", "");
+	fill_inbox(random_key, "2 minutes");
+	EXPECT("warning size", "ALTER SYSTEM SET shared_buffers = '512MB', and restart");
+	postgres_set("checkpoint_timeout", "1h");
+	EXPECT("warning size, warning size", "ALTER SYSTEM SET max_wal_size = '3072MB'");
+	postgres_set("checkpoint_timeout", NULL);
+	fill_inbox(random_key, "7 days");
+	inboxctl_ok(&w, ARGS("doctor"));
+	ck_assert_ptr_nonnull(strstr(said, "shared_buffers = '512MB'"));
+	sql(&w, "TRUNCATE inbox CASCADE");
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(limits_and_settings_of_the_database_are_found)
 {
 	struct daemon d;
@@ -255,5 +285,6 @@ UNIT_SUITE_TIMEOUT(180, "integration/doctor", a_good_setup_has_no_finding_and_is
 	queues_that_drop_messages_are_found_by_their_arguments,
 	policies_and_bindings_are_read_from_the_management_api,
 	every_missing_index_and_an_invalid_one_are_found,
+	a_large_inbox_of_random_keys_gets_settings_for_the_server,
 	limits_and_settings_of_the_database_are_found,
 	time_limits_secrets_directories_and_the_clock_of_the_host_are_found)
