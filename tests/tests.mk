@@ -48,8 +48,8 @@ $(B)/tests/faults $(B)/tests/publishers: $(call obj,$(HARNESS_SRC) tests/unit/un
 	$(call say,LD)
 	$(LINK) $(CHECK_LIBS) $(PKG_LIBS) -ldl -lm
 
-# The programs of the benchmark: what publishes, and the floor that inboxd is measured against.
-BENCH := $(B)/tests/bench/load $(B)/tests/bench/floor
+# The programs of the benchmark: what publishes, the floor that inboxd is measured against, and a delay.
+BENCH := $(B)/tests/bench/load $(B)/tests/bench/floor $(B)/tests/bench/distance
 $(BENCH): $(B)/tests/bench/%: $(B)/obj/tests/bench/%.o $(B)/obj/tests/bench/amqp.o
 	@mkdir -p $(@D)
 	$(call say,LD)
@@ -238,7 +238,7 @@ QUICK ?=
 bench-retention: BENCH_OPTIONS := --retention 2000000
 bench-large: BENCH_OPTIONS := --large 30000000
 bench-sized: BENCH_OPTIONS := --large 30000000 --sized
-bench-sized: export BENCH_SETTINGS ?= shared_buffers=4GB max_wal_size=16GB
+bench-sized: export BENCH_SETTINGS ?= shared_buffers=2560MB max_wal_size=7168MB
 bench bench-retention bench-large bench-sized:
 	$(Q)tests/deps.sh bench
 	$(Q)+$(MAKE) --no-print-directory bench-programs
@@ -332,10 +332,9 @@ Tests
   bench               inboxd beside the least that a program must do and what people write themselves, in
                       12 minutes; QUICK=1 in two
   bench-retention     latency at 500 messages a second while 2 000 000 old keys are deleted; 30 minutes
-  bench-large         claims in an inbox of 30 000 000 random keys, against an empty one; about 12 minutes,
-                      some GB of disk
-  bench-sized         the same on a server with enough buffers and WAL for it; 14 minutes, 4 GB of buffers,
-                      up to 16 GB of WAL
+  bench-large         an inbox of 30 000 000 random keys against an empty one, and what doctor advises for it;
+                      about 15 minutes, 6 GB of disk
+  bench-sized         the same on a server that follows this advice; 8 minutes, 2.5 GB of buffers, 7 GB of WAL
   bench-programs      what bench runs of ours
   coverage            tests of COVERAGE_OF with line coverage: build/cov/coverage/index.html
   fuzz                each target of tests/fuzz/ for FUZZ_SECONDS, with clang

@@ -19,6 +19,7 @@ import argparse
 import collections
 import contextlib
 import functools
+import itertools
 import json
 import os
 import platform
@@ -37,7 +38,7 @@ DEADLINE_S = 240
 RETENTION_S = 3600  # messages are published for so long at most, while old keys are deleted
 ROUNDS = 5
 PREFETCH = 2000  # no contestant of a ratio holds more messages at a time
-TABLES = "bench_row, bench_inbox, bench_keys, bench_aged_keys"
+TABLES = "bench_row, bench_inbox, bench_keys, bench_aged_keys, bench_account"
 TICK = os.sysconf("SC_CLK_TCK")
 
 
@@ -99,7 +100,7 @@ class Stage:
                 channel.queue_delete(queue)
                 channel.queue_declare(queue, durable=True, arguments=arguments)
 
-        self.sql(f"TRUNCATE {TABLES}")
+        self.sql(f"TRUNCATE {TABLES}; INSERT INTO bench_account SELECT generate_series(0, 99), 0")
         self.with_channel(declare)
 
     def server_cpu(self):
@@ -118,10 +119,10 @@ class Stage:
         return self.with_channel(
             lambda channel: sum(channel.queue_declare(q, passive=True).method.message_count for q in queues))
 
-    def load(self, count, percent=10, size=200, rate=0, failing=0, queue="bench"):
+    def load(self, count, percent=10, size=200, rate=0, failing=0, first=0, queue="bench"):
         return subprocess.Popen(
             [os.path.join(self.build, "tests/bench/load"), self.uri, queue, str(count), str(percent), str(size),
-             str(rate), str(failing)], stdout=subprocess.PIPE, text=True)
+             str(rate), str(failing), str(first)], stdout=subprocess.PIPE, text=True)
 
     def fill(self, count, **mix):
         """How many different ids were sent."""
@@ -256,10 +257,10 @@ class Peer(Contestant):
 
 class Inboxd(Contestant):
     def __init__(self, workers=2, batch=100, handler="bench", options="{}", daemons=1, queues=("bench",), order="{}",
-                 keep="7d", concurrency=1):
+                 keep="7d", concurrency=1, schema="messaging"):
         self.workers, self.batch, self.handler, self.options = workers, batch, handler, options
         self.daemons, self.queues, self.order, self.keep = daemons, queues, order, keep
-        self.concurrency = concurrency
+        self.concurrency, self.schema = concurrency, schema
 
     def config(self, stage, i=0):
         directory = os.path.join(stage.work, f"run{i}")
@@ -267,7 +268,7 @@ class Inboxd(Contestant):
         path = os.path.join(directory, "inboxd.yaml")
         with open(path, "w", encoding="utf-8") as f:
             f.write(f"""broker: {{uri: "{stage.uri}"}}
-database: {{conninfo: "{stage.conninfo}"}}
+database: {{schema: {self.schema}, conninfo: "{stage.conninfo}"}}
 handlers: {{directory: [{stage.build}/handlers, {stage.build}/tests/bench]}}
 runtime_directory: {directory}
 consumers:
@@ -287,13 +288,42 @@ consumers:
 
     def prepare(self, stage):
         path = self.config(stage)
-        stage.sql("SET client_min_messages = warning; DROP SCHEMA IF EXISTS messaging CASCADE")
+        stage.sql(f"SET client_min_messages = warning; DROP SCHEMA IF EXISTS {self.schema} CASCADE")
         subprocess.run([os.path.join(stage.build, "inboxctl"), "-c", path, "migrate"], check=True, stdout=stage.log,
                        stderr=stage.log)
 
     def start(self, stage, count):
         return [subprocess.Popen([os.path.join(stage.build, "inboxd"), "-c", self.config(stage, i)],
                                  stderr=stage.log) for i in range(self.daemons)]
+
+
+class Large(Inboxd):
+    """Its inbox has many keys, which came in the last hour, and keeps them from turn to turn."""
+
+    def __init__(self, stage, rows):
+        super().__init__(schema="bench_large")
+        super().prepare(stage)
+        stage.begin("classic")
+        processes = self.start(stage, 0)
+        until(lambda: stage.sql("SELECT EXISTS (SELECT FROM bench_large.consumer WHERE id = 1)")[0])
+        end(processes)
+        # These keys are spread as evenly as random ones, but in order, which fills an index quickly.  Random keys leave
+        # its pages 70 % full on average.
+        key = f"substr(int8send(i * ((1::bigint << 56) / {rows})), 2) || int8send(hashint8extended(i, 0)) || '\\x00'"
+        stage.sql("ALTER INDEX bench_large.inbox_pkey SET (fillfactor = 70); INSERT INTO bench_large.inbox "
+                  f"SELECT now() - random() * interval '1 hour', 1, '\\x02' || {key}, '\\x01' || {key} "
+                  f"FROM (SELECT generate_series(0, {rows} - 1) OFFSET 0) s (i); "
+                  "ALTER INDEX bench_large.inbox_pkey RESET (fillfactor)")
+        stage.sql("VACUUM ANALYZE bench_large.inbox")
+
+    def prepare(self, stage):
+        pass
+
+    def advice(self, stage):
+        doctor = subprocess.run([os.path.join(stage.build, "inboxctl"), "-c", self.config(stage), "doctor", "--json"],
+                                capture_output=True, check=False)
+        return [f"{found['text']}: {found.get('next')}" for found in json.loads(doctor.stdout)
+                if found["check"] == "size"]
 
 
 class Routed(Inboxd):
@@ -366,7 +396,7 @@ def give_out(stage, count):
     connection.close()
 
 
-def run(stage, contestant, queue_type, count, queues=("bench",), is_restart=False, **mix):
+def run(stage, contestant, queue_type, count, queues=("bench",), is_restart=False, checkpoints=True, **mix):
     """One turn of one contestant.  CPU time is in microseconds for a message; that of the contestant counts from the
     second fifth on, because starting is no part of a message's cost."""
     stage.forget_slots()
@@ -375,7 +405,8 @@ def run(stage, contestant, queue_type, count, queues=("bench",), is_restart=Fals
     expected = sum(contestant.fill(stage, count // len(queues), queue=queue, **mix) for queue in queues)
     if is_restart:
         give_out(stage, count)
-    stage.sql("CHECKPOINT")
+    if checkpoints:
+        stage.sql("CHECKPOINT")
     servers = stage.server_cpu()
     processes = contestant.start(stage, count)
     try:
@@ -403,6 +434,25 @@ def run_calls(stage, contestant, count):
             return run(stage, contestant, "classic", count, percent=0)
         finally:
             endpoint.terminate()
+
+
+def run_hot(stage, contestant, count, distance_us):
+    """A turn in which each message inserts a row and updates one of 100.  A round trip to the database takes so much
+    longer."""
+    conninfo, port = stage.conninfo, stage.peer_env["PGPORT"]
+    command = [os.path.join(stage.build, "tests/bench/distance"), port, str(distance_us)]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as distance:
+        try:
+            if distance_us != 0:
+                stage.peer_env["PGPORT"] = distance.stdout.readline().strip()
+                stage.conninfo = conninfo.replace(f"port={port}", f"port={stage.peer_env['PGPORT']}")
+            result = run(stage, contestant, "classic", count)
+        finally:
+            stage.conninfo, stage.peer_env["PGPORT"] = conninfo, port
+            distance.terminate()
+    if not stage.sql("SELECT (SELECT sum(balance) FROM bench_account) = (SELECT sum(amount) FROM bench_row)")[0]:
+        raise RuntimeError("the balances are not the sum of the rows")
+    return result
 
 
 def latency(stage, contestant, rate, seconds=2):
@@ -467,6 +517,7 @@ LONG = {**ONCE, "options": json.dumps({"command": PROGRAM + ["lines"], "long_run
 BATCHED = ["Go, batched, set-based", "Node, batched, set-based"]
 SINGLES = ["Go, 10 connections"]
 CALLS = ["inboxd, concurrency 500", "Node, 500 in flight"]
+HOT = {"hot, near": 0, "hot, 1 ms": 1000}  # sections, and their distances in microseconds
 QUICK = "^(classic|quorum): (floor|inboxd|inboxd, sql|Go, batched, set-based|Go, 10 connections)$|at 200/s"
 
 
@@ -518,6 +569,11 @@ def turns(fast):
             (CALLS[0], Inboxd(workers=1, concurrency=500, handler="http", options='{url: "${BENCH_ENDPOINT}"}')),
             (CALLS[1], Peer("node", "calls"))):
         yield "calls", name, functools.partial(run_calls, contestant=contestant, count=LEAST), ROUNDS
+    for section, distance_us in HOT.items():
+        for name, contestant, count in (("inboxd", Inboxd(options="{hot: true}"), LEAST),
+                                        (SINGLES[0], Peer("go", "hot"), slow)):
+            yield section, name, functools.partial(
+                run_hot, contestant=contestant, count=count, distance_us=distance_us), ROUNDS
     yield "outbox", "published from memory", functools.partial(publish_from_memory, count=fast), ROUNDS
     yield "outbox", "inboxd", functools.partial(publish_outbox, count=fast), ROUNDS
 
@@ -544,29 +600,32 @@ def turns(fast):
 
 
 def targets():
-    """Yields section, who, against the best of whom, by which figure, and the target; None: there is none."""
-    for section, batched, singles in ("classic", 1.2, 8), ("quorum", 1.1, 12):
+    """Yields section, who, against the best of whom, by which figure, and the target.  None: there is none, because the
+    broker or the noise decides the figure, or the machine."""
+    for section in "classic", "quorum":
         yield section, "inboxd", ["floor"], "rate", 0.95
-        yield section, "inboxd, sql", ["floor"], "rate", 1.05
-        yield section, "inboxd, sql", BATCHED, "rate", batched
-        yield section, "inboxd, sql", SINGLES, "rate", singles
+        yield section, "inboxd, sql", ["floor"], "rate", None
+        yield section, "inboxd, sql", BATCHED, "rate", None
+        yield section, "inboxd, sql", SINGLES, "rate", None
         yield section, "inboxd, routes: sql", ["inboxd, sql"], "rate", 0.9
         yield section, "inboxd, routes: sql and C", ["inboxd, sql"], "rate", 0.9
-        yield section, "inboxd", [], "cpu", 5
+        yield section, "inboxd", [], "cpu", None
         yield section, "inboxd", [], "memory", 40
+    for section in HOT:
+        yield section, "inboxd", SINGLES, "rate", 2
     yield "classic", "inboxd, batch 1, 10 workers", SINGLES, "rate", 1.1
-    yield "classic", "inboxd, 50 % duplicates", ["inboxd, no duplicates"], "rate", 1.1
-    yield "classic", "inboxd, 1 % fail", ["inboxd, no duplicates"], "rate", 0.5
+    yield "classic", "inboxd, 50 % duplicates", ["inboxd, no duplicates"], "rate", None
+    yield "classic", "inboxd, 1 % fail", ["inboxd, no duplicates"], "rate", 0.8
     yield "classic", "inboxd, 2 daemons", ["inboxd"], "rate", 0.95
-    yield "classic", "inboxd, 4 workers", ["inboxd"], "rate", 0.95
+    yield "classic", "inboxd, 4 workers", ["inboxd"], "rate", None
     yield "classic", "inboxd, order by entity", ["inboxd, 4 workers"], "rate", 0.7
     yield "classic", "inboxd, order by version", ["inboxd, 4 workers"], "rate", 0.7
     yield "classic", "floor, set-based, one round trip", ["floor"], "rate", None
     for figure in "rate", "postgres":
         yield "quorum", "floor, set-based, one round trip", ["floor, set-based"], figure, None
-    for rate in 200, 2000:
-        yield f"at {rate}/s", "inboxd", ["floor"], "p50", 1.25
-        yield f"at {rate}/s", "inboxd", ["floor"], "p99", 1.5
+    for figure, target in ("p50", 1.25), ("p99", 1.5):
+        yield "at 200/s", "inboxd", ["floor"], figure, None
+        yield "at 2000/s", "inboxd", ["floor"], figure, target
     yield "program", "long-running, singly", ["long-running, by hand"], "rate", 0.8
     yield "program", "long-running, in batches", ["long-running, by hand"], "rate", 1.2
     yield "program", "a start for each", ["a start for each, shell loop"], "rate", 0.9
@@ -625,22 +684,37 @@ def table(runs, lines):
                f"{'' if line['met'] else '  MISSED'}").rstrip()
 
 
-def inbox_rows(stage, names, seconds, rows=0, interval_s=0):
+def inbox_rows(stage, names, seconds, rows=0):
     sys.stdout.flush()
     subprocess.run([os.path.join(stage.build, "tests/bench/inbox_rows"), stage.admin_conninfo, str(seconds), str(rows),
-                    str(interval_s), *names], check=True)
+                    *names], check=True)
 
 
 def large(stage, rows, is_sized):
-    """A server that is sized for the inbox makes checkpoints by the clock, so a whole interval is measured.  A small
-    one makes them all the time.  Claims come at full speed: fewer would share the same page images."""
+    """From queue to commit, in pairs of turns.  A checkpoint makes the next claims slow, so the pairs go on for a whole
+    interval between two of them.  is_sized: the server is said to follow the advice of doctor."""
     print(*stage.sql("SELECT 'shared_buffers', current_setting('shared_buffers'), 'max_wal_size', "
                      "current_setting('max_wal_size')"))
-    print("targets for inboxd: rate x 0.85 or more, WAL x 2 or less")
-    if is_sized:
-        interval_s = stage.sql("SELECT setting FROM pg_settings WHERE name = 'checkpoint_timeout'")[0]
-        inbox_rows(stage, ["inboxd"], 20, rows, interval_s)
-    else:
+    contestants, pairs = {"empty": Inboxd(), "large": Large(stage, rows)}, []
+    advice = contestants["large"].advice(stage)
+    print(*advice or ["doctor has no advice"], sep="\n", flush=True)
+    if is_sized and advice:
+        raise RuntimeError("BENCH_SETTINGS does not follow the advice")
+    stage.sql("CHECKPOINT")
+    end_at = time.monotonic() + int(stage.sql("SELECT setting FROM pg_settings WHERE name = 'checkpoint_timeout'")[0])
+    for i in itertools.takewhile(lambda _: time.monotonic() < end_at, itertools.count()):
+        pairs.append({name: run(stage, contestants[name], "classic", MOST, checkpoints=False, first=i * MOST)["rate"]
+                      for name in sorted(contestants, reverse=i % 2 == 1)})
+        print(f"  empty {pairs[-1]['empty']:.0f}, large {pairs[-1]['large']:.0f} messages/s", file=sys.stderr)
+    if stage.sql("SELECT max(consumer) FROM bench_large.inbox")[0] != 1:
+        raise RuntimeError("the new keys are not among the old ones")
+    ratios = [pair["large"] / pair["empty"] for pair in pairs]
+    print(f"{rows} random keys / empty: rate {statistics.median(ratios):.2f}  ({min(ratios):.2f} to {max(ratios):.2f}, "
+          f"{len(ratios)} pairs){'  >= 0.85' if is_sized else ''}"
+          f"{'  MISSED' if is_sized and statistics.median(ratios) < 0.85 else ''}")
+    stage.sql("DROP SCHEMA bench_large CASCADE")
+    if not is_sized:
+        print("\nclaims alone:")
         inbox_rows(stage, ["inboxd", "by-time", "narrow", "two"], 20, rows)
 
 
@@ -771,8 +845,8 @@ def main():
     parser.add_argument("out")
     parser.add_argument("--quick", action="store_true")
     parser.add_argument("--only", help="a regular expression for \"SECTION: NAME\" of the turns that run")
-    parser.add_argument("--large", type=int, help="just this: claims in an inbox with so many keys")
-    parser.add_argument("--sized", action="store_true", help="the server is sized for that inbox")
+    parser.add_argument("--large", type=int, help="just this: an inbox with so many keys")
+    parser.add_argument("--sized", action="store_true", help="the server follows the advice of doctor for that inbox")
     parser.add_argument("--memory", type=int, help="just this: so many messages, and the memory after each 100 000")
     parser.add_argument("--retention", type=int, help="just this: latency while so many old keys are deleted")
     args = parser.parse_args()

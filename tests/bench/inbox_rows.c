@@ -1,18 +1,16 @@
 /* SPDX-License-Identifier: MIT */
-/* What an inbox row costs: claims of random UUIDs on one connection in batches of 100, nothing else in them, by
- * the inbox itself beside plain tables, on tables that hold some rows already.
+/* What an inbox row costs: claims of random UUIDs on one connection in batches of 100, nothing else
+ * in them, by the inbox itself beside plain tables, on tables that hold some rows already.
  *
- *   inbox_rows CONNINFO SECONDS ROWS INTERVAL NAME...
+ *   inbox_rows CONNINFO SECONDS ROWS NAME...
  *
- * For each name it prints a line about the empty table and, unless ROWS is 0, one about the large table: claims a
- * second, the CPU time of the server's process and the WAL for each, and what one row takes.  Each measurement
- * begins after a checkpoint and takes SECONDS.  But unless INTERVAL is 0, the large table gets claims for two such
- * intervals between checkpoints, and the second is measured.  The names are:
- *   inboxd   the inbox
- *   by-time  the inbox, with keys that begin with the time, as UUIDs of version 7 do
- *   narrow   a smallint and 16 bytes, claimed by INSERT with ON CONFLICT DO NOTHING and nothing else
- *   text     the same, with consumer and key as text
- *   two      the best case for two generations: keys go into a new table like narrow, after a look into narrow */
+ * For each name it prints a line about the empty table and, unless ROWS is 0, one about the large
+ * table: claims a second, the CPU time of the server's process and the WAL for each, and what one
+ * row takes.  Each measurement begins after a checkpoint and takes SECONDS.  The names are: inboxd
+ * the inbox by-time  the inbox, with keys that begin with the time, as UUIDs of version 7 do narrow
+ * a smallint and 16 bytes, claimed by INSERT with ON CONFLICT DO NOTHING and nothing else text the
+ * same, with consumer and key as text two      the best case for two generations: keys go into a
+ * new table like narrow, after a look into narrow */
 #include "base/backoff.h"
 #include "base/clock.h"
 #include "base/fd.h"
@@ -180,12 +178,12 @@ struct cost {
 };
 
 /* Prints a line without its end. */
-static struct cost measure(struct bench *b, const struct contestant *c, int64_t rows, uint64_t warm_s, uint64_t seconds)
+static struct cost measure(
+	struct bench *b, const struct contestant *c, int64_t rows, uint64_t seconds)
 {
 	enum { WARM = 20 };
 	(void)ask(b, "CHECKPOINT");
-	uint64_t warm = 0, warm_until = clock_us() + warm_s * 1000000;
-	for (; warm < WARM || clock_us() < warm_until; warm++) { /* plans are made, pages are read */
+	for (int i = 0; i < WARM; i++) { /* plans are made, pages are read */
 		new_keys(b, c->is_by_time);
 		c->claim(b);
 	}
@@ -203,11 +201,12 @@ static struct cost measure(struct bench *b, const struct contestant *c, int64_t 
 	wal = ask(b, "SELECT (pg_current_wal_insert_lsn() - '0/0'::pg_lsn)::bigint") - wal;
 	AUTO(free) char *heap = xasprintf("SELECT pg_relation_size('%s') + pg_relation_size('" SCHEMA ".generation')", c->table);
 	AUTO(free) char *index = xasprintf("SELECT pg_indexes_size('%s') + pg_indexes_size('" SCHEMA ".generation')", c->table);
-	int64_t all = rows + (int64_t)(warm * BATCH + n);
+	int64_t all = rows + (int64_t)WARM * BATCH + (int64_t)n;
 	const struct cost cost = {(double)n * 1e6 / (double)took, (double)wal / (double)n};
-	(void)printf("%-8s %9" PRId64 " rows %8.0f/s  %5.1f us  WAL %4.0f  row %3" PRId64 "  indexes %3" PRId64
-		     " bytes",
-		c->name, warm_s != 0 ? rows + (int64_t)warm * BATCH : rows, cost.rate, cpu_us / (double)n, cost.wal, ask(b, heap) / all, ask(b, index) / all);
+	(void)printf("%-8s %9" PRId64 " rows %8.0f/s  %5.1f us  WAL %4.0f  row %3" PRId64
+		     "  indexes %3" PRId64 " bytes",
+		c->name, rows, cost.rate, cpu_us / (double)n, cost.wal, ask(b, heap) / all,
+		ask(b, index) / all);
 	return cost;
 }
 
@@ -257,14 +256,14 @@ static void begin(struct bench *b, const char *conninfo)
 	MUST(inbox_register(&b->x, &(struct inbox_origin){"", "", "/"}, &err));
 }
 
-static void compare(struct bench *b, const struct contestant *c, uint64_t seconds, int64_t rows, uint64_t interval_s)
+static void compare(struct bench *b, const struct contestant *c, uint64_t seconds, int64_t rows)
 {
 	fill(b, c, 0);
-	const struct cost empty = measure(b, c, 0, 0, seconds);
+	const struct cost empty = measure(b, c, 0, seconds);
 	if (rows != 0) {
 		(void)printf("\n");
 		fill(b, c, rows);
-		const struct cost large = measure(b, c, rows, interval_s, interval_s != 0 ? interval_s : seconds);
+		const struct cost large = measure(b, c, rows, seconds);
 		(void)printf("  rate x %.2f, WAL x %.1f", large.rate / empty.rate, large.wal / empty.wal);
 		fill(b, c, 0);
 	}
@@ -284,16 +283,16 @@ static const struct contestant *find_contestant(const char *name)
 int main(int argc, char **argv)
 {
 	static struct bench b;
-	if (argc < 6) {
-		(void)fprintf(stderr, "usage: inbox_rows CONNINFO SECONDS ROWS INTERVAL NAME...\n");
+	if (argc < 5) {
+		(void)fprintf(stderr, "usage: inbox_rows CONNINFO SECONDS ROWS NAME...\n");
 		return 64;
 	}
-	for (int i = 5; i < argc; i++)
+	for (int i = 4; i < argc; i++)
 		(void)find_contestant(argv[i]);
 	begin(&b, argv[1]);
-	for (int i = 5; i < argc; i++)
-		compare(&b, find_contestant(argv[i]), strtoull(argv[2], NULL, 10), strtoll(argv[3], NULL, 10),
-			strtoull(argv[4], NULL, 10));
+	for (int i = 4; i < argc; i++)
+		compare(&b, find_contestant(argv[i]), strtoull(argv[2], NULL, 10),
+			strtoll(argv[3], NULL, 10));
 	(void)ask(&b, "SET client_min_messages = warning");
 	(void)ask(&b, "DROP SCHEMA " SCHEMA " CASCADE");
 	db_conn_close(b.db);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-/* Publishes for `make bench`:  load URI QUEUE COUNT PERCENT SIZE RATE FAILING
- * COUNT messages, of which PERCENT are copies, with bodies of SIZE bytes, RATE of them a second (0: as fast as
- * the broker confirms).  FAILING of a thousand have an amount that is no number.  Ids
- * are UUIDs, the same in every run: the nth id is made of n.  Ends when the broker has confirmed all of
- * them, and prints how many different ids those have that can succeed. */
+/* Publishes for `make bench`:  load URI QUEUE COUNT PERCENT SIZE RATE FAILING FIRST
+ * COUNT messages, of which PERCENT are copies, with bodies of SIZE bytes, RATE of them a second (0:
+ * as fast as the broker confirms).  FAILING of a thousand have an amount that is no number.  Ids
+ * are UUIDs, the same in every run: the nth id is made of FIRST + n.  Ends when the broker has
+ * confirmed all of them, and prints how many different ids those have that can succeed. */
 #include "amqp.h"
 
 #include <inttypes.h>
@@ -17,7 +17,7 @@ enum { WINDOW = 2000, LARGEST = 4 << 20 };
 struct load {
 	amqp_connection_state_t c;
 	const char *queue;
-	uint64_t count, percent, size, rate, failing;
+	uint64_t count, percent, size, rate, failing, first;
 	uint64_t sent, confirmed, distinct;
 	bool *is_confirmed;
 	uint64_t *version; /* of each id: when it was sent first; 0: not yet */
@@ -77,7 +77,7 @@ static void publish(struct load *l)
 {
 	char id[37];
 	uint64_t number = id_number(l, l->sent);
-	write_id(number, id);
+	write_id(l->first + number, id);
 	l->distinct += l->version[number] == 0 && !must_fail(l, number);
 	if (l->version[number] == 0)
 		l->version[number] = l->sent + 1;
@@ -140,15 +140,16 @@ static void run(struct load *l)
 
 int main(int argc, char **argv)
 {
-	if (argc != 8)
-		give_up("usage", "load URI QUEUE COUNT PERCENT SIZE RATE FAILING");
+	if (argc != 9)
+		give_up("usage", "load URI QUEUE COUNT PERCENT SIZE RATE FAILING FIRST");
 	struct load l = {.c = bench_connect(argv[1]),
 		.queue = argv[2],
 		.count = strtoull(argv[3], NULL, 10),
 		.percent = strtoull(argv[4], NULL, 10),
 		.size = strtoull(argv[5], NULL, 10),
 		.rate = strtoull(argv[6], NULL, 10),
-		.failing = strtoull(argv[7], NULL, 10)};
+		.failing = strtoull(argv[7], NULL, 10),
+		.first = strtoull(argv[8], NULL, 10)};
 	l.is_confirmed = calloc(l.count + 2, sizeof(bool));
 	l.version = calloc(l.count + 1, sizeof(uint64_t));
 	l.body = malloc(LARGEST);

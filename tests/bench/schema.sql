@@ -12,5 +12,7 @@ CREATE INDEX ON public.bench_aged_keys (consumer, at);
 -- And what the program of `handler: exec` adds up.
 CREATE TABLE public.bench_sum (amount numeric NOT NULL);
 INSERT INTO public.bench_sum VALUES (0);
+-- The hot rows.
+CREATE TABLE public.bench_account (id integer PRIMARY KEY, balance numeric NOT NULL);
 GRANT ALL ON public.bench_row, public.bench_other_row, public.bench_inbox, public.bench_keys, public.bench_aged_keys,
-  public.bench_sum TO PUBLIC;
+  public.bench_sum, public.bench_account TO PUBLIC;

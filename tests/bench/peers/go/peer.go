@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// peer pool|one|batch|sets: a consumer written by hand on amqp091-go and pgx, for `make bench`.
+// peer pool|hot|one|batch|sets: a consumer written by hand on amqp091-go and pgx, for `make bench`.
 // pool is a transaction for each message, one the same in a single statement, batch pipelines a hundred of
 // these in one transaction, sets has one statement for the hundred.
 //
@@ -33,11 +33,12 @@ const (
 
 const (
 	claimSQL = `INSERT INTO bench_inbox (consumer, key) VALUES (1, $1) ON CONFLICT DO NOTHING`
-	rowSQL    = `INSERT INTO bench_row (id, account, amount, sent_us) VALUES ($1, $2, $3::text::numeric, $4)`
-	bothSQL   = `WITH fresh AS (
+	rowSQL   = `INSERT INTO bench_row (id, account, amount, sent_us) VALUES ($1, $2, $3::text::numeric, $4)`
+	bothSQL  = `WITH fresh AS (
 			INSERT INTO bench_inbox (consumer, key) VALUES (1, $1) ON CONFLICT DO NOTHING RETURNING key)
 		INSERT INTO bench_row (id, account, amount, sent_us)
 		SELECT $2::text, $3::text, $4::text::numeric, $5::bigint FROM fresh`
+	hotSQL = `UPDATE bench_account SET balance = balance + $2::text::numeric WHERE id = $1::text::integer % 100`
 	// The amounts as text: pgx would take them apart to send them in binary.
 	manySQL = `WITH fresh AS (
 			INSERT INTO bench_inbox (consumer, key)
@@ -66,6 +67,14 @@ func orderOf(d *amqp.Delivery) (order, error) {
 // ---- one message ---------------------------------------------------------------------------
 
 func inTransaction(ctx context.Context, pool *pgxpool.Pool, d *amqp.Delivery) error {
+	return transact(ctx, pool, d, false)
+}
+
+func withHotRow(ctx context.Context, pool *pgxpool.Pool, d *amqp.Delivery) error {
+	return transact(ctx, pool, d, true)
+}
+
+func transact(ctx context.Context, pool *pgxpool.Pool, d *amqp.Delivery, isHot bool) error {
 	return pool.BeginFunc(ctx, func(tx pgx.Tx) error {
 		claimed, err := tx.Exec(ctx, claimSQL, d.MessageId)
 		if err != nil || claimed.RowsAffected() == 0 {
@@ -74,6 +83,9 @@ func inTransaction(ctx context.Context, pool *pgxpool.Pool, d *amqp.Delivery) er
 		o, err := orderOf(d)
 		if err == nil {
 			_, err = tx.Exec(ctx, rowSQL, o.ID, o.Account, o.Amount, o.SentUs)
+		}
+		if err == nil && isHot {
+			_, err = tx.Exec(ctx, hotSQL, o.Account, o.Amount)
 		}
 		return err
 	})
@@ -218,7 +230,7 @@ func consumeBatches(connection *amqp.Connection, pool *pgxpool.Pool, work severa
 
 func main() {
 	if len(os.Args) != 2 {
-		log.Fatal("usage: peer pool|one|batch|sets")
+		log.Fatal("usage: peer pool|hot|one|batch|sets")
 	}
 	pool, err := pgxpool.Connect(context.Background(), fmt.Sprintf("pool_max_conns=%d", poolSize))
 	if err != nil {
@@ -230,14 +242,14 @@ func main() {
 	}
 	stop := make(chan os.Signal, 1)
 	signal.Notify(stop, syscall.SIGTERM, syscall.SIGINT)
-	singles := map[string]single{"pool": inTransaction, "one": inStatement}
+	singles := map[string]single{"pool": inTransaction, "hot": withHotRow, "one": inStatement}
 	severals := map[string]several{"batch": inPipeline, "sets": inSets}
 	if work, ok := singles[os.Args[1]]; ok {
 		consumeEach(connection, pool, work)
 	} else if work, ok := severals[os.Args[1]]; ok {
 		go consumeBatches(connection, pool, work)
 	} else {
-		log.Fatal("usage: peer pool|one|batch|sets")
+		log.Fatal("usage: peer pool|hot|one|batch|sets")
 	}
 	<-stop
 }
