@@ -207,7 +207,7 @@ static bool check_number(struct reading *r, const struct option *o, struct yaml_
 		(hint == NULL || strcmp(node->text, o->refused) == 0))
 		return read_error(r, node->place, "cannot be %s\n%s", o->refused, o->why);
 	if (hint != NULL || value < o->min || value > o->max)
-		return read_must_be(r, o, node, hint);
+		return read_must_be(r, o, node, hint == NULL && value > o->max ? o->beyond : hint);
 	if (value % unit != 0)
 		return read_error(r, node->place,
 			"must be whole seconds, not %s\nthe default is %s", read_quote(r, o, node),

@@ -164,7 +164,8 @@ static const struct option consumer[] = {
 	{"rate", "messages that may run in a time, such as 5/s", OPTION_TEXT, CONSUMER(rate_text),
 		NULL, 1, 255, .computed = "no limit"},
 	{"workers", "processes, each with a connection; more than one loses order", OPTION_COUNT,
-		CONSUMER(workers), "1", 1, 64},
+		CONSUMER(workers), "1", 1, 64,
+		.beyond = "for many calls to an endpoint at once, set concurrency"},
 	{"concurrency", "outside calls that each worker keeps in flight; more than one loses order",
 		OPTION_COUNT, CONSUMER(concurrency), "1", 1, 10000},
 	{"prefetch", "messages held at a time", OPTION_COUNT, CONSUMER(prefetch), NULL, 1, 65535,
@@ -358,6 +359,8 @@ static void hint_names(const struct section *s, const char *map, const char *nam
 			skip != 0 ? map : s->name);
 	for (size_t i = 0; near == NULL && i < n; i++)
 		buf_addf(out, "%s%s", i != 0 ? ", " : "", names[i]);
+	if (near == NULL && skip == 0 && schema_find(s, "options") != NULL)
+		buf_add_str(out, "; an option of the handler goes under options");
 	arena_done(&memory);
 }
 

@@ -81,6 +81,7 @@ struct option {
 	const char *computed;     /* describes a computed default */
 	const char *refused;      /* a value that is refused for a reason … ("0", "off") */
 	const char *why;          /* … which is this */
+	const char *beyond;       /* what to do in place of a value above max; NULL: nothing */
 	const char *others;       /* names in other programs: " host url "; NULL: none */
 };
 

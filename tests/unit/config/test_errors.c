@@ -42,18 +42,19 @@ static void check_samples(const struct sample *samples, size_t n)
 #define COUNT_RANGE "must be a whole number from 1 to 64, not "
 #define DECIMAL "write decimal digits alone"
 
+#define MANY_CALLS "for many calls to an endpoint at once, set concurrency"
+
 START_TEST(refuses_counts_that_are_none)
 {
 	CHECK({"workers: 0", 14, "workers " COUNT_RANGE "\"0\"", "the default is 1"},
-		{"workers: 65", 14, "workers " COUNT_RANGE "\"65\"", "the default is 1"},
+		{"workers: 65", 14, "workers " COUNT_RANGE "\"65\"", MANY_CALLS},
 		{"workers: -1", 14, "workers " COUNT_RANGE "\"-1\"", "it cannot be negative"},
 		{"workers: two", 14, "workers " COUNT_RANGE "\"two\"", DECIMAL},
 		{"workers: \"\"", 14, "workers " COUNT_RANGE "an empty text", DECIMAL},
 		{"workers: 1.5", 14, "workers " COUNT_RANGE "\"1.5\"", "write a whole number"},
 		{"workers: 99999999999999999999", 14,
 			"workers " COUNT_RANGE "\"99999999999999999999\"", "it is beyond 64 bits"},
-		{"workers: 4294967297", 14, "workers " COUNT_RANGE "\"4294967297\"",
-			"the default is 1"},
+		{"workers: 4294967297", 14, "workers " COUNT_RANGE "\"4294967297\"", MANY_CALLS},
 		{"workers: {}", 14, "workers " COUNT_RANGE "a map",
 			"workers: processes, each with a connection; more than one loses order"},
 		{"workers: ~", 14, "workers has no value",
