@@ -41,28 +41,27 @@ struct size_advice size_advise(const struct size_facts *facts)
 	return advice;
 }
 
-/* Looks at a thirty-second of the rows in 2000 pages.  The keys of a consumer are random unless
- * their order is that of their times.  The rate is the mean of the last day. */
+/* Looks at a thirty-second of the rows in 2000 pages.  Among random keys the next one is as often
+ * older as younger; where publishers count, it is nearly always younger.  The rate is the mean of
+ * the last day. */
 static const char facts_sql[] =
-	"WITH size AS (SELECT pg_relation_size('@.inbox_pkey') AS bytes, least(1, 2000 * 8192.0 / "
-	"greatest(pg_relation_size('@.inbox'), 1))::float AS part), "
-	"sample AS (SELECT consumer, at, rank() OVER (PARTITION BY consumer ORDER BY key) AS "
-	"by_key, "
-	"rank() OVER (PARTITION BY consumer ORDER BY at) AS by_time "
+	"WITH size AS (SELECT pg_relation_size('@.inbox_pkey') AS bytes, "
+	"least(1, 2000 * 8192.0 / greatest(pg_relation_size('@.inbox'), 1))::float AS part), "
+	"sample AS (SELECT consumer, at, "
+	"lead(at) OVER (PARTITION BY consumer ORDER BY key) AS next_at "
 	"FROM @.inbox TABLESAMPLE SYSTEM ((SELECT 100 * part FROM size)) REPEATABLE (0) "
 	"WHERE (SELECT bytes FROM size) > $1::bigint AND hashtid(ctid) % 32 = 0), "
-	"consumers AS (SELECT count(*) AS n, count(*) FILTER (WHERE at > now() - interval '1 day') "
-	"AS "
-	"young, min(at) AS since, coalesce(corr(by_key, by_time), 0) < 0.9 AS is_random FROM "
-	"sample "
-	"GROUP BY consumer) "
-	"SELECT coalesce(bytes * random_keys / keys, 0)::bigint, coalesce(young * 32 / part / "
-	"least(24, greatest(1 / 60.0, extract(epoch FROM now() - since) / 3600)), 0)::bigint, "
+	"consumers AS (SELECT count(*) AS n, min(at) AS since, "
+	"count(*) FILTER (WHERE at > now() - interval '1 day') AS young, "
+	"count(*) FILTER (WHERE next_at < at) >= "
+	"0.4 * count(*) FILTER (WHERE next_at <> at) AS is_random FROM sample GROUP BY consumer) "
+	"SELECT coalesce(bytes * (SELECT sum(n) FILTER (WHERE is_random) / sum(n) "
+	"FROM consumers), 0)::bigint, "
+	"coalesce((SELECT sum(young * 32 / part / least(24, greatest(1 / 60.0, "
+	"extract(epoch FROM now() - since) / 3600))) FROM consumers WHERE is_random), 0)::bigint, "
 	"pg_size_bytes(current_setting('shared_buffers')), "
 	"pg_size_bytes(current_setting('max_wal_size')), "
-	"(SELECT setting::bigint FROM pg_settings WHERE name = 'checkpoint_timeout') "
-	"FROM size, (SELECT sum(n) AS keys, sum(n) FILTER (WHERE is_random) AS random_keys, "
-	"sum(young) FILTER (WHERE is_random) AS young, min(since) AS since FROM consumers) x";
+	"(SELECT setting::bigint FROM pg_settings WHERE name = 'checkpoint_timeout') FROM size";
 
 static void report(struct findings *f, const struct size_facts *facts)
 {

@@ -201,10 +201,18 @@ static void fill_inbox(const char *key, const char *within)
 START_TEST(a_large_inbox_of_random_keys_gets_settings_for_the_server)
 {
 	static const char random_key[] = "uuid_send(md5(i::text)::uuid)";
+	static const char *const counted[] = {"uuid_send(lpad(to_hex(i), 32, '0')::uuid)",
+		"convert_to(format('%16s', '') || i + 950000, 'UTF8')",
+		"convert_to(format('publisher %s: %8s', i % 20, i), 'UTF8')"};
 	begin("size", "");
-	fill_inbox("uuid_send(lpad(to_hex(i), 32, '0')::uuid)", "2 minutes");
-	EXPECT("", "");
+	for (size_t i = 0; i < sizeof counted / sizeof counted[0]; i++) {
+		fill_inbox(counted[i], "2 minutes");
+		EXPECT("", "");
+	}
 	fill_inbox(random_key, "2 minutes");
+	sql(&w,
+		"INSERT INTO inbox SELECT now() - interval '3 days' + i * interval '1 s', 2, "
+		"int4send(i), '' FROM generate_series(1, 1000) i");
 	EXPECT("warning size", "ALTER SYSTEM SET shared_buffers = '512MB', and restart");
 	postgres_set("checkpoint_timeout", "1h");
 	EXPECT("warning size, warning size", "ALTER SYSTEM SET max_wal_size = '3072MB'");

@@ -171,6 +171,7 @@ START_TEST(errors_that_differ_only_in_the_values_of_messages_are_one_group)
 			"null value in column \"a\" (SQLSTATE 23502): Failing row contains (...)"},
 		{"order 0af76519-16cd-43dd-8448-eb211c80319c, line 17: status 404",
 			"order N, line N: status 404"},
+		{"HTTP 500 after 31 ms", "HTTP 500 after N ms"},
 	};
 	world_begin(&w, "patterns");
 	for (size_t i = 0; i < sizeof details / sizeof details[0]; i++)
