@@ -372,7 +372,6 @@ static void note_calls(
 		has_settled = has_settled || outcome_settles(v);
 		n_free += p->task == TASK_CALLS && since_us == p->since_us &&
 			schedule_is_free(&c->schedule, v);
-		c->schedule.last_batch_us = c->now_us > since_us ? c->now_us - since_us : 0;
 		if (outcome_settles(v))
 			hold_answered(&c->throttle.hold, v == OUTCOME_DONE, now_ms);
 		note_outcome(c, &ref, v, cause, now_ms);

@@ -21,15 +21,19 @@ void hold_refused(struct hold *h, uint64_t least_ms, bool is_repeated, uint64_t 
 
 void hold_answered(struct hold *h, bool is_done, uint64_t now_ms)
 {
+	h->n_done += is_done && h->n_done < h->n_workers;
 	/* What ends during a hold had begun before it. */
 	if (h->room == 0 || now_ms < h->until_ms)
 		return;
 	h->awaits_answer = false;
 	if (!is_done)
 		return;
+	const bool was_single = h->has_calls && h->own_ms != 0 && h->own_ms <= FIRST_MS;
+	const uint32_t room = was_single && h->n_done > h->room ? h->n_done : h->room + 1;
+	h->n_done = h->own_ms != 0 ? 0 : h->n_done;
 	h->retries_until_ms = h->own_ms = 0;
 	h->has_given_back = false;
-	h->room = h->room + 1 < h->n_workers ? h->room + 1 : 0;
+	h->room = room < h->n_workers ? room : 0;
 }
 
 bool hold_lets_through(const struct hold *h, bool is_retry, uint32_t n_running, uint64_t now_ms)

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* Holds the consumer back while the other side of its handler says that it is busy.  After the hold
- * one message is tried, and each that is done lets one more worker begin.  Pure. */
+ * one message is tried, and each that is done lets one more worker begin.  Hundreds of calls
+ * would take many rounds to come back in that way.  So if the first one is done after a single
+ * hold, as many begin as the other side has taken since the hold before.  Pure. */
 #ifndef INBOXD_CONSUMER_HOLD_H
 #define INBOXD_CONSUMER_HOLD_H
 
@@ -11,11 +13,13 @@ struct hold {
 	uint32_t n_workers;  /* or all their calls, with `concurrency` */
 	uint32_t cap_ms;     /* of holds that grow by themselves */
 	uint32_t timeout_ms; /* the broker's consumer_timeout; 0: none */
+	bool has_calls;      /* `concurrency` */
 
 	uint32_t room;             /* tasks that may run at once; 0: nothing is held back */
 	uint64_t until_ms;         /* nothing begins before */
 	uint64_t retries_until_ms; /* no retry begins before */
 	uint32_t own_ms;     /* the last hold, if nobody had asked for more; 0: work was done */
+	uint32_t n_done;     /* since work went on after the last hold; at most n_workers */
 	bool awaits_answer;  /* no message has ended since the hold */
 	bool has_given_back; /* and none was done since */
 };

@@ -39,7 +39,10 @@ void pause_note_operator(struct pause *p, struct bytes text, uint64_t now_ms)
 
 static const char *workers_reason(const struct pause_facts *f)
 {
-	return f->trouble != NULL ? f->trouble : "no worker is running";
+	if (f->trouble != NULL)
+		return f->trouble;
+	return f->workers.calls != 0 ? "a worker finishes its calls, and is replaced then"
+				     : "no worker is running";
 }
 
 /* Returns why no work is possible now, or NULL if it is possible. */

@@ -108,12 +108,9 @@ struct worker_counts workers_count(const struct workers *w)
 uint64_t workers_longest_task_us(const struct workers *w, uint64_t now_us)
 {
 	uint64_t since_us = now_us;
-	for (const struct worker_process *p = w->all; p < w->all + w->n; p++) {
+	for (const struct worker_process *p = w->all; p < w->all + w->n; p++)
 		if (p->task != TASK_NONE && p->since_us < since_us)
 			since_us = p->since_us;
-		if (p->calls.n != 0 && p->calls.oldest->since_us < since_us)
-			since_us = p->calls.oldest->since_us;
-	}
 	return now_us - since_us;
 }
 

@@ -35,6 +35,34 @@ START_TEST(after_a_hold_each_success_lets_one_more_worker_begin)
 }
 END_TEST
 
+static void done(uint32_t n, uint64_t now_ms)
+{
+	while (n-- != 0)
+		hold_answered(&h, true, now_ms);
+}
+
+START_TEST(after_a_single_hold_as_many_calls_begin_as_the_other_side_has_taken)
+{
+	static const struct {
+		uint32_t before, during, holds, room;
+	} rounds[] = {
+		{900, 0, 1, 200}, {40, 80, 1, 121}, {4, 0, 1, 5}, {0, 0, 1, 2}, {150, 0, 2, 2}};
+	uint64_t now_ms = 1;
+	h = (struct hold){.n_workers = 200, .cap_ms = 5000, .has_calls = true};
+	for (size_t i = 0; i < sizeof rounds / sizeof rounds[0]; i++) {
+		done(rounds[i].before, now_ms);
+		for (uint32_t n = 0; n < rounds[i].holds; n++) {
+			hold_refused(&h, 0, false, now_ms);
+			done(rounds[i].during, now_ms);
+			now_ms = hold_next_ms(&h, now_ms);
+			ck_assert_uint_eq(room_at(false, now_ms), 1);
+		}
+		done(1, now_ms);
+		ck_assert_uint_eq(room_at(false, now_ms), rounds[i].room);
+	}
+}
+END_TEST
+
 START_TEST(holds_grow_until_work_is_done_and_the_other_side_only_makes_them_longer)
 {
 	static const uint64_t steps[][2] = {
@@ -99,6 +127,7 @@ START_TEST(deliveries_are_given_back_before_the_timeout_and_then_asked_for_one_b
 END_TEST
 
 UNIT_SUITE("consumer/hold", after_a_hold_each_success_lets_one_more_worker_begin,
+	after_a_single_hold_as_many_calls_begin_as_the_other_side_has_taken,
 	holds_grow_until_work_is_done_and_the_other_side_only_makes_them_longer,
 	a_message_that_is_refused_again_holds_back_retries_until_other_work_is_done,
 	the_state_lasts_until_a_message_ends_or_none_is_left,
