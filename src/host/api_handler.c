@@ -48,6 +48,8 @@ int64_t lend_consumer_option(struct inboxd_call *call, const char *name)
 		return c->reply;
 	if (strcmp(name, "concurrency") == 0)
 		return config_is_concurrent(c) ? c->concurrency : 1;
+	if (strcmp(name, "worker.memory_max") == 0)
+		return (int64_t)c->memory_max;
 	if (strcmp(name, "checking") == 0)
 		return call->host->db != NULL && db_is_check(call->host->db);
 	if (strcmp(name, "trial") == 0)

@@ -156,9 +156,9 @@ static enum rc check_concurrency(const struct host *h, struct buf *errors)
 	config_option_error(c, "",
 		traits->has_perform
 			? "this handler waits for each of its calls, so it cannot have "
-			  "`concurrency`: use `workers`"
+			  "`concurrency`: use `workers`, or `long_running` for a program"
 			: "this handler makes no outside calls, so it cannot have `concurrency`: "
-			  "use `workers`",
+			  "use `workers`, or `outside: true` for a program that makes some",
 		errors);
 	return RC_FATAL;
 }

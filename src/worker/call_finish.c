@@ -17,7 +17,12 @@
 #include "worker/retry_end.h"
 #include "worker/session.h"
 
-enum { PARK_AT_ONCE = 16 }; /* each has a commit of its own, and other calls wait meanwhile */
+#include <utlist.h>
+
+enum {
+	PARK_AT_ONCE = 16,        /* each has a commit of its own, and other calls wait meanwhile */
+	TRANSACTION_US = 1000000, /* likewise; and its messages share their time limit */
+};
 
 /* ---- calls that have succeeded, and messages without a call ---------------------------------- */
 
@@ -28,17 +33,45 @@ static bool fits_batch(const struct call *first, const struct call *c)
 		((first->job.item.flags | c->job.item.flags) & ITEM_ALONE) == 0;
 }
 
+/* An effect is unknown until it is stored, so it does not wait for a backlog of other routes.  The
+ * two take turns. */
+static void let_effect_pass(struct calls *all)
+{
+	struct call *c = all->to_commit;
+	while (!all->was_effect && c != NULL && !c->may_commit)
+		c = c->next;
+	if (c != NULL && c != all->to_commit) {
+		DL_DELETE(all->to_commit, c);
+		DL_PREPEND(all->to_commit, c);
+	}
+	all->was_effect = all->to_commit->may_commit;
+}
+
+/* Queued statements take their time only after the handler has returned, so batch.time cannot end
+ * a transaction.  A route begins with one message for each, and gets more while they are quick. */
+static size_t next_share(size_t share, size_t n, uint64_t took_us)
+{
+	const size_t fit = (size_t)(n * TRANSACTION_US / (took_us + 1));
+	const size_t grown = 2 * n > share ? 2 * n : share;
+	return fit == 0 ? 1 : fit < grown ? fit : grown;
+}
+
 static void commit_some(struct worker *w)
 {
 	struct calls *all = &w->calls;
+	let_effect_pass(all);
 	if (all->to_commit->job.route != w->route)
 		session_choose(w, all->to_commit->job.route);
 	struct host_hooks *hooks = host_hooks(w->host);
 	hooks->has_effects = w->traits->has_perform;
 	size_t n = batch_size_for(w, all->to_commit->next != NULL ? w->consumer->batch_max : 1);
 	if (w->session.db != NULL) {
-		AUTO(free) struct job *jobs = calls_lend(&all->to_commit, n, fits_batch, &n);
+		size_t *share = &all->shares[w->route->as_route.plugin];
+		const size_t most = *share + 1 < n ? *share + 1 : n;
+		AUTO(free) struct job *jobs = calls_lend(&all->to_commit, most, fits_batch, &n);
+		const uint64_t begun_us = clock_us();
 		batch_run_together(w, jobs, n);
+		*share = next_share(*share + 1, n, clock_us() - begun_us) - 1;
 		for (size_t i = 0; i < n; i++)
 			(void)call_put(&jobs[i], &all->to_answer);
 	}
@@ -143,10 +176,11 @@ void calls_advance(struct worker *w)
 	if (all->to_lease != NULL)
 		call_start_some(w);
 	call_collect_all(w);
-	if (all->to_park != NULL && w->session.db != NULL)
-		park_some(w);
 	if (all->to_commit != NULL && w->session.db != NULL)
 		commit_some(w);
+	/* Behind the successes, or the breaker would see these failures as a row. */
+	if (all->to_park != NULL && w->session.db != NULL)
+		park_some(w);
 	if (all->to_answer != NULL)
 		answer_all(w);
 	stats_set(w->slot, STATS_in_batch, all->n);

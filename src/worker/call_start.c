@@ -94,11 +94,19 @@ static void enter(struct worker *w, struct call *c)
 	process_check_enter(w);
 }
 
+static uint64_t later(uint64_t a_ms, uint64_t b_ms)
+{
+	return a_ms > b_ms ? a_ms : b_ms;
+}
+
 static void note_end(struct worker *w, struct call *c)
 {
 	stats_observe(w->slot, STATS_handler_seconds, clock_us() - c->begun_us);
 	job_read_item(&c->job, false);
-	(void)hold_back_announce(w, &c->job);
+	/* The consumer may have sent further messages before it hears of that. */
+	if (hold_back_announce(w, &c->job) && !c->job.was_refused)
+		w->calls.held_until_ms =
+			later(w->calls.held_until_ms, clock_ms() + c->host.item.delay_ms);
 	c->may_commit = c->lease.effect.state == EFFECT_DONE;
 	if (!c->may_commit)
 		perform_note_failure(&c->job);
@@ -181,11 +189,13 @@ void call_start_some(struct worker *w)
 	AUTO(free) struct job *jobs =
 		calls_lend(&all->to_lease, w->consumer->batch_max, fits_any, &n);
 	const bool is_leased = lease(w, jobs, n);
+	call_collect_all(w); /* a refusal may have come meanwhile */
 	for (struct job *job = jobs; job < jobs + n; job++) {
 		struct call *c = job->call;
 		const bool has_turn = is_leased && job->turn == TURN_NOW;
 		c->may_commit = has_turn && c->lease.effect.state == EFFECT_DONE;
-		if (has_turn && !c->may_commit && perform_has_time(w, &c->lease))
+		if (has_turn && !c->may_commit && clock_ms() >= all->held_until_ms &&
+			perform_has_time(w, &c->lease))
 			begin(w, call_put(job, NULL));
 		else
 			(void)call_put(job, is_leased ? &all->to_commit : &all->to_answer);

@@ -6,6 +6,8 @@
 #include "worker/process_check.h"
 #include "worker/session.h"
 
+#include <stdlib.h>
+
 static enum rc check_handlers(struct worker *w, struct buf *errors)
 {
 	const struct config_consumer *c = w->consumer;
@@ -38,8 +40,10 @@ enum rc worker_begin(struct worker *w, const struct config_consumer *consumer,
 		return err->rc;
 	session_init(&w->session, w->handlers.n_hosts);
 	handlers_allow_files(consumer); /* before the limits are noted */
-	if (config_is_concurrent(consumer))
+	if (config_is_concurrent(consumer)) {
 		w->calls.tickets = tickets_new();
+		w->calls.shares = xcalloc(consumer->n_routes + 1, sizeof *w->calls.shares);
+	}
 	process_check_begin(w, channel_fd);
 	if (check_handlers(w, errors) != RC_OK)
 		return err_set(err, RC_FATAL, "the handler refuses its options");
@@ -54,6 +58,7 @@ void worker_end(struct worker *w)
 	session_done(w);
 	handlers_done(&w->handlers);
 	tickets_free(w->calls.tickets);
+	free(w->calls.shares);
 	due_done(&w->lone_retry.due);
 	channel_done(&w->report.channel);
 	job_context_done(&w->jobs);

@@ -6,7 +6,8 @@
 The body lists what to do for the first, the second, ... request of a key; the last word holds for all later ones:
 status:N (no work), drop (no work, no answer), lose (work, no answer), cut (work, half an answer), hold (work and
 answer when the table go has a row), late:N (work, then status N), limit (429 beyond five requests in a second),
-closed:N (status N until the table go has a row), stall (drop, when go has a row).
+closed:N (status N until the table go has a row), stall (drop, when go has a row),
+blocked:N (status N, when a session waits for a lock).
 Other words do the work.  A further :TEXT behind N is Retry-After.
 With "trace" anywhere in the body, status:N has a long answer.
 GET says whether it is done, or answers /N with status N.  POST /echo/WAY answers with a value as it has arrived.
@@ -113,9 +114,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.close_connection = word in ("drop", "lose", "cut")
         word, status, after = (word.split(":", 2) + ["", ""])[:3]
         after = after.replace("_", " ")
+        while word == "blocked" and not sql("SELECT FROM pg_locks WHERE NOT granted"):
+            time.sleep(0.02)
         if word == "limit" and not Limit.takes():
             self.answer(429, after="1")
-        elif word == "status" or word == "closed" and not sql("SELECT FROM go"):
+        elif word in ("status", "blocked") or word == "closed" and not sql("SELECT FROM go"):
             self.answer(int(status), b"Traceback:\r\n" + body * 1000 if b"trace" in body else b"", after=after)
         elif word != "drop":
             sql("INSERT INTO effect (key, body) VALUES (%s, %s)", key, body)

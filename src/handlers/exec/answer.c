@@ -121,13 +121,17 @@ struct answer answer_of(struct bytes line, bool has_greeted)
 	}
 	a.kind = LINE_ANSWER;
 	a.invalid = read_outcome(&m.outcome, &a.result);
-	a.is_unknown = a.invalid != NULL && is_string(&m.outcome, "unknown");
+	a.has_outcome = a.invalid == NULL;
+	a.is_unknown = is_string(&m.outcome, "unknown");
+	a.is_busy = is_string(&m.outcome, "busy");
 	if (!read_count(&m.call, &a.call))
 		a.call = 0;
 	if (!has_greeted)
 		a.publish = a.warning = (struct json){0};
-	else if (a.invalid == NULL)
+	else if (a.has_outcome)
 		a.invalid = read_additions(&m, &a);
+	else if (a.is_busy && !read_count(&m.delay_ms, &a.delay_ms))
+		a.delay_ms = 0;
 	a.result = a.invalid != NULL ? INBOXD_RETRY : a.result;
 	return a;
 }

@@ -30,8 +30,9 @@ struct answer {
 	bool awaits_commit;
 
 	/* For concurrent.c. */
-	uint64_t call;   /* that it answers; 0: it names none */
-	bool is_unknown; /* its outcome, which is invalid elsewhere */
+	uint64_t call;            /* that it answers; 0: it names none */
+	bool has_outcome;         /* one that is valid for all programs */
+	bool is_unknown, is_busy; /* its outcome, which is invalid elsewhere */
 };
 
 /* has_greeted: then only objects are answers. */

@@ -15,12 +15,16 @@
 #include <uthash.h>
 
 enum {
-	GREET_MS = 5000,
 	END_MS = 3000,  /* for a program to end after the end of its input */
 	TERM_MS = 1000, /* and after SIGTERM */
 	TICK_MS = 50,   /* between two looks at the time limits */
 	MOST_READS = 64,
 };
+
+#define LATE "it has not answered a call within handler_timeout"
+#define HELLO                                                      \
+	"with `concurrency` the program must begin with the line " \
+	"{\"inboxd\": \"hello\", \"protocol\": 2, \"concurrent\": true}"
 
 struct pending {
 	uint64_t number;
@@ -39,6 +43,7 @@ struct concurrent {
 	uint64_t last_number;
 	uint64_t consumed; /* bytes of input in front of the program's buffer */
 	bool is_ticking, awaits_room;
+	bool has_wrong_hello, has_stray_answer;
 	char end[EXPLAIN_MAX]; /* why the program has ended; "": it runs */
 };
 
@@ -90,15 +95,18 @@ static void take_line(struct exec *x, struct bytes with_end)
 	if (p != NULL) {
 		buf_add(&p->answer, line.data, line.size);
 		end_call(x, p);
-	} else if (answer.kind == LINE_ANSWER) {
+	} else if (answer_of(line, false).kind == LINE_ANSWER) {
+		x->concurrent->has_stray_answer = true;
 		output_log(&x->output, STREAM_ERRORS,
-			bytes_str("an answer is ignored: its member \"call\" names no call in "
-				  "flight\n"));
+			bytes_str("an answer is ignored: it has no member \"call\" that names a "
+				  "call in flight\n"));
 	} else if (answer.kind == LINE_OTHER) {
 		output_log(&x->output, STREAM_OUTPUT, with_end);
 	}
-	if (answer.kind == LINE_HELLO)
+	if (answer.kind == LINE_HELLO) {
 		x->has_greeted = answer.protocol == PROTOCOL_NEWEST && answer.is_concurrent;
+		x->concurrent->has_wrong_hello = !x->has_greeted;
+	}
 	x->is_ready |= answer.kind == LINE_READY && x->has_greeted;
 }
 
@@ -167,7 +175,11 @@ static void serve(struct exec *x, int most_ms)
 		else if (is_line_too_long(x))
 			end_program(x, "its answer is longer than max_result_bytes");
 		else if (c->unanswered != NULL && clock_ms() >= c->unanswered->until_ms)
-			end_program(x, "it has not answered a call within handler_timeout");
+			end_program(x,
+				c->has_stray_answer ? LATE
+					"; it gave an answer without the number of a call, as in "
+					"{\"call\": 1, \"outcome\": \"done\"}"
+						    : LATE);
 	}
 	set_ticking(c, c->unanswered != NULL || x->program.pid == 0);
 }
@@ -183,15 +195,15 @@ static void serve_until_end(struct exec *x, uint64_t ms)
 /* Returns NULL, or why it is not ready. */
 static const char *await_ready(struct exec *x)
 {
-	const uint64_t greet_by_ms = clock_ms() + GREET_MS;
 	while (!x->is_ready && x->program.pid != 0 && clock_ms() < x->until_ms &&
-		(x->has_greeted || clock_ms() < greet_by_ms))
+		!x->concurrent->has_wrong_hello)
 		serve(x, TICK_MS);
 	if (x->program.pid == 0)
 		return x->concurrent->end;
+	if (x->concurrent->has_wrong_hello)
+		return HELLO;
 	if (!x->has_greeted)
-		return "with `concurrency` the program must begin with the line {\"inboxd\": "
-		       "\"hello\", \"protocol\": 2, \"concurrent\": true}";
+		return "no greeting came within handler_timeout: " HELLO ", and flush it";
 	return x->is_ready ? NULL
 			   : "the program has greeted, but was not ready within handler_timeout";
 }
@@ -226,6 +238,13 @@ static int32_t say_answer(struct exec *x, const struct answer *a)
 	if (a->is_unknown)
 		return x->host->unknown(x->call,
 			reason.size != 0 ? buf_str(&reason) : "the program gave no reason");
+	if (a->is_busy)
+		return x->host->hold_back(x->call,
+			reason.size != 0 ? buf_str(&reason) : "the program says busy", a->delay_ms);
+	if (!a->has_outcome)
+		return x->host->unknown(x->call,
+			"the program's answer has an outcome that is none of done, retry, reject, "
+			"duplicate, mismatch, busy and unknown");
 	if (a->invalid != NULL)
 		return x->host->unknown(x->call, a->invalid);
 	if (a->result != INBOXD_DONE && a->result != RESULT_DUPLICATE)

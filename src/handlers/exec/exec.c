@@ -117,6 +117,8 @@ static int32_t perform(const struct inboxd_host *host, struct inboxd_call *call)
 
 static int32_t reconcile(const struct inboxd_host *host, struct inboxd_call *call)
 {
+	if (host->option_count(call, "reconcile") == 0) /* it is idempotent */
+		return host->again(call);
 	return run_program(enter_after_open(host, call), once_reconcile);
 }
 

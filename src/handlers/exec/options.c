@@ -4,6 +4,7 @@
 #include "command.h"
 
 #include "base/buf.h"
+#include "handlers/common/results.h"
 #include "handlers/common/unfit.h"
 
 #include <stdio.h>
@@ -54,6 +55,11 @@ const struct inboxd_option options_table[] = {
 		.type = INBOXD_BOOLEAN,
 		.def = "true",
 		.help = "DATABASE_URL names a port on 127.0.0.1, not the Unix socket"},
+	{.name = "idempotent",
+		.type = INBOXD_BOOLEAN,
+		.def = "false",
+		.help = "the outside effect happens once for each idempotency key, so a message "
+			"may be repeated"},
 	UNFIT_OPTION, {.name = NULL}};
 
 /* Whether the variable leads to the transaction of the message. */
@@ -164,8 +170,12 @@ static int32_t check_outside(const struct inboxd_host *host, struct inboxd_call 
 		host->omit_entry(call, "perform");
 	if (host->option_number(call, "long_running") != 1)
 		host->omit_entry(call, "collect");
+	const bool is_idempotent = host->option_number(call, "idempotent") == 1;
+	if (is_idempotent && !is_outside)
+		return host->bad_option(call, "idempotent", "it needs `outside: true`");
 	if (host->option_count(call, "reconcile") == 0) {
-		host->omit_entry(call, "reconcile");
+		if (!is_idempotent)
+			host->omit_entry(call, "reconcile");
 		return INBOXD_DONE;
 	}
 	if (!is_outside)
@@ -173,7 +183,8 @@ static int32_t check_outside(const struct inboxd_host *host, struct inboxd_call 
 	if (host->option_number(call, "long_running") == 1)
 		return host->bad_option(call, "reconcile",
 			"a long-running program cannot share its session with another program: "
-			"remove one of the two options");
+			"remove one of the two options; if the effect happens once for each "
+			"idempotency key, `idempotent: true` needs no second program");
 	return check_command(host, call, "reconcile");
 }
 
@@ -184,6 +195,8 @@ int32_t options_check(const struct inboxd_host *host, struct inboxd_call *call)
 	is_good &= check_command(host, call, "command") == INBOXD_DONE;
 	is_good &= check_framework(host, call) == INBOXD_DONE;
 	is_good &= check_outside(host, call) == INBOXD_DONE;
+	if (host->option_number(call, "outside") == 1)
+		is_good &= results_check_room(host, call) == INBOXD_DONE;
 	return is_good ? INBOXD_DONE : INBOXD_REJECT;
 }
 

@@ -11,6 +11,7 @@
 #include "tls.h"
 
 #include "base/fd.h"
+#include "handlers/common/results.h"
 #include "handlers/common/unfit.h"
 
 #include <errno.h>
@@ -166,6 +167,7 @@ static int32_t check(const struct inboxd_host *host, struct inboxd_call *call)
 	const char *proxy = host->option(call, "proxy").data;
 	template_check(host, call, "url", TEMPLATE_URL);
 	check_headers(host, call);
+	(void)results_check_room(host, call);
 	if (check_file(host, call, "tls/ca", false))
 		tls_check_authorities(host, call);
 	bool has_key = check_file(host, call, "tls/key", true) ||

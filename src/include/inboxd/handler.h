@@ -442,7 +442,7 @@ struct inboxd_host {
 	/* An option of the consumer itself as a number, as by option_number: "dedup", "outbox",
 	 * "max_result_bytes" or "unprotected" (0 warn, 1 fail, 2 allow); since 1.5 also "reply",
 	 * and "checking" and "trial", which are 1 in the sessions of `inboxd --check` and of
-	 * `inboxctl try`; since 1.6 "concurrency".  -1 for other names. */
+	 * `inboxctl try`; since 1.6 "concurrency" and "worker.memory_max".  -1 for other names. */
 	int64_t (*consumer_option)(struct inboxd_call *call, const char *name);
 
 	/* In check: with these options the handler does not have the entry "perform",

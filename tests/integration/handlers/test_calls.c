@@ -171,6 +171,24 @@ START_TEST(routes_without_calls_run_while_the_calls_of_another_are_in_flight)
 }
 END_TEST
 
+START_TEST(a_slow_route_neither_ends_the_worker_nor_keeps_effects_from_being_stored)
+{
+	begin("callsslow", "http",
+		MANY "    handler_timeout: 4s\n    route: body\n    routes:\n"
+		     "      work: {options: {url: \"${ENDPOINT}/\"}}\n"
+		     "      slow: {handler: sql, options: {statement: SELECT pg_sleep(0.5)}}\n");
+	warm_up();
+	publish_all("slow", 30, "slow");
+	publish_all("call", 10, "work");
+	WAIT_FOR(sql_int(&w, "SELECT count(*) FROM inbox WHERE key_text(key) ~ 'call'") == 10, 60);
+	ck_assert_int_lt(inbox_rows(&w), 41);
+	WAIT_FOR(inbox_rows(&w) == 41, 60);
+	nobody_was_blamed(&w, &d);
+	ck_assert_int_eq(log_lines(&d, "event=process_died"), 0);
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(calls_go_through_tls_with_a_client_certificate)
 {
 	struct cert cert;
@@ -210,6 +228,16 @@ START_TEST(what_cannot_be_kept_is_refused_by_name)
 		{"performs", MANY, "waits for each of its calls"},
 		{"exec", MANY "    options: {outside: true, command: /bin/true}\n",
 			"waits for each of its calls"},
+		{"exec", "    options: {idempotent: true, command: /bin/true}\n",
+			"it needs `outside"},
+		{"http", "    concurrency: 500\n" HTTP "      result: true\n",
+			"max_result_bytes to 524KiB"},
+		{"exec",
+			"    concurrency: 500\n    options: {outside: true, long_running: true, "
+			"result: true, command: cat}\n",
+			"max_result_bytes to 524KiB"},
+		{"http", "    workers: 500\n" HTTP, "set concurrency"},
+		{"http", "    idempotent: true\n" HTTP, "goes under options"},
 		{"http", "    concurrency: 2000\n" HTTP, "needs more open files"}};
 	world_begin(&w, "callswrong");
 	w.most_descriptors = 1024;
@@ -326,6 +354,26 @@ START_TEST(after_retry_after_one_call_is_tried_and_no_attempt_is_used)
 	all_once(&w, 2 + N);
 	nobody_was_blamed(&w, &d);
 	end_with_all_once(2 + N);
+}
+END_TEST
+
+START_TEST(nor_does_a_call_begin_meanwhile_whose_lease_was_on_its_way)
+{
+	begin("callslate", "http", MANY HTTP);
+	warm_up();
+	publish_text(&w, "refused", "blocked:429:3 work");
+	WAIT_FOR(requests("POST") == 2, 30);
+	sql(&w, "BEGIN; LOCK in_progress IN SHARE MODE");
+	publish_all("m", 20, "work");
+	WAIT_FOR(sql_int(&w, "SELECT count(*) FROM pg_locks WHERE NOT granted") != 0, 30);
+	sql(&w, "SELECT pg_sleep(1); CREATE TABLE freed AS SELECT clock_timestamp() AS at; COMMIT");
+	all_once(&w, 22);
+	ck_assert_int_eq(sql_int(&w,
+				 "SELECT count(*) FROM request r, freed f WHERE key ~ '^m' AND "
+				 "r.at < f.at + interval '1.5 s'"),
+		0);
+	nobody_was_blamed(&w, &d);
+	end_with_all_once(22);
 }
 END_TEST
 
@@ -560,14 +608,20 @@ END_TEST
 
 #define DONE "{\"outcome\": \"done\"}"
 
-static void begin_program(const char *name, int together, const char *more)
+static void begin_program_with(
+	const char *name, int together, const char *more, const char *options)
 {
 	AUTO(free) char *script = realpath("tests/handlers/concurrent_calls.py", NULL);
 	AUTO(free) char *all =
 		xasprintf(MANY "%s    options: {outside: true, long_running: true, result: true, "
-			       "command: [/usr/bin/python3, %s, \"%d\"]}\n",
-			more, script, together);
+			       "command: [/usr/bin/python3, %s, \"%d\"], %s}\n",
+			more, script, together, options);
 	begin(name, "exec", all);
+}
+
+static void begin_program(const char *name, int together, const char *more)
+{
+	begin_program_with(name, together, more, "");
 }
 
 START_TEST(a_program_answers_its_calls_in_any_order)
@@ -609,6 +663,38 @@ START_TEST(a_program_that_ends_or_is_late_leaves_its_calls_unresolved_and_is_sta
 }
 END_TEST
 
+START_TEST(an_idempotent_program_gets_an_unknown_call_again_and_a_busy_one_holds_back)
+{
+	begin_program_with("callsagain", 1, "", "idempotent: true");
+	publish_text(&w, "a", "{\"outcome\": \"unknown\"}\n" DONE);
+	WAIT_FOR(pass_time() && inbox_rows(&w) == 1, 30);
+	publish_text(&w, "b", "{\"outcome\": \"busy\", \"delay_ms\": 1700}\n" DONE);
+	WAIT_FOR(inbox_rows(&w) == 2, 30);
+	ck_assert_int_eq(log_lines(&d, "event=held_back"), 1);
+	ck_assert_int_eq(log_lines(&d, "for_ms=1700"), 1);
+	ck_assert_int_eq(log_lines(&d, "event=parked"), 1);
+	ck_assert_int_eq(parked(&w, NULL), 0);
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(a_wrong_answer_is_named_where_its_message_is_parked)
+{
+	begin_program("callswrongly", 1, "    handler_timeout: 3s\n");
+	publish_text(&w, "a", "{\"outcome\": \"success\"}");
+	WAIT_FOR(sql_int(&w,
+			 "SELECT count(*) FROM parked WHERE detail ~ 'mismatch, busy and "
+			 "unknown'") == 1,
+		30);
+	publish_text(&w, "b", "{\"outcome\": \"done\", \"call\": null}");
+	WAIT_FOR(sql_int(&w,
+			 "SELECT count(*) FROM parked WHERE detail ~ 'without the number of a "
+			 "call'") == 1,
+		30);
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(a_trial_waits_for_the_answer_of_such_a_program)
 {
 	begin_program("callstrial", 1, "");
@@ -626,7 +712,7 @@ START_TEST(a_program_must_say_that_it_takes_many_calls)
 		MANY "    handler_timeout: 1s\n"
 		     "    options: {outside: true, long_running: true, command: /bin/cat}\n");
 	daemon_start(&w, "inboxd", &d);
-	WAIT_FOR(log_lines(&d, "the program must begin with the line") != 0, 30);
+	WAIT_FOR(log_lines(&d, "no greeting came within handler_timeout") != 0, 30);
 	world_end(&w);
 }
 END_TEST
@@ -636,11 +722,13 @@ UNIT_SUITE_TIMEOUT(300, "integration/calls",
 	each_call_ends_by_its_own_status_or_time_limit,
 	retries_are_in_flight_together_and_ask_first_where_they_must,
 	routes_without_calls_run_while_the_calls_of_another_are_in_flight,
+	a_slow_route_neither_ends_the_worker_nor_keeps_effects_from_being_stored,
 	calls_go_through_tls_with_a_client_certificate, what_cannot_be_kept_is_refused_by_name,
 	an_entity_has_one_call_at_a_time_and_none_that_is_stale_or_behind,
 	another_daemon_waits_for_the_call_of_an_entity, so_does_one_without_concurrency,
 	calls_begin_at_the_rate_and_stay_in_flight,
 	after_retry_after_one_call_is_tried_and_no_attempt_is_used,
+	nor_does_a_call_begin_meanwhile_whose_lease_was_on_its_way,
 	an_open_breaker_lets_one_call_through_at_a_time,
 	a_message_near_the_delivery_limit_is_parked_while_calls_are_in_flight,
 	a_stop_waits_for_the_calls_in_flight_and_begins_no_others,
@@ -655,4 +743,6 @@ UNIT_SUITE_TIMEOUT(300, "integration/calls",
 	a_message_that_ends_its_worker_is_found_by_running_alone,
 	so_is_one_whose_call_is_never_completed, a_program_answers_its_calls_in_any_order,
 	a_program_that_ends_or_is_late_leaves_its_calls_unresolved_and_is_started_anew,
+	an_idempotent_program_gets_an_unknown_call_again_and_a_busy_one_holds_back,
+	a_wrong_answer_is_named_where_its_message_is_parked,
 	a_trial_waits_for_the_answer_of_such_a_program, a_program_must_say_that_it_takes_many_calls)
