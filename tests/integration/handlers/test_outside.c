@@ -437,6 +437,18 @@ START_TEST(only_the_word_of_a_program_says_that_nothing_has_happened)
 }
 END_TEST
 
+START_TEST(an_idempotent_program_runs_again_after_an_unknown_outcome)
+{
+	begin("outsideagain", "exec",
+		"    options: {outside: true, idempotent: true, command: /bin/sh}\n");
+	publish_text(&w, "a", WRITES "[ $INBOXD_ATTEMPT = 2 ] || kill -9 $$");
+	WAIT_FOR(parked(&w, NULL) == 1, 30);
+	(void)pass_time();
+	all_once(&w, 1);
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(a_program_and_its_children_end_with_a_daemon_that_is_killed)
 {
 	begin("outsideorphan", "exec", "    options: {outside: true, command: /bin/sh}\n");
@@ -468,6 +480,7 @@ END_TEST
 UNIT_SUITE_TIMEOUT(300, "integration/outside",
 	a_request_has_the_body_the_keys_and_the_trace_and_a_duplicate_makes_none,
 	statuses_mean_what_the_manual_says,
+	an_idempotent_program_runs_again_after_an_unknown_outcome,
 	an_idempotent_endpoint_gets_the_same_idempotency_key_again,
 	tls_checks_both_sides_and_a_request_that_was_not_sent_is_not_unresolved,
 	a_refused_client_certificate_is_named_and_leaves_nothing_unresolved,
