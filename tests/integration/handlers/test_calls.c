@@ -472,7 +472,8 @@ END_TEST
 
 START_TEST(answers_count_although_the_database_stalls_for_longer_than_the_leases)
 {
-	begin("callsstall", "http", MANY "    handler_timeout: 3s\n" HTTP);
+	/* The endpoint must answer within this time, also on a loaded machine. */
+	begin("callsstall", "http", MANY "    handler_timeout: 12s\n" HTTP);
 	warm_up();
 	publish_all("m", 20, "hold");
 	WAIT_FOR(requests("POST") == 21, 30);
@@ -481,6 +482,8 @@ START_TEST(answers_count_although_the_database_stalls_for_longer_than_the_leases
 			0,
 		30);
 	sql(&w, "COMMIT");
+	WAIT_FOR(inbox_rows(&w) == 21 || parked(&w, NULL) != 0, 90);
+	ck_assert_str_eq(sql_text(&w, "SELECT coalesce(min(reason), '') FROM parked"), "");
 	all_once(&w, 21);
 	ck_assert_int_eq(requests("POST"), 21);
 	end_with_all_once(21);

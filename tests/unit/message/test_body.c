@@ -240,6 +240,7 @@ START_TEST(the_limit_does_not_choose_between_mark_and_label)
 	(void)sent(bytes_str("\xfe\xff"
 			     "abcdefghij"),
 		NULL, "latin1");
+	body_done(&mk.view.body);
 	source_message_init(&mk.view, &mk.message);
 	source_message_decode(&mk.view, &(struct body_rule){.max_bytes = 14});
 	ck_assert_int_eq(mk.view.body.state, BODY_TOO_LARGE);
