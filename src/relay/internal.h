@@ -127,6 +127,7 @@ struct relay {
 	bool has_temporary;      /* objects, perhaps */
 	unsigned shown_before;   /* levels.shown when the worker's transaction began */
 	unsigned n_transactions; /* of programs, in the worker's transaction */
+	bool is_first_loan;      /* with any of these */
 	bool has_had_several;    /* connections at once */
 	bool has_locked_below;   /* a transaction with a lower level than the loan's takes locks */
 

@@ -224,6 +224,7 @@ void relay_begin(struct relay *r, const struct relay_loan *loan)
 	r->report = (struct relay_report){.patience_ms = loan->patience_ms};
 	r->is_lent = r->is_synced = true;
 	r->is_ending = r->has_locked_below = false;
+	r->is_first_loan = r->n_transactions == 0;
 	r->unnamed_owner = NULL; /* the worker may have used it */
 	DL_FOREACH (r->clients, c) {
 		levels_forget_deeds(&c->transaction);

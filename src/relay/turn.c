@@ -152,12 +152,16 @@ static bool has_isolation(struct relay_client *c, const struct effects *e)
 
 /* ---- the turn -------------------------------------------------------------------------------- */
 
+/* A baseline keeps earlier transactions out of the footprint of this one.  It costs more than most
+ * messages do, so only the first message of a batch gets it on suspicion.  A later one that fails
+ * for lack of it runs again alone, as any that fails in a batch. */
 static bool needs_baseline(const struct relay_client *c)
 {
 	const struct relay *r = c->relay;
 	return !c->transaction.has_levels && c->transaction.state == 'T' && r->levels.may_write &&
 		r->n_transactions != 0 &&
-		(r->has_had_several || r->n_transactions < BASELINES_WITHOUT_SECOND);
+		(r->has_had_several ||
+			(r->is_first_loan && r->n_transactions < BASELINES_WITHOUT_SECOND));
 }
 
 /* All connections share the unnamed portal. */

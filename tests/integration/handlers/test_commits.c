@@ -165,7 +165,46 @@ START_TEST(a_function_that_is_created_while_the_program_runs_is_known)
 }
 END_TEST
 
-UNIT_SUITE_TIMEOUT(120, "integration/commits", each_message_has_its_own_transaction_by_default,
+/* The second connection reads what earlier messages of the batch have written, which is allowed.
+ * That of the message "meets" reads what its own first connection has not committed. */
+START_TEST(a_second_connection_in_a_batch_is_not_blamed_for_earlier_messages)
+{
+	begin("second",
+		"  run('BEGIN')\n"
+		"  if key in ('second', 'meets'):\n"
+		"    run('INSERT INTO customer DEFAULT VALUES')\n"
+		"    other = psycopg2.connect('')\n"
+		"    other.cursor().execute('TABLE ' + ('effect' if key == 'second' else "
+		"'customer'))\n"
+		"    other.close()\n"
+		"  run('INSERT INTO effect (key) VALUES (%s); COMMIT', key)\n",
+		"    workers: 1\n    batch: {max: 100, time: 20s}\n");
+	create("CREATE TABLE customer ()");
+	daemon_start_main(&w, &d);
+	publish_many(&w, w.queue, "warm", 200);
+	WAIT_FOR(inbox_rows(&w) == 200, 60);
+	sql(&w, "BEGIN; LOCK effect");
+	publish_text(&w, "waits", "x");
+	WAIT_FOR(sql_int(&w,
+			 "SELECT count(*) FROM pg_locks WHERE relation = 'effect'::regclass "
+			 "AND NOT granted") == 1,
+		30);
+	publish_many(&w, w.queue, "before", 5);
+	publish_text(&w, "second", "x");
+	publish_text(&w, "meets", "x");
+	WAIT_FOR(queue_state(w.queue).unacked == 8, 30);
+	sql(&w, "COMMIT");
+	WAIT_FOR(inbox_rows(&w) + parked(&w, NULL) == 208, 60);
+	wait_for_parked_states(&w, "meets failed");
+	ck_assert_int_eq(effects(&w), 207);
+	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM customer"), 1);
+	world_end(&w);
+}
+END_TEST
+
+UNIT_SUITE_TIMEOUT(120, "integration/commits",
+	a_second_connection_in_a_batch_is_not_blamed_for_earlier_messages,
+	each_message_has_its_own_transaction_by_default,
 	a_program_is_started_anew_only_if_a_rollback_undoes_its_commit,
 	the_same_holds_for_what_it_has_answered_in_a_batch,
 	a_deferred_trigger_runs_once_for_each_row_and_with_its_settings,
