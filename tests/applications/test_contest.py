@@ -2,7 +2,7 @@
 """Each shop under its own worker and under inboxd, with the same files.  Prints the table of docs/applications.md.
 
 An order writes a row and sends a second message, whose handler writes a row, too.  INBOXD_TEST_MESSAGES is the number
-of orders in one run of the rates, and INBOXD_TEST_ROUNDS that of the pairs of runs.  Rates are printed, not judged.
+of orders in one run of the rates, and INBOXD_TEST_ROUNDS that of the rounds of runs.  Rates are printed, not judged.
 """
 import contextlib
 import os
@@ -45,11 +45,13 @@ class OwnWorker:
 
 class Inboxd:
     name = "inboxd"
+    options = ""
 
     def __init__(self, stage, application, processes):
         self.stage = stage
         # No message is to blame for being killed.
-        stage.configure(application.consumer() + f"workers: {processes}\nretry: {{immediate: 100}}\ncrash_limit: 100\n")
+        stage.configure(application.consumer() + self.options +
+                        f"workers: {processes}\nretry: {{immediate: 100}}\ncrash_limit: 100\n")
         self.daemon = stage.start()
 
     def kill(self, n):
@@ -64,6 +66,11 @@ class Inboxd:
     def is_idle(self):
         return self.stage.sql("SELECT count(*) FROM messaging.parked WHERE state = 'waiting'") == [(0,)] and \
             self.stage.count("messaging.outbox") == 0
+
+
+class InBatches(Inboxd):
+    name = "inboxd, `batch.max: 20`"
+    options = "batch: {max: 20}\n"
 
 
 def effects(stage):
@@ -138,14 +145,16 @@ class Contest(unittest.TestCase):
               "|---|---|---|---|---|---|---|---|", *cls.rows, sep="\n")
 
     def contest(self, kind):
-        pairs = [(rate(kind, OwnWorker), rate(kind, Inboxd)) for _ in range(ROUNDS)]
-        rates = [f"{statistics.median(side):.0f}" for side in zip(*pairs)]
-        rates[1] += f" ({statistics.median(ours / theirs for theirs, ours in pairs):.2f})"
-        for contestant_kind, its_rate in zip((OwnWorker, Inboxd), rates):
+        contestants = OwnWorker, Inboxd, InBatches
+        rounds = [{each: rate(kind, each) for each in contestants} for _ in range(ROUNDS)]
+        for contestant_kind in contestants:
+            its_rate = f"{statistics.median(rates[contestant_kind] for rates in rounds):.0f}"
+            if contestant_kind is not OwnWorker:
+                its_rate += f" ({statistics.median(rates[contestant_kind] / rates[OwnWorker] for rates in rounds):.2f})"
             orders, counts, log = run_with_kills(kind, contestant_kind)
             self.rows.append("| " + " | ".join(map(str, [kind.name, contestant_kind.name, orders, *counts, its_rate]))
                              + " |")
-            if contestant_kind is Inboxd:
+            if contestant_kind is not OwnWorker:
                 self.assertEqual(counts, [0, 0, 0, 0], log[-3000:])
             else:
                 self.assertNotEqual(counts, [0, 0, 0, 0], "the copies must show")
