@@ -353,6 +353,11 @@ enum db_isolation db_default_isolation(const struct db_conn *c)
 	return c->user.isolation;
 }
 
+uint32_t db_deadlock_ms(const struct db_conn *c)
+{
+	return c->user.deadlock_ms;
+}
+
 /* ---- from one to the other ------------------------------------------------------------------- */
 
 static void queue_times(struct db_conn *c, struct db_setter *to)

@@ -63,6 +63,21 @@ int32_t lend_repeat(struct inboxd_call *call, int32_t level, const char *reason)
 	return result;
 }
 
+int32_t lend_is_batched(struct inboxd_call *call)
+{
+	return call->host->entry.kind == ENTRY_HANDLE && call->host->calls.n > 1;
+}
+
+/* Longer than our own short wait, since such a handler cannot tell a wait from a slow statement. */
+uint32_t lend_short_wait(struct inboxd_call *call)
+{
+	struct host *h = call->host;
+	if (!lend_is_batched(call) || call->index == 0 || !h->plugin->traits.holds_transaction)
+		return 0;
+	h->sharing.has_own_wait = true;
+	return (db_deadlock_ms(h->db) + 1) / 2;
+}
+
 void host_note_end(struct host *h, bool is_committed)
 {
 	const int32_t end = !is_committed ? INBOXD_ROLLED_BACK

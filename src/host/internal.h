@@ -192,6 +192,7 @@ struct sharing {
 	bool is_one_user;  /* its messages count as one, with no cleaning between them */
 	bool is_over;      /* the last entry has returned */
 	enum db_wait wait; /* of the handler's own statements */
+	bool has_own_wait; /* the handler keeps them short itself */
 	bool has_unchecked;
 	size_t unchecked;                 /* index of the call whose work that is */
 	size_t used_below, checked_below; /* indexes of calls */
@@ -325,7 +326,8 @@ void first_abi_adapt(struct host *h);
 	X(isolation) X(repeat) X(previous) X(unprotected) X(warn) \
 	X(hold_back) X(retry_after) X(key_value) X(body_label) \
 	X(consumer_text) X(suspend) X(attach) \
-	X(defer) X(complete) X(deferred)
+	X(defer) X(complete) X(deferred) \
+	X(is_batched) X(short_wait)
 /* clang-format on */
 #define DECLARE(name) __typeof__(*((struct inboxd_host *)NULL)->name) lend_##name;
 LENT_FUNCTIONS(DECLARE)

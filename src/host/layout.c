@@ -107,7 +107,9 @@ AT(host, attach, 584);
 AT(host, defer, 592);
 AT(host, complete, 600);
 AT(host, deferred, 608);
-SIZE(host, 616);
+AT(host, is_batched, 616);
+AT(host, short_wait, 624);
+SIZE(host, 632);
 
 AT(handler, abi_major, 0);
 AT(handler, abi_minor, 4);

@@ -8,7 +8,7 @@
  * Then the transaction fails, and the message waits alone.  No code may catch that error, or the
  * message would take a way that it does not take alone.
  *
- * A handler that holds the transaction does all this itself. */
+ * A handler that holds the transaction does all this itself: see short_wait. */
 #include "host/internal.h"
 
 static enum db_catching catching_of(const struct host *h)
@@ -89,7 +89,8 @@ enum db_wait sharing_wait(const struct sharing *s, bool is_joined)
 
 bool host_has_given_up(const struct host *h, const struct err *err)
 {
-	return db_error_ends_short_wait(err, h->sharing.wait);
+	const struct sharing *s = &h->sharing;
+	return db_error_ends_short_wait(err, s->has_own_wait ? DB_WAIT_SHORT : s->wait);
 }
 
 /* ---- deferred constraints -------------------------------------------------------------------- */

@@ -2,6 +2,7 @@
 #include "relay/answer.h"
 
 #include "base/fd.h"
+#include "relay/conflict.h"
 #include "relay/look.h"
 #include "relay/server.h"
 
@@ -240,13 +241,6 @@ static const char *cause_in_relay(const struct relay_client *c, struct bytes bod
 	return NULL;
 }
 
-/* The snapshot is that of the worker's transaction, so no retry inside of it can succeed. */
-static bool is_serialization_failure(const struct relay *r, struct relay_error e)
-{
-	return r->loan.isolation != ISOLATION_READ_COMMITTED && r->levels.may_write &&
-		e.cause == RELAY_SERIALIZATION && !e.is_raised;
-}
-
 static void forward_error(struct relay_client *c, struct bytes body, bool is_commit)
 {
 	struct levels *l = &c->relay->levels;
@@ -301,7 +295,7 @@ static void on_error(struct relay *r, struct bytes body)
 	}
 	if (audience >= AUDIENCE_NOBODY && e.cause == RELAY_OBJECT_IN_USE)
 		fail_message(r, cursor_in_the_way);
-	if (r->report.state == RELAY_RUNS && is_serialization_failure(r, e))
+	if (r->report.state == RELAY_RUNS && conflict_fails_message(r, e))
 		report_error(r, RELAY_FAILED, "", body);
 	else if (r->report.state == RELAY_RUNS && audience >= AUDIENCE_NOBODY)
 		report_error(r, RELAY_FAILED, /* a cancellation or a time limit may hit it */
@@ -448,6 +442,7 @@ void answer_read(struct relay *r)
 		if (next == WIRE_MESSAGE)
 			wire_took(&r->in, &m);
 	}
+	r->server_active_ms = r->now_ms;
 	if (r->turn != NULL)
 		r->turn->active_ms = r->now_ms;
 }

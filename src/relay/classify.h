@@ -21,8 +21,18 @@ enum relay_cause {
 	RELAY_OBJECT_IN_USE,
 	RELAY_DUPLICATE_KEY,
 	RELAY_SERIALIZATION,
+	RELAY_DEADLOCK,
+	RELAY_NO_LOCK, /* after lock_timeout, or with NOWAIT */
 	RELAY_IN_FAILED_TRANSACTION,
 };
+
+#define RELAY_NO_LOCK_SQLSTATE "55P03"
+
+/* Whether the cause lies in other transactions. */
+static inline bool relay_is_conflict(enum relay_cause cause)
+{
+	return cause == RELAY_SERIALIZATION || cause == RELAY_DEADLOCK || cause == RELAY_NO_LOCK;
+}
 
 struct relay_error {
 	enum relay_cause cause;

@@ -109,6 +109,7 @@ struct relay {
 	enum isolation isolation; /* of the session, by default */
 	struct relay_loan loan;   /* the relay lowers its patience */
 	uint64_t now_ms;
+	uint64_t server_active_ms; /* when something last went to the server, or came from it */
 	bool is_lent;   /* from relay_begin until the session can be given back */
 	bool is_ending; /* since relay_end */
 	bool is_open;   /* between messages: the relay has begun a transaction of its own */

@@ -53,8 +53,12 @@ struct relay_loan {
 	enum isolation isolation; /* of that transaction */
 	enum previous previous;   /* if it is another one */
 	bool is_clean; /* the worker has removed what earlier connections left; none is open now */
-	bool may_repeat; /* the caller runs the message again if its level is higher than asked for
-			  */
+	/* The caller runs the message again if its level is higher than asked for, or after a
+	 * conflict about locks: see conflict.h. */
+	bool may_repeat;
+	uint32_t lock_ms; /* the lock_timeout that the caller has set; 0: none */
+	/* How long the server may be silent, as the transaction has other messages; 0: for ever. */
+	uint32_t short_wait_ms;
 	/* How long a connection waits for the idle transaction of another one, before it is let in
 	 * beside it.  See the report, too. */
 	uint32_t patience_ms;

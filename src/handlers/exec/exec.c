@@ -47,9 +47,8 @@ static int32_t open_all(const struct inboxd_host *host, struct inboxd_call *call
 	x->is_outside = host->option_number(call, "outside") == 1;
 	x->is_checking = host->consumer_option(call, "checking") == 1;
 	x->result_max = (size_t)host->consumer_option(call, "max_result_bytes");
-	x->loan = (struct relay_loan){.is_clean = !x->is_long_running,
-		.may_repeat = !x->is_outside,
-		.patience_ms = RELAY_PATIENCE_MS};
+	x->loan = (struct relay_loan){
+		.is_clean = !x->is_long_running, .patience_ms = RELAY_PATIENCE_MS};
 	program_init(&x->program, !x->is_long_running);
 	(void)enter(host, call);
 	if (x->is_outside && host->consumer_option(call, "concurrency") > 1)

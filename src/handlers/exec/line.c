@@ -60,6 +60,8 @@ bool line_write(const struct inboxd_host *host, struct inboxd_call *call, struct
 	add_member(line, "key", key);
 	add_member(line, "idempotency_key", host->idempotency_key(call, NULL));
 	buf_addf(line, "\"attempt\": %" PRIu32 ", ", host->attempt(call) + 1);
+	if (host->is_batched(call) != 0)
+		buf_add_str(line, "\"batched\": true, ");
 	add_member(line, "traceparent", environment_traceparent(host, call));
 	buf_add_str(line, "\"message\": ");
 	buf_add(line, message.data, message.size);

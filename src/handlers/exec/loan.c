@@ -16,6 +16,7 @@ enum {
 	WATCH_MOST_MS = 100,
 	WATCH_PART = 8,
 	PATIENCE_PART = 8, /* of handler_timeout: see patience_of */
+	LOCK_PART = 2,     /* of the same: the worker's lock_timeout */
 };
 
 static void trace(void *arg, struct bytes statement, struct bytes outcome)
@@ -44,7 +45,10 @@ void exec_take_session(struct exec *x, PGconn *conn)
 	x->loan.transaction = x->host->transaction(x->call);
 	x->loan.isolation = (enum isolation)x->host->isolation(x->call);
 	x->is_previous_due = x->loan.transaction != 0;
+	x->loan.may_repeat = !x->is_outside && !x->is_resumed;
 	struct relay_loan loan = x->loan;
+	loan.lock_ms = (uint32_t)(x->limit_ms / LOCK_PART);
+	loan.short_wait_ms = loan.may_repeat ? x->host->short_wait(x->call) : 0;
 	loan.patience_ms = patience_of(x);
 	sockets_take(&x->sockets, conn, &loan);
 	x->is_over = false;

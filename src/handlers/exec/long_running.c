@@ -132,7 +132,8 @@ static bool restart(struct exec *x, char ret_reason[EXPLAIN_MAX])
 		x->has_retired
 			? "the program has ended well between messages, and is started anew"
 			: "the program is started anew, because a rollback has undone what it had "
-			  "committed, or its message needs another isolation level");
+			  "committed: a message has failed, perhaps in its batch, has met the locks "
+			  "of others, or needs another isolation level");
 	sockets_drop_connections(&x->sockets);
 	program_end_input(&x->program);
 	if (x->program.pid != 0)
@@ -204,7 +205,7 @@ static bool was_stopped(const struct exec *x)
 {
 	const struct relay_report *report = relay_report(x->sockets.relay);
 	return x->is_over && !x->sockets.is_lost && report->state <= RELAY_FAILED &&
-		(report->cause == RELAY_NO_ERROR || report->cause == RELAY_SERIALIZATION);
+		(report->cause == RELAY_NO_ERROR || relay_is_conflict(report->cause));
 }
 
 /* There is no answer.  A descriptor that is always ready makes the worker call idle, which starts a

@@ -34,7 +34,7 @@ int32_t exec_say_stopped(struct exec *x, bool was_impatient)
 	 * needed. */
 	if (report->cause == RELAY_NO_STATEMENT)
 		return x->host->lost(x->call, "57P01", report->reason);
-	if (report->cause == RELAY_SERIALIZATION)
+	if (relay_is_conflict(report->cause))
 		return x->host->failed(x->call, report->sqlstate, report->reason);
 	/* The relay has learnt from earlier messages not to wait, but this one may have threads. */
 	if (report->reason != NULL && was_impatient && x->loan.may_repeat &&

@@ -59,6 +59,7 @@
  * 1.4  body_label.
  * 1.5  consumer_text, suspend, attach, and the entry resume.
  * 1.6  defer, complete, deferred, and the entry collect.
+ * 1.7  is_batched, short_wait.
  */
 #ifndef INBOXD_HANDLER_H
 #define INBOXD_HANDLER_H
@@ -76,7 +77,7 @@ extern "C" {
 #endif
 
 #define INBOXD_ABI_MAJOR 1
-#define INBOXD_ABI_MINOR 6
+#define INBOXD_ABI_MINOR 7
 
 struct inboxd_call;   /* one run of an entry, for a message or a batch */
 struct inboxd_rows;   /* the result of a statement */
@@ -558,6 +559,18 @@ struct inboxd_host {
 
 	/* In collect: the data that defer was given.  Elsewhere NULL. */
 	void *(*deferred)(struct inboxd_call *call);
+
+	/* ---- 1.7 --------------------------------------------------------------------- */
+
+	/* In handle: 1 if other messages share the transaction.  Then a failure is not final: the
+	 * message runs again alone. */
+	int32_t (*is_batched)(struct inboxd_call *call);
+
+	/* In handle, with INBOXD_HOLDS_TRANSACTION: for how many milliseconds a statement may wait,
+	 * because the transaction holds the locks of earlier messages; 0: it holds none.  After
+	 * that, cancel it and return what failed returns for "55P03".  Then the messages in front
+	 * commit and this one runs alone, which costs no attempt. */
+	uint32_t (*short_wait)(struct inboxd_call *call);
 };
 
 /* Whether the running inboxd has a function of struct inboxd_host. */

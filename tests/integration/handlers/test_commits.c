@@ -202,6 +202,115 @@ START_TEST(a_second_connection_in_a_batch_is_not_blamed_for_earlier_messages)
 }
 END_TEST
 
+/* ---- locks that are held beyond the program's commit ----------------------------------------- */
+
+/* As frameworks do, this program notes an error and goes on to the next message. */
+#define RECORDS(statements)                                                    \
+	"  try:\n" statements "    error = None\n"                             \
+	"  except psycopg2.Error as e: error = e.pgcode.encode()\n"            \
+	"  run('INSERT INTO effect (key, body) VALUES (%s, %s)', key, error)\n"
+#define ADD_TO(id) "    run('UPDATE account SET balance = balance + 1 WHERE id = %s', " id ")\n"
+#define ACCOUNTS "CREATE TABLE account AS SELECT n AS id, 0 AS balance FROM generate_series(0, 9) n"
+
+static void hold(int id)
+{
+	sql(&w, "BEGIN; UPDATE account SET balance = balance WHERE id = %d", id);
+}
+
+static bool has_waited(int ms)
+{
+	return sql_int(&w,
+		       "SELECT count(*) FROM pg_locks WHERE "
+		       "waitstart < clock_timestamp() - interval '%d ms'",
+		       ms) == 1;
+}
+
+static void end_without_errors(int n, int sum)
+{
+	all_once(&w, n);
+	ck_assert_int_eq(sql_int(&w, "SELECT count(body) FROM effect"), 0);
+	ck_assert_int_eq(sql_int(&w, "SELECT sum(balance) FROM account"), sum);
+	nobody_was_blamed(&w, &d);
+	world_end(&w);
+}
+
+START_TEST(a_deadlock_over_a_row_that_it_has_committed_does_not_reach_the_program)
+{
+	begin("deadlock", RECORDS(ADD_TO("0") ADD_TO("1")), "");
+	create(ACCOUNTS);
+	daemon_start_main(&w, &d);
+	sql(&w, "SET deadlock_timeout = '1min'");
+	hold(1);
+	publish_text(&w, "a", "x");
+	WAIT_FOR(has_waited(0), 20);
+	sql(&w, "UPDATE account SET balance = balance WHERE id = 0; COMMIT");
+	end_without_errors(1, 2);
+}
+END_TEST
+
+START_TEST(nor_does_the_end_of_a_wait_by_a_limit_that_is_not_its_own)
+{
+	begin("limit", RECORDS(ADD_TO("0")), "    handler_timeout: 4s\n");
+	create(ACCOUNTS);
+	daemon_start_main(&w, &d);
+	hold(0);
+	publish_text(&w, "a", "x");
+	WAIT_FOR(log_lines(&d, "event=lock_timeout") != 0, 30);
+	sql(&w, "COMMIT");
+	end_without_errors(1, 1);
+}
+END_TEST
+
+START_TEST(it_gets_the_errors_about_locks_that_it_has_asked_for)
+{
+	begin("asks", RECORDS("    run(json.loads(line)['message']['body'])\n"),
+		"    handler_timeout: 8s\n    batch: {max: 20, time: 10s}\n");
+	create(ACCOUNTS);
+	hold(0);
+	publish_text(&w, "a", "DO $$ BEGIN RAISE deadlock_detected; END $$");
+	publish_text(&w, "b", "SELECT id FROM account FOR UPDATE NOWAIT");
+	publish_text(&w, "c", "SET lock_timeout = '50ms'; DELETE FROM account");
+	publish_text(&w, "d", "SET lock_timeout = '4100ms'; DELETE FROM account");
+	daemon_start_main(&w, &d);
+	all_once(&w, 4);
+	ck_assert_str_eq(
+		sql_text(&w,
+			"SELECT string_agg(convert_from(body, 'UTF8'), ' ' ORDER BY key) FROM effect"),
+		"40P01 55P03 55P03 55P03");
+	sql(&w, "COMMIT");
+	world_end(&w);
+}
+END_TEST
+
+/* So it is not this session that a deadlock ends, and no function can catch one. */
+START_TEST(behind_others_it_gives_up_its_wait_and_waits_alone)
+{
+	begin("behind", RECORDS("    run('SELECT add(%s)', key[-1])\n"),
+		"    batch: {max: 20, time: 10s}\n");
+	create(ACCOUNTS
+		"; CREATE FUNCTION add(n int) RETURNS void LANGUAGE plpgsql AS $$ BEGIN "
+		"UPDATE account SET balance = balance + 1 WHERE id = n; "
+		"EXCEPTION WHEN OTHERS OR query_canceled THEN NULL; END $$");
+	publish_many(&w, w.queue, "m", 3);
+	hold(2);
+	daemon_start_main(&w, &d);
+	WAIT_FOR(effects(&w) == 2 && has_waited(800), 12);
+	sql(&w, "UPDATE account SET balance = balance WHERE id < 2; COMMIT");
+	end_without_errors(3, 3);
+}
+END_TEST
+
+START_TEST(batches_of_workers_that_change_the_same_rows_lose_nothing)
+{
+	begin("same", RECORDS(ADD_TO("int(key[1:]) * 7 % 10")),
+		"    workers: 4\n    batch: {max: 20}\n");
+	create(ACCOUNTS);
+	publish_many(&w, w.queue, "m", 300);
+	daemon_start_main(&w, &d);
+	end_without_errors(300, 300);
+}
+END_TEST
+
 UNIT_SUITE_TIMEOUT(120, "integration/commits",
 	a_second_connection_in_a_batch_is_not_blamed_for_earlier_messages,
 	each_message_has_its_own_transaction_by_default,
@@ -210,4 +319,9 @@ UNIT_SUITE_TIMEOUT(120, "integration/commits",
 	a_deferred_trigger_runs_once_for_each_row_and_with_its_settings,
 	an_advisory_lock_guards_its_work_until_others_can_see_it,
 	a_program_that_asks_for_serializable_gets_it_without_losing_attempts,
-	a_function_that_is_created_while_the_program_runs_is_known)
+	a_function_that_is_created_while_the_program_runs_is_known,
+	a_deadlock_over_a_row_that_it_has_committed_does_not_reach_the_program,
+	nor_does_the_end_of_a_wait_by_a_limit_that_is_not_its_own,
+	it_gets_the_errors_about_locks_that_it_has_asked_for,
+	behind_others_it_gives_up_its_wait_and_waits_alone,
+	batches_of_workers_that_change_the_same_rows_lose_nothing)

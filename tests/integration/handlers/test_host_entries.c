@@ -104,7 +104,9 @@ static const struct inboxd_rows *rows_of(const struct inboxd_host *h, struct inb
 	X(attach,          "0000000", FAILS(h->attach(c, "output", inboxd_text("trace")))) \
 	X(defer,           "0000000", h->defer(c, &real) != NULL) \
 	X(complete,        "0000000", FAILS(h->complete(NULL))) \
-	X(deferred,        "0000000", h->deferred(c) != NULL)
+	X(deferred,        "0000000", h->deferred(c) != NULL) \
+	X(is_batched,      "0000000", h->is_batched(c)) \
+	X(short_wait,      "0000000", h->short_wait(c))
 /* clang-format on */
 
 #define DEFINE(name, results, expression)                                             \

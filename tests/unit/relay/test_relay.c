@@ -192,6 +192,38 @@ START_TEST(a_higher_isolation_level_waits_for_a_transaction_that_has_it)
 }
 END_TEST
 
+START_TEST(only_conflicts_that_the_loan_may_have_caused_are_kept_from_the_program)
+{
+	static const struct {
+		struct relay_loan loan;
+		uint32_t waited_ms;
+		const char *error, *heard;
+	} rows[] = {
+		{{.may_repeat = true}, 0, "ok | E 40P01", ""},
+		{{.may_repeat = false}, 0, "ok | E 40P01", "E 40P01"},
+		{{.may_repeat = true}, 0, "ok | E 40001", "E 40001"},
+		{{.may_repeat = true, .lock_ms = 800}, 800, "ok | E 55P03", ""},
+		{{.may_repeat = true, .lock_ms = 800}, 600, "ok | E 55P03", "E 55P03"},
+		{{.may_repeat = false, .lock_ms = 800}, 800, "ok | E 55P03", "E 55P03"},
+		{{.short_wait_ms = 500}, 500, "ok | E 22012", ""},
+		{{.short_wait_ms = 500}, 499, "ok | E 22012", "E 22012"},
+	};
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		struct relay_loan loan = rows[i].loan;
+		loan.transaction = 1;
+		begin(false);
+		relay_end(relay);
+		relay_begin(relay, &loan);
+		relay_tick(relay, 700); /* the program's own time is no wait */
+		says(a, "P - SELECT 1 | H");
+		relay_tick(relay, 700 + rows[i].waited_ms);
+		server_says(rows[i].error);
+		hears(a, rows[i].heard);
+		ck_assert(relay_is_stopped(relay) == (rows[i].heard[0] == '\0'));
+	}
+}
+END_TEST
+
 /* ---- a Query with several statements --------------------------------------------------------- */
 
 START_TEST(statements_between_verbs_go_to_the_server_together)
@@ -905,6 +937,7 @@ UNIT_SUITE("relay/relay", whoever_asks_for_a_newer_protocol_is_told_which_one_is
 	savepoints_of_the_program_need_no_trip, warnings_tell_what_is_out_of_place,
 	a_read_only_transaction_is_one,
 	a_higher_isolation_level_waits_for_a_transaction_that_has_it,
+	only_conflicts_that_the_loan_may_have_caused_are_kept_from_the_program,
 	statements_between_verbs_go_to_the_server_together,
 	a_notice_stands_where_the_server_gives_it, the_first_error_ends_a_query,
 	a_pipeline_from_begin_to_commit_needs_one_sync, an_error_skips_everything_up_to_the_sync,

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: MIT */
+#include "relay/conflict.h"
+
+#include "relay/server.h"
+
+/* A limit of the role or of a function is not seen, but it is shorter. */
+static bool is_our_limit(const struct relay *r)
+{
+	const uint32_t least_ms = r->loan.lock_ms - r->loan.lock_ms / 8;
+	return least_ms != 0 && r->now_ms - r->server_active_ms >= least_ms &&
+		(r->turn == NULL ||
+			pairs_get(&r->turn->transaction.settings.current, "lock_timeout") == NULL);
+}
+
+bool conflict_fails_message(const struct relay *r, struct relay_error e)
+{
+	if (!r->levels.may_write || e.is_raised)
+		return false;
+	if (e.cause == RELAY_SERIALIZATION)
+		return r->loan.isolation != ISOLATION_READ_COMMITTED;
+	/* Also in the program's first transaction: the other side may be a worker, too. */
+	return r->loan.may_repeat &&
+		(e.cause == RELAY_DEADLOCK || (e.cause == RELAY_NO_LOCK && is_our_limit(r)));
+}
+
+/* Not by lock_timeout: programs set that themselves, and functions catch its error. */
+uint64_t conflict_deadline_ms(const struct relay *r)
+{
+	const bool waits = r->loan.short_wait_ms != 0 && r->report.state == RELAY_RUNS &&
+		!r->is_ending && server_is_awaited(r);
+	return waits ? r->server_active_ms + r->loan.short_wait_ms : UINT64_MAX;
+}
+
+void conflict_give_up(struct relay *r)
+{
+	fail_message(r, "a statement took too long for a message behind others of its batch");
+	memcpy(r->report.sqlstate, RELAY_NO_LOCK_SQLSTATE, sizeof r->report.sqlstate);
+	r->report.cause = RELAY_NO_LOCK;
+}
