@@ -186,6 +186,32 @@ class UnderInboxd(Case):
             self.assertEqual((len(self.failed(n)), self.stage.count("orders")), (n, 0))
             self.stage.kill(self.stage.processes[-1])
 
+    def add_to_orders(self, tasks, options):
+        self.stage.sql("INSERT INTO orders SELECT generate_series(0, 19), 0")
+        self.app.call(f"for ids in {tasks!r}: app.send_task('shop.cases.add_to', ids)")
+        self.start(options=options)
+        self.stage.wait_for(lambda: self.stage.count("messaging.inbox") == len(tasks))
+        self.assertEqual((self.mails(0), self.stage.parked()), ([], []))
+        self.assertEqual(self.stage.sql("SELECT sum(total) FROM orders"), [(sum(map(len, tasks)),)])
+
+    def test_tasks_that_commit_to_rows_in_another_order_all_succeed(self):
+        self.add_to_orders([["0", "1"], ["1", "0"]] * 3, "workers: 2\nprefetch: 2\n")
+
+    def test_batches_that_change_the_same_rows_fail_no_task(self):
+        self.add_to_orders([[str(n * 7 % 20)] for n in range(300)], "workers: 4\nbatch: {max: 20}\n")
+
+    def test_a_failure_in_a_batch_is_not_yet_the_result(self):
+        self.use_rpc()
+        self.stage.declare(replies := f"{self.stage.queue}.replies")
+        self.app.call("for task in 3 * ['record'] + ['fail_once'] + 3 * ['record']:\n"
+                      f"  app.send_task('shop.cases.' + task, reply_to={replies!r})")
+        self.start(options="batch: {max: 20, time: 10s}\n")
+        self.stage.wait_for(lambda: (self.stage.count("messaging.inbox"), self.stage.count("messaging.outbox")) == (7, 0))
+        with self.stage.broker() as connection:
+            channel = connection.channel()
+            bodies = iter(lambda: channel.basic_get(replies, auto_ack=True)[2], None)
+            self.assertEqual([json.loads(body)["status"] for body in bodies], 7 * ["SUCCESS"])
+
     def test_a_trial_changes_no_result(self):
         self.use_redis(CELERY_TASK_TRACK_STARTED=True)
         self.start()

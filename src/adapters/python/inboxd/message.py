@@ -30,6 +30,8 @@ class Message:
         self.key: str | None = line.get("key")
         self.idempotency_key: str | None = line.get("idempotency_key")
         self.attempt: int = line["attempt"]
+        # Then a failure is not final: the message runs again, alone.
+        self.is_batched: bool = line.get("batched", False)
         self.traceparent: str | None = line.get("traceparent")
         self.exchange: str = sent["exchange"]
         self.routing_key: str = sent["routing_key"]

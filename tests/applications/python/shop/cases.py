@@ -16,6 +16,7 @@ import psycopg2
 from celery import Task, exceptions, shared_task, signals
 from django.core.cache import cache
 from django.db import transaction
+from django.db.models import F
 from django.utils import timezone, translation
 
 from .models import Mail, Order
@@ -86,6 +87,20 @@ class Recording(Task):
 @shared_task(base=Recording)
 def fail_and_record():
     raise ValueError("recorded")
+
+
+@shared_task(base=Recording)
+def add_to(*ids):
+    for each in ids:
+        Order.objects.filter(id=each).update(total=F("total") + 1)
+        time.sleep(0.3 * (len(ids) - 1))
+
+
+@shared_task
+def fail_once():
+    if not (seen := pathlib.Path(os.environ["SCRATCH"], "seen")).exists():
+        seen.touch()
+        raise ValueError("the first time")
 
 
 @shared_task(bind=True)

@@ -85,7 +85,7 @@ class Tasks:
         except Exception as error:
             running.is_committed = True
             message.is_over = True  # so what is sent now goes straight to the broker
-            if isinstance(error, Reject):
+            if isinstance(error, Reject) and not message.is_batched:
                 for store in self.results.after_rollback:
                     store()
             raise
