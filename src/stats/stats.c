@@ -7,6 +7,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -14,6 +15,7 @@
 #include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <time.h>
 
 /* NULL on error. */
@@ -218,7 +220,11 @@ const char *stats_role_name(enum stats_role role)
 bool stats_is_alive(const struct stats_slot *slot)
 {
 	int pid = atomic_load(&slot->pid);
-	return pid > 0 && (kill(pid, 0) == 0 || errno == EPERM);
+	if (pid <= 0 || (kill(pid, 0) != 0 && errno != EPERM))
+		return false;
+	/* A process that has ended still takes signals until its parent has waited for it. */
+	AUTO(fd) int process = (int)syscall(SYS_pidfd_open, pid, 0);
+	return process < 0 || poll(&(struct pollfd){.fd = process, .events = POLLIN}, 1, 0) <= 0;
 }
 
 enum consumer_state stats_state(const struct stats_slot *slot)

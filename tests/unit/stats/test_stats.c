@@ -159,7 +159,27 @@ START_TEST(a_map_in_a_directory_is_fresh_and_has_one_owner)
 }
 END_TEST
 
+START_TEST(a_process_is_dead_before_its_parent_has_waited_for_it)
+{
+	siginfo_t ended;
+	create();
+	struct stats_slot *slot = stats_slot_take(stats, STATS_SUPERVISOR, "", 0);
+	atomic_store(&slot->pid, getpid());
+	ck_assert(stats_is_alive(slot));
+	pid_t child = fork();
+	if (child == 0)
+		_exit(0);
+	atomic_store(&slot->pid, child);
+	ck_assert_int_eq(waitid(P_PID, (id_t)child, &ended, WEXITED | WNOWAIT), 0);
+	ck_assert(!stats_is_alive(slot));
+	ck_assert_int_eq(waitpid(child, NULL, 0), child);
+	ck_assert(!stats_is_alive(slot));
+	destroy();
+}
+END_TEST
+
 UNIT_SUITE("stats/stats", another_process_sees_what_is_counted,
+	a_process_is_dead_before_its_parent_has_waited_for_it,
 	a_place_keeps_its_slot_and_its_counters, a_released_slot_is_taken_again_empty,
 	says_when_all_slots_are_taken, the_longest_names_are_told_apart_and_found_again,
 	refuses_a_map_that_is_not_of_this_version, a_map_in_a_directory_is_fresh_and_has_one_owner)
