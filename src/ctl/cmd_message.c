@@ -39,11 +39,24 @@ static struct db_result *read_facts(struct ctl *ctl)
 	return res;
 }
 
+static void hint_at_parts(const struct ctl *ctl)
+{
+	const struct config_consumer *c =
+		ctl->config != NULL ? config_find_consumer(ctl->config, ctl->operands[0]) : NULL;
+	if (c != NULL && c->key.n > 1 && strstr(ctl->operands[1], ", ") == NULL)
+		(void)fprintf(stderr,
+			"this consumer's key has %zu values (%s): join them by a comma and a space\n",
+			c->key.n, c->key.text);
+}
+
 static int show(struct ctl *ctl)
 {
 	AUTO(result) struct db_result *res = read_facts(ctl);
 	ctl_write_rows(ctl, columns, res, 1);
-	return ctl_text(res, 0, COLUMN_IS_KNOWN)[0] == 't' ? EX_OK : CTL_NO;
+	if (ctl_text(res, 0, COLUMN_IS_KNOWN)[0] == 't')
+		return EX_OK;
+	hint_at_parts(ctl);
+	return CTL_NO;
 }
 
 static int change(struct ctl *ctl, bool must_be_done, const char *sql, const char *consequence)

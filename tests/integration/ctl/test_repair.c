@@ -93,6 +93,17 @@ START_TEST(an_edited_message_keeps_its_place_and_cannot_be_edited_twice)
 }
 END_TEST
 
+START_TEST(show_says_how_a_key_of_several_values_is_written)
+{
+	begin("parts", "    key: [message_id, json:/n]\n");
+	put("a", "{\"n\": \"x\"}", NULL);
+	WAIT_FOR(effects(&w) == 1, 20);
+	expect(1, "has 2 values (", ARGS("message", "show", "main", "a"));
+	expect(0, "done", ARGS("message", "show", "main", "a, x"));
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(forget_and_mark_say_what_follows_and_do_it_only_after_a_yes)
 {
 	begin("forget", "");
@@ -211,6 +222,7 @@ END_TEST
 UNIT_SUITE_TIMEOUT(300, "integration/repair",
 	ten_parked_messages_of_three_kinds_are_mended_by_inboxctl_alone,
 	an_edited_message_keeps_its_place_and_cannot_be_edited_twice,
+	show_says_how_a_key_of_several_values_is_written,
 	forget_and_mark_say_what_follows_and_do_it_only_after_a_yes,
 	parked_messages_are_selected_by_key_and_by_time, each_key_is_found_by_its_text,
 	errors_that_differ_only_in_the_values_of_messages_are_one_group,

@@ -205,9 +205,9 @@ END_TEST
 /* ---- locks that are held beyond the program's commit ----------------------------------------- */
 
 /* As frameworks do, this program notes an error and goes on to the next message. */
-#define RECORDS(statements)                                                    \
-	"  try:\n" statements "    error = None\n"                             \
-	"  except psycopg2.Error as e: error = e.pgcode.encode()\n"            \
+#define RECORDS(statements)                                         \
+	"  try:\n" statements "    error = None\n"                  \
+	"  except psycopg2.Error as e: error = e.pgcode.encode()\n" \
 	"  run('INSERT INTO effect (key, body) VALUES (%s, %s)', key, error)\n"
 #define ADD_TO(id) "    run('UPDATE account SET balance = balance + 1 WHERE id = %s', " id ")\n"
 #define ACCOUNTS "CREATE TABLE account AS SELECT n AS id, 0 AS balance FROM generate_series(0, 9) n"
@@ -275,7 +275,7 @@ START_TEST(it_gets_the_errors_about_locks_that_it_has_asked_for)
 	all_once(&w, 4);
 	ck_assert_str_eq(
 		sql_text(&w,
-			"SELECT string_agg(convert_from(body, 'UTF8'), ' ' ORDER BY key) FROM effect"),
+			"SELECT encode(string_agg(body, ' ' ORDER BY key), 'escape') FROM effect"),
 		"40P01 55P03 55P03 55P03");
 	sql(&w, "COMMIT");
 	world_end(&w);
@@ -287,10 +287,9 @@ START_TEST(behind_others_it_gives_up_its_wait_and_waits_alone)
 {
 	begin("behind", RECORDS("    run('SELECT add(%s)', key[-1])\n"),
 		"    batch: {max: 20, time: 10s}\n");
-	create(ACCOUNTS
-		"; CREATE FUNCTION add(n int) RETURNS void LANGUAGE plpgsql AS $$ BEGIN "
-		"UPDATE account SET balance = balance + 1 WHERE id = n; "
-		"EXCEPTION WHEN OTHERS OR query_canceled THEN NULL; END $$");
+	create(ACCOUNTS "; CREATE FUNCTION add(n int) RETURNS void LANGUAGE plpgsql AS $$ BEGIN "
+			"UPDATE account SET balance = balance + 1 WHERE id = n; "
+			"EXCEPTION WHEN OTHERS OR query_canceled THEN NULL; END $$");
 	publish_many(&w, w.queue, "m", 3);
 	hold(2);
 	daemon_start_main(&w, &d);
