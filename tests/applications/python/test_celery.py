@@ -206,7 +206,8 @@ class UnderInboxd(Case):
         self.app.call("for task in 3 * ['record'] + ['fail_once'] + 3 * ['record']:\n"
                       f"  app.send_task('shop.cases.' + task, reply_to={replies!r})")
         self.start(options="batch: {max: 20, time: 10s}\n")
-        self.stage.wait_for(lambda: (self.stage.count("messaging.inbox"), self.stage.count("messaging.outbox")) == (7, 0))
+        self.stage.wait_for(lambda: self.stage.count("messaging.inbox") == 7)
+        self.stage.wait_for(lambda: self.stage.count("messaging.outbox") == 0)
         with self.stage.broker() as connection:
             channel = connection.channel()
             bodies = iter(lambda: channel.basic_get(replies, auto_ack=True)[2], None)
@@ -301,6 +302,8 @@ class UnderInboxd(Case):
 
     def test_the_check_names_what_to_change(self):
         rate = {"CELERY_TASK_DEFAULT_RATE_LIMIT": "5/s"}
+        with open(os.path.join(self.stage.directory, "typo.py"), "w", encoding="utf-8") as file:
+            file.write("\ndef book(:\n")
         cases = [
             *((self.app.consumer().replace(line, ""), {}, {}, line.strip()) for line in FOR_CELERY.splitlines(True)),
             (self.app.consumer(), {}, {"URL_IN": "DIRECT_URL"}, "DATABASES['default'] does not lead through inboxd"),
@@ -308,6 +311,7 @@ class UnderInboxd(Case):
             (self.app.consumer(), {"CELERY_WORKER_SEND_TASK_EVENTS": True}, {}, "--without events"),
             (self.app.consumer(), {"CELERY_BROKER_URL": "memory://"}, {}, "broker_url"),
             (self.app.consumer(), {"CELERY_IMPORTS": ["shop.missing"]}, {}, "shop.missing"),
+            (self.app.consumer("--workdir", self.stage.directory, "-A", "typo"), {}, {}, "typo.py, line 2: Syntax"),
             (Alchemy(self.stage).consumer(), {}, {"URL_IN": "DIRECT_URL"}, "give create_engine the value of"),
             (self.app.consumer("--without", "rate_limit"), rate, {}, None)]
         for consumer, settings, variables, hint in cases:

@@ -6,6 +6,7 @@ from __future__ import annotations
 import argparse
 import os
 import sys
+import traceback
 from typing import Any
 
 from celery import _state, signals
@@ -108,4 +109,8 @@ def main() -> None:
     signals.worker_shutdown.send(sender=worker)
 
 
-main()
+try:
+    main()
+except SyntaxError as error:  # inboxd reports the last line, and that of Python does not name the place
+    traceback.print_exc()
+    sys.exit(f"{error.filename}, line {error.lineno}: {type(error).__name__}: {error.msg}")
