@@ -109,7 +109,8 @@ AT(host, complete, 600);
 AT(host, deferred, 608);
 AT(host, is_batched, 616);
 AT(host, short_wait, 624);
-SIZE(host, 632);
+AT(host, raised, 632);
+SIZE(host, 640);
 
 AT(handler, abi_major, 0);
 AT(handler, abi_minor, 4);

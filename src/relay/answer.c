@@ -70,11 +70,13 @@ static void note_outcome(struct relay *r, struct bytes sqlstate, struct bytes te
 	char *last = r->report.last_error;
 	AUTO(buf) struct buf outcome = {0};
 	if (sqlstate.size == 5 &&
-		(last[0] == '\0' || relay_cause_of(sqlstate) != RELAY_IN_FAILED_TRANSACTION))
+		(last[0] == '\0' || relay_cause_of(sqlstate) != RELAY_IN_FAILED_TRANSACTION)) {
 		memcpy(last, sqlstate.data, 5);
-	else if (sqlstate.size == 0 && !bytes_equal(text, bytes_str("ROLLBACK")) &&
-		!bytes_equal(text, bytes_str("RELEASE")))
+		r->report.is_error_raised = false;
+	} else if (sqlstate.size == 0 && !bytes_equal(text, bytes_str("ROLLBACK")) &&
+		!bytes_equal(text, bytes_str("RELEASE"))) {
 		last[0] = '\0';
+	}
 	r->report.is_error_last = sqlstate.size != 0;
 	if (r->trace == NULL)
 		return;
@@ -255,6 +257,7 @@ static void forward_error(struct relay_client *c, struct bytes body, bool is_com
 	size_t moved = c->task == TASK_QUERY ? characters_before(c, c->query_begin) : 0;
 	wire_forward_error(&c->out.buf, body, moved, c->task == TASK_SETTINGS);
 	fail(c, wire_error_field(body, 'C'), wire_error_field(body, 'M'));
+	c->relay->report.is_error_raised |= relay_error_of(body).is_raised;
 	if (c->task == TASK_SETTINGS) { /* they are tried in a savepoint that is no level */
 		levels_later(l, OP_UNDO);
 		levels_later(l, OP_RELEASE);

@@ -281,7 +281,7 @@ int32_t concurrent_perform(struct exec *x)
 	const uint64_t offset = c->consumed + input->size;
 	if (x->program.pid == 0)
 		return x->host->hold_back(x->call, "the program has ended, and is started anew", 0);
-	if (!line_write(x->host, x->call, input))
+	if (!line_write(x->host, x->call, x->greets, input))
 		return x->host->reject(x->call, NULL);
 	struct pending *p = xmalloc(sizeof *p);
 	*p = (struct pending){.number = ++c->last_number,

@@ -18,7 +18,7 @@ static void log_captured(struct exec *x)
 
 static void take_greeting(struct exec *x, uint64_t protocol)
 {
-	x->has_greeted = true;
+	x->has_greeted = x->greets = true;
 	if (protocol == PROTOCOL_NEWEST)
 		return;
 	AUTO(free) char *text = xasprintf("it greets with protocol %" PRIu64

@@ -56,6 +56,7 @@ struct exec {
 	bool relies_on_commit; /* it has answered or committed in the transaction of the loan */
 	bool must_restart;     /* before the next message, and in the same session */
 	bool has_greeted, is_ready;
+	bool greets; /* at any start so far: a message may be sent before the next greeting */
 	bool has_retired; /* it has ended by itself, and that is no fault */
 	bool has_written_early; /* without a message, which has failed */
 	uint64_t started_ms;

@@ -44,7 +44,8 @@ static void add_member(struct buf *line, const char *name, struct inboxd_value v
 	buf_add_str(line, ", ");
 }
 
-bool line_write(const struct inboxd_host *host, struct inboxd_call *call, struct buf *line)
+bool line_write(
+	const struct inboxd_host *host, struct inboxd_call *call, bool greets, struct buf *line)
 {
 	struct inboxd_value message = host->message_json(call), key = host->key_value(call);
 	const char *unfit = NULL;
@@ -60,7 +61,7 @@ bool line_write(const struct inboxd_host *host, struct inboxd_call *call, struct
 	add_member(line, "key", key);
 	add_member(line, "idempotency_key", host->idempotency_key(call, NULL));
 	buf_addf(line, "\"attempt\": %" PRIu32 ", ", host->attempt(call) + 1);
-	if (host->is_batched(call) != 0)
+	if (greets && host->is_batched(call) != 0)
 		buf_add_str(line, "\"batched\": true, ");
 	add_member(line, "traceparent", environment_traceparent(host, call));
 	buf_add_str(line, "\"message\": ");

@@ -7,8 +7,9 @@
 
 #include "base/buf.h"
 
-/* Appends it, without the end of the line.  False: a value does not fit, and the message is
- * rejected. */
-bool line_write(const struct inboxd_host *host, struct inboxd_call *call, struct buf *line);
+/* Appends it, without the end of the line.  Only a program that greets gets newer members,
+ * which a strict parser would refuse.  False: a value does not fit, and the message is rejected. */
+bool line_write(
+	const struct inboxd_host *host, struct inboxd_call *call, bool greets, struct buf *line);
 
 #endif

@@ -279,7 +279,9 @@ static int32_t offer(struct exec *x)
 	if (x->program.pid == 0 || (x->has_ended && !x->is_ready))
 		return start_anew(x, "the program has ended");
 	begin_input(x);
-	return line_write(x->host, x->call, &x->program.input) ? converse(x) : INBOXD_REJECT;
+	if (!line_write(x->host, x->call, x->greets, &x->program.input))
+		return INBOXD_REJECT;
+	return converse(x);
 }
 
 int32_t long_running_handle(struct exec *x)

@@ -10,9 +10,11 @@
 /* The message failed: as its last SQL error says, or else to be tried again. */
 static int32_t say_sql_failed(struct exec *x, const char *reason)
 {
-	const char *sqlstate = relay_report(x->sockets.relay)->last_error;
-	return sqlstate[0] != '\0' ? x->host->failed(x->call, sqlstate, reason)
-				   : x->host->retry(x->call, reason, 0);
+	const struct relay_report *report = relay_report(x->sockets.relay);
+	if (report->last_error[0] == '\0')
+		return x->host->retry(x->call, reason, 0);
+	return report->is_error_raised ? x->host->raised(x->call, report->last_error, reason)
+				       : x->host->failed(x->call, report->last_error, reason);
 }
 
 /* The program says that the message is done, but its transaction failed and was undone. */

@@ -59,7 +59,7 @@
  * 1.4  body_label.
  * 1.5  consumer_text, suspend, attach, and the entry resume.
  * 1.6  defer, complete, deferred, and the entry collect.
- * 1.7  is_batched, short_wait.
+ * 1.7  is_batched, short_wait, raised.
  */
 #ifndef INBOXD_HANDLER_H
 #define INBOXD_HANDLER_H
@@ -571,6 +571,10 @@ struct inboxd_host {
 	 * that, cancel it and return what failed returns for "55P03".  Then the messages in front
 	 * commit and this one runs alone, which costs no attempt. */
 	uint32_t (*short_wait)(struct inboxd_call *call);
+
+	/* As failed, for an error that a function has raised itself.  That counts as an attempt
+	 * also if its SQLSTATE is that of a conflict or of a lock. */
+	int32_t (*raised)(struct inboxd_call *call, const char *sqlstate, const char *reason);
 };
 
 /* Whether the running inboxd has a function of struct inboxd_host. */

@@ -282,6 +282,32 @@ START_TEST(it_gets_the_errors_about_locks_that_it_has_asked_for)
 }
 END_TEST
 
+START_TEST(a_conflict_that_a_function_has_only_raised_is_an_attempt)
+{
+	begin("raises", "  run(\"DO $$ BEGIN RAISE SQLSTATE %s; END $$\", key)\n", "");
+	publish_text(&w, "40001", "x");
+	publish_text(&w, "40P01", "x");
+	publish_text(&w, "55P03", "x");
+	daemon_start_main(&w, &d);
+	WAIT_FOR(parked(&w, NULL) == 3, 60);
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(the_line_of_a_program_that_has_not_greeted_says_nothing_of_its_batch)
+{
+	begin("strict",
+		"  assert 'batched' not in line\n"
+		"  run('INSERT INTO effect (key) VALUES (%s)', key)\n",
+		"    batch: {max: 20, time: 10s}\n");
+	publish_many(&w, w.queue, "m", 20);
+	daemon_start_main(&w, &d);
+	all_once(&w, 20);
+	ck_assert_int_lt(sql_int(&w, "SELECT count(DISTINCT xmin::text) FROM inbox"), 20);
+	world_end(&w);
+}
+END_TEST
+
 /* So it is not this session that a deadlock ends, and no function can catch one. */
 START_TEST(behind_others_it_gives_up_its_wait_and_waits_alone)
 {
@@ -322,5 +348,7 @@ UNIT_SUITE_TIMEOUT(120, "integration/commits",
 	a_deadlock_over_a_row_that_it_has_committed_does_not_reach_the_program,
 	nor_does_the_end_of_a_wait_by_a_limit_that_is_not_its_own,
 	it_gets_the_errors_about_locks_that_it_has_asked_for,
+	a_conflict_that_a_function_has_only_raised_is_an_attempt,
+	the_line_of_a_program_that_has_not_greeted_says_nothing_of_its_batch,
 	behind_others_it_gives_up_its_wait_and_waits_alone,
 	batches_of_workers_that_change_the_same_rows_lose_nothing)
