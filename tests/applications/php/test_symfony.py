@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: MIT
 """Symfony Messenger under inboxd.  The steps that the tests send are in shop/src/Trial/Steps.php."""
 import json
+import os
+import shutil
 
 import pika
 
@@ -23,6 +25,15 @@ class Shop(Case):
         self.assertEqual(self.orders(), ["a", "b"])
         self.assertEqual(self.stage.sql("SELECT order_id FROM mails ORDER BY 1"), [("a",), ("b",)])
         self.assertEqual(self.stage.parked(), [])
+
+    def test_a_handler_with_a_syntax_error_fails_the_start_also_with_an_old_cache(self):
+        shop = shutil.copytree(os.path.dirname(os.path.dirname(CONSOLE)), self.scratch("shop"))
+        self.stage.environment["APP_CACHE_DIR"] = self.scratch("cache")
+        self.stage.configure(self.application.consumer().replace(CONSOLE, f"{shop}/bin/console"))
+        self.assertEqual(self.stage.check().returncode, 0)
+        with open(f"{shop}/src/Handlers.php", "a", encoding="utf-8") as file:
+            file.write("}")
+        self.assert_refused("src/Handlers.php, line 30: ParseError")
 
 
 class Trial(Case):
@@ -67,6 +78,8 @@ class Trial(Case):
         first, second, third = received = self.events("received")
         self.assertEqual([event["retries"] for event in received], [0, 1, 2])
         self.assertEqual(len({event["id"] for event in received}), 3)
+        (key,), = self.stage.sql("SELECT key FROM messaging.parked_view")
+        self.assertRegex(key, f"^{first['id']}~[0-9a-f]+$")
         # Symfony 7 varies a delay by a tenth.
         self.assertGreaterEqual(second["at"] - first["at"], 0.27)
         self.assertGreaterEqual(third["at"] - second["at"], 0.54)
@@ -78,7 +91,7 @@ class Trial(Case):
     def test_a_failure_transport_in_the_database_takes_the_last_failure(self):
         spy = self.spy()
         self.consume("json", "fail")
-        self.stage.wait_for(lambda: "went to the failure transport after DomainException" in self.stage.log())
+        self.stage.wait_for(lambda: "Step went to the failure transport after DomainException" in self.stage.log())
         self.stage.wait_for(lambda: self.stage.sql("SELECT to_regclass('messenger_messages')") != [(None,)])
         self.assertEqual(self.stage.count("messenger_messages"), 1)
         self.assertEqual([(event["retries"], event["type"]) for event in self.events("received")],

@@ -28,12 +28,14 @@ final class ConsumeCommand extends Command
 
     private bool $isReady = false;
 
+    /** @param list<string> $handlerClasses */
     public function __construct(
         private readonly Consumer $consumer,
         private readonly Database $database,
         private readonly TransportFactory $transports,
         private readonly EventDispatcherInterface $dispatcher,
         private readonly ?ContainerInterface $failureTransports,
+        private readonly array $handlerClasses,
     ) {
         parent::__construct(self::NAME);
     }
@@ -53,6 +55,7 @@ final class ConsumeCommand extends Command
             Channel::refuse('write ' . self::NAME . ' in full in options.command');
         }
         $this->checkConsumer($channel->consumer);
+        $this->loadHandlers();
         $channel->requireProbe($this->database->ask(...), "set doctrine.dbal.url to '%env(resolve:DATABASE_URL)%'");
         $this->dispatcher->addListener(WorkerStartedEvent::class, $this->start(...), PHP_INT_MIN);
         try {
@@ -78,6 +81,18 @@ final class ConsumeCommand extends Command
         $hasId = '/(^|[\s,[])(required:|first:)?message_id($|[\s,|\]])/';
         if ($consumer['key'] !== null && preg_match($hasId, $consumer['key']) !== 1) {
             Channel::refuse("set key: message_id for the consumer: with {$consumer['key']} a retry is a duplicate");
+        }
+    }
+
+    /** Symfony loads a handler for its first message. An error in its file would then fail messages, not the start. */
+    private function loadHandlers(): void
+    {
+        foreach ($this->handlerClasses as $class) {
+            try {
+                class_exists($class);
+            } catch (\CompileError $error) {
+                Channel::refuse("{$error->getFile()}, line {$error->getLine()}: " . Channel::describe($error));
+            }
         }
     }
 

@@ -105,7 +105,8 @@ final class Consumer
         } elseif ($error === null) {
             $channel->fail(new Retry('a listener of WorkerMessageReceivedEvent has skipped the message'));
         } elseif ($this->isInFailureTransport) {
-            $warning = 'a message went to the failure transport after ' . get_debug_type($cause);
+            $warning = get_debug_type($this->failure->getEnvelope()->getMessage())
+                . ' went to the failure transport after ' . get_debug_type($cause);
             $channel->done(warning: $warning, awaitCommit: $awaitCommit);
         } else {
             $channel->fail(new Reject(Channel::describe($cause), $error));

@@ -69,13 +69,20 @@ final class OutboxTransport extends Transport implements QueueReceiverInterface
     {
         $this->setUp();
         $outgoing = $envelope;
-        if ($envelope->last(AmqpReceivedStamp::class) !== null) {
+        if (($received = $envelope->last(AmqpReceivedStamp::class)) !== null) {
             // Symfony would copy both. The id would make it a duplicate, and the broker refuses another's user id.
-            $fresh = ['message_id' => '', 'user_id' => ''];
+            $fresh = ['message_id' => self::idAfter($received), 'user_id' => ''];
             $outgoing = $envelope->with(AmqpStamp::createWithAttributes($fresh, $envelope->last(AmqpStamp::class)));
         }
         $this->sender->send($outgoing);
         return $envelope;
+    }
+
+    /** It begins with the id of the first attempt, so that a parked retry leads back to it. Empty: inboxd's own. */
+    private static function idAfter(AmqpReceivedStamp $received): string
+    {
+        $first = (string) preg_replace('/~[0-9a-f]{16}\z/', '', (string) $received->getAmqpEnvelope()->getMessageId());
+        return $first === '' || strlen($first) > 200 ? '' : $first . '~' . bin2hex(random_bytes(8));
     }
 
     /** As auto_setup does. A failure loses nothing: the outbox keeps a message until it can be routed. */

@@ -51,6 +51,7 @@ final class ServicesPass implements CompilerPassInterface
                 $container->hasDefinition(self::FAILURE_LISTENER)
                     ? $container->getDefinition(self::FAILURE_LISTENER)->getArgument(0)
                     : null,
+                self::handlerClasses($container),
             ]);
         foreach (array_keys($container->findTaggedServiceIds('messenger.bus')) as $bus) {
             if ($container->has("$bus.messenger.handlers_locator")) {
@@ -59,5 +60,12 @@ final class ServicesPass implements CompilerPassInterface
                     ->setArguments([new Reference("inboxd.handlers.$bus.inner")]);
             }
         }
+    }
+
+    /** @return list<string> */
+    private static function handlerClasses(ContainerBuilder $container): array
+    {
+        $classOf = static fn (string $id): string => $container->getDefinition($id)->getClass() ?? $id;
+        return array_map($classOf, array_keys($container->findTaggedServiceIds('messenger.message_handler')));
     }
 }
