@@ -316,12 +316,17 @@ bool relay_is_quiet(const struct relay *r)
 	return true;
 }
 
+bool relay_is_wanted_by(const struct relay_client *c)
+{
+	struct message m;
+	return c->phase != PHASE_OVER && (c->is_gone || next_message(c, &m) != WIRE_MORE);
+}
+
 bool relay_is_wanted(const struct relay *r)
 {
 	const struct relay_client *c;
-	struct message m;
 	DL_FOREACH (r->clients, c) {
-		if (c->phase != PHASE_OVER && (c->is_gone || next_message(c, &m) != WIRE_MORE))
+		if (relay_is_wanted_by(c))
 			return true;
 	}
 	return false;

@@ -87,6 +87,7 @@ bool relay_is_stopped(const struct relay *r);
 
 /* While the session is not lent: a connection has sent something, or has ended. */
 bool relay_is_wanted(const struct relay *r);
+bool relay_is_wanted_by(const struct relay_client *c);
 
 enum relay_state {
 	RELAY_RUNS,

@@ -259,6 +259,13 @@ void sockets_drop_connections(struct sockets *s)
 		drop(s, s->n - 1);
 }
 
+void sockets_drop_waiting(struct sockets *s)
+{
+	for (size_t i = s->n; i-- != 0;)
+		if (relay_is_wanted_by(s->connections[i].client))
+			drop(s, i);
+}
+
 void sockets_close(struct sockets *s)
 {
 	sockets_drop_connections(s);

@@ -77,5 +77,7 @@ void sockets_cancel(struct sockets *s);
 
 /* Closes all connections.  What they had sent is still executed. */
 void sockets_drop_connections(struct sockets *s);
+/* Only those that wait for the session. */
+void sockets_drop_waiting(struct sockets *s);
 
 #endif

@@ -24,10 +24,13 @@ enum {
 
 /* ---- start and end --------------------------------------------------------------------------- */
 
+/* Drivers send statements while they close, as PDO does DEALLOCATE, and would wait for ever. */
 static void wait_for_end(struct exec *x, uint64_t ms)
 {
-	for (uint64_t until_ms = clock_ms() + ms; !x->has_ended && clock_ms() < until_ms;)
+	for (uint64_t until_ms = clock_ms() + ms; !x->has_ended && clock_ms() < until_ms;) {
+		sockets_drop_waiting(&x->sockets);
 		(void)exec_move(x, until_ms);
+	}
 }
 
 /* The program cannot use the database any more. */

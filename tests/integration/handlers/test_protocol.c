@@ -273,6 +273,21 @@ START_TEST(a_program_may_end_well_between_messages)
 }
 END_TEST
 
+START_TEST(a_statement_at_its_end_fails_and_lets_it_finish)
+{
+	begin("well", "");
+	put("a",
+		"[{\"outcome\": \"done\", \"do\": \"import atexit; "
+		"atexit.register(print, 'has finished', file=sys.stderr); "
+		"atexit.register(cursor.execute, 'SELECT 1')\"}]");
+	daemon_start_main(&w, &d);
+	all_once(&w, 1);
+	ck_assert_int_eq(daemon_stop(&d), 0);
+	ck_assert_int_eq(log_lines(&d, "has finished"), 1);
+	end();
+}
+END_TEST
+
 START_TEST(a_write_before_the_first_message_is_the_programs_own_error)
 {
 	begin("writes", "");
@@ -315,6 +330,7 @@ UNIT_SUITE_TIMEOUT(240, "integration/protocol",
 	it_hears_of_no_commit_that_has_failed_and_a_failure_after_one_undoes_only_itself,
 	a_trial_has_no_commit_to_tell_of, a_greeting_that_comes_late_still_counts,
 	a_check_fails_if_the_program_does_not_get_ready, a_program_may_end_well_between_messages,
+	a_statement_at_its_end_fails_and_lets_it_finish,
 	a_write_before_the_first_message_is_the_programs_own_error,
 	a_check_does_not_start_the_worker_of_a_framework,
 	a_check_also_waits_for_a_program_that_does_not_greet)
