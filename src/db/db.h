@@ -171,8 +171,9 @@ enum db_isolation { DB_READ_COMMITTED, DB_REPEATABLE_READ, DB_SERIALIZABLE };
 
 /* The user's default_transaction_isolation, in a session for handlers or programs. */
 enum db_isolation db_default_isolation(const struct db_conn *c);
-/* The same for deadlock_timeout. */
-uint32_t db_deadlock_ms(const struct db_conn *c);
+/* How long other sessions of the user wait for a lock before they may fail: deadlock_timeout, or a
+ * shorter lock_timeout. */
+uint32_t db_harmless_wait_ms(const struct db_conn *c);
 /* Queues BEGIN READ WRITE, whatever the defaults of the role are; a transaction that is still open
  * is rolled back first.  Above READ COMMITTED, the next query takes the snapshot for the whole
  * transaction, before it gets any lock. */

@@ -353,9 +353,9 @@ enum db_isolation db_default_isolation(const struct db_conn *c)
 	return c->user.isolation;
 }
 
-uint32_t db_deadlock_ms(const struct db_conn *c)
+uint32_t db_harmless_wait_ms(const struct db_conn *c)
 {
-	return c->user.deadlock_ms;
+	return shorter(c->user.deadlock_ms, c->user.times.lock_ms);
 }
 
 /* ---- from one to the other ------------------------------------------------------------------- */

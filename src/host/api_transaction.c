@@ -72,10 +72,10 @@ int32_t lend_is_batched(struct inboxd_call *call)
 uint32_t lend_short_wait(struct inboxd_call *call)
 {
 	struct host *h = call->host;
-	if (!lend_is_batched(call) || call->index == 0 || !h->plugin->traits.holds_transaction)
+	if (!lend_is_batched(call) || !h->plugin->traits.holds_transaction)
 		return 0;
 	h->sharing.has_own_wait = true;
-	return (db_deadlock_ms(h->db) + 1) / 2;
+	return call->index != 0 ? (db_harmless_wait_ms(h->db) + 1) / 2 : 0;
 }
 
 void host_note_end(struct host *h, bool is_committed)

@@ -18,9 +18,12 @@ bool conflict_fails_message(const struct relay *r, struct relay_error e)
 		return false;
 	if (e.cause == RELAY_SERIALIZATION)
 		return r->loan.isolation != ISOLATION_READ_COMMITTED;
+	if (!r->loan.may_repeat)
+		return false;
+	if (e.cause == RELAY_NO_LOCK)
+		return r->loan.is_batched || is_our_limit(r);
 	/* Also in the program's first transaction: the other side may be a worker, too. */
-	return r->loan.may_repeat &&
-		(e.cause == RELAY_DEADLOCK || (e.cause == RELAY_NO_LOCK && is_our_limit(r)));
+	return e.cause == RELAY_DEADLOCK;
 }
 
 /* Not by lock_timeout: programs set that themselves, and functions catch its error. */

@@ -56,6 +56,7 @@ struct relay_loan {
 	/* The caller runs the message again if its level is higher than asked for, or after a
 	 * conflict about locks: see conflict.h. */
 	bool may_repeat;
+	bool is_batched;  /* so others may hold locks for as long as their batches take */
 	uint32_t lock_ms; /* the lock_timeout that the caller has set; 0: none */
 	/* How long the server may be silent, as the transaction has other messages; 0: for ever. */
 	uint32_t short_wait_ms;

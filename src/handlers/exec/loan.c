@@ -47,6 +47,7 @@ void exec_take_session(struct exec *x, PGconn *conn)
 	x->is_previous_due = x->loan.transaction != 0;
 	x->loan.may_repeat = !x->is_outside && !x->is_resumed;
 	struct relay_loan loan = x->loan;
+	loan.is_batched = x->host->is_batched(x->call) != 0;
 	loan.lock_ms = (uint32_t)(x->limit_ms / LOCK_PART);
 	loan.short_wait_ms = loan.may_repeat ? x->host->short_wait(x->call) : 0;
 	loan.patience_ms = patience_of(x);

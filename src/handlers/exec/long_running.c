@@ -218,6 +218,7 @@ static int32_t give_up(struct exec *x)
 	char reason[EXPLAIN_MAX];
 	bool has_ended = x->has_ended,
 	     has_read = !has_ended || !program_has_read_nothing(&x->program);
+	const bool is_at_server = !relay_is_quiet(x->sockets.relay);
 	int status = exec_reap(x, reason);
 	int32_t ended = exec_end(x, false);
 	x->may_have_acted = has_read;
@@ -237,9 +238,11 @@ static int32_t give_up(struct exec *x)
 				: "the program's answer is longer than max_result_bytes");
 	if (!has_read)
 		return start_anew(x, without_output(x, status, reason));
-	return has_ended
-		? exec_say_failed(x, status, reason)
-		: exec_say_late(x, "; it answered nothing (does it flush standard output?)");
+	if (has_ended)
+		return exec_say_failed(x, status, reason);
+	return exec_say_late(x,
+		is_at_server ? "; a statement was still running, or waiting for a lock"
+			     : "; it answered nothing (does it flush standard output?)");
 }
 
 /* Sends the program's input as a line, and takes its answer. */

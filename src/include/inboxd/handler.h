@@ -569,7 +569,8 @@ struct inboxd_host {
 	/* In handle, with INBOXD_HOLDS_TRANSACTION: for how many milliseconds a statement may wait,
 	 * because the transaction holds the locks of earlier messages; 0: it holds none.  After
 	 * that, cancel it and return what failed returns for "55P03".  Then the messages in front
-	 * commit and this one runs alone, which costs no attempt. */
+	 * commit and this one runs alone, which costs no attempt.  Once a message of a batch has
+	 * called this function, that holds for each 55P03 of its transaction. */
 	uint32_t (*short_wait)(struct inboxd_call *call);
 
 	/* As failed, for an error that a function has raised itself.  That counts as an attempt

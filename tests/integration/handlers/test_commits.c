@@ -336,6 +336,41 @@ START_TEST(batches_of_workers_that_change_the_same_rows_lose_nothing)
 }
 END_TEST
 
+START_TEST(a_limit_of_its_own_ends_a_wait_for_good_only_when_it_runs_alone)
+{
+	begin("alone",
+		"  try: run('SELECT id FROM account WHERE id = %s FOR UPDATE NOWAIT', key[1])\n"
+		"  except psycopg2.Error: run(\"SELECT nextval('heard')\")\n"
+		"  run('INSERT INTO effect (key, size) VALUES (%s, txid_current())', key)\n",
+		"    batch: {max: 20, time: 10s}\n");
+	create(ACCOUNTS "; CREATE SEQUENCE heard");
+	publish_many(&w, w.queue, "m", 6);
+	hold(2);
+	daemon_start_main(&w, &d);
+	all_once(&w, 6);
+	sql(&w, "COMMIT");
+	ck_assert_int_eq(sql_int(&w,
+				 "SELECT count(*) FROM effect WHERE size = (SELECT size FROM "
+				 "effect WHERE key = 'm2')"),
+		1);
+	ck_assert_int_eq(sql_int(&w, "SELECT nextval('heard')"), 2);
+	nobody_was_blamed(&w, &d);
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(a_message_whose_time_ends_in_a_statement_says_so)
+{
+	begin("late", "  while True: run('SELECT pg_sleep(1.5)')\n", "    handler_timeout: 2s\n");
+	publish_text(&w, "a", "x");
+	daemon_start_main(&w, &d);
+	WAIT_FOR(parked(&w, NULL) == 1, 60);
+	ck_assert_ptr_nonnull(
+		strstr(sql_text(&w, "SELECT detail FROM parked_view"), "was still running"));
+	world_end(&w);
+}
+END_TEST
+
 UNIT_SUITE_TIMEOUT(120, "integration/commits",
 	a_second_connection_in_a_batch_is_not_blamed_for_earlier_messages,
 	each_message_has_its_own_transaction_by_default,
@@ -350,5 +385,7 @@ UNIT_SUITE_TIMEOUT(120, "integration/commits",
 	it_gets_the_errors_about_locks_that_it_has_asked_for,
 	a_conflict_that_a_function_has_only_raised_is_an_attempt,
 	the_line_of_a_program_that_has_not_greeted_says_nothing_of_its_batch,
+	a_limit_of_its_own_ends_a_wait_for_good_only_when_it_runs_alone,
+	a_message_whose_time_ends_in_a_statement_says_so,
 	behind_others_it_gives_up_its_wait_and_waits_alone,
 	batches_of_workers_that_change_the_same_rows_lose_nothing)

@@ -205,6 +205,7 @@ START_TEST(only_conflicts_that_the_loan_may_have_caused_are_kept_from_the_progra
 		{{.may_repeat = true, .lock_ms = 800}, 800, "ok | E 55P03", ""},
 		{{.may_repeat = true, .lock_ms = 800}, 600, "ok | E 55P03", "E 55P03"},
 		{{.may_repeat = false, .lock_ms = 800}, 800, "ok | E 55P03", "E 55P03"},
+		{{.may_repeat = true, .is_batched = true}, 0, "ok | E 55P03", ""},
 		{{.short_wait_ms = 500}, 500, "ok | E 22012", ""},
 		{{.short_wait_ms = 500}, 499, "ok | E 22012", "E 22012"},
 	};
