@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* A handler with the functions of ABI 1.3 to 1.5.  It writes what they said in its third call. */
+/* A handler with the functions of ABI 1.3 to 1.7.  It writes what they said in its fourth call. */
 #include <inboxd/handler.h>
 
 #include <stdio.h>
@@ -10,10 +10,12 @@ static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 	char text[64];
 	if (++calls == 1)
 		return host->hold_back(call, "it is busy", 10);
+	if (calls == 2 || host->is_batched(call) != 0 || host->short_wait(call) != 0)
+		return host->raised(call, "40001", "it runs again at once");
 	host->suspend(call);
 	host->complete(host->defer(call, host->deferred(call))); /* nothing, in handle */
 	host->attach(call, "output", inboxd_text("a trace"));
-	if (calls == 2 || host->consumer_text(call, "queue").data == NULL ||
+	if (calls == 3 || host->consumer_text(call, "queue").data == NULL ||
 		host->body_label(call, "compression").data != NULL)
 		return host->retry_after(call, "it has failed", 10);
 	(void)snprintf(text, sizeof text, "%s %u", host->key_value(call).data, host->attempt(call));
