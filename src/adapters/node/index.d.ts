@@ -37,6 +37,8 @@ export interface Message {
   readonly idempotencyKey: string | undefined;
   /** 1 the first time. */
   readonly attempt: number;
+  /** Then a failure is not final: the message runs again, alone. */
+  readonly isBatched: boolean;
   readonly traceparent: string | undefined;
   readonly exchange: string;
   readonly routingKey: string;

@@ -15,6 +15,8 @@ final class Message
     public readonly ?string $idempotencyKey;
     /** 1 the first time. */
     public readonly int $attempt;
+    /** Then a failure is not final: the message runs again, alone. */
+    public readonly bool $isBatched;
     public readonly string $exchange;
     public readonly string $routingKey;
     public readonly string $body;
@@ -35,6 +37,7 @@ final class Message
         $this->key = $line['key'] ?? null;
         $this->idempotencyKey = $line['idempotency_key'] ?? null;
         $this->attempt = $line['attempt'];
+        $this->isBatched = $line['batched'] ?? false;
         $this->exchange = $message['exchange'] ?? '';
         $this->routingKey = $message['routing_key'] ?? '';
         $this->body = $message['body'] ?? base64_decode($message['body_base64'] ?? '');

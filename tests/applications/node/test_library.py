@@ -52,6 +52,14 @@ class Library(Case):
         self.assertEqual(stage.count("mails"), 0)
         self.assertRegex(stage.log(), r"at .*plain\.js:\d+")
 
+    def test_a_message_knows_whether_its_failure_is_final(self):
+        self.stage.configure(consumer("dist/cases/plain.js", options="workers: 1\nbatch: {max: 20, time: 10s}\n"))
+        for n in range(15):
+            self.send("", type="reject" if n == 10 else "echo")
+        self.stage.start()
+        self.stage.wait_for(lambda: "rejects alone" in self.stage.log())
+        self.assertRegex(self.stage.log(), "(?s)rejects in a batch.*rejects alone")
+
     def test_another_connection_is_refused(self):
         self.stage.configure(consumer("dist/cases/plain.js", "DIRECT_URL"))
         self.assert_refused("does not lead through inboxd: connect to DATABASE_URL")

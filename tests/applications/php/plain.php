@@ -33,6 +33,7 @@ Inboxd\serve(function (Message $message) use ($insert): mixed {
         });
     } elseif ($message->attempt === 1) {
         $message->publish($out, 'lost');
+        echo 'fails ', $message->isBatched ? 'in a batch' : 'alone', "\n";
         throw match ($do) {
             'retry' => new Inboxd\Retry('busy', delay: 0.2),
             'reject' => new Inboxd\Reject('no such article'),

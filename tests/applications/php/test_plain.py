@@ -8,6 +8,12 @@ from php.application import HERE
 from php.case import Case
 
 PROGRAM = f"{HERE}/plain.php"
+CONSUMER = f"""
+handler: exec
+outbox: true
+retry: {{immediate: 0, delays: [1h]}}
+options: {{command: [php, "{PROGRAM}"], long_running: true, result: true}}
+"""
 
 
 class Plain(Case):
@@ -15,12 +21,7 @@ class Plain(Case):
         super().setUp()
         self.out = self.stage.queue + ".out"
         self.stage.declare(self.out)
-        self.stage.configure(f"""
-            handler: exec
-            outbox: true
-            retry: {{immediate: 0, delays: [1h]}}
-            options: {{command: [php, "{PROGRAM}"], long_running: true, result: true}}
-            """)
+        self.stage.configure(CONSUMER)
 
     def send(self, *steps, **properties):
         with self.stage.broker() as connection:
@@ -54,6 +55,13 @@ class Plain(Case):
         self.assertIn("Stack trace:", self.stage.log())
         self.assertEqual(self.stage.count("messaging.outbox"), 0)
         self.take(self.out, 0)
+
+    def test_a_message_knows_whether_its_failure_is_final(self):
+        self.stage.configure(CONSUMER + "batch: {max: 20, time: 10s}\n")
+        self.send(*("reject" if n == 10 else json.dumps({"do": "publish", "n": n}).encode() for n in range(15)))
+        self.stage.start()
+        self.stage.wait_for(lambda: "fails alone" in self.stage.log())
+        self.assertRegex(self.stage.log(), "(?s)fails in a batch.*fails alone")
 
     def test_a_hook_runs_after_the_real_commit(self):
         self.send("hook")

@@ -29,6 +29,7 @@ def handle(message):
         message.after_commit(lambda: 1 / 0)
         message.after_commit(look)
     if "reject" in act:
+        print("rejects", "in a batch" if message.is_batched else "alone")
         raise inboxd.Reject(act["reject"])
     if "retry" in act and message.attempt == 1:
         raise inboxd.Retry("later", delay=act["retry"])

@@ -41,6 +41,12 @@ class Plain(unittest.TestCase):
         self.assertEqual(self.stage.sql("SELECT DISTINCT convert_from(data, 'UTF8') FROM messaging.result"),
                          [('{"quotient": 6}',)])
 
+    def test_a_message_knows_whether_its_failure_is_final(self):
+        self.consumer += "batch: {max: 20, time: 10s}\n"
+        self.run_with(**{f"m{n}": '{"reject": "never"}' if n == 10 else "{}" for n in range(15)})
+        self.stage.wait_for(lambda: "rejects alone" in self.stage.log())
+        self.assertRegex(self.stage.log(), "(?s)rejects in a batch.*rejects alone")
+
     def test_hooks_see_the_commit_and_fail_alone(self):
         self.run_with(hooked='{"hook": true, "delay": 3600}')
         self.assertEqual(self.rows("mails", 1), ["saw 1"])

@@ -62,6 +62,7 @@ class Message {
     this.key = line.key;
     this.idempotencyKey = line.idempotency_key;
     this.attempt = line.attempt;
+    this.isBatched = line.batched ?? false;
     this.traceparent = line.traceparent;
     this.exchange = message.exchange ?? '';
     this.routingKey = message.routing_key ?? '';

@@ -27,6 +27,7 @@ serve(async message => {
     case 'retry':
       throw new Retry('not yet', { delayMs: 7_200_000 });
     case 'reject':
+      console.log('rejects', message.isBatched ? 'in a batch' : 'alone');
       throw new Reject('never');
     case 'throw':
       throw new TypeError('two\nlines');
