@@ -37,7 +37,7 @@ export interface Message {
   readonly idempotencyKey: string | undefined;
   /** 1 the first time. */
   readonly attempt: number;
-  /** Then a failure is not final: the message runs again, alone. */
+  /** Whether other messages share its transaction. If so, it runs again alone after a failure. */
   readonly isBatched: boolean;
   readonly traceparent: string | undefined;
   readonly exchange: string;

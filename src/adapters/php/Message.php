@@ -15,7 +15,7 @@ final class Message
     public readonly ?string $idempotencyKey;
     /** 1 the first time. */
     public readonly int $attempt;
-    /** Then a failure is not final: the message runs again, alone. */
+    /** Whether other messages share its transaction. If so, it runs again alone after a failure. */
     public readonly bool $isBatched;
     public readonly string $exchange;
     public readonly string $routingKey;

@@ -30,7 +30,7 @@ class Message:
         self.key: str | None = line.get("key")
         self.idempotency_key: str | None = line.get("idempotency_key")
         self.attempt: int = line["attempt"]
-        # Then a failure is not final: the message runs again, alone.
+        # Whether other messages share its transaction. If so, it runs again alone after a failure.
         self.is_batched: bool = line.get("batched", False)
         self.traceparent: str | None = line.get("traceparent")
         self.exchange: str = sent["exchange"]
