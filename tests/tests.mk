@@ -299,7 +299,7 @@ Tests
   check-docs          links and paths of all pages; the commands of the tutorial and the README
   check-examples      handlers built outside the tree against what install puts
   check-released      data, handlers, configurations and names of each release still work; SUITES=name... for some
-  release-record      builds the release COMMIT and writes tests/released/COMMIT/, which check-released reads
+  release-record      builds the release COMMIT and writes tests/recordings/COMMIT/, which check-released reads
   check-newest        the integration tests on RabbitMQ 4.2 and PostgreSQL 18, and the core ones on PostgreSQL 14;
                       micromamba installs these; SUITES=name... for some
   check-publishers    messages of clients in other languages, of MQTT, STOMP and AMQP 1.0

@@ -6,8 +6,8 @@ set -eu
 cd "$(dirname "$0")/../.."
 
 missing=$(
-	find Makefile .ci src conf sql systemd tests -regextype posix-extended -type d \
-		\( -name node_modules -o -name __pycache__ -o -regex 'tests/released/[0-9a-f]{7,40}' \) -prune -o \
+	find Makefile .ci src conf sql systemd tests -type d \
+		\( -name node_modules -o -name __pycache__ -o -path tests/recordings \) -prune -o \
 		-type f ! -name '*.md' ! -name '*.json' ! -name '*.png' ! -path 'tests/config/*' ! -path '*/seeds/*' -print |
 		while IFS= read -r file; do
 			head -n 3 "$file" | grep -q 'SPDX-License-Identifier: MIT' || echo "$file"

@@ -1,13 +1,12 @@
 # SPDX-License-Identifier: MIT
 """Tells the new files of a tree from the older ones, which the commit named in older.txt has, moved or not."""
 import os
-import re
 import subprocess
 import tempfile
 
 LIST = "tests/lint/older.txt"
 # Copies of released files.  They are neither new, nor the place to which an older file has moved.
-RELEASED = re.compile(r"tests/released/[0-9a-f]{7,40}/")
+RECORDINGS = "tests/recordings/"
 
 
 def git(*arguments, feed=(), env=None):
@@ -52,9 +51,7 @@ def changes(words):
 def moved_by_history(commit, listed, scratch):
     """Where git finds the older files: step by step, which follows files that were edited later, and in one leap."""
     options = ["--find-renames", "-l0", "--diff-filter=RD", "--name-status", "-z"]
-    released = [f"tests/released/{name}" for name in (os.listdir("tests/released") if os.path.isdir("tests/released")
-                                                      else []) if RELEASED.match(f"tests/released/{name}/")]
-    paths = ["--", ".", *(f":(exclude){folder}" for folder in released)]
+    paths = ["--", ".", f":(exclude){RECORDINGS}"]
     steps = git("log", "--reverse", "--topo-order", "--format=", "--no-show-signature",
                 *options, f"{commit}..HEAD", *paths)
     last = ["diff-index", "--cached", *options]
@@ -90,7 +87,7 @@ def split():
         found = git("ls-files", "--cached", "--others", "--exclude-standard", "-z",
                     env=None if is_repository else scratch)
         files = sorted(path for path in set(found)
-                       if os.path.isfile(path) and not os.path.islink(path) and not RELEASED.match(path))
+                       if os.path.isfile(path) and not os.path.islink(path) and not path.startswith(RECORDINGS))
         git("update-index", "--add", "-z", "--stdin", feed=files, env=scratch)
         if is_repository and succeeds("cat-file", "-e", commit + "^{commit}"):
             moved, note = moved_by_history(commit, listed, scratch), None

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: MIT
-# Adds a release to the tests: builds a commit, and lets that build write the folder tests/released/COMMIT/.
+# Adds a release to the tests: builds a commit, and lets that build write the folder tests/recordings/COMMIT/.
 #
 #   tests/released/add.sh COMMIT
 #
@@ -30,6 +30,6 @@ git -C "$here" rev-list --count "$commit" >"$work/out/position"
 /usr/bin/python3 "$here/record.py" "$source" "$work/out"
 /usr/bin/python3 "$here/names.py" "$source" "$work/out"
 "$here/headers.sh" "$source" "$work/out"
-mkdir -p "$here/$commit"
-cp -R "$work/out/." "$here/$commit/"
-echo "wrote tests/released/$commit/; run make check-released, and commit the folder"
+mkdir -p "$here/../recordings/$commit"
+cp -R "$work/out/." "$here/../recordings/$commit/"
+echo "wrote tests/recordings/$commit/; run make check-released, and commit the folder"

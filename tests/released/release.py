@@ -8,7 +8,6 @@ import dataclasses
 import functools
 import json
 import os
-import re
 import secrets
 import shutil
 import signal
@@ -27,6 +26,7 @@ import yaml
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
+RECORDINGS = ROOT / "tests/recordings"
 DEADLINE_S = int(os.environ.get("INBOXD_TEST_DEADLINE", "60"))
 
 psycopg2.extensions.register_type(psycopg2.extensions.new_type(
@@ -38,8 +38,7 @@ def releases():
 
     Its file `position` has the number of commits up to that one, so the order is known without the history.
     """
-    folders = [path for path in HERE.iterdir() if re.fullmatch(r"[0-9a-f]{7,40}", path.name)]
-    return sorted(folders, key=lambda folder: int((folder / "position").read_text()))
+    return sorted(RECORDINGS.iterdir(), key=lambda folder: int((folder / "position").read_text()))
 
 
 @dataclasses.dataclass(frozen=True)

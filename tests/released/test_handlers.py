@@ -16,7 +16,7 @@ import threading
 import unittest
 
 from header import LANGUAGES, PRESENT, RELEASED
-from release import HERE, Site, built, present, run
+from release import HERE, RECORDINGS, Site, built, present, run
 
 SOURCES = HERE / "handlers"
 FIRST, SECOND = RELEASED[:2]
@@ -417,7 +417,7 @@ class Examples(Handlers):
         """kinds: the kind of each handler.  Message 7 is wrong for ledger and bulk."""
         for name, kind in kinds.items():
             self.use(name, kind)
-        for script in sorted(HERE.glob("*/examples/*.sql")):
+        for script in sorted(RECORDINGS.glob("*/examples/*.sql")):
             self.site.sql(script.read_text())
         self.install()
         bodies = {"ledger": lambda name, i: json.dumps({"order": f"{name} {i}", "customer": name, "lines": [
@@ -448,7 +448,7 @@ class Examples(Handlers):
     def test_sources_work_with_their_header_and_with_the_present_one(self):
         kinds = {}
         for header in RELEASED:
-            for source in (HERE / header.name / "examples").glob("*.c"):
+            for source in (RECORDINGS / header.name / "examples").glob("*.c"):
                 for used in header, PRESENT:
                     name = f"{source.stem}_{header.name}_{used.name}"
                     used.compile_handler(self.handlers / f"{name}.so", "-D_GNU_SOURCE", source)
@@ -459,12 +459,12 @@ class Examples(Handlers):
     def test_sources_that_compiled_as_cxx_still_do(self):
         compiled = []
         for header in RELEASED:
-            for source in (HERE / header.name / "examples").glob("*.c"):
+            for source in (RECORDINGS / header.name / "examples").glob("*.c"):
                 arguments = self.site.directory / "example.o", "-fsyntax-only", source
                 if header.compile(*arguments, language="cxx", status=None).returncode == 0:
                     PRESENT.compile(*arguments, language="cxx")
                     compiled.append(source)
-        self.assertIn(HERE / FIRST.name / "examples" / "ledger.c", compiled)
+        self.assertIn(RECORDINGS / FIRST.name / "examples" / "ledger.c", compiled)
 
     def copy_built(self, *kinds):
         """Copies the handlers of these kinds from the builds of all releases.  Returns the kind of each."""
@@ -512,7 +512,7 @@ class Testkit(Handlers):
                 inboxd_test_option(t, "limt", "100");
                 return inboxd_test_check(t);
         }
-        """ % (HERE / FIRST.name / "examples" / "ledger.c")
+        """ % (RECORDINGS / FIRST.name / "examples" / "ledger.c")
 
     def test_the_present_one_names_the_steps(self):
         done = PRESENT.compile(self.site.directory / "test", "-", input=self.program, status=1)
