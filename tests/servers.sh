@@ -19,7 +19,8 @@
 # and standby.log; ended, it is gone for good with the next copy.  join makes and begins a further node of the
 # broker's cluster, whose name end and begin take, too: rabbitmq-N.port and rabbitmq-N.log.
 # As root the servers run as the user that Debian's packages made; otherwise as the caller.  Data lives in
-# DIR where that user can use it, else below /tmp.  Can be sourced: servers_start, servers_stop.
+# DIR where that user can use it, else below /tmp; with INBOXD_TEST_QUICK=1 in /dev/shm, if that has room.
+# Can be sourced: servers_start, servers_stop.
 
 readonly SERVERS_DEADLINE_S=${INBOXD_TEST_DEADLINE:-90}
 readonly SERVERS_TRIES=3
@@ -100,13 +101,7 @@ servers_born() {
 
 # Pids of a session's processes.
 servers_session() {
-	local session=$1 file stat
-	for file in /proc/[0-9]*/stat; do
-		{ read -r stat <"$file"; } 2>/dev/null || continue
-		# shellcheck disable=SC2086
-		set -- ${stat##*) }
-		[ "$4" != "$session" ] || [ "$1" = Z ] || printf '%s\n' "${stat%% *}"
-	done
+	pgrep --session "$1" --runstates R,S,D,T,t
 }
 
 # Starts a command as leader of a session of its own and remembers it in DIR/NAME.pid.
@@ -439,6 +434,12 @@ servers_suits() {
 	"$@" test -x "$dir" 2>/dev/null
 }
 
+# Whether /dev/shm has 4 GiB to spare.  What a killed server has written survives there as it does in the page cache.
+servers_have_memory() {
+	[ -w /dev/shm ] && [ "$(df -k --output=avail /dev/shm | tail -n 1)" -ge $((4 << 20)) ] &&
+		[ "$(awk '/^MemAvailable/ { print $2 }' /proc/meminfo)" -ge $((4 << 20)) ]
+}
+
 servers_watch() {
 	local owner=$1 born=$2 dir=$3 sockets
 	while [ "$(servers_born "$owner")" = "$born" ]; do
@@ -480,7 +481,9 @@ servers_start() {
 	SOCKETS=$(mktemp -d /tmp/inboxd-test.XXXXXX) || return 1
 	chmod 711 "$SOCKETS"
 	base=$SOCKETS
-	if servers_suits "$dir" "${as[@]}"; then
+	if [ "${INBOXD_TEST_QUICK:-}" = 1 ] && servers_have_memory; then
+		base=$(mktemp -d /dev/shm/inboxd-test.XXXXXX) || return 1
+	elif servers_suits "$dir" "${as[@]}"; then
 		base=$dir/data
 		mkdir -p "$base"
 	fi

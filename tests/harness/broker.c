@@ -422,7 +422,7 @@ bool is_settled(const char *queue)
 		struct queue_state s = queue_state(queue);
 		if (s.ready != 0 || s.unacked != 0)
 			return false;
-		sleep_ms(100);
+		sleep_ms(i < 2 ? 100 : 0);
 	}
 	return true;
 }

@@ -97,7 +97,7 @@ PGconn *database_connect(const char *conninfo)
 
 static void make_schema(struct world *w)
 {
-	sql(w, "CREATE SCHEMA \"%s\" AUTHORIZATION inboxd", w->name);
+	schema_create(w->db, w->name);
 	sql(w, "SET search_path = \"%s\"", w->name);
 }
 
@@ -121,8 +121,6 @@ void world_begin(struct world *w, const char *name)
 	broker_open(w);
 	queue_declare(w, w->queue, NULL);
 	config_main(w, "%s", "");
-	const char *const arguments[] = {"migrate", NULL};
-	ck_assert_int_eq(inboxctl(w, "inboxd", arguments), 0);
 	make_effect(w);
 }
 
@@ -130,8 +128,6 @@ void world_end(struct world *w)
 {
 	daemons_end_all();
 	broker_close(w);
-	sql(w, "SET client_min_messages = warning");
-	sql(w, "DROP SCHEMA \"%s\" CASCADE", w->name);
 	PQfinish(w->db);
 	char command[300];
 	(void)snprintf(command, sizeof command, "rm -rf '%s'", w->dir);

@@ -40,7 +40,7 @@ struct world {
  * unique constraint (see tests/handlers/effect.c), and an empty queue. */
 void world_begin(struct world *w, const char *name);
 /* Must be the last line of a test: stops the daemons, checks that nothing of theirs is left,
- * removes all. */
+ * removes queues and directory.  The next test gets a new database. */
 void world_end(struct world *w);
 
 /* ---- waiting --------------------------------------------------------------------------------- */
@@ -52,7 +52,7 @@ void sleep_ms(int ms);
 #define WAIT_FOR(condition, seconds_)                                                          \
 	do {                                                                                   \
 		int64_t wait_until_ = now_ms() + (int64_t)((seconds_)*1000.0 * wait_factor()); \
-		for (int pause_ = 20; !(condition); pause_ += pause_ < 100 ? 4 : 0) {          \
+		for (int pause_ = 8; !(condition); pause_ += pause_ < 100 ? 4 : 0) {           \
 			if (now_ms() > wait_until_) {                                          \
 				ck_abort_msg("after %g s still not: %s", (double)(seconds_),   \
 					#condition);                                           \
@@ -77,6 +77,9 @@ int sized(int quick, int full);
 bool is_skipped(const char *test, bool can_be_done, const char *without);
 
 /* ---- database -------------------------------------------------------------------------------- */
+
+/* A migrated schema of the role inboxd.  It replaces one that this test has made before. */
+void schema_create(PGconn *superuser, const char *name);
 
 /* Runs a statement; its first value as text (static, "" if there is none) or number. */
 const char *sql_text(struct world *w, const char *fmt, ...) PRINTF(2, 3);

@@ -2,7 +2,7 @@
 #include "inbox_world.h"
 
 #include "base/fd.h"
-#include "db/migrate.h"
+#include "harness.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -106,16 +106,6 @@ static void write_main(struct buf *out, const char *more)
 	}
 }
 
-static void migrate(void)
-{
-	struct db_conn *db = NULL;
-	size_t applied;
-	const struct migrate_order order = {.schema = world.schema};
-	MUST_OK(db_conn_open(world.config->consumers[0]->database, "migrate", (struct db_limits){0}, &db, &world.err));
-	MUST_OK(migrate_run(db, &order, &applied, &world.err));
-	db_conn_close(db);
-}
-
 void inbox_world_begin(const char *more)
 {
 	AUTO(buf) struct buf consumers = {0};
@@ -128,7 +118,7 @@ void inbox_world_begin(const char *more)
 	(void)admin("SET search_path = %s", world.schema);
 	write_main(&consumers, more);
 	world.config = parse(buf_str(&consumers));
-	migrate();
+	schema_create(world.admin, world.schema);
 	(void)admin("SET ROLE inboxd");
 	(void)admin("CREATE TABLE effect (key bytea)");
 	(void)admin("RESET ROLE");
@@ -142,7 +132,6 @@ void inbox_world_end(void)
 	config_free(world.config);
 	while (n_more_configs > 0)
 		config_free(more_configs[--n_more_configs]);
-	(void)admin("DROP SCHEMA %s CASCADE", world.schema);
 	PQfinish(world.admin);
 }
 
@@ -171,7 +160,7 @@ void session_open_elsewhere(struct session *s)
 	memcpy(first, world.schema, sizeof first);
 	(void)strcat(world.schema, "_2");
 	s->consumer = other_config("  main:\n    queue: q\n    handler: sql\n");
-	migrate();
+	schema_create(world.admin, world.schema);
 	session_open(s, NULL);
 	memcpy(world.schema, first, sizeof first);
 }

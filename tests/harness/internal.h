@@ -8,6 +8,8 @@
 int run(const char *log, const char *const argv[]); /* exit code, or 128 + signal */
 
 PGconn *database_connect(const char *conninfo);
+/* Replaces the database of the tests by a new one.  w->db is a session with another database. */
+void database_renew(struct world *w);
 void console_close(void);
 
 void broker_restore(void); /* as it was before any test */

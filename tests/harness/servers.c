@@ -43,7 +43,10 @@ static void reload(struct world *w, int64_t expected)
 /* The server's settings first: with them a commit may wait for a standby that is not there. */
 static void postgres_restore(void)
 {
-	struct world w = {.db = database_connect(environment("INBOXD_TEST_ADMIN_CONNINFO"))};
+	char conninfo[512];
+	(void)snprintf(conninfo, sizeof conninfo, "%s dbname=postgres",
+		environment("INBOXD_TEST_ADMIN_CONNINFO"));
+	struct world w = {.db = database_connect(conninfo)};
 	if (settings(&w) != 0) {
 		sql(&w, "ALTER SYSTEM RESET ALL");
 		reload(&w, 0);
@@ -52,6 +55,7 @@ static void postgres_restore(void)
 		sql(&w, "ALTER ROLE inboxd RESET ALL");
 	if (sql_int(&w, "SELECT rolconnlimit FROM pg_roles WHERE rolname = 'inboxd'") != -1)
 		sql(&w, "ALTER ROLE inboxd CONNECTION LIMIT -1");
+	database_renew(&w);
 	PQfinish(w.db);
 }
 
