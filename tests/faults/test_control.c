@@ -116,6 +116,6 @@ END_TEST
 
 UNIT_SUITE_TIMEOUT(300, "faults/control",
 	the_oracle_sees_what_is_doubled_misplaced_or_never_published,
-	a_database_that_keeps_commits_is_killed_and_nothing_is_lost,
-	commits_that_wait_for_the_disk_together_are_acknowledged_no_earlier,
-	a_database_that_loses_commits_is_seen_to_lose_messages)
+	SLOW(a_database_that_keeps_commits_is_killed_and_nothing_is_lost),
+	SLOW(commits_that_wait_for_the_disk_together_are_acknowledged_no_earlier),
+	SLOW(a_database_that_loses_commits_is_seen_to_lose_messages))

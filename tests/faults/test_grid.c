@@ -154,19 +154,19 @@ CALLS_ROW(a_broker_cut_off_with_calls_in_flight_loses_nothing_and_doubles_nothin
 __attribute__((constructor)) static void register_suites(void)
 {
 	const TTest *const kills[] = {
-		a_worker_killed_at_any_point_loses_nothing_and_doubles_nothing,
+		SLOW(a_worker_killed_at_any_point_loses_nothing_and_doubles_nothing),
 		a_consumer_killed_at_any_point_loses_nothing_and_doubles_nothing,
-		a_publisher_killed_at_any_point_loses_nothing_and_doubles_nothing,
-		a_supervisor_killed_at_any_point_loses_nothing_and_doubles_nothing};
+		SLOW(a_publisher_killed_at_any_point_loses_nothing_and_doubles_nothing),
+		SLOW(a_supervisor_killed_at_any_point_loses_nothing_and_doubles_nothing)};
 	const TTest *const cuts[] = {
-		a_database_cut_off_at_any_point_loses_nothing_and_doubles_nothing,
-		a_database_reset_at_any_point_loses_nothing_and_doubles_nothing,
-		a_broker_cut_off_at_any_point_loses_nothing_and_doubles_nothing,
+		SLOW(a_database_cut_off_at_any_point_loses_nothing_and_doubles_nothing),
+		SLOW(a_database_reset_at_any_point_loses_nothing_and_doubles_nothing),
+		SLOW(a_broker_cut_off_at_any_point_loses_nothing_and_doubles_nothing),
 		a_broker_reset_at_any_point_loses_nothing_and_doubles_nothing};
 	const TTest *const calls[] = {
-		a_worker_killed_with_calls_in_flight_loses_nothing_and_doubles_nothing,
+		SLOW(a_worker_killed_with_calls_in_flight_loses_nothing_and_doubles_nothing),
 		a_supervisor_killed_with_calls_in_flight_loses_nothing_and_doubles_nothing,
-		a_database_cut_off_with_calls_in_flight_loses_nothing_and_doubles_nothing,
+		SLOW(a_database_cut_off_with_calls_in_flight_loses_nothing_and_doubles_nothing),
 		a_broker_cut_off_with_calls_in_flight_loses_nothing_and_doubles_nothing};
 	unit_register("faults/grid/calls", calls, sizeof calls / sizeof calls[0], 900);
 	unit_register("faults/grid/kill", kills, sizeof kills / sizeof kills[0], 900);

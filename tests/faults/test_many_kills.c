@@ -69,4 +69,4 @@ START_TEST(hundreds_of_kills_leave_one_effect_and_one_inbox_row_of_each_message_
 END_TEST
 
 UNIT_SUITE_TIMEOUT(1800, "faults/kills",
-	hundreds_of_kills_leave_one_effect_and_one_inbox_row_of_each_message_sent_twice)
+	SLOW(hundreds_of_kills_leave_one_effect_and_one_inbox_row_of_each_message_sent_twice))

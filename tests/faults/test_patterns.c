@@ -180,6 +180,7 @@ START_TEST(no_fault_leaves_a_gap_or_a_repeat_in_a_stream)
 END_TEST
 
 UNIT_SUITE_TIMEOUT(900, "faults/patterns",
-	a_chain_of_two_daemons_has_one_effect_for_each_message_under_all_faults,
-	a_fault_between_any_two_steps_of_a_call_leaves_one_effect,
-	no_fault_changes_the_order_of_an_entity, no_fault_leaves_a_gap_or_a_repeat_in_a_stream)
+	SLOW(a_chain_of_two_daemons_has_one_effect_for_each_message_under_all_faults),
+	SLOW(a_fault_between_any_two_steps_of_a_call_leaves_one_effect),
+	SLOW(no_fault_changes_the_order_of_an_entity),
+	SLOW(no_fault_leaves_a_gap_or_a_repeat_in_a_stream))

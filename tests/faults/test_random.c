@@ -208,4 +208,4 @@ START_TEST(two_daemons_in_a_storm_of_every_fault_lose_nothing_and_double_nothing
 END_TEST
 
 UNIT_SUITE_TIMEOUT(1800, "faults/random",
-	two_daemons_in_a_storm_of_every_fault_lose_nothing_and_double_nothing)
+	SLOW(two_daemons_in_a_storm_of_every_fault_lose_nothing_and_double_nothing))

@@ -3,8 +3,8 @@
  *
  * Several of these programs can share one list: with INBOXD_TEST_RESULTS=DIRECTORY a test belongs
  * to the program that creates its file there.  The file holds the result: "passed|failed
- * MILLISECONDS", and before that what failed.  With --count as first argument it only says how many
- * tests the others name. */
+ * MILLISECONDS", and before that the standard error of the test and what failed.  With --count as
+ * first argument it only says how many tests the others name. */
 #include "unit.h"
 
 #include <errno.h>
@@ -30,6 +30,24 @@ struct test {
 
 static struct test tests[MOST];
 static size_t n_tests;
+static const TTest *slow[MOST];
+static size_t n_slow;
+
+const TTest *unit_mark_slow(const TTest *test)
+{
+	if (n_slow == MOST)
+		abort();
+	slow[n_slow++] = test;
+	return test;
+}
+
+static bool is_slow(const struct test *t)
+{
+	for (size_t i = 0; i < n_slow; i++)
+		if (slow[i] == t->test)
+			return true;
+	return false;
+}
 
 void unit_register(const char *suite, const TTest *const *list, size_t n, int timeout_s)
 {
@@ -43,6 +61,9 @@ void unit_register(const char *suite, const TTest *const *list, size_t n, int ti
 static bool is_wanted(const struct test *t, int argc, char **argv)
 {
 	const char *only = getenv("INBOXD_TEST_ONLY");
+	const char *slow_ones = getenv("INBOXD_TEST_SLOW");
+	if (slow_ones != NULL && strcmp(slow_ones, is_slow(t) ? "skip" : "only") == 0)
+		return false;
 	if (only != NULL && strstr(t->test->name, only) == NULL)
 		return false;
 	for (int i = 1; i < argc; i++)
@@ -51,8 +72,6 @@ static bool is_wanted(const struct test *t, int argc, char **argv)
 	return argc < 2;
 }
 
-enum { SHORT_S = 90, LONG_S = 300 }; /* of time limits */
-
 /* Those that may take long begin first, so that none of them is left alone at the end.  Otherwise
  * a hash of the name mixes them, so that tests that wait run beside tests that compute. */
 static uint64_t turn_of(const struct test *t)
@@ -60,7 +79,7 @@ static uint64_t turn_of(const struct test *t)
 	uint32_t hash = 0;
 	for (const char *p = t->test->name; *p != '\0'; p++)
 		hash = (hash + (uint8_t)*p) * 16777619;
-	return (uint64_t)((t->timeout_s <= LONG_S) + (t->timeout_s <= SHORT_S)) << 32 | hash;
+	return (uint64_t)!is_slow(t) << 32 | hash;
 }
 
 static int by_turn(const void *a, const void *b)
@@ -136,6 +155,7 @@ int main(int argc, char **argv)
 {
 	const char *results = getenv("INBOXD_TEST_RESULTS");
 	bool is_counting = argc > 1 && strcmp(argv[1], "--count") == 0;
+	const int own_errors = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0);
 	int wanted = 0, failed = 0;
 	argc -= is_counting;
 	argv += is_counting;
@@ -155,16 +175,19 @@ int main(int argc, char **argv)
 		int fd = take(&tests[i], results);
 		if (fd < 0)
 			continue;
+		if (results != NULL)
+			(void)dup2(fd, STDERR_FILENO);
 		long long begun = milliseconds();
 		bool passed = run(&tests[i], fd);
 		failed += !passed;
 		(void)dprintf(
-			fd, "%s %lld\n", passed ? "passed" : "failed", milliseconds() - begun);
+			fd, "\n%s %lld\n", passed ? "passed" : "failed", milliseconds() - begun);
+		(void)dup2(own_errors, STDERR_FILENO);
 		(void)close(fd);
 	}
 	if (is_counting)
 		(void)printf("%d\n", wanted);
-	else if (wanted == 0)
+	else if (wanted == 0 && results == NULL)
 		(void)fprintf(stderr, "no test of that name\n");
 	else if (results == NULL)
 		(void)printf("%d passed, %d failed\n", wanted - failed, failed);

@@ -20,6 +20,12 @@ const char *rc_name(enum rc rc);
 /* A program that has this function has it called before each test, in the test's own process. */
 void unit_setup(void);
 
+/* In the list of a suite, SLOW(name) marks a test that takes several seconds: it waits for a time
+ * limit, restarts a server or needs much data.  INBOXD_TEST_SLOW=skip leaves these out, as `make
+ * check` does, and INBOXD_TEST_SLOW=only all others. */
+#define SLOW(test_) unit_mark_slow(test_)
+const TTest *unit_mark_slow(const TTest *test);
+
 /* Copies the list; timeout_s is per test. */
 void unit_register(const char *suite, const TTest *const *tests, size_t n, int timeout_s);
 

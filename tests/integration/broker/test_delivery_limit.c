@@ -388,13 +388,13 @@ START_TEST(a_queue_that_was_declared_as_classic_still_opens_without_a_type)
 }
 END_TEST
 
-UNIT_SUITE_TIMEOUT(400, "integration/delivery_limit", quick_stops_drop_nothing,
-	nor_do_kills_that_leave_no_time_to_park_the_whole_prefetch, quick_kills_drop_nothing,
-	nor_do_both_if_all_messages_are_near_the_limit,
+UNIT_SUITE_TIMEOUT(400, "integration/delivery_limit", SLOW(quick_stops_drop_nothing),
+	SLOW(nor_do_kills_that_leave_no_time_to_park_the_whole_prefetch),
+	SLOW(quick_kills_drop_nothing), SLOW(nor_do_both_if_all_messages_are_near_the_limit),
 	messages_near_the_limit_are_parked_during_a_stop,
-	slow_handlers_do_not_hide_messages_near_the_limit_behind_them,
+	SLOW(slow_handlers_do_not_hide_messages_near_the_limit_behind_them),
 	a_start_holds_few_deliveries_until_it_has_finished_some,
-	restarts_keep_the_order_of_a_quorum_queue,
+	SLOW(restarts_keep_the_order_of_a_quorum_queue),
 	a_queue_that_ends_with_its_last_consumer_outlives_a_start,
 	a_single_active_consumer_goes_on_after_its_start,
 	the_next_one_goes_on_when_its_breaker_opens,

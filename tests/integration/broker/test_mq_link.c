@@ -253,5 +253,5 @@ END_TEST
 
 UNIT_SUITE_TIMEOUT(60, "mq/link", large_messages_pass_the_brokers_own_tls,
 	a_certificate_logs_in_without_a_password,
-	a_frozen_link_is_lost_after_two_heartbeats_and_an_idle_one_lives,
+	SLOW(a_frozen_link_is_lost_after_two_heartbeats_and_an_idle_one_lives),
 	a_link_frozen_within_a_message_is_lost_too)

@@ -432,7 +432,7 @@ START_TEST(a_message_without_key_gets_the_key_that_a_mended_rule_finds)
 END_TEST
 
 UNIT_SUITE_TIMEOUT(120, "integration/operators",
-	a_retry_gives_the_handler_exactly_what_the_first_delivery_gave,
+	SLOW(a_retry_gives_the_handler_exactly_what_the_first_delivery_gave),
 	a_message_is_discarded_restored_and_tried_again_with_all_its_attempts,
 	a_session_lost_half_way_is_an_error_that_says_so,
 	a_waiting_message_is_due_now_and_keeps_its_attempts,
@@ -440,5 +440,5 @@ UNIT_SUITE_TIMEOUT(120, "integration/operators",
 	what_a_worker_runs_is_refused_and_not_waited_for,
 	a_group_is_counted_shown_and_only_done_when_that_is_meant,
 	a_group_of_many_is_done_in_pieces_and_whole,
-	a_body_that_was_too_large_is_too_large_again_until_the_limit_is_raised,
-	a_message_without_key_gets_the_key_that_a_mended_rule_finds)
+	SLOW(a_body_that_was_too_large_is_too_large_again_until_the_limit_is_raised),
+	SLOW(a_message_without_key_gets_the_key_that_a_mended_rule_finds))

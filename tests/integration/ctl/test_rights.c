@@ -151,5 +151,5 @@ START_TEST(a_check_names_the_remedy_for_a_role_that_may_only_read)
 END_TEST
 
 UNIT_SUITE_TIMEOUT(300, "integration/rights",
-	migrate_succeeds_after_the_statements_that_it_has_printed,
+	SLOW(migrate_succeeds_after_the_statements_that_it_has_printed),
 	a_check_names_the_remedy_for_a_role_that_may_only_read)

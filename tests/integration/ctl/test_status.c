@@ -237,10 +237,12 @@ START_TEST(everybody_may_watch_without_the_configuration)
 }
 END_TEST
 
-UNIT_SUITE_TIMEOUT(120, "integration/status", a_pause_holds_for_every_daemon_and_over_a_restart,
-	a_pause_lets_the_running_message_end_and_holds_the_others_in_order,
-	retries_wait_for_the_end_of_a_pause_and_count_as_success,
+UNIT_SUITE_TIMEOUT(120, "integration/status",
+	SLOW(a_pause_holds_for_every_daemon_and_over_a_restart),
+	SLOW(a_pause_lets_the_running_message_end_and_holds_the_others_in_order),
+	SLOW(retries_wait_for_the_end_of_a_pause_and_count_as_success),
 	pause_and_resume_are_seen_while_the_handler_does_not_open,
-	a_queue_that_is_deleted_during_a_pause_is_logged, since_is_the_first_of_many_refusals,
-	a_user_with_one_channel_consumes_without_the_depth,
-	everybody_may_watch_without_the_configuration)
+	SLOW(a_queue_that_is_deleted_during_a_pause_is_logged),
+	SLOW(since_is_the_first_of_many_refusals),
+	SLOW(a_user_with_one_channel_consumes_without_the_depth),
+	SLOW(everybody_may_watch_without_the_configuration))

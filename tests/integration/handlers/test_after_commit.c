@@ -49,4 +49,4 @@ END_TEST
 
 UNIT_SUITE_TIMEOUT(120, "integration/after_commit",
 	it_runs_once_for_each_commit_and_for_nothing_else,
-	its_failure_crash_or_hang_changes_no_outcome)
+	SLOW(its_failure_crash_or_hang_changes_no_outcome))

@@ -202,6 +202,6 @@ START_TEST(a_tcp_socket_is_seen_in_a_sandbox_too)
 END_TEST
 
 UNIT_SUITE_TIMEOUT(120, "integration/unprotected", a_unix_socket_is_seen_where_the_system_allows_it,
-	a_tcp_socket_is_seen_in_a_sandbox_too, it_shows_everywhere_until_it_is_allowed,
+	a_tcp_socket_is_seen_in_a_sandbox_too, SLOW(it_shows_everywhere_until_it_is_allowed),
 	it_can_fail_the_message, it_can_fail_the_message_of_a_long_running_program,
 	a_trial_does_not_call_it_done, a_script_whose_last_statement_failed_is_done_with_a_warning)

@@ -67,4 +67,4 @@ START_TEST(no_statement_reads_more_in_a_larger_backlog)
 END_TEST
 
 UNIT_SUITE_TIMEOUT(900, "integration/backlog", each_function_and_view_has_a_case,
-	no_statement_reads_more_in_a_larger_backlog)
+	SLOW(no_statement_reads_more_in_a_larger_backlog))

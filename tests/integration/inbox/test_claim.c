@@ -190,7 +190,7 @@ END_TEST
 UNIT_SUITE_TIMEOUT(120, "integration/claim",
 	a_key_is_claimed_by_its_commit_and_keeps_content_and_result,
 	a_daemon_shares_its_keys_and_deletes_old_ones_of_others,
-	a_job_that_does_not_end_well_leaves_nothing_although_it_has_committed,
+	SLOW(a_job_that_does_not_end_well_leaves_nothing_although_it_has_committed),
 	the_nightly_job_that_is_started_twice_runs_once,
 	the_load_that_is_repeated_takes_each_file_once,
 	the_webhook_books_once_and_gives_each_copy_the_same_answer)

@@ -182,5 +182,5 @@ START_TEST(fingerprints_differ_alike_in_sql_and_in_code)
 END_TEST
 
 UNIT_SUITE_TIMEOUT(120, "integration/functions", a_key_is_shown_and_locked_alike_in_sql_and_in_code,
-	a_list_has_the_same_key_in_sql_and_in_code_in_both_forms,
+	SLOW(a_list_has_the_same_key_in_sql_and_in_code_in_both_forms),
 	fingerprints_differ_alike_in_sql_and_in_code)

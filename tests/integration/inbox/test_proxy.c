@@ -386,7 +386,7 @@ START_TEST(what_is_delayed_comes_later_and_whole)
 END_TEST
 
 UNIT_SUITE_TIMEOUT(90, "integration/proxy",
-	a_connection_that_is_cut_at_commit_again_and_again_is_no_crash,
+	SLOW(a_connection_that_is_cut_at_commit_again_and_again_is_no_crash),
 	nor_is_one_that_is_cut_in_a_statement,
 	a_frozen_proxy_passes_what_was_allowed_and_the_rest_when_it_thaws,
 	a_cut_closes_and_a_reset_resets_and_a_refusal_is_one, what_is_delayed_comes_later_and_whole,
@@ -396,6 +396,7 @@ UNIT_SUITE_TIMEOUT(90, "integration/proxy",
 	a_lost_answer_to_the_commit_that_parks_loses_nothing,
 	a_lost_ack_is_a_delivery_again_and_one_effect,
 	a_message_without_id_whose_ack_and_consumer_are_lost_is_known_by_its_body,
-	what_cannot_be_decoded_is_parked_and_rejected_not_given_back,
-	each_of_two_that_cannot_be_decoded_is_parked, what_is_given_back_at_the_end_is_not_rejected,
-	acks_of_those_behind_do_not_settle_the_one_in_front)
+	SLOW(what_cannot_be_decoded_is_parked_and_rejected_not_given_back),
+	SLOW(each_of_two_that_cannot_be_decoded_is_parked),
+	what_is_given_back_at_the_end_is_not_rejected,
+	SLOW(acks_of_those_behind_do_not_settle_the_one_in_front))

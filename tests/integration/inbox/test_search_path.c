@@ -222,6 +222,6 @@ END_TEST
 
 UNIT_SUITE_TIMEOUT(60, "integration/search_path",
 	every_function_of_the_schema_has_a_search_path_of_its_own,
-	no_statement_of_a_worker_calls_what_others_have_made,
+	SLOW(no_statement_of_a_worker_calls_what_others_have_made),
 	the_gate_takes_no_operator_from_a_search_path, the_options_of_a_service_hold,
-	neither_the_daemon_nor_inboxctl_nor_a_reader_of_the_views_steps_into_a_trap)
+	SLOW(neither_the_daemon_nor_inboxctl_nor_a_reader_of_the_views_steps_into_a_trap))

@@ -399,8 +399,8 @@ END_TEST
 
 UNIT_SUITE_TIMEOUT(240, "integration/copies",
 	an_accept_of_other_options_leaves_the_keys_of_parked_messages_valid,
-	the_promises_hold_with_a_classic_queue, the_promises_hold_with_a_quorum_queue,
-	the_promises_hold_with_a_stream, each_part_counts_but_not_what_the_broker_adds,
+	SLOW(the_promises_hold_with_a_classic_queue), SLOW(the_promises_hold_with_a_quorum_queue),
+	SLOW(the_promises_hold_with_a_stream), each_part_counts_but_not_what_the_broker_adds,
 	a_discarded_message_does_not_run_when_its_stream_is_read_again,
 	parked_messages_follow_a_changed_key_rule,
-	a_key_of_the_old_rule_makes_no_parked_message_a_duplicate)
+	SLOW(a_key_of_the_old_rule_makes_no_parked_message_a_duplicate))

@@ -132,4 +132,4 @@ UNIT_SUITE_TIMEOUT(600, "integration/kills",
 	workers_and_consumer_are_killed_in_the_middle_and_every_effect_happens_once,
 	a_message_committed_but_not_acknowledged_comes_again_and_is_a_duplicate,
 	no_process_outlives_its_supervisor,
-	a_session_that_is_cut_again_and_again_neither_loses_nor_repeats)
+	SLOW(a_session_that_is_cut_again_and_again_neither_loses_nor_repeats))

@@ -372,4 +372,4 @@ UNIT_SUITE_TIMEOUT(200, "integration/messages",
 	runs_are_counted_by_us_whatever_headers_say,
 	a_stream_is_refused_by_name_and_not_asked_again_and_again,
 	a_message_that_only_carries_the_header_of_a_stream_is_done,
-	memory_does_not_grow_message_by_message)
+	SLOW(memory_does_not_grow_message_by_message))

@@ -109,5 +109,5 @@ END_TEST
 
 UNIT_SUITE_TIMEOUT(180, "integration/pace",
 	several_workers_share_the_rate_and_the_rest_stays_in_the_queue, batches_keep_a_high_rate,
-	retries_count, messages_whose_time_comes_together_keep_the_rate,
-	messages_that_reach_no_handler_do_not_count)
+	retries_count, SLOW(messages_whose_time_comes_together_keep_the_rate),
+	SLOW(messages_that_reach_no_handler_do_not_count))

@@ -89,4 +89,4 @@ START_TEST(messages_behind_a_failed_one_follow_without_rests)
 END_TEST
 
 UNIT_SUITE_TIMEOUT(300, "integration/retries", a_retry_does_not_read_all_parked_messages,
-	messages_behind_a_failed_one_follow_without_rests)
+	SLOW(messages_behind_a_failed_one_follow_without_rests))

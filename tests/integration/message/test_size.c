@@ -149,4 +149,4 @@ END_TEST
 
 UNIT_SUITE_TIMEOUT(180, "integration/size", a_body_of_16_mib_is_handled,
 	a_queue_far_larger_than_prefetch_is_worked_off_within_prefetch_and_memory,
-	a_body_over_the_limit_is_parked_whole_and_never_all_in_memory)
+	SLOW(a_body_over_the_limit_is_parked_whole_and_never_all_in_memory))

@@ -186,7 +186,7 @@ END_TEST
 
 UNIT_SUITE_TIMEOUT(300, "integration/streams", messages_that_retention_has_deleted_show_as_a_gap,
 	five_kills_leave_no_gap_and_no_repeat,
-	two_daemons_on_one_stream_handle_each_message_once,
-	what_fails_is_parked_and_the_stream_goes_on,
+	SLOW(two_daemons_on_one_stream_handle_each_message_once),
+	SLOW(what_fails_is_parked_and_the_stream_goes_on),
 	a_message_that_ends_the_daemon_is_parked_in_the_end,
-	a_stream_that_was_made_anew_is_not_read_until_the_offset_is_set_back)
+	SLOW(a_stream_that_was_made_anew_is_not_read_until_the_offset_is_set_back))

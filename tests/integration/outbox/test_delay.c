@@ -106,6 +106,6 @@ END_TEST
 
 UNIT_SUITE_TIMEOUT(240, "integration/delay",
 	a_message_is_published_after_its_delay_and_holds_back_no_other,
-	messages_that_became_due_while_no_daemon_ran_keep_their_order,
+	SLOW(messages_that_became_due_while_no_daemon_ran_keep_their_order),
 	a_delay_that_is_no_interval_with_a_unit_is_an_error,
 	the_handler_sql_publishes_with_a_delay_once_for_all_copies)

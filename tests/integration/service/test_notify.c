@@ -243,7 +243,8 @@ START_TEST(a_consumer_that_stands_still_is_found_and_replaced)
 END_TEST
 
 UNIT_SUITE_TIMEOUT(150, "integration/notify",
-	each_state_is_told_as_it_comes_to_sockets_of_both_kinds, a_refused_reload_ends_ready_too,
+	SLOW(each_state_is_told_as_it_comes_to_sockets_of_both_kinds),
+	a_refused_reload_ends_ready_too,
 	ready_means_that_declared_queues_are_there, ready_does_not_wait_for_servers_and_the_status_tells_of_them,
-	signs_of_life_come_from_the_loop_and_not_while_it_stands_still,
-	a_consumer_that_stands_still_is_found_and_replaced)
+	SLOW(signs_of_life_come_from_the_loop_and_not_while_it_stands_still),
+	SLOW(a_consumer_that_stands_still_is_found_and_replaced))

@@ -358,9 +358,9 @@ START_TEST(metrics_do_not_wait_for_a_call_that_waits_for_the_database)
 }
 END_TEST
 
-UNIT_SUITE_TIMEOUT(120, "integration/web", metrics_and_health_say_what_the_consumer_does,
+UNIT_SUITE_TIMEOUT(120, "integration/web", SLOW(metrics_and_health_say_what_the_consumer_does),
 	messages_that_do_not_run_are_no_transaction, a_large_outbox_is_not_counted_row_by_row,
-	a_port_that_is_taken_is_tried_again_and_stops_nothing_else,
+	SLOW(a_port_that_is_taken_is_tried_again_and_stops_nothing_else),
 	clients_that_never_finish_their_request_keep_nobody_out,
 	the_head_of_a_request_may_have_many_cookies_up_to_its_limit,
 	an_action_takes_a_limited_number_of_messages,
