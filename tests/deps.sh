@@ -5,9 +5,8 @@
 #   tests/deps.sh PURPOSE...       installs them
 #   tests/deps.sh list PURPOSE...  names them
 #
-# A purpose is build, demo, check, publishers, drivers, kills, systemd, monitoring, instructions, model, bench, deb, image,
-# page, runners, packages or lint.  demo contains build, and check, kills and bench contain demo; the others add to check or to build
-# what they alone need.  lint-new is what finds the new files; it then asks for the linters of their languages: lint-c, ...
+# The purposes are the cases at the end.  lint-new is what finds the new files; it then asks for the linters of their
+# languages: lint-c, ...
 # As root it installs what is missing; otherwise it prints the one line that would, and fails.  The servers that come
 # along are not started by it.
 set -euo pipefail
@@ -36,17 +35,21 @@ procps           command -v pgrep
 python3-pika     -
 python3-psycopg2 -
 "
-CHECK="
-check             -
-g++               command -v c++
+UNIT="
+check -
+g++   command -v c++
+"
+HARNESS="$DEMO
+postgresql-client command -v psql
+python3-yaml      -
+"
+CHECK="$UNIT$HARNESS
 git               command -v git
 pgbouncer         -
 locales           -
 lowdown           command -v lowdown
 man-db            command -v man
-postgresql-client command -v psql
 python3-jsonschema -
-python3-yaml      -
 "
 PUBLISHERS="
 amqp-tools        -
@@ -92,7 +95,6 @@ npm                                   command -v npm
 ca-certificates                       -
 python3-celery                        -
 amqp-tools                            -
-postgresql-client                     command -v psql
 "
 DEB="
 build-essential -
@@ -116,11 +118,15 @@ clang        -
 clang-format -
 clang-tidy   -
 cppcheck     -
-g++          command -v c++
 lcov         -
 libclang-rt-dev -
 shellcheck   -
 "
+
+# Each folder of tests/applications names the packages that it needs, one in a line.
+of_applications() {
+	(cd "$(dirname "$0")/applications" && sed '/^#/d; s/^[^ ]*$/& -/' "${@/%//packages.txt}")
+}
 
 is_there() {
 	local package=$1 test=$2
@@ -179,25 +185,25 @@ for purpose in "${@:-}"; do
 	case $purpose in
 	build) wanted+=$BUILD ;;
 	demo) wanted+=$BUILD$DEMO ;;
-	check) wanted+=$BUILD$DEMO$CHECK ;;
-	publishers) wanted+=$BUILD$DEMO$CHECK$PUBLISHERS ;;
-	drivers) wanted+=$BUILD$DEMO$CHECK$DRIVERS ;;
-	applications) # each folder names the packages that it needs, one in a line
-		wanted+=$BUILD$DEMO$(sed '/^#/d; s/^[^ ]*$/& -/' "$(dirname "$0")"/applications/*/packages.txt) ;;
-	cluster) wanted+="$BUILD$DEMO"$'postgresql-client command -v psql\n' ;;
-	kills) wanted+="$BUILD$DEMO"$'python3-celery -\n' ;;
+	unit) wanted+=$UNIT ;;
+	check) wanted+=$BUILD$CHECK ;;
+	publishers) wanted+=$BUILD$CHECK$PUBLISHERS ;;
+	drivers) wanted+=$BUILD$CHECK$DRIVERS ;;
+	harness) wanted+=$HARNESS ;;
+	frameworks) wanted+=$HARNESS$(of_applications node php python) ;;
+	applications) wanted+=$HARNESS$(of_applications addresses node php python) ;;
+	kills) wanted+=$HARNESS$'python3-celery -\n' ;;
 	systemd) wanted+="systemd command -v systemd-analyze" ;;
-	monitoring) wanted+="$BUILD$DEMO"$'prometheus command -v promtool\n' ;;
-	page) wanted+="$BUILD$DEMO"$'chromium -\nchromium-driver -\npython3-selenium -\nfonts-inter -\nfonts-dejavu-core -\n' ;;
+	monitoring) wanted+=$HARNESS$'prometheus command -v promtool\n' ;;
+	page) wanted+=$HARNESS$'chromium -\nchromium-driver -\npython3-selenium -\nfonts-inter -\nfonts-dejavu-core -\n' ;;
 	completion) wanted+=$'python3 command -v python3\nzsh command -v zsh' ;;
-	instructions) wanted+="valgrind command -v valgrind" ;;
-	runners) wanted+="python3 command -v python3" ;;
+	instructions) wanted+=$DEMO"valgrind command -v valgrind" ;;
 	model) wanted+=$MODEL ;;
-	bench) wanted+=$BUILD$DEMO$BENCH ;;
+	bench) wanted+=$BUILD$HARNESS$BENCH ;;
 	deb) wanted+=$BUILD$DEB ;;
 	image) wanted+=$IMAGE ;;
 	packages) wanted+=$DEMO$PACKAGES ;;
-	lint) wanted+=$BUILD$LINT ;;
+	lint) wanted+=$BUILD$UNIT$LINT ;;
 	lint-new) wanted+="$BUILD"$'git command -v git\npython3 command -v python3' ;;
 	lint-c) wanted+=$'clang-format -\nclang-tidy -\ncppcheck -\ncheck -\ng++ command -v c++' ;;
 	lint-shell) wanted+="shellcheck -" ;;
@@ -209,12 +215,13 @@ for purpose in "${@:-}"; do
 	lint-perl) wanted+="libperl-critic-perl -" ;;
 	lint-yaml) wanted+="yamllint -" ;;
 	*)
-		echo "usage: $0 [list] build|demo|check|publishers|drivers|applications|cluster|kills|systemd|monitoring|page|instructions|runners|model|bench|deb|image|packages|lint|lint-new|lint-LANGUAGE..." >&2
+		echo "usage: $0 [list] $(sed -n 's/^\t\([a-z-]*\)) .*/\1/p' "$0" | paste -sd'|')..." >&2
 		exit 64
 		;;
 	esac
 	wanted+=$'\n'
 done
+wanted=$(awk 'NF && !seen[$1]++' <<<"$wanted")
 names=$(awk 'NF { printf "%s%s", n++ ? " " : "", $1 }' <<<"$wanted")
 
 if [ -n "$just_list" ]; then

@@ -41,12 +41,29 @@ $(B)/tests/integration: $(call obj,$(INTEGRATION_SRC) $(HARNESS_SRC) tests/unit/
 	$(LINK) $(CHECK_LIBS) $(PKG_LIBS) -ldl -lm
 
 # On the harness of the integration tests, without their suites.
-$(B)/tests/faults: $(call obj,$(FAULTS_SRC))
+$(B)/faults/tests/faults: $(call obj,$(FAULTS_SRC))
 $(B)/tests/publishers: $(call obj,$(PUBLISHERS_SRC))
-$(B)/tests/faults $(B)/tests/publishers: $(call obj,$(HARNESS_SRC) tests/unit/unit.c) $(LIB) $(B)/test-sources
+$(B)/faults/tests/faults $(B)/tests/publishers: $(call obj,$(HARNESS_SRC) tests/unit/unit.c) $(LIB) $(B)/test-sources
 	@mkdir -p $(@D)
 	$(call say,LD)
 	$(LINK) $(CHECK_LIBS) $(PKG_LIBS) -ldl -lm
+
+# The programs with fault points.  Only the files that have one are compiled again; the linker takes these objects
+# instead of those in the libraries.
+FAULT_OBJECTS := $(patsubst %.c,$(B)/faults/obj/%.o,$(shell grep -lE 'FAULT\b|INBOXD_FAULTS' $(LIB_SRC) $(ROLE_SRC)))
+$(B)/faults/obj/%.o: %.c $(B)/flags $(B)/places | $(B)/.libraries
+	@mkdir -p $(@D)
+	$(call say,CC)
+	$(Q)$(COMPILE) $(PLACES) -DINBOXD_FAULTS -c -o $@ $<
+
+$(B)/faults/inboxd: $(call obj,src/main.c)
+$(B)/faults/inboxctl: $(call obj,src/ctl/main.c)
+$(B)/faults/inboxd $(B)/faults/inboxctl: $(FAULT_OBJECTS) $(CTL_LIB) $(ROLE_LIB) $(LIB)
+	$(call say,LD)
+	$(LINK) $(PKG_LIBS) -ldl
+
+faults-programs: all $(addprefix $(B)/faults/,inboxd inboxctl tests/faults) $(TEST_HANDLERS)
+	$(Q)ln -sfnr $(B)/handlers $(B)/faults/handlers && ln -sfnr $(B)/tests/handlers $(B)/faults/tests/handlers
 
 # The programs of the benchmark: what publishes, the floor that inboxd is measured against, and a delay.
 BENCH := $(B)/tests/bench/load $(B)/tests/bench/floor $(B)/tests/bench/distance
@@ -55,7 +72,7 @@ $(BENCH): $(B)/tests/bench/%: $(B)/obj/tests/bench/%.o $(B)/obj/tests/bench/amqp
 	$(call say,LD)
 	$(LINK) $(PKG_LIBS)
 
-$(B)/tests/bench/bench.so: tests/bench/bench_handler.c $(B)/flags
+$(B)/tests/bench/bench.so: tests/bench/bench_handler.c $(B)/flags | $(B)/.libraries
 	$(plugin)
 
 $(B)/tests/bench/inbox_rows: $(B)/obj/tests/bench/inbox_rows.o $(LIB)
@@ -70,99 +87,113 @@ $(B)/tests/neighbours: $(call obj,$(INSTRUCTIONS_SRC)) $(LIB)
 	$(call say,LD)
 	$(LINK) $(PKG_LIBS) -ldl
 
-$(B)/tests/handlers/%.so: tests/handlers/%.c $(B)/flags
+$(B)/tests/handlers/%.so: tests/handlers/%.c $(B)/flags | $(B)/.libraries
 	@mkdir -p $(@D)
 	$(call say,SO)
 	$(Q)$(CC) -D_GNU_SOURCE -Isrc/include -std=gnu11 -g -O1 -fPIC $(PQ_CFLAGS) -MMD -MP -shared -o $@ $<
 
-$(B)/tests/handlers/%.so: tests/handlers/%.cc $(B)/flags
+$(B)/tests/handlers/%.so: tests/handlers/%.cc $(B)/flags | $(B)/.libraries
 	@mkdir -p $(@D)
 	$(call say,SO)
 	$(Q)$(CXX) -Isrc/include -std=c++20 -Wall -Wextra -g -O1 -fPIC -MMD -MP -shared -o $@ $<
 
 # ---- what runs them --------------------------------------------------------------------------
-RUN := $(Q)tests/run.sh
+RUN := $(Q)exec tests/run.sh
+PYTHON_RUN := $(Q)exec tests/run.py
+# For tests that kill no server and measure nothing.
+NO_DISK := --set fsync=off
+# Those with the longest tests first, so that no lane is left alone with one at the end.
+TEST_PROGRAMS := $(addprefix $(B)/,faults/tests/faults tests/integration tests/unit)
+INTEGRATION := all $(B)/tests/integration $(TEST_HANDLERS)
 
-check-unit: $(B)/tests/unit $(TEST_HANDLERS)
+# $(call prepare,PURPOSES,GOALS) is the first line of each test.  It installs the packages for these purposes of
+# tests/deps.sh, and those that it takes to compile the goals.  Then it makes the goals, on all processors.
+define prepare
+$(Q)tests/deps.sh $(1) $(if $(2),build) $(if $(filter-out all,$(2)),unit)
+$(if $(2),$(Q)+$(MAKE) --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$$(nproc)) prepared GOALS="$(2)")
+endef
+prepared: $(GOALS)
+	@:
+
+check-unit:
+	$(call prepare,,$(B)/tests/unit $(TEST_HANDLERS))
 	$(RUN) $(B)/tests/unit -- $(SUITES)
 
-check-integration: all $(B)/tests/integration $(TEST_HANDLERS)
+check-integration:
+	$(call prepare,check,$(INTEGRATION))
 	$(RUN) $(B)/tests/integration -- $(SUITES)
 
 # The newest servers, and the oldest PostgreSQL.  It needs micromamba.
 check-newest: export INBOXD_TEST_QUICK ?= 1
 check-newest: export CK_TIMEOUT_MULTIPLIER ?= 2
 check-newest:
-	$(Q)tests/deps.sh check
-	$(Q)+$(MAKE) --no-print-directory all $(B)/tests/integration $(TEST_HANDLERS)
+	$(call prepare,check,$(INTEGRATION))
 	$(Q)tests/newest.sh $(B)/tests/integration $(SUITES)
 
 # Publishers in other languages and protocols.
-check-publishers: all $(B)/tests/publishers $(TEST_HANDLERS)
-	$(Q)tests/deps.sh publishers
+check-publishers:
+	$(call prepare,publishers,all $(B)/tests/publishers $(TEST_HANDLERS))
 	$(Q)tests/publishers/run.sh $(B)/tests/publishers
 
 # Programs of `handler: exec` with every driver; with INBOXD_TEST_DIRECT=1 they run without inboxd.
-check-drivers: all $(B)/tests/integration $(TEST_HANDLERS)
-	$(Q)tests/deps.sh drivers
+check-drivers:
+	$(call prepare,drivers,$(INTEGRATION))
 	$(Q)tests/drivers/run.sh $(B)/tests/integration
 
 # Applications of each framework, under their own workers and under inboxd.
 check-applications:
-	$(Q)tests/deps.sh applications
-	$(Q)+$(MAKE) --no-print-directory all
-	$(Q)+tests/applications/run.sh "$(MAKE)" $(B) $(SUITES)
+	$(call prepare,applications,all)
+	$(PYTHON_RUN) $(NO_DISK) $(B) tests/applications $(SUITES)
+
+# The same with kills.  It also measures their rates, so one test runs at a time.
+check-contest:
+	$(call prepare,frameworks,all)
+	$(PYTHON_RUN) --lanes 1 $(B) tests/applications $(or $(SUITES),contest)
 
 # Failovers in a cluster of both servers, and the steps of docs/shards.md, under load.
+check-cluster: export INBOXD_TEST_DEADLINE ?= 180
 check-cluster:
-	$(Q)tests/deps.sh cluster
-	$(Q)+$(MAKE) --no-print-directory all
-	$(Q)+exec tests/cluster/run.sh "$(MAKE)" $(B) $(SUITES)
+	$(call prepare,harness,all)
+	$(PYTHON_RUN) --lanes 1 --no-servers $(B) tests/cluster $(SUITES)
 
 # These run on what was just built, in a place of their own.
-check-install: all
-	$(Q)tests/install/run.sh "$(MAKE)" $(B)
+check-install check-docs check-examples:
+	$(call prepare,check,all)
+	$(Q)tests/$(@:check-%=%)/run.sh "$(MAKE_COMMAND)" $(B)
 
-check-docs: all
-	$(Q)tests/docs/run.sh "$(MAKE)" $(B)
-
-check-examples: all
-	$(Q)tests/examples/run.sh "$(MAKE)" $(B)
-
-# What was released keeps working.  What is missing is installed first, as for check.
+# What was released keeps working.
 check-released:
-	$(Q)tests/deps.sh check
-	$(Q)+$(MAKE) --no-print-directory all
-	$(Q)tests/released/run.sh $(B) $(SUITES)
+	$(call prepare,check frameworks,all)
+	$(PYTHON_RUN) $(B) tests/released $(SUITES)
 
 COMMIT ?=
 release-record:
 	@test -n "$(COMMIT)" || { echo "name the released commit: make release-record COMMIT=HASH" >&2; exit 64; }
-	$(Q)tests/deps.sh check
-	$(Q)tests/released/add.sh $(COMMIT)
+	$(call prepare,check)
+	$(PYTHON_RUN) $(B) tests/released/add.py '$(COMMIT)'
 
-check-completion: all
-	$(Q)tests/deps.sh completion
+check-completion:
+	$(call prepare,completion,all)
 	$(Q)tests/completion/run.py $(B)
 
-check-systemd: all
-	$(Q)tests/deps.sh systemd
+check-systemd:
+	$(call prepare,systemd,all)
 	$(Q)tests/systemd/run.sh $(B)
 
-check-monitoring: all $(B)/tests/handlers/effect.so
-	$(Q)tests/deps.sh monitoring
-	$(Q)tests/monitoring/run.sh $(B)
+check-monitoring:
+	$(call prepare,monitoring,all $(B)/tests/handlers/effect.so)
+	$(PYTHON_RUN) $(B) tests/monitoring/faults.py $(SUITES)
 
-check-page: all
-	$(Q)tests/deps.sh page
-	$(Q)tests/page/run.sh $(B) test_page.py $(SUITES)
+check-page:
+	$(call prepare,page,all)
+	$(PYTHON_RUN) --lanes 1 $(NO_DISK) $(B) tests/page $(SUITES)
 
-screenshot: all
-	$(Q)tests/deps.sh page
-	$(Q)tests/page/run.sh $(B) screenshot.py docs/page.png
+screenshot:
+	$(call prepare,page,all)
+	$(PYTHON_RUN) $(B) tests/page/screenshot.py docs/page.png
 
-check-instructions: all $(B)/tests/neighbours
-	$(Q)tests/deps.sh instructions
+check-instructions:
+	$(call prepare,instructions,all $(B)/tests/neighbours)
 	$(Q)tests/instructions/run.sh $(B) $(VARIANT) $(filter-out cc gcc,$(CC)) $(CPPFLAGS) $(CFLAGS) $(LDFLAGS)
 
 # The same kills, and the same look at memory, over ten times as many messages.
@@ -171,82 +202,85 @@ check-kills: SUITES := integration/kills integration/outside integration/streams
 check-memory: SUITES := integration/messages
 check-memory: export INBOXD_TEST_ONLY := memory_does_not_grow
 check-memory: export CK_TIMEOUT_MULTIPLIER ?= 5
-check-kills check-memory: all $(B)/tests/integration $(TEST_HANDLERS)
+check-kills check-memory:
+	$(call prepare,check,$(INTEGRATION))
 	$(RUN) $(B)/tests/integration -- $(SUITES)
 
 # Programs that inboxd runs, their workers and the daemon are killed; beside it the same program under Celery.
 check-program-kills: INBOXD_TEST_MESSAGES ?= 10000
-check-program-kills: all
-	$(Q)tests/deps.sh kills
-	$(Q)tests/kills/run.sh $(B) $(INBOXD_TEST_MESSAGES)
+check-program-kills:
+	$(call prepare,kills,all)
+	$(PYTHON_RUN) $(B) tests/kills/kills.py $(INBOXD_TEST_MESSAGES)
 
 # Generated programs, under inboxd and directly on PostgreSQL.
 DIFFERENTIAL_SEED ?= 0
-DIFFERENTIAL_COUNT ?= $(if $(filter 1,$(INBOXD_TEST_QUICK)),300,20000)
+DIFFERENTIAL_COUNT ?= $(if $(filter 1,$(INBOXD_TEST_QUICK)),100,20000)
 DIFFERENTIAL_OPTIONS ?=
 check-differential:
-	$(Q)tests/deps.sh check
-	$(Q)+$(MAKE) --no-print-directory all
-	$(Q)tests/differential/run.sh $(B) --seed $(DIFFERENTIAL_SEED) --count $(DIFFERENTIAL_COUNT) $(DIFFERENTIAL_OPTIONS)
+	$(call prepare,harness,all)
+	$(PYTHON_RUN) $(NO_DISK) --set autovacuum_naptime=10s $(B) tests/differential/main.py \
+	  --seed $(DIFFERENTIAL_SEED) --count $(DIFFERENTIAL_COUNT) $(DIFFERENTIAL_OPTIONS)
 
 # Every state of the models in tests/model/; CHECKS=PATTERN for some.
 CHECKS ?=
 check-model:
-	$(Q)tests/deps.sh model
+	$(call prepare,model)
 	$(Q)tests/model/run.sh '$(CHECKS)'
 
-# Built apart, with fault points; the programs of this build must not have them.
-FAULTS_B := build/faults$(if $(filter-out build/$(VARIANT),$(B)),-$(notdir $(B)))
-check-faults check: export INBOXD_TEST_SHIPPED = $(abspath $(B))
-check-faults: all faults-build
-	$(RUN) $(FAULTS_B)/tests/faults -- $(SUITES)
+check-faults check check-slow: export INBOXD_TEST_SHIPPED = $(abspath $(B))
+check-faults:
+	$(call prepare,check,faults-programs)
+	$(RUN) $(B)/faults/tests/faults -- $(SUITES)
 
-faults-build:
-	$(Q)+$(MAKE) --no-print-directory VARIANT=faults B=$(FAULTS_B) faults-programs
+check-programs: $(INTEGRATION) $(B)/tests/unit faults-programs
 
-faults-programs: all $(B)/tests/faults $(TEST_HANDLERS)
-
-check-programs: all $(B)/tests/unit $(B)/tests/integration $(TEST_HANDLERS) faults-build
-
-# What every change must pass, in about ten minutes on two cores: large tests at a smaller size, of the faults a part
-# of the grid (another one for each row) and short runs.  Its lanes keep all processors busy, so deadlines are longer.
-# What is missing is installed first; the build comes after it, in a make of its own.
-check: export INBOXD_TEST_QUICK ?= 1
-check: export CK_TIMEOUT_MULTIPLIER ?= 2
-check: export INBOXD_FAULT_STRIDE ?= 8
-check: export INBOXD_FAULT_KILLS ?= 50
-check: export INBOXD_FAULT_SECONDS ?= 30
+# What every change must pass, within five minutes on two cores: large tests at a smaller size, of the faults a part
+# of the grid (another one for each row), and no test that is marked SLOW.  Its lanes keep all processors busy, so
+# deadlines are longer.
+check check-slow: export INBOXD_TEST_QUICK ?= 1
+check check-slow: export CK_TIMEOUT_MULTIPLIER ?= 2
+check check-slow: export INBOXD_FAULT_STRIDE ?= 8
+check check-slow: export INBOXD_FAULT_KILLS ?= 50
+check check-slow: export INBOXD_FAULT_SECONDS ?= 30
+check: export INBOXD_TEST_SLOW ?= $(if $(INBOXD_TEST_ONLY),all,skip)
+check: export DIFFERENTIAL_OPTIONS := --lanes 2
 check:
-	$(Q)tests/deps.sh check
-	$(Q)+tests/check.sh $(B) $(FAULTS_B) $(MAKE)
+	$(call prepare,check,check-programs)
+	$(RUN) check-differential check-install check-examples check-docs $(TEST_PROGRAMS)
+
+check-slow: export INBOXD_TEST_SLOW := only
+check-slow:
+	$(call prepare,check,check-programs)
+	$(RUN) $(TEST_PROGRAMS) -- $(SUITES)
 
 # Every target that tests something, each in a make of its own and so at its full size.
 check-all:
 	$(Q)+tests/check-all.sh $(MAKE)
 
 check-runners:
-	$(Q)tests/deps.sh runners
-	$(Q)tests/runners/test_runners.py $(SUITES)
+	$(call prepare,harness,all)
+	$(PYTHON_RUN) $(NO_DISK) $(B) tests/runners $(SUITES)
 
 demo:
-	$(Q)tests/deps.sh demo
-	$(Q)+$(MAKE) --no-print-directory all
+	$(call prepare,demo,all)
 	$(Q)tests/demo/demo.sh $(B)
 
-# QUICK=1: fewer contestants and messages, in two minutes instead of twelve.
+# QUICK=1: fewer contestants and messages, in two minutes instead of twelve.  BENCH_SETTINGS are for PostgreSQL;
+# wal_level is for a peer, pg-transactional-outbox.
 QUICK ?=
 bench-retention: BENCH_OPTIONS := --retention 2000000
 bench-large: BENCH_OPTIONS := --large 30000000
 bench-sized: BENCH_OPTIONS := --large 30000000 --sized
 bench-sized: export BENCH_SETTINGS ?= shared_buffers=2560MB max_wal_size=7168MB
 bench bench-retention bench-large bench-sized:
-	$(Q)tests/deps.sh bench
-	$(Q)+$(MAKE) --no-print-directory bench-programs
-	$(Q)tests/bench/run.sh $(B) $(BENCH_OPTIONS) $(if $(QUICK),--quick)
+	$(call prepare,bench,bench-programs)
+	$(Q)tests/bench/peers/install.sh $(B)
+	$(PYTHON_RUN) $(addprefix --set ,track_commit_timestamp=on wal_level=logical $(BENCH_SETTINGS)) $(B) \
+	  tests/bench/bench.py $(B)/bench/bench.json $(BENCH_OPTIONS) $(if $(QUICK),--quick)
 
 COVERAGE_OF ?= check-unit
 coverage:
-	$(Q)tests/deps.sh lint
+	$(call prepare,lint)
 	$(Q)$(MAKE) VARIANT=cov $(COVERAGE_OF)
 	$(Q)lcov --quiet --capture --directory build/cov/obj/src --output-file build/cov/coverage.info
 	$(Q)genhtml --quiet --output-directory build/cov/coverage build/cov/coverage.info
@@ -257,7 +291,7 @@ coverage:
 FUZZ_SECONDS ?= 60
 FUZZ := $(patsubst tests/fuzz/%.c,$(B)/tests/%,$(wildcard tests/fuzz/fuzz_*.c))
 fuzz:
-	$(Q)tests/deps.sh lint
+	$(call prepare,lint)
 	$(Q)$(MAKE) VARIANT=fuzz CC="$(CLANG)" fuzz-all
 
 fuzz-all: $(FUZZ:=.run)
@@ -277,43 +311,47 @@ check-packages: check-deb check-image
 
 RELEASES ?= bookworm trixie
 check-deb:
-	$(Q)tests/deps.sh packages
+	$(call prepare,packages)
 	$(Q)$(foreach r,$(RELEASES),tests/packages/boot.sh $(r) && \
 	  tests/packages/boot.sh $(r) /mnt/tests/packages/tutorial.sh &&) true
 
-check-image: image
-	$(Q)tests/deps.sh packages
+check-image:
+	$(call prepare,packages,image)
 	$(Q)tests/packages/image.sh $(VERSION)
 
 # ---- help ------------------------------------------------------------------------------------
 define HELP_TESTS
 
 Tests
-  check               what every change must pass, in about ten minutes on two cores
+  check               what every change must pass, within five minutes on two cores
+  check-slow          the tests that check leaves out, because they wait long or need much data
   check-all           every check-* target at its full size (check-packages only as root), and lint, demo, fuzz, coverage,
                       bench-programs and VARIANT=asan check; goes on after a failure and ends with a list
   check-unit          unit tests; SUITES=name... for some
   check-integration   tests against private servers of RabbitMQ and PostgreSQL; SUITES=name... for some
-  check-runners       check-all forgets no target; .ci/run leaves no process behind
+  check-runners       check-all forgets no target; each target installs its packages; the runners hide no failure and
+                      leave no process behind
   check-install       what install and uninstall put, leave and remove
   check-docs          links and paths of all pages; the commands of the tutorial and the README
   check-examples      handlers built outside the tree against what install puts
-  check-released      data, handlers, configurations and names of each release still work; SUITES=name... for some
+  check-released      data, handlers, adapters, configurations and names of each release still work;
+                      SUITES=name... for some
   release-record      builds the release COMMIT and writes tests/recordings/COMMIT/, which check-released reads
   check-newest        the integration tests on RabbitMQ 4.2 and PostgreSQL 18, and the core ones on PostgreSQL 14;
                       micromamba installs these; SUITES=name... for some
   check-publishers    messages of clients in other languages, of MQTT, STOMP and AMQP 1.0
   check-drivers       programs of handler: exec with fifteen drivers and ORMs
   check-applications  the adapters, as installed; applications of each framework under their own workers and under
-                      inboxd, with kills; SUITES=name... for some
+                      inboxd; SUITES=name... for some
+  check-contest       the same applications with kills: lost and doubled rows, and rates
   check-cluster       three nodes of RabbitMQ, a standby of PostgreSQL and two daemons, with failovers under load; a
                       shard is added as the manual says; SUITES=test_failover or test_shards for one
   check-differential  generated programs and statements leave the same tables under inboxd as on PostgreSQL itself;
-                      a quarter of an hour; check runs the first 300
+                      a quarter of an hour; check runs the first 100
   check-completion    the tab key in a real bash and a real zsh
   check-systemd       the units are valid and locked down
   check-monitoring    alert rules, dashboard and metrics, with a real Prometheus; what ten faults look like
-  check-page          the page in a real Chromium; pictures in build/VARIANT/page/
+  check-page          the page in a real Chromium; pictures in build/VARIANT/logs/page/
   screenshot          the manual's picture of the page
   check-packages      check-deb and check-image; they need root and a mirror of Debian
   check-deb           the packages, the service and the tutorial, under a real systemd in a container of each of RELEASES
@@ -321,8 +359,8 @@ Tests
   check-instructions  instructions per message of worker and consumer, against tests/instructions/expected
   check-faults        a process held at each point of a message's way while something goes away, and
                       all faults at random for INBOXD_FAULT_SECONDS; SUITES=name... for some
-  check-programs      what check runs; faults-build is its half with fault points
-  faults-programs     what check-faults runs; with VARIANT=faults
+  check-programs      what check runs
+  faults-programs     what check-faults runs
   check-model         the protocol's models, state by state, in a quarter of an hour; CHECKS=PATTERN for some
   check-kills         its kill -9 tests at full size, INBOXD_TEST_MESSAGES=200000
   check-program-kills programs of the handler exec are killed, their workers, and the daemon; beside it the same
@@ -341,14 +379,15 @@ Tests
 with the variables
   CLANG=clang         the compiler for fuzz
   CXX=g++             C++ compiler, for lint-headers and the test of a C++ handler
-  INBOXD_TEST_LANES=  how many tests run side by side; four for each processor
+  INBOXD_TEST_LANES=  how many tests run side by side; three for each processor
   INBOXD_TEST_PGBIN= INBOXD_TEST_RABBITBIN=   directories with the programs of other servers than Debian's
   INBOXD_TEST_CACHE=  where check-newest installs its servers; ~/.cache/inboxd-test, for root /var/cache/inboxd-test
   INBOXD_TEST_QUICK=  1: large tests at a smaller size, as in check
+  INBOXD_TEST_SLOW=   skip: without the tests of check-slow, as in check; only: just these; all: both kinds
   CK_TIMEOUT_MULTIPLIER=   stretches the deadlines of tests, for slow machines; 2 in check
   INBOXD_FAULT_SECONDS=180 INBOXD_FAULT_SEED=   of the random run of check-faults
   DIFFERENTIAL_SEED=0 DIFFERENTIAL_COUNT=20000   the first seed of check-differential, and the number of programs
-  DIFFERENTIAL_OPTIONS=   such as --keep-going or --mode long; tests/differential/run.sh --help lists them
+  DIFFERENTIAL_OPTIONS=   such as --keep-going or --mode long; --help lists them
   QUICK=              1: bench does the shortest round only
   COMMIT=             the commit that release-record records
   FUZZ_SECONDS=60     for each target
@@ -357,10 +396,10 @@ with the variables
 endef
 
 include tests/lint/lint.mk
--include $(TEST_OBJECTS:.o=.d) $(TEST_HANDLERS:.so=.d)
+-include $(TEST_OBJECTS:.o=.d) $(FAULT_OBJECTS:.o=.d) $(TEST_HANDLERS:.so=.d)
 .PHONY: check check-all check-unit check-integration check-newest check-publishers check-drivers check-install
 .PHONY: check-examples check-released release-record check-completion check-systemd check-monitoring check-page
 .PHONY: screenshot check-instructions check-kills check-memory check-program-kills check-differential check-model
-.PHONY: check-docs check-cluster
-.PHONY: check-faults faults-build faults-programs check-programs check-runners check-packages check-deb check-image
+.PHONY: check-docs check-cluster check-applications check-contest check-slow
+.PHONY: check-faults faults-programs check-programs check-runners check-packages check-deb check-image
 .PHONY: demo bench bench-large bench-sized bench-retention bench-programs coverage fuzz

@@ -29,7 +29,7 @@ class Celery:
 
     @staticmethod
     def send(stage, names):
-        stage.environment.update(DIRECT=stage.conninfo, SETTINGS=json.dumps({"CELERY_IMPORTS": ["shop.cases"]}))
+        stage.environment.update(DIRECT=stage.conninfo(), SETTINGS=json.dumps({"CELERY_IMPORTS": ["shop.cases"]}))
         application = python.application.Application(stage)
         application.call(f"for task, *words in map(str.split, {names!r}):\n"
                          "  app.send_task(task, [int(word) if word.isdigit() else word for word in words])")
@@ -82,7 +82,7 @@ class Backlog(unittest.TestCase):
         stage = self.enterContext(Stage())
         names = [kind.name for kind in framework.kinds for _ in range(kind.count)]
         random.Random(1).shuffle(names)
-        stage.configure(framework.send(stage, names) + f"unprotected: allow\nworkers: 2\nbatch: {{max: {most}}}\n")
+        stage.deploy(framework.send(stage, names) + f"unprotected: allow\nworkers: 2\nbatch: {{max: {most}}}\n")
         daemon, wanted = stage.start(), expected(framework.kinds)
         stage.wait_for(lambda: effects(stage) >= wanted and stage.count("messaging.outbox") == 0)
         daemon.terminate()

@@ -1,10 +1,9 @@
-#!/usr/bin/python3
 # SPDX-License-Identifier: MIT
 """`make bench`: inboxd beside the floor and beside what its users would write themselves, in one run.
 
-    bench.py SERVERS BUILD OUT [--quick] [--only PATTERN] [--memory COUNT] [--retention ROWS] [--large ROWS [--sized]]
+    bench.py OUT [--quick] [--only PATTERN] [--memory COUNT] [--retention ROWS] [--large ROWS [--sized]]
 
-SERVERS is a directory of tests/servers.sh whose servers run; OUT is where the results go as JSON.  In each round
+OUT is where the results go as JSON.  In each round
 every contestant empties a queue that was filled before; rounds are interleaved, so that what disturbs the machine
 disturbs all of them.  A ratio is the median of the rounds' ratios.  After each turn the effects are counted: exactly
 one for each id that was sent and nothing left in the queue, or the run ends.
@@ -30,8 +29,7 @@ import subprocess
 import sys
 import time
 
-import pika
-import psycopg2
+import harness
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 DEADLINE_S = 240
@@ -42,50 +40,27 @@ TABLES = "bench_row, bench_inbox, bench_keys, bench_aged_keys, bench_account"
 TICK = os.sysconf("SC_CLK_TCK")
 
 
-def read_env(path):
-    env = {}
-    with open(path, encoding="utf-8") as f:
-        for line in f:
-            name, _, value = line.strip().removeprefix("export ").partition("=")
-            env[name] = value.strip("'\"")
-    return env
-
-
 # ---- the stage: servers, one queue at a time, tables --------------------------------------------------------
 
 
-class Stage:
-    def __init__(self, servers, build):
-        self.servers, self.build = servers, build
-        self.work = os.path.join(build, "bench")
-        os.makedirs(self.work, exist_ok=True)
-        env = read_env(os.path.join(servers, "env"))
-        self.uri = env["INBOXD_TEST_AMQP_URI"]
-        self.conninfo = env["INBOXD_TEST_CONNINFO"]
-        self.admin_conninfo = env["INBOXD_TEST_ADMIN_CONNINFO"]
-        self.admin = psycopg2.connect(self.admin_conninfo)
-        self.admin.autocommit = True
-        names = dict(p.split("=", 1) for p in self.conninfo.split())
-        self.peer_env = dict(
-            os.environ, BENCH_AMQP_URI=self.uri, BENCH_QUEUE="bench", PGHOST=names["host"], PGPORT=names["port"],
-            PGUSER=names["user"], PGDATABASE=names["dbname"], PGPASSWORD=names["password"])
-        self.log = open(os.path.join(self.work, "log"), "w", encoding="utf-8")
-        self.sql(f"ALTER ROLE {names['user']} REPLICATION")
-        self.sql(f"DROP TABLE IF EXISTS {TABLES}, bench_other_row, bench_sum")
+class Stage(harness.Site):
+    def __init__(self):
+        super().__init__("bench")
+        self.connection.close()  # it would count as a session of the contestant
+        self.admin_conninfo = self.conninfo("postgres", host=os.environ["INBOXD_TEST_PGSOCKETS"])
+        self.connection = self.enter_context(contextlib.closing(harness.connect(self.admin_conninfo)))
+        self.peer_env = dict(self.libpq_variables(), BENCH_AMQP_URI=self.uri, BENCH_QUEUE="bench")
+        self.programs = self.build.directory / "tests/bench"
+        self.sql(f"ALTER ROLE {self.name} REPLICATION")
         with open(os.path.join(HERE, "schema.sql"), encoding="utf-8") as f:
             self.sql(f.read())
 
-    def sql(self, text):
-        with self.admin.cursor() as cursor:
-            cursor.execute(text)
-            return cursor.fetchone() if cursor.description is not None else None
+    def row(self, text):
+        return self.sql(text)[0]
 
     def with_channel(self, do):
-        connection = pika.BlockingConnection(pika.URLParameters(self.uri))
-        try:
+        with self.broker() as connection:
             return do(connection.channel())
-        finally:
-            connection.close()
 
     def begin(self, queue_type, queues=("bench",), is_for_backlog=False):
         """Empty queues and empty tables.  A classic queue keeps a backlog on disk; from RabbitMQ 3.12 on it always
@@ -106,8 +81,7 @@ class Stage:
     def server_cpu(self):
         """Seconds so far, of the broker and of PostgreSQL."""
         def of(name):
-            with open(os.path.join(self.servers, f"{name}.pid"), encoding="ascii") as f:
-                return sum(map(cpu_of, tree_of(int(f.read().split()[0]))))
+            return sum(map(cpu_of, tree_of(harness.Servers().pid(name))))
         return {"broker": of("rabbitmq"), "postgres": of("postgres")}
 
     def forget_slots(self):
@@ -120,29 +94,28 @@ class Stage:
             lambda channel: sum(channel.queue_declare(q, passive=True).method.message_count for q in queues))
 
     def load(self, count, percent=10, size=200, rate=0, failing=0, first=0, queue="bench"):
-        return subprocess.Popen(
-            [os.path.join(self.build, "tests/bench/load"), self.uri, queue, str(count), str(percent), str(size),
-             str(rate), str(failing), str(first)], stdout=subprocess.PIPE, text=True)
+        return self.spawn(self.programs / "load", self.uri, queue, str(count), str(percent), str(size), str(rate),
+                          str(failing), str(first), stdout=subprocess.PIPE, text=True)
 
     def fill(self, count, **mix):
         """How many different ids were sent."""
         return int(self.load(count, **mix).communicate()[0])
 
     def rows(self):
-        return self.sql("SELECT count(*) FROM bench_row")[0]
+        return self.row("SELECT count(*) FROM bench_row")[0]
 
     def sessions(self):
         """Of the contestant."""
-        return self.sql("SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend' AND "
+        return self.row("SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend' AND "
                         "pid <> pg_backend_pid() AND application_name <> 'endpoint'")[0]
 
     def effects(self):
         """Rows, and different ids."""
-        return self.sql("SELECT count(*), count(DISTINCT id) FROM bench_row")
+        return self.row("SELECT count(*), count(DISTINCT id) FROM bench_row")
 
     def rows_per_second(self, rows):
         untimed = rows // 5
-        return self.sql(
+        return self.row(
             "WITH r AS (SELECT pg_xact_commit_timestamp(xmin) AS t FROM bench_row) "
             "SELECT count(*) / extract(epoch FROM max(t) - min(first))::float "
             f"FROM r, (TABLE r ORDER BY t OFFSET {untimed} LIMIT 1) a (first), "
@@ -152,7 +125,7 @@ class Stage:
     def latencies_ms(self, *windows_us):
         """p50 and p99 of the messages that were sent in these windows of time."""
         within = " OR ".join(f"sent_us BETWEEN {begin} AND {end_us}" for begin, end_us in windows_us)
-        return self.sql(
+        return self.row(
             "SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY l), percentile_cont(0.99) WITHIN GROUP (ORDER BY l) "
             "FROM (SELECT (extract(epoch FROM pg_xact_commit_timestamp(xmin)) * 1e6 - sent_us)::float / 1000 AS l "
             f"FROM bench_row WHERE {within}) r")
@@ -162,16 +135,7 @@ class Stage:
 
 
 def tree_of(pid):
-    found, queue = [], [pid]
-    while queue:
-        parent = queue.pop()
-        found.append(parent)
-        try:
-            with open(f"/proc/{parent}/task/{parent}/children", encoding="ascii") as f:
-                queue += [int(p) for p in f.read().split()]
-        except FileNotFoundError:
-            pass
-    return found
+    return [pid, *(found for child in harness.children(pid) for found in tree_of(child))]
 
 
 def cpu_of(pid):
@@ -228,9 +192,9 @@ class Floor(Contestant):
         self.mode, self.batch, self.copies, self.table = mode, batch, copies, table
 
     def start(self, stage, count):
-        command = [os.path.join(stage.build, "tests/bench/floor"), stage.uri, "bench", stage.conninfo, self.mode,
+        command = [stage.programs / "floor", stage.uri, "bench", stage.conninfo(), self.mode,
                    str(self.batch), str(count + 1), self.table]
-        return [subprocess.Popen(command, stdout=stage.log, stderr=stage.log) for _ in range(self.copies)]
+        return [stage.spawn(*command) for _ in range(self.copies)]
 
 
 class Peer(Contestant):
@@ -238,11 +202,11 @@ class Peer(Contestant):
         self.peer, self.mode = peer, mode
 
     def run(self, stage, *arguments, **options):
-        command = [os.path.join(HERE, "peers/run.sh"), stage.build, self.peer, *arguments]
-        return subprocess.Popen(command, env=stage.peer_env, stderr=stage.log, **options)
+        command = [os.path.join(HERE, "peers/run.sh"), stage.build.directory, self.peer, *arguments]
+        return stage.spawn(*command, variables=stage.peer_env, **options)
 
     def prepare(self, stage):
-        if self.peer == "outbox" and self.run(stage, "setup", stdout=stage.log).wait() != 0:
+        if self.peer == "outbox" and self.run(stage, "setup").wait() != 0:
             raise RuntimeError(f"{self.peer}: setup failed")
 
     def fill(self, stage, count, **mix):
@@ -252,7 +216,7 @@ class Peer(Contestant):
             return int(loader.communicate()[0])
 
     def start(self, stage, count):
-        return [self.run(stage, self.mode, stdout=stage.log)]
+        return [self.run(stage, self.mode)]
 
 
 class Inboxd(Contestant):
@@ -263,18 +227,9 @@ class Inboxd(Contestant):
         self.concurrency, self.schema = concurrency, schema
 
     def config(self, stage, i=0):
-        directory = os.path.join(stage.work, f"run{i}")
-        os.makedirs(directory, exist_ok=True)
-        path = os.path.join(directory, "inboxd.yaml")
-        with open(path, "w", encoding="utf-8") as f:
-            f.write(f"""broker: {{uri: "{stage.uri}"}}
-database: {{schema: {self.schema}, conninfo: "{stage.conninfo}"}}
-handlers: {{directory: [{stage.build}/handlers, {stage.build}/tests/bench]}}
-runtime_directory: {directory}
-consumers:
-""")
-            for queue in self.queues:
-                f.write(f"""  {queue}:
+        options = {"database": {"schema": self.schema, "conninfo": stage.conninfo(port=stage.peer_env["PGPORT"])},
+                   "handlers": {"directory": [stage.build.handlers, stage.programs]}}
+        return stage.configure(options, name=f"inboxd{i}", text="consumers:\n" + "".join(f"""  {queue}:
     queue: {queue}
     handler: {self.handler}
     options: {self.options}
@@ -283,18 +238,15 @@ consumers:
     order: {self.order}
     retention: {{keep: {self.keep}}}
     batch: {{max: {self.batch}}}
-""")
-        return path
+""" for queue in self.queues))
 
     def prepare(self, stage):
         path = self.config(stage)
         stage.sql(f"SET client_min_messages = warning; DROP SCHEMA IF EXISTS {self.schema} CASCADE")
-        subprocess.run([os.path.join(stage.build, "inboxctl"), "-c", path, "migrate"], check=True, stdout=stage.log,
-                       stderr=stage.log)
+        stage.ctl("migrate", config=path)
 
     def start(self, stage, count):
-        return [subprocess.Popen([os.path.join(stage.build, "inboxd"), "-c", self.config(stage, i)],
-                                 stderr=stage.log) for i in range(self.daemons)]
+        return [stage.start(config=self.config(stage, i)) for i in range(self.daemons)]
 
 
 class Large(Inboxd):
@@ -305,7 +257,7 @@ class Large(Inboxd):
         super().prepare(stage)
         stage.begin("classic")
         processes = self.start(stage, 0)
-        until(lambda: stage.sql("SELECT EXISTS (SELECT FROM bench_large.consumer WHERE id = 1)")[0])
+        until(lambda: stage.row("SELECT EXISTS (SELECT FROM bench_large.consumer WHERE id = 1)")[0])
         end(processes)
         # These keys are spread as evenly as random ones, but in order, which fills an index quickly.  Random keys leave
         # its pages 70 % full on average.
@@ -320,8 +272,7 @@ class Large(Inboxd):
         pass
 
     def advice(self, stage):
-        doctor = subprocess.run([os.path.join(stage.build, "inboxctl"), "-c", self.config(stage), "doctor", "--json"],
-                                capture_output=True, check=False)
+        doctor = stage.ctl("doctor", "--json", config=self.config(stage), status=None)
         return [f"{found['text']}: {found.get('next')}" for found in json.loads(doctor.stdout)
                 if found["check"] == "size"]
 
@@ -349,7 +300,7 @@ class ByHand(Contestant):
         self.command = command
 
     def fill(self, stage, count, **mix):
-        with open(os.path.join(stage.work, "lines"), "w", encoding="ascii") as f:
+        with open(os.path.join(stage.directory, "lines"), "w", encoding="ascii") as f:
             for i in range(count):
                 key = f"{i:036}"
                 order = {"id": key, "account": str(i % 10007), "amount": f"{i % 997}.{i % 100:02}", "sent_us": "0",
@@ -359,9 +310,8 @@ class ByHand(Contestant):
         return count
 
     def start(self, stage, count):
-        with open(os.path.join(stage.work, "lines"), encoding="ascii") as lines:
-            return [subprocess.Popen(self.command, env=stage.peer_env, stdin=lines, stdout=subprocess.DEVNULL,
-                                     stderr=stage.log)]
+        with open(os.path.join(stage.directory, "lines"), encoding="ascii") as lines:
+            return [stage.spawn(*self.command, variables=stage.peer_env, stdin=lines, stdout=subprocess.DEVNULL)]
 
 
 SQL_OPTIONS = ('{statement: "INSERT INTO public.bench_row (id, account, amount, sent_us) VALUES ($1, $2, $3, $4)", '
@@ -371,11 +321,7 @@ SLOW_OPTIONS = SQL_OPTIONS.replace("VALUES ($1, $2, $3, $4)", "SELECT $1, $2, $3
 
 
 def until(is_done, every_s=0.02, most_s=DEADLINE_S):
-    deadline = time.monotonic() + most_s
-    while not is_done():
-        if time.monotonic() > deadline:
-            raise RuntimeError("the turn does not end")
-        time.sleep(every_s)
+    harness.wait_for(is_done, "the end of the turn", seconds=most_s, every_s=every_s)
     return time.monotonic()
 
 
@@ -389,7 +335,7 @@ def until_done(stage, processes, expected, queues=("bench",)):
 
 def give_out(stage, count):
     """As if somebody had died who held them all."""
-    connection = pika.BlockingConnection(pika.URLParameters(stage.uri))
+    connection = stage.broker()
     channel = connection.channel()
     for _ in range(count):
         channel.basic_get("bench")
@@ -430,7 +376,7 @@ def run_calls(stage, contestant, count):
     """A turn in which each message is a request to an endpoint that takes 100 ms.  The endpoint writes the rows."""
     with Peer("node", "endpoint").run(stage, "endpoint", stdout=subprocess.PIPE, text=True) as endpoint:
         try:
-            stage.peer_env["BENCH_ENDPOINT"] = os.environ["BENCH_ENDPOINT"] = endpoint.stdout.readline().strip()
+            stage.peer_env["BENCH_ENDPOINT"] = stage.environment["BENCH_ENDPOINT"] = endpoint.stdout.readline().strip()
             return run(stage, contestant, "classic", count, percent=0)
         finally:
             endpoint.terminate()
@@ -439,18 +385,17 @@ def run_calls(stage, contestant, count):
 def run_hot(stage, contestant, count, distance_us):
     """A turn in which each message inserts a row and updates one of 100.  A round trip to the database takes so much
     longer."""
-    conninfo, port = stage.conninfo, stage.peer_env["PGPORT"]
-    command = [os.path.join(stage.build, "tests/bench/distance"), port, str(distance_us)]
-    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as distance:
+    port = stage.peer_env["PGPORT"]
+    command = [stage.programs / "distance", port, str(distance_us)]
+    with stage.spawn(*command, stdout=subprocess.PIPE, text=True) as distance:
         try:
             if distance_us != 0:
                 stage.peer_env["PGPORT"] = distance.stdout.readline().strip()
-                stage.conninfo = conninfo.replace(f"port={port}", f"port={stage.peer_env['PGPORT']}")
             result = run(stage, contestant, "classic", count)
         finally:
-            stage.conninfo, stage.peer_env["PGPORT"] = conninfo, port
+            stage.peer_env["PGPORT"] = port
             distance.terminate()
-    if not stage.sql("SELECT (SELECT sum(balance) FROM bench_account) = (SELECT sum(amount) FROM bench_row)")[0]:
+    if not stage.row("SELECT (SELECT sum(balance) FROM bench_account) = (SELECT sum(amount) FROM bench_row)")[0]:
         raise RuntimeError("the balances are not the sum of the rows")
     return result
 
@@ -472,12 +417,7 @@ class Outbox(Inboxd):
     """No consumer: what is in the outbox is published."""
 
     def config(self, stage, i=0):
-        path = super().config(stage, i)
-        with open(path, encoding="utf-8") as f:
-            text = f.read().replace('"}\nhandlers', '", outbox: true}\nhandlers').partition("consumers:")[0]
-        with open(path, "w", encoding="utf-8") as f:
-            f.write(text)
-        return path
+        return stage.configure({"database": {"schema": self.schema, "outbox": True}})
 
 
 def publish_outbox(stage, count, size=200):
@@ -491,8 +431,8 @@ def publish_outbox(stage, count, size=200):
     stage.sql("CHECKPOINT")
     processes = c.start(stage, count)
     try:
-        begin = until(lambda: stage.sql("SELECT EXISTS (SELECT FROM messaging.outbox_lease)")[0])
-        end_at = until(lambda: not stage.sql("SELECT EXISTS (SELECT FROM messaging.outbox)")[0])
+        begin = until(lambda: stage.row("SELECT EXISTS (SELECT FROM messaging.outbox_lease)")[0])
+        end_at = until(lambda: not stage.row("SELECT EXISTS (SELECT FROM messaging.outbox)")[0])
     finally:
         end(processes)
     if stage.left() != count:
@@ -686,14 +626,14 @@ def table(runs, lines):
 
 def inbox_rows(stage, names, seconds, rows=0):
     sys.stdout.flush()
-    subprocess.run([os.path.join(stage.build, "tests/bench/inbox_rows"), stage.admin_conninfo, str(seconds), str(rows),
+    subprocess.run([stage.programs / "inbox_rows", stage.admin_conninfo, str(seconds), str(rows),
                     *names], check=True)
 
 
 def large(stage, rows, is_sized):
     """From queue to commit, in pairs of turns.  A checkpoint makes the next claims slow, so the pairs go on for a whole
     interval between two of them.  is_sized: the server is said to follow the advice of doctor."""
-    print(*stage.sql("SELECT 'shared_buffers', current_setting('shared_buffers'), 'max_wal_size', "
+    print(*stage.row("SELECT 'shared_buffers', current_setting('shared_buffers'), 'max_wal_size', "
                      "current_setting('max_wal_size')"))
     contestants, pairs = {"empty": Inboxd(), "large": Large(stage, rows)}, []
     advice = contestants["large"].advice(stage)
@@ -701,12 +641,12 @@ def large(stage, rows, is_sized):
     if is_sized and advice:
         raise RuntimeError("BENCH_SETTINGS does not follow the advice")
     stage.sql("CHECKPOINT")
-    end_at = time.monotonic() + int(stage.sql("SELECT setting FROM pg_settings WHERE name = 'checkpoint_timeout'")[0])
+    end_at = time.monotonic() + int(stage.row("SELECT setting FROM pg_settings WHERE name = 'checkpoint_timeout'")[0])
     for i in itertools.takewhile(lambda _: time.monotonic() < end_at, itertools.count()):
         pairs.append({name: run(stage, contestants[name], "classic", MOST, checkpoints=False, first=i * MOST)["rate"]
                       for name in sorted(contestants, reverse=i % 2 == 1)})
         print(f"  empty {pairs[-1]['empty']:.0f}, large {pairs[-1]['large']:.0f} messages/s", file=sys.stderr)
-    if stage.sql("SELECT max(consumer) FROM bench_large.inbox")[0] != 1:
+    if stage.row("SELECT max(consumer) FROM bench_large.inbox")[0] != 1:
         raise RuntimeError("the new keys are not among the old ones")
     ratios = [pair["large"] / pair["empty"] for pair in pairs]
     print(f"{rows} random keys / empty: rate {statistics.median(ratios):.2f}  ({min(ratios):.2f} to {max(ratios):.2f}, "
@@ -739,8 +679,7 @@ def machine():
 
 def delivery_buckets(stage, c):
     """The histogram of the daemon that runs: for each bound in ms, how many messages were quicker."""
-    text = subprocess.run([os.path.join(stage.build, "inboxctl"), "-c", c.config(stage), "metrics"], check=True,
-                          capture_output=True, text=True).stdout
+    text = stage.ctl("metrics", config=c.config(stage)).stdout
     return collections.Counter(
         {float(bound) * 1000: int(n) for bound, n in re.findall(r'inboxd_delivery_seconds_bucket.*le="(.*)"} (.*)', text)})
 
@@ -757,12 +696,11 @@ def retention_windows(stage, c, rows):
     """Lets the janitor work and wait in turns, until it has deleted the rows.  Yields for each window of time whether
     the inbox was left alone, the window in microseconds, and the histogram of its messages."""
     def forgotten():
-        status = subprocess.run([os.path.join(stage.build, "inboxctl"), "-c", c.config(stage), "status", "--json"],
-                                capture_output=True, check=True).stdout
+        status = stage.ctl("status", "--json", config=c.config(stage)).stdout
         return json.loads(status)["consumers"][0]["forgotten"]
 
     def vacuums():
-        return stage.sql("SELECT autovacuum_count + autoanalyze_count, relid IN (SELECT relid FROM pg_stat_progress_vacuum "
+        return stage.row("SELECT autovacuum_count + autoanalyze_count, relid IN (SELECT relid FROM pg_stat_progress_vacuum "
                          "UNION SELECT relid FROM pg_stat_progress_analyze) FROM pg_stat_user_tables "
                          "WHERE relid = 'messaging.inbox'::regclass")
 
@@ -838,10 +776,8 @@ def memory(stage, count):
         end(processes)
 
 
-def main():
+def main(stack):
     parser = argparse.ArgumentParser()
-    parser.add_argument("servers")
-    parser.add_argument("build")
     parser.add_argument("out")
     parser.add_argument("--quick", action="store_true")
     parser.add_argument("--only", help="a regular expression for \"SECTION: NAME\" of the turns that run")
@@ -851,7 +787,7 @@ def main():
     parser.add_argument("--retention", type=int, help="just this: latency while so many old keys are deleted")
     args = parser.parse_args()
     begin, steal = time.monotonic(), steal_meter()
-    stage = Stage(os.path.abspath(args.servers), os.path.abspath(args.build))
+    stage = stack.enter_context(Stage())
     print(machine())
     if args.memory:
         memory(stage, args.memory)
@@ -872,4 +808,5 @@ def main():
     print(f"took {time.monotonic() - begin:.0f} s; steal time {steal():.0f} %")
 
 
-main()
+with contextlib.ExitStack() as cleanup:
+    main(cleanup)

@@ -1,78 +1,43 @@
 # SPDX-License-Identifier: MIT
-"""The stage of the applications, on servers that belong to one test."""
+"""A site on servers that belong to one test."""
+import contextlib
 import json
 import os
-import re
-import shutil
-import socket
-import subprocess
 from pathlib import Path
 
-from stage import PREFIX, Stage
+import harness
 
-SERVERS = Path(__file__).resolve().parents[1] / "servers.sh"
-DEADLINE_S = int(os.environ["INBOXD_TEST_DEADLINE"])
+INSTALLED = harness.installed()
+# The nodes share the processors, and talk to each other on the loopback address only.
+os.environ["INBOXD_TEST_ERL_ARGS"] = "+S 1:1 +SDcpu 1:1 +SDio 2 +P 65536 -kernel inet_dist_use_interface {127,0,0,1}"
 
 
-class Cluster(Stage):
+class Cluster(harness.Site):
     """Has one node and no standby at first.  It ends with the test."""
 
     def __init__(self, test, name, *options):
-        self.place = Path(os.environ["INBOXD_TEST_LOGS"], name)
-        test.addCleanup(self.servers, "stop")
-        self.servers("start", "--owner", str(os.getpid()), *options)
-        os.environ.update(re.findall(r"^export (\w+)='(.*)'$", (self.place / "env").read_text(), re.M))
-        super().__init__()
+        self.servers = test.enterContext(harness.Servers(Path(os.environ["INBOXD_TEST_DIR"], name)).running(*options))
+        super().__init__(name, INSTALLED)
         test.addCleanup(self.close)
-        self.urls = {"rabbitmq": self.amqp_url}
+        self.on_servers.pop_all()  # the database goes with its server, which may be dead by then
+        self.admin = self.connect("postgres")
+        self.urls = {"rabbitmq": self.uri}
 
-    def close(self):
-        """The queues and databases go with their servers, which may be dead by now."""
-        for process in self.processes:
-            self.kill(process)
-        (self.place / "inboxd.log").write_text(self.log())
-        self.db.close()
-        self.admin.close()
-        shutil.rmtree(self.directory, ignore_errors=True)
-        self.scratch.cleanup()
-
-    def servers(self, command, *arguments):
-        subprocess.run([SERVERS, command, self.place, *arguments], check=True, stdin=subprocess.DEVNULL)
-
-    def port(self, server):
-        return (self.place / f"{server}.port").read_text().strip()
+    def create_virtual_host(self):
+        """The manual uses the default one."""
+        return os.environ["INBOXD_TEST_AMQP_URI"]
 
     def join(self, node):
-        self.servers("join", node)
-        self.urls[node] = self.amqp_url.replace(f":{os.environ['INBOXD_TEST_AMQP_PORT']}/", f":{self.port(node)}/")
-
-    def erlang(self, expression, node="rabbitmq"):
-        with socket.socket(socket.AF_UNIX) as console:
-            console.settimeout(DEADLINE_S)
-            console.connect(os.environ["INBOXD_TEST_CONSOLE"] + node.removeprefix("rabbitmq"))
-            console.sendall(f"{expression}.\n".encode())
-            with console.makefile() as answer:
-                return answer.readline().strip()
-
-    def ask_queue(self, queue, question, node="rabbitmq"):
-        """question: an Erlang expression about the quorum queue's process Server."""
-        return self.erlang(f'{{ok, Q}} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, <<"{queue}">>)), '
-                           f"Server = amqqueue:get_pid(Q), {question}", node)
+        self.servers.control("join", node)
+        self.urls[node] = self.uri.replace(f":{os.environ['INBOXD_TEST_AMQP_PORT']}/", f":{self.servers.port(node)}/")
 
     def is_empty(self, queue):
-        """Unlike rabbitmqctl, this has the present number, with the unacknowledged messages."""
-        return self.ask_queue(queue, "element(2, ra:consistent_query(Server, "
-                                     "fun rabbit_fifo:query_messages_total/1))") == "0"
-
-    def start_daemon(self, **variables):
-        """It ends with this process, however that ends."""
-        return self.start("setpriv", "--pdeathsig", "KILL", f"{PREFIX}/sbin/inboxd", "-c", self.config, **variables)
+        """A queue that is electing its leader gives no answer."""
+        with contextlib.suppress(AssertionError):
+            return self.queued(queue) == 0
+        return False
 
     def states(self, runtime_directory):
         """Those of its consumers, or none if the daemon is not there."""
-        done = self.run(f"{PREFIX}/bin/inboxctl", "status", "--json", "--runtime-directory", runtime_directory,
-                        check=False)
+        done = harness.run([self.build.inboxctl, "status", "--json", "--runtime-directory", runtime_directory], None)
         return [each["state"] for each in json.loads(done.stdout)["consumers"]] if done.returncode < 2 else []
-
-    def wait_for(self, condition, seconds=DEADLINE_S):
-        super().wait_for(condition, seconds)

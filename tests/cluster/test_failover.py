@@ -9,11 +9,9 @@ import threading
 import time
 import unittest
 
-import psycopg2.extensions
-
 from cluster import Cluster
+from harness import console, query
 from load import CLEAN, Publisher, compare
-from stage import PREFIX, connect
 
 NODES = ["rabbitmq", "rabbitmq-2", "rabbitmq-3"]
 # Messages a second.  The consumer "outbox" publishes its messages to "relayed".
@@ -104,21 +102,19 @@ class Failover(unittest.TestCase):
 
         # The standby must not connect anew while the replication is held.  It is copied before the second setting, so
         # it needs no standby of its own when it is promoted.
-        cluster.admin.cursor().execute("ALTER SYSTEM SET wal_receiver_timeout = 0")
-        cluster.servers("copy")
-        cluster.admin.cursor().execute(f"ALTER SYSTEM SET synchronous_standby_names = '{'*' * is_synchronous}'")
+        self.as_admin("ALTER SYSTEM SET wal_receiver_timeout = 0")
+        cluster.servers.control("copy")
+        self.as_admin(f"ALTER SYSTEM SET synchronous_standby_names = '{'*' * is_synchronous}'")
         self.as_admin("SELECT pg_reload_conf()")
         cluster.wait_for(lambda: self.as_admin("SELECT state, sync_state FROM pg_stat_replication")
                          == [("streaming", "sync" if is_synchronous else "async")])
 
         # The standby is the first host, and must be passed over.
-        conninfo = psycopg2.extensions.make_dsn(cluster.conninfo, host="127.0.0.1,127.0.0.1",
-                                                port=f"{cluster.port('standby')},{cluster.port('postgres')}")
-        with open(cluster.config, "w", encoding="utf-8") as file:
-            file.write(f"broker: {{uri: {json.dumps(list(cluster.urls.values()))}}}\n"
-                       f'database: {{conninfo: "{conninfo}"}}\n'
-                       f'handlers: {{directory: "{PREFIX}/lib/inboxd/handlers"}}\n{configuration}')
-        cluster.run(f"{PREFIX}/bin/inboxctl", "-c", cluster.config, "migrate")
+        ports = ",".join(map(cluster.servers.port, ("standby", "postgres")))
+        cluster.configure({"broker": {"uri": list(cluster.urls.values())}, "runtime_directory": None,
+                           "database": {"conninfo": cluster.conninfo(host="127.0.0.1,127.0.0.1", port=ports)}},
+                          text=configuration)
+        cluster.ctl("migrate")
         self.daemons = {}
         for daemon in ("first", "second"):  # the first is the single active consumer
             self.start_daemon(daemon)
@@ -130,13 +126,11 @@ class Failover(unittest.TestCase):
         self.wait_for_new_work()
 
     def as_admin(self, statement):
-        with self.cluster.admin.cursor() as cursor:
-            cursor.execute(statement)
-            return cursor.fetchall()
+        return query(self.cluster.admin, statement)
 
     def start_daemon(self, name):
         os.makedirs(self.directory_of(name), exist_ok=True)
-        self.daemons[name] = self.cluster.start_daemon(RUNTIME_DIRECTORY=self.directory_of(name))
+        self.daemons[name] = self.cluster.start(RUNTIME_DIRECTORY=self.directory_of(name))
         self.wait_until_consuming(name)
 
     def directory_of(self, daemon):
@@ -165,9 +159,10 @@ class Failover(unittest.TestCase):
     def leader_of(self, queue):
         """The node, if all three are members and it says itself that it leads."""
         for node in NODES:
-            if self.cluster.ask_queue(queue, "case ra:members({element(1, Server), node()}) of "
-                                      "{ok, [_, _, _], {_, Leader}} -> Leader =:= node(); _ -> false end",
-                                      node) == "true":
+            if console(f'{{ok, Q}} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, <<"{queue}">>)), '
+                       "case ra:members({element(1, amqqueue:get_pid(Q)), node()}) of "
+                       "{ok, [_, _, _], {_, Leader}} -> Leader =:= node(); _ -> false end",
+                       node, check=False) == "true":
                 return node
         return None
 
@@ -183,16 +178,16 @@ class Failover(unittest.TestCase):
         while queues or nodes:
             leaders = self.leaders()
             node = leaders[queues[0]] if queues else nodes[0]
-            self.cluster.servers("end", node, "KILL")
+            self.cluster.servers.control("end", node, "KILL")
             led = [queue for queue in CONSUMERS if leaders[queue] == node]
             say(f"killed {node}, leader of {', '.join(led) or 'none'}: new work after {self.wait_for_new_work():.1f} s")
-            self.cluster.servers("begin", node)
+            self.cluster.servers.control("begin", node)
             self.wait_for_new_work()
             queues = [queue for queue in queues if queue not in led]
             nodes = [each for each in nodes if each != node]
 
     def kill_daemon(self, name):
-        self.cluster.kill(self.daemons[name])
+        self.daemons[name].kill()
         say(f"killed the {name} daemon: new work after {self.wait_for_new_work():.1f} s")
         self.start_daemon(name)
 
@@ -220,19 +215,19 @@ class Failover(unittest.TestCase):
 
     def promote(self):
         cluster = self.cluster
-        cluster.servers("end", "postgres", "QUIT")
-        cluster.admin = connect(os.environ["INBOXD_TEST_ADMIN_CONNINFO"], port=cluster.port("standby"))
+        cluster.servers.control("end", "postgres", "QUIT")
+        cluster.admin = cluster.connect("postgres", port=cluster.servers.port("standby"))
         self.assertEqual([(True,)], self.as_admin("SELECT pg_promote(wait_seconds => 180)"))
-        cluster.db = connect(cluster.conninfo, port=cluster.port("standby"))
+        cluster.connection = cluster.connect(port=cluster.servers.port("standby"))
         say(f"promoted the standby: new work after {self.wait_for_new_work():.1f} s")
 
     def is_at_rest(self):
         """In the order of a message's way, so that none is missed between two places."""
         cluster = self.cluster
         return (all(cluster.is_empty(queue) for queue in RATES)
-                and not any(state == "waiting" for state, _, _ in cluster.parked())
+                and cluster.count("messaging.parked WHERE state = 'waiting'") == 0
                 and cluster.count("messaging.outbox") == 0 and cluster.is_empty("relayed")
-                and not any(state == "waiting" for state, _, _ in cluster.parked()))
+                and cluster.count("messaging.parked WHERE state = 'waiting'") == 0)
 
     def finish(self):
         for publisher in self.publishers.values():
@@ -252,7 +247,7 @@ class Failover(unittest.TestCase):
         self.end_waiting_commits()
         self.promote()
         self.assertEqual(dict.fromkeys(CONSUMERS, CLEAN), self.finish())
-        self.assertEqual([], self.cluster.parked())
+        self.assertEqual([], self.cluster.sql("SELECT state, reason, detail FROM messaging.parked_view"))
         for daemon in self.daemons:
             self.wait_until_consuming(daemon)
 

@@ -9,14 +9,13 @@ import re
 import shlex
 import sys
 import unittest
-from pathlib import Path
 
 import pika
 
-from cluster import Cluster
+from cluster import INSTALLED, Cluster
+from docs.pages import ROOT, blocks
+from harness import console, query, run
 from load import ACCOUNTS, CLEAN, Publisher, account_of, compare
-from pages import ROOT, blocks
-from stage import PREFIX, connect
 
 SHARDS = ["01", "02", "03"]
 RATE = 100
@@ -29,7 +28,7 @@ class Shards(unittest.TestCase):
     def begin(self, name, changes=()):
         """changes: pairs of a text of the page and what replaces it."""
         self.cluster = cluster = Cluster(self, name, "--plugins", PLUGINS)
-        self.host = Path(cluster.directory)
+        self.host = cluster.directory
         self.steps = [block for block in blocks(ROOT / "docs/shards.md") if block.language]
         # The three hosts are three databases of one server.
         self.changes = [("/etc/inboxd/", f"{self.host}/"),
@@ -37,13 +36,12 @@ class Shards(unittest.TestCase):
                         *((f"host=pg-{shard} dbname=shop", f"dbname=shard_{shard}") for shard in SHARDS), *changes]
         self.databases = {}
         for shard in SHARDS:
-            cluster.sql(f"CREATE DATABASE shard_{shard}")
-            self.databases[shard] = connect(cluster.conninfo, dbname=f"shard_{shard}")
-            self.addCleanup(self.databases[shard].close)
+            query(cluster.admin, f"CREATE DATABASE shard_{shard} OWNER inboxd")
+            self.databases[shard] = cluster.connect("inboxd", dbname=f"shard_{shard}")
             self.sql(shard, TABLE)
         self.prepare_host()
         self.follow_until("systemctl restart")
-        self.daemon = cluster.start_daemon()
+        self.daemon = cluster.start()
         self.publisher = self.new_publisher()
         self.publisher.start()
         self.wait_for_new_work()
@@ -54,16 +52,16 @@ class Shards(unittest.TestCase):
         for folder in ("bin", "conf.d", "run"):
             (self.host / folder).mkdir()
         for name, text in {
-            "conf.d/place.yaml": f"handlers: {{directory: {PREFIX}/lib/inboxd/handlers}}",
+            "conf.d/place.yaml": f"handlers: {{directory: {INSTALLED.handlers}}}",
             "broker-password": password,
             "database-password": os.environ["INBOXD_TEST_PGPASSWORD"],
             ".pgpass": f"*:*:*:inboxd:{os.environ['INBOXD_TEST_PGPASSWORD']}",
             ".rabbitmqadmin.conf": f"[default]\nhostname = 127.0.0.1\nusername = inboxd\npassword = {password}\n"
                                    f"port = {os.environ['INBOXD_TEST_MANAGEMENT_PORT']}",
-            "bin/inboxctl": f'#!/bin/sh\nexec {PREFIX}/bin/inboxctl -c {self.cluster.config} "$@"',
+            "bin/inboxctl": f'#!/bin/sh\nexec {INSTALLED.inboxctl} -c {self.cluster.config} "$@"',
             "bin/rabbitmqctl": f'#!/bin/sh\nexec {shlex.quote(os.environ["INBOXD_TEST_RABBITMQCTL"])} "$@"',
             # The test itself starts the daemon.  A reload does what the unit does.
-            "bin/systemctl": f"#!/bin/sh -e\n{PREFIX}/sbin/inboxd -c {self.cluster.config} --check --connect\n"
+            "bin/systemctl": f"#!/bin/sh -e\n{INSTALLED.inboxd} -c {self.cluster.config} --check --connect\n"
                              '[ "$1" = restart ] || kill -HUP "$MAINPID"',
         }.items():
             (self.host / name).write_text(text + "\n")
@@ -80,7 +78,7 @@ class Shards(unittest.TestCase):
         return text
 
     def shell(self, text, **options):
-        return self.cluster.run("bash", "-euc", text, cwd=self.host, **options)
+        return run(["bash", "-euc", text], cwd=self.host, env=self.cluster.environment, **options)
 
     def follow_until(self, words):
         """Up to and with the block that has these words."""
@@ -94,14 +92,12 @@ class Shards(unittest.TestCase):
                 return
 
     def new_publisher(self, exchange="orders"):
-        publisher = Publisher([self.cluster.amqp_url], RATE, exchange)
+        publisher = Publisher([self.cluster.uri], RATE, exchange)
         self.addCleanup(publisher.abandon)
         return publisher
 
     def sql(self, shard, text, *values):
-        with self.databases[shard].cursor() as cursor:
-            cursor.execute(text, values or None)
-            return cursor.fetchall() if cursor.description else None
+        return query(self.databases[shard], text, *values)
 
     def bookings(self):
         return sorted((*row, shard) for shard in SHARDS
@@ -143,9 +139,9 @@ class Shards(unittest.TestCase):
         return sorted(account for account, each in homes.items() if "03" in each)
 
     def route_of_accounts(self, exchange):
-        return [self.cluster.erlang(f'{{ok, X}} = rabbit_exchange:lookup(rabbit_misc:r(<<"/">>, exchange, '
-                                    f'<<"{exchange}">>)), rabbit_exchange:route(X, rabbit_basic:delivery(false, false, '
-                                    f'rabbit_basic:message(element(2, X), <<"{account_of(number)}">>, [], <<>>), 0))')
+        return [console(f'{{ok, X}} = rabbit_exchange:lookup(rabbit_misc:r(<<"/">>, exchange, '
+                        f'<<"{exchange}">>)), rabbit_exchange:route(X, rabbit_basic:delivery(false, false, '
+                        f'rabbit_basic:message(element(2, X), <<"{account_of(number)}">>, [], <<>>), 0))')
                 for number in range(ACCOUNTS)]
 
     def test_a_shard_is_added_while_messages_are_parked_and_copies_come(self):
@@ -159,9 +155,9 @@ class Shards(unittest.TestCase):
         self.cluster.wait_for(lambda: self.parked().count(("failed",)) == len(failing)
                               and ("waiting",) in self.parked())
         self.follow_until("# copy-keys.sh")
-        refused = self.shell(self.placed(self.steps[0]), check=False)
+        refused = self.shell(self.placed(self.steps[0]), status=None)
         self.assertNotEqual(0, refused.returncode)
-        self.assertIn("this shard has parked messages", refused.stdout)
+        self.assertIn("this shard has parked messages", refused.stdout + refused.stderr)
         for shard in SHARDS[:2]:
             self.sql(shard, "ALTER TABLE bookings DROP CONSTRAINT closed")
             self.shell(f"inboxctl parked retry --database shard-{shard} --state failed --yes")
@@ -176,8 +172,8 @@ class Shards(unittest.TestCase):
         # A restart of the broker moves no key, unless the queues were bound in another order.
         self.shell("sh make-queues.sh reversed 03 02 01")
         before = self.route_of_accounts("orders-reversed")
-        self.cluster.servers("end", "rabbitmq", "TERM")
-        self.cluster.servers("begin", "rabbitmq")
+        self.cluster.servers.control("end", "rabbitmq", "TERM")
+        self.cluster.servers.control("begin", "rabbitmq")
         self.assertNotEqual(before, self.route_of_accounts("orders-reversed"))
         self.resend([*range(ACCOUNTS * 2), *range(self.publisher.count - ACCOUNTS, self.publisher.count)])
         self.assertEqual(CLEAN, self.findings())
@@ -188,8 +184,8 @@ class Shards(unittest.TestCase):
         self.assertEqual(moved, sorted(map(account_of, self.findings().doubled)))
 
     def test_versions_results_and_unknown_calls_move_too(self):
-        self.begin("shards-versions", [("{entity: json:/account}", "{entity: json:/account, version: json:/id}"),
-                                       ("VALUES ($1, $2, $3)", "VALUES ($1, $2, $3) RETURNING id\n    result: true")])
+        self.begin("versions", [("{entity: json:/account}", "{entity: json:/account, version: json:/id}"),
+                                ("VALUES ($1, $2, $3)", "VALUES ($1, $2, $3) RETURNING id\n    result: true")])
         # What a discarded message leaves whose call had no answer.
         self.sql("01", "INSERT INTO messaging.in_progress (consumer, key, fingerprint, token, until, effect) "
                        "SELECT id, messaging.key_of('called'), '', 1, now(), 'unknown' FROM messaging.consumer")

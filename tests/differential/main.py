@@ -5,20 +5,19 @@ import collections
 import contextlib
 import itertools
 import multiprocessing
+import multiprocessing.util
 import os
-import shutil
 import signal
 import sys
 import textwrap
 import time
 from dataclasses import replace
-from pathlib import Path
 
 import databases
 from case import Message, steps_of, text_of
 from compare import Difference, compare
 from generate import MODES, SERIES, case_of
-from modes import Lane, Stuck, compile_program
+from modes import Lane, Stuck
 from shrink import shrink
 
 TRIES = 3  # for a difference that depends on a schedule
@@ -26,8 +25,7 @@ PROGRESS_S = 60
 
 
 def parse_arguments():
-    parser = argparse.ArgumentParser(prog="tests/differential/run.sh", description=__doc__)
-    parser.add_argument("build", type=Path, help="the directory with inboxd, inboxctl and handlers/")
+    parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seed", type=int, default=0, help="the first seed (0)")
     parser.add_argument("--count", type=int, default=1, help="the number of seeds (1)")
     parser.add_argument("--mode", choices=[*MODES, "all"], help="by default each seed chooses one")
@@ -45,9 +43,8 @@ class Tester:
     """The work of one process of the pool."""
     current = None
 
-    def __init__(self, options, directory, template, must_stop):
+    def __init__(self, options, must_stop):
         self.options, self.must_stop = options, must_stop
-        self.lane_arguments = (options.build.resolve(), directory, template)
         self.lane = None
         signal.signal(signal.SIGTERM, signal.SIG_DFL)
         signal.signal(signal.SIGINT, signal.SIG_IGN)
@@ -55,7 +52,9 @@ class Tester:
 
     @contextlib.contextmanager
     def started(self, case):
-        self.lane = self.lane or Lane(*self.lane_arguments)
+        if not self.lane:
+            self.lane = Lane()
+            multiprocessing.util.Finalize(None, self.lane.close, exitpriority=0)
         with self.lane.started(case):
             self.warm_up(case)
             yield
@@ -106,14 +105,14 @@ class Tester:
         """The report of a difference."""
         repeated = difference.kind != "stuck" and next(filter(None, map(self.check_alone, [case] * TRIES)), None)
         if repeated:
-            seeds, note = f"--seed {case.seed}", ""
+            seeds, note = f"--seed {case.seed} --count 1", ""
             case, difference = shrink(case, repeated, self.check_alone, self.options.shrink)
         else:
             seeds = f"--seed {first_seed} --count {case.seed - first_seed + 1}"
             note = "It has not been repeated alone: it may depend on a schedule, or on the programs before it.\n"
         return (f"seed {case.seed}, mode {case.setup.mode}: {difference.kind}\n{note}" +
                 textwrap.indent(f"{text_of(case)}\n{difference.text}\n", "    ") +
-                f"    repeat: tests/differential/run.sh {self.options.build} {seeds} --mode {case.setup.mode}\n")
+                f"    repeat: make check-differential DIFFERENTIAL_OPTIONS='{seeds} --mode {case.setup.mode}'\n")
 
 
 def check_series(task):
@@ -183,24 +182,16 @@ def main():
             for case in (case_of(seed, mode) for seed in seeds):
                 print(f"-- seed {case.seed}, mode {case.setup.mode}\n{text_of(case)}\n")
         return 0
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
-    begun, template = time.monotonic(), f"differential_{os.getpid()}_"
-    directory = Path(os.environ["INBOXD_TEST_DIR"]) / str(os.getpid())
-    directory.mkdir(parents=True)
-    compile_program(directory)
-    arguments = (options, directory, template, multiprocessing.Event())
-    with multiprocessing.Pool(options.lanes, Tester, arguments) as pool:
-        with databases.template(template, options.build):
-            try:
-                counts, findings = check_all(pool, options)
-                seconds = time.monotonic() - begun
-                print_counts(counts)
-                print_findings(pool, options, findings)
-            finally:
-                pool.terminate()
+    begun = time.monotonic()
+    databases.create_roles()
+    with multiprocessing.Pool(options.lanes, Tester, (options, multiprocessing.Event())) as pool:
+        counts, findings = check_all(pool, options)
+        seconds = time.monotonic() - begun
+        print_counts(counts)
+        print_findings(pool, options, findings)
+        pool.close()
+        pool.join()
     print(f"{sum(counts[mode, 'programs'] for mode in MODES)} programs in {seconds:.0f} s, {len(findings)} differ")
-    if not findings:
-        shutil.rmtree(directory)
     return 1 if findings else 0
 
 

@@ -5,7 +5,6 @@ import io
 import itertools
 import json
 import marshal
-import os
 import py_compile
 import subprocess
 import sys
@@ -17,9 +16,9 @@ import pika
 
 from case import script_of, statements_of
 from databases import Database
+from harness import DEADLINE_S, Site, run, shared
 from program import MARK
 
-DEADLINE_S = int(os.environ.get("INBOXD_TEST_DEADLINE", "90"))
 # The time limit of a batch is long, so that batches form on a busy machine, too.
 OPTIONS = {
     "each": {},
@@ -66,20 +65,17 @@ def compile_program(directory):
         py_compile.compile(Path(__file__).with_name(f"{name}.py"), directory / f"{name}.pyc", doraise=True)
 
 
-class Lane:
+class Lane(Site):
     """Runs one case at a time.  It has a database for inboxd, one for the direct run, and a directory."""
 
-    def __init__(self, build, directory, template):
-        self.build = build
-        self.name = f"{template}_{os.getpid()}"
-        self.directory = directory / f"lane-{os.getpid()}"
-        (self.directory / "run").mkdir(parents=True)
-        self.command = [sys.executable, "-BES", str(directory / "program.pyc"), str(self.directory)]
-        self.database = Database(self.name, template)
+    def __init__(self):
+        super().__init__("differential")
+        program = shared("program", compile_program) / "program.pyc"
+        self.command = [sys.executable, "-BES", str(program), str(self.directory)]
+        self.database = Database(self, self.name)
         self.database.sql(OUTCOMES)
-        self.direct = Database(f"{self.name}_direct", template)
-        broker = pika.BlockingConnection(pika.URLParameters(os.environ["INBOXD_TEST_AMQP_URI"] + "?heartbeat=0"))
-        self.channel = broker.channel()
+        self.direct = Database(self, self.create_database("_direct"))
+        self.channel = self.enter_context(self.broker()).channel()
         self.channel.tx_select()  # the messages of a case arrive together, as a backlog
         self.numbers = itertools.count()
         self.daemon = self.consumer = None
@@ -94,18 +90,13 @@ class Lane:
         if case.setup.mode == "once":
             yield
             return
-        self.channel.queue_declare(self.consumer, durable=True)
-        config = self.directory / "inboxd.yaml"
-        config.touch(mode=0o600)
-        config.write_text(json.dumps(self.configuration(case), indent=1))
-        with open(self.directory / "inboxd.log", "w") as log:
-            self.daemon = subprocess.Popen(["setpriv", "--pdeathsig", "TERM", self.build / "inboxd", "-c", config],
-                                           stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        self.declare(self.consumer)
+        self.configure(self.configuration(case))
+        self.daemon = self.start()
         try:
             yield
         finally:
-            self.daemon.terminate()
-            self.daemon.wait(DEADLINE_S)
+            self.daemon.stop()
             self.channel.queue_delete(self.consumer)
 
     def configuration(self, case):
@@ -120,9 +111,8 @@ class Lane:
         consumer = {"queue": self.consumer, "handler": handler, "options": options,
                     "retry": {"immediate": 0, "delays": []}, "breaker": {"failures": 1000000},
                     **OPTIONS[case.setup.mode]}
-        return {"broker": {"uri": os.environ["INBOXD_TEST_AMQP_URI"]}, "database": {"conninfo": self.database.conninfo},
-                "handlers": {"directory": str(self.build / "handlers")}, "stop_timeout": "1s",
-                "runtime_directory": str(self.directory / "run"), "consumers": {self.consumer: consumer}}
+        return {"database": {"conninfo": self.database.conninfo}, "stop_timeout": "1s",
+                "consumers": {self.consumer: consumer}}
 
     def run(self, case):
         """The Result of a case."""
@@ -134,30 +124,29 @@ class Lane:
         if case.setup.mode == "once":
             failures, shared = [self.run_once(key, index) for index, key in enumerate(keys)], 0
         else:
-            self.publish(case, keys)
-            failures, shared = self.wait_for(keys)
+            self.send(case, keys)
+            failures, shared = self.outcomes_of(keys)
         return Result(failures, self.read_journal(), self.database.rows(), shared)
 
     def run_once(self, key, index):
-        command = [self.build / "inboxctl", "once", "--conninfo", self.database.conninfo, "--consumer", self.name,
+        command = [self.build.inboxctl, "once", "--conninfo", self.database.conninfo, "--consumer", self.name,
                    "--key", key, "--", *self.command, "once"]
         try:
-            done = subprocess.run(command, input=f"{MARK}{index}{MARK}", capture_output=True, text=True,
-                                  timeout=DEADLINE_S)
+            done = run(command, None, input=f"{MARK}{index}{MARK}")
         except subprocess.TimeoutExpired as error:
             raise Stuck(f"inboxctl once has not ended in {DEADLINE_S} s") from error
         if done.returncode == 0:
             return None
         return Failure("crashed" if done.returncode < 0 else "failed", "", " ".join(done.stderr.split()))
 
-    def publish(self, case, keys):
+    def send(self, case, keys):
         for index, (key, message) in enumerate(zip(keys, case.messages)):
             body = (json.dumps([values for _, values in statements_of(message.work)]) if case.setup.is_sql else
                     f"{MARK}{index}{MARK}")
             self.channel.basic_publish("", self.consumer, body, pika.BasicProperties(message_id=key))
         self.channel.tx_commit()
 
-    def wait_for(self, keys):
+    def outcomes_of(self, keys):
         """Waits until each message is done or has failed for good."""
         begun = time.monotonic()
         while True:
@@ -167,8 +156,7 @@ class Lane:
             if len(rows) >= len(keys):
                 break
             if waited_s > DEADLINE_S or self.daemon.poll() is not None:
-                log = (self.directory / "inboxd.log").read_text(errors="replace")
-                raise Stuck(f"{len(rows)} of {len(keys)} messages have an outcome; the log ends with\n{log[-1500:]}")
+                raise Stuck(f"{len(rows)} of {len(keys)} messages have an outcome; {self.daemon.explain()}")
         failures = {key: Failure(*failure) for key, _, *failure in rows if failure[0]}
         times = [at for _, at, *_ in rows if at]
         return [failures.get(key) for key in keys], len(times) - len(set(times))

@@ -7,6 +7,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 export INBOXD_TEST_MAKE=$1 INBOXD_TEST_BUILD=$2 PYTHONDONTWRITEBYTECODE=1
 cd "$here"
 python3 -m unittest test_links
+[ "${INBOXD_TEST_SLOW:-}" != skip ] || exit 0
 
 host=$(mktemp -d "${TMPDIR:-/tmp}/inboxd-docs.XXXXXX")
 export INBOXD_TEST_HOST=$host

@@ -1,6 +1,5 @@
-#!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""`make check-program-kills`: kills.py SERVERS BUILD COUNT
+"""`make check-program-kills`: kills.py COUNT
 
 COUNT messages, a tenth of them sent twice, for a Python program that inboxd runs, and for the same program as a Celery
 task.  While two workers of each are at it, every second the program, its worker or the whole daemon is killed (Celery
@@ -11,24 +10,16 @@ import json
 import os
 import random
 import signal
-import subprocess
 import sys
 import time
 
 import pika
-import psycopg2
+
+from harness import Site, children
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 DEADLINE_S = 300
 KILL_EVERY_S = 1
-
-
-def children(pid):
-    try:
-        with open(f"/proc/{pid}/task/{pid}/children", encoding="ascii") as f:
-            return [int(child) for child in f.read().split()]
-    except (FileNotFoundError, ProcessLookupError):
-        return []
 
 
 def kill(pid):
@@ -39,31 +30,16 @@ def kill(pid):
         return False
 
 
-class Stage:
+class Stage(Site):
     """The servers, and what was sent."""
 
-    def __init__(self, servers, build, count):
-        self.servers, self.build, self.count = servers, build, count
-        self.directory = os.path.join(build, "kills")
-        self.uri, self.conninfo = os.environ["INBOXD_TEST_AMQP_URI"], os.environ["INBOXD_TEST_CONNINFO"]
-        self.db = psycopg2.connect(self.conninfo)
-        self.db.autocommit = True
+    def __init__(self, count):
+        super().__init__("kills")
         rng = random.Random(1)
         orders = [{"id": f"o-{i}", "total": i % 997} for i in range(count)]
         twice = [(i + rng.uniform(1, count / 4), orders[i]) for i in rng.sample(range(count), count // 10)]
         places = sorted([*enumerate(orders), *twice], key=lambda place: place[0])
         self.orders = [order for _, order in places]
-
-    def sql(self, text):
-        with self.db.cursor() as cursor:
-            cursor.execute(text)
-            return cursor.fetchall() if cursor.description is not None else None
-
-    def is_empty(self, queue):
-        """Nothing is ready and nobody holds anything."""
-        listed = subprocess.run([os.path.join(self.servers, "rabbitmqctl"), "-q", "list_queues", "name", "messages"],
-                                stdout=subprocess.PIPE, text=True, check=True).stdout.split("\n")
-        return f"{queue}\t0" in listed
 
 
 class Inboxd:
@@ -71,12 +47,7 @@ class Inboxd:
 
     def __init__(self, stage):
         self.stage = stage
-        self.config = os.path.join(stage.directory, "inboxd.yaml")
-        with open(self.config, "w", encoding="utf-8") as f:
-            f.write(f"""broker: {{uri: "{stage.uri}"}}
-database: {{conninfo: "{stage.conninfo}"}}
-handlers: {{directory: "{stage.build}/handlers"}}
-runtime_directory: "{stage.directory}"
+        stage.configure({}, text=f"""
 consumers:
   orders:
     queue: orders
@@ -86,11 +57,10 @@ consumers:
     retry: {{immediate: 100}}   # no message is to blame for being killed
     crash_limit: 1000
 """)
-        subprocess.run([os.path.join(stage.build, "inboxctl"), "-c", self.config, "migrate"], check=True,
-                       stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        stage.ctl("migrate")
 
     def publish(self):
-        connection = pika.BlockingConnection(pika.URLParameters(self.stage.uri))
+        connection = self.stage.broker()
         channel = connection.channel()
         channel.queue_declare(self.queue, durable=True)
         for order in self.stage.orders:
@@ -99,13 +69,12 @@ consumers:
         channel.close()
         connection.close()
 
-    def start(self, log):
-        return subprocess.Popen([os.path.join(self.stage.build, "inboxd"), "-c", self.config], stderr=log)
+    def start(self):
+        return self.stage.start()
 
     def victims(self, daemon):
         """Programs, workers."""
-        workers = [pid for pid in children(daemon) if children(pid)]
-        return [program for pid in workers for program in children(pid)], workers
+        return daemon.programs(), daemon.pids("worker")
 
     def is_done(self):
         return self.stage.sql("SELECT count(*) FROM messaging.parked WHERE state = 'waiting'") == [(0,)]
@@ -116,14 +85,10 @@ class Celery:
 
     def __init__(self, stage):
         self.stage = stage
-        names = dict(part.split("=", 1) for part in stage.conninfo.split())
-        self.env = dict(os.environ, KILLS_AMQP_URI=stage.uri, PYTHONDONTWRITEBYTECODE="1", PGHOST=names["host"],
-                        PGPORT=names["port"], PGUSER=names["user"], PGDATABASE=names["dbname"],
-                        PGPASSWORD=names["password"])
+        self.env = dict(stage.libpq_variables(), KILLS_AMQP_URI=stage.uri)
 
     def publish(self):
         os.environ.update(self.env)
-        sys.path.insert(0, HERE)
         from tasks import app, book  # pylint: disable=import-outside-toplevel
         with app.producer_or_acquire() as producer:
             for order in self.stage.orders:
@@ -131,13 +96,12 @@ class Celery:
             # What the broker answers on the same channel comes after all it was sent before.
             producer.channel.queue_declare(self.queue, passive=True)
 
-    def start(self, log):
-        return subprocess.Popen(["/usr/bin/python3", "-m", "celery", "-A", "tasks", "worker", "--concurrency", "2",
-                                 "--without-gossip", "--without-mingle"], cwd=HERE, env=self.env, stdout=log,
-                                stderr=log)
+    def start(self):
+        return self.stage.spawn("/usr/bin/python3", "-m", "celery", "-A", "tasks", "worker", "--concurrency", "2",
+                                "--without-gossip", "--without-mingle", cwd=HERE, variables=self.env)
 
     def victims(self, daemon):
-        return children(daemon), []
+        return children(daemon.pid), []
 
     def is_done(self):
         return True
@@ -154,7 +118,7 @@ class Killer:
         if time.monotonic() < self.next or effects == self.effects:
             return
         programs, workers = self.contestant.victims(daemon)
-        of_kind = self.rng.choice([programs, workers or programs, [daemon]])
+        of_kind = self.rng.choice([programs, workers or programs, [daemon.pid]])
         if of_kind and kill(self.rng.choice(of_kind)):
             self.kills += 1
             self.next, self.effects = time.monotonic() + KILL_EVERY_S, effects
@@ -165,24 +129,19 @@ def play(stage, contestant):
     stage.sql("DROP TABLE IF EXISTS orders, totals;"
               "CREATE TABLE orders (id text, total numeric); CREATE TABLE totals (id text, total numeric)")
     contestant.publish()
-    begin, killer, before = time.monotonic(), Killer(contestant), None
-    with open(os.path.join(stage.directory, f"{contestant.queue}.log"), "w", encoding="utf-8") as log:
-        daemon = contestant.start(log)
-        try:
-            while True:
-                if daemon.poll() is not None:
-                    daemon = contestant.start(log)
-                effects = stage.sql("SELECT count(*) FROM orders")[0][0]
-                killer.move(daemon.pid, effects)
-                if effects == before and contestant.is_done() and stage.is_empty(contestant.queue):
-                    return killer.kills, time.monotonic() - begin
-                if time.monotonic() > begin + DEADLINE_S:
-                    sys.exit(f"{contestant.name}: not done in {DEADLINE_S} s; see {log.name}")
-                before = effects
-                time.sleep(0.1)
-        finally:
-            daemon.terminate()
-            daemon.wait()
+    begin, killer, daemon = time.monotonic(), Killer(contestant), contestant.start()
+
+    def is_over():
+        nonlocal daemon
+        if stage.queued(contestant.queue) == 0 and contestant.is_done():
+            return True
+        if daemon.poll() is not None:
+            daemon = contestant.start()
+        killer.move(daemon, stage.count("orders"))
+        return False
+    stage.wait_for(is_over, f"the end of {contestant.name}", seconds=DEADLINE_S, every_s=0.1)
+    daemon.stop()
+    return killer.kills, time.monotonic() - begin
 
 
 def judge(stage, contestant, kills, seconds):
@@ -199,8 +158,7 @@ def judge(stage, contestant, kills, seconds):
     return lost == doubled == halves == 0
 
 
-def main(servers, build, count):
-    stage = Stage(servers, build, count)
+def main(stage):
     print(f"{'':27}{'distinct':>9}{'':9}{'':7}{'':9}{'of these':>12}\n"
           f"{'':18}{'sent':>9}{'keys':>9}{'effects':>9}{'lost':>7}{'doubled':>9}{'by a kill':>12}{'kills':>7}",
           flush=True)
@@ -212,4 +170,5 @@ def main(servers, build, count):
 
 
 if __name__ == "__main__":
-    main(sys.argv[1], os.path.abspath(sys.argv[2]), int(sys.argv[3]))
+    with Stage(int(sys.argv[1])) as site:
+        main(site)

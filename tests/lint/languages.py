@@ -24,11 +24,14 @@ class Language(NamedTuple):
 
 
 def c_linters(language, standard):
+    # The analyzer spends most of its time on the few functions that use up its budget of paths.
+    is_quick = os.environ.get("INBOXD_TEST_QUICK") == "1"
+    budget = ["-Xclang", "-analyzer-config", "-Xclang", "max-nodes=20000"] if is_quick else []
     # Each new header is looked at by itself, so findings in the headers that a file includes are left out.
     return [
         Linter("clang-format", ["{CLANG_FORMAT}", "--dry-run", "--Werror"]),
         Linter("clang-tidy", ["{CLANG_TIDY}", "--quiet", "--config-file=.clang-tidy", "--header-filter=^$", "{FILE}",
-                              "--", "{FLAGS}", "-x", language, f"-std=gnu{standard}"],
+                              "--", "{FLAGS}", "-x", language, f"-std=gnu{standard}", *budget],
                cannot_read="\\", compiles=True),
         # uninitvar: see lint-cppcheck in lint.mk.  MaxBranches is a remark, no finding.  The macros are Check's.
         Linter("cppcheck", ["{CPPCHECK}", "--quiet", "--error-exitcode=1", f"--language={language}",

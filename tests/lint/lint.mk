@@ -16,17 +16,17 @@ PLAIN_FLAGS = $(OUR_CPPFLAGS) $(TEST_CPPFLAGS) $(PLACES) $(CPPFLAGS) -std=gnu11 
 lint: lint-tools lint-new lint-licence lint-scripts lint-includes lint-calls lint-headers lint-cppcheck lint-tidy
 
 lint-tools:
-	$(Q)tests/deps.sh lint
+	$(call prepare,lint)
 
 # The shell asks pkg-config here, since the first line may have to install it.
 lint-new check-lint: export PYTHONDONTWRITEBYTECODE := 1
 lint-new:
-	$(Q)tests/deps.sh lint-new
+	$(call prepare,lint-new)
 	$(Q)CLANG_FORMAT="$(CLANG_FORMAT)" CLANG_TIDY="$(CLANG_TIDY)" CPPCHECK="$(CPPCHECK)" SHELLCHECK="$(SHELLCHECK)" \
 	  tests/lint/new.py $(OUR_CPPFLAGS) $(TEST_CPPFLAGS) $(PLACES) $(CPPFLAGS) $$($(PKG_CONFIG) --cflags $(PKGS))
 
 check-lint:
-	$(Q)tests/deps.sh lint-new
+	$(call prepare,lint-new)
 	$(Q)cd tests/lint && CC="$(CC)" python3 -m unittest $(addprefix -k ,$(SUITES))
 
 lint-licence:

@@ -1,7 +1,7 @@
-#!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""Part of `make check-monitoring`: faults.py BUILD DIRECTORY WEB-PORT PROMETHEUS-PORT [FAULT...]
+"""`make check-monitoring`: faults.py [FAULT...]
 
+Checks the alert rules, and that Prometheus finds every series that rules and dashboard name.
 Provokes ten faults in turn.  For each one, status, metrics and log must show it, and its alert must fire in a real
 Prometheus.  Then it is fixed, and every message must have one effect.  All that an operator would see is printed.
 """
@@ -10,27 +10,32 @@ import os
 import re
 import subprocess
 import sys
-import time
 import urllib.request
 
-import pika
+import harness
 
-BUILD, DIRECTORY, WEB, PROMETHEUS = sys.argv[1:5]
-SERVERS = os.environ["INBOXD_TEST_SERVERS"]
-SERVERS_SH = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../servers.sh")
-DEADLINE_S = 90
+MONITORING = harness.ROOT / "conf/monitoring"
+RULES = MONITORING / "inboxd.rules.yaml"
+SERVERS = harness.Servers()
+SITE = harness.Site("monitoring")
+WEB, PROMETHEUS = SITE.reserve_port(), SITE.reserve_port()
 
 
 def run(*command):
-    return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout
+    harness.run(command)
 
 
 def rabbitmqctl(*words):
-    run(f"{SERVERS}/rabbitmqctl", *words)
+    SERVERS.rabbitmqctl("-p", SITE.name, *words)
 
 
 def psql(statement):
-    return run("psql", "-qAtX", os.environ["INBOXD_TEST_ADMIN_CONNINFO"], "-c", statement).strip()
+    return "\n".join(value for value, in harness.administer(statement, dbname=SITE.name))
+
+
+def ask_prometheus(path):
+    with urllib.request.urlopen(f"http://127.0.0.1:{PROMETHEUS}/api/v1/{path}") as answer:
+        return json.load(answer)["data"]
 
 
 def fix(function, *words):
@@ -38,18 +43,9 @@ def fix(function, *words):
     function(*words)
 
 
-def broker():
-    return pika.BlockingConnection(pika.URLParameters(os.environ["INBOXD_TEST_AMQP_URI"]))
-
-
 def wait_for(pattern, read):
     """Waits until the text that `read` returns matches.  Returns the match, with the rest of its lines."""
-    until = time.monotonic() + DEADLINE_S
-    while not (found := re.search(f"^.*{pattern}.*$", text := read(), re.M)):
-        if time.monotonic() > until:
-            sys.exit(f"still no {pattern!r} in:\n{text}")
-        time.sleep(0.2)
-    return found
+    return harness.wait_for(lambda: re.search(f"^.*{pattern}.*$", read(), re.M), repr(pattern), read, every_s=0.2)
 
 
 class Daemon:
@@ -57,52 +53,42 @@ class Daemon:
 
     def __init__(self, name):
         self.name, self.process, self.expected = name, None, 0
-        self.config, self.log_file, self.flag = (f"{DIRECTORY}/{name}.{end}" for end in ("yaml", "log", "flag"))
-        psql(f"CREATE TABLE {name} (key text, size bigint, body bytea, pid integer); GRANT ALL ON {name} TO inboxd")
+        self.flag = SITE.directory / f"{name}.flag"
+        SITE.sql(f"CREATE TABLE {name} (key text, size bigint, body bytea, pid integer)")
         self.declare_queue()
 
     def declare_queue(self):
-        with broker() as connection:
-            connection.channel().queue_declare(self.name, durable=True)
+        SITE.declare(self.name)
 
     def start(self, **options):
         consumer = {"queue": self.name, "handler": "effect", "options": {"table": self.name}, **options}
-        with open(os.open(self.config, os.O_WRONLY | os.O_CREAT, 0o600), "w", encoding="utf-8") as f:
-            json.dump({"broker": {"uri": f"amqp://shop:secret@127.0.0.1:{os.environ['INBOXD_TEST_AMQP_PORT']}"},
-                       "database": {"conninfo": os.environ["INBOXD_TEST_CONNINFO"]},
-                       "handlers": {"directory": f"{BUILD}/tests/handlers"}, "runtime_directory": f"{DIRECTORY}/run",
-                       "web": {"listen": f"127.0.0.1:{WEB}"}, "consumers": {self.name: consumer}}, f)
-        with open(self.log_file, "w", encoding="utf-8") as log:
-            self.process = subprocess.Popen([f"{BUILD}/inboxd", "-c", self.config], stderr=log)
+        SITE.configure({"broker": {"uri": re.sub("//.*@", "//shop:secret@", SITE.uri)},
+                        "handlers": {"directory": SITE.build.directory / "tests/handlers"},
+                        "web": {"listen": f"127.0.0.1:{WEB}"}, "consumers": {self.name: consumer}})
+        self.process = SITE.start()
 
     def start_well(self, **options):
         self.start(**options)
         wait_for(" consuming ", self.status)
 
     def publish(self, count, act="ok", size=1):
-        with broker() as connection:
-            channel = connection.channel()
-            channel.confirm_delivery()
-            for _ in range(count):
-                properties = pika.BasicProperties(message_id=os.urandom(8).hex(), delivery_mode=2, headers={"act": act})
-                channel.basic_publish("", self.name, os.urandom(size), properties)
+        for _ in range(count):
+            SITE.publish(self.name, os.urandom(size), message_id=os.urandom(8).hex(), delivery_mode=2,
+                         headers={"act": act})
         self.expected += count
 
     def inboxctl(self, *words):
-        return subprocess.run([f"{BUILD}/inboxctl", "-c", self.config, *words], check=False, text=True,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
+        return SITE.ctl(*words, status=None, stderr=subprocess.STDOUT).stdout
 
     def status(self):
         return self.inboxctl("status")
 
     def log(self):
-        with open(self.log_file, encoding="utf-8") as f:
-            return f.read()
+        return self.process.log()
 
     def alerts(self):
-        with urllib.request.urlopen(f"http://127.0.0.1:{PROMETHEUS}/api/v1/alerts") as answer:
-            return " ".join(a["labels"]["alertname"] for a in json.load(answer)["data"]["alerts"]
-                            if a["state"] == "firing" and a["labels"].get("consumer") == self.name)
+        return " ".join(a["labels"]["alertname"] for a in ask_prometheus("alerts")["alerts"]
+                        if a["state"] == "firing" and a["labels"].get("consumer") == self.name)
 
     def mend_handler(self):
         os.mknod(self.flag)
@@ -144,12 +130,13 @@ def queue_deleted(d):
 
 
 def start_rabbitmq():
-    run(SERVERS_SH, "begin", SERVERS, "rabbitmq")
+    SERVERS.control("begin", "rabbitmq")
+    del SITE.channel
 
 
 def broker_down(d):
     d.start_well()
-    run(SERVERS_SH, "end", SERVERS, "rabbitmq", "TERM")  # after a kill it may have forgotten the new queue
+    SERVERS.control("end", "rabbitmq", "TERM")  # after a kill it may have forgotten the new queue
     d.shows("reason: .*refused", "inboxd_broker_up{.*} 0", "event=broker_unavailable", "InboxdConsumerDown")
     fix(start_rabbitmq)
 
@@ -215,10 +202,50 @@ def slow_database(d):
     fix(psql, f"DROP TRIGGER slow ON {d.name}")
 
 
+def check_rules():
+    """They do what their tests say.  The manual says what to do for each alert, warning and error."""
+    run("promtool", "check", "rules", RULES)
+    run("promtool", "test", "rules", MONITORING / "inboxd.rules.test.yaml")
+    sources = "".join(file.read_text() for file in harness.ROOT.glob("src/**/*.[ch]"))
+    names = {*re.findall(r"alert: (\w+)", RULES.read_text()),
+             *re.findall(r'log_event\(L_(?:WARNING|ERROR), "(\w+)"', sources)}
+    missing = names - set(re.findall(r"\w+", (harness.ROOT / "docs/inboxd-trouble.7.md").read_text()))
+    assert not missing, f"inboxd-trouble(7) does not explain {sorted(missing)}"
+
+
+def start_prometheus():
+    """The rules run sixty times as fast."""
+    (SITE.directory / "rules.yaml").write_text(re.sub(r"\b(\d+)m\b", r"\1s", RULES.read_text()))
+    (SITE.directory / "prometheus.yml").write_text(json.dumps({
+        "global": {"scrape_interval": "1s", "evaluation_interval": "1s"}, "rule_files": ["rules.yaml"],
+        "scrape_configs": [{"job_name": "inboxd", "static_configs": [{"targets": [f"127.0.0.1:{WEB}"]}]}]}))
+    prometheus = SITE.spawn("prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=data",
+                            f"--web.listen-address=127.0.0.1:{PROMETHEUS}", cwd=SITE.directory)
+    wait_for("Server is ready", prometheus.log)
+
+
+def check_series():
+    SITE.configure({"database": {"outbox": True}, "web": {"listen": f"127.0.0.1:{WEB}"}, "consumers": {
+        "orders": {"queue": "orders", "handler": "sql", "options": {"statement": "SELECT 1"}}}})
+    SITE.ctl("migrate")
+    SITE.declare("orders")
+    SITE.publish("orders", "x", message_id="1")
+    daemon = SITE.start()
+    names = set(re.findall(r"\binboxd_[a-z_]+", RULES.read_text() + (MONITORING / "dashboard.json").read_text()))
+    for name in sorted(names):
+        daemon.wait_for(lambda: name in ask_prometheus("label/__name__/values"), f"the series {name}")
+    harness.run(["promtool", "check", "metrics"], input=SITE.ctl("metrics").stdout)
+    print(f"Prometheus has all {len(names)} series that rules and dashboard name")
+    assert daemon.stop() == 0
+
+
 def main():
+    check_rules()
+    start_prometheus()
+    check_series()
     faults = [wrong_password, missing_right, queue_deleted, broker_down, database_full, table_missing, handler_fails,
               poison_message, stalled_handler, slow_database]
-    faults = [fault for fault in faults if fault.__name__ in sys.argv[5:] or not sys.argv[5:]]
+    faults = [fault for fault in faults if fault.__name__ in sys.argv[1:] or not sys.argv[1:]]
     if os.geteuid() != 0 and database_full in faults:
         print("database_full is skipped: only root can make a file system")
         faults.remove(database_full)
@@ -232,9 +259,9 @@ def main():
             d.is_well_again()
         finally:
             if d.process is not None:
-                d.process.terminate()
-                d.process.wait()
+                d.process.stop()
     print(f"\n{len(faults)} faults were shown and fixed")
 
 
-main()
+with SITE:
+    main()

@@ -12,11 +12,11 @@ with contextlib.closing(Shop({"orders": {"workers": 2}, "payments": {}})) as sho
     browser.sign_in(shop.url)
     for tick in range(640):
         if 400 < tick < 520 and tick % 3 == 0:
-            shop.publish(f"wrong-{tick}", '{"total": "12,50"}', "payments")
+            shop.send(f"wrong-{tick}", '{"total": "12,50"}', "payments")
         for consumer, size, period in ("orders", 60, 70), ("payments", 14, 45):
             keys = [f"{tick}-{n}" for n in range(int(size * (1.6 + 0.6 * math.sin(tick / period))))]
             for key in keys + keys[:size // 2 if 5 < tick / period < 6 else size // 12]:
-                shop.publish(key, consumer=consumer)
+                shop.send(key, consumer=consumer)
         time.sleep(0.09)
     # The picture does not name the host that made it.
     browser.execute_script("document.styleSheets[0].insertRule('header .quiet { visibility: hidden }')")

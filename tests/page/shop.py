@@ -1,36 +1,32 @@
 # SPDX-License-Identifier: MIT
 """An inboxd that books orders, and a browser that looks at its page."""
-import json
 import os
-import socket
-import subprocess
-import time
 import urllib.request
 
-import pika
-import psycopg2
 from selenium import webdriver
 from selenium.common.exceptions import NoSuchElementException, StaleElementReferenceException
 from selenium.webdriver.chrome.service import Service
 
-BUILD = os.environ["INBOXD_TEST_BUILD"]
-DIRECTORY = f"{BUILD}/page"
+import harness
+
+DIRECTORY = os.environ["INBOXD_TEST_DIR"]
 TOKEN = os.urandom(16).hex()
 
 
 def wait_for(read, wanted=...):
     """Waits until `read` returns what is wanted, or anything true."""
-    until = time.monotonic() + 40
-    while True:
+    got = None
+
+    def is_there():
+        nonlocal got
         try:
             got = read()
         except (OSError, NoSuchElementException, StaleElementReferenceException) as error:
             got = error
-        else:
-            if got if wanted is ... else got == wanted:
-                return got
-        assert time.monotonic() < until, f"still {got!r}, and not {wanted!r}"
-        time.sleep(0.05)
+            return False
+        return got if wanted is ... else got == wanted
+    harness.wait_for(is_there, repr(wanted), lambda: f"still {got!r}")
+    return got
 
 
 def write_secret(path, text):
@@ -38,59 +34,43 @@ def write_secret(path, text):
         f.write(text)
 
 
-class Shop:
+class Shop(harness.Site):
     """consumers: further options by name.  web: changes to the options of a page that may write; None removes one."""
 
     def __init__(self, consumers=None, **web):
+        super().__init__("shop")
         consumers = consumers or {"orders": {}}
-        self.db = psycopg2.connect(os.environ["INBOXD_TEST_ADMIN_CONNINFO"])
-        self.db.autocommit = True
-        self.name = f"shop_{os.urandom(3).hex()}"
-        self.sql(f"""DROP SCHEMA IF EXISTS messaging CASCADE; DROP TABLE IF EXISTS orders;
-                     CREATE TABLE orders (id text, total numeric); GRANT ALL ON orders TO inboxd;
-                     CREATE ROLE {self.name} LOGIN PASSWORD '{os.environ["INBOXD_TEST_PGPASSWORD"]}'""")
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            port = free.getsockname()[1]
-        self.url, config = f"http://127.0.0.1:{port}/", f"{DIRECTORY}/inboxd.yaml"
+        self.operator = self.role("_page")
+        self.sql("CREATE TABLE orders (id text, total numeric)")
+        port = self.reserve_port()
+        self.url = f"http://127.0.0.1:{port}/"
         web = {"listen": port, "database": "page", "token_file": "tokens", "write": True, **web}
-        databases = {"default": {"conninfo": os.environ["INBOXD_TEST_CONNINFO"]}}
+        databases = {"default": {"conninfo": self.conninfo()}}
         if web["database"]:
-            databases["page"] = {"conninfo": f"{os.environ['INBOXD_TEST_CONNINFO']} user={self.name}"}
+            databases["page"] = {"conninfo": self.conninfo(self.operator)}
         usual = {"topology": {}, "breaker": {"failures": 100000}, "handler": "sql", "options": {
             "statement": "INSERT INTO orders VALUES ($1, $2)", "parameters": ["message_id", "json:/total"]}}
-        write_secret(f"{DIRECTORY}/tokens", f"on-call:{TOKEN}\n")
-        write_secret(config, json.dumps({
-            "broker": {"uri": os.environ["INBOXD_TEST_AMQP_URI"]}, "databases": databases,
-            "handlers": {"directory": f"{BUILD}/handlers"}, "runtime_directory": DIRECTORY,
+        write_secret(self.directory / "tokens", f"on-call:{TOKEN}\n")
+        self.configure({
+            "database": None, "databases": databases,
             "web": {name: value for name, value in web.items() if value is not None},
-            "consumers": {name: {"queue": f"{self.name}.{name}", **usual, **own} for name, own in consumers.items()}}))
-        subprocess.run([f"{BUILD}/inboxctl", "-c", config, "migrate", "--grant-operator", self.name], check=True,
-                       capture_output=True)
-        with open(f"{DIRECTORY}/inboxd.log", "w", encoding="utf-8") as log:
-            self.process = subprocess.Popen(["setpriv", "--pdeathsig", "TERM", f"{BUILD}/inboxd", "-c", config], stderr=log)
+            "consumers": {name: {"queue": name, **usual, **own} for name, own in consumers.items()}})
+        self.ctl("migrate", "--grant-operator", self.operator)
+        self.process = self.start()
         wait_for(lambda: self.metric("inboxd_consumer_up"), len(consumers))
-        self.channel = pika.BlockingConnection(pika.URLParameters(os.environ["INBOXD_TEST_AMQP_URI"])).channel()
 
     def close(self):
-        self.process.terminate()
-        self.process.wait()
-        self.channel.connection.close()
-        self.db.close()
-        with open(f"{DIRECTORY}/inboxd.log", encoding="utf-8") as log:
-            assert "process_died" not in log.read()
-
-    def sql(self, text):
-        with self.db.cursor() as cursor:
-            cursor.execute(text)
-            return cursor.description and cursor.fetchall()
+        self.process.stop()
+        super().close()
+        assert "process_died" not in self.log()
 
     def metric(self, name, label=""):
         with urllib.request.urlopen(f"{self.url}metrics") as answer:
             lines = answer.read().decode().splitlines()
         return sum(int(line.split()[-1]) for line in lines if line.startswith(name + "{") and label in line)
 
-    def publish(self, key, body='{"total": 1}', consumer="orders", **properties):
-        self.channel.basic_publish("", f"{self.name}.{consumer}", body, pika.BasicProperties(message_id=key, **properties))
+    def send(self, key, body='{"total": 1}', consumer="orders", **properties):
+        self.publish(consumer, body, message_id=key, **properties)
 
     def wait_for_parked(self, n, states="'failed', 'mismatch'"):
         wait_for(lambda: self.sql(f"SELECT count(*) FROM messaging.parked WHERE state IN ({states})"), [(n,)])

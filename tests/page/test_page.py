@@ -5,6 +5,7 @@ import unittest
 
 from selenium.webdriver import ActionChains, Keys
 
+from harness import administer
 from shop import DIRECTORY, TOKEN, Browser, Shop, wait_for, write_secret
 
 HOSTILE = "</pre></textarea><img src=x onerror=alert(1)><script>alert(2)</script>'&lt;"
@@ -53,17 +54,17 @@ class Page(unittest.TestCase):
     def park_ten(self):
         self.shop.sql("ALTER TABLE orders ADD CONSTRAINT credit_limit CHECK (total < 1000)")
         for n in range(4):
-            self.shop.publish(f"large-{n}", '{"total": 5000}')
+            self.shop.send(f"large-{n}", '{"total": 5000}')
         for n in range(3):
-            self.shop.publish(f"comma-{n}", f'{{"total": "1{n},50"}}', headers={"tenant": "north", "version": 2})
-            self.shop.publish(None)
+            self.shop.send(f"comma-{n}", f'{{"total": "1{n},50"}}', headers={"tenant": "north", "version": 2})
+            self.shop.send(None)
         self.shop.wait_for_parked(10)
 
     def test_numbers_and_charts_equal_the_metrics(self):
         shop, b = self.begin()
         wait_for(lambda: b.texts("figcaption b")[:1], ["0 /s"])
         for n in range(1500):
-            shop.publish(str(n % 1200))
+            shop.send(str(n % 1200))
         self.park_ten()
         wait_for(lambda: shop.metric("inboxd_messages_total"), 1510)
         wait_for(lambda: shop.metric("inboxd_parked"), 10)
@@ -87,12 +88,12 @@ class Page(unittest.TestCase):
         b.device(1200, 800)
         wait_for(lambda: b.texts(".state.good"), ["consuming"] * 20)
         wait_for(lambda: set(self.column("Failures/s")), {"0"})
-        shop.publish("a", '{"total": "x"}', "shop-03")
+        shop.send("a", '{"total": "x"}', "shop-03")
         wait_for(lambda: b.texts(".state.bad"), ["consuming, messages fail"])
         shop.sql("SELECT messaging.pause_consumer('shop-05')")
         b.shows("paused by operator")
         for n in range(7):
-            shop.publish(str(n), consumer="shop-05")
+            shop.send(str(n), consumer="shop-05")
         wait_for(lambda: self.column("Backlog")[5], "7")
         b.save_screenshot(f"{DIRECTORY}/twenty.png")
         self.assertLessEqual(b.execute_script("return document.querySelector('table').getBoundingClientRect().bottom"), 800)
@@ -108,7 +109,7 @@ class Page(unittest.TestCase):
     def test_the_attempts_of_a_message_are_shown_as_text(self):
         shop, b = self.begin({"orders": {"handler": "exec", "options": {"command": ["/bin/sh"]},
                                          "retry": {"immediate": 1, "delays": []}}})
-        shop.publish("a", f"psql -c 'SELECT 1/0 AS \"<img src=x>\"'\ncat >&2 <<'END'\n{HOSTILE}\nEND\nexit 75")
+        shop.send("a", f"psql -c 'SELECT 1/0 AS \"<img src=x>\"'\ncat >&2 <<'END'\n{HOSTILE}\nEND\nexit 75")
         shop.wait_for_parked(1)
         b.get(f"{shop.url}#message?id=1")
         wait_for(lambda: b.texts("h3"), ["Attempt 2", "Attempt 1"])
@@ -148,17 +149,17 @@ class Page(unittest.TestCase):
         self.assertEqual(shop.sql("SELECT count(*), count(DISTINCT id), sum(total) FROM orders"), [(10, 10, 20037.5)])
         b.click("Actions")
         wait_for(lambda: self.column("Action"), ["edit"] * 6 + ["retry"] * 4)
-        self.assertEqual(set(zip(self.column("Who"), self.column("Role"))), {("on-call (page)", shop.name)})
+        self.assertEqual(set(zip(self.column("Who"), self.column("Role"))), {("on-call (page)", shop.operator)})
 
     def test_a_large_group_is_discarded_and_restored_but_not_what_came_later(self):
         shop, b = self.begin()
         for _ in range(230):
-            shop.publish(None)
+            shop.send(None)
         shop.wait_for_parked(230)
         self.open("no_key", "Next messages")
         wait_for(lambda: self.column("Message"), [f"#{n}" for n in range(51, 101)])
         b.click("Discard")
-        shop.publish(None)
+        shop.send(None)
         b.shows("231 messages", "h1")
         shop.sql("SELECT messaging.parked_discard(7)")
         self.confirm("Discard", "Discarded 229 messages. Refused 1:\n#7: it is discarded already")
@@ -174,7 +175,7 @@ class Page(unittest.TestCase):
         shop, b = self.begin({"orders": {"handler": "exec", "handler_timeout": "3s", "options": {
             "outside": True, "command": ["/bin/sh", "-c", f"cat >>{calls}; test $(wc -c <{calls}) -gt 2 || kill -9 $$"]}}})
         for key in "ab":
-            shop.publish(key, key)
+            shop.send(key, key)
         shop.wait_for_parked(2, "'unresolved'")
         for n, verb in enumerate(("Resolve as done", "Call again"), 1):
             b.get(f"{shop.url}#message?id={n}")
@@ -199,7 +200,7 @@ class Page(unittest.TestCase):
         # The focus has stayed, although the page was drawn again.
         self.assertEqual(b.switch_to.active_element.text, "Resume")
         press(Keys.ENTER, Keys.TAB, Keys.ENTER)
-        shop.publish(None)
+        shop.send(None)
         for text in "Parked", "no_key", "#1", "Discard":
             choose(text)
         press(Keys.ESCAPE)
@@ -210,7 +211,7 @@ class Page(unittest.TestCase):
     def test_hostile_content_stays_text(self):
         shop, b = self.begin()
         body = f'{{"total": "{HOSTILE}"}}'
-        shop.publish(HOSTILE, body, headers={HOSTILE: HOSTILE}, content_type="text/html")
+        shop.send(HOSTILE, body, headers={HOSTILE: HOSTILE}, content_type="text/html")
         shop.wait_for_parked(1)
         shop.sql("UPDATE messaging.parked SET detail = translate(detail, '\"', '')")  # a group hides what is quoted
         for link, place in ("Parked", "td"), ("sql_error", "td"), ("#1", "#head"), ("Edit", "textarea"):
@@ -219,7 +220,7 @@ class Page(unittest.TestCase):
             self.assertEqual(b.texts("main img, dialog img, body script"), [])
         self.assertEqual(b.texts("#body, [name=body]"), [body, body])
         for n, (raw, text) in enumerate((("a\u202eb\0\r\n", "a\\u{202e}b\\u{0}\\u{d}\n"), (b"\xff<b>\\", r"\xff<b>\x5c")), 2):
-            shop.publish(None, raw)
+            shop.send(None, raw)
             b.get(f"{shop.url}#message?id={n}")
             wait_for(lambda: b.texts("#body"), [text])
         # Even a mistake in our script could not make markup.
@@ -233,7 +234,7 @@ class Page(unittest.TestCase):
                 ("crlf", b"\r\n\xff", "head", "old", "new", "messaging.parked_body(id)"),
                 ("large", "é" * 400000, "head", "old", "new", "messaging.parked_body(id)"),
                 (b"\xff", "\nold é\n", "body", "old", "new", "properties")), 1):
-            shop.publish(key, body, headers={"word": "old", "long": 2 ** 63 - 1})
+            shop.send(key, body, headers={"word": "old", "long": 2 ** 63 - 1})
             b.get(f"{shop.url}#message?id={2 * n - 1}")
             b.shows("failed", ".state")
             self.edit(field, old, new)
@@ -246,7 +247,7 @@ class Page(unittest.TestCase):
 
     def test_a_wrong_edit_is_explained_and_its_input_stays(self):
         shop, b = self.begin()
-        shop.publish(None)
+        shop.send(None)
         self.open("no_key", "#1", "Edit")
         b.fill("head", '{"properties": {"mesage_id": "a"}}')
         b.click("Run the copy")
@@ -256,7 +257,7 @@ class Page(unittest.TestCase):
     def test_every_view_fits_a_phone_and_is_dark_or_light(self):
         shop, b = self.begin()
         self.park_ten()
-        shop.publish("k" * 200, f'{{"total": "{"w" * 500}"}}')
+        shop.send("k" * 200, f'{{"total": "{"w" * 500}"}}')
         shop.wait_for_parked(11)
         shop.sql("UPDATE messaging.parked SET detail = repeat('w', 500) WHERE id = 11")
         shop.sql("SELECT messaging.parked_discard(1)")
@@ -280,7 +281,7 @@ class Page(unittest.TestCase):
 
     def test_a_read_only_page_has_no_actions_and_no_other_name(self):
         shop, b = self.begin(token_file=None, write=None)
-        shop.publish(None)
+        shop.send(None)
         self.open("no_key", "#1")
         b.shows("total", "#body")
         self.assertEqual(b.texts("button"), [])
@@ -289,21 +290,18 @@ class Page(unittest.TestCase):
 
     def test_a_token_that_is_removed_ends_the_visit(self):
         _, b = self.begin()
-        write_secret(f"{DIRECTORY}/tokens", f"other:{TOKEN[::-1]}\n")
+        write_secret(f"{self.shop.directory}/tokens", f"other:{TOKEN[::-1]}\n")
         b.shows("the token is wrong", "#trouble")
         self.assertEqual(b.texts("h1, h2"), ["Sign in"])
 
     def test_outages_are_shown_and_counters_go_on(self):
         shop, b = self.begin()
-        shop.sql(f"ALTER ROLE {shop.name} NOLOGIN")
-        shop.sql(f"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = '{shop.name}'")
+        administer(f"ALTER ROLE {shop.operator} NOLOGIN")
+        administer(f"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = '{shop.operator}'")
         b.shows("not permitted to log in", "#trouble")
-        shop.publish("a")
+        shop.send("a")
         wait_for(lambda: b.texts("dd")[0], "1")
-        shop.sql(f"ALTER ROLE {shop.name} LOGIN")
+        administer(f"ALTER ROLE {shop.operator} LOGIN")
         wait_for(lambda: b.texts("#trouble"), [""])
         shop.process.terminate()
         b.shows("inboxd does not answer", "#trouble")
-
-
-unittest.main(verbosity=2)

@@ -12,7 +12,8 @@ import sys
 import yaml
 
 from names_options import SECTIONS, SHIPPED_HANDLERS
-from release import HERE, releases, run
+from harness import run
+from release import HERE, releases
 
 
 def of(folder):
@@ -56,6 +57,8 @@ def used(config):
             if inner_path in SECTIONS:
                 is_map = name in ("brokers", "databases", "consumers")
                 yield from walk(list(inner.values()) if is_map else inner, SECTIONS[name])
+            elif inner_path == "consumer.routes":
+                yield from walk(list(inner.values()), inner_path)
             elif inner_path == "consumer.options" and value.get("handler") in SHIPPED_HANDLERS:
                 yield from walk(inner, value["handler"])
             else:

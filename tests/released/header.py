@@ -7,7 +7,8 @@ import re
 import shlex
 from pathlib import Path
 
-from release import ROOT, releases, run
+from harness import ROOT, run
+from release import releases
 
 LANGUAGES = {"c": [*shlex.split(os.environ.get("CC", "cc")), "-std=gnu11", "-x", "c"],
              "cxx": [*shlex.split(os.environ.get("CXX", "g++")), "-std=c++20", "-x", "c++"]}

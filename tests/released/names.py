@@ -1,19 +1,11 @@
 # SPDX-License-Identifier: MIT
-"""The public names of a build, as lines `kind name`.
-
-As a program, `names.py SOURCE-DIR OUT-DIR` writes names.txt and configs/ for the build in SOURCE-DIR.
-"""
-import sys
-from pathlib import Path
-
-import configs
+"""The public names of a build, as lines `kind name`."""
 import names_commands
 import names_installed
 import names_log
 import names_options
 import names_running
 import names_sql
-from release import Build
 
 
 def collect(build):
@@ -29,14 +21,5 @@ def read(folder):
     return set((folder / "names.txt").read_text().splitlines())
 
 
-def main(source, out):
-    build, out = Build.of(source), Path(out).resolve()
-    names = collect(build)
-    (out / "names.txt").write_text("".join(f"{name}\n" for name in sorted(names)))
-    configs.record(build, names, out)
-
-
-if __name__ == "__main__":
-    if len(sys.argv) != 3:
-        sys.exit(f"usage: {sys.argv[0]} SOURCE-DIR OUT-DIR")
-    main(*sys.argv[1:])
+def write(build, folder):
+    (folder / "names.txt").write_text("".join(f"{name}\n" for name in sorted(collect(build))))

@@ -13,7 +13,7 @@ import re
 import tempfile
 from pathlib import Path
 
-from release import run
+from harness import run
 
 # These say where the servers are, so they are never given to a command that might go on.
 LOGIN_FLAGS = ("--config", "--conninfo", "--database", "--schema")

@@ -10,7 +10,7 @@ import re
 import tempfile
 from pathlib import Path
 
-from release import run
+from harness import run
 
 UNIT_SETTINGS = r"^(?:Type|User|Group|ExecStart|RuntimeDirectory|LoadCredential|SyslogIdentifier|WantedBy)=.*"
 

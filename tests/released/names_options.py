@@ -8,7 +8,7 @@ import re
 import tempfile
 from pathlib import Path
 
-from release import run
+from harness import run
 
 # The top-level options whose content is a section.  A plural has a map of names to sections.
 SECTIONS = {"broker": "broker", "brokers": "broker", "database": "database", "databases": "database",

@@ -14,17 +14,16 @@
 import http.server
 import json
 import re
-import socket
 import threading
 import urllib.error
 import urllib.request
 
-from release import DEADLINE_S, Site, run
+from harness import DEADLINE_S, Site, run
 
 TOKEN = "a-token-for-the-tests-of-names"
 JSON_TYPES = {dict: "object", list: "array", str: "string", bool: "boolean", int: "number", float: "number",
               type(None): "null"}
-VALUE_MEMBERS = ("outcome", "verdict", "claim", "end", "state", "action", "configuration")
+VALUE_MEMBERS = ("outcome", "verdict", "claim", "end", "state", "action", "configuration", "inboxd")
 OPEN_LABELS = ("consumer", "publisher", "database", "version")
 
 # The consumer `orders` inserts the id.  A text is rejected, and 0 is retried in an hour.
@@ -36,6 +35,19 @@ ORDERS = {"queue": "orders", "handler": "sql", "max_message_bytes": "1KiB",
 TRIES = {"done": ("new", '{"id": 2}'), "duplicate": ("done", '{"id": 1}'), "mismatch": ("done", '{"id": 4}'),
          "reject": ("new", '{"id": "a"}'), "retry": ("new", '{"id": 0}'), "parked": ("waiting", '{"id": 0}'),
          "no-key": (None, '{"id": 2}'), "too-large": ("new", " " * 2000)}
+# Programs of the handshake protocol, which keep what they are told.
+HANDSHAKE = """
+    echo '{"inboxd": "hello", "protocol": 2}'; echo '{"inboxd": "ready"}'
+    while read -r line; do
+        printf %s "$line" >handshake-line.json; printenv INBOXD_CONSUMER >handshake-consumer.json; env >handshake.env
+        echo '{"outcome": "done", "after_commit": true}'
+        read -r line; printf %s "$line" >part; mv part handshake-commit.json; echo '{"outcome": "done"}'
+    done"""
+CONCURRENT = r"""
+    echo '{"inboxd": "hello", "protocol": 2, "concurrent": true}'; echo '{"inboxd": "ready"}'
+    while read -r line; do
+        printf '%s\n' "$line" | tee handshake-call.json | sed -E 's/.*("call": *[0-9]+).*/{\1, "outcome": "done"}/'
+    done"""
 
 
 def members(label, value):
@@ -78,17 +90,10 @@ class Scene:
         self.endpoint.requests = []
         threading.Thread(target=self.endpoint.serve_forever, daemon=True).start()
         site.callback(self.endpoint.shutdown)
-        self.closed_port, self.web_port = self.reserve_port(), self.reserve_port()
+        self.closed_port, self.web_port = site.reserve_port(), site.reserve_port()
         self.options = {"database": {"schema": "names"}, "consumers": {"orders": ORDERS}}
         self.add_features(f"http://127.0.0.1:{self.endpoint.server_port}")
         self.config = site.configure(self.options, build)
-
-    def reserve_port(self):
-        """A port that refuses connections until a server of ours listens on it."""
-        holder = self.site.enter_context(socket.socket())
-        holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        holder.bind(("127.0.0.1", 0))
-        return holder.getsockname()[1]
 
     def add_features(self, url):
         def add(name, handler, **options):
@@ -99,6 +104,11 @@ class Scene:
             add("exec", "exec", command=["/bin/sh", "-c", "env >exec.env"], directory=str(directory))
             add("lines", "exec", long_running=True, directory=str(directory),
                 command=["/bin/sh", "-c", 'while read -r line; do printf %s "$line" >line.json; echo ok; done'])
+        if "option consumer.concurrency" in self.known:
+            for name, script in ("handshake", HANDSHAKE), ("concurrent", CONCURRENT):
+                add(name, "exec", long_running=True, outside=script is CONCURRENT, directory=str(directory),
+                    command=["/bin/sh", "-c", script])
+            self.options["consumers"]["concurrent"]["concurrency"] = 2
         if "option http.url" in self.known:
             add("http", "http", url=f"{url}/orders")
         if "option traces.endpoint" in self.known:
@@ -173,8 +183,9 @@ def send_messages(scene, daemon):
 
     def send(queue, body, rows, **properties):
         site.publish(queue, body, **properties)
-        daemon.wait_for(f"{rows} rows", lambda: rows == site.value(
-            "SELECT (SELECT count(*) FROM names.inbox_view) + (SELECT count(*) FROM names.parked_view)"))
+        daemon.wait_for(lambda: rows == site.value(
+            "SELECT (SELECT count(*) FROM names.inbox_view) + (SELECT count(*) FROM names.parked_view)"),
+            f"{rows} rows")
 
     send("orders", '{"id": 1}', 1, message_id="done")
     send("orders", '{"id": 3}', 2, message_id="done")
@@ -194,17 +205,22 @@ def send_messages(scene, daemon):
         letters.update((properties.message_id, properties) for _, properties, _ in site.take("dead"))
         return {"large", "failed"} <= letters.keys()
 
-    daemon.wait_for("dead letters", has_letters)
+    daemon.wait_for(has_letters, "dead letters")
     for properties in letters.values():
         yield from (f"header dead-letter {name}" for name in properties.headers if name.startswith("inboxd-"))
     if "exec" in scene.options["consumers"]:
         yield from variables("exec", (site.directory / "exec.env").read_text())
         yield from members("exec-line", json.loads((site.directory / "line.json").read_text()))
+    if "handshake" in scene.options["consumers"]:
+        daemon.wait_for((site.directory / "handshake-commit.json").exists, "the commit notification")
+        yield from variables("handshake", (site.directory / "handshake.env").read_text())
+        for file in site.directory.glob("handshake-*.json"):
+            yield from members(file.stem, json.loads(file.read_text()))
 
 
 def variables(program, environment):
     """Those that inboxd sets, not those of the tests or of the shell."""
-    names = re.findall(r"^(PG\w+|DATABASE_URL|TRACEPARENT|INBOXD_(?!TEST_)\w+)=", environment, re.M)
+    names = re.findall(r"^(PG\w+|(?:JDBC_)?DATABASE_URL|TRACEPARENT|INBOXD_(?!TEST_)\w+)=", environment, re.M)
     return (f"variable {program} {name}" for name in names)
 
 
@@ -214,9 +230,9 @@ def of_status(scene, daemon):
         text = scene.ctl("metrics").stdout
         return all(re.search(f"^{name}[{{_]", text, re.M) for name in re.findall(r"# TYPE (\w+)", text)) and text
 
-    daemon.wait_for("all consumers", lambda: scene.ctl("status").returncode == 0)
+    daemon.wait_for(lambda: scene.ctl("status").returncode == 0, "all consumers")
     if scene.has("metrics"):
-        text = daemon.wait_for("a value of each metric", whole_metrics)
+        text = daemon.wait_for(whole_metrics, "a value of each metric")
         yield from (f"metric {name} {kind}" for name, kind in re.findall(r"^# TYPE (\w+) (\w+)", text, re.M))
         for name, labels in re.findall(r"^(\w+)\{(.*)\} ", text, re.M):
             shown = (label if label in OPEN_LABELS else f"{label}={value}"
@@ -280,7 +296,7 @@ def of_page(scene, daemon):
     if "web" not in scene.options:
         return
     sources = "".join(file.read_text() for file in (scene.build.source / "src" / "web").rglob("*.c"))
-    daemon.wait_for("the page", lambda: scene.request("/readyz")[0] == 200)
+    daemon.wait_for(lambda: scene.request("/readyz")[0] == 200, "the page")
     for path in set(re.findall(r'\{"(/[\w.]*)", ', sources)):
         if scene.request(path)[0] == 200:
             yield f"route GET {path}"

@@ -11,7 +11,7 @@
 A function has these lines for each number of arguments that it can be called with.  So arguments with a default,
 and columns of a result, may be added at the end.
 """
-from release import Site
+from harness import Site
 
 FUNCTIONS = """
     SELECT p.oid, p.proname, p.pronargdefaults, CASE WHEN p.proretset THEN 'setof ' ELSE '' END,

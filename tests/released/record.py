@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Lets the daemon and the inboxctl of a release write every kind of row, and keeps what test_stored.py needs.
 
-    record.py SOURCE-DIR OUT-DIR
-
 dump.sql     the schema with its rows; loads for any owner
 grants.sql   the rights that the --grant options have given
 stored.json  the configuration, each message with what became of it, and what else was stored
@@ -12,10 +10,9 @@ import dataclasses
 import json
 import os
 import re
-import sys
-from pathlib import Path
+import time
 
-import release
+import harness
 import witness
 from witness import Message
 
@@ -77,13 +74,17 @@ class Recording:
 
     def has_options(self, **options):
         config = self.configure({"asked": self.consumer("asked", **options)})
-        return release.run([self.build.inboxd, "-c", config, "--check"], None).returncode == 0
+        return harness.run([self.build.inboxd, "-c", config, "--check"], None).returncode == 0
 
     def has_command(self, name):
         return self.ctl(name, "--help", status=None).returncode == 0
 
     def has_table(self, name):
         return self.site.value("SELECT to_regclass(%s) IS NOT NULL", f"{self.schema}.{name}")
+
+    def has_column(self, table, name):
+        return bool(self.sql("SELECT FROM pg_attribute WHERE attrelid = to_regclass(%s) AND attname = %s",
+                             f"{self.schema}.{table}", name))
 
     def has_function(self, name):
         return bool(self.sql("SELECT FROM pg_proc WHERE pronamespace = '@'::regnamespace AND proname = %s", name))
@@ -106,7 +107,7 @@ class Recording:
 
     def kill_while_hanging(self):
         hanging = "FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'PgSleep'"
-        self.daemon.wait_for("a handler that hangs", lambda: self.sql(f"SELECT {hanging}"))
+        self.daemon.wait_for(lambda: self.sql(f"SELECT {hanging}"), "a handler that hangs")
         self.daemon.kill()
         self.sql(f"SELECT pg_terminate_backend(pid, 10000) {hanging}")
 
@@ -127,20 +128,31 @@ class Recording:
         if message.state:
             self.messages.append(message)
 
+    @contextlib.contextmanager
+    def apart(self, fact):
+        """The messages that are noted meanwhile have tests of their own, so they stand under this fact."""
+        others, self.messages = self.messages, []
+        yield
+        self.facts[fact], self.messages = [dataclasses.asdict(message) for message in self.messages], others
+
+    def await_attempts(self, queue):
+        self.daemon.wait_for(lambda: not self.sql(
+            "SELECT FROM @.parked_view WHERE queue = %s AND state = 'waiting' AND next_at < now() + interval '50 min'",
+            queue), "the end of all attempts")
+
     def deliver(self, message, expected):
         """Lets the daemon handle a message, which must end in this state or with this reason."""
         with self.noting(message):
             self.site.send(message)
             self.site.settle(self.daemon, message.queue)
-            self.daemon.wait_for("the end of all attempts", lambda: not self.sql(
-                "SELECT FROM @.parked_view WHERE queue = %s AND next_at < now() + interval '30 min'", message.queue))
+            self.await_attempts(message.queue)
         if expected is not None and expected not in (message.state, message.reason):
             raise AssertionError(f"expected {expected}: {message}\n{self.daemon.log()[-2000:]}")
         return message
 
-    def deliver_each_state(self, queue):
+    def deliver_each_state(self, queue, name=None, **headers):
         for state, fault in ("done", {}), ("failed", {"fault": "reject"}), ("waiting", {"fault": "retry"}):
-            self.deliver(Message(queue, f"{queue}.{state}", fault, is_typed=True), state)
+            self.deliver(Message(queue, f"{name or queue}.{state}", headers | fault, is_typed=True), state)
 
     def store_keys(self):
         for kind, (rule, cases) in KEYS.items():
@@ -202,7 +214,7 @@ class Recording:
         if not self.has_options(identity="other"):
             return
         self.facts["identities"] = True
-        options = {"queue": "renamed", "dead_letter": {"exchange": "renamed_letters"}}
+        options = {"queue": "renamed", "dead_letter": {"exchange": "renamed_letters", "routing_key": "fixed"}}
         with self.running(self.add("old_name", **options)):
             self.deliver_each_state("renamed")
         del self.consumers["old_name"]
@@ -232,10 +244,12 @@ class Recording:
     def store_leases(self):
         if not self.has_table("in_progress"):
             return
-        self.start(self.add("outside", handler="outside"))
+        self.start(self.add("outside", handler="outside"), self.add("performed", handler="outside"))
         self.deliver(Message("outside", "outside.done"), "done")
         for name in "outside.happened", "outside.lost":
             self.deliver(Message("outside", name, {"fault": "unknown"}), "unresolved")
+        with self.apart("performed"):
+            self.deliver(Message("performed", "performed.1", {"fails_after": "yes"}), "waiting")
         leased = Message("outside", "outside.leased", {"fault": "hang"})
         self.site.send(leased)
         self.kill_while_hanging()
@@ -258,7 +272,7 @@ class Recording:
         messages = [Message("stream", f"stream.{i}") for i in range(3)]
         with self.running(self.add("stream", stream=True, dedup="none")):
             self.site.send(*messages)
-            self.daemon.wait_for("the end of the stream", lambda: messages[-1].name in self.site.effects())
+            self.daemon.wait_for(lambda: messages[-1].name in self.site.effects(), "the end of the stream")
         self.facts["stream"] = [dataclasses.asdict(message) for message in messages]
 
     def store_actions(self):
@@ -296,8 +310,111 @@ class Recording:
             for row in self.facts["outbox"]:
                 self.sql("SELECT @.publish('events', %s, %s, %s, order_key => %s)", row["routing_key"],
                          witness.wire(row["body"]), json.dumps(row["properties"]), row["order_key"])
-            self.daemon.wait_for("a failed attempt of the publisher", lambda: self.sql(
-                "SELECT FROM @.outbox_view WHERE exchange = 'events' AND error <> ''"))
+            self.daemon.wait_for(lambda: self.sql(
+                "SELECT FROM @.outbox_view WHERE exchange = 'events' AND error <> ''"),
+                "a failed attempt of the publisher")
+
+    def store_delayed_messages(self):
+        """The time of the first ones comes soon after their daemon has stopped."""
+        if not self.has_options(not_before="header:at"):
+            return
+        queue = self.add("delayed", not_before="header:at", order={"entity": "header:entity"})
+        soon, far = str(int(time.time()) + 20), "2099-01-01T00:00:00Z"
+        with self.apart("delayed"), self.running(queue):
+            due = self.deliver(Message(queue, "due", {"entity": "a", "at": soon}, is_typed=True), "delayed")
+            self.deliver(dataclasses.replace(due.changed(sent="again"), state=None), "delayed")
+            self.deliver(Message(queue, "follower", {"entity": "a"}), "behind")
+            self.deliver(Message(queue, "far", {"entity": "b", "at": far}), "delayed")
+            discarded = self.deliver(Message(queue, "discarded", {"entity": "c", "at": soon}), "delayed")
+            self.ctl("parked", "discard", str(discarded.parked))
+            discarded.state = "discarded"
+
+    def store_routes(self):
+        options = {"route": "header:kind", "routes": {
+            "shared": {"handler": "witness"}, "own": {"key": "header:name"}, "noise": "ignore"}}
+        if not self.has_options(**options):
+            return
+        with self.running(self.add("routed", **options), self.add("unrouted", **options)):
+            for kind in "shared", "own":
+                self.deliver_each_state("routed", f"routed.{kind}", kind=kind)
+            with self.apart("unrouted"):
+                self.deliver(Message("unrouted", "unrouted.new", {"kind": "new"}), "no_route")
+
+    def store_copies_that_differ_outside_the_fingerprint(self):
+        if not self.has_function("message_digest"):
+            return
+        with self.apart("copies"), self.running(self.add("copies", fingerprint="header:amount")):
+            for payee in "wrong", "right":
+                self.deliver(Message("copies", "copies.1", {"amount": "1", "fault": "reject"}, payee), "failed")
+
+    def store_revisions(self):
+        """Corrections of rejected calls.  A row has its revision from its second attempt on."""
+        if not self.has_column("parked", "revision"):
+            return
+        queue = self.add("revised", handler="outside")
+        with self.apart("revisions"), self.running(queue):
+            for name, fault, state, command in (("once", "reject", "failed", []),
+                                                ("twice", "reject", "failed", ["retry"]),
+                                                ("unknown", "unknown", "unresolved", ["resolve", "again"])):
+                self.deliver(Message(queue, name, {"fault": "reject"}, "original"), "failed")
+                correction = self.deliver(Message(queue, name, {"fault": fault}, "correction"), state)
+                if command:
+                    self.ctl("parked", *command, str(correction.parked))
+                    self.sql("UPDATE @.parked SET next_at = now() WHERE id = %s AND state = 'waiting' "
+                             "AND token IS DISTINCT FROM run_token", correction.parked)
+                    self.await_attempts(queue)
+
+    def store_a_message_of_an_older_key_rule(self):
+        if not self.has_column("consumer", "rekeyed_at"):
+            return
+        with self.apart("rekeyed"), self.running(self.add("rekeyed")):
+            self.deliver(Message("rekeyed", "rekeyed.1", {"a": "new-key", "fault": "reject"}), "failed")
+        self.configure({self.add("rekeyed", key="header:a"): self.consumers["rekeyed"]})
+        self.ctl("consumers", "accept", "rekeyed")
+
+    def store_calls_in_flight(self):
+        """Those of deliveries, and of parked messages.  Each has leased its key and its entity."""
+        if not self.has_function("take_leases"):
+            return
+        queues = [self.add(name, handler="exec", concurrency=4, not_before="header:at",
+                           order={"entity": "header:entity"},
+                           options={"command": witness.CALLER, "long_running": True, "outside": True,
+                                    "idempotent": name == "idempotent"}) for name in ("calls", "idempotent")]
+        self.start(*queues)
+        messages = [Message(queue, f"{queue}.{kind}", {"entity": kind, **headers}) for queue in queues
+                    for kind, headers in (("delivered", {}), ("parked", {"at": str(int(time.time()) + 5)}))]
+        self.site.send(*messages)
+        self.daemon.wait_for(lambda: len(witness.calls_of(self.daemon)) == len(messages), "all calls")
+        self.daemon.kill()
+        rows = dict(self.sql("SELECT key, id FROM @.parked_view WHERE queue = ANY (%s)", queues))
+        assert len(rows) == len(queues), rows
+        for message in messages:
+            message.parked = rows.get(message.name)
+            message.idempotency_key = dict(witness.calls_of(self.daemon))[message.name]
+        self.facts["calls"] = [dataclasses.asdict(message) for message in messages]
+
+    def store_last_attempts(self):
+        if not self.has_column("parked", "last_attempts"):
+            return
+        with self.running(self.add("attempts", retry={"delays": ["10ms", "10ms"]})):
+            message = self.deliver(Message("attempts", "attempts.1", {"fault": "retry"}), "failed")
+        self.facts["attempts"] = json.loads(self.ctl("parked", "show", str(message.parked), "--json").stdout)
+
+    def store_delayed_outbox(self):
+        if not self.has_table("outbox_delayed"):
+            return
+        self.facts["outbox_delayed"] = ["1 hour", "90 minutes", "30 days"]
+        for delay in self.facts["outbox_delayed"]:
+            self.sql("SELECT @.publish('later', 'key', %s, %s, order_key => 'later')", b"\x00\xff",
+                     json.dumps({"message_id": delay, "delay": delay}))
+
+    def store_the_start_of_a_stream(self):
+        if not self.has_options(stream=True, stream_start="end"):
+            return
+        self.facts["stream_starts"] = [self.add(name, stream=True, stream_start=start)
+                                       for name, start in (("from_end", "end"), ("from_time", "2020-01-01T00:00:00Z"))]
+        with self.running(*self.facts["stream_starts"]):
+            self.daemon.wait_for(lambda: len(self.sql("SELECT FROM @.stream WHERE queue LIKE 'from%'")) == 2)
 
     def write(self, out):
         head = "-- SPDX-License-Identifier: MIT\n-- Written by this release for tests/released/record.py: {}.\n"
@@ -314,16 +431,10 @@ class Recording:
         (out / "stored.json").write_text("{\n" + ",\n".join(lines) + "\n}\n")
 
 
-def main(source, out):
+def record(build, out):
     with witness.Site("record") as site:
-        recording = Recording(release.Build.of(source), site)
+        recording = Recording(build, site)
         for name, method in vars(Recording).items():
             if name.startswith("store_"):
                 method(recording)
-        recording.write(Path(out))
-
-
-if __name__ == "__main__":
-    if len(sys.argv) != 3:
-        sys.exit(__doc__)
-    main(*sys.argv[1:])
+        recording.write(out)

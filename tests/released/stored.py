@@ -2,7 +2,7 @@
 """A site with the rows that a release has stored, as record.py has written them down."""
 import json
 
-import release
+import harness
 import witness
 
 
@@ -13,9 +13,9 @@ def facts_of(folder):
 class Site(witness.Site):
     """The owner migrates.  Daemons and operators log in with the roles that the release has granted."""
 
-    def __init__(self, folder):
+    def __init__(self, folder, daemon_build=None):
         super().__init__("stored")
-        self.folder = folder
+        self.folder, self.daemon_build = folder, daemon_build
         self.facts = facts_of(folder)
         self.schema = self.facts["schema"]
         self.consumers = self.facts["consumers"]
@@ -37,11 +37,12 @@ class Site(witness.Site):
                     "AND a.atttypid = 'timestamptz'::regtype GROUP BY 1"):
                 self.sql(f"UPDATE {table} SET " + ", ".join(f"{name} = {name} + '{shift}'" for name in columns))
 
-    def configure_consumers(self, queues=None, name="inboxd", role=None, **defaults):
+    def configure_consumers(self, queues=None, name="inboxd", role=None, build=None, **defaults):
         """The release's configuration, or its part for these queues, with further defaults."""
         consumers = {name: options for name, options in self.consumers.items()
                      if queues is None or options["queue"] in queues}
-        return self.configure({"defaults": self.facts["defaults"] | defaults, "consumers": consumers}, None, name, role)
+        return self.configure({"defaults": self.facts["defaults"] | defaults, "consumers": consumers},
+                              build, name, role)
 
     def migrate(self, *options, status=0):
         return self.ctl("migrate", *options, config=self.configure_consumers(name="owner"), status=status)
@@ -53,10 +54,11 @@ class Site(witness.Site):
         return self.ctl(*arguments, config=config, **options)
 
     def run(self, queues, **defaults):
-        """Starts the present daemon for these queues."""
+        """Starts a daemon for these queues."""
         queues = set(queues)
-        self.declare(*queues - {"stream"})
-        return self.start(config=self.configure_consumers(queues, role=self.role_of["run"], **defaults))
+        self.declare(*queues - {options["queue"] for options in self.consumers.values() if "stream" in options})
+        self.configure_consumers(queues, role=self.role_of["run"], build=self.daemon_build, **defaults)
+        return self.start(self.daemon_build)
 
     def select(self, *states, queues=None, but=()):
         """The messages that are in one of these states."""
@@ -64,6 +66,10 @@ class Site(witness.Site):
                  (queues is None or message.queue in queues)]
         assert found, f"no message is {states}"
         return found
+
+    def apart(self, fact):
+        """Messages that select() does not know."""
+        return [witness.Message(**message) for message in self.facts[fact]]
 
     def consumer_of(self, message):
         """The name and the options of the consumer of a message."""
@@ -75,4 +81,4 @@ class Site(witness.Site):
 
     def ask(self, kind, statement, *parameters):
         """The rows of a statement that the role of a --grant option executes."""
-        return release.query(self.connect(self.role_of[kind]), statement.replace("@", self.schema), *parameters)
+        return harness.query(self.connect(self.role_of[kind]), statement.replace("@", self.schema), *parameters)

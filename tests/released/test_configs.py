@@ -5,7 +5,8 @@ import unittest
 
 import configs
 import names
-from release import present, releases
+from harness import present
+from release import releases
 
 # Release, configuration, option: why its value is another one.  All are defaults.
 CHANGED = {

@@ -10,13 +10,13 @@ import http.server
 import json
 import re
 import shutil
-import signal
 import struct
 import threading
 import unittest
 
 from header import LANGUAGES, PRESENT, RELEASED
-from release import HERE, RECORDINGS, Site, built, present, run
+from harness import Site, present, run
+from release import HERE, RECORDINGS, built
 
 SOURCES = HERE / "handlers"
 FIRST, SECOND = RELEASED[:2]
@@ -114,8 +114,9 @@ class Handlers(unittest.TestCase):
 
     def settle(self, daemon):
         """Waits until each message is done or has failed."""
-        daemon.wait_for("the end of all messages", lambda: not any(map(self.site.queued, self.consumers))
-                        and not self.site.value("SELECT count(*) FROM stored.parked WHERE state = 'waiting'"))
+        daemon.wait_for(lambda: not any(map(self.site.queued, self.consumers))
+                        and not self.site.value("SELECT count(*) FROM stored.parked WHERE state = 'waiting'"),
+                        "the end of all messages")
 
     def effects(self, name):
         return collections.Counter(id for id, in self.site.sql("SELECT id FROM effect WHERE consumer = %s", name))
@@ -299,8 +300,8 @@ class FirstHeader(Handlers):
         self.settle(daemon)
         self.add_first("changing", FIRST)
         self.configure()
-        daemon.process.send_signal(signal.SIGHUP)
-        daemon.wait_for("the new handler", lambda: "prepare n" in self.facts("changing"))
+        self.assertTrue(daemon.reload())
+        daemon.wait_for(lambda: "prepare n" in self.facts("changing"), "the new handler")
         self.site.publish("changing", BODY, message_id="read")
         self.settle(daemon)
         self.assertEqual(self.effects("changing"), {"before": 1, "read": 1, "copied": 1})
@@ -329,7 +330,7 @@ class SecondHeader(Handlers):
             for id in "read", "retry", "reject", "large", "duplicate", "mismatch", "failed", "lost":
                 self.site.publish(name, BODY, message_id=id, **PROPERTIES)
         self.settle(daemon)
-        daemon.wait_for("the published messages", lambda: self.site.queued("published") >= len(inside))
+        daemon.wait_for(lambda: self.site.queued("published") >= len(inside), "the published messages")
         self.assertEqual(daemon.stop(), 0)
 
         self.assertEqual({body.decode() for _, _, body in self.site.take("published")}, set(inside))

@@ -13,12 +13,13 @@ import functools
 import unittest
 
 import names
-from release import present, releases
+from harness import present, shared
+from release import releases
 
 
 @functools.cache
 def present_names():
-    return names.collect(present())
+    return names.read(shared("names", lambda directory: names.write(present(), directory)))
 
 
 @functools.cache
@@ -65,10 +66,6 @@ def lost(release):
 
 
 class Names(unittest.TestCase):
-    @classmethod
-    def setUpClass(cls):
-        present_names()
-
     def assert_none(self, found, what):
         if found:
             self.fail(f"{what}:\n  " + "\n  ".join(found))

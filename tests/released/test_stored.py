@@ -3,6 +3,7 @@
 import collections
 import concurrent.futures
 import contextlib
+import dataclasses
 import difflib
 import hashlib
 import itertools
@@ -13,6 +14,7 @@ import unittest
 
 import psycopg2
 
+import harness
 import release
 import stored
 import witness
@@ -20,6 +22,10 @@ from witness import Message
 
 # Its migration was replaced by another one with the same number, so no file has its checksum.
 FIRST_MIGRATION = "0001_inboxd"
+# Columns without a value in the recordings.  They need a named cluster, a publisher that was killed, lost sessions, or
+# a very large body.
+NOT_RECORDED = """consumer.cluster consumer_entry.cluster outbox_lease.broker outbox_lease.token outbox_lease.until
+    parked.losses parked.unanswered parked_chunk.seq""".split()
 
 # Each statement describes one kind of object in the schema @.
 TABLES = "FROM pg_class c WHERE c.relnamespace = '@'::regnamespace"
@@ -74,10 +80,12 @@ def queues(messages):
 class Base:
     """load_tests gives it the folder of a release."""
     folder = None
+    has_old_daemon = False  # the daemon is that of the release, as during a rolling upgrade
     maxDiff = 4000
 
     def restored(self, age="0"):
-        site = self.enterContext(stored.Site(self.folder))
+        site = self.enterContext(stored.Site(self.folder, release.built(self.folder.name) if self.has_old_daemon
+                                             else None))
         site.restore(age)
         return site
 
@@ -103,7 +111,12 @@ class Base:
     def await_done(site, daemon, messages):
         """Waits until these parked messages have left."""
         ids = {message.parked for message in messages}
-        daemon.wait_for("the end of parked messages", lambda: not ids & site.parked().keys())
+        daemon.wait_for(lambda: not ids & site.parked().keys(), "the end of parked messages")
+
+    @staticmethod
+    def await_attempts(site, daemon, *queues):
+        daemon.wait_for(lambda: not site.sql("SELECT FROM @.parked_view WHERE queue IN %s AND state IN %s", queues,
+                                             ("waiting", "delayed")), "the end of all attempts")
 
 
 class Migration(Base):
@@ -148,7 +161,7 @@ class Migration(Base):
         granted = {kind: {right[:2] for right in rights(site, kind)} for kind, role in site.role_of.items()
                    if site.value("SELECT has_schema_privilege(%s, '@', 'USAGE')", role)}
         site.migrate()
-        fresh.migrate("--schema", site.schema, *fresh.grant_options(release.present()))
+        fresh.migrate("--schema", site.schema, *fresh.grant_options(harness.present()))
         for kind, statement in CATALOG.items():
             with self.subTest(kind):
                 self.assertCountEqual(site.sql(statement), fresh.sql(statement))
@@ -163,8 +176,8 @@ class Migration(Base):
     def test_a_superuser_leaves_what_is_new_to_the_owner_of_the_tables(self):
         site = self.restored()
         admin = f"{os.environ['INBOXD_TEST_ADMIN_CONNINFO']} dbname={site.name}"
-        with contextlib.closing(release.connect(admin)) as connection:
-            release.query(connection, f"ALTER SCHEMA {site.schema} OWNER TO CURRENT_USER;"
+        with contextlib.closing(harness.connect(admin)) as connection:
+            harness.query(connection, f"ALTER SCHEMA {site.schema} OWNER TO CURRENT_USER;"
                                       f"GRANT USAGE ON SCHEMA {site.schema} TO {site.name}")
         site.migrate("--conninfo", admin)
         self.assertEqual(site.sql(f"SELECT relowner::regrole::text {TABLES} UNION SELECT proowner::regrole::text "
@@ -194,7 +207,7 @@ class Migration(Base):
 
                 def use(connection, first_s):
                     for seconds in itertools.chain([first_s], itertools.repeat(0.9, 100)):
-                        release.query(connection, f"SELECT pg_sleep(%s) FROM {site.schema}.{table} LIMIT 1", seconds)
+                        harness.query(connection, f"SELECT pg_sleep(%s) FROM {site.schema}.{table} LIMIT 1", seconds)
                         if is_over.is_set():
                             return True
                     return False
@@ -214,8 +227,10 @@ class Migration(Base):
         for consumer, in site.sql("SELECT id FROM @.consumer"):
             while site.sql("SELECT FROM @.take_due(%s, 1000, 1000, 60000, 1 << 29, true)", consumer):
                 pass
+        copy = site.apart("delayed")[1].parked if "delayed" in site.facts else 0  # it has the place of its original
         taken = [(parked, place) for parked, token, place in site.sql(
-            "SELECT id, token, place FROM @.parked WHERE state = 'waiting' ORDER BY id") if token != tokens[parked]]
+            "SELECT id, token, place FROM @.parked WHERE state = 'waiting' AND id <> %s ORDER BY id", copy)
+            if token != tokens[parked]]
         self.assertGreater(len(taken), len(messages) // 2)
         self.assertEqual([place for _, place in taken], sorted({place for _, place in taken}))
 
@@ -237,7 +252,7 @@ class Migration(Base):
         applied = self.restored().sql("SELECT name, sha256 FROM @.migration WHERE version > 0")
         self.assertTrue(applied)
         for name, checksum in applied:
-            file = release.ROOT / "sql" / f"{name}.sql"
+            file = harness.ROOT / "sql" / f"{name}.sql"
             if name != FIRST_MIGRATION:
                 self.assertEqual(hashlib.sha256(file.read_bytes()).digest(), checksum, f"{file} was released")
 
@@ -304,7 +319,7 @@ class Keys(Base):
         site.declare("results")
         daemon = site.run(queues(done), reply=True)
         site.send(*(message.changed(reply_to="results") for message in done))
-        daemon.wait_for("all answers", lambda: site.queued("results") >= len(done))
+        daemon.wait_for(lambda: site.queued("results") >= len(done), "all answers")
         self.assertCountEqual(
             [(got.correlation_id, got.content_type, body.decode()) for _, got, body in site.take("results")],
             [(name, "text/x-name", name) for name in names(done)])
@@ -378,7 +393,7 @@ class Keys(Base):
         for queue in queues(kept):
             site.consumers[queue]["key"] = "header:other"
         daemon = site.run(["keep_1d", *queues(kept)])
-        daemon.wait_for("the janitor", lambda: not site.sql("SELECT FROM @.inbox_view WHERE consumer = 'keep_1d'"))
+        daemon.wait_for(lambda: not site.sql("SELECT FROM @.inbox_view WHERE consumer = 'keep_1d'"), "the janitor")
         daemon.stop()
         for queue in queues(kept):
             del site.consumers[queue]["key"]
@@ -409,7 +424,7 @@ class Keys(Base):
         site = self.migrated()
         site.consumers["single_body"]["key"] = "header:b"
         daemon = site.run(["single_body"])
-        daemon.wait_for("the refusal", lambda: "its keys were made by 'header:a'" in daemon.log())
+        daemon.wait_for(lambda: "its keys were made by 'header:a'" in daemon.log(), "the refusal")
 
     @needs("identities")
     def test_consumers_with_one_identity_share_their_keys(self):
@@ -487,7 +502,7 @@ class Parked(Base):
         daemon = site.run(["rivals"])
         self.await_done(site, daemon, [first])
         site.operate("parked", "retry", str(second.parked), status=None)  # a mismatch is refused
-        daemon.wait_for("a mismatch", lambda: site.parked()[second.parked] == "mismatch")
+        daemon.wait_for(lambda: site.parked()[second.parked] == "mismatch", "a mismatch")
         self.assert_effects(site, [first])
 
     def test_dead_letters_are_sent_once_to_their_exchanges(self):
@@ -501,12 +516,12 @@ class Parked(Base):
         daemon = site.run(targets)
         unsent = ("SELECT FROM @.parked_view WHERE queue = ANY (%s) AND "
                   "(state = 'waiting' OR id IN (SELECT parked FROM @.outbox_view))")
-        daemon.wait_for("dead letters", lambda: not site.sql(unsent, list(targets.keys() - {"renamed"})))
+        daemon.wait_for(lambda: not site.sql(unsent, list(targets.keys() - {"renamed"})), "dead letters")
         # After an hour a consumer takes over the dead letters of its former name.
-        daemon.wait_for("the last attempts", lambda: not site.sql(
-            "SELECT FROM @.parked_view WHERE queue = 'renamed' AND state = 'waiting'"))
+        daemon.wait_for(lambda: not site.sql(
+            "SELECT FROM @.parked_view WHERE queue = 'renamed' AND state = 'waiting'"), "the last attempts")
         site.sql("UPDATE @.outbox SET next_at = next_at - interval '1 hour'")
-        daemon.wait_for("dead letters of the former name", lambda: not site.sql(unsent, list(targets)))
+        daemon.wait_for(lambda: not site.sql(unsent, list(targets)), "dead letters of the former name")
         for queue, target in targets.items():
             letters = [(got.message_id, method.routing_key, body, got.headers["typed-F"], got.headers["inboxd-queue"])
                        for method, got, body in site.take(target["exchange"])]
@@ -530,14 +545,14 @@ class Parked(Base):
     def test_a_lease_holds_and_an_unknown_effect_is_not_repeated(self):
         site = self.migrated()
         leased = Message(**site.facts["leased"])
-        happened, lost = site.select("unresolved")
+        happened, lost = site.select("unresolved", queues=["outside"])
         site.mend()
         daemon = site.run(["outside"])
         site.send(leased, Message("outside", "new"))
         site.operate("parked", "resolve", "done", str(happened.parked))
         site.operate("parked", "resolve", "again", str(lost.parked))
         self.await_done(site, daemon, [happened])
-        daemon.wait_for("the new message", site.effects)
+        daemon.wait_for(site.effects, "the new message")
         daemon.stop()
         self.assertEqual(site.effects(), ["new"])
         self.assertEqual(site.sql("SELECT FROM @.parked_view WHERE key = %s AND state <> 'waiting'", leased.name), [])
@@ -545,9 +560,126 @@ class Parked(Base):
         site.sql("UPDATE @.in_progress SET until = now(); UPDATE @.parked SET next_at = now() WHERE next_at > now()")
         daemon = site.run(["outside"])
         self.await_done(site, daemon, [lost])
-        daemon.wait_for("an unresolved message", lambda: site.sql(
-            "SELECT FROM @.parked_view WHERE key = %s AND state = 'unresolved'", leased.name))
+        daemon.wait_for(lambda: site.sql(
+            "SELECT FROM @.parked_view WHERE key = %s AND state = 'unresolved'", leased.name), "an unresolved message")
         self.assert_effects(site, [Message("outside", "new"), lost])
+
+    @needs("performed")
+    def test_an_effect_that_has_happened_is_completed_with_its_result_and_not_repeated(self):
+        site = self.migrated("2 hours")
+        message, = site.apart("performed")
+        self.await_done(site, site.run(["performed"]), [message])
+        self.assertEqual(site.effects(), [])
+        self.assertEqual(site.value("SELECT @.result('performed', %s)", message.key), "performed")
+
+    @needs("delayed")
+    def test_delayed_messages_run_once_in_their_order_and_not_before_their_time(self):
+        site = self.migrated("2 hours")
+        due, copy, follower, far, discarded = site.apart("delayed")
+        daemon = site.run(["delayed"])
+        self.await_done(site, daemon, [due, copy, follower])
+        site.send(due, far)
+        site.settle(daemon, "delayed")
+        self.assert_effects(site, [due, follower])
+        self.assertEqual(site.effects(), names([due, follower]))
+        self.assertCountEqual(site.sql("SELECT id, state FROM @.parked_view WHERE queue = 'delayed'"),
+                              [(far.parked, "delayed"), (discarded.parked, "discarded")])
+
+    @needs("unrouted")
+    def test_a_message_without_a_route_runs_when_it_gets_one(self):
+        site = self.migrated()
+        message, = site.apart("unrouted")
+        site.consumers["unrouted"]["routes"]["new"] = {"handler": "witness"}
+        daemon = site.run(["unrouted"])
+        site.operate("parked", "retry", "--route", "new", "--yes")
+        self.await_done(site, daemon, [message])
+        site.send(message)
+        site.settle(daemon, "unrouted")
+        self.assert_effects(site, [message])
+
+    @needs("unrouted")
+    def test_a_changed_key_of_a_route_is_still_refused(self):
+        site = self.migrated()
+        site.consumers["routed"]["routes"]["own"]["key"] = "header:other"
+        daemon = site.run(["routed"])
+        daemon.wait_for(lambda: "consumers accept" in daemon.log(), "the refusal")
+
+    @needs("copies")
+    def test_copies_that_differ_keep_their_rows_and_have_one_effect_together(self):
+        site = self.migrated()
+        copies, before = site.apart("copies"), site.parked()
+        daemon = site.run(["copies"])
+        site.send(*copies)
+        site.settle(daemon, "copies")
+        self.await_attempts(site, daemon, "copies")
+        self.assertEqual(site.parked(), before)
+        site.mend()
+        site.operate("parked", "retry", str(copies[-1].parked))
+        self.await_done(site, daemon, copies)
+        self.assert_effects(site, copies[-1:])
+
+    @needs("revisions")
+    def test_a_correction_keeps_the_idempotency_key_of_its_revision(self):
+        site = self.migrated("2 hours")
+        messages = site.apart("revisions")
+        self.assertEqual(len({message.idempotency_key for message in messages} - {None}), len(messages))
+        corrections = [message for message in messages if message.body == "correction"]
+        site.mend()
+        for message in corrections:
+            command = ["resolve", "again"] if message.state == "unresolved" else ["retry"]
+            site.operate("parked", *command, str(message.parked))
+        self.await_done(site, site.run(["revised"]), corrections)
+        self.assert_effects(site, corrections)
+
+    @needs("rekeyed")
+    def test_a_message_of_an_older_key_rule_runs_under_the_accepted_one(self):
+        site = self.migrated()
+        message, = site.apart("rekeyed")
+        site.mend()
+        site.operate("parked", "retry", str(message.parked))
+        daemon = site.run(["rekeyed"])
+        self.await_done(site, daemon, [message])
+        site.send(dataclasses.replace(message, name="another id"))
+        site.settle(daemon, "rekeyed")
+        self.assertEqual(site.effects(), [message.name])
+
+    @needs("calls")
+    def test_calls_in_flight_keep_the_leases_of_their_keys_and_entities(self):
+        site = self.migrated()
+        site.environment["ANSWERS"] = "yes"
+        calls = site.apart("calls")
+        daemon = site.run(queues(calls))
+        site.send(*(dataclasses.replace(call, name=f"after-{call.name}") for call in calls), *calls,
+                  *(Message(queue, "free", {"entity": "free"}) for queue in queues(calls)))
+        daemon.wait_for(lambda: site.count("@.inbox_view WHERE key = 'free'") == 2, "the calls of another entity")
+        self.assertEqual(daemon.stop(), 0)
+        self.assertEqual([key for key, _ in witness.calls_of(daemon)], ["free", "free"])
+
+    @needs("calls")
+    def test_a_call_that_was_in_flight_is_repeated_only_if_it_is_idempotent(self):
+        site = self.migrated("2 hours")
+        site.environment["ANSWERS"] = "yes"
+        calls = site.apart("calls")
+        daemon = site.run(queues(calls))
+        site.send(*(call for call in calls if not call.parked))
+        site.settle(daemon, *queues(calls))
+        self.await_attempts(site, daemon, *queues(calls))
+        self.assertEqual(daemon.stop(), 0)
+        self.assertCountEqual(witness.calls_of(daemon),
+                              [(call.name, call.idempotency_key) for call in calls if call.queue == "idempotent"])
+        self.assertCountEqual(site.sql("SELECT key, state FROM @.parked_view WHERE key = ANY (%s)", names(calls)),
+                              [(call.name, "unresolved") for call in calls if call.queue == "calls"])
+
+    @needs("attempts")
+    def test_the_last_attempts_are_shown_behind_a_new_one(self):
+        site = self.migrated()
+        parked, recorded = str(site.facts["attempts"]["id"]), site.facts["attempts"]["last_attempts"]
+        self.assertEqual(len(recorded), 3)
+        site.consumers["attempts"]["retry"] = {"delays": []}
+        site.operate("parked", "retry", parked)
+        self.await_attempts(site, site.run(["attempts"]), "attempts")
+        _, *shown = json.loads(site.operate("parked", "show", parked, "--json").stdout)["last_attempts"]
+        self.assertEqual([{name: attempt[name] for name in recorded[0]} for attempt in shown], recorded)
 
 
 class Progress(Base):
@@ -559,7 +691,7 @@ class Progress(Base):
         site.collect("events")
         site.declare("answers")
         daemon = site.run(["asked"])
-        daemon.wait_for("an empty outbox", lambda: not site.sql("SELECT FROM @.outbox_view WHERE parked IS NULL"))
+        daemon.wait_for(lambda: not site.sql("SELECT FROM @.outbox_view WHERE parked IS NULL"), "an empty outbox")
         sent = [(got.message_id, got.headers, method.routing_key, body) for method, got, body in site.take("events")]
         expected = collections.defaultdict(list)
         for row in site.facts["outbox"]:
@@ -570,6 +702,29 @@ class Progress(Base):
             self.assertEqual([row for row in sent if row in rows], rows)
         self.assertEqual([(got.correlation_id, body) for _, got, body in site.take("answers")],
                          [("asked.done", b"asked.done")])
+
+    @needs("outbox_delayed")
+    def test_the_delayed_outbox_is_sent_at_its_time(self):
+        site = self.migrated("2 hours")
+        *due, _ = site.facts["outbox_delayed"]
+        site.collect("later")
+        daemon = site.run(["asked"])
+        daemon.wait_for(lambda: site.queued("later") >= len(due), "the messages that are due")
+        self.assertEqual(daemon.stop(), 0)
+        self.assertEqual([(got.message_id, method.routing_key, body) for method, got, body in site.take("later")],
+                         [(delay, "key", b"\x00\xff") for delay in due])
+        self.assertEqual(site.count("@.outbox_delayed"), 1)
+
+    @needs("stream_starts")
+    def test_a_stream_begins_where_its_first_start_has_found_it(self):
+        site = self.migrated("2 hours")
+        messages = [Message(queue, queue) for queue in site.facts["stream_starts"]]
+        site.declare(*queues(messages), **{"x-queue-type": "stream"})
+        site.send(*messages)
+        for queue in queues(messages):
+            site.consumers[queue]["stream_start"] = "end"
+        site.run(queues(messages)).wait_for(lambda: len(site.effects()) >= len(messages), "the messages")
+        self.assert_effects(site, messages)
 
     @needs("order")
     def test_versions_and_the_order_of_an_entity_hold(self):
@@ -582,7 +737,7 @@ class Progress(Base):
         site.mend()
         first, = site.select("failed", queues=["bookings"])
         site.operate("parked", "retry", str(first.parked))
-        daemon.wait_for("all bookings", lambda: not site.sql("SELECT FROM @.parked_view WHERE queue = 'bookings'"))
+        daemon.wait_for(lambda: not site.sql("SELECT FROM @.parked_view WHERE queue = 'bookings'"), "all bookings")
         self.assertEqual(site.effects(), ["new.6", "bookings.1", "bookings.2", "bookings.3", "bookings.4"])
 
     @needs("stream")
@@ -590,7 +745,7 @@ class Progress(Base):
         site = self.migrated()
         site.declare("stream", **{"x-queue-type": "stream"})
         site.send(*(Message(**message) for message in site.facts["stream"]), Message("stream", "new"))
-        site.run(["stream"]).wait_for("the new message", lambda: "new" in site.effects())
+        site.run(["stream"]).wait_for(lambda: "new" in site.effects(), "the new message")
         self.assertEqual(site.effects(), ["new"])
 
     @needs("paused")
@@ -599,7 +754,7 @@ class Progress(Base):
         site.declare("paused")
         site.send(*site.select("done", queues=["paused"]), Message("paused", "new"))
         daemon = site.run(["paused"])
-        daemon.wait_for("the pause", lambda: site.facts["paused"] in site.ctl("status", status=None).stdout)
+        daemon.wait_for(lambda: site.facts["paused"] in site.ctl("status", status=None).stdout, "the pause")
         self.assertEqual(site.effects(), [])
         site.operate("resume", "paused")
         site.settle(daemon, "paused")
@@ -608,13 +763,15 @@ class Progress(Base):
         self.assertEqual([action["action"] for action in actions], ["resume", "pause"])
 
 
-def load_tests(loader, _tests, _pattern):
+def load_tests(loader, suite, _pattern):
     """One class for each group of tests and each release."""
-    suite = unittest.TestSuite()
     for folder in release.releases():
         facts = stored.facts_of(folder)
         for group in Base.__subclasses__():
             absent = {name: None for name, test in vars(group).items() if getattr(test, "fact", "at") not in facts}
             case = type(f"{group.__name__}_{folder.name}", (group, unittest.TestCase), {"folder": folder, **absent})
             suite.addTests(loader.loadTestsFromTestCase(case))
+            if folder == release.releases()[-1] and group in (Parked, Progress):
+                suite.addTests(loader.loadTestsFromTestCase(
+                    type(f"{case.__name__}_with_its_daemon", (case,), {"has_old_daemon": True})))
     return suite

@@ -2,12 +2,10 @@
 """Upgrades from the real builds of releases: under load, and the choice of the schema without the option."""
 import itertools
 import json
-import subprocess
 import threading
 import unittest
 
-import pika
-
+import harness
 import release
 import witness
 from witness import Message
@@ -38,7 +36,7 @@ class Traffic(threading.Thread):
         self.start()
 
     def run(self):
-        with pika.BlockingConnection(pika.URLParameters(self.site.uri + "?heartbeat=0")) as connection:
+        with self.site.broker() as connection:
             channel = connection.channel()
             channel.confirm_delivery()
             for number, fault in enumerate(itertools.cycle(self.FAULTS)):
@@ -67,7 +65,7 @@ class Traffic(threading.Thread):
         """Waits until a message of each kind that is published from now on has come to its end."""
         since = len(self.sent)
         for fault, ended in (None, self.site.effects), ("once", self.site.effects), ("reject", self.dead_letters):
-            daemon.wait_for(f"a new message with fault {fault}", lambda: self.names(fault, since=since) & set(ended()))
+            daemon.wait_for(lambda: self.names(fault, since=since) & set(ended()), f"a new message with fault {fault}")
 
 
 class UnderLoad(unittest.TestCase):
@@ -91,7 +89,7 @@ class UnderLoad(unittest.TestCase):
         site.declare("orders")
         site.collect("letters")
         self.traffic = Traffic(site)
-        release.wait_for("a backlog", lambda: site.queued("orders") > 50)
+        harness.wait_for(lambda: site.queued("orders") > 50, "a backlog")
         daemon = site.start(self.old, self.old_config)
         self.traffic.await_progress(daemon)
         return daemon
@@ -102,7 +100,7 @@ class UnderLoad(unittest.TestCase):
         def processed():
             status = self.site.ctl("--json", "status", config=self.new_config, status=None).stdout
             return status and any(consumer["processed"] for consumer in json.loads(status)["consumers"])
-        daemon.wait_for("work of the new daemon", processed)
+        daemon.wait_for(processed, "work of the new daemon")
         return daemon
 
     def assert_none_lost_or_doubled(self, daemon):
@@ -110,9 +108,9 @@ class UnderLoad(unittest.TestCase):
         traffic.end()
         self.assertTrue(traffic.is_whole)
         site.settle(daemon, "orders")
-        daemon.wait_for("all retries and dead letters", lambda: not site.sql(
+        daemon.wait_for(lambda: not site.sql(
             f"SELECT FROM {self.schema}.parked_view WHERE state = 'waiting' "
-            f"UNION ALL SELECT FROM {self.schema}.outbox_view"))
+            f"UNION ALL SELECT FROM {self.schema}.outbox_view"), "all retries and dead letters")
         self.assertCountEqual(site.effects(), traffic.names(None, "once"))
         self.assertCountEqual(site.sql(f"SELECT key, state, reason FROM {self.schema}.parked_view"),
                               [(f"{name}, s", "failed", "rejected") for name in traffic.names("reject")])
@@ -146,7 +144,7 @@ class UnderLoad(unittest.TestCase):
         old = self.begin(FIRST)
         self.site.ctl("migrate")
         since = len(self.traffic.sent)
-        release.wait_for("messages for the old daemon alone", lambda: len(self.traffic.sent) > since + 50)
+        harness.wait_for(lambda: len(self.traffic.sent) > since + 50, "messages for the old daemon alone")
         new = self.start_new()
         self.traffic.await_progress(new)
         old.stop()
@@ -159,14 +157,9 @@ class UnderLoad(unittest.TestCase):
         report = site.connect()
         tables = site.value("SELECT string_agg(schemaname || '.' || tablename, ', ') FROM pg_tables "
                             "WHERE schemaname = %s", self.schema)
-        release.query(report, f"BEGIN; LOCK {tables} IN ACCESS SHARE MODE; TABLE {self.schema}.action_view")
-        errors = site.directory / "migrate.log"
-        with errors.open("w") as file:
-            migrate = subprocess.Popen([release.present().inboxctl, "-c", site.directory / "inboxd.yaml", "migrate"],
-                                       stdout=subprocess.DEVNULL, stderr=file)
-        site.callback(migrate.wait)
-        site.callback(migrate.kill)
-        release.wait_for("a word of migrate", lambda: "wait" in errors.read_text(), errors.read_text)
+        harness.query(report, f"BEGIN; LOCK {tables} IN ACCESS SHARE MODE; TABLE {self.schema}.action_view")
+        migrate = site.spawn(site.build.inboxctl, "-c", site.config, "migrate")
+        migrate.wait_for(lambda: "wait" in migrate.log(), "a word of migrate")
 
         since = len(self.traffic.sent)
 
@@ -175,10 +168,10 @@ class UnderLoad(unittest.TestCase):
                 "SELECT relation::regclass FROM pg_locks JOIN pg_stat_activity USING (pid) WHERE usename = %s "
                 "AND waitstart < now() - %s * interval '1 s'", site.role_of["run"], LONGEST_WAIT_S), [])
             return self.traffic.names("once", since=since + 100) & set(site.effects())
-        old.wait_for("work while migrate waits", has_worked_for_a_while)
-        self.assertIsNone(migrate.poll(), errors.read_text())
-        release.query(report, "COMMIT")
-        self.assertEqual(migrate.wait(release.DEADLINE_S), 0, errors.read_text())
+        old.wait_for(has_worked_for_a_while, "work while migrate waits")
+        self.assertIsNone(migrate.poll(), migrate.log())
+        harness.query(report, "COMMIT")
+        self.assertEqual(migrate.wait(harness.DEADLINE_S), 0, migrate.log())
         self.traffic.await_progress(old)
         self.assert_none_lost_or_doubled(old)
         self.assert_none_parked_by_the_upgrade()
@@ -231,27 +224,27 @@ class Schema(unittest.TestCase):
         self.install(release.built(FIRST), "old")
         message = site.directory / "message.json"
         message.write_text(json.dumps({"properties": {"message_id": "old"}, "body_base64": "Ym9keSAA/w=="}))
-        commands = [[release.present().inboxd, "-c", site.directory / "inboxd.yaml", "--check", "--connect"], *(
-            [release.present().inboxctl, "-c", site.directory / "inboxd.yaml", *arguments] for arguments in (
+        commands = [[harness.present().inboxd, "-c", site.config, "--check", "--connect"], *(
+            [harness.present().inboxctl, "-c", site.config, *arguments] for arguments in (
                 ["consumers"], ["parked"], ["actions"], ["message", "show", "orders", "old"], ["pause", "orders"],
                 ["resume", "orders"], ["try", "orders", message, "--expect", "duplicate"],
                 ["once", "--consumer", "orders", "--key", "old", "--", "false"]))]
         for command in commands:
             with self.subTest(command[3]):
-                refused = release.run(command, None)
+                refused = harness.run(command, None)
                 self.assertNotEqual(refused.returncode, 0)
                 self.assertIn("inboxctl migrate", refused.stdout + refused.stderr)
         self.assertIn("inboxctl migrate", site.ctl("doctor", status=1).stdout)
         daemon = site.start()
         site.send(Message("orders", "old"))
-        release.wait_for("the daemon's refusal", lambda: "inboxctl migrate" in daemon.log(), daemon.log)
+        harness.wait_for(lambda: "inboxctl migrate" in daemon.log(), "the daemon's refusal", daemon.log)
         daemon.stop()
         self.assertEqual((site.schemas(), site.effects(), site.queued("orders")), (["inboxd"], ["old"], 1))
 
         self.assert_chosen("inboxd", "old")
         for command in commands:
             with self.subTest(command[3]):
-                release.run(command)
+                harness.run(command)
         self.assertNotIn("inboxctl migrate", site.ctl("doctor", status=None).stdout)
 
     def test_an_inbox_that_the_second_release_has_put_into_inboxd_is_found(self):
@@ -267,7 +260,7 @@ class Schema(unittest.TestCase):
         self.install(release.built(FIRST), "old")
         self.install(release.built(SECOND))
         daemon = self.site.start(release.built(SECOND), self.site.directory / "installed.yaml")
-        daemon.wait_for("its consumer", lambda: self.site.sql("SELECT FROM messaging.consumer"))
+        daemon.wait_for(lambda: self.site.sql("SELECT FROM messaging.consumer"), "its consumer")
         self.assertIn('option "schema"', self.site.ctl("migrate", status=78).stderr)
 
     def test_a_messaging_that_has_taken_over_stays(self):

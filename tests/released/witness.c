@@ -38,6 +38,11 @@ static void describe(const struct inboxd_host *host, struct inboxd_call *call, F
 	}
 }
 
+static int fails_after_its_effect(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	return host->get(call, "header:fails_after").data != NULL && host->attempt(call) == 0;
+}
+
 /* The reason of a failure is the idempotency key, so that it is known of parked messages, too. */
 static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 {
@@ -46,6 +51,9 @@ static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 	struct inboxd_rows *rows = NULL;
 	if (inboxd_is(host->get(call, "header:fault"), "once") && host->attempt(call) == 0)
 		return host->retry(call, "the first attempt fails", 0);
+	/* An effect that has written to the database would be unknown after the rollback. */
+	if (fails_after_its_effect(host, call))
+		return host->set_result(call, "performed", strlen("performed"), "text/plain");
 
 	FILE *out = open_memstream(&seen, &size);
 	if (out == NULL)
@@ -83,8 +91,8 @@ static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 #ifdef OUTSIDE
 static int32_t after_the_effect(const struct inboxd_host *host, struct inboxd_call *call)
 {
-	(void)host;
-	(void)call;
+	if (fails_after_its_effect(host, call))
+		return host->retry(call, "the first attempt fails after its effect", 0);
 	return INBOXD_DONE;
 }
 

@@ -8,6 +8,7 @@ import struct
 
 import pika
 
+import harness
 import release
 
 
@@ -31,6 +32,19 @@ TYPED_HEADERS = {f"typed-{value[:1].decode()}": value for value in (
     b"l" + struct.pack(">q", -2**63), b"f" + struct.pack(">f", 1.5), b"d" + struct.pack(">d", -0.25),
     b"D\x02" + struct.pack(">I", 1250), b"T" + struct.pack(">Q", 1700000000), b"V", b"S" + sized("gr\xfcn".encode()),
     b"x" + sized(b"\x00\xff"), b"A" + sized(b"t\x00S" + sized(b"two")), b"F" + table({"inner": b"b\x07"}))}
+
+# A program with many calls at once.  It logs each, and answers only if it has the variable ANSWERS.
+CALLER = ["/usr/bin/python3", "-uc", """import json, os, sys
+print('{"inboxd": "hello", "protocol": 2, "concurrent": true}', '{"inboxd": "ready"}', sep=os.linesep)
+for line in map(json.loads, sys.stdin):
+    os.write(2, f"called {line['key']} {line['idempotency_key']}{os.linesep}".encode())
+    if "ANSWERS" in os.environ:
+        print(json.dumps({"call": line["call"], "outcome": "done"}))"""]
+
+
+def calls_of(daemon):
+    """Key and idempotency key of each call of CALLER."""
+    return re.findall(r"called (\S+) ([\w-]{43})", daemon.log())
 
 
 @dataclasses.dataclass
@@ -79,7 +93,15 @@ class Properties(pika.BasicProperties):
         return [struct.pack(">H", sum(values)), *(values[flag] for flag in sorted(values, reverse=True))]
 
 
-class Site(release.Site):
+def compiled(build, name):
+    """A directory with the handler witness or outside, compiled with the header of a build."""
+    include = next(build.source.glob("src/*/inboxd")).parent  # its folder differs between releases
+    return harness.shared(f"{name}-{build.source.name}", lambda directory: harness.run([
+        "cc", "-shared", "-fPIC", "-I", include, f"-D{name.upper()}", "-o", directory / f"{name}.so",
+        release.HERE / "witness.c"]))
+
+
+class Site(harness.Site):
     """Has the tables of witness.sql, and a role for each --grant option."""
 
     def __init__(self, label):
@@ -89,26 +111,16 @@ class Site(release.Site):
 
     def grant_options(self, build):
         """The --grant options that a build has, with the roles."""
-        usage = release.run([build.inboxctl, "migrate", "--help"]).stdout
+        usage = harness.run([build.inboxctl, "migrate", "--help"]).stdout
         return [word for kind, role in self.role_of.items() if f"--grant-{kind}" in usage
                 for word in (f"--grant-{kind}", role)]
 
-    def compile_handlers(self, build, names):
-        """Compiles witness or outside with the header of a build, once for all sites.  Returns their directory."""
-        directory = self.directory.parent / f"handlers-{build.source.name}"
-        directory.mkdir(mode=0o755, exist_ok=True)
-        include = next(build.source.glob("src/*/inboxd")).parent  # its folder differs between releases
-        for name in names:
-            if not (directory / f"{name}.so").exists():
-                release.run(["cc", "-shared", "-fPIC", "-I", include, f"-D{name.upper()}",
-                             "-o", directory / f"{name}.so", release.HERE / "witness.c"])
-        return directory
-
     def configure(self, options, build=None, name="inboxd", role=None):
-        """As in release.Site; the handlers are compiled with the header of the build."""
-        names = {consumer["handler"] for consumer in options["consumers"].values()}
-        directory = self.compile_handlers(build or release.present(), names)
-        return super().configure({**options, "handlers": {"directory": str(directory)}}, build, name, role)
+        """As in harness.Site; the handlers are compiled with the header of the build."""
+        build = build or self.build
+        names = {"witness", "outside"} & {consumer.get("handler") for consumer in options["consumers"].values()}
+        directories = [build.handlers, *(compiled(build, name) for name in names)]
+        return super().configure({**options, "handlers": {"directory": directories}}, build, name, role)
 
     def send(self, *messages):
         for message in messages:
@@ -119,11 +131,6 @@ class Site(release.Site):
         self.send(message)
         method, _, _ = self.channel.basic_get(message.queue)
         self.channel.basic_nack(method.delivery_tag)
-
-    def settle(self, daemon, *queues):
-        """Waits until all messages of these queues are acknowledged."""
-        for queue in sorted(set(queues)):
-            daemon.wait_for(f"an empty queue {queue}", lambda: self.queued(queue) == 0)
 
     def collect(self, exchange):
         """Creates an exchange, and a queue of the same name that gets all its messages."""
@@ -152,7 +159,7 @@ class Site(release.Site):
 
     def dump(self, *options):
         """What pg_dump writes, with placeholders, and without comments and what only some versions can load."""
-        text = release.run([release.postgres_program("pg_dump"), "--no-owner", *options, self.conninfo()],
+        text = harness.run([harness.postgres_program("pg_dump"), "--no-owner", *options, self.conninfo()],
                            encoding="utf-8").stdout
         text = re.sub(r"(?m)^(\\(un)?restrict .*|SET transaction_timeout .*|-- Dumped .*)\n", "", text)
         for placeholder, name in self.placeholders().items():

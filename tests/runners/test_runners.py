@@ -1,16 +1,15 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""`make check-runners`: tests/check-all.sh and .ci/run, with the real make and small Makefiles."""
+"""`make check-runners`: what runs the tests, with the real make and small Makefiles."""
 import os
 import re
 import shutil
 import subprocess
 import tempfile
-import time
 import unittest
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
+from harness import ROOT, run, wait_for
+
 ENV = {name: value for name, value in os.environ.items() if name not in ("MAKEFLAGS", "MAKELEVEL", "VARIANT")}
 OTHERS = ["lint", "demo", "fuzz", "coverage", "bench-programs"]
 # A server as the tests have them, in a session of its own.  This one does not even listen to SIGTERM.
@@ -73,10 +72,7 @@ class CheckAll(Scratch):
 
 class Ci(Scratch):
     def server(self):
-        until = time.monotonic() + 60
-        while not (self.tree / "pid").exists():
-            self.assertLess(time.monotonic(), until)
-            time.sleep(0.05)
+        wait_for((self.tree / "pid").exists)
         return int((self.tree / "pid").read_text())
 
     def test_a_finding_of_the_linters_ends_the_run(self):
@@ -85,8 +81,8 @@ class Ci(Scratch):
 
     def test_the_others_run_after_a_failure(self):
         self.assertEqual(self.finish(self.start("check: ; @echo $@ >>ran; false\n", ".ci/run")), 1)
-        self.assertEqual(self.ran(), ["lint-new", "check", "lint-includes", "lint-calls", "check-released",
-                                      "check-applications", "check-lint", "check-runners"])
+        self.assertEqual(self.ran(), ["lint-new", "check", "lint-includes", "lint-calls", "check-docs",
+                                      "check-released", "check-applications", "check-lint", "check-runners"])
 
     def test_nothing_is_left_after_the_end(self):
         ci = self.start(f"check:\n\t@{SERVER} until test -e pid; do sleep 0.05; done\n", ".ci/run")
@@ -103,5 +99,51 @@ class Ci(Scratch):
         self.assertEqual(self.ran(), ["lint-new"])
 
 
-if __name__ == "__main__":
-    unittest.main()
+class Packages(Scratch):
+    def test_each_target_asks_for_what_it_compiles_before_it_compiles(self):
+        """make only prints the commands."""
+        targets = set(re.findall(r"^  ((?:check|bench|demo|fuzz|coverage|screenshot)[a-z-]*) ",
+                                 run(["make", "-C", ROOT, "help"], env=ENV).stdout, re.M))
+        self.assertIn("check-faults", targets)
+        for target in sorted(targets - {"check-all", "check-programs", "bench-programs"}):
+            with self.subTest(target):
+                commands = run(["make", "-rn", target, f"B={self.tree}"], env=ENV, cwd=ROOT).stdout
+                first = commands.split("\n")[0].split()
+                self.assertEqual(first[0], "tests/deps.sh")
+                packages = run([first[0], "list", *first[1:]], cwd=ROOT).stdout.split()
+                for word, package in (("src/base/buf.c", "libpq-dev"), ("tests/unit/unit.c", "check"), (".cc", "g++"),
+                                      ("tests/run.py", "python3-yaml"), ("tests/run.py", "rabbitmq-server")):
+                    if word in commands:
+                        self.assertIn(package, packages)
+
+
+class PythonTests(Scratch):
+    def start_tests(self, *lines):
+        (self.tree / "test_it.py").write_text("\n    ".join([
+            "import harness, os, unittest\nclass It(unittest.TestCase):", "def test_good(self): pass", *lines]))
+        return self.start("", "env", "INBOXD_TEST_ONLY=", f"TMPDIR={self.tree}", ROOT / "tests/run.py",
+                          "--no-servers", ".", ".")
+
+    def test_no_kind_of_failure_is_hidden(self):
+        for lines, last in (([], "1 passed, 0 failed"),
+                            (["def test_x(self): self.skipTest('why')"], "1 passed, 0 failed, 1 skipped"),
+                            (["def test_x(self): self.fail()"], "1 passed, 1 failed"),
+                            (["def test_x(self):", " with self.subTest(): 1 / 0"], "1 passed, 1 failed"),
+                            (["def test_x(self): os._exit(0)"], "1 passed, 1 failed"),
+                            (["def setUpClass(): 1 / 0"], "0 passed, 2 failed"),
+                            (["def tearDownClass(): 1 / 0"], "1 passed, 1 failed"),
+                            (["import missing"], "ModuleNotFoundError: No module named 'missing'")):
+            with self.subTest(lines):
+                self.assertEqual(self.finish(self.start_tests(*lines)), 0 if "0 failed" in last else 1, self.said)
+                self.assertEqual(self.said.strip().split("\n")[-1], last)
+
+    def test_a_program_of_a_test_ends_with_the_run(self):
+        for end in subprocess.Popen.terminate, subprocess.Popen.kill:
+            log = self.tree / "log"
+            log.write_text("")
+            tests = self.start_tests("def test_x(_): harness.Process(['sh', '-c', 'echo $$; exec sleep 300'], 'log')"
+                                     ".wait()")
+            pid = int(wait_for(log.read_text))
+            end(tests)
+            self.assertNotEqual(self.finish(tests), 0)
+            wait_for(lambda: not is_running(pid))

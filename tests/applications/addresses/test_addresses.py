@@ -40,12 +40,12 @@ class Addresses(unittest.TestCase):
             path = os.path.join(stage.directory, name)
             with open(path, "w", encoding="utf-8") as file:
                 file.write(source)
-            stage.configure(f"handler: exec\nhandler_timeout: 2m\nretry: {{delays: [100ms]}}\nunprotected: fail\n"
-                            f"options: {{command: {json.dumps([*command, path])}}}\n")
+            stage.deploy(f"handler: exec\nhandler_timeout: 2m\nretry: {{delays: [100ms]}}\nunprotected: fail\n"
+                         f"options: {{command: {json.dumps([*command, path])}}}\n")
             with stage.broker() as broker:
                 broker.channel().basic_publish("", stage.queue, "", pika.BasicProperties(message_id="a"))
             stage.start()
-            stage.wait_for(lambda: stage.count("messaging.inbox") == 1, 240)
+            stage.wait_for(lambda: stage.count("messaging.inbox") == 1, seconds=240)
             self.assertEqual(stage.sql("SELECT * FROM orders"), [("a", 2)])
 
     def test_jdbc(self):

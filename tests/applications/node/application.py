@@ -1,12 +1,10 @@
 # SPDX-License-Identifier: MIT
 """The shop in NestJS with TypeORM."""
-import atexit
 import functools
 import os
 import shutil
-import subprocess
-import tempfile
 
+from harness import run, shared
 from stage import PREFIX
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -16,26 +14,21 @@ LAUNCHER = f"{ADAPTER}/bin/nestjs.js"
 
 @functools.cache
 def packages():
-    return subprocess.run([f"{HERE}/../../npm.sh", HERE], check=True, text=True, stdout=subprocess.PIPE).stdout.strip()
+    return run([f"{HERE}/../../npm.sh", HERE], timeout=None).stdout.strip()
 
 
 def tsc(directory, *arguments):
-    done = subprocess.run(["node", f"{packages()}/typescript/bin/tsc", *arguments], cwd=directory, text=True,
-                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-    assert done.returncode == 0, done.stdout
+    run(["node", f"{packages()}/typescript/bin/tsc", *arguments], timeout=None, cwd=directory)
 
 
-@functools.cache
 def project():
     """A folder outside the checkout with the compiled applications, and with its own copy of the adapter."""
-    root = tempfile.mkdtemp(prefix="inboxd-node.")
-    atexit.register(shutil.rmtree, root)
-    os.symlink(packages(), f"{root}/node_modules")
-    directory = f"{root}/project"
-    shutil.copytree(HERE, directory)
-    shutil.copytree(ADAPTER, f"{directory}/node_modules/inboxd")
-    tsc(directory)
-    return directory
+    def make(root):
+        os.symlink(packages(), root / "node_modules")
+        shutil.copytree(HERE, root / "project")
+        shutil.copytree(ADAPTER, root / "project/node_modules/inboxd")
+        tsc(root / "project")
+    return str(shared("node", make) / "project")
 
 
 def consumer(*command, options="", directory=None):
@@ -57,7 +50,7 @@ class Application:
         self.stage.run("node", "dist/shop/publish.js", path, cwd=self.directory)
 
     def worker(self):
-        return self.stage.start("node", "dist/shop/main.js", cwd=self.directory)
+        return self.stage.spawn("node", "dist/shop/main.js", cwd=self.directory)
 
     def consumer(self):
         return consumer(LAUNCHER, "dist/shop/main.js")

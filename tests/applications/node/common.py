@@ -3,8 +3,6 @@
 import unittest
 import uuid
 
-import pika
-
 from stage import Stage
 
 
@@ -18,8 +16,7 @@ class Case(unittest.TestCase):
 
     def send(self, body, **properties):
         properties.setdefault("message_id", uuid.uuid4().hex)
-        with self.stage.broker() as connection:
-            connection.channel().basic_publish("", self.stage.queue, body, pika.BasicProperties(**properties))
+        self.stage.publish(self.stage.queue, body, **properties)
 
     def receive(self):
         """The properties and the body of the next message that a handler has published."""

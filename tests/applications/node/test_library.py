@@ -15,7 +15,7 @@ from .common import Case
 class Library(Case):
     def test_a_handler_writes_publishes_and_returns_a_result(self):
         stage = self.stage
-        stage.configure(consumer("dist/cases/plain.js", options="  result: true\nworkers: 1\n"))
+        stage.deploy(consumer("dist/cases/plain.js", options="  result: true\nworkers: 1\n"))
         headers = {"n": 7, "bytes": b"\xff", "at": datetime.datetime(2026, 1, 2), "table": {"$type": "a", "b": [True]}}
         large = "ä€".encode() * 60000
         self.send(b"\xff\x00", type="echo", message_id="echo", headers=headers)
@@ -39,7 +39,7 @@ class Library(Case):
 
     def test_a_failure_is_rolled_back_and_has_a_reason(self):
         stage = self.stage
-        stage.configure(consumer("dist/cases/plain.js", options="workers: 1\nretry: {delays: [10m]}\n"))
+        stage.deploy(consumer("dist/cases/plain.js", options="workers: 1\nretry: {delays: [10m]}\n"))
         for kind in "retry", "reject", "throw", "delay":
             self.send("no JSON", type=kind)
         stage.start()
@@ -53,7 +53,7 @@ class Library(Case):
         self.assertRegex(stage.log(), r"at .*plain\.js:\d+")
 
     def test_a_message_knows_whether_its_failure_is_final(self):
-        self.stage.configure(consumer("dist/cases/plain.js", options="workers: 1\nbatch: {max: 20, time: 10s}\n"))
+        self.stage.deploy(consumer("dist/cases/plain.js", options="workers: 1\nbatch: {max: 20, time: 10s}\n"))
         for n in range(15):
             self.send("", type="reject" if n == 10 else "echo")
         self.stage.start()
@@ -61,7 +61,7 @@ class Library(Case):
         self.assertRegex(self.stage.log(), "(?s)rejects in a batch.*rejects alone")
 
     def test_another_connection_is_refused(self):
-        self.stage.configure(consumer("dist/cases/plain.js", "DIRECT_URL"))
+        self.stage.deploy(consumer("dist/cases/plain.js", "DIRECT_URL"))
         self.assert_refused("does not lead through inboxd: connect to DATABASE_URL")
 
     def test_outside_inboxd_one_line_says_how_to_run_it(self):
@@ -91,8 +91,8 @@ class Package(Case):
         shutil.copytree(f"{project()}/dist", f"{directory}/dist")
         stage.run("npm", "install", "--offline", "--no-audit", "--prefix", ".", *glob.glob(f"{stage.directory}/*.tgz"),
                   cwd=directory)
-        stage.configure(consumer("node_modules/.bin/inboxd-nestjs", "dist/shop/main.js", options="workers: 1\n",
-                                 directory=os.path.abspath(directory)))
+        stage.deploy(consumer("node_modules/.bin/inboxd-nestjs", "dist/shop/main.js", options="workers: 1\n",
+                              directory=os.path.abspath(directory)))
         stage.start()
         Application(stage).publish(["a"])
         stage.wait_for(lambda: stage.count("mails") == 1)

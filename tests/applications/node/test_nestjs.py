@@ -17,7 +17,7 @@ class Shop(Case):
 
     def test_under_inboxd_the_same_files_do_not(self):
         shop = Application(self.stage)
-        self.stage.configure(shop.consumer() + "workers: 1\n")
+        self.stage.deploy(shop.consumer() + "workers: 1\n")
         self.stage.start()
         shop.publish(["a", "b", "a", "c"])
         self.stage.wait_for(lambda: self.stage.count("mails") >= 3)
@@ -38,18 +38,18 @@ class Handlers(Case):
         stage = self.stage
         requests = [[{"version": 1, "cmd": "sum"}, [1, 2]], ["piped", "41"], ["piped", "x"], ["stock.low", 0, "id"],
                     *([name, 0] for name in "count several nothing expected unexpected guarded unknown".split())]
-        worker = stage.start("node", MAIN, cwd=project())
+        worker = stage.spawn("node", MAIN, cwd=project())
         expected = self.ask(*requests)
-        stage.kill(worker)
+        worker.kill()
         self.assertEqual(expected[:2] + expected[4:6], [[3], [{"value": 42}], [0, 1, 2, 3, 4], [1, 2, 3]])
-        stage.configure(consumer(LAUNCHER, MAIN, options="workers: 1\nunprotected: allow\n"))
+        stage.deploy(consumer(LAUNCHER, MAIN, options="workers: 1\nunprotected: allow\n"))
         stage.start()
         self.assertEqual(self.ask(*requests), expected)
         self.assertEqual(stage.parked(), [])
         self.assertIn("a request has failed", stage.log())
 
     def test_a_duplicate_gets_the_stored_reply(self):
-        self.stage.configure(consumer(MAIN, "strategy", options=(
+        self.stage.deploy(consumer(MAIN, "strategy", options=(
             "  result: true\nreply: true\nworkers: 1\nfingerprint: [json:/pattern, json:/data]\n")))
         self.stage.start()
         self.assertEqual(self.ask(["add", "a", "1"], ["add", "a", "1"]), [["added a"], ["added a"]])
@@ -59,7 +59,7 @@ class Handlers(Case):
 
     def test_an_event_is_done_when_all_its_work_is(self):
         stage = self.stage
-        stage.configure(consumer(LAUNCHER, MAIN, options="workers: 1\n"))
+        stage.deploy(consumer(LAUNCHER, MAIN, options="workers: 1\n"))
         for pattern in "stream", "twice", "filtered", "pool", "hook", "unawaited":
             self.emit(pattern)
         stage.start()
@@ -78,14 +78,14 @@ class Handlers(Case):
         stage.wait_for(lambda: "bypassed the outbox" in stage.log())
 
     def test_a_message_that_is_sent_again_with_its_properties_is_no_duplicate(self):
-        self.stage.configure(consumer(LAUNCHER, MAIN))
+        self.stage.deploy(consumer(LAUNCHER, MAIN))
         self.stage.start()
         self.emit("again")
         self.stage.wait_for(lambda: self.column("SELECT id FROM orders") == ["again 0", "again 1", "again 2"])
 
     def test_a_statement_after_its_message_causes_a_warning(self):
         stage = self.stage
-        stage.configure(consumer(LAUNCHER, MAIN, options="workers: 1\nunprotected: allow\n"))
+        stage.deploy(consumer(LAUNCHER, MAIN, options="workers: 1\nunprotected: allow\n"))
         self.emit("forgotten")
         stage.start()
         stage.wait_for(lambda: "has read" in stage.log())
@@ -94,7 +94,7 @@ class Handlers(Case):
 
     def test_a_failed_event_is_rolled_back_and_parked_with_its_reason(self):
         stage = self.stage
-        stage.configure(consumer(LAUNCHER, MAIN, options="workers: 1\nretry: {delays: [10m]}\n"))
+        stage.deploy(consumer(LAUNCHER, MAIN, options="workers: 1\nretry: {delays: [10m]}\n"))
         cases = [("throws", 0, "waiting", "RangeError: too many"), ("rejects", 0, "failed", "no such customer"),
                  ("nack", True, "waiting", "with requeue"), ("nack", False, "failed", "without requeue"),
                  ("unknown", 0, "failed", "no handler"), ("send", 0, "failed", "client.send"),
@@ -117,9 +117,9 @@ class Start(Case):
                           ("sequelize", "OTHER of Sequelize does not"), ("knex", "OTHER of Knex does not"),
                           ("pg", "OTHER of pg does not .* --except=OTHER")]:
             with self.subTest(way):
-                self.stage.configure(consumer(LAUNCHER, MAIN, way))
+                self.stage.deploy(consumer(LAUNCHER, MAIN, way))
                 self.assert_refused(text)
-        self.stage.configure(consumer(LAUNCHER, "--except=OTHER", MAIN, "pg"))
+        self.stage.deploy(consumer(LAUNCHER, "--except=OTHER", MAIN, "pg"))
         done = self.stage.check()
         self.assertEqual(done.returncode, 0, done.stdout)
 
@@ -128,5 +128,5 @@ class Start(Case):
                            (consumer(LAUNCHER, MAIN, "broken"), "code 1: Error: a setting is missing"),
                            (consumer(LAUNCHER, "dist/none.js"), "there is no .*none.js")]:
             with self.subTest(text):
-                self.stage.configure(yaml)
+                self.stage.deploy(yaml)
                 self.assert_refused(text)

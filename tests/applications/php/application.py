@@ -26,8 +26,8 @@ class Application:
 
     def worker(self):
         """It waits for the broker's confirm of what it sends."""
-        return self.stage.start("php", CONSOLE, "messenger:consume", "async", "--sleep=0.05",
-                                AMQP_OPTIONS="confirm_timeout=30")
+        return self.stage.spawn("php", CONSOLE, "messenger:consume", "async", "--sleep=0.05",
+                                variables={"AMQP_OPTIONS": "confirm_timeout=30"})
 
     def consumer(self, *arguments):
         command = ["php", CONSOLE, "inboxd:consume", *(arguments or ["async"])]

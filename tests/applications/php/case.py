@@ -1,23 +1,19 @@
 # SPDX-License-Identifier: MIT
 """What the tests for PHP share."""
-import atexit
 import os
-import tempfile
 import unittest
 
+from harness import shared
 from php.application import Application
 from stage import Stage
-
-# Symfony compiles its container once for all tests.
-CACHE = tempfile.TemporaryDirectory(prefix="inboxd-symfony.")
-atexit.register(CACHE.cleanup)
 
 
 class Case(unittest.TestCase):
     def setUp(self):
         self.stage = Stage()
         self.addCleanup(self.stage.close)
-        self.stage.environment["APP_CACHE_DIR"] = CACHE.name
+        # Symfony compiles its container once for all tests, under a lock of its own.
+        self.stage.environment["APP_CACHE_DIR"] = str(shared("symfony", lambda _: None))
         self.application = Application(self.stage)
 
     def orders(self):
@@ -26,14 +22,7 @@ class Case(unittest.TestCase):
     def take(self, queue, count):
         """Waits for so many messages, each as (method, properties, body), and finds no more."""
         taken = []
-        with self.stage.broker() as connection:
-            channel = connection.channel()
-
-            def has_all():
-                while (message := channel.basic_get(queue, auto_ack=True))[0] is not None:
-                    taken.append(message)
-                return len(taken) >= count
-            self.stage.wait_for(has_all)
+        self.stage.wait_for(lambda: taken.extend(self.stage.take(queue)) or len(taken) >= count)
         self.assertEqual(len(taken), count)
         return taken
 

@@ -20,7 +20,7 @@ class Package(Case):
         self.stage.run("composer", "install", "--no-interaction", cwd=shop, COMPOSER_HOME=self.scratch("composer"),
                        COMPOSER_DISABLE_NETWORK="1", COMPOSER_ALLOW_SUPERUSER="1")
         self.stage.environment.update(ADAPTER=f"{shop}/vendor/autoload.php", APP_CACHE_DIR=self.scratch("cache"))
-        self.stage.configure(self.application.consumer().replace(CONSOLE, f"{shop}/bin/console"))
+        self.stage.deploy(self.application.consumer().replace(CONSOLE, f"{shop}/bin/console"))
         self.stage.run("php", "-r", 'require getenv("ADAPTER"); exit(function_exists("Inboxd\\serve") ? 0 : 1);')
         with open(self.scratch("ids.json"), "w", encoding="utf-8") as file:
             json.dump(["a", "a", "b"], file)

@@ -21,7 +21,7 @@ class Plain(Case):
         super().setUp()
         self.out = self.stage.queue + ".out"
         self.stage.declare(self.out)
-        self.stage.configure(CONSUMER)
+        self.stage.deploy(CONSUMER)
 
     def send(self, *steps, **properties):
         with self.stage.broker() as connection:
@@ -57,7 +57,7 @@ class Plain(Case):
         self.take(self.out, 0)
 
     def test_a_message_knows_whether_its_failure_is_final(self):
-        self.stage.configure(CONSUMER + "batch: {max: 20, time: 10s}\n")
+        self.stage.deploy(CONSUMER + "batch: {max: 20, time: 10s}\n")
         self.send(*("reject" if n == 10 else json.dumps({"do": "publish", "n": n}).encode() for n in range(15)))
         self.stage.start()
         self.stage.wait_for(lambda: "fails alone" in self.stage.log())
@@ -65,13 +65,13 @@ class Plain(Case):
 
     def test_a_hook_runs_after_the_real_commit(self):
         self.send("hook")
-        self.stage.start(OBSERVER=self.stage.conninfo)
+        self.stage.start(OBSERVER=self.stage.conninfo())
         self.assertEqual(self.take(self.out, 1)[0][2], b"after")
         self.assertEqual(self.orders(), ["hook 1", "visible 1"])
 
     def test_it_refuses_a_connection_of_its_own(self):
         self.assertEqual(self.stage.check().returncode, 0)
-        self.assert_refused("connect with DATABASE_URL", OWN_CONNINFO=self.stage.conninfo)
+        self.assert_refused("connect with DATABASE_URL", OWN_CONNINFO=self.stage.conninfo())
 
     def test_outside_inboxd_it_says_one_line(self):
         done = self.stage.run("php", PROGRAM, check=False)

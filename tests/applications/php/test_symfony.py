@@ -18,7 +18,7 @@ class Shop(Case):
         self.assertEqual(self.orders(), ["a", "a", "b"])
 
     def test_under_inboxd_the_same_files_handle_it_once_also_if_the_worker_has_a_limit(self):
-        self.stage.configure(self.application.consumer("async", "--limit=2"))
+        self.stage.deploy(self.application.consumer("async", "--limit=2"))
         self.application.publish(["a", "b", "a"])
         self.stage.start()
         self.stage.wait_for(lambda: self.stage.count("mails") >= 2)
@@ -29,7 +29,7 @@ class Shop(Case):
     def test_a_handler_with_a_syntax_error_fails_the_start_also_with_an_old_cache(self):
         shop = shutil.copytree(os.path.dirname(os.path.dirname(CONSOLE)), self.scratch("shop"))
         self.stage.environment["APP_CACHE_DIR"] = self.scratch("cache")
-        self.stage.configure(self.application.consumer().replace(CONSOLE, f"{shop}/bin/console"))
+        self.stage.deploy(self.application.consumer().replace(CONSOLE, f"{shop}/bin/console"))
         self.assertEqual(self.stage.check().returncode, 0)
         with open(f"{shop}/src/Handlers.php", "a", encoding="utf-8") as file:
             file.write("}")
@@ -42,7 +42,7 @@ class Trial(Case):
         self.stage.environment["APP_ENV"] = "trial"
 
     def consume(self, transport, *steps, **variables):
-        self.stage.configure(self.application.consumer(transport))
+        self.stage.deploy(self.application.consumer(transport))
         self.stage.run("php", CONSOLE, "trial:send", transport, *steps)
         self.stage.start(**variables)
 
@@ -104,7 +104,7 @@ class Trial(Case):
     def test_a_failure_transport_of_amqp_takes_it_through_the_outbox(self):
         failed = self.stage.queue + ".failed"
         self.stage.declare(failed)
-        self.consume("json", "fail", FAILED_DSN=f"{self.stage.amqp_url}/{failed}?exchange[flags]=18")
+        self.consume("json", "fail", FAILED_DSN=f"{self.stage.uri}/{failed}?exchange[flags]=18")
         self.assertIn(b"SentToFailureTransportStamp", self.take(failed, 1)[0][2])
         self.assertEqual(self.stage.parked(), [])
 
@@ -117,9 +117,9 @@ class Trial(Case):
         self.stage.declare(topic)
         self.consume("retrying", "topic")
         ours = sent()
-        self.stage.kill(self.stage.processes[-1])
+        self.stage.processes[-1].kill()
         self.stage.run("php", CONSOLE, "trial:send", "retrying", "topic")
-        self.stage.start("php", CONSOLE, "messenger:consume", "retrying")
+        self.stage.spawn("php", CONSOLE, "messenger:consume", "retrying")
         self.assertEqual(ours, sent()[-2:])
         self.assertEqual([message[1] for message in ours], ["order.default", "order.own"])
 
@@ -137,7 +137,7 @@ class Trial(Case):
 
     def test_the_event_after_the_acknowledgement_follows_the_real_commit(self):
         # The listener's events are compiled into the container.
-        self.stage.environment.update(OBSERVER=self.stage.conninfo, APP_CACHE_DIR=self.scratch("cache"))
+        self.stage.environment.update(OBSERVER=self.stage.conninfo(), APP_CACHE_DIR=self.scratch("cache"))
         self.consume("retrying", "one", "two")
         self.stage.wait_for(lambda: len(self.events("running")) == 2)
         self.assertEqual([event["visible"] for event in self.events("handled")], [0, 1])
@@ -154,7 +154,7 @@ class Trial(Case):
 
     def test_a_refusal_to_start_names_the_setting(self):
         good = self.application.consumer("json")
-        self.stage.configure(good + "key: [header:tenant, message_id]")
+        self.stage.deploy(good + "key: [header:tenant, message_id]")
         done = self.stage.check()
         self.assertEqual(done.returncode, 0, done.stdout)
         self.assert_refused("set doctrine.dbal.url", OWN_DATABASE_URL=self.stage.environment["DATABASE_URL"])
@@ -166,7 +166,7 @@ class Trial(Case):
                                (self.application.consumer("topic"), "set the consumer's queue"),
                                (self.application.consumer("typo"), "check options.command")]:
             with self.subTest(text):
-                self.stage.configure(consumer)
+                self.stage.deploy(consumer)
                 self.assert_refused(text)
 
     def test_outside_inboxd_the_command_says_one_line(self):

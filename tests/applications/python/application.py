@@ -13,7 +13,7 @@ FOR_CELERY = "key: ['first:header:inboxd-id|header:id', header:retries]\nnot_bef
 
 
 def program(*command, options=""):
-    return (f"handler: exec\noptions:\n  command: {json.dumps([PYTHON, *command])}\n  long_running: true\n"
+    return (f"handler: exec\noptions:\n  command: {json.dumps([PYTHON, *map(str, command)])}\n  long_running: true\n"
             f"  directory: {HERE}\n  environment: {{PYTHONPATH: {ADAPTER}}}\n{options}")
 
 
@@ -42,8 +42,8 @@ class Application:
                   "  producer.channel.queue_declare(app.conf.task_default_queue, passive=True)")
 
     def worker(self):
-        return self.stage.start(PYTHON, "-m", "celery", "-A", self.module, "worker", "--pool=solo", "--without-gossip",
-                                "--without-mingle", "--without-heartbeat", cwd=HERE, C_FORCE_ROOT="1")
+        return self.stage.spawn(PYTHON, "-m", "celery", "-A", self.module, "worker", "--pool=solo", "--without-gossip",
+                                "--without-mingle", "--without-heartbeat", cwd=HERE, variables={"C_FORCE_ROOT": "1"})
 
     def consumer(self, *arguments):
         return FOR_CELERY + program("-m", "inboxd.celery", "-A", self.module, *arguments)

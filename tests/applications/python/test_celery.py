@@ -16,7 +16,7 @@ class Case(unittest.TestCase):
 
     def setUp(self):
         self.stage = self.enterContext(Stage())
-        self.stage.environment.update(DIRECT=self.stage.conninfo, DIRECT_URL=self.stage.environment["DATABASE_URL"])
+        self.stage.environment.update(DIRECT=self.stage.conninfo(), DIRECT_URL=self.stage.environment["DATABASE_URL"])
         self.app = self.application(self.stage)
         self.set()
 
@@ -28,7 +28,7 @@ class Case(unittest.TestCase):
             {"CELERY_IMPORTS": ["shop.cases"], "CELERY_ACCEPT_CONTENT": ["json", "pickle"], **settings})
 
     def start(self, *arguments, options=""):
-        self.stage.configure(self.app.consumer(*arguments) + "unprotected: allow\n" + options)
+        self.stage.deploy(self.app.consumer(*arguments) + "unprotected: allow\n" + options)
         self.stage.start()
 
     def send(self, task, *arguments, **options):
@@ -62,9 +62,8 @@ class Case(unittest.TestCase):
         self.stage.run(PYTHON, "-m", "django", "migrate", "--settings=shop.settings", cwd=HERE)
 
     def use_redis(self, **settings):
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            port = free.getsockname()[1]
-        self.stage.start("redis-server", "--bind", "127.0.0.1", "--port", str(port), "--save", "")
+        port = self.stage.reserve_port()
+        self.stage.spawn("redis-server", "--bind", "127.0.0.1", "--port", str(port), "--save", "")
         self.stage.wait_for(lambda: "Ready to accept" in self.stage.log())
         self.set(CELERY_RESULT_BACKEND=f"redis://127.0.0.1:{port}", **settings)
 
@@ -134,7 +133,7 @@ class Same(Case):
                 "print(app.send_task('shop.cases.add', (2, 3)).get(60))\n"
                 "print(repr(app.send_task('shop.cases.fail', ('x',)).get(60, propagate=False)))"),
                 "5\nValueError('no such x')\n")
-            self.stage.kill(self.stage.processes[-1])
+            self.stage.processes[-1].kill()
 
     def test_a_chord_in_the_database(self):
         self.use_django()
@@ -146,7 +145,6 @@ class Same(Case):
 
     def test_a_task_for_another_queue_declares_it(self):
         queue = self.stage.queue + "_other"
-        self.stage.queues.append(queue)
         self.start()
         self.send("elsewhere", queue)
         self.send("record", "behind")
@@ -184,7 +182,7 @@ class UnderInboxd(Case):
             self.assertIn("no such x", self.app.call(
                 "print(app.send_task('shop.cases.fail', ('x',)).get(60, propagate=False))"))
             self.assertEqual((len(self.failed(n)), self.stage.count("orders")), (n, 0))
-            self.stage.kill(self.stage.processes[-1])
+            self.stage.processes[-1].kill()
 
     def add_to_orders(self, tasks, options):
         self.stage.sql("INSERT INTO orders SELECT generate_series(0, 19), 0")
@@ -259,11 +257,10 @@ class UnderInboxd(Case):
 
     def test_each_address_of_a_broker_leads_into_the_outbox(self):
         queue = self.stage.queue + "_other"
-        self.stage.queues.append(queue)
         self.send("die_after_sending", queue)
         with socket.socket() as refusing:
             refusing.bind(("127.0.0.1", 0))
-            self.set(CELERY_BROKER_URL=f"amqp://127.0.0.1:{refusing.getsockname()[1]};{self.stage.amqp_url}")
+            self.set(CELERY_BROKER_URL=f"amqp://127.0.0.1:{refusing.getsockname()[1]};{self.stage.uri}")
             self.start(options="retry: {delays: [100ms]}\n")
             self.stage.wait_for(lambda: self.stage.count("messaging.inbox") >= 2 and not self.stage.parked())
         self.set()
@@ -317,7 +314,7 @@ class UnderInboxd(Case):
         for consumer, settings, variables, hint in cases:
             with self.subTest(hint):
                 self.set(**settings)
-                self.stage.configure(consumer)
+                self.stage.deploy(consumer)
                 done = self.stage.check(**variables)
                 self.assertEqual(done.returncode, 78 if hint else 0, done.stdout)
                 self.assertIn(hint or "", done.stdout)

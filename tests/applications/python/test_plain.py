@@ -13,12 +13,12 @@ from stage import PREFIX, Stage
 class Plain(unittest.TestCase):
     def setUp(self):
         self.stage = self.enterContext(Stage())
-        self.stage.environment["DIRECT"] = self.stage.conninfo
+        self.stage.environment["DIRECT"] = self.stage.conninfo()
         self.consumer = "outbox: true\nretry: {immediate: 0, delays: [1h]}\n" + program(
             "plain.py", options="  result: true\n")
 
     def run_with(self, **bodies):
-        self.stage.configure(self.consumer)
+        self.stage.deploy(self.consumer)
         with self.stage.broker() as broker:
             channel = broker.channel()
             for key, body in [*bodies.items()] * 2:
@@ -53,9 +53,9 @@ class Plain(unittest.TestCase):
         self.stage.wait_for(lambda: "a hook after the commit has raised ZeroDivisionError" in self.stage.log())
 
     def test_it_refuses_another_connection_and_a_start_by_hand(self):
-        self.stage.configure(self.consumer)
-        self.assertIn("does not lead through inboxd", self.stage.check(CONNECT=self.stage.conninfo).stdout)
-        by_hand = self.stage.run(PYTHON, "plain.py", check=False, cwd=HERE, CONNECT=self.stage.conninfo,
+        self.stage.deploy(self.consumer)
+        self.assertIn("does not lead through inboxd", self.stage.check(CONNECT=self.stage.conninfo()).stdout)
+        by_hand = self.stage.run(PYTHON, "plain.py", check=False, cwd=HERE, CONNECT=self.stage.conninfo(),
                                  PYTHONPATH=glob.glob(f"{PREFIX}/lib/python3*/dist-packages")[0])
         self.assertIn("inboxd must start this program", by_hand.stdout)
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Each shop under its own worker and under inboxd, with the same files.  Prints the table of docs/applications.md.
+"""`make check-contest`: each shop under its own worker and under inboxd.  Prints the table of docs/applications.md.
 
 An order writes a row and sends a second message, whose handler writes a row, too.  INBOXD_TEST_MESSAGES is the number
 of orders in one run of the rates, and INBOXD_TEST_ROUNDS that of the rounds of runs.  Rates are printed, not judged.
@@ -22,12 +22,6 @@ ORDERS = int(os.environ.get("INBOXD_TEST_MESSAGES", "500"))
 ROUNDS = int(os.environ.get("INBOXD_TEST_ROUNDS", "1"))
 
 
-def children(pid):
-    with contextlib.suppress(OSError), open(f"/proc/{pid}/task/{pid}/children", encoding="ascii") as file:
-        return [int(child) for child in file.read().split()]
-    return []
-
-
 class OwnWorker:
     name = "its own worker"
 
@@ -36,7 +30,7 @@ class OwnWorker:
         self.processes = [application.worker() for _ in range(processes)]
 
     def kill(self, n):
-        self.stage.kill(self.processes.pop(0))
+        self.processes.pop(0).kill()
         self.processes.append(self.application.worker())
 
     def is_idle(self):
@@ -50,17 +44,16 @@ class Inboxd:
     def __init__(self, stage, application, processes):
         self.stage = stage
         # No message is to blame for being killed.
-        stage.configure(application.consumer() + self.options +
-                        f"workers: {processes}\nretry: {{immediate: 100}}\ncrash_limit: 100\n")
+        stage.deploy(application.consumer() + self.options +
+                     f"workers: {processes}\nretry: {{immediate: 100}}\ncrash_limit: 100\n")
         self.daemon = stage.start()
 
     def kill(self, n):
         """In turn a program, a worker, and the whole daemon."""
-        workers = [pid for pid in children(self.daemon.pid) if children(pid)]
-        victims = [[pid for worker in workers for pid in children(worker)], workers, []][n % 3]
+        victims = [self.daemon.programs(), self.daemon.pids("worker"), []][n % 3]
         with contextlib.suppress(IndexError, ProcessLookupError):
             return os.kill(victims[0], signal.SIGKILL)
-        self.stage.kill(self.daemon)
+        self.daemon.kill()
         self.daemon = self.stage.start()
 
     def is_idle(self):
@@ -131,7 +124,7 @@ def rate(kind, contestant_kind):
         contestant_kind(stage, application, 1)
         marks = []
         for part in 0.1, 0.95:
-            stage.wait_for(lambda: effects(stage) >= part * 2 * ORDERS, 600)
+            stage.wait_for(lambda: effects(stage) >= part * 2 * ORDERS, seconds=600)
             marks.append((effects(stage), time.monotonic()))
         return (marks[1][0] - marks[0][0]) / (marks[1][1] - marks[0][1])
 

@@ -1,0 +1,40 @@
+# SPDX-License-Identifier: MIT
+"""`make release-record`: add.py COMMIT.  Builds a commit, and lets that build write tests/recordings/COMMIT/."""
+import os
+import shutil
+import sys
+from pathlib import Path
+
+import configs
+import names
+import record
+from release import RECORDINGS, built, git
+
+
+def copy_handlers(source, out):
+    """The public headers and the example handlers, unchanged, for test_handlers.py."""
+    shutil.copytree(next(source.glob("src/*/inboxd/handler.h")).parent, out / "include/inboxd")
+    (out / "examples").mkdir()
+    # sql.c is not installed as an example, but it is the largest handler that needs the header only.
+    for file in source.glob("src/handlers/**/*"):
+        if file.suffix in (".c", ".sql") and file.parent.name not in ("exec", "http"):
+            shutil.copy(file, out / "examples")
+
+
+def main(name):
+    commit = git("rev-parse", "--short=7", "--verify", "--quiet", name + "^{commit}", status=None).stdout.strip()
+    if not commit:
+        sys.exit(f"the history has no commit {name}; name one that `git log` shows")
+    build, out = built(commit), Path(os.environ["INBOXD_TEST_DIR"], commit)
+    out.mkdir()
+    (out / "position").write_text(git("rev-list", "--count", commit).stdout)
+    names.write(build, out)
+    configs.record(build, names.read(out), out)
+    record.record(build, out)
+    copy_handlers(build.source, out)
+    # A folder is a release, so it appears only when it is whole.
+    shutil.copytree(out, RECORDINGS / commit, dirs_exist_ok=True)
+    print(f"wrote tests/recordings/{commit}/; run make check-released, and commit the folder")
+
+
+main(*sys.argv[1:])

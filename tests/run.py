@@ -1,0 +1,185 @@
+#!/usr/bin/python3 -B
+# SPDX-License-Identifier: MIT
+"""Runs the unittest tests of a folder side by side, or one script, with the harness and a private pair of servers.
+
+The logs stay in BUILD/logs/FOLDER/.  With INBOXD_TEST_ENV=FILE (an env file of tests/servers.sh) it uses servers that
+already run.  With INBOXD_TEST_ONLY=WORD only the tests with this word in their names run.
+"""
+import argparse
+import collections
+import contextlib
+import ctypes
+import multiprocessing
+import multiprocessing.connection
+import os
+import runpy
+import shutil
+import signal
+import sys
+import tempfile
+import time
+import unittest
+from pathlib import Path
+
+import harness
+
+SLOWEST = 20
+PR_SET_PDEATHSIG = 1
+Report = collections.namedtuple("Report", "test outcome seconds text")
+
+
+class Lane(unittest.TestSuite):
+    """Runs each test that no other lane has taken yet."""
+    _cleanup = False
+
+    def __init__(self, tests, taken):
+        super().__init__()
+        self.tests, self.taken = tests, taken
+
+    def __iter__(self):
+        while True:
+            with self.taken.get_lock():
+                index = self.taken.value
+                self.taken.value += 1
+            if index >= len(self.tests):
+                return
+            yield self.tests[index]
+
+
+class Result(unittest.TestResult):
+    """Sends a Report for each test."""
+
+    def __init__(self, pipe):
+        super().__init__()
+        self.pipe, self.begun = pipe, time.monotonic()
+
+    def send(self, name):
+        failures = [f"--- {test.id()}\n{text}" for test, text in self.errors + self.failures]
+        outcome = "passed" if self.wasSuccessful() else "failed"
+        if outcome == "passed" and self.skipped:
+            outcome = "skipped"
+        text = "\n".join(failures or [reason for _, reason in self.skipped])
+        self.pipe.send(Report(name, outcome, time.monotonic() - self.begun, text))
+        self.errors, self.failures, self.skipped, self.unexpectedSuccesses = [], [], [], []
+        self.begun = time.monotonic()
+
+    def send_fixtures(self):
+        """What has happened between two tests, as in setUpClass."""
+        if found := self.errors + self.skipped:
+            self.send(found[0][0].id())
+
+    def startTest(self, test):
+        self.send_fixtures()
+        super().startTest(test)
+
+    def stopTest(self, test):
+        super().stopTest(test)
+        self.send(test.id())
+
+
+def run_lane(tests, taken, pipe):
+    ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
+    with contextlib.suppress(KeyboardInterrupt):
+        Lane(tests, taken).run(Result(pipe)).send_fixtures()
+
+
+def reports_of(tests, lanes):
+    """Yields the reports as they come."""
+    context = multiprocessing.get_context("fork")
+    taken, processes = context.Value("i"), {}
+    try:
+        for _ in range(min(lanes, len(tests))):
+            ours, theirs = context.Pipe(duplex=False)
+            processes[ours] = context.Process(target=run_lane, args=(tests, taken, theirs))
+            processes[ours].start()
+            theirs.close()
+        while processes:
+            for pipe in multiprocessing.connection.wait(list(processes)):
+                try:
+                    yield pipe.recv()
+                except EOFError:
+                    processes.pop(pipe).join()
+    finally:
+        for process in processes.values():
+            process.kill()
+
+
+def find_tests(folder, names):
+    def leaves(suite):
+        return [leaf for each in suite for leaf in leaves(each)] if isinstance(suite, unittest.TestSuite) else [suite]
+    # Discovery would also import the packages of applications, which change the environment.
+    files = sorted([*folder.glob("test_*.py"), *folder.glob("*/test_*.py")])
+    names = names or [".".join(file.relative_to(folder).with_suffix("").parts) for file in files]
+    loader = unittest.TestLoader()
+    tests = leaves(loader.loadTestsFromNames(names))
+    if loader.errors:
+        sys.exit("\n".join(loader.errors))
+    return [test for test in tests if os.environ.get("INBOXD_TEST_ONLY", "") in test.id()]
+
+
+def run_tests(tests, lanes):
+    """Returns the exit code."""
+    if not tests:
+        sys.exit("no test of that name")
+    reports = []
+    for report in reports_of(tests, lanes):
+        reports.append(report)
+        reason = f": {report.text}" if report.outcome == "skipped" else ""
+        print(f"[{len(reports)}/{len(tests)}] {report.outcome} {report.test}{reason}", flush=True)
+    missing = {test.id() for test in tests} - {report.test for report in reports}
+    reports += [Report(name, "failed", 0, f"--- {name}: no result") for name in sorted(missing)]
+    print("\nthe slowest tests:")
+    for report in sorted(reports, key=lambda report: -report.seconds)[:SLOWEST]:
+        print(f"{report.seconds:7.1f} s  {report.test}")
+    counts = collections.Counter(report.outcome for report in reports)
+    if counts["failed"]:
+        print("\nwhat failed:", *(report.text for report in reports if report.outcome == "failed"), sep="\n")
+    print(f"\n{counts['passed']} passed, {counts['failed']} failed" +
+          (f", {counts['skipped']} skipped" if counts["skipped"] else ""))
+    return 1 if counts["failed"] else 0
+
+
+def parse_arguments():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--lanes", type=int, help="tests that run side by side; INBOXD_TEST_LANES, or three for each "
+                        "processor", default=os.environ.get("INBOXD_TEST_LANES") or
+                        min(3 * len(os.sched_getaffinity(0)), 8))
+    parser.add_argument("--set", action="append", default=[], metavar="NAME=VALUE", help="a setting of PostgreSQL")
+    parser.add_argument("--no-servers", action="store_true", help="the tests start their own, or need none")
+    parser.add_argument("build", type=Path, help="the directory with inboxd, inboxctl and handlers/")
+    parser.add_argument("path", type=Path, help="a folder with files test_*.py, or a script")
+    parser.add_argument("arguments", nargs=argparse.REMAINDER,
+                        help="tests by their names in unittest, such as test_upgrade.Schema; or those of the script")
+    return parser.parse_args()
+
+
+def main():
+    options = parse_arguments()
+    build, path = options.build.resolve(), options.path.resolve()
+    folder = path if path.is_dir() else path.parent
+    logs = build / "logs" / folder.name
+    sys.path.insert(0, str(folder))
+    for number in signal.SIGTERM, signal.SIGHUP:
+        signal.signal(number, signal.default_int_handler)
+    with contextlib.ExitStack() as stack:
+        shutil.rmtree(logs, ignore_errors=True)
+        logs.mkdir(parents=True)
+        os.environ.update(INBOXD_TEST_BUILD=str(build), INBOXD_TEST_DIR=str(logs), PYTHONDONTWRITEBYTECODE="1",
+                          INBOXD_TEST_SHARED=stack.enter_context(tempfile.TemporaryDirectory(prefix="inboxd-shared.")))
+        if running := os.environ.get("INBOXD_TEST_ENV"):
+            harness.Servers(Path(running).parent).use()
+        elif not options.no_servers and "--help" not in options.arguments:
+            settings = [word for setting in options.set for word in ("--set", setting)]
+            stack.enter_context(harness.Servers(f"{logs}-servers").running(*settings))
+        if path.is_dir():
+            return run_tests(find_tests(folder, options.arguments), options.lanes)
+        sys.argv[1:] = options.arguments
+        runpy.run_path(str(path), run_name="__main__")
+    return 0
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main())
+    except KeyboardInterrupt:
+        sys.exit(143)
