@@ -48,6 +48,11 @@ def keyed_message(queue, case, values, digit, **headers):
     return Message(queue, name, {**headers, "amount": "1"}, body=name)
 
 
+def without_host(text):
+    """The last attempts of a parked message name the host that made them."""
+    return re.sub(r'"host": "[^"]*"', '"host": "recorded_host"', text)
+
+
 class Recording:
     """Each method whose name begins with store_ adds consumers and their rows, if the release has the feature."""
 
@@ -419,7 +424,7 @@ class Recording:
     def write(self, out):
         head = "-- SPDX-License-Identifier: MIT\n-- Written by this release for tests/released/record.py: {}.\n"
         dump = self.site.dump("--schema", self.schema, "--no-privileges")
-        (out / "dump.sql").write_text(head.format("every kind of row") + dump, "utf-8")
+        (out / "dump.sql").write_text(head.format("every kind of row") + without_host(dump), "utf-8")
         grants = re.findall(r"(?m)^(?:GRANT|REVOKE) .*;\n", self.site.dump("--schema", self.schema, "--schema-only"))
         (out / "grants.sql").write_text(head.format("the rights of roles") + "".join(grants), "utf-8")
         facts = {"schema": self.schema, "at": self.site.value("SELECT now()::text"), "defaults": DEFAULTS,
@@ -428,7 +433,7 @@ class Recording:
         messages = [json.dumps({name: value for name, value in dataclasses.asdict(message).items() if value})
                     for message in self.messages]
         lines.append('"messages": [\n' + ",\n".join(messages) + "]")
-        (out / "stored.json").write_text("{\n" + ",\n".join(lines) + "\n}\n")
+        (out / "stored.json").write_text("{\n" + without_host(",\n".join(lines)) + "\n}\n")
 
 
 def record(build, out):

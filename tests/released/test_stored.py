@@ -763,6 +763,17 @@ class Progress(Base):
         self.assertEqual([action["action"] for action in actions], ["resume", "pause"])
 
 
+class Recording(unittest.TestCase):
+    def test_the_last_release_has_stored_a_value_in_each_column(self):
+        """Otherwise record.py lacks a kind of row."""
+        site = self.enterContext(stored.Site(release.releases()[-1]))
+        site.restore(None)
+        columns = site.sql(f"SELECT relname, attname FROM (SELECT oid, relname {TABLES} AND relkind = 'r' AND "
+                           "relpersistence = 'p') c JOIN pg_attribute ON attrelid = c.oid AND attnum > 0")
+        self.assertCountEqual([f"{table}.{column}" for table, column in columns if not site.count(
+            f"@.{table} WHERE {column}::text NOT IN ('', '0', 'false')")], NOT_RECORDED)
+
+
 def load_tests(loader, suite, _pattern):
     """One class for each group of tests and each release."""
     for folder in release.releases():
