@@ -59,6 +59,9 @@ class Result(unittest.TestResult):
         if outcome == "passed" and self.skipped:
             outcome = "skipped"
         text = "\n".join(failures or [reason for _, reason in self.skipped])
+        if failures:
+            text += "".join(f"logs: {directory}\n" for directory in harness.Site.directories)
+        harness.Site.directories.clear()
         self.pipe.send(Report(name, outcome, time.monotonic() - self.begun, text))
         self.errors, self.failures, self.skipped, self.unexpectedSuccesses = [], [], [], []
         self.begun = time.monotonic()
@@ -98,7 +101,10 @@ def reports_of(tests, lanes):
                 try:
                     yield pipe.recv()
                 except EOFError:
-                    processes.pop(pipe).join()
+                    process = processes.pop(pipe)
+                    process.join()
+                    if process.exitcode:
+                        yield Report("a lane", "failed", 0, f"--- a lane has ended with {process.exitcode}")
     finally:
         for process in processes.values():
             process.kill()
@@ -109,12 +115,18 @@ def find_tests(folder, names):
         return [leaf for each in suite for leaf in leaves(each)] if isinstance(suite, unittest.TestSuite) else [suite]
     # Discovery would also import the packages of applications, which change the environment.
     files = sorted([*folder.glob("test_*.py"), *folder.glob("*/test_*.py")])
-    names = names or [".".join(file.relative_to(folder).with_suffix("").parts) for file in files]
+    modules = [".".join(file.relative_to(folder).with_suffix("").parts) for file in files]
+    modules += [name for name in {name.split(".")[0] for name in names} - {*modules}
+                if (folder / f"{name}.py").exists()]
     loader = unittest.TestLoader()
-    tests = leaves(loader.loadTestsFromNames(names))
+    tests = leaves(loader.loadTestsFromNames(modules))
     if loader.errors:
         sys.exit("\n".join(loader.errors))
-    return [test for test in tests if os.environ.get("INBOXD_TEST_ONLY", "") in test.id()]
+    for name in names:
+        if not any(test.id().startswith(name) for test in tests):
+            sys.exit(f"no test begins with {name}; they are named FILE.CLASS.TEST, with the files {' '.join(modules)}")
+    return [test for test in tests if test.id().startswith(tuple(names) or "") and
+            os.environ.get("INBOXD_TEST_ONLY", "") in test.id()]
 
 
 def run_tests(tests, lanes):
@@ -124,10 +136,13 @@ def run_tests(tests, lanes):
     reports = []
     for report in reports_of(tests, lanes):
         reports.append(report)
-        reason = f": {report.text}" if report.outcome == "skipped" else ""
+        reason = f"\n{report.text}" if report.text else ""
         print(f"[{len(reports)}/{len(tests)}] {report.outcome} {report.test}{reason}", flush=True)
     missing = {test.id() for test in tests} - {report.test for report in reports}
-    reports += [Report(name, "failed", 0, f"--- {name}: no result") for name in sorted(missing)]
+    # unittest calls a skipped class "setUpClass (FILE.CLASS)".
+    skipped = tuple(f"{report.test.partition('(')[2][:-1]}." for report in reports if report.outcome == "skipped")
+    reports += [Report(name, "failed", 0, f"--- {name}: no result") for name in sorted(missing)
+                if not name.startswith(skipped)]
     print("\nthe slowest tests:")
     for report in sorted(reports, key=lambda report: -report.seconds)[:SLOWEST]:
         print(f"{report.seconds:7.1f} s  {report.test}")
@@ -149,8 +164,39 @@ def parse_arguments():
     parser.add_argument("build", type=Path, help="the directory with inboxd, inboxctl and handlers/")
     parser.add_argument("path", type=Path, help="a folder with files test_*.py, or a script")
     parser.add_argument("arguments", nargs=argparse.REMAINDER,
-                        help="tests by their names in unittest, such as test_upgrade.Schema; or those of the script")
-    return parser.parse_args()
+                        help="beginnings of the names of tests, such as test_upgrade.Schema; or the script's arguments")
+    options = parser.parse_args()
+    if not options.path.exists():
+        parser.error(f"there is no folder or script {options.path}")
+    if not options.build.is_dir():
+        parser.error(f"there is no build {options.build}; run make first")
+    if options.path.name.startswith("test_") and options.path.is_file():
+        options.path, options.arguments = options.path.parent, options.arguments or [f"{options.path.stem}."]
+    return options
+
+
+@contextlib.contextmanager
+def guarded():
+    """Sets INBOXD_TEST_SHARED to a new directory.  However this process ends, the directory is removed, and every
+    process that has inherited the variable is killed."""
+    directory, runner = tempfile.mkdtemp(prefix="inboxd-shared."), os.getpid()
+    if (guard := os.fork()) == 0:
+        os.setsid()
+        while os.getppid() == runner and not Path(directory, "over").exists():
+            time.sleep(0.1)
+        for _ in range(3):  # one may have forked meanwhile
+            for pid in filter(str.isdigit, os.listdir("/proc")):
+                with contextlib.suppress(OSError):
+                    if f"INBOXD_TEST_SHARED={directory}\0".encode() in Path(f"/proc/{pid}/environ").read_bytes():
+                        os.kill(int(pid), signal.SIGKILL)
+        shutil.rmtree(directory, ignore_errors=True)
+        os._exit(0)
+    os.environ["INBOXD_TEST_SHARED"] = directory
+    try:
+        yield
+    finally:
+        Path(directory, "over").touch()
+        os.waitpid(guard, 0)
 
 
 def main():
@@ -165,7 +211,8 @@ def main():
         shutil.rmtree(logs, ignore_errors=True)
         logs.mkdir(parents=True)
         os.environ.update(INBOXD_TEST_BUILD=str(build), INBOXD_TEST_DIR=str(logs), PYTHONDONTWRITEBYTECODE="1",
-                          INBOXD_TEST_SHARED=stack.enter_context(tempfile.TemporaryDirectory(prefix="inboxd-shared.")))
+                          INBOXD_TEST_B=str(options.build))  # make compiles again if B is written in another way
+        stack.enter_context(guarded())
         if running := os.environ.get("INBOXD_TEST_ENV"):
             harness.Servers(Path(running).parent).use()
         elif not options.no_servers and "--help" not in options.arguments:

@@ -31,7 +31,21 @@ shift
 build=$(dirname "$(dirname "${programs[-1]}")")
 results=$build/results
 lanes=${INBOXD_TEST_LANES:-$((3 * $(nproc)))}
-wanted=$((${#targets[@]} + $(for program in "${programs[@]}"; do "$program" --count "$@"; done | paste -sd+)))
+count() {
+	local program n sum=0
+	for program in "${programs[@]}"; do
+		n=$("$program" --count "$@") || return 1
+		sum=$((sum + n))
+	done
+	echo "$sum"
+}
+for suite; do
+	[ "$(INBOXD_TEST_ONLY='' INBOXD_TEST_SLOW='' count "$suite")" != 0 ] ||
+		{ echo "no suite begins with $suite; their names stand in the lines UNIT_SUITE" >&2 && exit 1; }
+done
+wanted=$(count "$@") || exit 1
+wanted=$((wanted + ${#targets[@]}))
+[ "$wanted" -gt 0 ] || { echo "no test of that name" >&2 && exit 1; }
 # Servers are worth their start for a dozen tests.
 [ "$lanes" -lt $((wanted / 12 + 1)) ] || lanes=$((wanted / 12 + 1))
 [ -z "${INBOXD_TEST_ENV:-}" ] || lanes=1
@@ -129,7 +143,6 @@ while [ -n "$(jobs -rp)" ]; do
 	next=$((next + PROGRESS_S))
 	echo "$(ended 'passed|failed' | wc -l) of $wanted tests after $SECONDS s, $(ended failed | wc -l) failed"
 done
-[ "$wanted" -gt 0 ] || { echo "no test of that name" >&2 && exit 1; }
 
 printf '\nthe slowest tests:\n'
 ended 'passed|failed' | sed -E 's|.*/(.*):[a-z]+ ([0-9]+)$|\2 \1|' | sort -rn |

@@ -266,6 +266,8 @@ servers_copy() {
 	mapfile -t as < <(servers_as "$user")
 	servers_end "$dir" standby KILL
 	rm -rf "$base/standby"
+	# It is killed in the end, and would leave its shared memory in /dev/shm.
+	SERVERS_PG_SETTINGS+=(-c dynamic_shared_memory_type=mmap)
 	port=$(servers_ports 1)
 	(cd / && "${as[@]}" "$pgbin/pg_basebackup" -D "$base/standby" -R -c fast --no-sync \
 		-d "host=$SOCKETS port=$(cat "$dir/postgres.port") user=postgres" &&
@@ -333,10 +335,10 @@ servers_rabbit_configure() {
 servers_rabbit_launch() {
 	local dir=$1 name=$2 base=$3 rabbitbin=$4 user=$5 settings
 	shift 5
-	mapfile -t settings <"$base/rabbitmq/settings"
+	mapfile -t settings <"$base/rabbitmq/settings" || return 1
 	[ -z "$user" ] || chown -R "$user:" "$base/rabbitmq"
 	servers_launch "$dir" "$name" "$@" env "${settings[@]}" RUNNING_UNDER_SYSTEMD=1 \
-		RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="${INBOXD_TEST_ERL_ARGS:-} -pa $base/rabbitmq/ebin -s inboxd_console start" \
+		RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="${INBOXD_TEST_ERL_ARGS:-} -start_epmd false -pa $base/rabbitmq/ebin -s inboxd_console start" \
 		"$rabbitbin/rabbitmq-server"
 	servers_await "$dir" "$name"
 }
@@ -442,13 +444,11 @@ servers_have_memory() {
 
 servers_watch() {
 	local owner=$1 born=$2 dir=$3 sockets
-	while [ "$(servers_born "$owner")" = "$born" ]; do
-		[ -f "$dir/env" ] || return 0
+	# The next run may already be there, in the same place.
+	while read -r sockets <"$dir/places" && [ "$sockets" = "$SOCKETS" ]; do
+		[ "$(servers_born "$owner")" = "$born" ] || { servers_stop "$dir"; return; }
 		sleep 1
 	done
-	# The next run may already be there, in the same place.
-	{ read -r sockets <"$dir/places"; } 2>/dev/null && [ "$sockets" = "$SOCKETS" ] || return 0
-	servers_stop "$dir"
 }
 
 servers_show_logs() {
@@ -488,6 +488,8 @@ servers_start() {
 		mkdir -p "$base"
 	fi
 	printf '%s\n' "$SOCKETS" "$base" >"$dir/places"
+	# In a process group of its own, so that it outlives a signal to that of the owner.
+	[ -z "$owner" ] || (set -m; servers_watch "$owner" "$owner_born" "$dir" &) </dev/null >/dev/null 2>&1
 	mkdir -p "$base/rabbitmq"
 	[ -z "$user" ] || chown -R "$user:" "$SOCKETS" "$base"
 	chmod 700 "$SOCKETS" "$base"
@@ -496,10 +498,13 @@ servers_start() {
 
 	(cd / && servers_postgres "$dir" "$base" "$pgbin" "$user" "${as[@]}") &
 	pg=$!
+	echo "$pg $(servers_born "$pg")" >"$dir/starting-postgres.pid"
 	(cd / && servers_rabbit "$dir" "$base" "$rabbitbin" "$plugins" "$user" "${as[@]}") &
 	rabbit=$!
+	echo "$rabbit $(servers_born "$rabbit")" >"$dir/starting-rabbitmq.pid"
 	wait "$pg" || { servers_say "PostgreSQL did not start"; ok=0; }
 	wait "$rabbit" || { servers_say "RabbitMQ did not start"; ok=0; }
+	rm -f "$dir"/starting-*.pid
 	if [ "$ok" = 0 ]; then
 		servers_show_logs "$dir"
 		servers_stop "$dir"
@@ -507,15 +512,12 @@ servers_start() {
 	fi
 	(umask 077; cat "$dir/postgres.env" "$dir/rabbitmq.env" >"$dir/env")
 	rm -f "$dir/postgres.env" "$dir/rabbitmq.env"
-	if [ -n "$owner" ]; then
-		servers_watch "$owner" "$owner_born" "$dir" </dev/null >/dev/null 2>&1 &
-		disown $!
-	fi
 }
 
 servers_stop() {
 	local dir=$1 place name
-	for name in rabbitmq-{0..9} rabbitmq epmd standby postgres; do
+	# A start that is under way goes first, or it would try again.
+	for name in starting-{postgres,rabbitmq} rabbitmq-{0..9} rabbitmq epmd standby postgres; do
 		servers_end "$dir" "$name"
 	done
 	[ -f "$dir/places" ] || return 0

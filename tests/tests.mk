@@ -115,6 +115,11 @@ endef
 prepared: $(GOALS)
 	@:
 
+# Tests share the build and the place of their results, so they run one after the other, also with -j.
+ifneq ($(filter-out %-programs,$(filter check% bench% demo,$(MAKECMDGOALS))),)
+.NOTPARALLEL:
+endif
+
 check-unit:
 	$(call prepare,,$(B)/tests/unit $(TEST_HANDLERS))
 	$(RUN) $(B)/tests/unit -- $(SUITES)
@@ -384,7 +389,10 @@ with the variables
   INBOXD_TEST_CACHE=  where check-newest installs its servers; ~/.cache/inboxd-test, for root /var/cache/inboxd-test
   INBOXD_TEST_QUICK=  1: large tests at a smaller size, as in check
   INBOXD_TEST_SLOW=   skip: without the tests of check-slow, as in check; only: just these; all: both kinds
-  CK_TIMEOUT_MULTIPLIER=   stretches the deadlines of tests, for slow machines; 2 in check
+  CK_TIMEOUT_MULTIPLIER=   stretches the deadlines of C tests, for slow machines; 2 in check
+  INBOXD_TEST_DEADLINE=90  seconds that a Python test waits for a condition, and any test for the start of a server
+  INBOXD_TEST_ONLY=   only the tests with this word in their names
+  INBOXD_TEST_ENV=    DIR/env of `tests/servers.sh start DIR`: tests use these servers, and start none
   INBOXD_FAULT_SECONDS=180 INBOXD_FAULT_SEED=   of the random run of check-faults
   DIFFERENTIAL_SEED=0 DIFFERENTIAL_COUNT=20000   the first seed of check-differential, and the number of programs
   DIFFERENTIAL_OPTIONS=   such as --keep-going or --mode long; --help lists them

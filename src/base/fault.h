@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Fault points: named places in the code where a test can stop a process, and then kill it or a
- * server.  They do nothing without INBOXD_FAULTS (make VARIANT=faults).
+ * server.  They do nothing without INBOXD_FAULTS (make faults-programs).
  *
  * The environment variable INBOXD_FAULT_MAP names a file with a struct fault_map, which test and
  * daemon share.  A process that reaches the armed point disarms it, connects to the test's socket,

@@ -60,6 +60,6 @@ def installed():
         if package := os.environ.get("INBOXD_TEST_DEB"):
             run(["dpkg-deb", "--extract", package, root])
         else:
-            run(["make", "-C", ROOT, "install", f"B={os.path.relpath(present().directory, ROOT)}", f"DESTDIR={root}",
-                 "LOWDOWN=none"], timeout=None)
+            run(["make", "-C", ROOT, "install", f"B={os.environ['INBOXD_TEST_B']}", f"DESTDIR={root}", "LOWDOWN=none"],
+                timeout=None)
     return Build(ROOT, next(shared("installed", install).glob("**/sbin/inboxd")).parents[1], is_installed=True)

@@ -15,7 +15,7 @@ def run(command, status=0, timeout=DEADLINE_S, **options):
     defaults = {"text": True, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
     if "input" not in options:
         defaults["stdin"] = subprocess.DEVNULL
-    done = subprocess.run(command, timeout=timeout, **defaults | options)
+    done = subprocess.run(list(map(str, command)), timeout=timeout, **defaults | options)
     if status is not None and done.returncode != status:
         raise AssertionError(f"{' '.join(map(str, command))[:500]}: exit code {done.returncode}, not {status}\n"
                              f"{(done.stdout or '')[-4000:]}{(done.stderr or '')[-4000:]}")
@@ -44,7 +44,7 @@ class Process(subprocess.Popen):
     def __init__(self, command, log_file, **options):
         self.name, self.log_file = Path(command[0]).name, Path(log_file)
         with open(log_file, "ab") as log:
-            super().__init__(["setpriv", "--pdeathsig", "KILL", *command], start_new_session=True,
+            super().__init__(["setpriv", "--pdeathsig", "KILL", *map(str, command)], start_new_session=True,
                              **{"stdin": subprocess.DEVNULL, "stdout": log, "stderr": log, **options})
 
     def log(self):

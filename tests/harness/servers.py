@@ -24,7 +24,9 @@ class Servers:
 
     def control(self, command, *arguments):
         """Runs a command of tests/servers.sh, such as end or begin."""
-        run([ROOT / "tests/servers.sh", command, self.directory, *arguments], timeout=None, stdout=None, stderr=None)
+        # tests/run.py kills what has this variable in the end, but the servers must first remove their data.
+        run(["env", "-u", "INBOXD_TEST_SHARED", ROOT / "tests/servers.sh", command, self.directory, *arguments],
+            timeout=None, stdout=None, stderr=None)
 
     def use(self):
         """Sites that are made from now on have these servers."""

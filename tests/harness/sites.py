@@ -4,6 +4,7 @@ import contextlib
 import functools
 import json
 import os
+import re
 import secrets
 import signal
 import socket
@@ -19,7 +20,12 @@ from .servers import administer, connect, console, postgres_program, query
 
 
 class Daemon(Process):
-    """An inboxd that runs."""
+    """An inboxd that runs.  Its `ctl` is that of the site, with the daemon's build and configuration."""
+
+    def wait_until_ready(self):
+        """Until `inboxctl status` finds all its consumers healthy.  Returns the daemon."""
+        self.wait_for(lambda: self.ctl("status", status=None).returncode == 0, "its consumers")
+        return self
 
     def reload(self):
         """Lets it read its configuration again.  Returns whether it has accepted the file."""
@@ -49,13 +55,15 @@ class Site(contextlib.ExitStack):
     close() kills its processes, and removes all but the directory.  Methods use the site's `build` unless they get
     another one, and its `config`, the file inboxd.yaml.  Its processes get the variables in `environment`.
     """
+    directories = []  # of the sites of the present test
 
     def __init__(self, label="site", build=None):
         super().__init__()
-        self.name = f"{label}_{secrets.token_hex(4)}"
+        self.name = f"{re.sub('[^a-z]', '_', label.lower())}_{secrets.token_hex(4)}"
         self.build = build or present()
         self.directory = Path(os.environ["INBOXD_TEST_DIR"], self.name)
         self.directory.mkdir(parents=True)
+        Site.directories.append(self.directory)
         self.config = self.directory / "inboxd.yaml"
         self.environment = dict(os.environ)
         self.processes = []
@@ -143,9 +151,16 @@ class Site(contextlib.ExitStack):
         for queue in queues:
             self.channel.queue_declare(queue, durable=True, arguments=arguments)
 
-    def publish(self, queue, body, **properties):
-        """Sends a message to a queue that exists, and waits until the queue has it."""
-        self.channel.basic_publish("", queue, body, pika.BasicProperties(**properties), mandatory=True)
+    def bind(self, queue, exchange, routing_key="#", kind="topic"):
+        """Declares both, too."""
+        self.declare(queue)
+        self.channel.exchange_declare(exchange, kind)
+        self.channel.queue_bind(queue, exchange, routing_key)
+
+    def publish(self, routing_key, body, exchange="", **properties):
+        """Sends a message, and waits until a queue has it.  A body that is neither text nor bytes is sent as JSON."""
+        body = body if isinstance(body, (str, bytes)) else json.dumps(body)
+        self.channel.basic_publish(exchange, routing_key, body, pika.BasicProperties(**properties), mandatory=True)
 
     def take(self, queue):
         """Empties a queue, and returns (method, properties, body) of each message."""
@@ -165,7 +180,8 @@ class Site(contextlib.ExitStack):
             "_ -> [{messages, N}] = rabbit_amqqueue:info(Q, [messages]), N end"))
 
     def settle(self, daemon, *queues):
-        """Waits until all messages of these queues are acknowledged."""
+        """Waits until all messages of these queues are acknowledged: done, or parked in any state."""
+        assert queues, "settle() takes a daemon and at least one queue"
         for queue in sorted(set(queues)):
             daemon.wait_for(lambda: self.queued(queue) == 0, f"an empty queue {queue}")
 
@@ -197,7 +213,9 @@ class Site(contextlib.ExitStack):
 
     def start(self, build=None, config=None, **variables):
         """Starts a daemon, with further variables."""
-        return self.spawn((build or self.build).inboxd, "-c", config or self.config, kind=Daemon, variables=variables)
+        daemon = self.spawn((build or self.build).inboxd, "-c", config or self.config, kind=Daemon, variables=variables)
+        daemon.ctl = functools.partial(self.ctl, build=build, config=config, env=self.environment | variables)
+        return daemon
 
     def spawn(self, *command, variables=None, kind=Process, **options):
         """Starts any program.  The options are those of Popen."""

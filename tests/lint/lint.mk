@@ -13,7 +13,10 @@ SOURCES := $(sort src/main.c $(LIB_SRC) $(ROLE_SRC) $(CTL_SRC) $(HANDLER_SRC) $(
 SCRIPTS := $(sort $(wildcard .ci/run tests/*.sh tests/*/*.sh conf/*.sh conf/*/*.sh conf/completion/*.bash conf/debian/inboxd.p*))
 PLAIN_FLAGS = $(OUR_CPPFLAGS) $(TEST_CPPFLAGS) $(PLACES) $(CPPFLAGS) -std=gnu11 $(PKG_CFLAGS)
 
-lint: lint-tools lint-new lint-licence lint-scripts lint-includes lint-calls lint-headers lint-cppcheck lint-tidy
+lint:
+	$(call prepare,lint,all)
+	$(Q)$(MAKE) --no-print-directory lint-new lint-licence lint-scripts lint-includes lint-calls lint-headers \
+	  lint-cppcheck lint-tidy
 
 lint-tools:
 	$(call prepare,lint)
@@ -38,7 +41,8 @@ lint-includes:
 # The objects of inboxd, of inboxctl and of the two handlers that have several files.
 CALLS_GROUPS = $(call obj,src/main.c $(ROLE_SRC) $(LIB_SRC)) -- $(call obj,$(CTL_SRC) $(ROLE_SRC) $(LIB_SRC)) \
   -- $(EXEC_SRC:%.c=$(B)/pic/%.o) -- $(HTTP_SRC:%.c=$(B)/pic/%.o)
-lint-calls: $(filter %.o,$(CALLS_GROUPS))
+lint-calls:
+	$(call prepare,lint-new,all)
 	$(Q)NM="$(NM)" tests/lint/calls.py $(B) $(CALLS_GROUPS)
 
 lint-scripts:

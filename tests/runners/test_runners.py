@@ -3,6 +3,7 @@
 import os
 import re
 import shutil
+import signal
 import subprocess
 import tempfile
 import unittest
@@ -122,7 +123,7 @@ class PythonTests(Scratch):
         (self.tree / "test_it.py").write_text("\n    ".join([
             "import harness, os, unittest\nclass It(unittest.TestCase):", "def test_good(self): pass", *lines]))
         return self.start("", "env", "INBOXD_TEST_ONLY=", f"TMPDIR={self.tree}", ROOT / "tests/run.py",
-                          "--no-servers", ".", ".")
+                          "--no-servers", ".", "test_it.py")
 
     def test_no_kind_of_failure_is_hidden(self):
         for lines, last in (([], "1 passed, 0 failed"),
@@ -130,6 +131,8 @@ class PythonTests(Scratch):
                             (["def test_x(self): self.fail()"], "1 passed, 1 failed"),
                             (["def test_x(self):", " with self.subTest(): 1 / 0"], "1 passed, 1 failed"),
                             (["def test_x(self): os._exit(0)"], "1 passed, 1 failed"),
+                            (["def setUpClass(): raise unittest.SkipTest()"], "0 passed, 0 failed, 1 skipped"),
+                            (["def tearDownClass(): raise SystemExit(1)"], "1 passed, 1 failed"),
                             (["def setUpClass(): 1 / 0"], "0 passed, 2 failed"),
                             (["def tearDownClass(): 1 / 0"], "1 passed, 1 failed"),
                             (["import missing"], "ModuleNotFoundError: No module named 'missing'")):
@@ -141,9 +144,23 @@ class PythonTests(Scratch):
         for end in subprocess.Popen.terminate, subprocess.Popen.kill:
             log = self.tree / "log"
             log.write_text("")
-            tests = self.start_tests("def test_x(_): harness.Process(['sh', '-c', 'echo $$; exec sleep 300'], 'log')"
-                                     ".wait()")
+            tests = self.start_tests("def test_x(_): os.system('setsid sleep 300 >&- 2>&- & echo $! >log; wait')")
             pid = int(wait_for(log.read_text))
             end(tests)
             self.assertNotEqual(self.finish(tests), 0)
             wait_for(lambda: not is_running(pid))
+            self.assertEqual(list(self.tree.glob("inboxd-shared.*")), [])
+
+    def test_servers_that_are_starting_end_with_the_run(self):
+        (self.tree / "script.py").write_text("import time; time.sleep(300)")
+        servers = self.tree / "logs" / f"{self.tree.name}-servers"
+        for number in signal.SIGINT, signal.SIGKILL:
+            tests = self.start("", "setsid", "env", "--default-signal", "INBOXD_TEST_ENV=", f"MARK={self.tree}",
+                               ROOT / "tests/run.py", ".", "script.py")
+            wait_for(lambda: (servers / "rabbitmq.pid").exists())
+            places = (servers / "places").read_text().split()
+            os.killpg(tests.pid, number)
+            self.finish(tests)
+            self.assertNotIn("servers.sh: line", self.said)
+            wait_for(lambda: not run(["sh", "-c", f"grep -lsF MARK={self.tree} /proc/*/environ"], None).stdout)
+            self.assertEqual(list(filter(os.path.exists, places)), [])
