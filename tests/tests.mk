@@ -169,7 +169,7 @@ check-install check-docs check-examples:
 # What was released keeps working.
 check-released:
 	$(call prepare,check frameworks,all)
-	$(PYTHON_RUN) $(B) tests/released $(SUITES)
+	$(PYTHON_RUN) --set max_connections=800 $(B) tests/released $(SUITES)
 
 COMMIT ?=
 release-record:

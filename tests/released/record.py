@@ -259,6 +259,13 @@ class Recording:
         self.site.send(leased)
         self.kill_while_hanging()
         self.facts["leased"] = dataclasses.asdict(leased)
+        with self.noting(expired := Message(self.add("expired", handler="outside"), "expired.1", {"fault": "hang"})):
+            self.start("expired")
+            self.site.send(expired)
+            self.kill_while_hanging()
+            self.sql("UPDATE @.in_progress SET until = now() WHERE key = @.key_of(%s)", expired.name)
+            with self.running("expired"):
+                self.site.settle(self.daemon, "expired")
 
     def store_order(self):
         if not self.has_options(order={"entity": "header:entity"}):
@@ -351,6 +358,12 @@ class Recording:
         with self.apart("copies"), self.running(self.add("copies", fingerprint="header:amount")):
             for payee in "wrong", "right":
                 self.deliver(Message("copies", "copies.1", {"amount": "1", "fault": "reject"}, payee), "failed")
+        with self.apart("sent_again"):
+            self.start(self.add("sent_again"))
+            self.deliver(Message("sent_again", "sent_again.1", {"fault": "reject"}), "failed")
+            with self.noting(copy := Message("sent_again", "sent_again.1", {"fault": "hang"})):
+                self.site.send(copy)
+                self.kill_while_hanging()
 
     def store_revisions(self):
         """Corrections of rejected calls.  A row has its revision from its second attempt on."""
@@ -398,11 +411,39 @@ class Recording:
             message.idempotency_key = dict(witness.calls_of(self.daemon))[message.name]
         self.facts["calls"] = [dataclasses.asdict(message) for message in messages]
 
+    def store_calls_that_wait(self):
+        """One has had two unknown outcomes, and the other has met a busy endpoint."""
+        if "idempotent" not in self.consumers:
+            return
+        queue = self.add("repeated", handler="exec", concurrency=4, options=self.consumers["idempotent"]["options"],
+                         retry={"delays": ["1h", "1h"]})
+        with self.apart("repeated"), self.running(queue):
+            unknown = self.deliver(Message(queue, "repeated.unknown", {"outcome": "unknown"}), "unknown")
+            self.sql("UPDATE @.in_progress SET until = now() WHERE key = @.key_of(%s)", unknown.name)
+            self.sql("UPDATE @.parked SET next_at = now() WHERE id = %s", unknown.parked)
+            self.await_attempts(queue)
+            self.deliver(Message(queue, "repeated.busy", {"outcome": "busy"}), "held_back")
+            for message in self.messages:
+                message.idempotency_key = dict(witness.calls_of(self.daemon))[message.name]
+
+    def store_former_names(self):
+        """An operator has freed one of them for a new consumer."""
+        if not self.has_function("renamed_to"):
+            return
+        self.facts["former_names"] = True
+        for name in "former", "freed":
+            with self.running(self.add(name)):
+                self.deliver(Message(name, f"{name}.done"), "done")
+            harness.wait_for(lambda: not self.ctl("consumers", "rename", name, f"was_{name}", status=None).returncode)
+            self.consumers[f"was_{name}"] = self.consumers.pop(name)
+        self.ctl("consumers", "accept", "freed")
+
     def store_last_attempts(self):
         if not self.has_column("parked", "last_attempts"):
             return
-        with self.running(self.add("attempts", retry={"delays": ["10ms", "10ms"]})):
-            message = self.deliver(Message("attempts", "attempts.1", {"fault": "retry"}), "failed")
+        with self.running(self.add("attempts", retry={"delays": ["10ms", "10ms"]}, handler="exec",
+                                   options={"command": ["/bin/sh", "-c", "echo a stack trace >&2; exit 1"]})):
+            message = self.deliver(Message("attempts", "attempts.1"), "failed")
         self.facts["attempts"] = json.loads(self.ctl("parked", "show", str(message.parked), "--json").stdout)
 
     def store_delayed_outbox(self):
@@ -410,8 +451,8 @@ class Recording:
             return
         self.facts["outbox_delayed"] = ["1 hour", "90 minutes", "30 days"]
         for delay in self.facts["outbox_delayed"]:
-            self.sql("SELECT @.publish('later', 'key', %s, %s, order_key => 'later')", b"\x00\xff",
-                     json.dumps({"message_id": delay, "delay": delay}))
+            self.sql("SELECT @.publish('later', 'key', %s, %s, order_key => %s)", b"\x00\xff",
+                     json.dumps({"message_id": delay, "delay": delay}), None if "days" in delay else "later")
 
     def store_the_start_of_a_stream(self):
         if not self.has_options(stream=True, stream_start="end"):

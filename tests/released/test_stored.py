@@ -426,6 +426,26 @@ class Keys(Base):
         daemon = site.run(["single_body"])
         daemon.wait_for(lambda: "its keys were made by 'header:a'" in daemon.log(), "the refusal")
 
+    @needs("former_names")
+    def test_a_former_name_is_refused_unless_it_was_freed(self):
+        site = self.migrated()
+        site.consumers = {name: site.consumers[f"was_{name}"] for name in ("former", "freed")}
+        daemon = site.run(site.consumers)
+        site.send(Message("former", "refused"), Message("freed", "new"))
+        daemon.wait_for(lambda: "was_former" in daemon.log() and site.effects(), "the refusal and the effect")
+        self.assertEqual(site.effects(), ["new"])
+
+    def test_keys_are_known_after_an_upgrade_by_way_of_each_later_release(self):
+        site, folders = self.restored(), release.releases()
+        for folder in folders[max(folders.index(self.folder) + 1, 2):]:  # the second one cannot open the first
+            harness.run([release.built(folder.name).inboxctl, "migrate", "--conninfo", site.conninfo()])
+        site.migrate()
+        done, before = site.select("done", queues=["list_body", "mixed_fields"]), site.parked()
+        daemon = site.run(queues(done))
+        site.send(*done)
+        site.settle(daemon, *queues(done))
+        self.assertEqual((site.effects(), site.parked()), ([], before))
+
     @needs("identities")
     def test_consumers_with_one_identity_share_their_keys(self):
         site = self.migrated()
@@ -456,7 +476,7 @@ class Parked(Base):
 
     def test_failed_messages_run_once_after_retry_as_they_were_published(self):
         site = self.migrated()
-        failed = [message for message in site.select("failed", but=["rivals", "bookings"])
+        failed = [message for message in site.select("failed", but=["rivals", "bookings", "attempts"])
                   if message.reason != "unusable_key"]
         discarded, = site.select("discarded", queues=["states"])
         site.mend()
@@ -602,7 +622,7 @@ class Parked(Base):
         site = self.migrated()
         site.consumers["routed"]["routes"]["own"]["key"] = "header:other"
         daemon = site.run(["routed"])
-        daemon.wait_for(lambda: "consumers accept" in daemon.log(), "the refusal")
+        daemon.wait_for(lambda: "keys that were made by 'header:name'" in daemon.log(), "the refusal")
 
     @needs("copies")
     def test_copies_that_differ_keep_their_rows_and_have_one_effect_together(self):
@@ -617,6 +637,25 @@ class Parked(Base):
         site.operate("parked", "retry", str(copies[-1].parked))
         self.await_done(site, daemon, copies)
         self.assert_effects(site, copies[-1:])
+
+    @needs("sent_again")
+    def test_a_copy_that_was_running_runs_again_and_takes_its_original_along(self):
+        site = self.migrated("2 hours")
+        original, copy = site.apart("sent_again")
+        self.assertEqual(copy.reason, "sent_again")
+        site.mend()
+        self.await_done(site, site.run(["sent_again"]), [original, copy])
+        self.assert_effects(site, [original])
+
+    @needs("repeated")
+    def test_calls_that_wait_are_repeated_with_their_idempotency_keys(self):
+        site = self.migrated("2 hours")
+        site.environment["ANSWERS"] = "yes"
+        calls = site.apart("repeated")
+        daemon = site.run(["repeated"])
+        self.await_done(site, daemon, calls)
+        self.assertEqual(daemon.stop(), 0)
+        self.assertCountEqual(witness.calls_of(daemon), [(call.name, call.idempotency_key) for call in calls])
 
     @needs("revisions")
     def test_a_correction_keeps_the_idempotency_key_of_its_revision(self):

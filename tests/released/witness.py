@@ -33,13 +33,16 @@ TYPED_HEADERS = {f"typed-{value[:1].decode()}": value for value in (
     b"D\x02" + struct.pack(">I", 1250), b"T" + struct.pack(">Q", 1700000000), b"V", b"S" + sized("gr\xfcn".encode()),
     b"x" + sized(b"\x00\xff"), b"A" + sized(b"t\x00S" + sized(b"two")), b"F" + table({"inner": b"b\x07"}))}
 
-# A program with many calls at once.  It logs each, and answers only if it has the variable ANSWERS.
+# A program with many calls at once.  It logs each.  With the variable ANSWERS each is done; otherwise it answers only
+# messages that have the header `outcome`.
 CALLER = ["/usr/bin/python3", "-uc", """import json, os, sys
 print('{"inboxd": "hello", "protocol": 2, "concurrent": true}', '{"inboxd": "ready"}', sep=os.linesep)
 for line in map(json.loads, sys.stdin):
     os.write(2, f"called {line['key']} {line['idempotency_key']}{os.linesep}".encode())
     if "ANSWERS" in os.environ:
-        print(json.dumps({"call": line["call"], "outcome": "done"}))"""]
+        print(json.dumps({"call": line["call"], "outcome": "done"}))
+    elif outcome := line["message"]["headers"].get("outcome"):
+        print(json.dumps({"call": line["call"], "outcome": outcome, "delay_ms": 3600000}))"""]
 
 
 def calls_of(daemon):
@@ -134,9 +137,7 @@ class Site(harness.Site):
 
     def collect(self, exchange):
         """Creates an exchange, and a queue of the same name that gets all its messages."""
-        self.declare(exchange)
-        self.channel.exchange_declare(exchange, "fanout")
-        self.channel.queue_bind(exchange, exchange)
+        self.bind(exchange, exchange, kind="fanout")
 
     def mend(self):
         """No message fails from now on."""
