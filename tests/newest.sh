@@ -14,7 +14,7 @@ shift
 RABBITMQ="rabbitmq-server=4.2"
 NEWEST_POSTGRES="postgresql=18"
 OLDEST_POSTGRES="postgresql=14"
-CORE=(claim commits copies failures functions inbox isolation messages modes order outbox outside parking retention sql)
+CORE=(claim commits copies failures functions isolation messages modes order outbox outside retention sql template)
 
 if [ "$(id -u)" -eq 0 ]; then
 	cache=${INBOXD_TEST_CACHE:-/var/cache/inboxd-test}
@@ -45,7 +45,7 @@ unset INBOXD_TEST_ENV
 failed=0
 echo "=== $RABBITMQ, $NEWEST_POSTGRES"
 INBOXD_TEST_RABBITBIN=$rabbitmq INBOXD_TEST_PGBIN=$newest "$here/run.sh" "$program" -- "$@" || failed=1
-[ $# -gt 0 ] || set -- "${CORE[@]/#/integration/}"
+[ $# -gt 0 ] || set -- inbox/ "${CORE[@]/#/integration/}"
 echo "=== Debian's RabbitMQ, $OLDEST_POSTGRES"
 INBOXD_TEST_PGBIN=$oldest "$here/run.sh" "$program" -- "$@" || failed=1
 exit $failed

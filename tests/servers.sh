@@ -235,7 +235,7 @@ servers_postgres_once() {
 servers_postgres() {
 	local dir=$1 base=$2 pgbin=$3 user=$4 try
 	shift 4
-	servers_postgres_init "$base" "$pgbin" "$user" "$@" || return 1
+	servers_postgres_init "$base" "$pgbin" "$user" "$@" 2>>"$dir/postgres.log" || return 1
 	for ((try = 0; try < SERVERS_TRIES; try++)); do
 		servers_postgres_once "$dir" "$base" "$pgbin" "$@" && break
 		servers_end "$dir" postgres
