@@ -237,6 +237,7 @@ check-faults:
 	$(call prepare,check,faults-programs)
 	$(RUN) $(B)/faults/tests/faults -- $(SUITES)
 
+faults-build: faults-programs
 check-programs: $(INTEGRATION) $(B)/tests/unit faults-programs
 
 # What every change must pass, within five minutes on two cores: large tests at a smaller size, of the faults a part
@@ -365,7 +366,7 @@ Tests
   check-faults        a process held at each point of a message's way while something goes away, and
                       all faults at random for INBOXD_FAULT_SECONDS; SUITES=name... for some
   check-programs      what check runs
-  faults-programs     what check-faults runs
+  faults-programs     what check-faults runs; also called faults-build
   check-model         the protocol's models, state by state, in a quarter of an hour; CHECKS=PATTERN for some
   check-kills         its kill -9 tests at full size, INBOXD_TEST_MESSAGES=200000
   check-program-kills programs of the handler exec are killed, their workers, and the daemon; beside it the same
@@ -409,5 +410,5 @@ include tests/lint/lint.mk
 .PHONY: check-examples check-released release-record check-completion check-systemd check-monitoring check-page
 .PHONY: screenshot check-instructions check-kills check-memory check-program-kills check-differential check-model
 .PHONY: check-docs check-cluster check-applications check-contest check-slow
-.PHONY: check-faults faults-programs check-programs check-runners check-packages check-deb check-image
+.PHONY: check-faults faults-build faults-programs check-programs check-runners check-packages check-deb check-image
 .PHONY: demo bench bench-large bench-sized bench-retention bench-programs coverage fuzz
