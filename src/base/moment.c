@@ -16,9 +16,11 @@ enum { NS = 1000000000 };
 /* The following take the rest of a text, and return what is left of it; NULL for a wrong text, and
  * for NULL. */
 
-static const char *read_fraction(const char *p, uint32_t *ret)
+static const char *read_fraction(const char *p, bool has_seconds, uint32_t *ret)
 {
-	if (p == NULL || (*p != '.' && *p != ','))
+	/* NServiceBus and Wolverine write a colon in front of the microseconds. */
+	const bool is_colon = p != NULL && *p == ':' && has_seconds && strspn(p + 1, DIGITS) >= 3;
+	if (p == NULL || (*p != '.' && *p != ',' && !is_colon))
 		return p;
 	for (uint32_t unit = NS / 10; isdigit((uint8_t) * ++p); unit /= 10)
 		*ret += unit * (uint32_t)(*p - '0');
@@ -46,15 +48,53 @@ static const char *read_zone(const char *p, long *ret_offset_s)
 	p += strspn(p, " ");
 	if (*p == '\0' || strcmp(p, "z") == 0 || strcmp(p, "UTC") == 0 || strcmp(p, "GMT") == 0)
 		return "";
-	p = strptime(p, "%z", &zone);
+	static const char *const offsets[] = {"%z", "GMT%z", "UTC%z", NULL};
+	p = read_first(p, offsets, &zone);
 	*ret_offset_s = zone.tm_gmtoff;
 	/* The name behind the offset says nothing more: "[Europe/Paris]", " CET". */
 	return p != NULL && (*p == '[' || (*p == ' ' && p[1] != '\0')) ? "" : p;
 }
 
-bool moment_parse_date(const char *text, struct moment *ret)
+/* "/Date(1769860800250+0100)/" of .NET.  The milliseconds are UTC, whatever the offset says. */
+static bool parse_dotnet(const char *text, struct moment *ret)
 {
-	static const char *const dates[] = {"%Y-%m-%d", "%a, %d %b %Y", NULL};
+	enum { MOST_DIGITS = 15 };
+	static const char head[] = "/Date(";
+	if (strncmp(text, head, strlen(head)) != 0)
+		return false;
+	const char *number = text + strlen(head);
+	const size_t n = strspn(number + (*number == '-'), DIGITS);
+	char *rest = NULL;
+	const int64_t ms = strtoll(number, &rest, 10);
+	if ((*rest == '+' || *rest == '-') && strspn(rest + 1, DIGITS) == strlen("0100"))
+		rest += strlen("+0100");
+	if (n == 0 || n > MOST_DIGITS || strcmp(rest, ")/") != 0)
+		return false;
+	const int64_t fraction_ms = (ms % 1000 + 1000) % 1000;
+	*ret = (struct moment){(ms - fraction_ms) / 1000, (uint32_t)fraction_ms * (NS / 1000)};
+	return true;
+}
+
+/* The form of asctime(3) and java.util.Date. */
+static bool parse_year_last(const char *text, struct moment *ret)
+{
+	static const char *const years[] = {" UTC %Y", " GMT %Y", " %z %Y", " %Y", NULL};
+	struct tm tm = {0};
+	const char *p = read_first(strptime(text, "%a %b %d %H:%M:%S", &tm), years, &tm);
+	const struct tm written = tm;
+	if (p == NULL || *p != '\0' || tm.tm_year + 1900 < 1000)
+		return false;
+	const int64_t seconds = (int64_t)timegm(&tm) - written.tm_gmtoff;
+	if (tm.tm_mday != written.tm_mday)
+		return false;
+	*ret = (struct moment){seconds, 0};
+	return true;
+}
+
+static bool parse_date_first(const char *text, struct moment *ret)
+{
+	static const char *const dates[] = {
+		"%Y-%m-%d", "%Y/%m/%d", "%a, %d %b %Y", "%d %b %Y", "%a %b %d %Y", NULL};
 	static const char *const basic_date[] = {"%Y%m%d", NULL};
 	static const char *const times[] = {"%H:%M:%S", "%H:%M", NULL};
 	static const char *const basic_time[] = {"%H%M%S", NULL};
@@ -68,8 +108,10 @@ bool moment_parse_date(const char *text, struct moment *ret)
 		return false;
 	if (*p != '\0') {
 		p = strchr("Tt ", *p) != NULL ? p + 1 : NULL;
+		const char *begin = p;
 		p = read_first(p, is_basic ? basic_time : times, &tm);
-		p = read_zone(read_fraction(p, &nanoseconds), &offset_s);
+		const bool has_seconds = p != NULL && (size_t)(p - begin) == strlen("12:00:00");
+		p = read_zone(read_fraction(p, has_seconds, &nanoseconds), &offset_s);
 	}
 	const int day = tm.tm_mday; /* timegm makes March of February 31 */
 	const int64_t seconds = (int64_t)timegm(&tm) - offset_s;
@@ -77,6 +119,11 @@ bool moment_parse_date(const char *text, struct moment *ret)
 		return false;
 	*ret = (struct moment){seconds, nanoseconds};
 	return true;
+}
+
+bool moment_parse_date(const char *text, struct moment *ret)
+{
+	return parse_date_first(text, ret) || parse_year_last(text, ret) || parse_dotnet(text, ret);
 }
 
 /* ---- numbers --------------------------------------------------------------------------------- */

@@ -13,7 +13,7 @@ struct moment {
 };
 
 /* A date of ISO 8601, with or without time and zone; without a zone it is UTC.  Also the forms of
- * HTTP, and of Go and Java, which add the name of the zone. */
+ * HTTP, and those of Go, Java, JavaScript and .NET that have only one meaning. */
 bool moment_parse_date(const char *text, struct moment *ret);
 
 /* A number that may have a fraction and an exponent.  Its size tells the unit: below 10^11 seconds,
