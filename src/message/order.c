@@ -34,7 +34,8 @@ static bool parse_number(const char *text, int64_t *ret)
 	return isdigit((uint8_t)text[text[0] == '-']) && *end == '\0' && errno == 0;
 }
 
-enum { NS = 1000000000 };
+enum { NS = 1000000000, CLOSE_YEARS = 10 };
+#define YEAR_S INT64_C(31556952)
 
 /* The years 2001 to 2103, in seconds.  Other numbers are no times. */
 static bool is_recent(int64_t seconds)
@@ -53,21 +54,24 @@ static bool parse_time(const char *text, int64_t *ret)
 		!__builtin_add_overflow(*ret, m.nanoseconds, ret);
 }
 
-/* A publisher that writes seconds with a fraction may leave out a fraction of zero. */
-static int64_t as_nanoseconds(int64_t version, int64_t other)
+/* 0: it is not a recent time in any unit. */
+static int64_t as_nanoseconds(int64_t version)
 {
-	if (!is_recent(other / NS))
-		return version;
-	for (int64_t per_second = 1; per_second < NS; per_second *= 1000)
+	for (int64_t per_second = 1; per_second <= NS; per_second *= 1000)
 		if (is_recent(version / per_second))
 			return version * (NS / per_second);
-	return version;
+	return 0;
 }
 
+/* A counter, such as a position in a log, may grow from the size of seconds to that of
+ * milliseconds.  Read as times, its values are then hardly ever close to each other. */
 int order_compare(int64_t a, int64_t b)
 {
-	const int64_t x = as_nanoseconds(a, b), y = as_nanoseconds(b, a);
-	return (x > y) - (x < y);
+	const int64_t x = as_nanoseconds(a), y = as_nanoseconds(b);
+	const bool has_nanoseconds = x == a || y == b; /* as each date has */
+	if (x != 0 && y != 0 && (has_nanoseconds || llabs(x - y) / NS < CLOSE_YEARS * YEAR_S))
+		return (x > y) - (x < y);
+	return (a > b) - (a < b);
 }
 
 bool order_version(const struct order_rule *rule, const struct source_message *sm, int64_t *ret,

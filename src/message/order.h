@@ -22,7 +22,7 @@ bool order_entity(const struct order_rule *rule, const struct source_message *sm
 bool order_version(const struct order_rule *rule, const struct source_message *sm, int64_t *ret,
 	struct err *err);
 /* Like strcmp.  Against a time, a whole number that looks like seconds, milliseconds or
- * microseconds since 1970 counts as those. */
+ * microseconds since 1970 counts as those.  So do two such numbers within ten years. */
 int order_compare(int64_t a, int64_t b);
 
 /* How long the message must wait from this Unix time on; 0 also if it names no time. */

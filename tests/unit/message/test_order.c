@@ -97,7 +97,35 @@ START_TEST(a_delay_never_ends_early_and_a_message_without_a_time_has_none)
 }
 END_TEST
 
+START_TEST(times_in_any_two_units_are_compared_as_times)
+{
+	static const int64_t steps_s[] = {-300000000, -60, -1, 0, 1, 60, 300000000};
+	const int64_t noon = 1769860800;
+	for (int64_t a = 1; a <= 1000000000; a *= 1000)
+		for (int64_t b = 1; b <= 1000000000; b *= 1000)
+			for (size_t i = 0; i < sizeof steps_s / sizeof steps_s[0]; i++)
+				ck_assert_int_eq(order_compare((noon + steps_s[i]) * a, noon * b),
+					(steps_s[i] > 0) - (steps_s[i] < 0));
+	ck_assert_int_eq(compare("1769860800250", "1769860800"), 1);
+}
+END_TEST
+
+START_TEST(a_counter_keeps_its_order_at_any_size)
+{
+	for (int64_t n = 1; n < INT64_MAX / 200; n += n / 16 + 1) {
+		ck_assert_int_eq(order_compare(n + 1, n), 1);
+		ck_assert_int_eq(order_compare(n * 200, n), 1);
+	}
+	ck_assert_int_eq(compare("4199999999", "4200000000"), -1);
+	ck_assert_int_eq(compare("2000000000", "999999999999"), -1);
+	ck_assert_int_eq(compare("2000000000", "1000000000000"), -1);
+	ck_assert_int_eq(compare("3000000000", "1500000000000"), -1);
+}
+END_TEST
+
 UNIT_SUITE("message/order", a_version_is_a_whole_number_or_a_time,
 	what_cannot_be_compared_exactly_is_no_version,
 	a_whole_number_is_compared_with_a_time_in_its_own_unit,
-	a_delay_never_ends_early_and_a_message_without_a_time_has_none)
+	a_delay_never_ends_early_and_a_message_without_a_time_has_none,
+	times_in_any_two_units_are_compared_as_times,
+	a_counter_keeps_its_order_at_any_size)
