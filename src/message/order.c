@@ -34,13 +34,13 @@ static bool parse_number(const char *text, int64_t *ret)
 	return isdigit((uint8_t)text[text[0] == '-']) && *end == '\0' && errno == 0;
 }
 
-enum { NS = 1000000000, CLOSE_YEARS = 10 };
+enum { NS = 1000000000, RECENT_S = 1000000000, CLOSE_YEARS = 10, MOST_YEARS_AHEAD = 100 };
 #define YEAR_S INT64_C(31556952)
 
 /* The years 2001 to 2103, in seconds.  Other numbers are no times. */
 static bool is_recent(int64_t seconds)
 {
-	return seconds >= 1000000000 && seconds < 4200000000;
+	return seconds >= RECENT_S && seconds < 4200000000;
 }
 
 /* A whole number is read before, as it stands. */
@@ -96,22 +96,36 @@ bool order_version(const struct order_rule *rule, const struct source_message *s
 	return false;
 }
 
+/* Returns NULL, or what is wrong.  Publishers write 0, -1 or the year 1 for "at once".  Another
+ * small number is a duration, a date without separators, or counts from another epoch. */
+static const char *read_not_before(struct buf *value, uint64_t now_ms, struct moment *ret)
+{
+	const char *text = buf_str(value);
+	const bool is_date = moment_parse_date(text, ret);
+	if (strlen(text) != value->size || (!is_date && !moment_parse_number(text, ret)))
+		return "no time like 2026-01-31T12:00:00Z or 1769860800";
+	if (!is_date && ret->seconds > 0 && ret->seconds < RECENT_S)
+		return "a number that means a time before 2001; send a time since 1970, not a "
+		       "duration";
+	if (ret->seconds > (int64_t)(now_ms / 1000) + MOST_YEARS_AHEAD * YEAR_S)
+		return "more than 100 years ahead; send a time like 2026-01-31T12:00:00Z";
+	return NULL;
+}
+
 bool order_delay(const struct source *not_before, const struct source_message *sm, uint64_t now_ms,
 	uint64_t *ret_ms, struct err *err)
 {
 	AUTO(buf) struct buf value = {0};
 	struct moment m = {0};
 	enum source_result result = source_get(not_before, sm, SOURCE_AS_VALUE, &value, err);
-	const char *text = buf_str(&value);
-	if (result != SOURCE_UNUSABLE &&
-		(value.size == 0 || (strlen(text) == value.size && moment_parse(text, &m)))) {
+	const char *wrong = value.size != 0 ? read_not_before(&value, now_ms, &m) : NULL;
+	if (result != SOURCE_UNUSABLE && wrong == NULL) {
 		const int64_t at_ms = m.seconds * 1000 + (m.nanoseconds + 999999) / 1000000;
 		*ret_ms = at_ms > (int64_t)now_ms ? (uint64_t)at_ms - now_ms : 0;
 		return true;
 	}
 	if (result != SOURCE_UNUSABLE)
-		(void)err_set(err, RC_REJECT,
-			"%s is no time like 2026-01-31T12:00:00Z or 1769860800", not_before->text);
+		(void)err_set(err, RC_REJECT, "%s is %s", not_before->text, wrong);
 	(void)err_ctx(err, "not_before");
 	return false;
 }

@@ -71,7 +71,7 @@ START_TEST(messages_whose_time_comes_together_keep_the_rate)
 	begin("    rate: 5/s\n    workers: 4\n    not_before: body\n");
 	for (int i = 0; i < 15; i++) {
 		AUTO(free) char *id = xasprintf("%d", i);
-		publish_text(&w, id, "2999-01-01");
+		publish_text(&w, id, "2099-01-01");
 	}
 	WAIT_FOR(parked(&w, "not_before") == 15, 30);
 	sql(&w, "UPDATE begun SET t = clock_timestamp()");
@@ -87,7 +87,7 @@ END_TEST
 START_TEST(messages_that_reach_no_handler_do_not_count)
 {
 	static const char *const messages[][2] = {{"2", "{}"}, {"2", "{}"}, {"1", "{}"},
-		{"3", "{\"at\": \"2999-01-01\"}"}, {"3", "{\"at\": \"2999-01-01\"}"}, {"4", "{}"}};
+		{"3", "{\"at\": \"2099-01-01\"}"}, {"3", "{\"at\": \"2099-01-01\"}"}, {"4", "{}"}};
 	static const char more[] = "    not_before: json:/at\n"
 				   "    order: {entity: routing_key, version: message_id}\n";
 	begin(more);

@@ -8,7 +8,7 @@
 #include <signal.h>
 
 #define NOT_BEFORE "    not_before: json:/at\n"
-#define LATER "\"2999-01-01\""
+#define LATER "\"2099-01-01\""
 #define NONE "null"
 
 static struct world w;
@@ -121,7 +121,7 @@ START_TEST(delayed_messages_show_apart_and_count_neither_for_the_breaker_nor_for
 	ck_assert(!shows(ARGS("parked", "list"), "later7"));
 	ck_assert_ptr_nonnull(strstr(said, "see --state delayed"));
 	ck_assert(shows(ARGS("message", "show", "main", "later7"), " delayed"));
-	ck_assert(shows(ARGS("parked", "list", "--state", "delayed"), "2999-01-01"));
+	ck_assert(shows(ARGS("parked", "list", "--state", "delayed"), "2099-01-01"));
 	ck_assert(shows(ARGS("parked", "list", "--reason", "not_before"), "later7"));
 	ck_assert(shows(ARGS("parked", "list", "--key", "later7"), "delayed"));
 	ck_assert(shows(ARGS("parked", "show", "1"), "delayed"));
@@ -183,7 +183,7 @@ START_TEST(a_discarded_message_that_is_published_again_waits_again)
 	put("a", LATER, NULL);
 	put("b", NONE, NULL);
 	WAIT_FOR(effects(&w) != 0, 30);
-	ck_assert_str_eq(sql_text(&w, "SELECT (state, next_at > '2998-01-01') FROM parked_view"),
+	ck_assert_str_eq(sql_text(&w, "SELECT (state, next_at > '2098-01-01') FROM parked_view"),
 		"(delayed,t)");
 	ck_assert_str_eq(effects_in_order(&w), "b");
 	world_end(&w);

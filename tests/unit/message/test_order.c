@@ -3,6 +3,8 @@
 
 #include "message/order.h"
 
+#include <stdio.h>
+
 static int64_t version_of(const char *text)
 {
 	const struct message m = {.routing_key = bytes_str(text), .properties = bytes_of("\0", 2)};
@@ -83,7 +85,7 @@ START_TEST(a_delay_never_ends_early_and_a_message_without_a_time_has_none)
 {
 	ck_assert_int_eq(delay_of("{\"at\": \"2026-01-31T12:01:00Z\"}"), 60000);
 	ck_assert_int_eq(delay_of("{\"at\": 1769860800.0000001}"), 1);
-	ck_assert_int_eq(delay_of("{\"at\": \"9999-12-31\"}"), INT64_C(251632353600000));
+	ck_assert_int_eq(delay_of("{\"at\": \"2099-12-31\"}"), INT64_C(2332497600000));
 	ck_assert_int_eq(delay_of("{\"at\": 1769860800}"), 0);
 	ck_assert_int_eq(delay_of("{\"at\": \"0001-01-01T00:00:00\"}"), 0);
 	ck_assert_int_eq(delay_of("{\"at\": \"\"}"), 0);
@@ -123,9 +125,29 @@ START_TEST(a_counter_keeps_its_order_at_any_size)
 }
 END_TEST
 
+START_TEST(an_implausible_time_is_refused)
+{
+	static const struct {
+		const char *value;
+		int sign; /* of delay_of */
+	} samples[] = {{"20200131120000", -1}, {"202601311200", -1}, {"20260131120000250", -1},
+		{"990131", -1}, {"60000", -1}, {"86400000", -1}, {"1.5", -1}, {"17698608000", -1},
+		{"639054576000000000", -1}, {"9223372036854775807", -1}, {"\"9999-12-31\"", -1},
+		{"\"2226-01-31\"", -1}, {"0", 0}, {"-1", 0}, {"\"1970-01-02\"", 0},
+		{"1000000000", 0}, {"20990131", 1}, {"4102358400", 1}, {"4102358400000", 1}};
+	for (size_t i = 0; i < sizeof samples / sizeof samples[0]; i++) {
+		char body[64];
+		(void)snprintf(body, sizeof body, "{\"at\": %s}", samples[i].value);
+		const int64_t ms = delay_of(body);
+		ck_assert_msg((ms > 0) - (ms < 0) == samples[i].sign, "%s", body);
+	}
+}
+END_TEST
+
 UNIT_SUITE("message/order", a_version_is_a_whole_number_or_a_time,
 	what_cannot_be_compared_exactly_is_no_version,
 	a_whole_number_is_compared_with_a_time_in_its_own_unit,
 	a_delay_never_ends_early_and_a_message_without_a_time_has_none,
 	times_in_any_two_units_are_compared_as_times,
-	a_counter_keeps_its_order_at_any_size)
+	a_counter_keeps_its_order_at_any_size,
+	an_implausible_time_is_refused)
