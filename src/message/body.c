@@ -150,6 +150,54 @@ static bool open_converter(struct bytes charset, struct bytes text, iconv_t *ret
 	return false;
 }
 
+/* In some character sets iconv reads these bytes as a national standard prints them.  Programs mean
+ * ASCII, and a body with nothing but ASCII is not converted at all.  In each of these sets, no
+ * other bytes give the same character. */
+static const struct variant {
+	char ascii;
+	const char *read_as;
+} variants[] = {
+	{'\\', "\xc2\xa5"},     /* Shift_JIS: yen */
+	{'~', "\xe2\x80\xbe"},  /* Shift_JIS: overline */
+	{'\\', "\xe2\x82\xa9"}, /* Johab: won */
+	{'%', "\xd9\xaa"},      /* IBM864: Arabic percent sign */
+	{'\x1a', "\x1c"},       /* IBM943 and others exchange three control characters */
+	{'\x1c', "\x7f"},
+	{'\x7f', "\x1a"},
+};
+enum { N_VARIANTS = sizeof variants / sizeof variants[0] };
+
+/* The letter in front shows that the character set is based on ASCII. */
+static bool has_variant(iconv_t converter, const struct variant *v)
+{
+	char probe[] = {'A', v->ascii}, result[16] = "";
+	char *from = probe, *to = result;
+	size_t left = sizeof probe, room = sizeof result - 1;
+	(void)iconv(converter, &from, &left, &to, &room);
+	(void)iconv(converter, NULL, NULL, &to, &room);
+	return result[0] == 'A' && strcmp(result + 1, v->read_as) == 0;
+}
+
+static void restore_ascii(iconv_t converter, struct buf *text)
+{
+	struct variant found[N_VARIANTS];
+	size_t n = 0, size = 0;
+	for (size_t i = 0; i < N_VARIANTS; i++)
+		if (has_variant(converter, &variants[i]))
+			found[n++] = variants[i];
+	if (n == 0)
+		return;
+	for (size_t at = 0; at < text->size;) {
+		const struct bytes rest = bytes_of(text->data + at, text->size - at);
+		size_t i = 0;
+		while (i < n && !begins(rest, found[i].read_as, strlen(found[i].read_as)))
+			i++;
+		text->data[size++] = i < n ? (uint8_t)found[i].ascii : rest.data[0];
+		at += i < n ? strlen(found[i].read_as) : 1;
+	}
+	text->size = size;
+}
+
 static enum body_state convert(struct body *b, struct bytes charset, uint64_t max_bytes)
 {
 	AUTO(buf) struct buf out = {0};
@@ -172,6 +220,8 @@ static enum body_state convert(struct body *b, struct bytes charset, uint64_t ma
 		if (out.size > max_bytes)
 			state = BODY_TOO_LARGE;
 	}
+	if (state == BODY_DECODED)
+		restore_ascii(converter, &out);
 	(void)iconv_close(converter);
 	if (state == BODY_DECODED) {
 		take_content(b, &out);
