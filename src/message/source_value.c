@@ -215,6 +215,9 @@ static enum source_result get(const struct source *s, const struct source_messag
 	case SOURCE_SENT_BODY:
 	case SOURCE_DECODED_BODY:
 		result = source_body(s->kind, sm, use, &body, err);
+		if (result == SOURCE_PRESENT && s->kind == SOURCE_BODY && use == SOURCE_AS_VALUE &&
+			body_is_amqp1(&sm->props) && section_join(sm->message->body, out))
+			return result;
 		if (result == SOURCE_PRESENT)
 			buf_add(out, body.data, body.size);
 		return result;

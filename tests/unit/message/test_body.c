@@ -260,8 +260,46 @@ START_TEST(the_consumer_may_say_the_label)
 }
 END_TEST
 
+#define RAW(text) bytes_of(text, sizeof(text) - 1)
+
+START_TEST(each_section_beside_the_body_is_skipped_unless_it_is_cut_off)
+{
+	const struct bytes others[] = {RAW("\0\x53\x70\x45"), RAW("\0\x53\x71\xc1\1\0"),
+		RAW("\0\x53\x72\x40"), RAW("\0\x53\x73\xd0\0\0\0\5\0\0\0\1\x40"),
+		RAW("\0\x53\x74\xd1\0\0\0\4\0\0\0\0"), RAW("\0\x53\x78\xc1\7\2\xa3\1k\xa1\1v"),
+		RAW("\0\x80\0\0\0\0\0\0\0\x78\xc1\1\0"), RAW("\0\xa3\017amqp:footer:map\xc1\1\0")};
+	const struct bytes heads[] = {RAW("\0\x53\x77\xa1"), RAW("\0\x53\x75\xb0\0\0\0"),
+		RAW("\0\x80\0\0\0\0\0\0\0\x77\xa1"), RAW("\0\xa3\021amqp:amqp-value:*\xa1"),
+		RAW("\0\x53\x75\xa0\0\0\xa3\020amqp:data:binary\xa0")};
+	maker_begin(&mk);
+	maker_text(&mk, PROP_TYPE, "amqp-1.0");
+	for (size_t i = 0; i < COUNT(others) * COUNT(heads); i++) {
+		const struct bytes other = others[i / COUNT(heads)], head = heads[i % COUNT(heads)];
+		AUTO(buf) struct buf body = {0};
+		buf_add(&body, other.data, other.size);
+		buf_add(&body, head.data, head.size);
+		buf_add_byte(&body, sizeof TEXT - 1);
+		buf_add_str(&body, TEXT);
+		buf_add(&body, other.data, other.size);
+		expect_text(sent(buf_bytes(&body), NULL, NULL), "sections");
+		ck_assert_str_eq(get("body", &mk.view), TEXT);
+		for (size_t cut = 1; cut < other.size; cut++)
+			ck_assert_int_eq(
+				sent(bytes_of(body.data, body.size - cut), NULL, NULL)->body.state,
+				BODY_NO_CONTENT);
+	}
+	/* A footer alone; a text with a sequence, with a map, and with an unknown section. */
+	const struct bytes wrong[] = {RAW("\0\x53\x78\xc1\1\0"),
+		RAW("\0\x53\x77\xa1\1x\0\x53\x76\x45"), RAW("\0\x53\x77\xa1\1x\0\x53\x77\xc1\1\0"),
+		RAW("\0\x53\x77\xa1\1x\0\x53\x79\x45")};
+	for (size_t i = 0; i < COUNT(wrong); i++)
+		ck_assert_int_eq(sent(wrong[i], NULL, NULL)->body.state, BODY_NO_CONTENT);
+}
+END_TEST
+
 UNIT_SUITE("message/body", each_encoding_gives_the_text_and_is_a_copy_of_it,
 	members_layers_and_sections_are_joined, what_cannot_be_decoded_says_why_and_keeps_its_bytes,
 	binary_data_that_begins_like_a_mark_stays,
 	the_limit_holds_to_the_byte_and_bounds_the_memory,
-	the_limit_does_not_choose_between_mark_and_label, the_consumer_may_say_the_label)
+	the_limit_does_not_choose_between_mark_and_label, the_consumer_may_say_the_label,
+	each_section_beside_the_body_is_skipped_unless_it_is_cut_off)
