@@ -28,7 +28,8 @@ enum source_kind {
 	 * cloudEvents:id, cloudEvents_id, ce-id, ce_id (any case) and the same of source;
 	 * structured mode: members of the body, if its content type is
 	 * application/cloudevents+json, or if it has a specversion and there are no such headers.
-	 * Where a value stands in several places they must agree. */
+	 * Where a value stands in several places they must agree.  Where it stands in none, the
+	 * headers id and source count if there is a header specversion. */
 	SOURCE_EVENT_SOURCE,
 	SOURCE_EVENT_ID,
 };

@@ -129,6 +129,17 @@ static bool is_unlabelled_event(const struct source_message *sm, struct buf *scr
 	return is_event;
 }
 
+/* Knative's broker writes the attributes without a prefix. */
+static enum source_result event_bare_header(
+	const struct source_message *sm, const char *name, struct buf *out, struct err *err)
+{
+	struct field f;
+	if (!props_header(&sm->props, bytes_str("specversion"), &f) || f.kind == FIELD_ABSENT)
+		return SOURCE_MISSING;
+	(void)props_header(&sm->props, bytes_str(name), &f);
+	return field_value(&f, out, err);
+}
+
 /* In binary mode attributes are headers; in structured mode the body is a JSON object of them. */
 static enum source_result event_value(const struct source *s, const struct source_message *sm,
 	const char *pointer, struct buf *out, struct err *err)
@@ -153,6 +164,8 @@ static enum source_result event_value(const struct source *s, const struct sourc
 			"of structured CloudEvents only application/cloudevents+json can be read");
 	if (result != SOURCE_UNUSABLE)
 		result = event_headers(sm, name, out, start, err);
+	if (result == SOURCE_PRESENT && out->size == start && !s->needs_label)
+		result = event_bare_header(sm, name, out, err);
 	return result == SOURCE_PRESENT && out->size == start ? SOURCE_MISSING : result;
 }
 

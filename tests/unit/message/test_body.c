@@ -297,9 +297,35 @@ START_TEST(each_section_beside_the_body_is_skipped_unless_it_is_cut_off)
 }
 END_TEST
 
+static bool is_event(const char *source, const char *id)
+{
+	return strcmp(get("cloudevents", maker_end(&mk)), source) == 0 &&
+		strcmp(buf_str(&out) + strlen(source) + 1, id) == 0;
+}
+
+START_TEST(an_event_has_headers_without_a_prefix_only_if_nothing_else_names_it)
+{
+	const struct source of_fingerprint = {.kind = SOURCE_CLOUDEVENTS, .needs_label = true};
+	maker_begin(&mk);
+	maker_header(&mk, "id", "1");
+	maker_header(&mk, "source", "bare");
+	ck_assert_str_eq(get("cloudevents", maker_end(&mk)), "");
+	maker_header(&mk, "specversion", "1.0");
+	ck_assert(is_event("bare", "1"));
+	ck_assert_int_eq(source_get(&of_fingerprint, &mk.view, SOURCE_AS_FINGERPRINT, &out, &err),
+		SOURCE_MISSING);
+	maker_body(&mk, "{\"specversion\": \"1.0\", \"source\": \"body\", \"id\": \"2\"}");
+	ck_assert(is_event("body", "2"));
+	maker_header(&mk, "ce-id", "3");
+	maker_header(&mk, "ce-source", "prefixed");
+	ck_assert(is_event("prefixed", "3"));
+}
+END_TEST
+
 UNIT_SUITE("message/body", each_encoding_gives_the_text_and_is_a_copy_of_it,
 	members_layers_and_sections_are_joined, what_cannot_be_decoded_says_why_and_keeps_its_bytes,
 	binary_data_that_begins_like_a_mark_stays,
 	the_limit_holds_to_the_byte_and_bounds_the_memory,
 	the_limit_does_not_choose_between_mark_and_label, the_consumer_may_say_the_label,
-	each_section_beside_the_body_is_skipped_unless_it_is_cut_off)
+	each_section_beside_the_body_is_skipped_unless_it_is_cut_off,
+	an_event_has_headers_without_a_prefix_only_if_nothing_else_names_it)
