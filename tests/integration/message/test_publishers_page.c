@@ -327,6 +327,55 @@ START_TEST(amqp_1_0_has_its_id_in_a_property_or_a_header)
 }
 END_TEST
 
+START_TEST(a_retry_of_dramatiq_is_a_duplicate_and_eta_is_waited_for)
+{
+	begin("Dramatiq", "book_order: {}", "json:/args/0");
+	is_duplicate(
+		CHANGED("default", "default.DQ", "{}", "{\"retries\":1,\"eta\":1580472000000}"));
+	is_parked("not_before", CHANGED("17", "19", "{}", "{\"eta\":4102358400000}"));
+	end("o-17 o-18");
+}
+END_TEST
+
+START_TEST(a_retry_of_active_job_runs_once_more)
+{
+	begin("Active Job", "BookOrderJob: {}", "json:/arguments/0");
+	is_duplicate(CHANGED("12:00:00", "12:00:09"));
+	is_new(CHANGED("\"executions\":0", "\"executions\":1"));
+	end("o-17 o-17 o-18");
+}
+END_TEST
+
+START_TEST(easynetq_has_only_a_correlation_id)
+{
+	begin("EasyNetQ", "'Shop.OrderPlaced, Shop': {}", "json:/Id");
+	end("o-17 o-18");
+}
+END_TEST
+
+START_TEST(rebus_has_its_type_in_a_header)
+{
+	begin("Rebus", "'Shop.OrderPlaced, Shop': {}", "json:/Id");
+	end("o-17 o-18");
+}
+END_TEST
+
+START_TEST(a_further_attempt_of_wolverine_is_a_duplicate)
+{
+	begin("Wolverine", "Shop.OrderPlaced: {}", "json:/id");
+	is_duplicate(CHANGED("attempts = 0", "attempts = 1"));
+	end("o-17 o-18");
+}
+END_TEST
+
+START_TEST(an_event_of_knative_is_known_by_its_source_and_id)
+{
+	begin("Knative", "order.placed: {}", "json:/id");
+	is_new(CHANGED("checkout", "returns"));
+	end("o-17 o-17 o-18");
+}
+END_TEST
+
 UNIT_SUITE_TIMEOUT(60, "integration/publishers_page", pika_has_the_id_and_type_that_its_user_sets,
 	amqplib_has_the_id_and_type_that_its_user_sets,
 	a_retry_of_celery_runs_once_more_and_eta_is_waited_for,
@@ -338,4 +387,8 @@ UNIT_SUITE_TIMEOUT(60, "integration/publishers_page", pika_has_the_id_and_type_t
 	cap_may_send_the_same_id_at_another_time, each_change_of_debezium_runs_once_also_a_delete,
 	rows_of_a_snapshot_of_debezium_share_a_position_or_have_none,
 	an_event_of_dapr_is_known_by_its_source_and_id, watermill_has_its_id_in_a_header,
-	mqtt_has_its_id_in_the_body, amqp_1_0_has_its_id_in_a_property_or_a_header)
+	mqtt_has_its_id_in_the_body, amqp_1_0_has_its_id_in_a_property_or_a_header,
+	a_retry_of_dramatiq_is_a_duplicate_and_eta_is_waited_for,
+	a_retry_of_active_job_runs_once_more, easynetq_has_only_a_correlation_id,
+	rebus_has_its_type_in_a_header, a_further_attempt_of_wolverine_is_a_duplicate,
+	an_event_of_knative_is_known_by_its_source_and_id)
