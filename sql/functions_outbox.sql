@@ -57,7 +57,7 @@ END $$;
 -- tables.  Unless properties has a message_id, one is made here, so that a second copy can be recognized.  Rows with
 -- the same order_key have ids in the order of their commits.  A message with the member "delay" in its properties
 -- waits in outbox_delayed, and gets its place in that order when it is due.  One with "answer": true is dropped if
--- its queue is gone, like those of write_answer.
+-- its queue is gone, like those of write_answer.  The member "mandatory" stays in the row for read_outbox_messages.
 --
 -- While a handler runs, the setting inboxd.cause describes its message.  The number of messages published so far is
 -- kept there too, so a rollback to a savepoint takes back a row and its number together.  inboxd.broker is set for
@@ -95,13 +95,15 @@ BEGIN
       WHEN p.key = 'headers' THEN jsonb_typeof(p.value) = 'object'
       WHEN p.key = 'delay' THEN p.value::text ~ '^".*[a-zA-Z:].*"$'
       WHEN p.key = 'answer' THEN p.value = 'true' AND exchange = '' AND NOT properties ? 'delay'
+      WHEN p.key = 'mandatory' THEN jsonb_typeof(p.value) = 'boolean'
       ELSE false
     END LIMIT 1;
     IF FOUND THEN
       RAISE EXCEPTION 'properties: % is no property of AMQP, or not of its type and size', v_wrong
         USING ERRCODE = 'invalid_parameter_value',
               HINT = 'texts have at most 255 bytes; headers is an object; delivery_mode, priority and timestamp are numbers; '
-                'delay is an interval with its unit, such as "10 minutes"; answer is true, for the default exchange';
+                'delay is an interval with its unit, such as "10 minutes"; answer is true, for the default exchange; '
+                'mandatory is true or false';
     END IF;
     v_delay := properties ->> 'delay';
     v_answer := properties ? 'answer';

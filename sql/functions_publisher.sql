@@ -212,11 +212,13 @@ END $$;
 --
 -- p_commit: synchronous_commit for a transaction that returns messages.  Then the commits that wrote them are safe, too,
 -- and no message is published that a crash of the server undoes.
-CREATE OR REPLACE FUNCTION @schema@.read_outbox(p_ids bigint[], p_bytes bigint, p_commit text)
+--
+-- is_mandatory: NULL if the message does not say.
+CREATE OR REPLACE FUNCTION @schema@.read_outbox_messages(p_ids bigint[], p_bytes bigint, p_commit text)
 RETURNS TABLE (
   id bigint, exchange text, routing_key bytea, properties text, body bytea, consumer text, parked bigint,
   attempts integer, reason text, detail text, queue text, parked_exchange bytea, parked_routing_key bytea,
-  parked_properties bytea, body_size bigint, error text, is_answer boolean, correlation_id bytea)
+  parked_properties bytea, body_size bigint, error text, is_answer boolean, correlation_id bytea, is_mandatory boolean)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp
 SET enable_seqscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
 #variable_conflict use_column
@@ -224,9 +226,12 @@ BEGIN
   RETURN QUERY
   SELECT o.id, o.exchange, o.routing_key, o.properties, o.body, o.consumer, o.parked, o.attempts, o.reason,
          o.detail, o.queue, o.parked_exchange, o.parked_routing_key, o.parked_properties, o.body_size, o.error,
-         o.is_answer, o.correlation_id
+         o.is_answer, o.correlation_id, o.is_mandatory
   FROM (
-    SELECT o.id, o.exchange, o.properties::text, coalesce(o.body, p.body) AS body, o.is_answer, o.correlation_id,
+    SELECT o.id, o.exchange, coalesce(o.body, p.body) AS body, o.is_answer, o.correlation_id,
+           (CASE WHEN o.properties -> 'mandatory' IS NULL THEN o.properties ELSE o.properties - 'mandatory' END)::text
+             AS properties,
+           o.properties -> 'mandatory' <> 'false' AS is_mandatory,
            CASE WHEN o.is_answer THEN decode(o.routing_key, 'escape')
              ELSE convert_to(o.routing_key, 'UTF8') END AS routing_key,
            p.consumer_name AS consumer, o.parked, p.attempts, p.reason, p.detail, p.queue, p.exchange AS parked_exchange,
@@ -320,6 +325,19 @@ BEGIN
   WHERE b.name IS NOT NULL AND NOT EXISTS (SELECT FROM @schema@.outbox_lease l WHERE l.broker = b.name AND l.until > now())
   ORDER BY 1;
 END $$;
+
+-- Old: for daemons of 0.2.0, which publish each message as mandatory.
+CREATE OR REPLACE FUNCTION @schema@.read_outbox(p_ids bigint[], p_bytes bigint, p_commit text)
+RETURNS TABLE (
+  id bigint, exchange text, routing_key bytea, properties text, body bytea, consumer text, parked bigint,
+  attempts integer, reason text, detail text, queue text, parked_exchange bytea, parked_routing_key bytea,
+  parked_properties bytea, body_size bigint, error text, is_answer boolean, correlation_id bytea)
+LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
+  SELECT o.id, o.exchange, o.routing_key, o.properties, o.body, o.consumer, o.parked, o.attempts, o.reason,
+         o.detail, o.queue, o.parked_exchange, o.parked_routing_key, o.parked_properties, o.body_size, o.error,
+         o.is_answer, o.correlation_id
+  FROM @schema@.read_outbox_messages(p_ids, p_bytes, p_commit) o
+$$;
 
 -- Old: choose_outbox and read_outbox, for daemons that know only version 2 of the schema.
 -- has_closed: the last time, the broker closed the channel because of this message.  Then its error begins with a code.

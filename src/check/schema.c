@@ -157,6 +157,7 @@ static void add_type(struct buf *out, const struct option *o)
 		add_ref(out, "size");
 		break;
 	case OPTION_PATHS:
+	case OPTION_TEXTS:
 	case OPTION_URIS:
 	case OPTION_SOURCES:
 		add_ref(out, "texts");

@@ -38,6 +38,7 @@ struct config_broker {
 	uint32_t heartbeat_s;
 	uint32_t consumer_timeout_ms; /* the broker's own setting */
 	uint32_t connect_timeout_ms;
+	struct string_list not_mandatory; /* exchanges */
 	char *management; /* URL; NULL: none */
 	struct {
 		char *ca; /* absolute paths; NULL: the system's */

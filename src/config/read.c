@@ -42,6 +42,7 @@ static const struct type {
 	[OPTION_WORD] = {NULL, check_word, sizeof(unsigned)},
 	[OPTION_BOOL] = {"true or false", check_bool, sizeof(bool)},
 	[OPTION_PATHS] = {"a path or a list of paths"},
+	[OPTION_TEXTS] = {"a text or a list of texts"},
 	[OPTION_URIS] = {"a URI or a list of URIs"},
 	[OPTION_SOURCES] = {"a source or a list of sources"},
 	[OPTION_DURATIONS] = {"a list of durations, each", .kind = SCALAR_DURATION},

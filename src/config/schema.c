@@ -97,6 +97,8 @@ static const struct option broker[] = {
 		OPTION_DURATION, BROKER(consumer_timeout_ms), "30m", SECOND, 30 * DAY},
 	{"connect_timeout", "how long connecting may take", OPTION_DURATION,
 		BROKER(connect_timeout_ms), "10s", 100, 10 * MINUTE},
+	{"not_mandatory", "exchanges whose messages need no subscriber", OPTION_TEXTS,
+		BROKER(not_mandatory), NULL, 1, 255},
 	{"management", "the broker's management API, where inboxctl doctor reads policies",
 		OPTION_URL, BROKER(management), .flags = OPTION_OF_SERVICE},
 	{"tls.ca", "authorities to trust, PEM", OPTION_PATH, BROKER(tls.ca),

@@ -40,7 +40,8 @@ enum option_type {
 	OPTION_WORD,     /* unsigned, index into words */
 	OPTION_BOOL,     /* bool */
 	/* lists and maps: a pointer to the items, and behind it their number */
-	OPTION_PATHS, /* of directories; these three also take a single text */
+	OPTION_PATHS, /* of directories; these four also take a single text */
+	OPTION_TEXTS,
 	OPTION_URIS,
 	OPTION_SOURCES,
 	OPTION_DURATIONS,

@@ -110,6 +110,7 @@ static const struct list {
 	const char *hint;
 } lists[OPTION_TYPE_COUNT] = {
 	[OPTION_PATHS] = {NODE_SCALAR, read_value, OPTION_DIRECTORY, sizeof(char *), 100},
+	[OPTION_TEXTS] = {NODE_SCALAR, read_value, OPTION_TEXT, sizeof(char *), SIZE_MAX},
 	[OPTION_URIS] = {NODE_SCALAR, read_value, OPTION_URI, sizeof(char *), 100},
 	[OPTION_SOURCES] = {NODE_SCALAR, read_value, OPTION_SOURCE, sizeof(char *),
 		KEY_SOURCES_MAX},

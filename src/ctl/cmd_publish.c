@@ -9,6 +9,7 @@
 #include "base/fd.h"
 #include "base/json.h"
 #include "publisher/confirms.h"
+#include "publisher/mandatory.h"
 
 enum {
 	BODY_MAX = 512 * 1024 * 1024, /* what RabbitMQ takes at most */
@@ -19,7 +20,7 @@ enum {
 struct publish {
 	struct ctl ctl;
 	const char *exchange, *routing_key, *text, *file, *broker;
-	bool transient;
+	bool transient, not_mandatory;
 	uint64_t count; /* 0: not given */
 
 	struct mq_conn *mq;
@@ -27,7 +28,7 @@ struct publish {
 	struct confirms confirms;
 	uint64_t sent, refused;
 	uint64_t deadline_ms;
-	bool is_returned, is_blocked;
+	bool is_mandatory, is_returned, is_blocked;
 	uint16_t code; /* of the return, or of the channel's end; 0: none */
 	char why[256];
 };
@@ -78,8 +79,8 @@ static enum rc send_copies(struct publish *p, const struct message *m, struct er
 	p->deadline_ms = clock_ms() + PATIENCE_MS;
 	for (;;) {
 		while (p->sent < count && p->confirms.n_open < MOST_OPEN && !p->is_returned) {
-			if (mq_publish(p->mq, m->exchange, m->routing_key, m->properties, m->body,
-				    err) != RC_OK)
+			if (mq_publish_as(p->mq, m->exchange, m->routing_key, p->is_mandatory,
+				    m->properties, m->body, err) != RC_OK)
 				return err->rc;
 			confirms_add(&p->confirms, 0, 0, NULL);
 			p->sent++;
@@ -136,6 +137,8 @@ static void send(struct publish *p, const struct message *m)
 	enum { ACCESS_REFUSED = 403, NOT_FOUND = 404 };
 	const struct config_broker *broker = ctl_find_broker(&p->ctl, p->broker);
 	struct err err;
+	p->is_mandatory = mandatory_applies(broker,
+		p->not_mandatory ? MANDATORY_NO : MANDATORY_DEFAULT, m->exchange, m->properties);
 	if (ctl_open_broker(broker, "inboxctl publish", &p->mq, &p->place, &err) != RC_OK)
 		ctl_fail_err(&p->ctl, &err);
 	enum rc rc = mq_confirm_select(p->mq, &err);
@@ -195,6 +198,7 @@ static const struct ctl_option options[] = {
 		TO(exchange)},
 	{0, "routing-key", "KEY", "routing key, with --exchange", TO(routing_key)},
 	{0, "transient", NULL, "let the broker lose it in a restart", TO(transient)},
+	{0, "not-mandatory", NULL, "succeed also if no queue takes it", TO(not_mandatory)},
 	{'m', "message", "TEXT", "the body", TO(text)},
 	{0, "file", "FILE", "the body's file; without it and -m, standard input", TO(file)},
 	{0, "count", "N", "send N copies, all alike", TO(count), ctl_take_number},

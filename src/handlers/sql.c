@@ -105,6 +105,7 @@ static const struct inboxd_option publication[] = {
 	{"type", INBOXD_TEXT, .max = 255, .help = "the property type"},
 	{"delay", INBOXD_DURATION, .max = UINT64_C(3650) * 86400000,
 		.help = "how long after the work it is published"},
+	{"mandatory", INBOXD_BOOLEAN, .help = "false: the message needs no subscriber"},
 	{.name = NULL},
 };
 static const struct inboxd_option options[] = {
@@ -223,6 +224,18 @@ static void add_delay(const struct inboxd_host *host, struct inboxd_call *call, 
 	add_json_member(properties, "delay", ms > 0 ? text : NULL);
 }
 
+static void add_mandatory(const struct inboxd_host *host, struct inboxd_call *call, uint32_t i,
+	struct text *properties)
+{
+	char path[64];
+	(void)snprintf(path, sizeof path, "publish/%u/mandatory", (unsigned)i);
+	const int64_t value = host->option_number(call, path);
+	if (value < 0)
+		return;
+	add_text(properties, properties->size > 1 ? ", " : "");
+	add_text(properties, value == 1 ? "\"mandatory\": true" : "\"mandatory\": false");
+}
+
 static void read_publications(
 	const struct inboxd_host *host, struct inboxd_call *call, struct sql *s)
 {
@@ -238,6 +251,7 @@ static void read_publications(
 			publication_option(host, call, i, "content_type"));
 		add_json_member(&p->properties, "type", publication_option(host, call, i, "type"));
 		add_delay(host, call, i, &p->properties);
+		add_mandatory(host, call, i, &p->properties);
 		add_text(&p->properties, "}");
 	}
 }

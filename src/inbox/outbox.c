@@ -50,7 +50,7 @@ void auto_outbox_outcomes(struct outbox_outcomes *o)
 static void begin(struct outbox *x)
 {
 	db_queue_begin(x->db);
-	/* read_outbox changes the setting if it returns any messages. */
+	/* read_outbox_messages changes the setting if it returns any messages. */
 	db_queue(x->db, "SET LOCAL synchronous_commit = off", 0, NULL, false, NULL);
 }
 
@@ -74,8 +74,8 @@ enum rc outbox_take(struct outbox *x, const struct outbox_request *request,
 	/* Without messages it has one row, in which only the last two columns have values. */
 	static const char take[] = "SELECT m.*, c.has_more, c.waits_for FROM @.choose_outbox($1, "
 				   "$2, $3, $4, $5, $6) c "
-				   "LEFT JOIN @.read_outbox(c.ids, $7, $8) m ON true";
-	enum { HAS_MORE = 18, WAITS_FOR };
+				   "LEFT JOIN @.read_outbox_messages(c.ids, $7, $8) m ON true";
+	enum { HAS_MORE = 19, WAITS_FOR };
 	begin(x);
 	db_queue(x->db, db_sql(x->db, take),
 		VALUES(value_text(x->broker), VALUE_INT(x->token), VALUE_INT(request->lease_ms),
@@ -99,6 +99,7 @@ void outbox_read(const struct db_result *rows, size_t row, struct outbox_message
 {
 	const struct bytes routing_key = db_result_value(rows, row, 2);
 	const struct bytes body = db_result_value(rows, row, 4);
+	const struct bytes mandatory = db_result_value(rows, row, 18);
 	*ret = (struct outbox_message){
 		.id = db_result_int(rows, row, 0),
 		.exchange = db_result_value(rows, row, 1),
@@ -122,5 +123,7 @@ void outbox_read(const struct db_result *rows, size_t row, struct outbox_message
 				.body_size = (uint64_t)db_result_int(rows, row, 14),
 			},
 	};
+	if (mandatory.data != NULL)
+		ret->mandatory = mandatory.data[0] != 0 ? MANDATORY_YES : MANDATORY_NO;
 	ret->routing_key = routing_key.data != NULL ? routing_key : ret->dead_letter.routing_key;
 }

@@ -64,6 +64,9 @@ struct outbox_taken {
 enum rc outbox_take(struct outbox *x, const struct outbox_request *request,
 	struct outbox_taken *ret, struct err *err) MUST_CHECK;
 
+/* Whether a message says that a queue must take it. */
+enum mandatory { MANDATORY_DEFAULT, MANDATORY_YES, MANDATORY_NO };
+
 /* A message that was taken.  Borrowed from the rows. */
 struct outbox_message {
 	int64_t id;
@@ -71,6 +74,7 @@ struct outbox_message {
 	struct bytes body;
 	struct bytes properties; /* JSON; absent: it is a dead letter */
 	struct bytes error;      /* of its last attempt; empty: there was none */
+	enum mandatory mandatory;
 	bool is_answer;
 	struct bytes correlation_id; /* of an answer; may be absent */
 	struct dead_letter dead_letter;

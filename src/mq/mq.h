@@ -181,6 +181,9 @@ enum rc mq_confirm_select(struct mq_conn *c, struct err *err) MUST_CHECK;
  * this message, and nothing is sent. */
 enum rc mq_publish(struct mq_conn *c, struct bytes exchange, struct bytes routing_key,
 	struct bytes properties, struct bytes body, struct err *err) MUST_CHECK;
+/* The same; without is_mandatory the broker also confirms a message that no queue has taken. */
+enum rc mq_publish_as(struct mq_conn *c, struct bytes exchange, struct bytes routing_key,
+	bool is_mandatory, struct bytes properties, struct bytes body, struct err *err) MUST_CHECK;
 /* The same to the default exchange, and not mandatory: the one who asked may be gone.  RabbitMQ 3
  * would also return each answer by direct reply-to, although it has delivered it. */
 enum rc mq_answer(struct mq_conn *c, struct bytes reply_to, struct bytes properties,

@@ -6,6 +6,7 @@
 #include "base/fault.h"
 #include "base/fd.h"
 #include "message/draft.h"
+#include "publisher/mandatory.h"
 
 enum {
 	PUBLISH_BEFORE_READ = 64, /* messages */
@@ -76,6 +77,14 @@ static struct confirm *add_confirm(
 	return f;
 }
 
+/* A dead letter must reach a queue, whatever its exchange is. */
+static bool is_mandatory(
+	const struct publisher *p, const struct outbox_message *m, struct bytes properties)
+{
+	return m->properties.data == NULL ||
+		mandatory_applies(p->broker, m->mandatory, m->exchange, properties);
+}
+
 /* False if it was not sent. */
 static bool publish(struct publisher *p, const struct outbox_message *m)
 {
@@ -87,8 +96,9 @@ static bool publish(struct publisher *p, const struct outbox_message *m)
 	if (rc == RC_OK && m->is_answer)
 		rc = mq_answer(p->mq, m->routing_key, buf_bytes(&properties), m->body, &err);
 	else if (rc == RC_OK)
-		rc = mq_publish(
-			p->mq, m->exchange, m->routing_key, buf_bytes(&properties), m->body, &err);
+		rc = mq_publish_as(p->mq, m->exchange, m->routing_key,
+			is_mandatory(p, m, buf_bytes(&properties)), buf_bytes(&properties), m->body,
+			&err);
 	FAULT("publish-sent");
 	if (rc == RC_REJECT)
 		span_fail(span, bytes_str("invalid"));

@@ -29,6 +29,8 @@ export interface PublishOptions extends Properties {
   orderKey?: string;
   /** The message is dropped if its queue is gone. */
   answer?: boolean;
+  /** `false`: the message needs no subscriber. */
+  mandatory?: boolean;
 }
 
 export interface Message {

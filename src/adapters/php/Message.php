@@ -64,7 +64,7 @@ final class Message
      *
      * @param string|array<mixed>|\JsonSerializable $body a string is sent as it is, all else as JSON
      * @param array<string, mixed> $headers
-     * @param array<string, int|string> $properties
+     * @param array<string, int|string|bool> $properties with 'mandatory' => false the message needs no subscriber
      * @param float $delay in seconds
      * @param ?string $orderKey messages with the same one are published in the order of their commits
      */

@@ -18,7 +18,8 @@ Inboxd\serve(function (Message $message) use ($insert): mixed {
     $insert("$do $message->attempt");
     $out = getenv('QUEUE') . '.out';
     if ($do === 'publish') {
-        $message->publish($out, 'late', delay: 1.5);
+        $message->publish('nobody', '', properties: ['mandatory' => false], orderKey: 'k');
+        $message->publish($out, 'late', delay: 1.5, orderKey: 'k');
         $message->publish($out, "\xff\0", headers: $message->headers, properties: ['type' => 'bytes']);
         $message->publish($out, [$message->key, $message->properties['type'], strlen($message->idempotencyKey) > 0]);
     } elseif ($do === 'print') {

@@ -24,7 +24,9 @@ def handle(message):
         return write("mails", f"{message.body!r} {message.headers['n']}")
     act = message.json()
     write("orders", f"{message.key} {message.attempt}")
-    message.publish(message.routing_key, b"\xff\0", type="mail", headers={"n": message.attempt}, delay=act.get("delay"))
+    message.publish("nobody", "", mandatory=False, order_key="k")
+    message.publish(message.routing_key, b"\xff\0", type="mail", headers={"n": message.attempt}, delay=act.get("delay"),
+                    order_key="k")
     if "hook" in act:
         message.after_commit(lambda: 1 / 0)
         message.after_commit(look)

@@ -85,6 +85,7 @@ INSERT INTO cases (name, statement) VALUES
   ('pause_consumer', $$SELECT pause_consumer('c')$$),
   ('postpone_outbox', $$SELECT postpone_outbox(1, '403', false), postpone_outbox(1000002, '541 c', false)$$),
   ('publish', $$SELECT publish('x', 'k', 'text', broker => 'b', order_key => 'k'), publish('x', 'k', 'bytes'::bytea)$$),
+  ('read_outbox_messages', $$SELECT read_outbox_messages('{1, 2, 1000001}', 1000, 'on')$$),
   ('read_outbox', $$SELECT read_outbox('{1, 2, 1000001}', 1000, 'on')$$),
   ('record_action', $$SELECT record_action('pause', 1)$$),
   ('refuse_commit', $$DO 'BEGIN PERFORM refuse_commit(); EXCEPTION WHEN invalid_transaction_termination THEN END'$$),

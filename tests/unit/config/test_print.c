@@ -14,7 +14,7 @@ static const char rich[] =
 	"    uri: [amqps://inboxd:ses%40ame@rabbit-1/pay, amqps://inboxd:sesame2@rabbit-2/pay]\n"
 	"    tls: {ca: /ca.pem, cert: /c.pem, key: /k.pem, verify: none}\n"
 	"    user: \"u@x\"\n    password: \"p@:/#%é${T_SECRET}\"\n    vhost: a/b\n    heartbeat: "
-	"90s\n    consumer_timeout: 4h\n"
+	"90s\n    consumer_timeout: 4h\n    not_mandatory: [events, \"a:b\"]\n"
 	"  west: {uri: amqp://w, password_file: /pw, vhost: \"\"}\n"
 	"databases:\n"
 	"  one: {conninfo: \"host=a password='ses ame' application_name=${T_NAME}\", schema: s}\n"

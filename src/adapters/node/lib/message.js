@@ -95,6 +95,7 @@ class Message {
     const properties = writeProperties(options);
     if (options.delayMs) properties.delay = `${Math.ceil(options.delayMs)} milliseconds`;
     if (options.answer) properties.answer = true;
+    if (typeof options.mandatory === 'boolean') properties.mandatory = options.mandatory;
     const head = { exchange: options.exchange, routing_key: routingKey, order_key: options.orderKey, properties };
     if (body instanceof Uint8Array) {
       this.outbox.push({ ...head, body_base64: Buffer.from(body).toString('base64') });

@@ -67,7 +67,7 @@ class Message:
         """Publishes after the commit.  A body that is neither str nor bytes is sent as JSON.
 
         With the default exchange the routing key is the name of a queue.  `delay` is in seconds.  The properties
-        are AMQP's, with `headers` among them.
+        are AMQP's, with `headers` among them.  With `mandatory=False` the message needs no subscriber.
         """
         self._must_run("publish")
         if not isinstance(body, (str, bytes, bytearray, memoryview)):

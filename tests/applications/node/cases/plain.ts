@@ -15,7 +15,8 @@ serve(async message => {
   await db.transaction(transaction => db.query('INSERT INTO mails VALUES ($1)', { bind: [message.key], transaction }));
   switch (message.properties.type) {
     case 'echo':
-      message.publish(next, message.body, { headers: message.headers, priority: 2 });
+      message.publish('nobody', '', { mandatory: false, orderKey: 'echo' });
+      message.publish(next, message.body, { headers: message.headers, priority: 2, orderKey: 'echo' });
       return { attempt: message.attempt, hasKey: Boolean(message.idempotencyKey) };
     case 'delay':
       return message.publish(next, message.json(), { delayMs: 3_600_000 });

@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: MIT */
+/* Decides whether a message has failed if no queue takes it.  Pure. */
+#ifndef INBOXD_PUBLISHER_MANDATORY_H
+#define INBOXD_PUBLISHER_MANDATORY_H
+
+#include "inbox/outbox.h"
+
+/* Whether to publish with AMQP's flag "mandatory".  properties are in wire form. */
+bool mandatory_applies(const struct config_broker *broker, enum mandatory wanted,
+	struct bytes exchange, struct bytes properties);
+
+#endif
