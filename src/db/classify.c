@@ -114,6 +114,10 @@ bool db_error_is_raised(const char *source)
 
 enum rc db_error_class_of_statement(const char *state, const char *source)
 {
+	/* A missing partition has the SQLSTATE of a violated check, but may still be created. */
+	if (source != NULL && strcmp(source, "ExecFindPartition") == 0 &&
+		starts_with_any(state, "23514"))
+		return RC_RETRY;
 	/* This session is logged in and connected: dblink, postgres_fdw or the like was not. */
 	bool is_elsewhere = db_error_is_raised(source) || starts_with_any(state, "08 28 3D F0");
 	enum rc rc = db_error_class(state);

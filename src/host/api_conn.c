@@ -92,12 +92,13 @@ int32_t lend_lost(struct inboxd_call *call, const char *sqlstate, const char *te
 /* An SQLSTATE that means an outage may come from a function's RAISE, or from the program itself (a
  * write in a read-only transaction).  So it fails the message only, and does not pause the
  * consumer. */
-static int32_t fail(
-	struct inboxd_call *call, const char *sqlstate, const char *reason, bool is_raised)
+static int32_t fail(struct inboxd_call *call, const char *sqlstate, const char *routine,
+	const char *reason, bool is_raised)
 {
 	struct err err;
-	(void)err_set(&err, db_error_class(sqlstate) == RC_REJECT ? RC_REJECT : RC_RETRY,
-		"%s, SQLSTATE %.5s", db_error_name(sqlstate), sqlstate);
+	const enum rc rc = db_error_class_of_statement(sqlstate, routine);
+	(void)err_set(&err, rc == RC_REJECT ? RC_REJECT : RC_RETRY, "%s, SQLSTATE %.5s",
+		db_error_name(sqlstate), sqlstate);
 	utf8_clean(bytes_str(reason != NULL ? reason : ""), err.said, sizeof err.said);
 	(void)snprintf(err.sqlstate, sizeof err.sqlstate, "%s", sqlstate);
 	err.is_raised = is_raised;
@@ -106,10 +107,16 @@ static int32_t fail(
 
 int32_t lend_failed(struct inboxd_call *call, const char *sqlstate, const char *reason)
 {
-	return fail(call, sqlstate, reason, false);
+	return fail(call, sqlstate, NULL, reason, false);
 }
 
 int32_t lend_raised(struct inboxd_call *call, const char *sqlstate, const char *reason)
 {
-	return fail(call, sqlstate, reason, true);
+	return fail(call, sqlstate, NULL, reason, true);
+}
+
+int32_t lend_failed_in(
+	struct inboxd_call *call, const char *sqlstate, const char *routine, const char *reason)
+{
+	return fail(call, sqlstate, routine, reason, false);
 }

@@ -110,7 +110,8 @@ AT(host, deferred, 608);
 AT(host, is_batched, 616);
 AT(host, short_wait, 624);
 AT(host, raised, 632);
-SIZE(host, 640);
+AT(host, failed_in, 640);
+SIZE(host, 648);
 
 AT(handler, abi_major, 0);
 AT(handler, abi_minor, 4);

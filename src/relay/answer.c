@@ -2,6 +2,7 @@
 #include "relay/answer.h"
 
 #include "base/fd.h"
+#include "base/utf8.h"
 #include "relay/conflict.h"
 #include "relay/look.h"
 #include "relay/server.h"
@@ -73,6 +74,7 @@ static void note_outcome(struct relay *r, struct bytes sqlstate, struct bytes te
 		(last[0] == '\0' || relay_cause_of(sqlstate) != RELAY_IN_FAILED_TRANSACTION)) {
 		memcpy(last, sqlstate.data, 5);
 		r->report.is_error_raised = false;
+		r->report.routine[0] = '\0';
 	} else if (sqlstate.size == 0 && !bytes_equal(text, bytes_str("ROLLBACK")) &&
 		!bytes_equal(text, bytes_str("RELEASE"))) {
 		last[0] = '\0';
@@ -258,6 +260,9 @@ static void forward_error(struct relay_client *c, struct bytes body, bool is_com
 	wire_forward_error(&c->out.buf, body, moved, c->task == TASK_SETTINGS);
 	fail(c, wire_error_field(body, 'C'), wire_error_field(body, 'M'));
 	c->relay->report.is_error_raised |= relay_error_of(body).is_raised;
+	if (c->relay->report.routine[0] == '\0')
+		utf8_clean(wire_error_field(body, 'R'), c->relay->report.routine,
+			sizeof c->relay->report.routine);
 	if (c->task == TASK_SETTINGS) { /* they are tried in a savepoint that is no level */
 		levels_later(l, OP_UNDO);
 		levels_later(l, OP_RELEASE);

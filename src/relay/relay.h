@@ -109,6 +109,7 @@ struct relay_report {
 	enum relay_cause cause; /* of the same error */
 	char last_error[6];   /* SQLSTATE of the last statement that failed; "" if another one
 				 succeeded later */
+	char routine[64];     /* of the server, which has reported that error; or "" */
 	bool is_error_raised; /* by a function, which may name any SQLSTATE */
 	bool is_error_last;   /* nothing followed that error, not even a ROLLBACK */
 	unsigned savepoints;  /* that have written, in the worker's transaction so far */

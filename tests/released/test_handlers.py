@@ -375,6 +375,15 @@ class SecondHeader(Handlers):
         self.settle(self.site.start())
         self.assertEqual([id for id, in self.site.sql("SELECT id FROM effect")], ["a,b 1"] * len(self.consumers))
 
+    def test_a_missing_partition_is_retried(self):
+        for header in headers_for(SOURCES / "partition.c", SECOND):
+            self.add(f"partition_{header.name}", header, SOURCES / "partition.c")
+        self.install()
+        for name in self.consumers:
+            self.site.publish(name, BODY, message_id="a")
+        self.settle(self.site.start())
+        self.assertEqual(self.site.count("effect"), len(self.consumers))
+
     def test_bytea_fits_a_text_also_without_a_table(self):
         for header in headers_for(SOURCES / "plain.c", SECOND):
             self.add(f"plain_{header.name}", header, SOURCES / "plain.c")

@@ -13,8 +13,11 @@ static int32_t say_sql_failed(struct exec *x, const char *reason)
 	const struct relay_report *report = relay_report(x->sockets.relay);
 	if (report->last_error[0] == '\0')
 		return x->host->retry(x->call, reason, 0);
-	return report->is_error_raised ? x->host->raised(x->call, report->last_error, reason)
-				       : x->host->failed(x->call, report->last_error, reason);
+	if (report->is_error_raised)
+		return x->host->raised(x->call, report->last_error, reason);
+	return INBOXD_HAS(x->host, failed_in)
+		? x->host->failed_in(x->call, report->last_error, report->routine, reason)
+		: x->host->failed(x->call, report->last_error, reason);
 }
 
 /* The program says that the message is done, but its transaction failed and was undone. */

@@ -60,6 +60,7 @@
  * 1.5  consumer_text, suspend, attach, and the entry resume.
  * 1.6  defer, complete, deferred, and the entry collect.
  * 1.7  is_batched, short_wait, raised.
+ * 1.8  failed_in.
  */
 #ifndef INBOXD_HANDLER_H
 #define INBOXD_HANDLER_H
@@ -77,7 +78,7 @@ extern "C" {
 #endif
 
 #define INBOXD_ABI_MAJOR 1
-#define INBOXD_ABI_MINOR 7
+#define INBOXD_ABI_MINOR 8
 
 struct inboxd_call;   /* one run of an entry, for a message or a batch */
 struct inboxd_rows;   /* the result of a statement */
@@ -576,6 +577,13 @@ struct inboxd_host {
 	/* As failed, for an error that a function has raised itself.  That counts as an attempt
 	 * also if its SQLSTATE is that of a conflict or of a lock. */
 	int32_t (*raised)(struct inboxd_call *call, const char *sqlstate, const char *reason);
+
+	/* ---- 1.8 --------------------------------------------------------------------- */
+
+	/* As failed, with the server's routine that reported the error (PG_DIAG_SOURCE_FUNCTION),
+	 * or NULL.  It tells a missing partition, which is retried, from a violated check. */
+	int32_t (*failed_in)(struct inboxd_call *call, const char *sqlstate, const char *routine,
+		const char *reason);
 };
 
 /* Whether the running inboxd has a function of struct inboxd_host. */
