@@ -13,6 +13,10 @@ enum { MOST_PARAMETERS = 1024 };
  * types of FORM_STRING and bytea: they hold characters, or bytes, as they are. */
 enum form { FORM_TEXT, FORM_STRING, FORM_BYTEA };
 
+/* Whether a parameter has dates that the server reads month first only by default.  In a row type,
+ * what looks like a date may belong to another column. */
+enum dates { DATES_NONE, DATES_ONLY, DATES_IN_ROW };
+
 /* With `dedup: own_key`: the first statement has touched no row.  It is no result of an entry. */
 enum { KEY_TAKEN = INBOXD_REJECT + 1 };
 
@@ -22,6 +26,7 @@ struct statement {
 	struct parameter {
 		const char *source;
 		enum form form;
+		enum dates dates;
 	} * parameters;
 	uint32_t n; /* sources; once prepared: parameters that it takes */
 	int has_own_sources;
@@ -297,6 +302,37 @@ static void set_type(struct parameter *p, uint32_t type)
 		p->source = "decoded_body";
 }
 
+/* Looks into domains, arrays, ranges and rows.  initdb writes MDY into the configuration file, so
+ * there it is not the user's choice. */
+static int32_t find_dates(
+	const struct inboxd_host *host, struct inboxd_call *call, uint32_t type, enum dates *ret)
+{
+	enum { DATE = 1082, NUMERIC = 1700, UUID = 2950, JSONB = 3802 };
+	static const char query[] =
+		"WITH RECURSIVE part (id, in_row) AS (SELECT $1::pg_catalog.oid, false UNION "
+		"SELECT inside.id, p.in_row OR t.typtype = 'c' "
+		"FROM part p JOIN pg_catalog.pg_type t ON t.oid = p.id, LATERAL ("
+		"VALUES (t.typbasetype), (t.typelem) UNION ALL "
+		"SELECT rngsubtype FROM pg_catalog.pg_range "
+		"WHERE t.oid IN (rngtypid, rngmultitypid) UNION ALL "
+		"SELECT atttypid FROM pg_catalog.pg_attribute WHERE attrelid = t.typrelid"
+		") inside (id)) "
+		"SELECT p.in_row FROM part p, pg_catalog.pg_settings s "
+		"WHERE p.id IN (1082, 1114, 1184) " /* date, timestamp, timestamptz */
+		"AND s.name = 'DateStyle' AND s.setting LIKE '%MDY' "
+		"AND s.source IN ('default', 'configuration file')";
+	struct inboxd_rows *rows;
+	char number[16];
+	if (type < DATE || type == NUMERIC || type == UUID || type == JSONB)
+		return INBOXD_DONE; /* the usual types need no query */
+	(void)snprintf(number, sizeof number, "%u", (unsigned)type);
+	const struct inboxd_value arg = inboxd_text(number);
+	int32_t result = host->exec(call, query, 1, &arg, &rows);
+	if (result == INBOXD_DONE && host->rows_count(rows) != 0)
+		*ret = inboxd_is(host->rows_value(rows, 0, 0), "t") ? DATES_IN_ROW : DATES_ONLY;
+	return result;
+}
+
 static int32_t prepare(
 	const struct inboxd_host *host, struct inboxd_call *call, struct statement *st)
 {
@@ -307,8 +343,10 @@ static int32_t prepare(
 	if (taken > MOST_PARAMETERS)
 		return host->bad_option(call, st->path, "it has more than 1024 parameters");
 	result = match_parameters(host, call, st, taken);
-	for (uint32_t i = 0; result == INBOXD_DONE && i < st->n; i++)
+	for (uint32_t i = 0; result == INBOXD_DONE && i < st->n; i++) {
 		set_type(&st->parameters[i], types[i]);
+		result = find_dates(host, call, types[i], &st->parameters[i].dates);
+	}
 	return result;
 }
 
@@ -361,6 +399,61 @@ static int has_byte(struct inboxd_value v, char byte)
 	return v.size != 0 && memchr(v.data, byte, v.size) != NULL;
 }
 
+#define DIGITS "0123456789"
+#define BETWEEN_DATES ",{}[]()" /* of an array, a range or a row */
+
+/* If the text begins with two different numbers from 1 to 12 and a year: the character behind the
+ * first number.  Otherwise NUL. */
+static char swappable_by(const char *text)
+{
+	const char *p = text;
+	long number[2];
+	for (int i = 0; i < 2; i++) {
+		const size_t n = strspn(p, DIGITS);
+		number[i] = n == 1 || n == 2 ? strtol(p, NULL, 10) : 0;
+		if (number[i] < 1 || number[i] > 12)
+			return '\0';
+		p += n + strspn(p + n, "./-_, \t");
+	}
+	const size_t of_year = strspn(p, DIGITS);
+	if (number[0] == number[1] || of_year == 0 || p[of_year] == ':')
+		return '\0';
+	return text[strspn(text, DIGITS)];
+}
+
+/* The same for any date in a value; a dot counts before other characters. */
+static char find_swappable(const char *p)
+{
+	char found = '\0';
+	while (found != '.' && (p = strpbrk(p, DIGITS)) != NULL) {
+		const char by = swappable_by(p);
+		if (by != '\0')
+			found = by;
+		/* The time may stand in front of the date. */
+		p += strcspn(p, p[strspn(p, DIGITS)] == ':' ? " " BETWEEN_DATES : BETWEEN_DATES);
+	}
+	return found;
+}
+
+/* Who writes dots nearly always means the day first.  With other separators both are common. */
+static void check_dates(const struct inboxd_host *host, struct inboxd_call *call,
+	const struct parameter *p, const char *value)
+{
+	char reason[400];
+	const char by = find_swappable(value);
+	const int is_refused = by == '.' && p->dates == DATES_ONLY;
+	if (by == '\0')
+		return;
+	(void)snprintf(reason, sizeof reason,
+		"%.100s has a date whose day and month can be swapped%s: state the order with "
+		"ALTER ROLE ... SET datestyle = 'ISO, DMY' or 'ISO, MDY', and restart inboxd",
+		p->source, is_refused ? "" : ", and was read with the month first");
+	if (is_refused)
+		(void)host->reject(call, reason);
+	else
+		host->warn(call, reason);
+}
+
 /* The values of all statements' parameters, one behind the other. */
 static void take_values(
 	const struct inboxd_host *host, struct inboxd_call *call, const struct sql *s)
@@ -370,6 +463,8 @@ static void take_values(
 		const struct statement *st = &s->statements[i];
 		for (uint32_t k = 0; k < st->n; k++) {
 			struct inboxd_value v = host->get(call, st->parameters[k].source);
+			if (st->parameters[k].dates != DATES_NONE && v.data != NULL)
+				check_dates(host, call, &st->parameters[k], v.data);
 			/* A string that a bytea would read in another way. */
 			int is_odd = st->parameters[k].form == FORM_STRING &&
 				(has_byte(v, '\\') || has_byte(v, '\0'));
