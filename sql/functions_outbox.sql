@@ -146,11 +146,13 @@ BEGIN
 END $$;
 
 -- Writes the answer to a message.  p_result NULL: the stored result, if the inbox has this key with this content.  Work
--- without a result is answered with an empty body.
+-- without a result is answered with an empty body.  A last parameter content-encoding of the type becomes a property.
 CREATE OR REPLACE FUNCTION @schema@.write_answer(
   p_consumer integer, p_key bytea, p_fingerprint bytea, p_cause jsonb, p_reply_to bytea, p_correlation_id bytea,
   p_result bytea, p_content_type text) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  v_label text[];
 BEGIN
   IF p_result IS NULL THEN
     SELECT coalesce(r.data, ''), r.content_type INTO p_result, p_content_type
@@ -160,10 +162,11 @@ BEGIN
       RETURN;
     END IF;
   END IF;
+  v_label := regexp_match(p_content_type, '^(.*); content-encoding="([^"]+)"$');
   INSERT INTO @schema@.outbox (broker, exchange, routing_key, properties, body, is_answer, correlation_id)
   VALUES (p_cause ->> 'broker', '', encode(p_reply_to, 'escape'),
-    @schema@.caused_properties(
-      p_cause, '', jsonb_strip_nulls(jsonb_build_object('content_type', nullif(p_content_type, '')))),
+    @schema@.caused_properties(p_cause, '', jsonb_strip_nulls(jsonb_build_object(
+      'content_type', nullif(coalesce(v_label[1], p_content_type), ''), 'content_encoding', v_label[2]))),
     p_result, true, p_correlation_id);
 END $$;
 

@@ -254,20 +254,40 @@ static int32_t say_later(const struct inboxd_host *host, struct inboxd_call *cal
 		: host->retry_after(call, reason, r->retry_after_ms);
 }
 
+/* The type to store, or NULL.  write_answer in sql/ makes a property of the encodings again. */
+static char *label_of(const char *type, const char *encodings)
+{
+	if (type == NULL && encodings[0] == '\0')
+		return NULL;
+	char *label = encodings[0] == '\0'
+		? xstrdup(type)
+		: xasprintf("%s; content-encoding=\"%s\"",
+			  type != NULL ? type : "application/octet-stream", encodings);
+	for (size_t i = 0; label[i] != '\0'; i++)
+		if (i == 127 || label[i] < ' ' || label[i] > '~') {
+			free(label);
+			return NULL;
+		}
+	return label;
+}
+
 static int32_t store_result(
 	const struct inboxd_host *host, struct inboxd_call *call, struct request *r)
 {
-	const char *type = r->content_type;
 	if (r->body_max == 0)
 		return INBOXD_DONE;
-	for (size_t i = 0; type != NULL && type[i] != '\0'; i++)
-		if (i == 127 || type[i] < ' ' || type[i] > '~')
-			type = NULL;
-	if (type != r->content_type)
+	const char *encodings = r->body.size != 0 ? buf_str(&r->encodings) : "";
+	AUTO(free) char *label = label_of(r->content_type, encodings);
+	if (label == NULL && (r->content_type != NULL || encodings[0] != '\0')) {
+		label = label_of(NULL, encodings);
 		host->warn(call,
-			"the result is stored without its Content-Type, which is not ASCII or "
-			"longer than 127 bytes");
-	return host->set_result(call, buf_str(&r->body), r->body.size, type);
+			label == NULL && encodings[0] != '\0'
+				? "the result is stored without its Content-Type and "
+				  "Content-Encoding, which are not ASCII or too long"
+				: "the result is stored without its Content-Type, which is not "
+				  "ASCII or longer than 127 bytes");
+	}
+	return host->set_result(call, buf_str(&r->body), r->body.size, label);
 }
 
 static int32_t read_answer(

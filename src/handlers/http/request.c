@@ -277,10 +277,26 @@ static uint64_t retry_after_ms(const char *text)
 	return s <= 0 ? 0 : (uint64_t)(s < MOST_RETRY_AFTER_S ? s : MOST_RETRY_AFTER_S) * 1000;
 }
 
+/* The list may be spread over several headers. */
+static void note_encodings(struct request *r, const char *data, size_t size)
+{
+	static const char name[] = "Content-Encoding:";
+	if (bytes_match(bytes_of(data, size), "HTTP/*")) /* a proxy may have answered before */
+		buf_clear(&r->encodings);
+	if (size < sizeof name || strncasecmp(data, name, sizeof name - 1) != 0)
+		return;
+	AUTO(free) char *line = xstrndup(data, size);
+	char *rest = line + sizeof name - 1;
+	for (const char *word; (word = strsep(&rest, ", \t\r\n\"\\")) != NULL;)
+		if (word[0] != '\0' && strcasecmp(word, "identity") != 0)
+			buf_addf(&r->encodings, "%s%s", r->encodings.size != 0 ? ", " : "", word);
+}
+
 static size_t on_header(char *data, size_t one, size_t size, void *arg)
 {
 	static const char name[] = "Retry-After:";
 	struct request *r = arg;
+	note_encodings(r, data, size);
 	if (size >= sizeof name && strncasecmp(data, name, sizeof name - 1) == 0) {
 		AUTO(free) char *line = xstrndup(data, size);
 		r->retry_after_ms = retry_after_ms(line + sizeof name - 1);
@@ -351,6 +367,7 @@ void request_close(struct request *r)
 {
 	curl_easy_cleanup(r->curl);
 	curl_slist_free_all(r->headers);
+	buf_done(&r->encodings);
 	buf_done(&r->body);
 	buf_done(&r->beginning);
 }

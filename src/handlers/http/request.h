@@ -36,6 +36,7 @@ struct request {
 	struct buf beginning;     /* of the body, for operators */
 	struct buf body;          /* cut off behind body_max + 1 bytes */
 	const char *content_type; /* may be NULL */
+	struct buf encodings;     /* of the body, as in "gzip, br"; may be empty */
 	uint64_t retry_after_ms;
 	uint64_t used_at_ms;
 	char detail[CURL_ERROR_SIZE]; /* of error; it may name the URL */
