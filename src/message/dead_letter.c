@@ -3,6 +3,7 @@
 
 #include "base/fd.h"
 #include "base/utf8.h"
+#include "message/headers.h"
 #include "message/props.h"
 
 #include <assert.h>
@@ -54,14 +55,14 @@ static enum treatment treatment_of(struct bytes name)
 
 /* ---- the message's own headers, in wire form -------------------------------------- */
 
-/* Removes a header; if name is absent, the largest one. */
+/* Removes a header. */
 static void remove_header(struct buf *table, struct bytes name)
 {
 	struct reader r = reader_of(buf_bytes(table));
 	struct field f;
 	size_t at = 0, size = 0;
 	for (const uint8_t *begin = r.p; field_next(&r, false, &f); begin = r.p)
-		if (name.data != NULL ? bytes_equal(f.name, name) : (size_t)(r.p - begin) > size) {
+		if (bytes_equal(f.name, name)) {
 			at = (size_t)(begin - table->data);
 			size = (size_t)(r.p - begin);
 		}
@@ -93,7 +94,6 @@ static uint64_t add_headers(struct buf *table, struct bytes headers, enum treatm
 			lost++;
 			continue;
 		}
-		remove_header(table, buf_bytes(&name)); /* from an earlier dead letter */
 		buf_add_byte(table, (uint8_t)name.size);
 		buf_add(table, name.data, name.size);
 		buf_add(table, value, (size_t)(r.p - value));
@@ -141,7 +141,9 @@ void dead_letter_encode(const struct dead_letter *l, struct buf *out)
 	(void)props_decode(l->properties, &p);
 	struct bytes headers = p.value[PROP_HEADERS];
 	uint64_t dropped = add_headers(&own, headers, KEEP);
+	const size_t kept = own.size;
 	dropped += add_headers(&own, headers, RENAME);
+	headers_remove_replaced(&own, kept); /* from an earlier dead letter */
 	add_ours(l, &p, &ours);
 	struct reader r = reader_of(buf_bytes(&ours));
 	while (field_next(&r, false, &f))
@@ -156,8 +158,9 @@ void dead_letter_encode(const struct dead_letter *l, struct buf *out)
 	size_t others = fixed + own.size + DETAIL_LEAST;
 	shown.size = utf8_cut(
 		shown, DETAIL_LEAST + (others < DEAD_LETTER_MAX ? DEAD_LETTER_MAX - others : 0));
-	for (; own.size != 0 && fixed + shown.size + own.size > DEAD_LETTER_MAX; dropped++)
-		remove_header(&own, bytes_of(NULL, 0));
+	fixed += shown.size;
+	dropped +=
+		headers_remove_largest(&own, fixed < DEAD_LETTER_MAX ? DEAD_LETTER_MAX - fixed : 0);
 
 	field_add_string(&ours, PREFIX "detail", shown);
 	if (dropped != 0)

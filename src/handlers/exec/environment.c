@@ -8,13 +8,17 @@
 #include "handlers/common/unfit.h"
 
 #include <ctype.h>
+#include <search.h>
 #include <stdio.h>
 
 enum { MOST_VALUE = 127 << 10 }; /* the kernel allows 128 KiB for name and value */
 
 static void take(struct environment *e, char *take_entry)
 {
-	e->entries = xrealloc(e->entries, (e->n + 2) * sizeof *e->entries);
+	if (e->n + 2 > e->room) {
+		e->room = 2 * (e->n + 2);
+		e->entries = xrealloc(e->entries, e->room * sizeof *e->entries);
+	}
 	e->entries[e->n++] = take_entry;
 	e->entries[e->n] = NULL;
 }
@@ -155,10 +159,20 @@ static bool add(struct environment *e, const char *name, struct inboxd_value val
 
 #define NO_FIT " has a NUL or more than 127 KiB, and does not fit a variable as it came"
 
+static int by_name(const void *a, const void *b)
+{
+	return bytes_compare(bytes_of(a, strcspn(a, "=")), bytes_of(b, strcspn(b, "=")));
+}
+
+static void keep_entry(void *entry)
+{
+	(void)entry;
+}
+
 /* Two headers may become the same variable: the first one counts.  Returns NULL, or why the program
- * does not get this one. */
+ * does not get this one.  seen: a tree of the entries that headers have made. */
 static const char *add_header(
-	struct environment *e, struct inboxd_value name, struct inboxd_value value)
+	struct environment *e, void **seen, struct inboxd_value name, struct inboxd_value value)
 {
 	AUTO(buf) struct buf variable = {0};
 	buf_add_str(&variable, "INBOXD_HEADER_");
@@ -166,12 +180,18 @@ static const char *add_header(
 		unsigned char c = (unsigned char)name.data[i];
 		buf_add_byte(&variable, c < 128 && isalnum(c) ? (uint8_t)toupper(c) : '_');
 	}
-	size_t i = find(e, buf_str(&variable));
-	if (i == e->n)
-		return add(e, buf_str(&variable), value) ? NULL
-							 : "INBOXD_HEADER_*: a header" NO_FIT;
-	if (i < e->n_lasting || value.data == NULL ||
-		inboxd_is(value, e->entries[i] + variable.size + 1))
+	const struct environment lasting = {.entries = e->entries, .n = e->n_lasting};
+	if (value.data == NULL || has(&lasting, buf_str(&variable)))
+		return NULL;
+	char *const *first = tfind(buf_str(&variable), seen, by_name);
+	if (first == NULL) {
+		if (!add(e, buf_str(&variable), value))
+			return "INBOXD_HEADER_*: a header" NO_FIT;
+		if (tsearch(e->entries[e->n - 1], seen, by_name) == NULL)
+			abort(); /* out of memory */
+		return NULL;
+	}
+	if (inboxd_is(value, *first + variable.size + 1))
 		return NULL;
 	return "INBOXD_HEADER_*: two headers with different values give the same name, and only "
 	       "the first one fits";
@@ -183,6 +203,7 @@ bool environment_set_message(
 	char attempt[16];
 	struct inboxd_value name, key = host->key_value(call);
 	const char *unfit = NULL;
+	void *seen = NULL;
 	cut(e, e->n_lasting);
 	(void)snprintf(attempt, sizeof attempt, "%u", host->attempt(call) + 1);
 	if ((key.data == NULL || !add(e, "INBOXD_KEY", key)) && host->key(call).data != NULL) {
@@ -196,9 +217,10 @@ bool environment_set_message(
 		unfit = "INBOXD_ROUTING_KEY: the routing key" NO_FIT;
 	(void)add(e, "INBOXD_ATTEMPT", inboxd_text(attempt));
 	for (uint32_t i = 0; (name = host->header_name(call, i)).data != NULL; i++) {
-		const char *why = add_header(e, name, host->header_text(call, i));
+		const char *why = add_header(e, &seen, name, host->header_text(call, i));
 		unfit = unfit != NULL ? unfit : why;
 	}
+	tdestroy(seen, keep_entry);
 	(void)add(e, "TRACEPARENT", environment_traceparent(host, call));
 	return unfit == NULL ||
 		unfit_passes(host, call, unfit, "read it from the line of `long_running`");

@@ -10,7 +10,7 @@
 
 struct environment {
 	char **entries; /* NAME=VALUE, NULL behind the last */
-	size_t n;
+	size_t n, room;
 	size_t n_lasting;     /* entries that do not come from the message */
 	size_t url, jdbc_url; /* their places; SIZE_MAX: they are not ours */
 };
