@@ -226,6 +226,16 @@ check-differential:
 	$(PYTHON_RUN) $(NO_DISK) --set autovacuum_naptime=10s $(B) tests/differential/main.py \
 	  --seed $(DIFFERENTIAL_SEED) --count $(DIFFERENTIAL_COUNT) $(DIFFERENTIAL_OPTIONS)
 
+# Generated histories of messages that wait, against a reference model.
+HISTORIES_SEED ?= 0
+HISTORIES_COUNT ?= $(if $(filter 1,$(INBOXD_TEST_QUICK)),4,1000)
+HISTORIES_OPTIONS ?= $(if $(filter 1,$(INBOXD_TEST_QUICK)),--length 8 --lanes 16 --shrink 0)
+HISTORY ?=
+check-histories:
+	$(call prepare,harness,all $(B)/tests/handlers/preload_clock.so)
+	$(PYTHON_RUN) $(NO_DISK) --set max_connections=800 $(B) tests/histories/main.py $(HISTORIES_OPTIONS) \
+	  $(if $(HISTORY),--only '$(HISTORY)',--fixed --seed $(HISTORIES_SEED) --count $(HISTORIES_COUNT))
+
 # Every state of the models in tests/model/; CHECKS=PATTERN for some.
 CHECKS ?=
 check-model:
@@ -252,7 +262,7 @@ check: export INBOXD_TEST_SLOW ?= $(if $(INBOXD_TEST_ONLY),all,skip)
 check: export DIFFERENTIAL_OPTIONS := --lanes 2
 check:
 	$(call prepare,check,check-programs)
-	$(RUN) check-differential check-install check-examples check-docs $(TEST_PROGRAMS)
+	$(RUN) check-differential check-histories check-install check-examples check-docs $(TEST_PROGRAMS)
 
 check-slow: export INBOXD_TEST_SLOW := only
 check-slow:
@@ -354,6 +364,8 @@ Tests
                       shard is added as the manual says; SUITES=test_failover or test_shards for one
   check-differential  generated programs and statements leave the same tables under inboxd as on PostgreSQL itself;
                       a quarter of an hour; check runs the first 100
+  check-histories     histories of messages, failures, operators and configurations, checked by a reference model;
+                      a quarter of an hour; check runs the fixed ones and four generated ones
   check-completion    the tab key in a real bash and a real zsh
   check-systemd       the units are valid and locked down
   check-monitoring    alert rules, dashboard and metrics, with a real Prometheus; what ten faults look like
@@ -397,6 +409,9 @@ with the variables
   INBOXD_FAULT_SECONDS=180 INBOXD_FAULT_SEED=   of the random run of check-faults
   DIFFERENTIAL_SEED=0 DIFFERENTIAL_COUNT=20000   the first seed of check-differential, and the number of programs
   DIFFERENTIAL_OPTIONS=   such as --keep-going or --mode long; --help lists them
+  HISTORIES_SEED=0 HISTORIES_COUNT=1000   the first seed of check-histories, and the number of generated histories
+  HISTORIES_OPTIONS=  such as --keep-going; --help lists them, and explains the steps
+  HISTORY=            a seed, or steps: check-histories runs only this history
   QUICK=              1: bench does the shortest round only
   COMMIT=             the commit that release-record records
   FUZZ_SECONDS=60     for each target
@@ -409,6 +424,6 @@ include tests/lint/lint.mk
 .PHONY: check check-all check-unit check-integration check-newest check-publishers check-drivers check-install
 .PHONY: check-examples check-released release-record check-completion check-systemd check-monitoring check-page
 .PHONY: screenshot check-instructions check-kills check-memory check-program-kills check-differential check-model
-.PHONY: check-docs check-cluster check-applications check-contest check-slow
+.PHONY: check-docs check-cluster check-applications check-contest check-slow check-histories
 .PHONY: check-faults faults-build faults-programs check-programs check-runners check-packages check-deb check-image
 .PHONY: demo bench bench-large bench-sized bench-retention bench-programs coverage fuzz

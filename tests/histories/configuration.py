@@ -1,0 +1,85 @@
+# SPDX-License-Identifier: MIT
+"""Turns Settings into the options of a consumer, and a Content into an AMQP message."""
+import datetime
+import json
+
+from steps import BREAKER_PAUSE_S, LIMIT, Content, Settings
+
+CONSUMER = "payments"
+HANDLER_TIMEOUT_S = 3
+FIRST_VERSION_S = 1769860800
+KEYS = {"message_id": "message_id", "json": "json:/id", "routed": ["routing_key", "json:/id"]}
+TIMES = {"past": "2020-01-31T12:00:00Z", "far": "2099-01-31T12:00:00Z", "dotted": "31.01.2026",
+         "digits": "20200131120000"}
+
+
+def handler_of(settings: Settings, url: str) -> dict:
+    if settings.handler != "sql":
+        return {"handler": "http", "options": {
+            "url": url, "idempotent": settings.handler == "idempotent",
+            "headers": {"X-Content": "{header:content}", "X-Kind": "{routing_key}"}}}
+    book = {"statement": "SELECT book($1, $2, $3)", "parameters": ["header:content", "routing_key", "json:/amount"]}
+    if settings.dedup != "own_key":
+        return {"handler": "sql", "options": book}
+    return {"handler": "sql", "options": {
+        "parameters": ["json:/id", "json:/amount"], "compare": "SELECT amount = $2 FROM own WHERE id = $1",
+        "statements": ["INSERT INTO own VALUES ($1, $2) ON CONFLICT DO NOTHING", book]}}
+
+
+def consumer_of(settings: Settings, queue: str, url: str) -> dict:
+    consumer = {
+        "queue": queue, "dedup": settings.dedup, "key": KEYS[settings.key], "on_missing_key": "park",
+        "fingerprint": "body" if settings.fingerprint == "body" else ["json:/amount"], "body": {"decode": True},
+        "workers": settings.workers, "concurrency": settings.concurrency, "handler_timeout": f"{HANDLER_TIMEOUT_S}s",
+        "retry": {"immediate": 0, "delays": ["50ms" if settings.retries == "quick" else "1h"]},
+        "breaker": {"failures": LIMIT if settings.limit == "breaker" else 1000, "pause": f"{BREAKER_PAUSE_S}s"}}
+    handler = handler_of(settings, url)
+    if settings.route == "none":
+        consumer |= handler
+    else:
+        consumer["route"] = "property:type" if settings.route == "type" else "routing_key"
+        consumer["routes"] = {"book": handler}
+        if settings.refunds == "yes":
+            consumer["routes"]["refund"] = handler if settings.options == "same" else handler_of(settings, url + "r")
+        if settings.others == "ignore":
+            consumer["routes"]["#"] = "ignore"
+    if settings.entity != "none":
+        consumer["order"] = {"entity": f"header:{settings.entity}"}
+        if settings.version == "yes":
+            consumer["order"]["version"] = "header:version"
+    if settings.not_before == "yes":
+        consumer["not_before"] = "header:at"
+    if settings.dead_letter == "yes":
+        consumer["dead_letter"] = {"exchange": "dead"}
+    if settings.limit != "none":
+        consumer["batch"] = {"max": 1}
+    if settings.limit == "parked":
+        consumer["parked"] = {"max": LIMIT}
+    return consumer
+
+
+def is_valid(settings: Settings) -> bool:
+    """Whether inboxd accepts the settings, and the handler's own key is the same as the consumer's."""
+    if settings.concurrency > 1 and (settings.handler == "sql" or settings.dedup != "inbox"):
+        return False
+    return settings.dedup != "own_key" or (settings.handler, settings.key, settings.fingerprint, settings.route) == (
+        "sql", "json", "amount", "none")
+
+
+def iso(seconds: float) -> str:
+    return datetime.datetime.fromtimestamp(seconds, datetime.timezone.utc).isoformat()
+
+
+def message_of(content: Content, due_at: float) -> tuple[bytes, dict, dict]:
+    """The body, the properties and the headers."""
+    seconds = FIRST_VERSION_S + 60 * content.version
+    version = {"s": seconds, "ms": seconds * 10**3, "us": seconds * 10**6, "iso": iso(seconds)}[content.unit]
+    headers = {"content": f"<{content.number}>", "account": content.account, "iban": f"DE-{content.account}",
+               "version": str(version)}
+    if content.at != "none":
+        headers["at"] = iso(due_at) if content.at == "soon" else TIMES[content.at]
+    properties = {"message_id": f"m{content.message}{content.id}", "type": content.kind}
+    if content.body == "damaged":
+        return b"\x1f\x8b damaged", properties | {"content_encoding": "gzip"}, headers
+    body = {"id": f"m{content.message}", "amount": content.amount, "payee": content.payee}
+    return json.dumps(body).encode(), properties, headers

@@ -1,0 +1,92 @@
+# SPDX-License-Identifier: MIT
+"""A payment service on the loopback address.  Its answers are:
+
+200            it books
+402            it rejects the payment, unless it has booked this idempotency key
+429, 500, 502  it does nothing
+lost           it books, and closes the connection
+hold           as 200, but only after release()
+"""
+import contextlib
+import http.server
+import select
+import threading
+import time
+
+from record import Call, Record
+
+
+class Request(http.server.BaseHTTPRequestHandler):
+    def do_POST(self) -> None:
+        self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        if status := self.server.decide(self):
+            self.answer(status)
+
+    def do_GET(self) -> None:
+        """A real service would list its payments."""
+        self.answer(200)
+
+    def answer(self, status: int) -> None:
+        with contextlib.suppress(OSError):
+            self.send_response(status)
+            self.send_header("Content-Length", "0")
+            self.end_headers()
+
+    def is_abandoned(self) -> bool:
+        return bool(select.select([self.connection], [], [], 0)[0])
+
+    def log_message(self, *_) -> None:
+        pass
+
+
+class Endpoint(http.server.ThreadingHTTPServer):
+    request_queue_size = 64
+
+    def __init__(self, record: Record, is_idempotent: bool):
+        super().__init__(("127.0.0.1", 0), Request)
+        self.record, self.is_idempotent = record, is_idempotent
+        self.url = f"http://127.0.0.1:{self.server_port}/"
+        self.answers: list[int | str] = [200]
+        self.held: list[Request] = []
+        self.booked_keys: set[str] = set()
+        self.lock = threading.Condition()
+        threading.Thread(target=self.serve_forever, args=(0.2,), daemon=True).start()
+
+    def __exit__(self, *_) -> None:
+        self.shutdown()
+        self.server_close()
+
+    def release(self) -> None:
+        with self.lock:
+            self.held.clear()
+            self.lock.notify_all()
+
+    def hold(self, request: Request) -> None:
+        self.held.append(request)
+        while request in self.held:
+            if request.is_abandoned():
+                self.held.remove(request)
+            else:
+                self.lock.wait(0.1)
+
+    def decide(self, request: Request) -> int | None:
+        """Returns the status, or None for no answer."""
+        with self.lock:
+            answer = self.answers.pop(0) if len(self.answers) > 1 else self.answers[0]
+            content = self.record.contents[int(request.headers["X-Content"].strip("<>"))]
+            call = Call(content, request.headers["X-Kind"], answer, time.time())
+            self.record.calls.append(call)
+            if answer == "hold":
+                self.hold(request)
+            key = request.headers["Idempotency-Key"]
+            is_known = self.is_idempotent and key in self.booked_keys
+            call.ended = time.time()
+            # The manual requires that an endpoint drops a call before its lease is over.
+            if request.is_abandoned():
+                call.answer = "dropped"
+            elif answer == "hold" or (answer == 402 and is_known):
+                call.answer = 200
+            if call.answer in (200, "lost"):
+                call.is_booked = not is_known
+                self.booked_keys.add(key)
+            return call.answer if isinstance(call.answer, int) else None

@@ -1,0 +1,172 @@
+# SPDX-License-Identifier: MIT
+"""Makes the steps of a history from a seed.
+
+Each history has only a few features and few messages, so that its steps meet each other.  Like an operator, the
+generator looks at what is parked before it chooses a step.
+"""
+import random
+from collections.abc import Iterator
+from dataclasses import replace
+
+from configuration import is_valid
+from driver import Driver
+from steps import BURST, Content, Settings, Step, content_of, fields_of, step
+
+# The share of the histories that have each feature.
+FEATURES = {
+    "failures": 0.6, "delays": 0.5, "order": 0.45, "routes": 0.35, "copies": 0.45, "corrections": 0.5, "damage": 0.3,
+    "retry": 0.5, "discard": 0.45, "edit": 0.15, "keys": 0.12, "pause": 0.12, "changes": 0.4, "standby": 0.15,
+    "moves": 0.2, "kills": 0.12, "retention": 0.08, "limits": 0.08, "holds": 0.35}
+# The values between which a setting changes.
+CHANGES = {"key": ("message_id", "json", "routed"), "fingerprint": ("body", "amount"), "refunds": ("no", "yes"),
+           "entity": ("account", "iban", "account", "iban", "none"), "others": ("park", "ignore"),
+           "not_before": ("no", "yes")}
+
+
+class Generator(random.Random):
+    def __init__(self, seed: int):
+        super().__init__(seed)
+        self.features = {name for name, share in FEATURES.items() if self.random() < share}
+        if self.has("standby"):
+            self.features.add("changes")
+        if not self.features & {"failures", "delays", "damage"}:  # something must make messages wait
+            self.features.add(self.choice(["failures", "delays", "damage"]))
+        while not is_valid(settings := self.new_settings()):
+            pass
+        self.settings = settings
+        self.failures = self.some([402, 500] + [429, 502, "lost", "lost"] * (settings.handler != "sql"), 4)
+        self.times = self.some(["soon", "soon", "soon", "far", "far", "past"], 2) + ["none"]
+        self.changing = self.some(["key", "fingerprint"] + ["entity"] * 3 * self.has("order") +
+                                  ["refunds", "refunds", "refunds", "others"] * self.has("routes") +
+                                  ["not_before"] * self.has("delays"), self.choice([1, 1, 2]))
+        self.number = 0
+
+    def has(self, feature: str) -> bool:
+        return feature in self.features
+
+    def some(self, values: list, most: int) -> list:
+        return self.sample(values, min(most, len(values)))
+
+    def new_settings(self) -> Settings:
+        choices = {"handler": ["sql", "sql", "http", "idempotent", "idempotent"], "workers": [1, 1, 3],
+                   "dedup": ["inbox"] * 9 + ["none", "shadow", "own_key"], "concurrency": [1, 1, 4],
+                   "key": ["message_id", *CHANGES["key"]], "fingerprint": CHANGES["fingerprint"],
+                   "retries": ["quick"] * 4 + ["slow"]}
+        for feature, more in {
+                "order": {"entity": ["account"], "version": ["no", "no", "yes"]},
+                "delays": {"not_before": ["yes"] * 9 + ["no"], "clock": ["right"] * 15 + ["ahead"]},
+                "routes": {"route": ["routing_key", "type"], "refunds": ["no", "no", "yes"],
+                           "others": CHANGES["others"], "options": ["differ", "differ", "same"]},
+                "moves": {"dead_letter": ["yes", "yes", "no"]}, "limits": {"limit": ["parked", "breaker"]}}.items():
+            if self.has(feature):
+                choices |= more
+        settings = Settings(**{name: self.choice(values) for name, values in choices.items()})
+        if settings.dedup == "own_key":
+            return replace(settings, handler="sql", key="json", fingerprint="amount")
+        return settings
+
+    def new_content(self) -> Content:
+        self.number += 1
+        fields: dict = {}
+        if self.has("order"):
+            fields["account"] = self.choice("xxxxy")
+        if self.settings.version == "yes":
+            fields |= {"version": max(self.number + self.choice([0, 0, 0, -2, 3]), 1),
+                       "unit": self.choice(["s", "s", "ms", "us", "iso"])}
+        if self.has("delays"):
+            fields["at"] = self.choice(self.times)
+        if self.has("routes"):
+            fields["kind"] = self.choice(["book", "refund"])
+        if self.has("damage") and self.random() < 0.4:
+            fields |= self.choice([{"body": "damaged"}] + [{"kind": "bok"}] * 2 * self.has("routes") +
+                                  [{"at": "dotted"}, {"at": "digits"}] * self.has("delays"))
+        return content_of(self.number, **fields)
+
+    def variant(self, content: Content, is_correction: bool) -> Content:
+        """Another content of the same message.  A correction repairs the damage, if there is any."""
+        self.number += 1
+        content = replace(content, number=self.number)
+        if not is_correction:
+            return replace(content, id=self.choice("ab" if "key" in self.changing else "aaab"))
+        repaired = replace(content, body="json", at="none" if content.at in ("dotted", "digits") else content.at,
+                           kind=content.kind if content.kind == "refund" and self.random() < 0.5 else "book")
+        if repaired != content:
+            return repaired
+        return replace(content, **self.choice([{"amount": self.number}, {"payee": f"p{self.number}"}] * 2 +
+                                              [{"at": self.choice(self.times)}] * self.has("delays")))
+
+    def weights(self, driver: Driver) -> dict[str, float]:
+        """How likely each kind of step is now."""
+        has, record = self.has, driver.record
+        now = record.snapshots[-1]
+        states = {row.state for row in now.rows}
+        is_sent, is_parked, is_held = bool(record.contents), bool(states - {"discarded"}), bool(driver.endpoint.held)
+        is_soon = driver.soon > now.ended
+        may_fail = has("failures") or (has("holds") and self.settings.handler != "sql")
+        return {
+            "send": 2.5 if is_parked else 5, "copy": has("copies") * is_sent, "twin": 3 * has("copies") * is_sent,
+            "correct": 3 * has("corrections") * is_sent, "burst": 5 * has("limits") * (self.number < BURST),
+            "strand": has("moves"), "move": 3 * has("moves") * is_sent,
+            "answer": may_fail * (2.5 if is_parked else 7), "release": 3 * is_held,
+            "wait": (3 + 6 * driver.is_paused) * is_soon, "age": 2 * has("retention") * is_sent,
+            "retry": 2.5 * has("retry") * is_parked, "discard": (2 + 6 * is_held) * has("discard") * is_parked,
+            "restore": 2.5 * ("discarded" in states), "resolve": 2 * ("unresolved" in states),
+            "edit": 3 * has("edit") * is_parked, "mark": 1.5 * has("keys") * is_sent, "forget": has("keys") * is_sent,
+            "pause": 2 * has("pause") * (not driver.is_paused), "resume": 2 * driver.is_paused,
+            "restart": 0.5 * has("kills"), "kill": (1 + 4 * is_held) * has("kills") * is_sent,
+            "change": has("changes") * (driver.written == driver.loaded) * (4 if len(record.periods) < 2 else 1),
+            "accept": 20 * (driver.written != driver.accepted),
+            "reload": (driver.written != driver.loaded) * (8 if driver.written == driver.accepted else 3),
+            "standby": 10 * has("standby") * (not driver.standby) * (
+                (driver.loaded != self.settings) + 0.2 * (driver.written != driver.loaded))}
+
+    def next_step(self, verb: str, driver: Driver) -> Step:
+        rows = driver.record.snapshots[-1].rows
+        state = {"restore": "discarded", "resolve": "unresolved"}.get(verb)
+        fitting = [row.content for row in rows if (row.state == state if state else row.state != "discarded")]
+        known = list(driver.record.contents.values())
+        target = self.choice(fitting if fitting and self.random() < 0.85 else known) if known else None
+        match verb:
+            case "send" | "strand":
+                content = self.new_content()
+                return step(verb, content.number, **fields_of(content))
+            case "burst":
+                content = self.new_content()
+                self.number += BURST - 1
+                return step(verb, content.number, at=content.at)
+            case "twin" | "correct":
+                content = self.variant(target, verb == "correct")
+                return step("send", content.number, **fields_of(content))
+            case "edit":
+                content = self.variant(target, True)
+                return step(verb, target.number, content.number, **fields_of(content))
+            case "copy" | "mark" | "forget":
+                return step(verb, target.number)
+            case "retry" | "discard" | "restore" | "resolve":
+                groups = ["all"] * (4 if verb == "retry" else 1) + ["delayed"] * (self.has("delays") and not state)
+                return step(verb, self.choice([target.number] * 4 + groups))
+            case "answer":
+                answers = self.failures * self.has("failures")
+                answers += ["hold"] * 2 * (self.has("holds") and self.settings.handler != "sql")
+                lasting = [answer for answer in answers if answer not in (429, "hold", "lost")]
+                return step(verb, *self.choices(answers, k=self.choice([0, 1, 1, 2, 2])), self.choice([*lasting, 200]))
+            case "change":
+                name = self.choice(self.changing)
+                fields = {name: self.choice([each for each in CHANGES[name] if each != getattr(driver.written, name)])}
+                return step(verb, **fields if is_valid(replace(driver.written, **fields)) else {})
+            case "standby":
+                return step(verb, **dict(sorted(vars(self.settings).items() - vars(driver.loaded).items())))
+            case "kill":
+                return step(verb, self.choice(["daemon", "workers"]))
+        return step(verb)
+
+    def steps(self, driver: Driver, most: int) -> Iterator[Step]:
+        """The caller runs each step before it asks for the next."""
+        yield step("start", **fields_of(self.settings))
+        verb = ""
+        for _ in range(min(self.randint(8, 20), most)):
+            weights = self.weights(driver)
+            if verb not in ("send", "correct"):
+                weights.pop(verb, None)
+            verb, = self.choices(list(weights), list(weights.values()))
+            yield self.next_step(verb, driver)

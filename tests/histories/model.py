@@ -1,0 +1,401 @@
+# SPDX-License-Identifier: MIT
+"""What may become of each message, according to the manuals.
+
+Each rule reads the record of a whole history, and yields its violations.  Where the record does not prove the order of
+two events, or which settings were in use, the rules assume whatever excuses inboxd.
+"""
+import itertools
+import math
+import re
+from collections.abc import Iterator
+
+from record import Call, Record, Row, Snapshot
+from states import reachable
+from steps import BREAKER_PAUSE_S, LIMIT, Content, Settings
+
+
+class Violation:
+    def __init__(self, text: str, *contents: Content):
+        """Each {} in the text stands for one of the contents."""
+        self.text = text.format(*(f"content {each.number}" for each in contents)) if contents else text
+        self.numbers = {number for each in contents for number in (each.number, each.message)}
+
+
+# ---- what the settings say about a content
+
+def key_of(content: Content, settings: Settings) -> str | None:
+    if settings.key == "message_id":
+        return f"m{content.message}{content.id}"
+    if content.body == "damaged":
+        return None
+    return f"m{content.message}" if settings.key == "json" else f"{content.kind}, m{content.message}"
+
+
+def fingerprint_of(content: Content, settings: Settings) -> tuple:
+    return (content.body, content.amount, settings.fingerprint == "body" and content.payee,
+            settings.route != "none" and content.kind)
+
+
+def has_route(content: Content, settings: Settings) -> bool:
+    return settings.route == "none" or content.kind == "book" or (content.kind, settings.refunds) == ("refund", "yes")
+
+
+def is_ignored(content: Content, settings: Settings) -> bool:
+    return settings.others == "ignore" and not has_route(content, settings)
+
+
+def is_usable(content: Content, settings: Settings) -> bool:
+    return (has_route(content, settings) and content.body != "damaged" and
+            (settings.not_before == "no" or content.at not in ("dotted", "digits")))
+
+
+def share_key(a: Content, b: Content, *all_settings: Settings) -> bool:
+    keys = {key_of(content, settings) for content in (a, b) for settings in all_settings}
+    return len(keys) == 1 and None not in keys
+
+
+def are_copies(a: Content, b: Content, *all_settings: Settings) -> bool:
+    return share_key(a, b, *all_settings) and all(
+        fingerprint_of(a, each) == fingerprint_of(b, each) for each in all_settings)
+
+
+def is_selected(verb: str, target: str, row: Row) -> bool:
+    """Whether --all, or --state TARGET, selects the row."""
+    states = {"retry": "failed waiting", "discard": "failed waiting mismatch unresolved", "restore": "discarded"}
+    return row.state in (states.get(verb, "unresolved") if target == "all" else target).split()
+
+
+# ---- what the record says about a content
+
+def effects(record: Record) -> list[Call]:
+    return sorted((call for call in record.calls if call.is_booked), key=lambda call: call.ended)
+
+
+def completed(record: Record, until: float = math.inf) -> list[Content]:
+    """The contents that inboxd may take as done."""
+    resolved = [row.content for command in record.commands if command.verb == "done" and command.before.ended <= until
+                for row in command.before.rows if row.content.message in {each.message for each in command.contents}]
+    return [call.content for call in record.calls if call.answer == 200 and call.ended <= until] + resolved
+
+
+def unknown_since(record: Record, content: Content) -> float:
+    """From this time on, inboxd may not have known the outcome of a call for the message."""
+    if record.settings()[0].handler == "sql":
+        return math.inf
+    calls = [call for call in record.calls if call.content.message == content.message]
+    times = [call.begun for call in calls if call.answer in (502, "lost", "dropped")]
+    if record.kills or any(row.reason in ("unknown", "crashed", "timed_out") and row.content.message == content.message
+                           for snapshot in record.snapshots for row in snapshot.rows):
+        times += [arrival.begun for arrival in record.arrivals if arrival.content.message == content.message]
+    return min(times, default=math.inf)
+
+
+def settings_since_sent(record: Record, contents: list[Content], until: float) -> list[Settings]:
+    return record.settings(min(map(record.first_sent, contents)), until)
+
+
+def is_revived(record: Record, content: Content, begun: float, ended: float) -> bool:
+    return bool(record.may_have_arrived(content, begun, ended) or
+                record.commands_on(content, "restore again", begun, ended))
+
+
+def departures(record: Record) -> Iterator[tuple[Content, Snapshot, Snapshot]]:
+    """Each time that a content has left both queue and table: the last snapshot before it, and the first after it."""
+    for content in dict.fromkeys(arrival.content for arrival in record.arrivals):
+        arrivals, last = record.arrivals_of(content), None
+        for before, now in itertools.pairwise(record.snapshots):
+            if before.rows_of(content) or (not last and any(before.ended <= a.begun < now.begun for a in arrivals)):
+                last = before
+            if last and not now.rows_of(content) and not now.queued:
+                yield content, last, now
+                last = None
+
+
+def skipped_contents(record: Record) -> dict[Content, Snapshot]:
+    """Those that have left without an effect and without an operator, each with the last snapshot before that."""
+    done = completed(record)
+    return {content: last for content, last, _ in departures(record)
+            if content not in done and not any(row.state == "discarded" for row in last.rows_of(content))}
+
+
+def is_stale(record: Record, content: Content, until: float) -> bool:
+    return record.settings()[0].version == "yes" and any(
+        other.account == content.account and other.version >= content.version for other in completed(record, until))
+
+
+def place_of(record: Record, content: Content) -> float:
+    """The place in the order of its entity, at the latest.  A correction takes the place of a failed message."""
+    arrival = record.arrivals_of(content)[0]
+    places = [arrival.begun]
+    for row in record.before(arrival.begun).rows:
+        settings = settings_since_sent(record, [row.content], arrival.ended)
+        is_corrected = (row.state == "failed" and share_key(content, row.content, *settings) and
+                        not record.commands_on(content, "retry discard edit", arrival.begun, arrival.ended))
+        if (is_corrected or row.content == arrival.replaces) and was_always_open(record, row.content, arrival.begun):
+            places.append(place_of(record, row.content))
+    return min(places)
+
+
+def was_always_open(record: Record, content: Content, until: float) -> bool:
+    since = record.arrivals_of(content)[0].ended
+    return all(each.is_open(content) for each in record.snapshots
+               if each.ended <= until and (each.ended >= since or each.rows_of(content)))
+
+
+# ---- the rules
+
+def at_most_one_effect(record: Record) -> Iterator[Violation]:
+    for first, second in itertools.combinations(effects(record), 2):
+        a, b = first.content, second.content
+        if a.message != b.message or record.commands_on(a, "forget", first.begun, second.ended):
+            continue
+        settings = record.settings(min(first.begun, unknown_since(record, a)), second.ended)
+        is_new = is_revived(record, b, first.begun, second.ended)
+        if settings[0].dedup in ("none", "shadow"):  # only the copies of a parked message have one effect together
+            settings = settings_since_sent(record, [a, b], second.ended)
+            is_protected = (are_copies(a, b, *settings) and not is_new and unknown_since(record, a) > second.ended and
+                            all(is_usable(b, each) for each in settings))
+        else:
+            has_kept_key = all(is_usable(b, each) and share_key(a, b, each, *settings) for each in record.settings())
+            is_forgotten = record.commands_on(a, "age", first.begun, second.ended) and (is_new or not has_kept_key)
+            is_protected = share_key(a, b, *settings) and not is_forgotten
+        if is_protected or (a == b and len(record.arrivals_of(a)) == 1 and unknown_since(record, a) > second.ended):
+            yield Violation("{} is booked, and then {} with the same key", a, b)
+
+
+def no_effect_after_discard(record: Record) -> Iterator[Violation]:
+    for command, effect in itertools.product(record.commands, effects(record)):
+        content, since = effect.content, command.before.begun
+        if effect.ended < command.after.begun or content.message not in {each.message for each in command.contents}:
+            continue
+        if command.verb == "mark":
+            settings = record.settings(min(since, unknown_since(record, content)), effect.ended)
+            if ({key_of(content, each) for each in settings} == {command.target} and
+                    not record.commands_on(content, "forget age", since, effect.ended)):
+                yield Violation("{} is booked after its key was marked as done", content)
+        for discarded in command.contents if command.verb in ("discard", "edit") else ():
+            settings = settings_since_sent(record, [content, discarded], command.after.begun)
+            is_copy = (command.verb == "discard" and are_copies(content, discarded, *settings) and
+                       all(is_usable(each, one) for each in (content, discarded) for one in settings))
+            is_meant = is_copy or (content == discarded and not command.after.is_open(content))
+            if is_meant and not any(is_revived(record, other, since, effect.ended) for other in record.contents.values()
+                                    if other == content or (other.message == content.message and
+                                                            unknown_since(record, content) < effect.ended)):
+                yield Violation(f"{{}} is booked after the {command.verb} of {{}}", content, discarded)
+
+
+def not_before_its_time(record: Record) -> Iterator[Violation]:
+    for call in record.calls:
+        content = call.content
+        settings = record.settings(min(call.begun, unknown_since(record, content)), call.begun)
+        is_forced = any(each.target != "all" for each in record.commands_on(content, "retry", ended=call.begun))
+        if call.begun < record.due_at[content] and all(each.not_before == "yes" for each in settings):
+            if not is_forced and content.at in ("soon", "far"):
+                yield Violation("{} runs before its time", content)
+
+
+def unusable_messages_fail(record: Record) -> Iterator[Violation]:
+    for call in record.calls:
+        settings = record.settings(min(call.begun, unknown_since(record, call.content)), call.begun)
+        if not any(is_usable(call.content, each) for each in settings):
+            yield Violation("{} runs, although its body, time or route is unusable", call.content)
+    for row in (row for snapshot in record.snapshots for row in snapshot.rows):
+        if row.state == "delayed" and row.content.at not in ("soon", "far"):
+            yield Violation("{} is delayed, although it has no usable time in the future", row.content)
+
+
+def older_messages_first(record: Record) -> Iterator[Violation]:
+    if record.settings()[0].version == "yes":
+        return
+    for effect, older in itertools.product(effects(record), dict.fromkeys(each.content for each in record.arrivals)):
+        content, time = effect.content, effect.begun
+        if older.account != content.account or older.message == content.message or record.first_sent(older) > time:
+            continue
+        place = place_of(record, older)
+        if any(each.begun < place for each in record.arrivals if each.content.message == content.message):
+            continue
+        # A correction has its place only from the moment when inboxd takes it.
+        if record.first_sent(older) > record.first_sent(content) and record.arrivals_of(older)[0].ended > time:
+            continue
+        sent_until = max(each.ended for each in record.arrivals_of(content) if each.begun < time)
+        entities = {each.entity for each in record.settings(place, sent_until)}
+        is_alone = not any(period.is_standby and period.begun < time for period in record.periods)
+        is_ordered = (len(entities) == 1 or is_alone) and "none" not in entities and not any(
+            is_ignored(older, each) for each in record.settings(place, time))
+        is_settled = (any(each.message == older.message for each in completed(record, time)) or
+                      any(not row.is_open for row in record.after(time).rows_of(older)))
+        is_pending = record.after(time).is_open(older) or any(
+            other.content == older and other.begun > time for other in effects(record))
+        if is_ordered and is_pending and not is_settled and was_always_open(record, older, time):
+            yield Violation("{} is booked ahead of {}", content, older)
+
+
+def versions_only_rise(record: Record) -> Iterator[Violation]:
+    for first, second in itertools.combinations(effects(record), 2):
+        a, b = first.content, second.content
+        if a.account == b.account and a.version > b.version:
+            orders = {(each.entity, each.version) for each in record.settings(first.begun, second.ended)}
+            if orders in ({("account", "yes")}, {("iban", "yes")}) and min(
+                    unknown_since(record, a), unknown_since(record, b)) > second.ended:
+                yield Violation("{} is booked after the newer version in {}", b, a)
+
+
+def behind_has_a_cause(record: Record) -> Iterator[Violation]:
+    has_versions = record.settings()[0].version == "yes"
+    for snapshot in record.snapshots:
+        for row in (row for row in snapshot.rows if row.is_behind):
+            others = [other for other in snapshot.rows if other.is_open and other.content.account == row.content.account
+                      and not other.is_behind]
+            if all(has_versions and other.state == "delayed" and snapshot.ended < record.due_at[other.content] and
+                   other.content.message != row.content.message and
+                   not record.commands_on(other.content, "retry", ended=snapshot.ended) and
+                   unknown_since(record, other.content) > snapshot.ended for other in others):
+                yield Violation("{} is behind, although nothing may hold it back", row.content,
+                                *(other.content for other in others))
+
+
+def newest_content_first(record: Record) -> Iterator[Violation]:
+    for effect in effects(record):
+        old, time, last = effect.content, effect.begun, record.before(effect.begun)
+        for new in (row.content for row in last.rows if row.is_open):
+            settings = settings_since_sent(record, [old, new], time)
+            is_correction = ((old.amount, old.payee, old.at) != (new.amount, new.payee, new.at) and
+                             (share_key if settings[0].dedup == "inbox" else are_copies)(old, new, *settings) and
+                             record.arrivals_of(old)[0].ended < record.first_sent(new) and
+                             all(is_usable(new, each) for each in settings))
+            if not is_correction or unknown_since(record, old) < time or not was_always_open(record, old, time):
+                continue
+            was_at_rest = any(each.ended < time and each.is_open(new) and
+                              (row.next_at is None or (row.state == "delayed" and each.ended < record.due_at[old]))
+                              for each in record.snapshots for row in each.rows_of(old))
+            if (was_at_rest and was_always_open(record, new, time) and new not in completed(record, time) and
+                    not record.commands_on(old, "discard edit", last.begun, time)):
+                yield Violation("{} is booked while its correction, {}, is parked", old, new)
+
+
+def nothing_is_lost(record: Record) -> Iterator[Violation]:
+    for content, last, now in departures(record):
+        done, settings = completed(record, now.ended), record.settings(0, now.ended)
+        is_duplicate = any(are_copies(content, other, each) for other in done + [
+            each for each in record.contents.values() if is_stale(record, each, now.ended)] for each in settings)
+        is_superseded = last.is_open(content) and any(
+            share_key(content, other, each) and record.first_sent(other) > record.first_sent(content)
+            for other in done for each in settings)
+        is_expired = record.commands_on(content, "age", ended=now.ended) and not last.is_open(content)
+        # What is parked is ignored only if an operator has asked for another look at it.
+        may_ignore = any(is_ignored(content, each) for each in record.settings(last.begun, now.ended)) and (
+            not last.rows_of(content) or record.commands_on(content, "retry edit", ended=now.ended))
+        if not (is_duplicate or is_superseded or may_ignore or (is_expired and last.rows_of(content)) or
+                record.commands_on(content, "mark", ended=now.ended)):
+            yield Violation("{} is gone without an effect", content)
+
+
+def nothing_is_silent(record: Record) -> Iterator[Violation]:
+    if record.kills:  # a process may have died between its commit and its report
+        return
+    skipped = skipped_contents(record)
+    for content, last in skipped.items():
+        is_same = any((other.message, other.amount, other.payee) == (content.message, content.amount, content.payee)
+                      for other in completed(record))
+        log = "".join(each.log for each in record.snapshots if each.begun > last.begun)
+        for row in last.rows_of(content) if not is_same else ():
+            if not re.search(rf"\bm{content.message}[ab]?\b|\b(parked|id)={row.id}\b", log):
+                yield Violation("the row of {} is deleted without a log line", content)
+    if record.skipped < len(skipped):
+        yield Violation(f"{', '.join(['{}'] * len(skipped))}: skipped, but the count is {record.skipped}", *skipped)
+
+
+def records_match_effects(record: Record) -> Iterator[Violation]:
+    settings = record.settings()
+    for call in record.calls:
+        if call.kind != call.content.kind:
+            yield Violation("{} runs with another routing key than its first", call.content)
+    for content in (effect.content for effect in effects(record) if settings[0].dedup == "inbox"):
+        verbs = "forget age discard" if unknown_since(record, content) < math.inf else "forget age"
+        if not {key_of(content, each) for each in settings} & {*record.keys} and not record.commands_on(content, verbs):
+            yield Violation("{} is booked, but its key is not in the inbox", content)
+    done = completed(record) + [content for content in record.contents.values()
+                                if is_stale(record, content, math.inf) or record.commands_on(content, "mark")]
+    for key in {*record.keys} - {key_of(content, each) for content in done for each in settings}:
+        yield Violation(f"the key {key} is in the inbox, but has had no effect")
+
+
+def limits_hold_for_delayed(record: Record) -> Iterator[Violation]:
+    first, *others = record.periods
+    if first.settings.limit == "none":
+        return
+    until = min([*(period.begun for period in others), *record.kills, *(each.before.ended for each in record.commands)],
+                default=math.inf)
+    # Each worker may be running messages, and may not yet know what the others have parked.
+    allowed = LIMIT + first.settings.workers * (first.settings.concurrency + 1)
+    delayed, failed_at = set(), {}
+    for snapshot in (each for each in record.snapshots if each.ended < until):
+        delayed |= {row.id for row in snapshot.rows if row.state == "delayed"}
+        rows = [row for row in snapshot.rows if row.id in delayed and row.state in ("failed", "unresolved")]
+        if rows and first.settings.limit == "breaker":
+            begun = min(record.due_at[row.content] for row in rows)
+            if any(call.answer == 200 and call.ended > begun for call in record.calls if call.begun < snapshot.ended):
+                return
+            rows = rows[math.ceil((max(failed_at.setdefault(row.id, row.changed_at) for row in rows) - begun) /
+                                  BREAKER_PAUSE_S):]
+        if len(rows) > allowed:
+            yield Violation(f"more than {allowed} delayed messages fail in spite of the limit {LIMIT}")
+
+
+def late_shows(record: Record) -> Iterator[Violation]:
+    for row in record.hidden_late:
+        yield Violation("{} is late, and the status does not say so", row.content)
+
+
+def commands_follow_the_table(record: Record) -> Iterator[Violation]:
+    for command in record.commands if record.transitions else ():
+        before, after = command.before, command.after
+        event = "resolve" if command.verb in ("done", "again") else command.verb
+        # Only if no daemon has had work is it certain in which state the command has found the row.
+        is_at_rest = not before.queued and len(set(record.settings(0, after.ended))) == 1 and all(
+            row.next_at is None or row.next_at > after.ended + 600 for row in before.rows)
+        rows = [row for row in before.rows if row.content.number == command.target]
+        if not is_at_rest or len(rows) != 1:
+            continue
+        row, = rows
+        allowed = record.transitions.get((row.phase, event), set())
+        phase = next((each.phase for each in after.rows if each.id == row.id), "gone")
+        if row.id in command.refusals:
+            may_refuse = (event, row.phase) == ("retry", "mismatch") or unknown_since(record, row.content) < math.inf
+            if allowed and not may_refuse:
+                yield Violation(f"{event} refuses {{}}, which is {row.phase}", row.content)
+        elif phase not in (allowed if allowed == {"discarded"} else reachable(record.transitions, allowed)):
+            yield Violation(f"{event} takes {{}} from {row.phase} to {phase}", row.content)
+
+
+def daemons_follow_the_table(record: Record) -> Iterator[Violation]:
+    for before, after in itertools.pairwise(record.snapshots if record.transitions else ()):
+        if not any(command.after is after for command in record.commands):
+            for row in before.rows:
+                phase = next((each.phase for each in after.rows if each.id == row.id), "gone")
+                if phase not in reachable(record.transitions, {row.phase}):
+                    yield Violation(f"a daemon takes {{}} from {row.phase} to {phase}", row.content)
+
+
+def everything_ends(record: Record) -> Iterator[Violation]:
+    last = record.snapshots[-1]
+    if last.queued:
+        yield Violation(f"{last.queued} messages stay in the queue after all repairs")
+    for row in last.rows:
+        if row.is_open:
+            yield Violation(f"{{}} is still {row.state} ({row.reason}) after all repairs", row.content)
+        elif row.state == "mismatch" and not any(other.message == row.content.message and other != row.content
+                                                 for other in record.contents.values()) and len({
+                                                     each.fingerprint for each in record.settings()}) == 1:
+            yield Violation("{} is a mismatch, although its message has no other content", row.content)
+
+
+RULES = [at_most_one_effect, no_effect_after_discard, not_before_its_time, unusable_messages_fail, older_messages_first,
+         versions_only_rise, behind_has_a_cause, newest_content_first, nothing_is_lost, nothing_is_silent,
+         records_match_effects, limits_hold_for_delayed, late_shows, commands_follow_the_table,
+         daemons_follow_the_table, everything_ends]
+
+
+def check(record: Record) -> dict[str, Violation]:
+    """The first violation of each rule."""
+    return {rule.__name__: violation for rule in RULES for violation in itertools.islice(rule(record), 1)}

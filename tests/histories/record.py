@@ -1,0 +1,139 @@
+# SPDX-License-Identifier: MIT
+"""What was done and seen during one history.  Times are seconds of this host's clock, which the database shares."""
+import math
+from dataclasses import dataclass, field
+
+from states import Table
+from steps import Content, Settings, Step
+
+
+@dataclass(frozen=True)
+class Row:
+    """A row of parked_view."""
+    id: int
+    content: Content
+    state: str
+    reason: str
+    next_at: float | None
+    changed_at: float
+    phase: str | None  # the state as docs/states.md names it; the first releases lack this column
+
+    @property
+    def is_open(self) -> bool:
+        return self.state not in ("discarded", "mismatch")
+
+    @property
+    def is_behind(self) -> bool:
+        return self.state == "waiting" and self.next_at is None
+
+
+@dataclass
+class Snapshot:
+    """The log, the queue and the parked messages, read in this order between two times."""
+    begun: float
+    ended: float
+    log: str  # since the snapshot before
+    queued: int
+    rows: list[Row]
+
+    def rows_of(self, content: Content) -> list[Row]:
+        return [row for row in self.rows if row.content == content]
+
+    def is_open(self, content: Content) -> bool:
+        return any(row.is_open for row in self.rows_of(content))
+
+
+@dataclass
+class Arrival:
+    """A content was sent, moved back or made by an edit.  inboxd has taken it between the two times."""
+    content: Content
+    begun: float
+    ended: float = math.inf
+    replaces: Content | None = None
+
+
+@dataclass
+class Call:
+    """A request to the endpoint, or a committed call of the SQL function."""
+    content: Content
+    kind: str
+    answer: int | str
+    begun: float
+    ended: float = math.inf
+    is_booked: bool = False
+
+
+@dataclass
+class Command:
+    """A command of an operator.  `contents` are those for which it has reported success."""
+    verb: str
+    target: int | str
+    before: Snapshot
+    after: Snapshot
+    contents: list[Content]
+    refusals: dict[int, str] = field(default_factory=dict)  # by the id of the row
+
+
+@dataclass
+class Period:
+    """A daemon may have used these settings between the two times."""
+    settings: Settings
+    begun: float
+    ended: float = math.inf
+    is_standby: bool = False
+
+
+@dataclass
+class Record:
+    transitions: Table = field(default_factory=dict)
+    steps: list[Step] = field(default_factory=list)
+    contents: dict[int, Content] = field(default_factory=dict)
+    due_at: dict[Content, float] = field(default_factory=dict)
+    periods: list[Period] = field(default_factory=list)
+    arrivals: list[Arrival] = field(default_factory=list)
+    calls: list[Call] = field(default_factory=list)
+    commands: list[Command] = field(default_factory=list)
+    snapshots: list[Snapshot] = field(default_factory=list)
+    kills: list[float] = field(default_factory=list)
+    hidden_late: list[Row] = field(default_factory=list)  # late while inboxctl status did not say so
+    keys: list[str] = field(default_factory=list)         # of inbox_view, at the end
+    skipped: int = 0                                      # duplicates, stale and ignored, as the daemons count them
+    notes: list[tuple[float, str]] = field(default_factory=list)
+
+    def before(self, time: float) -> Snapshot:
+        return next((each for each in reversed(self.snapshots) if each.ended <= time), self.snapshots[0])
+
+    def after(self, time: float) -> Snapshot:
+        return next((each for each in self.snapshots if each.begun >= time), self.snapshots[-1])
+
+    def settings(self, begun: float = 0, ended: float = math.inf) -> list[Settings]:
+        """All that any daemon may have used between the two times."""
+        return [period.settings for period in self.periods if period.begun <= ended and period.ended >= begun]
+
+    def arrivals_of(self, content: Content) -> list[Arrival]:
+        return [arrival for arrival in self.arrivals if arrival.content == content]
+
+    def first_sent(self, content: Content) -> float:
+        return self.arrivals_of(content)[0].begun
+
+    def may_have_arrived(self, content: Content, begun: float, ended: float) -> bool:
+        return any(arrival.begun <= ended and arrival.ended > begun for arrival in self.arrivals_of(content))
+
+    def commands_on(self, content: Content, verbs: str, begun: float = 0, ended: float = math.inf) -> list[Command]:
+        """The commands that have succeeded for any content of the same message, possibly between the two times."""
+        return [command for command in self.commands
+                if command.verb in verbs.split() and command.before.ended <= ended and command.after.begun >= begun
+                and any(other.message == content.message for other in command.contents)]
+
+    def timeline(self) -> str:
+        lines, shown = list(self.notes), ""
+        for call in self.calls:
+            lines.append((call.begun, f"    content {call.content.number} runs: {call.answer}"))
+            if call.is_booked:
+                lines.append((call.ended, f"    content {call.content.number} is BOOKED"))
+        for snapshot in self.snapshots:
+            text = ", ".join(f"{row.content.number} {row.state} ({row.reason})" for row in snapshot.rows)
+            if text != shown:
+                lines.append((snapshot.ended, f"    parked: {(shown := text) or 'nothing'}"))
+        lines.sort(key=lambda line: line[0])
+        return "".join(f"{time - lines[0][0]:6.2f}  {text}\n" for time, text in lines)
