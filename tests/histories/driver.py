@@ -412,7 +412,7 @@ class Driver(contextlib.ExitStack):
         if any(row.state == "unresolved" for row in rows):
             return [step("resolve", "all")]
         if hopeless := [row for row in rows if not model.is_usable(row.content, self.written)]:
-            return [step("discard", row.content.number) for row in hopeless]
+            return [step("discard", hopeless[0].content.number)]
         # An older content may fail again, as long as a newer one is delayed.
         failed = [row.id for row in rows if row.state == "failed" or (row.state == "waiting" and row.next_at)]
         is_delayed = any(row.state == "delayed" for row in rows)

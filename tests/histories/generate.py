@@ -12,11 +12,15 @@ from configuration import is_valid
 from driver import Driver
 from steps import BURST, Content, Settings, Step, content_of, fields_of, step
 
-# The share of the histories that have each feature.
+# The share of the histories that have each feature.  One with the name of a setting changes that setting.
 FEATURES = {
-    "failures": 0.6, "delays": 0.5, "order": 0.45, "routes": 0.35, "copies": 0.45, "corrections": 0.5, "damage": 0.3,
-    "retry": 0.5, "discard": 0.45, "edit": 0.15, "keys": 0.12, "pause": 0.12, "changes": 0.4, "standby": 0.15,
-    "moves": 0.2, "kills": 0.12, "retention": 0.08, "limits": 0.08, "holds": 0.35}
+    "failures": 0.55, "delays": 0.5, "order": 0.35, "routes": 0.25, "copies": 0.35, "corrections": 0.5, "damage": 0.3,
+    "retry": 0.45, "discard": 0.5, "edit": 0.12, "marks": 0.1, "pause": 0.1, "moves": 0.2, "kills": 0.1,
+    "retention": 0.06, "limits": 0.1, "holds": 0.2, "standby": 0.5,
+    "key": 0.12, "fingerprint": 0.08, "entity": 0.12, "refunds": 0.14, "others": 0.04, "not_before": 0.06}
+# Features that mean nothing without another one.
+NEEDS = {"limits": "failures", "key": "copies", "fingerprint": "corrections", "entity": "order", "refunds": "routes",
+         "others": "routes", "not_before": "delays"}
 # The values between which a setting changes.
 CHANGES = {"key": ("message_id", "json", "routed"), "fingerprint": ("body", "amount"), "refunds": ("no", "yes"),
            "entity": ("account", "iban", "account", "iban", "none"), "others": ("park", "ignore"),
@@ -27,43 +31,37 @@ class Generator(random.Random):
     def __init__(self, seed: int):
         super().__init__(seed)
         self.features = {name for name, share in FEATURES.items() if self.random() < share}
-        if self.has("standby"):
-            self.features.add("changes")
+        self.features |= {needed for name, needed in NEEDS.items() if self.has(name)}
         if not self.features & {"failures", "delays", "damage"}:  # something must make messages wait
             self.features.add(self.choice(["failures", "delays", "damage"]))
-        while not is_valid(settings := self.new_settings()):
-            pass
-        self.settings = settings
-        self.failures = self.some([402, 500] + [429, 502, "lost", "lost"] * (settings.handler != "sql"), 4)
-        self.times = self.some(["soon", "soon", "soon", "far", "far", "past"], 2) + ["none"]
-        self.changing = self.some(["key", "fingerprint"] + ["entity"] * 3 * self.has("order") +
-                                  ["refunds", "refunds", "refunds", "others"] * self.has("routes") +
-                                  ["not_before"] * self.has("delays"), self.choice([1, 1, 2]))
+        self.settings = settings = self.new_settings()
+        self.failures = [402, 500] + self.sample([429, 502, "lost", "lost"], 2) * (settings.handler != "sql")
+        self.times = self.sample(["soon", "soon", "soon", "far", "far", "past"], 2) + ["none"]
+        self.changing = [name for name in CHANGES if self.has(name)]
+        self.messages = self.choice([1, 2, 4]) + 2 * self.has("order")  # further ones are rare
         self.number = 0
 
     def has(self, feature: str) -> bool:
         return feature in self.features
 
-    def some(self, values: list, most: int) -> list:
-        return self.sample(values, min(most, len(values)))
-
     def new_settings(self) -> Settings:
-        choices = {"handler": ["sql", "sql", "http", "idempotent", "idempotent"], "workers": [1, 1, 3],
-                   "dedup": ["inbox"] * 9 + ["none", "shadow", "own_key"], "concurrency": [1, 1, 4],
+        choices = {"handler": ["sql", "sql", "http", "idempotent", "idempotent"], "workers": [1, 3],
+                   "dedup": ["inbox"] * 12 + ["none", "shadow", "own_key"], "concurrency": [1, 4],
                    "key": ["message_id", *CHANGES["key"]], "fingerprint": CHANGES["fingerprint"],
                    "retries": ["quick"] * 4 + ["slow"]}
         for feature, more in {
+                "holds": {"handler": ["http", "idempotent"]},
                 "order": {"entity": ["account"], "version": ["no", "no", "yes"]},
                 "delays": {"not_before": ["yes"] * 9 + ["no"], "clock": ["right"] * 15 + ["ahead"]},
                 "routes": {"route": ["routing_key", "type"], "refunds": ["no", "no", "yes"],
-                           "others": CHANGES["others"], "options": ["differ", "differ", "same"]},
+                           "others": CHANGES["others"], "options": ["differ"] * 4 + ["same"]},
                 "moves": {"dead_letter": ["yes", "yes", "no"]}, "limits": {"limit": ["parked", "breaker"]}}.items():
             if self.has(feature):
                 choices |= more
         settings = Settings(**{name: self.choice(values) for name, values in choices.items()})
         if settings.dedup == "own_key":
-            return replace(settings, handler="sql", key="json", fingerprint="amount")
-        return settings
+            settings = replace(settings, handler="sql", key="json", fingerprint="amount", route="none")
+        return settings if is_valid(settings) else replace(settings, concurrency=1)
 
     def new_content(self) -> Content:
         self.number += 1
@@ -103,18 +101,21 @@ class Generator(random.Random):
         is_sent, is_parked, is_held = bool(record.contents), bool(states - {"discarded"}), bool(driver.endpoint.held)
         is_soon = driver.soon > now.ended
         may_fail = has("failures") or (has("holds") and self.settings.handler != "sql")
+        has_enough = len({row.content.message for row in now.rows if row.is_open}) >= self.messages
         return {
-            "send": 2.5 if is_parked else 5, "copy": has("copies") * is_sent, "twin": 3 * has("copies") * is_sent,
-            "correct": 3 * has("corrections") * is_sent, "burst": 5 * has("limits") * (self.number < BURST),
+            "send": 0.5 if has_enough else 5, "copy": has("copies") * is_sent,
+            "twin": 3 * has("copies") * is_sent, "correct": (1.5 + 3 * is_parked) * has("corrections") * is_sent,
+            "burst": 6 * has("limits") * (self.number < 2 * BURST) * (len(now.rows) < BURST),
             "strand": has("moves"), "move": 3 * has("moves") * is_sent,
-            "answer": may_fail * (2.5 if is_parked else 7), "release": 3 * is_held,
+            "answer": may_fail * (2.5 if is_parked else 7), "release": (5 if is_parked else 20) * is_held,
             "wait": (3 + 6 * driver.is_paused) * is_soon, "age": 2 * has("retention") * is_sent,
-            "retry": 2.5 * has("retry") * is_parked, "discard": (2 + 6 * is_held) * has("discard") * is_parked,
+            "retry": 2.5 * has("retry") * is_parked, "discard": (2 + 10 * is_held) * has("discard") * is_parked,
             "restore": 2.5 * ("discarded" in states), "resolve": 2 * ("unresolved" in states),
-            "edit": 3 * has("edit") * is_parked, "mark": 1.5 * has("keys") * is_sent, "forget": has("keys") * is_sent,
+            "edit": 3 * has("edit") * is_parked,
+            "mark": 1.5 * has("marks") * is_sent, "forget": has("marks") * is_sent,
             "pause": 2 * has("pause") * (not driver.is_paused), "resume": 2 * driver.is_paused,
             "restart": 0.5 * has("kills"), "kill": (1 + 4 * is_held) * has("kills") * is_sent,
-            "change": has("changes") * (driver.written == driver.loaded) * (4 if len(record.periods) < 2 else 1),
+            "change": bool(self.changing) * (driver.written == driver.loaded) * (4 if len(record.periods) < 2 else 1),
             "accept": 20 * (driver.written != driver.accepted),
             "reload": (driver.written != driver.loaded) * (8 if driver.written == driver.accepted else 3),
             "standby": 10 * has("standby") * (not driver.standby) * (
@@ -133,7 +134,7 @@ class Generator(random.Random):
             case "burst":
                 content = self.new_content()
                 self.number += BURST - 1
-                return step(verb, content.number, at=content.at)
+                return step(verb, content.number, at=content.at, kind=content.kind)
             case "twin" | "correct":
                 content = self.variant(target, verb == "correct")
                 return step("send", content.number, **fields_of(content))
@@ -148,8 +149,8 @@ class Generator(random.Random):
             case "answer":
                 answers = self.failures * self.has("failures")
                 answers += ["hold"] * 2 * (self.has("holds") and self.settings.handler != "sql")
-                lasting = [answer for answer in answers if answer not in (429, "hold", "lost")]
-                return step(verb, *self.choices(answers, k=self.choice([0, 1, 1, 2, 2])), self.choice([*lasting, 200]))
+                lasting = [answer for answer in answers if answer not in (429, "lost")]
+                return step(verb, *self.choices(answers, k=self.choice([0, 1, 2, 2, 3])), self.choice([*lasting, 200]))
             case "change":
                 name = self.choice(self.changing)
                 fields = {name: self.choice([each for each in CHANGES[name] if each != getattr(driver.written, name)])}
@@ -170,3 +171,5 @@ class Generator(random.Random):
                 weights.pop(verb, None)
             verb, = self.choices(list(weights), list(weights.values()))
             yield self.next_step(verb, driver)
+        if driver.soon > driver.record.snapshots[-1].ended:
+            yield step("wait")

@@ -324,8 +324,8 @@ def limits_hold_for_delayed(record: Record) -> Iterator[Violation]:
     first, *others = record.periods
     if first.settings.limit == "none":
         return
-    until = min([*(period.begun for period in others), *record.kills, *(each.before.ended for each in record.commands)],
-                default=math.inf)
+    retries = [each.before.ended for each in record.commands if each.contents and each.verb != "discard"]
+    until = min([*(period.begun for period in others), *record.kills, *retries], default=math.inf)
     # Each worker may be running messages, and may not yet know what the others have parked.
     allowed = LIMIT + first.settings.workers * (first.settings.concurrency + 1)
     delayed, failed_at = set(), {}
