@@ -55,8 +55,9 @@ class Servers:
 def console(expression, node="rabbitmq", check=True):
     """Evaluates an Erlang expression in the broker, and returns its value as text."""
     with socket.socket(socket.AF_UNIX) as connection:
-        connection.settimeout(DEADLINE_S)
+        # With a time limit, connect() would fail at once while the listener's backlog is full.
         connection.connect(os.environ["INBOXD_TEST_CONSOLE"] + node.removeprefix("rabbitmq"))
+        connection.settimeout(DEADLINE_S)
         connection.sendall(expression.encode() + b".\n")
         with connection.makefile() as lines:
             answer = lines.readline().strip()

@@ -105,7 +105,7 @@ class Generator(random.Random):
         return {
             "send": 0.5 if has_enough else 5, "copy": has("copies") * is_sent,
             "twin": 3 * has("copies") * is_sent, "correct": (1.5 + 3 * is_parked) * has("corrections") * is_sent,
-            "burst": 6 * has("limits") * (self.number < 2 * BURST) * (len(now.rows) < BURST),
+            "burst": 6 * (has("limits") or bool(driver.standby)) * (self.number < 2 * BURST) * (len(now.rows) < BURST),
             "strand": has("moves"), "move": 3 * has("moves") * is_sent,
             "answer": may_fail * (2.5 if is_parked else 7), "release": (5 if is_parked else 20) * is_held,
             "wait": (3 + 6 * driver.is_paused) * is_soon, "age": 2 * has("retention") * is_sent,

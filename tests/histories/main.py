@@ -42,6 +42,8 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--count", type=int, default=1, help="the number of seeds (1)")
     parser.add_argument("--fixed", action="store_true", help="also run the histories of fixed.txt")
     parser.add_argument("--only", action="append", metavar="SEED|STEPS", help="run only this history; may be repeated")
+    parser.add_argument("--rule", action="append", choices=[rule.__name__ for rule in model.RULES], metavar="NAME",
+                        help="check only this rule of model.py; may be repeated")
     parser.add_argument("--length", type=int, default=20, help="generated steps in a history, at most (20)")
     parser.add_argument("--keep-going", action="store_true", help="go on after violations, and group them by rule")
     parser.add_argument("--examples", type=int, default=1, help="the number of histories shown for each rule (1)")
@@ -73,7 +75,7 @@ class Lane:
                 for each in Generator(source).steps(driver, cls.options.length) if isinstance(source, int) else source:
                     driver.run(each)
                 driver.finish()
-                violations = model.check(driver.record)
+                violations = model.check(driver.record, cls.options.rule)
             except Exception:
                 violations = {"each_step_works": model.Violation(traceback.format_exc())}
         timeline = driver.record.timeline() + "".join(f"log: {file.name}\n" for file in driver.logs)

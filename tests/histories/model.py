@@ -396,6 +396,7 @@ RULES = [at_most_one_effect, no_effect_after_discard, not_before_its_time, unusa
          daemons_follow_the_table, everything_ends]
 
 
-def check(record: Record) -> dict[str, Violation]:
-    """The first violation of each rule."""
-    return {rule.__name__: violation for rule in RULES for violation in itertools.islice(rule(record), 1)}
+def check(record: Record, names: list[str] | None) -> dict[str, Violation]:
+    """The first violation of each rule, or of those with these names."""
+    return {rule.__name__: violation for rule in RULES if not names or rule.__name__ in names
+            for violation in itertools.islice(rule(record), 1)}

@@ -34,8 +34,16 @@ def shrink(steps: list[Step], numbers: set[int], fails: Callable[[list[Step]], b
                 yield steps[:max(end - size, 1)] + steps[end:]
         for name in sorted({name for each in steps for name in each.fields} - {"message"}):
             yield without_field(steps, name)
+        for index, each in enumerate(steps):
+            if each.verb == "answer":
+                yield [*steps[:index], Step("answer", each.words[-1:]), *steps[index + 1:]]
 
     deadline = time.monotonic() + seconds
-    for candidate in candidates():
-        if time.monotonic() < deadline and candidate != steps and is_runnable(candidate) and fails(candidate):
-            steps = candidate
+    tried, longer = [steps], None
+    while steps != longer:
+        longer = steps
+        for candidate in candidates():
+            if time.monotonic() < deadline and candidate not in tried and is_runnable(candidate):
+                tried.append(candidate)
+                if fails(candidate):
+                    steps = candidate
