@@ -47,7 +47,7 @@ class Driver(contextlib.ExitStack):
     def __init__(self, site: Site):
         super().__init__()
         self.site, self.record = site, Record()
-        self.queue = f"payments-{secrets.token_hex(4)}"
+        self.name, self.queue = CONSUMER, f"payments-{secrets.token_hex(4)}"
         self.written = self.accepted = self.loaded = Settings()  # in the file, the database and the first daemon
         self.standby: Daemon | None = None
         self.logs: list = []
@@ -112,8 +112,8 @@ class Driver(contextlib.ExitStack):
         output = daemon.ctl("status", "--json", status=None).stdout
         return next(iter(json.loads(output)["consumers"]), {}) if output else {}
 
-    def skipped(self, daemon: Daemon) -> int:
-        status = self.status(daemon)
+    def skipped(self) -> int:
+        status = self.status(self.daemon)
         return sum(status.get(name) or 0 for name in ("duplicates", "stale", "ignored"))
 
     def check_lateness(self) -> None:
@@ -146,7 +146,7 @@ class Driver(contextlib.ExitStack):
         self.start_first()
 
     def configure(self, settings: Settings, name: str):
-        return self.site.configure({"consumers": {CONSUMER: consumer_of(settings, self.queue, self.endpoint.url)}},
+        return self.site.configure({"consumers": {self.name: consumer_of(settings, self.queue, self.endpoint.url)}},
                                    name=name)
 
     def start_daemon(self, settings: Settings, name: str) -> Daemon:
@@ -180,18 +180,14 @@ class Driver(contextlib.ExitStack):
 
     def stop(self, daemon: Daemon) -> None:
         self.do_release()
-        now = self.look()
-        self.record.skipped += self.skipped(daemon)
         daemon.stop()
-        if now.queued or now.rows != self.look().rows:
-            self.record.kills.append(time.time())  # its last counts are lost
 
     def do_change(self, **fields) -> None:
         self.written = replace(self.written, **fields)
         self.configure(self.written, "inboxd")
 
     def do_accept(self) -> None:
-        self.ctl("consumers", "accept", CONSUMER)
+        self.ctl("consumers", "accept", self.name)
         self.accepted = self.written
 
     def do_reload(self) -> None:
@@ -354,7 +350,7 @@ class Driver(contextlib.ExitStack):
     def change_key(self, verb: str, number: int) -> None:
         content, before = self.record.contents.get(number), self.look()
         if content and (key := model.key_of(content, self.loaded)):
-            if self.ctl("message", verb, CONSUMER, key, "--yes").returncode == 0:
+            if self.ctl("message", verb, self.name, key, "--yes").returncode == 0:
                 self.record.commands.append(Command(verb, key, before, self.look(), [content]))
 
     def do_mark(self, number: int) -> None:
@@ -364,20 +360,34 @@ class Driver(contextlib.ExitStack):
         self.change_key("forget", number)
 
     def do_pause(self) -> None:
-        self.ctl("pause", CONSUMER)
+        self.ctl("pause", self.name)
         self.is_paused = True
         if not self.endpoint.held:
             with contextlib.suppress(AssertionError):  # it may have another reason not to work
                 self.site.wait_for(lambda: "paus" in self.status(self.daemon).get("state", ""), seconds=5, every_s=0.7)
 
     def do_resume(self) -> None:
-        self.ctl("resume", CONSUMER)
+        self.ctl("resume", self.name)
         self.is_paused = False
 
     def do_restart(self) -> None:
         self.do_release()
         if self.loaded == self.accepted:
-            self.ctl("restart", CONSUMER)
+            self.ctl("restart", self.name)
+
+    def do_migrate(self) -> None:
+        self.do_release()
+        self.ctl("migrate")
+
+    def do_remove(self) -> None:
+        assert self.ctl("consumers", "remove", self.name, "--yes").returncode, "a consumer that runs was removed"
+
+    def do_rename(self) -> None:
+        if not self.standby:
+            self.stop(self.daemon)
+            if self.ctl("consumers", "rename", self.name, f"{self.name}2").returncode == 0:
+                self.name += "2"
+            self.start_first()
 
     # ---- the end
 
@@ -391,13 +401,13 @@ class Driver(contextlib.ExitStack):
         if self.standby:
             self.stop(self.standby)
             next(period for period in self.record.periods if period.is_standby).ended = time.time()
-            # Otherwise the first daemon would wait a minute before it takes over the rows of the standby.
-            if self.site.value("SELECT to_regclass('messaging.rules')"):
-                self.site.sql("UPDATE messaging.rules SET asked_at = asked_at - interval '1 hour'")
         self.do_change(limit="none")
         if {self.accepted, *self.record.settings()} != {self.written}:
             self.do(step("accept"))
             self.do(step("reload"))
+        # Otherwise the first daemon would wait a minute before it takes over the rows of the standby.
+        if self.standby and self.site.value("SELECT to_regclass('messaging.rules')"):
+            self.site.sql("UPDATE messaging.rules SET asked_at = asked_at - interval '1 hour'")
         if any(row.is_open for row in self.look().rows) or self.record.snapshots[-1].queued:
             self.do(step("wait"))
         for _ in range(2 * len(self.record.contents) + 4):
@@ -425,10 +435,12 @@ class Driver(contextlib.ExitStack):
         for number, kind, at in self.site.sql("SELECT content, kind, date_part('epoch', at) FROM booking ORDER BY at"):
             self.record.calls.append(Call(self.record.contents[number], kind, 200, at, at, True))
         self.record.keys = [key for key, in self.site.sql("SELECT key FROM messaging.inbox_view")]
-        # A counter follows its commit.
-        if (missing := len(model.skipped_contents(self.record)) - self.record.skipped) > 0 and not self.record.kills:
+        # The counters of a daemon end with it.
+        if (wanted := len(model.skipped_contents(self.record))) and len(self.logs) == 1 and not self.record.kills:
+            # A count follows its commit.  Releases without the table of states often never count, so do not wait long.
             with contextlib.suppress(AssertionError):
-                self.site.wait_for(lambda: self.skipped(self.daemon) >= missing, seconds=LEASE_S, every_s=1)
-            self.record.skipped += self.skipped(self.daemon)
+                self.site.wait_for(lambda: self.skipped() >= wanted, every_s=1,
+                                   seconds=DEADLINE_S if self.record.transitions else NOTICE_S)
+            self.record.skipped = self.skipped()
         self.daemon.stop()
         self.look()

@@ -16,7 +16,7 @@ from steps import BURST, Content, Settings, Step, content_of, fields_of, step
 FEATURES = {
     "failures": 0.55, "delays": 0.5, "order": 0.35, "routes": 0.25, "copies": 0.35, "corrections": 0.5, "damage": 0.3,
     "retry": 0.45, "discard": 0.5, "edit": 0.12, "marks": 0.1, "pause": 0.1, "moves": 0.2, "kills": 0.1,
-    "retention": 0.06, "limits": 0.1, "holds": 0.2, "standby": 0.5,
+    "maintenance": 0.06, "limits": 0.1, "holds": 0.2, "standby": 0.5,
     "key": 0.12, "fingerprint": 0.08, "entity": 0.12, "refunds": 0.14, "others": 0.04, "not_before": 0.06}
 # Features that mean nothing without another one.
 NEEDS = {"limits": "failures", "key": "copies", "fingerprint": "corrections", "entity": "order", "refunds": "routes",
@@ -108,7 +108,9 @@ class Generator(random.Random):
             "burst": 6 * (has("limits") or bool(driver.standby)) * (self.number < 2 * BURST) * (len(now.rows) < BURST),
             "strand": has("moves"), "move": 3 * has("moves") * is_sent,
             "answer": may_fail * (2.5 if is_parked else 7), "release": (5 if is_parked else 20) * is_held,
-            "wait": (3 + 6 * driver.is_paused) * is_soon, "age": 2 * has("retention") * is_sent,
+            "wait": (3 + 6 * driver.is_paused) * is_soon, "age": 2 * has("maintenance") * is_sent,
+            "rename": has("maintenance") * is_parked, "migrate": 0.5 * has("maintenance") * is_parked,
+            "remove": 0.3 * has("maintenance") * is_parked,
             "retry": 2.5 * has("retry") * is_parked, "discard": (2 + 10 * is_held) * has("discard") * is_parked,
             "restore": 2.5 * ("discarded" in states), "resolve": 2 * ("unresolved" in states),
             "edit": 3 * has("edit") * is_parked,

@@ -84,8 +84,9 @@ def unknown_since(record: Record, content: Content) -> float:
         return math.inf
     calls = [call for call in record.calls if call.content.message == content.message]
     times = [call.begun for call in calls if call.answer in (502, "lost", "dropped")]
-    if record.kills or any(row.reason in ("unknown", "crashed", "timed_out") and row.content.message == content.message
-                           for snapshot in record.snapshots for row in snapshot.rows):
+    # An answer that was sent may not have arrived.
+    doubt = re.compile(rf"message_id=m{content.message}[ab] .*(unknown|crashed|timed.out|Timeout)")
+    if record.kills or any(doubt.search(snapshot.log) for snapshot in record.snapshots):
         times += [arrival.begun for arrival in record.arrivals if arrival.content.message == content.message]
     return min(times, default=math.inf)
 
@@ -199,8 +200,10 @@ def unusable_messages_fail(record: Record) -> Iterator[Violation]:
         settings = record.settings(min(call.begun, unknown_since(record, call.content)), call.begun)
         if not any(is_usable(call.content, each) for each in settings):
             yield Violation("{} runs, although its body, time or route is unusable", call.content)
+    # An older content waits for the time of the newest.
+    future = {content.message for content in record.contents.values() if content.at in ("soon", "far")}
     for row in (row for snapshot in record.snapshots for row in snapshot.rows):
-        if row.state == "delayed" and row.content.at not in ("soon", "far"):
+        if row.state == "delayed" and row.content.message not in future:
             yield Violation("{} is delayed, although it has no usable time in the future", row.content)
 
 
@@ -301,7 +304,7 @@ def nothing_is_silent(record: Record) -> Iterator[Violation]:
         for row in last.rows_of(content) if not is_same else ():
             if not re.search(rf"\bm{content.message}[ab]?\b|\b(parked|id)={row.id}\b", log):
                 yield Violation("the row of {} is deleted without a log line", content)
-    if record.skipped < len(skipped):
+    if record.skipped is not None and record.skipped < len(skipped):
         yield Violation(f"{', '.join(['{}'] * len(skipped))}: skipped, but the count is {record.skipped}", *skipped)
 
 

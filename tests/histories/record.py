@@ -97,7 +97,7 @@ class Record:
     kills: list[float] = field(default_factory=list)
     hidden_late: list[Row] = field(default_factory=list)  # late while inboxctl status did not say so
     keys: list[str] = field(default_factory=list)         # of inbox_view, at the end
-    skipped: int = 0                                      # duplicates, stale and ignored, as the daemons count them
+    skipped: int | None = None                            # duplicates, stale and ignored, as the daemon counts them
     notes: list[tuple[float, str]] = field(default_factory=list)
 
     def before(self, time: float) -> Snapshot:

@@ -17,6 +17,8 @@ resolve N | all           inboxctl parked resolve done or again, whichever is tr
 edit N M FIELD=VALUE...   inboxctl parked edit: content M replaces content N
 mark | forget N           inboxctl message, with the key of content N
 pause | resume | restart  the commands of inboxctl with these names
+migrate | remove          inboxctl migrate; inboxctl consumers remove, which must refuse
+rename                    stop the daemon, run inboxctl consumers rename, and start it with the new name
 change SETTING=VALUE...   edit the configuration file
 accept                    inboxctl consumers accept
 reload                    send SIGHUP to the first daemon
