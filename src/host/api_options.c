@@ -155,7 +155,9 @@ bool host_read_options(struct host *h, struct buf *errors)
 
 static const struct yaml_node *find(const struct inboxd_call *call, const char *path)
 {
-	return yaml_at(call->host->consumer->options, path, '/', NULL);
+	/* Of the routes that share a plugin, only the first has types and defaults in its options.
+	 */
+	return yaml_at(call->host->plugin->route->options, path, '/', NULL);
 }
 
 struct inboxd_value lend_option(struct inboxd_call *call, const char *path)
