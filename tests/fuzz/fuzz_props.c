@@ -3,6 +3,7 @@
  * again, and must say the same. */
 #include "fuzz.h"
 
+#include "message/origin.h"
 #include "message/props.h"
 
 static void walk(struct bytes content, bool is_array, int depth)
@@ -28,6 +29,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (!props_decode(bytes_of(data, size), &p))
 		return 0;
 	walk(p.value[PROP_HEADERS], false, 0);
+	struct message m = {.routing_key = bytes_str("q")};
+	(void)origin_restore(&m, &p, "c");
+	assert(m.exchange.size <= 255 && m.routing_key.size <= 255);
 	props_encode(&again, &p);
 	bool is_decoded = props_decode(buf_bytes(&again), &q);
 	assert(is_decoded);
