@@ -64,8 +64,8 @@ static void report_outcomes(struct publisher *p, size_t n)
 			log_event(L_WARNING, "publish_failed", LS("broker", p->broker->name),
 				LI("outbox", f->id), LS("error", reason),
 				LS("next",
-					"it stays in the outbox, unless it answers to a forged "
-					"address; trying again"));
+					"trying again; for events without a subscriber, see the "
+					"option not_mandatory"));
 	}
 }
 
