@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- Functions: the record of what operators do, and their repairs of messages and keys.  The repairs run with the owner's
+-- Functions: the record of what operators do, and their repairs of keys.  The repairs run with the owner's
 -- rights, so that operators cannot make them without a record.
 
 -- Records an action in the transaction that does it.  The setting inboxd.user names the person.
@@ -9,43 +9,6 @@ RETURNS void LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
   INSERT INTO @schema@.action (person, action, consumer, key, parked, detail)
   VALUES (nullif(current_setting('inboxd.user', true), ''), p_action, p_consumer, p_key, p_parked, p_detail)
 $$;
-
--- Discards a parked message, and parks a changed copy that is due now and has its place in the order.  An argument that
--- is NULL keeps that part.  The copy has no key yet: the daemon finds it by its rule.
-CREATE OR REPLACE FUNCTION @schema@.parked_edit(
-  p_id bigint, p_body bytea, p_properties bytea DEFAULT NULL, p_exchange bytea DEFAULT NULL,
-  p_routing_key bytea DEFAULT NULL, OUT refused text, OUT copy bigint)
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-  r @schema@.parked;
-BEGIN
-  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id FOR UPDATE SKIP LOCKED;
-  IF NOT FOUND OR NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) THEN
-    refused := @schema@.parked_absent(p_id);
-  ELSIF r.state = 'discarded' THEN
-    refused := 'it is discarded, or was edited already: restore it first';
-  ELSIF r.state <> 'mismatch' AND EXISTS (
-    SELECT FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key) THEN
-    refused := 'its effect outside the database may have happened with the old content: resolve or retry it';
-  ELSIF length(p_exchange) > 255 OR length(p_routing_key) > 255 THEN
-    refused := 'exchange and routing key have at most 255 bytes';
-  END IF;
-  IF refused IS NOT NULL THEN
-    RETURN;
-  END IF;
-  p_body := coalesce(p_body, @schema@.parked_body(p_id));
-  INSERT INTO @schema@.parked (consumer, state, reason, detail, next_at, fingerprint, queue, exchange, routing_key,
-    redelivered, properties, body, body_size, entity, place, original, entry)
-  VALUES (r.consumer, 'waiting', 'edited', '', clock_timestamp(), '', r.queue, coalesce(p_exchange, r.exchange),
-    coalesce(p_routing_key, r.routing_key), false, coalesce(p_properties, r.properties), p_body, length(p_body),
-    r.entity, r.place, p_id, r.entry)
-  RETURNING id INTO copy;
-  UPDATE @schema@.parked x
-  SET state = 'discarded', next_at = NULL, token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
-  WHERE x.id = p_id;
-  PERFORM @schema@.record_action('edit', r.consumer, r.key, p_id,
-    format('the copy is %s; SHA-256 of its body: %s', copy, encode(sha256(p_body), 'hex')));
-END $$;
 
 -- The key that key_text shows so, in a consumer's key_form.  A value that is too long for a key may also be given whole.
 CREATE OR REPLACE FUNCTION @schema@.key_in_form(p_text text, p_form integer) RETURNS bytea
@@ -134,16 +97,18 @@ DECLARE
 BEGIN
   IF m.refused IS NOT NULL THEN
     RETURN m.refused;
-  ELSIF EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = m.consumer AND x.key = m.key) THEN
+  ELSIF EXISTS (
+    SELECT FROM @schema@.in_progress x WHERE x.consumer = m.consumer AND x.key = m.key AND x.effect <> 'denied') THEN
     RETURN 'a call for this key is in progress or unresolved: see inboxctl parked resolve';
   END IF;
   INSERT INTO @schema@.inbox (consumer, key, fingerprint) VALUES (m.consumer, m.key, '') ON CONFLICT DO NOTHING;
   IF NOT FOUND THEN
     RETURN 'the key is known as done already';
   END IF;
+  DELETE FROM @schema@.in_progress x WHERE x.consumer = m.consumer AND x.key = m.key;
   PERFORM @schema@.record_action('mark', m.consumer, m.key, NULL, p_reason);
   PERFORM @schema@.parked_discard(x.id) FROM @schema@.parked x WHERE x.consumer = m.consumer AND x.key = m.key;
   RETURN NULL;
 END $$;
 
-REVOKE ALL ON FUNCTION @schema@.parked_edit, @schema@.message_forget, @schema@.message_mark FROM PUBLIC;
+REVOKE ALL ON FUNCTION @schema@.message_forget, @schema@.message_mark FROM PUBLIC;

@@ -257,7 +257,7 @@ BEGIN
     RETURN v_refused;
   ELSIF EXISTS (SELECT FROM @schema@.in_progress i WHERE i.consumer = v_consumer AND i.key < '\xff'::bytea) THEN
     RETURN 'calls of this consumer are in progress or unresolved, and their idempotency keys would change: '
-      'let them end first';
+      'let them end first, or see the column effect of parked_view';
   END IF;
   -- Each of the two conditions on the state has an index.
   UPDATE @schema@.parked p SET entry = NULL

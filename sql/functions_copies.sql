@@ -1,8 +1,10 @@
 -- SPDX-License-Identifier: MIT
--- Functions: copies of a parked message that differ from it.
+-- Functions: the contents of a parked message, which are its copies that differ and its corrections.
 --
 -- Key and fingerprint say which messages are the same once work is committed.  Until then, a copy may be a correction
--- of any other part.  So it gets a row of its own, and its digest stands behind the fingerprint of that row.
+-- of any other part.  So it gets a row of its own, and its digest stands behind the fingerprint of that row.  Where
+-- the inbox decides, only one fingerprint of a key can be committed, so all rows of the key are one message.  The row
+-- with the highest id is the newest content, and only that one runs.
 
 -- The fingerprint of a parked message without such a digest.  That has 32 bytes, and a fingerprint has fewer.
 CREATE OR REPLACE FUNCTION @schema@.plain_fingerprint(p_stored bytea) RETURNS bytea
@@ -111,30 +113,139 @@ BEGIN
     WHERE p.name = 'x-stream-offset' ORDER BY p.ordinality DESC LIMIT 1);
 END $$;
 
--- Whether a message was parked before an operator accepted other rules.  Then its key may be that of another message
--- today.  But one whose effect outside may have happened keeps the key that the other side knows.
-CREATE OR REPLACE FUNCTION @schema@.has_old_key(p_consumer integer, p_key bytea, p_parked_at timestamptz) RETURNS boolean
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
+CREATE OR REPLACE FUNCTION @schema@.is_by_inbox(p_rules integer) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-  RETURN EXISTS (SELECT FROM @schema@.consumer c WHERE c.id = p_consumer AND c.rekeyed_at > p_parked_at) AND
-    NOT EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key);
+  RETURN EXISTS (SELECT FROM @schema@.rules r WHERE r.id = p_rules AND r.definition -> 'by_inbox' = 'true');
+END $$;
+
+-- The rows with the key and fingerprint of this one, and itself.
+CREATE OR REPLACE FUNCTION @schema@.copies_of(p_id bigint) RETURNS TABLE (id bigint, state text, changed_at timestamptz)
+LANGUAGE plpgsql ROWS 2 SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off
+SET plan_cache_mode = force_generic_plan AS $$
+DECLARE
+  r record;
+BEGIN
+  SELECT x.consumer, x.key, @schema@.plain_fingerprint(x.fingerprint) AS fingerprint, x.state, x.changed_at INTO r
+  FROM @schema@.parked x WHERE x.id = p_id;
+  RETURN QUERY VALUES (p_id, r.state, r.changed_at) UNION ALL
+  SELECT x.id, x.state, x.changed_at FROM @schema@.parked x
+  WHERE x.consumer = r.consumer AND x.key = r.key AND x.id <> p_id AND
+    x.fingerprint BETWEEN r.fingerprint AND r.fingerprint || decode(repeat('ff', 32), 'hex') AND
+    @schema@.plain_fingerprint(x.fingerprint) = r.fingerprint;
+END $$;
+
+-- The copies of a row, and the older contents that would run by themselves if these were gone.
+CREATE OR REPLACE FUNCTION @schema@.contents_up_to(p_id bigint) RETURNS TABLE (id bigint)
+LANGUAGE plpgsql ROWS 2 SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off
+SET plan_cache_mode = force_generic_plan AS $$
+DECLARE
+  r        record;
+  v_copies CONSTANT bigint[] :=
+    ARRAY(SELECT c.id FROM @schema@.copies_of(p_id) c WHERE c.state <> 'discarded' ORDER BY 1 DESC);
+BEGIN
+  SELECT x.consumer, x.key, x.state <> 'mismatch' AND @schema@.is_by_inbox(x.rules) AS has_older INTO r
+  FROM @schema@.parked x WHERE x.id = p_id;
+  RETURN QUERY SELECT unnest(v_copies) UNION
+  SELECT x.id FROM @schema@.parked x
+  WHERE r.has_older AND x.consumer = r.consumer AND x.key = r.key AND x.id + 0 < v_copies[1] AND
+    x.state || '' = 'waiting';
+END $$;
+
+-- The last row of a key that may still run.  BETWEEN keeps the planner from reading the primary key backwards.
+CREATE OR REPLACE FUNCTION @schema@.newest_of_key(p_consumer integer, p_key bytea) RETURNS bigint
+LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off
+SET plan_cache_mode = force_generic_plan AS $$
+BEGIN
+  RETURN (
+    SELECT x.id FROM @schema@.parked x
+    WHERE x.consumer = p_consumer AND x.key BETWEEN p_key AND p_key AND x.state NOT IN ('mismatch', 'discarded')
+    ORDER BY x.key DESC, x.id DESC LIMIT 1);
+END $$;
+
+-- The newest content of a message, unless that is this row.  No other fingerprint replaces one whose call may have had
+-- an effect, and nothing replaces one whose effect is done.
+CREATE OR REPLACE FUNCTION @schema@.newer_content(p_id bigint) RETURNS bigint
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
+DECLARE
+  r        record;
+  v_id     bigint;
+  v_effect text;
+BEGIN
+  SELECT x.consumer, x.key, x.fingerprint, x.rules INTO r FROM @schema@.parked x WHERE x.id = p_id;
+  v_id := @schema@.newest_of_key(r.consumer, r.key);
+  IF v_id IS NULL OR v_id <= p_id THEN
+    RETURN NULL;
+  END IF;
+  SELECT nullif(x.effect, 'denied') INTO v_effect FROM @schema@.in_progress x
+  WHERE x.consumer = r.consumer AND x.key = r.key AND NOT @schema@.fingerprints_differ(x.fingerprint, r.fingerprint);
+  IF v_effect = 'done' THEN
+    RETURN NULL;
+  ELSIF v_effect IS NULL AND @schema@.is_by_inbox(r.rules) THEN
+    RETURN v_id;
+  END IF;
+  RETURN (SELECT max(c.id) FROM @schema@.copies_of(p_id) c WHERE c.id > p_id AND c.state NOT IN ('mismatch', 'discarded'));
+END $$;
+
+-- A row that is due waits until its newer content has run, and gives that one its place in the order.  False: the newer
+-- one does not run by itself.  The caller has locked the row and the key.
+CREATE OR REPLACE FUNCTION @schema@.wait_for_newer(p_id bigint, p_newer bigint) RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
+DECLARE
+  r @schema@.parked;
+  n @schema@.parked; -- all NULL: it is locked
+BEGIN
+  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id;
+  SELECT * INTO n FROM @schema@.parked x WHERE x.id = p_newer FOR NO KEY UPDATE SKIP LOCKED;
+  IF n.state = 'failed' AND r.lane = 'urgent' AND n.changed_at < r.changed_at THEN -- parked_retry has not known it
+    PERFORM @schema@.make_urgent(n.id);
+    SELECT * INTO n FROM @schema@.parked x WHERE x.id = p_newer;
+  END IF;
+  IF n.entity <> r.entity THEN
+    UPDATE @schema@.parked x SET entity = NULL, is_replaced = true WHERE x.id = r.id;
+  ELSIF n.entity = r.entity AND n.place > r.place THEN
+    UPDATE @schema@.parked x
+    SET place = r.place, next_at = coalesce(x.next_at, CASE x.state WHEN 'waiting' THEN clock_timestamp() END)
+    WHERE x.id = n.id RETURNING x.next_at INTO n.next_at;
+  END IF;
+  IF n.lane = 'delayed' AND r.lane <> 'delayed' THEN
+    UPDATE @schema@.parked x SET lane = 'awaited' WHERE x.id = n.id;
+  END IF;
+  IF n.id IS NOT NULL AND n.next_at IS NULL THEN
+    RETURN n.state = 'waiting' AND @schema@.wait_behind(r.id);
+  END IF;
+  UPDATE @schema@.parked x
+  SET next_at = interval '500 ms' +
+    greatest(clock_timestamp(), CASE WHEN n.token IS DISTINCT FROM n.run_token THEN n.next_at END),
+      lane = CASE WHEN n.lane IN ('delayed', 'awaited') AND x.lane <> 'delayed' THEN 'awaited'
+        WHEN x.lane = 'urgent' THEN 'retry' ELSE x.lane END,
+      token = nextval('@schema@.parked_token')
+  WHERE x.id = r.id;
+  RETURN true;
 END $$;
 
 -- The work of a parked message is committed with this transaction, or was before.  Deletes its row if it still has this
--- token, and the rows of its copies, which are duplicates now.  Discarded ones stay, as always.
+-- token, and the rows of its copies, which are duplicates now.  Discarded ones stay, as always.  Returns their ids.
+--
+-- A copy that stayed could run again, so this waits for their rows.  Only who has the key does that.
 CREATE OR REPLACE FUNCTION @schema@.finish_parked(p_id bigint, p_token bigint) RETURNS SETOF bigint
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 DECLARE
   r record;
 BEGIN
-  DELETE FROM @schema@.parked x WHERE x.id = p_id AND x.state || '' = 'waiting' AND x.token = p_token
-  RETURNING x.consumer, x.key, @schema@.plain_fingerprint(x.fingerprint) AS fingerprint INTO r;
+  DELETE FROM @schema@.parked x WHERE x.id = p_id AND x.state || '' = 'waiting' AND x.token = p_token AND
+    pg_try_advisory_xact_lock(@schema@.key_lock(x.consumer, x.key)) IS NOT FALSE
+  RETURNING x.consumer, x.key, @schema@.plain_fingerprint(x.fingerprint) AS fingerprint, x.rules INTO r;
   IF FOUND THEN
     RETURN NEXT p_id;
-    DELETE FROM @schema@.parked WHERE id = ANY (ARRAY(
-      SELECT x.id FROM @schema@.parked x
-      WHERE x.consumer = r.consumer AND x.key = r.key AND x.state || '' <> 'discarded' AND
-        @schema@.plain_fingerprint(x.fingerprint) = r.fingerprint AND NOT @schema@.has_old_key(x.consumer, x.key, x.parked_at)
-      FOR UPDATE SKIP LOCKED));
+    RETURN QUERY DELETE FROM @schema@.parked x
+    WHERE x.consumer = r.consumer AND x.key = r.key AND x.state || '' <> 'discarded' AND
+      @schema@.plain_fingerprint(x.fingerprint) = r.fingerprint AND
+      (nullif(x.rules, 0) = r.rules OR NOT @schema@.has_old_key(x.consumer, x.key, x.parked_at))
+    RETURNING x.id;
+    -- Other contents are mismatches now.  A delayed one would hide that, and hold back its entity.
+    UPDATE @schema@.parked x SET next_at = clock_timestamp()
+    WHERE x.consumer = r.consumer AND x.key = r.key AND x.state || '' = 'waiting' AND x.next_at > clock_timestamp() AND
+      x.rules + 0 = r.rules AND @schema@.is_by_inbox(x.rules);
   END IF;
 END $$;

@@ -30,6 +30,15 @@ LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
     FROM @schema@.fingerprint_parts(a) x, @schema@.fingerprint_parts(b) y) END
 $$;
 
+-- False if different rules have made two fingerprints.  The same as in src/message/fingerprint.c.
+CREATE OR REPLACE FUNCTION @schema@.are_comparable(a bytea, b bytea) RETURNS boolean
+LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN a = b OR
+    (nullif((@schema@.fingerprint_parts(a)).rule, '\x0000') = nullif((@schema@.fingerprint_parts(b)).rule, '\x0000'))
+      IS NOT FALSE;
+END $$;
+
 -- The lock of a key, as the daemon computes it: the first 8 bytes of SHA-256 over the schema's name, a zero
 -- byte, the consumer's id (4 bytes, big-endian) and the key.  Locks belong to the database, ids to the schema.
 -- The names in its body are bound now.  So it needs no search path, and the planner can inline it.

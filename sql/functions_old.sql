@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- Functions: old ones that operators may call.  inboxd itself does not use them.
+-- Functions: old ones, which operators and the daemons of earlier releases may call.
 
 -- Whether other content has taken a key: its work is committed, or it is parked and not discarded.
 CREATE OR REPLACE FUNCTION @schema@.is_key_taken(p_consumer integer, p_key bytea, p_fingerprint bytea) RETURNS boolean
@@ -18,3 +18,69 @@ CREATE OR REPLACE FUNCTION @schema@.accept_consumer(
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
   SELECT @schema@.accept_entry(p_entry, p_identity, NULL, NULL, p_vhost, p_queue, p_key_rule, p_fingerprint_rule, NULL)
 $$;
+
+-- Whether a message was parked before an operator accepted other rules.  Then its key may be that of another message
+-- today.  But one whose effect outside may have happened keeps the key that the other side knows.
+CREATE OR REPLACE FUNCTION @schema@.has_old_key(p_consumer integer, p_key bytea, p_parked_at timestamptz) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
+BEGIN
+  RETURN EXISTS (SELECT FROM @schema@.consumer c WHERE c.id = p_consumer AND c.rekeyed_at > p_parked_at) AND
+    NOT EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key);
+END $$;
+
+-- park_message without rules.  Route and revision are in settings.
+CREATE OR REPLACE FUNCTION @schema@.park(
+  p_consumer integer, p_key bytea, p_fingerprint bytea,
+  p_state text, p_reason text, p_detail text, p_sqlstate text, p_attempts integer,
+  p_crashes integer, p_delay_ms bigint, p_parked bigint, p_token bigint,
+  p_queue text, p_exchange bytea, p_routing_key bytea, p_redelivered boolean,
+  p_properties bytea, p_body bytea, p_body_size bigint, p_by_inbox boolean DEFAULT true,
+  p_entity bytea DEFAULT NULL, OUT outcome text, OUT id bigint)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  SELECT p.outcome, p.id INTO outcome, id FROM @schema@.park_message(
+    $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21, 0,
+    nullif(current_setting('inboxd.route', true), ''),
+    CASE p_reason WHEN 'not_before' THEN clock_timestamp() + p_delay_ms * interval '1 ms' END,
+    nullif(current_setting('inboxd.revision', true), '')::bigint, NULL, NULL) p;
+END $$;
+
+-- take_next for all rules and lanes.
+CREATE OR REPLACE FUNCTION @schema@.take_due(
+  p_consumer integer, p_attempts_max integer, p_crashes_max integer, p_lease_ms bigint,
+  p_body_max bigint, p_alone boolean, p_by_inbox boolean DEFAULT true)
+RETURNS SETOF @schema@.parked LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN QUERY SELECT * FROM @schema@.take_next($1, $2, $3, $4, $5, $6, $7, NULL, NULL) t WHERE t.state <> 'duplicate';
+END $$;
+
+-- When take_due has its next message; NULL: none waits.  p_others: the other entries of p_identity, or NULL.
+CREATE OR REPLACE FUNCTION @schema@.next_due(p_consumer integer, p_others text, p_identity text) RETURNS timestamptz
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp
+SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
+BEGIN
+  RETURN (
+    SELECT min((
+      SELECT x.next_at FROM @schema@.parked x
+      WHERE x.rules >= 0 AND x.consumer = p_consumer AND x.rules = l.rules AND x.lane = l.lane AND x.next_at IS NOT NULL AND
+        (p_others IS NULL OR coalesce(x.entry, p_identity) <> ALL (string_to_array(p_others, ' ')))
+      ORDER BY x.next_at LIMIT 1))
+    FROM @schema@.parked_lanes(p_consumer) l);
+END $$;
+
+-- change_key for a retry that take_due has returned without key.  It also answers busy and dropped, as readmit does.
+CREATE OR REPLACE FUNCTION @schema@.adopt_key(
+  p_parked bigint, p_token bigint, p_key bytea, p_fingerprint bytea) RETURNS text
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
+DECLARE
+  v_consumer integer;
+BEGIN
+  SELECT x.consumer INTO v_consumer FROM @schema@.parked x
+  WHERE x.id = p_parked AND x.state || '' = 'waiting' AND x.token = p_token FOR UPDATE;
+  IF NOT FOUND THEN
+    RETURN 'dropped';
+  ELSIF NOT pg_try_advisory_xact_lock(@schema@.key_lock(v_consumer, p_key)) THEN
+    RETURN 'busy';
+  END IF;
+  RETURN replace(@schema@.change_key(p_parked, p_key, p_fingerprint), 'kept', 'busy');
+END $$;

@@ -37,15 +37,37 @@ END $$;
 -- Whether an older parked message of the entity will wake the one at this place.  The lock keeps that
 -- message until our commit, so its trigger sees ours.  One that is locked may be leaving, and does not count.
 -- The row is also written: a retry whose snapshot is older than our commit then fails, and runs again.
+-- If it is delayed, parked.max must not hold it back: those behind it may be what fills the table.
 CREATE OR REPLACE FUNCTION @schema@.will_be_woken(p_consumer integer, p_entity bytea, p_place bigint) RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
 BEGIN
-  UPDATE @schema@.parked x SET losses = x.losses WHERE x.id = (
+  UPDATE @schema@.parked x SET lane = CASE x.lane WHEN 'delayed' THEN 'awaited' ELSE x.lane END WHERE x.id = (
     SELECT p.id FROM @schema@.parked p
     WHERE p.consumer = p_consumer AND p.entity = p_entity AND p.state NOT IN ('mismatch', 'discarded') AND
       p.place < p_place
     ORDER BY p.place DESC LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED);
   RETURN FOUND;
+END $$;
+
+-- Lets a waiting message sleep behind an older one of its stored entity.  False: there is none.
+CREATE OR REPLACE FUNCTION @schema@.wait_behind(p_id bigint) RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
+DECLARE
+  r record;
+BEGIN
+  SELECT x.consumer, x.entity, x.place INTO r FROM @schema@.parked x WHERE x.id = p_id;
+  PERFORM FROM @schema@.parked p
+  WHERE p.consumer = r.consumer AND p.entity = r.entity AND p.state NOT IN ('mismatch', 'discarded') AND p.place < r.place
+  ORDER BY p.place LIMIT 1;
+  IF NOT FOUND THEN
+    RETURN false;
+  END IF;
+  UPDATE @schema@.parked x
+  SET reason = 'behind', detail = '', sqlstate = '', lane = 'retry', token = nextval('@schema@.parked_token'),
+      next_at = CASE WHEN NOT @schema@.will_be_woken(r.consumer, r.entity, r.place)
+        THEN clock_timestamp() + interval '500 ms' END
+  WHERE x.id = p_id;
+  RETURN true;
 END $$;
 
 -- A parked message holds back its entity no longer, so the next one is due.  If that is still behind another one, its
@@ -56,9 +78,12 @@ DECLARE
   v_place bigint;
   v_id    bigint;
 BEGIN
-  IF TG_OP = 'DELETE' AND OLD.state = 'waiting' THEN -- its key is done, so other contents of it will never run
-    UPDATE @schema@.parked p SET entity = NULL, next_at = CASE p.state WHEN 'waiting' THEN clock_timestamp() END
-    WHERE p.consumer = OLD.consumer AND p.key = OLD.key AND p.place = OLD.place;
+  IF TG_OP = 'DELETE' AND OLD.state = 'waiting' THEN -- its key is done, so older contents of it will never run
+    UPDATE @schema@.parked p
+    SET entity = NULL, is_replaced = true,
+        next_at = CASE p.state WHEN 'waiting' THEN greatest(clock_timestamp(), p.not_before) END
+    WHERE p.consumer = OLD.consumer AND p.key = OLD.key AND p.place = OLD.place AND
+      (p.id + 0 < OLD.id OR p.state || '' <> 'waiting');
   END IF;
   SELECT p.place INTO v_place FROM @schema@.parked p
   WHERE p.consumer = OLD.consumer AND p.entity = OLD.entity AND p.state NOT IN ('mismatch', 'discarded') AND

@@ -27,7 +27,8 @@ BEGIN
   ELSIF r.until > clock_timestamp() THEN
     outcome := 'busy';
     wait_ms := greatest(ceil(extract(epoch FROM r.until - clock_timestamp()) * 1000), 1);
-  ELSIF @schema@.fingerprints_differ(r.fingerprint, p_fingerprint) THEN
+  ELSIF @schema@.fingerprints_differ(r.fingerprint, p_fingerprint) AND
+    (r.effect <> 'denied' OR r.called_key IS NOT NULL AND NOT p_is_retry) THEN
     outcome := 'mismatch';
   ELSE
     outcome := 'taken';
@@ -35,7 +36,8 @@ BEGIN
     VALUES (p_consumer, p_key, p_fingerprint, p_token, clock_timestamp() + p_lease_ms * interval '1 ms', 'none')
     ON CONFLICT (consumer, key) DO UPDATE
     SET token = excluded.token, until = excluded.until,
-        effect = CASE x.effect WHEN 'done' THEN 'done' ELSE 'unknown' END
+        fingerprint = CASE x.effect WHEN 'denied' THEN excluded.fingerprint ELSE x.fingerprint END,
+        effect = CASE x.effect WHEN 'done' THEN 'done' WHEN 'denied' THEN 'none' ELSE 'unknown' END
     RETURNING x.effect, x.result, x.content_type INTO effect, result, content_type;
   END IF;
 END $$;
@@ -64,14 +66,14 @@ BEGIN
   END LOOP;
   v_revision := 0;
   FOR r IN
-    SELECT x.id, x.reason, x.was_unknown FROM @schema@.parked x WHERE x.consumer = p_consumer AND x.key = p_key
+    SELECT x.id, x.last_outcome, x.was_unknown FROM @schema@.parked x WHERE x.consumer = p_consumer AND x.key = p_key
     UNION ALL
-    SELECT x.id, x.reason, x.was_unknown FROM @schema@.parked x WHERE x.id = ANY (v_ids) AND x.key IS NULL
+    SELECT x.id, x.last_outcome, x.was_unknown FROM @schema@.parked x WHERE x.id = ANY (v_ids) AND x.key IS NULL
     ORDER BY 1
   LOOP
     EXIT WHEN p_parked <> 0 AND r.id >= p_parked;
-    CONTINUE WHEN r.reason IN ('edited', 'behind', 'mismatch', 'no_key', 'unusable_key', 'too_large') AND NOT r.was_unknown;
-    IF r.reason <> 'rejected' OR r.was_unknown THEN
+    CONTINUE WHEN r.last_outcome = 'none' AND NOT r.was_unknown;
+    IF r.last_outcome <> 'refused' OR r.was_unknown THEN
       RETURN coalesce((SELECT x.revision FROM @schema@.parked x WHERE x.id = r.id), v_revision);
     END IF;
     v_revision := r.id;
@@ -80,38 +82,42 @@ BEGIN
 END $$;
 
 -- After take_lease, with the effect that it has returned: the revision for this attempt.  It is stored, so that it stays
--- when the earlier contents are deleted or change.
+-- when the earlier contents are deleted or change.  After a call without an outcome, all contents have that call's.
 CREATE OR REPLACE FUNCTION @schema@.revise_lease(p_consumer integer, p_key bytea, p_parked bigint, p_effect text)
 RETURNS bigint LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 DECLARE
-  v_revision bigint;
+  v_revision    bigint;
+  v_was_unknown boolean;
 BEGIN
-  IF p_effect = 'none' THEN
+  SELECT x.revision, x.was_unknown OR p_effect = 'unknown' INTO v_revision, v_was_unknown
+  FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key;
+  IF p_effect = 'none' AND NOT v_was_unknown THEN
     v_revision := @schema@.revision_of(p_consumer, p_key, p_parked);
     IF v_revision <> 0 THEN
       UPDATE @schema@.in_progress x SET revision = v_revision WHERE x.consumer = p_consumer AND x.key = p_key;
     END IF;
-  ELSE
-    SELECT x.revision INTO v_revision FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key;
   END IF;
   IF p_parked <> 0 THEN
-    UPDATE @schema@.parked x SET revision = v_revision, was_unknown = x.was_unknown OR 'unknown' IN (p_effect, x.reason)
-    WHERE x.id = p_parked AND (
-      x.revision IS DISTINCT FROM v_revision OR 'unknown' IN (p_effect, x.reason) AND NOT x.was_unknown);
+    UPDATE @schema@.parked x SET revision = v_revision, was_unknown = x.was_unknown OR v_was_unknown
+    WHERE x.id = p_parked AND (x.revision IS DISTINCT FROM v_revision OR v_was_unknown AND NOT x.was_unknown);
   END IF;
   RETURN v_revision;
 END $$;
 
 -- Ends the lease of an attempt that did not commit, unless somebody else has taken it over.  p_effect: what the attempt
 -- has found out, 'none' or 'done'; 'unknown': its call may be repeated at once; NULL: nothing, and it made no call.
+--
+-- A repeated call that fails says nothing of the first one.  So the row then stays, with its revision.
 CREATE OR REPLACE FUNCTION @schema@.end_lease(
   p_consumer integer, p_key bytea, p_token bigint, p_effect text, p_result bytea, p_content_type text) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   DELETE FROM @schema@.in_progress x
-  WHERE x.consumer = p_consumer AND x.key = p_key AND x.token = p_token AND coalesce(p_effect, x.effect) = 'none';
+  WHERE x.consumer = p_consumer AND x.key = p_key AND x.token = p_token AND coalesce(p_effect, x.effect) = 'none' AND
+    x.effect <> 'unknown' AND NOT x.was_unknown;
   UPDATE @schema@.in_progress x
-  SET until = clock_timestamp(), effect = coalesce(p_effect, x.effect), result = coalesce(p_result, x.result),
+  SET until = clock_timestamp(), effect = coalesce(nullif(coalesce(p_effect, x.effect), 'none'), 'denied'),
+      was_unknown = x.was_unknown OR coalesce(p_effect, x.effect) = 'none', result = coalesce(p_result, x.result),
       content_type = coalesce(p_content_type, x.content_type)
   WHERE x.consumer = p_consumer AND x.key = p_key AND x.token = p_token;
 END $$;
@@ -199,41 +205,13 @@ END $$;
 CREATE OR REPLACE FUNCTION @schema@.mark_unresolved() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-  IF EXISTS (
+  IF OLD.state IS DISTINCT FROM 'failed' AND EXISTS (
     SELECT FROM @schema@.in_progress x
-    WHERE x.consumer = NEW.consumer AND x.key = NEW.key AND x.effect <> 'done' AND
+    WHERE x.consumer = NEW.consumer AND x.key = NEW.key AND x.effect IN ('none', 'unknown') AND
       NOT @schema@.fingerprints_differ(x.fingerprint, NEW.fingerprint)) THEN
     NEW.state := 'unresolved';
+    NEW.was_unknown := true;
     NEW.reason := CASE WHEN NEW.reason IN ('rejected', 'retry') THEN 'unknown' ELSE NEW.reason END;
   END IF;
   RETURN NEW;
-END $$;
-
--- For operators, like parked_retry: says whether the effect of an unresolved message has happened.  A daemon then runs
--- the message: without the call if p_is_done, and otherwise with it, when the last lease is over.
-CREATE OR REPLACE FUNCTION @schema@.parked_resolve(p_id bigint, p_is_done boolean) RETURNS text
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-  r       @schema@.parked;
-  v_until timestamptz;
-BEGIN
-  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id FOR UPDATE SKIP LOCKED;
-  IF NOT FOUND OR NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) THEN
-    RETURN @schema@.parked_absent(p_id);
-  ELSIF r.state <> 'unresolved' THEN
-    RETURN format('it is %s, not unresolved', r.state);
-  ELSIF p_is_done IS NULL THEN
-    RETURN 'say whether it is done';
-  ELSIF p_is_done THEN
-    INSERT INTO @schema@.in_progress (consumer, key, fingerprint, token, until, effect)
-    VALUES (r.consumer, r.key, r.fingerprint, 0, clock_timestamp(), 'done')
-    ON CONFLICT (consumer, key) DO UPDATE SET token = 0, until = excluded.until, effect = 'done';
-  ELSE
-    DELETE FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key AND x.effect <> 'done'
-    RETURNING x.until INTO v_until;
-  END IF;
-  PERFORM @schema@.make_due(p_id);
-  UPDATE @schema@.parked x SET next_at = greatest(x.next_at, v_until) WHERE x.id = p_id;
-  PERFORM @schema@.record_action('resolve', r.consumer, r.key, p_id, CASE WHEN p_is_done THEN 'done' ELSE 'again' END);
-  RETURN NULL;
 END $$;

@@ -1,21 +1,42 @@
 -- SPDX-License-Identifier: MIT
--- Functions: parked messages, their retries, and what operators do with them.
+-- Functions: parked messages and their retries.
 --
 -- A consumer with the option identity has two settings in these transactions: inboxd.entry is its name, and
 -- inboxd.other_entries names those of its configuration that have the same identity.
 --
 -- `state || ''` keeps the planner from a partial index that seems to be empty; see tests/integration/inbox/backlog.sql.
 
--- Makes a parked message due now.  Unless it was waiting, it gets all its attempts again.
+-- Makes a parked message due now, or delays it if its time has not come.  Unless it was waiting, it gets all its
+-- attempts again.
 CREATE OR REPLACE FUNCTION @schema@.make_due(p_id bigint) RETURNS void
-LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
+BEGIN
   UPDATE @schema@.parked
-  SET state = 'waiting', next_at = clock_timestamp(),
+  SET state = 'waiting', next_at = clock_timestamp(), lane = 'retry',
       attempts = CASE state WHEN 'waiting' THEN attempts ELSE 0 END,
       crashes = CASE state WHEN 'waiting' THEN crashes ELSE 0 END,
       token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
-  WHERE id = p_id
-$$;
+  WHERE id = p_id;
+  UPDATE @schema@.parked
+  SET next_at = not_before, lane = CASE WHEN entity IS NULL THEN 'delayed' ELSE 'awaited' END, reason = 'not_before',
+      detail = 'its time has not come', sqlstate = ''
+  WHERE id = p_id AND not_before > next_at AND NOT is_released;
+END $$;
+
+-- What parked.last_outcome keeps of an attempt that has just ended for this reason.  NULL: no attempt was made.
+--
+-- refused     the handler has rejected it, so a correction may get another idempotency key
+-- unanswered  the other side was busy, or gave no answer
+-- harmful     it has ended its transaction or the daemon, so a redelivery does not start it again
+-- unreadable  the message is not stored
+-- failed      anything else
+CREATE OR REPLACE FUNCTION @schema@.outcome_of(p_reason text) RETURNS text
+LANGUAGE sql IMMUTABLE RETURN CASE
+  WHEN p_reason = 'rejected' THEN 'refused'
+  WHEN p_reason IN ('held_back', 'unknown') THEN 'unanswered'
+  WHEN p_reason IN ('broken', 'daemon_crashed') THEN 'harmful'
+  WHEN p_reason = 'undecodable' THEN 'unreadable'
+  WHEN p_reason IN ('retry', 'sql_error', 'crashed', 'timed_out') THEN 'failed' END;
 
 -- The messages that count for parked.max, up to p_most.
 CREATE OR REPLACE FUNCTION @schema@.count_parked(p_consumer integer, p_most bigint) RETURNS bigint
@@ -24,20 +45,25 @@ SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
 BEGIN
   RETURN (SELECT count(*) FROM (
     SELECT FROM @schema@.parked x
-    WHERE x.consumer = p_consumer AND x.state <> 'discarded' AND (x.state <> 'waiting' OR x.reason <> 'not_before')
+    WHERE x.consumer = p_consumer AND x.state <> 'discarded' AND
+      (x.state <> 'waiting' OR x.lane NOT IN ('delayed', 'awaited'))
     ORDER BY x.state LIMIT p_most) p);
 END $$;
 
--- When take_due has its next message; NULL: none waits.  p_others: the other entries of p_identity, or NULL.
-CREATE OR REPLACE FUNCTION @schema@.next_due(p_consumer integer, p_others text, p_identity text) RETURNS timestamptz
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp
-SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
+-- Whether a message has other content than the one that was committed under its key.  If another rule has made that
+-- fingerprint, p_former decides: the message's fingerprints by the earlier rules.  A later rule is not among them.
+CREATE OR REPLACE FUNCTION @schema@.is_mismatch(
+  p_consumer integer, p_key bytea, p_fingerprint bytea, p_former bytea[], p_rules integer) RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
+DECLARE
+  i @schema@.inbox;
 BEGIN
-  RETURN (
-    SELECT x.next_at FROM @schema@.parked x
-    WHERE x.consumer = p_consumer AND x.state = 'waiting' AND x.next_at IS NOT NULL AND
-      (p_others IS NULL OR coalesce(x.entry, p_identity) <> ALL (string_to_array(p_others, ' ')))
-    ORDER BY x.next_at LIMIT 1);
+  SELECT * INTO STRICT i FROM @schema@.inbox x WHERE x.consumer = p_consumer AND x.key = p_key;
+  RETURN @schema@.fingerprints_differ(i.fingerprint, p_fingerprint) OR
+    NOT @schema@.are_comparable(i.fingerprint, p_fingerprint) AND coalesce(
+      (SELECT bool_and(@schema@.fingerprints_differ(i.fingerprint, f)) FROM unnest(p_former) f
+       WHERE @schema@.are_comparable(i.fingerprint, f)),
+      (SELECT i.at > r.since FROM @schema@.rules r WHERE r.id = p_rules), false);
 END $$;
 
 -- Parks a message, or finds that this is not necessary.  The caller commits before it settles the delivery.  The
@@ -48,18 +74,19 @@ END $$;
 -- p_parked, p_token: the row of a retry; NULL for a delivery.
 -- p_body NULL: the body follows in parked_chunk, with the id that is returned.
 -- p_by_inbox false: the consumer's `dedup` is another one, so inbox rows decide nothing.
+-- p_revision: of a delivery that has run with a lease; see revise_lease.
+-- p_preliminary: the key that the message would have without a route.
+-- p_former: see is_mismatch.
 --
 -- Only a committed inbox row decides between different contents of a key.  A parked row says something about its own
 -- message alone: see functions_copies.sql.
 --
--- A delivery that has run with a lease has its revision (see revise_lease) in the setting inboxd.revision.  The
--- setting inboxd.route has what belongs into the column route.
---
 -- outcome: parked     the row was inserted, or the retry's row changed, with this state
 --          mismatch   the same, but the state is mismatch: work for other content of this key is committed
 --          unresolved the same, but the state is unresolved: see mark_unresolved
---          duplicate  the work for this key and content is committed
+--          duplicate  the work for this key and content is committed; so many parked `copies` are deleted, too
 --          present    this message is parked already
+--          discarded  the same, and it stays discarded, although this copy is no redelivery
 --          revived    the same, and it waits again with all its attempts; or it is a copy that differs, and waits now
 --          busy       another transaction has locked the key: offer the message again later
 --          dropped    somebody else has changed the retry's row: do nothing
@@ -67,18 +94,21 @@ END $$;
 --
 -- The answers duplicate and present repeat earlier commits, which may not be on the disk or on the standbys
 -- yet.  With a message in the WAL, the COMMIT of this transaction waits for both.
-CREATE OR REPLACE FUNCTION @schema@.park(
+CREATE OR REPLACE FUNCTION @schema@.park_message(
   p_consumer integer, p_key bytea, p_fingerprint bytea,
   p_state text, p_reason text, p_detail text, p_sqlstate text, p_attempts integer,
   p_crashes integer, p_delay_ms bigint, p_parked bigint, p_token bigint,
   p_queue text, p_exchange bytea, p_routing_key bytea, p_redelivered boolean,
-  p_properties bytea, p_body bytea, p_body_size bigint, p_by_inbox boolean DEFAULT true,
-  p_entity bytea DEFAULT NULL, OUT outcome text, OUT id bigint)
+  p_properties bytea, p_body bytea, p_body_size bigint, p_by_inbox boolean, p_entity bytea,
+  p_rules integer, p_route text, p_not_before timestamptz, p_revision bigint, p_preliminary bytea, p_former bytea[],
+  OUT outcome text, OUT id bigint, OUT copies bigint)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 DECLARE
   v_state     text := p_state;
   v_row       @schema@.parked;
-  v_committed bytea;
+  v_outcome   text := @schema@.outcome_of(p_reason);
+  v_lane      text := 'retry';
+  v_newer     bigint;
   v_next_at   timestamptz;
   v_place     bigint;
   v_stored    bytea := p_fingerprint;
@@ -109,10 +139,8 @@ BEGIN
     IF FOUND THEN
       DELETE FROM @schema@.inbox x WHERE x.consumer = p_consumer AND x.key = p_key;
     ELSIF p_reason IS DISTINCT FROM 'broken' THEN -- then the handler may have committed the row without the work
-      SELECT x.fingerprint INTO STRICT v_committed FROM @schema@.inbox x
-      WHERE x.consumer = p_consumer AND x.key = p_key;
-      IF NOT @schema@.fingerprints_differ(v_committed, p_fingerprint) THEN
-        PERFORM @schema@.finish_parked(p_parked, p_token);
+      IF NOT @schema@.is_mismatch(p_consumer, p_key, p_fingerprint, p_former, p_rules) THEN
+        SELECT count(*) INTO copies FROM @schema@.finish_parked(p_parked, p_token) f WHERE f <> p_parked;
         PERFORM pg_logical_emit_message(true, 'inboxd', '');
         outcome := 'duplicate';
         RETURN;
@@ -137,20 +165,25 @@ BEGIN
         WHERE x.id = (SELECT y.id FROM @schema@.parked y WHERE y.id = v_row.id FOR UPDATE SKIP LOCKED);
       END IF;
       -- The publisher may have sent this copy, so the message gets all its attempts again.  But a redelivered copy
-      -- does not revive a message that was discarded, that ended its transaction, or that ended the daemon.
+      -- does not revive a message that was discarded, that ended its transaction, or that ended the daemon.  Nor does
+      -- its own dead letter undo a discard.
       IF (p_state IS NULL OR p_reason IN ('redelivered', 'not_before')) AND v_row.state IN ('failed', 'discarded') AND
-        NOT (p_redelivered AND (v_row.state = 'discarded' OR v_row.reason IN ('broken', 'daemon_crashed'))) THEN
+        NOT (p_redelivered AND (v_row.state = 'discarded' OR v_row.last_outcome = 'harmful')) AND
+        NOT (v_row.state = 'discarded' AND
+          EXISTS (SELECT FROM @schema@.read_properties(p_properties) h WHERE h.name = 'inboxd-parked-id')) THEN
+        PERFORM @schema@.make_due(max(c.id)) FROM @schema@.copies_of(v_row.id) c
+        WHERE v_row.state = 'discarded' AND c.id > v_row.id AND c.changed_at = v_row.changed_at HAVING count(*) > 0;
+        v_newer := @schema@.newer_content(v_row.id);
+        PERFORM @schema@.make_due(x.id) FROM @schema@.parked x
+        WHERE x.id = v_newer AND x.state || '' = 'failed' AND NOT (p_redelivered AND x.last_outcome = 'harmful');
+        UPDATE @schema@.parked x SET not_before = p_not_before
+        WHERE x.id = v_row.id AND x.not_before IS NULL AND p_not_before IS NOT NULL;
         PERFORM @schema@.make_due(v_row.id);
-        outcome := 'revived';
-        IF p_reason = 'not_before' THEN
-          UPDATE @schema@.parked x
-          SET reason = p_reason, detail = p_detail, sqlstate = '', next_at = x.next_at + p_delay_ms * interval '1 millisecond'
-          WHERE x.id = v_row.id;
-          outcome := 'parked';
-        END IF;
+        outcome := CASE p_reason WHEN 'not_before' THEN 'parked' ELSE 'revived' END;
       ELSE
         PERFORM pg_logical_emit_message(true, 'inboxd', '');
-        outcome := 'present';
+        outcome := CASE WHEN v_row.state = 'discarded' AND NOT p_redelivered AND p_rules <> 0
+          THEN 'discarded' ELSE 'present' END;
       END IF;
       RETURN;
     END IF;
@@ -170,7 +203,8 @@ BEGIN
   -- inbox, other content may be the next message of the key, which must not pass one that only waits.
   IF p_entity IS NOT NULL THEN
     SELECT min(x.place) INTO v_place FROM @schema@.parked x
-    WHERE x.consumer = p_consumer AND x.key = p_key AND x.entity = p_entity AND x.state || '' <> 'discarded' AND
+    WHERE x.consumer = p_consumer AND x.key IN (p_key, p_preliminary) AND x.entity = p_entity AND
+      x.state || '' <> 'discarded' AND
       (p_by_inbox OR x.state <> 'waiting' OR @schema@.plain_fingerprint(x.fingerprint) = p_fingerprint);
   END IF;
   v_place := coalesce(v_row.place, v_place, nextval('@schema@.parked_token'));
@@ -179,6 +213,9 @@ BEGIN
     p_reason := 'mismatch';
     p_detail := 'the key is known with other content';
     p_sqlstate := '';
+  ELSIF p_reason = 'not_before' OR v_state = 'waiting' AND p_parked IS NULL AND p_not_before > clock_timestamp() THEN
+    v_lane := 'delayed';
+    v_next_at := p_not_before;
   ELSIF p_reason = 'behind' AND @schema@.will_be_woken(p_consumer, p_entity, v_place) THEN
     v_next_at := NULL;
   ELSIF v_state = 'waiting' THEN
@@ -188,17 +225,17 @@ BEGIN
   IF p_parked IS NULL THEN
     INSERT INTO @schema@.parked (consumer, state, reason, detail, sqlstate, attempts, crashes,
       next_at, key, fingerprint, queue, exchange, routing_key, redelivered, properties, body,
-      body_size, entity, place, entry, revision, route)
+      body_size, entity, place, entry, revision, route, rules, not_before, lane, last_outcome)
     VALUES (p_consumer, v_state, p_reason, p_detail, p_sqlstate, p_attempts, p_crashes, v_next_at,
       p_key, v_stored, p_queue, p_exchange, p_routing_key, p_redelivered, p_properties,
       p_body, p_body_size, p_entity, v_place, nullif(current_setting('inboxd.entry', true), ''),
-      nullif(current_setting('inboxd.revision', true), '')::bigint, nullif(current_setting('inboxd.route', true), ''))
+      p_revision, p_route, p_rules, p_not_before, v_lane, coalesce(v_outcome, 'none'))
     RETURNING parked.id, parked.state INTO id, v_state;
   ELSE
     UPDATE @schema@.parked x
     SET state = v_state, reason = p_reason, detail = p_detail, sqlstate = p_sqlstate,
         attempts = p_attempts, crashes = p_crashes, losses = 0, next_at = v_next_at, entity = p_entity,
-        route = nullif(current_setting('inboxd.route', true), ''),
+        route = p_route, rules = p_rules, lane = v_lane, last_outcome = coalesce(v_outcome, x.last_outcome),
         token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
     WHERE x.id = p_parked
     RETURNING x.id, x.state INTO id, v_state;
@@ -210,56 +247,80 @@ END $$;
 -- Takes a message that is due: attempts + 1, a new token, and due again after the lease.  So an attempt is counted
 -- even if the worker dies, and no message runs twice at a time.
 --
--- Rows that need no attempt are finished on the way.  If the work is committed, the row is deleted.  A message with
--- other content than the committed one, without attempts left, or with a body over p_body_max bytes becomes mismatch
--- or failed, and is returned before the one that was taken, which still is waiting.  If no row is waiting, none was
--- taken.  A message whose key is busy is due again a little later, so that the messages behind it can run.
+-- It takes only messages of the rules p_rules, from p_lanes: the urgent ones first, and then the one that is due longest.
 --
--- A message that has_old_key is returned without key, so that the caller finds it anew.
+-- Rows that need no attempt are finished on the way, and returned before the one that was taken, which still is waiting.
+-- If the work is committed, the row is deleted, and has the state "duplicate".  A message with other content than the
+-- committed one, with a newer content that has failed, without attempts left, or with a body over p_body_max bytes
+-- becomes mismatch or failed.  If no row is waiting, none was taken.  A message whose key is busy is due again a little
+-- later, so that the messages behind it can run.
 --
--- Messages of the other entries are left to them.  All others belong to the caller's entry from now on: theirs may
--- have another name, or be gone.
+-- p_rules NULL is for take_due: all messages but those of other entries, and without a key if has_old_key.
 --
 -- If nobody has reported how an attempt ended, the whole daemon ended, and each message that ran then may be the
 -- reason.  Such an attempt does not count.  But after the second one, the message must run alone in the daemon:
 -- without p_alone its row is returned unchanged, still due.  If that happens too often, the message has
 -- failed.  Redelivered messages are counted in `started`, with the same rules.
-CREATE OR REPLACE FUNCTION @schema@.take_due(
+CREATE OR REPLACE FUNCTION @schema@.take_next(
   p_consumer integer, p_attempts_max integer, p_crashes_max integer, p_lease_ms bigint,
-  p_body_max bigint, p_alone boolean, p_by_inbox boolean DEFAULT true)
+  p_body_max bigint, p_alone boolean, p_by_inbox boolean, p_rules integer, p_lanes text[])
 RETURNS SETOF @schema@.parked
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp
 SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
 DECLARE
   r            @schema@.parked;
+  l            record;
   v_committed  bytea;
+  v_newer      bigint;
   v_unanswered boolean;
   v_now        timestamptz := clock_timestamp();
-  v_busy       boolean;
+  v_locks_left integer := 100;
   v_token      bigint;
   v_is_old     boolean;
   v_entry      text := nullif(current_setting('inboxd.entry', true), '');
-  v_others     text[] := string_to_array(nullif(current_setting('inboxd.other_entries', true), ''), ' ');
 BEGIN
+  FOR l IN
+    SELECT * FROM @schema@.parked_lanes(p_consumer) x
+    WHERE x.rules <> p_rules OR x.next_at <= v_now AND (p_rules IS NULL OR x.lane = ANY (p_lanes))
+    ORDER BY x.rules = p_rules, x.lane <> 'urgent', x.next_at
   LOOP
-    v_busy := false;
-    FOR r IN
-      SELECT * FROM @schema@.parked x
-      WHERE x.consumer = p_consumer AND x.state = 'waiting' AND x.next_at <= v_now AND (v_others IS NULL OR
-        coalesce(x.entry, (SELECT c.name FROM @schema@.consumer c WHERE c.id = p_consumer)) <> ALL (v_others))
-      ORDER BY x.next_at LIMIT 20 FOR UPDATE SKIP LOCKED
-    LOOP
+    IF l.rules <> p_rules THEN -- another daemon may have renamed a part of an entity's messages just now
+      EXIT WHEN (@schema@.compare_rules(p_rules, l.rules)).orders_differ;
+      CONTINUE;
+    END IF;
+    WHILE v_locks_left > 0 LOOP
+      SELECT * INTO r FROM @schema@.parked x
+      WHERE x.rules >= 0 AND x.consumer = p_consumer AND x.rules = l.rules AND x.lane = l.lane AND
+        x.next_at BETWEEN l.next_at AND v_now AND (p_rules > 0 OR
+          coalesce(x.entry, (SELECT c.name FROM @schema@.consumer c WHERE c.id = p_consumer))
+            <> ALL (@schema@.other_entries()))
+      ORDER BY x.next_at LIMIT 1 FOR UPDATE SKIP LOCKED;
+      EXIT WHEN NOT FOUND;
+      l.next_at := r.next_at;
       IF NOT pg_try_advisory_xact_lock(@schema@.key_lock(p_consumer, r.key)) THEN
-        v_busy := true;
         UPDATE @schema@.parked x SET next_at = clock_timestamp() + interval '500 ms' WHERE x.id = r.id;
         CONTINUE;
       END IF;
+      v_locks_left := v_locks_left - 1;
       v_unanswered := r.run_token IS NOT DISTINCT FROM r.token;
-      v_is_old := @schema@.has_old_key(p_consumer, r.key, r.parked_at);
+      v_is_old := p_rules IS NULL AND @schema@.has_old_key(p_consumer, r.key, r.parked_at);
       SELECT x.fingerprint INTO v_committed FROM @schema@.inbox x
-      WHERE p_by_inbox AND NOT v_is_old AND x.consumer = p_consumer AND x.key = r.key;
-      IF v_committed IS NOT NULL AND NOT @schema@.fingerprints_differ(v_committed, r.fingerprint) THEN
-        PERFORM @schema@.finish_parked(r.id, r.token);
+      WHERE p_by_inbox AND NOT v_is_old AND x.consumer = p_consumer AND x.key = r.key AND
+        @schema@.are_comparable(x.fingerprint, r.fingerprint); -- otherwise the attempt ends in park_message
+      IF v_committed IS NULL THEN
+        v_newer := @schema@.newer_content(r.id);
+        CONTINUE WHEN v_newer IS NOT NULL AND @schema@.wait_for_newer(r.id, v_newer);
+        -- The claim looks at the entity only if the consumer still has an order.
+        IF r.entity IS NOT NULL THEN
+          CONTINUE WHEN EXISTS (SELECT FROM @schema@.rules u WHERE u.id = p_rules AND NOT u.definition ? 'entity') AND
+            @schema@.wait_behind(r.id);
+        END IF;
+      ELSIF NOT @schema@.fingerprints_differ(v_committed, r.fingerprint) THEN
+        r.state := 'duplicate';
+        r.body := NULL;
+        FOR r.id IN SELECT @schema@.finish_parked(r.id, r.token) LOOP
+          RETURN NEXT r;
+        END LOOP;
         CONTINUE;
       END IF;
       v_token := nextval('@schema@.parked_token');
@@ -269,7 +330,12 @@ BEGIN
         r.reason := 'mismatch';
         r.detail := 'the key is known with other content';
         r.sqlstate := '';
+      ELSIF v_newer IS NOT NULL THEN
+        r.reason := 'superseded';
+        r.detail := format('parked message %s is its newer content', v_newer);
+        r.sqlstate := '';
       ELSIF v_unanswered AND r.unanswered > p_crashes_max THEN
+        r.last_outcome := 'harmful';
         r.reason := 'daemon_crashed';
         r.detail := format('the whole daemon ended each of the last %s times that it ran', r.unanswered + 1);
         r.sqlstate := '';
@@ -289,6 +355,7 @@ BEGIN
         SET attempts = x.attempts + (NOT v_unanswered)::integer,
             unanswered = CASE WHEN v_unanswered THEN x.unanswered + 1 ELSE 0 END,
             token = v_token, run_token = v_token, entry = v_entry,
+            is_released = x.is_released OR (x.not_before > v_now) IS TRUE, -- somebody has changed next_at
             -- Messages of the first schema have no place.  Theirs are before all others, in the order of their ids.
             place = CASE x.place WHEN 0 THEN coalesce(x.original, x.id) - 9223372036854775807 ELSE x.place END,
             next_at = clock_timestamp() + p_lease_ms * interval '1 millisecond',
@@ -303,49 +370,11 @@ BEGIN
       RETURN QUERY
       UPDATE @schema@.parked x
       SET state = r.state, reason = r.reason, detail = r.detail, sqlstate = r.sqlstate, next_at = NULL,
-          token = v_token, entry = v_entry, changed_at = clock_timestamp()
+          last_outcome = r.last_outcome, token = v_token, entry = v_entry, changed_at = clock_timestamp()
       WHERE x.id = r.id
       RETURNING x.*;
     END LOOP;
-    EXIT WHEN NOT v_busy;
   END LOOP;
-END $$;
-
--- Writes the key that today's rule finds into the row of a retry that was taken without key.  The token stays.
---
--- outcome: parked    run it under that key
---          present   the same message is parked with that key already: its row waits now, this one is deleted
---          busy      another transaction has locked the key
---          dropped   somebody else has changed the row
-CREATE OR REPLACE FUNCTION @schema@.adopt_key(
-  p_parked bigint, p_token bigint, p_key bytea, p_fingerprint bytea) RETURNS text
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
-DECLARE
-  r        @schema@.parked;
-  v_other  @schema@.parked;
-  v_stored bytea;
-BEGIN
-  SELECT * INTO r FROM @schema@.parked x
-  WHERE x.id = p_parked AND x.state || '' = 'waiting' AND x.token = p_token FOR UPDATE;
-  IF NOT FOUND THEN
-    RETURN 'dropped';
-  ELSIF NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, p_key)) THEN
-    RETURN 'busy';
-  END IF;
-  v_stored := @schema@.stored_fingerprint(
-    r.consumer, p_key, p_fingerprint, r.exchange, r.routing_key, r.properties, @schema@.parked_body(r.id), r.id);
-  SELECT * INTO v_other FROM @schema@.parked x
-  WHERE x.consumer = r.consumer AND x.key = p_key AND x.fingerprint = v_stored AND x.id <> r.id;
-  IF v_other.state = 'discarded' AND r.original IS NOT NULL THEN -- an edit has changed nothing, and its copy counts
-    UPDATE @schema@.parked x SET key = NULL WHERE x.id = v_other.id;
-  ELSIF FOUND THEN
-    UPDATE @schema@.parked x SET place = r.place WHERE x.id = v_other.id AND x.entity = r.entity AND x.place > r.place;
-    DELETE FROM @schema@.parked x WHERE x.id = p_parked;
-    PERFORM @schema@.make_due(v_other.id) WHERE v_other.state IN ('failed', 'discarded');
-    RETURN 'present';
-  END IF;
-  UPDATE @schema@.parked x SET key = p_key, fingerprint = v_stored WHERE x.id = p_parked;
-  RETURN 'parked';
 END $$;
 
 -- Gives back an attempt that an outage ended.  The message is due again after a delay.  p_lost: the session was lost
@@ -393,14 +422,14 @@ BEGIN
       next_at = CASE WHEN NOT v_failed
         THEN clock_timestamp() + p_delay_ms * interval '1 millisecond' END,
       crashes = r.crashes, losses = 0, reason = p_reason, detail = p_detail, sqlstate = '',
-      token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
+      lane = 'retry', last_outcome = 'failed', token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
   WHERE x.id = p_parked
   RETURNING x.state INTO r.state;
   RETURN CASE WHEN v_failed THEN r.state ELSE 'parked' END;
 END $$;
 
--- Keeps an attempt with its message, behind park or count_crash and in their transaction.  p_outcome is their answer.
--- If they have changed the row, it has the reason.  The texts may be NULL.
+-- Keeps an attempt with its message, behind park_message or count_crash and in their transaction.  p_outcome is their
+-- answer.  If they have changed the row, it has the reason.  The texts may be NULL.
 CREATE OR REPLACE FUNCTION @schema@.note_attempt(
   p_parked bigint, p_outcome text, p_host text, p_output text, p_statement text, p_error text) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
@@ -418,88 +447,7 @@ BEGIN
   END IF;
 END $$;
 
--- For operators.  Each function returns NULL, or the reason why it did nothing.  It does not wait for a row that a
--- worker has locked.  The new token makes void what a worker began with the old one.
-CREATE OR REPLACE FUNCTION @schema@.parked_absent(p_id bigint) RETURNS text
-LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-  SELECT CASE WHEN EXISTS (SELECT FROM @schema@.parked x WHERE x.id = p_id)
-    THEN 'a worker runs it at this moment: try again'
-    ELSE 'no such message is parked' END
-$$;
-
--- The message is due now, and a daemon takes it within seconds.  If it had failed, it has all its attempts again.  Of
--- an unresolved message the handler is asked again whether the effect has happened.
-CREATE OR REPLACE FUNCTION @schema@.parked_retry(p_id bigint) RETURNS text
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-  r @schema@.parked;
-BEGIN
-  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id FOR UPDATE SKIP LOCKED;
-  IF NOT FOUND THEN
-    RETURN @schema@.parked_absent(p_id);
-  ELSIF r.state = 'mismatch' AND
-    NOT EXISTS (SELECT FROM @schema@.consumer c WHERE c.id = r.consumer AND c.accepted_at > r.changed_at) THEN
-    RETURN 'its key is taken by other content: discard it, or give it a key of its own by an edit';
-  ELSIF r.state = 'discarded' THEN
-    RETURN 'it is discarded: restore it first';
-  ELSIF r.reason = 'undecodable' THEN
-    RETURN 'its content is not here: it was never readable';
-  END IF;
-  PERFORM @schema@.make_due(p_id);
-  PERFORM @schema@.record_action('retry', r.consumer, r.key, p_id);
-  RETURN NULL;
-END $$;
-
--- The message does not run again, and is deleted when keys of its age are.
-CREATE OR REPLACE FUNCTION @schema@.parked_discard(p_id bigint) RETURNS text
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
-BEGIN
-  PERFORM FROM @schema@.parked x WHERE x.id = p_id FOR UPDATE SKIP LOCKED;
-  IF NOT FOUND THEN
-    RETURN @schema@.parked_absent(p_id);
-  END IF;
-  UPDATE @schema@.parked x
-  SET state = 'discarded', next_at = NULL, token = nextval('@schema@.parked_token'),
-      changed_at = clock_timestamp()
-  WHERE x.id = p_id AND x.state || '' <> 'discarded';
-  IF NOT FOUND THEN
-    RETURN 'it is discarded already';
-  END IF;
-  PERFORM @schema@.record_action('discard', x.consumer, x.key, p_id) FROM @schema@.parked x WHERE x.id = p_id;
-  RETURN NULL;
-END $$;
-
--- A discarded message is failed again, or a mismatch if other content of its key is committed now.  This writes no
--- dead letter.
-CREATE OR REPLACE FUNCTION @schema@.parked_restore(p_id bigint) RETURNS text
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-  r @schema@.parked;
-BEGIN
-  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id FOR UPDATE SKIP LOCKED;
-  IF NOT FOUND OR NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) THEN
-    RETURN @schema@.parked_absent(p_id);
-  ELSIF r.state <> 'discarded' THEN
-    RETURN 'it is not discarded';
-  END IF;
-  r.state := 'failed';
-  IF EXISTS (
-    SELECT FROM @schema@.inbox x WHERE x.consumer = r.consumer AND x.key = r.key
-      AND @schema@.fingerprints_differ(x.fingerprint, r.fingerprint)) THEN
-    r.state := 'mismatch';
-    r.reason := 'mismatch';
-    r.detail := 'the key is known with other content';
-    r.sqlstate := '';
-  END IF;
-  UPDATE @schema@.parked x
-  SET state = r.state, reason = r.reason, detail = r.detail, sqlstate = r.sqlstate,
-      token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
-  WHERE x.id = p_id;
-  PERFORM @schema@.record_action('restore', r.consumer, r.key, p_id);
-  RETURN NULL;
-END $$;
-
--- The whole body of a parked message.  Volatile, because it must see rows that take_due has just changed in the same
+-- The whole body of a parked message.  Volatile, because it must see rows that take_next has just changed in the same
 -- statement.
 CREATE OR REPLACE FUNCTION @schema@.parked_body(p_parked bigint) RETURNS bytea
 LANGUAGE sql VOLATILE SET search_path = pg_catalog, pg_temp AS $$

@@ -5,8 +5,8 @@ REVOKE ALL ON ALL FUNCTIONS IN SCHEMA @schema@ FROM PUBLIC;
 GRANT USAGE ON SCHEMA @schema@ TO @role@;
 GRANT SELECT ON ALL TABLES IN SCHEMA @schema@ TO @role@;
 GRANT UPDATE ON @schema@.consumer, @schema@.consumer_entry TO @role@;
-GRANT UPDATE (state, reason, detail, sqlstate, attempts, crashes, next_at, token, changed_at, entry)
-  ON @schema@.parked TO @role@;
+GRANT UPDATE (state, reason, detail, sqlstate, attempts, crashes, next_at, token, changed_at, entry,
+  not_before, is_released, lane) ON @schema@.parked TO @role@;
 GRANT INSERT, DELETE ON @schema@.outbox, @schema@.outbox_delayed TO @role@;
 GRANT INSERT, UPDATE, DELETE ON @schema@.in_progress, @schema@.entity, @schema@.stream TO @role@;
 GRANT INSERT (person, action, consumer, key, parked, detail) ON @schema@.action TO @role@;
@@ -20,6 +20,9 @@ GRANT EXECUTE ON FUNCTION
   @schema@.record_action, @schema@.parked_edit, @schema@.message_forget, @schema@.message_mark, @schema@.error_pattern,
   @schema@.key_in_form, @schema@.key_texts, @schema@.identity_of, @schema@.is_key_taken,
   @schema@.why_running, @schema@.remove_consumer, @schema@.renamed_to, @schema@.accept_old_name,
+  @schema@.accept_routes, @schema@.transitions, @schema@.phase_of, @schema@.lock_for, @schema@.begin_command,
+  @schema@.remark, @schema@.make_urgent, @schema@.discard_message, @schema@.is_by_inbox, @schema@.copies_of,
+  @schema@.contents_up_to, @schema@.newer_content, @schema@.newest_of_key, @schema@.plain_fingerprint,
   @schema@.accept_consumer(text, text, text[], text, text, text, text, bigint),
   @schema@.accept_consumer(text, text, text, text, text, text)
   TO @role@;

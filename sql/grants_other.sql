@@ -17,6 +17,16 @@ BEGIN
   IF has_table_privilege(v_role, '@schema@.consumer'::regclass, 'SELECT') THEN
     EXECUTE format('GRANT SELECT ON @schema@.consumer_view, @schema@.entry_view, @schema@.routes_view TO %s', v_role);
   END IF;
+  IF has_column_privilege(v_role, '@schema@.parked'::regclass, 'next_at', 'UPDATE') THEN -- it retries or discards
+    EXECUTE format('GRANT UPDATE (not_before, is_released, lane) ON @schema@.parked TO %s', v_role);
+    EXECUTE format('GRANT SELECT ON @schema@.rules, @schema@.parked_view, @schema@.in_progress, @schema@.inbox TO %s',
+      v_role);
+    EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.plain_fingerprint, @schema@.fingerprints_differ, '
+      '@schema@.fingerprint_parts TO %s', v_role);
+  END IF;
+  IF has_table_privilege(v_role, '@schema@.parked'::regclass, 'INSERT') THEN -- it is a daemon
+    EXECUTE format('GRANT INSERT, UPDATE ON @schema@.rules TO %s', v_role);
+  END IF;
   IF has_table_privilege(v_role, '@schema@.outbox_lease'::regclass, 'INSERT') THEN -- it publishes
     EXECUTE format('GRANT SELECT, DELETE ON @schema@.outbox_delayed TO %s', v_role);
   END IF;

@@ -9,5 +9,5 @@ GRANT SELECT ON
   TO @role@;
 GRANT EXECUTE ON FUNCTION
   @schema@.schema_serves, @schema@.key_text, @schema@.value_text, @schema@.key_of, @schema@.key_from_text,
-  @schema@.key_in_form, @schema@.key_texts, @schema@.identity_of, @schema@.error_pattern
+  @schema@.key_in_form, @schema@.key_texts, @schema@.identity_of, @schema@.error_pattern, @schema@.transitions
   TO @role@;

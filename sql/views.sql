@@ -8,21 +8,37 @@ CREATE OR REPLACE VIEW @schema@.inbox_view AS
 
 -- The server's text for a failed statement may quote the message.  Roles that may not read messages see only its
 -- SQLSTATE, and not the value of a message without a route.  A message that waits for the time of not_before has the
--- state "delayed" here.
+-- state "delayed" here.  phase is the state of the function transitions.  A lease is that of a row if their
+-- fingerprints begin alike; fingerprints_differ is not granted to every reader.
 CREATE OR REPLACE VIEW @schema@.parked_view AS
   SELECT p.id, c.name AS consumer, @schema@.key_text(p.key) AS key,
-         CASE WHEN p.state = 'waiting' AND p.reason = 'not_before' THEN 'delayed' ELSE p.state END AS state, p.reason,
+         CASE WHEN p.state = 'waiting' AND p.lane IN ('delayed', 'awaited') THEN 'delayed' ELSE p.state END AS state,
+         p.reason,
          CASE WHEN p.reason = 'behind' THEN coalesce((
              SELECT 'it waits for parked message ' || f.id FROM @schema@.parked f
              WHERE f.consumer = p.consumer AND f.entity = p.entity AND f.state NOT IN ('mismatch', 'discarded') AND
                f.place < p.place ORDER BY f.place LIMIT 1), '')
+           WHEN p.reason = 'not_before' AND p.not_before < statement_timestamp() THEN 'its time has come'
            WHEN p.sqlstate = '' OR (SELECT has_table_privilege('@schema@.parked'::regclass, 'SELECT'))
            THEN p.detail ELSE 'SQLSTATE ' || p.sqlstate END AS detail,
          p.sqlstate, p.attempts, p.crashes, p.next_at, p.parked_at, p.changed_at, p.queue,
          encode(p.exchange, 'escape') AS exchange, encode(p.routing_key, 'escape') AS routing_key,
          p.redelivered, p.body_size, coalesce(p.entry, c.name) AS entry,
          CASE WHEN p.reason <> 'no_route' OR (SELECT has_table_privilege('@schema@.parked'::regclass, 'SELECT'))
-           THEN p.route END AS route
+           THEN p.route END AS route,
+         CASE WHEN p.state <> 'waiting' THEN p.state
+           WHEN (SELECT i.until > statement_timestamp() AND position(substr(i.fingerprint, 1, 17) IN p.fingerprint) = 1
+             FROM @schema@.in_progress i WHERE i.consumer = p.consumer AND i.key = p.key) THEN 'calling'
+           WHEN p.next_at IS NULL THEN 'behind'
+           WHEN p.next_at < statement_timestamp() - interval '1 minute' THEN 'late'
+           WHEN p.lane IN ('delayed', 'awaited') THEN 'delayed' ELSE 'waiting' END AS phase,
+         p.not_before,
+         coalesce((
+           SELECT CASE WHEN i.effect = 'done' THEN 'done'
+             WHEN i.until > statement_timestamp() THEN 'running' ELSE 'unknown' END
+           FROM @schema@.in_progress i
+           WHERE i.consumer = p.consumer AND i.key = p.key AND
+             (i.was_unknown OR position(substr(i.fingerprint, 1, 17) IN p.fingerprint) = 1)), 'none') AS effect
   FROM @schema@.parked p JOIN @schema@.consumer c ON c.id = p.consumer;
 
 -- Parked messages whose details differ only in values, as one row.
@@ -46,13 +62,14 @@ CREATE OR REPLACE VIEW @schema@.outbox_view AS
 -- What the janitor measures for metrics.
 CREATE OR REPLACE VIEW @schema@.parked_count_view AS
   SELECT c.name AS consumer, n.*, (
-    SELECT count(*) FROM @schema@.parked p WHERE p.consumer = c.id AND p.state = 'waiting' AND p.reason = 'not_before') AS delayed
+    SELECT count(*) FROM @schema@.parked p
+    WHERE p.consumer = c.id AND p.state = 'waiting' AND p.lane IN ('delayed', 'awaited')) AS delayed
   FROM @schema@.consumer c, LATERAL (
     SELECT count(*) FILTER (WHERE p.state = 'waiting') AS waiting, count(*) FILTER (WHERE p.state = 'failed') AS failed,
            count(*) FILTER (WHERE p.state = 'mismatch') AS mismatch,
            count(*) FILTER (WHERE p.state = 'unresolved') AS unresolved
     FROM @schema@.parked p
-    WHERE p.consumer = c.id AND p.state <> 'discarded' AND (p.state <> 'waiting' OR p.reason <> 'not_before')) n;
+    WHERE p.consumer = c.id AND p.state <> 'discarded' AND (p.state <> 'waiting' OR p.lane NOT IN ('delayed', 'awaited'))) n;
 -- A large table is never read whole: then the planner's estimate is good enough.
 CREATE OR REPLACE VIEW @schema@.size_view AS
   SELECT greatest(i.reltuples, 0)::bigint AS inbox_rows, pg_total_relation_size(i.oid) AS inbox_bytes,

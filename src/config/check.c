@@ -114,6 +114,8 @@ void check_rules(struct reading *r, struct config_consumer *c)
 		c->order.text = xasprintf("%s %s", c->order.entity.text, c->order.version.text);
 	c->identifies_by_body = c->key.needs_body || source_needs_body(&c->order.entity) ||
 		source_needs_body(&c->route);
+	c->reads_routing_key = c->key.reads_routing_key || c->fingerprint.reads_routing_key ||
+		source_reads_routing_key(&c->order.entity) || source_reads_routing_key(&c->route);
 }
 
 /* Whether a dead letter comes back to its queue: it would fail again, for ever. */

@@ -128,6 +128,7 @@ struct config_consumer {
 	uint64_t max_result_bytes;
 	char *body_encoding;     /* for messages without content_encoding; NULL: none */
 	bool identifies_by_body; /* key, entity or route need the decoded body */
+	bool reads_routing_key;  /* for key, fingerprint, entity or route */
 	bool decodes_body;       /* the handler gets the decoded body in place of the sent one */
 	bool reply;              /* messages with a reply_to are answered */
 	bool outbox;             /* its handler publishes messages */

@@ -166,6 +166,7 @@ static void read_all(struct reading *r, struct config_consumer *c, const struct 
 		c->has_keys_by_route |=
 			route->key.scope != NULL || route->key.on_missing != c->key.on_missing;
 		c->identifies_by_body |= route->identifies_by_body;
+		c->reads_routing_key |= route->reads_routing_key;
 	}
 	if (c->n_routes == map->n)
 		number_handlers(r, c);
@@ -185,7 +186,6 @@ void read_routes(struct reading *r, struct config_consumer *c)
 	refuse_if(r, at, config_has_routes(c) && c->route.kind == SOURCE_CLOUDEVENTS, "route",
 		"cannot be cloudevents, which is another value for each event\nwrite where the "
 		"type of the events stands, such as json:/type");
-	c->route.is_of_origin = true;
 	c->as_route.owns_plugin = c->as_route.owns_file = map == NULL;
 	if (map == NULL || map->is_broken)
 		return;

@@ -407,10 +407,11 @@ static uint64_t note_summary(struct consumer *c, struct reader *r)
 {
 	uint64_t due_in_ms = reader_u64(r);
 	uint32_t parked = reader_u32(r);
-	bool has_never_run = reader_u8(r) != 0;
+	uint8_t flags = reader_u8(r);
+	uint32_t late_s = reader_u32(r);
 	if (parked != UINT32_MAX) {
-		c->schedule.has_older_retry = has_never_run;
-		c->schedule.last_summary_ms = c->now_us / 1000;
+		schedule_note_summary(&c->schedule, flags, c->now_us / 1000);
+		report_note_summary(&c->report, flags, late_s, c->now_us / 1000);
 		throttle_check_parked(&c->throttle, parked);
 		pause_note_operator(&c->pause, bytes_of(r->p, reader_left(r)), c->now_us / 1000);
 	}
@@ -466,8 +467,14 @@ static void read_worker(struct consumer *c, struct worker_process *p, uint64_t n
 		case FROM_TAKEN:
 			p->parked_id = (int64_t)reader_u64(&r);
 			p->token = (int64_t)reader_u64(&r);
+			p->is_delayed = reader_u8(&r) >= LANE_AWAITED;
+			if (p->is_delayed)
+				breaker_try(&c->throttle.breaker);
 			schedule_retry_in(&c->schedule, 0, now_ms); /* there may be more */
 			FAULT("retry-noted");
+			break;
+		case FROM_DELAYED:
+			throttle_note_delayed(&c->throttle, (enum outcome)reader_u8(&r), now_ms);
 			break;
 		case FROM_SUMMARY:
 			note_answer(c, p, &r, now_ms);
@@ -521,6 +528,8 @@ static void note_death(struct consumer *c, const struct control *m, uint64_t now
 	workers_read_rest(p);
 	read_worker(c, p, now_ms);
 	large_note_death(&c->large, p);
+	if (p->is_delayed)
+		throttle_note_delayed(&c->throttle, OUTCOME_CRASHED, now_ms);
 	breaker_undecided(&c->throttle.breaker);
 	const struct death death = death_of(p, m, c->config->handler_timeout_ms);
 	schedule_end_batch(&c->schedule, p, true, false, clock_us());
@@ -673,13 +682,13 @@ static void give_task(struct consumer *c, struct worker_process *p)
 		give_parking(c, p, a.first);
 		break;
 	case TASK_RETRY:
-		workers_retry(p);
+		workers_retry(p, a.last);
 		break;
 	case TASK_CRASH:
 		workers_count_crash(p, a.crash);
 		break;
 	case TASK_SUMMARY:
-		workers_summarize(p);
+		workers_summarize(p, c->window.n_held != 0);
 		break;
 	}
 	schedule_note_given(&c->schedule, p, &a, facts.exact_us);
@@ -821,7 +830,8 @@ static bool begin(struct consumer *c)
 	memory_keep();
 	stats_set(c->slot, STATS_parked, STATS_UNKNOWN);
 	bool needs_copies = config->reply || config->stream || config->is_traced ||
-		config->dedup != DEDUP_INBOX || config_has_routes(config);
+		config->dedup != DEDUP_INBOX || config_has_routes(config) ||
+		config->reads_routing_key;
 	window_init(&c->window, needs_copies ? NULL : &config->fingerprint);
 	throttle_init(&c->throttle, config, c->slot, clock_ms());
 	schedule_init(&c->schedule, config);

@@ -3,6 +3,7 @@
 #include "consumer/receive.h"
 
 #include "config/route.h"
+#include "message/origin.h"
 #include "message/props.h"
 
 #include <string.h>
@@ -71,6 +72,8 @@ static void read_message(struct receive *r)
 		return;
 	}
 	source_message_init(&sm, &m);
+	if (r->config->reads_routing_key)
+		(void)origin_restore(&m, &sm.props, r->config->name);
 	if (r->config->identifies_by_body)
 		source_message_decode(&sm, &rule);
 	r->unpacked_bytes += sm.body.state > BODY_DECODED ? rule.max_bytes : sm.body.store.size;

@@ -30,6 +30,15 @@ static void set_held_back(const struct report *r, const char *reason, const stru
 	stats_set_state(r->slot, CONSUMER_HELD_BACK, text);
 }
 
+void report_note_summary(struct report *r, uint8_t flags, uint32_t late_s, uint64_t now_ms)
+{
+	r->summary_at_ms = now_ms;
+	r->late_s = late_s;
+	stats_set(r->slot, STATS_other_rules, (flags & SUMMARY_OTHER_RULES) != 0);
+	stats_set(r->slot, STATS_readmitting, (flags & SUMMARY_READMIT) != 0);
+	stats_set(r->slot, STATS_late_elsewhere, (flags & SUMMARY_LATE_ELSEWHERE) != 0);
+}
+
 void report_step(struct report *r, const struct pause *pause, const struct pause_facts *state,
 	const struct report_facts *f)
 {
@@ -40,6 +49,9 @@ void report_step(struct report *r, const struct pause *pause, const struct pause
 	else
 		stats_set_state(r->slot, shown.state, shown.reason);
 	stats_set(r->slot, STATS_broker_up, state->is_open);
+	/* It grows also while all workers are too busy for a summary. */
+	stats_set(r->slot, STATS_late_s,
+		r->late_s != 0 ? r->late_s + (state->now_ms - r->summary_at_ms) / 1000 : 0);
 	stats_set(r->slot, STATS_queued, f->n_queued);
 	stats_set(r->slot, STATS_in_flight, state->n_held);
 	stats_set(r->slot, STATS_acked_per_minute,

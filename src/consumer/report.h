@@ -12,6 +12,8 @@ struct report {
 	struct stats_slot *slot;
 	struct rate rate; /* of acknowledgements */
 	uint64_t slow_log_at_ms;
+	uint64_t summary_at_ms;
+	uint32_t late_s; /* as of that summary */
 };
 
 struct report_facts {
@@ -23,5 +25,7 @@ struct report_facts {
 /* At the end of each step. */
 void report_step(struct report *r, const struct pause *pause, const struct pause_facts *state,
 	const struct report_facts *f);
+/* flags: of enum summary_flag. */
+void report_note_summary(struct report *r, uint8_t flags, uint32_t late_s, uint64_t now_ms);
 
 #endif

@@ -11,6 +11,7 @@
 enum {
 	SUMMARY_EVERY_MS = 2000, /* operators and other daemons change the database too */
 	SUMMARY_STALE_MS = 4000, /* then no work begins before there is a new one */
+	READMIT_EVERY_MS = 250,  /* as long as a worker takes for one part */
 	MEMORY_PART = 8,         /* of worker.memory_max, for the messages in flight */
 	BUSY_RETRY_MS = 500,     /* until a retry or crash whose key was busy is tried again */
 };
@@ -193,6 +194,16 @@ bool schedule_must_park_in_drain(const struct schedule_facts *f)
 
 /* ---- the choice of a task -------------------------------------------------------------------- */
 
+/* The first attempt of a delayed message is let through like a delivery. */
+static enum lane last_lane(const struct schedule_facts *f)
+{
+	struct breaker if_not_full = f->throttle->breaker;
+	if_not_full.is_full = false;
+	if (!breaker_lets_through(&if_not_full, f->now_ms))
+		return LANE_RETRY;
+	return f->throttle->breaker.is_full ? LANE_AWAITED : LANE_DELAYED;
+}
+
 /* One worker at a time looks for a retry; its answer says whether there are more.  While deliveries
  * are ready, retries get at most half of the workers: many slow ones must not stop the queue.
  * Messages that the queue would soon drop are parked first.  A retry may take down the daemon, and
@@ -215,7 +226,7 @@ static struct assignment assign_retry(struct schedule *s, const struct schedule_
 		!has_room(s, f, f->window->ready)) /* it waits for the end of all calls */
 		return nothing;
 	s->retry_at_ms = UINT64_MAX; /* now, since others may learn of new ones before it answers */
-	return (struct assignment){.task = TASK_RETRY, .is_paced = true};
+	return (struct assignment){.task = TASK_RETRY, .last = last_lane(f), .is_paced = true};
 }
 
 /* Deliveries and retries take turns, so that neither can starve the other. */
@@ -234,7 +245,8 @@ static struct assignment assign_in_turn(struct schedule *s, const struct schedul
 static bool needs_summary(const struct schedule *s, const struct schedule_facts *f)
 {
 	uint64_t age_ms = f->now_ms - s->last_summary_ms;
-	return !f->is_draining && age_ms >= SUMMARY_EVERY_MS &&
+	bool must_readmit = s->readmit_at_ms != 0 && f->now_ms >= s->readmit_at_ms;
+	return !f->is_draining && (age_ms >= SUMMARY_EVERY_MS || must_readmit) &&
 		(age_ms >= SUMMARY_STALE_MS || f->workers.summarizing == 0);
 }
 
@@ -249,6 +261,8 @@ struct assignment schedule_next(struct schedule *s, const struct schedule_facts 
 	for (struct crash *crash = s->crashes; crash != NULL; crash = crash->next)
 		if (crash->count_at_ms <= f->now_ms)
 			return (struct assignment){.task = TASK_CRASH, .crash = crash};
+	if (s->has_other_rules || (s->readmit_at_ms != 0 && !s->has_readmitted))
+		return nothing;
 	return assign_in_turn(s, f);
 }
 
@@ -272,10 +286,24 @@ uint64_t schedule_next_ms(const struct schedule *s, uint64_t now_ms)
 {
 	uint64_t next = earlier(if_future(now_ms, s->retry_at_ms), pace_next_ms(&s->pace, now_ms));
 	next = earlier(next, if_future(now_ms, s->last_summary_ms + SUMMARY_EVERY_MS));
+	next = earlier(next, if_future(now_ms, s->readmit_at_ms));
 	return earlier(next, if_future(now_ms, dispatch_next_ms(&s->dispatch)));
 }
 
 /* ---- the end of a task ----------------------------------------------------------------------- */
+
+void schedule_note_summary(struct schedule *s, uint8_t flags, uint64_t now_ms)
+{
+	s->last_summary_ms = now_ms;
+	s->has_older_retry = (flags & SUMMARY_NEVER_RUN) != 0;
+	s->has_other_rules = (flags & SUMMARY_OTHER_RULES) != 0;
+	if ((flags & SUMMARY_READMIT) == 0) {
+		s->readmit_at_ms = 0;
+		s->has_readmitted = false;
+	} else if (s->readmit_at_ms == 0) {
+		s->readmit_at_ms = now_ms;
+	}
+}
 
 void schedule_retry_in(struct schedule *s, uint64_t in_ms, uint64_t now_ms)
 {
@@ -315,6 +343,12 @@ void schedule_note_answer(struct schedule *s, struct worker_process *p, enum out
 	pace_give_back(&s->pace, p, p->task == TASK_RETRY && v == OUTCOME_AGAIN);
 	if (v == OUTCOME_CRASHED)
 		add_crash(s, p->parked_id, p->token, false, session_lost);
+	if (p->task == TASK_SUMMARY && s->readmit_at_ms != 0) {
+		/* If other work may run, it gets half of the worker's time. */
+		s->readmit_at_ms =
+			(s->has_other_rules ? p->since_us / 1000 : now_ms) + READMIT_EVERY_MS;
+		s->has_readmitted = true;
+	}
 	if (v == OUTCOME_AGAIN && p->task != TASK_SUMMARY) {
 		s->has_older_retry = false;
 		due_in_ms = due_in_ms < BUSY_RETRY_MS ? BUSY_RETRY_MS : due_in_ms;

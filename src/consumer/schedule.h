@@ -19,6 +19,9 @@ struct schedule {
 	uint64_t last_batch_us;   /* how long it took */
 	struct crash *crashes;    /* owned; those that are not counted in the database yet */
 	bool has_older_retry;     /* a parked message is due that is older than all deliveries */
+	uint64_t readmit_at_ms;   /* when to readmit more messages of other rules; 0: none wait */
+	bool has_other_rules;     /* see SUMMARY_OTHER_RULES */
+	bool has_readmitted;      /* a first part; mostly that is all, so other work waits for it */
 	bool was_retry;           /* the last work given was a retry: a delivery is next */
 };
 
@@ -44,6 +47,7 @@ struct assignment {
 	struct delivery *first; /* of TASK_BATCH, TASK_CALLS and TASK_PARK */
 	uint32_t limit;         /* of the first two: at most so many deliveries */
 	struct crash *crash;    /* of TASK_CRASH */
+	enum lane last;         /* of TASK_RETRY */
 	bool is_paced;          /* a handler may run for it */
 };
 
@@ -65,6 +69,8 @@ bool schedule_is_due(const struct schedule *s, const struct schedule_facts *f);
 /* Whether a drain must still park a message that the queue would soon drop. */
 bool schedule_must_park_in_drain(const struct schedule_facts *f);
 
+/* A worker has sent a summary with these flags. */
+void schedule_note_summary(struct schedule *s, uint8_t flags, uint64_t now_ms);
 /* A retry is due in so many ms; UINT64_MAX: none is known. */
 void schedule_retry_in(struct schedule *s, uint64_t in_ms, uint64_t now_ms);
 

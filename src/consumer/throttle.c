@@ -61,6 +61,12 @@ void throttle_note_outcome(struct throttle *t, uint64_t tag, enum outcome v, uin
 	}
 }
 
+void throttle_note_delayed(struct throttle *t, enum outcome v, uint64_t now_ms)
+{
+	throttle_note_outcome(t, 0, v == OUTCOME_CRASHED ? OUTCOME_PARKED : v, now_ms);
+	throttle_check_parked(t, PARKED_NOT_COUNTED);
+}
+
 void throttle_note_answer(struct throttle *t, bool is_retry, enum outcome v, uint64_t now_ms)
 {
 	if (is_retry && v != OUTCOME_AGAIN)

@@ -26,6 +26,8 @@ void throttle_init(struct throttle *t, const struct config_consumer *config,
 
 /* A worker has sent the outcome of a delivery.  tag: 0 for a void delivery. */
 void throttle_note_outcome(struct throttle *t, uint64_t tag, enum outcome v, uint64_t now_ms);
+/* The same for the first attempt of a delayed message. */
+void throttle_note_delayed(struct throttle *t, enum outcome v, uint64_t now_ms);
 /* A worker has answered a task without deliveries.  is_retry: the task was a retry. */
 void throttle_note_answer(struct throttle *t, bool is_retry, enum outcome v, uint64_t now_ms);
 /* Call it after outcomes and summaries: at parked.max the consumer pauses.  counted: the parked

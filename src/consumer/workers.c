@@ -207,6 +207,7 @@ void workers_end_task(struct worker_process *p)
 	p->task = TASK_NONE;
 	p->n_deliveries = 0;
 	p->parked_id = p->token = 0;
+	p->is_delayed = false;
 	if (p->crash != NULL)
 		p->crash->count_at_ms = clock_ms() + CRASH_AGAIN_MS;
 	p->crash = NULL;
@@ -303,15 +304,15 @@ void workers_park(struct worker_process *p, const struct item *item, struct byte
 	FAULT(is_large ? "large-formed" : "parking-formed");
 }
 
-void workers_summarize(struct worker_process *p)
+void workers_summarize(struct worker_process *p, bool has_deliveries)
 {
-	workers_add_frame(p, TO_SUMMARIZE, bytes_of(NULL, 0));
+	workers_add_frame(p, TO_SUMMARIZE, bytes_of(&(uint8_t){has_deliveries}, 1));
 	begin_task(p, TASK_SUMMARY);
 }
 
-void workers_retry(struct worker_process *p)
+void workers_retry(struct worker_process *p, enum lane last)
 {
-	workers_add_frame(p, TO_RETRY, bytes_of(NULL, 0));
+	workers_add_frame(p, TO_RETRY, bytes_of(&(uint8_t){(uint8_t)last}, 1));
 	begin_task(p, TASK_RETRY);
 	FAULT("retry-formed");
 }

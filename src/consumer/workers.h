@@ -49,6 +49,7 @@ struct worker_process {
 	struct delivery_ref *deliveries; /* of the task; owned */
 	size_t n_deliveries;
 	int64_t parked_id, token;     /* of TASK_RETRY; 0: it is still looking for a message */
+	bool is_delayed;              /* that is the first attempt of a delayed message */
 	struct in_flight calls;       /* those of TASK_CALLS are among them */
 	struct crash *crash;          /* of TASK_CRASH; borrowed */
 	char trouble[STATS_TEXT_MAX]; /* why it is not ready */
@@ -153,8 +154,8 @@ void workers_end_calls(struct worker_process *p);
 void workers_park(struct worker_process *p, const struct item *item, struct bytes encoded,
 	enum park_reason reason, const char *detail);
 
-void workers_summarize(struct worker_process *p);
-void workers_retry(struct worker_process *p);
+void workers_summarize(struct worker_process *p, bool has_deliveries);
+void workers_retry(struct worker_process *p, enum lane last);
 void workers_count_crash(struct worker_process *p, struct crash *crash);
 
 void workers_add_frame(struct worker_process *p, enum frame_type type, struct bytes payload);

@@ -22,12 +22,14 @@ struct parked {
 #define SELECTED                                                                                 \
 	" WHERE ($1::text IS NULL OR consumer = (SELECT @.identity_of($1)) AND "                 \
 	"$1 IN (consumer, entry)) AND ($3::text IS NULL OR reason = $3) AND "                    \
-	"CASE WHEN $2::text IS NULL THEN state = ANY ($4::text[]) ELSE state = $2 END AND "      \
+	"CASE WHEN $2::text IS NULL THEN state = ANY ($4::text[]) "                              \
+	"WHEN $2 = 'late' THEN phase = $2 ELSE state = $2 END AND "                              \
 	"($5::text IS NULL OR key = ANY (@.key_texts($5))) AND "                                 \
 	"parked_at >= $6::timestamptz AND parked_at < $7::timestamptz AND ($8::text IS NULL OR " \
-	"route = $8) "
+	"route = $8) AND ($9::boolean OR state <> 'waiting' OR next_at IS NOT NULL) "
 #define KNOWN "SELECT consumer FROM @.consumer_view WHERE consumer = @.identity_of($1)"
-enum { N_SELECTED = 8 };
+#define WITH_DELAYED "{waiting,failed,mismatch,unresolved,delayed}"
+enum { N_SELECTED = 9 };
 
 /* states: an array of PostgreSQL, used unless the option --state names one. */
 static void select_parked(struct parked *p, const char *states, struct db_value ret[N_SELECTED])
@@ -43,6 +45,8 @@ static void select_parked(struct parked *p, const char *states, struct db_value 
 	ret[5] = value_text(p->period.since);
 	ret[6] = value_text(p->period.until);
 	ret[7] = value_text(p->route);
+	/* Messages that are behind follow by themselves. */
+	ret[8] = value_text(strcmp(p->ctl.verb, "retry") == 0 ? "f" : "t");
 }
 
 /* All operands must be ids. */
@@ -65,12 +69,12 @@ static const char group_columns[] =
 /* clang-format off */
 static const char list_sql[] =
 	"SELECT id, consumer, state, reason, attempts, " CTL_UTC("parked_at") ", " CTL_UTC("next_at")
-	", key, detail, route FROM @.parked_view" SELECTED "ORDER BY id LIMIT $9::bigint + 1";
+	", key, detail, route FROM @.parked_view" SELECTED "ORDER BY id LIMIT $10::bigint + 1";
 static const char group_sql[] =
 	"SELECT pg_catalog.count(*), consumer, state, reason, nullif(sqlstate, ''), "
 	CTL_UTC("pg_catalog.min(parked_at)") ", " CTL_UTC("pg_catalog.max(changed_at)") ", "
 	"pg_catalog.min(id), @.error_pattern(detail), route FROM @.parked_view" SELECTED
-	"GROUP BY 2, 3, 4, 5, 9, 10 ORDER BY 1 DESC, 8 LIMIT $9::bigint + 1";
+	"GROUP BY 2, 3, 4, 5, 9, 10 ORDER BY 1 DESC, 8 LIMIT $10::bigint + 1";
 /* clang-format on */
 
 /* The route is the last column. */
@@ -106,10 +110,11 @@ static void write_list(
 	ctl_write_table(&t);
 }
 
-static void mention_delayed(struct ctl *ctl, struct db_value args[N_SELECTED])
+static void mention_delayed(struct ctl *ctl, const struct db_value selected[N_SELECTED])
 {
+	struct db_value args[N_SELECTED];
+	memcpy(args, selected, sizeof args);
 	args[1] = value_text("delayed");
-	args[2] = value_text("not_before");
 	AUTO(result) struct db_result *res = ctl_query(
 		ctl, "SELECT FROM @.parked_view" SELECTED "LIMIT 1", N_SELECTED, args, false);
 	if (db_result_rows(res) != 0)
@@ -122,10 +127,8 @@ static int list(struct ctl *ctl)
 	const size_t limit = p->limit != 0 ? p->limit : LIST_LIMIT;
 	struct db_value args[] = {[N_SELECTED] = VALUE_INT(limit)};
 	/* Discarded and delayed messages are listed only if an option asks for them. */
-	select_parked(p,
-		p->key != NULL ? "{waiting,failed,mismatch,unresolved,delayed}"
-			       : "{waiting,failed,mismatch,unresolved}",
-		args);
+	select_parked(
+		p, p->key != NULL ? WITH_DELAYED : "{waiting,failed,mismatch,unresolved}", args);
 	AUTO(result) struct db_result *res =
 		ctl_query(ctl, p->group ? group_sql : list_sql, N_SELECTED + 1, args, false);
 	if (p->consumer != NULL) {
@@ -152,19 +155,19 @@ static int list(struct ctl *ctl)
 /* The columns of facts_sql, without the message itself in JSON. */
 #define FACTS                                                                                \
 	"#id consumer state reason detail sqlstate #attempts #crashes parked_at changed_at " \
-	"next_at key fingerprint queue #body_size entry route"
-enum { COLUMN_EXCHANGE = 17, COLUMN_ROUTING_KEY, COLUMN_REDELIVERED, COLUMN_PROPERTIES };
+	"next_at key fingerprint queue #body_size entry route phase not_before effect"
+enum { COLUMN_EXCHANGE = 20, COLUMN_ROUTING_KEY, COLUMN_REDELIVERED, COLUMN_PROPERTIES };
 enum { COLUMN_ATTEMPTS = COLUMN_PROPERTIES + 1 };
 
 /* clang-format off */
 static const char facts_sql[] =
-	"SELECT p.id::text, c.name, (SELECT v.state FROM @.parked_view v WHERE v.id = p.id), p.reason, "
-	"(SELECT v.detail FROM @.parked_view v WHERE v.id = p.id), p.sqlstate, "
+	"SELECT p.id::text, v.consumer, v.state, p.reason, v.detail, p.sqlstate, "
 	"p.attempts::text, p.crashes::text, " CTL_UTC("p.parked_at") ", " CTL_UTC("p.changed_at") ", "
 	CTL_UTC("p.next_at") ", @.key_text(p.key), pg_catalog.encode(p.fingerprint, 'hex'), p.queue, "
-	"p.body_size::text, coalesce(p.entry, c.name), p.route, p.exchange, p.routing_key, "
+	"p.body_size::text, v.entry, p.route, v.phase, " CTL_UTC("p.not_before") ", v.effect, "
+	"p.exchange, p.routing_key, "
 	"CASE WHEN p.redelivered THEN 'yes' ELSE 'no' END, p.properties, p.last_attempts::text "
-	"FROM @.parked p JOIN @.consumer c ON c.id = p.consumer WHERE p.id = $1::bigint";
+	"FROM @.parked p JOIN @.parked_view v ON v.id = p.id WHERE p.id = $1::bigint";
 /* clang-format on */
 
 /* The next piece of a body, which may be larger than memory. */
@@ -270,9 +273,18 @@ static const char count_sql[] =
 	"SELECT pg_catalog.count(*)::text, coalesce(pg_catalog.max(id), 0)::text, $1::text IS NULL OR "
 	"EXISTS (" KNOWN ") FROM @.parked_view" SELECTED;
 /* Messages that were parked after the count are left alone. */
-static const char selected_sql[] = "SELECT id FROM @.parked_view" SELECTED "AND id <= $9::bigint";
+static const char selected_sql[] = "SELECT id FROM @.parked_view" SELECTED "AND id <= $10::bigint";
 static const char given_sql[] = "SELECT id FROM pg_catalog.unnest($1::bigint[]) id";
 /* clang-format on */
+
+/* What a command has to say beside "done": see sql/functions_states.sql. */
+#define REMARK "pg_catalog.current_setting('inboxd.remark', true)"
+
+static void say_remark(const char *id, const char *remark)
+{
+	if (remark != NULL && remark[0] != '\0')
+		(void)fprintf(stderr, "%s: %s\n", id, remark);
+}
 
 static void report(const struct ctl *ctl, const struct action *action, size_t done, size_t refused,
 	const struct table *refusals, bool is_complete)
@@ -304,9 +316,10 @@ static int change_all(struct ctl *ctl, const struct action *action, const char *
 	/* A discard wakes the message behind it, which must not run if it is to be discarded, too.
 	 * So all are one piece. */
 	const char *piece = strcmp(action->verb, "discard") == 0 ? "ALL" : "200";
-	AUTO(free) char *sql = xasprintf("SELECT id::text, @.%s FROM (SELECT id FROM (%s) a WHERE "
-					 "id > $%zu::bigint ORDER BY id LIMIT %s) x",
-		action->call, ids_sql, n_args, piece);
+	AUTO(free) char *sql =
+		xasprintf("SELECT id::text, @.%s, " REMARK " FROM (SELECT id FROM (%s) a WHERE "
+			  "id > $%zu::bigint ORDER BY id LIMIT %s) x",
+			action->call, ids_sql, n_args, piece);
 	struct number_text last = {"0"};
 	struct err err;
 	size_t n = 1, done = 0, refused = 0;
@@ -321,6 +334,7 @@ static int change_all(struct ctl *ctl, const struct action *action, const char *
 			const char *id = ctl_text(res, i, 0), *refusal = ctl_text(res, i, 1);
 			(void)snprintf(last.text, sizeof last.text, "%s", id);
 			if (refusal == NULL) {
+				say_remark(id, ctl_text(res, i, 2));
 				done++;
 				continue;
 			}
@@ -355,11 +369,15 @@ static int change(struct ctl *ctl)
 			ctl->verb);
 	check_ids(ctl);
 	if (is_selection) {
-		select_parked(p, action->states, args);
+		const bool is_cancel = p->key != NULL && strcmp(action->verb, "discard") == 0;
+		select_parked(p, is_cancel ? WITH_DELAYED : action->states, args);
 		counted = ctl_query(ctl, count_sql, N_SELECTED, args, false);
 		/* An unknown name would select nothing and look like success. */
 		if (strcmp(ctl_text(counted, 0, 2), "f") == 0)
 			ctl_fail(ctl, CTL_NO, "there is no consumer \"%s\"", p->consumer);
+		if (!ctl->json && p->state == NULL && p->reason == NULL && !is_cancel &&
+			strstr(action->states, "waiting") != NULL)
+			mention_delayed(ctl, args);
 		count = ctl_text(counted, 0, 0);
 		args[N_SELECTED] = value_text(ctl_text(counted, 0, 1));
 	}
@@ -416,14 +434,16 @@ static int edit(struct ctl *ctl)
 		args[3] = value_bytea_or_empty(m.exchange);
 		args[4] = value_bytea_or_empty(m.routing_key);
 	}
-	if (ctl_change(ctl, "SELECT * FROM @.parked_edit($1, $2, $3, $4, $5)", 5, args, &res,
-		    &err) != RC_OK)
+	if (ctl_change(ctl, "SELECT *, " REMARK " FROM @.parked_edit($1, $2, $3, $4, $5)", 5, args,
+		    &res, &err) != RC_OK)
 		ctl_fail_err(ctl, &err);
 	if (ctl_text(res, 0, 0) != NULL)
 		ctl_fail(ctl, CTL_NO, "%s: %s", id, ctl_text(res, 0, 0));
-	(void)printf(ctl->json ? "{\"action\": \"edit\", \"copy\": %s}\n"
-			       : "edited: the copy %s runs within seconds, and the original is "
-				 "discarded\n",
+	say_remark(id, ctl_text(res, 0, 2));
+	(void)printf(ctl->json
+			? "{\"action\": \"edit\", \"copy\": %s}\n"
+			: "edited: the copy %s runs within seconds, or at its not_before; the "
+			  "original is discarded\n",
 		ctl_text(res, 0, 1));
 	return EX_OK;
 }
@@ -431,11 +451,11 @@ static int edit(struct ctl *ctl)
 /* ---- the command line ------------------------------------------------------------------------ */
 
 static const char *const states[] = {
-	"waiting", "failed", "mismatch", "unresolved", "discarded", "delayed", NULL};
+	"waiting", "failed", "mismatch", "unresolved", "discarded", "delayed", "late", NULL};
 static const char *const reasons[] = {"mismatch", "no_key", "unusable_key", "too_large",
 	"undecodable", "rejected", "sql_error", "retry", "broken", "crashed", "timed_out",
 	"daemon_crashed", "redelivered", "unknown", "behind", "edited", "sent_again", "held_back",
-	"not_before", "no_route", NULL};
+	"not_before", "no_route", "superseded", NULL};
 
 #define TO(member) offsetof(struct parked, member)
 #define SELECTING "list retry discard restore resolve"
@@ -443,7 +463,7 @@ static const char *const reasons[] = {"mismatch", "no_key", "unusable_key", "too
 
 static const struct ctl_option options[] = {
 	{0, "consumer", "NAME", "only this one's", TO(consumer), .verbs = SELECTING},
-	{0, "state", "STATE", "only waiting, failed, mismatch, unresolved, discarded, delayed",
+	{0, "state", "STATE", "waiting, failed, mismatch, unresolved, discarded, delayed, late",
 		TO(state), .verbs = SELECTING, .values = states},
 	{0, "reason", "REASON", "only crashed, rejected, sql_error, too_large, ...", TO(reason),
 		.verbs = SELECTING, .values = reasons, .abbreviation = "r"},

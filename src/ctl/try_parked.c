@@ -24,10 +24,13 @@ enum {
 /* The attempts are those that a retry would find: see make_due. */
 static const char read_sql[] =
 	"SELECT c.name, coalesce(p.entry, c.name), "
-	"(SELECT v.state FROM @.parked_view v WHERE v.id = p.id), p.reason = 'undecodable', "
-	"EXISTS (SELECT FROM @.in_progress i WHERE i.consumer = p.consumer AND i.key = p.key), "
+	"(SELECT v.state FROM @.parked_view v WHERE v.id = p.id), "
+	"p.last_outcome = 'unreadable', "
+	"EXISTS (SELECT FROM @.in_progress i WHERE i.consumer = p.consumer AND i.key = p.key AND "
+	"i.effect <> 'denied'), "
 	"EXISTS (SELECT FROM @.inbox i WHERE i.consumer = p.consumer AND i.key = p.key), "
-	"CASE p.state WHEN 'waiting' THEN p.attempts ELSE 0 END, p.revision, "
+	"CASE p.state WHEN 'waiting' THEN p.attempts ELSE 0 END, coalesce((SELECT i.revision "
+	"FROM @.in_progress i WHERE i.consumer = p.consumer AND i.key = p.key), p.revision), "
 	"p.exchange, p.routing_key, p.redelivered, p.properties, @.parked_body(p.id) "
 	"FROM @.parked p JOIN @.consumer c ON c.id = p.consumer WHERE p.id = $1::bigint";
 

@@ -5,9 +5,15 @@
 #include "base/fd.h"
 #include "message/cause.h"
 
-static void queue_answer(struct inbox *x, const struct claim *c)
+#define ANSWER_SQL "SELECT @.write_answer($1, $2, $3, $4, $5, $6, $7, $8)"
+/* With a fingerprint of another rule, it is known only after the parking whether it is a duplicate.
+ */
+static const char if_comparable_sql[] =
+	ANSWER_SQL " WHERE (SELECT @.are_comparable(i.fingerprint, $3::bytea) FROM @.inbox i "
+		   "WHERE i.consumer = $1::integer AND i.key = $2::bytea)";
+
+static void queue_answer(struct inbox *x, const char *sql, const struct claim *c)
 {
-	static const char sql[] = "SELECT @.write_answer($1, $2, $3, $4, $5, $6, $7, $8)";
 	AUTO(buf) struct buf json = {0};
 	bool is_stored = inbox_decides(x) && c->key.size != 0;
 	if (c->props == NULL || c->props->value[PROP_REPLY_TO].size == 0)
@@ -43,7 +49,7 @@ static void queue_answers(struct inbox *x, struct tx *tx, struct db_result **ret
 	(void)ret;
 	for (const struct claim *c = tx->claims; c < tx->claims + tx->n; c++)
 		if (c->is_handled || (inbox_decides(x) && tx_may_be_duplicate(tx, c)))
-			queue_answer(x, c);
+			queue_answer(x, c->is_handled ? ANSWER_SQL : if_comparable_sql, c);
 }
 
 const struct tx_part answer_part = {.is_needed = is_needed, .queue_commit = queue_answers};
@@ -53,7 +59,7 @@ enum rc inbox_answer_again(struct inbox *x, const struct park *duplicate, struct
 	struct props props;
 	(void)props_decode(duplicate->message->properties, &props);
 	db_queue_begin(x->db);
-	queue_answer(x,
+	queue_answer(x, ANSWER_SQL,
 		&(struct claim){.key = duplicate->key,
 			.fingerprint = duplicate->fingerprint,
 			.props = &props});

@@ -186,6 +186,7 @@ const char *park_state_name(enum park_state state)
 		[PARK_STATE_MISMATCH] = "mismatch",
 		[PARK_STATE_UNRESOLVED] = "unresolved",
 		[PARK_STATE_DISCARDED] = "discarded",
+		[PARK_STATE_DUPLICATE] = "duplicate",
 		[PARK_STATE_OTHER] = "?"};
 	return names[state];
 }

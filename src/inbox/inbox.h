@@ -17,6 +17,7 @@ struct inbox {
 	struct db_conn *db;                     /* borrowed */
 	const struct config_consumer *consumer; /* borrowed */
 	int32_t id;                             /* of the consumer */
+	int32_t rules;                          /* see rules_register; 0: none */
 	enum key_form key_form;                 /* of its stored keys and fingerprints */
 	int64_t server_since;                   /* start of the server, in microseconds */
 	uint64_t session;                       /* random */
@@ -74,7 +75,8 @@ enum park_state {
 	PARK_STATE_MISMATCH,
 	PARK_STATE_UNRESOLVED,
 	PARK_STATE_DISCARDED,
-	PARK_STATE_OTHER, /* none that this program knows */
+	PARK_STATE_DUPLICATE, /* of inbox_take_due only: the row is deleted */
+	PARK_STATE_OTHER,     /* none that this program knows */
 };
 const char *park_state_name(enum park_state state); /* NULL for PARK_STATE_NONE */
 enum park_state park_state_of(struct bytes name);
@@ -116,13 +118,14 @@ enum rc inbox_take_back(
 
 /* ---- parking --------------------------------------------------------------------------------- */
 
-/* See the function park in sql/. */
+/* See the function park_message in sql/. */
 enum park_outcome {
 	PARK_PARKED,
 	PARK_MISMATCH,
 	PARK_UNRESOLVED,
 	PARK_DUPLICATE,
 	PARK_PRESENT,
+	PARK_DISCARDED,
 	PARK_REVIVED,
 	PARK_BUSY,
 	PARK_DROPPED,
@@ -145,17 +148,25 @@ struct park {
 	const struct attached *attached; /* of the attempt that has failed; NULL: there was none */
 	uint32_t attempts, crashes;
 	uint64_t delay_ms;
+	uint64_t not_before_ms;   /* since 1970; 0: it names no time */
+	struct bytes preliminary; /* the key that it would have without a route */
+	struct array *former;     /* its fingerprints by earlier rules; or NULL */
 	bool has_revision; /* it has run with a lease, and keeps that idempotency key */
 	int64_t revision;
 	int64_t parked, parked_token; /* of a retry; parked 0: a delivery */
 };
 
+struct park_rows {
+	int64_t id;    /* of its row */
+	size_t copies; /* parked ones that were deleted with a duplicate */
+};
+
 /* One round trip; committed when it returns RC_OK.  After RC_UNKNOWN and RC_UNAVAILABLE park it
- * again.  ret_id: of the row; may be NULL.  The offset of a stream is committed with its message,
+ * again.  ret_rows may be NULL.  The offset of a stream is committed with its message,
  * which takes longer: PARK_BUSY if it is not that message's turn, PARK_PRESENT if the offset has
  * passed it. */
 enum rc inbox_park(struct inbox *x, const struct park *park, enum park_outcome *ret,
-	int64_t *ret_id, struct err *err) MUST_CHECK;
+	struct park_rows *ret_rows, struct err *err) MUST_CHECK;
 
 /* Parks n deliveries that are not of a stream, with one commit.  It does so only if each is then
  * PARK_PARKED or PARK_PRESENT; otherwise *ret_is_done is false, and nothing has changed. */
@@ -187,6 +198,12 @@ struct due {
 	uint32_t losses;  /* sessions that were lost while it ran, since its last attempt counted */
 	struct bytes key; /* absent: none */
 	struct bytes fingerprint;
+	struct bytes entity;     /* that it holds back; absent: none */
+	struct bytes called_key; /* absent: the other side knows no other key of it */
+	uint64_t not_before_ms;
+	enum lane lane;
+	bool is_key_current; /* it is known that the rule has not changed since it made the key */
+	bool was_unanswered; /* the other side was busy in its last attempt, or gave no answer */
 	struct message message;
 	enum park_state state;              /* as in the row now */
 	struct bytes reason, detail;        /* likewise */
@@ -196,19 +213,33 @@ struct due {
 	struct db_result *result;           /* owned; the rest is borrowed from it */
 };
 
-/* Takes a message that is due, committed.  *ret_found: there was one, to be freed by due_done.  A
+/* Takes a message that is due, from the lanes up to `last`, committed.
+ * *ret_found: there was one, to be freed by due_done.  A
  * message that must_be_alone in the daemon is taken only with is_alone.  `ended` is called for each
- * message that was found to need no attempt and is failed or a mismatch now; it has no body. */
-enum rc inbox_take_due(struct inbox *x, uint64_t lease_ms, bool is_alone,
+ * message that was found to need no attempt and has another state now; it has no body. */
+enum rc inbox_take_due(struct inbox *x, uint64_t lease_ms, bool is_alone, enum lane last,
 	void (*ended)(void *arg, const struct due *d), void *arg, bool *ret_found, struct due *ret,
 	struct err *err) MUST_CHECK;
 void due_done(struct due *d);
+
+/* Some messages of other rules, in any state, as rows for due_of_row.  A body that is too large, or
+ * was never readable, is absent. */
+enum rc inbox_read_parked(
+	struct inbox *x, int32_t rules, struct db_result **ret, struct err *err) MUST_CHECK;
+struct due due_of_row(struct db_result *res, size_t row);
+
+/* The database's time, in ms since 1970. */
+enum rc inbox_now(struct inbox *x, uint64_t *ret_ms, struct err *err) MUST_CHECK;
 
 #define PARKED_UNKNOWN UINT32_MAX
 struct parked_summary {
 	uint64_t next_due_ms;     /* until the next retry is due; UINT64_MAX: none waits */
 	uint32_t parked;          /* those that count for parked.max, and up to that */
 	bool has_never_run;       /* one that is due was parked before its first attempt */
+	uint32_t late_s;          /* for how long the oldest message is due */
+	bool is_late_elsewhere;   /* that one is left to a daemon with other rules */
+	enum readmit readmit;
+	int32_t other_rules;      /* whose messages are to be readmitted */
 	struct position position; /* of a stream */
 	char pause[400];          /* who paused the consumer, when and why; "": nobody */
 };
@@ -219,11 +250,6 @@ enum rc inbox_summarize_parked(
 /* Whether the last message that was parked near the queue's delivery limit, and has not run yet,
  * had used two thirds of that limit.  Then those that are still in the queue have little left. */
 enum rc inbox_is_at_risk(struct inbox *x, bool *ret, struct err *err) MUST_CHECK;
-
-/* A retry had no key, and today's rule has found one: writes it into the row, with its fingerprint.
- * PARK_PARKED: run it; PARK_PRESENT, PARK_BUSY, PARK_DROPPED: do not. */
-enum rc inbox_adopt_key(struct inbox *x, int64_t parked, int64_t token, struct bytes key,
-	struct bytes fingerprint, enum park_outcome *ret, struct err *err) MUST_CHECK;
 
 /* Gives back the attempt of a retry that an outage ended.  is_lost: its session was lost while the
  * handler ran, which is counted in losses. */

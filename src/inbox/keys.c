@@ -90,6 +90,13 @@ static void queue_look_and_forget(struct inbox *x, struct tx *tx, struct db_resu
 	tx_queue_for_some(x, tx, forget_sql, 2, is_unhandled, NULL);
 }
 
+/* If the rules differ, the function park_message decides. */
+static bool is_same_content(struct bytes a, struct bytes b)
+{
+	return bytes_equal(a, b) ||
+		(!fingerprints_differ(a, b) && fingerprints_are_comparable(a, b));
+}
+
 static void read_known(struct tx *tx, const struct db_result *res)
 {
 	size_t row = 0;
@@ -97,7 +104,7 @@ static void read_known(struct tx *tx, const struct db_result *res)
 		if (!tx_may_be_duplicate(tx, c))
 			continue;
 		struct bytes known = db_result_value(res, row++, 0);
-		c->is_known = known.data != NULL && !fingerprints_differ(known, c->fingerprint);
+		c->is_known = known.data != NULL && is_same_content(known, c->fingerprint);
 	}
 }
 

@@ -8,7 +8,7 @@
 #include "config/route.h"
 #include "inbox/stream.h"
 
-static enum rc read_outcome(
+enum rc inbox_read_outcome(
 	const struct db_result *res, const char *doing, enum park_outcome *ret, struct err *err)
 {
 	static const char *const names[] = {
@@ -17,6 +17,7 @@ static enum rc read_outcome(
 		[PARK_UNRESOLVED] = "unresolved",
 		[PARK_DUPLICATE] = "duplicate",
 		[PARK_PRESENT] = "present",
+		[PARK_DISCARDED] = "discarded",
 		[PARK_REVIVED] = "revived",
 		[PARK_BUSY] = "busy",
 		[PARK_DROPPED] = "dropped",
@@ -34,19 +35,20 @@ static enum rc read_outcome(
 enum rc inbox_wait_for_outcome(struct inbox *x, const char *doing, struct db_result *const *res,
 	enum park_outcome *ret, struct err *err)
 {
-	return inbox_wait(x, doing, err) == RC_OK ? read_outcome(*res, doing, ret, err) : err->rc;
+	return inbox_wait(x, doing, err) == RC_OK ? inbox_read_outcome(*res, doing, ret, err)
+						  : err->rc;
 }
 
-enum { N_PARK_ARGS = 21 };
+enum { N_PARK_ARGS = 27 };
+#define PARK_SQL                                                                                 \
+	"@.park_message($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, " \
+	"$17, $18, $19, $20, $21, $22, $23, " INBOX_TIME_SQL("$24") ", $25, $26, $27) p"
 
 static void queue_park(struct inbox *x, const struct park *p, bool has_body, struct db_result **ret)
 {
-	static const char sql[] = "SELECT * FROM @.park($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, "
-				  "$11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21)";
+	static const char sql[] = "SELECT * FROM " PARK_SQL;
 	static const char attempt_sql[] =
-		"SELECT p.*, @.note_attempt(p.id, p.outcome, $22, $23, $24, $25) "
-		"FROM @.park($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, "
-		"$11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21) p";
+		"SELECT p.*, @.note_attempt(p.id, p.outcome, $28, $29, $30, $31) FROM " PARK_SQL;
 	const struct attached *a = p->attached;
 	const struct message *m = p->message;
 	const struct db_value none = {0};
@@ -72,14 +74,17 @@ static void queue_park(struct inbox *x, const struct park *p, bool has_body, str
 		VALUE_INT(m->body_size),
 		VALUE_INT(inbox_decides(x)),
 		value_key(p->entity),
+		VALUE_INT(x->rules),
+		p->route != NULL && p->route[0] != '\0' ? value_text(p->route) : none,
+		VALUE_INT(p->not_before_ms),
+		p->has_revision ? VALUE_INT(p->revision) : none,
+		value_key(p->preliminary),
+		p->former != NULL ? array_value(p->former) : none,
 		[N_PARK_ARGS] = a != NULL ? inbox_host_name() : none,
 		a != NULL ? value_text(a->output) : none,
 		a != NULL ? value_text(a->statement) : none,
 		a != NULL ? value_text(a->error) : none,
 	};
-	if (config_has_routes(x->consumer))
-		inbox_queue(x, "SELECT pg_catalog.set_config('inboxd.route', $1, true)",
-			VALUES(value_text(p->route != NULL ? p->route : "")), NULL);
 	if (a != NULL)
 		inbox_queue(x, attempt_sql, sizeof args / sizeof args[0], args, ret);
 	else
@@ -88,29 +93,26 @@ static void queue_park(struct inbox *x, const struct park *p, bool has_body, str
 
 /* Where the transaction stays open, the body follows. */
 static enum rc run_park(struct inbox *x, const struct park *p, enum inbox_end end,
-	enum park_outcome *ret, int64_t *ret_id, struct err *err)
+	enum park_outcome *ret, struct park_rows *ret_rows, struct err *err)
 {
 	AUTO(result) struct db_result *res = NULL;
 	inbox_queue_begin(x);
-	if (p->has_revision)
-		inbox_queue(x,
-			"SELECT pg_catalog.set_config('inboxd.revision', $1::bigint::text, true)",
-			VALUES(VALUE_INT(p->revision)), NULL);
 	queue_park(x, p, end != END_LATER, &res);
 	inbox_send_end(x, p->offsets.to != 0 ? END_LATER : end);
 	FAULT("park-sent");
 	if (inbox_wait_for_outcome(x, "parking", &res, ret, err) != RC_OK)
 		return err->rc;
-	if (ret_id != NULL)
-		*ret_id = db_result_int(res, 0, 1);
+	if (ret_rows != NULL)
+		*ret_rows = (struct park_rows){
+			db_result_int(res, 0, 1), (size_t)db_result_int(res, 0, 2)};
 	return p->offsets.to != 0 ? inbox_move_offset(x, p, end, ret, err) : RC_OK;
 }
 
 enum rc inbox_park(struct inbox *x, const struct park *park, enum park_outcome *ret,
-	int64_t *ret_id, struct err *err)
+	struct park_rows *ret_rows, struct err *err)
 {
 	FAULT("before-park");
-	return run_park(x, park, END_SAFE, ret, ret_id, err);
+	return run_park(x, park, END_SAFE, ret, ret_rows, err);
 }
 
 static bool are_stored(const enum park_outcome *outcomes, size_t n)
@@ -133,7 +135,7 @@ enum rc inbox_park_all(struct inbox *x, const struct park *parks, size_t n, enum
 	enum rc rc = inbox_wait(x, "parking", err);
 	for (size_t i = 0; i < n; i++) {
 		if (rc == RC_OK)
-			rc = read_outcome(res[i], "parking", &ret[i], err);
+			rc = inbox_read_outcome(res[i], "parking", &ret[i], err);
 		db_result_free(res[i]);
 	}
 	*ret_is_done = rc == RC_OK && are_stored(ret, n);
@@ -150,11 +152,11 @@ enum rc inbox_park_begin(
 	struct inbox *x, const struct park *park, struct park_pieces *ret, struct err *err)
 {
 	enum park_outcome outcome;
+	struct park_rows rows = {0};
 	ret->seq = 0;
-	if (run_park(x, park, END_LATER, &outcome, &ret->id, err) != RC_OK)
+	if (run_park(x, park, END_LATER, &outcome, &rows, err) != RC_OK)
 		return err->rc;
-	if (outcome != PARK_PARKED)
-		ret->id = 0;
+	ret->id = outcome == PARK_PARKED ? rows.id : 0;
 	return RC_OK;
 }
 

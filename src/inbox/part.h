@@ -29,7 +29,7 @@ struct tx_part {
 };
 
 /* Whether a claim is a delivery whose key exists.  Only these may turn out to be duplicates; the
- * function park decides about a retry. */
+ * function park_message decides about a retry. */
 static inline bool tx_may_be_duplicate(const struct tx *tx, const struct claim *c)
 {
 	return c->state == CLAIM_EXISTS && tx->retry.id == 0;

@@ -27,6 +27,7 @@ static void read_taken_row(struct inbox *x, struct tx *tx, const struct db_resul
 	(void)x;
 	if (tx->claims[0].state != CLAIM_BUSY && db_result_rows(res) == 0)
 		tx->claims[0].state = CLAIM_EXISTS;
+	tx->retry.copies = db_result_rows(res) > 1 ? db_result_rows(res) - 1 : 0;
 }
 
 const struct tx_part retry_part = {.queue_claim = queue_take_row, .read_claim = read_taken_row};
@@ -48,21 +49,39 @@ uint64_t retry_delay_ms(const struct config_consumer *c, uint32_t attempts, uint
 	return jitter(c->retry_delays_ms[step], c->retry_jitter_percent, random);
 }
 
-static const char take_due_sql[] =
-	"SELECT d.id, d.token, d.attempts, d.crashes, d.key, d.fingerprint, "
-	"d.exchange, d.routing_key, d.redelivered, d.properties, "
-	"CASE WHEN d.state = 'waiting' THEN coalesce(d.body, @.parked_body(d.id)) END, "
-	"d.state, d.reason, CASE WHEN d.sqlstate = '' THEN d.detail "
-	"ELSE 'SQLSTATE '::text || d.sqlstate END, d.losses, "
-	"d.state = 'waiting' AND d.next_at <= pg_catalog.clock_timestamp(), d.route, "
-	"(SELECT true FROM @.in_progress i WHERE i.consumer = d.consumer AND i.key = d.key) "
-	"FROM @.take_due($1::integer, $2::integer, $3::integer, $4::bigint, $5::bigint, "
-	"$6::boolean, $7::boolean) d";
+/* clang-format off */
+#define LANES "'{urgent, retry, awaited, delayed}'::text[]"
+/* For due_of_row, of the row d. */
+#define DUE_COLUMNS(has_body, is_key_current) \
+	"d.id, d.token, d.attempts, d.crashes, d.key, @.plain_fingerprint(d.fingerprint), " \
+	"d.exchange, d.routing_key, d.redelivered, d.properties, " \
+	"CASE WHEN " has_body " THEN coalesce(d.body, @.parked_body(d.id)) END, " \
+	"d.state, d.reason, CASE WHEN d.sqlstate = '' THEN d.detail " \
+	"ELSE 'SQLSTATE '::text || d.sqlstate END, d.losses, " \
+	"d.state = 'waiting' AND d.next_at <= pg_catalog.clock_timestamp(), d.route, " \
+	"(SELECT coalesce(i.called_key, '') FROM @.in_progress i " \
+	"WHERE i.consumer = d.consumer AND i.key = d.key), " \
+	"d.entity, " INBOX_MS_SQL("d.not_before") ", " \
+	"pg_catalog.array_position(" LANES ", d.lane) - 1, d.last_outcome = 'unanswered', " \
+	is_key_current " "
 
-static void read_due(struct due *d, struct db_result *res, size_t row)
+static const char take_due_sql[] =
+	"SELECT " DUE_COLUMNS("d.state = 'waiting'", "true")
+	"FROM @.take_next($1::integer, $2::integer, $3::integer, $4::bigint, $5::bigint, "
+	"$6::boolean, $7::boolean, $8::integer, (" LANES ")[:$9::integer]) d";
+/* Each may lock two keys.  $3: max_message_bytes, $4: batch.bytes. */
+static const char read_parked_sql[] =
+	"SELECT " DUE_COLUMNS("d.body_size <= $3::bigint AND d.last_outcome <> 'unreadable'",
+		"d.rules = 0 AND (SELECT rekeyed_at IS NULL FROM @.consumer WHERE id = $1::integer)")
+	"FROM (SELECT id, pg_catalog.sum(body_size) OVER (ORDER BY next_at, id)::bigint - body_size "
+	"AS before FROM @.parked_under($1::integer, $2::integer, 100) LIMIT 100) u, "
+	"LATERAL (SELECT * FROM @.parked p WHERE p.id = u.id OFFSET 0) d WHERE u.before < $4::bigint";
+/* clang-format on */
+
+struct due due_of_row(struct db_result *res, size_t row)
 {
 	struct bytes body = db_result_value(res, row, 10);
-	*d = (struct due){
+	return (struct due){
 		.parked = db_result_int(res, row, 0),
 		.token = db_result_int(res, row, 1),
 		.attempts = (uint32_t)db_result_int(res, row, 2),
@@ -85,6 +104,12 @@ static void read_due(struct due *d, struct db_result *res, size_t row)
 		.must_be_alone = db_result_int(res, row, 15) != 0,
 		.route = db_result_value(res, row, 16),
 		.has_lease = db_result_value(res, row, 17).data != NULL,
+		.called_key = db_result_value(res, row, 17),
+		.entity = db_result_value(res, row, 18),
+		.not_before_ms = (uint64_t)db_result_int(res, row, 19),
+		.lane = (enum lane)db_result_int(res, row, 20),
+		.was_unanswered = db_result_int(res, row, 21) != 0,
+		.is_key_current = db_result_int(res, row, 22) != 0,
 		.result = res,
 	};
 }
@@ -99,24 +124,25 @@ static uint32_t attempts_of_any_route(const struct config_consumer *c)
 	return most;
 }
 
-enum rc inbox_take_due(struct inbox *x, uint64_t lease_ms, bool is_alone,
+enum rc inbox_take_due(struct inbox *x, uint64_t lease_ms, bool is_alone, enum lane last,
 	void (*ended)(void *arg, const struct due *d), void *arg, bool *ret_found, struct due *ret,
 	struct err *err)
 {
 	const struct config_consumer *c = x->consumer;
 	const struct db_value args[] = {VALUE_INT(x->id), VALUE_INT(attempts_of_any_route(c)),
 		VALUE_INT(c->crash_limit), VALUE_INT(lease_ms), VALUE_INT(c->max_message_bytes),
-		VALUE_INT(is_alone), VALUE_INT(inbox_decides(x))};
+		VALUE_INT(is_alone), VALUE_INT(inbox_decides(x)), VALUE_INT(x->rules),
+		VALUE_INT(last + 1)};
 	struct db_result *res = NULL;
 	FAULT("before-due-taken");
-	inbox_send(x, END_SAFE, take_due_sql, 7, args, &res);
+	inbox_send(x, END_SAFE, take_due_sql, 9, args, &res);
 	if (inbox_wait(x, "taking a message that is due", err) != RC_OK) {
 		db_result_free(res);
 		return err->rc;
 	}
 	*ret_found = false;
 	for (size_t row = 0; row < db_result_rows(res) && !*ret_found; row++) {
-		read_due(ret, res, row);
+		*ret = due_of_row(res, row);
 		*ret_found = ret->state == PARK_STATE_WAITING;
 		if (!*ret_found)
 			ended(arg, ret);
@@ -134,19 +160,46 @@ void due_done(struct due *d)
 	d->result = NULL;
 }
 
-/* `waiting` has what take_due may take; $4: other_entries, $5: the identity.  The number 1000.0 has
- * the type of what stands before it. */
+enum rc inbox_read_parked(struct inbox *x, int32_t rules, struct db_result **ret, struct err *err)
+{
+	inbox_send(x, END_QUICK, read_parked_sql,
+		VALUES(VALUE_INT(x->id), VALUE_INT(rules),
+			VALUE_INT(x->consumer->max_message_bytes),
+			VALUE_INT(x->consumer->batch_bytes)),
+		ret);
+	return inbox_wait(x, "reading parked messages of other rules", err);
+}
+
+enum rc inbox_now(struct inbox *x, uint64_t *ret_ms, struct err *err)
+{
+	AUTO(result) struct db_result *res = NULL;
+	inbox_send(x, END_QUICK, "SELECT " INBOX_MS_SQL("pg_catalog.clock_timestamp()"), 0, NULL,
+		&res);
+	if (inbox_wait(x, "reading the time", err) != RC_OK)
+		return err->rc;
+	*ret_ms = (uint64_t)db_result_int(res, 0, 0);
+	return RC_OK;
+}
+
+/* Another daemon answers with its summaries, which wait for its handler. */
+enum { PATIENCE_MS = 60000 };
+
+/* `waiting` has what take_next may take; $4: other_entries, $5: the identity.  The number 1000.0
+ * has the type of what stands before it. */
 static const char summarize_sql[] =
 	"WITH waiting AS NOT MATERIALIZED (SELECT * FROM @.parked WHERE consumer = $1::integer AND "
 	"state = 'waiting' AND ($4::text IS NULL OR "
 	"coalesce(entry, $5::text) <> ALL (pg_catalog.string_to_array($4::text, ' ')))) "
-	"SELECT (extract(epoch FROM @.next_due($1::integer, $4::text, $5::text) - "
+	"SELECT (extract(epoch FROM p.next_at - "
 	"pg_catalog.clock_timestamp())::numeric * 1000.0)::bigint, "
 	"@.count_parked($1::integer, $2::bigint), "
 	"EXISTS (SELECT FROM waiting WHERE "
 	"next_at <= pg_catalog.clock_timestamp() AND reason = 'redelivered' AND attempts = 0), "
 	"(SELECT pause FROM @.consumer_view WHERE id = $1::integer LIMIT 1), "
-	"s.next, s.mark FROM @.stream_position($1::integer, $3::text) s";
+	"s.next, s.mark, p.need, p.readmit, extract(epoch FROM pg_catalog.clock_timestamp() - "
+	"least(p.next_at, p.other_at))::bigint, p.other_at < coalesce(p.next_at, 'infinity') "
+	"FROM @.stream_position($1::integer, $3::text) s, "
+	"@.survey_parked($1::integer, $6::integer, $7::bigint) p";
 
 enum rc inbox_summarize_parked(
 	struct inbox *x, bool must_count, struct parked_summary *ret, struct err *err)
@@ -154,9 +207,10 @@ enum rc inbox_summarize_parked(
 	const struct db_value args[] = {VALUE_INT(x->id),
 		must_count ? VALUE_INT(x->consumer->parked_max) : value_text(NULL),
 		value_text(x->consumer->stream ? x->consumer->queue : NULL),
-		value_text(x->consumer->other_entries), value_text(x->consumer->identity)};
+		value_text(x->consumer->other_entries), value_text(x->consumer->identity),
+		VALUE_INT(x->rules), VALUE_INT(PATIENCE_MS + x->consumer->handler_timeout_ms)};
 	AUTO(result) struct db_result *res = NULL;
-	inbox_send(x, END_SAFE, summarize_sql, 5, args, &res);
+	inbox_send(x, END_SAFE, summarize_sql, 7, args, &res);
 	if (inbox_wait(x, "looking for parked messages", err) != RC_OK)
 		return err->rc;
 	int64_t ms = db_result_int(res, 0, 0);
@@ -166,6 +220,10 @@ enum rc inbox_summarize_parked(
 	ret->position.offset = (uint64_t)db_result_int(res, 0, 4);
 	ret->position.mark = (uint64_t)db_result_int(res, 0, 5);
 	ret->has_never_run = db_result_int(res, 0, 2) != 0;
+	ret->readmit = (enum readmit)db_result_int(res, 0, 6);
+	ret->other_rules = (int32_t)db_result_int(res, 0, 7);
+	ret->late_s = db_result_int(res, 0, 8) > 0 ? (uint32_t)db_result_int(res, 0, 8) : 0;
+	ret->is_late_elsewhere = !readmit_is_due(ret->readmit) && db_result_int(res, 0, 9) != 0;
 	utf8_clean(db_result_value(res, 0, 3), ret->pause, sizeof ret->pause);
 	return RC_OK;
 }
@@ -187,16 +245,6 @@ enum rc inbox_is_at_risk(struct inbox *x, bool *ret, struct err *err)
 		props_header(&props, bytes_str("x-delivery-count"), &count) &&
 		count.kind == FIELD_INTEGER && count.integer >= x->consumer->delivery_limit * 2 / 3;
 	return RC_OK;
-}
-
-enum rc inbox_adopt_key(struct inbox *x, int64_t parked, int64_t token, struct bytes key,
-	struct bytes fingerprint, enum park_outcome *ret, struct err *err)
-{
-	const struct db_value args[] = {VALUE_INT(parked), VALUE_INT(token), value_bytea(key),
-		value_bytea_or_empty(fingerprint)};
-	AUTO(result) struct db_result *res = NULL;
-	inbox_send(x, END_SAFE, "SELECT @.adopt_key($1, $2, $3, $4)", 4, args, &res);
-	return inbox_wait_for_outcome(x, "giving a parked message its key", &res, ret, err);
 }
 
 enum rc inbox_give_back(struct inbox *x, int64_t parked, int64_t token, uint64_t delay_ms,

@@ -29,6 +29,11 @@ void inbox_queue(struct inbox *x, const char *sql, size_t n, const struct db_val
 /* Only a commit that wrote something is waited for, with all commits before it. */
 #define INBOX_WRITE_WAL_SQL "SELECT pg_catalog.pg_logical_emit_message(true, 'inboxd', '')"
 
+/* A parameter in ms since 1970 as a time, exactly; 0 is NULL.  And the other way. */
+#define INBOX_TIME_SQL(ms) \
+	"'epoch'::timestamptz + nullif(" ms "::float8, 0::float8) * '1 ms'::interval"
+#define INBOX_MS_SQL(time) "pg_catalog.floor(extract(epoch FROM " time ") * 1000.0)::bigint"
+
 enum inbox_end {
 	END_SAFE,  /* COMMIT, as safe as synchronous_commit asks for */
 	END_QUICK, /* COMMIT, which a crash of the server may take back */
@@ -44,7 +49,10 @@ void inbox_queue_begin(struct inbox *x);
 void inbox_send_end(struct inbox *x, enum inbox_end end);
 /* db_sync_end.  After a failure no transaction is open, and `doing` (may be NULL) is in err. */
 enum rc inbox_wait(struct inbox *x, const char *doing, struct err *err) MUST_CHECK;
-/* inbox_wait for a function that decides about a parked message; its answer comes to *res. */
+/* The answer of a function that decides about a parked message. */
+enum rc inbox_read_outcome(const struct db_result *res, const char *doing, enum park_outcome *ret,
+	struct err *err) MUST_CHECK;
+/* inbox_wait for such a function; its answer comes to *res. */
 enum rc inbox_wait_for_outcome(struct inbox *x, const char *doing, struct db_result *const *res,
 	enum park_outcome *ret, struct err *err) MUST_CHECK;
 /* The name of this host, as an argument of note_attempt. */

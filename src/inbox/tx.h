@@ -65,6 +65,7 @@ struct tx {
 	/* The only claim is a parked message, whose row is deleted with the commit of its work. */
 	struct {
 		int64_t id, token; /* id 0: the claims are deliveries */
+		size_t copies;     /* set by inbox_begin: parked ones that are deleted with it */
 	} retry;
 	/* The only claim has an effect outside the database; or all have, and their calls are over.
 	 */

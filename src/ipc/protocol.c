@@ -23,14 +23,6 @@ const char *park_reason_name(enum park_reason r)
 	return r < PARK_REASON_COUNT ? names[r] : "?";
 }
 
-enum park_reason park_reason_of(struct bytes name)
-{
-	enum park_reason r = 0;
-	while (r < PARK_NO_REASON && !bytes_equal(name, bytes_str(park_reason_name(r))))
-		r++;
-	return r;
-}
-
 void short_encode(struct buf *out, struct bytes b)
 {
 	size_t n = b.size < UINT16_MAX ? b.size : UINT16_MAX;

@@ -30,21 +30,21 @@ enum frame_type {
 	TO_PARK_PIECE, /* a piece of the body */
 	TO_PARK_END,   /* the body is complete */
 	TO_PARK_ABORT, /* the delivery is void: forget it; no answer */
-	TO_RETRY,      /* take one due message and run it; answered by FROM_SUMMARY */
+	TO_RETRY,      /* u8 enum lane: run one due message, up to that lane; FROM_SUMMARY */
 	TO_CRASHED,    /* i64 parked, i64 token, u8 timed out, detail; answered by FROM_SUMMARY */
-	TO_SUMMARIZE,  /* send a summary; answered by FROM_SUMMARY */
+	TO_SUMMARIZE,  /* u8 deliveries wait: readmit some messages; answered by FROM_SUMMARY */
 	TO_CALLS, /* as TO_BATCH; answered by FROM_CALLING.  Each item gets one entry of FROM_CALLS
 		   */
 
 	/* worker -> consumer.  A summary is: u64 next_due_ms; u32 parked messages without discarded
 	 * ones, up to parked.max, or PARKED_NOT_COUNTED (all bits set: the database did not
-	 * answer); u8 one that is due has never run; to the end of the frame, who paused the
-	 * consumer and why (empty: nobody). */
+	 * answer); u8 enum summary_flag; u32 seconds for which the oldest message is due; to the
+	 * end of the frame, who paused the consumer and why (empty: nobody). */
 	FROM_READY = 64, /* u8 enum batching, summary: the worker is connected, registered, and its
 			    handler is open */
 	FROM_DOWN,       /* u8 rc, u8 is_vague, text: the worker cannot work now; it tries again */
 	FROM_OUTCOMES,   /* u32 n, u64 next_due_ms, then n times ref, u8 outcome */
-	FROM_TAKEN,      /* i64 parked, i64 token: the worker is about to run this retry */
+	FROM_TAKEN,      /* i64 parked, i64 token, u8 enum lane: the worker runs this retry now */
 	FROM_SUMMARY,    /* u8 enum outcome, summary */
 	FROM_PAUSE, /* the last part of a summary; before FROM_DOWN, if the handler does not open */
 	FROM_OFFSET,  /* u64 offset, u64 mark of a stream; comes before each summary */
@@ -58,6 +58,30 @@ enum frame_type {
 	FROM_CALLS,      /* as FROM_OUTCOMES, for items of any TO_CALLS */
 	FROM_RETRY_CALL, /* i64 parked, i64 token, u8 outcome as in FROM_SUMMARY: after
 			    OUTCOME_CALLING */
+	FROM_DELAYED,    /* u8 outcome of a delayed message, as of a delivery; before its answer */
+};
+
+enum summary_flag {
+	SUMMARY_NEVER_RUN = 1,      /* a message that is due was parked before its first attempt */
+	SUMMARY_READMIT = 2,        /* messages of other rules are to be read again */
+	SUMMARY_OTHER_RULES = 4,    /* nothing may run while there are messages of other rules */
+	SUMMARY_LATE_ELSEWHERE = 8, /* the oldest due message is left to another daemon */
+};
+
+/* See the function need_to_readmit in sql/. */
+enum readmit { READMIT_NONE, READMIT_BESIDE, READMIT_FORBIDDEN, READMIT_ON_DEMAND, READMIT_FIRST };
+
+static inline bool readmit_is_due(enum readmit r)
+{
+	return r == READMIT_BESIDE || r == READMIT_FIRST;
+}
+
+/* The column parked.lane.  The last two are delayed messages before their first attempt. */
+enum lane {
+	LANE_URGENT, /* an operator has retried it */
+	LANE_RETRY,
+	LANE_AWAITED, /* the breaker holds it back */
+	LANE_DELAYED, /* and so does parked.max */
 };
 
 #define PARKED_NOT_COUNTED (UINT32_MAX - 1)
@@ -124,7 +148,7 @@ uint64_t loss_delay_ms(uint32_t losses);
 	X(PARK_BEHIND, "behind")                 \
 	X(PARK_NOT_BEFORE, "not_before")         \
 	X(PARK_NO_ROUTE, "no_route")             \
-	X(PARK_NO_REASON, "") /* the function park finds one, if it parks */
+	X(PARK_NO_REASON, "") /* park_message finds one, if it parks */
 
 enum park_reason {
 #define X(reason, name) reason,
@@ -133,8 +157,6 @@ enum park_reason {
 		PARK_REASON_COUNT,
 };
 const char *park_reason_name(enum park_reason r);
-/* PARK_NO_REASON for any other text. */
-enum park_reason park_reason_of(struct bytes name);
 
 enum item_flag {
 	ITEM_ALONE = 1,      /* runs alone: a failure uses an attempt */

@@ -110,6 +110,16 @@ bool fingerprint_compute(const struct key_rule *rule, const struct source_messag
 	return true;
 }
 
+void fingerprint_of_unusable(
+	const struct key_rule *rule, const struct source_message *sm, struct buf *ret)
+{
+	struct key_rule whole = *rule;
+	struct err ignored;
+	whole.sources = &(struct source){.kind = SOURCE_SENT_BODY};
+	whole.n = 1;
+	(void)fingerprint_compute(&whole, sm, ret, &ignored);
+}
+
 /* ---- comparing ------------------------------------------------------------------------------- */
 
 /* What is not there is empty. */
@@ -139,6 +149,18 @@ static struct parts parts_of(struct bytes f)
 static struct bytes decoded_of(const struct parts *p)
 {
 	return p->decoded.size != 0 ? p->decoded : bytes_of(p->hash.data, DECODED_SIZE);
+}
+
+/* The rule `none` has zeros. */
+static bool has_rule(const struct parts *p)
+{
+	return p->rule.size != 0 && !bytes_equal(p->rule, bytes_of("\0", RULE_SIZE));
+}
+
+bool fingerprints_are_comparable(struct bytes a, struct bytes b)
+{
+	const struct parts x = parts_of(a), y = parts_of(b);
+	return bytes_equal(x.rule, y.rule) || !has_rule(&x) || !has_rule(&y);
 }
 
 bool fingerprints_differ(struct bytes a, struct bytes b)

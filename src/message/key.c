@@ -61,6 +61,7 @@ static enum rc parse_sources(const char *const *texts, size_t n, bool needs_labe
 	for (size_t i = 0; i < n; i++) {
 		rule->sources[i].needs_label = needs_label;
 		rule->needs_body |= source_needs_body(&rule->sources[i]);
+		rule->reads_routing_key |= source_reads_routing_key(&rule->sources[i]);
 	}
 	return RC_OK;
 }
@@ -119,6 +120,27 @@ enum rc fingerprint_rule_parse(const char *const *sources, size_t n, struct key_
 	memcpy(rule.hash, hash, sizeof rule.hash);
 	*ret = rule;
 	return RC_OK;
+}
+
+bool fingerprint_rule_of_text(const char *text, struct key_rule *ret)
+{
+	AUTO(buf) struct buf plain = {0};
+	char *to = (char *)buf_reserve(&plain, strlen(text) + 1);
+	const char *sources[KEY_SOURCES_MAX] = {to};
+	size_t n = 1, bad;
+	struct err ignored;
+	for (const char *c = text; *c != '\0'; c++) {
+		if (*c == ',' && n < KEY_SOURCES_MAX) {
+			*to++ = '\0';
+			sources[n++] = to;
+		} else {
+			c += *c == '\\' && c[1] != '\0';
+			*to++ = *c;
+		}
+	}
+	*to = '\0';
+	return strcmp(text, "none") != 0 &&
+		fingerprint_rule_parse(sources, n, ret, &bad, &ignored) == RC_OK;
 }
 
 /* ---- keys ------------------------------------------------------------------------ */

@@ -67,6 +67,7 @@ struct key_rule {
 	uint8_t hash[2];     /* of fingerprints: the begin of the SHA-256 of text */
 	bool has_first_form; /* set by whoever knows the consumer's key_form, in a copy */
 	bool needs_body;     /* see source_needs_body */
+	bool reads_routing_key;
 	/* Borrowed, and set by the caller.  Of keys: the name of the route whose own rule this is;
 	 * it is their first element.  Of fingerprints: the source that chooses routes.  NULL: none.
 	 */
@@ -81,6 +82,8 @@ enum rc key_rule_parse(const char *const *sources, size_t n, enum on_missing_key
 	struct key_rule *ret, size_t *ret_bad, struct err *err) MUST_CHECK;
 enum rc fingerprint_rule_parse(const char *const *sources, size_t n, struct key_rule *ret,
 	size_t *ret_bad, struct err *err) MUST_CHECK;
+/* The rule of fingerprints that has this text.  False: it makes none, or is not known. */
+bool fingerprint_rule_of_text(const char *text, struct key_rule *ret);
 void key_rule_done(struct key_rule *r);
 
 enum key_result {
@@ -98,7 +101,12 @@ enum key_result key_extract(const struct key_rule *rule, const struct source_mes
  * used. */
 bool fingerprint_compute(const struct key_rule *rule, const struct source_message *sm,
 	struct buf *ret, struct err *err);
+/* Appends what stands for the fingerprint then.  It differs from that of each usable message. */
+void fingerprint_of_unusable(
+	const struct key_rule *rule, const struct source_message *sm, struct buf *ret);
 
+/* False if different rules have made two fingerprints. */
+bool fingerprints_are_comparable(struct bytes a, struct bytes b);
 /* Whether two fingerprints prove different content: both are there, and by the same rule; or they
  * are of different kinds of messages. */
 bool fingerprints_differ(struct bytes a, struct bytes b);

@@ -112,8 +112,8 @@ static const char *read_not_before(struct buf *value, uint64_t now_ms, struct mo
 	return NULL;
 }
 
-bool order_delay(const struct source *not_before, const struct source_message *sm, uint64_t now_ms,
-	uint64_t *ret_ms, struct err *err)
+bool order_not_before(const struct source *not_before, const struct source_message *sm,
+	uint64_t now_ms, uint64_t *ret_ms, struct err *err)
 {
 	AUTO(buf) struct buf value = {0};
 	struct moment m = {0};
@@ -121,7 +121,7 @@ bool order_delay(const struct source *not_before, const struct source_message *s
 	const char *wrong = value.size != 0 ? read_not_before(&value, now_ms, &m) : NULL;
 	if (result != SOURCE_UNUSABLE && wrong == NULL) {
 		const int64_t at_ms = m.seconds * 1000 + (m.nanoseconds + 999999) / 1000000;
-		*ret_ms = at_ms > (int64_t)now_ms ? (uint64_t)at_ms - now_ms : 0;
+		*ret_ms = at_ms > 0 ? (uint64_t)at_ms : 0;
 		return true;
 	}
 	if (result != SOURCE_UNUSABLE)

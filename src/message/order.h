@@ -25,9 +25,10 @@ bool order_version(const struct order_rule *rule, const struct source_message *s
  * microseconds since 1970 counts as those.  So do two such numbers within ten years. */
 int order_compare(int64_t a, int64_t b);
 
-/* How long the message must wait from this Unix time on; 0 also if it names no time. */
-bool order_delay(const struct source *not_before, const struct source_message *sm, uint64_t now_ms,
-	uint64_t *ret_ms, struct err *err);
+/* The time of a message in ms since 1970; 0: it names none.  False with err: its value is no time,
+ * or is implausibly far from now_ms. */
+bool order_not_before(const struct source *not_before, const struct source_message *sm,
+	uint64_t now_ms, uint64_t *ret_ms, struct err *err);
 
 /* A message of a stream moves the stream's offset to `to`, which is its own offset + 1.  `from` is
  * `to` of the message before, because offsets may have gaps.  to 0: it is not from a stream. */

@@ -218,6 +218,14 @@ bool source_needs_body(const struct source *s)
 		s->kind == SOURCE_DECODED_BODY;
 }
 
+bool source_reads_routing_key(const struct source *s)
+{
+	for (size_t i = 0; i < s->n_choices; i++)
+		if (source_reads_routing_key(&s->choices[i]))
+			return true;
+	return s->kind == SOURCE_ROUTING_KEY;
+}
+
 /* ---- fit for a key? -------------------------------------------------------------- */
 
 #define BY_BROKER "is written by the broker and changes from delivery to delivery"

@@ -45,8 +45,6 @@ struct source {
 	/* Of cloudevents: specversion alone is not enough.  Stored keys and fingerprints were made
 	 * of such messages as of those that are no events. */
 	bool needs_label;
-	/* Of routing_key: a dead letter that was moved back to its queue has its first one. */
-	bool is_of_origin;
 	struct source *choices; /* owned; of SOURCE_FIRST */
 	size_t n_choices;
 };
@@ -61,6 +59,7 @@ const char *source_unfit_for_key(const struct source *s);
 
 /* Whether its value depends on the decoded body. */
 bool source_needs_body(const struct source *s);
+bool source_reads_routing_key(const struct source *s);
 
 static inline bool source_is_body(const struct source *s)
 {

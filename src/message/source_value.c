@@ -191,19 +191,6 @@ static enum source_result first_value(const struct source *s, const struct sourc
 	return otherwise;
 }
 
-static void add_routing_key(
-	const struct source *s, const struct source_message *sm, struct buf *out)
-{
-	struct bytes key = sm->message->routing_key;
-	struct field queue, first;
-	if (s->is_of_origin && sm->has_props && sm->message->exchange.size == 0 &&
-		props_header(&sm->props, bytes_str("inboxd-queue"), &queue) &&
-		bytes_equal(queue.content, key) &&
-		props_header(&sm->props, bytes_str("inboxd-routing-key"), &first))
-		key = first.content;
-	buf_add(out, key.data, key.size);
-}
-
 static enum source_result get(const struct source *s, const struct source_message *sm,
 	enum source_use use, struct buf *out, struct err *err)
 {
@@ -222,7 +209,7 @@ static enum source_result get(const struct source *s, const struct source_messag
 	case SOURCE_PROPERTY:
 		return props_text(&sm->props, s->property, out) ? SOURCE_PRESENT : SOURCE_MISSING;
 	case SOURCE_ROUTING_KEY:
-		add_routing_key(s, sm, out);
+		buf_add(out, sm->message->routing_key.data, sm->message->routing_key.size);
 		return SOURCE_PRESENT;
 	case SOURCE_BODY:
 	case SOURCE_SENT_BODY:

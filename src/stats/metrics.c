@@ -62,6 +62,13 @@ static const struct family families[] = {
 			{"unresolved", STATS_BIT(parked_unresolved)}}},
 	{"inboxd_delayed", "gauge", "Messages that wait for the time of not_before.",
 		STATS_CONSUMER, NULL, {{"", STATS_BIT(parked_delayed)}}},
+	{"inboxd_late_seconds", "gauge",
+		"For how long the oldest delayed or waiting message has been due.", STATS_CONSUMER,
+		NULL, {{"", STATS_BIT(late_s)}}},
+	{"inboxd_consumer_other_rules", "gauge",
+		"1: nothing runs, because parked messages have the keys or the order of another "
+		"configuration.",
+		STATS_CONSUMER, NULL, {{"", STATS_BIT(other_rules)}}},
 	{"inboxd_same_version_total", "counter",
 		"Messages that were skipped because another one had their version.", STATS_CONSUMER,
 		NULL, {{"", STATS_BIT(same_version)}}},

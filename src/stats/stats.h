@@ -15,7 +15,7 @@
 #include <stdint.h>
 
 #define STATS_MAGIC UINT32_C(0x696e6278)
-#define STATS_VERSION 12
+#define STATS_VERSION 13
 #define STATS_SLOTS 1024
 #define STATS_ROUTES 1024
 #define STATS_NAME_MAX 128
@@ -89,7 +89,9 @@ enum stats_counter {
 	STATS_error_at_s,                /* Unix time of the slot's error; 0: none */
 	STATS_in_flight,                 /* deliveries that are not acknowledged */
 	STATS_processed_at_s,            /* Unix time of the last commit of work; 0: none */
-	STATS_refused, /* a publisher's messages whose last attempt has failed, up to 1000 */
+	STATS_late_s,                    /* for how long the oldest parked message is due */
+	STATS_other_rules, /* 1: nothing runs, because of parked messages with other rules */
+	STATS_refused,     /* a publisher's messages whose last attempt has failed, up to 1000 */
 
 	/* gauges that the janitor measures: in the slots of consumers, */
 	STATS_parked_waiting,
@@ -112,9 +114,11 @@ enum stats_counter {
 	STATS_handler_ran,      /* 1: a handler has begun with messages that have no outcome yet */
 	STATS_retry,            /* id of the parked message that runs; 0: none */
 	STATS_retry_token,      /* the token that it was taken with */
-	STATS_counted_by, /* server process of the session that runs counted messages; 0: none */
-	STATS_lease,      /* token of a publisher's lease */
-	STATS_stalled,    /* enum publisher_state */
+	STATS_counted_by,  /* server process of the session that runs counted messages; 0: none */
+	STATS_lease,       /* token of a publisher's lease */
+	STATS_stalled,     /* enum publisher_state */
+	STATS_readmitting, /* 1: parked messages of other rules are being read again */
+	STATS_late_elsewhere, /* 1: the oldest due message is left to a daemon with other rules */
 	STATS_COUNT
 };
 

@@ -10,7 +10,7 @@
 #include "base/fd.h"
 #include "base/table.h"
 
-enum { SLOW_MS = 2000, RECENT_S = 3600 };
+enum { SLOW_MS = 2000, RECENT_S = 3600, LATE_S = 60 };
 
 /* A consumer together with its workers. */
 struct consumer {
@@ -29,7 +29,24 @@ struct consumer {
 static void advise_consuming(struct consumer *c)
 {
 	uint64_t batch_ms = stats_get(c->slot, STATS_batch_ms);
-	if (batch_ms >= SLOW_MS && stats_get(c->slot, STATS_in_flight) != 0) {
+	if (stats_get(c->slot, STATS_other_rules) != 0) {
+		SAY(c->reason,
+			"nothing runs here: parked messages have the keys or the order of another "
+			"configuration");
+		SAY(c->next, "%s",
+			stats_get(c->slot, STATS_readmitting) != 0
+				? "wait; they are being read again"
+				: "give all daemons the same configuration, and reload them");
+	} else if (stats_get(c->slot, STATS_late_s) >= LATE_S) {
+		SAY(c->reason, "late: a parked message has been due for %" PRIu64 " s",
+			stats_get(c->slot, STATS_late_s));
+		SAY(c->next, "%s",
+			stats_get(c->slot, STATS_late_elsewhere) != 0
+				? "it is left to a daemon with another configuration: see its "
+				  "status, or give all daemons the same one"
+				: "raise workers, concurrency or rate; see inboxctl parked --state "
+				  "late, and retry those that must go first");
+	} else if (batch_ms >= SLOW_MS && stats_get(c->slot, STATS_in_flight) != 0) {
 		SAY(c->reason, "slow: a batch takes %" PRIu64 " s or more", batch_ms / 1000);
 		SAY(c->next,
 			"if that is unusual, see what \"inboxd %s\" waits for in pg_stat_activity; "
@@ -188,7 +205,7 @@ static void add_consumer(
 	" reason next last_error last_error_at #workers #workers_running #batch_ms #unkeyed "      \
 	"#redelivered #republished #concurrent #mismatches #rejected #failed #retried #crashed "   \
 	"#timed_out #forgotten #unresolved #stale #behind #sent #postponed #unprotected #warnings" \
-	" #delayed #ignored"
+	" #delayed #ignored #late_s"
 
 /* What only JSON has in its rows. */
 static void add_details(struct table *t, const struct stats *s, const struct consumer *c)
@@ -199,7 +216,8 @@ static void add_details(struct table *t, const struct stats *s, const struct con
 		STATS_BIT(failed), STATS_BIT(retried), STATS_BIT(crashed), STATS_BIT(timed_out),
 		STATS_BIT(forgotten), STATS_BIT(unresolved), STATS_BIT(stale), STATS_BIT(behind),
 		STATS_BIT(published), STATS_BIT(publish_failed), STATS_BIT(unprotected),
-		STATS_BIT(warned), STATS_BIT(parked_delayed), STATS_BIT(ignored)};
+		STATS_BIT(warned), STATS_BIT(parked_delayed), STATS_BIT(ignored),
+		STATS_BIT(late_s)};
 	add_text(t, c->reason);
 	add_text(t, c->next);
 	add_text(t, c->failed->error);
@@ -228,6 +246,9 @@ static void add_note(struct buf *out, const struct consumer *c, uint64_t now_s)
 	buf_addf(out, "\n%s: %s since %s\n", c->slot->name, stats_state_name(c->state),
 		time_text(stats_get(c->slot, STATS_state_since_s)).s);
 	add_line(out, "reason", c->reason);
+	if (c->state != CONSUMER_CONSUMING && stats_get(c->slot, STATS_late_s) >= LATE_S)
+		buf_addf(out, "  late: a parked message has been due for %" PRIu64 " s\n",
+			stats_get(c->slot, STATS_late_s));
 	SAY(label, "last error, %s", age_text(c->error_at_s, now_s).s);
 	if (strcmp(c->failed->error, c->reason) != 0)
 		add_line(out, label, c->failed->error);

@@ -124,7 +124,8 @@ static enum rc prepare_ids(struct running *r, struct err *err)
 	"($3::text IS NULL OR key = ANY (@.key_texts($3))) OFFSET 0) p) s"
 
 #define FOR_EACH_ID(call) \
-	ROWS("SELECT id, @." call " AS refused FROM (SELECT DISTINCT value::bigint AS id " \
+	ROWS("SELECT id, @." call " AS refused, nullif(current_setting('inboxd.remark'), '') AS remark " \
+	"FROM (SELECT DISTINCT value::bigint AS id " \
 	"FROM json_array_elements_text($1) ORDER BY 1) i")
 
 static const struct api_call calls[] = {

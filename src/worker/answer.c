@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "base/fault.h"
 #include "worker/leaving.h"
+#include "worker/readmit.h"
 #include "worker/session.h"
 
 enum { FEW_PARKED = 200, COUNT_EVERY_MS = 2000 };
@@ -20,32 +21,53 @@ void answer_outcomes(struct worker *w, const struct job *jobs, size_t n)
 
 /* Many parked messages are not counted each time, or the time for retrying all of them would grow
  * with their square. */
-static void summarize(struct worker *w, struct parked_summary *summary)
+static struct parked_summary summarize(struct worker *w, bool must_count)
 {
+	struct parked_summary summary = {.next_due_ms = UINT64_MAX, .parked = PARKED_UNKNOWN};
 	struct err err;
-	bool must_count = clock_ms() >= w->count_at_ms;
-	if (inbox_summarize_parked(w->session.inbox, must_count, summary, &err) != RC_OK)
+	if (w->session.db == NULL)
+		return summary;
+	if (inbox_summarize_parked(w->session.inbox, must_count, &summary, &err) != RC_OK)
 		session_lost(w, &err);
 	else if (!must_count)
-		summary->parked = PARKED_NOT_COUNTED;
-	else if (summary->parked > FEW_PARKED)
-		w->count_at_ms = clock_ms() + COUNT_EVERY_MS;
+		summary.parked = PARKED_NOT_COUNTED;
+	else
+		w->count_at_ms = summary.parked > FEW_PARKED ? clock_ms() + COUNT_EVERY_MS : 0;
+	return summary;
+}
+
+static void answer_with(
+	struct worker *w, enum outcome outcome, const struct parked_summary *summary)
+{
+	leaving_consider(w);
+	if (w->consumer->stream && summary->parked != PARKED_UNKNOWN)
+		report_offset(&w->report, summary->position);
+	report_summary(&w->report, FROM_SUMMARY, (uint8_t)outcome, summary);
 }
 
 void answer_summary(struct worker *w, enum outcome outcome)
 {
-	struct parked_summary summary = {.next_due_ms = UINT64_MAX, .parked = PARKED_UNKNOWN};
-	if (w->session.db != NULL)
-		summarize(w, &summary);
-	leaving_consider(w);
-	if (w->consumer->stream && summary.parked != PARKED_UNKNOWN)
-		report_offset(&w->report, summary.position);
-	report_summary(&w->report, FROM_SUMMARY, (uint8_t)outcome, &summary);
+	const struct parked_summary summary = summarize(w, clock_ms() >= w->count_at_ms);
+	answer_with(w, outcome, &summary);
 }
 
-void answer_summarize(struct worker *w, struct bytes nothing)
+static struct parked_summary summarize_for_work(struct worker *w, bool has_deliveries)
 {
-	(void)nothing;
-	w->count_at_ms = 0;
-	answer_summary(w, OUTCOME_AGAIN);
+	struct parked_summary summary = summarize(w, true);
+	if (summary.readmit == READMIT_ON_DEMAND &&
+		(has_deliveries || summary.next_due_ms != UINT64_MAX))
+		summary.readmit = READMIT_FIRST;
+	return summary;
+}
+
+void answer_summarize(struct worker *w, struct bytes payload)
+{
+	struct reader r = reader_of(payload);
+	const bool has_deliveries = reader_u8(&r) != 0;
+	struct parked_summary summary = summarize_for_work(w, has_deliveries);
+	if (readmit_is_due(summary.readmit)) {
+		readmit_some(w, summary.other_rules);
+		summary = summarize_for_work(w, has_deliveries);
+	}
+	answer_with(w, OUTCOME_AGAIN, &summary);
 }

@@ -149,10 +149,11 @@ static void run_jobs(struct worker *w, struct job *jobs, size_t n)
 void batch_prepare(struct worker *w, struct job *jobs, size_t i)
 {
 	struct job *job = &jobs[i];
+	struct refusal refusal;
 	job->attempts = 1u + job->item.crashes;
 	job_begin(&w->jobs, job);
-	if (admit(w, jobs, i))
-		(void)admit_fingerprint(w, job);
+	admit_read(w, jobs, i, &refusal);
+	(void)admit_decide(w, jobs, i, &refusal);
 }
 
 /* Returns how many are prepared.  The others come again, because these have unpacked to more than
@@ -191,9 +192,7 @@ void batch_run(struct worker *w, struct bytes payload)
 
 enum outcome batch_run_one(struct worker *w, struct job *job)
 {
-	delay_park(w, job, 1);
-	if (!job->is_left_out)
-		run_jobs(w, job, 1);
+	run_jobs(w, job, 1);
 	return job->outcome;
 }
 

@@ -140,6 +140,7 @@ static void answer_all(struct worker *w)
 		}
 		job_end(&w->jobs, job);
 		if (job->parked != 0) {
+			report_delayed(&w->report, job);
 			report_retry_call(&w->report, job, retry_answer(job));
 			calls_remove(all, job);
 		} else if (job != &jobs[n_deliveries++]) {

@@ -74,7 +74,6 @@ bool call_start_retry(struct worker *w, struct job *job, struct due *due)
 {
 	if (w->calls.tickets == NULL || !traits_of(w, job)->has_perform)
 		return false;
-	delay_park(w, job, 1);
 	struct call *c = job->call = xcalloc(1, sizeof *c);
 	c->due = *due;
 	c->bytes = due->message.body.size + job->message.body.store.cap;

@@ -28,12 +28,6 @@ static void park_failed(struct worker *w, struct job *job)
 
 /* ---- after COMMIT ---------------------------------------------------------------------------- */
 
-static void count_duplicate(struct worker *w, const struct job *job)
-{
-	job_count(&w->jobs, job->route,
-		outcome_duplicate_cause(job->item.flags, job->item.message.redelivered));
-}
-
 static void conclude_handled(struct worker *w, struct job *job)
 {
 	bool is_duplicate =
@@ -42,7 +36,7 @@ static void conclude_handled(struct worker *w, struct job *job)
 	if (!job->is_already_done)
 		warning_note(w, job);
 	if (is_duplicate || job->claim->shadow == SHADOW_DUPLICATE) {
-		count_duplicate(w, job);
+		parking_note_duplicate(w, job);
 	} else if (job->claim->shadow == SHADOW_MISMATCH) {
 		job_count(&w->jobs, job->route, STATS_mismatches);
 		job_log(L_WARNING, "shadow_mismatch", job, "the key is known with other content",
@@ -57,9 +51,11 @@ static void conclude_ignored(struct worker *w, struct job *job)
 {
 	job->outcome = OUTCOME_IGNORED;
 	job_count(&w->jobs, job->route, STATS_ignored);
+	if (job->parked != 0)
+		job_log(L_INFO, "ignored", job, "it was retried, and its route is ignore", NULL);
 }
 
-/* Parks a message whose handler did not run.  PARK_STATE_NONE: only if the function park finds that
+/* Parks a message whose handler did not run.  PARK_STATE_NONE: only if park_message finds that
  * it must be parked. */
 static void park_unhandled(
 	struct worker *w, struct job *job, enum park_state state, enum park_reason reason)
@@ -88,7 +84,7 @@ static void conclude_claim(struct worker *w, struct job *job)
 		break;
 	case CLAIM_DUPLICATE:
 		job->outcome = OUTCOME_DUPLICATE;
-		count_duplicate(w, job);
+		parking_note_duplicate(w, job);
 		break;
 	case CLAIM_EXISTS:
 		park_unhandled(w, job, PARK_STATE_NONE, PARK_NO_REASON);
@@ -118,6 +114,9 @@ static void conclude_turn(struct batch *b, struct job *job)
 {
 	if (job->is_left_out)
 		return;
+	if (job->parked != 0 && job->claim->is_handled)
+		parking_note_deleted(
+			b->w, job->route, job->item.key, &job->item.message, b->tx.retry.copies);
 	switch (job->turn) {
 	case TURN_NOW:
 		conclude_claim(b->w, job);

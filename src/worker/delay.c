@@ -3,40 +3,34 @@
  * share one commit where no order is to be kept. */
 #include "worker/delay.h"
 
-#include "base/clock.h"
 #include "base/fd.h"
 #include "worker/order.h"
 #include "worker/parking.h"
+#include "worker/session.h"
 
-/* A crash may have come before the wait, and so may a rejection without a key: see admit. */
-bool delay_is_over(const struct due *due)
+/* The time that we know is never ahead of the database's, so no message runs early. */
+static bool must_wait(const struct worker *w, const struct job *job)
 {
-	const enum park_reason r = park_reason_of(due->reason);
-	return r == PARK_NOT_BEFORE || r == PARK_BEHIND || r == PARK_RETRY || r == PARK_SQL_ERROR ||
-		r == PARK_BROKEN || r == PARK_UNKNOWN || r == PARK_HELD_BACK ||
-		(r == PARK_REJECTED && due->key.size != 0 && !key_is_preliminary(due->key));
+	return job->not_before_ms > w->database_ms && !job->is_left_out;
 }
 
-bool delay_prepare(const struct config_consumer *c, struct job *job, struct err *err)
+uint64_t delay_left_ms(struct worker *w, const struct job *job)
 {
-	return c->not_before.text == NULL || job->was_delayed ||
-		order_delay(
-			&c->not_before, &job->message, clock_unix_us() / 1000, &job->delay_ms, err);
+	struct err err;
+	if (must_wait(w, job) && w->session.db != NULL &&
+		inbox_now(w->session.inbox, &w->database_ms, &err) != RC_OK)
+		session_lost(w, &err);
+	return must_wait(w, job) ? job->not_before_ms - w->database_ms : 0;
 }
 
-static bool must_wait(const struct job *job)
-{
-	return job->delay_ms != 0 && !job->is_left_out;
-}
-
-static struct park park_of(const struct job *job)
+static struct park park_of(const struct worker *w, const struct job *job)
 {
 	struct park park = job_to_park(job);
 	park.state = PARK_STATE_WAITING;
 	park.reason = PARK_NOT_BEFORE;
 	park.detail = "its time has not come";
 	park.attempts = job->attempts - 1;
-	park.delay_ms = job->delay_ms;
+	park.delay_ms = job->not_before_ms - w->database_ms;
 	return park;
 }
 
@@ -46,9 +40,9 @@ static void park_together(struct worker *w, struct job *jobs, size_t n)
 	AUTO(free) struct park *parks = xcalloc(n, sizeof *parks);
 	size_t k = 0;
 	for (struct job *job = jobs; job < jobs + n; job++) {
-		if (!must_wait(job))
+		if (!must_wait(w, job))
 			continue;
-		parks[k] = park_of(job);
+		parks[k] = park_of(w, job);
 		waiting[k++] = job;
 	}
 	if (parking_store_all(w, waiting, parks, k))
@@ -60,15 +54,16 @@ void delay_park(struct worker *w, struct job *jobs, size_t n)
 {
 	size_t n_waiting = 0;
 	for (size_t i = 0; i < n; i++)
-		n_waiting += must_wait(&jobs[i]);
+		if (must_wait(w, &jobs[i]))
+			n_waiting += n_waiting != 0 || delay_left_ms(w, &jobs[i]) != 0;
 	if (n_waiting == 0)
 		return;
 	if (n_waiting > 1 && w->session.db != NULL && !config_is_ordered(w->consumer))
 		park_together(w, jobs, n);
 	for (struct job *job = jobs; job < jobs + n; job++) {
-		if (!must_wait(job))
+		if (!must_wait(w, job))
 			continue;
-		const struct park park = park_of(job);
+		const struct park park = park_of(w, job);
 		job->outcome =
 			order_is_early(jobs, job) ? OUTCOME_AGAIN : parking_store(w, job, &park);
 		job->is_left_out = true;

@@ -18,11 +18,6 @@ bool hold_back_announce(struct worker *w, const struct job *first)
 	return hold != NULL;
 }
 
-bool hold_back_is_reason(enum park_reason reason)
-{
-	return reason == PARK_HELD_BACK || reason == PARK_UNKNOWN;
-}
-
 static uint64_t longer(uint64_t a, uint64_t b)
 {
 	return a > b ? a : b;
@@ -36,7 +31,6 @@ bool hold_back_conclude(struct worker *w, struct job *job)
 	if (item->outcome != HOST_RETRY || !item->is_held_back ||
 		(is_unknown && !w->traits->has_reconcile))
 		return false;
-	is_unknown |= job->has_met_unknown;
 	if (job->parked == 0 && !is_unknown && !w->trial.is_on &&
 		(job->item.flags & ITEM_REFUSED) == 0 && item->delay_ms < LONG_HOLD_MS) {
 		job->outcome = OUTCOME_REFUSED;

@@ -11,7 +11,5 @@ bool hold_back_announce(struct worker *w, const struct job *first);
 /* Gives a job that has failed its outcome, if the other side was busy.  False: this was an attempt
  * like any other. */
 bool hold_back_conclude(struct worker *w, struct job *job);
-/* Whether a message that is parked for this reason may have met a busy other side. */
-bool hold_back_is_reason(enum park_reason reason);
 
 #endif

@@ -86,11 +86,14 @@ struct worker {
 	} size;
 	struct { /* retry.c: the command waits until no call is in flight */
 		bool is_waiting;
+		enum lane last; /* that it may take from */
 		struct due due; /* that it has found */
 	} lone_retry;
 	struct buf committed;  /* after_commit.c: the messages of this command */
 	uint32_t put_off;      /* conflict.c: messages */
 	uint32_t busy_retries; /* retry.c: how many were busy; halved by each that was not */
+	uint64_t database_ms;  /* delay.c: the database's time, when it was asked last */
+	uint64_t origin_at_ms; /* warning.c: when to warn of an unknown origin again */
 	uint64_t count_at_ms;  /* answer.c: when to count the parked messages again */
 	bool has_counted;      /* redelivered.c: attempts of some messages */
 };

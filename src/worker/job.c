@@ -2,6 +2,7 @@
 /* The beginning and the end of a job, and its lines in the log. */
 #include "worker/job.h"
 
+#include "base/fd.h"
 #include "config/route.h"
 
 #include <assert.h>
@@ -22,6 +23,7 @@ void job_context_done(struct job_context *context)
 {
 	spans_done(&context->spans);
 	buf_done(&context->scratch);
+	fingerprint_rules_done(&context->former);
 	free(context->counters);
 }
 
@@ -45,12 +47,43 @@ enum key_result job_find_key(
 	return key_extract(&rule, &job->message, ret, err);
 }
 
+static bool add_fingerprint(
+	const struct key_rule *rule, const struct job *job, struct buf *out, struct err *err)
+{
+	if (fingerprint_compute(rule, &job->message, out, err))
+		return true;
+	fingerprint_of_unusable(rule, &job->message, out);
+	return false;
+}
+
 bool job_find_fingerprint(
 	const struct job_context *context, const struct job *job, struct buf *ret, struct err *err)
 {
 	struct key_rule rule = job->route->fingerprint;
 	rule.has_first_form = context->has_first_form;
-	return fingerprint_compute(&rule, &job->message, ret, err);
+	return add_fingerprint(&rule, job, ret, err);
+}
+
+void job_add_preliminary_key(
+	const struct job_context *context, const struct job *job, struct buf *out)
+{
+	AUTO(buf) struct buf key = {0};
+	struct key_rule rule = context->consumer->key;
+	struct err ignored;
+	rule.has_first_form = context->has_first_form;
+	if (key_extract(&rule, &job->message, &key, &ignored) == KEY_OK)
+		key_add_preliminary(buf_bytes(&key), out);
+}
+
+void job_add_former_fingerprints(
+	const struct job_context *context, const struct job *job, struct array *out)
+{
+	struct err ignored;
+	for (size_t i = 0; i < context->former.n; i++) {
+		AUTO(buf) struct buf fingerprint = {0};
+		(void)add_fingerprint(&context->former.all[i], job, &fingerprint, &ignored);
+		array_add_bytea(out, buf_bytes(&fingerprint));
+	}
 }
 
 /* The consumer's process knows no database, so its keys have the second form. */
@@ -68,6 +101,7 @@ void job_read(struct job_context *context, struct job *job)
 	const struct body_rule rule = config_body_rule(c);
 	struct err ignored;
 	source_message_init(&job->message, &job->item.message);
+	job->origin = origin_restore(&job->item.message, &job->message.props, c->name);
 	source_message_decode(&job->message, &rule);
 	const struct config_consumer *route = config_has_routes(c)
 		? route_find(c, &job->message, &context->scratch, &ignored)
@@ -141,7 +175,7 @@ void job_fill_item(struct job *job)
 	job->run->route = job->route;
 	job->run->message =
 		job->route->decodes_body ? decoded_of(&job->message, &job->decoded) : &job->message;
-	job->run->key = job->item.key.size != 0 ? job->item.key : job->unclaimed_key;
+	job->run->key = job->key_for_handler.size != 0 ? job->key_for_handler : job->item.key;
 	job->run->attempt = job->attempts - 1;
 	job->run->revision = job->revision;
 }
@@ -164,7 +198,9 @@ struct park job_to_park(const struct job *job)
 		.message = &job->item.message,
 		.key = job->item.key,
 		.fingerprint = buf_bytes(&job->fingerprint),
-		.entity = buf_bytes(&job->own_entity.name),
+		.entity =
+			job->entity != NULL ? buf_bytes(&job->own_entity.name) : job->stored_entity,
+		.not_before_ms = job->not_before_ms,
 		.offsets = job->item.offsets,
 		.route = job->route->as_route.name,
 		.crashes = job->item.crashes,

@@ -4,15 +4,18 @@
 #define INBOXD_WORKER_JOB_H
 
 #include "base/log.h"
+#include "inbox/rules.h"
 #include "inbox/tx.h"
 #include "ipc/span.h"
 #include "message/decoded.h"
+#include "message/origin.h"
 #include "stats/stats.h"
 
 /* What all jobs of a worker share. */
 struct job_context {
 	const struct config_consumer *consumer;
 	bool has_first_form; /* the keys and fingerprints of its database */
+	struct fingerprint_rules former;
 	struct stats_slot *slot;
 	struct stats_route **counters; /* owned; by route, then of no route.  NULL: none */
 	struct buf scratch;
@@ -38,7 +41,8 @@ struct job {
 	bool has_handler;                    /* it has a route that is not ignored */
 	struct decoded *decoded;             /* owned; for a handler with body.decode */
 	struct buf own_key;                  /* what item.key points to, if it was made anew */
-	struct bytes unclaimed_key;          /* what the handler gets, if item has no key */
+	struct bytes key_for_handler;        /* empty: it gets item.key */
+	enum origin origin;
 	struct buf fingerprint;
 	struct buf cause;             /* see struct tx */
 	uint32_t attempts;            /* with this one */
@@ -49,14 +53,15 @@ struct job {
 	bool is_already_done;         /* its work exists, so only the inbox row is written */
 	bool is_mismatch;             /* an effect for other content of its key may have happened */
 	bool was_refused;             /* it may be parked because the other side was busy */
-	bool was_delayed;             /* it is a retry that does not wait for its time again */
-	bool has_met_unknown;         /* it is a delivery, and an earlier call had no outcome */
+	bool is_refused;              /* see struct refusal */
 	bool has_lease;               /* it is a retry, and an earlier call has left a trace */
 	bool is_suspended;            /* see struct host_item */
 	bool has_revision;            /* it has had a lease */
 	int64_t revision;             /* see struct host_item */
 	uint64_t wait_ms;             /* until a lease of its key is over; 0: none is known */
-	uint64_t delay_ms;            /* until its time of not_before */
+	uint64_t not_before_ms;       /* since 1970; 0: it names no time */
+	enum lane lane;               /* of a retry */
+	struct bytes stored_entity;   /* likewise */
 	struct entity *entity; /* own_entity of the first job with the same name; NULL: none */
 	struct entity own_entity;
 	int64_t version;
@@ -72,7 +77,7 @@ struct job {
 void job_context_count(struct job_context *context, struct stats *stats);
 void job_context_done(struct job_context *context);
 
-/* Decodes properties and body of a job that has its item, and finds its route. */
+/* Decodes properties and body of a job that has its item, and finds its origin and its route. */
 void job_read(struct job_context *context, struct job *job);
 /* Does that, gives a delivery's key the form of the database, and begins its span. */
 void job_begin(struct job_context *context, struct job *job);
@@ -83,11 +88,19 @@ void job_move(struct job *to, const struct job *take_from);
 /* Frees what a job owns. */
 void job_done(struct job *job);
 
-/* As key_extract and fingerprint_compute, by its route and in the form of the database. */
+/* As key_extract and fingerprint_compute, by its route and in the form of the database.  A
+ * fingerprint that cannot be made is that of fingerprint_of_unusable. */
 enum key_result job_find_key(
 	const struct job_context *context, const struct job *job, struct buf *ret, struct err *err);
 bool job_find_fingerprint(
 	const struct job_context *context, const struct job *job, struct buf *ret, struct err *err);
+
+/* Appends the key that it has without a route, if any. */
+void job_add_preliminary_key(
+	const struct job_context *context, const struct job *job, struct buf *out);
+/* Adds its fingerprints by the rules that the consumer had earlier. */
+void job_add_former_fingerprints(
+	const struct job_context *context, const struct job *job, struct array *out);
 
 /* Counts an outcome for the worker and for the route. */
 void job_count(const struct job_context *context, const struct config_consumer *route,

@@ -5,6 +5,7 @@
 #include "base/fault.h"
 #include "base/fd.h"
 #include "base/utf8.h"
+#include "worker/admit.h"
 #include "worker/answer.h"
 #include "worker/outcome.h"
 #include "worker/parking.h"
@@ -38,14 +39,18 @@ void park_request_answer(struct worker *w, struct park_request *r, enum outcome 
 
 void park_request_run(struct worker *w, struct bytes payload)
 {
-	AUTO(buf) struct buf fingerprint = {0}, entity = {0};
 	struct park_request r;
-	struct err err;
+	struct refusal ignored; /* the consumer's reason counts */
 
 	FAULT("parking-read");
 	park_request_read(payload, &r);
 	job_begin(&w->jobs, &r.job);
+	if (r.park.reason != PARK_UNDECODABLE)
+		admit_read(w, &r.job, 0, &ignored);
 	r.park.key = r.job.item.key;
+	r.park.fingerprint = buf_bytes(&r.job.fingerprint);
+	r.park.entity = buf_bytes(&r.job.own_entity.name);
+	r.park.not_before_ms = r.job.not_before_ms;
 	r.park.route = r.job.route->as_route.name;
 	if (r.park.reason == PARK_CRASHED || r.park.reason == PARK_TIMED_OUT) {
 		static const struct attached nothing; /* it has ended with its worker */
@@ -53,12 +58,6 @@ void park_request_run(struct worker *w, struct bytes payload)
 		r.park.crashes = r.job.item.crashes;
 		outcome_dispose_crash(r.job.route, r.job.item.crashes, random_u32(), &r.park);
 	}
-	if (r.park.key.size != 0 && !job_find_fingerprint(&w->jobs, &r.job, &fingerprint, &err))
-		r.park.key = bytes_of(NULL, 0);
-	r.park.fingerprint = buf_bytes(&fingerprint);
-	if (w->consumer->order.entity.text != NULL &&
-		order_entity(&w->consumer->order, &r.job.message, &entity, &err))
-		r.park.entity = buf_bytes(&entity);
 	enum outcome outcome = parking_store(w, &r.job, &r.park);
 	/* Once for each crash, however often the parking has to be repeated. */
 	bool is_first = outcome == OUTCOME_PARKED || outcome == OUTCOME_DUPLICATE ||

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The function park in sql/ decides; this file tells operators what it has done. */
+/* The function park_message in sql/ decides; this file tells operators what it has done. */
 #include "worker/parking.h"
 
 #include "base/fault.h"
@@ -7,6 +7,7 @@
 #include "base/utf8.h"
 #include "worker/outcome.h"
 #include "worker/session.h"
+#include "worker/warning.h"
 
 static enum stats_counter counter_of(const struct park *park)
 {
@@ -58,6 +59,25 @@ void parking_note_unresolved(struct worker *w, const struct config_consumer *rou
 	job_count(&w->jobs, route, STATS_unresolved);
 	stats_set_error(
 		w->slot, "a message was parked as unresolved: its effect may have happened");
+}
+
+void parking_note_deleted(struct worker *w, const struct config_consumer *route, struct bytes key,
+	const struct message *m, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		job_count(&w->jobs, route, STATS_duplicates_republished);
+		worker_log(L_INFO, "superseded", key, m, 0, "a parked content of it was deleted",
+			"another one with the same key and fingerprint is done, or takes its "
+			"place");
+	}
+}
+
+void parking_note_duplicate(struct worker *w, const struct job *job)
+{
+	job_count(&w->jobs, job->route,
+		outcome_duplicate_cause(job->item.flags, job->item.message.redelivered));
+	if (w->consumer->reads_routing_key)
+		warning_note_origin(w, job, true);
 }
 
 /* It has not failed, so the error of the message before it stays in the status. */
@@ -121,13 +141,18 @@ enum outcome parking_conclude(
 		parking_note_unresolved(w, job->route);
 		log_parked(w, level_of(park), "unresolved", park, reason, detail);
 		return OUTCOME_PARKED;
+	case PARK_DISCARDED:
+		parking_note_duplicate(w, job);
+		log_parked(w, L_WARNING, "stays_discarded", park, "a discarded message came again",
+			"to let it run, restore and retry it");
+		return OUTCOME_PRESENT;
 	case PARK_DUPLICATE:
 	case PARK_PRESENT:
 	case PARK_DROPPED:
 		if (park->parked == 0)
-			job_count(&w->jobs, job->route,
-				outcome_duplicate_cause(
-					job->item.flags, park->message->redelivered));
+			parking_note_duplicate(w, job);
+		else if (outcome == PARK_DUPLICATE)
+			parking_note_deleted(w, job->route, park->key, park->message, 1);
 		return outcome == PARK_DUPLICATE ? OUTCOME_DUPLICATE : OUTCOME_PRESENT;
 	case PARK_REVIVED:
 		w->report.next_due_ms = 0;
@@ -148,15 +173,20 @@ static struct bytes entity_to_hold(
 	const struct worker *w, const struct job *job, const struct park *park)
 {
 	bool has_version = w->consumer->order.version.text != NULL;
-	return has_version && !traits_of(w, job)->has_perform && park->reason != PARK_BEHIND
-		? bytes_of(NULL, 0)
-		: park->entity;
+	bool may_have_effect = job->has_lease ||
+		(traits_of(w, job)->has_perform && !job->is_refused &&
+			park->reason != PARK_NOT_BEFORE);
+	return has_version && !may_have_effect && park->reason != PARK_BEHIND ? bytes_of(NULL, 0)
+									      : park->entity;
 }
 
 enum outcome parking_store(struct worker *w, const struct job *job, const struct park *park)
 {
 	struct err err;
 	enum park_outcome outcome;
+	AUTO(buf) struct buf preliminary = {0};
+	AUTO(array) struct array former = {.type = ARRAY_BYTEA};
+	struct park_rows rows = {0};
 	struct park clean = *park;
 	char detail[1024];
 
@@ -165,6 +195,11 @@ enum outcome parking_store(struct worker *w, const struct job *job, const struct
 	utf8_clean(bytes_str(park->detail != NULL ? park->detail : ""), detail, sizeof detail);
 	clean.detail = detail;
 	clean.entity = entity_to_hold(w, job, park);
+	if (clean.entity.size != 0 && config_has_routes(w->consumer))
+		job_add_preliminary_key(&w->jobs, job, &preliminary);
+	clean.preliminary = buf_bytes(&preliminary);
+	job_add_former_fingerprints(&w->jobs, job, &former);
+	clean.former = &former;
 	if ((park->reason == PARK_UNUSABLE_KEY || park->reason == PARK_NO_ROUTE) &&
 		job->message.body.state == BODY_TOO_LARGE)
 		clean.reason = PARK_TOO_LARGE;
@@ -175,7 +210,7 @@ enum outcome parking_store(struct worker *w, const struct job *job, const struct
 	/* If a handler has ended the transaction of a trial, the consumer is not registered any
 	 * more. */
 	if ((w->trial.is_on && inbox_try(w->session.inbox, &err) != RC_OK) ||
-		inbox_park(w->session.inbox, &clean, &outcome, NULL, &err) != RC_OK ||
+		inbox_park(w->session.inbox, &clean, &outcome, &rows, &err) != RC_OK ||
 		(outcome == PARK_DUPLICATE && w->consumer->reply &&
 			inbox_answer_again(w->session.inbox, park, &err) != RC_OK)) {
 		/* The session is lost, or the schema is another one: connect again in both cases.
@@ -184,6 +219,7 @@ enum outcome parking_store(struct worker *w, const struct job *job, const struct
 		return OUTCOME_AGAIN;
 	}
 	FAULT("parked");
+	parking_note_deleted(w, job->route, park->key, park->message, rows.copies);
 	return parking_conclude(w, job, &clean, outcome);
 }
 
@@ -204,16 +240,4 @@ bool parking_store_all(struct worker *w, struct job *const *jobs, struct park *p
 	for (size_t i = 0; i < n; i++)
 		jobs[i]->outcome = parking_conclude(w, jobs[i], &parks[i], outcomes[i]);
 	return true;
-}
-
-enum outcome parking_store_unkeyed(
-	struct worker *w, const struct job *job, enum park_reason reason, const char *detail)
-{
-	struct park park = job_to_park(job);
-	park.key = park.entity = bytes_of(NULL, 0);
-	park.state = PARK_STATE_FAILED;
-	park.reason = reason;
-	park.detail = detail;
-	park.attempts = job->parked != 0 ? job->attempts : 0;
-	return parking_store(w, job, &park);
 }

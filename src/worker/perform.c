@@ -45,8 +45,6 @@ static void note_answer(
 	job->is_mismatch = answer->is_mismatch;
 	job->has_revision = answer->is_taken;
 	job->revision = lease->effect.revision;
-	job->has_met_unknown |=
-		job->parked == 0 && answer->is_taken && lease->effect.state == EFFECT_UNKNOWN;
 }
 
 static void note_end(struct job *job, struct pending_lease *lease, bool is_committed)
@@ -54,7 +52,6 @@ static void note_end(struct job *job, struct pending_lease *lease, bool is_commi
 	/* The other side may still work on the call, so nobody asks before the lease is over. */
 	const bool is_open = lease->effect.is_called && lease->effect.state == EFFECT_UNKNOWN &&
 		!lease->effect.may_repeat;
-	job->has_met_unknown &= !lease->effect.may_repeat; /* the lease remembers it */
 	if (lease->token != 0 && is_open && !is_committed)
 		job->wait_ms = (uint64_t)clock_left_ms(lease->effect.kill_at_ms + KILL_MS) + 1;
 	if (is_open || is_committed)
@@ -201,7 +198,4 @@ void perform_dispose(const struct worker *w, const struct job *job, struct park 
 		park->reason = PARK_UNKNOWN;
 		park->delay_ms = park->delay_ms > job->wait_ms ? park->delay_ms : job->wait_ms;
 	}
-	/* The lease is gone, so the row must tell that a correction keeps the idempotency key. */
-	if (job->has_met_unknown && job->run->outcome != HOST_BROKEN && park->sqlstate[0] == '\0')
-		park->reason = PARK_UNKNOWN;
 }

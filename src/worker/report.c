@@ -24,7 +24,12 @@ void report_summary(
 	buf_add_u64(
 		out, summary->next_due_ms < r->next_due_ms ? summary->next_due_ms : r->next_due_ms);
 	buf_add_u32(out, summary->parked);
-	buf_add_byte(out, summary->has_never_run);
+	buf_add_byte(out,
+		(uint8_t)((summary->has_never_run ? SUMMARY_NEVER_RUN : 0) |
+			(readmit_is_due(summary->readmit) ? SUMMARY_READMIT : 0) |
+			(summary->readmit >= READMIT_FORBIDDEN ? SUMMARY_OTHER_RULES : 0) |
+			(summary->is_late_elsewhere ? SUMMARY_LATE_ELSEWHERE : 0)));
+	buf_add_u32(out, summary->late_s);
 	buf_add_str(out, summary->pause);
 	channel_end(&r->channel, at);
 }
@@ -61,11 +66,21 @@ void report_down(struct report *r, const struct err *err)
 	channel_end(&r->channel, at);
 }
 
-void report_taken(struct report *r, int64_t parked, int64_t token)
+void report_taken(struct report *r, const struct due *due)
 {
 	size_t at = channel_begin(&r->channel, FROM_TAKEN);
-	buf_add_u64(&r->channel.out, (uint64_t)parked);
-	buf_add_u64(&r->channel.out, (uint64_t)token);
+	buf_add_u64(&r->channel.out, (uint64_t)due->parked);
+	buf_add_u64(&r->channel.out, (uint64_t)due->token);
+	buf_add_byte(&r->channel.out, (uint8_t)due->lane);
+	channel_end(&r->channel, at);
+}
+
+void report_delayed(struct report *r, const struct job *job)
+{
+	if (job->lane < LANE_AWAITED)
+		return;
+	size_t at = channel_begin(&r->channel, FROM_DELAYED);
+	buf_add_byte(&r->channel.out, (uint8_t)job->outcome);
 	channel_end(&r->channel, at);
 }
 

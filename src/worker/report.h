@@ -21,7 +21,9 @@ void report_offset(struct report *r, struct position position);
 void report_start(struct report *r, const struct stream_start *start);
 void report_pause(struct report *r, const char *who_and_why);
 void report_down(struct report *r, const struct err *err);
-void report_taken(struct report *r, int64_t parked, int64_t token);
+void report_taken(struct report *r, const struct due *due);
+/* For each retry that has its outcome.  It sends a frame only for a delayed message. */
+void report_delayed(struct report *r, const struct job *job);
 void report_calling(struct report *r);
 void report_retry_call(struct report *r, const struct job *job, enum outcome outcome);
 void report_held_back(struct report *r, const struct host_hold *hold, bool was_refused);

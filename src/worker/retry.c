@@ -4,13 +4,11 @@
 
 #include "base/fault.h"
 #include "base/fd.h"
-#include "worker/admit.h"
 #include "worker/answer.h"
 #include "worker/batch.h"
 #include "worker/call_start.h"
-#include "worker/delay.h"
-#include "worker/hold_back.h"
 #include "worker/parking.h"
+#include "worker/readmit.h"
 #include "worker/redelivered.h"
 #include "worker/retry_end.h"
 #include "worker/session.h"
@@ -28,64 +26,23 @@ static void announce(struct worker *w, const struct due *due)
 	stats_set(w->slot, STATS_retry_token, (uint64_t)due->token);
 	stats_set(w->slot, STATS_retry, (uint64_t)due->parked);
 	running_is_counted(w);
-	report_taken(&w->report, due->parked, due->token);
+	report_taken(&w->report, due);
 	FAULT("before-retry-announced");
 	(void)!channel_flush(&w->report.channel);
-}
-
-/* It was parked without key.  But the rule may be another one now, or it was not applied, because
- * the body was too large.  False: it does not run, and has its outcome. */
-static bool find_key(struct worker *w, struct job *job)
-{
-	struct err err;
-	enum park_outcome outcome;
-	const enum key_result found = job_find_key(&w->jobs, job, &job->own_key, &err);
-	if (found == KEY_NONE)
-		return true;
-	if (found != KEY_OK) {
-		job->outcome = parking_store_unkeyed(
-			w, job, found == KEY_MISSING ? PARK_NO_KEY : PARK_UNUSABLE_KEY, err.text);
-		return false;
-	}
-	job->item.key = buf_bytes(&job->own_key);
-	if (!admit_fingerprint(w, job))
-		return false;
-	if (inbox_adopt_key(w->session.inbox, job->parked, job->parked_token, job->item.key,
-		    buf_bytes(&job->fingerprint), &outcome, &err) != RC_OK)
-		session_lost(w, &err);
-	else if (outcome == PARK_PARKED)
-		return true;
-	else
-		job->outcome = outcome == PARK_BUSY ? OUTCOME_BUSY : OUTCOME_PARKED;
-	return false;
 }
 
 /* Returns the outcome for the answer.  is_alone: it makes no call that goes on. */
 static enum outcome run_due(struct worker *w, struct due *due, bool is_alone)
 {
 	struct err err;
-	struct job job = {
-		.item = {.key = key_is_preliminary(due->key) ? bytes_of(NULL, 0) : due->key,
-			.crashes = (uint16_t)due->crashes,
-			.losses = (uint16_t)due->losses,
-			.message = due->message},
-		.attempts = due->attempts,
-		.parked = due->parked,
-		.parked_token = due->token,
-		.was_refused = hold_back_is_reason(park_reason_of(due->reason)),
-		.has_lease = due->has_lease,
-		.was_delayed = delay_is_over(due),
-		.outcome = OUTCOME_AGAIN,
-	};
-	job_begin(&w->jobs, &job);
-	buf_add(&job.fingerprint, due->fingerprint.data, due->fingerprint.size);
-	if (admit(w, &job, 0) &&
-		(job.item.key.size != 0 || !job.has_handler || find_key(w, &job))) {
+	struct job job;
+	if (readmit_taken(w, due, &job)) {
 		if (!is_alone && call_start_retry(w, &job, due))
 			return OUTCOME_CALLING;
 		job.outcome = batch_run_one(w, &job);
 	}
 	job_end(&w->jobs, &job);
+	report_delayed(&w->report, &job);
 	retry_end(w, &job, &w->pending.retry);
 	job_done(&job);
 	if (w->session.db != NULL &&
@@ -102,6 +59,10 @@ static void note_ended(void *arg, const struct due *d)
 	AUTO(buf) struct buf detail = {0};
 	const struct config_consumer *route = route_named(w->consumer, d->route);
 	bool is_mismatch = d->state == PARK_STATE_MISMATCH;
+	if (d->state == PARK_STATE_DUPLICATE) {
+		parking_note_deleted(w, route, d->key, &d->message, 1);
+		return;
+	}
 	buf_add(&reason, d->reason.data, d->reason.size);
 	buf_add(&detail, d->detail.data, d->detail.size);
 	bool is_unresolved = d->state == PARK_STATE_UNRESOLVED;
@@ -125,8 +86,8 @@ static bool take(struct worker *w, bool is_alone, struct due *ret)
 			w->consumer->handler_timeout_ms +
 		LEASE_MARGIN_MS;
 	if (w->session.db != NULL &&
-		inbox_take_due(w->session.inbox, lease_ms, is_alone, note_ended, w, &found, ret,
-			&err) != RC_OK)
+		inbox_take_due(w->session.inbox, lease_ms, is_alone, w->lone_retry.last, note_ended,
+			w, &found, ret, &err) != RC_OK)
 		session_lost(w, &err);
 	if (!found)
 		*ret = (struct due){0};
@@ -165,10 +126,11 @@ static void run_and_answer(struct worker *w, struct due *due, bool is_found)
 	answer_summary(w, outcome);
 }
 
-void retry_run(struct worker *w, struct bytes nothing)
+void retry_run(struct worker *w, struct bytes payload)
 {
 	struct due *due = &w->lone_retry.due;
-	(void)nothing;
+	struct reader r = reader_of(payload);
+	w->lone_retry.last = (enum lane)reader_u8(&r);
 	run_and_answer(w, due, running_begin(w) && take(w, false, due));
 }
 

@@ -6,7 +6,7 @@
 #include "worker/internal.h"
 
 /* TO_RETRY */
-void retry_run(struct worker *w, struct bytes nothing);
+void retry_run(struct worker *w, struct bytes payload);
 /* TO_CRASHED */
 void retry_crashed(struct worker *w, struct bytes payload);
 

@@ -272,6 +272,17 @@ static enum rc begin_stream(struct worker *w, struct err *err)
 	return RC_OK;
 }
 
+/* After the handlers are open: a daemon that cannot work must not take messages from others. */
+static enum rc register_rules(struct worker *w, struct err *err)
+{
+	struct session *s = &w->session;
+	if (rules_register(s->inbox, w->stats->config, err) != RC_OK)
+		return err->rc;
+	for (size_t i = 0; i < w->handlers.n_hosts; i++)
+		s->all[i].rules = s->inbox->rules;
+	return RC_OK;
+}
+
 static enum rc prepare(struct worker *w, struct parked_summary *ret, struct err *err)
 {
 	bool is_at_risk = false;
@@ -286,7 +297,9 @@ static enum rc prepare(struct worker *w, struct parked_summary *ret, struct err 
 		return err->rc;
 	}
 	struct inbox *x = w->session.inbox;
-	if ((w->trial.is_on && inbox_try(x, err) != RC_OK) ||
+	w->database_ms = 0; /* it may be another server */
+	if ((w->trial.is_on ? inbox_try(x, err) : register_rules(w, err)) != RC_OK ||
+		fingerprint_rules_load(x, &w->jobs.former, err) != RC_OK ||
 		inbox_summarize_parked(x, true, ret, err) != RC_OK)
 		return err->rc;
 	if (ret->has_never_run && inbox_is_at_risk(x, &is_at_risk, err) != RC_OK)

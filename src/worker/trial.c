@@ -17,7 +17,6 @@
 
 struct trial {
 	struct worker worker;
-	struct buf key;
 	const struct trial_parked *parked; /* of the message that runs; or NULL */
 	trial_say_fn *say;
 	void *arg;
@@ -49,7 +48,6 @@ void trial_end(struct trial *t)
 		db_conn_end_trial(t->worker.session.db);
 	worker_end(&t->worker);
 	buf_done(&t->worker.trial.key);
-	buf_done(&t->key);
 	free(t);
 }
 
@@ -75,17 +73,25 @@ bool trial_has_effect_outside(struct trial *t, const struct message *m)
 /* ---- a message ------------------------------------------------------------------------------- */
 
 /* It is tried now, whatever its time. */
-static bool say_delay(struct trial *t, struct job *job, struct err *err)
+static void say_delay(struct trial *t, struct job *job)
 {
 	AUTO(buf) struct buf text = {0};
-	if (!delay_prepare(job->route, job, err))
-		return false;
-	scalar_add(&text, SCALAR_DURATION, (job->delay_ms + 999) / 1000 * 1000);
-	if (job->delay_ms != 0)
+	const uint64_t delay_ms = delay_left_ms(&t->worker, job);
+	scalar_add(&text, SCALAR_DURATION, (delay_ms + 999) / 1000 * 1000);
+	if (delay_ms != 0)
 		t->say(t->arg, "would_wait", buf_bytes(&text));
-	job->delay_ms = 0;
-	job->was_delayed = true;
-	return true;
+	job->not_before_ms = 0;
+}
+
+static void say_key(struct trial *t, const struct job *job)
+{
+	AUTO(buf) struct buf text = {0};
+	if (job->item.key.size != 0)
+		key_text(job->item.key, &text);
+	else if (!job->is_refused)
+		buf_add_str(&text, "none: run without deduplication");
+	if (text.size != 0)
+		t->say(t->arg, "key", buf_bytes(&text));
 }
 
 static void choose_session(struct trial *t, const struct config_consumer *route)
@@ -100,65 +106,45 @@ static void choose_session(struct trial *t, const struct config_consumer *route)
 }
 
 /* To the inbox it is a message without key and entity. */
-static enum outcome run_unclaimed(struct trial *t, struct job *job)
+static void unclaim(const struct trial *t, struct job *job)
 {
-	struct worker *w = &t->worker;
-	job->unclaimed_key = job->item.key;
+	job->key_for_handler = job->item.key;
 	job->item.key = bytes_of(NULL, 0);
 	job->attempts = t->parked->attempts + 1;
 	job->revision = t->parked->revision;
-	buf_clear(&w->trial.key);
-	if (!admit(w, job, 0))
-		return job->outcome;
 	job->entity = NULL;
 	job->version = VERSION_NONE;
 	buf_clear(&job->own_entity.name);
-	return batch_run_one(w, job);
 }
 
 static enum outcome run_job(struct trial *t, struct job *job)
 {
-	AUTO(buf) struct buf text = {0};
 	struct worker *w = &t->worker;
-	struct err err;
+	struct refusal refusal = {.reason = PARK_TOO_LARGE,
+		.why = {.text = "the body is larger than max_message_bytes"}};
 	if (job->item.message.body_size > w->consumer->max_message_bytes) {
-		if (t->parked == NULL)
-			return parking_store_unkeyed(w, job, PARK_TOO_LARGE,
-				"the body is larger than max_message_bytes");
+		if (t->parked == NULL && !admit_decide(w, job, 0, &refusal))
+			return job->outcome;
 		t->say(t->arg, "too_large",
 			bytes_str("a daemon runs it only with a higher max_message_bytes"));
 	}
 	if (job->route != w->consumer)
 		t->say(t->arg, "route", bytes_str(job->route->as_route.name));
-	if (!job->has_handler)
-		return admit(w, job, 0) ? batch_run_one(w, job) : job->outcome;
-	choose_session(t, job->route);
-	switch (job_find_key(&w->jobs, job, &t->key, &err)) {
-	case KEY_MISSING:
-		return parking_store_unkeyed(w, job, PARK_NO_KEY, err.text);
-	case KEY_UNUSABLE:
-		return parking_store_unkeyed(w, job, PARK_UNUSABLE_KEY, err.text);
-	case KEY_NONE:
-		buf_add_str(&text, "none: run without deduplication");
-		break;
-	case KEY_OK:
-		key_text(buf_bytes(&t->key), &text);
-		break;
+	admit_read(w, job, 0, &refusal);
+	if (job->has_handler) {
+		choose_session(t, job->route);
+		say_key(t, job);
+		say_delay(t, job);
 	}
-	t->say(t->arg, "key", buf_bytes(&text));
-	job->item.key = buf_bytes(&t->key);
-	buf_add(&w->trial.key, t->key.data, t->key.size);
-	if (!say_delay(t, job, &err))
-		return parking_store_unkeyed(w, job, PARK_UNUSABLE_KEY, err.text);
 	if (t->parked != NULL)
-		return run_unclaimed(t, job);
-	return admit(w, job, 0) && admit_fingerprint(w, job) ? batch_run_one(w, job) : job->outcome;
+		unclaim(t, job);
+	buf_add(&w->trial.key, job->item.key.data, job->item.key.size);
+	return admit_decide(w, job, 0, &refusal) ? batch_run_one(w, job) : job->outcome;
 }
 
 static enum outcome run(struct trial *t, const struct message *m)
 {
 	struct job job = {.item = {.message = *m}, .attempts = 1, .outcome = OUTCOME_AGAIN};
-	buf_clear(&t->key);
 	buf_clear(&t->worker.trial.key);
 	job_begin(&t->worker.jobs, &job);
 	const enum outcome outcome = run_job(t, &job);

@@ -2,6 +2,10 @@
 /* Counts and logs what is doubtful about the work of messages. */
 #include "worker/warning.h"
 
+#include "base/clock.h"
+
+enum { ORIGIN_EVERY_MS = 60000 };
+
 /* Often each message has the same warning, so they become rarer. */
 static void say(struct worker *w, const struct job *job, enum stats_counter counter,
 	const char *event, const char *reason, const char *detail)
@@ -23,4 +27,21 @@ void warning_note(struct worker *w, const struct job *job)
 		return;
 	say(w, job, STATS_warned, "done_with_warning", item->warning, NULL);
 	stats_set_error(w->slot, "%s", item->warning);
+}
+
+/* A route with the name of the queue says that such messages are expected.  Each duplicate is
+ * logged, because it may be another message. */
+void warning_note_origin(struct worker *w, const struct job *job, bool is_duplicate)
+{
+	static const char reason[] = "a message came by the default exchange, so the name of the "
+				     "queue stands for its routing key";
+	const char *route = job->route->as_route.name;
+	if (job->origin != ORIGIN_UNKNOWN || w->trial.is_on ||
+		(route != NULL && strcmp(route, w->consumer->queue) == 0) ||
+		(!is_duplicate && clock_ms() < w->origin_at_ms))
+		return;
+	w->origin_at_ms = clock_ms() + ORIGIN_EVERY_MS;
+	stats_set_error(w->slot, "%s", reason);
+	job_log(L_WARNING, "origin_unknown", job, reason,
+		is_duplicate ? "it counts as a duplicate" : NULL);
 }

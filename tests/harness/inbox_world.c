@@ -290,7 +290,9 @@ struct park park_of(const struct message *m, const char *key, char content, cons
 enum park_outcome park(struct session *s, const struct park *p)
 {
 	enum park_outcome outcome;
-	MUST_OK(inbox_park(&s->x, p, &outcome, &world.parked, &world.err));
+	struct park_rows rows;
+	MUST_OK(inbox_park(&s->x, p, &outcome, &rows, &world.err));
+	world.parked = rows.id;
 	ck_assert_int_eq(db_tx_state(s->db), DB_TX_NONE);
 	return outcome;
 }

@@ -289,6 +289,7 @@ static void say_ready(struct channel *c)
 	buf_add_u64(&c->out, UINT64_MAX);
 	buf_add_u32(&c->out, 0);
 	buf_add_byte(&c->out, 0);
+	buf_add_u32(&c->out, 0);
 	channel_end(c, at);
 }
 
@@ -299,6 +300,7 @@ static void say_no_retry(struct channel *c)
 	buf_add_u64(&c->out, UINT64_MAX);
 	buf_add_u32(&c->out, 0);
 	buf_add_byte(&c->out, 0);
+	buf_add_u32(&c->out, 0);
 	channel_end(c, at);
 }
 

@@ -20,10 +20,11 @@
 #endif
 #define LIMIT 3
 #define FAULT (faults < MAXF)
-mtype = { ABSENT, NONE, UNKNOWN, DONE, FAILED, UNRESOLVED };
+mtype = { ABSENT, NONE, UNKNOWN, DONE, DENIED, FAILED, UNRESOLVED };
 
 mtype effect = ABSENT; byte token; bit lease;   /* the row of in_progress; a token is a worker's number */
 mtype parked = ABSENT;
+bit was_unknown;                                /* of the same row */
 bit inbox; byte lock; byte faults; byte flying; byte happened;
 bit expired[3];                                 /* the worker's own deadline has passed */
 
@@ -43,16 +44,16 @@ NEXT:	atomic {                                /* take_lease */
 #ifdef BUG_FAILED
 			parked = FAILED;
 #else
-			parked = (effect == ABSENT || effect == DONE -> FAILED : UNRESOLVED);
+			parked = (effect == ABSENT || effect == DENIED || effect == DONE -> FAILED : UNRESOLVED);
 #endif
 			assert(parked == UNRESOLVED || effect == DONE || happened + flying == 0);
 			goto ACK
 		:: else
 		fi;
 #ifdef BUG_TAKEOVER
-		effect = (effect == ABSENT -> NONE : effect);
+		effect = (effect == ABSENT || effect == DENIED -> NONE : effect);
 #else
-		effect = (effect == ABSENT -> NONE : (effect == DONE -> DONE : UNKNOWN));
+		effect = (effect == ABSENT || effect == DENIED -> NONE : (effect == DONE -> DONE : UNKNOWN));
 #endif
 		attempts++; token = w; lease = 1; expired[w] = 0; known = effect }
 	if                                      /* the claim */
@@ -97,7 +98,8 @@ NEXT:	atomic {                                /* take_lease */
 	:: else
 	fi;
 	if                                      /* handle, and COMMIT */
-	:: atomic { lock == w -> assert(!inbox && happened == 1); inbox = 1; effect = ABSENT; token = 0; lease = 0 }
+	:: atomic { lock == w -> assert(!inbox && happened == 1); inbox = 1; effect = ABSENT; token = 0; lease = 0;
+		was_unknown = 0 }
 	:: skip
 	:: atomic { FAULT -> faults++; goto DIE }
 	fi;
@@ -110,8 +112,13 @@ REPORT:	atomic { unlock() }
 #else
 		:: token == w ->
 #endif
+			was_unknown = was_unknown || (effect == UNKNOWN && known == NONE);
 			effect = (known == UNKNOWN -> effect : known); lease = 0;
-			if :: effect == NONE -> effect = ABSENT; token = 0 :: else fi
+			if
+			:: effect == NONE && was_unknown -> effect = DENIED
+			:: effect == NONE && !was_unknown -> effect = ABSENT; token = 0
+			:: else
+			fi
 		:: else
 		fi }
 	:: atomic { FAULT -> faults++ }

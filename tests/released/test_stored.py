@@ -144,9 +144,10 @@ class Migration(Base):
                 self.assertCountEqual(site.sql(statement), rows)
                 self.assertEqual(len(site.ask("read", statement)), len(rows))
 
-    def test_no_table_is_rewritten_and_no_key_or_message_is_updated(self):
+    def test_no_table_is_rewritten_and_no_key_or_delayed_message_is_updated(self):
         site = self.restored()
-        large = "inbox", "result", "parked", "parked_chunk"
+        delayed = "parked p WHERE reason = 'not_before' AND to_jsonb(p) ->> 'entity' IS NULL"
+        large = "inbox", "result", delayed, "parked_chunk"
         files = f"SELECT oid, relfilenode {TABLES} AND relkind IN ('r', 'i')"
         rows = " UNION ALL ".join(f"SELECT tableoid, ctid, xmin::text FROM @.{table}" for table in large)
         files_before, rows_before = dict(site.sql(files)), site.sql(rows)
@@ -517,13 +518,16 @@ class Parked(Base):
     def test_of_two_contents_of_a_parked_key_one_has_an_effect(self):
         site = self.migrated()
         first, second = site.select("failed", "mismatch", queues=["rivals"])
+        # The first release made a correction a mismatch, and old daemons know no newest content.
+        is_first = site.parked()[second.parked] == "mismatch" or self.has_old_daemon
+        newest, other = (first, second) if is_first else (second, first)
         site.mend()
         site.operate("parked", "retry", str(first.parked))
         daemon = site.run(["rivals"])
-        self.await_done(site, daemon, [first])
-        site.operate("parked", "retry", str(second.parked), status=None)  # a mismatch is refused
-        daemon.wait_for(lambda: site.parked()[second.parked] == "mismatch", "a mismatch")
-        self.assert_effects(site, [first])
+        self.await_done(site, daemon, [newest])
+        site.operate("parked", "retry", str(other.parked), status=None)  # a mismatch is refused
+        daemon.wait_for(lambda: site.parked()[other.parked] == "mismatch", "a mismatch")
+        self.assert_effects(site, [newest])
 
     def test_dead_letters_are_sent_once_to_their_exchanges(self):
         site = self.migrated("2 hours")
@@ -793,7 +797,7 @@ class Progress(Base):
         site.declare("paused")
         site.send(*site.select("done", queues=["paused"]), Message("paused", "new"))
         daemon = site.run(["paused"])
-        daemon.wait_for(lambda: site.facts["paused"] in site.ctl("status", status=None).stdout, "the pause")
+        daemon.wait_for(lambda: site.facts["paused"] in daemon.ctl("status", status=None).stdout, "the pause")
         self.assertEqual(site.effects(), [])
         site.operate("resume", "paused")
         site.settle(daemon, "paused")

@@ -121,7 +121,8 @@ static void check_missing_indexes(const struct visit *v)
 		"parked_chunk_pkey,parked_discarded,parked_due,parked_entity,parked_held,parked_"
 		"key,"
 		"action_names,order_lock_pkey,outbox_refused,outbox_untried,"
-		"outbox_delayed_pkey,parked_counted,parked_delayed,"
+		"outbox_delayed_pkey,parked_counted,parked_delayed,parked_contents,rules_pkey,"
+		"rules_consumer,"
 		"parked_never_run,parked_pkey,result_pkey,started_pkey,stream_pkey}'::text[]) name "
 		"WHERE to_regclass('@.' || name) IS NULL";
 	AUTO(result) struct db_result *res = query(v, "index", sql, 0, NULL);

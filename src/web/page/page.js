@@ -98,6 +98,7 @@ function consumerCard(c, row) {
       'Duplicates': number(c.duplicates),
       'Parked': parkedLink(c, row),
       'Delayed': c.delayed ? link('parked', { consumer: c.consumer, state: 'delayed' }, number(c.delayed)) : null,
+      'Late': c.late_s >= 60 ? `${number(c.late_s)} s` : null,
       'Queued': number(c.queued),
       'In flight': number(c.in_flight),
       'Workers': `${c.workers_running} of ${c.workers}`,
@@ -145,7 +146,7 @@ const ACTIONS = [
   { name: 'discard', verb: 'Discard', done: 'Discarded', states: STATES.slice(0, -1),
     effect: 'The work is not done, and messages that wait behind go on. You can restore until the retention is over.' },
   { name: 'restore', verb: 'Restore', done: 'Restored', states: ['discarded'],
-    effect: 'Nothing runs yet: retry or edit afterwards.' },
+    effect: 'A delayed message runs at its time. Others do not run yet: retry or edit afterwards.' },
 ];
 
 async function change(action, ids) {
@@ -157,6 +158,7 @@ async function change(action, ids) {
     const refused = results.filter((r) => r.refused);
     if (results.length > 0)
       report(`${action.done} ${messages(results.length - refused.length)}.`,
+        results.filter((r) => r.remark).slice(0, 5).map((r) => ['\n', messageLink(r.id), `: ${r.remark}.`]),
         refused.length > 0 && ` Refused ${number(refused.length)}:`,
         refused.slice(0, 5).map((r) => ['\n', messageLink(r.id), `: ${r.refused}`]));
   }
@@ -245,7 +247,7 @@ function edit({ facts: { id }, head }, { bytes, isCut, text }) {
     if (refused) throw new Error(refused);
     history.pushState(null, '', address('message', { id: copy }));
     navigate();
-    report('This is the copy of ', messageLink(id), '. It runs within seconds.');
+    report('This is the copy of ', messageLink(id), '. It runs within seconds, or at its not_before.');
   });
 }
 

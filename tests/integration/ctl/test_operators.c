@@ -237,7 +237,9 @@ START_TEST(what_cannot_be_tried_again_is_refused_with_what_to_do)
 	park_some(&w, &d, 2);
 	sql(&w, "UPDATE parked SET state = 'mismatch', reason = 'mismatch' WHERE id = %s",
 		id_of(&w, "bad0"));
-	sql(&w, "UPDATE parked SET reason = 'undecodable' WHERE id = %s", id_of(&w, "bad1"));
+	sql(&w, "INSERT INTO inbox SELECT now(), consumer, key, '' FROM parked WHERE id = %s",
+		id_of(&w, "bad0"));
+	sql(&w, "UPDATE parked SET last_outcome = 'unreadable' WHERE id = %s", id_of(&w, "bad1"));
 	EXPECT(1, "a key of its own", "parked", "retry", id_of(&w, "bad0"));
 	EXPECT(1, "never readable", "parked", "retry", id_of(&w, "bad1"));
 	EXPECT(0, "discarded 2", "parked", "discard", id_of(&w, "bad0"), id_of(&w, "bad1"));
@@ -418,7 +420,8 @@ START_TEST(a_message_without_key_gets_the_key_that_a_mended_rule_finds)
 	config_main(&w, "%s", by_order);
 	EXPECT(0, "accepted", "consumers", "accept", "main");
 	daemon_start_main(&w, &d);
-	EXPECT(0, "retried 5", "parked", "retry", "--all", "--yes");
+	WAIT_FOR(parked(&w, NULL) == 4, 30); /* the first two are the same */
+	EXPECT(0, "retried 4", "parked", "retry", "--all", "--yes");
 	WAIT_FOR(effects(&w) == 2 &&
 			sql_int(&w, "SELECT count(*) FROM parked WHERE state = 'waiting'") == 0,
 		30);

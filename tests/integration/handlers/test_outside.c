@@ -244,7 +244,8 @@ START_TEST(reconcile_is_asked_after_the_lease_and_its_answer_is_the_result)
 	publish_text(&w, "b", "drop work");
 	publish_text(&w, "c", "cut");
 	wait_for_parked_states(&w, "a waiting, b waiting, c waiting");
-	inboxctl_ok(&w, ARGS("parked", "retry", "1", "2", "3"));
+	ck_assert_int_eq(inboxctl(&w, "inboxd", ARGS("parked", "retry", "1", "2", "3")), 1);
+	make_due(&w, "true");
 	WAIT_FOR(sql_int(&w,
 			 "SELECT count(*) FROM parked WHERE token <> run_token AND attempts = 1 "
 			 "AND next_at > now() + '5 min'") == 3,

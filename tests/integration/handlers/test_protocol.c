@@ -159,7 +159,8 @@ START_TEST(it_hears_of_the_real_commit_before_the_next_message_in_each_kind_of_b
 			second.properties.message_id.bytes, first.properties.message_id.len);
 		amqp_destroy_message(&first);
 		amqp_destroy_message(&second);
-		ck_assert_int_eq(log_lines(&d, "has started") + log_lines(&d, "level=warning"), 1);
+		ck_assert_int_eq(log_lines(&d, "has started") + log_lines(&d, "level=warning"),
+			1 + log_lines(&d, "origin_unknown"));
 		end();
 	}
 }

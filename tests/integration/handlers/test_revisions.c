@@ -12,7 +12,7 @@ static struct daemon d;
  * the request: p publishes, q too, with a further header, e edits the newest parked message, h
  * edits only its routing key, r retries it, f the first one, o marks all as parked by an earlier
  * release, x deletes those that are discarded, and u leaves the lease of a daemon that has died in
- * the call.
+ * the call.  w withdraws the correction.
  *
  * keys: a letter for the idempotency key of each request. */
 static const struct {
@@ -36,8 +36,10 @@ static const struct {
 	{"503 before", {"pstatus:503 status:401", "ework"}, "aaa"},
 	{"503 before a resend", {"pstatus:503 status:401 work", "qstatus:503 status:401 work"},
 		"aaa"},
-	{"original runs again", {"pstatus:400 - status:500", "p- status:400 - - work", "f", "r"},
-		"abaab"},
+	{"original retried", {"pstatus:400", "p- status:400 work", "f"}, "abb"},
+	{"correction withdrawn", {"pstatus:400 - work", "p- status:400", "w", "f"}, "aba"},
+	{"original after an unknown correction",
+		{"pstatus:400 - - work", "p- drop status:500", "w", "f"}, "abbb"},
 	{"daemon died", {"u", "pstatus:401", "ework"}, "aa"},
 	{"daemon died, retry", {"u", "pstatus:401", "r", "ework"}, "aaa"},
 	{"daemon died, busy", {"u", "pstatus:429 status:401", "ework"}, "aaa"},
@@ -65,6 +67,8 @@ static void take_step(const char *name, const char *step)
 		refused = sql_text(&w, "SELECT parked_retry(%s)", newest);
 	else if (step[0] == 'f')
 		refused = sql_text(&w, "SELECT parked_retry(min(id)) FROM parked WHERE %s", own);
+	else if (step[0] == 'w')
+		refused = sql_text(&w, "SELECT parked_discard(%s)", newest);
 	else if (step[0] == 'u')
 		sql(&w,
 			"INSERT INTO in_progress (consumer, key, fingerprint, token, until, "

@@ -983,8 +983,9 @@ START_TEST(a_session_lost_while_parking_or_retrying_is_never_taken_for_success)
 
 	ck_assert_int_eq(park(&world.a, &p), PARK_PARKED);
 	session_terminate(&world.a);
-	never_ok(
-		inbox_take_due(&world.a.x, 1000, false, NULL, NULL, &found, &due, &world.err), "take_due");
+	never_ok(inbox_take_due(&world.a.x, 1000, false, LANE_DELAYED, NULL, NULL, &found, &due,
+			 &world.err),
+		"take_due");
 	session_terminate(&world.a);
 	never_ok(inbox_give_back(&world.a.x, 1, 1, 0, false, &world.err), "give_back");
 	session_terminate(&world.a);

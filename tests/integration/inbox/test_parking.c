@@ -2,6 +2,8 @@
 /* Parking, every outcome of it; retries from their row to their end. */
 #include "inbox_world.h"
 
+#include "inbox/rules.h"
+
 #include "base/fd.h"
 
 #include <stdio.h>
@@ -218,8 +220,9 @@ END_TEST
 
 START_TEST(a_redelivered_copy_wakes_neither_what_is_discarded_nor_what_did_harm)
 {
-	static const char *const states[] = {
-		"state = 'discarded'", "reason = 'broken'", "reason = 'daemon_crashed'"};
+	static const char *const states[] = {"state = 'discarded'",
+		"last_outcome = outcome_of('broken')",
+		"last_outcome = outcome_of('daemon_crashed')"};
 	inbox_world_begin("");
 	for (size_t i = 0; i < 3; i++) {
 		ck_assert_int_eq(park_one("\001k", 'x', "failed"), PARK_PARKED);
@@ -377,8 +380,8 @@ static void note_ended(void *arg, const struct due *d)
 static bool take(struct due *d)
 {
 	bool found;
-	MUST_OK(inbox_take_due(
-		&world.a.x, LEASE_MS, false, note_ended, NULL, &found, d, &world.err));
+	MUST_OK(inbox_take_due(&world.a.x, LEASE_MS, false, LANE_DELAYED, note_ended, NULL, &found,
+		d, &world.err));
 	return found;
 }
 
@@ -431,8 +434,8 @@ START_TEST(a_message_is_not_taken_before_its_time_nor_by_another_consumer)
 	(void)admin("UPDATE parked SET next_at = now()");
 	world.b.consumer = other_config("  other:\n    queue: q\n    handler: sql\n");
 	session_open(&world.b, NULL);
-	MUST_OK(inbox_take_due(
-		&world.b.x, LEASE_MS, false, note_ended, NULL, &found, &d, &world.err));
+	MUST_OK(inbox_take_due(&world.b.x, LEASE_MS, false, LANE_DELAYED, note_ended, NULL, &found,
+		&d, &world.err));
 	ck_assert(!found);
 	ck_assert(take(&d));
 	due_done(&d);
@@ -531,8 +534,9 @@ START_TEST(what_needs_no_run_is_ended_on_the_way)
 		      "', ' ORDER BY key) FROM parked"),
 		"died failed 1, last waiting 2, other mismatch 1, used failed 3");
 	/* None of them without a word. */
-	ck_assert_str_eq(
-		ended, "other mismatch mismatch;used failed daemon_crashed;died failed retry;");
+	ck_assert_str_eq(ended,
+		"done duplicate retry;"
+		"other mismatch mismatch;used failed daemon_crashed;died failed retry;");
 	ck_assert_int_eq(rows("state = 'mismatch' AND sqlstate = ''"), 1);
 	take_none();
 	inbox_world_end();
@@ -581,8 +585,8 @@ START_TEST(what_ran_when_a_daemon_ended_is_not_charged_and_the_second_time_must_
 	ck_assert(d.must_be_alone);
 	ck_assert_int_eq(rows("next_at <= now() AND unanswered = 1"), 1); /* not taken */
 	due_done(&d);
-	MUST_OK(inbox_take_due(
-		&world.a.x, LEASE_MS, true, note_ended, NULL, &found, &d, &world.err));
+	MUST_OK(inbox_take_due(&world.a.x, LEASE_MS, true, LANE_DELAYED, note_ended, NULL, &found,
+		&d, &world.err));
 	ck_assert(found && !d.must_be_alone);
 	ck_assert_uint_eq(d.attempts, 1);
 	/* Whoever answers for a run ends that. */
@@ -790,22 +794,27 @@ START_TEST(a_retry_that_turns_out_committed_or_mismatched_is_ended)
 }
 END_TEST
 
+static enum park_outcome give_key(const struct due *d)
+{
+	struct facts f = {.parked = d->parked,
+		.token = d->token,
+		.key = bytes_str("\001k"),
+		.fingerprint = fingerprint_of('y')};
+	MUST_OK(rules_store_facts(&world.a.x, &f, 1, true, &world.err));
+	return f.outcome;
+}
+
 START_TEST(a_retry_without_key_gets_one_or_wakes_the_same_message_under_it)
 {
 	struct due d;
-	enum park_outcome outcome;
 	inbox_world_begin("");
 	ck_assert_int_eq(park_one("\001k", 'x', "failed"), PARK_PARKED);
 	take_one(NULL, &d);
-	MUST_OK(inbox_adopt_key(&world.a.x, d.parked, d.token, bytes_str("\001k"),
-		fingerprint_of('y'), &outcome, &world.err));
-	ck_assert_int_eq(outcome, PARK_PARKED);
+	ck_assert_int_eq(give_key(&d), PARK_AGAIN);
 	due_done(&d);
 	(void)admin("UPDATE parked SET state = 'failed', next_at = NULL");
 	take_one(NULL, &d);
-	MUST_OK(inbox_adopt_key(&world.a.x, d.parked, d.token, bytes_str("\001k"),
-		fingerprint_of('y'), &outcome, &world.err));
-	ck_assert_int_eq(outcome, PARK_PRESENT);
+	ck_assert_int_eq(give_key(&d), PARK_PRESENT);
 	due_done(&d);
 	ck_assert_str_eq(
 		admin("SELECT string_agg(state, ' ' ORDER BY id) FROM parked"), "failed waiting");

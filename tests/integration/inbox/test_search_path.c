@@ -71,13 +71,21 @@ static void calls_no_trap(const char *text)
 	(void)admin("DROP FUNCTION traps.probe");
 }
 
-/* Checks each string literal of a C file that begins like a statement; returns their number. */
+/* Checks each string literal of a C file that begins like a statement; returns their number.  Some
+ * are made of macros. */
 static int check_statements(const char *path)
 {
 	AUTO(buf) struct buf file = {0};
 	char verb[8];
 	int n = 0;
-	MUST_OK(fd_read_file(path, 1 << 20, &file, &world.err));
+	AUTO(free) char *command =
+		xasprintf("grep -hv '^#include' '%s/../src/inbox/sql.h' '%s' | cpp -P",
+			environment("INBOXD_TEST_SOURCES"), path);
+	FILE *expanded = popen(command, "r");
+	ck_assert_ptr_nonnull(expanded);
+	for (int c; (c = getc(expanded)) != EOF;)
+		buf_add_byte(&file, (uint8_t)c);
+	ck_assert_int_eq(pclose(expanded), 0);
 	for (const char *p = buf_str(&file); (p = strchr(p, '"')) != NULL; p++) {
 		AUTO(buf) struct buf text = {0};
 		if (sscanf(p, "\"%7[A-Z]", verb) != 1 || strlen(verb) < 4 ||

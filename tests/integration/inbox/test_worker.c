@@ -270,7 +270,9 @@ static void park_crashed(const char *id, uint16_t crashes)
 
 static enum outcome run_retry(void)
 {
-	channel_end(&w.channel, channel_begin(&w.channel, TO_RETRY));
+	const size_t at = channel_begin(&w.channel, TO_RETRY);
+	buf_add_byte(&w.channel.out, LANE_DELAYED);
+	channel_end(&w.channel, at);
 	flush();
 	struct frame f = receive(FROM_TAKEN);
 	struct reader r = reader_of(f.payload);
@@ -616,7 +618,7 @@ END_TEST
 
 START_TEST(an_outage_gives_the_attempt_of_a_retry_back)
 {
-	begin_acting("retry: {immediate: 2, delays: []}");
+	begin_acting("fingerprint: none\nretry: {immediate: 2, delays: []}");
 	RUN("a", "later");
 	(void)admin("UPDATE parked SET body = 'away'");
 	ck_assert_int_eq(run_retry(), OUTCOME_PARKED);
@@ -631,7 +633,7 @@ END_TEST
 /* The row counts, whoever runs it. */
 START_TEST(a_retry_whose_sessions_end_is_a_crash_after_a_few_ever_later_ones)
 {
-	begin_acting("retry: {immediate: 2, delays: []}");
+	begin_acting("fingerprint: none\nretry: {immediate: 2, delays: []}");
 	RUN("a", "later");
 	(void)admin("UPDATE parked SET body = 'away', losses = 1");
 	ck_assert_int_eq(run_retry(), OUTCOME_PARKED);

@@ -111,12 +111,16 @@ static int send_all(bool is_first)
 			 */
 			bool is_behind = has_next && c >= N(orders) && part == IN_FINGERPRINT &&
 				(strcmp(s->first, "later") == 0 || strcmp(s->first, "wait") == 0);
+			/* Otherwise it is a correction, and the first no longer runs. */
+			bool is_superseded = strcmp(s->first, "wait") == 0 &&
+				(c < N(orders) || part != IN_FINGERPRINT);
 			if (has_next)
 				send_word(c, key, next, part, "good");
 			sql(&w,
 				"INSERT INTO expected VALUES ('%s', nullif('%s', ''), '%d', '%d', "
 				"'%d')",
-				key, s->effect != NULL && !is_behind ? s->effect : "",
+				key,
+				s->effect != NULL && !is_behind && !is_superseded ? s->effect : "",
 				s->is_discarded, has_next, part != IN_FINGERPRINT);
 		}
 	}
@@ -169,7 +173,7 @@ static void run_table(const char *type)
 		sleep_ms(200);
 		sql(&w,
 			"SELECT parked_retry(p.id) FROM parked p JOIN expected x ON p.key = "
-			"key_of(x.key) WHERE effect = 'wait' AND next_at > now() + '10 min' AND "
+			"key_of(x.key) WHERE x.key ~ 'wait-' AND next_at > now() + '10 min' AND "
 			"EXISTS (SELECT FROM parked o WHERE o.key = p.key AND o.state = 'failed')");
 	} while (broken_promises()[0] != '\0' && now_ms() < until_ms);
 	ck_assert_str_eq(broken_promises(), "");

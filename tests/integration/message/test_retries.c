@@ -43,9 +43,9 @@ START_TEST(a_retry_does_not_read_all_parked_messages)
 	ck_assert_int_eq(daemon_stop(&d), 0);
 	sql(&w,
 		"INSERT INTO parked (consumer, state, reason, key, fingerprint, queue, exchange, "
-		"routing_key, redelivered, properties, body, body_size) "
+		"routing_key, redelivered, properties, body, body_size, rules) "
 		"SELECT consumer, state, reason, key_of(n::text), fingerprint, queue, exchange, "
-		"routing_key, redelivered, properties, body, body_size "
+		"routing_key, redelivered, properties, body, body_size, rules "
 		"FROM parked, generate_series(1, %d) n; ANALYZE parked",
 		PARKED);
 	mend();

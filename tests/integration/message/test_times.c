@@ -300,10 +300,11 @@ START_TEST(neither_new_messages_nor_due_ones_read_the_very_many_that_wait)
 	run_round("a");
 	sql(&w,
 		"INSERT INTO parked (consumer, state, reason, next_at, key, fingerprint, place, "
-		"queue, exchange, routing_key, redelivered, properties, body, body_size) "
+		"queue, exchange, routing_key, redelivered, properties, body, body_size, "
+		"rules, lane, not_before) "
 		"SELECT consumer, state, reason, next_at + i * interval '1s', key || int4send(i), "
-		"fingerprint, i, queue, exchange, routing_key, false, properties, body, body_size "
-		"FROM parked, generate_series(1, %d) i",
+		"fingerprint, i, queue, exchange, routing_key, false, properties, body, body_size, "
+		"rules, lane, not_before FROM parked, generate_series(1, %d) i",
 		n);
 	run_round("b");
 	ck_assert_int_eq(daemon_stop(&d), 0);

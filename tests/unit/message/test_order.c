@@ -75,10 +75,11 @@ static int64_t delay_of(const char *body)
 	uint64_t ms;
 	ck_assert_int_eq(source_parse("json:/at", &at, &err), RC_OK);
 	source_message_init(&sm, &m);
-	const bool is_good = order_delay(&at, &sm, UINT64_C(1769860800000), &ms, &err);
+	const uint64_t now_ms = UINT64_C(1769860800000);
+	const bool is_good = order_not_before(&at, &sm, now_ms, &ms, &err);
 	source_done(&at);
 	ck_assert(is_good || strncmp(err.text, "not_before: ", 12) == 0);
-	return is_good ? (int64_t)ms : -1;
+	return !is_good ? -1 : ms > now_ms ? (int64_t)(ms - now_ms) : 0;
 }
 
 START_TEST(a_delay_never_ends_early_and_a_message_without_a_time_has_none)

@@ -1,0 +1,323 @@
+-- SPDX-License-Identifier: MIT
+-- Functions: the states of a parked message, and the commands of operators that change them.
+--
+-- A command returns NULL, or the reason why it did nothing.  It does not wait for a row that a worker has locked.  The new
+-- token makes void what a worker began with the old one.  If there is more to say than "done", that is left in the
+-- setting inboxd.remark.
+
+-- What may become of a message in each phase of parked_view, by a daemon or by a command.  What is missing is refused.
+-- docs/states.md has the same table, and tests/histories holds the daemon to it.
+CREATE OR REPLACE FUNCTION @schema@.transitions() RETURNS TABLE (state text, event text, next text[])
+LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN QUERY SELECT t.state, e.event, string_to_array(e.next, ' ') FROM (VALUES
+    ('delayed',    'waiting',         'discarded', NULL, NULL, 'discarded',
+      'late waiting behind calling failed mismatch unresolved gone'),
+    ('waiting',    'waiting',         'discarded', NULL, NULL, 'discarded',
+      'delayed late behind calling failed mismatch unresolved gone'),
+    ('late',       'waiting',         'discarded', NULL, NULL, 'discarded',
+      'delayed waiting behind calling failed mismatch unresolved gone'),
+    ('behind',     NULL,              'discarded', NULL, NULL, 'discarded', 'delayed waiting mismatch gone'),
+    ('calling',    NULL,              NULL,        NULL, NULL, NULL,
+      'delayed waiting behind failed mismatch unresolved gone'),
+    ('failed',     'waiting delayed', 'discarded', NULL, NULL, 'discarded', 'delayed waiting mismatch gone'),
+    ('mismatch',   'waiting delayed', 'discarded', NULL, NULL, 'discarded', 'gone'),
+    ('unresolved', 'waiting calling delayed', 'discarded', NULL, 'waiting delayed', NULL, 'gone'),
+    ('discarded',  NULL, NULL, 'delayed failed mismatch unresolved', NULL, NULL, 'delayed waiting calling gone')
+  ) t (state, retry, discard, restore, resolve, edit, daemon),
+  unnest('{daemon, retry, discard, restore, resolve, edit}'::text[],
+    ARRAY[t.daemon, t.retry, t.discard, t.restore, t.resolve, t.edit]) e (event, next)
+  WHERE e.next IS NOT NULL;
+END $$;
+
+CREATE OR REPLACE FUNCTION @schema@.phase_of(p_id bigint) RETURNS text
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off
+SET plan_cache_mode = force_generic_plan AS $$
+BEGIN
+  RETURN (SELECT v.phase FROM @schema@.parked_view v WHERE v.id = p_id);
+END $$;
+
+CREATE OR REPLACE FUNCTION @schema@.parked_absent(p_id bigint) RETURNS text
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+  SELECT CASE WHEN EXISTS (SELECT FROM @schema@.parked x WHERE x.id = p_id)
+    THEN 'a worker runs it at this moment: try again'
+    ELSE 'no such message is parked' END
+$$;
+
+-- Locks a row for a command.  Returns NULL, or why the command is refused.  A retry often follows a reload, so
+-- this waits for the short transactions of readmit.
+CREATE OR REPLACE FUNCTION @schema@.lock_for(p_command text, p_id bigint) RETURNS text
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
+DECLARE
+  v_phase text;
+BEGIN
+  PERFORM FROM @schema@.parked x WHERE x.id = p_id FOR UPDATE SKIP LOCKED;
+  IF NOT FOUND THEN
+    PERFORM pg_advisory_xact_lock('@schema@.rules'::regclass::integer, 0);
+    PERFORM FROM @schema@.parked x WHERE x.id = p_id FOR UPDATE SKIP LOCKED;
+  END IF;
+  IF NOT FOUND THEN
+    RETURN @schema@.parked_absent(p_id);
+  END IF;
+  v_phase := @schema@.phase_of(p_id);
+  IF EXISTS (SELECT FROM @schema@.transitions() t WHERE t.state = v_phase AND t.event = p_command) THEN
+    RETURN NULL;
+  END IF;
+  RETURN CASE
+    WHEN p_command = 'restore' THEN 'it is not discarded'
+    WHEN p_command = 'resolve' THEN format('it is %s, not unresolved', v_phase)
+    WHEN v_phase = 'calling' THEN 'its call is running, and may have an effect: try again when its lease is over'
+    WHEN v_phase = 'behind' THEN 'it waits behind an older message of its entity, and runs when that is done or discarded'
+    WHEN v_phase = 'unresolved' THEN
+      'its effect outside the database may have happened with the old content: resolve or retry it'
+    WHEN p_command = 'discard' THEN 'it is discarded already'
+    WHEN p_command = 'edit' THEN 'it is discarded, or was edited already: restore it first'
+    ELSE 'it is discarded: restore it first' END;
+END $$;
+
+-- Begins a command.  True: the same statement has changed this row already, as a content of another message's id.
+CREATE OR REPLACE FUNCTION @schema@.begin_command(p_command text, p_id bigint) RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
+DECLARE
+  v_this CONSTANT text := concat(p_command, ' ', statement_timestamp());
+  v_last CONSTANT text := current_setting('inboxd.command', true);
+BEGIN
+  PERFORM set_config('inboxd.remark', '', true), set_config('inboxd.command', v_this, true);
+  RETURN v_last = v_this AND EXISTS (
+    SELECT FROM @schema@.parked x
+    WHERE x.id = p_id AND x.changed_at >= statement_timestamp() AND x.xmin = pg_current_xact_id()::xid);
+END $$;
+
+CREATE OR REPLACE FUNCTION @schema@.remark(p_text text) RETURNS text
+LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN set_config('inboxd.remark', concat_ws('; ', nullif(current_setting('inboxd.remark', true), ''), p_text), true);
+END $$;
+
+-- make_due for an operator: the message goes ahead of all others that are due.
+CREATE OR REPLACE FUNCTION @schema@.make_urgent(p_id bigint) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
+BEGIN
+  PERFORM @schema@.make_due(p_id);
+  UPDATE @schema@.parked x SET lane = 'urgent' WHERE x.id = p_id AND x.lane || '' = 'retry';
+  IF NOT FOUND THEN
+    PERFORM @schema@.remark('its time has not come, so it is delayed');
+  END IF;
+END $$;
+
+-- The message is due now, and a daemon takes it within seconds.  If it had failed, it has all its attempts again.  Of
+-- an unresolved message the handler is asked again whether the effect has happened.
+CREATE OR REPLACE FUNCTION @schema@.parked_retry(p_id bigint) RETURNS text
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
+DECLARE
+  r         @schema@.parked;
+  v_refused text;
+  v_newest  bigint;
+  v_id      bigint;
+BEGIN
+  IF @schema@.begin_command('retry', p_id) THEN
+    RETURN NULL;
+  END IF;
+  v_refused := @schema@.lock_for('retry', p_id);
+  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id;
+  IF v_refused IS NOT NULL THEN
+    RETURN v_refused;
+  ELSIF r.last_outcome = 'unreadable' THEN
+    RETURN 'its content is not here: it was never readable';
+  ELSIF r.state = 'mismatch' AND
+    NOT EXISTS (SELECT FROM @schema@.consumer c WHERE c.id = r.consumer AND c.accepted_at > r.changed_at) AND (
+      NOT @schema@.is_by_inbox(r.rules) OR
+      EXISTS (SELECT FROM @schema@.inbox x WHERE x.consumer = r.consumer AND x.key = r.key) OR
+      EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key AND x.effect <> 'denied'))
+  THEN
+    RETURN 'its key is taken by other content: discard it, or give it a key of its own by an edit';
+  END IF;
+  v_newest := @schema@.newer_content(p_id);
+  PERFORM @schema@.remark('its newest content runs in its place: message ' || v_newest ||
+    CASE WHEN v_newest IS NOT NULL AND @schema@.phase_of(v_newest) = 'behind'
+      THEN ', which waits behind an older one' ELSE '' END);
+  FOREACH v_id IN ARRAY ARRAY[v_newest, p_id] LOOP
+    CONTINUE WHEN v_id IS NULL OR v_id <> p_id AND (
+      (SELECT x.state = 'waiting' AND x.lane = 'urgent' FROM @schema@.parked x WHERE x.id = v_id) OR
+      @schema@.lock_for('retry', v_id) IS NOT NULL);
+    IF r.state = 'waiting' AND r.lane IN ('delayed', 'awaited') THEN
+      UPDATE @schema@.parked x SET is_released = true WHERE x.id = v_id;
+    END IF;
+    PERFORM @schema@.make_urgent(v_id), @schema@.record_action('retry', r.consumer, r.key, v_id);
+  END LOOP;
+  RETURN NULL;
+END $$;
+
+-- For the commands discard and edit: discards a message with all of contents_up_to, or none of them.  The
+-- caller has locked p_id, and records its action.
+CREATE OR REPLACE FUNCTION @schema@.discard_message(p_id bigint) RETURNS text
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off
+SET plan_cache_mode = force_generic_plan AS $$
+DECLARE
+  v_others  CONSTANT bigint[] := ARRAY(SELECT c.id FROM @schema@.contents_up_to(p_id) c WHERE c.id <> p_id ORDER BY 1);
+  v_now     CONSTANT timestamptz := clock_timestamp(); -- parked_restore knows them by it
+  v_refused text;
+  v_id      bigint;
+BEGIN
+  FOREACH v_id IN ARRAY v_others LOOP
+    v_refused := @schema@.lock_for('discard', v_id);
+    IF v_refused IS NOT NULL THEN
+      RETURN format('message %s belongs to it, and %s', v_id, v_refused);
+    END IF;
+  END LOOP;
+  UPDATE @schema@.parked x
+  SET state = 'discarded', next_at = NULL, is_released = false, token = nextval('@schema@.parked_token'), changed_at = v_now,
+      not_before = coalesce(x.not_before, CASE WHEN x.lane IN ('delayed', 'awaited') THEN x.next_at END)
+  WHERE x.id = ANY (p_id || v_others);
+  IF v_others <> '{}' THEN
+    PERFORM @schema@.record_action('discard', x.consumer, x.key, x.id, 'with ' || p_id)
+    FROM @schema@.parked x WHERE x.id = ANY (v_others);
+    PERFORM @schema@.remark('discarded with it, as the same message: ' || array_to_string(v_others, ', '));
+  END IF;
+  RETURN NULL;
+END $$;
+
+-- The message does not run again, and is deleted when keys of its age are.
+CREATE OR REPLACE FUNCTION @schema@.parked_discard(p_id bigint) RETURNS text
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off
+SET plan_cache_mode = force_generic_plan AS $$
+DECLARE
+  v_was_waiting CONSTANT boolean := (SELECT x.state = 'waiting' FROM @schema@.parked x WHERE x.id = p_id);
+  v_refused     text;
+BEGIN
+  IF @schema@.begin_command('discard', p_id) THEN
+    RETURN NULL;
+  END IF;
+  v_refused := coalesce(@schema@.lock_for('discard', p_id), @schema@.discard_message(p_id));
+  IF v_refused IS NULL THEN
+    PERFORM @schema@.record_action('discard', x.consumer, x.key, p_id),
+      @schema@.remark('message ' || @schema@.newest_of_key(x.consumer, x.key) ||
+        ' has its key, and needs a discard of its own'),
+      @schema@.remark((SELECT 'work for its key is committed already' FROM @schema@.inbox i
+        WHERE v_was_waiting AND i.consumer = x.consumer AND i.key = x.key))
+    FROM @schema@.parked x WHERE x.id = p_id;
+    PERFORM @schema@.remark(CASE v.effect WHEN 'none' THEN NULL
+      WHEN 'done' THEN 'its effect outside the database has happened'
+        ELSE 'its effect outside the database may have happened' END)
+    FROM @schema@.parked_view v WHERE v.id = p_id;
+  END IF;
+  RETURN v_refused;
+END $$;
+
+-- A discarded message is delayed again if it was, and its time has not come.  Otherwise it is failed, or a mismatch if
+-- other content of its key is committed now.  So are the copies that were discarded with it.  This writes no dead letter.
+CREATE OR REPLACE FUNCTION @schema@.parked_restore(p_id bigint) RETURNS text
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off
+SET plan_cache_mode = force_generic_plan AS $$
+DECLARE
+  r         @schema@.parked;
+  v_refused text;
+  v_ids     bigint[];
+BEGIN
+  IF @schema@.begin_command('restore', p_id) THEN
+    RETURN NULL;
+  END IF;
+  v_refused := @schema@.lock_for('restore', p_id);
+  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id;
+  IF v_refused IS NOT NULL OR NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) THEN
+    RETURN coalesce(v_refused, @schema@.parked_absent(p_id));
+  END IF;
+  v_ids := ARRAY(SELECT c.id FROM @schema@.copies_of(p_id) c WHERE c.state = 'discarded' AND c.changed_at = r.changed_at);
+  FOR r IN SELECT * FROM @schema@.parked x WHERE x.id = ANY (v_ids) LOOP
+    r.state := CASE WHEN r.lane IN ('delayed', 'awaited') AND r.not_before > clock_timestamp()
+      THEN 'waiting' ELSE 'failed' END;
+    IF EXISTS (
+      SELECT FROM @schema@.inbox x WHERE x.consumer = r.consumer AND x.key = r.key
+        AND @schema@.fingerprints_differ(x.fingerprint, r.fingerprint)) THEN
+      r.state := 'mismatch';
+      r.reason := 'mismatch';
+      r.detail := 'the key is known with other content';
+      r.sqlstate := '';
+    END IF;
+    UPDATE @schema@.parked x
+    SET state = r.state, reason = r.reason, detail = r.detail, sqlstate = r.sqlstate,
+        next_at = CASE r.state WHEN 'waiting' THEN r.not_before END,
+        token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
+    WHERE x.id = r.id;
+    PERFORM @schema@.record_action('restore', r.consumer, r.key, r.id);
+  END LOOP;
+  PERFORM @schema@.remark(coalesce('its newest content runs in its place: message ' || @schema@.newer_content(p_id),
+    CASE WHEN x.state = 'failed' AND x.last_outcome = 'none' THEN 'it is failed now: retry it to let it run' END))
+  FROM @schema@.parked x WHERE x.id = p_id;
+  RETURN NULL;
+END $$;
+
+-- Says whether the effect of an unresolved message has happened.  A daemon then runs the message: without the call if
+-- p_is_done, and otherwise with it, when the last lease is over.
+CREATE OR REPLACE FUNCTION @schema@.parked_resolve(p_id bigint, p_is_done boolean) RETURNS text
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
+DECLARE
+  r         @schema@.parked;
+  v_refused text;
+  v_until   timestamptz;
+  v_id      bigint;
+BEGIN
+  IF @schema@.begin_command('resolve', p_id) THEN
+    RETURN NULL;
+  END IF;
+  v_refused := @schema@.lock_for('resolve', p_id);
+  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id;
+  IF v_refused IS NOT NULL OR NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) THEN
+    RETURN coalesce(v_refused, @schema@.parked_absent(p_id));
+  ELSIF p_is_done IS NULL THEN
+    RETURN 'say whether it is done';
+  ELSIF p_is_done THEN
+    INSERT INTO @schema@.in_progress (consumer, key, fingerprint, token, until, effect)
+    VALUES (r.consumer, r.key, r.fingerprint, 0, clock_timestamp(), 'done')
+    ON CONFLICT (consumer, key) DO UPDATE SET token = 0, until = excluded.until, effect = 'done';
+  ELSE
+    DELETE FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key AND x.effect <> 'done'
+    RETURNING x.until INTO v_until;
+  END IF;
+  FOR v_id IN SELECT c.id FROM @schema@.copies_of(p_id) c WHERE c.state IN ('unresolved', 'failed') ORDER BY 1 DESC LOOP
+    PERFORM @schema@.make_urgent(v_id);
+    UPDATE @schema@.parked x SET next_at = greatest(x.next_at, v_until) WHERE x.id = v_id;
+    PERFORM @schema@.record_action('resolve', r.consumer, r.key, v_id, CASE WHEN p_is_done THEN 'done' ELSE 'again' END);
+  END LOOP;
+  RETURN NULL;
+END $$;
+
+-- Discards a parked message, and parks a changed copy that is due now and has its place in the order.  An argument that
+-- is NULL keeps that part.  The copy has no key yet: the daemon finds it by its rule.  It runs with the owner's rights,
+-- so that operators cannot change a message without a record.
+CREATE OR REPLACE FUNCTION @schema@.parked_edit(
+  p_id bigint, p_body bytea, p_properties bytea DEFAULT NULL, p_exchange bytea DEFAULT NULL,
+  p_routing_key bytea DEFAULT NULL, OUT refused text, OUT copy bigint)
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  r @schema@.parked;
+BEGIN
+  PERFORM @schema@.begin_command('edit', p_id);
+  refused := @schema@.lock_for('edit', p_id);
+  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id;
+  IF refused IS NOT NULL OR NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) THEN
+    refused := coalesce(refused, @schema@.parked_absent(p_id));
+  ELSIF r.state <> 'mismatch' AND EXISTS (
+    SELECT FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key AND x.effect <> 'denied') THEN
+    refused := 'its effect outside the database may have happened with the old content: resolve or retry it';
+  ELSIF length(p_exchange) > 255 OR length(p_routing_key) > 255 THEN
+    refused := 'exchange and routing key have at most 255 bytes';
+  ELSE
+    refused := @schema@.discard_message(p_id);
+  END IF;
+  IF refused IS NOT NULL THEN
+    RETURN;
+  END IF;
+  p_body := coalesce(p_body, @schema@.parked_body(p_id));
+  INSERT INTO @schema@.parked (consumer, state, reason, detail, next_at, fingerprint, queue, exchange, routing_key,
+    redelivered, properties, body, body_size, entity, place, original, entry, rules, lane)
+  VALUES (r.consumer, 'waiting', 'edited', '', clock_timestamp(), '', r.queue, coalesce(p_exchange, r.exchange),
+    coalesce(p_routing_key, r.routing_key), false, coalesce(p_properties, r.properties), p_body, length(p_body),
+    r.entity, r.place, p_id, r.entry, r.rules, 'urgent')
+  RETURNING id INTO copy;
+  PERFORM @schema@.remark('a call with the old content may have had an effect, so the copy keeps its idempotency key')
+  FROM @schema@.parked_view v WHERE v.id = p_id AND v.effect = 'unknown';
+  PERFORM @schema@.record_action('edit', r.consumer, r.key, p_id,
+    format('the copy is %s; SHA-256 of its body: %s', copy, encode(sha256(p_body), 'hex')));
+END $$;
+REVOKE ALL ON FUNCTION @schema@.parked_edit FROM PUBLIC;
