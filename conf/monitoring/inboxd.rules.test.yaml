@@ -49,12 +49,21 @@ tests:
       - {series: 'inboxd_consumer_up{consumer="orders", instance="a"}', values: '0x70'}
       - {series: 'inboxd_consumer_paused{consumer="orders", instance="a"}', values: '1x70'}
       - {series: 'inboxd_queue_messages{consumer="orders", instance="a"}', values: '900x70'}
+      - {series: 'inboxd_late_seconds{consumer="orders", instance="a"}', values: '0+60x70'}
       - {series: 'inboxd_in_flight{consumer="orders", instance="a"}', values: '400x70'}
       - {series: 'inboxd_messages_total{consumer="orders", instance="a", outcome="processed"}', values: '7x70'}
       - {series: 'inboxd_deliveries_total{consumer="orders", instance="a"}', values: '0x70'}
     promql_expr_test:
       - {expr: *firing, eval_time: 59m, exp_samples: []}
       - {expr: *firing, eval_time: 61m, exp_samples: [{labels: '{alertname="InboxdPausedLong"}', value: 1}]}
+  - name: a message that stays due is late
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_late_seconds{consumer="orders", instance="a"}', values: '0+60x9'}
+      - {series: 'inboxd_consumer_paused{consumer="orders", instance="a"}', values: '0x9'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 5m, exp_samples: []}
+      - {expr: *firing, eval_time: 6m, exp_samples: [{labels: '{alertname="InboxdLate"}', value: 1}]}
   - name: an open breaker is one alert
     interval: 1m
     input_series:

@@ -86,6 +86,12 @@ groups:
         annotations:
           summary: "The queue of consumer {{ $labels.consumer }} holds more than ten minutes of work"
           next: "inboxctl status shows the rate; look for a slow handler or database, or raise workers"
+      - alert: InboxdLate
+        expr: inboxd_late_seconds > 300 unless inboxd_consumer_paused == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "A parked message of consumer {{ $labels.consumer }} has been due for more than five minutes"
+          next: "inboxctl status says why; raise workers, concurrency or rate"
       - alert: InboxdPausedLong
         expr: inboxd_consumer_paused == 1
         for: 60m
