@@ -189,9 +189,13 @@ class Shards(unittest.TestCase):
         # What a discarded message leaves whose call had no answer.
         self.sql("01", "INSERT INTO messaging.in_progress (consumer, key, fingerprint, token, until, effect) "
                        "SELECT id, messaging.key_of('called'), '', 1, now(), 'unknown' FROM messaging.consumer")
+        self.follow_until("# copy-keys.sh")
+        refused = self.shell(self.placed(self.steps[0]), status=None)
+        self.assertNotEqual(0, refused.returncode)
+        self.assertIn("unsettled calls", refused.stdout + refused.stderr)
+        self.sql("01", "DELETE FROM messaging.in_progress")
         self.follow_until("sh copy-keys.sh")
-        for rows in ("key, at, data FROM messaging.result", "entity, version FROM messaging.entity",
-                     "key, until, effect FROM messaging.in_progress"):
+        for rows in "key, at, data FROM messaging.result", "entity, version FROM messaging.entity":
             first, second, new = ({row[0] for row in self.sql(shard, f"SELECT x::text FROM (SELECT {rows}) x")}
                                   for shard in SHARDS)
             self.assertTrue(new, rows)
