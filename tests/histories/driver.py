@@ -255,7 +255,7 @@ class Driver(contextlib.ExitStack):
         for _, properties, body in self.site.take("dead"):
             content = self.record.contents[int(properties.headers["content"].strip("<>"))]
             self.note(f"    content {content.number} is moved")
-            self.record.arrivals.append(Arrival(content, time.time()))
+            self.record.arrivals.append(Arrival(content, time.time(), is_ours="inboxd-queue" in properties.headers))
             self.site.channel.basic_publish("", self.queue, body, properties, mandatory=True)
 
     def do_answer(self, *answers) -> None:
@@ -407,7 +407,7 @@ class Driver(contextlib.ExitStack):
             self.do(step("reload"))
         # Otherwise the first daemon would wait a minute before it takes over the rows of the standby.
         if self.standby and self.site.value("SELECT to_regclass('messaging.rules')"):
-            self.site.sql("UPDATE messaging.rules SET asked_at = asked_at - interval '1 hour'")
+            self.site.sql("UPDATE messaging.rules SET asked_at = now() - interval '1 hour'")
         if any(row.is_open for row in self.look().rows) or self.record.snapshots[-1].queued:
             self.do(step("wait"))
         for _ in range(2 * len(self.record.contents) + 4):

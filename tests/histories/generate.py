@@ -121,7 +121,7 @@ class Generator(random.Random):
             "accept": 20 * (driver.written != driver.accepted),
             "reload": (driver.written != driver.loaded) * (8 if driver.written == driver.accepted else 3),
             "standby": 10 * has("standby") * (not driver.standby) * (
-                (driver.loaded != self.settings) + 0.2 * (driver.written != driver.loaded))}
+                (driver.loaded != self.settings) + 0.5 * (driver.written != driver.loaded))}
 
     def next_step(self, verb: str, driver: Driver) -> Step:
         rows = driver.record.snapshots[-1].rows
@@ -157,6 +157,8 @@ class Generator(random.Random):
                 name = self.choice(self.changing)
                 fields = {name: self.choice([each for each in CHANGES[name] if each != getattr(driver.written, name)])}
                 return step(verb, **fields if is_valid(replace(driver.written, **fields)) else {})
+            case "standby" if driver.loaded == self.settings:  # the rollout begins with the standby
+                return step(verb, **dict(sorted(vars(driver.written).items() - vars(driver.loaded).items())))
             case "standby":
                 return step(verb, **dict(sorted(vars(self.settings).items() - vars(driver.loaded).items())))
             case "kill":

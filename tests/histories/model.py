@@ -8,6 +8,7 @@ import itertools
 import math
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 
 from record import Call, Record, Row, Snapshot
 from states import reachable
@@ -100,6 +101,17 @@ def is_revived(record: Record, content: Content, begun: float, ended: float) -> 
                 record.commands_on(content, "restore again", begun, ended))
 
 
+def is_discard_undone(record: Record, content: Content, begun: float, ended: float) -> bool:
+    """By an operator, or by a copy from the publisher.  A dead letter counts only if it may not find its row."""
+    settings = record.settings(0, ended)
+    finds_row = (len({replace(each, limit="none") for each in settings}) == 1 and
+                 not record.commands_on(content, "age", begun, ended))
+    return bool(record.commands_on(content, "restore again", begun, ended)) or any(
+        each.begun <= ended and each.ended > begun and not (each.is_ours and finds_row) and
+        (unknown_since(record, content) < ended or any(are_copies(content, each.content, one) for one in settings))
+        for each in record.arrivals if each.content.message == content.message)
+
+
 def departures(record: Record) -> Iterator[tuple[Content, Snapshot, Snapshot]]:
     """Each time that a content has left both queue and table: the last snapshot before it, and the first after it."""
     for content in dict.fromkeys(arrival.content for arrival in record.arrivals):
@@ -179,9 +191,7 @@ def no_effect_after_discard(record: Record) -> Iterator[Violation]:
             is_copy = (command.verb == "discard" and are_copies(content, discarded, *settings) and
                        all(is_usable(each, one) for each in (content, discarded) for one in settings))
             is_meant = is_copy or (content == discarded and not command.after.is_open(content))
-            if is_meant and not any(is_revived(record, other, since, effect.ended) for other in record.contents.values()
-                                    if other == content or (other.message == content.message and
-                                                            unknown_since(record, content) < effect.ended)):
+            if is_meant and not is_discard_undone(record, content, since, effect.ended):
                 yield Violation(f"{{}} is booked after the {command.verb} of {{}}", content, discarded)
 
 
@@ -222,8 +232,7 @@ def older_messages_first(record: Record) -> Iterator[Violation]:
             continue
         sent_until = max(each.ended for each in record.arrivals_of(content) if each.begun < time)
         entities = {each.entity for each in record.settings(place, sent_until)}
-        is_alone = not any(period.is_standby and period.begun < time for period in record.periods)
-        is_ordered = (len(entities) == 1 or is_alone) and "none" not in entities and not any(
+        is_ordered = "none" not in entities and not any(
             is_ignored(older, each) for each in record.settings(place, time))
         is_settled = (any(each.message == older.message for each in completed(record, time)) or
                       any(not row.is_open for row in record.after(time).rows_of(older)))
@@ -287,7 +296,7 @@ def nothing_is_lost(record: Record) -> Iterator[Violation]:
         is_expired = record.commands_on(content, "age", ended=now.ended) and not last.is_open(content)
         # What is parked is ignored only if an operator has asked for another look at it.
         may_ignore = any(is_ignored(content, each) for each in record.settings(last.begun, now.ended)) and (
-            not last.rows_of(content) or record.commands_on(content, "retry edit", ended=now.ended))
+            not last.rows_of(content) or record.commands_on(content, "retry edit again", ended=now.ended))
         if not (is_duplicate or is_superseded or may_ignore or (is_expired and last.rows_of(content)) or
                 record.commands_on(content, "mark", ended=now.ended)):
             yield Violation("{} is gone without an effect", content)

@@ -50,6 +50,7 @@ class Arrival:
     begun: float
     ended: float = math.inf
     replaces: Content | None = None
+    is_ours: bool = False  # a dead letter of inboxd
 
 
 @dataclass
