@@ -53,7 +53,11 @@ DECLARE
 BEGIN
   PERFORM FROM @schema@.parked x WHERE x.id = p_id FOR UPDATE SKIP LOCKED;
   IF NOT FOUND THEN
-    PERFORM pg_advisory_xact_lock('@schema@.rules'::regclass::integer, 0);
+    BEGIN
+      PERFORM pg_advisory_xact_lock('@schema@.rules'::regclass::integer, 0);
+      RAISE 'this releases the lock';
+    EXCEPTION WHEN raise_exception THEN
+    END;
     PERFORM FROM @schema@.parked x WHERE x.id = p_id FOR UPDATE SKIP LOCKED;
   END IF;
   IF NOT FOUND THEN
@@ -75,17 +79,21 @@ BEGIN
     ELSE 'it is discarded: restore it first' END;
 END $$;
 
--- Begins a command.  True: the same statement has changed this row already, as a content of another message's id.
+-- Begins a command.  True: the same command has just been called for another id, and has changed this row with it.
 CREATE OR REPLACE FUNCTION @schema@.begin_command(p_command text, p_id bigint) RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 DECLARE
   v_this CONSTANT text := concat(p_command, ' ', statement_timestamp());
-  v_last CONSTANT text := current_setting('inboxd.command', true);
 BEGIN
-  PERFORM set_config('inboxd.remark', '', true), set_config('inboxd.command', v_this, true);
-  RETURN v_last = v_this AND EXISTS (
+  PERFORM set_config('inboxd.remark', '', true);
+  IF current_setting('inboxd.command', true) IS DISTINCT FROM v_this THEN
+    PERFORM set_config('inboxd.command', v_this, true),
+      set_config('inboxd.first_token', nextval('@schema@.parked_token')::text, true);
+  END IF;
+  RETURN EXISTS (
     SELECT FROM @schema@.parked x
-    WHERE x.id = p_id AND x.changed_at >= statement_timestamp() AND x.xmin = pg_current_xact_id()::xid);
+    WHERE x.id = p_id AND x.token > current_setting('inboxd.first_token')::bigint AND x.xmin = pg_current_xact_id()::xid AND
+      (x.state = 'discarded') = (p_command = 'discard'));
 END $$;
 
 CREATE OR REPLACE FUNCTION @schema@.remark(p_text text) RETURNS text
@@ -107,7 +115,10 @@ END $$;
 
 -- The message is due now, and a daemon takes it within seconds.  If it had failed, it has all its attempts again.  Of
 -- an unresolved message the handler is asked again whether the effect has happened.
-CREATE OR REPLACE FUNCTION @schema@.parked_retry(p_id bigint) RETURNS text
+--
+-- p_may_be_early: a delayed message runs before its time.  False if the caller has selected no delayed ones: a daemon
+-- may have delayed this one since.
+CREATE OR REPLACE FUNCTION @schema@.retry_message(p_id bigint, p_may_be_early boolean) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 DECLARE
   r         @schema@.parked;
@@ -140,13 +151,16 @@ BEGIN
     CONTINUE WHEN v_id IS NULL OR v_id <> p_id AND (
       (SELECT x.state = 'waiting' AND x.lane = 'urgent' FROM @schema@.parked x WHERE x.id = v_id) OR
       @schema@.lock_for('retry', v_id) IS NOT NULL);
-    IF r.state = 'waiting' AND r.lane IN ('delayed', 'awaited') THEN
+    IF p_may_be_early AND r.state = 'waiting' AND r.lane IN ('delayed', 'awaited') THEN
       UPDATE @schema@.parked x SET is_released = true WHERE x.id = v_id;
     END IF;
     PERFORM @schema@.make_urgent(v_id), @schema@.record_action('retry', r.consumer, r.key, v_id);
   END LOOP;
   RETURN NULL;
 END $$;
+
+CREATE OR REPLACE FUNCTION @schema@.parked_retry(p_id bigint) RETURNS text
+LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$ SELECT @schema@.retry_message(p_id, true) $$;
 
 -- For the commands discard and edit: discards a message with all of contents_up_to, or none of them.  The
 -- caller has locked p_id, and records its action.
@@ -257,7 +271,7 @@ DECLARE
   v_until   timestamptz;
   v_id      bigint;
 BEGIN
-  IF @schema@.begin_command('resolve', p_id) THEN
+  IF @schema@.begin_command(concat('resolve ', p_is_done), p_id) THEN
     RETURN NULL;
   END IF;
   v_refused := @schema@.lock_for('resolve', p_id);

@@ -249,6 +249,9 @@ static const struct action {
 	{"resolve", "resolved", "{unresolved}", "again", "parked_resolve(id, false)"},
 };
 
+/* For a selection without delayed messages. */
+static const struct action retry_in_time = {"retry", "retried", .call = "retry_message(id, false)"};
+
 /* Removes the action's word from the operands. */
 static const struct action *take_action(struct ctl *ctl)
 {
@@ -391,6 +394,9 @@ static int change(struct ctl *ctl)
 	if (is_selection && !p->yes && strcmp(count, "0") != 0 && !ctl_says_yes(question))
 		ctl_fail(ctl, CTL_NO, "messages to %s: %s; nothing was done: add --yes", ctl->verb,
 			count);
+	if (is_selection && strcmp(action->verb, "retry") == 0 &&
+		(args[1].data == NULL || strcmp(args[1].data, "delayed") != 0))
+		action = &retry_in_time;
 	if (is_selection)
 		return change_all(ctl, action, selected_sql, N_SELECTED + 2, args);
 	for (int i = 0; i < ctl->n_operands; i++)

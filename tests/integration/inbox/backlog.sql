@@ -121,6 +121,7 @@ INSERT INTO cases (name, statement) VALUES
   ('rename_consumer', $$SELECT rename_consumer('d', 'new')$$),
   ('result', $$SELECT result('c', 'done')$$),
   ('resume_consumer', $$SELECT resume_consumer('c')$$),
+  ('retry_message', $$SELECT retry_message(1, false)$$),
   ('revise_lease', $$SELECT revise_lease(1, 'called', 1000004, 'none'), revise_lease(1, 'called', 1000004, 'unknown')$$),
   ('revision_of', $$SELECT revision_of(1, 'new', 0), revision_of(1, 'failed', 1000001)$$),
   ('routes_view', $$SELECT * FROM routes_view$$),

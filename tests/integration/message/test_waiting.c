@@ -47,7 +47,7 @@ START_TEST(a_backlog_shows_as_late_and_an_operators_retry_passes_it)
 	WAIT_FOR(shows(ARGS("status"), "late: a parked message has been due for 72"), 30);
 	ck_assert(shows(ARGS("metrics"), "inboxd_late_seconds{consumer=\"main\"} 72"));
 	ck_assert(shows(ARGS("parked", "show", "99", "--json"), "\"phase\": \"late\""));
-	ck_assert(shows(ARGS("parked", "--state", "late"), "its time has come"));
+	ck_assert(shows(ARGS("parked", "--state", "late"), "not_before"));
 	world_end(&w);
 }
 END_TEST
@@ -205,6 +205,23 @@ START_TEST(a_command_names_the_other_contents_that_it_changes_or_leaves)
 }
 END_TEST
 
+START_TEST(commands_in_one_statement_do_not_count_for_each_other)
+{
+	world_begin(&w, "script");
+	config_main(&w, NOT_BEFORE);
+	delay_many(3);
+	daemon_start_main(&w, &d);
+	WAIT_FOR(parked(&w, NULL) == 3, 30);
+	ck_assert_int_eq(daemon_stop(&d), 0);
+	sql(&w,
+		"SELECT parked_retry(1), parked_discard(2), parked_discard(1), parked_restore(2), "
+		"retry_message(3, false), parked_retry(2)");
+	ck_assert_str_eq(sql_text(&w, "SELECT string_agg(phase, ' ' ORDER BY id) FROM parked_view"),
+		"discarded waiting delayed");
+	world_end(&w);
+}
+END_TEST
+
 START_TEST(a_message_without_origin_is_neither_ignored_nor_a_duplicate_in_silence)
 {
 	world_begin(&w, "origin");
@@ -287,5 +304,6 @@ UNIT_SUITE_TIMEOUT(200, "integration/waiting",
 	an_edit_back_to_an_earlier_content_is_the_newest,
 	an_original_that_was_replaced_holds_nothing_back_under_other_rules,
 	a_command_names_the_other_contents_that_it_changes_or_leaves,
+	commands_in_one_statement_do_not_count_for_each_other,
 	a_message_without_origin_is_neither_ignored_nor_a_duplicate_in_silence,
 	the_newest_rules_that_are_in_use_take_over_the_messages_of_others)
