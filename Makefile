@@ -101,12 +101,13 @@ PLUGIN_LDFLAGS := $(filter --coverage,$(MODE)) -shared $(HARDENING_LD)
 # ---- what is built ---------------------------------------------------------------------------
 ROOMS := base stats message config ipc mq db inbox host relay
 ROLES := supervisor consumer worker publisher janitor web tracer check
-LIB_SRC := $(sort $(wildcard $(ROOMS:%=src/%/*.c)))
-ROLE_SRC := $(sort $(wildcard $(ROLES:%=src/%/*.c)))
-CTL_SRC := $(sort $(wildcard src/ctl/*.c src/ctl/*/*.c))
+sources_in = $(sort $(wildcard $(1:%=src/%/*.c) $(1:%=src/%/*/*.c)))
+LIB_SRC := $(call sources_in,$(ROOMS))
+ROLE_SRC := $(call sources_in,$(ROLES))
+CTL_SRC := $(call sources_in,ctl)
 HANDLER_SRC := $(sort $(wildcard src/handlers/*.c src/handlers/examples/*.c))
 # The programs' handler is larger: it brings the relay, and what both use of base/.
-EXEC_SRC := $(sort $(wildcard src/handlers/exec/*.c src/relay/*.c)) \
+EXEC_SRC := $(call sources_in,handlers/exec relay) \
   $(addprefix src/base/,base64.c buf.c err.c fd.c json.c proc.c sql.c utf8.c)
 HTTP_SRC := $(sort $(wildcard src/handlers/http/*.c)) src/base/buf.c
 SQL := $(sort $(wildcard sql/*.sql))
