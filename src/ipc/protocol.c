@@ -2,9 +2,13 @@
 /* Encoding of what consumer and worker exchange. */
 #include "ipc/protocol.h"
 
+#define X(outcome, ...) [outcome] = {.span_name = __VA_ARGS__},
+const struct outcome_traits outcome_traits[OUTCOME_COUNT] = {OUTCOMES(X)};
+#undef X
+
 bool outcome_settles(enum outcome v)
 {
-	return v <= OUTCOME_PARKED_DUE;
+	return outcome_traits[v].settles;
 }
 
 uint64_t loss_delay_ms(uint32_t losses)

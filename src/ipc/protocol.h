@@ -10,6 +10,7 @@
 #define INBOXD_IPC_PROTOCOL_H
 
 #include "base/buf.h"
+#include "ipc/outcome.h"
 #include "message/order.h"
 
 /* How a worker runs the messages of one frame TO_BATCH. */
@@ -19,46 +20,40 @@ enum batching {
 	BATCHING_NONE,     /* the frame may hold one message only */
 };
 
+/* ipc/frames.h has the payloads. */
 enum frame_type {
 	/* consumer -> worker */
-	TO_ORIGIN = 1, /* cluster, places and vhost of struct mq_place, each with a NUL.  The first
-			* frame; sent again when the broker was reached for the first time, or is
-			* another one. */
-	TO_BATCH,      /* u32 n, then n items: run them; answered by one FROM_OUTCOMES */
-	TO_PARK,       /* park reason, detail, item: park it without running it; FROM_OUTCOMES */
+	TO_ORIGIN = 1, /* the first frame; sent again when the broker is reached, or another one */
+	TO_BATCH,      /* run the items; answered by one FROM_OUTCOMES */
+	TO_PARK,       /* park the item without running it; FROM_OUTCOMES */
 	TO_PARK_BEGIN, /* the same, but the body follows; FROM_OUTCOMES comes after the end */
 	TO_PARK_PIECE, /* a piece of the body */
 	TO_PARK_END,   /* the body is complete */
 	TO_PARK_ABORT, /* the delivery is void: forget it; no answer */
-	TO_RETRY,      /* u8 enum lane: run one due message, up to that lane; FROM_SUMMARY */
-	TO_CRASHED,    /* i64 parked, i64 token, u8 timed out, detail; answered by FROM_SUMMARY */
-	TO_SUMMARIZE,  /* u8 deliveries wait: readmit some messages; answered by FROM_SUMMARY */
-	TO_CALLS, /* as TO_BATCH; answered by FROM_CALLING.  Each item gets one entry of FROM_CALLS
-		   */
+	TO_RETRY,      /* run one due message, up to a lane; answered by FROM_SUMMARY */
+	TO_CRASHED,    /* count the crash of a retry; answered by FROM_SUMMARY */
+	TO_SUMMARIZE,  /* readmit some messages; answered by FROM_SUMMARY */
+	TO_CALLS,      /* begin calls; answered by FROM_CALLING, and each item in FROM_CALLS */
 
-	/* worker -> consumer.  A summary is: u64 next_due_ms; u32 parked messages without discarded
-	 * ones, up to parked.max, or PARKED_NOT_COUNTED (all bits set: the database did not
-	 * answer); u8 enum summary_flag; u32 seconds for which the oldest message is due; to the
-	 * end of the frame, who paused the consumer and why (empty: nobody). */
-	FROM_READY = 64, /* u8 enum batching, summary: the worker is connected, registered, and its
-			    handler is open */
-	FROM_DOWN,       /* u8 rc, u8 is_vague, text: the worker cannot work now; it tries again */
-	FROM_OUTCOMES,   /* u32 n, u64 next_due_ms, then n times ref, u8 outcome */
-	FROM_TAKEN,      /* i64 parked, i64 token, u8 enum lane: the worker runs this retry now */
-	FROM_SUMMARY,    /* u8 enum outcome, summary */
-	FROM_PAUSE, /* the last part of a summary; before FROM_DOWN, if the handler does not open */
-	FROM_OFFSET,  /* u64 offset, u64 mark of a stream; comes before each summary */
-	FROM_LEAVING, /* comes before an answer: the worker ends after that answer */
-	/* Comes before an answer: u64 least_ms, u8 the message was refused and parked before, and
-	 * to the end of the frame the reason.  See hold_back in inboxd/handler.h. */
-	FROM_HELD_BACK,
+	/* worker -> consumer */
+	FROM_READY = 64, /* the worker is connected, registered, and its handler is open */
+	FROM_DOWN,       /* the worker cannot work now; it tries again */
+	FROM_OUTCOMES,   /* one entry for each item of the command */
+	FROM_TAKEN,      /* the worker runs this retry now */
+	/* Its outcome is _DONE, the work of the retry is committed; _PARKED, it ran without that,
+	 * or the crash was counted; _AGAIN, no message is due or nothing could be done now;
+	 * _CRASHED, the retry has ended the session, and the crash is still to be counted. */
+	FROM_SUMMARY,
+	FROM_PAUSE,      /* before FROM_DOWN, if the handler does not open */
+	FROM_OFFSET,     /* the position in a stream; comes before each summary */
+	FROM_LEAVING,    /* comes before an answer: the worker ends after that answer */
+	FROM_HELD_BACK,  /* comes before an answer: see hold_back in inboxd/handler.h */
 	FROM_AT_RISK,    /* before FROM_READY: see inbox_is_at_risk */
-	FROM_START,      /* u64 time_s, u8 is_end, before FROM_OFFSET: see inbox_begin_stream */
+	FROM_START,      /* before FROM_OFFSET: see inbox_begin_stream */
 	FROM_CALLING,    /* the worker takes the next command */
 	FROM_CALLS,      /* as FROM_OUTCOMES, for items of any TO_CALLS */
-	FROM_RETRY_CALL, /* i64 parked, i64 token, u8 outcome as in FROM_SUMMARY: after
-			    OUTCOME_CALLING */
-	FROM_DELAYED,    /* u8 outcome of a delayed message, as of a delivery; before its answer */
+	FROM_RETRY_CALL, /* after OUTCOME_CALLING: the outcome of the retry, as in FROM_SUMMARY */
+	FROM_DELAYED,    /* the outcome of a delayed message, as of a delivery; before its answer */
 };
 
 enum summary_flag {
@@ -84,6 +79,7 @@ enum lane {
 	LANE_DELAYED, /* and so does parked.max */
 };
 
+#define PARKED_UNKNOWN UINT32_MAX /* the database did not answer */
 #define PARKED_NOT_COUNTED (UINT32_MAX - 1)
 
 /* A delivery, as the consumer knows it. */
@@ -92,35 +88,6 @@ struct delivery_ref {
 	uint64_t tag;
 };
 
-/* What became of a delivery.  In FROM_SUMMARY: _DONE, the work of the retry is committed; _PARKED,
- * it ran without that, or the crash was counted; _AGAIN, no message is due or nothing could be done
- * now; _CRASHED, the retry has ended the worker's session, and the crash is still to be counted. */
-enum outcome {
-	/* The delivery is settled, after a commit: */
-	OUTCOME_DONE,       /* the work is committed */
-	OUTCOME_PARKED,     /* the message is parked */
-	OUTCOME_DUPLICATE,  /* the work was committed before */
-	OUTCOME_PRESENT,    /* the message was parked before */
-	OUTCOME_STALE,      /* only the key is committed: its entity has a newer version */
-	OUTCOME_BEHIND,     /* the message is parked behind an older one of its entity */
-	OUTCOME_SET_BACK,   /* the message is parked, because the other side stays busy */
-	OUTCOME_DELAYED,    /* the message is parked until its time */
-	OUTCOME_UNROUTED,   /* the message is parked, because it has no route */
-	OUTCOME_IGNORED,    /* by its route; only the offset of a stream is committed */
-	OUTCOME_PARKED_DUE, /* the message is parked, due now, before it ran */
-	/* The delivery is offered again: */
-	OUTCOME_BUSY,     /* later: another transaction has its key */
-	OUTCOME_AGAIN,    /* nothing happened, or nobody knows what happened */
-	OUTCOME_ALONE,    /* alone: its batch failed */
-	OUTCOME_CONFLICT, /* its batch and other transactions could not be serialised */
-	OUTCOME_BLOCKED,  /* alone: its batch has given up its wait for a lock */
-	OUTCOME_LOST,     /* the session was lost while the message ran alone: counted as a loss */
-	OUTCOME_CRASHED,  /* the same, and the message is to blame: a crash */
-	OUTCOME_REFUSED,  /* after the hold: the other side is busy */
-	OUTCOME_SOLO,     /* when its worker has no call in flight: it may have ended a daemon */
-	OUTCOME_CALLING,  /* only in FROM_SUMMARY: the call of the retry goes on */
-	OUTCOME_COUNT,
-};
 /* Whether the delivery is to be settled. */
 bool outcome_settles(enum outcome v);
 

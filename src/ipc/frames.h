@@ -1,0 +1,109 @@
+/* SPDX-License-Identifier: MIT */
+/* The payloads of the frames that ipc/protocol.h lists.  A consumer sends commands, and a worker
+ * sends notices.  Decoded texts and bytes point into the frame. */
+#ifndef INBOXD_IPC_FRAMES_H
+#define INBOXD_IPC_FRAMES_H
+
+#include "ipc/channel.h"
+#include "ipc/protocol.h"
+
+/* Names one run of a parked message.  The token changes whenever a worker takes the row. */
+struct retry_ref {
+	int64_t parked_id, token;
+};
+
+/* The comment of a member names the frames that carry the member. */
+struct command {
+	uint8_t type;
+	union {
+		struct {
+			const char *cluster, *places, *vhost;
+		} origin; /* TO_ORIGIN */
+		struct {
+			uint32_t n;
+			struct bytes items;
+		} batch; /* TO_BATCH, TO_CALLS */
+		struct {
+			enum park_reason reason;
+			struct bytes detail, item;
+		} park;              /* TO_PARK, TO_PARK_BEGIN */
+		struct bytes piece;  /* TO_PARK_PIECE */
+		enum lane last_lane; /* TO_RETRY */
+		struct {
+			struct retry_ref retry;
+			bool timed_out;
+			struct bytes detail;
+		} crashed;           /* TO_CRASHED */
+		bool has_deliveries; /* TO_SUMMARIZE */
+	};
+};
+
+/* Holds what the database says about the parked messages and the pause of a consumer. */
+struct summary {
+	uint64_t next_due_ms; /* The next retry is due after this time, or never if UINT64_MAX. */
+	uint32_t parked;      /* The count may also be PARKED_NOT_COUNTED or PARKED_UNKNOWN. */
+	uint8_t flags;        /* The bits are those of enum summary_flag. */
+	uint32_t late_s;      /* The oldest due message has been due for this long. */
+	struct bytes pause;   /* The text says who paused the consumer and why, or is empty. */
+};
+
+struct notice {
+	uint8_t type;
+	union {
+		struct {
+			enum batching batching;
+			struct summary summary;
+		} ready; /* FROM_READY */
+		struct {
+			enum rc rc;
+			bool is_vague;
+			struct bytes text;
+		} down; /* FROM_DOWN */
+		struct {
+			uint32_t n;
+			uint64_t next_due_ms;
+			struct bytes entries;
+		} outcomes; /* FROM_OUTCOMES, FROM_CALLS */
+		struct {
+			struct retry_ref retry;
+			enum lane lane;
+		} taken; /* FROM_TAKEN */
+		struct {
+			enum outcome outcome;
+			struct summary summary;
+		} answer;                 /* FROM_SUMMARY */
+		struct bytes pause;       /* FROM_PAUSE */
+		struct position position; /* FROM_OFFSET */
+		struct {
+			uint64_t least_ms;
+			bool is_repeated; /* The message was parked after an earlier refusal. */
+			struct bytes reason;
+		} held_back;               /* FROM_HELD_BACK */
+		struct stream_start start; /* FROM_START */
+		struct {
+			struct retry_ref retry;
+			enum outcome outcome;
+		} retry_call;         /* FROM_RETRY_CALL */
+		enum outcome delayed; /* FROM_DELAYED */
+	};
+};
+
+/* Each encoder adds a whole frame to the channel, and returns the position of the frame.  To save a
+ * copy, a caller can leave items or entries empty, append them to channel->out, and then call
+ * channel_end with that position. */
+size_t command_encode(struct channel *channel, struct command m);
+size_t notice_encode(struct channel *channel, struct notice m);
+/* Replaces channel_end for a batch whose number of items was not known at first. */
+void command_end_batch(struct channel *channel, size_t at, uint32_t n);
+
+/* Each decoder returns false if the frame has an unknown type or the wrong size, or a value is out
+ * of range.  Items are checked later, when item_decode reads them. */
+bool command_decode(const struct frame *f, struct command *ret) MUST_CHECK;
+bool notice_decode(const struct frame *f, struct notice *ret) MUST_CHECK;
+
+/* These functions write and read one of outcomes.entries.  An unknown outcome is read as
+ * OUTCOME_AGAIN. */
+void outcome_entry_encode(struct buf *out, const struct delivery_ref *ref, enum outcome v);
+enum outcome outcome_entry_decode(struct reader *r, struct delivery_ref *ret_ref);
+
+#endif
