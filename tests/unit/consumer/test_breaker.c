@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "consumer/breaker.h"
+#include "consumer/limits/breaker.h"
 
 #include "unit.h"
 

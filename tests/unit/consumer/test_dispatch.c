@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "consumer/dispatch.h"
+#include "consumer/flow/dispatch.h"
 
 #include "unit.h"
 

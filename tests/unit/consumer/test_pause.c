@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* When the consumer pauses, and which state it shows. */
-#include "consumer/pause.h"
+#include "consumer/limits/pause.h"
 
 #include "base/log.h"
 #include "unit.h"

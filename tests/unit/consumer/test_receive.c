@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Messages on their way in, held and passed on. */
-#include "consumer/receive.h"
+#include "consumer/broker/receive.h"
 
 #include "base/fd.h"
 #include "message/props.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Which task a free worker gets. */
-#include "consumer/schedule.h"
+#include "consumer/flow/schedule.h"
 
 #include "unit.h"
 

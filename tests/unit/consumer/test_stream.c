@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Offsets, the mark of the last committed message, and queues that are streams unexpectedly. */
-#include "consumer/stream.h"
+#include "consumer/broker/stream.h"
 
 #include "base/clock.h"
 #include "base/fd.h"

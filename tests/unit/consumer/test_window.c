@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* The window of deliveries: each rule by itself, then all of them against a model that is too
  * simple to be wrong. */
-#include "consumer/window.h"
+#include "consumer/flow/window.h"
 
 #include "encode.h"
 #include "unit.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* What the consumer keeps of a worker's reports. */
-#include "consumer/workers.h"
+#include "consumer/workers/workers.h"
 
 #include "base/fd.h"
 #include "unit.h"

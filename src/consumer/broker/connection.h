@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: MIT */
+/* The consumer's connection to the broker.  It is opened again whenever it is lost. */
+#ifndef INBOXD_CONSUMER_BROKER_CONNECTION_H
+#define INBOXD_CONSUMER_BROKER_CONNECTION_H
+
+#include "base/backoff.h"
+#include "stats/stats.h"
+#include "base/watch.h"
+#include "message/order.h"
+#include "mq/mq.h"
+
+enum connection_state {
+	CONNECTION_DOWN,       /* until open_at_ms */
+	CONNECTION_OPENING,    /* by a thread, because it blocks */
+	CONNECTION_IDLE,       /* open, not consuming */
+	CONNECTION_CONSUMING,  /* basic.consume is sent or confirmed */
+	CONNECTION_CANCELLING, /* basic.cancel is sent: deliveries may still come */
+	CONNECTION_UNREADABLE, /* nothing can be read after a message that cannot be decoded */
+};
+
+struct opening;
+
+struct connection {
+	const struct config_consumer *config;
+	struct stats_slot *slot;
+	sd_event *event;
+	enum connection_state state;
+	struct opening *opening; /* owned */
+	struct mq_conn *mq;      /* owned; NULL while DOWN or OPENING */
+	struct watch watch;      /* of mq, or of the opening */
+	bool has_internal_error; /* the broker has closed the last connection for that reason */
+	uint32_t n_ended;        /* connections that ended, and all their deliveries with them */
+	size_t which_uri;
+	struct backoff backoff;
+	uint64_t open_at_ms;
+	char error[STATS_TEXT_MAX]; /* why the last one failed; "" once the broker lets us consume
+				     */
+	struct mq_place place;      /* of the last attempt; for log lines */
+	struct mq_place origin; /* of the last login; before the first one, what is known of it */
+	uint32_t origin_number; /* grows when origin changes; 0: unknown */
+
+	uint64_t offset;             /* where a stream begins; set before connection_consume */
+	struct stream_start start;   /* in its place, if it has a time */
+	uint16_t prefetch;           /* of our consumer at the broker */
+	uint16_t usable_prefetch;    /* prefetch less the messages that will be held for long */
+	bool is_trial;               /* it asks for one message, to see whether work is possible */
+	bool is_widened;             /* it has replaced one with a smaller prefetch */
+	bool is_not_classic;         /* the queue, as the broker has said */
+	bool is_reopened;            /* only for that reason, so it counts as the same connection */
+	uint64_t consuming_since_ms; /* as the broker said; 0: not yet */
+	uint64_t received_at_ms;     /* when the broker last sent something */
+	uint64_t asked_at_ms;        /* when a request was sent that has no answer yet; 0: none */
+	uint64_t heartbeat_at_ms;    /* when to send our next one, while nothing is read */
+	uint64_t last_read_ms;       /* when all input had been read */
+	uint64_t depth_asked_ms;     /* when the broker was last asked for the depth of the queue */
+	bool has_no_depth;           /* the broker allows no second channel for that */
+	bool is_queue_gone;          /* by its last answer */
+	bool has_input;              /* there may be something to read */
+};
+
+void connection_init(struct connection *c, const struct config_consumer *config,
+	struct stats_slot *slot, sd_event *event);
+/* Closes the connection.  False: our thread still waits for the broker, so the process must end by
+ * _exit. */
+bool connection_done(struct connection *c);
+
+bool connection_is_open(const struct connection *c);
+
+/* Begins to open the connection when it is time, and uses it once it is open. */
+void connection_open(struct connection *c, uint64_t now_ms);
+/* Sends heartbeats while nothing is read.  Asks the broker whether the queue still answers when
+ * nothing has come for long and we hold no messages; without an answer the connection is lost. */
+void connection_check(struct connection *c, bool holds_none, uint64_t now_ms);
+
+/* Ready messages in the queue, as connection_check has learned lately; or STATS_UNKNOWN. */
+uint64_t connection_queue_depth(const struct connection *c);
+
+/* Consumes with this prefetch; 0: does not consume.  Call it until the state is as wanted: a change
+ * waits for answers of the broker. */
+void connection_consume(struct connection *c, uint16_t prefetch, bool is_trial, uint64_t now_ms);
+/* Asks for a larger prefetch, in addition to what we hold.  The queue is never without a consumer
+ * meanwhile, so it is not deleted for that. */
+void connection_widen(struct connection *c, uint16_t prefetch, uint64_t now_ms);
+/* Whether the queue is a classic one of RabbitMQ 3; before the first answer to a consume, whether
+ * it may be.  Such a queue counts no deliveries.  And it can crash when its single active consumer
+ * is cancelled while another one waits. */
+bool connection_is_old_classic(const struct connection *c);
+/* Whether the change to this prefetch needs a new connection for that reason. */
+bool connection_must_not_cancel(const struct connection *c, uint16_t prefetch);
+void connection_log_consuming(const struct connection *c);
+/* A message will be held for long and fills one slot of the prefetch.  Once no slot is free,
+ * connection_consume begins anew with all of them. */
+void connection_reduce_prefetch(struct connection *c);
+
+/* How long the queue may send nothing, or we may be without a worker, before we close. */
+uint64_t connection_patience_ms(const struct connection *c);
+
+/* The next delivery, piece of a body, or undecodable message; false: none for now.  All other
+ * events are handled inside. */
+bool connection_read(struct connection *c, struct mq_event *ret, uint64_t now_ms);
+/* Stops watching for input until the next connection_read. */
+void connection_stop_reading(struct connection *c);
+
+/* If one cannot be sent, the connection is lost, and the broker delivers the message again. */
+void connection_ack(struct connection *c, uint64_t tag, bool multiple);
+void connection_nack(struct connection *c, uint64_t tag);
+/* For an undecodable message: closes the connection too, since nothing can be read after it. */
+void connection_reject(struct connection *c, uint64_t tag);
+
+/* Closes, so that all unacknowledged messages are back in their places in the queue; opens again
+ * after wait_ms. */
+void connection_close(struct connection *c, uint64_t wait_ms);
+/* Drops the connection, logs text as the reason, and opens again after a back-off. */
+void connection_fail(struct connection *c, const char *text);
+
+/* When to run the next step for it, if no event comes before. */
+uint64_t connection_next_ms(const struct connection *c, uint64_t now_ms);
+
+#endif

@@ -1,0 +1,96 @@
+/* SPDX-License-Identifier: MIT */
+/* The thread that opens a connection. */
+#include "consumer/broker/opening.h"
+
+#include "base/buf.h"
+#include "base/fd.h"
+
+#include <assert.h>
+#include <pthread.h>
+#include <stdlib.h>
+#include <sys/eventfd.h>
+#include <time.h>
+
+struct opening {
+	const struct config_consumer *config;
+	size_t which;
+	int stop_fd, finished_fd;
+	pthread_t thread;
+	/* Only the thread uses these until finished_fd is readable. */
+	enum rc rc;
+	struct mq_conn *mq;
+	struct mq_place place;
+	bool is_declaring;
+	struct err err;
+};
+
+static void *run(void *arg)
+{
+	struct opening *o = arg;
+	const struct config_consumer *config = o->config;
+	AUTO(free) char *name = xasprintf("inboxd %s", config->name);
+	o->rc = mq_conn_open(
+		config->broker, o->which, name, o->stop_fd, &o->mq, &o->place, &o->err);
+	if (o->rc == RC_OK && config->topology.declare) {
+		o->is_declaring = true;
+		o->rc = mq_declare(o->mq, config->queue, &config->topology, &o->err);
+		if (o->rc != RC_OK)
+			mq_conn_close(o->mq, true);
+	}
+	(void)eventfd_write(o->finished_fd, 1);
+	return NULL;
+}
+
+struct opening *opening_begin(const struct config_consumer *config, size_t which)
+{
+	struct opening *o = xcalloc(1, sizeof *o);
+	o->config = config;
+	o->which = which;
+	o->stop_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+	o->finished_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+	int failed = pthread_create(&o->thread, NULL, run, o);
+	assert(o->stop_fd >= 0 && o->finished_fd >= 0 &&
+		failed == 0); /* out of descriptors or memory */
+	return o;
+}
+
+int opening_fd(const struct opening *o)
+{
+	return o->finished_fd;
+}
+
+static void opening_free(struct opening *o)
+{
+	(void)close(o->stop_fd);
+	(void)close(o->finished_fd);
+	free(o);
+}
+
+enum rc opening_end(struct opening *o, struct mq_conn **ret, struct mq_place *ret_place,
+	bool *ret_is_declaring, struct err *err)
+{
+	(void)pthread_join(o->thread, NULL);
+	enum rc rc = o->rc;
+	*ret_place = o->place;
+	*ret_is_declaring = o->is_declaring;
+	if (rc == RC_OK)
+		*ret = o->mq;
+	else
+		*err = o->err;
+	opening_free(o);
+	return rc;
+}
+
+bool opening_abandon(struct opening *o)
+{
+	struct timespec until;
+	(void)eventfd_write(o->stop_fd, 1);
+	(void)clock_gettime(CLOCK_REALTIME, &until);
+	until.tv_sec++;
+	if (pthread_timedjoin_np(o->thread, NULL, &until) != 0)
+		return false;
+	if (o->rc == RC_OK)
+		mq_conn_close(o->mq, true);
+	opening_free(o);
+	return true;
+}

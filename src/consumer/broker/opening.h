@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: MIT */
+/* A thread that opens a connection to the broker and, if configured, declares the queue.  Name
+ * lookup, TLS and login block; the consumer's loop goes on meanwhile. */
+#ifndef INBOXD_CONSUMER_BROKER_OPENING_H
+#define INBOXD_CONSUMER_BROKER_OPENING_H
+
+#include "mq/mq.h"
+
+struct opening;
+
+/* which: index of the URI, modulo their number.  config must outlive the opening. */
+struct opening *opening_begin(const struct config_consumer *config, size_t which);
+
+/* Readable when the thread has finished. */
+int opening_fd(const struct opening *o);
+
+/* The result, once it has finished; frees o.  *ret_place is set as far as it is known, also after
+ * an error.  *ret_is_declaring: the connection was open, so an error is about the topology. */
+enum rc opening_end(struct opening *o, struct mq_conn **ret, struct mq_place *ret_place,
+	bool *ret_is_declaring, struct err *err) MUST_CHECK;
+
+/* Stops the thread; waits for it for a second at most.  False: it still runs and uses o. */
+bool opening_abandon(struct opening *o);
+
+#endif

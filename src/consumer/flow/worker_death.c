@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: MIT */
+/* Describes the death of a worker, and decides which message is to blame. */
+#include "consumer/flow/worker_death.h"
+
+#include <stdio.h>
+#include <string.h>
+
+enum { DEATHS_NOT_CHARGED = 5 }; /* of workers that died before the handler ran */
+
+struct death death_of(
+	const struct worker_process *p, const struct control *m, uint32_t handler_timeout_ms)
+{
+	struct death death = {
+		.had_one = p->task == TASK_BATCH && p->n_deliveries == 1 && p->calls.n == 0,
+		.handler_ran = m->handler_ran,
+		.timed_out = m->timed_out,
+	};
+	const char *memory = m->over_memory ? "; it held more than worker.memory_max" : "";
+	if (m->timed_out)
+		(void)snprintf(death.detail, sizeof death.detail,
+			"handler over its time limit of %u ms, killed", handler_timeout_ms);
+	else if (m->was_killed)
+		(void)snprintf(death.detail, sizeof death.detail,
+			"worker killed by signal %d (SIG%s)%s", m->status,
+			sigabbrev_np(m->status) != NULL ? sigabbrev_np(m->status) : "?", memory);
+	else
+		(void)snprintf(death.detail, sizeof death.detail, "worker exited with code %d%s",
+			m->status, memory);
+	return death;
+}
+
+void death_charge(const struct death *death, struct window *w, struct delivery *d, uint64_t now_ms)
+{
+	if (!death->had_one)
+		(void)window_outcome(w, d, OUTCOME_ALONE, NULL, now_ms);
+	else if (!death->handler_ran && d->losses < DEATHS_NOT_CHARGED)
+		(void)window_outcome(w, d, OUTCOME_LOST, NULL, now_ms);
+	else
+		window_crashed(
+			w, d, death->timed_out ? PARK_TIMED_OUT : PARK_CRASHED, death->detail);
+}
