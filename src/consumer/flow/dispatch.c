@@ -97,10 +97,8 @@ void dispatch_ended(struct dispatch *d, const struct dispatch_batch *batch)
 		/* Never longer than the batch itself would take. */
 		d->burst_wait_ms = took_us / 1000 < BURST_WAIT_MS ? took_us / 1000 : BURST_WAIT_MS;
 	}
-	if (batch->has_failed || took_us > limit_us)
-		d->limit = d->limit > 1 ? d->limit / 2 : 1;
-	else
-		d->limit = d->limit + d->limit / 4 + 1 < max ? d->limit + d->limit / 4 + 1 : max;
+	bool was_too_large = batch->has_failed || took_us > limit_us;
+	d->limit = (uint32_t)batch_size_next(d->limit, was_too_large ? d->limit / 2 : max);
 	if (batch->has_conflict)
 		avoid_conflict(d, batch);
 }
