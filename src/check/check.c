@@ -92,12 +92,12 @@ static void check_room_for_routes(const struct config *config, struct buf *error
 static void check_patterns(struct findings *f, const struct config_consumer *c)
 {
 	for (size_t i = 0; config_has_routes(c) && i < c->n_exact_routes; i++)
-		if (route_is_pattern(c->routes[i]->as_route.name, true))
+		if (route_is_pattern(c->routes[i]->name, true))
 			findings_add(f, FINDING_WARNING, "routes",
 				"the route \"%s\" takes only this very text, because patterns need "
 				"`route: routing_key`" FINDING_NEXT
 				"name each value, or write \"#\" for all others",
-				c->routes[i]->as_route.name);
+				c->routes[i]->name);
 }
 
 /* All addresses must lead to the same virtual host, and so to the same queues. */
@@ -265,10 +265,11 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 }
 
 /* Its other variables cannot be set at all. */
-static void check_program_url(struct findings *f, const struct config_consumer *c)
+static void check_program_url(struct findings *f, const struct config_route *route)
 {
-	const struct yaml_node *variables = yaml_find(c->options, "environment");
-	if (strcmp(c->handler, "exec") == 0 && c->unprotected != UNPROTECTED_ALLOW &&
+	const struct yaml_node *variables = yaml_find(route->options, "environment");
+	if (strcmp(route->handler, "exec") == 0 &&
+		route->consumer->unprotected != UNPROTECTED_ALLOW &&
 		yaml_find(variables, "DATABASE_URL") != NULL)
 		findings_add(f, FINDING_WARNING, "unprotected",
 			"options.environment replaces DATABASE_URL, which leads to the message's "
@@ -277,7 +278,7 @@ static void check_program_url(struct findings *f, const struct config_consumer *
 }
 
 /* Of the handler sql: each list `parameters`, at whatever level. */
-static void check_parameters(const struct config_consumer *c, const struct yaml_node *node,
+static void check_parameters(const struct config_route *route, const struct yaml_node *node,
 	const char *path, struct buf *errors)
 {
 	for (size_t i = 0; i < node->n; i++) {
@@ -286,14 +287,14 @@ static void check_parameters(const struct config_consumer *c, const struct yaml_
 						      : xasprintf("%s/%zu", path, i);
 		if (name == NULL || strcmp(name, "parameters") != 0 ||
 			node->items[i]->n <= DB_PARAMETERS_MAX) {
-			check_parameters(c, node->items[i], inner, errors);
+			check_parameters(route, node->items[i], inner, errors);
 			continue;
 		}
 		AUTO(free) char *text =
 			xasprintf("has %zu sources, and a statement takes at most %d\n"
 				  "pass the body, and take its fields apart in SQL",
 				node->items[i]->n, DB_PARAMETERS_MAX);
-		config_option_error(c, inner + 1, text, errors);
+		config_option_error(route, inner + 1, text, errors);
 	}
 }
 
@@ -315,7 +316,7 @@ static bool lacks_file(const struct yaml_node *node, bool is_file)
 	return false;
 }
 
-static bool check_route(struct findings *f, const struct config_consumer *route, struct host *host)
+static bool check_route(struct findings *f, const struct config_route *route, struct host *host)
 {
 	AUTO(buf) struct buf errors = {0};
 	check_program_url(f, route);
@@ -344,7 +345,7 @@ static void check_consumer(struct findings *f, const struct config *config,
 	if (!is_loaded)
 		report_here(f, "handler", err.rc == RC_RETRY, err.text);
 	for (size_t i = 0; is_loaded && i < c->n_routes; i++)
-		if (c->routes[i]->as_route.owns_plugin)
+		if (c->routes[i]->owns_plugin)
 			is_good = check_route(f, c->routes[i],
 					  handlers_choose(&handlers, c->routes[i])) &&
 				is_good;
@@ -388,8 +389,9 @@ static void check_apart(struct findings *f, const struct config *config,
 		continue;
 	if (f->is_done)
 		return;
-	AUTO(free) char *who = config_has_routes(c) ? xstrdup("the handler of a route")
-						    : xasprintf("handler \"%s\"", c->handler);
+	AUTO(free) char *who = config_has_routes(c)
+		? xstrdup("the handler of a route")
+		: xasprintf("handler \"%s\"", c->defaults.handler);
 	AUTO(free) char *text = xasprintf("%s ended the process that checks it (%s %d)", who,
 		WIFEXITED(status) ? "exit code" : "signal",
 		WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status));

@@ -48,7 +48,7 @@ static int open_all(const struct config_consumer *c, struct handlers *handlers, 
 	AUTO(buf) struct buf errors = {0};
 	int code = EX_OK;
 	for (size_t i = 0; i < c->n_routes; i++)
-		if (c->routes[i]->as_route.owns_plugin &&
+		if (c->routes[i]->owns_plugin &&
 			host_check(handlers_choose(handlers, c->routes[i]), &errors) != RC_OK)
 			return refuse(c, &errors, err);
 	for (size_t i = 0; code == EX_OK && i < handlers->n_hosts; i++)

@@ -46,10 +46,10 @@ static bool do_same_work(const struct config_consumer *a, const struct config_co
 	bool is_same = a->n_routes == b->n_routes &&
 		bytes_equal(bytes_str(a->route.text), bytes_str(b->route.text));
 	for (size_t i = 0; is_same && i < a->n_routes; i++) {
-		const struct config_consumer *x = a->routes[i], *y = b->routes[i];
-		is_same = bytes_equal(bytes_str(x->as_route.name), bytes_str(y->as_route.name)) &&
-			x->as_route.is_ignored == y->as_route.is_ignored &&
-			(x->as_route.is_ignored ||
+		const struct config_route *x = a->routes[i], *y = b->routes[i];
+		is_same = bytes_equal(bytes_str(x->name), bytes_str(y->name)) &&
+			x->is_ignored == y->is_ignored &&
+			(x->is_ignored ||
 				(strcmp(x->handler, y->handler) == 0 &&
 					yaml_equal(x->options, y->options)));
 	}

@@ -55,9 +55,9 @@ void check_broker(struct reading *r, const struct config_broker *b)
 /* Compiles a rule.  After an error the source is replaced by a right one, so that all errors are
  * found. */
 static void check_sources(struct reading *r, const char *option, const struct string_list *list,
-	struct config_consumer *c)
+	struct config_route *route)
 {
-	const struct level *at = &c->origin->level;
+	const struct level *at = &route->origin->level;
 	AUTO(free) const char **sources = xcalloc(list->n, sizeof sources[0]);
 	bool is_key = strcmp(option, "key") == 0;
 	size_t mark = read_enter(r, option);
@@ -66,8 +66,9 @@ static void check_sources(struct reading *r, const char *option, const struct st
 	for (size_t tries = 0, bad; list->n != 0 && tries <= list->n; tries++) {
 		struct err err;
 		enum rc rc = is_key
-			? key_rule_parse(sources, list->n, c->key.on_missing, &c->key, &bad, &err)
-			: fingerprint_rule_parse(sources, list->n, &c->fingerprint, &bad, &err);
+			? key_rule_parse(
+				  sources, list->n, route->key.on_missing, &route->key, &bad, &err)
+			: fingerprint_rule_parse(sources, list->n, &route->fingerprint, &bad, &err);
 		if (rc == RC_OK)
 			break;
 		if (yaml_find(at->own, option) != NULL) /* else it was reported in defaults */
@@ -91,6 +92,17 @@ static void check_order_source(struct reading *r, const struct level *at, const 
 			err.text);
 }
 
+void check_route_rules(struct reading *r, struct config_consumer *c, struct config_route *route)
+{
+	check_sources(r, "key", &route->key_sources, route);
+	check_sources(r, "fingerprint", &route->fingerprint_sources, route);
+	check_order_source(r, &route->origin->level, "not_before", route->not_before_source,
+		&route->not_before);
+	c->identifies_by_body |= route->key.needs_body;
+	c->reads_routing_key |=
+		route->key.reads_routing_key || route->fingerprint.reads_routing_key;
+}
+
 void check_rules(struct reading *r, struct config_consumer *c)
 {
 	const struct level *at = &c->origin->level;
@@ -104,17 +116,15 @@ void check_rules(struct reading *r, struct config_consumer *c)
 		"\"\" needs a routing_key\n"
 		"by its own routing key a message would come back to the queue it is from; "
 		"set routing_key to the queue that dead letters are meant for");
-	check_sources(r, "key", &c->key_sources, c);
-	check_sources(r, "fingerprint", &c->fingerprint_sources, c);
+	check_route_rules(r, c, &c->defaults);
 	check_order_source(r, at, "order.entity", c->order_entity, &c->order.entity);
 	check_order_source(r, at, "order.version", c->order_version, &c->order.version);
-	check_order_source(r, at, "not_before", c->not_before_source, &c->not_before);
 	check_order_source(r, at, "route", c->route_source, &c->route);
 	if (c->order.entity.text != NULL && c->order.version.text != NULL)
 		c->order.text = xasprintf("%s %s", c->order.entity.text, c->order.version.text);
-	c->identifies_by_body = c->key.needs_body || source_needs_body(&c->order.entity) ||
-		source_needs_body(&c->route);
-	c->reads_routing_key = c->key.reads_routing_key || c->fingerprint.reads_routing_key ||
+	c->identifies_by_body |=
+		source_needs_body(&c->order.entity) || source_needs_body(&c->route);
+	c->reads_routing_key |=
 		source_reads_routing_key(&c->order.entity) || source_reads_routing_key(&c->route);
 }
 
@@ -186,17 +196,18 @@ static uint64_t rounded_up(uint64_t ms)
 
 /* A copy of a message that arrives while the message may still be tried, or while another daemon
  * may still have it, must find the key. */
-void check_keep(struct reading *r, const struct config_consumer *c)
+void check_keep(struct reading *r, const struct config_route *route)
 {
-	const struct level *at = &c->origin->level;
-	uint64_t tries_ms =
-		(uint64_t)c->handler_timeout_ms * (1 + c->retry_immediate + c->n_retry_delays);
-	for (size_t i = 0; i < c->n_retry_delays; i++)
-		tries_ms +=
-			UINT64_C(1) * c->retry_delays_ms[i] * (100 + c->retry_jitter_percent) / 100;
-	uint64_t held_ms = c->broker != NULL ? c->broker->consumer_timeout_ms : 0;
+	const struct level *at = &route->origin->level;
+	uint64_t tries_ms = (uint64_t)route->consumer->handler_timeout_ms *
+		(1 + route->retry_immediate + route->n_retry_delays);
+	for (size_t i = 0; i < route->n_retry_delays; i++)
+		tries_ms += UINT64_C(1) * route->retry_delays_ms[i] *
+			(100 + route->retry_jitter_percent) / 100;
+	uint64_t held_ms =
+		route->consumer->broker != NULL ? route->consumer->broker->consumer_timeout_ms : 0;
 	uint64_t least_ms = tries_ms > held_ms ? tries_ms : held_ms;
-	if (c->keep_s == 0 || UINT64_C(1000) * c->keep_s >= least_ms)
+	if (route->consumer->keep_s == 0 || UINT64_C(1000) * route->consumer->keep_s >= least_ms)
 		return;
 	AUTO(buf) struct buf enough = {0};
 	scalar_add(&enough, SCALAR_DURATION, rounded_up(least_ms));
@@ -207,12 +218,12 @@ void check_keep(struct reading *r, const struct config_consumer *c)
 				     "consumer_timeout of the broker");
 }
 
-uint32_t usual_batch_max(const struct config_consumer *c)
+uint32_t usual_batch_max(const struct config_route *route)
 {
 	/* With concurrency the program has no transaction, unless it is one route among others. */
-	const bool has_transaction = !config_is_concurrent(c) || c->as_route.name != NULL;
-	return c->route_source == NULL && c->handler != NULL && strcmp(c->handler, "exec") == 0 &&
-			has_transaction
+	const bool has_transaction = route->name != NULL ||
+		(route->consumer->route_source == NULL && !config_is_concurrent(route->consumer));
+	return has_transaction && route->handler != NULL && strcmp(route->handler, "exec") == 0
 		? 1
 		: 100;
 }
@@ -224,14 +235,14 @@ static void set_computed(struct reading *r, struct config_consumer *c)
 	bool is_usable = limit != NULL && limit->integer > 0 && limit->integer < DELIVERY_LIMIT_MAX;
 	/* Messages with a transaction each still share the wait for the disk, so as many are held.
 	 */
-	uint32_t batch = c->batch_max != 0 ? c->batch_max : 100;
+	uint32_t batch = c->defaults.batch_max != 0 ? c->defaults.batch_max : 100;
 	uint64_t usual = UINT64_C(4) * c->workers * (batch > 16 ? batch : 16);
 	uint64_t for_calls = UINT64_C(2) * config_side_by_side(c);
 	uint64_t held = prefetch_for_rate(c, usual > for_calls ? usual : for_calls);
 	AUTO(free) char *prefetch = xasprintf("%" PRIu64, held < UINT16_MAX ? held : UINT16_MAX);
 	AUTO(free) char *deliveries = xasprintf(
 		"%" PRId64, is_usable ? limit->integer : 20); /* quorum queues since RabbitMQ 4.0 */
-	AUTO(free) char *most = xasprintf("%u", usual_batch_max(c));
+	AUTO(free) char *most = xasprintf("%u", usual_batch_max(&c->defaults));
 	read_computed(r, SECTION_CONSUMER, c, "batch.max", most);
 	read_computed(r, SECTION_CONSUMER, c, "prefetch", prefetch);
 	read_computed(r, SECTION_CONSUMER, c, "delivery_limit", deliveries);
@@ -262,10 +273,10 @@ static void drop_empty_parameters(struct yaml_node *map)
 	map->n = n;
 }
 
-void complete_options(struct config_consumer *c)
+void complete_options(struct config_route *route)
 {
-	if (c->handler != NULL && strcmp(c->handler, "sql") == 0)
-		drop_empty_parameters(c->options);
+	if (route->handler != NULL && strcmp(route->handler, "sql") == 0)
+		drop_empty_parameters(route->options);
 }
 
 static void check_handler(struct reading *r, struct config_consumer *c)
@@ -277,7 +288,7 @@ static void check_handler(struct reading *r, struct config_consumer *c)
 		is_map && level_find(at, "handler") == NULL &&
 			yaml_find(at->own, "route") == NULL && yaml_find(at->own, "routes") == NULL,
 		"handler", "is missing\nhandler: the name of the handler, such as sql");
-	complete_options(c);
+	complete_options(&c->defaults);
 }
 
 static bool has_publish(const struct config_consumer *c)
@@ -286,7 +297,7 @@ static bool has_publish(const struct config_consumer *c)
 	for (size_t i = 0; routes != NULL && i < routes->n; i++)
 		if (yaml_find(yaml_find(routes->items[i], "options"), "publish") != NULL)
 			return true;
-	return yaml_find(c->options, "publish") != NULL;
+	return yaml_find(c->defaults.options, "publish") != NULL;
 }
 
 static void check_stream(struct reading *r, struct config_consumer *c)
@@ -307,11 +318,11 @@ static void check_stream(struct reading *r, struct config_consumer *c)
 }
 
 /* Only its lease guards a call that has no transaction, and only a key of the inbox has one. */
-void check_call_keys(struct reading *r, const struct config_consumer *c)
+void check_call_keys(struct reading *r, const struct config_route *route)
 {
-	refuse_if(r, &c->origin->level,
-		config_is_concurrent(c) && c->dedup == DEDUP_INBOX &&
-			c->key.on_missing == ON_MISSING_KEY_PROCESS,
+	refuse_if(r, &route->origin->level,
+		config_is_concurrent(route->consumer) && route->consumer->dedup == DEDUP_INBOX &&
+			route->key.on_missing == ON_MISSING_KEY_PROCESS,
 		"on_missing_key",
 		"cannot be process with concurrency: a call needs a key for its lease\n"
 		"write park or body, or remove concurrency");
@@ -332,11 +343,13 @@ static void check_concurrency(struct reading *r, const struct config_consumer *c
 		"cannot be reached: workers × concurrency is %u, but prefetch is %u\n"
 		"lower it, or raise prefetch, which is at most 65535",
 		config_side_by_side(c), c->prefetch);
-	check_call_keys(r, c);
+	check_call_keys(r, &c->defaults);
 }
 
 void check_consumer(struct reading *r, struct config_consumer *c)
 {
+	c->defaults.origin = c->origin;
+	c->defaults.consumer = c;
 	const struct config *all = r->config;
 	const struct level *at = &c->origin->level;
 	const struct config_argument *limit = find_delivery_limit(&c->topology);
@@ -385,7 +398,7 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 		"that is consumer_timeout of broker \"%s\", now %u s; if RabbitMQ waits longer, "
 		"say so there",
 		c->broker_name, most_ms / 1000);
-	check_keep(r, c);
+	check_keep(r, &c->defaults);
 	check_rate(r, c);
 }
 

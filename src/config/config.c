@@ -7,16 +7,21 @@
 
 #include <arpa/inet.h>
 
+static void free_route_rules(struct config_route *route)
+{
+	key_rule_done(&route->key);
+	key_rule_done(&route->fingerprint);
+	source_done(&route->not_before);
+}
+
 void config_free_rules(struct config_consumer *c)
 {
-	key_rule_done(&c->key);
-	key_rule_done(&c->fingerprint);
 	order_rule_done(&c->order);
-	source_done(&c->not_before);
 	source_done(&c->route);
+	free_route_rules(&c->defaults);
 	for (size_t i = 0; i < c->n_routes; i++)
-		if (c->routes[i] != c)
-			config_free_rules(c->routes[i]);
+		if (c->routes[i] != &c->defaults)
+			free_route_rules(c->routes[i]);
 }
 
 void config_free(struct config *c)
@@ -69,12 +74,12 @@ void config_harmless_error(const struct config_origin *origin, const char *optio
 }
 
 void config_option_error(
-	const struct config_consumer *c, const char *path, const char *text, struct buf *errors)
+	const struct config_route *route, const char *path, const char *text, struct buf *errors)
 {
 	struct place place;
 	AUTO(buf) struct buf whole = {0};
-	(void)yaml_at(c->options, path, '/', &place);
-	buf_addf(&whole, "%s.options%s", c->origin->path, path[0] != '\0' ? "." : "");
+	(void)yaml_at(route->options, path, '/', &place);
+	buf_addf(&whole, "%s.options%s", route->origin->path, path[0] != '\0' ? "." : "");
 	for (const char *p = path; *p != '\0'; p++)
 		buf_add_byte(&whole, (uint8_t)(*p == '/' ? '.' : *p));
 	buf_addf(&whole, ": %s", text);

@@ -87,27 +87,49 @@ enum unprotected { UNPROTECTED_WARN, UNPROTECTED_FAIL, UNPROTECTED_ALLOW };
 
 enum { STREAM_START_FIRST = 0, STREAM_START_END = -1 };
 
+/* The options that each route may set for its own messages.  See config/route.h. */
+struct config_route {
+	struct config_origin *origin;
+	const struct config_consumer *consumer;
+	const char *name; /* is NULL in the defaults of a consumer */
+	bool is_ignored;
+	char *handler;             /* bare name, without .so; may be NULL if it never runs */
+	struct yaml_node *options; /* the handler's own, a map; only workers have any */
+	struct string_list key_sources, fingerprint_sources; /* what the two rules were made from */
+	struct key_rule key, fingerprint;
+	char *not_before_source;
+	struct source not_before; /* its text is NULL if there is none */
+	uint32_t batch_max;
+	bool decodes_body;        /* the handler gets the decoded body in place of the sent one */
+	uint32_t retry_immediate; /* attempts without delay before delays[] */
+	uint32_t *retry_delays_ms;
+	size_t n_retry_delays;
+	uint32_t retry_jitter_percent;
+	struct config_sqlstate {
+		char state[6]; /* five characters, or a class of two */
+		enum rc rc;    /* RC_RETRY, RC_REJECT; RC_OK: done */
+	} * sqlstates;         /* what differs from db_error_class */
+	size_t n_sqlstates;
+	uint32_t index;  /* among the routes */
+	uint32_t plugin; /* the same for routes with the same handler and options */
+	uint32_t file;   /* the same for routes that can share a copy of their handler */
+	bool owns_plugin, owns_file; /* it is the first route with them */
+};
+
 struct config_consumer {
 	struct config_origin *origin;
 	char *name;
 	char *identity;      /* the name that its keys have in the database */
 	char *other_entries; /* other consumers with that identity, with spaces; NULL: none */
 	char *queue;
-	char *handler; /* bare name, without .so; with routes only their default, or NULL */
 	char *broker_name, *database_name; /* NULL where broker and database are */
 	struct config_broker *broker;      /* borrowed; NULL in a worker's own copy */
 	struct config_database *database;  /* borrowed; NULL in a consumer process's own copy */
-	struct string_list key_sources;    /* what key and fingerprint were made from */
-	struct string_list fingerprint_sources;
-	struct key_rule key;
-	struct key_rule fingerprint;
 	enum dedup dedup;
 	enum unprotected unprotected;
 	char *order_entity, *order_version; /* what order was made from */
 	struct order_rule order;
 	enum { SAME_VERSION_SKIP, SAME_VERSION_RUN } same_version;
-	char *not_before_source;
-	struct source not_before; /* its text is NULL if there is none */
 	bool stream;
 	char *stream_start_text;
 	int64_t stream_start_s; /* a Unix time, STREAM_START_FIRST or STREAM_START_END */
@@ -121,7 +143,6 @@ struct config_consumer {
 	uint32_t concurrency;    /* calls in flight, in each worker */
 	uint32_t prefetch;       /* messages; never 0; see schema.c for the default */
 	uint64_t prefetch_bytes; /* of bodies held; reading pauses above it */
-	uint32_t batch_max;
 	uint64_t batch_bytes;
 	uint32_t batch_time_ms;
 	uint64_t max_message_bytes;
@@ -129,19 +150,9 @@ struct config_consumer {
 	char *body_encoding;     /* for messages without content_encoding; NULL: none */
 	bool identifies_by_body; /* key, entity or route need the decoded body */
 	bool reads_routing_key;  /* for key, fingerprint, entity or route */
-	bool decodes_body;       /* the handler gets the decoded body in place of the sent one */
 	bool reply;              /* messages with a reply_to are answered */
 	bool outbox;             /* its handler publishes messages */
 	uint32_t handler_timeout_ms;
-	uint32_t retry_immediate; /* attempts without delay before delays[] */
-	uint32_t *retry_delays_ms;
-	size_t n_retry_delays;
-	uint32_t retry_jitter_percent;
-	struct config_sqlstate {
-		char state[6]; /* five characters, or a class of two */
-		enum rc rc;    /* RC_RETRY, RC_REJECT; RC_OK: done */
-	} * sqlstates;         /* what differs from db_error_class */
-	size_t n_sqlstates;
 	uint32_t crash_limit;
 	uint32_t delivery_limit;   /* of the queue */
 	uint32_t breaker_failures; /* parked in a row */
@@ -155,22 +166,14 @@ struct config_consumer {
 	uint64_t memory_max;    /* of a worker, in bytes */
 	uint32_t recycle_after; /* messages; 0: never */
 	struct config_topology topology;
-	struct yaml_node *options; /* the handler's own, a map; only workers have any */
 
 	/* See config/route.h. */
+	struct config_route defaults;
 	char *route_source;
 	struct source route;             /* its text is NULL if there is none */
-	struct config_consumer **routes; /* in the order in which they are tried */
+	struct config_route **routes;    /* in the order in which they are tried */
 	size_t n_routes, n_exact_routes;
 	bool has_keys_by_route; /* some route has another rule for keys than the consumer */
-	struct {
-		const char *name; /* NULL: this is the consumer itself */
-		bool is_ignored;
-		uint32_t index;  /* among the routes */
-		uint32_t plugin; /* the same for routes with the same handler and options */
-		uint32_t file;   /* the same for routes that can share a copy of their handler */
-		bool owns_plugin, owns_file; /* it is the first route with them */
-	} as_route;
 };
 
 /* Whether a message that is not finished holds back others. */
@@ -289,7 +292,7 @@ void config_warn_of_secrets(const struct config *c, struct buf *warnings);
 /* Adds to errors, in the form of config_load, an error at an option of a consumer's `options:`
  * (path: as for yaml_at, with '/'). */
 void config_option_error(
-	const struct config_consumer *c, const char *path, const char *text, struct buf *errors);
+	const struct config_route *route, const char *path, const char *text, struct buf *errors);
 
 /* The same at an option of a broker, database or consumer; item: of a list, from 0.  For errors
  * that other rooms find: config_error(b->origin, "uri", 1, err.text, errors). */

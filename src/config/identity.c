@@ -25,11 +25,11 @@ static const char *difference(const struct config_consumer *a, const struct conf
 {
 	if (a->dedup != b->dedup)
 		return "dedup";
-	if (a->key.on_missing != b->key.on_missing)
+	if (a->defaults.key.on_missing != b->defaults.key.on_missing)
 		return "on_missing_key";
-	if (both_differ(a->key.text, b->key.text))
+	if (both_differ(a->defaults.key.text, b->defaults.key.text))
 		return "key";
-	if (both_differ(a->fingerprint.text, b->fingerprint.text))
+	if (both_differ(a->defaults.fingerprint.text, b->defaults.fingerprint.text))
 		return "fingerprint";
 	if (!is_same(a->order_entity, b->order_entity) ||
 		!is_same(a->order_version, b->order_version))

@@ -87,6 +87,7 @@ static void check_defaults(struct reading *r, struct yaml_node *defaults)
 	size_t mark = read_enter(r, "defaults");
 	r->is_defaults = true;
 	read_origin(r, SECTION_CONSUMER, "", &at, &c);
+	c.defaults.origin = c.origin;
 	check_rules(r, &c);
 	check_times(r, &c);
 	r->is_defaults = false;

@@ -158,11 +158,11 @@ static void print_routes(struct printing *p, const struct config_consumer *c)
 		return;
 	buf_addf(p->out, "%*sroutes:\n", 2 * p->depth++, "");
 	for (size_t i = 0; i < c->n_routes; i++) {
-		const struct config_consumer *route = c->routes[i];
+		const struct config_route *route = c->routes[i];
 		buf_addf(p->out, "%*s", 2 * p->depth++, "");
-		put_text(p->out, route->as_route.name);
-		buf_add_str(p->out, route->as_route.is_ignored ? ": " ROUTE_IGNORE "\n" : ":\n");
-		if (!route->as_route.is_ignored)
+		put_text(p->out, route->name);
+		buf_add_str(p->out, route->is_ignored ? ": " ROUTE_IGNORE "\n" : ":\n");
+		if (!route->is_ignored)
 			print_section(p, SECTION_ROUTE, route);
 		p->depth--;
 	}

@@ -130,11 +130,12 @@ void config_free_rules(struct config_consumer *c);
  * depends on them and on the topology. */
 void check_consumer(struct reading *r, struct config_consumer *c);
 
-/* These are for consumers and routes. */
-void check_keep(struct reading *r, const struct config_consumer *c);
-void check_call_keys(struct reading *r, const struct config_consumer *c);
-void complete_options(struct config_consumer *c);
-uint32_t usual_batch_max(const struct config_consumer *c);
+/* These are for routes, and for the defaults of a consumer. */
+void check_route_rules(struct reading *r, struct config_consumer *c, struct config_route *route);
+void check_keep(struct reading *r, const struct config_route *route);
+void check_call_keys(struct reading *r, const struct config_route *route);
+void complete_options(struct config_route *route);
+uint32_t usual_batch_max(const struct config_route *route);
 
 /* After all consumers: gives each its identity, and compares those that share one. */
 void check_identities(struct reading *r);

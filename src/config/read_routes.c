@@ -19,26 +19,9 @@ static bool is_by_routing_key(const struct config_consumer *c)
 
 /* ---- one route ------------------------------------------------------------------------------- */
 
-/* The copy has no compiled rules and no routes. */
-static struct config_consumer *copy_of(
-	struct reading *r, const struct config_consumer *c, const struct yaml_node *name)
-{
-	struct config_consumer *route = arena_alloc(&r->pool->memory, sizeof *route);
-	*route = *c;
-	route->key = (struct key_rule){.on_missing = c->key.on_missing};
-	route->fingerprint = (struct key_rule){0};
-	route->order = (struct order_rule){0};
-	route->not_before = route->route = (struct source){0};
-	route->route_source = NULL;
-	route->routes = NULL;
-	route->n_routes = 0;
-	route->as_route.name = name->text;
-	return route;
-}
-
 /* The consumer's options are meant for the consumer's handler, if it names one. */
 static void complete_handler(
-	struct reading *r, const struct config_consumer *c, struct config_consumer *route)
+	struct reading *r, const struct config_consumer *c, struct config_route *route)
 {
 	const struct level *at = &route->origin->level;
 	if (route->handler == NULL) {
@@ -47,22 +30,31 @@ static void complete_handler(
 			" in place of its options");
 		return;
 	}
-	if (c->options != NULL && (c->handler == NULL || strcmp(c->handler, route->handler) == 0))
-		yaml_merge(r->pool, route->options, c->options, NULL);
+	if (c->defaults.options != NULL &&
+		(c->defaults.handler == NULL || strcmp(c->defaults.handler, route->handler) == 0))
+		yaml_merge(r->pool, route->options, c->defaults.options, NULL);
 	complete_options(route);
 	const bool is_given = level_find(&c->origin->level, "batch.max") != NULL;
-	AUTO(free) char *most = xasprintf("%u", is_given ? c->batch_max : usual_batch_max(route));
+	AUTO(free) char *most =
+		xasprintf("%u", is_given ? c->defaults.batch_max : usual_batch_max(route));
 	read_computed(r, SECTION_ROUTE, route, "batch.max", most);
-	refuse_if(r, at, route->batch_max > c->batch_max, "batch.max",
-		"is more than the consumer's, which is %u\nraise that one, too", c->batch_max);
+	refuse_if(r, at, route->batch_max > c->defaults.batch_max, "batch.max",
+		"is more than the consumer's, which is %u\nraise that one, too",
+		c->defaults.batch_max);
 }
 
-static struct config_consumer *read_route(struct reading *r, struct config_consumer *c,
+static struct config_route *read_route(struct reading *r, struct config_consumer *c,
 	const struct yaml_node *name, struct yaml_node *node)
 {
-	struct config_consumer *route = copy_of(r, c, name);
+	struct config_route *route = arena_alloc(&r->pool->memory, sizeof *route);
+	*route = c->defaults;
+	route->name = name->text;
+	/* Each route compiles and owns its rules, even those that it inherits. */
+	route->key = (struct key_rule){.on_missing = c->defaults.key.on_missing};
+	route->fingerprint = (struct key_rule){0};
+	route->not_before = (struct source){0};
 	struct level at = {is_ignore(node) ? NULL : node, NULL, name->place};
-	route->as_route.is_ignored = is_ignore(node) || is_ignore(yaml_find(node, "handler"));
+	route->is_ignored = is_ignore(node) || is_ignore(yaml_find(node, "handler"));
 	const bool is_wrong = at.own != NULL && node->kind == NODE_SCALAR && !node->is_broken;
 	if (is_wrong) {
 		read_error(r, node->place,
@@ -71,9 +63,9 @@ static struct config_consumer *read_route(struct reading *r, struct config_consu
 		at.own = NULL;
 	}
 	read_origin(r, SECTION_ROUTE, name->text, &at, route);
-	if (!route->as_route.is_ignored && !is_wrong)
+	if (!route->is_ignored && !is_wrong)
 		complete_handler(r, c, route);
-	check_rules(r, route);
+	check_route_rules(r, c, route);
 	if (yaml_find(at.own, "retry") != NULL)
 		check_keep(r, route);
 	if (yaml_find(at.own, "on_missing_key") != NULL)
@@ -92,8 +84,8 @@ static struct config_consumer *read_route(struct reading *r, struct config_consu
 
 static int by_precedence(const void *a, const void *b, void *consumer)
 {
-	return route_compare((*(struct config_consumer *const *)a)->as_route.name,
-		(*(struct config_consumer *const *)b)->as_route.name, is_by_routing_key(consumer));
+	return route_compare((*(struct config_route *const *)a)->name,
+		(*(struct config_route *const *)b)->name, is_by_routing_key(consumer));
 }
 
 /* Any other handler may keep its options in static variables. */
@@ -108,26 +100,26 @@ static void number_handlers(struct reading *r, struct config_consumer *c)
 	uint32_t n_plugins = 0, n_files = 0;
 	bool is_anything_done = false;
 	for (size_t i = 0; i < c->n_routes; i++) {
-		struct config_consumer *route = c->routes[i];
-		is_anything_done |= !route->as_route.is_ignored;
-		if (route->as_route.is_ignored || route->handler == NULL)
+		struct config_route *route = c->routes[i];
+		is_anything_done |= !route->is_ignored;
+		if (route->is_ignored || route->handler == NULL)
 			continue;
-		route->as_route.plugin = n_plugins;
-		route->as_route.file = n_files;
-		for (size_t k = 0; k < i && route->as_route.plugin == n_plugins; k++) {
-			const struct config_consumer *other = c->routes[k];
-			if (other->as_route.is_ignored || other->handler == NULL ||
+		route->plugin = n_plugins;
+		route->file = n_files;
+		for (size_t k = 0; k < i && route->plugin == n_plugins; k++) {
+			const struct config_route *other = c->routes[k];
+			if (other->is_ignored || other->handler == NULL ||
 				strcmp(other->handler, route->handler) != 0)
 				continue;
 			if (yaml_equal(other->options, route->options))
-				route->as_route.plugin = other->as_route.plugin;
-			if (route->as_route.plugin != n_plugins || can_be_shared(route->handler))
-				route->as_route.file = other->as_route.file;
+				route->plugin = other->plugin;
+			if (route->plugin != n_plugins || can_be_shared(route->handler))
+				route->file = other->file;
 		}
-		route->as_route.owns_plugin = route->as_route.plugin == n_plugins;
-		route->as_route.owns_file = route->as_route.file == n_files;
-		n_plugins += route->as_route.owns_plugin;
-		n_files += route->as_route.owns_file;
+		route->owns_plugin = route->plugin == n_plugins;
+		route->owns_file = route->file == n_files;
+		n_plugins += route->owns_plugin;
+		n_files += route->owns_file;
 	}
 	refuse_if(r, &c->origin->level, !is_anything_done, "routes",
 		"ignores every message\ngive at least one route a handler");
@@ -140,7 +132,7 @@ static void number_handlers(struct reading *r, struct config_consumer *c)
 static void read_all(struct reading *r, struct config_consumer *c, const struct yaml_node *map)
 {
 	const size_t mark = read_enter(r, "routes");
-	c->routes = arena_alloc(&r->pool->memory, map->n * sizeof(struct config_consumer *));
+	c->routes = arena_alloc(&r->pool->memory, map->n * sizeof(struct config_route *));
 	c->n_routes = 0;
 	for (size_t i = 0; i < map->n; i++) {
 		const struct yaml_node *name = map->keys[i];
@@ -158,15 +150,13 @@ static void read_all(struct reading *r, struct config_consumer *c, const struct 
 		read_leave(r, inner);
 	}
 	read_leave(r, mark);
-	qsort_r(c->routes, c->n_routes, sizeof(struct config_consumer *), by_precedence, c);
+	qsort_r(c->routes, c->n_routes, sizeof(struct config_route *), by_precedence, c);
 	for (size_t i = 0; i < c->n_routes; i++) {
-		struct config_consumer *route = c->routes[i];
-		route->as_route.index = (uint32_t)i;
-		c->n_exact_routes += !route_is_pattern(route->as_route.name, is_by_routing_key(c));
-		c->has_keys_by_route |=
-			route->key.scope != NULL || route->key.on_missing != c->key.on_missing;
-		c->identifies_by_body |= route->identifies_by_body;
-		c->reads_routing_key |= route->reads_routing_key;
+		struct config_route *route = c->routes[i];
+		route->index = (uint32_t)i;
+		c->n_exact_routes += !route_is_pattern(route->name, is_by_routing_key(c));
+		c->has_keys_by_route |= route->key.scope != NULL ||
+			route->key.on_missing != c->defaults.key.on_missing;
 	}
 	if (c->n_routes == map->n)
 		number_handlers(r, c);
@@ -177,8 +167,8 @@ void read_routes(struct reading *r, struct config_consumer *c)
 	const struct level *at = &c->origin->level;
 	const struct yaml_node *map = yaml_find(at->own, "routes");
 	const bool has_source = yaml_find(at->own, "route") != NULL;
-	c->routes = arena_alloc(&r->pool->memory, sizeof(struct config_consumer *));
-	c->routes[c->n_routes++] = c;
+	c->routes = arena_alloc(&r->pool->memory, sizeof(struct config_route *));
+	c->routes[c->n_routes++] = &c->defaults;
 	refuse_if(r, at, has_source && map == NULL, "route",
 		"needs routes\nwrite each of its values below `routes:`, with a handler");
 	refuse_if(r, at, !has_source && map != NULL, "routes",
@@ -186,7 +176,7 @@ void read_routes(struct reading *r, struct config_consumer *c)
 	refuse_if(r, at, config_has_routes(c) && c->route.kind == SOURCE_CLOUDEVENTS, "route",
 		"cannot be cloudevents, which is another value for each event\nwrite where the "
 		"type of the events stands, such as json:/type");
-	c->as_route.owns_plugin = c->as_route.owns_file = map == NULL;
+	c->defaults.owns_plugin = c->defaults.owns_file = map == NULL;
 	if (map == NULL || map->is_broken)
 		return;
 	const bool is_good = map->kind == NODE_MAP && map->n != 0 && map->n <= ROUTES_MAX;

@@ -27,11 +27,11 @@ int route_compare(const char *a, const char *b, bool is_by_routing_key)
 	return (x == 0 ? bytes_compare : topic_compare)(bytes_str(a), bytes_str(b));
 }
 
-static const struct config_consumer *find_exact(const struct config_consumer *c, struct bytes value)
+static const struct config_route *find_exact(const struct config_consumer *c, struct bytes value)
 {
 	for (size_t from = 0, to = c->n_exact_routes; from < to;) {
 		const size_t i = from + (to - from) / 2;
-		const int order = bytes_compare(value, bytes_str(c->routes[i]->as_route.name));
+		const int order = bytes_compare(value, bytes_str(c->routes[i]->name));
 		if (order == 0)
 			return c->routes[i];
 		if (order < 0)
@@ -42,7 +42,7 @@ static const struct config_consumer *find_exact(const struct config_consumer *c,
 	return NULL;
 }
 
-const struct config_consumer *route_find(const struct config_consumer *c,
+const struct config_route *route_find(const struct config_consumer *c,
 	const struct source_message *sm, struct buf *value, struct err *err)
 {
 	buf_clear(value);
@@ -51,9 +51,9 @@ const struct config_consumer *route_find(const struct config_consumer *c,
 		(void)err_ctx(err, "route");
 		return NULL;
 	}
-	const struct config_consumer *route = find_exact(c, buf_bytes(value));
+	const struct config_route *route = find_exact(c, buf_bytes(value));
 	for (size_t i = c->n_exact_routes; route == NULL && i < c->n_routes; i++) {
-		const char *name = c->routes[i]->as_route.name;
+		const char *name = c->routes[i]->name;
 		if (is_for_others(name) || topic_matches(bytes_str(name), buf_bytes(value)))
 			route = c->routes[i];
 	}
@@ -65,10 +65,10 @@ const struct config_consumer *route_find(const struct config_consumer *c,
 	return route;
 }
 
-const struct config_consumer *route_named(const struct config_consumer *c, struct bytes name)
+const struct config_route *route_named(const struct config_consumer *c, struct bytes name)
 {
 	for (size_t i = 0; config_has_routes(c) && i < c->n_routes; i++)
-		if (bytes_equal(name, bytes_str(c->routes[i]->as_route.name)))
+		if (bytes_equal(name, bytes_str(c->routes[i]->name)))
 			return c->routes[i];
-	return c;
+	return &c->defaults;
 }

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* Routes: each kind of message in a queue has its own handler.
  *
- * A route is a copy of its consumer, with the route's own options in place of the consumer's.  A
- * consumer without the option `route` is its own only route.  So code that is about one message
- * takes its route for the consumer. */
+ * A route begins as a copy of its consumer's `defaults`, and replaces the options that it sets.  A
+ * consumer without the option `route` has its defaults as its only route. */
 #ifndef INBOXD_CONFIG_ROUTE_H
 #define INBOXD_CONFIG_ROUTE_H
 
@@ -25,9 +24,9 @@ int route_compare(const char *a, const char *b, bool is_by_routing_key);
 
 /* The route of a message.  *value is replaced by what its source gives.  NULL: it has none, and err
  * says why, without the value. */
-const struct config_consumer *route_find(const struct config_consumer *c,
+const struct config_route *route_find(const struct config_consumer *c,
 	const struct source_message *sm, struct buf *value, struct err *err);
-/* The consumer itself if there is none. */
-const struct config_consumer *route_named(const struct config_consumer *c, struct bytes name);
+/* Returns the consumer's defaults if no route has this name. */
+const struct config_route *route_named(const struct config_consumer *c, struct bytes name);
 
 #endif

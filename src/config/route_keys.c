@@ -25,8 +25,9 @@ static void add_entry(struct buf *out, const struct entry *e)
 
 void route_keys_add_plain(const struct config_consumer *c, struct buf *out)
 {
-	add_entry(
-		out, &(struct entry){"", ROUTE_FOR_OTHERS, "c", c->key.text, c->fingerprint.text});
+	add_entry(out,
+		&(struct entry){"", ROUTE_FOR_OTHERS, "c", c->defaults.key.text,
+			c->defaults.fingerprint.text});
 }
 
 void route_keys_add(const struct config_consumer *c, struct buf *out)
@@ -34,11 +35,11 @@ void route_keys_add(const struct config_consumer *c, struct buf *out)
 	if (!config_has_routes(c))
 		route_keys_add_plain(c, out);
 	for (size_t i = 0; config_has_routes(c) && i < c->n_routes; i++) {
-		const struct config_consumer *r = c->routes[i];
-		const char *kind = r->as_route.is_ignored ? "i" : r->key.scope != NULL ? "o" : "c";
+		const struct config_route *r = c->routes[i];
+		const char *kind = r->is_ignored ? "i" : r->key.scope != NULL ? "o" : "c";
 		add_entry(out,
-			&(struct entry){c->route.text, r->as_route.name, kind, r->key.text,
-				r->fingerprint.text});
+			&(struct entry){
+				c->route.text, r->name, kind, r->key.text, r->fingerprint.text});
 	}
 }
 

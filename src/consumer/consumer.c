@@ -832,11 +832,12 @@ static bool begin(struct consumer *c)
 	bool needs_copies = config->reply || config->stream || config->is_traced ||
 		config->dedup != DEDUP_INBOX || config_has_routes(config) ||
 		config->reads_routing_key;
-	window_init(&c->window, needs_copies ? NULL : &config->fingerprint);
+	window_init(&c->window, needs_copies ? NULL : &config->defaults.fingerprint);
 	throttle_init(&c->throttle, config, c->slot, clock_ms());
 	schedule_init(&c->schedule, config);
 	large_init(&c->large, &c->intake.receive, config->broker);
-	workers_init(&c->workers, config->workers, dispatch_largest_batch(config->batch_max));
+	workers_init(
+		&c->workers, config->workers, dispatch_largest_batch(config->defaults.batch_max));
 	if (sd_event_new(&c->event) < 0 ||
 		sd_event_add_signal(c->event, NULL, SIGTERM, on_signal, c) < 0 ||
 		sd_event_add_signal(c->event, NULL, SIGINT, on_signal, c) < 0)

@@ -39,7 +39,7 @@ static void identify(const struct ctl *ctl, const struct config_consumer *c,
 	}
 	const struct db_value args[N_IDENTITY] = {value_text(c->identity),
 		value_text(b->vhost != NULL ? b->vhost : ret->uri.vhost), value_text(c->queue),
-		value_text(c->key.text), value_text(c->fingerprint.text),
+		value_text(c->defaults.key.text), value_text(c->defaults.fingerprint.text),
 		value_int(&ret->keep, c->keep_s), value_text(c->name), value_text(place->cluster),
 		value_text(place->places)};
 	memcpy(ret->args, args, sizeof args);

@@ -43,10 +43,11 @@ static void hint_at_parts(const struct ctl *ctl)
 {
 	const struct config_consumer *c =
 		ctl->config != NULL ? config_find_consumer(ctl->config, ctl->operands[0]) : NULL;
-	if (c != NULL && c->key.n > 1 && strstr(ctl->operands[1], ", ") == NULL)
+	if (c != NULL && c->defaults.key.n > 1 && strstr(ctl->operands[1], ", ") == NULL)
 		(void)fprintf(stderr,
-			"this consumer's key has %zu values (%s): join them by a comma and a space\n",
-			c->key.n, c->key.text);
+			"this consumer's key has %zu values (%s): join them by a comma and a "
+			"space\n",
+			c->defaults.key.n, c->defaults.key.text);
 }
 
 static int show(struct ctl *ctl)

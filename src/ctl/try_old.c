@@ -29,7 +29,7 @@ struct try_old try_old_prepare(
 	const struct db_value identity = value_text(c->identity);
 	AUTO(result) struct db_result *res = ctl_query(&own,
 		"SELECT key_form::integer FROM @.consumer WHERE name = $1", 1, &identity, true);
-	struct try_old old = {c, handler, c->fingerprint, db_result_rows(res) != 0};
+	struct try_old old = {c, handler, c->defaults.fingerprint, db_result_rows(res) != 0};
 	old.fingerprint.has_first_form =
 		old.is_registered && db_result_int(res, 0, 0) == KEY_FORM_FIRST;
 	db_conn_close(own.db);
@@ -56,7 +56,7 @@ static bool find_fingerprint(
 	const struct body_rule rule = config_body_rule(c);
 	source_message_init(&sm, m);
 	source_message_decode(&sm, &rule);
-	enum key_result found = key_extract(&c->key, &sm, &key, err);
+	enum key_result found = key_extract(&c->defaults.key, &sm, &key, err);
 	bool is_good =
 		found == KEY_OK && fingerprint_compute(&old->fingerprint, &sm, &fingerprint, err);
 	body_done(&sm.body);

@@ -124,12 +124,11 @@ enum rc db_error_class_of_statement(const char *state, const char *source)
 	return rc == RC_UNAVAILABLE && is_elsewhere ? RC_RETRY : rc;
 }
 
-enum rc db_error_class_of(
-	const struct config_consumer *consumer, const char *state, enum rc otherwise)
+enum rc db_error_class_of(const struct config_route *route, const char *state, enum rc otherwise)
 {
 	const struct config_sqlstate *best = NULL;
-	for (size_t i = 0; i < consumer->n_sqlstates; i++) {
-		const struct config_sqlstate *s = &consumer->sqlstates[i];
+	for (size_t i = 0; i < route->n_sqlstates; i++) {
+		const struct config_sqlstate *s = &route->sqlstates[i];
 		size_t n = strlen(s->state);
 		if (strncmp(state, s->state, n) == 0 && (best == NULL || n > strlen(best->state)))
 			best = s;

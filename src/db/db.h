@@ -332,7 +332,7 @@ bool db_error_is_raised(const char *source); /* see struct err */
  * class.  RC_OK: done, because the work is there already.  otherwise: the result where it says
  * nothing.  Pure. */
 enum rc db_error_class_of(
-	const struct config_consumer *consumer, const char *sqlstate, enum rc otherwise);
+	const struct config_route *route, const char *sqlstate, enum rc otherwise);
 /* An SQLSTATE in a few words, for places where the server's text might quote a message. */
 const char *db_error_name(const char *sqlstate);
 bool db_error_is_refusal(const char *sqlstate);       /* at login: waiting does not help */

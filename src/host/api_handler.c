@@ -61,7 +61,8 @@ struct inboxd_value lend_consumer_text(struct inboxd_call *call, const char *nam
 {
 	const struct config_consumer *c = call->host->consumer;
 	const char *const texts[][2] = {{"name", c->name}, {"queue", c->queue},
-		{"key", c->key.text}, {"not_before", c->not_before.text}};
+		{"key", call->host->route->key.text},
+		{"not_before", call->host->route->not_before.text}};
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
 		if (strcmp(name, texts[i][0]) == 0)
 			return inboxd_text(texts[i][1]);
@@ -112,7 +113,7 @@ void lend_log(struct inboxd_call *call, int32_t level, const char *text)
 	if (call->item->key.size != 0)
 		key_text(call->item->key, &key);
 	log_event(l, "handler_says", LB("text", bytes_of(text, strnlen(text, LOG_TEXT_MAX))),
-		LS("handler", call->host->consumer->handler), LB("key", buf_bytes(&key)),
+		LS("handler", call->host->route->handler), LB("key", buf_bytes(&key)),
 		LB("traceparent", trace.content));
 }
 

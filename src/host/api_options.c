@@ -145,9 +145,9 @@ static void check_map(struct reading *r, const struct inboxd_option *options, st
 bool host_read_options(struct host *h, struct buf *errors)
 {
 	struct diags diags = {0};
-	struct reading r = {.pool = h->consumer->origin->pool, .diags = &diags};
-	buf_addf(&r.path, "%s.options", h->consumer->origin->path);
-	check_map(&r, h->plugin->handler->options, h->consumer->options);
+	struct reading r = {.pool = h->route->origin->pool, .diags = &diags};
+	buf_addf(&r.path, "%s.options", h->route->origin->path);
+	check_map(&r, h->plugin->handler->options, h->route->options);
 	return read_end(&r, errors);
 }
 
@@ -193,7 +193,7 @@ int32_t lend_bad_option(struct inboxd_call *call, const char *path, const char *
 	if (h->entry.kind == ENTRY_CHECK || h->entry.kind == ENTRY_OPEN) {
 		h->entry.wrong_options++;
 		if (h->entry.errors != NULL)
-			config_option_error(h->consumer, path, text, h->entry.errors);
+			config_option_error(h->route, path, text, h->entry.errors);
 	}
 	/* The first error becomes the reason. */
 	if (call->item->err.text[0] == '\0')

@@ -17,14 +17,14 @@ enum rc handler_copies_take(const struct config *config, const struct config_con
 	struct handler_copies *ret, struct err *err)
 {
 	for (size_t i = 0; i < c->n_routes; i++) {
-		const struct config_consumer *route = c->routes[i];
+		const struct config_route *route = c->routes[i];
 		struct handler_copy copy;
-		if (!route->as_route.owns_file)
+		if (!route->owns_file)
 			continue;
 		if (handler_copy_take(&config->handler_directories, route->handler,
 			    config->runtime_directory, &copy, err) != RC_OK)
-			return route == c ? err->rc
-					  : err_ctx(err, "route \"%s\"", route->as_route.name);
+			return route->name == NULL ? err->rc
+						   : err_ctx(err, "route \"%s\"", route->name);
 		handler_copies_add(ret, &copy);
 	}
 	return RC_OK;
@@ -57,10 +57,10 @@ enum rc handlers_load(const struct config_consumer *c, struct handler_copies *co
 		if (handler_load(&copies->each[i], &ret->loaded[i], err) != RC_OK)
 			return err->rc;
 	for (size_t i = 0; i < c->n_routes; i++) {
-		const struct config_consumer *route = c->routes[i];
-		if (!route->as_route.owns_plugin)
+		const struct config_route *route = c->routes[i];
+		if (!route->owns_plugin)
 			continue;
-		const struct inboxd_handler *handler = &ret->loaded[route->as_route.file];
+		const struct inboxd_handler *handler = &ret->loaded[route->file];
 		const bool can_share = host_can_share(handler);
 		const size_t k = can_share && shared != SIZE_MAX ? shared : ret->n_hosts;
 		if (k == ret->n_hosts)
@@ -68,8 +68,7 @@ enum rc handlers_load(const struct config_consumer *c, struct handler_copies *co
 		else
 			host_add(ret->hosts[k], handler, route);
 		shared = can_share ? k : shared;
-		ret->places[route->as_route.plugin] =
-			(struct handler_place){k, host_traits(ret->hosts[k])};
+		ret->places[route->plugin] = (struct handler_place){k, host_traits(ret->hosts[k])};
 	}
 	return RC_OK;
 }
@@ -82,8 +81,8 @@ bool handlers_check_concurrency(
 	if (!config_is_concurrent(c))
 		return true;
 	for (size_t i = 0; i < c->n_routes; i++)
-		has_calls |= c->routes[i]->as_route.owns_plugin &&
-			h->places[c->routes[i]->as_route.plugin].traits->has_perform;
+		has_calls |= c->routes[i]->owns_plugin &&
+			h->places[c->routes[i]->plugin].traits->has_perform;
 	(void)getrlimit(RLIMIT_NOFILE, &files);
 	if (!has_calls)
 		config_error(c->origin, "concurrency", 0,
@@ -120,9 +119,9 @@ void handlers_done(struct handlers *h)
 	*h = (struct handlers){0};
 }
 
-struct host *handlers_choose(const struct handlers *h, const struct config_consumer *route)
+struct host *handlers_choose(const struct handlers *h, const struct config_route *route)
 {
-	struct host *host = h->hosts[h->places[route->as_route.plugin].host];
+	struct host *host = h->hosts[h->places[route->plugin].host];
 	host_choose(host, route);
 	return host;
 }

@@ -8,7 +8,7 @@
 
 /* Begins as {0}. */
 struct handler_copies {
-	struct handler_copy *each; /* owned; by as_route.file */
+	struct handler_copy *each; /* owned; by config_route.file */
 	size_t n;
 };
 
@@ -21,13 +21,13 @@ void handler_copies_done(struct handler_copies *copies);
 
 /* Begins as {0}. */
 struct handlers {
-	struct inboxd_handler *loaded; /* owned; by as_route.file */
+	struct inboxd_handler *loaded; /* owned; by config_route.file */
 	struct host **hosts;           /* owned; each needs a session */
 	size_t n_hosts;
 	struct handler_place {
 		size_t host;
 		const struct handler_traits *traits;
-	} * places; /* owned; by as_route.plugin */
+	} * places; /* owned; by config_route.plugin */
 };
 
 /* Loads the copies, and makes the hosts.  After an error, too, handlers_done is due. */
@@ -42,6 +42,6 @@ void handlers_allow_files(const struct config_consumer *c);
 void handlers_done(struct handlers *h);
 
 /* The host of a route that is not ignored, with that route chosen. */
-struct host *handlers_choose(const struct handlers *h, const struct config_consumer *route);
+struct host *handlers_choose(const struct handlers *h, const struct config_route *route);
 
 #endif

@@ -45,9 +45,9 @@ bool host_can_share(const struct inboxd_handler *handler)
 }
 
 void host_add(
-	struct host *h, const struct inboxd_handler *handler, const struct config_consumer *route)
+	struct host *h, const struct inboxd_handler *handler, const struct config_route *route)
 {
-	const size_t n = route->as_route.plugin + 1;
+	const size_t n = route->plugin + 1;
 	assert(n > h->n_plugins);
 	h->plugins = xrealloc(h->plugins, n * sizeof(struct plugin *));
 	while (h->n_plugins < n)
@@ -56,23 +56,24 @@ void host_add(
 	*p = (struct plugin){.handler = handler, .table = &host_table, .route = route};
 	choose_route(h, route);
 	first_abi_adapt(h);
-	p->traits = traits_of(p->handler, route);
+	p->traits = traits_of(p->handler, route->consumer);
 }
 
-void host_choose(struct host *h, const struct config_consumer *route)
+void host_choose(struct host *h, const struct config_route *route)
 {
 	choose_route(h, route);
 }
 
-const struct config_consumer *host_route(const struct host *h)
+const struct config_route *host_route(const struct host *h)
 {
-	return h->consumer;
+	return h->route;
 }
 
-struct host *host_new(const struct inboxd_handler *handler, const struct config_consumer *consumer)
+struct host *host_new(const struct inboxd_handler *handler, const struct config_route *route)
 {
 	struct host *h = xcalloc(1, sizeof *h);
-	host_add(h, handler, consumer);
+	h->consumer = route->consumer;
+	host_add(h, handler, route);
 	h->calls.no_item.message = &no_message;
 	entry_begin_calls(h, NULL, 0);
 	return h;
@@ -118,7 +119,7 @@ const struct handler_traits *host_traits(const struct host *h)
 
 bool host_takes_batches(const struct host *h)
 {
-	return h->consumer->batch_max > 1 &&
+	return h->route->batch_max > 1 &&
 		(!h->plugin->traits.has_perform || h->hooks.has_effects) &&
 		(!h->plugin->traits.uses_conn || h->plugin->traits.holds_transaction) &&
 		host_isolation(h) == DB_READ_COMMITTED;
@@ -140,8 +141,8 @@ static enum rc run_setup(struct host *h, enum entry_kind kind, entry_fn *functio
 
 static enum rc in_route(const struct host *h, enum rc rc, struct err *err)
 {
-	if (rc != RC_OK && h->consumer->as_route.name != NULL)
-		(void)err_ctx(err, "route \"%s\"", h->consumer->as_route.name);
+	if (rc != RC_OK && h->route->name != NULL)
+		(void)err_ctx(err, "route \"%s\"", h->route->name);
 	return rc;
 }
 
@@ -149,11 +150,10 @@ static enum rc in_route(const struct host *h, enum rc rc, struct err *err)
 static enum rc check_concurrency(const struct host *h, struct buf *errors)
 {
 	const struct handler_traits *traits = &h->plugin->traits;
-	const struct config_consumer *c = h->consumer;
-	if (!config_is_concurrent(c) ||
-		(traits->has_perform ? traits->has_collect : c->as_route.name != NULL))
+	if (!config_is_concurrent(h->consumer) ||
+		(traits->has_perform ? traits->has_collect : h->route->name != NULL))
 		return RC_OK;
-	config_option_error(c, "",
+	config_option_error(h->route, "",
 		traits->has_perform
 			? "this handler waits for each of its calls, so it cannot have "
 			  "`concurrency`: use `workers`, or `long_running` for a program"
@@ -169,7 +169,7 @@ enum rc host_check(struct host *h, struct buf *errors)
 	if (!h->plugin->first.has_free_options && !host_read_options(h, errors))
 		return RC_FATAL;
 	if (h->plugin->traits.holds_transaction && !h->consumer->database->prepared_statements) {
-		config_option_error(h->consumer, "",
+		config_option_error(h->route, "",
 			"this handler needs sessions of its own, which a pooler in transaction "
 			"mode does not give: connect directly or in session mode, without "
 			"`prepared_statements: false`",
@@ -179,7 +179,7 @@ enum rc host_check(struct host *h, struct buf *errors)
 	if (run_setup(h, ENTRY_CHECK, h->plugin->handler->check, errors, &err) == RC_OK)
 		return check_concurrency(h, errors);
 	if (h->entry.wrong_options == 0)
-		config_option_error(h->consumer, "", h->calls.no_item.err.text, errors);
+		config_option_error(h->route, "", h->calls.no_item.err.text, errors);
 	return RC_FATAL;
 }
 
@@ -187,7 +187,7 @@ enum rc host_open(struct host *h, struct db_conn *db, struct buf *errors, struct
 {
 	assert(h->db == NULL);
 	h->db = db;
-	const struct config_consumer *chosen = h->consumer;
+	const struct config_route *chosen = h->route;
 	enum rc rc = RC_OK;
 	for (size_t i = 0; rc == RC_OK && i < h->n_plugins; i++) {
 		struct plugin *p = h->plugins[i];
@@ -226,7 +226,7 @@ static int32_t close_session(const struct inboxd_host *host, struct inboxd_call 
 void host_close(struct host *h)
 {
 	struct err ignored;
-	const struct config_consumer *chosen = h->consumer;
+	const struct config_route *chosen = h->route;
 	for (size_t i = 0; i < h->n_plugins; i++) {
 		struct plugin *p = h->plugins[i];
 		if (p == NULL || p->n_deferred != 0)

@@ -22,7 +22,7 @@ enum host_outcome {
 
 /* One message for the handler, and its outcome, which host_handle and host_collect_results set. */
 struct host_item {
-	const struct config_consumer *route; /* NULL: the one that is chosen */
+	const struct config_route *route; /* NULL: the one that is chosen */
 	const struct source_message *message;
 	struct bytes key; /* as claimed; empty without one */
 	uint32_t attempt; /* attempts before this one */
@@ -116,18 +116,18 @@ struct host_report {
 
 struct host;
 
-/* A host has the handlers that use one session.  handler and consumer, which may be a route, are
+/* A host has the handlers that use one session.  handler and route are
  * borrowed for its life. */
-struct host *host_new(const struct inboxd_handler *handler, const struct config_consumer *consumer);
+struct host *host_new(const struct inboxd_handler *handler, const struct config_route *route);
 /* Whether a handler can share its host with others. */
 bool host_can_share(const struct inboxd_handler *handler);
 /* Adds the plugin of another route, and chooses it. */
 void host_add(
-	struct host *h, const struct inboxd_handler *handler, const struct config_consumer *route);
+	struct host *h, const struct inboxd_handler *handler, const struct config_route *route);
 /* The functions below are about the handler of this route from now on, unless they say otherwise.
  * host_handle leaves the route of one of its items chosen. */
-void host_choose(struct host *h, const struct config_consumer *route);
-const struct config_consumer *host_route(const struct host *h);
+void host_choose(struct host *h, const struct config_route *route);
+const struct config_route *host_route(const struct host *h);
 void host_free(struct host *h);
 struct host_hooks *host_hooks(struct host *h);
 /* Valid for the host's life. */

@@ -209,7 +209,7 @@ struct first_abi {
 struct plugin {
 	const struct inboxd_handler *handler;
 	const struct inboxd_host *table;     /* what its entries get */
-	const struct config_consumer *route; /* the first that has it */
+	const struct config_route *route;    /* the first that has it */
 	struct handler_traits traits;
 	struct first_abi first;
 	struct handler_data data;
@@ -220,11 +220,12 @@ struct plugin {
 };
 
 struct host {
+	const struct config_consumer *consumer;
 	struct plugin **plugins; /* owned; by their number, NULL for those of other hosts */
 	size_t n_plugins;
 	/* Those that run, or are to run next: see host_choose. */
 	struct plugin *plugin;
-	const struct config_consumer *consumer;
+	const struct config_route *route;
 	struct host_hooks hooks;
 	struct db_conn *db; /* borrowed; NULL before host_open and after host_close */
 
@@ -247,18 +248,18 @@ static inline bool call_has_message(const struct inboxd_call *call)
 	return call->item != &call->host->calls.no_item;
 }
 
-static inline void choose_route(struct host *h, const struct config_consumer *route)
+static inline void choose_route(struct host *h, const struct config_route *route)
 {
-	h->consumer = route;
-	h->plugin = h->plugins[route->as_route.plugin];
+	h->route = route;
+	h->plugin = h->plugins[route->plugin];
 }
 
-/* In handle_batch it may be another one than h->consumer. */
-static inline const struct config_consumer *route_of(const struct host *h, size_t index)
+/* In handle_batch it may be another one than h->route. */
+static inline const struct config_route *route_of(const struct host *h, size_t index)
 {
 	return index < h->calls.n && h->calls.items[index].route != NULL
 		? h->calls.items[index].route
-		: h->consumer;
+		: h->route;
 }
 
 /* Whether the session has other forms of values than the handler of this call expects. */
@@ -266,7 +267,7 @@ static inline bool needs_plain_forms(const struct inboxd_call *call)
 {
 	const struct host *h = call->host;
 	return h->n_plugins > 1 && db_has_other_forms(h->db) &&
-		(h->plugins[route_of(h, call->index)->as_route.plugin]->handler->flags &
+		(h->plugins[route_of(h, call->index)->plugin]->handler->flags &
 			INBOXD_USER_FORMS) == 0;
 }
 

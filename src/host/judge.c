@@ -45,8 +45,8 @@ static enum rc judge_setup(struct inboxd_call *call, int32_t result, struct err 
 	else if (reason->text[0] == '\0')
 		(void)err_set(reason, rc, "it refused without giving a reason");
 	/* Not err_words: a server may quote rows, and err goes into the log. */
-	return err_set(err, rc, "handler \"%s\", %s: %s", h->consumer->handler,
-		names[h->entry.kind], reason->text);
+	return err_set(err, rc, "handler \"%s\", %s: %s", h->route->handler, names[h->entry.kind],
+		reason->text);
 }
 
 static bool has_left_transaction(const struct host *h)

@@ -170,7 +170,7 @@ enum rc inbox_check_schema(struct inbox *x, struct err *err)
 	uint64_t most = (uint64_t)db_result_int(limits, 0, 0) / 2;
 	if (x->consumer->order.entity.text != NULL)
 		most /= 2; /* each message may lock an entity, too */
-	uint64_t wanted = (uint64_t)x->consumer->workers * x->consumer->batch_max;
+	uint64_t wanted = (uint64_t)x->consumer->workers * x->consumer->defaults.batch_max;
 	if (wanted > most)
 		return err_set(err, RC_FATAL,
 			"workers x batch.max = %llu keys may be locked at once, but the server has "

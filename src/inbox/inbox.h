@@ -257,17 +257,17 @@ enum rc inbox_give_back(struct inbox *x, int64_t parked, int64_t token, uint64_t
 	bool is_lost, struct err *err) MUST_CHECK;
 
 /* The route of a parked message; the consumer itself if none is known. */
-enum rc inbox_find_route(struct inbox *x, int64_t parked, const struct config_consumer **ret,
+enum rc inbox_find_route(struct inbox *x, int64_t parked, const struct config_route **ret,
 	struct err *err) MUST_CHECK;
 
 /* Counts, once, that a worker died while it ran this retry.  PARK_BUSY: ask again later. */
-enum rc inbox_count_crash(struct inbox *x, const struct config_consumer *route, int64_t parked,
+enum rc inbox_count_crash(struct inbox *x, const struct config_route *route, int64_t parked,
 	int64_t token, enum park_reason reason, const char *detail, enum park_outcome *ret,
 	struct err *err) MUST_CHECK;
 
 /* How many attempts a message may have in all.  Pure. */
-uint32_t retry_attempts_max(const struct config_consumer *c);
+uint32_t retry_attempts_max(const struct config_route *route);
 /* Delay before the next attempt after so many; `random` spreads it.  Pure. */
-uint64_t retry_delay_ms(const struct config_consumer *c, uint32_t attempts, uint32_t random);
+uint64_t retry_delay_ms(const struct config_route *route, uint32_t attempts, uint32_t random);
 
 #endif

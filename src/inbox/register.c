@@ -59,8 +59,9 @@ enum rc inbox_register(struct inbox *x, const struct inbox_origin *origin, struc
 	const struct config_consumer *c = x->consumer;
 	const struct db_value args[] = {value_text(c->identity), value_text(origin->cluster),
 		value_text(origin->places), value_text(origin->vhost), value_text(c->queue),
-		value_text(c->key.text), value_text(c->fingerprint.text), VALUE_INT(c->keep_s),
-		value_text(c->dead_letter.exchange), value_text(c->dead_letter.routing_key),
+		value_text(c->defaults.key.text), value_text(c->defaults.fingerprint.text),
+		VALUE_INT(c->keep_s), value_text(c->dead_letter.exchange),
+		value_text(c->dead_letter.routing_key),
 		value_text(c->dead_letter.exchange != NULL ? c->broker_name : NULL),
 		value_text(c->name)};
 	AUTO(result) struct db_result *res = NULL;

@@ -34,19 +34,19 @@ const struct tx_part retry_part = {.queue_claim = queue_take_row, .read_claim = 
 
 /* ---- around the transaction ------------------------------------------------------------------ */
 
-uint32_t retry_attempts_max(const struct config_consumer *c)
+uint32_t retry_attempts_max(const struct config_route *route)
 {
-	return 1 + c->retry_immediate + (uint32_t)c->n_retry_delays;
+	return 1 + route->retry_immediate + (uint32_t)route->n_retry_delays;
 }
 
-uint64_t retry_delay_ms(const struct config_consumer *c, uint32_t attempts, uint32_t random)
+uint64_t retry_delay_ms(const struct config_route *route, uint32_t attempts, uint32_t random)
 {
-	if (attempts <= c->retry_immediate || c->n_retry_delays == 0)
+	if (attempts <= route->retry_immediate || route->n_retry_delays == 0)
 		return 0;
-	size_t step = attempts - c->retry_immediate - 1;
-	if (step >= c->n_retry_delays)
-		step = c->n_retry_delays - 1;
-	return jitter(c->retry_delays_ms[step], c->retry_jitter_percent, random);
+	size_t step = attempts - route->retry_immediate - 1;
+	if (step >= route->n_retry_delays)
+		step = route->n_retry_delays - 1;
+	return jitter(route->retry_delays_ms[step], route->retry_jitter_percent, random);
 }
 
 /* clang-format off */
@@ -117,7 +117,7 @@ struct due due_of_row(struct db_result *res, size_t row)
 /* A route's own limit holds when an attempt has failed. */
 static uint32_t attempts_of_any_route(const struct config_consumer *c)
 {
-	uint32_t most = retry_attempts_max(c);
+	uint32_t most = retry_attempts_max(&c->defaults);
 	for (size_t i = 0; i < c->n_routes; i++)
 		if (retry_attempts_max(c->routes[i]) > most)
 			most = retry_attempts_max(c->routes[i]);
@@ -257,10 +257,10 @@ enum rc inbox_give_back(struct inbox *x, int64_t parked, int64_t token, uint64_t
 }
 
 enum rc inbox_find_route(
-	struct inbox *x, int64_t parked, const struct config_consumer **ret, struct err *err)
+	struct inbox *x, int64_t parked, const struct config_route **ret, struct err *err)
 {
 	AUTO(result) struct db_result *res = NULL;
-	*ret = x->consumer;
+	*ret = &x->consumer->defaults;
 	if (!config_has_routes(x->consumer))
 		return RC_OK;
 	inbox_send(x, END_QUICK, "SELECT (SELECT route FROM @.parked WHERE id = $1::bigint)",
@@ -271,15 +271,14 @@ enum rc inbox_find_route(
 	return RC_OK;
 }
 
-enum rc inbox_count_crash(struct inbox *x, const struct config_consumer *route, int64_t parked,
+enum rc inbox_count_crash(struct inbox *x, const struct config_route *route, int64_t parked,
 	int64_t token, enum park_reason reason, const char *detail, enum park_outcome *ret,
 	struct err *err)
 {
-	const struct config_consumer *c = route;
 	const struct db_value args[] = {VALUE_INT(parked), VALUE_INT(token),
 		value_text(park_reason_name(reason)), value_text(detail),
-		VALUE_INT(retry_attempts_max(c)), VALUE_INT(c->crash_limit),
-		VALUE_INT(retry_delay_ms(c, c->retry_immediate + 1, random_u32())),
+		VALUE_INT(retry_attempts_max(route)), VALUE_INT(x->consumer->crash_limit),
+		VALUE_INT(retry_delay_ms(route, route->retry_immediate + 1, random_u32())),
 		inbox_host_name()};
 	AUTO(result) struct db_result *res = NULL;
 	inbox_send(x, END_SAFE,

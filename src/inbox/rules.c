@@ -21,11 +21,11 @@ static void add_routes(struct buf *out, const struct config_consumer *c, bool ar
 {
 	const char *comma = "";
 	for (size_t i = 0; i < c->n_routes; i++) {
-		const struct config_consumer *r = c->routes[i];
-		if (r->as_route.is_ignored != are_ignored)
+		const struct config_route *r = c->routes[i];
+		if (r->is_ignored != are_ignored)
 			continue;
 		buf_add_str(out, comma);
-		json_add_string(out, bytes_str(r != c ? r->as_route.name : ROUTE_FOR_OTHERS));
+		json_add_string(out, bytes_str(r->name != NULL ? r->name : ROUTE_FOR_OTHERS));
 		buf_add_str(out, ": {");
 		add_option(out, "key", r->key.text);
 		add_option(out, "fingerprint", r->fingerprint.text);

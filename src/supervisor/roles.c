@@ -36,9 +36,9 @@ struct handler_copies role_handlers(const struct config_consumer *consumer, cons
 {
 	struct handler_copies copies = {0};
 	for (size_t i = 0; i < consumer->n_routes; i++) {
-		const struct config_consumer *route = consumer->routes[i];
+		const struct config_route *route = consumer->routes[i];
 		struct handler_copy copy = {.fd = role_handler_fd(copies.n)};
-		if (!route->as_route.owns_file)
+		if (!route->owns_file)
 			continue;
 		(void)snprintf(copy.file.path, sizeof copy.file.path, "%s",
 			copies.n == 0 ? first : route->handler);

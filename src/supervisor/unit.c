@@ -82,7 +82,7 @@ static enum rc take_workers_files(struct unit *u, const struct config *config,
 	if (handler_copies_take(config, consumer, &u->handlers, err) != RC_OK)
 		return err->rc;
 	for (size_t i = 0; config_has_routes(consumer) && i < consumer->n_routes; i++)
-		buf_addf(&u->routes, "%s%c", consumer->routes[i]->as_route.name, 0);
+		buf_addf(&u->routes, "%s%c", consumer->routes[i]->name, 0);
 	return add_config(u, config, role_find("worker"), &u->config_fds[1], err);
 }
 
@@ -90,12 +90,11 @@ static uint64_t count_programs(const struct config_consumer *consumer)
 {
 	uint64_t n = 0;
 	for (size_t i = 0; i < consumer->n_routes; i++) {
-		const struct config_consumer *route = consumer->routes[i];
+		const struct config_route *route = consumer->routes[i];
 		const struct yaml_node *option = yaml_find(route->options, "long_running");
 		bool is_on = false;
-		if (route->as_route.owns_plugin && strcmp(route->handler, "exec") == 0 &&
-			option != NULL && option->kind == NODE_SCALAR &&
-			scalar_boolean(option->text, &is_on))
+		if (route->owns_plugin && strcmp(route->handler, "exec") == 0 && option != NULL &&
+			option->kind == NODE_SCALAR && scalar_boolean(option->text, &is_on))
 			n += is_on;
 	}
 	return n;

@@ -31,7 +31,7 @@ static void check_ignored(const struct config_consumer *c, const struct job *job
 		refuse_with(r, PARK_UNKNOWN,
 			"its route is ignore now, but its effect may have happened");
 	else if (job->origin == ORIGIN_UNKNOWN && source_reads_routing_key(&c->route) &&
-		route_is_pattern(job->route->as_route.name, true))
+		route_is_pattern(job->route->name, true))
 		refuse_with(r, PARK_NO_ROUTE,
 			"it came by the default exchange, so its first routing key is not known: "
 			"edit it, or add a route with the name of the queue");
@@ -44,7 +44,7 @@ static void check_ignored(const struct config_consumer *c, const struct job *job
 /* Without a handler, nobody knows which rule makes its key. */
 static void read_preliminary_key(struct worker *w, struct job *job)
 {
-	struct key_rule content = w->consumer->fingerprint;
+	struct key_rule content = w->consumer->defaults.fingerprint;
 	struct err ignored;
 	content.kind = &w->consumer->route;
 	job_add_preliminary_key(&w->jobs, job, &job->own_key);
@@ -75,7 +75,7 @@ static void read_key(struct worker *w, struct job *job, struct refusal *r)
 void admit_read(struct worker *w, struct job *jobs, size_t i, struct refusal *ret)
 {
 	struct job *job = &jobs[i];
-	const struct config_consumer *route = job->route;
+	const struct config_route *route = job->route;
 	struct err err;
 	ret->reason = PARK_NO_REASON;
 	job->version = VERSION_NONE;
@@ -87,7 +87,7 @@ void admit_read(struct worker *w, struct job *jobs, size_t i, struct refusal *re
 		return;
 	}
 
-	if (route->as_route.is_ignored) {
+	if (route->is_ignored) {
 		check_ignored(w->consumer, job, ret);
 		if (ret->reason == PARK_NO_REASON)
 			return;

@@ -26,9 +26,9 @@ static enum verdict try_until_decided(struct batch *b, struct tx_result *t)
 		transact(b, t);
 		conclude_ended(b, t);
 		const struct host_item *culprit = tx_result_culprit(t);
-		const struct config_consumer *route = culprit != NULL ? culprit->route
-			: t->n_runnable != 0                          ? b->first->route
-								      : b->w->route;
+		const struct config_route *route = culprit != NULL ? culprit->route
+			: t->n_runnable != 0                       ? b->first->route
+								   : b->w->route;
 		const struct recovery next = recover_decide(route, &b->tries, t);
 		if (!step_take(b, next.step, t))
 			return next.verdict;

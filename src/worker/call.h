@@ -29,7 +29,7 @@ struct calls {
 	struct tickets *tickets; /* owned; NULL: the consumer has no `concurrency` */
 	struct call *to_lease, *to_commit, *to_park, *to_answer;
 	size_t n, bytes;        /* of all, also those in flight */
-	size_t *shares;         /* owned; by as_route.plugin: messages in a transaction, less one */
+	size_t *shares; /* owned; by config_route.plugin: messages in a transaction, less one */
 	bool was_effect;        /* the last transaction was one for calls */
 	uint64_t held_until_ms; /* the other side has asked that no call begins before */
 };

@@ -28,7 +28,7 @@ enum {
 
 static bool fits_batch(const struct call *first, const struct call *c)
 {
-	return first->job.route->as_route.plugin == c->job.route->as_route.plugin &&
+	return first->job.route->plugin == c->job.route->plugin &&
 		first->job.route->batch_max == c->job.route->batch_max &&
 		((first->job.item.flags | c->job.item.flags) & ITEM_ALONE) == 0;
 }
@@ -64,9 +64,10 @@ static void commit_some(struct worker *w)
 		session_choose(w, all->to_commit->job.route);
 	struct host_hooks *hooks = host_hooks(w->host);
 	hooks->has_effects = w->traits->has_perform;
-	size_t n = batch_size_for(w, all->to_commit->next != NULL ? w->consumer->batch_max : 1);
+	size_t n = batch_size_for(
+		w, all->to_commit->next != NULL ? w->consumer->defaults.batch_max : 1);
 	if (w->session.db != NULL) {
-		size_t *share = &all->shares[w->route->as_route.plugin];
+		size_t *share = &all->shares[w->route->plugin];
 		const size_t most = *share + 1 < n ? *share + 1 : n;
 		AUTO(free) struct job *jobs = calls_lend(&all->to_commit, most, fits_batch, &n);
 		const uint64_t begun_us = clock_us();

@@ -186,7 +186,7 @@ void call_start_some(struct worker *w)
 	struct calls *all = &w->calls;
 	size_t n;
 	AUTO(free) struct job *jobs =
-		calls_lend(&all->to_lease, w->consumer->batch_max, fits_any, &n);
+		calls_lend(&all->to_lease, w->consumer->defaults.batch_max, fits_any, &n);
 	const bool is_leased = lease(w, jobs, n);
 	call_collect_all(w); /* a refusal may have come meanwhile */
 	for (struct job *job = jobs; job < jobs + n; job++) {

@@ -15,11 +15,12 @@ enum rc conflict_choose_level(struct worker *w, struct err *err)
 	return inbox_try(w->session.inbox, err);
 }
 
-static bool is_free(const struct config_consumer *c, const struct host_item *item)
+static bool is_free(const struct config_route *route, const struct host_item *item)
 {
 	const struct err *err = &item->err;
 	bool is_serialization_failure = db_error_is_snapshot_conflict(err->sqlstate) &&
-		!err->is_raised && db_error_class_of(c, err->sqlstate, RC_UNKNOWN) == RC_UNKNOWN;
+		!err->is_raised &&
+		db_error_class_of(route, err->sqlstate, RC_UNKNOWN) == RC_UNKNOWN;
 	return item->outcome == HOST_RETRY && (item->is_repeated || is_serialization_failure);
 }
 

@@ -3,10 +3,10 @@
 #include "worker/group.h"
 
 static bool go_together(
-	const struct worker *w, const struct config_consumer *a, const struct config_consumer *b)
+	const struct worker *w, const struct config_route *a, const struct config_route *b)
 {
-	const struct handler_place *x = &w->handlers.places[a->as_route.plugin];
-	const struct handler_place *y = &w->handlers.places[b->as_route.plugin];
+	const struct handler_place *x = &w->handlers.places[a->plugin];
+	const struct handler_place *y = &w->handlers.places[b->plugin];
 	return x->host == y->host && a->batch_max == b->batch_max &&
 		x->traits->uses_conn == y->traits->uses_conn;
 }
@@ -29,7 +29,7 @@ struct group group_first(const struct worker *w, struct job *jobs, size_t n)
 		if (!g.has_no_handler && !go_together(w, g.route, job->route))
 			break;
 		g.route = g.has_no_handler ? job->route : g.route;
-		g.is_mixed |= job->route->as_route.plugin != g.route->as_route.plugin;
+		g.is_mixed |= job->route->plugin != g.route->plugin;
 		g.has_no_handler = false;
 	}
 	return g;

@@ -9,7 +9,7 @@
 struct group {
 	struct job *jobs;
 	size_t n;
-	const struct config_consumer *route; /* to be chosen for it */
+	const struct config_route *route;    /* to be chosen for it */
 	bool has_no_handler;                 /* none runs for it */
 	bool is_mixed;                       /* it has more than one plugin */
 };

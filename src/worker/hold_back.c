@@ -25,7 +25,7 @@ static uint64_t longer(uint64_t a, uint64_t b)
 
 bool hold_back_conclude(struct worker *w, struct job *job)
 {
-	const struct config_consumer *c = job->route;
+	const struct config_route *route = job->route;
 	const struct host_item *item = job->run;
 	bool is_unknown = job->wait_ms != 0;
 	if (item->outcome != HOST_RETRY || !item->is_held_back ||
@@ -37,14 +37,15 @@ bool hold_back_conclude(struct worker *w, struct job *job)
 		return true;
 	}
 	struct park park = job_to_park(job);
-	uint32_t step = job->attempts > c->retry_immediate ? job->attempts : c->retry_immediate + 1;
+	uint32_t step =
+		job->attempts > route->retry_immediate ? job->attempts : route->retry_immediate + 1;
 	park.state = PARK_STATE_WAITING;
 	park.reason = is_unknown ? PARK_UNKNOWN : PARK_HELD_BACK;
 	park.detail = item->err.text;
 	park.attached = &item->attached;
 	park.attempts = job->attempts - 1;
-	park.delay_ms =
-		longer(longer(item->delay_ms, job->wait_ms), retry_delay_ms(c, step, random_u32()));
+	park.delay_ms = longer(
+		longer(item->delay_ms, job->wait_ms), retry_delay_ms(route, step, random_u32()));
 	job->outcome = parking_store(w, job, &park);
 	if (job->outcome == OUTCOME_PARKED && !w->trial.is_on)
 		job->outcome = OUTCOME_SET_BACK;

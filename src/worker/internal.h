@@ -59,7 +59,7 @@ struct worker {
 	struct handlers handlers;
 
 	/* Of the route that runs: see session_choose. */
-	const struct config_consumer *route;
+	const struct config_route *route;
 	struct host *host;
 	const struct handler_traits *traits;
 
@@ -101,7 +101,7 @@ struct worker {
 static inline const struct handler_traits *traits_of(const struct worker *w, const struct job *job)
 {
 	static const struct handler_traits none;
-	return job->has_handler ? w->handlers.places[job->route->as_route.plugin].traits : &none;
+	return job->has_handler ? w->handlers.places[job->route->plugin].traits : &none;
 }
 
 #endif

@@ -15,8 +15,8 @@ void job_context_count(struct job_context *context, struct stats *stats)
 		return;
 	context->counters = xcalloc(c->n_routes + 1, sizeof(struct stats_route *));
 	for (size_t i = 0; i <= c->n_routes; i++)
-		context->counters[i] = stats_route_find(
-			stats, c->name, i < c->n_routes ? c->routes[i]->as_route.name : "");
+		context->counters[i] =
+			stats_route_find(stats, c->name, i < c->n_routes ? c->routes[i]->name : "");
 }
 
 void job_context_done(struct job_context *context)
@@ -27,14 +27,14 @@ void job_context_done(struct job_context *context)
 	free(context->counters);
 }
 
-void job_count(const struct job_context *context, const struct config_consumer *route,
+void job_count(const struct job_context *context, const struct config_route *route,
 	enum stats_counter counter)
 {
 	stats_add(context->slot, counter, 1);
 	if (context->counters == NULL || counter >= STATS_ROUTE_COUNT)
 		return;
-	struct stats_route *r = context->counters[route != context->consumer ? route->as_route.index
-									     : route->n_routes];
+	struct stats_route *r =
+		context->counters[route->name != NULL ? route->index : route->consumer->n_routes];
 	if (r != NULL)
 		atomic_fetch_add(&r->counter[counter], 1);
 }
@@ -68,7 +68,7 @@ void job_add_preliminary_key(
 	const struct job_context *context, const struct job *job, struct buf *out)
 {
 	AUTO(buf) struct buf key = {0};
-	struct key_rule rule = context->consumer->key;
+	struct key_rule rule = context->consumer->defaults.key;
 	struct err ignored;
 	rule.has_first_form = context->has_first_form;
 	if (key_extract(&rule, &job->message, &key, &ignored) == KEY_OK)
@@ -103,11 +103,11 @@ void job_read(struct job_context *context, struct job *job)
 	source_message_init(&job->message, &job->item.message);
 	job->origin = origin_restore(&job->item.message, &job->message.props, c->name);
 	source_message_decode(&job->message, &rule);
-	const struct config_consumer *route = config_has_routes(c)
+	const struct config_route *route = config_has_routes(c)
 		? route_find(c, &job->message, &context->scratch, &ignored)
-		: c;
-	job->route = route != NULL ? route : c;
-	job->has_handler = route != NULL && !route->as_route.is_ignored;
+		: &c->defaults;
+	job->route = route != NULL ? route : &c->defaults;
+	job->has_handler = route != NULL && !route->is_ignored;
 	if (!job->has_handler) /* its route decides what its key is */
 		job->item.key = bytes_of(NULL, 0);
 }
@@ -202,7 +202,7 @@ struct park job_to_park(const struct job *job)
 			job->entity != NULL ? buf_bytes(&job->own_entity.name) : job->stored_entity,
 		.not_before_ms = job->not_before_ms,
 		.offsets = job->item.offsets,
-		.route = job->route->as_route.name,
+		.route = job->route->name,
 		.crashes = job->item.crashes,
 		.has_revision = job->has_revision,
 		.revision = job->revision,

@@ -37,7 +37,7 @@ enum turn {
 struct job {
 	struct item item;
 	struct source_message message;       /* of item */
-	const struct config_consumer *route; /* the consumer, if it has none */
+	const struct config_route *route;    /* the consumer's defaults, if it has none */
 	bool has_handler;                    /* it has a route that is not ignored */
 	struct decoded *decoded;             /* owned; for a handler with body.decode */
 	struct buf own_key;                  /* what item.key points to, if it was made anew */
@@ -103,7 +103,7 @@ void job_add_former_fingerprints(
 	const struct job_context *context, const struct job *job, struct array *out);
 
 /* Counts an outcome for the worker and for the route. */
-void job_count(const struct job_context *context, const struct config_consumer *route,
+void job_count(const struct job_context *context, const struct config_route *route,
 	enum stats_counter counter);
 
 /* Tells job->run, which is set, what the handler is to know. */

@@ -21,7 +21,7 @@ void large_body_begin(struct worker *w, struct bytes payload)
 	buf_add(&w->large.frame, payload.data, payload.size);
 	park_request_read(payload, &r);
 	job_read(&w->jobs, &r.job);
-	r.park.route = r.job.route->as_route.name;
+	r.park.route = r.job.route->name;
 	job_done(&r.job);
 	if (w->session.db == NULL)
 		return;

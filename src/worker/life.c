@@ -13,7 +13,7 @@ static enum rc check_handlers(struct worker *w, struct buf *errors)
 	const struct config_consumer *c = w->consumer;
 	enum rc rc = RC_OK;
 	for (size_t i = c->n_routes; rc == RC_OK && i-- != 0;) {
-		if (!c->routes[i]->as_route.owns_plugin)
+		if (!c->routes[i]->owns_plugin)
 			continue;
 		session_choose(w, c->routes[i]);
 		deadline_set_for_entry(w->slot, c);

@@ -17,17 +17,17 @@ static enum park_reason reason_of(const struct host_item *item)
 	return item->outcome == HOST_REJECT ? PARK_REJECTED : PARK_RETRY;
 }
 
-bool outcome_is_lock_wait(const struct config_consumer *c, const struct host_item *item)
+bool outcome_is_lock_wait(const struct config_route *route, const struct host_item *item)
 {
 	return item->outcome == HOST_RETRY && db_error_is_lock_timeout(item->err.sqlstate) &&
 		!item->err.is_raised &&
-		db_error_class_of(c, item->err.sqlstate, RC_UNKNOWN) == RC_UNKNOWN;
+		db_error_class_of(route, item->err.sqlstate, RC_UNKNOWN) == RC_UNKNOWN;
 }
 
-void outcome_dispose(const struct config_consumer *c, const struct host_item *item,
+void outcome_dispose(const struct config_route *route, const struct host_item *item,
 	uint32_t attempts, uint32_t random, struct park *park)
 {
-	bool may_wait = item->outcome == HOST_RETRY && attempts < retry_attempts_max(c);
+	bool may_wait = item->outcome == HOST_RETRY && attempts < retry_attempts_max(route);
 	park->state = may_wait      ? PARK_STATE_WAITING
 		: item->is_mismatch ? PARK_STATE_MISMATCH
 				    : PARK_STATE_FAILED;
@@ -38,7 +38,7 @@ void outcome_dispose(const struct config_consumer *c, const struct host_item *it
 	park->attempts = attempts;
 	park->delay_ms = 0;
 	if (may_wait)
-		park->delay_ms = retry_delay_ms(c, attempts, random);
+		park->delay_ms = retry_delay_ms(route, attempts, random);
 	if (may_wait && item->delay_ms > (item->is_least_delay ? park->delay_ms : 0))
 		park->delay_ms = item->delay_ms;
 	/* A handler may return any number, but timestamps of the server have an end. */
@@ -47,12 +47,13 @@ void outcome_dispose(const struct config_consumer *c, const struct host_item *it
 }
 
 void outcome_dispose_crash(
-	const struct config_consumer *c, uint32_t attempts, uint32_t random, struct park *park)
+	const struct config_route *route, uint32_t attempts, uint32_t random, struct park *park)
 {
-	bool may_wait = park->crashes < c->crash_limit && attempts < retry_attempts_max(c);
+	bool may_wait = park->crashes < route->consumer->crash_limit &&
+		attempts < retry_attempts_max(route);
 	park->state = may_wait ? PARK_STATE_WAITING : PARK_STATE_FAILED;
 	park->attempts = attempts;
-	park->delay_ms = may_wait ? retry_delay_ms(c, attempts, random) : 0;
+	park->delay_ms = may_wait ? retry_delay_ms(route, attempts, random) : 0;
 }
 
 uint32_t outcome_losses_believed(const char *sqlstate)

@@ -9,12 +9,12 @@
 
 /* Fills in state, reason and delay, after an attempt alone that did not end with HOST_DONE.
  * attempts counts it. */
-void outcome_dispose(const struct config_consumer *c, const struct host_item *item,
+void outcome_dispose(const struct config_route *route, const struct host_item *item,
 	uint32_t attempts, uint32_t random, struct park *park);
 
 /* Whether a statement waited too long for a lock, perhaps because of a migration.  Then the message
  * runs again, and this was no attempt, unless retry.sqlstates has another rule. */
-bool outcome_is_lock_wait(const struct config_consumer *c, const struct host_item *item);
+bool outcome_is_lock_wait(const struct config_route *route, const struct host_item *item);
 
 /* The longest delay: a year. */
 #define OUTCOME_DELAY_MAX_MS (UINT64_C(366) * 24 * 3600 * 1000)
@@ -22,7 +22,7 @@ bool outcome_is_lock_wait(const struct config_consumer *c, const struct host_ite
 /* The same for an attempt that ended with its worker or its session; park->crashes and attempts
  * count it. */
 void outcome_dispose_crash(
-	const struct config_consumer *c, uint32_t attempts, uint32_t random, struct park *park);
+	const struct config_route *route, uint32_t attempts, uint32_t random, struct park *park);
 
 /* How often the session may be lost while the same message runs alone, before the message is
  * blamed. This holds even if other messages succeed: the server may lack room for the tables of

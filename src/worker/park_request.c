@@ -51,7 +51,7 @@ void park_request_run(struct worker *w, struct bytes payload)
 	r.park.fingerprint = buf_bytes(&r.job.fingerprint);
 	r.park.entity = buf_bytes(&r.job.own_entity.name);
 	r.park.not_before_ms = r.job.not_before_ms;
-	r.park.route = r.job.route->as_route.name;
+	r.park.route = r.job.route->name;
 	if (r.park.reason == PARK_CRASHED || r.park.reason == PARK_TIMED_OUT) {
 		static const struct attached nothing; /* it has ended with its worker */
 		r.park.attached = &nothing;

@@ -54,14 +54,14 @@ static void note_error(struct worker *w, const struct job *job, const struct par
 				: reason);
 }
 
-void parking_note_unresolved(struct worker *w, const struct config_consumer *route)
+void parking_note_unresolved(struct worker *w, const struct config_route *route)
 {
 	job_count(&w->jobs, route, STATS_unresolved);
 	stats_set_error(
 		w->slot, "a message was parked as unresolved: its effect may have happened");
 }
 
-void parking_note_deleted(struct worker *w, const struct config_consumer *route, struct bytes key,
+void parking_note_deleted(struct worker *w, const struct config_route *route, struct bytes key,
 	const struct message *m, size_t n)
 {
 	for (size_t i = 0; i < n; i++) {

@@ -15,11 +15,11 @@ bool parking_store_all(struct worker *w, struct job *const *jobs, struct park *p
 enum outcome parking_conclude(struct worker *w, const struct job *job, const struct park *park,
 	enum park_outcome outcome);
 /* Counts and logs n parked rows of this message that were deleted as duplicates. */
-void parking_note_deleted(struct worker *w, const struct config_consumer *route, struct bytes key,
+void parking_note_deleted(struct worker *w, const struct config_route *route, struct bytes key,
 	const struct message *m, size_t n);
 /* Counts a delivery that is a duplicate. */
 void parking_note_duplicate(struct worker *w, const struct job *job);
 /* Counts a message that was parked as unresolved. */
-void parking_note_unresolved(struct worker *w, const struct config_consumer *route);
+void parking_note_unresolved(struct worker *w, const struct config_route *route);
 
 #endif

@@ -47,7 +47,7 @@ static struct facts facts_of(
 	if (f.key.size != 0 && has_real_key(due) && due->is_key_current && !was_moved)
 		f.key = due->key;
 	if (job->has_handler)
-		f.route = job->route->as_route.name;
+		f.route = job->route->name;
 	if (w->consumer->order.version.text == NULL || due->entity.size != 0 ||
 		(is_taken && traits_of(w, job)->has_perform && !job->is_refused))
 		f.entity = buf_bytes(&job->own_entity.name);

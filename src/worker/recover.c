@@ -33,13 +33,13 @@ static bool can_cut(const struct tx_result *t)
 
 /* The first message ran alone, and failed by an error for which retry.sqlstates says done, perhaps
  * at COMMIT. */
-static bool is_already_done(const struct config_consumer *c, const struct tx_result *t)
+static bool is_already_done(const struct config_route *route, const struct tx_result *t)
 {
 	bool was_alone = t->n_runnable == 1 ||
 		(t->n_runnable > 1 && t->report.failed == 0 && t->report.has_ended_batch &&
 			!t->was_one_call);
 	return was_alone && t->items[0].outcome == HOST_DONE && !t->report.suspects_join &&
-		db_error_class_of(c, t->err.sqlstate, RC_RETRY) == RC_OK;
+		db_error_class_of(route, t->err.sqlstate, RC_RETRY) == RC_OK;
 }
 
 /* The failure may be that of a call or a statement that several messages have shared. */
@@ -56,7 +56,7 @@ static bool may_have_old_types(const struct tx_result *t)
 }
 
 static enum step step_of(
-	const struct config_consumer *c, const struct tries *before, const struct tx_result *t)
+	const struct config_route *route, const struct tries *before, const struct tx_result *t)
 {
 	if (t->rc == RC_RETRY && t->n_runnable == 1 && t->items[0].is_again &&
 		!before->is_performing_again)
@@ -64,14 +64,14 @@ static enum step step_of(
 	if (t->awaits_lease || (t->rc != RC_RETRY && t->rc != RC_REJECT))
 		return STEP_STOP;
 	if (t->rc == RC_REJECT)
-		return is_already_done(c, t) ? STEP_MARK_DONE : STEP_STOP;
+		return is_already_done(route, t) ? STEP_MARK_DONE : STEP_STOP;
 	if (t->n_jobs > 1 && (is_repeated(t) || t->is_isolated))
 		return STEP_GIVE_BACK;
 	if (t->n_runnable > 1 && is_conflict(t)) /* it would happen again */
 		return is_blocked(t) && can_cut(t) ? STEP_CUT_BLOCKED : STEP_STOP;
 	if (is_conflict(t) || is_repeated(t))
 		return before->repeats + 1 < MOST_TRIES ? STEP_REPEAT : STEP_STOP;
-	if (is_already_done(c, t))
+	if (is_already_done(route, t))
 		return STEP_MARK_DONE;
 	if (can_cut(t))
 		return STEP_CUT;
@@ -92,7 +92,7 @@ static enum verdict verdict_of(const struct tx_result *t)
 }
 
 struct recovery recover_decide(
-	const struct config_consumer *c, const struct tries *before, const struct tx_result *t)
+	const struct config_route *route, const struct tries *before, const struct tx_result *t)
 {
-	return (struct recovery){step_of(c, before, t), verdict_of(t)};
+	return (struct recovery){step_of(route, before, t), verdict_of(t)};
 }

@@ -59,7 +59,7 @@ struct recovery {
 };
 
 struct recovery recover_decide(
-	const struct config_consumer *c, const struct tries *before, const struct tx_result *t);
+	const struct config_route *route, const struct tries *before, const struct tx_result *t);
 
 /* The message that is to blame; NULL: no single one is known. */
 static inline const struct host_item *tx_result_culprit(const struct tx_result *t)

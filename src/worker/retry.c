@@ -57,7 +57,7 @@ static void note_ended(void *arg, const struct due *d)
 	struct worker *w = arg;
 	AUTO(buf) struct buf reason = {0};
 	AUTO(buf) struct buf detail = {0};
-	const struct config_consumer *route = route_named(w->consumer, d->route);
+	const struct config_route *route = route_named(w->consumer, d->route);
 	bool is_mismatch = d->state == PARK_STATE_MISMATCH;
 	if (d->state == PARK_STATE_DUPLICATE) {
 		parking_note_deleted(w, route, d->key, &d->message, 1);
@@ -160,7 +160,7 @@ void retry_crashed(struct worker *w, struct bytes payload)
 	char text[256];
 
 	(void)snprintf(text, sizeof text, "%.*s", (int)detail.size, (const char *)detail.data);
-	const struct config_consumer *route = w->consumer;
+	const struct config_route *route = &w->consumer->defaults;
 	if (w->session.db != NULL &&
 		(inbox_find_route(w->session.inbox, parked, &route, &err) != RC_OK ||
 			inbox_count_crash(w->session.inbox, route, parked, token, reason, text,

@@ -23,9 +23,9 @@ static void use(struct worker *w, size_t host)
 	s->db = s->inbox->db;
 }
 
-static void use_route(struct worker *w, const struct config_consumer *route)
+static void use_route(struct worker *w, const struct config_route *route)
 {
-	const struct handler_place *place = &w->handlers.places[route->as_route.plugin];
+	const struct handler_place *place = &w->handlers.places[route->plugin];
 	use(w, place->host);
 	host_choose(w->host, route);
 	w->route = route;
@@ -74,7 +74,7 @@ void session_lost(struct worker *w, const struct err *err)
 }
 
 /* A trial is one transaction of one session. */
-void session_choose(struct worker *w, const struct config_consumer *route)
+void session_choose(struct worker *w, const struct config_route *route)
 {
 	struct db_conn *former = w->session.db;
 	struct err err;
@@ -317,7 +317,7 @@ static enum batching batching_of(const struct worker *w)
 	const struct config_consumer *c = w->consumer;
 	bool has_series = false;
 	for (size_t i = 0; i < c->n_routes; i++) {
-		if (c->routes[i]->as_route.is_ignored)
+		if (c->routes[i]->is_ignored)
 			continue;
 		const struct host *host = handlers_choose(&w->handlers, c->routes[i]);
 		if (host_takes_batches(host))

@@ -10,7 +10,7 @@ void session_init(struct session *s, size_t n_hosts);
 void session_done(struct worker *w);
 
 /* Without a transaction: sets the route that runs, which has a handler, and uses its session. */
-void session_choose(struct worker *w, const struct config_consumer *route);
+void session_choose(struct worker *w, const struct config_route *route);
 
 /* TO_ORIGIN.  The first session is opened when that has come. */
 void session_set_origin(struct worker *w, struct bytes payload);

@@ -94,7 +94,7 @@ static void say_key(struct trial *t, const struct job *job)
 		t->say(t->arg, "key", buf_bytes(&text));
 }
 
-static void choose_session(struct trial *t, const struct config_consumer *route)
+static void choose_session(struct trial *t, const struct config_route *route)
 {
 	struct worker *w = &t->worker;
 	const bool had_outcome = w->trial.has_outcome;
@@ -128,8 +128,8 @@ static enum outcome run_job(struct trial *t, struct job *job)
 		t->say(t->arg, "too_large",
 			bytes_str("a daemon runs it only with a higher max_message_bytes"));
 	}
-	if (job->route != w->consumer)
-		t->say(t->arg, "route", bytes_str(job->route->as_route.name));
+	if (job->route->name != NULL)
+		t->say(t->arg, "route", bytes_str(job->route->name));
 	admit_read(w, job, 0, &refusal);
 	if (job->has_handler) {
 		choose_session(t, job->route);

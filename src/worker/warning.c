@@ -35,7 +35,7 @@ void warning_note_origin(struct worker *w, const struct job *job, bool is_duplic
 {
 	static const char reason[] = "a message came by the default exchange, so the name of the "
 				     "queue stands for its routing key";
-	const char *route = job->route->as_route.name;
+	const char *route = job->route->name;
 	if (job->origin != ORIGIN_UNKNOWN || w->trial.is_on ||
 		(route != NULL && strcmp(route, w->consumer->queue) == 0) ||
 		(!is_duplicate && clock_ms() < w->origin_at_ms))

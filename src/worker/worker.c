@@ -135,7 +135,7 @@ static const struct pollfd *wait_for_input(
 	return fds;
 }
 
-static void run_idle(struct worker *w, const struct config_consumer *route)
+static void run_idle(struct worker *w, const struct config_route *route)
 {
 	struct err err;
 	session_choose(w, route);

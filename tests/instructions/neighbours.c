@@ -170,7 +170,8 @@ static void add_item(struct buf *out, struct sample *s, uint64_t number)
 	struct source_message view;
 	sample_make(s, run.first + number);
 	source_message_init(&view, &s->message);
-	must_be(key_extract(&run.consumer->key, &view, &key, &run.err) == KEY_OK, "a key is there");
+	must_be(key_extract(&run.consumer->defaults.key, &view, &key, &run.err) == KEY_OK,
+		"a key is there");
 	const struct item item = {.ref = {.generation = 1, .tag = number + 1},
 		.key = buf_bytes(&key),
 		.message = s->message};
@@ -195,7 +196,7 @@ static void run_worker(void)
 	struct sample s = {0};
 	int ends[2];
 	must(channel_pair(SOCK_STREAM, ends, &run.err), "channel");
-	must(handler_copy_take(&run.config->handler_directories, run.consumer->handler,
+	must(handler_copy_take(&run.config->handler_directories, run.consumer->defaults.handler,
 		     run.config->runtime_directory, &handler, &run.err),
 		"handler");
 	/* The file itself: of a copy in memory, valgrind finds neither name nor symbols. */
@@ -211,7 +212,7 @@ static void run_worker(void)
 	must_flush(&c);
 	must_be(receive(&c).type == FROM_READY, "it is ready");
 	for (uint64_t i = 0; i < run.count;) {
-		uint32_t n = run.consumer->batch_max;
+		uint32_t n = run.consumer->defaults.batch_max;
 		at = channel_begin(&c, TO_BATCH);
 		buf_add_u32(&c.out, n);
 		for (uint32_t k = 0; k < n; k++)
@@ -356,7 +357,7 @@ int main(int argc, char **argv)
 	run.first = strtoull(argv[3], NULL, 10);
 	run.count = strtoull(argv[4], NULL, 10);
 	run.command = argv + 5;
-	must_be(run.count % run.consumer->batch_max == 0, "COUNT is whole batches");
+	must_be(run.count % run.consumer->defaults.batch_max == 0, "COUNT is whole batches");
 	if (strcmp(argv[1], "worker") == 0)
 		run_worker();
 	else

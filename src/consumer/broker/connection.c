@@ -422,8 +422,8 @@ static void send_heartbeat(struct connection *c, uint64_t now_ms)
 /* Batches wait to become full while there is a backlog, so its end must be noticed soon. */
 static bool is_depth_due(const struct connection *c, uint64_t now_ms)
 {
-	bool is_taking_backlog =
-		mq_depth(c->mq) >= c->config->batch_max && c->received_at_ms >= c->depth_asked_ms;
+	bool is_taking_backlog = mq_depth(c->mq) >= c->config->defaults.batch_max &&
+		c->received_at_ms >= c->depth_asked_ms;
 	uint64_t every_ms = is_taking_backlog ? BACKLOG_EVERY_MS : DEPTH_EVERY_MS;
 	return !c->has_no_depth && now_ms >= c->depth_asked_ms + every_ms;
 }

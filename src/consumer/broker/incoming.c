@@ -20,7 +20,7 @@ static enum stream_problem check_mark(struct intake *in, struct delivery *d, uin
 
 static enum stream_problem add_to_stream(struct intake *in, struct delivery *d, uint64_t now_us)
 {
-	bool is_resumed = d->tag <= 1 + dispatch_largest_batch(in->config->batch_max);
+	bool is_resumed = d->tag <= 1 + dispatch_largest_batch(in->config->defaults.batch_max);
 	d->flags |= is_resumed ? ITEM_OF_STREAM | ITEM_RESUMED : ITEM_OF_STREAM;
 	d->offsets = in->offsets;
 	window_keep_order(in->window, d, bytes_str("all"));

@@ -23,7 +23,7 @@ void schedule_init(struct schedule *s, const struct config_consumer *config)
 {
 	*s = (struct schedule){
 		.config = config,
-		.dispatch = {.batch_max = config->batch_max,
+		.dispatch = {.batch_max = config->defaults.batch_max,
 			.batch_time_us = (uint64_t)config->batch_time_ms * 1000,
 			.prefetch = config->prefetch,
 			.n_workers = config->workers,
@@ -139,7 +139,7 @@ static struct assignment assign_calls(
 	const struct schedule *s, const struct schedule_facts *f, struct delivery *d)
 {
 	const struct hold *hold = &f->throttle->hold;
-	uint32_t limit = fewer(room_for_calls(s, f), s->config->batch_max);
+	uint32_t limit = fewer(room_for_calls(s, f), s->config->defaults.batch_max);
 	limit = fewer(limit, pace_room(&s->pace, f->exact_us));
 	if (hold->room != 0)
 		limit = fewer(limit, hold->room - workers_working(&f->workers));

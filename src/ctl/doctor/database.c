@@ -42,7 +42,7 @@ static uint32_t sessions_of_worker(const struct config_consumer *c)
 	uint32_t n_programs = 0;
 	bool has_others = false;
 	for (size_t i = 0; i < c->n_routes; i++) {
-		if (!c->routes[i]->as_route.owns_plugin)
+		if (!c->routes[i]->owns_plugin)
 			continue;
 		if (strcmp(c->routes[i]->handler, "exec") == 0)
 			n_programs++;

@@ -26,7 +26,7 @@ static bool is_used(const struct config *config, char *directory)
 	for (size_t i = 0; i < config->n_consumers; i++) {
 		const struct config_consumer *c = config->consumers[i];
 		for (size_t k = 0; k < c->n_routes; k++)
-			if (!c->routes[k]->as_route.is_ignored &&
+			if (!c->routes[k]->is_ignored &&
 				handler_find(&only, c->routes[k]->handler, &file, &err) == RC_OK)
 				return true;
 	}

@@ -111,7 +111,7 @@ static void load(const char *directory, const char *name)
 	ck_assert_msg(handler_copy_take(&directories, name, "/tmp", &copy, &t.err) == RC_OK &&
 			handler_load(&copy, &t.handler, &t.err) == RC_OK,
 		"%s", t.err.text);
-	t.host = host_new(&t.handler, t.consumer);
+	t.host = host_new(&t.handler, &t.consumer->defaults);
 }
 
 static void begin(const char *directory, const char *name, const char *options)

@@ -185,7 +185,7 @@ static void run_at(enum place place, const struct config_consumer *consumer, str
 	struct host_item items[] = {item, item};
 	AUTO(buf) struct buf errors = {0};
 	struct err err;
-	struct host *host = host_new(&handler, consumer);
+	struct host *host = host_new(&handler, &consumer->defaults);
 	enum rc rc = host_check(host, &errors);
 	ck_assert_msg((rc == RC_OK) == (errors.size == 0), "%s in check: %s", row->name,
 		buf_str(&errors));

@@ -78,7 +78,7 @@ static void start_worker(void)
 	w.slot = stats_slot_take(w.stats, STATS_WORKER, "main", 0);
 	MUST_OK(channel_pair(SOCK_STREAM, ends, &world.err));
 	MUST_OK(handler_copy_take(&world.config->handler_directories,
-		world.config->consumers[0]->handler, "/tmp", &handler, &world.err));
+		world.config->consumers[0]->defaults.handler, "/tmp", &handler, &world.err));
 	w.pid = fork();
 	if (w.pid == 0)
 		become_worker(ends[1], config_fd, w.stats_fd, &handler);

@@ -110,6 +110,6 @@ void expect_errors(const char *text, const char *errors)
 
 const char *option_of(const struct config *c, const char *path)
 {
-	const struct yaml_node *node = yaml_at(c->consumers[0]->options, path, '/', NULL);
+	const struct yaml_node *node = yaml_at(c->consumers[0]->defaults.options, path, '/', NULL);
 	return node != NULL && node->kind == NODE_SCALAR ? node->text : NULL;
 }

@@ -93,7 +93,7 @@ START_TEST(puts_nothing_into_names)
 {
 	ck_assert_int_eq(setenv("T_A", "one", 1), 0);
 	struct config *c = config_of(CONSUMER("    options:\n      \"${T_A}\": x\n"));
-	ck_assert_str_eq(c->consumers[0]->options->keys[0]->text, "${T_A}");
+	ck_assert_str_eq(c->consumers[0]->defaults.options->keys[0]->text, "${T_A}");
 	config_free(c);
 }
 END_TEST

@@ -162,7 +162,7 @@ START_TEST(the_sample_is_a_configuration)
 	struct config *c = config_load(SAMPLE, &errors);
 	ck_assert_msg(c != NULL, "%s", buf_str(&errors));
 	ck_assert_uint_eq(c->n_consumers, 1);
-	ck_assert_str_eq(c->consumers[0]->handler, "sql");
+	ck_assert_str_eq(c->consumers[0]->defaults.handler, "sql");
 	config_free(c);
 	buf_done(&errors);
 }
@@ -199,9 +199,9 @@ START_TEST(the_samples_options_are_valid_and_mostly_the_defaults)
 	ck_assert_uint_eq(a->batch_time_ms, b->batch_time_ms);
 	ck_assert_uint_eq(a->max_message_bytes, b->max_message_bytes);
 	ck_assert_uint_eq(a->handler_timeout_ms, b->handler_timeout_ms);
-	ck_assert_uint_eq(a->n_retry_delays, b->n_retry_delays);
-	ck_assert_str_eq(a->key.text, b->key.text);
-	ck_assert_str_eq(a->fingerprint.text, b->fingerprint.text);
+	ck_assert_uint_eq(a->defaults.n_retry_delays, b->defaults.n_retry_delays);
+	ck_assert_str_eq(a->defaults.key.text, b->defaults.key.text);
+	ck_assert_str_eq(a->defaults.fingerprint.text, b->defaults.fingerprint.text);
 	ck_assert_uint_eq(plain_one->stop_timeout_ms, c->stop_timeout_ms);
 	ck_assert_int_eq(plain_one->log_level, c->log_level);
 	ck_assert_uint_eq(plain_one->brokers[0]->heartbeat_s, c->brokers[0]->heartbeat_s);

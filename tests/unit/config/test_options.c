@@ -40,10 +40,10 @@ START_TEST(places_a_handlers_errors_in_the_file)
 	fixture_open(&f, CONSUMER("    options:\n      parameters: [json:/id, nonsense]\n"));
 	ck_assert_ptr_nonnull(f.config);
 	const struct config_consumer *c = f.config->consumers[0];
-	config_option_error(c, "parameters/1", "no such source", &f.errors);
-	config_option_error(c, "statement", "is missing", &f.errors);
-	config_option_error(c, "", "are wrong", &f.errors);
-	config_option_error(c, "parameters/7/x", "is wrong", &f.errors);
+	config_option_error(&c->defaults, "parameters/1", "no such source", &f.errors);
+	config_option_error(&c->defaults, "statement", "is missing", &f.errors);
+	config_option_error(&c->defaults, "", "are wrong", &f.errors);
+	config_option_error(&c->defaults, "parameters/7/x", "is wrong", &f.errors);
 	char *path = f.config->path;
 	char *expected = xasprintf(
 		"%s:6:30: consumers.orders.options.parameters.1: no such source\n"
@@ -65,7 +65,8 @@ START_TEST(places_errors_of_options_that_do_not_stand_there_at_the_consumer)
 {
 	struct fixture f;
 	fixture_open(&f, CONSUMER(""));
-	config_option_error(f.config->consumers[0], "statement", "is missing", &f.errors);
+	config_option_error(
+		&f.config->consumers[0]->defaults, "statement", "is missing", &f.errors);
 	ck_assert_ptr_nonnull(strstr(buf_str(&f.errors),
 		"inboxd.yaml:2:3: consumers.orders.options.statement: is missing\n    orders:\n    "
 		"^\n"));

@@ -146,7 +146,7 @@ START_TEST(keeps_a_handlers_options_exactly)
 	print(c, CONFIG_FOR_WORKER, "captures", &text);
 	struct config *again = parse(&text);
 	size_t n = 0;
-	same_nodes(c->consumers[0]->options, again->consumers[0]->options, &n);
+	same_nodes(c->consumers[0]->defaults.options, again->consumers[0]->defaults.options, &n);
 	ck_assert_uint_gt(n, 80);
 	ck_assert_str_eq(option_of(again, "numbers/0"), "0123");
 	ck_assert_ptr_null(option_of(again, "words/4"));
@@ -175,14 +175,14 @@ START_TEST(gives_a_consumer_process_its_broker_and_nothing_of_the_database)
 	ck_assert_uint_eq(role->n_databases, 0);
 	const struct config_consumer *o = role->consumers[0];
 	ck_assert_ptr_null(o->database);
-	ck_assert_uint_eq(o->options->n, 0);
+	ck_assert_uint_eq(o->defaults.options->n, 0);
 	ck_assert_str_eq(o->broker->name, "east");
 	ck_assert_str_eq(o->broker->uris.items[0], "amqps://inboxd:ses%40ame@rabbit-1/pay");
 	ck_assert_str_eq(o->broker->password, "p@:/#%éses\"ame");
 	ck_assert_str_eq(o->topology.arguments[5].string, "${HOME} $1: {x}");
-	ck_assert_int_eq(o->key.on_missing, ON_MISSING_KEY_PROCESS);
-	ck_assert(o->fingerprint.none);
-	ck_assert_str_eq(o->key.text, c->consumers[0]->key.text);
+	ck_assert_int_eq(o->defaults.key.on_missing, ON_MISSING_KEY_PROCESS);
+	ck_assert(o->defaults.fingerprint.none);
+	ck_assert_str_eq(o->defaults.key.text, c->consumers[0]->defaults.key.text);
 	ck_assert_str_eq(o->queue, "q: # [x]");
 	ck_assert_uint_eq(o->prefetch_bytes, 12345);
 	ck_assert_int_eq(role->log_level, L_DEBUG);
@@ -226,7 +226,7 @@ START_TEST(gives_the_janitor_the_databases_and_nothing_of_brokers_and_handlers)
 	ck_assert_uint_eq(role->n_brokers, 0);
 	ck_assert_uint_eq(role->n_databases, 2);
 	ck_assert_uint_eq(role->n_consumers, 3);
-	ck_assert_uint_eq(role->consumers[0]->options->n, 0);
+	ck_assert_uint_eq(role->consumers[0]->defaults.options->n, 0);
 	ck_assert_str_eq(role->consumers[0]->database->name, "one");
 	ck_assert_uint_eq(role->consumers[0]->keep_s, 0);
 	ck_assert_str_eq(role->consumers[1]->database->name, "two");

@@ -146,8 +146,9 @@ START_TEST(neither_does_an_error_of_a_handler)
 	AUTO(buf) struct buf errors = {0};
 	set_variables();
 	struct config *c = config_of(OPTIONS(" {command: 'send -k " SECRET "', own: '${HIDDEN}'}"));
-	config_option_error(c->consumers[0], "command", "no \"send -k " SECRET "\"", &errors);
-	config_option_error(c->consumers[0], "own", SECRET " is wrong", &errors);
+	config_option_error(
+		&c->consumers[0]->defaults, "command", "no \"send -k " SECRET "\"", &errors);
+	config_option_error(&c->consumers[0]->defaults, "own", SECRET " is wrong", &errors);
 	ck_assert_msg(strstr(buf_str(&errors), SECRET) == NULL, "%s", buf_str(&errors));
 	ck_assert_ptr_nonnull(strstr(buf_str(&errors), "no \"send ********\""));
 	config_free(c);

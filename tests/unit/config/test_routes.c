@@ -23,7 +23,7 @@ static struct config *config_with(const char *source, const char *routes)
 	return config_of(text);
 }
 
-static const struct config_consumer *route_by_key(const struct config *c, const char *key)
+static const struct config_route *route_by_key(const struct config *c, const char *key)
 {
 	AUTO(buf) struct buf value = {0};
 	const struct message m = {.routing_key = bytes_str(key), .properties = bytes_of("\0\0", 2)};
@@ -43,7 +43,7 @@ START_TEST(the_narrowest_route_takes_a_message_whatever_the_order_of_the_file)
 	for (size_t i = 0; i < COUNT(files); i++) {
 		struct config *c = config_with("routing_key", files[i]);
 		for (size_t k = 0; k < COUNT(taken); k++)
-			ck_assert_str_eq(route_by_key(c, taken[k][0])->as_route.name, taken[k][1]);
+			ck_assert_str_eq(route_by_key(c, taken[k][0])->name, taken[k][1]);
 		config_free(c);
 	}
 	struct config *c = config_with("'first:routing_key|header:x'", "'a.*': {}");
@@ -55,9 +55,9 @@ END_TEST
 static void check_inheritance(const struct config *config)
 {
 	const struct config_consumer *c = config->consumers[0];
-	const struct config_consumer *a = route_named(c, bytes_str("App\\A: ${x}"));
-	const struct config_consumer *b = route_named(c, bytes_str("b"));
-	const struct config_consumer *p = route_named(c, bytes_str("p"));
+	const struct config_route *a = route_named(c, bytes_str("App\\A: ${x}"));
+	const struct config_route *b = route_named(c, bytes_str("b"));
+	const struct config_route *p = route_named(c, bytes_str("p"));
 	ck_assert_str_eq(yaml_find(a->options, "result")->text, "true");
 	ck_assert_ptr_null(yaml_find(p->options, "result"));
 	ck_assert_str_eq(a->key.text, "header:id");
@@ -66,9 +66,9 @@ static void check_inheritance(const struct config *config)
 	ck_assert_uint_eq(a->retry_immediate * 10 + b->retry_immediate, 51);
 	ck_assert_uint_eq(b->n_retry_delays, 3);
 	ck_assert_uint_eq(a->batch_max + p->batch_max, 101);
-	ck_assert_uint_eq(a->as_route.plugin, b->as_route.plugin);
-	ck_assert_uint_ne(a->as_route.file, p->as_route.file);
-	ck_assert(route_named(c, bytes_str("q"))->as_route.is_ignored);
+	ck_assert_uint_eq(a->plugin, b->plugin);
+	ck_assert_uint_ne(a->file, p->file);
+	ck_assert(route_named(c, bytes_str("q"))->is_ignored);
 	ck_assert(c->outbox && c->identifies_by_body);
 }
 

@@ -22,10 +22,13 @@ static void begin(bool is_stream)
 	struct err err;
 	log_init(L_ERROR, LOG_LOGFMT);
 	memset(&slot, 0, sizeof slot);
-	config = (struct config_consumer){
-		.stream = is_stream, .max_message_bytes = 8, .batch_max = 40, .delivery_limit = 20};
-	ck_assert_int_eq(
-		key_rule_parse(sources, 1, ON_MISSING_KEY_PROCESS, &config.key, &bad, &err), RC_OK);
+	config = (struct config_consumer){.stream = is_stream,
+		.max_message_bytes = 8,
+		.defaults.batch_max = 40,
+		.delivery_limit = 20};
+	ck_assert_int_eq(key_rule_parse(sources, 1, ON_MISSING_KEY_PROCESS, &config.defaults.key,
+				 &bad, &err),
+		RC_OK);
 	window_init(&window, NULL);
 	stream = (struct stream){.queue = "q", .slot = &slot};
 	probation = (struct probation){0};
@@ -37,7 +40,7 @@ static void end(void)
 {
 	receive_done(&in.receive);
 	window_done(&window);
-	key_rule_done(&config.key);
+	key_rule_done(&config.defaults.key);
 }
 
 /* A message with one header begins. */

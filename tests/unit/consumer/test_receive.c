@@ -17,7 +17,8 @@ static void setup(void)
 	size_t bad;
 	const char *sources[] = {"body"};
 	ck_assert_int_eq(
-		key_rule_parse(sources, 1, ON_MISSING_KEY_PARK, &config.key, &bad, &err), RC_OK);
+		key_rule_parse(sources, 1, ON_MISSING_KEY_PARK, &config.defaults.key, &bad, &err),
+		RC_OK);
 	config.max_message_bytes = 9;
 	r = (struct receive){.config = &config};
 }
@@ -25,7 +26,7 @@ static void setup(void)
 static void done(void)
 {
 	receive_done(&r);
-	key_rule_done(&config.key);
+	key_rule_done(&config.defaults.key);
 }
 
 static struct message head_of(size_t body_size)

@@ -73,7 +73,7 @@ static void begin(const char *deliveries, unsigned is)
 	config = (struct config_consumer){.broker = &broker,
 		.workers = is & ONE_WORKER ? 1 : 4,
 		.prefetch = 100,
-		.batch_max = 10,
+		.defaults.batch_max = 10,
 		.batch_bytes = 1000,
 		.batch_time_ms = 100};
 	facts = (struct schedule_facts){

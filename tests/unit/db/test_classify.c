@@ -72,7 +72,7 @@ START_TEST(the_configuration_has_the_first_word_and_the_whole_code_before_its_cl
 {
 	struct config_sqlstate some[] = {{"23", RC_RETRY}, {"23505", RC_REJECT}, {"P0", RC_REJECT},
 		{"P0002", RC_RETRY}, {"53100", RC_RETRY}, {"23P01", RC_OK}};
-	const struct config_consumer with = {.sqlstates = some, .n_sqlstates = 6}, without = {0};
+	const struct config_route with = {.sqlstates = some, .n_sqlstates = 6}, without = {0};
 	static const struct {
 		const char *state;
 		enum rc with, without;

@@ -26,7 +26,7 @@ static void begin_with(const char *options)
 		options);
 	config = config_parse("test.yaml", buf_bytes(&text), &errors);
 	ck_assert_msg(config != NULL, "%s", buf_str(&errors));
-	host = host_new(&handler, config->consumers[0]);
+	host = host_new(&handler, &config->consumers[0]->defaults);
 	call = &host->calls.whole;
 }
 

@@ -7,7 +7,7 @@
 #include <stdio.h>
 
 static uint32_t delays[] = {10000, 60000};
-static const struct config_consumer two_and_two = {
+static const struct config_route two_and_two = {
 	.retry_immediate = 2, .retry_delays_ms = delays, .n_retry_delays = 2};
 
 static struct park dispose(
@@ -106,7 +106,8 @@ END_TEST
 
 static struct park dispose_crash(uint32_t crashes, uint32_t attempts)
 {
-	static const struct config_consumer c = {.crash_limit = 3,
+	static const struct config_consumer consumer = {.crash_limit = 3};
+	static const struct config_route c = {.consumer = &consumer,
 		.retry_immediate = 2,
 		.retry_delays_ms = delays,
 		.n_retry_delays = 2};

@@ -42,7 +42,7 @@ struct row {
 };
 
 static struct config_sqlstate done_if_there = {.state = "23505", .rc = RC_OK};
-static const struct config_consumer consumer = {.sqlstates = &done_if_there, .n_sqlstates = 1};
+static const struct config_route route = {.sqlstates = &done_if_there, .n_sqlstates = 1};
 
 static struct recovery decide(const struct row *r)
 {
@@ -76,7 +76,7 @@ static struct recovery decide(const struct row *r)
 		(void)snprintf(items[i].err.sqlstate, sizeof items[i].err.sqlstate, "%s",
 			i == r->culprit ? r->sqlstate : "");
 	}
-	return recover_decide(&consumer, &before, &t);
+	return recover_decide(&route, &before, &t);
 }
 
 /* clang-format off */
