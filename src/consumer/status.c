@@ -1,17 +1,32 @@
 /* SPDX-License-Identifier: MIT */
-/* Reports what the consumer does. */
-#include "consumer/status.h"
+/* Writes the consumer's state and gauges for status and metrics, and logs slow batches. */
+#include "consumer/internal.h"
 
 #include "base/log.h"
 
 #include <stdio.h>
 
 enum {
-	SLOW_MS = 10000,            /* a batch that runs longer is logged, */
-	SLOW_LOG_EVERY_MS = 300000, /* but only so often */
+	SLOW_MS = 10000, /* A batch that runs longer is logged. */
+	SLOW_LOG_EVERY_MS = 300000,
+	SAMPLE_EVERY_MS = 1000,
 };
 
-static void log_if_slow(struct report *r, uint64_t running_ms, uint64_t now_ms)
+uint64_t rate_update(struct rate *r, uint64_t count, uint64_t now_ms)
+{
+	if (r->n != 0) {
+		const struct rate_sample *last = &r->samples[(r->n - 1) % RATE_SAMPLES];
+		const struct rate_sample *first =
+			&r->samples[r->n < RATE_SAMPLES ? 0 : r->n % RATE_SAMPLES];
+		if (now_ms < last->at_ms + SAMPLE_EVERY_MS)
+			return r->per_minute;
+		r->per_minute = (count - first->count) * 60000 / (now_ms - first->at_ms);
+	}
+	r->samples[r->n++ % RATE_SAMPLES] = (struct rate_sample){now_ms, count};
+	return r->per_minute;
+}
+
+static void log_if_slow(struct status *r, uint64_t running_ms, uint64_t now_ms)
 {
 	if (running_ms < SLOW_MS || now_ms < r->slow_log_at_ms)
 		return;
@@ -20,17 +35,26 @@ static void log_if_slow(struct report *r, uint64_t running_ms, uint64_t now_ms)
 		LU("handler_timeout_ms", r->config->handler_timeout_ms));
 }
 
-static void set_held_back(const struct report *r, const char *reason, const struct pause_facts *f)
+static void set_state(
+	struct stats_slot *slot, const struct limit_facts *state, const struct status_facts *f)
 {
-	char text[STATS_TEXT_MAX + 64];
-	uint64_t next_ms = hold_next_ms(&f->throttle->hold, f->now_ms);
-	uint64_t in_s = next_ms != UINT64_MAX ? (next_ms - f->now_ms + 999) / 1000 : 0;
-	(void)snprintf(text, sizeof text, "%s; a message is tried in %llu s", reason,
-		(unsigned long long)in_s);
-	stats_set_state(r->slot, CONSUMER_HELD_BACK, text);
+	if (f->is_draining) {
+		stats_set_state(slot, CONSUMER_DRAINING, "");
+	} else if (f->reason.text == NULL) {
+		stats_set_state(slot, state->is_accepted ? CONSUMER_CONSUMING : CONSUMER_CONNECTING,
+			state->error);
+	} else if (f->reason.try_at_ms == 0) {
+		stats_set_state(slot, f->reason.state, f->reason.text);
+	} else {
+		char text[STATS_TEXT_MAX + 64];
+		(void)snprintf(text, sizeof text, "%s; a message is tried in %llu s",
+			f->reason.text,
+			(unsigned long long)(f->reason.try_at_ms - state->now_ms + 999) / 1000);
+		stats_set_state(slot, f->reason.state, text);
+	}
 }
 
-void report_note_summary(struct report *r, uint8_t flags, uint32_t late_s, uint64_t now_ms)
+void status_note_summary(struct status *r, uint8_t flags, uint32_t late_s, uint64_t now_ms)
 {
 	r->summary_at_ms = now_ms;
 	r->late_s = late_s;
@@ -39,17 +63,12 @@ void report_note_summary(struct report *r, uint8_t flags, uint32_t late_s, uint6
 	stats_set(r->slot, STATS_late_elsewhere, (flags & SUMMARY_LATE_ELSEWHERE) != 0);
 }
 
-void report_step(struct report *r, const struct pause *pause, const struct pause_facts *state,
-	const struct report_facts *f)
+void status_update(struct status *r, const struct limit_facts *state, const struct status_facts *f)
 {
 	log_if_slow(r, f->running_us / 1000, state->now_ms);
-	const struct shown_state shown = pause_state(pause, state);
-	if (shown.state == CONSUMER_HELD_BACK)
-		set_held_back(r, shown.reason, state);
-	else
-		stats_set_state(r->slot, shown.state, shown.reason);
+	set_state(r->slot, state, f);
 	stats_set(r->slot, STATS_broker_up, state->is_open);
-	/* It grows also while all workers are too busy for a summary. */
+	/* The lateness grows also while all workers are too busy for a summary. */
 	stats_set(r->slot, STATS_late_s,
 		r->late_s != 0 ? r->late_s + (state->now_ms - r->summary_at_ms) / 1000 : 0);
 	stats_set(r->slot, STATS_queued, f->n_queued);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The socket between inboxctl and the supervisor. */
+/* Opens and uses the socket between inboxctl and the supervisor. */
 #include "ipc/request.h"
 
 #include "base/fd.h"

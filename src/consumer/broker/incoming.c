@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-/* Adds received messages to the window. */
-#include "consumer/broker/incoming.h"
+/* Turns what the broker sends into deliveries of the window, with their flags and their order. */
+#include "consumer/broker/broker.h"
 
 #include "base/fault.h"
 #include "base/log.h"
-#include "consumer/flow/dispatch.h"
 
-/* The first delivery is done already, and only shows that the stream is the same. */
-static enum stream_problem check_mark(struct intake *in, struct delivery *d, uint64_t now_us)
+/* The first delivery from a stream is done already, and only shows that the stream is the same. */
+static enum stream_problem check_mark(struct incoming *in, struct delivery *d, uint64_t now_us)
 {
 	enum stream_problem problem =
 		stream_check_mark(in->stream, buf_bytes(&d->item), d->is_large);
@@ -18,7 +17,7 @@ static enum stream_problem check_mark(struct intake *in, struct delivery *d, uin
 	return problem;
 }
 
-static enum stream_problem add_to_stream(struct intake *in, struct delivery *d, uint64_t now_us)
+static enum stream_problem add_to_stream(struct incoming *in, struct delivery *d, uint64_t now_us)
 {
 	bool is_resumed = d->tag <= 1 + dispatch_largest_batch(in->config->defaults.batch_max);
 	d->flags |= is_resumed ? ITEM_OF_STREAM | ITEM_RESUMED : ITEM_OF_STREAM;
@@ -27,7 +26,7 @@ static enum stream_problem add_to_stream(struct intake *in, struct delivery *d, 
 	return in->stream->awaited_mark != 0 ? check_mark(in, d, now_us) : STREAM_OK;
 }
 
-static enum stream_problem add_received(struct intake *in, uint64_t now_us)
+static enum stream_problem add_received(struct incoming *in, uint64_t now_us)
 {
 	struct receive *r = &in->receive;
 	struct delivery *d = r->must_park
@@ -41,7 +40,7 @@ static enum stream_problem add_received(struct intake *in, uint64_t now_us)
 				"there"));
 	if (in->is_near_limit)
 		window_mark_near_limit(in->window, d);
-	probation_note_delivery(in->probation, in->is_returned, in->is_near_limit, now_us / 1000);
+	slow_start_note_delivery(in->slow_start, in->is_returned, in->is_near_limit, now_us / 1000);
 	if (in->config->stream)
 		return add_to_stream(in, d, now_us);
 	if (r->entity.size != 0)
@@ -50,7 +49,7 @@ static enum stream_problem add_received(struct intake *in, uint64_t now_us)
 }
 
 static enum stream_problem check_stream(
-	struct intake *in, const struct mq_event *ev, const struct message *head)
+	struct incoming *in, const struct mq_event *ev, const struct message *head)
 {
 	if (in->config->stream) {
 		/* The offset of an undecodable message cannot be read. */
@@ -62,7 +61,7 @@ static enum stream_problem check_stream(
 			    : STREAM_OK;
 }
 
-enum stream_problem intake_begin(struct intake *in, const struct mq_event *ev, uint64_t now_us)
+enum stream_problem incoming_begin(struct incoming *in, const struct mq_event *ev, uint64_t now_us)
 {
 	const struct message head = {
 		.exchange = ev->exchange,
@@ -88,7 +87,7 @@ enum stream_problem intake_begin(struct intake *in, const struct mq_event *ev, u
 	return add_received(in, now_us);
 }
 
-enum stream_problem intake_piece(struct intake *in, struct bytes piece, uint64_t now_us)
+enum stream_problem incoming_piece(struct incoming *in, struct bytes piece, uint64_t now_us)
 {
 	bool is_joined = in->receive.state == RECEIVE_BODY;
 	return receive_piece(&in->receive, piece) && is_joined ? add_received(in, now_us)

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-/* Passes large bodies to a worker. */
-#include "consumer/broker/large_body.h"
+/* Passes a body over max_message_bytes, piece by piece, to the worker that parks the message. */
+#include "consumer/broker/broker.h"
 
 #include "base/fault.h"
 
 enum {
-	PENDING_MAX = 1 << 20, /* bytes of a body that wait to be sent to the worker */
+	PENDING_MAX = 1 << 20, /* So many bytes of a body may wait to be sent to the worker. */
 	AGAIN_FIRST_MS = 5000,
 	AGAIN_CAP_MS = 600000,
 };
@@ -35,9 +35,9 @@ bool large_has_room(const struct large *l)
 void large_pass(struct large *l, struct bytes piece)
 {
 	bool is_complete = receive_piece(l->receive, piece);
-	workers_add_frame(l->worker, TO_PARK_PIECE, piece);
+	command_encode(&l->worker->channel, (struct command){TO_PARK_PIECE, .piece = piece});
 	if (is_complete) {
-		workers_add_frame(l->worker, TO_PARK_END, bytes_of(NULL, 0));
+		command_encode(&l->worker->channel, (struct command){TO_PARK_END});
 		FAULT("large-ends");
 	}
 	workers_send(l->worker);
@@ -47,7 +47,7 @@ void large_abort(struct large *l)
 {
 	if (l->receive->state != RECEIVE_PASSING)
 		return;
-	workers_add_frame(l->worker, TO_PARK_ABORT, bytes_of(NULL, 0));
+	command_encode(&l->worker->channel, (struct command){TO_PARK_ABORT});
 	workers_end_task(l->worker);
 	workers_send(l->worker);
 }

@@ -29,8 +29,7 @@ static uint32_t series_limit(const struct dispatch *d, const struct dispatch_fac
 
 uint32_t dispatch_batch_limit(const struct dispatch *d, const struct dispatch_facts *f)
 {
-	if (f->batching == BATCHING_NONE || f->is_alone || f->is_breaker_open ||
-		f->now_us < d->singly_until_us)
+	if (f->batching == BATCHING_NONE || f->is_alone || f->now_us < d->singly_until_us)
 		return 1;
 	return f->batching == BATCHING_SERIES ? series_limit(d, f) : d->limit;
 }

@@ -27,7 +27,6 @@ struct dispatch_facts {
 	uint64_t now_us;
 	enum batching batching; /* of the free worker */
 	uint32_t n_free;        /* free workers, this one included */
-	uint32_t n_batches;     /* workers that run a batch */
 	uint32_t n_several;     /* workers that run a batch of several messages */
 	uint64_t n_queued;      /* ready in the broker, as it said last; 0 if that is not known */
 	size_t n_unacked;       /* deliveries that count against the prefetch */
@@ -35,7 +34,6 @@ struct dispatch_facts {
 	size_t n_ready;         /* ready deliveries; about the first of them: */
 	bool is_alone;          /* it must run alone */
 	bool is_plain;          /* it may run, and has no flag */
-	bool is_breaker_open;
 };
 
 /* The largest number that dispatch_batch_limit can return. */

@@ -365,72 +365,50 @@ static void charge_session(struct window *w, struct delivery *d, const char *cau
 	charge_crash(w, d, PARK_CRASHED, detail);
 }
 
-size_t window_outcome(
+static void offer_again(
 	struct window *w, struct delivery *d, enum outcome v, const char *cause, uint64_t now_ms)
 {
-	size_t n_copies = 0;
-	stopped_running(w, d);
-	if (v != OUTCOME_BUSY)
-		d->busy_times = 0;
-	switch (v) {
-	case OUTCOME_DONE:
-	case OUTCOME_DUPLICATE:
-	case OUTCOME_STALE:
-		n_copies = settle_copies(w, d, now_ms);
-		leave_key(w, d);
-		decide(w, d, SETTLEMENT_ACK, now_ms);
-		break;
-	case OUTCOME_PARKED:
-	case OUTCOME_PRESENT:
-	case OUTCOME_BEHIND:
-	case OUTCOME_SET_BACK:
-	case OUTCOME_DELAYED:
-	case OUTCOME_UNROUTED:
-	case OUTCOME_IGNORED:
-	case OUTCOME_PARKED_DUE:
-		leave_key(w, d);
-		/* Rejected, an undecodable message can go whole to a dead-letter exchange. */
-		decide(w, d,
-			d->must_park && d->park_reason == PARK_UNDECODABLE ? SETTLEMENT_REJECT
-									   : SETTLEMENT_ACK,
-			now_ms);
-		break;
-	case OUTCOME_BUSY:
+	if (outcome_traits[v].fails_batch) {
+		d->flags |= ITEM_ALONE;
+	} else if (outcome_traits[v].is_conflict) {
+		if (d->had_conflict) /* the second time the message itself may be the cause */
+			d->flags |= ITEM_ALONE;
+		d->had_conflict = true;
+	} else if (v == OUTCOME_REFUSED) {
+		d->flags |= ++d->refusals > 1 ? ITEM_ALONE | ITEM_REFUSED : ITEM_ALONE;
+	} else if (v == OUTCOME_SOLO) {
+		d->flags |= ITEM_ALONE | ITEM_SOLO;
+	}
+
+	if (v == OUTCOME_BUSY) {
 		if (d->busy_times++ == 0)
 			d->busy_since_ms = now_ms;
 		wait_until(w, d, now_ms + window_busy_delay_ms(d->busy_times));
-		break;
-	case OUTCOME_ALONE:
-	case OUTCOME_BLOCKED:
-		d->flags |= ITEM_ALONE;
-		make_ready(w, d);
-		break;
-	case OUTCOME_LOST:
+	} else if (v == OUTCOME_LOST) {
 		run_later(w, d, now_ms);
-		break;
-	case OUTCOME_CRASHED:
+	} else if (v == OUTCOME_CRASHED) {
 		charge_session(w, d, cause);
-		break;
-	case OUTCOME_CONFLICT: /* the second time the message itself may be the cause */
-		if (d->had_conflict)
-			d->flags |= ITEM_ALONE;
-		d->had_conflict = true;
+	} else {
 		make_ready(w, d);
-		break;
-	case OUTCOME_REFUSED:
-		d->flags |= ++d->refusals > 1 ? ITEM_ALONE | ITEM_REFUSED : ITEM_ALONE;
-		make_ready(w, d);
-		break;
-	case OUTCOME_SOLO:
-		d->flags |= ITEM_ALONE | ITEM_SOLO;
-		make_ready(w, d);
-		break;
-	case OUTCOME_AGAIN:
-	case OUTCOME_CALLING:
-	case OUTCOME_COUNT:
-		make_ready(w, d);
-		break;
 	}
+}
+
+size_t window_outcome(
+	struct window *w, struct delivery *d, enum outcome v, const char *cause, uint64_t now_ms)
+{
+	const struct outcome_traits *traits = &outcome_traits[v];
+	stopped_running(w, d);
+	if (v != OUTCOME_BUSY)
+		d->busy_times = 0;
+	if (!traits->settles) {
+		offer_again(w, d, v, cause, now_ms);
+		return 0;
+	}
+	size_t n_copies = traits->is_key_done ? settle_copies(w, d, now_ms) : 0;
+	/* Rejected, an undecodable message can go whole to a dead-letter exchange. */
+	bool rejects = d->must_park && d->park_reason == PARK_UNDECODABLE && !traits->is_key_done;
+	leave_key(w, d);
+	decide(w, d, rejects ? SETTLEMENT_REJECT : SETTLEMENT_ACK, now_ms);
 	return n_copies;
 }
 

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /* Describes the death of a worker, and decides which message is to blame. */
-#include "consumer/flow/worker_death.h"
+#include "consumer/flow/flow.h"
 
 #include <stdio.h>
 #include <string.h>
 
-enum { DEATHS_NOT_CHARGED = 5 }; /* of workers that died before the handler ran */
+/* So many workers may die before their handler begins, until the message is charged anyway. */
+enum { DEATHS_NOT_CHARGED = 5 };
 
 struct death death_of(
 	const struct worker_process *p, const struct control *m, uint32_t handler_timeout_ms)

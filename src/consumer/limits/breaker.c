@@ -49,7 +49,7 @@ bool breaker_check_full(struct breaker *b)
 
 bool breaker_lets_through(const struct breaker *b, uint64_t now_ms)
 {
-	return !b->is_full && (!b->is_open || (!b->is_trying && now_ms >= b->try_at_ms));
+	return !b->is_open || (!b->is_trying && now_ms >= b->try_at_ms);
 }
 
 void breaker_try(struct breaker *b)

@@ -36,8 +36,8 @@ void breaker_connection_lost(struct breaker *b);
 /* Compares parked with max_parked.  True: is_full has changed. */
 bool breaker_check_full(struct breaker *b);
 
-/* Whether a message may be run or parked now.  Call breaker_try when one is: while the breaker is
- * open it is the only one. */
+/* Whether a message may be run or parked now, apart from is_full.  Call breaker_try when one is:
+ * while the breaker is open it is the only one. */
 bool breaker_lets_through(const struct breaker *b, uint64_t now_ms);
 void breaker_try(struct breaker *b);
 

@@ -1,81 +1,153 @@
 /* SPDX-License-Identifier: MIT */
-/* Joins breaker, hold and probation. */
+/* Finds the strictest of all limits, and logs and counts the changes of their causes. */
 #include "consumer/limits/limits.h"
 
 #include "base/log.h"
-#include "consumer/timer.h"
 
 #include <stdio.h>
+#include <sys/param.h>
 
-enum { HOLD_LOG_EVERY_MS = 60000 }; /* a limit of the rate causes a hold in every second */
+enum { HOLD_LOG_EVERY_MS = 60000 }; /* A service may refuse a message in every second. */
 
-void throttle_init(struct throttle *t, const struct config_consumer *config,
-	struct stats_slot *slot, uint64_t now_ms)
+void limits_init(struct limits *t, const struct config_consumer *config, struct stats_slot *slot,
+	uint64_t now_ms)
 {
-	*t = (struct throttle){
+	*t = (struct limits){
 		.config = config,
 		.slot = slot,
+		.pause = {.queue = config->queue, .slot = slot},
 		.breaker = {.limit = config->breaker_failures,
 			.pause_ms = config->breaker_pause_ms,
 			.max_parked = config->parked_max},
-		.hold = {.n_workers = config_side_by_side(config),
+		.backpressure = {.n_workers = config_side_by_side(config),
 			.has_calls = config_is_concurrent(config),
 			.cap_ms = config->breaker_pause_ms,
 			.timeout_ms = config->broker->consumer_timeout_ms},
-		.probation = {.prefetch = (uint16_t)config->prefetch,
+		.slow_start = {.prefetch = (uint16_t)config->prefetch,
 			.n_workers = (uint16_t)config->workers,
 			.keeps_order =
 				config_side_by_side(config) == 1 || config_is_ordered(config),
 			.started_ms = now_ms},
 	};
+	rate_limit_init(&t->rate_limit, config->rate);
 }
 
-static void note_parked(struct throttle *t, uint64_t tag, uint64_t now_ms)
+/* While the breaker is open, the consumer asks for one message at a time, so that the other
+ * messages are not redelivered again and again.  A stream counts no deliveries.  The first attempt
+ * of a delayed message is held back like a delivery. */
+static struct limit limit_of_breaker(const struct limits *t, const struct limit_facts *f)
 {
-	if (!breaker_parked(&t->breaker, tag, now_ms))
-		return;
-	stats_add(t->slot, STATS_breaker_opened, 1);
-	stats_add(t->slot, STATS_pauses, 1);
-	log_event(L_ERROR, "breaker_open", LS("queue", t->config->queue),
-		LU("parked_in_a_row", t->breaker.in_row), LU("try_every_ms", t->breaker.pause_ms),
-		LS("next", "paused; one message is tried at a time until one is done"));
+	struct limit l = NO_LIMIT;
+	if (!t->breaker.is_open)
+		return l;
+	const bool may_try = breaker_lets_through(&t->breaker, f->now_ms);
+	l.deliveries = may_try ? ALLOW_ALL : ALLOW_NEAR_LIMIT;
+	l.last_lane = may_try ? LANE_DELAYED : LANE_RETRY;
+	l.room = 1;
+	if (!t->config->stream)
+		l.prefetch = may_try && f->n_to_do == 0 ? 1 : 0;
+	l.is_trial = l.holds_widening = true;
+	l.until_ms = if_future(f->now_ms, breaker_next_ms(&t->breaker));
+	if (f->is_open)
+		l.reason = (struct limit_reason){CONSUMER_BREAKER_OPEN,
+			"messages were parked one after another, so one is tried at a time"};
+	return l;
 }
 
-static void note_done(struct throttle *t, uint64_t tag)
+/* A worker has at most `concurrency` calls, whose messages take an eighth of worker.memory_max. */
+static struct limit limit_of_concurrency(
+	const struct config_consumer *c, const struct limit_facts *f)
+{
+	struct limit l = NO_LIMIT;
+	if (f->calls != NULL)
+		l.room = f->calls->bytes < c->memory_max / 8 ? c->concurrency - f->calls->n : 0;
+	else if (config_is_concurrent(c))
+		l.room = c->concurrency;
+	if (l.room == 0)
+		l.deliveries = ALLOW_LARGE;
+	return l;
+}
+
+struct limit limits_strictest(const struct limits *t, const struct limit_facts *f)
+{
+	/* Status shows the first reason in this list. */
+	const struct limit all[] = {
+		limit_of_operator(&t->pause, f),
+		limit_of_parked_max(t->breaker.is_full, f),
+		limit_of_outage(&t->pause, f),
+		limit_of_breaker(t, f),
+		limit_of_backpressure(&t->backpressure, f),
+		limit_of_slow_start(&t->slow_start, f),
+		limit_of_rate(&t->rate_limit, f),
+		limit_of_concurrency(t->config, f),
+	};
+	struct limit l = NO_LIMIT;
+	for (const struct limit *x = all; x < all + sizeof all / sizeof all[0]; x++) {
+		l.deliveries = MIN(l.deliveries, x->deliveries);
+		l.room = MIN(l.room, x->room);
+		l.holds_retries |= x->holds_retries;
+		l.last_lane = MIN(l.last_lane, x->last_lane);
+		l.prefetch = MIN(l.prefetch, x->prefetch);
+		l.is_all_or_none |= x->is_all_or_none;
+		l.holds_widening |= x->holds_widening;
+		l.is_trial |= x->is_trial;
+		l.until_ms = earlier(l.until_ms, x->until_ms);
+		if (l.reason.text == NULL)
+			l.reason = x->reason;
+	}
+	if (l.is_all_or_none && l.prefetch != 0)
+		l.prefetch = (uint16_t)t->config->prefetch;
+	return l;
+}
+
+/* ---- events ---------------------------------------------------------------------------------- */
+
+enum pause_action limits_update(struct limits *t, const struct limit_facts *f, bool is_draining)
+{
+	slow_start_update(&t->slow_start, f);
+	/* A drain does not cancel the consumer: the next single active consumer would begin before
+	 * the queue has our messages back.  Closing the connection does both at once. */
+	return is_draining ? PAUSE_WAIT : pause_update(&t->pause, t->breaker.is_full, f);
+}
+
+static void note_done(struct limits *t, uint64_t tag)
 {
 	if (breaker_succeeded(&t->breaker, tag))
 		log_event(L_INFO, "breaker_closed", LS("queue", t->config->queue));
 }
 
-void throttle_note_outcome(struct throttle *t, uint64_t tag, enum outcome v, uint64_t now_ms)
+void limits_note_outcome(struct limits *t, uint64_t tag, enum outcome v, uint64_t now_ms)
 {
 	if (v == OUTCOME_DONE) {
 		note_done(t, tag);
-	} else if (v == OUTCOME_PARKED) {
-		note_parked(t, tag, now_ms);
-	} else {
-		/* These are parked, too, but not because the handler has failed. */
-		t->breaker.parked += v == OUTCOME_PARKED_DUE || v == OUTCOME_BEHIND ||
-			v == OUTCOME_SET_BACK || v == OUTCOME_UNROUTED;
+	} else if (!outcome_traits[v].is_failure) {
+		t->breaker.parked += outcome_traits[v].adds_parked;
 		breaker_undecided(&t->breaker);
+	} else if (breaker_parked(&t->breaker, tag, now_ms)) {
+		stats_add(t->slot, STATS_breaker_opened, 1);
+		stats_add(t->slot, STATS_pauses, 1);
+		log_event(L_ERROR, "breaker_open", LS("queue", t->config->queue),
+			LU("parked_in_a_row", t->breaker.in_row),
+			LU("try_every_ms", t->breaker.pause_ms),
+			LS("next", "paused; one message is tried at a time until one is done"));
 	}
 }
 
-void throttle_note_delayed(struct throttle *t, enum outcome v, uint64_t now_ms)
+void limits_note_delayed(struct limits *t, enum outcome v, uint64_t now_ms)
 {
-	throttle_note_outcome(t, 0, v == OUTCOME_CRASHED ? OUTCOME_PARKED : v, now_ms);
-	throttle_check_parked(t, PARKED_NOT_COUNTED);
+	limits_note_outcome(t, 0, v == OUTCOME_CRASHED ? OUTCOME_PARKED : v, now_ms);
+	limits_check_parked(t, PARKED_NOT_COUNTED);
 }
 
-void throttle_note_answer(struct throttle *t, bool is_retry, enum outcome v, uint64_t now_ms)
+void limits_note_answer(struct limits *t, bool is_retry, enum outcome v, uint64_t now_ms)
 {
 	if (is_retry && v != OUTCOME_AGAIN)
-		hold_answered(&t->hold, v == OUTCOME_DONE, now_ms);
-	if (v == OUTCOME_DONE && t->breaker.is_open) /* the handler works again */
+		backpressure_answered(&t->backpressure, v == OUTCOME_DONE, now_ms);
+	if (v == OUTCOME_DONE && t->breaker.is_open) /* The handler works again. */
 		note_done(t, 0);
 }
 
-void throttle_check_parked(struct throttle *t, uint32_t counted)
+void limits_check_parked(struct limits *t, uint32_t counted)
 {
 	struct breaker *b = &t->breaker;
 	if (counted != PARKED_NOT_COUNTED)
@@ -92,45 +164,25 @@ void throttle_check_parked(struct throttle *t, uint32_t counted)
 			LU("parked", b->parked), LU("max", b->max_parked));
 }
 
-void throttle_note_refusal(struct throttle *t, struct reader *r, uint64_t now_ms)
+void limits_note_refusal(struct limits *t, const struct notice *m, uint64_t now_ms)
 {
-	uint64_t least_ms = reader_u64(r);
-	hold_refused(&t->hold, least_ms, reader_u8(r) != 0, now_ms);
-	uint64_t for_ms = hold_next_ms(&t->hold, now_ms) - now_ms;
-	(void)snprintf(t->hold_reason, sizeof t->hold_reason, "%.*s", (int)reader_left(r),
-		(const char *)r->p);
+	struct backpressure *h = &t->backpressure;
+	const uint64_t until_ms =
+		backpressure_refused(h, m->held_back.least_ms, m->held_back.is_repeated, now_ms);
+	const uint64_t for_ms = until_ms - now_ms;
+	(void)snprintf(h->reason, sizeof h->reason, "%.*s", (int)m->held_back.reason.size,
+		(const char *)m->held_back.reason.data);
 	stats_add(t->slot, STATS_held_back, 1);
 	bool is_warning = now_ms >= t->hold_log_at_ms || for_ms >= HOLD_LOG_EVERY_MS;
 	if (is_warning)
 		t->hold_log_at_ms = now_ms + HOLD_LOG_EVERY_MS;
 	log_event(is_warning ? L_WARNING : L_DEBUG, "held_back", LS("queue", t->config->queue),
-		LS("reason", t->hold_reason), LU("for_ms", for_ms),
+		LS("reason", h->reason), LU("for_ms", for_ms),
 		LS("next", "one message is tried then; this costs no attempt"));
 }
 
-void throttle_connection_ended(struct throttle *t, bool by_internal_error, uint64_t now_ms)
+void limits_connection_ended(struct limits *t, bool by_internal_error, uint64_t now_ms)
 {
 	breaker_connection_lost(&t->breaker);
-	probation_connection_ended(&t->probation, by_internal_error, now_ms);
-}
-
-/* While the breaker is open we ask for one message at a time, and for none while we hold one: what
- * we do not ask for is not redelivered again and again.  A stream counts no deliveries. */
-uint16_t throttle_prefetch(const struct throttle *t, size_t n_to_do, bool can_park, uint64_t now_ms)
-{
-	uint16_t usual;
-	if (t->breaker.is_open && !t->config->stream)
-		usual = n_to_do == 0 && breaker_lets_through(&t->breaker, now_ms) ? 1 : 0;
-	else
-		usual = probation_prefetch(&t->probation, can_park);
-	uint16_t prefetch = hold_prefetch(&t->hold, usual, now_ms);
-	return prefetch != 0 && probation_needs_all(&t->probation) ? t->probation.prefetch
-								   : prefetch;
-}
-
-uint64_t throttle_next_ms(const struct throttle *t, uint64_t now_ms)
-{
-	uint64_t next = if_future(now_ms, breaker_next_ms(&t->breaker));
-	next = earlier(next, hold_next_ms(&t->hold, now_ms));
-	return earlier(next, probation_next_ms(&t->probation, now_ms));
+	slow_start_connection_ended(&t->slow_start, by_internal_error, now_ms);
 }

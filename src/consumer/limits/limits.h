@@ -1,47 +1,210 @@
 /* SPDX-License-Identifier: MIT */
-/* The three limits on how much a consumer takes: breaker, hold and probation.  Tells them what has
- * happened, logs and counts their changes, and joins their answers. */
+/* Everything that limits how much work a consumer takes.  Each cause has one function that returns
+ * a struct limit.  The rest of the consumer tells the causes what has happened, but decides only by
+ * the result of limits_strictest.  A new cause needs its function, and a line in that list. */
 #ifndef INBOXD_CONSUMER_LIMITS_LIMITS_H
 #define INBOXD_CONSUMER_LIMITS_LIMITS_H
 
 #include "config/config.h"
 #include "consumer/limits/breaker.h"
-#include "consumer/limits/backpressure.h"
-#include "consumer/limits/slow_start.h"
-#include "ipc/protocol.h"
-#include "stats/stats.h"
+#include "consumer/workers/workers.h"
 
-struct throttle {
-	const struct config_consumer *config;
-	struct stats_slot *slot;
-	struct breaker breaker;
-	struct hold hold;
-	struct probation probation;
-	char hold_reason[STATS_TEXT_MAX];
-	uint64_t hold_log_at_ms; /* a short hold before then is logged at level debug */
+/* Times at which the loop must run without an event use UINT64_MAX for "never". */
+static inline uint64_t earlier(uint64_t a, uint64_t b)
+{
+	return a < b ? a : b;
+}
+
+/* A time that has passed needs no timer: what was due at that time waits for an event now. */
+static inline uint64_t if_future(uint64_t now_ms, uint64_t t)
+{
+	return t > now_ms ? t : UINT64_MAX;
+}
+
+/* Says which deliveries a worker may get.  Each level includes the levels before it. */
+enum allowed {
+	ALLOW_CRASHED,    /* A message that has ended its worker is always parked. */
+	ALLOW_NEAR_LIMIT, /* Messages that the queue would soon drop may be parked. */
+	ALLOW_LARGE,      /* A large message, which blocks the connection, may be parked. */
+	ALLOW_ALL,
 };
 
-void throttle_init(struct throttle *t, const struct config_consumer *config,
-	struct stats_slot *slot, uint64_t now_ms);
+struct limit {
+	enum allowed deliveries;
+	uint32_t room;       /* The next task may bring so many messages to the handler. */
+	bool holds_retries;  /* No parked message may run. */
+	enum lane last_lane; /* Parked messages of later lanes must wait. */
+	uint16_t prefetch;   /* The consumer asks for so many deliveries, which may be 0. */
+	bool is_all_or_none; /* Any prefetch other than 0 is raised to the configured one. */
+	bool holds_widening; /* The consumer must not raise its prefetch while it has deliveries. */
+	bool is_trial;     /* The consumer asks for a message only to see whether work succeeds. */
+	uint64_t until_ms; /* The limit may change at this time without an event. */
+	struct limit_reason {
+		enum consumer_state state;
+		const char *text;   /* The text is borrowed.  With NULL, status shows no limit. */
+		uint64_t try_at_ms; /* Unless this is 0, status says when a message is tried. */
+	} reason;
+};
 
-/* A worker has sent the outcome of a delivery.  tag: 0 for a void delivery. */
-void throttle_note_outcome(struct throttle *t, uint64_t tag, enum outcome v, uint64_t now_ms);
-/* The same for the first attempt of a delayed message. */
-void throttle_note_delayed(struct throttle *t, enum outcome v, uint64_t now_ms);
-/* A worker has answered a task without deliveries.  is_retry: the task was a retry. */
-void throttle_note_answer(struct throttle *t, bool is_retry, enum outcome v, uint64_t now_ms);
-/* Call it after outcomes and summaries: at parked.max the consumer pauses.  counted: the parked
- * messages in the database, or PARKED_NOT_COUNTED. */
-void throttle_check_parked(struct throttle *t, uint32_t counted);
-/* Reads a frame FROM_HELD_BACK. */
-void throttle_note_refusal(struct throttle *t, struct reader *r, uint64_t now_ms);
-void throttle_connection_ended(struct throttle *t, bool by_internal_error, uint64_t now_ms);
+/* Each cause begins with this value, and tightens some members. */
+#define NO_LIMIT                                 \
+	((struct limit){.deliveries = ALLOW_ALL, \
+		.room = UINT32_MAX,              \
+		.last_lane = LANE_DELAYED,       \
+		.prefetch = UINT16_MAX,          \
+		.until_ms = UINT64_MAX})
 
-/* The prefetch to ask for; 0: none now.  n_to_do: deliveries that we hold and have to finish.
- * can_park: see probation_prefetch. */
-uint16_t throttle_prefetch(
-	const struct throttle *t, size_t n_to_do, bool can_park, uint64_t now_ms);
-/* When a limit may change without an event; UINT64_MAX: no timer is needed. */
-uint64_t throttle_next_ms(const struct throttle *t, uint64_t now_ms);
+/* Holds what the limits need to know about the rest of the consumer. */
+struct limit_facts {
+	uint64_t now_ms;   /* The present step of the loop began at this time. */
+	uint64_t exact_us; /* The facts were collected at this time. */
+	struct worker_counts workers;
+	const struct in_flight *calls; /* The free worker has these calls, or none if NULL. */
+	const char *trouble;           /* The text says why workers cannot work, and may be NULL. */
+	bool has_summary;              /* A worker has sent a summary since the start. */
+	size_t n_held;                 /* So many deliveries are not settled. */
+	size_t n_to_do;                /* So many held deliveries will not be given back. */
+	size_t n_near_limit;  /* The queue would soon drop so many of the held deliveries. */
+	bool is_open;         /* The connection to the broker is open. */
+	bool is_consuming;    /* The consumer has sent basic.consume. */
+	bool is_accepted;     /* The broker has confirmed basic.consume. */
+	bool is_uncounted;    /* The queue does not count the deliveries of a message. */
+	const char *error;    /* The text says why the last connection failed, or is empty. */
+	uint64_t patience_ms; /* After so long without a worker, deliveries are given back. */
+};
+
+/* ---- rate_limit.c ---------------------------------------------------------------------------- */
+
+struct rate_limit {
+	uint64_t interval_ns; /* Messages begin at this interval, which is 0 without `rate`. */
+	uint64_t saved_ns;    /* At most so much idle time is saved up. */
+	uint64_t next_ns;     /* The next message may begin at this time. */
+	const void *last;     /* This worker got the last messages. */
+};
+
+void rate_limit_init(struct rate_limit *p, struct config_rate rate);
+void rate_limit_take(struct rate_limit *p, const void *worker, size_t n, uint64_t now_us);
+/* Returns the room of n messages that have not reached the handler.  Nothing is returned if another
+ * worker has begun since, because the next message would follow that one too soon. */
+void rate_limit_give_back(struct rate_limit *p, const void *worker, size_t n);
+struct limit limit_of_rate(const struct rate_limit *p, const struct limit_facts *f);
+
+/* ---- backpressure.c -------------------------------------------------------------------------- */
+
+struct backpressure {
+	uint32_t n_workers;  /* With `concurrency`, this counts the calls of all workers. */
+	uint32_t cap_ms;     /* A wait doubles up to this length. */
+	uint32_t timeout_ms; /* This is the broker's consumer_timeout, or 0. */
+	bool has_calls;      /* The consumer has `concurrency`. */
+
+	uint32_t room;             /* So many tasks may run at once, or any number if 0. */
+	uint64_t until_ms;         /* No message begins before this time. */
+	uint64_t retries_until_ms; /* No retry begins before this time. */
+	uint32_t own_ms;     /* The doubling wait has reached this length.  Success resets it. */
+	uint32_t n_done;     /* So many messages were done since the last wait, up to n_workers. */
+	bool awaits_answer;  /* No message has ended since the wait. */
+	bool has_given_back; /* Deliveries were given back, and no message was done since. */
+	char reason[STATS_TEXT_MAX];
+};
+
+/* Notes that the service has refused a message, and returns when the wait ends.  is_repeated says
+ * that the message was parked after an earlier refusal.  The service may refuse only that message,
+ * so deliveries wait only if the next delivery is refused, too. */
+uint64_t backpressure_refused(
+	struct backpressure *h, uint64_t least_ms, bool is_repeated, uint64_t now_ms);
+/* Notes that a message has ended without a refusal. */
+void backpressure_answered(struct backpressure *h, bool is_done, uint64_t now_ms);
+/* Returns true if the oldest delivery would come near the broker's timeout during the wait.  The
+ * caller must then give back all deliveries. */
+bool backpressure_gives_back(struct backpressure *h, uint64_t received_at_ms, uint64_t now_ms);
+struct limit limit_of_backpressure(const struct backpressure *h, const struct limit_facts *f);
+
+/* ---- slow_start.c ---------------------------------------------------------------------------- */
+
+struct slow_start {
+	uint16_t prefetch, n_workers;
+	bool keeps_order;
+	uint64_t started_ms; /* The process started at this time. */
+	uint32_t n_broken;   /* A message may have ended so many connections in a row. */
+	bool has_lasted;     /* An earlier connection has finished its slow start. */
+	bool is_at_risk;     /* Messages of the queue may have few deliveries left. */
+
+	/* The other members describe the present connection. */
+	bool is_over, has_delivery, has_settled;
+	bool is_near;       /* The last delivery was near the queue's delivery limit. */
+	bool is_returned;   /* The queue had delivered the last message before. */
+	bool has_gathered;  /* All deliveries that the present prefetch allows have arrived. */
+	uint64_t asked_ms;  /* The last delivery came, or the prefetch grew, at this time. */
+	uint64_t begun_ms;  /* The broker accepted the consumer at this time, or not yet if 0. */
+	uint64_t active_ms; /* This is begun_ms, or the time of the last delivery or outcome. */
+};
+
+void slow_start_note_delivery(
+	struct slow_start *p, bool is_returned, bool is_near_limit, uint64_t now_ms);
+void slow_start_note_risk(struct slow_start *p);
+void slow_start_note_settled(struct slow_start *p, uint64_t now_ms);
+/* The broker closes a connection with an internal error when it cannot deliver a message. */
+void slow_start_connection_ended(struct slow_start *p, bool by_internal_error, uint64_t now_ms);
+void slow_start_update(struct slow_start *p, const struct limit_facts *f);
+struct limit limit_of_slow_start(const struct slow_start *p, const struct limit_facts *f);
+
+/* ---- pause.c --------------------------------------------------------------------------------- */
+
+struct pause {
+	const char *queue;
+	struct stats_slot *slot;
+	bool is_on;          /* No work is possible, but the broker still has our consumer. */
+	bool awaits_success; /* No worker was ready, and no worker has finished work since. */
+	uint64_t no_worker_since_ms;      /* The time is 0 while a worker is ready. */
+	char by_operator[STATS_TEXT_MAX]; /* The text says who paused and why, or is empty. */
+	uint64_t read_at_ms;              /* A worker last read by_operator at this time. */
+};
+
+enum pause_action {
+	PAUSE_NONE,
+	PAUSE_ENDED,     /* The pause is over, and the broker still has our consumer. */
+	PAUSE_WAIT,      /* Keep the deliveries, and send neither basic.consume nor basic.cancel. */
+	PAUSE_GIVE_BACK, /* Close the connection, so that other daemons get the messages. */
+};
+
+/* Logs and counts a pause that begins.  is_full says that parked.max is reached. */
+enum pause_action pause_update(struct pause *p, bool is_full, const struct limit_facts *f);
+/* Stores by_operator as a worker has read it, and logs a change. */
+void pause_note_operator(struct pause *p, struct bytes text, uint64_t now_ms);
+struct limit limit_of_operator(const struct pause *p, const struct limit_facts *f);
+struct limit limit_of_parked_max(bool is_full, const struct limit_facts *f);
+struct limit limit_of_outage(const struct pause *p, const struct limit_facts *f);
+
+/* ---- limits.c -------------------------------------------------------------------------------- */
+
+struct limits {
+	const struct config_consumer *config;
+	struct stats_slot *slot;
+	struct pause pause;
+	struct breaker breaker;
+	struct backpressure backpressure;
+	struct slow_start slow_start;
+	struct rate_limit rate_limit;
+	uint64_t hold_log_at_ms; /* Until this time, a short wait is logged at level debug. */
+};
+
+void limits_init(struct limits *t, const struct config_consumer *config, struct stats_slot *slot,
+	uint64_t now_ms);
+/* Advances the slow start and the pause.  The loop calls this function once in each step. */
+enum pause_action limits_update(struct limits *t, const struct limit_facts *f, bool is_draining);
+struct limit limits_strictest(const struct limits *t, const struct limit_facts *f);
+
+/* Notes the outcome of a delivery.  The tag is 0 if the connection of the delivery has ended. */
+void limits_note_outcome(struct limits *t, uint64_t tag, enum outcome v, uint64_t now_ms);
+/* Notes the outcome of the first attempt of a delayed message. */
+void limits_note_delayed(struct limits *t, enum outcome v, uint64_t now_ms);
+/* Notes the answer to a task that has no deliveries. */
+void limits_note_answer(struct limits *t, bool is_retry, enum outcome v, uint64_t now_ms);
+/* Compares the parked messages with parked.max.  `counted` replaces the consumer's own count,
+ * unless the value is PARKED_NOT_COUNTED. */
+void limits_check_parked(struct limits *t, uint32_t counted);
+/* Notes and logs a frame FROM_HELD_BACK. */
+void limits_note_refusal(struct limits *t, const struct notice *m, uint64_t now_ms);
+void limits_connection_ended(struct limits *t, bool by_internal_error, uint64_t now_ms);
 
 #endif

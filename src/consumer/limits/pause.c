@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: MIT */
-/* Decides on pauses and on the state of the consumer. */
-#include "consumer/limits/pause.h"
+/* Pauses the consumer when an operator says so, at parked.max, and while no worker can work. */
+#include "consumer/limits/limits.h"
 
 #include "base/log.h"
-#include "consumer/timer.h"
 
 #include <stdio.h>
 
 enum {
-	PAUSE_AFTER_MS = 2000, /* without any worker; a restart takes less */
-	/* Without a worker: a pause that may be over must not hide an outage. */
+	PAUSE_AFTER_MS = 2000, /* The restart of a worker takes less time, and causes no pause. */
+	/* Without a worker, an operator's pause is shown only for so long after it was read.  The
+	 * pause may be over by then, and must not hide the outage. */
 	BELIEVED_MS = 15000,
 };
 
@@ -17,27 +17,41 @@ static const char parked_full[] = "parked.max is reached: see inboxctl parked";
 
 /* ---- by an operator -------------------------------------------------------------------------- */
 
-bool pause_is_by_operator(const struct pause *p)
+static bool is_by_operator(const struct pause *p)
 {
 	return p->by_operator[0] != '\0';
 }
 
 void pause_note_operator(struct pause *p, struct bytes text, uint64_t now_ms)
 {
-	bool was_paused = pause_is_by_operator(p);
+	bool was_paused = is_by_operator(p);
 	p->read_at_ms = now_ms;
 	(void)snprintf(p->by_operator, sizeof p->by_operator, "%.*s", (int)text.size,
 		(const char *)text.data);
-	if (was_paused && !pause_is_by_operator(p))
+	if (was_paused && !is_by_operator(p))
 		log_event(L_INFO, "resumed_by_operator", LS("queue", p->queue));
-	else if (!was_paused && pause_is_by_operator(p))
+	else if (!was_paused && is_by_operator(p))
 		log_event(L_WARNING, "paused_by_operator", LS("queue", p->queue),
 			LS("reason", p->by_operator), LS("next", "waiting for inboxctl resume"));
 }
 
+struct limit limit_of_operator(const struct pause *p, const struct limit_facts *f)
+{
+	struct limit l = NO_LIMIT;
+	if (!is_by_operator(p))
+		return l;
+	l.deliveries = ALLOW_LARGE;
+	l.holds_retries = true;
+	l.reason.state =
+		workers_working(&f->workers) != 0 ? CONSUMER_PAUSING : CONSUMER_PAUSED_BY_OPERATOR;
+	if (p->no_worker_since_ms == 0 || f->now_ms < p->read_at_ms + BELIEVED_MS)
+		l.reason.text = p->by_operator;
+	return l;
+}
+
 /* ---- because no work is possible ------------------------------------------------------------- */
 
-static const char *workers_reason(const struct pause_facts *f)
+static const char *workers_reason(const struct limit_facts *f)
 {
 	if (f->trouble != NULL)
 		return f->trouble;
@@ -46,15 +60,15 @@ static const char *workers_reason(const struct pause_facts *f)
 }
 
 /* Returns why no work is possible now, or NULL if it is possible. */
-static const char *reason_to_pause(const struct pause *p, const struct pause_facts *f)
+static const char *reason_to_pause(const struct pause *p, bool is_full, const struct limit_facts *f)
 {
 	if (p->no_worker_since_ms != 0 &&
 		(!f->is_consuming || f->now_ms - p->no_worker_since_ms >= PAUSE_AFTER_MS))
 		return workers_reason(f);
-	if (f->throttle->breaker.is_full)
+	if (is_full)
 		return parked_full;
 	/* A worker that has just connected may still be unable to write.  The messages that we hold
-	 * will show it, before we ask for more. */
+	 * test the worker, before we ask for more. */
 	return p->awaits_success && f->n_to_do != 0 ? workers_reason(f) : NULL;
 }
 
@@ -63,7 +77,7 @@ static const char *reason_to_pause(const struct pause *p, const struct pause_fac
  * If we gave them back, each would come nearer to the queue's x-delivery-limit.
  * Without a worker for long, we do give them back: other daemons may still have a database. */
 static enum pause_action pause_consuming(
-	struct pause *p, const struct pause_facts *f, const char *why)
+	struct pause *p, const struct limit_facts *f, const char *why)
 {
 	if (!p->is_on) {
 		p->is_on = true;
@@ -77,15 +91,15 @@ static enum pause_action pause_consuming(
 	return is_long && f->workers.busy == 0 ? PAUSE_GIVE_BACK : PAUSE_WAIT;
 }
 
-enum pause_action pause_update(struct pause *p, const struct pause_facts *f)
+enum pause_action pause_update(struct pause *p, bool is_full, const struct limit_facts *f)
 {
 	if (f->workers.ready != 0)
 		p->no_worker_since_ms = 0;
 	else if (p->no_worker_since_ms == 0)
 		p->no_worker_since_ms = f->now_ms;
-	if (pause_is_by_operator(p))
+	if (is_by_operator(p))
 		return PAUSE_WAIT;
-	const char *why = reason_to_pause(p, f);
+	const char *why = reason_to_pause(p, is_full, f);
 	if (why != NULL)
 		return f->is_consuming ? pause_consuming(p, f, why) : PAUSE_WAIT;
 	bool was_on = p->is_on;
@@ -93,45 +107,31 @@ enum pause_action pause_update(struct pause *p, const struct pause_facts *f)
 	return was_on && f->is_consuming ? PAUSE_ENDED : PAUSE_NONE;
 }
 
-uint64_t pause_next_ms(const struct pause *p, uint64_t now_ms)
+struct limit limit_of_parked_max(bool is_full, const struct limit_facts *f)
 {
-	if (p->no_worker_since_ms == 0)
-		return UINT64_MAX;
-	return if_future(now_ms, p->no_worker_since_ms + PAUSE_AFTER_MS);
+	struct limit l = NO_LIMIT;
+	if (!is_full)
+		return l;
+	l.deliveries = ALLOW_CRASHED;
+	l.last_lane = LANE_AWAITED;
+	if (f->is_open)
+		l.reason = (struct limit_reason){CONSUMER_PARKED_FULL, parked_full};
+	return l;
 }
 
-/* ---- the state ------------------------------------------------------------------------------- */
-
-/* An error of the connection goes before the lack of a worker. */
-static bool shows_no_worker(const struct pause *p, const struct pause_facts *f)
+/* An outage forbids no task, because the first task of a new worker shows that the outage is over.
+ * Status shows an error of the connection rather than the lack of a worker. */
+struct limit limit_of_outage(const struct pause *p, const struct limit_facts *f)
 {
-	if (!f->is_open)
-		return p->is_on && f->error[0] == '\0';
-	return p->is_on || (p->no_worker_since_ms != 0 && !f->is_consuming);
-}
-
-struct shown_state pause_state(const struct pause *p, const struct pause_facts *f)
-{
-	const struct throttle *t = f->throttle;
-	const uint32_t n_working = workers_working(&f->workers);
-	if (f->is_draining)
-		return (struct shown_state){CONSUMER_DRAINING, ""};
-	if (pause_is_by_operator(p) &&
-		(p->no_worker_since_ms == 0 || f->now_ms < p->read_at_ms + BELIEVED_MS))
-		return (struct shown_state){
-			n_working != 0 ? CONSUMER_PAUSING : CONSUMER_PAUSED_BY_OPERATOR,
-			p->by_operator};
-	if (f->is_open && t->breaker.is_full)
-		return (struct shown_state){CONSUMER_PARKED_FULL, parked_full};
+	struct limit l = NO_LIMIT;
+	const bool has_no_worker = p->no_worker_since_ms != 0;
+	const bool is_shown = f->is_open ? p->is_on || (has_no_worker && !f->is_consuming)
+					 : p->is_on && f->error[0] == '\0';
+	if (has_no_worker)
+		l.until_ms = if_future(f->now_ms, p->no_worker_since_ms + PAUSE_AFTER_MS);
 	if (f->is_open && !f->has_summary && f->trouble == NULL)
-		return (struct shown_state){CONSUMER_STARTING, ""};
-	if (shows_no_worker(p, f))
-		return (struct shown_state){CONSUMER_NO_WORKER, workers_reason(f)};
-	if (f->is_open && t->breaker.is_open)
-		return (struct shown_state){CONSUMER_BREAKER_OPEN,
-			"messages were parked one after another, so one is tried at a time"};
-	if (f->is_open && t->hold.room != 0 && hold_is_shown(&t->hold, n_working, f->now_ms))
-		return (struct shown_state){CONSUMER_HELD_BACK, t->hold_reason};
-	return (struct shown_state){
-		f->is_accepted ? CONSUMER_CONSUMING : CONSUMER_CONNECTING, f->error};
+		l.reason = (struct limit_reason){CONSUMER_STARTING, ""};
+	else if (is_shown)
+		l.reason = (struct limit_reason){CONSUMER_NO_WORKER, workers_reason(f)};
+	return l;
 }

@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: MIT */
-/* The pace. */
-#include "consumer/limits/rate_limit.h"
-
-#include "consumer/timer.h"
+/* Implements the option `rate`: messages begin at even intervals.  Idle time is not saved up,
+ * except for a moment, so that a high rate still has batches. */
+#include "consumer/limits/limits.h"
 
 enum { NS_PER_MS = 1000000, GROUP_MS = 20 };
 
-void pace_init(struct pace *p, struct config_rate rate)
+void rate_limit_init(struct rate_limit *p, struct config_rate rate)
 {
-	*p = (struct pace){0};
+	*p = (struct rate_limit){0};
 	if (rate.messages == 0)
 		return;
 	const uint64_t group = (uint64_t)rate.messages * GROUP_MS / rate.per_ms;
@@ -16,22 +15,12 @@ void pace_init(struct pace *p, struct config_rate rate)
 	p->saved_ns = group > 1 ? (group - 1) * p->interval_ns : 0;
 }
 
-static uint64_t earliest_ns(const struct pace *p, uint64_t now_ns)
+static uint64_t earliest_ns(const struct rate_limit *p, uint64_t now_ns)
 {
 	return p->next_ns + p->saved_ns > now_ns ? p->next_ns : now_ns - p->saved_ns;
 }
 
-uint32_t pace_room(const struct pace *p, uint64_t now_us)
-{
-	const uint64_t now_ns = now_us * 1000;
-	if (p->interval_ns == 0)
-		return UINT32_MAX;
-	if (p->next_ns > now_ns)
-		return 0;
-	return (uint32_t)((now_ns - earliest_ns(p, now_ns)) / p->interval_ns) + 1;
-}
-
-void pace_take(struct pace *p, const void *worker, size_t n, uint64_t now_us)
+void rate_limit_take(struct rate_limit *p, const void *worker, size_t n, uint64_t now_us)
 {
 	if (p->interval_ns == 0)
 		return;
@@ -39,7 +28,7 @@ void pace_take(struct pace *p, const void *worker, size_t n, uint64_t now_us)
 	p->last = worker;
 }
 
-void pace_give_back(struct pace *p, const void *worker, size_t n)
+void rate_limit_give_back(struct rate_limit *p, const void *worker, size_t n)
 {
 	if (worker != p->last)
 		return;
@@ -47,7 +36,16 @@ void pace_give_back(struct pace *p, const void *worker, size_t n)
 	p->last = NULL;
 }
 
-uint64_t pace_next_ms(const struct pace *p, uint64_t now_ms)
+struct limit limit_of_rate(const struct rate_limit *p, const struct limit_facts *f)
 {
-	return if_future(now_ms, (p->next_ns + NS_PER_MS - 1) / NS_PER_MS);
+	struct limit l = NO_LIMIT;
+	const uint64_t now_ns = f->exact_us * 1000;
+	if (p->interval_ns == 0)
+		return l;
+	l.room = 0;
+	if (p->next_ns <= now_ns)
+		l.room = (uint32_t)((now_ns - earliest_ns(p, now_ns)) / p->interval_ns) + 1;
+	if (f->workers.free != 0)
+		l.until_ms = if_future(f->now_ms, (p->next_ns + NS_PER_MS - 1) / NS_PER_MS);
+	return l;
 }

@@ -1,18 +1,32 @@
 /* SPDX-License-Identifier: MIT */
-/* Decides when a connection has proved itself. */
-#include "consumer/limits/slow_start.h"
+/* Lets a new connection hold only a few deliveries at first.
+ *
+ * When a connection ends, a quorum queue counts a delivery for each message that the consumer held,
+ * and drops a message past a limit.  Messages near that limit arrive first, and are parked.  With
+ * few deliveries at a time, even a short-lived process parks the messages that it puts at risk.  So
+ * the consumer asks for the whole prefetch only when no more such messages arrive, and some message
+ * is settled.
+ *
+ * A consumer that keeps an order begins with its whole prefetch, and only holds its retries.  The
+ * queue puts each returned message behind the messages that were returned before, so a consumer
+ * that takes some of them and ends has changed their order.  But a loss is worse than another
+ * order: if earlier processes ended before they could park so many, this consumer holds few, too.
+ *
+ * Returned messages need not arrive in the order of their counts, and only a free worker can park.
+ * So no handler begins while returned messages are arriving for a new prefetch. */
+#include "consumer/limits/limits.h"
 
 enum {
-	FEW = 10,            /* deliveries, or two for each worker */
-	QUIET_MS = 200,      /* without a delivery: then the queue has none for us */
-	CONNECT_MS = 1000,   /* retries wait so long for the first connection */
-	PATIENCE_MS = 5000,  /* for the first outcome */
-	LASTING_MS = 10000,  /* a connection that ends sooner may have been ended by a message */
-	BROKEN_IN_A_ROW = 2, /* after so many of these, each message is taken alone */
+	FEW = 10,            /* The first prefetch is this number, or two for each worker. */
+	QUIET_MS = 200,      /* After so long without a delivery, the queue counts as empty. */
+	CONNECT_MS = 1000,   /* Retries wait so long for the first connection. */
+	PATIENCE_MS = 5000,  /* The slow start waits so long for the first outcome. */
+	LASTING_MS = 10000,  /* A connection that ends sooner may have been ended by a message. */
+	BROKEN_IN_A_ROW = 2, /* After so many such connections, each message is taken alone. */
 };
 
-void probation_note_delivery(
-	struct probation *p, bool is_returned, bool is_near_limit, uint64_t now_ms)
+void slow_start_note_delivery(
+	struct slow_start *p, bool is_returned, bool is_near_limit, uint64_t now_ms)
 {
 	p->has_delivery = true;
 	p->is_returned = is_returned;
@@ -20,18 +34,18 @@ void probation_note_delivery(
 	p->active_ms = p->asked_ms = now_ms;
 }
 
-void probation_note_risk(struct probation *p)
+void slow_start_note_risk(struct slow_start *p)
 {
 	p->is_at_risk = true;
 }
 
-void probation_note_settled(struct probation *p, uint64_t now_ms)
+void slow_start_note_settled(struct slow_start *p, uint64_t now_ms)
 {
 	p->has_settled = true;
 	p->active_ms = now_ms;
 }
 
-void probation_connection_ended(struct probation *p, bool by_internal_error, uint64_t now_ms)
+void slow_start_connection_ended(struct slow_start *p, bool by_internal_error, uint64_t now_ms)
 {
 	if (p->begun_ms != 0) {
 		bool is_broken = by_internal_error && now_ms - p->begun_ms < LASTING_MS;
@@ -43,49 +57,32 @@ void probation_connection_ended(struct probation *p, bool by_internal_error, uin
 	p->begun_ms = p->active_ms = 0;
 }
 
-/* To ask for more we replace our consumer.  Where only one is active at a time, another daemon may
- * then go on, and must not overtake what we hold. */
-static bool has_proved(const struct probation *p, const struct probation_facts *f)
+/* A larger prefetch replaces our consumer at the broker.  With a single active consumer, another
+ * daemon may then take over, and must not overtake the deliveries that we hold. */
+static bool has_proved(const struct slow_start *p, const struct limit_facts *f)
 {
 	if (f->n_to_do == 0 && f->now_ms >= p->active_ms + QUIET_MS)
 		return true;
 	if (p->is_near || f->n_near_limit != 0 || (p->keeps_order && f->n_to_do != 0))
 		return false;
-	if (p->is_returned && !f->has_free_worker)
+	if (p->is_returned && (p->is_over || f->workers.free == 0))
 		return false;
 	return p->has_settled || f->now_ms >= p->begun_ms + PATIENCE_MS;
 }
 
-void probation_update(struct probation *p, const struct probation_facts *f)
-{
-	if (f->is_consuming && p->begun_ms == 0)
-		p->begun_ms = p->active_ms = f->now_ms;
-	p->is_needless = f->is_needless;
-	const bool is_proved = p->begun_ms != 0 && has_proved(p, f);
-	const uint16_t before = probation_prefetch(p, true);
-	const bool has_all = f->n_to_do >= before || f->now_ms >= p->asked_ms + QUIET_MS;
-	p->has_gathered = p->has_gathered || (p->has_delivery && has_all);
-	p->is_over = p->is_over || f->is_needless || is_proved;
-	p->is_at_risk = p->is_at_risk && !is_proved;
-	if (probation_prefetch(p, true) > before) {
-		p->has_gathered = false;
-		p->asked_ms = f->now_ms;
-	}
-}
-
-static bool takes_all(const struct probation *p)
+static bool takes_all(const struct slow_start *p)
 {
 	return p->keeps_order && !p->is_at_risk;
 }
 
-/* The broker would drop all that we hold together with the message that it cannot deliver.  That is
- * worse than any order. */
-static bool is_suspicious(const struct probation *p)
+/* A message that the broker cannot deliver ends each connection, until the queue drops it together
+ * with all messages that we hold.  That loss is worse than a change of order. */
+static bool is_suspicious(const struct slow_start *p)
 {
 	return p->n_broken >= BROKEN_IN_A_ROW;
 }
 
-uint16_t probation_prefetch(const struct probation *p, bool can_park)
+static uint16_t allowed_prefetch(const struct slow_start *p, bool can_park)
 {
 	unsigned few = 2u * p->n_workers > FEW ? 2u * p->n_workers : FEW;
 	if (p->is_over)
@@ -97,33 +94,46 @@ uint16_t probation_prefetch(const struct probation *p, bool can_park)
 	return !takes_all(p) && 2 * few <= p->prefetch ? (uint16_t)few : p->prefetch;
 }
 
-bool probation_needs_all(const struct probation *p)
+void slow_start_update(struct slow_start *p, const struct limit_facts *f)
 {
-	return takes_all(p) && !p->is_needless && p->begun_ms == 0 && !is_suspicious(p);
+	if (f->is_accepted && p->begun_ms == 0)
+		p->begun_ms = p->active_ms = f->now_ms;
+	const bool is_proved = p->begun_ms != 0 && has_proved(p, f);
+	const uint16_t before = allowed_prefetch(p, true);
+	const bool has_all = f->n_to_do >= before || f->now_ms >= p->asked_ms + QUIET_MS;
+	p->has_gathered = p->has_gathered || (p->has_delivery && has_all);
+	p->is_over = p->is_over || f->is_uncounted || is_proved;
+	p->is_at_risk = p->is_at_risk && !is_proved;
+	if (allowed_prefetch(p, true) > before) {
+		p->has_gathered = false;
+		p->asked_ms = f->now_ms;
+	}
 }
 
-static uint64_t retries_at_ms(const struct probation *p)
+static uint64_t retries_at_ms(const struct slow_start *p)
 {
 	if (p->is_over || (p->has_delivery && !p->is_near))
 		return 0;
 	return p->begun_ms != 0 ? p->active_ms + QUIET_MS : p->started_ms + CONNECT_MS;
 }
 
-bool probation_holds_deliveries(const struct probation *p)
+struct limit limit_of_slow_start(const struct slow_start *p, const struct limit_facts *f)
 {
-	return p->is_returned && !p->has_gathered;
-}
-
-bool probation_holds_retries(const struct probation *p, uint64_t now_ms)
-{
-	return now_ms < retries_at_ms(p) || probation_holds_deliveries(p);
-}
-
-uint64_t probation_next_ms(const struct probation *p, uint64_t now_ms)
-{
-	const uint64_t times[] = {retries_at_ms(p), p->active_ms + QUIET_MS};
-	uint64_t next = probation_holds_deliveries(p) ? p->asked_ms + QUIET_MS : UINT64_MAX;
-	for (size_t i = 0; i < sizeof times / sizeof times[0] && !p->is_over; i++)
-		next = times[i] > now_ms && times[i] < next ? times[i] : next;
-	return next;
+	struct limit l = NO_LIMIT;
+	const bool can_park = f->workers.free + f->workers.summarizing != 0 || f->is_consuming;
+	l.prefetch = allowed_prefetch(p, can_park);
+	l.is_all_or_none =
+		takes_all(p) && !f->is_uncounted && p->begun_ms == 0 && !is_suspicious(p);
+	if (!p->is_over) {
+		l.holds_widening = true;
+		l.holds_retries = f->now_ms < retries_at_ms(p);
+		l.until_ms = earlier(if_future(f->now_ms, retries_at_ms(p)),
+			if_future(f->now_ms, p->active_ms + QUIET_MS));
+	}
+	if (p->is_returned && !p->has_gathered) {
+		l.deliveries = ALLOW_LARGE;
+		l.holds_retries = true;
+		l.until_ms = earlier(l.until_ms, p->asked_ms + QUIET_MS);
+	}
+	return l;
 }

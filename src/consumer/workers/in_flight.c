@@ -1,10 +1,19 @@
 /* SPDX-License-Identifier: MIT */
-/* A call stays counted when its delivery becomes void, because the worker still makes it. */
-#include "consumer/workers/in_flight.h"
+/* Keeps the calls that a worker has in flight.  A call stays counted after the connection of its
+ * delivery is lost, because the worker still makes the call. */
+#include "consumer/workers/workers.h"
 
 #include <stdlib.h>
+#include <uthash.h>
 
 #define RETRY UINT64_MAX
+
+struct in_flight_call {
+	uint64_t id[2]; /* A delivery has its generation and tag, a retry RETRY and its token. */
+	uint64_t since_us;
+	size_t bytes;
+	UT_hash_handle hh;
+};
 
 static void add(struct in_flight *f, uint64_t kind, uint64_t number, size_t bytes, uint64_t now_us)
 {

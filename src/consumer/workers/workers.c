@@ -91,10 +91,9 @@ struct worker_counts workers_count(const struct workers *w)
 		n.ready += p->is_ready;
 		n.free += workers_is_free(p);
 		n.busy += p->task != TASK_NONE;
-		n.batches += p->is_ready && p->task == TASK_BATCH;
 		n.several += p->task == TASK_BATCH && p->n_deliveries > 1;
 		n.retrying += p->task == TASK_RETRY;
-		n.looking += p->task == TASK_RETRY && p->parked_id == 0;
+		n.looking += p->task == TASK_RETRY && p->retry.parked_id == 0;
 		n.summarizing += p->task == TASK_SUMMARY;
 		if (p->calls.n == 0 && p->task != TASK_CALLS)
 			continue;
@@ -169,12 +168,13 @@ static bool is_news(struct workers *w, const char *text, uint64_t now_ms)
 }
 
 void workers_note_trouble(
-	struct workers *w, struct worker_process *p, struct reader *r, uint64_t now_ms)
+	struct workers *w, struct worker_process *p, const struct notice *m, uint64_t now_ms)
 {
-	enum rc rc = (enum rc)reader_u8(r);
-	p->is_trouble_vague = reader_u8(r) != 0;
+	enum rc rc = m->down.rc;
+	p->is_trouble_vague = m->down.is_vague;
 	char text[sizeof p->trouble];
-	(void)snprintf(text, sizeof text, "%.*s", (int)reader_left(r), (const char *)r->p);
+	(void)snprintf(
+		text, sizeof text, "%.*s", (int)m->down.text.size, (const char *)m->down.text.data);
 	if (is_news(w, text, now_ms))
 		log_event(rc == RC_FATAL ? L_ERROR : L_WARNING, "worker_down",
 			LU("worker", p->index + 1), LS("error", text), LS("next", "trying again"));
@@ -188,10 +188,11 @@ const char *workers_cause_of_loss(const struct worker_process *p)
 	return p->trouble[0] != '\0' && !p->is_trouble_vague ? p->trouble : NULL;
 }
 
-bool workers_next_frame(struct worker_process *p, struct frame *ret)
+bool workers_next_notice(struct worker_process *p, struct notice *ret)
 {
-	int got = channel_next(&p->channel, ret);
-	if (got >= 0)
+	struct frame f;
+	int got = channel_next(&p->channel, &f);
+	if (got == 0 || (got == 1 && notice_decode(&f, ret)))
 		return got == 1;
 	/* A handler has written into the channel.  The worker sees end of file and exits. */
 	log_event(L_ERROR, "worker_channel_damaged", LU("worker", p->index + 1),
@@ -206,7 +207,7 @@ void workers_end_task(struct worker_process *p)
 {
 	p->task = TASK_NONE;
 	p->n_deliveries = 0;
-	p->parked_id = p->token = 0;
+	p->retry = (struct retry_ref){0};
 	p->is_delayed = false;
 	if (p->crash != NULL)
 		p->crash->count_at_ms = clock_ms() + CRASH_AGAIN_MS;
@@ -228,31 +229,23 @@ static void begin_task(struct worker_process *p, enum task task)
 	p->since_us = clock_us();
 }
 
-void workers_add_frame(struct worker_process *p, enum frame_type type, struct bytes payload)
-{
-	size_t at = channel_begin(&p->channel, (uint8_t)type);
-	buf_add(&p->channel.out, payload.data, payload.size);
-	channel_end(&p->channel, at);
-}
-
 void workers_send_origin(struct worker_process *p, uint32_t number, const struct mq_place *origin)
 {
 	if (!p->is_alive || p->origin_number == number)
 		return;
-	size_t at = channel_begin(&p->channel, TO_ORIGIN);
-	buf_add(&p->channel.out, origin->cluster, strlen(origin->cluster) + 1);
-	buf_add(&p->channel.out, origin->places, strlen(origin->places) + 1);
-	buf_add(&p->channel.out, origin->vhost, strlen(origin->vhost) + 1);
-	channel_end(&p->channel, at);
+	const struct command m = {
+		TO_ORIGIN, .origin = {origin->cluster, origin->places, origin->vhost}};
+	command_encode(&p->channel, m);
 	p->origin_number = number;
 	workers_send(p);
 }
 
-void workers_begin_batch(struct worker_process *p)
+void workers_begin_batch(struct worker_process *p, enum task task)
 {
 	assert(p->task == TASK_NONE);
-	p->frame = channel_begin(&p->channel, TO_BATCH);
-	buf_add_u32(&p->channel.out, 0); /* the number of items: see workers_end_batch */
+	begin_task(p, task);
+	p->frame = command_encode(
+		&p->channel, (struct command){task == TASK_CALLS ? TO_CALLS : TO_BATCH});
 }
 
 void workers_add_item(struct worker_process *p, const struct item *item, struct bytes encoded)
@@ -260,34 +253,13 @@ void workers_add_item(struct worker_process *p, const struct item *item, struct 
 	item_encode_head(&p->channel.out, item);
 	buf_add(&p->channel.out, encoded.data, encoded.size);
 	p->deliveries[p->n_deliveries++] = item->ref;
+	if (p->task == TASK_CALLS)
+		in_flight_add(&p->calls, &item->ref, encoded.size, p->since_us);
 }
 
 void workers_end_batch(struct worker_process *p)
 {
-	buf_put_number(&p->channel.out, p->frame + FRAME_HEADER_SIZE, p->n_deliveries, 4);
-	channel_end(&p->channel, p->frame);
-	begin_task(p, TASK_BATCH);
-	FAULT("batch-formed");
-}
-
-void workers_begin_calls(struct worker_process *p)
-{
-	assert(p->task == TASK_NONE);
-	begin_task(p, TASK_CALLS);
-	p->frame = channel_begin(&p->channel, TO_CALLS);
-	buf_add_u32(&p->channel.out, 0);
-}
-
-void workers_add_call(struct worker_process *p, const struct item *item, struct bytes encoded)
-{
-	workers_add_item(p, item, encoded);
-	in_flight_add(&p->calls, &item->ref, encoded.size, p->since_us);
-}
-
-void workers_end_calls(struct worker_process *p)
-{
-	buf_put_number(&p->channel.out, p->frame + FRAME_HEADER_SIZE, p->n_deliveries, 4);
-	channel_end(&p->channel, p->frame);
+	command_end_batch(&p->channel, p->frame, (uint32_t)p->n_deliveries);
 	FAULT("batch-formed");
 }
 
@@ -295,9 +267,9 @@ void workers_park(struct worker_process *p, const struct item *item, struct byte
 	enum park_reason reason, const char *detail)
 {
 	bool is_large = reason == PARK_TOO_LARGE;
-	size_t at = channel_begin(&p->channel, is_large ? TO_PARK_BEGIN : TO_PARK);
-	buf_add_byte(&p->channel.out, (uint8_t)reason);
-	short_encode(&p->channel.out, bytes_str(detail != NULL ? detail : ""));
+	const struct command m = {is_large ? TO_PARK_BEGIN : TO_PARK,
+		.park = {reason, bytes_str(detail != NULL ? detail : "")}};
+	size_t at = command_encode(&p->channel, m);
 	workers_add_item(p, item, encoded);
 	channel_end(&p->channel, at);
 	begin_task(p, TASK_PARK);
@@ -306,26 +278,23 @@ void workers_park(struct worker_process *p, const struct item *item, struct byte
 
 void workers_summarize(struct worker_process *p, bool has_deliveries)
 {
-	workers_add_frame(p, TO_SUMMARIZE, bytes_of(&(uint8_t){has_deliveries}, 1));
+	command_encode(
+		&p->channel, (struct command){TO_SUMMARIZE, .has_deliveries = has_deliveries});
 	begin_task(p, TASK_SUMMARY);
 }
 
 void workers_retry(struct worker_process *p, enum lane last)
 {
-	workers_add_frame(p, TO_RETRY, bytes_of(&(uint8_t){(uint8_t)last}, 1));
+	command_encode(&p->channel, (struct command){TO_RETRY, .last_lane = last});
 	begin_task(p, TASK_RETRY);
 	FAULT("retry-formed");
 }
 
 void workers_count_crash(struct worker_process *p, struct crash *crash)
 {
-	struct buf *out = &p->channel.out;
-	size_t at = channel_begin(&p->channel, TO_CRASHED);
-	buf_add_u64(out, (uint64_t)crash->parked_id);
-	buf_add_u64(out, (uint64_t)crash->token);
-	buf_add_byte(out, crash->timed_out);
-	short_encode(out, bytes_str(crash->detail));
-	channel_end(&p->channel, at);
+	const struct command m = {
+		TO_CRASHED, .crashed = {crash->retry, crash->timed_out, bytes_str(crash->detail)}};
+	command_encode(&p->channel, m);
 	crash->count_at_ms = UINT64_MAX;
 	p->crash = crash;
 	begin_task(p, TASK_CRASH);

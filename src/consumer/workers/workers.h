@@ -5,11 +5,29 @@
 #define INBOXD_CONSUMER_WORKERS_WORKERS_H
 
 #include "stats/stats.h"
-#include "consumer/workers/in_flight.h"
 #include "base/watch.h"
-#include "ipc/channel.h"
-#include "ipc/protocol.h"
+#include "ipc/frames.h"
 #include "mq/mq.h"
+
+/* ---- in_flight.c ----------------------------------------------------------------------------- */
+
+/* With `concurrency`, a worker has calls that outlast its task.  The set begins as {0}. */
+struct in_flight {
+	struct in_flight_call *oldest; /* The set owns its calls. */
+	uint32_t n, n_retries;
+	size_t bytes;
+};
+
+void in_flight_add(
+	struct in_flight *f, const struct delivery_ref *ref, size_t bytes, uint64_t now_us);
+void in_flight_add_retry(struct in_flight *f, int64_t token, uint64_t now_us);
+/* Returns when the call began, or 0 if the call was not in flight. */
+uint64_t in_flight_remove(struct in_flight *f, const struct delivery_ref *ref);
+void in_flight_remove_retry(struct in_flight *f, int64_t token);
+/* Removes the oldest delivery and all retries before it.  Returns false if no delivery is left. */
+bool in_flight_take(struct in_flight *f, struct delivery_ref *ret);
+
+/* ---- workers.c ------------------------------------------------------------------------------- */
 
 enum task {
 	TASK_NONE,
@@ -24,7 +42,7 @@ enum task {
 /* A retry that ended its worker or its session.  A worker must count that in the database, which is
  * possible once the server has ended that session, since the session holds the key. */
 struct crash {
-	int64_t parked_id, token; /* the row; its token changes whenever somebody takes it */
+	struct retry_ref retry;
 	bool timed_out;
 	char detail[128];
 	uint64_t count_at_ms; /* UINT64_MAX: a worker is counting it */
@@ -48,7 +66,7 @@ struct worker_process {
 	uint64_t since_us;               /* of the task */
 	struct delivery_ref *deliveries; /* of the task; owned */
 	size_t n_deliveries;
-	int64_t parked_id, token;     /* of TASK_RETRY; 0: it is still looking for a message */
+	struct retry_ref retry;       /* of TASK_RETRY; 0: it is still looking for a message */
 	bool is_delayed;              /* that is the first attempt of a delayed message */
 	struct in_flight calls;       /* those of TASK_CALLS are among them */
 	struct crash *crash;          /* of TASK_CRASH; borrowed */
@@ -88,7 +106,6 @@ struct worker_counts {
 	uint32_t ready;
 	uint32_t free;
 	uint32_t busy;     /* with a task, ready or not */
-	uint32_t batches;  /* ready, with a batch */
 	uint32_t several;  /* with a batch of several messages */
 	uint32_t retrying; /* with a retry */
 	uint32_t looking;  /* for a retry */
@@ -116,19 +133,10 @@ void workers_serve(struct worker_process *p);
  * that the handler left behind may still have the other end open. */
 void workers_read_rest(struct worker_process *p);
 /* The next frame that was read.  False: there is none for now. */
-bool workers_next_frame(struct worker_process *p, struct frame *ret);
-/* The next entry of FROM_OUTCOMES.  False: the frame is damaged. */
-static inline bool workers_next_outcome(
-	struct reader *r, struct delivery_ref *ret_ref, enum outcome *ret)
-{
-	*ret_ref = ref_decode(r);
-	uint8_t v = reader_u8(r);
-	*ret = v < OUTCOME_COUNT ? (enum outcome)v : OUTCOME_AGAIN;
-	return !r->bad;
-}
+bool workers_next_notice(struct worker_process *p, struct notice *ret);
 /* FROM_DOWN: notes why the worker cannot work, and logs it once for all workers. */
 void workers_note_trouble(
-	struct workers *w, struct worker_process *p, struct reader *r, uint64_t now_ms);
+	struct workers *w, struct worker_process *p, const struct notice *m, uint64_t now_ms);
 /* Why the worker has lost its session; NULL: it is not known. */
 const char *workers_cause_of_loss(const struct worker_process *p);
 /* A worker has done some work: forgets why workers could not work before. */
@@ -141,14 +149,11 @@ void workers_send_origin(struct worker_process *p, uint32_t number, const struct
 
 /* ---- to a worker: added to the channel, sent by workers_send --------------------------------- */
 
-/* A batch: begin, add each message, end.  encoded: message and key; item->message is not used. */
-void workers_begin_batch(struct worker_process *p);
+/* TASK_BATCH or TASK_CALLS: begin, add each message, end.  encoded: message and key; item->message
+ * is not used. */
+void workers_begin_batch(struct worker_process *p, enum task task);
 void workers_add_item(struct worker_process *p, const struct item *item, struct bytes encoded);
 void workers_end_batch(struct worker_process *p);
-/* The same for TASK_CALLS.  Each message is in flight from then on. */
-void workers_begin_calls(struct worker_process *p);
-void workers_add_call(struct worker_process *p, const struct item *item, struct bytes encoded);
-void workers_end_calls(struct worker_process *p);
 
 /* The body of a large message is not in encoded: frames TO_PARK_PIECE and TO_PARK_END follow. */
 void workers_park(struct worker_process *p, const struct item *item, struct bytes encoded,
@@ -158,7 +163,6 @@ void workers_summarize(struct worker_process *p, bool has_deliveries);
 void workers_retry(struct worker_process *p, enum lane last);
 void workers_count_crash(struct worker_process *p, struct crash *crash);
 
-void workers_add_frame(struct worker_process *p, enum frame_type type, struct bytes payload);
 void workers_send(struct worker_process *p);
 
 #endif

@@ -118,12 +118,12 @@ START_TEST(a_full_table_lets_nothing_through_until_a_tenth_is_free)
 	ck_assert(!breaker_check_full(&b));
 	b.parked = 100;
 	ck_assert(breaker_check_full(&b));
-	ck_assert(!breaker_lets_through(&b, 0));
+	ck_assert(b.is_full);
 	b.parked = 90;
 	ck_assert(!breaker_check_full(&b));
 	b.parked = 89;
 	ck_assert(breaker_check_full(&b));
-	ck_assert(breaker_lets_through(&b, 0));
+	ck_assert(!b.is_full);
 }
 END_TEST
 

@@ -60,9 +60,6 @@ START_TEST(a_message_goes_alone_where_several_would_be_wrong)
 	f.is_alone = true;
 	ck_assert_uint_eq(dispatch_batch_limit(&d, &f), 1);
 	f = quiet;
-	f.is_breaker_open = true;
-	ck_assert_uint_eq(dispatch_batch_limit(&d, &f), 1);
-	f = quiet;
 	f.batching = BATCHING_NONE;
 	ck_assert_uint_eq(dispatch_batch_limit(&d, &f), 1);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* From the events of the broker to the deliveries of the window. */
-#include "consumer/broker/incoming.h"
+#include "consumer/broker/broker.h"
 
 #include "base/fd.h"
 #include "base/log.h"
@@ -12,8 +12,8 @@ static struct config_consumer config;
 static struct stats_slot slot;
 static struct window window;
 static struct stream stream;
-static struct probation probation;
-static struct intake in;
+static struct slow_start slow_start;
+static struct incoming in;
 
 static void begin(bool is_stream)
 {
@@ -31,9 +31,9 @@ static void begin(bool is_stream)
 		RC_OK);
 	window_init(&window, NULL);
 	stream = (struct stream){.queue = "q", .slot = &slot};
-	probation = (struct probation){0};
-	in = (struct intake){
-		&config, &slot, &window, &stream, &probation, .receive = {.config = &config}};
+	slow_start = (struct slow_start){0};
+	in = (struct incoming){
+		&config, &slot, &window, &stream, &slow_start, .receive = {.config = &config}};
 }
 
 static void end(void)
@@ -59,7 +59,7 @@ static enum stream_problem deliver(
 		.properties = buf_bytes(&properties),
 		.body_size = body_size,
 		.redelivered = redelivered};
-	return intake_begin(&in, &ev, NOW_US);
+	return incoming_begin(&in, &ev, NOW_US);
 }
 
 static enum stream_problem deliver_at(int64_t offset, uint64_t body_size)
@@ -79,10 +79,10 @@ START_TEST(a_message_enters_the_window_with_the_last_piece_of_its_body)
 	begin(false);
 	ck_assert_int_eq(deliver("other", 1, false, 4), STREAM_OK);
 	ck_assert_uint_eq(stats_get(&slot, STATS_delivered), 1);
-	ck_assert_int_eq(intake_piece(&in, bytes_str("ab"), NOW_US), STREAM_OK);
-	ck_assert(window.n_held == 0 && !probation.has_delivery);
-	ck_assert_int_eq(intake_piece(&in, bytes_str("cd"), NOW_US + 1), STREAM_OK);
-	ck_assert(window.n_ready == 1 && probation.has_delivery);
+	ck_assert_int_eq(incoming_piece(&in, bytes_str("ab"), NOW_US), STREAM_OK);
+	ck_assert(window.n_held == 0 && !slow_start.has_delivery);
+	ck_assert_int_eq(incoming_piece(&in, bytes_str("cd"), NOW_US + 1), STREAM_OK);
+	ck_assert(window.n_ready == 1 && slow_start.has_delivery);
 	ck_assert(with_tag(1)->flags == 0 && with_tag(1)->received_at_us == NOW_US + 1);
 	end();
 }
@@ -94,7 +94,7 @@ START_TEST(a_large_message_enters_at_once_and_only_once)
 	ck_assert_int_eq(deliver("other", 1, false, 9), STREAM_OK);
 	ck_assert(with_tag(1)->is_large);
 	in.receive.state = RECEIVE_DROPPING;
-	ck_assert_int_eq(intake_piece(&in, bytes_str("123456789"), NOW_US), STREAM_OK);
+	ck_assert_int_eq(incoming_piece(&in, bytes_str("123456789"), NOW_US), STREAM_OK);
 	ck_assert(window.n_held == 1 && in.receive.state == RECEIVE_NONE);
 	end();
 }
@@ -104,9 +104,9 @@ START_TEST(a_message_near_the_delivery_limit_is_marked)
 {
 	begin(false);
 	ck_assert_int_eq(deliver("x-delivery-count", 10, true, 0), STREAM_OK);
-	ck_assert(with_tag(1)->flags == ITEM_NEAR_LIMIT && probation.is_near);
+	ck_assert(with_tag(1)->flags == ITEM_NEAR_LIMIT && slow_start.is_near);
 	ck_assert_int_eq(deliver("x-delivery-count", 9, true, 0), STREAM_OK);
-	ck_assert(with_tag(2)->flags == 0 && !probation.is_near);
+	ck_assert(with_tag(2)->flags == 0 && !slow_start.is_near);
 	end();
 }
 END_TEST
@@ -132,7 +132,7 @@ START_TEST(the_messages_of_a_stream_have_offsets_and_wait_for_each_other)
 	ck_assert_uint_eq(with_tag(41)->flags, ITEM_OF_STREAM | ITEM_RESUMED);
 	ck_assert_uint_eq(with_tag(42)->flags, ITEM_OF_STREAM);
 	const struct mq_event undecodable = {.kind = MQ_UNDECODABLE, .tag = 43};
-	ck_assert_int_eq(intake_begin(&in, &undecodable, NOW_US), STREAM_OK);
+	ck_assert_int_eq(incoming_begin(&in, &undecodable, NOW_US), STREAM_OK);
 	ck_assert(with_tag(43)->must_park && with_tag(43)->offsets.from == 142 &&
 		with_tag(43)->offsets.to == 143);
 	ck_assert_int_eq(deliver("other", 143, false, 0), STREAM_BAD_OFFSET);
@@ -146,7 +146,7 @@ START_TEST(the_marked_message_of_a_stream_is_compared_and_never_runs)
 		begin(true);
 		stream.awaited_mark = 7;
 		ck_assert_int_eq(deliver_at(0, is_large ? 9 : 2), STREAM_OK);
-		ck_assert_int_eq(intake_piece(&in, bytes_str("ab"), NOW_US),
+		ck_assert_int_eq(incoming_piece(&in, bytes_str("ab"), NOW_US),
 			is_large ? STREAM_OK : STREAM_REPLACED);
 		ck_assert_int_eq(in.receive.state, is_large ? RECEIVE_DROPPING : RECEIVE_NONE);
 		ck_assert(window.n_held == 0 && window.n_decided == 1);

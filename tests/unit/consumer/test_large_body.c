@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Large bodies on their way to a worker. */
-#include "consumer/broker/large_body.h"
+#include "consumer/broker/broker.h"
 
 #include "base/fd.h"
 #include "unit.h"
@@ -17,7 +17,7 @@ static void begin(uint64_t body_size)
 	large_begin(&large, &worker);
 }
 
-static void expect_frame(struct channel *sent, enum frame_type type, const char *payload)
+static void expect_frame(struct channel *sent, uint8_t type, const char *payload)
 {
 	struct frame f;
 	ck_assert_int_eq(channel_next(sent, &f), 1);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* When the consumer pauses, and which state it shows. */
-#include "consumer/limits/pause.h"
+#include "consumer/internal.h"
 
 #include "base/log.h"
 #include "unit.h"
@@ -30,10 +30,11 @@ enum condition {
 	FAILED = 1 << 18, /* closed with an error */
 };
 
+static const struct config_consumer config;
 static struct stats_slot slot;
-static struct throttle throttle;
+static struct limits limits;
 static struct pause p;
-static struct pause_facts facts;
+static struct limit_facts facts;
 
 static uint64_t no_worker_since_ms(unsigned is)
 {
@@ -48,10 +49,11 @@ static void begin(unsigned is)
 {
 	log_init(L_ERROR, LOG_LOGFMT);
 	memset(&slot, 0, sizeof slot);
-	throttle = (struct throttle){
-		.breaker = {.is_full = is & FULL, .is_open = is & BREAKER}, .hold_reason = "429"};
+	limits = (struct limits){.breaker = {.is_full = is & FULL, .is_open = is & BREAKER},
+		.config = &config,
+		.backpressure.reason = "429"};
 	if (is & HELD)
-		hold_refused(&throttle.hold, 1000, false, NOW_MS);
+		backpressure_refused(&limits.backpressure, 1000, false, NOW_MS);
 	p = (struct pause){.queue = "q",
 		.slot = &slot,
 		.is_on = is & (IS_ON | AWAITS),
@@ -60,22 +62,25 @@ static void begin(unsigned is)
 	if (is & (OPERATOR | OPERATOR_OLD))
 		pause_note_operator(
 			&p, bytes_str("by ann"), NOW_MS - (is & OPERATOR ? 14999 : 15000));
-	facts = (struct pause_facts){
+	facts = (struct limit_facts){
 		.now_ms = NOW_MS,
-		.throttle = &throttle,
 		.workers = {.ready = p.no_worker_since_ms == 0,
 			.busy = !!(is & (BUSY | SUMMARIZING)),
 			.summarizing = !!(is & SUMMARIZING)},
 		.trouble = is & TROUBLE ? "no database" : NULL,
 		.has_summary = !(is & NO_SUMMARY),
 		.n_to_do = !(is & NOTHING_TO_DO),
-		.is_draining = is & DRAINING,
 		.is_open = !(is & (CLOSED | FAILED)),
 		.is_consuming = !(is & (CLOSED | FAILED | IDLE)),
 		.is_accepted = !(is & (CLOSED | FAILED | IDLE)),
 		.error = is & FAILED ? "refused" : "",
 		.patience_ms = PATIENCE_MS,
 	};
+}
+
+static uint64_t timer_at(uint64_t now_ms)
+{
+	return limit_of_outage(&p, &(struct limit_facts){.now_ms = now_ms, .error = ""}).until_ms;
 }
 
 START_TEST(the_consumer_pauses_as_the_table_says)
@@ -106,7 +111,7 @@ START_TEST(the_consumer_pauses_as_the_table_says)
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		begin(rows[i].conditions);
 		const bool begins = !p.is_on && rows[i].is_on;
-		ck_assert_msg(pause_update(&p, &facts) == rows[i].action &&
+		ck_assert_msg(pause_update(&p, limits.breaker.is_full, &facts) == rows[i].action &&
 				p.is_on == rows[i].is_on &&
 				p.awaits_success == rows[i].awaits_success &&
 				stats_get(&slot, STATS_pauses) == begins,
@@ -120,22 +125,22 @@ START_TEST(the_time_without_a_worker_runs_from_the_first_step_without_one)
 	begin(OPERATOR);
 	facts.workers.ready = 0;
 	for (; facts.now_ms <= NOW_MS + 1000; facts.now_ms += 1000) {
-		(void)pause_update(&p, &facts);
-		ck_assert_uint_eq(pause_next_ms(&p, facts.now_ms), NOW_MS + 2000);
+		(void)pause_update(&p, limits.breaker.is_full, &facts);
+		ck_assert_uint_eq(timer_at(facts.now_ms), NOW_MS + 2000);
 	}
-	ck_assert_uint_eq(pause_next_ms(&p, NOW_MS + 2000), UINT64_MAX);
+	ck_assert_uint_eq(timer_at(NOW_MS + 2000), UINT64_MAX);
 	facts.workers.ready = 1;
-	(void)pause_update(&p, &facts);
-	ck_assert_uint_eq(pause_next_ms(&p, NOW_MS), UINT64_MAX);
+	(void)pause_update(&p, limits.breaker.is_full, &facts);
+	ck_assert_uint_eq(timer_at(NOW_MS), UINT64_MAX);
 }
 END_TEST
 
 START_TEST(an_empty_text_ends_the_pause_of_an_operator)
 {
 	begin(OPERATOR);
-	ck_assert(pause_is_by_operator(&p));
+	ck_assert(limit_of_operator(&p, &facts).holds_retries);
 	pause_note_operator(&p, bytes_str(""), NOW_MS);
-	ck_assert_int_eq(pause_update(&p, &facts), PAUSE_NONE);
+	ck_assert_int_eq(pause_update(&p, limits.breaker.is_full, &facts), PAUSE_NONE);
 }
 END_TEST
 
@@ -165,16 +170,20 @@ START_TEST(the_state_is_that_of_the_table)
 		{NO_WORKER | CLOSED, CONSUMER_CONNECTING, ""},
 		{BREAKER | HELD, CONSUMER_BREAKER_OPEN,
 			"messages were parked one after another, so one is tried at a time"},
-		{HELD, CONSUMER_HELD_BACK, "429"},
+		{HELD, CONSUMER_HELD_BACK, "429; a message is tried in 1 s"},
 		{FULL | NO_SUMMARY | BREAKER | HELD | FAILED, CONSUMER_CONNECTING, "refused"},
 		{IDLE, CONSUMER_CONNECTING, ""},
 	};
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		begin(rows[i].conditions);
-		const struct shown_state shown = pause_state(&p, &facts);
-		ck_assert_msg(
-			shown.state == rows[i].state && strcmp(shown.reason, rows[i].reason) == 0,
-			"row %zu: state %d, %s", i, (int)shown.state, shown.reason);
+		limits.pause = p;
+		const struct status_facts shown = {
+			.reason = limits_strictest(&limits, &facts).reason,
+			.is_draining = rows[i].conditions & DRAINING};
+		status_update(&(struct status){.slot = &slot}, &facts, &shown);
+		const uint64_t state = stats_get(&slot, STATS_state);
+		ck_assert_msg(state == rows[i].state && strcmp(slot.trouble, rows[i].reason) == 0,
+			"row %zu: state %d, %s", i, (int)state, slot.trouble);
 	}
 }
 END_TEST

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "consumer/rate.h"
+#include "consumer/internal.h"
 
 #include "unit.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Which task a free worker gets. */
-#include "consumer/flow/schedule.h"
+#include "consumer/flow/flow.h"
 
 #include "unit.h"
 
@@ -26,14 +26,14 @@ enum condition {
 	FULL = 1 << 16,
 	HELD = 1 << 17,
 	RETRIES_HELD = 1 << 18,
-	PROBATION = 1 << 19,
+	SLOW_START = 1 << 19,
 	BACKLOG = 1 << 20,
 };
 
 static struct config_broker broker;
 static struct config_consumer config;
 static struct window window;
-static struct throttle throttle;
+static struct limits limits;
 static struct schedule s;
 static struct schedule_facts facts;
 
@@ -57,15 +57,18 @@ static void add(char kind)
 	}
 }
 
-static void begin_throttle(unsigned is)
+static void begin_limits(unsigned is)
 {
-	throttle_init(&throttle, &config, NULL, NOW_MS);
-	throttle.probation.is_over = !(is & PROBATION);
-	throttle.breaker.is_open = is & (BREAKER_OPEN | BREAKER_TRIES);
-	throttle.breaker.try_at_ms = is & BREAKER_OPEN ? NOW_MS + 1 : NOW_MS;
-	throttle.breaker.is_full = is & FULL;
+	limits_init(&limits, &config, NULL, NOW_MS);
+	limits.slow_start.is_over = !(is & SLOW_START);
+	limits.breaker.is_open = is & (BREAKER_OPEN | BREAKER_TRIES);
+	limits.breaker.try_at_ms = is & BREAKER_OPEN ? NOW_MS + 1 : NOW_MS;
+	limits.breaker.is_full = is & FULL;
 	if (is & (HELD | RETRIES_HELD))
-		hold_refused(&throttle.hold, 1000, is & RETRIES_HELD, NOW_MS);
+		backpressure_refused(&limits.backpressure, 1000, is & RETRIES_HELD, NOW_MS);
+	limits.pause.by_operator[0] = is & PAUSED ? 'x' : '\0';
+	facts.limit = limits_strictest(
+		&limits, &(struct limit_facts){.now_ms = NOW_MS, .workers = facts.workers});
 }
 
 static void begin(const char *deliveries, unsigned is)
@@ -80,7 +83,6 @@ static void begin(const char *deliveries, unsigned is)
 		.now_ms = NOW_MS,
 		.exact_us = NOW_MS * 1000,
 		.window = &window,
-		.throttle = &throttle,
 		.workers = {.ready = config.workers,
 			.free = 1,
 			.summarizing = !!(is & SUMMARIZING),
@@ -89,11 +91,10 @@ static void begin(const char *deliveries, unsigned is)
 			.retrying = is & HALF_RETRYING ? 2 : 1},
 		.n_queued = is & BACKLOG ? 1000 : STATS_UNKNOWN,
 		.may_read = true,
-		.is_paused = is & PAUSED,
 		.is_draining = is & (DRAINING | DRAINED_FIRST),
 		.drain_tag = is & DRAINED_FIRST ? 1 : 100,
 	};
-	begin_throttle(is);
+	begin_limits(is);
 	schedule_init(&s, &config);
 	s.dispatch.limit = LIMIT;
 	s.retry_at_ms = is & RETRY_DUE ? NOW_MS : UINT64_MAX;
@@ -102,8 +103,8 @@ static void begin(const char *deliveries, unsigned is)
 	s.last_summary_ms = NOW_MS - (is & SUMMARY_STALE ? 4000 : is & SUMMARY_DUE ? 2000 : 1999);
 	if (is & (CRASH_DUE | CRASH_LATER)) {
 		schedule_note_death(&s,
-			&(struct worker_process){.task = TASK_RETRY, .parked_id = 7}, false, "",
-			NOW_MS);
+			&(struct worker_process){.task = TASK_RETRY, .retry.parked_id = 7}, false,
+			"", NOW_MS);
 		s.crashes->count_at_ms = is & CRASH_DUE ? NOW_MS : NOW_MS + 1;
 	}
 	window_init(&window, NULL);
@@ -147,7 +148,7 @@ static const struct {
 	{"", RETRY_DUE | AFTER_RETRY, TASK_RETRY, 0, 0},
 	{"p", RETRY_DUE | AFTER_RETRY | BACKLOG, TASK_RETRY, 0, 0},
 	{"", RETRY_DUE | LOOKING, TASK_NONE, 0, 0},
-	{"", RETRY_DUE | PROBATION, TASK_NONE, 0, 0},
+	{"", RETRY_DUE | SLOW_START, TASK_NONE, 0, 0},
 	{"p", RETRY_DUE | HALF_RETRYING, TASK_BATCH, 1, LIMIT},
 	{"", RETRY_DUE | HALF_RETRYING, TASK_RETRY, 0, 0},
 	{"p", RETRY_DUE | HALF_RETRYING | BREAKER_OPEN, TASK_RETRY, 0, 0},
@@ -273,10 +274,11 @@ START_TEST(a_death_is_a_crash_of_a_retry_only_if_the_worker_had_taken_one)
 	schedule_note_death(&s, &p, true, "", NOW_MS);
 	ck_assert_uint_eq(s.retry_at_ms, NOW_MS);
 	ck_assert_ptr_null(s.crashes);
-	p.parked_id = 7;
-	p.token = 9;
+	p.retry.parked_id = 7;
+	p.retry.token = 9;
 	schedule_note_death(&s, &p, true, "killed", NOW_MS);
-	ck_assert(s.crashes->parked_id == 7 && s.crashes->token == 9 && s.crashes->timed_out);
+	ck_assert(s.crashes->retry.parked_id == 7 && s.crashes->retry.token == 9 &&
+		s.crashes->timed_out);
 	ck_assert_str_eq(s.crashes->detail, "killed");
 	end();
 }

@@ -1,15 +1,20 @@
 /* SPDX-License-Identifier: MIT */
-#include "consumer/limits/slow_start.h"
+#include "consumer/limits/limits.h"
 
 #include "unit.h"
 
 enum { BEGUN = 1000, WHOLE = 400 };
 
-static struct probation begun(bool keeps_order)
+static struct slow_start begun(bool keeps_order)
 {
-	struct probation p = {.prefetch = WHOLE, .n_workers = 1, .keeps_order = keeps_order};
-	probation_update(&p, &(struct probation_facts){.now_ms = BEGUN, .is_consuming = true});
+	struct slow_start p = {.prefetch = WHOLE, .n_workers = 1, .keeps_order = keeps_order};
+	slow_start_update(&p, &(struct limit_facts){.now_ms = BEGUN, .is_accepted = true});
 	return p;
+}
+
+static struct limit limit_at(const struct slow_start *p, uint64_t now_ms)
+{
+	return limit_of_slow_start(p, &(struct limit_facts){.now_ms = now_ms, .workers.free = 1});
 }
 
 START_TEST(the_whole_prefetch_comes_with_a_proof)
@@ -32,16 +37,16 @@ START_TEST(the_whole_prefetch_comes_with_a_proof)
 		{true, false, true, 0, 1, true},
 	};
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-		struct probation p = begun(cases[i].keeps_order);
-		probation_note_delivery(&p, cases[i].is_near, cases[i].is_near, BEGUN);
+		struct slow_start p = begun(cases[i].keeps_order);
+		slow_start_note_delivery(&p, cases[i].is_near, cases[i].is_near, BEGUN);
 		if (cases[i].has_settled)
-			probation_note_settled(&p, BEGUN);
-		probation_update(&p,
-			&(struct probation_facts){.now_ms = BEGUN + cases[i].after_ms,
-				.is_consuming = true,
+			slow_start_note_settled(&p, BEGUN);
+		slow_start_update(&p,
+			&(struct limit_facts){.now_ms = BEGUN + cases[i].after_ms,
+				.is_accepted = true,
 				.n_to_do = cases[i].n_to_do});
 		ck_assert_msg(p.is_over == cases[i].is_over, "case %zu", i);
-		ck_assert_uint_eq(probation_prefetch(&p, true),
+		ck_assert_uint_eq(limit_at(&p, 0).prefetch,
 			cases[i].is_over || cases[i].keeps_order ? WHOLE : 10);
 	}
 }
@@ -49,53 +54,53 @@ END_TEST
 
 START_TEST(retries_wait_while_messages_near_the_limit_may_come)
 {
-	struct probation p = {.prefetch = WHOLE, .n_workers = 1, .started_ms = 500};
-	ck_assert(probation_holds_retries(&p, 1400));
-	ck_assert(!probation_holds_retries(&p, 1500)); /* the broker is away */
-	ck_assert_uint_eq(probation_prefetch(&p, false), 0);
+	struct slow_start p = {.prefetch = WHOLE, .n_workers = 1, .started_ms = 500};
+	ck_assert(limit_at(&p, 1400).holds_retries);
+	ck_assert(!limit_at(&p, 1500).holds_retries); /* the broker is away */
+	ck_assert_uint_eq(limit_of_slow_start(&p, &(struct limit_facts){0}).prefetch, 0);
 	p = begun(true);
-	ck_assert(probation_holds_retries(&p, BEGUN + 199));
-	probation_note_delivery(&p, true, true, BEGUN + 150);
-	ck_assert(probation_holds_retries(&p, BEGUN + 349));
-	ck_assert_uint_eq(probation_next_ms(&p, BEGUN + 300), BEGUN + 350);
-	probation_note_delivery(&p, false, false, BEGUN + 160);
-	ck_assert(!probation_holds_retries(&p, BEGUN + 160));
+	ck_assert(limit_at(&p, BEGUN + 199).holds_retries);
+	slow_start_note_delivery(&p, true, true, BEGUN + 150);
+	ck_assert(limit_at(&p, BEGUN + 349).holds_retries);
+	ck_assert_uint_eq(limit_at(&p, BEGUN + 300).until_ms, BEGUN + 350);
+	slow_start_note_delivery(&p, false, false, BEGUN + 160);
+	ck_assert(!limit_at(&p, BEGUN + 160).holds_retries);
 }
 END_TEST
 
-static bool holds_at(struct probation *p, uint64_t after_ms, size_t n_to_do, bool has_free_worker)
+static bool holds_at(struct slow_start *p, uint64_t after_ms, size_t n_to_do, bool has_free_worker)
 {
-	probation_update(p,
-		&(struct probation_facts){.now_ms = BEGUN + after_ms,
-			.is_consuming = true,
+	slow_start_update(p,
+		&(struct limit_facts){.now_ms = BEGUN + after_ms,
+			.is_accepted = true,
 			.n_to_do = n_to_do,
-			.has_free_worker = has_free_worker});
-	return probation_holds_deliveries(p);
+			.workers.free = has_free_worker});
+	return limit_at(p, BEGUN + after_ms).deliveries != ALLOW_ALL;
 }
 
 START_TEST(no_handler_begins_while_returned_messages_arrive)
 {
-	struct probation p = begun(false);
-	probation_note_delivery(&p, true, false, BEGUN);
+	struct slow_start p = begun(false);
+	slow_start_note_delivery(&p, true, false, BEGUN);
 	ck_assert(holds_at(&p, 1, 9, true));
-	ck_assert(probation_holds_retries(&p, BEGUN + 1));
+	ck_assert(limit_at(&p, BEGUN + 1).holds_retries);
 	ck_assert(!holds_at(&p, 2, 10, true));
-	probation_note_settled(&p, BEGUN + 300);
+	slow_start_note_settled(&p, BEGUN + 300);
 	ck_assert(!holds_at(&p, 6000, 9, false));
-	ck_assert_uint_eq(probation_prefetch(&p, true), 10); /* nobody could park the others */
+	ck_assert_uint_eq(limit_at(&p, 0).prefetch, 10); /* nobody could park the others */
 	ck_assert(holds_at(&p, 6001, 9, true));
-	ck_assert_uint_eq(probation_prefetch(&p, true), WHOLE);
-	probation_note_delivery(&p, true, false, BEGUN + 6100);
+	ck_assert_uint_eq(limit_at(&p, 0).prefetch, WHOLE);
+	slow_start_note_delivery(&p, true, false, BEGUN + 6100);
 	ck_assert(holds_at(&p, 6299, 20, true));
-	ck_assert_uint_eq(probation_next_ms(&p, BEGUN + 6299), BEGUN + 6300);
+	ck_assert_uint_eq(limit_at(&p, BEGUN + 6299).until_ms, BEGUN + 6300);
 	ck_assert(!holds_at(&p, 6300, 20, true));
-	probation_note_delivery(&p, true, false, BEGUN + 7000);
+	slow_start_note_delivery(&p, true, false, BEGUN + 7000);
 	ck_assert(!holds_at(&p, 7000, 1, true));
 
 	p = begun(true);
-	probation_note_delivery(&p, true, false, BEGUN);
+	slow_start_note_delivery(&p, true, false, BEGUN);
 	ck_assert(holds_at(&p, 1, 10, true));
-	probation_note_delivery(&p, false, false, BEGUN + 2); /* new ones come last */
+	slow_start_note_delivery(&p, false, false, BEGUN + 2); /* new ones come last */
 	ck_assert(!holds_at(&p, 2, 11, true));
 }
 END_TEST
@@ -107,34 +112,32 @@ START_TEST(only_connections_that_a_message_may_have_ended_make_it_take_each_alon
 		bool by_internal_error, is_alone;
 	} connections[] = {{50, false, false}, {50, false, false}, {50, true, false},
 		{50, true, true}, {9000, true, true}, {10000, true, false}};
-	struct probation p = {.prefetch = WHOLE, .n_workers = 1, .keeps_order = true};
+	struct slow_start p = {.prefetch = WHOLE, .n_workers = 1, .keeps_order = true};
 	uint64_t now_ms = BEGUN;
 	for (size_t i = 0; i < sizeof connections / sizeof connections[0]; i++) {
-		probation_update(
-			&p, &(struct probation_facts){.now_ms = now_ms, .is_consuming = true});
-		ck_assert(!probation_needs_all(&p));
-		probation_connection_ended(
+		slow_start_update(&p, &(struct limit_facts){.now_ms = now_ms, .is_accepted = true});
+		ck_assert(!limit_at(&p, 0).is_all_or_none);
+		slow_start_connection_ended(
 			&p, connections[i].by_internal_error, now_ms += connections[i].lasts_ms);
-		ck_assert_uint_eq(
-			probation_prefetch(&p, true), connections[i].is_alone ? 1 : WHOLE);
-		ck_assert(probation_needs_all(&p) == !connections[i].is_alone);
+		ck_assert_uint_eq(limit_at(&p, 0).prefetch, connections[i].is_alone ? 1 : WHOLE);
+		ck_assert(limit_at(&p, 0).is_all_or_none == !connections[i].is_alone);
 	}
 }
 END_TEST
 
 START_TEST(a_risk_goes_before_the_order_until_the_queue_has_no_more)
 {
-	struct probation p = {.prefetch = WHOLE, .n_workers = 1, .keeps_order = true};
-	probation_note_risk(&p);
-	probation_update(&p, &(struct probation_facts){.is_needless = true});
-	probation_update(&p, &(struct probation_facts){.is_needless = false});
-	probation_connection_ended(&p, false, 0); /* it was no classic queue */
-	ck_assert_uint_eq(probation_prefetch(&p, true), 10);
-	ck_assert(!probation_needs_all(&p));
-	probation_update(&p, &(struct probation_facts){.now_ms = BEGUN, .is_consuming = true});
-	probation_update(&p, &(struct probation_facts){.now_ms = BEGUN + 200});
-	probation_connection_ended(&p, false, BEGUN + 300);
-	ck_assert_uint_eq(probation_prefetch(&p, true), WHOLE);
+	struct slow_start p = {.prefetch = WHOLE, .n_workers = 1, .keeps_order = true};
+	slow_start_note_risk(&p);
+	slow_start_update(&p, &(struct limit_facts){.is_uncounted = true});
+	slow_start_update(&p, &(struct limit_facts){.is_uncounted = false});
+	slow_start_connection_ended(&p, false, 0); /* it was no classic queue */
+	ck_assert_uint_eq(limit_at(&p, 0).prefetch, 10);
+	ck_assert(!limit_at(&p, 0).is_all_or_none);
+	slow_start_update(&p, &(struct limit_facts){.now_ms = BEGUN, .is_accepted = true});
+	slow_start_update(&p, &(struct limit_facts){.now_ms = BEGUN + 200});
+	slow_start_connection_ended(&p, false, BEGUN + 300);
+	ck_assert_uint_eq(limit_at(&p, 0).prefetch, WHOLE);
 }
 END_TEST
 

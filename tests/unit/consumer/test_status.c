@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* State and gauges in the slot of a consumer. */
-#include "consumer/status.h"
+#include "consumer/internal.h"
 
 #include "base/log.h"
 #include "unit.h"
@@ -8,32 +8,32 @@
 enum { NOW_MS = 100000 };
 
 static const struct config_consumer config;
-static const struct pause no_pause;
 static struct stats_slot slot;
-static struct throttle throttle;
-static struct pause_facts state;
-static struct report r;
+static struct limits limits;
+static struct limit_facts state;
+static struct status r;
 
 static void begin(void)
 {
 	log_init(L_ERROR, LOG_LOGFMT);
 	memset(&slot, 0, sizeof slot);
-	throttle = (struct throttle){.hold_reason = "429"};
-	state = (struct pause_facts){.now_ms = NOW_MS,
-		.throttle = &throttle,
+	limits = (struct limits){.config = &config, .backpressure.reason = "429"};
+	state = (struct limit_facts){.now_ms = NOW_MS,
 		.has_summary = true,
 		.n_held = 3,
 		.is_open = true,
 		.is_accepted = true,
 		.error = ""};
-	r = (struct report){.config = &config, .slot = &slot};
+	r = (struct status){.config = &config, .slot = &slot};
 }
 
 static void step(uint64_t running_ms)
 {
-	const struct report_facts facts = {
-		.n_queued = 70, .running_us = running_ms * 1000, .last_batch_us = 20000};
-	report_step(&r, &no_pause, &state, &facts);
+	const struct status_facts facts = {.reason = limits_strictest(&limits, &state).reason,
+		.n_queued = 70,
+		.running_us = running_ms * 1000,
+		.last_batch_us = 20000};
+	status_update(&r, &state, &facts);
 }
 
 START_TEST(each_step_sets_state_and_gauges)
@@ -54,7 +54,7 @@ END_TEST
 START_TEST(a_hold_says_when_a_message_is_tried)
 {
 	begin();
-	hold_refused(&throttle.hold, 2001, false, NOW_MS);
+	backpressure_refused(&limits.backpressure, 2001, false, NOW_MS);
 	step(0);
 	ck_assert_uint_eq(stats_get(&slot, STATS_state), CONSUMER_HELD_BACK);
 	ck_assert_str_eq(slot.trouble, "429; a message is tried in 3 s");

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* The death of a worker: its description, and which message is charged with it. */
-#include "consumer/flow/worker_death.h"
+#include "consumer/flow/flow.h"
 
 #include "unit.h"
 

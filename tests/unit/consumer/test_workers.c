@@ -2,17 +2,12 @@
 /* What the consumer keeps of a worker's reports. */
 #include "consumer/workers/workers.h"
 
-#include "base/fd.h"
 #include "unit.h"
 
 static void report_down(struct workers *w, bool is_vague, const char *text)
 {
-	AUTO(buf) struct buf frame = {0};
-	buf_add_byte(&frame, RC_UNAVAILABLE);
-	buf_add_byte(&frame, is_vague);
-	buf_add_str(&frame, text);
-	struct reader r = reader_of(buf_bytes(&frame));
-	workers_note_trouble(w, &w->all[0], &r, 1000);
+	const struct notice m = {FROM_DOWN, .down = {RC_UNAVAILABLE, is_vague, bytes_str(text)}};
+	workers_note_trouble(w, &w->all[0], &m, 1000);
 }
 
 START_TEST(a_vague_error_is_shown_but_is_no_cause_of_a_lost_session)
@@ -29,21 +24,18 @@ START_TEST(a_vague_error_is_shown_but_is_no_cause_of_a_lost_session)
 }
 END_TEST
 
-START_TEST(an_unknown_outcome_means_again_and_a_cut_entry_ends_the_frame)
+START_TEST(a_worker_that_sends_a_damaged_frame_gets_no_more_work)
 {
-	AUTO(buf) struct buf frame = {0};
-	struct delivery_ref ref = {.generation = 2, .tag = 7};
-	enum outcome v;
-	ref_encode(&frame, &ref);
-	buf_add_byte(&frame, OUTCOME_COUNT);
-	ref_encode(&frame, &ref);
-	struct reader r = reader_of(buf_bytes(&frame));
-	ref = (struct delivery_ref){0};
-	ck_assert(workers_next_outcome(&r, &ref, &v));
-	ck_assert(ref.generation == 2 && ref.tag == 7 && v == OUTCOME_AGAIN);
-	ck_assert(!workers_next_outcome(&r, &ref, &v));
+	struct worker_process p = {.channel.fd = -1, .is_ready = true};
+	struct notice m;
+	notice_encode(&p.channel, (struct notice){FROM_AT_RISK});
+	notice_encode(&p.channel, (struct notice){FROM_OUTCOMES, .outcomes.n = 1});
+	p.channel = (struct channel){.fd = -1, .in = p.channel.out};
+	ck_assert(workers_next_notice(&p, &m) && m.type == FROM_AT_RISK && p.is_ready);
+	ck_assert(!workers_next_notice(&p, &m) && !p.is_ready);
+	channel_done(&p.channel);
 }
 END_TEST
 
-UNIT_SUITE("consumer/workers", an_unknown_outcome_means_again_and_a_cut_entry_ends_the_frame,
+UNIT_SUITE("consumer/workers", a_worker_that_sends_a_damaged_frame_gets_no_more_work,
 	a_vague_error_is_shown_but_is_no_cause_of_a_lost_session)

@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: MIT */
+/* Decides what happens to deliveries and parked messages: which task a free worker gets, and which
+ * message is charged with the death of a worker.  No file of this folder does I/O. */
+#ifndef INBOXD_CONSUMER_FLOW_FLOW_H
+#define INBOXD_CONSUMER_FLOW_FLOW_H
+
+#include "consumer/flow/dispatch.h"
+#include "consumer/flow/window.h"
+#include "consumer/limits/limits.h"
+#include "ipc/control.h"
+
+/* ---- schedule.c ------------------------------------------------------------------------------ */
+
+struct schedule {
+	const struct config_consumer *config;
+	struct dispatch dispatch;
+	uint64_t retry_at_ms;     /* A worker should look for a due retry at this time. */
+	uint64_t last_summary_ms; /* The last summary came at this time, or none yet if 0. */
+	uint64_t last_batch_us;   /* The last batch took so long. */
+	struct crash *crashes;    /* The schedule owns crashes until the database counts them. */
+	bool has_older_retry;     /* A due parked message is older than all deliveries. */
+	uint64_t readmit_at_ms;   /* Messages of other rules are read again then, unless 0. */
+	bool has_other_rules;     /* The last summary had SUMMARY_OTHER_RULES. */
+	bool has_readmitted; /* The first round of that reading, often the only one, is over. */
+	bool was_retry;      /* The last task was a retry, so deliveries are next. */
+};
+
+struct schedule_facts {
+	uint64_t now_ms, exact_us; /* The times are those of struct limit_facts. */
+	const struct window *window;
+	struct limit limit;
+	struct worker_counts workers;
+	enum batching batching; /* The free worker runs batches in this way. */
+	bool has_calls;         /* The free worker has calls in flight. */
+	uint64_t n_queued;      /* The queue has so many ready messages, or STATS_UNKNOWN. */
+	bool may_read;          /* The consumer has room for more deliveries. */
+	bool is_large_held;     /* Nothing is read until a worker takes the large message. */
+	bool is_draining;
+	uint64_t drain_tag; /* Deliveries from this tag on have come during the drain. */
+};
+
+struct assignment {
+	enum task task;
+	struct delivery *first; /* TASK_BATCH, TASK_CALLS and TASK_PARK begin with this delivery. */
+	uint32_t limit;         /* TASK_BATCH and TASK_CALLS take at most so many deliveries. */
+	struct crash *crash;    /* TASK_CRASH counts this crash. */
+	bool runs_handler;      /* The task counts against `rate`. */
+};
+
+void schedule_init(struct schedule *s, const struct config_consumer *config);
+void schedule_done(struct schedule *s);
+/* Chooses the task of a free worker.  The caller must give that task to the worker. */
+struct assignment schedule_next(struct schedule *s, const struct schedule_facts *f);
+/* Returns when a free worker may get a task without an event. */
+uint64_t schedule_next_ms(const struct schedule *s, uint64_t now_ms);
+/* Says whether a worker would begin now without waiting for more.  A delivery must be ready. */
+bool schedule_is_due(const struct schedule *s, const struct schedule_facts *f);
+/* Says whether a drain must still park a message that the queue would soon drop. */
+bool schedule_must_park_in_drain(const struct schedule_facts *f);
+/* Notes that a worker has sent outcomes or has died.  The worker must still have its task. */
+void schedule_end_batch(struct schedule *s, const struct worker_process *p, bool has_failed,
+	bool has_conflict, uint64_t now_us);
+
+/* ---- schedule_retries.c ---------------------------------------------------------------------- */
+
+/* Says whether the free worker should look for a parked message that is due. */
+bool schedule_may_retry(const struct schedule *s, const struct schedule_facts *f);
+/* Notes that a retry is due after in_ms.  UINT64_MAX changes nothing. */
+void schedule_retry_in(struct schedule *s, uint64_t in_ms, uint64_t now_ms);
+void schedule_note_summary(struct schedule *s, uint8_t flags, uint64_t now_ms);
+/* Notes the answer to TASK_RETRY, TASK_CRASH or TASK_SUMMARY, before workers_end_task. */
+void schedule_note_answer(struct schedule *s, struct worker_process *p, enum outcome v,
+	uint64_t due_in_ms, uint64_t now_ms);
+/* Notes that the call of a retry has ended. */
+void schedule_note_retry_call(
+	struct schedule *s, struct retry_ref retry, enum outcome v, uint64_t now_ms);
+/* Notes a crash if the dead worker had taken a retry.  The worker must still have its task. */
+void schedule_note_death(struct schedule *s, const struct worker_process *p, bool timed_out,
+	const char *detail, uint64_t now_ms);
+
+/* ---- worker_death.c -------------------------------------------------------------------------- */
+
+struct death {
+	bool had_one;     /* The worker had a batch of one message. */
+	bool handler_ran; /* The handler had begun for the worker's task. */
+	bool timed_out;
+	char detail[128]; /* The text says how the worker ended, and is stored with a crash. */
+};
+
+/* Describes a death that CONTROL_GONE reports.  The worker must still have its task. */
+struct death death_of(
+	const struct worker_process *p, const struct control *m, uint32_t handler_timeout_ms);
+/* Ends the run of a delivery that is not large.  A message that ran alone is charged with the
+ * crash, if its handler had begun.  Messages of a batch run again one by one. */
+void death_charge(const struct death *death, struct window *w, struct delivery *d, uint64_t now_ms);
+
+#endif

@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: MIT */
+/* Decides when a worker looks for a parked message that is due, and keeps the crashes of retries
+ * until a worker has counted them.  The time of each single retry is stored in the database. */
+#include "consumer/flow/flow.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <utlist.h>
+
+enum {
+	READMIT_EVERY_MS = 250, /* A worker reads messages of other rules for so long at a time. */
+	BUSY_RETRY_MS = 500,    /* A retry or crash whose key was busy waits so long. */
+};
+
+static const char session_lost[] = "the session was lost while the handler ran";
+
+bool schedule_may_retry(const struct schedule *s, const struct schedule_facts *f)
+{
+	const struct delivery *ready = f->window->ready;
+	/* One worker at a time looks for a retry, and its answer says whether there are more. */
+	if (s->retry_at_ms > f->now_ms || f->workers.looking != 0 || f->limit.holds_retries ||
+		f->limit.room == 0)
+		return false;
+	/* Messages that the queue would soon drop are parked first.  A retry may take down the
+	 * daemon, which costs each held message one more delivery. */
+	if (f->limit.deliveries >= ALLOW_NEAR_LIMIT && window_has_near_limit(f->window))
+		return false;
+	if (ready == NULL || f->limit.deliveries < ALLOW_LARGE)
+		return true;
+	/* A further call would starve a delivery that waits for the end of all calls. */
+	if (f->has_calls && (ready->flags & ITEM_SOLO) != 0)
+		return false;
+	/* Retries get at most half of the workers, so that slow retries do not stop the queue. */
+	const uint32_t half = (config_side_by_side(s->config) + 1) / 2;
+	return f->workers.retrying + f->workers.retry_calls < half;
+}
+
+void schedule_retry_in(struct schedule *s, uint64_t in_ms, uint64_t now_ms)
+{
+	if (in_ms != UINT64_MAX)
+		s->retry_at_ms = earlier(s->retry_at_ms, now_ms + in_ms);
+}
+
+void schedule_note_summary(struct schedule *s, uint8_t flags, uint64_t now_ms)
+{
+	s->last_summary_ms = now_ms;
+	s->has_older_retry = (flags & SUMMARY_NEVER_RUN) != 0;
+	s->has_other_rules = (flags & SUMMARY_OTHER_RULES) != 0;
+	if ((flags & SUMMARY_READMIT) == 0) {
+		s->readmit_at_ms = 0;
+		s->has_readmitted = false;
+	} else if (s->readmit_at_ms == 0) {
+		s->readmit_at_ms = now_ms;
+	}
+}
+
+static void add_crash(
+	struct schedule *s, struct retry_ref retry, bool timed_out, const char *detail)
+{
+	struct crash *crash = xcalloc(1, sizeof *crash);
+	*crash = (struct crash){.retry = retry, .timed_out = timed_out};
+	(void)snprintf(crash->detail, sizeof crash->detail, "%s", detail);
+	LL_PREPEND(s->crashes, crash);
+}
+
+void schedule_note_answer(struct schedule *s, struct worker_process *p, enum outcome v,
+	uint64_t due_in_ms, uint64_t now_ms)
+{
+	if (v == OUTCOME_CRASHED)
+		add_crash(s, p->retry, false, session_lost);
+	if (p->task == TASK_SUMMARY && s->readmit_at_ms != 0) {
+		/* If other work may run, it gets half of the worker's time. */
+		s->readmit_at_ms =
+			(s->has_other_rules ? p->since_us / 1000 : now_ms) + READMIT_EVERY_MS;
+		s->has_readmitted = true;
+	}
+	if (v == OUTCOME_AGAIN && p->task != TASK_SUMMARY) {
+		s->has_older_retry = false;
+		due_in_ms = due_in_ms < BUSY_RETRY_MS ? BUSY_RETRY_MS : due_in_ms;
+	} else if (p->task == TASK_CRASH) {
+		LL_DELETE(s->crashes, p->crash);
+		free(p->crash);
+		p->crash = NULL;
+		due_in_ms = 0;
+	}
+	schedule_retry_in(s, due_in_ms, now_ms);
+}
+
+/* The end of a retry may have made other parked messages due, or the same message again. */
+void schedule_note_retry_call(
+	struct schedule *s, struct retry_ref retry, enum outcome v, uint64_t now_ms)
+{
+	if (v == OUTCOME_CRASHED)
+		add_crash(s, retry, false, session_lost);
+	schedule_retry_in(s, 0, now_ms);
+}
+
+/* With calls in flight nobody knows which message is to blame.  The rows of such retries show an
+ * attempt without an answer, as after the end of a daemon. */
+void schedule_note_death(struct schedule *s, const struct worker_process *p, bool timed_out,
+	const char *detail, uint64_t now_ms)
+{
+	if (p->task == TASK_RETRY && p->retry.parked_id != 0 && p->calls.n == 0)
+		add_crash(s, p->retry, timed_out, detail);
+	else if (p->task == TASK_RETRY)
+		schedule_retry_in(s, 0, now_ms);
+}

@@ -1,0 +1,249 @@
+/* SPDX-License-Identifier: MIT */
+/* Passes what workers report, and their deaths, on to the window, the schedule and the limits. */
+#include "consumer/internal.h"
+
+#include "base/clock.h"
+#include "base/fault.h"
+#include "base/log.h"
+
+/* The body of a large message that was not parked is gone, so the broker must deliver the message
+ * again.  The message is given back only after a while, because a quorum queue counts each delivery
+ * and drops the message past a limit. */
+static void give_back_large(struct consumer *c, struct delivery *d)
+{
+	uint64_t wait_ms = backoff_next_ms(&c->large.backoff, random_u32());
+	window_give_back(&c->window, d, clock_ms() + wait_ms);
+	if (c->config->stream) /* A stream takes nothing back, but can be read again. */
+		connection_close(&c->connection, wait_ms);
+	else
+		connection_reduce_prefetch(&c->connection);
+	log_event(L_WARNING, "large_body_not_parked", LS("queue", c->config->queue),
+		LU("held_for_ms", wait_ms), LS("next", "given back then, to come again"));
+}
+
+/* `cause` says why the worker has lost its session, and may be NULL. */
+static void note_outcome(struct consumer *c, const struct delivery_ref *ref, enum outcome v,
+	const char *cause, uint64_t now_ms)
+{
+	struct delivery *d = window_find(&c->window, ref);
+	if (v == OUTCOME_PARKED_DUE)
+		c->schedule.has_older_retry = true;
+	limits_note_outcome(&c->limits, d != NULL ? d->tag : 0, v, now_ms);
+	if (d == NULL || d->state != DELIVERY_RUNNING) {
+		stats_add(c->slot, STATS_dropped_outcomes, 1);
+		return;
+	}
+	if (outcome_traits[v].settles) {
+		slow_start_note_settled(&c->limits.slow_start, now_ms);
+		if (d->offsets.to > c->stream.settled)
+			c->stream.settled = d->offsets.to;
+		if (d->is_large)
+			backoff_reset(&c->large.backoff);
+		else
+			stats_observe(
+				c->slot, STATS_delivery_seconds, c->now_us - d->received_at_us);
+	} else if (d->is_large) {
+		give_back_large(c, d);
+		return;
+	}
+	size_t copies = window_outcome(&c->window, d, v, cause, now_ms);
+	stats_add(c->slot, STATS_duplicates_concurrent, copies);
+}
+
+static void note_progress(
+	struct consumer *c, const struct worker_process *p, bool has_done, bool has_settled)
+{
+	if (has_done)
+		stats_set(c->slot, STATS_processed_at_s, (uint64_t)time(NULL));
+	limits_check_parked(&c->limits, PARKED_NOT_COUNTED);
+	if (p->is_ready && has_settled) {
+		c->limits.pause.awaits_success = false;
+		workers_forget_trouble(&c->workers);
+	}
+}
+
+/* Handles FROM_OUTCOMES, which ends a task, and FROM_CALLS, which may come at any time. */
+static void note_outcomes(
+	struct consumer *c, struct worker_process *p, const struct notice *m, uint64_t now_ms)
+{
+	const bool is_calls = m->type == FROM_CALLS;
+	const char *cause = workers_cause_of_loss(p);
+	bool has_done = false, has_settled = false, has_failed = false, has_conflict = false;
+	size_t n_unhandled = 0; /* So many messages of the task do not count against `rate`. */
+	FAULT("outcomes-read");
+	schedule_retry_in(&c->schedule, m->outcomes.next_due_ms, now_ms);
+	for (struct reader r = reader_of(m->outcomes.entries); reader_left(&r) != 0;) {
+		struct delivery_ref ref;
+		const enum outcome v = outcome_entry_decode(&r, &ref);
+		const struct outcome_traits *traits = &outcome_traits[v];
+		bool is_of_task = true;
+		has_done |= v == OUTCOME_DONE;
+		has_settled |= traits->settles;
+		has_failed |= traits->fails_batch;
+		has_conflict |= traits->is_conflict;
+		if (is_calls) {
+			const uint64_t since_us = in_flight_remove(&p->calls, &ref);
+			is_of_task = p->task == TASK_CALLS && since_us == p->since_us;
+		}
+		/* After backpressure, each call that is done lets one more call begin. */
+		if (is_calls && traits->settles)
+			backpressure_answered(&c->limits.backpressure, v == OUTCOME_DONE, now_ms);
+		/* Without the inbox, only the handler can have found a duplicate. */
+		if (traits->skips_handler ||
+			(traits->is_duplicate && c->config->dedup == DEDUP_INBOX))
+			n_unhandled += is_of_task;
+		note_outcome(c, &ref, v, cause, now_ms);
+	}
+	if (!is_calls || n_unhandled != 0)
+		rate_limit_give_back(&c->limits.rate_limit, p, n_unhandled);
+	note_progress(c, p, has_done, has_settled);
+	if (is_calls)
+		return;
+	if (has_settled)
+		backpressure_answered(&c->limits.backpressure, has_done, now_ms);
+	schedule_end_batch(&c->schedule, p, has_failed, has_conflict, clock_us());
+	workers_end_task(p);
+}
+
+static void note_summary(struct consumer *c, const struct summary *s, uint64_t now_ms)
+{
+	if (s->parked == PARKED_UNKNOWN)
+		return;
+	schedule_note_summary(&c->schedule, s->flags, now_ms);
+	status_note_summary(&c->status, s->flags, s->late_s, now_ms);
+	limits_check_parked(&c->limits, s->parked);
+	pause_note_operator(&c->limits.pause, s->pause, now_ms);
+}
+
+/* Handles the answer to a retry, to the count of a crash, or to the request for a summary. */
+static void note_answer(
+	struct consumer *c, struct worker_process *p, const struct notice *m, uint64_t now_ms)
+{
+	enum outcome v = m->answer.outcome;
+	note_summary(c, &m->answer.summary, now_ms);
+	FAULT("retry-answer-read");
+	if (v == OUTCOME_DONE)
+		stats_set(c->slot, STATS_processed_at_s, (uint64_t)time(NULL));
+	if (v == OUTCOME_CALLING)
+		in_flight_add_retry(&p->calls, p->retry.token, p->since_us);
+	else
+		limits_note_answer(&c->limits, p->task == TASK_RETRY, v, now_ms);
+	rate_limit_give_back(&c->limits.rate_limit, p, p->task == TASK_RETRY && v == OUTCOME_AGAIN);
+	schedule_note_answer(&c->schedule, p, v, m->answer.summary.next_due_ms, now_ms);
+	workers_end_task(p);
+}
+
+static void take_notice(
+	struct consumer *c, struct worker_process *p, const struct notice *m, uint64_t now_ms)
+{
+	switch (m->type) {
+	case FROM_READY:
+		p->batching = m->ready.batching;
+		p->is_ready = true;
+		p->ready_life = p->life;
+		log_event(L_DEBUG, "worker_ready", LU("worker", p->index + 1));
+		note_summary(c, &m->ready.summary, now_ms);
+		schedule_retry_in(&c->schedule, m->ready.summary.next_due_ms, now_ms);
+		break;
+	case FROM_DOWN:
+		workers_note_trouble(&c->workers, p, m, now_ms);
+		stats_set_error(c->slot, "%s", p->trouble);
+		break;
+	case FROM_OUTCOMES:
+	case FROM_CALLS:
+		note_outcomes(c, p, m, now_ms);
+		break;
+	case FROM_CALLING:
+		workers_end_task(p);
+		break;
+	case FROM_RETRY_CALL:
+		in_flight_remove_retry(&p->calls, m->retry_call.retry.token);
+		note_progress(c, p, m->retry_call.outcome == OUTCOME_DONE, false);
+		limits_note_answer(&c->limits, true, m->retry_call.outcome, now_ms);
+		schedule_note_retry_call(
+			&c->schedule, m->retry_call.retry, m->retry_call.outcome, now_ms);
+		break;
+	case FROM_TAKEN:
+		p->retry = m->taken.retry;
+		p->is_delayed = m->taken.lane >= LANE_AWAITED;
+		if (p->is_delayed)
+			breaker_try(&c->limits.breaker);
+		schedule_retry_in(&c->schedule, 0, now_ms); /* More retries may be due. */
+		FAULT("retry-noted");
+		break;
+	case FROM_DELAYED:
+		limits_note_delayed(&c->limits, m->delayed, now_ms);
+		break;
+	case FROM_SUMMARY:
+		note_answer(c, p, m, now_ms);
+		break;
+	case FROM_PAUSE:
+		pause_note_operator(&c->limits.pause, m->pause, now_ms);
+		break;
+	case FROM_OFFSET:
+		if (m->position.offset != 0)
+			c->connection.start.time_s = 0;
+		if (stream_note_stored(&c->stream, m->position))
+			connection_close(&c->connection, 0);
+		break;
+	case FROM_START:
+		c->connection.start = m->start;
+		break;
+	case FROM_AT_RISK:
+		slow_start_note_risk(&c->limits.slow_start);
+		break;
+	case FROM_HELD_BACK:
+		limits_note_refusal(&c->limits, m, now_ms);
+		/* A delivery is tried next, because a refused retry holds back only retries. */
+		c->schedule.was_retry = true;
+		break;
+	case FROM_LEAVING:
+		p->is_ready = false;
+		break;
+	}
+}
+
+void from_workers_read(struct consumer *c, uint64_t now_ms)
+{
+	for (uint32_t i = 0; i < c->workers.n; i++) {
+		struct worker_process *p = &c->workers.all[i];
+		if (!p->is_alive || p->watch.noted == 0)
+			continue;
+		workers_serve(p);
+		for (struct notice notice; workers_next_notice(p, &notice);)
+			take_notice(c, p, &notice, now_ms);
+	}
+}
+
+void from_workers_note_death(struct consumer *c, const struct control *m, uint64_t now_ms)
+{
+	struct worker_process *p = workers_find(&c->workers, m->index, m->life);
+	if (p == NULL)
+		return;
+	FAULT("worker-gone");
+	workers_read_rest(p);
+	for (struct notice notice; workers_next_notice(p, &notice);)
+		take_notice(c, p, &notice, now_ms);
+	large_note_death(&c->large, p);
+	if (p->is_delayed)
+		limits_note_delayed(&c->limits, OUTCOME_CRASHED, now_ms);
+	breaker_undecided(&c->limits.breaker);
+	const struct death death = death_of(p, m, c->config->handler_timeout_ms);
+	schedule_end_batch(&c->schedule, p, true, false, clock_us());
+	for (size_t i = 0; p->task != TASK_CALLS && i < p->n_deliveries; i++) {
+		struct delivery *d = window_find(&c->window, &p->deliveries[i]);
+		if (d == NULL || d->state != DELIVERY_RUNNING)
+			continue;
+		if (d->is_large)
+			give_back_large(c, d);
+		else
+			death_charge(&death, &c->window, d, clock_ms());
+	}
+	schedule_note_death(&c->schedule, p, death.timed_out, death.detail, now_ms);
+	for (struct delivery_ref ref; in_flight_take(&p->calls, &ref);) {
+		struct delivery *d = window_find(&c->window, &ref);
+		if (d != NULL && d->state == DELIVERY_RUNNING)
+			window_call_lost(&c->window, d);
+	}
+	workers_disconnect(p);
+}

@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: MIT */
+/* The state of a consumer process, and the parts of one step of its loop.  Only the files beside
+ * this header see the whole state. */
+#ifndef INBOXD_CONSUMER_INTERNAL_H
+#define INBOXD_CONSUMER_INTERNAL_H
+
+#include "consumer/broker/broker.h"
+
+/* ---- status.c -------------------------------------------------------------------------------- */
+
+enum { RATE_SAMPLES = 10 };
+
+/* Measures how fast a counter has grown in the last ten seconds.  The struct begins as {0}. */
+struct rate {
+	struct rate_sample {
+		uint64_t at_ms, count;
+	} samples[RATE_SAMPLES];
+	uint64_t n; /* So many samples were taken.  The array is a ring of the newest. */
+	uint64_t per_minute;
+};
+
+struct status {
+	const struct config_consumer *config;
+	struct stats_slot *slot;
+	struct rate rate;
+	uint64_t slow_log_at_ms, summary_at_ms;
+	uint32_t late_s; /* The oldest due message was so late at summary_at_ms. */
+};
+
+struct status_facts {
+	struct limit_reason reason;
+	bool is_draining;
+	uint64_t n_queued;      /* The queue has so many ready messages, or STATS_UNKNOWN. */
+	uint64_t running_us;    /* The oldest task has run for so long. */
+	uint64_t last_batch_us; /* The last batch took so long. */
+};
+
+/* Returns the growth per minute.  The function must be called at least about once a second. */
+uint64_t rate_update(struct rate *r, uint64_t count, uint64_t now_ms);
+void status_update(struct status *r, const struct limit_facts *state, const struct status_facts *f);
+void status_note_summary(struct status *r, uint8_t flags, uint32_t late_s, uint64_t now_ms);
+
+/* ---- consumer.c ------------------------------------------------------------------------------ */
+
+struct consumer {
+	const struct config_consumer *config;
+	struct stats_slot *slot;
+	sd_event *event;
+	int control_fd;
+	struct watch control;
+	bool stop_requested; /* A signal has asked the process to stop. */
+
+	struct connection connection;
+	struct incoming incoming;
+	struct large large;
+	struct stream stream;
+	struct window window;
+	struct workers workers;
+	struct schedule schedule;
+	struct limits limits;
+	struct status status;
+
+	uint64_t now_us; /* The present step began at this time. */
+	bool is_draining;
+	uint64_t drain_until_ms;
+	uint64_t drain_tag; /* Deliveries from this tag on have come during the drain. */
+	bool has_more;      /* The last step has left input from the broker unread. */
+};
+
+/* ---- deliveries.c ---------------------------------------------------------------------------- */
+
+/* Collects what the limits depend on. */
+struct limit_facts limit_facts_of(const struct consumer *c);
+/* Collects what the schedule depends on, for the free worker p, or for any worker if p is NULL. */
+struct schedule_facts schedule_facts_of(const struct consumer *c, const struct worker_process *p);
+
+void deliveries_receive(struct consumer *c, uint64_t now_ms);
+/* Returns when deliveries_receive must run again without an event. */
+uint64_t deliveries_next_ms(const struct consumer *c, uint64_t now_ms);
+/* Asks the broker for as many deliveries as the limits allow. */
+void deliveries_request(struct consumer *c, uint64_t now_ms);
+void deliveries_forget_if_lost(struct consumer *c);
+/* Sends acks, nacks and rejects, and returns when more are due.  A single ack may wait hold_ms. */
+uint64_t deliveries_settle(struct consumer *c, uint64_t now_ms, uint64_t hold_ms);
+void deliveries_give_back(struct consumer *c, uint64_t now_ms);
+
+/* ---- to_workers.c, from_workers.c ------------------------------------------------------------ */
+
+/* Gives each free worker a task, and returns when to try again without an event. */
+uint64_t to_workers_give_tasks(struct consumer *c, uint64_t now_ms);
+void from_workers_read(struct consumer *c, uint64_t now_ms);
+/* Reads the last frames of the worker that CONTROL_GONE names, and takes back its messages. */
+void from_workers_note_death(struct consumer *c, const struct control *m, uint64_t now_ms);
+
+#endif

@@ -1,0 +1,86 @@
+/* SPDX-License-Identifier: MIT */
+/* Gives free workers the tasks that the schedule chooses. */
+#include "consumer/internal.h"
+
+#include "base/fault.h"
+
+/* In a batch, messages of one entity stay together, so that other entities are left for other
+ * workers.  Calls run side by side, so they take only the oldest message of an entity.  Messages
+ * near the delivery limit have batches of their own: their acks must not wait for a handler. */
+static void give_batch(struct consumer *c, struct worker_process *p, const struct assignment *a)
+{
+	struct delivery *d = a->first;
+	uint64_t bytes = 0;
+	const bool is_calls = a->task == TASK_CALLS;
+	const uint8_t apart = ITEM_NEAR_LIMIT | (is_calls ? ITEM_SOLO : ITEM_ALONE);
+	const uint8_t near_limit = d->flags & ITEM_NEAR_LIMIT;
+	workers_begin_batch(p, a->task);
+	do {
+		const struct item item = window_item(&c->window, d);
+		bytes += d->item.size;
+		workers_add_item(p, &item, buf_bytes(&d->item));
+		window_take(&c->window, d);
+		d = is_calls ? NULL : window_follower(d);
+		d = d != NULL ? d : c->window.ready;
+	} while (d != NULL && p->n_deliveries < a->limit && !d->must_park &&
+		(d->flags & apart) == near_limit && bytes + d->item.size <= c->config->batch_bytes);
+	workers_end_batch(p);
+}
+
+static void give_parking(struct consumer *c, struct worker_process *p, struct delivery *d)
+{
+	const struct item item = window_item(&c->window, d);
+	workers_park(p, &item, buf_bytes(&d->item), d->park_reason, d->park_detail);
+	window_take(&c->window, d);
+	if (d->is_large)
+		large_begin(&c->large, p);
+}
+
+static void give_task(struct consumer *c, struct worker_process *p)
+{
+	const struct schedule_facts facts = schedule_facts_of(c, p);
+	const struct assignment a = schedule_next(&c->schedule, &facts);
+	if (a.first != NULL)
+		breaker_try(&c->limits.breaker);
+	switch (a.task) {
+	case TASK_NONE:
+		return;
+	case TASK_BATCH:
+	case TASK_CALLS:
+		give_batch(c, p, &a);
+		break;
+	case TASK_PARK:
+		give_parking(c, p, a.first);
+		break;
+	case TASK_RETRY:
+		workers_retry(p, facts.limit.last_lane);
+		break;
+	case TASK_CRASH:
+		workers_count_crash(p, a.crash);
+		break;
+	case TASK_SUMMARY:
+		workers_summarize(p, c->window.n_held != 0);
+		break;
+	}
+	if (a.runs_handler)
+		rate_limit_take(&c->limits.rate_limit, p,
+			a.task == TASK_RETRY ? 1 : p->n_deliveries, facts.exact_us);
+	workers_send(p);
+	FAULT("work-sent");
+}
+
+uint64_t to_workers_give_tasks(struct consumer *c, uint64_t now_ms)
+{
+	uint64_t next = window_wake(&c->window, now_ms);
+	for (uint32_t i = 0; i < c->workers.n; i++) {
+		struct worker_process *p = &c->workers.all[i];
+		workers_send_origin(p, c->connection.origin_number, &c->connection.origin);
+		if (workers_is_free(p) && !p->must_leave)
+			give_task(c, p);
+		else if (workers_is_free(p) && p->calls.n == 0)
+			workers_dismiss(p);
+	}
+	if (workers_count(&c->workers).free == 0)
+		return next;
+	return earlier(next, schedule_next_ms(&c->schedule, now_ms));
+}
