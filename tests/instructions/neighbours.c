@@ -11,6 +11,7 @@
 #include "host/loader.h"
 #include "ipc/channel.h"
 #include "ipc/control.h"
+#include "ipc/frames.h"
 #include "ipc/protocol.h"
 #include "message/key.h"
 #include "mq/mq.h"
@@ -180,13 +181,12 @@ static void add_item(struct buf *out, struct sample *s, uint64_t number)
 
 static void expect_done(const struct frame *f, uint32_t n)
 {
-	struct reader r = reader_of(f->payload);
-	must_be(f->type == FROM_OUTCOMES && reader_u32(&r) == n, "a batch is answered");
-	(void)reader_u64(&r);
-	for (uint32_t i = 0; i < n; i++) {
-		(void)ref_decode(&r);
-		must_be(reader_u8(&r) == OUTCOME_DONE, "a message is done");
-	}
+	struct notice m;
+	struct delivery_ref ref;
+	must_be(notice_decode(f, &m) && m.type == FROM_OUTCOMES && m.outcomes.n == n,
+		"a batch is answered");
+	for (struct reader r = reader_of(m.outcomes.entries); n != 0; n--)
+		must_be(outcome_entry_decode(&r, &ref) == OUTCOME_DONE, "a message is done");
 }
 
 static void run_worker(void)
@@ -206,15 +206,12 @@ static void run_worker(void)
 	start("worker", CONFIG_FOR_WORKER, ends[1], &handler);
 	handler_copy_done(&handler);
 	channel_init(&c, ends[0]);
-	size_t at = channel_begin(&c, TO_ORIGIN);
-	buf_add(&c.out, "\0\0/", 4);
-	channel_end(&c, at);
+	command_encode(&c, (struct command){TO_ORIGIN, .origin = {"", "", "/"}});
 	must_flush(&c);
 	must_be(receive(&c).type == FROM_READY, "it is ready");
 	for (uint64_t i = 0; i < run.count;) {
 		uint32_t n = run.consumer->defaults.batch_max;
-		at = channel_begin(&c, TO_BATCH);
-		buf_add_u32(&c.out, n);
+		size_t at = command_encode(&c, (struct command){TO_BATCH, .batch.n = n});
 		for (uint32_t k = 0; k < n; k++)
 			add_item(&c.out, &s, i++);
 		channel_end(&c, at);
@@ -264,57 +261,37 @@ static void wait_until(enum stats_counter counter, uint64_t value)
 
 /* All are done, but that is said once the consumer holds all that it may: so batches come out the
  * same each time.  Returns how many they are. */
-static uint32_t answer_batch(struct channel *c, struct bytes payload, uint64_t done)
+static uint32_t answer_batch(struct channel *c, const struct frame *f, uint64_t done)
 {
-	struct reader r = reader_of(payload);
-	uint32_t n = reader_u32(&r);
+	struct command m;
+	must_be(command_decode(f, &m), "a batch is whole");
+	struct reader r = reader_of(m.batch.items);
+	uint32_t n = m.batch.n;
 	uint64_t left = run.count - done;
-	size_t at = channel_begin(c, FROM_OUTCOMES);
-	buf_add_u32(&c->out, n);
-	buf_add_u64(&c->out, UINT64_MAX);
+	size_t at = notice_encode(c, (struct notice){FROM_OUTCOMES, .outcomes = {n, UINT64_MAX}});
 	for (uint32_t i = 0; i < n; i++) {
 		struct item item;
 		must_be(item_decode(&r, &item), "an item is whole");
-		ref_encode(&c->out, &item.ref);
-		buf_add_byte(&c->out, OUTCOME_DONE);
+		outcome_entry_encode(&c->out, &item.ref, OUTCOME_DONE);
 	}
 	channel_end(c, at);
 	wait_until(STATS_in_flight, left < run.consumer->prefetch ? left : run.consumer->prefetch);
 	return n;
 }
 
-static void say_ready(struct channel *c)
-{
-	size_t at = channel_begin(c, FROM_READY);
-	buf_add_byte(&c->out, 0);
-	buf_add_u64(&c->out, UINT64_MAX);
-	buf_add_u32(&c->out, 0);
-	buf_add_byte(&c->out, 0);
-	buf_add_u32(&c->out, 0);
-	channel_end(c, at);
-}
-
-static void say_no_retry(struct channel *c)
-{
-	size_t at = channel_begin(c, FROM_SUMMARY);
-	buf_add_byte(&c->out, OUTCOME_AGAIN);
-	buf_add_u64(&c->out, UINT64_MAX);
-	buf_add_u32(&c->out, 0);
-	buf_add_byte(&c->out, 0);
-	buf_add_u32(&c->out, 0);
-	channel_end(c, at);
-}
-
 static void play_worker(struct channel *c)
 {
+	const struct notice ready = {FROM_READY, .ready.summary.next_due_ms = UINT64_MAX};
+	const struct notice no_retry = {
+		FROM_SUMMARY, .answer = {OUTCOME_AGAIN, ready.ready.summary}};
 	for (uint64_t done = 0; done < run.count;) {
 		const struct frame f = receive(c);
 		if (f.type == TO_ORIGIN)
-			say_ready(c);
+			notice_encode(c, ready);
 		else if (f.type == TO_BATCH)
-			done += answer_batch(c, f.payload, done);
+			done += answer_batch(c, &f, done);
 		else if (f.type == TO_RETRY || f.type == TO_SUMMARIZE)
-			say_no_retry(c);
+			notice_encode(c, no_retry);
 		else
 			must_be(false, "only that is asked for which was expected");
 		must_flush(c);
