@@ -13,8 +13,7 @@ enum { NS = 1000000000 };
 
 /* ---- dates ----------------------------------------------------------------------------------- */
 
-/* The following take the rest of a text, and return what is left of it; NULL for a wrong text, and
- * for NULL. */
+/* Each read_ function returns the unread rest of p, or NULL if p is invalid or NULL. */
 
 static const char *read_fraction(const char *p, bool has_seconds, uint32_t *ret)
 {
@@ -51,11 +50,11 @@ static const char *read_zone(const char *p, long *ret_offset_s)
 	static const char *const offsets[] = {"%z", "GMT%z", "UTC%z", NULL};
 	p = read_first(p, offsets, &zone);
 	*ret_offset_s = zone.tm_gmtoff;
-	/* The name behind the offset says nothing more: "[Europe/Paris]", " CET". */
+	/* A zone name after the offset, such as "[Europe/Paris]" or " CET", is ignored. */
 	return p != NULL && (*p == '[' || (*p == ' ' && p[1] != '\0')) ? "" : p;
 }
 
-/* "/Date(1769860800250+0100)/" of .NET.  The milliseconds are UTC, whatever the offset says. */
+/* Parses .NET's "/Date(1769860800250+0100)/".  The milliseconds are UTC, whatever the offset is. */
 static bool parse_dotnet(const char *text, struct moment *ret)
 {
 	enum { MOST_DIGITS = 15 };
@@ -75,7 +74,7 @@ static bool parse_dotnet(const char *text, struct moment *ret)
 	return true;
 }
 
-/* The form of asctime(3) and java.util.Date. */
+/* Parses the format of asctime(3) and java.util.Date. */
 static bool parse_year_last(const char *text, struct moment *ret)
 {
 	static const char *const years[] = {" UTC %Y", " GMT %Y", " %z %Y", " %Y", NULL};
@@ -113,7 +112,7 @@ static bool parse_date_first(const char *text, struct moment *ret)
 		const bool has_seconds = p != NULL && (size_t)(p - begin) == strlen("12:00:00");
 		p = read_zone(read_fraction(p, has_seconds, &nanoseconds), &offset_s);
 	}
-	const int day = tm.tm_mday; /* timegm makes March of February 31 */
+	const int day = tm.tm_mday; /* timegm would turn February 31 into a day in March. */
 	const int64_t seconds = (int64_t)timegm(&tm) - offset_s;
 	if (p == NULL || *p != '\0' || tm.tm_mday != day)
 		return false;
@@ -128,7 +127,7 @@ bool moment_parse_date(const char *text, struct moment *ret)
 
 /* ---- numbers --------------------------------------------------------------------------------- */
 
-/* The digits of a number, without its point. */
+/* Holds the digits before and after the decimal point of a number. */
 struct digits {
 	const char *whole, *fraction;
 	long n_whole, n_fraction;

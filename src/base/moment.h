@@ -1,26 +1,26 @@
 /* SPDX-License-Identifier: MIT */
-/* Reads points in time as people and programs write them.  Pure. */
+/* Parses timestamps in the formats that people and programs write. */
 #ifndef INBOXD_BASE_MOMENT_H
 #define INBOXD_BASE_MOMENT_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Since 1970. */
+/* A timestamp counts from the Unix epoch. */
 struct moment {
 	int64_t seconds;
 	uint32_t nanoseconds;
 };
 
-/* A date of ISO 8601, with or without time and zone; without a zone it is UTC.  Also the forms of
- * HTTP, and those of Go, Java, JavaScript and .NET that have only one meaning. */
+/* Parses an ISO 8601 date with optional time and zone; the default zone is UTC.  Also accepts the
+ * formats of HTTP, and the unambiguous formats of Go, Java, JavaScript and .NET. */
 bool moment_parse_date(const char *text, struct moment *ret);
 
-/* A number that may have a fraction and an exponent.  Its size tells the unit: below 10^11 seconds,
- * then milliseconds, from 10^14 microseconds, and from 10^17 nanoseconds. */
+/* Parses a number with optional fraction and exponent.  The unit is seconds below 10^11,
+ * milliseconds below 10^14, microseconds below 10^17, and nanoseconds from there on. */
 bool moment_parse_number(const char *text, struct moment *ret);
 
-/* Either one.  Eight digits are a date if they can be one. */
+/* Parses a date or a number.  Eight digits are read as a date if they form a valid one. */
 static inline bool moment_parse(const char *text, struct moment *ret)
 {
 	return moment_parse_date(text, ret) || moment_parse_number(text, ret);

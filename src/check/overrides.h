@@ -6,7 +6,7 @@
 #include "check/findings.h"
 #include "db/db.h"
 
-/* Adds a note for each.  limits: those of the handler's sessions. */
+/* Adds a note for each setting of the user that inboxd overrides in a session with these limits. */
 void check_overrides(
 	struct findings *f, const struct config_database *database, struct db_limits limits);
 

@@ -9,7 +9,7 @@
 #include <string.h>
 #include <sysexits.h>
 
-/* Such an error begins with a place in the inherited configuration, which nobody can look up. */
+/* Reports the first error without its position, which is in a configuration that no file holds. */
 static int refuse(const struct config_consumer *c, struct buf *errors, struct err *err)
 {
 	AUTO(free) char *path = xasprintf("consumers.%s", c->name);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* A queue gives each message to one of its consumers, and a copy perhaps to another one. */
+/* Finds consumers that would take each other's messages because they share a queue. */
 #include "check/queues.h"
 
 #include "base/fd.h"
@@ -13,7 +13,7 @@ static const char *plain_host(const char *host)
 	return strcmp(host, "127.0.0.1") == 0 || strcmp(host, "::1") == 0 ? "localhost" : host;
 }
 
-/* Whether a URI of each broker leads to one virtual host.  A wrong URI has its own error. */
+/* Returns whether two URIs name the same virtual host.  Another check reports invalid URIs. */
 static bool lead_together(const struct config_broker *a, const char *a_text,
 	const struct config_broker *b, const char *b_text)
 {
@@ -62,10 +62,10 @@ static bool is_one_database(const struct config_database *a, const struct config
 		bytes_equal(bytes_str(a->schema), bytes_str(b->schema));
 }
 
-/* What goes wrong if they share a queue; NULL: nothing. */
+/* Returns what goes wrong if the two consumers share a queue, or NULL if sharing is safe. */
 static const char *harm(const struct config_consumer *a, const struct config_consumer *b)
 {
-	if (a->stream && b->stream) /* each reads all messages */
+	if (a->stream && b->stream) /* Each consumer of a stream reads all messages. */
 		return NULL;
 	if (a->stream || b->stream)
 		return "only one of them takes it for a stream";

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The texts come from programs and messages, so nothing of them may control a terminal. */
+/* Prints attempts.  Their texts come from programs and messages, so control codes are escaped. */
 #include "ctl/attempts.h"
 
 #include "base/fd.h"
@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-/* Behind the number.  The first ones are in the heading of an attempt. */
+/* These members follow the number of an attempt.  The first N_IN_HEADING are in its heading. */
 static const char *const members[] = {
 	"/at", "/host", "/reason", "/detail", "/statement", "/error", "/output"};
 enum { N_MEMBERS = sizeof members / sizeof members[0], N_IN_HEADING = 3 };
@@ -20,7 +20,7 @@ static struct json_each each_of(struct bytes attempts)
 	return json_each_of(&all);
 }
 
-/* Empty if there is none. */
+/* Returns a member of an attempt as text, which is empty if the member is missing or null. */
 static struct buf text_of(const struct json *attempt, const char *pointer)
 {
 	struct buf text = {0};
@@ -36,7 +36,7 @@ static void add_visible(struct buf *out, const struct json *attempt, const char 
 	table_add_visible(out, buf_bytes(&text));
 }
 
-/* Each line is indented, so that none looks like one of ours. */
+/* Each line is indented, so that it cannot be mistaken for a line of inboxctl. */
 static void add_lines(struct buf *out, const char *name, const char *text)
 {
 	buf_addf(out, "  %-10s ", name);

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: MIT */
-/* Prints the last attempts of a parked message.  Pure. */
+/* Prints the last attempts of a parked message. */
 #ifndef INBOXD_CTL_ATTEMPTS_H
 #define INBOXD_CTL_ATTEMPTS_H
 
 #include "base/buf.h"
 
-/* attempts: the column parked.last_attempts as text; absent: there are none. */
+/* Appends the attempts for people.  `attempts` is the column parked.last_attempts, or absent. */
 void attempts_describe(struct buf *out, struct bytes attempts);
-/* The same as a JSON array, with one attempt in a line. */
+/* Appends the attempts as a JSON array, with one attempt per line. */
 void attempts_print(struct buf *out, struct bytes attempts);
 
 #endif

@@ -30,7 +30,7 @@ static int connect_daemon(struct ctl *ctl)
 	return fd;
 }
 
-/* Shows the steps, and returns only after success. */
+/* Prints the progress that the daemon reports, and exits if the restart fails. */
 static void follow(const struct ctl *ctl, int fd)
 {
 	char reply[REQUEST_TEXT_MAX];

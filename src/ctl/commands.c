@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The table of the commands: finds the one that the command line names, and runs it. */
+/* Lists the commands of inboxctl, and runs the one that the command line names. */
 #include "ctl/ctl.h"
 
 #include <getopt.h>
@@ -68,7 +68,7 @@ static int run(struct ctl *ctl, int argc, char **argv)
 {
 	ctl_take_options(ctl, argc, argv);
 	const struct ctl_verb *verb = find_verb(ctl, argv[optind]);
-	/* `discard --all --limit 1` would discard everything. */
+	/* An option of another verb is an error: `discard --all --limit 1` would discard all. */
 	for (size_t i = 0; i < ctl->command->n_options; i++) {
 		const struct ctl_option *o = &ctl->command->options[i];
 		if ((ctl->given & 1u << i) != 0 && o->verbs != NULL &&
@@ -107,6 +107,6 @@ void ctl_main(int argc, char **argv)
 	utf8_clean(bytes_str(person()), ctl->person, sizeof ctl->person);
 	argc -= optind;
 	argv += optind;
-	optind = 0; /* getopt begins anew */
+	optind = 0; /* This resets getopt. */
 	ctl_exit(ctl, run(ctl, argc, argv));
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Derives the old members of `inboxctl try --json` from the message and its outcome. */
+/* Adds the members that `inboxctl try --json` had in earlier releases, for existing scripts. */
 #include "ctl/try_old.h"
 
 #include <string.h>
@@ -7,7 +7,7 @@
 #include "base/fd.h"
 #include "config/route.h"
 
-/* The outcomes for which the handler is not run.  Any other outcome is its own verdict. */
+/* The handler does not run for these outcomes.  For other outcomes, the verdict is their name. */
 static const struct {
 	enum trial_outcome outcome;
 	const char *claim, *verdict;
@@ -22,7 +22,7 @@ static const struct {
 struct try_old try_old_prepare(
 	const struct ctl *ctl, const struct config_consumer *c, const char *handler)
 {
-	if (!ctl->json || config_has_routes(c)) /* no old script knows routes */
+	if (!ctl->json || config_has_routes(c)) /* Routes are newer than the old members. */
 		return (struct try_old){0};
 	struct ctl own = *ctl;
 	own.database = c->database->name;
@@ -41,8 +41,8 @@ static void add(struct transcript *t, const char *name, const char *text)
 	transcript_fact(t, name, bytes_str(text));
 }
 
-/* Appends the fingerprint as text, or nothing if the message runs without a key.  False: a worker
- * parks the message before any claim, and err says why. */
+/* Appends the fingerprint as text, or nothing if the message runs without a key.  Returns false,
+ * with the reason in err, if a worker would park the message before claiming it. */
 static bool find_fingerprint(
 	const struct try_old *old, const struct message *m, struct buf *ret, struct err *err)
 {

@@ -7,11 +7,11 @@
 #include "ctl/transcript.h"
 #include "worker/trial.h"
 
-/* What is the same for all messages.  It owns nothing. */
+/* Holds the values that are the same for all messages.  All pointers are borrowed. */
 struct try_old {
-	const struct config_consumer *consumer; /* NULL: the output is not JSON */
-	const char *handler;                    /* the path of its file */
-	struct key_rule fingerprint; /* the consumer's, in the form that its database has */
+	const struct config_consumer *consumer; /* If this is NULL, no old members are printed. */
+	const char *handler;                    /* This is the path of the handler's file. */
+	struct key_rule fingerprint; /* The rule has the key form that the database stores. */
 	bool is_registered;
 };
 
@@ -19,8 +19,8 @@ struct try_old {
 struct try_old try_old_prepare(
 	const struct ctl *ctl, const struct config_consumer *c, const char *handler);
 
-/* Adds verdict, and as far as they apply detail, fingerprint, handler, identity, claim and end.
- * outcome: what trial_run has returned for the message. */
+/* Adds the member verdict and, where they apply, detail, fingerprint, handler, identity, claim and
+ * end.  `outcome` is what trial_run has returned for the message. */
 void try_old_add_members(const struct try_old *old, struct transcript *t, const struct message *m,
 	enum trial_outcome outcome);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* One statement reads the row and its body.  It locks nothing. */
+/* Reads the message for `inboxctl try --parked`, in one statement that locks nothing. */
 #include "ctl/try_parked.h"
 
 #include <inttypes.h>
@@ -21,7 +21,7 @@ enum {
 	COLUMN_BODY,
 };
 
-/* The attempts are those that a retry would find: see make_due. */
+/* The number of attempts is the one that a retry would find after the SQL function make_due. */
 static const char read_sql[] =
 	"SELECT c.name, coalesce(p.entry, c.name), "
 	"(SELECT v.state FROM @.parked_view v WHERE v.id = p.id), "
@@ -34,7 +34,7 @@ static const char read_sql[] =
 	"p.exchange, p.routing_key, p.redelivered, p.properties, @.parked_body(p.id) "
 	"FROM @.parked p JOIN @.consumer c ON c.id = p.consumer WHERE p.id = $1::bigint";
 
-/* The entry of the message may be gone.  Then another one with its identity runs it. */
+/* If the message's consumer is no longer configured, another one with its identity is used. */
 static const struct config_consumer *find_consumer(
 	struct ctl *ctl, const struct db_result *res, const char *name)
 {

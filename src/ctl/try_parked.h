@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Reads the message for `inboxctl try --parked`. */
+/* Declares the parts of `inboxctl try`: try_parked.c and try_compat.c. */
 #ifndef INBOXD_CTL_TRY_PARKED_H
 #define INBOXD_CTL_TRY_PARKED_H
 
@@ -11,12 +11,12 @@ struct try_parked {
 	struct message message;
 	struct trial_parked row;
 	const char *state;
-	bool is_key_taken;        /* the work of its key is committed */
-	struct db_result *result; /* owned; the rest is borrowed from it */
+	bool is_key_taken;        /* The work for the message's key is already committed. */
+	struct db_result *result; /* The result is owned.  message and state point into it. */
 };
 
-/* name: of the consumer that the message must have; NULL: any of the default database.  No session
- * stays open. */
+/* Reads a parked message of the consumer `name`, or of any consumer of the default database if name
+ * is NULL.  No session stays open. */
 struct try_parked try_parked_read(struct ctl *ctl, uint64_t id, const char *name);
 
 #endif

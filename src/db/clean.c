@@ -24,13 +24,13 @@ bool db_is_used(const struct db_conn *c)
 
 static void queue_undo(struct db_conn *c, enum db_awaited kind)
 {
-	/* What was prepared by the protocol is ours. */
+	/* Statements that were prepared by the protocol belong to inboxd, and are kept. */
 	static const char deallocate[] = DEALLOCATE_WHERE("from_sql");
 	db_queue_as(c, kind, "DISCARD TEMP");
 	db_queue_discard_sequences(c, kind);
-	if (kind == AWAIT_QUERY || c->leaves_names) /* a commit closes those without HOLD */
+	if (kind == AWAIT_QUERY || c->leaves_names) /* A commit closes cursors without HOLD. */
 		db_queue_as(c, kind, "CLOSE ALL");
-	if (!c->leaves_names) /* as nearly always */
+	if (!c->leaves_names) /* Few handlers leave statements, cursors or LISTEN behind. */
 		return;
 	db_queue_as(c, kind, "UNLISTEN *");
 	db_queue_as(c, kind, deallocate);
@@ -40,7 +40,7 @@ void db_queue_clean(struct db_conn *c, enum db_wait wait)
 {
 	if (c->keeps_state)
 		return;
-	c->is_used = true; /* the session needs our settings again after the transaction */
+	c->is_used = true; /* The session needs our settings again after the transaction. */
 	db_queue_as(c, AWAIT_QUERY, "RESET SESSION AUTHORIZATION");
 	db_queue_reset_for_handler(c, wait);
 	queue_undo(c, AWAIT_QUERY);
@@ -60,8 +60,7 @@ void db_queue_forget_numbers(struct db_conn *c)
 		db_queue_discard_sequences(c, AWAIT_QUERY);
 }
 
-/* Session locks are released only here: they may protect what the transaction has not committed
- * yet. */
+/* Advisory locks are released only after the transaction, since they may protect its work. */
 void db_queue_clean_session(struct db_conn *c)
 {
 	static const char end[] =
@@ -93,14 +92,14 @@ enum rc db_conn_reset(struct db_conn *c, struct err *err)
 {
 	if (c->keeps_state)
 		return RC_OK;
-	/* DISCARD runs in no transaction, and the one of a trial stays open. */
+	/* DISCARD ALL cannot run in a transaction, and the transaction of a trial stays open. */
 	if (c->limits.is_for_programs || PQtransactionStatus(c->pg) == PQTRANS_INTRANS) {
 		db_queue_clean_session(c);
 		return db_run(c, err);
 	}
 	enum rc rc = discard_all(c, err);
 	db_forget_statements(c);
-	/* DISCARD takes a role away that the login has by ALTER ROLE … SET role. */
+	/* DISCARD ALL also drops a role that was set by ALTER ROLE … SET role. */
 	if (rc == RC_OK) {
 		db_queue_reset_session(c, AWAIT_QUERY);
 		rc = db_run(c, err);

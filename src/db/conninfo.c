@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Says why libpq cannot read a conninfo.  Its own text is not used: it quotes pieces of the string,
- * and a piece may be a password. */
+/* Explains why libpq cannot parse a conninfo.  libpq's own error text may quote a password. */
 #include "db/internal.h"
 
 #include "base/fd.h"
@@ -12,7 +11,7 @@
 
 #define BLANKS " \t\n\r\f\v"
 
-/* Names of other drivers.  They are no pieces of passwords. */
+/* Other drivers use these names.  They are safe to print even after a password. */
 static const struct {
 	const char *name, *hint;
 } foreign_names[] = {
@@ -89,7 +88,7 @@ static void describe_unknown(const char *name, bool is_uri, bool follows_secret,
 		add_hint(name, out);
 }
 
-/* Appends what is wrong with the first unknown name; nothing if there is none. */
+/* Appends an explanation of the first unknown keyword, if the conninfo has one. */
 static void find_unknown(const char *conninfo, struct buf *out)
 {
 	const bool is_uri = strncmp(conninfo, "postgresql://", 13) == 0 ||
@@ -105,7 +104,7 @@ static void find_unknown(const char *conninfo, struct buf *out)
 			return;
 		AUTO(free) char *name = xstrndup((const char *)word.data, word.size);
 		AUTO(free) char *alone = xasprintf("%s=''", name);
-		/* libpq takes this one pair of JDBC. */
+		/* libpq accepts ssl=true in a URI, for compatibility with JDBC. */
 		if (!is_readable(alone) && !(is_uri && strncmp(begin, "ssl=true", 8) == 0)) {
 			describe_unknown(name, is_uri, follows_secret, out);
 			return;

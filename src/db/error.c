@@ -41,8 +41,7 @@ enum rc db_lost(struct db_conn *c, struct err *err)
 	return RC_UNAVAILABLE;
 }
 
-/* Whether the session ends with this error.  A pooler sends only the severity that may be
- * translated. */
+/* Returns whether the error ends the session.  A pooler sends only the localized severity. */
 static bool is_fatal(const PGresult *res)
 {
 	const char *severity = PQresultErrorField(res, PG_DIAG_SEVERITY_NONLOCALIZED);
@@ -51,7 +50,7 @@ static bool is_fatal(const PGresult *res)
 	return db_severity_is_fatal(severity);
 }
 
-/* Names of what an error is about; they are no content of a message. */
+/* Appends the names of the objects that an error is about.  Names never quote a message. */
 static void add_names(const PGresult *res, struct buf *out)
 {
 	static const struct {
@@ -74,7 +73,7 @@ enum rc db_failure(struct db_conn *c, const PGresult *res, struct err *err)
 	const char *source = PQresultErrorField(res, PG_DIAG_SOURCE_FUNCTION);
 	if (state == NULL || text == NULL)
 		return db_lost(c, err);
-	/* The status goes before the SQLSTATE: a lost session may have a misleading one. */
+	/* The connection status decides, because a lost session may have a misleading SQLSTATE. */
 	bool is_lost = PQstatus(c->pg) != CONNECTION_OK || is_fatal(res);
 	c->is_lost = c->is_lost || is_lost;
 	enum rc rc = is_lost ? RC_UNAVAILABLE : db_error_class_of_statement(state, source);

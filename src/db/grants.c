@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Grants are not recorded, so they are recognised by the rights that they have left. */
+/* Finds the privileges that roles have on the schema, and the privileges that they lack. */
 #include "db/grants.h"
 
 #include <string.h>
@@ -27,9 +27,9 @@ const char *grants_rights(enum migrate_part part)
 	return parts[part].rights;
 }
 
-/* Each part needs the widest rights of its file, given to the role itself.  So a role to which
- * somebody has granted less gets no more.  The numbers are those of enum migrate_part; `within`
- * has the parts that contain this one. */
+/* Grants are not recorded, so this query infers them from the privileges of each role.  A role has
+ * a part only if it directly holds the widest privileges of that part, so no role gains more than
+ * it had.  The numbers are those of enum migrate_part.  `within` lists the enclosing parts. */
 static const char find_sql[] =
 	"WITH held AS (SELECT a.grantee, array_agg(a.privilege_type || ' ' || o.name) AS rights "
 	"FROM (SELECT relname, relnamespace, relowner, relacl FROM pg_class UNION ALL "

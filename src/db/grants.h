@@ -1,19 +1,19 @@
 /* SPDX-License-Identifier: MIT */
-/* The rights that a migration gives to roles, and which roles have them already. */
+/* Declares the privileges that a migration grants, and the advice about missing privileges. */
 #ifndef INBOXD_DB_GRANTS_H
 #define INBOXD_DB_GRANTS_H
 
 #include "db/db.h"
 
-/* What a role may do with the schema.  Roles must exist.  MIGRATE_OTHER is only found: the role
- * has rights on functions, but not those of a part. */
+/* Says what an existing role may do with the schema.  Only grants_find yields MIGRATE_OTHER, for a
+ * role that may execute some functions but has none of the other parts. */
 enum migrate_part { MIGRATE_RUN, MIGRATE_OPERATOR, MIGRATE_READ, MIGRATE_CLIENT, MIGRATE_OTHER };
 struct migrate_grant {
 	enum migrate_part part;
 	const char *role;
 };
 
-/* The name of the file of sql/ that grants a part, and its rights in a few words. */
+/* These return the name of the file in sql/ that grants a part, and a description of the part. */
 const char *grants_template(enum migrate_part part);
 const char *grants_rights(enum migrate_part part);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Questions to the server for which a second session is opened. */
+/* Opens a second session to find what a session waits for, or which settings inboxd overrides. */
 #include "db/internal.h"
 
 #include "base/fd.h"

@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
-/* libpq refuses port 0 before it looks for a server. */
+/* Port 0 makes libpq resolve the options and then fail, without contacting a server. */
 char *db_given_options(const char *conninfo)
 {
 	const char *const names[] = {"dbname", "port", NULL},
@@ -35,8 +35,8 @@ static bool asks_for_read_write(const char *conninfo)
 	return does;
 }
 
-/* libpq tells the SQLSTATE of a refused login only in its text, and only if it was asked to before
- * it connects: this connects, asks, and connects again. */
+/* libpq reports the SQLSTATE of a refused login only in a verbose error text.  The verbosity can be
+ * set only on an existing connection, so this function connects twice. */
 static PGconn *connect_for_code(const char *const *names, const char *const *values)
 {
 	PGconn *pg = PQconnectStartParams(names, values, 1);
@@ -47,7 +47,7 @@ static PGconn *connect_for_code(const char *const *names, const char *const *val
 	return pg;
 }
 
-/* Only a server that speaks English tells which right it is. */
+/* Adds the statement that permits the login, if the server's error text is in English. */
 static void advise_grant(const PGconn *pg, const char *said, struct err *err)
 {
 	AUTO(buf) struct buf advice = {0};
@@ -99,7 +99,7 @@ static enum rc connect_as_configured(struct db_conn *c, const struct config_data
 
 	if (db_check_conninfo(database, err) != RC_OK)
 		return err->rc;
-	/* Given when the session begins, so that RESET brings them back. */
+	/* The settings are sent as startup options, so that RESET restores them. */
 	buf_add_str(&options, given);
 	db_add_options(&options, c->limits);
 	/* An operator may be replacing the file at this moment. */
@@ -113,17 +113,17 @@ static enum rc connect_as_configured(struct db_conn *c, const struct config_data
 		{"keepalives_interval", "5"},
 		{"keepalives_count", "3"},
 		{"tcp_user_timeout", "20000"},
-		/* Of several hosts the one that takes writes. */
+		/* Among several hosts, libpq chooses the primary. */
 		{"target_session_attrs", "primary"},
 		{"application_name", application_name},
-		/* The configured conninfo overrides what stands before it. */
+		/* The configured conninfo overrides the parameters above. */
 		{"dbname", database->conninfo},
 		{"target_session_attrs",
 			asks_for_read_write(database->conninfo) ? "primary" : NULL},
 		{"client_encoding", "UTF8"},
-		/* A pooler takes none: see db_queue_begin. */
+		/* A pooler accepts no options, so db_queue_begin sends the settings. */
 		{"options", database->prepared_statements ? buf_str(&options) : NULL},
-		{"password", buf_str(&password)}, /* "" is no password */
+		{"password", buf_str(&password)}, /* libpq ignores an empty password. */
 		{NULL, NULL},
 	};
 	enum { N = sizeof parameters / sizeof parameters[0] };

@@ -10,9 +10,10 @@
 
 /* clang-format off */
 
-/* In front of each question; $1 is the schema.  owners: the roles that own something in inboxd's
- * schema, and whose rights we lack.  Nobody is advised to join a superuser's role, and nobody can
- * join a role that is a member of theirs. */
+/* Missing privileges are read from the catalog, because an error names only the first one, in the
+ * server's language.  This text precedes each query; $1 is the schema.  `owners` lists the roles
+ * that own objects in the schema and whose privileges we lack.  Nobody is advised to join a
+ * superuser's role, and nobody can join a role that is a member of their own. */
 static const char facts[] =
 	"WITH me AS (SELECT oid, rolname, rolinherit FROM pg_roles WHERE rolname = current_user), "
 	"s AS (SELECT n.oid, n.nspowner, c.oid AS migration, c.relowner FROM pg_namespace n "
@@ -43,7 +44,7 @@ static const char join_owners[] =
 	"WHEN me.rolinherit THEN ';' ELSE format('; ALTER ROLE %I INHERIT;', me.rolname) END) "
 	"FROM owners o, me WHERE o.can_join ORDER BY 1";
 
-/* The sequence of a column follows its table, so tables come first.  No name must end the block. */
+/* Tables come first, as their sequences follow them.  No role name may end the dollar quote. */
 static const char take_over[] =
 	"SELECT format('DO %1$s DECLARE o text; BEGIN FOR o IN SELECT x FROM ("
 	"SELECT ''TABLE '' || oid::regclass, relkind = ''S'', relnamespace, relowner "
@@ -56,7 +57,7 @@ static const char take_over[] =
 	"quote_ident($1), quote_ident(o.rolname), current_user) "
 	"FROM owners o WHERE NOT o.can_join";
 
-/* New tables and functions are given to the owner of the others. */
+/* New tables and functions are given to the owner of the existing ones. */
 static const char give_to_owner[] =
 	"SELECT format('GRANT USAGE, CREATE ON SCHEMA %I TO %I;', $1, pg_get_userbyid(s.relowner)) "
 	"FROM s, me WHERE s.relowner <> me.oid AND "
@@ -76,7 +77,7 @@ static const char read_versions[] =
 	"SELECT format('GRANT SELECT ON %I.migration TO %I;', $1, current_user) FROM s "
 	"WHERE NOT has_table_privilege(s.migration, 'SELECT')";
 
-/* In these two, $2 is the role of a --grant option. */
+/* In the next two queries, $2 is the role of a --grant option. */
 static const char create_role[] =
 	"SELECT format('CREATE ROLE %I LOGIN;', $2::text) "
 	"WHERE $2 NOT IN ('public', 'none', '') AND to_regrole(quote_ident($2)) IS NULL";

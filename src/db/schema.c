@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The choice between the two default schemas.  Its mark is the view is_default. */
+/* Chooses between the old and the new default schema.  The view is_default marks the old one. */
 #include "db/schema.h"
 
 #include "base/fd.h"
@@ -9,7 +9,7 @@
 #define NEW CONFIG_SCHEMA
 #define OLD CONFIG_OLD_SCHEMA
 
-/* Whether there is a table or view with such a column.  to_regclass would need rights. */
+/* Tests for a table or view with this column.  to_regclass would need privileges. */
 #define HAS(schema, table, column)                                                           \
 	"EXISTS (SELECT FROM pg_catalog.pg_namespace n JOIN pg_catalog.pg_class c ON "       \
 	"c.relnamespace = n.oid JOIN pg_catalog.pg_attribute a ON a.attrelid = c.oid WHERE " \
@@ -46,8 +46,7 @@ enum rc db_schema_find(struct db_conn *c, const char **ret, struct err *err)
 
 /* ---- both schemas hold an inbox -------------------------------------------------------------- */
 
-/* False also if the role may not look, or a table is missing: then that inbox is somebody else's.
- */
+/* Runs a boolean query.  A missing privilege or table yields false: the inbox is not ours. */
 static enum rc ask(struct db_conn *c, const char *sql, bool *ret, struct err *err)
 {
 	AUTO(result) struct db_result *res = NULL;
@@ -62,15 +61,15 @@ static enum rc ask(struct db_conn *c, const char *sql, bool *ret, struct err *er
 static const char new_is_unused_sql[] = "SELECT NOT EXISTS (SELECT FROM " NEW ".consumer) AND "
 					"NOT (SELECT is_called FROM " NEW ".outbox_id_seq)";
 
-/* The old one has keys, and the new one has stored nothing or got its first consumer before the
- * last of them.  The index of the first schema finds the youngest key of each consumer. */
+/* The old inbox is in use if it has keys, and the new inbox is empty or got its first consumer
+ * before the last old key.  The index of the first schema finds the latest key of each consumer. */
 static const char old_is_in_use_sql[] =
 	"SELECT coalesce(pg_catalog.max((SELECT pg_catalog.max(i.at) FROM " OLD ".inbox i "
 	"WHERE i.consumer = c.id)) > CASE WHEN EXISTS (SELECT FROM " NEW ".inbox) OR "
 	"EXISTS (SELECT FROM " NEW ".parked) THEN (SELECT pg_catalog.min(registered_at) "
 	"FROM " NEW ".consumer) ELSE '-infinity' END, false) FROM " OLD ".consumer c";
 
-/* The new one is taken. */
+/* Checks that the old inbox is no longer in use, before the new schema is chosen. */
 static enum rc check_old_is_over(struct db_conn *c, struct db_schema_choice *ret, struct err *err)
 {
 	bool is_in_use = false;
@@ -88,7 +87,7 @@ static enum rc check_old_is_over(struct db_conn *c, struct db_schema_choice *ret
 
 /* ---- the choice ------------------------------------------------------------------------------ */
 
-/* Without a database to ask, the script asks. */
+/* Without a connection, the printed script must check the schemas when it runs. */
 static void choose_blindly(const char *given, struct db_schema_choice *ret)
 {
 	/* clang-format off */

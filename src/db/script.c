@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Scripts go by the simple protocol, because the pipeline takes only single statements. */
+/* Scripts use the simple query protocol, because a pipeline takes only single statements. */
 #include "db/script.h"
 
 #include "base/clock.h"
@@ -16,7 +16,7 @@ size_t script_line(const char *text, size_t character)
 	size_t line = 1;
 	for (size_t n = 1; *text != '\0' && n < character; text++) {
 		line += *text == '\n';
-		/* Bytes of the form 10xxxxxx go on with a character that is counted already. */
+		/* A byte of the form 10xxxxxx continues a character that is already counted. */
 		n += (text[1] & 0xC0) != 0x80;
 	}
 	return line;
@@ -60,8 +60,8 @@ static void receive_info(void *arg, const PGresult *res)
 		say(arg, "", text);
 }
 
-/* The result of the last statement that ran.  The waits are short, because TLS may hold an answer
- * that poll does not see. */
+/* Returns the last statement's result.  Waits are short, as poll does not see data in TLS
+ * buffers. */
 static PGresult *wait_for_end(PGconn *pg, const char *doing, struct script_progress *progress)
 {
 	PGresult *last = NULL;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Runs scripts of several statements, and says what takes long. */
+/* Runs scripts of several statements, and reports the progress of slow scripts. */
 #ifndef INBOXD_DB_SCRIPT_H
 #define INBOXD_DB_SCRIPT_H
 
@@ -7,19 +7,19 @@
 
 #include <stdio.h>
 
-/* The scripts of one piece of work share this. */
+/* All scripts of one migration share this state. */
 struct script_progress {
-	FILE *out;         /* NULL: nothing is said */
-	uint64_t since_ms; /* when the work began, or the last line was written */
+	FILE *out;         /* Progress is written to this stream, unless it is NULL. */
+	uint64_t since_ms; /* At this time the work began, or the last line was written. */
 };
 
-/* Runs all statements of sql.  `progress` gets what they raise as INFO, and `doing` if it has had
- * no line for a second.  An error says the line of sql.  RC_UNAVAILABLE if the session is lost,
- * else RC_FATAL. */
+/* Runs all statements of sql.  Writes their INFO messages to `progress`, and also `doing` after a
+ * second without output.  An error names its line in sql.  Fails with RC_UNAVAILABLE if the session
+ * is lost, and with RC_FATAL otherwise. */
 enum rc script_run(struct db_conn *c, const char *sql, const char *doing,
 	struct script_progress *progress, struct err *err) MUST_CHECK;
 
-/* Line (from 1) of the character (from 1, as PostgreSQL counts them) in UTF-8 text.  Pure. */
+/* Returns the line of a character in UTF-8 text.  Both count from 1, as in PostgreSQL's errors. */
 size_t script_line(const char *text, size_t character);
 
 #endif

@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: MIT */
-/* The settings of a session: the user's, and ours.
+/* Switches a session between the user's settings and those of inboxd.
  *
- * Ours are options of the session where possible, so that RESET brings them back.  But an option
- * hides what the user has set for the server, the database or the role.  So where a handler gets
- * the user's value, that is read in the session, and ours is set again after each RESET ALL. */
+ * inboxd sends its settings as startup options, so that RESET restores them.  But an option hides
+ * what the user has set for the server, the database or the role.  If a handler needs the user's
+ * value, inboxd reads it in the session, and sets its own value again after each RESET ALL. */
 #include "db/internal.h"
 
 #include "base/fd.h"
 
 #include <stdio.h>
 
-enum { SHORT_WAIT_PART = 5 }; /* of deadlock_timeout */
+enum { SHORT_WAIT_PART = 5 }; /* A short wait is deadlock_timeout divided by this number. */
 
 static bool is_for_handlers(struct db_limits limits)
 {
@@ -41,18 +41,18 @@ static uint32_t shorter(uint32_t a_ms, uint32_t b_ms)
 
 struct setting {
 	const char *name;
-	const char *value; /* NULL: the user's */
-	bool is_hiding;    /* as an option it would hide a value that handlers need */
+	const char *value; /* If the value is NULL, the user's setting stays. */
+	bool is_hiding;    /* A startup option would hide a user's value that handlers need. */
 };
 
-/* Only our own transactions can write, the server notices when a client is gone, and values have
- * the same form everywhere. */
+/* Calls `take` for each setting of inboxd.  With these settings only inboxd's transactions can
+ * write, the server notices a lost client, and values have the same format everywhere. */
 static void each_setting(struct db_limits limits, struct db_times times,
 	void (*take)(void *arg, const struct setting *s), void *arg)
 {
 	char statement_ms[16], lock_ms[16], idle_ms[16];
 	bool has_forms = !has_user_forms(limits), is_lent = is_for_handlers(limits);
-	const char *dates = is_lent ? "ISO" : "ISO,YMD"; /* ISO alone keeps the order */
+	const char *dates = is_lent ? "ISO" : "ISO,YMD"; /* "ISO" keeps the user's field order. */
 	const struct setting settings[] = {
 		{"client_min_messages", limits.is_for_programs ? NULL : "warning"},
 		{"datestyle", has_forms ? dates : NULL, is_lent},
@@ -89,8 +89,7 @@ void db_add_options(struct buf *out, struct db_limits limits)
 	buf_add_str(out, " -c inboxd.options=sent");
 }
 
-/* Statements that set something have calls of set_config between these two.  They return nothing.
- */
+/* These macros wrap calls of set_config in a statement that returns no rows. */
 #define SET_BEGIN "SELECT WHERE pg_catalog.concat(''"
 #define SET_END ") IS NULL"
 #define RESET_ROLE ", pg_catalog.set_config('role', NULL, false)"
@@ -106,7 +105,7 @@ static void add_session_call(void *out, const struct setting *s)
 		buf_addf(out, ", pg_catalog.set_config('%s', '%s', false)", s->name, s->value);
 }
 
-/* The relay keeps them, too, if it finds this mark (OP_RESET). */
+/* Sets the options that a pooler has dropped.  The mark "lost" makes the relay keep them too. */
 static void add_lost_options(struct buf *out, const struct db_conn *c)
 {
 	if (!c->has_lost_ours)
@@ -174,7 +173,7 @@ static void make_statements(struct db_conn *c)
 	/* Programs also use the session between transactions. */
 	c->session = c->limits.is_for_programs ? full : c->own.times;
 	buf_add_str(&c->restore, SET_BEGIN RESET_ROLE);
-	if (c->keep_statements) { /* a pooler gives its sessions to others */
+	if (c->keep_statements) { /* A transaction pooler would pass the settings to others. */
 		add_lost_options(&c->restore, c);
 		add_times(&c->restore, c->session, "false");
 		add_dates(&c->restore, c, "false");
@@ -184,7 +183,7 @@ static void make_statements(struct db_conn *c)
 
 /* ---- the user's ------------------------------------------------------------------------------ */
 
-/* By the beginning of the text.  PostgreSQL runs READ UNCOMMITTED as READ COMMITTED. */
+/* Parses the level at the start of text.  PostgreSQL runs READ UNCOMMITTED as READ COMMITTED. */
 static enum db_isolation isolation_of(const char *text)
 {
 	if (strncasecmp(text, "serializable", strlen("serializable")) == 0)
@@ -206,7 +205,7 @@ static void read_given_isolation(const char *options, enum db_isolation *level)
 	}
 }
 
-/* As SHOW writes it. */
+/* Parses a duration in the format of SHOW. */
 static uint32_t ms_of(const char *text)
 {
 	static const struct {
@@ -221,7 +220,7 @@ static uint32_t ms_of(const char *text)
 	return number;
 }
 
-/* The user's statement_timeout holds meanwhile, and SHOW is quicker than any query. */
+/* The user's statement_timeout still applies here, and SHOW is quicker than any query. */
 static enum rc read_user(struct db_conn *c, struct err *err)
 {
 	enum { ISOLATION, STATEMENT, LOCK, DEADLOCK, DATES, N };
@@ -290,7 +289,8 @@ static enum rc note_lost_options(struct db_conn *c, const char *options, struct 
 	return RC_OK;
 }
 
-/* Behind a pooler the server has not seen the setting at the login. */
+/* Tests whether the server supports DB_CLIENT_CHECK.  A login through a pooler does not show
+ * that. */
 static enum rc try_client_check(struct db_conn *c, struct err *err)
 {
 	static const char sql[] =
@@ -311,7 +311,7 @@ enum rc db_settings_begin(struct db_conn *c, const char *options, struct err *er
 	make_statements(c);
 	if (c->limits.is_bare)
 		return RC_OK;
-	/* First, because it ends the user's statement_timeout. */
+	/* This statement comes first, because it replaces the user's statement_timeout. */
 	if (is_for_handlers(c->limits) &&
 		db_exec(c, buf_str(&c->restore), 0, NULL, false, NULL, err) != RC_OK)
 		return err->rc;
@@ -389,7 +389,7 @@ void db_queue_own_settings(struct db_conn *c)
 		"pg_catalog.current_setting(name), true) "
 		"FROM pg_catalog.unnest(ARRAY['role', 'statement_timeout', 'lock_timeout']) name";
 	c->times = c->own.times;
-	if (!c->keep_statements) { /* a pooler may give each transaction another session */
+	if (!c->keep_statements) { /* A pooler may give each transaction another session. */
 		db_queue_as(c, AWAIT_QUERY, buf_str(&c->settings));
 		return;
 	}
@@ -431,7 +431,7 @@ void db_queue_suspend_lock_limit(struct db_conn *c)
 	char ms[16];
 	if (!has_user_lock_limit(c))
 		return;
-	/* Several messages must not wait long, whichever statement it is. */
+	/* A batch of several messages keeps its short lock timeout for every statement. */
 	bool is_short = !times_equal(c->times, c->handlers[DB_WAIT_FULL].times);
 	(void)snprintf(ms, sizeof ms, "%u", is_short ? c->times.lock_ms : c->own.times.lock_ms);
 	db_queue(c, sql, 1, &(struct db_value){.data = ms}, false, NULL);

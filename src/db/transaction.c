@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-/* BEGIN, COMMIT and ROLLBACK, and the savepoints that replace them in a trial. */
+/* Sends BEGIN, COMMIT and ROLLBACK, or the savepoints that replace them in `inboxctl try`. */
 #include "db/internal.h"
 
 #include "base/clock.h"
 
-enum { PLAN_MS = 1000 }; /* how long the server may use a plan */
+enum { PLAN_MS = 1000 }; /* Cached plans are discarded after this time. */
 
-/* Instead of COMMIT it checks the deferred constraints, and defers them again. */
+/* In place of COMMIT, a trial checks the deferred constraints and defers them again. */
 void db_conn_try(struct db_conn *c, enum db_isolation level)
 {
 	c->trial_isolation = level;
@@ -29,7 +29,8 @@ void db_conn_end_trial(struct db_conn *c)
 
 static void queue_rollback(struct db_conn *c)
 {
-	c->is_used = c->is_used || c->has_content; /* DISCARD SEQUENCES may have been skipped */
+	/* An error may have skipped DISCARD SEQUENCES. */
+	c->is_used = c->is_used || c->has_content;
 	c->is_inside = c->has_content = false;
 	db_queue_as(c, AWAIT_QUERY, c->trial != NULL ? "ROLLBACK TO inboxd_trial" : "ROLLBACK");
 }

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Calls a method and waits for its answer; answers the broker when it closes channel or connection.
- */
+/* Calls synchronous AMQP methods, and answers the broker's channel.close and connection.close. */
 #include "mq/internal.h"
 
 #include <sys/time.h>
@@ -25,14 +24,14 @@ enum rc mq_answer_close(
 	const amqp_connection_close_ok_t ok = {0};
 	*ret = (struct mq_event){.kind = MQ_CLOSED, .code = m->reply_code};
 	mq_text(ret->text, m->reply_text);
-	c->patience_ms = 0; /* a courtesy */
+	c->patience_ms = 0; /* The close-ok is optional, so the write must not wait. */
 	(void)!mq_send_method(c, 0, AMQP_CONNECTION_CLOSE_OK_METHOD, &ok, err);
 	c->is_lost = true;
 	return RC_OK;
 }
 
-/* While it waited for an answer the library may have queued deliveries of the channel that is now
- * closed.  Their tags would be taken for tags of the next channel. */
+/* While rabbitmq-c waited for a reply, it may have queued deliveries of the channel that is now
+ * closed.  Their tags would be mistaken for tags of the next channel. */
 static void drop_queued(struct mq_conn *c)
 {
 	const struct timeval now = {0};

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The texts of RabbitMQ 3 and 4 that inboxd depends on. */
+/* Matches the reply texts of RabbitMQ 3 and 4 that inboxd depends on. */
 #include "mq/classify.h"
 
 #include <stdio.h>
@@ -24,7 +24,7 @@ static enum mq_setting_kind kind_of(const char *name, const char *type)
 		return MQ_SETTING_DURABLE;
 	if (strcmp(name, "auto_delete") == 0)
 		return MQ_SETTING_AUTO_DELETE;
-	if (strstr(type, "str") != NULL) /* longstr, shortstr */
+	if (strstr(type, "str") != NULL) /* The type is longstr or shortstr. */
 		return MQ_SETTING_STRING;
 	return strcmp(type, "bool") == 0 ? MQ_SETTING_BOOL : MQ_SETTING_INTEGER;
 }

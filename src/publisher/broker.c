@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The publisher's connection to the broker: opens it, waits for it, and handles its answers. */
+/* Opens the publisher's connection to the broker, waits on it, and handles the broker's answers. */
 #include "publisher/internal.h"
 
 #include "base/clock.h"
@@ -11,9 +11,9 @@
 
 enum {
 	CONFIRM_TIMEOUT_MS = 30000,
-	IDLE_MS = 30000,        /* then the connection is closed */
-	ANSWER_MS = 2000,       /* a message that goes alone waits so long, before and after */
-	RENEW_EVERY_MS = 10000, /* the login, at most */
+	IDLE_MS = 30000,        /* An idle connection is closed after this time. */
+	ANSWER_MS = 2000,       /* broker_await_answers waits at most this long. */
+	RENEW_EVERY_MS = 10000, /* A refused access causes a new login at most this often. */
 	ACCESS_REFUSED = 403,
 	NOT_FOUND = 404,
 	INTERNAL_ERROR = 541,
@@ -28,8 +28,8 @@ void publisher_log_lost(struct publisher *p, const char *event, const char *erro
 			LS("next", "the messages stay in the outbox; trying again"));
 }
 
-/* Ends the spans of the messages that the broker has answered for.  unanswered: the error of the
- * others; NULL: they stay open.  The first word of an error is its type: "returned", "404". */
+/* Ends the spans of answered messages.  If `unanswered` is not NULL, the other spans also end, with
+ * that error.  The first word of an error is the span's error type, such as "404". */
 static void end_spans(struct publisher *p, const char *unanswered)
 {
 	for (size_t i = 0; p->spans.is_on && i < p->confirms.n; i++) {
@@ -71,7 +71,7 @@ void broker_lost(struct publisher *p, const char *error)
 {
 	broker_disconnect(p, false);
 	p->next_mq_ms = clock_ms() + backoff_next_ms(&p->mq_backoff, random_u32());
-	p->look_at_ms = 0; /* to record the answers, and to give the lease to another daemon */
+	p->look_at_ms = 0; /* The poll records the answers, and releases the lease. */
 	troubles_set(&p->troubles, PUBLISHER_NO_BROKER, error);
 	publisher_log_lost(p, "publisher_down", error);
 }
@@ -83,7 +83,7 @@ void broker_connect(struct publisher *p)
 	enum rc rc =
 		mq_conn_open(p->broker, p->which_uri, name, p->stop_fd, &p->mq, &p->place, &err);
 	if (rc == RC_RETRY)
-		return; /* the service stops */
+		return; /* The daemon is stopping. */
 	if (rc == RC_OK) {
 		publisher_watch(p, mq_conn_fd(p->mq), EPOLLIN);
 		rc = mq_confirm_select(p->mq, &err);
@@ -112,9 +112,9 @@ static bool renew_login(struct publisher *p)
 	return true;
 }
 
-/* Over one bad message the broker closes the channel, and does not say which message it was.  So a
- * quarter of the open messages is published next, until one is open alone.  A message that crashes
- * the channel, as a forged address of direct reply-to does, ends the connection too. */
+/* The broker closes the channel because of one bad message, and does not say which.  So the window
+ * shrinks to a quarter, until the bad message is the only unconfirmed one.  A message that crashes
+ * the channel, as a forged address of direct reply-to does, also ends the connection. */
 static void channel_closed(struct publisher *p, const struct mq_event *ev)
 {
 	struct err err;
@@ -122,7 +122,7 @@ static void channel_closed(struct publisher *p, const struct mq_event *ev)
 	(void)snprintf(text, sizeof text, "%u %s", ev->code, ev->text);
 	p->has_more = true;
 	p->failing_looks = FAILING_LOOKS;
-	/* An exchange was deleted, or a right taken away: each destination is tried alone again. */
+	/* An exchange was deleted or a permission revoked, so each destination is tested again. */
 	if (p->confirms.n_open > 1 && (ev->code == NOT_FOUND || ev->code == ACCESS_REFUSED))
 		destinations_done(&p->destinations);
 	if (ev->code == ACCESS_REFUSED && renew_login(p))
@@ -204,7 +204,7 @@ void broker_read(struct publisher *p)
 	end_spans(p, NULL);
 }
 
-/* A broker that blocks us need not answer: it reads our messages when it unblocks. */
+/* No timeout applies to a blocked connection: the broker reads the messages after its alarm. */
 void broker_check_silence(struct publisher *p, uint64_t now_ms)
 {
 	if (p->mq == NULL || p->is_blocked)
@@ -213,7 +213,7 @@ void broker_check_silence(struct publisher *p, uint64_t now_ms)
 		char text[64];
 		(void)snprintf(
 			text, sizeof text, "no confirm within %d s", CONFIRM_TIMEOUT_MS / 1000);
-		/* Their queue may be the reason, so other messages must get ahead of them. */
+		/* One queue may be stuck.  Failing these messages lets other messages go first. */
 		confirms_settle(&p->confirms, p->confirms.tag, true, text);
 		broker_lost(p, text);
 	} else if (p->confirms.n == 0 && now_ms >= p->answered_ms + IDLE_MS) {

@@ -7,12 +7,12 @@
 #include <stdlib.h>
 #include <uthash.h>
 
-enum { ENTRIES_MAX = 50000 }; /* then all are forgotten */
+enum { ENTRIES_MAX = 50000 }; /* A table with this many entries is emptied. */
 
 struct destination_entry {
 	uint64_t hash;
-	char *error;       /* owned; NULL: it has taken the last message that went alone */
-	uint64_t until_ms; /* of the refusal */
+	char *error;       /* The error is owned.  It is NULL after an accepted message. */
+	uint64_t until_ms; /* Until this time, messages fail without being sent. */
 	UT_hash_handle hh;
 };
 
@@ -62,7 +62,7 @@ void destinations_note_taken(struct destinations *d, struct destination to)
 	set(d, to.exchange, NULL, 0);
 }
 
-/* Bad messages seldom come singly, so both are in doubt, whatever the cause is. */
+/* Bad messages seldom come singly, so any refusal makes exchange and routing key suspect. */
 void destinations_note_refused(
 	struct destinations *d, struct destination to, const char *error, uint64_t now_ms)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Private to src/publisher/: the state of the process.  A file calls only the files below it. */
+/* Declares what the files of the publisher share.  A file calls only the files below it. */
 #ifndef INBOXD_PUBLISHER_INTERNAL_H
 #define INBOXD_PUBLISHER_INTERNAL_H
 
@@ -10,8 +10,8 @@
 #include "publisher/troubles.h"
 
 enum {
-	WINDOW_MAX = 2048, /* messages without an answer from the broker */
-	FAILING_LOOKS = 8, /* after a failure, in which other destinations go first */
+	WINDOW_MAX = 2048, /* At most this many messages are unconfirmed. */
+	FAILING_LOOKS = 8, /* After a failure, this many polls prefer other destinations. */
 };
 
 struct publisher {
@@ -21,40 +21,39 @@ struct publisher {
 	struct stats_slot *slot;
 	struct troubles troubles;
 	struct spans spans;
-	int events;  /* epoll: the next two, and the broker's socket */
-	int wake_fd; /* an outbox message was committed */
-	int stop_fd; /* SIGTERM */
+	int events;  /* This epoll instance watches wake_fd, stop_fd and the broker's socket. */
+	int wake_fd; /* Workers write to this eventfd when they commit an outbox message. */
+	int stop_fd; /* This descriptor becomes readable at SIGTERM. */
 	bool is_stopping;
 
-	/* look.c */
-	struct outbox outbox; /* its session is ours; NULL: not connected */
+	/* These members describe the polling of the outbox (poll.c). */
+	struct outbox outbox; /* outbox.db is owned, and NULL while disconnected. */
 	struct backoff db_backoff;
 	uint64_t next_db_ms;
-	uint64_t look_at_ms;    /* next look into the outbox, at the latest */
-	bool has_more;          /* the last look has left messages behind */
-	bool has_lease;         /* perhaps */
-	uint32_t step;          /* messages in one transaction: few after one has timed out */
-	uint32_t failing_looks; /* that are left */
-	int64_t waits_for;      /* see outbox_taken */
+	uint64_t look_at_ms;    /* The outbox is polled at this time at the latest. */
+	bool has_more;          /* The last poll has left due messages in the outbox. */
+	bool has_lease;         /* The last poll has asked for the lease, and may hold it. */
+	uint32_t step;          /* A transaction handles at most this many messages. */
+	uint32_t failing_looks; /* This many further polls prefer other destinations. */
+	int64_t waits_for;      /* This outbox id, unless 0, waits for another publisher. */
 	uint64_t waits_since_ms;
-	uint64_t next_count_ms; /* of the refused messages */
+	uint64_t next_count_ms; /* The refused messages are counted again at this time. */
 
-	/* broker.c */
-	struct mq_conn *mq; /* NULL: not connected */
+	/* These members describe the connection to the broker (broker.c). */
+	struct mq_conn *mq; /* The pointer is NULL while disconnected. */
 	struct mq_place place;
 	size_t which_uri;
 	struct backoff mq_backoff;
 	uint64_t next_mq_ms;
-	bool is_blocked;      /* the broker has an alarm and reads nothing from publishers */
-	uint64_t answered_ms; /* last answer, or begin of publishing while no message was open */
-	uint32_t channels;    /* number of channels so far */
+	bool is_blocked;      /* The broker has an alarm and reads nothing from publishers. */
+	uint64_t answered_ms; /* The confirm timeout and the idle timeout count from this time. */
+	uint32_t channels;    /* This number grows whenever a channel is closed. */
 	uint64_t next_renew_ms;
 	struct destinations destinations;
-	uint64_t slow_tag; /* nobody waits for the answers up to this one */
+	uint64_t slow_tag; /* broker_await_answers ignores the messages up to this delivery tag. */
 
 	struct confirms confirms;
-	uint32_t window; /* how many messages may be open: few while we search for the one that
-			    makes the broker close the channel */
+	uint32_t window; /* This limit of unconfirmed messages shrinks to isolate a bad message. */
 };
 
 /* ---- look.c ---------------------------------------------------------------------------------- */
@@ -62,21 +61,20 @@ struct publisher {
 /* Opens the session of p->outbox, or sets the time of the next try. */
 void publisher_open_outbox(struct publisher *p);
 bool publisher_must_look(const struct publisher *p, uint64_t now_ms);
-/* Records the broker's answers, takes the next messages and sends them.  Needs the session. */
+/* Records the broker's answers, and publishes the next messages.  The session must be open. */
 void publisher_look(struct publisher *p);
-/* In a stop: records the broker's answers, and gives up the lease.  Needs the session. */
+/* Records the broker's answers at a stop, and releases the lease.  The session must be open. */
 enum rc publisher_last_look(struct publisher *p, struct err *err) MUST_CHECK;
 
 /* ---- send.c ---------------------------------------------------------------------------------- */
 
-/* Publishes messages until the time is over or the channel is lost.  The others stay due, and are
- * taken again. */
+/* Publishes messages until until_ms or until the channel is lost.  Unsent messages stay due. */
 void send_taken(struct publisher *p, const struct outbox_taken *taken, uint64_t until_ms);
 
 /* ---- broker.c -------------------------------------------------------------------------------- */
 
 void broker_connect(struct publisher *p);
-/* Messages without an answer stay in the outbox. */
+/* Closes the connection, if there is one.  Unconfirmed messages stay in the outbox. */
 void broker_disconnect(struct publisher *p, bool is_polite);
 /* Disconnects, reports the error, and sets the time of the next try. */
 void broker_lost(struct publisher *p, const char *error);
@@ -84,7 +82,7 @@ void broker_lost(struct publisher *p, const char *error);
 void broker_read(struct publisher *p);
 /* Ends a connection that is idle, or whose confirms do not come. */
 void broker_check_silence(struct publisher *p, uint64_t now_ms);
-/* Waits a short time for the answers to the open messages. */
+/* Waits a short time for the broker to answer the unconfirmed messages. */
 void broker_await_answers(struct publisher *p);
 
 static inline bool broker_may_publish(const struct publisher *p)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* A look into the outbox.  One transaction records what the broker has answered and a second one
- * takes the next messages, while the broker still works on others. */
+/* Polls the outbox.  One transaction records the broker's answers, and a second one reads the next
+ * messages, while the broker still works on earlier messages. */
 #include "publisher/internal.h"
 
 #include "base/clock.h"
@@ -9,12 +9,12 @@
 #include "db/migrate.h"
 
 enum {
-	BATCH_BYTES = 16 << 20, /* taken from the outbox at once */
-	LOOK_EVERY_MS = 900,    /* other programs write to the outbox without waking us */
+	BATCH_BYTES = 16 << 20, /* One poll reads about this many bytes at most. */
+	LOOK_EVERY_MS = 900,    /* Other programs write to the outbox without waking us. */
 	LEASE_MS = 10000,
-	LEASE_STALLED_MS = 15000, /* another publisher has not got past one message */
+	LEASE_STALLED_MS = 15000, /* A lease holder is stalled after this time at one message. */
 	STATEMENT_MS = 30000,
-	QUICK_STEP_MS = 1000, /* the next transaction may be larger */
+	QUICK_STEP_MS = 1000, /* If a full step takes less time, the step is doubled. */
 };
 
 static void database_lost(struct publisher *p, const struct err *err)
@@ -22,7 +22,7 @@ static void database_lost(struct publisher *p, const struct err *err)
 	db_conn_close(p->outbox.db);
 	p->outbox.db = NULL;
 	p->next_db_ms = clock_ms() + backoff_next_ms(&p->db_backoff, random_u32());
-	if (db_error_cause(err->sqlstate) == DB_CAUSE_CANCELLED) /* by STATEMENT_MS */
+	if (db_error_cause(err->sqlstate) == DB_CAUSE_CANCELLED) /* STATEMENT_MS has passed. */
 		p->step = p->step > 8 ? p->step / 8 : 1;
 	troubles_set(&p->troubles, PUBLISHER_NO_DATABASE, err->text);
 	publisher_log_lost(p, "outbox_unavailable", err->text);
@@ -37,7 +37,7 @@ void publisher_open_outbox(struct publisher *p)
 		database_lost(p, &err);
 		return;
 	}
-	/* The slot survives a restart of this process, and with it the token of the lease. */
+	/* The token of the lease is kept in the stats slot, which outlives this process. */
 	if (stats_get(p->slot, STATS_lease) == 0)
 		stats_set(p->slot, STATS_lease, random_u64() >> 1 | 1);
 	p->outbox.token = (int64_t)stats_get(p->slot, STATS_lease);
@@ -69,7 +69,7 @@ static void report_outcomes(struct publisher *p, size_t n)
 	}
 }
 
-/* Records what the broker has answered.  Each step stays done, whatever becomes of the next. */
+/* Records the broker's answers.  Each step commits, so a later error does not undo the step. */
 static enum rc record(struct publisher *p, struct err *err)
 {
 	struct confirms *c = &p->confirms;
@@ -98,7 +98,7 @@ static enum rc record(struct publisher *p, struct err *err)
 	return RC_OK;
 }
 
-/* A publisher without the lease has nothing to do, unless the one with it does not get on. */
+/* Reports an error if another publisher holds the lease but makes no progress. */
 static void note_lease(struct publisher *p, int64_t waits_for)
 {
 	if (waits_for != p->waits_for)
@@ -109,8 +109,8 @@ static void note_lease(struct publisher *p, int64_t waits_for)
 		is_stalled ? "another publisher has the lease, and publishes nothing" : "");
 }
 
-/* Takes as many messages as the window has room for.  Without a broker, or in a stop, it gives up
- * the lease instead.  The broker's answers must be recorded. */
+/* Takes as many messages as the window has room for.  Without a broker, or at a stop, it releases
+ * the lease instead.  The caller must have recorded the broker's answers. */
 static enum rc take(struct publisher *p, struct outbox_taken *ret, struct err *err)
 {
 	const bool is_taking = p->mq != NULL && !p->is_stopping;
@@ -132,8 +132,7 @@ static enum rc take(struct publisher *p, struct outbox_taken *ret, struct err *e
 	return RC_OK;
 }
 
-/* They are counted in the outbox: another daemon may have tried them, or an operator deleted them.
- */
+/* Refused messages are counted in the outbox, because other daemons and operators change it too. */
 static enum rc count_refused(struct publisher *p, struct err *err)
 {
 	struct outbox_refused refused;
@@ -172,7 +171,7 @@ void publisher_look(struct publisher *p)
 	}
 	if (rc == RC_OK && p->mq == NULL && now >= p->next_mq_ms)
 		rc = connect_if_due(p, &err);
-	now = clock_ms(); /* the lease counts from here */
+	now = clock_ms(); /* The lease counts from this time. */
 	if (rc == RC_OK && (p->mq != NULL || p->has_lease))
 		rc = take(p, &taken, &err);
 	AUTO(result) struct db_result *rows = taken.rows;
@@ -191,7 +190,7 @@ void publisher_look(struct publisher *p)
 	p->has_more = p->has_more || p->confirms.n < n_before + taken.n;
 }
 
-/* The next messages are taken while a quarter of the window is still open. */
+/* The next messages are taken while a quarter of the window is still unconfirmed. */
 bool publisher_must_look(const struct publisher *p, uint64_t now_ms)
 {
 	const struct confirms *c = &p->confirms;

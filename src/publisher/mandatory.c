@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: MIT */
-/* The delayed-message exchange stores a message and routes it to no queue for now, so the broker
- * returns it.  AMQP cannot ask for the type of an exchange, or of those that are bound to it.  So
- * the header x-delay decides. */
+/* Decides whether a message is published with the AMQP flag "mandatory".
+ *
+ * The delayed-message exchange stores a message without routing it, so the broker would return it.
+ * AMQP cannot ask for the type of an exchange or of those bound to it, so x-delay decides. */
 #include "publisher/mandatory.h"
 
 #include "base/fd.h"
 #include "message/props.h"
 
-/* The plugin also reads strings and fractions.  It routes a message at once if the delay is out of
- * this range; one that it has delivered has a negative delay. */
+/* The delayed-message plugin also accepts strings and fractions.  It routes a message at once if
+ * the delay is out of range.  A message that the plugin has delivered has a negative delay. */
 static bool has_delay(struct bytes properties)
 {
 	AUTO(buf) struct buf text = {0};

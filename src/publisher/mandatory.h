@@ -5,7 +5,7 @@
 
 #include "inbox/outbox.h"
 
-/* Whether to publish with AMQP's flag "mandatory".  properties are in wire form. */
+/* Returns whether a message counts as failed if no queue takes it.  properties are in wire form. */
 bool mandatory_applies(const struct config_broker *broker, enum mandatory wanted,
 	struct bytes exchange, struct bytes properties);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Reads the texts of RabbitMQ, and our own. */
+/* Classifies the errors of a publisher, shows them in its status, and limits their log lines. */
 #include "publisher/refusal.h"
 
 #include <ctype.h>
@@ -39,7 +39,7 @@ void refusal_reason(const char *error, char ret[REFUSAL_REASON_MAX])
 		prefix = "returned: ";
 		error = colon != NULL ? colon + 1 + strspn(colon + 1, " ") : "";
 	}
-	if (isdigit((uint8_t)error[0]) != 0) { /* "404 NOT_FOUND - ..." */
+	if (isdigit((uint8_t)error[0]) != 0) { /* The broker writes "404 NOT_FOUND - ...". */
 		size = strspn(error, "0123456789");
 		if (error[size] == ' ')
 			size += 1 + strspn(error + size + 1, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_");

@@ -1,25 +1,25 @@
 /* SPDX-License-Identifier: MIT */
-/* What the error of a message that could not be published means.  Pure. */
+/* Declares how a publisher classifies and reports its errors. */
 #ifndef INBOXD_PUBLISHER_REFUSAL_H
 #define INBOXD_PUBLISHER_REFUSAL_H
 
 #include "base/bytes.h"
 
-/* Because of what the broker has closed the channel.  Such an error begins with the reply code. */
+/* Says why the broker has closed the channel.  The text of such an error begins with a code. */
 enum refusal_cause {
-	REFUSAL_NONE, /* it has not closed it */
+	REFUSAL_NONE, /* The broker has not closed the channel. */
 	REFUSAL_MESSAGE,
-	REFUSAL_ROUTING_KEY, /* in that exchange */
+	REFUSAL_ROUTING_KEY, /* The routing key is refused in this exchange only. */
 	REFUSAL_EXCHANGE,
 };
 
-/* A text that is not known blames only the message, so no other one is held back by mistake. */
+/* Classifies an error.  An unknown reply blames only the message, and holds back no other one. */
 enum refusal_cause refusal_cause(struct bytes error);
 
 enum { REFUSAL_REASON_MAX = 128 };
 
-/* The error without what it quotes of the message, for the log and the status.  Exchange and
- * routing key count as such: a statement may have taken them from a body. */
+/* Copies an error for the log and the status, without the parts that quote the message.  Exchange
+ * and routing key are removed too, because a statement may have taken them from a body. */
 void refusal_reason(const char *error, char ret[REFUSAL_REASON_MAX]);
 
 #endif

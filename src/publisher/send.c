@@ -9,10 +9,10 @@
 #include "publisher/mandatory.h"
 
 enum {
-	PUBLISH_BEFORE_READ = 64, /* messages */
-	/* For messages that go alone, in one look; then the others have their turn. */
+	PUBLISH_BEFORE_READ = 64, /* The broker's answers are read after this many messages. */
+	/* After this time, a poll skips the messages that must be sent alone. */
 	ALONE_MS = 100,
-	ALONE_LEAST = 4, /* so many go in any case */
+	ALONE_LEAST = 4, /* A poll sends this many messages alone even if ALONE_MS is over. */
 };
 
 static enum rc encode_properties(const struct outbox_message *m, struct buf *out, struct err *err)
@@ -32,7 +32,7 @@ static enum rc encode_properties(const struct outbox_message *m, struct buf *out
 	return RC_OK;
 }
 
-/* The span becomes the context of the message. */
+/* Begins a span, and writes it into the properties as the trace context of the message. */
 static struct open_span *begin_span(
 	struct publisher *p, const struct outbox_message *m, struct buf *properties)
 {
@@ -49,7 +49,7 @@ static struct open_span *begin_span(
 	return span;
 }
 
-/* The counters of a dead letter's consumer; NULL for other messages, or if it is not here. */
+/* Returns the counters of a dead letter's consumer, if that runs in this daemon, or else NULL. */
 static struct stats_slot *find_consumer(const struct publisher *p, const struct outbox_message *m)
 {
 	if (m->properties.data != NULL)
@@ -66,7 +66,7 @@ static struct destination destination_of(const struct outbox_message *m)
 		.routing_key = confirm_hash(m->exchange, m->routing_key, bytes_str("key"))};
 }
 
-/* error: why the message was not sent; NULL: it was. */
+/* Tracks a message.  `error` says why the message was not sent, and is NULL if it was sent. */
 static struct confirm *add_confirm(
 	struct publisher *p, const struct outbox_message *m, uint64_t hash, const char *error)
 {
@@ -85,7 +85,7 @@ static bool is_mandatory(
 		mandatory_applies(p->broker, m->mandatory, m->exchange, properties);
 }
 
-/* False if it was not sent. */
+/* Returns whether the message was sent. */
 static bool publish(struct publisher *p, const struct outbox_message *m)
 {
 	AUTO(buf) struct buf properties = {0};
@@ -109,8 +109,8 @@ static bool publish(struct publisher *p, const struct outbox_message *m)
 	return rc == RC_OK;
 }
 
-/* Publishes a message while no other one waits for its answer.  False if the channel was lost
- * before: then those others come first again. */
+/* Publishes a message while no other one is unconfirmed.  Returns false if the channel was lost
+ * before that, because the earlier messages must then be sent again first. */
 static bool publish_alone(struct publisher *p, const struct outbox_message *m)
 {
 	const uint32_t channel = p->channels;

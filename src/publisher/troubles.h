@@ -7,22 +7,21 @@
 
 enum { TROUBLES_LOGGED = 8, TROUBLES_LOG_AGAIN_MS = 300000 };
 
-/* Begins as {.slot = …}. */
+/* Holds the current errors of a publisher.  The caller sets `slot`, and zeroes the rest. */
 struct troubles {
 	struct stats_slot *slot;
-	/* By state: what is wrong; "": nothing.  PUBLISHER_WELL has why messages are refused. */
+	/* Each state has its error, or "".  PUBLISHER_WELL has the reason of refused messages. */
 	char texts[PUBLISHER_NOT_RUNNING][STATS_TEXT_MAX];
 	struct logged_error {
 		char text[256];
-		uint64_t until_ms; /* not logged again before this time */
+		uint64_t until_ms; /* The error is not logged again before this time. */
 	} logged[TROUBLES_LOGGED];
 };
 
-/* Sets one trouble, or ends it if text is "".  The slot shows the first in the order of the enum.
- */
+/* Sets the error of a state; "" clears it.  The status shows the first state that has an error. */
 void troubles_set(struct troubles *t, enum publisher_state of, const char *text);
 
-/* True once in TROUBLES_LOG_AGAIN_MS for each text: a thousand messages may fail for one reason. */
+/* Returns true once in ERRORS_LOG_AGAIN_MS for each text: many messages may fail for one reason. */
 bool troubles_should_log(struct troubles *t, const char *text, uint64_t now_ms);
 
 #endif

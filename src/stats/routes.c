@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The counters of routes in the shared map. */
+/* Assigns counters in the shared memory map to the routes of consumers. */
 #include "stats/stats.h"
 
 #include <stdio.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* One list of units for the supervisor, which starts them, and for the check, which counts them. */
+/* The supervisor starts the units of this list, and `inboxd --check` counts their processes. */
 #include "supervisor/plan.h"
 
 #include "base/fd.h"

@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: MIT */
-/* The units and processes that a configuration asks for. */
+/* Lists the units and processes that a configuration needs. */
 #ifndef INBOXD_SUPERVISOR_PLAN_H
 #define INBOXD_SUPERVISOR_PLAN_H
 
 #include "config/config.h"
 
-/* role: of the unit's first process.  consumer: NULL for the other roles.  False ends the walk. */
+/* Receives a unit with the role of its first process.  consumer is NULL for other roles. */
 typedef bool plan_take_fn(
 	void *arg, const char *role, const char *name, const struct config_consumer *consumer);
 
-/* In the order of their starts.  Returns false if `take` did. */
+/* Calls `take` for each unit in starting order.  Stops and returns false if `take` does so. */
 bool plan_each_unit(const struct config *config, plan_take_fn *take, void *arg);
 
-/* All processes of the daemon, the supervisor included. */
+/* Counts all processes of the daemon, including the supervisor. */
 size_t plan_count_processes(const struct config *config);
 
 #endif

@@ -59,7 +59,7 @@ struct probe *probe_find(struct probe *list, pid_t pid)
 	return p;
 }
 
-/* A handler may exit with any code, but it writes no reason. */
+/* The exit code counts only if the probe wrote a reason, since a handler may call exit itself. */
 void probe_process_ended(struct probe *p, const siginfo_t *si)
 {
 	char reason[sizeof p->reason] = "";
@@ -75,7 +75,7 @@ void probe_process_ended(struct probe *p, const siginfo_t *si)
 	}
 }
 
-/* The start of a program has a shorter limit of its own, so the program is not to blame. */
+/* A timeout of the probe is not blamed on the program, whose start has a shorter limit. */
 enum probe_result probe_look(struct probe *p, uint64_t now_ms)
 {
 	if (p->pid != 0 && now_ms >= p->until_ms) {

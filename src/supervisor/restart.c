@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Takes requests for restarts, and leads each through its stages. */
+/* Accepts the requests of `inboxctl restart`, and moves each restart through its stages. */
 #include "supervisor/restart.h"
 
 #include "base/fd.h"
@@ -15,8 +15,8 @@
 enum {
 	ACCEPT_EVERY_MS = 500,
 	STEP_EVERY_MS = 50,
-	REQUEST_MS = 10000, /* for a client to send its request */
-	MOST_RESTARTS = 64, /* further clients wait until they are accepted */
+	REQUEST_MS = 10000, /* A client must send its request within this time. */
+	MOST_RESTARTS = 64, /* Further clients wait in the listen queue. */
 	EXIT_NO = 1,
 };
 
@@ -24,13 +24,13 @@ enum stage { STAGE_READING, STAGE_WAITING, STAGE_PROBING, STAGE_REPLACING, STAGE
 
 struct restart {
 	struct restart *next;
-	int fd; /* to the client; a restart goes on without it */
+	int fd; /* This is the client's socket.  A restart continues if the client leaves. */
 	enum stage stage;
-	char *name;              /* of the consumer; owned */
-	const struct unit *unit; /* only to compare: a reload may have replaced it */
+	char *name;              /* The name of the consumer is owned. */
+	const struct unit *unit; /* The pointer is only compared, as a reload may free the unit. */
 	struct probe *probe;
-	uint32_t index, life; /* of the worker that is being replaced */
-	uint32_t asked_life;  /* of the consumer process that owes an answer; 0: none does */
+	uint32_t index, life; /* These identify the worker process that is being replaced. */
+	uint32_t asked_life;  /* The consumer process of this life, unless 0, owes an answer. */
 	uint64_t until_ms;
 };
 
@@ -128,7 +128,7 @@ static void take_answer(
 		if (now_ms >= r->until_ms)
 			say_not_ready(r, u, a->trouble[0] != '\0' ? a->trouble : "see the log");
 		break;
-	case CONTROL_BUSY: /* handler_timeout limits that */
+	case CONTROL_BUSY: /* The worker is finishing a message, within handler_timeout. */
 		r->until_ms = now_ms + u->start_limit_ms;
 		break;
 	case CONTROL_REPLACED:
@@ -148,7 +148,7 @@ static void take_answer(
 	}
 }
 
-/* One question at a time, so that the channel of a consumer that does not read stays empty. */
+/* Only one request is pending at a time, so a stuck consumer's channel cannot fill up. */
 static void replace(struct restart *r, struct unit *u, uint64_t now_ms)
 {
 	struct control_answer answer;

@@ -7,19 +7,19 @@
 #include "supervisor/probe.h"
 
 struct restarts {
-	int listener;          /* -1: there is none */
-	char *directory;       /* of its file; owned */
-	struct probe **probes; /* the supervisor's list */
+	int listener;          /* The listening socket is -1 while it is closed. */
+	char *directory;       /* The socket is in this directory.  The string is owned. */
+	struct probe **probes; /* The list of probes belongs to the supervisor. */
 	struct restart *all;
 };
 
-/* Takes requests from now on.  If that is not possible, the log says why. */
+/* Listens for requests on a socket in the directory, or logs why that is not possible. */
 void restarts_open(struct restarts *rs, const char *directory);
 /* Ends all restarts, and tells their clients that the daemon stops. */
 void restarts_close(struct restarts *rs);
 
-/* Never waits.  To be called after each change of the list of units.  Returns when to call it
- * again. */
+/* Advances all restarts without blocking, and returns when to call it again.  The caller also calls
+ * it after each change of the list of units. */
 uint64_t restarts_step(struct restarts *rs, struct unit *units, uint64_t now_ms);
 
 #endif

@@ -12,9 +12,9 @@
 enum {
 	MB = 1 << 20,
 	PAGE_BYTES = 8192,
-	KEY_WAL_BYTES = 300,    /* without images of pages */
-	SMALL_BYTES = 32 * MB,  /* no such index is worth advice */
-	OTHER_BYTES = 128 * MB, /* of buffers, for all else */
+	KEY_WAL_BYTES = 300,    /* A key writes this much WAL, without full-page images. */
+	SMALL_BYTES = 32 * MB,  /* An index up to this size needs no advice. */
+	OTHER_BYTES = 128 * MB, /* This part of shared_buffers is left for other data. */
 	BUSY_PER_HOUR = 100 * 3600,
 };
 
@@ -41,9 +41,8 @@ struct size_advice size_advise(const struct size_facts *facts)
 	return advice;
 }
 
-/* Looks at a thirty-second of the rows in 2000 pages.  Among random keys the next one is as often
- * older as younger; where publishers count, it is nearly always younger.  The rate is the mean of
- * the last day. */
+/* Samples one in 32 rows of 2000 pages.  With random keys, the next key in order is as often older
+ * as newer.  With ascending keys, it is nearly always newer.  The rate is the last day's mean. */
 static const char facts_sql[] =
 	"WITH size AS (SELECT pg_relation_size('@.inbox_pkey') AS bytes, "
 	"least(1, 2000 * 8192.0 / greatest(pg_relation_size('@.inbox'), 1))::float AS part), "

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Whether the server is large enough for the inbox. */
+/* Checks whether shared_buffers and max_wal_size are large enough for the inbox. */
 #ifndef INBOXD_CTL_DOCTOR_SIZE_H
 #define INBOXD_CTL_DOCTOR_SIZE_H
 
@@ -7,12 +7,12 @@
 #include "db/db.h"
 
 struct size_facts {
-	uint64_t index_bytes; /* the part of inbox_pkey that has random keys */
+	uint64_t index_bytes; /* Random keys take this many bytes of inbox_pkey. */
 	uint64_t keys_per_hour;
-	uint64_t buffer_bytes, wal_bytes, checkpoint_s; /* the server's settings */
+	uint64_t buffer_bytes, wal_bytes, checkpoint_s; /* These are settings of the server. */
 };
 
-/* New values of shared_buffers and max_wal_size, in MB.  0: the present one is enough. */
+/* Holds new values for shared_buffers and max_wal_size.  A value is 0 if no change is needed. */
 struct size_advice {
 	uint64_t buffers_mb, wal_mb;
 };
