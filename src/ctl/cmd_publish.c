@@ -9,7 +9,7 @@
 #include "base/fd.h"
 #include "base/json.h"
 #include "publisher/confirms.h"
-#include "publisher/mandatory.h"
+#include "publisher/publisher.h"
 
 enum {
 	BODY_MAX = 512 * 1024 * 1024, /* what RabbitMQ takes at most */

@@ -21,7 +21,7 @@ enum {
 
 void publisher_log_lost(struct publisher *p, const char *event, const char *error)
 {
-	if (troubles_should_log(&p->troubles, error, clock_ms()))
+	if (errors_should_log(&p->errors, error, clock_ms()))
 		log_event(L_WARNING, event, LS("broker", p->broker->name),
 			LS("database", p->database->name), LS("address", p->place.address),
 			LS("vhost", p->place.vhost), LS("user", p->place.user), LS("error", error),
@@ -60,7 +60,7 @@ void broker_disconnect(struct publisher *p, bool is_polite)
 	mq_conn_close(p->mq, is_polite && !p->is_blocked);
 	p->mq = NULL;
 	p->is_blocked = false;
-	troubles_set(&p->troubles, PUBLISHER_BLOCKED, "");
+	errors_set(&p->errors, PUBLISHER_BLOCKED, "");
 	p->channels++;
 	p->slow_tag = 0;
 	end_spans(p, "unconfirmed");
@@ -71,8 +71,8 @@ void broker_lost(struct publisher *p, const char *error)
 {
 	broker_disconnect(p, false);
 	p->next_mq_ms = clock_ms() + backoff_next_ms(&p->mq_backoff, random_u32());
-	p->look_at_ms = 0; /* The poll records the answers, and releases the lease. */
-	troubles_set(&p->troubles, PUBLISHER_NO_BROKER, error);
+	p->poll_at_ms = 0; /* The poll records the answers, and releases the lease. */
+	errors_set(&p->errors, PUBLISHER_NO_BROKER, error);
 	publisher_log_lost(p, "publisher_down", error);
 }
 
@@ -95,7 +95,7 @@ void broker_connect(struct publisher *p)
 	}
 	p->answered_ms = clock_ms();
 	backoff_reset(&p->mq_backoff);
-	troubles_set(&p->troubles, PUBLISHER_NO_BROKER, "");
+	errors_set(&p->errors, PUBLISHER_NO_BROKER, "");
 	stats_add(p->slot, STATS_connects, 1);
 	log_event(L_INFO, "publisher_connected", LS("broker", p->place.address),
 		LS("vhost", p->place.vhost), LS("user", p->place.user));
@@ -121,7 +121,7 @@ static void channel_closed(struct publisher *p, const struct mq_event *ev)
 	char text[300];
 	(void)snprintf(text, sizeof text, "%u %s", ev->code, ev->text);
 	p->has_more = true;
-	p->failing_looks = FAILING_LOOKS;
+	p->failing_polls = FAILING_POLLS;
 	/* An exchange was deleted or a permission revoked, so each destination is tested again. */
 	if (p->confirms.n_open > 1 && (ev->code == NOT_FOUND || ev->code == ACCESS_REFUSED))
 		destinations_done(&p->destinations);
@@ -165,8 +165,8 @@ static void set_blocked(struct publisher *p, const struct mq_event *ev)
 			LS("reason", ev->text), LS("next", "publishing when it is over"));
 	else
 		log_event(L_INFO, "broker_unblocked", LS("broker", p->place.address));
-	troubles_set(&p->troubles, PUBLISHER_BLOCKED, p->is_blocked ? ev->text : "");
-	p->look_at_ms = 0;
+	errors_set(&p->errors, PUBLISHER_BLOCKED, p->is_blocked ? ev->text : "");
+	p->poll_at_ms = 0;
 }
 
 static void on_event(struct publisher *p, const struct mq_event *ev)
@@ -227,7 +227,7 @@ void publisher_wait(struct publisher *p, uint64_t until_ms)
 	int n = epoll_wait(p->events, events, 4, clock_left_ms(until_ms));
 	for (int i = 0; i < n; i++) {
 		if (events[i].data.fd == p->wake_fd)
-			p->look_at_ms = 0;
+			p->poll_at_ms = 0;
 		else if (events[i].data.fd == p->stop_fd)
 			p->is_stopping = true;
 	}

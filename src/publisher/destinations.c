@@ -66,7 +66,7 @@ void destinations_note_taken(struct destinations *d, struct destination to)
 void destinations_note_refused(
 	struct destinations *d, struct destination to, const char *error, uint64_t now_ms)
 {
-	const enum refusal_cause cause = refusal_cause(bytes_str(error));
+	const enum refusal_cause cause = errors_cause(bytes_str(error));
 	const uint64_t until_ms = now_ms + DESTINATION_REFUSED_MS;
 	set(d, to.routing_key, error, cause == REFUSAL_ROUTING_KEY ? until_ms : 0);
 	set(d, to.exchange, error, cause == REFUSAL_EXCHANGE ? until_ms : 0);

@@ -8,7 +8,7 @@
 #ifndef INBOXD_PUBLISHER_DESTINATIONS_H
 #define INBOXD_PUBLISHER_DESTINATIONS_H
 
-#include "publisher/refusal.h"
+#include "publisher/errors.h"
 
 #include <stdint.h>
 

@@ -7,11 +7,11 @@
 #include "inbox/outbox.h"
 #include "mq/mq.h"
 #include "publisher/confirms.h"
-#include "publisher/troubles.h"
+#include "publisher/errors.h"
 
 enum {
 	WINDOW_MAX = 2048, /* At most this many messages are unconfirmed. */
-	FAILING_LOOKS = 8, /* After a failure, this many polls prefer other destinations. */
+	FAILING_POLLS = 8, /* After a failure, this many polls prefer other destinations. */
 };
 
 struct publisher {
@@ -19,7 +19,7 @@ struct publisher {
 	const struct config_database *database;
 	struct stats *stats;
 	struct stats_slot *slot;
-	struct troubles troubles;
+	struct errors errors;
 	struct spans spans;
 	int events;  /* This epoll instance watches wake_fd, stop_fd and the broker's socket. */
 	int wake_fd; /* Workers write to this eventfd when they commit an outbox message. */
@@ -30,11 +30,11 @@ struct publisher {
 	struct outbox outbox; /* outbox.db is owned, and NULL while disconnected. */
 	struct backoff db_backoff;
 	uint64_t next_db_ms;
-	uint64_t look_at_ms;    /* The outbox is polled at this time at the latest. */
+	uint64_t poll_at_ms;    /* The outbox is polled at this time at the latest. */
 	bool has_more;          /* The last poll has left due messages in the outbox. */
 	bool has_lease;         /* The last poll has asked for the lease, and may hold it. */
 	uint32_t step;          /* A transaction handles at most this many messages. */
-	uint32_t failing_looks; /* This many further polls prefer other destinations. */
+	uint32_t failing_polls; /* This many further polls prefer other destinations. */
 	int64_t waits_for;      /* This outbox id, unless 0, waits for another publisher. */
 	uint64_t waits_since_ms;
 	uint64_t next_count_ms; /* The refused messages are counted again at this time. */
@@ -56,15 +56,15 @@ struct publisher {
 	uint32_t window; /* This limit of unconfirmed messages shrinks to isolate a bad message. */
 };
 
-/* ---- look.c ---------------------------------------------------------------------------------- */
+/* ---- poll.c ---------------------------------------------------------------------------------- */
 
 /* Opens the session of p->outbox, or sets the time of the next try. */
 void publisher_open_outbox(struct publisher *p);
-bool publisher_must_look(const struct publisher *p, uint64_t now_ms);
+bool publisher_must_poll(const struct publisher *p, uint64_t now_ms);
 /* Records the broker's answers, and publishes the next messages.  The session must be open. */
-void publisher_look(struct publisher *p);
+void publisher_poll(struct publisher *p);
 /* Records the broker's answers at a stop, and releases the lease.  The session must be open. */
-enum rc publisher_last_look(struct publisher *p, struct err *err) MUST_CHECK;
+enum rc publisher_last_poll(struct publisher *p, struct err *err) MUST_CHECK;
 
 /* ---- send.c ---------------------------------------------------------------------------------- */
 

@@ -3,7 +3,7 @@
  *
  * The delayed-message exchange stores a message without routing it, so the broker would return it.
  * AMQP cannot ask for the type of an exchange or of those bound to it, so x-delay decides. */
-#include "publisher/mandatory.h"
+#include "publisher/publisher.h"
 
 #include "base/fd.h"
 #include "message/props.h"

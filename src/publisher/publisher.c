@@ -21,10 +21,10 @@ static void run(struct publisher *p)
 		broker_check_silence(p, now);
 		if (p->outbox.db == NULL && now >= p->next_db_ms)
 			publisher_open_outbox(p);
-		if (p->outbox.db != NULL && publisher_must_look(p, now))
-			publisher_look(p);
+		if (p->outbox.db != NULL && publisher_must_poll(p, now))
+			publisher_poll(p);
 		else
-			publisher_wait(p, p->outbox.db != NULL ? p->look_at_ms : p->next_db_ms);
+			publisher_wait(p, p->outbox.db != NULL ? p->poll_at_ms : p->next_db_ms);
 	}
 }
 
@@ -39,7 +39,7 @@ static void finish(struct publisher *p)
 		publisher_wait(p, until_ms);
 		broker_read(p);
 	}
-	if (p->outbox.db != NULL && publisher_last_look(p, &err) != RC_OK)
+	if (p->outbox.db != NULL && publisher_last_poll(p, &err) != RC_OK)
 		log_event(L_WARNING, "outbox_unavailable", LS("broker", p->broker->name),
 			LS("database", p->database->name), LS("error", err.text),
 			LS("next", "what was published last may be published again"));
@@ -66,7 +66,7 @@ int publisher_main(const struct config_broker *broker, const struct config_datab
 		.database = database,
 		.stats = stats,
 		.slot = slot,
-		.troubles = {.slot = slot},
+		.errors = {.slot = slot},
 		.spans = spans,
 		.outbox = {.database = database, .broker = broker->name},
 		.events = epoll_create1(EPOLL_CLOEXEC),

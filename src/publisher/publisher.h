@@ -5,9 +5,10 @@
 #ifndef INBOXD_PUBLISHER_PUBLISHER_H
 #define INBOXD_PUBLISHER_PUBLISHER_H
 
-#include "stats/stats.h"
 #include "config/config.h"
+#include "inbox/outbox.h"
 #include "ipc/span.h"
+#include "stats/stats.h"
 
 /* Whether this database's outbox may have anything for this broker. */
 bool publisher_is_wanted(const struct config *config, const struct config_broker *broker,
@@ -17,5 +18,9 @@ bool publisher_is_wanted(const struct config *config, const struct config_broker
  * something was committed to an outbox; others watch it, too. */
 int publisher_main(const struct config_broker *broker, const struct config_database *database,
 	int wake_fd, struct spans spans, struct stats *stats, struct stats_slot *slot);
+
+/* Returns whether a message counts as failed if no queue takes it.  properties are in wire form. */
+bool mandatory_applies(const struct config_broker *broker, enum mandatory wanted,
+	struct bytes exchange, struct bytes properties);
 
 #endif

@@ -6,7 +6,7 @@
 #include "base/fault.h"
 #include "base/fd.h"
 #include "message/draft.h"
-#include "publisher/mandatory.h"
+#include "publisher/publisher.h"
 
 enum {
 	PUBLISH_BEFORE_READ = 64, /* The broker's answers are read after this many messages. */
@@ -142,7 +142,7 @@ void send_taken(struct publisher *p, const struct outbox_taken *taken, uint64_t 
 			break;
 		outbox_read(taken->rows, i, &m);
 		const enum sending sending = destinations_choose(&p->destinations,
-			destination_of(&m), refusal_cause(m.error), now_ms, &error);
+			destination_of(&m), errors_cause(m.error), now_ms, &error);
 		if (sending == SEND_TOGETHER) {
 			(void)publish(p, &m);
 		} else if (sending == SEND_NOT) {

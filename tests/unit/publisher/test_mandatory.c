@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "publisher/mandatory.h"
+#include "publisher/publisher.h"
 
 #include "base/fd.h"
 #include "message/draft.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "publisher/refusal.h"
+#include "publisher/errors.h"
 
 #include "unit.h"
 
@@ -37,12 +37,42 @@ START_TEST(an_error_names_its_cause_and_its_reason_quotes_nothing)
 {
 	for (size_t i = 0; i < sizeof errors / sizeof errors[0]; i++) {
 		char reason[REFUSAL_REASON_MAX];
-		refusal_reason(errors[i].error, reason);
+		errors_reason(errors[i].error, reason);
 		ck_assert_str_eq(reason, errors[i].reason);
-		ck_assert_msg(refusal_cause(bytes_str(errors[i].error)) == errors[i].cause, "%s",
+		ck_assert_msg(errors_cause(bytes_str(errors[i].error)) == errors[i].cause, "%s",
 			errors[i].error);
 	}
 }
 END_TEST
 
-UNIT_SUITE("publisher/refusal", an_error_names_its_cause_and_its_reason_quotes_nothing)
+START_TEST(each_error_stays_until_it_is_over_itself)
+{
+	static struct stats_slot slot;
+	struct errors t = {.slot = &slot};
+	errors_set(&t, PUBLISHER_WELL, "404 NOT_FOUND");
+	ck_assert_uint_eq(stats_get(&slot, STATS_stalled), PUBLISHER_WELL);
+	errors_set(&t, PUBLISHER_NO_BROKER, "no broker");
+	errors_set(&t, PUBLISHER_NO_DATABASE, "no database");
+	errors_set(&t, PUBLISHER_NO_BROKER, "");
+	ck_assert_uint_eq(stats_get(&slot, STATS_stalled), PUBLISHER_NO_DATABASE);
+	errors_set(&t, PUBLISHER_NO_BROKER, "no broker");
+	errors_set(&t, PUBLISHER_NO_DATABASE, "");
+	ck_assert_uint_eq(stats_get(&slot, STATS_stalled), PUBLISHER_NO_BROKER);
+	errors_set(&t, PUBLISHER_NO_BROKER, "");
+	ck_assert_uint_eq(stats_get(&slot, STATS_stalled), PUBLISHER_WELL);
+}
+END_TEST
+
+START_TEST(an_error_is_logged_once_in_five_minutes)
+{
+	struct errors t = {0};
+	ck_assert(errors_should_log(&t, "one", 1));
+	ck_assert(errors_should_log(&t, "two", 2));
+	ck_assert(!errors_should_log(&t, "one", 300000));
+	ck_assert(errors_should_log(&t, "one", 300001));
+	ck_assert(!errors_should_log(&t, "two", 300001));
+}
+END_TEST
+
+UNIT_SUITE("publisher/errors", an_error_names_its_cause_and_its_reason_quotes_nothing,
+	each_error_stays_until_it_is_over_itself, an_error_is_logged_once_in_five_minutes)

@@ -10,7 +10,7 @@
 
 enum {
 	BATCH_BYTES = 16 << 20, /* One poll reads about this many bytes at most. */
-	LOOK_EVERY_MS = 900,    /* Other programs write to the outbox without waking us. */
+	POLL_EVERY_MS = 900,    /* Other programs write to the outbox without waking us. */
 	LEASE_MS = 10000,
 	LEASE_STALLED_MS = 15000, /* A lease holder is stalled after this time at one message. */
 	STATEMENT_MS = 30000,
@@ -24,7 +24,7 @@ static void database_lost(struct publisher *p, const struct err *err)
 	p->next_db_ms = clock_ms() + backoff_next_ms(&p->db_backoff, random_u32());
 	if (db_error_cause(err->sqlstate) == DB_CAUSE_CANCELLED) /* STATEMENT_MS has passed. */
 		p->step = p->step > 8 ? p->step / 8 : 1;
-	troubles_set(&p->troubles, PUBLISHER_NO_DATABASE, err->text);
+	errors_set(&p->errors, PUBLISHER_NO_DATABASE, err->text);
 	publisher_log_lost(p, "outbox_unavailable", err->text);
 }
 
@@ -58,9 +58,9 @@ static void report_outcomes(struct publisher *p, size_t n)
 			stats_add(f->consumer, counter, 1);
 		if (f->error == NULL)
 			continue;
-		p->failing_looks = FAILING_LOOKS;
-		refusal_reason(f->error, reason);
-		if (troubles_should_log(&p->troubles, reason, clock_ms()))
+		p->failing_polls = FAILING_POLLS;
+		errors_reason(f->error, reason);
+		if (errors_should_log(&p->errors, reason, clock_ms()))
 			log_event(L_WARNING, "publish_failed", LS("broker", p->broker->name),
 				LI("outbox", f->id), LS("error", reason),
 				LS("next",
@@ -105,7 +105,7 @@ static void note_lease(struct publisher *p, int64_t waits_for)
 		p->waits_since_ms = clock_ms();
 	p->waits_for = waits_for;
 	bool is_stalled = waits_for != 0 && clock_ms() >= p->waits_since_ms + LEASE_STALLED_MS;
-	troubles_set(&p->troubles, PUBLISHER_NO_LEASE,
+	errors_set(&p->errors, PUBLISHER_NO_LEASE,
 		is_stalled ? "another publisher has the lease, and publishes nothing" : "");
 }
 
@@ -122,12 +122,12 @@ static enum rc take(struct publisher *p, struct outbox_taken *ret, struct err *e
 		.most = room < p->step ? room : p->step,
 		.bytes = BATCH_BYTES,
 		.lease_ms = is_taking ? LEASE_MS : 0,
-		.are_failing = p->failing_looks != 0};
+		.are_failing = p->failing_polls != 0};
 	if (outbox_take(&p->outbox, &request, ret, err) != RC_OK)
 		return err->rc;
 	p->has_lease = is_taking;
-	if (is_taking && p->failing_looks != 0)
-		p->failing_looks--;
+	if (is_taking && p->failing_polls != 0)
+		p->failing_polls--;
 	note_lease(p, ret->waits_for);
 	return RC_OK;
 }
@@ -139,8 +139,8 @@ static enum rc count_refused(struct publisher *p, struct err *err)
 	char reason[REFUSAL_REASON_MAX];
 	if (outbox_count_refused(&p->outbox, &refused, err) != RC_OK)
 		return err->rc;
-	refusal_reason(refused.error, reason);
-	troubles_set(&p->troubles, PUBLISHER_WELL, reason);
+	errors_reason(refused.error, reason);
+	errors_set(&p->errors, PUBLISHER_WELL, reason);
 	stats_set(p->slot, STATS_refused, refused.n);
 	return RC_OK;
 }
@@ -154,19 +154,19 @@ static enum rc connect_if_due(struct publisher *p, struct err *err)
 	if (is_due)
 		broker_connect(p);
 	else
-		troubles_set(&p->troubles, PUBLISHER_NO_BROKER, "");
+		errors_set(&p->errors, PUBLISHER_NO_BROKER, "");
 	return RC_OK;
 }
 
-void publisher_look(struct publisher *p)
+void publisher_poll(struct publisher *p)
 {
 	struct outbox_taken taken = {0};
 	struct err err;
 	uint64_t now = clock_ms();
-	p->look_at_ms = now + LOOK_EVERY_MS;
+	p->poll_at_ms = now + POLL_EVERY_MS;
 	enum rc rc = record(p, &err);
 	if (rc == RC_OK && now >= p->next_count_ms) {
-		p->next_count_ms = now + LOOK_EVERY_MS;
+		p->next_count_ms = now + POLL_EVERY_MS;
 		rc = count_refused(p, &err);
 	}
 	if (rc == RC_OK && p->mq == NULL && now >= p->next_mq_ms)
@@ -180,7 +180,7 @@ void publisher_look(struct publisher *p)
 		return;
 	}
 	backoff_reset(&p->db_backoff);
-	troubles_set(&p->troubles, PUBLISHER_NO_DATABASE, "");
+	errors_set(&p->errors, PUBLISHER_NO_DATABASE, "");
 	p->has_more = taken.has_more;
 	if (taken.n == 0)
 		return;
@@ -191,14 +191,14 @@ void publisher_look(struct publisher *p)
 }
 
 /* The next messages are taken while a quarter of the window is still unconfirmed. */
-bool publisher_must_look(const struct publisher *p, uint64_t now_ms)
+bool publisher_must_poll(const struct publisher *p, uint64_t now_ms)
 {
 	const struct confirms *c = &p->confirms;
-	return now_ms >= p->look_at_ms || (p->has_more && c->n_open <= p->window / 4) ||
+	return now_ms >= p->poll_at_ms || (p->has_more && c->n_open <= p->window / 4) ||
 		(c->n != 0 && c->n_open == 0);
 }
 
-enum rc publisher_last_look(struct publisher *p, struct err *err)
+enum rc publisher_last_poll(struct publisher *p, struct err *err)
 {
 	struct outbox_taken taken = {0};
 	enum rc rc = record(p, err) == RC_OK ? take(p, &taken, err) : err->rc;
