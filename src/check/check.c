@@ -7,7 +7,7 @@
 #include "check/queues.h"
 #include "config/config.h"
 #include "config/yaml.h"
-#include "db/rights.h"
+#include "db/grants.h"
 #include "host/handlers.h"
 #include "inbox/inbox.h"
 #include "mq/mq.h"
@@ -190,7 +190,7 @@ static enum rc check_batches(struct findings *f, const struct config_consumer *c
 	if (!host_takes_batches(host))
 		return RC_OK;
 	if (db_catalog_refresh(db, 0, err) != RC_OK)
-		return rights_advise_daemon(db, err);
+		return grants_advise_daemon(db, err);
 	if (host_why_alone(host) == NULL)
 		findings_note_batches(f, c->database);
 	else

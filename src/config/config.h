@@ -11,7 +11,7 @@
 
 /* No role is called so: "$user" on the search path would put the tables of users into it. */
 #define CONFIG_SCHEMA "messaging"
-#define CONFIG_OLD_SCHEMA "inboxd" /* see db/schema.h */
+#define CONFIG_OLD_SCHEMA "inboxd" /* see db/default_schema.h */
 #define CONFIG_NAME_MAX 63         /* of consumers, brokers, databases: [A-Za-z0-9_.-]+ */
 
 struct string_list {
@@ -53,7 +53,7 @@ struct config_database {
 	char *name;
 	char *conninfo;           /* secret as far as it holds a password */
 	char *password_file;      /* absolute path; read at each connect; NULL: none */
-	char *schema;             /* NULL: the database decides, see db/schema.h */
+	char *schema;             /* NULL: the database decides, see db/default_schema.h */
 	char *synchronous_commit; /* on, remote_apply, remote_write, local */
 	bool prepared_statements; /* false behind a pooler in transaction mode */
 	bool outbox;              /* is published, whether a consumer needs that or not */

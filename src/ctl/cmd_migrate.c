@@ -6,9 +6,9 @@
 
 #include "base/fd.h"
 #include "base/json.h"
+#include "db/default_schema.h"
+#include "db/grants.h"
 #include "db/migrate.h"
-#include "db/rights.h"
-#include "db/schema.h"
 
 enum { MOST_GRANTS = 16 };
 
@@ -60,7 +60,7 @@ static _Noreturn void fail_order(
 		fail(ctl, err);
 	db_conn_close(ctl->db);
 	ctl->db = NULL;
-	if (rights_find_missing(ctl_db(ctl), order->schema, order->grants, order->n_grants,
+	if (grants_find_missing(ctl_db(ctl), order->schema, order->grants, order->n_grants,
 		    ((struct migrate *)ctl)->print, &missing, &ignored) != RC_OK ||
 		missing.size == 0)
 		fail(ctl, err);

@@ -3,8 +3,8 @@
 #include "db/internal.h"
 
 #include "base/fd.h"
+#include "db/default_schema.h"
 #include "db/migrations.h"
-#include "db/schema.h"
 
 enum { OLDEST_SERVER = 14 };
 

@@ -9,7 +9,7 @@
 #include "base/clock.h"
 #include "base/fd.h"
 #include "base/version.h"
-#include "db/rights.h"
+#include "db/grants.h"
 #include "db/script.h"
 
 /* The keys of messages use advisory locks of one 64-bit number, which never collide with two of 32
@@ -252,7 +252,7 @@ static enum rc run_grants(const struct target *to, const struct migrate_order *o
 	for (size_t i = 0; i < order->n_grants; i++)
 		if (run_grant(to, order->grants[i], done, err) != RC_OK ||
 			(to->script == NULL &&
-				rights_check_usage(
+				grants_check_usage(
 					to->db, to->schema, order->grants[i].role, err) != RC_OK))
 			return err->rc;
 	for (size_t i = 0; is_changed && to->granted != NULL && i < db_result_rows(to->granted);

@@ -4,8 +4,8 @@
 
 #include "base/fd.h"
 #include "config/route.h"
-#include "db/rights.h"
 #include "config/route_keys.h"
+#include "db/grants.h"
 #include "inbox/sql.h"
 
 void routes_read_stored(
@@ -68,7 +68,7 @@ enum rc inbox_register(struct inbox *x, const struct inbox_origin *origin, struc
 
 	inbox_send(x, END_SAFE, register_sql, 12, args, &res);
 	if (inbox_wait(x, NULL, err) != RC_OK) {
-		(void)rights_advise_daemon(x->db, err);
+		(void)grants_advise_daemon(x->db, err);
 		return err_ctx(err, "registering consumer \"%s\"", c->name);
 	}
 	const char *refused = db_result_text(res, 0, 1);

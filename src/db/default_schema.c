@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Chooses between the old and the new default schema.  The view is_default marks the old one. */
-#include "db/schema.h"
+#include "db/default_schema.h"
 
 #include "base/fd.h"
 

@@ -3,8 +3,8 @@
  *
  * The default is CONFIG_SCHEMA.  CONFIG_OLD_SCHEMA is used if only that schema holds an inbox, or
  * if a migration has marked it.  So an inbox that is created later does not change the choice. */
-#ifndef INBOXD_DB_SCHEMA_H
-#define INBOXD_DB_SCHEMA_H
+#ifndef INBOXD_DB_DEFAULT_SCHEMA_H
+#define INBOXD_DB_DEFAULT_SCHEMA_H
 
 #include "db/db.h"
 
