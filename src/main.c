@@ -3,7 +3,6 @@
 #include "base/fd.h"
 #include "base/version.h"
 #include "check/check.h"
-#include "check/programs.h"
 #include "check/schema.h"
 #include "config/config.h"
 #include "supervisor/probe.h"

@@ -3,8 +3,6 @@
 #include "check/check.h"
 
 #include "base/fd.h"
-#include "check/overrides.h"
-#include "check/queues.h"
 #include "config/config.h"
 #include "config/yaml.h"
 #include "db/grants.h"
@@ -12,7 +10,7 @@
 #include "inbox/inbox.h"
 #include "mq/mq.h"
 #include "mq/uri.h"
-#include "supervisor/plan.h"
+#include "supervisor/unit_list.h"
 #include "tracer/tracer.h"
 #include "web/access.h"
 #include "web/session.h"
@@ -56,7 +54,7 @@ static void report_all(struct findings *f, bool may_pass, const struct buf *erro
 static bool has_room_for_processes(struct findings *f, const struct config *config)
 {
 	AUTO(buf) struct buf errors = {0};
-	const size_t n = plan_count_processes(config);
+	const size_t n = unit_list_count_processes(config);
 	if (n <= STATS_SLOTS)
 		return true;
 	const struct config_consumer *largest = config->consumers[0];
@@ -261,7 +259,7 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 	host_close(host);
 	db_conn_close(db);
 	if (rc == RC_OK && place != NULL)
-		check_overrides(f, c->database, limits);
+		check_db_settings(f, c->database, limits);
 }
 
 /* Its other variables cannot be set at all. */

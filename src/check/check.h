@@ -5,6 +5,8 @@
 
 #include "check/findings.h"
 #include "config/config.h"
+#include "db/db.h"
+#include "host/handlers.h"
 
 /* Reads the configuration, loads each handler and runs its `check`; with_connect: also logs in to
  * brokers and databases, checks the schema and has the handlers' statements prepared.  Writes what
@@ -19,5 +21,19 @@ int check_for_start(const char *config_path);
 /* The checks alone.  Returns the configuration, which the caller frees; NULL if it cannot be used.
  */
 struct config *check_config(struct findings *f, const char *path, bool with_connect);
+
+/* Adds a note for each setting of the user that inboxd overrides in a session with these limits. */
+void check_db_settings(
+	struct findings *f, const struct config_database *database, struct db_limits limits);
+
+/* Adds an error, in the form of config_load, for each consumer that has the queue of an earlier
+ * one, unless it does not matter which of the two gets a message.  Asks no server. */
+void check_shared_queues(const struct config *config, struct buf *errors);
+
+/* Runs the probe before a reload or a restart.  It opens and closes the handlers of a consumer,
+ * which starts their long-running programs.  Takes the copies, and writes one line to reason_fd.
+ * Returns EX_CONFIG if a handler does not open, and EX_UNAVAILABLE if the database is
+ * unavailable. */
+int check_programs(const struct config_consumer *c, struct handler_copies *copies, int reason_fd);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Starts the programs of one consumer, without a message and without the broker. */
-#include "check/programs.h"
+#include "check/check.h"
 
 #include "base/fd.h"
 #include "inbox/inbox.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* The options rate and stream_start. */
 #include "base/fd.h"
-#include "base/moment.h"
+#include "base/timestamp.h"
 #include "config/read.h"
 
 #include <ctype.h>
@@ -38,12 +38,12 @@ static bool parse_rate(const char *text, struct config_rate *ret)
 static bool parse_start(const char *text, int64_t *ret_s)
 {
 	enum { EARLIEST_S = 1000000000 };
-	struct moment m;
+	struct timestamp m;
 	if (strcasecmp(text, "first") == 0)
 		*ret_s = STREAM_START_FIRST;
 	else if (strcasecmp(text, "end") == 0 || strcasecmp(text, "next") == 0)
 		*ret_s = STREAM_START_END;
-	else if (moment_parse(text, &m) && m.seconds >= EARLIEST_S)
+	else if (timestamp_parse(text, &m) && m.seconds >= EARLIEST_S)
 		*ret_s = m.seconds;
 	else
 		return false;

@@ -15,8 +15,7 @@
 #include "base/json.h"
 #include "base/proc.h"
 #include "ctl/transcript.h"
-#include "ctl/try_old.h"
-#include "ctl/try_parked.h"
+#include "ctl/try.h"
 #include "worker/trial.h"
 
 enum { MOST_QUERIES = 64, FILE_MAX = 1024 * 1024 * 1024, WATCH_MS = 10 };
@@ -202,7 +201,7 @@ static enum trial_outcome run_parked(
 /* Whether all is as expected.  *ret_is_apart becomes true if the handler was done without a
  * statement in our session. */
 static bool try_message(const struct trying *t, struct trial *trial,
-	const struct config_consumer *c, const struct try_old *old, struct test *test,
+	const struct config_consumer *c, const struct try_compat *old, struct test *test,
 	bool *ret_is_apart)
 {
 	AUTO(buf) struct buf failed = {0};
@@ -218,7 +217,7 @@ static bool try_message(const struct trying *t, struct trial *trial,
 		? run_parked(&t->parked, trial, &script)
 		: trial_run(trial, &m, transcript_fact, &script);
 	const char *found = trial_outcome_name(outcome);
-	try_old_add_members(old, &script, &m, outcome);
+	try_compat_add_members(old, &script, &m, outcome);
 	bool is_unprotected = outcome == TRIAL_UNPROTECTED; /* but done, so it may be expected */
 	if (trial_was_unprotected(trial) || (outcome == TRIAL_DONE && script.n == 0)) {
 		*ret_is_apart = true;
@@ -269,9 +268,9 @@ static int try_all(const struct trying *t, const struct config_consumer *c, stru
 			"this handler has an effect outside the database, which cannot be rolled "
 			"back: add --outside to let it happen");
 	}
-	const struct try_old old = t->parked_id != 0
-		? (struct try_old){0}
-		: try_old_prepare(&t->ctl, c, copies.each[0].file.path);
+	const struct try_compat old = t->parked_id != 0
+		? (struct try_compat){0}
+		: try_compat_prepare(&t->ctl, c, copies.each[0].file.path);
 	for (size_t i = 0; i < t->n; i++)
 		is_fine = try_message(t, trial, c, &old, &t->tests[i], &is_apart) && is_fine;
 	trial_end(trial);

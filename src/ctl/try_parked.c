@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Reads the message for `inboxctl try --parked`, in one statement that locks nothing. */
-#include "ctl/try_parked.h"
+#include "ctl/try.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -3,7 +3,7 @@
 #include "message/order.h"
 
 #include "base/fd.h"
-#include "base/moment.h"
+#include "base/timestamp.h"
 #include "message/key.h"
 
 #include <ctype.h>
@@ -46,10 +46,10 @@ static bool is_recent(int64_t seconds)
 /* A whole number is read before, as it stands. */
 static bool parse_time(const char *text, int64_t *ret)
 {
-	struct moment m;
-	bool is_time = moment_parse_number(text, &m)
+	struct timestamp m;
+	bool is_time = timestamp_parse_number(text, &m)
 		? is_recent(m.seconds) && strpbrk(text, ".eE") != NULL
-		: moment_parse_date(text, &m);
+		: timestamp_parse_date(text, &m);
 	return is_time && !__builtin_mul_overflow(m.seconds, NS, ret) &&
 		!__builtin_add_overflow(*ret, m.nanoseconds, ret);
 }
@@ -98,11 +98,11 @@ bool order_version(const struct order_rule *rule, const struct source_message *s
 
 /* Returns NULL, or what is wrong.  Publishers write 0, -1 or the year 1 for "at once".  Another
  * small number is a duration, a date without separators, or counts from another epoch. */
-static const char *read_not_before(struct buf *value, uint64_t now_ms, struct moment *ret)
+static const char *read_not_before(struct buf *value, uint64_t now_ms, struct timestamp *ret)
 {
 	const char *text = buf_str(value);
-	const bool is_date = moment_parse_date(text, ret);
-	if (strlen(text) != value->size || (!is_date && !moment_parse_number(text, ret)))
+	const bool is_date = timestamp_parse_date(text, ret);
+	if (strlen(text) != value->size || (!is_date && !timestamp_parse_number(text, ret)))
 		return "no time like 2026-01-31T12:00:00Z or 1769860800";
 	if (!is_date && ret->seconds > 0 && ret->seconds < RECENT_S)
 		return "a number that means a time before 2001; send a time since 1970, not a "
@@ -116,7 +116,7 @@ bool order_not_before(const struct source *not_before, const struct source_messa
 	uint64_t now_ms, uint64_t *ret_ms, struct err *err)
 {
 	AUTO(buf) struct buf value = {0};
-	struct moment m = {0};
+	struct timestamp m = {0};
 	enum source_result result = source_get(not_before, sm, SOURCE_AS_VALUE, &value, err);
 	const char *wrong = value.size != 0 ? read_not_before(&value, now_ms, &m) : NULL;
 	if (result != SOURCE_UNUSABLE && wrong == NULL) {

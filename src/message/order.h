@@ -18,7 +18,7 @@ void order_rule_done(struct order_rule *rule);
 /* Appends the entity, which has the form of a key.  False with err: it is missing or unusable. */
 bool order_entity(const struct order_rule *rule, const struct source_message *sm, struct buf *ret,
 	struct err *err);
-/* A whole number, or a time (base/moment.h) as nanoseconds since 1970. */
+/* A whole number, or a time (base/timestamp.h) as nanoseconds since 1970. */
 bool order_version(const struct order_rule *rule, const struct source_message *sm, int64_t *ret,
 	struct err *err);
 /* Like strcmp.  Against a time, a whole number that looks like seconds, milliseconds or

@@ -76,7 +76,7 @@ void probe_process_ended(struct probe *p, const siginfo_t *si)
 }
 
 /* A timeout of the probe is not blamed on the program, whose start has a shorter limit. */
-enum probe_result probe_look(struct probe *p, uint64_t now_ms)
+enum probe_result probe_poll(struct probe *p, uint64_t now_ms)
 {
 	if (p->pid != 0 && now_ms >= p->until_ms) {
 		(void)kill(-p->pid, SIGKILL);

@@ -34,6 +34,6 @@ struct probe *probe_find(struct probe *list, pid_t pid);
 void probe_process_ended(struct probe *p, const siginfo_t *si);
 
 /* Returns the result so far, and kills a probe that takes too long. */
-enum probe_result probe_look(struct probe *p, uint64_t now_ms);
+enum probe_result probe_poll(struct probe *p, uint64_t now_ms);
 
 #endif

@@ -105,7 +105,7 @@ static void turn_to(struct restart *r, struct unit *u, uint32_t index, uint64_t 
 
 static void await_probe(struct restart *r, struct unit *u, uint64_t now_ms)
 {
-	const enum probe_result result = probe_look(r->probe, now_ms);
+	const enum probe_result result = probe_poll(r->probe, now_ms);
 	if (result == PROBE_STARTS)
 		turn_to(r, u, 0, now_ms);
 	else if (result != PROBE_RUNNING)

@@ -7,9 +7,9 @@
 #include "base/proc.h"
 #include "base/version.h"
 #include "ipc/channel.h"
-#include "supervisor/plan.h"
 #include "supervisor/restart.h"
 #include "supervisor/unit.h"
+#include "supervisor/unit_list.h"
 #include "tracer/tracer.h"
 
 #include <inttypes.h>
@@ -316,7 +316,7 @@ static void drop_change(struct supervisor *s)
 static bool make_units(struct supervisor *s)
 {
 	const struct config *config = s->change.config;
-	return plan_each_unit(
+	return unit_list_each(
 		config, add_unit, &(struct making){&s->host, config, &s->change.units});
 }
 
@@ -389,7 +389,7 @@ static void finish_reload(struct supervisor *s, uint64_t now_ms)
 	DL_FOREACH (s->change.units, u) {
 		if (u->probe == NULL)
 			continue;
-		const enum probe_result result = probe_look(u->probe, now_ms);
+		const enum probe_result result = probe_poll(u->probe, now_ms);
 		is_running = is_running || result == PROBE_RUNNING;
 		has_failed = has_failed || result == PROBE_FAILS;
 		if (result == PROBE_RUNNING)

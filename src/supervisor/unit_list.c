@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 /* The supervisor starts the units of this list, and `inboxd --check` counts their processes. */
-#include "supervisor/plan.h"
+#include "supervisor/unit_list.h"
 
 #include "base/fd.h"
 #include "publisher/publisher.h"
 
-bool plan_each_unit(const struct config *config, plan_take_fn *take, void *arg)
+bool unit_list_each(const struct config *config, unit_list_take_fn *take, void *arg)
 {
 	bool is_fine = config->web.listen == NULL || take(arg, "web", "", NULL);
 	if (is_fine && config->traces.enabled)
@@ -34,9 +34,9 @@ static bool count(
 	return true;
 }
 
-size_t plan_count_processes(const struct config *config)
+size_t unit_list_count_processes(const struct config *config)
 {
 	size_t n = 1;
-	(void)plan_each_unit(config, count, &n);
+	(void)unit_list_each(config, count, &n);
 	return n;
 }

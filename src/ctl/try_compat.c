@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Adds the members that `inboxctl try --json` had in earlier releases, for existing scripts. */
-#include "ctl/try_old.h"
+#include "ctl/try.h"
 
 #include <string.h>
 
@@ -19,17 +19,17 @@ static const struct {
 	{TRIAL_BUSY, "another transaction has the key in hand", "not run: try again"},
 };
 
-struct try_old try_old_prepare(
+struct try_compat try_compat_prepare(
 	const struct ctl *ctl, const struct config_consumer *c, const char *handler)
 {
 	if (!ctl->json || config_has_routes(c)) /* Routes are newer than the old members. */
-		return (struct try_old){0};
+		return (struct try_compat){0};
 	struct ctl own = *ctl;
 	own.database = c->database->name;
 	const struct db_value identity = value_text(c->identity);
 	AUTO(result) struct db_result *res = ctl_query(&own,
 		"SELECT key_form::integer FROM @.consumer WHERE name = $1", 1, &identity, true);
-	struct try_old old = {c, handler, c->defaults.fingerprint, db_result_rows(res) != 0};
+	struct try_compat old = {c, handler, c->defaults.fingerprint, db_result_rows(res) != 0};
 	old.fingerprint.has_first_form =
 		old.is_registered && db_result_int(res, 0, 0) == KEY_FORM_FIRST;
 	db_conn_close(own.db);
@@ -44,7 +44,7 @@ static void add(struct transcript *t, const char *name, const char *text)
 /* Appends the fingerprint as text, or nothing if the message runs without a key.  Returns false,
  * with the reason in err, if a worker would park the message before claiming it. */
 static bool find_fingerprint(
-	const struct try_old *old, const struct message *m, struct buf *ret, struct err *err)
+	const struct try_compat *old, const struct message *m, struct buf *ret, struct err *err)
 {
 	const struct config_consumer *c = old->consumer;
 	AUTO(buf) struct buf key = {0}, fingerprint = {0};
@@ -69,8 +69,8 @@ static bool find_fingerprint(
 	return true;
 }
 
-void try_old_add_members(const struct try_old *old, struct transcript *t, const struct message *m,
-	enum trial_outcome outcome)
+void try_compat_add_members(const struct try_compat *old, struct transcript *t,
+	const struct message *m, enum trial_outcome outcome)
 {
 	AUTO(buf) struct buf fingerprint = {0};
 	struct err err;

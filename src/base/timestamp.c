@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Numbers are read digit by digit, because a double cannot hold nanoseconds since 1970. */
-#include "base/moment.h"
+#include "base/timestamp.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -55,7 +55,7 @@ static const char *read_zone(const char *p, long *ret_offset_s)
 }
 
 /* Parses .NET's "/Date(1769860800250+0100)/".  The milliseconds are UTC, whatever the offset is. */
-static bool parse_dotnet(const char *text, struct moment *ret)
+static bool parse_dotnet(const char *text, struct timestamp *ret)
 {
 	enum { MOST_DIGITS = 15 };
 	static const char head[] = "/Date(";
@@ -70,12 +70,12 @@ static bool parse_dotnet(const char *text, struct moment *ret)
 	if (n == 0 || n > MOST_DIGITS || strcmp(rest, ")/") != 0)
 		return false;
 	const int64_t fraction_ms = (ms % 1000 + 1000) % 1000;
-	*ret = (struct moment){(ms - fraction_ms) / 1000, (uint32_t)fraction_ms * (NS / 1000)};
+	*ret = (struct timestamp){(ms - fraction_ms) / 1000, (uint32_t)fraction_ms * (NS / 1000)};
 	return true;
 }
 
 /* Parses the format of asctime(3) and java.util.Date. */
-static bool parse_year_last(const char *text, struct moment *ret)
+static bool parse_year_last(const char *text, struct timestamp *ret)
 {
 	static const char *const years[] = {" UTC %Y", " GMT %Y", " %z %Y", " %Y", NULL};
 	struct tm tm = {0};
@@ -86,11 +86,11 @@ static bool parse_year_last(const char *text, struct moment *ret)
 	const int64_t seconds = (int64_t)timegm(&tm) - written.tm_gmtoff;
 	if (tm.tm_mday != written.tm_mday)
 		return false;
-	*ret = (struct moment){seconds, 0};
+	*ret = (struct timestamp){seconds, 0};
 	return true;
 }
 
-static bool parse_date_first(const char *text, struct moment *ret)
+static bool parse_date_first(const char *text, struct timestamp *ret)
 {
 	static const char *const dates[] = {
 		"%Y-%m-%d", "%Y/%m/%d", "%a, %d %b %Y", "%d %b %Y", "%a %b %d %Y", NULL};
@@ -116,11 +116,11 @@ static bool parse_date_first(const char *text, struct moment *ret)
 	const int64_t seconds = (int64_t)timegm(&tm) - offset_s;
 	if (p == NULL || *p != '\0' || tm.tm_mday != day)
 		return false;
-	*ret = (struct moment){seconds, nanoseconds};
+	*ret = (struct timestamp){seconds, nanoseconds};
 	return true;
 }
 
-bool moment_parse_date(const char *text, struct moment *ret)
+bool timestamp_parse_date(const char *text, struct timestamp *ret)
 {
 	return parse_date_first(text, ret) || parse_year_last(text, ret) || parse_dotnet(text, ret);
 }
@@ -140,7 +140,7 @@ static int digit_at(const struct digits *d, long i)
 	return (i < d->n_whole ? d->whole[i] : d->fraction[i - d->n_whole]) - '0';
 }
 
-bool moment_parse_number(const char *text, struct moment *ret)
+bool timestamp_parse_number(const char *text, struct timestamp *ret)
 {
 	enum { SECONDS_DIGITS = 11, MOST_DIGITS = 20, MOST_EXPONENT = 30 };
 	const bool is_negative = *text == '-';
@@ -165,13 +165,13 @@ bool moment_parse_number(const char *text, struct moment *ret)
 		return false;
 	while (point - first > SECONDS_DIGITS)
 		point -= 3;
-	*ret = (struct moment){0};
+	*ret = (struct timestamp){0};
 	for (long i = first; i < point; i++)
 		ret->seconds = 10 * ret->seconds + digit_at(&d, i);
 	for (long i = point; i < point + 9; i++)
 		ret->nanoseconds = 10 * ret->nanoseconds + (uint32_t)digit_at(&d, i);
 	if (is_negative)
-		*ret = (struct moment){
+		*ret = (struct timestamp){
 			-ret->seconds - (ret->nanoseconds != 0), (NS - ret->nanoseconds) % NS};
 	return true;
 }

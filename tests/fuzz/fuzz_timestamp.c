@@ -4,17 +4,17 @@
 #include "fuzz.h"
 
 #include "base/buf.h"
-#include "base/moment.h"
+#include "base/timestamp.h"
 
 #include <time.h>
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	AUTO(buf) struct buf text = {0};
-	struct moment m, again;
+	struct timestamp m, again;
 	struct tm tm;
 	buf_add(&text, data, size);
-	if (!moment_parse(buf_str(&text), &m))
+	if (!timestamp_parse(buf_str(&text), &m))
 		return 0;
 	assert(m.nanoseconds < 1000000000);
 	assert(m.seconds > -INT64_C(300000000000) && m.seconds < INT64_C(300000000000));
@@ -23,7 +23,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		return 0;
 	AUTO(free) char *date = xasprintf("%04d-%02d-%02dT%02d:%02d:%02d.%09uZ", tm.tm_year + 1900,
 		tm.tm_mon + 1, tm.tm_mday, tm.tm_hour, tm.tm_min, tm.tm_sec, m.nanoseconds);
-	const bool is_time = moment_parse(date, &again);
+	const bool is_time = timestamp_parse(date, &again);
 	assert(is_time && again.seconds == m.seconds && again.nanoseconds == m.nanoseconds);
 	return 0;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Finds consumers that would take each other's messages because they share a queue. */
-#include "check/queues.h"
+#include "check/check.h"
 
 #include "base/fd.h"
 #include "config/yaml.h"
@@ -14,19 +14,19 @@ static const char *plain_host(const char *host)
 }
 
 /* Returns whether two URIs name the same virtual host.  Another check reports invalid URIs. */
-static bool lead_together(const struct config_broker *a, const char *a_text,
+static bool is_same_vhost(const struct config_broker *a, const char *a_text,
 	const struct config_broker *b, const char *b_text)
 {
 	struct mq_uri x, y;
 	struct err ignored;
-	bool do_so = mq_uri_parse(a_text, &x, &ignored) == RC_OK &&
+	bool is_same = mq_uri_parse(a_text, &x, &ignored) == RC_OK &&
 		mq_uri_parse(b_text, &y, &ignored) == RC_OK && x.port == y.port &&
 		strcasecmp(plain_host(x.host), plain_host(y.host)) == 0 &&
 		strcmp(a->vhost != NULL ? a->vhost : x.vhost,
 			b->vhost != NULL ? b->vhost : y.vhost) == 0;
 	explicit_bzero(&x, sizeof x);
 	explicit_bzero(&y, sizeof y);
-	return do_so;
+	return is_same;
 }
 
 static bool have_one_queue(const struct config_consumer *a, const struct config_consumer *b)
@@ -35,7 +35,7 @@ static bool have_one_queue(const struct config_consumer *a, const struct config_
 	if (strcmp(a->queue, b->queue) != 0)
 		return false;
 	for (size_t i = 0; i < ours->n * theirs->n; i++)
-		if (lead_together(a->broker, ours->items[i / theirs->n], b->broker,
+		if (is_same_vhost(a->broker, ours->items[i / theirs->n], b->broker,
 			    theirs->items[i % theirs->n]))
 			return true;
 	return false;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Says which of the user's settings inboxd overrides, and what can be done about it. */
-#include "check/overrides.h"
+#include "check/check.h"
 
 static const char *advice_for(const char *name)
 {
@@ -34,7 +34,7 @@ static void note(void *findings, const char *name, const char *theirs, const cha
 		ours, advice_for(name));
 }
 
-void check_overrides(
+void check_db_settings(
 	struct findings *f, const struct config_database *database, struct db_limits limits)
 {
 	struct err err;

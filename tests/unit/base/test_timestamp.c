@@ -2,7 +2,7 @@
 #include "unit.h"
 
 #include "base/fd.h"
-#include "base/moment.h"
+#include "base/timestamp.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -12,8 +12,8 @@
 
 static void expect(const char *text, int64_t seconds, uint32_t nanoseconds)
 {
-	struct moment m = {0};
-	ck_assert_msg(moment_parse(text, &m), "%s is refused", text);
+	struct timestamp m = {0};
+	ck_assert_msg(timestamp_parse(text, &m), "%s is refused", text);
 	ck_assert_msg(m.seconds == seconds && m.nanoseconds == nanoseconds,
 		"%s is %" PRId64 " s and %" PRIu32 " ns", text, m.seconds, m.nanoseconds);
 }
@@ -89,9 +89,9 @@ START_TEST(what_could_be_misread_is_refused)
 		"Sat Jan 31 12:00:00 CST 2026", "Sat Jan 31 12:00:00 26",
 		"Tue Feb 31 12:00:00 2026", "/Date()/", "/Date(1", "/Date(1+1)/",
 		"/Date(99999999999999999999)/"};
-	struct moment m;
+	struct timestamp m;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
-		ck_assert_msg(!moment_parse(texts[i], &m), "%s", texts[i]);
+		ck_assert_msg(!timestamp_parse(texts[i], &m), "%s", texts[i]);
 }
 END_TEST
 
@@ -113,7 +113,7 @@ START_TEST(random_dates_and_their_numbers_agree_with_timegm)
 			zone_min < 0 ? '-' : '+', abs(zone_min) / 60, abs(zone_min) % 60);
 		const int64_t seconds = (int64_t)timegm(&tm) - 60 * zone_min;
 		if (tm.tm_mday != day) {
-			ck_assert_msg(!moment_parse(date, &(struct moment){0}), "%s", date);
+			ck_assert_msg(!timestamp_parse(date, &(struct timestamp){0}), "%s", date);
 			continue;
 		}
 		AUTO(free) char *fraction = xasprintf("%" PRId64 ".%09u", seconds, ns);
@@ -127,5 +127,5 @@ START_TEST(random_dates_and_their_numbers_agree_with_timegm)
 }
 END_TEST
 
-UNIT_SUITE("base/moment", each_form_gives_its_time_in_any_local_zone,
+UNIT_SUITE("base/timestamp", each_form_gives_its_time_in_any_local_zone,
 	what_could_be_misread_is_refused, random_dates_and_their_numbers_agree_with_timegm)

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: MIT */
+/* Declares the parts of `inboxctl try`: try_parked.c and try_compat.c. */
+#ifndef INBOXD_CTL_TRY_H
+#define INBOXD_CTL_TRY_H
+
+#include "ctl/ctl.h"
+#include "ctl/transcript.h"
+#include "worker/trial.h"
+
+struct try_parked {
+	const struct config_consumer *consumer;
+	struct message message;
+	struct trial_parked row;
+	const char *state;
+	bool is_key_taken;        /* The work for the message's key is already committed. */
+	struct db_result *result; /* The result is owned.  message and state point into it. */
+};
+
+/* Reads a parked message of the consumer `name`, or of any consumer of the default database if name
+ * is NULL.  No session stays open. */
+struct try_parked try_parked_read(struct ctl *ctl, uint64_t id, const char *name);
+
+/* Holds the values that are the same for all messages.  All pointers are borrowed. */
+struct try_compat {
+	const struct config_consumer *consumer; /* If this is NULL, no old members are printed. */
+	const char *handler;                    /* This is the path of the handler's file. */
+	struct key_rule fingerprint; /* The rule has the key form that the database stores. */
+	bool is_registered;
+};
+
+/* Asks the consumer's database in a session of its own, if the output is JSON. */
+struct try_compat try_compat_prepare(
+	const struct ctl *ctl, const struct config_consumer *c, const char *handler);
+
+/* Adds the member verdict and, where they apply, detail, fingerprint, handler, identity, claim and
+ * end.  `outcome` is what trial_run has returned for the message. */
+void try_compat_add_members(const struct try_compat *old, struct transcript *t,
+	const struct message *m, enum trial_outcome outcome);
+
+#endif
