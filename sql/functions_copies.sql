@@ -1,24 +1,24 @@
 -- SPDX-License-Identifier: MIT
--- Functions: the contents of a parked message, which are its copies that differ and its corrections.
+-- These functions handle the contents of a parked message: its differing copies and its corrections.
 --
 -- Key and fingerprint say which messages are the same once work is committed.  Until then, a copy may be a correction
 -- of any other part.  So it gets a row of its own, and its digest stands behind the fingerprint of that row.  Where
 -- the inbox decides, only one fingerprint of a key can be committed, so all rows of the key are one message.  The row
 -- with the highest id is the newest content, and only that one runs.
 
--- The fingerprint of a parked message without such a digest.  That has 32 bytes, and a fingerprint has fewer.
+-- Strips the digest from parked.fingerprint.  A digest has 32 bytes, and a fingerprint has fewer.
 CREATE OR REPLACE FUNCTION @schema@.plain_fingerprint(p_stored bytea) RETURNS bytea
 LANGUAGE sql IMMUTABLE RETURN substr(p_stored, 1, length(p_stored) % 32);
 
--- The properties and headers of parked.properties, in their order.  A property is called like the header that a dead
--- letter has for it.  Strings are given by their content; other values in a header begin with the letter of their type.
--- What cannot be read is one value without a name.
+-- Returns the properties and headers of parked.properties in their order.  A property has the name of its header in a
+-- dead letter.  A header value that is not a string begins with the letter of its type.  If the input cannot be parsed, a
+-- last row without a name has all of it.
 CREATE OR REPLACE FUNCTION @schema@.read_properties(p_raw bytea) RETURNS TABLE (name text, value bytea)
 LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   c_names CONSTANT text[] := '{content-type, content-encoding, headers, delivery-mode, priority, correlation-id, reply-to,
     expiration, message-id, timestamp, type, user-id, app-id, cluster-id}';
-  c_raw   CONSTANT bytea := p_raw || decode(repeat('00', 300), 'hex'); -- so that no length lies outside
+  c_raw   CONSTANT bytea := p_raw || decode(repeat('00', 300), 'hex'); -- The padding keeps all reads in bounds.
   c_flags CONSTANT integer := get_byte(c_raw, 0) * 256 + get_byte(c_raw, 1);
   v_at    bigint := 2;
   v_table bigint;
@@ -61,13 +61,13 @@ BEGIN
   END IF;
 END $$;
 
--- A hash of everything that a publisher has sent.  It leaves out the order of headers, what brokers add on the way, and
+-- Hashes everything that a publisher has sent.  The hash ignores the order of headers, what brokers add on the way, and
 -- what a dead letter changes, so that a dead letter that is moved back to its queue is the same message.
 CREATE OR REPLACE FUNCTION @schema@.message_digest(p_exchange bytea, p_routing_key bytea, p_properties bytea, p_body bytea)
 RETURNS bytea LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   RETURN sha256(sha256(p_body) || convert_to((
-    SELECT jsonb_object_agg(x.name, encode(x.value, 'hex') ORDER BY x.n)::text -- the last one of a name counts
+    SELECT jsonb_object_agg(x.name, encode(x.value, 'hex') ORDER BY x.n)::text -- The last value of a name wins.
     FROM (
       VALUES ('inboxd-exchange', p_exchange, -1::bigint), ('inboxd-routing-key', p_routing_key, 0)
       UNION ALL
@@ -78,8 +78,8 @@ BEGIN
       AND x.name !~ '^inboxd-(delivery-mode|consumer|parked-id|reason|detail|attempts|queue|headers-dropped)$'), 'UTF8'));
 END $$;
 
--- What the column fingerprint has, or would have, in the row of this message.  p_except: a row that does not count.
--- The caller has locked the key.
+-- Returns the value that parked.fingerprint has, or would have, for this message.  The row p_except is ignored.  The
+-- caller has locked the key.
 CREATE OR REPLACE FUNCTION @schema@.stored_fingerprint(
   p_consumer integer, p_key bytea, p_fingerprint bytea, p_exchange bytea, p_routing_key bytea, p_properties bytea,
   p_body bytea, p_except bigint) RETURNS bytea
@@ -105,7 +105,7 @@ BEGIN
   RETURN coalesce(r.fingerprint, p_fingerprint);
 END $$;
 
--- The offset at which a message was read from a stream; NULL: it has none.  Offsets compare as these bytes do.
+-- Returns the stream offset of a message as bytes that sort like the offsets, or NULL if it has no offset.
 CREATE OR REPLACE FUNCTION @schema@.offset_in_stream(p_properties bytea) RETURNS bytea
 LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -119,7 +119,7 @@ BEGIN
   RETURN EXISTS (SELECT FROM @schema@.rules r WHERE r.id = p_rules AND r.definition -> 'by_inbox' = 'true');
 END $$;
 
--- The rows with the key and fingerprint of this one, and itself.
+-- Returns the row p_id and all rows with the same key and fingerprint.
 CREATE OR REPLACE FUNCTION @schema@.copies_of(p_id bigint) RETURNS TABLE (id bigint, state text, changed_at timestamptz)
 LANGUAGE plpgsql ROWS 2 SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off
 SET plan_cache_mode = force_generic_plan AS $$
@@ -135,7 +135,7 @@ BEGIN
     @schema@.plain_fingerprint(x.fingerprint) = r.fingerprint;
 END $$;
 
--- The copies of a row, and the older contents that would run by themselves if these were gone.
+-- Returns the copies of a row, and the older contents that would run if these copies were gone.
 CREATE OR REPLACE FUNCTION @schema@.contents_up_to(p_id bigint) RETURNS TABLE (id bigint)
 LANGUAGE plpgsql ROWS 2 SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off
 SET plan_cache_mode = force_generic_plan AS $$
@@ -152,7 +152,7 @@ BEGIN
     x.state || '' = 'waiting';
 END $$;
 
--- The last row of a key that may still run.  BETWEEN keeps the planner from reading the primary key backwards.
+-- Returns the last row of a key that may still run.  BETWEEN keeps the planner from reading the primary key backwards.
 CREATE OR REPLACE FUNCTION @schema@.newest_of_key(p_consumer integer, p_key bytea) RETURNS bigint
 LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off
 SET plan_cache_mode = force_generic_plan AS $$
@@ -163,8 +163,8 @@ BEGIN
     ORDER BY x.key DESC, x.id DESC LIMIT 1);
 END $$;
 
--- The newest content of a message, unless that is this row.  No other fingerprint replaces one whose call may have had
--- an effect, and nothing replaces one whose effect is done.
+-- Returns the row with the newest content of a message, or NULL if that is p_id.  If the outside call of p_id may have
+-- had an effect, only a copy with the same fingerprint can replace it.  If the effect is done, no row can.
 CREATE OR REPLACE FUNCTION @schema@.newer_content(p_id bigint) RETURNS bigint
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
 DECLARE
@@ -187,17 +187,17 @@ BEGIN
   RETURN (SELECT max(c.id) FROM @schema@.copies_of(p_id) c WHERE c.id > p_id AND c.state NOT IN ('mismatch', 'discarded'));
 END $$;
 
--- A row that is due waits until its newer content has run, and gives that one its place in the order.  False: the newer
--- one does not run by itself.  The caller has locked the row and the key.
+-- Makes a due row wait until its newer content has run, and gives the newer row its place in the order.  Returns false if
+-- the newer row will not run without an operator.  The caller has locked the row and the key.
 CREATE OR REPLACE FUNCTION @schema@.wait_for_newer(p_id bigint, p_newer bigint) RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 DECLARE
   r @schema@.parked;
-  n @schema@.parked; -- all NULL: it is locked
+  n @schema@.parked; -- All fields are NULL if the newer row is locked.
 BEGIN
   SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id;
   SELECT * INTO n FROM @schema@.parked x WHERE x.id = p_newer FOR NO KEY UPDATE SKIP LOCKED;
-  IF n.state = 'failed' AND r.lane = 'urgent' AND n.changed_at < r.changed_at THEN -- parked_retry has not known it
+  IF n.state = 'failed' AND r.lane = 'urgent' AND n.changed_at < r.changed_at THEN -- parked_retry missed the newer row.
     PERFORM @schema@.make_urgent(n.id);
     SELECT * INTO n FROM @schema@.parked x WHERE x.id = p_newer;
   END IF;
@@ -224,10 +224,10 @@ BEGIN
   RETURN true;
 END $$;
 
--- The work of a parked message is committed with this transaction, or was before.  Deletes its row if it still has this
--- token, and the rows of its copies, which are duplicates now.  Discarded ones stay, as always.  Returns their ids.
+-- Deletes a parked message whose work is committed, now or earlier, if its row still has this token.  Also deletes its
+-- copies, which are duplicates now, except discarded ones.  Returns the ids of the deleted rows.
 --
--- A copy that stayed could run again, so this waits for their rows.  Only who has the key does that.
+-- A remaining copy could run again, so the function waits for locked copies, but only while it holds the key's lock.
 CREATE OR REPLACE FUNCTION @schema@.finish_parked(p_id bigint, p_token bigint) RETURNS SETOF bigint
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 DECLARE
@@ -243,7 +243,7 @@ BEGIN
       @schema@.plain_fingerprint(x.fingerprint) = r.fingerprint AND
       (nullif(x.rules, 0) = r.rules OR NOT @schema@.has_old_key(x.consumer, x.key, x.parked_at))
     RETURNING x.id;
-    -- Other contents are mismatches now.  A delayed one would hide that, and hold back its entity.
+    -- Other contents are mismatches now.  They become due, because a delay would hide that and block their entity.
     UPDATE @schema@.parked x SET next_at = clock_timestamp()
     WHERE x.consumer = r.consumer AND x.key = r.key AND x.state || '' = 'waiting' AND x.next_at > clock_timestamp() AND
       x.rules + 0 = r.rules AND @schema@.is_by_inbox(x.rules);

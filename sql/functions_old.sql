@@ -1,7 +1,7 @@
 -- SPDX-License-Identifier: MIT
--- Functions: old ones, which operators and the daemons of earlier releases may call.
+-- These functions are kept because operators and the daemons of earlier releases may call them.
 
--- Whether other content has taken a key: its work is committed, or it is parked and not discarded.
+-- Returns whether other content has taken a key: its work is committed, or it is parked and not discarded.
 CREATE OR REPLACE FUNCTION @schema@.is_key_taken(p_consumer integer, p_key bytea, p_fingerprint bytea) RETURNS boolean
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
   SELECT EXISTS (
@@ -12,15 +12,15 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp SET enable_seqscan = o
     WHERE x.consumer = p_consumer AND x.key = p_key AND x.fingerprint <> p_fingerprint AND x.state || '' <> 'discarded')
 $$;
 
--- accept_entry without broker and retention.
+-- Calls accept_entry without broker and retention.
 CREATE OR REPLACE FUNCTION @schema@.accept_consumer(
   p_identity text, p_entry text, p_vhost text, p_queue text, p_key_rule text, p_fingerprint_rule text) RETURNS void
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
   SELECT @schema@.accept_entry(p_entry, p_identity, NULL, NULL, p_vhost, p_queue, p_key_rule, p_fingerprint_rule, NULL)
 $$;
 
--- Whether a message was parked before an operator accepted other rules.  Then its key may be that of another message
--- today.  But one whose effect outside may have happened keeps the key that the other side knows.
+-- Returns whether a message was parked before an operator accepted other rules, so that its key may now belong to another
+-- message.  A message whose outside effect may have happened keeps the key that the called service knows.
 CREATE OR REPLACE FUNCTION @schema@.has_old_key(p_consumer integer, p_key bytea, p_parked_at timestamptz) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 BEGIN
@@ -28,7 +28,7 @@ BEGIN
     NOT EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key);
 END $$;
 
--- park_message without rules.  Route and revision are in settings.
+-- Calls park_message without rules.  Route and revision come from the settings inboxd.route and inboxd.revision.
 CREATE OR REPLACE FUNCTION @schema@.park(
   p_consumer integer, p_key bytea, p_fingerprint bytea,
   p_state text, p_reason text, p_detail text, p_sqlstate text, p_attempts integer,
@@ -45,7 +45,7 @@ BEGIN
     nullif(current_setting('inboxd.revision', true), '')::bigint, NULL, NULL) p;
 END $$;
 
--- take_next for all rules and lanes.
+-- Calls take_next for all rules and lanes.
 CREATE OR REPLACE FUNCTION @schema@.take_due(
   p_consumer integer, p_attempts_max integer, p_crashes_max integer, p_lease_ms bigint,
   p_body_max bigint, p_alone boolean, p_by_inbox boolean DEFAULT true)
@@ -54,7 +54,7 @@ BEGIN
   RETURN QUERY SELECT * FROM @schema@.take_next($1, $2, $3, $4, $5, $6, $7, NULL, NULL) t WHERE t.state <> 'duplicate';
 END $$;
 
--- When take_due has its next message; NULL: none waits.  p_others: the other entries of p_identity, or NULL.
+-- Returns when take_due has its next message, or NULL.  p_others lists the other entries of p_identity, or is NULL.
 CREATE OR REPLACE FUNCTION @schema@.next_due(p_consumer integer, p_others text, p_identity text) RETURNS timestamptz
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp
 SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
@@ -68,7 +68,7 @@ BEGIN
     FROM @schema@.parked_lanes(p_consumer) l);
 END $$;
 
--- change_key for a retry that take_due has returned without key.  It also answers busy and dropped, as readmit does.
+-- Calls change_key for a retry that take_due has returned without a key.  Like readmit, it may return busy or dropped.
 CREATE OR REPLACE FUNCTION @schema@.adopt_key(
   p_parked bigint, p_token bigint, p_key bytea, p_fingerprint bytea) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$

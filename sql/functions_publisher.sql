@@ -1,21 +1,21 @@
 -- SPDX-License-Identifier: MIT
--- Functions: what a publisher takes from the outbox, and what it records.
+-- These functions choose messages from the outbox for a publisher, and record the broker's answers.
 --
 -- The outbox is empty at one time and full of equal rows at another, so its statistics say nothing.  Each statement
 -- here leaves the planner one way only: it asks for an order that only one index has, and sorts and scans of the table
 -- are off.  `x BETWEEN a AND a` stands for `x = a`, which would take x out of that order.
 
--- The lane of a message: three hashes of 20 bits, of its exchange, its routing key and its order key.  Answers count as
--- an exchange of their own.  The lane is odd if there is an order key.  The index outbox_untried has this expression.
+-- Computes the lane of a message from 20-bit hashes of its exchange, routing key and order key.  Replies count as an
+-- exchange of their own.  The lane is odd if there is an order key.  The index outbox_untried has this expression.
 CREATE OR REPLACE FUNCTION @schema@.outbox_lane(p_exchange text, p_is_answer boolean, p_routing_key text, p_order_key text)
 RETURNS bigint LANGUAGE sql IMMUTABLE
 RETURN (((hashtext(p_exchange) # p_is_answer::integer) & 1048575)::bigint << 40) +
   ((coalesce(hashtext(p_routing_key), 0) & 1048575)::bigint << 20) +
   (coalesce(hashtext(p_order_key) | 1, 0) & 1048575);
 
--- Divides p_most among the lanes that have untried messages: equally among the exchanges, then among the routing keys
--- of each, then among the order keys.  Where there are more than 64, they are taken from a random place on.
--- p_first, p_size: the range of lanes that is divided.
+-- Divides p_most among the lanes that have untried messages: equally among the exchanges, then among the routing keys of
+-- each, then among the order keys.  Each level takes at most 64 values, from a random start.  p_first and p_size give the
+-- range of lanes.
 CREATE OR REPLACE FUNCTION @schema@.share_outbox(
   p_broker text, p_most integer, p_first bigint DEFAULT 0, p_size bigint DEFAULT 1::bigint << 60)
 RETURNS TABLE (lane bigint, most integer)
@@ -52,8 +52,8 @@ BEGIN
   END LOOP;
 END $$;
 
--- At most p_most untried messages that are due, wherever they stand in the outbox: the first ones of the lanes that
--- were written to last, and of those of share_outbox.  The lanes take turns, and each keeps its order.
+-- Returns at most p_most due, untried messages from anywhere in the outbox: the first messages of the most recently
+-- written lanes, and of the lanes of share_outbox.  The lanes take turns, and each keeps its order.
 CREATE OR REPLACE FUNCTION @schema@.overtake_outbox(p_broker text, p_held bigint[], p_most integer) RETURNS bigint[]
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp
 SET enable_seqscan = off SET enable_sort = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
@@ -79,8 +79,8 @@ BEGIN
     ORDER BY m.n, l.turn LIMIT p_most);
 END $$;
 
--- The newest untried messages of the lane whose messages are being refused, the last one first.  The broker may
--- refuse them for a property, so nothing else tells a good one from the others.
+-- Returns the newest untried messages of the lane whose messages are being refused, newest first.  The broker may refuse
+-- messages for a property, so only an attempt can tell a good message from the others.
 CREATE OR REPLACE FUNCTION @schema@.newest_outbox(p_broker text, p_held bigint[]) RETURNS bigint[]
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp
 SET enable_seqscan = off SET enable_sort = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
@@ -98,14 +98,13 @@ BEGIN
     WHERE x.next_at <= now() AND x.id NOT IN (SELECT unnest(p_held)));
 END $$;
 
--- Whether a delayed message for this broker is due.
 CREATE OR REPLACE FUNCTION @schema@.is_delayed_due(p_broker text) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
 BEGIN
   RETURN (SELECT d.due_at <= now() FROM @schema@.outbox_delayed d WHERE d.broker = p_broker ORDER BY d.due_at LIMIT 1) IS TRUE;
 END $$;
 
--- Whether any message for this broker is due.
+-- Returns whether a message for this broker is due, in the outbox or among the delayed messages.
 CREATE OR REPLACE FUNCTION @schema@.is_outbox_due(p_broker text) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
 BEGIN
@@ -135,18 +134,18 @@ BEGIN
   END LOOP;
 END $$;
 
--- Chooses the next messages for a broker, at most p_most.  p_token belongs to the caller.  For p_lease_ms from now on,
--- no other caller is given any messages.  The lease ends if it is 0, or if no message is due.  p_held: messages that
--- the caller has already.
+-- Chooses at most p_most messages for a broker, except those in p_held, which the caller already has.  The caller,
+-- identified by p_token, gets a lease: for p_lease_ms, no other caller is given any messages.  The lease is released if
+-- p_lease_ms is 0, or if no message is due.
 --
--- An earlier message with the same order_key holds back the later ones.  They are due when it is published, so that
--- they are not looked at again and again.  One call puts off 1000 of them.
+-- A message holds back later messages with the same order_key.  One call postpones up to 1000 of these, so that they are
+-- not scanned again and again.  Each becomes due when its predecessor is published.
 --
 -- Messages go oldest first.  But if there are more than a call takes, and the oldest ones are held back or likely to
 -- fail (p_are_failing), half of p_most goes to newest_outbox and overtake_outbox.
 --
--- has_more: the next call may find messages, even if this one has found none
--- waits_for: another publisher has the lease, and this is the first message that is due
+-- has_more says that the next call may find messages, even if this call has found none.  If another publisher has the
+-- lease, waits_for is the id of the first due message.
 CREATE OR REPLACE FUNCTION @schema@.choose_outbox(
   p_broker text, p_token bigint, p_lease_ms bigint, p_held bigint[], p_most integer, p_are_failing boolean,
   OUT ids bigint[], OUT has_more boolean, OUT waits_for bigint)
@@ -208,12 +207,12 @@ BEGIN
   END IF;
 END $$;
 
--- These messages in this order, and no more once they have p_bytes (one at least).
+-- Returns the messages p_ids in this order.  It stops when their bodies reach p_bytes, but returns at least one.
 --
--- p_commit: synchronous_commit for a transaction that returns messages.  Then the commits that wrote them are safe, too,
--- and no message is published that a crash of the server undoes.
+-- If messages are returned, synchronous_commit is set to p_commit.  That also makes the commits that wrote them durable,
+-- so no message is published that a crash of the server undoes.
 --
--- is_mandatory: NULL if the message does not say.
+-- is_mandatory is NULL if the message does not set it.
 CREATE OR REPLACE FUNCTION @schema@.read_outbox_messages(p_ids bigint[], p_bytes bigint, p_commit text)
 RETURNS TABLE (
   id bigint, exchange text, routing_key bytea, properties text, body bytea, consumer text, parked bigint,
@@ -264,9 +263,9 @@ BEGIN
     FROM published p WHERE p.order_key IS NOT NULL));
 END $$;
 
--- A message that could not be published is due again after 1 s, then after twice as long each time, up to 5 min.
--- Answers are dropped if the broker cannot read their address of direct reply-to: the sender of the request made it up.
--- p_errors: one for each message, in UTF-8.
+-- Postpones messages that could not be published: by 1 s, then twice as long each time, up to 5 min.  Replies are dropped
+-- if the broker cannot read their direct reply-to address, which the sender of the request then made up.  p_errors has
+-- one UTF-8 text for each message.
 CREATE OR REPLACE FUNCTION @schema@.fail_outbox(p_ids bigint[], p_errors bytea[]) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp
 SET enable_seqscan = off SET enable_sort = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
@@ -293,7 +292,7 @@ BEGIN
   END LOOP;
 END $$;
 
--- The messages for a broker whose last attempt has failed, counted up to 1000, and the error of the oldest.
+-- Counts up to 1000 messages for a broker whose last attempt has failed, and returns the error of the oldest.
 CREATE OR REPLACE FUNCTION @schema@.refused_outbox(p_broker text, OUT messages bigint, OUT error text)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
 BEGIN
@@ -301,7 +300,7 @@ BEGIN
     SELECT o.error FROM @schema@.outbox o WHERE o.broker = p_broker AND o.attempts > 0 ORDER BY o.created_at LIMIT 1000) x;
 END $$;
 
--- The brokers, of the first 100, for which a message has been due for 15 s while no publisher has the lease.
+-- Returns those of the first 100 brokers for which a message has been due for 15 s while no publisher has the lease.
 CREATE OR REPLACE FUNCTION @schema@.unserved_outbox() RETURNS SETOF text
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
 DECLARE
@@ -326,7 +325,7 @@ BEGIN
   ORDER BY 1;
 END $$;
 
--- Old: for daemons of 0.2.0, which publish each message as mandatory.
+-- This function is kept for daemons of 0.2.0, which publish each message as mandatory.
 CREATE OR REPLACE FUNCTION @schema@.read_outbox(p_ids bigint[], p_bytes bigint, p_commit text)
 RETURNS TABLE (
   id bigint, exchange text, routing_key bytea, properties text, body bytea, consumer text, parked bigint,
@@ -339,8 +338,8 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
   FROM @schema@.read_outbox_messages(p_ids, p_bytes, p_commit) o
 $$;
 
--- Old: choose_outbox and read_outbox, for daemons that know only version 2 of the schema.
--- has_closed: the last time, the broker closed the channel because of this message.  Then its error begins with a code.
+-- Combines choose_outbox and read_outbox for daemons that know only version 2 of the schema.  has_closed says that the
+-- broker closed the channel at the message's last attempt; such an error begins with a reply code.
 CREATE OR REPLACE FUNCTION @schema@.take_outbox(
   p_broker text, p_token bigint, p_lease_ms bigint, p_held bigint[], p_most integer, p_bytes bigint, p_commit text)
 RETURNS TABLE (
@@ -357,8 +356,8 @@ BEGIN
     @schema@.read_outbox(c.ids, p_bytes, p_commit) o;
 END $$;
 
--- Old: fail_outbox for one message, for the same daemons.  p_is_exchange: the exchange does not exist, so the same is
--- true of the messages for it among the first 3000 that are due.
+-- Calls fail_outbox for one message, for daemons that know only version 2 of the schema.  If p_is_exchange, the exchange
+-- does not exist, so its other messages among the first 3000 due ones fail too.
 CREATE OR REPLACE FUNCTION @schema@.postpone_outbox(p_id bigint, p_error text, p_is_exchange boolean) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp
 SET enable_seqscan = off SET enable_sort = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$

@@ -1,10 +1,10 @@
 -- SPDX-License-Identifier: MIT
--- Functions: which daemon runs a parked message, when configurations differ.
+-- These functions decide which daemon runs a parked message when the configurations of daemons differ.
 --
 -- A daemon runs only messages that are stored under its own rules.  The daemon with the newest rules reads the other
 -- messages again, and stores their facts under its rules.  docs/states.md says when it may.
 
--- The other entries of the caller's configuration: see functions_parked.sql.  Their messages are left to them.
+-- Returns the other entries of the caller's identity (see functions_parked.sql), whose messages the caller skips.
 CREATE OR REPLACE FUNCTION @schema@.other_entries() RETURNS text[]
 LANGUAGE sql STABLE
 RETURN string_to_array(coalesce(current_setting('inboxd.other_entries', true), ''), ' ');
@@ -14,7 +14,7 @@ RETURN string_to_array(coalesce(current_setting('inboxd.other_entries', true), '
 CREATE OR REPLACE FUNCTION @schema@.register_rules(p_consumer integer, p_entry text, p_daemon text, p_definition jsonb)
 RETURNS integer LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-  c_daemons_kept CONSTANT integer := 100; -- containers have new names all the time
+  c_daemons_kept CONSTANT integer := 100; -- The list is limited, because containers keep getting new names.
   v_rekeyed_at  timestamptz;
   v_id          integer;
   v_has_changed boolean;
@@ -37,7 +37,7 @@ BEGIN
   RETURN v_id;
 END $$;
 
--- The rules for fingerprints that a consumer has had, if they were ever changed.
+-- Returns all fingerprint rules that a consumer has had, or no rows if its rules were never changed.
 CREATE OR REPLACE FUNCTION @schema@.fingerprint_rules(p_consumer integer) RETURNS SETOF text
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
   SELECT DISTINCT route.value ->> 'fingerprint'
@@ -45,7 +45,7 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
   WHERE c.id = p_consumer AND c.rekeyed_at IS NOT NULL
 $$;
 
--- The rules and lanes that have parked messages, and when the first of them is due; NULL: none waits for a time.
+-- Returns the rules and lanes that have parked messages, each with its earliest next_at, which may be NULL.
 CREATE OR REPLACE FUNCTION @schema@.parked_lanes(p_consumer integer)
 RETURNS TABLE (rules integer, lane text, next_at timestamptz)
 LANGUAGE plpgsql STABLE ROWS 4 SET search_path = pg_catalog, pg_temp
@@ -67,7 +67,7 @@ BEGIN
   END LOOP;
 END $$;
 
--- Whether a daemon still has these rules.  If that is not known, it is asked, and has p_patience_ms to answer.
+-- Returns whether a daemon still has these rules.  It sets asked_at, which such a daemon must clear in p_patience_ms.
 CREATE OR REPLACE FUNCTION @schema@.are_rules_in_use(p_rules integer, p_patience_ms bigint) RETURNS boolean
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
   UPDATE @schema@.rules SET asked_at = clock_timestamp() WHERE id = (
@@ -77,8 +77,8 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
   FROM @schema@.rules r WHERE r.id = p_rules
 $$;
 
--- Whether a message may have another key or entity under the one rules than under the others.  Then its row does not
--- protect it from a daemon with the others.  Of rules that are not known, the order is taken to be the same.
+-- Returns whether two sets of rules may give a message different keys or entities.  If so, a parked row does not protect
+-- the message from a daemon with the other rules.  Unknown rules are assumed to have the same order.
 CREATE OR REPLACE FUNCTION @schema@.compare_rules(
   p_rules integer, p_other integer, OUT keys_differ boolean, OUT orders_differ boolean)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
@@ -91,13 +91,13 @@ BEGIN
   WHERE a.id = p_rules;
 END $$;
 
--- What a daemon with the rules p_rules does with the messages of p_other.  From 2 on it runs nothing while there are any.
+-- Returns what a daemon with p_rules does with the messages of p_other.  From 2 on, it runs nothing while any exist.
 --
--- 0  it leaves them alone
--- 1  it reads them again, beside its other work
--- 2  it leaves them alone, and waits
--- 3  it reads them again when it has work of its own: a standby must not take the order from the active daemon
--- 4  it reads them again at once
+-- 0  The daemon leaves the messages alone.
+-- 1  The daemon reads the messages again, beside its other work.
+-- 2  The daemon leaves the messages alone, and waits.
+-- 3  The daemon reads the messages again once it has work: a standby must not take the order from the active daemon.
+-- 4  The daemon reads the messages again at once.
 CREATE OR REPLACE FUNCTION @schema@.need_to_readmit(p_rules integer, p_other integer, p_patience_ms bigint)
 RETURNS integer LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -119,7 +119,7 @@ BEGIN
       RETURN c_leave;
     END IF;
   END LOOP;
-  IF d.keys_differ THEN -- only the accepted rules may make keys
+  IF d.keys_differ THEN -- Only rules that an operator has accepted may make keys.
     RETURN (SELECT CASE WHEN c.rekeyed_at < own.since THEN 4 ELSE c_leave END
       FROM @schema@.consumer c WHERE c.id = own.consumer);
   END IF;
@@ -131,7 +131,7 @@ BEGIN
   RETURN CASE WHEN d.orders_differ THEN 4 ELSE 1 END;
 END $$;
 
--- Up to p_most messages of these rules that are not those of another entry.  In each lane the earliest are first.
+-- Returns the earliest p_most messages of each lane of these rules, except the messages of other entries.
 CREATE OR REPLACE FUNCTION @schema@.parked_under(p_consumer integer, p_rules integer, p_most integer)
 RETURNS TABLE (id bigint, next_at timestamptz, body_size bigint)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp
@@ -148,11 +148,11 @@ BEGIN
   END LOOP;
 END $$;
 
--- What a daemon must know of the waiting messages.  It also answers are_rules_in_use.
+-- Summarizes the waiting messages for a daemon.  It also clears asked_at, which answers are_rules_in_use.
 --
--- next_at   when take_next has a message for these rules; NULL: none waits
--- other_at  the same for all other rules, except those of other entries
--- readmit   other rules that have messages, with the highest need of need_to_readmit
+-- next_at says when take_next has a message for these rules, and is NULL if none waits.  other_at says the same for all
+-- other rules, except those of other entries.  Among these, readmit names the rules for which need_to_readmit is highest,
+-- and need is that value.
 CREATE OR REPLACE FUNCTION @schema@.survey_parked(
   p_consumer integer, p_rules integer, p_patience_ms bigint,
   OUT next_at timestamptz, OUT other_at timestamptz, OUT readmit integer, OUT need integer)
@@ -181,12 +181,11 @@ BEGIN
   END LOOP;
 END $$;
 
--- Gives a message another key or fingerprint.  The caller has locked its row and both keys.  Its lease goes with it, and
--- remembers the key that the other side knows.  An edited copy has the lease of its original.
+-- Gives a message another key or fingerprint.  The caller has locked its row and both keys.  The lease moves with the
+-- message, and remembers the key that the called service knows.  An edited copy has the lease of its original.
 --
--- outcome: parked    it is done
---          kept      it has a lease, and the new key has a history of its own: nothing was changed
---          present   the same content is parked under that key already, so this row is deleted
+-- Returns 'parked' if the row was changed.  Returns 'kept', and changes nothing, if the message has a lease and the new
+-- key is already in use.  Returns 'present', and deletes the row, if the same content is parked under the new key.
 CREATE OR REPLACE FUNCTION @schema@.change_key(p_parked bigint, p_key bytea, p_fingerprint bytea) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 DECLARE
@@ -227,11 +226,11 @@ BEGIN
   WHERE x.consumer = r.consumer AND x.key = p_key AND x.fingerprint = v_stored AND x.id <> r.id;
   IF FOUND AND r.state = 'discarded' THEN
     p_key := NULL;
-  ELSIF v_other.state = 'discarded' OR v_other.id < r.id AND r.original IS NOT NULL THEN -- an edit is the newest content
+  ELSIF v_other.state = 'discarded' OR v_other.id < r.id AND r.original IS NOT NULL THEN -- An edit replaces older rows.
     UPDATE @schema@.parked x SET key = NULL, state = 'discarded', next_at = NULL WHERE x.id = v_other.id;
   ELSIF FOUND THEN
     UPDATE @schema@.parked x SET place = r.place WHERE x.id = v_other.id AND x.entity = r.entity AND x.place > r.place;
-    UPDATE @schema@.parked x SET key = NULL WHERE x.id = r.id; -- or wake_next would take its old key for done
+    UPDATE @schema@.parked x SET key = NULL WHERE x.id = r.id; -- Else wake_next would treat the old key as done.
     DELETE FROM @schema@.parked x WHERE x.id = r.id;
     PERFORM @schema@.make_due(v_other.id) WHERE r.state = 'waiting' AND v_other.state = 'failed';
     RETURN 'present';
@@ -240,14 +239,14 @@ BEGIN
   RETURN 'parked';
 END $$;
 
--- Stores the facts that the rules p_rules find in a parked message.  Where they find none (NULL), the stored one stays.
--- p_is_taken: the caller has taken the message for an attempt.
+-- Stores the facts that the rules p_rules find in a parked message.  A NULL argument keeps the stored value.  p_is_taken
+-- says that the caller has taken the message for an attempt.
 --
--- outcome: parked    they are stored, and the attempt goes on
---          again     they are stored, but key or time are others, so the attempt is given back
---          mismatch  they are stored, but other work was committed under its old key while it waited
---          present   see change_key
---          busy      it is running, or a key is locked
+-- outcome: parked    the facts are stored, and the attempt goes on
+--          again     the facts are stored, but key or time has changed, so the attempt does not count
+--          mismatch  the facts are stored, but other work was committed under its old key while it waited
+--          present   the same content is parked under the new key, so the row is deleted
+--          busy      the message is running, or a key is locked
 --          dropped   somebody else has changed the row
 CREATE OR REPLACE FUNCTION @schema@.readmit(
   p_parked bigint, p_token bigint, p_rules integer, p_is_taken boolean, p_key bytea, p_fingerprint bytea,
@@ -259,7 +258,8 @@ DECLARE
   v_outcome text := 'parked';
   v_has_version CONSTANT boolean := EXISTS (SELECT FROM @schema@.rules u WHERE u.id = p_rules AND u.definition ? 'version');
 BEGIN
-  IF NOT p_is_taken AND NOT pg_try_advisory_xact_lock_shared('@schema@.rules'::regclass::integer, 0) THEN -- see lock_for
+  -- lock_for takes this lock exclusively, to wait until this transaction ends.
+  IF NOT p_is_taken AND NOT pg_try_advisory_xact_lock_shared('@schema@.rules'::regclass::integer, 0) THEN
     RETURN 'busy';
   END IF;
   SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_parked FOR UPDATE SKIP LOCKED;
@@ -297,7 +297,7 @@ BEGIN
       EXISTS (SELECT FROM @schema@.inbox i WHERE i.consumer = r.consumer AND i.key = r.key)
     ELSE r.rules = 0 AND r.state = 'failed' END;
   IF p_entity IS NOT NULL AND p_entity IS DISTINCT FROM r.entity AND (r.entity IS NOT NULL OR NOT r.is_replaced) THEN
-    IF r.entity IS NULL AND v_has_version THEN -- others have passed it, and their effects may be there
+    IF r.entity IS NULL AND v_has_version THEN -- Later messages may already have taken effect.
       r.place := nextval('@schema@.parked_token');
     END IF;
     r.entity := p_entity;

@@ -1,12 +1,12 @@
 -- SPDX-License-Identifier: MIT
--- Functions: the states of a parked message, and the commands of operators that change them.
+-- These functions define the states of a parked message, and the operators' commands that change them.
 --
--- A command returns NULL, or the reason why it did nothing.  It does not wait for a row that a worker has locked.  The new
--- token makes void what a worker began with the old one.  If there is more to say than "done", that is left in the
--- setting inboxd.remark.
+-- A command returns NULL, or the reason why it did nothing.  It does not wait for a row that a worker has locked.  It
+-- gives the row a new token, so that an attempt with the old token cannot commit.  Further information for the operator
+-- is left in the setting inboxd.remark.
 
--- What may become of a message in each phase of parked_view, by a daemon or by a command.  What is missing is refused.
--- docs/states.md has the same table, and tests/histories holds the daemon to it.
+-- Lists the allowed transitions from each phase of parked_view, by a daemon or by a command.  All others are refused.
+-- docs/states.md has the same table, and tests/histories checks the daemon against it.
 CREATE OR REPLACE FUNCTION @schema@.transitions() RETURNS TABLE (state text, event text, next text[])
 LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -79,7 +79,7 @@ BEGIN
     ELSE 'it is discarded: restore it first' END;
 END $$;
 
--- Begins a command.  True: the same command has just been called for another id, and has changed this row with it.
+-- Begins a command.  Returns true if the same command in this statement has changed the row along with another id.
 CREATE OR REPLACE FUNCTION @schema@.begin_command(p_command text, p_id bigint) RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 DECLARE
@@ -102,7 +102,7 @@ BEGIN
   RETURN set_config('inboxd.remark', concat_ws('; ', nullif(current_setting('inboxd.remark', true), ''), p_text), true);
 END $$;
 
--- make_due for an operator: the message goes ahead of all others that are due.
+-- Calls make_due for an operator, and puts the message ahead of all other due messages.
 CREATE OR REPLACE FUNCTION @schema@.make_urgent(p_id bigint) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 BEGIN
@@ -113,11 +113,11 @@ BEGIN
   END IF;
 END $$;
 
--- The message is due now, and a daemon takes it within seconds.  If it had failed, it has all its attempts again.  Of
--- an unresolved message the handler is asked again whether the effect has happened.
+-- Makes a message due, so that a daemon takes it within seconds.  A failed message gets all its attempts again.  For an
+-- unresolved message, the handler is asked again whether the effect has happened.
 --
--- p_may_be_early: a delayed message runs before its time.  False if the caller has selected no delayed ones: a daemon
--- may have delayed this one since.
+-- p_may_be_early lets a delayed message run before its time.  A caller that has selected no delayed messages passes
+-- false, because a daemon may have delayed this message since.
 CREATE OR REPLACE FUNCTION @schema@.retry_message(p_id bigint, p_may_be_early boolean) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 DECLARE
@@ -169,7 +169,7 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off 
 SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
   v_others  CONSTANT bigint[] := ARRAY(SELECT c.id FROM @schema@.contents_up_to(p_id) c WHERE c.id <> p_id ORDER BY 1);
-  v_now     CONSTANT timestamptz := clock_timestamp(); -- parked_restore knows them by it
+  v_now     CONSTANT timestamptz := clock_timestamp(); -- parked_restore finds the rows by this shared time.
   v_refused text;
   v_id      bigint;
 BEGIN
@@ -191,7 +191,7 @@ BEGIN
   RETURN NULL;
 END $$;
 
--- The message does not run again, and is deleted when keys of its age are.
+-- Discards a message.  It does not run again, and is deleted together with the keys of its age.
 CREATE OR REPLACE FUNCTION @schema@.parked_discard(p_id bigint) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off
 SET plan_cache_mode = force_generic_plan AS $$
@@ -218,8 +218,8 @@ BEGIN
   RETURN v_refused;
 END $$;
 
--- A discarded message is delayed again if it was, and its time has not come.  Otherwise it is failed, or a mismatch if
--- other content of its key is committed now.  So are the copies that were discarded with it.  This writes no dead letter.
+-- Restores a message and the copies that were discarded with it, without a dead letter.  A delayed message whose time has
+-- not come is delayed again, and any other is failed.  It is a mismatch if other content of its key is committed.
 CREATE OR REPLACE FUNCTION @schema@.parked_restore(p_id bigint) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off
 SET plan_cache_mode = force_generic_plan AS $$
@@ -296,9 +296,9 @@ BEGIN
   RETURN NULL;
 END $$;
 
--- Discards a parked message, and parks a changed copy that is due now and has its place in the order.  An argument that
--- is NULL keeps that part.  The copy has no key yet: the daemon finds it by its rule.  It runs with the owner's rights,
--- so that operators cannot change a message without a record.
+-- Discards a parked message, and parks a changed copy that is due now and has the original's place in the order.  A NULL
+-- argument keeps that part.  The copy has no key until a daemon reads it.  The function runs with the owner's rights, so
+-- that operators cannot change a message without a record.
 CREATE OR REPLACE FUNCTION @schema@.parked_edit(
   p_id bigint, p_body bytea, p_properties bytea DEFAULT NULL, p_exchange bytea DEFAULT NULL,
   p_routing_key bytea DEFAULT NULL, OUT refused text, OUT copy bigint)

@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: MIT
--- Rights of a role to which somebody has granted single functions.  Those may call new ones now.  A function that runs
--- with its caller's rights lets the role do nothing more, and the views show little more than the table consumer.
+-- Extends a role that was granted single functions, because these may now call new functions.  A function that runs with
+-- its caller's rights gives the role no new power, and the views show little more than the table consumer.
 SET LOCAL inboxd.role = @role@;
 DO $$
 DECLARE
@@ -17,17 +17,17 @@ BEGIN
   IF has_table_privilege(v_role, '@schema@.consumer'::regclass, 'SELECT') THEN
     EXECUTE format('GRANT SELECT ON @schema@.consumer_view, @schema@.entry_view, @schema@.routes_view TO %s', v_role);
   END IF;
-  IF has_column_privilege(v_role, '@schema@.parked'::regclass, 'next_at', 'UPDATE') THEN -- it retries or discards
+  IF has_column_privilege(v_role, '@schema@.parked'::regclass, 'next_at', 'UPDATE') THEN -- The role retries or discards.
     EXECUTE format('GRANT UPDATE (not_before, is_released, lane) ON @schema@.parked TO %s', v_role);
     EXECUTE format('GRANT SELECT ON @schema@.rules, @schema@.parked_view, @schema@.in_progress, @schema@.inbox TO %s',
       v_role);
     EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.plain_fingerprint, @schema@.fingerprints_differ, '
       '@schema@.fingerprint_parts TO %s', v_role);
   END IF;
-  IF has_table_privilege(v_role, '@schema@.parked'::regclass, 'INSERT') THEN -- it is a daemon
+  IF has_table_privilege(v_role, '@schema@.parked'::regclass, 'INSERT') THEN -- The role is a daemon.
     EXECUTE format('GRANT INSERT, UPDATE ON @schema@.rules TO %s', v_role);
   END IF;
-  IF has_table_privilege(v_role, '@schema@.outbox_lease'::regclass, 'INSERT') THEN -- it publishes
+  IF has_table_privilege(v_role, '@schema@.outbox_lease'::regclass, 'INSERT') THEN -- The role is a publisher.
     EXECUTE format('GRANT SELECT, DELETE ON @schema@.outbox_delayed TO %s', v_role);
   END IF;
 END $$;

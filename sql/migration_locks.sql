@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- Before a schema is changed: notes what it has, and locks its views and the tables of the setting inboxd.tables.
+-- Before a migration, this script notes the schema's objects, and locks its views and the tables in inboxd.tables.
 DO $$
 BEGIN
   PERFORM set_config('inboxd.objects', ARRAY(
@@ -7,8 +7,8 @@ BEGIN
     SELECT 'function ' || p.oid FROM pg_proc p WHERE p.pronamespace = '@schema@'::regnamespace)::text, true);
 END $$;
 
--- Daemons wait behind a lock that is asked for.  So a try is short, and takes all locks or none.  The next one begins
--- when the transactions that were in the way have ended, and is twice as long, until such transactions fit into it.
+-- Daemons queue behind a requested lock, so each try is short and takes all locks or none.  The next try begins when the
+-- blocking transactions have ended, and waits twice as long, until it outlasts such transactions.
 DO $$
 DECLARE
   v_tables   regclass[] := ARRAY(

@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- After a schema was changed: what is new belongs to the owner of the other tables, also if a superuser has made it.
+-- After a migration, this script gives new objects to the owner of the other tables, even if a superuser made them.
 DO $$
 DECLARE
   v_before CONSTANT text[] := current_setting('inboxd.objects');
