@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-# The npm package.  It has no build step, so only `adapter-packages` needs npm.
+# Installs and packs the npm package.  It has no build step, so only `adapter-packages` needs npm.
 NODEDIR ?= $(PREFIX)/share/nodejs
 NODE_ADAPTER := src/adapters/node
 

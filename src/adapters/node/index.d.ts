@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
-// Consumers that run under inboxd.  Import this before anything slow: the import greets inboxd.
+// Runs consumers under inboxd.  Import this before anything slow, because the import sends the handshake.
 
-/** AMQP's properties, by the names that amqplib has for them. */
+/** The AMQP properties have the same names as in amqplib. */
 export interface Properties {
   contentType?: string;
   contentEncoding?: string;
@@ -17,29 +17,29 @@ export interface Properties {
   appId?: string;
 }
 
-/** As in amqplib: bytes are a Buffer, and a timestamp is `{"!": "timestamp", value: seconds}`. */
+/** Headers are as in amqplib: bytes are a Buffer, and a timestamp is `{"!": "timestamp", value: seconds}`. */
 export type Headers = Record<string, unknown>;
 
 export interface PublishOptions extends Properties {
-  /** By default the default exchange, for which the routing key is the name of a queue. */
+  /** If this is omitted, the default exchange is used, for which the routing key is the name of a queue. */
   exchange?: string;
   headers?: Headers;
   delayMs?: number;
   /** Messages with the same value are published in order. */
   orderKey?: string;
-  /** The message is dropped if its queue is gone. */
+  /** If true, the message is a reply, and is dropped if its queue is gone. */
   answer?: boolean;
-  /** `false`: the message needs no subscriber. */
+  /** If false, the message counts as published even if no queue takes it. */
   mandatory?: boolean;
 }
 
 export interface Message {
   readonly key: string | undefined;
-  /** A key to pass on to other systems, the same in every attempt. */
+  /** Pass this key on to other systems.  It is the same in every attempt. */
   readonly idempotencyKey: string | undefined;
-  /** 1 the first time. */
+  /** Attempts count from 1. */
   readonly attempt: number;
-  /** Whether other messages share its transaction. If so, it runs again alone after a failure. */
+  /** If true, other messages share the transaction, and this message runs again alone after a failure. */
   readonly isBatched: boolean;
   readonly traceparent: string | undefined;
   readonly exchange: string;
@@ -81,5 +81,5 @@ export class Reject extends Error {
  */
 export function serve(handler: (message: Message) => unknown, options?: ServeOptions): Promise<never>;
 
-/** The message whose handler has made this call, if it still runs. */
+/** Returns the message whose handler has made this call, or undefined if that handler has finished. */
 export function currentMessage(): Message | undefined;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
-// The library for plain consumers; index.d.ts describes it.
+// Exports the library for consumers without a framework; index.d.ts describes it.
 'use strict';
-const { greet } = require('./lib/process.js');
+const { greet } = require('./lib/protocol.js');
 
 greet();
 

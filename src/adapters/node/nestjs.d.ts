@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: MIT
-// NestJS microservices under inboxd.
+// Runs NestJS microservices under inboxd.
 import type { CustomTransportStrategy, RmqOptions, Serializer } from '@nestjs/microservices';
 
-/** The options of Transport.RMQ.  Those for the connection, the queue and its bindings have no effect. */
+/** The options are those of Transport.RMQ.  Options for the connection, the queue and its bindings have no effect. */
 export type InboxdOptions = NonNullable<RmqOptions['options']> & {
-  /** Executes the query on the application's connection, and returns its only value.  Replaces the search for it. */
+  /** Executes the query on the application's connection, and returns its only value.  No providers are searched. */
   probe?: (query: string) => unknown;
-  /** Names of providers whose connections lead to other databases. */
+  /** The connections of these providers are not checked, because they are to other databases. */
   except?: string[];
 };
 
-/** A `strategy` in place of Transport.RMQ. */
+/** Pass this server as `strategy` in place of Transport.RMQ. */
 export class InboxdServer implements CustomTransportStrategy {
   constructor(options?: InboxdOptions);
   listen(callback: () => void): Promise<void>;
@@ -18,8 +18,8 @@ export class InboxdServer implements CustomTransportStrategy {
 }
 
 /**
- * A `serializer` for a client, which gives each message without an id the one that `idOf` returns, or a random one.
- * It also works outside inboxd.  `serializer` is the one that the client had before.
+ * Returns a `serializer` for a client.  A message without an id gets the id that `idOf` returns, or a random one.  This
+ * also works outside inboxd.  The argument `serializer` is the one that the client had before.
  */
 export function messageIds(
   idOf?: (packet: { pattern: any; data: any }) => string | number | undefined,

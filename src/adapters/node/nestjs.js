@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-// The transport for NestJS, and ids for its publishers; nestjs.d.ts describes them.
+// Exports the transport for NestJS, and message ids for its publishers; nestjs.d.ts describes them.
 'use strict';
 const { currentMessage } = require('./index.js');
 const { randomUUID } = require('node:crypto');

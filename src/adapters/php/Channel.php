@@ -7,7 +7,7 @@ declare(strict_types=1);
 namespace Inboxd;
 
 /**
- * The dialogue with inboxd on standard input and output: see "Programs that greet" in inboxd-handler(7).
+ * Speaks with inboxd on standard input and output: see "Programs that greet" in inboxd-handler(7).
  *
  * @internal
  */
@@ -18,17 +18,17 @@ final class Channel
     private const EX_CONFIG = 78;
 
     private static ?self $open = null;
-    /** The message that waits for an answer. */
+    /** inboxd is waiting for the answer to this message. */
     private ?Message $message = null;
-    /** @var list<string> what the answer will publish, as JSON */
+    /** @var list<string> These messages, encoded as JSON, are published with the answer. */
     private array $outbox = [];
 
-    /** @param array<string, mixed> $consumer INBOXD_CONSUMER */
+    /** @param array<string, mixed> $consumer is the decoded variable INBOXD_CONSUMER. */
     private function __construct(public readonly array $consumer)
     {
     }
 
-    /** The first call greets. */
+    /** Returns the only channel. The first call sends the handshake. */
     public static function open(): self
     {
         if (self::$open !== null) {
@@ -64,7 +64,7 @@ final class Channel
     }
 
     /**
-     * Returns null if a connection leads through inboxd, and otherwise what is wrong with it.
+     * Returns null if a connection goes through inboxd, and otherwise what is wrong with the connection.
      *
      * @param callable(string): mixed $probe
      */
@@ -91,21 +91,21 @@ final class Channel
         self::write(Json::encode(['inboxd' => 'ready']));
     }
 
-    /** Whether there is input, or its end, within a second. A signal ends the wait, too. */
+    /** Returns whether input, or its end, arrives within a second. A signal also ends the wait. */
     public function poll(): bool
     {
         [$read, $none] = [[STDIN], null];
         return (bool) @stream_select($read, $none, $none, 1);
     }
 
-    /** Waits for the next message. Null: there will be no more. */
+    /** Waits for the next message, and returns null when inboxd stops. */
     public function receive(): ?Message
     {
         $line = self::read();
         return $this->message = $line === null ? null : new Message($this, $line);
     }
 
-    /** The message that waits for an answer. */
+    /** Returns the message that is not answered yet, if there is one. */
     public function message(): ?Message
     {
         return $this->message;
@@ -123,7 +123,7 @@ final class Channel
         $this->outbox[] = Json::encode($outgoing);
     }
 
-    /** With $awaitCommit it returns after the commit, and the message then needs a second answer. */
+    /** Answers done. With $awaitCommit it returns after the commit, and the message then needs a second answer. */
     public function done(mixed $result = null, ?string $warning = null, bool $awaitCommit = false): void
     {
         $members = Json::encode([
@@ -141,7 +141,7 @@ final class Channel
         }
     }
 
-    /** Answers reject for a Reject, and retry for all else. Errors that nobody meant get their stack trace. */
+    /** Answers reject for a Reject, and retry for any other error. Unexpected errors are logged with their trace. */
     public function fail(\Throwable $error): void
     {
         $isMeant = $error instanceof Retry || $error instanceof Reject;
@@ -152,7 +152,7 @@ final class Channel
         self::write(json_encode([
             'outcome' => $error instanceof Reject ? 'reject' : 'retry',
             'reason' => self::oneLine($isMeant ? $error->getMessage() : self::describe($error)),
-            // For inboxd 0 is no delay of its own.
+            // The delay is at least 1 ms, because inboxd reads 0 as the default delay.
             'delay_ms' => $delay === null ? null : (int) min(max(1, ceil($delay * 1000)), 1e15),
         ], JSON_THROW_ON_ERROR | JSON_INVALID_UTF8_SUBSTITUTE));
         [$this->message, $this->outbox] = [null, []];

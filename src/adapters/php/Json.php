@@ -7,7 +7,7 @@ declare(strict_types=1);
 namespace Inboxd;
 
 /**
- * Values as they stand in the lines of the protocol.
+ * Converts values to and from the JSON of the protocol.
  *
  * @internal
  */
@@ -23,13 +23,13 @@ final class Json
         return json_decode($text, true, flags: JSON_THROW_ON_ERROR | JSON_BIGINT_AS_STRING);
     }
 
-    /** Whether JSON, and PostgreSQL's jsonb, can hold these bytes as a string. */
+    /** Returns whether JSON, and PostgreSQL's jsonb, can hold these bytes as a string. */
     public static function isText(string $bytes): bool
     {
         return !str_contains($bytes, "\0") && preg_match('//u', $bytes) === 1;
     }
 
-    /** The value of a header as a plain one of PHP. Bytes are a string, and a timestamp is a number. */
+    /** Converts a header to a plain PHP value. Bytes become a string, and a timestamp becomes a number. */
     public static function fromHeader(mixed $value): mixed
     {
         if (!is_array($value)) {

@@ -6,23 +6,23 @@ declare(strict_types=1);
 
 namespace Inboxd;
 
-/** One attempt of a message. */
+/** Represents a message during one attempt. */
 final class Message
 {
-    /** Null only if the consumer handles messages without a key. */
+    /** The key is null only if the consumer handles messages without a key. */
     public readonly ?string $key;
-    /** A key to pass on to other systems, the same in every attempt. */
+    /** Pass this key on to other systems. It is the same in every attempt. */
     public readonly ?string $idempotencyKey;
-    /** 1 the first time. */
+    /** Attempts count from 1. */
     public readonly int $attempt;
-    /** Whether other messages share its transaction. If so, it runs again alone after a failure. */
+    /** If true, other messages share the transaction, and this message runs again alone after a failure. */
     public readonly bool $isBatched;
     public readonly string $exchange;
     public readonly string $routingKey;
     public readonly string $body;
     /** @var array<string, mixed> */
     public readonly array $headers;
-    /** @var array<string, int|string> those of AMQP by their names, such as message_id */
+    /** @var array<string, int|string> The keys are the names of AMQP properties, such as message_id. */
     public readonly array $properties;
     /** @var list<callable(): mixed> */
     private array $hooks = [];
@@ -46,7 +46,7 @@ final class Message
     }
 
     /**
-     * The body, with objects as arrays, and integers that are too large for PHP as strings.
+     * Decodes the body. Objects become arrays, and integers that are too large for PHP become strings.
      *
      * @throws Reject if it is not JSON
      */

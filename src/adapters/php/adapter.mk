@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-# The adapter for PHP.  None of these rules needs php.
+# Installs and packs the PHP adapter.  None of these rules needs php.
 PHP_ADAPTER = src/adapters/php
 PHP_ADAPTER_DIR = $(PREFIX)/share/php/Inboxd
 PHP_ADAPTER_FILES = $(patsubst $(PHP_ADAPTER)/%,%,$(wildcard $(PHP_ADAPTER)/*.php $(PHP_ADAPTER)/Symfony/*.php))

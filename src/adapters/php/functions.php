@@ -8,7 +8,7 @@ namespace Inboxd;
 
 // A program may load both the system's copy and that of Composer.
 if (!function_exists('Inboxd\serve')) {
-    /** Greets inboxd. serve() does that, too; call it earlier if the program loads anything slow. */
+    /** Sends the handshake. serve() does that, too; call this earlier if the program loads anything slow. */
     function greet(): void
     {
         Channel::open();

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
-# The adapter for Python.  It has a directory of its own, which any interpreter can take as PYTHONPATH, and a link for
-# that of the system.  Only `adapter-packages` needs Python.
+# Installs the Python adapter in a directory of its own, which any interpreter can take as PYTHONPATH, and links it for
+# the system's interpreter.  Only `adapter-packages` needs Python.
 PYTHON_ADAPTER = src/adapters/python
 PYTHON_ADAPTER_DIR = $(PREFIX)/share/inboxd/python
 PYTHON_RELEASE = $(or $(shell /usr/bin/python3 -c 'import sys; print("%d.%d" % sys.version_info[:2])' 2>/dev/null),3)

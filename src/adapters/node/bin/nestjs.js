@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: MIT
 // Runs the main file of a Nest application with inboxd in place of Transport.RMQ.
 'use strict';
-const { describe, findPackage, refuseToStart, requireInboxd, shared } = require('../lib/process.js');
+const { describe, findPackage, refuseToStart, requireInboxd, shared } = require('../lib/protocol.js');
 
 requireInboxd();
-process.env.NO_COLOR ??= '1'; // Nest colours its log even in a pipe
+process.env.NO_COLOR ??= '1'; // Nest colours its log even in a pipe.
 
 const path = require('node:path');
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-// Converts properties and headers between the JSON of inboxd and the forms of amqplib.  Pure.
+// Converts properties and headers between the JSON of inboxd and the formats of amqplib.
 'use strict';
 
 const PROPERTIES = Object.entries({
@@ -8,7 +8,7 @@ const PROPERTIES = Object.entries({
   messageId: 'message_id', timestamp: 'timestamp', type: 'type', userId: 'user_id', appId: 'app_id',
 });
 
-/** @type {Record<string, string>} amqplib's other names for types */
+/** @type {Record<string, string>} Maps amqplib's aliases of types to inboxd's names. */
 const TYPES = { byte: 'int8', short: 'int16', int: 'int32', long: 'int64', boolean: 'bool', float64: 'double' };
 
 /**
@@ -39,7 +39,7 @@ function readValue(value) {
  * @returns {unknown}
  */
 function writeValue(value) {
-  if (typeof value === 'string' && value.includes('\0')) { // jsonb has no NUL
+  if (typeof value === 'string' && value.includes('\0')) { // jsonb cannot store NUL.
     return { $type: 'string-base64', $value: Buffer.from(value).toString('base64') };
   }
   if (typeof value === 'bigint') return { $type: 'int64', $value: String(value) };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
-// Leads what Nest's client sends from a handler into the outbox.  Elsewhere the client works as before.
+// Redirects what Nest's client sends from a handler to the outbox.  Outside handlers the client is unchanged.
 'use strict';
-const { describe, shared } = require('./process.js');
+const { describe, shared } = require('./protocol.js');
 const { context, currentMessage } = require('./serve.js');
 
 /**

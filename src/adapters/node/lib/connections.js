@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
-// Finds the database connections among the providers of a Nest application, and checks where they lead.
+// Finds the database connections among the providers of a Nest application, and checks that they go through inboxd.
 'use strict';
-const { refuseToStart } = require('./process.js');
+const { refuseToStart } = require('./protocol.js');
 const { checkConnection } = require('./serve.js');
 
 /**
@@ -41,7 +41,7 @@ function libraryOf(object) {
     if (!object || /** @type {any} */ (object).inboxdHasNoSuchMember) return undefined;
     return LIBRARIES.find(library => library.is(object));
   } catch {
-    return undefined; // a proxy that works within a request only
+    return undefined; // Some proxies throw when they are used outside a request.
   }
 }
 

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: MIT
-// What Nest and its handlers do with one message, and the outcome that follows from it.
+// Records what Nest and its handlers do with one message, and derives the outcome.
 'use strict';
 const { Reject, Retry, outcomeOf } = require('./message.js');
-const { logTrace } = require('./process.js');
+const { logTrace } = require('./protocol.js');
 const { finishStatements } = require('./statements.js');
 
 /** @typedef {import('./message.js').Message} Message */
 
-/** The methods of amqplib's channel that need a broker. */
+/** These methods of amqplib's channel are refused, because they need a broker. */
 const REFUSED = `assertQueue checkQueue deleteQueue purgeQueue bindQueue unbindQueue assertExchange checkExchange
   deleteExchange bindExchange unbindExchange consume cancel get prefetch recover close`.split(/\s+/);
 
-/** Stands for amqplib's channel. */
+/** Replaces amqplib's channel in a handler. */
 class Channel {
   #message;
 
@@ -54,9 +54,9 @@ class Channel {
     this.#message.publish(routingKey, content, {
       ...options,
       exchange,
-      // With the id of the message that runs, a retry would be a duplicate.
+      // A message that is republished with the incoming id gets a new id, or it would be dropped as a duplicate.
       messageId: options?.messageId === this.#message.properties.messageId ? undefined : options?.messageId,
-      deliveryMode: undefined, // always persistent
+      deliveryMode: undefined, // The message is always persistent.
       headers: CC || BCC ? { ...headers, CC: CC && [CC].flat(), BCC: BCC && [BCC].flat() } : headers,
       answer: exchange === '' && routingKey === this.#message.properties.replyTo,
     });
@@ -86,16 +86,16 @@ class Channel {
 }
 
 class Delivery {
-  /** @type {Promise<unknown>[]} streams that have not ended; these promises are never rejected */
+  /** @type {Promise<unknown>[]} Each promise stands for an unfinished stream, and is never rejected. */
   pending = [];
   /** @type {{content: Buffer, options: Record<string, unknown>}[]} */
   replies = [];
   hasErrorReply = false;
   /** @type {{requeue: boolean} | undefined} */
   nack;
-  /** @type {unknown} what the handler has thrown, before a filter made "Internal server error" of it */
+  /** @type {unknown} The handler threw this, before a filter turned it into "Internal server error". */
   exception;
-  /** @type {{error: unknown} | undefined} what has reached the transport */
+  /** @type {{error: unknown} | undefined} This error has reached the transport. */
   failure;
 
   /** @param {Message} message */
@@ -117,7 +117,7 @@ class Delivery {
    */
   async conclude(storesReply) {
     while (this.pending.length !== 0) await this.pending.shift();
-    await finishStatements(); // they may end with a nack
+    await finishStatements(); // The callback of a statement may still call nack.
     const { message, nack, replies } = this;
     const cause = this.exception ?? this.failure?.error;
     if (outcomeOf(cause) && (this.failure || this.hasErrorReply)) throw cause;

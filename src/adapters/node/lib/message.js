@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MIT
-// A message, what its handler has asked for, and the two exceptions that name an outcome.
+// Defines a message with the requests of its handler, and the exceptions Retry and Reject.
 'use strict';
 const { readProperties, readValue, writeProperties } = require('./amqp.js');
-const { shared } = require('./process.js');
+const { shared } = require('./protocol.js');
 
-// Not `instanceof`: the exception may come from another copy of this package.
+// A symbol replaces `instanceof`, because the exception may come from another copy of this package.
 const OUTCOME = Symbol.for('inboxd.outcome');
 
 class Retry extends Error {
@@ -45,9 +45,9 @@ class Message {
   hooks = [];
   /** @type {string | undefined} */
   warning;
-  /** @type {Reject | undefined} fails the message even if the handler catches it */
+  /** @type {Reject | undefined} This error fails the message even if the handler catches it. */
   refusal;
-  /** @type {any} what a framework keeps about this message */
+  /** @type {any} A framework keeps its state for this message here. */
   delivery;
   isRunning = false;
   #hasOutbox;
@@ -80,7 +80,7 @@ class Message {
     try {
       return JSON.parse(this.text());
     } catch {
-      throw new Reject('the body is not JSON'); // the parser's text quotes the body
+      throw new Reject('the body is not JSON'); // The parser's own error would quote the body.
     }
   }
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
-// Nest's own server for RabbitMQ, with inboxd in place of its connection.  So Nest still finds and runs the handlers.
+// Extends Nest's RabbitMQ server with inboxd in place of its connection, so Nest still finds and runs the handlers.
 'use strict';
 const { setImmediate: nextTurn } = require('node:timers/promises');
 const { redirectClients } = require('./client.js');
 const { checkConnections } = require('./connections.js');
 const { Delivery } = require('./delivery.js');
 const { Reject } = require('./message.js');
-const { findPackage, refuseToStart, requireInboxd, shared } = require('./process.js');
+const { findPackage, refuseToStart, requireInboxd, shared } = require('./protocol.js');
 const { checkConnection, currentMessage, serveMessages } = require('./serve.js');
 
 /**
@@ -57,7 +57,7 @@ function attach(server) {
 class InboxdServer extends ServerRMQ {
   /** @type {any} */
   application;
-  /** @type {Delivery} the message that runs */
+  /** @type {Delivery} This delivery is being handled. */
   #delivery = /** @type {any} */ (undefined);
   #consumer;
 
@@ -80,7 +80,7 @@ class InboxdServer extends ServerRMQ {
     if (wildcards) this.initializeWildcardHandlersIfExist();
     this._status$.next('connected');
     callback();
-    // The rest of the main file runs first, so that what is refused there is refused at the start.
+    // The rest of the main file runs first, so that an unsupported call in it fails the start.
     nextTurn().then(() => serveMessages(message => this.#handle(message), () => this.application.close()));
   }
 

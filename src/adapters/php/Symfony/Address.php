@@ -7,13 +7,13 @@ declare(strict_types=1);
 namespace Inboxd\Symfony;
 
 /**
- * Where an AMQP transport sends to and receives from, by its DSN and options.
+ * Reads broker, exchange and queues from the DSN and the options of an AMQP transport.
  *
  * @internal
  */
 final class Address
 {
-    /** Host, port and virtual host. */
+    /** The broker is written as "host:port/vhost". */
     public readonly string $broker;
     public readonly string $exchange;
     public readonly string $routingKey;

@@ -12,7 +12,7 @@ use Symfony\Component\Messenger\Bridge\Amqp\Transport\AmqpTransport;
 use Symfony\Component\Messenger\Envelope;
 
 /**
- * Symfony's AMQP transport outside inboxd. A message without an id gets a random one.
+ * Extends Symfony's AMQP transport outside inboxd, so that a message without an id gets a random one.
  *
  * @internal
  */

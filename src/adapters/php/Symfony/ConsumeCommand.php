@@ -96,7 +96,7 @@ final class ConsumeCommand extends Command
         }
     }
 
-    /** The command line, for messenger:consume. The transport waits for messages, so the worker must not sleep. */
+    /** Builds the arguments of messenger:consume. The transport waits for messages, so the worker must not sleep. */
     private static function arguments(): ArgvInput
     {
         $words = $_SERVER['argv'];

@@ -47,7 +47,7 @@ final class Consumer
         $dispatcher->addListener(WorkerMessageFailedEvent::class, $this->noteFailure(...), PHP_INT_MAX);
     }
 
-    /** Of the transport that is consumed. Null before the start. */
+    /** Returns the address of the transport that is consumed, or null before the start. */
     public function address(): ?Address
     {
         return $this->address;
@@ -111,11 +111,11 @@ final class Consumer
         } else {
             $channel->fail(new Reject(Channel::describe($cause), $error));
         }
-        // What may be left is the answer to the word of the commit.
+        // If the commit was awaited, the next call answers the commit notification with done.
         [$this->isHandled, $this->failure] = [true, null];
     }
 
-    /** The worker has ended with an exception, as of a listener. */
+    /** Reports an exception that has ended the worker, for example one from a listener. */
     public function abort(\Throwable $error): void
     {
         $channel = Channel::open();

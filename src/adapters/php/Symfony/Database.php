@@ -11,7 +11,7 @@ use Doctrine\DBAL\Connections\PrimaryReadReplicaConnection;
 use Psr\Container\ContainerInterface;
 
 /**
- * The application's own connections of Doctrine.
+ * Runs queries on the application's own Doctrine connections.
  *
  * @internal
  */
@@ -21,7 +21,7 @@ final class Database
     {
     }
 
-    /** The only value of a query, on the connection with this name or on the default one. */
+    /** Returns the only value of a query, on the named connection or on the default one. */
     public function ask(string $query, ?string $name = null): mixed
     {
         $connection = match (true) {

@@ -9,7 +9,7 @@ namespace Inboxd\Symfony;
 use Inboxd\Message;
 
 /**
- * A message as the extension amqp would give it, for AmqpReceivedStamp.
+ * Presents a message as the PHP extension amqp would, for AmqpReceivedStamp.
  *
  * @internal
  */

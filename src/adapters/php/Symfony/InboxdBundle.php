@@ -16,7 +16,7 @@ final class InboxdBundle extends Bundle
 {
     public function __construct()
     {
-        // This runs before the container is compiled. Commands that a handler starts inherit the variable.
+        // The handshake precedes the container's compilation. argv is checked, as child processes inherit the variable.
         if (getenv('INBOXD_PROTOCOL') !== false && in_array(ConsumeCommand::NAME, $_SERVER['argv'] ?? [], true)) {
             Channel::open();
         }
@@ -24,7 +24,7 @@ final class InboxdBundle extends Bundle
 
     public function build(ContainerBuilder $container): void
     {
-        // After Messenger's own pass, which makes the locators of handlers.
+        // This pass must run after Messenger's own pass, which creates the locators of handlers.
         $container->addCompilerPass(new ServicesPass(), PassConfig::TYPE_BEFORE_OPTIMIZATION, -100);
     }
 }

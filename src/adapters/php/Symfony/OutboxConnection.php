@@ -45,7 +45,7 @@ final class OutboxConnection extends Connection
             }
         }
         $headers += $attributes['headers'] ?? [];
-        // The outbox names the message that is handled now.
+        // The outbox sets these headers itself, from the message that is being handled.
         unset($headers['inboxd-consumer'], $headers['inboxd-key']);
         // The routing key of a retry is the queue. Symfony calls the way to a failure transport a retry, too.
         $isRetry = $amqpStamp?->isRetryAttempt() && ($delayInMs > 0 || $this->consumer->address() === $this->address);

@@ -15,7 +15,7 @@ use Symfony\Component\Messenger\Transport\Receiver\QueueReceiverInterface;
 use Symfony\Component\Messenger\Transport\Serialization\SerializerInterface;
 
 /**
- * An AMQP transport under inboxd: it receives from inboxd, and sends to the outbox.
+ * Replaces an AMQP transport under inboxd. It receives from inboxd, and sends to the outbox.
  *
  * @internal
  */
@@ -54,7 +54,7 @@ final class OutboxTransport extends Transport implements QueueReceiverInterface
         $this->consumer->noteHandled();
     }
 
-    /** The consumer knows more from the event of the failure. */
+    /** Does nothing, because Consumer learns of the failure from WorkerMessageFailedEvent. */
     public function reject(Envelope $envelope): void
     {
     }
@@ -70,7 +70,7 @@ final class OutboxTransport extends Transport implements QueueReceiverInterface
         $this->setUp();
         $outgoing = $envelope;
         if (($received = $envelope->last(AmqpReceivedStamp::class)) !== null) {
-            // Symfony would copy both. The id would make it a duplicate, and the broker refuses another's user id.
+            // Symfony would copy both ids: the retry would be a duplicate, or be refused for a foreign user_id.
             $fresh = ['message_id' => self::idAfter($received), 'user_id' => ''];
             $outgoing = $envelope->with(AmqpStamp::createWithAttributes($fresh, $envelope->last(AmqpStamp::class)));
         }
@@ -78,14 +78,14 @@ final class OutboxTransport extends Transport implements QueueReceiverInterface
         return $envelope;
     }
 
-    /** It begins with the id of the first attempt, so that a parked retry leads back to it. Empty: inboxd's own. */
+    /** Returns an id for a retry that begins with the first attempt's id, or '' to let inboxd assign one. */
     private static function idAfter(AmqpReceivedStamp $received): string
     {
         $first = (string) preg_replace('/~[0-9a-f]{16}\z/', '', (string) $received->getAmqpEnvelope()->getMessageId());
         return $first === '' || strlen($first) > 200 ? '' : $first . '~' . bin2hex(random_bytes(8));
     }
 
-    /** As auto_setup does. A failure loses nothing: the outbox keeps a message until it can be routed. */
+    /** Runs auto_setup once. A failure loses nothing: the outbox keeps a message until it can be routed. */
     private function setUp(): void
     {
         if (!$this->needsSetup) {

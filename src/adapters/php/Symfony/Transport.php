@@ -12,7 +12,7 @@ use Symfony\Component\Messenger\Transport\Receiver\MessageCountAwareInterface;
 use Symfony\Component\Messenger\Transport\TransportInterface;
 
 /**
- * A transport under inboxd. It sends only if that happens in the transaction of the handled message.
+ * Wraps a transport under inboxd, and lets it send only in the transaction of the handled message.
  *
  * @internal
  */
@@ -27,7 +27,7 @@ class Transport implements TransportInterface, MessageCountAwareInterface
     ) {
     }
 
-    /** Why this transport cannot send. Null: it can. */
+    /** Returns why this transport cannot send, or null if it can. */
     final public function refusal(): ?string
     {
         $obstacle = $this->obstacle();

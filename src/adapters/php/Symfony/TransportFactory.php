@@ -22,7 +22,7 @@ use Symfony\Component\Messenger\Transport\TransportInterface;
  */
 final class TransportFactory implements TransportFactoryInterface
 {
-    /** @var array<string, Address> by the name of the transport */
+    /** @var array<string, Address> The keys are the names of the transports. */
     private array $addresses = [];
 
     public function __construct(
@@ -62,7 +62,7 @@ final class TransportFactory implements TransportFactoryInterface
         return new Transport($name, $own, $this->consumer, $findObstacle);
     }
 
-    /** Null unless this is an AMQP transport that has been created. */
+    /** Returns the address of an AMQP transport that has been created, and null for any other name. */
     public function addressOf(string $name): ?Address
     {
         return $this->addresses[$name] ?? null;

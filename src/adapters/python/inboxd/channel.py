@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The lines that go to inboxd and come from it: see "Programs that greet" in inboxd-handler(7)."""
+"""Exchanges JSON lines with inboxd: see "Programs that greet" in inboxd-handler(7)."""
 from __future__ import annotations
 
 import json
@@ -32,13 +32,13 @@ def _open_pipes() -> tuple[BinaryIO, BinaryIO]:
 
 
 def consumer() -> dict[str, Any]:
-    """What inboxd says of the consumer's configuration."""
+    """Returns the consumer's configuration as inboxd describes it."""
     _open_pipes()
     return dict(json.loads(os.environ["INBOXD_CONSUMER"]))
 
 
 def probe_query() -> str:
-    """Its only value is 1 on a connection that leads through inboxd."""
+    """Returns a query whose only value is 1 if the connection goes through inboxd."""
     return os.environ["INBOXD_PROBE"]
 
 
@@ -51,6 +51,6 @@ def send(line: dict[str, Any]) -> None:
 
 
 def receive() -> dict[str, Any] | None:
-    """None: inboxd stops."""
+    """Returns the next line from inboxd, or None when inboxd stops."""
     line = _open_pipes()[0].readline()
     return dict(json.loads(line)) if line.endswith(b"\n") else None

@@ -24,7 +24,7 @@ def _read(value: Any) -> Any:
         return read_table(value if content is None else content)
     if kind.endswith("base64"):
         return base64.b64decode(value["$value"])
-    if kind == "timestamp" and value["$value"] < 2 ** 37:  # a larger one is no time in seconds
+    if kind == "timestamp" and value["$value"] < 2 ** 37:  # A larger number is not a time in seconds.
         return datetime.fromtimestamp(value["$value"], timezone.utc)
     if kind == "decimal":
         return Decimal(str(content))
@@ -45,9 +45,9 @@ def write(value: object) -> Any:
         return _typed("decimal", f"{value:f}")
     if isinstance(value, float) and (not math.isfinite(value) or value.is_integer()):
         return _typed("double", repr(value))
-    if isinstance(value, int) and -2 ** 31 <= value < 0:  # some clients read an int64 without its sign
+    if isinstance(value, int) and -2 ** 31 <= value < 0:  # Some clients read an int64 without its sign.
         return _typed("int32", value)
-    if isinstance(value, str) and "\0" in value:  # jsonb has no NUL
+    if isinstance(value, str) and "\0" in value:  # jsonb cannot store NUL.
         return _typed("string-base64", base64.b64encode(value.encode()).decode())
     if value is None or isinstance(value, (str, int, float)):
         return value

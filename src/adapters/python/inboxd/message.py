@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""A message, and what its handler can say about it."""
+"""Defines a message, and the exceptions Retry and Reject."""
 from __future__ import annotations
 
 import base64
@@ -30,7 +30,7 @@ class Message:
         self.key: str | None = line.get("key")
         self.idempotency_key: str | None = line.get("idempotency_key")
         self.attempt: int = line["attempt"]
-        # Whether other messages share its transaction. If so, it runs again alone after a failure.
+        # If true, other messages share the transaction, and this message runs again alone after a failure.
         self.is_batched: bool = line.get("batched", False)
         self.traceparent: str | None = line.get("traceparent")
         self.exchange: str = sent["exchange"]
@@ -39,7 +39,7 @@ class Message:
         self.properties: dict[str, Any] = sent["properties"]
         self.headers: dict[str, Any] = read_table(sent.get("headers", {}))
         self.body: bytes = sent["body"].encode() if "body" in sent else base64.b64decode(sent.get("body_base64", ""))
-        # These wait for the answer.
+        # These attributes collect the handler's requests until the answer is sent to inboxd.
         self.outgoing: list[dict[str, Any]] = []
         self.hooks: list[Callable[[], object]] = []
         self.warning: str | None = None

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Runs a callback for one message after the other, and answers for it."""
+"""Runs a callback for one message after the other, and sends each outcome to inboxd."""
 from __future__ import annotations
 
 import inspect
@@ -13,10 +13,10 @@ from .message import Message, Reject, Retry
 
 
 def serve(callback: Callable[[Message], object], *, connection: Any = None) -> None:
-    """Returns when inboxd stops.  Any exception but Reject leads to a retry.
+    """Calls the callback for each message until inboxd stops.  Any exception but Reject leads to a retry.
 
-    With a `connection` of psycopg or another driver of the DB-API, the program ends at once unless that leads through
-    inboxd.  It is committed after the callback, or rolled back after an exception.  With the consumer's option
+    With a `connection` of psycopg or another driver of the DB-API, the program ends at once unless it connects through
+    inboxd.  The connection is committed after the callback, or rolled back after an exception.  With the option
     `result`, what the callback returns is stored.
     """
     consumer = channel.consumer()
@@ -79,7 +79,7 @@ def _failure(error: Exception) -> dict[str, Any]:
 
 
 def _run_hooks(message: Message) -> None:
-    """One that fails does not keep the others from running."""
+    """Runs all after-commit hooks, even if some of them fail."""
     while message.hooks:
         try:
             message.hooks.pop(0)()

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # mypy: disable-error-code="import"
-"""Starts an application as Celery's worker does, and refuses what would not be kept."""
+"""Starts an application as Celery's worker does, and refuses features that inboxd does not support."""
 from __future__ import annotations
 
 import argparse
@@ -27,7 +27,7 @@ NOT_KEPT = {
 
 
 class Worker:
-    """What signals get in place of Celery's worker."""
+    """Receivers of signals get this object in place of Celery's worker."""
 
     def __init__(self, app: Any) -> None:
         self.app, self.hostname = app, default_nodename(None)
@@ -77,7 +77,7 @@ def check_application(app: Any, without: list[str]) -> None:
 
 
 def start(app: Any, worker: Worker, loglevel: str) -> None:
-    """The signals come in the order of a worker with one process."""
+    """Initializes the application, and sends the signals in the order of a Celery worker with one process."""
     app.set_current()
     app.set_default()
     app.loader.init_worker()
@@ -102,7 +102,7 @@ def main() -> None:
     start(app, worker, options.loglevel)
     check_application(app, options.without)
     tasks = Tasks(app, worker, consumer, orms.adapt(), options.commit_failures)
-    if not consumer["checking"] and not consumer["trial"]:  # applications send tasks from it
+    if not consumer["checking"] and not consumer["trial"]:  # Receivers of worker_ready may send tasks.
         signals.worker_ready.send(sender=worker)
     serve(tasks.run)
     signals.worker_process_shutdown.send(sender=None, pid=os.getpid(), exitcode=0)
@@ -111,6 +111,6 @@ def main() -> None:
 
 try:
     main()
-except SyntaxError as error:  # inboxd reports the last line, and that of Python does not name the place
+except SyntaxError as error:  # inboxd reports the last line, and Python's last line does not name the file.
     traceback.print_exc()
     sys.exit(f"{error.filename}, line {error.lineno}: {type(error).__name__}: {error.msg}")

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: MIT
 # mypy: disable-error-code="import"
-"""Hooks that an application runs after its commit, which under inboxd is not yet the real one.
+"""Runs the after-commit hooks of an application, whose COMMIT under inboxd is not yet the real commit.
 
-A hook that sends a task belongs into the transaction, or a crash could lose that task.  A hook that sends a mail must
+A hook that sends a task belongs in the transaction, or a crash could lose that task.  A hook that sends a mail must
 wait for the real commit.  So a hook is tried at its usual time, for as long as it only reads and sends.  Before
 anything else it is stopped, which leaves no trace, and it runs from its beginning after the real commit.
 """
@@ -20,14 +20,14 @@ from celery.canvas import Signature
 
 from . import running
 
-# Functions and methods in C that change nothing: all of a module or type, or a single one.
+# These modules, types and single functions are written in C and have no side effects.
 PURE = frozenset("""
     builtins.str builtins.bytes builtins.int builtins.float builtins.tuple builtins.frozenset builtins.dict.get
     builtins.dict.items builtins.dict.keys builtins.dict.values builtins.dict.copy builtins.abs builtins.all
     builtins.any builtins.format builtins.getattr builtins.hasattr builtins.isinstance builtins.issubclass builtins.len
     builtins.max builtins.min builtins.repr builtins.round builtins.sorted builtins.sum datetime decimal math time.time
     """.split())
-# So it is with what these call, or it is harmless to do twice: all of a package or module, or a single function.
+# These packages, modules and single functions are not watched, because running them twice is harmless.
 TRUSTED = tuple(f"{name}." for name in """
     importlib logging json uuid enum datetime celery.canvas celery.local.__getattr__ celery.local._get_current_object
     celery.app.task.s celery.app.task.si celery.app.task.signature celery.app.task.delay celery.app.task.apply_async
@@ -37,7 +37,7 @@ TRUSTED = tuple(f"{name}." for name in """
 WRITING = frozenset("""
     __set__ apply create acreate update delete bulk_create bulk_update get_or_create update_or_create add
     remove set clear save open raw select_for_update""".split())
-# Code with these changes objects, or would go on when it is stopped.
+# Code with these opcodes changes objects, or could catch the exception that stops it.
 IMPURE = frozenset("""
     STORE_ATTR STORE_SUBSCR STORE_SLICE STORE_GLOBAL DELETE_ATTR DELETE_SUBSCR DELETE_GLOBAL PUSH_EXC_INFO SETUP_FINALLY
     SETUP_WITH""".split())
@@ -60,7 +60,7 @@ def _is_pure_builtin(function: Any) -> bool:
 
 @functools.lru_cache(maxsize=1000)
 def _is_pure_code(code: CodeType) -> bool:
-    """What map and the like call is not seen."""
+    """Code that uses map and the like counts as impure, because the profiler does not see what these call."""
     return not {"map", "starmap", "reduce", "partial"} & set(code.co_names) and not any(
         each.opname in IMPURE or (each.opname == "STORE_DEREF" and each.argval in code.co_freevars)
         for each in dis.get_instructions(code))
@@ -115,13 +115,13 @@ def _unwatched(send: Callable[..., object]) -> Callable[..., object]:
 
 
 def install() -> None:
-    """To watch a send would take several times as long as to run it."""
+    """Turns the profiler off while a task is sent, because it would make sending several times slower."""
     Task.apply_async = _unwatched(Task.apply_async)
     Celery.send_task = _unwatched(Celery.send_task)
 
 
 def _only_sends(hook: Callable[[], object]) -> bool:
-    """If so, it has run."""
+    """Runs the hook while it only reads and sends.  Returns False if the hook had to be stopped."""
     before = sys.getprofile()
     sys.setprofile(_Watch())
     try:
@@ -134,12 +134,12 @@ def _only_sends(hook: Callable[[], object]) -> bool:
 
 
 def _as_of_now(hook: Callable[[], object]) -> Callable[[], object]:
-    """A loop may give its variables other values before the hook runs."""
+    """Copies the closure of a hook, because a loop may change its variables before the hook runs."""
     if not isinstance(hook, FunctionType) or hook.__closure__ is None:
         return hook
     try:
         cells = tuple(CellType(cell.cell_contents) for cell in hook.__closure__)
-    except ValueError:  # one has no value yet
+    except ValueError:  # A variable of the closure has no value yet.
         return hook
     copy = FunctionType(hook.__code__, hook.__globals__, hook.__name__, hook.__defaults__, cells)
     copy.__kwdefaults__ = hook.__kwdefaults__

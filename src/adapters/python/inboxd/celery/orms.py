@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Django and SQLAlchemy, as far as the application has loaded them: where they connect, their hooks, their writes."""
+"""Adapts Django and SQLAlchemy, if loaded: checks their connections, defers their hooks, and watches their writes."""
 from __future__ import annotations
 
 import contextlib
@@ -15,7 +15,7 @@ from . import hooks
 
 class Orm(Protocol):
     def telling(self, tell: Callable[[str], None]) -> ContextManager[None]:
-        """Within this, `tell` gets each statement."""
+        """Returns a context in which `tell` is called with each SQL statement."""
 
 
 def _refuse(what: str, setting: str, error: Exception | None = None) -> None:
@@ -75,7 +75,7 @@ class SqlAlchemy:
                 call(listeners, *arguments, **options)
                 return
             for listener in list(listeners):
-                # One that empties a list must do so before the next transaction adds to it, or rolls back.
+                # A listener that empties a list must run before the next transaction adds to the list or rolls back.
                 if {"info", "pop", "popleft", "clear"} & set(getattr(getattr(listener, "__code__", 0), "co_names", ())):
                     listener(*arguments, **options)
                 else:
@@ -84,7 +84,7 @@ class SqlAlchemy:
         return call_all
 
     def check(self) -> None:
-        """An application may have engines for other databases, too."""
+        """One engine must connect through inboxd.  The other engines may be for other databases."""
         engines = [each for each in gc.get_objects() if issubclass(type(each), self.engine)]
         failure = None
         for engine in engines:
@@ -112,7 +112,7 @@ class SqlAlchemy:
 
 
 def adapt() -> list[Orm]:
-    """Ends the program unless the application's connection leads through inboxd."""
+    """Adapts the loaded ORMs, and ends the program unless the application connects through inboxd."""
     orms: list[Orm] = []
     settings = getattr(sys.modules.get("django.conf"), "settings", None)
     if settings is not None and settings.configured:

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # mypy: disable-error-code="import"
-"""Whoever sees the result of a task must also see its rows, and must hear of a failure that is rolled back."""
+"""Stores task results so that no result is visible before the task's rows, and a failure survives the rollback."""
 from __future__ import annotations
 
 import functools
@@ -20,7 +20,7 @@ STORE_FAILURE = "inboxd.store_failure"
 
 
 def is_within(backend: Any) -> bool:
-    """Whether it writes in the message's transaction."""
+    """Returns whether the result backend writes in the message's transaction."""
     modules = {kind.__module__ for kind in type(backend).__mro__}
     if "celery.backends.database" in modules:
         return urlsplit(os.environ["DATABASE_URL"]).netloc == urlsplit(str(backend.url)).netloc != ""
@@ -30,12 +30,12 @@ def is_within(backend: Any) -> bool:
 class Results:
     def __init__(self, app: Any, queue: str, is_trial: bool) -> None:
         self.app, self.queue, self.is_trial = app, queue, is_trial
-        # What the task that runs has left to do.
+        # These calls store the results of the running task after its transaction has ended.
         self.after_commit: list[Callable[[], object]] = []
         self.after_rollback: list[Callable[[], object]] = []
 
         def store_failure(task_id: str, error: Any, traceback: str, request: dict[str, Any]) -> None:
-            if app.backend.get_state(task_id) != states.SUCCESS:  # it may have been retried meanwhile
+            if app.backend.get_state(task_id) != states.SUCCESS:  # A retry may have succeeded meanwhile.
                 app.backend.store_result(task_id, app.backend.exception_to_python(error), states.FAILURE,
                                          traceback=traceback, request=Context(request))
 
@@ -62,20 +62,20 @@ class Results:
             running.is_storing = False
 
     def send_failure(self, task_id: str, error: Any, traceback: str | None, request: Any) -> None:
-        """Only another message has a transaction for it."""
+        """Sends a task that stores the failure, because the failed task's transaction is rolled back."""
         known = {name: getattr(request, name, None) for name in ("task", "argsrepr", "kwargsrepr", "hostname")}
         send_to_self(self.app, self.queue, STORE_FAILURE, task_id, error, traceback, known)
 
     def store_outside(self, backend: Any, store: Callable[..., Any], task_id: str, result: Any, state: str,
                       *arguments: Any, **options: Any) -> Any:
-        """Progress is stored at once."""
+        """Stores a final state after the transaction has ended, and any other state at once."""
         call = functools.partial(store, task_id, result, state, *arguments, **options)
         if self.is_trial:
             return result
         if running.uncommitted() is None or state not in states.READY_STATES:
             return call()
         if isinstance(backend, BaseKeyValueStoreBackend):
-            backend.encode(backend.encode_result(result, state))  # one that cannot be stored fails its task
+            backend.encode(backend.encode_result(result, state))  # An unencodable result must fail its task.
         self.after_commit.append(call)
         if state == states.FAILURE:
             self.after_rollback.append(call)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The message whose task runs, for the calls of the application that do not know it.  It is the same in all threads."""
+"""Holds the message of the running task, for the patched calls of the application.  All threads share this state."""
 from __future__ import annotations
 
 from typing import Any
@@ -8,10 +8,10 @@ from ..message import Message
 
 latest: Message | None = None
 task: Any = None
-is_committed = False  # its hooks are running
-is_storing = False  # a result goes into its transaction
-sent_before_hooks = 0  # so many messages need not wait for its hooks
-replaced: list[str] = []  # the ids of this task and of those before it that have called replace
+is_committed = False  # The task has ended, and its after-commit hooks may be running.
+is_storing = False  # A result is being written in the message's transaction.
+sent_before_hooks = 0  # This many messages were sent before the first deferred hook.
+replaced: list[str] = []  # The tasks with these ids, this one or its predecessors, have called replace.
 
 
 def message() -> Message | None:

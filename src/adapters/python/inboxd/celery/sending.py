@@ -15,9 +15,9 @@ from . import running
 
 PROPERTIES = ("correlation_id", "reply_to", "expiration", "message_id", "type", "user_id", "app_id", "timestamp",
               "delivery_mode")
-# A task that replaces another one gets its id.  The first header is then its key; the second one lists such ids.
+# A replacement task inherits the id of the replaced task, so OWN_ID becomes its key.  REPLACED lists such ids.
 OWN_ID, REPLACED = "inboxd-id", "inboxd-replaced"
-# A retry copies the headers of its message.
+# Celery copies the headers of a message to its retry, but these headers belong to one message only.
 NOT_COPIED = ("inboxd-consumer", "inboxd-key", OWN_ID, REPLACED)
 SEND_HELD = "inboxd.send_held"
 HELD_S = 60
@@ -37,7 +37,7 @@ class Sending:
         self.app, self.queue = app, consumer["queue"]
         broker = app.connection_for_write()
         self.brokers = {_address(broker), *(_address(Connection(url)) for url in broker.alt)}
-        # Events and remote control are no work, and their senders may wait for an answer.
+        # Events and remote control bypass the outbox, because their senders may wait for a reply.
         self.at_once = {app.conf.event_exchange, f"{app.conf.control_exchange}.pidbox"}
         self.declared = {(Queue, self.queue)}
         publish, replace = Producer._publish, Task.replace
@@ -76,7 +76,7 @@ class Sending:
         if isinstance(given.get("reply_to"), Queue):
             given["reply_to"] = given["reply_to"].name
         if running.is_storing and not exchange:
-            given["answer"] = True  # the caller may be gone, and its queue with it
+            given["answer"] = True  # The caller and its reply queue may be gone.
         headers = {name: value for name, value in headers.items() if name not in NOT_COPIED}
         if running.replaced:
             headers[REPLACED] = sorted(set(running.replaced))
@@ -87,9 +87,9 @@ class Sending:
         return True
 
     def hold_behind_hooks(self, message: Message) -> None:
-        """What was sent behind a hook must neither pass it nor be lost with it.
+        """Holds the tasks that were sent after a deferred hook until that hook has run.
 
-        A task of ours carries it, which is sent twice under one id: with the commit and a delay, and after the hooks.
+        One task carries them, sent twice under one id: after the hooks, and delayed with the commit in case of a crash.
         """
         later = message.outgoing[running.sent_before_hooks:]
         held = [each for each in later if "answer" not in each["properties"]]

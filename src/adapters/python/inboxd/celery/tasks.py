@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # mypy: disable-error-code="import"
-"""Gives a message to Celery's own tracer, and tells from the task's state what becomes of it."""
+"""Runs a message with Celery's own tracer, and derives the outcome from the task's state."""
 from __future__ import annotations
 
 import contextlib
@@ -57,7 +57,7 @@ class Tasks:
         self.results = Results(app, consumer["queue"], consumer["trial"])
         hooks.install()
         self.tracers: dict[str, Callable[..., Any]] = {}
-        # Of the task that runs, from its failure on.
+        # These attributes record what the application writes and sends after the running task has failed.
         self.watching = contextlib.ExitStack()
         self.sent_before_failure = 0
         self.has_recorded_failure = False
@@ -84,7 +84,7 @@ class Tasks:
                 self.conclude(message, request.task, self.execute(request))
         except Exception as error:
             running.is_committed = True
-            message.is_over = True  # so what is sent now goes straight to the broker
+            message.is_over = True  # From now on, messages go straight to the broker.
             if isinstance(error, Reject) and not message.is_batched:
                 for store in self.results.after_rollback:
                     store()
@@ -102,7 +102,7 @@ class Tasks:
         if headers["task"] not in self.app.tasks:
             raise Reject(f"the application has no task {headers['task']}")
         if headers.get("compression") == "application/x-gzip" and not message.body.startswith(b"\x78"):
-            del headers["compression"]  # inboxd has unpacked it
+            del headers["compression"]  # inboxd has already decompressed the body.
         delivery = {"exchange": message.exchange, "routing_key": message.routing_key,
                     "redelivered": message.redelivered}
         try:
@@ -140,7 +140,7 @@ class Tasks:
             self.has_recorded_failure = True
 
     def conclude(self, message: Message, task: Any, traced: Any) -> None:
-        """A retry has sent its own message.  A failure that the application has dealt with must not be rolled back."""
+        """Raises Retry or Reject to roll back.  A Celery retry and a failure that the application handled commit."""
         if traced.info is None:
             return
         state, error = traced.info.state, traced.info.retval
@@ -150,7 +150,7 @@ class Tasks:
         if state != states.FAILURE:
             return
         if signals.setup_logging.receivers or not self.app.conf.worker_hijack_root_logger:
-            print(traced.retval.traceback, file=sys.stderr)  # the log may go elsewhere
+            print(traced.retval.traceback, file=sys.stderr)  # The application's log may go elsewhere.
         if isinstance(error, tuple(task.throws)):
             return
         has_sent = any("answer" not in each["properties"] for each in message.outgoing[self.sent_before_failure:])

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-// What the process and inboxd say to each other: the greeting, the lines, and the reason for an early end.
+// Speaks the protocol with inboxd: the handshake, the JSON lines, and the reason for an early exit.
 'use strict';
 const fs = require('node:fs');
 const { createRequire } = require('node:module');
@@ -33,7 +33,7 @@ function describe(error) {
 }
 
 /**
- * Not `inspect`: errors of ORMs have the parameters of their statement as members.
+ * Logs stack traces without `inspect`, which would print the statement parameters that errors of ORMs carry.
  * @param {unknown} error
  */
 function logTrace(error) {
@@ -54,13 +54,13 @@ function refuseToStart(reason) {
 }
 
 /**
- * Leads standard output to standard error.  Loggers such as pino and child processes write to descriptor 1 by
- * themselves.  Node has no dup2, but a new file gets the lowest free descriptor.
+ * Redirects standard output to standard error.  Loggers such as pino and child processes write to descriptor 1
+ * directly.  Node has no dup2, but a new file gets the lowest free descriptor.
  * @returns {number} the descriptor for answers
  */
 function takeOutput() {
   let answers = 1;
-  // Not fstatSync: after it has seen a pipe, Node 20 follows no links to modules, and loads some of them twice.
+  // fstatSync is avoided: after it has seen a pipe, Node 20 follows no links to modules, and loads some twice.
   if (['/proc/self/fd/1', '/proc/self/fd/2'].every(fd => fs.existsSync(fd) && /^pipe:/.test(fs.readlinkSync(fd)))) {
     answers = fs.openSync('/proc/self/fd/1', 'w');
     fs.closeSync(1);
@@ -82,10 +82,10 @@ function writeLine(json) {
   }
 }
 
-/** Does nothing outside inboxd, and nothing the second time. */
+/** Sends the handshake once, if inboxd has started this process. */
 function greet() {
   if (shared.answers !== undefined || !isMainThread || !(Number(process.env.INBOXD_PROTOCOL) >= PROTOCOL)) return;
-  delete process.env.INBOXD_PROTOCOL; // child processes must not greet
+  delete process.env.INBOXD_PROTOCOL; // Child processes must not send a handshake.
   shared.answers = takeOutput();
   writeLine(JSON.stringify({ inboxd: 'hello', protocol: PROTOCOL }));
   // inboxd takes the last line of standard error as the reason.
@@ -120,7 +120,7 @@ async function* readLines() {
 }
 
 /**
- * Finds a package as the application does, because this one may be installed elsewhere.
+ * Resolves a package from the application's main file first, because the adapter may be installed elsewhere.
  * @param {string} name
  * @returns {string | undefined}
  */
@@ -132,7 +132,7 @@ function findPackage(name) {
     try {
       return find();
     } catch {
-      // It may be in the next place.
+      // The package may be in the next place.
     }
   }
   return undefined;
