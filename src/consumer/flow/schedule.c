@@ -143,8 +143,7 @@ static struct assignment assign_retry(struct schedule *s, const struct schedule_
 {
 	if (!schedule_may_retry(s, f))
 		return nothing;
-	/* The time is reset now, because other workers may report retries before this one answers.
-	 */
+	/* The time is reset now: other workers may report retries before this one answers. */
 	s->retry_at_ms = UINT64_MAX;
 	return (struct assignment){.task = TASK_RETRY, .runs_handler = true};
 }
