@@ -11,7 +11,7 @@
 #include "base/fd.h"
 #include "config/route_keys.h"
 #include "config/scalar.h"
-#include "inbox/routes.h"
+#include "inbox/register.h"
 #include "mq/uri.h"
 
 struct consumers_options {

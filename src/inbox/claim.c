@@ -3,7 +3,6 @@
  * gate and what they write. */
 #include "base/fault.h"
 #include "base/fd.h"
-#include "inbox/early_lock.h"
 #include "inbox/part.h"
 
 #include <assert.h>

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The part for `order`: the claim locks and reads the entities, the commit writes their versions.
- */
+/* Keeps `order`: the claim locks and reads the entities, and the commit writes their versions. */
 #include "inbox/part.h"
 
 #include "base/fd.h"
@@ -16,7 +15,7 @@ static void queue_entities(struct inbox *x, struct tx *tx, struct db_result **re
 	AUTO(array) struct array entities = {.type = ARRAY_BYTEA};
 	AUTO(array) struct array locks = {.type = ARRAY_INT8};
 	for (size_t i = 0; i < tx->n; i++)
-		if (tx->claims[i].entity != NULL) /* a message that is ignored has none */
+		if (tx->claims[i].entity != NULL) /* An ignored message has no entity. */
 			tx->claims[i].entity->row = SIZE_MAX;
 	for (size_t i = 0; i < tx->n; i++) {
 		struct entity *e = tx->claims[i].entity;
@@ -61,7 +60,7 @@ static void queue_versions(struct inbox *x, struct tx *tx, struct db_result **re
 		struct entity *e = tx->claims[i].entity;
 		if (e == NULL || e->version == e->committed)
 			continue;
-		e->committed = e->version; /* each entity once */
+		e->committed = e->version; /* Other claims of the entity then skip it. */
 		array_add_bytea(&entities, buf_bytes(&e->name));
 		array_add_int8(&versions, e->version);
 	}

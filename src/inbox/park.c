@@ -6,7 +6,7 @@
 #include "base/fault.h"
 #include "base/fd.h"
 #include "config/route.h"
-#include "inbox/stream.h"
+#include "inbox/part.h"
 
 enum rc inbox_read_outcome(
 	const struct db_result *res, const char *doing, enum park_outcome *ret, struct err *err)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-/* A part of the transaction; private to src/inbox/.
+/* Defines the parts of the transaction, for the files of src/inbox/ only.
  *
  * Each feature adds its statements to the two round trips of a transaction: to the claim, and in
- * front of COMMIT.  A new one needs a file with a struct tx_part, and a line in parts.c. */
+ * front of COMMIT.  A new feature needs a struct tx_part, and a line in parts.c. */
 #ifndef INBOXD_INBOX_PART_H
 #define INBOXD_INBOX_PART_H
 
@@ -12,30 +12,30 @@
 
 /* Queues statements, and waits for nothing.  One of them may put its result into *ret. */
 typedef void tx_queue_fn(struct inbox *x, struct tx *tx, struct db_result **ret);
-/* Called with that result, if there is one and the round trip has succeeded. */
+/* Reads the result that tx_queue_fn has asked for, after a successful round trip. */
 typedef void tx_read_fn(struct inbox *x, struct tx *tx, const struct db_result *res);
 
 /* Each member may be NULL.  A part that has nothing to do in a transaction returns at once. */
 struct tx_part {
-	/* Asked once for a session; NULL: always. */
+	/* A part without this function is always needed. */
 	bool (*is_needed)(const struct config_consumer *c, const struct handler_traits *handler);
 	tx_queue_fn *queue_claim;
 	tx_read_fn *read_claim;
-	/* When all parts have read their claims; it may wait.  After a failure no transaction is
-	 * open. */
+	/* Runs when all parts have read their claims, and may wait for the server.  After a failure
+	 * no transaction is open. */
 	enum rc (*after_claim)(struct inbox *x, struct tx *tx, struct err *err);
 	tx_queue_fn *queue_commit;
 	tx_read_fn *read_commit;
 };
 
-/* Whether a claim is a delivery whose key exists.  Only these may turn out to be duplicates; the
- * function park_message decides about a retry. */
+/* Only a delivery whose key exists may turn out to be a duplicate.  The SQL function park_message
+ * decides about a retry. */
 static inline bool tx_may_be_duplicate(const struct tx *tx, const struct claim *c)
 {
 	return c->state == CLAIM_EXISTS && tx->retry.id == 0;
 }
 
-/* The number of claims without a key.  They stand in front, because claims are sorted. */
+/* Claims without a key stand in front, because claims are sorted. */
 static inline size_t tx_count_unkeyed(const struct tx *tx)
 {
 	size_t n = 0;
@@ -44,8 +44,8 @@ static inline size_t tx_count_unkeyed(const struct tx *tx)
 	return n;
 }
 
-/* Queues a statement about the claims that `is` selects, unless there are none.  n_args: 2 for the
- * consumer and the keys, 3 for the fingerprints, too.  Inline, so that `is` costs no call. */
+/* Queues a statement about the claims that `is` selects, unless there are none.  Its parameters are
+ * the first n_args of consumer, keys and fingerprints.  It is inline so that `is` costs no call. */
 static inline void tx_queue_for_some(struct inbox *x, const struct tx *tx, const char *sql,
 	size_t n_args, bool (*is)(const struct tx *tx, const struct claim *c),
 	struct db_result **ret)
@@ -64,5 +64,31 @@ static inline void tx_queue_for_some(struct inbox *x, const struct tx *tx, const
 		VALUE_INT(x->id), array_value(&keys), array_value(&fingerprints)};
 	inbox_queue(x, sql, n_args, args, ret);
 }
+
+/* ---- what parts offer to other files of this folder ------------------------------------------ */
+
+/* Above READ COMMITTED, key and entity are locked before the transaction takes its snapshot. */
+struct early_lock {
+	const struct claim *claim; /* This is NULL if no such lock is needed. */
+	struct db_result *taken, *converted;
+};
+
+/* Queues BEGIN at x->isolation, with the early locks if they are needed. */
+void early_lock_queue_begin(
+	struct inbox *x, const struct claim *claims, size_t n, struct early_lock *ret);
+/* Returns true if the locks were not free.  The results of the claim are void then. */
+bool early_lock_is_refused(const struct early_lock *lock);
+/* Rolls back, and releases the locks that an error has left with the session. */
+void early_lock_abandon(struct inbox *x, const struct early_lock *lock);
+void early_lock_done(struct early_lock *lock);
+
+/* Sets is_known of the claims before the commit does.  That takes a round trip if one of them may
+ * be a duplicate.  After a failure no transaction is open. */
+enum rc dedup_find_known(struct inbox *x, struct tx *tx, struct err *err) MUST_CHECK;
+
+/* Moves the offset of a stream in the open transaction that has parked one of its messages.  If
+ * the stream stands elsewhere, it rolls back and changes *outcome. */
+enum rc inbox_move_offset(struct inbox *x, const struct park *p, enum inbox_end end,
+	enum park_outcome *outcome, struct err *err) MUST_CHECK;
 
 #endif

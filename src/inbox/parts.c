@@ -1,21 +1,23 @@
 /* SPDX-License-Identifier: MIT */
-/* The list of all parts of the transaction. */
+/* Lists the parts of the transaction, and chooses those that a consumer needs. */
 #include "inbox/part.h"
 
-/* In the order of their statements, in the claim and in front of COMMIT. */
-#define PARTS(X)                                                                               \
-	X(stream_part)  /* stream.c: the offset */                                             \
-	X(lock_part)    /* lock.c: one transaction at a time for a key */                      \
-	X(keys_part)    /* keys.c: the inbox rows of `dedup: inbox` */                         \
-	X(modes_part)   /* modes.c: in their place, for the other modes */                     \
-	X(entity_part)  /* entity.c: `order`; behind the keys, to see what was parked there */ \
-	X(retry_part)   /* retry.c: the row of a parked message */                             \
-	X(lease_part)   /* lease.c: effects outside the database */                            \
-	X(guard_part)   /* guard.c: no handler can commit */                                   \
-	X(cause_part)   /* cause.c: for the ids of what a program publishes */                 \
-	X(result_part)  /* result.c: stored results; behind the keys, to which they refer */   \
-	X(answer_part)  /* answer.c: `reply`; behind the results, which it sends */            \
-	X(started_part) /* start.c: attempts of redelivered messages */
+/* The statements of the parts are sent in this order, in the claim and in front of COMMIT.
+ * Entities follow the keys, to see what was parked until the keys were locked.  Results refer to
+ * the inbox rows, and answers send the results. */
+#define PARTS(X)            \
+	X(stream_part)      \
+	X(lock_part)        \
+	X(dedup_part)       \
+	X(other_dedup_part) \
+	X(entity_part)      \
+	X(retry_part)       \
+	X(lease_part)       \
+	X(guard_part)       \
+	X(cause_part)       \
+	X(result_part)      \
+	X(answer_part)      \
+	X(started_part)
 
 #define DECLARE(name) extern const struct tx_part name;
 #define ADDRESS(name) &(name),

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Registers a consumer, with its routes. */
-#include "inbox/routes.h"
+/* Registers a consumer and its routes in the database. */
+#include "inbox/register.h"
 
 #include "base/fd.h"
 #include "config/route.h"
@@ -88,7 +88,8 @@ enum rc inbox_register(struct inbox *x, const struct inbox_origin *origin, struc
 	return RC_OK;
 }
 
-/* Consumers of a stream each read all of it.  Those without the inbox have no keys to share. */
+/* Consumers of a stream each read all messages, and consumers without `dedup: inbox` have no keys
+ * to share.  Neither kind has rivals. */
 enum rc inbox_find_rival(
 	struct inbox *x, const struct inbox_origin *origin, struct buf *ret, struct err *err)
 {

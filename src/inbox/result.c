@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The part that stores the results of handlers beside their inbox rows. */
+/* Stores the results of handlers beside their inbox rows, in the transaction of their work. */
 #include "inbox/part.h"
 
 #include "base/fd.h"
@@ -15,7 +15,7 @@ static bool is_needed(const struct config_consumer *c, const struct handler_trai
 	return c->dedup == DEDUP_INBOX || c->dedup == DEDUP_SHADOW;
 }
 
-/* In the shadow a message runs again although its key has a row; the first result stays. */
+/* With `dedup: shadow` a message runs again although its key has a row.  The first result stays. */
 static bool gets_inbox_row(const struct claim *c)
 {
 	return c->is_handled && c->state == CLAIM_NEW &&

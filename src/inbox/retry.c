@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Retries of parked messages, and their part of the transaction.  Functions in sql/ decide. */
+/* Takes parked messages for a retry, and summarizes them.  The functions in sql/ decide. */
 #include "inbox/part.h"
 
 #include "base/backoff.h"
@@ -51,7 +51,7 @@ uint64_t retry_delay_ms(const struct config_route *route, uint32_t attempts, uin
 
 /* clang-format off */
 #define LANES "'{urgent, retry, awaited, delayed}'::text[]"
-/* For due_of_row, of the row d. */
+/* Selects from the parked row d the columns that due_of_row reads. */
 #define DUE_COLUMNS(has_body, is_key_current) \
 	"d.id, d.token, d.attempts, d.crashes, d.key, @.plain_fingerprint(d.fingerprint), " \
 	"d.exchange, d.routing_key, d.redelivered, d.properties, " \
@@ -69,7 +69,8 @@ static const char take_due_sql[] =
 	"SELECT " DUE_COLUMNS("d.state = 'waiting'", "true")
 	"FROM @.take_next($1::integer, $2::integer, $3::integer, $4::bigint, $5::bigint, "
 	"$6::boolean, $7::boolean, $8::integer, (" LANES ")[:$9::integer]) d";
-/* Each may lock two keys.  $3: max_message_bytes, $4: batch.bytes. */
+/* Reads at most 100 rows, because each may lock two keys later.  $3 is max_message_bytes, and $4 is
+ * batch.bytes. */
 static const char read_parked_sql[] =
 	"SELECT " DUE_COLUMNS("d.body_size <= $3::bigint AND d.last_outcome <> 'unreadable'",
 		"d.rules = 0 AND (SELECT rekeyed_at IS NULL FROM @.consumer WHERE id = $1::integer)")
@@ -114,7 +115,7 @@ struct due due_of_row(struct db_result *res, size_t row)
 	};
 }
 
-/* A route's own limit holds when an attempt has failed. */
+/* Returns the highest limit of attempts.  A route's own limit is applied when an attempt fails. */
 static uint32_t attempts_of_any_route(const struct config_consumer *c)
 {
 	uint32_t most = retry_attempts_max(&c->defaults);
@@ -181,11 +182,12 @@ enum rc inbox_now(struct inbox *x, uint64_t *ret_ms, struct err *err)
 	return RC_OK;
 }
 
-/* Another daemon answers with its summaries, which wait for its handler. */
+/* A daemon shows by its summaries that it is alive.  It has this time and handler_timeout for that,
+ * because a summary waits for the handler. */
 enum { PATIENCE_MS = 60000 };
 
-/* `waiting` has what take_next may take; $4: other_entries, $5: the identity.  The number 1000.0
- * has the type of what stands before it. */
+/* `waiting` has the rows that take_next may take.  $4 is other_entries, and $5 the identity.  The
+ * factor 1000.0 is numeric, so that only the built-in operator can match. */
 static const char summarize_sql[] =
 	"WITH waiting AS NOT MATERIALIZED (SELECT * FROM @.parked WHERE consumer = $1::integer AND "
 	"state = 'waiting' AND ($4::text IS NULL OR "

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Writes the rules of a consumer as JSON, and the facts that they find. */
+/* Stores the rules of a consumer as JSON, and the facts that they find in parked messages. */
 #include "inbox/rules.h"
 
 #include "base/fd.h"
@@ -7,7 +7,7 @@
 #include "config/route.h"
 #include "inbox/sql.h"
 
-/* With a comma behind it.  An option that is not set is left out. */
+/* Appends a member and a comma, unless the option is not set. */
 static void add_option(struct buf *out, const char *name, const char *value)
 {
 	if (value == NULL)
@@ -35,7 +35,7 @@ static void add_routes(struct buf *out, const struct config_consumer *c, bool ar
 	}
 }
 
-/* The column rules.definition: each option on which a stored fact depends. */
+/* Appends the value of rules.definition, which has each option on which a stored fact depends. */
 static void add_definition(struct buf *out, const struct config_consumer *c)
 {
 	buf_add_byte(out, '{');

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-/* The part for streams: the claim locks and reads the offset, the commit writes it. */
-#include "inbox/stream.h"
+/* Stores the offset of a stream: the claim locks and reads it, and the commit writes it. */
+#include "inbox/part.h"
 
 #include "base/fd.h"
-#include "inbox/keys.h"
 
 static void queue_offset(struct inbox *x, struct db_result **ret)
 {
@@ -46,11 +45,11 @@ static void read_stored(struct inbox *x, struct tx *tx, const struct db_result *
 	tx->stream.stored = offset_of(res);
 }
 
-/* The offset may pass a duplicate, but no mismatch.  So that must be known before younger messages
- * run. */
+/* The offset may pass a duplicate, but not a mismatch.  So the fingerprints are compared before
+ * younger messages run. */
 static enum rc find_duplicates(struct inbox *x, struct tx *tx, struct err *err)
 {
-	return tx->stream.is_on && inbox_decides(x) ? keys_find_known(x, tx, err) : RC_OK;
+	return tx->stream.is_on && inbox_decides(x) ? dedup_find_known(x, tx, err) : RC_OK;
 }
 
 static void queue_reached(struct inbox *x, struct tx *tx, struct db_result **ret)

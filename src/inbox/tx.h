@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* The transaction in which messages run: it claims their keys, carries the handlers' work, and
- * commits only if it is still the transaction that claimed.  part.h says what it is made of. */
+/* Messages run in a transaction that claims their keys, carries the handlers' work, and commits
+ * only if it is still the transaction that claimed. part.h says what it is made of. */
 #ifndef INBOXD_INBOX_TX_H
 #define INBOXD_INBOX_TX_H
 
@@ -8,103 +8,103 @@
 #include "inbox/inbox.h"
 
 enum claim_state {
-	CLAIM_NEW,       /* run the handler; with `dedup: inbox` the inbox row was inserted */
-	CLAIM_BUSY,      /* another transaction has locked the key */
-	CLAIM_DUPLICATE, /* the work was committed before, with the same content */
-	CLAIM_EXISTS,    /* the key is committed or parked, or the retry's row has changed */
-	CLAIM_UNKEYED,   /* runs without deduplication */
+	CLAIM_NEW,       /* The handler runs. With `dedup: inbox` the inbox row was inserted. */
+	CLAIM_BUSY,      /* Another transaction has locked the key. */
+	CLAIM_DUPLICATE, /* The work was committed before, with the same content. */
+	CLAIM_EXISTS,    /* The key is committed or parked, or the retry's row has changed. */
+	CLAIM_UNKEYED,   /* The message runs without deduplication. */
 };
 
-/* With `dedup: shadow`: what the inbox would have decided. */
+/* With `dedup: shadow`, this is what the inbox would have decided. */
 enum shadow { SHADOW_OFF, SHADOW_NEW, SHADOW_DUPLICATE, SHADOW_MISMATCH };
 
-/* See the function lock_entities in sql/. */
+/* The SQL function lock_entities returns these numbers. */
 enum entity_state { ENTITY_FREE, ENTITY_BUSY, ENTITY_BEHIND };
 
-/* All claims of an entity share one. */
+/* All claims of an entity share one of these.  inbox_begin sets state and the committed version,
+ * which may be VERSION_NONE.  The caller sets the new version, and inbox_commit writes it. */
 struct entity {
 	struct buf name;
-	size_t row;              /* in the result of the claim */
-	enum entity_state state; /* set by inbox_begin */
-	int64_t committed;       /* likewise: its version, or VERSION_NONE */
-	int64_t version;         /* set by the caller; inbox_commit writes it */
-	bool is_held;            /* the caller's */
+	size_t row; /* This row of the result of lock_entities describes the entity. */
+	enum entity_state state;
+	int64_t committed;
+	int64_t version;
+	bool is_held; /* The caller notes here that younger messages must wait. */
 };
 
-/* One message of a transaction. */
+/* A claim is what the inbox knows of one message of a transaction. */
 struct claim {
-	struct bytes key; /* empty: CLAIM_UNKEYED */
+	struct bytes key; /* An empty key gives CLAIM_UNKEYED. */
 	struct bytes fingerprint;
-	const struct props *props; /* of the message, for its answer; NULL: it gets none */
-	struct bytes started;      /* key of its row in `started`; empty: it has none */
-	struct entity *entity;     /* NULL: the consumer has no order */
-	void *owner;               /* the caller's */
+	const struct props *props; /* These address the answer. Without them none is sent. */
+	struct bytes started;      /* If not empty, the commit deletes this key from `started`. */
+	struct entity *entity;     /* This is NULL if the consumer has no `order`. */
+	void *owner;
 
-	/* Set by inbox_begin. */
-	enum claim_state state; /* inbox_commit finds the duplicates among CLAIM_EXISTS */
-	enum shadow shadow;     /* of CLAIM_NEW */
-	bool is_known;          /* of CLAIM_EXISTS from a stream: it is a duplicate */
+	/* inbox_begin sets these. */
+	enum claim_state state; /* inbox_commit finds the duplicates among CLAIM_EXISTS. */
+	enum shadow shadow;
+	bool is_known; /* The key is committed with the same content. */
 
-	/* Set by the caller before inbox_commit. */
-	bool is_handled;          /* its work is done */
-	struct bytes result;      /* to be stored beside the inbox row; absent: none */
-	const char *content_type; /* of result */
+	/* The caller sets these before inbox_commit. */
+	bool is_handled;
+	struct bytes result; /* Unless it is absent, it is stored beside the inbox row. */
+	const char *content_type;
 };
 
 /* The caller sets what it needs, and leaves the rest zero. */
 struct tx {
-	struct claim *claims; /* with different keys, sorted by bytes_compare */
+	struct claim *claims; /* Their keys differ, and are sorted by bytes_compare. */
 	size_t n;
 	/* COMMIT does not wait for the disk and the standbys; inbox_flush does that later. */
 	bool is_async;
-	/* Begins in the round trip of this one's COMMIT, so that its inbox_begin takes none.
+	/* The next transaction begins in the round trip of this one's COMMIT, and so saves its own.
 	 * inbox_commit clears this if the session must be cleaned in between. */
 	struct tx *next;
-	const char *cause; /* of the only claim, for inboxd.cause; NULL: it is not set here */
+	const char *cause; /* Unless this is NULL, the claim sets inboxd.cause to it. */
 
-	/* The only claim is a parked message, whose row is deleted with the commit of its work. */
+	/* If id is not 0, the only claim is a parked message, whose row the commit deletes. */
 	struct {
-		int64_t id, token; /* id 0: the claims are deliveries */
-		size_t copies;     /* set by inbox_begin: parked ones that are deleted with it */
+		int64_t id, token;
+		size_t copies; /* inbox_begin counts the parked copies that are deleted, too. */
 	} retry;
-	/* The only claim has an effect outside the database; or all have, and their calls are over.
-	 */
+	/* These are for a handler that has an effect outside the database. */
 	struct {
-		bool has_effect;    /* the commit of its work deletes the lease */
-		bool follows_calls; /* which had no transaction, and have leased their entities */
-		int64_t token;      /* that the lease must have; 0: none is needed */
-		bool is_held;       /* set by inbox_begin: it has */
+		bool has_effect;    /* The commit deletes the leases of the handled claims. */
+		bool follows_calls; /* The calls are over, and have leased entities, too. */
+		int64_t token;      /* If not 0, the lease of the only claim must have it. */
+		bool is_held;       /* inbox_begin has found the lease with that token. */
 	} lease;
-	/* The claims are deliveries from a stream. */
+	/* For deliveries from a stream, inbox_begin reads the stored offset, or OFFSET_UNKNOWN if
+	 * another transaction has locked it.  inbox_commit writes `reached`, unless it is 0. */
 	struct {
 		bool is_on;
-		uint64_t stored; /* set by inbox_begin; OFFSET_UNKNOWN: somebody else has locked it
-				  */
-		struct position reached; /* inbox_commit writes it, unless it is 0 */
+		uint64_t stored;
+		struct position reached;
 	} stream;
 
-	bool was_ended; /* set by inbox_commit: a handler had ended the transaction */
+	bool was_ended; /* inbox_commit has found that a handler had ended the transaction. */
 
-	/* Private. */
-	char began_at[40]; /* its now(), in seconds */
+	/* Only src/inbox/ uses the following members. */
+	char began_at[40]; /* The value of now(), in seconds, identifies the transaction. */
 	struct {
-		uint64_t session, number; /* of a transaction that was begun as `next` */
+		/* These identify a transaction that was begun as `next`. */
+		uint64_t session, number;
 	} begun;
 };
 
-/* Once for a session, before its first inbox_begin: chooses the parts of its transactions. */
+/* Chooses the parts for the next transactions.  It must precede the first inbox_begin. */
 void inbox_choose_parts(struct inbox *x, const struct handler_traits *handler);
 
-/* One round trip: BEGIN, and the claim of each part.  After a failure no transaction is open.
- * Above READ COMMITTED the same may be so after RC_OK; then the claim is CLAIM_BUSY. */
+/* Sends BEGIN and the claim of each part, in one round trip.  After a failure no transaction is
+ * open.  Above READ COMMITTED the same may be so after RC_OK; then the claim is CLAIM_BUSY. */
 enum rc inbox_begin(struct inbox *x, struct tx *tx, struct err *err) MUST_CHECK;
 
-/* One round trip, behind the statements of the handlers: checks that the transaction is still ours,
- * lets each part write, and commits.  `before` is called when all of that has been sent, and takes
- * the results of the handlers' statements; after an error the server does not execute COMMIT, and
- * the error is returned.
- * RC_OK: committed.  RC_RETRY, RC_REJECT: rolled back.  RC_UNKNOWN: COMMIT was sent, and its answer
- * is lost or not to be believed. */
+/* Checks that the transaction is still ours, lets each part write, and commits, in one round trip
+ * with the statements of the handlers.  `before` is called when all of that has been sent, and
+ * takes the results of those statements.  If one has failed, the server does not execute COMMIT.
+ * After RC_RETRY and RC_REJECT the transaction is rolled back.  RC_UNKNOWN means that COMMIT was
+ * sent, and its answer is lost or not to be believed. */
 enum rc inbox_commit(struct inbox *x, struct tx *tx, enum rc (*before)(void *arg, struct err *err),
 	void *arg, struct err *err) MUST_CHECK;
 

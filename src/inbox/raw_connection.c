@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-/* The part for a handler that has the raw connection: nobody but inbox_commit can commit. */
+/* Prepares the transaction for a handler that has the raw connection: its own COMMIT must fail, and
+ * what it publishes must get stable ids. */
 #include "inbox/part.h"
+
+#include "message/cause.h"
 
 /* COMMIT reads a cursor WITH HOLD to its end, and this one ends in an error.  So nobody can
  * commit before the cursor is closed. */
@@ -28,3 +31,14 @@ static void queue_close(struct inbox *x, struct tx *tx, struct db_result **ret)
 
 const struct tx_part guard_part = {
 	.is_needed = is_needed, .queue_claim = queue_open, .queue_commit = queue_close};
+
+/* Tells the SQL function publish about the only message of a transaction.  The host would do that,
+ * too, but with a round trip of its own before it lends the connection. */
+static void queue_cause(struct inbox *x, struct tx *tx, struct db_result **ret)
+{
+	(void)ret;
+	if (tx->cause != NULL)
+		inbox_queue(x, CAUSE_SQL, VALUES(value_text(tx->cause)), NULL);
+}
+
+const struct tx_part cause_part = {.queue_claim = queue_cause};

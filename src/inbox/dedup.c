@@ -1,0 +1,223 @@
+/* SPDX-License-Identifier: MIT */
+/* Decides whether a message is a duplicate.
+ *
+ * With `dedup: inbox`, the claim inserts the inbox rows.  The commit deletes the rows whose work
+ * was not done, and compares the fingerprints of the keys that existed.  In the other modes each
+ * message is new unless it is parked; `shadow` reads and writes inbox rows all the same. */
+#include "inbox/part.h"
+
+#include "base/fd.h"
+
+#include <assert.h>
+
+/* ---- dedup: inbox ---------------------------------------------------------------------------- */
+
+/* The insert decides which keys are new.  A delivery does not claim a key that is parked with the
+ * same content.  Mostly nothing of the consumer is parked, and one lookup shows that for all
+ * keys. */
+static const char insert_one_sql[] =
+	"INSERT INTO @.inbox (consumer, key, fingerprint) "
+	"SELECT $1::integer, $2::bytea, $3::bytea "
+	"WHERE pg_catalog.current_setting('inboxd.held')::boolean AND ($4::boolean OR "
+	"NOT EXISTS (SELECT FROM @.parked p WHERE p.consumer = $1::integer AND "
+	"p.key = $2::bytea AND p.fingerprint = $3::bytea)) "
+	"ON CONFLICT DO NOTHING RETURNING key";
+static const char insert_many_sql[] =
+	"INSERT INTO @.inbox (consumer, key, fingerprint) SELECT $1::integer, t.k, t.f "
+	"FROM ROWS FROM (pg_catalog.unnest((SELECT $2::bytea[])), "
+	"pg_catalog.unnest((SELECT $3::bytea[]))) WITH ORDINALITY AS t (k, f, o) "
+	"WHERE ((SELECT pg_catalog.current_setting('inboxd.held') = '*') OR pg_catalog.get_bit("
+	"(SELECT nullif(pg_catalog.current_setting('inboxd.held'), '*')::bit varying), "
+	"t.o::integer - 1) = 1) AND "
+	"(NOT (SELECT EXISTS (SELECT FROM @.parked p WHERE p.consumer = $1::integer AND "
+	"p.key IS NOT NULL)) OR (SELECT true FROM @.parked p WHERE p.consumer = $1::integer "
+	"AND p.key = t.k AND p.fingerprint = t.f) IS NULL) "
+	"ORDER BY t.o ON CONFLICT DO NOTHING RETURNING key";
+/* Reads the fingerprints of keys that exist.  The commits that these duplicates repeat may not be
+ * on the disk or on the standbys yet, if nobody waited for that.  With a message in the WAL our own
+ * COMMIT waits for both. */
+static const char look_sql[] =
+	"SELECT (SELECT i.fingerprint FROM @.inbox i WHERE i.consumer = $1::integer AND "
+	"i.key = t.k) FROM pg_catalog.unnest((SELECT $2::bytea[])) WITH ORDINALITY AS t (k, o) "
+	"WHERE (SELECT pg_catalog.pg_logical_emit_message(true, 'inboxd', '')) IS NOT NULL "
+	"ORDER BY t.o";
+static const char forget_sql[] = "DELETE FROM @.inbox WHERE consumer = $1::integer AND "
+				 "key = ANY ($2::bytea[])";
+
+static bool has_mode_inbox(const struct config_consumer *c, const struct handler_traits *handler)
+{
+	(void)handler;
+	return c->dedup == DEDUP_INBOX;
+}
+
+static bool has_key(const struct tx *tx, const struct claim *c)
+{
+	(void)tx;
+	return c->key.size != 0;
+}
+
+static void queue_insert(struct inbox *x, struct tx *tx, struct db_result **ret)
+{
+	const struct claim *last = &tx->claims[tx->n - 1];
+	if (tx->n - tx_count_unkeyed(tx) != 1)
+		tx_queue_for_some(x, tx, insert_many_sql, 3, has_key, ret);
+	else
+		inbox_queue(x, insert_one_sql,
+			VALUES(VALUE_INT(x->id), value_bytea(last->key),
+				value_bytea_or_empty(last->fingerprint),
+				VALUE_INT(tx->retry.id != 0)),
+			ret);
+}
+
+/* The server returns the keys in the order of the claims. */
+static void read_inserted(struct inbox *x, struct tx *tx, const struct db_result *res)
+{
+	size_t row = 0;
+	(void)x;
+	for (struct claim *c = tx->claims; c < tx->claims + tx->n; c++) {
+		if (c->state != CLAIM_EXISTS || !bytes_equal(c->key, db_result_value(res, row, 0)))
+			continue;
+		c->state = CLAIM_NEW;
+		row++;
+	}
+	assert(row == db_result_rows(res));
+}
+
+static bool is_unhandled(const struct tx *tx, const struct claim *c)
+{
+	(void)tx;
+	return c->state == CLAIM_NEW && !c->is_handled;
+}
+
+static void queue_look_and_forget(struct inbox *x, struct tx *tx, struct db_result **ret)
+{
+	tx_queue_for_some(x, tx, look_sql, 2, tx_may_be_duplicate, ret);
+	tx_queue_for_some(x, tx, forget_sql, 2, is_unhandled, NULL);
+}
+
+/* If different rules have made the fingerprints, the SQL function park_message compares them. */
+static bool is_same_content(struct bytes a, struct bytes b)
+{
+	return bytes_equal(a, b) ||
+		(!fingerprints_differ(a, b) && fingerprints_are_comparable(a, b));
+}
+
+static void read_known(struct tx *tx, const struct db_result *res)
+{
+	size_t row = 0;
+	for (struct claim *c = tx->claims; c < tx->claims + tx->n; c++) {
+		if (!tx_may_be_duplicate(tx, c))
+			continue;
+		struct bytes known = db_result_value(res, row++, 0);
+		c->is_known = known.data != NULL && is_same_content(known, c->fingerprint);
+	}
+}
+
+static void read_duplicates(struct inbox *x, struct tx *tx, const struct db_result *res)
+{
+	(void)x;
+	read_known(tx, res);
+	for (struct claim *c = tx->claims; c < tx->claims + tx->n; c++)
+		if (c->is_known && tx_may_be_duplicate(tx, c))
+			c->state = CLAIM_DUPLICATE;
+}
+
+enum rc dedup_find_known(struct inbox *x, struct tx *tx, struct err *err)
+{
+	AUTO(result) struct db_result *res = NULL;
+	tx_queue_for_some(x, tx, look_sql, 2, tx_may_be_duplicate, &res);
+	if (db_queued(x->db) == 0)
+		return RC_OK;
+	db_sync(x->db);
+	if (inbox_wait(x, NULL, err) != RC_OK)
+		return err->rc;
+	read_known(tx, res);
+	return RC_OK;
+}
+
+const struct tx_part dedup_part = {.is_needed = has_mode_inbox,
+	.queue_claim = queue_insert,
+	.read_claim = read_inserted,
+	.queue_commit = queue_look_and_forget,
+	.read_commit = read_duplicates};
+
+/* ---- dedup: own_key, none and shadow --------------------------------------------------------- */
+
+/* Returns the keys that are locked and not parked.  $4 is true for a retry, which may be parked.
+ * If $5 is true, the fingerprints in the inbox are returned, too. */
+static const char select_sql[] =
+	"SELECT t.k, (SELECT i.fingerprint FROM @.inbox i WHERE $5::boolean AND "
+	"i.consumer = $1::integer AND i.key = t.k) "
+	"FROM ROWS FROM (pg_catalog.unnest((SELECT $2::bytea[])), "
+	"pg_catalog.unnest((SELECT $3::bytea[]))) WITH ORDINALITY AS t (k, f, o) "
+	"WHERE pg_catalog.substr(pg_catalog.current_setting('inboxd.held'), t.o::integer, 1) "
+	"<> '0' AND ($4::boolean OR (SELECT true FROM @.parked p WHERE p.consumer = $1::integer "
+	"AND p.key = t.k AND p.fingerprint = t.f) IS NULL) ORDER BY t.o";
+static const char remember_sql[] =
+	"INSERT INTO @.inbox (consumer, key, fingerprint) SELECT $1::integer, t.k, t.f "
+	"FROM ROWS FROM (pg_catalog.unnest((SELECT $2::bytea[])), "
+	"pg_catalog.unnest((SELECT $3::bytea[]))) AS t (k, f)";
+
+static bool has_other_mode(const struct config_consumer *c, const struct handler_traits *handler)
+{
+	(void)handler;
+	return c->dedup != DEDUP_INBOX;
+}
+
+static void queue_select(struct inbox *x, struct tx *tx, struct db_result **ret)
+{
+	AUTO(array) struct array keys = {.type = ARRAY_BYTEA};
+	AUTO(array) struct array fingerprints = {.type = ARRAY_BYTEA};
+	for (size_t i = tx_count_unkeyed(tx); i < tx->n; i++) {
+		array_add_bytea(&keys, tx->claims[i].key);
+		array_add_bytea(&fingerprints, tx->claims[i].fingerprint);
+	}
+	if (keys.n != 0)
+		inbox_queue(x, select_sql,
+			VALUES(VALUE_INT(x->id), array_value(&keys), array_value(&fingerprints),
+				VALUE_INT(tx->retry.id != 0),
+				VALUE_INT(x->consumer->dedup == DEDUP_SHADOW)),
+			ret);
+}
+
+static enum shadow shadow_of(const struct claim *c, struct bytes known)
+{
+	if (known.data == NULL)
+		return SHADOW_NEW;
+	return fingerprints_differ(known, c->fingerprint) ? SHADOW_MISMATCH : SHADOW_DUPLICATE;
+}
+
+/* The server returns the keys in the order of the claims. */
+static void read_selected(struct inbox *x, struct tx *tx, const struct db_result *res)
+{
+	size_t row = 0;
+	for (struct claim *c = tx->claims; c < tx->claims + tx->n; c++) {
+		if (c->state != CLAIM_EXISTS || !bytes_equal(c->key, db_result_value(res, row, 0)))
+			continue;
+		c->state = CLAIM_NEW;
+		if (x->consumer->dedup == DEDUP_SHADOW)
+			c->shadow = shadow_of(c, db_result_value(res, row, 1));
+		row++;
+	}
+	assert(row == db_result_rows(res));
+}
+
+static bool is_new_in_shadow(const struct tx *tx, const struct claim *c)
+{
+	(void)tx;
+	return c->is_handled && c->shadow == SHADOW_NEW;
+}
+
+static void queue_remember(struct inbox *x, struct tx *tx, struct db_result **ret)
+{
+	(void)ret;
+	tx_queue_for_some(x, tx, remember_sql, 3, is_new_in_shadow, NULL);
+	/* COMMIT must wait for the disk even if the handler has found its work done, and has
+	 * written nothing. */
+	inbox_queue(x, INBOX_WRITE_WAL_SQL, 0, NULL, NULL);
+}
+
+const struct tx_part other_dedup_part = {.is_needed = has_other_mode,
+	.queue_claim = queue_select,
+	.read_claim = read_selected,
+	.queue_commit = queue_remember};
