@@ -34,6 +34,7 @@ void entry_begin_calls(struct host *h, struct host_item *items, size_t n)
 		arena_clear(&h->calls.attached);
 	h->calls.each = arena_alloc(&h->calls.results, n * sizeof *h->calls.each);
 	h->calls.items = items;
+	h->calls.how = (struct host_try){0};
 	h->calls.has_ended_batch = false;
 	h->calls.n = h->calls.failed = n;
 	for (size_t i = 0; i < n; i++) {
@@ -48,7 +49,7 @@ void entry_begin_calls(struct host *h, struct host_item *items, size_t n)
 
 bool entry_announce(const struct host *h)
 {
-	return h->hooks.before_entry == NULL || h->hooks.before_entry(h->hooks.before_entry_arg);
+	return h->calls.how.before_entry == NULL || h->calls.how.before_entry(h->calls.how.arg);
 }
 
 /* Ends what the entry left open: a COPY, the use of the raw connection, rows. */

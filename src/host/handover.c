@@ -43,8 +43,9 @@ void handover_set_cause(struct inboxd_call *call, const char *occasion, uint32_t
 	struct host *h = call->host;
 	AUTO(buf) struct buf json = {0};
 	add_cause(&json, h->consumer, call->item->key, call->item->message, occasion, n);
-	const bool is_set = h->hooks.cause != NULL && strcmp(h->hooks.cause, buf_str(&json)) == 0;
-	h->hooks.cause = NULL;
+	const bool is_set =
+		h->calls.how.cause != NULL && strcmp(h->calls.how.cause, buf_str(&json)) == 0;
+	h->calls.how.cause = NULL;
 	if (is_set)
 		return;
 	const struct db_value value = {.data = buf_str(&json), .size = json.size};

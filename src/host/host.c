@@ -117,10 +117,9 @@ const struct handler_traits *host_traits(const struct host *h)
 	return &h->plugin->traits;
 }
 
-bool host_takes_batches(const struct host *h)
+bool host_takes_batches(const struct host *h, bool follows_calls)
 {
-	return h->route->batch_max > 1 &&
-		(!h->plugin->traits.has_perform || h->hooks.has_effects) &&
+	return h->route->batch_max > 1 && (!h->plugin->traits.has_perform || follows_calls) &&
 		(!h->plugin->traits.uses_conn || h->plugin->traits.holds_transaction) &&
 		host_isolation(h) == DB_READ_COMMITTED;
 }
@@ -268,17 +267,18 @@ static void pass_on_effects(struct host_item *items, size_t n)
 	}
 }
 
-enum rc host_handle(
-	struct host *h, struct host_item *items, size_t n, struct host_report *ret, struct err *err)
+enum rc host_handle(struct host *h, struct host_item *items, size_t n, const struct host_try *how,
+	struct host_report *ret, struct err *err)
 {
 	enum rc rc;
 	assert(h->db != NULL && n > 0);
 	entry_begin_calls(h, items, n);
-	if (h->hooks.has_effects)
+	h->calls.how = *how;
+	if (how->follows_calls)
 		pass_on_effects(items, n);
 	join_buffer_enable(h);
 	(void)entry_announce(h);
-	if (n > 1 && h->plugin->traits.has_batch && !h->hooks.is_one_by_one && !h->hooks.is_mixed &&
+	if (n > 1 && h->plugin->traits.has_batch && !how->is_one_by_one && !how->is_mixed &&
 		sharing_allows_batch(h))
 		rc = entry_run(
 			h, ENTRY_BATCH, h->plugin->handler->handle_batch, &h->calls.whole, err);

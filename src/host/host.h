@@ -44,10 +44,10 @@ struct host_item {
 	const char *unprotected, *warning;
 	struct attached attached; /* borrowed until the host gets other messages */
 
-	/* Set by the caller, with the hook has_effects: the call that went before, and its effect.
+	/* The caller sets the effect for a handler with perform, and the call with follows_calls.
 	 */
+	struct effect *effect;
 	const struct host_item *call;
-	const struct effect *effect;
 };
 
 /* A call of perform or reconcile that has no transaction.  It must not be moved. */
@@ -63,12 +63,21 @@ struct host_hold {
 	char reason[160];
 };
 
-/* Functions of the caller, and its settings.  All may be 0 and may change between two calls. */
-struct host_hooks {
-	/* Called before handle and handle_batch.  False: this message and those after it are not
-	 * run; the first one is run all the same. */
+/* How host_handle and host_perform run the messages of one try.  Each member may be 0. */
+struct host_try {
+	/* This is called before handle and handle_batch.  After false, this message and those after
+	 * it do not run; the first one runs all the same. */
 	bool (*before_entry)(void *arg);
-	void *before_entry_arg;
+	void *arg;
+	const char *cause;  /* The claim has set inboxd.cause to this already. */
+	bool is_one_by_one; /* The host calls handle, not handle_batch, and joins no statements. */
+	bool has_passed;    /* The messages did not fail in the last try; a later one did. */
+	bool is_mixed;      /* The messages may have different handlers. */
+	bool follows_calls; /* The calls of a handler with perform are over; only handle is due. */
+};
+
+/* Functions of the caller.  All may be 0 and may change between two calls. */
+struct host_hooks {
 	/* Called after each entry, before the session is used again. */
 	void (*after_entry)(void *arg);
 	/* Called before the host sends statements that it has kept back, also during an entry. */
@@ -80,11 +89,6 @@ struct host_hooks {
 	void (*trace)(void *arg, const char *sql, size_t n, const struct db_value *args);
 	void (*trace_result)(void *arg, const struct db_result *result, const struct err *err);
 	void *trace_arg;
-	const char *cause; /* what inboxd.cause is already; NULL: not known.  The host clears it. */
-	bool is_one_by_one; /* call handle, not handle_batch, and join no statements */
-	bool has_passed;    /* the messages did not fail in the last try; a later one did */
-	bool is_mixed;      /* call handle: the messages may have different handlers */
-	bool has_effects; /* the calls of a handler with perform are over, and only handle is due */
 };
 
 /* What the handler can do, and what it needs.  Constant after host_check, which may omit entries.
@@ -173,12 +177,12 @@ bool host_has_changed_types(struct host *h);
  * itself. The caller passes over the statements without result (db_sync, db_sync_end).
  *
  * RC_UNAVAILABLE: the session is lost, or the server lacks something; err. */
-enum rc host_handle(struct host *h, struct host_item *items, size_t n, struct host_report *ret,
-	struct err *err) MUST_CHECK;
+enum rc host_handle(struct host *h, struct host_item *items, size_t n, const struct host_try *how,
+	struct host_report *ret, struct err *err) MUST_CHECK;
 
 /* The same for a handler with perform, and one item.  Before handle it runs perform, reconcile or
  * neither, by what is known of the effect, and notes there what it learns. */
-enum rc host_perform(struct host *h, struct host_item *item, struct effect *effect,
+enum rc host_perform(struct host *h, struct host_item *item, const struct host_try *how,
 	struct host_report *ret, struct err *err) MUST_CHECK;
 
 /* Without a transaction: runs perform or reconcile for c->item, by what is known of the effect,
@@ -198,7 +202,7 @@ enum rc host_collect_results(struct host *h, struct host_report *ret, struct err
 
 /* Whether the handler, its configuration and its isolation level let messages share a transaction.
  */
-bool host_takes_batches(const struct host *h);
+bool host_takes_batches(const struct host *h, bool follows_calls);
 /* Why they cannot all the same, by what is known of the catalog; NULL: they can. */
 const char *host_why_alone(const struct host *h);
 /* Whether the last transaction had several messages and has failed with this error because it does

@@ -48,6 +48,7 @@ struct calls {
 	struct host_item *items;  /* borrowed */
 	struct inboxd_call *each; /* one for each item; in results */
 	size_t n;
+	struct host_try how;
 	struct inboxd_call whole; /* the call of entries that are not about one message */
 	struct host_item no_item; /* its item, without a message */
 	struct arena results;     /* of the messages, until the next ones */
@@ -284,7 +285,7 @@ typedef int32_t entry_fn(const struct inboxd_host *host, struct inboxd_call *cal
 /* Makes a call for each of n items, and one for all of them together.  With a session it also
  * forgets the last transaction, and counts the statements that the caller has queued. */
 void entry_begin_calls(struct host *h, struct host_item *items, size_t n);
-/* Calls the hook before_entry.  False: no further message should run. */
+/* Calls before_entry of the try.  False: no further message should run. */
 bool entry_announce(const struct host *h);
 /* Calls an entry, and judges what it returned and what happened meanwhile. */
 enum rc entry_run(struct host *h, enum entry_kind kind, entry_fn *function,

@@ -24,7 +24,7 @@ enum {
  * message, which saves a try.  The rows in front of that message have shown that they are good. */
 static bool is_row_by_row(const struct host *h)
 {
-	return !h->hooks.has_passed && h->join.now_ms < h->queue.join_failed_ms + ROW_BY_ROW_MS;
+	return !h->calls.how.has_passed && h->join.now_ms < h->queue.join_failed_ms + ROW_BY_ROW_MS;
 }
 
 void join_buffer_reset(struct join_buffer *buffer)
@@ -37,7 +37,7 @@ void join_buffer_reset(struct join_buffer *buffer)
 void join_buffer_enable(struct host *h)
 {
 	struct join_buffer *buffer = &h->join;
-	if (h->hooks.is_one_by_one || h->plugin->traits.uses_conn || h->hooks.trace != NULL)
+	if (h->calls.how.is_one_by_one || h->plugin->traits.uses_conn || h->hooks.trace != NULL)
 		return;
 	if (db_isolation(h->db) != DB_READ_COMMITTED)
 		return; /* the snapshot would hide a change of the table */

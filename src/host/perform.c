@@ -63,11 +63,13 @@ static enum rc run_reconcile(struct host *h, struct effect *effect, struct err *
 	return rc;
 }
 
-enum rc host_perform(struct host *h, struct host_item *item, struct effect *effect,
+enum rc host_perform(struct host *h, struct host_item *item, const struct host_try *how,
 	struct host_report *ret, struct err *err)
 {
+	struct effect *effect = item->effect;
 	enum rc rc = RC_OK;
 	entry_begin_calls(h, item, 1);
+	h->calls.how = *how;
 	(void)entry_announce(h);
 	if (effect->state == EFFECT_NONE) {
 		rc = run_perform(h, effect, err);

@@ -100,7 +100,8 @@ static void run_group(struct worker *w, const struct group *g, uint64_t until_us
 	struct job *jobs = g->jobs;
 	const size_t n = g->n;
 	const bool is_one = g->has_no_handler && host_isolation(w->host) == DB_READ_COMMITTED;
-	const size_t most = is_one ? n : batch_size_for(w, n), n_batches = (n + most - 1) / most;
+	const size_t most = is_one ? n : batch_size_for(w, n, false),
+		     n_batches = (n + most - 1) / most;
 	const bool is_async = n_batches > 1 && w->consumer->database->prepared_statements;
 	const uint64_t session = w->session.inbox->session;
 	AUTO(free) struct batch *batches = xcalloc(n_batches, sizeof *batches);

@@ -17,10 +17,10 @@ static void note_reason(struct worker *w, const char *why)
 	w->size.why_alone = why;
 }
 
-size_t batch_size_for(struct worker *w, size_t n)
+size_t batch_size_for(struct worker *w, size_t n, bool follows_calls)
 {
 	struct err err;
-	bool may_share = n > 1 && host_takes_batches(w->host);
+	bool may_share = n > 1 && host_takes_batches(w->host, follows_calls);
 	if (w->session.db != NULL && !w->traits->holds_transaction &&
 		db_catalog_refresh(
 			w->session.db, may_share ? BATCH_FRESH_MS : SINGLE_FRESH_MS, &err) != RC_OK)

@@ -7,7 +7,7 @@
 
 /* How many of a frame's n messages may share a transaction.  It may ask the server, and lose the
  * session. */
-size_t batch_size_for(struct worker *w, size_t n);
+size_t batch_size_for(struct worker *w, size_t n, bool follows_calls);
 
 /* After the handler has run for n items without an error. */
 void batch_size_note(struct worker *w, const struct host_item *items, size_t n,

@@ -62,10 +62,8 @@ static void commit_some(struct worker *w)
 	let_effect_pass(all);
 	if (all->to_commit->job.route != w->route)
 		session_choose(w, all->to_commit->job.route);
-	struct host_hooks *hooks = host_hooks(w->host);
-	hooks->has_effects = w->traits->has_perform;
 	size_t n = batch_size_for(
-		w, all->to_commit->next != NULL ? w->consumer->defaults.batch_max : 1);
+		w, all->to_commit->next != NULL ? w->consumer->defaults.batch_max : 1, true);
 	if (w->session.db != NULL) {
 		size_t *share = &all->shares[w->route->plugin];
 		const size_t most = *share + 1 < n ? *share + 1 : n;
@@ -76,7 +74,6 @@ static void commit_some(struct worker *w)
 		for (size_t i = 0; i < n; i++)
 			(void)call_put(&jobs[i], &all->to_answer);
 	}
-	hooks->has_effects = false;
 }
 
 /* ---- calls that have failed ------------------------------------------------------------------ */

@@ -320,7 +320,7 @@ static enum batching batching_of(const struct worker *w)
 		if (c->routes[i]->is_ignored)
 			continue;
 		const struct host *host = handlers_choose(&w->handlers, c->routes[i]);
-		if (host_takes_batches(host))
+		if (host_takes_batches(host, false))
 			return BATCHING_TOGETHER;
 		has_series |= !host_traits(host)->has_perform;
 	}

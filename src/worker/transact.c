@@ -104,6 +104,9 @@ static void collect_runnable(struct running *r)
 		} else {
 			b->first = n == 0 ? job : b->first;
 			job->run = &b->items[n++];
+			job->run->call = job->call != NULL ? &job->call->host.item : NULL;
+			job->run->effect = job->call != NULL ? &job->call->lease.effect
+							     : &r->w->pending.lease.effect;
 			job_fill_item(job);
 		}
 	}
@@ -139,39 +142,27 @@ static void restore_process(struct running *r)
 	r->b->is_last |= r->w->process.is_changed;
 }
 
-static void pass_on_calls(const struct batch *b)
-{
-	for (const struct job *job = b->jobs; job < b->jobs + b->n; job++) {
-		if (job->run == NULL)
-			continue;
-		job->run->call = &job->call->host.item;
-		job->run->effect = &job->call->lease.effect;
-	}
-}
-
 static enum rc call_handler(struct running *r)
 {
 	struct worker *w = r->w;
 	struct tx_result *t = r->t;
-	struct host_hooks *hooks = host_hooks(w->host);
+	const struct batch *b = r->b;
+	const struct host_try how = {.before_entry = before_entry,
+		.arg = r,
+		.cause = b->tx.cause,
+		.is_one_by_one = b->tries.is_one_by_one,
+		.has_passed = b->tries.is_cut,
+		.is_mixed = b->is_mixed,
+		.follows_calls = b->tx.lease.follows_calls};
 	const uint64_t begun_us = clock_us();
 	r->until_us = begun_us + (uint64_t)w->consumer->batch_time_ms * 1000;
-	hooks->before_entry = before_entry;
-	hooks->before_entry_arg = r;
-	hooks->is_mixed = r->b->is_mixed;
-	hooks->cause = r->b->tx.cause;
-	hooks->has_passed = r->b->tries.is_cut;
-	hooks->is_one_by_one = r->b->tries.is_one_by_one;
 	w->leaving.handled += t->n_runnable;
 	stats_set(w->slot, STATS_handler_ran, 1);
 	FAULT("before-handler");
-	if (hooks->has_effects)
-		pass_on_calls(r->b);
-	enum rc rc = w->traits->has_perform && !hooks->has_effects
-		? host_perform(w->host, r->b->items, &w->pending.lease.effect, &t->report, &t->err)
-		: host_handle(w->host, r->b->items, t->n_runnable, &t->report, &t->err);
-	hooks->cause = NULL;
-	if (!hooks->has_effects) /* then the time of the call has counted */
+	enum rc rc = w->traits->has_perform && !how.follows_calls
+		? host_perform(w->host, b->items, &how, &t->report, &t->err)
+		: host_handle(w->host, b->items, t->n_runnable, &how, &t->report, &t->err);
+	if (!how.follows_calls) /* then the time of the call has counted */
 		stats_observe(w->slot, STATS_handler_seconds, clock_us() - begun_us);
 	host_choose(w->host, w->route);
 	if (!w->traits->holds_transaction) /* before COMMIT is written to a descriptor */

@@ -34,6 +34,7 @@ static struct {
 	struct source_message sources[MOST_ITEMS];
 	struct host_item items[MOST_ITEMS];
 	size_t n;
+	struct host_try how;
 	struct host_report report;
 } t;
 
@@ -191,7 +192,7 @@ static enum rc handle(void)
 {
 	t.report.failed = 99;
 	exec("BEGIN READ WRITE");
-	return host_handle(t.host, t.items, t.n, &t.report, &t.err);
+	return host_handle(t.host, t.items, t.n, &t.how, &t.report, &t.err);
 }
 
 /* As the worker does it: COMMIT travels behind what the handler queued. */
@@ -461,7 +462,7 @@ START_TEST(an_error_of_a_queued_statement_fails_its_own_message)
 	ck_assert(t.report.suspects_join);
 	ck_assert_uint_eq(t.report.failed, 3);
 	rollback();
-	host_hooks(t.host)->is_one_by_one = true;
+	t.how.is_one_by_one = true;
 	ck_assert_msg(handle() == RC_OK, "%s", t.err.text);
 	ck_assert_uint_gt(db_queued(t.db), 3); /* and what keeps their settings apart */
 	ck_assert_int_eq(settle_and_commit(), RC_RETRY);
@@ -488,7 +489,7 @@ START_TEST(a_later_exec_finds_the_queued_error_and_blames_the_right_one)
 	exec("INSERT INTO numbers VALUES (1)");
 	(void)message("a", NULL, bytes_str("{\"n\": 1}"));
 	(void)message("b", NULL, bytes_str("{\"n\": 2}"));
-	ck_assert_int_eq(host_handle(t.host, t.items, t.n, &t.report, &t.err), RC_RETRY);
+	ck_assert_int_eq(host_handle(t.host, t.items, t.n, &t.how, &t.report, &t.err), RC_RETRY);
 	ck_assert_uint_eq(t.report.failed, 0);
 	ck_assert_str_eq(t.items[0].err.sqlstate, "23505");
 	rollback();
@@ -502,7 +503,7 @@ START_TEST(statements_of_the_caller_stand_in_front)
 	exec("BEGIN READ WRITE");
 	db_queue(t.db, "SELECT 1/0", 0, NULL, false, NULL);
 	(void)do_message("a", "queue");
-	ck_assert_int_eq(host_handle(t.host, t.items, t.n, &t.report, &t.err), RC_OK);
+	ck_assert_int_eq(host_handle(t.host, t.items, t.n, &t.how, &t.report, &t.err), RC_OK);
 	ck_assert_uint_eq(db_queued(t.db), 2);
 	ck_assert_int_eq(settle_and_commit(), RC_RETRY);
 	/* No message is to blame. */
@@ -881,7 +882,7 @@ START_TEST(the_failure_of_a_joined_insert_is_not_charged_to_the_message_that_mee
 	ck_assert_uint_eq(t.report.failed, 3);
 	ck_assert(t.report.suspects_join);
 	rollback();
-	host_hooks(t.host)->is_one_by_one = true;
+	t.how.is_one_by_one = true;
 	ck_assert_int_eq(handle(), RC_RETRY);
 	ck_assert_uint_eq(t.report.failed, 1);
 	ck_assert(!t.report.suspects_join);

@@ -156,7 +156,7 @@ static void handle_and_roll_back(
 	struct host_report report;
 	exec(db, "BEGIN READ WRITE");
 	exec(db, "CREATE TEMPORARY TABLE copied (n int)");
-	(void)!host_handle(host, items, n, &report, &err);
+	(void)!host_handle(host, items, n, &(struct host_try){0}, &report, &err);
 	if (db_tx_state(db) == DB_TX_LOST)
 		return;
 	if (db_queued(db) != 0) {
