@@ -72,9 +72,9 @@ static void read_key(struct worker *w, struct job *job, struct refusal *r)
 	}
 }
 
-void admit_read(struct worker *w, struct job *jobs, size_t i, struct refusal *ret)
+void admit_read(struct worker *w, struct job **jobs, size_t i, struct refusal *ret)
 {
-	struct job *job = &jobs[i];
+	struct job *job = jobs[i];
 	const struct config_route *route = job->route;
 	struct err err;
 	ret->reason = PARK_NO_REASON;
@@ -131,12 +131,12 @@ static enum outcome park_refused(struct worker *w, const struct job *job, const 
 	return parking_store(w, job, &park);
 }
 
-bool admit_decide(struct worker *w, struct job *jobs, size_t i, const struct refusal *refusal)
+bool admit_decide(struct worker *w, struct job **jobs, size_t i, const struct refusal *refusal)
 {
-	struct job *job = &jobs[i];
+	struct job *job = jobs[i];
 	if (refusal->reason != PARK_NO_REASON) {
 		job->outcome =
-			order_is_early(jobs, job) ? OUTCOME_AGAIN : park_refused(w, job, refusal);
+			order_is_early(jobs, i) ? OUTCOME_AGAIN : park_refused(w, job, refusal);
 		job->is_left_out = true;
 		return false;
 	}

@@ -17,12 +17,12 @@ static void keep(struct worker *w, const struct job *job)
 	buf_add_byte(&w->committed, job->is_suspended);
 }
 
-void after_commit_note(struct worker *w, const struct job *jobs, size_t n)
+void after_commit_note(struct worker *w, struct job **jobs, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
-		if ((jobs[i].is_suspended || traits_of(w, &jobs[i])->has_after_commit) &&
-			jobs[i].outcome == OUTCOME_DONE && !jobs[i].is_already_done)
-			keep(w, &jobs[i]);
+		if ((jobs[i]->is_suspended || traits_of(w, jobs[i])->has_after_commit) &&
+			jobs[i]->outcome == OUTCOME_DONE && !jobs[i]->is_already_done)
+			keep(w, jobs[i]);
 }
 
 /* The job only serves to give the handler the message as it has seen it before. */

@@ -10,12 +10,12 @@
 
 enum { FEW_PARKED = 200, COUNT_EVERY_MS = 2000 };
 
-void answer_outcomes(struct worker *w, const struct job *jobs, size_t n)
+void answer_outcomes(struct worker *w, struct job **jobs, size_t n)
 {
 	leaving_consider(w);
 	FAULT("before-outcomes");
 	for (size_t i = 0; i < n; i++)
-		job_end(&w->jobs, &jobs[i]);
+		job_end(&w->jobs, jobs[i]);
 	report_outcomes(&w->report, FROM_OUTCOMES, jobs, n);
 }
 

@@ -6,7 +6,7 @@
 #include "worker/internal.h"
 
 /* Ends the jobs of deliveries, and sends their outcomes. */
-void answer_outcomes(struct worker *w, const struct job *jobs, size_t n);
+void answer_outcomes(struct worker *w, struct job **jobs, size_t n);
 /* Answers TO_RETRY or TO_CRASHED, with a summary of the parked messages. */
 void answer_summary(struct worker *w, enum outcome outcome);
 /* TO_SUMMARIZE */

@@ -62,28 +62,28 @@ static bool waits_for_flush(const struct job *job)
 		(job->outcome == OUTCOME_IGNORED && !job->is_left_out);
 }
 
-static void flush(struct worker *w, uint64_t session, struct job *jobs, size_t n)
+static void flush(struct worker *w, uint64_t session, struct job **jobs, size_t n)
 {
 	struct err err;
 	bool is_same = w->session.db != NULL && w->session.inbox->session == session;
 	size_t n_waiting = 0;
 	for (size_t i = 0; i < n; i++)
-		n_waiting += waits_for_flush(&jobs[i]);
+		n_waiting += waits_for_flush(jobs[i]);
 	if (n_waiting == 0 || (is_same && inbox_flush(w->session.inbox, &err) == RC_OK))
 		return;
 	if (is_same)
 		session_lost(w, &err);
 	for (size_t i = 0; i < n; i++)
-		if (waits_for_flush(&jobs[i]))
-			jobs[i].outcome = OUTCOME_AGAIN;
+		if (waits_for_flush(jobs[i]))
+			jobs[i]->outcome = OUTCOME_AGAIN;
 }
 
 /* After a failure, the consumer decides what runs next.  A suspended message is resumed first. */
-static bool are_good(const struct job *jobs, size_t n)
+static bool are_good(struct job **jobs, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
-		if (!outcome_settles(jobs[i].outcome) || jobs[i].outcome == OUTCOME_PARKED ||
-			jobs[i].is_suspended)
+		if (!outcome_settles(jobs[i]->outcome) || jobs[i]->outcome == OUTCOME_PARKED ||
+			jobs[i]->is_suspended)
 			return false;
 	return true;
 }
@@ -97,7 +97,7 @@ static bool goes_on(const struct batch *b)
 /* One batch or several.  Several are flushed together at the end, except behind a pooler. */
 static void run_group(struct worker *w, const struct group *g, uint64_t until_us)
 {
-	struct job *jobs = g->jobs;
+	struct job **jobs = g->jobs;
 	const size_t n = g->n;
 	const bool is_one = g->has_no_handler && host_isolation(w->host) == DB_READ_COMMITTED;
 	const size_t most = is_one ? n : batch_size_for(w, n, false),
@@ -129,7 +129,7 @@ static void run_group(struct worker *w, const struct group *g, uint64_t until_us
 	after_commit_note(w, jobs, n);
 }
 
-static void run_jobs(struct worker *w, struct job *jobs, size_t n)
+static void run_jobs(struct worker *w, struct job **jobs, size_t n)
 {
 	const uint64_t until_us = clock_us() + (uint64_t)w->consumer->batch_time_ms * 1000;
 	assert(n != 0);
@@ -147,9 +147,9 @@ static void run_jobs(struct worker *w, struct job *jobs, size_t n)
 	}
 }
 
-void batch_prepare(struct worker *w, struct job *jobs, size_t i)
+void batch_prepare(struct worker *w, struct job **jobs, size_t i)
 {
-	struct job *job = &jobs[i];
+	struct job *job = jobs[i];
 	struct refusal refusal;
 	job->attempts = 1u + job->item.crashes;
 	job_begin(&w->jobs, job);
@@ -159,17 +159,17 @@ void batch_prepare(struct worker *w, struct job *jobs, size_t i)
 
 /* Returns how many are prepared.  The others come again, because these have unpacked to more than
  * a batch may hold. */
-static size_t read_jobs(struct worker *w, struct reader *r, struct job *jobs, size_t n)
+static size_t read_jobs(struct worker *w, struct reader *r, struct job **jobs, size_t n)
 {
 	size_t n_prepared = 0, unpacked = 0;
 	for (size_t i = 0; i < n; i++) {
-		bool ok = item_decode(r, &jobs[i].item);
+		bool ok = item_decode(r, &jobs[i]->item);
 		assert(ok); /* our own consumer encoded it */
-		jobs[i].outcome = OUTCOME_AGAIN;
+		jobs[i]->outcome = OUTCOME_AGAIN;
 		if (unpacked > w->consumer->batch_bytes)
 			continue;
 		batch_prepare(w, jobs, n_prepared++);
-		unpacked += jobs[i].message.body.store.cap;
+		unpacked += jobs[i]->message.body.store.cap;
 	}
 	return n_prepared;
 }
@@ -178,8 +178,11 @@ void batch_run(struct worker *w, struct bytes payload)
 {
 	struct reader r = reader_of(payload);
 	size_t n = reader_u32(&r);
-	AUTO(free) struct job *jobs = xcalloc(n, sizeof *jobs);
+	AUTO(free) struct job *room = xcalloc(n, sizeof *room);
+	AUTO(free) struct job **jobs = xcalloc(n, sizeof(struct job *));
 	assert(n > 0 && n <= UINT16_MAX);
+	for (size_t i = 0; i < n; i++)
+		jobs[i] = &room[i];
 	const size_t n_prepared = read_jobs(w, &r, jobs, n);
 	FAULT("batch-read");
 	delay_park(w, jobs, n_prepared);
@@ -188,16 +191,16 @@ void batch_run(struct worker *w, struct bytes payload)
 	redelivered_end(w, jobs, n_prepared);
 	answer_outcomes(w, jobs, n);
 	for (size_t i = 0; i < n; i++)
-		job_done(&jobs[i]);
+		job_done(jobs[i]);
 }
 
 enum outcome batch_run_one(struct worker *w, struct job *job)
 {
-	run_jobs(w, job, 1);
+	run_jobs(w, &job, 1);
 	return job->outcome;
 }
 
-void batch_run_together(struct worker *w, struct job *jobs, size_t n)
+void batch_run_together(struct worker *w, struct job **jobs, size_t n)
 {
 	AUTO(free) struct claim *claims = xcalloc(n, sizeof *claims);
 	AUTO(free) struct host_item *items = xmalloc(n * sizeof *items);

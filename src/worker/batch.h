@@ -11,8 +11,8 @@ void batch_run(struct worker *w, struct bytes payload);
 enum outcome batch_run_one(struct worker *w, struct job *job);
 
 /* Reads from jobs[i], which has its item, what it needs to run; or leaves it out. */
-void batch_prepare(struct worker *w, struct job *jobs, size_t i);
+void batch_prepare(struct worker *w, struct job **jobs, size_t i);
 /* Runs jobs of the route that is chosen as one batch, which batch_size_for allows. */
-void batch_run_together(struct worker *w, struct job *jobs, size_t n);
+void batch_run_together(struct worker *w, struct job **jobs, size_t n);
 
 #endif

@@ -12,12 +12,6 @@ bool calls_are_large(const struct calls *all, const struct config_consumer *c)
 	return all->bytes > c->memory_max / MEMORY_PART;
 }
 
-void calls_add(struct calls *all, struct call *take)
-{
-	all->n++;
-	all->bytes += take->bytes;
-}
-
 void calls_remove(struct calls *all, struct job *job)
 {
 	struct call *c = job->call;
@@ -30,12 +24,13 @@ void calls_remove(struct calls *all, struct job *job)
 	effect_clear(&c->lease.effect);
 	host_call_done(&c->host);
 	free(c);
+	free(job);
 }
 
-/* A copy comes beside its original after the connection to the broker was lost. */
-static bool differs_from_all(const struct job *job, const struct job *others, size_t n)
+/* After a lost connection to the broker, a copy may wait in the same queue as its original. */
+static bool differs_from_all(const struct job *job, struct job **others, size_t n)
 {
-	for (const struct job *other = others; other < others + n; other++)
+	JOBS_EACH (other, others, n)
 		if (bytes_equal(other->item.key, job->item.key) ||
 			(job->entity != NULL &&
 				bytes_equal(buf_bytes(&other->own_entity.name),
@@ -44,32 +39,30 @@ static bool differs_from_all(const struct job *job, const struct job *others, si
 	return true;
 }
 
-struct job *calls_lend(struct call **queue, size_t most, call_fits_fn *fits, size_t *ret_n)
+/* Takes the first job out of a queue, and up to most - 1 others.  With `fits`, these are deliveries
+ * with different keys and entities that may share a transaction.  The caller frees the array. */
+struct job **calls_take(struct job **queue, size_t most, call_fits_fn *fits, size_t *ret_n)
 {
-	struct call *first = *queue, *c, *next;
+	struct job *first = *queue, *job, *next;
 	size_t n = 0, n_queued;
-	DL_COUNT(first, c, n_queued);
-	most = fits != NULL && first->job.parked != 0 ? 1 : most < n_queued ? most : n_queued;
-	struct job *jobs = xmalloc(most * sizeof *jobs);
-	for (c = first; c != NULL && n < most; c = next) {
-		next = c->next;
-		if (c != first && fits != NULL &&
-			(c->job.parked != 0 || !fits(first, c) ||
-				!differs_from_all(&c->job, jobs, n)))
+	DL_COUNT(first, job, n_queued);
+	most = fits != NULL && first->parked != 0 ? 1 : most < n_queued ? most : n_queued;
+	struct job **jobs = xmalloc(most * sizeof(struct job *));
+	for (job = first; job != NULL && n < most; job = next) {
+		next = job->next;
+		if (job != first && fits != NULL &&
+			(job->parked != 0 || !fits(first, job) || !differs_from_all(job, jobs, n)))
 			continue;
-		DL_DELETE(*queue, c);
-		job_move(&jobs[n++], &c->job);
+		DL_DELETE(*queue, job);
+		jobs[n++] = job;
 	}
 	*ret_n = n;
 	return jobs;
 }
 
-struct call *call_put(struct job *take, struct call **queue)
+void calls_put(struct job **queue, struct job *job)
 {
-	struct call *c = take->call;
-	if (take != &c->job)
-		job_move(&c->job, take);
-	if (queue != NULL)
-		DL_APPEND(*queue, c);
-	return c;
+	job->claim = NULL;
+	job->run = NULL;
+	DL_APPEND(*queue, job);
 }

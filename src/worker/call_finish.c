@@ -26,25 +26,25 @@ enum {
 
 /* ---- calls that have succeeded, and messages without a call ---------------------------------- */
 
-static bool fits_batch(const struct call *first, const struct call *c)
+static bool fits_batch(const struct job *first, const struct job *job)
 {
-	return first->job.route->plugin == c->job.route->plugin &&
-		first->job.route->batch_max == c->job.route->batch_max &&
-		((first->job.item.flags | c->job.item.flags) & ITEM_ALONE) == 0;
+	return first->route->plugin == job->route->plugin &&
+		first->route->batch_max == job->route->batch_max &&
+		((first->item.flags | job->item.flags) & ITEM_ALONE) == 0;
 }
 
 /* An effect is unknown until it is stored, so it does not wait for a backlog of other routes.  The
  * two take turns. */
 static void let_effect_pass(struct calls *all)
 {
-	struct call *c = all->to_commit;
-	while (!all->was_effect && c != NULL && !c->may_commit)
-		c = c->next;
-	if (c != NULL && c != all->to_commit) {
-		DL_DELETE(all->to_commit, c);
-		DL_PREPEND(all->to_commit, c);
+	struct job *job = all->to_commit;
+	while (!all->was_effect && job != NULL && !job->call->may_commit)
+		job = job->next;
+	if (job != NULL && job != all->to_commit) {
+		DL_DELETE(all->to_commit, job);
+		DL_PREPEND(all->to_commit, job);
 	}
-	all->was_effect = all->to_commit->may_commit;
+	all->was_effect = all->to_commit->call->may_commit;
 }
 
 /* Queued statements take their time only after the handler has returned, so batch.time cannot end
@@ -60,19 +60,19 @@ static void commit_some(struct worker *w)
 {
 	struct calls *all = &w->calls;
 	let_effect_pass(all);
-	if (all->to_commit->job.route != w->route)
-		session_choose(w, all->to_commit->job.route);
+	if (all->to_commit->route != w->route)
+		session_choose(w, all->to_commit->route);
 	size_t n = batch_size_for(
 		w, all->to_commit->next != NULL ? w->consumer->defaults.batch_max : 1, true);
 	if (w->session.db != NULL) {
 		size_t *share = &all->shares[w->route->plugin];
 		const size_t most = *share + 1 < n ? *share + 1 : n;
-		AUTO(free) struct job *jobs = calls_lend(&all->to_commit, most, fits_batch, &n);
+		AUTO(free) struct job **jobs = calls_take(&all->to_commit, most, fits_batch, &n);
 		const uint64_t begun_us = clock_us();
 		batch_run_together(w, jobs, n);
 		*share = next_share(*share + 1, n, clock_us() - begun_us) - 1;
 		for (size_t i = 0; i < n; i++)
-			(void)call_put(&jobs[i], &all->to_answer);
+			calls_put(&all->to_answer, jobs[i]);
 	}
 }
 
@@ -84,21 +84,21 @@ static void park_some(struct worker *w)
 	struct calls *all = &w->calls;
 	struct err err;
 	size_t n;
-	AUTO(free) struct job *jobs = calls_lend(&all->to_park, PARK_AT_ONCE, NULL, &n);
+	AUTO(free) struct job **jobs = calls_take(&all->to_park, PARK_AT_ONCE, NULL, &n);
 	if (perform_end_leases(w, jobs, n, &err) != RC_OK)
 		session_lost(w, &err);
-	for (struct job *job = jobs; job < jobs + n; job++) {
+	JOBS_EACH (job, jobs, n) {
 		struct call *c = job->call;
 		if (w->session.db == NULL) {
-			(void)call_put(job, &all->to_park);
+			calls_put(&all->to_park, job);
 		} else if (c->host.item.is_again && !c->is_performing_again) {
 			c->is_performing_again = true;
-			(void)call_put(job, &all->to_lease);
+			calls_put(&all->to_lease, job);
 		} else {
 			if (job->route != w->route)
 				session_choose(w, job->route);
 			conclude_failed_call(w, job);
-			(void)call_put(job, &all->to_answer);
+			calls_put(&all->to_answer, job);
 		}
 	}
 }
@@ -110,12 +110,12 @@ static bool is_stored(const struct call *c)
 	return c->lease.token == 0 && c->retry.parked == 0;
 }
 
-static void store(struct worker *w, struct job *jobs, size_t n)
+static void store(struct worker *w, struct job **jobs, size_t n)
 {
 	struct err err;
 	if (w->session.db != NULL && perform_end_leases(w, jobs, n, &err) != RC_OK)
 		session_lost(w, &err);
-	for (struct job *job = jobs; job < jobs + n; job++) {
+	JOBS_EACH (job, jobs, n) {
 		struct pending_retry *retry = &job->call->retry;
 		if (job->parked != 0 && retry->token == 0)
 			retry_end(w, job, retry);
@@ -129,11 +129,11 @@ static void answer_all(struct worker *w)
 {
 	struct calls *all = &w->calls;
 	size_t n, n_deliveries = 0;
-	AUTO(free) struct job *jobs = calls_lend(&all->to_answer, SIZE_MAX, NULL, &n);
+	AUTO(free) struct job **jobs = calls_take(&all->to_answer, SIZE_MAX, NULL, &n);
 	store(w, jobs, n);
-	for (struct job *job = jobs; job < jobs + n; job++) {
+	JOBS_EACH (job, jobs, n) {
 		if (!is_stored(job->call)) {
-			(void)call_put(job, &all->to_answer);
+			calls_put(&all->to_answer, job);
 			continue;
 		}
 		job_end(&w->jobs, job);
@@ -141,8 +141,8 @@ static void answer_all(struct worker *w)
 			report_delayed(&w->report, job);
 			report_retry_call(&w->report, job, retry_answer(job));
 			calls_remove(all, job);
-		} else if (job != &jobs[n_deliveries++]) {
-			job_move(&jobs[n_deliveries - 1], job);
+		} else {
+			jobs[n_deliveries++] = job;
 		}
 	}
 	redelivered_end(w, jobs, n_deliveries);
@@ -150,7 +150,7 @@ static void answer_all(struct worker *w)
 	if (n_deliveries != 0)
 		report_outcomes(&w->report, FROM_CALLS, jobs, n_deliveries);
 	for (size_t i = 0; i < n_deliveries; i++)
-		calls_remove(all, &jobs[i]);
+		calls_remove(all, jobs[i]);
 	running_end(w);
 }
 

@@ -36,21 +36,24 @@ static void read_item(struct reader *r, struct job *job)
 static void enqueue(struct worker *w, struct job *job)
 {
 	struct calls *all = &w->calls;
-	calls_add(all, job->call);
-	(void)call_put(job,
-		job->is_left_out                         ? &all->to_answer
+	all->n++;
+	all->bytes += job->call->bytes;
+	if (job->entity != NULL) /* The job that it shared the entity with may end earlier. */
+		job->entity = &job->own_entity;
+	calls_put(job->is_left_out                       ? &all->to_answer
 			: traits_of(w, job)->has_perform ? &all->to_lease
-							 : &all->to_commit);
+							 : &all->to_commit,
+		job);
 }
 
 void call_start_deliveries(struct worker *w, struct bytes payload)
 {
 	struct reader r = reader_of(payload);
 	const size_t n = reader_u32(&r);
-	AUTO(free) struct job *jobs = xcalloc(n, sizeof *jobs);
+	AUTO(free) struct job **jobs = xcalloc(n, sizeof(struct job *));
 	struct calls with_these = w->calls;
 	for (size_t i = 0; i < n; i++) {
-		struct job *job = &jobs[i];
+		struct job *job = jobs[i] = xcalloc(1, sizeof *job);
 		read_item(&r, job);
 		if (calls_are_large(&with_these, w->consumer)) {
 			job->outcome = OUTCOME_BUSY;
@@ -65,8 +68,8 @@ void call_start_deliveries(struct worker *w, struct bytes payload)
 	delay_park(w, jobs, n);
 	redelivered_begin(w, jobs, n);
 	for (size_t i = 0; i < n; i++) {
-		jobs[i].is_left_out |= w->session.db == NULL;
-		enqueue(w, &jobs[i]);
+		jobs[i]->is_left_out |= w->session.db == NULL;
+		enqueue(w, jobs[i]);
 	}
 }
 
@@ -84,12 +87,12 @@ bool call_start_retry(struct worker *w, struct job *job, struct due *due)
 
 /* ---- the call -------------------------------------------------------------------------------- */
 
-static void enter(struct worker *w, struct call *c)
+static void enter(struct worker *w, struct job *job)
 {
-	if (c->job.route != w->route)
-		session_choose(w, c->job.route);
-	c->job.run = &c->host.item;
-	job_fill_item(&c->job);
+	if (job->route != w->route)
+		session_choose(w, job->route);
+	job->run = &job->call->host.item;
+	job_fill_item(job);
 	process_check_enter(w);
 }
 
@@ -98,39 +101,41 @@ static uint64_t later(uint64_t a_ms, uint64_t b_ms)
 	return a_ms > b_ms ? a_ms : b_ms;
 }
 
-static void note_end(struct worker *w, struct call *c)
+static void note_end(struct worker *w, struct job *job)
 {
+	struct call *c = job->call;
 	stats_observe(w->slot, STATS_handler_seconds, clock_us() - c->begun_us);
-	job_read_item(&c->job, false);
+	job_read_item(job, false);
 	/* The consumer may have sent further messages before it hears of that. */
-	if (hold_back_announce(w, &c->job) && !c->job.was_refused)
+	if (hold_back_announce(w, job) && !job->was_refused)
 		w->calls.held_until_ms =
 			later(w->calls.held_until_ms, clock_ms() + c->host.item.delay_ms);
 	c->may_commit = c->lease.effect.state == EFFECT_DONE;
 	if (!c->may_commit)
-		perform_note_failure(&c->job);
-	(void)call_put(&c->job, c->may_commit ? &w->calls.to_commit : &w->calls.to_park);
+		perform_note_failure(job);
+	calls_put(c->may_commit ? &w->calls.to_commit : &w->calls.to_park, job);
 }
 
-static void begin(struct worker *w, struct call *c)
+static void begin(struct worker *w, struct job *job)
 {
-	enter(w, c);
+	struct call *c = job->call;
+	enter(w, job);
 	c->begun_us = clock_us();
 	w->leaving.handled++;
 	FAULT("before-call");
-	if (!host_call_begin(w->host, w->calls.tickets, &c->host, &c->lease.effect, c))
-		note_end(w, c);
+	if (!host_call_begin(w->host, w->calls.tickets, &c->host, &c->lease.effect, job))
+		note_end(w, job);
 }
 
 void call_collect_all(struct worker *w)
 {
-	struct call *c = tickets_take(w->calls.tickets);
-	if (c == NULL)
+	struct job *job = tickets_take(w->calls.tickets);
+	if (job == NULL)
 		return;
-	for (; c != NULL; c = tickets_take(w->calls.tickets)) {
-		enter(w, c);
-		host_call_collect(w->host, &c->host, &c->lease.effect);
-		note_end(w, c);
+	for (; job != NULL; job = tickets_take(w->calls.tickets)) {
+		enter(w, job);
+		host_call_collect(w->host, &job->call->host, &job->call->lease.effect);
+		note_end(w, job);
 	}
 	process_check_leave(w);
 }
@@ -139,12 +144,12 @@ void call_collect_all(struct worker *w)
 
 /* A lease says that the key is new.  Whether it is the turn of the message in its entity, and
  * whether a retry's row is unchanged, is shown by a claim that is rolled back. */
-static enum rc look(struct worker *w, struct job *jobs, size_t n, struct err *err)
+static enum rc look(struct worker *w, struct job **jobs, size_t n, struct err *err)
 {
 	AUTO(free) struct claim *claims = xcalloc(n, sizeof *claims);
 	struct batch b = {.w = w, .jobs = jobs, .n = n, .tx = {.claims = claims}};
 	for (size_t i = 0; i < n; i++)
-		jobs[i].is_left_out = jobs[i].turn != TURN_NOW;
+		jobs[i]->is_left_out = jobs[i]->turn != TURN_NOW;
 	transact_prepare(&b);
 	w->session.inbox->isolation = DB_READ_COMMITTED;
 	enum rc rc = b.tx.n != 0 ? inbox_begin(w->session.inbox, &b.tx, err) : RC_OK;
@@ -153,21 +158,22 @@ static enum rc look(struct worker *w, struct job *jobs, size_t n, struct err *er
 		rc = inbox_rollback(w->session.inbox, err);
 	}
 	for (size_t i = 0; i < n; i++) {
-		if (!jobs[i].is_left_out && jobs[i].claim->state != CLAIM_NEW)
-			jobs[i].turn = TURN_BUSY;
-		jobs[i].is_left_out = false;
+		if (!jobs[i]->is_left_out && jobs[i]->claim->state != CLAIM_NEW)
+			jobs[i]->turn = TURN_BUSY;
+		jobs[i]->is_left_out = false;
+		jobs[i]->claim = NULL;
 	}
 	return rc;
 }
 
-static bool lease(struct worker *w, struct job *jobs, size_t n)
+static bool lease(struct worker *w, struct job **jobs, size_t n)
 {
 	struct err err;
 	if (w->session.db == NULL)
 		return false;
-	if (jobs[0].route != w->route)
-		session_choose(w, jobs[0].route);
-	const bool must_look = jobs[0].parked != 0 || config_is_ordered(w->consumer);
+	if (jobs[0]->route != w->route)
+		session_choose(w, jobs[0]->route);
+	const bool must_look = jobs[0]->parked != 0 || config_is_ordered(w->consumer);
 	if (perform_take_leases(w, jobs, n, &err) == RC_OK &&
 		(!must_look || look(w, jobs, n, &err) == RC_OK))
 		return true;
@@ -175,9 +181,9 @@ static bool lease(struct worker *w, struct job *jobs, size_t n)
 	return false;
 }
 
-static bool fits_any(const struct call *first, const struct call *c)
+static bool fits_any(const struct job *first, const struct job *job)
 {
-	(void)first, (void)c;
+	(void)first, (void)job;
 	return true;
 }
 
@@ -185,19 +191,19 @@ void call_start_some(struct worker *w)
 {
 	struct calls *all = &w->calls;
 	size_t n;
-	AUTO(free) struct job *jobs =
-		calls_lend(&all->to_lease, w->consumer->defaults.batch_max, fits_any, &n);
+	AUTO(free) struct job **jobs =
+		calls_take(&all->to_lease, w->consumer->defaults.batch_max, fits_any, &n);
 	const bool is_leased = lease(w, jobs, n);
 	call_collect_all(w); /* a refusal may have come meanwhile */
-	for (struct job *job = jobs; job < jobs + n; job++) {
+	JOBS_EACH (job, jobs, n) {
 		struct call *c = job->call;
 		const bool has_turn = is_leased && job->turn == TURN_NOW;
 		c->may_commit = has_turn && c->lease.effect.state == EFFECT_DONE;
 		if (has_turn && !c->may_commit && clock_ms() >= all->held_until_ms &&
 			perform_has_time(w, &c->lease))
-			begin(w, call_put(job, NULL));
+			begin(w, job);
 		else
-			(void)call_put(job, is_leased ? &all->to_commit : &all->to_answer);
+			calls_put(is_leased ? &all->to_commit : &all->to_answer, job);
 	}
 	process_check_leave(w);
 }

@@ -149,8 +149,8 @@ static void conclude_turn(struct batch *b, struct job *job)
 static void set_outcomes(struct batch *b, enum outcome outcome)
 {
 	for (size_t i = 0; i < b->n; i++)
-		if (!b->jobs[i].is_left_out)
-			b->jobs[i].outcome = outcome;
+		if (!b->jobs[i]->is_left_out)
+			b->jobs[i]->outcome = outcome;
 }
 
 void conclude_failed_call(struct worker *w, struct job *job)
@@ -164,7 +164,7 @@ void conclude_ended(struct batch *b, const struct tx_result *t)
 	struct worker *w = b->w;
 	for (size_t i = 0; t->was_ended && t->n_runnable > 1 && i < b->n && w->session.db != NULL;
 		i++) {
-		struct job *job = &b->jobs[i];
+		struct job *job = b->jobs[i];
 		struct inbox_trace trace;
 		struct err err;
 		if (job->run == NULL || job->claim->state != CLAIM_NEW)
@@ -190,9 +190,9 @@ static void conclude_failure(struct batch *b, const struct tx_result *t)
 	const struct err *err = &t->err;
 	struct job *job = b->first;
 	if (t->n_runnable == 0) { /* the claim was in conflict with other transactions each time */
-		b->jobs[0].outcome = OUTCOME_BUSY;
+		b->jobs[0]->outcome = OUTCOME_BUSY;
 		if (db_error_is_serialization(err->sqlstate))
-			conflict_put_off(b->w, &b->jobs[0], err);
+			conflict_put_off(b->w, b->jobs[0], err);
 		return;
 	}
 	if (job->run->outcome == HOST_NOT_RUN) { /* one of our own statements failed before */
@@ -271,7 +271,7 @@ void conclude(struct batch *b, enum verdict verdict, const struct tx_result *t)
 		if (b->w->session.db != NULL)
 			session_note_success(&b->w->session);
 		for (size_t i = 0; i < b->n; i++)
-			conclude_turn(b, &b->jobs[i]);
+			conclude_turn(b, b->jobs[i]);
 		break;
 	case VERDICT_LOST:
 		conclude_lost(b, t);

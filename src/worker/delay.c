@@ -34,12 +34,12 @@ static struct park park_of(const struct worker *w, const struct job *job)
 	return park;
 }
 
-static void park_together(struct worker *w, struct job *jobs, size_t n)
+static void park_together(struct worker *w, struct job **jobs, size_t n)
 {
 	AUTO(free) struct job **waiting = xcalloc(n, sizeof(struct job *));
 	AUTO(free) struct park *parks = xcalloc(n, sizeof *parks);
 	size_t k = 0;
-	for (struct job *job = jobs; job < jobs + n; job++) {
+	JOBS_EACH (job, jobs, n) {
 		if (!must_wait(w, job))
 			continue;
 		parks[k] = park_of(w, job);
@@ -50,22 +50,23 @@ static void park_together(struct worker *w, struct job *jobs, size_t n)
 			waiting[i]->is_left_out = true;
 }
 
-void delay_park(struct worker *w, struct job *jobs, size_t n)
+void delay_park(struct worker *w, struct job **jobs, size_t n)
 {
 	size_t n_waiting = 0;
 	for (size_t i = 0; i < n; i++)
-		if (must_wait(w, &jobs[i]))
-			n_waiting += n_waiting != 0 || delay_left_ms(w, &jobs[i]) != 0;
+		if (must_wait(w, jobs[i]))
+			n_waiting += n_waiting != 0 || delay_left_ms(w, jobs[i]) != 0;
 	if (n_waiting == 0)
 		return;
 	if (n_waiting > 1 && w->session.db != NULL && !config_is_ordered(w->consumer))
 		park_together(w, jobs, n);
-	for (struct job *job = jobs; job < jobs + n; job++) {
+	for (size_t i = 0; i < n; i++) {
+		struct job *job = jobs[i];
 		if (!must_wait(w, job))
 			continue;
 		const struct park park = park_of(w, job);
 		job->outcome =
-			order_is_early(jobs, job) ? OUTCOME_AGAIN : parking_store(w, job, &park);
+			order_is_early(jobs, i) ? OUTCOME_AGAIN : parking_store(w, job, &park);
 		job->is_left_out = true;
 	}
 }

@@ -9,6 +9,6 @@
  * than that. */
 uint64_t delay_left_ms(struct worker *w, const struct job *job);
 /* Before deliveries run: leaves out those with a delay, and parks them if it is their turn. */
-void delay_park(struct worker *w, struct job *jobs, size_t n);
+void delay_park(struct worker *w, struct job **jobs, size_t n);
 
 #endif

@@ -13,14 +13,14 @@ static bool go_together(
 
 /* A message with an effect outside is a group by itself: its lease and its commit must not wait for
  * a flush.  A message whose handler does not run fits into any other group. */
-struct group group_first(const struct worker *w, struct job *jobs, size_t n)
+struct group group_first(const struct worker *w, struct job **jobs, size_t n)
 {
 	struct group g = {.jobs = jobs, .n = n, .route = w->route};
 	if (!config_has_routes(w->consumer))
 		return g;
 	g.has_no_handler = true;
 	for (g.n = 0; g.n < n; g.n++) {
-		const struct job *job = &jobs[g.n];
+		const struct job *job = jobs[g.n];
 		if (job->is_left_out || !job->has_handler)
 			continue;
 		if (traits_of(w, job)->has_perform)

@@ -7,14 +7,14 @@
 #include "worker/internal.h"
 
 struct group {
-	struct job *jobs;
+	struct job **jobs;
 	size_t n;
-	const struct config_route *route;    /* to be chosen for it */
-	bool has_no_handler;                 /* none runs for it */
-	bool is_mixed;                       /* it has more than one plugin */
+	const struct config_route *route; /* to be chosen for it */
+	bool has_no_handler;              /* none runs for it */
+	bool is_mixed;                    /* it has more than one plugin */
 };
 
 /* The longest group at the beginning of n jobs. */
-struct group group_first(const struct worker *w, struct job *jobs, size_t n);
+struct group group_first(const struct worker *w, struct job **jobs, size_t n);
 
 #endif

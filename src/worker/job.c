@@ -147,17 +147,6 @@ void job_end(struct job_context *context, const struct job *job)
 	span_end(&context->spans, job->span, name != NULL ? name : "unfinished");
 }
 
-void job_move(struct job *to, const struct job *take_from)
-{
-	*to = *take_from;
-	to->message.message = &to->item.message;
-	to->entity = to->entity != NULL ? &to->own_entity : NULL;
-	if (to->started.data == take_from->body_key)
-		to->started.data = to->body_key;
-	to->claim = NULL;
-	to->run = NULL;
-}
-
 void job_done(struct job *job)
 {
 	decoded_free(job->decoded);

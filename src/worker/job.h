@@ -33,15 +33,14 @@ enum turn {
 	TURN_PASSED, /* the offset of its stream has passed it */
 };
 
-/* Only job_move may move it. */
 struct job {
 	struct item item;
-	struct source_message message;       /* of item */
-	const struct config_route *route;    /* the consumer's defaults, if it has none */
-	bool has_handler;                    /* it has a route that is not ignored */
-	struct decoded *decoded;             /* owned; for a handler with body.decode */
-	struct buf own_key;                  /* what item.key points to, if it was made anew */
-	struct bytes key_for_handler;        /* empty: it gets item.key */
+	struct source_message message;    /* of item */
+	const struct config_route *route; /* the consumer's defaults, if it has none */
+	bool has_handler;                 /* it has a route that is not ignored */
+	struct decoded *decoded;          /* owned; for a handler with body.decode */
+	struct buf own_key;               /* what item.key points to, if it was made anew */
+	struct bytes key_for_handler;     /* empty: it gets item.key */
 	enum origin origin;
 	struct buf fingerprint;
 	struct buf cause;             /* see struct tx */
@@ -71,7 +70,12 @@ struct job {
 	struct host_item *run;  /* NULL: its handler does not run */
 	struct call *call;      /* that it belongs to; NULL: it ends with its command */
 	struct open_span *span; /* owned; NULL: it is not traced */
+	struct job *prev, *next;
 };
+
+#define JOBS_EACH(each, jobs, n)                                                 \
+	for (struct job *const *at_ = (jobs), *const *end_ = at_ + (n), *(each); \
+		at_ < end_ && ((each) = *at_, true); at_++)
 
 /* Finds the counters of the routes. */
 void job_context_count(struct job_context *context, struct stats *stats);
@@ -83,8 +87,6 @@ void job_read(struct job_context *context, struct job *job);
 void job_begin(struct job_context *context, struct job *job);
 /* Ends the span, when the job has its outcome. */
 void job_end(struct job_context *context, const struct job *job);
-/* Outside a transaction.  Afterwards it shares its entity with no other job. */
-void job_move(struct job *to, const struct job *take_from);
 /* Frees what a job owns. */
 void job_done(struct job *job);
 

@@ -4,35 +4,35 @@
  * message that this transaction does not finish holds back the younger ones. */
 #include "worker/order.h"
 
-bool order_prepare(const struct config_consumer *c, struct job *jobs, size_t i, struct err *err)
+bool order_prepare(const struct config_consumer *c, struct job **jobs, size_t i, struct err *err)
 {
-	struct job *job = &jobs[i];
+	struct job *job = jobs[i];
 	struct buf *name = &job->own_entity.name;
 	job->version = VERSION_NONE;
 	if (c->order.entity.text == NULL)
 		return true;
 	if (!order_entity(&c->order, &job->message, name, err))
 		return false;
-	while (i != 0 && !bytes_equal(buf_bytes(&jobs[i - 1].own_entity.name), buf_bytes(name)))
+	while (i != 0 && !bytes_equal(buf_bytes(&jobs[i - 1]->own_entity.name), buf_bytes(name)))
 		i--;
-	job->entity = i != 0 ? jobs[i - 1].entity : &job->own_entity;
+	job->entity = i != 0 ? jobs[i - 1]->entity : &job->own_entity;
 	return c->order.version.text == NULL ||
 		order_version(&c->order, &job->message, &job->version, err);
 }
 
-bool order_has_older(const struct job *jobs, const struct job *job)
+bool order_has_older(struct job **jobs, const struct job *job)
 {
-	for (const struct job *older = jobs; job->entity != NULL && older < job; older++)
-		if (older->entity == job->entity && !outcome_settles(older->outcome))
+	for (; job->entity != NULL && *jobs != job; jobs++)
+		if ((*jobs)->entity == job->entity && !outcome_settles((*jobs)->outcome))
 			return true;
 	return false;
 }
 
-bool order_is_early(const struct job *jobs, const struct job *job)
+bool order_is_early(struct job **jobs, size_t i)
 {
-	const bool is_of_stream = job->item.offsets.to != 0;
-	return order_has_older(jobs, job) ||
-		(is_of_stream && job > jobs && !outcome_settles(job[-1].outcome));
+	const bool is_of_stream = jobs[i]->item.offsets.to != 0;
+	return order_has_older(jobs, jobs[i]) ||
+		(is_of_stream && i != 0 && !outcome_settles(jobs[i - 1]->outcome));
 }
 
 /* offset: of the stream, after the older messages of the transaction. */
@@ -98,17 +98,17 @@ static void set_turn(struct job *job, enum turn turn)
 /* offset: the stored one of a stream.  With has_run, returns the position that was reached, or 0.
  */
 static struct position decide(
-	const struct config_consumer *c, struct job *jobs, size_t n, uint64_t offset, bool has_run)
+	const struct config_consumer *c, struct job **jobs, size_t n, uint64_t offset, bool has_run)
 {
 	const struct message *last = NULL;
 	bool is_stream_held = false;
-	for (struct job *job = jobs; job < jobs + n; job++) {
+	JOBS_EACH (job, jobs, n) {
 		if (job->entity == NULL)
 			continue;
 		job->entity->is_held = false;
 		job->entity->version = job->entity->committed;
 	}
-	for (struct job *job = jobs; job < jobs + n; job++) {
+	JOBS_EACH (job, jobs, n) {
 		struct entity *e = job->entity;
 		bool is_held = is_stream_held || (e != NULL && e->is_held);
 		if (!job->is_left_out && (!has_run || is_held))
@@ -127,13 +127,14 @@ static struct position decide(
 	return last != NULL ? (struct position){offset, order_mark(last)} : (struct position){0};
 }
 
-void order_after_claim(const struct config_consumer *c, struct job *jobs, size_t n, struct tx *tx)
+void order_after_claim(const struct config_consumer *c, struct job **jobs, size_t n, struct tx *tx)
 {
 	if (config_is_ordered(c))
 		(void)decide(c, jobs, n, tx->stream.stored, false);
 }
 
-void order_before_commit(const struct config_consumer *c, struct job *jobs, size_t n, struct tx *tx)
+void order_before_commit(
+	const struct config_consumer *c, struct job **jobs, size_t n, struct tx *tx)
 {
 	if (config_is_ordered(c))
 		tx->stream.reached = decide(c, jobs, n, tx->stream.stored, true);

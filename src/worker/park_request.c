@@ -33,7 +33,7 @@ void park_request_read(struct bytes frame, struct park_request *ret)
 void park_request_answer(struct worker *w, struct park_request *r, enum outcome outcome)
 {
 	r->job.outcome = outcome;
-	answer_outcomes(w, &r->job, 1);
+	answer_outcomes(w, &(struct job *){&r->job}, 1);
 	job_done(&r->job);
 }
 
@@ -46,7 +46,7 @@ void park_request_run(struct worker *w, struct bytes payload)
 	park_request_read(payload, &r);
 	job_begin(&w->jobs, &r.job);
 	if (r.park.reason != PARK_UNDECODABLE)
-		admit_read(w, &r.job, 0, &ignored);
+		admit_read(w, &(struct job *){&r.job}, 0, &ignored);
 	r.park.key = r.job.item.key;
 	r.park.fingerprint = buf_bytes(&r.job.fingerprint);
 	r.park.entity = buf_bytes(&r.job.own_entity.name);

@@ -78,26 +78,26 @@ static struct lease lease_of(struct job *job)
 		.effect = &job->call->lease.effect};
 }
 
-enum rc perform_take_leases(struct worker *w, struct job *jobs, size_t n, struct err *err)
+enum rc perform_take_leases(struct worker *w, struct job **jobs, size_t n, struct err *err)
 {
 	AUTO(free) struct lease *leases = xcalloc(n, sizeof *leases);
 	const uint64_t now_ms = clock_ms();
 	const int64_t token = new_token();
 	uint64_t lease_ms = 0;
 	for (size_t i = 0; i < n; i++) {
-		struct pending_lease *lease = &jobs[i].call->lease;
+		struct pending_lease *lease = &jobs[i]->call->lease;
 		pending_forget_lease(lease);
 		lease->token = token;
 		lease_ms = set_times(w, &lease->effect, now_ms);
-		leases[i] = lease_of(&jobs[i]);
+		leases[i] = lease_of(jobs[i]);
 	}
 	FAULT("before-lease");
-	if (inbox_take_leases(w->session.inbox, leases, n, jobs[0].parked, lease_ms, err) != RC_OK)
+	if (inbox_take_leases(w->session.inbox, leases, n, jobs[0]->parked, lease_ms, err) != RC_OK)
 		return err->rc;
 	FAULT("leased");
 	for (size_t i = 0; i < n; i++) {
-		note_answer(&jobs[i], &jobs[i].call->lease, &leases[i].answer);
-		jobs[i].turn =
+		note_answer(jobs[i], &jobs[i]->call->lease, &leases[i].answer);
+		jobs[i]->turn =
 			leases[i].answer.is_taken && leases[i].has_entity ? TURN_NOW : TURN_BUSY;
 	}
 	return RC_OK;
@@ -108,23 +108,23 @@ void perform_note_failure(struct job *job)
 	note_end(job, &job->call->lease, false);
 }
 
-enum rc perform_end_leases(struct worker *w, struct job *jobs, size_t n, struct err *err)
+enum rc perform_end_leases(struct worker *w, struct job **jobs, size_t n, struct err *err)
 {
 	size_t k = 0;
 	for (size_t i = 0; i < n; i++)
-		k += jobs[i].call->lease.token != 0;
+		k += jobs[i]->call->lease.token != 0;
 	if (k == 0)
 		return RC_OK;
 	AUTO(free) struct lease *leases = xcalloc(k, sizeof *leases);
 	for (size_t i = 0, at = 0; i < n; i++)
-		if (jobs[i].call->lease.token != 0)
-			leases[at++] = lease_of(&jobs[i]);
+		if (jobs[i]->call->lease.token != 0)
+			leases[at++] = lease_of(jobs[i]);
 	FAULT("before-lease-ended");
 	if (inbox_end_leases(w->session.inbox, leases, k, err) != RC_OK)
 		return err->rc;
 	FAULT("lease-ended");
 	for (size_t i = 0; i < n; i++)
-		jobs[i].call->lease.token = 0; /* the effect stays, for another try */
+		jobs[i]->call->lease.token = 0; /* the effect stays, for another try */
 	return RC_OK;
 }
 
@@ -170,17 +170,17 @@ bool perform_may_run(struct worker *w, const struct job *job, const struct tx *t
 		(tx->lease.is_held && perform_has_time(w, &w->pending.lease));
 }
 
-enum rc perform_end(struct worker *w, struct job *jobs, size_t n, enum rc rc, struct err *err)
+enum rc perform_end(struct worker *w, struct job **jobs, size_t n, enum rc rc, struct err *err)
 {
 	struct err lost;
 	if (!w->traits->has_perform)
 		return rc;
-	for (struct job *job = jobs; job < jobs + n; job++)
+	JOBS_EACH (job, jobs, n)
 		note_end(job, job->call != NULL ? &job->call->lease : &w->pending.lease,
 			rc == RC_OK && job->claim != NULL && job->claim->is_handled);
 	if (rc == RC_UNKNOWN || rc == RC_UNAVAILABLE)
 		return rc;
-	enum rc written = jobs[0].call != NULL
+	enum rc written = jobs[0]->call != NULL
 		? perform_end_leases(w, jobs, n, &lost)
 		: pending_write_lease(&w->pending.lease, w->session.inbox, &lost);
 	if (written == RC_OK)

@@ -78,7 +78,7 @@ bool readmit_taken(struct worker *w, const struct due *due, struct job *ret)
 	struct err err;
 	*ret = job_of(due);
 	job_begin(&w->jobs, ret);
-	admit_read(w, ret, 0, &refusal);
+	admit_read(w, &ret, 0, &refusal);
 	struct facts f = facts_of(w, ret, due, true);
 	if (!are_stored(&f, due)) {
 		if (rules_store_facts(w->session.inbox, &f, 1, true, &err) != RC_OK) {
@@ -97,7 +97,7 @@ bool readmit_taken(struct worker *w, const struct due *due, struct job *ret)
 		buf_clear(&ret->fingerprint);
 		buf_add(&ret->fingerprint, due->fingerprint.data, due->fingerprint.size);
 	}
-	return admit_decide(w, ret, 0, &refusal);
+	return admit_decide(w, &ret, 0, &refusal);
 }
 
 /* A message that is too large for a worker, or was never readable, only gets our rules. */
@@ -108,7 +108,7 @@ static struct facts read_again(struct worker *w, const struct due *due, struct j
 	if (due->message.body.data == NULL)
 		return (struct facts){.parked = due->parked, .token = due->token};
 	job_read(&w->jobs, ret);
-	admit_read(w, ret, 0, &ignored);
+	admit_read(w, &ret, 0, &ignored);
 	body_done(&ret->message.body); /* each may have unpacked to max_message_bytes */
 	ret->message.body = (struct body){0};
 	return facts_of(w, ret, due, false);

@@ -94,10 +94,10 @@ static void leave_out(struct job *job, enum outcome outcome)
 }
 
 /* Their outcomes stay: OUTCOME_AGAIN, unless they were left out before. */
-static void leave_out_all(struct job *jobs, size_t n)
+static void leave_out_all(struct job **jobs, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
-		jobs[i].is_left_out = true;
+		jobs[i]->is_left_out = true;
 }
 
 /* A worker that is the only one keeps the queue's order: the messages behind one that does not run
@@ -108,9 +108,9 @@ static bool keeps_order(const struct worker *w)
 }
 
 /* Whether nothing else runs in this worker. */
-static bool is_single(const struct job *jobs, size_t n)
+static bool is_single(struct job **jobs, size_t n)
 {
-	return n == 1 && jobs[0].call == NULL;
+	return n == 1 && jobs[0]->call == NULL;
 }
 
 static bool is_near_limit(const struct job *job)
@@ -133,29 +133,29 @@ static void leave_out_due(struct job *job, enum outcome of_parking)
 }
 
 /* The process may not live long, so a frame of such messages is parked at once if that works. */
-static void park_all_near_limit(struct worker *w, struct job *jobs, size_t n)
+static void park_all_near_limit(struct worker *w, struct job **jobs, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
-		if (jobs[i].is_left_out || !is_near_limit(&jobs[i]) || jobs[i].item.offsets.to != 0)
+		if (jobs[i]->is_left_out || !is_near_limit(jobs[i]) ||
+			jobs[i]->item.offsets.to != 0)
 			return;
 	AUTO(free) struct park *parks = xcalloc(n, sizeof *parks);
-	AUTO(free) struct job **all = xcalloc(n, sizeof(struct job *));
 	for (size_t i = 0; i < n; i++)
-		parks[i] = park_due(all[i] = &jobs[i]);
-	if (!parking_store_all(w, all, parks, n))
+		parks[i] = park_due(jobs[i]);
+	if (!parking_store_all(w, jobs, parks, n))
 		return;
 	for (size_t i = 0; i < n; i++)
-		leave_out_due(&jobs[i], jobs[i].outcome);
+		leave_out_due(jobs[i], jobs[i]->outcome);
 }
 
 /* Parks the messages that a quorum queue would soon drop. */
-static void park_near_limit(struct worker *w, struct job *jobs, size_t n)
+static void park_near_limit(struct worker *w, struct job **jobs, size_t n)
 {
 	bool has_parked = false;
 	if (n > 1)
 		park_all_near_limit(w, jobs, n);
 	for (size_t i = 0; i < n; i++) {
-		struct job *job = &jobs[i];
+		struct job *job = jobs[i];
 		if (job->is_left_out)
 			continue;
 		if (is_near_limit(job) && order_has_older(jobs, job)) {
@@ -165,7 +165,7 @@ static void park_near_limit(struct worker *w, struct job *jobs, size_t n)
 			leave_out_due(job, parking_store(w, job, &park));
 			has_parked = true;
 		} else if (has_parked && keeps_order(w)) {
-			leave_out_all(job, n - i);
+			leave_out_all(jobs + i, n - i);
 			return;
 		}
 	}
@@ -215,10 +215,10 @@ static void run_alone(struct worker *w, struct job *job, struct start *start)
  *   0          it runs in a batch
  *   1          it runs alone in its worker
  *   2 or more  it runs alone in the daemon; from crash_limit + 2 on, it is parked as failed */
-static void decide(struct worker *w, struct job *jobs, struct start *starts, size_t n)
+static void decide(struct worker *w, struct job **jobs, struct start *starts, size_t n)
 {
 	for (size_t i = 0; i < n; i++) {
-		struct job *job = &jobs[i];
+		struct job *job = jobs[i];
 		int before = starts[i].before;
 		if (job->is_left_out)
 			continue;
@@ -235,7 +235,7 @@ static void decide(struct worker *w, struct job *jobs, struct start *starts, siz
 		else
 			run_alone(w, job, &starts[i]);
 		if (keeps_order(w)) {
-			leave_out_all(job + 1, n - i - 1);
+			leave_out_all(jobs + i + 1, n - i - 1);
 			return;
 		}
 	}
@@ -247,11 +247,11 @@ static bool may_have_run(const struct job *job)
 }
 
 /* Messages that were not delivered before have no key in starts, and are not counted. */
-static void count_redelivered(struct worker *w, struct job *jobs, size_t n)
+static void count_redelivered(struct worker *w, struct job **jobs, size_t n)
 {
 	AUTO(free) struct start *starts = xcalloc(n, sizeof *starts);
 	for (size_t i = 0; i < n; i++) {
-		struct job *job = &jobs[i];
+		struct job *job = jobs[i];
 		if (job->is_left_out || !may_have_run(job))
 			continue;
 		starts[i].key = job->item.key;
@@ -268,7 +268,7 @@ static void count_redelivered(struct worker *w, struct job *jobs, size_t n)
 		leave_out_all(jobs, n);
 }
 
-void redelivered_begin(struct worker *w, struct job *jobs, size_t n)
+void redelivered_begin(struct worker *w, struct job **jobs, size_t n)
 {
 	bool is_redelivered = false;
 	if (!running_begin(w)) {
@@ -276,7 +276,7 @@ void redelivered_begin(struct worker *w, struct job *jobs, size_t n)
 		return;
 	}
 	for (size_t i = 0; i < n; i++)
-		is_redelivered = is_redelivered || may_have_run(&jobs[i]);
+		is_redelivered = is_redelivered || may_have_run(jobs[i]);
 	if (w->session.db != NULL)
 		park_near_limit(w, jobs, n);
 	if (is_redelivered && w->session.db != NULL)
@@ -294,13 +294,13 @@ static void take_back(struct worker *w, struct array *keys)
 		session_lost(w, &err);
 }
 
-void redelivered_end(struct worker *w, const struct job *jobs, size_t n)
+void redelivered_end(struct worker *w, struct job **jobs, size_t n)
 {
 	AUTO(array) struct array keys = {.type = ARRAY_BYTEA};
 	for (size_t i = 0; i < n; i++)
-		if (jobs[i].started.size != 0 &&
-			(!outcome_settles(jobs[i].outcome) || jobs[i].turn == TURN_PASSED))
-			array_add_bytea(&keys, jobs[i].started);
+		if (jobs[i]->started.size != 0 &&
+			(!outcome_settles(jobs[i]->outcome) || jobs[i]->turn == TURN_PASSED))
+			array_add_bytea(&keys, jobs[i]->started);
 	if (keys.n != 0)
 		take_back(w, &keys);
 	running_end(w);

@@ -13,8 +13,8 @@ struct worker;
 
 /* Before the messages of a frame run: counts the redelivered ones.  What may not run now is left
  * out and has its outcome.  redelivered_end is due in any case. */
-void redelivered_begin(struct worker *w, struct job *jobs, size_t n);
-void redelivered_end(struct worker *w, const struct job *jobs, size_t n);
+void redelivered_begin(struct worker *w, struct job **jobs, size_t n);
+void redelivered_end(struct worker *w, struct job **jobs, size_t n);
 /* After the last command: if the consumer was stopped in good order, takes back what was counted
  * for unfinished messages. */
 void redelivered_take_back(struct worker *w);

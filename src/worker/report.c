@@ -2,15 +2,15 @@
 /* Encodes the frames. */
 #include "worker/report.h"
 
-void report_outcomes(struct report *r, enum frame_type type, const struct job *jobs, size_t n)
+void report_outcomes(struct report *r, enum frame_type type, struct job **jobs, size_t n)
 {
 	struct buf *out = &r->channel.out;
 	size_t at = channel_begin(&r->channel, (uint8_t)type);
 	buf_add_u32(out, (uint32_t)n);
 	buf_add_u64(out, r->next_due_ms);
 	for (size_t i = 0; i < n; i++) {
-		ref_encode(out, &jobs[i].item.ref);
-		buf_add_byte(out, (uint8_t)jobs[i].outcome);
+		ref_encode(out, &jobs[i]->item.ref);
+		buf_add_byte(out, (uint8_t)jobs[i]->outcome);
 	}
 	channel_end(&r->channel, at);
 }

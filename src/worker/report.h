@@ -13,7 +13,7 @@ struct report {
 };
 
 /* type: FROM_OUTCOMES or FROM_CALLS. */
-void report_outcomes(struct report *r, enum frame_type type, const struct job *jobs, size_t n);
+void report_outcomes(struct report *r, enum frame_type type, struct job **jobs, size_t n);
 /* type: FROM_READY or FROM_SUMMARY, which differ in the meaning of `first`. */
 void report_summary(struct report *r, enum frame_type type, uint8_t first,
 	const struct parked_summary *summary);

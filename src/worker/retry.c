@@ -35,20 +35,22 @@ static void announce(struct worker *w, const struct due *due)
 static enum outcome run_due(struct worker *w, struct due *due, bool is_alone)
 {
 	struct err err;
-	struct job job;
-	if (readmit_taken(w, due, &job)) {
-		if (!is_alone && call_start_retry(w, &job, due))
+	AUTO(free) struct job *job = xmalloc(sizeof *job);
+	if (readmit_taken(w, due, job)) {
+		if (!is_alone && call_start_retry(w, job, due)) {
+			job = NULL;
 			return OUTCOME_CALLING;
-		job.outcome = batch_run_one(w, &job);
+		}
+		job->outcome = batch_run_one(w, job);
 	}
-	job_end(&w->jobs, &job);
-	report_delayed(&w->report, &job);
-	retry_end(w, &job, &w->pending.retry);
-	job_done(&job);
+	job_end(&w->jobs, job);
+	report_delayed(&w->report, job);
+	retry_end(w, job, &w->pending.retry);
+	job_done(job);
 	if (w->session.db != NULL &&
 		pending_write_retry(&w->pending.retry, w->session.inbox, &err) != RC_OK)
 		session_lost(w, &err);
-	return retry_answer(&job);
+	return retry_answer(job);
 }
 
 /* No other process logs it: the worker that ran it last is gone. */

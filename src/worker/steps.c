@@ -10,7 +10,7 @@ static void prepare_again(struct batch *b, const struct tx_result *t)
 {
 	bool is_clean = session_clean(b->w);
 	b->is_last = t->report.has_ended_batch;
-	for (struct job *job = b->jobs; job < b->jobs + b->n; job++)
+	JOBS_EACH (job, b->jobs, b->n)
 		job->is_left_out |= !is_clean || (b->is_last && !job->is_already_done);
 	transact_prepare(b);
 }
@@ -27,7 +27,7 @@ static void mark_done(struct batch *b, const struct tx_result *t)
 static void cut(struct batch *b, const struct tx_result *t, enum outcome of_culprit)
 {
 	bool is_found = false;
-	for (struct job *job = b->jobs; job < b->jobs + b->n; job++) {
+	JOBS_EACH (job, b->jobs, b->n) {
 		bool is_culprit = job->run == tx_result_culprit(t);
 		if (is_culprit && !job->is_left_out) /* conclude_ended may have parked it */
 			job->outcome = of_culprit;
@@ -39,7 +39,7 @@ static void cut(struct batch *b, const struct tx_result *t, enum outcome of_culp
 
 static void give_back(struct batch *b, const struct tx_result *t)
 {
-	for (struct job *job = b->jobs; job < b->jobs + b->n; job++) {
+	JOBS_EACH (job, b->jobs, b->n) {
 		if (job->run != NULL && job->run == tx_result_culprit(t))
 			job->outcome = OUTCOME_ALONE;
 		job->is_left_out = true;

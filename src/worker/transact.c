@@ -50,10 +50,10 @@ void transact_prepare(struct batch *b)
 {
 	struct tx *tx = &b->tx;
 	tx->n = 0;
-	tx->retry.id = b->jobs[0].parked;
-	tx->retry.token = b->jobs[0].parked_token;
-	tx->stream.is_on = b->jobs[0].item.offsets.to != 0;
-	for (struct job *job = b->jobs; job < b->jobs + b->n; job++) {
+	tx->retry.id = b->jobs[0]->parked;
+	tx->retry.token = b->jobs[0]->parked_token;
+	tx->stream.is_on = b->jobs[0]->item.offsets.to != 0;
+	JOBS_EACH (job, b->jobs, b->n) {
 		job->claim = NULL;
 		if (!job->is_left_out)
 			tx->claims[tx->n++] = (struct claim){.key = job->item.key,
@@ -94,7 +94,7 @@ static void collect_runnable(struct running *r)
 {
 	struct batch *b = r->b;
 	size_t n = 0;
-	for (struct job *job = b->jobs; job < b->jobs + b->n; job++) {
+	JOBS_EACH (job, b->jobs, b->n) {
 		if (!is_new(job) || job->turn != TURN_NOW)
 			continue;
 		if (!perform_may_run(r->w, job, &b->tx)) {
@@ -181,7 +181,7 @@ static enum rc handle(struct running *r)
 	b->is_last |= hold_back_announce(r->w, b->first);
 	r->is_lost_inside = rc == RC_UNAVAILABLE;
 	FAULT("handled");
-	for (struct job *job = b->jobs; job < b->jobs + b->n; job++)
+	JOBS_EACH (job, b->jobs, b->n)
 		if (job->run != NULL) {
 			job_read_item(job, rc == RC_OK);
 			b->is_last |= job->is_suspended;
@@ -308,7 +308,7 @@ static void describe_failure(struct running *r)
 	t->was_ended = r->b->tx.was_ended || (culprit != NULL && culprit->outcome == HOST_BROKEN);
 	t->has_given_up = t->n_runnable > 1 && host_has_given_up(r->w->host, &t->err);
 	t->is_isolated = host_isolation(r->w->host) != DB_READ_COMMITTED;
-	t->awaits_lease = r->b->jobs[0].wait_ms != 0;
+	t->awaits_lease = r->b->jobs[0]->wait_ms != 0;
 }
 
 void transact(struct batch *b, struct tx_result *ret)
@@ -318,11 +318,11 @@ void transact(struct batch *b, struct tx_result *ret)
 		.items = b->items,
 		.was_one_call = b->w->traits->has_batch && !b->is_mixed};
 	b->tx.next = NULL;
-	for (struct job *job = b->jobs; job < b->jobs + b->n; job++) {
+	JOBS_EACH (job, b->jobs, b->n) {
 		job->run = NULL;
 		job->turn = TURN_NOW;
 	}
-	if (perform_begin(b->w, &b->jobs[0], &b->tx, &ret->err) != RC_OK)
+	if (perform_begin(b->w, b->jobs[0], &b->tx, &ret->err) != RC_OK)
 		ret->rc = RC_UNAVAILABLE;
 	else
 		ret->rc = perform_end(b->w, b->jobs, b->n, run_transaction(&r), &ret->err);

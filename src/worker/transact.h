@@ -9,7 +9,7 @@
 /* Messages that share a transaction. */
 struct batch {
 	struct worker *w;
-	struct job *jobs; /* in the order of delivery */
+	struct job **jobs; /* in the order of delivery */
 	size_t n;
 	struct tx tx;            /* with a claim for each job that is not left out */
 	struct host_item *items; /* room for n: those that the handler gets */

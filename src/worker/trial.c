@@ -123,14 +123,14 @@ static enum outcome run_job(struct trial *t, struct job *job)
 	struct refusal refusal = {.reason = PARK_TOO_LARGE,
 		.why = {.text = "the body is larger than max_message_bytes"}};
 	if (job->item.message.body_size > w->consumer->max_message_bytes) {
-		if (t->parked == NULL && !admit_decide(w, job, 0, &refusal))
+		if (t->parked == NULL && !admit_decide(w, &job, 0, &refusal))
 			return job->outcome;
 		t->say(t->arg, "too_large",
 			bytes_str("a daemon runs it only with a higher max_message_bytes"));
 	}
 	if (job->route->name != NULL)
 		t->say(t->arg, "route", bytes_str(job->route->name));
-	admit_read(w, job, 0, &refusal);
+	admit_read(w, &job, 0, &refusal);
 	if (job->has_handler) {
 		choose_session(t, job->route);
 		say_key(t, job);
@@ -139,7 +139,7 @@ static enum outcome run_job(struct trial *t, struct job *job)
 	if (t->parked != NULL)
 		unclaim(t, job);
 	buf_add(&w->trial.key, job->item.key.data, job->item.key.size);
-	return admit_decide(w, job, 0, &refusal) ? batch_run_one(w, job) : job->outcome;
+	return admit_decide(w, &job, 0, &refusal) ? batch_run_one(w, job) : job->outcome;
 }
 
 static enum outcome run(struct trial *t, const struct message *m)
