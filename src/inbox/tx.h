@@ -122,38 +122,30 @@ void inbox_queue_gate(
 
 /* ---- effects outside the transaction --------------------------------------------------------- */
 
-/* See the function take_lease in sql/. */
-struct lease_answer {
-	bool is_taken, is_mismatch;
-	uint64_t wait_ms; /* until another lease is over; 0: there is none */
-};
-
-/* Before inbox_begin: takes the lease of the only claim with tx->lease.token, committed. ret_effect
- * gets what is known from earlier attempts.  After a failure the lease may have been taken all the
- * same. */
-enum rc inbox_take_lease(struct inbox *x, const struct tx *tx, uint64_t lease_ms,
-	struct lease_answer *ret, struct effect *ret_effect, struct err *err) MUST_CHECK;
-/* Ends the lease of an attempt that did not commit, and stores what is known; committed.  Not after
- * a call whose outcome is unknown. */
-enum rc inbox_end_lease(struct inbox *x, struct bytes key, int64_t token,
-	const struct effect *effect, struct err *err) MUST_CHECK;
-
-/* The lease of a call that has no transaction. */
+/* A lease is the committed row of in_progress that lets one attempt call the outside world. */
 struct lease {
-	struct bytes key, fingerprint;
-	struct bytes entity; /* empty: the consumer has no order */
+	struct buf key;
+	struct buf entity;        /* Unless this is empty, the entity is leased, too. */
+	struct bytes fingerprint; /* It is borrowed only while the lease is being taken. */
 	int64_t token;
-	struct effect *effect;
-	struct lease_answer answer; /* set by inbox_take_leases */
-	bool has_entity;            /* likewise: its entity is leased, too, or it has none */
+	struct effect effect;
+
+	/* inbox_take_leases sets these, and tells `effect` what earlier attempts have found out. */
+	bool is_taken;       /* The row has our token, or may have it, and is still to be ended. */
+	bool is_entity_busy; /* Another call has leased the entity. */
+	bool is_mismatch;    /* An effect for other content of the key may have happened. */
+	uint64_t wait_ms;    /* The lease of another attempt lasts so much longer. */
 };
 
-/* inbox_take_lease with one commit, for leases with the same token, and with different keys and
- * entities.  parked: the row of a retry, which is the only one; 0: they are deliveries. */
-enum rc inbox_take_leases(struct inbox *x, struct lease *leases, size_t n, int64_t parked,
+/* Takes leases that have the same token, and different keys and entities, with one commit.  parked
+ * is the row of a retry, which must be the only message, or 0.  After a failure all leases count as
+ * taken, because the commit may have happened. */
+enum rc inbox_take_leases(struct inbox *x, struct lease **leases, size_t n, int64_t parked,
 	uint64_t lease_ms, struct err *err) MUST_CHECK;
-/* inbox_end_lease with one commit. */
+/* Ends the leases of attempts that did not commit, and stores what is known of their effects, with
+ * one commit.  The lease of a call whose outcome is unknown must expire instead. */
 enum rc inbox_end_leases(
-	struct inbox *x, const struct lease *leases, size_t n, struct err *err) MUST_CHECK;
+	struct inbox *x, struct lease **leases, size_t n, struct err *err) MUST_CHECK;
+void lease_free(struct lease *lease);
 
 #endif

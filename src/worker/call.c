@@ -20,8 +20,6 @@ void calls_remove(struct calls *all, struct job *job)
 	job_done(job);
 	buf_done(&c->item);
 	due_done(&c->due);
-	buf_done(&c->lease.key);
-	effect_clear(&c->lease.effect);
 	host_call_done(&c->host);
 	free(c);
 	free(job);

@@ -15,7 +15,6 @@ struct call {
 	struct buf item; /* what the job of a delivery borrows from */
 	struct due due;  /* likewise, of a retry */
 	size_t bytes;    /* of its message */
-	struct pending_lease lease;
 	struct pending_retry retry;
 	struct host_call host;
 	uint64_t begun_us;

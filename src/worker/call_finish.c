@@ -85,7 +85,7 @@ static void park_some(struct worker *w)
 	struct err err;
 	size_t n;
 	AUTO(free) struct job **jobs = calls_take(&all->to_park, PARK_AT_ONCE, NULL, &n);
-	if (perform_end_leases(w, jobs, n, &err) != RC_OK)
+	if (lease_end(w, jobs, n, &err) != RC_OK)
 		session_lost(w, &err);
 	JOBS_EACH (job, jobs, n) {
 		struct call *c = job->call;
@@ -105,15 +105,10 @@ static void park_some(struct worker *w)
 
 /* ---- the answer ------------------------------------------------------------------------------ */
 
-static bool is_stored(const struct call *c)
-{
-	return c->lease.token == 0 && c->retry.parked == 0;
-}
-
 static void store(struct worker *w, struct job **jobs, size_t n)
 {
 	struct err err;
-	if (w->session.db != NULL && perform_end_leases(w, jobs, n, &err) != RC_OK)
+	if (w->session.db != NULL && lease_end(w, jobs, n, &err) != RC_OK)
 		session_lost(w, &err);
 	JOBS_EACH (job, jobs, n) {
 		struct pending_retry *retry = &job->call->retry;
@@ -132,7 +127,7 @@ static void answer_all(struct worker *w)
 	AUTO(free) struct job **jobs = calls_take(&all->to_answer, SIZE_MAX, NULL, &n);
 	store(w, jobs, n);
 	JOBS_EACH (job, jobs, n) {
-		if (!is_stored(job->call)) {
+		if (job_holds_lease(job) || job->call->retry.parked != 0) {
 			calls_put(&all->to_answer, job);
 			continue;
 		}

@@ -110,9 +110,9 @@ static void note_end(struct worker *w, struct job *job)
 	if (hold_back_announce(w, job) && !job->was_refused)
 		w->calls.held_until_ms =
 			later(w->calls.held_until_ms, clock_ms() + c->host.item.delay_ms);
-	c->may_commit = c->lease.effect.state == EFFECT_DONE;
+	c->may_commit = job->lease->effect.state == EFFECT_DONE;
 	if (!c->may_commit)
-		perform_note_failure(job);
+		lease_note_attempt(job, false);
 	calls_put(c->may_commit ? &w->calls.to_commit : &w->calls.to_park, job);
 }
 
@@ -123,7 +123,7 @@ static void begin(struct worker *w, struct job *job)
 	c->begun_us = clock_us();
 	w->leaving.handled++;
 	FAULT("before-call");
-	if (!host_call_begin(w->host, w->calls.tickets, &c->host, &c->lease.effect, job))
+	if (!host_call_begin(w->host, w->calls.tickets, &c->host, &job->lease->effect, job))
 		note_end(w, job);
 }
 
@@ -134,7 +134,7 @@ void call_collect_all(struct worker *w)
 		return;
 	for (; job != NULL; job = tickets_take(w->calls.tickets)) {
 		enter(w, job);
-		host_call_collect(w->host, &job->call->host, &job->call->lease.effect);
+		host_call_collect(w->host, &job->call->host, &job->lease->effect);
 		note_end(w, job);
 	}
 	process_check_leave(w);
@@ -144,7 +144,7 @@ void call_collect_all(struct worker *w)
 
 /* A lease says that the key is new.  Whether it is the turn of the message in its entity, and
  * whether a retry's row is unchanged, is shown by a claim that is rolled back. */
-static enum rc look(struct worker *w, struct job **jobs, size_t n, struct err *err)
+static enum rc check_turns(struct worker *w, struct job **jobs, size_t n, struct err *err)
 {
 	AUTO(free) struct claim *claims = xcalloc(n, sizeof *claims);
 	struct batch b = {.w = w, .jobs = jobs, .n = n, .tx = {.claims = claims}};
@@ -173,12 +173,15 @@ static bool lease(struct worker *w, struct job **jobs, size_t n)
 		return false;
 	if (jobs[0]->route != w->route)
 		session_choose(w, jobs[0]->route);
-	const bool must_look = jobs[0]->parked != 0 || config_is_ordered(w->consumer);
-	if (perform_take_leases(w, jobs, n, &err) == RC_OK &&
-		(!must_look || look(w, jobs, n, &err) == RC_OK))
-		return true;
-	session_lost(w, &err);
-	return false;
+	enum rc rc = lease_take(w, jobs, n, &err);
+	JOBS_EACH (job, jobs, n)
+		job->turn =
+			job->lease->is_taken && !job->lease->is_entity_busy ? TURN_NOW : TURN_BUSY;
+	if (rc == RC_OK && (jobs[0]->parked != 0 || config_is_ordered(w->consumer)))
+		rc = check_turns(w, jobs, n, &err);
+	if (rc != RC_OK)
+		session_lost(w, &err);
+	return rc == RC_OK;
 }
 
 static bool fits_any(const struct job *first, const struct job *job)
@@ -198,9 +201,9 @@ void call_start_some(struct worker *w)
 	JOBS_EACH (job, jobs, n) {
 		struct call *c = job->call;
 		const bool has_turn = is_leased && job->turn == TURN_NOW;
-		c->may_commit = has_turn && c->lease.effect.state == EFFECT_DONE;
+		c->may_commit = has_turn && job->lease->effect.state == EFFECT_DONE;
 		if (has_turn && !c->may_commit && clock_ms() >= all->held_until_ms &&
-			perform_has_time(w, &c->lease))
+			lease_has_time(w, job))
 			begin(w, job);
 		else
 			calls_put(is_leased ? &all->to_commit : &all->to_answer, job);

@@ -4,6 +4,7 @@
 
 #include "base/fd.h"
 #include "config/route.h"
+#include "worker/call.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -155,6 +156,7 @@ void job_done(struct job *job)
 	buf_done(&job->fingerprint);
 	buf_done(&job->cause);
 	buf_done(&job->own_entity.name);
+	lease_free(job->lease);
 	span_free(job->span);
 }
 
@@ -167,6 +169,10 @@ void job_fill_item(struct job *job)
 	job->run->key = job->key_for_handler.size != 0 ? job->key_for_handler : job->item.key;
 	job->run->attempt = job->attempts - 1;
 	job->run->revision = job->revision;
+	if (job->lease == NULL)
+		return;
+	job->run->effect = &job->lease->effect;
+	job->run->call = job->call != NULL ? &job->call->host.item : NULL;
 }
 
 void job_read_item(struct job *job, bool may_commit)

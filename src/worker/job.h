@@ -70,8 +70,14 @@ struct job {
 	struct host_item *run;  /* NULL: its handler does not run */
 	struct call *call;      /* that it belongs to; NULL: it ends with its command */
 	struct open_span *span; /* owned; NULL: it is not traced */
+	struct lease *lease;
 	struct job *prev, *next;
 };
+
+static inline bool job_holds_lease(const struct job *job)
+{
+	return job->lease != NULL && job->lease->is_taken;
+}
 
 #define JOBS_EACH(each, jobs, n)                                                 \
 	for (struct job *const *at_ = (jobs), *const *end_ = at_ + (n), *(each); \

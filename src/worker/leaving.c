@@ -41,7 +41,7 @@ void leaving_consider(struct worker *w)
 	enum leaving reason = w->leaving.is_announced ? LEAVING_NOT : reason_to_leave(w);
 	/* If this process left now, the attempt of an unfinished retry would stay counted, and what
 	 * it knows of an effect would be lost. */
-	if (reason == LEAVING_NOT || !pending_is_empty(&w->pending))
+	if (reason == LEAVING_NOT || w->pending.retry.parked != 0 || w->pending.lease != NULL)
 		return;
 	w->leaving.is_announced = true;
 	stats_set(w->slot, STATS_leaving, reason);

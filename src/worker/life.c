@@ -62,6 +62,6 @@ void worker_end(struct worker *w)
 	due_done(&w->lone_retry.due);
 	channel_done(&w->report.channel);
 	job_context_done(&w->jobs);
-	pending_done(&w->pending);
+	lease_free(w->pending.lease);
 	buf_done(&w->committed);
 }

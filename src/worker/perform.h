@@ -15,19 +15,11 @@ bool perform_may_run(struct worker *w, const struct job *job, const struct tx *t
 enum rc perform_end(
 	struct worker *w, struct job **jobs, size_t n, enum rc rc, struct err *err) MUST_CHECK;
 
-/* The following are for jobs that belong to calls.  After an error the session is of no use. */
-
-/* Takes their leases with one commit; see inbox_take_leases.  A job that has none gets TURN_BUSY.
- */
-enum rc perform_take_leases(
-	struct worker *w, struct job **jobs, size_t n, struct err *err) MUST_CHECK;
-/* Whether enough of its lease is left for a call. */
-bool perform_has_time(struct worker *w, const struct pending_lease *lease);
-/* Its call has failed.  If that has no outcome, the lease stays, and the job must wait for it. */
-void perform_note_failure(struct job *job);
-/* Ends the leases that they still have, with one commit. */
-enum rc perform_end_leases(
-	struct worker *w, struct job **jobs, size_t n, struct err *err) MUST_CHECK;
+void lease_renew(struct job *job);
+enum rc lease_take(struct worker *w, struct job **jobs, size_t n, struct err *err) MUST_CHECK;
+bool lease_has_time(struct worker *w, const struct job *job);
+void lease_note_attempt(struct job *job, bool is_committed);
+enum rc lease_end(struct worker *w, struct job **jobs, size_t n, struct err *err) MUST_CHECK;
 
 /* Changes the parking of a message that has failed, if its effect may have happened. */
 void perform_dispose(const struct worker *w, const struct job *job, struct park *park);

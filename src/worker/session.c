@@ -287,8 +287,7 @@ static enum rc prepare(struct worker *w, struct parked_summary *ret, struct err 
 {
 	bool is_at_risk = false;
 	if (log_in_all(w, err) != RC_OK ||
-		pending_write_lease(&w->pending.lease, w->session.inbox, err) != RC_OK ||
-		pending_write_retry(&w->pending.retry, w->session.inbox, err) != RC_OK)
+		pending_write(&w->pending, w->session.inbox, err) != RC_OK)
 		return err->rc;
 	if (!w->trial.is_on && begin_stream(w, err) != RC_OK)
 		return err->rc;

@@ -104,9 +104,6 @@ static void collect_runnable(struct running *r)
 		} else {
 			b->first = n == 0 ? job : b->first;
 			job->run = &b->items[n++];
-			job->run->call = job->call != NULL ? &job->call->host.item : NULL;
-			job->run->effect = job->call != NULL ? &job->call->lease.effect
-							     : &r->w->pending.lease.effect;
 			job_fill_item(job);
 		}
 	}
@@ -322,10 +319,9 @@ void transact(struct batch *b, struct tx_result *ret)
 		job->run = NULL;
 		job->turn = TURN_NOW;
 	}
-	if (perform_begin(b->w, b->jobs[0], &b->tx, &ret->err) != RC_OK)
-		ret->rc = RC_UNAVAILABLE;
-	else
-		ret->rc = perform_end(b->w, b->jobs, b->n, run_transaction(&r), &ret->err);
+	const bool may_begin = perform_begin(b->w, b->jobs[0], &b->tx, &ret->err) == RC_OK;
+	ret->rc = perform_end(
+		b->w, b->jobs, b->n, may_begin ? run_transaction(&r) : RC_UNAVAILABLE, &ret->err);
 	if (ret->rc != RC_OK)
 		describe_failure(&r);
 }

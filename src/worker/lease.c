@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: MIT */
+/* Takes and ends the leases of messages whose handler has an effect outside the database.
+ *
+ * A lease is committed before the call, so an attempt that vanishes leaves a trace.  The commit of
+ * the work deletes the lease.  An attempt that does not commit ends it, and stores what it knows.
+ */
+#include "worker/perform.h"
+
+#include "base/clock.h"
+#include "base/fd.h"
+#include "worker/deadline.h"
+
+/* A lease lasts for handler_timeout and these times. */
+enum {
+	CLAIM_MS = 1000,  /* If lease and claim take longer, the handler has less time. */
+	RETURN_MS = 1000, /* If perform has not returned by then, the kernel kills the worker. */
+	KILL_MS = 1000,   /* The supervisor needs this time to end the worker's programs. */
+};
+
+void lease_renew(struct job *job)
+{
+	lease_free(job->lease);
+	job->lease = xcalloc(1, sizeof *job->lease);
+	job->wait_ms = 0;
+}
+
+/* Our clock starts before the server's, so the worker is dead before its lease is over. */
+enum rc lease_take(struct worker *w, struct job **jobs, size_t n, struct err *err)
+{
+	AUTO(free) struct lease **leases = xcalloc(n, sizeof(struct lease *));
+	const int64_t token = (int64_t)(random_u64() | 1);
+	const uint64_t now_ms = clock_ms();
+	const uint64_t until_ms = now_ms + CLAIM_MS + w->consumer->handler_timeout_ms;
+	const uint64_t kill_at_ms =
+		until_ms + (w->traits->holds_transaction ? PROGRAM_MS : RETURN_MS);
+	for (size_t i = 0; i < n; i++) {
+		struct job *job = jobs[i];
+		lease_renew(job);
+		struct lease *l = leases[i] = job->lease;
+		*l = (struct lease){.fingerprint = buf_bytes(&job->fingerprint),
+			.token = token,
+			.effect = {.until_ms = until_ms, .kill_at_ms = kill_at_ms}};
+		buf_add(&l->key, job->item.key.data, job->item.key.size);
+		if (job->call != NULL) /* No transaction locks the entity during such a call. */
+			buf_add(&l->entity, job->own_entity.name.data, job->own_entity.name.size);
+	}
+	if (inbox_take_leases(w->session.inbox, leases, n, jobs[0]->parked,
+		    kill_at_ms + KILL_MS - now_ms, err) != RC_OK)
+		return err->rc;
+	JOBS_EACH (job, jobs, n) {
+		job->wait_ms = job->lease->wait_ms;
+		job->is_mismatch = job->lease->is_mismatch;
+		job->has_revision = job->lease->is_taken;
+		job->revision = job->lease->effect.revision;
+	}
+	return RC_OK;
+}
+
+bool lease_has_time(struct worker *w, const struct job *job)
+{
+	if (clock_ms() + w->consumer->handler_timeout_ms / 2 <= job->lease->effect.until_ms)
+		return true;
+	stats_set_error(
+		w->slot, "a call was delayed: the database took more than half of handler_timeout");
+	return false;
+}
+
+void lease_note_attempt(struct job *job, bool is_committed)
+{
+	if (!job_holds_lease(job))
+		return;
+	/* The other side may still work on the call, so nobody asks before the lease is over. */
+	const struct effect *e = &job->lease->effect;
+	const bool is_open = e->is_called && e->state == EFFECT_UNKNOWN && !e->may_repeat;
+	if (is_open && !is_committed)
+		job->wait_ms = (uint64_t)clock_left_ms(e->kill_at_ms + KILL_MS) + 1;
+	job->lease->is_taken = !is_open && !is_committed;
+}
+
+enum rc lease_end(struct worker *w, struct job **jobs, size_t n, struct err *err)
+{
+	AUTO(free) struct lease **leases = xcalloc(n, sizeof(struct lease *));
+	size_t n_held = 0;
+	JOBS_EACH (job, jobs, n)
+		if (job_holds_lease(job))
+			leases[n_held++] = job->lease;
+	return n_held != 0 ? inbox_end_leases(w->session.inbox, leases, n_held, err) : RC_OK;
+}
