@@ -231,7 +231,6 @@ struct due due_of_row(struct db_result *res, size_t row);
 /* The database's time, in ms since 1970. */
 enum rc inbox_now(struct inbox *x, uint64_t *ret_ms, struct err *err) MUST_CHECK;
 
-#define PARKED_UNKNOWN UINT32_MAX
 struct parked_summary {
 	uint64_t next_due_ms;     /* until the next retry is due; UINT64_MAX: none waits */
 	uint32_t parked;          /* those that count for parked.max, and up to that */

@@ -16,7 +16,7 @@ void answer_outcomes(struct worker *w, struct job **jobs, size_t n)
 	FAULT("before-outcomes");
 	for (size_t i = 0; i < n; i++)
 		job_end(&w->jobs, jobs[i]);
-	report_outcomes(&w->report, FROM_OUTCOMES, jobs, n);
+	report_outcomes(w, FROM_OUTCOMES, jobs, n);
 }
 
 /* Many parked messages are not counted each time, or the time for retrying all of them would grow
@@ -41,8 +41,8 @@ static void answer_with(
 {
 	leaving_consider(w);
 	if (w->consumer->stream && summary->parked != PARKED_UNKNOWN)
-		report_offset(&w->report, summary->position);
-	report_summary(&w->report, FROM_SUMMARY, (uint8_t)outcome, summary);
+		REPORT(w, FROM_OFFSET, .position = summary->position);
+	REPORT(w, FROM_SUMMARY, .answer = {outcome, report_summary_of(w, summary)});
 }
 
 void answer_summary(struct worker *w, enum outcome outcome)
@@ -60,14 +60,12 @@ static struct parked_summary summarize_for_work(struct worker *w, bool has_deliv
 	return summary;
 }
 
-void answer_summarize(struct worker *w, struct bytes payload)
+void answer_summarize(struct worker *w, const struct command *m)
 {
-	struct reader r = reader_of(payload);
-	const bool has_deliveries = reader_u8(&r) != 0;
-	struct parked_summary summary = summarize_for_work(w, has_deliveries);
+	struct parked_summary summary = summarize_for_work(w, m->has_deliveries);
 	if (readmit_is_due(summary.readmit)) {
 		readmit_some(w, summary.other_rules);
-		summary = summarize_for_work(w, has_deliveries);
+		summary = summarize_for_work(w, m->has_deliveries);
 	}
 	answer_with(w, OUTCOME_AGAIN, &summary);
 }

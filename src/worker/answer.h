@@ -10,6 +10,6 @@ void answer_outcomes(struct worker *w, struct job **jobs, size_t n);
 /* Answers TO_RETRY or TO_CRASHED, with a summary of the parked messages. */
 void answer_summary(struct worker *w, enum outcome outcome);
 /* TO_SUMMARIZE */
-void answer_summarize(struct worker *w, struct bytes payload);
+void answer_summarize(struct worker *w, const struct command *m);
 
 #endif

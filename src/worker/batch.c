@@ -20,7 +20,7 @@
 
 /* ---- one batch ------------------------------------------------------------------------------- */
 
-static enum verdict try_until_decided(struct batch *b, struct tx_result *t)
+static enum outcome try_until_decided(struct batch *b, struct tx_result *t)
 {
 	while (b->tx.n != 0) {
 		transact(b, t);
@@ -31,9 +31,9 @@ static enum verdict try_until_decided(struct batch *b, struct tx_result *t)
 								   : b->w->route;
 		const struct recovery next = recover_decide(route, &b->tries, t);
 		if (!step_take(b, next.step, t))
-			return next.verdict;
+			return next.outcome;
 	}
-	return VERDICT_COMMITTED; /* all messages are left out, and have their outcomes */
+	return OUTCOME_DONE; /* all messages are left out, and have their outcomes */
 }
 
 static void run(struct batch *b)
@@ -43,11 +43,11 @@ static void run(struct batch *b)
 	if (w->session.db == NULL)
 		return;
 	stats_set(w->slot, STATS_in_batch, b->n);
-	const enum verdict verdict = try_until_decided(b, &t);
+	const enum outcome outcome = try_until_decided(b, &t);
 	/* If the session cannot be cleaned, it is replaced, and the outcomes stay. */
-	if (verdict != VERDICT_LOST && !session_clean(w))
+	if (outcome != OUTCOME_LOST && !session_clean(w))
 		(void)session_connect(w);
-	conclude(b, verdict, &t);
+	conclude(b, outcome, &t);
 	stats_set(w->slot, STATS_in_batch, 0);
 }
 
@@ -57,9 +57,8 @@ static void run(struct batch *b)
  * the commit. */
 static bool waits_for_flush(const struct job *job)
 {
-	return job->outcome == OUTCOME_DONE || job->outcome == OUTCOME_DUPLICATE ||
-		job->outcome == OUTCOME_PRESENT || job->outcome == OUTCOME_STALE ||
-		(job->outcome == OUTCOME_IGNORED && !job->is_left_out);
+	return outcome_traits[job->outcome].waits_for_flush &&
+		(job->outcome != OUTCOME_IGNORED || !job->is_left_out);
 }
 
 static void flush(struct worker *w, uint64_t session, struct job **jobs, size_t n)
@@ -82,8 +81,8 @@ static void flush(struct worker *w, uint64_t session, struct job **jobs, size_t 
 static bool are_good(struct job **jobs, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
-		if (!outcome_settles(jobs[i]->outcome) || jobs[i]->outcome == OUTCOME_PARKED ||
-			jobs[i]->is_suspended)
+		if (!outcome_traits[jobs[i]->outcome].settles ||
+			outcome_traits[jobs[i]->outcome].is_failure || jobs[i]->is_suspended)
 			return false;
 	return true;
 }
@@ -174,13 +173,12 @@ static size_t read_jobs(struct worker *w, struct reader *r, struct job **jobs, s
 	return n_prepared;
 }
 
-void batch_run(struct worker *w, struct bytes payload)
+void batch_run(struct worker *w, const struct command *m)
 {
-	struct reader r = reader_of(payload);
-	size_t n = reader_u32(&r);
+	struct reader r = reader_of(m->batch.items);
+	size_t n = m->batch.n;
 	AUTO(free) struct job *room = xcalloc(n, sizeof *room);
 	AUTO(free) struct job **jobs = xcalloc(n, sizeof(struct job *));
-	assert(n > 0 && n <= UINT16_MAX);
 	for (size_t i = 0; i < n; i++)
 		jobs[i] = &room[i];
 	const size_t n_prepared = read_jobs(w, &r, jobs, n);

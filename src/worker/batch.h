@@ -6,7 +6,7 @@
 #include "worker/internal.h"
 
 /* TO_BATCH */
-void batch_run(struct worker *w, struct bytes payload);
+void batch_run(struct worker *w, const struct command *m);
 /* Runs a message by itself. */
 enum outcome batch_run_one(struct worker *w, struct job *job);
 

@@ -133,8 +133,9 @@ static void answer_all(struct worker *w)
 		}
 		job_end(&w->jobs, job);
 		if (job->parked != 0) {
-			report_delayed(&w->report, job);
-			report_retry_call(&w->report, job, retry_answer(job));
+			const enum outcome outcome = report_retry(w, job);
+			REPORT(w, FROM_RETRY_CALL,
+				.retry_call = {{job->parked, job->parked_token}, outcome});
 			calls_remove(all, job);
 		} else {
 			jobs[n_deliveries++] = job;
@@ -143,7 +144,7 @@ static void answer_all(struct worker *w)
 	redelivered_end(w, jobs, n_deliveries);
 	FAULT("before-outcomes");
 	if (n_deliveries != 0)
-		report_outcomes(&w->report, FROM_CALLS, jobs, n_deliveries);
+		report_outcomes(w, FROM_CALLS, jobs, n_deliveries);
 	for (size_t i = 0; i < n_deliveries; i++)
 		calls_remove(all, jobs[i]);
 	running_end(w);
@@ -180,10 +181,10 @@ void calls_advance(struct worker *w)
 	stats_set(w->slot, STATS_in_batch, all->n);
 }
 
-void calls_run(struct worker *w, struct bytes payload)
+void calls_run(struct worker *w, const struct command *m)
 {
-	call_start_deliveries(w, payload);
+	call_start_deliveries(w, m);
 	calls_advance(w);
 	leaving_consider(w);
-	report_calling(&w->report);
+	REPORT(w, FROM_CALLING);
 }

@@ -6,7 +6,7 @@
 #include "worker/internal.h"
 
 /* TO_CALLS */
-void calls_run(struct worker *w, struct bytes payload);
+void calls_run(struct worker *w, const struct command *m);
 /* Between two commands: does one step of each queue, so that none waits long for the others. */
 void calls_advance(struct worker *w);
 /* Whether that has more to do without an event. */

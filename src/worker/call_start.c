@@ -46,10 +46,10 @@ static void enqueue(struct worker *w, struct job *job)
 		job);
 }
 
-void call_start_deliveries(struct worker *w, struct bytes payload)
+void call_start_deliveries(struct worker *w, const struct command *m)
 {
-	struct reader r = reader_of(payload);
-	const size_t n = reader_u32(&r);
+	struct reader r = reader_of(m->batch.items);
+	const size_t n = m->batch.n;
 	AUTO(free) struct job **jobs = xcalloc(n, sizeof(struct job *));
 	struct calls with_these = w->calls;
 	for (size_t i = 0; i < n; i++) {

@@ -6,7 +6,7 @@
 #include "worker/internal.h"
 
 /* Makes a call of each item of TO_CALLS. */
-void call_start_deliveries(struct worker *w, struct bytes payload);
+void call_start_deliveries(struct worker *w, const struct command *m);
 /* Makes one of a retry, and then owns job and due.  False: it is none for a call. */
 bool call_start_retry(struct worker *w, struct job *job, struct due *due);
 

@@ -263,27 +263,19 @@ static void conclude_lost(struct batch *b, const struct tx_result *t)
 		job->outcome = OUTCOME_CRASHED;
 }
 
-void conclude(struct batch *b, enum verdict verdict, const struct tx_result *t)
+void conclude(struct batch *b, enum outcome outcome, const struct tx_result *t)
 {
-	switch (verdict) {
-	case VERDICT_COMMITTED:
+	if (outcome == OUTCOME_DONE) {
 		FAULT("committed");
 		if (b->w->session.db != NULL)
 			session_note_success(&b->w->session);
-		for (size_t i = 0; i < b->n; i++)
-			conclude_turn(b, b->jobs[i]);
-		break;
-	case VERDICT_LOST:
+		JOBS_EACH (job, b->jobs, b->n)
+			conclude_turn(b, job);
+	} else if (outcome == OUTCOME_LOST) {
 		conclude_lost(b, t);
-		break;
-	case VERDICT_FAILED:
+	} else if (outcome == OUTCOME_PARKED) {
 		conclude_failure(b, t);
-		break;
-	case VERDICT_ALONE:
-		set_outcomes(b, OUTCOME_ALONE);
-		break;
-	case VERDICT_CONFLICT:
-		set_outcomes(b, OUTCOME_CONFLICT);
-		break;
+	} else {
+		set_outcomes(b, outcome);
 	}
 }

@@ -6,7 +6,7 @@
 #include "worker/transact.h"
 
 /* After the last try.  It may lose the session, and open another one. */
-void conclude(struct batch *b, enum verdict verdict, const struct tx_result *t);
+void conclude(struct batch *b, enum outcome outcome, const struct tx_result *t);
 
 /* After any try in which a handler has ended the transaction of several messages.  If that was
  * committed, all keys are taken, but nobody knows which work was done: parks them, and leaves them

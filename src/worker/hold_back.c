@@ -13,7 +13,8 @@ bool hold_back_announce(struct worker *w, const struct job *first)
 {
 	const struct host_hold *hold = host_take_hold(w->host);
 	if (hold != NULL)
-		report_held_back(&w->report, hold, first->was_refused);
+		REPORT(w, FROM_HELD_BACK,
+			.held_back = {hold->least_ms, first->was_refused, bytes_str(hold->reason)});
 	w->has_held_back |= hold != NULL;
 	return hold != NULL;
 }

@@ -46,7 +46,9 @@ struct leaving_state {
 
 /* large.c: a body that is being parked in pieces. */
 struct large_body {
-	struct buf frame; /* TO_PARK_BEGIN; empty: there is none */
+	struct buf item;
+	enum park_reason reason;
+	char detail[1024];
 	struct park_pieces pieces;
 	uint64_t session; /* whose open transaction has the pieces; 0: none has */
 };

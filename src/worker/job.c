@@ -128,18 +128,7 @@ void job_begin(struct job_context *context, struct job *job)
  * children of the span. */
 void job_end(struct job_context *context, const struct job *job)
 {
-	static const char *const names[OUTCOME_COUNT] = {[OUTCOME_DONE] = "processed",
-		[OUTCOME_PARKED] = "parked",
-		[OUTCOME_DUPLICATE] = "duplicate",
-		[OUTCOME_PRESENT] = "duplicate",
-		[OUTCOME_STALE] = "stale",
-		[OUTCOME_BEHIND] = "parked",
-		[OUTCOME_SET_BACK] = "parked",
-		[OUTCOME_DELAYED] = "parked",
-		[OUTCOME_UNROUTED] = "parked",
-		[OUTCOME_IGNORED] = "ignored",
-		[OUTCOME_PARKED_DUE] = "parked"};
-	const char *name = names[job->outcome];
+	const char *name = outcome_traits[job->outcome].span_name;
 	if (job->span == NULL || (name == NULL && !job->span->has_run))
 		return;
 	if (name == NULL)

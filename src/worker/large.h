@@ -6,10 +6,10 @@
 #include "worker/internal.h"
 
 /* TO_PARK_BEGIN, _PIECE, _END and _ABORT */
-void large_body_begin(struct worker *w, struct bytes payload);
-void large_body_piece(struct worker *w, struct bytes piece);
-void large_body_end(struct worker *w, struct bytes nothing);
-void large_body_abort(struct worker *w, struct bytes nothing);
+void large_body_begin(struct worker *w, const struct command *m);
+void large_body_piece(struct worker *w, const struct command *m);
+void large_body_end(struct worker *w, const struct command *m);
+void large_body_abort(struct worker *w, const struct command *m);
 
 /* Whether the transaction that parks such a body is open. */
 bool large_body_is_in_transaction(const struct worker *w);

@@ -45,5 +45,5 @@ void leaving_consider(struct worker *w)
 		return;
 	w->leaving.is_announced = true;
 	stats_set(w->slot, STATS_leaving, reason);
-	report_leaving(&w->report);
+	REPORT(w, FROM_LEAVING);
 }

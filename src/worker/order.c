@@ -23,7 +23,7 @@ bool order_prepare(const struct config_consumer *c, struct job **jobs, size_t i,
 bool order_has_older(struct job **jobs, const struct job *job)
 {
 	for (; job->entity != NULL && *jobs != job; jobs++)
-		if ((*jobs)->entity == job->entity && !outcome_settles((*jobs)->outcome))
+		if ((*jobs)->entity == job->entity && !outcome_traits[(*jobs)->outcome].settles)
 			return true;
 	return false;
 }
@@ -32,7 +32,7 @@ bool order_is_early(struct job **jobs, size_t i)
 {
 	const bool is_of_stream = jobs[i]->item.offsets.to != 0;
 	return order_has_older(jobs, jobs[i]) ||
-		(is_of_stream && i != 0 && !outcome_settles(jobs[i - 1]->outcome));
+		(is_of_stream && i != 0 && !outcome_traits[jobs[i - 1]->outcome].settles);
 }
 
 /* offset: of the stream, after the older messages of the transaction. */
@@ -65,7 +65,7 @@ static bool lets_pass(const struct job *job, bool has_run)
 {
 	bool is_of_stream = job->item.offsets.to != 0;
 	if (job->is_left_out)
-		return outcome_settles(job->outcome);
+		return outcome_traits[job->outcome].settles;
 	switch (job->turn) {
 	case TURN_NOW:
 		if (job->claim->state == CLAIM_EXISTS)

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-/* Reads the request, and parks a message that is whole. */
+/* Parks a message that the consumer does not want to run.  After a crash the message waits for its
+ * next attempt, if it has one; otherwise it has failed.
+ *
+ * A body that is too large for our memory comes in pieces.  One transaction stays open from the
+ * first piece to the last. */
 #include "worker/park_request.h"
 
 #include "base/fault.h"
@@ -7,64 +11,145 @@
 #include "base/utf8.h"
 #include "worker/admit.h"
 #include "worker/answer.h"
+#include "worker/large.h"
 #include "worker/outcome.h"
 #include "worker/parking.h"
+#include "worker/session.h"
 
 #include <assert.h>
 
-void park_request_read(struct bytes frame, struct park_request *ret)
+/* Makes *ret the job of an encoded item, and returns how the consumer wants it parked. */
+static struct park read_request(
+	struct bytes item, enum park_reason reason, const char *detail, struct job *ret)
 {
-	struct reader r = reader_of(frame);
-	ret->job = (struct job){0};
-	const enum park_reason reason = (enum park_reason)reader_u8(&r);
-	utf8_clean(short_decode(&r), ret->detail, sizeof ret->detail);
-	bool ok = item_decode(&r, &ret->job.item);
-	assert(ok && reason < PARK_REASON_COUNT); /* our own consumer encoded it */
-	ret->park = (struct park){
-		.message = &ret->job.item.message,
-		.key = ret->job.item.key,
-		.offsets = ret->job.item.offsets,
+	struct reader r = reader_of(item);
+	*ret = (struct job){0};
+	const bool is_valid = item_decode(&r, &ret->item);
+	assert(is_valid);
+	return (struct park){
+		.message = &ret->item.message,
+		.key = ret->item.key,
+		.offsets = ret->item.offsets,
 		.state = PARK_STATE_FAILED,
 		.reason = reason,
-		.detail = ret->detail,
+		.detail = detail,
 	};
 }
 
-void park_request_answer(struct worker *w, struct park_request *r, enum outcome outcome)
+void park_request_run(struct worker *w, const struct command *m)
 {
-	r->job.outcome = outcome;
-	answer_outcomes(w, &(struct job *){&r->job}, 1);
-	job_done(&r->job);
-}
-
-void park_request_run(struct worker *w, struct bytes payload)
-{
-	struct park_request r;
-	struct refusal ignored; /* the consumer's reason counts */
+	struct job *job = &(struct job){0};
+	struct refusal ignored; /* The reason that the consumer gives is stored. */
+	char detail[sizeof w->large.detail];
 
 	FAULT("parking-read");
-	park_request_read(payload, &r);
-	job_begin(&w->jobs, &r.job);
-	if (r.park.reason != PARK_UNDECODABLE)
-		admit_read(w, &(struct job *){&r.job}, 0, &ignored);
-	r.park.key = r.job.item.key;
-	r.park.fingerprint = buf_bytes(&r.job.fingerprint);
-	r.park.entity = buf_bytes(&r.job.own_entity.name);
-	r.park.not_before_ms = r.job.not_before_ms;
-	r.park.route = r.job.route->name;
-	if (r.park.reason == PARK_CRASHED || r.park.reason == PARK_TIMED_OUT) {
+	utf8_clean(m->park.detail, detail, sizeof detail);
+	struct park park = read_request(m->park.item, m->park.reason, detail, job);
+	job_begin(&w->jobs, job);
+	if (park.reason != PARK_UNDECODABLE)
+		admit_read(w, &job, 0, &ignored);
+	park.key = job->item.key;
+	park.fingerprint = buf_bytes(&job->fingerprint);
+	park.entity = buf_bytes(&job->own_entity.name);
+	park.not_before_ms = job->not_before_ms;
+	park.route = job->route->name;
+	if (park.reason == PARK_CRASHED || park.reason == PARK_TIMED_OUT) {
 		static const struct attached nothing; /* it has ended with its worker */
-		r.park.attached = &nothing;
-		r.park.crashes = r.job.item.crashes;
-		outcome_dispose_crash(r.job.route, r.job.item.crashes, random_u32(), &r.park);
+		park.attached = &nothing;
+		park.crashes = job->item.crashes;
+		outcome_dispose_crash(job->route, job->item.crashes, random_u32(), &park);
 	}
-	enum outcome outcome = parking_store(w, &r.job, &r.park);
+	job->outcome = parking_store(w, job, &park);
 	/* Once for each crash, however often the parking has to be repeated. */
-	bool is_first = outcome == OUTCOME_PARKED || outcome == OUTCOME_DUPLICATE ||
-		outcome == OUTCOME_PRESENT;
-	if (is_first && r.park.reason == PARK_CRASHED)
-		job_count(&w->jobs, r.job.route, STATS_crashed);
-	if (is_first && r.park.reason == PARK_TIMED_OUT)
-		job_count(&w->jobs, r.job.route, STATS_timed_out);
-	park_request_answer(w, &r, outcome);
+	const bool is_first = outcome_traits[job->outcome].is_failure ||
+		outcome_traits[job->outcome].is_duplicate;
+	if (is_first && park.reason == PARK_CRASHED)
+		job_count(&w->jobs, job->route, STATS_crashed);
+	if (is_first && park.reason == PARK_TIMED_OUT)
+		job_count(&w->jobs, job->route, STATS_timed_out);
+	answer_outcomes(w, &job, 1);
+	job_done(job);
+}
+
+/* ---- a body in pieces ------------------------------------------------------------------------ */
+
+bool large_body_is_in_transaction(const struct worker *w)
+{
+	return w->large.session != 0 && w->session.db != NULL &&
+		w->large.session == w->session.inbox->session;
+}
+
+void large_body_begin(struct worker *w, const struct command *m)
+{
+	struct large_body *large = &w->large;
+	struct job job;
+	struct err err;
+	buf_clear(&large->item);
+	buf_add(&large->item, m->park.item.data, m->park.item.size);
+	utf8_clean(m->park.detail, large->detail, sizeof large->detail);
+	large->reason = m->park.reason;
+	struct park park = read_request(m->park.item, large->reason, large->detail, &job);
+	job_read(&w->jobs, &job);
+	park.route = job.route->name;
+	job_done(&job);
+	if (w->session.db == NULL)
+		return;
+	if (inbox_park_begin(w->session.inbox, &park, &w->large.pieces, &err) != RC_OK)
+		session_lost(w, &err);
+	else if (w->large.pieces.id != 0)
+		w->large.session = w->session.inbox->session;
+}
+
+/* If the session was lost, the rest of the body is ignored, and the consumer sends it again. */
+void large_body_piece(struct worker *w, const struct command *m)
+{
+	struct err err;
+	FAULT("piece-read");
+	if (large_body_is_in_transaction(w) &&
+		inbox_park_piece(w->session.inbox, &w->large.pieces, m->piece, &err) != RC_OK)
+		session_lost(w, &err);
+}
+
+static enum outcome commit(struct worker *w, const struct job *job, struct park *park)
+{
+	struct err err;
+	if (!large_body_is_in_transaction(w))
+		return OUTCOME_AGAIN;
+	if (inbox_park_end(w->session.inbox, &err) != RC_OK) {
+		session_lost(w, &err);
+		return OUTCOME_AGAIN;
+	}
+	FAULT("large-parked");
+	park->key = bytes_of(NULL, 0); /* it was parked without */
+	return parking_conclude(w, job, park, PARK_PARKED);
+}
+
+static void forget(struct worker *w)
+{
+	w->large.session = 0;
+	buf_done(&w->large.item);
+}
+
+void large_body_end(struct worker *w, const struct command *m)
+{
+	const struct large_body *large = &w->large;
+	struct job *job = &(struct job){0};
+	(void)m;
+	if (large->item.size == 0)
+		return;
+	struct park park = read_request(buf_bytes(&large->item), large->reason, large->detail, job);
+	job_begin(&w->jobs, job);
+	job->outcome = commit(w, job, &park);
+	answer_outcomes(w, &job, 1);
+	job_done(job);
+	forget(w);
+}
+
+void large_body_abort(struct worker *w, const struct command *m)
+{
+	struct err err;
+	(void)m;
+	if (large_body_is_in_transaction(w) && inbox_rollback(w->session.inbox, &err) != RC_OK)
+		session_lost(w, &err);
+	forget(w);
 }

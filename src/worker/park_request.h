@@ -5,19 +5,7 @@
 
 #include "worker/internal.h"
 
-/* TO_PARK or TO_PARK_BEGIN.  park points to the frame and to the rest of this. */
-struct park_request {
-	struct job job;
-	char detail[1024];
-	struct park park;
-};
-
-/* After a crash the message waits for its next attempt, if it has one; all others fail. */
-void park_request_read(struct bytes frame, struct park_request *ret);
-/* Sends the outcome, and frees the job. */
-void park_request_answer(struct worker *w, struct park_request *r, enum outcome outcome);
-
 /* TO_PARK */
-void park_request_run(struct worker *w, struct bytes payload);
+void park_request_run(struct worker *w, const struct command *m);
 
 #endif

@@ -80,19 +80,19 @@ static enum step step_of(
 	return may_have_old_types(t) && !before->is_reopened ? STEP_REOPEN : STEP_STOP;
 }
 
-static enum verdict verdict_of(const struct tx_result *t)
+static enum outcome outcome_of(const struct tx_result *t)
 {
 	if (t->rc == RC_OK)
-		return VERDICT_COMMITTED;
+		return OUTCOME_DONE;
 	if (t->rc == RC_UNKNOWN || t->rc == RC_UNAVAILABLE)
-		return VERDICT_LOST;
+		return OUTCOME_LOST;
 	if (t->n_runnable == 1 || t->n_jobs == 1)
-		return VERDICT_FAILED;
-	return is_conflict(t) ? VERDICT_CONFLICT : VERDICT_ALONE;
+		return OUTCOME_PARKED;
+	return is_conflict(t) ? OUTCOME_CONFLICT : OUTCOME_ALONE;
 }
 
 struct recovery recover_decide(
 	const struct config_route *route, const struct tries *before, const struct tx_result *t)
 {
-	return (struct recovery){step_of(route, before, t), verdict_of(t)};
+	return (struct recovery){step_of(route, before, t), outcome_of(t)};
 }

@@ -4,6 +4,7 @@
 #define INBOXD_WORKER_RECOVER_H
 
 #include "host/host.h"
+#include "ipc/outcome.h"
 
 /* What has happened in a try. */
 struct tx_result {
@@ -44,18 +45,9 @@ enum step {
 	STEP_REOPEN,      /* the handler is opened again, if the types of columns have changed */
 };
 
-/* What becomes of the messages if there is no other try. */
-enum verdict {
-	VERDICT_COMMITTED,
-	VERDICT_LOST,     /* an outage, unless one message causes it again and again */
-	VERDICT_FAILED,   /* the only message that could run has failed */
-	VERDICT_ALONE,    /* each runs alone later, since nobody knows which one is to blame */
-	VERDICT_CONFLICT, /* they run later, in smaller batches */
-};
-
 struct recovery {
 	enum step step;
-	enum verdict verdict; /* after STEP_STOP, and if the step turns out to be impossible */
+	enum outcome outcome; /* after STEP_STOP, and if the step turns out to be impossible */
 };
 
 struct recovery recover_decide(

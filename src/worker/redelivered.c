@@ -299,7 +299,7 @@ void redelivered_end(struct worker *w, struct job **jobs, size_t n)
 	AUTO(array) struct array keys = {.type = ARRAY_BYTEA};
 	for (size_t i = 0; i < n; i++)
 		if (jobs[i]->started.size != 0 &&
-			(!outcome_settles(jobs[i]->outcome) || jobs[i]->turn == TURN_PASSED))
+			(!outcome_traits[jobs[i]->outcome].settles || jobs[i]->turn == TURN_PASSED))
 			array_add_bytea(&keys, jobs[i]->started);
 	if (keys.n != 0)
 		take_back(w, &keys);

@@ -26,7 +26,7 @@ static void announce(struct worker *w, const struct due *due)
 	stats_set(w->slot, STATS_retry_token, (uint64_t)due->token);
 	stats_set(w->slot, STATS_retry, (uint64_t)due->parked);
 	running_is_counted(w);
-	report_taken(&w->report, due);
+	REPORT(w, FROM_TAKEN, .taken = {{due->parked, due->token}, due->lane});
 	FAULT("before-retry-announced");
 	(void)!channel_flush(&w->report.channel);
 }
@@ -44,13 +44,13 @@ static enum outcome run_due(struct worker *w, struct due *due, bool is_alone)
 		job->outcome = batch_run_one(w, job);
 	}
 	job_end(&w->jobs, job);
-	report_delayed(&w->report, job);
+	const enum outcome outcome = report_retry(w, job);
 	retry_end(w, job, &w->pending.retry);
 	job_done(job);
 	if (w->session.db != NULL &&
 		pending_write_retry(&w->pending.retry, w->session.inbox, &err) != RC_OK)
 		session_lost(w, &err);
-	return retry_answer(job);
+	return outcome;
 }
 
 /* No other process logs it: the worker that ran it last is gone. */
@@ -128,11 +128,10 @@ static void run_and_answer(struct worker *w, struct due *due, bool is_found)
 	answer_summary(w, outcome);
 }
 
-void retry_run(struct worker *w, struct bytes payload)
+void retry_run(struct worker *w, const struct command *m)
 {
 	struct due *due = &w->lone_retry.due;
-	struct reader r = reader_of(payload);
-	w->lone_retry.last = (enum lane)reader_u8(&r);
+	w->lone_retry.last = m->last_lane;
 	run_and_answer(w, due, running_begin(w) && take(w, false, due));
 }
 
@@ -149,14 +148,13 @@ void retry_go_on(struct worker *w)
 
 /* ---- after the end of a worker --------------------------------------------------------------- */
 
-void retry_crashed(struct worker *w, struct bytes payload)
+void retry_crashed(struct worker *w, const struct command *m)
 {
-	struct reader r = reader_of(payload);
-	int64_t parked = (int64_t)reader_u64(&r);
-	int64_t token = (int64_t)reader_u64(&r);
-	bool timed_out = reader_u8(&r) != 0;
+	int64_t parked = m->crashed.retry.parked_id;
+	int64_t token = m->crashed.retry.token;
+	bool timed_out = m->crashed.timed_out;
 	const enum park_reason reason = timed_out ? PARK_TIMED_OUT : PARK_CRASHED;
-	struct bytes detail = short_decode(&r);
+	struct bytes detail = m->crashed.detail;
 	enum park_outcome outcome = PARK_BUSY;
 	struct err err;
 	char text[256];

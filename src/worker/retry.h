@@ -6,9 +6,9 @@
 #include "worker/internal.h"
 
 /* TO_RETRY */
-void retry_run(struct worker *w, struct bytes payload);
+void retry_run(struct worker *w, const struct command *m);
 /* TO_CRASHED */
-void retry_crashed(struct worker *w, struct bytes payload);
+void retry_crashed(struct worker *w, const struct command *m);
 
 /* A retry that must run alone has waited for the calls in flight, and TO_RETRY is not answered yet.
  */

@@ -20,7 +20,7 @@ void retry_end(struct worker *w, const struct job *job, struct pending_retry *re
 	const enum outcome v = job->outcome;
 	if (v == OUTCOME_CRASHED)
 		return;
-	if (v != OUTCOME_AGAIN && v != OUTCOME_BUSY && v != OUTCOME_LOST) {
+	if (!outcome_traits[v].is_no_attempt) {
 		w->busy_retries /= 2;
 		return;
 	}
@@ -31,10 +31,4 @@ void retry_end(struct worker *w, const struct job *job, struct pending_retry *re
 			: v == OUTCOME_BUSY   ? busy_delay_ms(w)
 			: v == OUTCOME_LOST   ? loss_delay_ms(job->item.losses + 1u)
 					      : 0};
-}
-
-enum outcome retry_answer(const struct job *job)
-{
-	return job->outcome == OUTCOME_DONE || job->outcome == OUTCOME_CRASHED ? job->outcome
-									       : OUTCOME_PARKED;
 }

@@ -7,7 +7,5 @@
 
 /* If the retry could not run to its end, *ret says how its attempt is given back. */
 void retry_end(struct worker *w, const struct job *job, struct pending_retry *ret);
-/* The outcome as FROM_SUMMARY has it. */
-enum outcome retry_answer(const struct job *job);
 
 #endif

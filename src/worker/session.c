@@ -36,12 +36,6 @@ static void use_route(struct worker *w, const struct config_route *route)
 
 /* ---- the end of a session -------------------------------------------------------------------- */
 
-static void say_down(struct worker *w, const struct err *err)
-{
-	w->session.down = *err;
-	report_down(&w->report, err);
-}
-
 static void disconnect(struct worker *w)
 {
 	struct session *s = &w->session;
@@ -67,7 +61,7 @@ void session_lost(struct worker *w, const struct err *err)
 		return;
 	log_event(L_DEBUG, "database_lost", LS("error", err->text), LS("next", "connecting again"));
 	disconnect(w);
-	say_down(w, err);
+	report_down(w, err);
 	/* At once for the first time, then later and later until something is committed. */
 	s->next_try_ms =
 		clock_ms() + (s->losses++ != 0 ? backoff_next_ms(&s->backoff, random_u32()) : 0);
@@ -127,7 +121,7 @@ static bool on_silence(void *arg, bool is_early)
 	switch (db_look_at(w->consumer->database, w->session.db)) {
 	case DB_SEEN_STANDBY:
 		if (!w->session.is_standby_awaited)
-			say_down(w, &awaited);
+			report_down(w, &awaited);
 		w->session.is_standby_awaited = true;
 		return channel_flush(&w->report.channel) == RC_OK;
 	case DB_SEEN_OTHER:
@@ -258,7 +252,7 @@ static void say_pause(struct worker *w)
 	struct err ignored;
 	if (!w->trial.is_on &&
 		inbox_summarize_parked(w->session.inbox, false, &summary, &ignored) == RC_OK)
-		report_pause(&w->report, summary.pause);
+		REPORT(w, FROM_PAUSE, .pause = bytes_str(summary.pause));
 }
 
 static enum rc begin_stream(struct worker *w, struct err *err)
@@ -268,7 +262,7 @@ static enum rc begin_stream(struct worker *w, struct err *err)
 		return RC_OK;
 	if (inbox_begin_stream(w->session.inbox, &start, err) != RC_OK)
 		return err->rc;
-	report_start(&w->report, &start);
+	REPORT(w, FROM_START, .start = start);
 	return RC_OK;
 }
 
@@ -304,7 +298,7 @@ static enum rc prepare(struct worker *w, struct parked_summary *ret, struct err 
 	if (ret->has_never_run && inbox_is_at_risk(x, &is_at_risk, err) != RC_OK)
 		return err->rc;
 	if (is_at_risk)
-		report_at_risk(&w->report);
+		REPORT(w, FROM_AT_RISK);
 	w->jobs.has_first_form = x->key_form == KEY_FORM_FIRST;
 	return RC_OK;
 }
@@ -336,10 +330,10 @@ bool session_connect(struct worker *w)
 		stats_add(w->slot, STATS_connects, 1);
 		FAULT("database-connected");
 		if (w->consumer->stream)
-			report_offset(&w->report, summary.position);
-		report_summary(&w->report, FROM_READY, (uint8_t)batching_of(w), &summary);
+			REPORT(w, FROM_OFFSET, .position = summary.position);
+		REPORT(w, FROM_READY, .ready = {batching_of(w), report_summary_of(w, &summary)});
 		if (w->leaving.is_announced) /* it only finishes its calls */
-			report_leaving(&w->report);
+			REPORT(w, FROM_LEAVING);
 		use_route(w, w->route);
 		return true;
 	}
@@ -348,7 +342,7 @@ bool session_connect(struct worker *w)
 		(void)err_ctx(&err,
 			"a pooler in transaction mode shares this session: use session mode, or "
 			"see `prepared_statements` in inboxd.yaml(5)");
-	say_down(w, &err);
+	report_down(w, &err);
 	s->next_try_ms = clock_ms() + backoff_next_ms(&s->backoff, random_u32());
 	return false;
 }
@@ -369,12 +363,13 @@ void session_connect_if_due(struct worker *w)
 		(void)session_connect(w);
 }
 
-void session_set_origin(struct worker *w, struct bytes payload)
+void session_set_origin(struct worker *w, const struct command *m)
 {
 	struct session *s = &w->session;
 	struct err err;
 	buf_clear(&s->origin_frame);
-	buf_add(&s->origin_frame, payload.data, payload.size);
+	buf_addf(&s->origin_frame, "%s%c%s%c%s", m->origin.cluster, 0, m->origin.places, 0,
+		m->origin.vhost);
 	s->origin.cluster = buf_str(&s->origin_frame);
 	s->origin.places = s->origin.cluster + strlen(s->origin.cluster) + 1;
 	s->origin.vhost = s->origin.places + strlen(s->origin.places) + 1;

@@ -13,7 +13,7 @@ void session_done(struct worker *w);
 void session_choose(struct worker *w, const struct config_route *route);
 
 /* TO_ORIGIN.  The first session is opened when that has come. */
-void session_set_origin(struct worker *w, struct bytes payload);
+void session_set_origin(struct worker *w, const struct command *m);
 
 /* Connects now, and tells the consumer.  False: the database is away, and the loop tries again. */
 bool session_connect(struct worker *w);

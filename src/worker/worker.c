@@ -21,7 +21,7 @@
 #include <poll.h>
 #include <sysexits.h>
 
-static void (*const commands[])(struct worker *w, struct bytes payload) = {
+static void (*const commands[])(struct worker *w, const struct command *m) = {
 	[TO_ORIGIN] = session_set_origin,
 	[TO_BATCH] = batch_run,
 	[TO_PARK] = park_request_run,
@@ -66,9 +66,11 @@ static bool take_commands(struct worker *w)
 	if (channel_fill(&w->report.channel) != RC_OK)
 		return false;
 	while ((got = channel_next(&w->report.channel, &f)) == 1) {
-		assert(f.type < sizeof commands / sizeof commands[0] && commands[f.type] != NULL);
+		struct command m;
+		const bool is_valid = command_decode(&f, &m);
+		assert(is_valid); /* our own consumer encoded it */
 		w->report.next_due_ms = UINT64_MAX;
-		commands[f.type](w, f.payload);
+		commands[f.type](w, &m);
 		if (!answer(w) || w->leaving.is_announced)
 			return false;
 	}
@@ -206,7 +208,7 @@ int worker_main(const struct config_consumer *consumer, struct handler_copies *c
 		if (errors.size != 0)
 			(void)err_set(&err, RC_FATAL, "handler refuses its options: %s",
 				buf_str(&errors));
-		report_down(&w.report, &err);
+		report_down(&w, &err);
 		(void)!channel_flush(&w.report.channel);
 	}
 	worker_end(&w);

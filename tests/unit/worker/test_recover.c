@@ -38,7 +38,7 @@ struct row {
 	const char *sqlstate;
 	unsigned facts;
 	enum step step;
-	enum verdict verdict;
+	enum outcome outcome;
 };
 
 static struct config_sqlstate done_if_there = {.state = "23505", .rc = RC_OK};
@@ -81,66 +81,66 @@ static struct recovery decide(const struct row *r)
 
 /* clang-format off */
 static const struct row rows[] = {
-	{"committed", RC_OK, 3, 3, NOBODY, "", 0, STEP_STOP, VERDICT_COMMITTED},
-	{"all keys exist", RC_OK, 3, 0, NOBODY, "", 0, STEP_STOP, VERDICT_COMMITTED},
-	{"no answer to COMMIT", RC_UNKNOWN, 3, 3, NOBODY, "", 0, STEP_STOP, VERDICT_LOST},
-	{"the disk is full", RC_UNAVAILABLE, 1, 1, 0, "53100", 0, STEP_STOP, VERDICT_LOST},
+	{"committed", RC_OK, 3, 3, NOBODY, "", 0, STEP_STOP, OUTCOME_DONE},
+	{"all keys exist", RC_OK, 3, 0, NOBODY, "", 0, STEP_STOP, OUTCOME_DONE},
+	{"no answer to COMMIT", RC_UNKNOWN, 3, 3, NOBODY, "", 0, STEP_STOP, OUTCOME_LOST},
+	{"the disk is full", RC_UNAVAILABLE, 1, 1, 0, "53100", 0, STEP_STOP, OUTCOME_LOST},
 
-	{"one asks for a retry", RC_RETRY, 1, 1, 0, "", 0, STEP_STOP, VERDICT_FAILED},
-	{"one is rejected", RC_RETRY, 1, 1, 0, "", REJECTS, STEP_STOP, VERDICT_FAILED},
-	{"the only new one fails", RC_RETRY, 3, 1, 0, "23514", 0, STEP_STOP, VERDICT_FAILED},
-	{"its COMMIT fails", RC_REJECT, 1, 1, NOBODY, "23514", 0, STEP_STOP, VERDICT_FAILED},
+	{"one asks for a retry", RC_RETRY, 1, 1, 0, "", 0, STEP_STOP, OUTCOME_PARKED},
+	{"one is rejected", RC_RETRY, 1, 1, 0, "", REJECTS, STEP_STOP, OUTCOME_PARKED},
+	{"the only new one fails", RC_RETRY, 3, 1, 0, "23514", 0, STEP_STOP, OUTCOME_PARKED},
+	{"its COMMIT fails", RC_REJECT, 1, 1, NOBODY, "23514", 0, STEP_STOP, OUTCOME_PARKED},
 
-	{"one of several fails", RC_RETRY, 3, 3, 1, "23514", 0, STEP_CUT, VERDICT_ALONE},
-	{"their COMMIT fails", RC_REJECT, 3, 3, NOBODY, "23514", ONE_CALL, STEP_STOP, VERDICT_ALONE},
-	{"their gate fails", RC_RETRY, 3, 3, NOBODY, "22012", 0, STEP_STOP, VERDICT_ALONE},
-	{"handle_batch fails", RC_RETRY, 3, 3, NOBODY, "", ONE_CALL, STEP_ONE_BY_ONE, VERDICT_ALONE},
-	{"and again", RC_RETRY, 3, 3, NOBODY, "", ONE_CALL | WAS_ONE_BY_ONE, STEP_STOP, VERDICT_ALONE},
-	{"joined rows fail", RC_RETRY, 3, 3, NOBODY, "42703", JOINED, STEP_ONE_BY_ONE, VERDICT_ALONE},
-	{"one joined row fails", RC_RETRY, 1, 1, 0, "42703", JOINED, STEP_ONE_BY_ONE, VERDICT_FAILED},
+	{"one of several fails", RC_RETRY, 3, 3, 1, "23514", 0, STEP_CUT, OUTCOME_ALONE},
+	{"their COMMIT fails", RC_REJECT, 3, 3, NOBODY, "23514", ONE_CALL, STEP_STOP, OUTCOME_ALONE},
+	{"their gate fails", RC_RETRY, 3, 3, NOBODY, "22012", 0, STEP_STOP, OUTCOME_ALONE},
+	{"handle_batch fails", RC_RETRY, 3, 3, NOBODY, "", ONE_CALL, STEP_ONE_BY_ONE, OUTCOME_ALONE},
+	{"and again", RC_RETRY, 3, 3, NOBODY, "", ONE_CALL | WAS_ONE_BY_ONE, STEP_STOP, OUTCOME_ALONE},
+	{"joined rows fail", RC_RETRY, 3, 3, NOBODY, "42703", JOINED, STEP_ONE_BY_ONE, OUTCOME_ALONE},
+	{"one joined row fails", RC_RETRY, 1, 1, 0, "42703", JOINED, STEP_ONE_BY_ONE, OUTCOME_PARKED},
 
-	{"a type may have changed", RC_RETRY, 1, 1, 0, "22P02", 0, STEP_REOPEN, VERDICT_FAILED},
-	{"also if it is rejected", RC_RETRY, 1, 1, 0, "42804", REJECTS, STEP_REOPEN, VERDICT_FAILED},
-	{"but only once", RC_RETRY, 1, 1, 0, "22P02", WAS_REOPENED, STEP_STOP, VERDICT_FAILED},
-	{"and not at COMMIT", RC_RETRY, 1, 1, NOBODY, "42804", 0, STEP_STOP, VERDICT_FAILED},
+	{"a type may have changed", RC_RETRY, 1, 1, 0, "22P02", 0, STEP_REOPEN, OUTCOME_PARKED},
+	{"also if it is rejected", RC_RETRY, 1, 1, 0, "42804", REJECTS, STEP_REOPEN, OUTCOME_PARKED},
+	{"but only once", RC_RETRY, 1, 1, 0, "22P02", WAS_REOPENED, STEP_STOP, OUTCOME_PARKED},
+	{"and not at COMMIT", RC_RETRY, 1, 1, NOBODY, "42804", 0, STEP_STOP, OUTCOME_PARKED},
 
-	{"its row is there", RC_RETRY, 1, 1, 0, "23505", SAYS_DONE, STEP_MARK_DONE, VERDICT_FAILED},
-	{"as COMMIT finds", RC_REJECT, 1, 1, NOBODY, "23505", 0, STEP_MARK_DONE, VERDICT_FAILED},
-	{"of the first, which ran alone", RC_RETRY, 3, 3, 0, "23505", SAYS_DONE | ENDED_BATCH, STEP_MARK_DONE, VERDICT_ALONE},
-	{"unless in one call", RC_RETRY, 3, 3, 0, "23505", SAYS_DONE | ENDED_BATCH | ONE_CALL, STEP_CUT, VERDICT_ALONE},
-	{"of one among others", RC_RETRY, 3, 3, 0, "23505", SAYS_DONE, STEP_CUT, VERDICT_ALONE},
-	{"of a joined row", RC_RETRY, 1, 1, 0, "23505", SAYS_DONE | JOINED, STEP_ONE_BY_ONE, VERDICT_FAILED},
-	{"the handler says otherwise", RC_RETRY, 1, 1, 0, "23505", REJECTS, STEP_STOP, VERDICT_FAILED},
+	{"its row is there", RC_RETRY, 1, 1, 0, "23505", SAYS_DONE, STEP_MARK_DONE, OUTCOME_PARKED},
+	{"as COMMIT finds", RC_REJECT, 1, 1, NOBODY, "23505", 0, STEP_MARK_DONE, OUTCOME_PARKED},
+	{"of the first, which ran alone", RC_RETRY, 3, 3, 0, "23505", SAYS_DONE | ENDED_BATCH, STEP_MARK_DONE, OUTCOME_ALONE},
+	{"unless in one call", RC_RETRY, 3, 3, 0, "23505", SAYS_DONE | ENDED_BATCH | ONE_CALL, STEP_CUT, OUTCOME_ALONE},
+	{"of one among others", RC_RETRY, 3, 3, 0, "23505", SAYS_DONE, STEP_CUT, OUTCOME_ALONE},
+	{"of a joined row", RC_RETRY, 1, 1, 0, "23505", SAYS_DONE | JOINED, STEP_ONE_BY_ONE, OUTCOME_PARKED},
+	{"the handler says otherwise", RC_RETRY, 1, 1, 0, "23505", REJECTS, STEP_STOP, OUTCOME_PARKED},
 
-	{"one meets a deadlock", RC_RETRY, 1, 1, 0, "40P01", 0, STEP_REPEAT, VERDICT_FAILED},
-	{"for the fourth time", RC_RETRY, 1, 1, 0, "40P01", WAS_REPEATED, STEP_REPEAT, VERDICT_FAILED},
-	{"for the fifth time", RC_RETRY, 1, 1, 0, "40P01", WAS_REPEATED_MOST, STEP_STOP, VERDICT_FAILED},
-	{"its COMMIT is in conflict", RC_RETRY, 1, 1, NOBODY, "40001", ISOLATED, STEP_REPEAT, VERDICT_FAILED},
-	{"its claim is", RC_RETRY, 1, 0, NOBODY, "40001", ISOLATED, STEP_REPEAT, VERDICT_FAILED},
-	{"their claim is", RC_RETRY, 3, 0, NOBODY, "40P01", 0, STEP_REPEAT, VERDICT_CONFLICT},
-	{"several meet a deadlock", RC_RETRY, 3, 3, 1, "40P01", 0, STEP_STOP, VERDICT_CONFLICT},
-	{"one of several meets a lock", RC_RETRY, 3, 3, 1, "55P03", GIVEN_UP, STEP_CUT_BLOCKED, VERDICT_CONFLICT},
-	{"nobody knows which", RC_RETRY, 3, 3, NOBODY, "55P03", GIVEN_UP | ONE_CALL, STEP_STOP, VERDICT_CONFLICT},
-	{"one has waited in full", RC_RETRY, 1, 1, 0, "55P03", GIVEN_UP, STEP_STOP, VERDICT_FAILED},
+	{"one meets a deadlock", RC_RETRY, 1, 1, 0, "40P01", 0, STEP_REPEAT, OUTCOME_PARKED},
+	{"for the fourth time", RC_RETRY, 1, 1, 0, "40P01", WAS_REPEATED, STEP_REPEAT, OUTCOME_PARKED},
+	{"for the fifth time", RC_RETRY, 1, 1, 0, "40P01", WAS_REPEATED_MOST, STEP_STOP, OUTCOME_PARKED},
+	{"its COMMIT is in conflict", RC_RETRY, 1, 1, NOBODY, "40001", ISOLATED, STEP_REPEAT, OUTCOME_PARKED},
+	{"its claim is", RC_RETRY, 1, 0, NOBODY, "40001", ISOLATED, STEP_REPEAT, OUTCOME_PARKED},
+	{"their claim is", RC_RETRY, 3, 0, NOBODY, "40P01", 0, STEP_REPEAT, OUTCOME_CONFLICT},
+	{"several meet a deadlock", RC_RETRY, 3, 3, 1, "40P01", 0, STEP_STOP, OUTCOME_CONFLICT},
+	{"one of several meets a lock", RC_RETRY, 3, 3, 1, "55P03", GIVEN_UP, STEP_CUT_BLOCKED, OUTCOME_CONFLICT},
+	{"nobody knows which", RC_RETRY, 3, 3, NOBODY, "55P03", GIVEN_UP | ONE_CALL, STEP_STOP, OUTCOME_CONFLICT},
+	{"one has waited in full", RC_RETRY, 1, 1, 0, "55P03", GIVEN_UP, STEP_STOP, OUTCOME_PARKED},
 
-	{"one asks to be repeated", RC_RETRY, 1, 1, 0, "", REPEATS, STEP_REPEAT, VERDICT_FAILED},
-	{"one of several does", RC_RETRY, 3, 3, 1, "", REPEATS, STEP_GIVE_BACK, VERDICT_ALONE},
-	{"the level has risen", RC_RETRY, 3, 3, 1, "23514", ISOLATED, STEP_GIVE_BACK, VERDICT_ALONE},
+	{"one asks to be repeated", RC_RETRY, 1, 1, 0, "", REPEATS, STEP_REPEAT, OUTCOME_PARKED},
+	{"one of several does", RC_RETRY, 3, 3, 1, "", REPEATS, STEP_GIVE_BACK, OUTCOME_ALONE},
+	{"the level has risen", RC_RETRY, 3, 3, 1, "23514", ISOLATED, STEP_GIVE_BACK, OUTCOME_ALONE},
 
-	{"the effect has not happened", RC_RETRY, 1, 1, 0, "", AGAIN, STEP_PERFORM_AGAIN, VERDICT_FAILED},
-	{"twice in a row", RC_RETRY, 1, 1, 0, "", AGAIN | WAS_AGAIN, STEP_STOP, VERDICT_FAILED},
-	{"a conflict after an open call", RC_RETRY, 1, 1, 0, "40001", LEASED, STEP_STOP, VERDICT_FAILED},
-	{"a row after an open call", RC_REJECT, 1, 1, NOBODY, "23505", LEASED, STEP_STOP, VERDICT_FAILED},
+	{"the effect has not happened", RC_RETRY, 1, 1, 0, "", AGAIN, STEP_PERFORM_AGAIN, OUTCOME_PARKED},
+	{"twice in a row", RC_RETRY, 1, 1, 0, "", AGAIN | WAS_AGAIN, STEP_STOP, OUTCOME_PARKED},
+	{"a conflict after an open call", RC_RETRY, 1, 1, 0, "40001", LEASED, STEP_STOP, OUTCOME_PARKED},
+	{"a row after an open call", RC_REJECT, 1, 1, NOBODY, "23505", LEASED, STEP_STOP, OUTCOME_PARKED},
 };
 /* clang-format on */
 
-START_TEST(each_try_has_its_step_and_its_verdict)
+START_TEST(each_try_has_its_step_and_its_outcome)
 {
 	for (const struct row *r = rows; r < rows + sizeof rows / sizeof rows[0]; r++) {
 		struct recovery got = decide(r);
-		ck_assert_msg(got.step == r->step && got.verdict == r->verdict,
-			"%s: step %d and verdict %d, not %d and %d", r->what, got.step, got.verdict,
-			r->step, r->verdict);
+		ck_assert_msg(got.step == r->step && got.outcome == r->outcome,
+			"%s: step %d and outcome %d, not %d and %d", r->what, got.step, got.outcome,
+			r->step, r->outcome);
 	}
 }
 END_TEST
@@ -179,13 +179,13 @@ START_TEST(whatever_the_facts_are_the_tries_come_to_an_end_and_no_company_is_bla
 		for (r.facts = 0; r.facts < 1u << N_FACTS; r.facts++) {
 			struct recovery got = decide(&r);
 			if (!is_sound(&r, got.step) ||
-				(got.verdict == VERDICT_FAILED && r.n_runnable > 1))
-				ck_abort_msg("%s with facts %#x: step %d, verdict %d", r.what,
-					r.facts, got.step, got.verdict);
+				(got.outcome == OUTCOME_PARKED && r.n_runnable > 1))
+				ck_abort_msg("%s with facts %#x: step %d, outcome %d", r.what,
+					r.facts, got.step, got.outcome);
 		}
 	}
 }
 END_TEST
 
-UNIT_SUITE("worker/recover", each_try_has_its_step_and_its_verdict,
+UNIT_SUITE("worker/recover", each_try_has_its_step_and_its_outcome,
 	whatever_the_facts_are_the_tries_come_to_an_end_and_no_company_is_blamed)
