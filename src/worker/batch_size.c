@@ -6,7 +6,8 @@
 
 enum {
 	BATCH_FRESH_MS = 20,
-	SINGLE_FRESH_MS = 2000, /* for a single message only the caches of sequences matter */
+	SINGLE_FRESH_MS = 2000,    /* for a single message only the caches of sequences matter */
+	BESIDE_CALLS_US = 1000000, /* Completed calls should wait no longer for a transaction. */
 };
 
 static void note_reason(struct worker *w, const char *why)
@@ -31,6 +32,8 @@ size_t batch_size_for(struct worker *w, size_t n, bool follows_calls)
 	if (w->size.why_alone != NULL)
 		return 1;
 	n = n < w->route->batch_max ? n : w->route->batch_max;
+	if (follows_calls && w->size.of_calls[w->route->plugin] < n)
+		n = w->size.of_calls[w->route->plugin];
 	return w->consumer->database->prepared_statements && w->size.most < n ? w->size.most : n;
 }
 
@@ -42,9 +45,17 @@ void batch_size_note(
 	size_t n_run = 0;
 	while (n_run < n && items[n_run].outcome != HOST_NOT_RUN)
 		n_run++;
-	if (n_run < n)
-		w->size.most = n_run;
-	else if (!report->has_ended_batch)
-		w->size.most += w->size.most / 4 + 1;
-	w->size.most = w->size.most < UINT16_MAX ? w->size.most : UINT16_MAX;
+	const size_t fit = n_run < n ? n_run : report->has_ended_batch ? w->size.most : UINT16_MAX;
+	w->size.most = batch_size_next(w->size.most, fit);
+}
+
+/* Queued statements take their time only after the handler has returned, so batch.time cannot end
+ * such a transaction.  A route begins with one message in each, and gets more while they are quick.
+ */
+void batch_size_note_calls(struct worker *w, size_t n, uint64_t took_us)
+{
+	size_t *size = &w->size.of_calls[w->route->plugin];
+	const size_t in_time = (size_t)(n * BESIDE_CALLS_US / (took_us + 1));
+	const size_t proven = 2 * n > *size ? 2 * n : *size;
+	*size = batch_size_next(*size, in_time < proven ? in_time : proven);
 }

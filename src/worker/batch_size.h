@@ -12,5 +12,6 @@ size_t batch_size_for(struct worker *w, size_t n, bool follows_calls);
 /* After the handler has run for n items without an error. */
 void batch_size_note(struct worker *w, const struct host_item *items, size_t n,
 	const struct host_report *report);
+void batch_size_note_calls(struct worker *w, size_t n, uint64_t took_us);
 
 #endif

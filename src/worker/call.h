@@ -25,9 +25,8 @@ struct call {
 struct calls {
 	struct tickets *tickets; /* owned; NULL: the consumer has no `concurrency` */
 	struct job *to_lease, *to_commit, *to_park, *to_answer;
-	size_t n, bytes; /* of all, also those in flight */
-	size_t *shares;  /* owned; by config_route.plugin: messages in a transaction, less one */
-	bool was_effect; /* the last transaction was one for calls */
+	size_t n, bytes;        /* of all, also those in flight */
+	bool was_effect;        /* the last transaction was one for calls */
 	uint64_t held_until_ms; /* the other side has asked that no call begins before */
 };
 

@@ -19,10 +19,8 @@
 
 #include <utlist.h>
 
-enum {
-	PARK_AT_ONCE = 16,        /* each has a commit of its own, and other calls wait meanwhile */
-	TRANSACTION_US = 1000000, /* likewise; and its messages share their time limit */
-};
+/* Each parking has a commit of its own, and other calls wait meanwhile. */
+enum { PARK_AT_ONCE = 16 };
 
 /* ---- calls that have succeeded, and messages without a call ---------------------------------- */
 
@@ -47,15 +45,6 @@ static void let_effect_pass(struct calls *all)
 	all->was_effect = all->to_commit->call->may_commit;
 }
 
-/* Queued statements take their time only after the handler has returned, so batch.time cannot end
- * a transaction.  A route begins with one message for each, and gets more while they are quick. */
-static size_t next_share(size_t share, size_t n, uint64_t took_us)
-{
-	const size_t fit = (size_t)(n * TRANSACTION_US / (took_us + 1));
-	const size_t grown = 2 * n > share ? 2 * n : share;
-	return fit == 0 ? 1 : fit < grown ? fit : grown;
-}
-
 static void commit_some(struct worker *w)
 {
 	struct calls *all = &w->calls;
@@ -64,16 +53,14 @@ static void commit_some(struct worker *w)
 		session_choose(w, all->to_commit->route);
 	size_t n = batch_size_for(
 		w, all->to_commit->next != NULL ? w->consumer->defaults.batch_max : 1, true);
-	if (w->session.db != NULL) {
-		size_t *share = &all->shares[w->route->plugin];
-		const size_t most = *share + 1 < n ? *share + 1 : n;
-		AUTO(free) struct job **jobs = calls_take(&all->to_commit, most, fits_batch, &n);
-		const uint64_t begun_us = clock_us();
-		batch_run_together(w, jobs, n);
-		*share = next_share(*share + 1, n, clock_us() - begun_us) - 1;
-		for (size_t i = 0; i < n; i++)
-			calls_put(&all->to_answer, jobs[i]);
-	}
+	if (w->session.db == NULL)
+		return;
+	AUTO(free) struct job **jobs = calls_take(&all->to_commit, n, fits_batch, &n);
+	const uint64_t begun_us = clock_us();
+	batch_run_together(w, jobs, n);
+	batch_size_note_calls(w, n, clock_us() - begun_us);
+	JOBS_EACH (job, jobs, n)
+		calls_put(&all->to_answer, job);
 }
 
 /* ---- calls that have failed ------------------------------------------------------------------ */

@@ -82,8 +82,9 @@ struct worker {
 		struct buf key;   /* of the last message, as it was claimed or parked */
 		const char *unprotected, *warning; /* of the last message: see struct host_item */
 	} trial;
-	struct {                       /* batch_size.c */
-		size_t most;           /* messages for one transaction */
+	struct {             /* batch_size.c */
+		size_t most; /* messages for one transaction */
+		size_t *of_calls;
 		const char *why_alone; /* as logged last: see host_why_alone */
 	} size;
 	struct { /* retry.c: the command waits until no call is in flight */

@@ -42,7 +42,9 @@ enum rc worker_begin(struct worker *w, const struct config_consumer *consumer,
 	handlers_allow_files(consumer); /* before the limits are noted */
 	if (config_is_concurrent(consumer)) {
 		w->calls.tickets = tickets_new();
-		w->calls.shares = xcalloc(consumer->n_routes + 1, sizeof *w->calls.shares);
+		w->size.of_calls = xcalloc(consumer->n_routes + 1, sizeof *w->size.of_calls);
+		for (size_t i = 0; i <= consumer->n_routes; i++)
+			w->size.of_calls[i] = 1;
 	}
 	process_check_begin(w, channel_fd);
 	if (check_handlers(w, errors) != RC_OK)
@@ -58,7 +60,7 @@ void worker_end(struct worker *w)
 	session_done(w);
 	handlers_done(&w->handlers);
 	tickets_free(w->calls.tickets);
-	free(w->calls.shares);
+	free(w->size.of_calls);
 	due_done(&w->lone_retry.due);
 	channel_done(&w->report.channel);
 	job_context_done(&w->jobs);
