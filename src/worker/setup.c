@@ -1,10 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Loads and checks the handler. */
-#include "worker/life.h"
-
-#include "worker/deadline.h"
-#include "worker/process_check.h"
-#include "worker/session.h"
+/* Loads the handlers of a worker and checks their options, and frees the worker at its end. */
+#include "worker/setup.h"
 
 #include <stdlib.h>
 
@@ -16,7 +12,7 @@ static enum rc check_handlers(struct worker *w, struct buf *errors)
 		if (!c->routes[i]->owns_plugin)
 			continue;
 		session_choose(w, c->routes[i]);
-		deadline_set_for_entry(w->slot, c);
+		process_check_enter(w);
 		rc = host_check(w->host, errors);
 		process_check_require(w);
 		deadline_clear(w->slot);
@@ -39,7 +35,8 @@ enum rc worker_begin(struct worker *w, const struct config_consumer *consumer,
 	if (handlers_load(consumer, copies, &w->handlers, err) != RC_OK)
 		return err->rc;
 	session_init(&w->session, w->handlers.n_hosts);
-	handlers_allow_files(consumer); /* before the limits are noted */
+	/* This raises a limit, so it precedes process_check_begin. */
+	handlers_allow_files(consumer);
 	if (config_is_concurrent(consumer)) {
 		w->calls.tickets = tickets_new();
 		w->size.of_calls = xcalloc(consumer->n_routes + 1, sizeof *w->size.of_calls);

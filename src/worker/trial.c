@@ -5,12 +5,7 @@
 #include "base/fd.h"
 #include "config/scalar.h"
 #include "host/statement.h"
-#include "worker/admit.h"
-#include "worker/batch.h"
-#include "worker/delay.h"
-#include "worker/life.h"
-#include "worker/parking.h"
-#include "worker/session.h"
+#include "worker/setup.h"
 
 #include <fcntl.h>
 #include <string.h>

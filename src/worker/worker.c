@@ -4,18 +4,7 @@
 
 #include "base/fault.h"
 #include "base/fd.h"
-#include "worker/after_commit.h"
-#include "worker/answer.h"
-#include "worker/batch.h"
-#include "worker/call_finish.h"
-#include "worker/large.h"
-#include "worker/life.h"
-#include "worker/park_request.h"
-#include "worker/process_check.h"
-#include "worker/redelivered.h"
-#include "worker/retry.h"
-#include "worker/session.h"
-#include "worker/undo.h"
+#include "worker/setup.h"
 
 #include <assert.h>
 #include <poll.h>
@@ -191,7 +180,8 @@ int worker_main(const struct config_consumer *consumer, struct handler_copies *c
 
 	if (stats_get(slot, STATS_counted_by) != 0) {
 		handler_copies_done(copies);
-		return undo_main(consumer, stats, slot);
+		attempts_undo(consumer, redelivered_life(stats, consumer->name), slot);
+		return EX_OK;
 	}
 	stats_set(slot, STATS_retry, 0);
 	if (consumer->unprotected == UNPROTECTED_ALLOW) /* counters go on over a reload */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* A message that takes down the whole daemon each time it runs must be found, though nobody survives who could
- * count, and others must not be blamed for it.  In the code: src/worker/redelivered.c, src/inbox/start.c.
+ * count, and others must not be blamed for it.  In the code: src/worker/features/redelivered.c, src/inbox/start.c.
  *
  * A classic queue, which says only "redelivered"; four messages (THREE: three); two workers for each daemon; batches
  * of two.  n[m] is a committed counter: how often the message was about to run when everything died.  It decides how

@@ -1,20 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /* Makes batches of the messages of a frame, and tries each until its messages have outcomes. */
-#include "worker/batch.h"
+#include "worker/batch/batch.h"
 
-#include "base/clock.h"
 #include "base/fault.h"
 #include "base/fd.h"
-#include "worker/admit.h"
-#include "worker/after_commit.h"
-#include "worker/answer.h"
-#include "worker/batch_size.h"
-#include "worker/conclude.h"
-#include "worker/delay.h"
-#include "worker/group.h"
-#include "worker/redelivered.h"
-#include "worker/session.h"
-#include "worker/steps.h"
+#include "config/route.h"
 
 #include <assert.h>
 
@@ -49,6 +39,51 @@ static void run(struct batch *b)
 		(void)session_connect(w);
 	conclude(b, outcome, &t);
 	stats_set(w->slot, STATS_in_batch, 0);
+}
+
+/* ---- routes that can run together ------------------------------------------------------------ */
+
+/* With routes, the messages of a frame run in groups, in their order.  Those of a group have one
+ * session and one kind of transaction, so they may share batches. */
+struct group {
+	struct job **jobs;
+	size_t n;
+	const struct config_route *route;
+	bool has_no_handler;
+	bool is_mixed; /* The jobs have more than one plugin. */
+};
+
+static bool go_together(
+	const struct worker *w, const struct config_route *a, const struct config_route *b)
+{
+	const struct handler_place *x = &w->handlers.places[a->plugin];
+	const struct handler_place *y = &w->handlers.places[b->plugin];
+	return x->host == y->host && a->batch_max == b->batch_max &&
+		x->traits->uses_conn == y->traits->uses_conn;
+}
+
+/* A message with an effect outside is a group by itself: its lease and its commit must not wait for
+ * a flush.  A message whose handler does not run fits into any other group. */
+static struct group group_first(const struct worker *w, struct job **jobs, size_t n)
+{
+	struct group g = {.jobs = jobs, .n = n, .route = w->route};
+	if (!config_has_routes(w->consumer))
+		return g;
+	g.has_no_handler = true;
+	for (g.n = 0; g.n < n; g.n++) {
+		const struct job *job = jobs[g.n];
+		if (job->is_left_out || !job->has_handler)
+			continue;
+		if (traits_of(w, job)->has_perform)
+			return g.n != 0 ? g
+					: (struct group){.jobs = jobs, .n = 1, .route = job->route};
+		if (!g.has_no_handler && !go_together(w, g.route, job->route))
+			break;
+		g.route = g.has_no_handler ? job->route : g.route;
+		g.is_mixed |= job->route->plugin != g.route->plugin;
+		g.has_no_handler = false;
+	}
+	return g;
 }
 
 /* ---- the batches of a frame ------------------------------------------------------------------ */

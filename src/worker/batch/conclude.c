@@ -1,20 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-/* An outcome that settles a delivery is given only after a commit: of its work, or of its parking.
- */
-#include "worker/conclude.h"
+/* Gives the messages of a batch their outcomes, and parks those that have failed.  An outcome that
+ * settles a delivery is given only after the commit of its work, or of its parking. */
+#include "worker/batch/batch.h"
 
 #include "base/fault.h"
-#include "worker/conflict.h"
-#include "worker/hold_back.h"
-#include "worker/order.h"
-#include "worker/outcome.h"
-#include "worker/parking.h"
-#include "worker/perform.h"
-#include "worker/session.h"
-#include "worker/warning.h"
 
-/* Parks a message that its handler did not finish, unless that was no attempt. */
-static void park_failed(struct worker *w, struct job *job)
+void conclude_failed(struct worker *w, struct job *job)
 {
 	struct park park = job_to_park(job);
 	warning_note(w, job);
@@ -55,8 +46,8 @@ static void conclude_ignored(struct worker *w, struct job *job)
 		job_log(L_INFO, "ignored", job, "it was retried, and its route is ignore", NULL);
 }
 
-/* Parks a message whose handler did not run.  PARK_STATE_NONE: only if park_message finds that
- * it must be parked. */
+/* Parks a message whose handler did not run.  With PARK_STATE_NONE, the SQL function park_message
+ * decides whether it is parked. */
 static void park_unhandled(
 	struct worker *w, struct job *job, enum park_state state, enum park_reason reason)
 {
@@ -77,7 +68,7 @@ static void conclude_claim(struct worker *w, struct job *job)
 		else if (job->claim->is_handled)
 			conclude_handled(w, job);
 		else if (job->run->outcome != HOST_NOT_RUN)
-			park_failed(w, job);
+			conclude_failed(w, job);
 		break;
 	case CLAIM_BUSY:
 		job->outcome = OUTCOME_BUSY;
@@ -92,7 +83,8 @@ static void conclude_claim(struct worker *w, struct job *job)
 	}
 }
 
-/* Only the inbox knows that a message with the same version is no copy. */
+/* Skipping a message with the same version is a warning only if the inbox shows that it is not a
+ * copy. */
 static void conclude_stale(struct worker *w, struct job *job)
 {
 	static const char same[] = "a message was skipped: another one of its entity had the same "
@@ -153,12 +145,6 @@ static void set_outcomes(struct batch *b, enum outcome outcome)
 			b->jobs[i]->outcome = outcome;
 }
 
-void conclude_failed_call(struct worker *w, struct job *job)
-{
-	job->run = &job->call->host.item;
-	park_failed(w, job);
-}
-
 void conclude_ended(struct batch *b, const struct tx_result *t)
 {
 	struct worker *w = b->w;
@@ -180,7 +166,7 @@ void conclude_ended(struct batch *b, const struct tx_result *t)
 		(void)err_set(&job->run->err, RC_RETRY,
 			"a handler committed the transaction of several messages: this one's work "
 			"may be missing");
-		park_failed(w, job);
+		conclude_failed(w, job);
 		job->is_left_out = true;
 	}
 }
@@ -189,28 +175,28 @@ static void conclude_failure(struct batch *b, const struct tx_result *t)
 {
 	const struct err *err = &t->err;
 	struct job *job = b->first;
-	if (t->n_runnable == 0) { /* the claim was in conflict with other transactions each time */
+	if (t->n_runnable == 0) { /* The claim was in conflict in each try. */
 		b->jobs[0]->outcome = OUTCOME_BUSY;
 		if (db_error_is_serialization(err->sqlstate))
 			conflict_put_off(b->w, b->jobs[0], err);
 		return;
 	}
-	if (job->run->outcome == HOST_NOT_RUN) { /* one of our own statements failed before */
+	if (job->run->outcome == HOST_NOT_RUN) { /* One of our own statements failed first. */
 		session_lost(b->w, err);
 		return;
 	}
-	if (job->run->outcome == HOST_DONE) { /* COMMIT failed, or a joined statement */
+	if (job->run->outcome == HOST_DONE) { /* COMMIT or a joined statement has failed. */
 		enum rc class = db_error_class_of(job->route, err->sqlstate, err->rc);
 		job->run->outcome = class == RC_REJECT ? HOST_REJECT : HOST_RETRY;
 		job->run->err = *err;
 	}
-	park_failed(b->w, job);
+	conclude_failed(b->w, job);
 }
 
 /* ---- after an outage ------------------------------------------------------------------------- */
 
-/* The server was out of a resource, such as disk space, while this message ran alone.  If it is not
- * now, the message is to blame. */
+/* The server was out of a resource, such as disk space, while this message ran alone.  If the
+ * server has that resource now, the message is to blame. */
 static void fail_if_server_is_healthy(struct worker *w, struct job *job, const struct err *err)
 {
 	struct err probed;
@@ -220,7 +206,7 @@ static void fail_if_server_is_healthy(struct worker *w, struct job *job, const s
 	}
 	job->run->outcome = HOST_RETRY;
 	job->run->err = *err;
-	park_failed(w, job);
+	conclude_failed(w, job);
 }
 
 /* The session is lost, or the server lacks something.  That is an outage, but the same message may

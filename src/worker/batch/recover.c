@@ -1,16 +1,18 @@
 /* SPDX-License-Identifier: MIT */
-/* The rules, in the order in which they apply. */
-#include "worker/recover.h"
+/* Recovers from a failed try of a batch: decides whether another try follows, and changes the batch
+ * for it.  step_of has the rules in the order in which they apply. */
+#include "worker/batch/batch.h"
 
-enum { MOST_TRIES = 5 }; /* of one message in conflict with other transactions; then it is busy */
+/* After so many tries in conflict with other transactions, a message is offered again later. */
+enum { MOST_TRIES = 5 };
 
 static bool is_blocked(const struct tx_result *t)
 {
 	return t->n_runnable > 1 && t->has_given_up;
 }
 
-/* PostgreSQL could not serialise it with other transactions.  No message is to blame, and it will
- * probably succeed the next time.  But a handler may reject its message all the same. */
+/* Returns whether PostgreSQL could not serialise the batch with other transactions.  No message is
+ * to blame for that, but a handler may reject its message all the same. */
 static bool is_conflict(const struct tx_result *t)
 {
 	const struct host_item *culprit = tx_result_culprit(t);
@@ -19,7 +21,6 @@ static bool is_conflict(const struct tx_result *t)
 	return db_error_is_serialization(err->sqlstate) || is_blocked(t);
 }
 
-/* The handler has called repeat. */
 static bool is_repeated(const struct tx_result *t)
 {
 	const struct host_item *culprit = tx_result_culprit(t);
@@ -31,8 +32,8 @@ static bool can_cut(const struct tx_result *t)
 	return t->n_runnable > 1 && tx_result_culprit(t) != NULL;
 }
 
-/* The first message ran alone, and failed by an error for which retry.sqlstates says done, perhaps
- * at COMMIT. */
+/* Returns whether the first message ran alone, and failed by an error for which retry.sqlstates
+ * says done.  The error may be that of COMMIT. */
 static bool is_already_done(const struct config_route *route, const struct tx_result *t)
 {
 	bool was_alone = t->n_runnable == 1 ||
@@ -67,7 +68,7 @@ static enum step step_of(
 		return is_already_done(route, t) ? STEP_MARK_DONE : STEP_STOP;
 	if (t->n_jobs > 1 && (is_repeated(t) || t->is_isolated))
 		return STEP_GIVE_BACK;
-	if (t->n_runnable > 1 && is_conflict(t)) /* it would happen again */
+	if (t->n_runnable > 1 && is_conflict(t)) /* The same batch would conflict again. */
 		return is_blocked(t) && can_cut(t) ? STEP_CUT_BLOCKED : STEP_STOP;
 	if (is_conflict(t) || is_repeated(t))
 		return before->repeats + 1 < MOST_TRIES ? STEP_REPEAT : STEP_STOP;
@@ -95,4 +96,87 @@ struct recovery recover_decide(
 	const struct config_route *route, const struct tries *before, const struct tx_result *t)
 {
 	return (struct recovery){step_of(route, before, t), outcome_of(t)};
+}
+
+/* ---- the steps ------------------------------------------------------------------------------- */
+
+/* If the session is lost, no message runs again.  If the handler has ended the batch, as it does
+ * when its program has ended, it is not called again for this frame. */
+static void prepare_again(struct batch *b, const struct tx_result *t)
+{
+	bool is_clean = session_clean(b->w);
+	b->is_last = t->report.has_ended_batch;
+	JOBS_EACH (job, b->jobs, b->n)
+		job->is_left_out |= !is_clean || (b->is_last && !job->is_already_done);
+	transact_prepare(b);
+}
+
+static void mark_done(struct batch *b, const struct tx_result *t)
+{
+	job_log(L_DEBUG, "already_done", b->first, "sql_error", t->err.text);
+	b->first->is_already_done = true;
+	prepare_again(b, t);
+}
+
+/* The consumer puts the messages behind the failed one into other batches: here each further
+ * failure among them would undo the same work again. */
+static void cut(struct batch *b, const struct tx_result *t, enum outcome of_culprit)
+{
+	bool is_found = false;
+	JOBS_EACH (job, b->jobs, b->n) {
+		bool is_culprit = job->run == tx_result_culprit(t);
+		if (is_culprit && !job->is_left_out) /* conclude_ended may have parked the job. */
+			job->outcome = of_culprit;
+		is_found |= is_culprit;
+		job->is_left_out |= is_found;
+	}
+	prepare_again(b, t);
+}
+
+static void give_back(struct batch *b, const struct tx_result *t)
+{
+	JOBS_EACH (job, b->jobs, b->n) {
+		if (job->run != NULL && job->run == tx_result_culprit(t))
+			job->outcome = OUTCOME_ALONE;
+		job->is_left_out = true;
+	}
+	transact_prepare(b);
+}
+
+static bool reopen(struct batch *b)
+{
+	b->tries.is_reopened = true;
+	return session_clean(b->w) && host_has_changed_types(b->w->host) &&
+		session_reopen_handler(b->w);
+}
+
+bool step_take(struct batch *b, enum step step, const struct tx_result *t)
+{
+	b->tries.is_performing_again = step == STEP_PERFORM_AGAIN;
+	b->tries.is_cut = step == STEP_CUT;
+	switch (step) {
+	case STEP_STOP:
+		return false;
+	case STEP_REPEAT:
+		b->tries.repeats++;
+		return session_clean(b->w);
+	case STEP_PERFORM_AGAIN:
+		return session_clean(b->w);
+	case STEP_ONE_BY_ONE:
+		b->tries.is_one_by_one = true;
+		return session_clean(b->w);
+	case STEP_REOPEN:
+		return reopen(b);
+	case STEP_MARK_DONE:
+		mark_done(b, t);
+		break;
+	case STEP_CUT:
+	case STEP_CUT_BLOCKED:
+		cut(b, t, step == STEP_CUT ? OUTCOME_ALONE : OUTCOME_BLOCKED);
+		break;
+	case STEP_GIVE_BACK:
+		give_back(b, t);
+		break;
+	}
+	return true;
 }

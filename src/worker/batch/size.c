@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: MIT */
-/* How many messages share a transaction, by what the handler and the catalog allow. */
-#include "worker/batch_size.h"
-
-#include "worker/session.h"
+/* Decides how many messages share a transaction, from the handler, the catalog and earlier
+ * batches. */
+#include "worker/batch/batch.h"
 
 enum {
 	BATCH_FRESH_MS = 20,
-	SINGLE_FRESH_MS = 2000,    /* for a single message only the caches of sequences matter */
+	/* A single message accepts older facts of the catalog, because only the caches of sequences
+	 * matter for it. */
+	SINGLE_FRESH_MS = 2000,
 	BESIDE_CALLS_US = 1000000, /* Completed calls should wait no longer for a transaction. */
 };
 
@@ -37,8 +38,9 @@ size_t batch_size_for(struct worker *w, size_t n, bool follows_calls)
 	return w->consumer->database->prepared_statements && w->size.most < n ? w->size.most : n;
 }
 
-/* A claim that is not handled is written and deleted for nothing.  So the next transactions are as
- * large as this one came to be, or larger, if neither the time nor the handler has ended it. */
+/* A claim that is not handled is written and deleted for nothing.  So the size shrinks to the
+ * number of messages that ran, and grows only if neither batch.time nor the handler has ended the
+ * batch. */
 void batch_size_note(
 	struct worker *w, const struct host_item *items, size_t n, const struct host_report *report)
 {

@@ -1,30 +1,22 @@
 /* SPDX-License-Identifier: MIT */
-/* The stages of a try.  run_transaction has them in their order, which is the guarantee. */
-#include "worker/transact.h"
+/* Runs one try of a batch: begin, claim, handle, commit.  run_transaction has these stages in the
+ * order on which the guarantee rests. */
+#include "worker/batch/batch.h"
 
-#include "base/clock.h"
 #include "base/fault.h"
-#include "worker/batch_size.h"
-#include "worker/conflict.h"
-#include "worker/deadline.h"
-#include "worker/hold_back.h"
-#include "worker/order.h"
-#include "worker/perform.h"
-#include "worker/process_check.h"
 
 #include <stdlib.h>
 
-/* How much longer than one message several may take.  When that is over, no message is blamed, and
- * each runs alone. */
+/* Several messages may take so much longer than one.  If they exceed that, no message is blamed,
+ * and each runs alone. */
 enum { SHARED_MS = 5000 };
 
-/* A try while it runs. */
 struct running {
 	struct worker *w;
 	struct batch *b;
 	struct tx_result *t;
-	uint64_t until_us;   /* no handler is started after this, except the first */
-	bool is_lost_inside; /* the session was lost by a handler's statement, before COMMIT */
+	uint64_t until_us;   /* Only the first message may begin after this time. */
+	bool is_lost_inside; /* The session was lost in a handler's statement, before COMMIT. */
 };
 
 /* ---- the claim ------------------------------------------------------------------------------- */
@@ -69,7 +61,7 @@ void transact_prepare(struct batch *b)
 	tx->cause = first_cause(b);
 }
 
-/* These are our own statements, so no message is to blame for an error. */
+/* The claim consists of our own statements, so no message is to blame for an error. */
 static enum rc claim(struct running *r)
 {
 	struct err *err = &r->t->err;
@@ -114,14 +106,14 @@ static void set_deadline(const struct running *r, uint64_t now_ms, bool is_share
 {
 	const struct worker *w = r->w;
 	uint64_t until_ms = now_ms + w->consumer->handler_timeout_ms + (is_shared ? SHARED_MS : 0);
-	if (r->b->tx.next != NULL) /* its statements are waited for, too */
+	if (r->b->tx.next != NULL) /* The claim of the next batch shares the round trip. */
 		until_ms += inbox_statement_limit_ms(w->consumer);
-	if (w->traits->holds_transaction) /* it ends its program itself */
+	if (w->traits->holds_transaction) /* Such a handler ends its program itself. */
 		until_ms += PROGRAM_MS;
 	deadline_set(w->slot, until_ms);
 }
 
-/* False: batch.time is over, and the other messages run later. */
+/* Returns false when batch.time is over.  The other messages then run later. */
 static bool before_entry(void *arg)
 {
 	const struct running *r = arg;
@@ -131,7 +123,7 @@ static bool before_entry(void *arg)
 	return now_us < r->until_us;
 }
 
-/* A handler that holds the transaction promises to change nothing. */
+/* A handler that holds the transaction promises not to change the process. */
 static void restore_process(struct running *r)
 {
 	if (!r->w->traits->holds_transaction)
@@ -159,10 +151,10 @@ static enum rc call_handler(struct running *r)
 	enum rc rc = w->traits->has_perform && !how.follows_calls
 		? host_perform(w->host, b->items, &how, &t->report, &t->err)
 		: host_handle(w->host, b->items, t->n_runnable, &how, &t->report, &t->err);
-	if (!how.follows_calls) /* then the time of the call has counted */
+	if (!how.follows_calls) /* The time of a call was observed when it ended. */
 		stats_observe(w->slot, STATS_handler_seconds, clock_us() - begun_us);
 	host_choose(w->host, w->route);
-	if (!w->traits->holds_transaction) /* before COMMIT is written to a descriptor */
+	if (!w->traits->holds_transaction) /* COMMIT must not go to a replaced descriptor. */
 		process_check_require(w);
 	return rc;
 }
@@ -173,7 +165,7 @@ static enum rc handle(struct running *r)
 	if (r->t->n_runnable == 0)
 		return RC_OK;
 	enum rc rc = call_handler(r);
-	if (rc != RC_OK) /* otherwise when COMMIT is sent, so that the server works meanwhile */
+	if (rc != RC_OK) /* After a success, the process is restored while the server commits. */
 		restore_process(r);
 	b->is_last |= hold_back_announce(r->w, b->first);
 	r->is_lost_inside = rc == RC_UNAVAILABLE;
@@ -200,7 +192,7 @@ static enum rc collect_results(void *arg, struct err *err)
 	restore_process(r);
 	set_deadline(r, clock_ms(), is_shared);
 	enum rc rc = host_collect_results(r->w->host, &r->t->report, err);
-	/* With an SQLSTATE, it was a statement of the handler, and COMMIT was not executed. */
+	/* An error with an SQLSTATE comes from the handler's statement, so COMMIT did not run. */
 	r->is_lost_inside = rc == RC_UNAVAILABLE && err->sqlstate[0] != '\0';
 	/* COMMIT runs deferred triggers on the handler's tables, so it has the same limit again. */
 	set_deadline(r, clock_ms(), is_shared);
@@ -263,7 +255,7 @@ static bool would_lose_retry(const struct running *r)
 	return tx->retry.id != 0 && r->t->n_runnable == 0 && !tx->claims[0].is_handled;
 }
 
-/* RC_OK: committed, or there was nothing to do. */
+/* Returns RC_OK if the transaction is committed, or had nothing to do. */
 static enum rc run_transaction(struct running *r)
 {
 	struct worker *w = r->w;
@@ -271,7 +263,8 @@ static enum rc run_transaction(struct running *r)
 	const uint64_t begun_us = clock_us();
 
 	enum rc rc = claim(r);
-	if (rc != RC_OK || db_tx_state(w->session.db) == DB_TX_NONE) /* the only claim is busy */
+	/* Above READ COMMITTED, a busy claim leaves no transaction open. */
+	if (rc != RC_OK || db_tx_state(w->session.db) == DB_TX_NONE)
 		return rc;
 	FAULT("claimed");
 	order_after_claim(w->consumer, b->jobs, b->n, &b->tx);
@@ -290,7 +283,7 @@ static enum rc run_transaction(struct running *r)
 	return rc;
 }
 
-/* What only matters after a failure. */
+/* Adds the facts that recover_decide needs after a failure. */
 static void describe_failure(struct running *r)
 {
 	struct tx_result *t = r->t;

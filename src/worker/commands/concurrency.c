@@ -1,18 +1,31 @@
 /* SPDX-License-Identifier: MIT */
-/* A transaction needs its jobs side by side, so they move between calls and arrays. */
-#include "worker/call.h"
+/* Implements `concurrency`: a worker has many calls in flight, and none holds a transaction.  Their
+ * jobs outlast the command, and pass through queues:
+ *
+ *     to_lease -> in flight -> to_commit -> to_answer
+ *                          \-> to_park  -/
+ *
+ * A message that needs no call goes from to_lease to to_commit, whose claim decides about it.  Only
+ * the lease guards a call, so it must exclude all that a claim would.  What a call has found out is
+ * kept until a session has stored it; only then does the consumer hear of the message again. */
+#include "worker/commands/commands.h"
 
+#include "base/fault.h"
+#include "base/fd.h"
+
+#include <assert.h>
 #include <stdlib.h>
 #include <utlist.h>
 
-enum { MEMORY_PART = 4 }; /* a handler has its own copy of each body */
+/* Messages may fill a quarter of worker.memory_max, because a handler copies each body. */
+enum { MEMORY_PART = 4 };
 
 bool calls_are_large(const struct calls *all, const struct config_consumer *c)
 {
 	return all->bytes > c->memory_max / MEMORY_PART;
 }
 
-void calls_remove(struct calls *all, struct job *job)
+static void calls_remove(struct calls *all, struct job *job)
 {
 	struct call *c = job->call;
 	all->n--;
@@ -37,9 +50,11 @@ static bool differs_from_all(const struct job *job, struct job **others, size_t 
 	return true;
 }
 
+typedef bool call_fits_fn(const struct job *first, const struct job *job);
+
 /* Takes the first job out of a queue, and up to most - 1 others.  With `fits`, these are deliveries
  * with different keys and entities that may share a transaction.  The caller frees the array. */
-struct job **calls_take(struct job **queue, size_t most, call_fits_fn *fits, size_t *ret_n)
+static struct job **calls_take(struct job **queue, size_t most, call_fits_fn *fits, size_t *ret_n)
 {
 	struct job *first = *queue, *job, *next;
 	size_t n = 0, n_queued;
@@ -58,9 +73,360 @@ struct job **calls_take(struct job **queue, size_t most, call_fits_fn *fits, siz
 	return jobs;
 }
 
-void calls_put(struct job **queue, struct job *job)
+static void calls_put(struct job **queue, struct job *job)
 {
 	job->claim = NULL;
 	job->run = NULL;
 	DL_APPEND(*queue, job);
+}
+
+/* ---- from a command -------------------------------------------------------------------------- */
+
+/* The frame is gone with the next command, so the call gets a copy of its item. */
+static void read_item(struct reader *r, struct job *job)
+{
+	const uint8_t *begin = r->p;
+	struct call *c = job->call = xcalloc(1, sizeof *c);
+	bool ok = item_decode(r, &job->item);
+	buf_add(&c->item, begin, (size_t)(r->p - begin));
+	struct reader own = reader_of(buf_bytes(&c->item));
+	ok = ok && item_decode(&own, &job->item);
+	assert(ok);
+	job->outcome = OUTCOME_AGAIN;
+}
+
+static void enqueue(struct worker *w, struct job *job)
+{
+	struct calls *all = &w->calls;
+	all->n++;
+	all->bytes += job->call->bytes;
+	if (job->entity != NULL) /* The job that it shared the entity with may end earlier. */
+		job->entity = &job->own_entity;
+	calls_put(job->is_left_out                       ? &all->to_answer
+			: traits_of(w, job)->has_perform ? &all->to_lease
+							 : &all->to_commit,
+		job);
+}
+
+static void call_start_deliveries(struct worker *w, const struct command *m)
+{
+	struct reader r = reader_of(m->batch.items);
+	const size_t n = m->batch.n;
+	AUTO(free) struct job **jobs = xcalloc(n, sizeof(struct job *));
+	struct calls with_these = w->calls;
+	for (size_t i = 0; i < n; i++) {
+		struct job *job = jobs[i] = xcalloc(1, sizeof *job);
+		read_item(&r, job);
+		if (calls_are_large(&with_these, w->consumer)) {
+			job->outcome = OUTCOME_BUSY;
+			job->is_left_out = true;
+			continue;
+		}
+		batch_prepare(w, jobs, i);
+		job->call->bytes = job->call->item.size + job->message.body.store.cap;
+		with_these.bytes += job->call->bytes;
+	}
+	FAULT("batch-read");
+	delay_park(w, jobs, n);
+	redelivered_begin(w, jobs, n);
+	for (size_t i = 0; i < n; i++) {
+		jobs[i]->is_left_out |= w->session.db == NULL;
+		enqueue(w, jobs[i]);
+	}
+}
+
+bool call_start_retry(struct worker *w, struct job *job, struct due *due)
+{
+	if (w->calls.tickets == NULL || !traits_of(w, job)->has_perform)
+		return false;
+	struct call *c = job->call = xcalloc(1, sizeof *c);
+	c->due = *due;
+	c->bytes = due->message.body.size + job->message.body.store.cap;
+	due->result = NULL;
+	enqueue(w, job);
+	return true;
+}
+
+/* ---- the call -------------------------------------------------------------------------------- */
+
+static void enter(struct worker *w, struct job *job)
+{
+	if (job->route != w->route)
+		session_choose(w, job->route);
+	job->run = &job->call->host.item;
+	job_fill_item(job);
+	process_check_enter(w);
+}
+
+static uint64_t later(uint64_t a_ms, uint64_t b_ms)
+{
+	return a_ms > b_ms ? a_ms : b_ms;
+}
+
+static void note_end(struct worker *w, struct job *job)
+{
+	struct call *c = job->call;
+	stats_observe(w->slot, STATS_handler_seconds, clock_us() - c->begun_us);
+	job_read_item(job, false);
+	/* The consumer may have sent further messages before it hears of a hold_back. */
+	if (hold_back_announce(w, job) && !job->was_refused)
+		w->calls.held_until_ms =
+			later(w->calls.held_until_ms, clock_ms() + c->host.item.delay_ms);
+	c->may_commit = job->lease->effect.state == EFFECT_DONE;
+	if (!c->may_commit)
+		lease_note_attempt(job, false);
+	calls_put(c->may_commit ? &w->calls.to_commit : &w->calls.to_park, job);
+}
+
+static void begin(struct worker *w, struct job *job)
+{
+	struct call *c = job->call;
+	enter(w, job);
+	c->begun_us = clock_us();
+	w->leaving.handled++;
+	FAULT("before-call");
+	if (!host_call_begin(w->host, w->calls.tickets, &c->host, &job->lease->effect, job))
+		note_end(w, job);
+}
+
+static void call_collect_all(struct worker *w)
+{
+	struct job *job = tickets_take(w->calls.tickets);
+	if (job == NULL)
+		return;
+	for (; job != NULL; job = tickets_take(w->calls.tickets)) {
+		enter(w, job);
+		host_call_collect(w->host, &job->call->host, &job->lease->effect);
+		note_end(w, job);
+	}
+	process_check_leave(w);
+}
+
+/* ---- the lease ------------------------------------------------------------------------------- */
+
+/* A lease only shows that the key is new.  A claim that is rolled back shows whether it is the turn
+ * of the message in its entity, and whether a retry's row is unchanged. */
+static enum rc check_turns(struct worker *w, struct job **jobs, size_t n, struct err *err)
+{
+	AUTO(free) struct claim *claims = xcalloc(n, sizeof *claims);
+	struct batch b = {.w = w, .jobs = jobs, .n = n, .tx = {.claims = claims}};
+	for (size_t i = 0; i < n; i++)
+		jobs[i]->is_left_out = jobs[i]->turn != TURN_NOW;
+	transact_prepare(&b);
+	w->session.inbox->isolation = DB_READ_COMMITTED;
+	enum rc rc = b.tx.n != 0 ? inbox_begin(w->session.inbox, &b.tx, err) : RC_OK;
+	if (rc == RC_OK && b.tx.n != 0) {
+		order_after_claim(w->consumer, jobs, n, &b.tx);
+		rc = inbox_rollback(w->session.inbox, err);
+	}
+	for (size_t i = 0; i < n; i++) {
+		if (!jobs[i]->is_left_out && jobs[i]->claim->state != CLAIM_NEW)
+			jobs[i]->turn = TURN_BUSY;
+		jobs[i]->is_left_out = false;
+		jobs[i]->claim = NULL;
+	}
+	return rc;
+}
+
+static bool lease(struct worker *w, struct job **jobs, size_t n)
+{
+	struct err err;
+	if (w->session.db == NULL)
+		return false;
+	if (jobs[0]->route != w->route)
+		session_choose(w, jobs[0]->route);
+	enum rc rc = lease_take(w, jobs, n, &err);
+	JOBS_EACH (job, jobs, n)
+		job->turn =
+			job->lease->is_taken && !job->lease->is_entity_busy ? TURN_NOW : TURN_BUSY;
+	if (rc == RC_OK && (jobs[0]->parked != 0 || config_is_ordered(w->consumer)))
+		rc = check_turns(w, jobs, n, &err);
+	if (rc != RC_OK)
+		session_lost(w, &err);
+	return rc == RC_OK;
+}
+
+static bool fits_any(const struct job *first, const struct job *job)
+{
+	(void)first, (void)job;
+	return true;
+}
+
+static void call_start_some(struct worker *w)
+{
+	struct calls *all = &w->calls;
+	size_t n;
+	AUTO(free) struct job **jobs =
+		calls_take(&all->to_lease, w->consumer->defaults.batch_max, fits_any, &n);
+	const bool is_leased = lease(w, jobs, n);
+	call_collect_all(w); /* A call may have ended with hold_back meanwhile. */
+	JOBS_EACH (job, jobs, n) {
+		struct call *c = job->call;
+		const bool has_turn = is_leased && job->turn == TURN_NOW;
+		c->may_commit = has_turn && job->lease->effect.state == EFFECT_DONE;
+		if (has_turn && !c->may_commit && clock_ms() >= all->held_until_ms &&
+			lease_has_time(w, job))
+			begin(w, job);
+		else
+			calls_put(is_leased ? &all->to_commit : &all->to_answer, job);
+	}
+	process_check_leave(w);
+}
+
+/* Each parking has a commit of its own, and other calls wait meanwhile. */
+enum { PARK_AT_ONCE = 16 };
+
+/* ---- calls that have succeeded, and messages without a call ---------------------------------- */
+
+static bool fits_batch(const struct job *first, const struct job *job)
+{
+	return first->route->plugin == job->route->plugin &&
+		first->route->batch_max == job->route->batch_max &&
+		((first->item.flags | job->item.flags) & ITEM_ALONE) == 0;
+}
+
+/* An effect is unknown until it is stored, so it must not wait for a backlog of other routes.
+ * Transactions for effects and for other messages take turns. */
+static void let_effect_pass(struct calls *all)
+{
+	struct job *job = all->to_commit;
+	while (!all->was_effect && job != NULL && !job->call->may_commit)
+		job = job->next;
+	if (job != NULL && job != all->to_commit) {
+		DL_DELETE(all->to_commit, job);
+		DL_PREPEND(all->to_commit, job);
+	}
+	all->was_effect = all->to_commit->call->may_commit;
+}
+
+static void commit_some(struct worker *w)
+{
+	struct calls *all = &w->calls;
+	let_effect_pass(all);
+	if (all->to_commit->route != w->route)
+		session_choose(w, all->to_commit->route);
+	size_t n = batch_size_for(
+		w, all->to_commit->next != NULL ? w->consumer->defaults.batch_max : 1, true);
+	if (w->session.db == NULL)
+		return;
+	AUTO(free) struct job **jobs = calls_take(&all->to_commit, n, fits_batch, &n);
+	const uint64_t begun_us = clock_us();
+	batch_run_together(w, jobs, n);
+	batch_size_note_calls(w, n, clock_us() - begun_us);
+	JOBS_EACH (job, jobs, n)
+		calls_put(&all->to_answer, job);
+}
+
+/* ---- calls that have failed ------------------------------------------------------------------ */
+
+/* The lease ends first: a trigger looks at it when the message is parked. */
+static void park_some(struct worker *w)
+{
+	struct calls *all = &w->calls;
+	struct err err;
+	size_t n;
+	AUTO(free) struct job **jobs = calls_take(&all->to_park, PARK_AT_ONCE, NULL, &n);
+	if (lease_end(w, jobs, n, &err) != RC_OK)
+		session_lost(w, &err);
+	JOBS_EACH (job, jobs, n) {
+		struct call *c = job->call;
+		if (w->session.db == NULL) {
+			calls_put(&all->to_park, job);
+		} else if (c->host.item.is_again && !c->is_performing_again) {
+			c->is_performing_again = true;
+			calls_put(&all->to_lease, job);
+		} else {
+			if (job->route != w->route)
+				session_choose(w, job->route);
+			job->run = &c->host.item;
+			conclude_failed(w, job);
+			calls_put(&all->to_answer, job);
+		}
+	}
+}
+
+/* ---- the answer ------------------------------------------------------------------------------ */
+
+static void store(struct worker *w, struct job **jobs, size_t n)
+{
+	struct err err;
+	if (w->session.db != NULL && lease_end(w, jobs, n, &err) != RC_OK)
+		session_lost(w, &err);
+	JOBS_EACH (job, jobs, n) {
+		struct pending_retry *retry = &job->call->retry;
+		if (job->parked != 0 && retry->token == 0)
+			retry_end(w, job, retry);
+		if (w->session.db != NULL &&
+			pending_write_retry(retry, w->session.inbox, &err) != RC_OK)
+			session_lost(w, &err);
+	}
+}
+
+static void answer_all(struct worker *w)
+{
+	struct calls *all = &w->calls;
+	size_t n, n_deliveries = 0;
+	AUTO(free) struct job **jobs = calls_take(&all->to_answer, SIZE_MAX, NULL, &n);
+	store(w, jobs, n);
+	JOBS_EACH (job, jobs, n) {
+		if (job_holds_lease(job) || job->call->retry.parked != 0) {
+			calls_put(&all->to_answer, job);
+			continue;
+		}
+		job_end(&w->jobs, job);
+		if (job->parked != 0) {
+			const enum outcome outcome = report_retry(w, job);
+			REPORT(w, FROM_RETRY_CALL,
+				.retry_call = {{job->parked, job->parked_token}, outcome});
+			calls_remove(all, job);
+		} else {
+			jobs[n_deliveries++] = job;
+		}
+	}
+	redelivered_end(w, jobs, n_deliveries);
+	FAULT("before-outcomes");
+	if (n_deliveries != 0)
+		report_outcomes(w, FROM_CALLS, jobs, n_deliveries);
+	for (size_t i = 0; i < n_deliveries; i++)
+		calls_remove(all, jobs[i]);
+	running_end(w);
+}
+
+/* ---- all queues ------------------------------------------------------------------------------ */
+
+bool calls_can_advance(const struct worker *w)
+{
+	const struct calls *all = &w->calls;
+	if (large_body_is_in_transaction(w))
+		return false;
+	return all->to_lease != NULL ||
+		(w->session.db != NULL &&
+			(all->to_commit != NULL || all->to_park != NULL || all->to_answer != NULL));
+}
+
+void calls_advance(struct worker *w)
+{
+	struct calls *all = &w->calls;
+	if (large_body_is_in_transaction(w)) /* That transaction must keep its session. */
+		return;
+	stats_set(w->slot, STATS_in_batch, all->n);
+	if (all->to_lease != NULL)
+		call_start_some(w);
+	call_collect_all(w);
+	if (all->to_commit != NULL && w->session.db != NULL)
+		commit_some(w);
+	/* Failures follow the successes, or the breaker would count them as failures in a row. */
+	if (all->to_park != NULL && w->session.db != NULL)
+		park_some(w);
+	if (all->to_answer != NULL)
+		answer_all(w);
+	stats_set(w->slot, STATS_in_batch, all->n);
+}
+
+void calls_run(struct worker *w, const struct command *m)
+{
+	call_start_deliveries(w, m);
+	calls_advance(w);
+	leaving_consider(w);
+	REPORT(w, FROM_CALLING);
 }

@@ -4,17 +4,11 @@
  *
  * A body that is too large for our memory comes in pieces.  One transaction stays open from the
  * first piece to the last. */
-#include "worker/park_request.h"
+#include "worker/commands/commands.h"
 
 #include "base/fault.h"
 #include "base/fd.h"
 #include "base/utf8.h"
-#include "worker/admit.h"
-#include "worker/answer.h"
-#include "worker/large.h"
-#include "worker/outcome.h"
-#include "worker/parking.h"
-#include "worker/session.h"
 
 #include <assert.h>
 
@@ -54,13 +48,14 @@ void park_request_run(struct worker *w, const struct command *m)
 	park.not_before_ms = job->not_before_ms;
 	park.route = job->route->name;
 	if (park.reason == PARK_CRASHED || park.reason == PARK_TIMED_OUT) {
-		static const struct attached nothing; /* it has ended with its worker */
+		/* The attempt's texts were lost with its worker. */
+		static const struct attached nothing;
 		park.attached = &nothing;
 		park.crashes = job->item.crashes;
 		outcome_dispose_crash(job->route, job->item.crashes, random_u32(), &park);
 	}
 	job->outcome = parking_store(w, job, &park);
-	/* Once for each crash, however often the parking has to be repeated. */
+	/* Each crash is counted once, however often the parking has to be repeated. */
 	const bool is_first = outcome_traits[job->outcome].is_failure ||
 		outcome_traits[job->outcome].is_duplicate;
 	if (is_first && park.reason == PARK_CRASHED)
@@ -120,7 +115,7 @@ static enum outcome commit(struct worker *w, const struct job *job, struct park 
 		return OUTCOME_AGAIN;
 	}
 	FAULT("large-parked");
-	park->key = bytes_of(NULL, 0); /* it was parked without */
+	park->key = bytes_of(NULL, 0); /* A large message is parked without a key. */
 	return parking_conclude(w, job, park, PARK_PARKED);
 }
 

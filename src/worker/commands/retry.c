@@ -1,17 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /* Retries: takes a parked message that is due, and runs it alone. */
-#include "worker/retry.h"
+#include "worker/commands/commands.h"
 
 #include "base/fault.h"
 #include "base/fd.h"
-#include "worker/answer.h"
-#include "worker/batch.h"
-#include "worker/call_start.h"
-#include "worker/parking.h"
-#include "worker/readmit.h"
-#include "worker/redelivered.h"
-#include "worker/retry_end.h"
-#include "worker/session.h"
 
 #include <stdio.h>
 

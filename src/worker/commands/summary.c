@@ -1,26 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-/* Before each answer the worker says whether it is its last. */
-#include "worker/answer.h"
-
-#include "base/clock.h"
-#include "base/fault.h"
-#include "worker/leaving.h"
-#include "worker/readmit.h"
-#include "worker/session.h"
+/* Answers commands with a summary of the parked messages, and readmits those of other rules. */
+#include "worker/commands/commands.h"
 
 enum { FEW_PARKED = 200, COUNT_EVERY_MS = 2000 };
 
-void answer_outcomes(struct worker *w, struct job **jobs, size_t n)
-{
-	leaving_consider(w);
-	FAULT("before-outcomes");
-	for (size_t i = 0; i < n; i++)
-		job_end(&w->jobs, jobs[i]);
-	report_outcomes(w, FROM_OUTCOMES, jobs, n);
-}
-
-/* Many parked messages are not counted each time, or the time for retrying all of them would grow
- * with their square. */
+/* When many messages are parked, they are not counted for each answer.  Otherwise the time for
+ * retrying all of them would grow with the square of their number. */
 static struct parked_summary summarize(struct worker *w, bool must_count)
 {
 	struct parked_summary summary = {.next_due_ms = UINT64_MAX, .parked = PARKED_UNKNOWN};

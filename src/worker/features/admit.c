@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-/* Reads the facts of a message by the consumer's rules, and parks the message if one is wrong. */
-#include "worker/admit.h"
+/* Admits a message: reads its facts by the consumer's rules, and parks it if one is wrong.
+ * Deliveries, retries, trials and parked messages of other rules all pass here.  If the facts of a
+ * parked message have changed, the SQL function readmit decides what follows. */
+#include "worker/features/features.h"
 
-#include "base/clock.h"
+#include "base/fd.h"
 #include "base/utf8.h"
 #include "config/route.h"
-#include "worker/order.h"
-#include "worker/parking.h"
-#include "worker/warning.h"
 
 static void refuse(struct refusal *r, enum park_reason reason, const struct err *why)
 {
@@ -41,7 +40,7 @@ static void check_ignored(const struct config_consumer *c, const struct job *job
 			"retry it");
 }
 
-/* Without a handler, nobody knows which rule makes its key. */
+/* The route decides which rule makes the key, so a message without one gets a preliminary key. */
 static void read_preliminary_key(struct worker *w, struct job *job)
 {
 	struct key_rule content = w->consumer->defaults.fingerprint;
@@ -79,7 +78,8 @@ void admit_read(struct worker *w, struct job **jobs, size_t i, struct refusal *r
 	struct err err;
 	ret->reason = PARK_NO_REASON;
 	job->version = VERSION_NONE;
-	if (job->origin == ORIGIN_INCOMPLETE) { /* it must not count as a correction */
+	/* With its key, an incomplete dead letter would count as a correction of its message. */
+	if (job->origin == ORIGIN_INCOMPLETE) {
 		job->item.key = bytes_of(NULL, 0);
 		refuse_with(ret, PARK_REJECTED,
 			"it is a dead letter without the body or some headers of its message: "
@@ -112,7 +112,7 @@ void admit_read(struct worker *w, struct job **jobs, size_t i, struct refusal *r
 	job->is_refused = ret->reason != PARK_NO_REASON;
 }
 
-/* It holds back its entity, because it is expected to run when it is corrected. */
+/* A refused message holds back its entity, because it is expected to run when it is corrected. */
 static enum outcome park_refused(struct worker *w, const struct job *job, const struct refusal *r)
 {
 	struct park park = job_to_park(job);
@@ -145,7 +145,7 @@ bool admit_decide(struct worker *w, struct job **jobs, size_t i, const struct re
 			warning_note_origin(w, job, false);
 		return true;
 	}
-	/* It is ignored.  It needs a transaction only to move the offset of a stream, or to delete
+	/* An ignored message needs a transaction only to move the offset of a stream, or to delete
 	 * its parked row. */
 	job->is_already_done = true;
 	if (job->parked != 0 || job->item.offsets.to != 0 || w->trial.is_on)
@@ -154,4 +154,153 @@ bool admit_decide(struct worker *w, struct job **jobs, size_t i, const struct re
 	job->outcome = OUTCOME_IGNORED;
 	job->is_left_out = true;
 	return false;
+}
+
+/* ---- parked messages ------------------------------------------------------------------------- */
+
+enum { WORK_MS = 250 };
+
+static struct job job_of(const struct due *due)
+{
+	return (struct job){
+		.item = {.crashes = (uint16_t)due->crashes,
+			.losses = (uint16_t)due->losses,
+			.message = due->message},
+		.attempts = due->attempts,
+		.parked = due->parked,
+		.parked_token = due->token,
+		.lane = due->lane,
+		.stored_entity = due->entity,
+		.key_for_handler = due->called_key,
+		.was_refused = due->was_unanswered,
+		.has_lease = due->has_lease,
+		.outcome = OUTCOME_AGAIN,
+	};
+}
+
+static bool has_real_key(const struct due *due)
+{
+	return due->key.size != 0 && !key_is_preliminary(due->key);
+}
+
+/* Returns the facts to store, after admit_read.  With order.version, a message holds back its
+ * entity only from its first call on. */
+static struct facts facts_of(
+	const struct worker *w, const struct job *job, const struct due *due, bool is_taken)
+{
+	struct facts f = {.parked = due->parked,
+		.token = due->token,
+		.fingerprint = buf_bytes(&job->fingerprint),
+		.not_before_ms = job->not_before_ms};
+	if (job->has_handler || !has_real_key(due))
+		f.key = job->item.key;
+	const bool was_moved = job->item.message.exchange.size != due->message.exchange.size;
+	if (f.key.size != 0 && has_real_key(due) && due->is_key_current && !was_moved)
+		f.key = due->key;
+	if (job->has_handler)
+		f.route = job->route->name;
+	if (w->consumer->order.version.text == NULL || due->entity.size != 0 ||
+		(is_taken && traits_of(w, job)->has_perform && !job->is_refused))
+		f.entity = buf_bytes(&job->own_entity.name);
+	return f;
+}
+
+static bool are_stored(const struct facts *f, const struct due *due)
+{
+	const bool is_same_key =
+		bytes_equal(f->key, due->key) && bytes_equal(f->fingerprint, due->fingerprint);
+	return (f->key.size == 0 || is_same_key) &&
+		(f->entity.size == 0 || bytes_equal(f->entity, due->entity)) &&
+		(f->not_before_ms == 0 || f->not_before_ms == due->not_before_ms);
+}
+
+static void note_stored(struct worker *w, const struct job *job, const struct facts *f)
+{
+	const struct park park = job_to_park(job);
+	if (f->outcome == PARK_MISMATCH)
+		(void)parking_conclude(w, job, &park, PARK_MISMATCH);
+	else if (f->outcome == PARK_PRESENT)
+		parking_note_deleted(w, job->route, park.key, park.message, 1);
+}
+
+bool readmit_taken(struct worker *w, const struct due *due, struct job *ret)
+{
+	struct refusal refusal;
+	struct err err;
+	*ret = job_of(due);
+	job_begin(&w->jobs, ret);
+	admit_read(w, &ret, 0, &refusal);
+	struct facts f = facts_of(w, ret, due, true);
+	if (!are_stored(&f, due)) {
+		if (rules_store_facts(w->session.inbox, &f, 1, true, &err) != RC_OK) {
+			session_lost(w, &err);
+			return false;
+		}
+		note_stored(w, ret, &f);
+		if (f.outcome != PARK_PARKED) {
+			ret->outcome = f.outcome == PARK_BUSY ? OUTCOME_BUSY : OUTCOME_PRESENT;
+			return false;
+		}
+	}
+	/* The job runs under the key of its row, even if the present rules do not give that key. */
+	if (ret->is_refused || (ret->has_handler && has_real_key(due))) {
+		ret->item.key = due->key;
+		buf_clear(&ret->fingerprint);
+		buf_add(&ret->fingerprint, due->fingerprint.data, due->fingerprint.size);
+	}
+	return admit_decide(w, &ret, 0, &refusal);
+}
+
+/* A message that is too large for a worker, or was never readable, only gets our rules. */
+static struct facts read_again(struct worker *w, const struct due *due, struct job *ret)
+{
+	struct refusal ignored; /* The message is refused later, when it is to run. */
+	*ret = job_of(due);
+	if (due->message.body.data == NULL)
+		return (struct facts){.parked = due->parked, .token = due->token};
+	job_read(&w->jobs, ret);
+	admit_read(w, &ret, 0, &ignored);
+	body_done(&ret->message.body); /* Each body may have unpacked to max_message_bytes. */
+	ret->message.body = (struct body){0};
+	return facts_of(w, ret, due, false);
+}
+
+/* Returns whether any message has got our rules. */
+static bool readmit_rows(struct worker *w, struct db_result *rows)
+{
+	const size_t n = db_result_rows(rows);
+	AUTO(free) struct job *jobs = xcalloc(n, sizeof *jobs);
+	AUTO(free) struct facts *facts = xcalloc(n, sizeof *facts);
+	struct err err;
+	bool has_progress = false;
+	for (size_t i = 0; i < n; i++) {
+		const struct due due = due_of_row(rows, i);
+		facts[i] = read_again(w, &due, &jobs[i]);
+	}
+	const enum rc rc = rules_store_facts(w->session.inbox, facts, n, false, &err);
+	if (rc != RC_OK)
+		session_lost(w, &err);
+	for (size_t i = 0; i < n; i++) {
+		if (rc == RC_OK) {
+			note_stored(w, &jobs[i], &facts[i]);
+			has_progress |= facts[i].outcome != PARK_BUSY;
+		}
+		job_done(&jobs[i]);
+	}
+	return has_progress;
+}
+
+void readmit_some(struct worker *w, int32_t rules)
+{
+	const uint64_t until_ms = clock_ms() + WORK_MS;
+	struct err err;
+	do {
+		AUTO(result) struct db_result *rows = NULL;
+		if (inbox_read_parked(w->session.inbox, rules, &rows, &err) != RC_OK) {
+			session_lost(w, &err);
+			return;
+		}
+		if (db_result_rows(rows) == 0 || !readmit_rows(w, rows))
+			return;
+	} while (clock_ms() < until_ms);
 }

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-/* Such a message is busy, like one whose key is locked. */
-#include "worker/conflict.h"
-
-#include "worker/outcome.h"
+/* Lets a message run again without counting an attempt: at another isolation level, after a
+ * conflict with other transactions, or after a long wait for a lock. */
+#include "worker/features/features.h"
 
 enum rc conflict_choose_level(struct worker *w, struct err *err)
 {
@@ -10,7 +9,7 @@ enum rc conflict_choose_level(struct worker *w, struct err *err)
 	w->session.inbox->isolation = host_isolation(w->host);
 	if (!w->trial.is_on || w->trial.has_outcome || w->session.inbox->isolation == former)
 		return RC_OK;
-	/* A trial is one transaction, which can begin anew while it has nothing to lose. */
+	/* A trial is one transaction, which can be restarted until it holds an outcome. */
 	db_conn_end_trial(w->session.db);
 	return inbox_try(w->session.inbox, err);
 }
@@ -26,7 +25,7 @@ static bool is_free(const struct config_route *route, const struct host_item *it
 
 void conflict_put_off(struct worker *w, struct job *job, const struct err *err)
 {
-	/* Hot rows may cause many, so warnings become rarer. */
+	/* Hot rows may cause many conflicts, so the warnings become rarer. */
 	bool is_warning = (w->put_off & (w->put_off + 1)) == 0;
 	w->put_off++;
 	job_log(is_warning ? L_WARNING : L_DEBUG, "conflict", job,
@@ -48,7 +47,7 @@ static void note_lock_timeout(struct worker *w, struct job *job)
 
 bool conflict_conclude(struct worker *w, struct job *job)
 {
-	if (job->wait_ms != 0) /* its call has no outcome, so it must be parked */
+	if (job->wait_ms != 0) /* A message whose call has an unknown outcome must be parked. */
 		return false;
 	if (is_free(job->route, job->run))
 		conflict_put_off(w, job, &job->run->err);

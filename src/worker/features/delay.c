@@ -1,14 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-/* Such a message is a retry that has had no attempt.  There may be very many, so those of a frame
- * share one commit where no order is to be kept. */
-#include "worker/delay.h"
+/* Implements not_before: parks messages until their time, as retries that have had no attempt.
+ * There may be very many, so those of a frame share one commit unless an order is to be kept. */
+#include "worker/features/features.h"
 
 #include "base/fd.h"
-#include "worker/order.h"
-#include "worker/parking.h"
-#include "worker/session.h"
 
-/* The time that we know is never ahead of the database's, so no message runs early. */
+/* database_ms is never ahead of the database's clock, so no message runs early. */
 static bool must_wait(const struct worker *w, const struct job *job)
 {
 	return job->not_before_ms > w->database_ms && !job->is_left_out;

@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-/* Messages that the other side has refused because it is busy.  The consumer decides how long to
- * hold back (consumer/hold.h); this file decides where the message waits. */
-#include "worker/hold_back.h"
+/* Handles messages that the called service has refused because it is busy, as by HTTP 429.  The
+ * consumer decides how long to hold back; this file decides where the message waits. */
+#include "worker/features/features.h"
 
-#include "worker/parking.h"
-
-/* A delivery that would wait so long is parked.  So another message is the first after the hold,
+/* A delivery that would wait this long is parked.  Then another message runs first after the hold,
  * in case the other side refuses only this one. */
 enum { LONG_HOLD_MS = 10000 };
 

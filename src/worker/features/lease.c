@@ -4,11 +4,9 @@
  * A lease is committed before the call, so an attempt that vanishes leaves a trace.  The commit of
  * the work deletes the lease.  An attempt that does not commit ends it, and stores what it knows.
  */
-#include "worker/perform.h"
+#include "worker/features/features.h"
 
-#include "base/clock.h"
 #include "base/fd.h"
-#include "worker/deadline.h"
 
 /* A lease lasts for handler_timeout and these times. */
 enum {

@@ -2,7 +2,7 @@
 /* Which messages of a transaction may run.  The consumer sends a message only together with all
  * older ones of its entity, or of its stream, that are not settled.  So one rule keeps the order: a
  * message that this transaction does not finish holds back the younger ones. */
-#include "worker/order.h"
+#include "worker/features/features.h"
 
 bool order_prepare(const struct config_consumer *c, struct job **jobs, size_t i, struct err *err)
 {

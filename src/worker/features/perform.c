@@ -6,7 +6,7 @@
  * that does not commit reports what it knows.
  *
  * With `concurrency` the call comes between the lease and that transaction. */
-#include "worker/perform.h"
+#include "worker/features/features.h"
 
 enum rc perform_begin(struct worker *w, struct job *job, struct tx *tx, struct err *err)
 {

@@ -1,13 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /* Decides which redelivered messages may run now, and beside which others. */
-#include "worker/redelivered.h"
+#include "worker/features/features.h"
 
-#include "stats/alone.h"
-#include "base/clock.h"
 #include "base/fd.h"
-#include "worker/order.h"
-#include "worker/parking.h"
-#include "worker/session.h"
+#include "stats/alone.h"
 
 #include <stdio.h>
 #include <time.h>

@@ -1,10 +1,14 @@
 /* SPDX-License-Identifier: MIT */
-/* An outage or a busy key is no attempt. */
-#include "worker/retry_end.h"
+/* Gives back attempts that do not count, because an outage, a busy key or an orderly stop has ended
+ * them. */
+#include "worker/state/state.h"
+
+#include "base/fault.h"
+#include "base/fd.h"
 
 enum {
-	/* Delay of a retry that was busy or waited too long for a lock.  It grows with each, so
-	 * that many of them use no more of the worker's time than one. */
+	/* A retry that was busy, or waited too long for a lock, is delayed.  The delay grows with
+	 * each such retry, so that many of them use no more of the worker's time than one. */
 	BUSY_MS = 500,
 	BUSY_CAP_MS = 30000,
 };
@@ -31,4 +35,66 @@ void retry_end(struct worker *w, const struct job *job, struct pending_retry *re
 			: v == OUTCOME_BUSY   ? busy_delay_ms(w)
 			: v == OUTCOME_LOST   ? loss_delay_ms(job->item.losses + 1u)
 					      : 0};
+}
+
+enum rc pending_write_retry(struct pending_retry *p, struct inbox *x, struct err *err)
+{
+	if (p->parked == 0)
+		return RC_OK;
+	FAULT("before-repay");
+	if (inbox_give_back(x, p->parked, p->token, p->delay_ms, p->is_lost, err) != RC_OK)
+		return err->rc;
+	p->parked = 0;
+	FAULT("repaid");
+	return RC_OK;
+}
+
+enum rc pending_write(struct pending *p, struct inbox *x, struct err *err)
+{
+	if (p->lease != NULL && inbox_end_leases(x, &p->lease, 1, err) != RC_OK)
+		return err->rc;
+	lease_free(p->lease);
+	p->lease = NULL;
+	return pending_write_retry(&p->retry, x, err);
+}
+
+/* ---- after a stop has killed a worker -------------------------------------------------------- */
+
+enum { UNDO_MS = 3000 }; /* The supervisor waits no longer for attempts_undo. */
+
+/* The server may not have noticed yet that the worker is gone; its session still locks the row. */
+static enum rc end_session(struct db_conn *db, uint64_t backend, struct err *err)
+{
+	static const char sql[] =
+		"SELECT pg_catalog.pg_terminate_backend(a.pid) FROM pg_catalog.pg_stat_activity a "
+		"WHERE a.pid = $1::integer AND a.usename = current_user";
+	const struct db_value pid = VALUE_INT(backend);
+	return db_exec(db, sql, 1, &pid, false, NULL, err);
+}
+
+void attempts_undo(const struct config_consumer *c, int64_t life, struct stats_slot *slot)
+{
+	const struct db_limits limits = {.statement_ms = UNDO_MS, .idle_ms = UNDO_MS};
+	const uint64_t backend = stats_get(slot, STATS_counted_by);
+	struct pending_retry retry = {.parked = (int64_t)stats_get(slot, STATS_retry),
+		.token = (int64_t)stats_get(slot, STATS_retry_token)};
+	AUTO(free) char *name = xasprintf("inboxd %s", c->name);
+	struct db_conn *db = NULL;
+	struct inbox inbox;
+	struct err err;
+	stats_set(slot, STATS_counted_by, 0);
+	enum rc rc = db_conn_open(c->database, name, limits, &db, &err);
+	if (rc == RC_OK) {
+		inbox_init(&inbox, db, c);
+		rc = end_session(db, backend, &err);
+		if (rc == RC_OK)
+			rc = pending_write_retry(&retry, &inbox, &err);
+		if (rc == RC_OK)
+			rc = inbox_take_back(&inbox, life, NULL, &err);
+		db_conn_close(db);
+	}
+	if (rc != RC_OK)
+		log_event(L_WARNING, "run_not_taken_back", LI("parked", retry.parked),
+			LS("error", err.text),
+			LS("next", "a retry runs again when its lease is over"));
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Rules for attempts that failed. */
-#include "worker/outcome.h"
+#include "worker/state/state.h"
 
 #include "ipc/protocol.h"
 

@@ -1,13 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /* The function park_message in sql/ decides; this file tells operators what it has done. */
-#include "worker/parking.h"
+#include "worker/state/state.h"
 
 #include "base/fault.h"
 #include "base/fd.h"
 #include "base/utf8.h"
-#include "worker/outcome.h"
-#include "worker/session.h"
-#include "worker/warning.h"
 
 static enum stats_counter counter_of(const struct park *park)
 {

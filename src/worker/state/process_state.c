@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* Needs only a few system calls, because this happens after every batch. */
-#include "worker/process_state.h"
+#include "worker/state/state.h"
 
 #include "base/fd.h"
-#include "base/log.h"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -91,13 +90,13 @@ _Noreturn static void give_up(const char *what)
 	_exit(EX_SOFTWARE); /* without flushing buffers into other files */
 }
 
-void process_state_require_parent(const struct process_state *s)
+static void process_state_require_parent(const struct process_state *s)
 {
 	if (s->is_child)
 		_exit(EX_OK);
 }
 
-void process_state_require(const struct process_state *s, int session_fd)
+static void process_state_require(const struct process_state *s, int session_fd)
 {
 	if (getpid() != s->pid)
 		_exit(EX_OK);
@@ -145,4 +144,64 @@ bool process_state_restore(const struct process_state *s)
 	if (getpgrp() != s->pid && setpgid(0, 0) != 0)
 		return false;
 	return fchdir(s->directory) == 0 && restore_limits(s);
+}
+
+/* ---- around the entries of a handler --------------------------------------------------------- */
+
+/* System calls after each message would take longer than many quick messages.  So most checks are
+ * made after the last message of a transaction. */
+
+/* The descriptors are checked after so many entries, because libpq sends statements at 8 KiB. */
+enum { MOST_UNCHECKED = 16 };
+
+static void require(void *arg)
+{
+	struct worker *w = arg;
+	const struct db_conn *db = w->session.db;
+	process_state_require(&w->process.state, db != NULL ? db_conn_fd(db) : -1);
+	w->process.unchecked = 0;
+}
+
+/* While the host keeps statements back, nothing can reach a wrong descriptor. */
+static void after_entry(void *arg)
+{
+	struct worker *w = arg;
+	process_state_require_parent(&w->process.state);
+	if (++w->process.unchecked >= MOST_UNCHECKED && !host_has_waiting(w->host))
+		require(w);
+}
+
+void process_check_begin(struct worker *w, int channel_fd)
+{
+	process_state_begin(&w->process.state, channel_fd);
+	for (size_t i = 0; i < w->handlers.n_hosts; i++) {
+		struct host_hooks *hooks = host_hooks(w->handlers.hosts[i]);
+		hooks->after_entry = after_entry;
+		hooks->before_sending = require;
+		hooks->after_entry_arg = w;
+	}
+}
+
+void process_check_require(struct worker *w)
+{
+	if (w->process.unchecked != 0)
+		require(w);
+}
+
+void process_check_restore(struct worker *w)
+{
+	process_check_require(w);
+	if (!process_state_restore(&w->process.state))
+		w->process.is_changed = true;
+}
+
+void process_check_enter(struct worker *w)
+{
+	deadline_set(w->slot, clock_ms() + w->consumer->handler_timeout_ms + SERVER_MS);
+}
+
+void process_check_leave(struct worker *w)
+{
+	process_check_restore(w);
+	deadline_clear(w->slot);
 }

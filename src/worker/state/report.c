@@ -1,6 +1,54 @@
 /* SPDX-License-Identifier: MIT */
-/* Encodes the frames. */
-#include "worker/internal.h"
+/* Encodes what a worker tells its consumer, and decides when the worker has itself replaced: after
+ * worker.recycle_after messages, near worker.memory_max, or if a handler has changed the
+ * process. */
+#include "worker/state/state.h"
+
+#include "base/fault.h"
+#include "base/proc.h"
+
+enum { MEMORY_EVERY_MS = 10 };
+
+/* Memory that was allocated and never used is not resident, but it counts against the limit. */
+static bool is_large(const struct worker *w)
+{
+	struct rlimit limit = {.rlim_cur = RLIM_INFINITY};
+	const struct proc_memory memory = proc_memory(w->process.state.pid);
+	(void)getrlimit(RLIMIT_DATA, &limit);
+	return memory.resident > w->consumer->memory_max / 5 * 4 ||
+		(limit.rlim_cur != RLIM_INFINITY && memory.data > limit.rlim_cur / 5 * 4);
+}
+
+/* Memory grows only while handlers run, so an idle worker is not checked. */
+static enum leaving reason_to_leave(struct worker *w)
+{
+	const struct config_consumer *c = w->consumer;
+	if (w->leaving.handled == w->leaving.handled_checked)
+		return LEAVING_NOT;
+	if (w->process.is_changed)
+		return LEAVING_CHANGED;
+	if (c->recycle_after != 0 && w->leaving.handled >= c->recycle_after)
+		return LEAVING_AGE;
+	/* Reading the size of the memory may take longer than a batch of small messages. */
+	uint64_t now_ms = clock_ms();
+	if (now_ms < w->leaving.memory_at_ms)
+		return LEAVING_NOT;
+	w->leaving.handled_checked = w->leaving.handled;
+	w->leaving.memory_at_ms = now_ms + MEMORY_EVERY_MS;
+	return is_large(w) ? LEAVING_MEMORY : LEAVING_NOT;
+}
+
+void leaving_consider(struct worker *w)
+{
+	enum leaving reason = w->leaving.is_announced ? LEAVING_NOT : reason_to_leave(w);
+	/* If this process left now, the attempt of an unfinished retry would stay counted, and what
+	 * it knows of an effect would be lost. */
+	if (reason == LEAVING_NOT || w->pending.retry.parked != 0 || w->pending.lease != NULL)
+		return;
+	w->leaving.is_announced = true;
+	stats_set(w->slot, STATS_leaving, reason);
+	REPORT(w, FROM_LEAVING);
+}
 
 void report_outcomes(struct worker *w, uint8_t type, struct job **jobs, size_t n)
 {
@@ -8,6 +56,15 @@ void report_outcomes(struct worker *w, uint8_t type, struct job **jobs, size_t n
 	JOBS_EACH (job, jobs, n)
 		outcome_entry_encode(&w->report.channel.out, &job->item.ref, job->outcome);
 	channel_end(&w->report.channel, at);
+}
+
+void answer_outcomes(struct worker *w, struct job **jobs, size_t n)
+{
+	leaving_consider(w);
+	FAULT("before-outcomes");
+	for (size_t i = 0; i < n; i++)
+		job_end(&w->jobs, jobs[i]);
+	report_outcomes(w, FROM_OUTCOMES, jobs, n);
 }
 
 struct summary report_summary_of(const struct worker *w, const struct parked_summary *s)

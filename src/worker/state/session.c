@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: MIT */
-/* Connects, registers the consumer and opens the handler; after an error again, later and later. */
-#include "worker/session.h"
+/* Keeps the worker's sessions with PostgreSQL: connects, registers the consumer and opens the
+ * handlers.  After an error it tries again, with a growing delay. */
+#include "worker/state/state.h"
 
-#include "base/clock.h"
 #include "base/fault.h"
 #include "base/fd.h"
-#include "worker/deadline.h"
-#include "worker/process_check.h"
 
 enum { RECONNECT_FIRST_MS = 200, RECONNECT_CAP_MS = 5000 };
 
@@ -43,7 +41,7 @@ static void disconnect(struct worker *w)
 		return;
 	for (size_t i = w->handlers.n_hosts; i-- != 0;) {
 		use(w, i);
-		deadline_set_for_entry(w->slot, w->consumer);
+		process_check_enter(w);
 		host_close(w->host);
 		deadline_clear(w->slot);
 		process_state_set_session(&w->process.state, -1);
@@ -62,12 +60,12 @@ void session_lost(struct worker *w, const struct err *err)
 	log_event(L_DEBUG, "database_lost", LS("error", err->text), LS("next", "connecting again"));
 	disconnect(w);
 	report_down(w, err);
-	/* At once for the first time, then later and later until something is committed. */
+	/* The first lost session is replaced at once.  Then the delay grows until a commit. */
 	s->next_try_ms =
 		clock_ms() + (s->losses++ != 0 ? backoff_next_ms(&s->backoff, random_u32()) : 0);
 }
 
-/* A trial is one transaction of one session. */
+/* A trial is one transaction of one session, so another session begins it again. */
 void session_choose(struct worker *w, const struct config_route *route)
 {
 	struct db_conn *former = w->session.db;
@@ -101,10 +99,15 @@ void session_notice_end(struct worker *w, size_t host, bool is_readable)
 
 /* ---- a server that does not answer ----------------------------------------------------------- */
 
+/* Extends the deadline during a wait for the server, which enforces the limit of a statement
+ * itself.  So on_silence runs before the supervisor acts, and a silent server is not blamed on the
+ * handler. */
 static void on_wait(void *arg, bool is_waiting)
 {
 	const struct worker *w = arg;
-	deadline_note_wait(w->slot, is_waiting);
+	const uint64_t until_ms = stats_get(w->slot, STATS_handler_until_ms);
+	if (until_ms != 0)
+		deadline_set(w->slot, is_waiting ? until_ms + SERVER_MS : until_ms - SERVER_MS);
 }
 
 /* The session has not answered in time.  Another session is opened to see why:
@@ -116,7 +119,7 @@ static bool on_silence(void *arg, bool is_early)
 	static const struct err awaited = {.rc = RC_UNAVAILABLE,
 		.text = "COMMIT waits for a synchronous standby (synchronous_standby_names)"};
 	struct worker *w = arg;
-	uint64_t handler_until_ms = deadline_get(w->slot);
+	uint64_t handler_until_ms = stats_get(w->slot, STATS_handler_until_ms);
 	deadline_clear(w->slot);
 	switch (db_look_at(w->consumer->database, w->session.db)) {
 	case DB_SEEN_STANDBY:
@@ -157,7 +160,7 @@ static enum rc open_handler(struct worker *w, struct err *err)
 bool session_reopen_handler(struct worker *w)
 {
 	struct err err;
-	deadline_set_for_entry(w->slot, w->consumer);
+	process_check_enter(w);
 	host_close(w->host);
 	if (open_handler(w, &err) != RC_OK)
 		session_lost(w, &err);
@@ -176,7 +179,8 @@ bool session_clean(struct worker *w)
 
 /* ---- the beginning of a session -------------------------------------------------------------- */
 
-/* No error: a consumer that begins anew under another name is allowed to. */
+/* Another consumer with the same queue is only a warning, because a consumer may start over under a
+ * new name. */
 static enum rc register_consumer(struct worker *w, struct err *err)
 {
 	struct session *s = &w->session;
@@ -266,7 +270,8 @@ static enum rc begin_stream(struct worker *w, struct err *err)
 	return RC_OK;
 }
 
-/* After the handlers are open: a daemon that cannot work must not take messages from others. */
+/* The rules are registered only when the handlers are open.  A daemon that cannot work must not
+ * take parked messages from others. */
 static enum rc register_rules(struct worker *w, struct err *err)
 {
 	struct session *s = &w->session;
@@ -290,7 +295,7 @@ static enum rc prepare(struct worker *w, struct parked_summary *ret, struct err 
 		return err->rc;
 	}
 	struct inbox *x = w->session.inbox;
-	w->database_ms = 0; /* it may be another server */
+	w->database_ms = 0; /* Another server may have another clock. */
 	if ((w->trial.is_on ? inbox_try(x, err) : register_rules(w, err)) != RC_OK ||
 		fingerprint_rules_load(x, &w->jobs.former, err) != RC_OK ||
 		inbox_summarize_parked(x, true, ret, err) != RC_OK)
@@ -332,13 +337,15 @@ bool session_connect(struct worker *w)
 		if (w->consumer->stream)
 			REPORT(w, FROM_OFFSET, .position = summary.position);
 		REPORT(w, FROM_READY, .ready = {batching_of(w), report_summary_of(w, &summary)});
-		if (w->leaving.is_announced) /* it only finishes its calls */
+		/* The worker has connected only to finish its calls. */
+		if (w->leaving.is_announced)
 			REPORT(w, FROM_LEAVING);
 		use_route(w, w->route);
 		return true;
 	}
 	disconnect(w);
-	if (db_error_is_duplicate_statement(err.sqlstate)) /* although the session is new */
+	/* Only a shared session has prepared statements when it is new. */
+	if (db_error_is_duplicate_statement(err.sqlstate))
 		(void)err_ctx(&err,
 			"a pooler in transaction mode shares this session: use session mode, or "
 			"see `prepared_statements` in inboxd.yaml(5)");
@@ -367,10 +374,10 @@ void session_set_origin(struct worker *w, const struct command *m)
 {
 	struct session *s = &w->session;
 	struct err err;
-	buf_clear(&s->origin_frame);
-	buf_addf(&s->origin_frame, "%s%c%s%c%s", m->origin.cluster, 0, m->origin.places, 0,
+	buf_clear(&s->origin_texts);
+	buf_addf(&s->origin_texts, "%s%c%s%c%s", m->origin.cluster, 0, m->origin.places, 0,
 		m->origin.vhost);
-	s->origin.cluster = buf_str(&s->origin_frame);
+	s->origin.cluster = buf_str(&s->origin_texts);
 	s->origin.places = s->origin.cluster + strlen(s->origin.cluster) + 1;
 	s->origin.vhost = s->origin.places + strlen(s->origin.places) + 1;
 	if (s->db != NULL && register_consumer(w, &err) != RC_OK)
@@ -387,5 +394,5 @@ void session_done(struct worker *w)
 {
 	disconnect(w);
 	free(w->session.all);
-	buf_done(&w->session.origin_frame);
+	buf_done(&w->session.origin_texts);
 }

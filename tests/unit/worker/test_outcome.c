@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "worker/outcome.h"
+#include "worker/state/state.h"
 
 #include "ipc/protocol.h"
 #include "unit.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "worker/process_state.h"
+#include "worker/state/state.h"
 
 #include "unit.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* What follows each kind of try. */
-#include "worker/recover.h"
+#include "worker/batch/batch.h"
 
 #include "unit.h"
 

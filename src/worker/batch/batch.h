@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: MIT */
+/* Declares how messages run in transactions.  A batch is tried until it is committed or given up.
+ */
+#ifndef INBOXD_WORKER_BATCH_H
+#define INBOXD_WORKER_BATCH_H
+
+#include "worker/features/features.h"
+
+/* Remembers what the earlier tries of a batch have led to. */
+struct tries {
+	uint32_t repeats;
+	bool is_performing_again; /* The last step was STEP_PERFORM_AGAIN. */
+	bool is_one_by_one;
+	bool is_cut;      /* The last step has left only the messages in front of a failed one. */
+	bool is_reopened; /* The handler was opened again, or must not be. */
+};
+
+/* A batch has the messages that share a transaction, in the order of their delivery. */
+struct batch {
+	struct worker *w;
+	struct job **jobs;
+	size_t n;
+	struct tx tx;            /* It has a claim for each job that is not left out. */
+	struct host_item *items; /* The handler gets these; there is room for n. */
+	struct job *first;       /* This job had the first item in the last try. */
+	struct tries tries;
+	bool is_mixed; /* The jobs may have different handlers. */
+
+	struct batch *next;     /* This batch of the same frame follows, if any. */
+	uint64_t next_until_us; /* The next batch does not begin after this time. */
+	bool is_last;           /* The next batch does not run. */
+};
+
+/* Describes what has happened in a try. */
+struct tx_result {
+	/* RC_OK means committed.  After RC_UNKNOWN and RC_UNAVAILABLE the session is lost, or the
+	 * server lacks a resource.  Otherwise the transaction was rolled back. */
+	enum rc rc;
+	struct err err;
+	size_t n_jobs;     /* This count includes the jobs that are left out. */
+	size_t n_runnable; /* The handler has got so many items. */
+	const struct host_item *items;
+	struct host_report report;
+	bool was_one_call; /* Several items would share one call of handle_batch. */
+	bool was_ended;    /* A handler has ended the transaction. */
+	bool has_given_up; /* The batch had several messages, and gave up a wait for a lock. */
+	bool is_isolated;  /* The next try would be above READ COMMITTED. */
+	bool awaits_lease; /* Nothing may happen before a lease is over. */
+};
+
+/* Returns the message that is to blame for a failure, or NULL if no single one is known. */
+static inline const struct host_item *tx_result_culprit(const struct tx_result *t)
+{
+	return t->report.failed < t->n_runnable ? &t->items[t->report.failed] : NULL;
+}
+
+/* ---- batch.c --------------------------------------------------------------------------------- */
+
+/* Executes TO_BATCH. */
+void batch_run(struct worker *w, const struct command *m);
+enum outcome batch_run_one(struct worker *w, struct job *job);
+/* Begins and admits the delivery jobs[i], which has its item.  That may leave it out. */
+void batch_prepare(struct worker *w, struct job **jobs, size_t i);
+/* Runs jobs of the chosen route as one batch, whose size batch_size_for has allowed. */
+void batch_run_together(struct worker *w, struct job **jobs, size_t n);
+
+/* ---- transact.c ------------------------------------------------------------------------------ */
+
+/* Makes the claims of a batch.  It is due at first, and whenever jobs were left out. */
+void transact_prepare(struct batch *b);
+/* Tries a batch that has claims.  Afterwards its transaction has ended, and each job has its turn,
+ * its claim and its run as this try has left them. */
+void transact(struct batch *b, struct tx_result *ret);
+
+/* ---- recover.c ------------------------------------------------------------------------------- */
+
+/* Says how a batch is changed for another try. */
+enum step {
+	STEP_STOP,   /* No other try follows. */
+	STEP_REPEAT, /* The batch runs again after a conflict, or as the handler has asked. */
+	STEP_PERFORM_AGAIN, /* The message runs again, because reconcile has found no effect. */
+	STEP_MARK_DONE,     /* The first message's work exists, so only its key is committed. */
+	STEP_CUT,           /* Only the messages in front of the failed one run again now. */
+	STEP_CUT_BLOCKED,   /* The batch is cut in front of a message that waited for a lock. */
+	STEP_GIVE_BACK,     /* All messages go back to the consumer; the failed one runs alone. */
+	STEP_ONE_BY_ONE,    /* Each message gets its own call and statement. */
+	STEP_REOPEN,        /* The handler is opened again, if the types of columns have changed. */
+};
+
+struct recovery {
+	enum step step;
+	/* This holds for the batch if no other try follows.  It is OUTCOME_DONE after a commit,
+	 * _PARKED if the only message has failed, _LOST, _ALONE or _CONFLICT. */
+	enum outcome outcome;
+};
+
+/* Decides what follows a try, and changes nothing. */
+struct recovery recover_decide(
+	const struct config_route *route, const struct tries *before, const struct tx_result *t);
+/* Changes the batch after the try t, which may leave it without claims.  Returns false if no try
+ * follows, because the step is STEP_STOP, would not help, or has lost the session. */
+bool step_take(struct batch *b, enum step step, const struct tx_result *t);
+
+/* ---- conclude.c ------------------------------------------------------------------------------ */
+
+/* Gives each job its outcome, from that of the batch after its last try.  This may lose the
+ * session, and open another one. */
+void conclude(struct batch *b, enum outcome outcome, const struct tx_result *t);
+/* Checks after each try whether a handler has committed the transaction of several messages.  Then
+ * all keys are taken, but nobody knows which work was done, so the jobs are parked and left out. */
+void conclude_ended(struct batch *b, const struct tx_result *t);
+/* Gives a job its outcome whose handler has failed, and whose lease is ended.  The message is
+ * parked, unless the failure does not count as an attempt. */
+void conclude_failed(struct worker *w, struct job *job);
+
+/* ---- size.c ---------------------------------------------------------------------------------- */
+
+/* Returns how many of n messages may share a transaction.  follows_calls says that their jobs have
+ * calls.  The function may ask the server, and lose the session. */
+size_t batch_size_for(struct worker *w, size_t n, bool follows_calls);
+/* Adapts the size after the handler has run for n items without an error. */
+void batch_size_note(struct worker *w, const struct host_item *items, size_t n,
+	const struct host_report *report);
+/* Adapts the size after a transaction of n jobs that have calls. */
+void batch_size_note_calls(struct worker *w, size_t n, uint64_t took_us);
+
+#endif

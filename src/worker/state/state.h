@@ -1,0 +1,441 @@
+/* SPDX-License-Identifier: MIT */
+/* Declares the state of a worker, and the functions that all its parts use.  Only the files of
+ * src/worker/ include this header. */
+#ifndef INBOXD_WORKER_STATE_H
+#define INBOXD_WORKER_STATE_H
+
+#include "base/backoff.h"
+#include "base/clock.h"
+#include "base/log.h"
+#include "host/handlers.h"
+#include "inbox/rules.h"
+#include "inbox/tx.h"
+#include "ipc/frames.h"
+#include "ipc/span.h"
+#include "message/decoded.h"
+#include "message/origin.h"
+#include "stats/stats.h"
+
+#include <signal.h>
+#include <sys/resource.h>
+
+struct worker;
+
+/* ---- attempts.c ------------------------------------------------------------------------------ */
+
+/* Describes a retry that could not run to its end, so that its attempt can be given back. */
+struct pending_retry {
+	int64_t parked, token; /* Nothing is pending while parked is 0. */
+	uint64_t delay_ms;
+	bool is_lost; /* The session was lost while the handler ran. */
+};
+
+/* Holds what a lost session could not write about an attempt.  The next session writes it. */
+struct pending {
+	struct pending_retry retry;
+	struct lease *lease;
+};
+
+struct job;
+
+/* Fills *ret if the outcome of a retry does not count as an attempt. */
+void retry_end(struct worker *w, const struct job *job, struct pending_retry *ret);
+/* These two functions commit what is pending, if anything is. */
+enum rc pending_write_retry(struct pending_retry *p, struct inbox *x, struct err *err) MUST_CHECK;
+enum rc pending_write(struct pending *p, struct inbox *x, struct err *err) MUST_CHECK;
+/* Takes back the attempts of the worker that had this slot, after an orderly stop has killed it. */
+void attempts_undo(const struct config_consumer *c, int64_t life, struct stats_slot *slot);
+
+/* ---- job.c ----------------------------------------------------------------------------------- */
+
+/* Holds what all jobs of a worker share. */
+struct job_context {
+	const struct config_consumer *consumer;
+	bool has_first_form; /* The database has keys and fingerprints of KEY_FORM_FIRST. */
+	struct fingerprint_rules former;
+	struct stats_slot *slot;
+	struct stats_route **counters; /* Each route has one; the last counts unrouted messages. */
+	struct buf scratch;
+	struct spans spans;
+};
+
+/* Says whether a message may run in the transaction that has claimed its key. */
+enum turn {
+	TURN_NOW,
+	TURN_BUSY,   /* Somebody else has the lease, the entity or the stream. */
+	TURN_LATER,  /* An older message of the entity or stream is not finished. */
+	TURN_STALE,  /* The entity has a newer version. */
+	TURN_SAME,   /* The entity has this version, and such messages are skipped. */
+	TURN_BEHIND, /* An older message of the entity is parked. */
+	TURN_PASSED, /* The stored offset of the stream has passed the message. */
+};
+
+/* With `concurrency` a job outlasts its command, and needs this state in addition. */
+struct call {
+	struct buf item; /* The job of a delivery points into this copy of its item. */
+	struct due due;  /* The job of a retry points into this row. */
+	size_t bytes;
+	struct pending_retry retry;
+	struct host_call host;
+	uint64_t begun_us;
+	bool may_commit;          /* The effect has happened. */
+	bool is_performing_again; /* reconcile has found no effect, so perform runs again. */
+};
+
+/* A job is a message in a worker, from its frame or its parked row to its outcome.  It points into
+ * itself, so it must not be moved after job_read.  job_done frees what it owns. */
+struct job {
+	struct item item;
+
+	/* job_read and admit_read find these facts in the message. */
+	struct source_message message;
+	enum origin origin;
+	const struct config_route *route; /* An unrouted message has the consumer's defaults. */
+	bool has_handler;                 /* The message has a route that does not ignore it. */
+	bool is_refused;                  /* admit_read has found that the message cannot run. */
+	struct buf own_key;               /* item.key points here if the worker has made the key. */
+	struct buf fingerprint;
+	struct entity own_entity;
+	struct entity *entity; /* The jobs of a frame with one entity share the first one's. */
+	int64_t version;
+	uint64_t not_before_ms; /* This Unix time is 0 if the message names none. */
+
+	/* A retry has these from its parked row.  For a delivery they are 0. */
+	int64_t parked, parked_token;
+	enum lane lane;
+	struct bytes stored_entity;
+	struct bytes key_for_handler; /* If not empty, the handler gets this instead of item.key. */
+	bool was_refused;             /* The other side was busy or silent in the last attempt. */
+	bool has_lease;               /* An earlier call has left a row in in_progress. */
+
+	/* These are for a handler with an effect outside the database. */
+	struct lease *lease;
+	bool is_mismatch; /* An effect for other content of the key may have happened. */
+	bool has_revision;
+	int64_t revision; /* A correction has another revision of the idempotency key than 0. */
+	uint64_t wait_ms; /* Nothing may happen to the key for so long, because of a lease. */
+
+	/* These describe the attempt that runs. */
+	uint32_t attempts;    /* The count includes this attempt. */
+	struct bytes started; /* The table `started` counts the attempt under this key, if any. */
+	uint8_t body_key[33]; /* started points here if the message has no key. */
+	struct buf cause;
+	struct decoded *decoded;
+	struct claim *claim;   /* This is NULL if the job is left out. */
+	struct host_item *run; /* This is NULL if the handler does not run. */
+	enum turn turn;
+	bool is_left_out;     /* The job does not run, or not again, so its outcome is final. */
+	bool is_already_done; /* The work exists, so only the inbox row is written. */
+	bool is_suspended;    /* The handler's entry resume is due after the commit. */
+	enum outcome outcome;
+	struct open_span *span;
+
+	struct call *call;       /* This is NULL if the job ends with its command. */
+	struct job *prev, *next; /* A job with a call waits in the queues of struct calls. */
+};
+
+#define JOBS_EACH(each, jobs, n)                                                 \
+	for (struct job *const *at_ = (jobs), *const *end_ = at_ + (n), *(each); \
+		at_ < end_ && ((each) = *at_, true); at_++)
+
+static inline bool job_holds_lease(const struct job *job)
+{
+	return job->lease != NULL && job->lease->is_taken;
+}
+
+/* Finds the counters of the routes. */
+void job_context_count(struct job_context *context, struct stats *stats);
+void job_context_done(struct job_context *context);
+
+/* Decodes properties and body of a job that has its item, and finds its origin and its route. */
+void job_read(struct job_context *context, struct job *job);
+/* Calls job_read, gives a delivery's key the form of the database, and begins the job's span. */
+void job_begin(struct job_context *context, struct job *job);
+/* Ends the span of a job that has its outcome. */
+void job_end(struct job_context *context, const struct job *job);
+void job_done(struct job *job);
+
+/* These two functions apply the rules of the job's route, in the form of the database.  If a
+ * fingerprint cannot be made, *ret gets that of fingerprint_of_unusable. */
+enum key_result job_find_key(
+	const struct job_context *context, const struct job *job, struct buf *ret, struct err *err);
+bool job_find_fingerprint(
+	const struct job_context *context, const struct job *job, struct buf *ret, struct err *err);
+/* Appends the key that the message has while it has no route, if there is one. */
+void job_add_preliminary_key(
+	const struct job_context *context, const struct job *job, struct buf *out);
+/* Adds the message's fingerprints by the rules that the consumer had earlier. */
+void job_add_former_fingerprints(
+	const struct job_context *context, const struct job *job, struct array *out);
+
+/* Writes into job->run what the handler is to know. */
+void job_fill_item(struct job *job);
+/* Reads job->run after the handler.  With may_commit, the claim learns the result. */
+void job_read_item(struct job *job, bool may_commit);
+/* Returns a request to park the message, still without state and reason. */
+struct park job_to_park(const struct job *job);
+
+/* Counts an outcome for the worker and for the route. */
+void job_count(const struct job_context *context, const struct config_route *route,
+	enum stats_counter counter);
+/* These two functions log an event with the key, the ids and the traceparent of a message. */
+void job_log(enum log_level level, const char *event, const struct job *job, const char *reason,
+	const char *detail);
+void worker_log(enum log_level level, const char *event, struct bytes key, const struct message *m,
+	uint32_t attempt, const char *reason, const char *detail);
+/* Logs the warnings of a handler, when its job is committed or has failed. */
+void warning_note(struct worker *w, const struct job *job);
+/* Warns if the routing key with which a message was first published is not known. */
+void warning_note_origin(struct worker *w, const struct job *job, bool is_duplicate);
+
+/* ---- outcome.c ------------------------------------------------------------------------------- */
+
+#define OUTCOME_DELAY_MAX_MS (UINT64_C(366) * 24 * 3600 * 1000)
+
+/* Fills in state, reason and delay of a message that has failed alone.  attempts includes the
+ * failed attempt. */
+void outcome_dispose(const struct config_route *route, const struct host_item *item,
+	uint32_t attempts, uint32_t random, struct park *park);
+/* Fills in state and delay after an attempt that ended with its worker or its session.
+ * park->crashes and attempts include that attempt. */
+void outcome_dispose_crash(
+	const struct config_route *route, uint32_t attempts, uint32_t random, struct park *park);
+/* Returns whether a statement waited too long for a lock, perhaps because of a migration.  That
+ * does not count as an attempt, unless retry.sqlstates has a rule for it. */
+bool outcome_is_lock_wait(const struct config_route *route, const struct host_item *item);
+/* Returns how often the session may be lost while the same message runs alone, before the message
+ * is blamed.  This holds even if other messages succeed: the server may lack room for the tables of
+ * this handler only, which no probe of ours finds. */
+uint32_t outcome_losses_believed(const char *sqlstate);
+enum stats_counter outcome_duplicate_cause(uint8_t item_flags, bool redelivered);
+
+/* ---- parking.c ------------------------------------------------------------------------------- */
+
+/* Parks a message, counts and logs that, and returns its outcome.  If the session is lost, it calls
+ * session_lost and returns OUTCOME_AGAIN. */
+enum outcome parking_store(struct worker *w, const struct job *job, const struct park *park);
+/* Parks deliveries with one commit, and gives them their outcomes.  The session must be open, and
+ * the details valid UTF-8.  After false, each must be parked by itself. */
+bool parking_store_all(struct worker *w, struct job *const *jobs, struct park *parks, size_t n);
+/* Counts and logs what the database has answered to a parking.  Returns the delivery's outcome. */
+enum outcome parking_conclude(struct worker *w, const struct job *job, const struct park *park,
+	enum park_outcome outcome);
+/* Counts and logs n parked rows of this message that were deleted as duplicates. */
+void parking_note_deleted(struct worker *w, const struct config_route *route, struct bytes key,
+	const struct message *m, size_t n);
+void parking_note_duplicate(struct worker *w, const struct job *job);
+void parking_note_unresolved(struct worker *w, const struct config_route *route);
+
+/* ---- report.c -------------------------------------------------------------------------------- */
+
+/* Encodes a frame for the consumer from its type and its member of struct notice.  Frames wait in
+ * the channel until the loop flushes it. */
+#define REPORT(w, ...) notice_encode(&(w)->report.channel, (struct notice){.type = __VA_ARGS__})
+
+/* Reports the outcomes of deliveries in a frame FROM_OUTCOMES or FROM_CALLS. */
+void report_outcomes(struct worker *w, uint8_t type, struct job **jobs, size_t n);
+/* Ends the jobs of a command, and answers it with their outcomes. */
+void answer_outcomes(struct worker *w, struct job **jobs, size_t n);
+/* Reports a retry that was a delayed message.  Returns the outcome as FROM_SUMMARY has it. */
+enum outcome report_retry(struct worker *w, const struct job *job);
+struct summary report_summary_of(const struct worker *w, const struct parked_summary *s);
+void report_down(struct worker *w, const struct err *err);
+/* Sends FROM_LEAVING if this process should be replaced.  It is due before each answer. */
+void leaving_consider(struct worker *w);
+
+/* ---- process_state.c ------------------------------------------------------------------------- */
+
+enum { PROCESS_STATE_LIMITS = 8 };
+
+struct process_fd {
+	int fd;
+	ino_t inode;
+};
+
+/* Holds what a handler must not change in this process, or what is restored after it. */
+struct process_state {
+	pid_t pid;
+	bool is_child; /* This process is a child that the handler has forked. */
+	struct process_fd channel, session, wake;
+	int directory;
+	mode_t umask;
+	sigset_t mask;
+	struct rlimit limits[PROCESS_STATE_LIMITS];
+};
+
+/* Notes the state once, before a handler's code runs.  s must live as long as the process.  In a
+ * child that the handler forks, channel and session are closed at once. */
+void process_state_begin(struct process_state *s, int channel_fd);
+/* Notes the descriptor of the session, or -1 if there is none. */
+void process_state_set_session(struct process_state *s, int fd);
+/* The eventfd of the publishers may be written to only while no handler has closed or replaced it.
+ */
+void process_state_set_wake(struct process_state *s, int fd);
+bool process_state_has_wake(const struct process_state *s);
+/* Restores signal mask, timers, working directory, umask, process group and limits.  Returns false
+ * if something cannot be restored; then this process should be replaced. */
+bool process_state_restore(const struct process_state *s);
+
+/* Calls process_state_begin, and lets the hosts check the process after the handlers' entries. */
+void process_check_begin(struct worker *w, int channel_fd);
+/* Ends this process if it is a child that a handler has forked, or if a handler has closed or
+ * replaced one of our descriptors.  For the messages that run, this is a crash. */
+void process_check_require(struct worker *w);
+/* Calls process_check_require, and restores what the handler has changed. */
+void process_check_restore(struct worker *w);
+/* These two functions enclose an entry outside a transaction.  They set its time limit, and restore
+ * the process afterwards. */
+void process_check_enter(struct worker *w);
+void process_check_leave(struct worker *w);
+
+/* These times are allowed beyond handler_timeout. */
+enum {
+	PROGRAM_MS = 5000, /* A handler needs this time to end its program. */
+	SERVER_MS = 5000,  /* The server needs this time to end a statement that takes too long. */
+};
+
+/* The supervisor ends this process at until_ms, unless that is 0. */
+static inline void deadline_set(struct stats_slot *slot, uint64_t until_ms)
+{
+	stats_set(slot, STATS_handler_until_ms, until_ms);
+}
+
+static inline void deadline_clear(struct stats_slot *slot)
+{
+	deadline_set(slot, 0);
+}
+
+/* ---- session.c ------------------------------------------------------------------------------- */
+
+/* Each host has a session with PostgreSQL.  The sessions begin and end together; one is in use. */
+struct session {
+	struct inbox *all;   /* Each host has one element. */
+	struct inbox *inbox; /* This element is in use. */
+	struct db_conn *db;  /* The connection in use is NULL while the worker is not connected. */
+	struct err down;     /* This was the last reason why the worker could not work. */
+	uint64_t next_try_ms;
+	struct backoff backoff;
+	uint32_t losses;           /* So many sessions were lost since the last commit. */
+	bool is_server_silent;     /* Neither the last session nor a second one got an answer. */
+	bool is_standby_awaited;   /* FROM_DOWN was sent, because COMMIT waits for a standby. */
+	int64_t server_since;      /* The server of the last session was started at this time. */
+	bool has_server_restarted; /* The server was restarted between the last two sessions. */
+	bool has_found_rival;      /* The log has warned of another consumer of the queue. */
+	struct buf origin_texts;
+	struct inbox_origin origin; /* Its cluster is NULL until TO_ORIGIN has come. */
+};
+
+void session_init(struct session *s, size_t n_hosts);
+void session_done(struct worker *w);
+/* Executes TO_ORIGIN.  The first session is opened only after that command. */
+void session_set_origin(struct worker *w, const struct command *m);
+
+/* Connects now, and tells the consumer.  After false the loop tries again. */
+bool session_connect(struct worker *w);
+/* Returns how long the loop may wait before session_connect_if_due, as the timeout of poll. */
+int session_wait_ms(const struct session *s);
+void session_connect_if_due(struct worker *w);
+/* Notices between two commands that the server has closed the session of a host. */
+void session_notice_end(struct worker *w, size_t host, bool is_readable);
+/* Closes the session after an error, and tells the consumer.  The loop connects again. */
+void session_lost(struct worker *w, const struct err *err);
+/* Notes a commit, so that the next lost session is replaced without a delay. */
+void session_note_success(struct session *s);
+
+/* Switches to the handler and the session of a route, outside a transaction. */
+void session_choose(struct worker *w, const struct config_route *route);
+/* Removes what a handler has left in the session, outside a transaction.  Returns false if the
+ * session is lost. */
+bool session_clean(struct worker *w);
+/* Closes and opens the handler, so that it sees changed tables.  Returns false if the session is
+ * lost. */
+bool session_reopen_handler(struct worker *w);
+
+/* ---- the worker ------------------------------------------------------------------------------ */
+
+/* Holds the jobs that have calls; commands/concurrency.c explains the queues. */
+struct calls {
+	struct tickets *tickets; /* This is NULL if the consumer has no `concurrency`. */
+	struct job *to_lease, *to_commit, *to_park, *to_answer;
+	size_t n, bytes;        /* These also count the jobs in flight, which are in no queue. */
+	bool was_effect;        /* The last transaction has committed the effects of calls. */
+	uint64_t held_until_ms; /* The other side has asked that no call begins before this time. */
+};
+
+/* Describes a body that is being parked in pieces. */
+struct large_body {
+	struct buf item; /* This copy from TO_PARK_BEGIN is empty if there is no such body. */
+	enum park_reason reason;
+	char detail[1024];
+	struct park_pieces pieces;
+	uint64_t session; /* The open transaction of this session has the pieces. */
+};
+
+struct worker {
+	/* These are constant after worker_begin. */
+	const struct config_consumer *consumer;
+	struct stats_slot *slot;
+	struct stats *stats; /* This is NULL in a trial. */
+	struct handlers handlers;
+
+	/* session_choose sets these for the route that runs. */
+	const struct config_route *route;
+	struct host *host;
+	const struct handler_traits *traits;
+
+	struct job_context jobs;
+	struct session session;
+	struct pending pending;
+	struct large_body large;
+	struct calls calls;
+	struct {
+		struct channel channel;
+		uint64_t next_due_ms; /* A message that this command has parked is due so soon. */
+	} report;
+	struct {
+		struct process_state state;
+		uint32_t unchecked; /* So many entries ran since our descriptors were checked. */
+		bool is_changed;    /* A handler has changed something that cannot be restored. */
+	} process;
+	struct {
+		uint64_t handled;         /* The handler was started for so many messages. */
+		uint64_t handled_checked; /* `handled` had this value when memory was checked. */
+		uint64_t memory_at_ms;    /* Memory is not checked again before this time. */
+		bool is_announced;        /* FROM_LEAVING was sent: the next answer is the last. */
+	} leaving;
+	/* In a trial nothing is committed.  Key and warnings are those of the last message. */
+	struct {
+		bool is_on;
+		bool has_outcome; /* The trial's transaction holds the outcome of a message. */
+		struct buf key;
+		const char *unprotected, *warning;
+	} trial;
+	struct {
+		size_t most;           /* So many messages may share the next transaction. */
+		size_t *of_calls;      /* With `concurrency`, each plugin has a further limit. */
+		const char *why_alone; /* This reason against batches was logged last. */
+	} size;
+	/* A retry that must run alone waits here until no call is in flight. */
+	struct {
+		bool is_waiting;
+		enum lane last;
+		struct due due;
+	} lone_retry;
+	bool has_held_back;    /* A handler has called hold_back during this command. */
+	bool has_outbox_rows;  /* This command may have written to the outbox. */
+	bool has_counted;      /* This worker has counted attempts of redelivered messages. */
+	struct buf committed;  /* These encoded messages wait for the entry after_commit. */
+	uint32_t put_off;      /* So many messages were put off because of conflicts. */
+	uint32_t busy_retries; /* Each busy retry adds one, and each other one halves the number. */
+	uint64_t database_ms;  /* The database's clock showed this when it was read last. */
+	uint64_t origin_at_ms; /* An unknown origin is not logged again before this time. */
+	uint64_t count_at_ms;  /* Parked messages are not counted again before this time. */
+};
+
+static inline const struct handler_traits *traits_of(const struct worker *w, const struct job *job)
+{
+	static const struct handler_traits none;
+	return job->has_handler ? w->handlers.places[job->route->plugin].traits : &none;
+}
+
+#endif
