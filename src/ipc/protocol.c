@@ -6,11 +6,6 @@
 const struct outcome_traits outcome_traits[OUTCOME_COUNT] = {OUTCOMES(X)};
 #undef X
 
-bool outcome_settles(enum outcome v)
-{
-	return outcome_traits[v].settles;
-}
-
 size_t batch_size_next(size_t size, size_t fit)
 {
 	const size_t grown = size + size / 4 + 1;

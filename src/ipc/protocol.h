@@ -93,9 +93,6 @@ struct delivery_ref {
 	uint64_t tag;
 };
 
-/* Whether the delivery is to be settled. */
-bool outcome_settles(enum outcome v);
-
 /* How long a message waits after so many sessions were lost while it ran alone.  The first loss may
  * have any cause, so it costs no time. */
 uint64_t loss_delay_ms(uint32_t losses);
