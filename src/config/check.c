@@ -122,8 +122,8 @@ void check_rules(struct reading *r, struct config_consumer *c)
 	check_order_source(r, at, "route", c->route_source, &c->route);
 	if (c->order.entity.text != NULL && c->order.version.text != NULL)
 		c->order.text = xasprintf("%s %s", c->order.entity.text, c->order.version.text);
-	c->identifies_by_body |=
-		source_needs_body(&c->order.entity) || source_needs_body(&c->route);
+	c->identifies_by_body |= source_has(&c->order.entity, SOURCE_NEEDS_BODY) ||
+		source_has(&c->route, SOURCE_NEEDS_BODY);
 	c->reads_routing_key |=
 		source_reads_routing_key(&c->order.entity) || source_reads_routing_key(&c->route);
 }

@@ -14,7 +14,7 @@ static bool is_ignore(const struct yaml_node *node)
 
 static bool is_by_routing_key(const struct config_consumer *c)
 {
-	return c->route.kind == SOURCE_ROUTING_KEY;
+	return source_has(&c->route, SOURCE_IS_TOPIC);
 }
 
 /* ---- one route ------------------------------------------------------------------------------- */
@@ -173,9 +173,10 @@ void read_routes(struct reading *r, struct config_consumer *c)
 		"needs routes\nwrite each of its values below `routes:`, with a handler");
 	refuse_if(r, at, !has_source && map != NULL, "routes",
 		"needs route\nname what chooses them, as in `route: routing_key`");
-	refuse_if(r, at, config_has_routes(c) && c->route.kind == SOURCE_CLOUDEVENTS, "route",
-		"cannot be cloudevents, which is another value for each event\nwrite where the "
-		"type of the events stands, such as json:/type");
+	refuse_if(r, at, source_has(&c->route, SOURCE_IS_PAIR), "route",
+		"cannot be %s, which is another value for each event\nwrite where the "
+		"type of the events stands, such as json:/type",
+		c->route.type.name);
 	c->defaults.owns_plugin = c->defaults.owns_file = map == NULL;
 	if (map == NULL || map->is_broken)
 		return;

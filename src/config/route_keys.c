@@ -8,6 +8,7 @@
 
 struct entry {
 	const char *source, *name, *kind, *rule, *fingerprint;
+	bool is_topic;        /* The source has SOURCE_IS_TOPIC. */
 	bool is_in_both;      /* the other record has the same */
 	bool is_name_in_both; /* or at least its source and name */
 };
@@ -66,6 +67,11 @@ static struct record record_of(struct bytes rest)
 		e->fingerprint = take_text(&rest);
 		if (e->fingerprint == NULL || strlen(e->name) > ROUTE_NAME_MAX)
 			return r;
+		struct source source = {0};
+		struct err ignored;
+		e->is_topic = source_parse(e->source, &source, &ignored) == RC_OK &&
+			source_has(&source, SOURCE_IS_TOPIC);
+		source_done(&source);
 		r.n++;
 	}
 }
@@ -106,15 +112,13 @@ static bool may_move(const struct entry *old, const struct entry *new)
 		return false;
 	if (!is_same(old->source, new->source))
 		return true;
-	const bool is_topic =
-		is_same(old->source, "routing_key") || is_same(old->source, "required:routing_key");
-	const int order = route_compare(old->name, new->name, is_topic);
+	const int order = route_compare(old->name, new->name, old->is_topic);
 	if ((order < 0 && old->is_name_in_both) || (order > 0 && new->is_in_both))
 		return false;
 	if (order == 0 || is_same(old->name, ROUTE_FOR_OTHERS) ||
 		is_same(new->name, ROUTE_FOR_OTHERS))
 		return true;
-	return is_topic && topics_overlap(bytes_str(old->name), bytes_str(new->name));
+	return old->is_topic && topics_overlap(bytes_str(old->name), bytes_str(new->name));
 }
 
 static void describe(const struct entry *e, struct buf *out)

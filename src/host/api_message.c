@@ -38,7 +38,7 @@ struct inboxd_value lend_get(struct inboxd_call *call, const char *source)
 	if (s->error != NULL)
 		return refuse(call, source, s->error);
 	const struct source_message *sm = call->item->message;
-	if (source_is_body(&s->source) && s->source.kind != SOURCE_SENT_BODY &&
+	if (source_has(&s->source, SOURCE_IS_BODY) && !source_has(&s->source, SOURCE_IS_AS_SENT) &&
 		sm->body.state == BODY_AS_SENT)
 		return lend_body(call);
 	enum source_result result =
@@ -46,7 +46,7 @@ struct inboxd_value lend_get(struct inboxd_call *call, const char *source)
 	if (result != SOURCE_UNUSABLE)
 		return result == SOURCE_PRESENT ? copy_scratch(call) : inboxd_null();
 	call->item->is_too_large =
-		sm->body.state == BODY_TOO_LARGE && source_needs_body(&s->source);
+		sm->body.state == BODY_TOO_LARGE && source_has(&s->source, SOURCE_NEEDS_BODY);
 	return refuse(call, source, err.text);
 }
 

@@ -49,9 +49,10 @@ static bool is_source(const char *text, struct err *err)
 {
 	struct source source = {0};
 	enum rc rc = source_parse(text, &source, err);
-	if (rc == RC_OK && source.kind == SOURCE_CLOUDEVENTS)
+	if (rc == RC_OK && source_has(&source, SOURCE_IS_PAIR))
 		rc = err_set(err, RC_FATAL,
-			"cloudevents is two values; take them one by one, by json: or header:");
+			"%s is two values; take them one by one, by json: or header:",
+			source.type.name);
 	source_done(&source);
 	return rc == RC_OK;
 }

@@ -34,18 +34,17 @@ static bool add_field(
 
 /* body: what the source `body` stands for.  The end of scratch is used, and stays as it is. */
 static bool hash_content(const struct key_rule *rule, const struct source_message *sm,
-	enum source_kind body, struct buf *scratch, uint8_t ret[HASH_SIZE], struct err *err)
+	const struct source *body, struct buf *scratch, uint8_t ret[HASH_SIZE], struct err *err)
 {
 	const size_t at = scratch->size;
 	struct bytes content;
 	bool is_good = true;
-	for (size_t i = 0; is_good && i < rule->n; i++)
-		is_good = rule->sources[i].kind != SOURCE_BODY
-			? add_field(&rule->sources[i], sm, scratch, err)
-			: add_field(&(struct source){.kind = body}, sm, scratch, err);
+	for (size_t i = 0; is_good && i < rule->n; i++) {
+		const struct source *s = &rule->sources[i];
+		is_good = add_field(source_has(s, SOURCE_IS_CONTENT) ? body : s, sm, scratch, err);
+	}
 	if (rule->n == 0)
-		is_good = source_body(body, sm, SOURCE_AS_FINGERPRINT, &content, err) ==
-			SOURCE_PRESENT;
+		is_good = source_body(body, sm, &content, err) == SOURCE_PRESENT;
 	else
 		content = bytes_of(scratch->data + at, scratch->size - at);
 	if (is_good)
@@ -57,7 +56,7 @@ static bool hash_content(const struct key_rule *rule, const struct source_messag
 static bool has_body(const struct key_rule *rule)
 {
 	for (size_t i = 0; i < rule->n; i++)
-		if (rule->sources[i].kind == SOURCE_BODY)
+		if (source_has(&rule->sources[i], SOURCE_IS_CONTENT))
 			return true;
 	return rule->n == 0;
 }
@@ -92,7 +91,7 @@ bool fingerprint_compute(const struct key_rule *rule, const struct source_messag
 	}
 	if (rule->none)
 		return true;
-	if (!hash_content(rule, sm, SOURCE_BODY, ret, hash, err))
+	if (!hash_content(rule, sm, &source_of_body, ret, hash, err))
 		return false;
 	if (rule->has_first_form) {
 		buf_add_byte(ret, rule->n == 0 ? FIRST_OF_BODY : FIRST_OF_FIELDS);
@@ -103,7 +102,7 @@ bool fingerprint_compute(const struct key_rule *rule, const struct source_messag
 		buf_add(ret, hash, FINGERPRINT_SIZE - RULE_SIZE);
 	}
 	if (sm->body.state == BODY_DECODED && has_body(rule) &&
-		hash_content(rule, sm, SOURCE_DECODED_BODY, ret, hash, err))
+		hash_content(rule, sm, &source_of_decoded_body, ret, hash, err))
 		buf_add(ret, hash, DECODED_SIZE);
 	if (rule->kind != NULL)
 		add_kind(rule->kind, sm, ret);
@@ -115,7 +114,7 @@ void fingerprint_of_unusable(
 {
 	struct key_rule whole = *rule;
 	struct err ignored;
-	whole.sources = &(struct source){.kind = SOURCE_SENT_BODY};
+	whole.sources = UNCONST(&source_of_sent_body);
 	whole.n = 1;
 	(void)fingerprint_compute(&whole, sm, ret, &ignored);
 }

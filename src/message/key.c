@@ -60,7 +60,7 @@ static enum rc parse_sources(const char *const *texts, size_t n, bool needs_labe
 		}
 	for (size_t i = 0; i < n; i++) {
 		rule->sources[i].needs_label = needs_label;
-		rule->needs_body |= source_needs_body(&rule->sources[i]);
+		rule->needs_body |= source_has(&rule->sources[i], SOURCE_NEEDS_BODY);
 		rule->reads_routing_key |= source_reads_routing_key(&rule->sources[i]);
 	}
 	return RC_OK;
@@ -180,11 +180,11 @@ static enum source_result add_value(
 {
 	size_t at = out->size;
 	struct bytes body;
-	if (!source_is_body(s)) {
+	if (!source_has(s, SOURCE_IS_BODY)) {
 		enum source_result result = source_get(s, sm, SOURCE_AS_KEY, out, err);
 		return result == SOURCE_PRESENT && out->size == at ? SOURCE_MISSING : result;
 	}
-	if (source_body(s->kind, sm, SOURCE_AS_KEY, &body, err) != SOURCE_PRESENT)
+	if (source_body(s, sm, &body, err) != SOURCE_PRESENT)
 		return SOURCE_UNUSABLE;
 	if (body.size == 0)
 		return SOURCE_MISSING;
@@ -198,9 +198,9 @@ static enum source_result single_key(
 {
 	uint8_t uuid[16];
 	size_t at = out->size;
-	buf_add_byte(out, source_is_body(s) ? KEY_BODY : KEY_GIVEN);
+	buf_add_byte(out, source_has(s, SOURCE_IS_BODY) ? KEY_BODY : KEY_GIVEN);
 	enum source_result result = add_value(s, sm, out, err);
-	if (result != SOURCE_PRESENT || source_is_body(s))
+	if (result != SOURCE_PRESENT || source_has(s, SOURCE_IS_BODY))
 		return result;
 	struct bytes value = bytes_of(out->data + at + 1, out->size - at - 1);
 	if (value.size > KEY_MAX) {
@@ -233,13 +233,13 @@ static enum source_result add_element(const struct key_rule *rule, const struct 
 	return result;
 }
 
-static enum source_result add_event(const struct key_rule *rule, struct source part,
+static enum source_result add_pair(const struct key_rule *rule, struct source pair,
 	const struct source_message *sm, struct buf *out, struct err *err)
 {
-	part.kind = SOURCE_EVENT_SOURCE;
-	enum source_result result = add_element(rule, &part, sm, out, err);
-	part.kind = SOURCE_EVENT_ID;
-	return result == SOURCE_PRESENT ? add_element(rule, &part, sm, out, err) : result;
+	pair.part = PAIR_FIRST;
+	enum source_result result = add_element(rule, &pair, sm, out, err);
+	pair.part = PAIR_SECOND;
+	return result == SOURCE_PRESENT ? add_element(rule, &pair, sm, out, err) : result;
 }
 
 static enum source_result list_key(const struct key_rule *rule, const struct source_message *sm,
@@ -254,7 +254,7 @@ static enum source_result list_key(const struct key_rule *rule, const struct sou
 	}
 	for (size_t i = 0; i < rule->n && result == SOURCE_PRESENT; i++) {
 		const struct source *s = *ret_source = &rule->sources[i];
-		result = s->kind == SOURCE_CLOUDEVENTS ? add_event(rule, *s, sm, out, err)
+		result = source_has(s, SOURCE_IS_PAIR) ? add_pair(rule, *s, sm, out, err)
 						       : add_element(rule, s, sm, out, err);
 	}
 	if (out->size - at - 1 > KEY_MAX) {
@@ -278,7 +278,7 @@ static enum key_result missing_key(const struct key_rule *rule, const struct sou
 		out->size = at;
 		return KEY_MISSING;
 	}
-	struct source body = {.kind = SOURCE_BODY};
+	struct source body = source_of_body;
 	struct key_rule of_body = *rule;
 	const struct source *unused;
 	of_body.sources = &body;
@@ -300,7 +300,7 @@ enum key_result key_extract(const struct key_rule *rule, const struct source_mes
 {
 	size_t at = ret_key->size;
 	const struct source *s = &rule->sources[0];
-	bool is_single = rule->n == 1 && s->kind != SOURCE_CLOUDEVENTS && rule->scope == NULL;
+	bool is_single = rule->n == 1 && !source_has(s, SOURCE_IS_PAIR) && rule->scope == NULL;
 	enum source_result result =
 		is_single ? single_key(s, sm, ret_key, err) : list_key(rule, sm, ret_key, &s, err);
 	if (result == SOURCE_PRESENT)

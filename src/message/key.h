@@ -66,7 +66,7 @@ struct key_rule {
 	bool none;           /* of fingerprints: there are none */
 	uint8_t hash[2];     /* of fingerprints: the begin of the SHA-256 of text */
 	bool has_first_form; /* set by whoever knows the consumer's key_form, in a copy */
-	bool needs_body;     /* see source_needs_body */
+	bool needs_body;     /* see SOURCE_NEEDS_BODY */
 	bool reads_routing_key;
 	/* Borrowed, and set by the caller.  Of keys: the name of the route whose own rule this is;
 	 * it is their first element.  Of fingerprints: the source that chooses routes.  NULL: none.

@@ -13,20 +13,6 @@
 
 /* ---- names ----------------------------------------------------------------------- */
 
-/* With a colon if an argument follows. */
-static const char *const names[] = {
-	[SOURCE_PROPERTY] = "property:",
-	[SOURCE_HEADER] = "header:",
-	[SOURCE_JSON] = "json:",
-	[SOURCE_ROUTING_KEY] = "routing_key",
-	[SOURCE_BODY] = "body",
-	[SOURCE_CLOUDEVENTS] = "cloudevents",
-	[SOURCE_SENT_BODY] = "sent_body",
-	[SOURCE_DECODED_BODY] = "decoded_body",
-	[SOURCE_FIRST] = "first:",
-	"message_id", /* a property with a name of its own */
-};
-
 /* Names that people may expect to be sources. */
 static const struct {
 	const char *name, *why;
@@ -73,7 +59,10 @@ static enum rc unknown_source(const char *text, struct bytes word, struct err *e
 	if (prop_by_name(bytes_str(text)) != PROP_COUNT)
 		return err_set(err, RC_FATAL, "\"%s\" is no source; did you mean property:%s?",
 			text, text);
-	const char *near = *text != '/' ? nearest_name(word, names, COUNT(names)) : NULL;
+	AUTO(free) const char **names = xcalloc(n_source_types, sizeof *names);
+	for (size_t i = 0; i < n_source_types; i++)
+		names[i] = source_types[i].name;
+	const char *near = *text != '/' ? nearest_name(word, names, n_source_types) : NULL;
 	if (near != NULL)
 		return err_set(err, RC_FATAL, "\"%s\" is no source; did you mean %s%s?", text, near,
 			near[strlen(near) - 1] == ':' ? text + word.size : "");
@@ -89,18 +78,18 @@ static enum rc parse_choice(const char *text, struct source *first, struct err *
 	if (source_parse(text, s, err) != RC_OK)
 		return RC_FATAL;
 	first->n_choices++;
-	if (source_is_body(s) || s->kind == SOURCE_CLOUDEVENTS || s->is_required)
+	first->type.flags |= s->type.flags & (SOURCE_NEEDS_BODY | SOURCE_NEEDS_ROUTING_KEY);
+	if (source_has(s, SOURCE_IS_BODY) || source_has(s, SOURCE_IS_PAIR) || s->is_required)
 		return err_set(err, RC_FATAL, "%s cannot stand behind first:", text);
 	return RC_OK;
 }
 
 /* list: "A|B". */
-static enum rc parse_first(const char *list, struct source *ret, struct err *err)
+static enum rc parse_first(struct source s, const char *list, struct source *ret, struct err *err)
 {
 	enum { MOST_CHOICES = 16 };
 	AUTO(free) char *copy = xstrdup(list);
 	AUTO(buf) struct buf text = {0};
-	struct source s = {.kind = SOURCE_FIRST, .property = PROP_COUNT};
 	enum rc rc = RC_OK;
 	if (strchr(list, '|') == NULL)
 		return err_set(err, RC_FATAL,
@@ -120,7 +109,7 @@ static enum rc parse_first(const char *list, struct source *ret, struct err *err
 		return rc;
 	}
 	for (size_t i = 0; i < s.n_choices; i++)
-		buf_addf(&text, "%s%s", i == 0 ? names[SOURCE_FIRST] : "|", s.choices[i].text);
+		buf_addf(&text, "%s%s", i == 0 ? s.type.name : "|", s.choices[i].text);
 	s.argument = s.text = xstrdup(buf_str(&text));
 	*ret = s;
 	return RC_OK;
@@ -137,29 +126,29 @@ static enum rc parse_plain(const char *text, struct source *ret, struct err *err
 		text = "message_id"; /* one source has one text */
 	struct bytes word = bytes_of(text, strcspn(text, ":"));
 	word.size += text[word.size] == ':';
-	while (i < COUNT(names) && !bytes_equal(word, bytes_str(names[i])))
+	while (i < n_source_types && !bytes_equal(word, bytes_str(source_types[i].name)))
 		i++;
-	if (i == COUNT(names))
+	if (i == n_source_types)
 		return unknown_source(text, word, err);
-	s.kind = i <= SOURCE_FIRST ? (enum source_kind)i : SOURCE_PROPERTY;
+	s.type = source_types[i];
 	const char *argument = text + word.size;
-	if (s.kind == SOURCE_FIRST)
-		return parse_first(argument, ret, err);
-	const char *why = s.kind == SOURCE_JSON ? pointer_error(argument) : NULL;
+	if (s.type.takes == TAKES_SOURCES)
+		return parse_first(s, argument, ret, err);
+	const char *why = s.type.takes == TAKES_POINTER ? pointer_error(argument) : NULL;
 	if (why != NULL)
 		return err_set(err, RC_FATAL, "json:%s: %s", argument, why);
-	if (s.kind == SOURCE_HEADER && *argument == '\0')
+	if (s.type.takes == TAKES_HEADER && *argument == '\0')
 		return err_set(err, RC_FATAL, "header: needs a name, as in header:x-order-id");
-	if (s.kind == SOURCE_HEADER && strlen(argument) > 255)
+	if (s.type.takes == TAKES_HEADER && strlen(argument) > 255)
 		return err_set(err, RC_FATAL, "header:%s: AMQP header names have at most 255 bytes",
 			argument);
-	if (s.kind == SOURCE_PROPERTY)
-		s.property = prop_by_name(bytes_str(i == SOURCE_PROPERTY ? argument : text));
-	if (s.kind == SOURCE_PROPERTY && s.property == PROP_COUNT)
+	if (s.type.takes == TAKES_PROPERTY)
+		s.property = prop_by_name(bytes_str(strchr(text, ':') != NULL ? argument : text));
+	if (s.type.takes == TAKES_PROPERTY && s.property == PROP_COUNT)
 		return unknown_property(argument, err);
 	s.text = xstrdup(text);
 	s.argument = s.text + word.size;
-	s.is_nested = s.kind == SOURCE_JSON && pointer_is_nested(argument);
+	s.is_nested = s.type.takes == TAKES_POINTER && pointer_is_nested(argument);
 	*ret = s;
 	return RC_OK;
 }
@@ -209,23 +198,6 @@ void source_done(struct source *s)
 	*s = (struct source){.property = PROP_COUNT};
 }
 
-bool source_needs_body(const struct source *s)
-{
-	for (size_t i = 0; i < s->n_choices; i++)
-		if (source_needs_body(&s->choices[i]))
-			return true;
-	return s->kind == SOURCE_JSON || s->kind == SOURCE_CLOUDEVENTS ||
-		s->kind == SOURCE_DECODED_BODY;
-}
-
-bool source_reads_routing_key(const struct source *s)
-{
-	for (size_t i = 0; i < s->n_choices; i++)
-		if (source_reads_routing_key(&s->choices[i]))
-			return true;
-	return s->kind == SOURCE_ROUTING_KEY;
-}
-
 /* ---- fit for a key? -------------------------------------------------------------- */
 
 #define BY_BROKER "is written by the broker and changes from delivery to delivery"
@@ -261,11 +233,12 @@ static const char *const unfit_properties[PROP_COUNT] = {
 
 const char *source_unfit_for_key(const struct source *s)
 {
-	for (size_t i = 0; s->kind == SOURCE_HEADER && i < COUNT(unfit_headers); i++)
+	for (size_t i = 0; s->type.takes == TAKES_HEADER && i < COUNT(unfit_headers); i++)
 		if (bytes_match(bytes_str(s->argument), unfit_headers[i].header))
 			return unfit_headers[i].why;
 	for (size_t i = 0; i < s->n_choices; i++)
 		if (source_unfit_for_key(&s->choices[i]) != NULL)
 			return source_unfit_for_key(&s->choices[i]);
-	return s->kind == SOURCE_PROPERTY && !s->is_unique ? unfit_properties[s->property] : NULL;
+	return s->type.takes == TAKES_PROPERTY && !s->is_unique ? unfit_properties[s->property]
+								: NULL;
 }

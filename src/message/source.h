@@ -14,29 +14,50 @@
 #include "message/message.h"
 #include "message/props.h"
 
-enum source_kind {
-	SOURCE_PROPERTY, /* property:NAME; property:message_id is also written message_id */
-	SOURCE_HEADER,   /* header:NAME */
-	SOURCE_JSON,     /* json:/pointer; json: alone is the whole body; see message/pointer.h */
-	SOURCE_ROUTING_KEY,
-	SOURCE_BODY,
-	SOURCE_CLOUDEVENTS, /* its two parts, with a NUL byte between them */
-	SOURCE_SENT_BODY,
-	SOURCE_DECODED_BODY,
-	SOURCE_FIRST, /* first:A|B */
-	/* Parts of a CloudEvent, either one absent or empty: SOURCE_MISSING.  Binary mode: headers
-	 * cloudEvents:id, cloudEvents_id, ce-id, ce_id (any case) and the same of source;
-	 * structured mode: members of the body, if its content type is
-	 * application/cloudevents+json, or if it has a specversion and there are no such headers.
-	 * Where a value stands in several places they must agree.  Where it stands in none, the
-	 * headers id and source count if there is a header specversion. */
-	SOURCE_EVENT_SOURCE,
-	SOURCE_EVENT_ID,
+/* What a value is wanted for. */
+enum source_use { SOURCE_AS_VALUE, SOURCE_AS_KEY, SOURCE_AS_FINGERPRINT };
+
+enum source_result {
+	SOURCE_PRESENT,
+	SOURCE_MISSING,  /* absent, JSON null, AMQP void; for keys empty counts as missing too */
+	SOURCE_UNUSABLE, /* the body is not JSON, its encoding unknown, the header a table, … */
+	/* Only for fingerprints: an array or object, in the form of message/canonical.h. */
+	SOURCE_STRUCTURE,
+	/* Only of pointer_get: the JSON has another shape than the pointer expects. */
+	SOURCE_MISSHAPEN,
 };
 
+/* What other files need to know about a type of source. */
+enum source_flag {
+	SOURCE_NEEDS_BODY = 1,        /* The value depends on the decoded body. */
+	SOURCE_NEEDS_ROUTING_KEY = 2, /* The value depends on the routing key. */
+	SOURCE_NEEDS_NO_PROPS = 4,    /* A malformed property list does not affect the value. */
+	SOURCE_IS_TOPIC = 8,          /* The names of routes are topic patterns for the value. */
+	SOURCE_IS_PAIR = 16,          /* The source has two values: see `part` in struct source. */
+	SOURCE_IS_BODY = 32,          /* The value is a whole body, and a key holds its hash. */
+	SOURCE_IS_AS_SENT = 64,       /* The option body.decode does not change this body. */
+	/* Handlers get this body without AMQP 1.0 sections.  Fingerprints also hash it decoded. */
+	SOURCE_IS_CONTENT = 128,
+};
+
+struct source;
+struct source_message;
+
+/* A row of the table of sources. */
+struct source_type {
+	const char *name; /* The name ends with a colon if an argument follows. */
+	/* Appends the value.  source_get handles `required:`, and restores out after a failure. */
+	enum source_result (*read)(const struct source *s, const struct source_message *sm,
+		enum source_use use, struct buf *out, struct err *err);
+	unsigned flags;
+	enum { TAKES_NOTHING, TAKES_PROPERTY, TAKES_HEADER, TAKES_POINTER, TAKES_SOURCES } takes;
+};
+extern const struct source_type source_types[];
+extern const size_t n_source_types;
+
 struct source {
-	enum source_kind kind;
-	enum prop property;   /* PROP_COUNT unless SOURCE_PROPERTY */
+	struct source_type type; /* `first:` also has the needs of its choices among its flags. */
+	enum prop property;      /* PROP_COUNT unless TAKES_PROPERTY */
 	char *text;           /* owned; as source_parse reads it, the same for equal sources */
 	const char *argument; /* within text: the header's name, the pointer */
 	bool is_required;     /* required:SOURCE: a missing value is unusable */
@@ -45,9 +66,14 @@ struct source {
 	/* Of cloudevents: specversion alone is not enough.  Stored keys and fingerprints were made
 	 * of such messages as of those that are no events. */
 	bool needs_label;
-	struct source *choices; /* owned; of SOURCE_FIRST */
+	struct source *choices; /* owned; of first: */
 	size_t n_choices;
+	/* A pair gives both values with a NUL byte between them, unless a copy selects one here. */
+	enum { PAIR_BOTH, PAIR_FIRST, PAIR_SECOND } part;
 };
+
+/* These are the compiled sources body, sent_body and decoded_body, without a text. */
+extern const struct source source_of_body, source_of_sent_body, source_of_decoded_body;
 
 /* Compiles a source; RC_FATAL with what is wrong and what would be right. */
 enum rc source_parse(const char *text, struct source *ret, struct err *err) MUST_CHECK;
@@ -57,14 +83,14 @@ void source_done(struct source *s);
  * a sentence after the source's name: "header:x-death " "is …". */
 const char *source_unfit_for_key(const struct source *s);
 
-/* Whether its value depends on the decoded body. */
-bool source_needs_body(const struct source *s);
-bool source_reads_routing_key(const struct source *s);
-
-static inline bool source_is_body(const struct source *s)
+static inline bool source_has(const struct source *s, enum source_flag flag)
 {
-	return s->kind == SOURCE_BODY || s->kind == SOURCE_SENT_BODY ||
-		s->kind == SOURCE_DECODED_BODY;
+	return (s->type.flags & flag) != 0;
+}
+
+static inline bool source_reads_routing_key(const struct source *s)
+{
+	return source_has(s, SOURCE_NEEDS_ROUTING_KEY);
 }
 
 /* A message with its properties and its body decoded once, and its JSON scanned once. */
@@ -80,19 +106,6 @@ void source_message_init(struct source_message *sm, const struct message *m);
 /* Before any source; without it, the body counts as decoded.  Then body_done is due. */
 void source_message_decode(struct source_message *sm, const struct body_rule *rule);
 
-/* What a value is wanted for. */
-enum source_use { SOURCE_AS_VALUE, SOURCE_AS_KEY, SOURCE_AS_FINGERPRINT };
-
-enum source_result {
-	SOURCE_PRESENT,
-	SOURCE_MISSING,  /* absent, JSON null, AMQP void; for keys empty counts as missing too */
-	SOURCE_UNUSABLE, /* the body is not JSON, its encoding unknown, the header a table, … */
-	/* Only for fingerprints: an array or object, in the form of message/canonical.h. */
-	SOURCE_STRUCTURE,
-	/* Only of pointer_get: the JSON has another shape than the pointer expects. */
-	SOURCE_MISSHAPEN,
-};
-
 /* Appends the value's text to out if the result is SOURCE_PRESENT; err says why it is
  * SOURCE_UNUSABLE.  JSON arrays and objects are given as they are written; for keys they are
  * unusable, because the same content can be written in many ways.  JSON of a wrong shape makes a
@@ -100,10 +113,9 @@ enum source_result {
 enum source_result source_get(const struct source *s, const struct source_message *sm,
 	enum source_use use, struct buf *out, struct err *err);
 
-/* The value of a source for which source_is_body, borrowed; SOURCE_UNUSABLE if it is too large to
- * be in memory, or cannot be decoded.  `body` is as it was sent; but as a value it is taken out of
- * a section of AMQP 1.0. */
-enum source_result source_body(enum source_kind kind, const struct source_message *sm,
-	enum source_use use, struct bytes *ret, struct err *err);
+/* The value of a source with SOURCE_IS_BODY, borrowed; SOURCE_UNUSABLE if it is too large to
+ * be in memory, or cannot be decoded. */
+enum source_result source_body(const struct source *s, const struct source_message *sm,
+	struct bytes *ret, struct err *err);
 
 #endif

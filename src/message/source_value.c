@@ -25,32 +25,37 @@ void source_message_decode(struct source_message *sm, const struct body_rule *ru
 /* Sets *err to why a value is unusable. */
 #define UNUSABLE(err_, ...) ((void)err_set((err_), RC_REJECT, __VA_ARGS__), SOURCE_UNUSABLE)
 
-enum source_result source_body(enum source_kind kind, const struct source_message *sm,
-	enum source_use use, struct bytes *ret, struct err *err)
+enum source_result source_body(
+	const struct source *s, const struct source_message *sm, struct bytes *ret, struct err *err)
 {
 	const struct message *m = sm->message;
 	if (m->body.size != m->body_size)
 		return UNUSABLE(err, "the body is too large to be looked into");
-	*ret = kind == SOURCE_SENT_BODY ? sm->sent : m->body;
-	if (kind == SOURCE_BODY && use == SOURCE_AS_VALUE && body_is_amqp1(&sm->props))
-		(void)section_content(*ret, ret);
-	if (kind != SOURCE_DECODED_BODY || sm->body.state == BODY_AS_SENT)
+	*ret = source_has(s, SOURCE_IS_AS_SENT) ? sm->sent : m->body;
+	if (!source_has(s, SOURCE_NEEDS_BODY) || sm->body.state == BODY_AS_SENT)
 		return SOURCE_PRESENT;
 	*ret = sm->body.content;
 	return body_check(&sm->body, err) == RC_OK ? SOURCE_PRESENT : SOURCE_UNUSABLE;
 }
 
-static bool is_word(struct bytes text, const char *word)
-{
-	return text.size == strlen(word) &&
-		(text.size == 0 || strncasecmp((const char *)text.data, word, text.size) == 0);
-}
-
-static enum source_result json_value(const struct source *s, const struct source_message *sm,
+static enum source_result read_body(const struct source *s, const struct source_message *sm,
 	enum source_use use, struct buf *out, struct err *err)
 {
 	struct bytes body;
-	if (source_body(SOURCE_DECODED_BODY, sm, use, &body, err) != SOURCE_PRESENT)
+	if (source_body(s, sm, &body, err) != SOURCE_PRESENT)
+		return SOURCE_UNUSABLE;
+	const bool has_sections = use == SOURCE_AS_VALUE && source_has(s, SOURCE_IS_CONTENT) &&
+		body_is_amqp1(&sm->props);
+	if (!has_sections || !section_join(sm->message->body, out))
+		buf_add(out, body.data, body.size);
+	return SOURCE_PRESENT;
+}
+
+static enum source_result read_json(const struct source *s, const struct source_message *sm,
+	enum source_use use, struct buf *out, struct err *err)
+{
+	struct bytes body;
+	if (source_body(&source_of_decoded_body, sm, &body, err) != SOURCE_PRESENT)
 		return SOURCE_UNUSABLE;
 	return pointer_get(s, UNCONST(&sm->json), body, use, out, err);
 }
@@ -65,7 +70,56 @@ static enum source_result field_value(const struct field *f, struct buf *out, st
 		(const char *)f->name.data, f->kind == FIELD_ARRAY ? "an array" : "a table");
 }
 
+static enum source_result read_header(const struct source *s, const struct source_message *sm,
+	enum source_use use, struct buf *out, struct err *err)
+{
+	struct field header;
+	(void)use;
+	if (!props_header(&sm->props, bytes_str(s->argument), &header))
+		return UNUSABLE(err, "the message's headers are malformed");
+	return field_value(&header, out, err);
+}
+
+static enum source_result read_property(const struct source *s, const struct source_message *sm,
+	enum source_use use, struct buf *out, struct err *err)
+{
+	(void)use, (void)err;
+	return props_text(&sm->props, s->property, out) ? SOURCE_PRESENT : SOURCE_MISSING;
+}
+
+static enum source_result read_routing_key(const struct source *s, const struct source_message *sm,
+	enum source_use use, struct buf *out, struct err *err)
+{
+	(void)s, (void)use, (void)err;
+	buf_add(out, sm->message->routing_key.data, sm->message->routing_key.size);
+	return SOURCE_PRESENT;
+}
+
+/* A wrong shape counts only if no later choice is there. */
+static enum source_result read_first(const struct source *s, const struct source_message *sm,
+	enum source_use use, struct buf *out, struct err *err)
+{
+	const size_t start = out->size;
+	enum source_result otherwise = SOURCE_MISSING;
+	for (size_t i = 0; i < s->n_choices; i++) {
+		const struct source *choice = &s->choices[i];
+		const enum source_result result = choice->type.read(choice, sm, use, out, err);
+		const bool is_empty = result == SOURCE_PRESENT && out->size == start;
+		if (result == SOURCE_MISSHAPEN)
+			otherwise = result;
+		else if (result != SOURCE_MISSING && (!is_empty || use != SOURCE_AS_KEY))
+			return result;
+	}
+	return otherwise;
+}
+
 /* ---- CloudEvents ----------------------------------------------------------------- */
+
+static bool is_word(struct bytes text, const char *word)
+{
+	return text.size == strlen(word) &&
+		(text.size == 0 || strncasecmp((const char *)text.data, word, text.size) == 0);
+}
 
 /* The AMQP binding of CloudEvents is written for AMQP 1.0; over 0-9-1 publishers use its prefixes
  * or those of the HTTP binding. */
@@ -109,8 +163,8 @@ static enum source_result event_headers(const struct source_message *sm, const c
 static enum source_result event_member(
 	const struct source_message *sm, const char *pointer, struct buf *out, struct err *err)
 {
-	const struct source member = {.kind = SOURCE_JSON, .argument = pointer};
-	const enum source_result result = json_value(&member, sm, SOURCE_AS_KEY, out, err);
+	const struct source member = {.argument = pointer};
+	const enum source_result result = read_json(&member, sm, SOURCE_AS_KEY, out, err);
 	return result != SOURCE_MISSHAPEN ? result : SOURCE_MISSING;
 }
 
@@ -140,7 +194,9 @@ static enum source_result event_bare_header(
 	return field_value(&f, out, err);
 }
 
-/* In binary mode attributes are headers; in structured mode the body is a JSON object of them. */
+/* Appends an attribute of a CloudEvent; an empty attribute counts as missing.  In binary mode, the
+ * attributes are headers.  In structured mode they are members of the body, which the content type
+ * or a member specversion announces.  The values must agree if they stand in several places. */
 static enum source_result event_value(const struct source *s, const struct source_message *sm,
 	const char *pointer, struct buf *out, struct err *err)
 {
@@ -169,82 +225,47 @@ static enum source_result event_value(const struct source *s, const struct sourc
 	return result == SOURCE_PRESENT && out->size == start ? SOURCE_MISSING : result;
 }
 
-/* ---- any ------------------------------------------------------------------------- */
-
-static enum source_result get(const struct source *s, const struct source_message *sm,
-	enum source_use use, struct buf *out, struct err *err);
-
-/* A wrong shape counts only if no later choice is there. */
-static enum source_result first_value(const struct source *s, const struct source_message *sm,
+static enum source_result read_event(const struct source *s, const struct source_message *sm,
 	enum source_use use, struct buf *out, struct err *err)
 {
-	const size_t start = out->size;
-	enum source_result otherwise = SOURCE_MISSING;
-	for (size_t i = 0; i < s->n_choices; i++) {
-		const enum source_result result = get(&s->choices[i], sm, use, out, err);
-		const bool is_empty = result == SOURCE_PRESENT && out->size == start;
-		if (result == SOURCE_MISSHAPEN)
-			otherwise = result;
-		else if (result != SOURCE_MISSING && (!is_empty || use != SOURCE_AS_KEY))
-			return result;
-	}
-	return otherwise;
-}
-
-static enum source_result get(const struct source *s, const struct source_message *sm,
-	enum source_use use, struct buf *out, struct err *err)
-{
-	struct bytes body;
-	struct field header;
-	enum source_result result;
-	if (!sm->has_props && s->kind != SOURCE_ROUTING_KEY && !source_is_body(s))
-		return UNUSABLE(err, "the message's property list is malformed");
-	switch (s->kind) {
-	case SOURCE_HEADER:
-		if (!props_header(&sm->props, bytes_str(s->argument), &header))
-			return UNUSABLE(err, "the message's headers are malformed");
-		return field_value(&header, out, err);
-	case SOURCE_JSON:
-		return json_value(s, sm, use, out, err);
-	case SOURCE_PROPERTY:
-		return props_text(&sm->props, s->property, out) ? SOURCE_PRESENT : SOURCE_MISSING;
-	case SOURCE_ROUTING_KEY:
-		buf_add(out, sm->message->routing_key.data, sm->message->routing_key.size);
-		return SOURCE_PRESENT;
-	case SOURCE_BODY:
-	case SOURCE_SENT_BODY:
-	case SOURCE_DECODED_BODY:
-		result = source_body(s->kind, sm, use, &body, err);
-		if (result == SOURCE_PRESENT && s->kind == SOURCE_BODY && use == SOURCE_AS_VALUE &&
-			body_is_amqp1(&sm->props) && section_join(sm->message->body, out))
-			return result;
-		if (result == SOURCE_PRESENT)
-			buf_add(out, body.data, body.size);
+	(void)use;
+	const enum source_result result =
+		event_value(s, sm, s->part == PAIR_SECOND ? "/id" : "/source", out, err);
+	if (result != SOURCE_PRESENT || s->part != PAIR_BOTH)
 		return result;
-	case SOURCE_FIRST:
-		return first_value(s, sm, use, out, err);
-	case SOURCE_CLOUDEVENTS:
-		result = event_value(s, sm, "/source", out, err);
-		if (result != SOURCE_PRESENT)
-			return result;
-		buf_add_byte(out, '\0');
-		return event_value(s, sm, "/id", out, err);
-	case SOURCE_EVENT_SOURCE:
-		return event_value(s, sm, "/source", out, err);
-	case SOURCE_EVENT_ID:
-		return event_value(s, sm, "/id", out, err);
-	}
-	return SOURCE_MISSING;
+	buf_add_byte(out, '\0');
+	return event_value(s, sm, "/id", out, err);
 }
+
+/* ---- the table ------------------------------------------------------------------------------- */
+
+#define ANY_BODY (SOURCE_IS_BODY | SOURCE_NEEDS_NO_PROPS)
+#define BODY "body", read_body, ANY_BODY | SOURCE_IS_CONTENT
+#define SENT_BODY "sent_body", read_body, ANY_BODY | SOURCE_IS_AS_SENT
+#define DECODED_BODY "decoded_body", read_body, ANY_BODY | SOURCE_NEEDS_BODY
+
+const struct source_type source_types[] = {
+	{"property:", read_property, 0, TAKES_PROPERTY}, {"header:", read_header, 0, TAKES_HEADER},
+	{"json:", read_json, SOURCE_NEEDS_BODY, TAKES_POINTER},
+	{"routing_key", read_routing_key,
+		SOURCE_NEEDS_ROUTING_KEY | SOURCE_NEEDS_NO_PROPS | SOURCE_IS_TOPIC},
+	{BODY}, {"cloudevents", read_event, SOURCE_NEEDS_BODY | SOURCE_IS_PAIR}, {SENT_BODY},
+	{DECODED_BODY}, {"first:", read_first, 0, TAKES_SOURCES},
+	{"message_id", read_property, 0, TAKES_PROPERTY}, /* The name itself is the property. */
+};
+const size_t n_source_types = COUNT(source_types);
+
+const struct source source_of_body = {{BODY}};
+const struct source source_of_sent_body = {{SENT_BODY}};
+const struct source source_of_decoded_body = {{DECODED_BODY}};
 
 enum source_result source_get(const struct source *s, const struct source_message *sm,
 	enum source_use use, struct buf *out, struct err *err)
 {
 	const size_t start = out->size;
-	const enum source_result result =
-		s->kind == SOURCE_JSON && sm->has_props /* the usual case */
-		? json_value(s, sm, use, out, err)
-		: get(s, sm, use, out, err);
+	if (!sm->has_props && !source_has(s, SOURCE_NEEDS_NO_PROPS))
+		return UNUSABLE(err, "the message's property list is malformed");
+	const enum source_result result = s->type.read(s, sm, use, out, err);
 	if (result == SOURCE_PRESENT || result == SOURCE_STRUCTURE)
 		return result;
 	out->size = start;

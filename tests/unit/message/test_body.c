@@ -305,7 +305,9 @@ static bool is_event(const char *source, const char *id)
 
 START_TEST(an_event_has_headers_without_a_prefix_only_if_nothing_else_names_it)
 {
-	const struct source of_fingerprint = {.kind = SOURCE_CLOUDEVENTS, .needs_label = true};
+	struct source of_fingerprint;
+	ck_assert_int_eq(source_parse("cloudevents", &of_fingerprint, &err), RC_OK);
+	of_fingerprint.needs_label = true;
 	maker_begin(&mk);
 	maker_header(&mk, "id", "1");
 	maker_header(&mk, "source", "bare");
@@ -319,6 +321,7 @@ START_TEST(an_event_has_headers_without_a_prefix_only_if_nothing_else_names_it)
 	maker_header(&mk, "ce-id", "3");
 	maker_header(&mk, "ce-source", "prefixed");
 	ck_assert(is_event("prefixed", "3"));
+	source_done(&of_fingerprint);
 }
 END_TEST
 

@@ -80,7 +80,7 @@ START_TEST(the_text_or_binary_value_of_an_amqp_1_body_is_its_content)
 	  bad[] = {BODY("\0\x53\x77\xc1\x01\0"), BODY("\0\x53\x77\xa1\x08{\"a\":1}"),
 		  BODY("\0\x53\x77\xb1\0\0"), BODY("\0\x53\x76\xa1\x01x"), BODY("\0")};
 #undef BODY
-	const struct source body = {.kind = SOURCE_BODY};
+	const struct source body = source_of_body;
 	for (size_t i = 0; i < sizeof good / sizeof good[0]; i++) {
 		maker_begin(&mk);
 		maker_text(&mk, PROP_TYPE, "amqp-1.0");
