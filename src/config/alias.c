@@ -7,46 +7,46 @@
 #include <stdlib.h>
 
 struct anchor {
-	const char *name;       /* first, for by_name */
-	struct yaml_node *node; /* the last one with this name */
-	bool is_open;           /* the walk is inside it */
+	const char *name;       /* by_name needs the name as the first member. */
+	struct yaml_node *node; /* This is the latest node that has an anchor of this name. */
+	bool is_open;           /* The children of the node are still being expanded. */
 };
 
 struct expansion {
 	struct yaml_pool *pool;
 	struct diags *diags;
-	void *anchors;            /* a search tree of struct anchor */
-	struct place place;       /* of the present alias */
-	size_t nodes, size_bytes; /* of all copies */
+	void *anchors;            /* This is a tsearch tree of struct anchor. */
+	struct place place;       /* The alias that is being replaced stands here. */
+	size_t nodes, size_bytes; /* These count all copies in the file. */
 };
 
 /* ---- search trees ---------------------------------------------------------------------------- */
 
-/* An entry begins with a pointer to its name. */
+/* Each entry of a search tree begins with a pointer to its name. */
 static int by_name(const void *a, const void *b)
 {
 	return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-/* Returns the first entry with this name. */
+/* Adds an entry unless the tree has one of that name, and returns the entry that is in the tree. */
 static void *add_entry(void **tree, void *entry)
 {
 	void *const *found = tsearch(entry, tree, by_name);
 	if (found == NULL)
-		abort(); /* out of memory, as in xmalloc */
+		abort(); /* Lack of memory ends the process, as in xmalloc. */
 	return *found;
 }
 
 static void keep_entry(void *entry)
 {
-	(void)entry; /* the pool owns it */
+	(void)entry; /* The pool owns the entries. */
 }
 
 /* ---- aliases --------------------------------------------------------------------------------- */
 
 #define FEWER "\nuse fewer aliases; options that consumers share belong in \"defaults\""
 
-/* depth: the lists and maps around the copy. */
+/* Counts a copy of the node against the limits.  `depth` lists and maps enclose the copy. */
 static bool has_room_for(struct expansion *e, const struct yaml_node *node, unsigned depth)
 {
 	e->size_bytes += strlen(node->text);
@@ -67,7 +67,7 @@ static bool has_room_for(struct expansion *e, const struct yaml_node *node, unsi
 	return true;
 }
 
-/* NULL beyond a limit. */
+/* Returns a deep copy of the node, or NULL if a limit is exceeded. */
 static struct yaml_node *copy_within_limits(
 	struct expansion *e, struct yaml_node *node, unsigned depth)
 {
@@ -88,7 +88,7 @@ static struct yaml_node *copy_within_limits(
 	return copy;
 }
 
-/* No error quotes the name: a password may begin with "*". */
+/* No error quotes the name of an alias, which may be a password that begins with "*". */
 static bool replace_alias(struct expansion *e, struct yaml_node *node, unsigned depth)
 {
 	struct anchor *const *found = tfind(&node->alias, &e->anchors, by_name);
@@ -150,8 +150,8 @@ static struct yaml_node *remove_entries(struct yaml_node *map,
 	return removed;
 }
 
-/* The map's own names count first, and then those of the earlier alias.  Inner maps are not merged.
- */
+/* Applies "<<".  The map's own keys win, then those of earlier aliases.  Inner maps do not
+ * merge. */
 static void merge(struct expansion *e, struct yaml_node *map, struct yaml_node *value)
 {
 	const bool is_list = value->kind == NODE_LIST;
@@ -186,7 +186,7 @@ static struct anchor *open_anchor(struct expansion *e, struct yaml_node *node)
 	return anchor;
 }
 
-/* In the order of the file.  False beyond a limit. */
+/* Expands aliases in the order of the file.  Returns false if a limit is exceeded. */
 static bool expand(struct expansion *e, struct yaml_node *node, unsigned depth)
 {
 	if (node->alias != NULL)

@@ -5,9 +5,8 @@
 
 #include "config/yaml.h"
 
-/* Changes a tree of yaml_parse, which may be NULL, and removes its top-level names that begin with
- * "x-".  Returns it, or NULL if the copies exceed a limit of yaml_limits.h.  All errors go
- * to d. */
+/* Expands a tree from yaml_parse in place, and removes its top-level keys that begin with "x-".
+ * Returns root, which may be NULL, or NULL if the copies exceed a limit.  All errors go to d. */
 struct yaml_node *alias_expand(struct yaml_pool *pool, struct yaml_node *root, struct diags *d);
 
 #endif

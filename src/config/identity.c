@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The option identity: consumers that share their keys must agree on how they are made. */
+/* Checks the option identity: consumers that share their keys must agree on how keys are made. */
 #include "base/fd.h"
 #include "config/read.h"
 
@@ -9,7 +9,7 @@ static bool share_keys(const struct config_consumer *a, const struct config_cons
 		b->identity != NULL && strcmp(a->identity, b->identity) == 0;
 }
 
-/* A text is NULL if its option is not set, or has an error. */
+/* The text of a rule is NULL if its option has an error, which is no reason for a second error. */
 static bool both_differ(const char *a, const char *b)
 {
 	return a != NULL && b != NULL && strcmp(a, b) != 0;
@@ -20,7 +20,7 @@ static bool is_same(const char *a, const char *b)
 	return bytes_equal(bytes_str(a), bytes_str(b));
 }
 
-/* The first option in which they differ; NULL: none. */
+/* Returns the first option that two consumers must share but do not, or NULL. */
 static const char *difference(const struct config_consumer *a, const struct config_consumer *b)
 {
 	if (a->dedup != b->dedup)
@@ -37,7 +37,7 @@ static const char *difference(const struct config_consumer *a, const struct conf
 	return a->keep_s != b->keep_s ? "retention" : NULL;
 }
 
-/* The error stands at b. */
+/* Reports a conflict between two consumers at the option identity of b. */
 static void check_pair(
 	struct reading *r, const struct config_consumer *a, const struct config_consumer *b)
 {

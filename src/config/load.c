@@ -40,7 +40,7 @@ static void add_section(
 		check_consumer(r, (struct config_consumer *)new);
 }
 
-/* A map of names to sections. */
+/* Reads a map from names to brokers, databases or consumers. */
 static void read_many(struct reading *r, const struct yaml_node *map, struct yaml_node *defaults,
 	enum section_id id)
 {
@@ -60,7 +60,8 @@ static void read_many(struct reading *r, const struct yaml_node *map, struct yam
 	}
 }
 
-/* `broker:` or `brokers:`.  Without both there is one with default options, but none in a role. */
+/* Reads `broker:` or `brokers:`, and likewise for databases.  If both are missing, a section with
+ * default options is added, except in the configuration of a child process. */
 static void read_one_or_many(struct reading *r, const struct yaml_node *root, const char *one,
 	const char *many, enum section_id id)
 {
@@ -79,7 +80,7 @@ static void read_one_or_many(struct reading *r, const struct yaml_node *root, co
 	read_leave(r, mark);
 }
 
-/* Values in defaults are wrong or right by themselves, whether a consumer uses them or not. */
+/* Checks the values in `defaults:`, even if no consumer uses them. */
 static void check_defaults(struct reading *r, struct yaml_node *defaults)
 {
 	struct config_consumer c = {0};
@@ -130,7 +131,8 @@ static void build_config(struct reading *r, struct yaml_node *root)
 		read_leave(r, inner);
 	}
 	for (size_t i = 0; i < c->n_databases; i++)
-		has_work = has_work || c->databases[i]->outbox; /* which is published */
+		/* Publishing an outbox is work, even without consumers. */
+		has_work = has_work || c->databases[i]->outbox;
 	if (!has_work)
 		read_error(r, root->place,
 			"is missing\nconsumers: the consumers, by name; at least one");

@@ -22,8 +22,8 @@ static void note_value(struct yaml_pool *pool, const struct yaml_node *node)
 	file->values = value;
 }
 
-/* What a scalar and its copies have in common: the privacy of the anchor's place, or that one of
- * them is a secret.  name: of its option, or NULL. */
+/* An anchored scalar and its copies share the privacy of the anchor's place, unless one of them is
+ * a secret, which makes all secret.  `name` is the scalar's key, and may be NULL. */
 static void share_privacy(const struct yaml_node *node, const char *name)
 {
 	if (node->privacy == PRIVACY_SECRET ||
@@ -48,7 +48,7 @@ static void mark(struct yaml_node *node, struct bytes *names, size_t n, bool is_
 	}
 }
 
-/* After mark, which must have seen all copies. */
+/* Records with each file the values that errors must not quote.  mark must have seen all nodes. */
 static void note_values(struct yaml_pool *pool, struct yaml_node *node)
 {
 	if (node->kind == NODE_SCALAR && !node->is_broken) {

@@ -12,10 +12,10 @@ enum { LEVELS_MAX = YAML_DEPTH_MAX + 1 };
 struct outline {
 	char *p;
 	const char *line;
-	unsigned brackets; /* that are open */
-	bool is_line_new;  /* nothing but blanks is before p */
-	bool has_name;     /* the line, or the item in brackets, has had one */
-	/* The names around p. */
+	unsigned brackets; /* This many brackets are open. */
+	bool is_line_new;  /* The line has only whitespace before p. */
+	bool has_name;     /* The line, or the item in brackets, already has a name. */
+	/* These are the names of the maps that enclose p. */
 	size_t n;
 	struct bytes names[LEVELS_MAX];
 	struct {
@@ -27,10 +27,10 @@ struct outline {
 
 static bool is_blank(char c)
 {
-	return strchr(" \t\n", c) != NULL; /* or the end */
+	return strchr(" \t\n", c) != NULL; /* The terminating NUL matches, too. */
 }
 
-/* Ends the names that something new in this column cannot belong to. */
+/* Closes the maps to which an item in this column cannot belong. */
 static void leave(struct outline *o, size_t column)
 {
 	while (o->n != 0 &&
@@ -58,7 +58,7 @@ static void take_value(struct outline *o, char *text, size_t size)
 		o->levels[o->n - 1].has_value = true;
 }
 
-/* The lines behind "|" or ">" that are indented deeper than their name. */
+/* Reads a block scalar: the lines after "|" or ">" that are indented deeper than their name. */
 static void take_block(struct outline *o)
 {
 	char *begin = strchrnul(o->p, '\n'), *end = begin;
@@ -74,7 +74,7 @@ static void take_block(struct outline *o)
 	o->p = end;
 }
 
-/* A value with a colon may have swallowed other options. */
+/* In a broken file, a value that contains a colon may include the options that follow it. */
 static void hide_swallowed(char *begin, const char *end)
 {
 	char *colon = memmem(begin, (size_t)(end - begin), ": ", 2);
@@ -103,7 +103,7 @@ static void take_quoted(struct outline *o)
 	take_value(o, begin, size);
 }
 
-/* A line without a colon in the place of a name.  Its first word is meant as one. */
+/* Handles a line that lacks the colon after its name, and returns where the value begins. */
 static char *take_lost_name(struct outline *o, char *begin, const char *end)
 {
 	const size_t column = (size_t)(begin - o->line);
@@ -114,7 +114,7 @@ static char *take_lost_name(struct outline *o, char *begin, const char *end)
 	n = begin + n < end && strchr(":= ", begin[n]) != NULL ? n : 0;
 	if (column > o->levels[o->n - 1].column &&
 		(n == 0 || (privacy != PRIVACY_UNKNOWN && privacy != PRIVACY_TARGET)))
-		return begin; /* a value in the line below its name */
+		return begin; /* The line is the value of the name above it. */
 	take_name(o, bytes_of(begin, n), column);
 	return n != 0 ? begin + n + 1 : begin;
 }
@@ -140,7 +140,7 @@ static void take_plain(struct outline *o)
 	take_value(o, begin, (size_t)(end - begin));
 }
 
-/* It may be meant as a value, but the real one follows. */
+/* An anchor is hidden like a value, because it may be a password that begins with "&". */
 static void take_anchor(struct outline *o, size_t size)
 {
 	if (o->is_line_new && o->brackets == 0)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The places of values that may be shown. */
+/* Decides which parts of a value may be shown, and hides the rest in values and in whole files. */
 #include "config/privacy.h"
 
 #include "base/fd.h"
@@ -12,7 +12,7 @@
 
 /* ---- places ---------------------------------------------------------------------------------- */
 
-/* Options of the handlers that come with inboxd.  Only its handler knows what another one means. */
+/* These are options of the bundled handlers.  Any other option of a handler may hold a secret. */
 static const struct {
 	const char *name;
 	enum privacy privacy;
@@ -48,7 +48,8 @@ static enum privacy of_handler_option(struct bytes name, bool is_first)
 	return PRIVACY_UNKNOWN;
 }
 
-/* In any section and map, because errors show options that stand in the wrong one. */
+/* Searches all sections and maps, because errors also show options that stand in the wrong
+ * place. */
 static const struct option *find_option(struct bytes name)
 {
 	for (enum section_id id = 0; id < SECTION_COUNT; id++) {
@@ -66,11 +67,12 @@ static const struct option *find_option(struct bytes name)
 enum privacy privacy_of(const struct bytes *names, size_t n, bool is_first)
 {
 	const struct option *o = NULL;
-	if (n != 0 && bytes_match(names[0], "x-*")) /* an alias may take it anywhere */
+	if (n != 0 && bytes_match(names[0], "x-*")) /* An alias may copy the value to any option. */
 		return PRIVACY_SECRET;
 	for (size_t i = 0; i < n; i++) {
 		if (o != NULL && o->type == OPTION_MANY &&
-			++i == n) /* behind a name of the user's */
+			/* The name of a broker, database, consumer or route is skipped. */
+			++i == n)
 			return PRIVACY_UNKNOWN;
 		o = find_option(names[i]);
 		if (o == NULL)
@@ -85,7 +87,7 @@ enum privacy privacy_of(const struct bytes *names, size_t n, bool is_first)
 		return PRIVACY_OPEN;
 	if ((o->flags & OPTION_SECRET) != 0)
 		return PRIVACY_SECRET;
-	/* A text in the place of a section is probably an address. */
+	/* A string in the place of a section is probably an address. */
 	if (o->type == OPTION_URL || o->type == OPTION_ONE || o->type == OPTION_MANY)
 		return PRIVACY_TARGET;
 	return o->type == OPTION_URIS        ? PRIVACY_URI
@@ -101,14 +103,15 @@ static void hide(char *from, size_t size)
 		from[i] = from[i] == '\n' ? '\n' : MASK_BYTE;
 }
 
-/* The length of a ${NAME} at the beginning; 0: there is none. */
+/* Returns the length of the ${NAME} that the text begins with, or 0. */
 static size_t variable_size(const char *text)
 {
 	size_t n = strncmp(text, "${", 2) == 0 ? 2 + strspn(text + 2, NAME) : 0;
 	return n != 0 && text[n] == '}' ? n + 1 : 0;
 }
 
-/* Too short for a secret, or a number with its unit, a boolean, or a plain path. */
+/* A value is harmless if it is very short, a small number or quantity, a boolean, or a plain
+ * path. */
 static bool is_harmless(const char *text)
 {
 	size_t digits = 0;
@@ -124,7 +127,7 @@ static bool is_harmless(const char *text)
 		(text[0] == '/' && text[strspn(text, SMALL DIGITS "/_-.")] == '\0');
 }
 
-/* "eu", "--verbose", "{key}", "{header:tenant}". */
+/* Accepts very short values, flags and placeholders: "eu", "--verbose", "{header:tenant}". */
 static bool is_without_content(const char *text)
 {
 	enum { FLAG_MAX = 20 };
@@ -147,7 +150,7 @@ static bool is_shown_whole(enum privacy privacy, const char *value)
 	return privacy != PRIVACY_SECRET && is_without_content(value);
 }
 
-/* "orders", "v2", "{json:/id}"; not the token in the path of a webhook. */
+/* Accepts path segments such as "orders", "v2" and "{json:/id}", but not the token of a webhook. */
 static bool is_plain_segment(const char *text, size_t size)
 {
 	enum { WORD_MAX = 20 };
@@ -169,7 +172,7 @@ static void hide_segments(char *path, const char *end)
 	}
 }
 
-/* The names of its parameters stay. */
+/* Hides the values in the query of a URL, and keeps the names of the parameters. */
 static void hide_query(char *query)
 {
 	while (*query != '\0') {
@@ -192,7 +195,7 @@ static void hide_url(char *text, bool is_broker)
 	char *colon = user + strcspn(user, ":@");
 	if (at != NULL && (at < path || colon < path)) {
 		char *from = !is_broker ? user : *colon == ':' ? colon + 1 : at;
-		if (at > query) /* or the "@" belongs to the query */
+		if (at > query) /* The "@" may belong to the query, so all the rest is hidden. */
 			at += strlen(at);
 		hide(from, (size_t)(at - from));
 		query = at + strcspn(at, "?#");
@@ -214,7 +217,7 @@ static void hide_target(char *text)
 		hide(rest + 1, strlen(rest + 1));
 }
 
-/* scram_client_key=…, and options='-c app.name=…'. */
+/* Hides keys and custom settings in a conninfo: scram_client_key=…, options='-c app.name=…'. */
 static void hide_settings(char *text)
 {
 	for (char *p = text; *p != '\0';) {

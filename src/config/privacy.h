@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* How much of a value people may see.  Its place in the configuration decides, and a place that is
- * not known to be harmless may hold a secret.  mask.h finds passwords in what remains. */
+/* Decides by the place of a value in the configuration how much of it people may see.  A place that
+ * is not known to be harmless may hold a secret.  mask.h finds passwords in what remains. */
 #ifndef INBOXD_CONFIG_PRIVACY_H
 #define INBOXD_CONFIG_PRIVACY_H
 
@@ -8,24 +8,24 @@
 
 enum privacy {
 	PRIVACY_OPEN,
-	PRIVACY_CONNINFO, /* all but keys, and settings that are not PostgreSQL's own */
-	PRIVACY_URI,      /* of a broker: all but password and query */
-	PRIVACY_TARGET,   /* a program without arguments; of a URL the host and plain words */
-	PRIVACY_PATH,     /* only if it is an absolute path */
-	PRIVACY_UNKNOWN,  /* only short values, small numbers with their units, and plain paths */
-	PRIVACY_PASSED,   /* a header or variable: only three bytes, a flag, or a placeholder */
-	PRIVACY_ARGUMENT, /* the same, but an error about it may name it as a file */
-	PRIVACY_SECRET,   /* nothing */
+	PRIVACY_CONNINFO, /* Hides keys, and settings that are not PostgreSQL's own. */
+	PRIVACY_URI,      /* Hides the password and the query values of a broker's URI. */
+	PRIVACY_TARGET,   /* Shows a program without arguments, or a URL's host and plain words. */
+	PRIVACY_PATH,     /* Shows only a path that is absolute or begins with a variable. */
+	PRIVACY_UNKNOWN,  /* Shows only short values, small quantities, and plain paths. */
+	PRIVACY_PASSED,   /* Shows a header or variable if it is tiny, a flag, or a placeholder. */
+	PRIVACY_ARGUMENT, /* Acts like PRIVACY_PASSED, but an error may name the value as a file. */
+	PRIVACY_SECRET,   /* Shows nothing. */
 };
 
-/* names: of the maps around the value, from the top level on.  is_first: it is no later item of a
- * list.  Pure. */
+/* Returns the privacy of the value to which the keys in `names` lead from the top level.  is_first
+ * is false for the second and later items of a list. */
 enum privacy privacy_of(const struct bytes *names, size_t n, bool is_first);
 
-/* Overwrites with MASK_BYTE what must not be seen of a value as it is written.  Pure. */
+/* Overwrites the secret parts of a value, as the file has it, with MASK_BYTE. */
 void privacy_hide(enum privacy privacy, char *text, size_t size);
 
-/* Appends what may be seen of a value, with MASK for the rest.  Pure. */
+/* Appends a value with MASK in place of its secret parts. */
 void privacy_show(enum privacy privacy, const char *text, struct buf *out);
 
 #endif

@@ -13,11 +13,11 @@
 
 #define DIGITS "0123456789"
 
-/* Their names and units are those of RabbitMQ's clients. */
+/* The parameters have the names and units that RabbitMQ's clients use. */
 static const struct parameter {
 	const char *name;
 	const char *option;
-	const char *unit; /* NULL: a path in the map tls */
+	const char *unit; /* The unit is NULL for paths, whose options are in the map tls. */
 	const char *what;
 } parameters[] = {
 	{"heartbeat", "heartbeat", "s", "a whole number of seconds"},
@@ -32,8 +32,9 @@ struct lifting {
 	struct yaml_pool *pool;
 	struct diags *diags;
 	struct yaml_node *broker;
-	const char *path;            /* "brokers.main" */
-	const struct yaml_node *uri; /* the present one */
+	/* Errors name the broker by this path, such as "brokers.main". */
+	const char *path;
+	const struct yaml_node *uri; /* This URI is being read. */
 	bool is_lifted[N_PARAMETERS];
 };
 
@@ -44,7 +45,7 @@ const char *query_find(const char *uri)
 		return NULL;
 	const char *at = strrchr(host, '@');
 	host = at != NULL ? at + 1 : host + 3;
-	/* What is no port may be the beginning of a password whose host is missing. */
+	/* Anything but a port after the colon may be a password in a URI that lacks its host. */
 	const char *end = host + strcspn(host, "/?"),
 		   *colon = memrchr(host, ':', (size_t)(end - host));
 	if (colon != NULL && end[-1] != ']' && colon + 1 + strspn(colon + 1, DIGITS) != end)
@@ -77,7 +78,7 @@ static const char *hint_for(struct lifting *l, const char *name)
 	       "keyfile";
 }
 
-/* The text for the option; NULL if the value is wrong. */
+/* Converts the value of a parameter to that of its option.  Returns NULL if the value is wrong. */
 static const char *option_text(struct lifting *l, const struct parameter *p, const char *value)
 {
 	AUTO(buf) struct buf text = {0};
@@ -117,7 +118,7 @@ static void add_option(
 	yaml_append(l->pool, map, yaml_new_scalar(l->pool, l->uri->place, bytes_str(name)), value);
 }
 
-/* NULL if it is no map, which is reported when it is read. */
+/* Finds or adds the broker's map tls.  Returns NULL if tls is no map; read_section reports that. */
 static struct yaml_node *tls_map(struct lifting *l)
 {
 	struct yaml_node *tls = yaml_find(l->broker, "tls");
@@ -154,7 +155,7 @@ static bool set_option(struct lifting *l, const struct parameter *p, const char 
 		l->path, p->name, p->unit != NULL ? "" : "tls.", p->option);
 }
 
-/* value NULL: there is no "=". */
+/* Sets the option for one parameter.  The value is NULL if the parameter has no "=". */
 static bool lift_parameter(struct lifting *l, const char *name, const char *value)
 {
 	for (const struct parameter *p = parameters; p < parameters + N_PARAMETERS; p++)
@@ -176,7 +177,7 @@ static void lift_uri(struct lifting *l, struct yaml_node *uri)
 	if (query == NULL)
 		return;
 	l->uri = uri;
-	/* The first error ends it: behind "password=" an "&" may be a part of the value. */
+	/* The first error stops the loop, because an "&" may be part of a password. */
 	AUTO(free) char *copy = xstrdup(query + 1);
 	for (char *rest = copy; rest != NULL;) {
 		char *value = strsep(&rest, "&");

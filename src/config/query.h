@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The parameters of a URI, "?heartbeat=30". */
+/* Reads the query parameters of a URI, such as "?heartbeat=30". */
 #ifndef INBOXD_CONFIG_QUERY_H
 #define INBOXD_CONFIG_QUERY_H
 
@@ -9,11 +9,11 @@ struct diags;
 struct yaml_node;
 struct yaml_pool;
 
-/* The "?" that begins the parameters; NULL if there is none, or if it may be a part of a password
- * that was not escaped.  Pure. */
+/* Returns the "?" that begins the query, or NULL if there is none or it may be part of a
+ * password. */
 const char *query_find(const char *uri);
 
-/* Whether an error may quote the name of a parameter: it is a short word.  Pure. */
+/* Returns whether the name of a parameter is a short word, which an error may quote. */
 bool query_is_word(struct bytes name);
 
 /* Removes the parameters from the URIs of all brokers in a configuration's tree, and sets the

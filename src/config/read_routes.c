@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Reads the routes of a consumer that is complete otherwise. */
+/* Reads the routes of a consumer, after all its other options have been read and checked. */
 #include "base/fd.h"
 #include "config/read.h"
 #include "config/route.h"
@@ -19,7 +19,7 @@ static bool is_by_routing_key(const struct config_consumer *c)
 
 /* ---- one route ------------------------------------------------------------------------------- */
 
-/* The consumer's options are meant for the consumer's handler, if it names one. */
+/* A route inherits the consumer's `options`, unless the consumer names a different handler. */
 static void complete_handler(
 	struct reading *r, const struct config_consumer *c, struct config_route *route)
 {
@@ -88,7 +88,7 @@ static int by_precedence(const void *a, const void *b, void *consumer)
 		(*(struct config_route *const *)b)->name, is_by_routing_key(consumer));
 }
 
-/* Any other handler may keep its options in static variables. */
+/* Only the bundled handlers are known not to keep their options in static variables. */
 static bool can_be_shared(const char *handler)
 {
 	return strcmp(handler, "sql") == 0 || strcmp(handler, "exec") == 0 ||

@@ -17,13 +17,14 @@ static inline bool config_has_routes(const struct config_consumer *c)
 	return c->route.text != NULL;
 }
 
-/* Whether a route of this name takes more than one value. */
+/* Returns whether a route of this name matches more than one value. */
 bool route_is_pattern(const char *name, bool is_by_routing_key);
-/* Like strcmp: which of two routes is tried first.  Their order in the file does not count. */
+/* Compares like strcmp, by the order in which routes are tried.  Their order in the file is
+ * ignored. */
 int route_compare(const char *a, const char *b, bool is_by_routing_key);
 
-/* The route of a message.  *value is replaced by what its source gives.  NULL: it has none, and err
- * says why, without the value. */
+/* Returns the route of a message, and stores the value of the source `route` in *value.  Returns
+ * NULL if no route matches; err then says why, without quoting the value. */
 const struct config_route *route_find(const struct config_consumer *c,
 	const struct source_message *sm, struct buf *value, struct err *err);
 /* Returns the consumer's defaults if no route has this name. */

@@ -9,12 +9,12 @@
 struct entry {
 	const char *source, *name, *kind, *rule, *fingerprint;
 	bool is_topic;        /* The source has SOURCE_IS_TOPIC. */
-	bool is_in_both;      /* the other record has the same */
-	bool is_name_in_both; /* or at least its source and name */
+	bool is_in_both;      /* The other record has an equal entry. */
+	bool is_name_in_both; /* The other record has an entry with this source and name. */
 };
 
 struct record {
-	struct entry *entries; /* owned */
+	struct entry *entries; /* The caller of record_of frees the entries. */
 	size_t n;
 };
 
@@ -44,7 +44,7 @@ void route_keys_add(const struct config_consumer *c, struct buf *out)
 	}
 }
 
-/* NULL: the record ends. */
+/* Removes the next string from a record and returns it, or NULL at the end of the record. */
 static const char *take_text(struct bytes *rest)
 {
 	const char *text = (const char *)rest->data;
@@ -99,13 +99,13 @@ static void mark_common(struct record *a, struct record *b)
 	}
 }
 
-/* An own key begins with the name of its route. */
+/* If a route has its own rule for keys, its keys begin with the name of the route. */
 static bool make_same_keys(const struct entry *a, const struct entry *b)
 {
 	return have_same_rules(a, b) && (a->kind[0] != 'o' || is_same(a->name, b->name));
 }
 
-/* Whether a message that the old route has handled may go to the new one now. */
+/* Returns whether a message that the old route has handled may now go to the new route. */
 static bool may_move(const struct entry *old, const struct entry *new)
 {
 	if (old->kind[0] == 'i' || new->kind[0] == 'i')

@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-/* Reads the options of a section.  An option may be a list or a map, and an item a section again.
- */
+/* Reads the options of a section, including lists and maps, whose items may be sections again. */
 #include "base/fd.h"
 #include "config/read.h"
 
 #include <strings.h>
 
-/* Reads node into a field as enum option_type has it; texts belong to the pool.  If the value is
- * wrong, reports that, leaves the field unchanged and returns false. */
+/* Reads a node into a field of the type that enum option_type names; the pool owns the strings.  A
+ * wrong value is reported, leaves the field unchanged, and makes the function return false. */
 typedef bool read_field(
 	struct reading *r, const struct option *o, struct yaml_node *node, void *field);
 
@@ -46,8 +45,8 @@ static bool read_sqlstate(
 	return true;
 }
 
-/* The form of a plain text decides: an integer, true, false, or else text, unless another reader of
- * YAML could take it for something else. */
+/* Reads an argument of a queue.  An unquoted value is an integer, a boolean or a string by its
+ * form, and is refused if other YAML parsers could disagree about its type. */
 static bool read_argument(
 	struct reading *r, const struct option *o, struct yaml_node *node, void *item)
 {
@@ -102,11 +101,11 @@ static bool read_binding(
 /* ---- lists and maps ------------------------------------------------------------------------ */
 
 static const struct list {
-	enum node_kind kind; /* NODE_SCALAR: a list of texts, or one text */
+	enum node_kind kind; /* NODE_SCALAR accepts a list of strings, or a single string. */
 	read_field *read;
-	enum option_type type; /* of an item that read_value reads */
-	size_t size;           /* of an item */
-	size_t most;           /* items */
+	enum option_type type; /* read_value reads each item as this type. */
+	size_t size;           /* Each item takes this many bytes. */
+	size_t most;           /* The list may have this many items. */
 	const char *hint;
 } lists[OPTION_TYPE_COUNT] = {
 	[OPTION_PATHS] = {NODE_SCALAR, read_value, OPTION_DIRECTORY, sizeof(char *), 100},
@@ -129,7 +128,7 @@ static bool is_tls(const char *uri)
 	return strncmp(uri, "amqps", 5) == 0;
 }
 
-/* Whether the last text of a list fits to those before it. */
+/* Checks the last string of a list against the strings before it. */
 static bool check_last(struct reading *r, const struct option *o, const struct yaml_node *node,
 	const struct string_list *list)
 {
@@ -153,7 +152,7 @@ static bool read_list(
 	const struct list *l = &lists[o->type];
 	bool has_texts = l->kind == NODE_SCALAR, is_one = has_texts && node->kind != NODE_LIST;
 	struct yaml_node **items = is_one ? &node : node->items;
-	struct string_list array = {.n = 0}; /* or of other items: the layout is the same */
+	struct string_list array = {.n = 0}; /* Lists of other items have the same layout. */
 	struct option item = *o;
 	size_t n = is_one ? 1 : node->n, n_good = 0;
 	if (node->is_broken || (node->kind == NODE_NULL && o->def == NULL) ||
@@ -230,7 +229,7 @@ bool read_names(
 	for (size_t i = 0; i < map->n; i++) {
 		const struct yaml_node *key = map->keys[i];
 		AUTO(free) char *name = xasprintf("%s%s", prefix, key->text);
-		/* "batch.max" is how errors and the manual page write it, not the file. */
+		/* Only errors and the manual write "batch.max"; a file must use a nested map. */
 		const struct option *o =
 			strchr(key->text, '.') == NULL ? schema_find(s, name) : NULL;
 		if (key->is_broken) {
@@ -269,8 +268,8 @@ struct yaml_node *read_default(struct reading *r, const struct option *o, struct
 	return list;
 }
 
-/* The consumer's own options merged with those in defaults, map by map.  Only the handler knows
- * what they mean: host/api_options.c. */
+/* Merges a handler's `options` with those in `defaults:`, map by map.  Only the handler knows their
+ * meaning, so host/api_options.c checks them later. */
 static struct yaml_node *merge_options(
 	struct reading *r, const struct option *o, const struct level *at)
 {
@@ -301,7 +300,7 @@ struct yaml_node **read_section(
 		struct yaml_node *node = level_find(at, o->name);
 		if (node == NULL && o->def != NULL)
 			node = read_default(r, o, at->place);
-		/* Errors in defaults were reported there. */
+		/* Errors in inherited values were reported when `defaults:` was read. */
 		r->is_quiet =
 			was_quiet || (node != NULL && yaml_at(at->own, o->name, '.', NULL) == NULL);
 		if (o->type == OPTION_FREE)
@@ -338,7 +337,7 @@ void read_computed(
 	const struct option *o = schema_find(s, option);
 	struct yaml_node **value = &origin->values[o - s->options];
 	bool was_quiet = r->is_quiet;
-	r->is_quiet = true; /* it is only wrong where other options are */
+	r->is_quiet = true; /* A computed value is wrong only after an error in another option. */
 	if (*value == NULL) {
 		*value = yaml_new_scalar(r->pool, origin->level.place, bytes_str(text));
 		(void)read_option(r, o, *value, (char *)base + o->offset);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The options rate and stream_start. */
+/* Reads the option rate, and fits the prefetch to it. */
 #include "base/fd.h"
 #include "base/timestamp.h"
 #include "config/read.h"
@@ -10,12 +10,12 @@
 enum {
 	MOST_MESSAGES = 1000000,
 	LONGEST_MS = 86400000,
-	HELD_MS = 5000, /* by default, a consumer holds the messages for so long a time */
-	/* Retries may take half of the rate, and half of the broker's time is for the handler. */
+	HELD_MS = 5000, /* By default, a consumer prefetches the messages for this time. */
+	/* Retries may use half of the rate, and the handler half of consumer_timeout. */
 	TIMEOUT_PART = 4,
 };
 
-/* "5/s", "100/10m" */
+/* Parses a rate such as "5/s" or "100/10m". */
 static bool parse_rate(const char *text, struct config_rate *ret)
 {
 	const char *slash = strchr(text, '/');
@@ -53,7 +53,7 @@ static bool parse_start(const char *text, int64_t *ret_s)
 void check_times(struct reading *r, struct config_consumer *c)
 {
 	const struct level *at = &c->origin->level;
-	/* Errors in defaults were reported there. */
+	/* An error in an inherited rate was reported when `defaults:` was read. */
 	if (c->rate_text != NULL && !parse_rate(c->rate_text, &c->rate))
 		refuse_if(r, at, yaml_find(at->own, "rate") != NULL, "rate",
 			"must be a number of messages, a slash, and a time\n"

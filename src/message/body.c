@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Each step leaves its result in `content`.  Compression is zlib's work, and character sets are
- * iconv's. */
+/* Decodes a body in steps, each of which leaves its result in `content`.  zlib undoes the
+ * compression, and iconv converts the character set. */
 #include "message/body.h"
 
 #include "base/fd.h"
@@ -15,9 +15,9 @@
 #include <zlib.h>
 
 enum {
-	PIECE = 4096, /* the output grows by at least so much */
+	PIECE = 4096, /* The output buffer grows by at least this many bytes. */
 	MOST_LAYERS = 2,
-	CHARSET_MAX = 40, /* as IANA allows */
+	CHARSET_MAX = 40, /* IANA allows no longer name. */
 };
 
 #define UTF8_MARK "\xef\xbb\xbf"
@@ -27,7 +27,7 @@ static bool begins(struct bytes b, const char *with, size_t n)
 	return b.size >= n && memcmp(b.data, with, n) == 0;
 }
 
-/* UTF-16 may be valid UTF-8, too, but it has zeros. */
+/* UTF-16 text may also be valid UTF-8, but its zero bytes tell it apart. */
 static bool is_plain_text(struct bytes b)
 {
 	return b.size == 0 || (memchr(b.data, '\0', b.size) == NULL && utf8_is_valid(b));
@@ -48,7 +48,8 @@ static bool is_gzip(struct bytes b)
 	return begins(b, "\x1f\x8b", 2);
 }
 
-/* RFC 1950.  Publishers also call the data without this head "deflate", and either one "gzip". */
+/* Recognises the header of RFC 1950.  Publishers also use the name "deflate" for data without this
+ * header, and the name "gzip" for both forms. */
 static bool is_zlib(struct bytes b)
 {
 	return b.size >= 2 && (b.data[0] & 0x8f) == 8 && (b.data[0] << 8 | b.data[1]) % 31 == 0;
@@ -62,7 +63,7 @@ static enum body_state run_inflate(z_stream *z, uint64_t max_bytes, struct buf *
 		const int result = inflate(z, Z_NO_FLUSH);
 		out->size += PIECE - z->avail_out;
 		if (result == Z_MEM_ERROR)
-			abort(); /* as in xmalloc */
+			abort(); /* Lack of memory ends the process, as in xmalloc. */
 		if (out->size > max_bytes)
 			return BODY_TOO_LARGE;
 		if (result == Z_STREAM_END && z->avail_in == 0)
@@ -82,7 +83,7 @@ static enum body_state unpack_once(struct body *b, uint64_t max_bytes)
 	z_stream z = {.next_in = b->content.data, .avail_in = (uInt)b->content.size};
 	const bool has_head = is_gzip(b->content) || is_zlib(b->content);
 	if (inflateInit2(&z, has_head ? GZIP_OR_ZLIB : NO_HEAD) != Z_OK)
-		abort(); /* out of memory */
+		abort(); /* Only lack of memory makes inflateInit2 fail. */
 	const enum body_state state = run_inflate(&z, max_bytes, &out);
 	(void)inflateEnd(&z);
 	if (state == BODY_DECODED)
@@ -92,7 +93,7 @@ static enum body_state unpack_once(struct body *b, uint64_t max_bytes)
 
 static enum body_state unpack(struct body *b, const struct label *label, uint64_t max_bytes)
 {
-	/* By the outer layer, and by the inner one. */
+	/* The first index is the outer layer of compression, and the second is the inner one. */
 	static const char *const names[2][3] = {{"deflate", "deflate, deflate", "gzip, deflate"},
 		{"gzip", "deflate, gzip", "gzip, gzip"}};
 	const bool is_outer_gzip = is_gzip(b->content);
@@ -108,13 +109,14 @@ static enum body_state unpack(struct body *b, const struct label *label, uint64_
 	}
 	if (state == BODY_DECODED || state == BODY_TOO_LARGE || !is_plain_text(b->content))
 		return state;
-	b->compression = done != 0 ? names[is_outer_gzip][0] : NULL; /* the label says too much */
+	/* The content is plain text, so the label named a compression that was not applied. */
+	b->compression = done != 0 ? names[is_outer_gzip][0] : NULL;
 	return done != 0 ? BODY_DECODED : BODY_AS_SENT;
 }
 
 /* ---- character sets -------------------------------------------------------------------------- */
 
-/* The character set that a byte order mark stands for, other than UTF-8; NULL: there is none. */
+/* Returns the character set of a byte order mark, or NULL for UTF-8 and for text without a mark. */
 static const char *marked_charset(struct bytes b)
 {
 	if (begins(b, "\xff\xfe\0\0", 4) || begins(b, "\0\0\xfe\xff", 4))
@@ -122,7 +124,8 @@ static const char *marked_charset(struct bytes b)
 	return begins(b, "\xff\xfe", 2) || begins(b, "\xfe\xff", 2) ? "UTF-16" : NULL;
 }
 
-/* False: iconv does not know the name.  Python writes "latin-1" and "utf-16-le". */
+/* Returns false if iconv does not know the character set.  The name is also tried without its
+ * punctuation, because Python writes "latin-1" and "utf-16-le". */
 static bool open_converter(struct bytes charset, struct bytes text, iconv_t *ret)
 {
 	char name[CHARSET_MAX + 1] = "", bare[CHARSET_MAX + sizeof "be"] = "";
@@ -133,11 +136,12 @@ static bool open_converter(struct bytes charset, struct bytes text, iconv_t *ret
 		const char c = (char)tolower(charset.data[i]);
 		if (isalnum((uint8_t)c) != 0)
 			bare[n++] = c;
-		else if (c != '-' && c != '_' && c != '.') /* a slash would bring options */
+		/* iconv would read the text after a slash as options. */
+		else if (c != '-' && c != '_' && c != '.')
 			return false;
 		name[i] = c;
 	}
-	/* Without a mark, the first character tells the order: it is nearly always ASCII. */
+	/* Without a mark, the first character shows the byte order: it is nearly always ASCII. */
 	if ((strcmp(bare, "utf16") == 0 || strcmp(bare, "utf32") == 0) &&
 		marked_charset(text) == NULL) {
 		(void)stpcpy(bare + n, text.data[0] == 0 ? "be" : "le");
@@ -157,17 +161,17 @@ static const struct variant {
 	char ascii;
 	const char *read_as;
 } variants[] = {
-	{'\\', "\xc2\xa5"},     /* Shift_JIS: yen */
-	{'~', "\xe2\x80\xbe"},  /* Shift_JIS: overline */
-	{'\\', "\xe2\x82\xa9"}, /* Johab: won */
-	{'%', "\xd9\xaa"},      /* IBM864: Arabic percent sign */
-	{'\x1a', "\x1c"},       /* IBM943 and others exchange three control characters */
+	{'\\', "\xc2\xa5"},     /* Shift_JIS has the yen sign here. */
+	{'~', "\xe2\x80\xbe"},  /* Shift_JIS has the overline here. */
+	{'\\', "\xe2\x82\xa9"}, /* Johab has the won sign here. */
+	{'%', "\xd9\xaa"},      /* IBM864 has the Arabic percent sign here. */
+	{'\x1a', "\x1c"},       /* IBM943 and others exchange three control characters. */
 	{'\x1c', "\x7f"},
 	{'\x7f', "\x1a"},
 };
 enum { N_VARIANTS = sizeof variants / sizeof variants[0] };
 
-/* The letter in front shows that the character set is based on ASCII. */
+/* The probe begins with a letter, which shows whether the character set is based on ASCII. */
 static bool has_variant(iconv_t converter, const struct variant *v)
 {
 	char probe[] = {'A', v->ascii}, result[16] = "";
@@ -212,7 +216,7 @@ static enum body_state convert(struct body *b, struct bytes charset, uint64_t ma
 	for (bool is_over = false; !is_over && state == BODY_DECODED;) {
 		char *to = (char *)buf_reserve(&out, PIECE);
 		size_t room = PIECE;
-		is_over = left == 0; /* then it gives what it has kept back */
+		is_over = left == 0; /* A last call without input flushes the converter. */
 		if (iconv(converter, is_over ? NULL : &from, &left, &to, &room) == (size_t)-1 &&
 			errno != E2BIG)
 			state = BODY_WRONG_CHARSET;
@@ -230,7 +234,8 @@ static enum body_state convert(struct body *b, struct bytes charset, uint64_t ma
 	return state;
 }
 
-/* Binary data may begin like a mark, so a failure counts only if a label names a character set. */
+/* Binary data may begin like a byte order mark, so a failed conversion is an error only if the
+ * label names a character set. */
 static enum body_state make_utf8(struct body *b, const struct label *label, uint64_t max_bytes)
 {
 	const char *marked = marked_charset(b->content);
@@ -238,7 +243,7 @@ static enum body_state make_utf8(struct body *b, const struct label *label, uint
 	enum body_state state = BODY_AS_SENT;
 	if (marked != NULL && (is_labelled || !label->is_binary))
 		state = convert(b, bytes_str(marked), max_bytes);
-	/* ISO 2022 looks like ASCII. */
+	/* Text in ISO 2022 looks like ASCII, but must be converted. */
 	if (state != BODY_DECODED && state != BODY_TOO_LARGE && is_labelled &&
 		(!is_plain_text(b->content) ||
 			memmem(label->charset.data, label->charset.size, "2022", 4) != NULL))
@@ -276,8 +281,7 @@ static enum body_state later_of(enum body_state before, enum body_state step)
 	return step != BODY_AS_SENT ? step : before;
 }
 
-/* Nearly all bodies are JSON without a label.  No compression with a head begins
- * with a bracket. */
+/* Nearly all bodies are JSON without a label.  No compression header begins with a bracket. */
 static bool is_usual(const struct props *props, struct bytes sent, const struct body_rule *rule)
 {
 	const struct bytes type = props->value[PROP_CONTENT_TYPE];

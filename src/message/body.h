@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Decodes a body: takes it out of a section of AMQP 1.0, unpacks it, converts it to UTF-8, and
- * drops a byte order mark.  Pure.
- *
- * A body that is plain UTF-8 text stays as it is, whatever its label says. */
+/* Decodes a body: takes it out of its AMQP 1.0 sections, decompresses it, converts it to UTF-8, and
+ * drops a byte order mark.  Plain UTF-8 text stays unchanged, whatever its label says. */
 #ifndef INBOXD_MESSAGE_BODY_H
 #define INBOXD_MESSAGE_BODY_H
 
@@ -10,32 +8,32 @@
 #include "message/props.h"
 
 struct body_rule {
-	uint64_t max_bytes;   /* of the decoded body, and of each step to it */
-	const char *encoding; /* for messages without content_encoding; may be NULL */
+	uint64_t max_bytes;   /* No step of decoding may give more bytes. */
+	const char *encoding; /* This replaces a missing content_encoding, and may be NULL. */
 };
 
 enum body_state {
 	BODY_AS_SENT,
 	BODY_DECODED,
-	BODY_TOO_LARGE, /* it unpacks beyond max_bytes */
+	BODY_TOO_LARGE, /* The decoded body exceeds max_bytes. */
 	BODY_UNKNOWN_COMPRESSION,
-	BODY_DAMAGED, /* it cannot be unpacked */
+	BODY_DAMAGED, /* The body cannot be decompressed. */
 	BODY_UNKNOWN_CHARSET,
 	BODY_WRONG_CHARSET,
-	BODY_NO_CONTENT, /* an AMQP 1.0 value that is neither text nor binary */
+	BODY_NO_CONTENT, /* The body is an AMQP 1.0 value that is neither text nor binary. */
 };
 
-/* Begins as {0}. */
+/* Holds the result of body_decode, and must be zeroed before that call. */
 struct body {
 	enum body_state state;
-	struct bytes content; /* of BODY_DECODED; in store, or in the body as it was sent */
+	struct bytes content; /* With BODY_DECODED, this points into store or the sent body. */
 	struct buf store;
-	/* How it was sent, by the names of HTTP.  Both are borrowed. */
-	const char *compression; /* NULL: none */
-	struct bytes charset;    /* empty: UTF-8, or no text */
+	/* These borrowed strings say how the body was sent, in the names that HTTP uses. */
+	const char *compression; /* This is NULL if the body was not compressed. */
+	struct bytes charset;    /* This is empty for UTF-8 and for binary data. */
 };
 
-/* Whether the broker says that the body is still encoded as AMQP 1.0. */
+/* Returns whether the broker has marked the body as still encoded in AMQP 1.0. */
 bool body_is_amqp1(const struct props *props);
 
 void body_decode(
@@ -47,7 +45,7 @@ static inline void body_done(struct body *b)
 		buf_done(&b->store);
 }
 
-/* RC_OK, or RC_REJECT with why there is no content, and what to do. */
+/* Returns RC_REJECT if the body could not be decoded; err then has the reason and a hint. */
 enum rc body_check(const struct body *b, struct err *err) MUST_CHECK;
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* The text was checked before, so this reads it once and checks nothing.  Long content becomes a
- * hash, so that no byte is sorted again at each level above it. */
+/* Writes the canonical form of JSON that is known to be valid.  Long content is replaced by its
+ * hash, so that the enclosing objects do not sort the same bytes again. */
 #include "message/canonical.h"
 
 #include "base/fd.h"
@@ -24,7 +24,7 @@ static void skip_separators(struct text *t)
 		t->p++;
 }
 
-/* The whole form that begins there. */
+/* Returns the canonical value that begins at p, including its letter and size. */
 static struct bytes form_at(const uint8_t *p)
 {
 	size_t size = 0;
@@ -46,7 +46,7 @@ static size_t member_size(const uint8_t *member)
 	return name + form_at(member + name).size;
 }
 
-/* Sorts the n members from `at` on. */
+/* Sorts the n members that begin at the offset `at`, and keeps only the last of each name. */
 static void sort_members(struct buf *out, size_t at, size_t n)
 {
 	AUTO(free) const uint8_t **members = xcalloc(n, sizeof *members);
@@ -63,7 +63,7 @@ static void sort_members(struct buf *out, size_t at, size_t n)
 
 static void add_value(struct buf *out, struct text *t);
 
-/* These append the content, and return its letter. */
+/* The next three functions append the content of a value, and return the letter of its type. */
 
 static uint8_t add_container(struct buf *out, struct text *t)
 {

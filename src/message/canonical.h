@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* One form for all JSON texts with the same content, for fingerprints.  Pure.
+/* Gives all JSON texts with the same content the same form, for fingerprints.
  *
  * Spaces, escapes and the order of members do not count; of a name that stands twice, the last
  * value does.  Numbers count as they are written.  Hashes of this form are stored, so it never

@@ -11,8 +11,8 @@ struct decoded {
 	struct buf properties;
 };
 
-/* The message itself if its body is as it was sent.  Otherwise a copy in *ret, which borrows from
- * it, and whose labels fit the decoded body.  *ret may have an earlier copy, or NULL. */
+/* Returns sm unless its body was decoded.  Otherwise it returns a copy with the decoded body and
+ * matching properties.  The copy borrows from sm, and replaces *ret, which may be NULL. */
 const struct source_message *decoded_of(const struct source_message *sm, struct decoded **ret);
 void decoded_free(struct decoded *d);
 

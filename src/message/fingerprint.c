@@ -4,7 +4,7 @@
 #include "message/key.h"
 
 enum {
-	/* The first byte of a fingerprint in the first form. */
+	/* A fingerprint of KEY_FORM_FIRST begins with one of these two bytes. */
 	FIRST_OF_BODY = 1,
 	FIRST_OF_FIELDS = 2,
 	FIRST_HASH_SIZE = 16,
@@ -32,7 +32,8 @@ static bool add_field(
 	return result != SOURCE_UNUSABLE;
 }
 
-/* body: what the source `body` stands for.  The end of scratch is used, and stays as it is. */
+/* Hashes the fields of a rule, and reads `body` wherever the rule names the source body.  The
+ * content of scratch is preserved; only the space after it is used. */
 static bool hash_content(const struct key_rule *rule, const struct source_message *sm,
 	const struct source *body, struct buf *scratch, uint8_t ret[HASH_SIZE], struct err *err)
 {
@@ -61,7 +62,7 @@ static bool has_body(const struct key_rule *rule)
 	return rule->n == 0;
 }
 
-/* FNV-1a, folded to 24 bits: it only has to tell a few kinds of messages apart. */
+/* Computes FNV-1a, folded to 24 bits, which is enough to tell a few kinds of messages apart. */
 static uint32_t quick_hash(struct bytes b)
 {
 	uint32_t hash = UINT32_C(2166136261);
@@ -121,7 +122,7 @@ void fingerprint_of_unusable(
 
 /* ---- comparing ------------------------------------------------------------------------------- */
 
-/* What is not there is empty. */
+/* Holds the parts of a fingerprint.  A part that the fingerprint lacks is empty. */
 struct parts {
 	struct bytes rule, hash, decoded, kind;
 };
@@ -144,13 +145,13 @@ static struct parts parts_of(struct bytes f)
 	return p;
 }
 
-/* A body that was sent as it is has no second hash. */
+/* A body that needed no decoding has no second hash, so its first hash is used. */
 static struct bytes decoded_of(const struct parts *p)
 {
 	return p->decoded.size != 0 ? p->decoded : bytes_of(p->hash.data, DECODED_SIZE);
 }
 
-/* The rule `none` has zeros. */
+/* With `fingerprint: none`, the bytes that identify the rule are zero. */
 static bool has_rule(const struct parts *p)
 {
 	return p->rule.size != 0 && !bytes_equal(p->rule, bytes_of("\0", RULE_SIZE));

@@ -7,7 +7,7 @@
 
 struct header {
 	struct bytes name;
-	size_t at, size; /* size 0: it is removed */
+	size_t at, size; /* A size of 0 marks a removed header. */
 };
 
 static int by_place(const void *a, const void *b)
@@ -31,7 +31,7 @@ static int largest_first(const void *a, const void *b)
 
 static struct header *list_sorted(const struct buf *table, comparison_fn_t order, size_t *ret_n)
 {
-	enum { LEAST_SIZE = 2 }; /* an empty name, and no value */
+	enum { LEAST_SIZE = 2 }; /* The smallest header has an empty name and no value. */
 	struct header *list = xcalloc(table->size / LEAST_SIZE + 1, sizeof *list);
 	struct reader r = reader_of(buf_bytes(table));
 	struct field f;

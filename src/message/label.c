@@ -23,7 +23,7 @@ static bool is_any(struct bytes text, const char *const *words)
 	return *words != NULL;
 }
 
-/* Takes the next word off the text; empty at its end. */
+/* Removes the next word from the text and returns it.  The word is empty at the end of the text. */
 static struct bytes next_word(struct bytes *text, const char *separators)
 {
 	size_t begin = 0;
@@ -47,7 +47,7 @@ static void note_charset(struct label *l, struct bytes word)
 		l->charset = word;
 }
 
-/* False: the word names no compression. */
+/* Returns false if the word names no compression. */
 static bool note_compression(struct label *l, struct bytes word)
 {
 	static const char *const ours[] = {"gzip", "deflate", "zlib", NULL};
@@ -78,7 +78,7 @@ static bool contains(struct bytes text, const char *part)
 	return memmem(text.data, text.size, part, strlen(part)) != NULL;
 }
 
-/* Takes the type's parameters off it, and returns the charset among them. */
+/* Removes the parameters from a content type, and returns the value of the parameter charset. */
 static struct bytes take_charset(struct bytes *type)
 {
 	const uint8_t *semicolon = type->size != 0 ? memchr(type->data, ';', type->size) : NULL;

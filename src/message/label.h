@@ -7,16 +7,16 @@
 #include "message/props.h"
 
 struct label {
-	unsigned layers;      /* how often it was compressed by gzip or deflate */
-	const char *other;    /* HTTP's name of a compression that we cannot undo; NULL: none */
-	struct bytes charset; /* borrowed; empty: UTF-8, or none is named */
-	bool is_binary;       /* its type is none of text */
+	unsigned layers;      /* The body was compressed this often by gzip or deflate. */
+	const char *other;    /* This is HTTP's name of an unsupported compression, or NULL. */
+	struct bytes charset; /* This borrowed name is empty if it is UTF-8 or missing. */
+	bool is_binary;       /* The message has a content type, which is not JSON, text or XML. */
 };
 
-/* encoding: stands in for a content_encoding that the message does not have; may be NULL. */
+/* Reads the label.  `encoding` replaces a missing content_encoding, and may be NULL. */
 struct label label_read(const struct props *props, const char *encoding);
 
-/* Appends the properties in wire form, without what label_read finds in them. */
+/* Appends the properties in wire form, changed to describe the decoded body. */
 void label_remove(const struct props *props, struct buf *out);
 
 #endif

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Reads the origin from the headers of our dead letters, and from those of the broker's. */
+/* Reads the first exchange and routing key from the headers of inboxd's and RabbitMQ's dead
+ * letters. */
 #include "message/origin.h"
 
 enum { NAME_MAX_SIZE = 255 };
@@ -32,8 +33,9 @@ static void restore(struct message *m, struct field exchange, struct field routi
 	m->routing_key = routing_key.content;
 }
 
-/* The oldest death is the last.  Those in other queues do not count: publishers delay a message by
- * letting it expire in one, with a routing key that means nothing here. */
+/* The last entry of x-death is the oldest, and wins.  Entries of other queues are skipped:
+ * publishers delay a message by letting it expire in such a queue, with an unrelated routing
+ * key. */
 static void restore_by_deaths(struct message *m, struct field deaths)
 {
 	const struct bytes queue = m->routing_key;

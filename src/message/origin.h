@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* A shovel from queue to queue, as behind "Move messages", publishes to the default exchange with
- * the name of the queue.  Headers may still say where the message was published first.  Pure. */
+/* Finds the exchange and routing key that a moved message had first.  A shovel between queues, such
+ * as "Move messages" uses, replaces them with the default exchange and the queue's name. */
 #ifndef INBOXD_MESSAGE_ORIGIN_H
 #define INBOXD_MESSAGE_ORIGIN_H
 
@@ -9,12 +9,12 @@
 
 enum origin {
 	ORIGIN_KNOWN,
-	ORIGIN_UNKNOWN,    /* it came by the default exchange, and may have been moved */
-	ORIGIN_INCOMPLETE, /* it is a dead letter without the body or some headers of its message */
+	ORIGIN_UNKNOWN,    /* The message came by the default exchange, and may have been moved. */
+	ORIGIN_INCOMPLETE, /* The message is a dead letter that lacks its body or some headers. */
 };
 
-/* If m is a dead letter that is back in its queue, or with this consumer, gives it its first
- * exchange and routing key.  They are borrowed from props, which are those of m. */
+/* Restores the first exchange and routing key of a dead letter that is back in its queue or with
+ * its consumer.  Both are borrowed from props, which must be the properties of m. */
 enum origin origin_restore(struct message *m, const struct props *props, const char *consumer);
 
 #endif

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-/* Follows a pointer, also into strings, and says why it leads nowhere. */
+/* Reads `json:` sources.  Their pointers are those of RFC 6901, with one addition: a "~" at the end
+ * of a token says that the value there is JSON, or a string that contains JSON, as in
+ * "/message~/id". */
 #include "message/pointer.h"
 
 #include "base/fd.h"
@@ -7,7 +9,7 @@
 #include "message/canonical.h"
 #include "message/nesting.h"
 
-/* One call of pointer_get. */
+/* Holds the arguments of one call of pointer_get. */
 struct lookup {
 	const struct source *source;
 	enum source_use use;
@@ -22,8 +24,8 @@ static const char *const kinds[] = {[JSON_NULL] = "null",
 	[JSON_ARRAY] = "an array",
 	[JSON_OBJECT] = "an object"};
 
-/* An optional object may be null, and PHP writes an empty one as [].  reached: the length of the
- * whole pointer up to the obstacle. */
+/* Explains why a pointer cannot be followed beyond its first `reached` bytes.  An optional object
+ * may be null, and PHP writes an empty object as [], so these two only make the value missing. */
 static enum source_result explain_obstacle(
 	const struct lookup *l, const struct json_obstacle *v, int reached)
 {
@@ -43,7 +45,7 @@ static enum source_result explain_obstacle(
 	return SOURCE_MISSHAPEN;
 }
 
-/* For a text that is no JSON, perhaps because its encoding has no label. */
+/* Returns a hint for invalid JSON that may be in an encoding which the message does not name. */
 static const char *hint_for(struct bytes text)
 {
 	if (text.size >= 2 && text.data[0] == 0x1f && text.data[1] == 0x8b)
@@ -75,7 +77,7 @@ static enum source_result add_found(const struct lookup *l, const struct json *v
 	return SOURCE_PRESENT;
 }
 
-/* done: how much of the whole pointer has led to this text. */
+/* Follows the rest of the pointer in a JSON text, to which its first `done` bytes have led. */
 static enum source_result follow(
 	const struct lookup *l, struct json_index *index, struct bytes text, size_t done);
 

@@ -6,13 +6,13 @@ enum {
 	DESCRIBED = 0x00,
 	SMALL_ULONG = 0x53,
 	ULONG = 0x80,
-	/* Sections. */
+	/* These descriptors identify the sections. */
 	HEADER = 0x70,
 	DATA = 0x75,
 	SEQUENCE = 0x76,
 	VALUE = 0x77,
 	FOOTER = 0x78,
-	/* Of the code of a type: the high half says how wide the size is, the low half the kind. */
+	/* In a type code, the high four bits give the width of the size, the low four the kind. */
 	EMPTY = 0x40,
 	NARROW = 0xa0,
 	WIDE = 0xb0,
@@ -45,7 +45,7 @@ static bool is_kind(struct value v, unsigned kind)
 	return v.code == (NARROW | kind) || v.code == (WIDE | kind);
 }
 
-/* The number of the section that begins here; 0: none does. */
+/* Returns the descriptor of the next section, or 0 if no section begins at the reader. */
 static uint64_t read_descriptor(struct reader *r)
 {
 	static const char *const names[] = {"amqp:header:list", "amqp:delivery-annotations:map",
@@ -64,7 +64,8 @@ static uint64_t read_descriptor(struct reader *r)
 	return 0;
 }
 
-/* Finds the next text or binary value.  False at the end; r->bad: there is something else. */
+/* Finds the next text or binary value.  Returns false at the end of the body, and also for any
+ * other kind of content, for which it sets r->bad. */
 static bool next_content(struct reader *r, struct bytes *ret)
 {
 	while (!r->bad && reader_left(r) != 0) {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Finds the value of a source in a message. */
+/* Has the table of sources, and for each source the function that reads it from a message. */
 #include "message/pointer.h"
 #include "message/section.h"
 #include "message/source.h"
@@ -22,7 +22,7 @@ void source_message_decode(struct source_message *sm, const struct body_rule *ru
 	body_decode(&sm->body, &sm->props, sm->message->body, rule);
 }
 
-/* Sets *err to why a value is unusable. */
+/* Sets the error, and evaluates to SOURCE_UNUSABLE. */
 #define UNUSABLE(err_, ...) ((void)err_set((err_), RC_REJECT, __VA_ARGS__), SOURCE_UNUSABLE)
 
 enum source_result source_body(
@@ -95,7 +95,7 @@ static enum source_result read_routing_key(const struct source *s, const struct 
 	return SOURCE_PRESENT;
 }
 
-/* A wrong shape counts only if no later choice is there. */
+/* Reads the first choice that has a value.  JSON of a wrong shape is reported only if none has. */
 static enum source_result read_first(const struct source *s, const struct source_message *sm,
 	enum source_use use, struct buf *out, struct err *err)
 {
@@ -136,8 +136,8 @@ static bool is_attribute(struct bytes header, const char *name)
 	return false;
 }
 
-/* Appends an attribute from the headers.  If there is already a value at start, it must be the
- * same. */
+/* Appends an attribute from the headers.  If out already has a value at the offset `start`, the
+ * headers must agree with that value. */
 static enum source_result event_headers(const struct source_message *sm, const char *name,
 	struct buf *out, size_t start, struct err *err)
 {
@@ -168,7 +168,7 @@ static enum source_result event_member(
 	return result != SOURCE_MISSHAPEN ? result : SOURCE_MISSING;
 }
 
-/* Whether only the body says that it is an event. */
+/* Returns whether the body has a member specversion while no header has the id of an event. */
 static bool is_unlabelled_event(const struct source_message *sm, struct buf *scratch)
 {
 	struct reader r = reader_of(sm->props.value[PROP_HEADERS]);
@@ -183,7 +183,7 @@ static bool is_unlabelled_event(const struct source_message *sm, struct buf *scr
 	return is_event;
 }
 
-/* Knative's broker writes the attributes without a prefix. */
+/* Knative's broker writes the attributes, including specversion, as headers without a prefix. */
 static enum source_result event_bare_header(
 	const struct source_message *sm, const char *name, struct buf *out, struct err *err)
 {

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-/* Topic patterns. */
+/* Matches, compares and intersects topic patterns. */
 #include "message/topic.h"
 
 #include <assert.h>
 
 enum { MOST_WORDS = TOPIC_MAX + 1 };
 
-/* A place in a text is where a word begins; behind the last word it is size + 1. */
+/* A place is the offset at which a word begins.  The place after the last word is size + 1. */
 static size_t first_place(struct bytes text)
 {
 	return text.size == 0;
@@ -61,7 +61,7 @@ int topic_compare(struct bytes a, struct bytes b)
 	return x.words != y.words ? y.words - x.words : bytes_compare(a, b);
 }
 
-/* Only the last "#" ever needs to take another word. */
+/* After a mismatch, it is enough to let the most recent "#" take one more word. */
 bool topic_matches(struct bytes pattern, struct bytes key)
 {
 	size_t p = first_place(pattern), k = first_place(key), after_hash = SIZE_MAX, taken = 0;
@@ -97,7 +97,8 @@ static size_t split(struct bytes text, struct bytes ret[MOST_WORDS])
 	return n;
 }
 
-/* meet[i % 2][k]: some key matches the words of a from i on, and those of b from k on. */
+/* meet[i % 2][k] says whether some key matches both a from its word i on and b from its word k
+ * on. */
 bool topics_overlap(struct bytes a, struct bytes b)
 {
 	struct bytes x[MOST_WORDS], y[MOST_WORDS];

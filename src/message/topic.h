@@ -1,19 +1,19 @@
 /* SPDX-License-Identifier: MIT */
-/* Patterns of routing keys, as a topic exchange has them: words between dots, "*" for one word, and
- * "#" for any number.  An empty text has no word.  Pure. */
+/* Matches routing keys as a topic exchange does.  Dots separate the words of a pattern; "*" stands
+ * for one word, and "#" for any number.  An empty string has no words. */
 #ifndef INBOXD_MESSAGE_TOPIC_H
 #define INBOXD_MESSAGE_TOPIC_H
 
 #include "base/buf.h"
 
-enum { TOPIC_MAX = 255 }; /* bytes of a pattern */
+enum { TOPIC_MAX = 255 }; /* A pattern has at most this many bytes. */
 
 bool topic_is_pattern(struct bytes text);
 bool topic_matches(struct bytes pattern, struct bytes key);
-/* Whether some key matches both. */
+/* Returns whether some routing key matches both patterns. */
 bool topics_overlap(struct bytes a, struct bytes b);
-/* Like strcmp; the narrower pattern is first: that with more plain words, then with fewer "#", then
- * with more words.  Their bytes decide the rest. */
+/* Compares like strcmp.  The narrower pattern comes first: the one with more plain words, then with
+ * fewer "#", then with more words.  The bytes of the patterns decide a tie. */
 int topic_compare(struct bytes a, struct bytes b);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Anchors, aliases and merges. */
+/* Tests YAML anchors, aliases and merges. */
 #include "base/fd.h"
 #include "fixture.h"
 #include "unit.h"
@@ -9,7 +9,7 @@
 #define SECRET "Xy7Zq9Wk"
 #define A(options_) "consumers:\n  a: {queue: q, handler: h, " options_ "}\n"
 
-/* Appends the errors, or else the printed configuration; true if there is one. */
+/* Appends the printed configuration and returns true, or appends the errors. */
 static bool load(const char *text, enum config_part part, struct buf *out)
 {
 	struct config *c = config_parse("f", bytes_str(text), out);

@@ -18,7 +18,7 @@ static char *read_whole(const char *path)
 	return xstrdup(buf_str(&text));
 }
 
-/* Its lines; owned. */
+/* Returns the lines of the table of limits, which the caller frees. */
 static char *read_table(void)
 {
 	AUTO(free) char *manual = read_whole("docs/inboxd.8.md");
@@ -27,7 +27,7 @@ static char *read_table(void)
 	return xstrndup(begin, (size_t)(strstr(begin + 1, "\n#") - begin));
 }
 
-/* In bytes or seconds, if it has a unit. */
+/* Returns the limit that a row states, converted to bytes or seconds if it has a unit. */
 static uint64_t limit_in_row(const char *row)
 {
 	char *unit;
@@ -40,7 +40,8 @@ static uint64_t limit_in_row(const char *row)
 								: 1);
 }
 
-/* place: a file, and a text in it.  Behind that is a number, or two with an operator. */
+/* `place` names a file and a string in it.  A number follows that string, or two with an
+ * operator. */
 static uint64_t limit_in_code(const char *place)
 {
 	AUTO(free) char *path = xstrndup(place, strcspn(place, " "));
@@ -86,7 +87,7 @@ END_TEST
 /* A configuration has `begin`, then `item` for each unit, `end`, and `closing` for each unit. */
 static const struct {
 	const char *row, *begin, *item, *end, *closing;
-	size_t given; /* units that begin and end have */
+	size_t given; /* `begin` and `end` already contain this many units. */
 } makers[] = {
 	{"one file", START "#", "x", "\n", "", sizeof START + 1},
 	{"levels of its nesting", START "    options: ", "{a: ", "1", "}", 3},

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* What consumers that share an identity must agree on, and what their workers learn of it. */
+/* Tests what consumers with one identity must agree on, and what their workers are told. */
 #include "base/fd.h"
 #include "fixture.h"
 #include "unit.h"

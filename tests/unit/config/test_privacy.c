@@ -14,7 +14,7 @@
 
 static const struct {
 	const char *text, *shown;
-	bool is_ambiguous; /* a slip makes it a harmless option of inboxd's own */
+	bool is_ambiguous; /* A typo can turn this place into a harmless option of inboxd. */
 } places[] = {
 	{OPTIONS(" {headers: {X-Auth-Key: " SECRET ", key: " SECRET "}}"), "X-Auth-Key: \"****"},
 	{OPTIONS("\n      headers:\n        Ocp-Key: \"a: " SECRET "\"\n        url: " SECRET),

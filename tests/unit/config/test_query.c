@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-/* Parameters of a broker's URI. */
+/* Tests the query parameters of a broker's URI. */
 #include "base/fd.h"
 #include "fixture.h"
 #include "unit.h"
 
 #include <stdlib.h>
 
-/* Appends the errors, or else the printed configuration; true if there is one. */
+/* Appends the printed configuration and returns true, or appends the errors. */
 static bool load(const char *broker, enum config_part part, struct buf *out)
 {
 	AUTO(free) char *text = xasprintf("brokers:\n  b: {%s}\n", broker);
@@ -83,7 +83,7 @@ START_TEST(a_wrong_parameter_is_named_also_in_a_variable)
 }
 END_TEST
 
-/* mq/uri.c refuses these, and quotes nothing. */
+/* mq/uri.c refuses these URIs later, without quoting them. */
 START_TEST(a_question_mark_in_a_password_begins_no_parameters)
 {
 	static const char *const uris[] = {"amqp://u:a?heartbeat=1@h", "amqp://u:1?sesame=1@h/v",

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Routes: what they inherit, which one a message gets, and which changes need consent. */
+/* Tests what routes inherit, which route a message gets, and which changes need consent. */
 #include "fixture.h"
 #include "unit.h"
 
@@ -9,7 +9,7 @@
 
 #define COUNT(a) (sizeof(a) / sizeof(a)[0])
 
-/* source NULL: there are no routes. */
+/* Returns a configuration, which has no routes if source is NULL. */
 static char *text_with(const char *source, const char *routes)
 {
 	return source == NULL

@@ -8,7 +8,7 @@
 
 enum encoding { UTF8, UTF8_MARKED, UTF16_LE, UTF16_BE, ENCODINGS };
 
-/* Used in turn. */
+/* The lines of a file use the three line ends of a row in turn. */
 static const char *const line_ends[][3] = {
 	{"\n", "\n", "\n"}, {"\r\n", "\r\n", "\r\n"}, {"\r", "\r", "\r"}, {"\r\n", "\n", "\r"}};
 

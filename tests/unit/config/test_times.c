@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The options rate, stream_start, not_before and order.same_version. */
+/* Tests the options rate, stream_start, not_before and order.same_version. */
 #include "base/fd.h"
 #include "fixture.h"
 #include "unit.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* One text, sent in each combination of character set, compression and label. */
+/* Sends one text in each combination of character set, compression and label. */
 #include "message/decoded.h"
 #include "message/key.h"
 
@@ -24,7 +24,7 @@ static const struct source_message *sent(struct bytes body, const char *type, co
 	return maker_end(&mk);
 }
 
-/* The value, or why there is none. */
+/* Returns the value of a source, or the error. */
 static const char *get(const char *source, const struct source_message *sm)
 {
 	struct source s;
@@ -45,8 +45,8 @@ static void add_fingerprint(const struct source_message *sm, bool is_first_form,
 	key_rule_done(&rule);
 }
 
-/* It is a copy of the plain text and of nothing else, and it matches what was stored for the bytes
- * as they were sent. */
+/* The fingerprint must match that of the plain text and of no other text.  It must also match a
+ * fingerprint that was stored for the undecoded bytes. */
 static void expect_fingerprints(const struct source_message *sm)
 {
 	for (int form = 0; form < 2; form++) {
@@ -87,7 +87,7 @@ static void expect_text(const struct source_message *sm, const char *about)
 }
 
 static const struct {
-	const char *label, *name; /* the publisher's, and iconv's */
+	const char *label, *name; /* The publisher sends the label, and iconv knows the name. */
 	const char *mark;
 } charsets[] = {
 	{"", "UTF-8", ""},
@@ -126,7 +126,8 @@ static const struct {
 
 static void try_labels(size_t c, size_t p, struct bytes body)
 {
-	static const char *const joints[] = {":", ", ", ",", NULL}; /* NULL: in content_type */
+	/* NULL puts the character set into content_type. */
+	static const char *const joints[] = {":", ", ", ",", NULL};
 	for (size_t j = 0; j < COUNT(joints); j++) {
 		const char *charset = charsets[c].label;
 		const bool is_in_type = joints[j] == NULL && charset[0] != '\0';
@@ -288,7 +289,7 @@ START_TEST(each_section_beside_the_body_is_skipped_unless_it_is_cut_off)
 				sent(bytes_of(body.data, body.size - cut), NULL, NULL)->body.state,
 				BODY_NO_CONTENT);
 	}
-	/* A footer alone; a text with a sequence, with a map, and with an unknown section. */
+	/* These are a lone footer, and a text with a sequence, a map, or an unknown section. */
 	const struct bytes wrong[] = {RAW("\0\x53\x78\xc1\1\0"),
 		RAW("\0\x53\x77\xa1\1x\0\x53\x76\x45"), RAW("\0\x53\x77\xa1\1x\0\x53\x77\xc1\1\0"),
 		RAW("\0\x53\x77\xa1\1x\0\x53\x79\x45")};

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Bodies in each character set that iconv lists. */
+/* Tests bodies in each character set that iconv lists. */
 #include "message/body.h"
 
 #include "base/fd.h"
@@ -11,7 +11,7 @@
 
 enum { TEXT_MAX = 32 };
 
-/* False: the bytes are not valid, or give a NUL. */
+/* Returns false if the bytes are not valid, or convert to a NUL. */
 static bool by_iconv(iconv_t converter, const char *sent, char ret[TEXT_MAX])
 {
 	char *from = UNCONST(sent), *to = ret;
@@ -68,7 +68,7 @@ static void add_others(iconv_t converter, bool wants_all, struct buf *sent, stru
 		}
 }
 
-/* False: it is no extension of ASCII. */
+/* Returns false if the character set does not extend ASCII. */
 static bool check_charset(const char *name)
 {
 	AUTO(buf) struct buf sent = {0}, text = {0};
@@ -93,7 +93,7 @@ START_TEST(each_extension_of_ascii_keeps_ascii_and_its_own_characters)
 	ck_assert_ptr_nonnull(list);
 	while (fscanf(list, "%127s", name) == 1) {
 		name[strcspn(name, "/")] = '\0';
-		if (strpbrk(name, ":()") == NULL) /* a label cannot have these */
+		if (strpbrk(name, ":()") == NULL) /* A label cannot contain these characters. */
 			n += check_charset(name);
 	}
 	ck_assert_int_eq(pclose(list), 0);

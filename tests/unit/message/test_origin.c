@@ -34,7 +34,7 @@ static void add_death(struct buf *out, const struct place *p)
 #define TIMES_8(text) text text text text text text text text
 #define TOO_LONG TIMES_8(TIMES_8("long"))
 
-/* Each arrives with the routing key "rk", which is the name of the queue. */
+/* Each message arrives with the routing key "rk", which is the name of the queue. */
 static const struct {
 	const char *wanted;
 	enum origin origin;

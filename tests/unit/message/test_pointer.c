@@ -21,7 +21,7 @@ static const struct source_message *with_body(const char *body)
 	return maker_end(&mk);
 }
 
-/* expected: the value, MISSING, or "!" and a part of the error. */
+/* `expected` is the value, MISSING, or "!" followed by a part of the error. */
 static void expect(const char *source, const char *body, enum source_use use, const char *expected)
 {
 	AUTO(buf) struct buf out = {0};
@@ -40,9 +40,9 @@ static void expect(const char *source, const char *body, enum source_use use, co
 
 static const struct {
 	const char *source, *body, *value;
-	const char *key; /* NULL: the same */
+	const char *key; /* If this is NULL, a key gets the same result as a value. */
 } cases[] = {
-	/* A wrong shape fails a value.  For keys it is missing, as in those that are stored. */
+	/* A wrong shape makes a value unusable.  A key is missing then, as stored keys assume. */
 	{"json:/id", "\"{\\\"id\\\":\\\"a\\\"}\"", "!write json:~/id", MISSING},
 	{"json:/id", "[{\"id\":\"b\"}]", "!its first element is json:/0", MISSING},
 	{"json:/id", "[]", "!the body is an array", MISSING},
@@ -66,7 +66,7 @@ static const struct {
 	{"json:/id", "{\"x\":nan,\"id\":1}", "!the body is not JSON"},
 	{"json:/id", "\x1f\x8b\x08", "!looks like gzip"},
 	{"json:/id", "{\"id\":\"Gr\xfc\"}", "!or in body.encoding"},
-	/* JSON in a string. */
+	/* These pointers lead into strings that contain JSON. */
 	{"json:~/id", "\"{\\\"id\\\":\\\"a\\\"}\"", "a"},
 	{"json:~/id", "{\"id\":\"a\"}", "a"},
 	{"json:/m~/a~/0", "{\"m\":\"{\\\"a\\\":\\\"[7]\\\"}\"}", "7"},
@@ -75,7 +75,7 @@ static const struct {
 	{"json:/m~/id", "{\"m\":null}", MISSING},
 	{"json:/m~/id", "{\"m\":\"text\"}", "!the string at json:/m~ is not JSON"},
 	{"json:/m~/id", "{\"m\":\"[1]\"}", "!json:/m~ is an array", MISSING},
-	/* The first that is there. */
+	/* `first:` takes the first source that has a value. */
 	{"first:json:/after/id|json:/before/id", "{\"after\":{\"id\":1},\"before\":{\"id\":2}}",
 		"1"},
 	{"first: json:/after/id | json:/before/id", "{\"after\":null,\"before\":{\"id\":2}}", "2"},

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-/* Topic patterns, against their definition on all short texts. */
+/* Compares topic patterns with their definition, on all short strings. */
 #include "unit.h"
 
 #include "message/topic.h"
 
 enum { MOST = 4, N_PATTERNS = 1 + 4 + 16 + 64 + 256, N_KEYS = 511 };
 
-/* The text with this number, of words that are one of the first `base` letters of "ab*#". */
+/* Writes the string with this number, whose words are among the first `base` letters of "ab*#". */
 static void word_list(unsigned number, unsigned base, char ret[32])
 {
 	char *to = ret;
