@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Checks of options against each other. */
 #include "base/fd.h"
+#include "base/timestamp.h"
 #include "config/read.h"
 
 #include <inttypes.h>
@@ -238,7 +239,7 @@ static void set_computed(struct reading *r, struct config_consumer *c)
 	uint32_t batch = c->defaults.batch_max != 0 ? c->defaults.batch_max : 100;
 	uint64_t usual = UINT64_C(4) * c->workers * (batch > 16 ? batch : 16);
 	uint64_t for_calls = UINT64_C(2) * config_side_by_side(c);
-	uint64_t held = prefetch_for_rate(c, usual > for_calls ? usual : for_calls);
+	uint64_t held = rate_prefetch(c, usual > for_calls ? usual : for_calls);
 	AUTO(free) char *prefetch = xasprintf("%" PRIu64, held < UINT16_MAX ? held : UINT16_MAX);
 	AUTO(free) char *deliveries = xasprintf(
 		"%" PRId64, is_usable ? limit->integer : 20); /* quorum queues since RabbitMQ 4.0 */
@@ -298,6 +299,30 @@ static bool has_publish(const struct config_consumer *c)
 		if (yaml_find(yaml_find(routes->items[i], "options"), "publish") != NULL)
 			return true;
 	return yaml_find(c->defaults.options, "publish") != NULL;
+}
+
+/* A small number is more likely an offset than a time in 1970. */
+static bool parse_start(const char *text, int64_t *ret_s)
+{
+	enum { EARLIEST_S = 1000000000 };
+	struct timestamp m;
+	if (strcasecmp(text, "first") == 0)
+		*ret_s = STREAM_START_FIRST;
+	else if (strcasecmp(text, "end") == 0 || strcasecmp(text, "next") == 0)
+		*ret_s = STREAM_START_END;
+	else if (timestamp_parse(text, &m) && m.seconds >= EARLIEST_S)
+		*ret_s = m.seconds;
+	else
+		return false;
+	return true;
+}
+
+void check_stream_start(struct reading *r, struct config_consumer *c)
+{
+	const struct level *at = &c->origin->level;
+	if (c->stream_start_text != NULL && !parse_start(c->stream_start_text, &c->stream_start_s))
+		refuse_if(r, at, yaml_find(at->own, "stream_start") != NULL, "stream_start",
+			"must be first, end, or a time\nwrite a time like 2026-01-31T12:00:00Z");
 }
 
 static void check_stream(struct reading *r, struct config_consumer *c)
@@ -378,7 +403,8 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 		c->order_version == NULL &&
 			yaml_at(at->own, "order.same_version", '.', NULL) != NULL && !r->is_role,
 		"order.same_version", "needs order.version\nname the source of the version");
-	check_times(r, c);
+	rate_read(r, c);
+	check_stream_start(r, c);
 	set_computed(r, c);
 	check_stream(r, c);
 	check_rules(r, c);
@@ -399,7 +425,7 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 		"say so there",
 		c->broker_name, most_ms / 1000);
 	check_keep(r, &c->defaults);
-	check_rate(r, c);
+	rate_check(r, c);
 }
 
 /* ---- page and traces ----------------------------------------------------------------------- */

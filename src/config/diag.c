@@ -5,7 +5,7 @@
 #include "base/fd.h"
 #include "base/utf8.h"
 #include "config/mask.h"
-#include "config/outline.h"
+#include "config/privacy.h"
 #include "config/scalar.h"
 
 #include <inttypes.h>
@@ -178,7 +178,7 @@ static char *hide_secrets(const struct diag_file *file)
 			by_name[i] = MASK_BYTE + 1; /* shown alike */
 	AUTO(free) char *by_place = xstrdup(by_name);
 	mask_file(by_name);
-	outline_hide(by_place);
+	privacy_hide_file(by_place);
 	for (size_t i = 0; i < file->size; i++)
 		if (by_place[i] == MASK_BYTE)
 			by_name[i] = MASK_BYTE;

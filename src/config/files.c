@@ -3,7 +3,6 @@
 #include "config/files.h"
 
 #include "base/fd.h"
-#include "config/alias.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -39,7 +38,7 @@ static struct yaml_node *read_file(
 		buf_clear(&text);
 	const struct diag_file *file = yaml_add_file(pool, path, directory, buf_bytes(&text));
 	if (error == NULL)
-		return alias_expand(pool, yaml_parse(pool, file, d), d);
+		return yaml_alias_expand(pool, yaml_parse(pool, file, d), d);
 	diag_add(d, (struct place){.file = file}, "cannot be read: %s", error);
 	return NULL;
 }

@@ -1,13 +1,72 @@
 /* SPDX-License-Identifier: MIT */
 /* Makes the configuration from its files or from a text: reads each section, and has it checked. */
 #include "base/fd.h"
-#include "config/alias.h"
 #include "config/env.h"
 #include "config/files.h"
-#include "config/mark.h"
-#include "config/query.h"
+#include "config/mask.h"
+#include "config/uri_query.h"
 #include "config/read.h"
 #include "config/service.h"
+
+/* ---- values that people must not see --------------------------------------------------------- */
+
+static void note_value(struct yaml_pool *pool, const struct yaml_node *node)
+{
+	AUTO(buf) struct buf shown = {0};
+	struct diag_file *file = UNCONST(node->place.file);
+	privacy_show(node->privacy, node->written != NULL ? node->written : node->text, &shown);
+	if (strcmp(buf_str(&shown), node->text) == 0)
+		return;
+	struct diag_value *value = arena_alloc(&pool->memory, sizeof *value);
+	*value = (struct diag_value){.line = node->place.line,
+		.text = node->text,
+		.shown = arena_printf(&pool->memory, "%s", buf_str(&shown)),
+		.next = file->values,
+		.is_hidden_by_alias = node->shared_privacy != NULL && !node->is_copy &&
+			node->privacy == PRIVACY_SECRET};
+	file->values = value;
+}
+
+/* An anchored scalar and its copies share the privacy of the anchor's place, unless one of them is
+ * a secret, which makes all secret.  `name` is the scalar's key, and may be NULL. */
+static void share_privacy(const struct yaml_node *node, const char *name)
+{
+	if (node->privacy == PRIVACY_SECRET ||
+		(node->privacy != PRIVACY_OPEN && name != NULL && mask_is_secret_name(name)))
+		*node->shared_privacy = PRIVACY_SECRET;
+	else if (!node->is_copy && *node->shared_privacy != PRIVACY_SECRET)
+		*node->shared_privacy = node->privacy;
+}
+
+static void mark_privacy(struct yaml_node *node, struct bytes *names, size_t n, bool is_first)
+{
+	if (node->kind == NODE_SCALAR && !node->is_broken) {
+		node->privacy = privacy_of(names, n, is_first);
+		if (node->shared_privacy != NULL)
+			share_privacy(node, n != 0 ? (const char *)names[n - 1].data : NULL);
+	}
+	for (size_t i = 0; i < node->n; i++) {
+		bool is_map = node->kind == NODE_MAP;
+		if (is_map)
+			names[n] = bytes_str(node->keys[i]->text);
+		mark_privacy(node->items[i], names, n + is_map, is_first && (is_map || i == 0));
+	}
+}
+
+/* Records with each file the values that errors must not quote, after mark_privacy has run. */
+static void note_values(struct yaml_pool *pool, struct yaml_node *node)
+{
+	if (node->kind == NODE_SCALAR && !node->is_broken) {
+		const enum privacy *shared = node->shared_privacy;
+		if (shared != NULL && (*shared == PRIVACY_SECRET || node->privacy == PRIVACY_OPEN))
+			node->privacy = *shared;
+		if (node->written != NULL ||
+			(node->privacy != PRIVACY_UNKNOWN && node->privacy != PRIVACY_ARGUMENT))
+			note_value(pool, node);
+	}
+	for (size_t i = 0; i < node->n; i++)
+		note_values(pool, node->items[i]);
+}
 
 /* ---- brokers, databases, consumers --------------------------------------------------------- */
 
@@ -90,20 +149,14 @@ static void check_defaults(struct reading *r, struct yaml_node *defaults)
 	read_origin(r, SECTION_CONSUMER, "", &at, &c);
 	c.defaults.origin = c.origin;
 	check_rules(r, &c);
-	check_times(r, &c);
+	rate_read(r, &c);
+	check_stream_start(r, &c);
 	r->is_defaults = false;
 	read_leave(r, mark);
 	config_free_rules(&c);
 }
 
 /* ---- the whole ----------------------------------------------------------------------------- */
-
-static void set_runtime_directory(struct reading *r, const char *directory)
-{
-	AUTO(free) char *service = service_name(directory);
-	AUTO(free) char *text = service_runtime_directory(service != NULL ? service : "inboxd");
-	read_computed(r, SECTION_TOP, r->config, "runtime_directory", text);
-}
 
 /* After an error, which goes to r->diags, the configuration can only be freed. */
 static void build_config(struct reading *r, struct yaml_node *root)
@@ -114,7 +167,9 @@ static void build_config(struct reading *r, struct yaml_node *root)
 	struct level at = {root, NULL, root->place};
 	bool has_work = r->is_role || consumers != NULL;
 	read_origin(r, SECTION_TOP, "", &at, r->config);
-	set_runtime_directory(r, root->place.file->directory);
+	AUTO(free) char *service = service_name(root->place.file->directory);
+	AUTO(free) char *runtime = service_runtime_directory(service != NULL ? service : "inboxd");
+	read_computed(r, SECTION_TOP, r->config, "runtime_directory", runtime);
 	read_one_or_many(r, root, "broker", "brokers", SECTION_BROKER);
 	read_one_or_many(r, root, "database", "databases", SECTION_DATABASE);
 	check_web(r);
@@ -146,8 +201,10 @@ static struct config *finish(
 	struct reading r = {.config = c, .pool = c->source, .diags = d, .is_role = is_role};
 	if (root != NULL) {
 		env_expand(c->source, root, &c->env_used, d);
-		query_lift(c->source, root, d);
-		mark_privacy(c->source, root);
+		uri_query_to_options(c->source, root, d);
+		struct bytes names[YAML_DEPTH_MAX + 1];
+		mark_privacy(root, names, 0, true);
+		note_values(c->source, root);
 		build_config(&r, root);
 	}
 	if (read_end(&r, errors) && root != NULL)
@@ -180,6 +237,6 @@ struct config *config_parse(const char *name, struct bytes text, struct buf *err
 	struct config *c = config_new();
 	const struct diag_file *file = yaml_add_file(c->source, name, "", text);
 	c->path = file->name;
-	struct yaml_node *root = alias_expand(c->source, yaml_parse(c->source, file, &d), &d);
+	struct yaml_node *root = yaml_alias_expand(c->source, yaml_parse(c->source, file, &d), &d);
 	return finish(c, root, true, &d, errors);
 }

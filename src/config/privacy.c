@@ -5,6 +5,7 @@
 #include "base/fd.h"
 #include "config/mask.h"
 #include "config/schema.h"
+#include "config/yaml_limits.h"
 
 #define DIGITS "0123456789"
 #define SMALL "abcdefghijklmnopqrstuvwxyz"
@@ -260,4 +261,198 @@ void privacy_show(enum privacy privacy, const char *text, struct buf *out)
 	AUTO(free) char *hidden = xstrdup(text);
 	privacy_hide(privacy, hidden, strlen(hidden));
 	mask_more(text, hidden, out);
+}
+
+/* ---- whole files ----------------------------------------------------------------------------- */
+
+enum { LEVELS_MAX = YAML_DEPTH_MAX + 1 };
+
+/* The scanner finds names and values in any text, and never fails.  Where it misreads a broken
+ * file, it assigns a value to an unknown option, so that the value is hidden. */
+struct scanner {
+	char *p;
+	const char *line;
+	unsigned brackets; /* This many brackets are open. */
+	bool is_line_new;  /* The line has only whitespace before p. */
+	bool has_name;     /* The line, or the item in brackets, already has a name. */
+	/* These are the names of the maps that enclose p. */
+	size_t n;
+	struct bytes names[LEVELS_MAX];
+	struct {
+		size_t column;
+		unsigned brackets;
+		bool has_value;
+	} levels[LEVELS_MAX];
+};
+
+static bool is_blank(char c)
+{
+	return strchr(" \t\n", c) != NULL; /* The terminating NUL matches, too. */
+}
+
+/* Closes the maps to which an item in this column cannot belong. */
+static void leave(struct scanner *s, size_t column)
+{
+	while (s->n != 0 &&
+		(s->brackets != 0 ? s->levels[s->n - 1].brackets >= s->brackets
+				  : s->levels[s->n - 1].column >= column))
+		s->n--;
+}
+
+static void take_name(struct scanner *s, struct bytes name, size_t column)
+{
+	leave(s, column);
+	s->n -= s->n == LEVELS_MAX;
+	s->names[s->n] = name;
+	s->levels[s->n].column = column;
+	s->levels[s->n].brackets = s->brackets;
+	s->levels[s->n++].has_value = false;
+	s->has_name = true;
+}
+
+static void take_value(struct scanner *s, char *text, size_t size)
+{
+	bool is_first = s->n == 0 || !s->levels[s->n - 1].has_value;
+	privacy_hide(privacy_of(s->names, s->n, is_first), text, size);
+	if (s->n != 0)
+		s->levels[s->n - 1].has_value = true;
+}
+
+/* Reads a block scalar: the lines after "|" or ">" that are indented deeper than their name. */
+static void take_block(struct scanner *s)
+{
+	char *begin = strchrnul(s->p, '\n'), *end = begin;
+	while (*end != '\0') {
+		size_t indent = strspn(end + 1, " \t");
+		if (!is_blank(end[1 + indent]) && indent <= s->levels[s->n - 1].column)
+			break;
+		end = strchrnul(end + 1, '\n');
+	}
+	begin += strspn(begin, " \t\n");
+	if (begin < end)
+		take_value(s, begin, (size_t)(end - begin));
+	s->p = end;
+}
+
+/* In a broken file, a value that contains a colon may include the options that follow it. */
+static void hide_swallowed(char *begin, const char *end)
+{
+	char *colon = memmem(begin, (size_t)(end - begin), ": ", 2);
+	if (colon != NULL)
+		privacy_hide(PRIVACY_SECRET, colon + 2, (size_t)(end - colon) - 2);
+}
+
+static void take_quoted(struct scanner *s)
+{
+	const char quote = *s->p;
+	const size_t column = (size_t)(s->p - s->line);
+	char *begin = s->p + 1, *end = begin;
+	while (strchr("\n", *end) == NULL && (*end != quote || (quote == '\'' && end[1] == quote)))
+		end += *end == (quote == '"' ? '\\' : quote) && strchr("\n", end[1]) == NULL ? 2
+											     : 1;
+	s->p = end + (*end == quote);
+	const size_t size = (size_t)(end - begin);
+	char *next = s->p + strspn(s->p, " \t");
+	if (*end == quote && *next == ':' && !s->has_name) {
+		take_name(s, bytes_of(begin, size), column);
+		s->p = next + 1;
+		return;
+	}
+	if (*end != quote || strchr(",]}#\n", *next) == NULL)
+		hide_swallowed(begin, end);
+	take_value(s, begin, size);
+}
+
+/* Handles a line that lacks the colon after its name, and returns where the value begins. */
+static char *take_lost_name(struct scanner *s, char *begin, const char *end)
+{
+	const size_t column = (size_t)(begin - s->line);
+	size_t n = strspn(begin, SCALAR_LETTERS "0123456789_-");
+	if (s->n == 0)
+		return begin;
+	const enum privacy privacy = privacy_of(s->names, s->n, true);
+	n = begin + n < end && strchr(":= ", begin[n]) != NULL ? n : 0;
+	if (column > s->levels[s->n - 1].column &&
+		(n == 0 || (privacy != PRIVACY_UNKNOWN && privacy != PRIVACY_TARGET)))
+		return begin; /* The line is the value of the name above it. */
+	take_name(s, bytes_of(begin, n), column);
+	return n != 0 ? begin + n + 1 : begin;
+}
+
+static void take_plain(struct scanner *s)
+{
+	char *begin = s->p, *end = begin + 1;
+	for (; strchr(s->brackets != 0 ? "\n,[]{}" : "\n", *end) == NULL; end++)
+		if ((!s->has_name && *end == ':' && is_blank(end[1])) ||
+			(*end == '#' && is_blank(end[-1])))
+			break;
+	s->p = end + (*end == ':');
+	const bool is_name = *end == ':';
+	while (end > begin + 1 && is_blank(end[-1]))
+		end--;
+	if (is_name) {
+		take_name(s, bytes_of(begin, (size_t)(end - begin)), (size_t)(begin - s->line));
+		return;
+	}
+	if (s->is_line_new && s->brackets == 0)
+		begin = take_lost_name(s, begin, end);
+	hide_swallowed(begin, end);
+	take_value(s, begin, (size_t)(end - begin));
+}
+
+/* An anchor is hidden like a value, because it may be a password that begins with "&". */
+static void take_anchor(struct scanner *s, size_t size)
+{
+	if (s->is_line_new && s->brackets == 0)
+		leave(s, (size_t)(s->p - s->line));
+	privacy_hide(privacy_of(s->names, s->n, true), s->p, size);
+	s->p += size;
+}
+
+static void take_next(struct scanner *s)
+{
+	const char c = *s->p;
+	const size_t anchor = c == '&' ? 1 + strspn(s->p + 1, SCALAR_LETTERS "0123456789_-") : 0;
+	if (anchor > 1 && is_blank(s->p[anchor])) {
+		take_anchor(s, anchor);
+	} else if (c == '#') {
+		s->p = strchrnul(s->p, '\n');
+	} else if (c == '-' && is_blank(s->p[1]) && !s->has_name) {
+		leave(s, (size_t)(s->p++ - s->line) + 1);
+	} else if (c == ':' && is_blank(s->p[1])) {
+		s->p++;
+	} else if (c == '[' || c == '{') {
+		s->brackets++;
+		s->has_name = false;
+		s->p++;
+	} else if (s->brackets != 0 && strchr(",]}", c) != NULL) {
+		leave(s, 0);
+		s->brackets -= c != ',';
+		s->has_name = c != ',';
+		s->p++;
+	} else if ((c == '|' || c == '>') && s->brackets == 0 && s->n != 0 &&
+		is_blank(s->p[strspn(s->p, "|>+-0123456789")])) {
+		take_block(s);
+	} else if (c == '"' || c == '\'') {
+		take_quoted(s);
+	} else {
+		take_plain(s);
+	}
+	s->is_line_new = false;
+}
+
+void privacy_hide_file(char *text)
+{
+	struct scanner s = {.line = text, .is_line_new = true};
+	for (s.p = text; *s.p != '\0';) {
+		if (*s.p == '\n') {
+			s.line = s.p + 1;
+			s.is_line_new = true;
+			s.has_name = false;
+		}
+		if (is_blank(*s.p))
+			s.p++;
+		else
+			take_next(&s);
+	}
 }

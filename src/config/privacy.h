@@ -28,4 +28,8 @@ void privacy_hide(enum privacy privacy, char *text, size_t size);
 /* Appends a value with MASK in place of its secret parts. */
 void privacy_show(enum privacy privacy, const char *text, struct buf *out);
 
+/* Applies privacy_hide to each value in the text of a file.  The text need not be valid YAML: the
+ * place of a value follows from indentation and brackets alone. */
+void privacy_hide_file(char *text);
+
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* From YAML nodes to the typed configuration, with errors that say what would be right: what
- * load.c, check.c, identity.c, section.c and read.c share. */
+ * load.c, check.c, identity.c, read_section.c and read.c share. */
 #ifndef INBOXD_CONFIG_READ_H
 #define INBOXD_CONFIG_READ_H
 
@@ -110,12 +110,13 @@ void read_computed(
 void refuse_if(struct reading *r, const struct level *at, bool is_wrong, const char *option,
 	const char *fmt, ...) __attribute__((format(printf, 5, 6)));
 
-/* Reads rate and stream_start; also in defaults. */
-void check_times(struct reading *r, struct config_consumer *c);
+/* These read rate and stream_start; also in defaults. */
+void check_stream_start(struct reading *r, struct config_consumer *c);
+void rate_read(struct reading *r, struct config_consumer *c);
 /* The default of prefetch, which is less than `usual` if the rate is low. */
-uint64_t prefetch_for_rate(const struct config_consumer *c, uint64_t usual);
+uint64_t rate_prefetch(const struct config_consumer *c, uint64_t usual);
 /* Whether the rate lets all held messages run before the broker gives up on them. */
-void check_rate(struct reading *r, const struct config_consumer *c);
+void rate_check(struct reading *r, const struct config_consumer *c);
 
 /* A broker's login and TLS. */
 void check_broker(struct reading *r, const struct config_broker *b);

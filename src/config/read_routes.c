@@ -12,11 +12,6 @@ static bool is_ignore(const struct yaml_node *node)
 		strcasecmp(node->text, ROUTE_IGNORE) == 0;
 }
 
-static bool is_by_routing_key(const struct config_consumer *c)
-{
-	return source_has(&c->route, SOURCE_IS_TOPIC);
-}
-
 /* ---- one route ------------------------------------------------------------------------------- */
 
 /* A route inherits the consumer's `options`, unless the consumer names a different handler. */
@@ -82,10 +77,10 @@ static struct config_route *read_route(struct reading *r, struct config_consumer
 
 /* ---- all routes ------------------------------------------------------------------------------ */
 
-static int by_precedence(const void *a, const void *b, void *consumer)
+static int by_precedence(const void *a, const void *b, void *source)
 {
 	return route_compare((*(struct config_route *const *)a)->name,
-		(*(struct config_route *const *)b)->name, is_by_routing_key(consumer));
+		(*(struct config_route *const *)b)->name, source_has(source, SOURCE_IS_TOPIC));
 }
 
 /* Only the bundled handlers are known not to keep their options in static variables. */
@@ -150,11 +145,12 @@ static void read_all(struct reading *r, struct config_consumer *c, const struct 
 		read_leave(r, inner);
 	}
 	read_leave(r, mark);
-	qsort_r(c->routes, c->n_routes, sizeof(struct config_route *), by_precedence, c);
+	qsort_r(c->routes, c->n_routes, sizeof(struct config_route *), by_precedence, &c->route);
 	for (size_t i = 0; i < c->n_routes; i++) {
 		struct config_route *route = c->routes[i];
 		route->index = (uint32_t)i;
-		c->n_exact_routes += !route_is_pattern(route->name, is_by_routing_key(c));
+		c->n_exact_routes +=
+			!route_is_pattern(route->name, source_has(&c->route, SOURCE_IS_TOPIC));
 		c->has_keys_by_route |= route->key.scope != NULL ||
 			route->key.on_missing != c->defaults.key.on_missing;
 	}

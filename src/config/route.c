@@ -9,19 +9,19 @@ static bool is_for_others(const char *name)
 	return strcmp(name, ROUTE_FOR_OTHERS) == 0;
 }
 
-bool route_is_pattern(const char *name, bool is_by_routing_key)
+bool route_is_pattern(const char *name, bool is_topic)
 {
-	return is_for_others(name) || (is_by_routing_key && topic_is_pattern(bytes_str(name)));
+	return is_for_others(name) || (is_topic && topic_is_pattern(bytes_str(name)));
 }
 
-static int rank_of(const char *name, bool is_by_routing_key)
+static int rank_of(const char *name, bool is_topic)
 {
-	return route_is_pattern(name, is_by_routing_key) + is_for_others(name);
+	return route_is_pattern(name, is_topic) + is_for_others(name);
 }
 
-int route_compare(const char *a, const char *b, bool is_by_routing_key)
+int route_compare(const char *a, const char *b, bool is_topic)
 {
-	const int x = rank_of(a, is_by_routing_key), y = rank_of(b, is_by_routing_key);
+	const int x = rank_of(a, is_topic), y = rank_of(b, is_topic);
 	if (x != y)
 		return x - y;
 	return (x == 0 ? bytes_compare : topic_compare)(bytes_str(a), bytes_str(b));

@@ -18,10 +18,10 @@ static inline bool config_has_routes(const struct config_consumer *c)
 }
 
 /* Returns whether a route of this name matches more than one value. */
-bool route_is_pattern(const char *name, bool is_by_routing_key);
+bool route_is_pattern(const char *name, bool is_topic);
 /* Compares like strcmp, by the order in which routes are tried.  Their order in the file is
  * ignored. */
-int route_compare(const char *a, const char *b, bool is_by_routing_key);
+int route_compare(const char *a, const char *b, bool is_topic);
 
 /* Returns the route of a message, and stores the value of the source `route` in *value.  Returns
  * NULL if no route matches; err then says why, without quoting the value. */

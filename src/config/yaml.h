@@ -28,7 +28,7 @@ struct yaml_node {
 	struct yaml_node **items; /* map, list: n nodes */
 	size_t n;
 	const char *anchor; /* the name behind its "&"; NULL: none */
-	const char *alias;  /* the name behind its "*"; the node is null until alias_expand */
+	const char *alias;  /* the name behind its "*"; the node is null until yaml_alias_expand */
 	bool is_copy;       /* made by an alias */
 	enum privacy *shared_privacy; /* of a scalar and its copies; NULL: there are none */
 };
@@ -48,6 +48,11 @@ struct diag_file *yaml_add_file(
 /* The file's document, an empty map for an empty file.  NULL if it is not YAML at all; after other
  * errors the tree can be checked further.  All errors go to d. */
 struct yaml_node *yaml_parse(struct yaml_pool *pool, const struct diag_file *file, struct diags *d);
+
+/* Replaces aliases and merges with copies, and removes the top-level keys that begin with "x-".
+ * Returns root, which may be NULL, or NULL if the copies exceed a limit.  All errors go to d. */
+struct yaml_node *yaml_alias_expand(
+	struct yaml_pool *pool, struct yaml_node *root, struct diags *d);
 
 /* Value of a key; NULL if there is none, or the node is NULL or no map. */
 struct yaml_node *yaml_find(const struct yaml_node *map, const char *key);

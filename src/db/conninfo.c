@@ -5,7 +5,7 @@
 #include "base/fd.h"
 #include "base/nearest.h"
 #include "config/mask.h"
-#include "config/query.h"
+#include "config/uri_query.h"
 
 #include <strings.h>
 
@@ -93,14 +93,14 @@ static void find_unknown(const char *conninfo, struct buf *out)
 {
 	const bool is_uri = strncmp(conninfo, "postgresql://", 13) == 0 ||
 		strncmp(conninfo, "postgres://", 11) == 0;
-	const char *rest = is_uri ? query_find(conninfo) : conninfo;
+	const char *rest = is_uri ? uri_query_find(conninfo) : conninfo;
 	bool follows_secret = false;
 	if (rest == NULL)
 		return;
 	for (rest += is_uri;;) {
 		const char *begin = rest;
 		const struct bytes word = take_pair(&rest, is_uri);
-		if (!query_is_word(word))
+		if (!uri_query_is_word(word))
 			return;
 		AUTO(free) char *name = xstrndup((const char *)word.data, word.size);
 		AUTO(free) char *alone = xasprintf("%s=''", name);

@@ -48,4 +48,19 @@ static inline void body_done(struct body *b)
 /* Returns RC_REJECT if the body could not be decoded; err then has the reason and a hint. */
 enum rc body_check(const struct body *b, struct err *err) MUST_CHECK;
 
+/* The label is what a publisher says about its body, in content_encoding, in content_type, and in
+ * Celery's header `compression`. */
+struct body_label {
+	unsigned layers;      /* The body was compressed this often by gzip or deflate. */
+	const char *other;    /* This is HTTP's name of an unsupported compression, or NULL. */
+	struct bytes charset; /* This borrowed name is empty if it is UTF-8 or missing. */
+	bool is_binary;       /* The message has a content type, which is not JSON, text or XML. */
+};
+
+/* Reads the label.  `encoding` replaces a missing content_encoding, and may be NULL. */
+struct body_label body_label_read(const struct props *props, const char *encoding);
+
+/* Appends the properties in wire form, changed to describe the decoded body. */
+void body_label_remove(const struct props *props, struct buf *out);
+
 #endif

@@ -146,7 +146,7 @@ static struct parts parts_of(struct bytes f)
 }
 
 /* A body that needed no decoding has no second hash, so its first hash is used. */
-static struct bytes decoded_of(const struct parts *p)
+static struct bytes decoded_hash(const struct parts *p)
 {
 	return p->decoded.size != 0 ? p->decoded : bytes_of(p->hash.data, DECODED_SIZE);
 }
@@ -171,5 +171,6 @@ bool fingerprints_differ(struct bytes a, struct bytes b)
 		return true;
 	if (x.rule.size == 0 || !bytes_equal(x.rule, y.rule) || bytes_equal(x.hash, y.hash))
 		return false;
-	return x.decoded.size + y.decoded.size == 0 || !bytes_equal(decoded_of(&x), decoded_of(&y));
+	return x.decoded.size + y.decoded.size == 0 ||
+		!bytes_equal(decoded_hash(&x), decoded_hash(&y));
 }

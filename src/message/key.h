@@ -14,7 +14,7 @@
  * A fingerprint is two bytes of the hash of its rule and 15 bytes of the SHA-256 of the body, or of
  * the fields: for each field a byte 0 if it is missing (also JSON null), else a byte 1, the length
  * of its text (u64) and the text as source.h has it.  So missing and empty differ, and the numbers
- * 1.0 and 1.00.  A JSON array or object has a byte 2 and its form of message/canonical.h.
+ * 1.0 and 1.00.  A JSON array or object has a byte 2 and its form of message/canonical_json.h.
  *
  * Two parts may follow.  If the body counts and was sent encoded: the first 8 bytes of the hash
  * that the decoded body gives.  Then, for a consumer with routes: a byte of the hash of the source

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-/* Reads the text of a source.  source_value.c finds its value in a message. */
+/* Reads the text of a source.  source_table.c finds its value in a message. */
 #include "message/source.h"
 
 #include "base/fd.h"
 #include "base/nearest.h"
-#include "message/nesting.h"
 
 #include <stdlib.h>
 #include <strings.h>
@@ -134,7 +133,7 @@ static enum rc parse_plain(const char *text, struct source *ret, struct err *err
 	const char *argument = text + word.size;
 	if (s.type.takes == TAKES_SOURCES)
 		return parse_first(s, argument, ret, err);
-	const char *why = s.type.takes == TAKES_POINTER ? pointer_error(argument) : NULL;
+	const char *why = s.type.takes == TAKES_POINTER ? source_json_error(argument) : NULL;
 	if (why != NULL)
 		return err_set(err, RC_FATAL, "json:%s: %s", argument, why);
 	if (s.type.takes == TAKES_HEADER && *argument == '\0')
@@ -148,7 +147,7 @@ static enum rc parse_plain(const char *text, struct source *ret, struct err *err
 		return unknown_property(argument, err);
 	s.text = xstrdup(text);
 	s.argument = s.text + word.size;
-	s.is_nested = s.type.takes == TAKES_POINTER && pointer_is_nested(argument);
+	s.is_nested = s.type.takes == TAKES_POINTER && source_json_is_nested(argument);
 	*ret = s;
 	return RC_OK;
 }

@@ -21,9 +21,9 @@ enum source_result {
 	SOURCE_PRESENT,
 	SOURCE_MISSING,  /* absent, JSON null, AMQP void; for keys empty counts as missing too */
 	SOURCE_UNUSABLE, /* the body is not JSON, its encoding unknown, the header a table, … */
-	/* Only for fingerprints: an array or object, in the form of message/canonical.h. */
+	/* Only for fingerprints: an array or object, in the form of message/canonical_json.h. */
 	SOURCE_STRUCTURE,
-	/* Only of pointer_get: the JSON has another shape than the pointer expects. */
+	/* Only of source_json_get: the JSON has another shape than the pointer expects. */
 	SOURCE_MISSHAPEN,
 };
 
@@ -106,6 +106,18 @@ void source_message_init(struct source_message *sm, const struct message *m);
 /* Before any source; without it, the body counts as decoded.  Then body_done is due. */
 void source_message_decode(struct source_message *sm, const struct body_rule *rule);
 
+/* Holds a message as if its publisher had sent the decoded body. */
+struct decoded {
+	struct source_message view;
+	struct message message;
+	struct buf properties;
+};
+
+/* Returns sm unless its body was decoded.  Otherwise it returns a copy with the decoded body and
+ * matching properties.  The copy borrows from sm, and replaces *ret, which may be NULL. */
+const struct source_message *decoded_of(const struct source_message *sm, struct decoded **ret);
+void decoded_free(struct decoded *d);
+
 /* Appends the value's text to out if the result is SOURCE_PRESENT; err says why it is
  * SOURCE_UNUSABLE.  JSON arrays and objects are given as they are written; for keys they are
  * unusable, because the same content can be written in many ways.  JSON of a wrong shape makes a
@@ -117,5 +129,12 @@ enum source_result source_get(const struct source *s, const struct source_messag
  * be in memory, or cannot be decoded. */
 enum source_result source_body(const struct source *s, const struct source_message *sm,
 	struct bytes *ret, struct err *err);
+
+/* Returns what is wrong with the pointer of a `json:` source, or NULL. */
+const char *source_json_error(const char *pointer);
+bool source_json_is_nested(const char *pointer);
+/* Reads a `json:` source from a text with its index.  err also explains SOURCE_MISSHAPEN. */
+enum source_result source_json_get(const struct source *s, struct json_index *index,
+	struct bytes text, enum source_use use, struct buf *out, struct err *err);
 
 #endif

@@ -23,7 +23,7 @@ struct mq_uri {
 	"default one, \"/\", leave the slash out or write /%2F"
 
 /* RC_FATAL with what is wrong and where in the text; the message never holds the password.  The
- * text has no parameters: see config/query.h. */
+ * text has no parameters: see config/uri_query.h. */
 enum rc mq_uri_parse(const char *text, struct mq_uri *ret, struct err *err) MUST_CHECK;
 
 #endif

@@ -4,9 +4,7 @@
  * that fitted.  The body gives the same content after gzip, and is a copy of its decoded form. */
 #include "fuzz.h"
 
-#include "message/decoded.h"
 #include "message/key.h"
-#include "message/label.h"
 #include "message/maker.h"
 
 #define ZLIB_CONST
@@ -89,7 +87,7 @@ static void check_decoded(const struct source_message *sm)
 	struct err err;
 	size_t bad;
 	const struct source_message *view = decoded_of(sm, &copy);
-	const struct label label = label_read(&view->props, NULL);
+	const struct body_label label = body_label_read(&view->props, NULL);
 	assert(view->has_props && label.layers == 0 && label.other == NULL);
 	assert(label.charset.size == 0 && !body_is_amqp1(&view->props));
 	const bool is_good = fingerprint_rule_parse(NULL, 0, &rule, &bad, &err) == RC_OK &&

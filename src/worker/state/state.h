@@ -12,7 +12,6 @@
 #include "inbox/tx.h"
 #include "ipc/frames.h"
 #include "ipc/span.h"
-#include "message/decoded.h"
 #include "message/origin.h"
 #include "stats/stats.h"
 

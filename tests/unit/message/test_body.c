@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 /* Sends one text in each combination of character set, compression and label. */
-#include "message/decoded.h"
 #include "message/key.h"
 
 #include "base/fd.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Writes the canonical form of JSON that is known to be valid.  Long content is replaced by its
  * hash, so that the enclosing objects do not sort the same bytes again. */
-#include "message/canonical.h"
+#include "message/canonical_json.h"
 
 #include "base/fd.h"
 #include "base/hash.h"
@@ -112,7 +112,7 @@ static void add_value(struct buf *out, struct text *t)
 	buf_put_number(out, head + 1, out->size - head - HEAD_SIZE, HEAD_SIZE - 1);
 }
 
-void canonical_add(struct buf *out, const struct json *value)
+void canonical_json_add(struct buf *out, const struct json *value)
 {
 	add_value(out, &(struct text){value->raw.data, value->raw.data + value->raw.size});
 }

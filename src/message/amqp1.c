@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Finds the value in a section of AMQP 1.0 (parts 1.2 and 3.2 of its specification). */
-#include "message/section.h"
+#include "message/amqp1.h"
 
 enum {
 	DESCRIBED = 0x00,
@@ -81,7 +81,7 @@ static bool next_content(struct reader *r, struct bytes *ret)
 	return false;
 }
 
-bool section_content(struct bytes body, struct bytes *ret)
+bool amqp1_content(struct bytes body, struct bytes *ret)
 {
 	struct reader r = reader_of(body);
 	struct bytes value, second;
@@ -91,7 +91,7 @@ bool section_content(struct bytes body, struct bytes *ret)
 	return true;
 }
 
-bool section_join(struct bytes body, struct buf *out)
+bool amqp1_join(struct bytes body, struct buf *out)
 {
 	struct reader r = reader_of(body);
 	const size_t size = out->size;

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: MIT */
 /* Has the table of sources, and for each source the function that reads it from a message. */
-#include "message/pointer.h"
-#include "message/section.h"
+#include "message/amqp1.h"
 #include "message/source.h"
 
+#include <stdlib.h>
 #include <strings.h>
 
 #define COUNT(a) (sizeof(a) / sizeof(a)[0])
+
+/* ---- the message that sources read ----------------------------------------------------------- */
 
 void source_message_init(struct source_message *sm, const struct message *m)
 {
@@ -21,6 +23,35 @@ void source_message_decode(struct source_message *sm, const struct body_rule *ru
 {
 	body_decode(&sm->body, &sm->props, sm->message->body, rule);
 }
+
+const struct source_message *decoded_of(const struct source_message *sm, struct decoded **ret)
+{
+	if (sm->body.state != BODY_DECODED)
+		return sm;
+	decoded_free(*ret);
+	struct decoded *d = *ret = xcalloc(1, sizeof *d);
+	struct props props = sm->props;
+	if (body_is_amqp1(&props))
+		props.value[PROP_TYPE] = bytes_of(NULL, 0);
+	body_label_remove(&props, &d->properties);
+	d->message = *sm->message;
+	d->message.properties = buf_bytes(&d->properties);
+	d->message.body = sm->body.content;
+	d->message.body_size = sm->body.content.size;
+	source_message_init(&d->view, &d->message);
+	d->view.sent = sm->sent;
+	return &d->view;
+}
+
+void decoded_free(struct decoded *d)
+{
+	if (d == NULL)
+		return;
+	buf_done(&d->properties);
+	free(d);
+}
+
+/* ---- readers --------------------------------------------------------------------------------- */
 
 /* Sets the error, and evaluates to SOURCE_UNUSABLE. */
 #define UNUSABLE(err_, ...) ((void)err_set((err_), RC_REJECT, __VA_ARGS__), SOURCE_UNUSABLE)
@@ -46,7 +77,7 @@ static enum source_result read_body(const struct source *s, const struct source_
 		return SOURCE_UNUSABLE;
 	const bool has_sections = use == SOURCE_AS_VALUE && source_has(s, SOURCE_IS_CONTENT) &&
 		body_is_amqp1(&sm->props);
-	if (!has_sections || !section_join(sm->message->body, out))
+	if (!has_sections || !amqp1_join(sm->message->body, out))
 		buf_add(out, body.data, body.size);
 	return SOURCE_PRESENT;
 }
@@ -57,7 +88,7 @@ static enum source_result read_json(const struct source *s, const struct source_
 	struct bytes body;
 	if (source_body(&source_of_decoded_body, sm, &body, err) != SOURCE_PRESENT)
 		return SOURCE_UNUSABLE;
-	return pointer_get(s, UNCONST(&sm->json), body, use, out, err);
+	return source_json_get(s, UNCONST(&sm->json), body, use, out, err);
 }
 
 static enum source_result field_value(const struct field *f, struct buf *out, struct err *err)

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Reads the option rate, and fits the prefetch to it. */
 #include "base/fd.h"
-#include "base/timestamp.h"
 #include "config/read.h"
 
 #include <ctype.h>
@@ -34,23 +33,7 @@ static bool parse_rate(const char *text, struct config_rate *ret)
 	return true;
 }
 
-/* A small number is more likely an offset than a time in 1970. */
-static bool parse_start(const char *text, int64_t *ret_s)
-{
-	enum { EARLIEST_S = 1000000000 };
-	struct timestamp m;
-	if (strcasecmp(text, "first") == 0)
-		*ret_s = STREAM_START_FIRST;
-	else if (strcasecmp(text, "end") == 0 || strcasecmp(text, "next") == 0)
-		*ret_s = STREAM_START_END;
-	else if (timestamp_parse(text, &m) && m.seconds >= EARLIEST_S)
-		*ret_s = m.seconds;
-	else
-		return false;
-	return true;
-}
-
-void check_times(struct reading *r, struct config_consumer *c)
+void rate_read(struct reading *r, struct config_consumer *c)
 {
 	const struct level *at = &c->origin->level;
 	/* An error in an inherited rate was reported when `defaults:` was read. */
@@ -59,9 +42,6 @@ void check_times(struct reading *r, struct config_consumer *c)
 			"must be a number of messages, a slash, and a time\n"
 			"write 5/s, 100/m or 1/10s: at most %d messages, in at most a day",
 			MOST_MESSAGES);
-	if (c->stream_start_text != NULL && !parse_start(c->stream_start_text, &c->stream_start_s))
-		refuse_if(r, at, yaml_find(at->own, "stream_start") != NULL, "stream_start",
-			"must be first, end, or a time\nwrite a time like 2026-01-31T12:00:00Z");
 }
 
 static uint64_t messages_in(struct config_rate rate, uint64_t ms)
@@ -69,7 +49,7 @@ static uint64_t messages_in(struct config_rate rate, uint64_t ms)
 	return rate.messages * ms / rate.per_ms;
 }
 
-uint64_t prefetch_for_rate(const struct config_consumer *c, uint64_t usual)
+uint64_t rate_prefetch(const struct config_consumer *c, uint64_t usual)
 {
 	if (c->rate.messages == 0)
 		return usual;
@@ -80,7 +60,7 @@ uint64_t prefetch_for_rate(const struct config_consumer *c, uint64_t usual)
 	return enough < usual ? enough : usual;
 }
 
-void check_rate(struct reading *r, const struct config_consumer *c)
+void rate_check(struct reading *r, const struct config_consumer *c)
 {
 	const struct level *at = &c->origin->level;
 	if (c->rate.messages == 0 || c->broker == NULL)

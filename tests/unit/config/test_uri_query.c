@@ -97,6 +97,6 @@ START_TEST(a_question_mark_in_a_password_begins_no_parameters)
 }
 END_TEST
 
-UNIT_SUITE("config/query", parameters_mean_the_options_of_the_broker,
+UNIT_SUITE("config/uri_query", parameters_mean_the_options_of_the_broker,
 	a_wrong_parameter_is_named_also_in_a_variable,
 	a_question_mark_in_a_password_begins_no_parameters)

@@ -159,6 +159,6 @@ START_TEST(no_alias_shows_a_secret)
 }
 END_TEST
 
-UNIT_SUITE("config/alias", an_alias_means_what_its_anchor_would_mean_in_its_place,
+UNIT_SUITE("config/yaml_alias", an_alias_means_what_its_anchor_would_mean_in_its_place,
 	a_wrong_alias_is_named_at_its_place, each_file_has_its_own_anchors,
 	an_expansion_without_end_is_refused_with_one_error, no_alias_shows_a_secret)

@@ -207,6 +207,26 @@ struct place option_place(const struct level *at, const char *option, size_t ite
 	return node != NULL ? node->place : at->place;
 }
 
+void refuse_if(struct reading *r, const struct level *at, bool is_wrong, const char *option,
+	const char *fmt, ...)
+{
+	const struct yaml_node *map = at->own;
+	struct place place = at->place;
+	char text[1400];
+	if (!is_wrong)
+		return;
+	FORMAT_ARGUMENTS(text, fmt);
+	AUTO(free) char *names = xstrdup(option);
+	for (char *rest = names, *name;
+		(name = strsep(&rest, ".")) != NULL && yaml_find(map, name) != NULL;) {
+		place = yaml_key_place(map, name);
+		map = yaml_find(map, name);
+	}
+	size_t mark = read_enter(r, option);
+	read_error(r, place, "%s", text);
+	read_leave(r, mark);
+}
+
 /* In {password:sesame} the value is a part of the name. */
 static const char *quote_name(struct reading *r, const char *name)
 {

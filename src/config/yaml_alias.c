@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Aliases become copies, because reading an option changes its node.  The limits are checked for
  * each copied node, so a small file never takes much time or memory. */
-#include "config/alias.h"
+#include "config/yaml.h"
 
 #include <search.h>
 #include <stdlib.h>
@@ -204,7 +204,7 @@ static bool expand(struct expansion *e, struct yaml_node *node, unsigned depth)
 	return true;
 }
 
-struct yaml_node *alias_expand(struct yaml_pool *pool, struct yaml_node *root, struct diags *d)
+struct yaml_node *yaml_alias_expand(struct yaml_pool *pool, struct yaml_node *root, struct diags *d)
 {
 	struct expansion e = {.pool = pool, .diags = d};
 	const bool is_whole = root != NULL && expand(&e, root, 0);

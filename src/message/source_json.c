@@ -2,14 +2,35 @@
 /* Reads `json:` sources.  Their pointers are those of RFC 6901, with one addition: a "~" at the end
  * of a token says that the value there is JSON, or a string that contains JSON, as in
  * "/message~/id". */
-#include "message/pointer.h"
-
 #include "base/fd.h"
 #include "base/utf8.h"
-#include "message/canonical.h"
-#include "message/nesting.h"
+#include "message/canonical_json.h"
+#include "message/source.h"
 
-/* Holds the arguments of one call of pointer_get. */
+/* Returns the length of a pointer up to the first "~" that leads into a string. */
+static size_t outer_size(const char *pointer)
+{
+	size_t n = 0;
+	while (pointer[n] != '\0' &&
+		(pointer[n] != '~' || (pointer[n + 1] != '/' && pointer[n + 1] != '\0')))
+		n++;
+	return n;
+}
+
+bool source_json_is_nested(const char *pointer)
+{
+	return pointer[outer_size(pointer)] != '\0';
+}
+
+const char *source_json_error(const char *pointer)
+{
+	const size_t n = outer_size(pointer);
+	AUTO(free) char *outer = xstrndup(pointer, n);
+	const char *why = json_pointer_error(outer);
+	return why != NULL || pointer[n] == '\0' ? why : source_json_error(pointer + n + 1);
+}
+
+/* Holds the arguments of one call of source_json_get. */
 struct lookup {
 	const struct source *source;
 	enum source_use use;
@@ -60,7 +81,7 @@ static enum source_result add_found(const struct lookup *l, const struct json *v
 	const char *pointer = l->source->argument;
 	struct json strict;
 	if (is_structure && l->use == SOURCE_AS_FINGERPRINT) {
-		canonical_add(l->out, v);
+		canonical_json_add(l->out, v);
 		return SOURCE_STRUCTURE;
 	}
 	if (is_structure && l->use == SOURCE_AS_KEY) {
@@ -93,7 +114,7 @@ static enum source_result follow(
 	const struct lookup *l, struct json_index *index, struct bytes text, size_t done)
 {
 	const char *whole = l->source->argument, *rest = whole + done;
-	const size_t n = l->source->is_nested ? nesting_outer_size(rest) : 0;
+	const size_t n = l->source->is_nested ? outer_size(rest) : 0;
 	AUTO(free) char *outer = l->source->is_nested && rest[n] != '\0' ? xstrndup(rest, n) : NULL;
 	const char *pointer = outer != NULL ? outer : rest;
 	struct json v;
@@ -112,8 +133,8 @@ static enum source_result follow(
 			     : add_found(l, &v, index->has_flaws);
 }
 
-enum source_result pointer_get(const struct source *s, struct json_index *index, struct bytes text,
-	enum source_use use, struct buf *out, struct err *err)
+enum source_result source_json_get(const struct source *s, struct json_index *index,
+	struct bytes text, enum source_use use, struct buf *out, struct err *err)
 {
 	return follow(&(struct lookup){s, use, out, err}, index, text, 0);
 }

@@ -95,6 +95,6 @@ START_TEST(defaults_that_do_not_apply_to_a_consumer_leave_it_readable_when_print
 }
 END_TEST
 
-UNIT_SUITE("config/times", a_rate_is_read_and_lowers_the_default_of_prefetch,
+UNIT_SUITE("config/rate", a_rate_is_read_and_lowers_the_default_of_prefetch,
 	a_stream_starts_first_at_the_end_or_at_a_time, each_mistake_gives_one_error_at_its_place,
 	defaults_that_do_not_apply_to_a_consumer_leave_it_readable_when_printed)

@@ -10,12 +10,12 @@
  *   a          the values of an array
  *   o          name and value of each member, sorted by the bytes of the names' forms
  *   A, O       the SHA-256 of such content, if that is longer than 64 bytes */
-#ifndef INBOXD_MESSAGE_CANONICAL_H
-#define INBOXD_MESSAGE_CANONICAL_H
+#ifndef INBOXD_MESSAGE_CANONICAL_JSON_H
+#define INBOXD_MESSAGE_CANONICAL_JSON_H
 
 #include "base/json.h"
 
 /* Appends the form of a value that json_find or json_find_by has found. */
-void canonical_add(struct buf *out, const struct json *value);
+void canonical_json_add(struct buf *out, const struct json *value);
 
 #endif

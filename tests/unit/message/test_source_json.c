@@ -195,6 +195,6 @@ START_TEST(an_event_is_known_by_its_specversion)
 }
 END_TEST
 
-UNIT_SUITE("message/pointer", each_source_gives_its_value_or_says_why_not,
+UNIT_SUITE("message/source_json", each_source_gives_its_value_or_says_why_not,
 	wrong_texts_are_refused_as_keys, the_fingerprint_of_a_structure_is_that_of_its_content,
 	an_event_is_known_by_its_specversion)
