@@ -105,6 +105,8 @@ static bool should_delay_reading(const struct consumer *c, uint64_t now_ms)
 		c->incoming.receive.state != RECEIVE_NONE || c->window.n_ready == 0 ||
 		now_ms >= c->connection.last_read_ms + READ_EVERY_MS)
 		return false;
+	if (workers_count(&c->workers).free == 0) /* The limits need not be computed then. */
+		return true;
 	const struct schedule_facts facts = schedule_facts_of(c, NULL);
 	return !schedule_is_due(&c->schedule, &facts);
 }

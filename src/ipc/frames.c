@@ -197,16 +197,3 @@ bool notice_decode(const struct frame *f, struct notice *ret)
 	ret->type = f->type;
 	return notice_fields(&c, ret) && !c.in.bad && reader_left(&c.in) == 0;
 }
-
-void outcome_entry_encode(struct buf *out, const struct delivery_ref *ref, enum outcome v)
-{
-	ref_encode(out, ref);
-	buf_add_byte(out, (uint8_t)v);
-}
-
-enum outcome outcome_entry_decode(struct reader *r, struct delivery_ref *ret_ref)
-{
-	*ret_ref = ref_decode(r);
-	const uint8_t v = reader_u8(r);
-	return v < OUTCOME_COUNT && !r->bad ? (enum outcome)v : OUTCOME_AGAIN;
-}

@@ -103,7 +103,18 @@ bool notice_decode(const struct frame *f, struct notice *ret) MUST_CHECK;
 
 /* These functions write and read one of outcomes.entries.  An unknown outcome is read as
  * OUTCOME_AGAIN. */
-void outcome_entry_encode(struct buf *out, const struct delivery_ref *ref, enum outcome v);
-enum outcome outcome_entry_decode(struct reader *r, struct delivery_ref *ret_ref);
+static inline void outcome_entry_encode(
+	struct buf *out, const struct delivery_ref *ref, enum outcome v)
+{
+	ref_encode(out, ref);
+	buf_add_byte(out, (uint8_t)v);
+}
+
+static inline enum outcome outcome_entry_decode(struct reader *r, struct delivery_ref *ret_ref)
+{
+	*ret_ref = ref_decode(r);
+	const uint8_t v = reader_u8(r);
+	return v < OUTCOME_COUNT && !r->bad ? (enum outcome)v : OUTCOME_AGAIN;
+}
 
 #endif
