@@ -14,7 +14,7 @@ struct retry_ref {
 
 /* The comment of a member names the frames that carry the member. */
 struct command {
-	uint8_t type;
+	enum command_type type;
 	union {
 		struct {
 			const char *cluster, *places, *vhost;
@@ -48,7 +48,7 @@ struct summary {
 };
 
 struct notice {
-	uint8_t type;
+	enum notice_type type;
 	union {
 		struct {
 			enum batching batching;

@@ -25,9 +25,8 @@ enum batching {
  * judging by the last one.  A smaller `fit` takes effect at once. */
 size_t batch_size_next(size_t size, size_t fit);
 
-/* ipc/frames.h has the payloads. */
-enum frame_type {
-	/* consumer -> worker */
+/* consumer -> worker; ipc/frames.h has the payloads */
+enum command_type {
 	TO_ORIGIN = 1, /* the first frame; sent again when the broker is reached, or another one */
 	TO_BATCH,      /* run the items; answered by one FROM_OUTCOMES */
 	TO_PARK,       /* park the item without running it; FROM_OUTCOMES */
@@ -39,8 +38,10 @@ enum frame_type {
 	TO_CRASHED,    /* count the crash of a retry; answered by FROM_SUMMARY */
 	TO_SUMMARIZE,  /* readmit some messages; answered by FROM_SUMMARY */
 	TO_CALLS,      /* begin calls; answered by FROM_CALLING, and each item in FROM_CALLS */
+};
 
-	/* worker -> consumer */
+/* worker -> consumer */
+enum notice_type {
 	FROM_READY = 64, /* the worker is connected, registered, and its handler is open */
 	FROM_DOWN,       /* the worker cannot work now; it tries again */
 	FROM_OUTCOMES,   /* one entry for each item of the command */

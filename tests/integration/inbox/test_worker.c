@@ -118,7 +118,7 @@ static void take_outcomes(struct bytes payload)
 
 /* The next frame of a type; of what comes in between it is remembered whether the worker can work.
  */
-static struct frame receive(enum frame_type type)
+static struct frame receive(enum notice_type type)
 {
 	struct frame f;
 	uint64_t until = clock_ms() + PATIENCE_MS;
