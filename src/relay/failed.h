@@ -5,7 +5,7 @@
 #ifndef INBOXD_RELAY_FAILED_H
 #define INBOXD_RELAY_FAILED_H
 
-#include "relay/wire.h"
+#include "relay/wire/wire.h"
 
 struct failed {
 	struct queue texts;

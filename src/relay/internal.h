@@ -14,7 +14,7 @@
 #include "relay/names.h"
 #include "relay/relay.h"
 #include "relay/temporary.h"
-#include "relay/wire.h"
+#include "relay/wire/wire.h"
 
 #include <limits.h>
 #include <utlist.h>

@@ -5,7 +5,7 @@
 
 #include "base/fd.h"
 #include "relay/certificate.h"
-#include "relay/wire.h"
+#include "relay/wire/wire.h"
 
 #include <errno.h>
 #include <netinet/in.h>

@@ -6,7 +6,7 @@
 
 #include "../unit/relay/talk.h"
 #include "relay/relay.h"
-#include "relay/wire.h"
+#include "relay/wire/wire.h"
 
 #include <stdlib.h>
 

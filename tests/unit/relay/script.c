@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "script.h"
 
-#include "relay/wire.h"
+#include "relay/wire/wire.h"
 #include "talk.h"
 #include "unit.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "talk.h"
 
-#include "relay/wire.h"
+#include "relay/wire/wire.h"
 
 #include <stdlib.h>
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "relay/wire.h"
+#include "relay/wire/wire.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -2,7 +2,7 @@
 /* The errors of PostgreSQL that the relay tells apart. */
 #include "relay/classify.h"
 
-#include "relay/wire.h"
+#include "relay/wire/wire.h"
 
 enum relay_cause relay_cause_of(struct bytes sqlstate)
 {

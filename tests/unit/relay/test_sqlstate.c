@@ -58,5 +58,5 @@ START_TEST(severity_and_routine_say_who_has_failed)
 }
 END_TEST
 
-UNIT_SUITE("relay/classify", sqlstate_routine_and_text_give_the_cause,
+UNIT_SUITE("relay/sqlstate", sqlstate_routine_and_text_give_the_cause,
 	severity_and_routine_say_who_has_failed)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "relay/settings.h"
 
-#include "relay/wire.h"
+#include "relay/wire/wire.h"
 
 #include <ctype.h>
 #include <strings.h>
