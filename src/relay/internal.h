@@ -4,17 +4,11 @@
  * Two rules hold it together.  First, the server answers in the order of what was sent: `awaited`
  * has an entry for each message.  The relay's own answers, and the next step of a task, wait until
  * nothing is awaited.  Second, after an error the server's transaction is repaired at once
- * (levels.h), so that the next connection finds it healthy. */
+ * (levels.c), so that the next connection finds it healthy. */
 #ifndef INBOXD_RELAY_INTERNAL_H
 #define INBOXD_RELAY_INTERNAL_H
 
-#include "relay/catalog.h"
-#include "relay/failed.h"
-#include "relay/levels.h"
-#include "relay/names.h"
-#include "relay/relay.h"
-#include "relay/temporary.h"
-#include "relay/wire/wire.h"
+#include "relay/session/session.h"
 
 #include <limits.h>
 #include <utlist.h>
@@ -24,28 +18,6 @@ enum {
 	OUT_MAX = 1 << 20, /* no more is read for an output that holds this */
 };
 
-enum audience { /* who gets the server's answer to a message */
-	AUDIENCE_PROGRAM,
-	AUDIENCE_ERRORS, /* the program, if it is an error */
-	AUDIENCE_COMMIT, /* the same, and the error ends its transaction */
-	AUDIENCE_NOBODY, /* an operation, which does not fail */
-	/* Operations whose answers go to look.c. */
-	AUDIENCE_COUNT,
-	AUDIENCE_COUNT_AGAIN,
-	AUDIENCE_DEFAULT,
-	AUDIENCE_FOUND,
-	AUDIENCE_SETTING,
-	AUDIENCE_STARTUP,
-	AUDIENCE_STAMP,
-	AUDIENCE_FUNCTIONS,
-	AUDIENCE_FACTS,
-	AUDIENCE_TEMPORARY,
-	AUDIENCE_CURSORS,
-	AUDIENCE_BASELINE,
-	AUDIENCE_FOOTPRINT,
-	AUDIENCE_SESSION_LOCKS,
-};
-
 struct awaited {
 	uint8_t type; /* of the message that was sent */
 	uint8_t audience;
@@ -53,9 +25,9 @@ struct awaited {
 
 /* The settings that the server has. */
 struct server_settings {
-	struct pairs reported; /* by ParameterStatus, to a connection that has set nothing */
-	struct pairs defaults; /* for each name that a connection may have set: its value before */
-	struct pairs applied;  /* the values that differ from these, if is_known */
+	struct dict reported; /* by ParameterStatus, to a connection that has set nothing */
+	struct dict defaults; /* for each name that a connection may have set: its value before */
+	struct dict applied;  /* the values that differ from these, if is_known */
 	bool is_known;
 	bool has_locals; /* a commit may change them */
 	/* It may have settings with unknown names that belong to no connection any more. */
@@ -63,15 +35,27 @@ struct server_settings {
 	bool has_reset; /* in the worker's transaction */
 };
 
-/* What the server is to be asked, and what is kept for its answers: see look.h. */
-struct looks {
+struct catalog {
+	/* When a stamp changes, the call graph or the facts below are read again. */
+	struct buf function_stamp, fact_stamp;
+	bool needs_functions, needs_facts;
+
+	bool has_deferred;          /* Some constraints are INITIALLY DEFERRED. */
+	bool has_deferred_triggers; /* Some of these run functions of the user. */
+	bool has_cached_sequences;
+	bool has_immediate; /* Some deferrable constraints are INITIALLY IMMEDIATE. */
+	bool is_ambiguous;  /* One of these has the name of a deferred constraint. */
+};
+
+/* What the server is to be asked, and what is kept for its answers: see inspect.c. */
+struct inspect {
 	struct effects due, asked;
-	bool is_footprint_due;
+	bool are_tables_due;
 	bool has_new_functions;
-	bool is_looking;
-	bool has_failed; /* the statement before the footprint */
-	bool is_holding; /* the footprint is that of a transaction that has written or locked */
-	struct footprint counts; /* see footprint_count */
+	bool is_waiting;
+	bool has_failed; /* the statement before OP_TABLES_USED */
+	bool is_holding; /* the tables are those of a transaction that has written or locked */
+	struct tables_used counts; /* see tables_used_count */
 	uint64_t stamp_asked_ms, stamp_due_ms;
 	bool has_created; /* in the worker's transaction, so a rollback may change the catalog */
 	unsigned long n_written; /* savepoints, as OP_COUNT answered */
@@ -120,7 +104,8 @@ struct relay {
 	struct buf closing; /* names to close at the server: 'S' or 'P', the name, NUL */
 
 	struct catalog catalog;
-	struct looks looks;
+	struct call_graph call_graph;
+	struct inspect inspect;
 	struct server_settings settings;
 	struct after_commit after_commit;
 	struct advisory advisory;
@@ -136,7 +121,7 @@ struct relay {
 	struct queue out;
 	struct queue awaited; /* of struct awaited */
 	size_t n_answered;    /* messages that have left awaited */
-	struct failed failed;
+	struct last_failure failed;
 	bool is_synced;       /* the last message was a Sync or a Query */
 	bool is_flushed;      /* a Flush was sent behind the last message */
 
@@ -171,12 +156,12 @@ struct relay_client {
 	struct wire in;
 	struct queue out;
 
-	struct pairs startup; /* the settings of its startup packet */
-	struct pairs told;    /* its settings at the last ReadyForQuery */
+	struct dict startup; /* the settings of its startup packet */
+	struct dict told;    /* its settings at the last ReadyForQuery */
 
 	struct transaction transaction;
-	struct pairs wanted; /* the settings for its next statement */
-	struct temporary temporary;
+	struct dict wanted; /* the settings for its next statement */
+	struct temp_tables temporary;
 	bool has_sequences, has_lost_sequences; /* values for currval and lastval */
 	uint64_t active_ms;                     /* when it last used the server */
 	uint64_t waits_since_ms;
@@ -208,11 +193,16 @@ static inline void fail_message(struct relay *r, const char *reason)
 	r->report.reason = reason;
 }
 
+static inline bool server_is_awaited(const struct relay *r)
+{
+	return queue_size(&r->awaited) != 0;
+}
+
 /* The value of a setting that the server reports, for this connection; NULL: it reports none. */
 static inline const char *reported_value(const struct relay_client *c, const char *name)
 {
-	const char *own = pairs_get(&c->transaction.settings.current, name);
-	return own != NULL ? own : pairs_get(&c->relay->settings.reported, name);
+	const char *own = dict_get(&c->transaction.settings.current, name);
+	return own != NULL ? own : dict_get(&c->relay->settings.reported, name);
 }
 
 /* Whether the open transaction of another connection has written or locked something. */
@@ -230,7 +220,7 @@ static inline bool is_overlapping(const struct relay_client *c)
 static inline void note_statement(struct relay *r, struct bytes text)
 {
 	const size_t n_awaited = queue_size(&r->awaited) / sizeof(struct awaited);
-	failed_note_statement(&r->failed, r->n_answered, r->n_answered + n_awaited, text);
+	last_failure_note_statement(&r->failed, r->n_answered, r->n_answered + n_awaited, text);
 }
 
 static inline void call_trace(struct relay *r, struct bytes statement, struct bytes outcome)

@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: MIT */
-/* The first steps of PostgreSQL's protocol: the request for TLS, the startup packet, the password.
- * Strangers get little: a few kilobytes each, and the place of the oldest one of them. */
+/* Handles a login by TCP: the request for TLS, the startup packet and the password.  A login holds
+ * only a few kilobytes, and when there are too many logins, the oldest one is dropped. */
 #include "relay/loopback.h"
 
 #include "base/fd.h"
-#include "relay/certificate.h"
 #include "relay/wire/wire.h"
 
 #include <errno.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <openssl/err.h>
+#include <openssl/x509.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/epoll.h>
@@ -18,23 +18,24 @@
 
 enum {
 	MOST_LOGINS = 256,
-	MOST_PACKET = 10000, /* as in PostgreSQL */
-	MOST_EVENTS = 64,    /* in one call */
+	MOST_PACKET = 10000, /* PostgreSQL has the same limit. */
+	MOST_EVENTS = 64,    /* One call of loopback_next handles this many events. */
 	PASSWORD_BYTES = 16,
-	RECORD_SIZE = 16 << 10, /* of TLS, which then keeps nothing back */
+	/* A read takes a whole TLS record, so OpenSSL keeps nothing back. */
+	RECORD_SIZE = 16 << 10,
 };
 
 struct login {
 	struct admitted c;
-	size_t startup_size; /* of the packet at the beginning of its input; 0: not there yet */
+	size_t startup_size; /* This is 0 until the input begins with a whole startup packet. */
 };
 
 struct loopback {
 	int listener, all_fd;
 	unsigned port;
 	char password[2 * PASSWORD_BYTES + 1];
-	SSL_CTX *tls;                     /* NULL until it is asked for */
-	struct login logins[MOST_LOGINS]; /* the oldest first */
+	SSL_CTX *tls;                     /* The first request for TLS creates the context. */
+	struct login logins[MOST_LOGINS]; /* The oldest login comes first. */
 	size_t n;
 };
 
@@ -106,7 +107,7 @@ void loopback_change_password(struct loopback *l)
 {
 	uint8_t random[PASSWORD_BYTES];
 	if (getrandom(random, sizeof random, 0) != sizeof random)
-		abort(); /* it does not fail for so few bytes */
+		abort(); /* getrandom does not fail for so few bytes. */
 	for (size_t i = 0; i < sizeof random; i++)
 		(void)snprintf(l->password + 2 * i, 3, "%02x", random[i]);
 }
@@ -116,11 +117,52 @@ int loopback_fd(const struct loopback *l)
 	return l->all_fd;
 }
 
+/* ---- TLS ------------------------------------------------------------------------------------- */
+
+static bool fill_certificate(X509 *certificate, EVP_PKEY *key)
+{
+	enum { DAY_S = 86400, VALID_DAYS = 3650 };
+	X509_NAME *name = X509_get_subject_name(certificate);
+	return X509_set_version(certificate, X509_VERSION_3) == 1 &&
+		ASN1_INTEGER_set(X509_get_serialNumber(certificate), 1) == 1 &&
+		X509_gmtime_adj(X509_getm_notBefore(certificate), -DAY_S) != NULL &&
+		X509_time_adj_ex(X509_getm_notAfter(certificate), VALID_DAYS, 0, NULL) != NULL &&
+		X509_NAME_add_entry_by_txt(name, "CN", MBSTRING_ASC,
+			(const unsigned char *)"inboxd", -1, -1, 0) == 1 &&
+		X509_set_issuer_name(certificate, name) == 1 &&
+		X509_set_pubkey(certificate, key) == 1 &&
+		X509_sign(certificate, key, EVP_sha256()) != 0;
+}
+
+/* Some programs demand TLS although their connection does not leave the host.  They get a
+ * self-signed certificate, whose key never leaves this process.  Returns NULL if OpenSSL fails. */
+static SSL_CTX *new_tls_context(void)
+{
+	SSL_CTX *context = SSL_CTX_new(TLS_server_method());
+	EVP_PKEY *key = EVP_PKEY_Q_keygen(NULL, NULL, "EC", "P-256");
+	X509 *certificate = X509_new();
+	const bool is_good = context != NULL && key != NULL && certificate != NULL &&
+		fill_certificate(certificate, key) &&
+		SSL_CTX_use_certificate(context, certificate) == 1 &&
+		SSL_CTX_use_PrivateKey(context, key) == 1;
+	X509_free(certificate);
+	EVP_PKEY_free(key);
+	if (!is_good) {
+		SSL_CTX_free(context);
+		return NULL;
+	}
+	(void)SSL_CTX_set_mode(
+		context, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
+	(void)SSL_CTX_set_num_tickets(context, 0);
+	(void)SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
+	return context;
+}
+
 /* ---- one login ------------------------------------------------------------------------------- */
 
 enum progress { PROGRESS_WAITS, PROGRESS_OVER, PROGRESS_ADMITTED };
 
-/* All that is sent here fits into the buffer of a new socket. */
+/* A write never has to wait, because all messages of a login fit into the socket's buffer. */
 static enum progress say(const struct admitted *c, struct bytes b)
 {
 	const ssize_t n = c->ssl != NULL ? SSL_write(c->ssl, b.data, (int)b.size)
@@ -128,7 +170,7 @@ static enum progress say(const struct admitted *c, struct bytes b)
 	return n == (ssize_t)b.size ? PROGRESS_WAITS : PROGRESS_OVER;
 }
 
-/* False: the connection has ended. */
+/* Returns false if the connection has ended. */
 static bool receive(struct admitted *c)
 {
 	void *room = buf_reserve(&c->input, RECORD_SIZE);
@@ -149,7 +191,7 @@ static enum progress answer_request(struct loopback *l, struct admitted *c, bool
 	if (c->ssl != NULL)
 		return PROGRESS_OVER;
 	if (is_for_tls && l->tls == NULL)
-		l->tls = certificate_new_context();
+		l->tls = new_tls_context();
 	if (!is_for_tls || l->tls == NULL)
 		return say(c, bytes_str("N"));
 	if (say(c, bytes_str("S")) == PROGRESS_OVER || (c->ssl = SSL_new(l->tls)) == NULL ||
@@ -172,7 +214,7 @@ static enum progress take_packet(struct loopback *l, struct login *login)
 		return PROGRESS_WAITS;
 	if (code == WIRE_SSL_REQUEST || code == WIRE_GSSENC_REQUEST)
 		return answer_request(l, &login->c, code == WIRE_SSL_REQUEST);
-	if (code == WIRE_CANCEL_REQUEST) /* it has a secret of its own, and ends the connection */
+	if (code == WIRE_CANCEL_REQUEST) /* This request has its own secret, and nothing follows. */
 		return PROGRESS_ADMITTED;
 	login->startup_size = size;
 	return say(&login->c, bytes_of(ask_for_password, sizeof ask_for_password));
@@ -218,7 +260,7 @@ static enum progress go_on(struct loopback *l, struct login *login)
 
 /* ---- all logins ------------------------------------------------------------------------------ */
 
-/* False: there is no descriptor for it. */
+/* Returns false if the process has no descriptor for the connection. */
 static bool accept_one(struct loopback *l)
 {
 	const int fd = accept4(l->listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* A port on 127.0.0.1 for drivers that have no Unix sockets.  Any user of the host can reach it, so
- * a connection gets to the relay only with the password. */
+/* Listens on 127.0.0.1 for drivers that have no Unix sockets.  Any user of the host can reach the
+ * port, so a connection gets to the relay only with the password. */
 #ifndef INBOXD_RELAY_LOOPBACK_H
 #define INBOXD_RELAY_LOOPBACK_H
 
@@ -10,31 +10,31 @@
 
 struct loopback;
 
-/* NULL: this process cannot listen there. */
+/* Returns NULL if the process cannot listen on 127.0.0.1. */
 struct loopback *loopback_open(void);
-void loopback_close(struct loopback *l); /* NULL is fine */
+void loopback_close(struct loopback *l);
 
 unsigned loopback_port(const struct loopback *l);
-const char *loopback_password(const struct loopback *l); /* letters and digits */
+const char *loopback_password(const struct loopback *l); /* A password is alphanumeric. */
 void loopback_change_password(struct loopback *l);
 
-/* Readable when loopback_next is due. */
+/* Returns a descriptor that is readable when loopback_next has work. */
 int loopback_fd(const struct loopback *l);
 
-/* A connection that has the password, or that only cancels a statement.  The caller owns all. */
+/* An admitted connection has sent the password or a CancelRequest.  The caller owns the members. */
 struct admitted {
 	int fd;
-	SSL *ssl;         /* NULL: without TLS */
-	struct buf input; /* what it has sent, without its password */
+	SSL *ssl;         /* This is NULL for a connection without TLS. */
+	struct buf input; /* Holds what the connection has sent, without the password. */
 };
 
 enum loopback_result {
 	LOOPBACK_NOTHING,
-	LOOPBACK_ADMITTED, /* call again */
-	LOOPBACK_FULL,     /* the process has no descriptor for the next connection */
+	LOOPBACK_ADMITTED, /* More connections may be ready, so the caller calls again. */
+	LOOPBACK_FULL,     /* The process has no descriptor for the next connection. */
 };
 
-/* Goes on with the logins, and never waits. */
+/* Continues all logins without blocking. */
 enum loopback_result loopback_next(struct loopback *l, struct admitted *ret);
 
 #endif

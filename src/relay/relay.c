@@ -1,14 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "relay/relay.h"
 
-#include "relay/answer.h"
-#include "relay/client.h"
-#include "relay/conflict.h"
-#include "relay/look.h"
-#include "relay/server.h"
-#include "relay/start.h"
-#include "relay/state.h"
-#include "relay/transaction.h"
+#include "relay/protocol/protocol.h"
 
 #include <stdlib.h>
 #include <sys/random.h>
@@ -34,9 +27,9 @@ static void free_client(struct relay_client *c)
 	DL_DELETE(c->relay->clients, c);
 	buf_done(&c->in.queue.buf);
 	buf_done(&c->out.buf);
-	pairs_done(&c->startup);
-	pairs_done(&c->told);
-	pairs_done(&c->wanted);
+	dict_done(&c->startup);
+	dict_done(&c->told);
+	dict_done(&c->wanted);
 	settings_done(&c->transaction.settings);
 	free(c->transaction.savepoints);
 	buf_done(&c->tag);
@@ -50,15 +43,14 @@ void relay_free(struct relay *r)
 		return;
 	while (r->clients != NULL)
 		free_client(r->clients);
-	state_done(r);
-	catalog_done(&r->catalog);
-	looks_done(&r->looks);
+	context_done(r);
+	inspect_done(r);
 	levels_done(&r->levels);
 	buf_done(&r->in.queue.buf);
 	buf_done(&r->out.buf);
 	buf_done(&r->awaited.buf);
 	buf_done(&r->closing);
-	failed_done(&r->failed);
+	last_failure_done(&r->failed);
 	free(r->user);
 	free(r->database);
 	free(r);
@@ -69,7 +61,7 @@ void relay_set_parameter(struct relay *r, const char *name, const char *value)
 	/* The worker's sessions are read-only outside of its transactions, but drivers with
 	 * target_session_attrs=read-write would refuse such a server. */
 	if (value != NULL)
-		pairs_put(&r->settings.reported, name,
+		dict_put(&r->settings.reported, name,
 			strcmp(name, "default_transaction_read_only") == 0 ? "off" : value);
 }
 
@@ -170,7 +162,7 @@ static void end_own_transaction(struct relay *r)
 	server_operation(r, OP_COMMIT, AUDIENCE_NOBODY);
 	server_sync(r);
 	levels_clear(&r->levels);
-	state_end_transaction(r, PREVIOUS_COMMITTED);
+	context_end_transaction(r, PREVIOUS_COMMITTED);
 	r->is_open = false;
 }
 
@@ -185,7 +177,7 @@ static void give_back(struct relay *r)
 		return;
 	if (r->is_open || (r->loan.transaction != 0 && levels_end(&r->levels)))
 		server_catch_up(r);
-	state_give_back(r);
+	context_give_back(r);
 	if (r->is_open)
 		end_own_transaction(r);
 	else if (!r->is_synced)
@@ -214,12 +206,12 @@ void relay_begin(struct relay *r, const struct relay_loan *loan)
 	if (loan->transaction == 0 || loan->transaction != r->loan.transaction) {
 		levels_clear(&r->levels);
 		if (r->loan.transaction != 0 || r->is_open)
-			state_end_transaction(
+			context_end_transaction(
 				r, r->is_open ? PREVIOUS_ROLLED_BACK : loan->previous);
 		r->is_open = false;
 	}
 	if (loan->is_clean)
-		state_forget(r);
+		context_forget(r);
 	r->loan = *loan;
 	r->levels.may_write = loan->transaction != 0;
 	r->report = (struct relay_report){.patience_ms = loan->patience_ms};
@@ -231,8 +223,8 @@ void relay_begin(struct relay *r, const struct relay_loan *loan)
 		levels_forget_deeds(&c->transaction);
 		c->waits_until_ms = 0;
 	}
-	state_take(r);
-	look_at_catalog(r);
+	context_take(r);
+	inspect_catalog(r);
 	run(r);
 }
 
@@ -343,7 +335,7 @@ bool relay_last_failure(const struct relay *r, struct bytes *ret_statement, stru
 
 void relay_forget_failure(struct relay *r)
 {
-	failed_clear(&r->failed);
+	last_failure_clear(&r->failed);
 }
 
 const struct relay_report *relay_report(const struct relay *r)

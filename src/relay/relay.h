@@ -11,7 +11,6 @@
 #define INBOXD_RELAY_RELAY_H
 
 #include "base/buf.h"
-#include "relay/classify.h"
 
 struct relay;        /* a session with the server, and all connections of a program */
 struct relay_client; /* one connection of a program */
@@ -35,6 +34,48 @@ void relay_free(struct relay *r); /* and all its connections */
 /* Call it once with each name that PQparameterStatus knows; a value of NULL is ignored. */
 void relay_set_parameter(struct relay *r, const char *name, const char *value);
 
+/* ---- the server's errors: wire/sqlstate.c ---------------------------------------------------- */
+
+enum relay_cause {
+	RELAY_NO_ERROR, /* There is no SQLSTATE. */
+	RELAY_OTHER_ERROR,
+	/* A procedure commits, or a statement other than VACUUM cannot run in a transaction. */
+	RELAY_NEEDS_NO_TRANSACTION,
+	RELAY_NEW_ENUM_VALUE, /* A new value of an enum was used before its commit. */
+	RELAY_READ_ONLY,
+	RELAY_NO_SEQUENCE_VALUE, /* lastval or currval has no value to return. */
+	RELAY_DUPLICATE_CURSOR,
+	RELAY_DUPLICATE_STATEMENT,
+	RELAY_NO_CURSOR,
+	RELAY_NO_STATEMENT,
+	RELAY_OBJECT_IN_USE,
+	RELAY_DUPLICATE_KEY,
+	RELAY_SERIALIZATION,
+	RELAY_DEADLOCK,
+	RELAY_NO_LOCK, /* lock_timeout or NOWAIT has ended the wait for a lock. */
+	RELAY_IN_FAILED_TRANSACTION,
+};
+
+#define RELAY_NO_LOCK_SQLSTATE "55P03"
+
+/* Returns whether other transactions have caused the error. */
+static inline bool relay_is_conflict(enum relay_cause cause)
+{
+	return cause == RELAY_SERIALIZATION || cause == RELAY_DEADLOCK || cause == RELAY_NO_LOCK;
+}
+
+struct relay_error {
+	enum relay_cause cause;
+	bool is_raised; /* The error comes from RAISE, which may name any SQLSTATE. */
+	bool is_fatal;  /* The server ends the session. */
+};
+
+/* Classifies the body of an ErrorResponse. */
+struct relay_error relay_error_of(struct bytes body);
+
+/* Returns the cause, as far as the SQLSTATE alone tells it. */
+enum relay_cause relay_cause_of(struct bytes sqlstate);
+
 /* ---- the session is lent --------------------------------------------------------------------- */
 
 /* What became of the worker's transaction in which the relay had the session last. */
@@ -54,7 +95,7 @@ struct relay_loan {
 	enum previous previous;   /* if it is another one */
 	bool is_clean; /* the worker has removed what earlier connections left; none is open now */
 	/* The caller runs the message again if its level is higher than asked for, or after a
-	 * conflict about locks: see conflict.h. */
+	 * conflict about locks: see session/conflict.c. */
 	bool may_repeat;
 	bool is_batched;  /* so others may hold locks for as long as their batches take */
 	uint32_t lock_ms; /* the lock_timeout that the caller has set; 0: none */

@@ -1,11 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-#include "relay/answer.h"
-
+#include "relay/protocol/protocol.h"
 #include "base/fd.h"
 #include "base/utf8.h"
-#include "relay/conflict.h"
-#include "relay/look.h"
-#include "relay/server.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -14,8 +10,8 @@
 void answer_default_modes(struct relay_client *c)
 {
 	struct transaction *t = &c->transaction;
-	const char *isolation = pairs_get(&t->settings.current, "default_transaction_isolation");
-	const char *is_read_only = pairs_get(&t->settings.current, "default_transaction_read_only");
+	const char *isolation = dict_get(&t->settings.current, "default_transaction_isolation");
+	const char *is_read_only = dict_get(&t->settings.current, "default_transaction_read_only");
 	t->isolation = isolation != NULL ? relay_isolation_of(isolation) : c->relay->isolation;
 	t->is_read_only = is_read_only != NULL && strcmp(is_read_only, "on") == 0;
 }
@@ -47,11 +43,11 @@ void answer_after_rollback(struct relay_client *c)
 	const struct name *portal, *next;
 	HASH_ITER (hh, c->portals, portal, next) {
 		if (portal->verb.kind == SQL_VERB_DECLARE)
-			r->looks.due.flags |= EFFECT_CURSORS;
+			r->inspect.due.flags |= EFFECT_CURSORS;
 	}
-	temporary_rollback(&c->temporary);
-	if (r->looks.has_created && r->last_user == c)
-		r->looks.due.flags |= EFFECT_CREATES;
+	temp_tables_rollback(&c->temporary);
+	if (r->inspect.has_created && r->last_user == c)
+		r->inspect.due.flags |= EFFECT_CREATES;
 }
 
 /* ---- outcomes -------------------------------------------------------------------------------- */
@@ -108,7 +104,7 @@ static void note_failure(
 	struct relay *r, struct bytes sqlstate, struct bytes message, struct bytes detail)
 {
 	if (r->failed.error.size == 0 || relay_cause_of(sqlstate) != RELAY_IN_FAILED_TRANSACTION)
-		failed_note_error(&r->failed, r->n_answered, sqlstate, message, detail);
+		last_failure_note_error(&r->failed, r->n_answered, sqlstate, message, detail);
 }
 
 /* A statement has failed: the server skips what was sent behind it. */
@@ -128,7 +124,7 @@ static void fail(struct relay_client *c, struct bytes sqlstate, struct bytes mes
 	c->is_skipping = c->task == TASK_NONE;
 	c->is_copying = false;
 	if (c->relay->last_user == c)
-		look_after_failure(c->relay);
+		inspect_after_failure(c->relay);
 	answer_after_rollback(c);
 }
 
@@ -346,17 +342,17 @@ static void on_setting(struct relay *r, struct bytes body)
 	const char *name = (const char *)wire_string(&in).data;
 	const char *value = (const char *)wire_string(&in).data;
 	const struct relay_client *c = r->turn;
-	const char *reported = pairs_get(&r->settings.reported, name);
-	struct pairs *due = &r->looks.due.settings;
-	if (in.bad || c == NULL || c != r->last_user || c->has_failed || r->looks.is_looking ||
-		r->is_ending || reported == NULL || !pairs_are_empty(due) ||
+	const char *reported = dict_get(&r->settings.reported, name);
+	struct dict *due = &r->inspect.due.settings;
+	if (in.bad || c == NULL || c != r->last_user || c->has_failed || r->inspect.is_waiting ||
+		r->is_ending || reported == NULL || !dict_is_empty(due) ||
 		!c->transaction.deeds.is_unseen || strcmp(value, reported_value(c, name)) == 0 ||
 		strcmp(name, "is_superuser") == 0 || strcmp(name, "in_hot_standby") == 0 ||
 		strcmp(name, "default_transaction_read_only") == 0)
 		return;
-	if (pairs_get(&r->settings.defaults, name) == NULL)
-		pairs_add(&r->settings.defaults, name, reported);
-	pairs_add_letters(due, name, SETS_LOCAL SETS_SESSION);
+	if (dict_get(&r->settings.defaults, name) == NULL)
+		dict_add(&r->settings.defaults, name, reported);
+	dict_add_letters(due, name, SETS_LOCAL SETS_SESSION);
 }
 
 /* Notices of a commit come before the tag of the last statement. */
@@ -423,7 +419,7 @@ static void on_answer(struct relay *r, const struct message *m)
 	if (r->turn != NULL && a->audience == AUDIENCE_PROGRAM)
 		forward(r->turn, m);
 	else if (a->audience > AUDIENCE_NOBODY)
-		look_take(r, (enum audience)a->audience, m);
+		inspect_take(r, (enum audience)a->audience, m);
 	if (m->type == 'G')
 		on_copy_in(r, a);
 	if (is_last)

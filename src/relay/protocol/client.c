@@ -1,28 +1,20 @@
 /* SPDX-License-Identifier: MIT */
 /* Takes the messages of a connection in their order, up to ReadyForQuery and to its end. */
-#include "relay/client.h"
-
-#include "relay/answer.h"
-#include "relay/extended.h"
-#include "relay/look.h"
-#include "relay/query.h"
-#include "relay/server.h"
-#include "relay/statement.h"
-#include "relay/transaction.h"
+#include "relay/protocol/protocol.h"
 
 /* ---- up to ReadyForQuery --------------------------------------------------------------------- */
 
 static void report_settings(struct relay_client *c)
 {
-	const struct pairs *current = &c->transaction.settings.current;
-	if (pairs_equal(&c->told, current))
+	const struct dict *current = &c->transaction.settings.current;
+	if (dict_equal(&c->told, current))
 		return;
-	PAIRS_EACH (&c->relay->settings.reported, p) {
-		const char *before = pairs_get(&c->told, p.name), *now = reported_value(c, p.name);
+	DICT_EACH (&c->relay->settings.reported, p) {
+		const char *before = dict_get(&c->told, p.name), *now = reported_value(c, p.name);
 		if (strcmp(before != NULL ? before : p.value, now) != 0)
 			settings_report(&c->out.buf, p.name, now);
 	}
-	pairs_copy(&c->told, current);
+	dict_copy(&c->told, current);
 }
 
 /* False: it has to wait. */
@@ -30,7 +22,7 @@ static bool step_end(struct relay_client *c)
 {
 	c->relay->turn = c;
 	c->may_copy = false;
-	if (!look_settle(c) || (c->transaction.state == 'I' && !transaction_commit(c)))
+	if (!inspect_settle(c) || (c->transaction.state == 'I' && !transaction_commit(c)))
 		return false;
 	if (c->transaction.state == 'I')
 		answer_end_transaction(c, false);
@@ -99,14 +91,14 @@ static bool end_connection(struct relay_client *c, const char *why)
 static bool take(struct relay_client *c, const struct message *m)
 {
 	static bool (*const takers[])(struct relay_client *, struct bytes) = {
-		['Q'] = query_take,
-		['P'] = extended_parse,
-		['B'] = extended_bind,
-		['D'] = extended_describe,
-		['C'] = extended_close,
-		['E'] = extended_execute,
+		['Q'] = simple_query_take,
+		['P'] = extended_query_parse,
+		['B'] = extended_query_bind,
+		['D'] = extended_query_describe,
+		['C'] = extended_query_close,
+		['E'] = extended_query_execute,
 		['S'] = take_sync,
-		['F'] = extended_function_call,
+		['F'] = extended_query_function_call,
 		['X'] = take_terminate,
 	};
 	if (m->type == 'd' || m->type == 'c' || m->type == 'f')
@@ -144,7 +136,7 @@ void client_abandon(struct relay_client *c)
 		r->unnamed_owner = NULL;
 	if (r->last_user == c) {
 		r->last_user = NULL;
-		look_after_failure(r);
+		inspect_after_failure(r);
 	}
 	c->waits_until_ms = 0;
 	c->task = TASK_NONE;
@@ -165,7 +157,7 @@ static bool step(struct relay_client *c)
 	struct message m;
 	bool is_answered = !server_is_awaited(c->relay);
 	if (c->task == TASK_QUERY && is_answered)
-		return query_step(c);
+		return simple_query_step(c);
 	if (c->task == TASK_END && is_answered) {
 		(void)step_end(c);
 		return false; /* the other connections come first now */

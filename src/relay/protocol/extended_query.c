@@ -1,13 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-/* Keeps the statements and portals of each connection apart in the one session of the server. */
-#include "relay/extended.h"
-
+/* Speaks the extended query protocol, and keeps apart each connection's statements and portals. */
+#include "relay/protocol/protocol.h"
 #include "base/fd.h"
-#include "relay/answer.h"
-#include "relay/server.h"
-#include "relay/statement.h"
-#include "relay/transaction.h"
-#include "relay/turn.h"
 
 #include <stdlib.h>
 
@@ -16,7 +10,7 @@ static bool is_reserved(struct bytes name)
 	return bytes_match(name, "inboxd_*");
 }
 
-/* The program has not prepared it by a message, but perhaps by PREPARE. */
+/* A statement without a Parse message has this verb.  PREPARE may have made the statement. */
 static const struct verb unknown = {.kind = SQL_VERB_OTHER, .is_query = true};
 static const struct effects no_effects;
 static const struct verb empty = {.kind = SQL_VERB_OTHER, .is_ours = true};
@@ -27,10 +21,11 @@ static struct verb verb_of_text(const struct relay_client *c, struct bytes text)
 	struct sql_statement s, more;
 	if (!sql_next(&cursor, &s))
 		return empty;
-	return sql_next(&cursor, &more) ? unknown : verb_of(&s); /* the server refuses several */
+	/* The server refuses a Parse with several statements. */
+	return sql_next(&cursor, &more) ? unknown : verb_of(&s);
 }
 
-/* Whether a message must fail that uses this statement or portal.  known: NULL if there is none. */
+/* Returns whether a use of this statement or portal must fail.  `known` may be NULL. */
 static bool is_refused(
 	const struct relay_client *c, uint8_t kind, const struct name *known, struct bytes name)
 {
@@ -84,7 +79,7 @@ static void forward(struct relay_client *c, uint8_t type, struct bytes body, str
 	wire_end(out, message);
 }
 
-bool extended_parse(struct relay_client *c, struct bytes body)
+bool extended_query_parse(struct relay_client *c, struct bytes body)
 {
 	struct relay *r = c->relay;
 	struct reader in = reader_of(body);
@@ -104,7 +99,7 @@ bool extended_parse(struct relay_client *c, struct bytes body)
 			c, "42P05", "prepared statement \"%s\" already exists", known->wire);
 	if (encoding != NULL)
 		return statement_refuse_encoding(c, encoding);
-	if (v.is_ours ? !answer(c, "1") : !turn_take(c, NULL, NULL))
+	if (v.is_ours ? !answer(c, "1") : !scheduler_admit(c, NULL, NULL))
 		return false;
 
 	struct name *statement = names_put(&c->statements, name, &v);
@@ -115,20 +110,20 @@ bool extended_parse(struct relay_client *c, struct bytes body)
 		return true;
 	effects_of_statement(&statement->effects, text, statement_is_standard(c));
 	if (v.is_query)
-		turn_note_snapshot(c);
+		scheduler_note_snapshot(c);
 	statement->number = ++c->n_parses;
 	if (name.size == 0) {
 		r->unnamed_owner = c;
 	} else if (statement_is_name_taken(c, name) && !is_reserved(bytes_str(statement->wire))) {
 		free(statement->wire);
-		/* The names of the worker are inboxd_ and a number. */
+		/* The suffix avoids the worker's names, which are inboxd_ and a number. */
 		statement->wire = xasprintf("inboxd_%u_renamed", ++r->n_renamed);
 	}
 	forward(c, 'P', body, name, statement);
 	return true;
 }
 
-/* The server has one unnamed statement for all connections: sends that of c again if necessary. */
+/* All connections share the server's unnamed statement, so c may have to parse its own again. */
 static void own_unnamed(struct relay_client *c, const struct name *statement)
 {
 	if (c->relay->unnamed_owner == c)
@@ -137,7 +132,7 @@ static void own_unnamed(struct relay_client *c, const struct name *statement)
 	c->relay->unnamed_owner = c;
 }
 
-bool extended_bind(struct relay_client *c, struct bytes body)
+bool extended_query_bind(struct relay_client *c, struct bytes body)
 {
 	struct reader in = reader_of(body);
 	struct bytes portal = wire_string(&in), name = wire_string(&in);
@@ -152,9 +147,10 @@ bool extended_bind(struct relay_client *c, struct bytes body)
 	AUTO(effects) struct effects all = {0};
 	const struct effects *own = statement != NULL ? &statement->effects : &no_effects;
 	statement_resolve(c, v, own, bytes_of(in.p, reader_left(&in)), &all);
-	if (!v->is_ours && !turn_take(c, &all, statement_cursor(c, v)))
+	if (!v->is_ours && !scheduler_admit(c, &all, statement_cursor(c, v)))
 		return false;
-	if (statement != NULL && statement->parse.size != 0) { /* the text is behind the name */
+	/* In a Parse message the text follows the name. */
+	if (statement != NULL && statement->parse.size != 0) {
 		struct bytes text = bytes_str((const char *)statement->parse.data + name.size + 1);
 		note_statement(c->relay, text);
 		call_trace(c->relay, text, bytes_str(NULL));
@@ -171,7 +167,7 @@ bool extended_bind(struct relay_client *c, struct bytes body)
 	return true;
 }
 
-bool extended_describe(struct relay_client *c, struct bytes body)
+bool extended_query_describe(struct relay_client *c, struct bytes body)
 {
 	struct reader in = reader_of(body);
 	uint8_t kind = reader_u8(&in);
@@ -183,7 +179,7 @@ bool extended_describe(struct relay_client *c, struct bytes body)
 		return answer(c, kind == 'S' ? "tn" : "n");
 	if (is_refused(c, kind, known, name))
 		return refuse(c, kind, known, name);
-	if (!turn_take(c, NULL, NULL))
+	if (!scheduler_admit(c, NULL, NULL))
 		return false;
 	if (kind == 'S' && name.size == 0)
 		own_unnamed(c, known);
@@ -191,7 +187,7 @@ bool extended_describe(struct relay_client *c, struct bytes body)
 	return true;
 }
 
-bool extended_close(struct relay_client *c, struct bytes body)
+bool extended_query_close(struct relay_client *c, struct bytes body)
 {
 	struct reader in = reader_of(body);
 	uint8_t kind = reader_u8(&in);
@@ -200,7 +196,7 @@ bool extended_close(struct relay_client *c, struct bytes body)
 	struct name *known = names_find(*names, name);
 	if (in.bad || (kind != 'S' && kind != 'P'))
 		return refuse_malformed(c);
-	/* A name that the connection does not have may be another one's. */
+	/* An unknown name must not reach the server: it may belong to another connection. */
 	bool is_ours = known != NULL ? known->verb.is_ours : name.size != 0;
 	if (is_ours && !answer(c, "3"))
 		return false;
@@ -214,7 +210,7 @@ bool extended_close(struct relay_client *c, struct bytes body)
 	return true;
 }
 
-bool extended_execute(struct relay_client *c, struct bytes body)
+bool extended_query_execute(struct relay_client *c, struct bytes body)
 {
 	struct reader in = reader_of(body);
 	struct bytes name = wire_string(&in);
@@ -229,7 +225,7 @@ bool extended_execute(struct relay_client *c, struct bytes body)
 		return server_has_answered(c->relay) && statement_answer(c, &v);
 	const struct effects *own = portal != NULL ? &portal->effects : &no_effects;
 	const struct effects *all = v.kind == SQL_VERB_PREPARE ? &no_effects : own;
-	if (!turn_take(c, all, v.uses_cursor ? statement_cursor(c, &v) : portal))
+	if (!scheduler_admit(c, all, v.uses_cursor ? statement_cursor(c, &v) : portal))
 		return false;
 	statement_note(c, &v, own, all);
 	if (c->relay->report.state == RELAY_RUNS)
@@ -237,12 +233,12 @@ bool extended_execute(struct relay_client *c, struct bytes body)
 	return true;
 }
 
-/* Drivers call the functions for large objects in this way. */
-bool extended_function_call(struct relay_client *c, struct bytes body)
+/* Drivers use the message FunctionCall for large objects. */
+bool extended_query_function_call(struct relay_client *c, struct bytes body)
 {
 	static const struct effects writes = {.flags = EFFECT_WRITES};
 	bool is_barred = transaction_bars(c, &unknown);
-	if (!server_has_answered(c->relay) || (!is_barred && !turn_take(c, &writes, NULL)))
+	if (!server_has_answered(c->relay) || (!is_barred && !scheduler_admit(c, &writes, NULL)))
 		return false;
 	c->relay->turn = c;
 	c->task = TASK_END;

@@ -1,24 +1,17 @@
 /* SPDX-License-Identifier: MIT */
-/* Splits a Query into statements, and sends as many of them together as the relay can pass on. */
-#include "relay/query.h"
-
+/* Speaks the simple query protocol: splits a Query, and forwards its statements in groups. */
+#include "relay/protocol/protocol.h"
 #include "base/fd.h"
-#include "relay/answer.h"
-#include "relay/look.h"
-#include "relay/server.h"
-#include "relay/state.h"
-#include "relay/statement.h"
-#include "relay/transaction.h"
-#include "relay/turn.h"
 
-/* Whether a statement with these effects may follow the last one without a pause. */
+/* Returns whether a statement with these effects may share a Query with the previous one. */
 static bool may_follow(struct relay_client *c, const struct effects *e)
 {
-	state_choose(c, NULL);
-	return (e->flags & ~(unsigned)(c->transaction.deeds.effects)) == 0 && state_is_ready(c, e);
+	context_choose(c, NULL);
+	return (e->flags & ~(unsigned)(c->transaction.deeds.effects)) == 0 &&
+		context_is_ready(c, e);
 }
 
-/* Sends all statements up to the next that needs the relay, as one Query.  False: not now. */
+/* Sends one Query with all statements before the next that needs the relay, or has to wait. */
 static bool forward_statements(
 	struct relay_client *c, struct sql_cursor *cursor, struct sql_statement *s)
 {
@@ -31,7 +24,7 @@ static bool forward_statements(
 		struct bytes text = bytes_of(c->query.data + s->begin, s->end - s->begin);
 		effects_of_statement(&own, text, cursor->is_standard);
 		statement_resolve(c, &v, &own, bytes_of(NULL, 0), &all);
-		if (end == begin && !turn_take(c, &all, statement_cursor(c, &v)))
+		if (end == begin && !scheduler_admit(c, &all, statement_cursor(c, &v)))
 			return false;
 		if (end != begin && !may_follow(c, &all))
 			break;
@@ -42,14 +35,15 @@ static bool forward_statements(
 		is_last = !sql_next(cursor, s);
 		if (!is_last)
 			v = verb_of(s);
-	} while (!is_last && !statement_is_kept_back(c, &v) && !look_is_due(r) && !v.uses_cursor &&
-		!v.unlocks_all && (v.is_declaration || !r->looks.has_new_functions));
+	} while (!is_last && !statement_is_kept_back(c, &v) && !inspect_is_due(r) &&
+		!v.uses_cursor && !v.unlocks_all &&
+		(v.is_declaration || !r->inspect.has_new_functions));
 	if (r->report.state != RELAY_RUNS)
 		return false;
 
 	c->query_begin = begin;
 	note_statement(r, bytes_of(c->query.data + begin, end - begin));
-	r->unnamed_owner = NULL; /* a Query removes the unnamed statement */
+	r->unnamed_owner = NULL; /* A Query removes the unnamed statement. */
 	size_t message = server_begin(r, 'Q', AUDIENCE_PROGRAM);
 	wire_add_string(&r->out.buf, bytes_of(c->query.data + begin, end - begin));
 	wire_end(&r->out.buf, message);
@@ -58,12 +52,12 @@ static bool forward_statements(
 	return true;
 }
 
-/* Pools send this for each connection that they take back.  The locks of the server's session are
- * another connection's, if there are any. */
+/* Pools call pg_advisory_unlock_all for each connection that they take back.  Any locks of the
+ * session belong to another connection here, so the server gets a harmless statement instead. */
 static bool unlock_nothing(struct relay_client *c, struct bytes text, size_t end)
 {
 	static const char same_answer[] = "SELECT pg_catalog.pg_sleep(0) AS pg_advisory_unlock_all";
-	if (!turn_take(c, NULL, NULL))
+	if (!scheduler_admit(c, NULL, NULL))
 		return false;
 	call_trace(c->relay, text, bytes_str(NULL));
 	c->query_at = end;
@@ -72,10 +66,10 @@ static bool unlock_nothing(struct relay_client *c, struct bytes text, size_t end
 	return true;
 }
 
-bool query_step(struct relay_client *c)
+bool simple_query_step(struct relay_client *c)
 {
 	c->relay->turn = c;
-	if (!look_settle(c))
+	if (!inspect_settle(c))
 		return false;
 	struct sql_cursor cursor = {.text = bytes_of(buf_str(&c->query), c->query.size),
 		.at = c->query_at,
@@ -108,7 +102,7 @@ bool query_step(struct relay_client *c)
 	return true;
 }
 
-bool query_take(struct relay_client *c, struct bytes body)
+bool simple_query_take(struct relay_client *c, struct bytes body)
 {
 	struct reader r = reader_of(body);
 	struct bytes text = wire_string(&r);

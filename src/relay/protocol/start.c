@@ -1,11 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#include "relay/start.h"
-
+#include "relay/protocol/protocol.h"
 #include "base/fd.h"
-#include "relay/answer.h"
-#include "relay/look.h"
-#include "relay/server.h"
-#include "relay/state.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -24,11 +19,11 @@ static void refuse(struct relay_client *c, const char *sqlstate, const char *tex
 static void welcome(struct relay_client *c)
 {
 	struct buf *out = &c->out.buf;
-	state_discard(c); /* this gives it its number and its settings */
+	context_discard(c); /* this gives it its number and its settings */
 	answer_default_modes(c);
-	pairs_copy(&c->told, &c->startup);
+	dict_copy(&c->told, &c->startup);
 	wire_add(out, 'R', bytes_of("\0\0\0", 4));
-	PAIRS_EACH (&c->relay->settings.reported, p) {
+	DICT_EACH (&c->relay->settings.reported, p) {
 		settings_report(out, p.name, reported_value(c, p.name));
 	}
 	wire_add(out, 'K', bytes_of(c->key, sizeof c->key));
@@ -57,9 +52,9 @@ static void add_setting(struct relay_client *c, struct bytes name_bytes, struct 
 {
 	AUTO(free) char *name = xstrndup((const char *)name_bytes.data, name_bytes.size);
 	AUTO(free) char *value = xstrndup((const char *)value_bytes.data, value_bytes.size);
-	const char *reported = pairs_get(&c->relay->settings.reported, name);
+	const char *reported = dict_get(&c->relay->settings.reported, name);
 	bool is_same = reported != NULL && settings_are_alike(name, reported, value);
-	pairs_put(&c->startup, name, is_same ? NULL : value);
+	dict_put(&c->startup, name, is_same ? NULL : value);
 }
 
 /* The next word of `options`.  Behind a backslash a blank is part of the word. */
@@ -114,7 +109,7 @@ static bool read_startup(struct relay_client *c, struct bytes packet, struct sta
 {
 	struct reader in = reader_of(packet);
 	struct bytes name;
-	pairs_done(&c->startup);
+	dict_done(&c->startup);
 	add_options(c, value_of(packet, "options")); /* first, because the others win */
 	while ((name = wire_string(&in)).size != 0) {
 		struct bytes value = wire_string(&in);
@@ -167,13 +162,13 @@ static void try_settings(struct relay_client *c)
 	struct relay *r = c->relay;
 	r->turn = c;
 	server_catch_up(r);
-	PAIRS_EACH (&c->startup, p) {
-		look_at_default(r, strcasecmp(p.name, read_only) != 0 ? p.name : "");
+	DICT_EACH (&c->startup, p) {
+		inspect_default(r, strcasecmp(p.name, read_only) != 0 ? p.name : "");
 	}
 	server_operation(r, OP_SAVEPOINT, AUDIENCE_NOBODY);
 	if (r->last_user != NULL || r->settings.has_strays)
 		server_operation(r, OP_RESET, AUDIENCE_NOBODY);
-	PAIRS_EACH (&c->startup, p) {
+	DICT_EACH (&c->startup, p) {
 		server_call(r, OP_FORCE, AUDIENCE_ERRORS, p.name, p.value);
 		server_call(r, OP_GET, AUDIENCE_STARTUP, p.name);
 	}
@@ -202,7 +197,7 @@ static bool begin_session(struct relay_client *c, uint32_t version, struct bytes
 	} else if (!read_startup(c, packet, &s)) {
 		refuse(c, "08P01", "invalid startup packet layout", NULL);
 	} else if (!is_refused(c, packet)) {
-		bool has_settings = !pairs_are_empty(&c->startup);
+		bool has_settings = !dict_is_empty(&c->startup);
 		is_done = !has_settings || server_has_turn(c);
 		if (is_done && (version != PROTOCOL_3_0 || s.n_unknown != 0)) {
 			size_t begin = wire_begin(&c->out.buf, 'v');

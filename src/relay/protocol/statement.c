@@ -1,11 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Decides who executes a program's statement, and notes what it may do. */
-#include "relay/statement.h"
-
-#include "relay/answer.h"
-#include "relay/look.h"
-#include "relay/transaction.h"
-#include "relay/turn.h"
+/* Decides for both query protocols who executes a statement, and notes the statement's effects. */
+#include "relay/protocol/protocol.h"
 
 const char *statement_ambiguous_encoding(const struct relay_client *c, struct bytes text)
 {
@@ -63,7 +58,7 @@ static bool is_foreign(const struct relay_client *c, const struct verb *v)
 		statement_is_foreign_name(c, v->uses_cursor ? 'P' : 'S', bytes_str(v->name));
 }
 
-/* Whether it is an EXECUTE of a statement that has another name at the server. */
+/* Returns whether the verb is an EXECUTE of a statement that has another name at the server. */
 static bool executes_renamed(const struct relay_client *c, const struct verb *v)
 {
 	const struct name *n =
@@ -96,25 +91,25 @@ const struct name *statement_cursor(const struct relay_client *c, const struct v
 
 bool statement_can_resolve(struct relay_client *c, const struct verb *v)
 {
-	return v->is_declaration ? look_settle(c) : look_settle_functions(c);
+	return v->is_declaration ? inspect_settle(c) : inspect_settle_functions(c);
 }
 
 void statement_resolve(struct relay_client *c, const struct verb *v, const struct effects *own,
 	struct bytes parameters, struct effects *ret)
 {
-	struct catalog *catalog = &c->relay->catalog;
+	struct call_graph *graph = &c->relay->call_graph;
 	const struct name *executed =
 		v->kind == SQL_VERB_EXECUTE ? names_find(c->statements, bytes_str(v->name)) : NULL;
 	if (executed != NULL)
-		catalog_resolve(catalog, &executed->effects, bytes_of(NULL, 0), ret);
+		call_graph_resolve(graph, &executed->effects, bytes_of(NULL, 0), ret);
 	if (v->is_declaration)
 		ret->flags |= EFFECT_DEFINES | EFFECT_WRITES;
 	else if (v->is_query)
-		catalog_resolve(catalog, own, parameters, ret);
+		call_graph_resolve(graph, own, parameters, ret);
 	else if (v->kind != SQL_VERB_PREPARE)
 		effects_add(ret, own, parameters);
 	if (v->kind == SQL_VERB_SET_CONSTRAINTS)
-		catalog_resolve_commit(catalog, ret);
+		call_graph_resolve_commit(graph, ret);
 }
 
 void statement_note(struct relay_client *c, const struct verb *v, const struct effects *own,
@@ -123,11 +118,11 @@ void statement_note(struct relay_client *c, const struct verb *v, const struct e
 	struct bytes name = bytes_str(v->name);
 	c->is_checked = false;
 	c->may_copy |= v->kind == SQL_VERB_COPY;
-	turn_note(c, all, v->is_query);
+	scheduler_note(c, all, v->is_query);
 	if (v->kind == SQL_VERB_PREPARE || v->kind == SQL_VERB_DISCARD)
-		turn_note_snapshot(c);
+		scheduler_note_snapshot(c);
 	if (v->is_declaration)
-		look_note_declaration(c->relay);
+		inspect_note_declaration(c->relay);
 	if (v->kind == SQL_VERB_PREPARE && name.size != 0 && !statement_is_name_taken(c, name) &&
 		names_find(c->statements, name) == NULL)
 		effects_copy(&names_put(&c->statements, name, v)->effects, own);
@@ -137,8 +132,8 @@ void statement_note(struct relay_client *c, const struct verb *v, const struct e
 bool statement_check_at_once(struct relay_client *c)
 {
 	if (c->has_failed || c->may_copy || c->transaction.state != 'I' ||
-		!transaction_needs_check(c) || c->relay->last_user != c || look_is_due(c->relay) ||
-		c->relay->looks.is_looking)
+		!transaction_needs_check(c) || c->relay->last_user != c ||
+		inspect_is_due(c->relay) || c->relay->inspect.is_waiting)
 		return false;
 	transaction_check(c);
 	return true;

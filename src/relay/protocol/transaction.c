@@ -1,12 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#include "relay/transaction.h"
-
+#include "relay/protocol/protocol.h"
 #include "base/fd.h"
-#include "relay/answer.h"
-#include "relay/look.h"
-#include "relay/server.h"
-#include "relay/state.h"
-#include "relay/turn.h"
 
 static void warn(struct relay_client *c, const char *sqlstate, const char *text)
 {
@@ -61,8 +55,8 @@ void transaction_check(struct relay_client *c)
 	}
 	server_operation(r, OP_IMMEDIATE, AUDIENCE_COMMIT);
 	server_sync(r);
-	catalog_resolve_commit(&r->catalog, &triggers);
-	look_expect(r, &triggers);
+	call_graph_resolve_commit(&r->call_graph, &triggers);
+	inspect_expect(r, &triggers);
 	c->is_checked = true;
 }
 
@@ -71,7 +65,7 @@ bool transaction_commit(struct relay_client *c)
 	struct relay *r = c->relay;
 	bool needs_check = transaction_needs_check(c);
 	if ((needs_check || (c->transaction.has_levels && r->last_user != c)) &&
-		!turn_take(c, NULL, NULL))
+		!scheduler_admit(c, NULL, NULL))
 		return false;
 	if (needs_check)
 		transaction_check(c);
@@ -79,7 +73,7 @@ bool transaction_commit(struct relay_client *c)
 		return false;
 	if (c->is_checked)
 		r->after_commit.has_modes = r->after_commit.has_set_modes = true;
-	state_commit(c);
+	context_commit(c);
 	levels_commit(&r->levels, &c->transaction);
 	return true;
 }
@@ -113,12 +107,12 @@ static bool run_set_default(struct relay_client *c, const struct verb *v)
 	struct settings *s = &c->transaction.settings;
 	levels_begin(&c->transaction);
 	if (v->is_reset)
-		settings_set(s, read_only, pairs_get(&c->startup, read_only), v->is_local);
+		settings_set(s, read_only, dict_get(&c->startup, read_only), v->is_local);
 	else if (v->access != ACCESS_DEFAULT)
 		settings_set(
 			s, read_only, v->access == ACCESS_READ_ONLY ? "on" : "off", v->is_local);
-	if (v->has_isolation && pairs_get(&c->relay->settings.defaults, isolation) == NULL)
-		pairs_add(&c->relay->settings.defaults, isolation, levels[c->relay->isolation]);
+	if (v->has_isolation && dict_get(&c->relay->settings.defaults, isolation) == NULL)
+		dict_add(&c->relay->settings.defaults, isolation, levels[c->relay->isolation]);
 	if (v->has_isolation)
 		settings_set(s, isolation, levels[v->isolation], v->is_local);
 	return answer_done(c, v->tag);
@@ -217,7 +211,7 @@ void transaction_discard_all(struct relay_client *c)
 {
 	(void)deallocate(c, NULL);
 	answer_close_portals(c, false);
-	state_discard(c);
+	context_discard(c);
 	answer_end_transaction(c, false);
 }
 
@@ -235,12 +229,12 @@ static bool run_discard_temp(struct relay_client *c, const struct verb *v)
 	static const struct effects drops = {.flags = EFFECT_WRITES | EFFECT_CREATES};
 	if (!c->temporary.is_used)
 		return answer_done(c, v->tag);
-	if (!turn_take(c, &drops, NULL))
+	if (!scheduler_admit(c, &drops, NULL))
 		return false;
-	turn_note(c, &drops, true);
+	scheduler_note(c, &drops, true);
 	levels_mark(&c->relay->levels, MARK_WROTE);
-	state_drop_temporary(c);
-	(void)look_settle(c);
+	context_drop_temporary(c);
+	(void)inspect_settle(c);
 	return answer_done(c, v->tag);
 }
 
@@ -289,11 +283,11 @@ bool transaction_run(struct relay_client *c, const struct verb *v)
 	/* These change the levels of the transaction, which must be on top for that. */
 	bool needs_top = v->kind == SQL_VERB_SAVEPOINT || v->kind == SQL_VERB_RELEASE ||
 		v->access == ACCESS_READ_ONLY;
-	if (!look_settle(c) ||
+	if (!inspect_settle(c) ||
 		(needs_top && c->transaction.has_levels && c->relay->last_user != c &&
-			(!turn_take(c, NULL, NULL) || !server_has_answered(c->relay))))
+			(!scheduler_admit(c, NULL, NULL) || !server_has_answered(c->relay))))
 		return false;
 	if (v->kind == SQL_VERB_DEALLOCATE || v->uses_cursor || v->drops_temporary)
-		turn_note_snapshot(c);
+		scheduler_note_snapshot(c);
 	return run[v->kind](c, v);
 }

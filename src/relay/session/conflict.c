@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: MIT */
-#include "relay/conflict.h"
+/* Hides deadlocks, lock timeouts and serialization failures that inboxd may have caused. */
+#include "relay/internal.h"
 
-#include "relay/server.h"
-
-/* A limit of the role or of a function is not seen, but it is shorter. */
+/* Returns whether the worker's lock_timeout has ended the wait.  The relay does not see a
+ * lock_timeout of the role or of a function, and recognizes it by the shorter wait. */
 static bool is_our_limit(const struct relay *r)
 {
 	const uint32_t least_ms = r->loan.lock_ms - r->loan.lock_ms / 8;
 	return least_ms != 0 && r->now_ms - r->server_active_ms >= least_ms &&
 		(r->turn == NULL ||
-			pairs_get(&r->turn->transaction.settings.current, "lock_timeout") == NULL);
+			dict_get(&r->turn->transaction.settings.current, "lock_timeout") == NULL);
 }
 
 bool conflict_fails_message(const struct relay *r, struct relay_error e)
@@ -22,11 +22,12 @@ bool conflict_fails_message(const struct relay *r, struct relay_error e)
 		return false;
 	if (e.cause == RELAY_NO_LOCK)
 		return r->loan.is_batched || is_our_limit(r);
-	/* Also in the program's first transaction: the other side may be a worker, too. */
+	/* A deadlock counts in the program's first transaction, too: the other side may be a
+	 * worker. */
 	return e.cause == RELAY_DEADLOCK;
 }
 
-/* Not by lock_timeout: programs set that themselves, and functions catch its error. */
+/* The relay does not use lock_timeout here: programs change it, and functions catch its error. */
 uint64_t conflict_deadline_ms(const struct relay *r)
 {
 	const bool waits = r->loan.short_wait_ms != 0 && r->report.state == RELAY_RUNS &&

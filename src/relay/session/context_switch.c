@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-/* Compares what the server has with what a connection needs, and sends the difference.  It waits
- * until the next statement, because most messages end first, and the real commit does the work. */
-#include "relay/state.h"
-
+/* Sends the difference between the server's state and the context that a connection needs.  The
+ * switch waits for the next statement: most messages end first, and the real commit does the
+ * work. */
+#include "relay/internal.h"
 #include "base/fd.h"
-#include "relay/look.h"
-#include "relay/server.h"
 
 #include <strings.h>
 
@@ -26,45 +24,45 @@ static bool has_strays(const struct relay *r)
 	return r->settings.has_strays || r->settings.has_stray_locals;
 }
 
-/* The server computes the rows of a cursor WITH HOLD when they are fetched, and not at the commit.
- * So it gets the settings of that commit then, except for those that say how values are written. */
-void state_choose(struct relay_client *c, const struct name *cursor)
+/* The server computes the rows of a cursor WITH HOLD at the fetch, not at the program's commit.  So
+ * the fetch runs with the settings of that commit, except for those that format values. */
+void context_choose(struct relay_client *c, const struct name *cursor)
 {
 	static const char *const forms[] = {"client_encoding", "standard_conforming_strings",
 		"datestyle", "intervalstyle", "timezone", "extra_float_digits", "bytea_output"};
-	const struct pairs *current = &c->transaction.settings.current;
+	const struct dict *current = &c->transaction.settings.current;
 	bool is_late = cursor != NULL && cursor->is_committed && !cursor->is_computed;
-	pairs_copy(&c->wanted, is_late ? &cursor->settings : current);
+	dict_copy(&c->wanted, is_late ? &cursor->settings : current);
 	for (size_t i = 0; is_late && i < sizeof forms / sizeof forms[0]; i++)
-		pairs_put(&c->wanted, forms[i], pairs_get(current, forms[i]));
+		dict_put(&c->wanted, forms[i], dict_get(current, forms[i]));
 }
 
 static bool are_settings_ready(const struct relay_client *c)
 {
 	const struct server_settings *s = &c->relay->settings;
 	return !has_strays(c->relay) &&
-		(pairs_are_empty(&s->defaults) ||
+		(dict_is_empty(&s->defaults) ||
 			(s->is_known && !c->relay->levels.has_undone &&
-				pairs_equal(&s->applied, &c->wanted)));
+				dict_equal(&s->applied, &c->wanted)));
 }
 
-static void set_role(struct relay *r, const struct pairs *values)
+static void set_role(struct relay *r, const struct dict *values)
 {
 	static const char *const names[] = {"session_authorization", "role"};
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
-		if (pairs_get(values, names[i]) != NULL)
+		if (dict_get(values, names[i]) != NULL)
 			server_call(
-				r, OP_SET, AUDIENCE_NOBODY, names[i], pairs_get(values, names[i]));
+				r, OP_SET, AUDIENCE_NOBODY, names[i], dict_get(values, names[i]));
 }
 
-/* value: NULL if the connection has none of its own. */
-static void set_one(struct relay *r, struct pair by_default, const char *value)
+/* `value` is NULL if the connection has not changed the setting. */
+static void set_one(struct relay *r, struct dict_entry by_default, const char *value)
 {
 	if (value == NULL || settings_is_guard(by_default.name)) {
-		/* It cannot change once a temporary table was used, and it changes no result. */
+		/* temp_buffers is fixed once a temporary table was used, and affects no result. */
 		if (strcasecmp(by_default.name, "temp_buffers") == 0)
 			return;
-		/* An extension has its defaults only since it was loaded. */
+		/* A setting of an extension looks empty until the extension is loaded. */
 		value = by_default.value[0] != '\0' || strchr(by_default.name, '.') == NULL
 			? by_default.value
 			: NULL;
@@ -72,7 +70,7 @@ static void set_one(struct relay *r, struct pair by_default, const char *value)
 	server_call(r, OP_SET, AUDIENCE_NOBODY, by_default.name, value);
 }
 
-/* The role of a connection may lack the right to make the other settings, so it comes last. */
+/* The role is set last, because it may lack the right to change the other settings. */
 static void apply_settings(struct relay_client *c)
 {
 	struct relay *r = c->relay;
@@ -84,31 +82,31 @@ static void apply_settings(struct relay_client *c)
 		s->has_reset = true;
 	}
 	set_role(r, &s->defaults);
-	PAIRS_EACH (&s->defaults, p) {
+	DICT_EACH (&s->defaults, p) {
 		if (!is_role(p.name))
-			set_one(r, p, pairs_get(&c->wanted, p.name));
+			set_one(r, p, dict_get(&c->wanted, p.name));
 	}
 	set_role(r, &c->wanted);
-	pairs_copy(&s->applied, &c->wanted);
+	dict_copy(&s->applied, &c->wanted);
 	r->report.has_settings = true;
-	s->has_locals |= !pairs_equal(&c->wanted, &c->transaction.settings.session);
+	s->has_locals |= !dict_equal(&c->wanted, &c->transaction.settings.session);
 }
 
 /* libpq does not notice what programs set. */
 static void restore_libpq_settings(struct relay *r)
 {
-	static const struct pair needed[] = {
+	static const struct dict_entry needed[] = {
 		{"client_encoding", "UTF8"}, {"standard_conforming_strings", "on"}};
 	struct server_settings *s = &r->settings;
 	for (size_t i = 0; i < sizeof needed / sizeof needed[0]; i++) {
-		const char *value = pairs_get(&s->applied, needed[i].name);
+		const char *value = dict_get(&s->applied, needed[i].name);
 		bool is_known = s->is_known && !r->levels.has_undone;
-		if (pairs_get(&s->defaults, needed[i].name) == NULL ||
+		if (dict_get(&s->defaults, needed[i].name) == NULL ||
 			(is_known && (value == NULL || strcmp(value, needed[i].value) == 0)))
 			continue;
 		server_catch_up(r);
 		server_call(r, OP_SET, AUDIENCE_NOBODY, needed[i].name, needed[i].value);
-		pairs_put(&s->applied, needed[i].name, needed[i].value);
+		dict_put(&s->applied, needed[i].name, needed[i].value);
 	}
 }
 
@@ -124,14 +122,14 @@ static void commit_settings(struct relay_client *c)
 {
 	struct relay *r = c->relay;
 	struct settings *s = &c->transaction.settings;
-	if (!pairs_are_empty(&s->doubts) || (s->has_unknown_local && s->has_unknown_session))
+	if (!dict_is_empty(&s->doubts) || (s->has_unknown_local && s->has_unknown_session))
 		set_obstacle(r,
 			"the program goes on after a commit, and nobody knows whether a setting "
 			"was made for that transaction only: give set_config its name and its "
 			"third argument as constants, and set each name in one of the two ways");
 	r->settings.has_stray_locals |= s->has_unknown_local;
 	s->has_unknown_local = false;
-	pairs_copy(&s->current, &s->session);
+	dict_copy(&s->current, &s->session);
 }
 
 static void commit_cursors(struct relay_client *c)
@@ -139,7 +137,7 @@ static void commit_cursors(struct relay_client *c)
 	struct name *portal, *next;
 	HASH_ITER (hh, c->portals, portal, next) {
 		if (portal->verb.is_held && !portal->is_committed)
-			pairs_copy(&portal->settings, &c->transaction.settings.current);
+			dict_copy(&portal->settings, &c->transaction.settings.current);
 		portal->is_committed = true;
 	}
 }
@@ -155,7 +153,7 @@ static void note_computed_cursors(struct relay *r)
 	}
 }
 
-void state_commit(struct relay_client *c)
+void context_commit(struct relay_client *c)
 {
 	struct relay *r = c->relay;
 	struct relay_client *other;
@@ -164,12 +162,12 @@ void state_commit(struct relay_client *c)
 	if ((c->transaction.deeds.effects & EFFECT_WRITES) == 0 || !r->levels.may_write)
 		return;
 	r->report.has_changed = true;
-	if (!temporary_commit(&c->temporary, &r->after_commit.tables))
+	if (!temp_tables_commit(&c->temporary, &r->after_commit.tables))
 		set_obstacle(r,
 			"the program goes on after a commit, and nobody knows what ON COMMIT says "
 			"of one of its temporary tables: write the table's name out, with one kind "
 			"of ON COMMIT");
-	/* An advisory lock that guards this work must last until others can see the work. */
+	/* An advisory lock that guards committed work must last until the real commit. */
 	if (r->advisory.owner != NULL && !r->advisory.is_pinned)
 		levels_later(&r->levels, OP_PIN);
 	r->advisory.is_pinned = r->advisory.owner != NULL;
@@ -185,7 +183,7 @@ static bool has_actions(const struct after_commit *a)
 	return a->tables.delete_rows.size != 0 || a->tables.drop.size != 0;
 }
 
-/* No statement gives constraints their initial modes again, so these two do. */
+/* PostgreSQL has no single statement that gives all constraints their initial modes again. */
 static void restore_modes(struct relay *r)
 {
 	if (r->catalog.is_ambiguous)
@@ -205,7 +203,7 @@ static void finish_commits(struct relay *r)
 		fail_message(r, a->obstacle);
 	if (has_actions(a)) {
 		server_catch_up(r);
-		temporary_add_actions(&sql, &a->tables);
+		temp_tables_add_actions(&sql, &a->tables);
 		server_run(r, buf_str(&sql));
 	}
 	if (a->has_modes && r->catalog.has_deferred) {
@@ -217,7 +215,7 @@ static void finish_commits(struct relay *r)
 
 /* ---- what belongs to one connection ---------------------------------------------------------- */
 
-/* shown: the connection whose tables have their own names now; 0: they are dropped. */
+/* `shown` is the connection whose tables are visible now.  With 0, these tables are dropped. */
 static void show_temporary(struct relay_client *c, unsigned shown)
 {
 	struct relay *r = c->relay;
@@ -227,18 +225,18 @@ static void show_temporary(struct relay_client *c, unsigned shown)
 		if (other->temporary.is_used && (other != c || shown != 0))
 			buf_addf(&open, ",%u", other->transaction.connection);
 	}
-	temporary_add_switch(&sql, shown, c->transaction.connection, buf_str(&open));
+	temp_tables_add_switch(&sql, shown, c->transaction.connection, buf_str(&open));
 	server_catch_up(r);
 	server_run(r, buf_str(&sql));
 }
 
-void state_drop_temporary(struct relay_client *c)
+void context_drop_temporary(struct relay_client *c)
 {
 	show_temporary(c, 0);
 }
 
-/* To forget the values of another connection also drops the caches of the sequences, which uses up
- * their numbers.  So where there are caches, that waits until a program asks for such a value. */
+/* DISCARD SEQUENCES also drops the caches of the sequences, which wastes their numbers.  So if
+ * there are caches, another connection's values stay until a program calls currval or lastval. */
 static bool must_forget_sequences(const struct relay_client *c, const struct effects *e)
 {
 	const struct relay *r = c->relay;
@@ -270,7 +268,7 @@ static void release_stray_locks(struct relay *r)
 	r->advisory.has_strays = false;
 }
 
-void state_discard(struct relay_client *c)
+void context_discard(struct relay_client *c)
 {
 	struct relay *r = c->relay;
 	struct transaction *t = &c->transaction;
@@ -278,26 +276,26 @@ void state_discard(struct relay_client *c)
 	if (r->advisory.owner == c)
 		r->advisory = (struct advisory){.has_strays = true};
 	r->sequences.is_closed |= t->connection != 0 && r->sequences.connection == t->connection;
-	temporary_done(&c->temporary);
+	temp_tables_done(&c->temporary);
 	c->has_sequences = c->has_lost_sequences = false;
-	t->connection = ++r->n_connections; /* what has the old number belongs to nobody */
+	t->connection = ++r->n_connections; /* Objects with the old number now have no owner. */
 	settings_done(&t->settings);
-	pairs_copy(&t->settings.current, &c->startup);
-	pairs_copy(&t->settings.session, &c->startup);
+	dict_copy(&t->settings.current, &c->startup);
+	dict_copy(&t->settings.session, &c->startup);
 }
 
 /* ---- before a statement ---------------------------------------------------------------------- */
 
 static bool are_defaults_known(const struct relay *r, const struct effects *e)
 {
-	PAIRS_EACH (&e->settings, p) {
-		if (p.name[0] != '\0' && pairs_get(&r->settings.defaults, p.name) == NULL)
+	DICT_EACH (&e->settings, p) {
+		if (p.name[0] != '\0' && dict_get(&r->settings.defaults, p.name) == NULL)
 			return false;
 	}
 	return true;
 }
 
-bool state_is_ready(const struct relay_client *c, const struct effects *e)
+bool context_is_ready(const struct relay_client *c, const struct effects *e)
 {
 	const struct relay *r = c->relay;
 	const struct after_commit *a = &r->after_commit;
@@ -307,7 +305,7 @@ bool state_is_ready(const struct relay_client *c, const struct effects *e)
 		!must_forget_sequences(c, e);
 }
 
-void state_prepare(struct relay_client *c, const struct effects *e)
+void context_prepare(struct relay_client *c, const struct effects *e)
 {
 	struct relay *r = c->relay;
 	const struct relay_client *last = r->last_user;
@@ -331,23 +329,23 @@ void state_prepare(struct relay_client *c, const struct effects *e)
 	if (must_forget_sequences(c, e))
 		forget_sequences(r);
 	r->last_user = c;
-	PAIRS_EACH (&e->settings, p) {
-		look_at_default(r, p.name);
+	DICT_EACH (&e->settings, p) {
+		inspect_default(r, p.name);
 	}
 }
 
 /* ---- the worker's transactions --------------------------------------------------------------- */
 
-/* After a real commit the server has the values that stay. */
+/* After a real commit, the server can tell which doubtful settings have outlasted it. */
 static void settle_doubts(struct relay *r)
 {
-	struct pairs *doubts =
+	struct dict *doubts =
 		r->last_user != NULL ? &r->last_user->transaction.settings.doubts : NULL;
 	if (doubts != NULL && r->last_user->transaction.n_savepoints == 0)
-		pairs_copy(&r->looks.due.settings, doubts);
+		dict_copy(&r->inspect.due.settings, doubts);
 }
 
-void state_end_transaction(struct relay *r, enum previous previous)
+void context_end_transaction(struct relay *r, enum previous previous)
 {
 	struct server_settings *s = &r->settings;
 	struct after_commit *a = &r->after_commit;
@@ -355,37 +353,37 @@ void state_end_transaction(struct relay *r, enum previous previous)
 		r->levels.shown = r->shown_before;
 		r->sequences.connection = SEQUENCES_OF_WORKER;
 		s->has_strays |= s->has_reset;
-		if (r->looks.has_created || r->report.state != RELAY_RUNS)
-			r->looks.stamp_due_ms = 0;
-		effects_done(&r->looks.due);
-		r->looks.is_footprint_due = false;
+		if (r->inspect.has_created || r->report.state != RELAY_RUNS)
+			r->inspect.stamp_due_ms = 0;
+		effects_done(&r->inspect.due);
+		r->inspect.are_tables_due = false;
 	}
 	s->is_known = s->is_known && !s->has_locals && previous != PREVIOUS_ROLLED_BACK;
 	r->shown_before = r->levels.shown;
 	r->advisory.is_pinned = s->has_reset = false;
 	r->n_transactions = 0;
-	footprint_done(&r->looks.counts);
+	tables_used_done(&r->inspect.counts);
 	if (previous == PREVIOUS_KEPT)
 		return;
 	if (previous == PREVIOUS_COMMITTED)
 		settle_doubts(r);
 	note_computed_cursors(r);
-	temporary_forget_actions(&a->tables);
+	temp_tables_forget_actions(&a->tables);
 	*a = (struct after_commit){0};
-	s->has_locals = s->has_stray_locals = r->looks.has_created = false;
+	s->has_locals = s->has_stray_locals = r->inspect.has_created = false;
 }
 
 static void forget_settings(struct server_settings *s)
 {
-	pairs_done(&s->defaults);
-	pairs_done(&s->applied);
+	dict_done(&s->defaults);
+	dict_done(&s->applied);
 	*s = (struct server_settings){.reported = s->reported};
 }
 
-void state_forget(struct relay *r)
+void context_forget(struct relay *r)
 {
 	forget_settings(&r->settings);
-	temporary_forget_actions(&r->after_commit.tables);
+	temp_tables_forget_actions(&r->after_commit.tables);
 	r->after_commit.obstacle = NULL;
 	r->has_temporary = false;
 	r->sequences = (struct sequences){.connection = SEQUENCES_OF_WORKER,
@@ -393,20 +391,20 @@ void state_forget(struct relay *r)
 		.is_asked = r->sequences.is_asked};
 }
 
-void state_take(struct relay *r)
+void context_take(struct relay *r)
 {
 	if (r->sequences.connection == SEQUENCES_OF_WORKER && r->sequences.is_closed)
 		forget_sequences(r);
 }
 
-void state_give_back(struct relay *r)
+void context_give_back(struct relay *r)
 {
 	release_stray_locks(r);
 	restore_libpq_settings(r);
 }
 
-void state_done(struct relay *r)
+void context_done(struct relay *r)
 {
-	state_forget(r);
-	pairs_done(&r->settings.reported);
+	context_forget(r);
+	dict_done(&r->settings.reported);
 }

@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-/* Sends the relay's questions, and reads the rows that answer them. */
-#include "relay/look.h"
-
+/* Asks the server what statements have done and whether the catalog has changed. */
+#include "relay/internal.h"
 #include "base/fd.h"
-#include "relay/server.h"
 
 #include <stdlib.h>
 
@@ -11,50 +9,54 @@
  * the last look took, within these bounds. */
 enum { STAMP_FACTOR = 50, STAMP_LEAST_MS = 20, STAMP_MOST_MS = 1000 };
 
-void looks_done(struct looks *l)
+void inspect_done(struct relay *r)
 {
+	struct inspect *l = &r->inspect;
+	call_graph_done(&r->call_graph);
+	buf_done(&r->catalog.function_stamp);
+	buf_done(&r->catalog.fact_stamp);
 	effects_done(&l->due);
 	effects_done(&l->asked);
-	footprint_done(&l->counts);
+	tables_used_done(&l->counts);
 	buf_done(&l->row);
 }
 
 /* ---- what is due ----------------------------------------------------------------------------- */
 
-void look_expect(struct relay *r, const struct effects *e)
+void inspect_expect(struct relay *r, const struct effects *e)
 {
-	effects_add(&r->looks.due, e, bytes_of(NULL, 0));
-	r->looks.has_created |= (e->flags & EFFECT_CREATES) != 0;
-	r->looks.is_footprint_due |= is_overlapping(r->last_user);
-	r->looks.has_failed = false;
+	effects_add(&r->inspect.due, e, bytes_of(NULL, 0));
+	r->inspect.has_created |= (e->flags & EFFECT_CREATES) != 0;
+	r->inspect.are_tables_due |= is_overlapping(r->last_user);
+	r->inspect.has_failed = false;
 }
 
-void look_after_failure(struct relay *r)
+void inspect_after_failure(struct relay *r)
 {
-	pairs_done(&r->looks.due.settings);
-	pairs_done(&r->looks.due.tables);
-	r->looks.has_failed = true;
+	dict_done(&r->inspect.due.settings);
+	dict_done(&r->inspect.due.tables);
+	r->inspect.has_failed = true;
 }
 
-bool look_is_due(const struct relay *r)
+bool inspect_is_due(const struct relay *r)
 {
-	const struct looks *l = &r->looks;
+	const struct inspect *l = &r->inspect;
 	return (l->due.flags & (EFFECT_CREATES | EFFECT_CURSORS)) != 0 ||
-		!pairs_are_empty(&l->due.settings) || l->is_footprint_due ||
+		!dict_is_empty(&l->due.settings) || l->are_tables_due ||
 		r->catalog.needs_functions || r->catalog.needs_facts;
 }
 
-bool look_settle_functions(struct relay_client *c)
+bool inspect_settle_functions(struct relay_client *c)
 {
-	struct looks *l = &c->relay->looks;
+	struct inspect *l = &c->relay->inspect;
 	l->due.flags |= l->has_new_functions ? EFFECT_CREATES : 0;
 	l->has_new_functions = false;
-	return look_settle(c);
+	return inspect_settle(c);
 }
 
-void look_note_declaration(struct relay *r)
+void inspect_note_declaration(struct relay *r)
 {
-	r->looks.has_new_functions = r->looks.has_created = true;
+	r->inspect.has_new_functions = r->inspect.has_created = true;
 }
 
 /* ---- questions ------------------------------------------------------------------------------- */
@@ -62,25 +64,25 @@ void look_note_declaration(struct relay *r)
 static void ask_stamp(struct relay *r)
 {
 	server_operation(r, OP_STAMP, AUDIENCE_STAMP);
-	r->looks.stamp_asked_ms = r->now_ms;
-	r->looks.is_looking = true;
+	r->inspect.stamp_asked_ms = r->now_ms;
+	r->inspect.is_waiting = true;
 }
 
-void look_at_catalog(struct relay *r)
+void inspect_catalog(struct relay *r)
 {
-	if (r->now_ms < r->looks.stamp_due_ms)
+	if (r->now_ms < r->inspect.stamp_due_ms)
 		return;
 	server_catch_up(r);
 	ask_stamp(r);
 }
 
-void look_at_default(struct relay *r, const char *name)
+void inspect_default(struct relay *r, const char *name)
 {
 	const struct settings *s =
 		r->last_user != NULL ? &r->last_user->transaction.settings : NULL;
 	bool may_be_set = r->settings.has_strays || r->settings.has_stray_locals ||
 		(s != NULL && (s->has_unknown_local || s->has_unknown_session));
-	if (name[0] == '\0' || pairs_get(&r->settings.defaults, name) != NULL)
+	if (name[0] == '\0' || dict_get(&r->settings.defaults, name) != NULL)
 		return;
 	server_catch_up(r);
 	if (may_be_set) {
@@ -95,48 +97,48 @@ void look_at_default(struct relay *r, const char *name)
 	}
 }
 
-static void ask_footprint(struct relay *r, enum audience audience)
+static void ask_tables_used(struct relay *r, enum audience audience)
 {
 	AUTO(buf) struct buf oids = {0};
-	footprint_add_oids(&oids, &r->looks.counts);
-	server_call(r, OP_FOOTPRINT, audience, buf_str(&oids));
+	tables_used_add_oids(&oids, &r->inspect.counts);
+	server_call(r, OP_TABLES_USED, audience, buf_str(&oids));
 }
 
-void look_at_baseline(struct relay *r)
+void inspect_baseline(struct relay *r)
 {
 	server_catch_up(r);
-	ask_footprint(r, AUDIENCE_BASELINE);
+	ask_tables_used(r, AUDIENCE_BASELINE);
 }
 
-void look_at_session_locks(struct relay *r)
+void inspect_session_locks(struct relay *r)
 {
 	server_catch_up(r);
 	server_operation(r, OP_PIN, AUDIENCE_NOBODY);
 	server_operation(r, OP_SESSION_LOCKS, AUDIENCE_SESSION_LOCKS);
-	r->advisory.is_seen = r->looks.is_looking = true;
+	r->advisory.is_seen = r->inspect.is_waiting = true;
 }
 
-/* A setting whose name is not known may be any of those that are. */
+/* A setting with a computed name may be any known setting, so then all of them are read. */
 static void ask_settings(struct relay_client *c)
 {
 	struct relay *r = c->relay;
-	struct pairs *names = &r->looks.asked.settings;
+	struct dict *names = &r->inspect.asked.settings;
 	struct settings *s = &c->transaction.settings;
-	const char *unknown = pairs_get(names, "");
+	const char *unknown = dict_get(names, "");
 	if (unknown != NULL) {
 		bool is_local = strstr(unknown, SETS_LOCAL) != NULL;
 		bool stays = strstr(unknown, SETS_SESSION) != NULL;
-		PAIRS_EACH (&r->settings.defaults, p) {
+		DICT_EACH (&r->settings.defaults, p) {
 			if (settings_is_guard(p.name))
 				continue;
-			pairs_add_letters(names, p.name, is_local ? SETS_LOCAL : "");
-			pairs_add_letters(names, p.name, stays ? SETS_SESSION : "");
+			dict_add_letters(names, p.name, is_local ? SETS_LOCAL : "");
+			dict_add_letters(names, p.name, stays ? SETS_SESSION : "");
 		}
 		s->has_unknown_local |= is_local;
 		s->has_unknown_session |= stays;
 		r->report.has_changed |= stays;
 	}
-	PAIRS_EACH (names, p) {
+	DICT_EACH (names, p) {
 		r->report.has_settings = true;
 		r->settings.has_locals |= strstr(p.value, SETS_LOCAL) != NULL;
 		if (p.name[0] != '\0')
@@ -147,27 +149,27 @@ static void ask_settings(struct relay_client *c)
 static void ask_of_user(struct relay_client *c)
 {
 	struct relay *r = c->relay;
-	const struct looks *l = &r->looks;
+	const struct inspect *l = &r->inspect;
 	ask_settings(c);
 	if ((l->asked.flags & EFFECT_CREATES) != 0) {
-		temporary_begin_list(&c->temporary);
+		temp_tables_begin_list(&c->temporary);
 		server_operation(r, OP_TEMPORARY, AUDIENCE_TEMPORARY);
 	}
-	if (l->is_footprint_due) {
+	if (l->are_tables_due) {
 		c->transaction.deeds.is_unseen = false;
-		ask_footprint(r, AUDIENCE_FOOTPRINT);
+		ask_tables_used(r, AUDIENCE_TABLES_USED);
 	}
 }
 
 static void ask(struct relay *r)
 {
-	struct looks *l = &r->looks;
+	struct inspect *l = &r->inspect;
 	server_catch_up(r);
 	effects_done(&l->asked);
 	l->asked = l->due;
 	l->due = (struct effects){0};
 	if (r->catalog.needs_functions) {
-		catalog_forget_functions(&r->catalog);
+		call_graph_done(&r->call_graph);
 		server_operation(r, OP_FUNCTIONS, AUDIENCE_FUNCTIONS);
 	}
 	if (r->catalog.needs_facts)
@@ -178,21 +180,21 @@ static void ask(struct relay *r)
 		server_operation(r, OP_CURSORS, AUDIENCE_CURSORS);
 	if (r->last_user != NULL)
 		ask_of_user(r->last_user);
-	l->is_footprint_due = false;
-	l->is_looking = true;
+	l->are_tables_due = false;
+	l->is_waiting = true;
 }
 
-bool look_settle(struct relay_client *c)
+bool inspect_settle(struct relay_client *c)
 {
 	struct relay *r = c->relay;
-	if (!r->looks.is_looking && !look_is_due(r))
+	if (!r->inspect.is_waiting && !inspect_is_due(r))
 		return true;
-	if (server_has_answered(r) && look_is_due(r))
+	if (server_has_answered(r) && inspect_is_due(r))
 		ask(r);
-	r->looks.is_looking = !server_has_answered(r);
-	if (r->looks.is_looking)
+	r->inspect.is_waiting = !server_has_answered(r);
+	if (r->inspect.is_waiting)
 		r->turn = c;
-	return !r->looks.is_looking;
+	return !r->inspect.is_waiting;
 }
 
 /* ---- answers --------------------------------------------------------------------------------- */
@@ -203,14 +205,14 @@ static struct bytes next_value(struct reader *row)
 	return size != UINT32_MAX ? reader_bytes(row, size) : bytes_of(NULL, 0);
 }
 
-/* Owned; "" for NULL. */
+/* Returns a copy that the caller frees.  SQL's NULL becomes an empty string. */
 static char *next_text(struct reader *row)
 {
 	struct bytes value = bytes_or_empty(next_value(row));
 	return xstrndup((const char *)value.data, value.size);
 }
 
-/* A bigint or a boolean; 0 for NULL. */
+/* Reads a bigint or a boolean.  SQL's NULL becomes 0. */
 static uint64_t next_number(struct reader *row)
 {
 	struct reader value = reader_of(next_value(row));
@@ -220,52 +222,52 @@ static uint64_t next_number(struct reader *row)
 static void take_default(struct relay *r, struct reader *row)
 {
 	AUTO(free) char *name = next_text(row), *value = next_text(row);
-	pairs_put(&r->settings.defaults, name, value);
+	dict_put(&r->settings.defaults, name, value);
 }
 
-/* The setting may be one of those whose names were not known. */
+/* An earlier statement may have changed this setting under a computed name. */
 static void take_found(struct relay *r, struct reader *row)
 {
 	AUTO(free) char *name = next_text(row), *value = next_text(row);
-	const char *otherwise = pairs_get(&r->settings.defaults, name);
+	const char *otherwise = dict_get(&r->settings.defaults, name);
 	if (r->last_user == NULL || otherwise == NULL || strcmp(value, otherwise) == 0)
 		return;
 	struct transaction *t = &r->last_user->transaction;
 	settings_adopt(&t->settings, name, value);
 	for (size_t i = 0; i < t->n_savepoints; i++)
 		settings_adopt(&t->savepoints[i].settings, name, value);
-	pairs_put(&r->settings.applied, name, value);
+	dict_put(&r->settings.applied, name, value);
 }
 
 static void take_startup(struct relay *r, struct reader *row)
 {
 	AUTO(free) char *name = next_text(row), *value = next_text(row);
 	if (r->turn != NULL)
-		pairs_put(&r->turn->startup, name, value);
+		dict_put(&r->turn->startup, name, value);
 }
 
 static void take_setting(struct relay *r, struct reader *row)
 {
 	AUTO(free) char *name = next_text(row), *value = next_text(row);
 	struct relay_client *c = r->last_user;
-	const char *letters = pairs_get(&r->looks.asked.settings, name);
-	const char *otherwise = pairs_get(&r->settings.defaults, name);
+	const char *letters = dict_get(&r->inspect.asked.settings, name);
+	const char *otherwise = dict_get(&r->settings.defaults, name);
 	if (c == NULL || letters == NULL || otherwise == NULL)
 		return;
 	struct settings *s = &c->transaction.settings;
-	/* The server knows no startup packet, and its default of a time limit is not inboxd's. */
+	/* RESET at the server restores neither the program's startup values nor inboxd's limits. */
 	bool is_reset = strstr(letters, SETS_DEFAULT) != NULL &&
 		(strstr(letters, SETS_SURELY) != NULL || strcmp(value, otherwise) == 0);
 	if (is_reset)
-		settings_set(s, name, pairs_get(&c->startup, name),
+		settings_set(s, name, dict_get(&c->startup, name),
 			strstr(letters, SETS_SESSION) == NULL);
 	else
 		settings_note(s, name, letters, value, otherwise);
-	if (is_reset || pairs_get(&s->current, name) != NULL)
-		pairs_put(&r->settings.applied, name, value);
+	if (is_reset || dict_get(&s->current, name) != NULL)
+		dict_put(&r->settings.applied, name, value);
 }
 
-/* Returns whether it has changed. */
+/* Stores the stamp, and returns whether it differs from the known one. */
 static bool note_stamp(struct buf *known, struct bytes stamp)
 {
 	bool has_changed = !bytes_equal(stamp, buf_bytes(known));
@@ -277,10 +279,10 @@ static bool note_stamp(struct buf *known, struct bytes stamp)
 static void take_stamp(struct relay *r, struct reader *row)
 {
 	struct catalog *c = &r->catalog;
-	uint64_t rest_ms = STAMP_FACTOR * (r->now_ms - r->looks.stamp_asked_ms);
+	uint64_t rest_ms = STAMP_FACTOR * (r->now_ms - r->inspect.stamp_asked_ms);
 	rest_ms = rest_ms < STAMP_MOST_MS ? rest_ms : STAMP_MOST_MS;
 	/* The clock counts milliseconds, so a difference of one says nothing. */
-	r->looks.stamp_due_ms = r->now_ms + (rest_ms > STAMP_FACTOR ? rest_ms : STAMP_LEAST_MS);
+	r->inspect.stamp_due_ms = r->now_ms + (rest_ms > STAMP_FACTOR ? rest_ms : STAMP_LEAST_MS);
 	c->needs_functions |= note_stamp(&c->function_stamp, next_value(row));
 	c->needs_facts |= note_stamp(&c->fact_stamp, next_value(row));
 }
@@ -288,7 +290,7 @@ static void take_stamp(struct relay *r, struct reader *row)
 static void take_function(struct relay *r, struct reader *row)
 {
 	AUTO(free) char *name = next_text(row), *use = next_text(row);
-	catalog_add_function(&r->catalog, name, (enum use)use[0], next_value(row));
+	call_graph_add_function(&r->call_graph, name, (enum use)use[0], next_value(row));
 }
 
 static void take_facts(struct relay *r, struct reader *row)
@@ -300,7 +302,7 @@ static void take_facts(struct relay *r, struct reader *row)
 	c->has_immediate = next_number(row) != 0;
 	c->is_ambiguous = next_number(row) != 0;
 	c->needs_facts = false;
-	/* A new constraint must not get the mode that was set for all. */
+	/* A new constraint must not inherit the mode of an earlier SET CONSTRAINTS ALL. */
 	r->after_commit.has_modes |= r->after_commit.has_set_modes &&
 		(r->last_user == NULL ||
 			(r->last_user->transaction.deeds.effects & EFFECT_CONSTRAINTS) == 0);
@@ -315,7 +317,7 @@ static void take_temporary(struct relay *r, struct reader *row)
 		return;
 	r->last_user->temporary.is_used = true;
 	if (name[0] != '\0')
-		temporary_note(&r->last_user->temporary, oid, name, &r->looks.asked.tables);
+		temp_tables_note(&r->last_user->temporary, oid, name, &r->inspect.asked.tables);
 }
 
 static void take_cursor(struct relay *r, struct reader *row)
@@ -367,15 +369,16 @@ static void take_baseline(struct relay *r, struct reader *row)
 {
 	const struct table_use t = read_table(row);
 	if (t.oid != 0)
-		(void)footprint_count(&r->looks.counts, &t, false);
+		(void)tables_used_count(&r->inspect.counts, &t, false);
 }
 
-/* Alone at the server, a transaction has written or locked if it has an id beside the worker's.
- * Beside others only the counters tell, and they are exact then. */
+/* A transaction that is alone has written or locked if there is a transaction id besides the
+ * worker's.  When transactions overlap, only the counters of the tables tell, and they are
+ * exact. */
 static void take_holding(struct relay_client *c, uint64_t n_ids, bool is_counting)
 {
 	struct relay *r = c->relay;
-	r->looks.is_holding = is_overlapping(c) || n_ids > 1;
+	r->inspect.is_holding = is_overlapping(c) || n_ids > 1;
 	c->transaction.deeds.is_holding |=
 		!is_overlapping(c) && n_ids > 1 && c->transaction.has_levels;
 	if (!is_counting && is_overlapping(c))
@@ -389,7 +392,7 @@ static const char have_met[] =
 	"transaction of another one has written or locked: end one transaction before the next one "
 	"begins, or use one connection";
 
-static void take_footprint(struct relay *r, struct reader *row)
+static void take_tables_used(struct relay *r, struct reader *row)
 {
 	struct relay_client *c = r->last_user, *other;
 	const struct table_use t = read_table(row);
@@ -401,22 +404,22 @@ static void take_footprint(struct relay *r, struct reader *row)
 	}
 	struct deeds *deeds = &c->transaction.deeds;
 	bool may_lock = (deeds->effects & EFFECT_LOCKS_ROWS) != 0;
-	unsigned touches = footprint_count(&r->looks.counts, &t, may_lock);
+	unsigned touches = tables_used_count(&r->inspect.counts, &t, may_lock);
 	if (touches == 0)
 		return;
 	DL_FOREACH (r->clients, other) {
 		if (other != c &&
-			footprint_conflicts(&other->transaction.deeds.footprint, t.oid,
-				touches | (r->looks.has_failed ? TOUCH_FAILED : 0)))
+			tables_used_conflicts(&other->transaction.deeds.tables_used, t.oid,
+				touches | (r->inspect.has_failed ? TOUCH_FAILED : 0)))
 			fail_message(r, have_met);
 	}
-	/* A row that the worker's transaction has locked before is locked again without an id. */
-	if ((!r->looks.is_holding && (touches & TOUCH_LOCKED) == 0) || !c->transaction.has_levels)
+	/* Locking a row that the worker's transaction has locked before takes no transaction id. */
+	if ((!r->inspect.is_holding && (touches & TOUCH_LOCKED) == 0) || !c->transaction.has_levels)
 		return;
-	footprint_add(&deeds->footprint, t.oid, touches);
+	tables_used_add(&deeds->tables_used, t.oid, touches);
 	deeds->may_have_deferred |= t.has_deferrable && (touches & TOUCH_WROTE) != 0;
 	deeds->is_holding |= (touches & TOUCH_LOCKED) != 0;
-	if ((touches & TOUCH_WROTE) != 0 && is_overlapping(c) && !r->looks.has_failed)
+	if ((touches & TOUCH_WROTE) != 0 && is_overlapping(c) && !r->inspect.has_failed)
 		levels_mark(&r->levels, MARK_WROTE);
 }
 
@@ -426,8 +429,8 @@ static void take_end(struct relay *r, enum audience audience, struct bytes tag)
 	AUTO(free) char *text = xstrndup((const char *)tag.data, tag.size);
 	unsigned long n = strlen(text) > 7 ? strtoul(text + 7, NULL, 10) : 0;
 	if (audience == AUDIENCE_COUNT)
-		r->looks.n_written = n;
-	else if (audience == AUDIENCE_COUNT_AGAIN && n < r->looks.n_written)
+		r->inspect.n_written = n;
+	else if (audience == AUDIENCE_COUNT_AGAIN && n < r->inspect.n_written)
 		r->report.has_left_open = true;
 	else if (audience == AUDIENCE_FUNCTIONS)
 		r->catalog.needs_functions = false;
@@ -437,7 +440,7 @@ static void take_end(struct relay *r, enum audience audience, struct bytes tag)
 		forget_closed_cursors(r);
 }
 
-void look_take(struct relay *r, enum audience audience, const struct message *m)
+void inspect_take(struct relay *r, enum audience audience, const struct message *m)
 {
 	static void (*const takers[AUDIENCE_SESSION_LOCKS + 1])(struct relay *, struct reader *) = {
 		[AUDIENCE_DEFAULT] = take_default,
@@ -450,17 +453,17 @@ void look_take(struct relay *r, enum audience audience, const struct message *m)
 		[AUDIENCE_TEMPORARY] = take_temporary,
 		[AUDIENCE_CURSORS] = take_cursor,
 		[AUDIENCE_BASELINE] = take_baseline,
-		[AUDIENCE_FOOTPRINT] = take_footprint,
+		[AUDIENCE_TABLES_USED] = take_tables_used,
 	};
 	if (m->type == 'C')
 		take_end(r, audience, m->body);
 	if (m->type != 'D' || takers[audience] == NULL)
 		return;
-	buf_add(&r->looks.row, m->body.data, m->body.size);
+	buf_add(&r->inspect.row, m->body.data, m->body.size);
 	if (m->left != 0)
 		return;
-	struct reader row = reader_of(buf_bytes(&r->looks.row));
+	struct reader row = reader_of(buf_bytes(&r->inspect.row));
 	(void)reader_u16(&row);
 	takers[audience](r, &row);
-	buf_clear(&r->looks.row);
+	buf_clear(&r->inspect.row);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "relay/levels.h"
+#include "relay/session/session.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -141,7 +141,7 @@ void levels_begin(struct transaction *t)
 
 void levels_forget_deeds(struct transaction *t)
 {
-	footprint_done(&t->deeds.footprint);
+	tables_used_done(&t->deeds.tables_used);
 	t->deeds = (struct deeds){0};
 	for (size_t i = 0; i < t->n_savepoints; i++)
 		t->savepoints[i].has_merged = false;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "relay/names.h"
+#include "relay/session/session.h"
 
 #include <stdlib.h>
 
@@ -29,7 +29,7 @@ void names_remove(struct name **names, struct name *n)
 {
 	HASH_DEL(*names, n);
 	buf_done(&n->parse);
-	pairs_done(&n->settings);
+	dict_done(&n->settings);
 	effects_done(&n->effects);
 	free(n->wire);
 	free(n);

@@ -1,15 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-/* The texts of the relay's own statements.  They run in the role and the search path of a program,
- * so they use pg_catalog only. */
-#include "relay/operation.h"
-
-#include "relay/effects.h"
-#include "relay/relay.h"
+/* Defines the relay's own queries.  They run with the role and the search path of a program, so
+ * they use pg_catalog only. */
+#include "relay/session/session.h"
 
 #define TO_BYTES(text) "pg_catalog.convert_to(" text ", pg_catalog.getdatabaseencoding())"
 #define TO_TEXT(bytes) "pg_catalog.convert_from(" bytes ", pg_catalog.getdatabaseencoding())"
 #define OWN_LOCKS "pg_catalog.pg_locks WHERE pid = pg_catalog.pg_backend_pid()"
-#define IS_OF_USER ">= 16384" /* of an OID */
+#define IS_OF_USER ">= 16384" /* Objects that users have made have these OIDs. */
 #define IS_OWN_SCHEMA(oid)                                                            \
 	"EXISTS (SELECT FROM pg_catalog.pg_proc o WHERE o.proname = 'refuse_commit' " \
 	"AND o.pronamespace = " oid ")"
@@ -81,7 +78,7 @@ const struct relay_operation relay_operations[] = {
 	[OP_COUNT_AGAIN] = {"inboxd_count_again",
 		"SELECT FROM " OWN_LOCKS " AND locktype = 'transactionid'"},
 	[OP_DEFER] = {"inboxd_defer", "SET CONSTRAINTS ALL DEFERRED"},
-	/* The role of the program may have no right on their schemas. */
+	/* The program's role may have no right to use the schemas of the constraints. */
 	[OP_UNDEFER] = {"inboxd_undefer",
 		"DO $$ DECLARE was text := pg_catalog.current_setting('role'); names text; BEGIN "
 		"PERFORM pg_catalog.set_config('role', 'none', true); "
@@ -127,9 +124,10 @@ const struct relay_operation relay_operations[] = {
 		"(SELECT pg_catalog.sum(pg_catalog.hashname(c.relname)::bigint) FROM pg_catalog.pg_trigger t "
 		"JOIN pg_catalog.pg_class c ON c.oid = t.tgrelid WHERE NOT t.tgisinternal)), "
 		"pg_catalog.concat(" STAMP_OF("pg_constraint WHERE condeferrable") ", " HAS_CACHED_SEQUENCES ")"},
-	/* Four kinds of rows.  Functions: one whose source says nothing is taken to write, if it is
-	 * volatile.  Tables with their triggers.  Tables with those that a write to them reaches, by
-	 * inheritance, a foreign key, a view or a rule.  Views, rules and defaults that call set_config. */
+	/* The result has four kinds of rows: functions; tables with their triggers; tables with the
+	 * tables that a write reaches by inheritance, a foreign key, a view or a rule; and views,
+	 * rules and defaults that call set_config.  A volatile function without readable source
+	 * counts as writing. */
 	[OP_FUNCTIONS] = {"inboxd_functions",
 		"WITH f (name, use, source) AS (SELECT p.proname::text, CASE WHEN "
 		IS_USED_IN("pg_catalog.pg_rewrite, pg_catalog.pg_policy, pg_catalog.pg_operator, "
@@ -177,7 +175,7 @@ const struct relay_operation relay_operations[] = {
 	[OP_CURSORS] = {"inboxd_cursors",
 		"SELECT name, is_holdable FROM pg_catalog.pg_cursors "
 		"WHERE name NOT IN ('', 'inboxd_portal', 'inboxd_guard')"},
-	[OP_FOOTPRINT] = {"inboxd_footprint",
+	[OP_TABLES_USED] = {"inboxd_footprint",
 		"WITH l AS MATERIALIZED (SELECT locktype, relation, mode FROM " OWN_LOCKS "), "
 		"t AS (SELECT oid, pg_catalog.bool_or(mode NOT IN ('AccessShareLock', 'RowShareLock')) AS w, "
 		"pg_catalog.bool_or(mode = 'RowShareLock') AS r FROM (SELECT relation, mode FROM l "
@@ -194,7 +192,7 @@ const struct relay_operation relay_operations[] = {
 		"pg_catalog.pg_stat_get_xact_tuples_deleted(oid), w, r, "
 		"EXISTS (SELECT FROM pg_catalog.pg_trigger WHERE tgrelid = t.oid AND tgdeferrable) FROM t "
 		"WHERE (SELECT c.relkind FROM pg_catalog.pg_class c WHERE c.oid = t.oid) IN ('r', 'm')"},
-	/* pg_locks does not say whose a lock is.  Only the session's can be released. */
+	/* pg_locks does not tell session locks apart, but only they can be unlocked. */
 	[OP_SESSION_LOCKS] = {"inboxd_session_locks",
 		ADVISORY_LOCKS "SELECT FROM l WHERE CASE WHEN " FOR_LOCK("pg_catalog.pg_advisory_unlock")
 		" THEN " FOR_LOCK("pg_catalog.pg_try_advisory_lock") " END"},

@@ -1,27 +1,23 @@
 /* SPDX-License-Identifier: MIT */
-/* Lets connections wait for each other, and fails the message where waiting is not enough. */
-#include "relay/turn.h"
-
-#include "relay/look.h"
-#include "relay/server.h"
-#include "relay/state.h"
+/* Decides which connection may use the server, and fails the message if waiting cannot help. */
+#include "relay/internal.h"
 
 enum {
-	LOCK_PATIENCE_MS = 1000, /* at least, for an advisory lock; then the message fails */
+	LOCK_PATIENCE_MS = 1000, /* A connection waits at least this long for an advisory lock. */
 	/* A second connection may come at any time, but few programs open it late. */
 	BASELINES_WITHOUT_SECOND = 16,
 };
 
 #define EFFECTS_LOCKS \
 	(EFFECT_LOCKS_ROWS | EFFECT_LOCKS_TABLE | EFFECT_XACT_LOCK | EFFECT_SESSION_LOCK)
-/* No footprint shows these. */
+/* The counters of the tables do not show these effects. */
 #define EFFECTS_OPAQUE (EFFECT_DEFINES | EFFECT_LOCKS_TABLE | EFFECT_CONSTRAINTS)
 
 static const struct effects no_effects;
 
 /* ---- waiting --------------------------------------------------------------------------------- */
 
-/* Lets the other connections go on.  Always false. */
+/* Lets the other connections go on, and always returns false. */
 static bool yield(struct relay_client *c, uint64_t until_ms)
 {
 	if (server_has_answered(c->relay)) {
@@ -31,7 +27,7 @@ static bool yield(struct relay_client *c, uint64_t until_ms)
 	return false;
 }
 
-/* Whether c has waited so long while the other connection was idle.  If not, it yields. */
+/* Returns whether c has waited for `ms` while the other connection was idle.  If not, c yields. */
 static bool has_waited(struct relay_client *c, const struct relay_client *other, uint32_t ms)
 {
 	if (c->waits_until_ms == 0)
@@ -43,8 +39,7 @@ static bool has_waited(struct relay_client *c, const struct relay_client *other,
 
 /* ---- other connections ----------------------------------------------------------------------- */
 
-/* Whether the last user of the server has written or locked is not known before the server is
- * asked. */
+/* Asks whether the server's last user has written or locked.  Returns true once that is known. */
 static bool is_last_user_seen(struct relay_client *c)
 {
 	struct relay *r = c->relay;
@@ -52,8 +47,8 @@ static bool is_last_user_seen(struct relay_client *c)
 	if (t == NULL || t == &c->transaction || !t->has_levels || !t->deeds.is_unseen ||
 		!r->levels.may_write)
 		return true;
-	r->looks.is_footprint_due = true;
-	return look_settle(c);
+	r->inspect.are_tables_due = true;
+	return inspect_settle(c);
 }
 
 static bool is_in_the_way(const struct transaction *t)
@@ -102,8 +97,8 @@ static bool may_pass_locks(struct relay_client *c, const struct effects *e)
 		return true;
 	if (holder != NULL && !r->advisory.is_seen) {
 		if (server_has_answered(r))
-			look_at_session_locks(r);
-		(void)look_settle(c);
+			inspect_session_locks(r);
+		(void)inspect_settle(c);
 		return false;
 	}
 	DL_FOREACH (r->clients, other) {
@@ -124,7 +119,7 @@ static bool may_pass_locks(struct relay_client *c, const struct effects *e)
 
 /* ---- isolation ------------------------------------------------------------------------------- */
 
-/* A single statement that only reads has the same result on every level. */
+/* A single statement that only reads has the same result at every isolation level. */
 static bool has_isolation(struct relay_client *c, const struct effects *e)
 {
 	struct relay *r = c->relay;
@@ -152,9 +147,10 @@ static bool has_isolation(struct relay_client *c, const struct effects *e)
 
 /* ---- the turn -------------------------------------------------------------------------------- */
 
-/* A baseline keeps earlier transactions out of the footprint of this one.  It costs more than most
- * messages do, so only the first message of a batch gets it on suspicion.  A later one that fails
- * for lack of it runs again alone, as any that fails in a batch. */
+/* A baseline keeps the tables of earlier transactions from counting for this one.  It costs more
+ * than most messages do, so only the first message of a batch gets it as a precaution.  A later
+ * message that fails without a baseline runs again alone, like any message that fails in a
+ * batch. */
 static bool needs_baseline(const struct relay_client *c)
 {
 	const struct relay *r = c->relay;
@@ -174,15 +170,15 @@ static void take_unnamed_portal(struct relay_client *c)
 		names_forget(&last->portals, bytes_str(""));
 }
 
-bool turn_take(struct relay_client *c, const struct effects *e, const struct name *cursor)
+bool scheduler_admit(struct relay_client *c, const struct effects *e, const struct name *cursor)
 {
 	struct relay *r = c->relay;
 	const struct effects *known = e != NULL ? e : &no_effects;
-	if (!look_settle(c) || !is_last_user_seen(c) || (e != NULL && !has_isolation(c, e)) ||
+	if (!inspect_settle(c) || !is_last_user_seen(c) || (e != NULL && !has_isolation(c, e)) ||
 		!may_pass_transactions(c) || !may_pass_locks(c, known))
 		return false;
-	state_choose(c, cursor);
-	bool is_ready = state_is_ready(c, known);
+	context_choose(c, cursor);
+	bool is_ready = context_is_ready(c, known);
 	/* After an error of the program the server would skip the operations. */
 	if (!is_ready && !server_has_answered(r))
 		return false;
@@ -191,12 +187,12 @@ bool turn_take(struct relay_client *c, const struct effects *e, const struct nam
 	levels_make_way(&r->levels, &c->transaction);
 	if (!is_ready) {
 		take_unnamed_portal(c);
-		state_prepare(c, known);
+		context_prepare(c, known);
 	}
 	if (r->report.state != RELAY_RUNS)
 		return false;
 	if (needs_baseline(c))
-		look_at_baseline(r);
+		inspect_baseline(r);
 	r->n_transactions += !c->transaction.has_levels;
 	levels_enter(&r->levels, &c->transaction);
 	server_catch_up(r);
@@ -216,7 +212,7 @@ static void note_sequences(struct relay_client *c, unsigned flags)
 	c->has_sequences = true;
 }
 
-void turn_note_snapshot(struct relay_client *c)
+void scheduler_note_snapshot(struct relay_client *c)
 {
 	if (c->transaction.state != 'T')
 		return;
@@ -224,7 +220,7 @@ void turn_note_snapshot(struct relay_client *c)
 	c->transaction.deeds.has_run = true;
 }
 
-void turn_note(struct relay_client *c, const struct effects *e, bool is_query)
+void scheduler_note(struct relay_client *c, const struct effects *e, bool is_query)
 {
 	struct relay *r = c->relay;
 	struct deeds *deeds = &c->transaction.deeds;
@@ -233,9 +229,9 @@ void turn_note(struct relay_client *c, const struct effects *e, bool is_query)
 	deeds->is_unseen = true;
 	if (is_query)
 		levels_mark(&r->levels, MARK_CALLED);
-	/* The server cannot tell whether these have happened, and a rollback must undo them. */
+	/* The server cannot tell whether these effects have happened; a rollback must undo them. */
 	if ((e->flags & (EFFECTS_OPAQUE | EFFECT_NOTIFIES)) != 0 ||
-		pairs_get(&e->settings, "") != NULL) {
+		dict_get(&e->settings, "") != NULL) {
 		deeds->is_holding = true;
 		if (is_overlapping(c))
 			levels_mark(&r->levels, MARK_WROTE);
@@ -249,9 +245,9 @@ void turn_note(struct relay_client *c, const struct effects *e, bool is_query)
 	r->advisory.is_seen &= (e->flags & EFFECT_UNLOCKS) == 0;
 	note_sequences(c, e->flags);
 	r->report.has_executed |= is_query;
-	r->report.has_traces |= !pairs_are_empty(&e->settings) ||
+	r->report.has_traces |= !dict_is_empty(&e->settings) ||
 		(e->flags &
 			(EFFECT_CREATES | EFFECT_CURSORS | EFFECT_CONSTRAINTS |
 				EFFECT_RUNS_TEXT)) != 0;
-	look_expect(r, e);
+	inspect_expect(r, e);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "relay/server.h"
+#include "relay/internal.h"
 
 static const char own_portal[] = "inboxd_portal", own_statement[] = "inboxd_text";
 

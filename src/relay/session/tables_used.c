@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: MIT */
-/* Sorted lists of tables, and the rule for when two transactions meet in one. */
-#include "relay/footprint.h"
+/* Tracks the tables that each transaction has used, and decides when two transactions conflict. */
+#include "relay/session/session.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 
-void footprint_done(struct footprint *f)
+void tables_used_done(struct tables_used *f)
 {
 	free(f->tables);
-	*f = (struct footprint){0};
+	*f = (struct tables_used){0};
 }
 
-/* Where the table is, or belongs. */
-static size_t place_of(const struct footprint *f, uint32_t oid)
+/* Returns the index at which the table is, or must be inserted. */
+static size_t place_of(const struct tables_used *f, uint32_t oid)
 {
 	size_t low = 0, high = f->n;
 	while (low < high) {
@@ -25,7 +25,7 @@ static size_t place_of(const struct footprint *f, uint32_t oid)
 	return low;
 }
 
-static struct table_use *get(struct footprint *f, uint32_t oid)
+static struct table_use *get(struct tables_used *f, uint32_t oid)
 {
 	size_t i = place_of(f, oid);
 	if (i == f->n || f->tables[i].oid != oid) {
@@ -36,9 +36,9 @@ static struct table_use *get(struct footprint *f, uint32_t oid)
 	return &f->tables[i];
 }
 
-/* The counters of a table that is new here may include earlier transactions of the session.  Its
- * locks do not. */
-unsigned footprint_count(struct footprint *counters, const struct table_use *now, bool may_lock)
+/* The first counters of a table may include earlier transactions of the session.  Locks do not, so
+ * the first write counts only with a write lock. */
+unsigned tables_used_count(struct tables_used *counters, const struct table_use *now, bool may_lock)
 {
 	struct table_use *before = get(counters, now->oid);
 	bool is_known = before->touches != 0;
@@ -57,13 +57,13 @@ unsigned footprint_count(struct footprint *counters, const struct table_use *now
 	return touches;
 }
 
-void footprint_add(struct footprint *f, uint32_t oid, unsigned touches)
+void tables_used_add(struct tables_used *f, uint32_t oid, unsigned touches)
 {
 	get(f, oid)->touches |= touches;
 }
 
-/* Two that only insert do not meet, unless one fails by the other's row. */
-bool footprint_conflicts(const struct footprint *f, uint32_t oid, unsigned touches)
+/* Two transactions that only insert do not conflict, unless one fails on the other's row. */
+bool tables_used_conflicts(const struct tables_used *f, uint32_t oid, unsigned touches)
 {
 	size_t i = place_of(f, oid);
 	unsigned held = i < f->n && f->tables[i].oid == oid ? f->tables[i].touches : 0;
@@ -75,7 +75,7 @@ bool footprint_conflicts(const struct footprint *f, uint32_t oid, unsigned touch
 	return (held & (TOUCH_LOCKED | TOUCH_SHARED)) != 0 && (touches & TOUCH_LOCKED) != 0;
 }
 
-void footprint_add_oids(struct buf *text, const struct footprint *f)
+void tables_used_add_oids(struct buf *text, const struct tables_used *f)
 {
 	buf_add_str(text, "{0");
 	for (size_t i = 0; i < f->n; i++)

@@ -1,35 +1,34 @@
 /* SPDX-License-Identifier: MIT */
 /* Follows the temporary tables of a connection, and writes the statements that end or hide them. */
-#include "relay/temporary.h"
-
+#include "relay/session/session.h"
 #include "base/fd.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 
-void temporary_done(struct temporary *t)
+void temp_tables_done(struct temp_tables *t)
 {
 	free(t->tables);
-	*t = (struct temporary){0};
+	*t = (struct temp_tables){0};
 }
 
-void temporary_begin_list(struct temporary *t)
+void temp_tables_begin_list(struct temp_tables *t)
 {
 	for (size_t i = 0; i < t->n; i++)
 		t->tables[i].is_absent = true;
 }
 
-/* A statement that is put together at run time may have its name and its ON COMMIT in two
- * pieces, and a function may rename a table. */
-static char on_commit_of(const char *whole_name, const struct pairs *created)
+/* Returns '?' if the action is uncertain: dynamic SQL may have the table's name and its ON COMMIT
+ * in two literals, and a function may rename a table. */
+static char on_commit_of(const char *whole_name, const struct dict *created)
 {
 	AUTO(free) char *name = xstrdup(whole_name);
 	effects_keep_ascii(name);
-	const char *named = pairs_get(created, name), *unnamed = pairs_get(created, "");
+	const char *named = dict_get(created, name), *unnamed = dict_get(created, "");
 	const char *letters = named != NULL ? named : unnamed;
 	if (letters != NULL && strcmp(letters, ON_COMMIT_PRESERVE) != 0)
 		return strlen(letters) == 1 ? letters[0] : '?';
-	PAIRS_EACH (created, p) {
+	DICT_EACH (created, p) {
 		if (strcmp(p.value, ON_COMMIT_PRESERVE) != 0 &&
 			(p.name[0] == '\0' || letters == NULL))
 			return '?';
@@ -37,31 +36,31 @@ static char on_commit_of(const char *whole_name, const struct pairs *created)
 	return *ON_COMMIT_PRESERVE;
 }
 
-void temporary_note(
-	struct temporary *t, uint32_t oid, const char *name, const struct pairs *created)
+void temp_tables_note(
+	struct temp_tables *t, uint32_t oid, const char *name, const struct dict *created)
 {
 	size_t i = 0;
 	while (i < t->n && t->tables[i].oid != oid)
 		i++;
 	if (i == t->n) {
 		t->tables = xrealloc(t->tables, ++t->n * sizeof t->tables[0]);
-		t->tables[i] = (struct temporary_table){oid, on_commit_of(name, created), false};
+		t->tables[i] = (struct temp_table){oid, on_commit_of(name, created), false};
 	}
 	t->tables[i].is_absent = false;
 }
 
-void temporary_rollback(struct temporary *t)
+void temp_tables_rollback(struct temp_tables *t)
 {
 	for (size_t i = 0; i < t->n; i++)
 		t->tables[i].is_absent = false;
 }
 
-bool temporary_commit(struct temporary *t, struct commit_actions *actions)
+bool temp_tables_commit(struct temp_tables *t, struct commit_actions *actions)
 {
 	bool is_known = true;
 	size_t n = 0;
 	for (size_t i = 0; i < t->n; i++) {
-		const struct temporary_table table = t->tables[i];
+		const struct temp_table table = t->tables[i];
 		if (table.is_absent)
 			continue;
 		if (table.on_commit == *ON_COMMIT_DROP) {
@@ -93,8 +92,8 @@ bool temporary_commit(struct temporary *t, struct commit_actions *actions)
 	"SELECT oid, relowner AS owner FROM pg_catalog.pg_class " \
 	"WHERE relnamespace = pg_catalog.pg_my_temp_schema() "
 
-/* DISCARD TEMP needs no right.  It serves if there is nothing else, but sequences of the tables. */
-void temporary_add_actions(struct buf *sql, struct commit_actions *actions)
+/* DISCARD TEMP needs no privilege, so it is used if only these tables and their sequences exist. */
+void temp_tables_add_actions(struct buf *sql, struct commit_actions *actions)
 {
 	buf_addf(sql,
 		DO_BEGIN
@@ -114,20 +113,20 @@ void temporary_add_actions(struct buf *sql, struct commit_actions *actions)
 			"EXECUTE 'DROP TABLE ' || c.oid::pg_catalog.regclass || ' CASCADE'; END LOOP; ",
 			buf_str(&actions->drop));
 	buf_add_str(sql, DO_END);
-	temporary_forget_actions(actions);
+	temp_tables_forget_actions(actions);
 }
 
-void temporary_forget_actions(struct commit_actions *actions)
+void temp_tables_forget_actions(struct commit_actions *actions)
 {
 	buf_done(&actions->delete_rows);
 	buf_done(&actions->drop);
 }
 
-/* A hidden object is called "inboxd", the number of its connection, a blank and its own name.  An
- * index or sequence whose name is too long for that stays: PostgreSQL has chosen that name, and
- * chooses another one for the next.  Tables are dropped before their sequences, and hidden before
- * others are shown. */
-void temporary_add_switch(struct buf *sql, unsigned shown, unsigned wanted, const char *open)
+/* A hidden object is called "inboxd", the number of its connection, a space and its real name.  An
+ * index or sequence whose name is too long for that keeps its name: PostgreSQL has chosen the name,
+ * and chooses another one for the next object.  Tables are dropped before their sequences, and
+ * hidden before other tables are shown. */
+void temp_tables_add_switch(struct buf *sql, unsigned shown, unsigned wanted, const char *open)
 {
 	if (open[0] == '\0') {
 		buf_add_str(sql, "DISCARD TEMP");

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Follows the calls from a statement through the functions of the database. */
-#include "relay/catalog.h"
-
+#include "relay/sql/sql.h"
 #include "base/fd.h"
 
 #include <ctype.h>
@@ -10,13 +9,13 @@
 
 struct function {
 	struct effects own;
-	struct effects all; /* with those of the functions that it calls, if is_resolved */
+	struct effects all; /* If is_resolved, this includes the effects of all called functions. */
 	bool is_resolved;
-	char uses[8];    /* each enum use once */
-	unsigned search; /* the last one that has reached it */
+	char uses[8];    /* The string has each enum use at most once. */
+	unsigned search; /* This search was the last to reach the function. */
 	struct function *next_in_search;
 	UT_hash_handle hh;
-	char name[]; /* see normalize */
+	char name[]; /* The name is normalized. */
 };
 
 static const struct bytes no_parameters;
@@ -33,7 +32,7 @@ static size_t normalize(const char *name, char ret[NAME_MAX_SIZE])
 	return strlen(ret);
 }
 
-static struct function *find(const struct catalog *c, const char *name)
+static struct function *find(const struct call_graph *c, const char *name)
 {
 	struct function *found = NULL;
 	char key[NAME_MAX_SIZE];
@@ -42,7 +41,7 @@ static struct function *find(const struct catalog *c, const char *name)
 	return found;
 }
 
-void catalog_forget_functions(struct catalog *c)
+void call_graph_done(struct call_graph *c)
 {
 	struct function *f = c->functions;
 	HASH_CLEAR(hh, c->functions);
@@ -59,14 +58,8 @@ void catalog_forget_functions(struct catalog *c)
 	effects_done(&c->always);
 }
 
-void catalog_done(struct catalog *c)
-{
-	catalog_forget_functions(c);
-	buf_done(&c->function_stamp);
-	buf_done(&c->fact_stamp);
-}
-
-void catalog_add_function(struct catalog *c, const char *name, enum use use, struct bytes source)
+void call_graph_add_function(
+	struct call_graph *c, const char *name, enum use use, struct bytes source)
 {
 	struct function *f = find(c, name);
 	if (f == NULL) {
@@ -82,14 +75,14 @@ void catalog_add_function(struct catalog *c, const char *name, enum use use, str
 	c->has_calls = true;
 }
 
-static void add_every_function(const struct catalog *c, struct effects *ret)
+static void add_every_function(const struct call_graph *c, struct effects *ret)
 {
 	for (const struct function *f = c->functions; f != NULL; f = f->hh.next)
 		effects_add(ret, &f->own, no_parameters);
 }
 
-/* A search by breadth, in which each function joins the line once. */
-static const struct effects *resolve_function(struct catalog *c, struct function *first)
+/* Follows the calls breadth-first.  Each function enters the queue once. */
+static const struct effects *resolve_function(struct call_graph *c, struct function *first)
 {
 	if (first->is_resolved)
 		return &first->all;
@@ -98,7 +91,7 @@ static const struct effects *resolve_function(struct catalog *c, struct function
 	first->next_in_search = NULL;
 	for (const struct function *f = first; f != NULL; f = f->next_in_search) {
 		effects_add(&first->all, &f->own, no_parameters);
-		PAIRS_EACH (&f->own.calls, call) {
+		DICT_EACH (&f->own.calls, call) {
 			struct function *called = find(c, call.name);
 			if (called == NULL || called->search == c->n_searches)
 				continue;
@@ -113,7 +106,7 @@ static const struct effects *resolve_function(struct catalog *c, struct function
 	return &first->all;
 }
 
-static void resolve_uses(struct catalog *c)
+static void resolve_uses(struct call_graph *c)
 {
 	for (struct function *f = c->functions; c->has_calls && f != NULL; f = f->hh.next) {
 		for (const char *use = f->uses; *use != '\0'; use++) {
@@ -130,12 +123,12 @@ static void resolve_uses(struct catalog *c)
 	c->has_calls = false;
 }
 
-void catalog_resolve(struct catalog *c, const struct effects *statement, struct bytes parameters,
-	struct effects *ret)
+void call_graph_resolve(struct call_graph *c, const struct effects *statement,
+	struct bytes parameters, struct effects *ret)
 {
 	resolve_uses(c);
 	effects_add(ret, statement, parameters);
-	PAIRS_EACH (&statement->calls, call) {
+	DICT_EACH (&statement->calls, call) {
 		struct function *f = find(c, call.name);
 		if (f != NULL)
 			effects_add(ret, resolve_function(c, f), no_parameters);
@@ -149,7 +142,7 @@ void catalog_resolve(struct catalog *c, const struct effects *statement, struct 
 		effects_add(ret, &c->triggers, no_parameters);
 }
 
-void catalog_resolve_commit(struct catalog *c, struct effects *ret)
+void call_graph_resolve_commit(struct call_graph *c, struct effects *ret)
 {
 	resolve_uses(c);
 	effects_add(ret, &c->deferred, no_parameters);

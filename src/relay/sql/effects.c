@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Reads a text word by word for what it may do. */
-#include "relay/effects.h"
-
+/* Scans a statement or a function word by word for its effects. */
+#include "relay/sql/sql.h"
 #include "base/fd.h"
 #include "base/sql.h"
 
@@ -10,27 +9,29 @@
 #include <strings.h>
 
 enum {
-	LIST_MAX = 8 << 10, /* bytes; so the time for a text is linear */
-	DEPTH_MAX = 3,      /* of statements inside of literals */
+	/* A limit on the bytes of a dictionary keeps the time of a scan linear. */
+	LIST_MAX = 8 << 10,
+	DEPTH_MAX = 3, /* Statements inside of literals are scanned to this depth. */
 };
 
 struct scan {
 	struct effects *e;
-	struct sql_cursor cursor; /* behind word */
+	struct sql_cursor cursor; /* The cursor stands after `word`. */
 	struct bytes word, before;
-	struct bytes verb; /* the first word of the statement */
+	struct bytes verb; /* The verb is the first word of the statement. */
 	size_t parens;
-	unsigned depth; /* 0: a statement of a program; more: code, where statements are nested */
+	/* The depth is 0 in a statement of a program, and higher in procedural code. */
+	unsigned depth;
 	bool has_execute;
-	char table[SQL_NAME_MAX]; /* that the statement creates */
-	const char *on_commit;    /* NULL: it creates none */
+	char table[SQL_NAME_MAX]; /* The statement creates this table, unless on_commit is NULL. */
+	const char *on_commit;
 };
 
 static void scan(struct effects *e, struct bytes text, bool is_standard, unsigned depth);
 
 /* ---- words ----------------------------------------------------------------------------------- */
 
-/* keywords: with blanks between them. */
+/* The keywords are separated by spaces. */
 static bool is_any(struct bytes word, const char *keywords)
 {
 	size_t n;
@@ -47,7 +48,7 @@ static struct bytes peek(struct sql_cursor cursor)
 	return sql_next_word(&cursor);
 }
 
-/* Takes the next word if it is one of these. */
+/* Skips the next word if it is one of the keywords. */
 static bool skip(struct sql_cursor *cursor, const char *keywords)
 {
 	bool is_there = is_any(peek(*cursor), keywords);
@@ -63,7 +64,7 @@ static bool is_name(struct bytes word)
 			word.data[0] >= 0x80);
 }
 
-/* Appends the content of a literal.  False: the word is none. */
+/* Appends the content of a literal.  Returns false if the word is not a literal. */
 static bool unquote(struct bytes word, struct buf *ret)
 {
 	if (word.size < 2)
@@ -88,9 +89,9 @@ static bool unquote(struct bytes word, struct buf *ret)
 	return true;
 }
 
-static void add_letters(struct pairs *list, const char *name, const char *letters)
+static void add_letters(struct dict *list, const char *name, const char *letters)
 {
-	pairs_add_letters(list, list->buf.size < LIST_MAX ? name : "", letters);
+	dict_add_letters(list, list->buf.size < LIST_MAX ? name : "", letters);
 }
 
 void effects_keep_ascii(char *name)
@@ -109,11 +110,11 @@ static void add_call(struct effects *e, const char *kind, struct bytes word)
 	effects_keep_ascii(name);
 	if (e->calls.buf.size >= LIST_MAX)
 		e->flags |= EFFECT_MANY_CALLS;
-	else if (pairs_get(&e->calls, name) == NULL)
-		pairs_add(&e->calls, name, "");
+	else if (dict_get(&e->calls, name) == NULL)
+		dict_add(&e->calls, name, "");
 }
 
-/* The last part of a name with dots. */
+/* Reads a qualified name, and returns its last part. */
 static struct bytes read_qualified(struct sql_cursor *cursor)
 {
 	struct bytes name = sql_next_word(cursor);
@@ -127,7 +128,7 @@ static struct bytes read_qualified(struct sql_cursor *cursor)
 static void add_setting(struct effects *e, const char *name, const char *letters)
 {
 	struct bytes word = bytes_str(name);
-	/* These are inboxd's own, or do not stay. */
+	/* These settings belong to inboxd, or do not outlast the transaction. */
 	if (strncasecmp(name, "inboxd.", 7) == 0 ||
 		is_any(word,
 			"seed transaction_isolation "
@@ -138,7 +139,7 @@ static void add_setting(struct effects *e, const char *name, const char *letters
 		add_letters(&e->settings, "role", letters);
 }
 
-/* Appends a name with dots; nothing if a part of it is missing, as in 'SET app.' || name. */
+/* Appends the name of a setting, or nothing if a part is missing, as in 'SET app.' || name. */
 static void read_setting_name(struct sql_cursor *cursor, struct buf *ret)
 {
 	static const struct {
@@ -166,7 +167,7 @@ static void read_setting_name(struct sql_cursor *cursor, struct buf *ret)
 	buf_clear(ret);
 }
 
-/* SET and RESET. */
+/* Reads a SET or RESET statement. */
 static void read_set(struct scan *s)
 {
 	struct sql_cursor cursor = s->cursor, ahead = s->cursor;
@@ -175,7 +176,7 @@ static void read_set(struct scan *s)
 	cursor = is_local ? ahead : cursor;
 	for (ahead = cursor; skip(&ahead, "SESSION") && !is_any(peek(ahead), ".");)
 		cursor = ahead;
-	/* What a function puts in there may begin with LOCAL. */
+	/* In dynamic SQL, the text that is inserted after SET may begin with LOCAL. */
 	ahead = cursor;
 	bool may_be_local =
 		peek(ahead).size == 0 || (skip(&ahead, "%") && !is_any(peek(ahead), "I"));
@@ -195,8 +196,8 @@ static void read_set(struct scan *s)
 	add_setting(s->e, buf_str(&name), buf_str(&letters));
 }
 
-/* Takes an argument with the sign behind it.  Appends its value, if it is one literal, TRUE, FALSE
- * or parameter, with or without a cast. */
+/* Reads an argument and the comma or parenthesis after it.  Appends its value if the argument is
+ * one literal, TRUE, FALSE or parameter, with or without a cast. */
 static void read_argument(struct sql_cursor *cursor, struct buf *ret)
 {
 	struct bytes word = sql_next_word(cursor);
@@ -225,7 +226,7 @@ static void read_argument(struct sql_cursor *cursor, struct buf *ret)
 	}
 }
 
-/* is_local: the third argument, as text or as the byte of a binary parameter. */
+/* is_local is the third argument of set_config, as text or as the byte of a binary parameter. */
 static const char *scope_of(struct bytes is_local)
 {
 	if (is_any(is_local, "true t on yes y 1 \1"))
@@ -253,20 +254,20 @@ static void read_set_config(struct scan *s)
 	read_argument(&cursor, &is_local);
 	bool is_bound = buf_str(&name)[0] == '$' || buf_str(&is_local)[0] == '$';
 	if (is_bound && s->depth == 0 && s->e->bound.buf.size < LIST_MAX)
-		pairs_add(&s->e->bound, buf_str(&name), buf_str(&is_local));
+		dict_add(&s->e->bound, buf_str(&name), buf_str(&is_local));
 	else
 		add_set_config(s->e, buf_str(&name)[0] != '$' ? buf_str(&name) : "",
 			buf_bytes(&is_local), s->depth == 0);
 }
 
-/* The value of an argument, which may be like "$1".  Absent: it is not known. */
+/* Returns the value of an argument, which may be like "$1".  An unknown value is absent. */
 static struct bytes value_of(const char *argument, struct bytes parameters)
 {
 	struct reader in = reader_of(parameters);
 	struct bytes value = {0};
 	if (argument[0] != '$')
 		return bytes_str(argument);
-	(void)reader_bytes(&in, 2 * (size_t)reader_u16(&in)); /* their formats */
+	(void)reader_bytes(&in, 2 * (size_t)reader_u16(&in)); /* This skips the format codes. */
 	unsigned long number = strtoul(argument + 1, NULL, 10), n = reader_u16(&in);
 	for (unsigned long i = 0; i < number && number <= n; i++) {
 		uint32_t size = reader_u32(&in);
@@ -314,7 +315,7 @@ static void read_commit(struct scan *s)
 
 /* ---- other words ----------------------------------------------------------------------------- */
 
-/* The table behind INSERT, UPDATE and the like, whose triggers run. */
+/* Notes the target table of INSERT, UPDATE and the like, because its triggers run. */
 static void read_target(struct scan *s, struct sql_cursor cursor)
 {
 	while (skip(&cursor, "INTO FROM ONLY"))
@@ -325,7 +326,7 @@ static void read_target(struct scan *s, struct sql_cursor cursor)
 		add_call(s->e, EFFECTS_TABLE, name);
 }
 
-/* Behind THEN in a MERGE, the table is that of the MERGE. */
+/* After THEN in a MERGE no table is named: the target is that of the MERGE. */
 static void read_write(struct scan *s)
 {
 	if (!is_any(s->before, "THEN") || s->depth != 0)
@@ -353,7 +354,7 @@ static void read_from(struct scan *s)
 		read_target(s, behind_verb);
 }
 
-/* Outside of code SELECT … INTO makes a table. */
+/* Outside of procedural code, SELECT … INTO creates a table. */
 static void read_into(struct scan *s)
 {
 	if (s->depth == 0 && !is_any(s->before, "INSERT MERGE"))
@@ -376,7 +377,7 @@ static void read_execute(struct scan *s)
 
 static const struct keyword {
 	const char *word;
-	bool is_verb; /* it counts only as the first word of a statement */
+	bool is_verb; /* The keyword counts only as the first word of a statement. */
 	unsigned flags;
 	void (*read)(struct scan *s);
 } keywords[] = {
@@ -453,8 +454,8 @@ static void read_name(struct scan *s)
 
 /* ---- texts ----------------------------------------------------------------------------------- */
 
-/* Reads the literals of a text as code, except for the messages of RAISE.  One that is appended to
- * another one does not begin a statement. */
+/* Scans the literals of a text as code, except for the messages of RAISE.  A literal that follows
+ * the operator || does not begin a statement. */
 static void scan_literals(struct effects *e, struct sql_cursor cursor, unsigned depth)
 {
 	AUTO(buf) struct buf code = {0};
@@ -513,15 +514,15 @@ void effects_of_function(struct effects *e, struct bytes source)
 void effects_add(struct effects *e, const struct effects *from, struct bytes parameters)
 {
 	e->flags |= from->flags;
-	PAIRS_EACH (&from->settings, p) {
+	DICT_EACH (&from->settings, p) {
 		for (const char *letter = p.value; *letter != '\0'; letter++)
 			if (*letter != *SETS_SURELY || !from->is_conditional)
 				add_letters(&e->settings, p.name, (const char[]){*letter, '\0'});
 	}
-	PAIRS_EACH (&from->tables, p) {
+	DICT_EACH (&from->tables, p) {
 		add_letters(&e->tables, p.name, p.value);
 	}
-	PAIRS_EACH (&from->bound, p) {
+	DICT_EACH (&from->bound, p) {
 		struct bytes given = bytes_or_empty(value_of(p.name, parameters));
 		AUTO(free) char *name = xstrndup((const char *)given.data, given.size);
 		add_set_config(e, name, value_of(p.value, parameters), !from->is_conditional);
@@ -532,18 +533,18 @@ void effects_copy(struct effects *to, const struct effects *from)
 {
 	to->flags = from->flags;
 	to->is_conditional = from->is_conditional;
-	pairs_copy(&to->settings, &from->settings);
-	pairs_copy(&to->tables, &from->tables);
-	pairs_copy(&to->calls, &from->calls);
-	pairs_copy(&to->bound, &from->bound);
+	dict_copy(&to->settings, &from->settings);
+	dict_copy(&to->tables, &from->tables);
+	dict_copy(&to->calls, &from->calls);
+	dict_copy(&to->bound, &from->bound);
 }
 
 void effects_done(struct effects *e)
 {
 	e->flags = 0;
 	e->is_conditional = false;
-	pairs_done(&e->settings);
-	pairs_done(&e->tables);
-	pairs_done(&e->calls);
-	pairs_done(&e->bound);
+	dict_done(&e->settings);
+	dict_done(&e->tables);
+	dict_done(&e->calls);
+	dict_done(&e->bound);
 }

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "relay/settings.h"
-
+#include "relay/sql/sql.h"
 #include "relay/wire/wire.h"
 
 #include <ctype.h>
@@ -8,34 +7,33 @@
 
 void settings_copy(struct settings *to, const struct settings *from)
 {
-	pairs_copy(&to->current, &from->current);
-	pairs_copy(&to->session, &from->session);
-	pairs_copy(&to->doubts, &from->doubts);
+	dict_copy(&to->current, &from->current);
+	dict_copy(&to->session, &from->session);
+	dict_copy(&to->doubts, &from->doubts);
 	to->has_unknown_local = from->has_unknown_local;
 	to->has_unknown_session = from->has_unknown_session;
 }
 
 void settings_done(struct settings *s)
 {
-	pairs_done(&s->current);
-	pairs_done(&s->session);
-	pairs_done(&s->doubts);
+	dict_done(&s->current);
+	dict_done(&s->session);
+	dict_done(&s->doubts);
 	*s = (struct settings){0};
 }
 
 void settings_set(struct settings *s, const char *name, const char *value, bool is_local)
 {
-	pairs_put(&s->current, name, value);
+	dict_put(&s->current, name, value);
 	if (is_local)
 		return;
-	pairs_put(&s->session, name, value);
-	pairs_put(&s->doubts, name, NULL);
+	dict_put(&s->session, name, value);
+	dict_put(&s->doubts, name, NULL);
 }
 
-static bool has(
-	const struct pairs *list, const char *name, const char *value, const char *otherwise)
+static bool has(const struct dict *list, const char *name, const char *value, const char *otherwise)
 {
-	const char *known = pairs_get(list, name);
+	const char *known = dict_get(list, name);
 	return strcmp(known != NULL ? known : otherwise, value) == 0;
 }
 
@@ -53,7 +51,7 @@ void settings_note(struct settings *s, const char *name, const char *letters, co
 		return;
 	}
 	if (may_stay && !has(&s->session, name, value, otherwise))
-		pairs_put(&s->doubts, name, SETS_SESSION SETS_SURELY);
+		dict_put(&s->doubts, name, SETS_SESSION SETS_SURELY);
 	if (is_changed)
 		settings_set(s, name, value, true);
 }
@@ -63,7 +61,7 @@ void settings_adopt(struct settings *s, const char *name, const char *value)
 	if (s->has_unknown_local || s->has_unknown_session)
 		settings_set(s, name, value, s->has_unknown_local);
 	if (s->has_unknown_local && s->has_unknown_session)
-		pairs_put(&s->doubts, name, SETS_SESSION SETS_SURELY);
+		dict_put(&s->doubts, name, SETS_SESSION SETS_SURELY);
 }
 
 bool settings_is_guard(const char *name)
@@ -72,22 +70,22 @@ bool settings_is_guard(const char *name)
 		strcasecmp(name, "idle_in_transaction_session_timeout") == 0;
 }
 
-static void reset(struct pairs *list, const struct pairs *startup)
+static void reset(struct dict *list, const struct dict *startup)
 {
 	static const char *const kept[] = {"session_authorization", "role"};
-	struct pairs old = *list;
-	*list = (struct pairs){0};
-	pairs_copy(list, startup);
+	struct dict old = *list;
+	*list = (struct dict){0};
+	dict_copy(list, startup);
 	for (size_t i = 0; i < sizeof kept / sizeof kept[0]; i++)
-		pairs_put(list, kept[i], pairs_get(&old, kept[i]));
-	pairs_done(&old);
+		dict_put(list, kept[i], dict_get(&old, kept[i]));
+	dict_done(&old);
 }
 
-void settings_reset(struct settings *s, const struct pairs *startup)
+void settings_reset(struct settings *s, const struct dict *startup)
 {
 	reset(&s->current, startup);
 	reset(&s->session, startup);
-	pairs_done(&s->doubts);
+	dict_done(&s->doubts);
 	s->has_unknown_local = s->has_unknown_session = false;
 }
 

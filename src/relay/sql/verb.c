@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "relay/verb.h"
-
-#include "relay/settings.h"
+#include "relay/sql/sql.h"
 
 #include <strings.h>
 

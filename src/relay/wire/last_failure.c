@@ -1,24 +1,24 @@
 /* SPDX-License-Identifier: MIT */
-/* The queue has a record for each statement, and its text behind that. */
-#include "relay/failed.h"
+/* Finds the statement of an error, in a queue that has a record and a text for each statement. */
+#include "relay/wire/wire.h"
 
 #include <string.h>
 
-enum { TEXT_MAX = 8192 }; /* more than is stored, so that the cut is marked there */
+enum { TEXT_MAX = 8192 }; /* The worker stores less than this, and marks its own cut. */
 
 struct record {
 	size_t first, size;
 };
 
-static struct record record_at(const struct failed *f, size_t at)
+static struct record record_at(const struct last_failure *f, size_t at)
 {
 	struct record record;
 	memcpy(&record, queue_bytes(&f->texts).data + at, sizeof record);
 	return record;
 }
 
-/* Afterwards the queue begins with the statement that this message belongs to. */
-static void skip_to(struct failed *f, size_t number)
+/* Drops all statements before the one to which the message with this number belongs. */
+static void skip_to(struct last_failure *f, size_t number)
 {
 	while (queue_size(&f->texts) != 0) {
 		const size_t next = sizeof(struct record) + record_at(f, 0).size;
@@ -28,7 +28,8 @@ static void skip_to(struct failed *f, size_t number)
 	}
 }
 
-void failed_note_statement(struct failed *f, size_t n_answered, size_t first, struct bytes text)
+void last_failure_note_statement(
+	struct last_failure *f, size_t n_answered, size_t first, struct bytes text)
 {
 	const struct record record = {first, text.size < TEXT_MAX ? text.size : TEXT_MAX};
 	buf_add(&f->texts.buf, &record, sizeof record);
@@ -36,8 +37,8 @@ void failed_note_statement(struct failed *f, size_t n_answered, size_t first, st
 	skip_to(f, n_answered);
 }
 
-void failed_note_error(struct failed *f, size_t number, struct bytes sqlstate, struct bytes message,
-	struct bytes detail)
+void last_failure_note_error(struct last_failure *f, size_t number, struct bytes sqlstate,
+	struct bytes message, struct bytes detail)
 {
 	skip_to(f, number);
 	buf_clear(&f->statement);
@@ -52,13 +53,13 @@ void failed_note_error(struct failed *f, size_t number, struct bytes sqlstate, s
 	buf_add(&f->error, detail.data, detail.size < TEXT_MAX ? detail.size : TEXT_MAX);
 }
 
-void failed_clear(struct failed *f)
+void last_failure_clear(struct last_failure *f)
 {
 	buf_clear(&f->statement);
 	buf_clear(&f->error);
 }
 
-void failed_done(struct failed *f)
+void last_failure_done(struct last_failure *f)
 {
 	buf_done(&f->texts.buf);
 	buf_done(&f->statement);

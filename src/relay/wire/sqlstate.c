@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* The errors of PostgreSQL that the relay tells apart. */
-#include "relay/classify.h"
-
+/* Classifies the server's errors.  No other file of the relay or its users compares an SQLSTATE. */
+#include "relay/relay.h"
 #include "relay/wire/wire.h"
 
 enum relay_cause relay_cause_of(struct bytes sqlstate)

@@ -78,4 +78,24 @@ void wire_error(struct buf *b, uint8_t type, const char *severity, const char *s
  * the connection. */
 void wire_forward_error(struct buf *b, struct bytes body, size_t moved, bool is_fatal);
 
+/* ---- last_failure.c -------------------------------------------------------------------------- */
+
+/* This struct remembers the last failed statement of a program.  Statements are sent ahead of their
+ * answers, so it keeps the texts of all unanswered statements.  Messages to the server are
+ * identified by their sequence numbers. */
+struct last_failure {
+	struct queue texts;
+	struct buf statement, error; /* `error` is empty if no statement has failed. */
+};
+
+/* Notes that the messages from the number `first` on belong to this statement.  The server has
+ * answered the messages below n_answered. */
+void last_failure_note_statement(
+	struct last_failure *f, size_t n_answered, size_t first, struct bytes text);
+/* Notes that the message with this number has failed.  `detail` may be absent. */
+void last_failure_note_error(struct last_failure *f, size_t number, struct bytes sqlstate,
+	struct bytes message, struct bytes detail);
+void last_failure_clear(struct last_failure *f);
+void last_failure_done(struct last_failure *f);
+
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* What is read from statements and functions. */
-#include "relay/catalog.h"
+#include "relay/sql/sql.h"
 
 #include "unit.h"
 
@@ -10,11 +10,11 @@
 #define RUNS_TEXT (EFFECT_RUNS_TEXT | EFFECT_WRITES | EFFECT_WRITES_ANY)
 
 /* "name=letters …", with the letters in one order (static). */
-static const char *text_of(const struct pairs *list)
+static const char *text_of(const struct dict *list)
 {
 	static struct buf text;
 	buf_clear(&text);
-	PAIRS_EACH (list, p) {
+	DICT_EACH (list, p) {
 		buf_addf(&text, "%s%s=", text.size != 0 ? " " : "", p.name);
 		for (const char *letter = "lspdx!"; *letter != '\0'; letter++)
 			buf_add(&text, letter, strchr(p.value, *letter) != NULL);
@@ -86,11 +86,11 @@ START_TEST(parameters_name_the_setting_and_its_scope)
 }
 END_TEST
 
-static const char *settings_of(struct catalog *c, const char *statement)
+static const char *settings_of(struct call_graph *c, const char *statement)
 {
 	struct effects own = {0}, all = {0};
 	effects_of_statement(&own, bytes_str(statement), true);
-	catalog_resolve(c, &own, bytes_of(NULL, 0), &all);
+	call_graph_resolve(c, &own, bytes_of(NULL, 0), &all);
 	const char *text = text_of(&all.settings);
 	effects_done(&own);
 	effects_done(&all);
@@ -99,15 +99,16 @@ static const char *settings_of(struct catalog *c, const char *statement)
 
 START_TEST(calls_are_followed_in_circles_and_to_triggers)
 {
-	struct catalog c = {0};
-	catalog_add_function(&c, "Ping", USE_NAMED, bytes_str("SELECT pong()"));
-	catalog_add_function(&c, "pong", USE_NAMED, bytes_str("SET a.b = 1; SELECT \"Ping\"()"));
-	catalog_add_function(&c, "book", USE_NAMED, bytes_str("INSERT INTO t VALUES (1)"));
-	catalog_add_function(&c, "audit", USE_TRIGGER, bytes_str("BEGIN SET LOCAL c.d = 1; END"));
-	catalog_add_function(&c, EFFECTS_TABLE "t", USE_NAMED, bytes_str("audit()"));
-	catalog_add_function(&c, EFFECTS_TABLE "view", USE_NAMED, bytes_str("UPDATE t"));
-	catalog_add_function(&c, "any", USE_NAMED, bytes_str("BEGIN EXECUTE sql; END"));
-	catalog_add_function(&c, "w\xc3\xa4hle", USE_NAMED, bytes_str("SET e.f = 1"));
+	struct call_graph c = {0};
+	call_graph_add_function(&c, "Ping", USE_NAMED, bytes_str("SELECT pong()"));
+	call_graph_add_function(&c, "pong", USE_NAMED, bytes_str("SET a.b = 1; SELECT \"Ping\"()"));
+	call_graph_add_function(&c, "book", USE_NAMED, bytes_str("INSERT INTO t VALUES (1)"));
+	call_graph_add_function(
+		&c, "audit", USE_TRIGGER, bytes_str("BEGIN SET LOCAL c.d = 1; END"));
+	call_graph_add_function(&c, EFFECTS_TABLE "t", USE_NAMED, bytes_str("audit()"));
+	call_graph_add_function(&c, EFFECTS_TABLE "view", USE_NAMED, bytes_str("UPDATE t"));
+	call_graph_add_function(&c, "any", USE_NAMED, bytes_str("BEGIN EXECUTE sql; END"));
+	call_graph_add_function(&c, "w\xc3\xa4hle", USE_NAMED, bytes_str("SET e.f = 1"));
 	ck_assert_str_eq(settings_of(&c, "UPDATE other SET t = 1"), "");
 	ck_assert_str_eq(settings_of(&c, "COPY s.view (a) FROM STDIN"), "c.d=l");
 	ck_assert_str_eq(settings_of(&c, "SELECT any()"), "c.d=l");
@@ -115,21 +116,21 @@ START_TEST(calls_are_followed_in_circles_and_to_triggers)
 	ck_assert_str_eq(settings_of(&c, "SELECT other()"), "");
 	ck_assert_str_eq(settings_of(&c, "SELECT s.\"Ping\"()"), "a.b=s");
 	ck_assert_str_eq(settings_of(&c, "SELECT book()"), "c.d=l");
-	catalog_done(&c);
+	call_graph_done(&c);
 }
 END_TEST
 
 START_TEST(more_names_than_a_list_holds_mean_the_worst)
 {
-	struct catalog c = {0};
+	struct call_graph c = {0};
 	struct buf text = {0};
-	catalog_add_function(&c, "last", USE_NAMED, bytes_str("SET a.b = 1"));
+	call_graph_add_function(&c, "last", USE_NAMED, bytes_str("SET a.b = 1"));
 	for (int i = 0; i < 20000; i++)
 		buf_addf(&text, "f%d(), ", i);
 	buf_add_str(&text, "last()");
 	ck_assert_str_eq(settings_of(&c, buf_str(&text)), "a.b=s");
 	buf_done(&text);
-	catalog_done(&c);
+	call_graph_done(&c);
 }
 END_TEST
 

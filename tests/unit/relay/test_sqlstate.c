@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* The errors of PostgreSQL that the relay tells apart. */
-#include "relay/classify.h"
+#include "relay/relay.h"
 
 #include "base/buf.h"
 #include "base/fd.h"
