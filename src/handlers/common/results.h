@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* For handlers with the option `result` and with `concurrency`: all calls may answer at once, and a
- * worker that is killed for its memory leaves the outcome of each unknown. */
+/* Checks that the results of concurrent calls fit into memory.  All calls may answer at once, and a
+ * worker that is killed for its memory leaves the outcome of each call unknown. */
 #ifndef INBOXD_HANDLERS_COMMON_RESULTS_H
 #define INBOXD_HANDLERS_COMMON_RESULTS_H
 
@@ -9,7 +9,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-/* In check. */
+/* A handler with the option `result` calls this function from its callback `check`. */
 static inline int32_t results_check_room(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	const int64_t n = host->consumer_option(call, "concurrency");

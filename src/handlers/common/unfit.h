@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Values of a message that a handler passes on without being asked, and that do not fit their way.
- * Only the user knows whether the other side reads them, so an option decides. */
+/* A handler passes on some values of a message by default, and cannot always represent them.  Only
+ * the user knows whether the receiver reads these values, so the option unfit_values decides. */
 #ifndef INBOXD_HANDLERS_COMMON_UNFIT_H
 #define INBOXD_HANDLERS_COMMON_UNFIT_H
 
@@ -18,8 +18,8 @@ enum { UNFIT_WARN, UNFIT_FAIL, UNFIT_ALLOW };
 		.help = "what follows if a key, property or header cannot be passed on as it came" \
 	}
 
-/* what: the value and what is wrong with it, without a word of the message.  instead: how the other
- * side can get it.  False: the message is rejected, and nothing must be sent or started. */
+/* `what` names the problem without quoting the message; `instead` says how the receiver can get the
+ * value.  Returns false if the message is rejected, and then nothing may be sent or started. */
 static inline bool unfit_passes(const struct inboxd_host *host, struct inboxd_call *call,
 	const char *what, const char *instead)
 {

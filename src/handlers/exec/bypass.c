@@ -23,7 +23,7 @@ union address {
 	struct sockaddr_in v4;
 	struct sockaddr_in6 v6;
 	struct sockaddr_un local;
-	char room[sizeof(struct sockaddr_un) + 1]; /* for a NUL behind the longest path */
+	char room[sizeof(struct sockaddr_un) + 1]; /* A NUL fits after the longest path. */
 };
 
 static struct in6_addr mapped(uint32_t v4)
@@ -86,7 +86,7 @@ static enum leads by_copy(const struct bypass *b, int fd, const char *own)
 		: LEADS_ELSEWHERE;
 }
 
-/* remote: as in /proc/net/tcp, 32 bits in each eight digits, a colon and the port. */
+/* `remote` is an address of /proc/net/tcp: groups of eight hex digits, a colon and the port. */
 static enum leads by_text(const struct bypass *b, const char *remote)
 {
 	struct in6_addr address = mapped(0);
@@ -116,7 +116,7 @@ static enum leads by_table(const struct bypass *b, const char *path, unsigned lo
 	return leads;
 }
 
-/* The tables are long, so they are read for TCP only, which the socket's attribute tells. */
+/* The tables of /proc/net are long, so they are read only for TCP sockets. */
 static enum leads by_tables(const struct bypass *b, pid_t pid, const char *fd, unsigned long inode)
 {
 	char path[64], protocol[32] = "";

@@ -10,18 +10,18 @@
 #include <sys/types.h>
 
 struct bypass {
-	struct in6_addr address; /* of the server; of IPv4 in its mapped form */
-	uint16_t port;           /* 0: not known, and nothing is found */
-	bool is_local;           /* it is reached by a Unix socket or a loopback address */
-	struct buf harmless;     /* inodes of sockets that lead elsewhere */
+	struct in6_addr address; /* This is the server's address, with IPv4 mapped to IPv6. */
+	uint16_t port;           /* If the server's port is unknown, this is 0. */
+	bool is_local;           /* The server has a Unix socket or a loopback address. */
+	struct buf harmless;     /* Lists the inodes of sockets with other peers. */
 };
 
-/* server_fd: our own connection to the server. */
+/* server_fd is the worker's own connection to the server. */
 void bypass_init(struct bypass *b, int server_fd, const char *port);
 void bypass_done(struct bypass *b);
 
-/* Whether this process, or one below it, is connected to the server.  own: the directory of the
- * relay's socket.  Unix sockets are seen only where the system allows pidfd_getfd(2). */
+/* Returns whether the process or a descendant is connected to the server.  `own` is the directory
+ * of the relay's socket.  Unix sockets are seen only where the system allows pidfd_getfd(2). */
 bool bypass_find(struct bypass *b, pid_t pid, const char *own);
 
 #endif

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-/* A long-running program with `outside` and `concurrency`.  Each line for it has the number of a
- * call, and its answers name that number, in any order. */
+/* Runs a long-running program with `outside` and `concurrency`.  Each line of input has the number
+ * of a call.  The program answers in any order, and repeats the number. */
 #include "exec.h"
-#include "line.h"
 
 #include "base/clock.h"
 #include "base/fd.h"
@@ -15,9 +14,9 @@
 #include <uthash.h>
 
 enum {
-	END_MS = 3000,  /* for a program to end after the end of its input */
-	TERM_MS = 1000, /* and after SIGTERM */
-	TICK_MS = 50,   /* between two looks at the time limits */
+	END_MS = 3000,  /* A program has this long to exit after the end of its input. */
+	TERM_MS = 1000, /* A program has this long to exit after SIGTERM. */
+	TICK_MS = 50,   /* The time limits of calls are checked at this interval. */
 	MOST_READS = 64,
 };
 
@@ -28,23 +27,24 @@ enum {
 
 struct pending {
 	uint64_t number;
-	struct inboxd_ticket *ticket; /* NULL: perform waits for it */
+	/* Without a ticket, concurrent_perform waits for the answer. */
+	struct inboxd_ticket *ticket;
 	uint64_t until_ms;
-	uint64_t offset;   /* of its line, in all input of the program */
-	struct buf answer; /* empty: the program has ended without one */
+	uint64_t offset;   /* The call's line begins here in all input of the program. */
+	struct buf answer; /* This stays empty if the program exits without answering. */
 	bool has_ended, was_sent;
 	UT_hash_handle hh;
 };
 
 struct concurrent {
 	int epoll_fd, timer_fd;
-	struct pending *unanswered; /* oldest first */
-	size_t n_uncollected;       /* with those that are answered */
+	struct pending *unanswered; /* The oldest call comes first. */
+	size_t n_uncollected;       /* Counts answered and unanswered calls. */
 	uint64_t last_number;
-	uint64_t consumed; /* bytes of input in front of the program's buffer */
+	uint64_t consumed; /* This many bytes have been removed from the input buffer. */
 	bool is_ticking, awaits_room;
 	bool has_wrong_hello, has_stray_answer;
-	char end[EXPLAIN_MAX]; /* why the program has ended; "": it runs */
+	char end[EXPLAIN_MAX]; /* Says why the program has ended, and is empty until then. */
 };
 
 /* ---- the program ----------------------------------------------------------------------------- */
@@ -79,7 +79,7 @@ static void write_input(struct exec *x)
 
 static void end_call(struct exec *x, struct pending *p)
 {
-	/* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): the hash has it */
+	/* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): the call is in the hash. */
 	HASH_DEL(x->concurrent->unanswered, p);
 	p->has_ended = true;
 	x->host->complete(p->ticket);
@@ -88,14 +88,14 @@ static void end_call(struct exec *x, struct pending *p)
 static void take_line(struct exec *x, struct bytes with_end)
 {
 	const struct bytes line = bytes_of(with_end.data, with_end.size - 1);
-	const struct answer answer = answer_of(line, true);
+	const struct answer answer = protocol_parse(line, true);
 	struct pending *p = NULL;
 	if (answer.kind == LINE_ANSWER)
 		HASH_FIND(hh, x->concurrent->unanswered, &answer.call, sizeof answer.call, p);
 	if (p != NULL) {
 		buf_add(&p->answer, line.data, line.size);
 		end_call(x, p);
-	} else if (answer_of(line, false).kind == LINE_ANSWER) {
+	} else if (protocol_parse(line, false).kind == LINE_ANSWER) {
 		x->concurrent->has_stray_answer = true;
 		output_log(&x->output, STREAM_ERRORS,
 			bytes_str("an answer is ignored: it has no member \"call\" that names a "
@@ -134,8 +134,8 @@ static void read_output(struct exec *x)
 	}
 }
 
-/* why NULL: it has ended by itself.  Its output may quote any of its messages, so that stays in the
- * log. */
+/* Ends the program and its calls.  `why` is NULL if the program has exited by itself.  Its output
+ * may quote any message, so the output goes only to the log. */
 static void end_program(struct exec *x, const char *why)
 {
 	struct concurrent *c = x->concurrent;
@@ -156,8 +156,8 @@ static void end_program(struct exec *x, const char *why)
 	}
 }
 
-/* Waits at most so long, and moves what is there.  A program that is late for one call is ended:
- * it must not act when that lease is over. */
+/* Waits up to most_ms, and moves the available data.  A program that is late for one call is ended,
+ * because it must not act after the lease of that call has expired. */
 static void serve(struct exec *x, int most_ms)
 {
 	struct concurrent *c = x->concurrent;
@@ -192,7 +192,7 @@ static void serve_until_end(struct exec *x, uint64_t ms)
 
 /* ---- entries --------------------------------------------------------------------------------- */
 
-/* Returns NULL, or why it is not ready. */
+/* Returns NULL, or the reason why the program is not ready. */
 static const char *await_ready(struct exec *x)
 {
 	while (!x->is_ready && x->program.pid != 0 && clock_ms() < x->until_ms &&
@@ -214,7 +214,7 @@ int32_t concurrent_open(struct exec *x)
 	c->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
 	c->timer_fd = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
 	if (c->epoll_fd < 0 || c->timer_fd < 0)
-		abort(); /* no descriptors are left: the supervisor starts another worker */
+		abort(); /* No descriptors are left.  The supervisor starts another worker. */
 	environment_init(&x->environment, x->host, x->call, NULL, NULL);
 	const char *error = c->end;
 	if (exec_start(x, "command", c->end)) {
@@ -233,8 +233,8 @@ int32_t concurrent_open(struct exec *x)
 
 static int32_t say_answer(struct exec *x, const struct answer *a)
 {
-	AUTO(buf) struct buf reason = answer_text(&a->reason);
-	AUTO(buf) struct buf warning = answer_text(&a->warning);
+	AUTO(buf) struct buf reason = protocol_text(&a->reason);
+	AUTO(buf) struct buf warning = protocol_text(&a->warning);
 	if (a->is_unknown)
 		return x->host->unknown(x->call,
 			reason.size != 0 ? buf_str(&reason) : "the program gave no reason");
@@ -249,7 +249,7 @@ static int32_t say_answer(struct exec *x, const struct answer *a)
 		return x->host->unknown(x->call, a->invalid);
 	if (a->result != INBOXD_DONE && a->result != RESULT_DUPLICATE)
 		return exec_say_answer(x, a);
-	if (answer_publishes(a) || a->awaits_commit)
+	if (protocol_publishes(a) || a->awaits_commit)
 		return x->host->unknown(x->call,
 			"the program's answer has publish or after_commit, which `concurrency` "
 			"does "
@@ -264,7 +264,7 @@ static int32_t say_answer(struct exec *x, const struct answer *a)
 static int32_t conclude(struct exec *x, struct pending *take)
 {
 	struct concurrent *c = x->concurrent;
-	const struct answer answer = answer_of(buf_bytes(&take->answer), true);
+	const struct answer answer = protocol_parse(buf_bytes(&take->answer), true);
 	const int32_t result = answer.kind == LINE_ANSWER ? say_answer(x, &answer)
 		: take->was_sent                          ? x->host->unknown(x->call, c->end)
 							  : x->host->retry(x->call, c->end, 0);
@@ -281,14 +281,14 @@ int32_t concurrent_perform(struct exec *x)
 	const uint64_t offset = c->consumed + input->size;
 	if (x->program.pid == 0)
 		return x->host->hold_back(x->call, "the program has ended, and is started anew", 0);
-	if (!line_write(x->host, x->call, x->greets, input))
+	if (!protocol_add_message(x->host, x->call, x->greets, input))
 		return x->host->reject(x->call, NULL);
 	struct pending *p = xmalloc(sizeof *p);
 	*p = (struct pending){.number = ++c->last_number,
 		.ticket = x->host->defer(x->call, p),
 		.until_ms = x->until_ms,
 		.offset = offset};
-	input->size--; /* the brace at the end */
+	input->size--; /* The closing brace makes way for two more members. */
 	buf_addf(input, ", \"call\": %" PRIu64 ", \"time_left_ms\": %" PRIu64 "}\n", p->number,
 		x->limit_ms);
 	HASH_ADD(hh, c->unanswered, number, sizeof p->number, p);
@@ -325,7 +325,7 @@ void concurrent_close(struct exec *x)
 	program_signal(&x->program, SIGTERM);
 	serve_until_end(x, TERM_MS);
 	(void)program_end(&x->program);
-	HASH_CLEAR(hh, c->unanswered); /* only if the worker ends */
+	HASH_CLEAR(hh, c->unanswered); /* Calls are left only if the worker is exiting. */
 	(void)close(c->epoll_fd);
 	(void)close(c->timer_fd);
 	free(c);

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "environment.h"
 
-#include "answer.h"
-
 #include "base/fd.h"
 #include "base/json.h"
 #include "handlers/common/unfit.h"

@@ -8,6 +8,8 @@
 
 #include "relay/sockets.h"
 
+enum { PROTOCOL_NEWEST = 2 }; /* A program finds this version in INBOXD_PROTOCOL. */
+
 struct environment {
 	char **entries; /* NAME=VALUE, NULL behind the last */
 	size_t n, room;

@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: MIT */
 /* The state of the handler `exec`, and the functions that its files share.  exec.c has the entries,
- * and calls once.c, long_running.c or concurrent.c.  The first two use dialogue.c, loan.c,
- * outcome.c and run.c. */
+ * and calls once.c, long_running.c or concurrent.c.  These use db_session.c, outcome.c and
+ * event_loop.c. */
 #ifndef INBOXD_HANDLERS_EXEC_EXEC_H
 #define INBOXD_HANDLERS_EXEC_EXEC_H
 
-#include "answer.h"
 #include "bypass.h"
 #include "environment.h"
 #include "explain.h"
 #include "options.h"
 #include "output.h"
 #include "program.h"
+#include "protocol.h"
 
 #include "relay/sockets.h"
 
@@ -68,7 +68,7 @@ struct exec {
 	struct concurrent *concurrent; /* owned; NULL: the program has one message at a time */
 };
 
-/* ---- run.c ----------------------------------------------------------------------------------- */
+/* ---- event_loop.c ---------------------------------------------------------------------------- */
 
 /* Waits until data can be moved between program, connections and server, and moves it.  False:
  * there was none until then, or only output of the program, which may never end. */
@@ -85,7 +85,7 @@ bool exec_start(struct exec *x, const char *option, char ret_reason[EXPLAIN_MAX]
  * wait(2), and describes it. */
 int exec_reap(struct exec *x, char ret_reason[EXPLAIN_MAX]);
 
-/* ---- loan.c ---------------------------------------------------------------------------------- */
+/* ---- db_session.c ---------------------------------------------------------------------------- */
 
 /* Lends the session to the relay. */
 void exec_take_session(struct exec *x, PGconn *conn);
@@ -122,16 +122,6 @@ int32_t exec_say_stopped(struct exec *x, bool was_impatient);
 int32_t exec_say_answer(struct exec *x, const struct answer *answer);
 /* With the option result: stores that member of an answer.  Returns what the entry returns. */
 int32_t exec_store_result(struct exec *x, const struct json *value);
-
-/* ---- dialogue.c ------------------------------------------------------------------------------ */
-
-/* Takes all that the program has written, while it has no message to answer. */
-void dialogue_drop_answers(struct exec *x);
-/* Sends the program's input, and the end of the line. */
-void dialogue_send(struct exec *x);
-/* Serves the program until it has answered or ended, or its time is over.  An answer borrows from
- * the first *ret_size bytes of x->captured. */
-struct answer dialogue_await(struct exec *x, size_t *ret_size);
 
 /* ---- once.c, long_running.c ------------------------------------------------------------------ */
 

@@ -2,12 +2,11 @@
 /* One program for many messages: it gets a line of JSON for each, and answers with a line.  Its
  * connections, settings and prepared statements stay for as long as it runs. */
 #include "exec.h"
-#include "line.h"
-#include "publish.h"
 
 #include "base/clock.h"
 #include "base/fd.h"
 
+#include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 #include <sys/epoll.h>
@@ -21,6 +20,123 @@ enum {
 	CHECK_MS = 5000,  /* for one that does not greet, to read its input in a check */
 	READY_EVERY_MS = 20,
 };
+
+/* ---- lines ----------------------------------------------------------------------------------- */
+
+enum { MOST_PUBLISHED = 64 << 20 }; /* A handshake allows this many bytes beyond MOST_ANSWER. */
+
+static void log_captured(struct exec *x)
+{
+	output_log(&x->output, STREAM_OUTPUT, buf_bytes(&x->captured));
+	buf_clear(&x->captured);
+}
+
+static void take_greeting(struct exec *x, uint64_t protocol)
+{
+	x->has_greeted = x->greets = true;
+	if (protocol == PROTOCOL_NEWEST)
+		return;
+	AUTO(free) char *text = xasprintf("it greets with protocol %" PRIu64
+					  ", and this inboxd has only %d: see INBOXD_PROTOCOL\n",
+		protocol, PROTOCOL_NEWEST);
+	output_log(&x->output, STREAM_ERRORS, bytes_str(text));
+	program_signal(&x->program, SIGKILL);
+}
+
+/* Returns the first answer in x->captured, and logs the lines before it.  *ret_size is the size of
+ * all lines that were read. */
+static struct answer find_answer(struct exec *x, size_t *ret_size)
+{
+	struct answer answer = {0};
+	size_t at = 0;
+	const uint8_t *end;
+	while (answer.kind != LINE_ANSWER && at < x->captured.size &&
+		(end = memchr(x->captured.data + at, '\n', x->captured.size - at)) != NULL) {
+		struct bytes line =
+			bytes_of(x->captured.data + at, (size_t)(end - x->captured.data) - at);
+		answer = protocol_parse(line, x->has_greeted);
+		if (answer.kind == LINE_OTHER)
+			output_log(&x->output, STREAM_OUTPUT, bytes_of(line.data, line.size + 1));
+		else if (answer.kind == LINE_HELLO)
+			take_greeting(x, answer.protocol);
+		x->is_ready |= answer.kind == LINE_READY;
+		at += line.size + 1;
+	}
+	*ret_size = at;
+	return answer;
+}
+
+/* Consumes the output of a program that has no message to answer.  A second answer may come so late
+ * that it would count for the next message.  So a program that has answered twice gets all further
+ * messages carefully: see send_line. */
+static void drop_answers(struct exec *x)
+{
+	static const char event[] = "{\"inboxd\"";
+	bool is_answer, has_answer = false;
+	do {
+		size_t size;
+		is_answer = find_answer(x, &size).kind == LINE_ANSWER;
+		has_answer = has_answer || is_answer;
+		buf_consume(&x->captured, size);
+	} while (is_answer);
+	/* The end of the last line may not have come yet. */
+	if (x->captured.size < OUTPUT_LINE_MAX &&
+		strncmp(buf_str(&x->captured), event, strlen(event)) == 0)
+		return;
+	has_answer |= protocol_parse(buf_bytes(&x->captured), x->has_greeted).kind == LINE_ANSWER;
+	log_captured(x);
+	if (!has_answer || x->careful >= FIRST_CAREFUL)
+		return;
+	x->careful = UINT32_MAX;
+	x->host->log(x->call, INBOXD_LOG_WARNING,
+		"the program gives more than one answer to a message; only the first one counts "
+		"(ok, done, retry or reject alone on a line of standard output is an answer)");
+}
+
+/* Sends the program's input and a newline.  If x->careful, the newline is sent after the program
+ * has read the rest.  Until then all its output belongs to earlier messages. */
+static void send_line(struct exec *x)
+{
+	struct program *p = &x->program;
+	if (x->careful != 0) {
+		program_write(p);
+		while (!x->has_ended && !x->is_over && !program_has_read_all(p) &&
+			clock_ms() < x->until_ms)
+			(void)exec_serve(x, clock_ms() + 1);
+		(void)exec_move(x, 0);
+		drop_answers(x);
+	}
+	buf_add_str(&p->input, "\n");
+	program_write(p);
+}
+
+/* Serves the program until it has answered or ended, or its time is over.  An answer borrows from
+ * the first *ret_size bytes of x->captured. */
+static struct answer await_answer(struct exec *x, size_t *ret_size)
+{
+	size_t searched = 0; /* This many bytes of x->captured have no newline. */
+	for (bool goes_on = true;; goes_on = exec_serve(x, x->until_ms)) {
+		struct answer answer = {0};
+		*ret_size = 0;
+		if (x->captured.size != 0 && !program_has_read_all(&x->program))
+			drop_answers(x);
+		if (x->captured.size > searched &&
+			memchr(x->captured.data + searched, '\n', x->captured.size - searched) !=
+				NULL)
+			answer = find_answer(x, ret_size);
+		if (answer.kind == LINE_ANSWER)
+			return answer;
+		buf_consume(&x->captured, *ret_size);
+		bool is_long = x->captured.size > MOST_ANSWER + MOST_ESCAPED * x->result_max +
+				(x->has_greeted ? MOST_PUBLISHED : 0);
+		x->is_answer_too_long = is_long && x->captured.data[0] == '{';
+		if (!goes_on || x->is_answer_too_long)
+			return answer;
+		if (is_long)
+			log_captured(x);
+		searched = x->captured.size;
+	}
+}
 
 /* ---- start and end --------------------------------------------------------------------------- */
 
@@ -118,7 +234,7 @@ int32_t long_running_open(struct exec *x)
 		if ((x->has_greeted || x->is_checking) && serve_without_message(x) != INBOXD_DONE)
 			return INBOXD_RETRY;
 		(void)exec_move(x, clock_ms() + READY_EVERY_MS);
-		dialogue_drop_answers(x);
+		drop_answers(x);
 	}
 	if (!x->has_ended)
 		return x->host->watch(x->call, x->sockets.all_fd, 1);
@@ -158,13 +274,13 @@ static bool is_retirement(const struct exec *x, int status)
 
 static int32_t finish(struct exec *x, const struct answer *answer)
 {
-	AUTO(buf) struct buf warning = answer_text(&answer->warning);
-	const bool publishes = answer_publishes(answer);
+	AUTO(buf) struct buf warning = protocol_text(&answer->warning);
+	const bool publishes = protocol_publishes(answer);
 	int32_t result = exec_check_work(x,
 		answer->result == RESULT_DUPLICATE || publishes || answer->awaits_commit ||
 			x->is_resumed);
 	if (result == INBOXD_DONE && publishes)
-		result = publish_all(x->host, x->call, &answer->publish);
+		result = protocol_publish(x->host, x->call, &answer->publish);
 	if (warning.size != 0)
 		x->host->warn(x->call, buf_str(&warning));
 	return result == INBOXD_DONE ? exec_store_result(x, &answer->value) : result;
@@ -253,8 +369,8 @@ static int32_t converse(struct exec *x)
 		buf_clear(&x->program.input);
 		return INBOXD_RETRY;
 	}
-	dialogue_send(x);
-	const struct answer answer = dialogue_await(x, &size);
+	send_line(x);
+	const struct answer answer = await_answer(x, &size);
 	if (answer.kind != LINE_ANSWER)
 		return give_up(x);
 	const int32_t result = conclude(x, &answer);
@@ -264,7 +380,7 @@ static int32_t converse(struct exec *x)
 
 static void begin_input(struct exec *x)
 {
-	dialogue_drop_answers(x);
+	drop_answers(x);
 	output_forget(&x->output);
 	buf_clear(&x->program.input);
 	x->program.written = 0;
@@ -285,7 +401,7 @@ static int32_t offer(struct exec *x)
 	if (x->program.pid == 0 || (x->has_ended && !x->is_ready))
 		return start_anew(x, "the program has ended");
 	begin_input(x);
-	if (!line_write(x->host, x->call, x->greets, &x->program.input))
+	if (!protocol_add_message(x->host, x->call, x->greets, &x->program.input))
 		return INBOXD_REJECT;
 	return converse(x);
 }
@@ -320,7 +436,7 @@ int32_t long_running_idle(struct exec *x)
 		return x->host->retry(x->call, reason, 0);
 	while (clock_ms() < until_ms && exec_move(x, 0))
 		;
-	dialogue_drop_answers(x);
+	drop_answers(x);
 	if (x->program.pid == 0)
 		return x->host->retry(x->call,
 			"the program ended during the last message, and is started anew", 0);

@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <sys/wait.h>
 
-/* The message failed: as its last SQL error says, or else to be tried again. */
+/* Fails the message as its last SQL error demands.  Without an error the message is retried. */
 static int32_t say_sql_failed(struct exec *x, const char *reason)
 {
 	const struct relay_report *report = relay_report(x->sockets.relay);
@@ -77,8 +77,8 @@ int32_t exec_say_failed(struct exec *x, int status, const char *reason)
 	if (result == RESULT_OPEN) {
 		result = say_sql_failed(x, reason);
 		/* After a rollback of its own, or outside a transaction, the program may have
-		 * caught the error, and failed for another reason.  Then retry.sqlstates cannot
-		 * make it done: reject is the handler's own word. */
+		 * caught the error and failed for another reason.  The explicit reject keeps
+		 * retry.sqlstates from counting such a message as done. */
 		return result == INBOXD_REJECT && !relay_report(x->sockets.relay)->has_left_failed
 			? x->host->reject(x->call, NULL)
 			: result;
@@ -122,7 +122,7 @@ int32_t exec_check_work(struct exec *x, bool needs_none)
 
 int32_t exec_say_answer(struct exec *x, const struct answer *answer)
 {
-	AUTO(buf) struct buf reason = answer_text(&answer->reason);
+	AUTO(buf) struct buf reason = protocol_text(&answer->reason);
 	if (answer->invalid != NULL)
 		return x->host->retry(x->call, answer->invalid, 0);
 	if (answer->result == RESULT_MISMATCH)
@@ -138,7 +138,7 @@ int32_t exec_store_result(struct exec *x, const struct json *value)
 {
 	if (!x->has_result || value->kind == JSON_ABSENT)
 		return INBOXD_DONE;
-	AUTO(buf) struct buf text = answer_text(value);
+	AUTO(buf) struct buf text = protocol_text(value);
 	return x->host->set_result(x->call, buf_str(&text), text.size,
 		value->kind == JSON_STRING ? NULL : "application/json");
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* libcurl's multi interface, on epoll. */
+/* Runs libcurl's multi interface on epoll, in a thread of its own. */
 #include "pool.h"
 
 #include "base/clock.h"
@@ -14,7 +14,7 @@
 
 enum {
 	MOST_EVENTS = 256,
-	MOST_RESOLVING = 4, /* each lookup has a thread, whose stack counts as memory */
+	MOST_RESOLVING = 4, /* Each DNS lookup has a thread, whose stack counts as memory. */
 	STACK_BYTES = 1 << 20,
 };
 
@@ -24,19 +24,19 @@ struct pool {
 	pthread_t thread;
 	bool has_thread;
 
-	/* The worker's. */
-	struct buf all; /* a pointer to each request; they are owned */
+	/* Only the worker's thread uses these members. */
+	struct buf all; /* Holds an owning pointer to each request. */
 	struct request *spare;
 
-	pthread_mutex_t lock; /* for these two */
+	pthread_mutex_t lock; /* The lock protects `handed` and must_end. */
 	struct request *handed;
 	bool must_end;
 
-	/* The thread's. */
+	/* Only the pool's thread uses these members. */
 	CURLM *multi;
 	struct request_peers peers;
 	struct request *waiting;
-	uint64_t timer_ms; /* when libcurl wants to be called; UINT64_MAX: never */
+	uint64_t timer_ms; /* libcurl must be called at this time, unless it is UINT64_MAX. */
 };
 
 /* ---- the thread ------------------------------------------------------------------------------ */
@@ -88,7 +88,7 @@ static void end_finished(struct pool *p)
 	}
 }
 
-/* A request whose time is over begins, too, and so ends. */
+/* Begins waiting requests while DNS lookups are free, and ends those whose time is over. */
 static void begin_waiting(struct pool *p)
 {
 	struct request *r;
@@ -105,7 +105,7 @@ static void begin_waiting(struct pool *p)
 	}
 }
 
-/* False: the thread must end. */
+/* Takes the new requests from the worker.  Returns false if the thread must end. */
 static bool take_handed(struct pool *p)
 {
 	eventfd_t ignored;

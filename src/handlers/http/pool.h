@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Many requests at once.  A thread of their own serves them, so that they go on, and keep their
- * time limits, while the worker waits for its database. */
+/* A pool runs many requests at once.  Its thread serves the requests, so that they go on and keep
+ * their time limits while the worker waits for its database. */
 #ifndef INBOXD_HANDLERS_HTTP_POOL_H
 #define INBOXD_HANDLERS_HTTP_POOL_H
 
@@ -8,16 +8,16 @@
 
 struct pool;
 
-/* most: connections to keep.  NULL: the process lacks memory, descriptors or threads. */
+/* The pool keeps `most` connections.  Returns NULL for lack of memory, descriptors or threads. */
 struct pool *pool_new(const struct inboxd_host *host, long most);
-/* Requests that have not ended are broken off. */
+/* Aborts the requests that have not ended. */
 void pool_free(struct pool *p);
 
-/* An open request.  NULL: the message is rejected.  It goes to one of the next two functions. */
+/* Returns an open request for pool_send or pool_put, or NULL if the message is rejected. */
 struct request *pool_take(struct pool *p, struct inboxd_call *call);
-/* Sends a prepared request, and completes the ticket when it has ended. */
+/* Sends a prepared request, and completes the ticket when the request has ended. */
 void pool_send(struct pool *p, struct request *take, struct inboxd_ticket *ticket);
-/* After that, or in its place. */
+/* Gives back a request that has ended or was never sent. */
 void pool_put(struct pool *p, struct request *take);
 
 #endif

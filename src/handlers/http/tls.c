@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* libcurl reads the files only when it connects, so OpenSSL is asked here. */
+/* Checks certificates with OpenSSL, because libcurl reads their files only when it connects. */
 #include "tls.h"
 
 #include "base/buf.h"
@@ -11,17 +11,17 @@
 #include <stdlib.h>
 #include <sys/socket.h>
 
-enum { ALERT_BYTES = 24 }; /* of a record with an alert; one with a session ticket is longer */
+enum { ALERT_BYTES = 24 }; /* A TLS record with an alert has this size; a ticket is longer. */
 
 static const char no_pem[] = "the file has no certificate in PEM (-----BEGIN CERTIFICATE-----)";
 
 static SSL_CTX *context_new(void)
 {
-	static char no_password[] = ""; /* or OpenSSL asks on the terminal */
+	static char no_password[] = ""; /* Without a password OpenSSL asks on the terminal. */
 	SSL_CTX *context = SSL_CTX_new(TLS_client_method());
 	if (context == NULL)
-		abort(); /* out of memory */
-	/* Whether a key is too short is for libcurl to say. */
+		abort(); /* The process is out of memory. */
+	/* libcurl decides whether a key is too short. */
 	SSL_CTX_set_security_level(context, 0);
 	SSL_CTX_set_default_passwd_cb_userdata(context, no_password);
 	return context;
@@ -33,8 +33,7 @@ static void context_free(SSL_CTX *context)
 	ERR_clear_error();
 }
 
-/* No error: the daemon's other consumers can work, and the file is read anew for each connection.
- */
+/* A bad file is only a warning: other consumers can work, and each connection reads it again. */
 static void warn(const struct inboxd_host *host, struct inboxd_call *call, const char *option,
 	const char *what)
 {
@@ -68,7 +67,8 @@ void tls_check_certificate(const struct inboxd_host *host, struct inboxd_call *c
 
 bool tls_is_refusal(const char *error)
 {
-	/* libcurl has no code for them.  The last goes on with "required", "expired" and so on. */
+	/* libcurl has no codes for alerts.  The last text matches "required", "expired" and
+	 * more. */
 	static const char *const alerts[] = {"alert unknown ca", "alert access denied",
 		"alert bad certificate", "alert unsupported certificate", "alert certificate "};
 	for (size_t i = 0; i < sizeof alerts / sizeof alerts[0]; i++)

@@ -11,11 +11,11 @@
 #include <sys/epoll.h>
 
 enum {
-	INPUT_FD = 1, /* index in fds */
+	INPUT_FD = 1, /* INPUT_FD and PORT_FD are indexes into exec.fds. */
 	OWN_FDS = 4,
 	PORT_FD = OWN_FDS + 2,
 	EVENTS_AT_ONCE = 16,
-	MOST_MOVES = 100, /* a program may never pause */
+	MOST_MOVES = 100, /* A limit is needed because a program may never pause. */
 };
 
 static void take_output(struct exec *x, bool has_output, bool has_errors)
@@ -32,7 +32,8 @@ static void take_output(struct exec *x, bool has_output, bool has_errors)
 	else if (has_output && output_read(x->program.output_fd, &text, OUTPUT_AT_ONCE))
 		output_log(&x->output, STREAM_OUTPUT, buf_bytes(&text));
 	if (!is_long_running && x->captured.size > x->result_max)
-		x->captured.size = x->result_max + 1; /* too long, and the rest is not needed */
+		/* One extra byte marks a result as too long. */
+		x->captured.size = x->result_max + 1;
 }
 
 /* Uses epoll when all descriptors wait for input, which is the usual case: poll would look at each
@@ -56,7 +57,7 @@ static int wait_for_some(struct exec *x, size_t n, int timeout)
 			i++;
 		if (i == n)
 			continue;
-		x->fds[i].revents = (short)events[e].events; /* the numbers are the same */
+		x->fds[i].revents = (short)events[e].events; /* epoll and poll use the same bits. */
 		n_ready++;
 	}
 	return n_ready;
@@ -105,7 +106,7 @@ static void attach(const struct exec *x, const char *name, struct bytes text)
 void exec_attach(struct exec *x)
 {
 	struct bytes statement, error;
-	take_output(x, false, true); /* a stack trace comes just before the answer */
+	take_output(x, false, true); /* A stack trace comes just before the answer. */
 	attach(x, "output", output_tail(&x->output));
 	if (!relay_last_failure(x->sockets.relay, &statement, &error))
 		return;
@@ -138,7 +139,7 @@ int exec_reap(struct exec *x, char ret_reason[EXPLAIN_MAX])
 {
 	int status = program_end(&x->program);
 	exec_catch_up(x);
-	if (x->is_long_running) { /* this was no answer */
+	if (x->is_long_running) { /* The remaining output is not an answer. */
 		if (!x->is_answer_too_long)
 			output_log(&x->output, STREAM_OUTPUT, buf_bytes(&x->captured));
 		buf_clear(&x->captured);

@@ -8,15 +8,15 @@
 #include <unistd.h>
 
 enum {
-	CANCEL_AFTER_MS = 50, /* the statement that a failed program has left running */
+	CANCEL_AFTER_MS = 50, /* A failed program's statement is cancelled after this time. */
 	/* PostgreSQL caches 64 subtransactions of a transaction.  With more of them all other
 	   sessions become slower. */
 	MOST_SAVEPOINTS = 50,
-	WATCH_LEAST_MS = 2, /* see watch_program */
+	WATCH_LEAST_MS = 2,
 	WATCH_MOST_MS = 100,
 	WATCH_PART = 8,
-	PATIENCE_PART = 8, /* of handler_timeout: see patience_of */
-	LOCK_PART = 2,     /* of the same: the worker's lock_timeout */
+	PATIENCE_PART = 8, /* A patient connection waits for this part of handler_timeout. */
+	LOCK_PART = 2,     /* The worker's lock_timeout is this part of handler_timeout. */
 };
 
 static void trace(void *arg, struct bytes statement, struct bytes outcome)
@@ -27,8 +27,8 @@ static void trace(void *arg, struct bytes statement, struct bytes outcome)
 		(struct inboxd_value){(const char *)outcome.data, outcome.size});
 }
 
-/* An attempt may have failed because a thread was slow.  But it may also fail always, so only every
- * second one waits long. */
+/* Returns how long a connection waits for another one.  An attempt may have failed because a thread
+ * was slow, but waiting may also be useless, so only every second attempt waits long. */
 static uint32_t patience_of(const struct exec *x)
 {
 	uint64_t long_ms = x->limit_ms / PATIENCE_PART;
@@ -64,7 +64,7 @@ bool exec_begin(struct exec *x)
 	relay_set_trace(x->sockets.relay, is_watched ? trace : NULL, x);
 	exec_take_session(x, conn);
 	x->begun_ms = clock_ms();
-	/* A quick message is over before the first look, so now and then one begins with it. */
+	/* A quick message ends before the first check for a bypass, so some begin with a check. */
 	bool is_due = x->is_long_running &&
 		(x->has_bypassed || x->begun_ms >= x->watched_ms + WATCH_MOST_MS);
 	x->watch_at_ms = x->begun_ms + (is_due ? 0 : WATCH_LEAST_MS);
@@ -72,8 +72,8 @@ bool exec_begin(struct exec *x)
 	return true;
 }
 
-/* Looks for a connection of the program's own, less often as its message takes longer.  Returns
- * when to do that again. */
+/* Checks whether the program bypasses the relay, less often as its message takes longer.  Returns
+ * the time of the next check. */
 static uint64_t watch_program(struct exec *x)
 {
 	if (!x->is_watching || x->has_bypassed || x->has_ended)
@@ -103,12 +103,12 @@ static bool is_broken(const struct exec *x)
 }
 
 /* Executes what the program has sent, as any server does, even if the connection is closed now.
- * False: the time was over, and the running statement was cancelled. */
+ * Returns false if the time ran out, and then cancels the running statement. */
 static bool finish_statements(struct exec *x, bool is_good)
 {
 	struct relay *relay = x->sockets.relay;
 	uint64_t until_ms = is_good ? x->until_ms : clock_ms() + CANCEL_AFTER_MS;
-	bool has_more = true; /* perhaps in the sockets */
+	bool has_more = true; /* The sockets may hold more data. */
 	while (!is_broken(x) && (has_more || !relay_is_quiet(relay)) && clock_ms() < until_ms)
 		has_more = exec_move(x, relay_is_quiet(relay) ? 0 : until_ms);
 	if (x->program.pid == 0)
@@ -120,7 +120,7 @@ static bool finish_statements(struct exec *x, bool is_good)
 	return is_broken(x) || (!has_more && relay_is_quiet(relay));
 }
 
-/* The session or its transaction has ended. */
+/* Reports that the session is lost, or exits if the worker's transaction was ended. */
 static int32_t say_broken(struct exec *x)
 {
 	const struct relay_report *report = relay_report(x->sockets.relay);
@@ -132,7 +132,7 @@ static int32_t say_broken(struct exec *x)
 		program_end(&x->program);
 		_exit(EX_SOFTWARE);
 	}
-	sockets_drop_connections(&x->sockets); /* else a program waits for an answer for ever */
+	sockets_drop_connections(&x->sockets); /* Otherwise the program would wait forever. */
 	sockets_release(&x->sockets);
 	return x->host->lost(
 		x->call, report->sqlstate[0] != '\0' ? report->sqlstate : NULL, report->reason);
