@@ -43,7 +43,7 @@ struct concurrent {
 	uint64_t last_number;
 	uint64_t consumed; /* This many bytes have been removed from the input buffer. */
 	bool is_ticking, awaits_room;
-	bool has_wrong_hello, has_stray_answer;
+	bool has_stray_answer;
 	char end[EXPLAIN_MAX]; /* Says why the program has ended, and is empty until then. */
 };
 
@@ -103,11 +103,13 @@ static void take_line(struct exec *x, struct bytes with_end)
 	} else if (answer.kind == LINE_OTHER) {
 		output_log(&x->output, STREAM_OUTPUT, with_end);
 	}
-	if (answer.kind == LINE_HELLO) {
-		x->has_greeted = answer.protocol == PROTOCOL_NEWEST && answer.is_concurrent;
-		x->concurrent->has_wrong_hello = !x->has_greeted;
-	}
-	x->is_ready |= answer.kind == LINE_READY && x->has_greeted;
+	if (answer.kind == LINE_HELLO &&
+		(answer.protocol != PROTOCOL_NEWEST || !answer.is_concurrent))
+		x->handshake = HANDSHAKE_REFUSED;
+	else if (answer.kind == LINE_HELLO && x->handshake != HANDSHAKE_READY)
+		x->handshake = HANDSHAKE_HELLO;
+	else if (answer.kind == LINE_READY && x->handshake == HANDSHAKE_HELLO)
+		x->handshake = HANDSHAKE_READY;
 }
 
 static bool is_line_too_long(const struct exec *x)
@@ -195,17 +197,18 @@ static void serve_until_end(struct exec *x, uint64_t ms)
 /* Returns NULL, or the reason why the program is not ready. */
 static const char *await_ready(struct exec *x)
 {
-	while (!x->is_ready && x->program.pid != 0 && clock_ms() < x->until_ms &&
-		!x->concurrent->has_wrong_hello)
+	while (x->handshake != HANDSHAKE_READY && x->program.pid != 0 && clock_ms() < x->until_ms &&
+		x->handshake != HANDSHAKE_REFUSED)
 		serve(x, TICK_MS);
 	if (x->program.pid == 0)
 		return x->concurrent->end;
-	if (x->concurrent->has_wrong_hello)
+	if (x->handshake == HANDSHAKE_REFUSED)
 		return HELLO;
-	if (!x->has_greeted)
+	if (x->handshake == HANDSHAKE_NONE)
 		return "no greeting came within handler_timeout: " HELLO ", and flush it";
-	return x->is_ready ? NULL
-			   : "the program has greeted, but was not ready within handler_timeout";
+	return x->handshake == HANDSHAKE_READY
+		? NULL
+		: "the program has greeted, but was not ready within handler_timeout";
 }
 
 int32_t concurrent_open(struct exec *x)
@@ -252,8 +255,7 @@ static int32_t say_answer(struct exec *x, const struct answer *a)
 	if (protocol_publishes(a) || a->awaits_commit)
 		return x->host->unknown(x->call,
 			"the program's answer has publish or after_commit, which `concurrency` "
-			"does "
-			"not allow");
+			"does not allow");
 	if (a->result == RESULT_DUPLICATE)
 		(void)x->host->duplicate(x->call);
 	if (warning.size != 0)

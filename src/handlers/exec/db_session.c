@@ -45,7 +45,7 @@ void exec_take_session(struct exec *x, PGconn *conn)
 	x->loan.transaction = x->host->transaction(x->call);
 	x->loan.isolation = (enum isolation)x->host->isolation(x->call);
 	x->is_previous_due = x->loan.transaction != 0;
-	x->loan.may_repeat = !x->is_outside && !x->is_resumed;
+	x->loan.may_repeat = !x->is_outside && x->life != LIFE_AFTER_COMMIT;
 	struct relay_loan loan = x->loan;
 	loan.is_batched = x->host->is_batched(x->call) != 0;
 	loan.lock_ms = (uint32_t)(x->limit_ms / LOCK_PART);

@@ -32,7 +32,9 @@ static struct exec *enter_after_open(const struct inboxd_host *host, struct inbo
 	if (!x->is_previous_due || host->transaction(call) == x->loan.transaction)
 		return x;
 	x->loan.previous = (enum previous)host->previous(call);
-	x->must_restart |= x->relies_on_commit && x->loan.previous == PREVIOUS_ROLLED_BACK;
+	if (x->relies_on_commit && x->loan.previous == PREVIOUS_ROLLED_BACK &&
+		x->life != LIFE_RETIRED)
+		x->life = LIFE_ROLLED_BACK;
 	x->is_previous_due = x->relies_on_commit = false;
 	return x;
 }
@@ -96,7 +98,7 @@ static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	struct exec *x = enter_after_open(host, call);
 	const int32_t result = x->is_outside ? INBOXD_DONE : run_message(x);
-	if (result == INBOXD_DONE && x->awaits_commit)
+	if (result == INBOXD_DONE && x->life == LIFE_AWAITS_COMMIT)
 		host->suspend(call);
 	return result;
 }

@@ -19,6 +19,18 @@ enum { MOST_ANSWER = 1 << 20 }; /* bytes, without its result */
 enum { MOST_ESCAPED = 6 };      /* bytes of JSON for one of a result: \u0001 */
 enum { FIRST_CAREFUL = 3 };     /* messages after the start, which show whether it answers twice */
 
+/* The life of a long-running program begins at LIFE_RUNNING with each start. */
+enum life {
+	LIFE_RUNNING,       /* The program may get a message. */
+	LIFE_AWAITS_COMMIT, /* The program takes no message before its commit notification. */
+	LIFE_AFTER_COMMIT,  /* The program is handling that notification. */
+	LIFE_ROLLED_BACK,   /* A rollback has undone the program's work, so it must restart. */
+	LIFE_RETIRED,       /* The program has exited without a fault, and must restart. */
+};
+
+/* After a restart the handshake may overlap with the first message, so it has its own state. */
+enum handshake { HANDSHAKE_NONE, HANDSHAKE_REFUSED, HANDSHAKE_HELLO, HANDSHAKE_READY };
+
 struct exec {
 	/* Of the entry that runs. */
 	const struct inboxd_host *host;
@@ -53,15 +65,12 @@ struct exec {
 	bool is_previous_due;   /* nobody has asked yet what became of its transaction */
 
 	/* Of a long-running program. */
+	enum life life;
+	enum handshake handshake;
 	bool relies_on_commit; /* it has answered or committed in the transaction of the loan */
-	bool must_restart;     /* before the next message, and in the same session */
-	bool has_greeted, is_ready;
 	bool greets; /* at any start so far: a message may be sent before the next greeting */
-	bool has_retired; /* it has ended by itself, and that is no fault */
 	bool has_written_early; /* without a message, which has failed */
 	uint64_t started_ms;
-	bool awaits_commit; /* it takes no message before the word of its commit */
-	bool is_resumed;    /* it has got that word */
 	/* So many messages are sent in a slower way that shows answers to an earlier message. */
 	uint32_t careful;
 

@@ -25,6 +25,11 @@ enum {
 
 enum { MOST_PUBLISHED = 64 << 20 }; /* A handshake allows this many bytes beyond MOST_ANSWER. */
 
+static bool has_greeted(const struct exec *x)
+{
+	return x->handshake != HANDSHAKE_NONE;
+}
+
 static void log_captured(struct exec *x)
 {
 	output_log(&x->output, STREAM_OUTPUT, buf_bytes(&x->captured));
@@ -33,7 +38,9 @@ static void log_captured(struct exec *x)
 
 static void take_greeting(struct exec *x, uint64_t protocol)
 {
-	x->has_greeted = x->greets = true;
+	x->greets = true;
+	if (x->handshake == HANDSHAKE_NONE)
+		x->handshake = HANDSHAKE_HELLO;
 	if (protocol == PROTOCOL_NEWEST)
 		return;
 	AUTO(free) char *text = xasprintf("it greets with protocol %" PRIu64
@@ -54,12 +61,13 @@ static struct answer find_answer(struct exec *x, size_t *ret_size)
 		(end = memchr(x->captured.data + at, '\n', x->captured.size - at)) != NULL) {
 		struct bytes line =
 			bytes_of(x->captured.data + at, (size_t)(end - x->captured.data) - at);
-		answer = protocol_parse(line, x->has_greeted);
+		answer = protocol_parse(line, has_greeted(x));
 		if (answer.kind == LINE_OTHER)
 			output_log(&x->output, STREAM_OUTPUT, bytes_of(line.data, line.size + 1));
 		else if (answer.kind == LINE_HELLO)
 			take_greeting(x, answer.protocol);
-		x->is_ready |= answer.kind == LINE_READY;
+		else if (answer.kind == LINE_READY)
+			x->handshake = HANDSHAKE_READY;
 		at += line.size + 1;
 	}
 	*ret_size = at;
@@ -83,7 +91,7 @@ static void drop_answers(struct exec *x)
 	if (x->captured.size < OUTPUT_LINE_MAX &&
 		strncmp(buf_str(&x->captured), event, strlen(event)) == 0)
 		return;
-	has_answer |= protocol_parse(buf_bytes(&x->captured), x->has_greeted).kind == LINE_ANSWER;
+	has_answer |= protocol_parse(buf_bytes(&x->captured), has_greeted(x)).kind == LINE_ANSWER;
 	log_captured(x);
 	if (!has_answer || x->careful >= FIRST_CAREFUL)
 		return;
@@ -128,7 +136,7 @@ static struct answer await_answer(struct exec *x, size_t *ret_size)
 			return answer;
 		buf_consume(&x->captured, *ret_size);
 		bool is_long = x->captured.size > MOST_ANSWER + MOST_ESCAPED * x->result_max +
-				(x->has_greeted ? MOST_PUBLISHED : 0);
+				(has_greeted(x) ? MOST_PUBLISHED : 0);
 		x->is_answer_too_long = is_long && x->captured.data[0] == '{';
 		if (!goes_on || x->is_answer_too_long)
 			return answer;
@@ -167,8 +175,9 @@ void long_running_close(struct exec *x)
 static bool start(struct exec *x, char ret_reason[EXPLAIN_MAX])
 {
 	x->careful = x->careful != UINT32_MAX ? FIRST_CAREFUL : x->careful;
-	x->must_restart = x->relies_on_commit = x->awaits_commit = false;
-	x->has_greeted = x->is_ready = x->has_retired = x->has_written_early = false;
+	x->life = LIFE_RUNNING;
+	x->handshake = HANDSHAKE_NONE;
+	x->relies_on_commit = x->has_written_early = false;
 	x->started_ms = clock_ms();
 	if (!exec_start(x, "command", ret_reason))
 		return false;
@@ -195,8 +204,8 @@ static int32_t serve_without_message(struct exec *x)
  * wait longer: until the program reads the first byte of a message that never comes. */
 static bool has_started(const struct exec *x, uint64_t waited_ms)
 {
-	if (x->has_greeted)
-		return x->is_ready;
+	if (has_greeted(x))
+		return x->handshake == HANDSHAKE_READY;
 	if (x->is_checking)
 		return waited_ms >= (program_has_read_all(&x->program) ? START_MS : CHECK_MS);
 	return x->sockets.n != 0 || waited_ms >= START_MS;
@@ -227,11 +236,11 @@ int32_t long_running_open(struct exec *x)
 	if (x->is_checking)
 		buf_add_str(&x->program.input, "{");
 	while (!x->has_ended && !has_started(x, clock_ms() - begun_ms)) {
-		if (x->has_greeted && clock_ms() >= x->until_ms)
+		if (has_greeted(x) && clock_ms() >= x->until_ms)
 			return say_not_started(x,
 				"the program has greeted, but was not ready within "
 				"handler_timeout");
-		if ((x->has_greeted || x->is_checking) && serve_without_message(x) != INBOXD_DONE)
+		if ((has_greeted(x) || x->is_checking) && serve_without_message(x) != INBOXD_DONE)
 			return INBOXD_RETRY;
 		(void)exec_move(x, clock_ms() + READY_EVERY_MS);
 		drop_answers(x);
@@ -248,10 +257,11 @@ int32_t long_running_open(struct exec *x)
 static bool restart(struct exec *x, char ret_reason[EXPLAIN_MAX])
 {
 	x->host->log(x->call, INBOXD_LOG_INFO,
-		x->has_retired
+		x->life == LIFE_RETIRED
 			? "the program has ended well between messages, and is started anew"
 			: "the program is started anew, because a rollback has undone what it had "
-			  "committed: a message has failed, perhaps in its batch, has met the locks "
+			  "committed: a message has failed, perhaps in its batch, has met the "
+			  "locks "
 			  "of others, or needs another isolation level");
 	sockets_drop_connections(&x->sockets);
 	program_end_input(&x->program);
@@ -266,7 +276,7 @@ static bool restart(struct exec *x, char ret_reason[EXPLAIN_MAX])
 /* Frameworks end a worker after so many messages or seconds.  One that ends at once has a fault. */
 static bool is_retirement(const struct exec *x, int status)
 {
-	return x->is_ready && status == 0 && !x->is_resumed &&
+	return x->handshake == HANDSHAKE_READY && status == 0 && x->life != LIFE_AFTER_COMMIT &&
 		(x->careful != FIRST_CAREFUL || clock_ms() - x->started_ms >= START_MS);
 }
 
@@ -278,7 +288,7 @@ static int32_t finish(struct exec *x, const struct answer *answer)
 	const bool publishes = protocol_publishes(answer);
 	int32_t result = exec_check_work(x,
 		answer->result == RESULT_DUPLICATE || publishes || answer->awaits_commit ||
-			x->is_resumed);
+			x->life == LIFE_AFTER_COMMIT);
 	if (result == INBOXD_DONE && publishes)
 		result = protocol_publish(x->host, x->call, &answer->publish);
 	if (warning.size != 0)
@@ -292,14 +302,15 @@ static int32_t conclude(struct exec *x, const struct answer *answer)
 		answer->result == RESULT_DUPLICATE ? x->host->duplicate(x->call) : answer->result;
 	int32_t ended = exec_end(x, result == INBOXD_DONE);
 	x->may_have_acted = result == INBOXD_DONE || answer->invalid != NULL;
-	x->awaits_commit = result == INBOXD_DONE && answer->awaits_commit;
 	x->careful -= x->careful != 0 && x->careful != UINT32_MAX;
 	const struct relay_report *report = relay_report(x->sockets.relay);
 	x->relies_on_commit |= result == INBOXD_DONE || report->has_changed ||
 		report->has_left_open || relay_is_stopped(x->sockets.relay);
-	if (ended != INBOXD_DONE)
-		return ended;
-	return result == INBOXD_DONE ? finish(x, answer) : exec_say_answer(x, answer);
+	if (ended == INBOXD_DONE)
+		ended = result == INBOXD_DONE ? finish(x, answer) : exec_say_answer(x, answer);
+	if (result == INBOXD_DONE && answer->awaits_commit)
+		x->life = LIFE_AWAITS_COMMIT;
+	return ended;
 }
 
 /* Has the worker open a new session, and with it start a new program.  This costs the message no
@@ -338,10 +349,13 @@ static int32_t give_up(struct exec *x)
 	int status = exec_reap(x, reason);
 	int32_t ended = exec_end(x, false);
 	x->may_have_acted = has_read;
-	x->has_retired = !has_read && ended == INBOXD_DONE && is_retirement(x, status);
-	x->must_restart = x->has_retired || was_stopped(x);
-	if (x->must_restart)
-		return x->has_retired ? INBOXD_RETRY : ended;
+	if (!has_read && ended == INBOXD_DONE && is_retirement(x, status)) {
+		x->life = LIFE_RETIRED;
+		return INBOXD_RETRY;
+	}
+	x->life = was_stopped(x) ? LIFE_ROLLED_BACK : LIFE_RUNNING;
+	if (x->life == LIFE_ROLLED_BACK)
+		return ended;
 	x->host->end_batch(x->call);
 	(void)epoll_ctl(x->sockets.all_fd, EPOLL_CTL_ADD, x->program.output_end,
 		&(struct epoll_event){.events = EPOLLOUT});
@@ -349,7 +363,7 @@ static int32_t give_up(struct exec *x)
 		return ended;
 	if (x->is_answer_too_long)
 		return x->host->reject(x->call,
-			x->has_greeted
+			has_greeted(x)
 				? "the program's answer is longer than max_result_bytes and 64 MiB"
 				: "the program's answer is longer than max_result_bytes");
 	if (!has_read)
@@ -389,7 +403,7 @@ static void begin_input(struct exec *x)
 /* A program that still awaits a commit will hear of none, as in a trial. */
 static bool must_restart(const struct exec *x)
 {
-	return x->must_restart || x->awaits_commit;
+	return x->life != LIFE_RUNNING;
 }
 
 static int32_t offer(struct exec *x)
@@ -398,7 +412,7 @@ static int32_t offer(struct exec *x)
 	if (must_restart(x) && !restart(x, reason))
 		return start_anew(x, reason);
 	exec_catch_up(x);
-	if (x->program.pid == 0 || (x->has_ended && !x->is_ready))
+	if (x->program.pid == 0 || (x->has_ended && x->handshake != HANDSHAKE_READY))
 		return start_anew(x, "the program has ended");
 	begin_input(x);
 	if (!protocol_add_message(x->host, x->call, x->greets, &x->program.input))
@@ -409,20 +423,21 @@ static int32_t offer(struct exec *x)
 int32_t long_running_handle(struct exec *x)
 {
 	int32_t result = offer(x);
-	if (x->has_retired)
+	if (x->life == LIFE_RETIRED)
 		result = offer(x);
-	return x->has_retired ? start_anew(x, "the program ends without reading a message")
-			      : result;
+	return x->life == LIFE_RETIRED ? start_anew(x, "the program ends without reading a message")
+				       : result;
 }
 
 int32_t long_running_resume(struct exec *x)
 {
-	x->awaits_commit = false;
+	const enum life next = x->life == LIFE_AWAITS_COMMIT ? LIFE_RUNNING : x->life;
 	begin_input(x);
 	buf_add_str(&x->program.input, "{\"inboxd\": \"committed\"}");
-	x->is_resumed = true;
+	x->life = LIFE_AFTER_COMMIT;
 	const int32_t result = converse(x);
-	x->is_resumed = false;
+	if (x->life == LIFE_AFTER_COMMIT)
+		x->life = next;
 	return result;
 }
 
@@ -443,8 +458,8 @@ int32_t long_running_idle(struct exec *x)
 	if (!x->has_ended)
 		return serve_without_message(x);
 	const int status = exec_reap(x, reason);
-	x->has_retired = is_retirement(x, status);
-	if (!x->has_retired)
+	if (!is_retirement(x, status))
 		return x->host->retry(x->call, without_output(x, status, reason), 0);
+	x->life = LIFE_RETIRED;
 	return restart(x, reason) ? INBOXD_DONE : x->host->retry(x->call, reason, 0);
 }
