@@ -2,6 +2,7 @@
 -- Functions: what messages that share a transaction must take into account.
 
 -- See struct db_catalog in src/db/db.h.  Objects that users have made have OIDs from 16384 on.
+-- The placeholders in capitals stand for the macros of src/base/catalog.h.
 --
 -- Reading the functions takes ten times as long as the rest.  So `functions` stands for their versions, and `catching`
 -- is NULL if the caller has passed the same value.
@@ -10,20 +11,17 @@ CREATE OR REPLACE FUNCTION @schema@.catalog_facts(p_functions text,
   OUT immediate_names text, OUT catching integer, OUT functions text)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET jit = off AS $$
 BEGIN
-  has_cached_sequences := EXISTS (SELECT FROM pg_sequence s WHERE s.seqcache > 1);
+  has_cached_sequences := @CATALOG_HAS_CACHED_SEQUENCES@;
 
   -- SET CONSTRAINTS takes all constraints of a schema that have the name, and needs the right to use that schema.
   SELECT count(*) > 0, coalesce(bool_or(k.is_any_deferred), false),
     coalesce(bool_or(k.is_any_deferred OR NOT has_schema_privilege(k.schema, 'USAGE')) FILTER (WHERE k.is_any_immediate), false),
     string_agg(format('%s.%I', k.schema::regnamespace, k.name), ', ' ORDER BY k.schema, k.name) FILTER (WHERE k.is_any_immediate)
   INTO has_deferrable, has_deferred, is_ambiguous, immediate_names
-  FROM (
-    SELECT c.connamespace AS schema, c.conname AS name, bool_or(c.condeferred) AS is_any_deferred,
-      bool_or(NOT c.condeferred) AS is_any_immediate
-    FROM pg_constraint c WHERE c.condeferrable AND NOT pg_is_other_temp_schema(c.connamespace) GROUP BY 1, 2) k;
+  FROM @CATALOG_DEFERRABLE@ k (schema, name);
   is_ambiguous := is_ambiguous AND has_deferred;
 
-  SELECT count(*) || ' ' || sum(hashtid(p.ctid)::bigint + p.xmin::text::bigint) INTO functions
+  SELECT count(*) || ' ' || @CATALOG_STAMP@ INTO functions
   FROM pg_proc p WHERE p.oid >= 16384;
   IF functions = p_functions THEN
     RETURN;
@@ -33,7 +31,7 @@ BEGIN
   SELECT coalesce(max(CASE
       WHEN l.lanname NOT IN ('plpgsql', 'sql') THEN CASE WHEN f.source ~ '\m(except|catch|eval|try|x?pcall|rescue)\M' THEN 2 END
       WHEN strpos(f.source, 'exception') = 0 OR strpos(f.source, 'when') = 0 THEN 0
-      WHEN f.source ~ '\mwhen\M[^;]*\m(query_canceled|operator_intervention|57014|57000)\M' THEN 2
+      WHEN f.source ~ '\mwhen\M[^;]*\m(@CATALOG_CANCEL_CONDITIONS@)\M' THEN 2
       WHEN f.source ~ '\mwhen\M[^;]*\m(others|lock_not_available|object_not_in_prerequisite_state|55p03|55000)\M' THEN 1
     END), 0)
   INTO catching

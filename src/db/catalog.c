@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-/* Keeps what is known of the catalog fresh; sql/functions_batch.sql has the query. */
+/* Refreshes the facts of base/catalog.h for a session, by the SQL function catalog_facts. */
+#include "base/catalog.h"
 #include "base/clock.h"
 #include "base/fd.h"
 #include "db/internal.h"
 
 #include <stdio.h>
-
-enum { REST_TIMES = 50 };
 
 enum rc db_catalog_refresh(struct db_conn *c, uint32_t fresh_ms, struct err *err)
 {
@@ -14,7 +13,8 @@ enum rc db_catalog_refresh(struct db_conn *c, uint32_t fresh_ms, struct err *err
 	AUTO(result) struct db_result *res = NULL;
 	uint64_t now_us = clock_us(), age_us = now_us - known->asked_us;
 	if (known->asked_us != 0 &&
-		(age_us < (uint64_t)fresh_ms * 1000 || age_us < REST_TIMES * known->took_us))
+		(age_us < (uint64_t)fresh_ms * 1000 ||
+			age_us < CATALOG_REST_FACTOR * known->took_us))
 		return RC_OK;
 	const struct db_value functions = {.data = known->functions};
 	db_queue_own_limits(c);

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/catalog.h"
 #include "base/embed.h"
 #include "base/hash.h"
 
@@ -19,6 +20,14 @@ static const struct sql_file files[] = {
 };
 
 enum { N_FILES = sizeof files / sizeof files[0] };
+
+static const struct sql_file macros[] = {
+	{"@CATALOG_STAMP@", CATALOG_STAMP},
+	{"@CATALOG_HAS_CACHED_SEQUENCES@", CATALOG_HAS_CACHED_SEQUENCES},
+	{"@CATALOG_DEFERRABLE@", CATALOG_DEFERRABLE},
+	{"@CATALOG_CANCEL_CONDITIONS@", CATALOG_CANCEL_CONDITIONS},
+};
+enum { N_MACROS = sizeof macros / sizeof macros[0] };
 
 const struct sql_file *migrations(void)
 {
@@ -46,11 +55,13 @@ const struct sql_file *migrations_definition(size_t i)
 
 void sql_sha256(const char *text, char ret[SQL_SHA256_SIZE])
 {
-	struct bytes texts[N_FILES] = {bytes_str(text)};
+	struct bytes texts[N_FILES + N_MACROS] = {bytes_str(text)};
 	size_t n = text != NULL;
 	uint8_t hash[HASH_SIZE];
 	for (const struct sql_file *f; text == NULL && (f = migrations_definition(n)) != NULL; n++)
 		texts[n] = bytes_str(f->text);
+	for (size_t i = 0; text == NULL && i < N_MACROS; i++)
+		texts[n++] = bytes_str(macros[i].text);
 	hash_sha256_parts(texts, n, hash);
 	for (size_t i = 0; i < HASH_SIZE; i++)
 		(void)snprintf(ret + 2 * i, 3, "%02x", hash[i]);
@@ -80,12 +91,16 @@ void sql_add_filled(struct buf *out, const char *text, const char *schema, const
 	for (const char *at; (at = strchr(text, '@')) != NULL;) {
 		bool is_schema = strncmp(at, "@schema@", 8) == 0,
 		     is_role = strncmp(at, "@role@", 6) == 0;
+		struct sql_file macro = {"@", "@"};
+		for (size_t i = 0; i < N_MACROS; i++)
+			if (strncmp(at, macros[i].name, strlen(macros[i].name)) == 0)
+				macro = macros[i];
 		buf_add(out, text, (size_t)(at - text));
 		if (is_schema || is_role)
 			sql_add_identifier(out, is_schema ? schema : role);
 		else
-			buf_add_byte(out, '@');
-		text = at + (is_schema ? 8 : is_role ? 6 : 1);
+			buf_add_str(out, macro.text);
+		text = at + (is_schema ? 8 : is_role ? 6 : strlen(macro.name));
 	}
 	buf_add_str(out, text);
 }

@@ -34,7 +34,8 @@ const char *migrations_template(const char *name);
 void sql_add_identifier(struct buf *out, const char *name);
 
 /* Appends text with @schema@ and @role@ replaced by the quoted names; role may be NULL where the
- * text has no @role@.  Any other @word@ is left as it is. */
+ * text has no @role@.  @CATALOG_STAMP@ and the like become the macros of base/catalog.h.  Any other
+ * @word@ is left as it is. */
 void sql_add_filled(struct buf *out, const char *text, const char *schema, const char *role);
 
 #endif

@@ -6,9 +6,11 @@
  *
  * A wait for a lock is short, because the transaction holds the rows of other messages meanwhile.
  * Then the transaction fails, and the message waits alone.  No code may catch that error, or the
- * message would take a way that it does not take alone.
+ * message would have another result than in a transaction of its own.
  *
  * A handler that holds the transaction does all this itself: see short_wait. */
+#include "base/catalog.h"
+#include "base/fd.h"
 #include "host/internal.h"
 
 static enum db_catching catching_of(const struct host *h)
@@ -47,23 +49,26 @@ void sharing_begin(struct host *h)
 
 /* ---- lock waits ------------------------------------------------------------------------------ */
 
-static bool has_any(const char *sql, const char *const *words)
+/* The words are separated by "|". */
+static bool has_any(const char *sql, const char *words)
 {
-	while (*words != NULL && strcasestr(sql, *words) == NULL)
-		words++;
-	return *words != NULL;
+	for (size_t n; *words != '\0'; words += n + (words[n] == '|')) {
+		n = strcspn(words, "|");
+		AUTO(free) char *word = xstrndup(words, n);
+		if (strcasestr(sql, word) != NULL)
+			return true;
+	}
+	return false;
 }
 
-/* As catalog_facts does for functions, but a word counts wherever it stands. */
+/* The code in a statement may be quoted or escaped, unlike the sources that catalog_facts reads.
+ * So a word counts wherever it stands, and any exception handler may catch lock_timeout. */
 static enum db_catching catching_in(const char *sql)
 {
-	static const char *const cancelled[] = {
-		"query_canceled", "operator_intervention", "57014", "57000", NULL};
-	static const char *const languages[] = {
-		"plpython", "plperl", "pltcl", "plv8", "pllua", NULL};
 	const char *exception = strcasestr(sql, "exception");
 	const char *when = exception != NULL ? strcasestr(exception, "when") : NULL;
-	if (has_any(sql, languages) || (when != NULL && has_any(when, cancelled)))
+	if (has_any(sql, "plpython|plperl|pltcl|plv8|pllua") ||
+		(when != NULL && has_any(when, CATALOG_CANCEL_CONDITIONS)))
 		return DB_CATCHES_ALL;
 	return when != NULL ? DB_CATCHES_LOCK : DB_CATCHES_NOTHING;
 }

@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /* Asks the server what statements have done and whether the catalog has changed. */
 #include "relay/internal.h"
+#include "base/catalog.h"
 #include "base/fd.h"
 
 #include <stdlib.h>
 
-/* Others may change the catalog at any time.  It is looked at again after so many times as long as
- * the last look took, within these bounds. */
-enum { STAMP_FACTOR = 50, STAMP_LEAST_MS = 20, STAMP_MOST_MS = 1000 };
+enum { STAMP_MOST_MS = 1000 }; /* The relay trusts a stamp of the catalog at most this long. */
 
 void inspect_done(struct relay *r)
 {
@@ -279,10 +278,11 @@ static bool note_stamp(struct buf *known, struct bytes stamp)
 static void take_stamp(struct relay *r, struct reader *row)
 {
 	struct catalog *c = &r->catalog;
-	uint64_t rest_ms = STAMP_FACTOR * (r->now_ms - r->inspect.stamp_asked_ms);
+	uint64_t rest_ms = CATALOG_REST_FACTOR * (r->now_ms - r->inspect.stamp_asked_ms);
 	rest_ms = rest_ms < STAMP_MOST_MS ? rest_ms : STAMP_MOST_MS;
 	/* The clock counts milliseconds, so a difference of one says nothing. */
-	r->inspect.stamp_due_ms = r->now_ms + (rest_ms > STAMP_FACTOR ? rest_ms : STAMP_LEAST_MS);
+	r->inspect.stamp_due_ms =
+		r->now_ms + (rest_ms > CATALOG_REST_FACTOR ? rest_ms : CATALOG_FRESH_MS);
 	c->needs_functions |= note_stamp(&c->function_stamp, next_value(row));
 	c->needs_facts |= note_stamp(&c->fact_stamp, next_value(row));
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Defines the relay's own queries.  They run with the role and the search path of a program, so
  * they use pg_catalog only. */
+#include "base/catalog.h"
 #include "relay/session/session.h"
 
 #define TO_BYTES(text) "pg_catalog.convert_to(" text ", pg_catalog.getdatabaseencoding())"
@@ -45,19 +46,13 @@
 #define ADVISORY_LOCKS \
 	"WITH l AS MATERIALIZED (SELECT * FROM " OWN_LOCKS " AND locktype = 'advisory') "
 
-#define STAMP_OF(rows)                                                                   \
-	"(SELECT pg_catalog.sum(pg_catalog.hashtid(ctid)::bigint + xmin::text::bigint) " \
-	"FROM pg_catalog." rows ")"
-#define DEFERRABLE                                              \
-	"pg_catalog.pg_constraint WHERE condeferrable AND NOT " \
-	"pg_catalog.pg_is_other_temp_schema(connamespace)"
+#define STAMP_OF(rows) "(SELECT " CATALOG_STAMP " FROM pg_catalog." rows ")"
 #define CALLS_SET_CONFIG(tree)                                                                    \
 	"pg_catalog.strpos(" tree                                                                 \
 	"::text, ':funcid ' || 'pg_catalog.set_config'::pg_catalog.regproc::pg_catalog.oid || ' " \
 	"') > 0"
 #define CASCADES \
 	"contype = 'f' AND (confupdtype NOT IN ('a', 'r') OR confdeltype NOT IN ('a', 'r'))"
-#define HAS_CACHED_SEQUENCES "EXISTS (SELECT FROM pg_catalog.pg_sequence WHERE seqcache > 1)"
 #define IS_USED_IN(catalogs)                                                   \
 	"EXISTS (SELECT FROM pg_catalog.pg_depend d WHERE d.refobjid = p.oid " \
 	"AND d.refclassid = 'pg_catalog.pg_proc'::pg_catalog.regclass "        \
@@ -83,8 +78,8 @@ const struct relay_operation relay_operations[] = {
 		"DO $$ DECLARE was text := pg_catalog.current_setting('role'); names text; BEGIN "
 		"PERFORM pg_catalog.set_config('role', 'none', true); "
 		"SELECT pg_catalog.string_agg(pg_catalog.format('%s.%I', "
-		"connamespace::pg_catalog.regnamespace, conname), ', ') INTO names FROM " DEFERRABLE
-		" AND NOT condeferred AND pg_catalog.has_schema_privilege(connamespace, 'USAGE'); "
+		"connamespace::pg_catalog.regnamespace, conname), ', ') INTO names FROM " CATALOG_DEFERRABLE
+		" c WHERE is_any_immediate AND pg_catalog.has_schema_privilege(connamespace, 'USAGE'); "
 		"IF names IS NOT NULL THEN EXECUTE 'SET CONSTRAINTS ' || names || ' IMMEDIATE'; END IF; "
 		"PERFORM pg_catalog.set_config('role', was, true); END $$"},
 	[OP_SET] = {"inboxd_set",
@@ -123,7 +118,8 @@ const struct relay_operation relay_operations[] = {
 		STAMP_OF("pg_constraint WHERE " CASCADES) ", "
 		"(SELECT pg_catalog.sum(pg_catalog.hashname(c.relname)::bigint) FROM pg_catalog.pg_trigger t "
 		"JOIN pg_catalog.pg_class c ON c.oid = t.tgrelid WHERE NOT t.tgisinternal)), "
-		"pg_catalog.concat(" STAMP_OF("pg_constraint WHERE condeferrable") ", " HAS_CACHED_SEQUENCES ")"},
+		"pg_catalog.concat(" STAMP_OF("pg_constraint WHERE condeferrable") ", "
+		CATALOG_HAS_CACHED_SEQUENCES ")"},
 	/* The result has four kinds of rows: functions; tables with their triggers; tables with the
 	 * tables that a write reaches by inheritance, a foreign key, a view or a rule; and views,
 	 * rules and defaults that call set_config.  A volatile function without readable source
@@ -159,13 +155,9 @@ const struct relay_operation relay_operations[] = {
 		"WHERE " CALLS_SET_CONFIG("adbin") ") s (use, text)) "
 		"SELECT " TO_BYTES("name") ", use, " TO_BYTES("source") " FROM f"},
 	[OP_FACTS] = {"inboxd_facts",
-		"WITH c AS (SELECT pg_catalog.bool_or(condeferred) AS has_deferred, "
-		"pg_catalog.bool_or(NOT condeferred) AS has_immediate, "
-		"pg_catalog.bool_or(condeferred AND contype = 't') AS has_trigger "
-		"FROM " DEFERRABLE " GROUP BY connamespace, conname) "
-		"SELECT pg_catalog.bool_or(has_deferred), pg_catalog.bool_or(has_trigger), "
-		HAS_CACHED_SEQUENCES ", pg_catalog.bool_or(has_immediate), "
-		"pg_catalog.bool_or(has_deferred AND has_immediate) FROM c"},
+		"SELECT pg_catalog.bool_or(is_any_deferred), pg_catalog.bool_or(is_deferred_trigger), "
+		CATALOG_HAS_CACHED_SEQUENCES ", pg_catalog.bool_or(is_any_immediate), "
+		"pg_catalog.bool_or(is_any_deferred AND is_any_immediate) FROM " CATALOG_DEFERRABLE " c"},
 	[OP_TEMPORARY] = {"inboxd_temporary",
 		"SELECT d.objid::bigint, " TO_BYTES("c.relname") " FROM pg_catalog.pg_depend d "
 		"LEFT JOIN pg_catalog.pg_class c ON c.oid = d.objid AND c.relkind IN ('r', 'p') "

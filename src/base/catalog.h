@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: MIT */
+/* Defines what inboxd watches in PostgreSQL's catalog, and how often.
+ *
+ * A worker asks by the SQL function catalog_facts, into which db/migrations.c inserts these texts.
+ * The relay has the same texts in its own queries: it must ask in the middle of a program's
+ * transaction, under a role that may have no right to call that function. */
+#ifndef INBOXD_BASE_CATALOG_H
+#define INBOXD_BASE_CATALOG_H
+
+/* Other sessions may change the catalog at any time.  An answer is valid for CATALOG_REST_FACTOR
+ * times as long as its query took, and at least for CATALOG_FRESH_MS. */
+enum { CATALOG_REST_FACTOR = 50, CATALOG_FRESH_MS = 20 };
+
+/* This aggregate changes when any of its rows is inserted, updated or deleted. */
+#define CATALOG_STAMP "pg_catalog.sum(pg_catalog.hashtid(ctid)::bigint + xmin::text::bigint)"
+
+#define CATALOG_HAS_CACHED_SEQUENCES \
+	"EXISTS (SELECT FROM pg_catalog.pg_sequence WHERE seqcache > 1)"
+
+/* This subquery groups the deferrable constraints as SET CONSTRAINTS does, by schema and name. */
+#define CATALOG_DEFERRABLE                                                                    \
+	"(SELECT connamespace, conname, pg_catalog.bool_or(condeferred) AS is_any_deferred, " \
+	"pg_catalog.bool_or(NOT condeferred) AS is_any_immediate, "                           \
+	"pg_catalog.bool_or(condeferred AND contype = 't') AS is_deferred_trigger "           \
+	"FROM pg_catalog.pg_constraint WHERE condeferrable "                                  \
+	"AND NOT pg_catalog.pg_is_other_temp_schema(connamespace) GROUP BY 1, 2)"
+
+/* An exception handler catches statement_timeout only if it names one of these conditions. */
+#define CATALOG_CANCEL_CONDITIONS "query_canceled|operator_intervention|57014|57000"
+
+#endif
