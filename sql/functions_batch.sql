@@ -10,6 +10,9 @@ CREATE OR REPLACE FUNCTION @schema@.catalog_facts(p_functions text,
   OUT has_cached_sequences boolean, OUT has_deferrable boolean, OUT has_deferred boolean, OUT is_ambiguous boolean,
   OUT immediate_names text, OUT catching integer, OUT functions text)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET jit = off AS $$
+DECLARE
+  -- This pattern leads from WHEN to one of its conditions.  Only a comment between them may have a semicolon.
+  v_when CONSTANT text := '\mwhen\M(?:[^;]|--[^\n]*|/\*(?:[^*]|\*+[^*/])*)*\m';
 BEGIN
   has_cached_sequences := @CATALOG_HAS_CACHED_SEQUENCES@;
 
@@ -31,8 +34,8 @@ BEGIN
   SELECT coalesce(max(CASE
       WHEN l.lanname NOT IN ('plpgsql', 'sql') THEN CASE WHEN f.source ~ '\m(except|catch|eval|try|x?pcall|rescue)\M' THEN 2 END
       WHEN strpos(f.source, 'exception') = 0 OR strpos(f.source, 'when') = 0 THEN 0
-      WHEN f.source ~ '\mwhen\M[^;]*\m(@CATALOG_CANCEL_CONDITIONS@)\M' THEN 2
-      WHEN f.source ~ '\mwhen\M[^;]*\m(others|lock_not_available|object_not_in_prerequisite_state|55p03|55000)\M' THEN 1
+      WHEN f.source ~ (v_when || '(@CATALOG_CANCEL_CONDITIONS@)\M') THEN 2
+      WHEN f.source ~ (v_when || '(others|lock_not_available|object_not_in_prerequisite_state|55p03|55000)\M') THEN 1
     END), 0)
   INTO catching
   FROM (

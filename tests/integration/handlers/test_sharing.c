@@ -237,6 +237,10 @@ START_TEST(functions_are_read_again_after_each_change_and_only_then)
 		{"CREATE OR REPLACE FUNCTION f() RETURNS void LANGUAGE plpgsql AS "
 		 "'BEGIN EXCEPTION WHEN OTHERS THEN END'",
 			"1"},
+		{"CREATE OR REPLACE FUNCTION f() RETURNS void LANGUAGE plpgsql AS "
+		 "'BEGIN EXCEPTION WHEN /* a; b */ no_data_found -- c; d\n"
+		 "OR query_canceled THEN END'",
+			"2"},
 		{"CREATE TABLE t ()", ""},
 		{"DROP FUNCTION f", "0"},
 	};
