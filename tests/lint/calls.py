@@ -1,20 +1,23 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""`make lint-calls`: finds files and folders of src/ that use each other's functions or variables in a circle.
+"""`make lint-calls`: finds files and folders of src/ that use each other in a circle, or use a folder above them.
 
-    tests/lint/calls.py BUILD OBJECT... [-- OBJECT...]...
+    tests/lint/calls.py [--layers PAGE] BUILD OBJECT... [-- OBJECT...]...
 
 Each group of objects is one program or handler; two of them may define the same name.  The object of src/a/b.c is
 BUILD/KIND/src/a/b.o.  The symbols of the objects decide, since a shared header hides a circle from the includes.
+The table under "## Folders" in PAGE has the folders from top to bottom.
 NM in the environment names another program than nm.
 """
 import itertools
 import os
+import re
 import shlex
 import subprocess
 import sys
 from collections import defaultdict, deque
 from collections.abc import Callable, Iterator
+from pathlib import Path
 
 # For each file or folder: the others that it uses, and by which symbols.
 Graph = dict[str, dict[str, set[str]]]
@@ -98,23 +101,43 @@ def circles(graph: Graph) -> Iterator[str]:
         del graph[user][other]
 
 
-def main(build: str, arguments: list[str]) -> int:
+def read_layers(page: str) -> dict[str, int]:
+    """Returns the number of each folder's row.  The files directly in src/ are above all folders."""
+    section = Path(page).read_text(encoding="utf-8").split("## Folders\n")[1].split("\n#")[0]
+    rows = re.findall(r"^\| (`.*?) \|", section, re.MULTILINE)
+    return {"src/": -1} | {"src/" + name: n for n, row in enumerate(rows) for name in re.findall(r"`(\S+/)`", row)}
+
+
+def upward_uses(files: Graph, page: str) -> Iterator[str]:
+    layers = read_layers(page)
+    for user, used in sorted(files.items()):
+        for other, symbols in sorted(used.items()):
+            if unlisted := {folder_of(user), folder_of(other)} - layers.keys():
+                yield f"unlisted: {min(unlisted)} has no row under Folders in {page}"
+            elif layers[folder_of(other)] < layers[folder_of(user)]:
+                yield f"upwards: {user} uses of {other}: {' '.join(sorted(symbols)[:SYMBOLS_SHOWN])}"
+
+
+def main(build: str, arguments: list[str], page: str | None = None) -> int:
     files = new_graph()
     for is_separator, objects in itertools.groupby(arguments, "--".__eq__):
         if not is_separator:
             add_program(files, build, list(objects))
     n_uses = sum(len(used) for used in files.values())
     graphs = [files, grouped(files, folder_of), grouped(files, top_folder_of)]
-    found = list(dict.fromkeys(circle for graph in graphs for circle in circles(graph)))
+    found = list(dict.fromkeys(upward_uses(files, page))) if page else []
+    found += dict.fromkeys(circle for graph in graphs for circle in circles(graph))
     if found:
         print(*found, f"lint-calls: {len(found)} found; move what both sides need into a file below them",
               sep="\n", file=sys.stderr)
         return 1
-    print(f"no circle in {n_uses} uses of one file by another")
+    print(f"no circle in {n_uses} uses of one file by another" + (", and none goes upwards" if page else ""))
     return 0
 
 
 if __name__ == "__main__":
     if len(sys.argv) < 3:
         sys.exit(__doc__)
+    if sys.argv[1] == "--layers":
+        sys.exit(main(sys.argv[3], sys.argv[4:], sys.argv[2]))
     sys.exit(main(sys.argv[1], sys.argv[2:]))

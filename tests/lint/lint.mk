@@ -43,7 +43,7 @@ CALLS_GROUPS = $(call obj,src/main.c $(ROLE_SRC) $(LIB_SRC)) -- $(call obj,$(CTL
   -- $(EXEC_SRC:%.c=$(B)/pic/%.o) -- $(HTTP_SRC:%.c=$(B)/pic/%.o)
 lint-calls:
 	$(call prepare,lint-new,all)
-	$(Q)NM="$(NM)" tests/lint/calls.py $(B) $(CALLS_GROUPS)
+	$(Q)NM="$(NM)" tests/lint/calls.py --layers docs/internals.md $(B) $(CALLS_GROUPS)
 
 lint-scripts:
 	$(Q)$(SHELLCHECK) $(SCRIPTS)
@@ -90,7 +90,7 @@ Linters
   lint-licence        every file says its licence
   lint-scripts        shellcheck over the scripts
   lint-includes       files include each other in no circle
-  lint-calls          files and folders call each other in no circle, by the symbols of their objects
+  lint-calls          files and folders call each other in no circle, and folders only downwards (docs/internals.md)
   lint-headers        every header compiles alone, the public ones as C99 and C++ too
   lint-cppcheck       cppcheck over src/
   lint-tidy           clang-tidy, file by file

@@ -83,6 +83,17 @@ class Calls(unittest.TestCase):
         self.assertEqual(self.circles([low, other, "--", top]), [])
         self.assertNotEqual(self.circles([other, "--", top, low]), [])
 
+    def test_a_folder_may_use_only_folders_that_the_page_does_not_list_above_it(self):
+        objects = self.compile({"main.c": {"top": "middle"}, "a/x/one.c": {"middle": "low"}, "a/y/two.c": {"low": ""}})
+        for rows, error in [(["`a/x/`", "`a/y/`"], ""), (["`a/y/` `a/x/`"], ""),
+                            (["`a/y/`", "`a/x/`"], "upwards: src/a/x/one.c uses of src/a/y/two.c: low"),
+                            (["`a/`", "`a/x/`"], "unlisted: src/a/y/ has no row under Folders in page")]:
+            with self.subTest(rows):
+                (self.tree / "page").write_text("## Folders\n" + "".join(f"| {row} | `a/y/` |\n" for row in rows))
+                done = subprocess.run([HERE / "calls.py", "--layers", "page", "build", *objects], cwd=self.tree,
+                                      capture_output=True, text=True)
+                self.assertEqual((done.returncode, done.stderr.split("\n")[0]), (1 if error else 0, error))
+
     def test_an_object_that_cannot_be_read_is_a_failure(self):
         done = subprocess.run([HERE / "calls.py", "build", "build/obj/src/none.o"], cwd=self.tree, capture_output=True)
         self.assertNotEqual(done.returncode, 0)
