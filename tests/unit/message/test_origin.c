@@ -40,6 +40,7 @@ static const struct {
 	enum origin origin;
 	const char *exchange, *header;
 	struct place ours, deaths[3];
+	size_t body_size;
 } cases[] = {
 	{"/rk", ORIGIN_UNKNOWN},
 	{"shop/a", ORIGIN_KNOWN, .ours = {"rk", "shop", "a"}},
@@ -51,6 +52,9 @@ static const struct {
 	{"dead/rk", ORIGIN_KNOWN, .exchange = "dead", .ours = {"rk", "shop", "a"}},
 	{"/rk", ORIGIN_INCOMPLETE, .ours = {"rk", "shop", "a"}, .header = "inboxd-body-size"},
 	{"/rk", ORIGIN_INCOMPLETE, .ours = {"rk", "shop", "a"}, .header = "inboxd-headers-dropped"},
+	{"shop/a", ORIGIN_KNOWN, .ours = {"rk", "shop", "a"}, .header = "inboxd-body-size",
+		.body_size = 1},
+	{"shop/a", ORIGIN_KNOWN, .deaths = {{"rk", "shop", "a"}, {"rk", "", "rk"}}},
 	{"shop/a", ORIGIN_KNOWN, .deaths = {{"rk", "shop", "a"}}},
 	{"/rk", ORIGIN_UNKNOWN, .deaths = {{"wait", "delays", "5s"}}},
 	{"shop/a", ORIGIN_KNOWN,
@@ -65,6 +69,7 @@ START_TEST(a_message_that_is_back_in_its_queue_has_its_first_exchange_and_routin
 		struct maker m = {0};
 		maker_begin(&m);
 		m.message.exchange = bytes_str(cases[i].exchange);
+		m.message.body_size = cases[i].body_size;
 		if (cases[i].ours.queue != NULL) {
 			maker_header(&m, "inboxd-queue", cases[i].ours.queue);
 			maker_header(&m, "inboxd-exchange", cases[i].ours.exchange);
