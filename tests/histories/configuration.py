@@ -31,6 +31,7 @@ def consumer_of(settings: Settings, queue: str, url: str) -> dict:
         "queue": queue, "dedup": settings.dedup, "key": KEYS[settings.key], "on_missing_key": "park",
         "fingerprint": "body" if settings.fingerprint == "body" else ["json:/amount"], "body": {"decode": True},
         "workers": settings.workers, "concurrency": settings.concurrency, "handler_timeout": f"{HANDLER_TIMEOUT_S}s",
+        "max_message_bytes": settings.max_bytes,
         "retry": {"immediate": 0, "delays": ["50ms" if settings.retries == "quick" else "1h"]},
         "breaker": {"failures": LIMIT if settings.limit == "breaker" else 1000, "pause": f"{BREAKER_PAUSE_S}s"}}
     handler = handler_of(settings, url)
@@ -79,7 +80,8 @@ def message_of(content: Content, due_at: float) -> tuple[bytes, dict, dict]:
     if content.at != "none":
         headers["at"] = iso(due_at) if content.at == "soon" else TIMES[content.at]
     properties = {"message_id": f"m{content.message}{content.id}", "type": content.kind}
+    padding = b" " * 2048 * (content.size == "large")
     if content.body == "damaged":
-        return b"\x1f\x8b damaged", properties | {"content_encoding": "gzip"}, headers
+        return b"\x1f\x8b damaged" + padding, properties | {"content_encoding": "gzip"}, headers
     body = {"id": f"m{content.message}", "amount": content.amount, "payee": content.payee}
-    return json.dumps(body).encode(), properties, headers
+    return json.dumps(body).encode() + padding, properties, headers

@@ -18,7 +18,7 @@ from configuration import CONSUMER, HANDLER_TIMEOUT_S, consumer_of, message_of
 from endpoint import Endpoint
 from harness import DEADLINE_S, ROOT, Daemon, Site
 from record import Arrival, Call, Command, Period, Record, Row, Snapshot
-from steps import BURST, Content, Settings, Step, content_of, step
+from steps import BURST, WITHOUT_BODY, Content, Settings, Step, content_of, step
 
 SOON_S = 3
 NOTICE_S = 2.5  # a daemon looks for the changes of operators every two seconds
@@ -116,14 +116,18 @@ class Driver(contextlib.ExitStack):
         status = self.status(self.daemon)
         return sum(status.get(name) or 0 for name in ("duplicates", "stale", "ignored"))
 
+    def listed_as_late(self) -> set[int]:
+        return {int(id) for id in re.findall(r'"id": *(\d+)', self.ctl("parked", "--state", "late", "--json").stdout)}
+
     def check_lateness(self) -> None:
-        """Makes the messages that are due during a pause an hour late.  Status and metrics must show that."""
+        """Makes the messages that are due during a pause an hour late.  Status, metrics and list must show that."""
         self.site.sql("UPDATE messaging.parked SET next_at = next_at - interval '1 hour' WHERE next_at < now()")
         deadline = time.time() + DEADLINE_S
         while late := [row for row in self.look().rows if row.next_at and row.next_at < time.time() - 3600]:
             status = self.status(self.daemon)
-            if (status.get("late_s") or 0) >= 3600 and re.search(r"^inboxd_late_seconds\S* \d{4}",
-                                                                 self.daemon.ctl("metrics").stdout, re.M):
+            if ((status.get("late_s") or 0) >= 3600 and
+                    re.search(r"^inboxd_late_seconds\S* \d{4}", self.daemon.ctl("metrics").stdout, re.M) and
+                    self.listed_as_late() == {row.id for row in late if row.phase != "calling"}):
                 return
             if "late_s" not in status or time.time() > deadline:
                 self.record.hidden_late += late
@@ -254,6 +258,9 @@ class Driver(contextlib.ExitStack):
             self.site.wait_for(lambda: not self.site.count("messaging.outbox_view"), seconds=LEASE_S, every_s=0.2)
         for _, properties, body in self.site.take("dead"):
             content = self.record.contents[int(properties.headers["content"].strip("<>"))]
+            if not body and not content.lacks_body:
+                content = self.define(content.number + WITHOUT_BODY, message=content.message)
+                properties.headers["content"] = f"<{content.number}>"
             self.note(f"    content {content.number} is moved")
             self.record.arrivals.append(Arrival(content, time.time(), is_ours="inboxd-queue" in properties.headers))
             self.site.channel.basic_publish("", self.queue, body, properties, mandatory=True)
@@ -292,16 +299,17 @@ class Driver(contextlib.ExitStack):
         assert done.returncode in (0, 1, 65, 69, 75, 78), text
         return done
 
-    def act(self, verb: str, target: int | str) -> None:
-        """Runs a command of `inboxctl parked`."""
+    def act(self, verb: str, target: int | str, option: str = "") -> None:
+        """Runs a command of `inboxctl parked` on a content, a state, or "all".  With --key the target is a key."""
         before = self.look()
         if isinstance(target, int):
             rows = [row for row in before.rows if row.content.number == target]
             selection = [row.id for row in rows]
         else:
-            rows = [row for row in before.rows if model.is_selected(verb, target, row)]
-            selection = ["--all", "--yes"] if target == "all" else ["--state", target, "--yes"]
-        if not selection:
+            rows = [row for row in before.rows if model.is_selected(verb, target, row, before)]
+            option = option or ("--all" if target == "all" else "--state")
+            selection = [option, "--yes"] if target == "all" else [option, target, "--yes"]
+        if not selection or (target == "late" and not self.record.transitions):
             return
         words = ["resolve", verb] if verb in ("done", "again") else [verb]
         result = json.loads(self.ctl("parked", *words, *selection, "--json").stdout or "{}")
@@ -312,13 +320,16 @@ class Driver(contextlib.ExitStack):
             rows = rows if isinstance(target, int) else []
             rows += [row for row in after.rows if row.state == "discarded" and row.id not in known]
         contents = [row.content for row in rows if result.get("done") and row.id not in refusals]
-        self.record.commands.append(Command(verb, target, before, after, contents, refusals))
+        self.record.commands.append(Command(verb, target, before, after, contents, refusals, option))
 
     def do_retry(self, target: int | str) -> None:
         self.act("retry", target)
 
-    def do_discard(self, target: int | str) -> None:
-        self.act("discard", target)
+    def do_discard(self, target: int | str, by: str = "id") -> None:
+        if by == "id":
+            self.act("discard", target)
+        elif (content := self.record.contents.get(target)) and (key := model.key_of(content, self.loaded)):
+            self.act("discard", key, "--key")
 
     def do_restore(self, target: int | str) -> None:
         self.act("restore", target)
@@ -331,6 +342,8 @@ class Driver(contextlib.ExitStack):
         # --all must not meet a message that becomes unresolved meanwhile.
         if target == "all" and len({*truth.values()}) == 1 and not (now.queued or any(r.next_at for r in now.rows)):
             truth = {"all": truth.popitem()[1]}
+        if target == "late":  # a late message is not unresolved, so the command must refuse it
+            truth = {"late": "done"}
         for each, verb in truth.items():
             self.act(verb, each)
 

@@ -17,14 +17,15 @@ FEATURES = {
     "failures": 0.55, "delays": 0.5, "order": 0.35, "routes": 0.25, "copies": 0.35, "corrections": 0.5, "damage": 0.3,
     "retry": 0.45, "discard": 0.5, "edit": 0.12, "marks": 0.1, "pause": 0.1, "moves": 0.2, "kills": 0.1,
     "maintenance": 0.06, "limits": 0.1, "holds": 0.2, "standby": 0.5,
-    "key": 0.12, "fingerprint": 0.08, "entity": 0.12, "refunds": 0.14, "others": 0.04, "not_before": 0.06}
+    "key": 0.12, "fingerprint": 0.08, "entity": 0.12, "refunds": 0.14, "others": 0.04, "not_before": 0.06,
+    "version": 0.08, "max_bytes": 0.08, "late": 0.08}
 # Features that mean nothing without another one.
 NEEDS = {"limits": "failures", "key": "copies", "fingerprint": "corrections", "entity": "order", "refunds": "routes",
-         "others": "routes", "not_before": "delays"}
+         "others": "routes", "not_before": "delays", "version": "order", "late": "delays"}
 # The values between which a setting changes.
 CHANGES = {"key": ("message_id", "json", "routed"), "fingerprint": ("body", "amount"), "refunds": ("no", "yes"),
            "entity": ("account", "iban", "account", "iban", "none"), "others": ("park", "ignore"),
-           "not_before": ("no", "yes")}
+           "not_before": ("no", "yes"), "version": ("no", "yes"), "max_bytes": ("16MiB", "1KiB")}
 
 
 class Generator(random.Random):
@@ -37,6 +38,7 @@ class Generator(random.Random):
         self.settings = settings = self.new_settings()
         self.failures = [402, 500] + self.sample([429, 502, "lost", "lost"], 2) * (settings.handler != "sql")
         self.times = self.sample(["soon", "soon", "soon", "far", "far", "past"], 2) + ["none"]
+        self.times += ["soon"] * 3 * self.has("late")
         self.changing = [name for name in CHANGES if self.has(name)]
         self.messages = self.choice([1, 2, 4]) + 2 * self.has("order")  # further ones are rare
         self.number = 0
@@ -55,6 +57,7 @@ class Generator(random.Random):
                 "delays": {"not_before": ["yes"] * 9 + ["no"], "clock": ["right"] * 15 + ["ahead"]},
                 "routes": {"route": ["routing_key", "type"], "refunds": ["no", "no", "yes"],
                            "others": CHANGES["others"], "options": ["differ"] * 4 + ["same"]},
+                "max_bytes": {"max_bytes": CHANGES["max_bytes"]},
                 "moves": {"dead_letter": ["yes", "yes", "no"]}, "limits": {"limit": ["parked", "breaker"]}}.items():
             if self.has(feature):
                 choices |= more
@@ -68,13 +71,15 @@ class Generator(random.Random):
         fields: dict = {}
         if self.has("order"):
             fields["account"] = self.choice("xxxxy")
-        if self.settings.version == "yes":
+        if self.settings.version == "yes" or self.has("version"):
             fields |= {"version": max(self.number + self.choice([0, 0, 0, -2, 3]), 1),
                        "unit": self.choice(["s", "s", "ms", "us", "iso"])}
         if self.has("delays"):
             fields["at"] = self.choice(self.times)
         if self.has("routes"):
             fields["kind"] = self.choice(["book", "refund"])
+        if self.has("max_bytes"):
+            fields["size"] = self.choice(["small", "large", "large"])
         if self.has("damage") and self.random() < 0.4:
             fields |= self.choice([{"body": "damaged"}] + [{"kind": "bok"}] * 2 * self.has("routes") +
                                   [{"at": "dotted"}, {"at": "digits"}] * self.has("delays"))
@@ -90,6 +95,8 @@ class Generator(random.Random):
                            kind=content.kind if content.kind == "refund" and self.random() < 0.5 else "book")
         if repaired != content:
             return repaired
+        if self.has("max_bytes"):
+            content = replace(content, size=self.choice(["small", "large"]))
         return replace(content, **self.choice([{"amount": self.number}, {"payee": f"p{self.number}"}] * 2 +
                                               [{"at": self.choice(self.times)}] * self.has("delays")))
 
@@ -100,6 +107,7 @@ class Generator(random.Random):
         states = {row.state for row in now.rows}
         is_sent, is_parked, is_held = bool(record.contents), bool(states - {"discarded"}), bool(driver.endpoint.held)
         is_soon = driver.soon > now.ended
+        is_due = any(row.next_at and 0 < now.ended - row.next_at < 60 for row in now.rows)
         may_fail = has("failures") or (has("holds") and self.settings.handler != "sql")
         has_enough = len({row.content.message for row in now.rows if row.is_open}) >= self.messages
         return {
@@ -108,14 +116,16 @@ class Generator(random.Random):
             "burst": 6 * (has("limits") or bool(driver.standby)) * (self.number < 2 * BURST) * (len(now.rows) < BURST),
             "strand": has("moves"), "move": 3 * has("moves") * is_sent,
             "answer": may_fail * (2.5 if is_parked else 7), "release": (5 if is_parked else 20) * is_held,
-            "wait": (3 + 6 * driver.is_paused) * is_soon, "age": 2 * has("maintenance") * is_sent,
+            "wait": 3 * is_soon + 20 * (driver.is_paused and (is_soon or is_due)),
+            "age": 2 * has("maintenance") * is_sent,
             "rename": has("maintenance") * is_parked, "migrate": 0.5 * has("maintenance") * is_parked,
             "remove": 0.3 * has("maintenance") * is_parked,
             "retry": 2.5 * has("retry") * is_parked, "discard": (2 + 10 * is_held) * has("discard") * is_parked,
             "restore": 2.5 * ("discarded" in states), "resolve": 2 * ("unresolved" in states),
             "edit": 3 * has("edit") * is_parked,
             "mark": 1.5 * has("marks") * is_sent, "forget": has("marks") * is_sent,
-            "pause": 2 * has("pause") * (not driver.is_paused), "resume": 2 * driver.is_paused,
+            "pause": (2 * has("pause") + 12 * has("late") * is_soon) * (not driver.is_paused),
+            "resume": 2 * driver.is_paused, "late": 15 * any(row.phase == "late" for row in now.rows),
             "restart": 0.5 * has("kills"), "kill": (1 + 4 * is_held) * has("kills") * is_sent,
             "change": bool(self.changing) * (driver.written == driver.loaded) * (4 if len(record.periods) < 2 else 1),
             "accept": 20 * (driver.written != driver.accepted),
@@ -124,10 +134,10 @@ class Generator(random.Random):
                 (driver.loaded != self.settings) + 0.5 * (driver.written != driver.loaded))}
 
     def next_step(self, verb: str, driver: Driver) -> Step:
-        rows = driver.record.snapshots[-1].rows
+        rows = [row for row in driver.record.snapshots[-1].rows if not row.content.lacks_body]
         state = {"restore": "discarded", "resolve": "unresolved"}.get(verb)
         fitting = [row.content for row in rows if (row.state == state if state else row.state != "discarded")]
-        known = list(driver.record.contents.values())
+        known = [content for content in driver.record.contents.values() if not content.lacks_body]
         target = self.choice(fitting if fitting and self.random() < 0.85 else known) if known else None
         match verb:
             case "send" | "strand":
@@ -145,6 +155,10 @@ class Generator(random.Random):
                 return step(verb, target.number, content.number, **fields_of(content))
             case "copy" | "mark" | "forget":
                 return step(verb, target.number)
+            case "late":
+                return step(self.choice(["retry", "discard"] * 3 + ["restore", "resolve"]), "late")
+            case "discard" if self.random() < 0.3:
+                return step(verb, target.number, by="key")
             case "retry" | "discard" | "restore" | "resolve":
                 groups = ["all"] * (4 if verb == "retry" else 1) + ["delayed"] * (self.has("delays") and not state)
                 return step(verb, self.choice([target.number] * 4 + groups))

@@ -25,6 +25,8 @@ class Violation:
 # ---- what the settings say about a content
 
 def key_of(content: Content, settings: Settings) -> str | None:
+    if content.lacks_body:
+        return None
     if settings.key == "message_id":
         return f"m{content.message}{content.id}"
     if content.body == "damaged":
@@ -33,7 +35,7 @@ def key_of(content: Content, settings: Settings) -> str | None:
 
 
 def fingerprint_of(content: Content, settings: Settings) -> tuple:
-    return (content.body, content.amount, settings.fingerprint == "body" and content.payee,
+    return (content.body, content.amount, settings.fingerprint == "body" and (content.payee, content.size),
             settings.route != "none" and content.kind)
 
 
@@ -41,12 +43,21 @@ def has_route(content: Content, settings: Settings) -> bool:
     return settings.route == "none" or content.kind == "book" or (content.kind, settings.refunds) == ("refund", "yes")
 
 
+def is_too_large(content: Content, *all_settings: Settings) -> bool:
+    """A dead letter that lacks its body stays unusable under any limit."""
+    return content.lacks_body or (content.size == "large" and any(each.max_bytes == "1KiB" for each in all_settings))
+
+
+def has_versions(settings: Settings) -> bool:
+    return settings.version == "yes" and settings.entity != "none"
+
+
 def is_ignored(content: Content, settings: Settings) -> bool:
-    return settings.others == "ignore" and not has_route(content, settings)
+    return settings.others == "ignore" and not has_route(content, settings) and not is_too_large(content, settings)
 
 
 def is_usable(content: Content, settings: Settings) -> bool:
-    return (has_route(content, settings) and content.body != "damaged" and
+    return (has_route(content, settings) and content.body != "damaged" and not is_too_large(content, settings) and
             (settings.not_before == "no" or content.at not in ("dotted", "digits")))
 
 
@@ -60,8 +71,14 @@ def are_copies(a: Content, b: Content, *all_settings: Settings) -> bool:
         fingerprint_of(a, each) == fingerprint_of(b, each) for each in all_settings)
 
 
-def is_selected(verb: str, target: str, row: Row) -> bool:
+def is_late(row: Row, snapshot: Snapshot) -> bool:
+    return row.next_at is not None and row.next_at < snapshot.ended - 60 and row.phase != "calling"
+
+
+def is_selected(verb: str, target: str, row: Row, snapshot: Snapshot) -> bool:
     """Whether --all, or --state TARGET, selects the row."""
+    if target == "late":
+        return is_late(row, snapshot)
     states = {"retry": "failed waiting", "discard": "failed waiting mismatch unresolved", "restore": "discarded"}
     return row.state in (states.get(verb, "unresolved") if target == "all" else target).split()
 
@@ -94,6 +111,11 @@ def unknown_since(record: Record, content: Content) -> float:
 
 def settings_since_sent(record: Record, contents: list[Content], until: float) -> list[Settings]:
     return record.settings(min(map(record.first_sent, contents)), until)
+
+
+def was_sent_too_large(record: Record, content: Content) -> bool:
+    """Whether the content may have been parked without a key and an entity, because of its size."""
+    return any(is_too_large(content, *record.settings(each.begun, each.ended)) for each in record.arrivals_of(content))
 
 
 def is_revived(record: Record, content: Content, begun: float, ended: float) -> bool:
@@ -132,7 +154,8 @@ def skipped_contents(record: Record) -> dict[Content, Snapshot]:
 
 
 def is_stale(record: Record, content: Content, until: float) -> bool:
-    return record.settings()[0].version == "yes" and any(
+    settings = settings_since_sent(record, [content], until) if record.arrivals_of(content) else []
+    return any(map(has_versions, settings)) and any(
         other.account == content.account and other.version >= content.version for other in completed(record, until))
 
 
@@ -141,6 +164,8 @@ def place_of(record: Record, content: Content) -> float:
     arrival = record.arrivals_of(content)[0]
     places = [arrival.begun]
     for row in record.before(arrival.begun).rows:
+        if was_sent_too_large(record, row.content):
+            continue
         settings = settings_since_sent(record, [row.content], arrival.ended)
         is_corrected = (row.state == "failed" and share_key(content, row.content, *settings) and
                         not record.commands_on(content, "retry discard edit", arrival.begun, arrival.ended))
@@ -190,7 +215,12 @@ def no_effect_after_discard(record: Record) -> Iterator[Violation]:
             settings = settings_since_sent(record, [content, discarded], command.after.begun)
             is_copy = (command.verb == "discard" and are_copies(content, discarded, *settings) and
                        all(is_usable(each, one) for each in (content, discarded) for one in settings))
-            is_meant = is_copy or (content == discarded and not command.after.is_open(content))
+            # The discard of a correction takes the older contents along, but leaves their later copies.
+            is_left = command.after.is_open(content) and any(
+                each.message == content.message and not are_copies(each, content, *settings) and
+                record.first_sent(discarded) < record.first_sent(each) < record.first_sent(content)
+                for each in command.contents)
+            is_meant = (is_copy and not is_left) or (content == discarded and not command.after.is_open(content))
             if is_meant and not is_discard_undone(record, content, since, effect.ended):
                 yield Violation(f"{{}} is booked after the {command.verb} of {{}}", content, discarded)
 
@@ -199,7 +229,8 @@ def not_before_its_time(record: Record) -> Iterator[Violation]:
     for call in record.calls:
         content = call.content
         settings = record.settings(min(call.begun, unknown_since(record, content)), call.begun)
-        is_forced = any(each.target != "all" for each in record.commands_on(content, "retry", ended=call.begun))
+        is_forced = any(each.target not in ("all", "late")
+                        for each in record.commands_on(content, "retry", ended=call.begun))
         if call.begun < record.due_at[content] and all(each.not_before == "yes" for each in settings):
             if not is_forced and content.at in ("soon", "far"):
                 yield Violation("{} runs before its time", content)
@@ -209,7 +240,7 @@ def unusable_messages_fail(record: Record) -> Iterator[Violation]:
     for call in record.calls:
         settings = record.settings(min(call.begun, unknown_since(record, call.content)), call.begun)
         if not any(is_usable(call.content, each) for each in settings):
-            yield Violation("{} runs, although its body, time or route is unusable", call.content)
+            yield Violation("{} runs, although its body, size, time or route is unusable", call.content)
     # An older content waits for the time of the newest.
     future = {content.message for content in record.contents.values() if content.at in ("soon", "far")}
     for row in (row for snapshot in record.snapshots for row in snapshot.rows):
@@ -218,22 +249,28 @@ def unusable_messages_fail(record: Record) -> Iterator[Violation]:
 
 
 def older_messages_first(record: Record) -> Iterator[Violation]:
-    if record.settings()[0].version == "yes":
-        return
     for effect, older in itertools.product(effects(record), dict.fromkeys(each.content for each in record.arrivals)):
         content, time = effect.content, effect.begun
         if older.account != content.account or older.message == content.message or record.first_sent(older) > time:
             continue
         place = place_of(record, older)
-        if any(each.begun < place for each in record.arrivals if each.content.message == content.message):
+        sent_from = min(each.begun for each in record.arrivals if each.content.message == content.message)
+        if sent_from < place or was_sent_too_large(record, older):
             continue
         # A correction has its place only from the moment when inboxd takes it.
         if record.first_sent(older) > record.first_sent(content) and record.arrivals_of(older)[0].ended > time:
             continue
         sent_until = max(each.ended for each in record.arrivals_of(content) if each.begun < time)
+        if was_sent_too_large(record, content):  # its entity is not known before it is retried
+            sent_until = time
+        if any(map(has_versions, record.settings(sent_from, sent_until))):
+            continue
+        # A body that is over the limit cannot be read by the rules of a new order.
+        settings = record.settings(place, time)
+        if is_too_large(older, *settings) and len({(each.entity, each.version) for each in settings}) > 1:
+            continue
         entities = {each.entity for each in record.settings(place, sent_until)}
-        is_ordered = "none" not in entities and not any(
-            is_ignored(older, each) for each in record.settings(place, time))
+        is_ordered = "none" not in entities and not any(is_ignored(older, each) for each in settings)
         is_settled = (any(each.message == older.message for each in completed(record, time)) or
                       any(not row.is_open for row in record.after(time).rows_of(older)))
         is_pending = record.after(time).is_open(older) or any(
@@ -253,12 +290,12 @@ def versions_only_rise(record: Record) -> Iterator[Violation]:
 
 
 def behind_has_a_cause(record: Record) -> Iterator[Violation]:
-    has_versions = record.settings()[0].version == "yes"
     for snapshot in record.snapshots:
         for row in (row for row in snapshot.rows if row.is_behind):
             others = [other for other in snapshot.rows if other.is_open and other.content.account == row.content.account
                       and not other.is_behind]
-            if all(has_versions and other.state == "delayed" and snapshot.ended < record.due_at[other.content] and
+            if all(other.state == "delayed" and snapshot.ended < record.due_at[other.content] and
+                   all(map(has_versions, settings_since_sent(record, [other.content], snapshot.ended))) and
                    other.content.message != row.content.message and
                    not record.commands_on(other.content, "retry", ended=snapshot.ended) and
                    unknown_since(record, other.content) > snapshot.ended for other in others):
@@ -356,7 +393,35 @@ def limits_hold_for_delayed(record: Record) -> Iterator[Violation]:
 
 def late_shows(record: Record) -> Iterator[Violation]:
     for row in record.hidden_late:
-        yield Violation("{} is late, and the status does not say so", row.content)
+        yield Violation("{} is late, and status, metrics or the list do not say so", row.content)
+
+
+def late_selects_the_late(record: Record) -> Iterator[Violation]:
+    for command in (each for each in record.commands if each.target == "late"):
+        name = f"{command.verb} --state late"
+        late = {row.content.message for row in command.before.rows if is_late(row, command.before)}
+        for content in command.contents:
+            if command.verb not in ("retry", "discard") or content.message not in late:
+                yield Violation(f"{name} acts on {{}}", content)
+        for row in command.after.rows:
+            if is_late(row, command.after) and row in command.before.rows and row.id not in command.refusals:
+                yield Violation(f"{name} neither changes nor refuses {{}}", row.content)
+
+
+def key_selects_all_contents(record: Record) -> Iterator[Violation]:
+    for command in (each for each in record.commands if each.option == "--key" and not each.before.queued):
+        before, after = command.before, command.after
+        known = {row.id for row in before.rows if row.state != "discarded"}
+        # The copy of an edit has no key until a daemon takes it.
+        for row in (row for row in after.rows if row.id in known and not record.commands_on(row.content, "edit")):
+            content, settings = row.content, settings_since_sent(record, [row.content], after.ended)
+            keys = {key_of(content, each) for each in settings}
+            has_key = (keys == {command.target} and all(has_route(content, each) for each in settings) and
+                       not was_sent_too_large(record, content))
+            if row.state == "discarded" and command.target not in keys:
+                yield Violation("discard --key discards {}, which has another key", content)
+            if row.state != "discarded" and has_key and row.id not in command.refusals:
+                yield Violation("discard --key neither discards nor refuses {}", content)
 
 
 def commands_follow_the_table(record: Record) -> Iterator[Violation]:
@@ -404,8 +469,8 @@ def everything_ends(record: Record) -> Iterator[Violation]:
 
 RULES = [at_most_one_effect, no_effect_after_discard, not_before_its_time, unusable_messages_fail, older_messages_first,
          versions_only_rise, behind_has_a_cause, newest_content_first, nothing_is_lost, nothing_is_silent,
-         records_match_effects, limits_hold_for_delayed, late_shows, commands_follow_the_table,
-         daemons_follow_the_table, everything_ends]
+         records_match_effects, limits_hold_for_delayed, late_shows, late_selects_the_late, key_selects_all_contents,
+         commands_follow_the_table, daemons_follow_the_table, everything_ends]
 
 
 def check(record: Record, names: list[str] | None) -> dict[str, Violation]:

@@ -73,6 +73,7 @@ class Command:
     after: Snapshot
     contents: list[Content]
     refusals: dict[int, str] = field(default_factory=dict)  # by the id of the row
+    option: str = ""  # is --all, --state or --key, or empty if the command was given ids
 
 
 @dataclass

@@ -9,11 +9,12 @@ copy N                    publish content N again, byte for byte
 move                      move all dead letters back to the queue, as a shovel does
 answer A...               how the next attempts end; the last answer repeats.  endpoint.py lists the answers
 release                   the endpoint books the calls that it holds, and answers them
-wait                      until the time of each message with at=soon has come
+wait                      until the time of each message with at=soon has come; a pause makes due messages late
 age                       make keys and discarded messages older than retention.keep, and restart the daemon
-retry | discard | restore N | all | delayed
-                          inboxctl parked: with the id of the row of content N, --all, or --state delayed
-resolve N | all           inboxctl parked resolve done or again, whichever is true
+retry | discard | restore N | all | delayed | late
+                          inboxctl parked: with the id of the row of content N, --all, or --state
+discard N by=key          inboxctl parked discard --key, with the key of content N
+resolve N | all | late    inboxctl parked resolve done or again, whichever is true
 edit N M FIELD=VALUE...   inboxctl parked edit: content M replaces content N
 mark | forget N           inboxctl message, with the key of content N
 pause | resume | restart  the commands of inboxctl with these names
@@ -32,6 +33,7 @@ import re
 from dataclasses import dataclass
 
 BURST = 10
+WITHOUT_BODY = 1000  # a dead letter of content N that lacks the body counts as content N + WITHOUT_BODY
 LIMIT = 2  # the value of the option that Settings.limit names
 BREAKER_PAUSE_S = 1
 
@@ -50,6 +52,11 @@ class Content:
     at: str = "none"      # its time: none, past, soon, far, or the unusable values dotted and digits
     kind: str = "book"    # routing key and type: book, refund, or bok, which never has a route
     body: str = "json"    # or damaged: it has the label gzip, and cannot be decoded
+    size: str = "small"   # with "large", spaces make the body longer than 1 KiB
+
+    @property
+    def lacks_body(self) -> bool:
+        return self.number > WITHOUT_BODY
 
 
 @dataclass(frozen=True)
@@ -71,6 +78,7 @@ class Settings:
     retries: str = "quick"     # the second attempt follows at once, or with slow after an hour
     dead_letter: str = "no"
     limit: str = "none"        # none, parked (parked.max) or breaker (breaker.failures)
+    max_bytes: str = "16MiB"   # the option max_message_bytes is 16MiB or 1KiB
     clock: str = "right"       # or ahead: the daemon's clock is an hour ahead
 
 
