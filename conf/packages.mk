@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-# The Debian packages and the container image; a part of the Makefile.
+# This part of the Makefile builds the Debian packages and the container image.
 
 DEB_REVISION ?= 1
 deb:

@@ -8,7 +8,8 @@
 # shared prerequisite once, with the variables of the target that asks first.
 set -u
 
-# This script; what only builds; and what only joins check-deb and check-image.
+# These targets are left out: check-all is this script, check-programs only builds, and check-packages only joins
+# check-deb and check-image.
 NO_RUN=" check-all check-programs check-packages "
 NEEDS_ROOT=" check-deb check-image "
 OTHERS=(lint demo fuzz coverage bench-programs "VARIANT=asan check")
@@ -30,7 +31,7 @@ for target in "${targets[@]}" "${OTHERS[@]}"; do
 	echo "=== make $target"
 	begun=$SECONDS
 	read -ra words <<<"$target"
-	# In the background, so that a signal is handled at once.  The shell would make it ignore SIGINT there.
+	# make runs in the background, so that a signal is handled at once.  Without env it would ignore SIGINT there.
 	env --default-signal=INT,QUIT "$@" --no-print-directory "${words[@]}" &
 	make=$!
 	if wait "$make"; then

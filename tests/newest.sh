@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: MIT
-# `make check-newest`: the integration tests on the newest servers, and the core ones on the oldest PostgreSQL.
+# `make check-newest` runs the integration tests on the newest servers, and the core ones on the oldest PostgreSQL.
 #
 #   tests/newest.sh PROGRAM [SUITE...]
 #

@@ -67,7 +67,7 @@ class Result(unittest.TestResult):
         self.begun = time.monotonic()
 
     def send_fixtures(self):
-        """What has happened between two tests, as in setUpClass."""
+        """Reports an error or a skip that has happened between two tests, as in setUpClass."""
         if found := self.errors + self.skipped:
             self.send(found[0][0].id())
 
@@ -87,7 +87,7 @@ def run_lane(tests, taken, pipe):
 
 
 def reports_of(tests, lanes):
-    """Yields the reports as they come."""
+    """Runs the tests in lanes, and yields each report as it arrives."""
     context = multiprocessing.get_context("fork")
     taken, processes = context.Value("i"), {}
     try:
@@ -130,7 +130,7 @@ def find_tests(folder, names):
 
 
 def run_tests(tests, lanes):
-    """Returns the exit code."""
+    """Runs the tests, prints their results, and returns the exit code."""
     if not tests:
         sys.exit("no test of that name")
     reports = []
@@ -184,7 +184,7 @@ def guarded():
         os.setsid()
         while os.getppid() == runner and not Path(directory, "over").exists():
             time.sleep(0.1)
-        for _ in range(3):  # one may have forked meanwhile
+        for _ in range(3):  # a process may fork before it is killed
             for pid in filter(str.isdigit, os.listdir("/proc")):
                 with contextlib.suppress(OSError):
                     if f"INBOXD_TEST_SHARED={directory}\0".encode() in Path(f"/proc/{pid}/environ").read_bytes():

@@ -40,7 +40,7 @@ $(B)/tests/integration: $(call obj,$(INTEGRATION_SRC) $(HARNESS_SRC) tests/unit/
 	$(call say,LD)
 	$(LINK) $(CHECK_LIBS) $(PKG_LIBS) -ldl -lm
 
-# On the harness of the integration tests, without their suites.
+# The tests of faults and publishers use the harness of the integration tests, without their suites.
 $(B)/faults/tests/faults: $(call obj,$(FAULTS_SRC))
 $(B)/tests/publishers: $(call obj,$(PUBLISHERS_SRC))
 $(B)/faults/tests/faults $(B)/tests/publishers: $(call obj,$(HARNESS_SRC) tests/unit/unit.c) $(LIB) $(B)/test-sources
@@ -48,8 +48,8 @@ $(B)/faults/tests/faults $(B)/tests/publishers: $(call obj,$(HARNESS_SRC) tests/
 	$(call say,LD)
 	$(LINK) $(CHECK_LIBS) $(PKG_LIBS) -ldl -lm
 
-# The programs with fault points.  Only the files that have one are compiled again; the linker takes these objects
-# instead of those in the libraries.
+# Builds the programs with fault points.  Only the files that have one are compiled again; the linker takes these
+# objects instead of those in the libraries.
 FAULT_OBJECTS := $(patsubst %.c,$(B)/faults/obj/%.o,$(shell grep -lE 'FAULT\b|INBOXD_FAULTS' $(LIB_SRC) $(ROLE_SRC)))
 $(B)/faults/obj/%.o: %.c $(B)/flags $(B)/places | $(B)/.libraries
 	@mkdir -p $(@D)
@@ -65,7 +65,7 @@ $(B)/faults/inboxd $(B)/faults/inboxctl: $(FAULT_OBJECTS) $(CTL_LIB) $(ROLE_LIB)
 faults-programs: all $(addprefix $(B)/faults/,inboxd inboxctl tests/faults) $(TEST_HANDLERS)
 	$(Q)ln -sfnr $(B)/handlers $(B)/faults/handlers && ln -sfnr $(B)/tests/handlers $(B)/faults/tests/handlers
 
-# The programs of the benchmark: what publishes, the floor that inboxd is measured against, and a delay.
+# The benchmark has three programs: load publishes, floor is what inboxd is measured against, and distance adds a delay.
 BENCH := $(B)/tests/bench/load $(B)/tests/bench/floor $(B)/tests/bench/distance
 $(BENCH): $(B)/tests/bench/%: $(B)/obj/tests/bench/%.o $(B)/obj/tests/bench/amqp.o
 	@mkdir -p $(@D)
@@ -100,9 +100,9 @@ $(B)/tests/handlers/%.so: tests/handlers/%.cc $(B)/flags | $(B)/.libraries
 # ---- what runs them --------------------------------------------------------------------------
 RUN := $(Q)exec tests/run.sh
 PYTHON_RUN := $(Q)exec tests/run.py
-# For tests that kill no server and measure nothing.
+# Tests that kill no server and measure nothing run without fsync.
 NO_DISK := --set fsync=off
-# Those with the longest tests first, so that no lane is left alone with one at the end.
+# The programs with the longest tests run first, so that no lane is left alone with a long test at the end.
 TEST_PROGRAMS := $(addprefix $(B)/,faults/tests/faults tests/integration tests/unit)
 INTEGRATION := all $(B)/tests/integration $(TEST_HANDLERS)
 
@@ -128,45 +128,45 @@ check-integration:
 	$(call prepare,check,$(INTEGRATION))
 	$(RUN) $(B)/tests/integration -- $(SUITES)
 
-# The newest servers, and the oldest PostgreSQL.  It needs micromamba.
+# Tests with the newest servers, and the oldest PostgreSQL.  It needs micromamba.
 check-newest: export INBOXD_TEST_QUICK ?= 1
 check-newest: export CK_TIMEOUT_MULTIPLIER ?= 2
 check-newest:
 	$(call prepare,check,$(INTEGRATION))
 	$(Q)tests/newest.sh $(B)/tests/integration $(SUITES)
 
-# Publishers in other languages and protocols.
+# Tests publishers in other languages and protocols.
 check-publishers:
 	$(call prepare,publishers,all $(B)/tests/publishers $(TEST_HANDLERS))
 	$(Q)tests/publishers/run.sh $(B)/tests/publishers
 
-# Programs of `handler: exec` with every driver; with INBOXD_TEST_DIRECT=1 they run without inboxd.
+# Runs programs of `handler: exec` with every driver; with INBOXD_TEST_DIRECT=1 they run without inboxd.
 check-drivers:
 	$(call prepare,drivers,$(INTEGRATION))
 	$(Q)tests/drivers/run.sh $(B)/tests/integration
 
-# Applications of each framework, under their own workers and under inboxd.
+# Runs applications of each framework, under their own workers and under inboxd.
 check-applications:
 	$(call prepare,applications,all)
 	$(PYTHON_RUN) $(NO_DISK) $(B) tests/applications $(SUITES)
 
-# The same with kills.  It also measures their rates, so one test runs at a time.
+# Runs the applications with kills.  It also measures their rates, so one test runs at a time.
 check-contest:
 	$(call prepare,frameworks,all)
 	$(PYTHON_RUN) --lanes 1 $(B) tests/applications $(or $(SUITES),contest)
 
-# Failovers in a cluster of both servers, and the steps of docs/shards.md, under load.
+# Tests failovers in a cluster of both servers, and the steps of docs/shards.md, under load.
 check-cluster: export INBOXD_TEST_DEADLINE ?= 180
 check-cluster:
 	$(call prepare,harness,all)
 	$(PYTHON_RUN) --lanes 1 --no-servers $(B) tests/cluster $(SUITES)
 
-# These run on what was just built, in a place of their own.
+# These targets test what was just built, each in a directory of its own.
 check-install check-docs check-examples:
 	$(call prepare,check,all)
 	$(Q)tests/$(@:check-%=%)/run.sh "$(MAKE_COMMAND)" $(B)
 
-# What was released keeps working.
+# Tests that what was released keeps working.
 check-released:
 	$(call prepare,check frameworks,all)
 	$(PYTHON_RUN) --set max_connections=800 $(B) tests/released $(SUITES)
@@ -201,7 +201,7 @@ check-instructions:
 	$(call prepare,instructions,all $(B)/tests/neighbours)
 	$(Q)tests/instructions/run.sh $(B) $(VARIANT) $(filter-out cc gcc,$(CC)) $(CPPFLAGS) $(CFLAGS) $(LDFLAGS)
 
-# The same kills, and the same look at memory, over ten times as many messages.
+# These targets run the tests of kills and of memory with ten times as many messages.
 check-kills check-memory: export INBOXD_TEST_MESSAGES ?= 200000
 check-kills: SUITES := integration/kills integration/outside integration/streams
 check-memory: SUITES := integration/messages
@@ -217,7 +217,7 @@ check-program-kills:
 	$(call prepare,kills,all)
 	$(PYTHON_RUN) $(B) tests/kills/kills.py $(INBOXD_TEST_MESSAGES)
 
-# Generated programs, under inboxd and directly on PostgreSQL.
+# Runs generated programs, under inboxd and directly on PostgreSQL.
 DIFFERENTIAL_SEED ?= 0
 DIFFERENTIAL_COUNT ?= $(if $(filter 1,$(INBOXD_TEST_QUICK)),100,20000)
 DIFFERENTIAL_OPTIONS ?=
@@ -226,7 +226,7 @@ check-differential:
 	$(PYTHON_RUN) $(NO_DISK) --set autovacuum_naptime=10s $(B) tests/differential/main.py \
 	  --seed $(DIFFERENTIAL_SEED) --count $(DIFFERENTIAL_COUNT) $(DIFFERENTIAL_OPTIONS)
 
-# Generated histories of messages that wait, against a reference model.
+# Checks generated histories of messages that wait, against a reference model.
 HISTORIES_SEED ?= 0
 HISTORIES_COUNT ?= $(if $(filter 1,$(INBOXD_TEST_QUICK)),4,1000)
 HISTORIES_OPTIONS ?= $(if $(filter 1,$(INBOXD_TEST_QUICK)),--length 8 --lanes 16 --shrink 0)
@@ -236,7 +236,7 @@ check-histories:
 	$(PYTHON_RUN) $(NO_DISK) --set max_connections=800 $(B) tests/histories/main.py $(HISTORIES_OPTIONS) \
 	  $(if $(HISTORY),--only '$(HISTORY)',--fixed --seed $(HISTORIES_SEED) --count $(HISTORIES_COUNT))
 
-# Every state of the models in tests/model/; CHECKS=PATTERN for some.
+# Checks every state of the models in tests/model/.  CHECKS=PATTERN selects some checks.
 CHECKS ?=
 check-model:
 	$(call prepare,model)
@@ -250,9 +250,9 @@ check-faults:
 faults-build: faults-programs
 check-programs: $(INTEGRATION) $(B)/tests/unit faults-programs
 
-# What every change must pass, within five minutes on two cores: large tests at a smaller size, of the faults a part
-# of the grid (another one for each row), and no test that is marked SLOW.  Its lanes keep all processors busy, so
-# deadlines are longer.
+# The target check is what every change must pass, within five minutes on two cores: large tests at a smaller size, of
+# the faults a part of the grid (another one for each row), and no test that is marked SLOW.  Its lanes keep all
+# processors busy, so deadlines are longer.
 check check-slow: export INBOXD_TEST_QUICK ?= 1
 check check-slow: export CK_TIMEOUT_MULTIPLIER ?= 2
 check check-slow: export INBOXD_FAULT_STRIDE ?= 8
@@ -269,7 +269,7 @@ check-slow:
 	$(call prepare,check,check-programs)
 	$(RUN) $(TEST_PROGRAMS) -- $(SUITES)
 
-# Every target that tests something, each in a make of its own and so at its full size.
+# Runs every target that tests something, each in a make of its own and so at its full size.
 check-all:
 	$(Q)+tests/check-all.sh $(MAKE)
 
@@ -281,7 +281,7 @@ demo:
 	$(call prepare,demo,all)
 	$(Q)tests/demo/demo.sh $(B)
 
-# QUICK=1: fewer contestants and messages, in two minutes instead of twelve.  BENCH_SETTINGS are for PostgreSQL;
+# QUICK=1 runs fewer contestants and messages, in two minutes instead of twelve.  BENCH_SETTINGS are for PostgreSQL;
 # wal_level is for a peer, pg-transactional-outbox.
 QUICK ?=
 bench-retention: BENCH_OPTIONS := --retention 2000000
@@ -303,7 +303,7 @@ coverage:
 	@lcov --summary build/cov/coverage.info
 	@echo "see build/cov/coverage/index.html"
 
-# Each target for FUZZ_SECONDS, from what it found before; a crash leaves its input in build/fuzz/.
+# Runs each target for FUZZ_SECONDS, from what it found before; a crash leaves its input in build/fuzz/.
 FUZZ_SECONDS ?= 60
 FUZZ := $(patsubst tests/fuzz/%.c,$(B)/tests/%,$(wildcard tests/fuzz/fuzz_*.c))
 fuzz:

@@ -49,7 +49,7 @@ class Inboxd:
         self.daemon = stage.start()
 
     def kill(self, n):
-        """In turn a program, a worker, and the whole daemon."""
+        """Kills a program, a worker, or the whole daemon, in turn."""
         victims = [self.daemon.programs(), self.daemon.pids("worker"), []][n % 3]
         with contextlib.suppress(IndexError, ProcessLookupError):
             return os.kill(victims[0], signal.SIGKILL)
@@ -76,13 +76,13 @@ def ready(stage):
 
 
 def with_copies(ids, rng):
-    """A tenth comes again a little later."""
+    """Repeats a tenth of the ids a little later."""
     copies = [(place + rng.uniform(1, 50), ids[place]) for place in rng.sample(range(len(ids)), len(ids) // 10)]
     return [each for _, each in sorted([*enumerate(ids), *copies])]
 
 
 def wait_until_quiet(stage, contestant, expected):
-    """With effects missing it waits longer, so that a slow start is not taken for a loss."""
+    """Waits longer while effects are missing, so that a slow start is not taken for a loss."""
     before, since = None, time.monotonic()
     while time.monotonic() - since < (1.5 if before is not None and before >= expected else 20):
         if (now := effects(stage)) != before or ready(stage) != 0 or not contestant.is_idle():
@@ -117,7 +117,7 @@ def run_with_kills(kind, contestant_kind):
 
 
 def rate(kind, contestant_kind):
-    """Messages a second of one process over a backlog, from the first tenth to the last twentieth."""
+    """Measures the messages a second of one process over a backlog, from the first tenth to the last twentieth."""
     with Stage() as stage:
         application = kind(stage)
         application.publish(f"o-{i}" for i in range(ORDERS))

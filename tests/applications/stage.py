@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""A site with the tables, the queue and the variables that the applications expect."""
+"""Provides a site with the tables, the queue and the variables that the applications expect."""
 import subprocess
 import textwrap
 
@@ -18,12 +18,12 @@ class Stage(harness.Site):
         self.queue = self.name
         self.sql(TABLES)
         self.declare(self.queue)
-        # Under inboxd, DATABASE_URL is another one.
+        # Under inboxd, a program gets another DATABASE_URL than this one.
         url = "postgresql://{PGUSER}:{PGPASSWORD}@{PGHOST}:{PGPORT}/{PGDATABASE}".format(**self.libpq_variables())
         self.environment.update(AMQP_URL=self.uri, QUEUE=self.queue, SCRATCH=str(self.directory), DATABASE_URL=url)
 
     def deploy(self, consumer):
-        """Configures the consumer `app`, and migrates.  consumer: its options as YAML, without the queue."""
+        """Configures the consumer `app`, and migrates.  `consumer` has its options as YAML, without the queue."""
         self.configure({}, text=f"consumers:\n  app:\n    queue: {self.queue}\n" +
                        textwrap.indent(textwrap.dedent(consumer), "    "))
         self.ctl("migrate")

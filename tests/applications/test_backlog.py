@@ -12,7 +12,7 @@ import pika
 import python.application
 from stage import Stage
 
-# What one message of a kind leaves, and how many of them are sent.
+# A Kind says what one such message leaves in the tables, and how many are sent.
 Kind = collections.namedtuple("Kind", "name count orders mails failed", defaults=((), (), 0))
 
 

@@ -23,10 +23,10 @@ struct line {
 		ssize_t size;
 		char data[PIECE_BYTES];
 	} pieces[MOST_PIECES];
-	size_t first, end; /* they only grow */
+	size_t first, end; /* both indexes only grow, and are used modulo MOST_PIECES */
 };
 
-/* Until one side ends. */
+/* Forwards data with the delay, until one side closes its connection. */
 static void pass_on(int from, int to, int64_t delay_us)
 {
 	static struct line line;
@@ -53,7 +53,7 @@ static void pass_on(int from, int to, int64_t delay_us)
 	}
 }
 
-/* With a process for each way. */
+/* Serves a client with one process for each direction. */
 static void serve(int client, const struct sockaddr_in *address, int64_t delay_us)
 {
 	const int on = 1, server = socket(AF_INET, SOCK_STREAM, 0);

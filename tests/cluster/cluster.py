@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""A site on servers that belong to one test."""
+"""Provides a site on servers that belong to one test."""
 import contextlib
 import json
 import os
@@ -13,7 +13,7 @@ os.environ["INBOXD_TEST_ERL_ARGS"] = "+S 1:1 +SDcpu 1:1 +SDio 2 +P 65536 -kernel
 
 
 class Cluster(harness.Site):
-    """Has one node and no standby at first.  It ends with the test."""
+    """A cluster begins with one broker node and no standby, and ends with the test."""
 
     def __init__(self, test, name, *options):
         self.servers = test.enterContext(harness.Servers(Path(os.environ["INBOXD_TEST_DIR"], name)).running(*options))
@@ -24,7 +24,7 @@ class Cluster(harness.Site):
         self.urls = {"rabbitmq": self.uri}
 
     def create_virtual_host(self):
-        """The manual uses the default one."""
+        """Returns the URI of the default virtual host, because the manual uses that one."""
         return os.environ["INBOXD_TEST_AMQP_URI"]
 
     def join(self, node):
@@ -38,6 +38,6 @@ class Cluster(harness.Site):
         return False
 
     def states(self, runtime_directory):
-        """Those of its consumers, or none if the daemon is not there."""
+        """Returns the states of a daemon's consumers, or none if the daemon does not run."""
         done = harness.run([self.build.inboxctl, "status", "--json", "--runtime-directory", runtime_directory], None)
         return [each["state"] for each in json.loads(done.stdout)["consumers"]] if done.returncode < 2 else []

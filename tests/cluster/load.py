@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""A publisher that survives failovers, and the oracle that compares its messages with their effects."""
+"""Provides a publisher that survives failovers, and the oracle that compares its messages with their effects."""
 import collections
 import itertools
 import json
@@ -33,7 +33,7 @@ def account_of(number):
 
 
 def compare(count, effects, is_ordered):
-    """count: the messages 0 to count - 1 were confirmed.  effects: their numbers, in the order of the work."""
+    """Compares the confirmed messages 0 to count - 1 with `effects`, their numbers in the order of the work."""
     times = collections.Counter(effects)
     newest, late = {}, []
     for number in times if is_ordered else []:  # a Counter keeps the order of first sight

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Two daemons under load, while leaders of queues, a daemon and the primary die: Clusters in inboxd(8)."""
+"""Tests "Clusters" of inboxd(8): two daemons are under load while queue leaders, a daemon and the primary die."""
 import http.server
 import json
 import os
@@ -14,7 +14,7 @@ from harness import console, query
 from load import CLEAN, Publisher, compare
 
 NODES = ["rabbitmq", "rabbitmq-2", "rabbitmq-3"]
-# Messages a second.  The consumer "outbox" publishes its messages to "relayed".
+# The rates are in messages a second.  The consumer "outbox" publishes its messages to "relayed".
 RATES = {"plain": 60, "ordered": 60, "outbox": 30, "http": 30}
 CONSUMERS = [*RATES, "relayed"]
 ORDERED = ["ordered", "outbox", "relayed"]
@@ -69,7 +69,7 @@ def say(text):
 
 
 class Endpoint(http.server.BaseHTTPRequestHandler):
-    """It ignores the idempotency key, so a repeated call is a repeated effect."""
+    """The endpoint ignores the idempotency key, so a repeated call is a repeated effect."""
 
     def do_POST(self):
         self.server.effects.append(json.loads(self.rfile.read(int(self.headers["Content-Length"])))["id"])
@@ -116,7 +116,7 @@ class Failover(unittest.TestCase):
                           text=configuration)
         cluster.ctl("migrate")
         self.daemons = {}
-        for daemon in ("first", "second"):  # the first is the single active consumer
+        for daemon in ("first", "second"):  # the first daemon is the single active consumer
             self.start_daemon(daemon)
 
         self.publishers = {queue: Publisher(cluster.urls.values(), rate, queue=queue) for queue, rate in RATES.items()}
@@ -150,14 +150,14 @@ class Failover(unittest.TestCase):
         return self.publishers["outbox" if consumer == "relayed" else consumer].count
 
     def wait_for_new_work(self):
-        """Until each consumer has handled a message that is yet to be published.  Returns the seconds."""
+        """Waits until each consumer has handled a message that is yet to be published.  Returns the seconds."""
         begun = time.monotonic()
         for consumer, number in [(consumer, self.published(consumer) + 10) for consumer in CONSUMERS]:
             self.cluster.wait_for(lambda: max(self.effects(consumer), default=0) >= number)
         return time.monotonic() - begun
 
     def leader_of(self, queue):
-        """The node, if all three are members and it says itself that it leads."""
+        """Returns the node that says that it leads the queue, provided that all three nodes are members."""
         for node in NODES:
             if console(f'{{ok, Q}} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, <<"{queue}">>)), '
                        "case ra:members({element(1, amqqueue:get_pid(Q)), node()}) of "
@@ -200,7 +200,10 @@ class Failover(unittest.TestCase):
         os.kill(sender, signal.SIGSTOP)
 
     def end_waiting_commits(self):
-        """Their keys become visible on the primary alone.  So the next attempt must not acknowledge at once."""
+        """Ends the commits that wait for the standby.
+
+        Their keys become visible on the primary alone, so the next attempt must not acknowledge at once.
+        """
         for how in ("cancel", "terminate"):
             ended = self.wait_for_waiting_commits()
             self.as_admin(f"SELECT pg_{how}_backend(pid) FROM unnest(ARRAY{[pid for pid, _ in ended]}) pid")
@@ -208,7 +211,7 @@ class Failover(unittest.TestCase):
         self.wait_for_waiting_commits()
 
     def wait_for_waiting_commits(self):
-        """Until each consumer that gets messages from the publishers has one."""
+        """Waits until each consumer that the publishers feed has a commit that waits for the standby."""
         self.cluster.wait_for(lambda: {(f"inboxd {consumer}",) for consumer in RATES} <= set(self.as_admin(
             "SELECT application_name FROM pg_stat_activity WHERE wait_event = 'SyncRep'")))
         return self.waiting_commits()
@@ -222,7 +225,7 @@ class Failover(unittest.TestCase):
         say(f"promoted the standby: new work after {self.wait_for_new_work():.1f} s")
 
     def is_at_rest(self):
-        """In the order of a message's way, so that none is missed between two places."""
+        """Looks for messages in the order in which they travel, so that none is missed between two places."""
         cluster = self.cluster
         return (all(cluster.is_empty(queue) for queue in RATES)
                 and cluster.count("messaging.parked WHERE state = 'waiting'") == 0

@@ -26,7 +26,7 @@ TABLE = """CREATE TABLE bookings (
 
 class Shards(unittest.TestCase):
     def begin(self, name, changes=()):
-        """changes: pairs of a text of the page and what replaces it."""
+        """Each of `changes` is a text of the page and its replacement."""
         self.cluster = cluster = Cluster(self, name, "--plugins", PLUGINS)
         self.host = cluster.directory
         self.steps = [block for block in blocks(ROOT / "docs/shards.md") if block.language]
@@ -47,7 +47,7 @@ class Shards(unittest.TestCase):
         self.wait_for_new_work()
 
     def prepare_host(self):
-        """What the reader has: logins, and commands that find this test's servers."""
+        """Prepares what a reader of the page has: logins, and commands that find this test's servers."""
         password = os.environ["INBOXD_TEST_AMQP_PASSWORD"]
         for folder in ("bin", "conf.d", "run"):
             (self.host / folder).mkdir()
@@ -81,7 +81,7 @@ class Shards(unittest.TestCase):
         return run(["bash", "-euc", text], cwd=self.host, env=self.cluster.environment, **options)
 
     def follow_until(self, words):
-        """Up to and with the block that has these words."""
+        """Follows the page up to and including the block that has these words."""
         while True:
             text = self.placed(self.steps.pop(0))
             if path := re.match(r"# (\S+)", text):
@@ -108,7 +108,7 @@ class Shards(unittest.TestCase):
                 for row in self.sql(shard, "SELECT state FROM messaging.parked WHERE state <> 'discarded'")]
 
     def wait_for_new_work(self):
-        """Until a whole round of accounts is booked that is yet to be published."""
+        """Waits until each account has a booking for a message that is published from now on."""
         wanted = set(range(self.publisher.count + 1, self.publisher.count + 1 + ACCOUNTS))
         self.cluster.wait_for(lambda: wanted <= {row[2] for row in self.bookings()})
 
@@ -125,7 +125,7 @@ class Shards(unittest.TestCase):
         publisher.disconnect()
 
     def finish_the_page(self):
-        """From step 5 on.  Returns the accounts that have moved."""
+        """Follows the page from step 5 on.  Returns the accounts that have moved."""
         self.cluster.environment["MAINPID"] = str(self.daemon.pid)
         self.follow_until("delete queue")
         self.assertEqual([], self.steps)
@@ -162,7 +162,7 @@ class Shards(unittest.TestCase):
             self.sql(shard, "ALTER TABLE bookings DROP CONSTRAINT closed")
             self.shell(f"inboxctl parked retry --database shard-{shard} --state failed --yes")
         self.cluster.wait_for(lambda: not self.parked())
-        self.shell(self.placed(self.steps[0]))  # it may be run again
+        self.shell(self.placed(self.steps[0]))  # the step may be repeated
         self.follow_until("sh copy-keys.sh")
         moved = self.finish_the_page()
         self.assertLessEqual(set(failing), set(moved))
@@ -178,7 +178,7 @@ class Shards(unittest.TestCase):
         self.resend([*range(ACCOUNTS * 2), *range(self.publisher.count - ACCOUNTS, self.publisher.count)])
         self.assertEqual(CLEAN, self.findings())
 
-        # The control: without the copied keys, exactly the messages that have moved are doubled.
+        # This is the negative control: without the copied keys, exactly the messages that have moved are doubled.
         self.sql("03", "DELETE FROM messaging.inbox")
         self.resend(range(ACCOUNTS))
         self.assertEqual(moved, sorted(map(account_of, self.findings().doubled)))
@@ -186,7 +186,7 @@ class Shards(unittest.TestCase):
     def test_versions_results_and_unknown_calls_move_too(self):
         self.begin("versions", [("{entity: json:/account}", "{entity: json:/account, version: json:/id}"),
                                 ("VALUES ($1, $2, $3)", "VALUES ($1, $2, $3) RETURNING id\n    result: true")])
-        # What a discarded message leaves whose call had no answer.
+        # A discarded message whose call had no answer leaves such a row of in_progress.
         self.sql("01", "INSERT INTO messaging.in_progress (consumer, key, fingerprint, token, until, effect) "
                        "SELECT id, messaging.key_of('called'), '', 1, now(), 'unknown' FROM messaging.consumer")
         self.follow_until("# copy-keys.sh")
@@ -204,7 +204,7 @@ class Shards(unittest.TestCase):
         with self.cluster.broker() as connection:
             channel = connection.channel()
             channel.confirm_delivery()
-            for number in range(ACCOUNTS):  # an old version under a new key
+            for number in range(ACCOUNTS):  # each account gets an old version under a new key
                 body = json.dumps({"id": number, "account": account_of(number), "amount": 1})
                 channel.basic_publish("orders", account_of(number), body,
                                       pika.BasicProperties(message_id=f"late-{number}"))

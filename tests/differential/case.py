@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""A generated program as data, its operations for program.py, and its form for people."""
+"""Describes a generated program as data, and turns it into operations for program.py or into readable text."""
 import json
 from dataclasses import dataclass
 
@@ -9,7 +9,7 @@ RUN = "SELECT public.run($1, $2)"
 
 @dataclass(frozen=True)
 class Step:
-    """A statement on the connection `slot`.  `how` is simple, extended or named; close and drop end the connection.
+    """A step is a statement on connection `slot`.  `how` is simple, extended or named; close and drop disconnect.
 
     The tag "end" marks the end of a transaction; for the others see statements.py and refusals.py.
     """
@@ -23,7 +23,7 @@ class Step:
 
 @dataclass(frozen=True)
 class Group:
-    """Steps and groups.  Any part of `body` may be left out, and the rest is still a valid program.
+    """A group holds steps and groups.  Any part of `body` may be left out, and the rest is still a valid program.
 
     kind      what it does
     turns     one step after the other
@@ -47,14 +47,14 @@ class Group:
 @dataclass(frozen=True)
 class Message:
     work: Group
-    outcome: str = "ok"  # or reject
+    outcome: str = "ok"  # the outcome is ok or reject
 
 
 @dataclass(frozen=True)
 class Setup:
-    """What the daemon is started with."""
+    """A setup is what the daemon is started with."""
     mode: str
-    defaults: tuple = ()  # (name, value) of settings
+    defaults: tuple = ()  # each default is the name and the value of a setting
     by_conninfo: bool = False  # the defaults stand in the connection string, not in the database
 
     @property
@@ -83,7 +83,7 @@ class Case:
 
 
 def walk(node):
-    """A node and all below it, in their order."""
+    """Yields a node and all nodes below it, in their order."""
     yield node
     for part in node.parts if isinstance(node, Group) else ():
         yield from walk(part)
@@ -94,12 +94,12 @@ def steps_of(node):
 
 
 def as_options(settings):
-    """Pairs of name and value as the start-up parameter `options`."""
+    """Formats pairs of name and value as the start-up parameter `options`."""
     return " ".join(f"-c {name}=" + value.replace(" ", "\\ ") for name, value in settings)
 
 
 def statements_of(work):
-    """(sql, values) of each statement that the handler sql executes for a message."""
+    """Lists (sql, values) of each statement that the handler sql executes for a message."""
     run = [(RUN, (json.dumps([step.sql for step in work.body]), str("catches" in work.tags)))]
     return ([(step.sql, step.values) for step in work.head] + (run if "run" in work.tags else []) +
             [(step.sql, step.values) for step in work.tail])
@@ -137,13 +137,13 @@ def operations_of(*nodes):
 
 
 def script_of(case, name):
-    """What program.py reads.  With several workers a program does not catch errors, so that inboxd repeats it."""
+    """Returns the script for program.py.  With several workers a program catches no errors, so inboxd repeats it."""
     messages = [(operations_of(message.work), message.outcome) for message in case.messages]
     return name, case.startups, case.setup.is_parallel, messages
 
 
 def lines_of(operation):
-    """An operation for people.  Connections are called A, B and C."""
+    """Formats an operation as readable lines.  Connections are called A, B and C."""
     kind, *arguments = operation
     if kind == "threads":
         return [line for number, operations in enumerate(arguments[0], 1)
@@ -173,7 +173,7 @@ def lines_of_message(work):
 
 
 def text_of(case):
-    """A case for people."""
+    """Formats a case as readable text."""
     place = "in the options of conninfo" if case.setup.by_conninfo else "by ALTER DATABASE"
     lines = [f"-- {name} = '{value}', {place}" for name, value in case.setup.defaults]
     slots = {step.slot for message in case.messages for step in steps_of(message.work)}

@@ -12,13 +12,13 @@ from program import Program
 from refusals import excuses
 from wire import LOST, errors_in
 
-# The errors, and classes of errors, that generated statements get from PostgreSQL.
+# These are the errors, and classes of errors, that generated statements get from PostgreSQL.
 OWN_ERRORS = ("22", "23", "25", "26", "34", "3B", "3F", "40001", "42", "55000", "55006", "55P03")
 NO_REFUSALS = ("crashed", "timed_out", "broken", "daemon_crashed")
 
 
 class Difference(Exception):
-    """`kind` is what shrinking preserves, `place` tells similar differences apart, and `text` is for people."""
+    """Shrinking preserves `kind`.  `place` tells similar differences apart, and `text` is printed in the report."""
 
     def __init__(self, kind, place, text):
         super().__init__(kind, place, text)
@@ -49,12 +49,12 @@ def compare(case, result, direct):
 
 
 def reason_of(failure):
-    """The reason of a failure without what differs from case to case."""
+    """Returns the reason of a failure without what differs from case to case."""
     return re.sub(r"case\d+-\d+|differential_\w+", "...", f"{failure.sqlstate} {failure.detail}".strip())[:200]
 
 
 def committed_runs(result):
-    """The places in the journal of the runs that were committed: the last one of each message that is done."""
+    """Returns where the committed runs are in the journal.  Each message that is done has committed its last run."""
     return set({run.index: place for place, run in enumerate(result.runs) if not result.failures[run.index]}.values())
 
 
@@ -99,7 +99,7 @@ def replay(case, result, direct):
 
 
 def replay_uncommitted(program, operations, run, direct):
-    """A process has lived on after this run, so what the run did to its sessions counts.  Nothing else may."""
+    """Replays a run that was rolled back.  Its process has lived on, so only its changes of the sessions stay."""
     def as_it_went(operation, answer):
         errors = errors_in(answer)
         if operation[0] == "threads" or all(error.startswith(OWN_ERRORS) for error in errors):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The databases of the test: each has schema.sql and the inbox."""
+"""Creates the databases of the test: each has schema.sql and the inbox."""
 import collections
 import contextlib
 import os
@@ -23,7 +23,7 @@ def create_roles():
 
 
 class Database:
-    """A database of a site, with a session of the superuser."""
+    """Holds a database of a site, with a session of the superuser."""
 
     def __init__(self, site, name):
         self.site, self.name = site, name
@@ -63,5 +63,5 @@ class Database:
         self.sql("CALL start_over()")
 
     def rows(self):
-        """How often each (table, row) is there."""
+        """Counts how often each (table, row) occurs."""
         return collections.Counter(self.sql("EXECUTE all_rows"))

@@ -51,7 +51,7 @@ class Writer:
         return self.rng.choice(VALUES[kind])
 
     def steps(self, phrase, slot, how, text_rng=None):
-        """The steps of a phrase.  `text_rng` makes the choices that change the text of a statement with parameters."""
+        """Returns the steps of a phrase.  `text_rng` makes the choices that change a parameterised statement's text."""
         rng = text_rng or self.rng
         name = rng.choice(sorted(SETTINGS) if text_rng else self.settings)
         value = rng.choice(SETTINGS[name])
@@ -83,7 +83,7 @@ class Writer:
 
 
 def is_plannable(sql):
-    """Whether a statement takes parameters."""
+    """Returns whether a statement takes parameters."""
     return sql.startswith(("SELECT", "INSERT", "UPDATE", "DELETE", "WITH"))
 
 
@@ -96,7 +96,8 @@ class Programs(Writer):
         self.features = rng.sample(sorted(FEATURES), rng.choice((1, 1, 2, 2, 3)))
         self.shapes = set(rng.sample(SHAPES, rng.choice((0, 1, 2, 2, 3))))
         if setup.mode == "once" and rng.random() < 0.7:
-            self.shapes.discard("overlap")  # inboxctl once waits for seconds before it lets the second one in
+            # With an overlap, inboxctl once makes the second connection wait for seconds.
+            self.shapes.discard("overlap")
         needs_two = self.shapes & {"threads", "overlap", "idle reader"}
         self.slots = range(rng.choice((2, 2, 3) if needs_two else (1, 1, 2, 2, 3)))
         self.protocols = rng.choice((("simple",), ("simple",), ("extended",), ("simple", "extended", "named")))
@@ -112,7 +113,7 @@ class Programs(Writer):
         return {"options": as_options(settings.items())} if self.rng.random() < 0.7 else settings
 
     def phrase(self, slot, without, how=None):
-        """The steps of a phrase that has none of the tags `without`."""
+        """Returns the steps of a phrase that has none of the tags `without`."""
         while True:
             pool = COMMON if self.rng.random() < 0.35 else FEATURES[self.rng.choice(self.features)]
             phrase = self.rng.choice(pool)
@@ -143,12 +144,12 @@ class Programs(Writer):
         return (self.control(slot, self.rng.choice(("COMMIT", "COMMIT", "COMMIT", "END", "ROLLBACK")), "end"),)
 
     def together(self, slot, without):
-        """Statements in one Query, or in one pipeline."""
+        """Returns statements in one Query, or in one pipeline."""
         kind, how = self.rng.choice((("query", "simple"), ("pipeline", "extended"), ("pipeline", "named")))
         return Group(kind, body=self.phrases(slot, f"{without} alone", 3, how))
 
     def inside(self, slot, without, depth=0):
-        """What stands between BEGIN and COMMIT."""
+        """Returns the statements between BEGIN and COMMIT."""
         body = []
         for _ in range(self.rng.randint(1, 3)):
             if depth < 2 and self.has("savepoints", 0.4):
@@ -176,7 +177,7 @@ class Programs(Writer):
         return Step(slot, "", self.rng.choice(("close", "close", "drop")))
 
     def overlap(self):
-        """A transaction, and beside it another one or statements in autocommit."""
+        """Returns a transaction that overlaps with another transaction, or with statements in autocommit."""
         first, second = self.rng.sample(self.slots, 2)
         is_both = self.rng.random() < 0.6
         head = self.begin(first) + (self.begin(second) if is_both else ())
@@ -194,7 +195,7 @@ class Programs(Writer):
                      tags("idle_reader"))
 
     def job(self, slot, kind):
-        """Work for a thread.  Its effect is the same in every order."""
+        """Returns work for a thread.  Its effect is the same in every order."""
         def step(sql, step_tags="", *values):
             return Step(slot, sql, "extended" if values else "simple", values, tags(step_tags))
         begin, commit = step("BEGIN"), step("COMMIT", "end")
@@ -261,7 +262,7 @@ class Programs(Writer):
 
 
 def sql_messages(rng, series):
-    """Messages for the handler sql.  Its statements depend on the series alone."""
+    """Returns messages for the handler sql.  Its statements depend on the series alone."""
     writer, series_rng = Writer(rng), random.Random(f"statements {series}")
     pool = [phrase for phrase in sum(FEATURES.values(), COMMON * 3) if is_fixed(phrase)]
     if series_rng.random() < 0.25:
@@ -284,14 +285,14 @@ def sql_messages(rng, series):
 
 
 def is_fixed(phrase):
-    """Whether a phrase can stand in the configuration: it has the same text for all messages, and can be prepared."""
+    """Returns whether a phrase fits the configuration: its text is the same for all messages, and can be prepared."""
     takes_values = all(is_plannable(sql) or "?" not in sql for sql in phrase.text.split("; "))
     needs_more = re.search(r"\{own\}|kept|emptied|dropped|1 / 0", phrase.text)
     return takes_values and not needs_more and not tags(phrase.tags) & {"client", "unnamed"}
 
 
 def parallel_messages(rng, setup, series):
-    """Messages for several workers.  At this isolation level their effect is the same in every order."""
+    """Returns messages for several workers.  At this isolation level their effect is the same in every order."""
     texts = ["SELECT count_up(true)", "INSERT INTO item (tag, n) VALUES (?tag, ?n)"]
     if setup.level != LEVELS[0]:
         texts = ["SELECT count_up(false)"] * 2 + texts
@@ -307,7 +308,7 @@ def parallel_messages(rng, setup, series):
 
 
 def case_of(seed, mode=None):
-    """The case of a seed; without `mode` the seed chooses one."""
+    """Returns the case of a seed; without `mode` the seed chooses one."""
     rng, setup = random.Random(seed), setup_of(seed, mode)
     if setup.is_parallel:
         return Case(seed, setup, ({},), parallel_messages(rng, setup, seed // SERIES))

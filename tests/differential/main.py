@@ -20,7 +20,7 @@ from generate import MODES, SERIES, case_of
 from modes import Lane, Stuck
 from shrink import shrink
 
-TRIES = 3  # for a difference that depends on a schedule
+TRIES = 3  # a difference that depends on timing may not show in each run
 PROGRESS_S = 60
 
 
@@ -40,7 +40,7 @@ def parse_arguments():
 
 
 class Tester:
-    """The work of one process of the pool."""
+    """Does the work of one process of the pool."""
     current = None
 
     def __init__(self, options, must_stop):
@@ -102,7 +102,7 @@ class Tester:
             return self.check(case, collections.Counter())
 
     def explain(self, case, difference, first_seed):
-        """The report of a difference."""
+        """Returns the report of a difference."""
         repeated = difference.kind != "stuck" and next(filter(None, map(self.check_alone, [case] * TRIES)), None)
         if repeated:
             seeds, note = f"--seed {case.seed} --count 1", ""

@@ -34,14 +34,14 @@ OUTCOMES = """PREPARE outcomes (text[]) AS
 
 
 class Failure(NamedTuple):
-    """Why inboxd has not done a message, as in the table parked."""
+    """Says why inboxd has not done a message, as in the table parked."""
     reason: str
     sqlstate: str
     detail: str
 
 
 class Run(NamedTuple):
-    """A line of the journal of program.py."""
+    """A run is a line of the journal of program.py."""
     process: str
     index: int
     outcome: str
@@ -49,10 +49,10 @@ class Run(NamedTuple):
 
 
 class Result(NamedTuple):
-    failures: list  # for each message; None if it is done
+    failures: list  # each message has a Failure, or None if it is done
     runs: list
     rows: dict
-    shared: int  # messages that were committed in the transaction of another one
+    shared: int  # this many messages were committed in the transaction of another one
 
 
 class Stuck(Exception):
@@ -82,7 +82,7 @@ class Lane(Site):
 
     @contextlib.contextmanager
     def started(self, case):
-        """Has all ready for cases with the setup, and the statements, of this one."""
+        """Prepares the lane for all cases that have the setup and the statements of this case."""
         self.consumer = f"{self.name}_{next(self.numbers)}"
         for database in (self.database, self.direct):
             database.set_defaults(case.setup)
@@ -115,7 +115,7 @@ class Lane(Site):
                 "consumers": {self.consumer: consumer}}
 
     def run(self, case):
-        """The Result of a case."""
+        """Runs a case under inboxd, and returns its Result."""
         name = f"case{next(self.numbers)}"
         keys = [f"{name}-{index}" for index in range(len(case.messages))]
         self.database.start_over()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The handler under test: it performs the operations of a message and notes what it has seen.
+"""This program is the handler under test.  It performs the operations of a message and notes what it has seen.
 
     program.py DIRECTORY once|long
 
@@ -22,7 +22,7 @@ EXIT_CODES = {"ok": 0, "reject": 65, "retry": 1}
 
 
 class Program:
-    """The connections of one process.  Each is opened at its first use, and again after it was closed."""
+    """Holds the connections of one process.  Each is opened at its first use, and again after it was closed."""
 
     def __init__(self, path, login, startups):
         self.path, self.login, self.startups = path, login, startups
@@ -74,7 +74,7 @@ class Program:
             self.has_failed.add(slot)
         return answer
 
-    # The operations.
+    # The following methods are the operations of a script.
 
     def query(self, slot, sql, copy_data):
         return self.talk(slot, lambda connection: connection.query(sql, copy_data))

@@ -9,7 +9,7 @@ from case import LEVELS, Group, steps_of, walk
 
 
 def excuses(case, index, detail):
-    """The reasons for which message `index` may fail as `detail` says; none if it must be done."""
+    """Returns the reasons for which message `index` may fail as `detail` says.  Without any it must be done."""
     if case.setup.is_sql or case.setup.is_parallel:
         return set()
     work = case.messages[index].work
@@ -20,7 +20,7 @@ def excuses(case, index, detail):
 
 
 def of_numbers(setup, steps, detail):
-    """inboxd takes numbers, too, when it parks a message.  That is harmless right behind a nextval."""
+    """inboxd uses sequences, too, when it parks a message.  That cannot disturb a lastval right after a nextval."""
     asks_alone = any("lastval" in step.tags and "write" not in step.tags for step in steps)
     applies = setup.is_long_running and asks_alone and "lastval or currval" in detail
     return {"lastval or currval of a connection that has outlived a message"} if applies else set()
@@ -70,12 +70,12 @@ def of_levels(setup, work):
 
 
 def of_sessions(earlier, steps):
-    """What connections that are open at the same time do to each other.
+    """Returns the reasons for a refusal that come from connections that are open at the same time.
 
     The `earlier` steps are those of other messages, which the same process may have run or not.  So a connection that
     they close counts as open.
     """
-    done, found = {}, set()  # the tags of each open connection
+    done, found = {}, set()  # `done` has the tags of each open connection
     for position, step in enumerate(earlier + steps):
         is_own = position >= len(earlier)
         if step.how in ("close", "drop"):

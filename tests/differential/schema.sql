@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- The tables and functions that generated programs use.
+-- Creates the tables and functions that generated programs use.
 
 CREATE SCHEMA a;
 CREATE SCHEMA b;
@@ -106,7 +106,7 @@ BEGIN
   RETURN c;
 END $$;
 
--- For threads and for several workers.  Nothing here shows who was first.
+-- Threads and parallel workers use the following tables, whose rows do not show who wrote first.
 CREATE TABLE counter (name text PRIMARY KEY, n int NOT NULL);
 CREATE TABLE job (id int PRIMARY KEY, taken int NOT NULL);
 CREATE TABLE booking (seat int);
@@ -170,7 +170,7 @@ GRANT ALL ON ALL SEQUENCES IN SCHEMA public TO PUBLIC;
 -- The other roles have no rights on ledger.
 CREATE TABLE ledger (tag text);
 
--- The test itself calls the rest, as a superuser.
+-- The following objects are for the test itself, which uses them as a superuser.
 DO $$
 DECLARE
   tables text[] := ARRAY(SELECT oid::regclass::text FROM pg_class

@@ -39,7 +39,7 @@ def fewer_statements(case):
 
 
 def smaller_cases(case):
-    """The cases with one part less; those that lose most come first."""
+    """Yields the cases that have one part less, beginning with those that lose the most."""
     messages = case.messages
     for index in reversed(range(len(messages) if len(messages) > 1 else 0)):
         yield replace(case, messages=without(messages, index))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The statements that programs are made of, by feature; the objects are those of schema.sql.
+"""Lists the statements that programs are made of, by feature; the objects are those of schema.sql.
 
 A phrase is one statement, or several with "; " between them.  In its text
 
@@ -52,7 +52,7 @@ READS = (
     Phrase("SELECT tenant(), current_user, current_schema, ?day::date, ?moment::timestamptz"),
 )
 
-# Every program has these, so that its state shows in the tables.
+# Every program has the common phrases, so that the state of its sessions shows in the tables.
 COMMON = READS + (
     Phrase("INSERT INTO item (tag, n) VALUES (?tag, ?n)", "write"),
     Phrase("INSERT INTO item (tag, n) VALUES (?tag, ?n)", "write"),
@@ -60,7 +60,7 @@ COMMON = READS + (
     Phrase("UPDATE stock SET units = units + ?n WHERE id = ?id", "write waits"),
 )
 
-# The handler sql joins these if they are its only statement.
+# The handler sql joins such a statement for several messages, if it has no other statement.
 JOINABLE = (
     Phrase("INSERT INTO plain (tag, n, day, at) VALUES (?tag, ?signed, ?day, ?moment)<| ON CONFLICT DO NOTHING>"),
     Phrase("INSERT INTO plain (tag, n) VALUES (?tag, ?signed)"),

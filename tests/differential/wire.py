@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""A small client of PostgreSQL's wire protocol that notes all that the server says.
+"""This small client of PostgreSQL's wire protocol notes all that the server says.
 
 A program is started for each message, so this imports only what is built into Python.
 """
@@ -7,7 +7,7 @@ import _socket
 
 TIMEOUT_S = 60
 LOST = "connection lost"
-REPORTED = ("DateStyle", "TimeZone")  # drivers read values by these
+REPORTED = ("DateStyle", "TimeZone")  # drivers need these settings to read values
 
 
 def number(value, size=4):
@@ -32,12 +32,12 @@ def row_of(payload):
 
 
 def errors_in(answer):
-    """The SQLSTATEs in an answer."""
+    """Returns the SQLSTATEs in an answer."""
     return [value for kind, value in answer if kind == "error"]
 
 
 class Connection:
-    """A session on a Unix socket.  An answer is a list of pairs: row, copy, tag, error, setting or status, and a value.
+    """Uses a Unix socket.  An answer is a list of pairs: row, copy, tag, error, setting or status, and a value.
 
     Methods raise OSError if the connection is lost.
     """
@@ -48,7 +48,7 @@ class Connection:
         self.received = b""
         self.status = "I"
         self.settings = {}
-        self.names = {}  # of prepared statements, by their text
+        self.names = {}  # maps the text of each prepared statement to its name
         self.names_used = 0
         self.parsing = []
 

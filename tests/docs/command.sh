@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
-# The nearest thing to a command of the pages that needs no root and changes only the directory INBOXD_TEST_HOST.
+# Imitates a command of the pages, but needs no root and changes only the directory INBOXD_TEST_HOST.
 # run.sh links it under the name of each command.  It refuses arguments that it does not know.
 set -euo pipefail
 host=$INBOXD_TEST_HOST
@@ -10,7 +10,7 @@ run_make() {
 	env -u MAKEFLAGS -u MAKELEVEL PATH="${PATH/"$host/bin:"/}" "$INBOXD_TEST_MAKE" --no-print-directory B="$INBOXD_TEST_BUILD" "$@"
 }
 
-# What the unit gives the service.  Programs that root starts find the same by themselves.
+# Sets up what the systemd unit gives the service.  Programs that root starts find the same by themselves.
 enter_service() {
 	local name file
 	export PGUSER=inboxd RUNTIME_DIRECTORY=$host/run CREDENTIALS_DIRECTORY=$host/credentials
@@ -19,7 +19,7 @@ enter_service() {
 	done < <(sed -n 's/^LoadCredential=//p' "$unit")
 }
 
-# The command lines of a setting of the unit.
+# Prints the command lines of a setting of the unit.
 commands_of() {
 	sed -n "s/^$1=+\?//p" "$unit" | sed -E "s,/(usr/local|etc)/,$host&,g; s/[$][$]/$/g"
 }
@@ -59,7 +59,7 @@ stop_service() {
 
 case "${0##*/} $*" in
 "make demo") INBOXD_DEMO_COUNT=200 run_make demo ;;
-"make check") run_make help | grep '^  check ' ;; # it runs this test
+"make check") run_make help | grep '^  check ' ;; # the real target would run this test again
 "make deb") run_make install DESTDIR="$host/package" ;;
 "apt-get install -y ./build/deb/inboxd_"*.deb)
 	cp -R "$host/package/." "$host"

@@ -30,6 +30,6 @@ def headings(page):
 
 
 def anchors(page):
-    """As GitHub and GitLab make them: the second heading with the same name gets "-1"."""
+    """Returns a page's anchors as GitHub and GitLab make them: the second heading with the same name gets "-1"."""
     names = [re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings(page)]
     return {f"{name}-{names[:i].count(name)}" if name in names[:i] else name for i, name in enumerate(names)}

@@ -24,7 +24,7 @@ HOST = os.environ.get("INBOXD_TEST_HOST", "")
 DEADLINE_S = 60
 # The service works by itself, so commands that only look at its work are repeated until they print what the page shows.
 LOOKS = re.compile(r"(?:(?:inboxctl (?:status|parked list)|.* psql .* -c .SELECT .*)\n)+")
-# What differs from run to run: times, durations, and a rate.
+# Times, durations and rates differ from run to run.
 VARIES = re.compile(r"\d{4}-\d\d-\d\dT[\d:]+Z|(\d+[ms] ?)+ ago|[\d.]+/s")
 
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-/* A body with any labels: a line each for type, content_type, content_encoding and the header
- * `compression`, and then the body.  Decoding keeps its bound, and a larger bound changes nothing
- * that fitted.  The body gives the same content after gzip, and is a copy of its decoded form. */
+/* The input is a body with any labels: a line each for type, content_type, content_encoding and the
+ * header `compression`, and then the body.  Decoding keeps its bound, and a larger bound changes
+ * nothing that fitted.  The body gives the same content after gzip, and is a copy of its decoded
+ * form. */
 #include "fuzz.h"
 
 #include "message/key.h"
@@ -27,7 +28,7 @@ static struct bytes content_of(const struct body *b, struct bytes sent)
 	return b->state == BODY_DECODED ? b->content : sent;
 }
 
-/* What is only taken out of its sections may be as large as it was sent. */
+/* A body that is only taken out of its sections may be as large as it was sent. */
 static void decode(struct body *b, const struct props *props, struct bytes sent, size_t most)
 {
 	struct err err;

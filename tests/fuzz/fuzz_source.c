@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: MIT */
-/* A source in a body: a line for the source, and then the body.  The source reads the same from its
- * own text.  required: fails only what is missing, a pointer finds the same in JSON that stands in
- * a string, and a fingerprint does not depend on how the JSON is written. */
+/* The input is a source in a body: a line for the source, and then the body.  The source reads the
+ * same from its own text.  required: fails only what is missing, a pointer finds the same in JSON
+ * that stands in a string, and a fingerprint does not depend on how the JSON is written. */
 #include "fuzz.h"
 
 #include "message/key.h"
 #include "message/maker.h"
 
-/* SOURCE_MISSHAPEN, which source_get never returns: the text is no source. */
+/* Returns SOURCE_MISSHAPEN, which source_get never returns, if the text is not a source. */
 static enum source_result get(
 	const char *text, struct bytes body, enum source_use use, struct buf *out)
 {
@@ -40,8 +40,8 @@ static void expect(const char *text, struct bytes body, enum source_use use,
 	assert(got == result && bytes_equal(buf_bytes(&other), buf_bytes(value)));
 }
 
-/* With other spaces and escapes; and each object begins with its last member once more, which
- * changes the order of the names but not the value that counts. */
+/* Writes a JSON value with other spaces and escapes.  Each object begins with its last member once
+ * more, which changes the order of the names but not the value that counts. */
 static void rewrite(const struct json *v, struct buf *out)
 {
 	AUTO(buf) struct buf text = {0};

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* A time as any publisher may write it.  What is read is small enough to count in milliseconds, and
- * is read the same when it is written as a date. */
+/* The input is a time as any publisher may write it.  What is read is small enough to count in
+ * milliseconds, and is read the same when it is written as a date. */
 #include "fuzz.h"
 
 #include "base/buf.h"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""A program for `concurrency`.  It answers when it has as many calls as its argument says, the youngest first.
+"""Tests `concurrency`.  The program answers when it has as many calls as its argument says, the youngest first.
 
 A body is its answer; "exit" ends the program then, and "never" gets no answer.  Of a body with several lines, each
 call of the message takes the next.

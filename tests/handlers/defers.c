@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-/* Its calls are log lines, and end with the next tick of a timer, without a thread.  handle writes
- * what collect has passed to it.  The message's key says what goes wrong, or its header "act":
- * reject, or retry:1. */
+/* The calls of this handler are log lines, and end with the next tick of a timer, without a thread.
+ * handle writes what collect has passed to it.  The message's key says what goes wrong, or its
+ * header "act": reject, or retry:1. */
 #include <inboxd/handler.h>
 
 #include <signal.h>

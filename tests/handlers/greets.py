@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""A program of the second protocol.  Each body is a list of answers: to the message, and to the word of its commit.
+"""Speaks the second protocol.  Each body is a list of answers: to the message, and to the notice of its commit.
 An answer's member "do" is Python, which runs first."""
 import json
 import os

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Its other side is busy for every 40th call, and then for the next one. */
+/* This handler reports a busy service for every 40th call, and for the call after it. */
 #include <inboxd/handler.h>
 
 static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)

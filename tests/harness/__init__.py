@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The harness of the tests in Python.  tests/run.py starts them; docs/testing.md has an example."""
+"""This package is the harness of the tests in Python.  tests/run.py starts them; docs/testing.md has an example."""
 from .builds import ROOT, Build, installed, made_once, present, shared
 from .processes import DEADLINE_S, Process, children, run, wait_for
 from .servers import Servers, administer, connect, console, postgres_program, query

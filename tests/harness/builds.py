@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The programs that are tested, and other files that are made once for all tests."""
+"""Provides the programs that are tested, and other files that are made once for all tests."""
 import dataclasses
 import fcntl
 import os
@@ -13,7 +13,10 @@ ROOT = Path(__file__).resolve().parents[2]
 
 @dataclasses.dataclass(frozen=True)
 class Build:
-    """The programs of one commit.  `directory` is where make has built them, or the PREFIX of an installation."""
+    """A build has the programs of one commit.
+
+    `directory` is where make has built them, or the PREFIX of an installation.
+    """
     source: Path
     directory: Path
     is_installed: bool = False
@@ -45,17 +48,17 @@ def made_once(directory, make):
 
 
 def shared(name, make):
-    """As made_once, for a directory outside the checkout that is removed after the last test."""
+    """Calls made_once for a directory outside the checkout, which is removed after the last test."""
     return made_once(Path(os.environ["INBOXD_TEST_SHARED"], name), make)
 
 
 def present():
-    """The build that is tested."""
+    """Returns the build that is tested."""
     return Build(ROOT, Path(os.environ["INBOXD_TEST_BUILD"]))
 
 
 def installed():
-    """The same after `make install`, or the Debian package that INBOXD_TEST_DEB names."""
+    """Returns the tested build after `make install`, or the Debian package that INBOXD_TEST_DEB names."""
     def install(root):
         if package := os.environ.get("INBOXD_TEST_DEB"):
             run(["dpkg-deb", "--extract", package, root])

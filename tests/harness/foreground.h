@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* inboxd as a command that ends by itself. */
+/* Runs inboxd as a command that ends by itself. */
 #ifndef INBOXD_TESTS_INTEGRATION_FOREGROUND_H
 #define INBOXD_TESTS_INTEGRATION_FOREGROUND_H
 

@@ -23,7 +23,7 @@ def run(command, status=0, timeout=DEADLINE_S, **options):
 
 
 def wait_for(condition, what="a condition", explain=str, seconds=DEADLINE_S, every_s=0.05):
-    """Returns the first true value of condition().  Fails after so many seconds, with `what` and explain()."""
+    """Returns the first true value of condition().  After `seconds` it fails, and shows `what` and explain()."""
     deadline = time.monotonic() + seconds
     while not (value := condition()):
         if time.monotonic() > deadline:
@@ -39,7 +39,7 @@ def children(pid):
 
 
 class Process(subprocess.Popen):
-    """A program in a session of its own, with its output in a file.  It dies with the thread that has started it."""
+    """Runs a program in a session of its own, with its output in a file.  It dies with the thread that started it."""
 
     def __init__(self, command, log_file, **options):
         self.name, self.log_file = Path(command[0]).name, Path(log_file)
@@ -54,7 +54,7 @@ class Process(subprocess.Popen):
         return f"{self.log_file} ends with\n{self.log()[-3000:]}"
 
     def wait_for(self, condition, what="a condition", **options):
-        """As wait_for, but fails at once if the process ends, and shows the end of its log."""
+        """Waits for a condition.  Fails at once if the process ends, and shows the end of its log."""
         def checked():
             code, value = self.poll(), condition()
             if not value and code is not None:
@@ -68,7 +68,7 @@ class Process(subprocess.Popen):
         return self.wait(DEADLINE_S)
 
     def kill(self):
-        """Sends SIGKILL to its whole process group, and waits for its end."""
+        """Sends SIGKILL to the whole process group, and waits until the process has ended."""
         if self.poll() is None:
             os.killpg(self.pid, signal.SIGKILL)
             self.wait()

@@ -5,7 +5,8 @@
 #include "base/buf.h"
 #include "base/fd.h"
 
-/* A copy of the page's text from behind `begin` up to `end`, or up to the end of the page. */
+/* Returns a copy of the page's text from behind `begin` up to `end`, or up to the end of the
+ * page. */
 static char *page_part(const char *begin, const char *end)
 {
 	static char page[1 << 16];

@@ -5,13 +5,13 @@
 
 #include "harness.h"
 
-/* The first block of code in this language in the publisher's section; NULL if there is none.  The
- * caller frees it. */
+/* Returns the first block of code in this language in the publisher's section, or NULL if there is
+ * none.  The caller frees the result. */
 char *publisher_block(const char *publisher, const char *language);
 
-/* Lines for a consumer, indented by four: the options in the publisher's row of the table, and
- * those in its section.  routes: what stands between the braces of that option; NULL if the row has
- * no route.  The caller frees the result. */
+/* Returns the options from the publisher's row of the table and from its section, as YAML that is
+ * indented by four.  `routes` is the text between the braces of the option routes, or NULL if the
+ * row has no route.  The caller frees the result. */
 char *publisher_options(const char *publisher, const char *routes);
 
 #endif

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The private PostgreSQL and RabbitMQ of tests/servers.sh.  The environment has their addresses."""
+"""Controls the private PostgreSQL and RabbitMQ of tests/servers.sh.  The environment has their addresses."""
 import contextlib
 import os
 import re
@@ -17,14 +17,15 @@ psycopg2.extensions.register_type(psycopg2.extensions.new_type(
 
 
 class Servers:
-    """The servers in a directory; by default those that are in use."""
+    """Controls the servers of a directory, by default those that are in use."""
 
     def __init__(self, directory=None):
         self.directory = Path(directory or os.environ["INBOXD_TEST_SERVERS"])
 
     def control(self, command, *arguments):
         """Runs a command of tests/servers.sh, such as end or begin."""
-        # tests/run.py kills what has this variable in the end, but the servers must first remove their data.
+        # At its end, tests/run.py kills each process that has INBOXD_TEST_SHARED.  The servers do not get the variable,
+        # because they must first remove their data.
         run(["env", "-u", "INBOXD_TEST_SHARED", ROOT / "tests/servers.sh", command, self.directory, *arguments],
             timeout=None, stdout=None, stderr=None)
 
@@ -34,7 +35,7 @@ class Servers:
 
     @contextlib.contextmanager
     def running(self, *options):
-        """Starts and uses them.  They also stop if this process is killed."""
+        """Starts the servers, and lets new sites use them.  They also stop if this process is killed."""
         try:
             self.control("start", "--owner", str(os.getpid()), *options)
             self.use()
@@ -67,13 +68,13 @@ def console(expression, node="rabbitmq", check=True):
 
 
 def postgres_program(name):
-    """psql or pg_dump, of the same version as the server."""
+    """Returns the path of psql or pg_dump in the same version as the server."""
     versions = sorted(Path("/usr/lib/postgresql").glob("*/bin"), key=lambda path: float(path.parent.name))
     return Path(os.environ.get("INBOXD_TEST_PGBIN") or versions[-1]) / name
 
 
 def connect(conninfo=None, **changes):
-    """A session in which each statement commits; by default one of the superuser."""
+    """Opens a session in autocommit mode, by default as the superuser."""
     connection = psycopg2.connect(conninfo or os.environ["INBOXD_TEST_ADMIN_CONNINFO"], client_encoding="UTF8",
                                   **changes)
     connection.autocommit = True
@@ -81,13 +82,13 @@ def connect(conninfo=None, **changes):
 
 
 def query(connection, statement, *parameters):
-    """The rows of a statement, as tuples; %s stands for a parameter."""
+    """Returns the rows of a statement, as tuples; %s stands for a parameter."""
     with connection.cursor() as cursor:
         cursor.execute(statement, parameters or None)
         return cursor.fetchall() if cursor.description is not None else []
 
 
 def administer(statement, *parameters, **changes):
-    """The rows of a statement in a new session of the superuser.  `changes` are those of connect()."""
+    """Runs a statement in a new session of the superuser, and returns its rows.  `changes` go to connect()."""
     with contextlib.closing(connect(**changes)) as connection:
         return query(connection, statement, *parameters)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""What one test has for itself: a database, a virtual host, a directory, and its daemons."""
+"""A site is what one test has for itself: a database, a virtual host, a directory, and its daemons."""
 import contextlib
 import functools
 import json
@@ -20,23 +20,23 @@ from .servers import administer, connect, console, postgres_program, query
 
 
 class Daemon(Process):
-    """An inboxd that runs.  Its `ctl` is that of the site, with the daemon's build and configuration."""
+    """Controls a running inboxd.  Its `ctl` runs inboxctl with the daemon's build and configuration."""
 
     def wait_until_ready(self):
-        """Until `inboxctl status` finds all its consumers healthy.  Returns the daemon."""
+        """Waits until `inboxctl status` finds all its consumers healthy.  Returns the daemon."""
         self.wait_for(lambda: self.ctl("status", status=None).returncode == 0, "its consumers")
         return self
 
     def reload(self):
-        """Lets it read its configuration again.  Returns whether it has accepted the file."""
-        self.wait_for(lambda: children(self.pid), "its start")  # until then SIGHUP may end it
+        """Lets the daemon read its configuration again.  Returns whether it has accepted the file."""
+        self.wait_for(lambda: children(self.pid), "its start")  # SIGHUP may end a daemon that has no children yet
         known = len(self.log())
         self.send_signal(signal.SIGHUP)
         answers = {"event=reloaded", "event=reload_refused"}
         return "event=reloaded" in self.wait_for(lambda: answers & set(self.log()[known:].split()), "the reload")
 
     def pids(self, role):
-        """Its processes of a role, such as "worker" or "consumer orders"."""
+        """Returns the pids of the daemon's processes of a role, such as "worker" or "consumer orders"."""
         found = []
         for pid in children(self.pid):
             with contextlib.suppress(FileNotFoundError, ProcessLookupError):
@@ -45,17 +45,17 @@ class Daemon(Process):
         return found
 
     def programs(self):
-        """The pids of the programs that its workers run."""
+        """Returns the pids of the programs that the daemon's workers run."""
         return [program for worker in self.pids("worker") for program in children(worker)]
 
 
 class Site(contextlib.ExitStack):
-    """A fresh database with its owner, a fresh virtual host and a directory, which all have the name `name`.
+    """A site is a new database with its owner, a virtual host and a directory, which all have the name `name`.
 
     close() kills its processes, and removes all but the directory.  Methods use the site's `build` unless they get
     another one, and its `config`, the file inboxd.yaml.  Its processes get the variables in `environment`.
     """
-    directories = []  # of the sites of the present test
+    directories = []  # each site of the current test adds its directory
 
     def __init__(self, label="site", build=None):
         super().__init__()
@@ -68,7 +68,8 @@ class Site(contextlib.ExitStack):
         self.environment = dict(os.environ)
         self.processes = []
         self.on_servers = self.enter_context(contextlib.ExitStack())
-        self.roles = self.on_servers.enter_context(contextlib.ExitStack())  # they go after the database
+        # Roles are dropped after the database.
+        self.roles = self.on_servers.enter_context(contextlib.ExitStack())
         self.role("")
         self.create_database()
         self.connection = self.connect()
@@ -95,20 +96,20 @@ class Site(contextlib.ExitStack):
                                             **{"dbname": self.name, "user": role or self.name, **changes})
 
     def libpq_variables(self):
-        """What lets a program connect as the owner without a conninfo."""
+        """Returns the variables that let a program connect as the owner without a conninfo."""
         return {"PGUSER": self.name, "PGDATABASE": self.name,
                 **{name: os.environ[f"INBOXD_TEST_{name}"] for name in ("PGHOST", "PGPORT", "PGPASSWORD")}}
 
     def connect(self, role=None, **changes):
-        """One more session, of the owner or of another role.  The superuser is postgres."""
+        """Opens one more session, of the owner or of another role.  The superuser is postgres."""
         return self.enter_context(contextlib.closing(connect(self.conninfo(role, **changes))))
 
     def sql(self, statement, *parameters):
-        """The rows of a statement that the owner executes."""
+        """Returns the rows of a statement that the owner executes."""
         return query(self.connection, statement, *parameters)
 
     def value(self, statement, *parameters):
-        """The only value of a statement."""
+        """Returns the only value of a statement."""
         (value,), = self.sql(statement, *parameters)
         return value
 
@@ -123,7 +124,7 @@ class Site(contextlib.ExitStack):
     # ---- the broker
 
     def create_virtual_host(self):
-        """Returns its URI."""
+        """Creates the site's virtual host, and returns its URI."""
         vhost = f'<<"{self.name}">>'
         console(f'rabbit_vhost:add({vhost}, <<"test">>), rabbit_auth_backend_internal:set_permissions('
                 f'<<"inboxd">>, {vhost}, <<".*">>, <<".*">>, <<".*">>, <<"test">>)')
@@ -131,12 +132,12 @@ class Site(contextlib.ExitStack):
         return os.environ["INBOXD_TEST_AMQP_URI"].removesuffix("%2F") + self.name
 
     def broker(self):
-        """A new connection of pika, which the caller closes."""
+        """Returns a new connection of pika, which the caller closes."""
         return pika.BlockingConnection(pika.URLParameters(self.uri + "?heartbeat=0"))
 
     @functools.cached_property
     def channel(self):
-        """A channel with confirms.  After a restart of the broker, `del site.channel` makes room for a new one."""
+        """Returns a cached channel with confirms.  After a restart of the broker, drop it by `del site.channel`."""
         connection = self.broker()
 
         @self.callback
@@ -152,7 +153,7 @@ class Site(contextlib.ExitStack):
             self.channel.queue_declare(queue, durable=True, arguments=arguments)
 
     def bind(self, queue, exchange, routing_key="#", kind="topic"):
-        """Declares both, too."""
+        """Declares a queue and an exchange, and binds the queue to the exchange."""
         self.declare(queue)
         self.channel.exchange_declare(exchange, kind)
         self.channel.queue_bind(queue, exchange, routing_key)
@@ -170,9 +171,9 @@ class Site(contextlib.ExitStack):
         return messages
 
     def queued(self, queue):
-        """The messages of a classic or quorum queue that are not acknowledged, delivered or not."""
+        """Counts the messages of a classic or quorum queue that are not acknowledged, delivered or not."""
         vhost = pika.URLParameters(self.uri).virtual_host
-        # What a quorum queue says in the usual way is some seconds old.
+        # The usual statistics of a quorum queue are some seconds old.
         return int(console(
             f'{{ok, Q}} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"{vhost}">>, queue, <<"{queue}">>)), '
             "case amqqueue:get_type(Q) of rabbit_quorum_queue -> "
@@ -197,12 +198,12 @@ class Site(contextlib.ExitStack):
         runtime.mkdir(exist_ok=True)
         config = {"broker": {"uri": self.uri}, "database": {"conninfo": self.conninfo(role)},
                   "handlers": {"directory": str((build or self.build).handlers)}, "runtime_directory": str(runtime)}
-        # By way of JSON, because YAML would write a value that occurs twice as an alias.
+        # The options pass through JSON, because YAML would write a value that occurs twice as an alias.
         for option, value in json.loads(json.dumps(options, default=os.fspath)).items():
             config[option] = {**config.get(option, {}), **value} if isinstance(value, dict) else value
         config = {option: value for option, value in config.items() if value is not None}
         path = self.directory / f"{name}.yaml"
-        path.touch(mode=0o600)  # it has passwords
+        path.touch(mode=0o600)  # the file contains passwords
         path.write_text(yaml.dump(config, Dumper=yaml.CSafeDumper, sort_keys=False, width=10000) + text, "utf-8")
         return path
 
@@ -226,15 +227,15 @@ class Site(contextlib.ExitStack):
         return process
 
     def log(self):
-        """What all its processes have written, one after the other."""
+        """Returns the logs of all processes of the site, one after the other."""
         return "".join(process.log() for process in self.processes)
 
     def wait_for(self, condition, what="a condition", **options):
-        """As wait_for, and shows the ends of the last logs."""
+        """Waits for a condition.  A failure shows the ends of the last logs."""
         return wait_for(condition, what, lambda: "\n".join(map(Process.explain, self.processes[-3:])), **options)
 
     def reserve_port(self):
-        """A port of the loopback address that refuses connections until a server of the test listens on it."""
+        """Returns a loopback port that refuses connections until a server of the test listens on it."""
         holder = self.enter_context(socket.socket())
         holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         holder.bind(("127.0.0.1", 0))

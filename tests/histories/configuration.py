@@ -60,7 +60,7 @@ def consumer_of(settings: Settings, queue: str, url: str) -> dict:
 
 
 def is_valid(settings: Settings) -> bool:
-    """Whether inboxd accepts the settings, and the handler's own key is the same as the consumer's."""
+    """Returns whether inboxd accepts the settings, and the handler's own key is the same as the consumer's."""
     if settings.concurrency > 1 and (settings.handler == "sql" or settings.dedup != "inbox"):
         return False
     return settings.dedup != "own_key" or (settings.handler, settings.key, settings.fingerprint, settings.route) == (
@@ -72,7 +72,7 @@ def iso(seconds: float) -> str:
 
 
 def message_of(content: Content, due_at: float) -> tuple[bytes, dict, dict]:
-    """The body, the properties and the headers."""
+    """Returns the body, the properties and the headers of the AMQP message for a content."""
     seconds = FIRST_VERSION_S + 60 * content.version
     version = {"s": seconds, "ms": seconds * 10**3, "us": seconds * 10**6, "iso": iso(seconds)}[content.unit]
     headers = {"content": f"<{content.number}>", "account": content.account, "iban": f"DE-{content.account}",

@@ -23,14 +23,14 @@ from steps import BURST, WITHOUT_BODY, Content, Settings, Step, content_of, step
 SOON_S = 3
 NOTICE_S = 2.5  # a daemon looks for the changes of operators every two seconds
 LEASE_S = HANDLER_TIMEOUT_S + 4
-LONGEST_LEASE_S = 3 * HANDLER_TIMEOUT_S + 31  # of a retry whose worker was killed
+LONGEST_LEASE_S = 3 * HANDLER_TIMEOUT_S + 31  # a retry whose worker was killed stays leased this long
 ROWS = """SELECT id, p.properties, v.state, v.reason, date_part('epoch', v.next_at), date_part('epoch', v.changed_at),
             to_jsonb(v) ->> 'phase'
           FROM messaging.parked_view v JOIN messaging.parked p USING (id) ORDER BY id"""
 
 
 def new_site() -> Site:
-    """A site for one history after the other."""
+    """Creates a site on which histories run one after the other."""
     site = Site("histories")
     site.sql((ROOT / "tests/histories/schema.sql").read_text())
     site.configure({"consumers": {CONSUMER: consumer_of(Settings(), "none", "")}})
@@ -42,13 +42,14 @@ def new_site() -> Site:
 
 
 class Driver(contextlib.ExitStack):
-    """One history.  The method do_VERB runs a step."""
+    """Runs one history.  The method do_VERB runs a step."""
 
     def __init__(self, site: Site):
         super().__init__()
         self.site, self.record = site, Record()
         self.name, self.queue = CONSUMER, f"payments-{secrets.token_hex(4)}"
-        self.written = self.accepted = self.loaded = Settings()  # in the file, the database and the first daemon
+        # The file has the written settings, the database the accepted ones, and the first daemon the loaded ones.
+        self.written = self.accepted = self.loaded = Settings()
         self.standby: Daemon | None = None
         self.logs: list = []
         self.is_paused = self.is_stuck = False
@@ -168,7 +169,7 @@ class Driver(contextlib.ExitStack):
         return daemon
 
     def wait_for_consumer(self, daemon: Daemon, known: int) -> None:
-        """Until it consumes, or says why it does not."""
+        """Waits until the daemon consumes, or logs why it does not."""
         daemon.wait_for(lambda: re.search(r"event=(consuming|\w*paus)|level=error", daemon.log()[known:]), "a consumer")
 
     def start_first(self) -> None:
@@ -176,7 +177,7 @@ class Driver(contextlib.ExitStack):
         self.end_periods()
 
     def end_periods(self) -> None:
-        """The first daemon now has no other settings than those of its file."""
+        """Records that the first daemon now has no other settings than those of its file."""
         self.loaded = self.written
         for period in self.record.periods[:-1]:
             if not period.is_standby:
@@ -286,7 +287,7 @@ class Driver(contextlib.ExitStack):
         self.site.sql("UPDATE messaging.inbox SET at = at - interval '8 days'")
         self.site.sql("UPDATE messaging.parked SET changed_at = changed_at - interval '8 days' "
                       "WHERE state = 'discarded'")
-        self.start_first()  # its janitor begins at once
+        self.start_first()  # the janitor of a new daemon begins at once
         self.record.commands.append(Command("age", "all", before, self.look(), list(self.record.contents.values())))
 
     # ---- operators
@@ -315,7 +316,8 @@ class Driver(contextlib.ExitStack):
         result = json.loads(self.ctl("parked", *words, *selection, "--json").stdout or "{}")
         refusals = {each["id"]: each["reason"] for each in result.get("refused", ())}
         after = self.look()
-        if verb == "discard":  # it takes other contents along, and rows may have come and gone since `before`
+        # A discard also changes other contents, and rows may have come and gone since the snapshot `before`.
+        if verb == "discard":
             known = {row.id for row in before.rows if row.state == "discarded"}
             rows = rows if isinstance(target, int) else []
             rows += [row for row in after.rows if row.state == "discarded" and row.id not in known]
@@ -376,7 +378,7 @@ class Driver(contextlib.ExitStack):
         self.ctl("pause", self.name)
         self.is_paused = True
         if not self.endpoint.held:
-            with contextlib.suppress(AssertionError):  # it may have another reason not to work
+            with contextlib.suppress(AssertionError):  # the status may show another reason not to work
                 self.site.wait_for(lambda: "paus" in self.status(self.daemon).get("state", ""), seconds=5, every_s=0.7)
 
     def do_resume(self) -> None:
@@ -418,7 +420,7 @@ class Driver(contextlib.ExitStack):
         if {self.accepted, *self.record.settings()} != {self.written}:
             self.do(step("accept"))
             self.do(step("reload"))
-        # Otherwise the first daemon would wait a minute before it takes over the rows of the standby.
+        # Unless the standby seems silent for long, the first daemon waits a minute before it takes over its rows.
         if self.standby and self.site.value("SELECT to_regclass('messaging.rules')"):
             self.site.sql("UPDATE messaging.rules SET asked_at = now() - interval '1 hour'")
         if any(row.is_open for row in self.look().rows) or self.record.snapshots[-1].queued:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""A payment service on the loopback address.  Its answers are:
+"""Imitates a payment service on the loopback address.  Its answers are:
 
 200            it books
 402            it rejects the payment, unless it has booked this idempotency key

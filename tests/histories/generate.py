@@ -12,17 +12,17 @@ from configuration import is_valid
 from driver import Driver
 from steps import BURST, Content, Settings, Step, content_of, fields_of, step
 
-# The share of the histories that have each feature.  One with the name of a setting changes that setting.
+# Each feature occurs in this share of the histories.  A feature with the name of a setting changes that setting.
 FEATURES = {
     "failures": 0.55, "delays": 0.5, "order": 0.35, "routes": 0.25, "copies": 0.35, "corrections": 0.5, "damage": 0.3,
     "retry": 0.45, "discard": 0.5, "edit": 0.12, "marks": 0.1, "pause": 0.1, "moves": 0.2, "kills": 0.1,
     "maintenance": 0.06, "limits": 0.1, "holds": 0.2, "standby": 0.5,
     "key": 0.12, "fingerprint": 0.08, "entity": 0.12, "refunds": 0.14, "others": 0.04, "not_before": 0.06,
     "version": 0.08, "max_bytes": 0.08, "late": 0.08}
-# Features that mean nothing without another one.
+# Each of these features has no effect without the other one.
 NEEDS = {"limits": "failures", "key": "copies", "fingerprint": "corrections", "entity": "order", "refunds": "routes",
          "others": "routes", "not_before": "delays", "version": "order", "late": "delays"}
-# The values between which a setting changes.
+# A history changes each setting between these values.
 CHANGES = {"key": ("message_id", "json", "routed"), "fingerprint": ("body", "amount"), "refunds": ("no", "yes"),
            "entity": ("account", "iban", "account", "iban", "none"), "others": ("park", "ignore"),
            "not_before": ("no", "yes"), "version": ("no", "yes"), "max_bytes": ("16MiB", "1KiB")}
@@ -40,7 +40,8 @@ class Generator(random.Random):
         self.times = self.sample(["soon", "soon", "soon", "far", "far", "past"], 2) + ["none"]
         self.times += ["soon"] * 3 * self.has("late")
         self.changing = [name for name in CHANGES if self.has(name)]
-        self.messages = self.choice([1, 2, 4]) + 2 * self.has("order")  # further ones are rare
+        # New messages become rare once this many are parked.
+        self.messages = self.choice([1, 2, 4]) + 2 * self.has("order")
         self.number = 0
 
     def has(self, feature: str) -> bool:
@@ -86,7 +87,7 @@ class Generator(random.Random):
         return content_of(self.number, **fields)
 
     def variant(self, content: Content, is_correction: bool) -> Content:
-        """Another content of the same message.  A correction repairs the damage, if there is any."""
+        """Returns another content of the same message.  A correction repairs the damage, if there is any."""
         self.number += 1
         content = replace(content, number=self.number)
         if not is_correction:
@@ -101,7 +102,7 @@ class Generator(random.Random):
                                               [{"at": self.choice(self.times)}] * self.has("delays")))
 
     def weights(self, driver: Driver) -> dict[str, float]:
-        """How likely each kind of step is now."""
+        """Returns how likely each kind of step is now."""
         has, record = self.has, driver.record
         now = record.snapshots[-1]
         states = {row.state for row in now.rows}

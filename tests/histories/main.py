@@ -30,7 +30,7 @@ PROGRESS_S = 60
 class Result:
     name: str
     steps: list[Step]
-    violations: dict[str, model.Violation]  # the first of each rule
+    violations: dict[str, model.Violation]  # only the first violation of each rule is kept
     timeline: str
     seconds: float
 
@@ -54,7 +54,7 @@ def parse_arguments() -> argparse.Namespace:
 
 
 class Lane:
-    """The work of one process of the pool."""
+    """Does the work of one process of the pool."""
     site = None
 
     @classmethod

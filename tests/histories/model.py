@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""What may become of each message, according to the manuals.
+"""Says what may become of each message, according to the manuals.
 
 Each rule reads the record of a whole history, and yields its violations.  Where the record does not prove the order of
 two events, or which settings were in use, the rules assume whatever excuses inboxd.
@@ -76,7 +76,7 @@ def is_late(row: Row, snapshot: Snapshot) -> bool:
 
 
 def is_selected(verb: str, target: str, row: Row, snapshot: Snapshot) -> bool:
-    """Whether --all, or --state TARGET, selects the row."""
+    """Returns whether --all, or --state TARGET, selects the row."""
     if target == "late":
         return is_late(row, snapshot)
     states = {"retry": "failed waiting", "discard": "failed waiting mismatch unresolved", "restore": "discarded"}
@@ -90,14 +90,14 @@ def effects(record: Record) -> list[Call]:
 
 
 def completed(record: Record, until: float = math.inf) -> list[Content]:
-    """The contents that inboxd may take as done."""
+    """Returns the contents that inboxd may take as done."""
     resolved = [row.content for command in record.commands if command.verb == "done" and command.before.ended <= until
                 for row in command.before.rows if row.content.message in {each.message for each in command.contents}]
     return [call.content for call in record.calls if call.answer == 200 and call.ended <= until] + resolved
 
 
 def unknown_since(record: Record, content: Content) -> float:
-    """From this time on, inboxd may not have known the outcome of a call for the message."""
+    """Returns the time from which inboxd may not have known the outcome of a call for the message."""
     if record.settings()[0].handler == "sql":
         return math.inf
     calls = [call for call in record.calls if call.content.message == content.message]
@@ -124,7 +124,10 @@ def is_revived(record: Record, content: Content, begun: float, ended: float) -> 
 
 
 def is_discard_undone(record: Record, content: Content, begun: float, ended: float) -> bool:
-    """By an operator, or by a copy from the publisher.  A dead letter counts only if it may not find its row."""
+    """Returns whether an operator, or a copy from the publisher, may have undone a discard.
+
+    A dead letter that is moved back counts only if inboxd may fail to find its discarded row.
+    """
     settings = record.settings(0, ended)
     finds_row = (len({replace(each, limit="none") for each in settings}) == 1 and
                  not record.commands_on(content, "age", begun, ended))
@@ -135,7 +138,7 @@ def is_discard_undone(record: Record, content: Content, begun: float, ended: flo
 
 
 def departures(record: Record) -> Iterator[tuple[Content, Snapshot, Snapshot]]:
-    """Each time that a content has left both queue and table: the last snapshot before it, and the first after it."""
+    """Yields a content each time that it has left both queue and table, with the snapshots before and after."""
     for content in dict.fromkeys(arrival.content for arrival in record.arrivals):
         arrivals, last = record.arrivals_of(content), None
         for before, now in itertools.pairwise(record.snapshots):
@@ -147,7 +150,7 @@ def departures(record: Record) -> Iterator[tuple[Content, Snapshot, Snapshot]]:
 
 
 def skipped_contents(record: Record) -> dict[Content, Snapshot]:
-    """Those that have left without an effect and without an operator, each with the last snapshot before that."""
+    """Maps each content that has left without an effect and without an operator to the last snapshot before that."""
     done = completed(record)
     return {content: last for content, last, _ in departures(record)
             if content not in done and not any(row.state == "discarded" for row in last.rows_of(content))}
@@ -160,7 +163,7 @@ def is_stale(record: Record, content: Content, until: float) -> bool:
 
 
 def place_of(record: Record, content: Content) -> float:
-    """The place in the order of its entity, at the latest.  A correction takes the place of a failed message."""
+    """Returns a content's latest possible place in its entity's order.  A correction takes a failed one's place."""
     arrival = record.arrivals_of(content)[0]
     places = [arrival.begun]
     for row in record.before(arrival.begun).rows:
@@ -331,7 +334,7 @@ def nothing_is_lost(record: Record) -> Iterator[Violation]:
             share_key(content, other, each) and record.first_sent(other) > record.first_sent(content)
             for other in done for each in settings)
         is_expired = record.commands_on(content, "age", ended=now.ended) and not last.is_open(content)
-        # What is parked is ignored only if an operator has asked for another look at it.
+        # A parked message is ignored only if an operator has let it run again.
         may_ignore = any(is_ignored(content, each) for each in record.settings(last.begun, now.ended)) and (
             not last.rows_of(content) or record.commands_on(content, "retry edit again", ended=now.ended))
         if not (is_duplicate or is_superseded or may_ignore or (is_expired and last.rows_of(content)) or
@@ -428,7 +431,7 @@ def commands_follow_the_table(record: Record) -> Iterator[Violation]:
     for command in record.commands if record.transitions else ():
         before, after = command.before, command.after
         event = "resolve" if command.verb in ("done", "again") else command.verb
-        # Only if no daemon has had work is it certain in which state the command has found the row.
+        # The state in which the command has found the row is certain only if no daemon has had work.
         is_at_rest = not before.queued and len(set(record.settings(0, after.ended))) == 1 and all(
             row.next_at is None or row.next_at > after.ended + 600 for row in before.rows)
         rows = [row for row in before.rows if row.content.number == command.target]
@@ -474,6 +477,6 @@ RULES = [at_most_one_effect, no_effect_after_discard, not_before_its_time, unusa
 
 
 def check(record: Record, names: list[str] | None) -> dict[str, Violation]:
-    """The first violation of each rule, or of those with these names."""
+    """Returns the first violation of each rule, or of the rules with these names."""
     return {rule.__name__: violation for rule in RULES if not names or rule.__name__ in names
             for violation in itertools.islice(rule(record), 1)}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""What was done and seen during one history.  Times are seconds of this host's clock, which the database shares."""
+"""Records what was done and seen in one history.  Times are seconds of this host's clock, which the database shares."""
 import math
 from dataclasses import dataclass, field
 
@@ -9,14 +9,14 @@ from steps import Content, Settings, Step
 
 @dataclass(frozen=True)
 class Row:
-    """A row of parked_view."""
+    """Holds a row of parked_view."""
     id: int
     content: Content
     state: str
     reason: str
     next_at: float | None
     changed_at: float
-    phase: str | None  # the state as docs/states.md names it; the first releases lack this column
+    phase: str | None  # docs/states.md lists the phases; the first releases lack this column
 
     @property
     def is_open(self) -> bool:
@@ -29,10 +29,10 @@ class Row:
 
 @dataclass
 class Snapshot:
-    """The log, the queue and the parked messages, read in this order between two times."""
+    """Holds the log, the queue and the parked messages, read in this order between two times."""
     begun: float
     ended: float
-    log: str  # since the snapshot before
+    log: str  # has only the lines since the previous snapshot
     queued: int
     rows: list[Row]
 
@@ -50,12 +50,12 @@ class Arrival:
     begun: float
     ended: float = math.inf
     replaces: Content | None = None
-    is_ours: bool = False  # a dead letter of inboxd
+    is_ours: bool = False  # the message is a dead letter that inboxd has published
 
 
 @dataclass
 class Call:
-    """A request to the endpoint, or a committed call of the SQL function."""
+    """A call is a request to the endpoint, or a committed call of the SQL function."""
     content: Content
     kind: str
     answer: int | str
@@ -66,13 +66,13 @@ class Call:
 
 @dataclass
 class Command:
-    """A command of an operator.  `contents` are those for which it has reported success."""
+    """Records a command of an operator.  `contents` are those for which it has reported success."""
     verb: str
     target: int | str
     before: Snapshot
     after: Snapshot
     contents: list[Content]
-    refusals: dict[int, str] = field(default_factory=dict)  # by the id of the row
+    refusals: dict[int, str] = field(default_factory=dict)  # maps the id of a row to the reason
     option: str = ""  # is --all, --state or --key, or empty if the command was given ids
 
 
@@ -97,9 +97,9 @@ class Record:
     commands: list[Command] = field(default_factory=list)
     snapshots: list[Snapshot] = field(default_factory=list)
     kills: list[float] = field(default_factory=list)
-    hidden_late: list[Row] = field(default_factory=list)  # late while inboxctl status did not say so
-    keys: list[str] = field(default_factory=list)         # of inbox_view, at the end
-    skipped: int | None = None                            # duplicates, stale and ignored, as the daemon counts them
+    hidden_late: list[Row] = field(default_factory=list)  # these rows were late, and inboxctl did not say so
+    keys: list[str] = field(default_factory=list)         # inbox_view has these keys at the end
+    skipped: int | None = None                            # the daemon counted so many as duplicate, stale or ignored
     notes: list[tuple[float, str]] = field(default_factory=list)
 
     def before(self, time: float) -> Snapshot:
@@ -109,7 +109,7 @@ class Record:
         return next((each for each in self.snapshots if each.begun >= time), self.snapshots[-1])
 
     def settings(self, begun: float = 0, ended: float = math.inf) -> list[Settings]:
-        """All that any daemon may have used between the two times."""
+        """Returns all settings that any daemon may have used between the two times."""
         return [period.settings for period in self.periods if period.begun <= ended and period.ended >= begun]
 
     def arrivals_of(self, content: Content) -> list[Arrival]:
@@ -122,7 +122,7 @@ class Record:
         return any(arrival.begun <= ended and arrival.ended > begun for arrival in self.arrivals_of(content))
 
     def commands_on(self, content: Content, verbs: str, begun: float = 0, ended: float = math.inf) -> list[Command]:
-        """The commands that have succeeded for any content of the same message, possibly between the two times."""
+        """Returns the commands that succeeded for any content of the same message, possibly between the two times."""
         return [command for command in self.commands
                 if command.verb in verbs.split() and command.before.ended <= ended and command.after.begun >= begun
                 and any(other.message == content.message for other in command.contents)]

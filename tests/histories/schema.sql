@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- What the handler sql calls in place of the endpoint.
+-- The handler sql calls the function book, as the handler http calls the endpoint.
 
 CREATE TABLE booking (content integer, kind text, at timestamptz DEFAULT clock_timestamp());
 CREATE TABLE own (id text PRIMARY KEY, amount integer);
@@ -19,7 +19,7 @@ BEGIN
   INSERT INTO booking VALUES (btrim(content, '<>')::integer, kind);
 END $$;
 
--- Much cheaper than a new database for each history.
+-- Emptying the tables is much cheaper than a new database for each history.
 CREATE PROCEDURE empty_tables() LANGUAGE plpgsql AS $$
 BEGIN
   EXECUTE (SELECT 'TRUNCATE ' || string_agg(format('%I.%I', schemaname, tablename), ', ') FROM pg_tables

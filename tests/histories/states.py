@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: MIT
-"""The table of states and transitions, as docs/states.md and the schema have it."""
+"""Reads the table of states and transitions, as docs/states.md and the schema have it."""
 import re
 
 from harness import ROOT, Site
 
-Table = dict[tuple[str, str], set[str]]  # the next states, by state and event; an event that is refused has no entry
+Table = dict[tuple[str, str], set[str]]  # maps a state and an event to the next states; a refused event is absent
 
 
 def of_manual() -> Table:
@@ -15,7 +15,10 @@ def of_manual() -> Table:
 
 
 def table(site: Site) -> Table:
-    """Fails if manual and schema differ.  The table is empty for a release that has none."""
+    """Returns the table of transitions, which is empty for a release without one.
+
+    Fails if manual and schema differ.
+    """
     if not site.value("SELECT to_regproc('messaging.transitions')"):
         return {}
     manual, rows = of_manual(), site.sql("SELECT state, event, next FROM messaging.transitions()")
@@ -26,6 +29,6 @@ def table(site: Site) -> Table:
 
 
 def reachable(transitions: Table, states: set[str]) -> set[str]:
-    """Where daemons can take a row from these states, in any number of transitions."""
+    """Returns the states to which daemons can take a row from these states, in any number of transitions."""
     more = states.union(*(transitions.get((state, "daemon"), ()) for state in states))
     return states if more == states else reachable(transitions, more)

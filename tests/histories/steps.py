@@ -34,24 +34,24 @@ from dataclasses import dataclass
 
 BURST = 10
 WITHOUT_BODY = 1000  # a dead letter of content N that lacks the body counts as content N + WITHOUT_BODY
-LIMIT = 2  # the value of the option that Settings.limit names
+LIMIT = 2  # the option that Settings.limit names has this value
 BREAKER_PAUSE_S = 1
 
 
 @dataclass(frozen=True)
 class Content:
-    """What a publisher sends.  The number is in a header, so two contents always differ in an irrelevant part."""
+    """A content is what a publisher sends.  Its number is in a header, so two contents are never exact copies."""
     number: int
-    message: int = 0      # json:/id; by default the number
-    id: str = "a"         # the end of message_id: some publishers make a new one for each copy
-    amount: int = 100     # in each fingerprint
-    payee: str = "ann"    # only in the fingerprint "body"
-    account: str = "x"    # the headers account and iban, which name the same entity in two ways
-    version: int = 0      # minutes after a fixed time; by default the number of the message
-    unit: str = "s"       # of the version: s, ms, us or iso
-    at: str = "none"      # its time: none, past, soon, far, or the unusable values dotted and digits
-    kind: str = "book"    # routing key and type: book, refund, or bok, which never has a route
-    body: str = "json"    # or damaged: it has the label gzip, and cannot be decoded
+    message: int = 0      # is sent as json:/id; the default is the content's number
+    id: str = "a"         # ends the message_id, because some publishers make a new id for each copy
+    amount: int = 100     # is a part of every fingerprint
+    payee: str = "ann"    # is a part of the fingerprint "body" only
+    account: str = "x"    # is sent in the headers account and iban, which name the same entity in two ways
+    version: int = 0      # counts minutes after a fixed time; the default is the number of the message
+    unit: str = "s"       # the version is written as s, ms, us or iso
+    at: str = "none"      # the time is none, past, soon, far, or one of the unusable values dotted and digits
+    kind: str = "book"    # routing key and type are book, refund, or bok, which never has a route
+    body: str = "json"    # with "damaged", the body has the label gzip, and cannot be decoded
     size: str = "small"   # with "large", spaces make the body longer than 1 KiB
 
     @property
@@ -61,7 +61,7 @@ class Content:
 
 @dataclass(frozen=True)
 class Settings:
-    """A configuration; configuration.py has its YAML."""
+    """Describes a configuration, which configuration.py turns into options."""
     handler: str = "sql"       # sql, http, or idempotent: http with that option
     dedup: str = "inbox"
     workers: int = 1
@@ -72,14 +72,14 @@ class Settings:
     version: str = "no"
     not_before: str = "no"
     route: str = "none"        # none, routing_key or type
-    refunds: str = "no"        # whether the kind refund has a route
-    options: str = "differ"    # or same: both routes share one instance of their handler
-    others: str = "park"       # park or ignore: the kinds without a route
+    refunds: str = "no"        # with "yes", the kind refund has a route
+    options: str = "differ"    # with "same", both routes share one instance of their handler
+    others: str = "park"       # with "ignore", the kinds without a route are ignored
     retries: str = "quick"     # the second attempt follows at once, or with slow after an hour
     dead_letter: str = "no"
     limit: str = "none"        # none, parked (parked.max) or breaker (breaker.failures)
     max_bytes: str = "16MiB"   # the option max_message_bytes is 16MiB or 1KiB
-    clock: str = "right"       # or ahead: the daemon's clock is an hour ahead
+    clock: str = "right"       # with "ahead", the daemon's clock is an hour ahead
 
 
 @dataclass(frozen=True)
@@ -113,7 +113,7 @@ def content_of(number: int, **fields) -> Content:
 
 
 def fields_of(value: Content | Settings) -> dict:
-    """The fields that a step must name."""
+    """Returns the fields that differ from their defaults, so that a step must name them."""
     usual = {"message": value.number, "version": value.message} if isinstance(value, Content) else {}
     return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)
             if field.name != "number" and getattr(value, field.name) != usual.get(field.name, field.default)}

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""proton_publish.py QUEUE COUNT: COUNT messages by AMQP 1.0 through Qpid Proton, each twice.  The ids are strings,
+"""proton_publish.py QUEUE COUNT sends COUNT messages by AMQP 1.0 through Qpid Proton, each twice.  The ids are strings,
 UUIDs and binary in turn, and the bodies are strings and data."""
 import json
 import os

@@ -1,7 +1,7 @@
 <?php
 // SPDX-License-Identifier: MIT
-// symfony_publish.php QUEUE COUNT: COUNT messages through the AMQP transport of Symfony Messenger, as JSON and with a
-// message id.  Each is sent again with the stamp of a retry.
+// symfony_publish.php QUEUE COUNT sends COUNT messages through the AMQP transport of Symfony Messenger, as JSON and
+// with a message id.  Each is sent again with the stamp of a retry.
 
 namespace App\Message;
 

@@ -12,7 +12,7 @@ from release import RECORDINGS, built, git
 
 
 def copy_handlers(source, out):
-    """The public headers and the example handlers, unchanged, for test_handlers.py."""
+    """Copies the public headers and the example handlers, unchanged, for test_handlers.py."""
     shutil.copytree(next(source.glob("src/*/inboxd/handler.h")).parent, out / "include/inboxd")
     (out / "examples").mkdir()
     # sql.c is not installed as an example, but it is the largest handler that needs the header only.

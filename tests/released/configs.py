@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The configurations of a release, in its folder configs/.
+"""Reads and records the configurations of a release, in its folder configs/.
 
 Each is NAME/inboxd.yaml with the files beside it.  NAME/printed.yaml is what the release's --print-config made of it.
 It is written only if the release's --check accepts the configuration, and begins with the hash of what was accepted.
@@ -17,7 +17,7 @@ from release import HERE, releases
 
 
 def of(folder):
-    """The directories of the configurations in a release's folder."""
+    """Returns the directories of the configurations in a release's folder."""
     return sorted(path.parent for path in folder.glob("configs/*/inboxd.yaml"))
 
 
@@ -26,17 +26,17 @@ def files(config):
 
 
 def load(text):
-    """All scalars are texts, as for inboxd."""
+    """Parses YAML, and keeps all scalars as texts, as inboxd does."""
     return yaml.load(text, yaml.BaseLoader)
 
 
 def first_line(config):
-    """The first line of printed.yaml."""
+    """Returns the first line of printed.yaml."""
     return f"# accepted: {hashlib.sha256(b''.join(file.read_bytes() for file in files(config))).hexdigest()}\n"
 
 
 def printed(build, config):
-    """What a build makes of a configuration, without the places of both.  Fails if --check refuses it."""
+    """Returns a configuration as a build prints it, without the paths of either.  Fails if --check refuses it."""
     inboxd = [build.inboxd, "-c", config / "inboxd.yaml"]
     env = {"HANDLERS": str(build.handlers), "CONFIG": str(config), "WORKERS": "3", "EMPTY": ""}
     run([*inboxd, "--check"], env=env)
@@ -45,7 +45,7 @@ def printed(build, config):
 
 
 def used(config):
-    """The lines `option` and `word` that a configuration uses, among others that are no names."""
+    """Lists the lines `option` and `word` that a configuration uses, and some lines that are not public names."""
     def walk(value, path):
         if isinstance(value, str):
             yield f"word {path} {value}"
@@ -63,14 +63,14 @@ def used(config):
                 yield from walk(inner, value["handler"])
             else:
                 yield from walk(inner, inner_path)
-            if isinstance(inner, str):  # a map of words, such as exit_codes
+            if isinstance(inner, str):  # the option is a map of words, such as exit_codes
                 yield f"word {path} {inner}"
 
     return {line for file in files(config) for line in walk(load(file.read_text()), "")}
 
 
 def unused(folder, names):
-    """The options among names, and their words, that no configuration in the folder uses."""
+    """Returns the options among names, and their words, that no configuration in the folder uses."""
     options = {name for name in names if name.startswith("option ")}
     words = {name for name in names if name.startswith("word ") and f"option {name.split()[1]}" in options}
     return sorted((options | words).difference(*map(used, of(folder))))

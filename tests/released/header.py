@@ -16,18 +16,18 @@ LANGUAGES = {"c": [*shlex.split(os.environ.get("CC", "cc")), "-std=gnu11", "-x",
 
 @dataclasses.dataclass(frozen=True)
 class Header:
-    """The header of a release, whose commit is its name, or the present one."""
+    """Represents the present header, or that of a release.  A release's header is named by its commit."""
     name: str
     directory: Path
 
     @functools.cached_property
     def text(self):
-        """Without comments."""
+        """Returns the text of the header without comments."""
         return re.sub(r"/\*.*?\*/", "", (self.directory / "inboxd" / "handler.h").read_text(), flags=re.S)
 
     @functools.cached_property
     def structs(self):
-        """The declarations between the braces, by the name of the struct."""
+        """Maps the name of each struct to the declarations of its members."""
         return dict(re.findall(r"^struct (\w+) \{(.*?)^\};", self.text, re.S | re.M))
 
     def fields(self, struct):
@@ -39,7 +39,7 @@ class Header:
 
     @property
     def functions(self):
-        """Those of the host."""
+        """Returns the functions of struct inboxd_host."""
         return re.findall(r"\(\*(\w+)\)\(", self.structs["inboxd_host"])
 
     @property
@@ -52,7 +52,7 @@ class Header:
 
     @property
     def constants(self):
-        """The members of enums, and the macros that are numbers."""
+        """Returns the members of enums, and the macros that are numbers."""
         members = [member.split("=")[0].strip() for body in re.findall(r"^enum[^{;]*\{(.*?)\}", self.text, re.S | re.M)
                    for member in body.split(",") if member.strip()]
         return members + re.findall(r"^#define (\w+) \(?(?:U?INT\d+_C\()?-?\d", self.text, re.M)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The public names of a build, as lines `kind name`."""
+"""Lists the public names of a build, as lines `kind name`."""
 import names_commands
 import names_installed
 import names_log
@@ -9,7 +9,7 @@ import names_sql
 
 
 def collect(build):
-    """The set of all names.  Each of the modules describes its kinds."""
+    """Returns the set of all public names.  Each module names_*.py describes its kinds of names."""
     options = set(names_options.collect(build))
     commands = set(names_commands.collect(build))
     return {*options, *commands, *names_sql.collect(build, commands), *names_log.collect(build),
@@ -17,7 +17,7 @@ def collect(build):
 
 
 def read(folder):
-    """The names that are recorded in the folder of a release."""
+    """Returns the names that are recorded in the folder of a release."""
     return set((folder / "names.txt").read_text().splitlines())
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The command lines of a build, found without any server.
+"""Finds the command lines of a build without any server.
 
     command inboxctl parked show
     flag inboxctl parked --limit ARGUMENT
@@ -15,7 +15,7 @@ from pathlib import Path
 
 from harness import run
 
-# These say where the servers are, so they are never given to a command that might go on.
+# These flags say where the servers are, so they are never given to a command that might go on.
 LOGIN_FLAGS = ("--config", "--conninfo", "--database", "--schema")
 ARGUMENTS = {"--state": "failed", "--reason": "retry"}
 
@@ -45,7 +45,7 @@ def collect(build):
 
 
 def neighbours(build, word):
-    """Candidates for a list that no command prints: the texts in the tables of the sources that have this word."""
+    """Returns the texts of the source tables that contain this word, as candidates for a list that nothing prints."""
     tables = [table for file in (build.source / "src").rglob("*.c")
               for table in re.findall(r"\] = \{.*?\};", file.read_text(), re.S) if f'"{word}"' in table]
     assert tables, f'no table in src/ has "{word}"'

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""What `make install` of a build puts on a host.
+"""Lists what `make install` of a build puts on a host.
 
     file /usr/sbin/inboxd
     setting inboxd.pc handlerdir                   a variable of pkg-config

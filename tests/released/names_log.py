@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The events of a build's log and their fields: `event parked`, `event parked: reason`.
+"""Lists the events of a build's log and their fields: `event parked`, `event parked: reason`.
 
 They are read from the sources, because most events need a fault.  A function with a parameter `event` passes its
 caller's event on, and adds the fields of the calls that it passes it to.
@@ -13,7 +13,7 @@ FIELD = re.compile(r'\bL[SBIU]\(\s*"(\w+)"')
 
 
 def calls(name, body):
-    """The arguments of each call of a function, as lists of texts."""
+    """Lists the arguments of each call of a function, as lists of texts."""
     for call in re.finditer(rf"(?<![\w.>]){name}\(", body):
         arguments, begin, depth = [], call.end(), 1
         for token in TOKEN.finditer(body, begin):

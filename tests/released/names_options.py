@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The options of a build and of its handlers: `option consumer.batch.max`, `word log.level debug`.
+"""Lists the options of a build and of its handlers: `option consumer.batch.max`, `word log.level debug`.
 
 An option of the handler sql is `option sql.statement`.
 """
@@ -10,7 +10,7 @@ from pathlib import Path
 
 from harness import run
 
-# The top-level options whose content is a section.  A plural has a map of names to sections.
+# The content of these top-level options is a section.  An option in the plural maps names to sections.
 SECTIONS = {"broker": "broker", "brokers": "broker", "database": "database", "databases": "database",
             "defaults": "consumer", "consumers": "consumer"}
 SHIPPED_HANDLERS = ("sql", "exec", "http")
@@ -67,7 +67,7 @@ def from_schema(schema):
 
 
 def from_errors(check):
-    """For a build without --print-schema.  Its errors list the options of a map, and the words of an option."""
+    """Finds the options and their words in the error messages of a build that has no --print-schema."""
     def members(place):
         for value in ({UNKNOWN: 1}, [{UNKNOWN: 1}]):
             errors = check(place, value) if place else check((UNKNOWN,), 1)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The names that a build shows while its daemon runs, with a message of each kind.
+"""Lists the names that a build shows while its daemon runs, with a message of each kind.
 
     json parked-list [].id number           a member, with its type
     value try-duplicate .outcome duplicate  a value that programs compare
@@ -31,11 +31,11 @@ ORDERS = {"queue": "orders", "handler": "sql", "max_message_bytes": "1KiB",
           "retry": {"immediate": 0, "delays": ["1h"]}, "dead_letter": {"exchange": "", "routing_key": "dead"},
           "options": {"statement": "INSERT INTO orders SELECT $1::integer WHERE $1::integer <> 0",
                       "parameters": ["json:/id"], "on_no_rows": "retry"}}
-# Situation: message id and body, for `inboxctl try` after the daemon has had its messages.
+# Each situation has a message id and a body, which `inboxctl try` gets after the daemon has had its messages.
 TRIES = {"done": ("new", '{"id": 2}'), "duplicate": ("done", '{"id": 1}'), "mismatch": ("done", '{"id": 4}'),
          "reject": ("new", '{"id": "a"}'), "retry": ("new", '{"id": 0}'), "parked": ("waiting", '{"id": 0}'),
          "no-key": (None, '{"id": 2}'), "too-large": ("new", " " * 2000)}
-# Programs of the handshake protocol, which keep what they are told.
+# These programs speak the handshake protocol, and save what they receive.
 HANDSHAKE = """
     echo '{"inboxd": "hello", "protocol": 2}'; echo '{"inboxd": "ready"}'
     while read -r line; do
@@ -51,7 +51,7 @@ CONCURRENT = r"""
 
 
 def members(label, value):
-    """The lines of a JSON value.  A member that is null in some rows has the type of the others."""
+    """Lists the lines of a JSON value.  A member that is null in some rows has the type of the others."""
     def walk(value, path):
         yield path or ".", JSON_TYPES[type(value)], value
         for name, inner in value.items() if isinstance(value, dict) else ():
@@ -82,7 +82,7 @@ class Endpoint(http.server.BaseHTTPRequestHandler):
 
 
 class Scene:
-    """A site with a configuration that uses what the build has, according to its options and commands in `known`."""
+    """A scene is a site that uses each feature of the build, according to its options and commands in `known`."""
 
     def __init__(self, site, build, known):
         self.site, self.build, self.known = site, build, known
@@ -122,7 +122,7 @@ class Scene:
         return self.site.ctl(*arguments, build=self.build, **{"status": None, **options})
 
     def command(self, situation, *arguments, **options):
-        """The exit code and the JSON of inboxctl, if the build has the command and its flags."""
+        """Lists the exit code and the JSON of inboxctl, if the build has the command and its flags."""
         if not self.has(*arguments):
             return
         done = self.ctl("--json", *arguments, **options)
@@ -142,7 +142,7 @@ class Scene:
         return str(self.site.value("SELECT min(id) FROM names.parked_view WHERE reason = %s", reason))
 
     def request(self, path, body=None):
-        """The status and the text of the web process's answer; (0, "") while it does not listen."""
+        """Returns the status and the text of the web process's answer, or (0, "") while it does not listen."""
         request = urllib.request.Request(
             f"http://127.0.0.1:{self.web_port}{path}", body and json.dumps(body).encode(),
             {"Content-Type": "application/json", "Authorization": f"Bearer {TOKEN}"})
@@ -219,14 +219,14 @@ def send_messages(scene, daemon):
 
 
 def variables(program, environment):
-    """Those that inboxd sets, not those of the tests or of the shell."""
+    """Lists the variables that inboxd sets for a program, without those of the tests or of the shell."""
     names = re.findall(r"^(PG\w+|(?:JDBC_)?DATABASE_URL|TRACEPARENT|INBOXD_(?!TEST_)\w+)=", environment, re.M)
     return (f"variable {program} {name}" for name in names)
 
 
 def of_status(scene, daemon):
     def whole_metrics():
-        """The text, once each metric has a value."""
+        """Returns the text of the metrics, once each metric has a value."""
         text = scene.ctl("metrics").stdout
         return all(re.search(f"^{name}[{{_]", text, re.M) for name in re.findall(r"# TYPE (\w+)", text)) and text
 

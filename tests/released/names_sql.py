@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""What `inboxctl migrate` of a build creates, as the catalogs of PostgreSQL show it.
+"""Lists what `inboxctl migrate` of a build creates, as the catalogs of PostgreSQL show it.
 
     function key_text(p_key bytea) returns text
     function claim(...) returns column 1 state text      for a result of several columns

@@ -16,8 +16,8 @@ import harness
 import witness
 from witness import Message
 
-# Rules for keys, and for each the values of the headers a and b.  A list is hashed above 255 bytes, lengths included;
-# a length has 2 bytes in one release and 4 in another.
+# Each rule for keys has its values of the headers a and b.  A list is hashed above 255 bytes, lengths included; a
+# length has 2 bytes in one release and 4 in another.
 KEYS = {
     "single": ({"key": "header:a"}, {
         "given": ["k-1"], "uuid": ["0f8fad5b-d9cb-469f-a165-70867728950e"], "255": ["x{254}"], "256": ["x{255}"],
@@ -41,7 +41,7 @@ DEFAULTS = {"retry": {"immediate": 0, "delays": ["1h"], "jitter": "0%"}, "breake
 
 
 def keyed_message(queue, case, values, digit, **headers):
-    """A message with these values in its key.  The last byte of the first value tells it from similar ones."""
+    """Returns a message with these values in its key.  The first value's last byte tells it from similar messages."""
     name = f"{queue}.{case}.{digit}"
     values = [value[:-1] + digit if "uuid" in case else value + digit for value in values[:1]] + values[1:]
     headers |= zip(("ce-id", "ce-source") if queue.startswith("event") else "ab", values)
@@ -118,7 +118,7 @@ class Recording:
 
     @contextlib.contextmanager
     def noting(self, message):
-        """Notes in a message which row appears meanwhile, as the release's views show it."""
+        """Stores in a Message the row that appears during the `with` block, as the release's views show it."""
         keys = set(self.sql("SELECT consumer, key FROM @.inbox_view"))
         last = self.sql("SELECT coalesce(max(id), 0) FROM @.parked_view")[0][0]
         yield
@@ -135,7 +135,7 @@ class Recording:
 
     @contextlib.contextmanager
     def apart(self, fact):
-        """The messages that are noted meanwhile have tests of their own, so they stand under this fact."""
+        """Records the messages of the `with` block under this fact, because they have tests of their own."""
         others, self.messages = self.messages, []
         yield
         self.facts[fact], self.messages = [dataclasses.asdict(message) for message in self.messages], others
@@ -209,7 +209,7 @@ class Recording:
                 self.deliver(Message(name, f"{name}.done"), "done")
 
     def store_dead_letters(self):
-        """Their exchanges do not exist."""
+        """Stores dead letters that stay in the outbox, because their exchanges do not exist."""
         with self.running(self.add("dead", dead_letter={"exchange": "dead_letters", "routing_key": "fixed"}),
                           self.add("dead_own", dead_letter={"exchange": "dead_own_letters"})):
             self.deliver_each_state("dead")
@@ -231,7 +231,7 @@ class Recording:
                 self.deliver_each_state(side)
 
     def store_attempts_that_ended_with_the_daemon(self):
-        """A release counts them in `started`, or parks a redelivered message before its attempt."""
+        """A release counts such attempts in `started`, or parks a redelivered message before its attempt."""
         is_counted = self.has_table("started")
         for name in ("ended", "ended_often") if is_counted else ("ended",):
             message = Message(self.add(name), f"{name}.hang", {"fault": "hang"})
@@ -311,7 +311,7 @@ class Recording:
         self.facts["claims"] = {key: key[:40] for key in keys}
 
     def store_outbox(self):
-        """The exchange does not exist, and the queue for answers refuses them."""
+        """Stores messages that stay in the outbox: their exchange is missing, or the queue for answers refuses them."""
         if not self.has_function("publish"):
             return
         self.site.declare("answers", **{"x-max-length": 0, "x-overflow": "reject-publish"})
@@ -327,7 +327,7 @@ class Recording:
                 "a failed attempt of the publisher")
 
     def store_delayed_messages(self):
-        """The time of the first ones comes soon after their daemon has stopped."""
+        """Stores delayed messages, of which the first become due soon after their daemon has stopped."""
         if not self.has_options(not_before="header:at"):
             return
         queue = self.add("delayed", not_before="header:at", order={"entity": "header:entity"})
@@ -366,7 +366,7 @@ class Recording:
                 self.kill_while_hanging()
 
     def store_revisions(self):
-        """Corrections of rejected calls.  A row has its revision from its second attempt on."""
+        """Stores corrections of rejected calls.  A row has its revision from its second attempt on."""
         if not self.has_column("parked", "revision"):
             return
         queue = self.add("revised", handler="outside")
@@ -391,7 +391,7 @@ class Recording:
         self.ctl("consumers", "accept", "rekeyed")
 
     def store_calls_in_flight(self):
-        """Those of deliveries, and of parked messages.  Each has leased its key and its entity."""
+        """Stores running calls of deliveries and of parked messages.  Each has leased its key and its entity."""
         if not self.has_function("take_leases"):
             return
         queues = [self.add(name, handler="exec", concurrency=4, not_before="header:at",
@@ -412,7 +412,7 @@ class Recording:
         self.facts["calls"] = [dataclasses.asdict(message) for message in messages]
 
     def store_calls_that_wait(self):
-        """One has had two unknown outcomes, and the other has met a busy endpoint."""
+        """Stores a call that has had two unknown outcomes, and a call that has met a busy endpoint."""
         if "idempotent" not in self.consumers:
             return
         queue = self.add("repeated", handler="exec", concurrency=4, options=self.consumers["idempotent"]["options"],
@@ -427,7 +427,7 @@ class Recording:
                 message.idempotency_key = dict(witness.calls_of(self.daemon))[message.name]
 
     def store_former_names(self):
-        """An operator has freed one of them for a new consumer."""
+        """Stores the former names of renamed consumers.  An operator has freed one name for a new consumer."""
         if not self.has_function("renamed_to"):
             return
         self.facts["former_names"] = True

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The releases: their recordings and their builds."""
+"""Provides the recordings and the builds of the releases."""
 import os
 import shutil
 import unittest
@@ -12,7 +12,7 @@ RECORDINGS = ROOT / "tests/recordings"
 
 
 def releases():
-    """The folders of the releases, the oldest first.  A folder's name is its commit.
+    """Returns the folders of the releases, the oldest first.  A folder's name is its commit.
 
     Its file `position` has the number of commits up to that one, so the order is known without the history.
     """
@@ -24,13 +24,13 @@ def git(*arguments, **options):
 
 
 def make(source, *arguments):
-    # The variables of a make above us, such as VARIANT, are not meant for this one.
+    # The variables of the calling make, such as VARIANT, must not reach the make of a release.
     env = {name: value for name, value in os.environ.items() if name in ("PATH", "HOME", "TMPDIR", "PKG_CONFIG_PATH")}
     run(["make", "-C", source, *arguments], env=env, timeout=None)
 
 
 def built(commit):
-    """The build of a commit, made once in build/released/COMMIT/.  Skips the test if the history lacks it."""
+    """Returns the build of a commit, made once in build/released/COMMIT/.  Skips the test if the history lacks it."""
     def build(source):
         if not shutil.which("git") or git("cat-file", "-e", commit, status=None).returncode:
             raise unittest.SkipTest(f"it builds the release {commit}, and needs a git clone with the whole history")

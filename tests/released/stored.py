@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""A site with the rows that a release has stored, as record.py has written them down."""
+"""Provides a site with the rows that a release has stored, as record.py has written them down."""
 import json
 
 import harness
@@ -22,7 +22,7 @@ class Site(witness.Site):
         self.messages = [witness.Message(**message) for message in self.facts["messages"]]
 
     def sql(self, statement, *parameters):
-        """@ stands for the schema."""
+        """Runs a statement in which @ stands for the schema."""
         return super().sql(statement.replace("@", getattr(self, "schema", "@")), *parameters)
 
     def restore(self, age="0"):
@@ -38,7 +38,7 @@ class Site(witness.Site):
                 self.sql(f"UPDATE {table} SET " + ", ".join(f"{name} = {name} + '{shift}'" for name in columns))
 
     def configure_consumers(self, queues=None, name="inboxd", role=None, build=None, **defaults):
-        """The release's configuration, or its part for these queues, with further defaults."""
+        """Writes the release's configuration, or its part for these queues, with further defaults."""
         consumers = {name: options for name, options in self.consumers.items()
                      if queues is None or options["queue"] in queues}
         return self.configure({"defaults": self.facts["defaults"] | defaults, "consumers": consumers},
@@ -61,24 +61,24 @@ class Site(witness.Site):
         return self.start(self.daemon_build)
 
     def select(self, *states, queues=None, but=()):
-        """The messages that are in one of these states."""
+        """Returns the messages that are in one of these states."""
         found = [message for message in self.messages if message.state in states and message.queue not in but and
                  (queues is None or message.queue in queues)]
         assert found, f"no message is {states}"
         return found
 
     def apart(self, fact):
-        """Messages that select() does not know."""
+        """Returns the messages that are recorded under a fact.  select() does not return them."""
         return [witness.Message(**message) for message in self.facts[fact]]
 
     def consumer_of(self, message):
-        """The name and the options of the consumer of a message."""
+        """Returns the name and the options of the consumer of a message."""
         return next(item for item in self.consumers.items() if item[1]["queue"] == message.queue)
 
     def parked(self):
-        """The state of each parked message, by its id."""
+        """Returns the state of each parked message, by its id."""
         return dict(self.sql("SELECT id, state FROM @.parked_view"))
 
     def ask(self, kind, statement, *parameters):
-        """The rows of a statement that the role of a --grant option executes."""
+        """Returns the rows of a statement that the role of a --grant option executes."""
         return harness.query(self.connect(self.role_of[kind]), statement.replace("@", self.schema), *parameters)

@@ -26,7 +26,7 @@ IS_QUICK = os.environ.get("INBOXD_TEST_QUICK") == "1"
 
 
 def with_adapters_of(commit):
-    """An installation of the present programs, with what the wheel and the archives of a release contain."""
+    """Returns an installation of the present programs, with the adapters from a release's wheel and archives."""
     def install(prefix):
         packages, python = prefix / "packages", prefix / "share/inboxd/python"
         make(built(commit).source, "adapter-packages", f"B={prefix}/build", f"ADAPTER_PACKAGES={packages}")
@@ -42,7 +42,7 @@ def with_adapters_of(commit):
 
 
 class Adapters:
-    """load_tests gives it the commit of the adapters, or None for the present ones."""
+    """load_tests gives this class the commit of the adapters, or None for the present ones."""
     commit = None
 
     def passes(self, language):

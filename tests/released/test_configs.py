@@ -8,7 +8,7 @@ import names
 from harness import present
 from release import releases
 
-# Release, configuration, option: why its value is another one.  All are defaults.
+# These defaults have changed.  The table has the reason for each release, configuration and option.
 CHANGED = {
     ("*", "*", "consumers.*.batch.max"): "a batch changes the results of some programs, so exec has none by default",
     ("*", "*", "consumers.*.topology.type"): "a new queue gets the default of its virtual host; a classic one opens",
@@ -32,7 +32,7 @@ def values(value, path=""):
 
 
 def is_excused(release, config, option):
-    """Whether CHANGED names the option, and the configuration leaves it to its default."""
+    """Returns whether CHANGED names the option, and the configuration leaves it to its default."""
     written = {name for file in configs.files(config) for name in values(configs.load(file.read_text()))}
     return option not in written and any(
         all(map(fnmatch.fnmatchcase, (release.name, config.name, option), patterns)) for patterns in CHANGED)

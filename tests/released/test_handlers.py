@@ -31,7 +31,7 @@ OPTIONS = {"statement": "SELECT $1::bytea", "source": "json:/n", "list": ["a", "
 FREE_OPTIONS = {**OPTIONS, "source": "cloudevents", "deep": [{"list": ["x", "007"]}, []], "nothing": None,
                 "word": "null"}
 
-# What the handlers of handlers/ note.
+# The handlers in handlers/ must note these facts.
 COMMON_FACTS = {
     "option list/1": "b", "option map/a~1b": "1", "option list": "NULL", "option missing": "NULL",
     "option_count list": "2", "option_count report": "1", "option_count missing": "0",
@@ -54,7 +54,7 @@ SECOND_FACTS = {
 
 
 def calls_of(source):
-    """The functions of the host that a source of handlers/ calls."""
+    """Returns the functions of the host that a source of handlers/ calls."""
     text = source.read_text()
     if '"common.h"' in text:
         text += (SOURCES / "common.h").read_text()
@@ -62,18 +62,18 @@ def calls_of(source):
 
 
 def headers_for(source, first):
-    """From the header `first` on, those that have the functions of a source.  The present one must."""
+    """Returns the headers from `first` on that have all functions of a source.  The present header must have them."""
     return [h for h in RELEASED[RELEASED.index(first):] if calls_of(source) <= set(h.functions)] + [PRESENT]
 
 
 def idempotency_key(consumer, key, step):
-    """Other systems have stored these keys."""
+    """Computes an idempotency key.  The formula must never change, because other systems have stored such keys."""
     data = b"".join(struct.pack(">I", len(value)) + value for value in (consumer.encode(), key, step))
     return base64.urlsafe_b64encode(hashlib.sha256(data).digest()).decode().rstrip("=")
 
 
 class Handlers(unittest.TestCase):
-    """A site, and a directory for handlers.  Each consumer has a queue of its own name."""
+    """Provides a site, and a directory for handlers.  Each consumer has a queue of its own name."""
     maxDiff = None
 
     def setUp(self):
@@ -122,7 +122,7 @@ class Handlers(unittest.TestCase):
         return collections.Counter(id for id, in self.site.sql("SELECT id FROM effect WHERE consumer = %s", name))
 
     def stored(self, columns, table, name):
-        """Of a consumer's rows.  The first release calls its name `identity`."""
+        """Returns columns of a consumer's rows.  The first release has the consumer's name in `identity`."""
         return sorted(self.site.sql(
             f"SELECT {columns} FROM stored.{table} t JOIN stored.consumer c ON c.id = t.consumer "
             "WHERE coalesce(to_jsonb(c) ->> 'name', to_jsonb(c) ->> 'identity') = %s", name))
@@ -139,7 +139,7 @@ class Declarations(Handlers):
                 for field in header.fields(name):
                     lines.append(f"_Static_assert(__builtin_types_compatible_p(__typeof__(old_{name}.{field}), "
                                  f'__typeof__(new_{name}.{field})), "{name}.{field} has another type");')
-                    # The first layout of these two is served apart.
+                    # inboxd has separate code for the first layout of inboxd_host and inboxd_handler.
                     if header != FIRST or name not in ("inboxd_host", "inboxd_handler"):
                         lines.append(f"_Static_assert(offsetof(struct old_{name}, {field}) == "
                                      f'offsetof(struct {name}, {field}), "{name}.{field} has moved");')
@@ -414,7 +414,7 @@ class SecondHeader(Handlers):
 
 
 class Examples(Handlers):
-    """The handlers that came with a release."""
+    """Tests the handlers that came with a release."""
 
     def use(self, name, kind):
         """Configures the handler NAME.so, which is of this kind."""
@@ -424,7 +424,7 @@ class Examples(Handlers):
         self.consumers[name] = {"handler": name, **options[kind]}
 
     def run_examples(self, kinds):
-        """kinds: the kind of each handler.  Message 7 is wrong for ledger and bulk."""
+        """`kinds` maps each handler to its kind.  Message 7 is wrong for ledger and bulk."""
         for name, kind in kinds.items():
             self.use(name, kind)
         for script in sorted(RECORDINGS.glob("*/examples/*.sql")):
@@ -512,7 +512,7 @@ class Examples(Handlers):
 
 
 class Testkit(Handlers):
-    """inboxd/testkit.h of the first release."""
+    """Tests inboxd/testkit.h of the first release."""
     program = """
         #include <inboxd/testkit.h>
         #include "%s"

@@ -53,7 +53,7 @@ def withdrawn(release):
 
 
 def find_pattern(name, patterns):
-    """The most exact pattern for a name, if what it names in its place is served; else None."""
+    """Returns the most exact pattern for a name if the build has the replacement that it names, or else None."""
     fitting = [pattern for pattern in patterns if pattern.endswith("*") and name.startswith(pattern[:-1])]
     pattern = name if name in patterns else max(fitting, key=len, default=None)
     if pattern is None or not patterns[pattern]:

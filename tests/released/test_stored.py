@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""What a release has stored opens whole: after the present migrate each row does what it did."""
+"""Everything that a release has stored stays usable: after the present migrate, each row does what it did."""
 import collections
 import concurrent.futures
 import contextlib
@@ -20,10 +20,10 @@ import stored
 import witness
 from witness import Message
 
-# Its migration was replaced by another one with the same number, so no file has its checksum.
+# The migration of the first release was replaced by another one with the same number, so no file has its checksum.
 FIRST_MIGRATION = "0001_inboxd"
-# Columns without a value in the recordings.  They need a named cluster, a publisher that was killed, lost sessions, or
-# a very large body.
+# These columns have no value in the recordings.  They need a named cluster, a publisher that was killed, lost sessions,
+# or a very large body.
 NOT_RECORDED = """consumer.cluster consumer_entry.cluster outbox_lease.broker outbox_lease.token outbox_lease.until
     parked.losses parked.unanswered parked_chunk.seq""".split()
 
@@ -46,7 +46,7 @@ CATALOG = {
     "migration": "SELECT max(version) FROM @.migration",
 }
 
-# What the role %(role)s may do in the schema @: object, right, column.
+# This query lists object, right and column for all that the role %(role)s may do in the schema @.
 RIGHTS = f"""
     SELECT relname::text, p, attname FROM (SELECT oid, relname {TABLES} AND relkind IN ('r', 'v')) c
     JOIN pg_attribute ON attrelid = c.oid AND attnum > 0 AND NOT attisdropped,
@@ -62,7 +62,7 @@ def rights(site, kind):
 
 
 def needs(fact):
-    """The test is for releases that have stored this."""
+    """Limits a test to the releases that have stored this fact."""
     def mark(test):
         test.fact = fact
         return test
@@ -78,7 +78,7 @@ def queues(messages):
 
 
 class Base:
-    """load_tests gives it the folder of a release."""
+    """load_tests gives this class the folder of a release."""
     folder = None
     has_old_daemon = False  # the daemon is that of the release, as during a rolling upgrade
     maxDiff = 4000
@@ -95,7 +95,7 @@ class Base:
         return site
 
     def assert_effects(self, site, messages):
-        """These messages had one effect each, and the handler got what the release would have given it."""
+        """Asserts that each message had one effect, and that the handler got what the release would have given it."""
         self.assertCountEqual(site.effects(), names(messages))
         effects = {name: rest for name, *rest in site.sql("SELECT name, body, seen, idempotency_key FROM effect")}
         for message in messages:
@@ -120,7 +120,7 @@ class Base:
 
 
 class Migration(Base):
-    """What migrate does to the schema."""
+    """Tests what migrate does to the schema."""
 
     def assert_same_dump(self, got, expected):
         if got != expected:
@@ -196,7 +196,8 @@ class Migration(Base):
         statement = "SELECT key FROM @.parked_view UNION ALL SELECT key FROM @.inbox_view"
         tables = f"SELECT relname {TABLES} AND has_table_privilege(%s, c.oid, 'SELECT, INSERT, UPDATE, DELETE')"
         rows, readable = site.ask("read", statement), site.sql(tables, role)
-        site.sql("UPDATE @.migration SET sha256 = '' WHERE version = 0")  # also if no function has changed yet
+        # The migration must have work even if no function has changed since the release.
+        site.sql("UPDATE @.migration SET sha256 = '' WHERE version = 0")
         self.assertRegex(site.migrate().stderr, f"{role}: .*--grant option")
         self.assertCountEqual(site.ask("read", statement), rows)
         self.assertCountEqual(site.sql(tables, role), readable)
@@ -228,7 +229,8 @@ class Migration(Base):
         for consumer, in site.sql("SELECT id FROM @.consumer"):
             while site.sql("SELECT FROM @.take_due(%s, 1000, 1000, 60000, 1 << 29, true)", consumer):
                 pass
-        copy = site.apart("delayed")[1].parked if "delayed" in site.facts else 0  # it has the place of its original
+        # The delayed copy is left out, because it has the place of its original.
+        copy = site.apart("delayed")[1].parked if "delayed" in site.facts else 0
         taken = [(parked, place) for parked, token, place in site.sql(
             "SELECT id, token, place FROM @.parked WHERE state = 'waiting' AND id <> %s ORDER BY id", copy)
             if token != tokens[parked]]
@@ -285,7 +287,7 @@ class Migration(Base):
 
 
 class Keys(Base):
-    """Messages whose work is committed."""
+    """Tests messages whose work is committed."""
 
     def test_a_copy_has_no_effect_and_other_content_is_a_mismatch(self):
         site = self.migrated()
@@ -302,7 +304,7 @@ class Keys(Base):
         expected = []
         for message in done:
             _, options = site.consumer_of(message)
-            # What was marked as done has no fingerprint.
+            # A key that was marked as done has no fingerprint.
             rule = options.get("fingerprint", "body") if message.idempotency_key else "none"
             copies = [(message.changed(amount="3"), isinstance(rule, list))]
             if not message.key.startswith("body-") and not message.queue.startswith("mixed"):
@@ -357,7 +359,7 @@ class Keys(Base):
     def test_claim_shares_the_keys_of_a_daemon(self):
         site = self.migrated()
         for message in site.select("done", queues=["single_body"]):
-            if ".bytes." in message.name:  # no text
+            if ".bytes." in message.name:  # such a key is not valid text
                 continue
             key = witness.wire(message.headers["a"]).decode()
             self.assertEqual(site.sql("SELECT @.claim('single_body', %s, %s), @.result('single_body', %s)",
@@ -405,7 +407,7 @@ class Keys(Base):
 
     def test_consumers_start_again_and_again_without_accept(self):
         site = self.migrated()
-        # Those whose registration has more than a name, and one that has not.
+        # The test uses the consumers that register more than a name, and one consumer that does not.
         used = {options["queue"] for options in site.consumers.values() if options.keys() & {
             "identity", "dead_letter", "retention"}} | {"single_body"}
         registered = "SELECT consumer, queue, dead_letter_exchange, dead_letter_routing_key FROM @.consumer_view"
@@ -438,7 +440,8 @@ class Keys(Base):
 
     def test_keys_are_known_after_an_upgrade_by_way_of_each_later_release(self):
         site, folders = self.restored(), release.releases()
-        for folder in folders[max(folders.index(self.folder) + 1, 2):]:  # the second one cannot open the first
+        # The second release cannot migrate the schema of the first.
+        for folder in folders[max(folders.index(self.folder) + 1, 2):]:
             harness.run([release.built(folder.name).inboxctl, "migrate", "--conninfo", site.conninfo()])
         site.migrate()
         done, before = site.select("done", queues=["list_body", "mixed_fields"]), site.parked()
@@ -461,7 +464,7 @@ class Keys(Base):
 
 
 class Parked(Base):
-    """Messages that wait for an attempt or for a person."""
+    """Tests messages that wait for an attempt or for a person."""
 
     def test_waiting_messages_run_once_when_they_are_due(self):
         site = self.migrated("2 hours")
@@ -535,7 +538,7 @@ class Parked(Base):
                    if "dead_letter" in options}
         for target in targets.values():
             site.collect(target["exchange"])
-        # Those that waited fail now for the last time, so each exchange also gets a new dead letter.
+        # The messages that waited fail now for the last time, so each exchange also gets a new dead letter.
         messages = site.select("failed", "waiting", queues=targets)
         daemon = site.run(targets)
         unsent = ("SELECT FROM @.parked_view WHERE queue = ANY (%s) AND "
@@ -726,7 +729,7 @@ class Parked(Base):
 
 
 class Progress(Base):
-    """Where consumers and publishers go on."""
+    """Tests that consumers and publishers continue where the release has stopped."""
 
     @needs("outbox")
     def test_the_outbox_is_sent_once_and_in_order(self):
@@ -808,7 +811,7 @@ class Progress(Base):
 
 class Recording(unittest.TestCase):
     def test_the_last_release_has_stored_a_value_in_each_column(self):
-        """Otherwise record.py lacks a kind of row."""
+        """If a column has no value, record.py lacks a kind of row."""
         site = self.enterContext(stored.Site(release.releases()[-1]))
         site.restore(None)
         columns = site.sql(f"SELECT relname, attname FROM (SELECT oid, relname {TABLES} AND relkind = 'r' AND "
@@ -818,7 +821,7 @@ class Recording(unittest.TestCase):
 
 
 def load_tests(loader, suite, _pattern):
-    """One class for each group of tests and each release."""
+    """Makes one class for each group of tests and each release."""
     for folder in release.releases():
         facts = stored.facts_of(folder)
         for group in Base.__subclasses__():

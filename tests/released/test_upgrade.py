@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Upgrades from the real builds of releases: under load, and the choice of the schema without the option."""
+"""Tests upgrades from real builds of releases under load, and which schema is chosen if no option names one."""
 import itertools
 import json
 import threading
@@ -10,9 +10,9 @@ import release
 import witness
 from witness import Message
 
-# Its daemons must be stopped before a migration, and its schema is `inboxd` by default.
+# The daemons of the first release must be stopped before a migration, and its schema is `inboxd` by default.
 FIRST = "6a8179b"
-# The first release with the default `messaging`.
+# This is the first release whose default schema is `messaging`.
 SECOND = "d704742"
 
 ORDERS = {"queue": "orders", "handler": "witness"}
@@ -153,7 +153,8 @@ class UnderLoad(unittest.TestCase):
     def test_a_migration_that_waits_says_so_and_lets_daemons_work(self):
         old = self.begin(release.releases()[-1].name)
         site = self.site
-        # As a long report does.  Each migration replaces the views, so it waits even if it changes no table.
+        # This session holds a lock, as a long report does.  Each migration replaces the views, so it waits even if it
+        # changes no table.
         report = site.connect()
         tables = site.value("SELECT string_agg(schemaname || '.' || tablename, ', ') FROM pg_tables "
                             "WHERE schemaname = %s", self.schema)
@@ -178,7 +179,7 @@ class UnderLoad(unittest.TestCase):
 
 
 class Schema(unittest.TestCase):
-    """Which schema the programs use if the configuration names none."""
+    """Tests which schema the programs use if the configuration names none."""
 
     def setUp(self):
         self.site = self.enterContext(witness.Site("schema"))
@@ -199,7 +200,7 @@ class Schema(unittest.TestCase):
         self.assertEqual(daemon.stop(), 0)
 
     def assert_chosen(self, schema, *known):
-        """migrate, the daemon and inboxctl use this schema, which knows these keys, and change no other one."""
+        """Asserts that migrate, daemon and inboxctl use this schema, which knows these keys, and change no other."""
         site = self.site
         schemas, others, effects = site.schemas(), site.dump("-N", schema, "-N", "public"), site.effects()
         self.assertIn(f"schema {schema} ", site.ctl("migrate").stdout)

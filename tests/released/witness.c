@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* A handler that writes down what it gets, or fails as the header `fault` says (witness.sql).  It
+/* This handler writes down what it gets, or fails as the header `fault` says (witness.sql).  It
  * compiles with the header of each release.  With -DOUTSIDE its effect counts as one outside the
  * database. */
 #include <inboxd/handler.h>
@@ -19,7 +19,7 @@ static void describe_source(
 	(void)fputc('\n', out);
 }
 
-/* The properties, and the headers whose names begin with "typed". */
+/* Prints the properties, and the headers whose names begin with "typed". */
 static void describe(const struct inboxd_host *host, struct inboxd_call *call, FILE *out)
 {
 	describe_source(host, call, "property:content_type", out);

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""A site whose consumers have the handler witness.c, and the messages for it."""
+"""Provides a site whose consumers have the handler witness.c, and the messages for it."""
 import dataclasses
 import os
 import re
@@ -13,7 +13,7 @@ import release
 
 
 def wire(text):
-    """The bytes for a text of a message: a character is one byte, and x{300} stands for 300 of them."""
+    """Returns the bytes for a text of a message: a character is one byte, and x{300} stands for 300 of them."""
     return re.sub(r"(.)\{(\d+)\}", lambda match: match[1] * int(match[2]), text).encode("latin-1")
 
 
@@ -22,7 +22,7 @@ def sized(data):
 
 
 def table(fields):
-    """A field table of AMQP, from names and values that begin with their type."""
+    """Encodes a field table of AMQP, from names and values that begin with their type."""
     return sized(b"".join(bytes([len(name)]) + name.encode() + value for name, value in fields.items()))
 
 
@@ -33,8 +33,8 @@ TYPED_HEADERS = {f"typed-{value[:1].decode()}": value for value in (
     b"D\x02" + struct.pack(">I", 1250), b"T" + struct.pack(">Q", 1700000000), b"V", b"S" + sized("gr\xfcn".encode()),
     b"x" + sized(b"\x00\xff"), b"A" + sized(b"t\x00S" + sized(b"two")), b"F" + table({"inner": b"b\x07"}))}
 
-# A program with many calls at once.  It logs each.  With the variable ANSWERS each is done; otherwise it answers only
-# messages that have the header `outcome`.
+# This program takes many calls at once, and logs each.  With the variable ANSWERS it completes each call; otherwise it
+# answers only messages that have the header `outcome`.
 CALLER = ["/usr/bin/python3", "-uc", """import json, os, sys
 print('{"inboxd": "hello", "protocol": 2, "concurrent": true}', '{"inboxd": "ready"}', sep=os.linesep)
 for line in map(json.loads, sys.stdin):
@@ -46,28 +46,28 @@ for line in map(json.loads, sys.stdin):
 
 
 def calls_of(daemon):
-    """Key and idempotency key of each call of CALLER."""
+    """Returns the key and idempotency key of each call of CALLER."""
     return re.findall(r"called (\S+) ([\w-]{43})", daemon.log())
 
 
 @dataclasses.dataclass
 class Message:
-    """A message, and what a release has made of it.  Its name is also its id, and the result of its work."""
+    """Holds a message, and what a release has made of it.  Its name is also its id, and the result of its work."""
     queue: str
     name: str
-    headers: dict = dataclasses.field(default_factory=dict)  # texts for wire(); None is a table
+    headers: dict = dataclasses.field(default_factory=dict)  # each value is a text for wire(), or None for a table
     body: str = "body \x00\xff"
-    is_typed: bool = False  # it has TYPED_HEADERS and further properties
+    is_typed: bool = False  # the message has TYPED_HEADERS and further properties
     reply_to: str = None
 
-    state: str = None  # done, or that of its parked row
+    state: str = None  # is "done", or the state of the parked row
     reason: str = None
     parked: int = None
-    key: str = None  # as the views show it
+    key: str = None  # is written as the views show it
     idempotency_key: str = None
 
     def changed(self, body=None, reply_to=None, **headers):
-        """A copy with another body, or other headers."""
+        """Returns a copy with another body, or other headers."""
         return dataclasses.replace(self, body=body or self.body, reply_to=reply_to, headers={**self.headers, **headers})
 
     def publish(self, channel):
@@ -75,7 +75,7 @@ class Message:
 
 
 class Properties(pika.BasicProperties):
-    """The properties of a message in the wire form."""
+    """Holds the properties of a message in the wire form."""
 
     def __init__(self, message):
         super().__init__()
@@ -97,8 +97,9 @@ class Properties(pika.BasicProperties):
 
 
 def compiled(build, name):
-    """A directory with the handler witness or outside, compiled with the header of a build."""
-    include = next(build.source.glob("src/*/inboxd")).parent  # its folder differs between releases
+    """Returns a directory with the handler witness or outside, compiled with the header of a build."""
+    # The folder of the header differs between releases.
+    include = next(build.source.glob("src/*/inboxd")).parent
     return harness.shared(f"{name}-{build.source.name}", lambda directory: harness.run([
         "cc", "-shared", "-fPIC", "-I", include, f"-D{name.upper()}", "-o", directory / f"{name}.so",
         release.HERE / "witness.c"]))
@@ -113,13 +114,13 @@ class Site(harness.Site):
         self.role_of = {kind: self.role(f"_{kind}") for kind in ("run", "operator", "read", "client")}
 
     def grant_options(self, build):
-        """The --grant options that a build has, with the roles."""
+        """Returns the --grant options that a build has, with the roles."""
         usage = harness.run([build.inboxctl, "migrate", "--help"]).stdout
         return [word for kind, role in self.role_of.items() if f"--grant-{kind}" in usage
                 for word in (f"--grant-{kind}", role)]
 
     def configure(self, options, build=None, name="inboxd", role=None):
-        """As in harness.Site; the handlers are compiled with the header of the build."""
+        """Writes a configuration as harness.Site does.  The handlers are compiled with the header of the build."""
         build = build or self.build
         names = {"witness", "outside"} & {consumer.get("handler") for consumer in options["consumers"].values()}
         directories = [build.handlers, *(compiled(build, name) for name in names)]
@@ -144,22 +145,22 @@ class Site(harness.Site):
         self.sql("UPDATE public.cause SET is_mended = true")
 
     def effects(self):
-        """The names of the messages that had an effect, in that order."""
+        """Returns the names of the messages that had an effect, in that order."""
         return [name for name, in self.sql("SELECT name FROM public.effect ORDER BY position")]
 
     def schemas(self):
-        """The schemas that hold an inbox."""
+        """Returns the schemas that hold an inbox."""
         return [name for name, in self.sql(
             "SELECT schemaname FROM pg_tables WHERE tablename = 'inbox' ORDER BY 1")]
 
     def placeholders(self):
-        """What stands in a dump for the names of this site, and of the broker's address and node."""
+        """Returns the placeholders that a dump has for the site's names, and for the broker's address and node."""
         port = os.environ["INBOXD_TEST_AMQP_PORT"]
         return {"recorded_site": self.name, "recorded_address": f"{socket.gethostname()}:{port}",
                 "recorded_node": os.environ["INBOXD_TEST_NODENAME"]}
 
     def dump(self, *options):
-        """What pg_dump writes, with placeholders, and without comments and what only some versions can load."""
+        """Returns the output of pg_dump with placeholders, without comments and lines that some versions refuse."""
         text = harness.run([harness.postgres_program("pg_dump"), "--no-owner", *options, self.conninfo()],
                            encoding="utf-8").stdout
         text = re.sub(r"(?m)^(\\(un)?restrict .*|SET transaction_timeout .*|-- Dumped .*)\n", "", text)

@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- The tables of the handler witness.c.  Nothing here is unique, so a second effect is a second row.
+-- Creates the tables of the handler witness.c.  Nothing here is unique, so a second effect is a second row.
 CREATE TABLE public.effect (
   position        bigint GENERATED ALWAYS AS IDENTITY,
   name            text NOT NULL,
@@ -8,7 +8,7 @@ CREATE TABLE public.effect (
   body            bytea NOT NULL
 );
 
--- Messages fail as their header `fault` says, until this is mended.
+-- Messages fail as their header `fault` says, until is_mended is set.
 CREATE TABLE public.cause AS SELECT false AS is_mended;
 
 -- Writes the effect and returns NULL, or returns the fault that the handler is to have.

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The harness of the tests in Python."""
+"""Tests the harness of the tests in Python."""
 import re
 import unittest
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""`make check-runners`: what runs the tests, with the real make and small Makefiles."""
+"""`make check-runners` tests the scripts that run the tests, with the real make and small Makefiles."""
 import os
 import re
 import shutil
@@ -13,7 +13,7 @@ from harness import ROOT, run, wait_for
 
 ENV = {name: value for name, value in os.environ.items() if name not in ("MAKEFLAGS", "MAKELEVEL", "VARIANT")}
 OTHERS = ["lint", "demo", "fuzz", "coverage", "bench-programs"]
-# A server as the tests have them, in a session of its own.  This one does not even listen to SIGTERM.
+# Like the servers of the tests, this server runs in a session of its own.  It also ignores SIGTERM.
 SERVER = "setsid sh -c 'trap \"\" TERM; echo $$$$ >pid.new; mv pid.new pid; exec sleep 300' >/dev/null 2>&1 &"
 
 
@@ -59,7 +59,7 @@ class CheckAll(Scratch):
         self.assertEqual(self.check_all("check: ; @true\n"), 0, self.said)
 
     def test_each_check_of_the_projects_help_is_run_or_is_part_of_another(self):
-        make = self.tree / "make"  # names the project's targets, and runs none
+        make = self.tree / "make"  # this make names the project's targets, and runs none
         make.write_text(f'#!/bin/sh\ncase $1 in --print-data-base) exec make -C "{ROOT}" "$@" ;; esac\n')
         make.chmod(0o755)
         self.assertEqual(self.check_all("", make), 0, self.said)
@@ -95,7 +95,8 @@ class Ci(Scratch):
         server = self.server()
         self.assertTrue(is_running(server))
         ci.terminate()
-        self.assertEqual(self.finish(ci), 143, self.said)  # its output ends only when the other sleep is gone, too
+        # The output of the run ends only when the other sleep has ended, too.
+        self.assertEqual(self.finish(ci), 143, self.said)
         self.assertFalse(is_running(server))
         self.assertEqual(self.ran(), ["lint-new"])
 

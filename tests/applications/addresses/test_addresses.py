@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The addresses that a program gets, in the libraries that no shop uses."""
+"""Tests the addresses that a program gets, in the libraries that no shop uses."""
 import json
 import os
 import unittest

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The shop in NestJS with TypeORM."""
+"""Drives the shop in NestJS with TypeORM."""
 import functools
 import os
 import shutil
@@ -22,7 +22,7 @@ def tsc(directory, *arguments):
 
 
 def project():
-    """A folder outside the checkout with the compiled applications, and with its own copy of the adapter."""
+    """Returns a folder outside the checkout with the compiled applications, and with its own copy of the adapter."""
     def make(root):
         os.symlink(packages(), root / "node_modules")
         shutil.copytree(HERE, root / "project")

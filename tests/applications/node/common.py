@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""What the tests of the adapter for Node share."""
+"""Provides what the tests of the adapter for Node share."""
 import unittest
 import uuid
 
@@ -19,7 +19,7 @@ class Case(unittest.TestCase):
         self.stage.publish(self.stage.queue, body, **properties)
 
     def receive(self):
-        """The properties and the body of the next message that a handler has published."""
+        """Returns the properties and the body of the next message that a handler has published."""
         with self.stage.broker() as connection:
             channel = connection.channel()
             method, properties, body = next(channel.consume(self.next, inactivity_timeout=60))

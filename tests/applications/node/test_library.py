@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The library for plain consumers, with Sequelize; and the package itself."""
+"""Tests the library for plain consumers with Sequelize, and the package itself."""
 import datetime
 import glob
 import json

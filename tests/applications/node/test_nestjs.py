@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""NestJS under inboxd, compared with its own worker where that has the same task."""
+"""Tests NestJS under inboxd, and compares it with Nest's own worker where both have the same task."""
 import json
 
 from .application import LAUNCHER, Application, consumer, project

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The Symfony shop, as the contest and the tests drive it."""
+"""Drives the Symfony shop for the contest and the tests."""
 import json
 import os
 
@@ -25,7 +25,7 @@ class Application:
         self.stage.run("php", CONSOLE, "shop:place", path)
 
     def worker(self):
-        """It waits for the broker's confirm of what it sends."""
+        """Symfony's own worker waits for the broker's confirm of what it sends."""
         return self.stage.spawn("php", CONSOLE, "messenger:consume", "async", "--sleep=0.05",
                                 variables={"AMQP_OPTIONS": "confirm_timeout=30"})
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""What the tests for PHP share."""
+"""Provides what the tests for PHP share."""
 import os
 import unittest
 
@@ -20,7 +20,7 @@ class Case(unittest.TestCase):
         return sorted(row[0] for row in self.stage.sql("SELECT id FROM orders"))
 
     def take(self, queue, count):
-        """Waits for so many messages, each as (method, properties, body), and finds no more."""
+        """Returns `count` messages as (method, properties, body), and fails if the queue has more."""
         taken = []
         self.stage.wait_for(lambda: taken.extend(self.stage.take(queue)) or len(taken) >= count)
         self.assertEqual(len(taken), count)

@@ -4,7 +4,7 @@
 
 declare(strict_types=1);
 
-// A consumer without a framework. The member "do" of a body says what it does after its insert.
+// This consumer uses no framework. The member "do" of a body says what it does after its insert.
 use Inboxd\Message;
 
 require getenv('ADAPTER');

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The adapter as a package of Composer, and its types."""
+"""Tests the adapter as a package of Composer, and its types."""
 import glob
 import json
 import os

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Inboxd\\serve, with the program plain.php."""
+"""Tests Inboxd\\serve, with the program plain.php."""
 import json
 
 import pika

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Symfony Messenger under inboxd.  The steps that the tests send are in shop/src/Trial/Steps.php."""
+"""Tests Symfony Messenger under inboxd.  The steps that the tests send are in shop/src/Trial/Steps.php."""
 import json
 import os
 import shutil
@@ -52,7 +52,7 @@ class Trial(Case):
             return [event for event in map(json.loads, file) if event["event"] == name]
 
     def spy(self):
-        """A second queue at the exchange of the consumed one."""
+        """Binds a second queue to the exchange of the consumed queue."""
         queue = self.stage.queue + ".spy"
         self.stage.declare(queue)
         with self.stage.broker() as connection:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The shop with Celery and SQLAlchemy.  It knows nothing of inboxd."""
+"""This shop uses Celery and SQLAlchemy.  It knows nothing of inboxd."""
 import os
 
 from celery import Celery

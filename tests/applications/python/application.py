@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The shops with Celery, as the contest and the tests drive them."""
+"""Drives the Celery shops for the contest and the tests."""
 import json
 import os
 

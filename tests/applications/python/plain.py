@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""A consumer without a framework.  The body says what it does."""
+"""This consumer uses no framework.  The body says what it does."""
 import os
 
 import inboxd

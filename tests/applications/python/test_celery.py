@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Celery's behaviour under inboxd.  Where it must be the same, Celery's own worker runs the same test."""
+"""Tests Celery's behaviour under inboxd.  Where it must be the same, Celery's own worker runs the same test."""
 import glob
 import json
 import os

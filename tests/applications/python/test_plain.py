@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""inboxd.serve, as `make install` and the wheel bring it."""
+"""Tests inboxd.serve, as `make install` and the wheel bring it."""
 import glob
 import os
 import unittest

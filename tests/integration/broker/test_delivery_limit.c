@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* A quorum queue drops a message after 20 deliveries, and each restart is one. */
+/* A quorum queue drops a message after 20 deliveries, and each restart costs one delivery. */
 #include "harness.h"
 
 #include "base/buf.h"
@@ -13,7 +13,7 @@ enum { MESSAGES = 300, LIMIT = 20 };
 static struct world w;
 static struct daemon d;
 
-/* counted: so often the messages were delivered before. */
+/* Fills a quorum queue with n messages, each of which has been delivered `counted` times. */
 static void begin(const char *name, int n, int counted)
 {
 	world_begin(&w, name);
@@ -46,7 +46,8 @@ static void end_with_all_done(int n)
 	world_end(&w);
 }
 
-/* signal 0: either one.  Each life ends at a random moment after it has begun to consume. */
+/* Ends each daemon at a random moment after it has begun to consume.  If `signal` is 0, both stops
+ * and kills are used. */
 static void restart_often(int signal, int counted, int most_handler_ms, int most_life_ms)
 {
 	unsigned seed = (unsigned)(signal + counted);
@@ -82,7 +83,8 @@ START_TEST(nor_do_both_if_all_messages_are_near_the_limit)
 }
 END_TEST
 
-/* A life lasts for about one commit of parked messages, and the prefetch needs thirteen. */
+/* Each daemon lives for about one commit of parked messages, and parking the whole prefetch takes
+ * thirteen commits. */
 START_TEST(nor_do_kills_that_leave_no_time_to_park_the_whole_prefetch)
 {
 	enum { MANY = 400, COUNTED = 13 };
@@ -105,7 +107,7 @@ START_TEST(nor_do_kills_that_leave_no_time_to_park_the_whole_prefetch)
 }
 END_TEST
 
-/* The parking of the first one waits for our lock until the daemon is stopping. */
+/* The parking of the first message waits for our lock until the daemon is stopping. */
 START_TEST(messages_near_the_limit_are_parked_during_a_stop)
 {
 	begin("stop", 5, LIMIT - 1);
@@ -141,7 +143,7 @@ static void let_go(const char *id)
 	touch(path);
 }
 
-/* What comes back last is delivered last, whatever its count. */
+/* The message that is requeued last is delivered last, whatever its delivery count. */
 static void return_the_first_ones_last(int first, int n)
 {
 	uint64_t begin = 0;
@@ -206,7 +208,8 @@ START_TEST(a_start_holds_few_deliveries_until_it_has_finished_some)
 }
 END_TEST
 
-/* The second life ends before it has finished anything; with an entity, the last one parks all. */
+/* The second daemon ends before it has finished a message.  With an entity, the last daemon parks
+ * all messages. */
 START_TEST(restarts_keep_the_order_of_a_quorum_queue)
 {
 	enum { N = 45, QUICK = 15 };
@@ -329,7 +332,7 @@ static const char *type_in(const char *vhost)
 		vhost, w.queue);
 }
 
-/* A virtual host whose default is quorum; the configuration leads there. */
+/* Starts the daemon in a virtual host whose default type of queue is quorum. */
 static void start_in_vhost(const char *topology)
 {
 	AUTO(free) char *broker = xasprintf(
@@ -351,7 +354,8 @@ START_TEST(a_new_queue_without_a_type_gets_the_default_of_its_virtual_host)
 		const char *first, *then, *type;
 	} cases[] = {
 		{"{}", "{}", "rabbit_quorum_queue"},
-		{"{type: classic}", "{}", "rabbit_classic_queue"}, /* as a release has made it */
+		/* An earlier release has declared the queue as classic. */
+		{"{type: classic}", "{}", "rabbit_classic_queue"},
 		{"{arguments: {x-queue-mode: lazy}}", "{arguments: {x-queue-mode: lazy}}",
 			"rabbit_classic_queue"},
 	};

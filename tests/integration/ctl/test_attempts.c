@@ -18,7 +18,7 @@ static void put(const char *id, const char *act)
 	publish_confirm(&w);
 }
 
-/* A member of the newest attempt. */
+/* Returns a member of the newest attempt. */
 static const char *newest(const char *key, const char *member)
 {
 	return sql_text(&w,
@@ -108,7 +108,7 @@ START_TEST(a_long_running_program_leaves_only_what_belongs_to_each_message)
 }
 END_TEST
 
-/* pgbench has all ways to send a statement. */
+/* pgbench can use each protocol to send a statement. */
 START_TEST(the_statement_that_failed_is_found_in_a_pipeline_and_among_prepared_ones)
 {
 	static const char *const cases[][3] = {{"run", "extended", "SELECT 1/(random() * 0)::int"},

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* What a role lacks is named by statements, and after these the same command succeeds. */
+/* If a role lacks rights, the error names the statements that grant them.  After these statements
+ * the same command succeeds. */
 #include "foreground.h"
 
 #include "base/buf.h"
@@ -21,9 +22,9 @@
 enum maker { NOBODY, THE_OWNER, A_SUPERUSER };
 
 static const struct row {
-	const char *first; /* by an administrator */
-	enum maker maker;  /* migrates next */
-	const char *then;  /* by an administrator */
+	const char *first; /* an administrator runs this SQL first */
+	enum maker maker;  /* this role migrates next */
+	const char *then;  /* an administrator runs this SQL last */
 	const char *option, *role;
 	const char *advice;
 } rows[] = {
@@ -60,7 +61,7 @@ static void remove_all(void)
 	sql(&w, "DROP ROLE IF EXISTS " ME ", " OWNER ", " APP ", \"Rights new\"");
 }
 
-/* login NULL: as the superuser. */
+/* If login is NULL, the conninfo is that of the superuser. */
 static char *conninfo_of(const char *login)
 {
 	return xasprintf("%s dbname='Rights \"db' %s",

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* The option concurrency: many calls in flight in one worker, and no transaction during them. */
+/* Tests the option concurrency: many calls in flight in one worker, and no transaction during
+ * them. */
 #include "endpoint.h"
 
 #include "base/buf.h"
@@ -65,7 +66,7 @@ static void go(void)
 	sql(&w, "INSERT INTO go DEFAULT VALUES");
 }
 
-/* As if the leases and the delays of parked messages were over.  Always true. */
+/* Ends the leases and the delays of parked messages.  Always returns true. */
 static bool pass_time(void)
 {
 	sql(&w,

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* What a program's commit means to its next messages and to other workers.  tests/differential/
- * compares single programs with PostgreSQL. */
+/* Tests what a program's commit means to its next messages and to other workers.
+ * tests/differential/ compares single programs with PostgreSQL. */
 #include "harness.h"
 
 #include "base/buf.h"
@@ -11,7 +11,8 @@
 static struct world w;
 static struct daemon d;
 
-/* A long-running program.  `each` runs for a message with its `key`, and may change `answer`. */
+/* Sets up a long-running program.  `each` runs for a message with its `key`, and may change
+ * `answer`. */
 static void begin(const char *name, const char *each, const char *more)
 {
 	world_begin(&w, name);
@@ -157,7 +158,7 @@ START_TEST(a_function_that_is_created_while_the_program_runs_is_known)
 	publish_text(&w, "before", "x");
 	WAIT_FOR(inbox_rows(&w) == 1 && is_settled(w.queue), 30);
 	create("CREATE FUNCTION enter() RETURNS text RETURN set_config('app.who', 'ann ', true)");
-	sleep_ms(1000); /* the longest time that the relay believes what it has read */
+	sleep_ms(1000); /* the relay caches what it has read for at most this time */
 	publish_text(&w, "enters", "x");
 	WAIT_FOR(inbox_rows(&w) == 2, 30);
 	ck_assert_str_eq(effects_in_order(&w), "before enters");
@@ -308,7 +309,8 @@ START_TEST(the_line_of_a_program_that_has_not_greeted_says_nothing_of_its_batch)
 }
 END_TEST
 
-/* So it is not this session that a deadlock ends, and no function can catch one. */
+/* The batch gives up its wait early, so a deadlock never ends its session, and no function can
+ * catch that error. */
 START_TEST(behind_others_it_gives_up_its_wait_and_waits_alone)
 {
 	begin("behind", RECORDS("    run('SELECT add(%s)', key[-1])\n"),

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Parameters of the handler sql whose day and month can be swapped. */
+/* Tests parameters of the handler sql whose day and month can be swapped. */
 #include "harness.h"
 
 #include "base/buf.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The other side is busy: the consumer is held back, and no message fails. */
+/* If the called service is busy, the consumer is held back, and no message fails. */
 #include "endpoint.h"
 
 #include "base/buf.h"
@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <time.h>
 
-/* One attempt only: a message fails if a refusal costs it. */
+/* A message has only one attempt, so it fails if a refusal counts as an attempt. */
 #define ONCE "    retry: {immediate: 0, delays: []}\n"
 #define QUICK "    breaker: {failures: 2, pause: 100ms}\n"
 #define HTTP "    options:\n      url: ${ENDPOINT}/\n"
@@ -83,7 +83,7 @@ START_TEST(no_delivery_and_no_retry_runs_while_the_consumer_is_held_back)
 }
 END_TEST
 
-/* As if leases and delays were over.  Always true. */
+/* Ends all leases and delays.  Always returns true. */
 static bool pass_time(void)
 {
 	sql(&w,
@@ -183,7 +183,7 @@ START_TEST(a_long_hold_is_a_state_that_keeps_no_delivery_and_delays_no_stop)
 	begin("heldlong", ONCE HTTP);
 	publish_text(&w, "first", "status:429:7200 work");
 	publish_all(5, "work");
-	daemon_start(&w, "inboxd", &d); /* it consumes only for a moment */
+	daemon_start(&w, "inboxd", &d); /* the daemon consumes only for a moment */
 	wait_for_parked_states(&w, "first waiting");
 	WAIT_FOR(queue_state(w.queue).ready == 5 && queue_state(w.queue).consumers == 0, 30);
 	WAIT_FOR(status_has("held") && status_has("the endpoint answered with status 429"), 30);

@@ -14,7 +14,7 @@ static uint64_t natural;
 static double real;
 static uint32_t n_types;
 
-/* NULL where there is no database. */
+/* Returns NULL in an entry that has no database. */
 static const struct inboxd_rows *rows_of(const struct inboxd_host *h, struct inboxd_call *c)
 {
 	struct inboxd_rows *rows = NULL;
@@ -23,11 +23,11 @@ static const struct inboxd_rows *rows_of(const struct inboxd_host *h, struct inb
 }
 
 #define THERE(value) ((value).data != NULL)
-/* For functions without a result: whether the call has failed by them. */
+/* Runs a function that has no result, and tells whether it has made the call fail. */
 #define FAILS(statement) ((statement), h->is_failed(c))
 
-/* A function, a call of it, and a digit for its result at each place, in the order of enum place.
- */
+/* Each row has a function, a call of it, and a digit for its result at each place, in the order of
+ * enum place. */
 /* clang-format off */
 #define CALLS(X) \
 	X(get,             "0001010", THERE(h->get(c, "message_id"))) \
@@ -128,7 +128,7 @@ static const struct row {
 enum { LENT_FUNCTIONS(NUMBER) N_FUNCTIONS };
 _Static_assert(sizeof table / sizeof table[0] == N_FUNCTIONS, "CALLS lacks a function");
 
-static const struct row *row; /* that the entry calls */
+static const struct row *row; /* the handler calls the function of this row */
 static int64_t returned;
 
 static int32_t entry(const struct inboxd_host *h, struct inboxd_call *c)
@@ -166,7 +166,7 @@ static void handle_and_roll_back(
 	exec(db, "ROLLBACK");
 }
 
-/* The life of a handler that calls the row's function at one place. */
+/* Runs the life of a handler that calls the row's function at one place. */
 static void run_at(enum place place, const struct config_consumer *consumer, struct db_conn *db,
 	const struct source_message *message)
 {

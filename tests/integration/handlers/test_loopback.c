@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The port on which programs reach their transaction. */
+/* Tests the port on which programs reach their transaction. */
 #include "harness.h"
 
 #include "base/buf.h"

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Long-running programs that greet: their start, what they publish, and the word of the commit. */
+/* Tests long-running programs that send a greeting: their start, what they publish, and the notice
+ * of the commit. */
 #include "foreground.h"
 
 #include "base/buf.h"
@@ -256,7 +257,7 @@ START_TEST(a_check_also_waits_for_a_program_that_does_not_greet)
 }
 END_TEST
 
-/* The first ends while the next message is on its way, and the last one while none is. */
+/* The first program ends while the next message is on its way, and the last one while none is. */
 START_TEST(a_program_may_end_well_between_messages)
 {
 	static const char *const batches[] = {"", "    batch: {max: 10}\n"};

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* When a corrected message gets a new idempotency key, and when it must keep the old one. */
+/* Tests when a corrected message gets a new idempotency key, and when it must keep the old one. */
 #include "endpoint.h"
 
 #include "base/buf.h"
@@ -12,9 +12,8 @@ static struct daemon d;
  * the request: p publishes, q too, with a further header, e edits the newest parked message, h
  * edits only its routing key, r retries it, f the first one, o marks all as parked by an earlier
  * release, x deletes those that are discarded, and u leaves the lease of a daemon that has died in
- * the call.  w withdraws the correction.
- *
- * keys: a letter for the idempotency key of each request. */
+ * the call.  w withdraws the correction.   `keys` has a letter for the idempotency key of each
+ * request. */
 static const struct {
 	const char *name, *steps[5], *keys;
 } cases[] = {

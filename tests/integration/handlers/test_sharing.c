@@ -189,7 +189,8 @@ static void hold_last_row(void)
 	sql(&w, "BEGIN; " UPDATE_LAST);
 }
 
-/* The third message waits for our row longer than a batch would, and has no other row meanwhile. */
+/* The third message waits for a row that the test has locked, for longer than a batch would wait.
+ * It locks no other row meanwhile. */
 static void see_it_wait_alone(void)
 {
 	WAIT_FOR(effects(&w) == 2 &&
@@ -312,7 +313,7 @@ START_TEST(a_sequence_keeps_its_cache)
 	begin("cached", "ALTER SEQUENCE effect_seq_seq CACHE 1000");
 	for (int i = 0; i < 30; i++) {
 		AUTO(free) char *id = xasprintf("m%d", i);
-		/* Single statements, joined ones, and the reset of a session. */
+		/* The messages cause single statements, joined ones, and the reset of a session. */
 		send_statement(id,
 			i < 10               ? "ok"
 				: i % 5 != 0 ? "queue"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Work that goes around the message's transaction, and errors that a program passes over. */
+/* Tests work that goes around the message's transaction, and errors that a program passes over. */
 #include "harness.h"
 
 #include "base/buf.h"
@@ -180,7 +180,8 @@ START_TEST(a_unix_socket_is_seen_where_the_system_allows_it)
 }
 END_TEST
 
-/* As the systemd unit does, for this process and its children. */
+/* Forbids this process and its children to copy the descriptors of other processes, as the systemd
+ * unit does. */
 static bool forbid_copies_of_descriptors(void)
 {
 	struct sock_filter steps[] = {

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Odd values on each way to an endpoint or a program, which sends them back as its result. */
+/* Passes odd values on each way to an endpoint or a program, which sends them back as its
+ * result. */
 #include "endpoint.h"
 
 #include "base/buf.h"
@@ -10,11 +11,11 @@
 static struct world w;
 static struct daemon d;
 
-/* Why a way may be unable to carry a value. */
+/* These flags say why a value may be unable to reach a handler. */
 enum {
 	EMPTY = 1,
 	DOTS = 2,
-	BLANK = 4, /* at one end */
+	BLANK = 4, /* the value begins or ends with a blank */
 	CONTROL = 8,
 	NUL = 16,
 	BINARY = 32,
@@ -76,8 +77,8 @@ enum { N_VALUES = sizeof values / sizeof values[0] };
 
 static const struct way {
 	const char *config;
-	unsigned unfit;  /* such values do not arrive */
-	bool is_unasked; /* inboxd passes it by itself, so that `unfit_values` decides */
+	unsigned unfit;  /* values with these flags do not arrive */
+	bool is_unasked; /* inboxd passes the value unasked, so `unfit_values` decides */
 	bool is_short;   /* the value is a property */
 } ways[] = {
 	{HTTP("path/v={header:v}"), EMPTY | DOTS | OVER_8K},
@@ -195,7 +196,7 @@ static int64_t warnings(size_t way)
 	return strtol(line + strlen(name), NULL, 10);
 }
 
-/* is_strict: `unfit_values: fail`. */
+/* If is_strict is set, the consumers have `unfit_values: fail`. */
 static void compare(bool is_strict)
 {
 	AUTO(buf) struct buf wrong = {0};

@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- For test_backlog.c: a statement for each function and view of the schema, tables with a backlog, and a measure.
+-- Gives test_backlog.c a statement for each function and view of the schema, tables with a backlog, and a measure.
 -- The schema is on the search path.
 --
 -- A statement that grows has mostly got one of these plans:
@@ -8,9 +8,8 @@
 --   another index, and a sort                     SET enable_sort = off, and an order that only one index has
 --   a join that reads one of its tables whole     a scalar subquery
 
--- name: of the function or view that the statement runs
--- grows: why its work may grow with the backlog; NULL: it must not
--- bound: it grows up to so many rows
+-- `name` is the function or view that the statement runs.  `grows` says why its work may grow with the backlog, and is
+-- NULL if it must not.  The work may grow up to `bound` rows.
 CREATE TEMP TABLE cases (name text, statement text, grows text, bound integer);
 INSERT INTO cases (name, statement) VALUES
   ('accept_consumer', $$SELECT accept_consumer('c', NULL, NULL, '/', 'q', 'id', 'body', 60)$$),
@@ -166,10 +165,10 @@ INSERT INTO cases (name, statement, grows) VALUES
   ('remove_consumer', $$SELECT remove_consumer('job')$$, 'its last step checks a foreign key of all parked messages'),
   ('take_back', $$SELECT take_back('c', 2, NULL)$$, 'it reads the rows of the messages that were running');
 
--- The real one watches the server's locks for some seconds, and reads no large table.
+-- The real why_running watches the server's locks for some seconds, and reads no large table.
 CREATE OR REPLACE FUNCTION why_running(p_consumer integer) RETURNS text LANGUAGE sql RETURN NULL;
 
--- What has no case.  An immutable function reads no table.
+-- Lists the functions and views that have no case.  An immutable function needs none, because it reads no table.
 CREATE TEMP VIEW missing AS
   SELECT p.proname AS name FROM pg_proc p
   WHERE p.pronamespace = current_schema()::regnamespace AND p.provolatile <> 'i'
@@ -237,7 +236,7 @@ $$;
 
 CREATE FUNCTION pg_temp.run(p_statement text) RETURNS void LANGUAGE plpgsql AS $$ BEGIN EXECUTE p_statement; END $$;
 
--- The buffers that a statement reads, with its triggers.  What it does is undone.
+-- Counts the buffers that a statement and its triggers read, and undoes their changes.
 CREATE FUNCTION pg_temp.buffers(p_statement text) RETURNS bigint LANGUAGE plpgsql AS $$
 DECLARE
   v_plan json;
@@ -266,7 +265,7 @@ BEGIN
   END LOOP;
 END $$;
 
--- The worst situation of each statement whose work has grown.  A larger index may have one more level.
+-- Lists the worst situation of each statement whose work has grown.  A larger index may have one more level.
 CREATE TEMP VIEW grown AS
   SELECT DISTINCT ON (a.statement)
     format('%s: %s buffers with %s rows, %s with %s (%s)', left(a.statement, 60), a.buffers, a.n, b.buffers, b.n, a.situation)

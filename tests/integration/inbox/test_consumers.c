@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Consumers that get in each other's way: on one queue, under an old name, or after their end. */
+/* Tests consumers that get in each other's way: on one queue, under an old name, or after their
+ * end. */
 #include "foreground.h"
 #include "pooler.h"
 
@@ -138,7 +139,7 @@ END_TEST
 
 /* ---- daemons that run ------------------------------------------------------------------------ */
 
-/* Its sessions have a name of the user's. */
+/* Starts a daemon whose sessions have an application_name that the user has chosen. */
 static void start_unnamed(int port, const char *options)
 {
 	AUTO(free) char *database = xasprintf("databases: {default: {conninfo: '%s port=%d "
@@ -221,7 +222,7 @@ START_TEST(a_daemon_that_has_missed_a_renaming_does_not_begin_without_keys)
 	daemon_start(&w, "inboxd", &d);
 	WAIT_FOR(log_lines(&d, "it was renamed to 'orders'") != 0 || effects(&w) != 3, 30);
 	ck_assert_int_eq(effects(&w), 3);
-	/* The function that daemons of earlier releases call. */
+	/* Daemons of earlier releases call this function. */
 	ck_assert_int_eq(
 		sql_int(&w,
 			"SELECT count(refused) FROM register('main', NULL, NULL, '/', '%s', "
@@ -236,7 +237,7 @@ END_TEST
 
 /* ---- removal --------------------------------------------------------------------------------- */
 
-/* Two consumers with rows in all tables. */
+/* Creates two consumers with rows in all tables. */
 static void fill(int keys)
 {
 	sql(&w,
@@ -258,7 +259,8 @@ static void fill(int keys)
 		keys);
 }
 
-/* In all tables that have such a column, also future ones. */
+/* Counts a consumer's rows in all tables that have a column for the consumer, also in future
+ * ones. */
 static int64_t rows_of(int64_t consumer)
 {
 	return sql_int(&w,
@@ -295,7 +297,8 @@ START_TEST(a_removal_loses_no_message_and_touches_no_other_consumer)
 	sql(&w, "UPDATE parked SET state = 'discarded'");
 	ck_assert_int_eq(rows_of(gone), rows);
 
-	/* As if the command were interrupted after its first step. */
+	/* One call of remove_consumer leaves what a command leaves that is interrupted after its
+	 * first step. */
 	ck_assert_int_eq(sql_int(&w, "SELECT keys FROM remove_consumer('gone')"), 2000);
 	ck_assert_str_eq(
 		sql_text(&w,

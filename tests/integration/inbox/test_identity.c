@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* The option identity: consumers share keys, and each keeps its queue, handler and dead letters. */
+/* Tests the option identity: consumers share keys, and each keeps its queue, handler and dead
+ * letters. */
 #include "harness.h"
 
 #include <stdio.h>
@@ -154,7 +155,7 @@ START_TEST(a_consumer_with_a_new_name_and_queue_has_the_keys_and_messages_of_its
 	ck_assert_int_eq(done("by = 'a'"), 5);
 	ck_assert_int_eq(done("by = 'b'"), 3);
 
-	/* The way to do without the option. */
+	/* After a rename, the consumer keeps its keys without the option identity. */
 	ck_assert_int_ne(inboxctl(&w, "inboxd", ARGS("consumers", "rename", "a", "b")), 0);
 	ck_assert_int_eq(daemon_stop(&d), 0);
 	WAIT_FOR(inboxctl(&w, "inboxd", ARGS("consumers", "rename", "a", "b")) == 0, 30);

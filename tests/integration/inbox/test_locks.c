@@ -11,7 +11,7 @@ enum { MOST_LOCKS = 500 };
 static struct world w;
 
 #define PUBLISH(key) "publish('', 'q', '', order_key => " key ")"
-/* Afterwards a transaction has many locks. */
+/* After this statement a transaction has many locks. */
 #define MANY "SELECT " PUBLISH("pg_backend_pid() || ' ' || i") " FROM generate_series(1, 600) i"
 #define FEW "SELECT"
 
@@ -38,7 +38,8 @@ START_TEST(the_number_of_keys_in_a_transaction_is_not_limited_by_locks)
 			ck_assert_int_le(own_locks(), MOST_LOCKS + 30);
 			sql(&w, "COMMIT");
 		}
-		/* As the messages of a batch: each may take one more. */
+		/* The statements imitate the messages of a batch, each of which may take one more
+		 * lock. */
 		sql(&w, "BEGIN");
 		for (int i = 0; i < 20; i++)
 			sql(&w,
@@ -97,8 +98,8 @@ static bool waits(PGconn *db)
 	return sql_int(&w, "SELECT cardinality(pg_blocking_pids(%d))", PQbackendPID(db)) != 0;
 }
 
-/* When the first transaction takes the key; whether the second has many locks; how the first
- * ends. */
+/* The cases differ in when the first transaction takes the key, whether the second has many locks,
+ * and how the first ends. */
 START_TEST(only_the_same_order_key_waits_however_many_locks_either_transaction_has)
 {
 	static const char *const firsts[] = {"SELECT " PUBLISH("'k'"),

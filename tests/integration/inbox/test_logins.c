@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Servers and poolers that refuse or drop the settings of a session. */
+/* Tests servers and poolers that refuse or drop the settings of a session. */
 #include "foreground.h"
 #include "pooler.h"
 
@@ -17,9 +17,10 @@ static struct daemon d;
 
 /* ---- a server of another kind ---------------------------------------------------------------- */
 
-/* It passes everything on to the real server, and replaces texts by others of the same length. */
+/* A disguise is a proxy that passes everything on to the real server, and replaces texts by others
+ * of the same length. */
 struct disguise {
-	const char *refusal; /* of a login with options */
+	const char *refusal; /* a login with options gets this error */
 	struct bytes from[2], to[2];
 };
 
@@ -65,7 +66,7 @@ static void pass_on(int client, int port, const struct disguise *how)
 	}
 }
 
-/* Returns its port.  It ends with the test. */
+/* Starts the proxy, which ends with the test, and returns its port. */
 static int disguise(int port, const struct disguise *how)
 {
 	struct sockaddr_in a = address_of(0);
@@ -91,7 +92,7 @@ static int server_port(void)
 	return (int)strtol(environment("INBOXD_TEST_PGPORT"), NULL, 10);
 }
 
-/* conninfo, database: more of them. */
+/* `conninfo` is added to the connection string, and `database` to the options of the database. */
 static void configure(int port, const char *conninfo, const char *database, const char *handler)
 {
 	AUTO(free) char *more = xasprintf("databases: {default: {conninfo: '%s port=%d "
@@ -174,7 +175,7 @@ END_TEST
 
 /* ---- a pooler in session mode ---------------------------------------------------------------- */
 
-/* The settings under which several messages write, one text for all that are equal. */
+/* Returns the distinct settings under which five messages write. */
 static char *settings_at(int port, const char *handler)
 {
 	sql(&w, "DELETE FROM effect; DELETE FROM inbox");

@@ -20,7 +20,7 @@ static const char *bodies(void)
 		&w, "SELECT string_agg(DISTINCT convert_from(body, 'UTF8'), ',') FROM effect");
 }
 
-/* Some in a batch, and then one by itself. */
+/* Runs some messages with this body in a batch, and then one alone. */
 static void run_with(const char *body)
 {
 	static const char *const ids[] = {"a", "b", "c", "d"};
@@ -134,7 +134,7 @@ START_TEST(a_kept_session_has_the_limits_of_the_user_from_the_start)
 }
 END_TEST
 
-/* Until it has waited longer than both limits of the user. */
+/* Blocks a message until it has waited longer than both of the user's time limits. */
 static void hold_up(const char *table, const char *id)
 {
 	sql(&w, "BEGIN; LOCK TABLE %s IN EXCLUSIVE MODE", table);

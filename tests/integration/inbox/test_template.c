@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The other tests work with a copy of the schema, so that copy must be true. */
+/* The other tests work with a copy of the schema, so that copy must equal a migrated schema. */
 #include "harness.h"
 
 START_TEST(the_copied_schema_is_what_migrate_makes)

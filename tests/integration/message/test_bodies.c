@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Encoded bodies and wrong shapes, on their way to each kind of handler. */
+/* Tests encoded bodies and wrong shapes, on their way to each kind of handler. */
 #include "endpoint.h"
 
 #include "base/fd.h"
@@ -14,8 +14,9 @@ static struct daemon d;
 static const struct way {
 	const char *charset, *mark;
 	enum packing packing;
-	const char *type, *encoding, *compression; /* the last is Celery's header */
-	const char *http;                          /* Content-Encoding and Content-Type */
+	const char *type, *encoding, *compression; /* compression is a header of Celery */
+	/* An endpoint gets this Content-Encoding and Content-Type. */
+	const char *http;
 } ways[] = {
 	{"UTF-8", "", PACK_NOT, NULL, NULL, NULL, "(absent) application/json"},
 	{"UTF-8", "\xef\xbb\xbf", PACK_NOT, NULL, "utf-8", NULL, "(absent) application/json"},

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* What the manuals promise of copies, corrections and discards, in each mode of dedup, with each
- * type of queue and each kind of order. */
+/* Tests what the manuals promise of copies, corrections and discards, in each mode of dedup, with
+ * each type of queue and each kind of order. */
 #include "harness.h"
 
 #include "base/buf.h"
@@ -21,7 +21,8 @@ static const char *const orders[] = {
 	"{}", "{entity: json:/e}", "{entity: json:/e, version: json:/v}"};
 enum { ORDER_BY_ENTITY = 1 };
 
-/* Where a message has its word.  The fingerprint covers the last one only. */
+/* One of these parts of a message has the word that tells the handler what to do.  The fingerprint
+ * covers only the last part. */
 enum part { IN_HEADER, IN_PROPERTY, IN_BODY, IN_FINGERPRINT, PARTS };
 
 /* The handler rejects "bad" and "worse", and asks for a retry of "later".  It does the same with
@@ -30,7 +31,7 @@ static const struct story {
 	const char *first;
 	bool is_discarded;
 	const char *second;
-	const char *effect; /* NULL: none, and both messages are parked */
+	const char *effect; /* is NULL if there is no effect, and both messages are parked */
 } stories[] = {
 	{"shut", false, "shut", "shut"},
 	{"shut", true, "shut", "shut"},
@@ -107,11 +108,12 @@ static int send_all(bool is_first)
 			send_word(c, key, key, part, is_first ? s->first : s->second);
 			if (!is_first)
 				continue;
-			/* Without the inbox it may be the next message, and so waits for the first.
-			 */
+			/* Without the inbox, a second content with another fingerprint may be the
+			 * next message, and so waits for the first. */
 			bool is_behind = has_next && c >= N(orders) && part == IN_FINGERPRINT &&
 				(strcmp(s->first, "later") == 0 || strcmp(s->first, "wait") == 0);
-			/* Otherwise it is a correction, and the first no longer runs. */
+			/* Any other second content is a correction, and the first no longer
+			 * runs. */
 			bool is_superseded = strcmp(s->first, "wait") == 0 &&
 				(c < N(orders) || part != IN_FINGERPRINT);
 			if (has_next)
@@ -130,8 +132,9 @@ static int send_all(bool is_first)
 
 /* ---- the oracle ------------------------------------------------------------------------------ */
 
-/* The keys for which a promise does not hold.  Either the right message has had its one effect,
- * before the next one of its entity, and no copy of it is left.  Or both messages are parked. */
+/* Returns the keys for which a promise does not hold.  Either the right message has had its one
+ * effect, before the next one of its entity, and no copy of it is left.  Or both messages are
+ * parked. */
 static const char *broken_promises(void)
 {
 	return sql_text(&w,
@@ -167,7 +170,7 @@ static void run_table(const char *type)
 		30);
 	sql(&w, "INSERT INTO mended DEFAULT VALUES");
 	(void)send_all(false);
-	/* The time of those that wait comes after their copies have failed. */
+	/* The waiting messages become due after their copies have failed. */
 	int64_t until_ms = now_ms() + (int64_t)(60000 * wait_factor());
 	do {
 		sleep_ms(200);
@@ -209,7 +212,7 @@ static void add_hex(struct buf *out, struct bytes b)
 		buf_addf(out, "%02x", b.data[i]);
 }
 
-/* Owned.  headers: in wire form. */
+/* Returns the digest of a message, which the caller frees.  `headers` are in wire form. */
 static char *digest_of(struct props p, struct bytes headers, const char *routing_key)
 {
 	AUTO(buf) struct buf raw = {0}, hex = {0};
@@ -226,7 +229,7 @@ static bool is_same(struct props p, struct bytes a, struct props q, struct bytes
 	return strcmp(first, second) == 0;
 }
 
-/* A header of this type between two others, and perhaps one of the broker. */
+/* Adds a header of this type between two others, and perhaps one of the broker. */
 static void add_headers(struct buf *out, uint8_t letter, uint8_t byte, bool is_redelivered)
 {
 	const struct field_type *type = field_type(letter);
@@ -273,7 +276,8 @@ START_TEST(each_part_counts_but_not_what_the_broker_adds)
 		ck_assert_msg(is_same(plain, buf_bytes(&sent), plain, buf_bytes(&other)) ==
 				(kind == FIELD_VOID),
 			"%c", letter);
-		for (size_t cut = 1; cut < sent.size; cut++) /* what an edit may store */
+		/* An edit may store truncated properties. */
+		for (size_t cut = 1; cut < sent.size; cut++)
 			ck_assert(
 				!is_same(plain, buf_bytes(&sent), plain, bytes_of(sent.data, cut)));
 	}

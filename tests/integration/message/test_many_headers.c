@@ -14,7 +14,7 @@ enum { TIMES = 10, NAME_SIZE = 24, FRAME_BYTES = 130000 };
 static struct world w;
 static struct daemon d;
 
-/* Without the time of its children. */
+/* Returns the processor time of a process, without that of its children. */
 static int64_t cpu_us(pid_t pid)
 {
 	clockid_t clock = 0;

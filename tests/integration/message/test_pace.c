@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The option rate.  A busy machine only slows messages down, so the tests measure from a time
+/* Tests the option rate.  A busy machine only slows messages down, so the tests measure from a time
  * before the first one; or they choose a rate at which the wrong result takes minutes. */
 #include "harness.h"
 
@@ -17,7 +17,7 @@ static void begin(const char *more)
 	sql(&w, "CREATE TABLE begun AS SELECT clock_timestamp() AS t");
 }
 
-/* The most by which the number of effects was ever ahead of this rate. */
+/* Returns the most by which the number of effects was ever ahead of this rate. */
 static int64_t lead(int per_s)
 {
 	return sql_int(&w,

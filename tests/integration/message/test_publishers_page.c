@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* The messages of docs/publishers.md, with the options that the page gives for them.  Each test has
- * only the routes that it expects, so a message with another one would be parked. */
+/* Sends the messages of docs/publishers.md, with the options that the page gives for them.  Each
+ * test has only the routes that it expects, so a message with another one would be parked. */
 #include "publishers.h"
 
 #include "base/buf.h"
@@ -10,7 +10,7 @@
 
 enum { HEADERS_MAX = 8, UNCONFIRMED_CHANNEL = 2 };
 
-/* The page's message, with each first text of a pair replaced by the second. */
+/* Stands for the page's message, with each first text of a pair replaced by the second. */
 #define CHANGED(...) ARGS(__VA_ARGS__)
 #define AS_SHOWN ((const char *const[]){NULL})
 
@@ -274,7 +274,7 @@ START_TEST(each_change_of_debezium_runs_once_also_a_delete)
 	is_new(CHANGED("\"c\"", "\"u\"", "24023128", "24023300", "12.5", "13"));
 	is_new(CHANGED(AS_DELETE, "24023128", "24023400"));
 	is_duplicate(CHANGED(AS_DELETE, "24023128", "24023400", "800250", "809000"));
-	publish_text(&w, NULL, "default"); /* a tombstone */
+	publish_text(&w, NULL, "default"); /* this message is a tombstone */
 	n_parked++;
 	WAIT_FOR(parked(&w, NULL) == n_parked, 15);
 	end("o-17 o-17 o-17 o-17 o-18");

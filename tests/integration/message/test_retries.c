@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Retries of many parked messages: their cost, and their pace. */
+/* Tests the cost and the pace of retries when many messages are parked. */
 #include "harness.h"
 
 #include "base/buf.h"

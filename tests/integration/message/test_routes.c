@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Routes: several kinds of messages in one queue, each with its handler. */
+/* Tests routes: several kinds of messages in one queue, each with its handler. */
 #include "endpoint.h"
 
 #include "base/fd.h"
@@ -17,7 +17,7 @@
 static struct world w;
 static struct daemon d;
 
-/* routes: what stands between the braces of a map. */
+/* `routes` is the text between the braces of the option routes. */
 static void configure(const char *routes, const char *more)
 {
 	AUTO(free) char *text =
@@ -49,7 +49,7 @@ static void send_one(const char *type, const char *id, const char *body)
 	publish_confirm(&w);
 }
 
-/* n messages with the ids 0, 1, …, whose types are taken from a list in turn. */
+/* Sends n messages with the ids 0, 1, …, whose types are taken from a list in turn. */
 static void send_in_turn(int n, const char *const *types, size_t n_types)
 {
 	for (int i = 0; i < n; i++) {
@@ -102,13 +102,15 @@ START_TEST(each_kind_has_its_handler_and_all_keep_the_order_of_the_queue)
 	WAIT_FOR(counted("duplicate", "c") == 10 && is_settled(w.queue), 60);
 	ck_assert_int_eq(effects(&w), 35);
 	ck_assert_int_eq(inbox_rows(&w), 35);
-	sql(&w, "DELETE FROM effect WHERE key IS NULL OR key !~ '^[0-9]+$'"); /* the endpoint's */
+	/* This statement deletes the effects of the endpoint. */
+	sql(&w, "DELETE FROM effect WHERE key IS NULL OR key !~ '^[0-9]+$'");
 	ck_assert(is_in_order());
 	ck_assert_int_eq(counted("processed", "s"), 10);
 	ck_assert_int_eq(counted("processed", "h"), 5);
 	ck_assert_int_eq(counted("duplicate", "p"), 5);
 	ck_assert_int_eq(counted("ignored", "ping"), 10);
-	ck_assert_int_eq(log_lines(&d, "handler=hook"), 5); /* its after_commit */
+	/* The handler hook logs a line in after_commit. */
+	ck_assert_int_eq(log_lines(&d, "handler=hook"), 5);
 	nobody_was_blamed(&w, &d);
 	world_end(&w);
 }
@@ -403,7 +405,8 @@ START_TEST(the_loss_of_a_session_that_is_not_in_use_is_noticed)
 }
 END_TEST
 
-/* The tables a and b; whether their rows may be joined when they come in turn. */
+/* Each case creates the tables a and b, and says whether INSERTs that alternate between them may be
+ * joined. */
 static const struct {
 	const char *tables;
 	bool are_joined;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The option stream_start. */
+/* Tests the option stream_start. */
 #include "harness.h"
 #include "proxy.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The option not_before.  Times are those of the database's clock, which is ours. */
+/* Tests the option not_before.  Times are those of the database's clock, which is ours. */
 #include "harness.h"
 
 #include "base/buf.h"
@@ -20,7 +20,7 @@ static void begin(const char *more)
 	config_main(&w, NOT_BEFORE "%s", more);
 }
 
-/* at: as JSON.  The first letter of the id is the entity. */
+/* `at` is a JSON value.  The first letter of the id is the entity. */
 static void put(const char *id, const char *at, const char *act)
 {
 	AUTO(free) char *body = xasprintf("{\"e\": \"%c\", \"at\": %s}", id[0], at);
@@ -147,7 +147,7 @@ START_TEST(copies_and_a_kill_leave_one_effect)
 	make_due(&w, "true");
 	daemon_start_main(&w, &d);
 	all_once(&w, 20);
-	put_many("", 20, LATER); /* these do not wait */
+	put_many("", 20, LATER); /* duplicates do not wait for their time */
 	WAIT_FOR(has_outcomes(&w, "duplicate", 20), 30);
 	all_once(&w, 20);
 	world_end(&w);
@@ -211,7 +211,7 @@ END_TEST
 START_TEST(later_messages_of_an_entity_wait_behind_a_delayed_one)
 {
 	begin("    workers: 2\n    order: {entity: json:/e}\n");
-	put_many("x", 30, NONE); /* batches grow */
+	put_many("x", 30, NONE); /* these messages let the batches grow */
 	put("a1", NONE, NULL);
 	put("a2", LATER, NULL);
 	put("a3", NONE, NULL);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* What docs/states.md promises beyond the rules of tests/histories: which daemon runs a message,
- * which one goes first, and what operators are told. */
+/* Tests what docs/states.md promises beyond the rules of tests/histories: which daemon runs a
+ * message, which one goes first, and what operators are told. */
 #include "endpoint.h"
 
 #include "base/buf.h"
@@ -239,9 +239,10 @@ START_TEST(a_message_without_origin_is_neither_ignored_nor_a_duplicate_in_silenc
 }
 END_TEST
 
-/* A step is a daemon that starts with the rules a (one route), b (one more) or e (those of b, and
- * an entity).  With "-" all that were asked have been silent for long.  needs: see need_to_readmit;
- * of a for the messages of b, of b for those of a, and of e for those of b. */
+/* Each step starts a daemon with the rules a (one route), b (one more) or e (those of b, and an
+ * entity).  The step "--" makes all daemons that were asked seem silent for long.  `needs` has
+ * three results of need_to_readmit: of a for the messages of b, of b for those of a, and of e for
+ * those of b. */
 static const struct {
 	const char *steps, *needs;
 } rollouts[] = {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Messages that are published with a delay.  The daemon consumes them itself. */
+/* Tests messages that are published with a delay.  The daemon consumes them itself. */
 #include "harness.h"
 
 #include "base/buf.h"
@@ -15,7 +15,7 @@ static void begin(void)
 	daemon_start_main(&w, &d);
 }
 
-/* All have the same order key. */
+/* All messages have the same order key. */
 static void put(const char *id, const char *delay)
 {
 	sql(&w,

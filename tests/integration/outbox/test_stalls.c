@@ -19,8 +19,8 @@ static void set_password(const char *password)
 	run_shell(&w, script, password);
 }
 
-/* A database whose outbox is published by a user who may not write to amq.fanout, nor to the topic
- * "secret". */
+/* Sets up a database whose outbox is published by a user who may not write to amq.fanout, nor to
+ * the topic "secret". */
 static void begin(const char *name)
 {
 	world_begin(&w, name);
@@ -42,7 +42,8 @@ static void begin(const char *name)
 		environment("INBOXD_TEST_CONNINFO"), w.name, environment("INBOXD_TEST_AMQP_PORT"),
 		w.name, w.dir);
 	config_write(&w, "inboxd", servers, "%s", "");
-	run_shell(&w, "mkdir -p \"$1\"/run-inboxd", w.dir); /* for inboxctl status */
+	/* inboxctl status needs the runtime directory. */
+	run_shell(&w, "mkdir -p \"$1\"/run-inboxd", w.dir);
 }
 
 static void end(void)
@@ -57,7 +58,7 @@ static int64_t outbox_rows(void)
 	return sql_int(&w, "SELECT count(*) FROM outbox");
 }
 
-/* Whether the JSON of the status has this text at this place. */
+/* Returns whether the JSON of the status has this text at this place. */
 static bool shows(const char *pointer, const char *text)
 {
 	struct json value;
@@ -73,7 +74,7 @@ static void has_metric(const char *line)
 	ck_assert_msg(strstr(said, line) != NULL, "no %s in %s", line, said);
 }
 
-/* The status has this exit code, this text and a next step. */
+/* Asserts that the status has this exit code, this text and a next step. */
 static void is_troubled(int code, const char *text)
 {
 	ck_assert_int_eq(inboxctl(&w, "inboxd", ARGS("status")), code);
@@ -91,11 +92,11 @@ static void becomes_well(void)
 
 /* ---- backlogs -------------------------------------------------------------------------------- */
 
-/* Exchange, routing key, order key and properties; i is the number of the row. */
+/* A row is given as exchange, routing key, order key and properties; i is the number of the row. */
 #define GOOD "'amq.direct', 'good', NULL, '{}'"
 static const struct backlog {
 	const char *name, *bad, *good;
-	bool is_last; /* nothing tells the good message from the others but that it is the newest */
+	bool is_last; /* the good message differs from the others only in being the newest */
 } backlogs[] = {
 	{"missing exchange", "'secret', i::text, NULL, '{}'", GOOD},
 	{"forbidden exchange", "'amq.fanout', i::text, NULL, '{}'", GOOD},
@@ -283,7 +284,8 @@ START_TEST(a_token_that_has_expired_is_replaced_by_the_one_in_the_file)
 		WAIT_FOR(sql_int(&w, "SELECT extract(epoch FROM now())") > until_s, 20);
 	} while (outbox_rows() != 0);
 	(void)set_token(3600);
-	/* Another exchange, because the channel remembers its rights for a minute. */
+	/* These rows go to another exchange, because the channel remembers its rights for a
+	 * minute. */
 	add_rows("'amq.topic', 'good', NULL, '{}'", "late", 10);
 	WAIT_FOR(outbox_rows() == 0, 40);
 	ck_assert_int_ge(log_lines(&d, "event=publisher_connected"), 2);
@@ -354,7 +356,7 @@ START_TEST(a_lease_of_a_publisher_that_publishes_nothing_is_shown_and_ends)
 		is_troubled(1, "another publisher has the lease");
 		has_metric("inboxd_publisher_up{publisher=\"default/default\"} 0\n");
 	}
-	/* As after the server's clock was set back. */
+	/* A lease lasts this long after the server's clock was set back. */
 	sql(&w, "UPDATE outbox_lease SET until = now() + '1 day'");
 	becomes_well();
 	end();

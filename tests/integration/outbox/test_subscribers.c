@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Messages that no queue takes.  Debian has no delayed-message exchange; to a publisher that plugin
- * looks like an exchange without a binding. */
+/* Tests messages that no queue takes.  Debian has no delayed-message exchange; to a publisher that
+ * plugin looks like an exchange without a binding. */
 #include "harness.h"
 
 static struct world w;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* New code of long-running programs, by SIGHUP and by inboxctl restart: it runs, or the old code
- * goes on. */
+/* After SIGHUP or inboxctl restart, either the new code of a long-running program runs, or the old
+ * code goes on. */
 #include "foreground.h"
 
 #include "base/buf.h"
@@ -13,7 +13,7 @@
 #include <sysexits.h>
 
 #define DIES "echo 'a module is missing' >&2; exit 1"
-/* Until the test makes the file `go`. */
+/* This command waits until the test creates the file `go`. */
 #define WAITS "touch waits; until [ -e go ]; do sleep 0.05; done"
 
 static struct world w;
@@ -26,7 +26,7 @@ static const char *in_world(const char *name)
 	return path;
 }
 
-/* A program that runs `start`, and then writes its version as the size of each effect. */
+/* Installs a program that runs `start`, and then writes its version as the size of each effect. */
 static void deploy(int version, const char *start)
 {
 	AUTO(free) char *next = xasprintf("%s.new", in_world("program.sh"));
@@ -116,7 +116,7 @@ START_TEST(a_reload_whose_program_dies_changes_nothing)
 	begin(1);
 	const pid_t worker = role_pid(&d, "inboxd: worker main 1");
 	deploy(2, DIES);
-	reload("event=reloaded"); /* the consumer is the same, so it is not tried */
+	reload("event=reloaded"); /* the consumer is unchanged, so its program is not tried */
 	configure(2);
 	reload("event=reload_refused");
 	ck_assert_int_eq(log_lines(&d, "event=program_failed"), 1);
@@ -141,7 +141,7 @@ START_TEST(while_a_reload_waits_for_a_program_the_supervisor_goes_on)
 	role_kill(&d, "inboxd: worker main 1");
 	ck_assert_int_eq(version_of_next_message(), 3);
 	ck_assert_int_eq(log_lines(&d, "event=reload"), 0);
-	reload("event=reloaded"); /* it takes the place of the first */
+	reload("event=reloaded"); /* this reload replaces the one that waits */
 	deploy(4, WAITS);
 	configure(1);
 	ck_assert_int_eq(kill(d.pid, SIGHUP), 0);
@@ -235,7 +235,7 @@ END_TEST
 START_TEST(code_that_starts_only_on_trial_costs_one_worker)
 {
 	begin(3);
-	restart(EX_OK, "is restarted"); /* all three are ready after this */
+	restart(EX_OK, "is restarted"); /* all three workers are ready after this */
 	deploy(2, "mkdir once || { " DIES "; }");
 	restart(1, "a module is missing");
 	HAS_SAID("2 of 3 workers were not stopped");

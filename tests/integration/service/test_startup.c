@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* The start of the daemon: how many processes it may have, and which failures are tried again. */
+/* Tests the start of the daemon: how many processes it may have, and which failures are tried
+ * again. */
 #include "foreground.h"
 
 #include "base/fd.h"
@@ -14,7 +15,7 @@
 static struct world w;
 static struct daemon d;
 
-/* Consumers that have n processes in all. */
+/* Configures consumers that have n processes in all. */
 static void configure_processes(const char *more, const char *options, int n)
 {
 	AUTO(buf) struct buf consumers = {0};
@@ -33,7 +34,7 @@ START_TEST(the_check_counts_the_processes_of_all_roles)
 {
 	static const struct {
 		const char *more, *options;
-		int others; /* supervisor, janitors and so on */
+		int others; /* counts the supervisor, the janitors and so on */
 	} cases[] = {
 		{"", "", 2},
 		{"web: {listen: 9419}\n", "", 3},
@@ -131,7 +132,7 @@ START_TEST(a_low_soft_limit_of_open_files_holds_for_handlers_only)
 }
 END_TEST
 
-/* 0: it has none. */
+/* Returns a child of the process, or 0 if it has none. */
 static pid_t child_of(pid_t pid)
 {
 	char text[64] = "";
@@ -143,7 +144,8 @@ static pid_t child_of(pid_t pid)
 START_TEST(a_start_whose_check_is_killed_may_be_tried_again)
 {
 	static const struct {
-		bool is_handler; /* the process of the handler, or that of the whole check */
+		/* The signal goes to the handler's process, not to the whole check. */
+		bool is_handler;
 		int signal, code;
 	} cases[] = {{false, SIGKILL, EX_TEMPFAIL}, {true, SIGKILL, EX_TEMPFAIL},
 		{true, SIGABRT, EX_CONFIG}};

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-// nestjs.js QUEUE COUNT: COUNT messages through the RabbitMQ client of NestJS, each twice, with a message id.
-// The even ones are events.  The odd ones are requests, which get another "id" in the body each time.
+// nestjs.js QUEUE COUNT sends COUNT messages through the RabbitMQ client of NestJS, each twice, with a message id.  The
+// even ones are events.  The odd ones are requests, which get another "id" in the body each time.
 'use strict';
 
 const { ClientRMQ, RmqRecordBuilder } = require('@nestjs/microservices');

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* A handler with the functions of ABI 1.3 to 1.7.  It writes what they said in its fourth call. */
+/* This handler calls the functions of ABI 1.3 to 1.7, and writes their results in its fourth
+ * call. */
 #include <inboxd/handler.h>
 
 #include <stdio.h>
@@ -13,7 +14,8 @@ static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 	if (calls == 2 || host->is_batched(call) != 0 || host->short_wait(call) != 0)
 		return host->raised(call, "40001", "it runs again at once");
 	host->suspend(call);
-	host->complete(host->defer(call, host->deferred(call))); /* nothing, in handle */
+	/* These functions do nothing in the entry handle. */
+	host->complete(host->defer(call, host->deferred(call)));
 	host->attach(call, "output", inboxd_text("a trace"));
 	if (calls == 3 || host->consumer_text(call, "queue").data == NULL ||
 		host->body_label(call, "compression").data != NULL)

@@ -49,7 +49,7 @@ static inline void read_options(const struct inboxd_host *host, struct inboxd_ca
 	NOTE("option_name map 9", host->option_name(call, "map", 9));
 }
 
-/* For open. */
+/* A handler calls prepare_statement in its entry open. */
 static inline int32_t prepare_statement(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	static int state = 42;
@@ -62,7 +62,7 @@ static inline int32_t prepare_statement(const struct inboxd_host *host, struct i
 	return result;
 }
 
-/* For close. */
+/* A handler calls note_close in its entry close. */
 static inline void note_close(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	NOTE_NUMBER("close state", *(const int *)host->state(call));
@@ -118,7 +118,7 @@ static inline int32_t read_rows(const struct inboxd_host *host, struct inboxd_ca
 	return host->exec(call, "ROLLBACK TO s", 0, NULL, NULL);
 }
 
-/* A row in the table `effect`.  The routing key is the name of the consumer. */
+/* Inserts a row in the table `effect`.  The routing key is the name of the consumer. */
 static inline int32_t write_effect(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	const struct inboxd_value args[] = {

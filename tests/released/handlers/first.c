@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* A handler for the first header, with each of its functions and macros; as C and as C++.  With
- * -DFLAGS=INBOXD_USES_CONN it gets the raw connection, and no batches. */
+/* This handler uses each function and macro of the first header, and compiles as C and as C++.
+ * With -DFLAGS=INBOXD_USES_CONN it gets the raw connection, and no batches. */
 #define INBOXD_HANDLER_NAME first_handler
 #include "common.h"
 
@@ -61,7 +61,7 @@ static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 	} else if (inboxd_is(id, "long type")) {
 		NOTE_NUMBER("long type", host->set_result(call, "", 0, long_type));
 	} else if (inboxd_is(host->get(call, "body"), "slow")) {
-		/* Meanwhile the next messages become a batch. */
+		/* While this message sleeps, the next messages form a batch. */
 		result = host->exec(call, "SELECT pg_sleep(0.1)", 0, NULL, NULL);
 	}
 	return result == INBOXD_DONE ? handle_common(host, call) : result;
@@ -82,7 +82,7 @@ static int32_t handle_batch(const struct inboxd_host *host, struct inboxd_call *
 INBOXD_HANDLER(.version = "first", .flags = FLAGS, .check = check, .open = open_session,
 	.handle = handle, .handle_batch = handle_batch, .close = note_close)
 
-/* The name that inboxd looks for. */
+/* This is the name that inboxd looks for. */
 INBOXD_QUIETLY
 INBOXD_EXTERN INBOXD_EXPORT const struct inboxd_handler inboxd_handler
 	__attribute__((alias("first_handler")));

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* A handler with the functions of ABI 1.2.  It writes what they said in its second call. */
+/* This handler calls the functions of ABI 1.2, and writes their results in its second call. */
 #include <inboxd/handler.h>
 
 #include <stdio.h>

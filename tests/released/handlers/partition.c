@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* A handler with the function of ABI 1.8.  Its first attempt finds no partition. */
+/* This handler calls the function of ABI 1.8.  Its first attempt finds no partition. */
 #include <inboxd/handler.h>
 
 static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)

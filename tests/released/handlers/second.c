@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* A handler for the second header, with each of its functions and entries; as C and as C++. */
+/* This handler uses each function and entry of the second header, and compiles as C and as C++. */
 #include "common.h"
 
 #include <unistd.h>
@@ -36,7 +36,7 @@ static int32_t open_session(const struct inboxd_host *host, struct inboxd_call *
 	host->keep_session(call);
 	host->changed_limits(call);
 	int32_t result = prepare_statement(host, call);
-	/* The end of a pipe is readable. */
+	/* A pipe whose writing end is closed is always readable. */
 	if (pipe(idle_pipe) != 0 || close(idle_pipe[1]) != 0)
 		abort();
 	NOTE_NUMBER("watch", host->watch(call, idle_pipe[0], 1));

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* A handler whose struct ends in front of the field END, as a binding for another language may. */
+/* The struct of this handler ends before the field END, as it may in a binding for another
+ * language. */
 #include <inboxd/handler.h>
 
 #ifndef END

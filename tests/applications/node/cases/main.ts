@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-// A handler for each feature of Nest that must stay or be refused.  The first argument is a way to start.
+// This application has a handler for each feature of Nest that must stay or be refused.  The first argument is a way to
+// start.
 import {
   Catch, Controller, Inject, Injectable, Module, ParseIntPipe, Scope, UseFilters, UseGuards, UseInterceptors,
 } from '@nestjs/common';

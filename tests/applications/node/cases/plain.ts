@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-// A consumer without a framework.  The type of a message says what it does.
+// This consumer uses no framework.  The type of a message says what it does.
 import { Reject, Retry, serve } from 'inboxd';
 import { writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-// A microservice as in Nest's tutorial.  It knows nothing of inboxd.
+// This is a microservice as in Nest's tutorial.  It knows nothing of inboxd.
 import { Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { ClientsModule, MicroserviceOptions, Transport } from '@nestjs/microservices';

@@ -4,7 +4,7 @@
 
 declare(strict_types=1);
 
-// In place of vendor/autoload.php: the libraries are Debian's, and ADAPTER names the autoloader of inboxd's.
+// This file replaces vendor/autoload.php: the libraries are Debian's, and ADAPTER names the autoloader of inboxd's.
 require_once getenv('ADAPTER');
 require_once 'Doctrine/ORM/autoload.php';
 require_once 'Symfony/Bridge/Doctrine/autoload.php';

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""A Django project with Celery, laid out as Celery's manual says.  It knows nothing of inboxd."""
+"""This is a Django project with Celery, laid out as Celery's manual says.  It knows nothing of inboxd."""
 from .celery import app as celery_app
 
 __all__ = ["celery_app"]

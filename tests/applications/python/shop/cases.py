@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Tasks that use what Celery and Django offer."""
+"""These tasks use what Celery and Django offer."""
 import concurrent.futures
 import datetime
 import decimal
@@ -209,7 +209,7 @@ def remove_counted(path, counts):
 
 @shared_task
 def kinds_of_hooks(then):
-    """Each of the first ones removes a file, and each of the others sends a task."""
+    """Registers hooks of two kinds: those in `acting` remove a file, and the others send a task."""
     counts, tenant, pool = {"calls": 0}, threading.local(), concurrent.futures.ThreadPoolExecutor()
     tenant.name = "local"
     order = Order.objects.create(id="order", total=decimal.Decimal("1.5"))

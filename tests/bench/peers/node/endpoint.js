@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-// An endpoint on loopback that answers after 100 ms, for `make bench`.  It prints its URL.  Each request leaves a row
-// in bench_row, which is written later and together with others, so that the endpoint costs little.
+// This endpoint on loopback answers after 100 ms, for `make bench`.  It prints its URL.  Each request leaves a row in
+// bench_row, which is written later and together with others, so that the endpoint costs little.
 'use strict';
 
 const http = require('node:http');

@@ -23,7 +23,7 @@ services:
       - {name: messenger.message_handler, method: mail, handles: Shop\SendMail}
   Shop\PlaceCommand: ~
 
-  # What DoctrineBundle would register.  Debian has no package of it.
+  # DoctrineBundle would register these services, but Debian has no package of it.
   doctrine: {class: Shop\Registry, arguments: ['%env(DATABASE_URL)%']}
   Doctrine\Persistence\ManagerRegistry: '@doctrine'
   Symfony\Bridge\Doctrine\Messenger\DoctrineTransactionMiddleware: ~

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-# The shop with all that the tests try.
+# Configures the shop with every feature that the tests try.
 imports: [{resource: prod.yaml}]
 
 framework:
@@ -7,7 +7,7 @@ framework:
   property_access: {enabled: true}
   messenger:
     transports:
-      # Each of these three is a way to consume the queue.
+      # Each of these three transports is a way to consume the queue.
       retrying:
         dsn: '%env(AMQP_URL)%/%env(QUEUE)%'
         options: {exchange: {flags: 18}}

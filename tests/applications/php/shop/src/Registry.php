@@ -14,7 +14,7 @@ use Doctrine\ORM\ORMSetup;
 use Doctrine\Persistence\AbstractManagerRegistry;
 use Doctrine\Persistence\Proxy;
 
-/** One connection and one entity manager. */
+/** Holds one connection and one entity manager. */
 final class Registry extends AbstractManagerRegistry
 {
     private readonly Connection $connection;

@@ -60,7 +60,7 @@ final class Listener implements EventSubscriberInterface
         }
     }
 
-    /** How many orders another session sees. */
+    /** Returns how many orders another session sees. */
     private static function visible(): ?int
     {
         $conninfo = getenv('OBSERVER');

@@ -6,7 +6,7 @@ declare(strict_types=1);
 
 namespace Shop\Trial;
 
-/** Its name says what the handler does. */
+/** The name of a step says what the handler does. */
 final class Step
 {
     public function __construct(public string $name)
