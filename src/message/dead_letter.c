@@ -38,7 +38,7 @@ static const struct {
 	{"x-delay", RENAME},
 	{"x-stream-offset", LEAVE_OUT},
 	{"x-stream-*", RENAME},
-	/* They come from an earlier dead letter, and this one may have none. */
+	/* These headers of an earlier dead letter are written again if they still apply. */
 	{PREFIX "detail", LEAVE_OUT},
 	{PREFIX "body-size", LEAVE_OUT},
 	{PREFIX "headers-dropped", LEAVE_OUT},
@@ -112,6 +112,16 @@ static void move_property(struct props *p, enum prop which, const char *header, 
 	p->value[which] = (struct bytes){0};
 }
 
+/* Returns a count from the headers of an earlier dead letter, or 0.  What that dead letter has
+ * lacked is still missing, so the next one must not look complete. */
+static uint64_t earlier_count(const struct props *p, const char *header)
+{
+	struct field f;
+	if (!props_header(p, bytes_str(header), &f) || f.kind != FIELD_INTEGER || f.integer < 0)
+		return 0;
+	return (uint64_t)f.integer;
+}
+
 static void add_ours(const struct dead_letter *l, struct props *p, struct buf *out)
 {
 	/* The broker accepts only its own login. */
@@ -127,8 +137,11 @@ static void add_ours(const struct dead_letter *l, struct props *p, struct buf *o
 	field_add_string(out, PREFIX "queue", l->queue);
 	field_add_string(out, PREFIX "exchange", l->exchange);
 	field_add_string(out, PREFIX "routing-key", l->routing_key);
+	const uint64_t missing = earlier_count(p, PREFIX "body-size");
 	if (l->is_without_body)
 		field_add_integer(out, PREFIX "body-size", (int64_t)l->body_size);
+	else if (l->body_size == 0 && missing != 0)
+		field_add_integer(out, PREFIX "body-size", (int64_t)missing);
 }
 
 void dead_letter_encode(const struct dead_letter *l, struct buf *out)
@@ -141,6 +154,7 @@ void dead_letter_encode(const struct dead_letter *l, struct buf *out)
 	(void)props_decode(l->properties, &p);
 	struct bytes headers = p.value[PROP_HEADERS];
 	uint64_t dropped = add_headers(&own, headers, KEEP);
+	dropped += earlier_count(&p, PREFIX "headers-dropped");
 	const size_t kept = own.size;
 	dropped += add_headers(&own, headers, RENAME);
 	headers_remove_replaced(&own, kept); /* from an earlier dead letter */

@@ -354,8 +354,19 @@ START_TEST(a_body_that_is_not_sent_is_told_by_its_size)
 }
 END_TEST
 
+START_TEST(the_dead_letter_of_an_incomplete_dead_letter_is_incomplete)
+{
+	maker_begin(&m);
+	field_add_integer(&m.headers, "inboxd-body-size", 2048);
+	field_add_integer(&m.headers, "inboxd-headers-dropped", 2);
+	encode_message();
+	expect_number("inboxd-body-size", 2048);
+	expect_number("inboxd-headers-dropped", 2);
+}
+END_TEST
+
 UNIT_SUITE("message/dead_letter", keeps_what_means_nothing_to_a_broker_byte_for_byte,
-	tells_why_and_where_from,
+	tells_why_and_where_from, the_dead_letter_of_an_incomplete_dead_letter_is_incomplete,
 	makes_transient_persistent_and_says_what_a_broker_would_act_on_in_headers,
 	renames_headers_that_route_and_leaves_out_counts,
 	a_dead_letter_of_a_dead_letter_of_one_is_no_larger,
