@@ -206,7 +206,7 @@ BEGIN
   IF v_refused IS NULL THEN
     PERFORM @schema@.record_action('discard', x.consumer, x.key, p_id),
       @schema@.remark('message ' || @schema@.newest_of_key(x.consumer, x.key) ||
-        ' has its key, and needs a discard of its own'),
+        ' has its key, and is discarded only if it is selected, too'),
       @schema@.remark((SELECT 'work for its key is committed already' FROM @schema@.inbox i
         WHERE v_was_waiting AND i.consumer = x.consumer AND i.key = x.key))
     FROM @schema@.parked x WHERE x.id = p_id;
