@@ -7,9 +7,16 @@
 #ifndef INBOXD_BASE_CATALOG_H
 #define INBOXD_BASE_CATALOG_H
 
-/* Other sessions may change the catalog at any time.  An answer is valid for CATALOG_REST_FACTOR
- * times as long as its query took, and at least for CATALOG_FRESH_MS. */
-enum { CATALOG_REST_FACTOR = 50, CATALOG_FRESH_MS = 20 };
+#include <stdint.h>
+
+enum { CATALOG_FRESH_MS = 20 };
+
+/* Other sessions may change the catalog at any time.  Returns how long an answer is valid: at least
+ * fresh_ms, and so long that asking takes a fiftieth of the time at most. */
+static inline uint64_t catalog_valid_us(uint64_t took_us, uint64_t fresh_ms)
+{
+	return 50 * took_us > fresh_ms * 1000 ? 50 * took_us : fresh_ms * 1000;
+}
 
 /* This aggregate changes when any of its rows is inserted, updated or deleted. */
 #define CATALOG_STAMP "pg_catalog.sum(pg_catalog.hashtid(ctid)::bigint + xmin::text::bigint)"

@@ -12,9 +12,7 @@ enum rc db_catalog_refresh(struct db_conn *c, uint32_t fresh_ms, struct err *err
 	struct db_catalog *known = &c->catalog;
 	AUTO(result) struct db_result *res = NULL;
 	uint64_t now_us = clock_us(), age_us = now_us - known->asked_us;
-	if (known->asked_us != 0 &&
-		(age_us < (uint64_t)fresh_ms * 1000 ||
-			age_us < CATALOG_REST_FACTOR * known->took_us))
+	if (known->asked_us != 0 && age_us < catalog_valid_us(known->took_us, fresh_ms))
 		return RC_OK;
 	const struct db_value functions = {.data = known->functions};
 	db_queue_own_limits(c);

@@ -278,11 +278,11 @@ static bool note_stamp(struct buf *known, struct bytes stamp)
 static void take_stamp(struct relay *r, struct reader *row)
 {
 	struct catalog *c = &r->catalog;
-	uint64_t rest_ms = CATALOG_REST_FACTOR * (r->now_ms - r->inspect.stamp_asked_ms);
-	rest_ms = rest_ms < STAMP_MOST_MS ? rest_ms : STAMP_MOST_MS;
+	const uint64_t took_ms = r->now_ms - r->inspect.stamp_asked_ms;
 	/* The clock counts milliseconds, so a difference of one says nothing. */
-	r->inspect.stamp_due_ms =
-		r->now_ms + (rest_ms > CATALOG_REST_FACTOR ? rest_ms : CATALOG_FRESH_MS);
+	const uint64_t valid_ms =
+		catalog_valid_us(took_ms > 1 ? took_ms * 1000 : 0, CATALOG_FRESH_MS) / 1000;
+	r->inspect.stamp_due_ms = r->now_ms + (valid_ms < STAMP_MOST_MS ? valid_ms : STAMP_MOST_MS);
 	c->needs_functions |= note_stamp(&c->function_stamp, next_value(row));
 	c->needs_facts |= note_stamp(&c->fact_stamp, next_value(row));
 }

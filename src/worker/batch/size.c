@@ -3,8 +3,9 @@
  * batches. */
 #include "worker/batch/batch.h"
 
+#include "base/catalog.h"
+
 enum {
-	BATCH_FRESH_MS = 20,
 	/* A single message accepts older facts of the catalog, because only the caches of sequences
 	 * matter for it. */
 	SINGLE_FRESH_MS = 2000,
@@ -24,8 +25,8 @@ size_t batch_size_for(struct worker *w, size_t n, bool follows_calls)
 	struct err err;
 	bool may_share = n > 1 && host_takes_batches(w->host, follows_calls);
 	if (w->session.db != NULL && !w->traits->holds_transaction &&
-		db_catalog_refresh(
-			w->session.db, may_share ? BATCH_FRESH_MS : SINGLE_FRESH_MS, &err) != RC_OK)
+		db_catalog_refresh(w->session.db, may_share ? CATALOG_FRESH_MS : SINGLE_FRESH_MS,
+			&err) != RC_OK)
 		session_lost(w, &err);
 	if (w->session.db == NULL || !may_share)
 		return 1;
