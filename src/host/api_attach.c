@@ -12,7 +12,7 @@ const char *attached_copy(struct host *h, struct bytes text)
 	return (const char *)arena_copy(&h->calls.attached, bytes_str(clean)).data;
 }
 
-/* The last bytes, at most so many, from the beginning of a character on. */
+/* Returns at most the last `most` bytes of text, starting at a character boundary. */
 static struct bytes end_of(struct bytes text, size_t most)
 {
 	size_t at = text.size > most ? text.size - most : 0;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Functions for handlers that use the raw connection. */
+/* Implements the handler API for the raw libpq connection. */
 #include "host/internal.h"
 
 #include "base/utf8.h"
@@ -29,8 +29,8 @@ struct pg_conn *lend_conn(struct inboxd_call *call)
 		return NULL;
 	h->raw.lent = db_raw_begin(h->db);
 	call->statements++;
-	/* A session that programs use is cleaned like between any two messages; a reset would take
-	 * away what they keep in it. */
+	/* A program's session is only cleaned, as between any two messages.  A full reset would
+	 * remove the state that the program keeps in it. */
 	h->handover.is_dirty = h->handover.is_dirty || !h->plugin->traits.holds_transaction;
 	return h->raw.lent;
 }

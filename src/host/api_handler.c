@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Functions for handlers: their own state, descriptors, time and log. */
+/* Implements the handler API for a handler's state, descriptors, time limit and log. */
 #include "host/internal.h"
 
 #include "base/clock.h"

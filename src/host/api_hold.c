@@ -25,7 +25,7 @@ int32_t lend_hold_back(struct inboxd_call *call, const char *reason, uint64_t le
 	if (!h->hold.is_set || least_ms > h->hold.request.least_ms)
 		h->hold.request.least_ms = least_ms;
 	h->hold.is_set = true;
-	/* Not the reason that was noted before: that may quote the message. */
+	/* The reason in item->err is not used, because it may quote the message. */
 	utf8_clean(bytes_str(reason != NULL ? reason : "the handler gave no reason"),
 		h->hold.request.reason, sizeof h->hold.request.reason);
 	return result;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Functions for handlers: the outcome and the result of a message. */
+/* Implements the handler API for the outcome of a message: retry, reject, result and warnings. */
 #include "host/internal.h"
 
 #include "base/utf8.h"
@@ -10,7 +10,7 @@ static int32_t mark_own(struct inboxd_call *call, enum host_outcome outcome, con
 {
 	struct err *err = &call->item->err;
 	if (reason != NULL) {
-		/* A handler may pass any length; no more than fits is looked at. */
+		/* The reason may have any length, so only the part that fits is read. */
 		utf8_clean(bytes_of(reason, strnlen(reason, sizeof err->text + 1)), err->text,
 			sizeof err->text);
 		err->said[0] = '\0';

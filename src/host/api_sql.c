@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Functions for handlers: statements, their rows, and COPY. */
+/* Implements the handler API for statements, their rows, and COPY. */
 #include "host/internal.h"
 
 #include "base/fd.h"
@@ -19,7 +19,7 @@ __attribute__((format(printf, 2, 3))) static int32_t refuse(
 	return queue_fail_call(call, &err);
 }
 
-/* Whether the handler may use the session now; takes the raw connection back. */
+/* Returns whether the handler may use the session now, and takes the raw connection back. */
 static bool may_queue(struct inboxd_call *call, const char *what)
 {
 	struct host *h = call->host;
@@ -44,7 +44,7 @@ static void take_session(struct inboxd_call *call)
 	handover_to(call);
 }
 
-/* Like may_queue, and the session passes to this call. */
+/* Checks may_queue, and then switches the session to this call. */
 static bool may_execute(struct inboxd_call *call, const char *what)
 {
 	if (!may_queue(call, what))
@@ -53,8 +53,8 @@ static bool may_execute(struct inboxd_call *call, const char *what)
 	return true;
 }
 
-/* The parameters for libpq.  It takes text up to the first NUL: a value with a NUL inside is
- * refused, and one without a NUL behind it is copied.  Values of lend_bytea are sent as binary. */
+/* Converts parameters for libpq, which reads text up to the first NUL.  A value with a NUL inside
+ * is refused, and an unterminated value is copied.  Values of lend_bytea are sent as binary. */
 static int32_t bind_parameters(struct inboxd_call *call, uint32_t n,
 	const struct inboxd_value *args, struct db_value ret[DB_PARAMETERS_MAX])
 {
@@ -77,7 +77,7 @@ static int32_t bind_parameters(struct inboxd_call *call, uint32_t n,
 	return INBOXD_DONE;
 }
 
-/* Checks, binds and queues a statement; *ret is what its text says. */
+/* Checks, binds and queues a statement.  *ret receives the parsed statement. */
 static int32_t queue_statement(struct inboxd_call *call, bool has_result, const char *sql,
 	uint32_t n, const struct inboxd_value *args, struct statement *ret)
 {
@@ -85,7 +85,7 @@ static int32_t queue_statement(struct inboxd_call *call, bool has_result, const 
 	struct err err;
 	if (!may_queue(call, has_result ? "exec" : "queue"))
 		return INBOXD_REJECT;
-	/* Before cache_statement, which may forget the statement of the rows that wait. */
+	/* Buffered rows are sent first, because a full cache is about to drop their statement. */
 	if (cache_is_full(&h->cache))
 		join_buffer_send(h, call->index);
 	struct cached_text *cached = cache_statement(h, sql);
@@ -170,14 +170,15 @@ int32_t lend_publish(struct inboxd_call *call, const char *exchange, const char 
 			"the handler publishes messages: set `outbox: true` for its consumer");
 	if (!may_execute(call, "publish"))
 		return INBOXD_REJECT;
-	handover_set_cause(call, "call", call->publications++); /* the same in each kind of batch */
+	/* Numbering the calls gives the same message ids in every kind of batch. */
+	handover_set_cause(call, "call", call->publications++);
 	const struct inboxd_value args[] = {inboxd_text(exchange), inboxd_text(routing_key),
 		lend_bytea(call, body), inboxd_text(properties != NULL ? properties : "{}"),
 		inboxd_text(h->consumer->broker_name), inboxd_text(order_key)};
 	const char *sql = arena_printf(&h->entry.arena,
 		"SELECT %s.publish($1, $2, $3::pg_catalog.bytea, $4, $5, $6)",
 		db_conn_schema(h->db));
-	cache_statement(h, sql)->has_types = true; /* no change of a table changes them */
+	cache_statement(h, sql)->has_types = true; /* No ALTER TABLE changes these types. */
 	return lend_queue(call, sql, sizeof args / sizeof args[0], args);
 }
 
@@ -250,7 +251,7 @@ struct inboxd_value lend_bytea(struct inboxd_call *call, struct inboxd_value byt
 
 /* ---- COPY ------------------------------------------------------------------------------------ */
 
-/* err NULL: it has succeeded. */
+/* Ends a COPY, which has failed unless err is NULL. */
 static int32_t end_copy(struct inboxd_call *call, struct err *err)
 {
 	const int32_t result = err != NULL ? queue_fail_call(call, err) : INBOXD_DONE;

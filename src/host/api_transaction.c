@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: MIT */
-/* A handler's transactions: their limits, their isolation level, and their end. */
+/* Implements the handler API for the limits, the isolation level and the end of transactions. */
 #include "host/internal.h"
 
 _Static_assert((int)DB_REPEATABLE_READ == INBOXD_REPEATABLE_READ &&
 		(int)DB_SERIALIZABLE == INBOXD_SERIALIZABLE,
 	"enum db_isolation has the order of INBOXD_READ_COMMITTED and following");
 
-enum { IDLE_MARGIN_MS = 60000 }; /* of a transaction, over the time that a handler may take */
+enum { IDLE_MARGIN_MS = 60000 }; /* A transaction may idle this much longer than a handler runs. */
 
 struct db_limits host_limits(const struct host *h, uint32_t own_ms)
 {
 	const struct config_consumer *c = h->consumer;
-	uint32_t entries = 1; /* for one message */
+	uint32_t entries = 1; /* At most this many entries run for one message. */
 	bool has_user_forms = false, has_plain_forms = false;
 	for (size_t i = 0; i < h->n_plugins; i++) {
 		const struct plugin *p = h->plugins[i];
@@ -68,7 +68,7 @@ int32_t lend_is_batched(struct inboxd_call *call)
 	return call->host->entry.kind == ENTRY_HANDLE && call->host->calls.n > 1;
 }
 
-/* Longer than our own short wait, since such a handler cannot tell a wait from a slow statement. */
+/* This limit exceeds inboxd's short wait, as a program cannot tell a wait from a slow statement. */
 uint32_t lend_short_wait(struct inboxd_call *call)
 {
 	struct host *h = call->host;

@@ -37,7 +37,7 @@ void lend_warn(struct inboxd_call *call, const char *reason)
 	call->item->warning = copy_reason(call, reason);
 }
 
-/* A result is stored in the transaction, and a duplicate has no work. */
+/* A message with a result is protected by storing that result, and a duplicate has no work. */
 void host_check_protection(struct inboxd_call *call)
 {
 	const struct host *h = call->host;

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-/* What is kept of an attempt that has failed, besides its reason.  It may quote the message. */
+/* Declares the texts that are stored with a failed attempt.  They may quote the message. */
 #ifndef INBOXD_HOST_ATTACHED_H
 #define INBOXD_HOST_ATTACHED_H
 
-enum { ATTACHED_OUTPUT_MAX = 16384, ATTACHED_TEXT_MAX = 4096 }; /* bytes */
+enum { ATTACHED_OUTPUT_MAX = 16384, ATTACHED_TEXT_MAX = 4096 }; /* The limits are in bytes. */
 
-/* Valid UTF-8, borrowed; NULL: nothing is known. */
+/* Each text is borrowed and valid UTF-8, or NULL if it is unknown. */
 struct attached {
 	const char *output;
 	const char *statement, *error;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Remembers what was learnt from the texts of sources and statements, which handlers repeat. */
+/* Caches parsed sources and statements by their text, because handlers repeat them. */
 #include "host/internal.h"
 
 #include <stdlib.h>
@@ -22,8 +22,8 @@ static void clear_table(struct cached_text **table)
 	}
 }
 
-/* Finds a text in a table, or adds it: then true.  A full table is emptied first, because a handler
- * with so many texts generates them and does not repeat them. */
+/* Finds or adds a text, and returns true if it was added.  A full table is emptied first, because a
+ * handler with so many texts generates them and does not repeat them. */
 static bool find_or_add(struct cached_text **table, const char *text, struct cached_text **ret)
 {
 	struct cached_text *cached;
@@ -72,7 +72,7 @@ const struct cached_text *cache_source(struct text_cache *cache, const char *tex
 	return cache->last_source = find_source(cache, text);
 }
 
-/* INSERT, UPDATE or DELETE whose every parameter is like $1::text. */
+/* Returns whether sql is an INSERT, UPDATE or DELETE without result that casts each parameter. */
 static bool has_types(const char *sql)
 {
 	if ((strncasecmp(sql, "insert", 6) != 0 && strncasecmp(sql, "update", 6) != 0 &&

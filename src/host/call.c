@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* What all functions for handlers do with a call: refuse it, and copy a value for it. */
+/* Provides what all parts of the handler API need: refusing a call, and copying values. */
 #include "host/internal.h"
 
 #include <stdio.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Calls one entry of the handler, and cleans up after it. */
+/* Calls one entry (callback) of a handler, cleans up after it, and decides the outcome. */
 #include "host/internal.h"
 
 #include "base/clock.h"

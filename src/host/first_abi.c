@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 /* Serves handlers that were written for the first layout of ABI 1.0.
  *
- * A binary of that layout is known by the size of its struct.  It gets a table of that layout, with
- * the behaviour that the layout's header describes.
+ * A binary of that layout is recognized by the size of its struct.  It gets a function table of
+ * that layout, with the behaviour that the old header describes.
  *
- * Its source, built with the present header, cannot be told from a later handler that uses nothing
- * new.  Such a handler gets functions that suit both; where none can, it gets the present one. */
+ * Old source that is built with the current header looks like a later handler that uses nothing
+ * new.  Such a handler gets functions that suit both layouts, or else the current functions. */
 #include "host/internal.h"
 
 #include "base/fd.h"
@@ -25,7 +25,7 @@ struct first_handler {
 	void (*close)(const struct inboxd_host *host, struct inboxd_call *call);
 };
 
-/* The functions in their order.  SAME: lend_NAME serves it.  OWN: first_NAME does. */
+/* Lists the functions in order.  lend_NAME implements those in SAME, first_NAME those in OWN. */
 /* clang-format off */
 #define FIRST_FUNCTIONS(SAME, OWN) \
 	SAME(get) SAME(body) SAME(header_kind) SAME(header_int) SAME(header_float) \
@@ -197,8 +197,7 @@ static struct pg_conn *first_conn(struct inboxd_call *call)
 	return conn;
 }
 
-/* A handler may go on after a refusal.  Only an answer has a limit, because a broker must take it.
- */
+/* A handler may ignore a refused result.  Only a reply has a size limit, for the broker's sake. */
 static int32_t first_set_result(
 	struct inboxd_call *call, const char *data, size_t size, const char *content_type)
 {
@@ -287,7 +286,7 @@ static int32_t either_queue(
 	return lend_queue(call, sql, n, parameters_of(call->host, n, args));
 }
 
-/* Without a table no option has a type. */
+/* A handler without a table of options has no typed options. */
 static int64_t either_option_number(struct inboxd_call *call, const char *path)
 {
 	(void)call;

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-/* All handlers share one host, except those that keep the session for themselves. */
+/* Loads the handlers of a consumer.  They share one host, unless they need a session of their
+ * own. */
 #include "host/handlers.h"
 
 #include <stdlib.h>
 #include <sys/resource.h>
 
-enum { OTHER_FILES = 256 }; /* of a worker, beside one for each call */
+enum { OTHER_FILES = 256 }; /* A worker needs this many descriptors, plus one for each call. */
 
 void handler_copies_add(struct handler_copies *copies, const struct handler_copy *copy)
 {

@@ -1,47 +1,47 @@
 /* SPDX-License-Identifier: MIT */
-/* The handlers of all routes of a consumer: their copies, and their hosts. */
+/* Manages the private copies and the hosts of the handlers for all routes of a consumer. */
 #ifndef INBOXD_HOST_HANDLERS_H
 #define INBOXD_HOST_HANDLERS_H
 
 #include "config/route.h"
 #include "host/host.h"
 
-/* Begins as {0}. */
+/* A zeroed struct is an empty list. */
 struct handler_copies {
-	struct handler_copy *each; /* owned; by config_route.file */
+	struct handler_copy *each; /* The array is owned, and indexed by config_route.file. */
 	size_t n;
 };
 
-/* After an error, too, handler_copies_done is due. */
+/* Copies the handler files of all routes.  Call handler_copies_done even after an error. */
 enum rc handler_copies_take(const struct config *config, const struct config_consumer *c,
 	struct handler_copies *ret, struct err *err) MUST_CHECK;
 void handler_copies_add(struct handler_copies *copies, const struct handler_copy *copy);
 bool handler_copies_equal(const struct handler_copies *a, const struct handler_copies *b);
 void handler_copies_done(struct handler_copies *copies);
 
-/* Begins as {0}. */
+/* The struct starts zeroed, and owns its three arrays. */
 struct handlers {
-	struct inboxd_handler *loaded; /* owned; by config_route.file */
-	struct host **hosts;           /* owned; each needs a session */
+	struct inboxd_handler *loaded; /* The index is config_route.file. */
+	struct host **hosts;           /* Each host needs a session of its own. */
 	size_t n_hosts;
 	struct handler_place {
 		size_t host;
 		const struct handler_traits *traits;
-	} * places; /* owned; by config_route.plugin */
+	} * places; /* The index is config_route.plugin. */
 };
 
-/* Loads the copies, and makes the hosts.  After an error, too, handlers_done is due. */
+/* Loads the copies, and creates the hosts.  Call handlers_done even after an error. */
 enum rc handlers_load(const struct config_consumer *c, struct handler_copies *copies,
 	struct handlers *ret, struct err *err) MUST_CHECK;
-/* After host_check of all: adds an error if the consumer has `concurrency`, and no route uses it,
- * or this process may not open enough files for it. */
+/* Adds an error if the consumer has `concurrency` but no route uses it, or if this process may not
+ * open enough files for it.  host_check must have run for all routes. */
 bool handlers_check_concurrency(
 	const struct handlers *h, const struct config_consumer *c, struct buf *errors) MUST_CHECK;
 /* Raises the soft limit of open files, for a consumer with `concurrency`. */
 void handlers_allow_files(const struct config_consumer *c);
 void handlers_done(struct handlers *h);
 
-/* The host of a route that is not ignored, with that route chosen. */
+/* Returns the host of a route, and selects the route in it.  The route must not be ignored. */
 struct host *handlers_choose(const struct handlers *h, const struct config_route *route);
 
 #endif

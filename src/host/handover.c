@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Passes the session from one message to the next, and cleans it in between. */
+/* Switches the session from one message of a batch to the next, and cleans it in between. */
 #include "host/internal.h"
 
 #include "base/base64.h"
@@ -53,8 +53,8 @@ void handover_set_cause(struct inboxd_call *call, const char *occasion, uint32_t
 	queue_note_owner(h, h->calls.n);
 }
 
-/* Checks the deferred constraints of the last user, and undoes its settings.  user: the index of a
- * call; SIZE_MAX: one that leaves nothing to undo. */
+/* Checks the deferred constraints of the previous message, and undoes its settings.  `user` is the
+ * index of the next call, or SIZE_MAX for joined statements, which leave nothing to undo. */
 static void pass_session(struct host *h, size_t user)
 {
 	const struct sharing *s = &h->sharing;
@@ -89,7 +89,7 @@ void handover_to(struct inboxd_call *call)
 	const bool has_it = h->handover.last_user == call->index;
 	if (!has_it)
 		pass_session(h, call->index);
-	/* Outside a transaction the forms hold for one statement. */
+	/* Outside a transaction, the format settings last for one statement only. */
 	if (needs_plain_forms(call) && (!has_it || is_outside_transaction(h))) {
 		db_queue_plain_forms(h->db);
 		queue_note_owner(h, h->calls.n);
@@ -98,7 +98,7 @@ void handover_to(struct inboxd_call *call)
 		return;
 	if (h->sharing.checks_constraints)
 		handover_note_use(h, call->index, call->index);
-	/* With a number, because handle_batch may come back to a message. */
+	/* The switches are numbered, because handle_batch may come back to a message. */
 	if (h->consumer->outbox && !is_outside_transaction(h))
 		handover_set_cause(call, "turn", call->handovers++);
 }
@@ -110,11 +110,12 @@ void handover_to_join(struct host *h)
 
 void handover_end(struct host *h)
 {
-	/* The last message is checked like the others.  COMMIT checks an only user. */
+	/* The last message's constraints are checked here, unless no other message used the
+	 * session: then COMMIT checks them. */
 	h->sharing.is_over = true;
 	if (h->handover.is_shared ||
 		(h->sharing.checked_below != 0 && h->handover.last_user != SIZE_MAX)) {
-		h->handover.last_user = 0; /* also if the batch as a whole was the last user */
+		h->handover.last_user = 0; /* This forces a switch even from the batch's call. */
 		handover_to(&h->calls.whole);
 		db_queue_check_names(h->db);
 		queue_note_owner(h, h->calls.n);

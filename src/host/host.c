@@ -126,7 +126,7 @@ bool host_takes_batches(const struct host *h, bool follows_calls)
 
 /* ---- entries outside a transaction ----------------------------------------------------------- */
 
-/* An entry without a message, outside a transaction.  function: NULL if the handler has none. */
+/* Runs an entry without a message or a transaction.  function is NULL if the handler lacks it. */
 static enum rc run_setup(struct host *h, enum entry_kind kind, entry_fn *function,
 	struct buf *errors, struct err *err)
 {
@@ -145,7 +145,7 @@ static enum rc in_route(const struct host *h, enum rc rc, struct err *err)
 	return rc;
 }
 
-/* With routes, handlers without calls may stand beside the others. */
+/* A consumer with `concurrency` may have routes whose handlers make no outside calls. */
 static enum rc check_concurrency(const struct host *h, struct buf *errors)
 {
 	const struct handler_traits *traits = &h->plugin->traits;
@@ -255,7 +255,7 @@ static enum rc handle_each(struct host *h, struct err *err)
 	return rc;
 }
 
-/* As if the calls had been made in this transaction. */
+/* Copies the results of outside calls to the items, as if this transaction had made the calls. */
 static void pass_on_effects(struct host_item *items, size_t n)
 {
 	for (struct host_item *item = items; item < items + n; item++) {
@@ -296,7 +296,7 @@ enum rc host_handle(struct host *h, struct host_item *items, size_t n, const str
 enum rc host_resume(struct host *h, struct host_item *item, struct err *err)
 {
 	entry_begin_calls(h, item, 1);
-	/* What it publishes must not get the ids of what handle has published. */
+	/* Messages that resume publishes must not get the ids of those that handle published. */
 	h->calls.each[0].publications = UINT32_MAX / 2;
 	enum rc rc = entry_run(h, ENTRY_HANDLE, h->plugin->handler->resume, &h->calls.each[0], err);
 	return rc == RC_OK && h->queue.failure.is_set ? judge_failure(h, err) : rc;

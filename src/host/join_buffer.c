@@ -13,11 +13,11 @@
 #include "base/fd.h"
 
 enum {
-	ROW_BY_ROW_MS = 1000,  /* see is_row_by_row */
-	JOIN_ASK_MS = 60000,   /* until the server is asked again about a single statement */
-	CREDIT_MS = 125,       /* see is_frequent */
-	FREQUENT_MS = 2000,    /* the credit for 16 uses */
-	CREDIT_MAX_MS = 16000, /* after so long without a use, no statement is frequent */
+	ROW_BY_ROW_MS = 1000,  /* Rows are sent singly for this long after a failure. */
+	JOIN_ASK_MS = 60000,   /* A statement that cannot be joined is tested this often. */
+	CREDIT_MS = 125,       /* Each use of a statement earns this much credit. */
+	FREQUENT_MS = 2000,    /* A statement with the credit of 16 uses is frequent. */
+	CREDIT_MAX_MS = 16000, /* The credit of a statement stops growing here. */
 };
 
 /* For a while after a failure, each row is sent by itself.  Then the next failure names its
@@ -40,21 +40,21 @@ void join_buffer_enable(struct host *h)
 	if (h->calls.how.is_one_by_one || h->plugin->traits.uses_conn || h->hooks.trace != NULL)
 		return;
 	if (db_isolation(h->db) != DB_READ_COMMITTED)
-		return; /* the snapshot would hide a change of the table */
+		return; /* The snapshot would hide a change of the table. */
 	buffer->now_ms = clock_ms();
 	/* A single message is not joined if it is likely to fail, because that costs a try more. */
 	buffer->is_on = h->calls.n > 1 || (h->calls.items[0].attempt == 0 && !is_row_by_row(h));
 }
 
-/* A failure voids what the server has said before. */
+/* Returns whether the server must be asked if a statement can be joined, as after any failure. */
 static bool must_ask(const struct host *h, const struct joined *j)
 {
 	return j->asked_ms <= h->queue.join_failed_ms ||
 		(j->many == NULL && h->join.now_ms >= j->asked_ms + JOIN_ASK_MS);
 }
 
-/* The server checks the table each time it plans, which is once a second.  Single rows gain more
- * than that only from about eight a second on.  Each use adds to a credit that runs down. */
+/* The server checks the table of a joined statement whenever it plans, once a second.  For single
+ * rows, that pays off only from about eight rows a second.  Each use adds to a decaying credit. */
 static bool is_frequent(const struct join_buffer *buffer)
 {
 	return buffer->lanes[0]->credit_until_ms >= buffer->now_ms + FREQUENT_MS;
@@ -68,8 +68,8 @@ static void note_use(struct cached_text *statement, uint64_t now_ms)
 		statement->credit_until_ms += CREDIT_MS;
 }
 
-/* Sends the first n waiting rows in statements of `each` rows.  False: they need the handler's own
- * statement. */
+/* Sends the first n buffered rows in statements of `each` rows.  Returns false if the rows must be
+ * sent with the handler's own statement. */
 static bool send_joined(struct host *h, size_t n, size_t each)
 {
 	struct join_buffer *buffer = &h->join;
@@ -88,7 +88,7 @@ static bool send_joined(struct host *h, size_t n, size_t each)
 		return false;
 	h->queue.joined_ms = buffer->now_ms;
 	buffer->n_joined += each > 1 ? n : 0;
-	/* One check is enough for all rows: no row of a plain table can make up for another. */
+	/* One constraint check covers all rows, since no row can fix the violation of another. */
 	for (size_t i = 0; h->sharing.checks_constraints && i < n; i++)
 		handover_note_use(h, buffer->rows.items[i].owner, h->calls.n);
 	for (const struct join_row *row = buffer->rows.items;
@@ -101,7 +101,7 @@ static bool send_joined(struct host *h, size_t n, size_t each)
 	return true;
 }
 
-/* The same for the rows of several lanes, each with one statement. */
+/* Works like send_joined for the rows of several lanes, with one statement for each lane. */
 static bool send_lanes(struct host *h, size_t n)
 {
 	struct join_buffer *buffer = &h->join;
@@ -168,7 +168,7 @@ void join_buffer_send(struct host *h, size_t next)
 	join_rows_clear(&buffer->rows);
 }
 
-/* n_lanes: it has none yet. */
+/* Returns the lane of a statement, or n_lanes if the statement has no lane yet. */
 static size_t lane_of(const struct join_buffer *buffer, const struct cached_text *statement)
 {
 	size_t lane = 0;

@@ -9,7 +9,7 @@
 static const char no_reason[] = "the handler gave no reason";
 static const char ignored_error[] = "the handler returned done although a statement had failed: ";
 
-/* RC_UNAVAILABLE if the session is lost or the server lacks something: no message is to blame. */
+/* Returns RC_UNAVAILABLE if the session is lost or the server is at fault, and not a message. */
 static enum rc judge_session(const struct host *h, struct err *err)
 {
 	const struct failure *f = &h->queue.failure;
@@ -22,7 +22,7 @@ static enum rc judge_session(const struct host *h, struct err *err)
 	return RC_UNAVAILABLE;
 }
 
-/* After an entry that runs outside a transaction.  err says which one failed, and why. */
+/* Decides the result of an entry outside a transaction.  err names the entry and the reason. */
 static enum rc judge_setup(struct inboxd_call *call, int32_t result, struct err *err)
 {
 	static const char *const names[] = {[ENTRY_CHECK] = "check",
@@ -44,7 +44,7 @@ static enum rc judge_setup(struct inboxd_call *call, int32_t result, struct err 
 		(void)err_set(reason, rc, "it returned %d, which is no result", result);
 	else if (reason->text[0] == '\0')
 		(void)err_set(reason, rc, "it refused without giving a reason");
-	/* Not err_words: a server may quote rows, and err goes into the log. */
+	/* err_words is avoided, because the server's text may quote rows, and err is logged. */
 	return err_set(err, rc, "handler \"%s\", %s: %s", h->route->handler, names[h->entry.kind],
 		reason->text);
 }
@@ -100,7 +100,7 @@ static enum rc fail_by_result(struct inboxd_call *call, int32_t result, struct e
 	return judge_fail_call(call, HOST_BROKEN, "", err);
 }
 
-/* After handle, for one message: RC_OK if it is done, RC_RETRY if something failed. */
+/* Decides the outcome of handle.  Returns RC_OK if the message is done, and else RC_RETRY. */
 static enum rc judge_one(struct inboxd_call *call, int32_t result, struct err *err)
 {
 	struct host *h = call->host;
@@ -108,8 +108,7 @@ static enum rc judge_one(struct inboxd_call *call, int32_t result, struct err *e
 		(void)err_set(&call->item->err, RC_RETRY, "the handler ended the transaction");
 		return judge_fail_call(call, HOST_BROKEN, "", err);
 	}
-	/* retry.sqlstates says that the work exists, and the handler passed on what exec returned.
-	 */
+	/* retry.sqlstates maps the error to done, and the handler has returned exec's result. */
 	bool is_already_done = h->queue.failure.is_set && h->queue.failure.err.rc == RC_OK &&
 		result == INBOXD_REJECT && !call->is_own_mark;
 	if (is_already_done || (h->queue.failure.is_set && h->queue.failure.is_final))
@@ -131,7 +130,7 @@ static enum rc judge_one(struct inboxd_call *call, int32_t result, struct err *e
 	return RC_OK;
 }
 
-/* The same for an entry that has no session. */
+/* Decides the outcome of an outside call that has run without a session. */
 static enum rc judge_call(struct inboxd_call *call, int32_t result, struct err *err)
 {
 	if (result != INBOXD_DONE)

@@ -11,8 +11,8 @@
 static void note_performed(struct inboxd_call *call, struct effect *effect)
 {
 	FAULT("performed");
-	/* A function of ours may have failed after the call.  So only the handler's own word says
-	 * that nothing has happened. */
+	/* A function of the API may have failed after the outside call.  So the effect counts as
+	 * absent only if the handler itself has chosen retry or reject. */
 	bool is_denied = (call->returned == INBOXD_RETRY || call->returned == INBOXD_REJECT) &&
 		!call->is_unknown && (call->is_own_mark || !lend_is_failed(call));
 	effect->state = is_denied ? EFFECT_NONE : EFFECT_UNKNOWN;
@@ -93,11 +93,11 @@ enum rc host_perform(struct host *h, struct host_item *item, const struct host_t
 
 /* ---- without a transaction ------------------------------------------------------------------- */
 
-/* The session is hidden, so that the entry can neither use it nor be judged by its state. */
+/* Hides the session, so that the entry cannot use it, and its state cannot affect the outcome. */
 static enum rc run_without_session(struct host *h, entry_fn *function, struct host_call *c)
 {
 	struct db_conn *db = h->db;
-	struct err ignored; /* the item has the reason */
+	struct err ignored; /* The reason of a failure is also in c->item. */
 	h->db = NULL;
 	h->queue.failure.is_set = false;
 	h->entry.ticket = &c->ticket;
@@ -110,7 +110,7 @@ static enum rc run_without_session(struct host *h, entry_fn *function, struct ho
 	return rc;
 }
 
-/* What the item borrows from the host would be gone with the next entry. */
+/* Copies the texts that the item borrows from the host, because the next entry frees them. */
 static void keep_texts(struct host_call *c)
 {
 	struct host_item *item = &c->item;

@@ -19,10 +19,10 @@ static void attach_statement(struct host *h, size_t index, const struct err *err
 void queue_note_failure(struct host *h, size_t index, struct err *err, bool is_final)
 {
 	struct failure *f = &h->queue.failure;
-	/* Alone the statement would still wait, so no savepoint and no option may undo this. */
+	/* A batch has given up its short lock wait.  No savepoint or option may hide that error. */
 	if (host_has_given_up(h, err))
 		is_final = true;
-	/* The option retry.sqlstates decides first, unless the session is lost.  check has none. */
+	/* The option retry.sqlstates classifies the error, if there is a live session. */
 	else if (err->sqlstate[0] != '\0' && h->db != NULL && db_tx_state(h->db) != DB_TX_LOST)
 		err->rc = db_error_class_of(route_of(h, index), err->sqlstate, err->rc);
 	bool is_unavailable = err->rc == RC_UNAVAILABLE;
@@ -67,8 +67,8 @@ static bool fails_all_rows(const struct err *err)
 		db_error_is_invalid_statement(err->sqlstate);
 }
 
-/* Other errors may come from such a change, too: values are read as the old types before the
- * condition runs.  A time limit does not, and no message should wait for one twice. */
+/* A changed table may cause other errors too, as values are read as the old types before the
+ * condition runs.  It causes no timeout, and no message should wait for a timeout twice. */
 bool queue_suspects_join(const struct host *h)
 {
 	const struct failure *f = &h->queue.failure;
@@ -78,7 +78,7 @@ bool queue_suspects_join(const struct host *h)
 
 /* ---- owners and results ---------------------------------------------------------------------- */
 
-/* Statements without result that were queued before and during host_handle. */
+/* Counts the queued statements whose results have not been taken yet. */
 static size_t n_queued(const struct host *h)
 {
 	return h->queue.owners.size / sizeof(size_t) - h->queue.taken;
@@ -90,7 +90,7 @@ void queue_note_owner(struct host *h, size_t index)
 		buf_add(&h->queue.owners, &index, sizeof index);
 }
 
-/* A message that fails among others runs again alone, and only that is an attempt. */
+/* Texts are kept only for a message that runs alone, since only that counts as an attempt. */
 void queue_note_text(struct host *h, const char *sql)
 {
 	if (h->calls.n != 1)
@@ -104,7 +104,7 @@ void queue_note_text(struct host *h, const char *sql)
 	buf_add(&h->queue.texts, &added, sizeof added);
 }
 
-/* NULL: it is not known, or the statement is one of ours. */
+/* Returns the text of a handler's queued statement, or NULL if the text was not kept. */
 static const char *text_at(const struct host *h, size_t position)
 {
 	const struct queued_text *texts = (const void *)h->queue.texts.data;
@@ -131,7 +131,7 @@ void queue_trace_result(struct host *h, const struct db_result *result, const st
 		h->hooks.trace_result(h->hooks.trace_arg, result, err);
 }
 
-/* The oldest result of a handler's statement. */
+/* Takes the next result of a handler's statement, and passes it to the trace hook. */
 static enum rc take_result(struct host *h, struct db_result **ret, struct err *err)
 {
 	enum rc rc = db_next(h->db, ret, err);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* One timer serves all tickets: it has the deadline of the oldest.  A call that has ended needs no
- * deadline, so a worker that waits for its database is not killed for it. */
+/* Implements deferred calls.  One timer has the deadline of the oldest running call.  A completed
+ * call has no deadline, so a worker is not killed while it waits for its database. */
 #include "host/tickets.h"
 
 #include "base/buf.h"
@@ -14,7 +14,7 @@
 
 struct tickets {
 	pthread_mutex_t lock;
-	struct inboxd_ticket *running, *completed; /* oldest first */
+	struct inboxd_ticket *running, *completed; /* Each list starts with its oldest ticket. */
 	timer_t timer;
 	uint64_t armed_ms;
 	int fd;
@@ -25,7 +25,7 @@ static void arm(timer_t timer, uint64_t at_ms)
 	const struct itimerspec at = {
 		.it_value = {(time_t)(at_ms / 1000), (long)(at_ms % 1000) * 1000000}};
 	if (timer_settime(timer, TIMER_ABSTIME, &at, NULL) != 0)
-		abort(); /* no call may begin without its deadline */
+		abort(); /* No call may begin without its deadline. */
 }
 
 timer_t kill_timer_new(uint64_t at_ms)
@@ -33,7 +33,7 @@ timer_t kill_timer_new(uint64_t at_ms)
 	struct sigevent event = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGKILL};
 	timer_t timer;
 	if (timer_create(CLOCK_MONOTONIC, &event, &timer) != 0)
-		abort(); /* out of memory */
+		abort(); /* The kernel is out of memory. */
 	arm(timer, at_ms);
 	return timer;
 }
@@ -44,7 +44,7 @@ struct tickets *tickets_new(void)
 	all->timer = kill_timer_new(0);
 	all->fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	if (all->fd < 0 || pthread_mutex_init(&all->lock, NULL) != 0)
-		abort(); /* out of memory */
+		abort(); /* The process is out of memory or descriptors. */
 	return all;
 }
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The calls that a worker has in flight, and their deadline.  Threads of handlers complete them. */
+/* Tracks a worker's calls in flight and their deadlines.  Any thread may complete a call. */
 #ifndef INBOXD_HOST_TICKETS_H
 #define INBOXD_HOST_TICKETS_H
 
@@ -11,31 +11,30 @@ struct tickets;
 
 struct inboxd_ticket {
 	struct tickets *all;
-	void *owner;         /* the worker's */
-	void *data;          /* the handler's */
-	bool is_deferred;    /* by the handler */
-	uint64_t kill_at_ms; /* by clock_ms */
+	void *owner;         /* tickets_take returns this pointer to the worker. */
+	void *data;          /* The handler has passed this pointer to defer. */
+	bool is_deferred;    /* The handler has called defer. */
+	uint64_t kill_at_ms; /* The deadline is a value of clock_ms. */
 	struct inboxd_ticket *prev, *next;
 };
 
-/* The kernel kills this process at that time, even if it is stopped, or its supervisor is.  0 arms
- * nothing. */
+/* Creates a timer with which the kernel kills this process at at_ms, even if the process or its
+ * supervisor is stopped.  With 0 the timer is not armed. */
 timer_t kill_timer_new(uint64_t at_ms);
 
 struct tickets *tickets_new(void);
-/* When no handler can complete a ticket any more. */
+/* Frees the tickets.  No handler may complete a ticket afterwards. */
 void tickets_free(struct tickets *all);
-/* Readable while tickets_take has one to return. */
+/* Returns a descriptor that is readable while a completed ticket waits for tickets_take. */
 int tickets_fd(const struct tickets *all);
 
-/* From now on the process is killed at kill_at_ms, which is not before that of earlier tickets. */
+/* Arms the ticket's deadline.  kill_at_ms must not be before the deadline of an earlier ticket. */
 void ticket_begin(
 	struct tickets *all, struct inboxd_ticket *ticket, void *owner, uint64_t kill_at_ms);
-/* Each of these ends that.  After the second, which any thread may call, tickets_take returns it.
- */
+/* Both disarm the deadline.  ticket_complete is thread-safe, and feeds tickets_take. */
 void ticket_cancel(struct inboxd_ticket *ticket);
 void ticket_complete(struct inboxd_ticket *ticket);
-/* The owner of the ticket that was completed first; NULL: there is none. */
+/* Removes the ticket that was completed first and returns its owner, or returns NULL. */
 void *tickets_take(struct tickets *all);
 
 #endif
