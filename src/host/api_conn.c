@@ -24,14 +24,14 @@ struct pg_conn *lend_conn(struct inboxd_call *call)
 	}
 	if (h->raw.lent != NULL || h->raw.has_left_transaction)
 		return h->raw.lent;
-	handover_to(call);
+	session_switch_to(call);
 	if (queue_run(call, NULL) != INBOXD_DONE)
 		return NULL;
 	h->raw.lent = db_raw_begin(h->db);
 	call->statements++;
 	/* A program's session is only cleaned, as between any two messages.  A full reset would
 	 * remove the state that the program keeps in it. */
-	h->handover.is_dirty = h->handover.is_dirty || !h->plugin->traits.holds_transaction;
+	h->use.is_dirty = h->use.is_dirty || !h->plugin->traits.holds_transaction;
 	return h->raw.lent;
 }
 

@@ -41,7 +41,7 @@ static bool may_queue(struct inboxd_call *call, const char *what)
 static void take_session(struct inboxd_call *call)
 {
 	join_buffer_send(call->host, call->index);
-	handover_to(call);
+	session_switch_to(call);
 }
 
 /* Checks may_queue, and then switches the session to this call. */
@@ -108,7 +108,7 @@ static int32_t queue_statement(struct inboxd_call *call, bool has_result, const 
 	if (!has_result && join_buffer_add(call, cached, n, values))
 		return INBOXD_DONE;
 	take_session(call);
-	h->handover.is_dirty = h->handover.is_dirty || ret->leaves_state;
+	h->use.is_dirty = h->use.is_dirty || ret->leaves_state;
 	if (h->hooks.trace != NULL)
 		h->hooks.trace(h->hooks.trace_arg, sql, n, values);
 	if (db_queue_handlers(h->db, sql, cached->has_types, n, values, &err) != RC_OK)
@@ -171,7 +171,7 @@ int32_t lend_publish(struct inboxd_call *call, const char *exchange, const char 
 	if (!may_execute(call, "publish"))
 		return INBOXD_REJECT;
 	/* Numbering the calls gives the same message ids in every kind of batch. */
-	handover_set_cause(call, "call", call->publications++);
+	session_switch_set_cause(call, "call", call->publications++);
 	const struct inboxd_value args[] = {inboxd_text(exchange), inboxd_text(routing_key),
 		lend_bytea(call, body), inboxd_text(properties != NULL ? properties : "{}"),
 		inboxd_text(h->consumer->broker_name), inboxd_text(order_key)};

@@ -250,8 +250,8 @@ static enum rc handle_each(struct host *h, struct err *err)
 	do {
 		choose_route(h, route_of(h, i));
 		rc = entry_run(h, ENTRY_HANDLE, h->plugin->handler->handle, &h->calls.each[i], err);
-	} while (++i < h->calls.n && rc == RC_OK && !h->handover.is_dirty &&
-		!h->calls.has_ended_batch && entry_announce(h));
+	} while (++i < h->calls.n && rc == RC_OK && !h->use.is_dirty && !h->calls.has_ended_batch &&
+		entry_announce(h));
 	return rc;
 }
 
@@ -286,8 +286,8 @@ enum rc host_handle(struct host *h, struct host_item *items, size_t n, const str
 		rc = handle_each(h, err);
 	if (rc == RC_OK) {
 		join_buffer_send(h, SIZE_MAX);
-		handover_end(h);
-		rc = h->queue.failure.is_set ? judge_failure(h, err) : RC_OK;
+		session_switch_end(h);
+		rc = h->queue.failure.is_set ? entry_fail_queued(h, err) : RC_OK;
 	}
 	*ret = entry_report(h);
 	return rc;
@@ -299,12 +299,12 @@ enum rc host_resume(struct host *h, struct host_item *item, struct err *err)
 	/* Messages that resume publishes must not get the ids of those that handle published. */
 	h->calls.each[0].publications = UINT32_MAX / 2;
 	enum rc rc = entry_run(h, ENTRY_HANDLE, h->plugin->handler->resume, &h->calls.each[0], err);
-	return rc == RC_OK && h->queue.failure.is_set ? judge_failure(h, err) : rc;
+	return rc == RC_OK && h->queue.failure.is_set ? entry_fail_queued(h, err) : rc;
 }
 
 enum rc host_collect_results(struct host *h, struct host_report *ret, struct err *err)
 {
-	enum rc rc = queue_take_results(h) ? RC_OK : judge_failure(h, err);
+	enum rc rc = queue_take_results(h) ? RC_OK : entry_fail_queued(h, err);
 	*ret = entry_report(h);
 	return rc;
 }

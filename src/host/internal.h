@@ -33,7 +33,7 @@ struct inboxd_call {
 	bool is_unknown;        /* the handler called unknown */
 	int32_t returned;       /* by the last entry */
 	size_t statements;      /* executed or queued for it */
-	uint32_t handovers;     /* how often the session has passed to it */
+	uint32_t switches;      /* how often the session has passed to it */
 	uint32_t publications;
 };
 
@@ -94,7 +94,7 @@ struct transactions {
 	enum db_isolation isolation;
 };
 
-/* See api_hold.c. */
+/* See api_outcome.c. */
 struct pending_hold {
 	bool is_set;
 	struct host_hold request;
@@ -150,8 +150,8 @@ struct text_cache {
 	struct cached_text *last_statement; /* most handlers have only one */
 };
 
-/* Who has used the session: see handover.c. */
-struct handover {
+/* Who has used the session: see session_switch.c. */
+struct session_use {
 	size_t last_user; /* index of the call that used it last; SIZE_MAX: none yet */
 	bool is_shared;   /* several messages have used it in this transaction */
 	bool is_dirty;    /* see host_take_dirty */
@@ -171,7 +171,7 @@ struct queued_text {
 	const char *text;
 };
 
-/* The statements of this transaction: see queue.c. */
+/* The statements of this transaction: see statement_queue.c. */
 struct statement_queue {
 	struct buf owners; /* size_t for each statement: index of its item; calls.n: the host */
 	size_t taken;      /* how many of them have their result */
@@ -239,7 +239,7 @@ struct host {
 	struct raw_conn raw;
 	struct join_buffer join;
 	struct text_cache cache;
-	struct handover handover;
+	struct session_use use;
 	struct statement_queue queue;
 	struct sharing sharing;
 };
@@ -287,20 +287,15 @@ typedef int32_t entry_fn(const struct inboxd_host *host, struct inboxd_call *cal
 void entry_begin_calls(struct host *h, struct host_item *items, size_t n);
 /* Calls before_entry of the try.  False: no further message should run. */
 bool entry_announce(const struct host *h);
-/* Calls an entry, and judges what it returned and what happened meanwhile. */
+/* Calls an entry and sets the outcomes.  Returns what host_handle does, or for an entry outside a
+ * transaction, what host_open does. */
 enum rc entry_run(struct host *h, enum entry_kind kind, entry_fn *function,
 	struct inboxd_call *call, struct err *err);
 struct host_report entry_report(const struct host *h);
-
-/* ---- judge.c --------------------------------------------------------------------------------- */
-
-/* After the running entry has returned.  Sets the outcomes of the items and calls.failed.  Returns
- * what host_handle does; for an entry outside a transaction, what host_open does. */
-enum rc judge_entry(struct inboxd_call *call, struct err *err);
-/* The same for a queued statement that has failed after the entries returned. */
-enum rc judge_failure(struct host *h, struct err *err);
+/* Fails the message whose queued statement has failed after the entries returned. */
+enum rc entry_fail_queued(struct host *h, struct err *err);
 /* Fails the message for the reason that it has already, or else for this one.  RC_RETRY. */
-enum rc judge_fail_call(struct inboxd_call *call, enum host_outcome outcome, const char *otherwise,
+enum rc entry_fail_call(struct inboxd_call *call, enum host_outcome outcome, const char *otherwise,
 	struct err *err);
 
 /* ---- first_abi.c ----------------------------------------------------------------------------- */
@@ -365,7 +360,7 @@ bool join_buffer_add(struct inboxd_call *call, struct cached_text *statement, ui
  * SIZE_MAX: none does. */
 void join_buffer_send(struct host *h, size_t next);
 
-/* ---- cache.c --------------------------------------------------------------------------------- */
+/* ---- text_cache.c ---------------------------------------------------------------------------- */
 
 /* Each finds or adds a text.  The result is valid until the next call of the same function. */
 const struct cached_text *cache_source(struct text_cache *cache, const char *text);
@@ -374,24 +369,24 @@ struct cached_text *cache_statement(struct host *h, const char *sql);
 bool cache_is_full(const struct text_cache *cache);
 void cache_done(struct text_cache *cache);
 
-/* ---- handover.c ------------------------------------------------------------------------------ */
+/* ---- session_switch.c ------------------------------------------------------------------------ */
 
 /* Before each transaction's first entry. */
-void handover_begin(struct handover *handover);
+void session_switch_begin(struct session_use *use);
 /* Passes the session to this call, unless it has the session already. */
-void handover_to(struct inboxd_call *call);
+void session_switch_to(struct inboxd_call *call);
 /* Passes it to joined statements, which leave nothing to undo. */
-void handover_to_join(struct host *h);
+void session_switch_to_join(struct host *h);
 /* The session holds work of the call with this index.  owner: whom a failed check of deferred
  * constraints is charged to. */
-void handover_note_use(struct host *h, size_t index, size_t owner);
+void session_switch_note_use(struct host *h, size_t index, size_t owner);
 /* Tells the SQL function publish which message is handled.  That function counts from the start
  * each time, so `occasion` and `n` must not repeat for a message. */
-void handover_set_cause(struct inboxd_call *call, const char *occasion, uint32_t n);
+void session_switch_set_cause(struct inboxd_call *call, const char *occasion, uint32_t n);
 /* After the last entry of a transaction. */
-void handover_end(struct host *h);
+void session_switch_end(struct host *h);
 
-/* ---- queue.c --------------------------------------------------------------------------------- */
+/* ---- statement_queue.c ----------------------------------------------------------------------- */
 
 /* Forgets the last transaction.  What the caller has queued since then belongs to the host. */
 void queue_begin_transaction(struct host *h);
@@ -437,12 +432,10 @@ bool sharing_queue_check(struct host *h);
 /* Whether handle_batch may be called. */
 bool sharing_allows_batch(const struct host *h);
 
-/* ---- api_attach.c ---------------------------------------------------------------------------- */
+/* ---- api_common.c ---------------------------------------------------------------------------- */
 
 /* The beginning of a text, cleaned and valid as long as what is attached to a message. */
 const char *attached_copy(struct host *h, struct bytes text);
-
-/* ---- call.c ---------------------------------------------------------------------------------- */
 
 /* Fails the message, whatever the entry returns, for this reason, unless the handler has given its
  * own.  Returns INBOXD_REJECT. */

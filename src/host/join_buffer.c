@@ -76,7 +76,7 @@ static bool send_joined(struct host *h, size_t n, size_t each)
 	struct joined *j = &buffer->lanes[0]->joined;
 	struct err err;
 	enum rc rc = RC_OK;
-	handover_to_join(h);
+	session_switch_to_join(h);
 	if (must_ask(h, j)) {
 		if (queue_run(&h->calls.whole, NULL) != INBOXD_DONE)
 			return false;
@@ -90,7 +90,7 @@ static bool send_joined(struct host *h, size_t n, size_t each)
 	buffer->n_joined += each > 1 ? n : 0;
 	/* One constraint check covers all rows, since no row can fix the violation of another. */
 	for (size_t i = 0; h->sharing.checks_constraints && i < n; i++)
-		handover_note_use(h, buffer->rows.items[i].owner, h->calls.n);
+		session_switch_note_use(h, buffer->rows.items[i].owner, h->calls.n);
 	for (const struct join_row *row = buffer->rows.items;
 		rc == RC_OK && row < buffer->rows.items + n; row += each) {
 		rc = joined_queue(j, h->db, row, each, &err);
@@ -119,10 +119,10 @@ static bool send_lanes(struct host *h, size_t n)
 				&buffer->lanes[lane]->joined, sorted + begin[lane], size, size))
 			return false;
 	}
-	handover_to_join(h);
+	session_switch_to_join(h);
 	h->queue.joined_ms = buffer->now_ms;
 	for (size_t i = 0; h->sharing.checks_constraints && i < n; i++)
-		handover_note_use(h, buffer->rows.items[i].owner, h->calls.n);
+		session_switch_note_use(h, buffer->rows.items[i].owner, h->calls.n);
 	for (size_t lane = 0; rc == RC_OK && lane < buffer->n_lanes; lane++) {
 		const size_t size = begin[lane + 1] - begin[lane];
 		buffer->n_joined += size > 1 ? size : 0;
@@ -157,7 +157,7 @@ void join_buffer_send(struct host *h, size_t next)
 	for (size_t i = are_sent ? n : 0; i < buffer->rows.n; i++) {
 		const struct join_row *row = &buffer->rows.items[i];
 		const struct cached_text *statement = buffer->lanes[row->lane];
-		handover_to(&h->calls.each[row->owner]);
+		session_switch_to(&h->calls.each[row->owner]);
 		if (db_queue_handlers(h->db, statement->text, statement->has_types, row->n,
 			    row->values, &err) != RC_OK)
 			queue_note_failure(h, row->owner, &err, true);
@@ -209,8 +209,8 @@ bool join_buffer_add(struct inboxd_call *call, struct cached_text *statement, ui
 	struct host *h = call->host;
 	struct join_buffer *buffer = &h->join;
 	if (!buffer->is_on || !statement->is_insert || !call_has_message(call) ||
-		needs_plain_forms(call) || h->handover.is_dirty || h->queue.failure.is_set ||
-		(buffer->rows.n == 0 && h->handover.last_user == call->index) ||
+		needs_plain_forms(call) || h->use.is_dirty || h->queue.failure.is_set ||
+		(buffer->rows.n == 0 && h->use.last_user == call->index) ||
 		(statement->joined.many == NULL && !must_ask(h, &statement->joined)))
 		return false;
 	if (buffer->rows.n == 0)

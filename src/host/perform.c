@@ -28,7 +28,7 @@ static void note_reconciled(const struct inboxd_call *call, struct effect *effec
 
 static enum rc fail_unasked(struct inboxd_call *call, struct err *err)
 {
-	return judge_fail_call(call, HOST_REJECT,
+	return entry_fail_call(call, HOST_REJECT,
 		"an earlier attempt ended without an outcome, and the handler has no reconcile",
 		err);
 }

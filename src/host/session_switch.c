@@ -6,10 +6,10 @@
 #include "base/fd.h"
 #include "message/cause.h"
 
-void handover_begin(struct handover *handover)
+void session_switch_begin(struct session_use *use)
 {
-	handover->last_user = SIZE_MAX;
-	handover->is_shared = false;
+	use->last_user = SIZE_MAX;
+	use->is_shared = false;
 }
 
 /* Without the inbox, messages with one key and different bodies are all handled.  They must not
@@ -38,7 +38,7 @@ void host_add_first_cause(struct buf *out, const struct config_consumer *c, stru
 	add_cause(out, c, key, m, "turn", 0);
 }
 
-void handover_set_cause(struct inboxd_call *call, const char *occasion, uint32_t n)
+void session_switch_set_cause(struct inboxd_call *call, const char *occasion, uint32_t n)
 {
 	struct host *h = call->host;
 	AUTO(buf) struct buf json = {0};
@@ -62,8 +62,8 @@ static void pass_session(struct host *h, size_t user)
 	bool is_checked = s->checks_constraints && sharing_queue_check(h);
 	if (is_checked)
 		queue_note_owner(h, s->unchecked);
-	if (h->handover.last_user != SIZE_MAX && !h->sharing.is_one_user) {
-		h->handover.is_shared = true;
+	if (h->use.last_user != SIZE_MAX && !h->sharing.is_one_user) {
+		h->use.is_shared = true;
 		db_queue_clean(h->db, wait);
 	} else if (s->is_on) {
 		db_queue_handler_limits(h->db, wait);
@@ -71,10 +71,10 @@ static void pass_session(struct host *h, size_t user)
 	if (is_checked && !s->is_over)
 		db_queue_initial_constraints(h->db);
 	queue_note_owner(h, h->calls.n);
-	h->handover.last_user = user;
+	h->use.last_user = user;
 }
 
-void handover_note_use(struct host *h, size_t index, size_t owner)
+void session_switch_note_use(struct host *h, size_t index, size_t owner)
 {
 	struct err err;
 	if (h->sharing.is_over || sharing_note_use(h, index, owner))
@@ -83,10 +83,10 @@ void handover_note_use(struct host *h, size_t index, size_t owner)
 	queue_note_failure(h, h->calls.n, &err, true);
 }
 
-void handover_to(struct inboxd_call *call)
+void session_switch_to(struct inboxd_call *call)
 {
 	struct host *h = call->host;
-	const bool has_it = h->handover.last_user == call->index;
+	const bool has_it = h->use.last_user == call->index;
 	if (!has_it)
 		pass_session(h, call->index);
 	/* Outside a transaction, the format settings last for one statement only. */
@@ -97,26 +97,25 @@ void handover_to(struct inboxd_call *call)
 	if (has_it)
 		return;
 	if (h->sharing.checks_constraints)
-		handover_note_use(h, call->index, call->index);
+		session_switch_note_use(h, call->index, call->index);
 	/* The switches are numbered, because handle_batch may come back to a message. */
 	if (h->consumer->outbox && !is_outside_transaction(h))
-		handover_set_cause(call, "turn", call->handovers++);
+		session_switch_set_cause(call, "turn", call->switches++);
 }
 
-void handover_to_join(struct host *h)
+void session_switch_to_join(struct host *h)
 {
 	pass_session(h, SIZE_MAX);
 }
 
-void handover_end(struct host *h)
+void session_switch_end(struct host *h)
 {
 	/* The last message's constraints are checked here, unless no other message used the
 	 * session: then COMMIT checks them. */
 	h->sharing.is_over = true;
-	if (h->handover.is_shared ||
-		(h->sharing.checked_below != 0 && h->handover.last_user != SIZE_MAX)) {
-		h->handover.last_user = 0; /* This forces a switch even from the batch's call. */
-		handover_to(&h->calls.whole);
+	if (h->use.is_shared || (h->sharing.checked_below != 0 && h->use.last_user != SIZE_MAX)) {
+		h->use.last_user = 0; /* This forces a switch even from the batch's call. */
+		session_switch_to(&h->calls.whole);
 		db_queue_check_names(h->db);
 		queue_note_owner(h, h->calls.n);
 	}
@@ -124,7 +123,7 @@ void handover_end(struct host *h)
 
 bool host_take_dirty(struct host *h)
 {
-	bool was_dirty = h->handover.is_dirty;
-	h->handover.is_dirty = false;
+	bool was_dirty = h->use.is_dirty;
+	h->use.is_dirty = false;
 	return was_dirty;
 }
