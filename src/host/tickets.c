@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-/* Implements deferred calls.  One timer has the deadline of the oldest running call.  A completed
+/* Tracks calls in flight.  One timer has the deadline of the oldest running call.  A completed
  * call has no deadline, so a worker is not killed while it waits for its database. */
 #include "host/tickets.h"
 
 #include "base/buf.h"
-#include "host/internal.h"
 
 #include <pthread.h>
 #include <signal.h>
@@ -115,28 +114,4 @@ void *tickets_take(struct tickets *all)
 		(void)eventfd_read(all->fd, &ignored);
 	(void)pthread_mutex_unlock(&all->lock);
 	return ticket != NULL ? ticket->owner : NULL;
-}
-
-/* ---- the handler API ------------------------------------------------------------------------- */
-
-struct inboxd_ticket *lend_defer(struct inboxd_call *call, void *data)
-{
-	struct inboxd_ticket *ticket = call->host->entry.ticket;
-	if (ticket == NULL || ticket->is_deferred)
-		return NULL;
-	ticket->is_deferred = true;
-	ticket->data = data;
-	return ticket;
-}
-
-void lend_complete(struct inboxd_ticket *ticket)
-{
-	if (ticket != NULL)
-		ticket_complete(ticket);
-}
-
-void *lend_deferred(struct inboxd_call *call)
-{
-	const struct inboxd_ticket *ticket = call->host->entry.ticket;
-	return ticket != NULL ? ticket->data : NULL;
 }
