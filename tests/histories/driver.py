@@ -433,6 +433,8 @@ class Driver(contextlib.ExitStack):
         self.collect()
 
     def repairs(self) -> list[Step]:
+        # The lease of a killed call outlasts its worker, and commands are refused until it is over.
+        self.daemon.wait_for(lambda: all(row.phase != "calling" for row in self.look().rows), "the end of leases")
         rows = [row for row in self.look().rows if row.is_open]
         if any(row.state == "unresolved" for row in rows):
             return [step("resolve", "all")]

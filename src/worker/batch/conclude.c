@@ -26,6 +26,9 @@ static void conclude_handled(struct worker *w, struct job *job)
 	job->outcome = is_duplicate ? OUTCOME_DUPLICATE : OUTCOME_DONE;
 	if (!job->is_already_done)
 		warning_note(w, job);
+	if (is_duplicate && job->parked != 0)
+		job_log(L_INFO, "superseded", job, "its parked row was deleted",
+			"the handler has found that its work is done");
 	if (is_duplicate || job->claim->shadow == SHADOW_DUPLICATE) {
 		parking_note_duplicate(w, job);
 	} else if (job->claim->shadow == SHADOW_MISMATCH) {
