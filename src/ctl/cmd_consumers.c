@@ -11,7 +11,7 @@
 #include "base/fd.h"
 #include "config/route_keys.h"
 #include "config/scalar.h"
-#include "inbox/register.h"
+#include "inbox/registration.h"
 #include "mq/uri.h"
 
 struct consumers_options {

@@ -116,7 +116,7 @@ char *db_given_options(const char *conninfo);
 enum rc db_log_in(struct db_conn *c, const struct config_database *database,
 	const char *application_name, const char *given, struct err *err) MUST_CHECK;
 
-/* ---- clean.c --------------------------------------------------------------------------------- */
+/* ---- session_reset.c ------------------------------------------------------------------------- */
 
 /* Outside a transaction: queues what removes all that handlers have left, if one has run. */
 void db_queue_clean_session(struct db_conn *c);

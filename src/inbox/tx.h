@@ -47,7 +47,7 @@ struct claim {
 	bool is_known; /* The key is committed with the same content. */
 
 	/* The caller sets these before inbox_commit. */
-	bool is_handled;
+	bool is_handled; /* The message is finished: its work is done, or it is stale or ignored. */
 	struct bytes result; /* Unless it is absent, it is stored beside the inbox row. */
 	const char *content_type;
 };

@@ -30,7 +30,7 @@ enum source_result {
 /* What other files need to know about a type of source. */
 enum source_flag {
 	SOURCE_NEEDS_BODY = 1,        /* The value depends on the decoded body. */
-	SOURCE_NEEDS_ROUTING_KEY = 2, /* The value depends on the routing key. */
+	SOURCE_NEEDS_ROUTING_KEY = 2, /* The value depends on exchange or routing key. */
 	SOURCE_NEEDS_NO_PROPS = 4,    /* A malformed property list does not affect the value. */
 	SOURCE_IS_TOPIC = 8,          /* The names of routes are topic patterns for the value. */
 	SOURCE_IS_PAIR = 16,          /* The source has two values: see `part` in struct source. */

@@ -3,7 +3,7 @@
 
 #include "base/fd.h"
 #include "base/json.h"
-#include "handlers/common/unfit.h"
+#include "handlers/common/unfit_values.h"
 
 #include <ctype.h>
 #include <search.h>

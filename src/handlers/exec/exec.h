@@ -5,7 +5,7 @@
 #ifndef INBOXD_HANDLERS_EXEC_EXEC_H
 #define INBOXD_HANDLERS_EXEC_EXEC_H
 
-#include "bypass.h"
+#include "detect_bypass.h"
 #include "environment.h"
 #include "explain.h"
 #include "options.h"

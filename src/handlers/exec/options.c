@@ -5,7 +5,7 @@
 
 #include "base/buf.h"
 #include "handlers/common/results.h"
-#include "handlers/common/unfit.h"
+#include "handlers/common/unfit_values.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -8,7 +8,7 @@
 #include "base/base64.h"
 #include "base/fd.h"
 #include "base/utf8.h"
-#include "handlers/common/unfit.h"
+#include "handlers/common/unfit_values.h"
 
 #include <inttypes.h>
 #include <stdio.h>

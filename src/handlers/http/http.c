@@ -12,7 +12,7 @@
 
 #include "base/fd.h"
 #include "handlers/common/results.h"
-#include "handlers/common/unfit.h"
+#include "handlers/common/unfit_values.h"
 
 #include <errno.h>
 #include <sys/stat.h>

@@ -8,7 +8,7 @@
 #include "base/clock.h"
 #include "base/fd.h"
 #include "base/version.h"
-#include "handlers/common/unfit.h"
+#include "handlers/common/unfit_values.h"
 
 #include <errno.h>
 #include <fcntl.h>

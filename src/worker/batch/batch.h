@@ -101,7 +101,7 @@ struct recovery recover_decide(
  * follows, because the step is STEP_STOP, would not help, or has lost the session. */
 bool step_take(struct batch *b, enum step step, const struct tx_result *t);
 
-/* ---- conclude.c ------------------------------------------------------------------------------ */
+/* ---- assign_outcomes.c ----------------------------------------------------------------------- */
 
 /* Gives each job its outcome, from that of the batch after its last try.  This may lose the
  * session, and open another one. */

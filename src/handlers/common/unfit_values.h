@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* A handler passes on some values of a message by default, and cannot always represent them.  Only
  * the user knows whether the receiver reads these values, so the option unfit_values decides. */
-#ifndef INBOXD_HANDLERS_COMMON_UNFIT_H
-#define INBOXD_HANDLERS_COMMON_UNFIT_H
+#ifndef INBOXD_HANDLERS_COMMON_UNFIT_VALUES_H
+#define INBOXD_HANDLERS_COMMON_UNFIT_VALUES_H
 
 #include <inboxd/handler.h>
 

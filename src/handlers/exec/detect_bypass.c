@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Reads the descriptors of a program from /proc, and finds out where its sockets lead. */
-#include "bypass.h"
+#include "detect_bypass.h"
 
 #include "base/fd.h"
 

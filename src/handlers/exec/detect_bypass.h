@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* Finds connections that a program has to PostgreSQL itself, and not through the relay.  It looks
  * at the sockets of processes, so it misses a connection that is closed again quickly. */
-#ifndef INBOXD_HANDLERS_EXEC_BYPASS_H
-#define INBOXD_HANDLERS_EXEC_BYPASS_H
+#ifndef INBOXD_HANDLERS_EXEC_DETECT_BYPASS_H
+#define INBOXD_HANDLERS_EXEC_DETECT_BYPASS_H
 
 #include "base/buf.h"
 

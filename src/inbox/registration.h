@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Reads what the database remembers of a consumer's routes. */
-#ifndef INBOXD_INBOX_REGISTER_H
-#define INBOXD_INBOX_REGISTER_H
+#ifndef INBOXD_INBOX_REGISTRATION_H
+#define INBOXD_INBOX_REGISTRATION_H
 
 #include "inbox/inbox.h"
 

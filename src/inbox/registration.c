@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Registers a consumer and its routes in the database. */
-#include "inbox/register.h"
+#include "inbox/registration.h"
 
 #include "base/fd.h"
 #include "config/route.h"
