@@ -40,16 +40,16 @@ static void give_task(struct consumer *c, struct worker_process *p)
 {
 	const struct schedule_facts facts = schedule_facts_of(c, p);
 	const struct assignment a = schedule_next(&c->schedule, &facts);
-	if (a.first != NULL)
-		breaker_try(&c->limits.breaker);
 	switch (a.task) {
 	case TASK_NONE:
 		return;
 	case TASK_BATCH:
 	case TASK_CALLS:
+		breaker_try(&c->limits.breaker);
 		give_batch(c, p, &a);
 		break;
 	case TASK_PARK:
+		breaker_try(&c->limits.breaker);
 		give_parking(c, p, a.first);
 		break;
 	case TASK_RETRY:

@@ -37,7 +37,7 @@ static void string(struct codec *c, const char **field)
 		return;
 	}
 	*field = (const char *)c->in.p;
-	(void)reader_bytes(&c->in, strnlen(*field, reader_left(&c->in)) + 1);
+	(void)reader_bytes(&c->in, *field != NULL ? strnlen(*field, reader_left(&c->in)) + 1 : 1);
 }
 
 static void rest(struct codec *c, struct bytes *field)
