@@ -11,7 +11,7 @@ static int32_t mark_own(struct inboxd_call *call, enum host_outcome outcome, con
 {
 	struct err *err = &call->item->err;
 	if (reason != NULL) {
-		/* The reason may have any length, so only the part that fits is read. */
+		/* The handler's reason may have any length, so only what fits is read. */
 		utf8_clean(bytes_of(reason, strnlen(reason, sizeof err->text + 1)), err->text,
 			sizeof err->text);
 		err->said[0] = '\0';

@@ -44,7 +44,7 @@ static void take_session(struct inboxd_call *call)
 	session_switch_to(call);
 }
 
-/* Checks may_queue, and then switches the session to this call. */
+/* Switches the session to the call.  Returns false if the handler may not use the session now. */
 static bool may_execute(struct inboxd_call *call, const char *what)
 {
 	if (!may_queue(call, what))
@@ -170,7 +170,7 @@ int32_t lend_publish(struct inboxd_call *call, const char *exchange, const char 
 			"the handler publishes messages: set `outbox: true` for its consumer");
 	if (!may_execute(call, "publish"))
 		return INBOXD_REJECT;
-	/* Numbering the calls gives the same message ids in every kind of batch. */
+	/* Calls of publish are numbered, so that message ids do not depend on the batch. */
 	session_switch_set_cause(call, "call", call->publications++);
 	const struct inboxd_value args[] = {inboxd_text(exchange), inboxd_text(routing_key),
 		lend_bytea(call, body), inboxd_text(properties != NULL ? properties : "{}"),
@@ -178,7 +178,7 @@ int32_t lend_publish(struct inboxd_call *call, const char *exchange, const char 
 	const char *sql = arena_printf(&h->entry.arena,
 		"SELECT %s.publish($1, $2, $3::pg_catalog.bytea, $4, $5, $6)",
 		db_conn_schema(h->db));
-	cache_statement(h, sql)->has_types = true; /* No ALTER TABLE changes these types. */
+	cache_statement(h, sql)->has_types = true; /* The parameter types of publish are fixed. */
 	return lend_queue(call, sql, sizeof args / sizeof args[0], args);
 }
 

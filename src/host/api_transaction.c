@@ -6,12 +6,12 @@ _Static_assert((int)DB_REPEATABLE_READ == INBOXD_REPEATABLE_READ &&
 		(int)DB_SERIALIZABLE == INBOXD_SERIALIZABLE,
 	"enum db_isolation has the order of INBOXD_READ_COMMITTED and following");
 
-enum { IDLE_MARGIN_MS = 60000 }; /* A transaction may idle this much longer than a handler runs. */
+enum { IDLE_MARGIN_MS = 60000 }; /* The idle timeout is the handlers' time plus this margin. */
 
 struct db_limits host_limits(const struct host *h, uint32_t own_ms)
 {
 	const struct config_consumer *c = h->consumer;
-	uint32_t entries = 1; /* At most this many entries run for one message. */
+	uint32_t entries = 1; /* Counts the handler callbacks that may run for one message. */
 	bool has_user_forms = false, has_plain_forms = false;
 	for (size_t i = 0; i < h->n_plugins; i++) {
 		const struct plugin *p = h->plugins[i];
@@ -56,7 +56,7 @@ int32_t lend_repeat(struct inboxd_call *call, int32_t level, const char *reason)
 	h->transactions.has_isolation = true;
 	h->transactions.isolation = (enum db_isolation)level;
 	call->item->is_repeated = !h->plugin->traits.has_perform;
-	/* Unlike retry, this does not say that an effect outside has not happened. */
+	/* Unlike retry, repeat does not declare that the outside effect has not happened. */
 	bool is_own_mark = call->is_own_mark;
 	int32_t result = lend_retry(call, reason, 0);
 	call->is_own_mark = is_own_mark;
@@ -68,7 +68,7 @@ int32_t lend_is_batched(struct inboxd_call *call)
 	return call->host->entry.kind == ENTRY_HANDLE && call->host->calls.n > 1;
 }
 
-/* This limit exceeds inboxd's short wait, as a program cannot tell a wait from a slow statement. */
+/* Programs get a longer limit than other handlers: they cannot tell lock waits from slow SQL. */
 uint32_t lend_short_wait(struct inboxd_call *call)
 {
 	struct host *h = call->host;

@@ -3,7 +3,7 @@
 #ifndef INBOXD_HOST_ATTACHED_H
 #define INBOXD_HOST_ATTACHED_H
 
-enum { ATTACHED_OUTPUT_MAX = 16384, ATTACHED_TEXT_MAX = 4096 }; /* The limits are in bytes. */
+enum { ATTACHED_OUTPUT_MAX = 16384, ATTACHED_TEXT_MAX = 4096 }; /* Both sizes count bytes. */
 
 /* Each text is borrowed and valid UTF-8, or NULL if it is unknown. */
 struct attached {

@@ -110,8 +110,8 @@ const char *lend_statement_error(struct inboxd_call *call, const char *sql)
 
 /* ---- binaries of the first layout ---------------------------------------------------- */
 
-/* What handle_batch sets up with the batch's own call, such as a temporary table or a setting,
- * holds for the statements of its items.  A joined INSERT would not be planned with it. */
+/* A temporary table or a setting that handle_batch creates for the whole batch must apply to the
+ * statements of each message.  INSERTs are not joined then, as their plan would ignore it. */
 static int32_t keep_batch_state(struct inboxd_call *call, int32_t result)
 {
 	struct host *h = call->host;
@@ -139,9 +139,9 @@ static int32_t first_copy_begin(struct inboxd_call *call, const char *sql)
 	return keep_batch_state(call, lend_copy_begin(call, sql));
 }
 
-/* A binding of the second layout whose struct ends after `idle` has the size of the first one.  Its
- * exec and queue arrive at the next two functions, with a call in place of the rows.  Their 0 would
- * mean INBOXD_DONE, and the message would be done without its work. */
+/* A handler of the second layout whose struct ends after `idle` is mistaken for the first layout.
+ * Its exec and queue then arrive at first_rows_columns and first_rows_affected.  If those returned
+ * 0, which is INBOXD_DONE, the message would be committed without its work. */
 static bool refuse_second_layout(const struct inboxd_rows *rows)
 {
 	struct host *h = rows != NULL ? *(struct host *const *)(const void *)rows : NULL;
@@ -167,7 +167,7 @@ static size_t hex_size(size_t size)
 	return strlen("\\x") + 2 * size;
 }
 
-/* text has room for hex_size and a NUL. */
+/* Writes bytes in bytea's hex format.  `text` needs room for hex_size bytes and a NUL. */
 static struct inboxd_value write_hex(char *text, struct inboxd_value bytes)
 {
 	static const char digits[] = "0123456789abcdef";
@@ -180,7 +180,7 @@ static struct inboxd_value write_hex(char *text, struct inboxd_value bytes)
 	return (struct inboxd_value){.data = text, .size = hex_size(bytes.size)};
 }
 
-/* The value is text, which the handler may also put into an array or a line for COPY. */
+/* Returns the bytes as hex text, which the handler may also put into an array or a COPY line. */
 static struct inboxd_value first_bytea(struct inboxd_call *call, struct inboxd_value bytes)
 {
 	if (bytes.data == NULL)
@@ -188,7 +188,7 @@ static struct inboxd_value first_bytea(struct inboxd_call *call, struct inboxd_v
 	return write_hex(arena_alloc(&call->host->entry.arena, hex_size(bytes.size) + 1), bytes);
 }
 
-/* A handler that gets NULL may go on without the connection. */
+/* In the first layout, a refused request for the raw connection does not fail the message. */
 static struct pg_conn *first_conn(struct inboxd_call *call)
 {
 	enum host_outcome mark = call->mark;
@@ -237,8 +237,8 @@ static void adapt_binary(struct host *h)
 
 /* ---- sources that may be written for it ---------------------------------------------- */
 
-/* The handler sees the text of first_bytea.  If it passes that on as a parameter, the server gets
- * the value of lend_bytea, which fits a text, too. */
+/* Holds a bytea value in two forms.  The handler sees hex text.  If it passes that text as a
+ * parameter, the server gets the value of lend_bytea, which also suits a text column. */
 struct either_bytea {
 	struct inboxd_value parameter;
 	char text[];
@@ -256,7 +256,7 @@ static struct inboxd_value either_bytea(struct inboxd_call *call, struct inboxd_
 
 static struct inboxd_value parameter_of(const struct host *h, struct inboxd_value v)
 {
-	/* Only the whole text begins with a backslash and is followed by a NUL. */
+	/* Only a complete hex text begins with a backslash and is followed by a NUL. */
 	if (v.size == 0 || !arena_has(&h->hex, bytes_of(v.data, v.size)) || v.data[0] != '\\')
 		return v;
 	const void *both = v.data - offsetof(struct either_bytea, text);

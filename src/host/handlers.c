@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <sys/resource.h>
 
-enum { OTHER_FILES = 256 }; /* A worker needs this many descriptors, plus one for each call. */
+enum { OTHER_FILES = 256 }; /* Reserves descriptors for everything but the outside calls. */
 
 void handler_copies_add(struct handler_copies *copies, const struct handler_copy *copy)
 {
@@ -98,7 +98,7 @@ bool handlers_check_concurrency(
 	return false;
 }
 
-/* Each route may keep a connection for each call, and each may try two addresses at once. */
+/* Each route may keep a connection for each call, and a call may try two addresses at once. */
 void handlers_allow_files(const struct config_consumer *c)
 {
 	struct rlimit files;

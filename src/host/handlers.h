@@ -6,9 +6,9 @@
 #include "config/route.h"
 #include "host/host.h"
 
-/* A zeroed struct is an empty list. */
+/* Lists the private copies of a consumer's handler files.  A zeroed struct is an empty list. */
 struct handler_copies {
-	struct handler_copy *each; /* The array is owned, and indexed by config_route.file. */
+	struct handler_copy *each; /* The list owns the copies; config_route.file is the index. */
 	size_t n;
 };
 
@@ -19,15 +19,15 @@ void handler_copies_add(struct handler_copies *copies, const struct handler_copy
 bool handler_copies_equal(const struct handler_copies *a, const struct handler_copies *b);
 void handler_copies_done(struct handler_copies *copies);
 
-/* The struct starts zeroed, and owns its three arrays. */
+/* Holds the loaded handlers of a consumer.  The struct starts zeroed, and owns its arrays. */
 struct handlers {
-	struct inboxd_handler *loaded; /* The index is config_route.file. */
+	struct inboxd_handler *loaded; /* config_route.file is the index into `loaded`. */
 	struct host **hosts;           /* Each host needs a session of its own. */
 	size_t n_hosts;
 	struct handler_place {
 		size_t host;
 		const struct handler_traits *traits;
-	} * places; /* The index is config_route.plugin. */
+	} * places; /* config_route.plugin is the index into `places`. */
 };
 
 /* Loads the copies, and creates the hosts.  Call handlers_done even after an error. */

@@ -13,15 +13,15 @@
 #include "base/fd.h"
 
 enum {
-	ROW_BY_ROW_MS = 1000,  /* Rows are sent singly for this long after a failure. */
-	JOIN_ASK_MS = 60000,   /* A statement that cannot be joined is tested this often. */
-	CREDIT_MS = 125,       /* Each use of a statement earns this much credit. */
+	ROW_BY_ROW_MS = 1000,  /* After a failure, INSERTs are not joined for this period. */
+	JOIN_ASK_MS = 60000,   /* A statement that cannot be joined is retested at this interval. */
+	CREDIT_MS = 125,       /* Each use of a statement adds CREDIT_MS to its usage credit. */
 	FREQUENT_MS = 2000,    /* A statement with the credit of 16 uses is frequent. */
-	CREDIT_MAX_MS = 16000, /* The credit of a statement stops growing here. */
+	CREDIT_MAX_MS = 16000, /* Limits the usage credit that a statement can collect. */
 };
 
-/* For a while after a failure, each row is sent by itself.  Then the next failure names its
- * message, which saves a try.  The rows in front of that message have shown that they are good. */
+/* For a while after a joined INSERT has failed, each row is sent by itself, so that the next error
+ * identifies its message.  Rows that succeeded in the previous try are still joined. */
 static bool is_row_by_row(const struct host *h)
 {
 	return !h->calls.how.has_passed && h->join.now_ms < h->queue.join_failed_ms + ROW_BY_ROW_MS;
@@ -40,9 +40,9 @@ void join_buffer_enable(struct host *h)
 	if (h->calls.how.is_one_by_one || h->plugin->traits.uses_conn || h->hooks.trace != NULL)
 		return;
 	if (db_isolation(h->db) != DB_READ_COMMITTED)
-		return; /* The snapshot would hide a change of the table. */
+		return; /* The transaction's snapshot would hide an ALTER TABLE from the join. */
 	buffer->now_ms = clock_ms();
-	/* A single message is not joined if it is likely to fail, because that costs a try more. */
+	/* A single message that is likely to fail is not joined: it would need a second try. */
 	buffer->is_on = h->calls.n > 1 || (h->calls.items[0].attempt == 0 && !is_row_by_row(h));
 }
 
@@ -136,8 +136,8 @@ static bool send_lanes(struct host *h, size_t n)
 	return true;
 }
 
-/* The last rows of the call `next` stay single, because its next statement may ask what they left
- * in the session, by lastval() for example. */
+/* The last rows of the message with the index `next` are not joined, because its next statement may
+ * read the session state that they leave, for example with lastval(). */
 void join_buffer_send(struct host *h, size_t next)
 {
 	struct join_buffer *buffer = &h->join;

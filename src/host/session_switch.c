@@ -12,8 +12,8 @@ void session_switch_begin(struct session_use *use)
 	use->is_shared = false;
 }
 
-/* Without the inbox, messages with one key and different bodies are all handled.  They must not
- * publish the same ids, so the body counts then. */
+/* Without `dedup: inbox`, messages with one key and different bodies are all handled.  The ids that
+ * they publish must differ, so a hash of the body becomes part of inboxd.cause. */
 static void add_cause(struct buf *out, const struct config_consumer *c, struct bytes key,
 	const struct source_message *m, const char *occasion, uint32_t n)
 {
@@ -98,7 +98,7 @@ void session_switch_to(struct inboxd_call *call)
 		return;
 	if (h->sharing.checks_constraints)
 		session_switch_note_use(h, call->index, call->index);
-	/* The switches are numbered, because handle_batch may come back to a message. */
+	/* Session switches are numbered, because handle_batch may come back to a message. */
 	if (h->consumer->outbox && !is_outside_transaction(h))
 		session_switch_set_cause(call, "turn", call->switches++);
 }
@@ -114,7 +114,7 @@ void session_switch_end(struct host *h)
 	 * session: then COMMIT checks them. */
 	h->sharing.is_over = true;
 	if (h->use.is_shared || (h->sharing.checked_below != 0 && h->use.last_user != SIZE_MAX)) {
-		h->use.last_user = 0; /* This forces a switch even from the batch's call. */
+		h->use.last_user = 0; /* Forces a cleanup even if the batch's own call ran last. */
 		session_switch_to(&h->calls.whole);
 		db_queue_check_names(h->db);
 		queue_note_owner(h, h->calls.n);

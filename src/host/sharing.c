@@ -49,7 +49,7 @@ void sharing_begin(struct host *h)
 
 /* ---- lock waits ------------------------------------------------------------------------------ */
 
-/* The words are separated by "|". */
+/* Returns whether sql contains one of the words, which are separated by "|".  Case is ignored. */
 static bool has_any(const char *sql, const char *words)
 {
 	for (size_t n; *words != '\0'; words += n + (words[n] == '|')) {

@@ -46,8 +46,8 @@ int32_t queue_fail_call(struct inboxd_call *call, struct err *err)
 	return outcome_of(err->rc);
 }
 
-/* The error stays if the handler has failed the message because of it: the log then needs its text,
- * which quotes nothing of the message. */
+/* A statement's error is kept after ROLLBACK TO if the handler has failed the message.  The log
+ * then needs the error's text, which quotes nothing of the message. */
 void queue_undo_failure(struct host *h)
 {
 	struct failure *f = &h->queue.failure;
@@ -67,8 +67,8 @@ static bool fails_all_rows(const struct err *err)
 		db_error_is_invalid_statement(err->sqlstate);
 }
 
-/* A changed table may cause other errors too, as values are read as the old types before the
- * condition runs.  It causes no timeout, and no message should wait for a timeout twice. */
+/* After ALTER TABLE, a joined INSERT may fail with any error, because values are parsed as the old
+ * types.  A single message's timeout is not blamed on the join, to avoid a second wait. */
 bool queue_suspects_join(const struct host *h)
 {
 	const struct failure *f = &h->queue.failure;
@@ -90,7 +90,7 @@ void queue_note_owner(struct host *h, size_t index)
 		buf_add(&h->queue.owners, &index, sizeof index);
 }
 
-/* Texts are kept only for a message that runs alone, since only that counts as an attempt. */
+/* SQL texts are kept only for a message that runs alone: a failed batch is not an attempt. */
 void queue_note_text(struct host *h, const char *sql)
 {
 	if (h->calls.n != 1)

@@ -11,10 +11,10 @@ struct tickets;
 
 struct inboxd_ticket {
 	struct tickets *all;
-	void *owner;         /* tickets_take returns this pointer to the worker. */
-	void *data;          /* The handler has passed this pointer to defer. */
+	void *owner;         /* tickets_take returns `owner` when the call is complete. */
+	void *data;          /* Holds the pointer that the handler has passed to defer. */
 	bool is_deferred;    /* The handler has called defer. */
-	uint64_t kill_at_ms; /* The deadline is a value of clock_ms. */
+	uint64_t kill_at_ms; /* Holds the call's deadline, as a value of clock_ms. */
 	struct inboxd_ticket *prev, *next;
 };
 
@@ -31,7 +31,8 @@ int tickets_fd(const struct tickets *all);
 /* Arms the ticket's deadline.  kill_at_ms must not be before the deadline of an earlier ticket. */
 void ticket_begin(
 	struct tickets *all, struct inboxd_ticket *ticket, void *owner, uint64_t kill_at_ms);
-/* Both disarm the deadline.  ticket_complete is thread-safe, and feeds tickets_take. */
+/* Cancelling or completing a ticket disarms its deadline.  ticket_complete is thread-safe, and
+ * queues the ticket for tickets_take. */
 void ticket_cancel(struct inboxd_ticket *ticket);
 void ticket_complete(struct inboxd_ticket *ticket);
 /* Removes the ticket that was completed first and returns its owner, or returns NULL. */

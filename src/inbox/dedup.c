@@ -33,9 +33,9 @@ static const char insert_many_sql[] =
 	"p.key IS NOT NULL)) OR (SELECT true FROM @.parked p WHERE p.consumer = $1::integer "
 	"AND p.key = t.k AND p.fingerprint = t.f) IS NULL) "
 	"ORDER BY t.o ON CONFLICT DO NOTHING RETURNING key";
-/* Reads the fingerprints of keys that exist.  The commits that these duplicates repeat may not be
- * on the disk or on the standbys yet, if nobody waited for that.  With a message in the WAL our own
- * COMMIT waits for both. */
+/* Reads the fingerprints of existing keys.  The transactions that inserted the keys may not have
+ * reached the disk or the standbys yet.  The statement therefore writes a WAL record, so that our
+ * COMMIT waits for those transactions, too. */
 static const char look_sql[] =
 	"SELECT (SELECT i.fingerprint FROM @.inbox i WHERE i.consumer = $1::integer AND "
 	"i.key = t.k) FROM pg_catalog.unnest((SELECT $2::bytea[])) WITH ORDINALITY AS t (k, o) "

@@ -60,7 +60,7 @@ static void queue_versions(struct inbox *x, struct tx *tx, struct db_result **re
 		struct entity *e = tx->claims[i].entity;
 		if (e == NULL || e->version == e->committed)
 			continue;
-		e->committed = e->version; /* Other claims of the entity then skip it. */
+		e->committed = e->version; /* Prevents a second write for the same entity. */
 		array_add_bytea(&entities, buf_bytes(&e->name));
 		array_add_int8(&versions, e->version);
 	}

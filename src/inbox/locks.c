@@ -92,7 +92,7 @@ static void queue_with_locks(
 void early_lock_queue_begin(
 	struct inbox *x, const struct claim *claims, size_t n, struct early_lock *ret)
 {
-	/* A trial has its snapshot already, and commits nothing. */
+	/* A dry run needs no early lock: it has its snapshot already, and commits nothing. */
 	if (x->isolation == DB_READ_COMMITTED || db_is_trial(x->db)) {
 		db_queue_begin_at(x->db, x->isolation);
 		return;
@@ -117,8 +117,8 @@ void early_lock_abandon(struct inbox *x, const struct early_lock *lock)
 		inbox_abandon(x);
 		return;
 	}
-	/* Rollback and release share a round trip, because a pooler gives the session away after
-	 * it. */
+	/* ROLLBACK and the unlocking share a round trip, because a pooler may give the session to
+	 * another client afterwards. */
 	db_queue_rollback(x->db);
 	queue_with_locks(x, release_sql, lock->claim, NULL);
 	(void)!db_run(x->db, &ignored);

@@ -15,9 +15,9 @@ typedef void tx_queue_fn(struct inbox *x, struct tx *tx, struct db_result **ret)
 /* Reads the result that tx_queue_fn has asked for, after a successful round trip. */
 typedef void tx_read_fn(struct inbox *x, struct tx *tx, const struct db_result *res);
 
-/* Each member may be NULL.  A part that has nothing to do in a transaction returns at once. */
+/* Holds the callbacks of one feature.  Each may be NULL, and returns at once if it has no work. */
 struct tx_part {
-	/* A part without this function is always needed. */
+	/* If is_needed is NULL, every consumer uses the part. */
 	bool (*is_needed)(const struct config_consumer *c, const struct handler_traits *handler);
 	tx_queue_fn *queue_claim;
 	tx_read_fn *read_claim;
@@ -35,7 +35,7 @@ static inline bool tx_may_be_duplicate(const struct tx *tx, const struct claim *
 	return c->state == CLAIM_EXISTS && tx->retry.id == 0;
 }
 
-/* Claims without a key stand in front, because claims are sorted. */
+/* Counts the claims without a key.  They come first, because claims are sorted by key. */
 static inline size_t tx_count_unkeyed(const struct tx *tx)
 {
 	size_t n = 0;
@@ -69,14 +69,14 @@ static inline void tx_queue_for_some(struct inbox *x, const struct tx *tx, const
 
 /* Above READ COMMITTED, key and entity are locked before the transaction takes its snapshot. */
 struct early_lock {
-	const struct claim *claim; /* This is NULL if no such lock is needed. */
+	const struct claim *claim; /* `claim` is NULL if no early lock is needed. */
 	struct db_result *taken, *converted;
 };
 
 /* Queues BEGIN at x->isolation, with the early locks if they are needed. */
 void early_lock_queue_begin(
 	struct inbox *x, const struct claim *claims, size_t n, struct early_lock *ret);
-/* Returns true if the locks were not free.  The results of the claim are void then. */
+/* Returns true if another session has locked key or entity.  The claim's results are then void. */
 bool early_lock_is_refused(const struct early_lock *lock);
 /* Rolls back, and releases the locks that an error has left with the session. */
 void early_lock_abandon(struct inbox *x, const struct early_lock *lock);
@@ -86,8 +86,8 @@ void early_lock_done(struct early_lock *lock);
  * be a duplicate.  After a failure no transaction is open. */
 enum rc dedup_find_known(struct inbox *x, struct tx *tx, struct err *err) MUST_CHECK;
 
-/* Moves the offset of a stream in the open transaction that has parked one of its messages.  If
- * the stream stands elsewhere, it rolls back and changes *outcome. */
+/* Advances the offset of a stream in the open transaction that has parked one of its messages.  If
+ * the stored offset does not match the message, it rolls back and changes *outcome. */
 enum rc inbox_move_offset(struct inbox *x, const struct park *p, enum inbox_end end,
 	enum park_outcome *outcome, struct err *err) MUST_CHECK;
 

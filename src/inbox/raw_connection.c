@@ -5,8 +5,8 @@
 
 #include "message/cause.h"
 
-/* COMMIT reads a cursor WITH HOLD to its end, and this one ends in an error.  So nobody can
- * commit before the cursor is closed. */
+/* COMMIT reads every cursor WITH HOLD to its end, and reading inboxd_guard raises an error.  So
+ * nobody can commit before that cursor is closed. */
 static const char block_commit_sql[] =
 	"DECLARE inboxd_guard NO SCROLL CURSOR WITH HOLD FOR SELECT @.refuse_commit()";
 

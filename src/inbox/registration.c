@@ -88,8 +88,8 @@ enum rc inbox_register(struct inbox *x, const struct inbox_origin *origin, struc
 	return RC_OK;
 }
 
-/* Consumers of a stream each read all messages, and consumers without `dedup: inbox` have no keys
- * to share.  Neither kind has rivals. */
+/* Sharing a queue is harmless for consumers of a stream, which each read all messages, and for
+ * consumers without `dedup: inbox`, which do not rely on stored keys. */
 enum rc inbox_find_rival(
 	struct inbox *x, const struct inbox_origin *origin, struct buf *ret, struct err *err)
 {

@@ -5,8 +5,7 @@
 
 #include "inbox/inbox.h"
 
-/* Selects the stored routes of the consumer with the name $1, which may be NULL, and whether the
- * consumer has keys. */
+/* Selects the stored routes (or NULL) of the consumer named $1, and whether it has keys. */
 #define STORED_ROUTES_SQL "SELECT routes, has_keys FROM @.routes_view WHERE consumer = $1::text"
 
 /* Appends the stored routes from a binary result of STORED_ROUTES_SQL. */

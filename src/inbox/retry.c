@@ -182,8 +182,8 @@ enum rc inbox_now(struct inbox *x, uint64_t *ret_ms, struct err *err)
 	return RC_OK;
 }
 
-/* A daemon shows by its summaries that it is alive.  It has this time and handler_timeout for that,
- * because a summary waits for the handler. */
+/* A daemon that is asked whether it still uses its rules must answer, by its next summary, within
+ * PATIENCE_MS plus handler_timeout.  A summary may have to wait for a running handler. */
 enum { PATIENCE_MS = 60000 };
 
 /* `waiting` has the rows that take_next may take.  $4 is other_entries, and $5 the identity.  The

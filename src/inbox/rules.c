@@ -7,7 +7,7 @@
 #include "config/route.h"
 #include "inbox/sql.h"
 
-/* Appends a member and a comma, unless the option is not set. */
+/* Appends an option as a JSON member with a comma, unless the option is not set. */
 static void add_option(struct buf *out, const char *name, const char *value)
 {
 	if (value == NULL)

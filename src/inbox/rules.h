@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* A consumer reads its messages by rules, such as that for keys.  Parked messages may have been
- * stored under other rules: see sql/functions_rules.sql. */
+/* A consumer's rules are the options that derive key, fingerprint, route and entity from a message.
+ * Parked messages may have been stored under other rules: see sql/functions_rules.sql. */
 #ifndef INBOXD_INBOX_RULES_H
 #define INBOXD_INBOX_RULES_H
 
@@ -9,27 +9,27 @@
 /* Sets x->rules, after inbox_register.  config_path tells daemons on one host apart. */
 enum rc rules_register(struct inbox *x, const char *config_path, struct err *err) MUST_CHECK;
 
-/* These rules may have made stored fingerprints.  The list is empty if the rule never changed. */
+/* Lists the rules that may have made stored fingerprints.  It is empty if they never changed. */
 struct fingerprint_rules {
 	struct key_rule *all;
 	size_t n;
 };
-/* Replaces the content of *rules. */
+/* Replaces *rules by the fingerprint rules that the database has recorded for the consumer. */
 enum rc fingerprint_rules_load(
 	struct inbox *x, struct fingerprint_rules *rules, struct err *err) MUST_CHECK;
 void fingerprint_rules_done(struct fingerprint_rules *rules);
 
-/* Holds what our rules find in a parked message.  Where they find nothing, the stored fact
- * stays. */
+/* Holds the values that the current rules derive from a parked message.  An empty value leaves the
+ * stored column unchanged. */
 struct facts {
 	int64_t parked, token;
 	struct bytes key, fingerprint, entity;
 	const char *route;
 	uint64_t not_before_ms;
-	enum park_outcome outcome; /* This is the answer of the SQL function readmit. */
+	enum park_outcome outcome; /* Receives the result of the SQL function readmit. */
 };
-/* Stores the facts with one commit.  is_taken says that the only message is taken for an
- * attempt. */
+/* Updates the parked rows with one commit.  is_taken means that there is only one row, which the
+ * worker has taken for a retry. */
 enum rc rules_store_facts(
 	struct inbox *x, struct facts *facts, size_t n, bool is_taken, struct err *err) MUST_CHECK;
 

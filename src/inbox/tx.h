@@ -15,65 +15,65 @@ enum claim_state {
 	CLAIM_UNKEYED,   /* The message runs without deduplication. */
 };
 
-/* With `dedup: shadow`, this is what the inbox would have decided. */
+/* Says what `dedup: inbox` would have decided about a message that runs with `dedup: shadow`. */
 enum shadow { SHADOW_OFF, SHADOW_NEW, SHADOW_DUPLICATE, SHADOW_MISMATCH };
 
-/* The SQL function lock_entities returns these numbers. */
+/* The values of entity_state must match the numbers that the SQL function lock_entities returns. */
 enum entity_state { ENTITY_FREE, ENTITY_BUSY, ENTITY_BEHIND };
 
-/* All claims of an entity share one of these.  inbox_begin sets state and the committed version,
- * which may be VERSION_NONE.  The caller sets the new version, and inbox_commit writes it. */
+/* All claims of an entity share one struct entity.  inbox_begin sets `state` and `committed`, which
+ * may be VERSION_NONE.  The caller sets the new `version`, and inbox_commit writes it. */
 struct entity {
 	struct buf name;
-	size_t row; /* This row of the result of lock_entities describes the entity. */
+	size_t row; /* Holds the entity's row number in the result of lock_entities. */
 	enum entity_state state;
 	int64_t committed;
 	int64_t version;
-	bool is_held; /* The caller notes here that younger messages must wait. */
+	bool is_held; /* The caller sets is_held if later messages of the entity must wait. */
 };
 
 /* A claim is what the inbox knows of one message of a transaction. */
 struct claim {
 	struct bytes key; /* An empty key gives CLAIM_UNKEYED. */
 	struct bytes fingerprint;
-	const struct props *props; /* These address the answer. Without them none is sent. */
-	struct bytes started;      /* If not empty, the commit deletes this key from `started`. */
-	struct entity *entity;     /* This is NULL if the consumer has no `order`. */
+	const struct props *props; /* The properties address the reply; NULL means no reply. */
+	struct bytes started;      /* Names the row of `started` that the commit deletes, if any. */
+	struct entity *entity;     /* `entity` is NULL if the consumer has no `order`. */
 	void *owner;
 
-	/* inbox_begin sets these. */
+	/* inbox_begin sets state, shadow and is_known. */
 	enum claim_state state; /* inbox_commit finds the duplicates among CLAIM_EXISTS. */
 	enum shadow shadow;
 	bool is_known; /* The key is committed with the same content. */
 
-	/* The caller sets these before inbox_commit. */
+	/* The caller sets is_handled, result and content_type before inbox_commit. */
 	bool is_handled; /* The message is finished: its work is done, or it is stale or ignored. */
-	struct bytes result; /* Unless it is absent, it is stored beside the inbox row. */
+	struct bytes result; /* The handler's result, if any, is stored beside the inbox row. */
 	const char *content_type;
 };
 
-/* The caller sets what it needs, and leaves the rest zero. */
+/* Describes one transaction.  The caller sets the members that it needs, and zeroes the rest. */
 struct tx {
-	struct claim *claims; /* Their keys differ, and are sorted by bytes_compare. */
+	struct claim *claims; /* The claims have distinct keys, sorted by bytes_compare. */
 	size_t n;
 	/* COMMIT does not wait for the disk and the standbys; inbox_flush does that later. */
 	bool is_async;
-	/* The next transaction begins in the round trip of this one's COMMIT, and so saves its own.
-	 * inbox_commit clears this if the session must be cleaned in between. */
+	/* The transaction `next` begins in the round trip of COMMIT, which saves a round trip.
+	 * inbox_commit sets `next` to NULL if the session must be cleaned in between. */
 	struct tx *next;
-	const char *cause; /* Unless this is NULL, the claim sets inboxd.cause to it. */
+	const char *cause; /* inbox_begin sets inboxd.cause to `cause`, unless that is NULL. */
 
 	/* If id is not 0, the only claim is a parked message, whose row the commit deletes. */
 	struct {
 		int64_t id, token;
 		size_t copies; /* inbox_begin counts the parked copies that are deleted, too. */
 	} retry;
-	/* These are for a handler that has an effect outside the database. */
+	/* `lease` is used only for a handler that has an effect outside the database. */
 	struct {
 		bool has_effect;    /* The commit deletes the leases of the handled claims. */
-		bool follows_calls; /* The calls are over, and have leased entities, too. */
-		int64_t token;      /* If not 0, the lease of the only claim must have it. */
-		bool is_held;       /* inbox_begin has found the lease with that token. */
+		bool follows_calls; /* The calls ran with `concurrency`, under entity leases. */
+		int64_t token;      /* The only claim's lease must match a nonzero token. */
+		bool is_held;       /* inbox_begin has found a lease that matches `token`. */
 	} lease;
 	/* For deliveries from a stream, inbox_begin reads the stored offset, or OFFSET_UNKNOWN if
 	 * another transaction has locked it.  inbox_commit writes `reached`, unless it is 0. */
@@ -88,7 +88,7 @@ struct tx {
 	/* Only src/inbox/ uses the following members. */
 	char began_at[40]; /* The value of now(), in seconds, identifies the transaction. */
 	struct {
-		/* These identify a transaction that was begun as `next`. */
+		/* session and number identify a transaction that was begun as `next`. */
 		uint64_t session, number;
 	} begun;
 };
@@ -96,8 +96,8 @@ struct tx {
 /* Chooses the parts for the next transactions.  It must precede the first inbox_begin. */
 void inbox_choose_parts(struct inbox *x, const struct handler_traits *handler);
 
-/* Sends BEGIN and the claim of each part, in one round trip.  After a failure no transaction is
- * open.  Above READ COMMITTED the same may be so after RC_OK; then the claim is CLAIM_BUSY. */
+/* Sends BEGIN and the claim of each part, in one round trip.  No transaction is open after a
+ * failure.  Above READ COMMITTED, RC_OK with CLAIM_BUSY may also leave no transaction open. */
 enum rc inbox_begin(struct inbox *x, struct tx *tx, struct err *err) MUST_CHECK;
 
 /* Checks that the transaction is still ours, lets each part write, and commits, in one round trip
@@ -115,8 +115,8 @@ void inbox_cancel(struct inbox *x, struct tx *tx);
 /* Waits until all commits of this session are as safe as synchronous_commit asks for. */
 enum rc inbox_flush(struct inbox *x, struct err *err) MUST_CHECK;
 
-/* Queues the check of inbox_commit alone: it fails unless the transaction began at this time.  It
- * also sets synchronous_commit and the role. */
+/* Queues the statement that inbox_commit uses to verify the transaction.  The statement fails
+ * unless the transaction began at began_at.  It also sets synchronous_commit and the role. */
 void inbox_queue_gate(
 	struct db_conn *db, const char *began_at, const char *level, const char *role);
 
@@ -125,16 +125,16 @@ void inbox_queue_gate(
 /* A lease is the committed row of in_progress that lets one attempt call the outside world. */
 struct lease {
 	struct buf key;
-	struct buf entity;        /* Unless this is empty, the entity is leased, too. */
-	struct bytes fingerprint; /* It is borrowed only while the lease is being taken. */
+	struct buf entity;        /* Names an entity to lease with the key, or is empty. */
+	struct bytes fingerprint; /* The fingerprint is borrowed while the lease is taken. */
 	int64_t token;
 	struct effect effect;
 
-	/* inbox_take_leases sets these, and tells `effect` what earlier attempts have found out. */
+	/* inbox_take_leases sets the members below, and loads earlier results into `effect`. */
 	bool is_taken;       /* The row has our token, or may have it, and is still to be ended. */
 	bool is_entity_busy; /* Another call has leased the entity. */
 	bool is_mismatch;    /* An effect for other content of the key may have happened. */
-	uint64_t wait_ms;    /* The lease of another attempt lasts so much longer. */
+	uint64_t wait_ms;    /* Holds the time until another attempt's lease expires. */
 };
 
 /* Takes leases that have the same token, and different keys and entities, with one commit.  parked

@@ -35,7 +35,7 @@ enum rc worker_begin(struct worker *w, const struct config_consumer *consumer,
 	if (handlers_load(consumer, copies, &w->handlers, err) != RC_OK)
 		return err->rc;
 	session_init(&w->session, w->handlers.n_hosts);
-	/* This raises a limit, so it precedes process_check_begin. */
+	/* The limit of open files is raised before process_check_begin records the limits. */
 	handlers_allow_files(consumer);
 	if (config_is_concurrent(consumer)) {
 		w->calls.tickets = tickets_new();

@@ -214,7 +214,7 @@ static void fail_if_server_is_healthy(struct worker *w, struct job *job, const s
 
 /* The session is lost, or the server lacks something.  That is an outage, but the same message may
  * not cause outages for ever: the consumer, or the row of a retry, counts the lost sessions.  How
- * many are believed depends on the cause:
+ * many losses are tolerated before the message is blamed depends on the cause:
  *   - Somebody has ended this session, and the server runs on: crash_limit holds.
  *   - The server has restarted: a few, or none if the handler's statement got no answer.
  *   - The connection was cut, and the server runs on: many, since no message can do that.

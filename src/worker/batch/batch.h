@@ -20,32 +20,32 @@ struct batch {
 	struct worker *w;
 	struct job **jobs;
 	size_t n;
-	struct tx tx;            /* It has a claim for each job that is not left out. */
-	struct host_item *items; /* The handler gets these; there is room for n. */
-	struct job *first;       /* This job had the first item in the last try. */
+	struct tx tx;            /* The transaction has a claim for each job not left out. */
+	struct host_item *items; /* Has room for the n items that the handler may get. */
+	struct job *first;       /* Points to the handler's first job in the last try. */
 	struct tries tries;
 	bool is_mixed; /* The jobs may have different handlers. */
 
-	struct batch *next;     /* This batch of the same frame follows, if any. */
-	uint64_t next_until_us; /* The next batch does not begin after this time. */
+	struct batch *next;     /* Points to the next batch of the same frame, or is NULL. */
+	uint64_t next_until_us; /* Holds the deadline for beginning the next batch. */
 	bool is_last;           /* The next batch does not run. */
 };
 
-/* Describes what has happened in a try. */
+/* Describes the result of one try to run and commit a batch. */
 struct tx_result {
 	/* RC_OK means committed.  After RC_UNKNOWN and RC_UNAVAILABLE the session is lost, or the
 	 * server lacks a resource.  Otherwise the transaction was rolled back. */
 	enum rc rc;
 	struct err err;
-	size_t n_jobs;     /* This count includes the jobs that are left out. */
-	size_t n_runnable; /* The handler has got so many items. */
+	size_t n_jobs;     /* Counts the jobs of the batch, including those that are left out. */
+	size_t n_runnable; /* Counts the messages that were passed to the handler. */
 	const struct host_item *items;
 	struct host_report report;
 	bool was_one_call; /* Several items would share one call of handle_batch. */
 	bool was_ended;    /* A handler has ended the transaction. */
 	bool has_given_up; /* The batch had several messages, and gave up a wait for a lock. */
 	bool is_isolated;  /* The next try would be above READ COMMITTED. */
-	bool awaits_lease; /* Nothing may happen before a lease is over. */
+	bool awaits_lease; /* The message cannot run again before a lease has expired. */
 };
 
 /* Returns the message that is to blame for a failure, or NULL if no single one is known. */
@@ -59,17 +59,17 @@ static inline const struct host_item *tx_result_culprit(const struct tx_result *
 /* Executes TO_BATCH. */
 void batch_run(struct worker *w, const struct command *m);
 enum outcome batch_run_one(struct worker *w, struct job *job);
-/* Begins and admits the delivery jobs[i], which has its item.  That may leave it out. */
+/* Reads and validates the delivery jobs[i], whose item is set.  The job may be left out. */
 void batch_prepare(struct worker *w, struct job **jobs, size_t i);
 /* Runs jobs of the chosen route as one batch, whose size batch_size_for has allowed. */
 void batch_run_together(struct worker *w, struct job **jobs, size_t n);
 
 /* ---- transact.c ------------------------------------------------------------------------------ */
 
-/* Makes the claims of a batch.  It is due at first, and whenever jobs were left out. */
+/* Builds the claims of a batch.  Call it before the first try, and after leaving jobs out. */
 void transact_prepare(struct batch *b);
-/* Tries a batch that has claims.  Afterwards its transaction has ended, and each job has its turn,
- * its claim and its run as this try has left them. */
+/* Runs one transaction for a batch that has claims.  Afterwards the transaction has ended, and the
+ * members turn, claim and run of each job describe what happened in it. */
 void transact(struct batch *b, struct tx_result *ret);
 
 /* ---- recover.c ------------------------------------------------------------------------------- */
@@ -89,12 +89,12 @@ enum step {
 
 struct recovery {
 	enum step step;
-	/* This holds for the batch if no other try follows.  It is OUTCOME_DONE after a commit,
-	 * _PARKED if the only message has failed, _LOST, _ALONE or _CONFLICT. */
+	/* The batch gets `outcome` if no other try follows: OUTCOME_DONE after a commit, _PARKED if
+	 * its only message has failed, and otherwise _LOST, _ALONE or _CONFLICT. */
 	enum outcome outcome;
 };
 
-/* Decides what follows a try, and changes nothing. */
+/* Decides whether and how a batch is tried again.  The function has no side effects. */
 struct recovery recover_decide(
 	const struct config_route *route, const struct tries *before, const struct tx_result *t);
 /* Changes the batch after the try t, which may leave it without claims.  Returns false if no try
@@ -103,13 +103,13 @@ bool step_take(struct batch *b, enum step step, const struct tx_result *t);
 
 /* ---- assign_outcomes.c ----------------------------------------------------------------------- */
 
-/* Gives each job its outcome, from that of the batch after its last try.  This may lose the
- * session, and open another one. */
+/* Derives each job's outcome from the outcome of the batch's last try.  The function may lose the
+ * database session and reconnect. */
 void conclude(struct batch *b, enum outcome outcome, const struct tx_result *t);
 /* Checks after each try whether a handler has committed the transaction of several messages.  Then
  * all keys are taken, but nobody knows which work was done, so the jobs are parked and left out. */
 void conclude_ended(struct batch *b, const struct tx_result *t);
-/* Gives a job its outcome whose handler has failed, and whose lease is ended.  The message is
+/* Sets the outcome of a job after its handler has failed and its lease was ended.  The message is
  * parked, unless the failure does not count as an attempt. */
 void conclude_failed(struct worker *w, struct job *job);
 
@@ -118,10 +118,10 @@ void conclude_failed(struct worker *w, struct job *job);
 /* Returns how many of n messages may share a transaction.  follows_calls says that their jobs have
  * calls.  The function may ask the server, and lose the session. */
 size_t batch_size_for(struct worker *w, size_t n, bool follows_calls);
-/* Adapts the size after the handler has run for n items without an error. */
+/* Adapts the batch size after the handler has run for n items without an error. */
 void batch_size_note(struct worker *w, const struct host_item *items, size_t n,
 	const struct host_report *report);
-/* Adapts the size after a transaction of n jobs that have calls. */
+/* Adapts the batch size for `concurrency`, after a transaction of n jobs. */
 void batch_size_note_calls(struct worker *w, size_t n, uint64_t took_us);
 
 #endif

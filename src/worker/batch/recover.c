@@ -3,7 +3,7 @@
  * for it.  step_of has the rules in the order in which they apply. */
 #include "worker/batch/batch.h"
 
-/* After so many tries in conflict with other transactions, a message is offered again later. */
+/* A message is postponed after MOST_TRIES tries that conflicted with other transactions. */
 enum { MOST_TRIES = 5 };
 
 static bool is_blocked(const struct tx_result *t)
@@ -43,7 +43,7 @@ static bool is_already_done(const struct config_route *route, const struct tx_re
 		db_error_class_of(route, t->err.sqlstate, RC_RETRY) == RC_OK;
 }
 
-/* The failure may be that of a call or a statement that several messages have shared. */
+/* Returns whether the failure may come from handle_batch as a whole, or from a joined INSERT. */
 static bool is_shared_failure(const struct tx_result *t)
 {
 	return (t->n_runnable > 1 && t->was_one_call && tx_result_culprit(t) == NULL) ||
@@ -118,8 +118,8 @@ static void mark_done(struct batch *b, const struct tx_result *t)
 	prepare_again(b, t);
 }
 
-/* The consumer puts the messages behind the failed one into other batches: here each further
- * failure among them would undo the same work again. */
+/* The messages after the failed one go back to the consumer.  If they stayed in the batch, each
+ * further failure among them would roll back the same work again. */
 static void cut(struct batch *b, const struct tx_result *t, enum outcome of_culprit)
 {
 	bool is_found = false;

@@ -9,7 +9,7 @@ enum {
 	/* A single message accepts older facts of the catalog, because only the caches of sequences
 	 * matter for it. */
 	SINGLE_FRESH_MS = 2000,
-	BESIDE_CALLS_US = 1000000, /* Completed calls should wait no longer for a transaction. */
+	BESIDE_CALLS_US = 1000000, /* Limits how long a transaction should delay other calls. */
 };
 
 static void note_reason(struct worker *w, const char *why)
@@ -52,9 +52,8 @@ void batch_size_note(
 	w->size.most = batch_size_next(w->size.most, fit);
 }
 
-/* Queued statements take their time only after the handler has returned, so batch.time cannot end
- * such a transaction.  A route begins with one message in each, and gets more while they are quick.
- */
+/* Queued statements run only after the handler has returned, so batch.time cannot limit them.  A
+ * route starts with one message per transaction, and gets more while its commits are quick. */
 void batch_size_note_calls(struct worker *w, size_t n, uint64_t took_us)
 {
 	size_t *size = &w->size.of_calls[w->route->plugin];

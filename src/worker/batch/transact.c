@@ -7,15 +7,15 @@
 
 #include <stdlib.h>
 
-/* Several messages may take so much longer than one.  If they exceed that, no message is blamed,
- * and each runs alone. */
+/* A step that serves several messages may exceed handler_timeout by SHARED_MS.  If it takes longer,
+ * no message is blamed, and each runs again alone. */
 enum { SHARED_MS = 5000 };
 
 struct running {
 	struct worker *w;
 	struct batch *b;
 	struct tx_result *t;
-	uint64_t until_us;   /* Only the first message may begin after this time. */
+	uint64_t until_us;   /* After until_us, only the batch's first message may begin. */
 	bool is_lost_inside; /* The session was lost in a handler's statement, before COMMIT. */
 };
 
@@ -108,7 +108,7 @@ static void set_deadline(const struct running *r, uint64_t now_ms, bool is_share
 	uint64_t until_ms = now_ms + w->consumer->handler_timeout_ms + (is_shared ? SHARED_MS : 0);
 	if (r->b->tx.next != NULL) /* The claim of the next batch shares the round trip. */
 		until_ms += inbox_statement_limit_ms(w->consumer);
-	if (w->traits->holds_transaction) /* Such a handler ends its program itself. */
+	if (w->traits->holds_transaction) /* The handler needs time to end its program. */
 		until_ms += PROGRAM_MS;
 	deadline_set(w->slot, until_ms);
 }
@@ -151,7 +151,7 @@ static enum rc call_handler(struct running *r)
 	enum rc rc = w->traits->has_perform && !how.follows_calls
 		? host_perform(w->host, b->items, &how, &t->report, &t->err)
 		: host_handle(w->host, b->items, t->n_runnable, &how, &t->report, &t->err);
-	if (!how.follows_calls) /* The time of a call was observed when it ended. */
+	if (!how.follows_calls) /* With `concurrency`, note_end has recorded the duration. */
 		stats_observe(w->slot, STATS_handler_seconds, clock_us() - begun_us);
 	host_choose(w->host, w->route);
 	if (!w->traits->holds_transaction) /* COMMIT must not go to a replaced descriptor. */
@@ -199,8 +199,8 @@ static enum rc collect_results(void *arg, struct err *err)
 	return rc;
 }
 
-/* Decides whether the next batch may run.  If this one leaves nothing to do, the next transaction
- * begins in the round trip of its COMMIT. */
+/* Decides whether the next batch may run.  If all claims of the current batch are handled, the next
+ * transaction begins in the round trip of the current COMMIT. */
 static void choose_next(struct batch *b)
 {
 	bool are_all_handled = true;

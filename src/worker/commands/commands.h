@@ -17,14 +17,14 @@ void retry_go_on(struct worker *w);
 /* ---- concurrency.c --------------------------------------------------------------------------- */
 
 void calls_run(struct worker *w, const struct command *m);
-/* Gives a retry a call, and takes job and due.  Returns false, and takes nothing, if the consumer
- * has no `concurrency` or the handler makes no calls. */
+/* Queues a retry for a concurrent call, and takes ownership of job and due.  Returns false, and
+ * takes nothing, if the consumer has no `concurrency` or the handler makes no outside calls. */
 bool call_start_retry(struct worker *w, struct job *job, struct due *due);
 /* Does one step of each queue between two commands, so that no queue waits long for the others. */
 void calls_advance(struct worker *w);
 /* Returns whether calls_advance has more to do without a new event. */
 bool calls_can_advance(const struct worker *w);
-/* Returns whether the messages fill the part of worker.memory_max that they may have. */
+/* Returns whether the messages of concurrent calls exceed their share of worker.memory_max. */
 bool calls_are_large(const struct calls *all, const struct config_consumer *c);
 
 /* ---- park.c ---------------------------------------------------------------------------------- */

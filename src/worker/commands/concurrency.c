@@ -100,7 +100,7 @@ static void enqueue(struct worker *w, struct job *job)
 	struct calls *all = &w->calls;
 	all->n++;
 	all->bytes += job->call->bytes;
-	if (job->entity != NULL) /* The job that it shared the entity with may end earlier. */
+	if (job->entity != NULL) /* A shared entity is unsafe, because its owner may end first. */
 		job->entity = &job->own_entity;
 	calls_put(job->is_left_out                       ? &all->to_answer
 			: traits_of(w, job)->has_perform ? &all->to_lease
@@ -273,7 +273,7 @@ static void call_start_some(struct worker *w)
 	process_check_leave(w);
 }
 
-/* Each parking has a commit of its own, and other calls wait meanwhile. */
+/* Limits the messages parked in one step, because each needs a commit while other calls wait. */
 enum { PARK_AT_ONCE = 16 };
 
 /* ---- calls that have succeeded, and messages without a call ---------------------------------- */
@@ -407,7 +407,7 @@ bool calls_can_advance(const struct worker *w)
 void calls_advance(struct worker *w)
 {
 	struct calls *all = &w->calls;
-	if (large_body_is_in_transaction(w)) /* That transaction must keep its session. */
+	if (large_body_is_in_transaction(w)) /* Parking a large body occupies the session. */
 		return;
 	stats_set(w->slot, STATS_in_batch, all->n);
 	if (all->to_lease != NULL)

@@ -33,7 +33,7 @@ static struct park read_request(
 void park_request_run(struct worker *w, const struct command *m)
 {
 	struct job *job = &(struct job){0};
-	struct refusal ignored; /* The reason that the consumer gives is stored. */
+	struct refusal ignored; /* The message is parked with the consumer's reason instead. */
 	char detail[sizeof w->large.detail];
 
 	FAULT("parking-read");
@@ -48,7 +48,7 @@ void park_request_run(struct worker *w, const struct command *m)
 	park.not_before_ms = job->not_before_ms;
 	park.route = job->route->name;
 	if (park.reason == PARK_CRASHED || park.reason == PARK_TIMED_OUT) {
-		/* The attempt's texts were lost with its worker. */
+		/* The output and error texts of the attempt were lost with its worker. */
 		static const struct attached nothing;
 		park.attached = &nothing;
 		park.crashes = job->item.crashes;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Answers commands with a summary of the parked messages, and readmits those of other rules. */
+/* Answers commands with a summary of the parked messages, and updates rows with outdated rules. */
 #include "worker/commands/commands.h"
 
 enum { FEW_PARKED = 200, COUNT_EVERY_MS = 2000 };

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-/* Admits a message: reads its facts by the consumer's rules, and parks it if one is wrong.
- * Deliveries, retries, trials and parked messages of other rules all pass here.  If the facts of a
- * parked message have changed, the SQL function readmit decides what follows. */
+/* Admits a message: reads its key, fingerprint, entity and time, and parks it if one is invalid.
+ * Deliveries, retries, dry runs and messages parked under other rules are all admitted.  If the
+ * values of a parked message have changed, the SQL function readmit decides what follows. */
 #include "worker/features/features.h"
 
 #include "base/fd.h"
@@ -23,7 +23,7 @@ static void refuse_with(struct refusal *r, enum park_reason reason, const char *
 	refuse(r, reason, &err);
 }
 
-/* To ignore a message is to drop it, so there must be no doubt that this is meant. */
+/* An ignored message is dropped, so it is parked instead if ignoring it may be a mistake. */
 static void check_ignored(const struct config_consumer *c, const struct job *job, struct refusal *r)
 {
 	if (job->has_lease)
@@ -40,7 +40,7 @@ static void check_ignored(const struct config_consumer *c, const struct job *job
 			"retry it");
 }
 
-/* The route decides which rule makes the key, so a message without one gets a preliminary key. */
+/* The key rule depends on the route, so a message without a route gets a preliminary key. */
 static void read_preliminary_key(struct worker *w, struct job *job)
 {
 	struct key_rule content = w->consumer->defaults.fingerprint;
@@ -251,7 +251,7 @@ bool readmit_taken(struct worker *w, const struct due *due, struct job *ret)
 	return admit_decide(w, &ret, 0, &refusal);
 }
 
-/* A message that is too large for a worker, or was never readable, only gets our rules. */
+/* A parked message that is too large or unreadable keeps its values under the current rules. */
 static struct facts read_again(struct worker *w, const struct due *due, struct job *ret)
 {
 	struct refusal ignored; /* The message is refused later, when it is to run. */
@@ -265,7 +265,7 @@ static struct facts read_again(struct worker *w, const struct due *due, struct j
 	return facts_of(w, ret, due, false);
 }
 
-/* Returns whether any message has got our rules. */
+/* Applies the current rules to parked rows.  Returns false on an error, or if all were busy. */
 static bool readmit_rows(struct worker *w, struct db_result *rows)
 {
 	const size_t n = db_result_rows(rows);

@@ -22,7 +22,7 @@ static enum rc run_and_commit(struct worker *w, struct job *job, struct tx *tx, 
 	return rc;
 }
 
-/* This second transaction claims no key, so nothing is parked or tried again when it fails. */
+/* The transaction of `resume` claims no key, so nothing is parked or retried when it fails. */
 static enum rc resume_run(struct worker *w, struct job *job, struct err *err)
 {
 	struct tx tx = {.claims = &(struct claim){.owner = job}, .n = 1};

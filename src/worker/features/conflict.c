@@ -9,7 +9,7 @@ enum rc conflict_choose_level(struct worker *w, struct err *err)
 	w->session.inbox->isolation = host_isolation(w->host);
 	if (!w->trial.is_on || w->trial.has_outcome || w->session.inbox->isolation == former)
 		return RC_OK;
-	/* A trial is one transaction, which can be restarted until it holds an outcome. */
+	/* A dry run is one transaction, which can be restarted until it holds an outcome. */
 	db_conn_end_trial(w->session.db);
 	return inbox_try(w->session.inbox, err);
 }

@@ -8,22 +8,22 @@
 
 /* ---- admit.c --------------------------------------------------------------------------------- */
 
-/* Names the first thing that keeps a message from running, or has PARK_NO_REASON. */
+/* Holds the first reason why a message cannot run, or PARK_NO_REASON if it can. */
 struct refusal {
 	enum park_reason reason;
 	struct err why;
 };
 
-/* Gives jobs[i] its key, unless it has one, and its fingerprint, entity, version and time.  A
- * message that is refused gets those that can be read, so that they protect it while it is parked.
- * job_read must have run for it, and admit_read for the jobs in front of it. */
+/* Sets the fingerprint, entity, version, not_before time and missing key of jobs[i].  A refused
+ * message still gets the readable values, which protect it while it is parked.  job_read must have
+ * run for jobs[i], and admit_read for all earlier jobs. */
 void admit_read(struct worker *w, struct job **jobs, size_t i, struct refusal *ret);
 /* Returns whether jobs[i] runs.  If not, it is left out, and has its outcome. */
 bool admit_decide(struct worker *w, struct job **jobs, size_t i, const struct refusal *refusal);
-/* Begins and admits *ret as the job of a parked message that was taken for an attempt.  After false
- * the job does not run now, and has its outcome. */
+/* Creates and admits the job *ret for a parked message that was taken for a retry.  Returns false
+ * if the job does not run now; its outcome is then set. */
 bool readmit_taken(struct worker *w, const struct due *due, struct job *ret);
-/* Brings parked messages of these other rules under our rules, for a fraction of a second. */
+/* Applies the current rules to messages parked under `rules`, for a fraction of a second. */
 void readmit_some(struct worker *w, int32_t rules);
 
 /* ---- delay.c --------------------------------------------------------------------------------- */
@@ -36,17 +36,17 @@ void delay_park(struct worker *w, struct job **jobs, size_t n);
 
 /* ---- order.c --------------------------------------------------------------------------------- */
 
-/* Reads entity and version of jobs[i].  The jobs in front of it must have theirs. */
+/* Reads the entity and the version of jobs[i].  Call it for the earlier jobs first. */
 bool order_prepare(const struct config_consumer *c, struct job **jobs, size_t i, struct err *err);
 /* Returns whether a job in front of `job` has the same entity, and is not settled. */
 bool order_has_older(struct job **jobs, const struct job *job);
 /* Returns whether parking jobs[i] now would put it in front of an older message of its entity or
  * stream. */
 bool order_is_early(struct job **jobs, size_t i);
-/* Gives each job its turn. */
+/* Sets job->turn, which says whether the order of its entity or stream lets each job run now. */
 void order_after_claim(const struct config_consumer *c, struct job **jobs, size_t n, struct tx *tx);
-/* Gives the turns again, because the handlers may not have reached all jobs.  Sets the versions of
- * the entities, and the position that a stream has reached. */
+/* Sets job->turn again, because the handlers may not have reached all jobs.  Also sets the versions
+ * of the entities, and the position that a stream has reached. */
 void order_before_commit(
 	const struct config_consumer *c, struct job **jobs, size_t n, struct tx *tx);
 
@@ -54,23 +54,22 @@ void order_before_commit(
 
 /* Replaces the job's lease by one that is not taken. */
 void lease_renew(struct job *job);
-/* Tries to take the leases of the jobs, with one commit.  After an error the session is useless. */
+/* Tries to take the leases of the jobs, with one commit.  After an error, close the session. */
 enum rc lease_take(struct worker *w, struct job **jobs, size_t n, struct err *err) MUST_CHECK;
 /* Returns whether enough of the job's lease is left for a call. */
 bool lease_has_time(struct worker *w, const struct job *job);
 /* Notes the end of a call or a transaction.  The commit of the work has deleted the lease.  After a
  * call with an unknown outcome the lease stays until it expires, and the job must wait for that. */
 void lease_note_attempt(struct job *job, bool is_committed);
-/* Ends the leases that the jobs still hold, with one commit.  After an error the session is
- * useless. */
+/* Ends the leases that the jobs still hold, with one commit.  After an error, close the session. */
 enum rc lease_end(struct worker *w, struct job **jobs, size_t n, struct err *err) MUST_CHECK;
 
 /* ---- perform.c ------------------------------------------------------------------------------- */
 
 /* Prepares the transaction of a handler with perform, and takes the job's lease unless its call is
- * over.  After an error the session is useless.  perform_end is due in any case. */
+ * over.  After an error, close the session.  Always call perform_end afterwards. */
 enum rc perform_begin(struct worker *w, struct job *job, struct tx *tx, struct err *err) MUST_CHECK;
-/* Returns after the claim whether the job's lease holds, with enough time. */
+/* Returns whether the job still holds its lease after the claim, with enough time for a call. */
 bool perform_may_run(struct worker *w, const struct job *job, const struct tx *tx);
 /* Stores what is known of the effects after a transaction with the result rc, or leaves that to the
  * next session.  Returns rc, or RC_UNKNOWN if the session was lost meanwhile. */
@@ -81,35 +80,34 @@ void perform_dispose(const struct worker *w, const struct job *job, struct park 
 
 /* ---- redelivered.c --------------------------------------------------------------------------- */
 
-/* If a message ends the whole daemon, no process is left to count that.  So this function counts
- * the attempts of redelivered messages before they run.  A job that may not run now is left out,
- * and has its outcome.  redelivered_end is due in any case. */
+/* Counts the attempts of redelivered messages before they run, because no process can count them
+ * after a crash of the whole daemon.  A job that may not run now is left out, and has its outcome.
+ * Always call redelivered_end afterwards. */
 void redelivered_begin(struct worker *w, struct job **jobs, size_t n);
 void redelivered_end(struct worker *w, struct job **jobs, size_t n);
-/* Takes back what was counted for unfinished messages, if the consumer is stopping in good order.
- */
+/* Takes back the attempts counted for unfinished messages, if the consumer is stopping cleanly. */
 void redelivered_take_back(struct worker *w);
-/* Identifies the life of the consumer's process.  A message is counted once in each life. */
+/* Returns an id for the current run of the consumer process.  A message is counted once per run. */
 int64_t redelivered_life(struct stats *s, const char *consumer);
 
-/* These two functions enclose all work of handlers.  The first returns false while another worker
- * runs a message alone in the daemon. */
+/* running_begin and running_end enclose all work of handlers.  running_begin returns false while
+ * another worker runs a message alone in the daemon. */
 bool running_begin(struct worker *w);
 void running_end(struct worker *w);
-/* Notes that what runs now was counted, so that a stop that kills this worker takes that back. */
+/* Records that the running attempt was counted, so that it is undone if a stop kills the worker. */
 void running_is_counted(struct worker *w);
-/* Lets no other worker begin, and waits until those that run have ended.  It must follow
- * running_begin.  After false the message cannot run now. */
+/* Keeps other workers from starting handlers, and waits for their running handlers.  Call it after
+ * running_begin.  Returns false if the message cannot run now. */
 bool running_alone(struct worker *w, struct bytes key, const struct message *m, uint32_t attempt);
 
 /* ---- conflict.c ------------------------------------------------------------------------------ */
 
-/* Sets the isolation level of the next transaction.  After an error the session is useless. */
+/* Sets the isolation level of the next transaction.  After an error, close the session. */
 enum rc conflict_choose_level(struct worker *w, struct err *err) MUST_CHECK;
 /* Gives a job that has failed alone its outcome, if other transactions were the cause.  Returns
  * false if the failure counts as an attempt. */
 bool conflict_conclude(struct worker *w, struct job *job);
-/* Lets the consumer offer a message again later, when its quick tries were all in conflict. */
+/* Lets the consumer offer a message again later, after repeated transaction conflicts. */
 void conflict_put_off(struct worker *w, struct job *job, const struct err *err);
 
 /* ---- hold_back.c ----------------------------------------------------------------------------- */
@@ -117,8 +115,8 @@ void conflict_put_off(struct worker *w, struct job *job, const struct err *err);
 /* Tells the consumer, and returns true, if the handler has called hold_back for the jobs that begin
  * with `first`. */
 bool hold_back_announce(struct worker *w, const struct job *first);
-/* Gives a job that has failed its outcome, if the other side was busy.  Returns false if the
- * failure counts as an attempt. */
+/* Sets the outcome of a job that has failed because the called service was busy.  Returns false if
+ * the failure counts as an attempt. */
 bool hold_back_conclude(struct worker *w, struct job *job);
 
 /* ---- after_commit.c -------------------------------------------------------------------------- */

@@ -3,8 +3,8 @@
  * consumer decides how long to hold back; this file decides where the message waits. */
 #include "worker/features/features.h"
 
-/* A delivery that would wait this long is parked.  Then another message runs first after the hold,
- * in case the other side refuses only this one. */
+/* A delivery that must wait LONG_HOLD_MS or more is parked.  Another message then runs first after
+ * the wait, in case the called service refuses only the parked one. */
 enum { LONG_HOLD_MS = 10000 };
 
 bool hold_back_announce(struct worker *w, const struct job *first)

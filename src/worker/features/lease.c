@@ -8,11 +8,12 @@
 
 #include "base/fd.h"
 
-/* A lease lasts for handler_timeout and these times. */
+/* A lease lasts for handler_timeout plus CLAIM_MS, RETURN_MS and KILL_MS.  For a handler that holds
+ * the transaction, PROGRAM_MS replaces RETURN_MS. */
 enum {
-	CLAIM_MS = 1000,  /* If lease and claim take longer, the handler has less time. */
-	RETURN_MS = 1000, /* If perform has not returned by then, the kernel kills the worker. */
-	KILL_MS = 1000,   /* The supervisor needs this time to end the worker's programs. */
+	CLAIM_MS = 1000,  /* Allows for lease and claim; any excess shortens the call. */
+	RETURN_MS = 1000, /* The kernel kills a worker whose perform is RETURN_MS overdue. */
+	KILL_MS = 1000,   /* Gives the supervisor time to end the worker's programs. */
 };
 
 void lease_renew(struct job *job)
@@ -39,7 +40,7 @@ enum rc lease_take(struct worker *w, struct job **jobs, size_t n, struct err *er
 			.token = token,
 			.effect = {.until_ms = until_ms, .kill_at_ms = kill_at_ms}};
 		buf_add(&l->key, job->item.key.data, job->item.key.size);
-		if (job->call != NULL) /* No transaction locks the entity during such a call. */
+		if (job->call != NULL) /* No transaction locks the entity of a concurrent call. */
 			buf_add(&l->entity, job->own_entity.name.data, job->own_entity.name.size);
 	}
 	if (inbox_take_leases(w->session.inbox, leases, n, jobs[0]->parked,
@@ -67,7 +68,7 @@ void lease_note_attempt(struct job *job, bool is_committed)
 {
 	if (!job_holds_lease(job))
 		return;
-	/* The other side may still work on the call, so nobody asks before the lease is over. */
+	/* The service may still be working on the call, so reconcile waits for the lease's end. */
 	const struct effect *e = &job->lease->effect;
 	const bool is_open = e->is_called && e->state == EFFECT_UNKNOWN && !e->may_repeat;
 	if (is_open && !is_committed)

@@ -60,9 +60,9 @@ enum rc pending_write(struct pending *p, struct inbox *x, struct err *err)
 
 /* ---- after a stop has killed a worker -------------------------------------------------------- */
 
-enum { UNDO_MS = 3000 }; /* The supervisor waits no longer for attempts_undo. */
+enum { UNDO_MS = 3000 }; /* The supervisor waits at most UNDO_MS for attempts_undo. */
 
-/* The server may not have noticed yet that the worker is gone; its session still locks the row. */
+/* Terminates the killed worker's session, which may still lock the row that counts the attempt. */
 static enum rc end_session(struct db_conn *db, uint64_t backend, struct err *err)
 {
 	static const char sql[] =

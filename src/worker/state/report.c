@@ -9,7 +9,7 @@
 
 enum { MEMORY_EVERY_MS = 10 };
 
-/* Memory that was allocated and never used is not resident, but it counts against the limit. */
+/* Memory that was allocated and never used is not resident, but counts against RLIMIT_DATA. */
 static bool is_large(const struct worker *w)
 {
 	struct rlimit limit = {.rlim_cur = RLIM_INFINITY};

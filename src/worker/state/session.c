@@ -65,7 +65,7 @@ void session_lost(struct worker *w, const struct err *err)
 		clock_ms() + (s->losses++ != 0 ? backoff_next_ms(&s->backoff, random_u32()) : 0);
 }
 
-/* A trial is one transaction of one session, so another session begins it again. */
+/* A dry run is one transaction, so it starts again when a route needs another session. */
 void session_choose(struct worker *w, const struct config_route *route)
 {
 	struct db_conn *former = w->session.db;
@@ -89,10 +89,10 @@ void session_note_success(struct session *s)
 void session_notice_end(struct worker *w, size_t host, bool is_readable)
 {
 	static const struct err closed = {.rc = RC_UNAVAILABLE, .text = "closed by the server"};
-	/* FROM_DOWN was sent, because COMMIT waited.  A new session sends FROM_READY. */
+	/* A wait for a standby has caused FROM_DOWN, and only reconnecting sends FROM_READY. */
 	if (w->session.is_standby_awaited)
 		disconnect(w);
-	/* Between two commands, the server sends only that the session ends. */
+	/* Between two commands, the server sends data only when it ends the session. */
 	if (w->session.db != NULL && !db_conn_is_alive(w->session.all[host].db, is_readable))
 		session_lost(w, &closed);
 }
@@ -201,7 +201,7 @@ static enum rc register_consumer(struct worker *w, struct err *err)
 	return RC_OK;
 }
 
-/* Opens the session in use. */
+/* Connects the current host to PostgreSQL, and checks the schema. */
 static enum rc log_in(struct worker *w, struct err *err)
 {
 	const struct config_consumer *c = w->consumer;
@@ -308,8 +308,8 @@ static enum rc prepare(struct worker *w, struct parked_summary *ret, struct err 
 	return RC_OK;
 }
 
-/* Behind a pooler, each transaction may run on another server, so one flush does not make all of
- * them safe. */
+/* Behind a pooler, each transaction may run on another server, so one WAL flush cannot make a
+ * series of commits durable. */
 static enum batching batching_of(const struct worker *w)
 {
 	const struct config_consumer *c = w->consumer;
@@ -344,7 +344,7 @@ bool session_connect(struct worker *w)
 		return true;
 	}
 	disconnect(w);
-	/* Only a shared session has prepared statements when it is new. */
+	/* A new session has prepared statements only if a pooler shares it with other clients. */
 	if (db_error_is_duplicate_statement(err.sqlstate))
 		(void)err_ctx(&err,
 			"a pooler in transaction mode shares this session: use session mode, or "

@@ -24,7 +24,7 @@ struct worker;
 
 /* Describes a retry that could not run to its end, so that its attempt can be given back. */
 struct pending_retry {
-	int64_t parked, token; /* Nothing is pending while parked is 0. */
+	int64_t parked, token; /* `parked` is 0 if there is no attempt to give back. */
 	uint64_t delay_ms;
 	bool is_lost; /* The session was lost while the handler ran. */
 };
@@ -39,7 +39,8 @@ struct job;
 
 /* Fills *ret if the outcome of a retry does not count as an attempt. */
 void retry_end(struct worker *w, const struct job *job, struct pending_retry *ret);
-/* These two functions commit what is pending, if anything is. */
+/* Gives back the attempt of a pending retry, and commits.  pending_write first ends a pending
+ * lease. */
 enum rc pending_write_retry(struct pending_retry *p, struct inbox *x, struct err *err) MUST_CHECK;
 enum rc pending_write(struct pending *p, struct inbox *x, struct err *err) MUST_CHECK;
 /* Takes back the attempts of the worker that had this slot, after an orderly stop has killed it. */
@@ -53,7 +54,7 @@ struct job_context {
 	bool has_first_form; /* The database has keys and fingerprints of KEY_FORM_FIRST. */
 	struct fingerprint_rules former;
 	struct stats_slot *slot;
-	struct stats_route **counters; /* Each route has one; the last counts unrouted messages. */
+	struct stats_route **counters; /* Holds counters per route, then for unrouted messages. */
 	struct buf scratch;
 	struct spans spans;
 };
@@ -61,23 +62,25 @@ struct job_context {
 /* Says whether a message may run in the transaction that has claimed its key. */
 enum turn {
 	TURN_NOW,
-	TURN_BUSY,   /* Somebody else has the lease, the entity or the stream. */
-	TURN_LATER,  /* An older message of the entity or stream is not finished. */
-	TURN_STALE,  /* The entity has a newer version. */
-	TURN_SAME,   /* The entity has this version, and such messages are skipped. */
+	TURN_BUSY,  /* Somebody else has the lease, the entity or the stream. */
+	TURN_LATER, /* An older message of the entity or stream is not finished. */
+	TURN_STALE, /* The entity has a newer version. */
+	/* The entity already has the message's version, and order.same_version skips such
+	 * messages. */
+	TURN_SAME,
 	TURN_BEHIND, /* An older message of the entity is parked. */
 	TURN_PASSED, /* The stored offset of the stream has passed the message. */
 };
 
 /* With `concurrency` a job outlasts its command, and needs this state in addition. */
 struct call {
-	struct buf item; /* The job of a delivery points into this copy of its item. */
-	struct due due;  /* The job of a retry points into this row. */
+	struct buf item; /* Holds a copy of a delivery's item, which the job points into. */
+	struct due due;  /* Holds the parked row of a retry, which the job points into. */
 	size_t bytes;
 	struct pending_retry retry;
 	struct host_call host;
 	uint64_t begun_us;
-	bool may_commit;          /* The effect has happened. */
+	bool may_commit;          /* The outside call has had its effect. */
 	bool is_performing_again; /* reconcile has found no effect, so perform runs again. */
 };
 
@@ -86,50 +89,50 @@ struct call {
 struct job {
 	struct item item;
 
-	/* job_read and admit_read find these facts in the message. */
+	/* job_read and admit_read derive the members up to not_before_ms from the message. */
 	struct source_message message;
 	enum origin origin;
 	const struct config_route *route; /* An unrouted message has the consumer's defaults. */
 	bool has_handler;                 /* The message has a route that does not ignore it. */
 	bool is_refused;                  /* admit_read has found that the message cannot run. */
-	struct buf own_key;               /* item.key points here if the worker has made the key. */
+	struct buf own_key;               /* Stores item.key if the worker has made the key. */
 	struct buf fingerprint;
 	struct entity own_entity;
-	struct entity *entity; /* The jobs of a frame with one entity share the first one's. */
+	struct entity *entity; /* Points to own_entity of the frame's first job of the entity. */
 	int64_t version;
-	uint64_t not_before_ms; /* This Unix time is 0 if the message names none. */
+	uint64_t not_before_ms; /* Holds the message's not_before as Unix time, or 0. */
 
-	/* A retry has these from its parked row.  For a delivery they are 0. */
+	/* The members up to has_lease come from a retry's parked row, and are 0 for a delivery. */
 	int64_t parked, parked_token;
 	enum lane lane;
 	struct bytes stored_entity;
-	struct bytes key_for_handler; /* If not empty, the handler gets this instead of item.key. */
-	bool was_refused;             /* The other side was busy or silent in the last attempt. */
+	struct bytes key_for_handler; /* Replaces item.key for the handler, unless empty. */
+	bool was_refused;             /* The service was busy or silent in the last attempt. */
 	bool has_lease;               /* An earlier call has left a row in in_progress. */
 
-	/* These are for a handler with an effect outside the database. */
+	/* The members up to wait_ms serve handlers with an effect outside the database. */
 	struct lease *lease;
 	bool is_mismatch; /* An effect for other content of the key may have happened. */
 	bool has_revision;
-	int64_t revision; /* A correction has another revision of the idempotency key than 0. */
-	uint64_t wait_ms; /* Nothing may happen to the key for so long, because of a lease. */
+	int64_t revision; /* The idempotency key's revision is 0, except for a correction. */
+	uint64_t wait_ms; /* Holds the time until the lease that blocks the key expires. */
 
-	/* These describe the attempt that runs. */
-	uint32_t attempts;    /* The count includes this attempt. */
-	struct bytes started; /* The table `started` counts the attempt under this key, if any. */
-	uint8_t body_key[33]; /* started points here if the message has no key. */
+	/* The members up to `span` describe the current attempt. */
+	uint32_t attempts;    /* Counts the message's attempts, including the current one. */
+	struct bytes started; /* Holds the attempt's key in the table `started`, if any. */
+	uint8_t body_key[33]; /* Stores the bytes of `started` if the message has no key. */
 	struct buf cause;
 	struct decoded *decoded;
-	struct claim *claim;   /* This is NULL if the job is left out. */
-	struct host_item *run; /* This is NULL if the handler does not run. */
+	struct claim *claim;   /* `claim` is NULL if the job is left out of the batch. */
+	struct host_item *run; /* `run` is NULL if the handler does not run for the job. */
 	enum turn turn;
 	bool is_left_out;     /* The job does not run, or not again, so its outcome is final. */
 	bool is_already_done; /* The work exists, so only the inbox row is written. */
-	bool is_suspended;    /* The handler's entry resume is due after the commit. */
+	bool is_suspended;    /* The handler's callback `resume` must run after the commit. */
 	enum outcome outcome;
 	struct open_span *span;
 
-	struct call *call;       /* This is NULL if the job ends with its command. */
+	struct call *call;       /* `call` is NULL unless the job runs with `concurrency`. */
 	struct job *prev, *next; /* A job with a call waits in the queues of struct calls. */
 };
 
@@ -148,14 +151,14 @@ void job_context_done(struct job_context *context);
 
 /* Decodes properties and body of a job that has its item, and finds its origin and its route. */
 void job_read(struct job_context *context, struct job *job);
-/* Calls job_read, gives a delivery's key the form of the database, and begins the job's span. */
+/* Calls job_read, converts a delivery's key to the stored key format, and begins the job's span. */
 void job_begin(struct job_context *context, struct job *job);
 /* Ends the span of a job that has its outcome. */
 void job_end(struct job_context *context, const struct job *job);
 void job_done(struct job *job);
 
-/* These two functions apply the rules of the job's route, in the form of the database.  If a
- * fingerprint cannot be made, *ret gets that of fingerprint_of_unusable. */
+/* job_find_key and job_find_fingerprint apply the rules of the job's route, in the stored key
+ * format.  If no fingerprint can be made, *ret gets the result of fingerprint_of_unusable. */
 enum key_result job_find_key(
 	const struct job_context *context, const struct job *job, struct buf *ret, struct err *err);
 bool job_find_fingerprint(
@@ -167,9 +170,9 @@ void job_add_preliminary_key(
 void job_add_former_fingerprints(
 	const struct job_context *context, const struct job *job, struct array *out);
 
-/* Writes into job->run what the handler is to know. */
+/* Fills job->run with the handler's input for the message. */
 void job_fill_item(struct job *job);
-/* Reads job->run after the handler.  With may_commit, the claim learns the result. */
+/* Reads the handler's output from job->run.  With may_commit, it passes the result to the claim. */
 void job_read_item(struct job *job, bool may_commit);
 /* Returns a request to park the message, still without state and reason. */
 struct park job_to_park(const struct job *job);
@@ -177,7 +180,7 @@ struct park job_to_park(const struct job *job);
 /* Counts an outcome for the worker and for the route. */
 void job_count(const struct job_context *context, const struct config_route *route,
 	enum stats_counter counter);
-/* These two functions log an event with the key, the ids and the traceparent of a message. */
+/* job_log and worker_log log an event with the key, the ids and the traceparent of a message. */
 void job_log(enum log_level level, const char *event, const struct job *job, const char *reason,
 	const char *detail);
 void worker_log(enum log_level level, const char *event, struct bytes key, const struct message *m,
@@ -213,8 +216,8 @@ enum stats_counter outcome_duplicate_cause(uint8_t item_flags, bool redelivered)
 /* Parks a message, counts and logs that, and returns its outcome.  If the session is lost, it calls
  * session_lost and returns OUTCOME_AGAIN. */
 enum outcome parking_store(struct worker *w, const struct job *job, const struct park *park);
-/* Parks deliveries with one commit, and gives them their outcomes.  The session must be open, and
- * the details valid UTF-8.  After false, each must be parked by itself. */
+/* Parks deliveries with one commit, and sets their outcomes.  The session must be open, and each
+ * detail valid UTF-8.  If it returns false, the caller must park the deliveries one by one. */
 bool parking_store_all(struct worker *w, struct job *const *jobs, struct park *parks, size_t n);
 /* Counts and logs what the database has answered to a parking.  Returns the delivery's outcome. */
 enum outcome parking_conclude(struct worker *w, const struct job *job, const struct park *park,
@@ -239,7 +242,7 @@ void answer_outcomes(struct worker *w, struct job **jobs, size_t n);
 enum outcome report_retry(struct worker *w, const struct job *job);
 struct summary report_summary_of(const struct worker *w, const struct parked_summary *s);
 void report_down(struct worker *w, const struct err *err);
-/* Sends FROM_LEAVING if this process should be replaced.  It is due before each answer. */
+/* Sends FROM_LEAVING if the worker should be replaced.  Call it before answering a command. */
 void leaving_consider(struct worker *w);
 
 /* ---- process_state.c ------------------------------------------------------------------------- */
@@ -267,8 +270,7 @@ struct process_state {
 void process_state_begin(struct process_state *s, int channel_fd);
 /* Notes the descriptor of the session, or -1 if there is none. */
 void process_state_set_session(struct process_state *s, int fd);
-/* The eventfd of the publishers may be written to only while no handler has closed or replaced it.
- */
+/* The worker writes to the publishers' eventfd only if no handler has closed or replaced it. */
 void process_state_set_wake(struct process_state *s, int fd);
 bool process_state_has_wake(const struct process_state *s);
 /* Restores signal mask, timers, working directory, umask, process group and limits.  Returns false
@@ -282,15 +284,15 @@ void process_check_begin(struct worker *w, int channel_fd);
 void process_check_require(struct worker *w);
 /* Calls process_check_require, and restores what the handler has changed. */
 void process_check_restore(struct worker *w);
-/* These two functions enclose an entry outside a transaction.  They set its time limit, and restore
- * the process afterwards. */
+/* process_check_enter and process_check_leave enclose a handler callback outside a transaction.
+ * They set its time limit, and restore the process state afterwards. */
 void process_check_enter(struct worker *w);
 void process_check_leave(struct worker *w);
 
-/* These times are allowed beyond handler_timeout. */
+/* PROGRAM_MS and SERVER_MS extend a worker's deadline beyond handler_timeout. */
 enum {
-	PROGRAM_MS = 5000, /* A handler needs this time to end its program. */
-	SERVER_MS = 5000,  /* The server needs this time to end a statement that takes too long. */
+	PROGRAM_MS = 5000, /* Gives a handler time to end its program. */
+	SERVER_MS = 5000,  /* Gives the server time to cancel a statement that takes too long. */
 };
 
 /* The supervisor ends this process at until_ms, unless that is 0. */
@@ -308,20 +310,20 @@ static inline void deadline_clear(struct stats_slot *slot)
 
 /* Each host has a session with PostgreSQL.  The sessions begin and end together; one is in use. */
 struct session {
-	struct inbox *all;   /* Each host has one element. */
-	struct inbox *inbox; /* This element is in use. */
-	struct db_conn *db;  /* The connection in use is NULL while the worker is not connected. */
-	struct err down;     /* This was the last reason why the worker could not work. */
+	struct inbox *all;   /* `all` has one element for each handler host. */
+	struct inbox *inbox; /* Points to the element of `all` that the current route uses. */
+	struct db_conn *db;  /* Holds the current route's connection, or NULL if disconnected. */
+	struct err down;     /* Holds the last error that kept the worker from working. */
 	uint64_t next_try_ms;
 	struct backoff backoff;
-	uint32_t losses;           /* So many sessions were lost since the last commit. */
-	bool is_server_silent;     /* Neither the last session nor a second one got an answer. */
+	uint32_t losses;           /* Counts the sessions that were lost since the last commit. */
+	bool is_server_silent;     /* The server answered neither the session nor a second one. */
 	bool is_standby_awaited;   /* FROM_DOWN was sent, because COMMIT waits for a standby. */
-	int64_t server_since;      /* The server of the last session was started at this time. */
+	int64_t server_since;      /* Holds the server's start time, as read at the last login. */
 	bool has_server_restarted; /* The server was restarted between the last two sessions. */
 	bool has_found_rival;      /* The log has warned of another consumer of the queue. */
 	struct buf origin_texts;
-	struct inbox_origin origin; /* Its cluster is NULL until TO_ORIGIN has come. */
+	struct inbox_origin origin; /* origin.cluster is NULL until TO_ORIGIN has arrived. */
 };
 
 void session_init(struct session *s, size_t n_hosts);
@@ -329,7 +331,7 @@ void session_done(struct worker *w);
 /* Executes TO_ORIGIN.  The first session is opened only after that command. */
 void session_set_origin(struct worker *w, const struct command *m);
 
-/* Connects now, and tells the consumer.  After false the loop tries again. */
+/* Connects to PostgreSQL, and tells the consumer.  After a failure the worker's loop retries. */
 bool session_connect(struct worker *w);
 /* Returns how long the loop may wait before session_connect_if_due, as the timeout of poll. */
 int session_wait_ms(const struct session *s);
@@ -354,30 +356,30 @@ bool session_reopen_handler(struct worker *w);
 
 /* Holds the jobs that have calls; commands/concurrency.c explains the queues. */
 struct calls {
-	struct tickets *tickets; /* This is NULL if the consumer has no `concurrency`. */
+	struct tickets *tickets; /* `tickets` is NULL if the consumer has no `concurrency`. */
 	struct job *to_lease, *to_commit, *to_park, *to_answer;
-	size_t n, bytes;        /* These also count the jobs in flight, which are in no queue. */
+	size_t n, bytes;        /* n and bytes cover the queued jobs and the jobs in flight. */
 	bool was_effect;        /* The last transaction has committed the effects of calls. */
-	uint64_t held_until_ms; /* The other side has asked that no call begins before this time. */
+	uint64_t held_until_ms; /* After a hold_back, no call begins before held_until_ms. */
 };
 
 /* Describes a body that is being parked in pieces. */
 struct large_body {
-	struct buf item; /* This copy from TO_PARK_BEGIN is empty if there is no such body. */
+	struct buf item; /* Holds the item of TO_PARK_BEGIN while a large body is being parked. */
 	enum park_reason reason;
 	char detail[1024];
 	struct park_pieces pieces;
-	uint64_t session; /* The open transaction of this session has the pieces. */
+	uint64_t session; /* Identifies the session whose open transaction has the pieces. */
 };
 
 struct worker {
-	/* These are constant after worker_begin. */
+	/* consumer, slot, stats and handlers do not change after the worker has started. */
 	const struct config_consumer *consumer;
 	struct stats_slot *slot;
-	struct stats *stats; /* This is NULL in a trial. */
+	struct stats *stats; /* `inboxctl try` has no shared counters, so stats is NULL there. */
 	struct handlers handlers;
 
-	/* session_choose sets these for the route that runs. */
+	/* session_choose sets route, host and traits for the current route. */
 	const struct config_route *route;
 	struct host *host;
 	const struct handler_traits *traits;
@@ -389,30 +391,31 @@ struct worker {
 	struct calls calls;
 	struct {
 		struct channel channel;
-		uint64_t next_due_ms; /* A message that this command has parked is due so soon. */
+		/* Holds the shortest delay of the messages that the current command has parked. */
+		uint64_t next_due_ms;
 	} report;
 	struct {
 		struct process_state state;
-		uint32_t unchecked; /* So many entries ran since our descriptors were checked. */
-		bool is_changed;    /* A handler has changed something that cannot be restored. */
+		uint32_t unchecked; /* Counts handler callbacks since the descriptor check. */
+		bool is_changed;    /* A handler has changed the process state irreversibly. */
 	} process;
 	struct {
-		uint64_t handled;         /* The handler was started for so many messages. */
-		uint64_t handled_checked; /* `handled` had this value when memory was checked. */
-		uint64_t memory_at_ms;    /* Memory is not checked again before this time. */
+		uint64_t handled;         /* Counts the messages that were passed to a handler. */
+		uint64_t handled_checked; /* Holds `handled` as of the last memory check. */
+		uint64_t memory_at_ms;    /* Holds the earliest time of the next memory check. */
 		bool is_announced;        /* FROM_LEAVING was sent: the next answer is the last. */
 	} leaving;
-	/* In a trial nothing is committed.  Key and warnings are those of the last message. */
+	/* `inboxctl try` commits nothing, and keeps the last message's key and warnings here. */
 	struct {
 		bool is_on;
-		bool has_outcome; /* The trial's transaction holds the outcome of a message. */
+		bool has_outcome; /* The dry run's transaction holds the outcome of a message. */
 		struct buf key;
 		const char *unprotected, *warning;
 	} trial;
 	struct {
-		size_t most;           /* So many messages may share the next transaction. */
-		size_t *of_calls;      /* With `concurrency`, each plugin has a further limit. */
-		const char *why_alone; /* This reason against batches was logged last. */
+		size_t most;           /* Limits the messages in the next transaction. */
+		size_t *of_calls;      /* Limits each plugin's batches with `concurrency`. */
+		const char *why_alone; /* Holds the last logged reason for not batching. */
 	} size;
 	/* A retry that must run alone waits here until no call is in flight. */
 	struct {
@@ -421,14 +424,14 @@ struct worker {
 		struct due due;
 	} lone_retry;
 	bool has_held_back;    /* A handler has called hold_back during this command. */
-	bool has_outbox_rows;  /* This command may have written to the outbox. */
+	bool has_outbox_rows;  /* The current command may have written to the outbox. */
 	bool has_counted;      /* This worker has counted attempts of redelivered messages. */
-	struct buf committed;  /* These encoded messages wait for the entry after_commit. */
-	uint32_t put_off;      /* So many messages were put off because of conflicts. */
-	uint32_t busy_retries; /* Each busy retry adds one, and each other one halves the number. */
-	uint64_t database_ms;  /* The database's clock showed this when it was read last. */
-	uint64_t origin_at_ms; /* An unknown origin is not logged again before this time. */
-	uint64_t count_at_ms;  /* Parked messages are not counted again before this time. */
+	struct buf committed;  /* Holds encoded messages that wait for resume or after_commit. */
+	uint32_t put_off;      /* Counts the messages that conflicts have postponed. */
+	uint32_t busy_retries; /* Counts busy retries; a completed attempt halves the count. */
+	uint64_t database_ms;  /* Holds the last time that was read from the database's clock. */
+	uint64_t origin_at_ms; /* Holds the earliest time to warn again of an unknown origin. */
+	uint64_t count_at_ms;  /* Holds the earliest time to count the parked messages again. */
 };
 
 static inline const struct handler_traits *traits_of(const struct worker *w, const struct job *job)
