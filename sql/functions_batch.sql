@@ -4,8 +4,8 @@
 -- See struct db_catalog in src/db/db.h.  Objects that users have made have OIDs from 16384 on.
 -- The placeholders in capitals stand for the macros of src/base/catalog.h.
 --
--- Reading the functions takes ten times as long as the rest.  So `functions` stands for their versions, and `catching`
--- is NULL if the caller has passed the same value.
+-- Reading the source of all functions takes ten times as long as the other queries.  So `functions` is a checksum of
+-- their versions, and `catching` is NULL if the caller has passed the same checksum in p_functions.
 CREATE OR REPLACE FUNCTION @schema@.catalog_facts(p_functions text,
   OUT has_cached_sequences boolean, OUT has_deferrable boolean, OUT has_deferred boolean, OUT is_ambiguous boolean,
   OUT immediate_names text, OUT catching integer, OUT functions text)

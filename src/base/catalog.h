@@ -11,20 +11,20 @@
 
 enum { CATALOG_FRESH_MS = 20 };
 
-/* Other sessions may change the catalog at any time.  Returns how long an answer is valid: at least
- * fresh_ms, and so long that asking takes a fiftieth of the time at most. */
+/* Returns how long facts from the catalog stay valid, since other sessions may change it: at least
+ * fresh_ms, and long enough that the queries take at most a fiftieth of the time. */
 static inline uint64_t catalog_valid_us(uint64_t took_us, uint64_t fresh_ms)
 {
 	return 50 * took_us > fresh_ms * 1000 ? 50 * took_us : fresh_ms * 1000;
 }
 
-/* This aggregate changes when any of its rows is inserted, updated or deleted. */
+/* CATALOG_STAMP is an aggregate that changes when a row is inserted, updated or deleted. */
 #define CATALOG_STAMP "pg_catalog.sum(pg_catalog.hashtid(ctid)::bigint + xmin::text::bigint)"
 
 #define CATALOG_HAS_CACHED_SEQUENCES \
 	"EXISTS (SELECT FROM pg_catalog.pg_sequence WHERE seqcache > 1)"
 
-/* This subquery groups the deferrable constraints as SET CONSTRAINTS does, by schema and name. */
+/* Groups the deferrable constraints as SET CONSTRAINTS does, by schema and name. */
 #define CATALOG_DEFERRABLE                                                                    \
 	"(SELECT connamespace, conname, pg_catalog.bool_or(condeferred) AS is_any_deferred, " \
 	"pg_catalog.bool_or(NOT condeferred) AS is_any_immediate, "                           \
@@ -32,7 +32,7 @@ static inline uint64_t catalog_valid_us(uint64_t took_us, uint64_t fresh_ms)
 	"FROM pg_catalog.pg_constraint WHERE condeferrable "                                  \
 	"AND NOT pg_catalog.pg_is_other_temp_schema(connamespace) GROUP BY 1, 2)"
 
-/* An exception handler catches statement_timeout only if it names one of these conditions. */
+/* Lists the conditions by which an exception handler can catch statement_timeout. */
 #define CATALOG_CANCEL_CONDITIONS "query_canceled|operator_intervention|57014|57000"
 
 #endif

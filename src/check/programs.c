@@ -9,7 +9,7 @@
 #include <string.h>
 #include <sysexits.h>
 
-/* Reports the first error without its position, which is in a configuration that no file holds. */
+/* Reports the first error without its line and column, which refer to a generated configuration. */
 static int refuse(const struct config_consumer *c, struct buf *errors, struct err *err)
 {
 	AUTO(free) char *path = xasprintf("consumers.%s", c->name);

@@ -13,7 +13,7 @@
 
 /* ---- places ---------------------------------------------------------------------------------- */
 
-/* These are options of the bundled handlers.  Any other option of a handler may hold a secret. */
+/* Lists the options of the bundled handlers.  Any other option of a handler may hold a secret. */
 static const struct {
 	const char *name;
 	enum privacy privacy;
@@ -272,10 +272,10 @@ enum { LEVELS_MAX = YAML_DEPTH_MAX + 1 };
 struct scanner {
 	char *p;
 	const char *line;
-	unsigned brackets; /* This many brackets are open. */
+	unsigned brackets; /* Counts the open brackets. */
 	bool is_line_new;  /* The line has only whitespace before p. */
 	bool has_name;     /* The line, or the item in brackets, already has a name. */
-	/* These are the names of the maps that enclose p. */
+	/* `names` holds the names of the n maps that enclose the scanner's position. */
 	size_t n;
 	struct bytes names[LEVELS_MAX];
 	struct {
@@ -287,7 +287,7 @@ struct scanner {
 
 static bool is_blank(char c)
 {
-	return strchr(" \t\n", c) != NULL; /* The terminating NUL matches, too. */
+	return strchr(" \t\n", c) != NULL; /* strchr also matches the terminating NUL. */
 }
 
 /* Closes the maps to which an item in this column cannot belong. */

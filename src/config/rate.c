@@ -9,7 +9,7 @@
 enum {
 	MOST_MESSAGES = 1000000,
 	LONGEST_MS = 86400000,
-	HELD_MS = 5000, /* By default, a consumer prefetches the messages for this time. */
+	HELD_MS = 5000, /* The default prefetch holds the messages for HELD_MS at the rate. */
 	/* Retries may use half of the rate, and the handler half of consumer_timeout. */
 	TIMEOUT_PART = 4,
 };

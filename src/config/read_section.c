@@ -103,9 +103,9 @@ static bool read_binding(
 static const struct list {
 	enum node_kind kind; /* NODE_SCALAR accepts a list of strings, or a single string. */
 	read_field *read;
-	enum option_type type; /* read_value reads each item as this type. */
-	size_t size;           /* Each item takes this many bytes. */
-	size_t most;           /* The list may have this many items. */
+	enum option_type type; /* Gives the type as which read_value reads each item. */
+	size_t size;           /* Gives the size of one item in bytes. */
+	size_t most;           /* Limits the number of items in the list. */
 	const char *hint;
 } lists[OPTION_TYPE_COUNT] = {
 	[OPTION_PATHS] = {NODE_SCALAR, read_value, OPTION_DIRECTORY, sizeof(char *), 100},
@@ -152,7 +152,7 @@ static bool read_list(
 	const struct list *l = &lists[o->type];
 	bool has_texts = l->kind == NODE_SCALAR, is_one = has_texts && node->kind != NODE_LIST;
 	struct yaml_node **items = is_one ? &node : node->items;
-	struct string_list array = {.n = 0}; /* Lists of other items have the same layout. */
+	struct string_list array = {.n = 0}; /* All list types have the layout of string_list. */
 	struct option item = *o;
 	size_t n = is_one ? 1 : node->n, n_good = 0;
 	if (node->is_broken || (node->kind == NODE_NULL && o->def == NULL) ||

@@ -8,9 +8,9 @@
 
 struct entry {
 	const char *source, *name, *kind, *rule, *fingerprint;
-	bool is_topic;        /* The source has SOURCE_IS_TOPIC. */
-	bool is_in_both;      /* The other record has an equal entry. */
-	bool is_name_in_both; /* The other record has an entry with this source and name. */
+	bool is_topic;        /* The route's source is matched by topic patterns. */
+	bool is_in_both;      /* The stored and the present record both have the entry. */
+	bool is_name_in_both; /* Both records have a route with the same source and name. */
 };
 
 struct record {

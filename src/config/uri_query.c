@@ -32,9 +32,9 @@ struct conversion {
 	struct yaml_pool *pool;
 	struct diags *diags;
 	struct yaml_node *broker;
-	/* Errors name the broker by this path, such as "brokers.main". */
+	/* `path` names the broker in errors, as in "brokers.main". */
 	const char *path;
-	const struct yaml_node *uri; /* This URI is being read. */
+	const struct yaml_node *uri; /* Points to the URI whose parameters are being read. */
 	bool is_from_uri[N_PARAMETERS];
 };
 

@@ -8,16 +8,16 @@
 
 struct anchor {
 	const char *name;       /* by_name needs the name as the first member. */
-	struct yaml_node *node; /* This is the latest node that has an anchor of this name. */
+	struct yaml_node *node; /* Points to the latest node that defines the anchor. */
 	bool is_open;           /* The children of the node are still being expanded. */
 };
 
 struct expansion {
 	struct yaml_pool *pool;
 	struct diags *diags;
-	void *anchors;            /* This is a tsearch tree of struct anchor. */
-	struct place place;       /* The alias that is being replaced stands here. */
-	size_t nodes, size_bytes; /* These count all copies in the file. */
+	void *anchors;            /* The anchors are a tsearch tree of struct anchor. */
+	struct place place;       /* Locates the alias that is being replaced. */
+	size_t nodes, size_bytes; /* Both sums cover all that the file's aliases have copied. */
 };
 
 /* ---- search trees ---------------------------------------------------------------------------- */

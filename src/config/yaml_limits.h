@@ -5,7 +5,7 @@
 
 #define YAML_DEPTH_MAX 32
 #define YAML_SIZE_MAX (1024 * 1024)
-/* All aliases of a file together may copy this many nodes and bytes. */
+/* Two limits bound the nodes and the bytes that all aliases of a file may copy together. */
 #define YAML_COPIES_MAX 100000
 #define YAML_COPIED_SIZE_MAX (4 << 20)
 

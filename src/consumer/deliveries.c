@@ -9,10 +9,10 @@
 #include <stdio.h>
 
 enum {
-	/* A step reads so many events, or decompresses so many bytes, before it serves workers. */
+	/* Two limits bound the events read and the bytes decompressed before workers are served. */
 	EVENTS_PER_STEP = 2000,
 	UNPACKED_PER_STEP = 16 << 20,
-	READ_EVERY_MS = 2, /* Reading waits so long while no worker needs new messages. */
+	READ_EVERY_MS = 2, /* Spaces reads from the broker while no worker needs messages. */
 	HELD_SPARE = 10,
 };
 
@@ -105,7 +105,7 @@ static bool should_delay_reading(const struct consumer *c, uint64_t now_ms)
 		c->incoming.receive.state != RECEIVE_NONE || c->window.n_ready == 0 ||
 		now_ms >= c->connection.last_read_ms + READ_EVERY_MS)
 		return false;
-	if (workers_count(&c->workers).free == 0) /* The limits need not be computed then. */
+	if (workers_count(&c->workers).free == 0) /* Without a free worker, no limit matters. */
 		return true;
 	const struct schedule_facts facts = schedule_facts_of(c, NULL);
 	return !schedule_is_due(&c->schedule, &facts);

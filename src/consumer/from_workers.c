@@ -69,7 +69,7 @@ static void note_outcomes(
 	const bool is_calls = m->type == FROM_CALLS;
 	const char *cause = workers_cause_of_loss(p);
 	bool has_done = false, has_settled = false, has_failed = false, has_conflict = false;
-	size_t n_unhandled = 0; /* So many messages of the task do not count against `rate`. */
+	size_t n_unhandled = 0; /* Counts the task's messages that are exempt from `rate`. */
 	FAULT("outcomes-read");
 	schedule_retry_in(&c->schedule, m->outcomes.next_due_ms, now_ms);
 	for (struct reader r = reader_of(m->outcomes.entries); reader_left(&r) != 0;) {

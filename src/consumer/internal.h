@@ -15,7 +15,7 @@ struct rate {
 	struct rate_sample {
 		uint64_t at_ms, count;
 	} samples[RATE_SAMPLES];
-	uint64_t n; /* So many samples were taken.  The array is a ring of the newest. */
+	uint64_t n; /* Counts all samples taken. `samples` is a ring of the newest. */
 	uint64_t per_minute;
 };
 
@@ -24,15 +24,15 @@ struct status {
 	struct stats_slot *slot;
 	struct rate rate;
 	uint64_t slow_log_at_ms, summary_at_ms;
-	uint32_t late_s; /* The oldest due message was so late at summary_at_ms. */
+	uint32_t late_s; /* Says how overdue the oldest due message was at summary_at_ms. */
 };
 
 struct status_facts {
 	struct limit_reason reason;
 	bool is_draining;
-	uint64_t n_queued;      /* The queue has so many ready messages, or STATS_UNKNOWN. */
-	uint64_t running_us;    /* The oldest task has run for so long. */
-	uint64_t last_batch_us; /* The last batch took so long. */
+	uint64_t n_queued;      /* Counts the queue's ready messages, or is STATS_UNKNOWN. */
+	uint64_t running_us;    /* Says how long the oldest task has been running. */
+	uint64_t last_batch_us; /* Holds the duration of the last batch. */
 };
 
 /* Returns the growth per minute.  The function must be called at least about once a second. */
@@ -60,10 +60,10 @@ struct consumer {
 	struct limits limits;
 	struct status status;
 
-	uint64_t now_us; /* The present step began at this time. */
+	uint64_t now_us; /* Says when the current step of the loop began. */
 	bool is_draining;
 	uint64_t drain_until_ms;
-	uint64_t drain_tag; /* Deliveries from this tag on have come during the drain. */
+	uint64_t drain_tag; /* Holds the first delivery tag that belongs to the drain. */
 	bool has_more;      /* The last step has left input from the broker unread. */
 };
 

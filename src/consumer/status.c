@@ -7,7 +7,7 @@
 #include <stdio.h>
 
 enum {
-	SLOW_MS = 10000, /* A batch that runs longer is logged. */
+	SLOW_MS = 10000, /* A batch that runs longer than SLOW_MS is logged. */
 	SLOW_LOG_EVERY_MS = 300000,
 	SAMPLE_EVERY_MS = 1000,
 };
@@ -68,7 +68,7 @@ void status_update(struct status *r, const struct limit_facts *state, const stru
 	log_if_slow(r, f->running_us / 1000, state->now_ms);
 	set_state(r->slot, state, f);
 	stats_set(r->slot, STATS_broker_up, state->is_open);
-	/* The lateness grows also while all workers are too busy for a summary. */
+	/* Due messages become more overdue even while all workers are too busy for a summary. */
 	stats_set(r->slot, STATS_late_s,
 		r->late_s != 0 ? r->late_s + (state->now_ms - r->summary_at_ms) / 1000 : 0);
 	stats_set(r->slot, STATS_queued, f->n_queued);

@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-/* These members follow the number of an attempt.  The first N_IN_HEADING are in its heading. */
+/* Lists the JSON members printed after an attempt's number; N_IN_HEADING are in the heading. */
 static const char *const members[] = {
 	"/at", "/host", "/reason", "/detail", "/statement", "/error", "/output"};
 enum { N_MEMBERS = sizeof members / sizeof members[0], N_IN_HEADING = 3 };

@@ -107,6 +107,6 @@ void ctl_main(int argc, char **argv)
 	utf8_clean(bytes_str(person()), ctl->person, sizeof ctl->person);
 	argc -= optind;
 	argv += optind;
-	optind = 0; /* This resets getopt. */
+	optind = 0; /* Setting optind to 0 resets getopt. */
 	ctl_exit(ctl, run(ctl, argc, argv));
 }

@@ -22,8 +22,9 @@ struct try_parked try_parked_read(struct ctl *ctl, uint64_t id, const char *name
 
 /* Holds the values that are the same for all messages.  All pointers are borrowed. */
 struct try_compat {
-	const struct config_consumer *consumer; /* If this is NULL, no old members are printed. */
-	const char *handler;                    /* This is the path of the handler's file. */
+	/* If consumer is NULL, the JSON members of earlier releases are not printed. */
+	const struct config_consumer *consumer;
+	const char *handler;         /* Holds the path of the handler's file. */
 	struct key_rule fingerprint; /* The rule has the key form that the database stores. */
 	bool is_registered;
 };

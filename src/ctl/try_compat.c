@@ -7,7 +7,7 @@
 #include "base/fd.h"
 #include "config/route.h"
 
-/* The handler does not run for these outcomes.  For other outcomes, the verdict is their name. */
+/* Lists the outcomes for which no handler runs.  For other outcomes, the verdict is their name. */
 static const struct {
 	enum trial_outcome outcome;
 	const char *claim, *verdict;
@@ -22,7 +22,7 @@ static const struct {
 struct try_compat try_compat_prepare(
 	const struct ctl *ctl, const struct config_consumer *c, const char *handler)
 {
-	if (!ctl->json || config_has_routes(c)) /* Routes are newer than the old members. */
+	if (!ctl->json || config_has_routes(c)) /* Earlier releases had no routes. */
 		return (struct try_compat){0};
 	struct ctl own = *ctl;
 	own.database = c->database->name;

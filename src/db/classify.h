@@ -5,7 +5,7 @@
 
 #include <stdbool.h>
 
-/* PostgreSQL 13 does not know this setting, and on Windows it can only be off. */
+/* PostgreSQL 13 lacks client_connection_check_interval, and on Windows it can only be off. */
 #define DB_CLIENT_CHECK "client_connection_check_interval"
 
 /* Returns whether the text of an error with this SQLSTATE may quote values, in any statement. */
@@ -24,8 +24,8 @@ enum db_notice db_notice_of(const char *sqlstate, const char *source);
 
 /* Describes a failed login by libpq's error text, which may cover several addresses. */
 struct db_login_failure {
-	bool is_refused;        /* db_error_is_refusal holds.  This needs a verbose text. */
-	bool is_wrong_password; /* This is detected only if the server writes English. */
+	bool is_refused;        /* The SQLSTATE in a verbose text satisfies db_error_is_refusal. */
+	bool is_wrong_password; /* A wrong password is detected only in an English error text. */
 	bool is_about_client_check;
 	bool pooler_refuses_options;
 	bool proxy_refuses_options;

@@ -11,7 +11,7 @@
 
 #define BLANKS " \t\n\r\f\v"
 
-/* Other drivers use these names.  They are safe to print even after a password. */
+/* Lists connection parameters of other drivers.  Their names are safe to print after a password. */
 static const struct {
 	const char *name, *hint;
 } foreign_names[] = {

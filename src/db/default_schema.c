@@ -9,12 +9,12 @@
 #define NEW CONFIG_SCHEMA
 #define OLD CONFIG_OLD_SCHEMA
 
-/* Tests for a table or view with this column.  to_regclass would need privileges. */
+/* Tests for a table or view that has the given column.  to_regclass would need privileges. */
 #define HAS(schema, table, column)                                                           \
 	"EXISTS (SELECT FROM pg_catalog.pg_namespace n JOIN pg_catalog.pg_class c ON "       \
 	"c.relnamespace = n.oid JOIN pg_catalog.pg_attribute a ON a.attrelid = c.oid WHERE " \
 	"n.nspname = '" schema "' AND c.relname = '" table "' AND a.attname = '" column "')"
-/* Other programs may have tables of these names, too. */
+/* Columns are tested, because other programs may also have tables named migration and inbox. */
 #define HAS_INBOX(schema) \
 	"(" HAS(schema, "migration", "sha256") " AND " HAS(schema, "inbox", "fingerprint") ")"
 #define MARK "CREATE OR REPLACE VIEW " OLD ".is_default AS SELECT true AS is_default;"

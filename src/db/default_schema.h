@@ -13,8 +13,8 @@ enum rc db_schema_find(struct db_conn *c, const char **ret, struct err *err) MUS
 
 struct db_schema_choice {
 	const char *name;
-	const char *script; /* Unless NULL, this script runs after the migrations. */
-	const char *note;   /* Unless NULL, this note is shown to the operator. */
+	const char *script; /* The script runs after the migrations, and may be NULL. */
+	const char *note;   /* The note is shown to the operator, and may be NULL. */
 };
 
 /* Chooses the schema for a migration, and ignores an inbox that was never used.  `given` is the

@@ -14,7 +14,7 @@ struct migrate_grant {
 	const char *role;
 };
 
-/* These return the name of the file in sql/ that grants a part, and a description of the part. */
+/* grants_template names the file in sql/ that grants a part; grants_rights describes the part. */
 const char *grants_template(enum migrate_part part);
 const char *grants_rights(enum migrate_part part);
 

@@ -102,7 +102,7 @@ static enum rc connect_as_configured(struct db_conn *c, const struct config_data
 	/* The settings are sent as startup options, so that RESET restores them. */
 	buf_add_str(&options, given);
 	db_add_options(&options, c->limits);
-	/* An operator may be replacing the file at this moment. */
+	/* An unreadable password file is a temporary error: an operator may be replacing it. */
 	if (database->password_file != NULL &&
 		config_read_secret(database->password_file, &password, err) != RC_OK)
 		return err->rc = RC_UNAVAILABLE;

@@ -7,10 +7,10 @@
 
 #include <stdio.h>
 
-/* All scripts of one migration share this state. */
+/* All scripts of one migration share one script_progress. */
 struct script_progress {
-	FILE *out;         /* Progress is written to this stream, unless it is NULL. */
-	uint64_t since_ms; /* At this time the work began, or the last line was written. */
+	FILE *out;         /* Receives the progress lines, and may be NULL. */
+	uint64_t since_ms; /* Says when the work began, or the last progress line was written. */
 };
 
 /* Runs all statements of sql.  Writes their INFO messages to `progress`, and also `doing` after a

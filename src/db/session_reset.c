@@ -92,7 +92,7 @@ enum rc db_conn_reset(struct db_conn *c, struct err *err)
 {
 	if (c->keeps_state)
 		return RC_OK;
-	/* DISCARD ALL cannot run in a transaction, and the transaction of a trial stays open. */
+	/* DISCARD ALL cannot run in a transaction, and `inboxctl try` keeps one open. */
 	if (c->limits.is_for_programs || PQtransactionStatus(c->pg) == PQTRANS_INTRANS) {
 		db_queue_clean_session(c);
 		return db_run(c, err);

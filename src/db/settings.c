@@ -10,7 +10,7 @@
 
 #include <stdio.h>
 
-enum { SHORT_WAIT_PART = 5 }; /* A short wait is deadlock_timeout divided by this number. */
+enum { SHORT_WAIT_PART = 5 }; /* The short lock timeout is deadlock_timeout / SHORT_WAIT_PART. */
 
 static bool is_for_handlers(struct db_limits limits)
 {
@@ -89,7 +89,7 @@ void db_add_options(struct buf *out, struct db_limits limits)
 	buf_add_str(out, " -c inboxd.options=sent");
 }
 
-/* These macros wrap calls of set_config in a statement that returns no rows. */
+/* SET_BEGIN and SET_END wrap calls of set_config in a statement that returns no rows. */
 #define SET_BEGIN "SELECT WHERE pg_catalog.concat(''"
 #define SET_END ") IS NULL"
 #define RESET_ROLE ", pg_catalog.set_config('role', NULL, false)"
@@ -311,7 +311,7 @@ enum rc db_settings_begin(struct db_conn *c, const char *options, struct err *er
 	make_statements(c);
 	if (c->limits.is_bare)
 		return RC_OK;
-	/* This statement comes first, because it replaces the user's statement_timeout. */
+	/* c->restore runs first, because it replaces the user's statement_timeout. */
 	if (is_for_handlers(c->limits) &&
 		db_exec(c, buf_str(&c->restore), 0, NULL, false, NULL, err) != RC_OK)
 		return err->rc;
@@ -397,7 +397,7 @@ void db_queue_own_settings(struct db_conn *c)
 	 * statements cannot work with. */
 	if (c->has_changed_limits)
 		db_queue_as(c, AWAIT_QUERY, save);
-	/* A trial still has the limits of its last message. */
+	/* In `inboxctl try`, the session still has the timeouts of the last message. */
 	if (c->has_changed_limits || c->trial != NULL || !times_equal(c->session, c->own.times))
 		db_queue_as(c, AWAIT_QUERY, buf_str(&c->own.set));
 	if (c->has_changed_limits)
@@ -470,7 +470,7 @@ struct comparison {
 	struct err *err;
 };
 
-/* The server writes both values, so that they have the same form. */
+/* The server formats both the user's value and inboxd's value, so that they can be compared. */
 static void compare(void *arg, const struct setting *s)
 {
 	static const char sql[] =

@@ -4,9 +4,9 @@
 
 #include "base/clock.h"
 
-enum { PLAN_MS = 1000 }; /* Cached plans are discarded after this time. */
+enum { PLAN_MS = 1000 }; /* Cached query plans are discarded after PLAN_MS. */
 
-/* In place of COMMIT, a trial checks the deferred constraints and defers them again. */
+/* In place of COMMIT, `inboxctl try` checks the deferred constraints and defers them again. */
 void db_conn_try(struct db_conn *c, enum db_isolation level)
 {
 	c->trial_isolation = level;

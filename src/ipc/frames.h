@@ -40,11 +40,11 @@ struct command {
 
 /* Holds what the database says about the parked messages and the pause of a consumer. */
 struct summary {
-	uint64_t next_due_ms; /* The next retry is due after this time, or never if UINT64_MAX. */
-	uint32_t parked;      /* The count may also be PARKED_NOT_COUNTED or PARKED_UNKNOWN. */
-	uint8_t flags;        /* The bits are those of enum summary_flag. */
-	uint32_t late_s;      /* The oldest due message has been due for this long. */
-	struct bytes pause;   /* The text says who paused the consumer and why, or is empty. */
+	uint64_t next_due_ms; /* Gives the time until the next retry, or UINT64_MAX for none. */
+	uint32_t parked; /* Counts parked messages, or is PARKED_NOT_COUNTED or PARKED_UNKNOWN. */
+	uint8_t flags;   /* The flags are bits of enum summary_flag. */
+	uint32_t late_s; /* Says how long the oldest due message has been due. */
+	struct bytes pause; /* Says who paused the consumer and why, or is empty. */
 };
 
 struct notice {
@@ -101,7 +101,7 @@ void command_end_batch(struct channel *channel, size_t at, uint32_t n);
 bool command_decode(const struct frame *f, struct command *ret) MUST_CHECK;
 bool notice_decode(const struct frame *f, struct notice *ret) MUST_CHECK;
 
-/* These functions write and read one of outcomes.entries.  An unknown outcome is read as
+/* The two functions below write and read one of outcomes.entries.  An unknown outcome is read as
  * OUTCOME_AGAIN. */
 static inline void outcome_entry_encode(
 	struct buf *out, const struct delivery_ref *ref, enum outcome v)

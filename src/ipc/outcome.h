@@ -7,7 +7,7 @@
 #include <stddef.h>
 
 struct outcome_traits {
-	const char *span_name; /* Traces show this name.  Only outcomes that settle have one. */
+	const char *span_name; /* Names the outcome in traces, if it settles the delivery. */
 	bool settles;          /* The delivery is acknowledged, and is not offered again. */
 	bool is_key_done;      /* The key is committed, so equal copies are duplicates. */
 	bool is_duplicate;     /* An earlier copy of the message was done or parked. */

@@ -8,7 +8,7 @@
 #include <stdbool.h>
 
 #define REQUEST_SOCKET "control"
-#define REQUEST_RESTART "restart " /* The name of a consumer follows. */
+#define REQUEST_RESTART "restart " /* The request continues with the name of a consumer. */
 
 enum { REQUEST_TEXT_MAX = 2048, REQUEST_GOES_ON = -1 };
 

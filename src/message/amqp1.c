@@ -6,7 +6,7 @@ enum {
 	DESCRIBED = 0x00,
 	SMALL_ULONG = 0x53,
 	ULONG = 0x80,
-	/* These descriptors identify the sections. */
+	/* Each kind of section in an AMQP 1.0 message has its own descriptor code. */
 	HEADER = 0x70,
 	DATA = 0x75,
 	SEQUENCE = 0x76,

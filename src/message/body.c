@@ -15,9 +15,9 @@
 #include <zlib.h>
 
 enum {
-	PIECE = 4096, /* The output buffer grows by at least this many bytes. */
+	PIECE = 4096, /* The output buffer grows by at least PIECE bytes. */
 	MOST_LAYERS = 2,
-	CHARSET_MAX = 40, /* IANA allows no longer name. */
+	CHARSET_MAX = 40, /* IANA limits the name of a character set to 40 characters. */
 };
 
 #define UTF8_MARK "\xef\xbb\xbf"
@@ -284,17 +284,17 @@ static bool open_converter(struct bytes charset, struct bytes text, iconv_t *ret
 	return false;
 }
 
-/* In some character sets iconv reads these bytes as a national standard prints them.  Programs mean
- * ASCII, and a body with nothing but ASCII is not converted at all.  In each of these sets, no
- * other bytes give the same character. */
+/* Lists the ASCII bytes that iconv reads as other characters in some national character sets.
+ * Programs mean ASCII, and a body with nothing but ASCII is not converted at all.  In each of these
+ * sets, no other bytes give the same character. */
 static const struct variant {
 	char ascii;
 	const char *read_as;
 } variants[] = {
-	{'\\', "\xc2\xa5"},     /* Shift_JIS has the yen sign here. */
-	{'~', "\xe2\x80\xbe"},  /* Shift_JIS has the overline here. */
-	{'\\', "\xe2\x82\xa9"}, /* Johab has the won sign here. */
-	{'%', "\xd9\xaa"},      /* IBM864 has the Arabic percent sign here. */
+	{'\\', "\xc2\xa5"},     /* Shift_JIS has the yen sign in place of the backslash. */
+	{'~', "\xe2\x80\xbe"},  /* Shift_JIS has the overline in place of the tilde. */
+	{'\\', "\xe2\x82\xa9"}, /* Johab has the won sign in place of the backslash. */
+	{'%', "\xd9\xaa"},      /* IBM864 has the Arabic percent sign in place of "%". */
 	{'\x1a', "\x1c"},       /* IBM943 and others exchange three control characters. */
 	{'\x1c', "\x7f"},
 	{'\x7f', "\x1a"},

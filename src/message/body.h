@@ -8,8 +8,8 @@
 #include "message/props.h"
 
 struct body_rule {
-	uint64_t max_bytes;   /* No step of decoding may give more bytes. */
-	const char *encoding; /* This replaces a missing content_encoding, and may be NULL. */
+	uint64_t max_bytes;   /* Limits the size of the body after each step of decoding. */
+	const char *encoding; /* Replaces a missing content_encoding, and may be NULL. */
 };
 
 enum body_state {
@@ -26,11 +26,11 @@ enum body_state {
 /* Holds the result of body_decode, and must be zeroed before that call. */
 struct body {
 	enum body_state state;
-	struct bytes content; /* With BODY_DECODED, this points into store or the sent body. */
+	struct bytes content; /* With BODY_DECODED, content points into store or the sent body. */
 	struct buf store;
-	/* These borrowed strings say how the body was sent, in the names that HTTP uses. */
-	const char *compression; /* This is NULL if the body was not compressed. */
-	struct bytes charset;    /* This is empty for UTF-8 and for binary data. */
+	/* compression and charset are borrowed, and say in HTTP's names how the body was sent. */
+	const char *compression; /* compression is NULL if the body was not compressed. */
+	struct bytes charset;    /* charset is empty for UTF-8 and for binary data. */
 };
 
 /* Returns whether the broker has marked the body as still encoded in AMQP 1.0. */
@@ -51,9 +51,9 @@ enum rc body_check(const struct body *b, struct err *err) MUST_CHECK;
 /* The label is what a publisher says about its body, in content_encoding, in content_type, and in
  * Celery's header `compression`. */
 struct body_label {
-	unsigned layers;      /* The body was compressed this often by gzip or deflate. */
-	const char *other;    /* This is HTTP's name of an unsupported compression, or NULL. */
-	struct bytes charset; /* This borrowed name is empty if it is UTF-8 or missing. */
+	unsigned layers;      /* Counts how often the body was compressed by gzip or deflate. */
+	const char *other;    /* Holds HTTP's name of an unsupported compression, or NULL. */
+	struct bytes charset; /* charset is borrowed, and is empty for UTF-8 or if none is named. */
 	bool is_binary;       /* The message has a content type, which is not JSON, text or XML. */
 };
 

@@ -4,7 +4,7 @@
 #include "message/key.h"
 
 enum {
-	/* A fingerprint of KEY_FORM_FIRST begins with one of these two bytes. */
+	/* A fingerprint of KEY_FORM_FIRST begins with the byte FIRST_OF_BODY or FIRST_OF_FIELDS. */
 	FIRST_OF_BODY = 1,
 	FIRST_OF_FIELDS = 2,
 	FIRST_HASH_SIZE = 16,

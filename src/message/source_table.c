@@ -276,13 +276,18 @@ static enum source_result read_event(const struct source *s, const struct source
 #define DECODED_BODY "decoded_body", read_body, ANY_BODY | SOURCE_NEEDS_BODY
 
 const struct source_type source_types[] = {
-	{"property:", read_property, 0, TAKES_PROPERTY}, {"header:", read_header, 0, TAKES_HEADER},
+	{"property:", read_property, 0, TAKES_PROPERTY},
+	{"header:", read_header, 0, TAKES_HEADER},
 	{"json:", read_json, SOURCE_NEEDS_BODY, TAKES_POINTER},
 	{"routing_key", read_routing_key,
 		SOURCE_NEEDS_ROUTING_KEY | SOURCE_NEEDS_NO_PROPS | SOURCE_IS_TOPIC},
-	{BODY}, {"cloudevents", read_event, SOURCE_NEEDS_BODY | SOURCE_IS_PAIR}, {SENT_BODY},
-	{DECODED_BODY}, {"first:", read_first, 0, TAKES_SOURCES},
-	{"message_id", read_property, 0, TAKES_PROPERTY}, /* The name itself is the property. */
+	{BODY},
+	{"cloudevents", read_event, SOURCE_NEEDS_BODY | SOURCE_IS_PAIR},
+	{SENT_BODY},
+	{DECODED_BODY},
+	{"first:", read_first, 0, TAKES_SOURCES},
+	/* The source is named like its property. */
+	{"message_id", read_property, 0, TAKES_PROPERTY},
 };
 const size_t n_source_types = COUNT(source_types);
 

@@ -6,7 +6,7 @@
 
 #include "base/buf.h"
 
-enum { TOPIC_MAX = 255 }; /* A pattern has at most this many bytes. */
+enum { TOPIC_MAX = 255 }; /* Limits the length of a topic pattern in bytes. */
 
 bool topic_is_pattern(struct bytes text);
 bool topic_matches(struct bytes pattern, struct bytes key);

@@ -24,7 +24,7 @@ static enum mq_setting_kind kind_of(const char *name, const char *type)
 		return MQ_SETTING_DURABLE;
 	if (strcmp(name, "auto_delete") == 0)
 		return MQ_SETTING_AUTO_DELETE;
-	if (strstr(type, "str") != NULL) /* The type is longstr or shortstr. */
+	if (strstr(type, "str") != NULL) /* The AMQP field type is longstr or shortstr. */
 		return MQ_SETTING_STRING;
 	return strcmp(type, "bool") == 0 ? MQ_SETTING_BOOL : MQ_SETTING_INTEGER;
 }

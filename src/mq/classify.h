@@ -5,7 +5,7 @@
 
 #include "mq/mq.h"
 
-/* The broker names these arguments when it refuses a request. */
+/* Defines the AMQP arguments that the broker names when it refuses a request. */
 #define MQ_CLASSIC_ONLY "x-cancel-on-ha-failover"
 #define MQ_STREAM_OFFSET "x-stream-offset"
 #define MQ_QUEUE_TYPE "x-queue-type"
@@ -20,7 +20,7 @@ struct mq_setting {
 	enum mq_setting_kind {
 		MQ_SETTING_DURABLE,
 		MQ_SETTING_AUTO_DELETE,
-		MQ_SETTING_STRING, /* This kind and the following kinds are queue arguments. */
+		MQ_SETTING_STRING, /* Strings, booleans and integers are queue arguments. */
 		MQ_SETTING_BOOL,
 		MQ_SETTING_INTEGER,
 	} kind;

@@ -11,9 +11,9 @@
 
 enum {
 	CONFIRM_TIMEOUT_MS = 30000,
-	IDLE_MS = 30000,        /* An idle connection is closed after this time. */
-	ANSWER_MS = 2000,       /* broker_await_answers waits at most this long. */
-	RENEW_EVERY_MS = 10000, /* A refused access causes a new login at most this often. */
+	IDLE_MS = 30000,        /* An idle connection to the broker is closed after IDLE_MS. */
+	ANSWER_MS = 2000,       /* Limits how long broker_await_answers waits for confirms. */
+	RENEW_EVERY_MS = 10000, /* Spaces the new logins that ACCESS_REFUSED causes. */
 	ACCESS_REFUSED = 403,
 	NOT_FOUND = 404,
 	INTERNAL_ERROR = 541,

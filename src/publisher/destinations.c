@@ -7,12 +7,12 @@
 #include <stdlib.h>
 #include <uthash.h>
 
-enum { ENTRIES_MAX = 50000 }; /* A table with this many entries is emptied. */
+enum { ENTRIES_MAX = 50000 }; /* The table of destinations is emptied at ENTRIES_MAX entries. */
 
 struct destination_entry {
 	uint64_t hash;
-	char *error;       /* The error is owned.  It is NULL after an accepted message. */
-	uint64_t until_ms; /* Until this time, messages fail without being sent. */
+	char *error;       /* The entry owns the error, which is NULL after an accepted message. */
+	uint64_t until_ms; /* Before until_ms, messages for the destination fail unsent. */
 	UT_hash_handle hh;
 };
 

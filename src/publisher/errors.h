@@ -32,7 +32,7 @@ struct errors {
 	char texts[PUBLISHER_NOT_RUNNING][STATS_TEXT_MAX];
 	struct logged_error {
 		char text[256];
-		uint64_t until_ms; /* The error is not logged again before this time. */
+		uint64_t until_ms; /* The error is not logged again before until_ms. */
 	} logged[ERRORS_LOGGED];
 };
 

@@ -10,8 +10,8 @@
 #include "publisher/errors.h"
 
 enum {
-	WINDOW_MAX = 2048, /* At most this many messages are unconfirmed. */
-	FAILING_POLLS = 8, /* After a failure, this many polls prefer other destinations. */
+	WINDOW_MAX = 2048, /* Limits the number of unconfirmed messages. */
+	FAILING_POLLS = 8, /* Says how many polls prefer other destinations after a failure. */
 };
 
 struct publisher {
@@ -21,39 +21,39 @@ struct publisher {
 	struct stats_slot *slot;
 	struct errors errors;
 	struct spans spans;
-	int events;  /* This epoll instance watches wake_fd, stop_fd and the broker's socket. */
-	int wake_fd; /* Workers write to this eventfd when they commit an outbox message. */
-	int stop_fd; /* This descriptor becomes readable at SIGTERM. */
+	int events;  /* The epoll instance watches wake_fd, stop_fd and the broker's socket. */
+	int wake_fd; /* Workers write to the eventfd wake_fd when they commit an outbox message. */
+	int stop_fd; /* stop_fd becomes readable at SIGTERM. */
 	bool is_stopping;
 
-	/* These members describe the polling of the outbox (poll.c). */
+	/* The members below describe the polling of the outbox (poll.c). */
 	struct outbox outbox; /* outbox.db is owned, and NULL while disconnected. */
 	struct backoff db_backoff;
 	uint64_t next_db_ms;
-	uint64_t poll_at_ms;    /* The outbox is polled at this time at the latest. */
+	uint64_t poll_at_ms;    /* Holds the latest time for the next poll of the outbox. */
 	bool has_more;          /* The last poll has left due messages in the outbox. */
 	bool has_lease;         /* The last poll has asked for the lease, and may hold it. */
-	uint32_t step;          /* A transaction handles at most this many messages. */
-	uint32_t failing_polls; /* This many further polls prefer other destinations. */
-	int64_t waits_for;      /* This outbox id, unless 0, waits for another publisher. */
+	uint32_t step;          /* Limits the outbox messages that one transaction handles. */
+	uint32_t failing_polls; /* Counts the remaining polls that avoid failing destinations. */
+	int64_t waits_for;      /* Holds the outbox id that waits for another publisher, or 0. */
 	uint64_t waits_since_ms;
-	uint64_t next_count_ms; /* The refused messages are counted again at this time. */
+	uint64_t next_count_ms; /* Says when the refused messages are counted again. */
 
-	/* These members describe the connection to the broker (broker.c). */
-	struct mq_conn *mq; /* The pointer is NULL while disconnected. */
+	/* The members below describe the connection to the broker (broker.c). */
+	struct mq_conn *mq; /* mq is NULL while the broker is disconnected. */
 	struct mq_place place;
 	size_t which_uri;
 	struct backoff mq_backoff;
 	uint64_t next_mq_ms;
 	bool is_blocked;      /* The broker has an alarm and reads nothing from publishers. */
-	uint64_t answered_ms; /* The confirm timeout and the idle timeout count from this time. */
-	uint32_t channels;    /* This number grows whenever a channel is closed. */
+	uint64_t answered_ms; /* The confirm timeout and the idle timeout count from answered_ms. */
+	uint32_t channels;    /* Counts the AMQP channels that were closed. */
 	uint64_t next_renew_ms;
 	struct destinations destinations;
-	uint64_t slow_tag; /* broker_await_answers ignores the messages up to this delivery tag. */
+	uint64_t slow_tag; /* broker_await_answers ignores the delivery tags up to slow_tag. */
 
 	struct confirms confirms;
-	uint32_t window; /* This limit of unconfirmed messages shrinks to isolate a bad message. */
+	uint32_t window; /* Limits the unconfirmed messages, and shrinks to isolate a bad one. */
 };
 
 /* ---- poll.c ---------------------------------------------------------------------------------- */

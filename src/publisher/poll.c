@@ -9,12 +9,12 @@
 #include "db/migrate.h"
 
 enum {
-	BATCH_BYTES = 16 << 20, /* One poll reads about this many bytes at most. */
+	BATCH_BYTES = 16 << 20, /* Roughly limits the bytes that one poll reads from the outbox. */
 	POLL_EVERY_MS = 900,    /* Other programs write to the outbox without waking us. */
 	LEASE_MS = 10000,
-	LEASE_STALLED_MS = 15000, /* A lease holder is stalled after this time at one message. */
+	LEASE_STALLED_MS = 15000, /* Says when a lease holder stuck at one message is reported. */
 	STATEMENT_MS = 30000,
-	QUICK_STEP_MS = 1000, /* If a full step takes less time, the step is doubled. */
+	QUICK_STEP_MS = 1000, /* p->step doubles if a full step takes less than QUICK_STEP_MS. */
 };
 
 static void database_lost(struct publisher *p, const struct err *err)
@@ -22,7 +22,7 @@ static void database_lost(struct publisher *p, const struct err *err)
 	db_conn_close(p->outbox.db);
 	p->outbox.db = NULL;
 	p->next_db_ms = clock_ms() + backoff_next_ms(&p->db_backoff, random_u32());
-	if (db_error_cause(err->sqlstate) == DB_CAUSE_CANCELLED) /* STATEMENT_MS has passed. */
+	if (db_error_cause(err->sqlstate) == DB_CAUSE_CANCELLED) /* The statement timed out. */
 		p->step = p->step > 8 ? p->step / 8 : 1;
 	errors_set(&p->errors, PUBLISHER_NO_DATABASE, err->text);
 	publisher_log_lost(p, "outbox_unavailable", err->text);
@@ -171,7 +171,7 @@ void publisher_poll(struct publisher *p)
 	}
 	if (rc == RC_OK && p->mq == NULL && now >= p->next_mq_ms)
 		rc = connect_if_due(p, &err);
-	now = clock_ms(); /* The lease counts from this time. */
+	now = clock_ms(); /* The lease starts after connecting, which may take long. */
 	if (rc == RC_OK && (p->mq != NULL || p->has_lease))
 		rc = take(p, &taken, &err);
 	AUTO(result) struct db_result *rows = taken.rows;

@@ -9,10 +9,10 @@
 #include "publisher/publisher.h"
 
 enum {
-	PUBLISH_BEFORE_READ = 64, /* The broker's answers are read after this many messages. */
-	/* After this time, a poll skips the messages that must be sent alone. */
+	PUBLISH_BEFORE_READ = 64, /* Limits the messages published before confirms are read. */
+	/* After ALONE_MS, a poll skips the messages that must be sent alone. */
 	ALONE_MS = 100,
-	ALONE_LEAST = 4, /* A poll sends this many messages alone even if ALONE_MS is over. */
+	ALONE_LEAST = 4, /* A poll may send ALONE_LEAST messages alone even after ALONE_MS. */
 };
 
 static enum rc encode_properties(const struct outbox_message *m, struct buf *out, struct err *err)

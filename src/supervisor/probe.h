@@ -18,7 +18,7 @@ enum probe_result {
 struct probe {
 	struct probe *next;
 	pid_t pid;     /* The pid is 0 after the process has ended. */
-	int reason_fd; /* The process writes its reason to this memfd. */
+	int reason_fd; /* The probe writes its reason to a memfd. */
 	uint64_t until_ms;
 	enum probe_result result;
 	char reason[1024]; /* The reason explains PROBE_FAILS and PROBE_UNKNOWN. */

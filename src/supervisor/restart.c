@@ -15,8 +15,8 @@
 enum {
 	ACCEPT_EVERY_MS = 500,
 	STEP_EVERY_MS = 50,
-	REQUEST_MS = 10000, /* A client must send its request within this time. */
-	MOST_RESTARTS = 64, /* Further clients wait in the listen queue. */
+	REQUEST_MS = 10000, /* Limits how long a client may take to send its request. */
+	MOST_RESTARTS = 64, /* Clients beyond MOST_RESTARTS wait in the listen queue. */
 	EXIT_NO = 1,
 };
 
@@ -24,13 +24,13 @@ enum stage { STAGE_READING, STAGE_WAITING, STAGE_PROBING, STAGE_REPLACING, STAGE
 
 struct restart {
 	struct restart *next;
-	int fd; /* This is the client's socket.  A restart continues if the client leaves. */
+	int fd; /* Holds the client's socket. A restart continues if the client leaves. */
 	enum stage stage;
-	char *name;              /* The name of the consumer is owned. */
+	char *name;              /* The restart owns its copy of the consumer's name. */
 	const struct unit *unit; /* The pointer is only compared, as a reload may free the unit. */
 	struct probe *probe;
-	uint32_t index, life; /* These identify the worker process that is being replaced. */
-	uint32_t asked_life;  /* The consumer process of this life, unless 0, owes an answer. */
+	uint32_t index, life; /* index and life identify the worker that is being replaced. */
+	uint32_t asked_life;  /* Identifies the consumer process that owes an answer, or is 0. */
 	uint64_t until_ms;
 };
 

@@ -8,7 +8,7 @@
 
 struct restarts {
 	int listener;          /* The listening socket is -1 while it is closed. */
-	char *directory;       /* The socket is in this directory.  The string is owned. */
+	char *directory;       /* Holds an owned copy of the path of the socket's directory. */
 	struct probe **probes; /* The list of probes belongs to the supervisor. */
 	struct restart *all;
 };

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The supervisor starts the units of this list, and `inboxd --check` counts their processes. */
+/* Lists the units that the supervisor starts, and whose processes `inboxd --check` counts. */
 #include "supervisor/unit_list.h"
 
 #include "base/fd.h"

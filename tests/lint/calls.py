@@ -19,7 +19,7 @@ from collections import defaultdict, deque
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-# For each file or folder: the others that it uses, and by which symbols.
+# A graph maps each file or folder to the others that it uses, and to the symbols that it uses there.
 Graph = dict[str, dict[str, set[str]]]
 
 SYMBOLS_SHOWN = 6
@@ -53,7 +53,7 @@ def add_program(graph: Graph, build: str, objects: list[str]) -> None:
 
 
 def grouped(files: Graph, group_of: Callable[[str], str]) -> Graph:
-    """The uses between groups of files."""
+    """Returns the graph of the uses between groups of files."""
     graph = new_graph()
     for user, used in files.items():
         for other, symbols in used.items():
@@ -71,7 +71,7 @@ def top_folder_of(source: str) -> str:
 
 
 def shortest_circle_through(graph: Graph, start: str) -> list[str]:
-    """The members from `start` on, or none."""
+    """Returns the members of the shortest circle, beginning with `start`, or [] if there is no circle."""
     paths, seen = deque([[start]]), {start}
     while paths:
         path = paths.popleft()

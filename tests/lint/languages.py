@@ -6,20 +6,20 @@ from typing import NamedTuple
 
 
 class Linter(NamedTuple):
-    """Fails by its exit code.  In `command`, {NAME} is words from new.py; the file is {FILE} or last."""
+    """A linter fails by its exit code.  new.py expands each {NAME} in `command`; the path is {FILE} or comes last."""
     name: str
     command: list
-    below: str = ""  # only for files in this folder
-    reads_input: bool = False  # gets the file as standard input
-    cannot_read: str = ""  # characters of a name for which it gets a link with a plain name
-    compiles: bool = False  # not for a header that is nothing but an #error
-    fails_by_output: bool = False  # exits with 0 although it has found something
+    below: str = ""  # The linter checks only the files in the folder `below`.
+    reads_input: bool = False  # The linter gets the file as standard input.
+    cannot_read: str = ""  # A path with a character of cannot_read is passed as a link with a plain name.
+    compiles: bool = False  # A linter that compiles skips a header that is nothing but an #error.
+    fails_by_output: bool = False  # Any output is a failure, because the linter exits with 0 despite findings.
 
 
 class Language(NamedTuple):
-    purpose: str  # of tests/deps.sh
+    purpose: str  # tests/deps.sh installs the language's linters when given `purpose` as an argument.
     suffixes: str
-    interpreters: str  # a pattern for the program in a script's first line
+    interpreters: str  # The pattern matches the program in a script's first line.
     linters: list
 
 
@@ -33,7 +33,7 @@ def c_linters(language, standard):
         Linter("clang-tidy", ["{CLANG_TIDY}", "--quiet", "--config-file=.clang-tidy", "--header-filter=^$", "{FILE}",
                               "--", "{FLAGS}", "-x", language, f"-std=gnu{standard}", *budget],
                cannot_read="\\", compiles=True),
-        # uninitvar: see lint-cppcheck in lint.mk.  MaxBranches is a remark, no finding.  The macros are Check's.
+        # lint.mk says why uninitvar is off.  MaxBranches is only a remark.  START_TEST and END_TEST come from Check.
         Linter("cppcheck", ["{CPPCHECK}", "--quiet", "--error-exitcode=1", f"--language={language}",
                             f"--std=c{standard}", "--enable=warning,performance,portability", "--inline-suppr",
                             "--suppress=uninitvar", "--suppress=ctuuninitvar", "--suppress=normalCheckLevelMaxBranches",
@@ -50,7 +50,7 @@ LANGUAGES = {
     "Python": Language("lint-python", ".py .pyi", r"python[0-9.]*", [
         Linter("flake8", ["flake8", "--isolated", "--max-line-length=120"]),
         Linter("mypy", ["mypy", "--strict", "--follow-imports=silent", "--cache-dir=/dev/null"], below="src/")]),
-    # Debian's eslint is too old to parse the page's scripts, so this checks the syntax only.
+    # Debian's eslint is too old to parse the page's scripts, so node checks the syntax only.
     "JavaScript": Language("lint-javascript", ".js .mjs .cjs", "node(js)?", [
         Linter("node --check", ["node", "--input-type=module", "--check"], reads_input=True)]),
     "Go": Language("lint-go", ".go", "", [Linter("gofmt", ["gofmt", "-e", "-d"], fails_by_output=True)]),
@@ -66,14 +66,14 @@ LANGUAGES = {
                             "indentation: disable}}"])]),
 }
 
-# Texts, data and settings.  So is a file without a suffix whose first line names no interpreter.
+# Texts, data and settings are not linted.  Nor is a file without a suffix whose first line names no interpreter.
 NO_CODE = """.md .txt .rst .json .csv .tsv .xml .toml .ini .cfg .conf .env .in .expect .out .log .lock .mod .sum .typed
     .html .css .svg .png .jpg .ico .gz .bin .pem .1 .3 .5 .7 .8 .service .socket .timer .target .sysusers .tmpfiles
     .install .lintian-overrides""".split()
-# Code that a test has the real thing read: PostgreSQL in `make check`, spin in `make check-model`, make, and
+# Some code is checked by its own tool: PostgreSQL in `make check`, spin in `make check-model`, make, and
 # `tsc --strict` in `make check-applications`.
 READ_BY_TESTS = [".sql", ".pml", ".mk", ".ts"]
-# Input that is wrong on purpose.
+# Test input that is wrong on purpose is not linted.
 WRONG_ON_PURPOSE = re.compile(r"tests/config/[^/]*\.yaml$|tests/fuzz/seeds/")
 
 
@@ -89,7 +89,7 @@ def interpreter_of(path):
 
 
 def is_for(linter, path):
-    """Whether a linter of the file's language looks at this file."""
+    """Returns whether a linter of the file's language looks at this file."""
     if linter.compiles and path.endswith(".h"):
         with open(path, "rb") as file:
             if re.fullmatch(rb"#error .*", re.sub(rb"(?s)/\*.*?\*/", b"", file.read()).strip()):
@@ -98,7 +98,7 @@ def is_for(linter, path):
 
 
 def language_of(path):
-    """A key of LANGUAGES, or None if there is nothing to lint."""
+    """Returns the file's language as a key of LANGUAGES, or None if there is nothing to lint."""
     if WRONG_ON_PURPOSE.match(path):
         return None
     suffix = os.path.splitext(path)[1]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-# The linters; a part of the Makefile.
+# Defines the targets that run the linters.  The Makefile includes this file.
 
 CLANG_FORMAT ?= clang-format
 CLANG_TIDY ?= clang-tidy
@@ -38,7 +38,7 @@ lint-licence:
 lint-includes:
 	$(Q)tests/lint/includes.sh
 
-# The objects of inboxd, of inboxctl and of the two handlers that have several files.
+# Lists the objects of inboxd, of inboxctl and of the two handlers that have several files.
 CALLS_GROUPS = $(call obj,src/main.c $(ROLE_SRC) $(LIB_SRC)) -- $(call obj,$(CTL_SRC) $(ROLE_SRC) $(LIB_SRC)) \
   -- $(EXEC_SRC:%.c=$(B)/pic/%.o) -- $(HTTP_SRC:%.c=$(B)/pic/%.o)
 lint-calls:
@@ -57,7 +57,7 @@ lint-headers: | $(B)/.libraries
 	  echo "#include \"$$h\"" | $(CXX) -std=c++11 -Wall -Wextra -Wpedantic -Werror -I. -Isrc/include -fsyntax-only -x c++ - || exit 1; done
 	@echo "$(words $(HEADERS)) headers compile alone"
 
-# uninitvar is left to gcc and the analyzer of clang: this one takes out-parameters and the loops of
+# uninitvar is left to gcc and the analyzer of clang: cppcheck takes out-parameters and the loops of
 # uthash for uses of what is not set.
 lint-cppcheck: | $(B)/.libraries
 	$(Q)$(call say,LINT)

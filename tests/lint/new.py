@@ -21,7 +21,7 @@ PROGRAMS = {"CLANG_FORMAT": "clang-format", "CLANG_TIDY": "clang-tidy", "CPPCHEC
 
 
 def words_for(flags, older_files):
-    """What the commands of the linters leave open."""
+    """Returns the words that replace each {NAME} in the commands of the linters."""
     words = {f"{{{name}}}": shlex.split(os.environ.get(name) or program) for name, program in PROGRAMS.items()}
     words["{FLAGS}"] = flags
     # cppcheck is faster and better without the headers of the system.
@@ -31,9 +31,9 @@ def words_for(flags, older_files):
 
 
 def lint(path, linter, words):
-    """What the linter has against the file, or None."""
+    """Returns the linter's findings for the file, or None."""
     if not set(path) & set(linter.cannot_read):
-        return run("./" + path, linter, words)  # a name may begin like an option
+        return run("./" + path, linter, words)  # Without "./", a file name could be read as an option.
     with tempfile.TemporaryDirectory() as directory:
         link = os.path.join(directory, "file" + os.path.splitext(path)[1])
         os.symlink(os.path.abspath(path), link)

@@ -5,12 +5,12 @@ import subprocess
 import tempfile
 
 LIST = "tests/lint/older.txt"
-# Copies of released files.  They are neither new, nor the place to which an older file has moved.
+# Recordings are copies of released files.  They count neither as new files nor as moved older files.
 RECORDINGS = "tests/recordings/"
 
 
 def git(*arguments, feed=(), env=None):
-    """What git prints, split at NUL; `feed` is its input, joined in the same way."""
+    """Runs git and returns its output, split at NUL.  The items of `feed` are its input, each ended by NUL."""
     done = subprocess.run(["git", *arguments], check=True, stdout=subprocess.PIPE, env=env,
                           input=b"".join(os.fsencode(item) + b"\0" for item in feed))
     return [os.fsdecode(item) for item in done.stdout.split(b"\0") if item]
@@ -25,14 +25,14 @@ def succeeds(*arguments):
 
 
 def read_list():
-    """The commit, and for each of its paths the beginning of the blob's hash."""
+    """Returns the commit that older.txt names, and for each of its paths the beginning of the blob's hash."""
     with open(LIST, encoding="utf-8") as lines:
         rows = [line.rstrip("\n").split(" ", 1) for line in lines if not line.startswith("#")]
     return rows[0][1], {path: blob for blob, path in rows[1:]}
 
 
 def make_scratch(directory, is_repository):
-    """The environment of a repository for this tree that git may write to.  It can read the real one's objects."""
+    """Creates a scratch repository that can read the real one's objects, and returns git's environment for it."""
     env = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
     git("init", "--quiet", "--bare", directory, env=env)
     if is_repository:
@@ -42,14 +42,14 @@ def make_scratch(directory, is_repository):
 
 
 def changes(words):
-    """(old path, new path) for each file that `--name-status -z` names as renamed; None is the new path if deleted."""
+    """Yields (old path, new path) for each file in the output of `--name-status -z`; a deleted file has None."""
     words = iter(words)
     for status in words:
         yield next(words), next(words) if status.startswith("R") else None
 
 
 def moved_by_history(commit, listed, scratch):
-    """Where git finds the older files: step by step, which follows files that were edited later, and in one leap."""
+    """Returns the new paths of older files, from the renames in each commit and in one diff over all commits."""
     options = ["--find-renames", "-l0", "--diff-filter=RD", "--name-status", "-z"]
     paths = ["--", ".", f":(exclude){RECORDINGS}"]
     steps = git("log", "--reverse", "--topo-order", "--format=", "--no-show-signature",
@@ -66,7 +66,7 @@ def moved_by_history(commit, listed, scratch):
 
 
 def moved_by_content(listed, scratch):
-    """The files that are, byte for byte, an older file that is gone.  Each that is gone accounts for one."""
+    """Returns the files that equal a missing older file byte for byte, at most one for each missing file."""
     gone = [blob for path, blob in listed.items() if not os.path.lexists(path)]
     moved = set()
     for entry in git("ls-files", "--stage", "-z", env=scratch):
@@ -79,7 +79,7 @@ def moved_by_content(listed, scratch):
 
 
 def split():
-    """The new files below the working directory, the older ones, and a note for the user or None."""
+    """Returns the new files below the working directory, the older ones, and a note for the user or None."""
     commit, listed = read_list()
     is_repository = os.path.lexists(".git") and succeeds("rev-parse", "--verify", "HEAD")
     with tempfile.TemporaryDirectory() as directory:

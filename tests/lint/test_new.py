@@ -23,7 +23,7 @@ C_BEYOND = "int first(void)\n{\n\tint a[2] = {0};\n\treturn a[2];\n}\n"
 SHELL, SHELL_UNQUOTED = '#!/bin/sh\nls "$1"\n', "#!/bin/sh\nls $1\n"
 PYTHON, PYTHON_UNTYPED = "def same(a: int) -> int:\n    return a\n", "def same(a):\n    return a\n"
 
-# A file's name, the linter, a text that all linters pass, and one that this linter refuses.
+# Each sample has a file's name, the linter, a text that all linters pass, and one that this linter refuses.
 CASES = [
     *((f"src/{linter}{suffix}", linter, C, wrong) for suffix in (".c", ".h", ".cc")
       for linter, wrong in (("clang-format", C_UNFORMATTED), ("clang-tidy", C_CLONED), ("cppcheck", C_BEYOND))),
@@ -43,7 +43,7 @@ ODD_NAMES = ["a b", "-a", "a\nb", "a\tb", "a'b", 'a"b', "a\\b", "a*[b]", "$(a)",
 
 
 def script(word, edited=0):
-    """A script with an error, and with lines of its own by which git knows it."""
+    """Returns a script with an error, and with unique lines by which git recognises it after a rename."""
     return SHELL_UNQUOTED + "".join(f"echo {('edited' if i < edited else word) * 9} {i}\n" for i in range(20))
 
 
@@ -75,7 +75,7 @@ class Scratch(unittest.TestCase):
         self.git("commit", "--quiet", "--message=step")
 
     def begin_with(self, files):
-        """These are the older files."""
+        """Commits `files`, and lists them in older.txt as the older files."""
         self.write(files)
         self.commit()
         self.write({"tests/lint/older.txt": "commit " + self.git("rev-parse", "HEAD")
@@ -83,7 +83,7 @@ class Scratch(unittest.TestCase):
         self.commit()
 
     def failures(self):
-        """The pairs of file and linter that failed."""
+        """Runs new.py, and returns the pairs of file and linter that failed."""
         done = subprocess.run([self.tree / "tests/lint/new.py", "-Isrc"], env=self.env, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         self.said = done.stdout

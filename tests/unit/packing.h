@@ -10,7 +10,7 @@
 #define ZLIB_CONST
 #include <zlib.h>
 
-/* As zlib's windowBits. */
+/* The values of enum packing are those of zlib's parameter windowBits. */
 enum packing { PACK_NOT = 0, PACK_ZLIB = 15, PACK_GZIP = 31, PACK_RAW = -15 };
 
 static inline void encode_packed(struct buf *out, struct bytes data, enum packing packing)

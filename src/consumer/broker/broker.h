@@ -18,7 +18,7 @@ struct incoming {
 	struct stream *stream;
 	struct slow_start *slow_start;
 
-	/* The other members describe the message that is arriving. */
+	/* The members below describe the message that is arriving from the broker. */
 	struct receive receive;
 	bool is_returned, is_near_limit;
 	struct offsets offsets;
@@ -33,19 +33,19 @@ enum stream_problem incoming_piece(struct incoming *in, struct bytes piece, uint
 /* ---- large_body.c ---------------------------------------------------------------------------- */
 
 struct large {
-	struct receive *receive;       /* Its state says whether a body is passing. */
-	struct worker_process *worker; /* This worker gets the passing body. */
-	struct backoff backoff;        /* A message that could not be parked waits so long. */
+	struct receive *receive;       /* receive->state says whether a large body is being sent. */
+	struct worker_process *worker; /* Points to the worker that gets the large body. */
+	struct backoff backoff;        /* Delays a large message that could not be parked. */
 };
 
 void large_init(struct large *l, struct receive *receive, const struct config_broker *broker);
 /* Notes that a worker has been given the message, so that the body may be read. */
 void large_begin(struct large *l, struct worker_process *p);
-/* Says whether the worker has taken enough of the passing body for more to be read. */
+/* Says whether the worker has taken enough of the large body for more to be read. */
 bool large_has_room(const struct large *l);
-/* Sends a piece of the passing body to the worker, and TO_PARK_END after the last piece. */
+/* Sends a piece of the large body to the worker, and TO_PARK_END after the last piece. */
 void large_pass(struct large *l, struct bytes piece);
-/* Makes the worker forget a passing body, because the connection has ended. */
+/* Makes the worker discard an incomplete large body, because the connection has ended. */
 void large_abort(struct large *l);
 /* Drops the rest of a body that was passing to a worker that has died. */
 void large_note_death(struct large *l, const struct worker_process *p);

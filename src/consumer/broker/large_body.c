@@ -5,7 +5,7 @@
 #include "base/fault.h"
 
 enum {
-	PENDING_MAX = 1 << 20, /* So many bytes of a body may wait to be sent to the worker. */
+	PENDING_MAX = 1 << 20, /* Limits the bytes of a body that wait for the worker. */
 	AGAIN_FIRST_MS = 5000,
 	AGAIN_CAP_MS = 600000,
 };

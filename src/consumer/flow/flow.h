@@ -14,36 +14,37 @@
 struct schedule {
 	const struct config_consumer *config;
 	struct dispatch dispatch;
-	uint64_t retry_at_ms;     /* A worker should look for a due retry at this time. */
-	uint64_t last_summary_ms; /* The last summary came at this time, or none yet if 0. */
-	uint64_t last_batch_us;   /* The last batch took so long. */
+	uint64_t retry_at_ms;     /* Says when a worker should next look for a due retry. */
+	uint64_t last_summary_ms; /* Says when the last summary came, or is 0 before the first. */
+	uint64_t last_batch_us;   /* Holds the duration of the last batch. */
 	struct crash *crashes;    /* The schedule owns crashes until the database counts them. */
 	bool has_older_retry;     /* A due parked message is older than all deliveries. */
-	uint64_t readmit_at_ms;   /* Messages of other rules are read again then, unless 0. */
-	bool has_other_rules;     /* The last summary had SUMMARY_OTHER_RULES. */
-	bool has_readmitted; /* The first round of that reading, often the only one, is over. */
-	bool was_retry;      /* The last task was a retry, so deliveries are next. */
+	/* Messages that were parked under other rules are read again at readmit_at_ms, unless 0. */
+	uint64_t readmit_at_ms;
+	bool has_other_rules; /* Messages that were parked under other rules block all work. */
+	bool has_readmitted;  /* The first round of rereading parked messages is over. */
+	bool was_retry;       /* The last task was a retry, so deliveries are next. */
 };
 
 struct schedule_facts {
-	uint64_t now_ms, exact_us; /* The times are those of struct limit_facts. */
+	uint64_t now_ms, exact_us; /* Both times are copied from struct limit_facts. */
 	const struct window *window;
 	struct limit limit;
 	struct worker_counts workers;
-	enum batching batching; /* The free worker runs batches in this way. */
+	enum batching batching; /* Says how the free worker runs batches. */
 	bool has_calls;         /* The free worker has calls in flight. */
-	uint64_t n_queued;      /* The queue has so many ready messages, or STATS_UNKNOWN. */
+	uint64_t n_queued;      /* Counts the queue's ready messages, or is STATS_UNKNOWN. */
 	bool may_read;          /* The consumer has room for more deliveries. */
 	bool is_large_held;     /* Nothing is read until a worker takes the large message. */
 	bool is_draining;
-	uint64_t drain_tag; /* Deliveries from this tag on have come during the drain. */
+	uint64_t drain_tag; /* Holds the first delivery tag that belongs to the drain. */
 };
 
 struct assignment {
 	enum task task;
-	struct delivery *first; /* TASK_BATCH, TASK_CALLS and TASK_PARK begin with this delivery. */
-	uint32_t limit;         /* TASK_BATCH and TASK_CALLS take at most so many deliveries. */
-	struct crash *crash;    /* TASK_CRASH counts this crash. */
+	struct delivery *first; /* TASK_BATCH, TASK_CALLS and TASK_PARK begin with `first`. */
+	uint32_t limit;         /* Limits the deliveries of TASK_BATCH and TASK_CALLS. */
+	struct crash *crash;    /* Points to the crash that TASK_CRASH records. */
 	bool runs_handler;      /* The task counts against `rate`. */
 };
 
@@ -53,7 +54,8 @@ void schedule_done(struct schedule *s);
 struct assignment schedule_next(struct schedule *s, const struct schedule_facts *f);
 /* Returns when a free worker may get a task without an event. */
 uint64_t schedule_next_ms(const struct schedule *s, uint64_t now_ms);
-/* Says whether a worker would begin now without waiting for more.  A delivery must be ready. */
+/* Says whether a worker would begin now rather than wait for more deliveries.  One must be
+ * ready. */
 bool schedule_is_due(const struct schedule *s, const struct schedule_facts *f);
 /* Says whether a drain must still park a message that the queue would soon drop. */
 bool schedule_must_park_in_drain(const struct schedule_facts *f);
@@ -84,7 +86,7 @@ struct death {
 	bool had_one;     /* The worker had a batch of one message. */
 	bool handler_ran; /* The handler had begun for the worker's task. */
 	bool timed_out;
-	char detail[128]; /* The text says how the worker ended, and is stored with a crash. */
+	char detail[128]; /* Says how the worker ended, and is stored with a crash. */
 };
 
 /* Describes a death that CONTROL_GONE reports.  The worker must still have its task. */

@@ -7,7 +7,7 @@
 
 enum {
 	SUMMARY_EVERY_MS = 2000, /* Operators and other daemons change the database, too. */
-	SUMMARY_STALE_MS = 4000, /* No work begins while the last summary is older than this. */
+	SUMMARY_STALE_MS = 4000, /* A summary older than SUMMARY_STALE_MS blocks new work. */
 };
 
 static const struct assignment nothing = {.task = TASK_NONE};
@@ -143,7 +143,7 @@ static struct assignment assign_retry(struct schedule *s, const struct schedule_
 {
 	if (!schedule_may_retry(s, f))
 		return nothing;
-	/* The time is reset now: other workers may report retries before this one answers. */
+	/* retry_at_ms is reset now, as other workers may report retries before the answer comes. */
 	s->retry_at_ms = UINT64_MAX;
 	return (struct assignment){.task = TASK_RETRY, .runs_handler = true};
 }

@@ -8,8 +8,8 @@
 #include <utlist.h>
 
 enum {
-	READMIT_EVERY_MS = 250, /* A worker reads messages of other rules for so long at a time. */
-	BUSY_RETRY_MS = 500,    /* A retry or crash whose key was busy waits so long. */
+	READMIT_EVERY_MS = 250, /* Spaces the rereading of messages parked under other rules. */
+	BUSY_RETRY_MS = 500,    /* Delays a retry, or the count of a crash, whose key was busy. */
 };
 
 static const char session_lost[] = "the session was lost while the handler ran";

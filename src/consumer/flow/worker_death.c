@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-/* So many workers may die before their handler begins, until the message is charged anyway. */
+/* Limits how often workers may die before the handler begins without the message being blamed. */
 enum { DEATHS_NOT_CHARGED = 5 };
 
 struct death death_of(

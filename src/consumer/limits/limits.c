@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <sys/param.h>
 
-enum { HOLD_LOG_EVERY_MS = 60000 }; /* A service may refuse a message in every second. */
+enum { HOLD_LOG_EVERY_MS = 60000 }; /* A busy service could otherwise flood the log. */
 
 void limits_init(struct limits *t, const struct config_consumer *config, struct stats_slot *slot,
 	uint64_t now_ms)
@@ -70,7 +70,7 @@ static struct limit limit_of_concurrency(
 
 struct limit limits_strictest(const struct limits *t, const struct limit_facts *f)
 {
-	/* Status shows the first reason in this list. */
+	/* The order of the limits matters: the status shows the first one that has a reason. */
 	const struct limit all[] = {
 		limit_of_operator(&t->pause, f),
 		limit_of_parked_max(t->breaker.is_full, f),

@@ -31,22 +31,22 @@ enum allowed {
 
 struct limit {
 	enum allowed deliveries;
-	uint32_t room;       /* The next task may bring so many messages to the handler. */
+	uint32_t room;       /* Limits the messages that the next task gives to the handler. */
 	bool holds_retries;  /* No parked message may run. */
-	enum lane last_lane; /* Parked messages of later lanes must wait. */
-	uint16_t prefetch;   /* The consumer asks for so many deliveries, which may be 0. */
+	enum lane last_lane; /* Names the last class of parked messages that may run. */
+	uint16_t prefetch;   /* Limits the deliveries requested from the broker, and may be 0. */
 	bool is_all_or_none; /* Any prefetch other than 0 is raised to the configured one. */
 	bool holds_widening; /* The consumer must not raise its prefetch while it has deliveries. */
 	bool is_trial;     /* The consumer asks for a message only to see whether work succeeds. */
-	uint64_t until_ms; /* The limit may change at this time without an event. */
+	uint64_t until_ms; /* Says when the limit may change without an event. */
 	struct limit_reason {
 		enum consumer_state state;
-		const char *text;   /* The text is borrowed.  With NULL, status shows no limit. */
-		uint64_t try_at_ms; /* Unless this is 0, status says when a message is tried. */
+		const char *text;   /* The status shows the borrowed text, or no limit if NULL. */
+		uint64_t try_at_ms; /* The status shows the time of the next try, unless 0. */
 	} reason;
 };
 
-/* Each cause begins with this value, and tightens some members. */
+/* Each limit_of_ function begins with NO_LIMIT, and tightens some members. */
 #define NO_LIMIT                                 \
 	((struct limit){.deliveries = ALLOW_ALL, \
 		.room = UINT32_MAX,              \
@@ -56,53 +56,53 @@ struct limit {
 
 /* Holds what the limits need to know about the rest of the consumer. */
 struct limit_facts {
-	uint64_t now_ms;   /* The present step of the loop began at this time. */
-	uint64_t exact_us; /* The facts were collected at this time. */
+	uint64_t now_ms;   /* Says when the current step of the loop began. */
+	uint64_t exact_us; /* Says when limit_facts_of read the clock. */
 	struct worker_counts workers;
-	const struct in_flight *calls; /* The free worker has these calls, or none if NULL. */
-	const char *trouble;           /* The text says why workers cannot work, and may be NULL. */
+	const struct in_flight *calls; /* Lists the free worker's calls in flight, or is NULL. */
+	const char *trouble;           /* Says why workers cannot work, and may be NULL. */
 	bool has_summary;              /* A worker has sent a summary since the start. */
-	size_t n_held;                 /* So many deliveries are not settled. */
-	size_t n_to_do;                /* So many held deliveries will not be given back. */
-	size_t n_near_limit;  /* The queue would soon drop so many of the held deliveries. */
+	size_t n_held;                 /* Counts the deliveries that are not settled. */
+	size_t n_to_do;                /* Counts the held deliveries that will not be given back. */
+	size_t n_near_limit;  /* Counts the held deliveries that the queue would soon drop. */
 	bool is_open;         /* The connection to the broker is open. */
 	bool is_consuming;    /* The consumer has sent basic.consume. */
 	bool is_accepted;     /* The broker has confirmed basic.consume. */
 	bool is_uncounted;    /* The queue does not count the deliveries of a message. */
-	const char *error;    /* The text says why the last connection failed, or is empty. */
-	uint64_t patience_ms; /* After so long without a worker, deliveries are given back. */
+	const char *error;    /* Says why the last connection to the broker failed, or is empty. */
+	uint64_t patience_ms; /* Limits how long deliveries are held while no worker is ready. */
 };
 
 /* ---- rate_limit.c ---------------------------------------------------------------------------- */
 
 struct rate_limit {
-	uint64_t interval_ns; /* Messages begin at this interval, which is 0 without `rate`. */
-	uint64_t saved_ns;    /* At most so much idle time is saved up. */
-	uint64_t next_ns;     /* The next message may begin at this time. */
-	const void *last;     /* This worker got the last messages. */
+	uint64_t interval_ns; /* Gives the time between two messages, or 0 without `rate`. */
+	uint64_t saved_ns;    /* Limits the idle time that is saved up for a burst. */
+	uint64_t next_ns;     /* Says when the next message may begin. */
+	const void *last;     /* Identifies the worker that got the last messages. */
 };
 
 void rate_limit_init(struct rate_limit *p, struct config_rate rate);
 void rate_limit_take(struct rate_limit *p, const void *worker, size_t n, uint64_t now_us);
-/* Returns the room of n messages that have not reached the handler.  Nothing is returned if another
- * worker has begun since, because the next message would follow that one too soon. */
+/* Credits the rate limit for n messages that have not reached the handler.  Nothing is credited if
+ * another worker has begun since, because the next message would then begin too soon. */
 void rate_limit_give_back(struct rate_limit *p, const void *worker, size_t n);
 struct limit limit_of_rate(const struct rate_limit *p, const struct limit_facts *f);
 
 /* ---- backpressure.c -------------------------------------------------------------------------- */
 
 struct backpressure {
-	uint32_t n_workers;  /* With `concurrency`, this counts the calls of all workers. */
-	uint32_t cap_ms;     /* A wait doubles up to this length. */
-	uint32_t timeout_ms; /* This is the broker's consumer_timeout, or 0. */
+	uint32_t n_workers;  /* Counts the workers, or with `concurrency` their possible calls. */
+	uint32_t cap_ms;     /* Limits the wait, which doubles after each refusal. */
+	uint32_t timeout_ms; /* Holds the broker's consumer_timeout, or 0. */
 	bool has_calls;      /* The consumer has `concurrency`. */
 
-	uint32_t room;             /* So many tasks may run at once, or any number if 0. */
-	uint64_t until_ms;         /* No message begins before this time. */
-	uint64_t retries_until_ms; /* No retry begins before this time. */
-	uint32_t own_ms;     /* The doubling wait has reached this length.  Success resets it. */
-	uint32_t n_done;     /* So many messages were done since the last wait, up to n_workers. */
-	bool awaits_answer;  /* No message has ended since the wait. */
+	uint32_t room;             /* Limits the tasks that run at once; 0 means no limit. */
+	uint64_t until_ms;         /* No message begins before until_ms. */
+	uint64_t retries_until_ms; /* No retry begins before retries_until_ms. */
+	uint32_t own_ms;     /* Holds the current backoff, which a successful message resets. */
+	uint32_t n_done;     /* Counts the messages done since the last wait, up to n_workers. */
+	bool awaits_answer;  /* No message has ended since the last wait for the busy service. */
 	bool has_given_back; /* Deliveries were given back, and no message was done since. */
 	char reason[STATS_TEXT_MAX];
 };
@@ -124,19 +124,19 @@ struct limit limit_of_backpressure(const struct backpressure *h, const struct li
 struct slow_start {
 	uint16_t prefetch, n_workers;
 	bool keeps_order;
-	uint64_t started_ms; /* The process started at this time. */
-	uint32_t n_broken;   /* A message may have ended so many connections in a row. */
+	uint64_t started_ms; /* Says when the consumer process started. */
+	uint32_t n_broken;   /* Counts the connections in a row that a message may have ended. */
 	bool has_lasted;     /* An earlier connection has finished its slow start. */
 	bool is_at_risk;     /* Messages of the queue may have few deliveries left. */
 
-	/* The other members describe the present connection. */
+	/* The members below describe the current connection to the broker. */
 	bool is_over, has_delivery, has_settled;
 	bool is_near;       /* The last delivery was near the queue's delivery limit. */
 	bool is_returned;   /* The queue had delivered the last message before. */
 	bool has_gathered;  /* All deliveries that the present prefetch allows have arrived. */
-	uint64_t asked_ms;  /* The last delivery came, or the prefetch grew, at this time. */
-	uint64_t begun_ms;  /* The broker accepted the consumer at this time, or not yet if 0. */
-	uint64_t active_ms; /* This is begun_ms, or the time of the last delivery or outcome. */
+	uint64_t asked_ms;  /* Says when the last delivery came, or the prefetch last grew. */
+	uint64_t begun_ms;  /* Says when the broker confirmed basic.consume, and is 0 before. */
+	uint64_t active_ms; /* Holds the time of the last delivery or outcome, or else begun_ms. */
 };
 
 void slow_start_note_delivery(
@@ -155,9 +155,9 @@ struct pause {
 	struct stats_slot *slot;
 	bool is_on;          /* No work is possible, but the broker still has our consumer. */
 	bool awaits_success; /* No worker was ready, and no worker has finished work since. */
-	uint64_t no_worker_since_ms;      /* The time is 0 while a worker is ready. */
-	char by_operator[STATS_TEXT_MAX]; /* The text says who paused and why, or is empty. */
-	uint64_t read_at_ms;              /* A worker last read by_operator at this time. */
+	uint64_t no_worker_since_ms;      /* Says since when no worker is ready, or is 0. */
+	char by_operator[STATS_TEXT_MAX]; /* Says who paused the consumer and why, or is empty. */
+	uint64_t read_at_ms;              /* Says when a worker last read the operator's pause. */
 };
 
 enum pause_action {
@@ -185,7 +185,7 @@ struct limits {
 	struct backpressure backpressure;
 	struct slow_start slow_start;
 	struct rate_limit rate_limit;
-	uint64_t hold_log_at_ms; /* Until this time, a short wait is logged at level debug. */
+	uint64_t hold_log_at_ms; /* Says until when short backpressure is logged at level debug. */
 };
 
 void limits_init(struct limits *t, const struct config_consumer *config, struct stats_slot *slot,

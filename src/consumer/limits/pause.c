@@ -7,9 +7,9 @@
 #include <stdio.h>
 
 enum {
-	PAUSE_AFTER_MS = 2000, /* The restart of a worker takes less time, and causes no pause. */
-	/* Without a worker, an operator's pause is shown only for so long after it was read.  The
-	 * pause may be over by then, and must not hide the outage. */
+	PAUSE_AFTER_MS = 2000, /* The pause is delayed, so that a worker's restart causes none. */
+	/* Without a worker, an operator's pause is shown only for BELIEVED_MS after it was read.
+	 * The pause may be over by then, and must not hide the outage. */
 	BELIEVED_MS = 15000,
 };
 

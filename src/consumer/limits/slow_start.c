@@ -17,12 +17,12 @@
 #include "consumer/limits/limits.h"
 
 enum {
-	FEW = 10,            /* The first prefetch is this number, or two for each worker. */
-	QUIET_MS = 200,      /* After so long without a delivery, the queue counts as empty. */
-	CONNECT_MS = 1000,   /* Retries wait so long for the first connection. */
-	PATIENCE_MS = 5000,  /* The slow start waits so long for the first outcome. */
-	LASTING_MS = 10000,  /* A connection that ends sooner may have been ended by a message. */
-	BROKEN_IN_A_ROW = 2, /* After so many such connections, each message is taken alone. */
+	FEW = 10,            /* The first prefetch is FEW, or two per worker if that is more. */
+	QUIET_MS = 200,      /* After QUIET_MS without a delivery, the queue counts as empty. */
+	CONNECT_MS = 1000,   /* Limits how long retries wait for the first connection. */
+	PATIENCE_MS = 5000,  /* Limits how long the slow start waits for the first outcome. */
+	LASTING_MS = 10000,  /* An internal error within LASTING_MS may be caused by a message. */
+	BROKEN_IN_A_ROW = 2, /* After BROKEN_IN_A_ROW early internal errors, the prefetch is 1. */
 };
 
 void slow_start_note_delivery(

@@ -9,7 +9,7 @@
 #define RETRY UINT64_MAX
 
 struct in_flight_call {
-	uint64_t id[2]; /* A delivery has its generation and tag, a retry RETRY and its token. */
+	uint64_t id[2]; /* The id is {generation, tag} for a delivery, or {RETRY, token}. */
 	uint64_t since_us;
 	size_t bytes;
 	UT_hash_handle hh;

@@ -12,9 +12,9 @@
 enum {
 	MB = 1 << 20,
 	PAGE_BYTES = 8192,
-	KEY_WAL_BYTES = 300,    /* A key writes this much WAL, without full-page images. */
-	SMALL_BYTES = 32 * MB,  /* An index up to this size needs no advice. */
-	OTHER_BYTES = 128 * MB, /* This part of shared_buffers is left for other data. */
+	KEY_WAL_BYTES = 300,    /* Estimates the WAL for one key, without full-page images. */
+	SMALL_BYTES = 32 * MB,  /* An index up to SMALL_BYTES needs no advice. */
+	OTHER_BYTES = 128 * MB, /* Reserves a part of shared_buffers for other data. */
 	BUSY_PER_HOUR = 100 * 3600,
 };
 

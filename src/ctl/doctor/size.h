@@ -7,9 +7,10 @@
 #include "db/db.h"
 
 struct size_facts {
-	uint64_t index_bytes; /* Random keys take this many bytes of inbox_pkey. */
+	uint64_t index_bytes; /* Estimates the bytes that random keys take in inbox_pkey. */
 	uint64_t keys_per_hour;
-	uint64_t buffer_bytes, wal_bytes, checkpoint_s; /* These are settings of the server. */
+	/* The three members hold shared_buffers, max_wal_size and checkpoint_timeout. */
+	uint64_t buffer_bytes, wal_bytes, checkpoint_s;
 };
 
 /* Holds new values for shared_buffers and max_wal_size.  A value is 0 if no change is needed. */

@@ -87,7 +87,7 @@ END_TEST
 /* A configuration has `begin`, then `item` for each unit, `end`, and `closing` for each unit. */
 static const struct {
 	const char *row, *begin, *item, *end, *closing;
-	size_t given; /* `begin` and `end` already contain this many units. */
+	size_t given; /* Counts the units that `begin` and `end` already contain. */
 } makers[] = {
 	{"one file", START "#", "x", "\n", "", sizeof START + 1},
 	{"levels of its nesting", START "    options: ", "{a: ", "1", "}", 3},

@@ -14,7 +14,7 @@
 
 static const struct {
 	const char *text, *shown;
-	bool is_ambiguous; /* A typo can turn this place into a harmless option of inboxd. */
+	bool is_ambiguous; /* A typo can turn the secret's option into a harmless one. */
 } places[] = {
 	{OPTIONS(" {headers: {X-Auth-Key: " SECRET ", key: " SECRET "}}"), "X-Auth-Key: \"****"},
 	{OPTIONS("\n      headers:\n        Ocp-Key: \"a: " SECRET "\"\n        url: " SECRET),
@@ -90,7 +90,7 @@ START_TEST(the_printed_configuration_has_no_secret_and_the_roles_get_it)
 }
 END_TEST
 
-/* Each line is shown in an error, and then with each of these slips in each of its places. */
+/* Quotes each line of a file in an error, and then tries each typo at each edge of a word. */
 START_TEST(no_error_shows_a_secret_of_a_file_with_one_slip)
 {
 	static const char *const slips[] = {"\"", "'", "{", "[", "]", "}", ",", ": ", "\t", "*"};

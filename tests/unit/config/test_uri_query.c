@@ -76,7 +76,8 @@ START_TEST(a_wrong_parameter_is_named_also_in_a_variable)
 		ck_assert_int_eq(setenv("URI", samples[i / 2].uri, 1), 0);
 		ck_assert_msg(!load(broker, CONFIG_FOR_PEOPLE, &got), "%s", broker);
 		ck_assert_msg(strstr(buf_str(&got), samples[i / 2].says) != NULL, "%s", got.data);
-		/* The line of the file has the names of parameters. */
+		/* An error quotes the file's line, which shows parameter names unless the URI is in
+		 * a variable. */
 		ck_assert_msg(
 			i % 2 == 1 || strstr(buf_str(&got), "sesame") == NULL, "%s", got.data);
 	}

@@ -95,7 +95,7 @@ START_TEST(an_expansion_without_end_is_refused_with_one_error)
 {
 	static const struct {
 		int first_size;
-		const char *next, *says; /* "@" is an alias of the line before */
+		const char *next, *says; /* In `next`, "@" is an alias of the previous line. */
 	} samples[] = {
 		{1, "[@, @, @, @, @, @, @, @, @]", "more than 100000 values"},
 		{1, "{a: {<<: [@, @, @]}, b: @, c: @}", "more than 100000 values"},

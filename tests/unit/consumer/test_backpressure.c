@@ -31,7 +31,7 @@ START_TEST(after_a_hold_each_success_lets_one_more_worker_begin)
 	begin();
 	ck_assert_uint_eq(room_at(false, 0), 4);
 	backpressure_refused(&h, 0, false, 100);
-	backpressure_answered(&h, true, 200); /* it had begun before */
+	backpressure_answered(&h, true, 200); /* The message began before the refusal. */
 	ck_assert_uint_eq(room_at(false, 1099) + room_at(true, 1099), 0);
 	backpressure_answered(&h, false, 1100);
 	for (uint32_t n = 1; n <= 4; n++) {
@@ -79,7 +79,8 @@ START_TEST(holds_grow_until_work_is_done_and_the_other_side_only_makes_them_long
 	begin();
 	for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
 		backpressure_refused(&h, 0, false, now_ms);
-		backpressure_refused(&h, steps[i][0], false, now_ms); /* they ran side by side */
+		/* Two messages that ran side by side are refused at the same time. */
+		backpressure_refused(&h, steps[i][0], false, now_ms);
 		backpressure_refused(&h, 0, true, now_ms);
 		ck_assert_uint_eq(limit_at(0, now_ms).until_ms, now_ms + steps[i][1]);
 		now_ms += steps[i][1];

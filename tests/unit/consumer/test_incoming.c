@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* From the events of the broker to the deliveries of the window. */
+/* Tests how the events of the broker become deliveries in the window. */
 #include "consumer/broker/broker.h"
 
 #include "base/fd.h"
@@ -17,7 +17,7 @@ static struct incoming in;
 
 static void begin(bool is_stream)
 {
-	static const char *const sources[] = {"message_id"}; /* no message has one */
+	static const char *const sources[] = {"message_id"}; /* No test message has a message_id. */
 	size_t bad;
 	struct err err;
 	log_init(L_ERROR, LOG_LOGFMT);
@@ -43,7 +43,7 @@ static void end(void)
 	key_rule_done(&config.defaults.key);
 }
 
-/* A message with one header begins. */
+/* Begins the delivery of a message with one header. */
 static enum stream_problem deliver(
 	const char *header, int64_t value, bool redelivered, uint64_t body_size)
 {

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-/* Large bodies on their way to a worker. */
+/* Tests how large bodies are passed to a worker. */
 #include "consumer/broker/broker.h"
 
 #include "base/fd.h"
 #include "unit.h"
 
 static struct receive receive;
-static struct worker_process worker; /* not alive, so its frames stay in the channel */
+static struct worker_process worker; /* No worker process runs, so frames stay in the channel. */
 static struct large large;
 
 static void begin(uint64_t body_size)
@@ -33,7 +33,7 @@ START_TEST(the_pieces_go_to_the_worker_and_the_end_follows_the_last_one)
 	ck_assert_int_eq(receive.state, RECEIVE_PASSING);
 	large_pass(&large, bytes_str("de"));
 	ck_assert_int_eq(receive.state, RECEIVE_NONE);
-	large_abort(&large); /* the body is complete, so the worker goes on */
+	large_abort(&large); /* The body is complete, so the worker still parks the message. */
 	ck_assert_int_eq(worker.task, TASK_PARK);
 	struct channel sent = {.fd = -1, .in = worker.channel.out};
 	expect_frame(&sent, TO_PARK_PIECE, "abc");
@@ -74,7 +74,7 @@ START_TEST(the_rest_is_dropped_only_if_its_own_worker_dies)
 	ck_assert_int_eq(receive.state, RECEIVE_PASSING);
 	large_note_death(&large, &worker);
 	ck_assert_int_eq(receive.state, RECEIVE_DROPPING);
-	receive.state = RECEIVE_BODY; /* of the next message */
+	receive.state = RECEIVE_BODY; /* The body of the next message is arriving. */
 	large_note_death(&large, &worker);
 	ck_assert_int_eq(receive.state, RECEIVE_BODY);
 }

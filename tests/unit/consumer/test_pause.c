@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* When the consumer pauses, and which state it shows. */
+/* Tests when the consumer pauses, and which state it shows. */
 #include "consumer/internal.h"
 
 #include "base/log.h"
@@ -7,11 +7,11 @@
 
 enum { NOW_MS = 100000, PATIENCE_MS = 20000 };
 
-/* Without any of these, the consumer consumes and has a ready worker and a delivery. */
+/* If no condition is set, the consumer consumes and has a ready worker and a delivery. */
 enum condition {
-	NO_WORKER = 1 << 0, /* for just less than two seconds */
+	NO_WORKER = 1 << 0, /* No worker has been ready for just under two seconds. */
 	NO_WORKER_2S = 1 << 1,
-	NO_WORKER_LONG = 1 << 2, /* for PATIENCE_MS */
+	NO_WORKER_LONG = 1 << 2, /* No worker has been ready for PATIENCE_MS. */
 	TROUBLE = 1 << 3,
 	BUSY = 1 << 4,
 	SUMMARIZING = 1 << 5,
@@ -20,14 +20,14 @@ enum condition {
 	IS_ON = 1 << 8,
 	AWAITS = 1 << 9,
 	OPERATOR = 1 << 10,
-	OPERATOR_OLD = 1 << 11, /* read 15 s ago */
+	OPERATOR_OLD = 1 << 11, /* The operator's pause was read 15 s ago. */
 	FULL = 1 << 12,
 	BREAKER = 1 << 13,
 	HELD = 1 << 14,
 	DRAINING = 1 << 15,
 	IDLE = 1 << 16,
 	CLOSED = 1 << 17,
-	FAILED = 1 << 18, /* closed with an error */
+	FAILED = 1 << 18, /* The connection was closed with an error. */
 };
 
 static const struct config_consumer config;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Which task a free worker gets. */
+/* Tests which task a free worker gets. */
 #include "consumer/flow/flow.h"
 
 #include "unit.h"
@@ -8,21 +8,21 @@ enum { NOW_MS = 100000, LIMIT = 8 };
 
 enum condition {
 	RETRY_DUE = 1 << 0,
-	AFTER_RETRY = 1 << 1, /* the last work was a retry */
+	AFTER_RETRY = 1 << 1, /* The last task was a retry. */
 	OLDER_RETRY = 1 << 2,
 	CRASH_DUE = 1 << 3,
 	CRASH_LATER = 1 << 4,
 	SUMMARY_DUE = 1 << 5,
 	SUMMARY_STALE = 1 << 6,
-	SUMMARIZING = 1 << 7, /* another worker is */
-	LOOKING = 1 << 8,     /* another worker is, for a retry */
+	SUMMARIZING = 1 << 7, /* Another worker is reading a summary. */
+	LOOKING = 1 << 8,     /* Another worker is looking for a retry. */
 	HALF_RETRYING = 1 << 9,
 	ONE_WORKER = 1 << 10,
 	PAUSED = 1 << 11,
 	DRAINING = 1 << 12,
-	DRAINED_FIRST = 1 << 13, /* the drain began before the first delivery */
+	DRAINED_FIRST = 1 << 13, /* The drain began before the first delivery. */
 	BREAKER_OPEN = 1 << 14,
-	BREAKER_TRIES = 1 << 15, /* open, and its pause is over */
+	BREAKER_TRIES = 1 << 15, /* The circuit breaker is open, and its pause is over. */
 	FULL = 1 << 16,
 	HELD = 1 << 17,
 	RETRIES_HELD = 1 << 18,
@@ -37,7 +37,7 @@ static struct limits limits;
 static struct schedule s;
 static struct schedule_facts facts;
 
-/* kind: p plain, n near the limit, k without a key, c has crashed, l large. */
+/* Adds a delivery: p is plain, n near the delivery limit, k keyless, c crashed, and l large. */
 static void add(char kind)
 {
 	struct buf item = {0};
@@ -131,7 +131,7 @@ static const struct {
 	{"pp", BACKLOG, TASK_NONE, 0, 0},
 	{"kp", BACKLOG, TASK_PARK, 1, 0},
 
-	/* First a summary, then a large message, then the count of a crash. */
+	/* A summary comes first, then a large message, then the count of a crash. */
 	{"pl", SUMMARY_DUE | CRASH_DUE | RETRY_DUE, TASK_SUMMARY, 0, 0},
 	{"", SUMMARY_DUE | PAUSED, TASK_SUMMARY, 0, 0},
 	{"p", SUMMARY_DUE | SUMMARIZING, TASK_BATCH, 1, LIMIT},
@@ -142,7 +142,7 @@ static const struct {
 	{"p", CRASH_DUE | RETRY_DUE | PAUSED, TASK_CRASH, 0, 0},
 	{"p", CRASH_LATER, TASK_BATCH, 1, LIMIT},
 
-	/* Retries. */
+	/* Retries take turns with deliveries, unless a limit holds them back. */
 	{"p", RETRY_DUE, TASK_RETRY, 0, 0},
 	{"p", RETRY_DUE | AFTER_RETRY, TASK_BATCH, 1, LIMIT},
 	{"", RETRY_DUE | AFTER_RETRY, TASK_RETRY, 0, 0},
@@ -169,7 +169,7 @@ static const struct {
 	{"nn", BREAKER_OPEN, TASK_BATCH, 1, 32},
 	{"nn", FULL, TASK_NONE, 0, 0},
 
-	/* A drain. */
+	/* During a drain, workers only park messages. */
 	{"p", DRAINING | SUMMARY_STALE | CRASH_DUE | RETRY_DUE, TASK_NONE, 0, 0},
 	{"pl", DRAINING, TASK_PARK, 2, 0},
 	{"n", DRAINING, TASK_BATCH, 1, 32},

@@ -26,14 +26,14 @@ START_TEST(the_whole_prefetch_comes_with_a_proof)
 		bool is_over;
 	} cases[] = {
 		{false, false, false, 0, 100, false},
-		{false, false, false, 0, 200, true}, /* the queue has no more */
+		{false, false, false, 0, 200, true}, /* The queue has no more messages. */
 		{false, false, false, 10, 4000, false},
 		{false, false, false, 10, 5000, true},
 		{false, false, true, 9, 1, true},
-		{false, true, true, 0, 1, false}, /* more of these may come */
+		{false, true, true, 0, 1, false}, /* More messages near the limit may come. */
 		{false, true, true, 1, 60000, false},
 		{false, true, true, 0, 200, true},
-		{true, false, true, 9, 60000, false}, /* another daemon would overtake */
+		{true, false, true, 9, 60000, false}, /* Another daemon would overtake ours. */
 		{true, false, true, 0, 1, true},
 	};
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
@@ -56,7 +56,7 @@ START_TEST(retries_wait_while_messages_near_the_limit_may_come)
 {
 	struct slow_start p = {.prefetch = WHOLE, .n_workers = 1, .started_ms = 500};
 	ck_assert(limit_at(&p, 1400).holds_retries);
-	ck_assert(!limit_at(&p, 1500).holds_retries); /* the broker is away */
+	ck_assert(!limit_at(&p, 1500).holds_retries); /* The broker is unreachable. */
 	ck_assert_uint_eq(limit_of_slow_start(&p, &(struct limit_facts){0}).prefetch, 0);
 	p = begun(true);
 	ck_assert(limit_at(&p, BEGUN + 199).holds_retries);
@@ -87,7 +87,7 @@ START_TEST(no_handler_begins_while_returned_messages_arrive)
 	ck_assert(!holds_at(&p, 2, 10, true));
 	slow_start_note_settled(&p, BEGUN + 300);
 	ck_assert(!holds_at(&p, 6000, 9, false));
-	ck_assert_uint_eq(limit_at(&p, 0).prefetch, 10); /* nobody could park the others */
+	ck_assert_uint_eq(limit_at(&p, 0).prefetch, 10); /* No worker is free to park messages. */
 	ck_assert(holds_at(&p, 6001, 9, true));
 	ck_assert_uint_eq(limit_at(&p, 0).prefetch, WHOLE);
 	slow_start_note_delivery(&p, true, false, BEGUN + 6100);
@@ -100,7 +100,8 @@ START_TEST(no_handler_begins_while_returned_messages_arrive)
 	p = begun(true);
 	slow_start_note_delivery(&p, true, false, BEGUN);
 	ck_assert(holds_at(&p, 1, 10, true));
-	slow_start_note_delivery(&p, false, false, BEGUN + 2); /* new ones come last */
+	/* New messages follow returned ones. */
+	slow_start_note_delivery(&p, false, false, BEGUN + 2);
 	ck_assert(!holds_at(&p, 2, 11, true));
 }
 END_TEST
@@ -131,7 +132,8 @@ START_TEST(a_risk_goes_before_the_order_until_the_queue_has_no_more)
 	slow_start_note_risk(&p);
 	slow_start_update(&p, &(struct limit_facts){.is_uncounted = true});
 	slow_start_update(&p, &(struct limit_facts){.is_uncounted = false});
-	slow_start_connection_ended(&p, false, 0); /* it was no classic queue */
+	/* The queue was not a classic queue after all. */
+	slow_start_connection_ended(&p, false, 0);
 	ck_assert_uint_eq(limit_at(&p, 0).prefetch, 10);
 	ck_assert(!limit_at(&p, 0).is_all_or_none);
 	slow_start_update(&p, &(struct limit_facts){.now_ms = BEGUN, .is_accepted = true});

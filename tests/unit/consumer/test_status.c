@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* State and gauges in the slot of a consumer. */
+/* Tests the state and the gauges that a consumer writes to shared memory. */
 #include "consumer/internal.h"
 
 #include "base/log.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Offsets, the mark of the last committed message, and queues that are streams unexpectedly. */
+/* Tests offsets, the mark of the last committed message, and queues that turn out to be streams. */
 #include "consumer/broker/stream.h"
 
 #include "base/clock.h"
@@ -10,7 +10,7 @@
 static struct stats_slot slot;
 static struct stream s;
 
-/* Returns where the connection begins. */
+/* Returns the stream offset at which the connection begins to read. */
 static uint64_t begin(uint64_t offset, uint64_t mark)
 {
 	uint64_t first = OFFSET_UNKNOWN;
@@ -50,9 +50,10 @@ START_TEST(an_offset_may_leave_a_gap_but_may_not_go_back)
 		{100, 0, false, 102, STREAM_OK, 100, 2, 0},
 		{100, 0, true, 110, STREAM_OK, 100, 0, 0},
 		{100, 0, true, 111, STREAM_OK, 100, 11, 0},
-		{0, 0, false, 500, STREAM_OK, 0, 0, 0}, /* a new consumer has lost nothing */
+		{0, 0, false, 500, STREAM_OK, 0, 0, 0}, /* A new consumer has lost no messages. */
 		{100, 7, false, 99, STREAM_OK, 99, 0, 7},
-		{100, 7, false, 100, STREAM_OK, 100, 0, 0}, /* only the marked one is deleted */
+		/* The stream has deleted the last committed message, but no later one. */
+		{100, 7, false, 100, STREAM_OK, 100, 0, 0},
 		{100, 7, false, 105, STREAM_OK, 100, 5, 0},
 		{100, 7, false, 98, STREAM_BAD_OFFSET, 0, 0, 7},
 		{100, 0, false, OFFSET_UNKNOWN, STREAM_BAD_OFFSET, 0, 0, 0},

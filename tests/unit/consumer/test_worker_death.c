@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The death of a worker: its description, and which message is charged with it. */
+/* Tests how the death of a worker is described, and which message is blamed for it. */
 #include "consumer/flow/flow.h"
 
 #include "unit.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* What the consumer keeps of a worker's reports. */
+/* Tests what the consumer keeps of a worker's reports. */
 #include "consumer/workers/workers.h"
 
 #include "unit.h"

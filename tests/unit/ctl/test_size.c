@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The settings that doctor advises for a large inbox. */
+/* Tests the settings that `inboxctl doctor` advises for a large inbox. */
 #include "ctl/doctor/size.h"
 
 #include "unit.h"

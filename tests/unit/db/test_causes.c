@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The errors, notices and texts of libpq that inboxd tells apart. */
+/* Tests how inboxd classifies the errors, notices and texts of libpq. */
 #include "db/classify.h"
 #include "db/db.h"
 

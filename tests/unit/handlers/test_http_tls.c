@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The texts of libcurl by which the handler http knows that its certificate was refused. */
+/* Tests the texts of libcurl by which the handler http knows that its certificate was refused. */
 #include "handlers/http/tls.c" /* NOLINT(bugprone-suspicious-include): no library has it */
 
 #include "unit.h"

@@ -103,7 +103,7 @@ static const struct {
 	{"", "UTF-16LE", "\xff\xfe"},
 	{"utf-8", "UTF-16LE", "\xff\xfe"},
 	{"utf-32", "UTF-32LE", ""},
-	{"ISO-8859-1", "UTF-8", ""}, /* the label is wrong */
+	{"ISO-8859-1", "UTF-8", ""}, /* The label names the wrong character set. */
 	{"utf-16", "UTF-8", ""},
 	{"application/json", "UTF-8", ""},
 };
@@ -113,7 +113,7 @@ static const struct {
 	const char *label, *header, *sent_as;
 } packings[] = {
 	{PACK_NOT, ""},
-	{PACK_NOT, "gzip"}, /* the label is wrong */
+	{PACK_NOT, "gzip"}, /* The label names a compression that was not applied. */
 	{PACK_GZIP, "gzip", NULL, "gzip"},
 	{PACK_GZIP, "x-gzip", NULL, "gzip"},
 	{PACK_GZIP, "GZIP", NULL, "gzip"},
@@ -236,7 +236,7 @@ END_TEST
 
 START_TEST(the_limit_does_not_choose_between_mark_and_label)
 {
-	/* These 12 bytes become 15 as UTF-16, and 14 as Latin-1. */
+	/* The body of 12 bytes decodes to 15 bytes as UTF-16, and to 14 as Latin-1. */
 	(void)sent(bytes_str("\xfe\xff"
 			     "abcdefghij"),
 		NULL, "latin1");
@@ -288,7 +288,7 @@ START_TEST(each_section_beside_the_body_is_skipped_unless_it_is_cut_off)
 				sent(bytes_of(body.data, body.size - cut), NULL, NULL)->body.state,
 				BODY_NO_CONTENT);
 	}
-	/* These are a lone footer, and a text with a sequence, a map, or an unknown section. */
+	/* Invalid bodies are a lone footer, and text with a sequence, map or unknown section. */
 	const struct bytes wrong[] = {RAW("\0\x53\x78\xc1\1\0"),
 		RAW("\0\x53\x77\xa1\1x\0\x53\x76\x45"), RAW("\0\x53\x77\xa1\1x\0\x53\x77\xc1\1\0"),
 		RAW("\0\x53\x77\xa1\1x\0\x53\x79\x45")};

@@ -93,7 +93,7 @@ START_TEST(each_extension_of_ascii_keeps_ascii_and_its_own_characters)
 	ck_assert_ptr_nonnull(list);
 	while (fscanf(list, "%127s", name) == 1) {
 		name[strcspn(name, "/")] = '\0';
-		if (strpbrk(name, ":()") == NULL) /* A label cannot contain these characters. */
+		if (strpbrk(name, ":()") == NULL) /* A label cannot contain ":", "(" or ")". */
 			n += check_charset(name);
 	}
 	ck_assert_int_eq(pclose(list), 0);

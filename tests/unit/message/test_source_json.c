@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Shapes of JSON, and the sources that are made of others. */
+/* Tests `json:` sources on all shapes of JSON, and the sources that combine other sources. */
 #include "message/key.h"
 
 #include "base/fd.h"
@@ -40,7 +40,7 @@ static void expect(const char *source, const char *body, enum source_use use, co
 
 static const struct {
 	const char *source, *body, *value;
-	const char *key; /* If this is NULL, a key gets the same result as a value. */
+	const char *key; /* If key is NULL, reading the source as a key must also give `value`. */
 } cases[] = {
 	/* A wrong shape makes a value unusable.  A key is missing then, as stored keys assume. */
 	{"json:/id", "\"{\\\"id\\\":\\\"a\\\"}\"", "!write json:~/id", MISSING},
@@ -66,7 +66,7 @@ static const struct {
 	{"json:/id", "{\"x\":nan,\"id\":1}", "!the body is not JSON"},
 	{"json:/id", "\x1f\x8b\x08", "!looks like gzip"},
 	{"json:/id", "{\"id\":\"Gr\xfc\"}", "!or in body.encoding"},
-	/* These pointers lead into strings that contain JSON. */
+	/* A pointer with "~" leads into a string that contains JSON. */
 	{"json:~/id", "\"{\\\"id\\\":\\\"a\\\"}\"", "a"},
 	{"json:~/id", "{\"id\":\"a\"}", "a"},
 	{"json:/m~/a~/0", "{\"m\":\"{\\\"a\\\":\\\"[7]\\\"}\"}", "7"},
@@ -133,7 +133,7 @@ static void add_fingerprint(const char *source, const char *body, struct buf *re
 
 START_TEST(the_fingerprint_of_a_structure_is_that_of_its_content)
 {
-	/* The texts of one line are the same, and differ from all others. */
+	/* The JSON texts of one group have the same content, which no other group has. */
 	static const char *const groups[][4] = {
 		{"{\"a\":1,\"b\":[2,{\"c\":\"ü\",\"d\":null}]}",
 			" { \"b\" : [ 2 , {\"d\":null,\"\\u0063\":\"\\u00fc\"} ] ,\n\"a\":1 }",
@@ -190,7 +190,7 @@ START_TEST(an_event_is_known_by_its_specversion)
 	for (size_t i = 0; i < COUNT(types); i++)
 		ck_assert_str_eq(key_of_event(types[i], ON_MISSING_KEY_PARK), "/shop, e1");
 	expect("cloudevents", "{\"source\":\"/shop\",\"id\":\"e1\"}", SOURCE_AS_KEY, MISSING);
-	/* Stored keys of such a consumer were made of the body. */
+	/* With ON_MISSING_KEY_BODY, the keys that are already stored are hashes of the body. */
 	ck_assert_ptr_nonnull(strstr(key_of_event(NULL, ON_MISSING_KEY_BODY), "body-sha256:"));
 }
 END_TEST

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The refusals of RabbitMQ, and what inboxd reads in them. */
+/* Tests what inboxd reads from the texts with which RabbitMQ refuses a request. */
 #include "mq/classify.h"
 
 #include "unit.h"

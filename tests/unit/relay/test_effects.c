@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* What is read from statements and functions. */
+/* Tests which effects the relay finds in SQL statements and functions. */
 #include "relay/sql/sql.h"
 
 #include "unit.h"
@@ -9,7 +9,7 @@
 #define CREATES (EFFECT_CREATES | EFFECT_WRITES)
 #define RUNS_TEXT (EFFECT_RUNS_TEXT | EFFECT_WRITES | EFFECT_WRITES_ANY)
 
-/* "name=letters …", with the letters in one order (static). */
+/* Formats a list as "name=letters …" in a static buffer, with the letters in a fixed order. */
 static const char *text_of(const struct dict *list)
 {
 	static struct buf text;

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-/* The errors of PostgreSQL that the relay tells apart. */
+/* Tests how the relay classifies the errors of PostgreSQL. */
 #include "relay/relay.h"
 
 #include "base/buf.h"
 #include "base/fd.h"
 #include "unit.h"
 
-/* fields: each begins with its letter and ends with "|". */
+/* Parses an ErrorResponse.  Each of its fields begins with its letter and ends with "|". */
 static struct relay_error error_of(const char *fields)
 {
 	AUTO(buf) struct buf body = {0};

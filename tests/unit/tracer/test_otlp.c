@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The size of requests, and the reasons in answers. */
+/* Tests the size of OTLP requests, and how reasons are read from the collector's answers. */
 #include "tracer/otlp.h"
 
 #include "base/fd.h"
@@ -8,7 +8,7 @@
 
 #include "unit.h"
 
-/* They stay in s->out. */
+/* Records n spans, which stay in s->out. */
 static void record(struct spans *s, int n)
 {
 	const struct props p = {.value[PROP_CORRELATION_ID] = bytes_str("anna@example.org")};

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* What follows each kind of try. */
+/* Tests which step recover_decide chooses after each result of a transaction. */
 #include "worker/batch/batch.h"
 
 #include "unit.h"
@@ -8,23 +8,23 @@
 #include <string.h>
 
 enum fact {
-	/* Of the try. */
+	/* The first group of facts describes the current try of the transaction. */
 	ONE_CALL = 1 << 0,
 	GIVEN_UP = 1 << 1,
 	ISOLATED = 1 << 2,
 	LEASED = 1 << 3,
 	ENDED_BATCH = 1 << 4,
 	JOINED = 1 << 5,
-	/* Of the message that is to blame. */
+	/* The second group of facts describes the message that caused the failure. */
 	REJECTS = 1 << 6,
 	SAYS_DONE = 1 << 7,
 	REPEATS = 1 << 8,
 	AGAIN = 1 << 9,
-	/* Of the tries before. */
+	/* The third group of facts describes the earlier tries of the transaction. */
 	WAS_AGAIN = 1 << 10,
 	WAS_ONE_BY_ONE = 1 << 11,
 	WAS_REOPENED = 1 << 12,
-	WAS_REPEATED = 1 << 13, /* three times */
+	WAS_REPEATED = 1 << 13, /* The transaction was repeated three times. */
 	WAS_REPEATED_MOST = 1 << 14,
 	N_FACTS = 15,
 };
@@ -145,11 +145,11 @@ START_TEST(each_try_has_its_step_and_its_outcome)
 }
 END_TEST
 
-/* Whether the step is one that can be taken, and that cannot be taken for ever. */
+/* Returns whether a recovery step is possible, and cannot be repeated for ever. */
 static bool is_sound(const struct row *r, enum step step)
 {
 	if (r->rc != RC_RETRY && r->rc != RC_REJECT)
-		return step == STEP_STOP; /* above all, nothing runs again that may be committed */
+		return step == STEP_STOP; /* Work that may be committed must never run again. */
 	switch (step) {
 	case STEP_REPEAT:
 		return (r->facts & (WAS_REPEATED_MOST | LEASED)) == 0;
