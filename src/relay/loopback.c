@@ -18,8 +18,8 @@
 
 enum {
 	MOST_LOGINS = 256,
-	MOST_PACKET = 10000, /* PostgreSQL has the same limit. */
-	MOST_EVENTS = 64,    /* One call of loopback_next handles this many events. */
+	MOST_PACKET = 10000, /* PostgreSQL also limits a startup packet to 10000 bytes. */
+	MOST_EVENTS = 64,    /* Limits the events that one call of loopback_next handles. */
 	PASSWORD_BYTES = 16,
 	/* A read takes a whole TLS record, so OpenSSL keeps nothing back. */
 	RECORD_SIZE = 16 << 10,
@@ -27,7 +27,7 @@ enum {
 
 struct login {
 	struct admitted c;
-	size_t startup_size; /* This is 0 until the input begins with a whole startup packet. */
+	size_t startup_size; /* The size is 0 until the whole startup packet has arrived. */
 };
 
 struct loopback {
@@ -107,7 +107,7 @@ void loopback_change_password(struct loopback *l)
 {
 	uint8_t random[PASSWORD_BYTES];
 	if (getrandom(random, sizeof random, 0) != sizeof random)
-		abort(); /* getrandom does not fail for so few bytes. */
+		abort(); /* getrandom does not fail for up to 256 bytes. */
 	for (size_t i = 0; i < sizeof random; i++)
 		(void)snprintf(l->password + 2 * i, 3, "%02x", random[i]);
 }
@@ -214,7 +214,8 @@ static enum progress take_packet(struct loopback *l, struct login *login)
 		return PROGRESS_WAITS;
 	if (code == WIRE_SSL_REQUEST || code == WIRE_GSSENC_REQUEST)
 		return answer_request(l, &login->c, code == WIRE_SSL_REQUEST);
-	if (code == WIRE_CANCEL_REQUEST) /* This request has its own secret, and nothing follows. */
+	/* A CancelRequest has its own secret, so it needs no password. */
+	if (code == WIRE_CANCEL_REQUEST)
 		return PROGRESS_ADMITTED;
 	login->startup_size = size;
 	return say(&login->c, bytes_of(ask_for_password, sizeof ask_for_password));

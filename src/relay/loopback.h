@@ -24,7 +24,7 @@ int loopback_fd(const struct loopback *l);
 /* An admitted connection has sent the password or a CancelRequest.  The caller owns the members. */
 struct admitted {
 	int fd;
-	SSL *ssl;         /* This is NULL for a connection without TLS. */
+	SSL *ssl;         /* `ssl` is NULL for a connection without TLS. */
 	struct buf input; /* Holds what the connection has sent, without the password. */
 };
 

@@ -10,7 +10,7 @@ static bool is_reserved(struct bytes name)
 	return bytes_match(name, "inboxd_*");
 }
 
-/* A statement without a Parse message has this verb.  PREPARE may have made the statement. */
+/* A statement that no Parse message has made counts as a query: PREPARE may have made it. */
 static const struct verb unknown = {.kind = SQL_VERB_OTHER, .is_query = true};
 static const struct effects no_effects;
 static const struct verb empty = {.kind = SQL_VERB_OTHER, .is_ours = true};
@@ -116,7 +116,7 @@ bool extended_query_parse(struct relay_client *c, struct bytes body)
 		r->unnamed_owner = c;
 	} else if (statement_is_name_taken(c, name) && !is_reserved(bytes_str(statement->wire))) {
 		free(statement->wire);
-		/* The suffix avoids the worker's names, which are inboxd_ and a number. */
+		/* The suffix avoids the worker's statement names, such as inboxd_1. */
 		statement->wire = xasprintf("inboxd_%u_renamed", ++r->n_renamed);
 	}
 	forward(c, 'P', body, name, statement);

@@ -60,7 +60,7 @@ const struct name *statement_cursor(const struct relay_client *c, const struct v
 
 /* Returns whether the relay answers the statement in place of the server. */
 bool statement_is_kept_back(const struct relay_client *c, const struct verb *v);
-/* Executes or refuses a statement that is kept back.  The connection may have to wait. */
+/* Executes or refuses a statement in place of the server.  The connection may have to wait. */
 bool statement_answer(struct relay_client *c, const struct verb *v);
 
 /* Asks the server for what statement_resolve needs.  Returns false until the answer has come. */
@@ -86,7 +86,8 @@ bool transaction_refuse(struct relay_client *c);
  * The server must have answered all messages.  The connection may have to wait. */
 bool transaction_run(struct relay_client *c, const struct verb *v);
 
-/* These decide and send the check of deferred constraints for the connection at the server. */
+/* If transaction_needs_check is true, transaction_check has the server check the deferred
+ * constraints of the connection. */
 bool transaction_needs_check(const struct relay_client *c);
 void transaction_check(struct relay_client *c);
 /* Commits the program's transaction into the worker's.  The connection may have to wait. */
@@ -97,15 +98,15 @@ void transaction_discard_all(struct relay_client *c);
 
 /* ---- answer.c -------------------------------------------------------------------------------- */
 
-/* These texts are reasons for fail_message. */
+/* fail_message gets these reasons after a conflict of names or the loss of a cursor. */
 extern const char answer_same_name[], answer_lost_cursor[];
 
 /* Passes the server's answers to the connection that waits for them, and notes what they mean for
  * its transaction, statements and portals. */
 void answer_read(struct relay *r);
 
-/* These answer in place of the server, with an error or with a command tag.  They have to wait
- * until the server has answered all earlier messages. */
+/* answer_refuse sends an error, and answer_done a command tag, in place of the server.  Both have
+ * to wait until the server has answered all earlier messages. */
 bool answer_refuse(struct relay_client *c, const char *sqlstate, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4)));
 bool answer_done(struct relay_client *c, const char *tag);

@@ -22,12 +22,13 @@ bool conflict_fails_message(const struct relay *r, struct relay_error e)
 		return false;
 	if (e.cause == RELAY_NO_LOCK)
 		return r->loan.is_batched || is_our_limit(r);
-	/* A deadlock counts in the program's first transaction, too: the other side may be a
-	 * worker. */
+	/* A deadlock fails the message even in the program's first transaction, because the other
+	 * session may be a worker. */
 	return e.cause == RELAY_DEADLOCK;
 }
 
-/* The relay does not use lock_timeout here: programs change it, and functions catch its error. */
+/* The relay times short_wait_ms itself, because programs change lock_timeout, and functions catch
+ * its error. */
 uint64_t conflict_deadline_ms(const struct relay *r)
 {
 	const bool waits = r->loan.short_wait_ms != 0 && r->report.state == RELAY_RUNS &&

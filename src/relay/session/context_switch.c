@@ -215,7 +215,8 @@ static void finish_commits(struct relay *r)
 
 /* ---- what belongs to one connection ---------------------------------------------------------- */
 
-/* `shown` is the connection whose tables are visible now.  With 0, these tables are dropped. */
+/* Makes the temporary tables of c visible in place of those of the connection number `shown`.  If
+ * `shown` is 0, the visible tables are dropped. */
 static void show_temporary(struct relay_client *c, unsigned shown)
 {
 	struct relay *r = c->relay;
@@ -278,7 +279,8 @@ void context_discard(struct relay_client *c)
 	r->sequences.is_closed |= t->connection != 0 && r->sequences.connection == t->connection;
 	temp_tables_done(&c->temporary);
 	c->has_sequences = c->has_lost_sequences = false;
-	t->connection = ++r->n_connections; /* Objects with the old number now have no owner. */
+	/* The connection gets a new number, so it no longer owns its earlier objects. */
+	t->connection = ++r->n_connections;
 	settings_done(&t->settings);
 	dict_copy(&t->settings.current, &c->startup);
 	dict_copy(&t->settings.session, &c->startup);
@@ -336,7 +338,7 @@ void context_prepare(struct relay_client *c, const struct effects *e)
 
 /* ---- the worker's transactions --------------------------------------------------------------- */
 
-/* After a real commit, the server can tell which doubtful settings have outlasted it. */
+/* After a real commit, the server can tell which settings of unknown scope still hold. */
 static void settle_doubts(struct relay *r)
 {
 	struct dict *doubts =

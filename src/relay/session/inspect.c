@@ -6,7 +6,7 @@
 
 #include <stdlib.h>
 
-enum { STAMP_MOST_MS = 1000 }; /* The relay trusts a stamp of the catalog at most this long. */
+enum { STAMP_MOST_MS = 1000 }; /* Limits how long the relay assumes an unchanged catalog. */
 
 void inspect_done(struct relay *r)
 {
@@ -224,7 +224,7 @@ static void take_default(struct relay *r, struct reader *row)
 	dict_put(&r->settings.defaults, name, value);
 }
 
-/* An earlier statement may have changed this setting under a computed name. */
+/* Adopts a setting that an earlier statement may have changed under a computed name. */
 static void take_found(struct relay *r, struct reader *row)
 {
 	AUTO(free) char *name = next_text(row), *value = next_text(row);
@@ -266,7 +266,7 @@ static void take_setting(struct relay *r, struct reader *row)
 		dict_put(&r->settings.applied, name, value);
 }
 
-/* Stores the stamp, and returns whether it differs from the known one. */
+/* Stores a stamp (a fingerprint of the catalog), and returns whether it has changed. */
 static bool note_stamp(struct buf *known, struct bytes stamp)
 {
 	bool has_changed = !bytes_equal(stamp, buf_bytes(known));
@@ -279,7 +279,7 @@ static void take_stamp(struct relay *r, struct reader *row)
 {
 	struct catalog *c = &r->catalog;
 	const uint64_t took_ms = r->now_ms - r->inspect.stamp_asked_ms;
-	/* The clock counts milliseconds, so a difference of one says nothing. */
+	/* The clock counts whole milliseconds, so a measured duration of 1 ms counts as 0. */
 	const uint64_t valid_ms =
 		catalog_valid_us(took_ms > 1 ? took_ms * 1000 : 0, CATALOG_FRESH_MS) / 1000;
 	r->inspect.stamp_due_ms = r->now_ms + (valid_ms < STAMP_MOST_MS ? valid_ms : STAMP_MOST_MS);
@@ -423,7 +423,7 @@ static void take_tables_used(struct relay *r, struct reader *row)
 		levels_mark(&r->levels, MARK_WROTE);
 }
 
-/* The tag is SELECT and the number of rows. */
+/* The command tag of an inspection query is SELECT and the number of rows. */
 static void take_end(struct relay *r, enum audience audience, struct bytes tag)
 {
 	AUTO(free) char *text = xstrndup((const char *)tag.data, tag.size);

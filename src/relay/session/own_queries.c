@@ -7,7 +7,7 @@
 #define TO_BYTES(text) "pg_catalog.convert_to(" text ", pg_catalog.getdatabaseencoding())"
 #define TO_TEXT(bytes) "pg_catalog.convert_from(" bytes ", pg_catalog.getdatabaseencoding())"
 #define OWN_LOCKS "pg_catalog.pg_locks WHERE pid = pg_catalog.pg_backend_pid()"
-#define IS_OF_USER ">= 16384" /* Objects that users have made have these OIDs. */
+#define IS_OF_USER ">= 16384" /* The OIDs of objects that users create begin at 16384. */
 #define IS_OWN_SCHEMA(oid)                                                            \
 	"EXISTS (SELECT FROM pg_catalog.pg_proc o WHERE o.proname = 'refuse_commit' " \
 	"AND o.pronamespace = " oid ")"

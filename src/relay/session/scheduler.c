@@ -3,14 +3,15 @@
 #include "relay/internal.h"
 
 enum {
-	LOCK_PATIENCE_MS = 1000, /* A connection waits at least this long for an advisory lock. */
-	/* A second connection may come at any time, but few programs open it late. */
+	LOCK_PATIENCE_MS = 1000, /* A wait for an advisory lock times out after 1 s or more. */
+	/* Few programs open a second connection late, so a program with one connection gets
+	 * baselines of the table counters only for its first transactions. */
 	BASELINES_WITHOUT_SECOND = 16,
 };
 
 #define EFFECTS_LOCKS \
 	(EFFECT_LOCKS_ROWS | EFFECT_LOCKS_TABLE | EFFECT_XACT_LOCK | EFFECT_SESSION_LOCK)
-/* The counters of the tables do not show these effects. */
+/* The server's table counters do not show DDL, LOCK TABLE or SET CONSTRAINTS. */
 #define EFFECTS_OPAQUE (EFFECT_DEFINES | EFFECT_LOCKS_TABLE | EFFECT_CONSTRAINTS)
 
 static const struct effects no_effects;
@@ -39,7 +40,8 @@ static bool has_waited(struct relay_client *c, const struct relay_client *other,
 
 /* ---- other connections ----------------------------------------------------------------------- */
 
-/* Asks whether the server's last user has written or locked.  Returns true once that is known. */
+/* Asks whether the connection that last used the server has written or locked anything.  Returns
+ * true once that is known. */
 static bool is_last_user_seen(struct relay_client *c)
 {
 	struct relay *r = c->relay;
@@ -147,10 +149,10 @@ static bool has_isolation(struct relay_client *c, const struct effects *e)
 
 /* ---- the turn -------------------------------------------------------------------------------- */
 
-/* A baseline keeps the tables of earlier transactions from counting for this one.  It costs more
- * than most messages do, so only the first message of a batch gets it as a precaution.  A later
- * message that fails without a baseline runs again alone, like any message that fails in a
- * batch. */
+/* A baseline reads the table counters, so that earlier transactions do not count for the next one.
+ * It costs more than most messages do, so only the first message of a batch gets it as a
+ * precaution.  A later message that fails without a baseline runs again alone, like any message
+ * that fails in a batch. */
 static bool needs_baseline(const struct relay_client *c)
 {
 	const struct relay *r = c->relay;
@@ -179,7 +181,7 @@ bool scheduler_admit(struct relay_client *c, const struct effects *e, const stru
 		return false;
 	context_choose(c, cursor);
 	bool is_ready = context_is_ready(c, known);
-	/* After an error of the program the server would skip the operations. */
+	/* A context switch waits for all answers, because the server skips it after an error. */
 	if (!is_ready && !server_has_answered(r))
 		return false;
 	r->turn = c;
@@ -229,7 +231,9 @@ void scheduler_note(struct relay_client *c, const struct effects *e, bool is_que
 	deeds->is_unseen = true;
 	if (is_query)
 		levels_mark(&r->levels, MARK_CALLED);
-	/* The server cannot tell whether these effects have happened; a rollback must undo them. */
+	/* The server does not report DDL, LOCK TABLE, SET CONSTRAINTS, NOTIFY or settings with
+	 * computed names.  The relay assumes that they happen, and that a rollback must undo
+	 * them. */
 	if ((e->flags & (EFFECTS_OPAQUE | EFFECT_NOTIFIES)) != 0 ||
 		dict_get(&e->settings, "") != NULL) {
 		deeds->is_holding = true;

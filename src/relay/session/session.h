@@ -16,27 +16,28 @@
 enum operation {
 	OP_SAVEPOINT,
 	OP_RELEASE,
-	OP_UNDO,      /* Rolls back to the savepoint, which stays. */
+	OP_UNDO,      /* Rolls back to the latest savepoint without releasing it. */
 	OP_READ_ONLY, /* Makes the transaction read-only until the savepoint ends. */
 	OP_IMMEDIATE, /* Runs deferred constraints and triggers. */
 	OP_BEGIN,
 	OP_COMMIT,
-	/* These count the savepoints that have written, before and after levels end. */
+	/* OP_COUNT counts the savepoints that have written.  OP_COUNT_AGAIN repeats the count after
+	 * savepoints have ended. */
 	OP_COUNT,
-	OP_COUNT_TABLES, /* Replaces OP_COUNT if writes inside the levels were undone. */
+	OP_COUNT_TABLES, /* Replaces OP_COUNT if writes inside the savepoints were undone. */
 	OP_COUNT_AGAIN,
 
 	/* The following operations leave the unnamed portal of a program alone. */
 	OP_DEFER,     /* Defers all deferrable constraints. */
 	OP_UNDEFER,   /* Restores the constraints that are INITIALLY IMMEDIATE. */
 	OP_SET,       /* Sets $1 to $2, or to its default for NULL, if the value differs. */
-	OP_FORCE,     /* Sets $1 to $2 in any case. */
+	OP_FORCE,     /* Sets the setting $1 to $2, even if it has that value already. */
 	OP_RESET,     /* Resets the role, and all settings that inboxd does not need. */
 	OP_SEQUENCES, /* Discards the values that currval and lastval return. */
 	OP_PIN,       /* Holds the session's advisory locks until the worker's transaction ends. */
 	OP_UNLOCK,
 	OP_GET,       /* Returns the name and the value of the setting $1. */
-	OP_STAMP,     /* Returns two texts that change with the results of the next two. */
+	OP_STAMP,     /* Returns fingerprints of the results of OP_FUNCTIONS and OP_FACTS. */
 	OP_FUNCTIONS, /* Returns the name, the enum use and the source of each function. */
 	OP_FACTS,     /* Returns which kinds of constraints and sequences exist. */
 	OP_TEMPORARY, /* Returns the oid of each visible temporary object, and a table's name. */
@@ -49,7 +50,7 @@ enum operation {
 
 /* ---- server.c -------------------------------------------------------------------------------- */
 
-/* The audience gets the server's answer to a message. */
+/* An audience says who gets the server's answer to a protocol message. */
 enum audience {
 	AUDIENCE_PROGRAM,
 	AUDIENCE_ERRORS, /* The program gets the answer only if it is an error. */
@@ -117,25 +118,25 @@ enum touch {
 struct table_use {
 	uint32_t oid;
 	uint64_t scans, writes;
-	bool has_write_lock, has_row_lock; /* The session holds these locks on the table. */
+	bool has_write_lock, has_row_lock; /* The session has locked the table or its rows. */
 	bool has_deferrable;               /* The table has deferrable constraints or triggers. */
 	unsigned touches;
 };
 
 struct tables_used {
-	struct table_use *tables; /* The array is owned, and sorted by oid. */
+	struct table_use *tables; /* The struct owns the array, which is sorted by oid. */
 	size_t n;
 };
 
 void tables_used_done(struct tables_used *f);
 
-/* Updates one table in `counters`, the server's last report, and returns the touches since that
- * report.  may_lock says that the statements in between may have locked rows. */
+/* Updates one table in `counters`, the server's last report, and returns the TOUCH_… flags for its
+ * use since then.  may_lock says that the statements in between may have locked rows. */
 unsigned tables_used_count(
 	struct tables_used *counters, const struct table_use *now, bool may_lock);
 void tables_used_add(struct tables_used *f, uint32_t oid, unsigned touches);
-/* Returns whether these touches might have had another result if the transaction that has used f
- * had a session of its own. */
+/* Returns whether the access `touches` to a table might have had another result if the transaction
+ * that has used the tables in f had a session of its own. */
 bool tables_used_conflicts(const struct tables_used *f, uint32_t oid, unsigned touches);
 
 /* Appends the OIDs of the tables as an array literal. */
@@ -151,14 +152,16 @@ void tables_used_add_oids(struct buf *text, const struct tables_used *f);
 
 /* Stands for the beginning of a transaction, or for a SAVEPOINT of the program. */
 struct savepoint {
-	char name[SQL_NAME_MAX];  /* The name is empty for the beginning. */
-	struct settings settings; /* A rollback restores these settings. */
-	bool has_merged;          /* Later writes now lie in a level of another connection. */
+	char name[SQL_NAME_MAX]; /* The entry for the beginning of a transaction has no name. */
+	/* Holds the settings that a rollback to the savepoint restores. */
+	struct settings settings;
+	/* Writes after the savepoint were released into a savepoint of another connection. */
+	bool has_merged;
 };
 
 /* Records what a transaction has done, as far as other connections are concerned. */
 struct deeds {
-	unsigned effects;       /* The bits are of enum effect. */
+	unsigned effects;       /* Holds the EFFECT_… flags of the transaction's statements. */
 	bool has_run;           /* A statement has taken the transaction's snapshot. */
 	bool is_unseen;         /* The server was not asked about the last statement yet. */
 	bool is_holding;        /* The transaction has writes or locks that a rollback must undo. */
@@ -176,12 +179,13 @@ struct transaction {
 	enum isolation isolation;
 	struct settings settings;
 	struct deeds deeds;
-	struct savepoint *savepoints; /* The array is owned, and empty before the beginning. */
+	/* The transaction owns the array, which is empty until the transaction begins. */
+	struct savepoint *savepoints;
 	size_t n_savepoints, cap;
 	bool has_levels;
 };
 
-/* Marks say what has happened in a level. */
+/* Marks say what has happened in a level, which is a savepoint at the server. */
 enum mark {
 	MARK_WROTE = 1,
 	MARK_CALLED = 2,          /* Functions may have been called, and may have written. */
@@ -197,16 +201,16 @@ struct level {
 };
 
 struct levels {
-	struct level *stack; /* The array is owned. */
+	struct level *stack; /* The struct owns the array of levels. */
 	size_t n, cap;
-	struct buf later;      /* Each byte is an enum operation. */
-	bool may_write;        /* Between messages this is false, and each level is read-only. */
-	bool is_read_only;     /* A level of this message is or was read-only. */
+	struct buf later;      /* Queues the unsent operations, one enum operation in each byte. */
+	bool may_write;        /* Programs may write during a message, but not between messages. */
+	bool is_read_only;     /* A savepoint of the current message is or was read-only. */
 	unsigned written;      /* Counts the levels with MARK_WROTE in the worker's transaction. */
-	unsigned shown;        /* The temporary tables of this connection have their real names. */
+	unsigned shown;        /* Says which connection's temporary tables have their real names. */
 	bool has_undone;       /* A level was rolled back since the last context_prepare. */
 	bool has_lost_cursors; /* A rollback has closed a cursor of another connection. */
-	const char *failure;   /* Unless this is NULL, the message must fail for this reason. */
+	const char *failure;   /* Says why the message must fail, or is NULL. */
 };
 
 void levels_done(struct levels *l);
@@ -217,18 +221,18 @@ void levels_later(struct levels *l, enum operation op);
  * because it only releases savepoints, which the end of the transaction does anyway. */
 bool levels_end(struct levels *l);
 
-/* Begins the transaction unless it has begun.  No level is made yet. */
+/* Begins the program's transaction unless it has begun.  The server gets no savepoint yet. */
 void levels_begin(struct transaction *t);
 void levels_forget_deeds(struct transaction *t);
 /* Releases the levels that keep this transaction from using the server. */
 void levels_make_way(struct levels *l, const struct transaction *t);
 /* Calls levels_make_way, and gives the transaction the top levels. */
 void levels_enter(struct levels *l, struct transaction *t);
-/* Notes what happens in the top level. */
+/* Adds a mark to the top level, which is the innermost savepoint at the server. */
 void levels_mark(struct levels *l, enum mark mark);
 bool levels_has_written(const struct levels *l, const struct transaction *t);
 
-/* These two end the transaction.  The caller must end its local settings. */
+/* After levels_commit or levels_rollback, the caller must end the transaction's local settings. */
 void levels_commit(struct levels *l, struct transaction *t);
 void levels_rollback(struct levels *l, struct transaction *t);
 /* Rolls back a transaction that the program has left open.  The server is asked whether functions
@@ -237,8 +241,9 @@ void levels_abandon(struct levels *l, struct transaction *t);
 /* Notes that a statement of the transaction has failed. */
 void levels_fail(struct levels *l, struct transaction *t);
 
-/* These return false if there are too many savepoints, or if no savepoint has this name.  For the
- * first two functions, the transaction must have the top levels or no levels. */
+/* SAVEPOINT fails if there are too many savepoints, and RELEASE and ROLLBACK TO fail for an unknown
+ * name; the functions then return false.  For SAVEPOINT and RELEASE, the transaction must have the
+ * top levels or no levels. */
 bool levels_savepoint(struct levels *l, struct transaction *t, const char *name);
 bool levels_release_to(struct levels *l, struct transaction *t, const char *name);
 bool levels_rollback_to(struct levels *l, struct transaction *t, const char *name);
@@ -247,7 +252,7 @@ bool levels_rollback_to(struct levels *l, struct transaction *t, const char *nam
 
 /* A hash of names holds the prepared statements, or the portals, of one connection. */
 struct name {
-	char *wire; /* The server knows this name.  It differs if two connections use one name. */
+	char *wire; /* The name at the server differs from `own` if two connections use one name. */
 	struct verb verb;       /* A portal has the verb of its statement. */
 	struct effects effects; /* Only the effects of a portal include called functions. */
 	/* PostgreSQL computes the rows of a cursor WITH HOLD at the commit.  Between the program's
@@ -259,7 +264,7 @@ struct name {
 	unsigned long number; /* Each connection numbers its Parse messages. */
 	UT_hash_handle hh;
 	size_t size;
-	uint8_t own[]; /* The program uses this name. */
+	uint8_t own[]; /* Holds the program's name for the statement or portal. */
 };
 
 /* Returns NULL for an unknown name. */
@@ -276,7 +281,7 @@ void names_forget(struct name **names, struct bytes own); /* An unknown name is 
 struct temp_tables {
 	struct temp_table {
 		uint32_t oid;
-		char on_commit; /* This is a letter ON_COMMIT_…, or '?' if the action is unknown. */
+		char on_commit; /* Holds a letter ON_COMMIT_…, or '?' if the action is unknown. */
 		bool is_absent; /* The table is dropped, but a rollback may bring it back. */
 	} * tables;
 	size_t n;
@@ -290,7 +295,8 @@ struct commit_actions {
 
 void temp_tables_done(struct temp_tables *t);
 
-/* These take the server's list of tables.  `created` is the member `tables` of struct effects. */
+/* After temp_tables_begin_list, call temp_tables_note for each table that the server lists.
+ * `created` is the member `tables` of struct effects. */
 void temp_tables_begin_list(struct temp_tables *t);
 void temp_tables_note(
 	struct temp_tables *t, uint32_t oid, const char *name, const struct dict *created);
@@ -299,7 +305,7 @@ void temp_tables_rollback(struct temp_tables *t);
 /* Collects the ON COMMIT actions of a commit.  Returns false if a table's action is unknown. */
 bool temp_tables_commit(struct temp_tables *t, struct commit_actions *actions);
 
-/* Appends the statement that executes the actions, and forgets the actions. */
+/* Appends the statement that executes the pending ON COMMIT actions, and forgets them. */
 void temp_tables_add_actions(struct buf *sql, struct commit_actions *actions);
 void temp_tables_forget_actions(struct commit_actions *actions);
 
@@ -325,7 +331,8 @@ bool inspect_settle(struct relay_client *c);
 void inspect_note_declaration(struct relay *r);
 bool inspect_settle_functions(struct relay_client *c);
 
-/* The next four functions send their queries at once. */
+/* inspect_catalog, inspect_default, inspect_baseline and inspect_session_locks send their queries
+ * at once. */
 
 /* Asks whether the catalog has changed, unless the last answer is recent. */
 void inspect_catalog(struct relay *r);
@@ -362,10 +369,11 @@ void context_commit(struct relay_client *c);
 /* Ends the context, outside a transaction, when the connection closes or sends DISCARD ALL. */
 void context_discard(struct relay_client *c);
 
-/* These note that the real transaction has ended, or that the worker has cleaned the session. */
+/* context_end_transaction notes that the worker's transaction has ended, and context_forget that
+ * the worker has cleaned the session. */
 void context_end_transaction(struct relay *r, enum previous previous);
 void context_forget(struct relay *r);
-/* Sends, at the beginning of a loan, what the server can do while the program starts. */
+/* When the worker lends its session, sends what the server can do while the program starts. */
 void context_take(struct relay *r);
 /* Sends what the worker and libpq need before they get the session back. */
 void context_give_back(struct relay *r);
@@ -379,8 +387,8 @@ void context_done(struct relay *r);
  * other.  So when a transaction stays idle, the next one is let in beside it.  From then on the
  * server is asked after each statement whether the two have used the same table. */
 
-/* Gives c the server, with its context and its levels on top, for a statement with the effects e.
- * e is NULL for a message that executes nothing, and `cursor` is NULL unless the statement uses
+/* Lets c use the server, with its context and its savepoints, for a statement with the effects e.
+ * `e` is NULL for a message that executes nothing, and `cursor` is NULL unless the statement uses
  * one.  Returns false if the caller must try again later. */
 bool scheduler_admit(struct relay_client *c, const struct effects *e, const struct name *cursor);
 
@@ -399,7 +407,8 @@ void scheduler_note(struct relay_client *c, const struct effects *e, bool is_que
 /* Returns whether the server's latest error is a conflict that the program must not see. */
 bool conflict_fails_message(const struct relay *r, struct relay_error e);
 
-/* Returns when the loan's short_wait_ms is over, or UINT64_MAX if that limit does not apply. */
+/* Returns the time at which the wait for the server exceeds short_wait_ms, or UINT64_MAX if that
+ * limit does not apply. */
 uint64_t conflict_deadline_ms(const struct relay *r);
 /* Fails the message after conflict_deadline_ms.  The caller cancels the statement. */
 void conflict_give_up(struct relay *r);

@@ -92,7 +92,8 @@ bool temp_tables_commit(struct temp_tables *t, struct commit_actions *actions)
 	"SELECT oid, relowner AS owner FROM pg_catalog.pg_class " \
 	"WHERE relnamespace = pg_catalog.pg_my_temp_schema() "
 
-/* DISCARD TEMP needs no privilege, so it is used if only these tables and their sequences exist. */
+/* DISCARD TEMP needs no privilege, so it is used if the only temporary objects are the tables to be
+ * dropped and their sequences. */
 void temp_tables_add_actions(struct buf *sql, struct commit_actions *actions)
 {
 	buf_addf(sql,

@@ -9,13 +9,13 @@
 
 struct function {
 	struct effects own;
-	struct effects all; /* If is_resolved, this includes the effects of all called functions. */
+	struct effects all; /* If is_resolved, `all` includes the effects of called functions. */
 	bool is_resolved;
-	char uses[8];    /* The string has each enum use at most once. */
-	unsigned search; /* This search was the last to reach the function. */
+	char uses[8];    /* Lists the function's letters USE_…, each at most once. */
+	unsigned search; /* Holds the number of the last search that reached the function. */
 	struct function *next_in_search;
 	UT_hash_handle hh;
-	char name[]; /* The name is normalized. */
+	char name[]; /* The function's name is stored in lower case, without non-ASCII bytes. */
 };
 
 static const struct bytes no_parameters;

@@ -11,7 +11,7 @@
 enum {
 	/* A limit on the bytes of a dictionary keeps the time of a scan linear. */
 	LIST_MAX = 8 << 10,
-	DEPTH_MAX = 3, /* Statements inside of literals are scanned to this depth. */
+	DEPTH_MAX = 3, /* Limits how deeply nested literals are scanned for statements. */
 };
 
 struct scan {
@@ -23,7 +23,7 @@ struct scan {
 	/* The depth is 0 in a statement of a program, and higher in procedural code. */
 	unsigned depth;
 	bool has_execute;
-	char table[SQL_NAME_MAX]; /* The statement creates this table, unless on_commit is NULL. */
+	char table[SQL_NAME_MAX]; /* Names the table being created, unless on_commit is NULL. */
 	const char *on_commit;
 };
 
@@ -31,7 +31,7 @@ static void scan(struct effects *e, struct bytes text, bool is_standard, unsigne
 
 /* ---- words ----------------------------------------------------------------------------------- */
 
-/* The keywords are separated by spaces. */
+/* Returns whether the word is in `keywords`, a list that is separated by spaces. */
 static bool is_any(struct bytes word, const char *keywords)
 {
 	size_t n;
@@ -128,7 +128,7 @@ static struct bytes read_qualified(struct sql_cursor *cursor)
 static void add_setting(struct effects *e, const char *name, const char *letters)
 {
 	struct bytes word = bytes_str(name);
-	/* These settings belong to inboxd, or do not outlast the transaction. */
+	/* Ignores inboxd's own settings, and settings that do not outlast the transaction. */
 	if (strncasecmp(name, "inboxd.", 7) == 0 ||
 		is_any(word,
 			"seed transaction_isolation "
@@ -267,7 +267,7 @@ static struct bytes value_of(const char *argument, struct bytes parameters)
 	struct bytes value = {0};
 	if (argument[0] != '$')
 		return bytes_str(argument);
-	(void)reader_bytes(&in, 2 * (size_t)reader_u16(&in)); /* This skips the format codes. */
+	(void)reader_bytes(&in, 2 * (size_t)reader_u16(&in)); /* Skips Bind's format codes. */
 	unsigned long number = strtoul(argument + 1, NULL, 10), n = reader_u16(&in);
 	for (unsigned long i = 0; i < number && number <= n; i++) {
 		uint32_t size = reader_u32(&in);

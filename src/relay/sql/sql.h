@@ -18,7 +18,7 @@ struct dict_entry {
 	const char *name, *value;
 };
 
-/* Advances *p, which is zero at first.  Returns false after the last entry. */
+/* Moves *p, which is zero at first, to the next entry.  Returns false after the last entry. */
 bool dict_next(const struct dict *list, struct dict_entry *p);
 #define DICT_EACH(list, p) for (struct dict_entry p = {0}; dict_next(list, &(p));)
 
@@ -65,14 +65,14 @@ struct verb {
 	bool has_chain;       /* The statement ends with AND CHAIN. */
 	bool is_held;         /* The cursor is declared WITH HOLD. */
 	bool is_default;      /* The statement sets a default for later transactions. */
-	bool is_local;        /* The default is set by SET LOCAL. */
-	bool is_reset;        /* The default is set by RESET, or by SET … TO DEFAULT. */
+	bool is_local;        /* SET LOCAL sets the default for later transactions. */
+	bool is_reset;        /* RESET or SET … TO DEFAULT resets the default for transactions. */
 	bool has_isolation;
 	enum isolation isolation;
 	enum access access;
-	const struct refusal *refusal; /* This is NULL unless the statement is unsupported. */
-	const char *tag;               /* The relay answers with this command tag. */
-	char name[SQL_NAME_MAX];       /* The name is empty if there is none, and for ALL. */
+	const struct refusal *refusal; /* Holds the error for an unsupported statement, or NULL. */
+	const char *tag;               /* Holds the command tag for the relay's own answer. */
+	char name[SQL_NAME_MAX];       /* Names the statement's object; is empty for none or ALL. */
 };
 
 struct verb verb_of(const struct sql_statement *s);
@@ -92,7 +92,7 @@ enum effect {
 	EFFECT_CREATES = 1 << 2,    /* The text creates, alters or drops any object. */
 	EFFECT_LOCKS_ROWS = 1 << 3, /* The text has FOR UPDATE or a similar clause. */
 	EFFECT_LOCKS_TABLE = 1 << 4,
-	EFFECT_XACT_LOCK = 1 << 5, /* This flag and the next two are about advisory locks. */
+	EFFECT_XACT_LOCK = 1 << 5, /* The text takes a transaction-level advisory lock. */
 	EFFECT_SESSION_LOCK = 1 << 6,
 	EFFECT_UNLOCKS = 1 << 7,
 	EFFECT_CURSORS = 1 << 8,     /* The text opens or closes a cursor. */
@@ -106,13 +106,13 @@ enum effect {
 };
 #define EFFECTS_ADVISORY (EFFECT_XACT_LOCK | EFFECT_SESSION_LOCK | EFFECT_UNLOCKS)
 
-/* These letters say how a setting is changed. */
+/* The letters SETS_… say how a setting is changed. */
 #define SETS_LOCAL "l"
 #define SETS_SESSION "s"
 #define SETS_SURELY "!"  /* The statement itself changes the setting, and not a function. */
 #define SETS_DEFAULT "d" /* The setting gets its default, as by RESET. */
 
-/* These letters say what a commit does to a temporary table. */
+/* The letters ON_COMMIT_… say what a commit does to a temporary table. */
 #define ON_COMMIT_PRESERVE "p"
 #define ON_COMMIT_DELETE "d"
 #define ON_COMMIT_DROP "x"
@@ -122,17 +122,18 @@ enum effect {
 /* Removes all bytes but ASCII from a name, so that the name is the same in every encoding. */
 void effects_keep_ascii(char *name);
 
-/* In these dictionaries, the name "" stands for all names that are computed at run time. */
+/* In the dictionaries of struct effects, the name "" stands for all names computed at run time. */
 struct effects {
-	unsigned flags;       /* The bits are of enum effect. */
+	unsigned flags;       /* Holds the EFFECT_… flags of the SQL text. */
 	bool is_conditional;  /* The text has CASE or WHERE, so a call may not happen. */
 	struct dict settings; /* Maps each changed setting to letters SETS_…. */
 	struct dict tables;   /* Maps each created table to letters ON_COMMIT_…. */
-	struct dict calls;    /* Has called functions, and written tables after EFFECTS_TABLE. */
-	struct dict bound;    /* Maps name to scope for each set_config with a parameter like $1. */
+	/* Lists the called functions, and the written tables with the prefix EFFECTS_TABLE. */
+	struct dict calls;
+	struct dict bound; /* Maps name to scope for each set_config with a parameter like $1. */
 };
 
-/* These add the effects of a text to e.  is_standard is standard_conforming_strings. */
+/* Adds the effects of an SQL text to e.  is_standard is standard_conforming_strings. */
 void effects_of_statement(struct effects *e, struct bytes text, bool is_standard);
 void effects_of_function(struct effects *e, struct bytes source);
 
@@ -163,9 +164,9 @@ enum use {
 
 struct call_graph {
 	struct function *functions; /* Functions of the same name share one entry of this hash. */
-	/* Each sums up the functions of one use. */
+	/* The effects of all functions are combined for each enum use except USE_NAMED. */
 	struct effects triggers, deferred, writes, always;
-	bool has_calls; /* Functions were added, and the four sums do not include them yet. */
+	bool has_calls; /* Functions were added that the combined effects do not include yet. */
 	unsigned n_searches;
 };
 
@@ -186,8 +187,8 @@ void call_graph_resolve_commit(struct call_graph *c, struct effects *ret);
  * to the server when the connection uses the server. */
 struct settings {
 	struct dict current;
-	struct dict session; /* These values hold after a commit. */
-	struct dict doubts;  /* It is unknown whether these settings hold after a commit. */
+	struct dict session; /* Holds the values of settings that remain after a commit. */
+	struct dict doubts;  /* Lists the settings that may or may not remain after a commit. */
 	/* The server may have settings whose names are not known. */
 	bool has_unknown_local, has_unknown_session;
 };

@@ -4,7 +4,8 @@
 
 #include <string.h>
 
-enum { TEXT_MAX = 8192 }; /* The worker stores less than this, and marks its own cut. */
+/* The worker truncates a statement's text to less than TEXT_MAX, and marks the truncation. */
+enum { TEXT_MAX = 8192 };
 
 struct record {
 	size_t first, size;
