@@ -14,9 +14,9 @@
 #include <uthash.h>
 
 enum {
-	END_MS = 3000,  /* A program has this long to exit after the end of its input. */
-	TERM_MS = 1000, /* A program has this long to exit after SIGTERM. */
-	TICK_MS = 50,   /* The time limits of calls are checked at this interval. */
+	END_MS = 3000,  /* Limits the wait for a program's exit after the end of its input. */
+	TERM_MS = 1000, /* Limits the wait for a program's exit after SIGTERM. */
+	TICK_MS = 50,   /* The time limits of calls are checked every TICK_MS. */
 	MOST_READS = 64,
 };
 
@@ -30,8 +30,8 @@ struct pending {
 	/* Without a ticket, concurrent_perform waits for the answer. */
 	struct inboxd_ticket *ticket;
 	uint64_t until_ms;
-	uint64_t offset;   /* The call's line begins here in all input of the program. */
-	struct buf answer; /* This stays empty if the program exits without answering. */
+	uint64_t offset;   /* Counts all bytes of the program's input before the call's line. */
+	struct buf answer; /* The answer stays empty if the program exits without answering. */
 	bool has_ended, was_sent;
 	UT_hash_handle hh;
 };
@@ -39,9 +39,9 @@ struct pending {
 struct concurrent {
 	int epoll_fd, timer_fd;
 	struct pending *unanswered; /* The oldest call comes first. */
-	size_t n_uncollected;       /* Counts answered and unanswered calls. */
+	size_t n_uncollected;       /* Counts the calls that the worker has not collected yet. */
 	uint64_t last_number;
-	uint64_t consumed; /* This many bytes have been removed from the input buffer. */
+	uint64_t consumed; /* Counts the bytes that were removed from the input buffer. */
 	bool is_ticking, awaits_room;
 	bool has_stray_answer;
 	char end[EXPLAIN_MAX]; /* Says why the program has ended, and is empty until then. */
@@ -229,7 +229,7 @@ int32_t concurrent_open(struct exec *x)
 	}
 	if (error == NULL)
 		return x->host->watch(x->call, c->epoll_fd, 1);
-	/* A daemon tries again, but a check must refuse the reload. */
+	/* If the program fails to start, a worker tries again, but a configuration check fails. */
 	return x->is_checking ? x->host->bad_option(x->call, "command", error)
 			      : x->host->retry(x->call, error, 0);
 }
@@ -290,7 +290,7 @@ int32_t concurrent_perform(struct exec *x)
 		.ticket = x->host->defer(x->call, p),
 		.until_ms = x->until_ms,
 		.offset = offset};
-	input->size--; /* The closing brace makes way for two more members. */
+	input->size--; /* Removes the closing brace, to add two members to the JSON object. */
 	buf_addf(input, ", \"call\": %" PRIu64 ", \"time_left_ms\": %" PRIu64 "}\n", p->number,
 		x->limit_ms);
 	HASH_ADD(hh, c->unanswered, number, sizeof p->number, p);

@@ -8,15 +8,15 @@
 #include <unistd.h>
 
 enum {
-	CANCEL_AFTER_MS = 50, /* A failed program's statement is cancelled after this time. */
+	CANCEL_AFTER_MS = 50, /* Delays the cancellation of a failed program's statement. */
 	/* PostgreSQL caches 64 subtransactions of a transaction.  With more of them all other
 	   sessions become slower. */
 	MOST_SAVEPOINTS = 50,
 	WATCH_LEAST_MS = 2,
 	WATCH_MOST_MS = 100,
 	WATCH_PART = 8,
-	PATIENCE_PART = 8, /* A patient connection waits for this part of handler_timeout. */
-	LOCK_PART = 2,     /* The worker's lock_timeout is this part of handler_timeout. */
+	PATIENCE_PART = 8, /* A long wait for another connection is handler_timeout / 8. */
+	LOCK_PART = 2,     /* The worker's lock_timeout is handler_timeout / 2. */
 };
 
 static void trace(void *arg, struct bytes statement, struct bytes outcome)
@@ -64,7 +64,8 @@ bool exec_begin(struct exec *x)
 	relay_set_trace(x->sockets.relay, is_watched ? trace : NULL, x);
 	exec_take_session(x, conn);
 	x->begun_ms = clock_ms();
-	/* A quick message ends before the first check for a bypass, so some begin with a check. */
+	/* A quick message ends before the first check for connections that bypass the relay, so
+	 * some messages begin with that check. */
 	bool is_due = x->is_long_running &&
 		(x->has_bypassed || x->begun_ms >= x->watched_ms + WATCH_MOST_MS);
 	x->watch_at_ms = x->begun_ms + (is_due ? 0 : WATCH_LEAST_MS);
@@ -132,7 +133,8 @@ static int32_t say_broken(struct exec *x)
 		program_end(&x->program);
 		_exit(EX_SOFTWARE);
 	}
-	sockets_drop_connections(&x->sockets); /* Otherwise the program would wait forever. */
+	/* A program whose connections stayed open would wait forever for the lost session. */
+	sockets_drop_connections(&x->sockets);
 	sockets_release(&x->sockets);
 	return x->host->lost(
 		x->call, report->sqlstate[0] != '\0' ? report->sqlstate : NULL, report->reason);
@@ -144,8 +146,8 @@ int32_t exec_take_back(struct exec *x, bool is_good)
 	bool is_late = !finish_statements(x, is_good) && is_good;
 	relay_end(relay);
 	while (!is_broken(x) && !relay_is_quiet(relay)) {
-		/* Without a program only the server must answer.  The supervisor ends this process
-		 * if that takes too long. */
+		/* After the program has ended, the wait for the server has no time limit.  The
+		 * supervisor ends a worker that waits too long. */
 		if (x->program.pid == 0 || clock_ms() < x->until_ms) {
 			(void)exec_move(x, x->program.pid != 0 ? x->until_ms : UINT64_MAX);
 			continue;

@@ -10,10 +10,10 @@
 #include <sys/types.h>
 
 struct bypass {
-	struct in6_addr address; /* This is the server's address, with IPv4 mapped to IPv6. */
-	uint16_t port;           /* If the server's port is unknown, this is 0. */
+	struct in6_addr address; /* Holds the server's address, with IPv4 mapped to IPv6. */
+	uint16_t port;           /* Holds the server's port, or 0 if the port is unknown. */
 	bool is_local;           /* The server has a Unix socket or a loopback address. */
-	struct buf harmless;     /* Lists the inodes of sockets with other peers. */
+	struct buf harmless;     /* Lists the inodes of sockets that do not lead to the server. */
 };
 
 /* server_fd is the worker's own connection to the server. */

@@ -15,7 +15,7 @@ enum {
 	OWN_FDS = 4,
 	PORT_FD = OWN_FDS + 2,
 	EVENTS_AT_ONCE = 16,
-	MOST_MOVES = 100, /* A limit is needed because a program may never pause. */
+	MOST_MOVES = 100, /* Limits the reading from a program that never stops writing. */
 };
 
 static void take_output(struct exec *x, bool has_output, bool has_errors)
@@ -106,7 +106,8 @@ static void attach(const struct exec *x, const char *name, struct bytes text)
 void exec_attach(struct exec *x)
 {
 	struct bytes statement, error;
-	take_output(x, false, true); /* A stack trace comes just before the answer. */
+	/* The program may have written a stack trace to standard error just before its answer. */
+	take_output(x, false, true);
 	attach(x, "output", output_tail(&x->output));
 	if (!relay_last_failure(x->sockets.relay, &statement, &error))
 		return;

@@ -41,7 +41,8 @@ int32_t exec_say_stopped(struct exec *x, bool was_impatient)
 		return x->host->lost(x->call, "57P01", report->reason);
 	if (relay_is_conflict(report->cause))
 		return x->host->failed(x->call, report->sqlstate, report->reason);
-	/* The relay has learnt from earlier messages not to wait, but this one may have threads. */
+	/* Earlier messages have shortened the wait of one connection for another.  The current
+	 * message may use threads and need the full wait, so it runs again. */
 	if (report->reason != NULL && was_impatient && x->loan.may_repeat &&
 		x->loan.transaction != 0)
 		return x->host->repeat(x->call, (int32_t)x->loan.isolation, report->reason);

@@ -23,8 +23,8 @@ static bool is_text(struct inboxd_value value)
 	return utf8_is_valid(bytes_of(value.data, value.size));
 }
 
-/* JSON strings are Unicode.  Bodies and values of headers have another form for other bytes;
- * elsewhere message_json writes such a byte as \xNN.  Returns what was changed so, or NULL. */
+/* Returns an error text if the routing key, a property or a header name is not valid text, and
+ * otherwise NULL.  In those fields, message_json would write an invalid byte as \xNN. */
 static const char *find_changed(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	static const char *const sources[] = {"routing_key", "message_id", "property:content_type",
@@ -140,11 +140,11 @@ static bool read_word(struct bytes word, int32_t *ret)
 	return false;
 }
 
-/* The next two functions return an error text, or NULL on success. */
+/* read_outcome and read_additions return an error text, or NULL on success. */
 
 static const char *read_outcome(const struct json *v, int32_t *ret)
 {
-	/* These two outcomes count only in JSON: a program may print the bare words for people. */
+	/* "duplicate" and "mismatch" count only in JSON: the bare words may be log output. */
 	if (is_string(v, "duplicate"))
 		*ret = RESULT_DUPLICATE;
 	else if (is_string(v, "mismatch"))
@@ -234,7 +234,7 @@ static const char *const names[] = {
 struct outgoing {
 	struct buf value[N_MEMBERS];
 	bool has[N_MEMBERS];
-	char wrong[160]; /* This error text is empty for a valid message. */
+	char wrong[160]; /* Says why the outgoing message is invalid, or is empty. */
 };
 
 static void auto_outgoing(struct outgoing *o)

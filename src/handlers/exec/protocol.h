@@ -17,22 +17,22 @@ enum line_kind {
 /* The JSON members point into the line, and are absent if the line lacks them. */
 struct answer {
 	enum line_kind kind;
-	uint64_t protocol; /* Only LINE_HELLO has this member and the next. */
+	uint64_t protocol; /* Only LINE_HELLO sets `protocol` and is_concurrent. */
 	bool is_concurrent;
 
-	int32_t result;      /* This is a result of inboxd/handler.h, or RESULT_…. */
-	const char *invalid; /* An invalid answer has this error text, and INBOXD_RETRY. */
+	int32_t result;      /* Holds a result code of inboxd/handler.h, or a RESULT_… code. */
+	const char *invalid; /* Says why the answer is invalid; `result` is then INBOXD_RETRY. */
 	struct json reason, value;
 
-	/* These members are read only after the handshake. */
+	/* An answer can publish, warn, delay or await the commit only after the handshake. */
 	struct json publish, warning;
 	uint64_t delay_ms;
 	bool awaits_commit;
 
-	/* Only concurrent.c uses these members. */
-	uint64_t call;            /* This is 0 if the answer names no call. */
-	bool has_outcome;         /* The outcome is one that every program may give. */
-	bool is_unknown, is_busy; /* These outcomes are valid only with `concurrency`. */
+	/* Only concurrent.c uses the call number and the flags for the outcome. */
+	uint64_t call;            /* The call number is 0 if the answer names no call. */
+	bool has_outcome;         /* The answer's outcome is valid without `concurrency`, too. */
+	bool is_unknown, is_busy; /* The outcomes "unknown" and "busy" need `concurrency`. */
 };
 
 /* Parses a line of standard output.  After the handshake, only JSON objects are answers. */

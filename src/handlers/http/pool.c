@@ -24,7 +24,7 @@ struct pool {
 	pthread_t thread;
 	bool has_thread;
 
-	/* Only the worker's thread uses these members. */
+	/* Only the worker's thread uses `all` and `spare`. */
 	struct buf all; /* Holds an owning pointer to each request. */
 	struct request *spare;
 
@@ -32,11 +32,11 @@ struct pool {
 	struct request *handed;
 	bool must_end;
 
-	/* Only the pool's thread uses these members. */
+	/* Only the pool's thread uses `multi`, `peers`, `waiting` and timer_ms. */
 	CURLM *multi;
 	struct request_peers peers;
 	struct request *waiting;
-	uint64_t timer_ms; /* libcurl must be called at this time, unless it is UINT64_MAX. */
+	uint64_t timer_ms; /* Says when libcurl must be called next; UINT64_MAX means never. */
 };
 
 /* ---- the thread ------------------------------------------------------------------------------ */

@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <sys/socket.h>
 
-enum { ALERT_BYTES = 24 }; /* A TLS record with an alert has this size; a ticket is longer. */
+enum { ALERT_BYTES = 24 }; /* A TLS alert record has 24 bytes; a session ticket is longer. */
 
 static const char no_pem[] = "the file has no certificate in PEM (-----BEGIN CERTIFICATE-----)";
 
@@ -67,8 +67,8 @@ void tls_check_certificate(const struct inboxd_host *host, struct inboxd_call *c
 
 bool tls_is_refusal(const char *error)
 {
-	/* libcurl has no codes for alerts.  The last text matches "required", "expired" and
-	 * more. */
+	/* libcurl has no error codes for TLS alerts.  The prefix "alert certificate " matches the
+	 * alerts "required", "expired" and more. */
 	static const char *const alerts[] = {"alert unknown ca", "alert access denied",
 		"alert bad certificate", "alert unsupported certificate", "alert certificate "};
 	for (size_t i = 0; i < sizeof alerts / sizeof alerts[0]; i++)

@@ -8,7 +8,7 @@
 #include <curl/curl.h>
 #include <stdbool.h>
 
-/* These warn if the readable file of tls.ca, or of tls.cert and its key, has the wrong content. */
+/* The checks warn if a readable file of tls.ca, tls.cert or its key has the wrong content. */
 void tls_check_authorities(const struct inboxd_host *host, struct inboxd_call *call);
 void tls_check_certificate(const struct inboxd_host *host, struct inboxd_call *call);
 
