@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-// Runs consumers under inboxd.  Import this before anything slow, because the import sends the handshake.
+// Runs consumers under inboxd.  Import the package before anything slow: the import sends the handshake.
 
 /** The AMQP properties have the same names as in amqplib. */
 export interface Properties {
@@ -21,11 +21,11 @@ export interface Properties {
 export type Headers = Record<string, unknown>;
 
 export interface PublishOptions extends Properties {
-  /** If this is omitted, the default exchange is used, for which the routing key is the name of a queue. */
+  /** Without `exchange`, the default exchange is used, for which the routing key is the name of a queue. */
   exchange?: string;
   headers?: Headers;
   delayMs?: number;
-  /** Messages with the same value are published in order. */
+  /** Messages with the same orderKey are published in order. */
   orderKey?: string;
   /** If true, the message is a reply, and is dropped if its queue is gone. */
   answer?: boolean;
@@ -35,7 +35,7 @@ export interface PublishOptions extends Properties {
 
 export interface Message {
   readonly key: string | undefined;
-  /** Pass this key on to other systems.  It is the same in every attempt. */
+  /** Pass the idempotency key on to other systems.  It is the same in every attempt. */
   readonly idempotencyKey: string | undefined;
   /** Attempts count from 1. */
   readonly attempt: number;

@@ -6,11 +6,11 @@ import type { CustomTransportStrategy, RmqOptions, Serializer } from '@nestjs/mi
 export type InboxdOptions = NonNullable<RmqOptions['options']> & {
   /** Executes the query on the application's connection, and returns its only value.  No providers are searched. */
   probe?: (query: string) => unknown;
-  /** The connections of these providers are not checked, because they are to other databases. */
+  /** Names the providers whose connections are not checked, because they lead to other databases. */
   except?: string[];
 };
 
-/** Pass this server as `strategy` in place of Transport.RMQ. */
+/** Pass an InboxdServer as `strategy` in place of Transport.RMQ. */
 export class InboxdServer implements CustomTransportStrategy {
   constructor(options?: InboxdOptions);
   listen(callback: () => void): Promise<void>;

@@ -18,9 +18,9 @@ final class Channel
     private const EX_CONFIG = 78;
 
     private static ?self $open = null;
-    /** inboxd is waiting for the answer to this message. */
+    /** Holds the message for which inboxd awaits an answer. */
     private ?Message $message = null;
-    /** @var list<string> These messages, encoded as JSON, are published with the answer. */
+    /** @var list<string> Holds the outgoing messages, as JSON, that are published with the answer. */
     private array $outbox = [];
 
     /** @param array<string, mixed> $consumer is the decoded variable INBOXD_CONSUMER. */
@@ -39,12 +39,12 @@ final class Channel
                 . ' with handler: exec and options.long_running: true');
         }
         self::write(Json::encode(['inboxd' => 'hello', 'protocol' => self::PROTOCOL]));
-        // All that PHP prints, also its warnings, goes through this buffer.
+        // All that PHP prints, also its warnings, is redirected to standard error.
         ob_start(static function (string $text): string {
             fwrite(STDERR, $text);
             return '';
         }, 1);
-        // PHP usually leaves $_ENV empty, and a file .env may have replaced the address.
+        // PHP usually leaves $_ENV empty, and a file .env may have replaced inboxd's DATABASE_URL.
         if (($url = getenv('DATABASE_URL')) !== false) {
             $_ENV['DATABASE_URL'] = $_SERVER['DATABASE_URL'] = $url;
         }

@@ -11,7 +11,7 @@ final class Message
 {
     /** The key is null only if the consumer handles messages without a key. */
     public readonly ?string $key;
-    /** Pass this key on to other systems. It is the same in every attempt. */
+    /** Pass the idempotency key on to other systems. It is the same in every attempt. */
     public readonly ?string $idempotencyKey;
     /** Attempts count from 1. */
     public readonly int $attempt;
@@ -66,7 +66,7 @@ final class Message
      * @param array<string, mixed> $headers
      * @param array<string, int|string|bool> $properties with 'mandatory' => false the message needs no subscriber
      * @param float $delay in seconds
-     * @param ?string $orderKey messages with the same one are published in the order of their commits
+     * @param ?string $orderKey messages with the same order key are published in the order of their commits
      */
     public function publish(
         string $routingKey,

@@ -37,7 +37,7 @@ const LIBRARIES = [{
 /** @param {unknown} object */
 function libraryOf(object) {
   try {
-    // A proxy may have every member.
+    // A Proxy that returns a value for every property would look like a database connection.
     if (!object || /** @type {any} */ (object).inboxdHasNoSuchMember) return undefined;
     return LIBRARIES.find(library => library.is(object));
   } catch {
@@ -47,7 +47,7 @@ function libraryOf(object) {
 
 /**
  * @param {any} container
- * @returns {Map<unknown, string>} each connection, with the name of the provider that is it or else holds it
+ * @returns {Map<unknown, string>} each connection, with the name of the provider that is or holds the connection
  */
 function findConnections(container) {
   const providers = [...container.getModules().values()]

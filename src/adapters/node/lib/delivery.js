@@ -7,7 +7,7 @@ const { finishStatements } = require('./statements.js');
 
 /** @typedef {import('./message.js').Message} Message */
 
-/** These methods of amqplib's channel are refused, because they need a broker. */
+/** Lists the methods of amqplib's channel that are refused because they need a broker. */
 const REFUSED = `assertQueue checkQueue deleteQueue purgeQueue bindQueue unbindQueue assertExchange checkExchange
   deleteExchange bindExchange unbindExchange consume cancel get prefetch recover close`.split(/\s+/);
 
@@ -93,9 +93,9 @@ class Delivery {
   hasErrorReply = false;
   /** @type {{requeue: boolean} | undefined} */
   nack;
-  /** @type {unknown} The handler threw this, before a filter turned it into "Internal server error". */
+  /** @type {unknown} Holds what the handler threw, before a filter turned it into "Internal server error". */
   exception;
-  /** @type {{error: unknown} | undefined} This error has reached the transport. */
+  /** @type {{error: unknown} | undefined} Holds the error that has reached Nest's transport. */
   failure;
 
   /** @param {Message} message */

@@ -45,9 +45,9 @@ class Message {
   hooks = [];
   /** @type {string | undefined} */
   warning;
-  /** @type {Reject | undefined} This error fails the message even if the handler catches it. */
+  /** @type {Reject | undefined} A refused call fails the message even if the handler catches the error. */
   refusal;
-  /** @type {any} A framework keeps its state for this message here. */
+  /** @type {any} Holds a framework's own state for the message. */
   delivery;
   isRunning = false;
   #hasOutbox;
@@ -80,7 +80,7 @@ class Message {
     try {
       return JSON.parse(this.text());
     } catch {
-      throw new Reject('the body is not JSON'); // The parser's own error would quote the body.
+      throw new Reject('the body is not JSON'); // The error of JSON.parse would quote the body.
     }
   }
 

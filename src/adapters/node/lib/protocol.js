@@ -132,7 +132,7 @@ function findPackage(name) {
     try {
       return find();
     } catch {
-      // The package may be in the next place.
+      // A failed lookup is not an error: the package may be installed beside the adapter, or not at all.
     }
   }
   return undefined;

@@ -57,7 +57,7 @@ function attach(server) {
 class InboxdServer extends ServerRMQ {
   /** @type {any} */
   application;
-  /** @type {Delivery} This delivery is being handled. */
+  /** @type {Delivery} Holds the delivery whose handler is running. */
   #delivery = /** @type {any} */ (undefined);
   #consumer;
 

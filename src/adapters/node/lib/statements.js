@@ -8,7 +8,8 @@ const { findPackage, shared } = require('./protocol.js');
 const clients = new Set();
 
 /**
- * Only a call that returns a promise is sure to come in the context of its own message.
+ * Warns of a statement that runs after its message is done.  Only a call of pg that returns a promise is sure
+ * to run in the async context of its own message.
  * @param {unknown} result
  */
 function warnIfLate(result) {

@@ -51,7 +51,7 @@ final class Delivery extends \AMQPEnvelope
         return $this->message->exchange;
     }
 
-    /** Symfony fails a redelivered message, because its work may be done. Here that work was rolled back. */
+    /** Symfony fails a redelivered message, because its work may be done. inboxd has rolled that work back. */
     public function isRedelivery(): bool
     {
         return false;

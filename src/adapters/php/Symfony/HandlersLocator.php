@@ -25,7 +25,7 @@ final class HandlersLocator implements HandlersLocatorInterface
 
     public function getHandlers(Envelope $envelope): iterable
     {
-        // Without this stamp Symfony lets a batch handler finish at once.
+        // Without an AckStamp, Symfony lets a batch handler finish at once.
         if (!Channel::isOpen() || $envelope->last(AckStamp::class) === null) {
             return $this->inner->getHandlers($envelope);
         }

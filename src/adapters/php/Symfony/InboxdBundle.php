@@ -16,7 +16,8 @@ final class InboxdBundle extends Bundle
 {
     public function __construct()
     {
-        // The handshake precedes the container's compilation. argv is checked, as child processes inherit the variable.
+        // The handshake precedes the container's compilation. The command in argv is checked, because child
+        // processes inherit INBOXD_PROTOCOL.
         if (getenv('INBOXD_PROTOCOL') !== false && in_array(ConsumeCommand::NAME, $_SERVER['argv'] ?? [], true)) {
             Channel::open();
         }
@@ -24,7 +25,7 @@ final class InboxdBundle extends Bundle
 
     public function build(ContainerBuilder $container): void
     {
-        // This pass must run after Messenger's own pass, which creates the locators of handlers.
+        // ServicesPass must run after Messenger's compiler pass, which creates the locators of handlers.
         $container->addCompilerPass(new ServicesPass(), PassConfig::TYPE_BEFORE_OPTIMIZATION, -100);
     }
 }

@@ -45,9 +45,9 @@ final class OutboxConnection extends Connection
             }
         }
         $headers += $attributes['headers'] ?? [];
-        // The outbox sets these headers itself, from the message that is being handled.
+        // The outbox sets inboxd-consumer and inboxd-key itself, from the message that is being handled.
         unset($headers['inboxd-consumer'], $headers['inboxd-key']);
-        // The routing key of a retry is the queue. Symfony calls the way to a failure transport a retry, too.
+        // The routing key of a retry is the queue. Symfony marks a message for a failure transport as a retry, too.
         $isRetry = $amqpStamp?->isRetryAttempt() && ($delayInMs > 0 || $this->consumer->address() === $this->address);
         $message->publish(
             $amqpStamp?->getRoutingKey() ?? $this->address->routingKey,

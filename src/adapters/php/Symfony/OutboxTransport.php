@@ -70,7 +70,7 @@ final class OutboxTransport extends Transport implements QueueReceiverInterface
         $this->setUp();
         $outgoing = $envelope;
         if (($received = $envelope->last(AmqpReceivedStamp::class)) !== null) {
-            // Symfony would copy both ids: the retry would be a duplicate, or be refused for a foreign user_id.
+            // Symfony would copy message_id and user_id, so the retry would be a duplicate or be refused.
             $fresh = ['message_id' => self::idAfter($received), 'user_id' => ''];
             $outgoing = $envelope->with(AmqpStamp::createWithAttributes($fresh, $envelope->last(AmqpStamp::class)));
         }

@@ -18,7 +18,7 @@ use Symfony\Component\Messenger\Transport\TransportInterface;
  */
 class Transport implements TransportInterface, MessageCountAwareInterface
 {
-    /** @param null|\Closure(): ?string $findObstacle is asked until it finds none, because a probe may fail once */
+    /** @param null|\Closure(): ?string $findObstacle is called until it returns null, because a probe may fail once */
     public function __construct(
         protected readonly string $name,
         protected readonly TransportInterface $own,

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Runs consumers under inboxd.  Import this before anything slow, because the import sends the handshake."""
+"""Runs consumers under inboxd.  Import the package before anything slow: the import sends the handshake."""
 from . import channel
 from .message import Message, Reject, Retry
 from .serving import serve

@@ -24,7 +24,7 @@ def _read(value: Any) -> Any:
         return read_table(value if content is None else content)
     if kind.endswith("base64"):
         return base64.b64decode(value["$value"])
-    if kind == "timestamp" and value["$value"] < 2 ** 37:  # A larger number is not a time in seconds.
+    if kind == "timestamp" and value["$value"] < 2 ** 37:  # A timestamp from 2 ** 37 on is not in seconds.
         return datetime.fromtimestamp(value["$value"], timezone.utc)
     if kind == "decimal":
         return Decimal(str(content))

@@ -39,7 +39,7 @@ class Message:
         self.properties: dict[str, Any] = sent["properties"]
         self.headers: dict[str, Any] = read_table(sent.get("headers", {}))
         self.body: bytes = sent["body"].encode() if "body" in sent else base64.b64decode(sent.get("body_base64", ""))
-        # These attributes collect the handler's requests until the answer is sent to inboxd.
+        # The message collects the handler's requests until the answer is sent to inboxd.
         self.outgoing: list[dict[str, Any]] = []
         self.hooks: list[Callable[[], object]] = []
         self.warning: str | None = None

@@ -20,14 +20,14 @@ from celery.canvas import Signature
 
 from . import running
 
-# These modules, types and single functions are written in C and have no side effects.
+# PURE lists the modules, types and functions that are written in C and have no side effects.
 PURE = frozenset("""
     builtins.str builtins.bytes builtins.int builtins.float builtins.tuple builtins.frozenset builtins.dict.get
     builtins.dict.items builtins.dict.keys builtins.dict.values builtins.dict.copy builtins.abs builtins.all
     builtins.any builtins.format builtins.getattr builtins.hasattr builtins.isinstance builtins.issubclass builtins.len
     builtins.max builtins.min builtins.repr builtins.round builtins.sorted builtins.sum datetime decimal math time.time
     """.split())
-# These packages, modules and single functions are not watched, because running them twice is harmless.
+# The profiler ignores the packages, modules and functions in TRUSTED, because running them twice is harmless.
 TRUSTED = tuple(f"{name}." for name in """
     importlib logging json uuid enum datetime celery.canvas celery.local.__getattr__ celery.local._get_current_object
     celery.app.task.s celery.app.task.si celery.app.task.signature celery.app.task.delay celery.app.task.apply_async
@@ -37,7 +37,7 @@ TRUSTED = tuple(f"{name}." for name in """
 WRITING = frozenset("""
     __set__ apply create acreate update delete bulk_create bulk_update get_or_create update_or_create add
     remove set clear save open raw select_for_update""".split())
-# Code with these opcodes changes objects, or could catch the exception that stops it.
+# A hook with an opcode in IMPURE changes objects, or could catch the exception that stops it.
 IMPURE = frozenset("""
     STORE_ATTR STORE_SUBSCR STORE_SLICE STORE_GLOBAL DELETE_ATTR DELETE_SUBSCR DELETE_GLOBAL PUSH_EXC_INFO SETUP_FINALLY
     SETUP_WITH""".split())

@@ -30,7 +30,7 @@ def is_within(backend: Any) -> bool:
 class Results:
     def __init__(self, app: Any, queue: str, is_trial: bool) -> None:
         self.app, self.queue, self.is_trial = app, queue, is_trial
-        # These calls store the results of the running task after its transaction has ended.
+        # The calls in after_commit and after_rollback store the task's results after its transaction has ended.
         self.after_commit: list[Callable[[], object]] = []
         self.after_rollback: list[Callable[[], object]] = []
 

@@ -10,8 +10,8 @@ latest: Message | None = None
 task: Any = None
 is_committed = False  # The task has ended, and its after-commit hooks may be running.
 is_storing = False  # A result is being written in the message's transaction.
-sent_before_hooks = 0  # This many messages were sent before the first deferred hook.
-replaced: list[str] = []  # The tasks with these ids, this one or its predecessors, have called replace.
+sent_before_hooks = 0  # Counts the messages that were sent before the first deferred hook.
+replaced: list[str] = []  # Lists the ids of the running task and its predecessors, if they called replace().
 
 
 def message() -> Message | None:

@@ -17,7 +17,7 @@ PROPERTIES = ("correlation_id", "reply_to", "expiration", "message_id", "type", 
               "delivery_mode")
 # A replacement task inherits the id of the replaced task, so OWN_ID becomes its key.  REPLACED lists such ids.
 OWN_ID, REPLACED = "inboxd-id", "inboxd-replaced"
-# Celery copies the headers of a message to its retry, but these headers belong to one message only.
+# Celery copies the headers of a message to its retry, but the headers in NOT_COPIED belong to one message only.
 NOT_COPIED = ("inboxd-consumer", "inboxd-key", OWN_ID, REPLACED)
 SEND_HELD = "inboxd.send_held"
 HELD_S = 60

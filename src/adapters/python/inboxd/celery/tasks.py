@@ -57,7 +57,7 @@ class Tasks:
         self.results = Results(app, consumer["queue"], consumer["trial"])
         hooks.install()
         self.tracers: dict[str, Callable[..., Any]] = {}
-        # These attributes record what the application writes and sends after the running task has failed.
+        # The adapter records what the application writes and sends after the running task has failed.
         self.watching = contextlib.ExitStack()
         self.sent_before_failure = 0
         self.has_recorded_failure = False
@@ -84,7 +84,7 @@ class Tasks:
                 self.conclude(message, request.task, self.execute(request))
         except Exception as error:
             running.is_committed = True
-            message.is_over = True  # From now on, messages go straight to the broker.
+            message.is_over = True  # After the failure, new messages go straight to the broker.
             if isinstance(error, Reject) and not message.is_batched:
                 for store in self.results.after_rollback:
                     store()
@@ -150,7 +150,7 @@ class Tasks:
         if state != states.FAILURE:
             return
         if signals.setup_logging.receivers or not self.app.conf.worker_hijack_root_logger:
-            print(traced.retval.traceback, file=sys.stderr)  # The application's log may go elsewhere.
+            print(traced.retval.traceback, file=sys.stderr)  # The application may not log to standard error.
         if isinstance(error, tuple(task.throws)):
             return
         has_sent = any("answer" not in each["properties"] for each in message.outgoing[self.sent_before_failure:])
