@@ -275,6 +275,7 @@ static enum source_result read_event(const struct source *s, const struct source
 #define SENT_BODY "sent_body", read_body, ANY_BODY | SOURCE_IS_AS_SENT
 #define DECODED_BODY "decoded_body", read_body, ANY_BODY | SOURCE_NEEDS_BODY
 
+/* clang-format off */
 const struct source_type source_types[] = {
 	{"property:", read_property, 0, TAKES_PROPERTY},
 	{"header:", read_header, 0, TAKES_HEADER},
@@ -286,9 +287,9 @@ const struct source_type source_types[] = {
 	{SENT_BODY},
 	{DECODED_BODY},
 	{"first:", read_first, 0, TAKES_SOURCES},
-	/* The source is named like its property. */
-	{"message_id", read_property, 0, TAKES_PROPERTY},
+	{"message_id", read_property, 0, TAKES_PROPERTY}, /* This name is also the property's. */
 };
+/* clang-format on */
 const size_t n_source_types = COUNT(source_types);
 
 const struct source source_of_body = {{BODY}};
