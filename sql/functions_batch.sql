@@ -12,7 +12,7 @@ CREATE OR REPLACE FUNCTION @schema@.catalog_facts(p_functions text,
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET jit = off AS $$
 DECLARE
   -- This pattern leads from WHEN to one of its conditions.  Only a comment between them may have a semicolon.
-  v_when CONSTANT text := '\mwhen\M(?:[^;]|--[^\n]*|/\*(?:[^*]|\*+[^*/])*)*\m';
+  v_when CONSTANT text := '\mwhen\M(?:[^;]|--[^\n]*\n|/\*(?:[^*]|\*+[^*/])*\*+/)*\m';
 BEGIN
   has_cached_sequences := @CATALOG_HAS_CACHED_SEQUENCES@;
 

@@ -242,6 +242,10 @@ START_TEST(functions_are_read_again_after_each_change_and_only_then)
 		 "'BEGIN EXCEPTION WHEN /* a; b */ no_data_found -- c; d\n"
 		 "OR query_canceled THEN END'",
 			"2"},
+		{"CREATE OR REPLACE FUNCTION f() RETURNS void LANGUAGE plpgsql AS $$ BEGIN "
+		 "PERFORM CASE WHEN true THEN 'image/*' ELSE '--' END; PERFORM 'query_canceled'; "
+		 "EXCEPTION WHEN unique_violation THEN END $$",
+			"0"},
 		{"CREATE TABLE t ()", ""},
 		{"DROP FUNCTION f", "0"},
 	};
