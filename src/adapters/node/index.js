@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // Exports the library for consumers without a framework; index.d.ts describes it.
 'use strict';
-const { greet } = require('./lib/protocol.js');
+const { greet } = require('./lib/process.js');
 
 greet();
 

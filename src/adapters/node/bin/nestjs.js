@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: MIT
 // Runs the main file of a Nest application with inboxd in place of Transport.RMQ.
 'use strict';
-const { describe, findPackage, refuseToStart, requireInboxd, shared } = require('../lib/protocol.js');
+const { describe, findPackage, refuseToStart, requireInboxd, shared } = require('../lib/process.js');
 
 requireInboxd();
 process.env.NO_COLOR ??= '1'; // Nest colours its log even in a pipe.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // Redirects what Nest's client sends from a handler to the outbox.  Outside handlers the client is unchanged.
 'use strict';
-const { describe, shared } = require('./protocol.js');
+const { describe, shared } = require('./process.js');
 const { context, currentMessage } = require('./serve.js');
 
 /**

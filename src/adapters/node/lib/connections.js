@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // Finds the database connections among the providers of a Nest application, and checks that they go through inboxd.
 'use strict';
-const { refuseToStart } = require('./protocol.js');
+const { refuseToStart } = require('./process.js');
 const { checkConnection } = require('./serve.js');
 
 /**

@@ -2,7 +2,7 @@
 // Records what Nest and its handlers do with one message, and derives the outcome.
 'use strict';
 const { Reject, Retry, outcomeOf } = require('./message.js');
-const { logTrace } = require('./protocol.js');
+const { logTrace } = require('./process.js');
 const { finishStatements } = require('./statements.js');
 
 /** @typedef {import('./message.js').Message} Message */

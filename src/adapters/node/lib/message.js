@@ -2,7 +2,7 @@
 // Defines a message with the requests of its handler, and the exceptions Retry and Reject.
 'use strict';
 const { readProperties, readValue, writeProperties } = require('./amqp.js');
-const { shared } = require('./protocol.js');
+const { shared } = require('./process.js');
 
 // A symbol replaces `instanceof`, because the exception may come from another copy of this package.
 const OUTCOME = Symbol.for('inboxd.outcome');

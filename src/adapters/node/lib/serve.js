@@ -3,7 +3,7 @@
 'use strict';
 const { AsyncLocalStorage } = require('node:async_hooks');
 const { Message, outcomeOf } = require('./message.js');
-const { describe, logTrace, readLines, refuseToStart, requireInboxd, shared, writeLine } = require('./protocol.js');
+const { describe, logTrace, readLines, refuseToStart, requireInboxd, shared, writeLine } = require('./process.js');
 const { finishStatements, watchStatements } = require('./statements.js');
 
 const context = (shared.context ??= new AsyncLocalStorage());

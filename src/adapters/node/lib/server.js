@@ -6,7 +6,7 @@ const { redirectClients } = require('./client.js');
 const { checkConnections } = require('./connections.js');
 const { Delivery } = require('./delivery.js');
 const { Reject } = require('./message.js');
-const { findPackage, refuseToStart, requireInboxd, shared } = require('./protocol.js');
+const { findPackage, refuseToStart, requireInboxd, shared } = require('./process.js');
 const { checkConnection, currentMessage, serveMessages } = require('./serve.js');
 
 /**

@@ -2,7 +2,7 @@
 // Finds statements that a handler does not await.  The usual ORMs all send them through the package pg.
 'use strict';
 const { setImmediate: nextTurn, setTimeout: sleep } = require('node:timers/promises');
-const { findPackage, shared } = require('./protocol.js');
+const { findPackage, shared } = require('./process.js');
 
 /** @type {Set<{readyForQuery?: boolean}>} */
 const clients = new Set();
