@@ -100,6 +100,8 @@ struct config_route {
 	char *not_before_source;
 	struct source not_before; /* its text is NULL if there is none */
 	uint32_t batch_max;
+	enum { COMMIT_AT_END, COMMIT_REAL } commit; /* Only the handler exec has COMMIT_REAL. */
+	enum { INTERRUPTED_ASK, INTERRUPTED_RETRY } interrupted;
 	bool decodes_body;        /* the handler gets the decoded body in place of the sent one */
 	uint32_t retry_immediate; /* attempts without delay before delays[] */
 	uint32_t *retry_delays_ms;

@@ -103,8 +103,12 @@ static void print_node(struct printing *p, const struct yaml_node *node, bool is
 
 /* Whether the option means something: some do only with TLS, with traces, with a stream, with
  * versions, or if the queue is declared. */
-static bool has_effect(const struct option *o, const void *base)
+static bool has_effect(const struct option *o, enum section_id id, const void *base)
 {
+	if (id == SECTION_CONSUMER && strcmp(o->name, "commit") == 0) {
+		const struct config_consumer *c = base;
+		return config_has_routes(c) || strcmp(c->defaults.handler, "exec") == 0;
+	}
 	if (strncmp(o->name, "traces.", 7) == 0)
 		return ((const struct config *)base)->traces.enabled;
 	if (strcmp(o->name, "stream_start") == 0)
@@ -138,7 +142,7 @@ static void print_section(struct printing *p, enum section_id id, const void *ba
 		const struct yaml_node *value = origin->values[i];
 		size_t n = strcspn(o->name, ".");
 		bool is_inner = o->name[n] == '.';
-		if (value == NULL || (o->flags & p->left_out) != 0 || !has_effect(o, base))
+		if (value == NULL || (o->flags & p->left_out) != 0 || !has_effect(o, id, base))
 			continue;
 		if (is_inner && strncmp(last, o->name, n + 1) != 0)
 			buf_addf(p->out, "%*s%.*s:\n", 2 * p->depth, "", (int)n, o->name);

@@ -38,6 +38,22 @@ static void complete_handler(
 		c->defaults.batch_max);
 }
 
+/* Other handlers than exec ignore a `commit` that they inherit, and refuse one of their own. */
+static void check_commit(struct reading *r, struct config_route *route)
+{
+	const struct level *at = &route->origin->level;
+	if (route->commit != COMMIT_REAL)
+		return;
+	if (route->is_ignored || route->handler == NULL || strcmp(route->handler, "exec") != 0) {
+		refuse_if(r, at, yaml_find(at->own, "commit") != NULL, "commit",
+			"can be real only for the handler exec\nremove it");
+		route->commit = COMMIT_AT_END;
+		return;
+	}
+	refuse_if(r, at, config_is_concurrent(route->consumer), "commit",
+		"cannot be real with concurrency\nuse `workers`, or a consumer of its own");
+}
+
 static struct config_route *read_route(struct reading *r, struct config_consumer *c,
 	const struct yaml_node *name, struct yaml_node *node)
 {
@@ -61,6 +77,7 @@ static struct config_route *read_route(struct reading *r, struct config_consumer
 	if (!route->is_ignored && !is_wrong)
 		complete_handler(r, c, route);
 	check_route_rules(r, c, route);
+	check_commit(r, route);
 	if (yaml_find(at.own, "retry") != NULL)
 		check_keep(r, route);
 	if (yaml_find(at.own, "on_missing_key") != NULL)
@@ -174,6 +191,8 @@ void read_routes(struct reading *r, struct config_consumer *c)
 		"type of the events stands, such as json:/type",
 		c->route.type.name);
 	c->defaults.owns_plugin = c->defaults.owns_file = map == NULL;
+	if (map == NULL)
+		check_commit(r, &c->defaults);
 	if (map == NULL || map->is_broken)
 		return;
 	const bool is_good = map->kind == NODE_MAP && map->n != 0 && map->n <= ROUTES_MAX;
