@@ -25,6 +25,8 @@ enum {
 	PATIENCE_MS = 2000, /* see struct relay_loan */
 };
 
+#define REMEDY RELAY_REMEDY("--commit real")
+
 struct once {
 	struct ctl ctl;
 	const char *consumer, *key, *fingerprint, *sql_path;
@@ -165,6 +167,15 @@ static int stop(struct sockets *s, pid_t pid)
 	return BY_SIGNAL + stop_signal;
 }
 
+/* Lets a job that the relay has stopped release what it holds outside the database. */
+static void unwind(struct sockets *s, pid_t pid)
+{
+	const uint64_t until_ms = clock_ms() + RELAY_UNWIND_MS;
+	relay_unwind(s->relay);
+	while (stop_signal == 0 && waitpid(pid, NULL, WNOHANG) == 0 && clock_ms() < until_ms)
+		(void)move(s, WATCH_MS);
+}
+
 /* Why the work of a job that has not failed must not be committed; NULL: it may. */
 static const char *objection(const struct sockets *s)
 {
@@ -175,7 +186,7 @@ static const char *objection(const struct sockets *s)
 		return "the session or its transaction has ended";
 	if (relay_is_stopped(s->relay))
 		return "the job asked for a higher isolation level after it had written: set "
-		       "default_transaction_isolation, for example in PGOPTIONS";
+		       "default_transaction_isolation, for example in PGOPTIONS" REMEDY;
 	if (report->has_left_open)
 		return "the job left a transaction open in which it had written";
 	return report->has_left_failed
@@ -225,6 +236,7 @@ static void open_session(struct once *o)
 	if (error != NULL)
 		ctl_fail(ctl, EX_UNAVAILABLE, "%s", error);
 	sockets_open_loopback(&o->sockets);
+	relay_set_remedy(o->sockets.relay, REMEDY);
 	require(o, db_raw_end(ctl->db, &err), &err);
 }
 
@@ -319,6 +331,8 @@ static bool run_job(struct once *o)
 	while (!has_ended && can_commit(s) && raise_isolation(o, &is_new));
 	if (has_ended && status == 0)
 		finish(s);
+	if (!has_ended && stop_signal == 0)
+		unwind(s, pid);
 	int code = WIFEXITED(status) ? WEXITSTATUS(status) : BY_SIGNAL + WTERMSIG(status);
 	if (stop_signal != 0)
 		code = stop(s, pid);

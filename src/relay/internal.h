@@ -11,6 +11,7 @@
 #include "relay/session/session.h"
 
 #include <limits.h>
+#include <stdio.h>
 #include <utlist.h>
 
 enum {
@@ -98,8 +99,10 @@ struct relay {
 	bool is_ending; /* since relay_end */
 	bool is_open;   /* between messages: the relay has begun a transaction of its own */
 	bool has_cancel;
+	bool is_unwinding; /* This holds from relay_unwind to relay_end. */
 	struct relay_report report;
-	char reason[400]; /* of the report, where it is not a constant */
+	char reason[400];   /* Holds the reason of the report. */
+	const char *remedy; /* See relay_set_remedy. */
 	struct levels levels;
 	struct buf closing; /* names to close at the server: 'S' or 'P', the name, NUL */
 
@@ -136,7 +139,7 @@ struct relay {
 	void *trace_arg;
 };
 
-enum phase { PHASE_START, PHASE_RUNS, PHASE_OVER };
+enum phase { PHASE_START, PHASE_RUNS, PHASE_UNWINDS, PHASE_OVER };
 
 enum task { /* what takes a connection several steps */
 	TASK_NONE,
@@ -182,6 +185,9 @@ struct relay_client {
 	bool is_copying;  /* the server takes CopyData */
 	bool may_copy;    /* a COPY was sent, perhaps from the program */
 	bool is_checked;  /* deferred constraints have run after its last statement */
+
+	bool is_in_series;    /* A request has come since the last ReadyForQuery. */
+	bool is_rolling_back; /* In PHASE_UNWINDS, the current statement is ROLLBACK. */
 };
 
 /* The message cannot have the result that it would have on a server of its own. */
@@ -190,7 +196,8 @@ static inline void fail_message(struct relay *r, const char *reason)
 	if (r->report.state != RELAY_RUNS)
 		return;
 	r->report.state = RELAY_FAILED;
-	r->report.reason = reason;
+	(void)snprintf(r->reason, sizeof r->reason, "%s%s", reason, r->remedy);
+	r->report.reason = r->reason;
 }
 
 static inline bool server_is_awaited(const struct relay *r)

@@ -14,6 +14,7 @@ struct relay *relay_new(const char *user, const char *database, enum isolation i
 	r->user = xstrdup(user);
 	r->database = xstrdup(database);
 	r->isolation = isolation;
+	r->remedy = "";
 	r->sequences = (struct sequences){.connection = SEQUENCES_OF_WORKER, .is_closed = true};
 	return r;
 }
@@ -63,6 +64,11 @@ void relay_set_parameter(struct relay *r, const char *name, const char *value)
 	if (value != NULL)
 		dict_put(&r->settings.reported, name,
 			strcmp(name, "default_transaction_read_only") == 0 ? "off" : value);
+}
+
+void relay_set_remedy(struct relay *r, const char *remedy)
+{
+	r->remedy = remedy;
 }
 
 void relay_set_trace(struct relay *r, relay_trace_fn *trace, void *arg)
@@ -125,9 +131,13 @@ static bool run_client(struct relay_client *c)
 	bool had_turn = r->turn == c, was_over = c->phase == PHASE_OVER;
 	start_run(c);
 	client_run(c);
+	unwind_run(c);
 	note_undone(r);
 	/* A program that is about to be ended must not hold up the end of its message. */
-	if (c->is_gone || (r->report.state != RELAY_RUNS && queue_size(&c->out) >= OUT_MAX))
+	const bool is_cut_off = r->report.state != RELAY_RUNS && c->phase != PHASE_UNWINDS &&
+		queue_size(&c->out) >= OUT_MAX;
+	c->is_leaving |= is_cut_off;
+	if (c->is_gone || is_cut_off)
 		queue_take(&c->out, queue_size(&c->out));
 	if (r->turn != c)
 		return had_turn || (c->phase == PHASE_OVER && !was_over);
@@ -228,6 +238,16 @@ void relay_begin(struct relay *r, const struct relay_loan *loan)
 	run(r);
 }
 
+void relay_unwind(struct relay *r)
+{
+	struct relay_client *c;
+	r->is_unwinding = true;
+	DL_FOREACH (r->clients, c) {
+		unwind_begin(c);
+	}
+	run(r);
+}
+
 void relay_end(struct relay *r)
 {
 	struct relay_client *c;
@@ -248,6 +268,7 @@ void relay_end(struct relay *r)
 			"has, so its snapshot is older than they are: use one level, and make it "
 			"the default");
 	r->is_ending = true;
+	r->is_unwinding = false;
 	run(r);
 }
 

@@ -34,6 +34,10 @@ void relay_free(struct relay *r); /* and all its connections */
 /* Call it once with each name that PQparameterStatus knows; a value of NULL is ignored. */
 void relay_set_parameter(struct relay *r, const char *name, const char *value);
 
+/* Sets the text that ends each refusal which real commits would avoid.  It is borrowed. */
+void relay_set_remedy(struct relay *r, const char *remedy);
+#define RELAY_REMEDY(option) " (`" option "` has no such limit)"
+
 /* ---- the server's errors: wire/sqlstate.c ---------------------------------------------------- */
 
 enum relay_cause {
@@ -41,6 +45,7 @@ enum relay_cause {
 	RELAY_OTHER_ERROR,
 	/* A procedure commits, or a statement other than VACUUM cannot run in a transaction. */
 	RELAY_NEEDS_NO_TRANSACTION,
+	RELAY_VACUUM,         /* VACUUM cannot run in a transaction. */
 	RELAY_NEW_ENUM_VALUE, /* A new value of an enum was used before its commit. */
 	RELAY_READ_ONLY,
 	RELAY_NO_SEQUENCE_VALUE, /* lastval or currval has no value to return. */
@@ -126,6 +131,11 @@ bool relay_is_quiet(const struct relay *r);
 /* The programs cannot go on in this loan: the state is not RELAY_RUNS, or one needs a higher
  * isolation level. */
 bool relay_is_stopped(const struct relay *r);
+
+/* Lets a stopped program run its clean-up: its connections lose the session for good, and all their
+ * statements but ROLLBACK fail.  End the program after RELAY_UNWIND_MS, and before relay_end. */
+void relay_unwind(struct relay *r);
+enum { RELAY_UNWIND_MS = 3000 };
 
 /* While the session is not lent: a connection has sent something, or has ended. */
 bool relay_is_wanted(const struct relay *r);

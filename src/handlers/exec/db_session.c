@@ -53,6 +53,7 @@ void exec_take_session(struct exec *x, PGconn *conn)
 	loan.patience_ms = patience_of(x);
 	sockets_take(&x->sockets, conn, &loan);
 	x->is_over = false;
+	x->unwinds_until_ms = 0;
 }
 
 bool exec_begin(struct exec *x)
@@ -88,12 +89,36 @@ static uint64_t watch_program(struct exec *x)
 	return x->watch_at_ms = clock_ms() + (rest_ms > WATCH_LEAST_MS ? rest_ms : WATCH_LEAST_MS);
 }
 
+/* Serves a program that the relay has stopped, so that it can release what it holds outside the
+ * database before its message runs again.  Returns the same as exec_serve. */
+static bool unwind(struct exec *x, uint64_t until_ms)
+{
+	if (x->unwinds_until_ms == 0) {
+		x->unwinds_until_ms = clock_ms() + RELAY_UNWIND_MS;
+		/* The end of its input tells an adapter not to report the failure to anybody. */
+		if (x->handshake != HANDSHAKE_NONE)
+			program_end_input(&x->program);
+		/* A statement that waits behind others of its batch must not become a deadlock. */
+		if (relay_report(x->sockets.relay)->cause == RELAY_NO_LOCK &&
+			!relay_is_quiet(x->sockets.relay))
+			sockets_cancel(&x->sockets);
+		relay_unwind(x->sockets.relay);
+		return true;
+	}
+	until_ms = x->unwinds_until_ms < until_ms ? x->unwinds_until_ms : until_ms;
+	(void)exec_move(x, until_ms);
+	return !x->has_ended && clock_ms() < until_ms;
+}
+
 bool exec_serve(struct exec *x, uint64_t until_ms)
 {
 	uint64_t watch_ms = watch_program(x);
 	if (!x->has_ended && !x->is_over)
 		(void)exec_move(x, watch_ms < until_ms ? watch_ms : until_ms);
 	x->is_over = x->sockets.is_lost || relay_is_stopped(x->sockets.relay);
+	if (x->is_over && !x->has_ended && !x->sockets.is_lost &&
+		relay_report(x->sockets.relay)->state <= RELAY_FAILED)
+		return unwind(x, until_ms);
 	return !x->has_ended && !x->is_over && clock_ms() < until_ms;
 }
 

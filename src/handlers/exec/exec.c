@@ -61,6 +61,8 @@ static int32_t open_all(const struct inboxd_host *host, struct inboxd_call *call
 	AUTO(free) char *error = sockets_open(&x->sockets, conn, x->is_long_running);
 	if (error != NULL)
 		return host->retry(call, error, 0);
+	if (!x->is_outside)
+		relay_set_remedy(x->sockets.relay, RELAY_REMEDY("commit: real"));
 	bypass_init(&x->bypass, PQsocket(conn), PQport(conn));
 	x->is_watching = !x->is_outside && host->consumer_option(call, "unprotected") != ALLOWED;
 	if (host->option_number(call, "tcp") == 1)

@@ -47,6 +47,9 @@ struct exec {
 	bool has_ended;      /* the program has ended; exec_reap gets its status */
 	bool is_over;        /* the transaction can no longer commit, whatever the program does */
 	bool may_have_acted; /* it has the message, and has not said that nothing has happened */
+	/* The relay has stopped the program, which may clean up until this time.  Nothing that it
+	 * says counts any more.  The time is 0 for a program that was not stopped. */
+	uint64_t unwinds_until_ms;
 
 	struct output output;
 	struct buf captured; /* standard output that is not for the log: the result, or answers */
@@ -102,7 +105,7 @@ void exec_take_session(struct exec *x, PGconn *conn);
  */
 bool exec_begin(struct exec *x);
 /* Serves the program once.  False: it has ended, the time is over, or the transaction can no longer
- * commit. */
+ * commit and the program has had its time to clean up. */
 bool exec_serve(struct exec *x, uint64_t until_ms);
 /* Executes what the program has sent until now, and gives the session back.  is_good: the program
  * says that the message is done.  Returns INBOXD_DONE if nothing contradicts that.  Otherwise the

@@ -385,7 +385,9 @@ static int32_t converse(struct exec *x)
 	}
 	send_line(x);
 	const struct answer answer = await_answer(x, &size);
-	if (answer.kind != LINE_ANSWER)
+	if (answer.kind == LINE_ANSWER && x->unwinds_until_ms != 0)
+		buf_consume(&x->captured, size);
+	if (answer.kind != LINE_ANSWER || x->unwinds_until_ms != 0)
 		return give_up(x);
 	const int32_t result = conclude(x, &answer);
 	buf_consume(&x->captured, size);

@@ -66,7 +66,7 @@ int32_t once_handle(struct exec *x)
 	bool is_in_time = run(x);
 	int status = exec_reap(x, reason);
 	/* Many programs exit with 0 after SIGTERM, although their work is not done. */
-	int32_t result = is_in_time && WIFEXITED(status)
+	int32_t result = is_in_time && WIFEXITED(status) && x->unwinds_until_ms == 0
 		? options_result(x->host, x->call, WEXITSTATUS(status))
 		: RESULT_OPEN;
 	bool is_duplicate = result == RESULT_DUPLICATE;

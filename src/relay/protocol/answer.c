@@ -253,7 +253,10 @@ static void forward_error(struct relay_client *c, struct bytes body, bool is_com
 		buf_clear(&c->tag);
 	answer_release_tag(c);
 	size_t moved = c->task == TASK_QUERY ? characters_before(c, c->query_begin) : 0;
-	wire_forward_error(&c->out.buf, body, moved, c->task == TASK_SETTINGS);
+	const bool is_refusal =
+		relay_error_of(body).cause == RELAY_VACUUM && c->transaction.state == 'I';
+	wire_forward_error(&c->out.buf, body, moved, c->task == TASK_SETTINGS,
+		is_refusal ? c->relay->remedy : "");
 	fail(c, wire_error_field(body, 'C'), wire_error_field(body, 'M'));
 	c->relay->report.is_error_raised |= relay_error_of(body).is_raised;
 	if (c->relay->report.routine[0] == '\0')
@@ -299,6 +302,8 @@ static void on_error(struct relay *r, struct bytes body)
 	}
 	if (audience >= AUDIENCE_NOBODY && e.cause == RELAY_OBJECT_IN_USE)
 		fail_message(r, cursor_in_the_way);
+	if (audience >= AUDIENCE_NOBODY && e.is_raised) /* temp_tables.c raises its refusals. */
+		fail_message(r, (const char *)bytes_or_empty(wire_error_field(body, 'M')).data);
 	if (r->report.state == RELAY_RUNS && conflict_fails_message(r, e))
 		report_error(r, RELAY_FAILED, "", body);
 	else if (r->report.state == RELAY_RUNS && audience >= AUDIENCE_NOBODY)

@@ -30,7 +30,7 @@ static bool step_end(struct relay_client *c)
 	report_settings(c);
 	wire_ready(&c->out.buf, c->transaction.state);
 	c->task = TASK_NONE;
-	c->has_failed = false;
+	c->has_failed = c->is_in_series = false;
 	c->active_ms = c->relay->now_ms;
 	c->waits_until_ms = 0;
 	return true;
@@ -112,6 +112,7 @@ static bool take(struct relay_client *c, const struct message *m)
 		return end_connection(c, "invalid frontend message type");
 	if (c->is_skipping && m->type != 'S' && m->type != 'X')
 		return true;
+	c->is_in_series = true;
 	return takers[m->type](c, m->body);
 }
 

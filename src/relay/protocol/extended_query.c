@@ -93,7 +93,8 @@ bool extended_query_parse(struct relay_client *c, struct bytes body)
 	if (transaction_bars(c, &v) && !is_empty)
 		return transaction_refuse(c);
 	if (is_reserved(name))
-		return answer_refuse(c, "42939", "names that begin with inboxd_ are reserved");
+		return answer_refuse(
+			c, "42939", "names that begin with inboxd_ are reserved%s", r->remedy);
 	if (name.size != 0 && known != NULL && known->verb.kind != SQL_VERB_PREPARE)
 		return answer_refuse(
 			c, "42P05", "prepared statement \"%s\" already exists", known->wire);

@@ -23,6 +23,14 @@ void client_report(struct relay_client *c);
 /* Ends the connection's COPY, if one is running, with an error. */
 void client_end_copy(struct relay_client *c, const char *why);
 
+/* ---- unwind.c -------------------------------------------------------------------------------- */
+
+/* Takes the session from the connection, and fails the statement whose answer it awaits. */
+void unwind_begin(struct relay_client *c);
+/* Answers the messages of a connection in PHASE_UNWINDS. */
+void unwind_run(struct relay_client *c);
+void unwind_add_error(struct relay_client *c, const char *severity);
+
 /* ---- simple_query.c -------------------------------------------------------------------------- */
 
 /* Takes a Query message and begins TASK_QUERY.  The connection may have to wait. */

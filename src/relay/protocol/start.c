@@ -141,8 +141,8 @@ static bool is_refused(struct relay_client *c, struct bytes packet)
 		refuse(c, "28000", text,
 			"PGUSER says which one; leave the user out of the program's own settings");
 	} else if (!bytes_equal(database.size != 0 ? database : user, bytes_str(r->database))) {
-		(void)snprintf(text, sizeof text, "this socket leads to the database \"%s\" only",
-			r->database);
+		(void)snprintf(text, sizeof text, "this socket leads to the database \"%s\" only%s",
+			r->database, r->remedy);
 		refuse(c, "3D000", text,
 			"PGDATABASE says which one; for another database, give the driver its "
 			"host");
@@ -192,7 +192,10 @@ static bool begin_session(struct relay_client *c, uint32_t version, struct bytes
 {
 	struct startup s = {0};
 	bool is_done = true;
-	if (version >> 16 != 3) {
+	if (c->relay->is_unwinding) {
+		unwind_add_error(c, "FATAL");
+		c->phase = PHASE_OVER;
+	} else if (version >> 16 != 3) {
 		refuse(c, "0A000", "unsupported frontend protocol: 3.0 is spoken here", NULL);
 	} else if (!read_startup(c, packet, &s)) {
 		refuse(c, "08P01", "invalid startup packet layout", NULL);

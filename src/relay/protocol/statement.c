@@ -18,7 +18,8 @@ const char *statement_ambiguous_encoding(const struct relay_client *c, struct by
 bool statement_refuse_encoding(struct relay_client *c, const char *encoding)
 {
 	return answer_refuse(c, "0A000",
-		"client_encoding %s is not available in a program that inboxd runs", encoding);
+		"client_encoding %s is not available in a program that inboxd runs%s", encoding,
+		c->relay->remedy);
 }
 
 bool statement_is_standard(const struct relay_client *c)

@@ -22,7 +22,7 @@ bool transaction_refuse(struct relay_client *c)
 
 static bool run_unavailable(struct relay_client *c, const struct verb *v)
 {
-	return answer_refuse(c, v->refusal->sqlstate, "%s", v->refusal->text);
+	return answer_refuse(c, v->refusal->sqlstate, "%s%s", v->refusal->text, c->relay->remedy);
 }
 
 /* ---- transactions ---------------------------------------------------------------------------- */

@@ -42,8 +42,10 @@ struct relay_error relay_error_of(struct bytes body)
 		.is_raised = bytes_match(routine, "exec_stmt_raise"),
 		.is_fatal = bytes_match(severity, "FATAL") || bytes_match(severity, "PANIC"),
 	};
-	if (bytes_match(sqlstate, "25001") && memmem(text.data, text.size, "VACUUM", 6) == NULL)
-		e.cause = RELAY_NEEDS_NO_TRANSACTION;
+	if (bytes_match(sqlstate, "25001"))
+		e.cause = memmem(text.data, text.size, "VACUUM", 6) != NULL
+			? RELAY_VACUUM
+			: RELAY_NEEDS_NO_TRANSACTION;
 	if (bytes_match(sqlstate, "55000") &&
 		(bytes_match(routine, "lastval") || bytes_match(routine, "currval_oid")))
 		e.cause = RELAY_NO_SEQUENCE_VALUE;

@@ -139,7 +139,8 @@ void wire_error(struct buf *b, uint8_t type, const char *severity, const char *s
 	wire_end(b, begin);
 }
 
-void wire_forward_error(struct buf *b, struct bytes body, size_t moved, bool is_fatal)
+void wire_forward_error(
+	struct buf *b, struct bytes body, size_t moved, bool is_fatal, const char *suffix)
 {
 	size_t begin = wire_begin(b, 'E');
 	struct reader r = reader_of(body);
@@ -153,7 +154,9 @@ void wire_forward_error(struct buf *b, struct bytes body, size_t moved, bool is_
 		} else if ((type == 'S' || type == 'V') && is_fatal) {
 			value = bytes_str("FATAL");
 		}
-		add_field(b, type, value);
+		buf_add_byte(b, type);
+		buf_add(b, value.data, value.size);
+		wire_add_string(b, bytes_str(type == 'M' ? suffix : ""));
 	}
 	buf_add_byte(b, 0);
 	wire_end(b, begin);

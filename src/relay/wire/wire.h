@@ -75,8 +75,9 @@ void wire_ready(struct buf *b, char state);
 void wire_error(struct buf *b, uint8_t type, const char *severity, const char *sqlstate,
 	const char *text, const char *hint);
 /* An error of the server, with `moved` added to its position in the statement.  is_fatal: it ends
- * the connection. */
-void wire_forward_error(struct buf *b, struct bytes body, size_t moved, bool is_fatal);
+ * the connection.  `suffix` is appended to its message. */
+void wire_forward_error(
+	struct buf *b, struct bytes body, size_t moved, bool is_fatal, const char *suffix);
 
 /* ---- last_failure.c -------------------------------------------------------------------------- */
 

@@ -25,7 +25,7 @@ START_TEST(sqlstate_routine_and_text_give_the_cause)
 		{"Mno code|", RELAY_NO_ERROR},
 		{"C22012|", RELAY_OTHER_ERROR},
 		{"C25001|MCREATE INDEX CONCURRENTLY cannot run|", RELAY_NEEDS_NO_TRANSACTION},
-		{"C25001|MVACUUM cannot run|", RELAY_OTHER_ERROR},
+		{"C25001|MVACUUM cannot run|", RELAY_VACUUM},
 		{"C55000|Rlastval|", RELAY_NO_SEQUENCE_VALUE},
 		{"C55000|Rcurrval_oid|", RELAY_NO_SEQUENCE_VALUE},
 		{"C55000|Ranother|", RELAY_OTHER_ERROR},

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import select
 import sys
 from typing import Any, BinaryIO
 
@@ -48,6 +49,13 @@ def send(line: dict[str, Any]) -> None:
     out = _open_pipes()[1]
     out.write(json.dumps(line).encode() + b"\n")
     out.flush()
+
+
+def is_stopped() -> bool:
+    """Returns whether inboxd has ended the input.  Then it ignores the outcome of the running message."""
+    poll = select.poll()
+    poll.register(_open_pipes()[0], select.POLLHUP)
+    return bool(poll.poll(0))
 
 
 def receive() -> dict[str, Any] | None:

@@ -18,6 +18,7 @@ from celery.worker.request import Request
 from celery.worker.state import revoked
 from kombu.serialization import prepare_accept_content
 
+from .. import channel
 from ..message import Message, Reject, Retry
 from . import hooks, running
 from .orms import Orm
@@ -85,7 +86,7 @@ class Tasks:
         except Exception as error:
             running.is_committed = True
             message.is_over = True  # After the failure, new messages go straight to the broker.
-            if isinstance(error, Reject) and not message.is_batched:
+            if isinstance(error, Reject) and not message.is_batched and not channel.is_stopped():
                 for store in self.results.after_rollback:
                     store()
             raise
