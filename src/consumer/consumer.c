@@ -13,7 +13,21 @@
 #include <stdio.h>
 #include <sysexits.h>
 
-enum { STEP_EVERY_MS = 1000 };
+enum {
+	STEP_EVERY_MS = 1000,
+	WAIT_LOG_EVERY_MS = 60000,
+	OUTCOME_MS = 15000, /* Gives a worker time to end a late program and to store the outcome. */
+};
+
+/* The last program of a batch begins within batch.time. */
+uint64_t consumer_overtime_ms(const struct config_consumer *config)
+{
+	const uint64_t batch_ms = (uint64_t)config->batch_time_ms + config->handler_timeout_ms;
+	for (size_t i = 0; i < config->n_routes; i++)
+		if (config->routes[i]->commit == COMMIT_REAL)
+			return batch_ms + OUTCOME_MS;
+	return 0;
+}
 
 /* ---- from the supervisor --------------------------------------------------------------------- */
 
@@ -23,6 +37,7 @@ static void begin_drain(struct consumer *c, uint64_t timeout_ms, uint64_t now_ms
 		return;
 	c->is_draining = true;
 	c->drain_until_ms = now_ms + timeout_ms;
+	c->drain_log_at_ms = now_ms + STEP_EVERY_MS;
 	c->drain_tag = c->window.next_tag;
 	log_event(L_INFO, "draining", LU("held", c->window.n_held),
 		LU("running", c->window.n_running), LU("timeout_ms", timeout_ms));
@@ -80,13 +95,39 @@ static bool read_supervisor(struct consumer *c, uint64_t now_ms)
 
 /* ---- the loop -------------------------------------------------------------------------------- */
 
+/* Returns how much longer the drain waits for workers that may be running a program with real
+ * commits, or 0 if it waits for none. */
+static uint64_t program_wait_ms(const struct consumer *c, uint64_t now_ms)
+{
+	const uint64_t overtime_ms = consumer_overtime_ms(c->config);
+	const uint64_t until_ms = c->drain_until_ms + overtime_ms;
+	if (overtime_ms == 0 || now_ms >= until_ms)
+		return 0;
+	for (uint32_t i = 0; i < c->workers.n; i++) {
+		const struct worker_process *p = &c->workers.all[i];
+		if (p->task == TASK_BATCH || p->task == TASK_RETRY)
+			return until_ms - now_ms;
+	}
+	return 0;
+}
+
+static void log_wait(struct consumer *c, uint64_t now_ms)
+{
+	const uint64_t wait_ms = program_wait_ms(c, now_ms);
+	if (wait_ms == 0 || now_ms < c->drain_log_at_ms)
+		return;
+	c->drain_log_at_ms = now_ms + WAIT_LOG_EVERY_MS;
+	log_event(L_INFO, "waiting_for_programs", LU("timeout_ms", wait_ms),
+		LS("next", "programs with commit: real finish first, within handler_timeout"));
+}
+
 /* Whether the process may end: no worker has a task or a call, or the time of the drain is over. */
 static bool is_drained(const struct consumer *c, uint64_t now_ms)
 {
 	if (!c->is_draining)
 		return false;
 	if (now_ms >= c->drain_until_ms)
-		return true;
+		return program_wait_ms(c, now_ms) == 0;
 	const struct schedule_facts facts = schedule_facts_of(c, NULL);
 	if (facts.workers.busy + facts.workers.calls != 0 || schedule_must_park_in_drain(&facts))
 		return false;
@@ -99,7 +140,9 @@ static bool is_drained(const struct consumer *c, uint64_t now_ms)
 static uint64_t step(struct consumer *c, uint64_t now_ms)
 {
 	from_workers_read(c, now_ms);
-	if (!c->is_draining)
+	if (c->is_draining)
+		log_wait(c, now_ms);
+	else
 		connection_open(&c->connection, now_ms);
 	deliveries_receive(c, now_ms);
 	stream_expect_mark(&c->stream, &c->connection, now_ms);

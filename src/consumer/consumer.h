@@ -11,4 +11,8 @@
  */
 int consumer_main(const struct config_consumer *config, int control_fd, struct stats_slot *slot);
 
+/* A program with `commit: real` cannot be rolled back, so it is allowed to finish.  Returns how
+ * much longer a drain may take for that, or 0 if the consumer has no such route. */
+uint64_t consumer_overtime_ms(const struct config_consumer *config);
+
 #endif

@@ -31,6 +31,7 @@ struct restart {
 	struct probe *probe;
 	uint32_t index, life; /* index and life identify the worker that is being replaced. */
 	uint32_t asked_life;  /* Identifies the consumer process that owes an answer, or is 0. */
+	bool has_told_wait;   /* The client knows that the worker is busy. */
 	uint64_t until_ms;
 };
 
@@ -99,6 +100,7 @@ static void turn_to(struct restart *r, struct unit *u, uint32_t index, uint64_t 
 	r->stage = STAGE_REPLACING;
 	r->index = index;
 	r->life = p->life;
+	r->has_told_wait = false;
 	r->asked_life = 0;
 	r->until_ms = now_ms + u->start_limit_ms;
 }
@@ -130,6 +132,10 @@ static void take_answer(
 		break;
 	case CONTROL_BUSY: /* The worker is finishing a message, within handler_timeout. */
 		r->until_ms = now_ms + u->start_limit_ms;
+		if (u->overtime_ms != 0 && !r->has_told_wait)
+			reply(r, REQUEST_GOES_ON, "waiting for worker %u to finish its message",
+				r->index + 1);
+		r->has_told_wait = true;
 		break;
 	case CONTROL_REPLACED:
 		reply(r, REQUEST_GOES_ON, "worker %u of %u is ready", r->index + 1, u->n_workers);

@@ -30,6 +30,7 @@ enum {
 	SAME_SIGNAL_MS = 300,
 	READY_AT_LATEST_MS = 10000,
 	READY_EVERY_MS = 50,
+	EXTEND_MS = 30000, /* systemd is asked to wait for stop_timeout plus EXTEND_MS. */
 };
 
 /* A configuration that is not in force yet. */
@@ -185,6 +186,23 @@ static void notify_ready(struct supervisor *s, uint64_t now_ms)
 	(void)sd_notify(0, "READY=1");
 }
 
+static bool has_real_commits(const struct supervisor *s)
+{
+	const struct unit *u = s->units;
+	while (u != NULL && u->overtime_ms == 0)
+		u = u->next;
+	return u != NULL;
+}
+
+/* A stop waits for programs with real commits, and a reload for its probes.  Both may exceed the
+ * limits of systemd.  Each step asks for a short time only, so a stuck supervisor is killed. */
+static void notify_delay(const struct supervisor *s)
+{
+	if (is_stopping(s) ? has_real_commits(s) : s->change.config != NULL)
+		(void)sd_notifyf(0, "EXTEND_TIMEOUT_USEC=%" PRIu64,
+			((uint64_t)s->stop_timeout_ms + EXTEND_MS) * 1000);
+}
+
 /* ---- units ----------------------------------------------------------------------------------- */
 
 static struct process *find_process(const struct supervisor *s, pid_t pid)
@@ -223,15 +241,19 @@ static void reap(const struct supervisor *s)
 	}
 }
 
-/* During a stop. */
+/* During a stop.  Programs with real commits may run for hours, and their messages must be
+ * published meanwhile, so only consumers are drained until then. */
 static void drain_units(struct supervisor *s, uint64_t now_ms)
 {
 	struct unit *u;
+	const bool only_consumers = has_real_commits(s);
 	bool has_others = false;
 	DL_FOREACH (s->units, u) {
 		has_others = has_others || !u->lead->spec.role->stops_last;
 	}
 	DL_FOREACH (s->units, u) {
+		if (only_consumers && !unit_consumes(u))
+			continue;
 		if (!u->lead->spec.role->stops_last)
 			unit_drain(u, now_ms, s->stop_timeout_ms);
 		else if (!has_others)
@@ -423,6 +445,7 @@ static uint64_t step(struct supervisor *s)
 	(void)proc_kill_children(is_ours, s);
 	notify_ready(s, now);
 	notify_status(s, now);
+	notify_delay(s);
 	if (s->ready_until_ms == 0 && sd_watchdog_enabled(0, NULL) > 0)
 		(void)sd_notify(0, "WATCHDOG=1");
 	stats_add(s->slot, STATS_progress, 1);

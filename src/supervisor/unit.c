@@ -9,6 +9,7 @@
 #include "base/proc.h"
 #include "config/scalar.h"
 #include "config/yaml.h"
+#include "consumer/consumer.h"
 #include "ipc/channel.h"
 #include "ipc/control.h"
 
@@ -144,6 +145,7 @@ struct unit *unit_new(const struct unit_host *host, const struct config *config,
 		u->has_programs = n_programs != 0;
 		u->start_limit_ms = u->stuck_limit_ms +
 			n_programs * (consumer->handler_timeout_ms + (uint64_t)PROGRAM_MS);
+		u->overtime_ms = consumer_overtime_ms(consumer);
 		u->n_workers = consumer->workers;
 		u->memory_limit = consumer->memory_max +
 			MESSAGE_COPIES * larger(consumer->batch_bytes, consumer->max_message_bytes);
@@ -304,20 +306,39 @@ static bool any_worker(const struct unit *u, bool is_busy)
 	return false;
 }
 
+static void kill_workers(const struct unit *u)
+{
+	for (uint32_t i = 0; i < u->n_workers; i++)
+		kill_group(&u->workers[i]);
+}
+
+/* Each worker ends by itself after its task, when it finds its channel closed. */
+static void let_workers_finish(struct unit *u)
+{
+	if (u->state == UNIT_RUNNING)
+		u->drain_until_ms = clock_ms() + u->overtime_ms;
+	if (u->state == UNIT_RUNNING && any_worker(u, true))
+		log_event(L_INFO, "waiting_for_programs", LS("consumer", u->name),
+			LU("timeout_ms", u->overtime_ms),
+			LS("next", "the consumer starts again when its programs have finished"));
+}
+
 /* Without the consumer nobody waits for the workers' results.  If a worker still commits, the next
- * claim of the same key finds the inbox row. */
-static void lead_ended(struct unit *u)
+ * claim of the same key finds the inbox row.  A consumer that has drained has already waited for
+ * programs with real commits. */
+static void lead_ended(struct unit *u, bool has_drained)
 {
 	auto_fd(&u->control_fd);
 	u->control_fd = -1;
 	stats_set_state(u->lead->slot, CONSUMER_NOT_RUNNING, "");
 	stats_set(u->lead->slot, STATS_broker_up, 0);
 	stats_set(u->lead->slot, STATS_in_flight, 0);
-	if (u->state == UNIT_DRAINING)
+	if (u->overtime_ms != 0 && !has_drained)
+		let_workers_finish(u);
+	else if (u->state == UNIT_DRAINING)
 		u->drain_until_ms = clock_ms() + (any_worker(u, true) ? BUSY_END_MS : IDLE_END_MS);
 	else
-		for (uint32_t i = 0; i < u->n_workers; i++)
-			kill_group(&u->workers[i]);
+		kill_workers(u);
 }
 
 static void worker_ended(struct process *p, const siginfo_t *si)
@@ -358,7 +379,7 @@ void unit_process_ended(struct process *p, const siginfo_t *si, uint64_t max_mem
 	if (is_worker(p))
 		worker_ended(p, si);
 	else
-		lead_ended(p->unit);
+		lead_ended(p->unit, is_exit(si, EX_OK));
 	p->timed_out = p->over_memory = p->is_replaced = false;
 }
 
@@ -489,6 +510,8 @@ uint64_t unit_step(struct unit *u, uint64_t now_ms)
 	for (uint32_t i = 0; i < u->n_workers; i++)
 		next = smaller(next, watch_handler(&u->workers[i], now_ms));
 	watch_lead(u, now_ms);
+	if (u->state == UNIT_RUNNING && u->lead->pid == 0 && now_ms >= u->drain_until_ms)
+		kill_workers(u);
 	if (u->state == UNIT_RUNNING)
 		return smaller(next, start_if_due(u, now_ms));
 	if (u->lead->pid == 0 && !any_worker(u, false) && !undo_attempts(u, now_ms))
@@ -506,7 +529,7 @@ void unit_drain(struct unit *u, uint64_t now_ms, uint64_t timeout_ms)
 	if (u->state != UNIT_RUNNING)
 		return;
 	u->state = UNIT_DRAINING;
-	u->drain_until_ms = now_ms + timeout_ms + DRAIN_GRACE_MS;
+	u->drain_until_ms = now_ms + timeout_ms + u->overtime_ms + DRAIN_GRACE_MS;
 	FAULT("before-drain");
 	if (u->lead->spec.role->is_drained)
 		tell_consumer(u, &drain, -1);

@@ -53,6 +53,7 @@ struct unit {
 	uint64_t memory_limit;       /* bytes that a worker may use while its handler runs */
 	uint64_t stuck_limit_ms;     /* a leader without progress for this time is killed */
 	uint64_t start_limit_ms;     /* a worker that can start at all is ready within this time */
+	uint64_t overtime_ms;        /* Holds the result of consumer_overtime_ms. */
 	bool has_programs;           /* long-running ones */
 	struct probe *probe;         /* borrowed; of a reload, before the unit is started */
 	int control_fd;              /* our end of the channel to the leader; -1: none */
@@ -90,7 +91,8 @@ struct unit *unit_find_consumer(struct unit *units, const char *name);
 /* Starts the processes that are due, and kills those that hang.  Returns when to call it again. */
 uint64_t unit_step(struct unit *u, uint64_t now_ms);
 
-/* Lets the unit finish within timeout_ms, then kills what still runs; UNIT_DOWN follows. */
+/* Lets the unit finish within timeout_ms and its overtime_ms, then kills what still runs;
+ * UNIT_DOWN follows. */
 void unit_drain(struct unit *u, uint64_t now_ms, uint64_t timeout_ms);
 void unit_kill(struct unit *u);
 
