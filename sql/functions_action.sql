@@ -98,7 +98,8 @@ BEGIN
   IF m.refused IS NOT NULL THEN
     RETURN m.refused;
   ELSIF EXISTS (
-    SELECT FROM @schema@.in_progress x WHERE x.consumer = m.consumer AND x.key = m.key AND x.effect <> 'denied') THEN
+    SELECT FROM @schema@.in_progress x
+    WHERE x.consumer = m.consumer AND x.key = m.key AND x.effect NOT IN ('denied', 'failed')) THEN
     RETURN 'a call for this key is in progress or unresolved: see inboxctl parked resolve';
   END IF;
   INSERT INTO @schema@.inbox (consumer, key, fingerprint) VALUES (m.consumer, m.key, '') ON CONFLICT DO NOTHING;

@@ -112,8 +112,8 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
     pg_try_advisory_xact_lock(hashtext(p_consumers::text), '@schema@.inbox'::regclass::integer)
 $$;
 
--- Deletes what is left of a consumer's messages after the retention: discarded ones, and rows of `started` and
--- `in_progress`.  It waits for no lock.  has_more: call it again.
+-- Deletes what is left of a consumer's messages after the retention: discarded ones, and rows of `started`,
+-- `in_progress` and `commit_mark`.  It waits for no lock.  has_more: call it again.
 CREATE OR REPLACE FUNCTION @schema@.forget_messages(p_consumer bigint, OUT discarded bigint, OUT has_more boolean)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
 DECLARE
@@ -146,6 +146,12 @@ BEGIN
     FOR UPDATE OF i SKIP LOCKED));
   GET DIAGNOSTICS v_deleted = ROW_COUNT;
   v_has_more := v_has_more OR v_deleted >= 500;
+  v_pages := @schema@.some_pages('@schema@.commit_mark');
+  DELETE FROM @schema@.commit_mark x WHERE x.ctid = ANY (ARRAY(
+    SELECT m.ctid FROM @schema@.commit_mark m
+    WHERE m.ctid >= v_pages.first AND m.ctid < v_pages.next AND m.at < v_before AND
+      m.token NOT IN (SELECT i.token FROM @schema@.in_progress i WHERE i.began_at IS NOT NULL)
+    FOR UPDATE OF m SKIP LOCKED));
   FOR v_message IN
     SELECT x.id, x.body_size, x.key FROM @schema@.parked x
     WHERE x.consumer = v_consumer AND x.state = 'discarded' AND x.changed_at < v_before

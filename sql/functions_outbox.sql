@@ -74,6 +74,9 @@ DECLARE
   v_delay   interval;
   v_answer  boolean := false;
 BEGIN
+  IF v_cause IS NULL AND current_setting('inboxd.attempt', true) <> '' THEN
+    v_cause := @schema@.cause_of_attempt(convert_from(decode(current_setting('inboxd.attempt'), 'base64'), 'UTF8')::jsonb);
+  END IF;
   broker := coalesce(broker, v_cause ->> 'broker', nullif(current_setting('inboxd.broker', true), ''), 'default');
   IF exchange IS NULL OR routing_key IS NULL OR body IS NULL THEN
     RAISE EXCEPTION 'exchange, routing_key and body must not be NULL'

@@ -35,7 +35,7 @@ BEGIN
     INSERT INTO @schema@.in_progress AS x (consumer, key, fingerprint, token, until, effect)
     VALUES (p_consumer, p_key, p_fingerprint, p_token, clock_timestamp() + p_lease_ms * interval '1 ms', 'none')
     ON CONFLICT (consumer, key) DO UPDATE
-    SET token = excluded.token, until = excluded.until,
+    SET token = excluded.token, until = excluded.until, began_at = NULL, backend = NULL,
         fingerprint = CASE x.effect WHEN 'denied' THEN excluded.fingerprint ELSE x.fingerprint END,
         effect = CASE x.effect WHEN 'done' THEN 'done' WHEN 'denied' THEN 'none' ELSE 'unknown' END
     RETURNING x.effect, x.result, x.content_type INTO effect, result, content_type;
@@ -118,8 +118,8 @@ BEGIN
   UPDATE @schema@.in_progress x
   SET until = clock_timestamp(), effect = coalesce(nullif(coalesce(p_effect, x.effect), 'none'), 'denied'),
       was_unknown = x.was_unknown OR coalesce(p_effect, x.effect) = 'none', result = coalesce(p_result, x.result),
-      content_type = coalesce(p_content_type, x.content_type)
-  WHERE x.consumer = p_consumer AND x.key = p_key AND x.token = p_token;
+      content_type = coalesce(p_content_type, x.content_type), backend = NULL
+  WHERE x.consumer = p_consumer AND x.key = p_key AND x.token = p_token AND (x.began_at IS NULL OR x.effect = 'none');
 END $$;
 
 -- take_lease and revise_lease for different keys, which share the token.  p_locks has their key_lock.  p_parked: the row
@@ -201,10 +201,17 @@ BEGIN
 END $$;
 
 -- "Failed" says that it is safe to run the message again.  If nobody knows whether its effect has happened, it is
--- unresolved instead, whoever stores it.
+-- unresolved instead, whoever stores it.  An open attempt with real commits that has left no mark has had no effect.
 CREATE OR REPLACE FUNCTION @schema@.mark_unresolved() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
+  IF EXISTS (
+    SELECT FROM @schema@.in_progress x
+    WHERE x.consumer = NEW.consumer AND x.key = NEW.key AND x.backend IS NOT NULL AND
+      NOT @schema@.fingerprints_differ(x.fingerprint, NEW.fingerprint)) THEN
+    PERFORM @schema@.close_attempt(NEW.consumer, NEW.key, (l.attempt).token, NULL)
+    FROM @schema@.lock_attempt(NEW.consumer, NEW.key) l WHERE l.is_locked AND l.backends IS NULL;
+  END IF;
   IF OLD.state IS DISTINCT FROM 'failed' AND EXISTS (
     SELECT FROM @schema@.in_progress x
     WHERE x.consumer = NEW.consumer AND x.key = NEW.key AND x.effect IN ('none', 'unknown') AND

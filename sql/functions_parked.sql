@@ -36,7 +36,7 @@ LANGUAGE sql IMMUTABLE RETURN CASE
   WHEN p_reason IN ('held_back', 'unknown') THEN 'unanswered'
   WHEN p_reason IN ('broken', 'daemon_crashed') THEN 'harmful'
   WHEN p_reason = 'undecodable' THEN 'unreadable'
-  WHEN p_reason IN ('retry', 'sql_error', 'crashed', 'timed_out') THEN 'failed' END;
+  WHEN p_reason IN ('retry', 'sql_error', 'crashed', 'timed_out', 'interrupted') THEN 'failed' END;
 
 -- The messages that count for parked.max, up to p_most.
 CREATE OR REPLACE FUNCTION @schema@.count_parked(p_consumer integer, p_most bigint) RETURNS bigint
@@ -166,9 +166,10 @@ BEGIN
       END IF;
       -- The publisher may have sent this copy, so the message gets all its attempts again.  But a redelivered copy
       -- does not revive a message that was discarded, that ended its transaction, or that ended the daemon.  Nor does
-      -- its own dead letter undo a discard.
+      -- its own dead letter undo a discard.  No copy repeats the real commits of a program that has failed.
       IF (p_state IS NULL OR p_reason IN ('redelivered', 'not_before')) AND v_row.state IN ('failed', 'discarded') AND
         NOT (p_redelivered AND (v_row.state = 'discarded' OR v_row.last_outcome = 'harmful')) AND
+        NOT EXISTS (SELECT FROM @schema@.in_progress i WHERE i.consumer = p_consumer AND i.key = p_key AND i.effect = 'failed') AND
         NOT (v_row.state = 'discarded' AND
           EXISTS (SELECT FROM @schema@.read_properties(p_properties) h WHERE h.name = 'inboxd-parked-id')) THEN
         PERFORM @schema@.make_due(max(c.id)) FROM @schema@.copies_of(v_row.id) c

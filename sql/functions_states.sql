@@ -113,6 +113,16 @@ BEGIN
   END IF;
 END $$;
 
+-- Lets a program that has failed after a real commit run again.
+CREATE OR REPLACE FUNCTION @schema@.allow_repetition(p_consumer integer, p_key bytea) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
+BEGIN
+  IF EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key AND x.effect = 'failed') THEN
+    UPDATE @schema@.in_progress x SET effect = 'denied' WHERE x.consumer = p_consumer AND x.key = p_key AND x.effect = 'failed';
+    PERFORM @schema@.remark('its program has committed work, and runs again from its beginning');
+  END IF;
+END $$;
+
 -- Makes a message due, so that a daemon takes it within seconds.  A failed message gets all its attempts again.  For an
 -- unresolved message, the handler is asked again whether the effect has happened.
 --
@@ -142,6 +152,9 @@ BEGIN
       EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key AND x.effect <> 'denied'))
   THEN
     RETURN 'its key is taken by other content: discard it, or give it a key of its own by an edit';
+  END IF;
+  IF r.state = 'failed' THEN
+    PERFORM @schema@.allow_repetition(r.consumer, r.key);
   END IF;
   v_newest := @schema@.newer_content(p_id);
   PERFORM @schema@.remark('its newest content runs in its place: message ' || v_newest ||
@@ -211,6 +224,7 @@ BEGIN
         WHERE v_was_waiting AND i.consumer = x.consumer AND i.key = x.key))
     FROM @schema@.parked x WHERE x.id = p_id;
     PERFORM @schema@.remark(CASE v.effect WHEN 'none' THEN NULL
+      WHEN 'committed' THEN 'the work that its program has committed stays'
       WHEN 'done' THEN 'its effect outside the database has happened'
         ELSE 'its effect outside the database may have happened' END)
     FROM @schema@.parked_view v WHERE v.id = p_id;
@@ -280,6 +294,10 @@ BEGIN
     RETURN coalesce(v_refused, @schema@.parked_absent(p_id));
   ELSIF p_is_done IS NULL THEN
     RETURN 'say whether it is done';
+  ELSIF EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key AND x.began_at IS NOT NULL)
+  THEN -- The token stays, so that the next attempt finds the program's sessions.
+    UPDATE @schema@.in_progress x SET effect = CASE WHEN p_is_done THEN 'done' ELSE 'denied' END
+    WHERE x.consumer = r.consumer AND x.key = r.key AND x.effect <> 'done';
   ELSIF p_is_done THEN
     INSERT INTO @schema@.in_progress (consumer, key, fingerprint, token, until, effect)
     VALUES (r.consumer, r.key, r.fingerprint, 0, clock_timestamp(), 'done')
@@ -312,7 +330,8 @@ BEGIN
   IF refused IS NOT NULL OR NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) THEN
     refused := coalesce(refused, @schema@.parked_absent(p_id));
   ELSIF r.state <> 'mismatch' AND EXISTS (
-    SELECT FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key AND x.effect <> 'denied') THEN
+    SELECT FROM @schema@.in_progress x
+    WHERE x.consumer = r.consumer AND x.key = r.key AND x.effect NOT IN ('denied', 'failed')) THEN
     refused := 'its effect outside the database may have happened with the old content: resolve or retry it';
   ELSIF length(p_exchange) > 255 OR length(p_routing_key) > 255 THEN
     refused := 'exchange and routing key have at most 255 bytes';
@@ -322,6 +341,7 @@ BEGIN
   IF refused IS NOT NULL THEN
     RETURN;
   END IF;
+  PERFORM @schema@.allow_repetition(r.consumer, r.key) WHERE r.state <> 'mismatch';
   p_body := coalesce(p_body, @schema@.parked_body(p_id));
   INSERT INTO @schema@.parked (consumer, state, reason, detail, next_at, fingerprint, queue, exchange, routing_key,
     redelivered, properties, body, body_size, entity, place, original, entry, rules, lane)

@@ -58,8 +58,12 @@ BEGIN
   END LOOP;
   IF v_queue <> '' THEN
     PERFORM @schema@.count_lock(v_command);
-    -- A daemon commits that row, then inserts the inbox row, and then calls.  So no call begins after our insert.
-    IF EXISTS (SELECT FROM @schema@.in_progress i WHERE i.consumer = v_consumer AND i.key = v_key) THEN
+  END IF;
+  -- A daemon commits that row, then inserts the inbox row, and then calls.  So no call begins after our insert.
+  IF EXISTS (SELECT FROM @schema@.in_progress i WHERE i.consumer = v_consumer AND i.key = v_key) THEN
+    DELETE FROM @schema@.in_progress i -- A job with real commits may run again.
+    WHERE i.consumer = v_consumer AND i.key = v_key AND i.began_at IS NOT NULL AND i.backend IS NULL AND i.effect = 'denied';
+    IF NOT FOUND THEN
       RAISE EXCEPTION 'consumer "%" has the key "%" in progress', consumer, @schema@.key_text(v_key)
         USING ERRCODE = 'object_in_use', HINT = 'its effect may have happened; try again later';
     END IF;

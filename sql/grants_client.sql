@@ -4,5 +4,9 @@ REVOKE ALL ON ALL FUNCTIONS IN SCHEMA @schema@ FROM PUBLIC;
 GRANT USAGE ON SCHEMA @schema@ TO @role@;
 GRANT EXECUTE ON FUNCTION
   @schema@.publish(text, text, text, jsonb, text, text), @schema@.publish(text, text, bytea, jsonb, text, text),
-  @schema@.claim, @schema@.set_result, @schema@.result
+  @schema@.claim, @schema@.set_result, @schema@.result,
+  -- inboxctl once --commit real needs these.
+  @schema@.find_job, @schema@.begin_job, @schema@.extend_job, @schema@.finish_job, @schema@.mark_commit,
+  @schema@.review_attempt, @schema@.lock_attempt, @schema@.stop_sessions, @schema@.close_attempt, @schema@.end_attempt,
+  @schema@.fingerprints_differ, @schema@.fingerprint_parts
   TO @role@;

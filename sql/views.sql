@@ -35,10 +35,15 @@ CREATE OR REPLACE VIEW @schema@.parked_view AS
          p.not_before,
          coalesce((
            SELECT CASE WHEN i.effect = 'done' THEN 'done'
-             WHEN i.until > statement_timestamp() THEN 'running' ELSE 'unknown' END
+             WHEN i.until > statement_timestamp() AND (i.began_at IS NULL OR p.state = 'waiting') THEN 'running'
+             WHEN i.committed_at IS NOT NULL OR
+               (SELECT true FROM @schema@.commit_mark m WHERE m.token = i.token AND m.number > 0 LIMIT 1) THEN 'committed'
+             ELSE 'unknown' END
            FROM @schema@.in_progress i
            WHERE i.consumer = p.consumer AND i.key = p.key AND
-             (i.was_unknown OR position(substr(i.fingerprint, 1, 17) IN p.fingerprint) = 1)), 'none') AS effect
+             (i.was_unknown OR position(substr(i.fingerprint, 1, 17) IN p.fingerprint) = 1)), 'none') AS effect,
+         (SELECT coalesce(i.committed_at, (SELECT min(m.at) FROM @schema@.commit_mark m WHERE m.token = i.token AND m.number > 0))
+          FROM @schema@.in_progress i WHERE i.consumer = p.consumer AND i.key = p.key) AS committed_at
   FROM @schema@.parked p JOIN @schema@.consumer c ON c.id = p.consumer;
 
 -- Parked messages whose details differ only in values, as one row.
