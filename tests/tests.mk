@@ -277,6 +277,11 @@ check-runners:
 	$(call prepare,harness,all)
 	$(PYTHON_RUN) $(NO_DISK) $(B) tests/runners $(SUITES)
 
+.PHONY: check-commits
+check-commits:
+	$(call prepare,harness,all)
+	$(PYTHON_RUN) $(NO_DISK) $(B) tests/commits $(SUITES)
+
 demo:
 	$(call prepare,demo,all)
 	$(Q)tests/demo/demo.sh $(B)
@@ -356,6 +361,7 @@ Tests
   check-newest        the integration tests on RabbitMQ 4.2 and PostgreSQL 18, and the core ones on PostgreSQL 14;
                       micromamba installs these; SUITES=name... for some
   check-publishers    messages of clients in other languages, of MQTT, STOMP and AMQP 1.0
+  check-commits       programs with commit: real, and generated protocol messages through its proxy
   check-drivers       programs of handler: exec with fifteen drivers and ORMs
   check-applications  the adapters, as installed; applications of each framework under their own workers and under
                       inboxd; SUITES=name... for some

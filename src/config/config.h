@@ -129,6 +129,7 @@ struct config_consumer {
 	struct config_database *database;  /* borrowed; NULL in a consumer process's own copy */
 	enum dedup dedup;
 	enum unprotected unprotected;
+	bool has_real_commits;              /* One of its routes has `commit: real`. */
 	char *order_entity, *order_version; /* what order was made from */
 	struct order_rule order;
 	enum { SAME_VERSION_SKIP, SAME_VERSION_RUN } same_version;

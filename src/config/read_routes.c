@@ -39,7 +39,7 @@ static void complete_handler(
 }
 
 /* Other handlers than exec ignore a `commit` that they inherit, and refuse one of their own. */
-static void check_commit(struct reading *r, struct config_route *route)
+static void check_commit(struct reading *r, struct config_consumer *c, struct config_route *route)
 {
 	const struct level *at = &route->origin->level;
 	if (route->commit != COMMIT_REAL)
@@ -50,7 +50,8 @@ static void check_commit(struct reading *r, struct config_route *route)
 		route->commit = COMMIT_AT_END;
 		return;
 	}
-	refuse_if(r, at, config_is_concurrent(route->consumer), "commit",
+	c->has_real_commits = true;
+	refuse_if(r, at, config_is_concurrent(c), "commit",
 		"cannot be real with concurrency\nuse `workers`, or a consumer of its own");
 }
 
@@ -77,7 +78,7 @@ static struct config_route *read_route(struct reading *r, struct config_consumer
 	if (!route->is_ignored && !is_wrong)
 		complete_handler(r, c, route);
 	check_route_rules(r, c, route);
-	check_commit(r, route);
+	check_commit(r, c, route);
 	if (yaml_find(at.own, "retry") != NULL)
 		check_keep(r, route);
 	if (yaml_find(at.own, "on_missing_key") != NULL)
@@ -192,7 +193,7 @@ void read_routes(struct reading *r, struct config_consumer *c)
 		c->route.type.name);
 	c->defaults.owns_plugin = c->defaults.owns_file = map == NULL;
 	if (map == NULL)
-		check_commit(r, &c->defaults);
+		check_commit(r, c, &c->defaults);
 	if (map == NULL || map->is_broken)
 		return;
 	const bool is_good = map->kind == NODE_MAP && map->n != 0 && map->n <= ROUTES_MAX;

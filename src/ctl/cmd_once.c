@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 /* inboxctl once: runs a job in the transaction that claims its key.  The job connects through the
- * relay, like a program of `handler: exec`, so its own commits are final only with the key. */
+ * relay, like a program of `handler: exec`, so its own commits are final only with the key.
+ * With --commit real it connects through the proxy, and an attempt records its commits. */
 #include "ctl/ctl.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/prctl.h>
@@ -11,8 +13,9 @@
 
 #include "base/clock.h"
 #include "base/fd.h"
+#include "base/json.h"
 #include "base/proc.h"
-#include "inbox/tx.h"
+#include "ctl/once_attempt.h"
 #include "relay/sockets.h"
 
 enum {
@@ -21,6 +24,7 @@ enum {
 	NOT_FOUND = 127,
 	BY_SIGNAL = 128,
 	WATCH_MS = 20,
+	BUSY_MS = 100,
 	STOP_MS = 5000,     /* for the job, after a signal */
 	PATIENCE_MS = 2000, /* see struct relay_loan */
 };
@@ -30,6 +34,8 @@ enum {
 struct once {
 	struct ctl ctl;
 	const char *consumer, *key, *fingerprint, *sql_path;
+	const char *commit, *interrupted, *resolve;
+	struct once_attempt attempt;
 	struct buf sql;
 	struct config_database login;
 	struct sockets sockets;
@@ -98,6 +104,19 @@ static _Noreturn void be_job(struct once *o, PGconn *conn)
 	int code = errno == ENOENT ? NOT_FOUND : NOT_EXECUTABLE;
 	perror(o->ctl.operands[0]);
 	_exit(code);
+}
+
+static pid_t start_job(struct once *o, PGconn *conn)
+{
+	proc_adopt();
+	(void)signal(SIGCHLD, SIG_DFL);
+	handle_signals(on_signal);
+	pid_t pid = fork();
+	if (pid < 0)
+		ctl_fail(&o->ctl, EX_OSERR, "cannot fork: %s", strerror(errno));
+	if (pid == 0)
+		be_job(o, conn);
+	return pid;
 }
 
 /* ---- serving it ------------------------------------------------------------------------------ */
@@ -224,14 +243,16 @@ static void open_session(struct once *o)
 	struct err err;
 	o->sockets.listener = o->sockets.lock_fd = o->sockets.all_fd = -1;
 	o->login = ctl_login(ctl);
-	if (!o->login.prepared_statements)
+	if (!o->login.prepared_statements && !o->sockets.has_proxy_only)
 		ctl_fail(ctl, EX_CONFIG,
 			"a job needs a session of its own, which a pooler in transaction mode does "
-			"not give: connect directly, by --conninfo");
+			"not give: connect directly, by --conninfo, or use --commit real");
 	require(o,
 		db_conn_open(&o->login, "inboxctl once",
 			(struct db_limits){.is_for_programs = true}, &ctl->db, &err),
 		&err);
+	o->attempt.db = ctl->db;
+	o->attempt.synchronous_commit = o->login.synchronous_commit;
 	const char *error = sockets_open(&o->sockets, db_raw_begin(ctl->db), false);
 	if (error != NULL)
 		ctl_fail(ctl, EX_UNAVAILABLE, "%s", error);
@@ -251,6 +272,66 @@ static _Noreturn void fail_to_claim(struct once *o, const struct err *err)
 			"%s; the owner gives the right by `inboxctl migrate --grant-client ROLE`",
 			err_words(err));
 	ctl_fail_err(&o->ctl, err);
+}
+
+static bool is(const char *value, const char *word)
+{
+	return value != NULL && strcmp(value, word) == 0;
+}
+
+/* Says what an attempt with real commits has left. */
+static void explain_commits(const struct once *o)
+{
+	const struct review *r = &o->attempt.review;
+	const bool is_barred = r->verdict == REVIEW_UNKNOWN || r->verdict == REVIEW_FAILED;
+	if (r->verdict == REVIEW_BUSY)
+		(void)fprintf(stderr,
+			"inboxctl once: a statement of the job is still running; the next start "
+			"finds out what was committed\n");
+	else if (r->committed_at[0] == '\0')
+		(void)fprintf(stderr,
+			"inboxctl once: the job has failed; it has committed nothing, and may run "
+			"again\n");
+	else
+		(void)fprintf(stderr,
+			"inboxctl once: the job %s after it had committed work, first at %s; %s\n",
+			r->is_interrupted || r->verdict == REVIEW_UNKNOWN ? "was interrupted"
+									  : "has failed",
+			r->committed_at,
+			is_barred ? "check that work, and start it with --resolve done or "
+				    "--resolve again"
+				  : "it may run again");
+}
+
+/* The key is in progress.  Returns if it is worth another claim, as after an attempt with real
+ * commits that is running, or may be repeated. */
+static void meet_attempt(struct once *o, const struct err *refusal)
+{
+	struct once_attempt *a = &o->attempt;
+	const struct review *r = &a->review;
+	struct err err;
+	if (db_error_cause(refusal->sqlstate) != DB_CAUSE_IN_USE || once_review(a, &err) != RC_OK ||
+		r->verdict == REVIEW_NOTHING)
+		fail_to_claim(o, refusal);
+	if (r->verdict == REVIEW_BUSY || r->verdict == REVIEW_FREE) {
+		if (r->is_interrupted)
+			explain_commits(o);
+		(void)poll(NULL, 0, BUSY_MS);
+	} else if (r->verdict == REVIEW_DONE || o->resolve != NULL ||
+		(r->verdict == REVIEW_UNKNOWN && a->repeats)) {
+		require(o,
+			once_finish(a, r->verdict == REVIEW_DONE || is(o->resolve, "done"), &err),
+			&err);
+	} else {
+		explain_commits(o);
+		if (o->ctl.json)
+			(void)printf("{\"outcome\": \"%s\", \"committed_at\": \"%s\"}\n",
+				r->verdict == REVIEW_FAILED ? "failed" : "unresolved",
+				r->committed_at);
+		sockets_close(&o->sockets);
+		ctl_exit(&o->ctl, CTL_NO);
+	}
+	a->review.is_interrupted = false;
 }
 
 static bool claim(struct once *o)
@@ -277,7 +358,7 @@ static bool claim(struct once *o)
 			return ctl_text(o->claimed, 0, 0)[0] == 't';
 		/* Another start has committed the key, and the snapshot is older than that. */
 		if (db_error_cause(err.sqlstate) != DB_CAUSE_SERIALIZATION)
-			fail_to_claim(o, &err);
+			meet_attempt(o, &err);
 	}
 }
 
@@ -318,14 +399,7 @@ static bool run_job(struct once *o)
 	int status = 0;
 	bool has_ended, is_new = true;
 	lend_session(o, conn);
-	proc_adopt();
-	(void)signal(SIGCHLD, SIG_DFL);
-	handle_signals(on_signal);
-	pid_t pid = fork();
-	if (pid < 0)
-		ctl_fail(&o->ctl, EX_OSERR, "cannot fork: %s", strerror(errno));
-	if (pid == 0)
-		be_job(o, conn);
+	pid_t pid = start_job(o, conn);
 	do
 		has_ended = serve(s, pid, &status);
 	while (!has_ended && can_commit(s) && raise_isolation(o, &is_new));
@@ -368,6 +442,131 @@ static void commit(struct once *o)
 	require(o, rc, &err);
 }
 
+/* ---- with real commits ----------------------------------------------------------------------- */
+
+static PGconn *open_for_job(void *arg, const char *const *parameters)
+{
+	const struct once *o = arg;
+	return db_open_for_program(o->ctl.db, &o->login, parameters);
+}
+
+/* Our session is idle for as long as the job runs, so somebody may have ended it. */
+static void keep_session(struct once *o)
+{
+	struct db_conn *db;
+	struct err err;
+	if (db_exec(o->ctl.db, "SELECT", 0, NULL, false, NULL, &err) == RC_OK ||
+		db_conn_open(&o->login, "inboxctl once",
+			(struct db_limits){.is_for_programs = true}, &db, &err) != RC_OK)
+		return;
+	db_conn_close(o->ctl.db);
+	o->ctl.db = o->attempt.db = db;
+}
+
+/* Behind a pooler, the alarm ends this process, and so its sessions, before its lease is over. */
+static void extend_lease(struct once *o, uint64_t *due_ms)
+{
+	struct err err;
+	const uint64_t now_ms = clock_ms();
+	if (!proxy_is_pooled(o->sockets.proxy) || now_ms < *due_ms)
+		return;
+	if (*due_ms == 0)
+		(void)alarm(ONCE_LEASE_MS / 2000);
+	*due_ms = now_ms + ONCE_LEASE_MS / 10;
+	keep_session(o);
+	if (once_extend(&o->attempt, &err) == RC_OK)
+		(void)alarm((unsigned)clock_left_ms(now_ms + ONCE_LEASE_MS - 2000) / 1000 + 1);
+}
+
+/* Serves the job until it has ended, and its statements too.  Returns its exit code. */
+static int serve_real(struct once *o, pid_t pid)
+{
+	struct sockets *s = &o->sockets;
+	uint64_t due_ms = 0;
+	int status = 0;
+	while (stop_signal == 0 && waitpid(pid, &status, WNOHANG) != pid) {
+		extend_lease(o, &due_ms);
+		(void)move(s, WATCH_MS);
+	}
+	(void)move(s, 0);
+	while (stop_signal == 0 && WIFEXITED(status) && !proxy_is_quiet(s->proxy)) {
+		extend_lease(o, &due_ms);
+		(void)move(s, WATCH_MS);
+	}
+	if (stop_signal != 0)
+		return stop(s, pid);
+	return WIFEXITED(status) ? WEXITSTATUS(status) : BY_SIGNAL + WTERMSIG(status);
+}
+
+static _Noreturn void fail_real(struct once *o, int code, bool is_certain)
+{
+	const char *reason = proxy_report(o->sockets.proxy)->reason;
+	const bool is_killed = code > BY_SIGNAL && code < BY_SIGNAL + NSIG;
+	struct err err;
+	proc_end_children(NULL, NULL);
+	if (reason != NULL)
+		(void)fprintf(stderr, "inboxctl once: %s\n", reason);
+	require(o,
+		once_end(&o->attempt,
+			is_killed || !is_certain      ? ENDING_INTERRUPTED
+				: code == EX_TEMPFAIL ? ENDING_AGAIN
+						      : ENDING_FAILED,
+			&err),
+		&err);
+	explain_commits(o);
+	sockets_close(&o->sockets);
+	ctl_exit(&o->ctl, code != 0 ? code : EX_TEMPFAIL);
+}
+
+/* Returns only if the job is done; false: that was so before. */
+static bool run_real(struct once *o)
+{
+	struct sockets *s = &o->sockets;
+	struct once_attempt *a = &o->attempt;
+	AUTO(buf) struct buf cause = {0};
+	struct err err;
+	PGconn *conn = db_raw_begin(a->db);
+	if (!sockets_open_proxy(s, conn, db_conn_schema(a->db),
+		    (struct proxy_hooks){.open_session = open_for_job, .arg = o}))
+		ctl_fail(&o->ctl, EX_UNAVAILABLE, "%s", PQerrorMessage(conn));
+	require(o, db_raw_end(a->db, &err), &err);
+	while (once_begin(a, proxy_is_pooled(s->proxy) ? 0 : PQbackendPID(conn), &err) != RC_OK)
+		meet_attempt(o, &err);
+	if (a->name == NULL)
+		return false;
+	AUTO(free) char *seed = xasprintf("%s %s ", o->consumer, o->key);
+	buf_addf(&cause, "{\"token\": %" PRId64 ", \"seed\": ", a->token);
+	json_add_string(&cause, bytes_str(seed));
+	buf_add_str(&cause, "}");
+	proxy_begin(s->proxy, a->name, buf_str(&cause));
+	const int code = serve_real(o, start_job(o, conn));
+	handle_signals(SIG_DFL);
+	proxy_cancel(s->proxy);
+	sockets_drop_connections(s);
+	(void)alarm(0);
+	const bool is_certain = proxy_end(s->proxy, code == 0);
+	const struct relay_report *report = proxy_report(s->proxy);
+	warn_of_mistakes(report, code == 0);
+	keep_session(o);
+	if (code != 0 || report->reason != NULL)
+		fail_real(o, code, is_certain);
+	if (report->has_left_open)
+		(void)fprintf(stderr,
+			"inboxctl once: warning: the job has not committed a transaction in which "
+			"it had written\n");
+	require(o, once_finish(a, true, &err), &err);
+	return true;
+}
+
+/* ---- the command ----------------------------------------------------------------------------- */
+
+static void check_word(
+	struct once *o, const char *option, const char *value, const char *a, const char *b)
+{
+	if (value != NULL && !is(value, a) && !is(value, b))
+		ctl_fail(&o->ctl, EX_USAGE, "--%s is %s or %s", option, a, b);
+}
+
 static int run(struct ctl *ctl)
 {
 	struct once *o = (struct once *)ctl;
@@ -375,17 +574,27 @@ static int run(struct ctl *ctl)
 		ctl_fail(ctl, EX_USAGE, "--consumer and --key are required");
 	if ((o->sql_path != NULL) == (ctl->n_operands != 0))
 		ctl_fail(ctl, EX_USAGE, "it takes either --sql FILE or -- COMMAND");
+	check_word(o, "commit", o->commit, "at_end", "real");
+	check_word(o, "interrupted", o->interrupted, "ask", "retry");
+	check_word(o, "resolve", o->resolve, "done", "again");
 	if (o->sql_path != NULL) /* before the configuration makes us the service's user */
 		ctl_read_file(ctl, o->sql_path, FILE_MAX, &o->sql);
 	if (strlen(buf_str(&o->sql)) != o->sql.size)
 		ctl_fail(ctl, EX_DATAERR, "%s has a NUL byte: it must be text in UTF-8",
 			o->sql_path);
 	(void)signal(SIGPIPE, SIG_IGN);
+	const bool is_real = o->sockets.has_proxy_only = is(o->commit, "real");
+	o->attempt = (struct once_attempt){.consumer = o->consumer,
+		.key = o->key,
+		.fingerprint = o->fingerprint,
+		.repeats = is(o->interrupted, "retry")};
 	open_session(o);
 	o->loan = (struct relay_loan){.isolation = (enum isolation)db_default_isolation(ctl->db),
 		.patience_ms = PATIENCE_MS};
-	bool is_new = claim(o) && run_job(o);
-	commit(o);
+	bool is_new = is_real ? run_real(o) : claim(o) && run_job(o);
+	if (!is_real)
+		commit(o);
+	free(o->attempt.name);
 	sockets_close(&o->sockets);
 	if (ctl->json)
 		(void)printf("{\"outcome\": \"%s\"}\n", is_new ? "done" : "duplicate");
@@ -402,6 +611,11 @@ static const struct ctl_option options[] = {
 	{0, "fingerprint", "TEXT", "what must not change under one key", TO(fingerprint)},
 	{0, "sql", "FILE", "statements to run instead of a command; - is standard input",
 		TO(sql_path)},
+	{0, "commit", "WHEN", "at_end (the default), or real: each commit is final at once",
+		TO(commit)},
+	{0, "interrupted", "WHAT", "after a kill that followed a real commit: ask or retry",
+		TO(interrupted)},
+	{0, "resolve", "HOW", "an earlier start has left real commits: done or again", TO(resolve)},
 };
 
 const struct ctl_command ctl_once = {.name = "once",

@@ -29,6 +29,7 @@ enum db_cause db_error_cause(const char *state)
 		[DB_CAUSE_INVALID_SETTING] = "22023",
 		[DB_CAUSE_STALE_STATEMENT] = "0A000 26000",
 		[DB_CAUSE_SERIALIZATION] = "40001",
+		[DB_CAUSE_IN_USE] = "55006",
 		[DB_CAUSE_CANCELLED] = "57014",
 		[DB_CAUSE_SERVER_CRASHED] = "57P02",
 	};

@@ -51,7 +51,7 @@ enum rc db_conn_open(const struct config_database *database, const char *applica
 	c->limits = limits;
 	c->leaves_names = limits.is_for_programs;
 	c->transaction = 1;
-	AUTO(free) char *given = db_given_options(database->conninfo);
+	const char *given = c->given_options = db_given_options(database->conninfo);
 	if (db_log_in(c, database, application_name, given, err) != RC_OK ||
 		check_session(c, err) != RC_OK) {
 		db_conn_close(c);
@@ -84,6 +84,7 @@ void db_conn_close(struct db_conn *c)
 	db_forget_statements(c);
 	PQfinish(c->pg);
 	free(c->schema_name);
+	free(c->given_options);
 	buf_done(&c->schema);
 	buf_done(&c->sql);
 	db_settings_done(c);

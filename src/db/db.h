@@ -148,6 +148,11 @@ const char *db_conn_schema_name(const struct db_conn *c);
 const char *db_sql(struct db_conn *c, const char *text);
 /* The server's process; 0 behind a pooler, where each transaction may have another one. */
 int db_conn_backend(const struct db_conn *c);
+/* Opens another session with the same server and login, but with none of our settings.  parameters
+ * has names and values for libpq in turn, and ends with NULL; `options` follow the configured ones.
+ * The error text of a failed login has its SQLSTATE. */
+struct pg_conn *db_open_for_program(const struct db_conn *c, const struct config_database *database,
+	const char *const *parameters);
 
 /* Queues one statement; nothing waits.  The server parses each text once per session (unless
  * prepared_statements is off).  `sql` need not outlive the call.  If the statement succeeds, *ret
@@ -314,7 +319,8 @@ enum db_cause {
 	DB_CAUSE_INVALID_SETTING,
 	DB_CAUSE_STALE_STATEMENT, /* a prepared one is gone, or its result has other types now */
 	DB_CAUSE_SERIALIZATION,   /* 40001 alone */
-	DB_CAUSE_CANCELLED,       /* by statement_timeout, or on request */
+	DB_CAUSE_IN_USE,
+	DB_CAUSE_CANCELLED, /* by statement_timeout, or on request */
 	DB_CAUSE_SERVER_CRASHED,
 };
 enum db_cause db_error_cause(const char *sqlstate); /* pure */

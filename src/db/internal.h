@@ -59,6 +59,7 @@ struct db_setter {
 struct db_conn {
 	PGconn *pg;
 	char *schema_name;
+	char *given_options; /* Holds the options of the conninfo, without ours. */
 	struct buf schema; /* quoted */
 	struct buf sql;    /* see db_sql */
 	struct db_limits limits;

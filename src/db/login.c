@@ -154,3 +154,55 @@ enum rc db_log_in(struct db_conn *c, const struct config_database *database,
 	c->limits.has_no_client_check = true;
 	return connect_as_configured(c, database, application_name, given, err);
 }
+
+/* ---- sessions of programs -------------------------------------------------------------------- */
+
+struct parameters {
+	struct buf names, values; /* Both are arrays of pointers.  The last value of a name wins. */
+};
+
+static void add_parameter(struct parameters *p, const char *name, const char *value)
+{
+	buf_add(&p->names, &name, sizeof name);
+	buf_add(&p->values, &value, sizeof value);
+}
+
+PGconn *db_open_for_program(const struct db_conn *c, const struct config_database *database,
+	const char *const *parameters)
+{
+	AUTO(buf) struct buf options = {0}, password = {0};
+	PQconninfoOption *own = PQconninfo(c->pg);
+	struct parameters p = {0};
+	struct err ignored;
+	for (const PQconninfoOption *o = own; o != NULL && o->keyword != NULL; o++)
+		if (strcmp(o->keyword, "options") != 0 &&
+			strcmp(o->keyword, "client_encoding") != 0 &&
+			strcmp(o->keyword, "application_name") != 0)
+			add_parameter(&p, o->keyword, o->val);
+	if (database->password_file != NULL &&
+		config_read_secret(database->password_file, &password, &ignored) == RC_OK)
+		add_parameter(&p, "password", buf_str(&password));
+	/* Among several hosts, the marks must go to the one that has the attempt. */
+	add_parameter(&p, "host", PQhost(c->pg));
+	add_parameter(&p, "hostaddr", PQhostaddr(c->pg));
+	add_parameter(&p, "port", PQport(c->pg));
+	add_parameter(&p, "target_session_attrs", "any");
+	buf_add_str(&options, c->given_options);
+	for (; *parameters != NULL; parameters += 2)
+		if (strcmp(parameters[0], "options") != 0)
+			add_parameter(&p, parameters[0], parameters[1]);
+		else if (parameters[1] != NULL && parameters[1][0] != '\0')
+			buf_addf(&options, " %s", parameters[1]);
+	add_parameter(&p, "options", buf_str(&options));
+	add_parameter(&p, NULL, NULL);
+	PGconn *pg = PQconnectdbParams((const void *)p.names.data, (const void *)p.values.data, 0);
+	if (PQstatus(pg) != CONNECTION_OK && strstr(PQerrorMessage(pg), "FATAL:") != NULL) {
+		(void)PQsetErrorVerbosity(pg, PQERRORS_VERBOSE);
+		PQreset(pg);
+	}
+	explicit_bzero(password.data, password.cap);
+	buf_done(&p.names);
+	buf_done(&p.values);
+	PQconninfoFree(own);
+	return pg;
+}

@@ -35,6 +35,13 @@ struct pg_conn *lend_conn(struct inboxd_call *call)
 	return h->raw.lent;
 }
 
+struct pg_conn *lend_open_session(struct inboxd_call *call, const char *const *parameters)
+{
+	if (call->host->db == NULL || (commits_of(call->host) & INBOXD_COMMIT_REAL) == 0)
+		return NULL;
+	return db_open_for_program(call->host->db, call->host->consumer->database, parameters);
+}
+
 bool conn_take_back(struct inboxd_call *call)
 {
 	struct host *h = call->host;

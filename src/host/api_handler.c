@@ -38,6 +38,12 @@ int64_t lend_consumer_option(struct inboxd_call *call, const char *name)
 	const struct config_consumer *c = call->host->consumer;
 	_Static_assert((int)DEDUP_SHADOW == INBOXD_DEDUP_SHADOW,
 		"enum dedup has the order of INBOXD_DEDUP_...");
+	if (strcmp(name, "commit") == 0)
+		return call->host->real.is_on ? INBOXD_COMMIT_REAL
+			: call_has_message(call) ||
+				(call->host->db != NULL && db_is_for_trial(call->host->db))
+			? INBOXD_COMMIT_AT_END
+			: commits_of(call->host);
 	if (strcmp(name, "dedup") == 0)
 		return c->dedup;
 	if (strcmp(name, "unprotected") == 0)
@@ -62,7 +68,9 @@ struct inboxd_value lend_consumer_text(struct inboxd_call *call, const char *nam
 	const struct config_consumer *c = call->host->consumer;
 	const char *const texts[][2] = {{"name", c->name}, {"queue", c->queue},
 		{"key", call->host->route->key.text},
-		{"not_before", call->host->route->not_before.text}};
+		{"not_before", call->host->route->not_before.text},
+		{"schema", call->host->db != NULL ? db_conn_schema(call->host->db) : NULL},
+		{"attempt", call->host->real.name}, {"cause", call->host->real.cause}};
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
 		if (strcmp(name, texts[i][0]) == 0)
 			return inboxd_text(texts[i][1]);

@@ -54,8 +54,9 @@ int32_t lend_unknown(struct inboxd_call *call, const char *reason)
 
 int32_t lend_again(struct inboxd_call *call)
 {
-	call->item->is_again = call->host->plugin->traits.has_perform;
-	return mark_own(call, HOST_RETRY, "the effect has not happened");
+	const bool is_real = call->host->real.is_on;
+	call->item->is_again = call->host->plugin->traits.has_perform || is_real;
+	return mark_own(call, HOST_RETRY, is_real ? NULL : "the effect has not happened");
 }
 
 int32_t lend_is_failed(struct inboxd_call *call)

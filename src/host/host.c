@@ -167,11 +167,13 @@ enum rc host_check(struct host *h, struct buf *errors)
 	struct err err;
 	if (!h->plugin->first.has_free_options && !host_read_options(h, errors))
 		return RC_FATAL;
-	if (h->plugin->traits.holds_transaction && !h->consumer->database->prepared_statements) {
+	if (h->plugin->traits.holds_transaction && !h->consumer->database->prepared_statements &&
+		commits_of(h) != INBOXD_COMMIT_REAL) {
 		config_option_error(h->route, "",
 			"this handler needs sessions of its own, which a pooler in transaction "
 			"mode does not give: connect directly or in session mode, without "
-			"`prepared_statements: false`",
+			"`prepared_statements: false`; or give all routes of a program `commit: "
+			"real`",
 			errors);
 		return RC_FATAL;
 	}

@@ -194,6 +194,16 @@ bool host_call_begin(struct host *h, struct tickets *all, struct host_call *c,
 void host_call_collect(struct host *h, struct host_call *c, struct effect *effect);
 void host_call_done(struct host_call *c);
 
+/* How a program with real commits has ended if it is not done; see end_attempt in sql/. */
+enum host_ending { ENDING_AGAIN, ENDING_FAILED, ENDING_REJECTED, ENDING_INTERRUPTED };
+const char *host_ending_name(enum host_ending ending);
+
+/* Runs handle without a transaction, for a route with `commit: real`.  `attempt` is the name for
+ * mark_commit, or NULL.  Returns as host_handle does.  The item's texts last until host_call_done.
+ */
+enum rc host_run_real(struct host *h, struct host_call *c, const char *attempt, int64_t token,
+	enum host_ending *ret, struct err *err) MUST_CHECK;
+
 /* After host_handle returned RC_OK and db_sync has sent what was queued (perhaps with the gate and
  * COMMIT behind it): takes the results of all statements that were queued before host_handle
  * returned.  The first error gives its item an outcome and returns as above; the caller passes over

@@ -220,7 +220,14 @@ struct plugin {
 	int32_t previous;  /* INBOXD_COMMITTED and following */
 };
 
+/* Describes the attempt while handle runs with real commits; each text may be NULL. */
+struct real_attempt {
+	bool is_on;
+	const char *name, *cause;
+};
+
 struct host {
+	struct real_attempt real;
 	const struct config_consumer *consumer;
 	struct plugin **plugins; /* owned; by their number, NULL for those of other hosts */
 	size_t n_plugins;
@@ -278,6 +285,19 @@ static inline bool is_outside_transaction(const struct host *h)
 	return h->entry.kind == ENTRY_OPEN || h->entry.kind == ENTRY_IDLE;
 }
 
+/* Returns the kinds of commit that the routes of the chosen handler have. */
+static inline int commits_of(const struct host *h)
+{
+	int kinds = 0;
+	for (size_t i = 0; i < h->consumer->n_routes; i++) {
+		const struct config_route *route = h->consumer->routes[i];
+		if (!route->is_ignored && route->plugin == h->route->plugin)
+			kinds |= route->commit == COMMIT_REAL ? INBOXD_COMMIT_REAL
+							      : INBOXD_COMMIT_AT_END;
+	}
+	return kinds;
+}
+
 /* ---- entry.c --------------------------------------------------------------------------------- */
 
 typedef int32_t entry_fn(const struct inboxd_host *host, struct inboxd_call *call);
@@ -324,7 +344,7 @@ void first_abi_adapt(struct host *h);
 	X(hold_back) X(retry_after) X(key_value) X(body_label) \
 	X(consumer_text) X(suspend) X(attach) \
 	X(defer) X(complete) X(deferred) \
-	X(is_batched) X(short_wait) X(raised) X(failed_in)
+	X(is_batched) X(short_wait) X(raised) X(failed_in) X(open_session)
 /* clang-format on */
 #define DECLARE(name) __typeof__(*((struct inboxd_host *)NULL)->name) lend_##name;
 LENT_FUNCTIONS(DECLARE)

@@ -111,7 +111,8 @@ AT(host, is_batched, 616);
 AT(host, short_wait, 624);
 AT(host, raised, 632);
 AT(host, failed_in, 640);
-SIZE(host, 648);
+AT(host, open_session, 648);
+SIZE(host, 656);
 
 AT(handler, abi_major, 0);
 AT(handler, abi_minor, 4);

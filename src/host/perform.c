@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-/* Runs perform or reconcile in front of handle, and notes what is known of the effect. */
+/* Runs the entries whose effect no rollback undoes, and notes what is known of that effect. */
 #include "host/internal.h"
 
 #include "base/fault.h"
+#include "base/fd.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 
 /* ---- what an entry says of the effect -------------------------------------------------------- */
@@ -168,4 +170,52 @@ void host_call_done(struct host_call *c)
 {
 	for (size_t i = 0; i < sizeof c->texts / sizeof c->texts[0]; i++)
 		free(c->texts[i]);
+}
+
+/* ---- with real commits ----------------------------------------------------------------------- */
+
+const char *host_ending_name(enum host_ending ending)
+{
+	static const char *const names[] = {"again", "failed", "rejected", "interrupted"};
+	return names[ending];
+}
+
+static enum host_ending ending_of(const struct inboxd_call *call)
+{
+	if (call->is_unknown)
+		return ENDING_INTERRUPTED;
+	if (call->item->outcome == HOST_REJECT)
+		return ENDING_REJECTED;
+	return call->item->is_again ? ENDING_AGAIN : ENDING_FAILED;
+}
+
+enum rc host_run_real(struct host *h, struct host_call *c, const char *attempt, int64_t token,
+	enum host_ending *ret, struct err *err)
+{
+	struct host_item *item = &c->item;
+	AUTO(buf) struct buf cause = {0};
+	if (h->consumer->outbox) {
+		host_add_first_cause(&cause, h->consumer, item->key, item->message);
+		cause.size--;
+		buf_addf(&cause, ", \"token\": %" PRId64 "}", token);
+	}
+	choose_route(h, item->route);
+	entry_begin_calls(h, item, 1);
+	struct inboxd_call *call = &h->calls.each[0];
+	timer_t timer = kill_timer_new(item->effect->kill_at_ms);
+	h->real = (struct real_attempt){true, attempt, cause.size != 0 ? buf_str(&cause) : NULL};
+	h->entry.lease_until_ms = item->effect->until_ms;
+	enum rc rc = entry_run(h, ENTRY_CALL, h->plugin->handler->handle, call, err);
+	h->entry.lease_until_ms = 0;
+	h->real = (struct real_attempt){0};
+	(void)timer_delete(timer);
+	if (rc == RC_RETRY && h->queue.failure.is_set && h->queue.failure.err.rc == RC_OK &&
+		!call->is_own_mark) { /* retry.sqlstates says that the error means done. */
+		item->outcome = HOST_DONE;
+		item->is_duplicate = h->consumer->dedup == DEDUP_OWN_KEY;
+		rc = RC_OK;
+	}
+	*ret = ending_of(call);
+	keep_texts(c);
+	return rc;
 }

@@ -102,8 +102,7 @@ static void queue_take_keys(struct inbox *x, struct lease **leases, size_t n, in
 		ret);
 }
 
-static void queue_take_entities(
-	struct inbox *x, struct lease **leases, size_t n, struct db_result **ret)
+void lease_queue_entities(struct inbox *x, struct lease **leases, size_t n, struct db_result **ret)
 {
 	AUTO(array) struct array keys = {.type = ARRAY_BYTEA};
 	AUTO(array) struct array entities = {.type = ARRAY_BYTEA};
@@ -130,7 +129,7 @@ enum rc inbox_take_leases(struct inbox *x, struct lease **leases, size_t n, int6
 	inbox_queue_begin(x);
 	queue_take_keys(x, leases, n, parked, lease_ms, &others);
 	if (leases[0]->entity.size != 0)
-		queue_take_entities(x, leases, n, &entities);
+		lease_queue_entities(x, leases, n, &entities);
 	inbox_send_end(x, END_SAFE);
 	if (inbox_wait(x, "taking the leases of keys", err) != RC_OK)
 		return err->rc;

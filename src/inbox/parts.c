@@ -5,18 +5,19 @@
 /* The statements of the parts are sent in this order, in the claim and in front of COMMIT.
  * Entities follow the keys, to see what was parked until the keys were locked.  Results refer to
  * the inbox rows, and answers send the results. */
-#define PARTS(X)            \
-	X(stream_part)      \
-	X(lock_part)        \
-	X(dedup_part)       \
-	X(other_dedup_part) \
-	X(entity_part)      \
-	X(retry_part)       \
-	X(lease_part)       \
-	X(guard_part)       \
-	X(cause_part)       \
-	X(result_part)      \
-	X(answer_part)      \
+#define PARTS(X)             \
+	X(stream_part)       \
+	X(lock_part)         \
+	X(dedup_part)        \
+	X(other_dedup_part)  \
+	X(entity_part)       \
+	X(retry_part)        \
+	X(lease_part)        \
+	X(real_commits_part) \
+	X(guard_part)        \
+	X(cause_part)        \
+	X(result_part)       \
+	X(answer_part)       \
 	X(started_part)
 
 #define DECLARE(name) extern const struct tx_part name;

@@ -32,6 +32,24 @@ struct entity {
 	bool is_held; /* The caller sets is_held if later messages of the entity must wait. */
 };
 
+/* Says what attempts with real commits mean for a message; see review_attempt in sql/. */
+struct review {
+	enum {
+		REVIEW_NOTHING,  /* The key has no such attempt. */
+		REVIEW_FINISHED, /* The program has just ended well in this worker. */
+		REVIEW_FREE,
+		REVIEW_DONE,
+		REVIEW_MISMATCH, /* This verdict and the following ones bar the message. */
+		REVIEW_UNKNOWN,
+		REVIEW_FAILED,
+		REVIEW_BUSY,
+	} verdict;
+	bool is_interrupted;   /* An interruption was found, and is still to be counted. */
+	bool is_duplicate;     /* The finished program has found its work done. */
+	char committed_at[24]; /* Holds the time of the first commit, or is empty. */
+	struct effect effect;  /* Holds the result of a program that has ended well. */
+};
+
 /* A claim is what the inbox knows of one message of a transaction. */
 struct claim {
 	struct bytes key; /* An empty key gives CLAIM_UNKEYED. */
@@ -39,6 +57,7 @@ struct claim {
 	const struct props *props; /* The properties address the reply; NULL means no reply. */
 	struct bytes started;      /* Names the row of `started` that the commit deletes, if any. */
 	struct entity *entity;     /* `entity` is NULL if the consumer has no `order`. */
+	struct review *review;     /* inbox_begin fills `review`, unless it is NULL. */
 	void *owner;
 
 	/* inbox_begin sets state, shadow and is_known. */
@@ -75,6 +94,12 @@ struct tx {
 		int64_t token;      /* The only claim's lease must match a nonzero token. */
 		bool is_held;       /* inbox_begin has found a lease that matches `token`. */
 	} lease;
+	/* `attempts` is used only if a claim has a review. */
+	struct {
+		bool is_on;
+		bool asks;             /* A route has `interrupted: ask`. */
+		bool has_real_commits; /* The routes have `commit: real`. */
+	} attempts;
 	/* For deliveries from a stream, inbox_begin reads the stored offset, or OFFSET_UNKNOWN if
 	 * another transaction has locked it.  inbox_commit writes `reached`, unless it is 0. */
 	struct {
@@ -135,6 +160,8 @@ struct lease {
 	bool is_entity_busy; /* Another call has leased the entity. */
 	bool is_mismatch;    /* An effect for other content of the key may have happened. */
 	uint64_t wait_ms;    /* Holds the time until another attempt's lease expires. */
+
+	struct lease *next; /* Leases wait in a list if their session is lost. */
 };
 
 /* Takes leases that have the same token, and different keys and entities, with one commit.  parked
@@ -147,5 +174,30 @@ enum rc inbox_take_leases(struct inbox *x, struct lease **leases, size_t n, int6
 enum rc inbox_end_leases(
 	struct inbox *x, struct lease **leases, size_t n, struct err *err) MUST_CHECK;
 void lease_free(struct lease *lease);
+
+/* ---- programs with real commits -------------------------------------------------------------- */
+
+/* Describes the attempts of different keys.  A retry, or a message with an entity, is alone. */
+struct attempts {
+	struct lease **leases;
+	struct review **reviews;
+	size_t n;
+	uint64_t lease_ms;
+	bool is_retry, asks;
+};
+
+/* Opens the attempts with one commit.  Sets is_taken and the tokens, which follow the first one. */
+enum rc inbox_begin_attempts(struct inbox *x, const struct attempts *a, struct err *err) MUST_CHECK;
+/* Commits that a program has ended well, without waiting.  inbox_await_attempt_done must precede
+ * any other use of the session.  Then *ret has a row unless the attempt was closed meanwhile. */
+void inbox_send_attempt_done(struct inbox *x, const struct lease *l, struct db_result **ret);
+enum rc inbox_await_attempt_done(struct inbox *x, struct err *err) MUST_CHECK;
+/* Ends attempts that are not done, with one commit.  Only the first one may have run. */
+enum rc inbox_end_attempts(struct inbox *x, const struct attempts *a, enum host_ending first,
+	struct err *err) MUST_CHECK;
+/* Calls review_attempt in a transaction of its own.  inbox_read_review reads such a binary row. */
+enum rc inbox_review(struct inbox *x, struct bytes key, struct bytes fingerprint, bool asks,
+	struct review *ret, struct err *err) MUST_CHECK;
+void inbox_read_review(const struct db_result *res, size_t row, struct review *ret);
 
 #endif

@@ -107,6 +107,7 @@ uint64_t loss_delay_ms(uint32_t losses);
 	X(PARK_UNDECODABLE, "undecodable")       \
 	X(PARK_CRASHED, "crashed")               \
 	X(PARK_TIMED_OUT, "timed_out")           \
+	X(PARK_INTERRUPTED, "interrupted")       \
 	X(PARK_REDELIVERED, "redelivered")       \
 	X(PARK_DAEMON_CRASHED, "daemon_crashed") \
 	X(PARK_REJECTED, "rejected")             \

@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: MIT */
-/* Moves bytes between the sockets and the relay; no other file but loopback.c does I/O. */
+/* Moves bytes between the sockets and the relay, or hands connections to the proxy. */
 #include "relay/sockets.h"
 
 #include "base/clock.h"
 #include "base/fd.h"
+#include "relay/wire/socket.h"
+#include "relay/wire/wire.h"
 
 #include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
-#include <openssl/err.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/epoll.h>
@@ -175,13 +176,8 @@ static bool is_shared(PGconn *conn)
 
 static void tell_parameters(struct sockets *s, PGconn *conn)
 {
-	static const char *const names[] = {"server_version", "server_encoding", "client_encoding",
-		"application_name", "default_transaction_read_only", "in_hot_standby",
-		"is_superuser", "session_authorization", "DateStyle", "IntervalStyle", "TimeZone",
-		"integer_datetimes", "standard_conforming_strings", "scram_iterations",
-		"search_path"};
-	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
-		relay_set_parameter(s->relay, names[i], PQparameterStatus(conn, names[i]));
+	for (const char *const *name = wire_reported_settings; *name != NULL; name++)
+		relay_set_parameter(s->relay, *name, PQparameterStatus(conn, *name));
 }
 
 void sockets_watch(struct sockets *s, int fd)
@@ -193,16 +189,17 @@ void sockets_watch(struct sockets *s, int fd)
 
 char *sockets_open(struct sockets *s, PGconn *conn, bool has_all_fd)
 {
-	enum isolation isolation;
+	enum isolation isolation = ISOLATION_READ_COMMITTED;
+	const bool is_lent = !s->has_proxy_only;
 	s->all_fd = has_all_fd ? epoll_create1(EPOLL_CLOEXEC) : -1;
-	if (PQgssEncInUse(conn))
+	if (is_lent && PQgssEncInUse(conn))
 		return xstrdup("programs cannot use a session encrypted by GSSAPI: add "
 			       "gssencmode=disable to conninfo");
-	if (!prepare(conn, &isolation))
+	if (is_lent && !prepare(conn, &isolation))
 		return xstrdup(PQerrorMessage(conn));
-	if (is_shared(conn))
+	if (is_lent && is_shared(conn))
 		return xstrdup("a pooler in transaction mode shares this session: connect directly "
-			       "or in session mode");
+			       "or in session mode, or use `commit: real`");
 	if (!open_directory(s))
 		return xasprintf(
 			"no private socket below %s: %s", base_directory(), strerror(errno));
@@ -212,7 +209,8 @@ char *sockets_open(struct sockets *s, PGconn *conn, bool has_all_fd)
 	add_escaped(&s->database, PQdb(conn));
 	tell_parameters(s, conn);
 	sockets_watch(s, s->listener);
-	sockets_watch(s, PQsocket(conn));
+	if (is_lent)
+		sockets_watch(s, PQsocket(conn));
 	return NULL;
 }
 
@@ -255,6 +253,8 @@ static void drop(struct sockets *s, size_t i)
 
 void sockets_drop_connections(struct sockets *s)
 {
+	if (s->proxy != NULL)
+		proxy_drop_connections(s->proxy);
 	while (s->n != 0)
 		drop(s, s->n - 1);
 }
@@ -275,6 +275,7 @@ void sockets_close(struct sockets *s)
 	loopback_close(s->loopback);
 	buf_done(&s->user);
 	buf_done(&s->database);
+	proxy_free(s->proxy);
 	relay_free(s->relay);
 	free(s->connections);
 }
@@ -287,33 +288,19 @@ void sockets_take(struct sockets *s, PGconn *conn, const struct relay_loan *loan
 	s->is_lost = false;
 	relay_tick(s->relay, clock_ms());
 	relay_begin(s->relay, loan);
+	if (s->proxy != NULL && loan->transaction != 0)
+		proxy_use_relay(s->proxy, true);
 }
 
 void sockets_release(struct sockets *s)
 {
 	s->conn = NULL;
 	sockets_write(s); /* closes ended connections, which would wake the worker for ever */
+	if (s->proxy != NULL)
+		proxy_use_relay(s->proxy, false);
 }
 
 /* ---- bytes ----------------------------------------------------------------------------------- */
-
-static bool must_wait(const SSL *ssl, int result)
-{
-	const int error = SSL_get_error(ssl, result);
-	return error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE;
-}
-
-/* 0: the connection has ended; -1: there is nothing now. */
-static ssize_t receive(struct sockets *s, const struct connection *c)
-{
-	if (c->ssl == NULL) {
-		ssize_t n = recv(c->fd, s->buffer, sizeof s->buffer, MSG_DONTWAIT);
-		return n < 0 && errno != EAGAIN && errno != EINTR ? 0 : n;
-	}
-	ERR_clear_error();
-	int n = SSL_read(c->ssl, s->buffer, sizeof s->buffer);
-	return n > 0 ? n : must_wait(c->ssl, n) ? -1 : 0;
-}
 
 /* False: the connection has ended. */
 static bool read_some(struct sockets *s, const struct connection *c)
@@ -321,7 +308,7 @@ static bool read_some(struct sockets *s, const struct connection *c)
 	ssize_t n = SOCKETS_READ_SIZE;
 	while (relay_reads(s->relay, c->client) &&
 		(n == SOCKETS_READ_SIZE || (c->ssl != NULL && n > 0))) {
-		n = receive(s, c);
+		n = socket_read(c->fd, c->ssl, s->buffer, sizeof s->buffer);
 		if (n > 0)
 			relay_receive(s->relay, c->client, bytes_of(s->buffer, (size_t)n));
 	}
@@ -333,17 +320,9 @@ static bool write_some(struct sockets *s, const struct connection *c)
 {
 	struct bytes out;
 	while ((out = relay_output(s->relay, c->client)).size != 0) {
-		ssize_t n;
-		if (c->ssl == NULL) {
-			n = send(c->fd, out.data, out.size, MSG_NOSIGNAL | MSG_DONTWAIT);
-		} else { /* after WANT_WRITE the same bytes must follow: `out` begins with them */
-			ERR_clear_error();
-			n = SSL_write(c->ssl, out.data,
-				(int)(out.size < INT32_MAX ? out.size : INT32_MAX));
-		}
+		const ssize_t n = socket_write(c->fd, c->ssl, out);
 		if (n <= 0)
-			return c->ssl != NULL ? must_wait(c->ssl, (int)n)
-					      : errno == EAGAIN || errno == EINTR;
+			return n < 0;
 		relay_wrote(s->relay, c->client, (size_t)n);
 	}
 	return true;
@@ -357,11 +336,52 @@ static struct relay_client *add_connection(struct sockets *s, int fd, SSL *ssl)
 	return s->connections[s->n++].client;
 }
 
+static int open_relay(void *s)
+{
+	int pair[2];
+	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, pair) != 0)
+		return -1;
+	(void)add_connection(s, pair[0], NULL);
+	return pair[1];
+}
+
+static void cancel_relay(void *arg)
+{
+	struct sockets *s = arg;
+	if (s->conn != NULL && !relay_is_quiet(s->relay))
+		sockets_cancel(s);
+}
+
+bool sockets_open_proxy(
+	struct sockets *s, PGconn *conn, const char *schema, struct proxy_hooks hooks)
+{
+	hooks.open_relay = s->has_proxy_only ? NULL : open_relay;
+	hooks.cancel_relay = cancel_relay;
+	hooks.relay_arg = s;
+	s->proxy = proxy_new(conn, schema, &hooks);
+	if (s->proxy != NULL)
+		sockets_watch(s, proxy_fd(s->proxy));
+	return s->proxy != NULL;
+}
+
+size_t sockets_count(const struct sockets *s)
+{
+	return s->proxy != NULL ? proxy_count(s->proxy) : s->n;
+}
+
+static void take_connection(struct sockets *s, int fd, SSL *ssl, struct bytes input)
+{
+	if (s->proxy != NULL)
+		proxy_accept(s->proxy, fd, ssl, input);
+	else
+		relay_receive(s->relay, add_connection(s, fd, ssl), input);
+}
+
 static void accept_all(struct sockets *s)
 {
 	int fd;
 	while ((fd = accept4(s->listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK)) >= 0)
-		(void)add_connection(s, fd, NULL);
+		take_connection(s, fd, NULL, bytes_str(""));
 	set_full(s, errno == EMFILE || errno == ENFILE);
 }
 
@@ -370,7 +390,7 @@ static void admit_all(struct sockets *s)
 	struct admitted c;
 	enum loopback_result result;
 	while ((result = loopback_next(s->loopback, &c)) == LOOPBACK_ADMITTED) {
-		relay_receive(s->relay, add_connection(s, c.fd, c.ssl), buf_bytes(&c.input));
+		take_connection(s, c.fd, c.ssl, buf_bytes(&c.input));
 		buf_done(&c.input);
 	}
 	set_full(s, result == LOOPBACK_FULL);
@@ -406,6 +426,8 @@ size_t sockets_poll(const struct sockets *s, struct pollfd *ret)
 	ret[0] = (struct pollfd){.fd = s->is_full ? -1 : s->listener, .events = POLLIN};
 	ret[1] = is_served(s) ? wish(s, &s->server) : (struct pollfd){.fd = -1};
 	ret[2] = (struct pollfd){.fd = s->is_full ? -1 : port_fd(s), .events = POLLIN};
+	ret[3] =
+		(struct pollfd){.fd = s->proxy != NULL ? proxy_fd(s->proxy) : -1, .events = POLLIN};
 	for (size_t i = 0; i < s->n; i++)
 		ret[SOCKETS_FDS + i] = wish(s, &s->connections[i]);
 	return SOCKETS_FDS + s->n;
@@ -430,6 +452,10 @@ void sockets_move(struct sockets *s, const struct pollfd *fds)
 		if ((fds[SOCKETS_FDS + i].revents & ~POLLOUT) != 0 &&
 			!read_some(s, &s->connections[i]))
 			drop(s, i);
+	if (fds[3].revents != 0) {
+		proxy_move(s->proxy);
+		set_full(s, false);
+	}
 	if (fds[0].revents != 0)
 		accept_all(s);
 	if (fds[2].revents != 0)
@@ -443,15 +469,5 @@ void sockets_move(struct sockets *s, const struct pollfd *fds)
 
 void sockets_cancel(struct sockets *s)
 {
-#ifdef LIBPQ_HAS_ASYNC_CANCEL /* libpq 17: as encrypted as the session, and with its time limit */
-	PGcancelConn *cancel = PQcancelCreate(s->conn);
-	(void)PQcancelBlocking(cancel);
-	PQcancelFinish(cancel);
-#else
-	char ignored[256];
-	PGcancel *cancel = PQgetCancel(s->conn);
-	if (cancel != NULL)
-		(void)PQcancel(cancel, ignored, sizeof ignored);
-	PQfreeCancel(cancel);
-#endif
+	socket_cancel(s->conn);
 }

@@ -5,7 +5,7 @@
 #define INBOXD_RELAY_SOCKETS_H
 
 #include "relay/loopback.h"
-#include "relay/relay.h"
+#include "relay/proxy/proxy.h"
 
 #include <libpq-fe.h>
 #include <openssl/ssl.h>
@@ -13,7 +13,7 @@
 
 #define SOCKETS_PORT "5432"
 enum { SOCKETS_READ_SIZE = 64 << 10 };
-enum { SOCKETS_FDS = 3 }; /* to poll, beside one for each connection */
+enum { SOCKETS_FDS = 4 }; /* to poll, beside one for each connection */
 
 struct connection {
 	int fd;
@@ -23,6 +23,9 @@ struct connection {
 
 struct sockets {
 	struct relay *relay;
+	struct proxy *proxy; /* If there is a proxy, it takes all connections of the program. */
+	bool has_proxy_only; /* The caller sets this before sockets_open if it never lends a
+				session. */
 
 	PGconn *conn; /* NULL while no program uses the session */
 	struct connection server;
@@ -46,6 +49,12 @@ char *sockets_open(struct sockets *s, PGconn *conn, bool has_all_fd);
 /* Adds a descriptor to all_fd, until it is closed. */
 void sockets_watch(struct sockets *s, int fd);
 void sockets_close(struct sockets *s); /* also after sockets_open has failed */
+
+/* Adds the proxy for real commits, after sockets_open.  Returns false after an error of conn. */
+bool sockets_open_proxy(
+	struct sockets *s, PGconn *conn, const char *schema, struct proxy_hooks hooks);
+/* Counts the connections of the program. */
+size_t sockets_count(const struct sockets *s);
 
 /* Also listens on a port, if the process can. */
 void sockets_open_loopback(struct sockets *s);

@@ -57,6 +57,7 @@ enum stats_counter {
 	STATS_unprotected =
 		STATS_ROUTE_COUNT, /* attempts whose work did not go through the transaction */
 	STATS_warned,              /* done, with a warning of the handler */
+	STATS_interrupted,         /* attempts that were interrupted after a real commit */
 	STATS_joined_rows,         /* committed, of statements that inserted several rows */
 	STATS_batch_failures,      /* batches that were rolled back and run again */
 	STATS_delivered,           /* deliveries received */

@@ -61,6 +61,7 @@ void worker_end(struct worker *w)
 	due_done(&w->lone_retry.due);
 	channel_done(&w->report.channel);
 	job_context_done(&w->jobs);
-	lease_free(w->pending.lease);
+	for (struct lease *l; (l = w->pending.lease) != NULL; lease_free(l))
+		w->pending.lease = l->next;
 	buf_done(&w->committed);
 }

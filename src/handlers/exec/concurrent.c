@@ -100,7 +100,7 @@ static void take_line(struct exec *x, struct bytes with_end)
 		output_log(&x->output, STREAM_ERRORS,
 			bytes_str("an answer is ignored: it has no member \"call\" that names a "
 				  "call in flight\n"));
-	} else if (answer.kind == LINE_OTHER) {
+	} else if (answer.kind == LINE_OTHER || answer.kind == LINE_PUBLISH) {
 		output_log(&x->output, STREAM_OUTPUT, with_end);
 	}
 	if (answer.kind == LINE_HELLO &&

@@ -56,7 +56,7 @@ void exec_take_session(struct exec *x, PGconn *conn)
 	x->unwinds_until_ms = 0;
 }
 
-bool exec_begin(struct exec *x)
+static bool lend_for_message(struct exec *x)
 {
 	PGconn *conn = x->host->conn(x->call);
 	if (conn == NULL)
@@ -64,6 +64,15 @@ bool exec_begin(struct exec *x)
 	bool is_watched = x->host->trace(x->call, inboxd_null(), inboxd_null()) != 0;
 	relay_set_trace(x->sockets.relay, is_watched ? trace : NULL, x);
 	exec_take_session(x, conn);
+	return true;
+}
+
+bool exec_begin(struct exec *x)
+{
+	if (x->is_real)
+		real_begin(x);
+	else if (!lend_for_message(x))
+		return false;
 	x->begun_ms = clock_ms();
 	/* A quick message ends before the first check for connections that bypass the relay, so
 	 * some messages begin with that check. */
@@ -115,7 +124,7 @@ bool exec_serve(struct exec *x, uint64_t until_ms)
 	uint64_t watch_ms = watch_program(x);
 	if (!x->has_ended && !x->is_over)
 		(void)exec_move(x, watch_ms < until_ms ? watch_ms : until_ms);
-	x->is_over = x->sockets.is_lost || relay_is_stopped(x->sockets.relay);
+	x->is_over = !x->is_real && (x->sockets.is_lost || relay_is_stopped(x->sockets.relay));
 	if (x->is_over && !x->has_ended && !x->sockets.is_lost &&
 		relay_report(x->sockets.relay)->state <= RELAY_FAILED)
 		return unwind(x, until_ms);
@@ -204,6 +213,8 @@ int32_t exec_take_back(struct exec *x, bool is_good)
 
 int32_t exec_end(struct exec *x, bool is_good)
 {
+	if (x->is_real)
+		return real_end(x, is_good);
 	const int32_t result = exec_take_back(x, is_good);
 	return result == INBOXD_DONE && is_good ? exec_check_done(x) : result;
 }

@@ -81,13 +81,19 @@ static void add_protocol(
 	for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++)
 		buf_addf(&json, "\"%s\": %s, ", flags[i],
 			host->consumer_option(call, flags[i]) == 1 ? "true" : "false");
+	const int64_t commits = host->consumer_option(call, "commit");
+	buf_addf(&json, "\"commit\": \"%s\", ",
+		commits == INBOXD_COMMIT_AT_END         ? "at_end"
+			: commits == INBOXD_COMMIT_REAL ? "real"
+							: "both");
 	take(e,
 		xasprintf("INBOXD_CONSUMER={%s\"result\": %s}", buf_str(&json),
 			host->option_number(call, "result") == 1 ? "true" : "false"));
 	take(e, xasprintf("INBOXD_PROTOCOL=%d", PROTOCOL_NEWEST));
 	take(e,
-		xasprintf("INBOXD_PROBE=SELECT count(*) AS inboxd FROM "
+		xasprintf("INBOXD_PROBE=SELECT %scount(*) AS inboxd FROM "
 			  "pg_catalog.pg_prepared_statements WHERE name = '%s'",
+			commits != INBOXD_COMMIT_AT_END ? PROXY_PROBE " + " : "",
 			relay_operations[0].name));
 }
 

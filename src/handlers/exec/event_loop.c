@@ -11,9 +11,10 @@
 #include <sys/epoll.h>
 
 enum {
-	INPUT_FD = 1, /* INPUT_FD and PORT_FD are indexes into exec.fds. */
+	INPUT_FD = 1, /* INPUT_FD, PORT_FD and PROXY_FD are indexes into exec.fds. */
 	OWN_FDS = 4,
 	PORT_FD = OWN_FDS + 2,
+	PROXY_FD,
 	EVENTS_AT_ONCE = 16,
 	MOST_MOVES = 100, /* Limits the reading from a program that never stops writing. */
 };
@@ -45,7 +46,7 @@ static int wait_for_some(struct exec *x, size_t n, int timeout)
 	int n_ready = 0;
 	bool is_plain = x->sockets.all_fd >= 0;
 	for (size_t i = 0; i < n && is_plain; i++)
-		is_plain = x->fds[i].fd < 0 ? i == INPUT_FD || timeout == 0 ||
+		is_plain = x->fds[i].fd < 0 ? i == INPUT_FD || i == PROXY_FD || timeout == 0 ||
 				(i == PORT_FD && x->sockets.loopback == NULL)
 					    : x->fds[i].events == POLLIN;
 	if (!is_plain)
@@ -109,7 +110,8 @@ void exec_attach(struct exec *x)
 	/* The program may have written a stack trace to standard error just before its answer. */
 	take_output(x, false, true);
 	attach(x, "output", output_tail(&x->output));
-	if (!relay_last_failure(x->sockets.relay, &statement, &error))
+	if (!(x->is_real ? proxy_last_failure(x->sockets.proxy, &statement, &error)
+			 : relay_last_failure(x->sockets.relay, &statement, &error)))
 		return;
 	attach(x, "statement", statement);
 	attach(x, "error", error);

@@ -58,9 +58,17 @@ static int32_t open_all(const struct inboxd_host *host, struct inboxd_call *call
 	PGconn *conn = host->conn(call);
 	if (conn == NULL)
 		return INBOXD_RETRY;
+	const int64_t commits = host->consumer_option(call, "commit");
+	x->sockets.has_proxy_only = commits == INBOXD_COMMIT_REAL;
 	AUTO(free) char *error = sockets_open(&x->sockets, conn, x->is_long_running);
 	if (error != NULL)
 		return host->retry(call, error, 0);
+	const struct proxy_hooks hooks = {
+		real_open_session, x->is_long_running ? long_running_take_published : NULL, x};
+	if (commits != INBOXD_COMMIT_AT_END &&
+		!sockets_open_proxy(
+			&x->sockets, conn, host->consumer_text(call, "schema").data, hooks))
+		return host->retry(call, PQerrorMessage(conn), 0);
 	if (!x->is_outside)
 		relay_set_remedy(x->sockets.relay, RELAY_REMEDY("commit: real"));
 	bypass_init(&x->bypass, PQsocket(conn), PQport(conn));
@@ -85,7 +93,7 @@ static int32_t run_message(struct exec *x)
 {
 	x->may_have_acted = false;
 	int32_t result = run_program(x, x->is_long_running ? long_running_handle : once_handle);
-	bool is_reported = result == INBOXD_DONE && !relay_report(x->sockets.relay)->has_executed;
+	bool is_reported = result == INBOXD_DONE && !exec_report(x)->has_executed;
 	if (!x->has_bypassed || is_reported)
 		return result;
 	/* Also after a failure: a retry would repeat that work. */
@@ -96,9 +104,24 @@ static int32_t run_message(struct exec *x)
 	return said != INBOXD_DONE ? said : result;
 }
 
+static int32_t run_with_real_commits(struct exec *x)
+{
+	x->is_real = true;
+	x->is_interrupted = x->asks_for_retry = false;
+	const int32_t result = run_message(x);
+	x->is_real = false;
+	if (result != INBOXD_DONE && x->is_interrupted)
+		(void)x->host->unknown(x->call, NULL);
+	else if (result == INBOXD_RETRY && x->asks_for_retry)
+		(void)x->host->again(x->call);
+	return result;
+}
+
 static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	struct exec *x = enter_after_open(host, call);
+	if (x->sockets.proxy != NULL && host->consumer_option(call, "commit") == INBOXD_COMMIT_REAL)
+		return run_with_real_commits(x);
 	const int32_t result = x->is_outside ? INBOXD_DONE : run_message(x);
 	if (result == INBOXD_DONE && x->life == LIFE_AWAITS_COMMIT)
 		host->suspend(call);
@@ -154,6 +177,7 @@ static void close_all(const struct inboxd_host *host, struct inboxd_call *call)
 	environment_done(&x->environment);
 	output_done(&x->output);
 	buf_done(&x->captured);
+	buf_done(&x->answered);
 	free(x->fds);
 	free(x);
 }

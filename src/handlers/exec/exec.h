@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* The state of the handler `exec`, and the functions that its files share.  exec.c has the entries,
- * and calls once.c, long_running.c or concurrent.c.  These use db_session.c, outcome.c and
- * event_loop.c. */
+ * and calls once.c, long_running.c or concurrent.c.  These use db_session.c, real_commits.c,
+ * outcome.c and event_loop.c. */
 #ifndef INBOXD_HANDLERS_EXEC_EXEC_H
 #define INBOXD_HANDLERS_EXEC_EXEC_H
 
@@ -51,8 +51,16 @@ struct exec {
 	 * says counts any more.  The time is 0 for a program that was not stopped. */
 	uint64_t unwinds_until_ms;
 
+	/* The members up to publish_result describe a message with `commit: real`. */
+	bool is_real;
+	bool is_interrupted; /* The program was killed, or one of its statements may still run. */
+	bool asks_for_retry, may_publish;
+	int32_t publish_result;
+
 	struct output output;
 	struct buf captured; /* standard output that is not for the log: the result, or answers */
+	size_t searched;     /* This many bytes of `captured` have no newline. */
+	struct buf answered; /* Holds the line of the last answer, while more output arrives. */
 	bool is_answer_too_long;
 	bool has_written_errors; /* to standard error */
 
@@ -79,6 +87,11 @@ struct exec {
 
 	struct concurrent *concurrent; /* owned; NULL: the program has one message at a time */
 };
+
+static inline const struct relay_report *exec_report(const struct exec *x)
+{
+	return x->is_real ? proxy_report(x->sockets.proxy) : relay_report(x->sockets.relay);
+}
 
 /* ---- event_loop.c ---------------------------------------------------------------------------- */
 
@@ -114,6 +127,15 @@ int32_t exec_end(struct exec *x, bool is_good);
 /* The same between messages, when the program may still deal with an error. */
 int32_t exec_take_back(struct exec *x, bool is_good);
 
+/* ---- real_commits.c -------------------------------------------------------------------------- */
+
+PGconn *real_open_session(void *arg, const char *const *parameters);
+/* These do the work of exec_begin and exec_end for a message with `commit: real`. */
+void real_begin(struct exec *x);
+int32_t real_end(struct exec *x, bool is_good);
+/* Writes an array of messages to the outbox, with either kind of commit. */
+int32_t exec_publish(struct exec *x, const struct json *messages);
+
 /* ---- outcome.c ------------------------------------------------------------------------------- */
 
 /* The program says that the message is done.  Returns INBOXD_DONE if the relay's report agrees, or
@@ -145,6 +167,8 @@ int32_t long_running_handle(struct exec *x);
 int32_t long_running_resume(struct exec *x);
 int32_t long_running_idle(struct exec *x);
 void long_running_close(struct exec *x);
+/* Takes the messages that the program has published before its next statement. */
+void long_running_take_published(void *arg);
 
 /* ---- concurrent.c ---------------------------------------------------------------------------- */
 

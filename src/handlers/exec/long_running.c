@@ -50,28 +50,53 @@ static void take_greeting(struct exec *x, uint64_t protocol)
 	program_signal(&x->program, SIGKILL);
 }
 
-/* Returns the first answer in x->captured, and logs the lines before it.  *ret_size is the size of
- * all lines that were read. */
+/* Takes the lines of x->captured up to the first answer.  That stays there, and *ret_size is the
+ * size of its line, or 0. */
 static struct answer find_answer(struct exec *x, size_t *ret_size)
 {
-	struct answer answer = {0};
-	size_t at = 0;
 	const uint8_t *end;
-	while (answer.kind != LINE_ANSWER && at < x->captured.size &&
+	size_t at = 0;
+	*ret_size = 0;
+	while (at < x->captured.size &&
 		(end = memchr(x->captured.data + at, '\n', x->captured.size - at)) != NULL) {
 		struct bytes line =
 			bytes_of(x->captured.data + at, (size_t)(end - x->captured.data) - at);
-		answer = protocol_parse(line, has_greeted(x));
-		if (answer.kind == LINE_OTHER)
-			output_log(&x->output, STREAM_OUTPUT, bytes_of(line.data, line.size + 1));
-		else if (answer.kind == LINE_HELLO)
+		const struct answer answer = protocol_parse(line, has_greeted(x));
+		if (answer.kind == LINE_ANSWER) {
+			*ret_size = line.size + 1;
+			if (at == 0)
+				return answer;
+			buf_consume(&x->captured, at);
+			return protocol_parse(
+				bytes_of(x->captured.data, line.size), has_greeted(x));
+		}
+		if (answer.kind == LINE_HELLO)
 			take_greeting(x, answer.protocol);
 		else if (answer.kind == LINE_READY)
 			x->handshake = HANDSHAKE_READY;
+		else if (answer.kind == LINE_PUBLISH && x->may_publish)
+			(void)exec_publish(x, &answer.publish);
+		else if (answer.kind == LINE_PUBLISH)
+			x->host->log(x->call, INBOXD_LOG_ERROR,
+				"the program has published outside a message with `commit: real`; "
+				"that is not sent");
+		else
+			output_log(&x->output, STREAM_OUTPUT, bytes_of(line.data, line.size + 1));
 		at += line.size + 1;
 	}
-	*ret_size = at;
-	return answer;
+	buf_consume(&x->captured, at);
+	return (struct answer){0};
+}
+
+void long_running_take_published(void *arg)
+{
+	struct exec *x = arg;
+	size_t ignored;
+	if (!has_greeted(x))
+		return;
+	(void)output_read(x->program.output_fd, &x->captured, MOST_PUBLISHED);
+	(void)find_answer(x, &ignored);
+	x->searched = 0;
 }
 
 /* Consumes the output of a program that has no message to answer.  A second answer may come so late
@@ -118,23 +143,34 @@ static void send_line(struct exec *x)
 	program_write(p);
 }
 
-/* Serves the program until it has answered or ended, or its time is over.  An answer borrows from
- * the first *ret_size bytes of x->captured. */
-static struct answer await_answer(struct exec *x, size_t *ret_size)
+/* Moves the line of an answer out of the way of further output. */
+static void keep_answer(struct exec *x, size_t size)
 {
-	size_t searched = 0; /* This many bytes of x->captured have no newline. */
+	const struct buf all = x->captured;
+	x->captured = x->answered;
+	x->answered = all;
+	buf_clear(&x->captured);
+	buf_add(&x->captured, all.data + size, all.size - size);
+}
+
+/* Serves the program until it has answered or ended, or its time is over.  An answer is valid until
+ * the next one. */
+static struct answer await_answer(struct exec *x)
+{
+	x->searched = 0;
 	for (bool goes_on = true;; goes_on = exec_serve(x, x->until_ms)) {
 		struct answer answer = {0};
-		*ret_size = 0;
+		size_t size = 0;
 		if (x->captured.size != 0 && !program_has_read_all(&x->program))
 			drop_answers(x);
-		if (x->captured.size > searched &&
-			memchr(x->captured.data + searched, '\n', x->captured.size - searched) !=
-				NULL)
-			answer = find_answer(x, ret_size);
-		if (answer.kind == LINE_ANSWER)
+		if (x->captured.size > x->searched &&
+			memchr(x->captured.data + x->searched, '\n',
+				x->captured.size - x->searched) != NULL)
+			answer = find_answer(x, &size);
+		if (answer.kind == LINE_ANSWER) {
+			keep_answer(x, size);
 			return answer;
-		buf_consume(&x->captured, *ret_size);
+		}
 		bool is_long = x->captured.size > MOST_ANSWER + MOST_ESCAPED * x->result_max +
 				(has_greeted(x) ? MOST_PUBLISHED : 0);
 		x->is_answer_too_long = is_long && x->captured.data[0] == '{';
@@ -142,7 +178,7 @@ static struct answer await_answer(struct exec *x, size_t *ret_size)
 			return answer;
 		if (is_long)
 			log_captured(x);
-		searched = x->captured.size;
+		x->searched = x->captured.size;
 	}
 }
 
@@ -208,7 +244,7 @@ static bool has_started(const struct exec *x, uint64_t waited_ms)
 		return x->handshake == HANDSHAKE_READY;
 	if (x->is_checking)
 		return waited_ms >= (program_has_read_all(&x->program) ? START_MS : CHECK_MS);
-	return x->sockets.n != 0 || waited_ms >= START_MS;
+	return sockets_count(&x->sockets) != 0 || waited_ms >= START_MS;
 }
 
 /* A daemon tries again, but a check must refuse the reload. */
@@ -289,8 +325,8 @@ static int32_t finish(struct exec *x, const struct answer *answer)
 	int32_t result = exec_check_work(x,
 		answer->result == RESULT_DUPLICATE || publishes || answer->awaits_commit ||
 			x->life == LIFE_AFTER_COMMIT);
-	if (result == INBOXD_DONE && publishes)
-		result = protocol_publish(x->host, x->call, &answer->publish);
+	if (result == INBOXD_DONE && publishes && !x->is_real)
+		result = exec_publish(x, &answer->publish);
 	if (warning.size != 0)
 		x->host->warn(x->call, buf_str(&warning));
 	return result == INBOXD_DONE ? exec_store_result(x, &answer->value) : result;
@@ -304,11 +340,12 @@ static int32_t conclude(struct exec *x, const struct answer *answer)
 	x->may_have_acted = result == INBOXD_DONE || answer->invalid != NULL;
 	x->careful -= x->careful != 0 && x->careful != UINT32_MAX;
 	const struct relay_report *report = relay_report(x->sockets.relay);
-	x->relies_on_commit |= result == INBOXD_DONE || report->has_changed ||
-		report->has_left_open || relay_is_stopped(x->sockets.relay);
+	x->relies_on_commit |= !x->is_real &&
+		(result == INBOXD_DONE || report->has_changed || report->has_left_open ||
+			relay_is_stopped(x->sockets.relay));
 	if (ended == INBOXD_DONE)
 		ended = result == INBOXD_DONE ? finish(x, answer) : exec_say_answer(x, answer);
-	if (result == INBOXD_DONE && answer->awaits_commit)
+	if (result == INBOXD_DONE && answer->awaits_commit && !x->is_real)
 		x->life = LIFE_AWAITS_COMMIT;
 	return ended;
 }
@@ -345,7 +382,8 @@ static int32_t give_up(struct exec *x)
 	char reason[EXPLAIN_MAX];
 	bool has_ended = x->has_ended,
 	     has_read = !has_ended || !program_has_read_nothing(&x->program);
-	const bool is_at_server = !relay_is_quiet(x->sockets.relay);
+	const bool is_at_server =
+		!(x->is_real ? proxy_is_quiet(x->sockets.proxy) : relay_is_quiet(x->sockets.relay));
 	int status = exec_reap(x, reason);
 	int32_t ended = exec_end(x, false);
 	x->may_have_acted = has_read;
@@ -375,23 +413,49 @@ static int32_t give_up(struct exec *x)
 			     : "; it answered nothing (does it flush standard output?)");
 }
 
+#define COMMITTED "{\"inboxd\": \"committed\"}"
+
+/* With real commits, the messages of an answer are sent at once, and hooks need not wait.  Returns
+ * false if the program has not answered after its hooks. */
+static bool follow_answer(struct exec *x, const struct answer *answer)
+{
+	if (protocol_publishes(answer))
+		(void)exec_publish(x, &answer->publish);
+	if (!answer->awaits_commit)
+		return true;
+	const struct buf first = x->answered;
+	x->answered = (struct buf){0};
+	buf_add_str(&x->program.input, COMMITTED);
+	send_line(x);
+	const struct answer second = await_answer(x);
+	AUTO(buf) struct buf warning = protocol_text(&second.warning);
+	if (second.kind == LINE_ANSWER && second.result == INBOXD_DONE &&
+		protocol_publishes(&second))
+		(void)exec_publish(x, &second.publish);
+	if (second.result != INBOXD_DONE || warning.size != 0)
+		x->host->warn(x->call,
+			warning.size != 0 ? buf_str(&warning)
+					  : "a hook after the commit has failed");
+	buf_done(&x->answered);
+	x->answered = first;
+	return second.kind == LINE_ANSWER;
+}
+
 /* Sends the program's input as a line, and takes its answer. */
 static int32_t converse(struct exec *x)
 {
-	size_t size;
 	if (!exec_begin(x)) {
 		buf_clear(&x->program.input);
 		return INBOXD_RETRY;
 	}
 	send_line(x);
-	const struct answer answer = await_answer(x, &size);
-	if (answer.kind == LINE_ANSWER && x->unwinds_until_ms != 0)
-		buf_consume(&x->captured, size);
+	const struct answer answer = await_answer(x);
 	if (answer.kind != LINE_ANSWER || x->unwinds_until_ms != 0)
 		return give_up(x);
-	const int32_t result = conclude(x, &answer);
-	buf_consume(&x->captured, size);
-	return result;
+	const bool is_done = answer.result == INBOXD_DONE || answer.result == RESULT_DUPLICATE;
+	if (x->is_real && is_done && !follow_answer(x, &answer))
+		return give_up(x);
+	return conclude(x, &answer);
 }
 
 static void begin_input(struct exec *x)
@@ -435,7 +499,7 @@ int32_t long_running_resume(struct exec *x)
 {
 	const enum life next = x->life == LIFE_AWAITS_COMMIT ? LIFE_RUNNING : x->life;
 	begin_input(x);
-	buf_add_str(&x->program.input, "{\"inboxd\": \"committed\"}");
+	buf_add_str(&x->program.input, COMMITTED);
 	x->life = LIFE_AFTER_COMMIT;
 	const int32_t result = converse(x);
 	if (x->life == LIFE_AFTER_COMMIT)

@@ -10,7 +10,7 @@
 /* Fails the message as its last SQL error demands.  Without an error the message is retried. */
 static int32_t say_sql_failed(struct exec *x, const char *reason)
 {
-	const struct relay_report *report = relay_report(x->sockets.relay);
+	const struct relay_report *report = exec_report(x);
 	if (report->last_error[0] == '\0')
 		return x->host->retry(x->call, reason, 0);
 	if (report->is_error_raised)
@@ -34,7 +34,7 @@ static int32_t say_undone(struct exec *x)
 
 int32_t exec_say_stopped(struct exec *x, bool was_impatient)
 {
-	const struct relay_report *report = relay_report(x->sockets.relay);
+	const struct relay_report *report = exec_report(x);
 	/* A function has executed DEALLOCATE ALL, perhaps for an earlier message: a new session is
 	 * needed. */
 	if (report->cause == RELAY_NO_STATEMENT)
@@ -55,7 +55,7 @@ int32_t exec_say_stopped(struct exec *x, bool was_impatient)
 
 int32_t exec_check_done(struct exec *x)
 {
-	const struct relay_report *report = relay_report(x->sockets.relay);
+	const struct relay_report *report = exec_report(x);
 	if (report->has_left_open)
 		return x->host->retry(x->call,
 			"the program left a transaction open in which it, or a function that it "
@@ -75,12 +75,17 @@ int32_t exec_say_failed(struct exec *x, int status, const char *reason)
 {
 	int32_t result = WIFEXITED(status) ? options_result(x->host, x->call, WEXITSTATUS(status))
 					   : INBOXD_RETRY;
+	/* A shell reports the signal that has killed its child as an exit code above 128. */
+	x->is_interrupted |= x->is_long_running || !WIFEXITED(status) ||
+		(result == RESULT_OPEN && WEXITSTATUS(status) > 128 &&
+			WEXITSTATUS(status) < 128 + NSIG);
+	x->asks_for_retry = result == INBOXD_RETRY;
 	if (result == RESULT_OPEN) {
 		result = say_sql_failed(x, reason);
 		/* After a rollback of its own, or outside a transaction, the program may have
 		 * caught the error and failed for another reason.  The explicit reject keeps
 		 * retry.sqlstates from counting such a message as done. */
-		return result == INBOXD_REJECT && !relay_report(x->sockets.relay)->has_left_failed
+		return result == INBOXD_REJECT && !exec_report(x)->has_left_failed
 			? x->host->reject(x->call, NULL)
 			: result;
 	}
@@ -93,6 +98,7 @@ int32_t exec_say_late(struct exec *x, const char *more)
 {
 	char reason[EXPLAIN_MAX];
 	const char *last = output_last(&x->output);
+	x->is_interrupted = true;
 	(void)snprintf(reason, sizeof reason,
 		"the program ran longer than %.1f s (handler_timeout) and was ended%s%s%s",
 		(double)x->limit_ms / 1000, more, last[0] != '\0' ? "; it last said: " : "", last);
@@ -101,7 +107,7 @@ int32_t exec_say_late(struct exec *x, const char *more)
 
 int32_t exec_check_work(struct exec *x, bool needs_none)
 {
-	const struct relay_report *report = relay_report(x->sockets.relay);
+	const struct relay_report *report = exec_report(x);
 	char reason[200];
 	if (report->is_error_last) {
 		(void)snprintf(reason, sizeof reason,
@@ -113,7 +119,7 @@ int32_t exec_check_work(struct exec *x, bool needs_none)
 	if (report->has_executed || x->is_outside || needs_none)
 		return INBOXD_DONE;
 	return x->host->unprotected(x->call,
-		report->has_connected || x->sockets.n != 0
+		report->has_connected || sockets_count(&x->sockets) != 0
 			? "the program succeeded without a statement through PGHOST or "
 			  "DATABASE_URL: what it did elsewhere may be done twice"
 			: "the program succeeded without connecting to PostgreSQL by PGHOST or "
@@ -128,6 +134,7 @@ int32_t exec_say_answer(struct exec *x, const struct answer *answer)
 		return x->host->retry(x->call, answer->invalid, 0);
 	if (answer->result == RESULT_MISMATCH)
 		return x->host->mismatch(x->call);
+	x->asks_for_retry = answer->result == INBOXD_RETRY && !answer->is_unexpected;
 	if (reason.size == 0)
 		buf_add_str(&reason, "the program gave no reason");
 	return answer->result == INBOXD_REJECT

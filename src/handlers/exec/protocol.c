@@ -69,6 +69,8 @@ bool protocol_add_message(
 	buf_addf(line, "\"attempt\": %" PRIu32 ", ", host->attempt(call) + 1);
 	if (greets && host->is_batched(call) != 0)
 		buf_add_str(line, "\"batched\": true, ");
+	if (greets && host->consumer_option(call, "commit") == INBOXD_COMMIT_REAL)
+		buf_add_str(line, "\"commit\": \"real\", ");
 	add_member(line, "traceparent", environment_traceparent(host, call));
 	buf_add_str(line, "\"message\": ");
 	buf_add(line, message.data, message.size);
@@ -79,7 +81,7 @@ bool protocol_add_message(
 /* ---- the answer ------------------------------------------------------------------------------ */
 
 struct members {
-	struct json inboxd, protocol, outcome, delay_ms, after_commit, concurrent, call;
+	struct json inboxd, protocol, outcome, delay_ms, after_commit, concurrent, call, unexpected;
 };
 
 static bool is_string(const struct json *v, const char *text)
@@ -102,7 +104,8 @@ static void find_members(const struct json *object, struct members *m, struct an
 	} known[] = {{"inboxd", &m->inboxd}, {"protocol", &m->protocol}, {"outcome", &m->outcome},
 		{"delay_ms", &m->delay_ms}, {"after_commit", &m->after_commit},
 		{"reason", &a->reason}, {"result", &a->value}, {"publish", &a->publish},
-		{"warning", &a->warning}, {"concurrent", &m->concurrent}, {"call", &m->call}};
+		{"warning", &a->warning}, {"concurrent", &m->concurrent}, {"call", &m->call},
+		{"unexpected", &m->unexpected}};
 	for (struct json_each e = json_each_of(object); json_each_next(&e);)
 		for (size_t i = 0; i < sizeof known / sizeof known[0]; i++)
 			if (is_string(&(struct json){JSON_STRING, e.name}, known[i].name))
@@ -187,6 +190,8 @@ struct answer protocol_parse(struct bytes line, bool has_greeted)
 			a.kind = LINE_HELLO;
 		else if (is_string(&m.inboxd, "ready") && has_greeted)
 			a.kind = LINE_READY;
+		else if (is_string(&m.inboxd, "publish") && has_greeted)
+			a.kind = LINE_PUBLISH;
 		a.is_concurrent = is_true(&m.concurrent);
 		return a;
 	}
@@ -194,6 +199,7 @@ struct answer protocol_parse(struct bytes line, bool has_greeted)
 	a.invalid = read_outcome(&m.outcome, &a.result);
 	a.has_outcome = a.invalid == NULL;
 	a.is_unknown = is_string(&m.outcome, "unknown");
+	a.is_unexpected = is_true(&m.unexpected);
 	a.is_busy = is_string(&m.outcome, "busy");
 	if (!read_count(&m.call, &a.call))
 		a.call = 0;
@@ -281,8 +287,8 @@ static void read_outgoing(struct outgoing *o, const struct json *message)
 	}
 }
 
-static int32_t publish_one(
-	const struct inboxd_host *host, struct inboxd_call *call, const struct json *message)
+static int32_t publish_one(const struct inboxd_host *host, struct inboxd_call *call,
+	const struct json *message, protocol_send_fn *send, void *arg)
 {
 	AUTO(outgoing) struct outgoing o = {0};
 	read_outgoing(&o, message);
@@ -291,18 +297,22 @@ static int32_t publish_one(
 			xasprintf("in the program's answer, publish: %s", o.wrong);
 		return host->reject(call, reason);
 	}
-	return host->publish(call, buf_str(&o.value[EXCHANGE]), buf_str(&o.value[ROUTING_KEY]),
-		(struct inboxd_value){buf_str(&o.value[BODY]), o.value[BODY].size},
-		o.has[PROPERTIES] ? buf_str(&o.value[PROPERTIES]) : NULL,
-		o.has[ORDER_KEY] ? buf_str(&o.value[ORDER_KEY]) : NULL);
+	return send(arg,
+		&(struct outgoing_message){buf_str(&o.value[EXCHANGE]),
+			buf_str(&o.value[ROUTING_KEY]),
+			bytes_of(buf_str(&o.value[BODY]), o.value[BODY].size),
+			o.has[PROPERTIES] ? buf_str(&o.value[PROPERTIES]) : NULL,
+			o.has[ORDER_KEY] ? buf_str(&o.value[ORDER_KEY]) : NULL});
 }
 
-int32_t protocol_publish(
-	const struct inboxd_host *host, struct inboxd_call *call, const struct json *messages)
+int32_t protocol_publish(const struct inboxd_host *host, struct inboxd_call *call,
+	const struct json *messages, protocol_send_fn *send, void *arg)
 {
 	int32_t result = INBOXD_DONE;
+	if (messages->kind != JSON_ARRAY)
+		return host->reject(call, "the program's line has a publish that is no array");
 	for (struct json_each e = json_each_of(messages);
 		result == INBOXD_DONE && json_each_next(&e);)
-		result = publish_one(host, call, &e.value);
+		result = publish_one(host, call, &e.value, send, arg);
 	return result;
 }

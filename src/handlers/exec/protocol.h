@@ -12,6 +12,7 @@ enum line_kind {
 	LINE_ANSWER,
 	LINE_HELLO,
 	LINE_READY,
+	LINE_PUBLISH, /* The program publishes during a message with `commit: real`. */
 };
 
 /* The JSON members point into the line, and are absent if the line lacks them. */
@@ -28,6 +29,7 @@ struct answer {
 	struct json publish, warning;
 	uint64_t delay_ms;
 	bool awaits_commit;
+	bool is_unexpected; /* An uncaught error has led to the outcome retry. */
 
 	/* Only concurrent.c uses the call number and the flags for the outcome. */
 	uint64_t call;            /* The call number is 0 if the answer names no call. */
@@ -41,9 +43,16 @@ struct answer protocol_parse(struct bytes line, bool has_greeted);
 struct buf protocol_text(const struct json *member);
 bool protocol_publishes(const struct answer *a);
 
-/* Writes an answer's array `publish` to the outbox, and returns the handler's result. */
-int32_t protocol_publish(
-	const struct inboxd_host *host, struct inboxd_call *call, const struct json *messages);
+struct outgoing_message {
+	const char *exchange, *routing_key;
+	struct bytes body;
+	const char *properties, *order_key; /* Each of these two may be NULL. */
+};
+typedef int32_t protocol_send_fn(void *arg, const struct outgoing_message *m);
+
+/* Calls `send` for each element of an array `publish`, and returns the handler's result. */
+int32_t protocol_publish(const struct inboxd_host *host, struct inboxd_call *call,
+	const struct json *messages, protocol_send_fn *send, void *arg);
 
 /* Appends the line for a message, without the newline.  Only a program with a handshake gets the
  * newer members, which a strict parser would refuse.  Returns false if the message is rejected. */

@@ -61,6 +61,7 @@
  * 1.6  defer, complete, deferred, and the entry collect.
  * 1.7  is_batched, short_wait, raised.
  * 1.8  failed_in.
+ * 1.9  open_session.
  */
 #ifndef INBOXD_HANDLER_H
 #define INBOXD_HANDLER_H
@@ -78,7 +79,7 @@ extern "C" {
 #endif
 
 #define INBOXD_ABI_MAJOR 1
-#define INBOXD_ABI_MINOR 8
+#define INBOXD_ABI_MINOR 9
 
 struct inboxd_call;   /* one run of an entry, for a message or a batch */
 struct inboxd_rows;   /* the result of a statement */
@@ -584,7 +585,22 @@ struct inboxd_host {
 	 * or NULL.  It tells a missing partition, which is retried, from a violated check. */
 	int32_t (*failed_in)(struct inboxd_call *call, const char *sqlstate, const char *routine,
 		const char *reason);
+
+	/* ---- 1.9: for the handler exec with `commit: real` ---------------------------- */
+
+	/* Logs in to the consumer's server, without inboxd's settings.  parameters has names and
+	 * values for libpq in turn, and ends with NULL.  Check PQstatus, and call PQfinish.  NULL
+	 * if no route of the handler has `commit: real`.
+	 *
+	 * For such a route, handle runs without a transaction.  consumer_option "commit" gives
+	 * INBOXD_COMMIT_AT_END or INBOXD_COMMIT_REAL, and outside of a message those of all the
+	 * handler's routes.  consumer_text gives "schema", "attempt" and "cause" for the SQL
+	 * functions.  `again` says that the program has asked for its retry, and `unknown` that it
+	 * was interrupted. */
+	struct pg_conn *(*open_session)(struct inboxd_call *call, const char *const *parameters);
 };
+
+enum { INBOXD_COMMIT_AT_END = 1, INBOXD_COMMIT_REAL = 2 };
 
 /* Whether the running inboxd has a function of struct inboxd_host. */
 #define INBOXD_HAS(host, field) \

@@ -10,6 +10,12 @@ enum {
 	KEEP_MAX = 256 << 10,    /* an empty queue frees more memory than this */
 };
 
+const char *const wire_reported_settings[] = {"server_version", "server_encoding",
+	"client_encoding", "application_name", "default_transaction_read_only", "in_hot_standby",
+	"is_superuser", "session_authorization", "DateStyle", "IntervalStyle", "TimeZone",
+	"integer_datetimes", "standard_conforming_strings", "scram_iterations", "search_path",
+	NULL};
+
 void queue_take(struct queue *q, size_t n)
 {
 	q->at += n;

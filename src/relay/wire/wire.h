@@ -12,6 +12,9 @@ enum {
 	WIRE_GSSENC_REQUEST = 1234 << 16 | 5680,
 };
 
+/* Lists the settings that a server may report at the login, and ends with NULL. */
+extern const char *const wire_reported_settings[];
+
 /* Bytes that are added at the end and taken from the front. */
 struct queue {
 	struct buf buf;

@@ -21,10 +21,11 @@ void conclude_failed(struct worker *w, struct job *job)
 
 static void conclude_handled(struct worker *w, struct job *job)
 {
-	bool is_duplicate =
-		job->is_already_done ? w->consumer->dedup == DEDUP_OWN_KEY : job->run->is_duplicate;
+	bool is_duplicate = job->is_already_done ? w->consumer->dedup == DEDUP_OWN_KEY
+		: job->run != NULL               ? job->run->is_duplicate
+						 : job->review->is_duplicate;
 	job->outcome = is_duplicate ? OUTCOME_DUPLICATE : OUTCOME_DONE;
-	if (!job->is_already_done)
+	if (job->run != NULL)
 		warning_note(w, job);
 	if (is_duplicate && job->parked != 0)
 		job_log(L_INFO, "superseded", job, "its parked row was deleted",
@@ -112,12 +113,16 @@ static void conclude_turn(struct batch *b, struct job *job)
 	if (job->parked != 0 && job->claim->is_handled)
 		parking_note_deleted(
 			b->w, job->route, job->item.key, &job->item.message, b->tx.retry.copies);
+	if (job->review != NULL && !job_is_barred(job))
+		earlier_commits_note(b->w, job);
 	switch (job->turn) {
 	case TURN_NOW:
 		conclude_claim(b->w, job);
 		break;
 	case TURN_BUSY:
-		if (job->is_mismatch)
+		if (job_is_barred(job))
+			earlier_commits_conclude(b->w, job);
+		else if (job->is_mismatch)
 			park_unhandled(b->w, job, PARK_STATE_MISMATCH, PARK_NO_REASON);
 		else
 			job->outcome = OUTCOME_BUSY;

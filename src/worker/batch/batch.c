@@ -58,8 +58,8 @@ static bool go_together(
 {
 	const struct handler_place *x = &w->handlers.places[a->plugin];
 	const struct handler_place *y = &w->handlers.places[b->plugin];
-	return x->host == y->host && a->batch_max == b->batch_max &&
-		x->traits->uses_conn == y->traits->uses_conn;
+	return x->host == y->host && a->batch_max == b->batch_max && a->commit == b->commit &&
+		a->interrupted == b->interrupted && x->traits->uses_conn == y->traits->uses_conn;
 }
 
 /* A message with an effect outside is a group by itself: its lease and its commit must not wait for
@@ -163,16 +163,30 @@ static void run_group(struct worker *w, const struct group *g, uint64_t until_us
 	after_commit_note(w, jobs, n);
 }
 
+/* With an order, each message needs the commit of the one before it. */
+static void run_real_group(struct worker *w, struct group *g, uint64_t until_us)
+{
+	g->n = config_is_ordered(w->consumer) ? 1 : g->n;
+	struct real_run r = {.jobs = g->jobs, .n = g->n, .until_us = until_us};
+	real_commits_run(w, &r);
+	if (r.n_passed != 0)
+		batch_run_together(w, r.jobs, r.n_passed);
+	real_commits_conclude(w, &r);
+}
+
 static void run_jobs(struct worker *w, struct job **jobs, size_t n)
 {
 	const uint64_t until_us = clock_us() + (uint64_t)w->consumer->batch_time_ms * 1000;
 	assert(n != 0);
 	w->has_held_back = false;
 	for (;;) {
-		const struct group g = group_first(w, jobs, n);
+		struct group g = group_first(w, jobs, n);
 		if (g.route != w->route)
 			session_choose(w, g.route);
-		run_group(w, &g, until_us);
+		if (has_real_commits(w, g.route) && !g.has_no_handler)
+			run_real_group(w, &g, until_us);
+		else
+			run_group(w, &g, until_us);
 		jobs += g.n;
 		n -= g.n;
 		if (n == 0 || !are_good(g.jobs, g.n) || w->has_held_back || w->process.is_changed ||

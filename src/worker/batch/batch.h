@@ -72,6 +72,33 @@ void transact_prepare(struct batch *b);
  * members turn, claim and run of each job describe what happened in it. */
 void transact(struct batch *b, struct tx_result *ret);
 
+/* Finds out whether leased jobs with TURN_NOW may run, by a claim that is rolled back.  It shows
+ * their turn in their entity, and whether a retry's row is unchanged.  After an error, close the
+ * session. */
+enum rc transact_check_turns(
+	struct worker *w, struct job **jobs, size_t n, struct err *err) MUST_CHECK;
+
+/* ---- real_commits.c -------------------------------------------------------------------------- */
+
+/* Holds messages of routes with `commit: real`.  The caller sets the first three members. */
+struct real_run {
+	struct job **jobs;
+	size_t n;
+	uint64_t until_us; /* After until_us, only the first program may begin. */
+
+	size_t n_passed;    /* The first n_passed jobs are finished, or have got no attempt. */
+	struct job *failed; /* Points to the job behind these if its program has failed. */
+	enum host_ending ending;
+	struct host_call call;
+	struct job
+		*noted; /* The server is committing that the program of this job has ended well. */
+	struct db_result *note;
+};
+
+/* Runs the programs.  The caller claims the jobs that have passed, and then concludes the rest. */
+void real_commits_run(struct worker *w, struct real_run *r);
+void real_commits_conclude(struct worker *w, struct real_run *r);
+
 /* ---- recover.c ------------------------------------------------------------------------------- */
 
 /* Says how a batch is changed for another try. */

@@ -4,6 +4,7 @@
 #include "worker/batch/batch.h"
 
 #include "base/fault.h"
+#include "base/fd.h"
 
 #include <stdlib.h>
 
@@ -56,9 +57,39 @@ void transact_prepare(struct batch *b)
 				.owner = job};
 	}
 	qsort(tx->claims, tx->n, sizeof *tx->claims, by_key);
-	for (size_t i = 0; i < tx->n; i++)
-		((struct job *)tx->claims[i].owner)->claim = &tx->claims[i];
+	/* Another daemon may run the same program with real commits at this moment. */
+	const bool reviews_all =
+		b->w->traits->holds_transaction || b->w->consumer->has_real_commits;
+	for (size_t i = 0; i < tx->n; i++) {
+		struct job *job = tx->claims[i].owner;
+		job->claim = &tx->claims[i];
+		if (reviews_all || job->has_lease || job->item.message.redelivered)
+			earlier_commits_prepare(b->w, job, tx);
+	}
 	tx->cause = first_cause(b);
+}
+
+enum rc transact_check_turns(struct worker *w, struct job **jobs, size_t n, struct err *err)
+{
+	AUTO(free) struct claim *claims = xcalloc(n, sizeof *claims);
+	struct batch b = {.w = w, .jobs = jobs, .n = n, .tx = {.claims = claims}};
+	for (size_t i = 0; i < n; i++)
+		jobs[i]->is_left_out = jobs[i]->turn != TURN_NOW;
+	transact_prepare(&b);
+	b.tx.attempts.is_on = false; /* The attempts are our own. */
+	w->session.inbox->isolation = DB_READ_COMMITTED;
+	enum rc rc = b.tx.n != 0 ? inbox_begin(w->session.inbox, &b.tx, err) : RC_OK;
+	if (rc == RC_OK && b.tx.n != 0) {
+		order_after_claim(w->consumer, jobs, n, &b.tx);
+		rc = inbox_rollback(w->session.inbox, err);
+	}
+	for (size_t i = 0; i < n; i++) {
+		if (!jobs[i]->is_left_out && jobs[i]->claim->state != CLAIM_NEW)
+			jobs[i]->turn = TURN_BUSY;
+		jobs[i]->is_left_out = false;
+		jobs[i]->claim = NULL;
+	}
+	return rc;
 }
 
 /* The claim consists of our own statements, so no message is to blame for an error. */
@@ -87,7 +118,8 @@ static void collect_runnable(struct running *r)
 	struct batch *b = r->b;
 	size_t n = 0;
 	JOBS_EACH (job, b->jobs, b->n) {
-		if (!is_new(job) || job->turn != TURN_NOW)
+		if (!is_new(job) || job->turn != TURN_NOW ||
+			(job->review != NULL && earlier_commits_apply(r->w, job)))
 			continue;
 		if (!perform_may_run(r->w, job, &b->tx)) {
 			job->turn = TURN_BUSY;

@@ -204,30 +204,6 @@ static void call_collect_all(struct worker *w)
 
 /* ---- the lease ------------------------------------------------------------------------------- */
 
-/* A lease only shows that the key is new.  A claim that is rolled back shows whether it is the turn
- * of the message in its entity, and whether a retry's row is unchanged. */
-static enum rc check_turns(struct worker *w, struct job **jobs, size_t n, struct err *err)
-{
-	AUTO(free) struct claim *claims = xcalloc(n, sizeof *claims);
-	struct batch b = {.w = w, .jobs = jobs, .n = n, .tx = {.claims = claims}};
-	for (size_t i = 0; i < n; i++)
-		jobs[i]->is_left_out = jobs[i]->turn != TURN_NOW;
-	transact_prepare(&b);
-	w->session.inbox->isolation = DB_READ_COMMITTED;
-	enum rc rc = b.tx.n != 0 ? inbox_begin(w->session.inbox, &b.tx, err) : RC_OK;
-	if (rc == RC_OK && b.tx.n != 0) {
-		order_after_claim(w->consumer, jobs, n, &b.tx);
-		rc = inbox_rollback(w->session.inbox, err);
-	}
-	for (size_t i = 0; i < n; i++) {
-		if (!jobs[i]->is_left_out && jobs[i]->claim->state != CLAIM_NEW)
-			jobs[i]->turn = TURN_BUSY;
-		jobs[i]->is_left_out = false;
-		jobs[i]->claim = NULL;
-	}
-	return rc;
-}
-
 static bool lease(struct worker *w, struct job **jobs, size_t n)
 {
 	struct err err;
@@ -240,7 +216,7 @@ static bool lease(struct worker *w, struct job **jobs, size_t n)
 		job->turn =
 			job->lease->is_taken && !job->lease->is_entity_busy ? TURN_NOW : TURN_BUSY;
 	if (rc == RC_OK && (jobs[0]->parked != 0 || config_is_ordered(w->consumer)))
-		rc = check_turns(w, jobs, n, &err);
+		rc = transact_check_turns(w, jobs, n, &err);
 	if (rc != RC_OK)
 		session_lost(w, &err);
 	return rc == RC_OK;

@@ -6,7 +6,8 @@
 enum rc conflict_choose_level(struct worker *w, struct err *err)
 {
 	enum db_isolation former = w->session.inbox->isolation;
-	w->session.inbox->isolation = host_isolation(w->host);
+	w->session.inbox->isolation =
+		has_real_commits(w, w->route) ? DB_READ_COMMITTED : host_isolation(w->host);
 	if (!w->trial.is_on || w->trial.has_outcome || w->session.inbox->isolation == former)
 		return RC_OK;
 	/* A dry run is one transaction, which can be restarted until it holds an outcome. */

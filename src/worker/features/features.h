@@ -54,6 +54,11 @@ void order_before_commit(
 
 /* Replaces the job's lease by one that is not taken. */
 void lease_renew(struct job *job);
+/* Returns a token and the times for leases whose work may begin up to more_ms from now. */
+struct lease lease_pattern(const struct worker *w, uint64_t more_ms);
+uint64_t lease_duration_ms(const struct lease *pattern);
+/* Gives the job a lease that is not taken yet. */
+void lease_prepare(struct job *job, const struct lease *pattern, bool leases_entity);
 /* Tries to take the leases of the jobs, with one commit.  After an error, close the session. */
 enum rc lease_take(struct worker *w, struct job **jobs, size_t n, struct err *err) MUST_CHECK;
 /* Returns whether enough of the job's lease is left for a call. */
@@ -77,6 +82,20 @@ enum rc perform_end(
 	struct worker *w, struct job **jobs, size_t n, enum rc rc, struct err *err) MUST_CHECK;
 /* Changes the parking of a message that has failed, if its effect may have happened. */
 void perform_dispose(const struct worker *w, const struct job *job, struct park *park);
+
+/* ---- earlier_commits.c ----------------------------------------------------------------------- */
+
+/* Lets the job's claim look for attempts with real commits.  The other functions need job->review.
+ */
+void earlier_commits_prepare(const struct worker *w, struct job *job, struct tx *tx);
+/* Counts and logs an interruption that the review has found. */
+void earlier_commits_note(struct worker *w, struct job *job);
+/* Returns true if the handler does not run for a new claim, which is then handled or busy. */
+bool earlier_commits_apply(struct worker *w, struct job *job);
+/* Parks a message, and says what was committed.  The review may forbid another attempt. */
+void earlier_commits_park(struct worker *w, struct job *job, struct park park);
+/* Sets the outcome of a barred job, after its transaction. */
+void earlier_commits_conclude(struct worker *w, struct job *job);
 
 /* ---- redelivered.c --------------------------------------------------------------------------- */
 

@@ -23,28 +23,43 @@ void lease_renew(struct job *job)
 	job->wait_ms = 0;
 }
 
+struct lease lease_pattern(const struct worker *w, uint64_t more_ms)
+{
+	const uint64_t until_ms = clock_ms() + CLAIM_MS + w->consumer->handler_timeout_ms + more_ms;
+	return (struct lease){.token = (int64_t)(random_u64() >> 2 | 1),
+		.effect = {.until_ms = until_ms,
+			.kill_at_ms = until_ms +
+				(w->traits->holds_transaction ? PROGRAM_MS : RETURN_MS)}};
+}
+
 /* Our clock starts before the server's, so the worker is dead before its lease is over. */
+uint64_t lease_duration_ms(const struct lease *pattern)
+{
+	return (uint64_t)clock_left_ms(pattern->effect.kill_at_ms) + KILL_MS;
+}
+
+void lease_prepare(struct job *job, const struct lease *pattern, bool leases_entity)
+{
+	lease_renew(job);
+	struct lease *l = job->lease;
+	*l = *pattern;
+	l->fingerprint = buf_bytes(&job->fingerprint);
+	buf_add(&l->key, job->item.key.data, job->item.key.size);
+	if (leases_entity)
+		buf_add(&l->entity, job->own_entity.name.data, job->own_entity.name.size);
+}
+
 enum rc lease_take(struct worker *w, struct job **jobs, size_t n, struct err *err)
 {
 	AUTO(free) struct lease **leases = xcalloc(n, sizeof(struct lease *));
-	const int64_t token = (int64_t)(random_u64() | 1);
-	const uint64_t now_ms = clock_ms();
-	const uint64_t until_ms = now_ms + CLAIM_MS + w->consumer->handler_timeout_ms;
-	const uint64_t kill_at_ms =
-		until_ms + (w->traits->holds_transaction ? PROGRAM_MS : RETURN_MS);
+	const struct lease pattern = lease_pattern(w, 0);
 	for (size_t i = 0; i < n; i++) {
-		struct job *job = jobs[i];
-		lease_renew(job);
-		struct lease *l = leases[i] = job->lease;
-		*l = (struct lease){.fingerprint = buf_bytes(&job->fingerprint),
-			.token = token,
-			.effect = {.until_ms = until_ms, .kill_at_ms = kill_at_ms}};
-		buf_add(&l->key, job->item.key.data, job->item.key.size);
-		if (job->call != NULL) /* No transaction locks the entity of a concurrent call. */
-			buf_add(&l->entity, job->own_entity.name.data, job->own_entity.name.size);
+		/* No transaction locks the entity of a concurrent call. */
+		lease_prepare(jobs[i], &pattern, jobs[i]->call != NULL);
+		leases[i] = jobs[i]->lease;
 	}
 	if (inbox_take_leases(w->session.inbox, leases, n, jobs[0]->parked,
-		    kill_at_ms + KILL_MS - now_ms, err) != RC_OK)
+		    lease_duration_ms(&pattern), err) != RC_OK)
 		return err->rc;
 	JOBS_EACH (job, jobs, n) {
 		job->wait_ms = job->lease->wait_ms;

@@ -47,7 +47,7 @@ static enum turn turn_of(
 		return TURN_BUSY;
 	if (at->to != 0 && offset >= at->to)
 		return TURN_PASSED;
-	if (job->claim->state == CLAIM_BUSY)
+	if (job->claim->state == CLAIM_BUSY || job_is_barred(job))
 		return TURN_BUSY;
 	if (e == NULL || job->claim->state == CLAIM_EXISTS)
 		return TURN_NOW;

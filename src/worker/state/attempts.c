@@ -51,10 +51,11 @@ enum rc pending_write_retry(struct pending_retry *p, struct inbox *x, struct err
 
 enum rc pending_write(struct pending *p, struct inbox *x, struct err *err)
 {
-	if (p->lease != NULL && inbox_end_leases(x, &p->lease, 1, err) != RC_OK)
-		return err->rc;
-	lease_free(p->lease);
-	p->lease = NULL;
+	for (struct lease *l; (l = p->lease) != NULL; lease_free(l)) {
+		if (inbox_end_leases(x, &l, 1, err) != RC_OK)
+			return err->rc;
+		p->lease = l->next;
+	}
 	return pending_write_retry(&p->retry, x, err);
 }
 

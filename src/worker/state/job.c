@@ -145,6 +145,10 @@ void job_done(struct job *job)
 	buf_done(&job->cause);
 	buf_done(&job->own_entity.name);
 	lease_free(job->lease);
+	if (job->review != NULL) {
+		effect_clear(&job->review->effect);
+		free(job->review);
+	}
 	span_free(job->span);
 }
 

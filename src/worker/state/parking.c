@@ -171,8 +171,8 @@ static struct bytes entity_to_hold(
 {
 	bool has_version = w->consumer->order.version.text != NULL;
 	bool may_have_effect = job->has_lease ||
-		(traits_of(w, job)->has_perform && !job->is_refused &&
-			park->reason != PARK_NOT_BEFORE);
+		((traits_of(w, job)->has_perform || job->route->commit == COMMIT_REAL) &&
+			!job->is_refused && park->reason != PARK_NOT_BEFORE);
 	return has_version && !may_have_effect && park->reason != PARK_BEHIND ? bytes_of(NULL, 0)
 									      : park->entity;
 }

@@ -318,11 +318,13 @@ static enum batching batching_of(const struct worker *w)
 		if (c->routes[i]->is_ignored)
 			continue;
 		const struct host *host = handlers_choose(&w->handlers, c->routes[i]);
-		if (host_takes_batches(host, false))
+		if (has_real_commits(w, c->routes[i]))
+			has_series = true;
+		else if (host_takes_batches(host, false))
 			return BATCHING_TOGETHER;
-		has_series |= !host_traits(host)->has_perform;
+		has_series |= !host_traits(host)->has_perform && c->database->prepared_statements;
 	}
-	return has_series && c->database->prepared_statements ? BATCHING_SERIES : BATCHING_NONE;
+	return has_series ? BATCHING_SERIES : BATCHING_NONE;
 }
 
 bool session_connect(struct worker *w)

@@ -32,15 +32,15 @@ struct pending_retry {
 /* Holds what a lost session could not write about an attempt.  The next session writes it. */
 struct pending {
 	struct pending_retry retry;
-	struct lease *lease;
+	struct lease *lease; /* Points to a list of leases. */
 };
 
 struct job;
 
 /* Fills *ret if the outcome of a retry does not count as an attempt. */
 void retry_end(struct worker *w, const struct job *job, struct pending_retry *ret);
-/* Gives back the attempt of a pending retry, and commits.  pending_write first ends a pending
- * lease. */
+/* Gives back the attempt of a pending retry, and commits.  pending_write first ends the pending
+ * leases. */
 enum rc pending_write_retry(struct pending_retry *p, struct inbox *x, struct err *err) MUST_CHECK;
 enum rc pending_write(struct pending *p, struct inbox *x, struct err *err) MUST_CHECK;
 /* Takes back the attempts of the worker that had this slot, after an orderly stop has killed it. */
@@ -117,6 +117,8 @@ struct job {
 	int64_t revision; /* The idempotency key's revision is 0, except for a correction. */
 	uint64_t wait_ms; /* Holds the time until the lease that blocks the key expires. */
 
+	struct review *review; /* `review` is NULL if no real commits can have preceded. */
+
 	/* The members up to `span` describe the current attempt. */
 	uint32_t attempts;    /* Counts the message's attempts, including the current one. */
 	struct bytes started; /* Holds the attempt's key in the table `started`, if any. */
@@ -143,6 +145,13 @@ struct job {
 static inline bool job_holds_lease(const struct job *job)
 {
 	return job->lease != NULL && job->lease->is_taken;
+}
+
+/* Returns whether an attempt with real commits keeps a claimed message from running. */
+static inline bool job_is_barred(const struct job *job)
+{
+	return job->review != NULL && job->review->verdict >= REVIEW_MISMATCH &&
+		job->claim->state == CLAIM_NEW;
 }
 
 /* Finds the counters of the routes. */
@@ -433,6 +442,12 @@ struct worker {
 	uint64_t origin_at_ms; /* Holds the earliest time to warn again of an unknown origin. */
 	uint64_t count_at_ms;  /* Holds the earliest time to count the parked messages again. */
 };
+
+/* `inboxctl try` must commit nothing, so it runs every program as with `commit: at_end`. */
+static inline bool has_real_commits(const struct worker *w, const struct config_route *route)
+{
+	return route->commit == COMMIT_REAL && !w->trial.is_on;
+}
 
 static inline const struct handler_traits *traits_of(const struct worker *w, const struct job *job)
 {

@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: MIT */
+/* Begins and ends the attempt of a message with `commit: real` at the proxy. */
+#include "exec.h"
+
+#include "base/clock.h"
+#include "base/fd.h"
+
+enum {
+	CANCEL_AFTER_MS = 50, /* Delays the cancellation of a failed program's statements. */
+	CANCELLED_MS = 1000,  /* Limits the wait for the end of cancelled statements. */
+};
+
+PGconn *real_open_session(void *arg, const char *const *parameters)
+{
+	const struct exec *x = arg;
+	return x->host->open_session(x->call, parameters);
+}
+
+void real_begin(struct exec *x)
+{
+	x->is_over = false;
+	x->unwinds_until_ms = 0;
+	x->may_publish = true;
+	x->publish_result = INBOXD_DONE;
+	proxy_begin(x->sockets.proxy, x->host->consumer_text(x->call, "attempt").data,
+		x->host->consumer_text(x->call, "cause").data);
+}
+
+static int32_t send_one(void *arg, const struct outgoing_message *m)
+{
+	struct exec *x = arg;
+	AUTO(buf) struct buf envelope = {0};
+	const char *const texts[][2] = {{"exchange", m->exchange}, {"routing_key", m->routing_key},
+		{"order_key", m->order_key}};
+	if (!x->is_real)
+		return x->host->publish(x->call, m->exchange, m->routing_key,
+			(struct inboxd_value){(const char *)m->body.data, m->body.size},
+			m->properties, m->order_key);
+	if (x->host->consumer_option(x->call, "outbox") != 1)
+		return x->host->reject(x->call,
+			"the program publishes messages: set `outbox: true` for its consumer");
+	buf_addf(&envelope, "{\"properties\": %s", m->properties != NULL ? m->properties : "{}");
+	for (size_t i = 0; i < sizeof texts / sizeof texts[0] && texts[i][1] != NULL; i++) {
+		buf_addf(&envelope, ", \"%s\": ", texts[i][0]);
+		json_add_string(&envelope, bytes_str(texts[i][1]));
+	}
+	buf_add_str(&envelope, "}");
+	proxy_publish(x->sockets.proxy, buf_bytes(&envelope), m->body, x->until_ms);
+	return INBOXD_DONE;
+}
+
+int32_t exec_publish(struct exec *x, const struct json *messages)
+{
+	if (!x->is_real || x->publish_result == INBOXD_DONE)
+		x->publish_result = protocol_publish(x->host, x->call, messages, send_one, x);
+	return x->publish_result;
+}
+
+static bool await_quiet(struct exec *x, uint64_t until_ms)
+{
+	const struct proxy *proxy = x->sockets.proxy;
+	while (!proxy_is_quiet(proxy) && clock_ms() < until_ms)
+		(void)exec_move(x, until_ms);
+	return proxy_is_quiet(proxy);
+}
+
+int32_t real_end(struct exec *x, bool is_good)
+{
+	struct proxy *proxy = x->sockets.proxy;
+	const struct relay_report *report = proxy_report(proxy);
+	proxy_move(proxy);
+	const bool is_quiet = await_quiet(x, is_good ? x->until_ms : clock_ms() + CANCEL_AFTER_MS);
+	if (!is_quiet) {
+		proxy_cancel(proxy);
+		(void)await_quiet(x, clock_ms() + CANCELLED_MS);
+	}
+	if (x->program.pid == 0)
+		sockets_drop_connections(&x->sockets);
+	x->may_publish = false;
+	const bool is_done =
+		is_good && is_quiet && report->reason == NULL && x->publish_result == INBOXD_DONE;
+	x->is_interrupted |= !proxy_end(proxy, is_done) || (is_good && !is_quiet);
+	if (x->publish_result != INBOXD_DONE)
+		return x->publish_result;
+	if (report->reason != NULL)
+		return x->host->retry(x->call, report->reason, 0);
+	if (is_good && !is_quiet)
+		return exec_say_late(x, "");
+	if (is_done && report->has_left_open)
+		x->host->warn(x->call,
+			"the program said that the message is done, but had not committed a "
+			"transaction in which it had written");
+	return INBOXD_DONE;
+}

@@ -1,0 +1,252 @@
+/* SPDX-License-Identifier: MIT */
+/* Sends the proxy's own statements: the mark, and what a program needs for the outbox. */
+#include "relay/proxy/internal.h"
+
+#include "base/base64.h"
+#include "base/fd.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+/* The unnamed statement and the unnamed portal belong to the program. */
+#define OWN "inboxd.own"
+#define WITH_NUL(literal) bytes_of(literal, sizeof(literal))
+
+/* ---- messages to the server ------------------------------------------------------------------ */
+
+void link_expect(struct link *l, uint8_t type, enum owner owner)
+{
+	l->is_skipping = l->is_skipping && type != 'S';
+	if (l->is_skipping)
+		return;
+	buf_add(&l->requests.buf, &(struct request){type, (uint8_t)owner}, sizeof(struct request));
+	l->is_in_series = strchr("QSF", type) == NULL;
+	l->is_waiting |= !l->is_in_series;
+}
+
+void link_send(struct link *l, uint8_t type, struct bytes body, enum owner owner)
+{
+	/* A program that sends a Query sends no Sync, which the server needs after our error. */
+	if (l->is_skipping && l->has_own_error && type == 'Q') {
+		type = 'S';
+		body = bytes_str("");
+	}
+	wire_add(&server_of(l)->out.buf, type, body);
+	link_expect(l, type, owner);
+}
+
+void link_query(struct link *l, const char *sql, enum owner owner)
+{
+	link_send(l, 'Q', bytes_of(sql, strlen(sql) + 1), owner);
+}
+
+void link_execute(
+	struct link *l, const char *sql, size_t n, const struct bytes *args, enum owner owner)
+{
+	struct buf *out = &server_of(l)->out.buf;
+	link_send(l, 'C', WITH_NUL("S" OWN), owner); /* An error may have left the statement. */
+	size_t begin = wire_begin(out, 'P');
+	wire_add_string(out, bytes_str(OWN));
+	wire_add_string(out, bytes_str(sql));
+	buf_add_u16(out, 0);
+	wire_end(out, begin);
+	link_expect(l, 'P', owner);
+
+	begin = wire_begin(out, 'B');
+	wire_add_string(out, bytes_str(OWN));
+	wire_add_string(out, bytes_str(OWN));
+	buf_add_u16(out, 1);
+	buf_add_u16(out, 1); /* All parameters are binary. */
+	buf_add_u16(out, n);
+	for (size_t i = 0; i < n; i++) {
+		buf_add_u32(out, args[i].size);
+		buf_add(out, args[i].data, args[i].size);
+	}
+	buf_add_u16(out, 0);
+	wire_end(out, begin);
+	link_expect(l, 'B', owner);
+
+	link_send(l, 'E', WITH_NUL(OWN "\0\0\0\0"), owner);
+	link_send(l, 'C', WITH_NUL("P" OWN), owner);
+	link_send(l, 'C', WITH_NUL("S" OWN), owner);
+}
+
+void link_wait(struct link *l)
+{
+	wire_add(&server_of(l)->out.buf, 'H', bytes_str(""));
+	l->is_waiting = count_requests(l) != 0;
+}
+
+void link_refuse(struct link *l, const char *sqlstate, const char *text)
+{
+	wire_error(&l->client.out.buf, 'E', "FATAL", sqlstate, text, NULL);
+	l->is_over = true;
+}
+
+/* The server's text may quote a message, so only the SQLSTATE goes into the reason, which is
+ * logged. */
+void proxy_fail(struct proxy *p, const char *doing, struct bytes sqlstate, struct bytes text)
+{
+	if (p->report.reason != NULL)
+		return;
+	buf_clear(&p->reason);
+	buf_addf(&p->reason, "inboxd could not %s (SQLSTATE %s)", doing,
+		sqlstate.size != 0 ? (const char *)sqlstate.data : "08006");
+	p->report.reason = buf_str(&p->reason);
+	buf_clear(&p->failed_statement);
+	buf_clear(&p->failed_error);
+	buf_add(&p->failed_error, text.data, text.size);
+}
+
+/* ---- in the program's transaction ------------------------------------------------------------ */
+
+/* The program may have set a role that has no rights on inboxd's schema. */
+static const char take_role_sql[] =
+	"SELECT pg_catalog.set_config('inboxd.role', pg_catalog.current_setting('role'), true), "
+	"pg_catalog.set_config('role', $1, true)";
+#define GIVE_ROLE_BACK \
+	"pg_catalog.set_config('role', pg_catalog.current_setting('inboxd.role'), true)"
+#define HAS_WRITTEN "pg_catalog.pg_current_xact_id_if_assigned() IS NOT NULL"
+
+void own_statements_init(struct proxy *p)
+{
+	p->mark_sql =
+		xasprintf("SELECT %s.mark_commit($1, $2, $3, NULL), " GIVE_ROLE_BACK, p->schema);
+	p->publish_sql =
+		xasprintf("SELECT CASE WHEN " HAS_WRITTEN " AND "
+			  "NOT pg_catalog.current_setting('transaction_read_only')::boolean THEN "
+			  "%s.publish_for_program($1, $2, $3, $4) END, " GIVE_ROLE_BACK,
+			p->schema);
+}
+
+static void execute_in_own_role(
+	struct link *l, const char *sql, size_t n, const struct bytes *args, enum owner owner)
+{
+	const struct bytes role = bytes_str(l->proxy->role);
+	link_execute(l, take_role_sql, 1, &role, owner == OWNER_MARK ? OWNER_PROXY : owner);
+	link_execute(l, sql, n, args, owner);
+}
+
+static struct bytes boolean(bool value)
+{
+	return bytes_of(value ? "\1" : "\0", 1);
+}
+
+/* Usually the commit follows in the same round trip.  If the transaction may be unable to take the
+ * mark, the link waits for the answer, and NULL leads to mark_separately. */
+bool mark_in_transaction(struct link *l)
+{
+	const bool has_work = l->transaction.has_work;
+	l->transaction.has_work = false;
+	if (!link_needs_mark(l) || !has_work || l->state == 'E' || l->is_skipping)
+		return true;
+	const bool is_foreign = l->is_elsewhere || l->has_other_user;
+	const bool may_decline = is_foreign || l->may_be_read_only || l->transaction.is_older ||
+		l->transaction.acts_at_commit;
+	/* A change of a foreign table gets no transaction id. */
+	const struct bytes args[] = {bytes_str(l->proxy->attempt),
+		boolean(l->transaction.acts_at_commit || l->transaction.has_changed_rows),
+		boolean(may_decline)};
+	if (is_foreign)
+		link_execute(l, "SELECT CASE WHEN NOT ($1 OR " HAS_WRITTEN ") THEN false END", 1,
+			&args[1], OWNER_MARK);
+	else
+		execute_in_own_role(l, l->proxy->mark_sql, 3, args, OWNER_MARK);
+	l->is_committing = true;
+	if (may_decline)
+		link_wait(l);
+	return !may_decline;
+}
+
+bool cause_for_session(struct link *l)
+{
+	struct proxy *p = l->proxy;
+	if (!p->has_had_cause || p->is_pooled || l->has_cause || l->state == 'E' ||
+		l->side != SIDE_SESSION)
+		return true;
+	/* SET takes no snapshot, so the program can still choose its isolation level. */
+	AUTO(free) char *sql = xasprintf("SET inboxd.attempt = '%s'", buf_str(&p->cause_base64));
+	link_execute(l, sql, 0, NULL, OWNER_QUIET);
+	link_send(l, 'S', bytes_str(""), OWNER_QUIET);
+	l->has_cause = true;
+	return false;
+}
+
+void cause_for_transaction(struct link *l)
+{
+	const struct bytes cause = buf_bytes(&l->proxy->cause_base64);
+	if (cause.size == 0 || !l->proxy->is_pooled || l->has_cause || l->state == 'E')
+		return;
+	link_execute(l, "SELECT pg_catalog.set_config('inboxd.attempt', $1, true)", 1, &cause,
+		OWNER_PROXY);
+	l->has_cause = true;
+}
+
+void publish_in_transaction(struct link *l, struct bytes envelope, struct bytes body)
+{
+	AUTO(buf) struct buf number = {0};
+	buf_add_u64(&number, l->proxy->n_published);
+	const struct bytes args[] = {
+		bytes_str(l->proxy->cause), buf_bytes(&number), envelope, body};
+	execute_in_own_role(l, l->proxy->publish_sql, 4, args, OWNER_PUBLISH);
+	link_send(l, 'S', bytes_str(""), OWNER_QUIET);
+}
+
+/* ---- in the proxy's own session -------------------------------------------------------------- */
+
+/* Commits a mark and `more`.  A session that was lost while it was idle is opened again. */
+static bool commit_separately(struct proxy *p, int backend, const char *more, const char *doing)
+{
+	static const char *const parameters[] = {
+		"application_name", "inboxd marks", "client_encoding", "UTF8", NULL};
+	AUTO(buf) struct buf sql = {0};
+	buf_add_str(&sql, "BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE; ");
+	if (p->attempt != NULL)
+		buf_addf(&sql, "SELECT %s.mark_commit('%s', true, false, %d); ", p->schema,
+			p->attempt, backend);
+	buf_add_str(&sql, more);
+	buf_add_str(&sql, "; COMMIT");
+	PGresult *res = PQexec(p->own, buf_str(&sql));
+	if (PQstatus(p->own) != CONNECTION_OK) {
+		PQclear(res);
+		PQfinish(p->own);
+		p->own = p->hooks.open_session(p->hooks.arg, parameters);
+		res = PQstatus(p->own) == CONNECTION_OK ? PQexec(p->own, buf_str(&sql)) : NULL;
+	}
+	const bool is_good = PQresultStatus(res) == PGRES_COMMAND_OK;
+	if (!is_good) {
+		proxy_fail(p, doing, bytes_str(PQresultErrorField(res, PG_DIAG_SQLSTATE)),
+			bytes_str(PQerrorMessage(p->own)));
+		PQfinish(p->own);
+		p->own = NULL;
+	}
+	PQclear(res);
+	return is_good;
+}
+
+void mark_separately(struct link *l)
+{
+	if (!link_needs_mark(l) || l->is_skipping)
+		return;
+	l->is_marked = commit_separately(l->proxy, PQbackendPID(l->pg), "", MARKING);
+	if (!l->is_marked)
+		link_refuse(l, "08006", l->proxy->report.reason);
+}
+
+static void add_bytea(struct buf *sql, struct bytes value, const char *behind)
+{
+	buf_add_str(sql, "pg_catalog.decode('");
+	base64_encode(value, sql);
+	buf_addf(sql, "', 'base64')%s", behind);
+}
+
+void publish_separately(struct proxy *p, struct bytes envelope, struct bytes body)
+{
+	AUTO(buf) struct buf sql = {0};
+	buf_addf(&sql, "SELECT %s.publish_for_program(", p->schema);
+	add_bytea(&sql, bytes_str(p->cause), ", ");
+	buf_addf(&sql, "%" PRIu64 ", ", p->n_published);
+	add_bytea(&sql, envelope, ", ");
+	add_bytea(&sql, body, ")");
+	(void)commit_separately(p, 0, buf_str(&sql), PUBLISHING);
+}

@@ -1,0 +1,356 @@
+/* SPDX-License-Identifier: MIT */
+/* Moves the bytes of all links, and begins and ends attempts. */
+#include "relay/proxy/internal.h"
+
+#include "base/base64.h"
+#include "base/clock.h"
+#include "base/fd.h"
+
+#include <poll.h>
+#include <sys/epoll.h>
+#include <sys/socket.h>
+
+enum {
+	READ_SIZE = 64 << 10, /* A read takes a whole record of TLS, so nothing stays in OpenSSL. */
+	EVENTS_AT_ONCE = 32,
+};
+
+/* ---- endpoints ------------------------------------------------------------------------------- */
+
+static void read_from(struct endpoint *e)
+{
+	struct buf *in = &e->in.queue.buf;
+	const ssize_t n = socket_read(e->fd, e->ssl, buf_reserve(in, READ_SIZE), READ_SIZE);
+	in->size += n > 0 ? (size_t)n : 0;
+	e->is_closed |= n == 0;
+}
+
+/* After a failure the output is dropped.  The input may still hold data, and shows the end. */
+static void write_to(struct endpoint *e)
+{
+	ssize_t n;
+	while (queue_size(&e->out) != 0 &&
+		(n = e->is_closed ? 0 : socket_write(e->fd, e->ssl, queue_bytes(&e->out))) >= 0)
+		queue_take(&e->out, n != 0 ? (size_t)n : queue_size(&e->out));
+}
+
+/* A descriptor without events leaves epoll, which would go on reporting its end. */
+static void watch(struct endpoint *e, bool reads)
+{
+	const uint32_t events = e->is_closed || e->fd < 0
+		? 0
+		: (reads ? EPOLLIN : 0U) | (queue_size(&e->out) != 0 ? EPOLLOUT : 0U);
+	const int how = events == 0 ? EPOLL_CTL_DEL
+		: e->events == 0    ? EPOLL_CTL_ADD
+				    : EPOLL_CTL_MOD;
+	if (events != e->events)
+		(void)epoll_ctl(e->link->proxy->epoll_fd, how, e->fd,
+			&(struct epoll_event){.events = events, .data.ptr = e});
+	e->events = events;
+}
+
+static void endpoint_done(struct endpoint *e)
+{
+	e->is_closed = true;
+	watch(e, false);
+	buf_done(&e->in.queue.buf);
+	buf_done(&e->out.buf);
+}
+
+/* ---- links ----------------------------------------------------------------------------------- */
+
+static void report_transaction(struct link *l)
+{
+	struct relay_report *report = &l->proxy->report;
+	report->has_left_open |= l->is_used && l->state == 'T' && l->transaction.has_changed_rows;
+	report->has_left_failed |= l->is_used && l->state == 'E';
+}
+
+static void close_link(struct proxy *p, struct link *l)
+{
+	p->has_lost_answers |= l->is_used && count_requests(l) != 0 && !l->is_copying;
+	report_transaction(l);
+	/* The Terminate of PQfinish must not become a part of a message that is half written. */
+	if (queue_size(&l->servers[SIDE_SESSION].out) != 0)
+		(void)shutdown(l->servers[SIDE_SESSION].fd, SHUT_RDWR);
+	endpoint_done(&l->client);
+	for (size_t i = 0; i < SIDES; i++)
+		endpoint_done(&l->servers[i]);
+	PQfinish(l->pg);
+	if (l->servers[SIDE_RELAY].fd >= 0)
+		(void)close(l->servers[SIDE_RELAY].fd);
+	SSL_free(l->client.ssl);
+	(void)close(l->client.fd);
+	state_done(l);
+	last_failure_done(&l->failed);
+	buf_done(&l->requests.buf);
+	buf_done(&l->tag);
+	DL_DELETE(p->links, l);
+	free(l);
+}
+
+static bool has_request(const struct link *l)
+{
+	struct message m;
+	return wire_next(&l->client.in, l->pg != NULL ? "d" : NULL, &m) != WIRE_MORE;
+}
+
+static bool is_working(struct link *l)
+{
+	return has_request(l) || queue_size(&server_of(l)->out) != 0 ||
+		(l->is_waiting && !l->is_copying);
+}
+
+/* As with any server, what a program has sent is still executed after it has closed its connection.
+ */
+static void run_link(struct proxy *p, struct link *l)
+{
+	size_t before;
+	link_take_answers(l);
+	l->is_over |= server_of(l)->is_closed;
+	do {
+		link_take_requests(l);
+		before = queue_size(&server_of(l)->out);
+		write_to(server_of(l));
+	} while (before >= PROXY_OUT_MAX && queue_size(&server_of(l)->out) < PROXY_OUT_MAX);
+	write_to(&l->client);
+	l->is_over |= server_of(l)->is_closed || (l->client.is_closed && !is_working(l));
+	if (l->is_over && queue_size(&l->client.out) == 0) {
+		close_link(p, l);
+		return;
+	}
+	watch(&l->client,
+		!l->is_over &&
+			(queue_size(&l->client.in.queue) < PROXY_OUT_MAX || !has_request(l)));
+	watch(server_of(l), !l->is_over && queue_size(&l->client.out) < PROXY_OUT_MAX);
+	watch(&l->servers[!l->side], false);
+}
+
+static void run_links(struct proxy *p)
+{
+	struct link *l, *next;
+	DL_FOREACH_SAFE (p->links, l, next) {
+		run_link(p, l);
+	}
+}
+
+void proxy_accept(struct proxy *p, int fd, SSL *ssl, struct bytes input)
+{
+	struct link *l = xmalloc(sizeof *l);
+	*l = (struct link){.proxy = p,
+		.client = {.link = l, .fd = fd, .ssl = ssl},
+		.servers = {{.link = l, .fd = -1}, {.link = l, .fd = -1}},
+		.state = 'I'};
+	buf_add(&l->client.in.queue.buf, input.data, input.size);
+	DL_APPEND(p->links, l);
+	run_link(p, l);
+}
+
+size_t proxy_count(const struct proxy *p)
+{
+	const struct link *l;
+	size_t n;
+	DL_COUNT(p->links, l, n);
+	return n;
+}
+
+void proxy_drop_connections(struct proxy *p)
+{
+	while (p->links != NULL)
+		close_link(p, p->links);
+}
+
+int proxy_fd(const struct proxy *p)
+{
+	return p->epoll_fd;
+}
+
+void proxy_move(struct proxy *p)
+{
+	struct epoll_event events[EVENTS_AT_ONCE];
+	bool has_input = false;
+	const int n = epoll_wait(p->epoll_fd, events, EVENTS_AT_ONCE, 0);
+	for (int i = 0; i < n; i++) {
+		struct endpoint *e = events[i].data.ptr;
+		if (events[i].events != EPOLLOUT)
+			read_from(e);
+		has_input |= e == &e->link->client;
+	}
+	p->is_moving = true;
+	if (has_input && p->cause != NULL && p->hooks.before_input != NULL)
+		p->hooks.before_input(p->hooks.arg);
+	p->is_moving = false;
+	run_links(p);
+}
+
+/* An idle connection returns to its session at once, where notifications may arrive. */
+void proxy_use_relay(struct proxy *p, bool is_on)
+{
+	struct link *l;
+	p->side = is_on ? SIDE_RELAY : SIDE_SESSION;
+	DL_FOREACH (p->links, l) {
+		if (!is_on && l->side == SIDE_RELAY && l->state == 'I' && link_is_idle(l))
+			state_hand_over(l);
+	}
+	run_links(p);
+}
+
+/* ---- the proxy ------------------------------------------------------------------------------- */
+
+struct proxy *proxy_new(PGconn *conn, const char *schema, const struct proxy_hooks *hooks)
+{
+	PGresult *res = PQexec(
+		conn, "SELECT pg_catalog.pg_backend_pid(), pg_catalog.current_setting('role')");
+	struct proxy *p = NULL;
+	if (PQntuples(res) == 1) {
+		p = xmalloc(sizeof *p);
+		*p = (struct proxy){.hooks = *hooks,
+			.schema = xstrdup(schema),
+			.user = xstrdup(PQuser(conn)),
+			.database = xstrdup(PQdb(conn)),
+			.role = xstrdup(PQgetvalue(res, 0, 1)),
+			.is_pooled = strtol(PQgetvalue(res, 0, 0), NULL, 10) != PQbackendPID(conn),
+			.epoll_fd = epoll_create1(EPOLL_CLOEXEC)};
+		own_statements_init(p);
+	}
+	PQclear(res);
+	return p;
+}
+
+void proxy_free(struct proxy *p)
+{
+	if (p == NULL)
+		return;
+	proxy_drop_connections(p);
+	PQfinish(p->own);
+	(void)close(p->epoll_fd);
+	char *const texts[] = {
+		p->schema, p->user, p->database, p->role, p->mark_sql, p->publish_sql};
+	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
+		free(texts[i]);
+	buf_done(&p->cause_base64);
+	buf_done(&p->reason);
+	buf_done(&p->failed_statement);
+	buf_done(&p->failed_error);
+	free(p);
+}
+
+bool proxy_is_pooled(const struct proxy *p)
+{
+	return p->is_pooled;
+}
+
+/* ---- an attempt ------------------------------------------------------------------------------ */
+
+static void set_attempt(struct proxy *p, const char *name, const char *cause)
+{
+	struct link *l;
+	p->attempt = name;
+	p->cause = cause;
+	p->has_had_cause |= cause != NULL;
+	buf_clear(&p->cause_base64);
+	if (cause != NULL)
+		base64_encode(bytes_str(cause), &p->cause_base64);
+	DL_FOREACH (p->links, l) {
+		l->is_used = l->is_marked = l->has_cause = l->transaction.has_mark = false;
+		l->transaction.is_older = l->state != 'I' || !link_is_idle(l);
+	}
+}
+
+void proxy_begin(struct proxy *p, const char *name, const char *cause)
+{
+	set_attempt(p, name, cause);
+	p->report = (struct relay_report){0};
+	p->n_published = 0;
+	p->has_lost_answers = false;
+	buf_clear(&p->failed_error);
+}
+
+/* Serves only the server, because the program's next statement must come behind the message. */
+static void await_answers(struct link *l, uint64_t until_ms)
+{
+	struct endpoint *e = server_of(l);
+	while (count_requests(l) != 0 && !l->is_over) {
+		write_to(e);
+		struct pollfd fd = {.fd = e->fd,
+			.events = queue_size(&e->out) != 0 ? POLLIN | POLLOUT : POLLIN};
+		if (poll(&fd, 1, clock_left_ms(until_ms)) > 0)
+			read_from(e);
+		link_take_answers(l);
+		l->is_over |= e->is_closed || clock_ms() >= until_ms;
+	}
+	if (l->is_over)
+		proxy_fail(l->proxy, PUBLISHING, bytes_str(NULL),
+			bytes_str("the session has not answered"));
+}
+
+/* Drivers open a transaction for a read, and roll it back later, so it must not get the message. */
+void proxy_publish(struct proxy *p, struct bytes envelope, struct bytes body, uint64_t until_ms)
+{
+	struct link *l;
+	p->has_published = false;
+	DL_FOREACH (p->links, l) {
+		if (!p->has_published && l->is_used && l->state == 'T' && l->transaction.has_work &&
+			link_is_idle(l) && !l->is_elsewhere && !l->has_other_user) {
+			publish_in_transaction(l, envelope, body);
+			await_answers(l, until_ms);
+		}
+	}
+	if (!p->has_published && p->report.reason == NULL)
+		publish_separately(p, envelope, body);
+	p->n_published++;
+	p->report.has_executed = true;
+	if (!p->is_moving)
+		run_links(p);
+}
+
+/* A program may have stopped reading a result for good. */
+bool proxy_is_quiet(const struct proxy *p)
+{
+	struct link *l;
+	DL_FOREACH (p->links, l) {
+		if (l->is_used && is_working(l) && queue_size(&l->client.out) < PROXY_OUT_MAX)
+			return false;
+	}
+	return true;
+}
+
+void proxy_cancel(struct proxy *p)
+{
+	struct link *l;
+	DL_FOREACH (p->links, l) {
+		if (l->is_used)
+			link_cancel(l);
+	}
+}
+
+bool proxy_end(struct proxy *p, bool is_good)
+{
+	struct link *l, *next;
+	DL_FOREACH_SAFE (p->links, l, next) {
+		report_transaction(l);
+		if (is_good || !l->is_used)
+			continue;
+		if (!link_is_idle(l)) {
+			close_link(p, l);
+		} else if (l->state != 'I' && l->transaction.has_work) {
+			link_query(l, "ROLLBACK AND CHAIN", OWNER_QUIET);
+			memset(&l->transaction, 0, sizeof l->transaction);
+		}
+	}
+	set_attempt(p, NULL, NULL);
+	run_links(p);
+	return !p->has_lost_answers;
+}
+
+const struct relay_report *proxy_report(const struct proxy *p)
+{
+	return &p->report;
+}
+
+bool proxy_last_failure(const struct proxy *p, struct bytes *ret_statement, struct bytes *ret_error)
+{
+	*ret_statement = buf_bytes(&p->failed_statement);
+	*ret_error = buf_bytes(&p->failed_error);
+	return p->failed_error.size != 0;
+}

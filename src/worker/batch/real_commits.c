@@ -1,0 +1,264 @@
+/* SPDX-License-Identifier: MIT */
+/* Runs messages whose program has `commit: real`, while the worker has no transaction.
+ *
+ * One commit opens the attempts of all messages.  After each program that ends well, a small commit
+ * says so, while the next program runs.  The caller then claims the keys in the usual transaction,
+ * which also decides about the messages that got no attempt. */
+#include "worker/batch/batch.h"
+
+#include "base/fault.h"
+#include "base/fd.h"
+
+#include <inttypes.h>
+#include <utlist.h>
+
+static void auto_attempts(struct attempts *a)
+{
+	free(a->leases);
+	free(a->reviews);
+}
+
+static struct attempts attempts_of(struct job **jobs, size_t n, bool (*is)(const struct job *job))
+{
+	struct attempts a = {.leases = xcalloc(n + 1, sizeof(struct lease *)),
+		.reviews = xcalloc(n + 1, sizeof(struct review *))};
+	JOBS_EACH (job, jobs, n) {
+		if (!is(job))
+			continue;
+		a.leases[a.n] = job->lease;
+		a.reviews[a.n++] = job->review;
+		a.is_retry = job->parked != 0;
+		a.asks = job->route->interrupted == INTERRUPTED_ASK;
+	}
+	return a;
+}
+
+static bool needs_attempt(const struct job *job)
+{
+	return job->lease != NULL && job->item.key.size != 0;
+}
+
+static bool is_open(const struct job *job)
+{
+	return job_holds_lease(job) && job->review->verdict != REVIEW_FINISHED;
+}
+
+/* ---- before the programs --------------------------------------------------------------------- */
+
+/* Gives TURN_NOW to the jobs whose program may run. */
+static enum rc begin(struct worker *w, struct job **jobs, size_t n, struct err *err)
+{
+	const struct lease pattern = lease_pattern(w, w->consumer->batch_time_ms);
+	JOBS_EACH (job, jobs, n) {
+		if (job->is_left_out || !job->has_handler)
+			continue;
+		lease_prepare(job, &pattern, true);
+		job->review = xcalloc(1, sizeof *job->review);
+	}
+	AUTO(attempts) struct attempts a = attempts_of(jobs, n, needs_attempt);
+	a.lease_ms = lease_duration_ms(&pattern);
+	if (a.n != 0 && inbox_begin_attempts(w->session.inbox, &a, err) != RC_OK)
+		return err->rc;
+	JOBS_EACH (job, jobs, n) {
+		const bool may_run = needs_attempt(job)
+			? job->lease->is_taken && !job->lease->is_entity_busy
+			: job->lease != NULL;
+		job->turn = may_run ? TURN_NOW : TURN_BUSY;
+		if (job->review != NULL)
+			earlier_commits_note(w, job);
+	}
+	return jobs[0]->turn == TURN_NOW && (jobs[0]->parked != 0 || config_is_ordered(w->consumer))
+		? transact_check_turns(w, jobs, 1, err)
+		: RC_OK;
+}
+
+/* ---- a program ------------------------------------------------------------------------------- */
+
+/* Without the inbox, a key may stand for several messages, so their commits are not recorded. */
+static bool is_recorded(const struct worker *w, const struct job *job)
+{
+	return job_holds_lease(job) && w->consumer->dedup == DEDUP_INBOX;
+}
+
+static enum rc run_program(struct worker *w, struct job *job, struct real_run *r, struct err *err)
+{
+	AUTO(buf) struct buf name = {0};
+	const uint64_t begun_us = clock_us();
+	if (is_recorded(w, job)) {
+		buf_addf(
+			&name, "%" PRId32 ":%" PRId64 ":", w->session.inbox->id, job->lease->token);
+		for (size_t i = 0; i < 2 * job->item.key.size; i++)
+			buf_add_byte(&name,
+				(uint8_t) "0123456789abcdef"[job->item.key.data[i / 2] >>
+						(i % 2 == 0 ? 4 : 0) &
+					0xf]);
+	}
+	job->run = &r->call.item;
+	job_fill_item(job);
+	w->leaving.handled++;
+	stats_set(w->slot, STATS_handler_ran, 1);
+	deadline_set(w->slot, begun_us / 1000 + w->consumer->handler_timeout_ms + PROGRAM_MS);
+	FAULT("before-program");
+	const enum rc rc = host_run_real(w->host, &r->call, name.size != 0 ? buf_str(&name) : NULL,
+		job->lease->token, &r->ending, err);
+	FAULT("program-ended");
+	deadline_clear(w->slot);
+	host_choose(w->host, w->route);
+	stats_observe(w->slot, STATS_handler_seconds, clock_us() - begun_us);
+	job_read_item(job, false);
+	w->has_outbox_rows |= w->consumer->outbox;
+	return rc;
+}
+
+/* A program that another worker has shut out may hide the error of its commit.  So unless the
+ * attempt was still open, the claim reviews it. */
+static enum rc await_note(struct worker *w, struct real_run *r, struct err *err)
+{
+	if (r->noted == NULL)
+		return RC_OK;
+	const enum rc rc = inbox_await_attempt_done(w->session.inbox, err);
+	if (rc == RC_OK && db_result_rows(r->note) == 0)
+		r->noted->review->verdict = REVIEW_NOTHING;
+	db_result_free(r->note);
+	r->note = NULL;
+	r->noted = NULL;
+	return rc;
+}
+
+static enum rc note_finished(struct worker *w, struct real_run *r, struct job *job, struct err *err)
+{
+	const struct host_item *item = job->run;
+	warning_note(w, job);
+	job->review->verdict = REVIEW_FINISHED;
+	job->review->is_duplicate = item->is_duplicate;
+	effect_set_done(&job->review->effect, item->result, item->content_type);
+	effect_set_done(&job->lease->effect, item->result, item->content_type);
+	if (await_note(w, r, err) != RC_OK)
+		return err->rc;
+	if (is_recorded(w, job)) {
+		inbox_send_attempt_done(w->session.inbox, job->lease, &r->note);
+		r->noted = job;
+	}
+	return RC_OK;
+}
+
+/* Runs programs until one fails or the time is over.  An error means that the session is lost. */
+static enum rc run_programs(struct worker *w, struct real_run *r, struct err *err)
+{
+	for (bool is_first = true; r->n_passed < r->n; r->n_passed++) {
+		struct job *job = r->jobs[r->n_passed];
+		if (job->turn != TURN_NOW)
+			continue;
+		if ((!is_first && clock_us() >= r->until_us) || !lease_has_time(w, job))
+			break;
+		is_first = false;
+		const enum rc rc = run_program(w, job, r, err);
+		if (rc == RC_UNAVAILABLE) {
+			job->outcome = OUTCOME_LOST;
+			return rc;
+		}
+		if (rc != RC_OK) {
+			r->failed = job;
+			break;
+		}
+		if (note_finished(w, r, job, err) != RC_OK) {
+			r->n_passed++;
+			return err->rc;
+		}
+	}
+	return await_note(w, r, err);
+}
+
+/* ---- after the programs ---------------------------------------------------------------------- */
+
+/* Lets the next session say which programs have ended well, because a crash of the server may have
+ * undone that. */
+static void keep_finished(struct worker *w, const struct real_run *r)
+{
+	JOBS_EACH (job, r->jobs, r->n_passed) {
+		if (!is_recorded(w, job) || is_open(job) || outcome_traits[job->outcome].settles)
+			continue;
+		buf_clear(&job->lease->entity); /* The entity stays leased until the claim. */
+		LL_PREPEND(w->pending.lease, job->lease);
+		job->lease = NULL;
+		job->review->verdict = REVIEW_NOTHING;
+	}
+}
+
+static bool connect_again(struct worker *w, const struct real_run *r, const struct err *err)
+{
+	session_lost(w, err);
+	keep_finished(w, r);
+	return session_connect(w);
+}
+
+static enum rc end_some(struct worker *w, struct job **jobs, size_t n,
+	bool (*is)(const struct job *job), enum host_ending first, struct err *err)
+{
+	AUTO(attempts) struct attempts a = attempts_of(jobs, n, is);
+	if (a.n == 0)
+		return RC_OK;
+	return inbox_end_attempts(w->session.inbox, &a, is(jobs[0]) ? first : ENDING_AGAIN, err);
+}
+
+static enum rc end_unfinished(struct worker *w, const struct real_run *r, struct err *err)
+{
+	const struct job *job = r->failed;
+	if (end_some(w, r->jobs + r->n_passed, r->n - r->n_passed, is_open, r->ending, err) !=
+			RC_OK ||
+		end_some(w, r->jobs, r->n_passed, is_open, ENDING_AGAIN, err) != RC_OK)
+		return err->rc;
+	return job != NULL && needs_attempt(job)
+		? inbox_review(w->session.inbox, job->item.key, buf_bytes(&job->fingerprint),
+			  job->route->interrupted == INTERRUPTED_ASK, job->review, err)
+		: RC_OK;
+}
+
+void real_commits_run(struct worker *w, struct real_run *r)
+{
+	struct err err;
+	if (w->session.db == NULL)
+		return;
+	stats_set(w->slot, STATS_in_batch, r->n);
+	if (begin(w, r->jobs, r->n, &err) != RC_OK) {
+		session_lost(w, &err);
+		return;
+	}
+	/* The worker's session may have been idle for hours, so its loss does not end the work. */
+	if ((run_programs(w, r, &err) != RC_OK || end_unfinished(w, r, &err) != RC_OK) &&
+		connect_again(w, r, &err) && end_unfinished(w, r, &err) != RC_OK)
+		session_lost(w, &err);
+}
+
+static bool is_unclaimed(const struct job *job)
+{
+	return job_holds_lease(job) && !outcome_traits[job->outcome].settles;
+}
+
+static void conclude_program(struct worker *w, struct job *job)
+{
+	struct park park = job_to_park(job);
+	earlier_commits_note(w, job);
+	if (job->review->committed_at[0] == '\0') {
+		conclude_failed(w, job);
+		return;
+	}
+	warning_note(w, job);
+	outcome_dispose(job->route, job->run, job->attempts, random_u32(), &park);
+	park.attached = &job->run->attached;
+	earlier_commits_park(w, job, park);
+}
+
+void real_commits_conclude(struct worker *w, struct real_run *r)
+{
+	struct err err;
+	if (w->session.db != NULL && w->consumer->dedup != DEDUP_INBOX &&
+		end_some(w, r->jobs, r->n_passed, is_unclaimed, ENDING_AGAIN, &err) != RC_OK)
+		session_lost(w, &err);
+	if (w->session.db == NULL)
+		keep_finished(w, r);
+	else if (r->failed != NULL)
+		conclude_program(w, r->failed);
+	host_call_done(&r->call);
+	stats_set(w->slot, STATS_in_batch, 0);
+}

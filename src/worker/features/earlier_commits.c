@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: MIT */
+/* Keeps a message from repeating what a program with `commit: real` has committed for it.  This
+ * also holds if the route has got another `commit` or another handler since. */
+#include "worker/features/features.h"
+
+#include "base/fd.h"
+
+void earlier_commits_prepare(const struct worker *w, struct job *job, struct tx *tx)
+{
+	if (w->trial.is_on || !job->has_handler)
+		return;
+	if (job->review == NULL)
+		job->review = xcalloc(1, sizeof *job->review);
+	job->claim->review = job->review;
+	tx->attempts.is_on = true;
+	tx->attempts.asks |= job->route->interrupted == INTERRUPTED_ASK;
+	tx->attempts.has_real_commits |= job->route->commit == COMMIT_REAL;
+}
+
+void earlier_commits_note(struct worker *w, struct job *job)
+{
+	struct review *r = job->review;
+	if (!r->is_interrupted)
+		return;
+	AUTO(free) char *reason = xasprintf(
+		"its program was interrupted after a commit; the first was at %s", r->committed_at);
+	r->is_interrupted = false;
+	stats_add(w->slot, STATS_interrupted, 1);
+	job_log(L_WARNING, "interrupted", job, reason,
+		job->route->interrupted == INTERRUPTED_RETRY
+			? "it runs again, as `interrupted: retry` asks"
+			: "it runs again only if an operator resolves it");
+}
+
+bool earlier_commits_apply(struct worker *w, struct job *job)
+{
+	const struct review *r = job->review;
+	if (r->verdict == REVIEW_DONE || r->verdict == REVIEW_FINISHED) {
+		job->claim->is_handled = true;
+		job->claim->result = buf_bytes(&r->effect.result);
+		job->claim->content_type = r->effect.content_type;
+	} else if (job_is_barred(job) || has_real_commits(w, job->route)) {
+		job->turn = TURN_BUSY;
+	} else {
+		return false;
+	}
+	return true;
+}
+
+void earlier_commits_park(struct worker *w, struct job *job, struct park park)
+{
+	const struct review *r = job->review;
+	AUTO(free) char *detail = r->committed_at[0] != '\0'
+		? xasprintf("work was committed, first at %s; %s", r->committed_at, park.detail)
+		: xstrdup(park.detail);
+	park.detail = detail;
+	if (r->verdict == REVIEW_UNKNOWN || r->verdict == REVIEW_FAILED) {
+		/* The trigger mark_unresolved tells the two verdicts apart. */
+		park.state = park.state == PARK_STATE_MISMATCH ? park.state : PARK_STATE_FAILED;
+		park.reason = r->verdict == REVIEW_UNKNOWN ? PARK_INTERRUPTED
+			: park.reason == PARK_RETRY        ? PARK_REJECTED
+							   : park.reason;
+		park.delay_ms = 0;
+	}
+	job->outcome = parking_store(w, job, &park);
+}
+
+void earlier_commits_conclude(struct worker *w, struct job *job)
+{
+	struct review *r = job->review;
+	struct park park = job_to_park(job);
+	struct err err;
+	job->outcome = OUTCOME_BUSY;
+	/* The claim of a retry was rolled back, and one above READ COMMITTED closes no attempt. */
+	if (w->session.db != NULL &&
+		inbox_review(w->session.inbox, job->item.key, park.fingerprint,
+			job->route->interrupted == INTERRUPTED_ASK, r, &err) != RC_OK)
+		session_lost(w, &err);
+	earlier_commits_note(w, job);
+	if (r->verdict == REVIEW_BUSY || !job_is_barred(job))
+		return;
+	park.state = r->verdict == REVIEW_MISMATCH ? PARK_STATE_MISMATCH : PARK_STATE_FAILED;
+	park.reason = PARK_REJECTED;
+	park.attempts = job->attempts - 1;
+	park.detail = r->verdict == REVIEW_FAILED
+		? "then its program failed"
+		: "the attempt was interrupted: check its work, and use inboxctl parked resolve";
+	earlier_commits_park(w, job, park);
+}

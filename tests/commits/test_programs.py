@@ -1,0 +1,254 @@
+# SPDX-License-Identifier: MIT
+"""Runs programs with `commit: real` under the daemon and under `inboxctl once`."""
+import json
+import os
+import signal
+import sys
+import unittest
+from pathlib import Path
+
+from harness.servers import administer, query
+from harness.sites import Site
+
+PROGRAM = [sys.executable, str(Path(__file__).with_name("program.py"))]
+# This procedure goes on committing after its program is gone.
+LOOP = """CREATE PROCEDURE loop() LANGUAGE plpgsql AS $$BEGIN FOR i IN 1 .. 3000 LOOP
+  INSERT INTO t VALUES ('loop', ''); COMMIT; PERFORM pg_sleep(0.02); END LOOP; END$$"""
+
+
+class Case(unittest.TestCase):
+    is_long_running = True
+
+    def setUp(self):
+        self.site = self.enterContext(Site("commits"))
+        self.site.sql("CREATE TABLE t (key text, value text, id serial); GRANT ALL ON t, t_id_seq TO PUBLIC")
+        self.site.declare("q", "out")
+        self.configure()
+        self.role = self.site.role("_run")
+        self.site.ctl("migrate", "--grant-run", self.role)
+
+    def configure(self, role=None, **consumer):
+        options = {"command": PROGRAM + ["lines"] * self.is_long_running, "long_running": self.is_long_running,
+                   "result": True}
+        self.site.configure({"consumers": {"c": {
+            "queue": "q", "handler": "exec", "commit": "real", "workers": 1, "options": options, "breaker": {"failures": 1000},
+            "retry": {"immediate": 2, "delays": []}, **consumer}}}, role=role)
+
+    def start(self, **consumer):
+        self.configure(**consumer)
+        self.daemon = self.site.start()
+
+    def settle(self):
+        self.site.settle(self.daemon, "q")
+        self.daemon.wait_for(lambda: not self.site.count("messaging.parked WHERE state = 'waiting'"), "the retries")
+
+    def handle(self, **bodies):
+        for key, body in bodies.items():
+            self.site.publish("q", body, message_id=key, type=key.rstrip("0123456789"))
+        self.settle()
+
+    def values(self, key):
+        return [value for value, in self.site.sql("SELECT value FROM t WHERE key = %s ORDER BY id", key)]
+
+    def fate(self, key):
+        parked = self.site.sql("SELECT state, effect, committed_at IS NOT NULL FROM messaging.parked_view WHERE key = %s "
+                               "AND state <> 'discarded' ORDER BY id", key)
+        self.assertTrue(all((effect == "committed") == has_time for _, effect, has_time in parked[:1]), parked)
+        states = [state + "+" * (effect == "committed") for state, effect, _ in parked]
+        return " ".join(states + ["done"] * self.site.count(f"messaging.inbox_view WHERE key = '{key}'")), self.values(key)
+
+    def command(self, *words, key):
+        self.site.ctl("parked", *words, str(self.site.value("SELECT min(id) FROM messaging.parked_view WHERE key = %s", key)))
+        self.settle()
+
+    def assert_no_trace(self):
+        self.assertEqual((self.site.count("messaging.in_progress"), self.site.count("messaging.commit_mark")), (0, 0))
+
+
+class Outcomes(Case):
+    ENDS = ["retry", "reject", "error", "killed", "worker_killed"]
+
+    def test_a_failure_without_a_commit_is_an_ordinary_attempt(self):
+        self.start(role=self.role)
+        self.handle(**{end: f"write()\nif attempt == 1: end('{end}')\ndb.commit()" for end in self.ENDS})
+        self.handle(always="sql('SELECT 1'); db.commit(); end('worker_killed')")
+        self.assertEqual([self.fate(key) for key in [*self.ENDS, "always"]],
+                         [("done", ["2"]), ("failed", []), *[("done", ["2"])] * 3, ("failed", [])])
+        self.assert_no_trace()
+
+    def test_after_a_commit_only_the_program_or_an_operator_repeats_it(self):
+        self.start()
+        bodies = {end: f"commit()\nif len(sql('SELECT 1 FROM t WHERE "
+                       f"key = %s', key)) == 1: end('{end}')" for end in self.ENDS}
+        for _ in "first", "copies":
+            self.handle(**bodies)
+            self.assertEqual([self.fate(key) for key in self.ENDS],
+                             [("done", ["1", "2"]), *[("failed+", ["1"])] * 2, *[("unresolved+", ["1"])] * 2])
+        self.assertEqual(self.daemon.log().count("event=interrupted"), 2)
+        self.assertEqual(self.site.count("messaging.parked_view WHERE detail ~ '^work was committed, first at 2'"), 4)
+        self.handle(error="commit('corrected')")
+        self.command("retry", key="killed")
+        self.assertEqual([self.fate("error"), self.fate("killed")], [("failed+ mismatch", ["1"]), ("unresolved+", ["1"])])
+        self.command("retry", key="reject")
+        self.command("retry", key="error")
+        self.command("resolve", "done", key="killed")
+        self.command("resolve", "again", key="worker_killed")
+        self.assertEqual([self.fate(key) for key in self.ENDS[1:]],
+                         [("done", ["1", "1"]), ("mismatch done", ["1", "1"]), ("done", ["1"]), ("done", ["1", "1"])])
+        self.assert_no_trace()
+
+    def test_interrupted_retry_repeats_kills_and_timeouts_but_no_failure(self):
+        self.start(interrupted="retry", handler_timeout="4s")
+        ends = ["killed", "worker_killed", "hangs", "error"]
+        self.handle(**{end: f"commit()\nif attempt == 1: end('{end}')" for end in ends})
+        self.assertEqual([self.fate(key) for key in ends], [*[("done", ["1", "2"])] * 3, ("failed+", ["1"])])
+        self.assertEqual(self.daemon.log().count("event=interrupted"), 3)
+
+    def test_the_programs_that_one_transaction_cannot_serve(self):
+        site = self.site
+        site.sql("""CREATE TABLE counter AS SELECT 0 AS n; CREATE TABLE seen AS SELECT now() AS at;
+            CREATE TABLE orders (); CREATE TABLE lines (n int); CREATE TABLE invoices (id int UNIQUE, n int);
+            CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN
+              INSERT INTO lines VALUES (100); INSERT INTO lines VALUES (19); RETURN NULL; END';
+            CREATE FUNCTION g() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN
+              INSERT INTO invoices SELECT 1, sum(n) FROM lines ON CONFLICT DO NOTHING; RETURN NULL; END';
+            CREATE CONSTRAINT TRIGGER f AFTER INSERT ON orders INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION f();
+            CREATE CONSTRAINT TRIGGER g AFTER INSERT ON lines INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION g()""")
+        self.start(workers=4)
+        count = 100 if self.is_long_running else 12
+        lock = (f"import fcntl\nwith open('{site.directory}/lock', 'w') as f: fcntl.flock(f, fcntl.LOCK_EX); "
+                "sql('UPDATE counter SET n = %s', sql('TABLE counter')[0][0] + 1); db.commit()")
+        self.handle(**{f"lock{i}": lock for i in range(count)},
+                    invoice="sql('INSERT INTO orders DEFAULT VALUES'); db.commit()",
+                    sweep="start = time.time(); sql('UPDATE seen SET at = now()'); "
+                          "sql('DELETE FROM seen WHERE at < to_timestamp(%s)', start); db.commit()",
+                    log="write('work'); other = psycopg2.connect(''); write('log', other); other.commit(); "
+                        "other.close(); db.rollback()")
+        self.handle(maintenance="db.autocommit = True; sql('VACUUM t'); sql('CREATE INDEX CONCURRENTLY ON t (key)'); "
+                                "sql('LISTEN c'); sql('NOTIFY c'); write(len(db.notifies))")
+        self.assertEqual((site.value("TABLE counter"), site.value("SELECT n FROM invoices"), site.count("seen"),
+                          self.fate("log"), self.fate("maintenance")), (count, 119, 1, ("done", ["log"]), ("done", ["1"])))
+        self.assert_no_trace()
+
+
+class OutcomesWithAStartForEach(Outcomes):
+    is_long_running = False
+
+
+class Sessions(Case):
+    def test_no_second_attempt_begins_while_a_procedure_of_the_first_commits(self):
+        self.site.sql(LOOP)
+        self.start(interrupted="retry", role=self.role)
+        self.site.publish("q", "db.autocommit = True\nif attempt == 1: sql('CALL loop()')\nwrite(); time.sleep(0.3)",
+                          message_id="k")
+        self.daemon.wait_for(lambda: self.values("loop"), "the procedure")
+        os.kill(self.daemon.pids("worker")[0], signal.SIGKILL)
+        self.settle()
+        self.assertEqual(self.site.value("SELECT key FROM t ORDER BY id DESC LIMIT 1"), "k")
+
+    def wait_in_program(self, before="commit()", after="commit()"):
+        self.site.sql("SELECT pg_advisory_lock(1)")
+        self.site.publish("q", f"{before}; sql('SELECT pg_advisory_xact_lock(1)')\n{after}", message_id="k")
+        self.daemon.wait_for(lambda: self.site.count("pg_stat_activity WHERE datname = current_database() AND "
+                                                     "wait_event = 'advisory'"), "the program")
+
+    def end_session_of_worker(self):
+        self.assertTrue(self.site.value("SELECT pg_terminate_backend(backend, 30000) FROM messaging.in_progress"))
+
+    def test_the_worker_holds_no_transaction_and_may_lose_its_session(self):
+        self.start()
+        self.wait_in_program()
+        self.assertEqual(self.site.value("SELECT state FROM messaging.in_progress JOIN pg_stat_activity ON pid = backend"), "idle")
+        self.end_session_of_worker()
+        self.site.sql("SELECT pg_advisory_unlock(1)")
+        self.settle()
+        self.assertEqual((self.fate("k"), self.site.value("SELECT messaging.result('c', 'k')")), (("done", ["1", "1"]), "the result"))
+
+    def test_a_program_that_was_shut_out_cannot_commit_or_be_done(self):
+        self.start()
+        self.wait_in_program("write()", "try: db.commit()\nexcept psycopg2.Error: pass")
+        self.end_session_of_worker()
+        self.assertEqual(self.site.value("SELECT verdict FROM messaging.in_progress, messaging.review_attempt(consumer, key, '', false)"), "free")
+        self.site.sql("SELECT pg_advisory_unlock(1)")
+        self.settle()
+        self.assertEqual(self.fate("k"), ("done", ["2"]))
+
+    def test_commits_are_not_repeated_after_a_change_to_at_end(self):
+        administer(f"ALTER ROLE {self.site.name} SET default_transaction_isolation = serializable")
+        self.start()
+        self.wait_in_program()
+        self.daemon.kill()
+        self.start(commit="at_end")
+        self.settle()
+        self.assertEqual(self.fate("k"), ("unresolved+", ["1"]))
+        self.command("resolve", "done", key="k")
+        self.assertEqual(self.fate("k"), ("done", ["1"]))
+        self.assert_no_trace()
+
+    def test_a_snapshot_from_an_earlier_message_and_another_database_leave_marks(self):
+        other = self.site.create_database("_other")
+        query(self.site.connect(dbname=other), "CREATE TABLE t (key text, value text)")
+        self.start()
+        self.handle(reads="sql('SET TRANSACTION ISOLATION LEVEL REPEATABLE READ'); sql('SELECT 1')")
+        self.handle(old="commit(); end('error')",
+                    elsewhere=f"c = psycopg2.connect(dbname='{other}'); write(on=c); c.commit(); end('error')")
+        self.assertEqual([self.fate("old"), self.fate("elsewhere")], [("failed+", ["1"]), ("failed+", [])])
+
+    def test_one_connection_serves_routes_of_both_kinds(self):
+        self.start(route="property:type", routes={"real": {"commit": "real"}, "atomic": {"commit": "at_end"}})
+        look = "commit((os.getpid(), sql('SHOW app.x'), sql('EXECUTE s'))); "
+        self.handle(real1="sql('SET app.x = 1; PREPARE s AS SELECT 1'); " + look + "sql('SELECT 1')")
+        self.handle(atomic1=look + "sql('SET app.x = 2; DEALLOCATE s; PREPARE s AS SELECT 2'); commit(); sql('SELECT 1')")
+        self.handle(real2="write('undone'); db.rollback(); " + look + "end('reject')")
+        pid, = self.daemon.programs()
+        self.handle(atomic2="commit(); end('reject')")
+        first, second = (str((pid, [(str(n),)], [(n,)])) for n in (1, 2))
+        self.assertEqual([self.fate(key) for key in ("real1", "atomic1", "real2", "atomic2")],
+                         [("done", [first]), ("done", [first, "1"]), ("failed+", [second]), ("failed", [])])
+
+    def test_messages_follow_their_transaction_and_keep_their_ids(self):
+        self.start(outbox=True, role=self.role)
+        self.handle(k="""
+send('outside')
+sql('SELECT 1'); send('after a read'); db.rollback()
+write(); send('undone'); db.rollback()
+write(); send('committed'); db.commit()
+other = psycopg2.connect('')
+for i, on in enumerate([db, other, db, db]):
+    sql("SELECT messaging.publish('', 'out', %s)", f'sql {i}', on=on)
+    if i > 0: on.commit()
+if attempt == 1: end('retry')""")
+        self.daemon.wait_for(lambda: not self.site.count("messaging.outbox"), "the publisher")
+        sent = [(body.decode(), properties.message_id) for _, properties, body in self.site.take("out")]
+        self.assertEqual(sorted(body for body, _ in set(sent)), ["after a read", "committed", "outside", *(f"sql {i}" for i in range(4))])
+        self.assertEqual((len(sent), len({id for _, id in sent})), (14, 7))
+        self.assert_no_trace()
+
+    def test_try_commits_nothing(self):
+        self.site.ctl("try", "c", "-", input=json.dumps({"properties": {"message_id": "k"}, "body": "commit()"}))
+        self.assertEqual((self.values("k"), self.site.value("SELECT is_called FROM t_id_seq")), ([], True))
+
+
+class Once(Case):
+    def once(self, key, body, *options, status=0):
+        return self.site.ctl("once", "--conninfo", self.site.conninfo(self.client), "--consumer", "jobs", "--key", key,
+                             *(options if "--commit" in options else ["--commit", "real", *options]), "--", *PROGRAM,
+                             input=body, status=status).stderr
+
+    def test_outcomes_for_a_role_with_the_rights_of_a_client(self):
+        self.client = self.site.role("_client")
+        self.site.ctl("migrate", "--grant-client", self.client)
+        for key, first, status, barred, options, values in [
+                ("good", "commit()", 0, None, [], ["1"]),
+                ("nothing", "write(); end('worker_killed')", -9, None, [], ["2"]),
+                ("asks", "commit(); end('retry')", 75, None, [], ["1", "2"]),
+                ("fails", "commit(); end('error')", 1, "has failed", ["--resolve", "again"], ["1", "2"]),
+                ("killed", "commit(); end('killed')", 137, "was interrupted", ["--resolve", "done"], ["1"]),
+                ("lost", "commit(); end('worker_killed')", -9, "was interrupted", ["--interrupted", "retry"], ["1", "2"])]:
+            with self.subTest(key):
+                self.once(key, first, status=status)
+                for way in ("at_end", "real") if barred else ():
+                    self.assertIn(barred + " after it had committed work", self.once(key, "commit(3)", "--commit", way, status=1))
+                self.once(key, "commit(2)", *options)
+                self.assertEqual(self.fate(key), ("done", values))
+        self.assert_no_trace()
