@@ -101,6 +101,7 @@ struct config_route {
 	struct source not_before; /* its text is NULL if there is none */
 	uint32_t batch_max;
 	enum { COMMIT_AT_END, COMMIT_REAL } commit; /* Only the handler exec has COMMIT_REAL. */
+	bool is_commit_stated; /* The route, its consumer or the defaults have that option. */
 	enum { INTERRUPTED_ASK, INTERRUPTED_RETRY } interrupted;
 	bool decodes_body;        /* the handler gets the decoded body in place of the sent one */
 	uint32_t retry_immediate; /* attempts without delay before delays[] */

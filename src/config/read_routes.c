@@ -42,6 +42,8 @@ static void complete_handler(
 static void check_commit(struct reading *r, struct config_consumer *c, struct config_route *route)
 {
 	const struct level *at = &route->origin->level;
+	route->is_commit_stated = level_find(at, "commit") != NULL ||
+		level_find(&route->consumer->origin->level, "commit") != NULL;
 	if (route->commit != COMMIT_REAL)
 		return;
 	if (route->is_ignored || route->handler == NULL || strcmp(route->handler, "exec") != 0) {

@@ -6,6 +6,7 @@
 #include "stats/stats.h"
 #include "check/check.h"
 #include "config/service.h"
+#include "config/yaml.h"
 #include "ctl/doctor/database.h"
 #include "ctl/doctor/queue.h"
 #include "host/loader.h"
@@ -13,6 +14,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <libgen.h>
+#include <strings.h>
 #include <systemd/sd-bus.h>
 
 enum { AFTER_STOP_MS = 5000 }; /* for closing connections, after stop_timeout */
@@ -118,6 +120,31 @@ static void check_times(
 			DURATION(c->breaker_pause_ms), DURATION(c->broker->consumer_timeout_ms));
 }
 
+/* With `outside` or `concurrency` a program cannot have real commits. */
+static bool could_state_commit(const struct config_route *route)
+{
+	const struct yaml_node *outside = yaml_find(route->options, "outside");
+	return !route->is_ignored && !route->is_commit_stated &&
+		strcmp(route->handler, "exec") == 0 && !config_is_concurrent(route->consumer) &&
+		(outside == NULL || outside->kind != NODE_SCALAR ||
+			strcasecmp(outside->text, "true") != 0);
+}
+
+static void check_commit(struct findings *f, const struct config_consumer *c)
+{
+	bool is_unstated = false;
+	for (size_t i = 0; i < c->n_routes; i++)
+		is_unstated |= could_state_commit(c->routes[i]);
+	if (is_unstated && c->workers > 1)
+		findings_add(f, FINDING_NOTE, "commit",
+			"%u workers run a program whose commits become final only at the end of "
+			"each message, so locks and caches outside the database do not protect its "
+			"work, and now() stands still" FINDING_NEXT
+			"read \"Limits\" in inboxd-handler(7), and set `commit: at_end` or "
+			"`commit: real`",
+			c->workers);
+}
+
 /* Only the counters of the daemon that runs with this configuration know it. */
 static void check_protection(struct findings *f, const struct config *config)
 {
@@ -148,6 +175,7 @@ static void check_all(struct findings *f, const struct config *config)
 	for (size_t i = 0; i < config->n_consumers; i++) {
 		findings_about(f, "consumer", config->consumers[i]->name);
 		check_times(f, config, config->consumers[i]);
+		check_commit(f, config->consumers[i]);
 	}
 	check_protection(f, config);
 	for (size_t i = 0; i < config->n_brokers; i++)
