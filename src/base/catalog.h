@@ -32,6 +32,19 @@ static inline uint64_t catalog_valid_us(uint64_t took_us, uint64_t fresh_ms)
 	"FROM pg_catalog.pg_constraint WHERE condeferrable "                                  \
 	"AND NOT pg_catalog.pg_is_other_temp_schema(connamespace) GROUP BY 1, 2)"
 
+/* At a commit, what a deferred trigger sets off waits until that trigger has ended.  Under SET
+ * CONSTRAINTS ALL IMMEDIATE it runs after each statement of the trigger.  The server's counters
+ * show whether that may have happened: CATALOG_WRITES sums them for rows of pg_trigger.  The bits
+ * 4, 8 and 16 of tgtype stand for INSERT, DELETE and UPDATE.  Writes that were rolled back count,
+ * too. */
+#define CATALOG_WRITES                                                                          \
+	"pg_catalog.sum((tgtype & 4) * pg_catalog.pg_stat_get_xact_tuples_inserted(tgrelid) + " \
+	"(tgtype & 8) * pg_catalog.pg_stat_get_xact_tuples_deleted(tgrelid) + "                 \
+	"(tgtype & 16) * pg_catalog.pg_stat_get_xact_tuples_updated(tgrelid))"
+#define CATALOG_COUNTS_WRITES "pg_catalog.current_setting('track_counts')::boolean"
+/* The other triggers are those of foreign keys, and of unique and exclusion constraints. */
+#define CATALOG_IS_USER_TRIGGER "tgfoid >= 16384"
+
 /* Lists the conditions by which an exception handler can catch statement_timeout. */
 #define CATALOG_CANCEL_CONDITIONS "query_canceled|operator_intervention|57014|57000"
 

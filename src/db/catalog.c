@@ -7,6 +7,49 @@
 
 #include <stdio.h>
 
+/* A constraint that is checked too early matters only if a function catches its error.  Otherwise
+ * the batch fails, and the message runs alone.  $1 is NULL if the functions must be read again. */
+/* clang-format off */
+static const char watched_triggers[] =
+	"WITH t AS (SELECT tgrelid, tgtype, " CATALOG_IS_USER_TRIGGER " AS is_of_user "
+	"FROM pg_catalog.pg_trigger WHERE tgdeferrable AND tgenabled <> 'D'), "
+	"f AS MATERIALIZED (SELECT coalesce($1::boolean, EXISTS (SELECT FROM pg_catalog.pg_proc "
+	"WHERE oid >= 16384 AND prosrc ~* '\\m(when|or)\\s+(sqlstate\\s+''23|"
+	"(foreign_key|unique|exclusion|integrity_constraint)_violation)')) AS catches) "
+	"SELECT (TABLE f), pg_catalog.array_agg(tgrelid)::text, pg_catalog.array_agg(tgtype)::text "
+	"FROM t WHERE (is_of_user OR $2 OR (TABLE f)) AND EXISTS (SELECT FROM t WHERE is_of_user)";
+
+/* The block runs with the role of a message, which may have no right to call inboxd's functions. */
+#define WATCHED_CHECK \
+	"DO $$ DECLARE n numeric[]; BEGIN FOR i IN 1..2 LOOP " \
+	"n[i] := (SELECT " CATALOG_WRITES " FROM ROWS FROM (pg_catalog.unnest('%s'::pg_catalog.oid[]), " \
+	"pg_catalog.unnest('%s'::integer[])) t (tgrelid, tgtype)); " \
+	"SET CONSTRAINTS ALL IMMEDIATE; END LOOP; " \
+	"IF n[1] <> n[2] OR NOT " CATALOG_COUNTS_WRITES " THEN " \
+	"RAISE 'a deferred trigger may have set off deferred work, so inboxd gives up this batch' " \
+	"USING ERRCODE = '" DB_CHAINED_TRIGGER "'; END IF; END $$"
+/* clang-format on */
+
+static enum rc read_triggers(struct db_conn *c, bool reads_functions, struct err *err)
+{
+	struct db_catalog *known = &c->catalog;
+	AUTO(result) struct db_result *res = NULL;
+	buf_clear(&known->watched_check);
+	if (!known->has_deferrable)
+		return RC_OK;
+	const char *catches = known->catches_violations ? "true" : "false";
+	const struct db_value args[] = {{.data = reads_functions ? NULL : catches},
+		{.data = known->catching != DB_CATCHES_NOTHING ? "true" : "false"}};
+	db_queue_own_limits(c);
+	if (db_exec(c, watched_triggers, 2, args, true, &res, err) != RC_OK)
+		return err->rc;
+	known->catches_violations = db_result_int(res, 0, 0) != 0;
+	if (db_result_text(res, 0, 1) != NULL)
+		buf_addf(&known->watched_check, WATCHED_CHECK, db_result_text(res, 0, 1),
+			db_result_text(res, 0, 2));
+	return RC_OK;
+}
+
 enum rc db_catalog_refresh(struct db_conn *c, uint32_t fresh_ms, struct err *err)
 {
 	struct db_catalog *known = &c->catalog;
@@ -19,6 +62,7 @@ enum rc db_catalog_refresh(struct db_conn *c, uint32_t fresh_ms, struct err *err
 	if (db_exec(c, db_sql(c, "SELECT * FROM @.catalog_facts($1)"), 1, &functions, true, &res,
 		    err) != RC_OK)
 		return err_ctx(err, "reading the catalog");
+	const bool reads_functions = !known->has_deferrable || db_result_text(res, 0, 5) != NULL;
 	known->has_cached_sequences = db_result_int(res, 0, 0) != 0;
 	known->has_deferrable = db_result_int(res, 0, 1) != 0;
 	known->has_deferred = db_result_int(res, 0, 2) != 0;
@@ -30,6 +74,8 @@ enum rc db_catalog_refresh(struct db_conn *c, uint32_t fresh_ms, struct err *err
 	if (db_result_text(res, 0, 5) != NULL)
 		known->catching = (enum db_catching)db_result_int(res, 0, 5);
 	(void)snprintf(known->functions, sizeof known->functions, "%s", db_result_text(res, 0, 6));
+	if (read_triggers(c, reads_functions, err) != RC_OK)
+		return err_ctx(err, "reading the catalog");
 	/* The first call of a session also fills the server's caches. */
 	known->took_us = known->asked_us != 0 ? clock_us() - now_us : 0;
 	known->asked_us = clock_us();
@@ -43,7 +89,9 @@ const struct db_catalog *db_catalog(const struct db_conn *c)
 
 void db_queue_check_constraints(struct db_conn *c)
 {
-	db_queue_as(c, AWAIT_QUERY, "SET CONSTRAINTS ALL IMMEDIATE");
+	struct buf *watched = &c->catalog.watched_check;
+	db_queue_as(c, AWAIT_QUERY,
+		watched->size != 0 ? buf_str(watched) : "SET CONSTRAINTS ALL IMMEDIATE");
 }
 
 void db_queue_initial_constraints(struct db_conn *c)

@@ -32,6 +32,7 @@ enum db_cause db_error_cause(const char *state)
 		[DB_CAUSE_IN_USE] = "55006",
 		[DB_CAUSE_CANCELLED] = "57014",
 		[DB_CAUSE_SERVER_CRASHED] = "57P02",
+		[DB_CAUSE_CHAINED_TRIGGER] = DB_CHAINED_TRIGGER,
 	};
 	for (size_t i = DB_CAUSE_OTHER + 1; i < sizeof prefixes / sizeof prefixes[0]; i++)
 		if (starts_with_any(state, prefixes[i]))

@@ -89,6 +89,7 @@ void db_conn_close(struct db_conn *c)
 	buf_done(&c->sql);
 	db_settings_done(c);
 	buf_done(&c->catalog.set_immediate);
+	buf_done(&c->catalog.watched_check);
 	free(c->pending);
 	free(c);
 }

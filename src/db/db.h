@@ -292,6 +292,9 @@ struct db_catalog {
 	enum db_catching catching; /* by its functions */
 	char functions[64];        /* stands for the versions of those that were read */
 	uint64_t asked_us, took_us;
+	bool catches_violations; /* A function names the error of a deferrable constraint. */
+	/* Replaces SET CONSTRAINTS ALL IMMEDIATE; it is empty without deferrable triggers. */
+	struct buf watched_check;
 };
 
 /* Asks again if the last answer is older than fresh_ms, and than 50 times the time that it took.
@@ -299,7 +302,8 @@ struct db_catalog {
 enum rc db_catalog_refresh(struct db_conn *c, uint32_t fresh_ms, struct err *err) MUST_CHECK;
 const struct db_catalog *db_catalog(const struct db_conn *c);
 
-/* Queues what runs the deferred checks and triggers now. */
+/* Queues what runs the deferred checks and triggers now.  It fails with DB_CAUSE_CHAINED_TRIGGER if
+ * a commit might have had another result. */
 void db_queue_check_constraints(struct db_conn *c);
 /* After that: queues what gives each constraint its initial mode again. */
 void db_queue_initial_constraints(struct db_conn *c);
@@ -322,7 +326,9 @@ enum db_cause {
 	DB_CAUSE_IN_USE,
 	DB_CAUSE_CANCELLED, /* by statement_timeout, or on request */
 	DB_CAUSE_SERVER_CRASHED,
+	DB_CAUSE_CHAINED_TRIGGER,
 };
+#define DB_CHAINED_TRIGGER "IBXCH"
 enum db_cause db_error_cause(const char *sqlstate); /* pure */
 
 /* Class of an SQLSTATE: RC_REJECT for data errors (22, 23 but 23503), RC_UNAVAILABLE for what the

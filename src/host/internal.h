@@ -187,6 +187,7 @@ struct sharing {
 	/* What was learnt of the handler. */
 	enum db_catching catching; /* by its own statements */
 	bool interleaves;          /* handle_batch does not finish one message before the next */
+	uint64_t alone_until_ms;   /* Chained deferred triggers prevent batches until this time. */
 
 	/* Of the transaction. */
 	bool is_on, checks_constraints;
@@ -451,6 +452,8 @@ bool sharing_queue_check(struct host *h);
 
 /* Whether handle_batch may be called. */
 bool sharing_allows_batch(const struct host *h);
+/* Prevents batches for a while if chained deferred triggers have caused this error. */
+void sharing_note_error(struct sharing *s, const struct err *err);
 
 /* ---- api_common.c ---------------------------------------------------------------------------- */
 

@@ -2,7 +2,8 @@
 /* Messages that share a transaction get the results that they would get alone, and keep nobody
  * waiting.
  *
- * Deferred constraints are checked whenever the session passes from one message to the next.
+ * Deferred constraints are checked whenever the session passes from one message to the next.  If
+ * a deferred trigger sets off deferred work there, the batch is given up.
  *
  * A wait for a lock is short, because the transaction holds the rows of other messages meanwhile.
  * Then the transaction fails, and the message waits alone.  No code may catch that error, or the
@@ -10,8 +11,11 @@
  *
  * A handler that holds the transaction does all this itself: see short_wait. */
 #include "base/catalog.h"
+#include "base/clock.h"
 #include "base/fd.h"
 #include "host/internal.h"
+
+enum { CHAINED_ALONE_MS = 60000 };
 
 static enum db_catching catching_of(const struct host *h)
 {
@@ -26,6 +30,9 @@ const char *host_why_alone(const struct host *h)
 	if (db_catalog(h->db)->is_ambiguous)
 		return "a constraint that is DEFERRABLE INITIALLY IMMEDIATE has the name of one "
 		       "that is INITIALLY DEFERRED, or lies in a schema that the role may not use";
+	if (h->sharing.alone_until_ms != 0 && clock_ms() < h->sharing.alone_until_ms)
+		return "a deferred trigger has written to a table with deferred triggers or "
+		       "constraints, which only a commit runs in the right order";
 	if (catching_of(h) == DB_CATCHES_ALL)
 		return "a function or a DO may catch query_canceled, so a wait for a lock cannot "
 		       "be given up";
@@ -40,6 +47,7 @@ void sharing_begin(struct host *h)
 	struct sharing *s = &h->sharing;
 	*s = (struct sharing){.catching = s->catching,
 		.interleaves = s->interleaves,
+		.alone_until_ms = s->alone_until_ms,
 		.is_on = h->calls.n > 1 && !h->plugin->traits.holds_transaction};
 	if (!s->is_on)
 		return;
@@ -95,7 +103,8 @@ enum db_wait sharing_wait(const struct sharing *s, bool is_joined)
 bool host_has_given_up(const struct host *h, const struct err *err)
 {
 	const struct sharing *s = &h->sharing;
-	return db_error_ends_short_wait(err, s->has_own_wait ? DB_WAIT_SHORT : s->wait);
+	return db_error_ends_short_wait(err, s->has_own_wait ? DB_WAIT_SHORT : s->wait) ||
+		db_error_cause(err->sqlstate) == DB_CAUSE_CHAINED_TRIGGER;
 }
 
 /* ---- deferred constraints -------------------------------------------------------------------- */
@@ -123,6 +132,12 @@ bool sharing_queue_check(struct host *h)
 	s->checked_below = s->used_below;
 	db_queue_check_constraints(h->db);
 	return true;
+}
+
+void sharing_note_error(struct sharing *s, const struct err *err)
+{
+	if (db_error_cause(err->sqlstate) == DB_CAUSE_CHAINED_TRIGGER)
+		s->alone_until_ms = clock_ms() + CHAINED_ALONE_MS;
 }
 
 bool sharing_allows_batch(const struct host *h)

@@ -19,6 +19,7 @@ static void attach_statement(struct host *h, size_t index, const struct err *err
 void queue_note_failure(struct host *h, size_t index, struct err *err, bool is_final)
 {
 	struct failure *f = &h->queue.failure;
+	sharing_note_error(&h->sharing, err);
 	/* A batch has given up its short lock wait.  No savepoint or option may hide that error. */
 	if (host_has_given_up(h, err))
 		is_final = true;
