@@ -111,6 +111,8 @@ struct relay {
 	struct inspect inspect;
 	struct server_settings settings;
 	struct after_commit after_commit;
+	struct deferred deferred;
+	struct lock_table lock_table;
 	struct advisory advisory;
 	struct sequences sequences;
 	bool has_temporary;      /* objects, perhaps */
@@ -186,6 +188,7 @@ struct relay_client {
 	bool may_copy;    /* a COPY was sent, perhaps from the program */
 	bool is_checked;  /* deferred constraints have run after its last statement */
 
+	bool has_committed;   /* The current Query has committed a write. */
 	bool is_in_series;    /* A request has come since the last ReadyForQuery. */
 	bool is_rolling_back; /* In PHASE_UNWINDS, the current statement is ROLLBACK. */
 };

@@ -53,8 +53,12 @@ enum relay_cause {
 	RELAY_DUPLICATE_STATEMENT,
 	RELAY_NO_CURSOR,
 	RELAY_NO_STATEMENT,
-	RELAY_OBJECT_IN_USE,
+	RELAY_OBJECT_IN_USE, /* A query or a cursor of the same session uses the table. */
 	RELAY_DUPLICATE_KEY,
+	RELAY_FOREIGN_KEY,
+	RELAY_EXCLUSION,
+	RELAY_SYNTAX, /* The parser has refused the text of the statement itself. */
+	RELAY_LOCK_TABLE_FULL,
 	RELAY_SERIALIZATION,
 	RELAY_DEADLOCK,
 	RELAY_NO_LOCK, /* lock_timeout or NOWAIT has ended the wait for a lock. */
@@ -72,6 +76,7 @@ static inline bool relay_is_conflict(enum relay_cause cause)
 struct relay_error {
 	enum relay_cause cause;
 	bool is_raised; /* The error comes from RAISE, which may name any SQLSTATE. */
+	bool is_nested; /* The error comes from inside a function. */
 	bool is_fatal;  /* The server ends the session. */
 };
 

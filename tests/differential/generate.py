@@ -15,7 +15,8 @@ SERIES = 10
 MODES = ("each", "long", "batch", "once", "sql", "sql-workers", "each-workers")
 ROTATION = ("long", "batch", "sql", "each", "once", "batch", "long", "sql-workers", "sql", "batch", "long", "each",
             "sql", "long", "batch", "each-workers", "once", "sql", "batch", "long")
-SHAPES = ("savepoints", "together", "closing", "start-up", "threads", "overlap", "idle reader", "levels", "rejects")
+SHAPES = ("savepoints", "together", "closing", "start-up", "threads", "overlap", "idle reader", "levels", "rejects",
+          "many locks")
 DEFAULTS = (("datestyle", "ISO, DMY"), ("datestyle", "ISO, YMD"), ("timezone", "Europe/Berlin"),
             ("search_path", "b,public"))
 
@@ -226,8 +227,15 @@ class Programs(Writer):
             Group("turns", body=tuple(self.job(slot, self.rng.choice(kinds)) for _ in range(self.rng.randint(1, 3))))
             for slot in self.slots))
 
+    def many_locks(self, slot):
+        """Returns transactions whose locks together exceed the nominal size of the server's lock table."""
+        return Group("turns", tuple(self.control(slot, f"SELECT public.take_locks({part})", "lock advisory many_locks")
+                                    for part in range(42)))
+
     def part(self):
         slot = self.rng.choice(self.slots)
+        if self.has("many locks", 0.05):
+            return (self.many_locks(slot),)
         if self.has("threads", 0.3):
             return (self.threads(),)
         if self.has("overlap", 0.25):

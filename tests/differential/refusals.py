@@ -3,7 +3,8 @@
 
 Besides the tags of statements.py, generate.py sets these: overlap, idle_reader and abandoned on a group; levelN where
 a transaction asks for LEVELS[N]; careless on a COMMIT that is sent also after an error; released on a session's lock
-that is unlocked at once; shared_name if all connections use the same names for cursors and statements.
+that is unlocked at once; shared_name if all connections use the same names for cursors and statements;
+many_locks on transactions that each take a part of the lock table.
 """
 from case import LEVELS, Group, steps_of, walk
 
@@ -16,7 +17,18 @@ def excuses(case, index, detail):
     earlier = case.messages[:index] if case.setup.is_long_running else ()
     before = [step for message in earlier for step in steps_of(message.work)]
     return (of_shape(case.setup, work) | of_levels(case.setup, work) | of_sessions(before, steps_of(work)) |
-            of_settings(before, steps_of(work), detail) | of_numbers(case.setup, steps_of(work), detail))
+            of_settings(before, steps_of(work), detail) | of_numbers(case.setup, steps_of(work), detail) |
+            of_commits(steps_of(work), detail))
+
+
+def of_commits(steps, detail):
+    tags = {tag for step in steps for tag in step.tags}
+    found = {
+        "a deferred trigger sets off deferred work": "chain" in tags and "a deferred trigger" in detail,
+        "the locks of many transactions add up": "many_locks" in tags and "lock table" in detail,
+    }
+    names_remedy = "commit: real" in detail or "--commit real" in detail
+    return {reason for reason, applies in found.items() if applies and names_remedy}
 
 
 def of_numbers(setup, steps, detail):

@@ -50,6 +50,55 @@ CREATE CONSTRAINT TRIGGER late AFTER INSERT ON audited_late INITIALLY DEFERRED
 CREATE CONSTRAINT TRIGGER soon AFTER INSERT ON audited_soon DEFERRABLE INITIALLY IMMEDIATE
   FOR EACH ROW EXECUTE FUNCTION write_audit();
 
+-- At a commit, what a deferred trigger sets off waits until that trigger has ended.  The kind of an order says what
+-- its trigger sets off.
+CREATE TABLE orders (tag text, kind text);
+CREATE TABLE line (tag text, amount int);
+CREATE TABLE invoice (tag text PRIMARY KEY, total bigint);
+CREATE TABLE rank (n int UNIQUE INITIALLY DEFERRED);
+CREATE FUNCTION fill_order() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  CASE NEW.kind
+  WHEN 'trigger' THEN
+    INSERT INTO public.line VALUES (NEW.tag, 100);
+    INSERT INTO public.line VALUES (NEW.tag, 19);
+  WHEN 'itself' THEN
+    INSERT INTO public.orders VALUES (NEW.tag, 'nothing');
+    INSERT INTO public.item (tag) VALUES (NEW.tag);
+  WHEN 'early child' THEN
+    INSERT INTO public.child VALUES (NEW.tag, 4);
+    INSERT INTO public.parent VALUES (4) ON CONFLICT DO NOTHING;
+  WHEN 'caught' THEN
+    BEGIN
+      INSERT INTO public.rank VALUES (1), (1);
+      DELETE FROM public.rank;
+    EXCEPTION WHEN unique_violation THEN
+      INSERT INTO public.audit (tag) VALUES (NEW.tag);
+    END;
+  WHEN 'child' THEN
+    INSERT INTO public.child VALUES (NEW.tag, 1);
+  WHEN 'nothing' THEN
+    UPDATE public.orders SET kind = (SELECT count(*) FROM public.item) WHERE tag = NEW.tag;
+  END CASE;
+  RETURN NULL;
+END $$;
+CREATE CONSTRAINT TRIGGER fill AFTER INSERT ON orders INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION fill_order();
+CREATE FUNCTION write_invoice() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  INSERT INTO public.invoice SELECT NEW.tag, sum(amount) FROM public.line WHERE tag = NEW.tag ON CONFLICT DO NOTHING;
+  RETURN NULL;
+END $$;
+CREATE CONSTRAINT TRIGGER bill AFTER INSERT ON line INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION write_invoice();
+
+-- Takes a fortieth of the server's lock table, and returns whether the session's locks still fit into that table.
+CREATE FUNCTION take_locks(part int) RETURNS boolean LANGUAGE plpgsql AS $$
+DECLARE
+  size int := current_setting('max_locks_per_transaction')::int * current_setting('max_connections')::int;
+BEGIN
+  PERFORM pg_advisory_xact_lock_shared(part, n) FROM generate_series(1, size / 40) n;
+  RETURN part < 40 OR (SELECT count(*) < size FROM pg_locks WHERE pid = pg_backend_pid());
+END $$;
+
 -- The two sequences have no value in common, so a value names its row.
 CREATE SEQUENCE low;
 CREATE SEQUENCE high START 1000000000000 CACHE 5;

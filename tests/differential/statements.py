@@ -11,7 +11,8 @@ A phrase is one statement, or several with "; " between them.  In its text
 
 Its tags say what it does, and where it may stand:
 
-    write, lock, advisory, session_lock, table_lock, lastval, cursor, prepare, computed, stays   see refusals.py
+    write, lock, advisory, session_lock, table_lock, lastval, cursor, prepare, computed, stays, chain
+              see refusals.py
     waits     it could wait for another transaction, so it is not used where two overlap
     block     only between BEGIN and COMMIT
     alone     only outside a transaction, and not together with other statements
@@ -145,6 +146,12 @@ FEATURES = {
         Phrase("DELETE FROM place WHERE n = ?id", "write waits"),
         Phrase("SET CONSTRAINTS <ALL|ALL|soon|late|one_place|covered> <DEFERRED|IMMEDIATE>"),
         Phrase("SELECT tag, items, tenant FROM audit ORDER BY 1, 2, 3"),
+    ),
+    "chained triggers": (
+        Phrase("INSERT INTO orders VALUES (?tag, '<trigger|itself|early child|caught>')", "write waits chain"),
+        Phrase("INSERT INTO orders VALUES (?tag, '<child|nothing>')", "write waits"),
+        Phrase("INSERT INTO line VALUES (?tag, ?n)", "write waits"),
+        Phrase("SELECT tag, total FROM invoice ORDER BY tag"),
     ),
     "row locks": (
         Phrase("SELECT units FROM stock WHERE id = ?id FOR <UPDATE|SHARE>", "lock waits"),

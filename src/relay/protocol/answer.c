@@ -203,6 +203,20 @@ static const char cursor_in_the_way[] =
 	"the program, or ON COMMIT, changes a table that a cursor WITH HOLD still reads, since "
 	"only a real commit computes its rows: close the cursor first";
 
+/* Returns whether the server runs a cursor that a session of c alone would not run. */
+static bool has_lingering_cursor(const struct relay_client *c)
+{
+	const struct relay_client *owner;
+	const struct name *portal, *next;
+	DL_FOREACH (c->relay->clients, owner) {
+		HASH_ITER (hh, owner->portals, portal, next) {
+			if (!portal->is_computed && (portal->is_committed || owner != c))
+				return true;
+		}
+	}
+	return false;
+}
+
 /* Why the connection would not get this error from a server of its own; NULL: it would.  The
  * program may catch the error, so the whole message has to fail. */
 static const char *cause_in_relay(const struct relay_client *c, struct bytes body, bool is_commit)
@@ -234,8 +248,13 @@ static const char *cause_in_relay(const struct relay_client *c, struct bytes bod
 	if ((e.cause == RELAY_DUPLICATE_CURSOR && quotes_name_of_other(c, text, true)) ||
 		(e.cause == RELAY_DUPLICATE_STATEMENT && quotes_name_of_other(c, text, false)))
 		return answer_same_name;
-	if (e.cause == RELAY_OBJECT_IN_USE && r->report.has_changed && r->report.has_traces)
+	if (e.cause == RELAY_OBJECT_IN_USE && has_lingering_cursor(c))
 		return cursor_in_the_way;
+	if (e.cause == RELAY_LOCK_TABLE_FULL && r->n_transactions > 1)
+		return lock_table_is_full;
+	if (e.cause == RELAY_SYNTAX && c->task == TASK_QUERY && c->has_committed)
+		return "a query string has a syntax error after a COMMIT, so PostgreSQL would have "
+		       "executed none of its statements: fix the error";
 	if (e.cause == RELAY_NO_CURSOR && r->levels.has_lost_cursors)
 		return answer_lost_cursor;
 	return NULL;
@@ -266,6 +285,7 @@ static void forward_error(struct relay_client *c, struct bytes body, bool is_com
 		levels_later(l, OP_UNDO);
 		levels_later(l, OP_RELEASE);
 	} else if (is_commit) { /* a COMMIT that fails ends the transaction, too */
+		deferred_note_error(c->relay, relay_error_of(body));
 		levels_rollback(l, &c->transaction);
 		answer_end_transaction(c, false);
 	} else {

@@ -119,6 +119,7 @@ bool simple_query_take(struct relay_client *c, struct bytes body)
 	names_forget(&c->portals, bytes_str(""));
 	buf_add(&c->query, text.data, text.size);
 	c->query_at = 0;
+	c->has_committed = false;
 	c->is_standard = statement_is_standard(c);
 	return true;
 }

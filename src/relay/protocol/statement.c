@@ -129,12 +129,13 @@ void statement_note(struct relay_client *c, const struct verb *v, const struct e
 		effects_copy(&names_put(&c->statements, name, v)->effects, own);
 }
 
-/* While a COPY runs, the server takes no other message. */
+/* While a COPY runs, the server takes no other message.  The query of deferred_watch must not
+ * follow a statement that may fail. */
 bool statement_check_at_once(struct relay_client *c)
 {
 	if (c->has_failed || c->may_copy || c->transaction.state != 'I' ||
 		!transaction_needs_check(c) || c->relay->last_user != c ||
-		inspect_is_due(c->relay) || c->relay->inspect.is_waiting)
+		inspect_is_due(c->relay) || c->relay->inspect.is_waiting || deferred_may_chain(c))
 		return false;
 	transaction_check(c);
 	return true;

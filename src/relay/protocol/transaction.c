@@ -53,9 +53,11 @@ void transaction_check(struct relay_client *c)
 				"may have had deferred triggers to run: end that transaction "
 				"first");
 	}
+	call_graph_resolve_commit(&r->call_graph, &triggers);
+	if (deferred_may_chain(c))
+		deferred_watch(c, triggers.flags);
 	server_operation(r, OP_IMMEDIATE, AUDIENCE_COMMIT);
 	server_sync(r);
-	call_graph_resolve_commit(&r->call_graph, &triggers);
 	inspect_expect(r, &triggers);
 	c->is_checked = true;
 }

@@ -161,7 +161,7 @@ void context_commit(struct relay_client *c)
 	commit_settings(c);
 	if ((c->transaction.deeds.effects & EFFECT_WRITES) == 0 || !r->levels.may_write)
 		return;
-	r->report.has_changed = true;
+	r->report.has_changed = c->has_committed = true;
 	if (!temp_tables_commit(&c->temporary, &r->after_commit.tables))
 		set_obstacle(r,
 			"the program goes on after a commit, and nobody knows what ON COMMIT says "
@@ -364,6 +364,8 @@ void context_end_transaction(struct relay *r, enum previous previous)
 	r->shown_before = r->levels.shown;
 	r->advisory.is_pinned = s->has_reset = false;
 	r->n_transactions = 0;
+	r->lock_table = (struct lock_table){0};
+	r->deferred.is_due = false;
 	tables_used_done(&r->inspect.counts);
 	if (previous == PREVIOUS_KEPT)
 		return;

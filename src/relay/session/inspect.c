@@ -42,7 +42,8 @@ bool inspect_is_due(const struct relay *r)
 	const struct inspect *l = &r->inspect;
 	return (l->due.flags & (EFFECT_CREATES | EFFECT_CURSORS)) != 0 ||
 		!dict_is_empty(&l->due.settings) || l->are_tables_due ||
-		r->catalog.needs_functions || r->catalog.needs_facts;
+		r->catalog.needs_functions || r->catalog.needs_facts || r->deferred.is_due ||
+		r->lock_table.is_due;
 }
 
 bool inspect_settle_functions(struct relay_client *c)
@@ -177,9 +178,13 @@ static void ask(struct relay *r)
 		ask_stamp(r);
 	if ((l->asked.flags & EFFECT_CURSORS) != 0)
 		server_operation(r, OP_CURSORS, AUDIENCE_CURSORS);
+	if (r->deferred.is_due)
+		deferred_ask(r, AUDIENCE_WRITES_AFTER);
+	if (r->lock_table.is_due)
+		server_operation(r, OP_LOCK_TABLE, AUDIENCE_LOCK_TABLE);
 	if (r->last_user != NULL)
 		ask_of_user(r->last_user);
-	l->are_tables_due = false;
+	l->are_tables_due = r->lock_table.is_due = false;
 	l->is_waiting = true;
 }
 
@@ -423,6 +428,31 @@ static void take_tables_used(struct relay *r, struct reader *row)
 		levels_mark(&r->levels, MARK_WROTE);
 }
 
+static void take_writes_before(struct relay *r, struct reader *row)
+{
+	for (enum deferred_kind kind = 0; kind < DEFERRED_KINDS; kind++)
+		r->deferred.n_writes[kind] = next_number(row);
+	if (next_number(row) == 0)
+		fail_message(r,
+			"a deferred trigger may write, and without track_counts nobody knows "
+			"whether it sets off another one: turn that setting on");
+}
+
+static void take_writes_after(struct relay *r, struct reader *row)
+{
+	for (enum deferred_kind kind = 0; kind < DEFERRED_KINDS; kind++)
+		deferred_compare(r, kind, next_number(row));
+}
+
+static void take_lock_table(struct relay *r, struct reader *row)
+{
+	struct lock_counts counts = {.n_own = next_number(row)};
+	counts.n_all = next_number(row);
+	counts.share = next_number(row);
+	counts.size = next_number(row);
+	lock_table_judge(r, &counts);
+}
+
 /* The command tag of an inspection query is SELECT and the number of rows. */
 static void take_end(struct relay *r, enum audience audience, struct bytes tag)
 {
@@ -454,6 +484,9 @@ void inspect_take(struct relay *r, enum audience audience, const struct message 
 		[AUDIENCE_CURSORS] = take_cursor,
 		[AUDIENCE_BASELINE] = take_baseline,
 		[AUDIENCE_TABLES_USED] = take_tables_used,
+		[AUDIENCE_WRITES_BEFORE] = take_writes_before,
+		[AUDIENCE_WRITES_AFTER] = take_writes_after,
+		[AUDIENCE_LOCK_TABLE] = take_lock_table,
 	};
 	if (m->type == 'C')
 		take_end(r, audience, m->body);

@@ -7,6 +7,7 @@
 #define TO_BYTES(text) "pg_catalog.convert_to(" text ", pg_catalog.getdatabaseencoding())"
 #define TO_TEXT(bytes) "pg_catalog.convert_from(" bytes ", pg_catalog.getdatabaseencoding())"
 #define OWN_LOCKS "pg_catalog.pg_locks WHERE pid = pg_catalog.pg_backend_pid()"
+#define LOCKS_SHARE "pg_catalog.current_setting('max_locks_per_transaction')::bigint"
 #define IS_OF_USER ">= 16384" /* The OIDs of objects that users create begin at 16384. */
 #define IS_OWN_SCHEMA(oid)                                                            \
 	"EXISTS (SELECT FROM pg_catalog.pg_proc o WHERE o.proname = 'refuse_commit' " \
@@ -123,7 +124,7 @@ const struct relay_operation relay_operations[] = {
 	/* The result has four kinds of rows: functions; tables with their triggers; tables with the
 	 * tables that a write reaches by inheritance, a foreign key, a view or a rule; and views,
 	 * rules and defaults that call set_config.  A volatile function without readable source
-	 * counts as writing. */
+	 * counts as writing, and one in another language also as catching errors. */
 	[OP_FUNCTIONS] = {"inboxd_functions",
 		"WITH f (name, use, source) AS (SELECT p.proname::text, CASE WHEN "
 		IS_USED_IN("pg_catalog.pg_rewrite, pg_catalog.pg_policy, pg_catalog.pg_operator, "
@@ -135,7 +136,7 @@ const struct relay_operation relay_operations[] = {
 		"CASE p.provolatile WHEN 'v' THEN 'nextval' END "
 		"WHEN l.lanname IN ('sql', 'plpgsql') OR p.provolatile <> 'v' "
 		"THEN coalesce(pg_catalog.pg_get_function_sqlbody(p.oid), p.prosrc) "
-		"ELSE 'INSERT; ' || p.prosrc END "
+		"ELSE 'INSERT; WHEN OTHERS; ' || p.prosrc END "
 		"FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_language l ON l.oid = p.prolang, "
 		"LATERAL (SELECT " IS_OWN_FUNCTION ") x (is_own) WHERE p.oid " IS_OF_USER " "
 		"UNION ALL SELECT '" EFFECTS_TABLE "' || c.relname, 'n', pg_catalog.format('%I()', p.proname) "
@@ -188,6 +189,21 @@ const struct relay_operation relay_operations[] = {
 	[OP_SESSION_LOCKS] = {"inboxd_session_locks",
 		ADVISORY_LOCKS "SELECT FROM l WHERE CASE WHEN " FOR_LOCK("pg_catalog.pg_advisory_unlock")
 		" THEN " FOR_LOCK("pg_catalog.pg_try_advisory_lock") " END"},
+	[OP_DEFERRED_WRITES] = {"inboxd_deferred_writes",
+		"SELECT " CATALOG_WRITES " FILTER (WHERE " CATALOG_IS_USER_TRIGGER ")::bigint, "
+		CATALOG_WRITES " FILTER (WHERE NOT " CATALOG_IS_USER_TRIGGER " AND tgconstrrelid <> 0)::bigint, "
+		CATALOG_WRITES " FILTER (WHERE NOT " CATALOG_IS_USER_TRIGGER " AND tgconstrrelid = 0)::bigint, "
+		CATALOG_COUNTS_WRITES " FROM pg_catalog.pg_trigger "
+		"WHERE tgdeferrable AND tgenabled <> 'D' AND (tginitdeferred OR $1::text::boolean)"},
+	/* An object has one entry for all its modes and holders.  Predicate locks have a table of
+	 * their own. */
+	[OP_LOCK_TABLE] = {"inboxd_lock_table",
+		"SELECT pg_catalog.count(*) FILTER (WHERE is_own), pg_catalog.count(*), "
+		LOCKS_SHARE ", " LOCKS_SHARE " * pg_catalog.current_setting('max_connections')::bigint "
+		"FROM (SELECT pg_catalog.bool_or(pid = pg_catalog.pg_backend_pid()) FROM pg_catalog.pg_locks "
+		"WHERE NOT fastpath AND mode <> 'SIReadLock' "
+		"GROUP BY database, relation, classid, objid, objsubid, transactionid::text) l (is_own)"},
+	[OP_STATISTICS] = {"inboxd_statistics", "SELECT pg_catalog.pg_stat_clear_snapshot()"},
 	{NULL, NULL},
 };
 /* clang-format on */

@@ -176,6 +176,7 @@ bool scheduler_admit(struct relay_client *c, const struct effects *e, const stru
 {
 	struct relay *r = c->relay;
 	const struct effects *known = e != NULL ? e : &no_effects;
+	lock_table_schedule(c);
 	if (!inspect_settle(c) || !is_last_user_seen(c) || (e != NULL && !has_isolation(c, e)) ||
 		!may_pass_transactions(c) || !may_pass_locks(c, known))
 		return false;
@@ -196,8 +197,11 @@ bool scheduler_admit(struct relay_client *c, const struct effects *e, const stru
 	if (needs_baseline(c))
 		inspect_baseline(r);
 	r->n_transactions += !c->transaction.has_levels;
+	r->lock_table.work += !c->transaction.has_levels;
 	levels_enter(&r->levels, &c->transaction);
 	server_catch_up(r);
+	if ((known->flags & ~c->transaction.deeds.effects & EFFECT_STATISTICS) != 0)
+		server_operation(r, OP_STATISTICS, AUDIENCE_ERRORS);
 	r->report.has_connected = true;
 	return true;
 }
@@ -226,6 +230,7 @@ void scheduler_note(struct relay_client *c, const struct effects *e, bool is_que
 {
 	struct relay *r = c->relay;
 	struct deeds *deeds = &c->transaction.deeds;
+	lock_table_note(c, e->flags);
 	deeds->effects |= e->flags;
 	deeds->has_run |= is_query;
 	deeds->is_unseen = true;

@@ -46,6 +46,11 @@ enum operation {
 	 * struct table_use for each table that is in the array $1 or locked by the session. */
 	OP_TABLES_USED,
 	OP_SESSION_LOCKS, /* Returns a row for each advisory session lock.  OP_PIN comes first. */
+	/* Returns CATALOG_WRITES for each enum deferred_kind, and track_counts.  $1 says whether
+	 * constraints that are INITIALLY IMMEDIATE count, too. */
+	OP_DEFERRED_WRITES,
+	OP_LOCK_TABLE, /* Returns a struct lock_counts. */
+	OP_STATISTICS, /* Discards the statistics that the server keeps for a transaction. */
 };
 
 /* ---- server.c -------------------------------------------------------------------------------- */
@@ -70,6 +75,9 @@ enum audience {
 	AUDIENCE_CURSORS,
 	AUDIENCE_BASELINE,
 	AUDIENCE_TABLES_USED,
+	AUDIENCE_WRITES_BEFORE,
+	AUDIENCE_WRITES_AFTER,
+	AUDIENCE_LOCK_TABLE,
 	AUDIENCE_SESSION_LOCKS,
 };
 
@@ -396,6 +404,53 @@ bool scheduler_admit(struct relay_client *c, const struct effects *e, const stru
 void scheduler_note_snapshot(struct relay_client *c);
 /* Notes that the admitted connection sends its statement.  is_query comes from struct verb. */
 void scheduler_note(struct relay_client *c, const struct effects *e, bool is_query);
+
+/* ---- deferred.c ------------------------------------------------------------------------------ */
+
+/* DEFERRED_UNIQUE includes exclusion constraints. */
+enum deferred_kind { DEFERRED_TRIGGER, DEFERRED_FOREIGN_KEY, DEFERRED_UNIQUE, DEFERRED_KINDS };
+
+/* Describes the latest OP_IMMEDIATE that was watched. */
+struct deferred {
+	bool is_due;        /* The writes must be counted again. */
+	bool has_set_modes; /* SET CONSTRAINTS may have deferred any deferrable constraint. */
+	bool matters[DEFERRED_KINDS];
+	uint64_t n_writes[DEFERRED_KINDS]; /* Holds the counts from before OP_IMMEDIATE. */
+};
+
+/* Returns whether the commit of the connection may run a trigger that writes. */
+bool deferred_may_chain(const struct relay_client *c);
+/* Counts the writes before OP_IMMEDIATE.  `triggers` has the EFFECT_… flags of deferred triggers.
+ */
+void deferred_watch(struct relay_client *c, unsigned triggers);
+void deferred_ask(struct relay *r, enum audience audience);
+/* Notes the error of OP_IMMEDIATE. */
+void deferred_note_error(struct relay *r, struct relay_error e);
+/* Takes a count from after OP_IMMEDIATE, and may fail the message. */
+void deferred_compare(struct relay *r, enum deferred_kind kind, uint64_t n_writes);
+
+/* ---- lock_table.c ---------------------------------------------------------------------------- */
+
+/* All members are zero when the worker's transaction begins. */
+struct lock_table {
+	bool is_due;
+	uint64_t work, most_work; /* The locks are counted again when `work` reaches most_work. */
+	uint64_t n_own;           /* The session had so many locks at the last count. */
+};
+
+struct lock_counts {
+	uint64_t n_own, n_all; /* The session, and all sessions, have locked so many objects. */
+	uint64_t share, size;  /* The table has `share` entries for each of max_connections. */
+};
+
+extern const char lock_table_is_full[];
+
+/* Notes the EFFECT_… flags of a statement, before they are added to those of its transaction. */
+void lock_table_note(struct relay_client *c, unsigned effects);
+/* Makes a count due if the connection begins a transaction after enough work. */
+void lock_table_schedule(struct relay_client *c);
+/* Takes a count, and may fail the message. */
+void lock_table_judge(struct relay *r, const struct lock_counts *now);
 
 /* ---- conflict.c ------------------------------------------------------------------------------ */
 

@@ -70,6 +70,7 @@ void call_graph_add_function(
 		HASH_ADD_KEYPTR(hh, c->functions, f->name, n, f);
 	}
 	effects_of_function(&f->own, source);
+	f->own.flags |= use == USE_DEFERRED ? EFFECT_DEFERS : 0;
 	if (strchr(f->uses, (int)use) == NULL && strlen(f->uses) + 1 < sizeof f->uses)
 		f->uses[strlen(f->uses)] = (char)use;
 	c->has_calls = true;

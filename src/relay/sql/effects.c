@@ -373,6 +373,17 @@ static void read_execute(struct scan *s)
 	s->e->flags |= s->has_execute ? EFFECT_RUNS_TEXT | EFFECT_WRITES | EFFECT_WRITES_ANY : 0;
 }
 
+/* Reads a word that may be the condition of an exception handler. */
+static void read_caught(struct scan *s)
+{
+	const bool is_general = is_any(s->word, "others integrity_constraint_violation") ||
+		(is_any(s->word, "sqlstate") && bytes_match(peek(s->cursor), "'23*"));
+	if (is_general || is_any(s->word, "foreign_key_violation"))
+		s->e->flags |= EFFECT_CATCHES_FOREIGN_KEY;
+	if (is_general || is_any(s->word, "unique_violation exclusion_violation"))
+		s->e->flags |= EFFECT_CATCHES_UNIQUE;
+}
+
 #define DEFINES (EFFECT_DEFINES | EFFECT_WRITES)
 
 static const struct keyword {
@@ -443,6 +454,10 @@ static void read_name(struct scan *s)
 {
 	char name[SQL_NAME_MAX];
 	sql_name(s->word, name);
+	if (name[0] == 'p' && strncmp(name, "pg_stat", 7) == 0)
+		s->e->flags |= EFFECT_STATISTICS;
+	if (s->depth != 0 && is_any(s->before, "WHEN OR"))
+		read_caught(s);
 	const struct keyword *k = bsearch(
 		name, keywords, sizeof keywords / sizeof keywords[0], sizeof keywords[0], by_word);
 	if (k == NULL || (k->is_verb && s->word.data != s->verb.data))

@@ -102,7 +102,12 @@ enum effect {
 	EFFECT_RUNS_TEXT = 1 << 12,  /* A function executes dynamic SQL. */
 	EFFECT_WRITES_ANY = 1 << 13, /* The text writes a table that it does not name. */
 	EFFECT_UNCOUNTED = 1 << 14,  /* The text reads by ctid, which counts as no scan. */
-	EFFECT_MANY_CALLS = 1 << 15  /* The text has more calls than `calls` holds. */
+	EFFECT_MANY_CALLS = 1 << 15, /* The text has more calls than `calls` holds. */
+	EFFECT_STATISTICS = 1 << 16, /* The text reads a view or function named pg_stat…. */
+	/* An exception handler may catch the violation of such a constraint. */
+	EFFECT_CATCHES_FOREIGN_KEY = 1 << 17,
+	EFFECT_CATCHES_UNIQUE = 1 << 18,
+	EFFECT_DEFERS = 1 << 19, /* The text reaches a deferrable trigger. */
 };
 #define EFFECTS_ADVISORY (EFFECT_XACT_LOCK | EFFECT_SESSION_LOCK | EFFECT_UNLOCKS)
 

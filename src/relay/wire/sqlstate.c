@@ -9,7 +9,9 @@ enum relay_cause relay_cause_of(struct bytes sqlstate)
 		const char *sqlstate;
 		enum relay_cause cause;
 	} known[] = {
+		{"23503", RELAY_FOREIGN_KEY},
 		{"23505", RELAY_DUPLICATE_KEY},
+		{"23P01", RELAY_EXCLUSION},
 		{"25006", RELAY_READ_ONLY},
 		{"25P02", RELAY_IN_FAILED_TRANSACTION},
 		{"26000", RELAY_NO_STATEMENT},
@@ -31,6 +33,11 @@ enum relay_cause relay_cause_of(struct bytes sqlstate)
 	return RELAY_OTHER_ERROR;
 }
 
+static bool contains(struct bytes text, const char *part)
+{
+	return text.size != 0 && memmem(text.data, text.size, part, strlen(part)) != NULL;
+}
+
 struct relay_error relay_error_of(struct bytes body)
 {
 	const struct bytes sqlstate = wire_error_field(body, 'C');
@@ -40,14 +47,22 @@ struct relay_error relay_error_of(struct bytes body)
 	struct relay_error e = {
 		.cause = relay_cause_of(sqlstate),
 		.is_raised = bytes_match(routine, "exec_stmt_raise"),
+		.is_nested = wire_error_field(body, 'W').size != 0,
 		.is_fatal = bytes_match(severity, "FATAL") || bytes_match(severity, "PANIC"),
 	};
 	if (bytes_match(sqlstate, "25001"))
-		e.cause = memmem(text.data, text.size, "VACUUM", 6) != NULL
-			? RELAY_VACUUM
-			: RELAY_NEEDS_NO_TRANSACTION;
+		e.cause = contains(text, "VACUUM") ? RELAY_VACUUM : RELAY_NEEDS_NO_TRANSACTION;
 	if (bytes_match(sqlstate, "55000") &&
 		(bytes_match(routine, "lastval") || bytes_match(routine, "currval_oid")))
 		e.cause = RELAY_NO_SEQUENCE_VALUE;
+	if (e.cause == RELAY_OBJECT_IN_USE &&
+		(!bytes_match(routine, "CheckTableNotInUse") ||
+			contains(text, "pending trigger events")))
+		e.cause = RELAY_OTHER_ERROR;
+	if (bytes_match(routine, "scanner_yyerror") && !e.is_nested)
+		e.cause = RELAY_SYNTAX;
+	if (bytes_match(sqlstate, "53200") &&
+		contains(wire_error_field(body, 'H'), "max_locks_per_transaction"))
+		e.cause = RELAY_LOCK_TABLE_FULL;
 	return e;
 }

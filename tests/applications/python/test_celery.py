@@ -198,6 +198,13 @@ class UnderInboxd(Case):
     def test_batches_that_change_the_same_rows_fail_no_task(self):
         self.add_to_orders([[str(n * 7 % 20)] for n in range(300)], "workers: 4\nbatch: {max: 20}\n")
 
+    def test_a_stopped_task_frees_its_lock_and_reports_no_failure(self):
+        self.use_rpc()
+        self.start()
+        lock = os.path.join(self.stage.directory, "lock")
+        self.assertIn("has worked", self.app.call(
+            f"print(app.send_task('shop.cases.lock_outside', ({lock!r},)).get(60, propagate=False))"))
+
     def test_a_failure_in_a_batch_is_not_yet_the_result(self):
         self.use_rpc()
         self.stage.declare(replies := f"{self.stage.queue}.replies")

@@ -49,7 +49,7 @@ static void begin(const char *name, const char *statements)
 {
 	world_begin(&w, name);
 	sql(&w, "SET ROLE inboxd; CREATE SEQUENCE late; %s; RESET ROLE", statements);
-	config_main(&w, "%s", "");
+	config_handler(&w, "sql", "    options: {statement: SELECT 1}\n");
 }
 
 static void start(const char *statement, bool is_long_running)
@@ -123,7 +123,162 @@ START_TEST(a_refused_program_cleans_up_and_its_reason_names_real_commits)
 }
 END_TEST
 
+/* ---- results and refusals -------------------------------------------------------------------- */
+
+/* Runs a script of psql, which goes on after errors.  Returns whether inboxd has refused it. */
+static bool is_refused(const char *script)
+{
+	static unsigned n;
+	AUTO(free) char *path = write_file("job.sql", script), *key = xasprintf("%u", n++);
+	const int code = inboxctl(&w, "inboxd",
+		ARGS("once", "--consumer", "job", "--key", key, "--", "psql", "-XAtq", "-f", path));
+	ck_assert_msg(code == 0 || strstr(said, "`--commit real`") != NULL, "%.2000s", said);
+	return code != 0;
+}
+
+/* A row of `later` has statements that a deferred trigger executes. */
+#define LATER(handler)                                                                          \
+	"CREATE TABLE later (code text); CREATE TABLE parent (id int PRIMARY KEY); "            \
+	"CREATE TABLE child (id int REFERENCES parent INITIALLY DEFERRED); "                    \
+	"CREATE TABLE place (n int UNIQUE INITIALLY DEFERRED); "                                \
+	"CREATE FUNCTION run() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN EXECUTE NEW.code; " \
+	"RETURN NULL; " handler " END $$; CREATE CONSTRAINT TRIGGER run AFTER INSERT ON later " \
+	"INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION run()"
+#define AT_COMMIT(code) "INSERT INTO later VALUES ('" code "');"
+#define CHILD "INSERT INTO child VALUES (1);"
+#define PARENT "INSERT INTO parent VALUES (1);"
+#define TWO_PLACES "INSERT INTO place VALUES (1), (1); DELETE FROM place;"
+
+START_TEST(only_deferred_work_that_runs_too_early_is_refused)
+{
+	begin("chain", LATER(""));
+	ck_assert(is_refused(AT_COMMIT("INSERT INTO later VALUES (''SELECT 1'')")));
+	ck_assert(is_refused(AT_COMMIT("INSERT INTO later VALUES (''SELECT 1 / 0'')")));
+	ck_assert(is_refused(AT_COMMIT(CHILD PARENT)));
+	ck_assert(is_refused(AT_COMMIT(TWO_PLACES)));
+	ck_assert(
+		!is_refused("BEGIN;" AT_COMMIT(PARENT CHILD) "INSERT INTO child VALUES (2); END"));
+	ck_assert_ptr_nonnull(strstr(said, "violates foreign key"));
+	ck_assert(!is_refused(AT_COMMIT(PARENT CHILD "DELETE FROM later")));
+	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM child"), 1);
+	world_end(&w);
+}
+END_TEST
+
+/* Each effect has the size 119 if its message has had the result of a commit. */
+static void run_batches(const char *code)
+{
+	AUTO(free) char *lines =
+		xasprintf("    workers: 1\n    batch: {time: 5s}\n"
+			  "    options: {parameters: message_id, statement: \"INSERT INTO later "
+			  "VALUES (format('%s', $1::text))\"}\n",
+			code);
+	config_handler(&w, "sql", lines);
+	publish_many(&w, w.queue, "m", 40);
+	daemon_start_main(&w, &d);
+	WAIT_FOR(sql_int(&w, "SELECT count(*) FROM inbox_view WHERE key LIKE 'm%%'") == 40, 30);
+	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM effect WHERE size = 119"), 40);
+	nobody_was_blamed(&w, &d);
+}
+
+#define EFFECT(size) "INSERT INTO effect (key, size) VALUES (%L, " size ");"
+
+START_TEST(a_batch_is_given_up_for_a_chain_of_deferred_triggers)
+{
+	begin("batch", LATER(""));
+	run_batches("INSERT INTO later VALUES (''UPDATE effect SET size = 119'');" EFFECT("100"));
+	ck_assert_int_eq(log_lines(&d, "event=not_batched"), 1);
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(a_trigger_cannot_catch_a_violation_that_a_commit_would_not_raise)
+{
+	begin("caught", LATER("EXCEPTION WHEN unique_violation THEN RETURN NULL;"));
+	ck_assert(is_refused(AT_COMMIT(TWO_PLACES)));
+	ck_assert(!is_refused(AT_COMMIT(PARENT CHILD)));
+	run_batches(TWO_PLACES EFFECT("119"));
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(an_ordinary_deferred_trigger_keeps_its_batches)
+{
+	begin("ordinary", LATER("") ";" PARENT);
+	run_batches(CHILD EFFECT("119"));
+	ck_assert_int_lt(sql_int(&w, "SELECT count(DISTINCT xmin::text) FROM inbox"), 20);
+	world_end(&w);
+}
+END_TEST
+
+/* Returns whether n transactions are refused.  In the statement, %s is the number of each. */
+static bool are_refused(int n, const char *statement)
+{
+	AUTO(free) char *script = xasprintf(
+		"\\set ON_ERROR_STOP\nSELECT format('%s', n) FROM generate_series(1, %d) n \\gexec",
+		statement, n);
+	const bool result = is_refused(script);
+	ck_assert_ptr_null(strstr(said, "out of shared memory"));
+	return result && strstr(said, "lock table") != NULL;
+}
+
+#define LOCKS(part, n) \
+	"SELECT count(pg_advisory_xact_lock(" part ", i)) FROM generate_series(1, " n ") i"
+
+START_TEST(a_job_fails_before_its_locks_fill_the_table)
+{
+	begin("locks", "");
+	ck_assert(are_refused(2000, LOCKS("%s", "100")));
+	ck_assert(are_refused(100, LOCKS("%s", "3000")));
+	ck_assert(!are_refused(100, LOCKS("1", "1000")));
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(the_locks_of_temporary_tables_count_too)
+{
+	begin("temporary", "");
+	ck_assert(are_refused(20000,
+		"CREATE TEMP TABLE t (a serial UNIQUE, b serial UNIQUE, c serial UNIQUE) ON COMMIT "
+		"DROP"));
+	world_end(&w);
+}
+END_TEST
+
+#define CURSOR "BEGIN; DECLARE c CURSOR WITH HOLD FOR TABLE t;"
+
+START_TEST(a_refusal_needs_a_difference_from_postgresql)
+{
+	begin("blame", "CREATE TABLE t (n int)");
+	ck_assert(is_refused(CURSOR "COMMIT; TRUNCATE t"));
+	ck_assert(!is_refused("DELETE FROM t;" CURSOR "TRUNCATE t; ROLLBACK"));
+	ck_assert(is_refused("BEGIN\\; INSERT INTO t VALUES (1)\\; COMMIT\\; SELEC 2"));
+	ck_assert(!is_refused("INSERT INTO t VALUES (1); SELEC 2; VACUUM t; LISTEN a"));
+	ck_assert_ptr_nonnull(strstr(said, "transaction block (`--commit real`"));
+	ck_assert_ptr_nonnull(strstr(said, "separate service (`--commit real`"));
+	world_end(&w);
+}
+END_TEST
+
+START_TEST(each_transaction_reads_new_statistics)
+{
+	begin("statistics", "");
+	ck_assert(!is_refused(
+		"SELECT count(*) FROM pg_stat_activity;"
+		"SELECT query AS second FROM pg_stat_activity WHERE pid = pg_backend_pid()"));
+	ck_assert_ptr_nonnull(strstr(said, "AS second"));
+	world_end(&w);
+}
+END_TEST
+
 UNIT_SUITE_TIMEOUT(120, "integration/at_end",
 	a_program_cleans_up_before_it_runs_again_at_another_level,
-	a_long_running_program_cleans_up_after_a_deadlock, SLOW(a_clean_up_that_hangs_is_ended),
-	a_refused_program_cleans_up_and_its_reason_names_real_commits)
+	SLOW(a_long_running_program_cleans_up_after_a_deadlock),
+	SLOW(a_clean_up_that_hangs_is_ended),
+	a_refused_program_cleans_up_and_its_reason_names_real_commits,
+	only_deferred_work_that_runs_too_early_is_refused,
+	a_batch_is_given_up_for_a_chain_of_deferred_triggers,
+	a_trigger_cannot_catch_a_violation_that_a_commit_would_not_raise,
+	an_ordinary_deferred_trigger_keeps_its_batches, a_job_fails_before_its_locks_fill_the_table,
+	SLOW(the_locks_of_temporary_tables_count_too), a_refusal_needs_a_difference_from_postgresql,
+	each_transaction_reads_new_statistics)

@@ -40,7 +40,11 @@ START_TEST(sqlstate_routine_and_text_give_the_cause)
 		{"C55P03|", RELAY_NO_LOCK},
 		{"C42P03|", RELAY_DUPLICATE_CURSOR},
 		{"C42P05|", RELAY_DUPLICATE_STATEMENT},
-		{"C55006|", RELAY_OBJECT_IN_USE},
+		{"C55006|RCheckTableNotInUse|", RELAY_OBJECT_IN_USE},
+		{"C55006|Mit has pending trigger events|RCheckTableNotInUse|", RELAY_OTHER_ERROR},
+		{"C55006|RDropRole|", RELAY_OTHER_ERROR},
+		{"C53200|HIncrease max_locks_per_transaction.|", RELAY_LOCK_TABLE_FULL},
+		{"C53200|", RELAY_OTHER_ERROR},
 		{"C55P04|", RELAY_NEW_ENUM_VALUE},
 	};
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++)

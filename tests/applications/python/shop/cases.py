@@ -39,6 +39,19 @@ def record(*values):
 
 
 @shared_task
+def lock_outside(path):
+    """The isolation level makes inboxd stop the first run."""
+    os.mkdir(path)
+    try:
+        with transaction.atomic():
+            transaction.get_connection().cursor().execute("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE")
+            note("locked")
+    finally:
+        os.rmdir(path)
+    return "has worked"
+
+
+@shared_task
 def flow():
     (add.s(1, 2) | add.s(10) | record.s("chain")).delay()
     record.chunks([("a",), ("b",), ("c",)], 2).group().delay()
