@@ -149,8 +149,8 @@ BEGIN
   v_pages := @schema@.some_pages('@schema@.commit_mark');
   DELETE FROM @schema@.commit_mark x WHERE x.ctid = ANY (ARRAY(
     SELECT m.ctid FROM @schema@.commit_mark m
-    WHERE m.ctid >= v_pages.first AND m.ctid < v_pages.next AND m.at < v_before AND
-      m.token NOT IN (SELECT i.token FROM @schema@.in_progress i WHERE i.began_at IS NOT NULL)
+    WHERE m.ctid >= v_pages.first AND m.ctid < v_pages.next AND m.at < now() - interval '2 days' AND
+      m.token NOT IN (SELECT i.token FROM @schema@.in_progress i WHERE i.backend IS NOT NULL)
     FOR UPDATE OF m SKIP LOCKED));
   FOR v_message IN
     SELECT x.id, x.body_size, x.key FROM @schema@.parked x

@@ -288,7 +288,7 @@ END $$;
 
 CREATE OR REPLACE FUNCTION @schema@.find_job(p_name text, p_key text,
   OUT consumer integer, OUT key bytea, OUT is_outside_call boolean)
-LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 BEGIN
   SELECT c.id, @schema@.key_of(p_key) INTO consumer, key FROM @schema@.consumer c WHERE c.name = p_name;
   is_outside_call := EXISTS (

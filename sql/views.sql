@@ -38,7 +38,7 @@ CREATE OR REPLACE VIEW @schema@.parked_view AS
              WHEN i.until > statement_timestamp() AND (i.began_at IS NULL OR p.state = 'waiting') THEN 'running'
              WHEN i.committed_at IS NOT NULL OR
                (SELECT true FROM @schema@.commit_mark m WHERE m.token = i.token AND m.number > 0 LIMIT 1) THEN 'committed'
-             ELSE 'unknown' END
+             WHEN i.began_at IS NOT NULL AND NOT i.was_unknown THEN 'none' ELSE 'unknown' END
            FROM @schema@.in_progress i
            WHERE i.consumer = p.consumer AND i.key = p.key AND
              (i.was_unknown OR position(substr(i.fingerprint, 1, 17) IN p.fingerprint) = 1)), 'none') AS effect,

@@ -221,10 +221,10 @@ class Peer(Contestant):
 
 class Inboxd(Contestant):
     def __init__(self, workers=2, batch=100, handler="bench", options="{}", daemons=1, queues=("bench",), order="{}",
-                 keep="7d", concurrency=1, schema="messaging"):
+                 keep="7d", concurrency=1, schema="messaging", commit="at_end"):
         self.workers, self.batch, self.handler, self.options = workers, batch, handler, options
         self.daemons, self.queues, self.order, self.keep = daemons, queues, order, keep
-        self.concurrency, self.schema = concurrency, schema
+        self.concurrency, self.schema, self.commit = concurrency, schema, commit
 
     def config(self, stage, i=0):
         options = {"database": {"schema": self.schema, "conninfo": stage.conninfo(port=stage.peer_env["PGPORT"])},
@@ -232,6 +232,7 @@ class Inboxd(Contestant):
         return stage.configure(options, name=f"inboxd{i}", text="consumers:\n" + "".join(f"""  {queue}:
     queue: {queue}
     handler: {self.handler}
+    commit: {self.commit}
     options: {self.options}
     workers: {self.workers}
     concurrency: {self.concurrency}
@@ -501,6 +502,7 @@ def turns(fast):
     for name, contestant, count in (
             ("long-running, singly", Inboxd(batch=1, **LONG), 2000),
             ("long-running, by hand", ByHand(PROGRAM + ["lines", "own-key"]), 2000),
+            ("long-running, real commits", Inboxd(batch=1, commit="real", **LONG), 2000),
             ("long-running, in batches", Inboxd(**LONG), 2000),
             ("a start for each, shell loop", ByHand(["sh", "-c", loop]), 30),
             ("a start for each", Inboxd(**ONCE), 30)):
@@ -567,6 +569,7 @@ def targets():
         yield "at 200/s", "inboxd", ["floor"], figure, None
         yield "at 2000/s", "inboxd", ["floor"], figure, target
     yield "program", "long-running, singly", ["long-running, by hand"], "rate", 0.8
+    yield "program", "long-running, real commits", ["long-running, by hand"], "rate", 0.85
     yield "program", "long-running, in batches", ["long-running, by hand"], "rate", 1.2
     yield "program", "a start for each", ["a start for each, shell loop"], "rate", 0.9
     yield "calls", CALLS[0], CALLS[1:], "rate", 1.0

@@ -58,7 +58,7 @@ def make_step(rng, guest):
         return message("Q", b"\n;".join(statements) + b"\0"), may_mark or len(texts) > 1 and set(texts) & set(CONTROLS)
     data = b""
     for statement in statements:
-        name = rng.choice([b""] * 8 + [b"a", b"s"])
+        name = rng.choice([b""] * 8 + [b"a", b"a" if statement.decode() in CONTROLS else b"s"])
         may_mark |= name != b""  # A name may be taken, or unknown.
         if name == b"" or rng.random() < 0.7:
             data += message("P", (b"" if b"STDIN" in statement else name) + b"\0" + statement + bytes(3))

@@ -378,6 +378,14 @@ class SecondHeader(Handlers):
     def test_a_missing_partition_is_retried(self):
         for header in headers_for(SOURCES / "partition.c", SECOND):
             self.add(f"partition_{header.name}", header, SOURCES / "partition.c")
+        self.assert_one_effect_each()
+
+    def test_only_real_commits_get_further_sessions(self):
+        for header in headers_for(SOURCES / "own_session.c", SECOND):
+            self.add(f"session_{header.name}", header, SOURCES / "own_session.c")
+        self.assert_one_effect_each()
+
+    def assert_one_effect_each(self):
         self.install()
         for name in self.consumers:
             self.site.publish(name, BODY, message_id="a")

@@ -73,11 +73,22 @@ static struct shape shape_of(const struct sql_statement *s, struct bytes text)
 	case SQL_VERB_COPY:
 		return (struct shape){.work = WORK_PLAIN, .is_copy = true};
 	case SQL_VERB_OTHER:
-	case SQL_VERB_EXECUTE:
 		return shape_of_other(s, text);
 	default:
 		return (struct shape){.changes_session = true};
 	}
+}
+
+/* EXECUTE also runs what a Parse message has prepared, which may be any statement. */
+static struct shape shape_of_execute(const struct link *l, const struct sql_statement *s)
+{
+	char name[SQL_NAME_MAX];
+	sql_name(s->name, name);
+	const struct prepared *p = prepared_find(l->statements, bytes_str(name));
+	if (p != NULL && (p->shape.control != CONTROL_NONE || p->shape.work != WORK_PLAIN))
+		return (struct shape){.control = CONTROL_UNKNOWN};
+	return (struct shape){.work = WORK_PLAIN,
+		.acts_at_commit = p != NULL && mentions(buf_bytes(&p->body), "pg_notify")};
 }
 
 /* Several statements of a Query form a transaction block, unless they begin or end one themselves.
@@ -96,14 +107,15 @@ static void add_shape(struct shape *all, struct shape next)
 	all->changes_session |= next.changes_session;
 }
 
-struct shape classify(struct bytes text, bool is_standard)
+struct shape classify(const struct link *l, struct bytes text)
 {
-	struct sql_cursor cursor = {.text = text, .is_standard = is_standard};
+	struct sql_cursor cursor = {.text = text, .is_standard = l->is_standard};
 	struct sql_statement s;
 	struct shape all = {0};
 	for (bool is_first = true; sql_next(&cursor, &s); is_first = false) {
 		const struct bytes own = bytes_of(text.data + s.begin, s.end - s.begin);
-		const struct shape next = shape_of(&s, own);
+		const struct shape next =
+			s.verb == SQL_VERB_EXECUTE ? shape_of_execute(l, &s) : shape_of(&s, own);
 		if (is_first)
 			all = next;
 		else

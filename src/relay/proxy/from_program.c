@@ -10,7 +10,7 @@ static const struct shape unknown = {.control = CONTROL_UNKNOWN}, plain = {.work
 static struct shape shape_of_text(struct link *l, struct bytes text)
 {
 	uint8_t *probe = memmem(text.data, text.size, PROXY_PROBE, strlen(PROXY_PROBE));
-	struct shape shape = classify(text, l->is_standard);
+	struct shape shape = classify(l, text);
 	if (probe != NULL && l->side == SIDE_SESSION && !l->is_elsewhere)
 		probe[strlen(PROXY_PROBE) - 1] = '1';
 	for (size_t i = 0; l->has_ambiguous_encoding && i < text.size; i++)

@@ -206,7 +206,8 @@ static void take(struct link *l, const struct message *m, struct request r)
 	case 'Z':
 		take_ready(l, m, r);
 		break;
-	case 'A':
+	case 'A': /* A notification comes only after the commit. */
+		pass_tag(l);
 		pass(l, m);
 		break;
 	case 'S':

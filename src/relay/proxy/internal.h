@@ -39,8 +39,8 @@ struct shape {
 	bool changes_session; /* The text may change settings or prepared statements. */
 };
 
-/* is_standard is standard_conforming_strings. */
-struct shape classify(struct bytes text, bool is_standard);
+struct link;
+struct shape classify(const struct link *l, struct bytes text);
 
 /* ---- the state ------------------------------------------------------------------------------- */
 

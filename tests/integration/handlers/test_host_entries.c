@@ -108,7 +108,8 @@ static const struct inboxd_rows *rows_of(const struct inboxd_host *h, struct inb
 	X(is_batched,      "0000000", h->is_batched(c)) \
 	X(short_wait,      "0000000", h->short_wait(c)) \
 	X(raised,          "1111111", h->raised(c, "40001", "try again")) \
-	X(failed_in,       "1111111", h->failed_in(c, "23514", "ExecFindPartition", "not yet"))
+	X(failed_in,       "1111111", h->failed_in(c, "23514", "ExecFindPartition", "not yet")) \
+	X(open_session,    "0000000", h->open_session(c, (const char *[]){NULL}) != NULL)
 /* clang-format on */
 
 #define DEFINE(name, results, expression)                                             \

@@ -145,6 +145,22 @@ INSERT INTO cases (name, statement) VALUES
   ('take_next', $$SELECT take_next(1, 5, 5, 1000, 1000, false, true, 1, '{urgent, retry}'),
     take_next(1, 5, 5, 1000, 1000, false, true, 2, '{urgent, retry, awaited, delayed}')$$),
   ('take_outbox', $$SELECT take_outbox('b', 1, 1000, '{}', 100, 100000, 'on')$$),
+  ('allow_repetition', $$SELECT allow_repetition(1, 'real')$$),
+  ('begin_attempts', $$SELECT begin_attempts(1, '{new,real}', '{"",""}', '{1,2}', NULL, 1, 1000, 0, false, true, true)$$),
+  ('begin_job', $$SELECT begin_job('c', 'new', NULL, 1, 1000, 0)$$),
+  ('cause_of_attempt', $$SELECT cause_of_attempt('{"seed": "s", "token": -1}')$$),
+  ('close_attempt', $$SELECT close_attempt(1, 'real', -1, 'failed')$$),
+  ('complete_attempts', $$SELECT complete_attempts(1, '{real,new}')$$),
+  ('end_attempt', $$SELECT end_attempt(1, 'real', -1, 'interrupted')$$),
+  ('extend_job', $$SELECT extend_job(-1, 1000)$$),
+  ('find_job', $$SELECT find_job('c', 'new')$$),
+  ('finish_job', $$SELECT finish_job(1, 'real', NULL, true), finish_job(1, 'real', -1, true)$$),
+  ('lock_attempt', $$SELECT lock_attempt(1, 'real'), lock_attempt(1, 'new')$$),
+  ('mark_commit', $$SELECT mark_commit('1:-1:7265616c', true, false, NULL)$$),
+  ('publish_for_program', $$SELECT publish_for_program('{}', 0, '{"exchange": "", "routing_key": "k", "properties": {}}', '')$$),
+  ('review_attempt', $$SELECT review_attempt(1, 'real', '', false)$$),
+  ('review_attempts', $$SELECT review_attempts(1, '{new,real}', '{"",""}', '{e,e}', false, true)$$),
+  ('stop_sessions', $$SELECT stop_sessions(l.attempt, l.backends, l.marked_at) FROM lock_attempt(1, 'real') l$$),
   ('unserved_outbox', $$SELECT unserved_outbox()$$),
   ('wait_behind', $$SELECT wait_behind(1000002)$$),
   ('wait_for_newer', $$SELECT wait_for_newer(1000002, 1000005)$$),
@@ -183,7 +199,7 @@ DECLARE
     WHEN 'old' THEN 'discarded' ELSE 'waiting' END;
   c_at    CONSTANT timestamptz := now() - CASE p_shape WHEN 'old' THEN interval '1 day' ELSE '-1 day' END;
 BEGIN
-  TRUNCATE consumer, inbox, started, in_progress, entity, action, outbox, outbox_lease, outbox_delayed
+  TRUNCATE consumer, inbox, started, in_progress, entity, action, outbox, outbox_lease, outbox_delayed, commit_mark
     RESTART IDENTITY CASCADE;
   INSERT INTO consumer (name, vhost, queue, key_rule, fingerprint_rule, keep_s, dead_letter_broker, dead_letter_exchange)
   VALUES ('c', '/', 'q', 'id', 'body', 60, 'b', 'letters'), ('d', '/', 'q', 'id', 'body', 60, 'b', 'letters'),
@@ -198,6 +214,9 @@ BEGIN
   UNION ALL VALUES (1, 'running'::bytea, ''::bytea, 1, 2, now());
   INSERT INTO in_progress SELECT 1, int4send(i), '', 1, c_at, 'unknown' FROM generate_series(1, n) i
   UNION ALL VALUES (1, 'called'::bytea, ''::bytea, 1, now(), 'unknown');
+  INSERT INTO in_progress (consumer, key, fingerprint, token, until, effect, began_at, backend)
+  VALUES (1, 'real', '', -1, now(), 'none', now(), 1);
+  INSERT INTO commit_mark SELECT -i, 1, 0, now() FROM generate_series(1, n) i;
 
   INSERT INTO parked (consumer, state, reason, next_at, changed_at, key, fingerprint, entity, place, queue, exchange,
     routing_key, redelivered, properties, body, body_size, rules, lane)
