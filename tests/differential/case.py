@@ -63,7 +63,16 @@ class Setup:
 
     @property
     def is_long_running(self):
-        return self.mode in ("long", "batch")
+        return self.kind in ("long", "batch")
+
+    @property
+    def is_real(self):
+        return self.mode.startswith("real-")
+
+    @property
+    def kind(self):
+        """The kind is the mode without its way of committing."""
+        return self.mode.removeprefix("real-")
 
     @property
     def is_parallel(self):

@@ -2,7 +2,7 @@
 """Runs directly on PostgreSQL what inboxd has committed, and compares the two.
 
 Each message is either done, with the answers and the tables of the direct run, or it has failed with a reason and has
-left nothing.
+left nothing.  With `commit: real` each message runs once, is never refused, and keeps its commits.
 """
 import re
 from typing import NamedTuple
@@ -63,6 +63,8 @@ def check_journal(case, result):
     for index, failure in enumerate(result.failures):
         if not failure and outcomes.get(index) != "ok":
             raise Difference("done without ok", "", f"message {index + 1} is done, but its last run has not said so")
+    if case.setup.is_real and sorted(run.index for run in result.runs) != list(range(len(case.messages))):
+        raise Difference("not run once", "", f"these messages have run: {[run.index + 1 for run in result.runs]}")
     answered = set()
     for run in result.runs:
         if (run.process, run.index) in answered:
@@ -74,7 +76,7 @@ def check_journal(case, result):
 
 def replay(case, result, direct):
     """Performs the runs of each process up to its last committed one.  Returns (run, answers) for the committed."""
-    committed = committed_runs(result)
+    committed = set(range(len(result.runs))) if case.setup.is_real else committed_runs(result)
     last_of = {result.runs[place].process: place for place in sorted(committed)}
     answers, program = [], None
     try:

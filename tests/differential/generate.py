@@ -12,9 +12,9 @@ from program import LAST_READ
 from statements import COMMON, FEATURES, JOINABLE, READS, SETTINGS, VALUES, Phrase
 
 SERIES = 10
-MODES = ("each", "long", "batch", "once", "sql", "sql-workers", "each-workers")
-ROTATION = ("long", "batch", "sql", "each", "once", "batch", "long", "sql-workers", "sql", "batch", "long", "each",
-            "sql", "long", "batch", "each-workers", "once", "sql", "batch", "long")
+MODES = ("each", "long", "batch", "once", "sql", "sql-workers", "each-workers", "real-each", "real-long", "real-once")
+ROTATION = ("long", "batch", "sql", "each", "once", "batch", "real-long", "sql-workers", "sql", "batch", "long", "each",
+            "sql", "long", "batch", "each-workers", "once", "sql", "batch", "long", "real-each", "long", "real-once")
 SHAPES = ("savepoints", "together", "closing", "start-up", "threads", "overlap", "idle reader", "levels", "rejects",
           "many locks")
 DEFAULTS = (("datestyle", "ISO, DMY"), ("datestyle", "ISO, YMD"), ("timezone", "Europe/Berlin"),

@@ -75,7 +75,7 @@ class Tester:
 
     def warm_up(self, case):
         """Sends messages with little work: a daemon that has just started has neither all workers nor full batches."""
-        if case.setup.mode not in ("each", "once"):
+        if case.setup.kind not in ("each", "once"):
             messages = tuple(Message(replace(message.work, body=())) for message in case.messages)
             with contextlib.suppress(Stuck):
                 self.lane.run(replace(case, messages=messages))

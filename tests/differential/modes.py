@@ -23,6 +23,8 @@ from program import MARK
 OPTIONS = {
     "each": {},
     "long": {},
+    "real-each": {"commit": "real"},
+    "real-long": {"commit": "real"},
     "batch": {"batch": {"max": 20, "time": "5s"}},
     "sql": {"batch": {"time": "5s"}},
     "each-workers": {"workers": 4, "batch": {"max": 1}},
@@ -87,7 +89,7 @@ class Lane(Site):
         for database in (self.database, self.direct):
             database.set_defaults(case.setup)
         self.database.sql("DELETE FROM messaging.parked; DELETE FROM messaging.inbox")
-        if case.setup.mode == "once":
+        if case.setup.kind == "once":
             yield
             return
         self.declare(self.consumer)
@@ -121,16 +123,16 @@ class Lane(Site):
         self.database.start_over()
         (self.directory / "script").write_bytes(marshal.dumps(script_of(case, name)))
         (self.directory / "journal").write_bytes(b"")
-        if case.setup.mode == "once":
-            failures, shared = [self.run_once(key, index) for index, key in enumerate(keys)], 0
+        if case.setup.kind == "once":
+            failures, shared = [self.run_once(case.setup, key, index) for index, key in enumerate(keys)], 0
         else:
             self.send(case, keys)
             failures, shared = self.outcomes_of(keys)
         return Result(failures, self.read_journal(), self.database.rows(), shared)
 
-    def run_once(self, key, index):
+    def run_once(self, setup, key, index):
         command = [self.build.inboxctl, "once", "--conninfo", self.database.conninfo, "--consumer", self.name,
-                   "--key", key, "--", *self.command, "once"]
+                   "--key", key, *(["--commit", "real"] if setup.is_real else []), "--", *self.command, "once"]
         try:
             done = run(command, None, input=f"{MARK}{index}{MARK}")
         except subprocess.TimeoutExpired as error:

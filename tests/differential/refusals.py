@@ -11,7 +11,7 @@ from case import LEVELS, Group, steps_of, walk
 
 def excuses(case, index, detail):
     """Returns the reasons for which message `index` may fail as `detail` says.  Without any it must be done."""
-    if case.setup.is_sql or case.setup.is_parallel:
+    if case.setup.is_sql or case.setup.is_parallel or case.setup.is_real:
         return set()
     work = case.messages[index].work
     earlier = case.messages[:index] if case.setup.is_long_running else ()
