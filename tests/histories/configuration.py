@@ -2,6 +2,8 @@
 """Turns Settings into the options of a consumer, and a Content into an AMQP message."""
 import datetime
 import json
+import sys
+from pathlib import Path
 
 from steps import BREAKER_PAUSE_S, LIMIT, Content, Settings
 
@@ -14,6 +16,12 @@ TIMES = {"past": "2020-01-31T12:00:00Z", "far": "2099-01-31T12:00:00Z", "dotted"
 
 
 def handler_of(settings: Settings, url: str) -> dict:
+    if settings.has_program:
+        command = [sys.executable, str(Path(__file__).with_name("program.py").resolve()), url, settings.commit,
+                   settings.handler]
+        real = {"commit": "real", "interrupted": settings.interrupted} if settings.commit == "real" else {}
+        return {"handler": "exec", "options": {"command": command, "long_running": settings.handler == "service"},
+                **real}
     if settings.handler != "sql":
         return {"handler": "http", "options": {
             "url": url, "idempotent": settings.handler == "idempotent",
@@ -61,7 +69,9 @@ def consumer_of(settings: Settings, queue: str, url: str) -> dict:
 
 def is_valid(settings: Settings) -> bool:
     """Returns whether inboxd accepts the settings, and the handler's own key is the same as the consumer's."""
-    if settings.concurrency > 1 and (settings.handler == "sql" or settings.dedup != "inbox"):
+    if settings.commit == "real" and not settings.has_program:
+        return False
+    if settings.concurrency > 1 and (settings.handler == "sql" or settings.has_program or settings.dedup != "inbox"):
         return False
     return settings.dedup != "own_key" or (settings.handler, settings.key, settings.fingerprint, settings.route) == (
         "sql", "json", "amount", "none")

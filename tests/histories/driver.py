@@ -15,6 +15,7 @@ from dataclasses import replace
 import model
 import states
 from configuration import CONSUMER, HANDLER_TIMEOUT_S, consumer_of, message_of
+from director import Director
 from endpoint import Endpoint
 from harness import DEADLINE_S, ROOT, Daemon, Site
 from record import Arrival, Call, Command, Period, Record, Row, Snapshot
@@ -25,7 +26,8 @@ NOTICE_S = 2.5  # a daemon looks for the changes of operators every two seconds
 LEASE_S = HANDLER_TIMEOUT_S + 4
 LONGEST_LEASE_S = 3 * HANDLER_TIMEOUT_S + 31  # a retry whose worker was killed stays leased this long
 ROWS = """SELECT id, p.properties, v.state, v.reason, date_part('epoch', v.next_at), date_part('epoch', v.changed_at),
-            to_jsonb(v) ->> 'phase'
+            to_jsonb(v) ->> 'phase', to_jsonb(v) ->> 'effect',
+            date_part('epoch', (to_jsonb(v) ->> 'committed_at')::timestamptz)
           FROM messaging.parked_view v JOIN messaging.parked p USING (id) ORDER BY id"""
 
 
@@ -117,6 +119,14 @@ class Driver(contextlib.ExitStack):
         status = self.status(self.daemon)
         return sum(status.get(name) or 0 for name in ("duplicates", "stale", "ignored"))
 
+    def interrupted(self) -> int:
+        return sum(map(int, re.findall(r"^inboxd_interrupted_total\S* (\d+)", self.daemon.ctl("metrics").stdout, re.M)))
+
+    def read_work(self) -> None:
+        for number, times in self.site.sql("SELECT run, array_agg(date_part('epoch', at)) FROM work GROUP BY run"):
+            run = self.record.calls[number]
+            run.commits, run.is_booked = sorted(times), True
+
     def listed_as_late(self) -> set[int]:
         return {int(id) for id in re.findall(r'"id": *(\d+)', self.ctl("parked", "--state", "late", "--json").stdout)}
 
@@ -146,7 +156,8 @@ class Driver(contextlib.ExitStack):
         self.site.declare(self.queue, **{"x-single-active-consumer": True, "x-dead-letter-exchange": "dead"})
         self.callback(self.site.channel.queue_delete, self.queue)
         self.site.channel.queue_bind(self.queue, "shop")
-        self.endpoint = self.enter_context(Endpoint(self.record, self.written.handler == "idempotent"))
+        self.endpoint = self.enter_context(Director(self.record) if self.written.has_program else
+                                           Endpoint(self.record, self.written.handler == "idempotent"))
         self.do_answer(200)
         self.start_first()
 
@@ -338,7 +349,9 @@ class Driver(contextlib.ExitStack):
 
     def do_resolve(self, target: int | str) -> None:
         now = self.look()
-        booked = {call.content.message for call in self.record.calls if call.is_booked}
+        self.read_work()
+        booked = {call.content.message for call in self.record.calls
+                  if call.is_booked and (not model.is_partial(call) or len(call.commits) > 1)}
         truth = {row.content.number: "done" if row.content.message in booked else "again" for row in now.rows
                  if row.content.number == target or (target, row.state) == ("all", "unresolved")}
         # --all must not meet a message that becomes unresolved meanwhile.
@@ -459,5 +472,10 @@ class Driver(contextlib.ExitStack):
                 self.site.wait_for(lambda: self.skipped() >= wanted, every_s=1,
                                    seconds=DEADLINE_S if self.record.transitions else NOTICE_S)
             self.record.skipped = self.skipped()
+        self.read_work()
+        if (wanted := len(model.interruptions(self.record))) and len(self.logs) == 1:
+            with contextlib.suppress(AssertionError):
+                self.site.wait_for(lambda: self.interrupted() >= wanted, every_s=1, seconds=LEASE_S)
+            self.record.interrupted = self.interrupted()
         self.daemon.stop()
         self.look()

@@ -69,10 +69,13 @@ class Endpoint(http.server.ThreadingHTTPServer):
             else:
                 self.lock.wait(0.1)
 
+    def next_answer(self) -> int | str:
+        return self.answers.pop(0) if len(self.answers) > 1 else self.answers[0]
+
     def decide(self, request: Request) -> int | None:
         """Returns the status, or None for no answer."""
         with self.lock:
-            answer = self.answers.pop(0) if len(self.answers) > 1 else self.answers[0]
+            answer = self.next_answer()
             content = self.record.contents[int(request.headers["X-Content"].strip("<>"))]
             call = Call(content, request.headers["X-Kind"], answer, time.time())
             self.record.calls.append(call)

@@ -25,18 +25,32 @@ NEEDS = {"limits": "failures", "key": "copies", "fingerprint": "corrections", "e
 # A history changes each setting between these values.
 CHANGES = {"key": ("message_id", "json", "routed"), "fingerprint": ("body", "amount"), "refunds": ("no", "yes"),
            "entity": ("account", "iban", "account", "iban", "none"), "others": ("park", "ignore"),
-           "not_before": ("no", "yes"), "version": ("no", "yes"), "max_bytes": ("16MiB", "1KiB")}
+           "not_before": ("no", "yes"), "version": ("no", "yes"), "max_bytes": ("16MiB", "1KiB"),
+           "commit": ("real", "at_end"), "interrupted": ("ask", "retry")}
+# Every fourth seed has a program as its handler, and further chances of these features.
+PROGRAM_FEATURES = {"failures": 0.9, "copies": 0.4, "kills": 0.25, "holds": 0.2, "commit": 0.3, "interrupted": 0.15,
+                    "crashes": 0.15}
+PROGRAM_ANSWERS = ["0-ok", "0-fail", "0-reject", "0-retry", "0-kill", "0-orphan", "1-fail", "1-fail", "1-reject",
+                   "1-retry", "1-kill", "1-kill", "1-orphan", "2-ok", "2-fail", "2-retry", "2-kill", "2-orphan"]
 
 
 class Generator(random.Random):
     def __init__(self, seed: int):
         super().__init__(seed)
         self.features = {name for name, share in FEATURES.items() if self.random() < share}
+        if seed % 4 == 3:
+            self.features |= {"program"} | {name for name, share in PROGRAM_FEATURES.items() if self.random() < share}
+        if self.has("crashes"):  # workers are killed while their programs are held
+            self.features |= {"holds", "kills"}
         self.features |= {needed for name, needed in NEEDS.items() if self.has(name)}
         if not self.features & {"failures", "delays", "damage"}:  # something must make messages wait
             self.features.add(self.choice(["failures", "delays", "damage"]))
         self.settings = settings = self.new_settings()
         self.failures = [402, 500] + self.sample([429, 502, "lost", "lost"], 2) * (settings.handler != "sql")
+        self.holds = ["hold"] * 2
+        if settings.has_program:
+            self.failures, self.holds = self.sample(PROGRAM_ANSWERS, 4), ["0-hold", "1-hold"]
+            self.holds += ["0-hold", "1-hold", "0-retry"] * self.has("crashes")
         self.times = self.sample(["soon", "soon", "soon", "far", "far", "past"], 2) + ["none"]
         self.times += ["soon"] * 3 * self.has("late")
         self.changing = [name for name in CHANGES if self.has(name)]
@@ -54,6 +68,9 @@ class Generator(random.Random):
                    "retries": ["quick"] * 4 + ["slow"]}
         for feature, more in {
                 "holds": {"handler": ["http", "idempotent"]},
+                "program": {"handler": ["script", "service"], "commit": ["real"], "dedup": ["inbox"] * 15 + ["none"],
+                            "interrupted": ["ask", "ask", "retry"]},
+                "commit": {"commit": ["real", "real", "at_end"]},
                 "order": {"entity": ["account"], "version": ["no", "no", "yes"]},
                 "delays": {"not_before": ["yes"] * 9 + ["no"], "clock": ["right"] * 15 + ["ahead"]},
                 "routes": {"route": ["routing_key", "type"], "refunds": ["no", "no", "yes"],
@@ -127,7 +144,8 @@ class Generator(random.Random):
             "mark": 1.5 * has("marks") * is_sent, "forget": has("marks") * is_sent,
             "pause": (2 * has("pause") + 12 * has("late") * is_soon) * (not driver.is_paused),
             "resume": 2 * driver.is_paused, "late": 15 * any(row.phase == "late" for row in now.rows),
-            "restart": 0.5 * has("kills"), "kill": (1 + 4 * is_held) * has("kills") * is_sent,
+            "restart": 0.5 * has("kills"),
+            "kill": (1 + (4 + 40 * has("crashes")) * is_held) * has("kills") * is_sent,
             "change": bool(self.changing) * (driver.written == driver.loaded) * (4 if len(record.periods) < 2 else 1),
             "accept": 20 * (driver.written != driver.accepted),
             "reload": (driver.written != driver.loaded) * (8 if driver.written == driver.accepted else 3),
@@ -165,7 +183,7 @@ class Generator(random.Random):
                 return step(verb, self.choice([target.number] * 4 + groups))
             case "answer":
                 answers = self.failures * self.has("failures")
-                answers += ["hold"] * 2 * (self.has("holds") and self.settings.handler != "sql")
+                answers += self.holds * (self.has("holds") and self.settings.handler != "sql")
                 lasting = [answer for answer in answers if answer not in (429, "lost")]
                 return step(verb, *self.choices(answers, k=self.choice([0, 1, 2, 2, 3])), self.choice([*lasting, 200]))
             case "change":
@@ -184,6 +202,8 @@ class Generator(random.Random):
         """The caller runs each step before it asks for the next."""
         yield step("start", **fields_of(self.settings))
         verb = ""
+        if self.settings.has_program and self.has("failures"):
+            yield self.next_step(verb := "answer", driver)
         for _ in range(min(self.randint(8, 20), most)):
             weights = self.weights(driver)
             if verb not in ("send", "correct"):

@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import replace
 
-from record import Call, Record, Row, Snapshot
+from record import Call, Record, Row, Run, Snapshot
 from states import reachable
 from steps import BREAKER_PAUSE_S, LIMIT, Content, Settings
 
@@ -96,10 +96,57 @@ def completed(record: Record, until: float = math.inf) -> list[Content]:
     return [call.content for call in record.calls if call.answer == 200 and call.ended <= until] + resolved
 
 
+def is_partial(call: Call) -> bool:
+    """Returns whether the call is an attempt of a program that has not ended well."""
+    return isinstance(call, Run) and call.answer != 200
+
+
+def may_be_interrupted(record: Record, run: Run) -> bool:
+    """Returns whether inboxd may not have learned how the program has ended."""
+    message = run.content.message
+    settled = next((each.ended for each in record.snapshots if each.begun > run.ended and not each.queued and
+                    not any(row.next_at for row in each.rows if row.content.message == message)), math.inf)
+    log = "".join(each.log for each in record.snapshots if each.begun > run.begun)
+    return (run.answer == "killed" or bool(re.search(rf"\bm{message}[ab]?\b.*(timed.out|timeout)", log)) or
+            any(time < settled and record.after(time).begun > run.begun for time in record.kills))
+
+
+def interruptions(record: Record) -> list[Run]:
+    """Returns the runs that inboxd must report as interrupted.
+
+    A later kill may come just before the report.  After a kill, an operator may settle the message before any worker.
+    """
+    if record.settings()[0].dedup != "inbox":
+        return []
+    return [run for run in record.runs() if run.is_booked and run.answer == "killed" and
+            all(time < run.ended for time in record.kills) and
+            not (record.kills and record.commands_on(run.content, "discard mark", run.begun))]
+
+
+def may_repeat(record: Record, run: Call, until: float) -> bool:
+    """Returns whether the program, the configuration or an operator has asked to repeat committed work."""
+    if not isinstance(run, Run) or not run.is_real:
+        return False
+    settings = record.settings(run.begun, until)
+    if run.answer == "retry" or (settings[0].dedup != "inbox" and is_partial(run)):
+        return True
+    if run.answer in ("fail", "reject") and record.commands_on(run.content, "retry edit", run.ended, until):
+        return True
+    return may_be_interrupted(record, run) and (
+        any((each.commit, each.interrupted) == ("real", "retry") for each in settings) or
+        bool(record.commands_on(run.content, "again", run.begun, until)))
+
+
 def unknown_since(record: Record, content: Content) -> float:
-    """Returns the time from which inboxd may not have known the outcome of a call for the message."""
+    """Returns the time from which inboxd may not have known the outcome of a call for the message.
+
+    Work that a program has committed without ending well counts as such a call.
+    """
     if record.settings()[0].handler == "sql":
         return math.inf
+    if record.settings()[0].has_program:
+        return min((run.begun for run in record.runs(content) if run.is_real and (run.is_booked or run.answer == 200)
+                    and (is_partial(run) or may_be_interrupted(record, run))), default=math.inf)
     calls = [call for call in record.calls if call.content.message == content.message]
     times = [call.begun for call in calls if call.answer in (502, "lost", "dropped")]
     # An answer that was sent may not have arrived.
@@ -190,6 +237,8 @@ def at_most_one_effect(record: Record) -> Iterator[Violation]:
         a, b = first.content, second.content
         if a.message != b.message or record.commands_on(a, "forget", first.begun, second.ended):
             continue
+        if may_repeat(record, first, second.begun):
+            continue
         settings = record.settings(min(first.begun, unknown_since(record, a)), second.ended)
         is_new = is_revived(record, b, first.begun, second.ended)
         if settings[0].dedup in ("none", "shadow"):  # only the copies of a parked message have one effect together
@@ -200,7 +249,8 @@ def at_most_one_effect(record: Record) -> Iterator[Violation]:
             has_kept_key = all(is_usable(b, each) and share_key(a, b, each, *settings) for each in record.settings())
             is_forgotten = record.commands_on(a, "age", first.begun, second.ended) and (is_new or not has_kept_key)
             is_protected = share_key(a, b, *settings) and not is_forgotten
-        if is_protected or (a == b and len(record.arrivals_of(a)) == 1 and unknown_since(record, a) > second.ended):
+        is_known = unknown_since(record, a) > second.ended or (is_partial(first) and not record.kills)
+        if is_protected or (a == b and len(record.arrivals_of(a)) == 1 and is_known):
             yield Violation("{} is booked, and then {} with the same key", a, b)
 
 
@@ -362,7 +412,9 @@ def records_match_effects(record: Record) -> Iterator[Violation]:
     for call in record.calls:
         if call.kind != call.content.kind:
             yield Violation("{} runs with another routing key than its first", call.content)
-    for content in (effect.content for effect in effects(record) if settings[0].dedup == "inbox"):
+    for content in (effect.content for effect in effects(record) if not is_partial(effect)):
+        if settings[0].dedup != "inbox":
+            break
         verbs = "forget age discard" if unknown_since(record, content) < math.inf else "forget age"
         if not {key_of(content, each) for each in settings} & {*record.keys} and not record.commands_on(content, verbs):
             yield Violation("{} is booked, but its key is not in the inbox", content)
@@ -370,6 +422,55 @@ def records_match_effects(record: Record) -> Iterator[Violation]:
                                 if is_stale(record, content, math.inf) or record.commands_on(content, "mark")]
     for key in {*record.keys} - {key_of(content, each) for content in done for each in settings}:
         yield Violation(f"the key {key} is in the inbox, but has had no effect")
+
+
+def commits_last_as_configured(record: Record) -> Iterator[Violation]:
+    for run in record.runs():
+        if (run.is_real or run.is_booked) and len(run.commits) < run.confirmed:
+            yield Violation("a commit of {} is lost", run.content)
+        if not run.is_real and run.is_booked and is_partial(run):
+            yield Violation("a failed attempt of {} leaves work under at_end", run.content)
+
+
+def attempts_do_not_overlap(record: Record) -> Iterator[Violation]:
+    for first, second in itertools.combinations(record.runs(), 2):
+        settings = record.settings(0, second.begun)
+        if settings[0].dedup == "inbox" and share_key(first.content, second.content, *settings):
+            if any(time > second.begun for time in first.commits):
+                yield Violation("{} commits after the next attempt, of {}, has begun", first.content, second.content)
+
+
+def parked_rows_tell_of_commits(record: Record) -> Iterator[Violation]:
+    if not record.settings()[0].has_program:
+        return
+    for snapshot, row in ((snapshot, row) for snapshot in record.snapshots for row in snapshot.rows):
+        runs = [run for run in record.runs(row.content) if run.is_real and run.is_booked and run.begun < snapshot.ended]
+        if not runs:
+            if row.state == "unresolved" or row.effect in ("unknown", "committed") or row.committed_at:
+                yield Violation(f"{{}} is {row.state} with the effect {row.effect}, without a commit", row.content)
+            continue
+        last, settings = runs[-1], record.settings(runs[0].begun, snapshot.ended)
+        if row.state == "unresolved" and not any(may_be_interrupted(record, run) for run in runs):
+            yield Violation("{} is unresolved, although no attempt was interrupted after a commit", row.content)
+        if row.state == "unresolved" and {(each.commit, each.interrupted) for each in settings} == {("real", "retry")}:
+            yield Violation("{} is unresolved in spite of interrupted: retry", row.content)
+        if (row.state not in ("failed", "unresolved") or row.content != last.content or last.ended > row.changed_at or
+                settings[0].dedup != "inbox" or
+                any(each.message == row.content.message for each in completed(record, snapshot.ended)) or
+                record.commands_on(row.content, "retry edit again done mark forget age", last.begun, snapshot.ended)):
+            continue
+        if row.effect != "committed":
+            yield Violation(f"{{}} is {row.state} after a commit, but its effect is {row.effect}", row.content)
+        if not runs[0].begun <= (row.committed_at or 0) <= [*last.commits, snapshot.ended][1]:
+            yield Violation("{} does not show the time of its first commit", row.content)
+
+
+def interruptions_are_reported(record: Record) -> Iterator[Violation]:
+    contents = [run.content for run in interruptions(record)]
+    logged = "".join(each.log for each in record.snapshots).count("event=interrupted ")
+    if logged < len(contents) or (record.interrupted is not None and record.interrupted < len(contents)):
+        yield Violation(f"{len(contents)} attempts are interrupted; the log has {logged}, and the counter "
+                        f"{record.interrupted}", *contents)
 
 
 def limits_hold_for_delayed(record: Record) -> Iterator[Violation]:
@@ -473,7 +574,8 @@ def everything_ends(record: Record) -> Iterator[Violation]:
 RULES = [at_most_one_effect, no_effect_after_discard, not_before_its_time, unusable_messages_fail, older_messages_first,
          versions_only_rise, behind_has_a_cause, newest_content_first, nothing_is_lost, nothing_is_silent,
          records_match_effects, limits_hold_for_delayed, late_shows, late_selects_the_late, key_selects_all_contents,
-         commands_follow_the_table, daemons_follow_the_table, everything_ends]
+         commands_follow_the_table, daemons_follow_the_table, commits_last_as_configured, attempts_do_not_overlap,
+         parked_rows_tell_of_commits, interruptions_are_reported, everything_ends]
 
 
 def check(record: Record, names: list[str] | None) -> dict[str, Violation]:

@@ -17,6 +17,8 @@ class Row:
     next_at: float | None
     changed_at: float
     phase: str | None  # docs/states.md lists the phases; the first releases lack this column
+    effect: str | None
+    committed_at: float | None
 
     @property
     def is_open(self) -> bool:
@@ -65,6 +67,19 @@ class Call:
 
 
 @dataclass
+class Run(Call):
+    """Records an attempt of program.py.  It is booked if any of its commits has lasted.
+
+    The answer is 200, fail, reject or retry once the program is about to report that, and otherwise "killed".
+    """
+    number: int = 0
+    plan: str = ""
+    is_real: bool = False
+    confirmed: int = 0                                  # the program has seen so many commits succeed
+    commits: list[float] = field(default_factory=list)  # its rows in the table were written at these times
+
+
+@dataclass
 class Command:
     """Records a command of an operator.  `contents` are those for which it has reported success."""
     verb: str
@@ -100,7 +115,13 @@ class Record:
     hidden_late: list[Row] = field(default_factory=list)  # these rows were late, and inboxctl did not say so
     keys: list[str] = field(default_factory=list)         # inbox_view has these keys at the end
     skipped: int | None = None                            # the daemon counted so many as duplicate, stale or ignored
+    interrupted: int | None = None                        # the daemon counted so many interrupted attempts
     notes: list[tuple[float, str]] = field(default_factory=list)
+
+    def runs(self, content: Content | None = None) -> list[Run]:
+        """Returns the attempts of programs: all, or those for any content of the same message."""
+        return [call for call in self.calls
+                if isinstance(call, Run) and (not content or call.content.message == content.message)]
 
     def before(self, time: float) -> Snapshot:
         return next((each for each in reversed(self.snapshots) if each.ended <= time), self.snapshots[0])
@@ -130,7 +151,8 @@ class Record:
     def timeline(self) -> str:
         lines, shown = list(self.notes), ""
         for call in self.calls:
-            lines.append((call.begun, f"    content {call.content.number} runs: {call.answer}"))
+            plan = f" ({call.plan}, {'real' if call.is_real else 'at_end'})" if isinstance(call, Run) else ""
+            lines.append((call.begun, f"    content {call.content.number} runs{plan}: {call.answer}"))
             if call.is_booked:
                 lines.append((call.ended, f"    content {call.content.number} is BOOKED"))
         for snapshot in self.snapshots:

@@ -2,6 +2,8 @@
 -- The handler sql calls the function book, as the handler http calls the endpoint.
 
 CREATE TABLE booking (content integer, kind text, at timestamptz DEFAULT clock_timestamp());
+-- Each commit of program.py leaves a row with the number of its run.
+CREATE TABLE work (run integer, at timestamptz DEFAULT clock_timestamp());
 CREATE TABLE own (id text PRIMARY KEY, amount integer);
 CREATE TABLE script (answers text[]);
 -- No rollback undoes a step of a sequence, so failed attempts count, too.

@@ -13,7 +13,7 @@ def is_runnable(steps: list[Step]) -> bool:
     for each in steps:
         if each.verb in ("start", "change") and not is_valid(settings := replace(settings, **each.fields)):
             return False
-    return True
+    return settings.has_program or not any("-" in str(each) for each in steps if each.verb == "answer")
 
 
 def without_field(steps: list[Step], name: str) -> list[Step]:

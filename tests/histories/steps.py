@@ -7,14 +7,15 @@ burst N FIELD=VALUE...    publish ten messages, with the numbers from N on
 strand N FIELD=VALUE...   as send, but it expires into the dead-letter queue while the daemon is stopped
 copy N                    publish content N again, byte for byte
 move                      move all dead letters back to the queue, as a shovel does
-answer A...               how the next attempts end; the last answer repeats.  endpoint.py lists the answers
+answer A...               how the next attempts end; the last answer repeats.  endpoint.py and director.py list them
 release                   the endpoint books the calls that it holds, and answers them
 wait                      until the time of each message with at=soon has come; a pause makes due messages late
 age                       make keys and discarded messages older than retention.keep, and restart the daemon
 retry | discard | restore N | all | delayed | late
                           inboxctl parked: with the id of the row of content N, --all, or --state
 discard N by=key          inboxctl parked discard --key, with the key of content N
-resolve N | all | late    inboxctl parked resolve done or again, whichever is true
+resolve N | all | late    inboxctl parked resolve done or again, whichever is true.  The work of a program is done if
+                          it has ended well or committed twice
 edit N M FIELD=VALUE...   inboxctl parked edit: content M replaces content N
 mark | forget N           inboxctl message, with the key of content N
 pause | resume | restart  the commands of inboxctl with these names
@@ -62,7 +63,9 @@ class Content:
 @dataclass(frozen=True)
 class Settings:
     """Describes a configuration, which configuration.py turns into options."""
-    handler: str = "sql"       # sql, http, or idempotent: http with that option
+    handler: str = "sql"       # sql, http, idempotent (http with that option), script (exec), service (long_running)
+    commit: str = "at_end"
+    interrupted: str = "ask"
     dedup: str = "inbox"
     workers: int = 1
     concurrency: int = 1
@@ -80,6 +83,10 @@ class Settings:
     limit: str = "none"        # none, parked (parked.max) or breaker (breaker.failures)
     max_bytes: str = "16MiB"   # the option max_message_bytes is 16MiB or 1KiB
     clock: str = "right"       # with "ahead", the daemon's clock is an hour ahead
+
+    @property
+    def has_program(self) -> bool:
+        return self.handler in ("script", "service")
 
 
 @dataclass(frozen=True)

@@ -1,0 +1,62 @@
+# SPDX-License-Identifier: MIT
+"""Tells program.py what to do in each attempt, and records how far it gets.
+
+An answer has the form COMMITS-ENDING, as in 2-kill; 200 means 1-ok.  The program reads, commits so many rows on
+different connections, and then ends in one of these ways:
+
+ok, reject, retry  it reports this outcome
+fail               it exits with 1, or reports an unexpected failure
+hold               as ok, but only after release()
+kill               it gets SIGKILL
+orphan             as kill, while the server runs one more statement that would commit a second later
+"""
+import contextlib
+import select
+import socketserver
+import time
+
+from endpoint import Endpoint
+from record import Record, Run
+
+
+class Attempt(socketserver.StreamRequestHandler):
+    def handle(self) -> None:
+        if words := self.rfile.readline().decode().split():
+            run = self.server.begin(*words)
+            with contextlib.suppress(OSError):
+                self.follow(run)
+            run.ended = min(run.ended, time.time())
+
+    def follow(self, run: Run) -> None:
+        commits, ending = run.plan.split("-")
+        self.wfile.write(f"{run.number} {commits} {ending}\n".encode())
+        for line in self.rfile:
+            if line == b"committed\n":
+                run.confirmed += 1
+            else:
+                self.end(run, ending)
+            self.wfile.write(b"\n")
+
+    def end(self, run: Run, ending: str) -> None:
+        if ending == "hold":
+            with self.server.lock:
+                self.server.hold(self)
+        if not self.is_abandoned():
+            run.answer, run.ended = 200 if ending in ("ok", "hold") else ending, time.time()
+
+    def is_abandoned(self) -> bool:
+        return bool(select.select([self.connection], [], [], 0)[0])
+
+
+class Director(Endpoint):
+    def __init__(self, record: Record):
+        super().__init__(record, is_idempotent=False)
+        self.RequestHandlerClass = Attempt
+
+    def begin(self, content: str, kind: str, commit: str) -> Run:
+        with self.lock:
+            answer = self.next_answer()
+            run = Run(self.record.contents[int(content)], kind, "killed", time.time(), number=len(self.record.calls),
+                      plan="1-ok" if answer == 200 else answer, is_real=commit == "real")
+            self.record.calls.append(run)
+            return run
