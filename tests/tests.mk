@@ -216,6 +216,7 @@ check-program-kills: INBOXD_TEST_MESSAGES ?= 10000
 check-program-kills:
 	$(call prepare,kills,all)
 	$(PYTHON_RUN) $(B) tests/kills/kills.py $(INBOXD_TEST_MESSAGES)
+	$(PYTHON_RUN) $(B) tests/kills/real_commits.py $(INBOXD_TEST_MESSAGES)
 
 # Runs generated programs, under inboxd and directly on PostgreSQL.
 DIFFERENTIAL_SEED ?= 0

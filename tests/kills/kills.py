@@ -4,6 +4,8 @@
 COUNT messages, a tenth of them sent twice, for a Python program that inboxd runs, and for the same program as a Celery
 task.  While two workers of each are at it, every second the program, its worker or the whole daemon is killed (Celery
 has no worker between the two).  Then the effects of each key are counted: with inboxd there must be one for each.
+
+real_commits.py does the same with `commit: real`.
 """
 import collections
 import json
