@@ -41,7 +41,8 @@ CREATE OR REPLACE VIEW @schema@.parked_view AS
              WHEN i.began_at IS NOT NULL AND NOT i.was_unknown THEN 'none' ELSE 'unknown' END
            FROM @schema@.in_progress i
            WHERE i.consumer = p.consumer AND i.key = p.key AND
-             (i.was_unknown OR position(substr(i.fingerprint, 1, 17) IN p.fingerprint) = 1)), 'none') AS effect,
+             (i.was_unknown OR i.committed_at IS NOT NULL AND p.state <> 'mismatch' OR
+               position(substr(i.fingerprint, 1, 17) IN p.fingerprint) = 1)), 'none') AS effect,
          (SELECT coalesce(i.committed_at, (SELECT min(m.at) FROM @schema@.commit_mark m WHERE m.token = i.token AND m.number > 0))
           FROM @schema@.in_progress i WHERE i.consumer = p.consumer AND i.key = p.key) AS committed_at
   FROM @schema@.parked p JOIN @schema@.consumer c ON c.id = p.consumer;

@@ -323,7 +323,7 @@ void file_read(const char *path, char *ret, size_t size)
 	(void)fclose(f);
 }
 
-char said[1 << 18];
+char said[1 << 20];
 
 int inboxctl(struct world *w, const char *config, const char *const arguments[])
 {

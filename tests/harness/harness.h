@@ -272,7 +272,7 @@ int inboxctl(struct world *w, const char *config, const char *const arguments[])
 /* With DIR/inboxd.yaml; it must succeed. */
 void inboxctl_ok(struct world *w, const char *const arguments[]);
 #define ARGS(...) ((const char *const[]){__VA_ARGS__, NULL})
-extern char said[1 << 18]; /* by the last call of inboxctl */
+extern char said[1 << 20]; /* by the last call of inboxctl */
 /* Whether the metrics of DIR/inboxd.yaml count n messages with this outcome. */
 bool has_outcomes(struct world *w, const char *outcome, int n);
 
