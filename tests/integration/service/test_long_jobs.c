@@ -74,6 +74,7 @@ static void begin_job(void)
 {
 	publish_text(&w, "job", "x");
 	await_beats(1);
+	ck_assert_str_eq(effects_in_order(&w), "begun");
 }
 
 static void begin(const char *options)
@@ -179,7 +180,8 @@ START_TEST(a_second_signal_ends_the_wait)
 	begin(USUAL);
 	signal_and_await(d.pid, SIGTERM, WAITS);
 	ck_assert_int_eq(daemon_stop(&d), EX_OK);
-	ck_assert_int_eq(inbox_rows(&w), 0);
+	daemon_start_main(&w, &d);
+	wait_for_parked_states(&w, "job unresolved");
 	world_end(&w);
 }
 END_TEST
@@ -189,7 +191,7 @@ START_TEST(handler_timeout_ends_the_wait)
 	begin("handler_timeout: 6s");
 	signal_and_await(d.pid, SIGTERM, WAITS);
 	ck_assert_int_eq(daemon_wait(&d, 20), EX_OK);
-	ck_assert_int_eq(parked(&w, NULL), 1);
+	ck_assert_str_eq(parked_states(&w), "job unresolved");
 	world_end(&w);
 }
 END_TEST
