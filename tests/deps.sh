@@ -81,6 +81,17 @@ nodejs                         command -v node
 npm                            command -v npm
 ca-certificates                -
 "
+OTHER_SUITES="
+bzip2          -
+xz-utils       -
+nodejs         command -v node
+python3-django -
+node-async     -
+node-bluebird  -
+node-co        -
+node-split2    -
+node-xtend     -
+"
 MODEL="
 gcc       command -v gcc
 libc6-dev -
@@ -193,6 +204,7 @@ for purpose in "${@:-}"; do
 	frameworks) wanted+=$HARNESS$(of_applications node php python) ;;
 	applications) wanted+=$HARNESS$(of_applications addresses node php python) ;;
 	kills) wanted+=$HARNESS$'python3-celery -\n' ;;
+	suites) wanted+=$BUILD$HARNESS$OTHER_SUITES ;;
 	systemd) wanted+="systemd command -v systemd-analyze" ;;
 	monitoring) wanted+=$HARNESS$'prometheus command -v promtool\n' ;;
 	page) wanted+=$HARNESS$'chromium -\nchromium-driver -\npython3-selenium -\nfonts-inter -\nfonts-dejavu-core -\n' ;;

@@ -227,6 +227,12 @@ check-differential:
 	$(PYTHON_RUN) $(NO_DISK) --set autovacuum_naptime=10s $(B) tests/differential/main.py \
 	  --seed $(DIFFERENTIAL_SEED) --count $(DIFFERENTIAL_COUNT) $(DIFFERENTIAL_OPTIONS)
 
+# Runs the test suites of other projects, directly and with real commits under inboxd.
+SUITES_OPTIONS ?=
+check-suites:
+	$(call prepare,suites,all)
+	$(PYTHON_RUN) --no-servers $(B) tests/suites/main.py $(SUITES_OPTIONS) $(SUITES)
+
 # Checks generated histories of messages that wait, against a reference model.
 HISTORIES_SEED ?= 0
 HISTORIES_COUNT ?= $(if $(filter 1,$(INBOXD_TEST_QUICK)),4,1000)
@@ -371,6 +377,8 @@ Tests
                       shard is added as the manual says; SUITES=test_failover or test_shards for one
   check-differential  generated programs and statements leave the same tables under inboxd as on PostgreSQL itself;
                       a quarter of an hour; check runs the first 100
+  check-suites        the tests of PostgreSQL, psycopg2, node-postgres and Django give the same results directly and
+                      under commit: real; needs a mirror with Debian's sources; SUITES=name... for some
   check-histories     histories of messages, failures, operators and configurations, checked by a reference model;
                       a quarter of an hour; check runs the fixed ones and four generated ones
   check-completion    the tab key in a real bash and a real zsh
@@ -416,6 +424,7 @@ with the variables
   INBOXD_FAULT_SECONDS=180 INBOXD_FAULT_SEED=   of the random run of check-faults
   DIFFERENTIAL_SEED=0 DIFFERENTIAL_COUNT=20000   the first seed of check-differential, and the number of programs
   DIFFERENTIAL_OPTIONS=   such as --keep-going or --mode long; --help lists them
+  SUITES_OPTIONS=     of check-suites, such as --commit at_end; --help lists them
   HISTORIES_SEED=0 HISTORIES_COUNT=1000   the first seed of check-histories, and the number of generated histories
   HISTORIES_OPTIONS=  such as --keep-going; --help lists them, and explains the steps
   HISTORY=            a seed, or steps: check-histories runs only this history
@@ -431,6 +440,6 @@ include tests/lint/lint.mk
 .PHONY: check check-all check-unit check-integration check-newest check-publishers check-drivers check-install
 .PHONY: check-examples check-released release-record check-completion check-systemd check-monitoring check-page
 .PHONY: screenshot check-instructions check-kills check-memory check-program-kills check-differential check-model
-.PHONY: check-docs check-cluster check-applications check-contest check-slow check-histories
+.PHONY: check-docs check-cluster check-applications check-contest check-slow check-histories check-suites
 .PHONY: check-faults faults-build faults-programs check-programs check-runners check-packages check-deb check-image
 .PHONY: demo bench bench-large bench-sized bench-retention bench-programs coverage fuzz
