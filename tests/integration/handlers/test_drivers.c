@@ -64,14 +64,15 @@ static void run_alone(struct world *w, const char *program)
 		run_shell(w, script, cases[i].what);
 }
 
-static void run_by_inboxd(struct world *w, const char *program)
+static void run_by_inboxd(struct world *w, const char *program, bool is_real)
 {
 	struct daemon d;
 	char more[600], body[80];
 	(void)snprintf(more, sizeof more,
+		"    commit: %s\n"
 		"    retry: {immediate: 0, delays: []}\n"
 		"    options: {command: [\"%s\"]}\n",
-		program);
+		is_real ? "real" : "at_end", program);
 	config_handler(w, "exec", more);
 	daemon_start_main(w, &d);
 	for (int i = 0; i < N; i++) {
@@ -82,7 +83,7 @@ static void run_by_inboxd(struct world *w, const char *program)
 }
 
 /* A script below tests/drivers, or, without a dot in its name, one that tests/drivers/run.sh has compiled. */
-static void check_driver(const char *name)
+static void check_driver(const char *name, bool is_real)
 {
 	struct world w;
 	char program[400];
@@ -94,9 +95,12 @@ static void check_driver(const char *name)
 		(void)snprintf(program, sizeof program, "%s/%s", built("tests/drivers"), name);
 	world_begin(&w, "drivers");
 	make_tables(&w);
-	(is_alone ? run_alone : run_by_inboxd)(&w, program);
+	if (is_alone)
+		run_alone(&w, program);
+	else
+		run_by_inboxd(&w, program, is_real);
 	for (int i = 0; i < N; i++) {
-		const char *wanted = is_alone || cases[i].held == NULL ? cases[i].alone : cases[i].held;
+		const char *wanted = is_alone || is_real || cases[i].held == NULL ? cases[i].alone : cases[i].held;
 		const char *found = tables(&w, cases[i].what);
 		if (strcmp(found, wanted) != 0)
 			buf_addf(&wrong, "\n  %s: the tables hold %s, not %s", cases[i].what, found, wanted);
@@ -106,11 +110,16 @@ static void check_driver(const char *name)
 	world_end(&w);
 }
 
-#define DRIVER(name, program)          \
-	START_TEST(name)               \
-	{                              \
-		check_driver(program); \
-	}                              \
+#define DRIVER(name, program)                 \
+	START_TEST(name)                      \
+	{                                     \
+		check_driver(program, false); \
+	}                                     \
+	END_TEST                              \
+	START_TEST(name##_real)               \
+	{                                     \
+		check_driver(program, true);  \
+	}                                     \
 	END_TEST
 
 DRIVER(psql, "psql.sh")
@@ -133,7 +142,9 @@ DRIVER(perl_dbi, "perl-dbi.pl")
 __attribute__((constructor)) static void register_drivers(void)
 {
 	const TTest *const drivers[] = {psql, psycopg2, psycopg3, asyncpg, sqlalchemy, node_pg, knex, php_pdo,
-		php_pg, pgx, lib_pq, libpq, postgres_js, ruby_pg, perl_dbi};
+		php_pg, pgx, lib_pq, libpq, postgres_js, ruby_pg, perl_dbi, psql_real, psycopg2_real, psycopg3_real,
+		asyncpg_real, sqlalchemy_real, node_pg_real, knex_real, php_pdo_real, php_pg_real, pgx_real,
+		lib_pq_real, libpq_real, postgres_js_real, ruby_pg_real, perl_dbi_real};
 	const size_t n = getenv("INBOXD_TEST_DRIVERS") != NULL ? sizeof drivers / sizeof drivers[0] : 2;
 	unit_register("integration/drivers", drivers, n, 120);
 }
