@@ -202,7 +202,7 @@ for purpose in "${@:-}"; do
 	drivers) wanted+=$BUILD$CHECK$DRIVERS ;;
 	harness) wanted+=$HARNESS ;;
 	frameworks) wanted+=$HARNESS$(of_applications node php python) ;;
-	applications) wanted+=$HARNESS$(of_applications addresses node php python) ;;
+	applications) wanted+=$HARNESS$'pgbouncer -\n'$(of_applications addresses node php python) ;;
 	kills) wanted+=$HARNESS$'python3-celery -\n' ;;
 	suites) wanted+=$BUILD$HARNESS$OTHER_SUITES ;;
 	systemd) wanted+="systemd command -v systemd-analyze" ;;

@@ -22,9 +22,9 @@ class Stage(harness.Site):
         url = "postgresql://{PGUSER}:{PGPASSWORD}@{PGHOST}:{PGPORT}/{PGDATABASE}".format(**self.libpq_variables())
         self.environment.update(AMQP_URL=self.uri, QUEUE=self.queue, SCRATCH=str(self.directory), DATABASE_URL=url)
 
-    def deploy(self, consumer):
+    def deploy(self, consumer, **settings):
         """Configures the consumer `app`, and migrates.  `consumer` has its options as YAML, without the queue."""
-        self.configure({}, text=f"consumers:\n  app:\n    queue: {self.queue}\n" +
+        self.configure(settings, text=f"consumers:\n  app:\n    queue: {self.queue}\n" +
                        textwrap.indent(textwrap.dedent(consumer), "    "))
         self.ctl("migrate")
 

@@ -41,6 +41,8 @@ export interface Message {
   readonly attempt: number;
   /** If true, other messages share the transaction, and this message runs again alone after a failure. */
   readonly isBatched: boolean;
+  /** If true, the message runs under `commit: real`, so no failure undoes what the handler has committed. */
+  readonly hasRealCommits: boolean;
   readonly traceparent: string | undefined;
   readonly exchange: string;
   readonly routingKey: string;
@@ -51,7 +53,10 @@ export interface Message {
   text(): string;
   /** Throws Reject if the body is not JSON. */
   json<T = any>(): T;
-  /** Publishes after the commit.  A body that is neither a string nor bytes is sent as JSON. */
+  /**
+   * Publishes after the commit.  A body that is neither a string nor bytes is sent as JSON.  Under `commit: real` the
+   * message joins the open transaction if that has written, and otherwise is sent at once.
+   */
   publish(routingKey: string, body: unknown, options?: PublishOptions): void;
   /** Runs the hook after the real commit, at most once, in a transaction of its own. */
   afterCommit(hook: () => unknown): void;
@@ -78,6 +83,7 @@ export class Reject extends Error {
 /**
  * Calls the handler for one message after the other, and ends the process when inboxd stops.  With the option
  * `result` of the consumer, what the handler returns is stored.  Any exception but Reject leads to a retry.
+ * Under `commit: real`, only Retry repeats a message that has committed something.
  */
 export function serve(handler: (message: Message) => unknown, options?: ServeOptions): Promise<never>;
 

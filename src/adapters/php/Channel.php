@@ -111,6 +111,12 @@ final class Channel
         return $this->message;
     }
 
+    /** Returns whether the current message runs under `commit: real`. Between messages, all routes must do so. */
+    public function hasRealCommits(): bool
+    {
+        return $this->message?->hasRealCommits ?? ($this->consumer['commit'] ?? null) === 'real';
+    }
+
     /** @param array<string, mixed> $outgoing */
     public function publish(Message $cause, array $outgoing): void
     {
@@ -120,7 +126,11 @@ final class Channel
         if (!$this->consumer['outbox']) {
             throw new \LogicException('set outbox: true for the consumer, so that its handler can publish');
         }
-        $this->outbox[] = Json::encode($outgoing);
+        if ($cause->hasRealCommits) {
+            self::write(Json::encode(['inboxd' => 'publish', 'publish' => [$outgoing]]));
+        } else {
+            $this->outbox[] = Json::encode($outgoing);
+        }
     }
 
     /** Answers done. With $awaitCommit it returns after the commit, and the message then needs a second answer. */
@@ -149,12 +159,13 @@ final class Channel
             fwrite(STDERR, "$cause\n");
         }
         $delay = $error instanceof Retry ? $error->delay : null;
+        $unexpected = !$isMeant && $this->hasRealCommits() ? ['unexpected' => true] : [];
         self::write(json_encode([
             'outcome' => $error instanceof Reject ? 'reject' : 'retry',
             'reason' => self::oneLine($isMeant ? $error->getMessage() : self::describe($error)),
             // The delay is at least 1 ms, because inboxd reads 0 as the default delay.
             'delay_ms' => $delay === null ? null : (int) min(max(1, ceil($delay * 1000)), 1e15),
-        ], JSON_THROW_ON_ERROR | JSON_INVALID_UTF8_SUBSTITUTE));
+        ] + $unexpected, JSON_THROW_ON_ERROR | JSON_INVALID_UTF8_SUBSTITUTE));
         [$this->message, $this->outbox] = [null, []];
     }
 

@@ -17,6 +17,8 @@ final class Message
     public readonly int $attempt;
     /** If true, other messages share the transaction, and this message runs again alone after a failure. */
     public readonly bool $isBatched;
+    /** If true, the message runs under `commit: real`, so no failure undoes what the handler has committed. */
+    public readonly bool $hasRealCommits;
     public readonly string $exchange;
     public readonly string $routingKey;
     public readonly string $body;
@@ -38,6 +40,7 @@ final class Message
         $this->idempotencyKey = $line['idempotency_key'] ?? null;
         $this->attempt = $line['attempt'];
         $this->isBatched = $line['batched'] ?? false;
+        $this->hasRealCommits = ($line['commit'] ?? null) === 'real';
         $this->exchange = $message['exchange'] ?? '';
         $this->routingKey = $message['routing_key'] ?? '';
         $this->body = $message['body'] ?? base64_decode($message['body_base64'] ?? '');
@@ -61,6 +64,7 @@ final class Message
 
     /**
      * Writes a message to the outbox. It is published if this message's work is committed.
+     * Under `commit: real` it joins the open transaction if that has written, and otherwise is sent at once.
      *
      * @param string|array<mixed>|\JsonSerializable $body a string is sent as it is, all else as JSON
      * @param array<string, mixed> $headers

@@ -18,7 +18,8 @@ if (!function_exists('Inboxd\serve')) {
      * Calls $callback for each message, until inboxd ends the input.
      *
      * A return means done, and its value is the result if the consumer has the option `result`. Reject parks the
-     * message as failed. After Retry and any other exception it runs again later.
+     * message as failed. After Retry and any other exception it runs again later. Under `commit: real`, only Retry
+     * repeats a message that has committed something.
      *
      * @param callable(Message): mixed $callback
      * @param null|callable(string): mixed $probe runs this query on the program's connection, and returns its value

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 // Redirects what Nest's client sends from a handler to the outbox.  Outside handlers the client is unchanged.
 'use strict';
+const { AsyncResource } = require('node:async_hooks');
 const { describe, shared } = require('./process.js');
 const { context, currentMessage } = require('./serve.js');
 
@@ -27,6 +28,16 @@ function redirectClients({ prototype }, serverOptions) {
   /** @type {WeakSet<object>} */
   const checked = new WeakSet();
 
+  /**
+   * Sends on the client's own connection, as outside a handler.
+   * @param {unknown} client
+   * @param {() => unknown} send
+   */
+  const sendDirectly = (client, send) => context.run(undefined, async () => {
+    await connect.call(client);
+    return send();
+  });
+
   prototype.connect = function () {
     return currentMessage() ? Promise.resolve() : connect.call(this);
   };
@@ -41,8 +52,9 @@ function redirectClients({ prototype }, serverOptions) {
       return dispatchEvent.call(this, packet);
     }
     if (brokers && !checked.has(this) && !brokersOf(this.options).some(broker => brokers.includes(broker))) {
+      if (message.hasRealCommits) return sendDirectly(this, () => dispatchEvent.call(this, packet));
       throw message.refuse('client.emit to another broker or virtual host cannot go through the outbox: give the ' +
-        'client the urls of the microservice');
+        'client the urls of the microservice, or set "commit: real"');
     }
     checked.add(this);
     try {
@@ -53,12 +65,17 @@ function redirectClients({ prototype }, serverOptions) {
     }
   };
 
-  prototype.publish = function (/** @type {unknown} */ packet, /** @type {Function} */ callback) {
+  prototype.publish = function (/** @type {unknown} */ packet, /** @type {(reply: object) => void} */ callback) {
     const message = currentMessage();
     if (!message) return publish.call(this, packet, callback);
+    if (message.hasRealCommits) {
+      const reply = AsyncResource.bind(callback);
+      const sent = sendDirectly(this, () => publish.call(this, packet, reply)).catch(err => reply({ err }));
+      return () => sent.then(unsubscribe => typeof unsubscribe === 'function' && unsubscribe());
+    }
     callback({
       err: message.refuse('client.send in a handler would wait for a reply to a message that leaves only after the ' +
-        'commit: use client.emit'),
+        'commit: use client.emit, or set "commit: real"'),
     });
     return () => {};
   };

@@ -2,7 +2,7 @@
 // Defines a message with the requests of its handler, and the exceptions Retry and Reject.
 'use strict';
 const { readProperties, readValue, writeProperties } = require('./amqp.js');
-const { shared } = require('./process.js');
+const { shared, writeLine } = require('./process.js');
 
 // A symbol replaces `instanceof`, because the exception may come from another copy of this package.
 const OUTCOME = Symbol.for('inboxd.outcome');
@@ -63,6 +63,7 @@ class Message {
     this.idempotencyKey = line.idempotency_key;
     this.attempt = line.attempt;
     this.isBatched = line.batched ?? false;
+    this.hasRealCommits = line.commit === 'real';
     this.traceparent = line.traceparent;
     this.exchange = message.exchange ?? '';
     this.routingKey = message.routing_key ?? '';
@@ -105,6 +106,7 @@ class Message {
       properties.content_type ??= 'application/json';
       this.outbox.push({ ...head, body: JSON.stringify(body) });
     }
+    if (this.hasRealCommits) writeLine(JSON.stringify({ inboxd: 'publish', publish: this.outbox.splice(0) }));
   }
 
   /** @param {() => unknown} hook */

@@ -30,11 +30,16 @@ async function checkConnection(name, probe, remedy) {
   if (Number(value) !== 1) refuseToStart(`${name} does not lead through inboxd: ${remedy}`);
 }
 
-/** @param {any} error */
-function answerFailure(error) {
+/**
+ * @param {any} error
+ * @param {Message} message
+ */
+function answerFailure(error, message) {
   const outcome = outcomeOf(error);
   logTrace(outcome === 'retry' ? error.cause : error);
-  if (outcome === undefined) return { outcome: 'retry', reason: describe(error) };
+  if (outcome === undefined) {
+    return { outcome: 'retry', reason: describe(error), unexpected: message.hasRealCommits || undefined };
+  }
   return { outcome, reason: error.message, delay_ms: error.delayMs >= 0 ? Math.ceil(error.delayMs) || 1 : undefined };
 }
 
@@ -65,7 +70,7 @@ async function run(message, work, hasResult) {
     });
   } catch (error) {
     message.hooks = [];
-    return JSON.stringify(answerFailure(message.refusal ?? error));
+    return JSON.stringify(answerFailure(message.refusal ?? error, message));
   }
 }
 

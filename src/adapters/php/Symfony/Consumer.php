@@ -37,6 +37,7 @@ final class Consumer
     private bool $isHandled = false;
     private ?WorkerMessageFailedEvent $failure = null;
     private bool $isInFailureTransport = false;
+    private int $idCount = 0;
 
     public function start(Worker $worker, Address $address, EventDispatcherInterface $dispatcher): void
     {
@@ -70,6 +71,7 @@ final class Consumer
             return [];
         }
         [$this->isHandled, $this->failure, $this->isInFailureTransport] = [false, null, false];
+        $this->idCount = 0;
         try {
             $envelope = $serializer->decode(['body' => $message->body, 'headers' => $message->headers]);
         } catch (MessageDecodingFailedException $error) {
@@ -77,6 +79,15 @@ final class Consumer
             return [];
         }
         return [$envelope->with(new AmqpReceivedStamp(new Delivery($message), $channel->consumer['queue']))];
+    }
+
+    /** Returns 16 hexadecimal digits for the id of a retry. Under `commit: real` each attempt gets the same ones. */
+    public function newIdSuffix(string $transport): string
+    {
+        $message = Channel::open()->message();
+        return $message?->hasRealCommits && $message->idempotencyKey !== null
+            ? substr(hash('sha256', "$message->idempotencyKey $transport " . ++$this->idCount), 0, 16)
+            : bin2hex(random_bytes(8));
     }
 
     public function noteHandled(): void

@@ -9,11 +9,13 @@ namespace Inboxd\Symfony;
 use Inboxd\Channel;
 use Symfony\Component\Messenger\Envelope;
 use Symfony\Component\Messenger\Exception\UnrecoverableMessageHandlingException;
+use Symfony\Component\Messenger\Handler\HandlerDescriptor;
 use Symfony\Component\Messenger\Handler\HandlersLocatorInterface;
 use Symfony\Component\Messenger\Stamp\AckStamp;
 
 /**
  * Refuses batch handlers under inboxd: they would do the work of a message in the transaction of a later one.
+ * Under `commit: real` they get batches of one message instead.
  *
  * @internal
  */
@@ -30,6 +32,9 @@ final class HandlersLocator implements HandlersLocatorInterface
             return $this->inner->getHandlers($envelope);
         }
         $handlers = [...$this->inner->getHandlers($envelope)];
+        if (Channel::open()->hasRealCommits()) {
+            return array_map(self::withoutBatches(...), $handlers);
+        }
         foreach ($handlers as $handler) {
             if ($handler->getBatchHandler() !== null) {
                 throw new UnrecoverableMessageHandlingException(
@@ -38,5 +43,14 @@ final class HandlersLocator implements HandlersLocatorInterface
             }
         }
         return $handlers;
+    }
+
+    /** A batch handler that is called without an Acknowledger finishes its message at once. */
+    private static function withoutBatches(HandlerDescriptor $handler): HandlerDescriptor
+    {
+        return $handler->getBatchHandler() === null ? $handler : new HandlerDescriptor(
+            static fn (object $message): mixed => $handler->getHandler()($message),
+            ['alias' => $handler->getName()],
+        );
     }
 }

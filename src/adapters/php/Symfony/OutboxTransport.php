@@ -6,6 +6,7 @@ declare(strict_types=1);
 
 namespace Inboxd\Symfony;
 
+use Inboxd\Channel;
 use Symfony\Component\Messenger\Bridge\Amqp\Transport\AmqpReceivedStamp;
 use Symfony\Component\Messenger\Bridge\Amqp\Transport\AmqpSender;
 use Symfony\Component\Messenger\Bridge\Amqp\Transport\AmqpStamp;
@@ -67,11 +68,15 @@ final class OutboxTransport extends Transport implements QueueReceiverInterface
 
     protected function write(Envelope $envelope): Envelope
     {
+        $channel = Channel::open();
+        if ($channel->hasRealCommits() && ($channel->message() === null || $this->obstacle() !== null)) {
+            return $this->own->send($envelope);
+        }
         $this->setUp();
         $outgoing = $envelope;
         if (($received = $envelope->last(AmqpReceivedStamp::class)) !== null) {
             // Symfony would copy message_id and user_id, so the retry would be a duplicate or be refused.
-            $fresh = ['message_id' => self::idAfter($received), 'user_id' => ''];
+            $fresh = ['message_id' => $this->idAfter($received), 'user_id' => ''];
             $outgoing = $envelope->with(AmqpStamp::createWithAttributes($fresh, $envelope->last(AmqpStamp::class)));
         }
         $this->sender->send($outgoing);
@@ -79,10 +84,10 @@ final class OutboxTransport extends Transport implements QueueReceiverInterface
     }
 
     /** Returns an id for a retry that begins with the first attempt's id, or '' to let inboxd assign one. */
-    private static function idAfter(AmqpReceivedStamp $received): string
+    private function idAfter(AmqpReceivedStamp $received): string
     {
         $first = (string) preg_replace('/~[0-9a-f]{16}\z/', '', (string) $received->getAmqpEnvelope()->getMessageId());
-        return $first === '' || strlen($first) > 200 ? '' : $first . '~' . bin2hex(random_bytes(8));
+        return $first === '' || strlen($first) > 200 ? '' : $first . '~' . $this->consumer->newIdSuffix($this->name);
     }
 
     /** Runs auto_setup once. A failure loses nothing: the outbox keeps a message until it can be routed. */

@@ -6,13 +6,14 @@ declare(strict_types=1);
 
 namespace Inboxd\Symfony;
 
+use Inboxd\Channel;
 use Symfony\Component\Messenger\Envelope;
 use Symfony\Component\Messenger\Exception\UnrecoverableMessageHandlingException;
 use Symfony\Component\Messenger\Transport\Receiver\MessageCountAwareInterface;
 use Symfony\Component\Messenger\Transport\TransportInterface;
 
 /**
- * Wraps a transport under inboxd, and lets it send only in the transaction of the handled message.
+ * Wraps a transport under inboxd. With `commit: at_end` it sends only in the transaction of the handled message.
  *
  * @internal
  */
@@ -30,7 +31,7 @@ class Transport implements TransportInterface, MessageCountAwareInterface
     /** Returns why this transport cannot send, or null if it can. */
     final public function refusal(): ?string
     {
-        $obstacle = $this->obstacle();
+        $obstacle = Channel::open()->hasRealCommits() ? null : $this->obstacle();
         return $obstacle === null ? null : "inboxd cannot send once to the transport $this->name: it $obstacle";
     }
 
@@ -38,6 +39,10 @@ class Transport implements TransportInterface, MessageCountAwareInterface
     {
         if (($refusal = $this->refusal()) !== null) {
             throw new UnrecoverableMessageHandlingException($refusal);
+        }
+        $channel = Channel::open();
+        if ($channel->hasRealCommits() && ($channel->consumer['checking'] || $channel->consumer['trial'])) {
+            return $envelope; // A listener may dispatch at the start, but a check must send nothing.
         }
         $envelope = $this->write($envelope);
         $this->consumer->noteSent($envelope);

@@ -46,8 +46,9 @@ final class TransportFactory implements TransportFactoryInterface
         $name = (string) ($options['transport_name'] ?? '');
         unset($options['transport_name']);
         $isAmqp = $own::class === AmqpTransport::class;
+        $own = $isAmqp ? new AmqpTransportWithIds(Connection::fromDsn($dsn, $options), $serializer) : $own;
         if (!Channel::isOpen()) {
-            return $isAmqp ? new AmqpTransportWithIds(Connection::fromDsn($dsn, $options), $serializer) : $own;
+            return $own;
         }
         if ($isAmqp) {
             $address = $this->addresses[$name] = new Address($dsn, $options);

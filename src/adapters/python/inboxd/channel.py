@@ -2,15 +2,19 @@
 """Exchanges JSON lines with inboxd: see "Programs that greet" in inboxd-handler(7)."""
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import select
+import signal
 import sys
+import threading
 from typing import Any, BinaryIO
 
 PROTOCOL = 2
 
 _pipes: tuple[BinaryIO, BinaryIO] | None = None
+writing = threading.RLock()
 
 
 def greet() -> None:
@@ -44,11 +48,16 @@ def probe_query() -> str:
 
 
 def send(line: dict[str, Any]) -> None:
+    """Writes a whole line, which neither another thread nor the exception of a signal handler can split."""
     sys.stdout.flush()
     sys.stderr.flush()
-    out = _open_pipes()[1]
-    out.write(json.dumps(line).encode() + b"\n")
-    out.flush()
+    rest = json.dumps(line).encode() + b"\n"
+    with writing, contextlib.ExitStack() as undo:
+        if len(rest) > select.PIPE_BUF:
+            undo.callback(signal.pthread_sigmask, signal.SIG_SETMASK, signal.pthread_sigmask(signal.SIG_BLOCK, []))
+            signal.pthread_sigmask(signal.SIG_BLOCK, signal.valid_signals())
+        while rest:
+            rest = rest[os.write(_open_pipes()[1].fileno(), rest):]
 
 
 def is_stopped() -> bool:

@@ -7,6 +7,7 @@ import json
 import os
 from typing import Any, Callable
 
+from . import channel
 from .headers import read_table, write
 
 
@@ -32,6 +33,7 @@ class Message:
         self.attempt: int = line["attempt"]
         # If true, other messages share the transaction, and this message runs again alone after a failure.
         self.is_batched: bool = line.get("batched", False)
+        self.has_real_commits: bool = line.get("commit") == "real"
         self.traceparent: str | None = line.get("traceparent")
         self.exchange: str = sent["exchange"]
         self.routing_key: str = sent["routing_key"]
@@ -68,6 +70,7 @@ class Message:
 
         With the default exchange the routing key is the name of a queue.  `delay` is in seconds.  The properties
         are AMQP's, with `headers` among them.  With `mandatory=False` the message needs no subscriber.
+        Under `commit: real` the message joins the open transaction if that has written, and otherwise is sent at once.
         """
         self._must_run("publish")
         if not isinstance(body, (str, bytes, bytearray, memoryview)):
@@ -75,10 +78,16 @@ class Message:
             properties.setdefault("content_type", "application/json")
         if delay is not None:
             properties["delay"] = f"{delay:.3f} seconds"
-        self.outgoing.append({
+        outgoing = {
             "exchange": exchange, "routing_key": routing_key, "order_key": order_key,
             "body_base64": base64.b64encode(body.encode() if isinstance(body, str) else body).decode(),
-            "properties": {name: write(value) for name, value in properties.items() if value is not None}})
+            "properties": {name: write(value) for name, value in properties.items() if value is not None}}
+        if not self.has_real_commits:
+            self.outgoing.append(outgoing)
+            return
+        with channel.writing:
+            self._must_run("publish")  # Another thread may have answered the message meanwhile.
+            channel.send({"inboxd": "publish", "publish": [outgoing]})
 
     def after_commit(self, hook: Callable[[], object]) -> None:
         """Runs the hook after the real commit, at most once, in a transaction of its own."""

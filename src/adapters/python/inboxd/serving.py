@@ -17,7 +17,8 @@ def serve(callback: Callable[[Message], object], *, connection: Any = None) -> N
 
     With a `connection` of psycopg or another driver of the DB-API, the program ends at once unless it connects through
     inboxd.  The connection is committed after the callback, or rolled back after an exception.  With the option
-    `result`, what the callback returns is stored.
+    `result`, what the callback returns is stored.  Under `commit: real`, only Retry repeats a message that has
+    committed something.
     """
     consumer = channel.consumer()
     if inspect.iscoroutinefunction(callback):
@@ -59,13 +60,13 @@ def _attempt(work: Callable[[Message], object], message: Message, connection: An
             connection.commit()
         return answer
     except Exception as error:
-        answer = _failure(error)
+        answer = _failure(error, message)
     if connection is not None:
         connection.rollback()
     return answer
 
 
-def _failure(error: Exception) -> dict[str, Any]:
+def _failure(error: Exception, message: Message) -> dict[str, Any]:
     is_said = isinstance(error, (Reject, Retry))
     if not is_said or error.__cause__ is not None:
         traceback.print_exception(type(error), error, error.__traceback__)
@@ -73,6 +74,8 @@ def _failure(error: Exception) -> dict[str, Any]:
     answer: dict[str, Any] = {
         "outcome": "reject" if isinstance(error, Reject) else "retry",
         "reason": reason.encode(errors="replace").decode().strip()[:2000]}
+    if message.has_real_commits and not is_said:
+        answer["unexpected"] = True
     if isinstance(error, Retry) and error.delay is not None:
         answer["delay_ms"] = max(1, round(error.delay * 1000))
     return answer

@@ -10,7 +10,7 @@ from importlib import import_module
 from typing import Any, Callable, ContextManager, Iterator, Protocol
 
 from .. import channel
-from . import hooks
+from . import hooks, running
 
 
 class Orm(Protocol):
@@ -71,7 +71,7 @@ class SqlAlchemy:
     @staticmethod
     def with_hooks(call: Callable[..., None]) -> Callable[..., None]:
         def call_all(listeners: Any, /, *arguments: Any, **options: Any) -> None:
-            if listeners.name != "after_commit":
+            if listeners.name != "after_commit" or running.has_real_commits():
                 call(listeners, *arguments, **options)
                 return
             for listener in list(listeners):

@@ -52,7 +52,7 @@ class Results:
     def store_within(self, backend: Any, store: Callable[..., Any], task_id: str, result: Any, state: str,
                      traceback: str | None = None, request: Any = None, **options: Any) -> Any:
         call = functools.partial(store, task_id, result, state, traceback, request, **options)
-        if state == states.FAILURE and not self.is_trial:
+        if state == states.FAILURE and not self.is_trial and not running.has_real_commits():
             self.after_rollback.append(call if isinstance(backend, RPCBackend) else functools.partial(
                 self.send_failure, task_id, backend.prepare_exception(result, "json"), traceback, request))
         running.is_storing = True

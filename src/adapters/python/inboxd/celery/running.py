@@ -18,5 +18,11 @@ def message() -> Message | None:
     return latest if latest is not None and latest.is_running() else None
 
 
+def has_real_commits() -> bool:
+    current = message()
+    return current is not None and current.has_real_commits
+
+
 def uncommitted() -> Message | None:
-    return None if is_committed else message()
+    """Returns the running message if inboxd still has to commit its work."""
+    return None if is_committed or has_real_commits() else message()

@@ -11,7 +11,7 @@ from celery import Task
 from kombu import Connection, Producer, Queue
 
 from ..message import Message
-from . import running
+from . import real, running
 
 PROPERTIES = ("correlation_id", "reply_to", "expiration", "message_id", "type", "user_id", "app_id", "timestamp",
               "delivery_mode")
@@ -65,6 +65,8 @@ class Sending:
         message = running.message()
         if message is None or exchange in self.at_once:
             return False
+        if message.has_real_commits and running.is_storing and "task" not in headers:
+            return False  # A result for rpc:// must not wait for the task's transaction.
         if _address(producer.connection) not in self.brokers:
             message.warning = "a task has sent a message to another broker than broker_url, which a crash may repeat"
             return False
@@ -75,15 +77,16 @@ class Sending:
         given = {name: properties[name] for name in PROPERTIES if name in properties}
         if isinstance(given.get("reply_to"), Queue):
             given["reply_to"] = given["reply_to"].name
-        if running.is_storing and not exchange:
+        if running.is_storing and not exchange and not message.has_real_commits:
             given["answer"] = True  # The caller and its reply queue may be gone.
         headers = {name: value for name, value in headers.items() if name not in NOT_COPIED}
         if running.replaced:
             headers[REPLACED] = sorted(set(running.replaced))
         if headers.get("id") in running.replaced:
-            headers[OWN_ID] = str(uuid.uuid4())
-        message.publish(routing_key, body, exchange=exchange or "", priority=priority, content_type=content_type,
-                        content_encoding=content_encoding, headers=headers, **given)
+            headers[OWN_ID] = real.new_id(headers["id"], headers.get("task"), repr(body))
+        real.send(functools.partial(
+            message.publish, routing_key, body, exchange=exchange or "", priority=priority, content_type=content_type,
+            content_encoding=content_encoding, headers=headers, **given))
         return True
 
     def hold_behind_hooks(self, message: Message) -> None:

@@ -20,7 +20,7 @@ from kombu.serialization import prepare_accept_content
 
 from .. import channel
 from ..message import Message, Reject, Retry
-from . import hooks, running
+from . import hooks, real, running
 from .orms import Orm
 from .results import Results, is_within
 from .sending import REPLACED, Sending
@@ -56,6 +56,8 @@ class Tasks:
         self.accept = prepare_accept_content(app.conf.accept_content)
         self.sending = Sending(app, consumer)
         self.results = Results(app, consumer["queue"], consumer["trial"])
+        if consumer.get("commit", "at_end") != "at_end":
+            real.install()
         hooks.install()
         self.tracers: dict[str, Callable[..., Any]] = {}
         # The adapter records what the application writes and sends after the running task has failed.
@@ -66,7 +68,8 @@ class Tasks:
 
         class Info(trace.TraceInfo):  # type: ignore[misc]
             def handle_failure(self, *arguments: Any, **options: Any) -> Any:
-                tasks.note_failure()
+                if not running.has_real_commits():
+                    tasks.note_failure()
                 return super().handle_failure(*arguments, **options)
 
         self.info = Info
@@ -76,13 +79,16 @@ class Tasks:
         running.replaced = list(message.headers.get(REPLACED) or [])
         self.has_recorded_failure = False
         self.results.begin()
+        real.begin_task()
         try:
             request = self.read(message)
             if request.expires is not None and request.revoked():
                 revoked.discard(request.id)
             else:
                 signals.task_received.send(sender=self.worker, request=request)
-                self.conclude(message, request.task, self.execute(request))
+                traced = self.execute(request)
+                real.end_task()
+                self.conclude(message, request.task, traced)
         except Exception as error:
             running.is_committed = True
             message.is_over = True  # After the failure, new messages go straight to the broker.
@@ -116,9 +122,10 @@ class Tasks:
             request.request_dict.update(sent.payload[2] or {}, is_eager=False)
         except Exception as error:
             raise Reject(f"Celery cannot read the message: {type(error).__name__}: {error}") from error
-        if request.request_dict.get("chord") and not is_within(request.task.backend):
+        if request.request_dict.get("chord") and not message.has_real_commits and not is_within(request.task.backend):
             raise Reject(f"a chord is not kept with {type(request.task.backend).__name__}, which counts its parts "
-                         "outside the transaction: make result_backend django-db, or db+ and DATABASE_URL")
+                         "outside the transaction: make result_backend django-db, or db+ and DATABASE_URL, "
+                         "or set commit: real")
         return request
 
     def execute(self, request: Any) -> Any:

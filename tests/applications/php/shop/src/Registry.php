@@ -23,7 +23,8 @@ final class Registry extends AbstractManagerRegistry
     public function __construct(string $url)
     {
         parent::__construct('ORM', ['default' => 'dbal'], ['default' => 'orm'], 'default', 'default', Proxy::class);
-        $this->connection = DriverManager::getConnection((new DsnParser(['postgresql' => 'pdo_pgsql']))->parse($url));
+        $this->connection = DriverManager::getConnection((new DsnParser(['postgresql' => 'pdo_pgsql']))->parse($url)
+            + ['driverOptions' => [\PDO::ATTR_EMULATE_PREPARES => (bool) getenv('POOLED')]]);
     }
 
     protected function getService(string $name): object

@@ -1,0 +1,32 @@
+# SPDX-License-Identifier: MIT
+"""Tests the library and NestJS under `commit: real`."""
+import unittest
+
+from real_commits import RealCommits
+
+from .application import LAUNCHER, consumer
+
+
+class Plain(RealCommits, unittest.TestCase):
+    def consumer(self):
+        return consumer("dist/cases/steps.js")
+
+
+class Nest(RealCommits, unittest.TestCase):
+    def consumer(self):
+        return consumer(LAUNCHER, "dist/cases/steps_nest.js")
+
+    def encode(self, step, key):
+        return {"pattern": "step", "data": step}, {}
+
+    def check_a_handler_may_ask_and_may_emit_to_another_broker(self):
+        for step, word, is_from_outbox in ("ask", b"<reply>", True), ("foreign", b"<foreign>", False):
+            self.send(step)
+            (_, properties, body), = self.daemon.wait_for(lambda: self.stage.take(self.next))
+            self.assertIn(word, body)
+            self.assertTrue(properties.message_id)
+            self.assertEqual("inboxd-key" in (properties.headers or {}), is_from_outbox)
+
+    def check_all(self):
+        super().check_all()
+        self.check_a_handler_may_ask_and_may_emit_to_another_broker()

@@ -1,0 +1,47 @@
+# SPDX-License-Identifier: MIT
+"""Tests the library and Symfony Messenger under `commit: real`."""
+import unittest
+
+from harness import shared
+from php.application import ADAPTER, HERE, Application
+from real_commits import RealCommits
+
+
+class Plain(RealCommits, unittest.TestCase):
+    def consumer(self):
+        self.stage.environment["ADAPTER"] = f"{ADAPTER}/autoload.php"
+        return f'handler: exec\noutbox: true\noptions: {{command: [php, "{HERE}/steps.php"], long_running: true}}\n'
+
+
+class Symfony(RealCommits, unittest.TestCase):
+    def setUp(self):
+        super().setUp()
+        # The adapter takes another spelling of the host for another broker.
+        self.stage.environment.update(APP_ENV="real", APP_CACHE_DIR=str(shared("symfony", lambda _: None)),
+                                      FOREIGN_URL=self.stage.uri.replace("127.0.0.1", "localhost"), RETRY_DELAY="0")
+
+    def consumer(self):
+        return Application(self.stage).consumer()
+
+    def encode(self, step, key):
+        return ({}, {"type": "ArrayObject"}) if step == "batch" else ({"name": step}, {"type": "Shop\\Trial\\Step"})
+
+    def test_other_transports_batch_handlers_and_a_dispatch_at_the_start(self):
+        self.stage.environment["ANNOUNCE"] = "yes"
+        self.start("commit: real\nworkers: 1\n")
+        self.assertEqual(self.stage.check().returncode, 0)
+        for step in "memory", "foreign", "batch":
+            self.send(step)
+        self.settle()
+        self.assertEqual((self.stage.parked(), self.stage.count("messaging.inbox")), ([], 3))
+        self.daemon.wait_for(lambda: self.stage.queued(self.next) >= 2)
+        self.assertEqual([(word, bool(each)) for word, each in self.take_sent()],
+                         [("foreign", True), ("started", True)])
+
+    def test_a_retry_has_the_same_id_after_an_interruption(self):
+        self.stage.environment["RETRY_DELAY"] = "3600000"
+        self.start("commit: real\ninterrupted: retry\nworkers: 1\nretry: {delays: [100ms]}\n")
+        self.send("die")
+        self.daemon.wait_for(lambda: self.stage.count("messaging.inbox") == 1)
+        first, second = self.stage.sql("SELECT properties ->> 'message_id' FROM messaging.outbox_delayed")
+        self.assertEqual(first, second)
