@@ -114,13 +114,15 @@ def may_be_interrupted(record: Record, run: Run) -> bool:
 def interruptions(record: Record) -> list[Run]:
     """Returns the runs that inboxd must report as interrupted.
 
-    A later kill may come just before the report.  After a kill, an operator may settle the message before any worker.
+    A later kill may come just before the report.  After a kill, an operator may settle the message before any worker,
+    and a new rule may give the redelivery another key.
     """
     if record.settings()[0].dedup != "inbox":
         return []
     return [run for run in record.runs() if run.is_booked and run.answer == "killed" and
             all(time < run.ended for time in record.kills) and
-            not (record.kills and record.commands_on(run.content, "discard mark", run.begun))]
+            not (record.kills and (record.commands_on(run.content, "discard mark", run.begun) or
+                                   not share_key(run.content, run.content, *record.settings(run.begun))))]
 
 
 def may_repeat(record: Record, run: Call, until: float) -> bool:
