@@ -176,6 +176,31 @@ BEGIN
   content_type := r.content_type;
 END $$;
 
+-- Closes the open attempts of parked messages that will not run by themselves, as after a crash in the last attempt.
+-- Returns those that were interrupted after a commit.  p_repeating has the routes with `interrupted: retry`, where '' is
+-- the consumer itself.  A message that may run again is failed, and no longer unresolved.
+CREATE OR REPLACE FUNCTION @schema@.review_parked(p_consumer integer, p_repeating bytea[])
+RETURNS TABLE (key bytea, committed_at text)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off AS $$
+DECLARE
+  r record;
+  v record;
+BEGIN
+  FOR r IN
+    SELECT i.key, i.fingerprint, convert_to(coalesce(p.route, ''), 'UTF8') = ANY (p_repeating) AS repeats
+    FROM @schema@.in_progress i, LATERAL (
+      SELECT x.route FROM @schema@.parked x WHERE x.consumer = p_consumer AND x.key = i.key AND
+        x.state || '' IN ('unresolved', 'discarded') LIMIT 1) p
+    WHERE i.consumer = p_consumer AND i.backend IS NOT NULL LIMIT 10
+  LOOP
+    CONTINUE WHEN NOT pg_try_advisory_xact_lock(@schema@.key_lock(p_consumer, r.key));
+    v := @schema@.review_attempt(p_consumer, r.key, r.fingerprint, r.repeats);
+    UPDATE @schema@.parked x SET state = 'failed', token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
+    WHERE v.verdict = 'free' AND x.consumer = p_consumer AND x.key = r.key AND x.state || '' = 'unresolved';
+    RETURN QUERY SELECT r.key, v.committed_at WHERE v.is_interrupted;
+  END LOOP;
+END $$;
+
 -- Ends the caller's own attempt, which is not done.  review_attempt follows, in a new transaction.
 --
 -- p_how: again        the program has asked for a retry, or has not run

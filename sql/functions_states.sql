@@ -22,7 +22,7 @@ BEGIN
       'delayed waiting behind failed mismatch unresolved gone'),
     ('failed',     'waiting delayed', 'discarded', NULL, NULL, 'discarded', 'delayed waiting mismatch gone'),
     ('mismatch',   'waiting delayed', 'discarded', NULL, NULL, 'discarded', 'gone'),
-    ('unresolved', 'waiting calling delayed', 'discarded', NULL, 'waiting delayed', NULL, 'gone'),
+    ('unresolved', 'waiting calling delayed', 'discarded', NULL, 'waiting delayed', NULL, 'failed gone'),
     ('discarded',  NULL, NULL, 'delayed failed mismatch unresolved', NULL, NULL, 'delayed waiting calling gone')
   ) t (state, retry, discard, restore, resolve, edit, daemon),
   unnest('{daemon, retry, discard, restore, resolve, edit}'::text[],

@@ -199,3 +199,15 @@ enum rc inbox_review(struct inbox *x, struct bytes key, struct bytes fingerprint
 	inbox_read_review(res, 0, ret);
 	return RC_OK;
 }
+
+enum rc inbox_review_parked(struct inbox *x, struct db_result **ret, struct err *err)
+{
+	AUTO(array) struct array repeating = {.type = ARRAY_BYTEA};
+	for (size_t i = 0; i < x->consumer->n_routes; i++)
+		if (x->consumer->routes[i]->interrupted == INTERRUPTED_RETRY)
+			array_add_bytea(&repeating,
+				bytes_or_empty(bytes_str(x->consumer->routes[i]->name)));
+	inbox_send(x, END_QUICK, "SELECT * FROM @.review_parked($1, $2)",
+		VALUES(VALUE_INT(x->id), array_value(&repeating)), ret);
+	return inbox_wait(x, "looking for interrupted attempts", err);
+}

@@ -199,5 +199,7 @@ enum rc inbox_end_attempts(struct inbox *x, const struct attempts *a, enum host_
 enum rc inbox_review(struct inbox *x, struct bytes key, struct bytes fingerprint, bool asks,
 	struct review *ret, struct err *err) MUST_CHECK;
 void inbox_read_review(const struct db_result *res, size_t row, struct review *ret);
+/* Calls review_parked.  *ret gets the key and the first commit of each interrupted attempt. */
+enum rc inbox_review_parked(struct inbox *x, struct db_result **ret, struct err *err) MUST_CHECK;
 
 #endif

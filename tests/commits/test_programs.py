@@ -146,6 +146,14 @@ class Sessions(Case):
         self.settle()
         self.assertEqual(self.site.value("SELECT key FROM t ORDER BY id DESC LIMIT 1"), "k")
 
+    def test_a_crash_in_the_last_attempt_is_an_interruption(self):
+        self.start(retry={"immediate": 0, "delays": []}, route="property:type",
+                   routes={way: {"interrupted": way} for way in ("ask", "retry")})
+        for key in "ask", "retry":
+            self.handle(**{key: "commit(); end('worker_killed')"})
+        self.daemon.wait_for(lambda: self.daemon.log().count("event=interrupted") == 2, "the interruptions")
+        self.assertEqual([self.fate("ask"), self.fate("retry")], [("unresolved+", ["1"]), ("failed+", ["1"])])
+
     def wait_in_program(self, before="commit()", after="commit()"):
         self.site.sql("SELECT pg_advisory_lock(1)")
         self.site.publish("q", f"{before}; sql('SELECT pg_advisory_xact_lock(1)')\n{after}", message_id="k")

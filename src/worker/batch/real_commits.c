@@ -149,7 +149,8 @@ static enum rc run_programs(struct worker *w, struct real_run *r, struct err *er
 		struct job *job = r->jobs[r->n_passed];
 		if (job->turn != TURN_NOW)
 			continue;
-		if ((!is_first && clock_us() >= r->until_us) || !lease_has_time(w, job))
+		if ((!is_first && (clock_us() >= r->until_us || consumer_is_stopping(w))) ||
+			!lease_has_time(w, job))
 			break;
 		is_first = false;
 		const enum rc rc = run_program(w, job, r, err);

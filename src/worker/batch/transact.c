@@ -57,9 +57,7 @@ void transact_prepare(struct batch *b)
 				.owner = job};
 	}
 	qsort(tx->claims, tx->n, sizeof *tx->claims, by_key);
-	/* Another daemon may run the same program with real commits at this moment. */
-	const bool reviews_all =
-		b->w->traits->holds_transaction || b->w->consumer->has_real_commits;
+	const bool reviews_all = may_meet_real_commits(b->w);
 	for (size_t i = 0; i < tx->n; i++) {
 		struct job *job = tx->claims[i].owner;
 		job->claim = &tx->claims[i];

@@ -55,6 +55,7 @@ void park_request_run(struct worker *w, const struct command *m)
 		outcome_dispose_crash(job->route, job->item.crashes, random_u32(), &park);
 	}
 	job->outcome = parking_store(w, job, &park);
+	earlier_commits_sweep(w);
 	/* Each crash is counted once, however often the parking has to be repeated. */
 	const bool is_first = outcome_traits[job->outcome].is_failure ||
 		outcome_traits[job->outcome].is_duplicate;

@@ -5,6 +5,8 @@
 
 #include "base/fd.h"
 
+enum { SWEEP_EVERY_MS = 1500 };
+
 void earlier_commits_prepare(const struct worker *w, struct job *job, struct tx *tx)
 {
 	if (w->trial.is_on || !job->has_handler)
@@ -17,19 +19,40 @@ void earlier_commits_prepare(const struct worker *w, struct job *job, struct tx 
 	tx->attempts.has_real_commits |= job->route->commit == COMMIT_REAL;
 }
 
+static void say_interrupted(
+	struct worker *w, const struct job *job, const char *at, const char *next)
+{
+	AUTO(free) char *reason =
+		xasprintf("its program was interrupted after a commit; the first was at %s", at);
+	stats_add(w->slot, STATS_interrupted, 1);
+	job_log(L_WARNING, "interrupted", job, reason, next);
+}
+
 void earlier_commits_note(struct worker *w, struct job *job)
 {
-	struct review *r = job->review;
-	if (!r->is_interrupted)
+	if (job->review->is_interrupted)
+		say_interrupted(w, job, job->review->committed_at,
+			job->route->interrupted == INTERRUPTED_RETRY
+				? "it runs again if it has attempts left, as `interrupted: retry` "
+				  "asks"
+				: "it runs again only if an operator resolves it");
+	job->review->is_interrupted = false;
+}
+
+void earlier_commits_sweep(struct worker *w)
+{
+	AUTO(result) struct db_result *res = NULL;
+	struct err err;
+	if (w->session.db == NULL || clock_ms() < w->sweep_at_ms || !may_meet_real_commits(w))
 		return;
-	AUTO(free) char *reason = xasprintf(
-		"its program was interrupted after a commit; the first was at %s", r->committed_at);
-	r->is_interrupted = false;
-	stats_add(w->slot, STATS_interrupted, 1);
-	job_log(L_WARNING, "interrupted", job, reason,
-		job->route->interrupted == INTERRUPTED_RETRY
-			? "it runs again, as `interrupted: retry` asks"
-			: "it runs again only if an operator resolves it");
+	w->sweep_at_ms = clock_ms() + SWEEP_EVERY_MS;
+	if (inbox_review_parked(w->session.inbox, &res, &err) != RC_OK) {
+		session_lost(w, &err);
+		return;
+	}
+	for (size_t row = 0; row < db_result_rows(res); row++)
+		say_interrupted(w, &(struct job){.item.key = db_result_value(res, row, 0)},
+			db_result_text(res, row, 1), "it is parked, and waits for an operator");
 }
 
 bool earlier_commits_apply(struct worker *w, struct job *job)

@@ -85,7 +85,17 @@ void perform_dispose(const struct worker *w, const struct job *job, struct park 
 
 /* ---- earlier_commits.c ----------------------------------------------------------------------- */
 
-/* Lets the job's claim look for attempts with real commits.  The other functions need job->review.
+/* Another daemon, or an earlier configuration, may run the same program with real commits. */
+static inline bool may_meet_real_commits(const struct worker *w)
+{
+	return !w->trial.is_on &&
+		(w->consumer->has_real_commits ||
+			(w->traits->holds_transaction && !w->traits->has_perform));
+}
+
+/* Closes the attempts that crashes have left to parked messages, at most every few seconds. */
+void earlier_commits_sweep(struct worker *w);
+/* Lets the job's claim look for attempts with real commits.  The next functions need job->review.
  */
 void earlier_commits_prepare(const struct worker *w, struct job *job, struct tx *tx);
 /* Counts and logs an interruption that the review has found. */
@@ -109,6 +119,7 @@ void redelivered_take_back(struct worker *w);
 /* Returns an id for the current run of the consumer process.  A message is counted once per run. */
 int64_t redelivered_life(struct stats *s, const char *consumer);
 
+bool consumer_is_stopping(const struct worker *w);
 /* running_begin and running_end enclose all work of handlers.  running_begin returns false while
  * another worker runs a message alone in the daemon. */
 bool running_begin(struct worker *w);

@@ -17,7 +17,7 @@ enum {
 
 /* ---- alone in the daemon --------------------------------------------------------------------- */
 
-static bool is_stopping(const struct worker *w)
+bool consumer_is_stopping(const struct worker *w)
 {
 	const struct stats_slot *slot =
 		stats_slot_find(w->stats, STATS_CONSUMER, w->consumer->name, 0);
@@ -27,7 +27,7 @@ static bool is_stopping(const struct worker *w)
 static bool wait_a_little(const struct worker *w, uint64_t until_ms)
 {
 	const struct timespec time = {.tv_nsec = LOOK_EVERY_MS * 1000000L};
-	if (clock_ms() >= until_ms || is_stopping(w))
+	if (clock_ms() >= until_ms || consumer_is_stopping(w))
 		return false;
 	(void)nanosleep(&time, NULL);
 	return true;
@@ -78,7 +78,7 @@ bool running_alone(struct worker *w, struct bytes key, const struct message *m, 
 	until_ms = clock_ms() + ENDING_MS;
 	while (alone_has_others(w->stats, w->slot) && wait_a_little(w, until_ms))
 		;
-	return !is_stopping(w);
+	return !consumer_is_stopping(w);
 }
 
 /* ---- the messages of a frame ----------------------------------------------------------------- */
@@ -304,7 +304,7 @@ void redelivered_end(struct worker *w, struct job **jobs, size_t n)
 
 void redelivered_take_back(struct worker *w)
 {
-	if (w->has_counted && is_stopping(w))
+	if (w->has_counted && consumer_is_stopping(w))
 		take_back(w, NULL);
 }
 

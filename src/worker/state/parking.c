@@ -54,6 +54,7 @@ static void note_error(struct worker *w, const struct job *job, const struct par
 void parking_note_unresolved(struct worker *w, const struct config_route *route)
 {
 	job_count(&w->jobs, route, STATS_unresolved);
+	w->sweep_at_ms = 0;
 	stats_set_error(
 		w->slot, "a message was parked as unresolved: its effect may have happened");
 }

@@ -440,6 +440,7 @@ struct worker {
 	uint32_t busy_retries; /* Counts busy retries; a completed attempt halves the count. */
 	uint64_t database_ms;  /* Holds the last time that was read from the database's clock. */
 	uint64_t origin_at_ms; /* Holds the earliest time to warn again of an unknown origin. */
+	uint64_t sweep_at_ms;  /* Holds the earliest time for earlier_commits_sweep. */
 	uint64_t count_at_ms;  /* Holds the earliest time to count the parked messages again. */
 };
 

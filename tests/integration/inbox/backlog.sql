@@ -179,6 +179,7 @@ INSERT INTO cases (name, statement, grows) VALUES
   ('register_entry', $$SELECT register_entry('d', 'd', NULL, NULL, '/', 'q', 'id', 'body', 60, 'new', NULL, 'b')$$,
     'it moves the dead letters that wait to their new place'),
   ('remove_consumer', $$SELECT remove_consumer('job')$$, 'its last step checks a foreign key of all parked messages'),
+  ('review_parked', $$SELECT review_parked(1, '{}')$$, 'it reads the attempts of all parked messages'),
   ('take_back', $$SELECT take_back('c', 2, NULL)$$, 'it reads the rows of the messages that were running');
 
 -- The real why_running watches the server's locks for some seconds, and reads no large table.
