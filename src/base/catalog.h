@@ -24,6 +24,14 @@ static inline uint64_t catalog_valid_us(uint64_t took_us, uint64_t fresh_ms)
 #define CATALOG_HAS_CACHED_SEQUENCES \
 	"EXISTS (SELECT FROM pg_catalog.pg_sequence WHERE seqcache > 1)"
 
+/* These tell whether a schema, or the row p of pg_proc, is inboxd's own. */
+#define CATALOG_IS_OWN_SCHEMA(oid)                                                    \
+	"EXISTS (SELECT FROM pg_catalog.pg_proc o WHERE o.proname = 'refuse_commit' " \
+	"AND o.pronamespace = " oid ")"
+#define CATALOG_IS_OWN_FUNCTION                                                     \
+	"coalesce(p.proconfig @> ARRAY['search_path=pg_catalog, pg_temp'], false) " \
+	"AND " CATALOG_IS_OWN_SCHEMA("p.pronamespace")
+
 /* Groups the deferrable constraints as SET CONSTRAINTS does, by schema and name. */
 #define CATALOG_DEFERRABLE                                                                    \
 	"(SELECT connamespace, conname, pg_catalog.bool_or(condeferred) AS is_any_deferred, " \

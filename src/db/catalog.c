@@ -13,9 +13,10 @@
 static const char watched_triggers[] =
 	"WITH t AS (SELECT tgrelid, tgtype, " CATALOG_IS_USER_TRIGGER " AS is_of_user "
 	"FROM pg_catalog.pg_trigger WHERE tgdeferrable AND tgenabled <> 'D'), "
-	"f AS MATERIALIZED (SELECT coalesce($1::boolean, EXISTS (SELECT FROM pg_catalog.pg_proc "
+	"f AS MATERIALIZED (SELECT coalesce($1::boolean, EXISTS (SELECT FROM pg_catalog.pg_proc p "
 	"WHERE oid >= 16384 AND prosrc ~* '\\m(when|or)\\s+(sqlstate\\s+''23|"
-	"(foreign_key|unique|exclusion|integrity_constraint)_violation)')) AS catches) "
+	"(foreign_key|unique|exclusion|integrity_constraint)_violation)' "
+	"AND NOT (" CATALOG_IS_OWN_FUNCTION "))) AS catches) "
 	"SELECT (TABLE f), pg_catalog.array_agg(tgrelid)::text, pg_catalog.array_agg(tgtype)::text "
 	"FROM t WHERE (is_of_user OR $2 OR (TABLE f)) AND EXISTS (SELECT FROM t WHERE is_of_user)";
 

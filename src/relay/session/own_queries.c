@@ -9,17 +9,12 @@
 #define OWN_LOCKS "pg_catalog.pg_locks WHERE pid = pg_catalog.pg_backend_pid()"
 #define LOCKS_SHARE "pg_catalog.current_setting('max_locks_per_transaction')::bigint"
 #define IS_OF_USER ">= 16384" /* The OIDs of objects that users create begin at 16384. */
-#define IS_OWN_SCHEMA(oid)                                                            \
-	"EXISTS (SELECT FROM pg_catalog.pg_proc o WHERE o.proname = 'refuse_commit' " \
-	"AND o.pronamespace = " oid ")"
 
 /* The user may have objects in inboxd's schema, too. */
 #define IS_OWN_TABLE                                                                       \
 	"c.relname IN ('consumer', 'inbox', 'result', 'in_progress', 'entity', 'stream', " \
-	"'started', 'parked', 'parked_chunk', 'outbox') AND " IS_OWN_SCHEMA("c.relnamespace")
-#define IS_OWN_FUNCTION                                                             \
-	"coalesce(p.proconfig @> ARRAY['search_path=pg_catalog, pg_temp'], false) " \
-	"AND " IS_OWN_SCHEMA("p.pronamespace")
+	"'started', 'parked', 'parked_chunk', 'outbox') AND " CATALOG_IS_OWN_SCHEMA(       \
+		"c.relnamespace")
 
 /* Counts the savepoints that have written: such a savepoint has a transaction id, which is locked
  * until it ends.  Row locks and temporary tables need a transaction id, too, but a table that was
@@ -30,7 +25,7 @@
 	"WITH t AS MATERIALIZED (SELECT l.locktype, l.mode, c.relpersistence " \
 	"FROM pg_catalog.pg_locks l LEFT JOIN pg_catalog.pg_class c ON c.oid = l.relation " \
 	"AND CASE c.relkind WHEN 'r' THEN NOT (" IS_OWN_TABLE ") " \
-	"WHEN 'S' THEN " IS_OWN_SCHEMA("c.relnamespace") " END " \
+	"WHEN 'S' THEN " CATALOG_IS_OWN_SCHEMA("c.relnamespace") " END " \
 	"WHERE l.pid = pg_catalog.pg_backend_pid()) " \
 	"SELECT FROM t WHERE t.locktype = 'transactionid' AND (EXISTS (SELECT FROM t " \
 	"WHERE t.relpersistence <> 't' AND t.mode NOT IN ('AccessShareLock', 'RowShareLock')) " \
@@ -138,7 +133,7 @@ const struct relay_operation relay_operations[] = {
 		"THEN coalesce(pg_catalog.pg_get_function_sqlbody(p.oid), p.prosrc) "
 		"ELSE 'INSERT; WHEN OTHERS; ' || p.prosrc END "
 		"FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_language l ON l.oid = p.prolang, "
-		"LATERAL (SELECT " IS_OWN_FUNCTION ") x (is_own) WHERE p.oid " IS_OF_USER " "
+		"LATERAL (SELECT " CATALOG_IS_OWN_FUNCTION ") x (is_own) WHERE p.oid " IS_OF_USER " "
 		"UNION ALL SELECT '" EFFECTS_TABLE "' || c.relname, 'n', pg_catalog.format('%I()', p.proname) "
 		"FROM pg_catalog.pg_trigger t JOIN pg_catalog.pg_class c ON c.oid = t.tgrelid "
 		"JOIN pg_catalog.pg_proc p ON p.oid = t.tgfoid WHERE NOT t.tgisinternal "

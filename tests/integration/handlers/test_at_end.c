@@ -41,7 +41,10 @@ static char *write_file(const char *name, const char *text)
 {
 	char *path = xasprintf("%s/%s", w.dir, name);
 	FILE *f = fopen(path, "we");
-	ck_assert(f != NULL && fputs(text, f) >= 0 && fclose(f) == 0);
+	ck_assert_ptr_nonnull(f);
+	(void)fputs(text, f);
+	const int closed = fclose(f);
+	ck_assert_int_eq(closed, 0);
 	return path;
 }
 
@@ -235,10 +238,14 @@ START_TEST(a_job_fails_before_its_locks_fill_the_table)
 }
 END_TEST
 
-START_TEST(the_locks_of_temporary_tables_count_too)
+START_TEST(the_locks_of_temporary_tables_and_of_other_sessions_count_too)
 {
 	begin("temporary", "");
-	ck_assert(are_refused(20000,
+	sql(&w,
+		"SELECT count(pg_advisory_lock(n)) FROM generate_series(1, "
+		"current_setting('max_locks_per_transaction')::int * "
+		"current_setting('max_connections')::int * 2 / 3) n");
+	ck_assert(are_refused(200,
 		"CREATE TEMP TABLE t (a serial UNIQUE, b serial UNIQUE, c serial UNIQUE) ON COMMIT "
 		"DROP"));
 	world_end(&w);
@@ -280,5 +287,5 @@ UNIT_SUITE_TIMEOUT(120, "integration/at_end",
 	a_batch_is_given_up_for_a_chain_of_deferred_triggers,
 	a_trigger_cannot_catch_a_violation_that_a_commit_would_not_raise,
 	an_ordinary_deferred_trigger_keeps_its_batches, a_job_fails_before_its_locks_fill_the_table,
-	SLOW(the_locks_of_temporary_tables_count_too), a_refusal_needs_a_difference_from_postgresql,
-	each_transaction_reads_new_statistics)
+	SLOW(the_locks_of_temporary_tables_and_of_other_sessions_count_too),
+	a_refusal_needs_a_difference_from_postgresql, each_transaction_reads_new_statistics)
