@@ -124,8 +124,12 @@ void statement_note(struct relay_client *c, const struct verb *v, const struct e
 		scheduler_note_snapshot(c);
 	if (v->is_declaration)
 		inspect_note_declaration(c->relay);
-	if (v->kind == SQL_VERB_PREPARE && name.size != 0 && !statement_is_name_taken(c, name) &&
-		names_find(c->statements, name) == NULL)
+	if (v->kind != SQL_VERB_PREPARE || name.size == 0)
+		return;
+	/* The server reports no duplicate if the other connection's PREPARE has failed. */
+	if (statement_is_name_taken(c, name))
+		fail_message(c->relay, answer_same_name);
+	else if (names_find(c->statements, name) == NULL)
 		effects_copy(&names_put(&c->statements, name, v)->effects, own);
 }
 
