@@ -30,6 +30,8 @@ def setup_of(seed, mode=None):
     rng = random.Random(f"setup {series}")
     setup = Setup(mode or ROTATION[series % len(ROTATION)])
     defaults = [rng.choice(DEFAULTS)] if rng.random() < 0.4 else []
+    if setup.is_sql and "datestyle" not in dict(defaults):
+        defaults.append(("datestyle", "ISO, MDY"))  # Without a stated order, the handler rejects 03.04.26.
     level = rng.choices(LEVELS, (1, 1, 3) if setup.is_parallel else (8, 1, 1))[0]
     if level != LEVELS[0]:
         defaults.append(("default_transaction_isolation", level))
