@@ -259,6 +259,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 			say(r, c, &in, false);
 		} else if (op % 16 < 14) {
 			serve(r, &s, op >> 4, op % 16 == 13);
+		} else if (op < 0x80 && relay_is_stopped(r)) {
+			relay_unwind(r);
 		} else if (op < 0xe0) {
 			say(r, c, &in, true);
 		} else if (op < 0xf0) {
