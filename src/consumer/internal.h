@@ -64,8 +64,8 @@ struct consumer {
 	bool is_draining;
 	uint64_t drain_until_ms;
 	uint64_t drain_log_at_ms; /* Says when the log next reports a wait for programs. */
-	uint64_t drain_tag; /* Holds the first delivery tag that belongs to the drain. */
-	bool has_more;      /* The last step has left input from the broker unread. */
+	uint64_t drain_tag;       /* Holds the first delivery tag that belongs to the drain. */
+	bool has_more;            /* The last step has left input from the broker unread. */
 };
 
 /* ---- deliveries.c ---------------------------------------------------------------------------- */
