@@ -51,18 +51,18 @@ class Side(contextlib.ExitStack):
         self.directory = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="inboxd-suites.")))
         self.server_user = Path(self.setting("data_directory")).owner()
         shutil.chown(self.directory, self.server_user)
+        # Some scripts print the catalog, so both sides get the schema of inboxd, while their OIDs are still equal.
+        harness.run([harness.present().inboxctl, "migrate", "--conninfo", f"{self.conninfo} dbname=template1"])
 
     def setting(self, name: str) -> str:
         return harness.administer(f"SHOW {name}", conninfo=self.admin)[0][0]
 
     def renew_databases(self) -> None:
-        """Both sides get the schema of inboxd, so that their catalogs are alike."""
         for name, database in harness.administer("SELECT gid, database FROM pg_prepared_xacts", conninfo=self.admin):
             harness.administer("ROLLBACK PREPARED %s", name, conninfo=self.admin, dbname=database)
-        for database in DATABASE, OTHER_DATABASE:
+        for database, template in (DATABASE, "template1"), (OTHER_DATABASE, "template0"):
             harness.administer(f"DROP DATABASE IF EXISTS {database} WITH (FORCE)", conninfo=self.admin)
-            harness.administer(f"CREATE DATABASE {database}", conninfo=self.admin)
-        harness.run([harness.present().inboxctl, "migrate", "--conninfo", self.conninfo])
+            harness.administer(f"CREATE DATABASE {database} TEMPLATE {template}", conninfo=self.admin)
 
     def run(self, suite: str, unit: Unit, variables: dict[str, str]) -> Result:
         """Keeps the unit's standard output in NAME.out, and its standard error and that of inboxctl in NAME.log."""
