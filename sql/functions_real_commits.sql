@@ -37,6 +37,17 @@ BEGIN
   RAISE 'inboxd has given up this attempt, so it must not commit' USING ERRCODE = 'object_not_in_prerequisite_state';
 END $$;
 
+-- Leaves the same mark in the first attempt of a session, and returns NULL if it cannot.  It is planned for each call, but
+-- does not load PL/pgSQL, which takes longer, and which the program could notice.
+CREATE OR REPLACE FUNCTION @schema@.mark_first_commit(p_attempt text) RETURNS boolean
+LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET enable_seqscan = off AS $$
+  INSERT INTO @schema@.commit_mark (token, number, backend, at)
+  SELECT x.token, pg_current_xact_id()::text::bigint, pg_backend_pid(), clock_timestamp() FROM @schema@.in_progress x
+  WHERE x.consumer = split_part(p_attempt, ':', 1)::integer AND x.token = split_part(p_attempt, ':', 2)::bigint AND
+    x.key = decode(split_part(p_attempt, ':', 3), 'hex') AND x.effect = 'none' AND x.backend IS NOT NULL
+  FOR SHARE RETURNING true
+$$;
+
 -- Returns the cause for the first message that a transaction publishes.  The setting inboxd.attempt has the cause of the
 -- whole attempt, and its token.  Each transaction gets the next number, whichever session it has, so that ids are the
 -- same in each attempt.  A read of the numbers could make serializable transactions fail, so they are tried in turn.
@@ -373,5 +384,5 @@ END $$;
 
 REVOKE ALL ON FUNCTION
   @schema@.mark_commit, @schema@.lock_attempt, @schema@.close_attempt, @schema@.end_attempt, @schema@.find_job,
-  @schema@.begin_job, @schema@.extend_job, @schema@.finish_job
+  @schema@.begin_job, @schema@.extend_job, @schema@.finish_job, @schema@.mark_first_commit
   FROM PUBLIC;

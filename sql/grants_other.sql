@@ -28,7 +28,7 @@ BEGIN
     EXECUTE format('GRANT INSERT, UPDATE ON @schema@.rules TO %s', v_role);
     EXECUTE format('GRANT SELECT, INSERT, UPDATE, DELETE ON @schema@.commit_mark TO %s', v_role);
     EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.mark_commit, @schema@.lock_attempt, @schema@.close_attempt, '
-      '@schema@.end_attempt TO %s', v_role);
+      '@schema@.mark_first_commit, @schema@.end_attempt TO %s', v_role);
   END IF;
   IF has_table_privilege(v_role, '@schema@.outbox_lease'::regclass, 'INSERT') THEN -- The role is a publisher.
     EXECUTE format('GRANT SELECT, DELETE ON @schema@.outbox_delayed TO %s', v_role);

@@ -232,6 +232,22 @@ if attempt == 1: end('retry')""")
         self.assertEqual((len(sent), len({id for _, id in sent})), (14, 7))
         self.assert_no_trace()
 
+    def test_a_connection_leaves_marks_whatever_it_has_done_to_its_session(self):
+        guest = self.site.role("_guest")
+        administer(f"GRANT {guest} TO {self.site.name}")
+        self.start()
+        changes = ["SELECT 1", "SELECT 1", "DEALLOCATE ALL", f"SET ROLE {guest}", "DEALLOCATE ALL", "SET search_path = ''",
+                   "SET TRANSACTION READ ONLY"]
+        for i, change in enumerate(changes):
+            self.handle(**{f"k{i}": f"sql('RESET search_path'); write(); sql({change!r}); db.commit(); end('error')"})
+            self.assertEqual(self.fate(f"k{i}"), ("failed+", ["1"]), change)
+
+    def test_a_message_that_cannot_be_published_fails_its_attempt(self):
+        self.start(outbox=True)
+        self.handle(cut="""print('{"inboxd": "publish", "pub', flush=True); commit()""",
+                    wrong="say(inboxd='publish', publish=[{'body': '', 'properties': {'colour': 1}}]); commit()")
+        self.assertEqual([self.fate("cut"), self.fate("wrong")], [("failed+", ["1"])] * 2)
+
     def test_try_commits_nothing(self):
         self.site.ctl("try", "c", "-", input=json.dumps({"properties": {"message_id": "k"}, "body": "commit()"}))
         self.assertEqual((self.values("k"), self.site.value("SELECT is_called FROM t_id_seq")), ([], True))

@@ -171,6 +171,13 @@ static const char *read_additions(const struct members *m, struct answer *a)
 	return NULL;
 }
 
+/* A damaged line with messages must fail the attempt, and not go to the log. */
+static bool is_cut_publish(struct bytes line)
+{
+	return bytes_match(line, "{\"inboxd\": \"publish\"*") ||
+		bytes_match(line, "{\"inboxd\":\"publish\"*");
+}
+
 struct answer protocol_parse(struct bytes line, bool has_greeted)
 {
 	struct answer a = {0};
@@ -190,7 +197,7 @@ struct answer protocol_parse(struct bytes line, bool has_greeted)
 			a.kind = LINE_HELLO;
 		else if (is_string(&m.inboxd, "ready") && has_greeted)
 			a.kind = LINE_READY;
-		else if (is_string(&m.inboxd, "publish") && has_greeted)
+		else if (has_greeted && (is_string(&m.inboxd, "publish") || is_cut_publish(line)))
 			a.kind = LINE_PUBLISH;
 		a.is_concurrent = is_true(&m.concurrent);
 		return a;
@@ -310,7 +317,7 @@ int32_t protocol_publish(const struct inboxd_host *host, struct inboxd_call *cal
 {
 	int32_t result = INBOXD_DONE;
 	if (messages->kind != JSON_ARRAY)
-		return host->reject(call, "the program's line has a publish that is no array");
+		return host->reject(call, "the program's publish line is no JSON with an array");
 	for (struct json_each e = json_each_of(messages);
 		result == INBOXD_DONE && json_each_next(&e);)
 		result = publish_one(host, call, &e.value, send, arg);

@@ -181,7 +181,9 @@ void link_take_requests(struct link *l)
 		}
 		const enum wire_next next =
 			wire_next(&l->client.in, l->pg != NULL ? "d" : NULL, &m);
-		if (next == WIRE_BAD)
+		if (next == WIRE_BAD && l->pg == NULL) /* PostgreSQL says nothing either. */
+			l->is_over = true;
+		else if (next == WIRE_BAD)
 			link_refuse(l, "08P01", "invalid message length, or more than 256 MiB");
 		if (next != WIRE_MESSAGE || (l->pg != NULL && !take(l, &m)))
 			return;

@@ -93,7 +93,7 @@ static void take_error(struct link *l, const struct message *m, struct request r
 		l->has_cause = false;
 	}
 	l->has_own_error = r.owner != OWNER_PROGRAM;
-	l->is_copying = l->transaction.has_mark = false;
+	l->is_copying = l->keeps_mark = l->transaction.has_mark = false;
 	l->transaction.has_work =
 		true; /* The commit or rollback that was predicted has not come. */
 	if (is_extended(r))

@@ -101,6 +101,8 @@ struct link {
 
 	bool is_standard, has_ambiguous_encoding, may_be_read_only;
 	bool is_elsewhere, has_other_user; /* Such a session cannot call mark_commit. */
+	bool has_served;                   /* The session has been used in an earlier attempt. */
+	bool keeps_mark; /* The statements of the mark are prepared in the session. */
 	struct prepared *statements, *portals;
 	struct handover handover;
 
@@ -132,7 +134,7 @@ struct link {
 struct proxy {
 	struct proxy_hooks hooks;
 	char *schema, *user, *database, *role;
-	char *mark_sql, *publish_sql;
+	char *first_mark_sql, *mark_sql, *publish_sql;
 	bool is_pooled, has_had_cause;
 	int epoll_fd;
 	bool is_moving; /* The hook before_input runs, and the program's input waits. */

@@ -40,21 +40,30 @@ void link_query(struct link *l, const char *sql, enum owner owner)
 	link_send(l, 'Q', bytes_of(sql, strlen(sql) + 1), owner);
 }
 
-void link_execute(
-	struct link *l, const char *sql, size_t n, const struct bytes *args, enum owner owner)
+static void prepare(struct link *l, const char *name, const char *sql, enum owner owner)
 {
 	struct buf *out = &server_of(l)->out.buf;
-	link_send(l, 'C', WITH_NUL("S" OWN), owner); /* An error may have left the statement. */
-	size_t begin = wire_begin(out, 'P');
-	wire_add_string(out, bytes_str(OWN));
+	size_t begin = wire_begin(out, 'C'); /* An error may have left the statement. */
+	buf_add_byte(out, 'S');
+	wire_add_string(out, bytes_str(name));
+	wire_end(out, begin);
+	link_expect(l, 'C', owner);
+
+	begin = wire_begin(out, 'P');
+	wire_add_string(out, bytes_str(name));
 	wire_add_string(out, bytes_str(sql));
 	buf_add_u16(out, 0);
 	wire_end(out, begin);
 	link_expect(l, 'P', owner);
+}
 
-	begin = wire_begin(out, 'B');
+static void execute_prepared(
+	struct link *l, const char *name, size_t n, const struct bytes *args, enum owner owner)
+{
+	struct buf *out = &server_of(l)->out.buf;
+	const size_t begin = wire_begin(out, 'B');
 	wire_add_string(out, bytes_str(OWN));
-	wire_add_string(out, bytes_str(OWN));
+	wire_add_string(out, bytes_str(name));
 	buf_add_u16(out, 1);
 	buf_add_u16(out, 1); /* All parameters are binary. */
 	buf_add_u16(out, n);
@@ -68,6 +77,13 @@ void link_execute(
 
 	link_send(l, 'E', WITH_NUL(OWN "\0\0\0\0"), owner);
 	link_send(l, 'C', WITH_NUL("P" OWN), owner);
+}
+
+void link_execute(
+	struct link *l, const char *sql, size_t n, const struct bytes *args, enum owner owner)
+{
+	prepare(l, OWN, sql, owner);
+	execute_prepared(l, OWN, n, args, owner);
 	link_send(l, 'C', WITH_NUL("S" OWN), owner);
 }
 
@@ -106,17 +122,23 @@ static const char take_role_sql[] =
 	"pg_catalog.set_config('role', $1, true)";
 #define GIVE_ROLE_BACK \
 	"pg_catalog.set_config('role', pg_catalog.current_setting('inboxd.role'), true)"
+#define IS_READ_ONLY "pg_catalog.current_setting('transaction_read_only')::boolean"
 #define HAS_WRITTEN "pg_catalog.pg_current_xact_id_if_assigned() IS NOT NULL"
 
 void own_statements_init(struct proxy *p)
 {
+	/* This is mark_commit without PL/pgSQL.  The cast raises the error. */
+	p->first_mark_sql = xasprintf(
+		"SELECT CASE WHEN NOT ($2 OR " HAS_WRITTEN ") THEN 'false' "
+		"WHEN $3 AND " IS_READ_ONLY " THEN NULL WHEN %s.mark_first_commit($1) THEN 'true' "
+		"WHEN NOT $3 THEN 'inboxd has given up this attempt' END::boolean, " GIVE_ROLE_BACK,
+		p->schema);
 	p->mark_sql =
 		xasprintf("SELECT %s.mark_commit($1, $2, $3, NULL), " GIVE_ROLE_BACK, p->schema);
-	p->publish_sql =
-		xasprintf("SELECT CASE WHEN " HAS_WRITTEN " AND "
-			  "NOT pg_catalog.current_setting('transaction_read_only')::boolean THEN "
-			  "%s.publish_for_program($1, $2, $3, $4) END, " GIVE_ROLE_BACK,
-			p->schema);
+	p->publish_sql = xasprintf("SELECT CASE WHEN " HAS_WRITTEN " AND "
+				   "NOT " IS_READ_ONLY " THEN "
+				   "%s.publish_for_program($1, $2, $3, $4) END, " GIVE_ROLE_BACK,
+		p->schema);
 }
 
 static void execute_in_own_role(
@@ -125,6 +147,25 @@ static void execute_in_own_role(
 	const struct bytes role = bytes_str(l->proxy->role);
 	link_execute(l, take_role_sql, 1, &role, owner == OWNER_MARK ? OWNER_PROXY : owner);
 	link_execute(l, sql, n, args, owner);
+}
+
+/* A session that serves many attempts keeps the two statements prepared. */
+static void execute_mark(struct link *l, const struct bytes args[3])
+{
+	const struct proxy *p = l->proxy;
+	const struct bytes role = bytes_str(p->role);
+	if (!l->has_served || p->is_pooled) {
+		execute_in_own_role(
+			l, l->has_served ? p->mark_sql : p->first_mark_sql, 3, args, OWNER_MARK);
+		return;
+	}
+	if (!l->keeps_mark)
+		prepare(l, "inboxd.role", take_role_sql, OWNER_PROXY);
+	execute_prepared(l, "inboxd.role", 1, &role, OWNER_PROXY);
+	if (!l->keeps_mark)
+		prepare(l, "inboxd.mark", p->mark_sql, OWNER_MARK);
+	execute_prepared(l, "inboxd.mark", 3, args, OWNER_MARK);
+	l->keeps_mark = true;
 }
 
 static struct bytes boolean(bool value)
@@ -151,7 +192,7 @@ bool mark_in_transaction(struct link *l)
 		link_execute(l, "SELECT CASE WHEN NOT ($1 OR " HAS_WRITTEN ") THEN false END", 1,
 			&args[1], OWNER_MARK);
 	else
-		execute_in_own_role(l, l->proxy->mark_sql, 3, args, OWNER_MARK);
+		execute_mark(l, args);
 	l->is_committing = true;
 	if (may_decline)
 		link_wait(l);

@@ -224,8 +224,8 @@ void proxy_free(struct proxy *p)
 	proxy_drop_connections(p);
 	PQfinish(p->own);
 	(void)close(p->epoll_fd);
-	char *const texts[] = {
-		p->schema, p->user, p->database, p->role, p->mark_sql, p->publish_sql};
+	char *const texts[] = {p->schema, p->user, p->database, p->role, p->first_mark_sql,
+		p->mark_sql, p->publish_sql};
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
 		free(texts[i]);
 	buf_done(&p->cause_base64);
@@ -252,6 +252,7 @@ static void set_attempt(struct proxy *p, const char *name, const char *cause)
 	if (cause != NULL)
 		base64_encode(bytes_str(cause), &p->cause_base64);
 	DL_FOREACH (p->links, l) {
+		l->has_served |= l->is_used && name == NULL;
 		l->is_used = l->is_marked = l->has_cause = l->transaction.has_mark = false;
 		l->transaction.is_older = l->state != 'I' || !link_is_idle(l);
 	}

@@ -78,6 +78,7 @@ void state_forget_statement(struct link *l, struct bytes name)
 
 static void forget_statements(struct link *l)
 {
+	l->keeps_mark = false;
 	for (struct prepared *p = l->statements; p != NULL; p = p->hh.next)
 		close_on_other_side(l, p);
 	prepared_clear(&l->statements);

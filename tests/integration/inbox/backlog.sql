@@ -157,6 +157,7 @@ INSERT INTO cases (name, statement) VALUES
   ('finish_job', $$SELECT finish_job(1, 'real', NULL, true), finish_job(1, 'real', -1, true)$$),
   ('lock_attempt', $$SELECT lock_attempt(1, 'real'), lock_attempt(1, 'new')$$),
   ('mark_commit', $$SELECT mark_commit('1:-1:7265616c', true, false, NULL)$$),
+  ('mark_first_commit', $$SELECT mark_first_commit('1:-1:7265616c')$$),
   ('publish_for_program', $$SELECT publish_for_program('{}', 0, '{"exchange": "", "routing_key": "k", "properties": {}}', '')$$),
   ('review_attempt', $$SELECT review_attempt(1, 'real', '', false)$$),
   ('review_attempts', $$SELECT review_attempts(1, '{new,real}', '{"",""}', '{e,e}', false, true)$$),
