@@ -8,7 +8,7 @@ ok, reject, retry  it reports this outcome
 fail               it exits with 1, or reports an unexpected failure
 hold               as ok, but only after release()
 kill               it gets SIGKILL
-orphan             as kill, while the server runs one more statement that would commit a second later
+orphan             as kill, during one more statement that would commit 3 s later, even if it is cancelled
 """
 import contextlib
 import select

@@ -448,6 +448,8 @@ class Driver(contextlib.ExitStack):
     def repairs(self) -> list[Step]:
         # The lease of a killed call outlasts its worker, and commands are refused until it is over.
         self.daemon.wait_for(lambda: all(row.phase != "calling" for row in self.look().rows), "the end of leases")
+        if model.never_asks(*self.record.settings()):
+            self.daemon.wait_for(lambda: all(row.state != "unresolved" for row in self.look().rows), "a review")
         rows = [row for row in self.look().rows if row.is_open]
         if any(row.state == "unresolved" for row in rows):
             return [step("resolve", "all")]

@@ -52,6 +52,10 @@ def has_versions(settings: Settings) -> bool:
     return settings.version == "yes" and settings.entity != "none"
 
 
+def never_asks(*all_settings: Settings) -> bool:
+    return all((each.commit, each.interrupted) == ("real", "retry") for each in all_settings)
+
+
 def is_ignored(content: Content, settings: Settings) -> bool:
     return settings.others == "ignore" and not has_route(content, settings) and not is_too_large(content, settings)
 
@@ -135,8 +139,7 @@ def may_repeat(record: Record, run: Call, until: float) -> bool:
     if run.answer in ("fail", "reject") and record.commands_on(run.content, "retry edit", run.ended, until):
         return True
     return may_be_interrupted(record, run) and (
-        any((each.commit, each.interrupted) == ("real", "retry") for each in settings) or
-        bool(record.commands_on(run.content, "again", run.begun, until)))
+        any(map(never_asks, settings)) or bool(record.commands_on(run.content, "again", run.begun, until)))
 
 
 def unknown_since(record: Record, content: Content) -> float:
@@ -454,7 +457,8 @@ def parked_rows_tell_of_commits(record: Record) -> Iterator[Violation]:
         last, settings = runs[-1], record.settings(runs[0].begun, snapshot.ended)
         if row.state == "unresolved" and not any(may_be_interrupted(record, run) for run in runs):
             yield Violation("{} is unresolved, although no attempt was interrupted after a commit", row.content)
-        if row.state == "unresolved" and {(each.commit, each.interrupted) for each in settings} == {("real", "retry")}:
+        # After a kill it is unresolved until a worker has reviewed it.  Driver.repairs requires that review.
+        if row.state == "unresolved" and never_asks(*settings) and not record.kills:
             yield Violation("{} is unresolved in spite of interrupted: retry", row.content)
         if (row.state not in ("failed", "unresolved") or row.content != last.content or last.ended > row.changed_at or
                 settings[0].dedup != "inbox" or

@@ -18,7 +18,6 @@ URL, COMMIT, HANDLER = sys.argv[1:]
 EXIT_CODES = {"ok": 0, "hold": 0, "fail": 1, "reject": 65, "retry": 75}
 ANSWERS = {0: "ok", 1: '{"outcome": "retry", "unexpected": true}', 65: '{"outcome": "reject"}',
            75: '{"outcome": "retry"}'}
-INSERT = "INSERT INTO work SELECT %s FROM pg_sleep(%s)"
 connections: dict[int, psycopg2.extensions.connection] = {}
 
 
@@ -40,10 +39,10 @@ def handle(content: str, kind: str) -> int:
         number, commits, ending = report(f"{content.strip('<>')} {kind} {COMMIT}").split()
         execute(0, "SELECT count(*) FROM work")
         for index in range(int(commits)):
-            execute((int(number) + index) % 2, INSERT, int(number), 0)
+            execute((int(number) + index) % 2, "INSERT INTO work VALUES (%s)", int(number))
             report("committed")
         if ending == "orphan":
-            threading.Thread(target=execute, args=(1, INSERT, int(number), 1)).start()
+            threading.Thread(target=execute, args=(1, "SELECT work_slowly(%s)", int(number))).start()
             time.sleep(0.1)
         if ending in ("kill", "orphan"):
             os.kill(os.getpid(), signal.SIGKILL)

@@ -21,6 +21,15 @@ BEGIN
   INSERT INTO booking VALUES (btrim(content, '<>')::integer, kind);
 END $$;
 
+-- Only the end of its session stops this function.
+CREATE FUNCTION work_slowly(run integer) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+  PERFORM pg_sleep_until(statement_timestamp() + interval '3 s');
+  INSERT INTO work VALUES (run);
+EXCEPTION WHEN query_canceled THEN
+  PERFORM work_slowly(run);
+END $$;
+
 -- Emptying the tables is much cheaper than a new database for each history.
 CREATE PROCEDURE empty_tables() LANGUAGE plpgsql AS $$
 BEGIN
