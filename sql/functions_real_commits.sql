@@ -117,7 +117,7 @@ BEGIN
   ELSIF p.backend = 0 THEN
     RETURN NOT EXISTS (
       SELECT FROM pg_stat_activity a
-      WHERE a.usename = session_user AND a.pid <> pg_backend_pid() AND a.xact_start IS NOT NULL AND
+      WHERE a.usename = session_user AND a.pid <> pg_backend_pid() AND (a.state = 'active' OR a.backend_xid IS NOT NULL) AND
         a.query_start >= p.began_at AND least(a.xact_start, a.query_start) <= p.until);
   END IF;
   PERFORM pg_terminate_backend(a.pid, 500) FROM pg_stat_activity a
@@ -268,6 +268,7 @@ DECLARE
   c_entity  CONSTANT bytea := @schema@.entity_lease_key(p_entity);
   v_others  bigint[];
 BEGIN
+  PERFORM set_config('idle_session_timeout', '0', false) WHERE c_backend <> 0; -- The idle session is a sign of life.
   WITH opened AS (
     INSERT INTO @schema@.in_progress AS x (consumer, key, fingerprint, token, until, effect, began_at, backend, entity_key)
     SELECT p_consumer, t.key, t.fingerprint, p_token + t.o - 1, c_until, 'none', now(), c_backend, c_entity
@@ -342,6 +343,7 @@ BEGIN
   IF NOT @schema@.claim(p_name, p_key, p_fingerprint) THEN
     RETURN NULL;
   END IF;
+  PERFORM set_config('idle_session_timeout', '0', false) WHERE p_backend <> 0;
   j := @schema@.find_job(p_name, p_key);
   WITH claimed AS (DELETE FROM @schema@.inbox x WHERE x.consumer = j.consumer AND x.key = j.key RETURNING x.fingerprint)
   INSERT INTO @schema@.in_progress (consumer, key, fingerprint, token, effect, began_at, backend, until)

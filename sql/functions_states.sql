@@ -155,6 +155,10 @@ BEGIN
   END IF;
   IF r.state = 'failed' THEN
     PERFORM @schema@.allow_repetition(r.consumer, r.key);
+  ELSIF r.state = 'unresolved' THEN
+    PERFORM @schema@.remark('its program has committed work, so it stays unresolved: use resolve again or resolve done')
+    FROM @schema@.in_progress x
+    WHERE x.consumer = r.consumer AND x.key = r.key AND x.began_at IS NOT NULL AND x.effect = 'unknown';
   END IF;
   v_newest := @schema@.newer_content(p_id);
   PERFORM @schema@.remark('its newest content runs in its place: message ' || v_newest ||

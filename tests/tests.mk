@@ -286,7 +286,7 @@ check-runners:
 
 .PHONY: check-commits
 check-commits:
-	$(call prepare,harness,all)
+	$(call prepare,check,all)
 	$(PYTHON_RUN) $(NO_DISK) $(B) tests/commits $(SUITES)
 
 demo:

@@ -16,7 +16,9 @@ enum { COLUMN_DONE_AT = 3, COLUMN_IS_KNOWN = 6 /* not printed */ };
 /* clang-format off */
 static const char facts_sql[] =
 	"SELECT c.name, @.key_text(k.key), CASE WHEN i.at IS NOT NULL THEN 'done' "
-	"WHEN p.ids IS NOT NULL THEN 'parked' WHEN l.key IS NOT NULL THEN 'in_progress' "
+	"WHEN p.ids IS NOT NULL THEN 'parked' WHEN l.committed_at IS NOT NULL AND l.backend IS NULL "
+	"THEN CASE l.effect WHEN 'unknown' THEN 'unresolved' ELSE 'failed' END "
+	"WHEN l.key IS NOT NULL THEN 'in_progress' "
 	"ELSE 'unknown' END, " CTL_UTC("i.at") ", pg_catalog.length(r.data), p.ids, "
 	"i.at IS NOT NULL OR p.ids IS NOT NULL OR l.key IS NOT NULL "
 	"FROM @.consumer c CROSS JOIN @.key_in_form($2, c.key_form) k (key) "

@@ -36,6 +36,8 @@ struct once {
 	const char *consumer, *key, *fingerprint, *sql_path;
 	const char *commit, *interrupted, *resolve;
 	struct once_attempt attempt;
+	uint64_t extended_ms; /* Holds the time of the last once_extend. */
+	bool is_extending;
 	struct buf sql;
 	struct config_database login;
 	struct sockets sockets;
@@ -319,10 +321,10 @@ static void meet_attempt(struct once *o, const struct err *refusal)
 		(void)poll(NULL, 0, BUSY_MS);
 	} else if (r->verdict == REVIEW_DONE || o->resolve != NULL ||
 		(r->verdict == REVIEW_UNKNOWN && a->repeats)) {
-		require(o,
-			once_finish(a, r->verdict == REVIEW_DONE || is(o->resolve, "done"), &err),
-			&err);
+		require(o, once_finish(a, r->verdict == REVIEW_DONE, &err), &err);
 	} else {
+		(void)fprintf(stderr,
+			"inboxctl once: not started, because of an earlier start with this key\n");
 		explain_commits(o);
 		if (o->ctl.json)
 			(void)printf("{\"outcome\": \"%s\", \"committed_at\": \"%s\"}\n",
@@ -463,34 +465,55 @@ static void keep_session(struct once *o)
 	o->ctl.db = o->attempt.db = db;
 }
 
-/* Behind a pooler, the alarm ends this process, and so its sessions, before its lease is over. */
-static void extend_lease(struct once *o, uint64_t *due_ms)
+static void on_alarm(int number)
 {
+	static const char text[] = "inboxctl once: the pooler has not answered for the lease of "
+				   "the job, so the job is ended\n";
+	(void)!write(STDERR_FILENO, text, sizeof text - 1);
+	_exit(BY_SIGNAL + number);
+}
+
+/* Behind a pooler, the alarm ends this process, and so its sessions, before its lease is over. */
+static void set_alarm(const struct once *o)
+{
+	(void)signal(SIGALRM, on_alarm);
+	(void)alarm((unsigned)clock_left_ms(o->extended_ms + ONCE_LEASE_MS - 3000) / 1000 + 1);
+}
+
+static void extend_lease(struct once *o)
+{
+	struct pollfd answer = {.fd = db_conn_fd(o->attempt.db), .events = POLLIN};
 	struct err err;
-	const uint64_t now_ms = clock_ms();
-	if (!proxy_is_pooled(o->sockets.proxy) || now_ms < *due_ms)
+	if (o->is_extending && (answer.fd < 0 || poll(&answer, 1, 0) > 0)) {
+		o->is_extending = false;
+		if (once_await(&o->attempt, &err) == RC_OK)
+			set_alarm(o);
+		else
+			keep_session(o);
+	}
+	if (!proxy_is_pooled(o->sockets.proxy) || o->is_extending ||
+		clock_ms() < o->extended_ms + ONCE_LEASE_MS / 10)
 		return;
-	if (*due_ms == 0)
-		(void)alarm(ONCE_LEASE_MS / 2000);
-	*due_ms = now_ms + ONCE_LEASE_MS / 10;
-	keep_session(o);
-	if (once_extend(&o->attempt, &err) == RC_OK)
-		(void)alarm((unsigned)clock_left_ms(now_ms + ONCE_LEASE_MS - 2000) / 1000 + 1);
+	o->extended_ms = clock_ms();
+	o->is_extending = true;
+	once_extend(&o->attempt);
 }
 
 /* Serves the job until it has ended, and its statements too.  Returns its exit code. */
 static int serve_real(struct once *o, pid_t pid)
 {
 	struct sockets *s = &o->sockets;
-	uint64_t due_ms = 0;
 	int status = 0;
+	o->extended_ms = clock_ms();
+	if (proxy_is_pooled(s->proxy))
+		set_alarm(o);
 	while (stop_signal == 0 && waitpid(pid, &status, WNOHANG) != pid) {
-		extend_lease(o, &due_ms);
+		extend_lease(o);
 		(void)move(s, WATCH_MS);
 	}
-	(void)move(s, 0);
+	proxy_finish(s->proxy);
 	while (stop_signal == 0 && WIFEXITED(status) && !proxy_is_quiet(s->proxy)) {
-		extend_lease(o, &due_ms);
+		extend_lease(o);
 		(void)move(s, WATCH_MS);
 	}
 	if (stop_signal != 0)
@@ -547,6 +570,8 @@ static bool run_real(struct once *o)
 	const bool is_certain = proxy_end(s->proxy, code == 0);
 	const struct relay_report *report = proxy_report(s->proxy);
 	warn_of_mistakes(report, code == 0);
+	if (o->is_extending)
+		(void)!once_await(a, &err);
 	keep_session(o);
 	if (code != 0 || report->reason != NULL)
 		fail_real(o, code, is_certain);
@@ -560,6 +585,25 @@ static bool run_real(struct once *o)
 
 /* ---- the command ----------------------------------------------------------------------------- */
 
+/* This never runs the job, because the key may be mistyped, or be that of another day. */
+static int resolve_as_done(struct once *o)
+{
+	const struct review *r = &o->attempt.review;
+	struct err err;
+	if (once_review(&o->attempt, &err) != RC_OK)
+		fail_to_claim(o, &err);
+	const bool is_open = r->verdict != REVIEW_BUSY && r->committed_at[0] != '\0';
+	if (is_open)
+		require(o, once_finish(&o->attempt, true, &err), &err);
+	sockets_close(&o->sockets);
+	if (!is_open)
+		ctl_fail(&o->ctl, CTL_NO,
+			"there is nothing to resolve: the job with this key is running, is done, "
+			"or has committed nothing");
+	(void)puts(o->ctl.json ? "{\"outcome\": \"done\"}" : "the job counts as done");
+	return EX_OK;
+}
+
 static void check_word(
 	struct once *o, const char *option, const char *value, const char *a, const char *b)
 {
@@ -572,7 +616,8 @@ static int run(struct ctl *ctl)
 	struct once *o = (struct once *)ctl;
 	if (o->consumer == NULL || o->key == NULL)
 		ctl_fail(ctl, EX_USAGE, "--consumer and --key are required");
-	if ((o->sql_path != NULL) == (ctl->n_operands != 0))
+	const bool only_resolves = is(o->resolve, "done");
+	if ((o->sql_path != NULL) == (ctl->n_operands != 0) && !only_resolves)
 		ctl_fail(ctl, EX_USAGE, "it takes either --sql FILE or -- COMMAND");
 	check_word(o, "commit", o->commit, "at_end", "real");
 	check_word(o, "interrupted", o->interrupted, "ask", "retry");
@@ -583,12 +628,15 @@ static int run(struct ctl *ctl)
 		ctl_fail(ctl, EX_DATAERR, "%s has a NUL byte: it must be text in UTF-8",
 			o->sql_path);
 	(void)signal(SIGPIPE, SIG_IGN);
-	const bool is_real = o->sockets.has_proxy_only = is(o->commit, "real");
+	const bool is_real = o->sockets.has_proxy_only = is(o->commit, "real") || only_resolves;
 	o->attempt = (struct once_attempt){.consumer = o->consumer,
 		.key = o->key,
+		.person = ctl->person,
 		.fingerprint = o->fingerprint,
 		.repeats = is(o->interrupted, "retry")};
 	open_session(o);
+	if (only_resolves)
+		return resolve_as_done(o);
 	o->loan = (struct relay_loan){.isolation = (enum isolation)db_default_isolation(ctl->db),
 		.patience_ms = PATIENCE_MS};
 	bool is_new = is_real ? run_real(o) : claim(o) && run_job(o);

@@ -8,20 +8,34 @@
 #define OF_JOB " FROM @.find_job($1, $2) j"
 #define JOB(a) value_text((a)->consumer), value_text((a)->key)
 
-static enum rc call(struct once_attempt *a, const char *sql, size_t n, const struct db_value *args,
-	struct db_result **ret, struct err *err)
+static void send_call(struct once_attempt *a, const char *sql, size_t n,
+	const struct db_value *args, struct db_result **ret)
 {
 	db_queue_begin(a->db);
+	db_queue(a->db,
+		"SELECT pg_catalog.set_config('synchronous_commit', $1, true), "
+		"pg_catalog.set_config('inboxd.user', $2, true)",
+		VALUES(value_text(a->synchronous_commit), value_text(a->person)), true, NULL);
 	db_queue(a->db, db_sql(a->db, sql), n, args, true, ret);
-	db_queue(a->db, "SELECT pg_catalog.set_config('synchronous_commit', $1, true)",
-		VALUES(value_text(a->synchronous_commit)), true, NULL);
 	db_queue_commit(a->db);
-	const enum rc rc = db_run(a->db, err);
+	db_sync(a->db);
+}
+
+enum rc once_await(struct once_attempt *a, struct err *err)
+{
+	const enum rc rc = db_sync_end(a->db, err);
 	if (db_tx_state(a->db) == DB_TX_FAILED) {
 		db_queue_rollback(a->db);
 		(void)!db_run(a->db, &(struct err){0});
 	}
 	return rc;
+}
+
+static enum rc call(struct once_attempt *a, const char *sql, size_t n, const struct db_value *args,
+	struct db_result **ret, struct err *err)
+{
+	send_call(a, sql, n, args, ret);
+	return once_await(a, err);
 }
 
 enum rc once_review(struct once_attempt *a, struct err *err)
@@ -53,10 +67,10 @@ enum rc once_begin(struct once_attempt *a, int backend, struct err *err)
 	return RC_OK;
 }
 
-enum rc once_extend(struct once_attempt *a, struct err *err)
+void once_extend(struct once_attempt *a)
 {
-	return call(a, "SELECT @.extend_job($1, $2)",
-		VALUES(VALUE_INT(a->token), VALUE_INT(ONCE_LEASE_MS)), NULL, err);
+	send_call(a, "SELECT @.extend_job($1, $2)",
+		VALUES(VALUE_INT(a->token), VALUE_INT(ONCE_LEASE_MS)), NULL);
 }
 
 enum rc once_end(struct once_attempt *a, enum host_ending ending, struct err *err)

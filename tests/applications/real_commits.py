@@ -10,24 +10,12 @@ fail   commits "fail", sends "failing", and raises an exception
 again  commits "again", and asks for a retry the first time
 pid    commits "pid N" with its process id
 """
-import os
 import re
 import uuid
 
 from stage import Stage
 
 ROUTES = "route: header:kind\nroutes: {atomic: {commit: at_end}, '#': {commit: real}}\n"
-POOLER = """[databases]
-{PGDATABASE} = host={PGHOST} port={PGPORT} user={PGUSER} password={PGPASSWORD}
-[pgbouncer]
-listen_addr = 127.0.0.1
-listen_port = {port}
-unix_socket_dir =
-auth_type = any
-pool_mode = transaction
-server_round_robin = 1
-ignore_startup_parameters = extra_float_digits,options
-"""
 
 
 class RealCommits:
@@ -130,14 +118,10 @@ class RealCommits:
         self.check_all()
 
     def test_behind_a_pooler_in_transaction_mode(self):
-        stage, port = self.stage, self.stage.reserve_port()
-        path = stage.directory / "pgbouncer.ini"
-        path.write_text(POOLER.format(port=port, **stage.libpq_variables()))
-        pooler = stage.spawn("/usr/sbin/pgbouncer", *(["-u", "nobody"] if os.getuid() == 0 else []), path)
-        pooler.wait_for(lambda: "process up" in pooler.log())
+        stage = self.stage
         stage.environment["POOLED"] = "yes"
         self.start("commit: real\nworkers: 2\nretry: {immediate: 0, delays: [100ms]}\n",
-                   database={"conninfo": stage.conninfo(host="127.0.0.1", port=port), "prepared_statements": False})
+                   database={"conninfo": stage.start_pooler(), "prepared_statements": False})
         self.check_all()
 
     def test_one_program_serves_routes_of_both_kinds(self):

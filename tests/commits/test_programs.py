@@ -248,6 +248,23 @@ if attempt == 1: end('retry')""")
                     wrong="say(inboxd='publish', publish=[{'body': '', 'properties': {'colour': 1}}]); commit()")
         self.assertEqual([self.fate("cut"), self.fate("wrong")], [("failed+", ["1"])] * 2)
 
+    def test_writes_without_a_commit_are_never_committed_by_inboxd(self):
+        self.site.sql("CREATE FUNCTION w() RETURNS void LANGUAGE sql AS $$INSERT INTO t VALUES ('hidden', '')$$")
+        self.start(route="property:type", routes={"real": {"commit": "real"}, "atomic": {"commit": "at_end"}})
+        self.handle(real1="sql('SELECT w()'); end('reject')")
+        self.handle(real2="commit(); sql('SELECT w()')")
+        self.handle(atomic="db.rollback(); commit('')")
+        self.assertEqual([self.values(key) for key in ("hidden", "real2", "atomic")], [[], ["1"], [""]])
+        self.assertIn("had not committed", self.daemon.log())
+
+    def test_a_lost_session_is_an_interruption_and_an_idle_worker_is_not_lost(self):
+        administer(f"ALTER ROLE {self.role} SET idle_session_timeout = '3s'")
+        self.start(role=self.role)
+        self.handle(k="sql('SELECT pg_sleep(3.2)'); commit(sql('SELECT state FROM messaging.in_progress JOIN "
+                      "pg_stat_activity ON pid = backend'))\ntry: sql('SELECT pg_terminate_backend(pg_backend_pid())')"
+                      "\nfinally: end('error')")
+        self.assertEqual(self.fate("k"), ("unresolved+", ["[('idle',)]"]))
+
     def test_try_commits_nothing(self):
         self.site.ctl("try", "c", "-", input=json.dumps({"properties": {"message_id": "k"}, "body": "commit()"}))
         self.assertEqual((self.values("k"), self.site.value("SELECT is_called FROM t_id_seq")), ([], True))
@@ -276,3 +293,19 @@ class Once(Case):
                 self.once(key, "commit(2)", *options)
                 self.assertEqual(self.fate(key), ("done", values))
         self.assert_no_trace()
+        self.assertIn("nothing to resolve", self.once("new", "commit()", "--resolve", "done", status=1))
+        self.assertEqual(self.fate("new"), ("", []))
+        self.assertIn("has not committed", self.once("open", "sql(\"SELECT messaging.publish('', 'out', 'x')\")"))
+
+    def test_a_job_may_fill_the_pool_and_keeps_the_ids_of_its_messages(self):
+        site = self.site
+        site.configure({"database": {"conninfo": site.start_pooler(size=2), "prepared_statements": False},
+                        "consumers": {"c": {"queue": "q", "handler": "sql", "options": {"statement": "SELECT"}}}})
+        job = """
+sql("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; SELECT messaging.publish('', 'out', 'a')")
+other = psycopg2.connect(''); write(on=other); time.sleep(%d); other.commit(); db.commit()
+db.autocommit = True; sql("BEGIN; SELECT messaging.publish('', 'out', 'b'); COMMIT"); end('retry')"""
+        for seconds in 4, 0:
+            site.ctl("once", "--consumer", "jobs", "--key", "k", "--commit", "real", "--", *PROGRAM, input=job % seconds,
+                     status=75)
+        self.assertEqual(site.sql("SELECT count(*), count(DISTINCT properties) FROM messaging.outbox"), [(4, 2)])

@@ -18,6 +18,19 @@ from .builds import present
 from .processes import Process, children, run, wait_for
 from .servers import administer, connect, console, postgres_program, query
 
+POOLER = """[databases]
+{PGDATABASE} = host={PGHOST} port={PGPORT} user={PGUSER} password={PGPASSWORD}
+[pgbouncer]
+listen_addr = 127.0.0.1
+listen_port = {port}
+unix_socket_dir =
+default_pool_size = {size}
+auth_type = any
+pool_mode = transaction
+server_round_robin = 1
+ignore_startup_parameters = extra_float_digits,options
+"""
+
 
 class Daemon(Process):
     """Controls a running inboxd.  Its `ctl` runs inboxctl with the daemon's build and configuration."""
@@ -120,6 +133,14 @@ class Site(contextlib.ExitStack):
         """Lets psql execute a script as the owner."""
         return run([postgres_program("psql"), "-Xq", "-v", "ON_ERROR_STOP=1", "-d", self.conninfo()], status,
                    input=script, encoding="utf-8")
+
+    def start_pooler(self, size=20):
+        """Starts PgBouncer in transaction mode, and returns the owner's conninfo for it."""
+        port, path = self.reserve_port(), self.directory / "pgbouncer.ini"
+        path.write_text(POOLER.format(port=port, size=size, **self.libpq_variables()))
+        pooler = self.spawn("/usr/sbin/pgbouncer", *(["-u", "nobody"] if os.getuid() == 0 else []), path)
+        pooler.wait_for(lambda: "process up" in pooler.log())
+        return self.conninfo(host="127.0.0.1", port=port)
 
     # ---- the broker
 

@@ -172,7 +172,8 @@ static int32_t check_outside(const struct inboxd_host *host, struct inboxd_call 
 		host->omit_entry(call, "collect");
 	if (is_outside && host->consumer_option(call, "commit") != INBOXD_COMMIT_AT_END)
 		return host->bad_option(call, "outside",
-			"it cannot be combined with `commit: real`: remove one of the two");
+			"this program has `commit: real`, perhaps in another route: remove one of "
+			"the two");
 	const bool is_idempotent = host->option_number(call, "idempotent") == 1;
 	if (is_idempotent && !is_outside)
 		return host->bad_option(call, "idempotent", "it needs `outside: true`");

@@ -68,7 +68,7 @@ int32_t real_end(struct exec *x, bool is_good)
 {
 	struct proxy *proxy = x->sockets.proxy;
 	const struct relay_report *report = proxy_report(proxy);
-	proxy_move(proxy);
+	proxy_finish(proxy);
 	const bool is_quiet = await_quiet(x, is_good ? x->until_ms : clock_ms() + CANCEL_AFTER_MS);
 	if (!is_quiet) {
 		proxy_cancel(proxy);
@@ -80,6 +80,8 @@ int32_t real_end(struct exec *x, bool is_good)
 	const bool is_done =
 		is_good && is_quiet && report->reason == NULL && x->publish_result == INBOXD_DONE;
 	x->is_interrupted |= !proxy_end(proxy, is_done) || (is_good && !is_quiet);
+	if (report->has_changed)
+		x->life = LIFE_ROLLED_BACK;
 	if (x->publish_result != INBOXD_DONE)
 		return x->publish_result;
 	if (report->reason != NULL)

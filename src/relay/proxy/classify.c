@@ -103,6 +103,7 @@ static void add_shape(struct shape *all, struct shape next)
 		(next.control == CONTROL_ROLLBACK && !has_ended && all->control != CONTROL_UNKNOWN))
 		all->control = next.control;
 	all->work = all->work != WORK_NONE || next.work != WORK_NONE ? WORK_PLAIN : WORK_NONE;
+	all->has_several = true;
 	all->acts_at_commit |= next.acts_at_commit;
 	all->changes_session |= next.changes_session;
 }

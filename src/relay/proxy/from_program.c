@@ -42,9 +42,8 @@ static bool before_statement(struct link *l, struct shape s)
 		return false;
 	if (s.control == CONTROL_UNKNOWN || (s.work == WORK_ALONE && l->state == 'I'))
 		mark_separately(l);
-	else if (s.control == CONTROL_NONE &&
-		(l->state == 'I' ? s.work == WORK_PLAIN : s.work != WORK_NONE))
-		cause_for_transaction(l);
+	cause_for_transaction(l, s);
+	l->transaction.is_asked = false;
 	l->transaction.has_work |= s.work != WORK_NONE || s.control == CONTROL_UNKNOWN;
 	l->transaction.acts_at_commit |= s.acts_at_commit;
 	l->proxy->report.has_executed |= l->transaction.has_work;

@@ -134,9 +134,9 @@ static void note_tag(struct link *l, struct bytes tag)
 	const bool is_rollback = bytes_match(tag, "ROLLBACK");
 	if (bytes_match(tag, "INSERT *") || bytes_match(tag, "UPDATE *") ||
 		bytes_match(tag, "DELETE *") || bytes_match(tag, "MERGE *"))
-		l->transaction.has_changed_rows |= memcmp(tag.data + tag.size - 2, " 0", 2) != 0;
+		l->transaction.has_written |= memcmp(tag.data + tag.size - 2, " 0", 2) != 0;
 	else if (is_rollback || bytes_match(tag, "COMMIT"))
-		l->transaction.has_changed_rows = false;
+		l->transaction.has_written = false;
 	if (is_rollback || bytes_match(tag, "RESET") || bytes_match(tag, "DISCARD ALL"))
 		l->has_cause = false;
 	report->is_error_last = false;
@@ -163,7 +163,9 @@ static void take_own_row(struct link *l, struct bytes body, enum owner owner)
 		l->transaction.has_mark |= is_true;
 	} else if (owner == OWNER_PUBLISH) {
 		l->proxy->has_published = is_true;
-		l->transaction.has_changed_rows |= is_true;
+		l->transaction.has_written |= is_true;
+	} else if (owner == OWNER_WRITTEN) {
+		l->transaction.has_written = is_true;
 	} else if (owner == OWNER_SETTING && first != NULL) {
 		AUTO(free) char *value = next_value(&row);
 		dict_put(&l->handover.values[l->side], first, value);

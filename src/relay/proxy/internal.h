@@ -33,7 +33,7 @@ struct shape {
 		WORK_PLAIN,    /* The text behaves the same between BEGIN and COMMIT. */
 		WORK_ALONE,    /* Outside a block the text may commit by itself, as CALL does. */
 	} work;
-	bool has_chain, is_copy;
+	bool has_chain, is_copy, has_several;
 	bool acts_at_commit;  /* NOTIFY and cursors WITH HOLD get no transaction id before that. */
 	bool names_read_only; /* The transaction may be unable to write a mark. */
 	bool changes_session; /* The text may change settings or prepared statements. */
@@ -54,6 +54,7 @@ enum owner {
 	OWNER_QUIET, /* The program gets nothing of this answer, nor of the following ones. */
 	OWNER_PUBLISH,
 	OWNER_SETTING,
+	OWNER_WRITTEN,
 };
 
 struct request {
@@ -120,8 +121,10 @@ struct link {
 
 	char state; /* Holds 'I', 'T' or 'E', as in ReadyForQuery. */
 	struct {
-		bool has_work; /* A statement has run since the last call of mark_commit. */
-		bool has_changed_rows, acts_at_commit;
+		bool has_work;    /* A statement has run since the last call of mark_commit. */
+		bool has_written; /* A command tag or link_ask_if_written has shown a write. */
+		bool is_asked;    /* No statement has run since link_ask_if_written. */
+		bool acts_at_commit;
 		bool is_older; /* The snapshot may be older than the attempt. */
 		bool has_mark;
 	} transaction;
@@ -146,8 +149,9 @@ struct proxy {
 	const char *attempt, *cause;
 	struct buf cause_base64;
 	uint64_t n_published;
+	bool is_finishing;
 	bool has_published;    /* The open transaction of a link has taken the last message. */
-	bool has_lost_answers; /* A link has closed while the server was working. */
+	bool has_lost_answers; /* A session has ended, or was closed while it was working. */
 	struct relay_report report;
 	struct buf reason, failed_statement, failed_error;
 };
@@ -195,12 +199,14 @@ void proxy_fail(struct proxy *p, const char *doing, struct bytes sqlstate, struc
 void own_statements_init(struct proxy *p);
 /* Adds the mark to a transaction that is about to commit.  Returns false if the link must wait. */
 bool mark_in_transaction(struct link *l);
+/* Asks whether the open transaction of an idle link has written, unless that is known. */
+void link_ask_if_written(struct link *l);
 /* Commits the mark in another session.  After a failure the link is over. */
 void mark_separately(struct link *l);
 /* Tells the SQL function publish about the attempt: for the session, or behind a pooler for the
  * transaction.  cause_for_session returns false if the link must wait. */
 bool cause_for_session(struct link *l);
-void cause_for_transaction(struct link *l);
+void cause_for_transaction(struct link *l, struct shape next);
 void publish_in_transaction(struct link *l, struct bytes envelope, struct bytes body);
 void publish_separately(struct proxy *p, struct bytes envelope, struct bytes body);
 

@@ -186,7 +186,7 @@ bool mark_in_transaction(struct link *l)
 		l->transaction.acts_at_commit;
 	/* A change of a foreign table gets no transaction id. */
 	const struct bytes args[] = {bytes_str(l->proxy->attempt),
-		boolean(l->transaction.acts_at_commit || l->transaction.has_changed_rows),
+		boolean(l->transaction.acts_at_commit || l->transaction.has_written),
 		boolean(may_decline)};
 	if (is_foreign)
 		link_execute(l, "SELECT CASE WHEN NOT ($1 OR " HAS_WRITTEN ") THEN false END", 1,
@@ -197,6 +197,16 @@ bool mark_in_transaction(struct link *l)
 	if (may_decline)
 		link_wait(l);
 	return !may_decline;
+}
+
+void link_ask_if_written(struct link *l)
+{
+	if (l->state != 'T' || l->side != SIDE_SESSION || !link_is_idle(l) ||
+		!l->transaction.has_work || l->transaction.has_written || l->transaction.is_asked)
+		return;
+	l->transaction.is_asked = true;
+	link_execute(l, "SELECT " HAS_WRITTEN, 0, NULL, OWNER_WRITTEN);
+	link_send(l, 'S', bytes_str(""), OWNER_QUIET);
 }
 
 bool cause_for_session(struct link *l)
@@ -213,14 +223,23 @@ bool cause_for_session(struct link *l)
 	return false;
 }
 
-void cause_for_transaction(struct link *l)
+/* A Query with several statements may begin with its isolation level, so it needs SET. */
+void cause_for_transaction(struct link *l, struct shape next)
 {
-	const struct bytes cause = buf_bytes(&l->proxy->cause_base64);
-	if (cause.size == 0 || !l->proxy->is_pooled || l->has_cause || l->state == 'E')
+	struct proxy *p = l->proxy;
+	const struct bytes cause = buf_bytes(&p->cause_base64);
+	if (cause.size == 0 || !p->is_pooled || l->has_cause || l->state == 'E' ||
+		(l->state == 'I' ? next.work != WORK_PLAIN : next.work == WORK_NONE))
 		return;
-	link_execute(l, "SELECT pg_catalog.set_config('inboxd.attempt', $1, true)", 1, &cause,
-		OWNER_PROXY);
 	l->has_cause = true;
+	if (next.has_several) {
+		AUTO(free) char *sql =
+			xasprintf("SET LOCAL inboxd.attempt = '%s'", buf_str(&p->cause_base64));
+		link_execute(l, sql, 0, NULL, OWNER_PROXY);
+	} else {
+		link_execute(l, "SELECT pg_catalog.set_config('inboxd.attempt', $1, true)", 1,
+			&cause, OWNER_PROXY);
+	}
 }
 
 void publish_in_transaction(struct link *l, struct bytes envelope, struct bytes body)

@@ -62,13 +62,14 @@ static void endpoint_done(struct endpoint *e)
 static void report_transaction(struct link *l)
 {
 	struct relay_report *report = &l->proxy->report;
-	report->has_left_open |= l->is_used && l->state == 'T' && l->transaction.has_changed_rows;
+	report->has_left_open |= l->is_used && l->state == 'T' && l->transaction.has_written;
 	report->has_left_failed |= l->is_used && l->state == 'E';
 }
 
 static void close_link(struct proxy *p, struct link *l)
 {
-	p->has_lost_answers |= l->is_used && count_requests(l) != 0 && !l->is_copying;
+	p->has_lost_answers |= l->is_used &&
+		(server_of(l)->is_closed || (count_requests(l) != 0 && !l->is_copying));
 	report_transaction(l);
 	/* The Terminate of PQfinish must not become a part of a message that is half written. */
 	if (queue_size(&l->servers[SIDE_SESSION].out) != 0)
@@ -110,6 +111,8 @@ static void run_link(struct proxy *p, struct link *l)
 	l->is_over |= server_of(l)->is_closed;
 	do {
 		link_take_requests(l);
+		if (l->is_used && !l->is_over && (p->is_finishing || l->client.is_closed))
+			link_ask_if_written(l);
 		before = queue_size(&server_of(l)->out);
 		write_to(server_of(l));
 	} while (before >= PROXY_OUT_MAX && queue_size(&server_of(l)->out) < PROXY_OUT_MAX);
@@ -245,6 +248,7 @@ bool proxy_is_pooled(const struct proxy *p)
 static void set_attempt(struct proxy *p, const char *name, const char *cause)
 {
 	struct link *l;
+	p->is_finishing = false;
 	p->attempt = name;
 	p->cause = cause;
 	p->has_had_cause |= cause != NULL;
@@ -285,17 +289,16 @@ static void await_answers(struct link *l, uint64_t until_ms)
 			bytes_str("the session has not answered"));
 }
 
-/* Drivers open a transaction for a read, and roll it back later, so it must not get the message. */
+/* Only the connection that was used last can be the sender's.  Drivers open a transaction for a
+ * read, and roll it back later, so such a transaction must not get the message. */
 void proxy_publish(struct proxy *p, struct bytes envelope, struct bytes body, uint64_t until_ms)
 {
-	struct link *l;
+	struct link *l = p->links;
 	p->has_published = false;
-	DL_FOREACH (p->links, l) {
-		if (!p->has_published && l->is_used && l->state == 'T' && l->transaction.has_work &&
-			link_is_idle(l) && !l->is_elsewhere && !l->has_other_user) {
-			publish_in_transaction(l, envelope, body);
-			await_answers(l, until_ms);
-		}
+	if (l != NULL && l->is_used && l->state == 'T' && l->transaction.has_work &&
+		link_is_idle(l) && !l->is_elsewhere && !l->has_other_user) {
+		publish_in_transaction(l, envelope, body);
+		await_answers(l, until_ms);
 	}
 	if (!p->has_published && p->report.reason == NULL)
 		publish_separately(p, envelope, body);
@@ -303,6 +306,12 @@ void proxy_publish(struct proxy *p, struct bytes envelope, struct bytes body, ui
 	p->report.has_executed = true;
 	if (!p->is_moving)
 		run_links(p);
+}
+
+void proxy_finish(struct proxy *p)
+{
+	p->is_finishing = true;
+	proxy_move(p);
 }
 
 /* A program may have stopped reading a result for good. */
@@ -330,13 +339,10 @@ bool proxy_end(struct proxy *p, bool is_good)
 	struct link *l, *next;
 	DL_FOREACH_SAFE (p->links, l, next) {
 		report_transaction(l);
-		if (is_good || !l->is_used)
-			continue;
-		if (!link_is_idle(l)) {
+		if (!is_good && l->is_used &&
+			(!link_is_idle(l) || (l->state == 'T' && l->transaction.has_written))) {
+			p->report.has_changed = true;
 			close_link(p, l);
-		} else if (l->state != 'I' && l->transaction.has_work) {
-			link_query(l, "ROLLBACK AND CHAIN", OWNER_QUIET);
-			memset(&l->transaction, 0, sizeof l->transaction);
 		}
 	}
 	set_attempt(p, NULL, NULL);

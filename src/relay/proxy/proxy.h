@@ -56,16 +56,19 @@ void proxy_begin(struct proxy *p, const char *name, const char *cause);
  * at once.  `envelope` is JSON for publish_for_program.  A failure becomes the report's reason. */
 void proxy_publish(struct proxy *p, struct bytes envelope, struct bytes body, uint64_t until_ms);
 
+/* The program has ended its work.  From now on, open transactions are asked whether they have
+ * written. */
+void proxy_finish(struct proxy *p);
 /* Returns whether all statements that began during the attempt have ended. */
 bool proxy_is_quiet(const struct proxy *p);
 void proxy_cancel(struct proxy *p);
 
-/* Unless is_good, it closes the connections that are busy, and rolls back open transactions.
- * Returns false if a statement of the attempt may still be running at the server. */
+/* Unless is_good, it closes the connections that are busy or have uncommitted writes.  Returns
+ * false if a session was lost, or a statement of the attempt may still be running at the server. */
 bool proxy_end(struct proxy *p, bool is_good);
 
 /* Of the report, only `reason` and the members about errors, statements and connections are used.
- */
+ * has_changed says that proxy_end has closed a connection. */
 const struct relay_report *proxy_report(const struct proxy *p);
 bool proxy_last_failure(
 	const struct proxy *p, struct bytes *ret_statement, struct bytes *ret_error);

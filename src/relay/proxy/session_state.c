@@ -201,8 +201,11 @@ void state_hand_over(struct link *l)
 {
 	struct handover *h = &l->handover;
 	struct proxy *p = l->proxy;
+	link_ask_if_written(l);
+	if (l->is_waiting)
+		return;
 	h->was_in_block |= l->state != 'I';
-	if (l->side == SIDE_SESSION && l->state == 'T' && l->transaction.has_changed_rows) {
+	if (l->side == SIDE_SESSION && l->state == 'T' && l->transaction.has_written) {
 		link_refuse(l, "25000",
 			"a transaction that has written cannot go on in a message with commit: "
 			"at_end");

@@ -138,11 +138,12 @@ function consumersView(rows, query) {
 const STATES = ['waiting', 'failed', 'mismatch', 'unresolved', 'delayed', 'discarded'];
 const ACTIONS = [
   { name: 'retry', verb: 'Retry', done: 'Retried', states: ['waiting', 'failed', 'delayed'],
-    effect: 'The handler runs again now.' },
+    effect: 'The handler runs again now. If it has committed work, that work is repeated.' },
   { name: 'resolve-done', verb: 'Resolve as done', done: 'Resolved', states: ['unresolved'],
-    effect: 'You confirm that the effect outside has happened. If it has not, it never will.' },
+    effect: 'You confirm that the effect outside has happened, or that the committed work is complete.' +
+      ' What is missing stays missing.' },
   { name: 'resolve-again', verb: 'Call again', done: 'Resolved', states: ['unresolved'],
-    effect: 'You confirm that the effect outside has not happened. If it has, it happens twice.' },
+    effect: 'The call or the program runs again. An effect that has happened, and committed work, happen twice.' },
   { name: 'discard', verb: 'Discard', done: 'Discarded', states: STATES.slice(0, -1),
     effect: 'The work is not done, and messages that wait behind go on. You can restore until the retention is over.' },
   { name: 'restore', verb: 'Restore', done: 'Restored', states: ['discarded'],
