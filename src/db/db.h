@@ -148,9 +148,9 @@ const char *db_conn_schema_name(const struct db_conn *c);
 const char *db_sql(struct db_conn *c, const char *text);
 /* The server's process; 0 behind a pooler, where each transaction may have another one. */
 int db_conn_backend(const struct db_conn *c);
-/* Opens another session with the same server and login, but with none of our settings.  parameters
+/* Begins another session with the same server and login, but with none of our settings.  parameters
  * has names and values for libpq in turn, and ends with NULL; `options` follow the configured ones.
- * The error text of a failed login has its SQLSTATE. */
+ * PQconnectPoll completes the login. */
 struct pg_conn *db_open_for_program(const struct db_conn *c, const struct config_database *database,
 	const char *const *parameters);
 

@@ -195,11 +195,8 @@ PGconn *db_open_for_program(const struct db_conn *c, const struct config_databas
 			buf_addf(&options, " %s", parameters[1]);
 	add_parameter(&p, "options", buf_str(&options));
 	add_parameter(&p, NULL, NULL);
-	PGconn *pg = PQconnectdbParams((const void *)p.names.data, (const void *)p.values.data, 0);
-	if (PQstatus(pg) != CONNECTION_OK && strstr(PQerrorMessage(pg), "FATAL:") != NULL) {
-		(void)PQsetErrorVerbosity(pg, PQERRORS_VERBOSE);
-		PQreset(pg);
-	}
+	PGconn *pg =
+		PQconnectStartParams((const void *)p.names.data, (const void *)p.values.data, 0);
 	explicit_bzero(password.data, password.cap);
 	buf_done(&p.names);
 	buf_done(&p.values);

@@ -265,6 +265,13 @@ if attempt == 1: end('retry')""")
                       "\nfinally: end('error')")
         self.assertEqual(self.fate("k"), ("unresolved+", ["[('idle',)]"]))
 
+    def test_a_login_has_the_notices_and_errors_of_the_server(self):
+        administer(f"ALTER ROLE {self.site.name} SET default_tablespace = missing")
+        self.start()
+        self.handle(k="import subprocess\nfor more in [], ['-d', 'absent']: "
+                      "commit(subprocess.run(['psql', '-Xc', '', *more], capture_output=True).stderr)")
+        self.assertRegex(str(self.values("k")), 'Tablespace "missing".*FATAL:  database "absent" does not exist')
+
     def test_try_commits_nothing(self):
         self.site.ctl("try", "c", "-", input=json.dumps({"properties": {"message_id": "k"}, "body": "commit()"}))
         self.assertEqual((self.values("k"), self.site.value("SELECT is_called FROM t_id_seq")), ([], True))

@@ -588,9 +588,9 @@ struct inboxd_host {
 
 	/* ---- 1.9: for the handler exec with `commit: real` ---------------------------- */
 
-	/* Logs in to the consumer's server, without inboxd's settings.  parameters has names and
-	 * values for libpq in turn, and ends with NULL.  Check PQstatus, and call PQfinish.  NULL
-	 * if no route of the handler has `commit: real`.
+	/* Begins a login to the consumer's server, without inboxd's settings.  parameters has names
+	 * and values for libpq in turn, and ends with NULL.  PQconnectPoll and PQfinish follow.
+	 * NULL if no route of the handler has `commit: real`.
 	 *
 	 * For such a route, handle runs without a transaction.  consumer_option "commit" gives
 	 * INBOXD_COMMIT_AT_END or INBOXD_COMMIT_REAL, and outside of a message those of all the

@@ -196,6 +196,8 @@ void link_refuse(struct link *l, const char *sqlstate, const char *text);
 #define PUBLISHING "write a message of the program to the outbox"
 void proxy_fail(struct proxy *p, const char *doing, struct bytes sqlstate, struct bytes text);
 
+/* Logs in to the server, and appends the notices of the login as messages.  Check PQstatus. */
+PGconn *proxy_open_session(struct proxy *p, const char *const *parameters, struct buf *notices);
 void own_statements_init(struct proxy *p);
 /* Adds the mark to a transaction that is about to commit.  Returns false if the link must wait. */
 bool mark_in_transaction(struct link *l);

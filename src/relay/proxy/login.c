@@ -83,7 +83,7 @@ static void refuse_as_server(struct link *l, const char *said)
 	link_refuse(l, sqlstate, text);
 }
 
-static void welcome(struct link *l)
+static void welcome(struct link *l, struct bytes notices)
 {
 	struct buf *out = &l->client.out.buf;
 	struct endpoint *server = server_of(l);
@@ -102,6 +102,7 @@ static void welcome(struct link *l)
 		abort();
 	memcpy(l->key, &backend, sizeof backend);
 	wire_add(out, 'K', bytes_of(l->key, sizeof l->key));
+	buf_add(out, notices.data, notices.size);
 	wire_ready(out, l->state);
 	l->proxy->report.has_connected = true;
 }
@@ -109,7 +110,7 @@ static void welcome(struct link *l)
 static void log_in(struct link *l, const struct startup *s)
 {
 	struct proxy *p = l->proxy;
-	AUTO(buf) struct buf options = {0};
+	AUTO(buf) struct buf options = {0}, notices = {0};
 	buf_add_str(&options, s->options != NULL ? s->options : "");
 	DICT_EACH (&s->settings, setting) {
 		if (!p->is_pooled)
@@ -118,14 +119,17 @@ static void log_in(struct link *l, const struct startup *s)
 	const char *const parameters[] = {"dbname", s->database, "application_name", s->application,
 		"client_encoding", s->encoding, "options", buf_str(&options), "gssencmode",
 		"disable", NULL};
-	l->pg = p->hooks.open_session(p->hooks.arg, parameters);
+	l->pg = proxy_open_session(p, parameters, &notices);
 	l->is_elsewhere = strcmp(s->database, p->database) != 0;
 	if (p->is_pooled && PQstatus(l->pg) == CONNECTION_OK)
 		set_behind_pooler(l->pg, &s->settings);
 	if (PQstatus(l->pg) == CONNECTION_OK)
-		welcome(l);
+		welcome(l, buf_bytes(&notices));
 	else
-		refuse_as_server(l, PQerrorMessage(l->pg));
+		refuse_as_server(l,
+			PQstatus(l->pg) == CONNECTION_BAD
+				? PQerrorMessage(l->pg)
+				: "the server has not completed the login within connect_timeout");
 }
 
 static void take_startup(struct link *l, uint32_t version, struct reader *in)

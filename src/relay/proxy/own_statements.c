@@ -3,14 +3,17 @@
 #include "relay/proxy/internal.h"
 
 #include "base/base64.h"
+#include "base/clock.h"
 #include "base/fd.h"
 
 #include <inttypes.h>
-#include <stdio.h>
+#include <poll.h>
 
 /* The unnamed statement and the unnamed portal belong to the program. */
 #define OWN "inboxd.own"
 #define WITH_NUL(literal) bytes_of(literal, sizeof(literal))
+
+enum { LOGIN_MOST_S = 600 }; /* Limits a login that has no connect_timeout. */
 
 /* ---- messages to the server ------------------------------------------------------------------ */
 
@@ -254,6 +257,47 @@ void publish_in_transaction(struct link *l, struct bytes envelope, struct bytes 
 
 /* ---- in the proxy's own session -------------------------------------------------------------- */
 
+static void keep_notice(void *notices, const PGresult *res)
+{
+	if (notices == NULL)
+		return;
+	const size_t begin = wire_begin(notices, 'N');
+	for (const char *field = "SVCMDHWFLR"; *field != '\0'; field++)
+		if (PQresultErrorField(res, *field) != NULL)
+			buf_addf(notices, "%c%s%c", *field, PQresultErrorField(res, *field), 0);
+	buf_add_byte(notices, 0);
+	wire_end(notices, begin);
+}
+
+static uint64_t login_deadline_ms(PGconn *pg)
+{
+	PQconninfoOption *options = PQconninfo(pg);
+	long seconds = 0;
+	for (const PQconninfoOption *o = options; o != NULL && o->keyword != NULL; o++)
+		if (strcmp(o->keyword, "connect_timeout") == 0 && o->val != NULL)
+			seconds = strtol(o->val, NULL, 10);
+	PQconninfoFree(options);
+	return clock_ms() + 1000 * (uint64_t)(seconds > 0 ? seconds : LOGIN_MOST_S);
+}
+
+PGconn *proxy_open_session(struct proxy *p, const char *const *parameters, struct buf *notices)
+{
+	PGconn *pg = p->hooks.open_session(p->hooks.arg, parameters);
+	const uint64_t until_ms = login_deadline_ms(pg);
+	PostgresPollingStatusType step = PGRES_POLLING_WRITING;
+	(void)PQsetErrorVerbosity(pg, PQERRORS_VERBOSE); /* The text then has the SQLSTATE. */
+	(void)PQsetNoticeReceiver(pg, keep_notice, notices);
+	while (step != PGRES_POLLING_OK && PQstatus(pg) != CONNECTION_BAD &&
+		clock_ms() < until_ms) {
+		struct pollfd fd = {.fd = PQsocket(pg),
+			.events = step == PGRES_POLLING_READING ? POLLIN : POLLOUT};
+		if (poll(&fd, 1, clock_left_ms(until_ms)) > 0)
+			step = PQconnectPoll(pg);
+	}
+	(void)PQsetNoticeReceiver(pg, keep_notice, NULL);
+	return pg;
+}
+
 /* Commits a mark and `more`.  A session that was lost while it was idle is opened again. */
 static bool commit_separately(struct proxy *p, int backend, const char *more, const char *doing)
 {
@@ -270,7 +314,7 @@ static bool commit_separately(struct proxy *p, int backend, const char *more, co
 	if (PQstatus(p->own) != CONNECTION_OK) {
 		PQclear(res);
 		PQfinish(p->own);
-		p->own = p->hooks.open_session(p->hooks.arg, parameters);
+		p->own = proxy_open_session(p, parameters, NULL);
 		res = PQstatus(p->own) == CONNECTION_OK ? PQexec(p->own, buf_str(&sql)) : NULL;
 	}
 	const bool is_good = PQresultStatus(res) == PGRES_COMMAND_OK;

@@ -16,7 +16,7 @@
 struct proxy;
 
 struct proxy_hooks {
-	/* Logs in to the server; see db_open_for_program. */
+	/* Begins a login to the server; see db_open_for_program. */
 	PGconn *(*open_session)(void *arg, const char *const *parameters);
 	/* Runs before the proxy acts on new input of the program, and may call proxy_publish. */
 	void (*before_input)(void *arg);
