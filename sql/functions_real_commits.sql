@@ -338,7 +338,8 @@ CREATE OR REPLACE FUNCTION @schema@.begin_job(
   p_name text, p_key text, p_fingerprint text, p_token bigint, p_lease_ms bigint, p_backend integer) RETURNS text
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 DECLARE
-  j record;
+  j    record := @schema@.find_job(p_name, p_key);
+  v_at timestamptz := (SELECT x.committed_at FROM @schema@.in_progress x WHERE x.consumer = j.consumer AND x.key = j.key);
 BEGIN
   IF NOT @schema@.claim(p_name, p_key, p_fingerprint) THEN
     RETURN NULL;
@@ -346,8 +347,8 @@ BEGIN
   PERFORM set_config('idle_session_timeout', '0', false) WHERE p_backend <> 0;
   j := @schema@.find_job(p_name, p_key);
   WITH claimed AS (DELETE FROM @schema@.inbox x WHERE x.consumer = j.consumer AND x.key = j.key RETURNING x.fingerprint)
-  INSERT INTO @schema@.in_progress (consumer, key, fingerprint, token, effect, began_at, backend, until)
-  SELECT j.consumer, j.key, c.fingerprint, p_token, 'none', now(), p_backend,
+  INSERT INTO @schema@.in_progress (consumer, key, fingerprint, token, effect, began_at, backend, committed_at, until)
+  SELECT j.consumer, j.key, c.fingerprint, p_token, 'none', now(), p_backend, v_at,
     clock_timestamp() + CASE p_backend WHEN 0 THEN p_lease_ms * interval '1 ms' ELSE interval '1 year' END
   FROM claimed c;
   RETURN concat_ws(':', j.consumer, p_token, encode(j.key, 'hex'));

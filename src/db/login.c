@@ -197,7 +197,8 @@ PGconn *db_open_for_program(const struct db_conn *c, const struct config_databas
 	add_parameter(&p, NULL, NULL);
 	PGconn *pg =
 		PQconnectStartParams((const void *)p.names.data, (const void *)p.values.data, 0);
-	explicit_bzero(password.data, password.cap);
+	if (password.data != NULL)
+		explicit_bzero(password.data, password.cap);
 	buf_done(&p.names);
 	buf_done(&p.values);
 	PQconninfoFree(own);

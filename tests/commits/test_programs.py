@@ -31,7 +31,8 @@ class Case(unittest.TestCase):
         options = {"command": PROGRAM + ["lines"] * self.is_long_running, "long_running": self.is_long_running,
                    "result": True}
         self.site.configure({"consumers": {"c": {
-            "queue": "q", "handler": "exec", "commit": "real", "workers": 1, "options": options, "breaker": {"failures": 1000},
+            "queue": "q", "handler": "exec", "commit": "real", "workers": 1, "options": options,
+                                                 "breaker": {"failures": 1000},
             "retry": {"immediate": 2, "delays": []}, **consumer}}}, role=role)
 
     def start(self, **consumer):
@@ -58,7 +59,8 @@ class Case(unittest.TestCase):
         return " ".join(states + ["done"] * self.site.count(f"messaging.inbox_view WHERE key = '{key}'")), self.values(key)
 
     def command(self, *words, key):
-        self.site.ctl("parked", *words, str(self.site.value("SELECT min(id) FROM messaging.parked_view WHERE key = %s", key)))
+        self.site.ctl("parked", *words,
+                      str(self.site.value("SELECT min(id) FROM messaging.parked_view WHERE key = %s", key)))
         self.settle()
 
     def assert_no_trace(self):
@@ -88,7 +90,8 @@ class Outcomes(Case):
         self.assertEqual(self.site.count("messaging.parked_view WHERE detail ~ '^work was committed, first at 2'"), 4)
         self.handle(error="commit('corrected')")
         self.command("retry", key="killed")
-        self.assertEqual([self.fate("error"), self.fate("killed")], [("failed+ mismatch", ["1"]), ("unresolved+", ["1"])])
+        self.assertEqual([self.fate("error"), self.fate("killed")],
+                         [("failed+ mismatch", ["1"]), ("unresolved+", ["1"])])
         self.command("retry", key="reject")
         self.command("retry", key="error")
         self.command("resolve", "done", key="killed")
@@ -127,7 +130,8 @@ class Outcomes(Case):
         self.handle(maintenance="db.autocommit = True; sql('VACUUM t'); sql('CREATE INDEX CONCURRENTLY ON t (key)'); "
                                 "sql('LISTEN c'); sql('NOTIFY c'); write(len(db.notifies))")
         self.assertEqual((site.value("TABLE counter"), site.value("SELECT n FROM invoices"), site.count("seen"),
-                          self.fate("log"), self.fate("maintenance")), (count, 119, 1, ("done", ["log"]), ("done", ["1"])))
+                          self.fate("log"), self.fate("maintenance")),
+                         (count, 119, 1, ("done", ["log"]), ("done", ["1"])))
         self.assert_no_trace()
 
 
@@ -170,7 +174,8 @@ class Sessions(Case):
         self.end_session_of_worker()
         self.site.sql("SELECT pg_advisory_unlock(1)")
         self.settle()
-        self.assertEqual((self.fate("k"), self.site.value("SELECT messaging.result('c', 'k')")), (("done", ["1", "1"]), "the result"))
+        self.assertEqual((self.fate("k"), self.site.value("SELECT messaging.result('c', 'k')")),
+                         (("done", ["1", "1"]), "the result"))
 
     def test_a_program_that_was_shut_out_cannot_commit_or_be_done(self):
         self.start()
@@ -228,7 +233,8 @@ for i, on in enumerate([db, other, db, db]):
 if attempt == 1: end('retry')""")
         self.daemon.wait_for(lambda: not self.site.count("messaging.outbox"), "the publisher")
         sent = [(body.decode(), properties.message_id) for _, properties, body in self.site.take("out")]
-        self.assertEqual(sorted(body for body, _ in set(sent)), ["after a read", "committed", "outside", *(f"sql {i}" for i in range(4))])
+        self.assertEqual(sorted(body for body, _ in set(sent)),
+                         ["after a read", "committed", "outside", *(f"sql {i}" for i in range(4))])
         self.assertEqual((len(sent), len({id for _, id in sent})), (14, 7))
         self.assert_no_trace()
 
@@ -236,7 +242,8 @@ if attempt == 1: end('retry')""")
         guest = self.site.role("_guest")
         administer(f"GRANT {guest} TO {self.site.name}")
         self.start()
-        changes = ["SELECT 1", "SELECT 1", "DEALLOCATE ALL", f"SET ROLE {guest}", "DEALLOCATE ALL", "SET search_path = ''",
+        changes = ["SELECT 1", "SELECT 1", "DEALLOCATE ALL", f"SET ROLE {guest}", "DEALLOCATE ALL",
+                   "SET search_path = ''",
                    "SET TRANSACTION READ ONLY"]
         for i, change in enumerate(changes):
             self.handle(**{f"k{i}": f"sql('RESET search_path'); write(); sql({change!r}); db.commit(); end('error')"})
@@ -292,11 +299,13 @@ class Once(Case):
                 ("asks", "commit(); end('retry')", 75, None, [], ["1", "2"]),
                 ("fails", "commit(); end('error')", 1, "has failed", ["--resolve", "again"], ["1", "2"]),
                 ("killed", "commit(); end('killed')", 137, "was interrupted", ["--resolve", "done"], ["1"]),
-                ("lost", "commit(); end('worker_killed')", -9, "was interrupted", ["--interrupted", "retry"], ["1", "2"])]:
+                ("lost", "commit(); end('worker_killed')", -9, "was interrupted", ["--interrupted", "retry"],
+                 ["1", "2"])]:
             with self.subTest(key):
                 self.once(key, first, status=status)
                 for way in ("at_end", "real") if barred else ():
-                    self.assertIn(barred + " after it had committed work", self.once(key, "commit(3)", "--commit", way, status=1))
+                    self.assertIn(barred + " after it had committed work",
+                                  self.once(key, "commit(3)", "--commit", way, status=1))
                 self.once(key, "commit(2)", *options)
                 self.assertEqual(self.fate(key), ("done", values))
         self.assert_no_trace()
@@ -313,6 +322,15 @@ sql("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; SELECT messaging.publish('', 
 other = psycopg2.connect(''); write(on=other); time.sleep(%d); other.commit(); db.commit()
 db.autocommit = True; sql("BEGIN; SELECT messaging.publish('', 'out', 'b'); COMMIT"); end('retry')"""
         for seconds in 4, 0:
-            site.ctl("once", "--consumer", "jobs", "--key", "k", "--commit", "real", "--", *PROGRAM, input=job % seconds,
+            site.ctl("once", "--consumer", "jobs", "--key", "k", "--commit", "real", "--", *PROGRAM,
+                     input=job % seconds,
                      status=75)
         self.assertEqual(site.sql("SELECT count(*), count(DISTINCT properties) FROM messaging.outbox"), [(4, 2)])
+
+    def test_a_job_writes_behind_a_pooler_in_session_mode(self):
+        site = self.site
+        administer(f"ALTER ROLE {site.name} SET default_transaction_read_only = on")
+        site.ctl("once", "--conninfo", site.start_pooler(mode="session"), "--consumer", "jobs", "--key", "k",
+                 "--commit",
+                 "real", "--", *PROGRAM, input="commit(); db.autocommit = True; sql('DISCARD ALL'); write()")
+        self.assertEqual(self.fate("k"), ("done", ["1", "1"]))

@@ -34,7 +34,8 @@ READS = ["SELECT count(*) FROM t", "SELECT 1 / 0", "SELEC 1", "SELECT 'a", "SELE
 CONTROLS = ["BEGIN", "BEGIN", "BEGIN ISOLATION LEVEL SERIALIZABLE", "BEGIN READ ONLY", "COMMIT", "COMMIT", "end",
             "COMMIT AND CHAIN", "COMMIT now", "ROLLBACK", "ROLLBACK AND CHAIN", "SAVEPOINT a", "ROLLBACK TO a",
             "RELEASE a"]
-WRITES = ["INSERT INTO t VALUES ({n})", "SELECT w({n})", "SELECT w({n})", "INSERT INTO t VALUES (7), (7)", "CALL p({n})",
+WRITES = ["INSERT INTO t VALUES ({n})", "SELECT w({n})", "SELECT w({n})", "INSERT INTO t VALUES (7), (7)",
+          "CALL p({n})",
           "DO $$BEGIN PERFORM w({n}); COMMIT; END$$", "DO $$BEGIN PERFORM w({n}); END$$", "VACUUM t", "EXECUTE s",
           "DECLARE h CURSOR WITH HOLD FOR SELECT w({n})", "DECLARE v CURSOR FOR SELECT w({n})", "FETCH v",
           "COPY t (n) FROM STDIN", "NOTIFY c", "EXPLAIN (ANALYZE, COSTS off, TIMING off, SUMMARY off, BUFFERS off) "

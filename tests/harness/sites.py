@@ -26,7 +26,7 @@ listen_port = {port}
 unix_socket_dir =
 default_pool_size = {size}
 auth_type = any
-pool_mode = transaction
+pool_mode = {mode}
 server_round_robin = 1
 ignore_startup_parameters = extra_float_digits,options
 """
@@ -134,10 +134,10 @@ class Site(contextlib.ExitStack):
         return run([postgres_program("psql"), "-Xq", "-v", "ON_ERROR_STOP=1", "-d", self.conninfo()], status,
                    input=script, encoding="utf-8")
 
-    def start_pooler(self, size=20):
-        """Starts PgBouncer in transaction mode, and returns the owner's conninfo for it."""
+    def start_pooler(self, size=20, mode="transaction"):
+        """Starts PgBouncer, and returns the owner's conninfo for it."""
         port, path = self.reserve_port(), self.directory / "pgbouncer.ini"
-        path.write_text(POOLER.format(port=port, size=size, **self.libpq_variables()))
+        path.write_text(POOLER.format(port=port, size=size, mode=mode, **self.libpq_variables()))
         pooler = self.spawn("/usr/sbin/pgbouncer", *(["-u", "nobody"] if os.getuid() == 0 else []), path)
         pooler.wait_for(lambda: "process up" in pooler.log())
         return self.conninfo(host="127.0.0.1", port=port)

@@ -3,6 +3,7 @@
  * cannot commit unnoticed: inside the proxy's transaction block, PostgreSQL refuses that. */
 #include "relay/proxy/internal.h"
 
+#include <ctype.h>
 #include <strings.h>
 
 static bool is_among(struct bytes word, const char *list)
@@ -15,12 +16,14 @@ static bool is_among(struct bytes word, const char *list)
 	return false;
 }
 
+/* The word may be the end of a name, as in spi_commit. */
 static bool mentions(struct bytes text, const char *word)
 {
 	const size_t n = strlen(word);
 	for (size_t i = 0; i + n <= text.size; i++)
 		if ((text.data[i] | 0x20) == word[0] &&
-			strncasecmp((const char *)text.data + i, word, n) == 0)
+			strncasecmp((const char *)text.data + i, word, n) == 0 &&
+			(i + n == text.size || !isalpha(text.data[i + n])))
 			return true;
 	return false;
 }

@@ -102,7 +102,8 @@ struct link {
 
 	bool is_standard, has_ambiguous_encoding, may_be_read_only;
 	bool is_elsewhere, has_other_user; /* Such a session cannot call mark_commit. */
-	bool has_served;                   /* The session has been used in an earlier attempt. */
+	bool was_reset;  /* RESET ALL has brought the defaults of the role back. */
+	bool has_served; /* The session has been used in an earlier attempt. */
 	bool keeps_mark; /* The statements of the mark are prepared in the session. */
 	struct prepared *statements, *portals;
 	struct handover handover;
@@ -139,6 +140,8 @@ struct proxy {
 	char *schema, *user, *database, *role;
 	char *first_mark_sql, *mark_sql, *publish_sql;
 	bool is_pooled, has_had_cause;
+	/* Behind a pooler in session mode, inboxd demands a role that is read-only by default. */
+	bool has_read_only_role;
 	int epoll_fd;
 	bool is_moving; /* The hook before_input runs, and the program's input waits. */
 	struct link *links;
@@ -155,6 +158,8 @@ struct proxy {
 	struct relay_report report;
 	struct buf reason, failed_statement, failed_error;
 };
+
+#define ALLOW_WRITES_SQL "SET default_transaction_read_only = off"
 
 enum { PROXY_OUT_MAX = 1 << 20 }; /* Nothing is added to an output that holds this much. */
 

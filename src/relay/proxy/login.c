@@ -121,6 +121,8 @@ static void log_in(struct link *l, const struct startup *s)
 		"disable", NULL};
 	l->pg = proxy_open_session(p, parameters, &notices);
 	l->is_elsewhere = strcmp(s->database, p->database) != 0;
+	if (p->has_read_only_role && PQstatus(l->pg) == CONNECTION_OK)
+		PQclear(PQexec(l->pg, ALLOW_WRITES_SQL));
 	if (p->is_pooled && PQstatus(l->pg) == CONNECTION_OK)
 		set_behind_pooler(l->pg, &s->settings);
 	if (PQstatus(l->pg) == CONNECTION_OK)

@@ -202,8 +202,9 @@ void proxy_use_relay(struct proxy *p, bool is_on)
 
 struct proxy *proxy_new(PGconn *conn, const char *schema, const struct proxy_hooks *hooks)
 {
-	PGresult *res = PQexec(
-		conn, "SELECT pg_catalog.pg_backend_pid(), pg_catalog.current_setting('role')");
+	PGresult *res = PQexec(conn,
+		"SELECT pg_catalog.pg_backend_pid(), pg_catalog.current_setting('role'), "
+		"pg_catalog.current_setting('inboxd.options', true)");
 	struct proxy *p = NULL;
 	if (PQntuples(res) == 1) {
 		p = xmalloc(sizeof *p);
@@ -213,6 +214,7 @@ struct proxy *proxy_new(PGconn *conn, const char *schema, const struct proxy_hoo
 			.database = xstrdup(PQdb(conn)),
 			.role = xstrdup(PQgetvalue(res, 0, 1)),
 			.is_pooled = strtol(PQgetvalue(res, 0, 0), NULL, 10) != PQbackendPID(conn),
+			.has_read_only_role = strcmp(PQgetvalue(res, 0, 2), "lost") == 0,
 			.epoll_fd = epoll_create1(EPOLL_CLOEXEC)};
 		own_statements_init(p);
 	}

@@ -113,6 +113,7 @@ static void note_one(
 		state_forget_statement(l, bytes_str(v.name));
 	else if (v.kind == SQL_VERB_DEALLOCATE || sql_has(s, "DISCARD ALL"))
 		forget_statements(l);
+	l->was_reset |= sql_has(s, "RESET ALL") || sql_has(s, "DISCARD ALL");
 	if (!has_both_sides(l))
 		return;
 	l->handover.are_values_old |= v.kind == SQL_VERB_RESET || v.kind == SQL_VERB_DISCARD;
