@@ -90,6 +90,19 @@ BEGIN
 END $$;
 CREATE CONSTRAINT TRIGGER bill AFTER INSERT ON line INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION write_invoice();
 
+-- These triggers write to their own table, but do not set themselves off.
+CREATE TABLE priced (tag text, n int, total int, author text);
+CREATE FUNCTION set_total() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  UPDATE public.priced SET total = coalesce(total, 0) + n * 2,
+    author = concat(current_user, current_setting('app.tenant', true)) WHERE tag = NEW.tag;
+  RETURN NULL;
+END $$;
+CREATE CONSTRAINT TRIGGER by_column AFTER INSERT OR UPDATE OF n ON priced INITIALLY DEFERRED
+  FOR EACH ROW EXECUTE FUNCTION set_total();
+CREATE CONSTRAINT TRIGGER by_condition AFTER INSERT OR UPDATE ON priced INITIALLY DEFERRED
+  FOR EACH ROW WHEN (NEW.total IS NULL) EXECUTE FUNCTION set_total();
+
 -- Takes a fortieth of the server's lock table, and returns whether the session's locks still fit into that table.
 CREATE FUNCTION take_locks(part int) RETURNS boolean LANGUAGE plpgsql AS $$
 DECLARE

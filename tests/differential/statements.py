@@ -150,6 +150,8 @@ FEATURES = {
     "chained triggers": (
         Phrase("INSERT INTO orders VALUES (?tag, '<trigger|itself|early child|caught>')", "write waits chain"),
         Phrase("INSERT INTO orders VALUES (?tag, '<child|nothing>')", "write waits"),
+        Phrase("INSERT INTO priced VALUES (?tag, <1|2>, <NULL|0>)", "write waits chain"),
+        Phrase("INSERT INTO priced VALUES (?tag, 3); SET LOCAL app.tenant = ?tenant", "write waits chain"),
         Phrase("INSERT INTO line VALUES (?tag, ?n)", "write waits"),
         Phrase("SELECT tag, total FROM invoice ORDER BY tag"),
     ),

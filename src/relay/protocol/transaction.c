@@ -55,7 +55,7 @@ void transaction_check(struct relay_client *c)
 	}
 	call_graph_resolve_commit(&r->call_graph, &triggers);
 	if (deferred_may_chain(c))
-		deferred_watch(c, triggers.flags);
+		deferred_watch(c, &triggers);
 	server_operation(r, OP_IMMEDIATE, AUDIENCE_COMMIT);
 	server_sync(r);
 	inspect_expect(r, &triggers);

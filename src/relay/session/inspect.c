@@ -428,10 +428,18 @@ static void take_tables_used(struct relay *r, struct reader *row)
 		levels_mark(&r->levels, MARK_WROTE);
 }
 
+static struct deferred_counts read_writes(struct reader *row)
+{
+	struct deferred_counts counts;
+	for (enum deferred_kind kind = 0; kind < DEFERRED_KINDS; kind++)
+		counts.n_writes[kind] = next_number(row);
+	counts.n_sequence_reads = next_number(row);
+	return counts;
+}
+
 static void take_writes_before(struct relay *r, struct reader *row)
 {
-	for (enum deferred_kind kind = 0; kind < DEFERRED_KINDS; kind++)
-		r->deferred.n_writes[kind] = next_number(row);
+	r->deferred.before = read_writes(row);
 	if (next_number(row) == 0)
 		fail_message(r,
 			"a deferred trigger may write, and without track_counts nobody knows "
@@ -440,8 +448,8 @@ static void take_writes_before(struct relay *r, struct reader *row)
 
 static void take_writes_after(struct relay *r, struct reader *row)
 {
-	for (enum deferred_kind kind = 0; kind < DEFERRED_KINDS; kind++)
-		deferred_compare(r, kind, next_number(row));
+	const struct deferred_counts after = read_writes(row);
+	deferred_compare(r, &after);
 }
 
 static void take_lock_table(struct relay *r, struct reader *row)

@@ -188,6 +188,8 @@ const struct relay_operation relay_operations[] = {
 		"SELECT " CATALOG_WRITES " FILTER (WHERE " CATALOG_IS_USER_TRIGGER ")::bigint, "
 		CATALOG_WRITES " FILTER (WHERE NOT " CATALOG_IS_USER_TRIGGER " AND tgconstrrelid <> 0)::bigint, "
 		CATALOG_WRITES " FILTER (WHERE NOT " CATALOG_IS_USER_TRIGGER " AND tgconstrrelid = 0)::bigint, "
+		"(SELECT pg_catalog.sum(pg_catalog.pg_stat_get_xact_blocks_fetched(seqrelid))::bigint "
+		"FROM pg_catalog.pg_sequence), "
 		CATALOG_COUNTS_WRITES " FROM pg_catalog.pg_trigger "
 		"WHERE tgdeferrable AND tgenabled <> 'D' AND (tginitdeferred OR $1::text::boolean)"},
 	/* An object has one entry for all its modes and holders.  Predicate locks have a table of

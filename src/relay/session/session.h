@@ -46,7 +46,7 @@ enum operation {
 	 * struct table_use for each table that is in the array $1 or locked by the session. */
 	OP_TABLES_USED,
 	OP_SESSION_LOCKS, /* Returns a row for each advisory session lock.  OP_PIN comes first. */
-	/* Returns CATALOG_WRITES for each enum deferred_kind, and track_counts.  $1 says whether
+	/* Returns the members of struct deferred_counts, and track_counts.  $1 says whether
 	 * constraints that are INITIALLY IMMEDIATE count, too. */
 	OP_DEFERRED_WRITES,
 	OP_LOCK_TABLE, /* Returns a struct lock_counts. */
@@ -410,24 +410,28 @@ void scheduler_note(struct relay_client *c, const struct effects *e, bool is_que
 /* DEFERRED_UNIQUE includes exclusion constraints. */
 enum deferred_kind { DEFERRED_TRIGGER, DEFERRED_FOREIGN_KEY, DEFERRED_UNIQUE, DEFERRED_KINDS };
 
+struct deferred_counts {
+	uint64_t n_writes[DEFERRED_KINDS];
+	uint64_t n_sequence_reads;
+};
+
 /* Describes the latest OP_IMMEDIATE that was watched. */
 struct deferred {
 	bool is_due;        /* The writes must be counted again. */
 	bool has_set_modes; /* SET CONSTRAINTS may have deferred any deferrable constraint. */
 	bool matters[DEFERRED_KINDS];
-	uint64_t n_writes[DEFERRED_KINDS]; /* Holds the counts from before OP_IMMEDIATE. */
+	struct deferred_counts before; /* Holds the counts from before OP_IMMEDIATE. */
 };
 
 /* Returns whether the commit of the connection may run a trigger that writes. */
 bool deferred_may_chain(const struct relay_client *c);
-/* Counts the writes before OP_IMMEDIATE.  `triggers` has the EFFECT_… flags of deferred triggers.
- */
-void deferred_watch(struct relay_client *c, unsigned triggers);
+/* Counts the writes before OP_IMMEDIATE.  `e` has the effects of deferred triggers. */
+void deferred_watch(struct relay_client *c, const struct effects *e);
 void deferred_ask(struct relay *r, enum audience audience);
 /* Notes the error of OP_IMMEDIATE. */
 void deferred_note_error(struct relay *r, struct relay_error e);
-/* Takes a count from after OP_IMMEDIATE, and may fail the message. */
-void deferred_compare(struct relay *r, enum deferred_kind kind, uint64_t n_writes);
+/* Takes the counts from after OP_IMMEDIATE, and may undo it or fail the message. */
+void deferred_compare(struct relay *r, const struct deferred_counts *after);
 
 /* ---- lock_table.c ---------------------------------------------------------------------------- */
 

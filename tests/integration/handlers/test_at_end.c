@@ -155,7 +155,7 @@ static bool is_refused(const char *script)
 START_TEST(only_deferred_work_that_runs_too_early_is_refused)
 {
 	begin("chain", LATER(""));
-	ck_assert(is_refused(AT_COMMIT("INSERT INTO later VALUES (''SELECT 1'')")));
+	ck_assert(is_refused(AT_COMMIT("INSERT INTO later VALUES (''SELECT 1'')") "TABLE later"));
 	ck_assert(is_refused(AT_COMMIT("INSERT INTO later VALUES (''SELECT 1 / 0'')")));
 	ck_assert(is_refused(AT_COMMIT(CHILD PARENT)));
 	ck_assert(is_refused(AT_COMMIT(TWO_PLACES)));
@@ -164,6 +164,40 @@ START_TEST(only_deferred_work_that_runs_too_early_is_refused)
 	ck_assert_ptr_nonnull(strstr(said, "violates foreign key"));
 	ck_assert(!is_refused(AT_COMMIT(PARENT CHILD "DELETE FROM later")));
 	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM child"), 1);
+	world_end(&w);
+}
+END_TEST
+
+/* The deferred trigger of the table sets `total` in its own row. */
+#define TOTALS(table, events, condition, value)                                                    \
+	"CREATE TABLE " table " (n int, total text); CREATE FUNCTION " table "() RETURNS trigger " \
+	"LANGUAGE plpgsql AS $$ BEGIN UPDATE " table " SET total = concat(total, " value ") "      \
+	"WHERE n = NEW.n; RETURN NULL; END $$; CREATE CONSTRAINT TRIGGER t AFTER INSERT "          \
+	"OR " events " ON " table " INITIALLY DEFERRED FOR EACH ROW " condition                    \
+	" EXECUTE FUNCTION " table "();"
+#define TOTALS_OF(table) sql_text(&w, "SELECT string_agg(total, ' ' ORDER BY n) FROM " table)
+
+START_TEST(the_last_commit_leaves_triggers_that_may_chain_to_postgresql)
+{
+	/* clang-format off */
+	static const char tables[] =
+		TOTALS("a", "UPDATE OF n", "", "n * 2")
+		TOTALS("b", "UPDATE", "WHEN (NEW.total IS NULL)", "current_setting('app.x')")
+		TOTALS("c", "UPDATE", "WHEN (NEW.total IS NULL OR length(NEW.total) = 1)",
+			"(SELECT count(total) FROM c)")
+		TOTALS("d", "UPDATE OF n", "", "nextval('late')");
+	/* clang-format on */
+	begin("totals", tables);
+	ck_assert(!is_refused("INSERT INTO a VALUES (1), (2)"));
+	ck_assert(is_refused("INSERT INTO a VALUES (3); TABLE a"));
+	ck_assert_str_eq(TOTALS_OF("a"), "2 4");
+	ck_assert(!is_refused("DELETE FROM a; BEGIN; SET LOCAL app.x = 'local'; "
+			      "INSERT INTO b VALUES (1); COMMIT; DISCARD ALL"));
+	ck_assert_str_eq(TOTALS_OF("b"), "local");
+	ck_assert(is_refused("SET ROLE inboxd; INSERT INTO a VALUES (4)"));
+	ck_assert(!is_refused("INSERT INTO c VALUES (1), (2)"));
+	ck_assert_str_eq(TOTALS_OF("c"), "02 12");
+	ck_assert(is_refused("INSERT INTO d VALUES (1)"));
 	world_end(&w);
 }
 END_TEST
@@ -198,8 +232,8 @@ END_TEST
 START_TEST(a_trigger_cannot_catch_a_violation_that_a_commit_would_not_raise)
 {
 	begin("caught", LATER("EXCEPTION WHEN unique_violation THEN RETURN NULL;"));
-	ck_assert(is_refused(AT_COMMIT(TWO_PLACES)));
-	ck_assert(!is_refused(AT_COMMIT(PARENT CHILD)));
+	ck_assert(is_refused(AT_COMMIT(TWO_PLACES) "TABLE place"));
+	ck_assert(!is_refused(AT_COMMIT(PARENT CHILD) "TABLE child"));
 	run_batches(TWO_PLACES EFFECT("119"));
 	world_end(&w);
 }
@@ -209,7 +243,15 @@ START_TEST(an_ordinary_deferred_trigger_keeps_its_batches)
 {
 	begin("ordinary", LATER("") ";" PARENT);
 	run_batches(CHILD EFFECT("119"));
-	ck_assert_int_lt(sql_int(&w, "SELECT count(DISTINCT xmin::text) FROM inbox"), 20);
+	/* On a busy machine, it may take more messages until two of them meet. */
+	for (int sent = 40; sql_int(&w, "SELECT count(DISTINCT xmin::text) FROM inbox") == sent;
+		sent += 40) {
+		ck_assert_int_eq(log_lines(&d, "event=not_batched"), 0);
+		AUTO(free) char *prefix = xasprintf("n%d-", sent);
+		publish_many(&w, w.queue, prefix, 40);
+		WAIT_FOR(inbox_rows(&w) == sent + 40, 30);
+	}
+	ck_assert_int_eq(log_lines(&d, "event=not_batched"), 0);
 	world_end(&w);
 }
 END_TEST
@@ -284,6 +326,7 @@ UNIT_SUITE_TIMEOUT(120, "integration/at_end",
 	SLOW(a_clean_up_that_hangs_is_ended),
 	a_refused_program_cleans_up_and_its_reason_names_real_commits,
 	only_deferred_work_that_runs_too_early_is_refused,
+	the_last_commit_leaves_triggers_that_may_chain_to_postgresql,
 	a_batch_is_given_up_for_a_chain_of_deferred_triggers,
 	a_trigger_cannot_catch_a_violation_that_a_commit_would_not_raise,
 	an_ordinary_deferred_trigger_keeps_its_batches, a_job_fails_before_its_locks_fill_the_table,
