@@ -383,19 +383,23 @@ def run_calls(stage, contestant, count):
             endpoint.terminate()
 
 
-def run_hot(stage, contestant, count, distance_us):
-    """A turn in which each message inserts a row and updates one of 100.  A round trip to the database takes so much
-    longer."""
+def run_far(stage, contestant, count, distance_us, **mix):
+    """A turn in which a round trip to the database takes so much longer."""
     port = stage.peer_env["PGPORT"]
     command = [stage.programs / "distance", port, str(distance_us)]
     with stage.spawn(*command, stdout=subprocess.PIPE, text=True) as distance:
         try:
             if distance_us != 0:
                 stage.peer_env["PGPORT"] = distance.stdout.readline().strip()
-            result = run(stage, contestant, "classic", count)
+            return run(stage, contestant, "classic", count, **mix)
         finally:
             stage.peer_env["PGPORT"] = port
             distance.terminate()
+
+
+def run_hot(stage, contestant, count, distance_us):
+    """A turn in which each message inserts a row and updates one of 100."""
+    result = run_far(stage, contestant, count, distance_us)
     if not stage.row("SELECT (SELECT sum(balance) FROM bench_account) = (SELECT sum(amount) FROM bench_row)")[0]:
         raise RuntimeError("the balances are not the sum of the rows")
     return result
@@ -507,6 +511,13 @@ def turns(fast):
             ("a start for each, shell loop", ByHand(["sh", "-c", loop]), 30),
             ("a start for each", Inboxd(**ONCE), 30)):
         yield queue("program", name, contestant, count, percent=0)
+    by_hand, real = ByHand(PROGRAM + ["lines", "own-key"]), Inboxd(batch=1, commit="real", **LONG)
+    for name, contestant, count, distance_us in (
+            ("long-running, by hand, forwarded", by_hand, 2000, 1),
+            ("long-running, by hand, 0.2 ms", by_hand, 1000, 200),
+            ("long-running, real commits, 0.2 ms", real, 1000, 200)):
+        yield "program", name, functools.partial(
+            run_far, contestant=contestant, count=count, distance_us=distance_us, percent=0), ROUNDS
     for name, contestant in (
             (CALLS[0], Inboxd(workers=1, concurrency=500, handler="http", options='{url: "${BENCH_ENDPOINT}"}')),
             (CALLS[1], Peer("node", "calls"))):
@@ -570,6 +581,7 @@ def targets():
         yield "at 2000/s", "inboxd", ["floor"], figure, target
     yield "program", "long-running, singly", ["long-running, by hand"], "rate", 0.8
     yield "program", "long-running, real commits", ["long-running, by hand"], "rate", 0.85
+    yield "program", "long-running, real commits, 0.2 ms", ["long-running, by hand, 0.2 ms"], "rate", 0.85
     yield "program", "long-running, in batches", ["long-running, by hand"], "rate", 1.2
     yield "program", "a start for each", ["a start for each, shell loop"], "rate", 0.9
     yield "calls", CALLS[0], CALLS[1:], "rate", 1.0

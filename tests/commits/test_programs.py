@@ -52,11 +52,12 @@ class Case(unittest.TestCase):
         return [value for value, in self.site.sql("SELECT value FROM t WHERE key = %s ORDER BY id", key)]
 
     def fate(self, key):
-        parked = self.site.sql("SELECT state, effect, committed_at IS NOT NULL FROM messaging.parked_view WHERE key = %s "
-                               "AND state <> 'discarded' ORDER BY id", key)
+        parked = self.site.sql("SELECT state, effect, committed_at IS NOT NULL FROM messaging.parked_view "
+                               "WHERE key = %s AND state <> 'discarded' ORDER BY id", key)
         self.assertTrue(all((effect == "committed") == has_time for _, effect, has_time in parked[:1]), parked)
         states = [state + "+" * (effect == "committed") for state, effect, _ in parked]
-        return " ".join(states + ["done"] * self.site.count(f"messaging.inbox_view WHERE key = '{key}'")), self.values(key)
+        states += ["done"] * self.site.count(f"messaging.inbox_view WHERE key = '{key}'")
+        return " ".join(states), self.values(key)
 
     def command(self, *words, key):
         self.site.ctl("parked", *words,
@@ -170,7 +171,8 @@ class Sessions(Case):
     def test_the_worker_holds_no_transaction_and_may_lose_its_session(self):
         self.start()
         self.wait_in_program()
-        self.assertEqual(self.site.value("SELECT state FROM messaging.in_progress JOIN pg_stat_activity ON pid = backend"), "idle")
+        self.assertEqual(self.site.value(
+            "SELECT state FROM messaging.in_progress JOIN pg_stat_activity ON pid = backend"), "idle")
         self.end_session_of_worker()
         self.site.sql("SELECT pg_advisory_unlock(1)")
         self.settle()
@@ -181,7 +183,8 @@ class Sessions(Case):
         self.start()
         self.wait_in_program("write()", "try: db.commit()\nexcept psycopg2.Error: pass")
         self.end_session_of_worker()
-        self.assertEqual(self.site.value("SELECT verdict FROM messaging.in_progress, messaging.review_attempt(consumer, key, '', false)"), "free")
+        self.assertEqual(self.site.value(
+            "SELECT verdict FROM messaging.in_progress, messaging.review_attempt(consumer, key, '', false)"), "free")
         self.site.sql("SELECT pg_advisory_unlock(1)")
         self.settle()
         self.assertEqual(self.fate("k"), ("done", ["2"]))
@@ -211,7 +214,8 @@ class Sessions(Case):
         self.start(route="property:type", routes={"real": {"commit": "real"}, "atomic": {"commit": "at_end"}})
         look = "commit((os.getpid(), sql('SHOW app.x'), sql('EXECUTE s'))); "
         self.handle(real1="sql('SET app.x = 1; PREPARE s AS SELECT 1'); " + look + "sql('SELECT 1')")
-        self.handle(atomic1=look + "sql('SET app.x = 2; DEALLOCATE s; PREPARE s AS SELECT 2'); commit(); sql('SELECT 1')")
+        self.handle(atomic1=look + "sql('SET app.x = 2; DEALLOCATE s; PREPARE s AS SELECT 2'); "
+                    "commit(); sql('SELECT 1')")
         self.handle(real2="write('undone'); db.rollback(); " + look + "end('reject')")
         pid, = self.daemon.programs()
         self.handle(atomic2="commit(); end('reject')")

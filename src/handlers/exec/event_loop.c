@@ -11,9 +11,10 @@
 #include <sys/epoll.h>
 
 enum {
-	INPUT_FD = 1, /* INPUT_FD, PORT_FD and PROXY_FD are indexes into exec.fds. */
+	INPUT_FD = 1, /* The names that end with _FD are indexes into exec.fds. */
 	OWN_FDS = 4,
-	PORT_FD = OWN_FDS + 2,
+	SERVER_FD = OWN_FDS + 1,
+	PORT_FD,
 	PROXY_FD,
 	EVENTS_AT_ONCE = 16,
 	MOST_MOVES = 100, /* Limits the reading from a program that never stops writing. */
@@ -47,6 +48,7 @@ static int wait_for_some(struct exec *x, size_t n, int timeout)
 	bool is_plain = x->sockets.all_fd >= 0;
 	for (size_t i = 0; i < n && is_plain; i++)
 		is_plain = x->fds[i].fd < 0 ? i == INPUT_FD || i == PROXY_FD || timeout == 0 ||
+				(i == SERVER_FD && x->sockets.has_proxy_only) ||
 				(i == PORT_FD && x->sockets.loopback == NULL)
 					    : x->fds[i].events == POLLIN;
 	if (!is_plain)
