@@ -23,10 +23,7 @@ enum {
 uint64_t consumer_overtime_ms(const struct config_consumer *config)
 {
 	const uint64_t batch_ms = (uint64_t)config->batch_time_ms + config->handler_timeout_ms;
-	for (size_t i = 0; i < config->n_routes; i++)
-		if (config->routes[i]->commit == COMMIT_REAL)
-			return batch_ms + OUTCOME_MS;
-	return 0;
+	return config->has_real_commits ? batch_ms + OUTCOME_MS : 0;
 }
 
 /* ---- from the supervisor --------------------------------------------------------------------- */

@@ -526,6 +526,7 @@ static _Noreturn void fail_real(struct once *o, int code, bool is_certain)
 	const char *reason = proxy_report(o->sockets.proxy)->reason;
 	const bool is_killed = code > BY_SIGNAL && code < BY_SIGNAL + NSIG;
 	struct err err;
+	o->attempt.repeats |= code == EX_TEMPFAIL;
 	proc_end_children(NULL, NULL);
 	if (reason != NULL)
 		(void)fprintf(stderr, "inboxctl once: %s\n", reason);

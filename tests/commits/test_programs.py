@@ -283,6 +283,12 @@ if attempt == 1: end('retry')""")
                       "commit(subprocess.run(['psql', '-Xc', '', *more], capture_output=True).stderr)")
         self.assertRegex(str(self.values("k")), 'Tablespace "missing".*FATAL:  database "absent" does not exist')
 
+    def test_a_program_that_has_lost_a_session_may_ask_for_its_retry(self):
+        self.start()
+        self.handle(k="commit()\ntry: sql('SELECT pg_terminate_backend(pg_backend_pid()) WHERE %s = 1', attempt, "
+                      "on=psycopg2.connect(''))\nexcept psycopg2.Error: end('retry')")
+        self.assertEqual(self.fate("k"), ("done", ["1", "2"]))
+
     def test_try_commits_nothing(self):
         self.site.ctl("try", "c", "-", input=json.dumps({"properties": {"message_id": "k"}, "body": "commit()"}))
         self.assertEqual((self.values("k"), self.site.value("SELECT is_called FROM t_id_seq")), ([], True))

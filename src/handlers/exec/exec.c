@@ -112,7 +112,7 @@ static int32_t run_with_real_commits(struct exec *x)
 	x->is_real = false;
 	if (result != INBOXD_DONE && x->is_interrupted)
 		(void)x->host->unknown(x->call, NULL);
-	else if (result == INBOXD_RETRY && x->asks_for_retry)
+	if (result == INBOXD_RETRY && x->asks_for_retry)
 		(void)x->host->again(x->call);
 	return result;
 }

@@ -25,6 +25,8 @@ enum life {
 	LIFE_AWAITS_COMMIT, /* The program takes no message before its commit notification. */
 	LIFE_AFTER_COMMIT,  /* The program is handling that notification. */
 	LIFE_ROLLED_BACK,   /* A rollback has undone the program's work, so it must restart. */
+	LIFE_DISCONNECTED,  /* A failure with real commits has cost it sessions, so it must restart.
+			     */
 	LIFE_RETIRED,       /* The program has exited without a fault, and must restart. */
 };
 

@@ -293,7 +293,10 @@ int32_t long_running_open(struct exec *x)
 static bool restart(struct exec *x, char ret_reason[EXPLAIN_MAX])
 {
 	x->host->log(x->call, INBOXD_LOG_INFO,
-		x->life == LIFE_RETIRED
+		x->life == LIFE_DISCONNECTED
+			? "the program is started anew, because a message has failed with "
+			  "uncommitted writes, a running statement or a lost session"
+			: x->life == LIFE_RETIRED
 			? "the program has ended well between messages, and is started anew"
 			: "the program is started anew, because a rollback has undone what it had "
 			  "committed: a message has failed, perhaps in its batch, has met the "

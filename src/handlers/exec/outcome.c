@@ -79,7 +79,7 @@ int32_t exec_say_failed(struct exec *x, int status, const char *reason)
 	x->is_interrupted |= x->is_long_running || !WIFEXITED(status) ||
 		(result == RESULT_OPEN && WEXITSTATUS(status) > 128 &&
 			WEXITSTATUS(status) < 128 + NSIG);
-	x->asks_for_retry = result == INBOXD_RETRY;
+	x->asks_for_retry = result == INBOXD_RETRY && WIFEXITED(status) && !x->is_long_running;
 	if (result == RESULT_OPEN) {
 		result = say_sql_failed(x, reason);
 		/* After a rollback of its own, or outside a transaction, the program may have

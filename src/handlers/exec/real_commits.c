@@ -80,8 +80,8 @@ int32_t real_end(struct exec *x, bool is_good)
 	const bool is_done =
 		is_good && is_quiet && report->reason == NULL && x->publish_result == INBOXD_DONE;
 	x->is_interrupted |= !proxy_end(proxy, is_done) || (is_good && !is_quiet);
-	if (report->has_changed)
-		x->life = LIFE_ROLLED_BACK;
+	if (report->has_changed || (x->is_interrupted && !is_done))
+		x->life = LIFE_DISCONNECTED;
 	if (x->publish_result != INBOXD_DONE)
 		return x->publish_result;
 	if (report->reason != NULL)

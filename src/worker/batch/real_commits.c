@@ -211,7 +211,8 @@ static enum rc end_unfinished(struct worker *w, const struct real_run *r, struct
 		return err->rc;
 	return job != NULL && needs_attempt(job)
 		? inbox_review(w->session.inbox, job->item.key, buf_bytes(&job->fingerprint),
-			  job->route->interrupted == INTERRUPTED_ASK, job->review, err)
+			  job->route->interrupted == INTERRUPTED_ASK && !r->call.item.is_again,
+			  job->review, err)
 		: RC_OK;
 }
 

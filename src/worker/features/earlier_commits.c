@@ -32,9 +32,8 @@ void earlier_commits_note(struct worker *w, struct job *job)
 {
 	if (job->review->is_interrupted)
 		say_interrupted(w, job, job->review->committed_at,
-			job->route->interrupted == INTERRUPTED_RETRY
-				? "it runs again if it has attempts left, as `interrupted: retry` "
-				  "asks"
+			job->review->verdict == REVIEW_FREE
+				? "it runs again if it has attempts left"
 				: "it runs again only if an operator resolves it");
 	job->review->is_interrupted = false;
 }
