@@ -32,7 +32,7 @@ class Case(unittest.TestCase):
                    "result": True}
         self.site.configure({"consumers": {"c": {
             "queue": "q", "handler": "exec", "commit": "real", "workers": 1, "options": options,
-                                                 "breaker": {"failures": 1000},
+            "breaker": {"failures": 1000},
             "retry": {"immediate": 2, "delays": []}, **consumer}}}, role=role)
 
     def start(self, **consumer):
