@@ -423,6 +423,7 @@ class Driver(contextlib.ExitStack):
         """Repairs everything, and lets an operator deal with all that is still parked."""
         self.note("-- the end of every history")
         self.do(step("answer", 200))
+        self.endpoint.may_hold = False  # A program that has its orders may reach its hold only now.
         self.do_release()
         if self.is_paused:
             self.do(step("resume"))

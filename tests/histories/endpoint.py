@@ -48,6 +48,7 @@ class Endpoint(http.server.ThreadingHTTPServer):
         self.url = f"http://127.0.0.1:{self.server_port}/"
         self.answers: list[int | str] = [200]
         self.held: list[Request] = []
+        self.may_hold = True
         self.booked_keys: set[str] = set()
         self.lock = threading.Condition()
         threading.Thread(target=self.serve_forever, args=(0.2,), daemon=True).start()
@@ -62,7 +63,8 @@ class Endpoint(http.server.ThreadingHTTPServer):
             self.lock.notify_all()
 
     def hold(self, request: Request) -> None:
-        self.held.append(request)
+        if self.may_hold:
+            self.held.append(request)
         while request in self.held:
             if request.is_abandoned():
                 self.held.remove(request)
