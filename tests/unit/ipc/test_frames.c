@@ -65,7 +65,8 @@ static void expect_payload(const struct sample *s)
 static bool decode(const struct sample *s, size_t size, struct sample *ret)
 {
 	*ret = (struct sample){.payload = bytes_of(s->payload.data, size)};
-	const struct frame f = {(uint8_t)(s->command.type + s->notice.type), ret->payload};
+	const struct frame f = {
+		(uint8_t)((int)s->command.type + (int)s->notice.type), ret->payload};
 	return s->command.type != 0 ? command_decode(&f, &ret->command)
 				    : notice_decode(&f, &ret->notice);
 }
