@@ -150,6 +150,11 @@ check-applications:
 	$(call prepare,applications,all)
 	$(PYTHON_RUN) $(NO_DISK) $(B) tests/applications $(SUITES)
 
+# Compares each framework's own worker with inboxd, on the versions in use.
+check-frameworks:
+	$(call prepare,frameworks,all)
+	$(PYTHON_RUN) $(NO_DISK) --set max_connections=400 $(B) tests/frameworks/main.py $(FRAMEWORKS_OPTIONS) $(SUITES)
+
 # Runs the applications with kills.  It also measures their rates, so one test runs at a time.
 check-contest:
 	$(call prepare,frameworks,all)
@@ -377,6 +382,7 @@ Tests
                       shard is added as the manual says; SUITES=test_failover or test_shards for one
   check-differential  generated programs and statements leave the same tables under inboxd as on PostgreSQL itself;
                       a quarter of an hour; check runs the first 100
+  check-frameworks    Celery, Symfony and NestJS behave as under their own workers, on each supported version
   check-suites        the tests of PostgreSQL, psycopg2, node-postgres and Django give the same results directly and
                       under commit: real; needs a mirror with Debian's sources; SUITES=name... for some
   check-histories     histories of messages, failures, operators and configurations, checked by a reference model;
@@ -424,6 +430,7 @@ with the variables
   INBOXD_FAULT_SECONDS=180 INBOXD_FAULT_SEED=   of the random run of check-faults
   DIFFERENTIAL_SEED=0 DIFFERENTIAL_COUNT=20000   the first seed of check-differential, and the number of programs
   DIFFERENTIAL_OPTIONS=   such as --keep-going or --mode long; --help lists them
+  FRAMEWORKS_OPTIONS= of check-frameworks, such as --only retry; --help lists them
   SUITES_OPTIONS=     of check-suites, such as --commit at_end; --help lists them
   HISTORIES_SEED=0 HISTORIES_COUNT=1000   the first seed of check-histories, and the number of generated histories
   HISTORIES_OPTIONS=  such as --keep-going; --help lists them, and explains the steps
@@ -441,5 +448,6 @@ include tests/lint/lint.mk
 .PHONY: check-examples check-released release-record check-completion check-systemd check-monitoring check-page
 .PHONY: screenshot check-instructions check-kills check-memory check-program-kills check-differential check-model
 .PHONY: check-docs check-cluster check-applications check-contest check-slow check-histories check-suites
+.PHONY: check-frameworks
 .PHONY: check-faults faults-build faults-programs check-programs check-runners check-packages check-deb check-image
 .PHONY: demo bench bench-large bench-sized bench-retention bench-programs coverage fuzz
