@@ -10,7 +10,8 @@ DECLARE
   v_id   uuid := overlay(overlay(v_hash PLACING '8' FROM 13) PLACING '8' FROM 17);
 BEGIN
   RETURN jsonb_build_object('message_id', coalesce(v_id, gen_random_uuid()), 'delivery_mode', 2) || p_own ||
-    jsonb_build_object('headers', coalesce(p_cause -> 'headers', '{}') || coalesce(p_own -> 'headers', '{}'));
+    jsonb_build_object('headers', coalesce(p_cause -> 'headers', '{}') || coalesce(p_own -> 'headers', '{}') ||
+      coalesce(p_cause -> 'resend', '{}'));
 END $$;
 
 -- Waits until no other transaction holds this order key, and holds it until the end of this one.

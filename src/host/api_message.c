@@ -4,7 +4,7 @@
 
 #include "base/fd.h"
 #include "message/draft.h"
-#include "message/key.h"
+#include "message/resend.h"
 
 static struct buf *scratch(struct inboxd_call *call)
 {
@@ -168,10 +168,14 @@ struct inboxd_value lend_key(struct inboxd_call *call)
 struct inboxd_value lend_key_value(struct inboxd_call *call)
 {
 	const struct host_item *item = call->item;
-	return key_value(&route_of(call->host, call->index)->key, item->message, item->key,
-		       scratch(call))
-		? copy_scratch(call)
-		: inboxd_null();
+	const struct key_rule *rule = &route_of(call->host, call->index)->key;
+	AUTO(buf) struct buf as_sent = {0};
+	struct err ignored;
+	if (resend_has_key(item->key, &item->message->props))
+		(void)key_extract(rule, item->message, &as_sent, &ignored);
+	const struct bytes key = as_sent.size != 0 ? buf_bytes(&as_sent) : item->key;
+	return key_value(rule, item->message, key, scratch(call)) ? copy_scratch(call)
+								  : inboxd_null();
 }
 
 /* ---- the delivery -------------------------------------------------------------------- */

@@ -29,7 +29,8 @@ static void add_cause(struct buf *out, const struct config_consumer *c, struct b
 			.broker = c->broker_name,
 			.key = key,
 			.props = &m->props,
-			.step = buf_str(&step)});
+			.step = buf_str(&step),
+			.may_resend = c->dedup == DEDUP_INBOX});
 }
 
 void host_add_first_cause(struct buf *out, const struct config_consumer *c, struct bytes key,

@@ -4,7 +4,7 @@
 
 #include "base/fd.h"
 #include "base/json.h"
-#include "message/key.h"
+#include "message/resend.h"
 #include "message/trace.h"
 
 static void add_trace_header(struct buf *out, const struct props *props, const char *name)
@@ -29,6 +29,11 @@ void cause_add_json(struct buf *out, const struct cause *c)
 		json_add_string(out, buf_bytes(&key));
 	}
 	buf_add_str(out, "}");
+	if (c->key.size != 0 && c->may_resend) {
+		buf_add_str(out, ", \"resend\": {\"" RESEND_HEADER "\": \"");
+		resend_add_header(out, c->consumer, c->key, c->props);
+		buf_add_str(out, "\"}");
+	}
 	if (c->key.size != 0 && c->step != NULL) {
 		buf_add_str(out, ", \"seed\": \"");
 		key_idempotency(c->consumer, c->key, c->step, out);

@@ -14,10 +14,11 @@ struct cause {
 	struct bytes key;              /* empty: none, and ids are random */
 	const struct props *props;
 	const char *step; /* ids of different steps are different; NULL: they are random */
+	bool may_resend;  /* The messages get the header of message/resend.h. */
 };
 
 /* Appends it as the JSON object that sql/functions_outbox.sql reads: "broker", "seed" for derived
- * ids, and "headers" to pass on. */
+ * ids, "headers" to pass on, and "resend" with headers that replace a message's own. */
 void cause_add_json(struct buf *out, const struct cause *c);
 
 #endif

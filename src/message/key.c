@@ -315,8 +315,11 @@ enum key_result key_extract(const struct key_rule *rule, const struct source_mes
 
 static void add_hex(struct buf *out, const char *before_each, struct bytes b)
 {
-	for (size_t i = 0; i < b.size; i++)
-		buf_addf(out, "%s%02x", before_each, b.data[i]);
+	static const char digits[] = "0123456789abcdef";
+	for (size_t i = 0; i < b.size; i++) {
+		buf_add_str(out, before_each);
+		buf_add(out, (char[]){digits[b.data[i] >> 4], digits[b.data[i] & 15]}, 2);
+	}
 }
 
 /* Appends value from position `from` on. */

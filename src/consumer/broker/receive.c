@@ -3,6 +3,7 @@
 #include "consumer/broker/receive.h"
 
 #include "config/route.h"
+#include "message/resend.h"
 #include "message/origin.h"
 #include "message/props.h"
 
@@ -29,14 +30,16 @@ static enum key_result extract_key(struct receive *r, const struct source_messag
 	const struct config_consumer *c = r->config;
 	buf_clear(&r->key);
 	if (!c->has_keys_by_route) {
-		const enum key_result result = key_extract(&c->defaults.key, sm, &r->key, &r->why);
+		const enum key_result result =
+			resend_extract_key(c->identity, &c->defaults.key, sm, &r->key, &r->why);
 		if (result == KEY_OK || !config_has_routes(c))
 			return result;
 	}
 	const struct config_route *route = route_find(c, sm, &r->key, &r->why);
 	buf_clear(&r->key);
-	return route == NULL || route->is_ignored ? KEY_NONE
-						  : key_extract(&route->key, sm, &r->key, &r->why);
+	return route == NULL || route->is_ignored
+		? KEY_NONE
+		: resend_extract_key(c->identity, &route->key, sm, &r->key, &r->why);
 }
 
 static void find_key(struct receive *r, const struct source_message *sm)

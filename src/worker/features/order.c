@@ -4,6 +4,8 @@
  * message that this transaction does not finish holds back the younger ones. */
 #include "worker/features/features.h"
 
+#include "message/resend.h"
+
 bool order_prepare(const struct config_consumer *c, struct job **jobs, size_t i, struct err *err)
 {
 	struct job *job = jobs[i];
@@ -55,7 +57,10 @@ static enum turn turn_of(
 		return e->state == ENTITY_BUSY ? TURN_BUSY : TURN_BEHIND;
 	const int age = job->version != VERSION_NONE ? order_compare(job->version, e->version) : 1;
 	if (age == 0)
-		return c->same_version == SAME_VERSION_RUN ? TURN_NOW : TURN_SAME;
+		return c->same_version == SAME_VERSION_RUN ||
+				resend_has_key(job->item.key, &job->message.props)
+			? TURN_NOW
+			: TURN_SAME;
 	return age < 0 ? TURN_STALE : TURN_NOW;
 }
 

@@ -4,6 +4,7 @@
 
 #include "base/fd.h"
 #include "config/route.h"
+#include "message/resend.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -44,7 +45,7 @@ enum key_result job_find_key(
 {
 	struct key_rule rule = job->route->key;
 	rule.has_first_form = context->has_first_form;
-	return key_extract(&rule, &job->message, ret, err);
+	return resend_extract_key(context->consumer->identity, &rule, &job->message, ret, err);
 }
 
 static bool add_fingerprint(
@@ -71,7 +72,8 @@ void job_add_preliminary_key(
 	struct key_rule rule = context->consumer->defaults.key;
 	struct err ignored;
 	rule.has_first_form = context->has_first_form;
-	if (key_extract(&rule, &job->message, &key, &ignored) == KEY_OK)
+	if (resend_extract_key(context->consumer->identity, &rule, &job->message, &key, &ignored) ==
+		KEY_OK)
 		key_add_preliminary(buf_bytes(&key), out);
 }
 

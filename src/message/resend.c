@@ -1,0 +1,113 @@
+/* SPDX-License-Identifier: MIT */
+/* Writes and reads the header inboxd-resend. */
+#include "message/resend.h"
+
+#include "base/fd.h"
+
+#include <ctype.h>
+#include <inttypes.h>
+#include <stdio.h>
+
+enum { TAG_SIZE = 22, DIGITS_MAX = 18 };
+
+struct resend {
+	struct bytes tag;
+	uint64_t number;
+	char element[sizeof "resend " + 20];
+};
+
+static bool read_header(const struct props *props, struct resend *ret)
+{
+	struct field f;
+	if (props->value[PROP_HEADERS].size == 0 ||
+		!props_header(props, bytes_str(RESEND_HEADER), &f) ||
+		f.content.size < TAG_SIZE + 2 || f.content.size > TAG_SIZE + 1 + DIGITS_MAX)
+		return false;
+	*ret = (struct resend){.tag = bytes_of(f.content.data, TAG_SIZE)};
+	for (size_t i = 0; i < f.content.size; i++) {
+		const uint8_t c = f.content.data[i];
+		if (i > TAG_SIZE && isdigit(c))
+			ret->number = 10 * ret->number + (uint64_t)(c - '0');
+		else if (i > TAG_SIZE || c < ' ' || c > '~' || c == '"' || c == '\\')
+			return false;
+	}
+	(void)snprintf(ret->element, sizeof ret->element, "resend %" PRIu64, ret->number);
+	return true;
+}
+
+/* The text of a key is hashed, because the consumer process does not know the form of keys. */
+static void add_tag(struct buf *out, const char *consumer, struct bytes key)
+{
+	AUTO(buf) struct buf text = {0};
+	const size_t at = out->size;
+	key_text(key, &text);
+	key_idempotency(consumer, buf_bytes(&text), RESEND_HEADER, out);
+	out->size = at + TAG_SIZE;
+}
+
+static bool ends_key(const struct resend *r, struct bytes key)
+{
+	const size_t n = strlen(r->element);
+	return key.size > n && key.data[0] == KEY_LIST &&
+		memcmp(key.data + key.size - n, r->element, n) == 0;
+}
+
+bool resend_has_key(struct bytes key, const struct props *props)
+{
+	struct resend r;
+	return read_header(props, &r) && ends_key(&r, key);
+}
+
+void resend_add_header(
+	struct buf *out, const char *consumer, struct bytes key, const struct props *props)
+{
+	struct resend r;
+	if (read_header(props, &r) && ends_key(&r, key)) {
+		buf_addf(out, "%.*s %" PRIu64, TAG_SIZE, (const char *)r.tag.data, r.number + 1);
+		return;
+	}
+	add_tag(out, consumer, key);
+	buf_add_str(out, " 1");
+}
+
+static void add_element(struct buf *list, const struct key_rule *rule, struct bytes value)
+{
+	buf_add_number(list, value.size, rule->has_first_form ? 2 : 4);
+	buf_add(list, value.data, value.size);
+}
+
+/* The tag stands for a key that leaves no room for another element. */
+static void add_extended(
+	struct buf *list, const struct key_rule *rule, struct bytes key, const struct resend *r)
+{
+	AUTO(buf) struct buf text = {0};
+	const struct bytes rest = bytes_of(key.data + 1, key.size - 1);
+	key_text(key, &text);
+	buf_add_byte(list, KEY_LIST);
+	if (rest.size + 2 * sizeof(uint32_t) + strlen(r->element) > KEY_MAX)
+		add_element(list, rule, r->tag);
+	else if (key.data[0] == KEY_LIST)
+		buf_add(list, rest.data, rest.size);
+	else
+		add_element(list, rule, key.data[0] == KEY_GIVEN ? rest : buf_bytes(&text));
+	add_element(list, rule, bytes_str(r->element));
+}
+
+enum key_result resend_extract_key(const char *consumer, const struct key_rule *rule,
+	const struct source_message *sm, struct buf *ret_key, struct err *err)
+{
+	struct resend r;
+	const size_t at = ret_key->size;
+	const enum key_result result = key_extract(rule, sm, ret_key, err);
+	if (result != KEY_OK || !read_header(&sm->props, &r))
+		return result;
+	AUTO(buf) struct buf tag = {0}, extended = {0};
+	const struct bytes key = bytes_of(ret_key->data + at, ret_key->size - at);
+	add_tag(&tag, consumer, key);
+	if (bytes_equal(buf_bytes(&tag), r.tag)) {
+		add_extended(&extended, rule, key, &r);
+		ret_key->size = at;
+		buf_add(ret_key, extended.data, extended.size);
+	}
+	return KEY_OK;
+}

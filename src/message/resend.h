@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: MIT */
+/* Gives a message that a handler has sent again a key of its own, whatever the key is made of.
+ *
+ * Each message of a handler has the header inboxd-resend: a hash of the consumer's name and the key
+ * of the handled message, a space, and a number.  If it arrives with that very key, the key gets
+ * the further element "resend NUMBER".  A resend passes the hash on, with the next number. */
+#ifndef INBOXD_MESSAGE_RESEND_H
+#define INBOXD_MESSAGE_RESEND_H
+
+#include "message/key.h"
+
+#define RESEND_HEADER "inboxd-resend"
+
+/* Appends the header's value for the messages that the handler of this message publishes.  The
+ * value needs no escapes in JSON. */
+void resend_add_header(
+	struct buf *out, const char *consumer, struct bytes key, const struct props *props);
+
+/* Calls key_extract, and extends the key of a resend. */
+enum key_result resend_extract_key(const char *consumer, const struct key_rule *rule,
+	const struct source_message *sm, struct buf *ret_key, struct err *err);
+
+/* Returns whether resend_extract_key has extended this key of the message. */
+bool resend_has_key(struct bytes key, const struct props *props);
+
+#endif
