@@ -142,8 +142,22 @@ static bool is_without_content(const char *text)
 			strncmp(text, "{header:", 8) == 0 || strncmp(text, "{property:", 10) == 0);
 }
 
+/* Accepts the arguments that say which program an interpreter runs, such as "dist/main.js". */
+static bool is_script(const char *text)
+{
+	static const char *const ends[] = {".js", ".mjs", ".cjs", ".ts", ".py", ".php", ".rb",
+		".pl", ".sh", ".jar", "bin/console", "inboxd.celery"};
+	const size_t size = strlen(text);
+	for (size_t i = 0; i < sizeof ends / sizeof ends[0]; i++)
+		if (size >= strlen(ends[i]) && strcmp(text + size - strlen(ends[i]), ends[i]) == 0)
+			return text[0] != '-' && strspn(text, NAME "/-.") == size;
+	return strcmp(text, "inboxd:consume") == 0;
+}
+
 static bool is_shown_whole(enum privacy privacy, const char *value)
 {
+	if (privacy == PRIVACY_ARGUMENT && is_script(value))
+		return true;
 	if (privacy == PRIVACY_PATH)
 		return value[0] == '/' || variable_size(value) != 0;
 	if (privacy == PRIVACY_UNKNOWN)
