@@ -307,4 +307,10 @@ void config_error(const struct config_origin *origin, const char *option, size_t
 void config_harmless_error(const struct config_origin *origin, const char *option, const char *text,
 	struct buf *errors);
 
+/* Returns how many attempts a message gets before it is failed. */
+static inline uint32_t retry_attempts_max(const struct config_route *route)
+{
+	return 1 + route->retry_immediate + (uint32_t)route->n_retry_delays;
+}
+
 #endif

@@ -35,32 +35,39 @@ void lend_omit_entry(struct inboxd_call *call, const char *name)
 
 int64_t lend_consumer_option(struct inboxd_call *call, const char *name)
 {
-	const struct config_consumer *c = call->host->consumer;
+	const struct host *h = call->host;
+	const struct config_consumer *c = h->consumer;
+	const bool is_trial = h->db != NULL && db_is_for_trial(h->db);
 	_Static_assert((int)DEDUP_SHADOW == INBOXD_DEDUP_SHADOW,
 		"enum dedup has the order of INBOXD_DEDUP_...");
 	if (strcmp(name, "commit") == 0)
-		return call->host->real.is_on ? INBOXD_COMMIT_REAL
-			: call_has_message(call) ||
-				(call->host->db != NULL && db_is_for_trial(call->host->db))
-			? INBOXD_COMMIT_AT_END
-			: commits_of(call->host);
-	if (strcmp(name, "dedup") == 0)
-		return c->dedup;
-	if (strcmp(name, "unprotected") == 0)
-		return c->unprotected;
-	if (strcmp(name, "outbox") == 0)
-		return c->outbox;
-	if (strcmp(name, "reply") == 0)
-		return c->reply;
-	if (strcmp(name, "concurrency") == 0)
-		return config_is_concurrent(c) ? c->concurrency : 1;
-	if (strcmp(name, "worker.memory_max") == 0)
-		return (int64_t)c->memory_max;
-	if (strcmp(name, "checking") == 0)
-		return call->host->db != NULL && db_is_check(call->host->db);
-	if (strcmp(name, "trial") == 0)
-		return call->host->db != NULL && db_is_for_trial(call->host->db);
-	return strcmp(name, "max_result_bytes") == 0 ? (int64_t)c->max_result_bytes : -1;
+		return h->real.is_on                         ? INBOXD_COMMIT_REAL
+			: call_has_message(call) || is_trial ? INBOXD_COMMIT_AT_END
+							     : commits_of(h);
+	const struct {
+		const char *name;
+		int64_t value;
+	} options[] = {
+		{"dedup", c->dedup},
+		{"last_attempt", call->item->attempt + 1 >= retry_attempts_max(h->route)},
+		{"interrupted", h->route->interrupted != INTERRUPTED_ASK},
+		{"outbox", c->outbox},
+		{"unprotected", c->unprotected},
+		{"reply", c->reply},
+		{"concurrency", config_is_concurrent(c) ? c->concurrency : 1},
+		{"worker", h->hooks.worker},
+		{"workers", c->workers},
+		{"worker.memory_max", (int64_t)c->memory_max},
+		{"handler_timeout", c->handler_timeout_ms},
+		{"max_result_bytes", (int64_t)c->max_result_bytes},
+		{"checking", h->db != NULL && db_is_check(h->db)},
+		{"describe", h->hooks.application != NULL},
+		{"trial", is_trial},
+	};
+	for (size_t i = 0; i < sizeof options / sizeof options[0]; i++)
+		if (strcmp(name, options[i].name) == 0)
+			return options[i].value;
+	return -1;
 }
 
 struct inboxd_value lend_consumer_text(struct inboxd_call *call, const char *name)

@@ -34,6 +34,11 @@ int32_t lend_reject(struct inboxd_call *call, const char *reason)
 	return mark_own(call, HOST_REJECT, reason);
 }
 
+void lend_spare_breaker(struct inboxd_call *call)
+{
+	call->item->spares_breaker = true;
+}
+
 int32_t lend_duplicate(struct inboxd_call *call)
 {
 	call->item->is_duplicate = true;
@@ -233,6 +238,10 @@ void lend_attach(struct inboxd_call *call, const char *name, struct inboxd_value
 {
 	struct attached *to = &call->item->attached;
 	const struct bytes b = bytes_of(text.data, text.size);
+	if (call->host->hooks.application != NULL && strcmp(name, "application") == 0) {
+		buf_clear(call->host->hooks.application);
+		buf_add(call->host->hooks.application, b.data, b.size);
+	}
 	if (!call_has_message(call) || b.data == NULL || b.size == 0)
 		return;
 	if (strcmp(name, "output") == 0)

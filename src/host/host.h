@@ -33,6 +33,7 @@ struct host_item {
 	bool is_again;       /* with HOST_RETRY: reconcile says that the effect has not happened */
 	bool is_repeated;    /* with HOST_RETRY: the handler has called repeat */
 	bool is_held_back;   /* with HOST_RETRY: the handler has called hold_back */
+	bool spares_breaker; /* The handler has called spare_breaker. */
 	bool is_least_delay; /* the configured delay holds if it is longer than delay_ms */
 	bool is_too_large;   /* it has asked for a body that unpacks beyond the limit */
 	bool is_suspended;   /* host_resume is due after its commit */
@@ -89,6 +90,8 @@ struct host_hooks {
 	void (*trace)(void *arg, const char *sql, size_t n, const struct db_value *args);
 	void (*trace_result)(void *arg, const struct db_result *result, const struct err *err);
 	void *trace_arg;
+	uint32_t worker;         /* The workers of a consumer are numbered from 0. */
+	struct buf *application; /* A check receives here what a program says about itself. */
 };
 
 /* What the handler can do, and what it needs.  Constant after host_check, which may omit entries.

@@ -112,7 +112,8 @@ AT(host, short_wait, 624);
 AT(host, raised, 632);
 AT(host, failed_in, 640);
 AT(host, open_session, 648);
-SIZE(host, 656);
+AT(host, spare_breaker, 656);
+SIZE(host, 664);
 
 AT(handler, abi_major, 0);
 AT(handler, abi_minor, 4);

@@ -264,8 +264,6 @@ enum rc inbox_count_crash(struct inbox *x, const struct config_route *route, int
 	int64_t token, enum park_reason reason, const char *detail, enum park_outcome *ret,
 	struct err *err) MUST_CHECK;
 
-/* How many attempts a message may have in all.  Pure. */
-uint32_t retry_attempts_max(const struct config_route *route);
 /* Delay before the next attempt after so many; `random` spreads it.  Pure. */
 uint64_t retry_delay_ms(const struct config_route *route, uint32_t attempts, uint32_t random);
 

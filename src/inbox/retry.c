@@ -34,11 +34,6 @@ const struct tx_part retry_part = {.queue_claim = queue_take_row, .read_claim = 
 
 /* ---- around the transaction ------------------------------------------------------------------ */
 
-uint32_t retry_attempts_max(const struct config_route *route)
-{
-	return 1 + route->retry_immediate + (uint32_t)route->n_retry_delays;
-}
-
 uint64_t retry_delay_ms(const struct config_route *route, uint32_t attempts, uint32_t random)
 {
 	if (attempts <= route->retry_immediate || route->n_retry_delays == 0)

@@ -26,6 +26,8 @@ struct outcome_traits {
 	X(OUTCOME_DONE, "processed", .settles = 1, .waits_for_flush = 1, .is_key_done = 1) \
 	/* The message has failed, and is parked. */ \
 	X(OUTCOME_PARKED, "parked", .settles = 1, .adds_parked = 1, .is_failure = 1) \
+	/* The same, but the handler says that other messages will not fail for that reason. */ \
+	X(OUTCOME_OWN_FAILURE, "parked", .settles = 1, .adds_parked = 1) \
 	/* The work was committed before. */ \
 	X(OUTCOME_DUPLICATE, "duplicate", .settles = 1, .waits_for_flush = 1, .is_key_done = 1, \
 		.is_duplicate = 1) \

@@ -34,6 +34,8 @@ enum rc worker_begin(struct worker *w, const struct config_consumer *consumer,
 	channel_init(&w->report.channel, channel_fd);
 	if (handlers_load(consumer, copies, &w->handlers, err) != RC_OK)
 		return err->rc;
+	for (size_t i = 0; i < w->handlers.n_hosts; i++)
+		host_hooks(w->handlers.hosts[i])->worker = slot->index;
 	session_init(&w->session, w->handlers.n_hosts);
 	/* The limit of open files is raised before process_check_begin records the limits. */
 	handlers_allow_files(consumer);

@@ -54,11 +54,13 @@ if "lines" not in sys.argv:
 say(inboxd="hello", protocol=2)
 assert sql(os.environ["INBOXD_PROBE"]) == [(1,)]
 db.commit()
-say(inboxd="ready")
+exec(os.environ.get("AT_START", ""))
+say(inboxd="ready", warning=os.environ.get("WARNING"))
 for text in sys.stdin:
     line = json.loads(text)
+    answer = {"outcome": "done", "result": "the result"}
     try:
-        run(line["message"]["body"], key=line.get("key"), attempt=line["attempt"])
-        say(outcome="done", result="the result")
+        run(line["message"]["body"], key=line.get("key"), attempt=line["attempt"], line=line, answer=answer)
+        say(**answer)
     except SystemExit as stop:
         say(outcome="reject" if stop.code == 65 else "retry", unexpected=stop.code == 1)

@@ -69,7 +69,9 @@ static void add_protocol(
 	struct environment *e, const struct inboxd_host *host, struct inboxd_call *call)
 {
 	static const char *const texts[] = {"name", "queue", "key", "not_before"};
-	static const char *const flags[] = {"outbox", "reply", "checking", "trial"};
+	static const char *const flags[] = {"outbox", "reply", "checking", "trial", "describe"};
+	static const char *const numbers[][2] = {
+		{"worker", "worker"}, {"workers", "workers"}, {"timeout_ms", "handler_timeout"}};
 	AUTO(buf) struct buf json = {0};
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		const struct inboxd_value value = host->consumer_text(call, texts[i]);
@@ -81,6 +83,10 @@ static void add_protocol(
 	for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++)
 		buf_addf(&json, "\"%s\": %s, ", flags[i],
 			host->consumer_option(call, flags[i]) == 1 ? "true" : "false");
+	for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++)
+		buf_addf(&json, "\"%s\": %lld, ", numbers[i][0],
+			(long long)host->consumer_option(call, numbers[i][1]));
+	buf_add_str(&json, "\"resend\": true, ");
 	const int64_t commits = host->consumer_option(call, "commit");
 	buf_addf(&json, "\"commit\": \"%s\", ",
 		commits == INBOXD_COMMIT_AT_END         ? "at_end"

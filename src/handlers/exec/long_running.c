@@ -50,6 +50,14 @@ static void take_greeting(struct exec *x, uint64_t protocol)
 	program_signal(&x->program, SIGKILL);
 }
 
+static void take_ready(struct exec *x, const struct answer *ready)
+{
+	AUTO(buf) struct buf warning = protocol_text(&ready->warning);
+	x->handshake = HANDSHAKE_READY;
+	if (warning.size != 0)
+		x->host->log(x->call, INBOXD_LOG_WARNING, buf_str(&warning));
+}
+
 /* Takes the lines of x->captured up to the first answer.  That stays there, and *ret_size is the
  * size of its line, or 0. */
 static struct answer find_answer(struct exec *x, size_t *ret_size)
@@ -73,7 +81,10 @@ static struct answer find_answer(struct exec *x, size_t *ret_size)
 		if (answer.kind == LINE_HELLO)
 			take_greeting(x, answer.protocol);
 		else if (answer.kind == LINE_READY)
-			x->handshake = HANDSHAKE_READY;
+			take_ready(x, &answer);
+		else if (answer.kind == LINE_APPLICATION)
+			x->host->attach(x->call, "application",
+				(struct inboxd_value){(const char *)line.data, line.size});
 		else if (answer.kind == LINE_PUBLISH && x->may_publish)
 			(void)exec_publish(x, &answer.publish);
 		else if (answer.kind == LINE_PUBLISH)
@@ -113,7 +124,7 @@ static void drop_answers(struct exec *x)
 		buf_consume(&x->captured, size);
 	} while (is_answer);
 	/* The end of the last line may not have come yet. */
-	if (x->captured.size < OUTPUT_LINE_MAX &&
+	if (x->captured.size < MOST_ANSWER &&
 		strncmp(buf_str(&x->captured), event, strlen(event)) == 0)
 		return;
 	has_answer |= protocol_parse(buf_bytes(&x->captured), has_greeted(x)).kind == LINE_ANSWER;
@@ -232,7 +243,12 @@ static int32_t serve_without_message(struct exec *x)
 	exec_take_session(x, conn);
 	const int32_t result = exec_take_back(x, true);
 	const char *error = relay_report(x->sockets.relay)->last_error;
-	x->has_written_early |= relay_cause_of(bytes_str(error)) == RELAY_READ_ONLY;
+	if (!x->has_written_early && relay_cause_of(bytes_str(error)) == RELAY_READ_ONLY) {
+		x->has_written_early = true;
+		x->host->log(x->call, INBOXD_LOG_WARNING,
+			"a write of the program was refused, because it had no message: set "
+			"`commit: real` to allow that");
+	}
 	return result;
 }
 
@@ -294,7 +310,7 @@ static bool restart(struct exec *x, char ret_reason[EXPLAIN_MAX])
 {
 	x->host->log(x->call, INBOXD_LOG_INFO,
 		x->life == LIFE_DISCONNECTED
-			? "the program is started anew, because a message has failed with "
+			? "the program is restarted, because a message has failed with "
 			  "uncommitted writes, a running statement or a lost session"
 			: x->life == LIFE_RETIRED
 			? "the program has ended well between messages, and is started anew"
@@ -340,7 +356,8 @@ static int32_t conclude(struct exec *x, const struct answer *answer)
 	int32_t result =
 		answer->result == RESULT_DUPLICATE ? x->host->duplicate(x->call) : answer->result;
 	int32_t ended = exec_end(x, result == INBOXD_DONE);
-	x->may_have_acted = result == INBOXD_DONE || answer->invalid != NULL;
+	x->may_have_acted = result == INBOXD_DONE ||
+		(answer->invalid != NULL && !(answer->is_busy && x->greets));
 	x->careful -= x->careful != 0 && x->careful != UINT32_MAX;
 	const struct relay_report *report = relay_report(x->sockets.relay);
 	x->relies_on_commit |= !x->is_real &&

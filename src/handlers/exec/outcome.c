@@ -130,6 +130,14 @@ int32_t exec_check_work(struct exec *x, bool needs_none)
 int32_t exec_say_answer(struct exec *x, const struct answer *answer)
 {
 	AUTO(buf) struct buf reason = protocol_text(&answer->reason);
+	if (answer->is_busy && x->greets) {
+		x->asks_for_retry = true;
+		return x->host->hold_back(x->call,
+			reason.size != 0 ? buf_str(&reason) : "the program says busy",
+			answer->delay_ms);
+	}
+	if (answer->spares_breaker)
+		x->host->spare_breaker(x->call);
 	if (answer->invalid != NULL)
 		return x->host->retry(x->call, answer->invalid, 0);
 	if (answer->result == RESULT_MISMATCH)

@@ -50,6 +50,21 @@ static void add_member(struct buf *line, const char *name, struct inboxd_value v
 	buf_add_str(line, ", ");
 }
 
+static void add_circumstances(
+	const struct inboxd_host *host, struct inboxd_call *call, struct buf *line)
+{
+	if (host->is_batched(call) != 0)
+		buf_add_str(line, "\"batched\": true, ");
+	if (host->consumer_option(call, "commit") == INBOXD_COMMIT_REAL) {
+		buf_add_str(line, "\"commit\": \"real\", ");
+		if (host->consumer_option(call, "interrupted") == 1)
+			buf_add_str(line, "\"interrupted\": \"retry\", ");
+	}
+	if (host->consumer_option(call, "last_attempt") == 1)
+		buf_add_str(line, "\"last_attempt\": true, ");
+	buf_addf(line, "\"timeout_ms\": %" PRIu64 ", ", host->time_left(call));
+}
+
 bool protocol_add_message(
 	const struct inboxd_host *host, struct inboxd_call *call, bool greets, struct buf *line)
 {
@@ -67,10 +82,8 @@ bool protocol_add_message(
 	add_member(line, "key", key);
 	add_member(line, "idempotency_key", host->idempotency_key(call, NULL));
 	buf_addf(line, "\"attempt\": %" PRIu32 ", ", host->attempt(call) + 1);
-	if (greets && host->is_batched(call) != 0)
-		buf_add_str(line, "\"batched\": true, ");
-	if (greets && host->consumer_option(call, "commit") == INBOXD_COMMIT_REAL)
-		buf_add_str(line, "\"commit\": \"real\", ");
+	if (greets)
+		add_circumstances(host, call, line);
 	add_member(line, "traceparent", environment_traceparent(host, call));
 	buf_add_str(line, "\"message\": ");
 	buf_add(line, message.data, message.size);
@@ -81,7 +94,8 @@ bool protocol_add_message(
 /* ---- the answer ------------------------------------------------------------------------------ */
 
 struct members {
-	struct json inboxd, protocol, outcome, delay_ms, after_commit, concurrent, call, unexpected;
+	struct json inboxd, protocol, outcome, delay_ms, after_commit, concurrent, call, unexpected,
+		breaker;
 };
 
 static bool is_string(const struct json *v, const char *text)
@@ -105,7 +119,7 @@ static void find_members(const struct json *object, struct members *m, struct an
 		{"delay_ms", &m->delay_ms}, {"after_commit", &m->after_commit},
 		{"reason", &a->reason}, {"result", &a->value}, {"publish", &a->publish},
 		{"warning", &a->warning}, {"concurrent", &m->concurrent}, {"call", &m->call},
-		{"unexpected", &m->unexpected}};
+		{"unexpected", &m->unexpected}, {"breaker", &m->breaker}};
 	for (struct json_each e = json_each_of(object); json_each_next(&e);)
 		for (size_t i = 0; i < sizeof known / sizeof known[0]; i++)
 			if (is_string(&(struct json){JSON_STRING, e.name}, known[i].name))
@@ -167,6 +181,7 @@ static const char *read_additions(const struct members *m, struct answer *a)
 		return "the program's answer has an after_commit that is neither true nor false";
 	if (a->publish.kind != JSON_ABSENT && a->publish.kind != JSON_ARRAY)
 		return "the program's answer has a publish that is no array";
+	a->spares_breaker = m->breaker.kind == JSON_BOOL && !is_true(&m->breaker);
 	a->awaits_commit = is_true(&m->after_commit);
 	return NULL;
 }
@@ -197,6 +212,8 @@ struct answer protocol_parse(struct bytes line, bool has_greeted)
 			a.kind = LINE_HELLO;
 		else if (is_string(&m.inboxd, "ready") && has_greeted)
 			a.kind = LINE_READY;
+		else if (is_string(&m.inboxd, "application") && has_greeted)
+			a.kind = LINE_APPLICATION;
 		else if (has_greeted && (is_string(&m.inboxd, "publish") || is_cut_publish(line)))
 			a.kind = LINE_PUBLISH;
 		a.is_concurrent = is_true(&m.concurrent);

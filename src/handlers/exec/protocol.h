@@ -12,7 +12,8 @@ enum line_kind {
 	LINE_ANSWER,
 	LINE_HELLO,
 	LINE_READY,
-	LINE_PUBLISH, /* The program publishes during a message with `commit: real`. */
+	LINE_APPLICATION, /* The program describes itself for a check. */
+	LINE_PUBLISH,     /* The program publishes during a message with `commit: real`. */
 };
 
 /* The JSON members point into the line, and are absent if the line lacks them. */
@@ -30,11 +31,13 @@ struct answer {
 	uint64_t delay_ms;
 	bool awaits_commit;
 	bool is_unexpected; /* An uncaught error has led to the outcome retry. */
+	bool spares_breaker;
+	bool is_busy; /* The outcome "busy" needs the handshake, or `concurrency`. */
 
 	/* Only concurrent.c uses the call number and the flags for the outcome. */
-	uint64_t call;            /* The call number is 0 if the answer names no call. */
-	bool has_outcome;         /* The answer's outcome is valid without `concurrency`, too. */
-	bool is_unknown, is_busy; /* The outcomes "unknown" and "busy" need `concurrency`. */
+	uint64_t call;    /* The call number is 0 if the answer names no call. */
+	bool has_outcome; /* The answer's outcome is valid without `concurrency`, too. */
+	bool is_unknown;  /* The outcome "unknown" needs `concurrency`. */
 };
 
 /* Parses a line of standard output.  After the handshake, only JSON objects are answers. */

@@ -61,7 +61,7 @@
  * 1.6  defer, complete, deferred, and the entry collect.
  * 1.7  is_batched, short_wait, raised.
  * 1.8  failed_in.
- * 1.9  open_session.
+ * 1.9  open_session, spare_breaker.
  */
 #ifndef INBOXD_HANDLER_H
 #define INBOXD_HANDLER_H
@@ -586,7 +586,7 @@ struct inboxd_host {
 	int32_t (*failed_in)(struct inboxd_call *call, const char *sqlstate, const char *routine,
 		const char *reason);
 
-	/* ---- 1.9: for the handler exec with `commit: real` ---------------------------- */
+	/* ---- 1.9: for the handler exec ------------------------------------------------ */
 
 	/* Begins a login to the consumer's server, without inboxd's settings.  parameters has names
 	 * and values for libpq in turn, and ends with NULL.  PQconnectPoll and PQfinish follow.
@@ -598,6 +598,13 @@ struct inboxd_host {
 	 * functions.  `again` says that the program has asked for its retry, and `unknown` that it
 	 * was interrupted. */
 	struct pg_conn *(*open_session)(struct inboxd_call *call, const char *const *parameters);
+
+	/* Says that a failure of this message does not count for the circuit breaker.
+	 *
+	 * Since 1.9, consumer_option also gives "worker" (from 0), "workers", "handler_timeout",
+	 * "describe", and for a message "last_attempt" and "interrupted" (0 ask, 1 retry).  If
+	 * "describe" is 1, open may attach an "application" for the check. */
+	void (*spare_breaker)(struct inboxd_call *call);
 };
 
 enum { INBOXD_COMMIT_AT_END = 1, INBOXD_COMMIT_REAL = 2 };

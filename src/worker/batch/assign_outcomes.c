@@ -15,6 +15,7 @@ void conclude_failed(struct worker *w, struct job *job)
 	perform_dispose(w, job, &park);
 	park.attached = &job->run->attached;
 	job->outcome = parking_store(w, job, &park);
+	parking_spare_breaker(w, job);
 }
 
 /* ---- after COMMIT ---------------------------------------------------------------------------- */

@@ -106,6 +106,7 @@ static enum rc run_program(struct worker *w, struct job *job, struct real_run *r
 	host_choose(w->host, w->route);
 	stats_observe(w->slot, STATS_handler_seconds, clock_us() - begun_us);
 	job_read_item(job, false);
+	(void)hold_back_announce(w, job);
 	w->has_outbox_rows |= w->consumer->outbox;
 	return rc;
 }
@@ -241,7 +242,8 @@ static void conclude_program(struct worker *w, struct job *job)
 {
 	struct park park = job_to_park(job);
 	earlier_commits_note(w, job);
-	if (job->review->committed_at[0] == '\0') {
+	if (job->review->committed_at[0] == '\0' ||
+		(job->run->is_held_back && job->review->verdict == REVIEW_FREE)) {
 		conclude_failed(w, job);
 		return;
 	}
@@ -249,6 +251,7 @@ static void conclude_program(struct worker *w, struct job *job)
 	outcome_dispose(job->route, job->run, job->attempts, random_u32(), &park);
 	park.attached = &job->run->attached;
 	earlier_commits_park(w, job, park);
+	parking_spare_breaker(w, job);
 }
 
 void real_commits_conclude(struct worker *w, struct real_run *r)

@@ -221,6 +221,12 @@ enum outcome parking_store(struct worker *w, const struct job *job, const struct
 	return parking_conclude(w, job, &clean, outcome);
 }
 
+void parking_spare_breaker(const struct worker *w, struct job *job)
+{
+	if (job->outcome == OUTCOME_PARKED && job->run->spares_breaker && !w->trial.is_on)
+		job->outcome = OUTCOME_OWN_FAILURE;
+}
+
 bool parking_store_all(struct worker *w, struct job *const *jobs, struct park *parks, size_t n)
 {
 	AUTO(free) enum park_outcome *outcomes = xcalloc(n, sizeof *outcomes);

@@ -225,6 +225,8 @@ enum stats_counter outcome_duplicate_cause(uint8_t item_flags, bool redelivered)
 /* Parks a message, counts and logs that, and returns its outcome.  If the session is lost, it calls
  * session_lost and returns OUTCOME_AGAIN. */
 enum outcome parking_store(struct worker *w, const struct job *job, const struct park *park);
+/* Changes the outcome of a parked failure whose handler has called spare_breaker. */
+void parking_spare_breaker(const struct worker *w, struct job *job);
 /* Parks deliveries with one commit, and sets their outcomes.  The session must be open, and each
  * detail valid UTF-8.  If it returns false, the caller must park the deliveries one by one. */
 bool parking_store_all(struct worker *w, struct job *const *jobs, struct park *parks, size_t n);

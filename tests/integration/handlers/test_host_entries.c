@@ -109,7 +109,8 @@ static const struct inboxd_rows *rows_of(const struct inboxd_host *h, struct inb
 	X(short_wait,      "0000000", h->short_wait(c)) \
 	X(raised,          "1111111", h->raised(c, "40001", "try again")) \
 	X(failed_in,       "1111111", h->failed_in(c, "23514", "ExecFindPartition", "not yet")) \
-	X(open_session,    "0000000", h->open_session(c, (const char *[]){NULL}) != NULL)
+	X(open_session,    "0000000", h->open_session(c, (const char *[]){NULL}) != NULL) \
+	X(spare_breaker,   "0000000", FAILS(h->spare_breaker(c)))
 /* clang-format on */
 
 #define DEFINE(name, results, expression)                                             \

@@ -111,7 +111,7 @@ START_TEST(each_newly_parked_message_is_counted_but_only_failures_open_the_break
 	for (enum outcome v = 0; v < OUTCOME_COUNT; v++) {
 		bool is_failure = v == OUTCOME_PARKED;
 		bool is_parked = is_failure || v == OUTCOME_PARKED_DUE || v == OUTCOME_BEHIND ||
-			v == OUTCOME_SET_BACK || v == OUTCOME_UNROUTED;
+			v == OUTCOME_SET_BACK || v == OUTCOME_UNROUTED || v == OUTCOME_OWN_FAILURE;
 		begin();
 		for (uint64_t tag = 1; tag <= 3; tag++)
 			limits_note_outcome(&t, tag, v, NOW_MS);

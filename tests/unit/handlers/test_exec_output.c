@@ -64,7 +64,7 @@ START_TEST(a_talkative_program_does_not_fill_the_log)
 	buf_clear(&logged);
 	log_line(&o, bytes_str(line));
 	ck_assert_uint_eq(logged.size, OUTPUT_LINE_MAX + strlen("2 \n"));
-	for (int i = 0; i < 1000; i++)
+	for (int i = 0; i < 3 * OUTPUT_LINES_A_MINUTE; i++)
 		log_line(&o, bytes_str("x"));
 	ck_assert_uint_le(lines, 2 * OUTPUT_LINES_A_MINUTE + 3); /* a minute may end meanwhile */
 	o.minute--;
