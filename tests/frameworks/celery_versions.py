@@ -18,7 +18,9 @@ COMPANIONS = {
     "5.6.3": ("python=3.13", "django=5.2", "sqlalchemy=2.0", "pydantic"),
 }
 COMMON = "redis-py", "psycopg2", "django-celery-results", "pytest", "pytest-timeout"
-VERSIONS = tuple(dict.fromkeys([SYSTEM_VERSION, *COMPANIONS]))
+# The release of Debian 13 runs with the libraries of its neighbour.
+DEBIAN_RELEASE, DEBIAN_VERSION, NEIGHBOUR = "trixie", "5.5.2", "5.5.3"
+VERSIONS = SYSTEM_VERSION, *sorted({DEBIAN_VERSION, *COMPANIONS} - {SYSTEM_VERSION})
 NEWEST = list(COMPANIONS)[-1]
 
 
@@ -36,10 +38,27 @@ def install_once(name, recipe, install):
     return directory
 
 
+def debian_source():
+    """Returns the directory with the source package of DEBIAN_VERSION."""
+    def fetch(directory):
+        harness.run([harness.ROOT / "tests/suites/fetch.sh", directory, "source", "celery", DEBIAN_RELEASE],
+                    timeout=1800)
+        assert f"'{DEBIAN_VERSION}'" in (directory / "celery/celery/__init__.py").read_text(), \
+            f"{DEBIAN_RELEASE} no longer has Celery {DEBIAN_VERSION}"
+    return install_once("celery-source", DEBIAN_VERSION, fetch) / "celery"
+
+
+def install_from_debian(prefix):
+    harness.run([python_of(NEIGHBOUR), "-m", "venv", "--system-site-packages", "--without-pip", prefix])
+    shutil.copytree(debian_source() / "celery", next(prefix.glob("lib/*/site-packages")) / "celery")
+
+
 def python_of(version):
     """Returns the path of an interpreter that has this version of Celery."""
     if version == SYSTEM_VERSION:
         return SYSTEM_PYTHON
+    if version == DEBIAN_VERSION:
+        return install_once(f"celery-{version}", str(python_of(NEIGHBOUR)), install_from_debian) / "bin/python"
     packages = f"celery={version}", *COMPANIONS[version], *COMMON
 
     def install(prefix):

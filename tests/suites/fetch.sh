@@ -4,11 +4,13 @@
 # upstream archive.  It needs no root, and changes neither the machine's apt sources nor its package lists.
 #
 #   tests/suites/fetch.sh DIR source|binary PACKAGE
+#   tests/suites/fetch.sh DIR source PACKAGE RELEASE    takes it from another release, such as trixie
 set -euo pipefail
 mkdir -p "$1"
 top=$(cd "$1" && pwd)
 kind=$2
 package=$3
+release=${4:-}
 to=$top/$package
 
 apt_get() {
@@ -34,15 +36,29 @@ copy_sources() {
 	printf '#clear APT::Update::%s;\n' Pre-Invoke Post-Invoke Post-Invoke-Success >"$top/apt/apt.conf"
 }
 
+# The other release comes from the mirror of the machine's own release.
+use_release() {
+	local codename mirror
+	codename=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
+	# shellcheck disable=SC2016
+	mirror=$(apt_get indextargets --no-release-info --format '$(RELEASE) $(REPO_URI)' |
+		awk -v codename="$codename" '($1 == codename || $1 == "stable") && !found++ { print $2 }')
+	rm "$top"/apt/sources/*
+	echo "deb-src [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] ${mirror:?} $release main" \
+		>"$top/apt/sources/all.list"
+}
+
 installed=$(dpkg-query -W -f '${db:Status-Status} ${source:Package} ${source:Version}\n' |
 	awk -v source="$package" '$1 == "installed" && $2 == source { version = $3 } END { print version }')
-wanted="$(cat /etc/debian_version) $installed"
+[ -z "$release" ] || installed=
+wanted="${release:-$(cat /etc/debian_version)} $installed"
 [ "$(cat "$to/.unpacked" 2>/dev/null)" != "$wanted" ] || exit 0
 
 rm -rf "$to"
 mkdir -p "$to/.download"
 cd "$to/.download"
 copy_sources
+[ -z "$release" ] || use_release
 # A repository of a third party may have no source packages.
 apt_get update || true
 if [ "$kind" = binary ]; then
