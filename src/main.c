@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /* Command line to role. */
 #include "base/fd.h"
+#include "base/log_readable.h"
 #include "base/version.h"
 #include "check/check.h"
 #include "check/schema.h"
 #include "config/config.h"
+#include "dev/dev.h"
 #include "supervisor/probe.h"
 #include "supervisor/roles.h"
 #include "supervisor/supervisor.h"
@@ -20,6 +22,8 @@
 
 static const char usage[] =
 	"usage: inboxd [-c FILE]              run\n"
+	"       inboxd [-c FILE] --dev        run for development: migrate, log readably,\n"
+	"                                     and restart programs when their files change\n"
 	"       inboxd [-c FILE] --check      check configuration and handlers\n"
 	"                        --connect    ... and log in to brokers and databases\n"
 	"                        --quiet      ... and print errors only\n"
@@ -35,7 +39,7 @@ struct options {
 	const char *role, *unit, *handler; /* copies, because a role's arguments are erased: ps
 					      shows its title alone */
 	unsigned long index;
-	int check, connect, quiet, starting, print_config, print_schema;
+	int dev, check, connect, quiet, starting, print_config, print_schema;
 };
 
 /* Mapped, not read: other roles share the file and its offset. */
@@ -133,6 +137,7 @@ static bool parse(int argc, char **argv, struct options *o)
 {
 	const struct option options[] = {
 		{"config", required_argument, NULL, 'c'},
+		{"dev", no_argument, &o->dev, 1},
 		{"check", no_argument, &o->check, 1},
 		{"connect", no_argument, &o->connect, 1},
 		{"quiet", no_argument, &o->quiet, 1},
@@ -190,7 +195,11 @@ static bool parse(int argc, char **argv, struct options *o)
 			argv[optind], argv[optind]);
 	else if (o->connect && !o->check)
 		(void)fputs("inboxd: --connect is only there for --check: give both\n", stderr);
-	return optind == argc && (!o->connect || o->check);
+	else if (o->dev && (o->check || o->print_config || o->print_schema))
+		(void)fputs("inboxd: --dev runs the daemon, and takes only -c\n", stderr);
+	else
+		return true;
+	return false;
 }
 
 int main(int argc, char **argv)
@@ -203,6 +212,8 @@ int main(int argc, char **argv)
 		(void)fputs(usage, stderr);
 		return EX_USAGE;
 	}
+	if (o.dev)
+		log_set_interactive(log_readable);
 	if (o.role != NULL) {
 		for (int i = 1; i < argc; i++)
 			memset(argv[i], 0, strlen(argv[i]));
@@ -216,5 +227,7 @@ int main(int argc, char **argv)
 		return print_config(o.config);
 	if (o.print_schema)
 		return print_schema(o.config);
-	return supervisor_main(o.config);
+	if (o.dev)
+		return o.starting ? dev_prepare(o.config) : dev_main(o.config);
+	return supervisor_main(o.config, false);
 }

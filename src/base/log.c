@@ -27,6 +27,7 @@
 static struct {
 	enum log_level level;
 	enum log_format format;
+	log_formatter *formatter;
 	struct log_field fixed[2]; /* on every line */
 	uint64_t lost;             /* lines dropped since one was written */
 	bool is_torn;              /* only a part of the last line was written */
@@ -37,8 +38,18 @@ static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 
 void log_init(enum log_level level, enum log_format format)
 {
-	sink.level = level;
-	sink.format = format;
+	sink.level = log_is_interactive() && level < L_INFO ? L_INFO : level;
+	sink.format = log_is_interactive() ? LOG_LOGFMT : format;
+}
+
+void log_set_interactive(log_formatter *formatter)
+{
+	sink.formatter = formatter;
+}
+
+bool log_is_interactive(void)
+{
+	return sink.formatter != NULL;
 }
 
 void log_set_role(const char *role, const char *consumer)
@@ -164,6 +175,10 @@ static void add_line(struct buf *line, enum log_level level, const char *event,
 	const struct log_field *fields, size_t n)
 {
 	bool json = sink.format == LOG_JSON;
+	if (sink.formatter != NULL) {
+		sink.formatter(line, level, sink.fixed[1].value, event, fields, n);
+		return;
+	}
 	add_priority(line, level);
 	buf_add_str(line, json ? "{\"time\":\"" : "time=");
 	add_time(line);

@@ -40,6 +40,16 @@ bool log_enabled(enum log_level level);
  * `log_lines_lost` says so as soon as a line can be written again. */
 void log_write(enum log_level level, const char *event, const struct log_field *fields, size_t n);
 
+/* Appends the line of an event, or nothing.  `consumer` is that of log_set_role. */
+struct buf;
+typedef void log_formatter(struct buf *line, enum log_level level, struct bytes consumer,
+	const char *event, const struct log_field *fields, size_t n);
+
+/* Makes the log interactive: whatever log_init says later, lines go through the formatter to
+ * standard error, at the level info at least.  Such a log also has a line for each message. */
+void log_set_interactive(log_formatter *formatter);
+bool log_is_interactive(void);
+
 /* Writes lines made for people as they are, or with LOG_JSON one event with all of them. */
 void log_text(enum log_level level, const char *event, struct bytes text);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Makes the configuration from its files or from a text: reads each section, and has it checked. */
 #include "base/fd.h"
+#include "config/dev.h"
 #include "config/env.h"
 #include "config/files.h"
 #include "config/mask.h"
@@ -228,7 +229,11 @@ struct config *config_load(const char *path, struct buf *errors)
 	c->path = arena_printf(&c->source->memory, "%s%s%s", here != NULL ? here : "",
 		path[0] != '/' ? "/" : "", path);
 	AUTO(free) char *directory = xstrndup(c->path, (size_t)(strrchr(c->path, '/') - c->path));
-	return finish(c, files_read(c->source, path, directory, &d), false, &d, errors);
+	struct yaml_node *root = files_read(c->source, path, directory, &d);
+	c = finish(c, root, false, &d, errors);
+	if (c != NULL)
+		config_dev_apply(c, yaml_find(yaml_find(root, "handlers"), "directory") == NULL);
+	return c;
 }
 
 struct config *config_parse(const char *name, struct bytes text, struct buf *errors)

@@ -48,6 +48,9 @@ static void note_outcome(struct consumer *c, const struct delivery_ref *ref, enu
 	}
 	size_t copies = window_outcome(&c->window, d, v, cause, now_ms);
 	stats_add(c->slot, STATS_duplicates_concurrent, copies);
+	if (copies != 0 && log_is_interactive())
+		log_event(L_INFO, "duplicate", LU("copies", copies),
+			LS("reason", "the same message came again while it was running"));
 }
 
 static void note_progress(

@@ -179,7 +179,8 @@ _Noreturn static void become(const struct child_spec *spec)
 	(void)snprintf(index, sizeof index, "%u", spec->index);
 	(void)snprintf(title, sizeof title, "inboxd: %s", spec->name);
 	const char *const argv[] = {title, "--role", spec->role->name, "--unit", spec->unit,
-		"--index", index, spec->handler != NULL ? "--handler" : NULL, spec->handler, NULL};
+		"--index", index, "--handler", spec->handler != NULL ? spec->handler : "",
+		log_is_interactive() ? "--dev" : NULL, NULL};
 	raise_stack_limit();
 	limit_memory(spec->memory_limit);
 	if (place_descriptors(spec)) {
@@ -238,7 +239,7 @@ int child_run(const char *const argv[], unsigned timeout_s, bool (*is_stopping)(
 	struct buf *ret_output)
 {
 	int status = 0;
-	AUTO(fd) int output = memfd_create("inboxd-check", MFD_CLOEXEC);
+	AUTO(fd) int output = ret_output != NULL ? memfd_create("inboxd-check", MFD_CLOEXEC) : -1;
 	pid_t pid = fork_child();
 	if (pid < 0)
 		return -1;

@@ -32,7 +32,8 @@ enum rc child_start(const struct child_spec *spec, pid_t *ret, struct err *err) 
 
 /* Runs this program with arguments and waits, at most timeout_s and until is_stopping.  Returns its
  * exit code, or -1 if it had to be killed, and what it wrote to standard error (the beginning and
- * the end of a very long text).  For checks that load handlers, which the supervisor never does. */
+ * the end of a very long text).  For checks that load handlers, which the supervisor never does.
+ * With ret_output NULL, the process writes to our standard error. */
 int child_run(const char *const argv[], unsigned timeout_s, bool (*is_stopping)(void),
 	struct buf *ret_output);
 

@@ -24,7 +24,7 @@ enum stage { STAGE_READING, STAGE_WAITING, STAGE_PROBING, STAGE_REPLACING, STAGE
 
 struct restart {
 	struct restart *next;
-	int fd; /* Holds the client's socket. A restart continues if the client leaves. */
+	int fd; /* Holds the client's socket, or -1. A restart continues if the client leaves. */
 	enum stage stage;
 	char *name;              /* The restart owns its copy of the consumer's name. */
 	const struct unit *unit; /* The pointer is only compared, as a reload may free the unit. */
@@ -214,10 +214,25 @@ static void accept_clients(struct restarts *rs, uint64_t now_ms)
 	}
 }
 
+void restarts_add(struct restarts *rs, const char *consumer)
+{
+	struct restart *r = xcalloc(1, sizeof *r);
+	*r = (struct restart){.fd = -1, .stage = STAGE_WAITING, .name = xstrdup(consumer)};
+	LL_APPEND(rs->all, r);
+}
+
+bool restarts_has(const struct restarts *rs, const char *consumer)
+{
+	const struct restart *r = rs->all;
+	while (r != NULL && (r->name == NULL || strcmp(r->name, consumer) != 0))
+		r = r->next;
+	return r != NULL;
+}
+
 static void restart_free(struct restarts *rs, struct restart *r)
 {
 	probe_end(rs->probes, r->probe);
-	(void)close(r->fd);
+	auto_fd(&r->fd);
 	free(r->name);
 	free(r);
 }

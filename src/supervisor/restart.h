@@ -18,6 +18,10 @@ void restarts_open(struct restarts *rs, const char *directory);
 /* Ends all restarts, and tells their clients that the daemon stops. */
 void restarts_close(struct restarts *rs);
 
+/* Adds a restart that has no client. */
+void restarts_add(struct restarts *rs, const char *consumer);
+bool restarts_has(const struct restarts *rs, const char *consumer);
+
 /* Advances all restarts without blocking, and returns when to call it again.  The caller also calls
  * it after each change of the list of units. */
 uint64_t restarts_step(struct restarts *rs, struct unit *units, uint64_t now_ms);

@@ -10,6 +10,7 @@
 #include "supervisor/restart.h"
 #include "supervisor/unit.h"
 #include "supervisor/unit_list.h"
+#include "supervisor/watcher.h"
 #include "tracer/tracer.h"
 
 #include <inttypes.h>
@@ -26,6 +27,8 @@
 
 enum {
 	CHECK_TIMEOUT_S = 20, /* below the watchdog's time */
+	DEV_PREPARE_S = 600,
+	DEV_STOP_MS = 2000,
 	STATUS_EVERY_MS = 2000,
 	SAME_SIGNAL_MS = 300,
 	READY_AT_LATEST_MS = 10000,
@@ -47,6 +50,8 @@ struct supervisor {
 	struct change change;
 	struct probe *probes;
 	struct restarts restarts;
+	bool is_dev, is_stop_forced;
+	struct watcher watcher;
 	uint32_t stop_timeout_ms;
 	uint64_t stopping_since_ms; /* 0: not stopping */
 	uint64_t ready_until_ms;    /* 0: READY=1 was sent */
@@ -79,13 +84,24 @@ static int check_handlers(const char *config_path, struct buf *errors)
 	return code == EX_OK || code == EX_CONFIG ? code : EX_TEMPFAIL;
 }
 
+/* Runs dev_prepare in another process, because the supervisor opens no connection. */
+static int prepare_for_dev(const char *config_path)
+{
+	const char *const argv[] = {"inboxd", "--dev", "--starting", "-c", config_path, NULL};
+	const int code = child_run(argv, DEV_PREPARE_S, is_stop_pending, NULL);
+	return code < 0 ? EX_TEMPFAIL : code;
+}
+
 /* Returns the exit code of a start that fails here.  systemd does not try again after EX_CONFIG. */
-static int load(const char *config_path, struct config **ret)
+static int load(const char *config_path, bool is_dev, struct config **ret)
 {
 	AUTO(buf) struct buf errors = {0};
 	struct config *config = config_load(config_path, &errors);
-	const int code = config != NULL ? check_handlers(config_path, &errors) : EX_CONFIG;
-	log_text(code == EX_OK ? L_WARNING : L_ERROR, "configuration", buf_bytes(&errors));
+	int code = config != NULL ? check_handlers(config_path, &errors) : EX_CONFIG;
+	if (code == EX_OK && is_dev)
+		code = prepare_for_dev(config_path); /* It prints the warnings, too. */
+	else
+		log_text(code == EX_OK ? L_WARNING : L_ERROR, "configuration", buf_bytes(&errors));
 	if (code == EX_OK)
 		*ret = config;
 	else
@@ -288,7 +304,7 @@ static void stop(struct supervisor *s, const char *signal_name)
 	(void)sd_notify(0, "STOPPING=1");
 	restarts_close(&s->restarts);
 	log_event(L_INFO, "stopping", LS("signal", signal_name),
-		LU("timeout_ms", s->stop_timeout_ms));
+		LU("timeout_ms", s->is_dev ? DEV_STOP_MS : s->stop_timeout_ms));
 }
 
 /* A second signal ends the stop at once. */
@@ -298,6 +314,7 @@ static void force_stop(struct supervisor *s)
 	/* timeout(1) signals a process and then its group, which means one stop. */
 	if (clock_ms() - s->stopping_since_ms < SAME_SIGNAL_MS)
 		return;
+	s->is_stop_forced = true;
 	log_event(L_WARNING, "stop_forced",
 		LS("next", "unfinished work is rolled back, deliveries go back to the broker"));
 	DL_FOREACH (s->units, u) {
@@ -369,6 +386,10 @@ static void apply(struct supervisor *s, const char *event)
 	log_event(L_INFO, event, LS("version", INBOXD_VERSION), LS("file", config->path),
 		LU("changed", changed), LU("removed", removed),
 		LU("consumers", config->n_consumers));
+	if (!s->is_dev)
+		return;
+	watcher_take_config(&s->watcher, s->change.config, s->units);
+	s->change.config = NULL;
 }
 
 static void end_reload(struct supervisor *s, bool is_good)
@@ -390,7 +411,7 @@ static void begin_reload(struct supervisor *s)
 	struct unit *u;
 	(void)sd_notifyf(0, "RELOADING=1\nMONOTONIC_USEC=%" PRIu64, clock_us());
 	drop_change(s);
-	if (load(s->config_path, &s->change.config) != EX_OK || !make_units(s)) {
+	if (load(s->config_path, s->is_dev, &s->change.config) != EX_OK || !make_units(s)) {
 		end_reload(s, false);
 		return;
 	}
@@ -432,8 +453,23 @@ static void finish_reload(struct supervisor *s, uint64_t now_ms)
 /* ---- the loop -------------------------------------------------------------------------------- */
 
 /* Returns when to call it again. */
+static uint64_t step_dev(struct supervisor *s)
+{
+	const uint64_t now_ms = clock_ms(), force_at_ms = s->stopping_since_ms + DEV_STOP_MS;
+	if (!is_stopping(s)) {
+		if (watcher_step(&s->watcher, &s->restarts, now_ms))
+			begin_reload(s);
+		return s->watcher.scan_at_ms;
+	}
+	if (!s->is_stop_forced && now_ms >= force_at_ms)
+		force_stop(s);
+	return s->is_stop_forced ? UINT64_MAX : force_at_ms;
+}
+
+/* Returns when to call it again. */
 static uint64_t step(struct supervisor *s)
 {
+	const uint64_t dev_at = s->is_dev ? step_dev(s) : UINT64_MAX;
 	uint64_t now = clock_ms();
 	if (is_stopping(s))
 		drain_units(s, now);
@@ -442,6 +478,7 @@ static uint64_t step(struct supervisor *s)
 	const uint64_t restarts_at = restarts_step(&s->restarts, s->units, now);
 	uint64_t next = step_units(s, now);
 	next = restarts_at < next ? restarts_at : next;
+	next = dev_at < next ? dev_at : next;
 	(void)proc_kill_children(is_ours, s);
 	notify_ready(s, now);
 	notify_status(s, now);
@@ -481,7 +518,9 @@ static void run(struct supervisor *s, const sigset_t *signals)
 		int signal = sigtimedwait(signals, NULL,
 			&(struct timespec){.tv_sec = (time_t)(wait_ms / 1000),
 				.tv_nsec = (long)(wait_ms % 1000) * 1000000});
-		if (signal == SIGHUP && !is_stopping(s))
+		if (signal == SIGHUP && !is_stopping(s) && s->is_dev)
+			stop(s, "SIGHUP"); /* The terminal was closed. */
+		else if (signal == SIGHUP && !is_stopping(s))
 			begin_reload(s);
 		else if ((signal == SIGTERM || signal == SIGINT) && is_stopping(s))
 			force_stop(s);
@@ -531,16 +570,17 @@ static bool set_up_channels(struct unit_host *host)
 	return false;
 }
 
-int supervisor_main(const char *config_path)
+int supervisor_main(const char *config_path, bool is_dev)
 {
-	struct supervisor s = {.config_path = config_path, .host = {.stats_fd = -1}};
+	struct supervisor s = {
+		.config_path = config_path, .is_dev = is_dev, .host = {.stats_fd = -1}};
 	s.restarts = (struct restarts){.listener = -1, .probes = &s.probes};
 	/* First of all: a stop must end the service in order, however early it comes. */
 	const sigset_t signals = block_signals();
 	proc_adopt(); /* also what the checks leave behind */
 	child_raise_file_limit();
 	struct config *config = NULL;
-	const int code = load(config_path, &config);
+	const int code = load(config_path, is_dev, &config);
 	if (code != EX_OK) {
 		proc_end_children(NULL, NULL);
 		return is_stop_pending() ? EX_OK : code;
@@ -559,6 +599,7 @@ int supervisor_main(const char *config_path)
 	}
 	s.ready_until_ms = clock_ms() + READY_AT_LATEST_MS;
 	run(&s, &signals);
+	watcher_done(&s.watcher);
 	proc_end_children(NULL, NULL);
 	log_event(L_INFO, "ended", LI("exit_code", EX_OK));
 	return EX_OK;

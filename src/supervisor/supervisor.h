@@ -4,7 +4,10 @@
 #ifndef INBOXD_SUPERVISOR_SUPERVISOR_H
 #define INBOXD_SUPERVISOR_SUPERVISOR_H
 
-/* Runs until SIGTERM or SIGINT; returns the exit code. */
-int supervisor_main(const char *config_path);
+#include <stdbool.h>
+
+/* Runs until SIGTERM or SIGINT; returns the exit code.  With is_dev it also prepares the databases,
+ * watches files, and stops without waiting for long messages. */
+int supervisor_main(const char *config_path, bool is_dev);
 
 #endif

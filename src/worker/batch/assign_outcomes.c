@@ -40,6 +40,8 @@ static void conclude_handled(struct worker *w, struct job *job)
 	} else {
 		job_count(&w->jobs, job->route,
 			job->item.key.size == 0 ? STATS_unkeyed : STATS_processed);
+		if (log_is_interactive())
+			job_log(L_INFO, "done", job, NULL, NULL);
 	}
 }
 
@@ -49,6 +51,8 @@ static void conclude_ignored(struct worker *w, struct job *job)
 	job_count(&w->jobs, job->route, STATS_ignored);
 	if (job->parked != 0)
 		job_log(L_INFO, "ignored", job, "it was retried, and its route is ignore", NULL);
+	else if (log_is_interactive())
+		job_log(L_INFO, "ignored", job, "its route is ignore", NULL);
 }
 
 /* Parks a message whose handler did not run.  With PARK_STATE_NONE, the SQL function park_message
@@ -98,7 +102,7 @@ static void conclude_stale(struct worker *w, struct job *job)
 	job_count(&w->jobs, job->route, STATS_stale);
 	if (job->turn == TURN_STALE || w->consumer->dedup != DEDUP_INBOX ||
 		job->item.key.size == 0) {
-		job_log(job->parked != 0 ? L_INFO : L_DEBUG, "stale", job,
+		job_log(job->parked != 0 || log_is_interactive() ? L_INFO : L_DEBUG, "stale", job,
 			"its entity has this version or a newer one", NULL);
 		return;
 	}

@@ -74,6 +74,8 @@ void parking_note_duplicate(struct worker *w, const struct job *job)
 {
 	job_count(&w->jobs, job->route,
 		outcome_duplicate_cause(job->item.flags, job->item.message.redelivered));
+	if (log_is_interactive())
+		job_log(L_INFO, "duplicate", job, NULL, NULL);
 	if (w->consumer->reads_routing_key)
 		warning_note_origin(w, job, true);
 }
@@ -100,8 +102,9 @@ static enum outcome conclude_delayed(
 {
 	job_count(&w->jobs, job->route, STATS_delayed);
 	note_due(w, park);
-	if (log_enabled(L_DEBUG))
-		log_parked(w, L_DEBUG, "parked", park, park_reason_name(park->reason), NULL);
+	const enum log_level level = log_is_interactive() ? L_INFO : L_DEBUG;
+	if (log_enabled(level))
+		log_parked(w, level, "parked", park, park_reason_name(park->reason), NULL);
 	return OUTCOME_DELAYED;
 }
 
@@ -109,7 +112,8 @@ enum outcome parking_conclude(
 	struct worker *w, const struct job *job, const struct park *park, enum park_outcome outcome)
 {
 	const char *reason = park_reason_name(park->reason);
-	const char *detail = park->summary != NULL ? park->summary : park->detail;
+	const char *detail =
+		park->summary != NULL && !log_is_interactive() ? park->summary : park->detail;
 	switch (outcome) {
 	case PARK_PARKED:
 		session_note_success(&w->session);
