@@ -439,6 +439,16 @@ void json_text(const struct json *value, struct buf *out)
 		buf_add(out, value->raw.data, value->raw.size);
 }
 
+char *json_new_text(const struct json *value)
+{
+	struct buf text = {0};
+	if (value->kind != JSON_ABSENT)
+		json_text(value, &text);
+	char *copy = xstrdup(buf_str(&text));
+	buf_done(&text);
+	return copy;
+}
+
 const char *json_pointer_error(const char *pointer)
 {
 	if (*pointer != '\0' && *pointer != '/')

@@ -79,6 +79,8 @@ void json_unescape(struct bytes raw, struct buf *out);
 
 /* Appends the text of a string, or the JSON text of any other value. */
 void json_text(const struct json *value, struct buf *out);
+/* Returns the same, or "" for an absent value.  The caller frees it. */
+char *json_new_text(const struct json *value);
 
 /* Says what is wrong with a JSON pointer such as "/a/0/b~1c"; NULL: nothing. */
 const char *json_pointer_error(const char *pointer);

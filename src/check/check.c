@@ -3,6 +3,7 @@
 #include "check/check.h"
 
 #include "base/fd.h"
+#include "check/application.h"
 #include "config/config.h"
 #include "config/yaml.h"
 #include "db/grants.h"
@@ -154,8 +155,10 @@ static bool has_secret(struct findings *f, const char *path)
 }
 
 /* Logs in to each address.  The queue is checked at the first one that accepts us; *ret, which is
- * that place, stays empty if there is none. */
-static void check_broker(struct findings *f, const struct config_consumer *c, struct mq_place *ret)
+ * that place, stays empty if there is none.  The error for a missing queue goes to ret_missing,
+ * because an application may declare it. */
+static void check_broker(struct findings *f, const struct config_consumer *c, struct mq_place *ret,
+	struct buf *ret_missing)
 {
 	bool has_answer = false;
 	if (findings_is_away(f, c->broker) || !has_secret(f, c->broker->password_file))
@@ -173,7 +176,9 @@ static void check_broker(struct findings *f, const struct config_consumer *c, st
 		mq_conn_close(mq, rc == RC_OK);
 		AUTO(free) char *text = xasprintf("broker %s, vhost \"%s\", user \"%s\": %s",
 			at.address, at.vhost, at.user, rc == RC_OK ? "ready" : err.text);
-		if (rc != RC_OK)
+		if (rc == RC_REJECT)
+			buf_add_str(ret_missing, text);
+		else if (rc != RC_OK)
 			report(f, "broker", rc, text);
 		else if (!f->is_quiet)
 			(void)printf("%s: %s\n", f->subject, text);
@@ -234,8 +239,10 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 	}
 	if (rc == RC_OK)
 		rc = host_open(host, db, &errors, &err);
-	if (rc == RC_OK)
+	if (rc == RC_OK) {
+		application_check_tables(f, buf_bytes(host_hooks(host)->application), db);
 		rc = check_batches(f, c, host, db, &err);
+	}
 	if (rc == RC_OK && place != NULL && place->vhost[0] != '\0') {
 		const struct inbox_origin origin = {place->cluster, place->places, place->vhost};
 		db_conn_try(db, DB_READ_COMMITTED);
@@ -260,6 +267,28 @@ static void check_database(struct findings *f, const struct config_consumer *c, 
 	db_conn_close(db);
 	if (rc == RC_OK && place != NULL)
 		check_db_settings(f, c->database, limits);
+}
+
+static void check_servers(struct findings *f, const struct config *config,
+	const struct config_consumer *c, const struct handlers *handlers)
+{
+	AUTO(buf) struct buf missing = {0};
+	struct mq_place place = {.vhost = ""};
+	check_broker(f, c, &place, &missing);
+	for (size_t i = 0; i < handlers->n_hosts; i++) {
+		AUTO(buf) struct buf application = {0};
+		struct host *host = handlers->hosts[i];
+		host_hooks(host)->application = &application;
+		check_database(f, c, host, i + 1 == handlers->n_hosts ? &place : NULL);
+		host_hooks(host)->application = NULL;
+		findings_about(f, "consumer", c->name);
+		if (place.vhost[0] != '\0')
+			application_check_broker(f, buf_bytes(&application), config, c);
+		if (application_declares(buf_bytes(&application), c->queue))
+			buf_clear(&missing);
+	}
+	if (missing.size != 0)
+		report(f, "broker", RC_FATAL, buf_str(&missing));
 }
 
 /* Its other variables cannot be set at all. */
@@ -334,7 +363,6 @@ static void check_consumer(struct findings *f, const struct config *config,
 {
 	struct handler_copies copies = {0};
 	struct handlers handlers = {0};
-	struct mq_place place = {.vhost = ""};
 	struct err err;
 	const bool is_loaded = handler_copies_take(config, c, &copies, &err) == RC_OK &&
 		handlers_load(c, &copies, &handlers, &err) == RC_OK;
@@ -352,12 +380,8 @@ static void check_consumer(struct findings *f, const struct config *config,
 		report_all(f, false, &errors);
 		is_good = false;
 	}
-	if (is_good && with_connect) {
-		check_broker(f, c, &place);
-		for (size_t i = 0; i < handlers.n_hosts; i++)
-			check_database(
-				f, c, handlers.hosts[i], i + 1 == handlers.n_hosts ? &place : NULL);
-	}
+	if (is_good && with_connect)
+		check_servers(f, config, c, &handlers);
 	handlers_done(&handlers);
 	handler_copies_done(&copies);
 }

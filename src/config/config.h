@@ -269,6 +269,8 @@ enum config_part {
  * publisher; NULL, and always for a janitor: all.  Only workers get the handlers' options, which
  * may contain secrets. */
 void config_print(const struct config *c, enum config_part part, const char *only, struct buf *out);
+/* Appends a string as a scalar of YAML, in quotes if it needs them. */
+void config_print_text(struct buf *out, const char *text);
 
 const struct config_consumer *config_find_consumer(const struct config *c, const char *name);
 

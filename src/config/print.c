@@ -24,7 +24,7 @@ static bool is_plain(const char *text)
 		!scalar_is_word_of_yaml(text);
 }
 
-static void put_text(struct buf *out, const char *text)
+void config_print_text(struct buf *out, const char *text)
 {
 	if (is_plain(text)) {
 		buf_add_str(out, text);
@@ -62,7 +62,7 @@ static void put_scalar(struct printing *p, const struct yaml_node *node, bool is
 	if (node->is_literal || (!node->is_quoted && scalar_integer(text, &number) == NULL))
 		buf_add_str(p->out, text);
 	else
-		put_text(p->out, text);
+		config_print_text(p->out, text);
 }
 
 static void put_name(struct printing *p, const char *name)
@@ -71,7 +71,7 @@ static void put_name(struct printing *p, const char *name)
 	AUTO(free) char *masked =
 		p->is_masked && name[n] != '\0' ? xasprintf("%.*s" MASK, n + 1, name) : NULL;
 	buf_addf(p->out, "%*s", 2 * p->depth, "");
-	put_text(p->out, masked != NULL ? masked : name);
+	config_print_text(p->out, masked != NULL ? masked : name);
 	buf_add_byte(p->out, ':');
 }
 
@@ -164,7 +164,7 @@ static void print_routes(struct printing *p, const struct config_consumer *c)
 	for (size_t i = 0; i < c->n_routes; i++) {
 		const struct config_route *route = c->routes[i];
 		buf_addf(p->out, "%*s", 2 * p->depth++, "");
-		put_text(p->out, route->name);
+		config_print_text(p->out, route->name);
 		buf_add_str(p->out, route->is_ignored ? ": " ROUTE_IGNORE "\n" : ":\n");
 		if (!route->is_ignored)
 			print_section(p, SECTION_ROUTE, route);

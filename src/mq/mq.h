@@ -139,9 +139,13 @@ enum rc mq_declare(struct mq_conn *c, const char *queue, const struct config_top
 const char *mq_consume_remedy(uint16_t code, const struct config_topology *topology);
 
 /* Finds out, without any effect, whether mq_declare (if the topology declares) and mq_consume would
- * succeed.  RC_FATAL when the broker refuses.  Only mq_conn_close may follow. */
+ * succeed.  RC_REJECT if the queue is missing, and RC_FATAL for other refusals.  Only mq_conn_close
+ * may follow. */
 enum rc mq_check_queue(struct mq_conn *c, const char *queue, const struct config_topology *topology,
 	struct err *err) MUST_CHECK;
+
+/* Returns whether the broker says that the queue has a consumer.  Not while consuming. */
+bool mq_has_consumer(struct mq_conn *c, const char *queue);
 
 /* RC_REJECT if the exchange does not exist.  Not while consuming. */
 enum rc mq_find_exchange(struct mq_conn *c, const char *exchange, struct err *err) MUST_CHECK;

@@ -67,7 +67,10 @@ enum rc mq_call(struct mq_conn *c, amqp_method_number_t id, amqp_method_number_t
 		return err_set(err, RC_RETRY, "the channel is closed");
 	if (mq_wait_writable(c, err) != RC_OK)
 		return err->rc;
-	return mq_take_reply(c, amqp_simple_rpc(c->amqp, MQ_CHANNEL, id, answers, method), err);
+	const amqp_rpc_reply_t r = amqp_simple_rpc(c->amqp, MQ_CHANNEL, id, answers, method);
+	if (r.reply_type == AMQP_RESPONSE_NORMAL && answer == AMQP_QUEUE_DECLARE_OK_METHOD)
+		c->n_consumers = ((const amqp_queue_declare_ok_t *)r.reply.decoded)->consumer_count;
+	return mq_take_reply(c, r, err);
 }
 
 enum rc mq_channel_reopen(struct mq_conn *c, struct err *err)

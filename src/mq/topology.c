@@ -146,6 +146,16 @@ enum rc mq_find_exchange(struct mq_conn *c, const char *exchange, struct err *er
 	return code == AMQP_ACCESS_REFUSED ? RC_OK : rc;
 }
 
+bool mq_has_consumer(struct mq_conn *c, const char *queue)
+{
+	amqp_queue_declare_t m = {.queue = amqp_cstring_bytes(queue), .passive = 1};
+	struct err err;
+	return !c->is_lost && (c->is_channel_open || mq_channel_reopen(c, &err) == RC_OK) &&
+		mq_call(c, AMQP_QUEUE_DECLARE_METHOD, AMQP_QUEUE_DECLARE_OK_METHOD, &m, &err) ==
+		RC_OK &&
+		c->n_consumers != 0;
+}
+
 enum rc mq_check_queue(struct mq_conn *c, const char *queue, const struct config_topology *topology,
 	struct err *err)
 {
@@ -165,6 +175,7 @@ enum rc mq_check_queue(struct mq_conn *c, const char *queue, const struct config
 	}
 	if (is_there || code == 0)
 		return is_there ? RC_OK : rc;
-	return err_set(err, RC_FATAL, "consuming from queue %s: the broker says: %s; %s", queue,
-		c->refusal.text, mq_consume_remedy(code, topology));
+	return err_set(err, code == AMQP_NOT_FOUND ? RC_REJECT : RC_FATAL,
+		"consuming from queue %s: the broker says: %s; %s", queue, c->refusal.text,
+		mq_consume_remedy(code, topology));
 }

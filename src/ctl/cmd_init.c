@@ -1,0 +1,125 @@
+/* SPDX-License-Identifier: MIT */
+/* `inboxctl init` lets a framework's adapter describe an application, and prints a configuration.
+ */
+#include "ctl/ctl.h"
+
+#include "base/fd.h"
+#include "base/json.h"
+#include "ctl/init_config.h"
+
+#include <errno.h>
+#include <libgen.h>
+#include <spawn.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+
+enum { OUTPUT_MAX = 16 << 20 };
+
+static const struct framework {
+	const char *name, *example;
+	const char *interpreter, *interpreters; /* The pattern matches other versions. */
+	const char *installed, *in_source, *script;
+} frameworks[] = {
+	{"celery", "celery -A shop worker", "python3", "python*", "inboxd/python", "python",
+		"inboxd/celery/init.py"},
+	{"symfony", "php bin/console messenger:consume async", "php", "php*", "php/Inboxd", "php",
+		"Symfony/init.php"},
+	{"nestjs", "node dist/main.js", "node", "node", "nodejs/inboxd", "node", "bin/init.js"},
+};
+
+/* The adapters are found from this program, in an installation or in a build directory. */
+static char *find_script(const struct ctl *ctl, const struct framework *f)
+{
+	AUTO(free) char *self = realpath("/proc/self/exe", NULL);
+	const char *here = dirname(self);
+	AUTO(free) char *installed = xasprintf("%s/../share/%s/%s", here, f->installed, f->script);
+	AUTO(free) char *in_source =
+		xasprintf("%s/../../src/adapters/%s/%s", here, f->in_source, f->script);
+	char *path = realpath(access(installed, R_OK) == 0 ? installed : in_source, NULL);
+	if (path == NULL)
+		ctl_fail(ctl, EX_UNAVAILABLE, "the adapter %s is missing: install inboxd again",
+			installed);
+	return path;
+}
+
+/* The output goes to a file, because a child of the application could keep a pipe open. */
+static void run_adapter(const struct ctl *ctl, char **argv, struct buf *ret_output)
+{
+	AUTO(fd) int output = memfd_create("application", MFD_CLOEXEC);
+	posix_spawn_file_actions_t actions;
+	struct err err;
+	pid_t pid;
+	int status = 0;
+	(void)posix_spawn_file_actions_init(&actions);
+	int error = posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO);
+	if (error == 0)
+		error = posix_spawnp(&pid, argv[0], &actions, NULL, argv, environ);
+	(void)posix_spawn_file_actions_destroy(&actions);
+	if (error != 0)
+		ctl_fail(ctl, EX_NOINPUT, "cannot start %s: %s", argv[0], strerror(error));
+	while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
+		continue;
+	if (status != 0)
+		ctl_fail(ctl, EX_CONFIG,
+			"no configuration was printed; run this in the directory and with the "
+			"environment of the application's own worker");
+	(void)lseek(output, 0, SEEK_SET);
+	if (fd_read_all(output, OUTPUT_MAX, ret_output, &err) != RC_OK)
+		ctl_fail_err(ctl, &err);
+}
+
+static struct bytes find_description(const struct ctl *ctl, struct buf *output)
+{
+	struct json kind;
+	for (char *rest = UNCONST(buf_str(output)); rest != NULL;) {
+		const struct bytes line = bytes_str(strsep(&rest, "\n"));
+		if (json_find(line, "/inboxd", &kind) && bytes_match(kind.raw, "\"application\""))
+			return line;
+	}
+	ctl_fail(ctl, EX_CONFIG,
+		"the application has ended without a description: is that the command of its "
+		"worker?");
+}
+
+static int run(struct ctl *ctl)
+{
+	const struct framework *f = frameworks;
+	while (strcmp(f->name, ctl->verb) != 0)
+		f++;
+	char **command =
+		ctl->operands + (ctl->n_operands != 0 && strcmp(ctl->operands[0], "--") == 0);
+	if (command[0] == NULL || command[0][0] == '-')
+		ctl_fail(ctl, EX_USAGE,
+			"it takes a framework and the usual command of its worker, as in: inboxctl "
+			"init %s -- %s",
+			f->name, f->example);
+	const char *slash = strrchr(command[0], '/');
+	const bool is_interpreter =
+		bytes_match(bytes_str(slash != NULL ? slash + 1 : command[0]), f->interpreters);
+	AUTO(free) char *script = find_script(ctl, f);
+	AUTO(free) char **argv = xcalloc((size_t)ctl->n_operands + 3, sizeof *argv);
+	argv[0] = is_interpreter ? command[0] : UNCONST(f->interpreter);
+	argv[1] = script;
+	for (size_t i = 0; command[i] != NULL; i++)
+		argv[i + 2] = command[i];
+
+	AUTO(buf) struct buf output = {0}, config = {0};
+	run_adapter(ctl, argv, &output);
+	init_config_write(find_description(ctl, &output), &config);
+	ctl_write(buf_bytes(&config));
+	return EX_OK;
+}
+
+const struct ctl_command ctl_init = {.name = "init",
+	.operands = "celery | symfony | nestjs -- COMMAND …",
+	.summary = "Prints the configuration for an existing application",
+	.details =
+		"\n"
+		"COMMAND is the usual command line of the application's worker.  The output has\n"
+		"a consumer for each queue, and the application's passwords.\n"
+		"\n"
+		"  inboxctl init celery -- celery -A shop worker > inboxd.yaml",
+	.takes_command = true,
+	.size = sizeof(struct ctl),
+	.verbs = {{"celery", -1, "a command", run}, {"symfony", -1, "a command", run},
+		{"nestjs", -1, "a command", run}}};
