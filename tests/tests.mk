@@ -149,6 +149,7 @@ check-drivers:
 check-applications:
 	$(call prepare,applications,all)
 	$(PYTHON_RUN) $(NO_DISK) $(B) tests/applications $(SUITES)
+	$(if $(SUITES)$(filter 1,$(INBOXD_TEST_QUICK)),,$(Q)$(MAKE) --no-print-directory check-contest)
 
 # Compares each framework's own worker with inboxd, on the versions in use.
 check-frameworks:

@@ -7,6 +7,7 @@ of orders in one run of the rates, and INBOXD_TEST_ROUNDS that of the rounds of 
 import contextlib
 import os
 import random
+import re
 import signal
 import statistics
 import time
@@ -38,7 +39,7 @@ class OwnWorker:
 
 
 class Inboxd:
-    name = "inboxd"
+    name = "`commit: at_end`"
     options = ""
 
     def __init__(self, stage, application, processes):
@@ -61,13 +62,26 @@ class Inboxd:
             self.stage.count("messaging.outbox") == 0
 
 
+class Real(Inboxd):
+    name = "`commit: real`"
+    options = "commit: real\nbreaker: {failures: 1000}\n"
+
+
 class InBatches(Inboxd):
-    name = "inboxd, `batch.max: 20`"
+    name = "`at_end`, `batch.max: 20`"
     options = "batch: {max: 20}\n"
 
 
 def effects(stage):
     return stage.count("orders") + stage.count("mails")
+
+
+def unresolved(stage):
+    """Returns the order of each unresolved message."""
+    if not stage.value("SELECT to_regclass('messaging.parked')"):
+        return []
+    bodies = stage.sql("SELECT body FROM messaging.parked WHERE state = 'unresolved'")
+    return [re.search(rb"\bo-\d+", bytes(body))[0].decode() for body, in bodies]
 
 
 def ready(stage):
@@ -85,7 +99,7 @@ def wait_until_quiet(stage, contestant, expected):
     """Waits longer while effects are missing, so that a slow start is not taken for a loss."""
     before, since = None, time.monotonic()
     while time.monotonic() - since < (1.5 if before is not None and before >= expected else 20):
-        if (now := effects(stage)) != before or ready(stage) != 0 or not contestant.is_idle():
+        if (now := effects(stage) + 2 * len(unresolved(stage))) != before or ready(stage) != 0 or not contestant.is_idle():
             before, since = now, time.monotonic()
         assert time.monotonic() - stage.begun < 600, stage.log()[-3000:]
         time.sleep(0.2)
@@ -111,9 +125,11 @@ def run_with_kills(kind, contestant_kind):
             stage.wait_for(lambda: effects(stage) > before and time.monotonic() >= until)
             contestant.kill(n)
         wait_until_quiet(stage, contestant, 2 * len(ids))
-        counts = [stage.sql(f"SELECT %s - count(DISTINCT {key}), count(*) - count(DISTINCT {key}) FROM {table}",
-                            len(ids))[0] for table, key in (("orders", "id"), ("mails", "order_id"))]
-        return len(ids), [*counts[0], *counts[1]], stage.log()
+        in_doubt, counts = unresolved(stage), []
+        for query in "SELECT id FROM orders", "SELECT order_id FROM mails":
+            rows = [each for each, in stage.sql(query)]
+            counts += [len(set(ids) - set(rows) - set(in_doubt)), len(rows) - len(set(rows))]
+        return len(ids), counts, len(in_doubt), stage.log()
 
 
 def rate(kind, contestant_kind):
@@ -134,19 +150,20 @@ class Contest(unittest.TestCase):
 
     @classmethod
     def tearDownClass(cls):
-        print("\n| application | under | orders | rows lost | doubled | follow-ups lost | doubled | messages/s |",
-              "|---|---|---|---|---|---|---|---|", *cls.rows, sep="\n")
+        print("\n| application | under | orders | rows lost | doubled | follow-ups lost | doubled | unresolved "
+              "| messages/s |", "|---|---|---|---|---|---|---|---|---|", *cls.rows, sep="\n")
 
     def contest(self, kind):
-        contestants = OwnWorker, Inboxd, InBatches
+        contestants = OwnWorker, Real, Inboxd, InBatches
         rounds = [{each: rate(kind, each) for each in contestants} for _ in range(ROUNDS)]
         for contestant_kind in contestants:
             its_rate = f"{statistics.median(rates[contestant_kind] for rates in rounds):.0f}"
             if contestant_kind is not OwnWorker:
                 its_rate += f" ({statistics.median(rates[contestant_kind] / rates[OwnWorker] for rates in rounds):.2f})"
-            orders, counts, log = run_with_kills(kind, contestant_kind)
-            self.rows.append("| " + " | ".join(map(str, [kind.name, contestant_kind.name, orders, *counts, its_rate]))
-                             + " |")
+            orders, counts, in_doubt, log = run_with_kills(kind, contestant_kind)
+            cells = kind.name, contestant_kind.name, orders, *counts, in_doubt, its_rate
+            self.rows.append(f"| {' | '.join(map(str, cells))} |")
+            self.assertLessEqual(in_doubt, 4 * KILLS if contestant_kind is Real else 0)
             if contestant_kind is not OwnWorker:
                 self.assertEqual(counts, [0, 0, 0, 0], log[-3000:])
             else:

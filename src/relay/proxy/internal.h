@@ -130,7 +130,7 @@ struct link {
 		bool has_mark;
 	} transaction;
 
-	/* The following members begin anew with each attempt. */
+	/* The following members are reset for each attempt. */
 	bool is_used, has_cause;
 	bool is_marked; /* A mark names this session, so it may commit freely. */
 };
