@@ -6,9 +6,10 @@ CREATE OR REPLACE VIEW @schema@.inbox_view AS
          encode(i.fingerprint, 'hex') AS fingerprint
   FROM @schema@.inbox i JOIN @schema@.consumer c ON c.id = i.consumer;
 
--- The server's text for a failed statement may quote the message.  Roles that may not read messages see only its
--- SQLSTATE, and not the value of a message without a route.  A message that waits for the time of not_before has the
--- state "delayed" here.  phase is the state of the function transitions.  A lease is that of a row if their
+-- Any stored detail may quote the message, and the route may be a value for which there is no route.  Roles that may
+-- not read messages therefore see only the SQLSTATE or a fixed beginning of the detail, and only configured routes.
+-- A message that waits for the time of not_before has the state "delayed" here.
+-- phase is the state of the function transitions.  A lease is that of a row if their
 -- fingerprints begin alike; fingerprints_differ is not granted to every reader.
 CREATE OR REPLACE VIEW @schema@.parked_view AS
   SELECT p.id, c.name AS consumer, @schema@.key_text(p.key) AS key,
@@ -19,12 +20,16 @@ CREATE OR REPLACE VIEW @schema@.parked_view AS
              WHERE f.consumer = p.consumer AND f.entity = p.entity AND f.state NOT IN ('mismatch', 'discarded') AND
                f.place < p.place ORDER BY f.place LIMIT 1), '')
            WHEN p.reason = 'not_before' AND p.not_before < statement_timestamp() THEN 'its time has come'
-           WHEN p.sqlstate = '' OR (SELECT has_table_privilege('@schema@.parked'::regclass, 'SELECT'))
-           THEN p.detail ELSE 'SQLSTATE ' || p.sqlstate END AS detail,
+           WHEN (SELECT has_table_privilege('@schema@.parked'::regclass, 'SELECT')) THEN p.detail
+           WHEN p.sqlstate <> '' THEN 'SQLSTATE ' || p.sqlstate
+           ELSE coalesce(substring(p.detail FROM '^(?:its time has not come|the key is known with other content|'
+             'it has no runs left|handler over its time limit|(?:the endpoint answered with status|worker killed by signal|'
+             'the program was ended by signal|(?:the program|worker) exited with code) [0-9]{1,3})'), '') END AS detail,
          p.sqlstate, p.attempts, p.crashes, p.next_at, p.parked_at, p.changed_at, p.queue,
          encode(p.exchange, 'escape') AS exchange, encode(p.routing_key, 'escape') AS routing_key,
          p.redelivered, p.body_size, coalesce(p.entry, c.name) AS entry,
-         CASE WHEN p.reason <> 'no_route' OR (SELECT has_table_privilege('@schema@.parked'::regclass, 'SELECT'))
+         CASE WHEN (SELECT has_table_privilege('@schema@.parked'::regclass, 'SELECT')) OR p.reason <> 'no_route' AND
+             EXISTS (SELECT FROM @schema@.rules r WHERE r.consumer = p.consumer AND r.definition -> 'routes' ? p.route)
            THEN p.route END AS route,
          CASE WHEN p.state <> 'waiting' THEN p.state
            WHEN (SELECT i.until > statement_timestamp() AND position(substr(i.fingerprint, 1, 17) IN p.fingerprint) = 1
@@ -55,12 +60,14 @@ CREATE OR REPLACE VIEW @schema@.parked_group_view AS
   FROM @schema@.parked_view p WHERE p.state <> 'delayed'
   GROUP BY 1, 2, 3, 4, 5, 10;
 
--- The error of a message that could not be published may quote its properties.
+-- The error of a message that could not be published may quote its properties.  Readers see the whole text only of
+-- errors that name nothing but the destination.
 CREATE OR REPLACE VIEW @schema@.outbox_view AS
   SELECT o.id, o.broker, o.exchange, coalesce(o.routing_key, encode(p.routing_key, 'escape')) AS routing_key,
          c.name AS consumer, o.parked, o.order_key, o.attempts, o.next_at,
          CASE WHEN (SELECT has_table_privilege('@schema@.outbox'::regclass, 'SELECT')) THEN o.error
-           ELSE regexp_replace(o.error, '^(406 [A-Z_]+|properties).*', '\1') END AS error, o.created_at
+           WHEN o.error = '' OR o.error ~ '^(40[34] |returned by exchange |refused: |no confirm within )' THEN o.error
+           ELSE coalesce(substring(o.error FROM '^(?:[0-9]{3} [A-Z_]+|properties)'), 'invalid') END AS error, o.created_at
   FROM @schema@.outbox o
   LEFT JOIN LATERAL (SELECT x.consumer, x.routing_key FROM @schema@.parked x WHERE x.id = o.parked OFFSET 0) p ON true
   LEFT JOIN @schema@.consumer c ON c.id = p.consumer;

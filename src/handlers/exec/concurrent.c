@@ -242,8 +242,7 @@ static int32_t say_answer(struct exec *x, const struct answer *a)
 		return x->host->unknown(x->call,
 			reason.size != 0 ? buf_str(&reason) : "the program gave no reason");
 	if (a->is_busy)
-		return x->host->hold_back(x->call,
-			reason.size != 0 ? buf_str(&reason) : "the program says busy", a->delay_ms);
+		return exec_say_busy(x, a);
 	if (!a->has_outcome)
 		return x->host->unknown(x->call,
 			"the program's answer has an outcome that is none of done, retry, reject, "

@@ -156,6 +156,7 @@ int32_t exec_say_late(struct exec *x, const char *more);
 int32_t exec_say_stopped(struct exec *x, bool was_impatient);
 /* The same for an answer that does not say done. */
 int32_t exec_say_answer(struct exec *x, const struct answer *answer);
+int32_t exec_say_busy(struct exec *x, const struct answer *answer);
 /* With the option result: stores that member of an answer.  Returns what the entry returns. */
 int32_t exec_store_result(struct exec *x, const struct json *value);
 

@@ -127,14 +127,22 @@ int32_t exec_check_work(struct exec *x, bool needs_none)
 			  "own, let it use these)");
 }
 
+/* The status shows the reason of hold_back to every user, so the program's reason is only logged.
+ */
+int32_t exec_say_busy(struct exec *x, const struct answer *answer)
+{
+	AUTO(buf) struct buf reason = protocol_text(&answer->reason);
+	buf_add_str(&reason, "\n");
+	output_log(&x->output, STREAM_ERRORS, buf_bytes(&reason));
+	return x->host->hold_back(x->call, "the program says busy", answer->delay_ms);
+}
+
 int32_t exec_say_answer(struct exec *x, const struct answer *answer)
 {
 	AUTO(buf) struct buf reason = protocol_text(&answer->reason);
 	if (answer->is_busy && x->greets) {
 		x->asks_for_retry = true;
-		return x->host->hold_back(x->call,
-			reason.size != 0 ? buf_str(&reason) : "the program says busy",
-			answer->delay_ms);
+		return exec_say_busy(x, answer);
 	}
 	if (answer->spares_breaker)
 		x->host->spare_breaker(x->call);
