@@ -9,8 +9,6 @@ from sqlalchemy.orm import declarative_base, sessionmaker
 app = Celery("alchemy", broker=os.environ["AMQP_URL"])
 app.conf.update(task_default_queue=os.environ["QUEUE"], task_acks_late=True,
                 broker_transport_options={"confirm_publish": True})
-if "RESULTS" in os.environ:
-    app.conf.result_backend = "db+" + os.environ["DATABASE_URL"]
 Session = sessionmaker(create_engine(os.environ[os.environ.get("URL_IN", "DATABASE_URL")]))
 Base = declarative_base()
 

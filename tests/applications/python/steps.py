@@ -60,4 +60,4 @@ class Steps:
             self.retry()
 
     def pid(self):
-        self.commit(f"pid {os.getpid()}")
+        self.commit(f"pid {os.getpgrp()}")

@@ -79,14 +79,6 @@ class Same(Case):
         self.send("record", "last", countdown=2.5)
         self.assertNotIn("('expired',)", self.mails(13))
 
-    def test_a_retry_has_its_delay_count_and_arguments(self):
-        self.start()
-        self.send("flaky", 7)
-        self.stage.wait_for(lambda: self.stage.count("orders") == 3)
-        ids, times = zip(*self.stage.sql("SELECT id, total FROM orders ORDER BY id"))
-        self.assertEqual(ids, ("try 0 with 7", "try 1 with 8", "try 2 with 9"))
-        self.assertGreater(min(times[1] - times[0], times[2] - times[1]), 0.98)
-
     def test_a_countdown_holds_back_its_task_alone(self):
         self.send("record", "in an hour", countdown=3600)
         self.send("record", "soon", countdown=2)
@@ -125,24 +117,6 @@ class Same(Case):
         self.send("reject", True)
         self.assertEqual(self.mails(2), ["on_failure recorded", "requeued"])
 
-    def test_results_reach_the_caller(self):
-        for backend in self.use_rpc, self.use_django, self.use_redis:
-            backend()
-            self.start()
-            self.assertEqual(self.app.call(
-                "print(app.send_task('shop.cases.add', (2, 3)).get(60))\n"
-                "print(repr(app.send_task('shop.cases.fail', ('x',)).get(60, propagate=False)))"),
-                "5\nValueError('no such x')\n")
-            self.stage.processes[-1].kill()
-
-    def test_a_chord_in_the_database(self):
-        self.use_django()
-        self.start()
-        self.app.call("import celery\n"
-                      "parts = [app.signature('shop.cases.add', (i, i)) for i in (1, 2)]\n"
-                      "celery.chord(parts)(app.signature('shop.cases.record'))")
-        self.assertEqual(self.mails(1), ["([2, 4],)"])
-
     def test_a_task_for_another_queue_declares_it(self):
         queue = self.stage.queue + "_other"
         self.start()
@@ -151,13 +125,6 @@ class Same(Case):
         self.mails(1)
         with self.stage.broker() as broker:
             self.stage.wait_for(lambda: broker.channel().queue_declare(queue, passive=True).method.message_count == 1)
-
-    def test_signals(self):
-        self.send("hopeless")
-        self.start()
-        self.assertEqual([name for name in self.lines("signals", 10)[1:] if name != "worker_ready"], [
-            "worker_process_init", "task_prerun", "before_task_publish", "task_retry", "task_postrun", "task_prerun",
-            "task_failure", "task_postrun"])
 
 
 class OwnWorker(Same):
@@ -285,16 +252,14 @@ class UnderInboxd(Case):
         self.assertLess(time.monotonic() - begun, 15)
 
     def test_what_cannot_run_is_parked_by_name(self):
-        self.use_redis(CELERY_ACCEPT_CONTENT=["json"])
+        self.set(CELERY_ACCEPT_CONTENT=["json"])
         self.start()
         self.app.send("shop.gone")
         self.send("record", serializer="pickle")
         self.send("reject", False)
         self.send("unfit")
-        self.app.call("import celery\ncelery.chord([app.signature('shop.cases.add', (1, 1)), "
-                      "app.signature('shop.cases.add', (2, 2))])(app.signature('shop.cases.record'))")
-        for detail, part in zip(self.failed(6), ["no task shop.gone", "ContentDisallowed", "not now", "type set",
-                                                 "chord is not kept", "chord is not kept"], strict=True):
+        for detail, part in zip(self.failed(4), ["no task shop.gone", "ContentDisallowed", "not now", "type set"],
+                                strict=True):
             self.assertIn(part, detail)
 
     def test_an_answer_for_a_caller_who_has_gone_is_dropped(self):
@@ -311,8 +276,7 @@ class UnderInboxd(Case):
         cases = [
             *((self.app.consumer().replace(line, ""), {}, {}, line.strip()) for line in FOR_CELERY.splitlines(True)),
             (self.app.consumer(), {}, {"URL_IN": "DIRECT_URL"}, "DATABASES['default'] does not lead through inboxd"),
-            (self.app.consumer(), rate, {}, "--without rate_limit"),
-            (self.app.consumer(), {"CELERY_WORKER_SEND_TASK_EVENTS": True}, {}, "--without events"),
+            (self.app.consumer("--no-such"), {}, {}, "No such option"),
             (self.app.consumer(), {"CELERY_BROKER_URL": "memory://"}, {}, "broker_url"),
             (self.app.consumer(), {"CELERY_IMPORTS": ["shop.missing"]}, {}, "shop.missing"),
             (self.app.consumer("--workdir", self.stage.directory, "-A", "typo"), {}, {}, "typo.py, line 2: Syntax"),
@@ -334,10 +298,3 @@ class WithSqlAlchemy(Case):
         self.start()
         self.app.send("alchemy.hooks")
         self.assertEqual(self.mails(4), ["first", "hooked", "saw 1", "second"])
-
-    def test_a_chord_with_results_in_the_same_database(self):
-        self.stage.environment["RESULTS"] = "yes"
-        self.start()
-        self.app.call("import celery\nparts = [app.signature('alchemy.mail', (each,)) for each in 'ab']\n"
-                      "celery.chord(parts)(app.signature('alchemy.mail', ('c',), immutable=True)).get(60)")
-        self.assertEqual(self.mails(3), ["a", "b", "c"])

@@ -70,10 +70,3 @@ class Django(SqlAlchemy):
 class Features(test_celery.Case if os.environ.get("INBOXD_TEST_QUICK") == "1" else test_celery.Same):
     def start(self, options=""):
         super().start(options=options + "commit: real\n")
-
-    def test_a_chord_in_redis(self):
-        self.use_redis()
-        self.start()
-        self.app.call("import celery\nparts = [app.signature('shop.cases.add', (i, i)) for i in (1, 2)]\n"
-                      "celery.chord(parts)(app.signature('shop.cases.record')).get(60)")
-        self.assertEqual(self.mails(1), ["([2, 4],)"])

@@ -1,17 +1,18 @@
 # SPDX-License-Identifier: MIT
-"""Exchanges JSON lines with inboxd: see "Programs that greet" in inboxd-handler(7)."""
+"""Exchanges JSON lines with inboxd: see docs/protocol.md."""
 from __future__ import annotations
 
-import contextlib
 import json
 import os
 import select
 import signal
 import sys
 import threading
+import time
 from typing import Any, BinaryIO
 
 PROTOCOL = 2
+STARTED_AT = time.monotonic()
 
 _pipes: tuple[BinaryIO, BinaryIO] | None = None
 writing = threading.RLock()
@@ -51,23 +52,44 @@ def send(line: dict[str, Any]) -> None:
     """Writes a whole line, which neither another thread nor the exception of a signal handler can split."""
     sys.stdout.flush()
     sys.stderr.flush()
-    rest = json.dumps(line).encode() + b"\n"
-    with writing, contextlib.ExitStack() as undo:
-        if len(rest) > select.PIPE_BUF:
-            undo.callback(signal.pthread_sigmask, signal.SIG_SETMASK, signal.pthread_sigmask(signal.SIG_BLOCK, []))
+    write(json.dumps(line).encode() + b"\n")
+
+
+def write(rest: bytes) -> None:
+    with writing:
+        if len(rest) <= select.PIPE_BUF:
+            os.write(_open_pipes()[1].fileno(), rest)
+            return
+        blocked = signal.pthread_sigmask(signal.SIG_BLOCK, [])
+        try:
             signal.pthread_sigmask(signal.SIG_BLOCK, signal.valid_signals())
-        while rest:
-            rest = rest[os.write(_open_pipes()[1].fileno(), rest):]
+            while rest:
+                rest = rest[os.write(_open_pipes()[1].fileno(), rest):]
+        finally:
+            signal.pthread_sigmask(signal.SIG_SETMASK, blocked)
+
+
+def _input_has(event: int) -> bool:
+    poll = select.poll()
+    poll.register(_open_pipes()[0], event)
+    return bool(poll.poll(0))
+
+
+def has_input() -> bool:
+    return _input_has(select.POLLIN)
 
 
 def is_stopped() -> bool:
     """Returns whether inboxd has ended the input.  Then it ignores the outcome of the running message."""
-    poll = select.poll()
-    poll.register(_open_pipes()[0], select.POLLHUP)
-    return bool(poll.poll(0))
+    return _input_has(select.POLLHUP)
+
+
+def read() -> bytes | None:
+    """Returns the next line from inboxd, or None when inboxd stops."""
+    line = _open_pipes()[0].readline()
+    return line if line.endswith(b"\n") else None
 
 
 def receive() -> dict[str, Any] | None:
-    """Returns the next line from inboxd, or None when inboxd stops."""
-    line = _open_pipes()[0].readline()
-    return dict(json.loads(line)) if line.endswith(b"\n") else None
+    line = read()
+    return None if line is None else dict(json.loads(line))

@@ -9,9 +9,11 @@ from datetime import datetime, timezone
 from decimal import Decimal
 from typing import Any
 
+_PLAIN = frozenset([str, int, type(None)])
+
 
 def read_table(table: dict[str, Any]) -> dict[str, Any]:
-    return {name: _read(value) for name, value in table.items()}
+    return {name: value if type(value) in _PLAIN else _read(value) for name, value in table.items()}
 
 
 def _read(value: Any) -> Any:
@@ -32,8 +34,10 @@ def _read(value: Any) -> Any:
 
 
 def write(value: object) -> Any:
+    if value is None or (type(value) is str and "\0" not in value) or (type(value) is int and value >= 0):
+        return value
     if isinstance(value, dict):
-        table = {str(name): write(each) for name, each in value.items()}
+        table = {str(name): None if each is None else write(each) for name, each in value.items()}
         return _typed("table", table) if "$type" in table else table
     if isinstance(value, (list, tuple)):
         return [write(each) for each in value]
@@ -49,7 +53,7 @@ def write(value: object) -> Any:
         return _typed("int32", value)
     if isinstance(value, str) and "\0" in value:  # jsonb cannot store NUL.
         return _typed("string-base64", base64.b64encode(value.encode()).decode())
-    if value is None or isinstance(value, (str, int, float)):
+    if isinstance(value, (str, int, float)):
         return value
     raise TypeError(f"AMQP has no header of type {type(value).__name__}: make it a text or a number")
 

@@ -34,6 +34,7 @@ class Message:
         # If true, other messages share the transaction, and this message runs again alone after a failure.
         self.is_batched: bool = line.get("batched", False)
         self.has_real_commits: bool = line.get("commit") == "real"
+        self.is_last_attempt: bool = line.get("last_attempt", False)
         self.traceparent: str | None = line.get("traceparent")
         self.exchange: str = sent["exchange"]
         self.routing_key: str = sent["routing_key"]
@@ -45,6 +46,7 @@ class Message:
         self.outgoing: list[dict[str, Any]] = []
         self.hooks: list[Callable[[], object]] = []
         self.warning: str | None = None
+        self.counts_for_breaker = True  # If false, the circuit breaker ignores Retry and Reject.
         self.is_over = False
         self._pid = os.getpid()
 

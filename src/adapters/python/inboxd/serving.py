@@ -27,16 +27,21 @@ def serve(callback: Callable[[Message], object], *, connection: Any = None) -> N
         sys.exit("the connection does not lead through inboxd: connect with an empty string, or to DATABASE_URL")
     channel.send({"inboxd": "ready"})
     while (line := channel.receive()) is not None:
-        message = Message(line)
-        answer = _attempt(callback, message, connection, consumer["result"])
-        if answer["outcome"] == "done" and message.hooks:
-            channel.send({**answer, "after_commit": True})
-            if channel.receive() is None:
-                return
-            message.warning = None
-            answer = _attempt(_run_hooks, message, connection, False)
-        message.is_over = True
-        channel.send(answer)
+        handle(Message(line), callback, connection, consumer["result"])
+
+
+def handle(message: Message, callback: Callable[[Message], object], connection: Any = None,
+           has_result: bool = False) -> None:
+    """Runs the callback and the after-commit hooks of one message, and answers inboxd."""
+    answer = _attempt(callback, message, connection, has_result)
+    if answer["outcome"] == "done" and message.hooks:
+        channel.send({**answer, "after_commit": True})
+        if channel.receive() is None:
+            return
+        message.warning = None
+        answer = _attempt(_run_hooks, message, connection, False)
+    message.is_over = True
+    channel.send(answer)
 
 
 def _leads_through(connection: Any) -> bool:
@@ -76,6 +81,8 @@ def _failure(error: Exception, message: Message) -> dict[str, Any]:
         "reason": reason.encode(errors="replace").decode().strip()[:2000]}
     if message.has_real_commits and not is_said:
         answer["unexpected"] = True
+    if is_said and not message.counts_for_breaker:
+        answer["breaker"] = False
     if isinstance(error, Retry) and error.delay is not None:
         answer["delay_ms"] = max(1, round(error.delay * 1000))
     return answer

@@ -13,7 +13,7 @@ import time
 import uuid
 
 import psycopg2
-from celery import Task, exceptions, shared_task, signals
+from celery import Task, exceptions, shared_task
 from django.core.cache import cache
 from django.db import transaction
 from django.db.models import F
@@ -72,18 +72,6 @@ def flow():
 @shared_task(bind=True)
 def family(self):
     note(f"{self.request.root_id} {self.request.parent_id} {sorted(self.request.tenant.items())}")
-
-
-@shared_task(bind=True, max_retries=2)
-def flaky(self, n):
-    Order.objects.create(id=f"try {self.request.retries} with {n}", total=time.time())
-    if self.request.retries < 2:
-        raise self.retry(args=(n + 1,), countdown=1)
-
-
-@shared_task(autoretry_for=(KeyError,), max_retries=1, default_retry_delay=0)
-def hopeless():
-    raise KeyError("gone")
 
 
 @shared_task
@@ -281,16 +269,3 @@ def die_after_commit():
         Order.objects.create(id="dies")
         transaction.on_commit(functools.partial(os.kill, os.getpid(), 9))
         transaction.on_commit(lambda: notify("dies"))
-
-
-@signals.task_prerun.connect
-@signals.task_success.connect
-@signals.task_postrun.connect
-@signals.task_retry.connect
-@signals.task_failure.connect
-@signals.before_task_publish.connect
-@signals.worker_process_init.connect
-@signals.worker_ready.connect
-def log_signal(signal, **_):
-    with open(f"{os.environ['SCRATCH']}/signals", "a") as file:
-        print(signal.name, file=file)

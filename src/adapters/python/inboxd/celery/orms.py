@@ -14,6 +14,9 @@ from . import hooks, running
 
 
 class Orm(Protocol):
+    def check(self) -> None:
+        """Ends the program unless the ORM connects through inboxd."""
+
     def telling(self, tell: Callable[[str], None]) -> ContextManager[None]:
         """Returns a context in which `tell` is called with each SQL statement."""
 
@@ -26,12 +29,12 @@ def _refuse(what: str, setting: str, error: Exception | None = None) -> None:
 class Django:
     def __init__(self) -> None:
         self.connections = import_module("django.db").connections
-        self.check()
         wrapper = import_module("django.db.backends.base.base").BaseDatabaseWrapper
         on_commit = wrapper.on_commit
 
         def on_real_commit(connection: Any, func: Any, *arguments: Any, **options: Any) -> None:
-            hook = functools.wraps(func, updated=())(lambda: hooks.run(func)) if callable(func) else func
+            is_early = callable(func) and not running.has_real_commits()
+            hook = functools.wraps(func, updated=())(lambda: hooks.run(func)) if is_early else func
             on_commit(connection, hook, *arguments, **options)
 
         wrapper.on_commit = on_real_commit
@@ -85,7 +88,7 @@ class SqlAlchemy:
 
     def check(self) -> None:
         """One engine must connect through inboxd.  The other engines may be for other databases."""
-        engines = [each for each in gc.get_objects() if issubclass(type(each), self.engine)]
+        engines = instances("sqlalchemy.engine", "Engine")
         failure = None
         for engine in engines:
             try:
@@ -111,16 +114,27 @@ class SqlAlchemy:
             self.event.remove(self.engine, "before_cursor_execute", listener)
 
 
-def adapt() -> list[Orm]:
-    """Adapts the loaded ORMs, and ends the program unless the application connects through inboxd."""
-    orms: list[Orm] = []
+def has_django() -> bool:
     settings = getattr(sys.modules.get("django.conf"), "settings", None)
-    if settings is not None and settings.configured:
-        if settings.DATABASES.get("default", {}).get("ENGINE", "dummy").rpartition(".")[2] != "dummy":
-            orms.append(Django())
+    return (settings is not None and settings.configured and
+            settings.DATABASES.get("default", {}).get("ENGINE", "dummy").rpartition(".")[2] != "dummy")
+
+
+def instances(module: str, name: str) -> list[Any]:
+    """Returns all objects of a class, if its module is loaded."""
+    kind = getattr(sys.modules.get(module), name, None)
+    return [each for each in gc.get_objects() if issubclass(type(each), kind)] if kind else []
+
+
+def adapt() -> list[Orm]:
+    """Adapts the loaded ORMs.  The first one is the application's main ORM."""
+    orms: list[Orm] = [Django()] if has_django() else []
     if "sqlalchemy" in sys.modules:
-        sqlalchemy = SqlAlchemy()
-        if not orms:
-            sqlalchemy.check()
-        orms.append(sqlalchemy)
+        orms.append(SqlAlchemy())
     return orms
+
+
+def close_connections() -> None:
+    """Closes Django's connections, which a forked process must not share."""
+    if has_django():
+        import_module("django.db").connections.close_all()

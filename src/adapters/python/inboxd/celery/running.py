@@ -7,11 +7,12 @@ from typing import Any
 from ..message import Message
 
 latest: Message | None = None
+line: dict[str, Any] = {}  # inboxd has sent this line for the latest message.
 task: Any = None
 is_committed = False  # The task has ended, and its after-commit hooks may be running.
 is_storing = False  # A result is being written in the message's transaction.
 sent_before_hooks = 0  # Counts the messages that were sent before the first deferred hook.
-replaced: list[str] = []  # Lists the ids of the running task and its predecessors, if they called replace().
+replaced: list[str] = []  # Lists the ids of the running task and its predecessors, if they have reused their ids.
 
 
 def message() -> Message | None:

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import functools
+import time
 import uuid
 from typing import Any
 
@@ -17,8 +18,10 @@ PROPERTIES = ("correlation_id", "reply_to", "expiration", "message_id", "type", 
               "delivery_mode")
 # A replacement task inherits the id of the replaced task, so OWN_ID becomes its key.  REPLACED lists such ids.
 OWN_ID, REPLACED = "inboxd-id", "inboxd-replaced"
+# A message that the adapter has put back into its queue has its original delivery_info in the header REQUEUED.
+REQUEUED = "inboxd-requeued"
 # Celery copies the headers of a message to its retry, but the headers in NOT_COPIED belong to one message only.
-NOT_COPIED = ("inboxd-consumer", "inboxd-key", OWN_ID, REPLACED)
+NOT_COPIED = frozenset(["inboxd-consumer", "inboxd-key", "inboxd-resend", OWN_ID, REPLACED, REQUEUED])
 SEND_HELD = "inboxd.send_held"
 HELD_S = 60
 
@@ -27,14 +30,18 @@ def _address(connection: Any) -> tuple[object, ...]:
     return connection.hostname, connection.port or 5672, connection.virtual_host
 
 
-def send_to_self(app: Any, queue: str, name: str, *arguments: object, **options: Any) -> None:
-    app.send_task(name, arguments, ignore_result=True, queue=Queue(queue, no_declare=True), exchange="",
-                  routing_key=queue, **options)
+def _reuses_key(received: dict[str, Any], sent: dict[str, Any]) -> bool:
+    """Returns whether a task sends its own id in another way than by a counted retry."""
+    return ("task" in sent and "id" in sent and sent["id"] == received.get("id") and
+            sent.get("retries") != int(received.get("retries") or 0) + 1)
 
 
 class Sending:
     def __init__(self, app: Any, consumer: dict[str, Any]) -> None:
         self.app, self.queue = app, consumer["queue"]
+        self.has_own_ids = f"header:{OWN_ID}" in str(consumer["key"])
+        self.knows_resends = bool(consumer.get("resend"))
+        self.can_requeue = self.has_own_ids or self.knows_resends
         broker = app.connection_for_write()
         self.brokers = {_address(broker), *(_address(Connection(url)) for url in broker.alt)}
         # Events and remote control bypass the outbox, because their senders may wait for a reply.
@@ -46,18 +53,37 @@ class Sending:
             return None if self.keep(producer, *arguments[:11]) else publish(producer, *arguments, **options)
 
         def note_and_replace(task: Any, signature: Any) -> Any:
-            if f"header:{OWN_ID}" not in consumer["key"]:
+            if not self.has_own_ids and ("header:id" in str(consumer["key"]) or not self.knows_resends):
                 raise RuntimeError("a replacement would be a duplicate: give the consumer the key "
                                    f"['first:header:{OWN_ID}|header:id', header:retries]")
             running.replaced.append(task.request.id)
             return replace(task, signature)
 
-        def send_held(held: list[dict[str, Any]]) -> None:
-            assert running.latest is not None
-            running.latest.outgoing += held
-
         Producer._publish, Task.replace = publish_or_keep, note_and_replace
-        app.task(name=SEND_HELD, ignore_result=True, shared=False)(send_held)
+
+    def send_to_self(self, name: str, *arguments: object, task_id: str | None = None) -> None:
+        """Sends one of the adapter's own tasks, which the application's signals and routers do not see."""
+        headers = {"task": name, "id": task_id or str(uuid.uuid4()), "retries": 0}
+        with self.app.producer_or_acquire() as producer:
+            producer.publish((arguments, {}, {}), exchange="", routing_key=self.queue, headers=headers, delivery_mode=2,
+                             serializer=self.app.conf.task_serializer, retry=True,
+                             retry_policy=self.app.conf.task_publish_retry_policy)
+
+    def requeue(self, message: Message, delivery: Any, delay: float | None = None) -> None:
+        """Puts the running message back into its queue, which does not count as an attempt."""
+        headers = {**delivery.headers, OWN_ID: real.new_id(REQUEUED), REQUEUED: delivery.delivery_info}
+        if delivery.body != message.body:
+            headers.pop("compression", None)
+        properties = {name: value for name, value in message.properties.items() if name != "user_id"}
+        message.publish(self.queue, delivery.body, delay=delay, **{**properties, "headers": headers})
+
+    def postpone(self, message: Message, delivery: Any, delay: float) -> bool:
+        """Requeues with a delay.  If the copy would be a duplicate, this waits instead and returns False."""
+        if self.can_requeue:
+            self.requeue(message, delivery, delay)
+        else:
+            time.sleep(delay)
+        return self.can_requeue
 
     def keep(self, producer: Any, body: str | bytes, priority: int | None, content_type: str, content_encoding: str,
              headers: dict[str, Any], properties: dict[str, Any], routing_key: str, mandatory: bool, immediate: bool,
@@ -79,6 +105,10 @@ class Sending:
             given["reply_to"] = given["reply_to"].name
         if running.is_storing and not exchange and not message.has_real_commits:
             given["answer"] = True  # The caller and its reply queue may be gone.
+        elif self.knows_resends and not mandatory:
+            given["mandatory"] = False
+        if _reuses_key(message.headers, headers):
+            running.replaced.append(headers["id"])
         headers = {name: value for name, value in headers.items() if name not in NOT_COPIED}
         if running.replaced:
             headers[REPLACED] = sorted(set(running.replaced))
@@ -98,7 +128,7 @@ class Sending:
         held = [each for each in later if "answer" not in each["properties"]]
         if held:
             message.outgoing[running.sent_before_hooks:] = [each for each in later if "answer" in each["properties"]]
-            send = functools.partial(send_to_self, self.app, self.queue, SEND_HELD, held, task_id=str(uuid.uuid4()))
+            send = functools.partial(self.send_to_self, SEND_HELD, held, task_id=str(uuid.uuid4()))
             send()
             message.outgoing[-1]["properties"]["delay"] = f"{HELD_S} seconds"
             message.after_commit(send)

@@ -1,0 +1,61 @@
+# SPDX-License-Identifier: MIT
+# mypy: disable-error-code="import"
+"""Describes an application for inboxd's check."""
+from __future__ import annotations
+
+import sys
+from importlib import import_module
+from typing import Any
+from urllib.parse import quote
+
+import celery
+from kombu import Connection
+
+from . import orms, queues
+
+OLDEST, NEWEST = (5, 2), (5, 6)
+
+
+def version_warnings() -> list[str]:
+    if OLDEST <= tuple(celery.VERSION[:2]) <= NEWEST:
+        return []
+    return ["the adapter is tested with Celery {}.{} to {}.{}, not with {}".format(
+        *OLDEST, *NEWEST, celery.__version__)]
+
+
+def check_broker(app: Any) -> None:
+    broker = app.connection_for_write()
+    if broker.transport.driver_type != "amqp":
+        sys.exit(f"broker_url is of {broker.transport_cls}: it must be that of inboxd's RabbitMQ")
+
+
+def _uri(broker: Any, has_tls: bool) -> str:
+    user, password = (quote(each or "guest", safe="") for each in (broker.userid, broker.password))
+    host = broker.hostname or "localhost"
+    host = f"[{host}]" if ":" in host and "[" not in host else host
+    scheme, port = ("amqps", 5671) if has_tls or broker.transport_cls == "amqps" else ("amqp", 5672)
+    return f"{scheme}://{user}:{password}@{host}:{broker.port or port}/{quote(broker.virtual_host or '/', safe='')}"
+
+
+def _tables() -> list[str]:
+    if orms.has_django():
+        db = import_module("django.db")
+        return [db.connection.ops.quote_name(model._meta.db_table)
+                for model in import_module("django.apps").apps.get_models(include_auto_created=True)
+                if db.router.allow_migrate_model("default", model)]
+    return [".".join('"' + part.replace('"', '""') + '"' for part in (table.schema, table.name) if part)
+            for table in orms.instances("sqlalchemy", "Table")
+            if table.schema not in ("pg_catalog", "information_schema")]
+
+
+def describe(app: Any) -> dict[str, Any]:
+    broker = app.connection_for_write()
+    uris = [_uri(each, bool(broker.ssl)) for each in [*map(Connection, broker.alt)] or [broker]]
+    return {"inboxd": "application", "framework": f"Celery {celery.__version__}",
+            "broker": uris if len(uris) > 1 else uris[0], "tables": sorted(set(_tables())),
+            "queues": list({**queues.consumed(app), **queues.routed(app)}), "exchanges": queues.exchanges(app)}
+
+
+def for_check(app: Any, queue: str) -> dict[str, Any]:
+    declares = [each.name for each in queues.declared(app, queue) if not each.no_declare]
+    return {**describe(app), "declares": declares}
