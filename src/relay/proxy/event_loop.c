@@ -266,11 +266,17 @@ static void set_attempt(struct proxy *p, const char *name, const char *cause)
 
 void proxy_begin(struct proxy *p, const char *name, const char *cause)
 {
+	struct link *l = p->links;
 	set_attempt(p, name, cause);
 	p->report = (struct relay_report){0};
 	p->n_published = 0;
 	p->has_lost_answers = false;
 	buf_clear(&p->failed_error);
+	/* The session that is likely to be used gets its cause while the program reads the message.
+	 */
+	if (l != NULL && l->has_served && l->state == 'I' && link_is_idle(l) &&
+		!cause_for_session(l))
+		run_link(p, l);
 }
 
 /* Serves only the server, because the program's next statement must come behind the message. */
