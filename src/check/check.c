@@ -99,6 +99,18 @@ static void check_patterns(struct findings *f, const struct config_consumer *c)
 				c->routes[i]->name);
 }
 
+static void check_marks(struct findings *f, const struct config_consumer *c)
+{
+	size_t i = 0;
+	while (i < c->n_routes && c->routes[i]->commit != COMMIT_REAL)
+		i++;
+	if (i < c->n_routes && c->dedup != DEDUP_INBOX)
+		findings_add(f, FINDING_NOTE, "commit",
+			"real commits are not recorded without `dedup: inbox`, so each retry "
+			"repeats them" FINDING_NEXT
+			"remove the option dedup, unless the program is safe to repeat");
+}
+
 /* All addresses must lead to the same virtual host, and so to the same queues. */
 static void check_uris(struct findings *f, const struct config_broker *b, struct buf *errors)
 {
@@ -368,6 +380,7 @@ static void check_consumer(struct findings *f, const struct config *config,
 		handlers_load(c, &copies, &handlers, &err) == RC_OK;
 	bool is_good = is_loaded;
 	check_patterns(f, c);
+	check_marks(f, c);
 	if (!is_loaded)
 		report_here(f, "handler", err.rc == RC_RETRY, err.text);
 	for (size_t i = 0; is_loaded && i < c->n_routes; i++)

@@ -51,6 +51,7 @@ db = psycopg2.connect("")
 if "lines" not in sys.argv:
     run(sys.stdin.read(), key=os.environ.get("INBOXD_KEY"), attempt=int(os.environ.get("INBOXD_ATTEMPT", "1")))
     sys.exit()
+exec(os.environ.get("BEFORE_HELLO", ""))
 say(inboxd="hello", protocol=2)
 assert sql(os.environ["INBOXD_PROBE"]) == [(1,)]
 db.commit()

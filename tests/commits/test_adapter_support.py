@@ -94,6 +94,16 @@ class Real(test_programs.Case):
                          (1, False) if self.commit == "real" else (0, True))
         self.assertEqual(self.daemon.log().count("chatter"), 3000)
 
+    def test_a_late_handshake_does_not_hide_the_kind_of_commit(self):
+        self.site.environment["BEFORE_HELLO"] = "import select; select.select([0], [], [])"
+        self.start()
+        self.handle(a="commit(line.get('commit', 'at_end'))")
+        self.assertEqual(self.values("a"), [self.commit])
+
+    def test_doctor_says_when_commits_are_not_recorded(self):
+        self.configure(dedup="none")
+        self.assertEqual("not recorded" in self.site.ctl("doctor", status=None).stdout, self.commit == "real")
+
 
 class AtEnd(Real):
     commit = "at_end"

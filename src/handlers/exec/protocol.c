@@ -82,7 +82,8 @@ bool protocol_add_message(
 	add_member(line, "key", key);
 	add_member(line, "idempotency_key", host->idempotency_key(call, NULL));
 	buf_addf(line, "\"attempt\": %" PRIu32 ", ", host->attempt(call) + 1);
-	if (greets)
+	/* A slow program may get its first message before its handshake has arrived. */
+	if (greets || host->consumer_option(call, "commit") == INBOXD_COMMIT_REAL)
 		add_circumstances(host, call, line);
 	add_member(line, "traceparent", environment_traceparent(host, call));
 	buf_add_str(line, "\"message\": ");

@@ -57,8 +57,9 @@ typedef int32_t protocol_send_fn(void *arg, const struct outgoing_message *m);
 int32_t protocol_publish(const struct inboxd_host *host, struct inboxd_call *call,
 	const struct json *messages, protocol_send_fn *send, void *arg);
 
-/* Appends the line for a message, without the newline.  Only a program with a handshake gets the
- * newer members, which a strict parser would refuse.  Returns false if the message is rejected. */
+/* Appends the line for a message, without the newline.  Only a program with a handshake or with
+ * real commits gets the newer members, which a strict parser would refuse.  Returns false if the
+ * message is rejected. */
 bool protocol_add_message(
 	const struct inboxd_host *host, struct inboxd_call *call, bool greets, struct buf *line);
 
