@@ -4,19 +4,29 @@ from __future__ import annotations
 
 import mmap
 import os
+import tempfile
 import time
 from typing import Any, Iterable
+
+from .store import temporary_root
 
 # SERIAL identifies the running message, and is 0 between messages.  LIMIT is the task's hard time limit, and TIMEOUT_AT
 # is shortly before handler_timeout.  The parent writes only SETTINGS, a version number, and MUST_RETIRE.
 SERIAL, SIZE, STARTED_AT, LIMIT, TIMEOUT_AT, SETTINGS, MUST_RETIRE, TOTALS = range(8)
 
 
+def _anonymous_file() -> int:
+    if hasattr(os, "memfd_create"):  # Portable builds of Python lack it.
+        return os.memfd_create("line")
+    with tempfile.TemporaryFile(dir=temporary_root()) as file:
+        return os.dup(file.fileno())
+
+
 class Board:
     def __init__(self, tasks: Iterable[str]) -> None:
         self.totals = {name: index for index, name in enumerate(tasks, TOTALS)}
         self.values: Any = memoryview(mmap.mmap(-1, 8 * (TOTALS + len(self.totals)))).cast("d")
-        self.file = os.memfd_create("line")
+        self.file = _anonymous_file()
 
     def begin(self, line: bytes, timeout_at: float) -> None:
         values = self.values

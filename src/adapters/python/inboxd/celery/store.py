@@ -20,12 +20,15 @@ def _digest(name: object) -> str:
     return hashlib.blake2s(str(name).encode(errors="replace"), digest_size=16).hexdigest()
 
 
-def temporary_directory(identity: object) -> str:
+def temporary_root() -> str:
     try:
-        parent = tempfile.gettempdir()
+        return tempfile.gettempdir()
     except FileNotFoundError:  # A container may have a read-only file system.
-        parent = "/dev/shm"
-    return f"{parent}/inboxd-celery-{_digest((os.getuid(), identity))}"
+        return "/dev/shm"
+
+
+def temporary_directory(identity: object) -> str:
+    return f"{temporary_root()}/inboxd-celery-{_digest((os.getuid(), identity))}"
 
 
 class Store:
