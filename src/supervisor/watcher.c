@@ -61,7 +61,7 @@ void watcher_take_config(struct watcher *w, struct config *config, struct unit *
 	all[n].is_on = true;
 	sources_scan_config(config, &all[n].seen);
 	all[n].running_digest = all[n].seen.digest;
-	if (w->config != NULL)
+	if (w->config != NULL && w->watched != NULL)
 		all[n] = w->watched[w->config->n_consumers];
 	watcher_done(w);
 	*w = (struct watcher){.config = config, .watched = all};

@@ -5,7 +5,6 @@ import re
 import shutil
 import signal
 import tempfile
-import time
 import unittest
 from pathlib import Path
 
@@ -59,7 +58,8 @@ class Dev(unittest.TestCase):
     def consumer(self, queue, directory):
         return {"queue": queue, "handler": "exec", "workers": 1, "unprotected": "allow", "commit": "real",
                 "handler_timeout": "5m",
-                "options": {"command": ["python3", "main.py"], "directory": self.home / directory, "long_running": True}}
+                "options": {"command": ["python3", "main.py"], "directory": self.home / directory,
+                            "long_running": True}}
 
     def configure(self, top=(), **consumers):
         options = {"handlers": None, "runtime_directory": None, "consumers": consumers, **dict(top)}
@@ -125,6 +125,13 @@ class Dev(unittest.TestCase):
         self.expect("restarted")
         self.expect_version(4)
 
+    def test_saves_in_quick_succession_are_not_taken_for_a_loop(self):
+        self.start()
+        for version in range(2, 8):
+            self.save("app/shop.py", f"VERSION = {version}")
+            self.expect("restarted")
+            self.expect_version(version)
+
     def test_only_source_files_restart_and_only_their_consumer(self):
         shutil.copytree(self.home / "app", self.home / "other")
         self.save("app/env/pyvenv.cfg")
@@ -165,8 +172,6 @@ class Dev(unittest.TestCase):
         self.site.publish("orders", "", message_id="slow")
         runtime = Path(self.expect("runs version .*\n").split()[-1])
         self.assertTrue(runtime.exists())
-        begun = time.monotonic()
         self.daemon.send_signal(signal.SIGINT)
-        self.assertEqual(self.daemon.wait(60), 0)
-        self.assertLess(time.monotonic() - begun, 20)
+        self.assertEqual(self.daemon.wait(20), 0)
         self.assertFalse(runtime.exists())

@@ -29,7 +29,8 @@ for line in sys.stdin:
 """
 # This query also finds a grant of single columns.
 READABLE = """
-SELECT format('SELECT %%I::text FROM %%s', attname, attrelid::regclass) FROM pg_attribute JOIN pg_class c ON c.oid = attrelid
+SELECT format('SELECT %%I::text FROM %%s', attname, attrelid::regclass)
+FROM pg_attribute JOIN pg_class c ON c.oid = attrelid
 WHERE relnamespace = 'messaging'::regnamespace AND relkind IN ('r', 'v', 'm', 'p') AND attnum > 0 AND
   has_column_privilege(%s, attrelid, attnum, 'SELECT')
 """
@@ -88,14 +89,16 @@ class Readers(unittest.TestCase):
         self.assertIn("its role is no operator", seen["groups"])
         seen["inboxctl status"] = site.ctl("status", "--json", status=None).stdout
         seen["traces"] = self.server.traces
-        self.assertEqual({where: text for where, text in seen.items() if MARKER in text or MARKER.encode().hex() in text}, {})
+        self.assertEqual({where: text for where, text in seen.items()
+                          if MARKER in text or MARKER.encode().hex() in text}, {})
 
     def park(self, queue, key, is_quoted=True):
         """Lets a message fail.  The status has only the last error, so each message has a search of its own."""
         self.site.publish(queue, {"text": MARKER}, message_id=key, headers={"note": MARKER})
         operator = self.site.connect(self.operator)
         rows = self.daemon.wait_for(lambda: query(
-            operator, "SELECT v::text FROM messaging.parked_view v WHERE consumer = %s AND (key LIKE %s OR key IS NULL)",
+            operator,
+            "SELECT v::text FROM messaging.parked_view v WHERE consumer = %s AND (key LIKE %s OR key IS NULL)",
             queue, f"%{key}%"), f"the parked message {key}")
         operator.close()
         self.daemon.wait_for(lambda: f'"{key}"' in self.server.traces, "its span")
@@ -135,7 +138,8 @@ class Readers(unittest.TestCase):
 
     def test_stored_rows_are_hidden_whatever_their_reason(self):
         site = self.site
-        self.start(route={"route": "json:/text", "routes": {"known": {"handler": "sql", "options": {"statement": "SELECT"}}}})
+        self.start(route={"route": "json:/text",
+                          "routes": {"known": {"handler": "sql", "options": {"statement": "SELECT"}}}})
         self.park("route", "stored")
         for error in ("406 PRECONDITION_FAILED - ", "541 INTERNAL_ERROR - ", "properties: ", ""):
             site.sql("INSERT INTO messaging.outbox (broker, exchange, routing_key, properties, body, error) "
