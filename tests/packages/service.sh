@@ -214,13 +214,20 @@ secrets_come_from_the_credential_store_and_are_not_shown() {
 the_sandbox_holds_for_handlers() {
 	local action
 	install -d -o inboxd /srv/open /home/open /tmp/open
-	for action in 'touch /srv/open/file' 'ls /home/open' 'ls /tmp/open' 'cat /proc/1/stat' 'cat /proc/meminfo' \
-		'renice -n 1 $$' 'setarch -R true' 'grep "NoNewPrivs:.0" /proc/self/status' \
-		'perl -e "socket(S, 16, 3, 0) or die q(no netlink)"'; do
+	for action in 'touch /srv/open/file' 'ls /home/open' 'ls /tmp/open' 'cat /proc/1/stat' \
+		'renice -n 1 $$' 'setarch -R true' 'grep "NoNewPrivs:.0" /proc/self/status'; do
 		quietly runuser -u inboxd -- sh -c "$action"
 		publish_script "if $action; then echo allowed; else echo denied; fi >/run/inboxd/answer"
 		within 30 prints 1 effects
 		[ "$(tail -n 1 /run/inboxd/answer)" = denied ] || fail "a handler may run: $action"
+	done
+}
+
+the_sandbox_allows_what_libraries_expect() {
+	local action
+	for action in 'cat /proc/meminfo' 'touch /dev/shm/file' 'perl -e "socket(S, 16, 3, 0) or die q(no netlink)"'; do
+		publish_script "$action"
+		within 30 prints 1 effects
 	done
 }
 
@@ -239,5 +246,6 @@ test_service() {
 		a_stop_waits_for_the_running_message \
 		a_stop_ends_a_handler_that_hangs_before_systemd_does \
 		secrets_come_from_the_credential_store_and_are_not_shown \
-		the_sandbox_holds_for_handlers
+		the_sandbox_holds_for_handlers \
+		the_sandbox_allows_what_libraries_expect
 }

@@ -46,6 +46,16 @@ for unit in inboxd.service inboxd@.service; do
 	echo "exposure of $unit: $score"
 done
 
+# The manual's table has each directive that a program can notice, and no other.
+unnoticed='Type|NotifyAccess|ExecReload|.*Sec|KillMode|Restart.*|OOMPolicy|(Runtime|Configuration)Directory|LoadCredential'
+sed -n '/^### Sandbox/,/^##/p' docs/inboxd.8.md | grep '^|' >"$work/table"
+sed -n '/^\[Service/,/^\[Install/s/^\([A-Za-z]*\)=.*/\1/p' systemd/inboxd.service | grep -vxE "$unnoticed" | sort -u |
+	diff - <(cut -d '|' -f 2 "$work/table" | grep -oE '[A-Z][A-Za-z]+' | sort -u) ||
+	fail "the unit (<) and the table Sandbox in docs/inboxd.8.md (>) differ"
+for example in systemd/examples/*.conf; do
+	grep -qF "${example##*/}" "$work/table" || fail "the table Sandbox does not name $example"
+done
+
 # Comments aside, the instance differs in its name and its places only.
 sed -e 's| (%i)||' -e 's|/%i/|/|' -e 's|-%i||' -e 's|inboxd/%i|inboxd|' systemd/inboxd@.service |
 	grep -v '^#' >"$work/instance"
