@@ -7,7 +7,7 @@ declare(strict_types=1);
 namespace Inboxd;
 
 /**
- * Speaks with inboxd on standard input and output: see "Programs that greet" in inboxd-handler(7).
+ * Speaks with inboxd on standard input and output: see docs/protocol.md.
  *
  * @internal
  */
@@ -124,7 +124,7 @@ final class Channel
             throw new \LogicException('publish() was called on a message that is answered already');
         }
         if (!$this->consumer['outbox']) {
-            throw new \LogicException('set outbox: true for the consumer, so that its handler can publish');
+            throw new Reject('set outbox: true for the consumer, so that its handler can publish');
         }
         if ($cause->hasRealCommits) {
             self::write(Json::encode(['inboxd' => 'publish', 'publish' => [$outgoing]]));

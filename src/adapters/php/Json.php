@@ -38,12 +38,19 @@ final class Json
         if (count($value) !== 2 || !isset($value['$type'], $value['$value'])) {
             return array_map(self::fromHeader(...), $value);
         }
+        if ($value['$type'] === 'table') {
+            return array_map(self::fromHeader(...), $value['$value']);
+        }
         return str_ends_with($value['$type'], 'base64') ? base64_decode($value['$value']) : $value['$value'];
     }
 
     public static function toHeader(mixed $value): mixed
     {
         return match (true) {
+            is_array($value) && array_key_exists('$type', $value)
+                => ['$type' => 'table', '$value' => array_map(self::toHeader(...), $value)],
+            // Some clients read a number of 64 bits without its sign.
+            is_int($value) && $value < 0 && $value >= -2 ** 31 => ['$type' => 'int32', '$value' => $value],
             is_array($value) => array_map(self::toHeader(...), $value),
             is_string($value) && !self::isText($value)
                 => ['$type' => 'string-base64', '$value' => base64_encode($value)],

@@ -19,6 +19,8 @@ final class Message
     public readonly bool $isBatched;
     /** If true, the message runs under `commit: real`, so no failure undoes what the handler has committed. */
     public readonly bool $hasRealCommits;
+    public readonly bool $redelivered;
+    public readonly ?string $traceparent;
     public readonly string $exchange;
     public readonly string $routingKey;
     public readonly string $body;
@@ -41,6 +43,8 @@ final class Message
         $this->attempt = $line['attempt'];
         $this->isBatched = $line['batched'] ?? false;
         $this->hasRealCommits = ($line['commit'] ?? null) === 'real';
+        $this->redelivered = $message['redelivered'] ?? false;
+        $this->traceparent = $line['traceparent'] ?? null;
         $this->exchange = $message['exchange'] ?? '';
         $this->routingKey = $message['routing_key'] ?? '';
         $this->body = $message['body'] ?? base64_decode($message['body_base64'] ?? '');
@@ -86,7 +90,7 @@ final class Message
             $properties += ['content_type' => 'application/json'];
         }
         if ($headers !== []) {
-            $properties['headers'] = (object) Json::toHeader($headers);
+            $properties['headers'] = (object) array_map(Json::toHeader(...), $headers);
         }
         if ($delay > 0) {
             $properties['delay'] = sprintf('%.3F seconds', $delay);

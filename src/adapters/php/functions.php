@@ -43,15 +43,17 @@ if (!function_exists('Inboxd\serve')) {
             if ($hooks === []) {
                 continue;
             }
-            try {
-                while (($hook = array_shift($hooks)) !== null) {
+            $warning = null;
+            while (($hook = array_shift($hooks)) !== null) {
+                try {
                     $hook();
-                    array_push($hooks, ...$message->takeHooks());
+                } catch (\Throwable $error) {
+                    fwrite(STDERR, "$error\n");
+                    $warning = 'a hook after the commit has raised ' . get_debug_type($error) . ': see the log';
                 }
-                $channel->done();
-            } catch (\Throwable $error) {
-                $channel->fail($error);
+                array_push($hooks, ...$message->takeHooks());
             }
+            $channel->done(warning: $warning);
         }
     }
 }

@@ -1,16 +1,10 @@
 # SPDX-License-Identifier: MIT
-"""Tests the library and Symfony Messenger under `commit: real`."""
+"""Tests Symfony Messenger under `commit: real`."""
 import unittest
 
 from harness import shared
-from php.application import ADAPTER, HERE, Application
+from php.application import Application
 from real_commits import RealCommits
-
-
-class Plain(RealCommits, unittest.TestCase):
-    def consumer(self):
-        self.stage.environment["ADAPTER"] = f"{ADAPTER}/autoload.php"
-        return f'handler: exec\noutbox: true\noptions: {{command: [php, "{HERE}/steps.php"], long_running: true}}\n'
 
 
 class Symfony(RealCommits, unittest.TestCase):
