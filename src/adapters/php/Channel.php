@@ -22,6 +22,7 @@ final class Channel
     private ?Message $message = null;
     /** @var list<string> Holds the outgoing messages, as JSON, that are published with the answer. */
     private array $outbox = [];
+    private bool $isDeferring = false;
 
     /** @param array<string, mixed> $consumer is the decoded variable INBOXD_CONSUMER. */
     private function __construct(public readonly array $consumer)
@@ -86,9 +87,25 @@ final class Channel
         }
     }
 
-    public function ready(): void
+    /** @param ?array<string, mixed> $application is the description for a check. */
+    public function ready(?string $warning = null, ?array $application = null): void
     {
-        self::write(Json::encode(['inboxd' => 'ready']));
+        if ($application !== null) {
+            self::write(Json::encode(['inboxd' => 'application'] + $application));
+        }
+        self::write(Json::encode(array_filter(['inboxd' => 'ready', 'warning' => $warning])));
+    }
+
+    /** inboxd 0.2.0 knows neither resends, nor the answer busy, nor the property mandatory. */
+    public function hasOldDaemon(): bool
+    {
+        return !isset($this->consumer['resend']);
+    }
+
+    /** Returns whether the program runs in a check or under `inboxctl try`, where it must change nothing. */
+    public function isDryRun(): bool
+    {
+        return $this->consumer['checking'] || $this->consumer['trial'];
     }
 
     /** Returns whether input, or its end, arrives within a second. A signal also ends the wait. */
@@ -126,11 +143,30 @@ final class Channel
         if (!$this->consumer['outbox']) {
             throw new Reject('set outbox: true for the consumer, so that its handler can publish');
         }
-        if ($cause->hasRealCommits) {
+        if ($cause->hasRealCommits && !$this->isDeferring) {
             self::write(Json::encode(['inboxd' => 'publish', 'publish' => [$outgoing]]));
         } else {
             $this->outbox[] = Json::encode($outgoing);
         }
+    }
+
+    /** What $send publishes waits for the answer done, so it joins no open transaction under `commit: real`. */
+    public function defer(callable $send): void
+    {
+        $this->isDeferring = true;
+        try {
+            $send();
+        } finally {
+            $this->isDeferring = false;
+        }
+    }
+
+    /** Gives the message back, and holds back the consumer. This does not count as an attempt. */
+    public function busy(string $reason, float $seconds): void
+    {
+        $delay = (int) max(1, ceil($seconds * 1000));
+        self::write(Json::encode(['outcome' => 'busy', 'reason' => $reason, 'delay_ms' => $delay]));
+        [$this->message, $this->outbox] = [null, []];
     }
 
     /** Answers done. With $awaitCommit it returns after the commit, and the message then needs a second answer. */
@@ -152,7 +188,7 @@ final class Channel
     }
 
     /** Answers reject for a Reject, and retry for any other error. Unexpected errors are logged with their trace. */
-    public function fail(\Throwable $error): void
+    public function fail(\Throwable $error, bool $countsForBreaker = true): void
     {
         $isMeant = $error instanceof Retry || $error instanceof Reject;
         if (($cause = $isMeant ? $error->getPrevious() : $error) !== null) {
@@ -163,6 +199,7 @@ final class Channel
         self::write(json_encode([
             'outcome' => $error instanceof Reject ? 'reject' : 'retry',
             'reason' => self::oneLine($isMeant ? $error->getMessage() : self::describe($error)),
+            'breaker' => $countsForBreaker,
             // The delay is at least 1 ms, because inboxd reads 0 as the default delay.
             'delay_ms' => $delay === null ? null : (int) min(max(1, ceil($delay * 1000)), 1e15),
         ] + $unexpected, JSON_THROW_ON_ERROR | JSON_INVALID_UTF8_SUBSTITUTE));

@@ -32,10 +32,9 @@ class Symfony(RealCommits, unittest.TestCase):
         self.assertEqual([(word, bool(each)) for word, each in self.take_sent()],
                          [("foreign", True), ("started", True)])
 
-    def test_a_retry_has_the_same_id_after_an_interruption(self):
+    def test_an_interruption_after_a_failure_leaves_one_retry(self):
         self.stage.environment["RETRY_DELAY"] = "3600000"
         self.start("commit: real\ninterrupted: retry\nworkers: 1\nretry: {delays: [100ms]}\n")
         self.send("die")
         self.daemon.wait_for(lambda: self.stage.count("messaging.inbox") == 1)
-        first, second = self.stage.sql("SELECT properties ->> 'message_id' FROM messaging.outbox_delayed")
-        self.assertEqual(first, second)
+        self.assertEqual(self.stage.count("messaging.outbox_delayed"), 1)

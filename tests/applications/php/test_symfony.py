@@ -77,7 +77,7 @@ class Trial(Case):
                          [("failed", "DomainException: no such article")])
         first, second, third = received = self.events("received")
         self.assertEqual([event["retries"] for event in received], [0, 1, 2])
-        self.assertEqual(len({event["id"] for event in received}), 3)
+        self.assertEqual(len({event["id"] for event in received}), 1)
         (key,), = self.stage.sql("SELECT key FROM messaging.parked_view")
         self.assertRegex(key, f"^{first['id']}~[0-9a-f]+$")
         # Symfony 7 varies a delay by a tenth.
@@ -101,12 +101,12 @@ class Trial(Case):
         self.assertEqual((self.stage.parked(), self.orders()), ([], []))
         self.take(spy, 1)
 
-    def test_a_failure_transport_of_amqp_takes_it_through_the_outbox(self):
-        failed = self.stage.queue + ".failed"
-        self.stage.declare(failed)
-        self.consume("json", "fail", FAILED_DSN=f"{self.stage.uri}/{failed}?exchange[flags]=18")
-        self.assertIn(b"SentToFailureTransportStamp", self.take(failed, 1)[0][2])
-        self.assertEqual(self.stage.parked(), [])
+    def test_a_retry_runs_with_a_key_from_the_body(self):
+        self.stage.deploy(self.application.consumer("json") + "key: json:/name")
+        self.stage.run("php", CONSOLE, "trial:send", "json", "fail", "fail")
+        self.stage.start()
+        self.stage.wait_for(lambda: "went to the failure transport" in self.stage.log())
+        self.assertEqual([event["retries"] for event in self.events("received")], [0, 1])
 
     def test_it_sends_what_the_amqp_transport_sends(self):
         def sent():
@@ -126,14 +126,14 @@ class Trial(Case):
     def test_what_cannot_be_kept_is_parked_by_name(self):
         with self.stage.broker() as connection:
             connection.channel().basic_publish("", self.stage.queue, "{}", pika.BasicProperties(message_id="damaged"))
-        self.consume("retrying", "memory", "elsewhere", "batch")
-        self.stage.wait_for(lambda: len(self.stage.parked()) == 4)
+        self.consume("retrying", "memory", "elsewhere")
+        self.stage.wait_for(lambda: len(self.stage.parked()) == 3)
         for (state, _, detail), text in zip(self.stage.parked(), [
                 "MessageDecodingFailedException", "transport memory: it is neither AMQP nor Doctrine",
-                "transport elsewhere: it is on the broker", "Batch::__invoke is a batch handler"]):
+                "transport elsewhere: it is on the broker"]):
             self.assertEqual(state, "failed")
             self.assertIn(text, detail)
-        self.assertEqual(self.orders(), ["batch"])
+        self.assertEqual(self.orders(), [])
 
     def test_the_event_after_the_acknowledgement_follows_the_real_commit(self):
         # The listener's events are compiled into the container.
@@ -160,9 +160,7 @@ class Trial(Case):
         self.assert_refused("set doctrine.dbal.url", OWN_DATABASE_URL=self.stage.environment["DATABASE_URL"])
         self.assert_refused("set another failure_transport", FAILED_DSN="in-memory://")
         for consumer, text in [(good.replace("outbox: true", ""), "set outbox: true"),
-                               (good + "key: header:message_id", "set key: message_id"),
-                               (self.application.consumer("json", "retrying"), "name one transport"),
-                               (self.application.consumer("memory"), "name an AMQP transport"),
+                               (self.application.consumer("json", "memory"), "name an AMQP transport"),
                                (self.application.consumer("topic"), "set the consumer's queue"),
                                (self.application.consumer("typo"), "check options.command")]:
             with self.subTest(text):

@@ -9,7 +9,7 @@ require __DIR__ . '/shop/autoload.php';
 
 $functions = [new ReflectionFunction('Inboxd\serve'), new ReflectionFunction('Inboxd\greet')];
 $untyped = [];
-foreach ([...glob("$argv[1]/[A-Z]*.php"), ...glob("$argv[1]/*/*.php")] as $file) {
+foreach ([...glob("$argv[1]/[A-Z]*.php"), ...glob("$argv[1]/*/[A-Z]*.php")] as $file) {
     $class = new ReflectionClass('Inboxd' . strtr(substr($file, strlen($argv[1]), -strlen('.php')), '/', '\\'));
     $isOwn = fn (Reflector $member): bool => $member->class === $class->name;
     array_push($functions, ...array_filter($class->getMethods(), $isOwn));

@@ -6,8 +6,11 @@ declare(strict_types=1);
 
 namespace Inboxd\Symfony;
 
+use Inboxd\Channel;
+use Symfony\Component\Messenger\Bridge\Amqp\Transport\Connection;
+
 /**
- * Reads broker, exchange and queues from the DSN and the options of an AMQP transport.
+ * Knows the broker, the exchange and the queues of an AMQP transport, and declares them.
  *
  * @internal
  */
@@ -20,24 +23,63 @@ final class Address
     /** @var list<string> */
     public readonly array $queues;
     public readonly bool $autoSetup;
+    private bool $isSetUp = false;
+    private int $nextSetup = 0;
 
-    /** @param array<string, mixed> $options */
-    public function __construct(#[\SensitiveParameter] string $dsn, array $options)
+    public function __construct(private readonly Connection $connection)
     {
-        $url = parse_url($dsn) ?: [];
-        parse_str($url['query'] ?? '', $query);
-        // As in Symfony, the query has priority over the options, and these over the rest of the DSN.
-        $all = array_replace_recursive($options, $query);
-        $path = isset($url['path']) ? explode('/', trim($url['path'], '/')) : [];
-        $this->broker = sprintf(
-            '%s:%d/%s',
-            strtolower($all['host'] ?? $url['host'] ?? 'localhost'),
-            $all['port'] ?? $url['port'] ?? (str_starts_with($dsn, 'amqps:') ? 5671 : 5672),
-            ($all['vhost'] ?? urldecode($path[0] ?? '')) ?: '/',
+        $all = Internals::options($connection, 'connection');
+        $exchange = Internals::options($connection, 'exchange');
+        $vhost = rawurlencode((string) $all['vhost']) ?: '%2F';
+        $this->broker = strtolower($all['host']) . ":{$all['port']}/$vhost";
+        $this->exchange = (string) $exchange['name'];
+        $this->routingKey = (string) ($exchange['default_publish_routing_key'] ?? '');
+        $this->queues = array_map(strval(...), $connection->getQueueNames());
+        $this->autoSetup = (bool) ($all['auto_setup'] ?? true);
+    }
+
+    /** Returns the broker's URI, with the password. */
+    public function uri(): string
+    {
+        $all = Internals::options($this->connection, 'connection');
+        return sprintf(
+            '%s://%s:%s@%s',
+            $this->authority() === '' ? 'amqp' : 'amqps',
+            rawurlencode((string) ($all['login'] ?? $all['user'] ?? ini_get('amqp.login'))),
+            rawurlencode((string) ($all['password'] ?? ini_get('amqp.password'))),
+            $this->broker,
         );
-        $this->exchange = (string) ($all['exchange']['name'] ?? $path[1] ?? 'messages');
-        $this->routingKey = (string) ($all['exchange']['default_publish_routing_key'] ?? '');
-        $this->queues = array_map(strval(...), array_keys($all['queues'] ?? [$path[1] ?? 'messages' => []]));
-        $this->autoSetup = filter_var($all['auto_setup'] ?? true, FILTER_VALIDATE_BOOL);
+    }
+
+    /** Returns the file of the certificate authority. The extension uses TLS exactly if there is one. */
+    public function authority(): string
+    {
+        return (string) (Internals::options($this->connection, 'connection')['cacert'] ?? ini_get('amqp.cacert'));
+    }
+
+    /** @return array<string, mixed> */
+    public function argumentsOf(string $queue): array
+    {
+        return Internals::options($this->connection, 'queues')[$queue]['arguments'] ?? [];
+    }
+
+    /** Runs auto_setup until it has succeeded, at most every ten seconds. Returns false while it fails. */
+    public function setUp(): bool
+    {
+        if ($this->isSetUp || !$this->autoSetup || Channel::open()->isDryRun()) {
+            return true;
+        }
+        if (time() < $this->nextSetup) {
+            return false;
+        }
+        try {
+            // The clone closes its socket at once. An idle connection would miss its heartbeats.
+            Internals::declareExchangeAndQueues(clone $this->connection);
+            return $this->isSetUp = true;
+        } catch (\AMQPException $error) {
+            fwrite(STDERR, "auto_setup of the exchange $this->exchange failed: {$error->getMessage()}\n");
+            $this->nextSetup = time() + 10;
+            return false;
+        }
     }
 }

@@ -10,15 +10,12 @@ use Inboxd\Channel;
 use Inboxd\Reject;
 use Inboxd\Retry;
 use Symfony\Component\EventDispatcher\EventDispatcherInterface;
-use Symfony\Component\Messenger\Bridge\Amqp\Transport\AmqpReceivedStamp;
 use Symfony\Component\Messenger\Envelope;
 use Symfony\Component\Messenger\Event\WorkerMessageFailedEvent;
 use Symfony\Component\Messenger\Event\WorkerRunningEvent;
 use Symfony\Component\Messenger\Exception\HandlerFailedException;
-use Symfony\Component\Messenger\Exception\MessageDecodingFailedException;
 use Symfony\Component\Messenger\Exception\UnrecoverableExceptionInterface;
 use Symfony\Component\Messenger\Stamp\SentToFailureTransportStamp;
-use Symfony\Component\Messenger\Transport\Serialization\SerializerInterface;
 use Symfony\Component\Messenger\Worker;
 
 /**
@@ -26,7 +23,7 @@ use Symfony\Component\Messenger\Worker;
  *
  * The answer is sent when the worker asks for the next message, so the reset of services still belongs to the
  * transaction. But WorkerRunningEvent is the worker's hook after the acknowledgement. If the application listens
- * to it, the answer is sent before that event, which then waits for the commit.
+ * to it under `commit: at_end`, the answer is sent before that event, which then waits for the commit.
  *
  * @internal
  */
@@ -34,17 +31,21 @@ final class Consumer
 {
     private Worker $worker;
     private ?Address $address = null;
-    private bool $isHandled = false;
+    private ?Throttle $throttle = null;
+    private int $deliveries = 0;
+    /** If true, the worker has not yet returned from the last message. */
+    private bool $isHandling = false;
+    /** If true, the worker has acknowledged or rejected the message. */
+    private bool $isSettled = false;
     private ?WorkerMessageFailedEvent $failure = null;
     private bool $isInFailureTransport = false;
-    private int $idCount = 0;
 
-    public function start(Worker $worker, Address $address, EventDispatcherInterface $dispatcher): void
+    public function start(Worker $worker, string $name, Address $address, EventDispatcherInterface $dispatcher): void
     {
         [$this->worker, $this->address] = [$worker, $address];
-        if (array_filter($dispatcher->getListeners(WorkerRunningEvent::class), self::isOfApplication(...)) !== []) {
-            $dispatcher->addListener(WorkerRunningEvent::class, $this->commit(...), PHP_INT_MAX);
-        }
+        $this->throttle = Throttle::takeOver($worker, $name, $dispatcher);
+        $hooks = array_filter($dispatcher->getListeners(WorkerRunningEvent::class), self::isOfApplication(...));
+        $dispatcher->addListener(WorkerRunningEvent::class, fn () => $this->finish($hooks !== []), PHP_INT_MAX);
         $dispatcher->addListener(WorkerMessageFailedEvent::class, $this->noteFailure(...), PHP_INT_MAX);
     }
 
@@ -54,45 +55,38 @@ final class Consumer
         return $this->address;
     }
 
-    /**
-     * Returns at least once a second, so that the worker can look at its limits.
-     *
-     * @return list<Envelope>
-     */
-    public function receive(SerializerInterface $serializer): array
+    /** Returns at least once a second, so that the worker can look at its limits. */
+    public function receive(): ?Delivery
     {
         $this->answer();
         $channel = Channel::open();
         if (!$channel->poll()) {
-            return [];
+            return null;
         }
         if (($message = $channel->receive()) === null) {
             $this->worker->stop();
-            return [];
+            return null;
         }
-        [$this->isHandled, $this->failure, $this->isInFailureTransport] = [false, null, false];
-        $this->idCount = 0;
-        try {
-            $envelope = $serializer->decode(['body' => $message->body, 'headers' => $message->headers]);
-        } catch (MessageDecodingFailedException $error) {
-            $channel->fail(new Reject(Channel::describe($error), $error));
-            return [];
-        }
-        return [$envelope->with(new AmqpReceivedStamp(new Delivery($message), $channel->consumer['queue']))];
+        [$this->isSettled, $this->failure, $this->isInFailureTransport] = [false, null, false];
+        $this->isHandling = $this->throttle?->admit() ?? true;
+        return $this->isHandling ? new Delivery($message, ++$this->deliveries) : null;
     }
 
-    /** Returns 16 hexadecimal digits for the id of a retry. Under `commit: real` each attempt gets the same ones. */
-    public function newIdSuffix(string $transport): string
+    public function isHandling(): bool
     {
-        $message = Channel::open()->message();
-        return $message?->hasRealCommits && $message->idempotencyKey !== null
-            ? substr(hash('sha256', "$message->idempotencyKey $transport " . ++$this->idCount), 0, 16)
-            : bin2hex(random_bytes(8));
+        return $this->isHandling && Channel::open()->message() !== null;
     }
 
-    public function noteHandled(): void
+    /** Returns whether this is the failed message, on its way to a retry or to a failure transport. */
+    public function isFailed(Envelope $envelope): bool
     {
-        $this->isHandled = true;
+        return $this->failure?->getEnvelope()->getMessage() === $envelope->getMessage()
+            && ($this->failure->willRetry() || $envelope->last(SentToFailureTransportStamp::class) !== null);
+    }
+
+    public function noteSettled(): void
+    {
+        $this->isSettled = true;
     }
 
     public function noteSent(Envelope $envelope): void
@@ -111,26 +105,30 @@ final class Consumer
         }
         $error = $this->failure?->getThrowable();
         $cause = $error instanceof HandlerFailedException ? $error->getPrevious() ?? $error : $error;
-        if ($this->isHandled || $this->failure?->willRetry()) {
+        if ($this->failure?->willRetry() ?? $this->isSettled) {
             $channel->done(awaitCommit: $awaitCommit);
         } elseif ($error === null) {
-            $channel->fail(new Retry('a listener of WorkerMessageReceivedEvent has skipped the message'));
+            $channel->fail(new Retry('a listener or a batch handler has skipped the message'), countsForBreaker: false);
         } elseif ($this->isInFailureTransport) {
             $warning = get_debug_type($this->failure->getEnvelope()->getMessage())
                 . ' went to the failure transport after ' . get_debug_type($cause);
             $channel->done(warning: $warning, awaitCommit: $awaitCommit);
         } else {
-            $channel->fail(new Reject(Channel::describe($cause), $error));
+            $channel->fail(new Reject(Channel::describe($cause), $error), countsForBreaker: false);
         }
         // If the commit was awaited, the next call answers the commit notification with done.
-        [$this->isHandled, $this->failure] = [true, null];
+        [$this->isSettled, $this->failure] = [true, null];
     }
 
     /** Reports an exception that has ended the worker, for example one from a listener. */
     public function abort(\Throwable $error): void
     {
         $channel = Channel::open();
-        if ($channel->message() === null) {
+        if ($channel->hasRealCommits() && $this->isSettled) {
+            $this->answer();
+        }
+        // Under `commit: real` a message without an answer is interrupted, as by any other end of the program.
+        if ($channel->message() === null || $channel->hasRealCommits()) {
             fwrite(STDERR, "$error\n" . strtr(Channel::describe($error), "\n", ' ') . "\n");
         } elseif ($error instanceof UnrecoverableExceptionInterface) {
             $channel->fail(new Reject(Channel::describe($error), $error));
@@ -144,9 +142,16 @@ final class Consumer
         $this->failure = $event;
     }
 
-    private function commit(): void
+    private function finish(bool $hasHooks): void
     {
-        $this->answer(awaitCommit: true);
+        // inboxd sends no further message before the answer, so a batch cannot grow.
+        if (!$this->isSettled) {
+            Internals::flushBatches($this->worker);
+        }
+        $this->isHandling = false;
+        if ($hasHooks && !Channel::open()->hasRealCommits()) {
+            $this->answer(awaitCommit: true);
+        }
     }
 
     private static function isOfApplication(callable $listener): bool

@@ -8,30 +8,111 @@ namespace Inboxd\Symfony;
 
 use Doctrine\DBAL\Connection;
 use Doctrine\DBAL\Connections\PrimaryReadReplicaConnection;
+use Doctrine\ORM\EntityManagerInterface;
+use Doctrine\Persistence\ManagerRegistry;
 use Psr\Container\ContainerInterface;
 
 /**
- * Runs queries on the application's own Doctrine connections.
+ * Gives access to the application's default connection.
  *
  * @internal
  */
 final class Database
 {
-    public function __construct(private readonly ContainerInterface $services)
+    /** @param ContainerInterface|Connection|\PDO $source is the connection, or the locator of ServicesPass. */
+    public function __construct(private readonly ContainerInterface|Connection|\PDO $source)
     {
     }
 
-    /** Returns the only value of a query, on the named connection or on the default one. */
-    public function ask(string $query, ?string $name = null): mixed
+    /** Returns the only value of a query. */
+    public function ask(string $query): mixed
     {
-        $connection = match (true) {
-            $this->services->has('registry') => $this->services->get('registry')->getConnection($name),
-            $this->services->has('connection') && $name === null => $this->services->get('connection'),
-            default => throw new \LogicException('there is no service doctrine or ' . Connection::class),
-        };
+        $connection = $this->connection();
         if ($connection instanceof PrimaryReadReplicaConnection) {
             $connection->ensureConnectedToPrimary();
         }
-        return $connection->fetchOne($query);
+        return $connection instanceof \PDO ? $connection->query($query)->fetchColumn() : $connection->fetchOne($query);
+    }
+
+    /** Returns whether any connection of the application has an open transaction. */
+    public function isInTransaction(): bool
+    {
+        foreach ($this->registry()?->getConnections() ?? [$this->connection()] as $connection) {
+            if ($connection instanceof \PDO ? $connection->inTransaction() : $connection->isTransactionActive()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the connection string for libpq. PDO reveals no password. */
+    public function conninfo(): string
+    {
+        $connection = $this->connection();
+        $all = $connection instanceof Connection ? $connection->getParams() : json_decode($this->ask(
+            "SELECT json_build_object('host', inet_server_addr(), 'port', current_setting('port'),"
+            . " 'dbname', current_database(), 'user', session_user)"
+        ), true) + ['password' => getenv('PGPASSWORD')];
+        $all = ($all['primary'] ?? []) + $all;
+        if (!str_contains($all['driver'] ?? 'pgsql', 'pgsql')) {
+            throw new \LogicException("inboxd needs PostgreSQL, but Doctrine's driver is {$all['driver']}");
+        }
+        $words = [];
+        foreach (['host', 'port', 'dbname', 'user', 'password', 'sslmode', 'sslrootcert', 'sslcert', 'sslkey'] as $n) {
+            if (($value = (string) ($all[$n] ?? '')) !== '') {
+                $words[] = preg_match('/[\s\'\\\\]/', $value) ? "$n='" . addcslashes($value, "'\\") . "'" : "$n=$value";
+            }
+        }
+        return implode(' ', $words);
+    }
+
+    /** @return list<string> the tables that the ORM maps on the default connection, as it writes them in SQL */
+    public function tables(): array
+    {
+        $tables = [];
+        foreach ($this->registry()?->getManagers() ?? [] as $manager) {
+            if ($manager instanceof EntityManagerInterface && $manager->getConnection() === $this->connection()) {
+                array_push($tables, ...self::tablesOf($manager));
+            }
+        }
+        return array_values(array_unique($tables));
+    }
+
+    /** @return iterable<string> */
+    private static function tablesOf(EntityManagerInterface $manager): iterable
+    {
+        $quotes = $manager->getConfiguration()->getQuoteStrategy();
+        $platform = $manager->getConnection()->getDatabasePlatform();
+        foreach ($manager->getMetadataFactory()->getAllMetadata() as $class) {
+            if ($class->isMappedSuperclass || $class->isEmbeddedClass) {
+                continue;
+            }
+            yield $quotes->getTableName($class, $platform);
+            foreach ($class->associationMappings as $association) {
+                if (!empty(((array) $association)['joinTable'])) {
+                    yield $quotes->getJoinTableName($association, $class, $platform);
+                }
+            }
+        }
+    }
+
+    private function registry(): ?ManagerRegistry
+    {
+        $services = $this->source;
+        $registry = $services instanceof ContainerInterface && $services->has('registry')
+            ? $services->get('registry')
+            : null;
+        return $registry instanceof ManagerRegistry ? $registry : null;
+    }
+
+    private function connection(): Connection|\PDO
+    {
+        $source = $this->source;
+        return match (true) {
+            !$source instanceof ContainerInterface => $source,
+            $source->has('registry') => $source->get('registry')->getConnection(),
+            $source->has('connection') => $source->get('connection'),
+            default => throw new \LogicException('there is no service doctrine or ' . Connection::class),
+        };
     }
 }

@@ -25,7 +25,8 @@ final class InboxdBundle extends Bundle
 
     public function build(ContainerBuilder $container): void
     {
-        // ServicesPass must run after Messenger's compiler pass, which creates the locators of handlers.
+        // ServicesPass must run after Messenger's compiler pass, which creates the buses.
         $container->addCompilerPass(new ServicesPass(), PassConfig::TYPE_BEFORE_OPTIMIZATION, -100);
+        $container->addCompilerPass(new VariablesPass(), PassConfig::TYPE_BEFORE_REMOVING);
     }
 }

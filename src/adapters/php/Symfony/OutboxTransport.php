@@ -7,13 +7,16 @@ declare(strict_types=1);
 namespace Inboxd\Symfony;
 
 use Inboxd\Channel;
+use Inboxd\Reject;
 use Symfony\Component\Messenger\Bridge\Amqp\Transport\AmqpReceivedStamp;
-use Symfony\Component\Messenger\Bridge\Amqp\Transport\AmqpSender;
 use Symfony\Component\Messenger\Bridge\Amqp\Transport\AmqpStamp;
 use Symfony\Component\Messenger\Bridge\Amqp\Transport\AmqpTransport;
 use Symfony\Component\Messenger\Envelope;
+use Symfony\Component\Messenger\Exception\MessageDecodingFailedException;
+use Symfony\Component\Messenger\Exception\TransportException;
+use Symfony\Component\Messenger\Stamp\DeduplicateStamp;
+use Symfony\Component\Messenger\Stamp\ErrorDetailsStamp;
 use Symfony\Component\Messenger\Transport\Receiver\QueueReceiverInterface;
-use Symfony\Component\Messenger\Transport\Serialization\SerializerInterface;
 
 /**
  * Replaces an AMQP transport under inboxd. It receives from inboxd, and sends to the outbox.
@@ -22,27 +25,33 @@ use Symfony\Component\Messenger\Transport\Serialization\SerializerInterface;
  */
 final class OutboxTransport extends Transport implements QueueReceiverInterface
 {
-    private readonly AmqpSender $sender;
-    private bool $needsSetup;
+    private readonly AmqpTransport $outbox;
+    private readonly AmqpTransportWithIds $outboxWithIds;
 
-    public function __construct(
-        string $name,
-        AmqpTransport $own,
-        Consumer $consumer,
-        private readonly Address $address,
-        private readonly SerializerInterface $serializer,
-    ) {
+    public function __construct(string $name, AmqpTransport $own, Consumer $consumer, private readonly Address $address)
+    {
         parent::__construct($name, $own, $consumer);
-        $this->sender = new AmqpSender(new OutboxConnection($address, $consumer), $serializer);
-        $this->needsSetup = $address->autoSetup;
+        $parts = [new OutboxConnection($address, $consumer), Internals::serializer($own)];
+        $this->outbox = new AmqpTransport(...$parts);
+        $this->outboxWithIds = new AmqpTransportWithIds(...$parts);
     }
 
+    /** Of a worker's transports, only the one with the consumer's queue has messages. */
     public function get(): iterable
     {
-        if ($this->consumer->address() !== $this->address) {
+        if ($this->consumer->isHandling()) {
             throw new \LogicException("under inboxd a handler cannot receive from the transport $this->name");
         }
-        return $this->consumer->receive($this->serializer);
+        if ($this->consumer->address() !== $this->address) {
+            return [];
+        }
+        $channel = Channel::open();
+        try {
+            return [...$this->outbox->getFromQueues([$channel->consumer['queue']])];
+        } catch (MessageDecodingFailedException $error) {
+            $channel->fail(new Reject(Channel::describe($error), $error), countsForBreaker: false);
+            return [];
+        }
     }
 
     public function getFromQueues(array $queueNames): iterable
@@ -52,12 +61,12 @@ final class OutboxTransport extends Transport implements QueueReceiverInterface
 
     public function ack(Envelope $envelope): void
     {
-        $this->consumer->noteHandled();
+        $this->consumer->noteSettled();
     }
 
-    /** Does nothing, because Consumer learns of the failure from WorkerMessageFailedEvent. */
     public function reject(Envelope $envelope): void
     {
+        $this->consumer->noteSettled();
     }
 
     protected function obstacle(): ?string
@@ -69,38 +78,40 @@ final class OutboxTransport extends Transport implements QueueReceiverInterface
     protected function write(Envelope $envelope): Envelope
     {
         $channel = Channel::open();
-        if ($channel->hasRealCommits() && ($channel->message() === null || $this->obstacle() !== null)) {
+        $message = $channel->message();
+        if ($channel->hasRealCommits() && ($message === null || $this->obstacle() !== null)) {
             return $this->own->send($envelope);
         }
-        $this->setUp();
-        $outgoing = $envelope;
-        if (($received = $envelope->last(AmqpReceivedStamp::class)) !== null) {
-            // Symfony would copy message_id and user_id, so the retry would be a duplicate or be refused.
-            $fresh = ['message_id' => $this->idAfter($received), 'user_id' => ''];
-            $outgoing = $envelope->with(AmqpStamp::createWithAttributes($fresh, $envelope->last(AmqpStamp::class)));
+        if ($message === null || $envelope->last(AmqpReceivedStamp::class) === null) {
+            // If a message that holds a lock were dropped as a duplicate, nothing would release the lock.
+            $holdsLock = $envelope->last(DeduplicateStamp::class) !== null;
+            return ($holdsLock ? $this->outboxWithIds : $this->outbox)->send($envelope);
         }
-        $this->sender->send($outgoing);
+        // Symfony would copy message_id and user_id, so the message would be a duplicate or be refused.
+        $stamp = $envelope->last(AmqpStamp::class);
+        $attributes = $stamp?->getAttributes() ?? [];
+        $id = MessageId::forResend($message, (string) ($attributes['message_id'] ?? ''));
+        $attributes = ['message_id' => $id, 'user_id' => ''] + $attributes;
+        if ($this->consumer->isFailed($envelope)) {
+            // Neither a listener's rollback nor a missing binding may lose the only copy of a failed message.
+            $stamp = new AmqpStamp($stamp?->getRoutingKey(), AMQP_MANDATORY, $attributes);
+            $channel->defer(fn (): Envelope => $this->sendFailed($envelope->with($stamp)));
+        } else {
+            $this->outbox->send($envelope->with(AmqpStamp::createWithAttributes($attributes, $stamp)));
+        }
         return $envelope;
     }
 
-    /** Returns an id for a retry that begins with the first attempt's id, or '' to let inboxd assign one. */
-    private function idAfter(AmqpReceivedStamp $received): string
+    /** With Symfony's Serializer a stack trace is a header, and its arguments can make it too large to be sent. */
+    private function sendFailed(Envelope $envelope): Envelope
     {
-        $first = (string) preg_replace('/~[0-9a-f]{16}\z/', '', (string) $received->getAmqpEnvelope()->getMessageId());
-        return $first === '' || strlen($first) > 200 ? '' : $first . '~' . $this->consumer->newIdSuffix($this->name);
-    }
-
-    /** Runs auto_setup once. A failure loses nothing: the outbox keeps a message until it can be routed. */
-    private function setUp(): void
-    {
-        if (!$this->needsSetup) {
-            return;
-        }
-        $this->needsSetup = false;
         try {
-            $this->own->setup();
-        } catch (\AMQPException $error) {
-            fwrite(STDERR, "auto_setup of the transport $this->name failed: {$error->getMessage()}\n");
+            return $this->outbox->send($envelope);
+        } catch (TransportException $error) {
+            $last = $envelope->last(ErrorDetailsStamp::class) ?? throw $error;
+            $text = preg_match('/^.{0,1000}/su', $last->getExceptionMessage(), $found) ? $found[0] : '';
+            $short = new ErrorDetailsStamp($last->getExceptionClass(), $last->getExceptionCode(), $text);
+            return $this->outbox->send($envelope->withoutAll(ErrorDetailsStamp::class)->with($short));
         }
     }
 }

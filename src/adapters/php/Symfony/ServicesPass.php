@@ -21,6 +21,7 @@ use Symfony\Component\DependencyInjection\Reference;
 final class ServicesPass implements CompilerPassInterface
 {
     private const FAILURE_LISTENER = 'messenger.failure.send_failed_message_to_failure_transport_listener';
+    private const DEDUPLICATION = 'messenger.middleware.deduplicate_middleware';
 
     public function process(ContainerBuilder $container): void
     {
@@ -33,6 +34,7 @@ final class ServicesPass implements CompilerPassInterface
                 'connection' => new Reference(Connection::class, ContainerInterface::IGNORE_ON_INVALID_REFERENCE),
             ]),
         ]);
+        self::registerCatalog($container);
         $container->register('inboxd.consumer', Consumer::class);
         $container->register('inboxd.transport_factory', TransportFactory::class)
             ->setDecoratedService('messenger.transport_factory')
@@ -40,6 +42,7 @@ final class ServicesPass implements CompilerPassInterface
                 new Reference('inboxd.transport_factory.inner'),
                 new Reference('inboxd.consumer'),
                 new Reference('inboxd.database'),
+                new Reference('inboxd.catalog'),
             ]);
         $container->register('inboxd.command', ConsumeCommand::class)
             ->addTag('console.command', ['command' => ConsumeCommand::NAME])
@@ -53,13 +56,24 @@ final class ServicesPass implements CompilerPassInterface
                     : null,
                 self::handlerClasses($container),
             ]);
-        foreach (array_keys($container->findTaggedServiceIds('messenger.bus')) as $bus) {
-            if ($container->has("$bus.messenger.handlers_locator")) {
-                $container->register("inboxd.handlers.$bus", HandlersLocator::class)
-                    ->setDecoratedService("$bus.messenger.handlers_locator")
-                    ->setArguments([new Reference("inboxd.handlers.$bus.inner")]);
+        if ($container->has(self::DEDUPLICATION)) {
+            $container->register('inboxd.deduplication', Deduplication::class)
+                ->setDecoratedService(self::DEDUPLICATION)
+                ->setArguments([new Reference('inboxd.deduplication.inner'), new Reference('inboxd.database')]);
+        }
+    }
+
+    private static function registerCatalog(ContainerBuilder $container): void
+    {
+        [$transports, $failures] = [[], []];
+        foreach ($container->findTaggedServiceIds('messenger.receiver') as $id => [$tag]) {
+            $transports[$name = $tag['alias'] ?? $id] = new Reference($id);
+            if ($tag['is_failure_transport'] ?? false) {
+                $failures[] = $name;
             }
         }
+        $container->register('inboxd.catalog', Catalog::class)
+            ->setArguments([ServiceLocatorTagPass::register($container, $transports), $failures, []]);
     }
 
     /** @return list<string> */

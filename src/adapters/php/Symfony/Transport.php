@@ -10,6 +10,7 @@ use Inboxd\Channel;
 use Symfony\Component\Messenger\Envelope;
 use Symfony\Component\Messenger\Exception\UnrecoverableMessageHandlingException;
 use Symfony\Component\Messenger\Transport\Receiver\MessageCountAwareInterface;
+use Symfony\Component\Messenger\Transport\SetupableTransportInterface;
 use Symfony\Component\Messenger\Transport\TransportInterface;
 
 /**
@@ -17,7 +18,7 @@ use Symfony\Component\Messenger\Transport\TransportInterface;
  *
  * @internal
  */
-class Transport implements TransportInterface, MessageCountAwareInterface
+class Transport implements TransportInterface, MessageCountAwareInterface, SetupableTransportInterface
 {
     /** @param null|\Closure(): ?string $findObstacle is called until it returns null, because a probe may fail once */
     public function __construct(
@@ -41,7 +42,7 @@ class Transport implements TransportInterface, MessageCountAwareInterface
             throw new UnrecoverableMessageHandlingException($refusal);
         }
         $channel = Channel::open();
-        if ($channel->hasRealCommits() && ($channel->consumer['checking'] || $channel->consumer['trial'])) {
+        if ($channel->hasRealCommits() && $channel->isDryRun()) {
             return $envelope; // A listener may dispatch at the start, but a check must send nothing.
         }
         $envelope = $this->write($envelope);
@@ -69,6 +70,19 @@ class Transport implements TransportInterface, MessageCountAwareInterface
         return $this->own instanceof MessageCountAwareInterface
             ? $this->own->getMessageCount()
             : throw new \LogicException("the transport $this->name cannot count its messages");
+    }
+
+    public function setup(): void
+    {
+        if ($this->own instanceof SetupableTransportInterface && !Channel::open()->isDryRun()) {
+            $this->own->setup();
+        }
+    }
+
+    /** @param list<mixed> $arguments */
+    public function __call(string $method, array $arguments): mixed
+    {
+        return $this->own->$method(...$arguments);
     }
 
     protected function obstacle(): ?string

@@ -10,6 +10,7 @@ use Inboxd\Channel;
 use Symfony\Component\Messenger\Bridge\Amqp\Transport\AmqpTransport;
 use Symfony\Component\Messenger\Bridge\Amqp\Transport\Connection;
 use Symfony\Component\Messenger\Bridge\Doctrine\Transport\DoctrineTransport;
+use Symfony\Component\Messenger\Transport\Receiver\ListableReceiverInterface;
 use Symfony\Component\Messenger\Transport\Serialization\SerializerInterface;
 use Symfony\Component\Messenger\Transport\Sync\SyncTransport;
 use Symfony\Component\Messenger\Transport\TransportFactoryInterface;
@@ -22,14 +23,21 @@ use Symfony\Component\Messenger\Transport\TransportInterface;
  */
 final class TransportFactory implements TransportFactoryInterface
 {
-    /** @var array<string, Address> The keys are the names of the transports. */
+    /** The init program has no other way to the application's services. */
+    public static ?self $last = null;
+    /** @var array<string, AmqpTransport> Holds the AMQP transports that have been created, by their names. */
+    private array $amqp = [];
+    /** @var array<string, Address> */
     private array $addresses = [];
 
+    /** A container that was compiled with inboxd 0.2.0 passes no catalog. */
     public function __construct(
         private readonly TransportFactoryInterface $inner,
         private readonly Consumer $consumer,
-        private readonly Database $database,
+        public readonly Database $database,
+        public readonly ?Catalog $catalog = null,
     ) {
+        self::$last = $this;
     }
 
     public function supports(#[\SensitiveParameter] string $dsn, array $options): bool
@@ -45,33 +53,43 @@ final class TransportFactory implements TransportFactoryInterface
         $own = $this->inner->createTransport($dsn, $options, $serializer);
         $name = (string) ($options['transport_name'] ?? '');
         unset($options['transport_name']);
-        $isAmqp = $own::class === AmqpTransport::class;
-        $own = $isAmqp ? new AmqpTransportWithIds(Connection::fromDsn($dsn, $options), $serializer) : $own;
-        if (!Channel::isOpen()) {
+        if ($own::class === AmqpTransport::class) {
+            $own = new AmqpTransportWithIds(Connection::fromDsn($dsn, $options), $serializer);
+        }
+        return $this->wrap($name, $own);
+    }
+
+    public function wrap(string $name, TransportInterface $own): TransportInterface
+    {
+        if ($own instanceof AmqpTransportWithIds) {
+            $this->amqp[$name] = $own;
+        }
+        if (!Channel::isOpen() || $own instanceof SyncTransport) {
             return $own;
         }
-        if ($isAmqp) {
-            $address = $this->addresses[$name] = new Address($dsn, $options);
-            return new OutboxTransport($name, $own, $this->consumer, $address, $serializer);
-        }
-        if ($own instanceof SyncTransport) {
-            return $own;
+        if ($own instanceof AmqpTransportWithIds) {
+            return new OutboxTransport($name, $own, $this->consumer, $this->addresses()[$name]);
         }
         $findObstacle = $own instanceof DoctrineTransport
-            ? fn (): ?string => $this->probe((string) parse_url($dsn, PHP_URL_HOST))
+            ? static fn (): ?string => self::probe($own)
             : static fn (): string => 'is neither AMQP nor Doctrine';
-        return new Transport($name, $own, $this->consumer, $findObstacle);
+        return $own instanceof ListableReceiverInterface
+            ? new ListableTransport($name, $own, $this->consumer, $findObstacle)
+            : new Transport($name, $own, $this->consumer, $findObstacle);
     }
 
-    /** Returns the address of an AMQP transport that has been created, and null for any other name. */
-    public function addressOf(string $name): ?Address
+    /** @return array<string, Address> the AMQP transports that have been created, by their names */
+    public function addresses(): array
     {
-        return $this->addresses[$name] ?? null;
+        foreach ($this->amqp as $name => $transport) {
+            $this->addresses[$name] ??= new Address(Internals::connection($transport));
+        }
+        return $this->addresses;
     }
 
-    private function probe(string $connection): ?string
+    private static function probe(DoctrineTransport $transport): ?string
     {
-        $wrong = Channel::open()->probe(fn (string $query): mixed => $this->database->ask($query, $connection));
-        return $wrong === null ? null : "uses the connection $connection, which $wrong";
+        $wrong = Channel::open()->probe((new Database(Internals::database($transport)))->ask(...));
+        return $wrong === null ? null : "uses a connection that $wrong";
     }
 }

@@ -36,8 +36,6 @@ services:
   Shop\Trial\Steps:
     arguments: {$transports: '@messenger.receiver_locator'}
     tags: [messenger.message_handler]
-  Shop\Trial\Batch:
-    tags: [messenger.message_handler]
   Shop\Trial\SendCommand:
     arguments: {$transports: '@messenger.receiver_locator'}
   Shop\Trial\Listener: ~

@@ -34,6 +34,9 @@ final class Registry extends AbstractManagerRegistry
         }
         if (!$this->manager?->isOpen()) {
             $configuration = ORMSetup::createAttributeMetadataConfiguration([__DIR__], true);
+            if (PHP_VERSION_ID >= 80400 && method_exists($configuration, 'enableNativeLazyObjects')) {
+                $configuration->enableNativeLazyObjects(true);
+            }
             $this->manager = new EntityManager($this->connection, $configuration);
         }
         return $this->manager;

@@ -32,7 +32,6 @@ final class Steps implements ResetInterface
         match ($step->name) {
             'delay' => $this->bus->dispatch(new Step('delayed'), [new DelayStamp(1500)]),
             'memory', 'elsewhere' => $this->transports->get($step->name)->send(new Envelope(new Step('lost'))),
-            'batch' => $this->transports->get('retrying')->send(new Envelope(new \ArrayObject())),
             'topic' => $this->sendToTopic(),
             'fail' => $this->fail(),
             default => print("no end of the line"),

@@ -1,0 +1,69 @@
+<?php
+
+// SPDX-License-Identifier: MIT
+
+declare(strict_types=1);
+
+namespace Inboxd\Symfony;
+
+use Inboxd\Channel;
+use Inboxd\Message;
+use Symfony\Component\Messenger\Envelope;
+use Symfony\Component\Messenger\Middleware\MiddlewareInterface;
+use Symfony\Component\Messenger\Middleware\StackInterface;
+use Symfony\Component\Messenger\Stamp\DeduplicateStamp;
+use Symfony\Component\Messenger\Stamp\ReceivedStamp;
+
+/**
+ * Wraps DeduplicateMiddleware. A rollback undoes a dispatch but not its lock, which would then suppress the dispatch
+ * of the next attempt. So each attempt uses the same token, and owns the lock of the earlier one.
+ *
+ * @internal
+ */
+final class Deduplication implements MiddlewareInterface
+{
+    /** Each of these stores looks for its token under its own class name. */
+    private const STORES = [
+        'Store\DoctrineDbal', 'Store\InMemory', 'Store\Memcached', 'Store\MongoDb', 'Store\Pdo', 'Store\Redis',
+        'Store\Zookeeper', 'Bridge\DynamoDb\Store\DynamoDb',
+    ];
+
+    private ?Message $message = null;
+    /** @var array<string, int> Counts the dispatches of the running attempt by their resources. */
+    private array $dispatches = [];
+
+    public function __construct(private readonly MiddlewareInterface $inner, private readonly Database $database)
+    {
+    }
+
+    public function handle(Envelope $envelope, StackInterface $stack): Envelope
+    {
+        $key = $envelope->last(DeduplicateStamp::class)?->getKey();
+        $isDispatch = $key !== null && $envelope->last(ReceivedStamp::class) === null;
+        if ($isDispatch && Channel::isOpen() && ($token = $this->token((string) $key)) !== null) {
+            foreach (self::STORES as $store) {
+                if (!$key->hasState($class = "Symfony\\Component\\Lock\\{$store}Store")) {
+                    $key->setState($class, $token);
+                }
+            }
+        }
+        return $this->inner->handle($envelope, $stack);
+    }
+
+    /** Returns null if nothing can undo this dispatch. */
+    private function token(string $resource): ?string
+    {
+        $channel = Channel::open();
+        $message = $channel->message();
+        if ($message === null || ($message->hasRealCommits && !$this->database->isInTransaction())) {
+            return null;
+        }
+        if ($message !== $this->message) {
+            [$this->message, $this->dispatches] = [$message, []];
+        }
+        $number = $this->dispatches[$resource] = ($this->dispatches[$resource] ?? 0) + 1;
+        // Under `commit: real` the attempt after a rollback may be a retry of Symfony, which has another key.
+        $owner = ($message->hasRealCommits ? null : $message->idempotencyKey) ?? MessageId::original($message);
+        return md5("{$channel->consumer['name']} $owner $number");
+    }
+}
