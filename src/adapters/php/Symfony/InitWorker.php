@@ -1,0 +1,160 @@
+<?php
+
+// SPDX-License-Identifier: MIT
+
+declare(strict_types=1);
+
+namespace Inboxd\Symfony;
+
+/**
+ * Takes the place of Symfony's worker under `inboxctl init`. It describes what that worker would consume, and exits.
+ *
+ * @internal
+ */
+final class InitWorker
+{
+    private const VARIABLES = ['APP_ENV', 'APP_DEBUG', 'APP_CACHE_DIR', 'APP_BUILD_DIR', 'APP_LOG_DIR'];
+
+    private readonly CommandLine $usual;
+    /** @var list<string> */
+    private readonly array $names;
+    /** @var list<string> */
+    private array $notes = [];
+
+    public function __construct(mixed $receivers, mixed ...$others)
+    {
+        if (!is_array($receivers)) {
+            self::finish(['error' => "the script reads from its transport itself: let it use Messenger's Worker"]);
+        }
+        $this->names = array_map(strval(...), array_keys($receivers));
+        $encoded = (string) getenv('INBOXD_INIT');
+        $this->usual = unserialize(base64_decode($encoded), ['allowed_classes' => [CommandLine::class]]);
+    }
+
+    /** @param array<string, mixed> $options */
+    public function run(array $options = []): never
+    {
+        try {
+            self::finish($this->describe($options['queues'] ?? null));
+        } catch (\Exception $error) {
+            self::finish(['error' => $error->getMessage()]);
+        }
+    }
+
+    /** A script may refer to this method for its signal handlers. */
+    public function stop(): void
+    {
+    }
+
+    /**
+     * @param ?list<string> $onlyQueues
+     * @return array<string, mixed>
+     */
+    private function describe(?array $onlyQueues): array
+    {
+        $transports = (class_exists(Description::class) ? TransportFactory::$last : null) ?? throw new \LogicException(
+            'install the package inboxd/inboxd of this release, and ' . ($this->usual->isConsume()
+                ? "add Inboxd\\Symfony\\InboxdBundle::class => ['all' => true] to bundles.php; then clear the cache"
+                : 'wrap the transports and the worker with Inboxd\Symfony\Standalone')
+        );
+        $consumed = $this->consumed($transports);
+        $consumers = [];
+        foreach ($consumed as $name => $address) {
+            foreach (array_intersect($address->queues, $onlyQueues ?? $address->queues) as $queue) {
+                $consumers[$queue] ??= self::consumer($queue, $address->argumentsOf($queue))
+                    + ['options' => $this->options((string) $name, $transports->catalog)];
+            }
+        }
+        if ($consumers === []) {
+            throw new \LogicException('the command consumes no queue of an AMQP transport');
+        }
+        $description = ['database' => $transports->database->conninfo()] + Description::of($transports, $consumed);
+        $this->advise($transports->catalog, reset($consumed), array_keys($consumers), $description['queues']);
+        return ['inboxd' => 'application', 'consumers' => array_values($consumers), 'notes' => $this->notes]
+            + $description;
+    }
+
+    /** @return array<string, Address> the worker's AMQP transports on the broker of the first one */
+    private function consumed(TransportFactory $transports): array
+    {
+        [$consumed, $broker] = [[], null];
+        foreach ($this->names as $name) {
+            $address = $transports->addresses()[$name] ?? null;
+            if ($address === null && $transports->catalog === null) {
+                throw new \LogicException("the receiver $name is not an AMQP transport from Standalone::transport()");
+            } elseif ($address === null) {
+                $this->notes[] = "The transport $name is not AMQP. Keep running messenger:consume $name.";
+            } elseif ($address->broker !== ($broker ??= $address->broker)) {
+                $this->notes[] = "The transport $name is on another broker or virtual host. Run init for it alone.";
+            } else {
+                $consumed[$name] = $address;
+            }
+        }
+        return $consumed;
+    }
+
+    /**
+     * Symfony's worker needs no id, runs an interrupted message again, and rejects a failed one.
+     *
+     * @param array<string, mixed> $arguments
+     * @return array<string, mixed>
+     */
+    private static function consumer(string $queue, array $arguments): array
+    {
+        $consumer = [
+            'queue' => $queue,
+            'on_missing_key' => 'process',
+            'workers' => 1,
+            'interrupted' => 'retry',
+        ];
+        if (isset($arguments['x-dead-letter-exchange'])) {
+            $key = $arguments['x-dead-letter-routing-key'] ?? null;
+            $consumer['dead_letter'] = ['exchange' => $arguments['x-dead-letter-exchange']]
+                + ($key === null ? [] : ['routing_key' => $key]);
+        }
+        return $consumer;
+    }
+
+    /** @return array<string, mixed> */
+    private function options(string $name, ?Catalog $catalog): array
+    {
+        $usual = $this->usual;
+        $needed = array_intersect([...self::VARIABLES, ...$catalog?->variables ?? []], $usual->inherited);
+        $variables = $usual->variables + array_intersect_key(getenv(), array_flip($needed));
+        $reserved = preg_grep('/^(PG|INBOXD_|DATABASE_URL$)/', array_keys($variables));
+        $hasBundle = class_exists(InboxdBundle::class, false);
+        return array_filter([
+            'command' => $hasBundle ? $usual->consuming($name) : [...$usual->php, ...$usual->script],
+            'directory' => $usual->directory,
+            'environment' => array_diff_key($variables, array_flip($reserved)),
+        ]);
+    }
+
+    /**
+     * @param list<int|string> $consumed
+     * @param list<string> $queues
+     */
+    private function advise(?Catalog $catalog, Address $address, array $consumed, array $queues): void
+    {
+        $others = implode(', ', array_diff($queues, $consumed));
+        array_push($this->notes, ...array_keys(array_filter([
+            'Set workers to the number of processes that you run today.' => true,
+            'The queues are consumed side by side: their order in the command is no priority.' => count($consumed) > 1,
+            "The command does not consume these queues, so they get no consumer: $others." => $others !== '',
+            "Set doctrine.dbal.url to '%env(resolve:DATABASE_URL)%': inboxd passes its connection in that variable."
+                => $catalog !== null && !in_array('DATABASE_URL', $catalog->variables, true),
+            'Let the script connect by DATABASE_URL or PGHOST, and add its other variables to options.environment.'
+                => $catalog === null,
+            "Give the broker the transport's TLS settings. Its certificate authority is {$address->authority()}."
+                => $address->authority() !== '',
+            Description::versionWarning() . '.' => Description::versionWarning() !== null,
+        ])));
+    }
+
+    /** @param array<string, mixed> $answer */
+    private static function finish(array $answer): never
+    {
+        file_put_contents('php://fd/3', json_encode($answer, JSON_UNESCAPED_SLASHES | JSON_INVALID_UTF8_SUBSTITUTE));
+        exit(0);
+    }
+}
