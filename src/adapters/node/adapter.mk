@@ -12,7 +12,7 @@ install-node-adapter:
 	$(Q)$(INSTALL) -d -m 0755 $(addprefix $(D)$(NODEDIR)/inboxd,/ /bin /lib)
 	$(Q)$(INSTALL) -m 0644 $(addprefix $(NODE_ADAPTER)/,package.json *.js *.d.ts) $(D)$(NODEDIR)/inboxd/
 	$(Q)$(INSTALL) -m 0644 $(NODE_ADAPTER)/lib/*.js $(D)$(NODEDIR)/inboxd/lib/
-	$(Q)$(INSTALL) -m 0755 $(NODE_ADAPTER)/bin/nestjs.js $(D)$(NODEDIR)/inboxd/bin/
+	$(Q)$(INSTALL) -m 0755 $(NODE_ADAPTER)/bin/*.js $(D)$(NODEDIR)/inboxd/bin/
 
 uninstall-node-adapter:
 	$(Q)rm -rf $(D)$(NODEDIR)/inboxd

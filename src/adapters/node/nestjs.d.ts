@@ -2,7 +2,7 @@
 // Runs NestJS microservices under inboxd.
 import type { CustomTransportStrategy, RmqOptions, Serializer } from '@nestjs/microservices';
 
-/** The options are those of Transport.RMQ.  Options for the connection, the queue and its bindings have no effect. */
+/** The options are those of Transport.RMQ.  Without `queue`, nothing is declared. */
 export type InboxdOptions = NonNullable<RmqOptions['options']> & {
   /** Executes the query on the application's connection, and returns its only value.  No providers are searched. */
   probe?: (query: string) => unknown;

@@ -3,7 +3,18 @@
 'use strict';
 const { currentMessage } = require('./index.js');
 const { randomUUID } = require('node:crypto');
-const { InboxdServer, load } = require('./lib/server.js');
+const { serveApplication } = require('./lib/application.js');
+const { load } = require('./lib/nest.js');
+const { requireInboxd, shared } = require('./lib/process.js');
+
+class InboxdServer extends load('@nestjs/microservices').ServerRMQ {
+  /** @param {import('./nestjs.js').InboxdOptions} options */
+  constructor(options = {}) {
+    super(options);
+    this.queue = options.queue || requireInboxd().queue;
+    if (!shared.runsNest) serveApplication([]);
+  }
+}
 
 /** @type {typeof import('./nestjs.js').messageIds} */
 function messageIds(idOf, serializer) {

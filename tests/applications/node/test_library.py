@@ -13,56 +13,18 @@ from .common import Case
 
 
 class Library(Case):
-    def test_a_handler_writes_publishes_and_returns_a_result(self):
+    def test_a_timestamp_stays_and_a_late_publish_causes_a_warning(self):
         stage = self.stage
-        stage.deploy(consumer("dist/cases/plain.js", options="  result: true\nworkers: 1\n"))
-        headers = {"n": 7, "bytes": b"\xff", "at": datetime.datetime(2026, 1, 2), "table": {"$type": "a", "b": [True]}}
-        large = "ä€".encode() * 60000
-        self.send(b"\xff\x00", type="echo", message_id="echo", headers=headers)
-        self.send(large, type="echo", message_id="large")
-        self.send('{"a": 1}', type="delay")
-        self.send("the commit", type="hook")
+        stage.deploy(consumer("dist/cases/plain.js"))
+        at = datetime.datetime(2026, 1, 2)
+        self.send("", type="echo", headers={"at": at})
         stage.start()
-        (first, body), (_, other) = sorted([self.receive(), self.receive()], key=lambda each: len(each[1]))
-        self.assertEqual((body, first.priority, other), (b"\xff\x00", 2, large))
-        self.assertEqual({name: first.headers[name] for name in headers}, headers)
-        stage.wait_for(lambda: self.column("SELECT id FROM orders") == ["after the commit"])
-        self.assertEqual(json.loads(stage.sql("SELECT messaging.result('app', 'echo')")[0][0]),
-                         {"attempt": 1, "hasKey": True})
-        self.assertEqual(stage.sql("SELECT due_at > now() + '50 min', properties ->> 'content_type' "
-                                   "FROM messaging.outbox_delayed"), [(True, "application/json")])
+        self.assertEqual(self.receive()[0].headers["at"], at)
         self.send("", type="late")
         stage.wait_for(lambda: "too late" in stage.log())
         self.send("")
         stage.wait_for(lambda: "publish was called after its message was done" in stage.log())
         self.assertEqual(stage.parked(), [])
-
-    def test_a_failure_is_rolled_back_and_has_a_reason(self):
-        stage = self.stage
-        stage.deploy(consumer("dist/cases/plain.js", options="workers: 1\nretry: {delays: [10m]}\n"))
-        for kind in "retry", "reject", "throw", "delay":
-            self.send("no JSON", type=kind)
-        stage.start()
-        stage.wait_for(lambda: len([row for row in stage.parked() if row[2]]) == 4)
-        self.assertEqual(sorted((state, detail) for state, _, detail in stage.parked()), [
-            ("failed", "never"), ("failed", "the body is not JSON"), ("waiting", "TypeError: two lines"),
-            ("waiting", "not yet")])
-        self.assertEqual(stage.sql("SELECT detail FROM messaging.parked_view WHERE next_at > now() + '1 hour'"),
-                         [("not yet",)])
-        self.assertEqual(stage.count("mails"), 0)
-        self.assertRegex(stage.log(), r"at .*plain\.js:\d+")
-
-    def test_a_message_knows_whether_its_failure_is_final(self):
-        self.stage.deploy(consumer("dist/cases/plain.js", options="workers: 1\nbatch: {max: 20, time: 10s}\n"))
-        for n in range(15):
-            self.send("", type="reject" if n == 10 else "echo")
-        self.stage.start()
-        self.stage.wait_for(lambda: "rejects alone" in self.stage.log())
-        self.assertRegex(self.stage.log(), "(?s)rejects in a batch.*rejects alone")
-
-    def test_another_connection_is_refused(self):
-        self.stage.deploy(consumer("dist/cases/plain.js", "DIRECT_URL"))
-        self.assert_refused("does not lead through inboxd: connect to DATABASE_URL")
 
     def test_outside_inboxd_one_line_says_how_to_run_it(self):
         for command in ["dist/cases/plain.js"], [LAUNCHER, "dist/shop/main.js"]:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Tests NestJS under inboxd, and compares it with Nest's own worker where both have the same task."""
+"""Tests what inboxd adds to NestJS.  tests/frameworks/nestjs compares it with Nest's own worker."""
 import json
 
 from .application import LAUNCHER, Application, consumer, project
@@ -33,20 +33,6 @@ class Handlers(Case):
 
     def emit(self, pattern, data=0):
         self.send(json.dumps({"pattern": pattern, "data": data}), message_id=f"{pattern} {data}")
-
-    def test_requests_get_the_answers_of_nests_own_worker(self):
-        stage = self.stage
-        requests = [[{"version": 1, "cmd": "sum"}, [1, 2]], ["piped", "41"], ["piped", "x"], ["stock.low", 0, "id"],
-                    *([name, 0] for name in "count several nothing expected unexpected guarded unknown".split())]
-        worker = stage.spawn("node", MAIN, cwd=project())
-        expected = self.ask(*requests)
-        worker.kill()
-        self.assertEqual(expected[:2] + expected[4:6], [[3], [{"value": 42}], [0, 1, 2, 3, 4], [1, 2, 3]])
-        stage.deploy(consumer(LAUNCHER, MAIN, options="workers: 1\nunprotected: allow\n"))
-        stage.start()
-        self.assertEqual(self.ask(*requests), expected)
-        self.assertEqual(stage.parked(), [])
-        self.assertIn("a request has failed", stage.log())
 
     def test_a_duplicate_gets_the_stored_reply(self):
         self.stage.deploy(consumer(MAIN, "strategy", options=(

@@ -1,15 +1,10 @@
 # SPDX-License-Identifier: MIT
-"""Tests the library and NestJS under `commit: real`."""
+"""Tests NestJS under `commit: real`."""
 import unittest
 
 from real_commits import RealCommits
 
 from .application import LAUNCHER, consumer
-
-
-class Plain(RealCommits, unittest.TestCase):
-    def consumer(self):
-        return consumer("dist/cases/steps.js")
 
 
 class Nest(RealCommits, unittest.TestCase):

@@ -42,6 +42,8 @@ function writeValue(value) {
   if (typeof value === 'string' && value.includes('\0')) { // jsonb cannot store NUL.
     return { $type: 'string-base64', $value: Buffer.from(value).toString('base64') };
   }
+  // Some clients read a 64-bit integer as unsigned.
+  if (Number.isInteger(value) && value < 0 && value >= -(2 ** 31)) return { $type: 'int32', $value: value };
   if (typeof value === 'bigint') return { $type: 'int64', $value: String(value) };
   if (value === null || typeof value !== 'object' || value instanceof Date) return value;
   if (Array.isArray(value)) return value.map(writeValue);

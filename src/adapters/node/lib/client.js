@@ -2,31 +2,58 @@
 // Redirects what Nest's client sends from a handler to the outbox.  Outside handlers the client is unchanged.
 'use strict';
 const { AsyncResource } = require('node:async_hooks');
-const { describe, shared } = require('./process.js');
+const { declarationsOf, declare, haveSameBroker, recordTopology } = require('./broker.js');
+const { before } = require('./nest.js');
+const { describe, log, shared } = require('./process.js');
 const { context, currentMessage } = require('./serve.js');
 
+const DECLARE_AGAIN_MS = 60000;
+
 /**
- * @param {any} options of a client or a server
- * @returns {string[]} its hosts, each with port and virtual host
+ * @param {any} client
+ * @returns {Promise<boolean>} whether all that the client declares under Nest is there
  */
-function brokersOf(options) {
-  return [options.urls ?? 'amqp://localhost'].flat().map(entry => {
-    const address = entry.url ?? entry;
-    const url = typeof address === 'string' ? new URL(address) : address;
-    const port = url.port || (url.protocol?.startsWith('amqps') ? 5671 : 5672);
-    return `${url.hostname} ${port} ${decodeURIComponent(url.vhost ?? url.pathname?.slice(1) ?? '') || '/'}`;
-  });
+async function declareFor(client) {
+  const calls = await declarationsOf(client);
+  if (calls.length === 0) return true;
+  const manager = await client.createClient();
+  const failure = await declare(manager, calls);
+  manager.close().catch(() => {});
+  if (failure) {
+    log(failure);
+    shared.warning = 'the queue or exchange of a client was not declared: see the log';
+  }
+  return !failure;
 }
 
 /**
  * @param {any} ClientRMQ
- * @param {{urls?: unknown}} serverOptions
+ * @param {boolean} isDryRun if true, nothing is declared, and events from outside a handler are dropped
  */
-function redirectClients({ prototype }, serverOptions) {
+function redirectClients({ prototype }, isDryRun) {
   const { connect, dispatchEvent, publish } = prototype;
-  const brokers = serverOptions.urls === undefined ? undefined : brokersOf(serverOptions);
-  /** @type {WeakSet<object>} */
-  const checked = new WeakSet();
+  /** @type {WeakMap<object, {isForeign: boolean, isDeclared?: boolean, ready?: Promise<unknown>}>} */
+  const states = new WeakMap();
+
+  /**
+   * Declares at the first use of a client, as Nest does.
+   * @param {any} client
+   * @param {import('./message.js').Message} message
+   */
+  function prepare(client, message) {
+    const known = states.get(client);
+    if (known) return known;
+    const { options } = message.delivery.service.server;
+    /** @type {NonNullable<ReturnType<typeof states.get>>} */
+    const state = { isForeign: options.urls !== undefined && !haveSameBroker(client.options, options) };
+    states.set(client, state);
+    if (isDryRun || state.isForeign) return state;
+    state.ready = message.waitFor(context.run(undefined, async () => {
+      state.isDeclared = await declareFor(client);
+      if (!state.isDeclared) setTimeout(() => states.delete(client), DECLARE_AGAIN_MS).unref();
+    }));
+    return state;
+  }
 
   /**
    * Sends on the client's own connection, as outside a handler.
@@ -38,37 +65,45 @@ function redirectClients({ prototype }, serverOptions) {
     return send();
   });
 
-  prototype.connect = function () {
-    return currentMessage() ? Promise.resolve() : connect.call(this);
+  if (isDryRun) before(prototype, 'setupChannel', (_, [channel]) => channel.connection && recordTopology(channel));
+
+  prototype.connect = async function () {
+    const message = currentMessage();
+    return message ? prepare(this, message).ready : connect.call(this);
   };
 
   prototype.dispatchEvent = async function (/** @type {unknown} */ packet) {
+    if (shared.nest) return dispatchEvent.call(this, packet); // The reason is explained in nest.js.
     const message = currentMessage();
     if (!message) {
       if (context.getStore() || shared.isHandling) {
         shared.warning = 'client.emit was called beside a handler, and bypassed the outbox: await it in the handler';
       }
-      await connect.call(this);
-      return dispatchEvent.call(this, packet);
+      return isDryRun ? undefined : sendDirectly(this, () => dispatchEvent.call(this, packet));
     }
-    if (brokers && !checked.has(this) && !brokersOf(this.options).some(broker => brokers.includes(broker))) {
-      if (message.hasRealCommits) return sendDirectly(this, () => dispatchEvent.call(this, packet));
+    const { isForeign, isDeclared } = prepare(this, message);
+    if (isForeign) {
+      if (message.hasRealCommits) return message.waitFor(sendDirectly(this, () => dispatchEvent.call(this, packet)));
       throw message.refuse('client.emit to another broker or virtual host cannot go through the outbox: give the ' +
         'client the urls of the microservice, or set "commit: real"');
     }
-    checked.add(this);
+    // Nest would not send at all if its declaration fails, so such an event waits in the outbox for its queue.
+    /** @type {import('./channel.js').Channel['publish']} */
+    const send = (exchange, routingKey, content, options, confirm) => message.delivery.channel.publish(
+      exchange, routingKey, content, isDeclared ? options : { ...options, mandatory: true }, confirm);
+    const channel = { publish: send, sendToQueue: send.bind(null, '') };
     try {
-      return await dispatchEvent.call(Object.create(this, { channel: { value: message.delivery.channel } }), packet);
+      return await dispatchEvent.call(Object.create(this, { channel: { value: channel } }), packet);
     } catch (error) {
-      // Nobody sees the error of an emit without a subscriber.
-      throw message.refuse(`client.emit has failed: ${describe(error)}`);
+      // Nobody sees the error of an emit that is not awaited, and the rest of the work must not commit without it.
+      throw message.hasRealCommits ? error : message.refuse(`client.emit has failed: ${describe(error)}`);
     }
   };
 
   prototype.publish = function (/** @type {unknown} */ packet, /** @type {(reply: object) => void} */ callback) {
     const message = currentMessage();
-    if (!message) return publish.call(this, packet, callback);
-    if (message.hasRealCommits) {
+    if (!message && this.responseEmitter) return publish.call(this, packet, callback);
+    if (!message || message.hasRealCommits) {
       const reply = AsyncResource.bind(callback);
       const sent = sendDirectly(this, () => publish.call(this, packet, reply)).catch(err => reply({ err }));
       return () => sent.then(unsubscribe => typeof unsubscribe === 'function' && unsubscribe());

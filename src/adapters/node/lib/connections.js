@@ -1,21 +1,25 @@
 // SPDX-License-Identifier: MIT
 // Finds the database connections among the providers of a Nest application, and checks that they go through inboxd.
 'use strict';
-const { refuseToStart } = require('./process.js');
 const { checkConnection } = require('./serve.js');
 
 /**
  * Libraries are recognised by their shape, so that none of them has to be loaded.
- * @type {{name: string, setting: string, is: (o: any) => unknown, rows: (o: any, query: string) => Promise<any[]>}[]}
+ * @type {{
+ *   name: string, setting: string, is: (o: any) => unknown, rows: (o: any, query: string) => Promise<any[]>,
+ *   tables?: (o: any) => {schema?: string, tableName: string}[],
+ * }[]}
  */
 const LIBRARIES = [{
   name: 'TypeORM', setting: 'url',
   is: o => o['@instanceof'] === Symbol.for('DataSource'),
   rows: (o, query) => o.query(query),
+  tables: o => o.entityMetadatas.filter((/** @type {any} */ entity) => entity.tableType !== 'view'),
 }, {
   name: 'Sequelize', setting: 'uri',
   is: o => o.getDialect && o.connectionManager,
   rows: (o, query) => o.query(query, { type: 'SELECT', useMaster: true, logging: false }),
+  tables: o => Object.values(o.models).map(model => ({ schema: model._schema, tableName: model.tableName })),
 }, {
   name: 'Prisma', setting: 'url or connectionString',
   is: o => o.$queryRawUnsafe,
@@ -34,6 +38,10 @@ const LIBRARIES = [{
   rows: async (o, query) => (await o.query(query)).rows,
 }];
 
+const NO_CONNECTION = `no provider has a connection of ${LIBRARIES.map(library => library.name).join(', ')}`;
+
+/** @typedef {[connection: unknown, provider: string]} Connection The provider is or holds the connection. */
+
 /** @param {unknown} object */
 function libraryOf(object) {
   try {
@@ -46,13 +54,10 @@ function libraryOf(object) {
 }
 
 /**
- * @param {any} container
- * @returns {Map<unknown, string>} each connection, with the name of the provider that is or holds the connection
+ * @param {any[]} providers
+ * @returns {Connection[]}
  */
-function findConnections(container) {
-  const providers = [...container.getModules().values()]
-    .flatMap(module => [...module.providers.values(), ...module.controllers.values()])
-    .filter(provider => provider.instance && provider.isDependencyTreeStatic());
+function findConnections(providers) {
   const found = new Map();
   const add = (/** @type {unknown} */ object, /** @type {string | symbol} */ name) => {
     if (!found.has(object) && libraryOf(object)) found.set(object, typeof name === 'symbol' ? name.description : name);
@@ -61,19 +66,11 @@ function findConnections(container) {
   for (const { instance, name } of providers.filter(provider => !found.has(provider.instance))) {
     for (const { value } of Object.values(Object.getOwnPropertyDescriptors(instance))) add(value, name);
   }
-  return found;
+  return [...found];
 }
 
-/**
- * @param {unknown} container
- * @param {string[]} except names of providers
- */
-async function checkConnections(container, except) {
-  const connections = [...findConnections(container)].filter(([, name]) => !except.includes(name));
-  if (connections.length === 0) {
-    refuseToStart(`no provider has a connection of ${LIBRARIES.map(library => library.name).join(', ')}: ` +
-      'use InboxdServer as the strategy, with the option probe');
-  }
+/** @param {Connection[]} connections */
+async function checkConnections(connections) {
   for (const [connection, name] of connections) {
     const library = libraryOf(connection);
     await checkConnection(`the connection ${name} of ${library?.name}`,
@@ -83,4 +80,4 @@ async function checkConnections(container, except) {
   }
 }
 
-module.exports = { checkConnections };
+module.exports = { NO_CONNECTION, checkConnections, findConnections, libraryOf };

@@ -1,141 +1,201 @@
 // SPDX-License-Identifier: MIT
 // Records what Nest and its handlers do with one message, and derives the outcome.
 'use strict';
+const { Channel } = require('./channel.js');
+const { countedHeaders, deadLetter } = require('./dead_letter.js');
 const { Reject, Retry, outcomeOf } = require('./message.js');
-const { logTrace } = require('./process.js');
-const { finishStatements } = require('./statements.js');
+const { describe, logTrace } = require('./process.js');
 
-/** @typedef {import('./message.js').Message} Message */
+/** @typedef {'ack' | 'requeue' | 'reject'} Verdict */
 
-/** Lists the methods of amqplib's channel that are refused because they need a broker. */
-const REFUSED = `assertQueue checkQueue deleteQueue purgeQueue bindQueue unbindQueue assertExchange checkExchange
-  deleteExchange bindExchange unbindExchange consume cancel get prefetch recover close`.split(/\s+/);
+const FIRST_ACK_WAIT_MS = 250;
+const LONGEST_ACK_WAIT_MS = 60000;
 
-/** Replaces amqplib's channel in a handler. */
-class Channel {
-  #message;
+function collectGarbage() {
+  require('node:v8').setFlagsFromString('--expose-gc');
+  require('node:vm').runInNewContext('gc()');
+}
 
-  /** @param {Message} message */
-  constructor(message) {
-    this.#message = message;
-  }
-
-  ack() {}
-
-  ackAll() {}
+class Delivery {
+  /** @type {{content: Buffer, options: Record<string, unknown>}[]} */
+  replies = [];
+  hasErrorReply = false;
+  /** @type {string | undefined} Holds the pattern of an event. */
+  pattern;
+  /** @type {unknown} Holds what the handler threw, before a filter turned it into "Internal server error". */
+  exception;
+  /** @type {{error: unknown} | undefined} Holds the error that has reached Nest's transport. */
+  failure;
+  /** @type {Verdict | undefined} */
+  #verdict;
+  /** @type {(() => void) | undefined} */
+  #wake;
+  /** @type {object | undefined} Holds the part of amqplib's message that ack needs. */
+  #fields;
+  /** @type {Promise<unknown> | undefined} */
+  #lastCall;
+  #mayKeepId;
 
   /**
-   * @param {unknown} _message
-   * @param {boolean} [_allUpTo]
+   * @param {import('./message.js').Message} message
+   * @param {import('./server.js').Service} service
+   * @param {number} tag
    */
-  nack(_message, _allUpTo, requeue = true) {
-    this.#message.requireRunning('nack');
-    this.#message.delivery.nack ??= { requeue };
+  constructor(message, service, tag) {
+    this.message = message;
+    this.service = service;
+    this.tag = tag;
+    this.channel = new Channel(this);
+    message.delivery = this;
+    // inboxd recognises one direct resend.  A second one, or a message that returns to an earlier consumer, would be
+    // dropped as a duplicate if it kept the incoming id.
+    const { name, resend } = service.consumer;
+    this.#mayKeepId = resend && message.hasRealCommits && (message.headers['inboxd-consumer'] ?? name) === name;
   }
 
-  nackAll(requeue = true) {
-    this.nack(null, true, requeue);
+  get #hasFailed() {
+    return this.failure !== undefined || this.hasErrorReply;
   }
 
-  /** @param {unknown} message */
-  reject(message, requeue = true) {
-    this.nack(message, false, requeue);
+  /** Returns the message in the form of amqplib. */
+  raw() {
+    const { attempt, body, exchange, properties, redelivered, routingKey } = this.message;
+    const consumerTag = this.service.server.options.consumerTag ?? 'inboxd';
+    this.#fields = {
+      consumerTag, deliveryTag: this.tag, redelivered: redelivered || attempt > 1, exchange, routingKey,
+    };
+    const headers = countedHeaders(this.message, this.service.rules);
+    return { content: body, fields: this.#fields, properties: { ...properties, headers } };
+  }
+
+  /** @param {unknown} error */
+  fail = error => {
+    this.failure ??= { error };
+  };
+
+  /** @param {Verdict} verdict */
+  settle(verdict) {
+    if (!this.#verdict || this.#verdict === 'ack') this.#verdict = verdict;
+    this.#wake?.();
+  }
+
+  /**
+   * Runs the calls of a channel one after the other, as amqplib does when the application does not await them.
+   * @param {() => unknown} call
+   */
+  inOrder(call) {
+    const result = (this.#lastCall = Promise.resolve(this.#lastCall).then(call, call));
+    this.message.waitFor(result.finally(() => this.#lastCall === result && (this.#lastCall = undefined)));
+    return result;
   }
 
   /**
    * @param {string} exchange
    * @param {string} routingKey
    * @param {Buffer} content
-   * @param {Record<string, any>} [options]
-   * @param {(error: null) => void} [confirm]
+   * @param {Record<string, any>} [options] of amqplib
    */
-  publish(exchange, routingKey, content, options, confirm) {
-    const { CC, BCC, headers } = options ?? {};
-    this.#message.publish(routingKey, content, {
+  publish(exchange, routingKey, content, options) {
+    const { CC, BCC, headers, mandatory } = options ?? {};
+    const { message } = this;
+    let messageId = options?.messageId;
+    if (messageId === message.properties.messageId) {
+      if (!this.#mayKeepId) messageId = undefined;
+      this.#mayKeepId = false;
+    }
+    const send = () => message.publish(routingKey, content, {
       ...options,
       exchange,
-      // A message that is republished with the incoming id gets a new id, or it would be dropped as a duplicate.
-      messageId: options?.messageId === this.#message.properties.messageId ? undefined : options?.messageId,
+      messageId,
+      mandatory: this.service.consumer.resend && Boolean(mandatory), // inboxd 0.2.0 knows neither of the two.
       deliveryMode: undefined, // The message is always persistent.
       headers: CC || BCC ? { ...headers, CC: CC && [CC].flat(), BCC: BCC && [BCC].flat() } : headers,
-      answer: exchange === '' && routingKey === this.#message.properties.replyTo,
+      answer: exchange === '' && routingKey === message.properties.replyTo,
     });
-    confirm?.(null);
-    return true;
+    if (this.#lastCall) this.inOrder(send).catch(this.fail);
+    else send();
   }
 
   /**
-   * @param {string} queue
    * @param {Buffer} content
-   * @param {Record<string, any>} [options]
-   * @param {(error: null) => void} [confirm]
+   * @param {Record<string, unknown>} options
+   * @param {boolean} isLast
    */
-  sendToQueue(queue, content, options, confirm) {
-    return this.publish('', queue, content, options, confirm);
-  }
-
-  async waitForConfirms() {}
-
-  static {
-    for (const name of REFUSED) {
-      /** @type {any} */ (this.prototype)[name] = /** @this {Channel} */ function () {
-        throw this.#message.refuse(`channel.${name} is not available in a handler under inboxd`);
-      };
-    }
-  }
-}
-
-class Delivery {
-  /** @type {Promise<unknown>[]} Each promise stands for an unfinished stream, and is never rejected. */
-  pending = [];
-  /** @type {{content: Buffer, options: Record<string, unknown>}[]} */
-  replies = [];
-  hasErrorReply = false;
-  /** @type {{requeue: boolean} | undefined} */
-  nack;
-  /** @type {unknown} Holds what the handler threw, before a filter turned it into "Internal server error". */
-  exception;
-  /** @type {{error: unknown} | undefined} Holds the error that has reached Nest's transport. */
-  failure;
-
-  /** @param {Message} message */
-  constructor(message) {
-    this.message = message;
-    this.channel = new Channel(message);
-    message.delivery = this;
-  }
-
-  /** @param {Promise<unknown>} work */
-  track(work) {
-    this.pending.push(work.catch(error => (this.failure ??= { error })));
+  reply(content, options, isLast) {
+    const { properties: { correlationId, replyTo }, idempotencyKey } = this.message;
+    if (!replyTo) return;
+    const isOnly = this.replies.push({ content, options }) === 1 && isLast;
+    if (this.service.consumer.reply) return;
+    this.publish('', replyTo, content, { ...options, orderKey: isOnly ? undefined : correlationId ?? idempotencyKey });
   }
 
   /**
    * Waits for all work, and throws if the message has failed.
-   * @param {boolean} storesReply
    * @returns {Promise<string | undefined>} the result
    */
-  async conclude(storesReply) {
-    while (this.pending.length !== 0) await this.pending.shift();
-    await finishStatements(); // The callback of a statement may still call nack.
-    const { message, nack, replies } = this;
+  async conclude() {
+    const { message, service } = this;
+    await message.finishWork();
+    const isDecided = this.#verdict || message.refusal || (this.#hasFailed && !message.hasRealCommits);
+    if (service.needsAck && !isDecided) {
+      await this.#waitForVerdict();
+      await message.finishWork();
+    }
+    if (message.refusal) throw message.refusal;
+    message.isOwnFailure = true;
+    this.#judge();
+    return service.consumer.reply ? this.#storeReply() : undefined;
+  }
+
+  /** Tells a late ack from a withheld one.  No ack can come when the application has dropped the message object. */
+  async #waitForVerdict() {
+    const fields = new WeakRef(this.#fields ?? {});
+    // A stack trace can refer to the message, too.  After a failure it must be kept, so the wait is short.
+    if (!this.#hasFailed) this.#fields = this.exception = undefined;
+    const waitMs = this.#hasFailed ? FIRST_ACK_WAIT_MS : LONGEST_ACK_WAIT_MS;
+    const end = Math.min(performance.now() + waitMs, this.message.deadline);
+    for (let ms = FIRST_ACK_WAIT_MS; performance.now() < end; ms *= 2) {
+      let timer;
+      await new Promise(resolve => {
+        this.#wake = () => resolve(undefined);
+        timer = setTimeout(this.#wake, Math.min(ms, end - performance.now()));
+      });
+      clearTimeout(timer);
+      if (this.#verdict || this.#hasFailed) return;
+      collectGarbage();
+      if (!fields.deref()) return;
+    }
+  }
+
+  #judge() {
+    const { message, service: { needsAck, rules, server } } = this;
+    const verdict = this.#verdict ?? (needsAck ? 'withheld' : 'ack');
+    const hasFailed = this.#hasFailed;
+    if (verdict === 'ack' && !hasFailed) return;
+    const isReal = message.hasRealCommits;
     const cause = this.exception ?? this.failure?.error;
-    if (outcomeOf(cause) && (this.failure || this.hasErrorReply)) throw cause;
-    if (nack?.requeue) throw new Retry('the handler has called nack or reject, with requeue', { cause });
-    if (nack && replies.length === 0) throw new Reject('nack or reject was called without requeue', { cause });
-    const isAnswered = this.hasErrorReply && replies.length !== 0;
-    if (!isAnswered && (this.failure || this.hasErrorReply)) throw cause ?? new Error('the request has failed');
-    if (isAnswered || nack) {
+    const isAnswered = this.replies.length !== 0 && (this.hasErrorReply || verdict === 'reject');
+    if (hasFailed && outcomeOf(cause)) throw cause;
+    const isAtLimit = verdict === 'requeue' && message.attempt > rules.deliveryLimit;
+    if (isReal && needsAck && rules.exchange !== undefined && (verdict === 'reject' || isAtLimit)) {
+      this.publish(...deadLetter(message, rules, isAtLimit ? 'delivery_limit' : 'rejected'));
+    } else if (verdict === 'requeue') {
+      throw new Retry('the handler has called nack or reject, with requeue', { cause });
+    } else if (verdict === 'withheld' && (isReal || !hasFailed)) {
+      throw new Retry(hasFailed ? describe(cause) : 'the handler has not called ack, and noAck is false', { cause });
+    } else if (isAnswered) {
       logTrace(cause);
       message.warning = `a request has failed${cause instanceof Error ? ` with ${cause.constructor.name}` : ''}, ` +
         'and its sender got the answer';
+    } else if (this.pattern !== undefined && !server.getHandlerByPattern(this.pattern)) {
+      // A subscriber of an exchange often gets events that are meant for others.
+      if (!isReal || message.exchange === '') throw new Reject("no handler has the message's pattern");
+    } else if (verdict === 'reject') {
+      throw new Reject('nack or reject was called without requeue', { cause });
+    } else {
+      // Nest never repeats an acknowledged message, so only a rollback makes a retry safe.
+      throw isReal ? new Reject(describe(cause), { cause }) : cause ?? new Error('the request has failed');
     }
-    if (storesReply) return this.#storeReply();
-    const orderKey = replies.length > 1 ? message.properties.correlationId ?? message.idempotencyKey : undefined;
-    for (const { content, options } of replies) {
-      this.channel.sendToQueue(String(message.properties.replyTo), content, { ...options, orderKey });
-    }
-    return undefined;
   }
 
   #storeReply() {

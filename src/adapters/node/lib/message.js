@@ -3,7 +3,9 @@
 'use strict';
 const { readProperties, readValue, writeProperties } = require('./amqp.js');
 const { shared, writeLine } = require('./process.js');
+const { finishStatements } = require('./statements.js');
 
+const DEFAULT_TIMEOUT_MS = 30000;
 // A symbol replaces `instanceof`, because the exception may come from another copy of this package.
 const OUTCOME = Symbol.for('inboxd.outcome');
 
@@ -50,6 +52,10 @@ class Message {
   /** @type {any} Holds a framework's own state for the message. */
   delivery;
   isRunning = false;
+  /** If true, a failure is the handler's own, and does not count for the circuit breaker. */
+  isOwnFailure = false;
+  /** @type {Promise<unknown>[]} */
+  #pending = [];
   #hasOutbox;
 
   /**
@@ -62,6 +68,8 @@ class Message {
     this.key = line.key;
     this.idempotencyKey = line.idempotency_key;
     this.attempt = line.attempt;
+    /** Until this value of performance.now(), an answer still comes in time. */
+    this.deadline = performance.now() + 0.9 * (line.timeout_ms ?? DEFAULT_TIMEOUT_MS);
     this.isBatched = line.batched ?? false;
     this.hasRealCommits = line.commit === 'real';
     this.traceparent = line.traceparent;
@@ -113,6 +121,23 @@ class Message {
   afterCommit(hook) {
     this.requireRunning('afterCommit');
     this.hooks.push(hook);
+  }
+
+  /**
+   * Keeps the message running until a promise is fulfilled or rejected.
+   * @template T
+   * @param {T} work
+   */
+  waitFor(work) {
+    if (work instanceof Promise) this.#pending.push(work.catch(() => {}));
+    return work;
+  }
+
+  async finishWork() {
+    do {
+      while (this.#pending.length !== 0) await this.#pending.shift();
+      await finishStatements();
+    } while (this.#pending.length !== 0);
   }
 
   /** @param {string} reason */

@@ -13,7 +13,8 @@ const EX_CONFIG = 78;
 /**
  * The launcher and the application may have a copy of this package each, so all state is kept in one global place.
  * @type {{
- *   answers?: number, serves?: boolean, isHandling?: boolean, nest?: any, lastWords?: string, warning?: string,
+ *   answers?: number, serves?: boolean, isHandling?: boolean, lastWords?: string, warning?: string,
+ *   nest?: any, runsNest?: boolean,
  *   context?: import('node:async_hooks').AsyncLocalStorage<import('./message.js').Message | undefined>,
  * }}
  */
@@ -98,7 +99,14 @@ function greet() {
   });
 }
 
-/** @returns {{queue: string, outbox: boolean, reply: boolean, result: boolean}} */
+/**
+ * @typedef {{
+ *   name: string, queue: string, outbox: boolean, reply: boolean, result: boolean, commit?: string, resend?: boolean,
+ *   checking?: boolean, trial?: boolean, describe?: boolean,
+ * }} Consumer
+ */
+
+/** @returns {Consumer} */
 function requireInboxd() {
   greet();
   if (shared.answers === undefined) {

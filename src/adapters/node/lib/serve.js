@@ -2,9 +2,10 @@
 // Runs the handler for each line of inboxd, and answers it.
 'use strict';
 const { AsyncLocalStorage } = require('node:async_hooks');
+const { followCallbacks } = require('./callbacks.js');
 const { Message, outcomeOf } = require('./message.js');
 const { describe, logTrace, readLines, refuseToStart, requireInboxd, shared, writeLine } = require('./process.js');
-const { finishStatements, watchStatements } = require('./statements.js');
+const { watchStatements } = require('./statements.js');
 
 const context = (shared.context ??= new AsyncLocalStorage());
 
@@ -37,10 +38,12 @@ async function checkConnection(name, probe, remedy) {
 function answerFailure(error, message) {
   const outcome = outcomeOf(error);
   logTrace(outcome === 'retry' ? error.cause : error);
+  const breaker = message.isOwnFailure ? false : undefined;
   if (outcome === undefined) {
-    return { outcome: 'retry', reason: describe(error), unexpected: message.hasRealCommits || undefined };
+    return { outcome: 'retry', reason: describe(error), unexpected: message.hasRealCommits || undefined, breaker };
   }
-  return { outcome, reason: error.message, delay_ms: error.delayMs >= 0 ? Math.ceil(error.delayMs) || 1 : undefined };
+  const delayMs = error.delayMs >= 0 ? Math.ceil(error.delayMs) || 1 : undefined;
+  return { outcome, reason: error.message, delay_ms: delayMs, breaker };
 }
 
 /**
@@ -58,7 +61,7 @@ async function run(message, work, hasResult) {
     try {
       result = await context.run(message, work, message);
     } finally {
-      await finishStatements();
+      await message.finishWork();
       message.isRunning = shared.isHandling = false;
     }
     if (message.refusal) throw message.refusal;
@@ -76,21 +79,30 @@ async function run(message, work, hasResult) {
 
 /** @param {Message} message */
 async function runHooks(message) {
-  while (message.hooks.length !== 0) await message.hooks.shift()?.();
+  while (message.hooks.length !== 0) {
+    try {
+      await message.hooks.shift()?.();
+    } catch (error) {
+      logTrace(error);
+      message.warning = `a hook after the commit has raised ${Object(error).constructor?.name}: see the log`;
+    }
+  }
 }
 
 /**
  * @param {(message: Message) => unknown} handler
  * @param {() => unknown} [close]
+ * @param {string} [warning] is logged at the start
  * @returns {Promise<never>}
  */
-async function serveMessages(handler, close) {
+async function serveMessages(handler, close, warning) {
   const consumer = requireInboxd();
   if (shared.serves) refuseToStart('a process serves one consumer: call serve once');
   shared.serves = true;
   shared.lastWords = undefined;
   watchStatements();
-  writeLine(JSON.stringify({ inboxd: 'ready' }));
+  followCallbacks(context);
+  writeLine(JSON.stringify({ inboxd: 'ready', warning }));
   let message;
   for await (const line of readLines()) {
     if (line.message) {

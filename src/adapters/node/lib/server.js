@@ -1,164 +1,110 @@
 // SPDX-License-Identifier: MIT
-// Extends Nest's RabbitMQ server with inboxd in place of its connection, so Nest still finds and runs the handlers.
+// Feeds the messages of inboxd to Nest's RabbitMQ server, which finds and runs the handlers, and observes their end.
 'use strict';
-const { setImmediate: nextTurn } = require('node:timers/promises');
-const { redirectClients } = require('./client.js');
-const { checkConnections } = require('./connections.js');
+const { queueRules } = require('./dead_letter.js');
 const { Delivery } = require('./delivery.js');
-const { Reject } = require('./message.js');
-const { findPackage, refuseToStart, requireInboxd, shared } = require('./process.js');
-const { checkConnection, currentMessage, serveMessages } = require('./serve.js');
+const { around, before, load } = require('./nest.js');
+const { currentMessage } = require('./serve.js');
 
 /**
- * @param {string} name
- * @returns {any}
+ * Makes the message wait for each method of a controller.  Nest stops waiting after the timeout of an interceptor, and
+ * older releases also when another handler of the event has failed.
  */
-function load(name) {
-  const path = findPackage(name);
-  if (path === undefined) throw new Error(`${name} is not installed beside ${process.argv[1]}`);
-  return require(path);
-}
-
-/**
- * Lets `observe` see each call of a method before it runs.
- * @param {any} prototype
- * @param {string} name
- * @param {(self: any, ...args: any[]) => void} observe
- */
-function before(prototype, name, observe) {
-  const original = prototype[name];
-  prototype[name] = function (/** @type {unknown[]} */ ...args) {
-    observe(this, ...args);
-    return original.apply(this, args);
-  };
-}
-
-const { ClientRMQ, NestMicroservice, ServerRMQ } = load('@nestjs/microservices');
-
-/** @param {InboxdServer} server */
-function attach(server) {
-  if (shared.nest) refuseToStart('a process serves one queue: give each microservice its own main file and consumer');
-  shared.nest = server;
-  redirectClients(ClientRMQ, server.options);
-  before(NestMicroservice.prototype, 'listen', application => {
-    if (application.serverInstance === server) server.application = application;
-  });
-  before(load('@nestjs/core').NestApplication.prototype, 'listen', () => {
-    refuseToStart('app.listen would serve HTTP in the transactions of messages: give the microservice a main file of ' +
-      'its own, with NestFactory.createMicroservice');
-  });
+function watchHandlers() {
+  const { InterceptorsConsumer } = load('@nestjs/core/interceptors/interceptors-consumer.js');
+  const { ListenersController } = load('@nestjs/microservices/listeners-controller.js');
   const { RpcExceptionsHandler } = load('@nestjs/microservices/exceptions/rpc-exceptions-handler.js');
-  before(RpcExceptionsHandler.prototype, 'handle', (_, exception) => {
+  before(InterceptorsConsumer.prototype, 'intercept', (_, args) => {
+    const [interceptors, , , , method] = args;
+    const message = interceptors.length !== 0 && currentMessage();
+    if (message) args[4] = () => message.waitFor(method());
+  });
+  before(ListenersController.prototype, 'transformToObservable', (_, [result]) => currentMessage()?.waitFor(result));
+  before(RpcExceptionsHandler.prototype, 'handle', (_, [exception]) => {
     const delivery = currentMessage()?.delivery;
     if (delivery) delivery.exception ??= exception;
   });
 }
 
-class InboxdServer extends ServerRMQ {
-  /** @type {any} */
-  application;
-  /** @type {Delivery} Holds the delivery whose handler is running. */
-  #delivery = /** @type {any} */ (undefined);
-  #consumer;
+/** A service is the one microservice that this process serves. */
+class Service {
+  /** @type {Delivery} Holds the latest delivery. */
+  delivery = /** @type {any} */ (undefined);
+  #deliveries = 0;
 
-  /** @param {import('../nestjs.js').InboxdOptions} options */
-  constructor(options = {}) {
-    const consumer = requireInboxd();
-    if (!consumer.outbox) refuseToStart('events and replies need the outbox: set "outbox: true" in the consumer');
-    if (consumer.reply && !consumer.result) refuseToStart('"reply: true" needs "result: true" in the options');
-    // Without noAck, Nest calls nack for a message that it drops.
-    super({ queue: consumer.queue, ...options, noAck: false });
-    this.#consumer = consumer;
-    attach(this);
-  }
-
-  /** @param {() => void} callback */
-  async listen(callback) {
-    const { probe, except = [], wildcards } = this.options;
-    if (probe) await checkConnection("the application's connection", probe, 'connect to DATABASE_URL');
-    else await checkConnections(this.application.container, except);
-    if (wildcards) this.initializeWildcardHandlersIfExist();
-    this._status$.next('connected');
-    callback();
-    // The rest of the main file runs first, so that an unsupported call in it fails the start.
-    nextTurn().then(() => serveMessages(message => this.#handle(message), () => this.application.close()));
-  }
-
-  async close() {}
-
-  unwrap() {
-    throw new Error('unwrap is not available under inboxd, which holds the connection to the broker');
+  /**
+   * @param {any} server an instance of ServerRMQ or of a subclass
+   * @param {import('./process.js').Consumer} consumer
+   */
+  constructor(server, consumer) {
+    this.server = server;
+    this.consumer = consumer;
+    this.rules = queueRules(server);
+    this.needsAck = !server.noAck;
+    server.noAck = false; // Nest then calls nack for a message that it drops.
+    watchHandlers();
+    this.#watchEvents();
+    this.#watchReplies();
   }
 
   /** @param {import('./message.js').Message} message */
-  #handle(message) {
-    const delivery = (this.#delivery = new Delivery(message));
-    const { exchange, routingKey, redelivered, attempt } = message;
-    // What the server sends on its own channel is a reply.
-    this.channel = {
-      nack: () => delivery.channel.nack(null, false, false),
-      sendToQueue: async (/** @type {string} */ queue, /** @type {Buffer} */ content, /** @type {any} */ options) => {
-        if (queue) delivery.replies.push({ content, options });
-      },
-    };
-    delivery.track(this.handleMessage({
-      content: message.body,
-      fields: { consumerTag: 'inboxd', deliveryTag: 1, redelivered: redelivered || attempt > 1, exchange, routingKey },
-      properties: { ...message.properties, headers: message.headers },
-    }, delivery.channel));
-    return delivery.conclude(this.#consumer.reply);
+  handle(message) {
+    const delivery = (this.delivery = new Delivery(message, this, ++this.#deliveries));
+    message.waitFor(Promise.resolve(this.server.handleMessage(delivery.raw(), delivery.channel)).catch(delivery.fail));
+    return delivery.conclude();
   }
 
-  /**
-   * Nest's own method neither waits for the stream of a handler nor sees its error.
-   * @param {string} pattern
-   * @param {{data: unknown}} packet
-   * @param {unknown} context
-   */
-  async handleEvent(pattern, packet, context) {
-    const handler = this.getHandlerByPattern(pattern);
-    if (!handler) throw new Reject("no handler has the message's pattern");
-    const delivery = this.#delivery;
-    const run = async () => {
-      try {
-        await this.transformToObservable(await handler(packet.data, context)).forEach(() => {});
-      } finally {
-        this.onProcessingEndHook?.(this.transportId, context);
-      }
-    };
-    const start = () => {
-      const work = run();
-      delivery.track(work);
-      return work;
-    };
-    await (this.onProcessingStartHook ? this.onProcessingStartHook(this.transportId, context, start) : start());
+  /** @param {{add: (teardown: () => void) => void}} subscription */
+  #waitFor(subscription) {
+    this.delivery.message.waitFor(new Promise(resolve => subscription.add(() => resolve(undefined))));
+    return subscription;
   }
 
-  /**
-   * @param {unknown} stream
-   * @param {(packet: unknown) => unknown} respond
-   */
-  send(stream, respond) {
-    const delivery = this.#delivery;
-    let end = () => {};
-    delivery.track(new Promise(resolve => (end = () => resolve(undefined))));
-    return super.send(stream, (/** @type {{isDisposed?: boolean}} */ packet) => {
-      delivery.track((async () => respond(packet))());
-      if (packet.isDisposed) end();
-    });
-  }
-
-  /**
-   * @param {{err?: unknown}} packet
-   * @param {unknown[]} rest
-   */
-  sendMessage(packet, ...rest) {
-    if (packet.err) {
-      this.#delivery.hasErrorReply = true;
-      this.#delivery.exception ??= packet.err;
+  /** Nest neither waits for the stream of an event handler nor sees its error. */
+  #watchEvents() {
+    const { Observable, isObservable, tap } = load('rxjs');
+    const watch = (/** @type {any} */ result) => (!isObservable(result) ? result :
+      new Observable((/** @type {unknown} */ subscriber) =>
+        this.#waitFor(result.pipe(tap({ error: this.delivery.fail })).subscribe(subscriber))));
+    const handlers = this.server.getHandlers();
+    for (const [pattern, handler] of handlers) {
+      const watched = Object.assign(async (/** @type {unknown[]} */ ...args) => watch(await handler(...args)), handler);
+      handlers.set(pattern, watched);
     }
-    return super.sendMessage(packet, ...rest);
+    this.server.wildcardHandlers?.clear();
+    if (this.server.options.wildcards) this.server.initializeWildcardHandlersIfExist?.();
+    before(this.server, 'handleEvent', (_, [pattern]) => (this.delivery.pattern = String(pattern)));
+  }
+
+  #watchReplies() {
+    let isLast = false;
+    // What the server sends on its own channel is a reply.
+    this.server.channel = {
+      close() {},
+      ack: () => this.delivery.settle('ack'),
+      nack: (/** @type {[unknown, boolean, boolean]} */ ...args) => this.delivery.channel.nack(...args),
+      sendToQueue: async (/** @type {string} */ _, /** @type {Buffer} */ content, /** @type {any} */ options) =>
+        this.delivery.reply(content, options, isLast),
+    };
+    around(this.server, 'send', proceed => this.#waitFor(proceed()));
+    around(this.server, 'sendMessage', (proceed, _, args) => {
+      const { delivery } = this;
+      const [{ err, isDisposed }] = args;
+      isLast = isDisposed;
+      if (err) {
+        delivery.hasErrorReply = true;
+        delivery.exception ??= err;
+      }
+      try {
+        return proceed();
+      } catch (error) {
+        // Older releases of Nest would end the process over a reply that cannot be serialized.
+        delivery.fail(error);
+        args[0] = { err: { status: 'error', message: 'Internal server error' }, isDisposed: true };
+        return proceed();
+      }
+    });
   }
 }
 
-module.exports = { InboxdServer, before, load };
+module.exports = { Service };

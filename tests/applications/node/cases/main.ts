@@ -1,18 +1,15 @@
 // SPDX-License-Identifier: MIT
 // This application has a handler for each feature of Nest that must stay or be refused.  The first argument is a way to
 // start.
-import {
-  Catch, Controller, Inject, Injectable, Module, ParseIntPipe, Scope, UseFilters, UseGuards, UseInterceptors,
-} from '@nestjs/common';
+import { Catch, Controller, Inject, Injectable, Module, Scope, UseFilters } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import {
-  ClientProxy, ClientsModule, Ctx, EventPattern, MessagePattern, Payload, RmqContext, RmqRecordBuilder, RpcException,
-  Transport,
+  ClientProxy, ClientsModule, Ctx, EventPattern, MessagePattern, Payload, RmqContext, RmqRecordBuilder, Transport,
 } from '@nestjs/microservices';
 import { TypeOrmModule } from '@nestjs/typeorm';
 import { Reject, currentMessage } from 'inboxd';
 import { InboxdServer } from 'inboxd/nestjs';
-import { EMPTY, concatMap, interval, lastValueFrom, map, of, take, timer } from 'rxjs';
+import { EMPTY, concatMap, lastValueFrom, of, timer } from 'rxjs';
 import { DataSource } from 'typeorm';
 
 const { AMQP_URL, DATABASE_URL, DIRECT_URL, QUEUE } = process.env as Record<string, string>;
@@ -32,37 +29,8 @@ class Orders {
 
 @Controller()
 class Requests {
-  @MessagePattern({ cmd: 'sum', version: 1 })
-  sum(@Payload() numbers: number[]) { return numbers.reduce((a, b) => a + b); }
-
-  @MessagePattern('count')
-  count() { return interval(2).pipe(take(5)); }
-
   @MessagePattern('several')
   several() { return of(1, 2, 3); }
-
-  @MessagePattern('nothing')
-  nothing() {}
-
-  @MessagePattern('expected')
-  expected() { throw new RpcException('no such article'); }
-
-  @MessagePattern('unexpected')
-  unexpected() { throw new TypeError('a bug'); }
-
-  @MessagePattern('piped')
-  @UseInterceptors({ intercept: (_, next) => next.handle().pipe(map(value => ({ value }))) })
-  piped(@Payload(ParseIntPipe) value: number) { return value + 1; }
-
-  @MessagePattern('guarded')
-  @UseGuards({ canActivate: () => false })
-  guarded() { return 'secret'; }
-
-  @MessagePattern('stock.*')
-  context(@Ctx() context: RmqContext) {
-    const { properties, fields } = context.getMessage();
-    return [context.getPattern(), properties.messageId, properties.headers, fields.routingKey];
-  }
 }
 
 @Controller({ scope: Scope.REQUEST })

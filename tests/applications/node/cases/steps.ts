@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
-// Has the steps of real_commits.py.  As a main file it runs them with the library.
-import { Retry, currentMessage, serve } from 'inboxd';
+// Has the steps of real_commits.py.
+import { currentMessage } from 'inboxd';
 import { mkdir, rmdir } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const { Client, Pool } = require('pg');
-const { DATABASE_URL, DIRECT_URL, POOLED, QUEUE, SCRATCH } = process.env;
+const { DATABASE_URL, DIRECT_URL, POOLED, SCRATCH } = process.env;
 export const pool = new Pool({ connectionString: DATABASE_URL, max: 1 });
 
 const execute = async (text: string, ...values: unknown[]) =>
@@ -47,9 +47,3 @@ export const steps = (send: (word: string) => unknown, retry: () => void): Recor
   },
   pid: () => write(`pid ${process.pid}`),
 });
-
-if (require.main === module) {
-  const retry = () => { throw new Retry(); };
-  serve(message => steps(word => message.publish(`${QUEUE}.next`, word), retry)[message.text()](),
-    { probe: async query => (await pool.query(query)).rows[0].inboxd });
-}
