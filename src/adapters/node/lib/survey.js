@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: MIT
+// Loads an application for bin/init.js, without its lifecycle hooks and its writes, and describes it on descriptor 3.
+'use strict';
+const fs = require('node:fs');
+const path = require('node:path');
+const { Bootstrap, GOLEVELUP, requireNest } = require('./bootstrap.js');
+const { haveSameBroker, urisOf } = require('./broker.js');
+const { redirectClients } = require('./client.js');
+const { findConnections, libraryOf } = require('./connections.js');
+const { collectClients, describeApplication } = require('./description.js');
+const { before, load } = require('./nest.js');
+const { describe, findPackage, logTrace, refuseToStart } = require('./process.js');
+const { consumerFor, notesFor, usedVariables } = require('./proposal.js');
+const { addressOf } = require('./redirect.js');
+
+const DESCRIPTION_FD = 3;
+const PROBE = 'SELECT 1 AS inboxd';
+/** Lists the methods that do nothing here, by package and class. */
+const DISABLED = [
+  ['@nestjs/core', 'NestApplicationContext', 'callInitHook', 'callBootstrapHook'],
+  ['typeorm', 'DataSource', 'synchronize', 'runMigrations', 'dropDatabase'],
+  ['sequelize', 'Sequelize', 'sync'],
+  [GOLEVELUP, 'AmqpConnection', 'init'],
+];
+/** @type {(client: unknown) => void} */
+let onProbe = () => {};
+
+function preventChanges() {
+  for (const [name, type, ...methods] of DISABLED.filter(([name]) => findPackage(name))) {
+    for (const method of methods) load(name)[type].prototype[method] = async () => [];
+  }
+  redirectClients(load('@nestjs/microservices').ClientRMQ, true);
+  if (!findPackage('pg')) return;
+  // A read-only session would make the start fail, so writes are skipped instead.
+  before(load('pg').Client.prototype, 'query', (client, args) => {
+    const text = args[0].text ?? args[0];
+    if (text === PROBE) onProbe(client);
+    if (/^\W*(select|show|set|table|with)\b/i.test(text) && !/\b(insert|update|delete|create)\s/i.test(text)) return;
+    const callback = args.find(each => typeof each === 'function') ?? args[0].callback;
+    args.splice(0, args.length, 'SELECT WHERE false', callback);
+  });
+}
+
+/**
+ * @param {unknown} connection
+ * @returns {Promise<any>} the client of pg that runs its statements, if there is one
+ */
+function clientOf(connection) {
+  return new Promise((resolve, reject) => {
+    onProbe = resolve;
+    libraryOf(connection)?.rows(connection, PROBE).then(() => resolve(undefined), reject);
+  });
+}
+
+/** @param {any} client */
+function conninfoOf({ host, port, database, user, password, ssl }) {
+  const sslmode = ssl ? 'require' : undefined;
+  return Object.entries({ host, port: String(port), dbname: database, user, password, sslmode })
+    .filter(([, value]) => value && typeof value === 'string')
+    .map(([name, value]) => `${name}=${value.replace(/[\s'\\]/g, '\\$&')}`).join(' ');
+}
+
+/**
+ * Takes the database of DATABASE_URL if a connection has it, and otherwise that of the first connection.
+ * @param {import('./connections.js').Connection[]} all
+ */
+async function chooseDatabase(all) {
+  const url = /^postgres(ql)?:/.test(process.env.DATABASE_URL ?? '') ? process.env.DATABASE_URL : undefined;
+  const named = url && findPackage('pg') ? new (load('pg').Client)(url) : undefined;
+  /** @type {any[]} */
+  const clients = [];
+  for (const [connection] of all) clients.push(await clientOf(connection));
+  const isSame = (/** @type {any} */ a, /** @type {any} */ b) => a && b && addressOf(a) === addressOf(b);
+  const client = clients.find(each => isSame(each, named)) ?? clients.find(Boolean) ?? named;
+  if (!client && !url) refuseToStart('found no connection to PostgreSQL: set DATABASE_URL for this command');
+  const others = all.filter((_, i) => clients[i] && !isSame(clients[i], client));
+  return {
+    // libpq refuses the parameters of Prisma.
+    database: client ? conninfoOf(client) :
+      url?.replace(/(?<=[?&])(?!sslmode=|host=)[^&]*&?/g, '').replace(/[?&]$/, ''),
+    connections: all.filter(each => !others.includes(each)),
+    flags: [...(client ? [`--redirect=${addressOf(client)}`] : []), ...others.map(([, name]) => `--except=${name}`)],
+    notes: [
+      ...others.map(([, name]) => `The provider ${name} uses another database. A crash may repeat its work.`),
+      ...(clients.length !== 0 && clients.every(Boolean) ? [] : ['Each driver other than pg must connect to ' +
+        'process.env.DATABASE_URL, which inboxd sets.']),
+    ],
+  };
+}
+
+async function survey() {
+  const [names, variables] = JSON.parse(process.argv.splice(1, 2)[1]);
+  const given = Object.fromEntries(names.map((/** @type {string} */ name) => [name, process.env[name]]));
+  const [directory, commandLine] = [process.cwd(), process.argv.slice(1)];
+  process.argv[1] = findPackage(path.resolve(commandLine[0])) ??
+    refuseToStart(`there is no ${commandLine[0]}: build the application first`);
+  requireNest();
+  const bootstrap = new Bootstrap();
+  preventChanges();
+  const clients = collectClients();
+  const finished = bootstrap.finished();
+  // The end of the main file may depend on a lifecycle hook.
+  process.on('uncaughtException', error => bootstrap.servers.size !== 0 || fail(error));
+  require('node:module').runMain();
+  await finished;
+
+  const all = [...bootstrap.servers.keys()].filter(server => bootstrap.find(server.queue) === server);
+  if (urisOf(all[0].options).length === 0) refuseToStart('the option urls is empty: is a variable missing?');
+  const servers = all.filter(server => haveSameBroker(server.options, all[0].options));
+  const { database, connections, flags, notes } = await chooseDatabase(findConnections(bootstrap.providers()));
+  const launcher = [process.execPath, ...process.execArgv, require.resolve('../bin/nestjs.js')];
+  const environment = { ...usedVariables(given, path.dirname(process.argv[1])), ...variables, DATABASE_URL: undefined };
+  const options = { command: [...launcher, ...flags, ...commandLine], directory, environment };
+  fs.writeFileSync(DESCRIPTION_FD, `${JSON.stringify({
+    ...await describeApplication(bootstrap, servers[0], clients, connections),
+    broker: urisOf(servers[0].options),
+    database,
+    consumers: servers.map(server => ({ ...consumerFor(server), options })),
+    notes: [...notesFor(bootstrap, servers, [...launcher, '--no-consume', ...commandLine].join(' ')), ...notes],
+  })}\n`);
+  process.exit(0);
+}
+
+/** @param {unknown} error */
+function fail(error) {
+  logTrace(error);
+  refuseToStart(`the application has failed: ${describe(error)}`);
+}
+
+survey().catch(fail);
