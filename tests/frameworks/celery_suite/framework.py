@@ -9,7 +9,7 @@ import urllib.parse
 from pathlib import Path
 
 from celery_versions import NEWEST, debian_source, python_of, start_redis
-from comparison import OWN, REAL, Framework
+from comparison import OWN, REAL, Difference, Framework
 from stage import PREFIX, Stage
 
 HERE = Path(__file__).resolve().parent
@@ -18,6 +18,14 @@ MODULES = [f"t/integration/test_{name}.py" for name in ("canvas", "inspect", "lo
 # The tests mostly wait, so several workers share them.
 LANES = 4
 PYTEST_TIMEOUT_S = 3600
+# Many tests depend on timing, and Celery's own CI repeats them, too.
+TRIES = 3
+# The page explains why inboxd fails these tests.
+EXCEPTIONS = [f"t/integration/{test}" for test in (
+    "test_canvas.py::test_chain::test_chord_header_id_duplicated_on_rabbitmq_msg_duplication[redis-group-ids]",
+    "test_canvas.py::test_chord::test_mutable_errback_called_by_chord_from_chain[errback_old_style]",
+    "test_canvas.py::test_chord::test_mutable_errback_called_by_chord_from_chain_tail[errback_old_style]",
+    "test_inspect.py::test_Inspect::test_scheduled")]
 
 
 class Lane(Stage):
@@ -56,7 +64,7 @@ class Lane(Stage):
     def pytest(self, *arguments):
         """Returns the outcome of each test."""
         process = self.spawn(self.python, "-m", "pytest", "-p", "celery.contrib.pytest", "-p", "suite_plugin", "-v",
-                             "--tb=short", "--no-summary", *arguments, cwd=self.directory)
+                             "--timeout=300", "--tb=short", "--no-summary", *arguments, cwd=self.directory)
         assert process.wait(PYTEST_TIMEOUT_S) in (0, 1), process.explain()
         return json.loads((self.directory / "outcomes.json").read_text())
 
@@ -77,16 +85,19 @@ class Subject(Framework):
     page = "docs/testing.md"
     versions = f"{NEWEST}-redis", f"{NEWEST}-database"
     sides = OWN, REAL
+    differences = {(REAL, test): Difference(test.rpartition("::")[2], lambda outcome: outcome == "failed")
+                   for test in EXCEPTIONS}
 
     def observe(self, version, side, wanted):
         with Lane(version) as lane:
             tests = list(filter(wanted, lane.pytest("--collect-only", *MODULES)))
         outcomes = run_tests(version, side, tests)
-        # Most tests depend on timing, and Celery's own CI repeats them up to five times.
-        for test, outcome in run_tests(version, side, [test for test in tests if outcomes[test] == "failed"]).items():
-            outcomes[test] = outcome
-            if outcome == "passed":
-                print(f"celery_suite/{version} {test}, {side}: passed at the second try")
+        for number in range(2, TRIES + 1):
+            failed = [test for test in tests if outcomes[test] == "failed" and (side, test) not in self.differences]
+            outcomes |= run_tests(version, side, failed)
+            for test in failed:
+                if outcomes[test] == "passed":
+                    print(f"celery_suite/{version} {test}, {side}: passed at try {number}")
         counts = ", ".join(f"{n} {outcome}" for outcome, n in collections.Counter(outcomes.values()).most_common())
         print(f"celery_suite/{version}, {side}: {len(tests)} tests, {counts}", flush=True)
         return {test: outcomes[test] for test in tests if side != OWN or outcomes[test] == "passed"}

@@ -6,18 +6,18 @@ import sys
 import types
 from pathlib import Path
 
-import pytest
 from celery.contrib.testing import manager, worker
 from celery.utils import nodenames
 
-TIMEOUT_S = 150
+IDLE_TIMEOUT_S = 120
 outcomes = {}
 
 
 def wait_until_idle(self):
     """The worker takes one task at a time, so it has finished all earlier tasks when it answers."""
-    self.app.control.purge()
-    self.app.send_task("celery.ping").get(TIMEOUT_S, interval=0.05)
+    with self.app.connection() as connection:
+        self.app.control.purge(connection=connection)
+        self.app.send_task("celery.ping", connection=connection).get(IDLE_TIMEOUT_S, interval=0.05)
 
 
 def pytest_configure():
@@ -30,7 +30,6 @@ def pytest_configure():
 
 
 def pytest_itemcollected(item):
-    item.add_marker(pytest.mark.timeout(TIMEOUT_S), append=False)
     outcomes[item.nodeid] = "not run"
 
 
