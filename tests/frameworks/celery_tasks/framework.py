@@ -10,6 +10,7 @@ from comparison import AT_END, OWN, Difference, Framework
 from stage import PREFIX, Stage
 
 HERE = Path(__file__).parent
+ADAPTER = PREFIX / "share/inboxd/python/inboxd/celery"
 WORKER = "-m celery -A project.app worker -c 1 -n main@%h --colour red --without-gossip".split()
 # Each profile has a worker of its own, with these settings.
 PROFILES = {
@@ -39,21 +40,23 @@ def start_worker(stage, python, profile, side):
         worker, starts = stage.spawn(*command, cwd=HERE), stage.directory / "starts"
         worker.wait_for(lambda: starts.exists() and "worker_ready" in starts.read_text(), "its start")
         return
-    proposal = json.loads(harness.run([python, PREFIX / "share/inboxd/python/inboxd/celery/init.py", *command],
+    proposal = json.loads(harness.run([python, ADAPTER / "init.py", *command],
                                       cwd=HERE, env=stage.environment).stdout)
     (stage.directory / "starts").unlink()
     stage.configure({"consumers": {each["queue"]: {
         **each, "handler": "exec", "commit": side, "outbox": True, "retry": {"immediate": 1, "delays": []},
         "options": {**each["options"], "long_running": True}} for each in proposal["consumers"]}})
     stage.ctl("migrate")
-    stage.start().wait_until_ready()
+    daemon = stage.start()
+    daemon.wait_for(lambda: daemon.log().count("event=consuming") >= len(proposal["consumers"]), "its consumers")
 
 
 def observe_profile(python, profile, side, wanted):
     seen = {}
     with Stage() as stage:
         configure(stage, profile)
-        client = stage.spawn(python, "-m", "project", cwd=HERE, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        client = stage.spawn(python, "-m", "project", cwd=HERE, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                             text=True)
         for line in client.stdout:
             name = f"{profile}: {line.strip()}"
             if wanted(name) and not seen:
@@ -66,6 +69,11 @@ def observe_profile(python, profile, side, wanted):
         if seen and side != OWN:
             stage.wait_for(lambda: stage.count("messaging.outbox") == 0, "an empty outbox")
     return seen
+
+
+def check_tested_range():
+    lines = sorted(tuple(map(int, each.split(".")[:2])) for each in celery_versions.VERSIONS)
+    assert f"OLDEST, NEWEST = {lines[0]}, {lines[-1]}" in (ADAPTER / "description.py").read_text()
 
 
 def has_no_rows(seen):
@@ -88,5 +96,6 @@ class Subject(Framework):
 
     def observe(self, version, side, wanted):
         python = celery_versions.python_of(version)
+        check_tested_range()
         return {name: seen for profile in PROFILES
                 for name, seen in observe_profile(python, profile, side, wanted).items()}

@@ -48,7 +48,7 @@ def double(state, n):
 
 def note_start(signal, **_):
     note(signal.name, file="starts")
-    if signal is signals.worker_ready:
+    if signal is signals.worker_ready and not os.path.exists(f"{SCRATCH}/quiet"):  # No task has run yet.
         write("ready")
 
 

@@ -101,6 +101,14 @@ def resend_with_the_same_id():
 
 
 @scenario("redis")
+def reused_id():
+    task_id = str(uuid.uuid4())
+    for word in "first", "second":
+        record.apply_async((word,), task_id=task_id)
+        await_row(word)
+
+
+@scenario("redis")
 def requeue():
     return outcome(tasks.requeue.delay(1), True)
 
@@ -267,7 +275,7 @@ def inspect():
 def events():
     state, seen = app.events.State(), []
     with app.connection_for_read() as connection:
-        receiver = app.events.Receiver(connection, {"*": lambda event: (state.event(event), seen.append(event))})
+        receiver = app.events.Receiver(connection, {"*": lambda event: (state.event({**event}), seen.append(event))})
         with receiver.consumer_context(wakeup=False) as (listening, *_):
             def has_all():
                 with contextlib.suppress(socket.timeout):

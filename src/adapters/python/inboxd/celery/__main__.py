@@ -50,6 +50,8 @@ def adapt(worker: Any, options: argparse.Namespace) -> None:
     turn_off(worker, options.without)
     program = Pool.program = Program(worker, channel.consumer(), options)
     program.warnings += description.version_warnings()
+    if program.consumer["checking"]:
+        program.warnings += description.check_login(worker.app)
     Pool.task_join_will_block = worker.pool_cls.task_join_will_block
     worker.pool_cls, worker.concurrency = Pool, 1
     if program.is_rehearsal or not program.is_leader:

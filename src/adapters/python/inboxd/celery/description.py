@@ -9,6 +9,7 @@ from typing import Any
 from urllib.parse import quote
 
 import celery
+from amqp.exceptions import AccessRefused, NotAllowed
 from kombu import Connection
 
 from . import orms, queues
@@ -27,6 +28,19 @@ def check_broker(app: Any) -> None:
     broker = app.connection_for_write()
     if broker.transport.driver_type != "amqp":
         sys.exit(f"broker_url is of {broker.transport_cls}: it must be that of inboxd's RabbitMQ")
+
+
+def check_login(app: Any) -> list[str]:
+    """Ends the program if the broker refuses the application.  Returns a warning if no broker answers."""
+    with app.connection_for_read() as broker:
+        try:
+            broker.ensure_connection(max_retries=len(broker.alt), interval_start=0, interval_step=0,
+                                     reraise_as_library_errors=False)
+        except (AccessRefused, NotAllowed) as error:
+            sys.exit(f"the broker refuses the application's broker_url: {error}")
+        except broker.connection_errors as error:
+            return [f"the application cannot connect to its broker_url: {error}"]
+    return []
 
 
 def _uri(broker: Any, has_tls: bool) -> str:

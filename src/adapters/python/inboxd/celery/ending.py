@@ -36,7 +36,7 @@ def exception_of(info: Any) -> Any:
 
 
 def conclude(program: Program, message: Message, end: End) -> None:
-    """Raises Retry or Reject, unless the message is done."""
+    """Raises Retry or Reject.  Under real commits, the parent process has already announced a revocation."""
     name = Delivery(message, program.accept).fields().get("task")
     reason = f"{name} {REASONS[end.cause].format(end.detail)}"
     is_repeatable = not message.has_real_commits or running.line.get("interrupted") == "retry"
@@ -47,9 +47,7 @@ def conclude(program: Program, message: Message, end: End) -> None:
         # The hooks need a transaction of their own, because that of the task is rolled back.
         program.results.after_rollback.append(
             functools.partial(program.sending.send_to_self, ANNOUNCE, running.line, list(end)))
-    elif end.cause == "revoked":
-        return  # The parent process has announced it.
-    elif announce(program, message, end, may_requeue=not message.is_last_attempt):
+    elif end.cause != "revoked" and announce(program, message, end, may_requeue=not message.is_last_attempt):
         raise Retry(reason)
     raise Reject(reason)
 

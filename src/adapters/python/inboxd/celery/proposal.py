@@ -15,6 +15,8 @@ from celery import signals
 
 from . import command, database, description, orms, queues
 
+# Celery also runs a task that reuses an id, so only the same call is a duplicate.
+KEY = ["first:header:inboxd-id|header:id", "header:retries", "header:task", "body"]
 LONGEST_DEFAULT_S = 900  # A longer handler_timeout needs a higher consumer_timeout.
 # These variables belong to the user's session, or inboxd sets them.
 NOT_PASSED = re.compile(r"PATH|HOME|USER|LOGNAME|PWD|SHELL|TERM\w*|COLORTERM|LANG\w*|LC_\w+|TMPDIR|COLUMNS|LINES|"
@@ -61,7 +63,7 @@ def find_database(notes: list[str]) -> dict[str, Any]:
                 notes.append("Give create_engine the variable DATABASE_URL, which inboxd sets, but replace its "
                              f"postgresql:// with postgresql+{engine.driver}://.")
             return {**engine.url.translate_connect_args(username="user", database="dbname"), **engine.url.query}
-    notes.append("No database of Django or SQLAlchemy was found. Tasks must connect to DATABASE_URL, which inboxd sets.")
+    notes.append("No database of Django or SQLAlchemy was found. Tasks must use DATABASE_URL, which inboxd sets.")
     return database.parameters_of(os.environ.get("DATABASE_URL", ""))
 
 
@@ -84,8 +86,8 @@ def common_options(worker: Any, notes: list[str]) -> dict[str, Any]:
     if pool != "prefork":
         workers = 1 if pool == "solo" else min(workers, 8)
         notes.append(f"Tasks run in forked processes, not in the pool {pool}. Start threads in worker_process_init.")
-    options = {"key": ["first:header:inboxd-id|header:id", "header:retries"], "on_missing_key": "process",
-               "not_before": "header:eta", "unprotected": "allow", "workers": workers, "handler_timeout": f"{minutes}m"}
+    options = {"key": KEY, "on_missing_key": "process", "not_before": "header:eta", "unprotected": "allow",
+               "workers": workers, "handler_timeout": f"{minutes}m"}
     if worker.app.conf.task_protocol == 1:
         notes.append("Messages of task_protocol 1 have no key, so duplicates are not recognized. Use protocol 2.")
     if tasks and all(task.acks_late and task.reject_on_worker_lost for task in tasks):

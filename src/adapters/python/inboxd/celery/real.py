@@ -27,7 +27,7 @@ def new_id(*content: object) -> str:
     The position alone would not do: an attempt that skips committed work would give a used id to another task.
     """
     message = running.message()
-    if message is not None and message.has_real_commits and message.idempotency_key:
+    if message is not None and (message.has_real_commits or running.is_direct) and message.idempotency_key:
         with contextlib.suppress(TypeError, ValueError):
             kind = uuid.uuid5(uuid.NAMESPACE_OID, json.dumps([message.idempotency_key, content]))
             return str(uuid.uuid5(kind, str(next(_ordinals[kind]))))

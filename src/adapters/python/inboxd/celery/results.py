@@ -46,6 +46,8 @@ class Results:
         # A state is written as late as possible, because the rollback of a write restarts the program.
         self.unwritten: dict[tuple[str, str], Callable[[], object]] = {}
         self.has_table = False
+        if not self.is_always_real:  # The program may not write before its first message.
+            app.conf.database_create_tables_at_setup = False
         for backend in {id(task.backend): task.backend for task in app.tasks.values()}.values():
             if is_in_database(backend):
                 self.has_table = True
@@ -141,8 +143,8 @@ class Results:
         result = backend.decode(base64.b64decode(encoded))
         if state in states.EXCEPTION_STATES:
             result = backend.exception_to_python(result)
-        message, running.latest = running.latest, None
+        running.is_direct = True
         try:
             backend.on_chord_part_return(Context(request), state, result)
         finally:
-            running.latest = message
+            running.is_direct = False

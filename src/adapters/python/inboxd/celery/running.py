@@ -11,6 +11,7 @@ line: dict[str, Any] = {}  # inboxd has sent this line for the latest message.
 task: Any = None
 is_committed = False  # The task has ended, and its after-commit hooks may be running.
 is_storing = False  # A result is being written in the message's transaction.
+is_direct = False  # Messages go straight to the broker.
 sent_before_hooks = 0  # Counts the messages that were sent before the first deferred hook.
 replaced: list[str] = []  # Lists the ids of the running task and its predecessors, if they have reused their ids.
 

@@ -30,10 +30,15 @@ def _address(connection: Any) -> tuple[object, ...]:
     return connection.hostname, connection.port or 5672, connection.virtual_host
 
 
-def _reuses_key(received: dict[str, Any], sent: dict[str, Any]) -> bool:
-    """Returns whether a task sends its own id in another way than by a counted retry."""
-    return ("task" in sent and "id" in sent and sent["id"] == received.get("id") and
-            sent.get("retries") != int(received.get("retries") or 0) + 1)
+def _add_own_id(message: Message, headers: dict[str, Any], body: str | bytes) -> None:
+    """Gives a new key to a task that reuses the id of a predecessor, unless it is a counted retry."""
+    task_id, received = headers.get("id"), message.headers
+    if task_id and task_id == received.get("id") and headers.get("retries") != int(received.get("retries") or 0) + 1:
+        running.replaced.append(task_id)
+    if running.replaced:
+        headers[REPLACED] = sorted(set(running.replaced))
+    if task_id in running.replaced:
+        headers[OWN_ID] = real.new_id(task_id, headers.get("task"), repr(body))
 
 
 class Sending:
@@ -91,6 +96,9 @@ class Sending:
         message = running.message()
         if message is None or exchange in self.at_once:
             return False
+        if running.is_direct:
+            _add_own_id(message, headers, body)
+            return False
         if message.has_real_commits and running.is_storing and "task" not in headers:
             return False  # A result for rpc:// must not wait for the task's transaction.
         if _address(producer.connection) not in self.brokers:
@@ -107,13 +115,8 @@ class Sending:
             given["answer"] = True  # The caller and its reply queue may be gone.
         elif self.knows_resends and not mandatory:
             given["mandatory"] = False
-        if _reuses_key(message.headers, headers):
-            running.replaced.append(headers["id"])
         headers = {name: value for name, value in headers.items() if name not in NOT_COPIED}
-        if running.replaced:
-            headers[REPLACED] = sorted(set(running.replaced))
-        if headers.get("id") in running.replaced:
-            headers[OWN_ID] = real.new_id(headers["id"], headers.get("task"), repr(body))
+        _add_own_id(message, headers, body)
         real.send(functools.partial(
             message.publish, routing_key, body, exchange=exchange or "", priority=priority, content_type=content_type,
             content_encoding=content_encoding, headers=headers, **given))
