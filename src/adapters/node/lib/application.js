@@ -41,10 +41,10 @@ function chooseServer(bootstrap, queue) {
  * @param {Bootstrap} bootstrap
  * @param {import('./process.js').Consumer} consumer
  */
-async function shutDown({ applications, servers }, consumer) {
+async function shutDown({ applications, hasShutdownHooks, servers }, consumer) {
   const { close } = load('@nestjs/core').NestApplicationContext.prototype;
   for (const application of applications) {
-    if (application.activeShutdownSignals.length !== 0) await close.call(application, 'SIGTERM');
+    if (hasShutdownHooks) await close.call(application, 'SIGTERM');
     else if (consumer.commit !== 'real') await application.close();
   }
   for (const { server } of servers.keys()) if (server.isConnected()) await server.close();

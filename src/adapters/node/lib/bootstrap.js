@@ -55,16 +55,18 @@ class Bootstrap {
   skipped = new Set();
   /** @type {Set<string>} */
   warnings = new Set();
+  hasShutdownHooks = false;
   #running = 0;
   #onChange = () => {};
 
   /** @param {(server: any, declarations: import('./broker.js').Call[]) => unknown} [connect] */
   constructor(connect) {
-    const { NestApplication, NestFactory } = load('@nestjs/core');
+    const { NestApplication, NestApplicationContext, NestFactory } = load('@nestjs/core');
     const { NestMicroservice } = load('@nestjs/microservices');
     before(NestMicroservice.prototype, 'listen', microservice => this.#replaceListen(microservice, connect));
     before(NestApplication.prototype, 'startAllMicroservices', application => this.applications.add(application));
     before(NestApplication.prototype, 'listen', application => this.#replaceHttp(application));
+    before(NestApplicationContext.prototype, 'enableShutdownHooks', () => (this.hasShutdownHooks = true));
     for (const [object, ...names] of [[NestFactory, 'create', 'createMicroservice'],
       [NestApplication.prototype, 'init', 'listen'], [NestMicroservice.prototype, 'init', 'listen']]) {
       for (const name of names) around(object, name, proceed => this.#count(proceed));
