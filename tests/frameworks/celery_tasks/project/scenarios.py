@@ -101,14 +101,6 @@ def resend_with_the_same_id():
 
 
 @scenario("redis")
-def reused_id():
-    task_id = str(uuid.uuid4())
-    for word in "first", "second":
-        record.apply_async((word,), task_id=task_id)
-        await_row(word)
-
-
-@scenario("redis")
 def requeue():
     return outcome(tasks.requeue.delay(1), True)
 

@@ -81,8 +81,14 @@ class Pool(BasePool):  # type: ignore[misc]
     def on_readable(self) -> None:
         if not self.forward_events():
             self.hub.remove(self.events.fileno())
-            self.process.join(WATCH_EVERY_S)
+            self.await_exit(WATCH_EVERY_S)
             self.watch()
+
+    def await_exit(self, seconds: float) -> None:
+        """Replaces billiard's join(), which fails if it is called again after a timeout."""
+        until = time.monotonic() + seconds
+        while self.process.is_alive() and time.monotonic() < until:
+            time.sleep(0.002)
 
     def watch(self) -> None:
         if self.process is None:
@@ -107,7 +113,7 @@ class Pool(BasePool):  # type: ignore[misc]
             return
         for number in signal.SIGTERM, signal.SIGKILL:
             self.kill(serial, number, end)
-            self.process.join(WATCH_EVERY_S)
+            self.await_exit(WATCH_EVERY_S)
 
     def kill(self, serial: float, number: int, end: End) -> None:
         """Stops the task process first, so that the signal cannot hit the next message."""
@@ -140,7 +146,8 @@ class Pool(BasePool):  # type: ignore[misc]
     def show_state(self, **_: object) -> None:
         """Copies the running task and the totals to where Celery's remote control and heartbeats look for them."""
         program, board = self.program, self.program.board
-        dict.update(state.total_count, board.counts())
+        state.total_count.clear()
+        state.total_count.update(board.counts())
         state.all_total_count[0] = sum(state.total_count.values())
         for request in list(state.requests.values()):
             state.task_ready(request)
@@ -179,8 +186,9 @@ class Pool(BasePool):  # type: ignore[misc]
             values[MUST_RETIRE] = 1
             while values[SERIAL] and self.process.is_alive():
                 self.enforce_limits()
-                self.process.join(WATCH_EVERY_S)
-            self.process.join(1)
+                self.forward_events()
+                self.await_exit(WATCH_EVERY_S)
+            self.await_exit(1)
             self.on_terminate()
 
     def on_terminate(self) -> None:

@@ -15,8 +15,7 @@ from celery import signals
 
 from . import command, database, description, orms, queues
 
-# Celery also runs a task that reuses an id, so only the same call is a duplicate.
-KEY = ["first:header:inboxd-id|header:id", "header:retries", "header:task", "body"]
+KEY = ["first:header:inboxd-id|header:id", "header:retries"]
 LONGEST_DEFAULT_S = 900  # A longer handler_timeout needs a higher consumer_timeout.
 # These variables belong to the user's session, or inboxd sets them.
 NOT_PASSED = re.compile(r"PATH|HOME|USER|LOGNAME|PWD|SHELL|TERM\w*|COLORTERM|LANG\w*|LC_\w+|TMPDIR|COLUMNS|LINES|"
@@ -100,12 +99,14 @@ def propose(worker: Any, program: dict[str, Any]) -> dict[str, Any]:
     description.check_broker(app)
     notes = [f"Warning: {each}." for each in description.version_warnings()]
     notes.append("`environment` has the variables that the application reads by name at its start. Add any others.")
+    notes.append("A task id runs once. If the application reuses ids with other arguments, add `body` to `key`.")
     wanted, routed = queues.consumed(app), queues.routed(app)
     if not worker.has_selected_queues:
         wanted.update(routed)
     elif others := sorted(routed.keys() - wanted.keys()):
         notes.append(f"This command does not consume {', '.join(others)}. Run init for your other workers, too.")
-    line = {**description.describe(app), "declares": list(wanted), "consumers": [], "notes": notes}
+    line = description.describe(app)
+    line.update(declares=list(wanted), consumers=[], notes=notes)
     if parameters := find_database(notes):
         program["command"] += ["--database", database.address(parameters)]
         line["database"] = conninfo(parameters)

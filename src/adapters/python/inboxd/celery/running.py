@@ -27,4 +27,4 @@ def has_real_commits() -> bool:
 
 def uncommitted() -> Message | None:
     """Returns the running message if inboxd still has to commit its work."""
-    return None if is_committed or has_real_commits() else message()
+    return None if is_committed or is_direct or has_real_commits() else message()

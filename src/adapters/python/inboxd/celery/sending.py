@@ -80,7 +80,7 @@ class Sending:
         if delivery.body != message.body:
             headers.pop("compression", None)
         properties = {name: value for name, value in message.properties.items() if name != "user_id"}
-        message.publish(self.queue, delivery.body, delay=delay, **{**properties, "headers": headers})
+        message.publish(self.queue, delivery.body, delay=delay, headers=headers, **properties)
 
     def postpone(self, message: Message, delivery: Any, delay: float) -> bool:
         """Requeues with a delay.  If the copy would be a duplicate, this waits instead and returns False."""
