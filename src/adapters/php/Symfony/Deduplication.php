@@ -38,7 +38,9 @@ final class Deduplication implements MiddlewareInterface
 
     public function handle(Envelope $envelope, StackInterface $stack): Envelope
     {
-        $key = $envelope->last(DeduplicateStamp::class)?->getKey();
+        /** @var ?DeduplicateStamp $stamp */
+        $stamp = $envelope->last(DeduplicateStamp::class);
+        $key = $stamp?->getKey();
         $isDispatch = $key !== null && $envelope->last(ReceivedStamp::class) === null;
         if ($isDispatch && Channel::isOpen() && ($token = $this->token((string) $key)) !== null) {
             foreach (self::STORES as $store) {

@@ -87,7 +87,7 @@ class Transport implements TransportInterface, MessageCountAwareInterface, Setup
 
     protected function obstacle(): ?string
     {
-        $obstacle = $this->findObstacle?->__invoke();
+        $obstacle = $this->findObstacle === null ? null : ($this->findObstacle)();
         if ($obstacle === null) {
             $this->findObstacle = null;
         }
