@@ -47,7 +47,7 @@ class Init(Case):
         self.adopt(printed)
         done = stage.check()
         self.assertEqual(done.returncode, 0, done.stdout)
-        self.assertNotIn("warning", done.stdout)
+        self.assertNotRegex(done.stdout, "warning|CONTROL-C")
         self.assertEqual(harness.console(f'rabbit_amqqueue:list(<<"{stage.name}">>)'), "[]")
         stage.start(AMQP_URL="", QUEUE="").wait_until_ready()
         stage.publish("", body, exchange=stage.queue)

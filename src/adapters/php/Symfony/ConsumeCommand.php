@@ -15,6 +15,7 @@ use Symfony\Component\Console\Input\InputInterface;
 use Symfony\Component\Console\Output\ConsoleOutputInterface;
 use Symfony\Component\Console\Output\OutputInterface;
 use Symfony\Component\EventDispatcher\EventDispatcherInterface;
+use Symfony\Component\Messenger\Event\WorkerStartedEvent;
 
 /**
  * Checks that the application can run under inboxd, and runs messenger:consume.
@@ -54,9 +55,18 @@ final class ConsumeCommand extends Command
         $this->loadHandlers();
         $channel->requireProbe($this->database->ask(...), "set doctrine.dbal.url to '%env(resolve:DATABASE_URL)%'");
         $log = $output instanceof ConsoleOutputInterface ? $output->getErrorOutput() : $output;
+        $this->hideBanner($log);
         // Only the application installs the signal handlers of a command.
         return (new Runner($this->consumer, $this->transports, $this->dispatcher, $this->failureTransports))
             ->run(fn (): int => $this->getApplication()->doRun(self::arguments(), $log));
+    }
+
+    /** inboxd would report the banner's last line as the reason for a later crash. */
+    private function hideBanner(OutputInterface $log): void
+    {
+        $verbosity = $log->getVerbosity();
+        $log->setVerbosity(OutputInterface::VERBOSITY_QUIET);
+        $this->dispatcher->addListener(WorkerStartedEvent::class, fn () => $log->setVerbosity($verbosity), PHP_INT_MAX);
     }
 
     /** Symfony loads a handler for its first message. An error in its file would then fail messages, not the start. */
