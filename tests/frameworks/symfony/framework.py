@@ -127,7 +127,7 @@ class Run(Stage):
             yield name, "rows", total
         for body, in self.sql("SELECT body FROM messenger_messages"):
             yield body, "stored", stamps_in(body)
-        for queue in self.queues():
+        for queue in filter(lambda name: name.startswith("spy"), self.queues()):
             for message in self.take(queue):
                 yield repr(message[2]), queue, summary(*message)
         if self.side != OWN:
