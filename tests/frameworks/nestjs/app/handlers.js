@@ -147,4 +147,4 @@ event('nackOnInternalError', fail);
 // ---- exchanges
 
 event('stock.*', t => t.write(t.message.fields.routingKey));
-event('wildcards', t => t.emit('a', client({ exchange: 'topic', wildcards: true }), 'stock.low'));
+event('wildcards', t => t.emit('a', client({ queue: 'unused', exchange: 'topic', wildcards: true }), 'stock.low'));
