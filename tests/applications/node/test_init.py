@@ -33,6 +33,7 @@ class Move(Case):
         self.assertIn("--no-consume", text)
         self.assertEqual(config["consumers"]["second"]["options"]["environment"].keys() &
                          {"A", "DIRECT_URL", "UNRELATED", "PATH"}, {"A", "DIRECT_URL"})
+        self.assertEqual(config["consumers"]["first"]["unprotected"], "allow")
         self.assertEqual(stage.count("mails"), 0)
         self.assertNotIn("first", self.queues())
 

@@ -111,11 +111,13 @@ async function survey() {
   const launcher = [process.execPath, ...process.execArgv, require.resolve('../bin/nestjs.js')];
   const environment = { ...usedVariables(given, path.dirname(process.argv[1])), ...variables, DATABASE_URL: undefined };
   const options = { command: [...launcher, ...flags, ...commandLine], directory, environment };
+  // The adapter checks these connections at its start, so a handler without a statement needs no warning.
+  const unprotected = connections.length !== 0 ? 'allow' : undefined;
   fs.writeFileSync(DESCRIPTION_FD, `${JSON.stringify({
     ...await describeApplication(bootstrap, servers[0], clients, connections),
     broker: urisOf(servers[0].options),
     database,
-    consumers: servers.map(server => ({ ...consumerFor(server), options })),
+    consumers: servers.map(server => ({ ...consumerFor(server), unprotected, options })),
     notes: [...notesFor(bootstrap, servers, [...launcher, '--no-consume', ...commandLine].join(' ')), ...notes],
   })}\n`);
   process.exit(0);
