@@ -16,12 +16,10 @@ HERE = Path(__file__).parent
 SUITES = {"6.4-newest": ["trixie", "trixie-security"], "6.4-oldest": ["trixie"],
           "5.4": ["bookworm", "bookworm-security"], "7.4": ["sid"]}
 CONSOLE = HERE / "app/console.php"
-WORKERS = [[CONSOLE, "messenger:consume", "fanout", "topic", "direct", "immediate", "limited", "--sleep", "0.1"],
-           [HERE / "app/standalone.php"]]
+TRANSPORTS = "limited", "fanout", "topic", "direct", "immediate", "rejecting"
+WORKERS = [[CONSOLE, "messenger:consume", *TRANSPORTS, "--sleep", "0.1"], [HERE / "app/standalone.php"]]
 SUBSCRIPTIONS = [("fanout", "fanout", ""), ("immediate", "fanout", ""), ("alone", "fanout", ""),
                  ("topic", "topic", "#"), ("direct", "direct", "normal")]
-# The rate limiter waits longer than the handler_timeout of its consumer.
-RATE_INTERVAL, RATE_TIMEOUT = "12 seconds", "8s"
 
 
 def install(version):
@@ -59,8 +57,7 @@ class Run(Stage):
         self.php, self.side, self.workers = install(version), side, {}
         self.notes = self.directory / "notes"
         locks = self.conninfo(dbname=self.create_database("_locks"))
-        self.environment.update(ADAPTER=f"{ADAPTER}/autoload.php", LOCK_DSN=f"pgsql:{locks}",
-                                RATE_INTERVAL=RATE_INTERVAL)
+        self.environment.update(ADAPTER=f"{ADAPTER}/autoload.php", LOCK_DSN=f"pgsql:{locks}")
         self.bind("spy_dead", "fanout_dead", kind="fanout")
         self.run(self.php, CONSOLE, "messenger:setup-transports", "stored")
         # Other services subscribe to the exchanges, too.
@@ -73,9 +70,8 @@ class Run(Stage):
         consumers = {}
         for each in self.described():
             each.update({"handler": "exec", "commit": self.side, "outbox": True, "retry": {"delays": ["100ms"] * 3}})
+            each["handler_timeout"] = "15m"
             each["options"]["long_running"] = True
-            if each["queue"] == "limited":
-                each["handler_timeout"] = RATE_TIMEOUT
             if self.side == AT_END:
                 del each["interrupted"]
             consumers[each["queue"]] = each
@@ -162,6 +158,8 @@ class Subject(Framework):
             # A kill would also interrupt the messages that wait in a batch handler.
             for may_die in sorted({SCENARIOS[name].may_die for name in seen}):
                 run.play(name for name in seen if SCENARIOS[name].may_die == may_die)
+            if side != OWN and "rate limiter" in seen:
+                assert "waits for its rate_limiter" in run.log(), "the wait has counted toward handler_timeout"
             for text, kind, finding in sorted(run.findings(), key=lambda each: repr(each[2])):
                 seen[re.search(r"<([\w -]+)>", text)[1]].setdefault(kind, []).append(finding)
         for name, found in seen.items():

@@ -67,7 +67,7 @@ SCENARIOS = {
     "failure transport of Doctrine": Scenario(2, [send("Direct", WRITE, FAIL)]),
     "failure that is unrecoverable": Scenario(1, [send("Topic", WRITE, GIVE_UP, amqp=with_id("first", **PROPERTIES))]),
     "failure without a handler": Scenario(0, [send("Unhandled")]),
-    "failure with a dead letter exchange": Scenario(0, [send("Limited", GIVE_UP)]),
+    "failure with a dead letter exchange": Scenario(0, [send("Rejecting", GIVE_UP)]),
 
     "follow-ups that are equal": Scenario(2, [send("Fanout", send("Fanout", WRITE), send("Fanout", WRITE))]),
     "follow-up with the same id": Scenario(1, [send("Topic", send("Topic", WRITE, amqp=with_id(1)), amqp=with_id(1))]),
@@ -84,7 +84,7 @@ SCENARIOS = {
 
     "batch handler": Scenario(3, [send("Batched", WRITE)] * 3),
     "batch handler that fails": Scenario(1, [send("Batched", once(FAIL), WRITE)]),
-    "rate limiter": Scenario(2, [send("Limited", WRITE)] * 2, "6.4"),
+    "rate limiter": Scenario(3, [send("Limited", WRITE)] * 3, "6.4"),
     "an exception stops the worker": Scenario(1, [send("Direct", once(["fail", "stop"]), WRITE)]),
     "SIGTERM stops the worker": Scenario(1, [send("Direct", once(["signal", signal.SIGTERM]), WRITE)]),
     "listener that throws": Scenario(2, [send("Fanout", WRITE)], may_die=True),

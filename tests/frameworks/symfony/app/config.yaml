@@ -41,7 +41,9 @@ framework:
         retry_strategy: {max_retries: 1, delay: 0}
       limited:
         dsn: '%env(AMQP_URL)%/limited'
-        options: {queues: {limited: {arguments: {x-dead-letter-exchange: fanout_dead}}}}
+      rejecting:
+        dsn: '%env(AMQP_URL)%/rejecting'
+        options: {queues: {rejecting: {arguments: {x-dead-letter-exchange: fanout_dead}}}}
       out:
         dsn: '%env(AMQP_URL)%/out'
         options:
@@ -64,6 +66,7 @@ framework:
       App\Immediate: immediate
       App\Limited: limited
       App\Out: out
+      App\Rejecting: rejecting
       App\Several: [fanout, direct]
       App\Stored: stored
       App\Sync: sync
@@ -77,7 +80,7 @@ when@old:
 when@new:
   framework:
     rate_limiter:
-      slow: {policy: fixed_window, limit: 2, interval: '%env(RATE_INTERVAL)%', lock_factory: null}
+      slow: {policy: fixed_window, limit: 2, interval: '12 seconds', lock_factory: null}
     messenger: {transports: {limited: {rate_limiter: slow}}}
 
 services:
@@ -90,6 +93,7 @@ services:
       - {name: messenger.message_handler, handles: App\Fanout}
       - {name: messenger.message_handler, handles: App\Immediate}
       - {name: messenger.message_handler, handles: App\Limited}
+      - {name: messenger.message_handler, handles: App\Rejecting}
       - {name: messenger.message_handler, handles: App\Several, from_transport: direct}
       - {name: messenger.message_handler, handles: App\Sync}
       - {name: messenger.message_handler, handles: App\Topic}

@@ -24,6 +24,7 @@ final class Foreign extends Job {}
 final class Immediate extends Job {}
 final class Limited extends Job {}
 final class Out extends Job {}
+final class Rejecting extends Job {}
 final class Several extends Job {}
 final class Stored extends Job {}
 final class Sync extends Job {}
