@@ -7,6 +7,7 @@ from stage import PREFIX
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 ADAPTER = f"{PREFIX}/share/inboxd/python"
+TMPDIR = os.environ["INBOXD_TEST_SHARED"]
 # Another interpreter brings other versions of the frameworks.
 PYTHON = os.environ.get("INBOXD_TEST_PYTHON", "/usr/bin/python3")
 FOR_CELERY = "key: ['first:header:inboxd-id|header:id', header:retries]\nnot_before: header:eta\noutbox: true\n"
@@ -14,7 +15,7 @@ FOR_CELERY = "key: ['first:header:inboxd-id|header:id', header:retries]\nnot_bef
 
 def program(*command, options=""):
     return (f"handler: exec\noptions:\n  command: {json.dumps([PYTHON, *map(str, command)])}\n  long_running: true\n"
-            f"  directory: {HERE}\n  environment: {{PYTHONPATH: {ADAPTER}}}\n{options}")
+            f"  directory: {HERE}\n  environment: {{PYTHONPATH: {ADAPTER}, TMPDIR: {TMPDIR}}}\n{options}")
 
 
 class Application:

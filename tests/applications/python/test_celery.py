@@ -276,6 +276,7 @@ class UnderInboxd(Case):
         cases = [
             *((self.app.consumer().replace(line, ""), {}, {}, line.strip()) for line in FOR_CELERY.splitlines(True)),
             (self.app.consumer(), {}, {"URL_IN": "DIRECT_URL"}, "DATABASES['default'] does not lead through inboxd"),
+            (self.app.consumer(), {"CELERY_BROKER_URL": self.stage.uri + "_gone"}, {}, "refuses the application's"),
             (self.app.consumer("--no-such"), {}, {}, "No such option"),
             (self.app.consumer(), {"CELERY_BROKER_URL": "memory://"}, {}, "broker_url"),
             (self.app.consumer(), {"CELERY_IMPORTS": ["shop.missing"]}, {}, "shop.missing"),

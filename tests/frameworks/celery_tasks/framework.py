@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Runs the scenarios of project/ under Celery's prefork worker, and under the consumers that init proposes."""
 import json
+import os
 import subprocess
 from pathlib import Path
 
@@ -17,8 +18,9 @@ PROFILES = {
     "redis": {},
     "django-db": {"result_backend": "django-db"},
     "db+": {"worker_max_memory_per_child": 200000},
-    "rpc": {"result_backend": "rpc://", "worker_max_tasks_per_child": 5, "task_default_queue_type": "quorum",
-            "task_default_exchange_type": "topic", "broker_native_delayed_delivery_queue_type": "classic"},
+    "rpc": {"result_backend": "rpc://", "task_default_queue_type": "quorum", "task_default_exchange_type": "topic",
+            "broker_native_delayed_delivery_queue_type": "classic"},
+    "recycling": {"result_backend": "rpc://", "worker_max_tasks_per_child": 5},
     "routing": {"worker_prefetch_multiplier": 1},
 }
 
@@ -28,6 +30,7 @@ def configure(stage, profile):
     if "result_backend" not in settings:
         settings["result_backend"] = f"db+{url}" if profile == "db+" else celery_versions.start_redis(stage)
     stage.environment.update(PROFILE=profile, PROJECT_DATABASE=url, SETTINGS=json.dumps(settings), C_FORCE_ROOT="1")
+    stage.environment["TMPDIR"] = os.environ["INBOXD_TEST_SHARED"]
     if profile in ("redis", "django-db"):
         stage.environment["DJANGO_SETTINGS_MODULE"] = "project.settings"
 
@@ -81,7 +84,7 @@ def has_no_rows(seen):
 
 
 def has_run_twice(seen):
-    return "error" not in seen and seen["calls"].count("before_start") == 2 and seen["rows"] == ["('errback',)"]
+    return "error" not in seen and seen["calls"].count("before_start") == 2 and seen["rows"] == ["sent errback"]
 
 
 class Subject(Framework):

@@ -125,6 +125,16 @@ def stuck():
 
 
 @shared_task
+def endless():
+    time.sleep(600)
+
+
+@shared_task(rate_limit="4/s")
+def limited():
+    Order.objects.create(id="limited", total=time.time())
+
+
+@shared_task
 def elsewhere(queue):
     record.apply_async(("elsewhere",), queue=queue)
 

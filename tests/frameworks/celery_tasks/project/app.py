@@ -55,7 +55,8 @@ def note_start(signal, **_):
 def note_task(signal, sender, **details):
     name = details["request"].name if signal is signals.task_received else getattr(sender, "name", sender)
     name = name.rpartition(".")[2] if isinstance(name, str) else ""
-    if name not in ("quiet", "chord_unlock"):
+    # A terminated task has no state, and reaches task_postrun only if it is faster than SIGKILL.
+    if name not in ("quiet", "chord_unlock") and details.get("state", "") is not None:
         shown = [details[each] for each in ("state", "terminated", "expired", "exchange") if each in details]
         note(signal.name, name, *shown, *([type(details["exception"]).__name__] if "exception" in details else []))
 

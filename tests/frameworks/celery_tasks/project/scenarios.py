@@ -64,8 +64,8 @@ def eager_failure():
 @scenario(*BACKENDS)
 def links():
     add.apply_async((1, 1), link=record.s("link"))
-    seen = outcome(fail.apply_async(link_error=[errback.s(), record.si("link_error")]), "ValueError")
-    await_row("link_error")
+    seen = outcome(fail.apply_async(link_error=[errback.s(), tasks.sent_errback.s()]), "ValueError")
+    await_row("sent errback")
     return seen
 
 
@@ -204,7 +204,7 @@ def hard_limit_in_a_statement():
 
 @scenario("redis", "django-db")
 def killed():
-    seen = outcome(tasks.die.apply_async(link_error=record.si("errback")), "WorkerLostError")
+    seen = outcome(tasks.die.apply_async(link_error=tasks.sent_errback.s()), "WorkerLostError")
     await_row("errback")
     return seen
 
@@ -297,9 +297,9 @@ def rate_limit_by_remote_control():
     assert second - first > 0.5
 
 
-@scenario("rpc")
+@scenario("recycling")
 def max_tasks_per_child():
-    pids = [outcome(tasks.pid.delay())[1] for _ in range(11)]
+    pids = [outcome(tasks.pid.delay())[1] for _ in range(8)]
     assert [len(list(same)) for _, same in itertools.groupby(pids)][1] == 5
 
 

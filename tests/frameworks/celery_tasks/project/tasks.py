@@ -71,6 +71,12 @@ def fail(row=None, is_expected=False):
 
 
 @app.task
+def sent_errback(task_id):
+    """Celery sends an errback with one parameter as a task, and calls any other directly."""
+    write("sent errback")
+
+
+@app.task
 def errback(request, error, traceback):
     write(f"errback {type(error).__name__}")
 

@@ -8,6 +8,7 @@ from importlib import import_module
 from typing import Any
 from urllib.parse import parse_qsl, unquote, urlsplit
 
+WITHOUT_TLS = {"sslrootcert": "", "channel_binding": "disable"}
 _redirected: set[str] = set()
 
 
@@ -32,11 +33,12 @@ def is_proxied(url: str) -> bool:
 def redirect(original: str) -> None:
     """Patches psycopg2 and psycopg, if they are installed."""
     _redirected.add(original)
-    proxy = {**parameters_of(os.environ["DATABASE_URL"]), "sslmode": "disable", "sslrootcert": "",
-             "channel_binding": "disable"}
+    proxy = {**parameters_of(os.environ["DATABASE_URL"]), "sslmode": "disable"}
 
     def changes(parameters: dict[str, Any]) -> dict[str, Any]:
-        return proxy if address(parameters) == original else {}
+        if address(parameters) != original:
+            return {}
+        return {**proxy, **{name: value for name, value in WITHOUT_TLS.items() if name in parameters}}
 
     with contextlib.suppress(ImportError):
         old: Any = import_module("psycopg2")

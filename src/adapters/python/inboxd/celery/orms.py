@@ -134,7 +134,19 @@ def adapt() -> list[Orm]:
     return orms
 
 
+@functools.cache
+def _first_engines() -> list[Any]:
+    return [each for each in instances("sqlalchemy.engine", "Engine")
+            if each.dialect.name == "postgresql" and not each.dialect.is_async]
+
+
 def close_connections() -> None:
-    """Closes Django's connections, which a forked process must not share."""
+    """Closes the connections of the ORMs, which a forked process must not share."""
     if has_django():
-        import_module("django.db").connections.close_all()
+        connections = import_module("django.db").connections
+        connections.close_all()
+        for each in connections.all():
+            if each.settings_dict["OPTIONS"].get("pool") and hasattr(each, "close_pool"):
+                each.close_pool()
+    for engine in _first_engines():
+        engine.dispose()

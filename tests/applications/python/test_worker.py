@@ -1,0 +1,109 @@
+# SPDX-License-Identifier: MIT
+"""Tests what Celery's own worker has no counterpart for: init, the check, and several programs that restart."""
+import os
+import signal
+import socket
+
+import yaml
+
+from harness.servers import console
+from python.application import ADAPTER, HERE, PYTHON
+from python.test_celery import Case
+
+
+class Moving(Case):
+    def init(self, *command, status=0):
+        return self.stage.ctl("init", "celery", "--", *command, cwd=HERE, status=status)
+
+    def test_the_configuration_runs_without_the_users_variables(self):
+        stage, script = self.stage, self.stage.directory / "celery"
+        script.write_text(f"#!{PYTHON}\n")
+        script.chmod(0o755)
+        self.set(CELERY_TASK_ROUTES={"shop.tasks.mail": "mail"}, CELERY_TASK_TIME_LIMIT=1200)
+        stage.environment["UNUSED"] = "private"
+        text = self.init("env", "URL_IN=DIRECT_URL", script, "--app=shop", "worker", "-c1", "-Ofair", "--purge").stdout
+        self.assertNotIn("UNUSED", text)
+        config = yaml.safe_load(text)
+        self.assertEqual([(each["queue"], each["handler_timeout"]) for each in config["consumers"].values()],
+                         [(stage.queue, "21m"), ("mail", "21m")])
+        self.app.publish(["a", "a", "b"])
+        stage.environment = dict(os.environ)
+        stage.configure(config)
+        stage.ctl("migrate")
+        checked = stage.check()
+        self.assertEqual(checked.returncode, 0, checked.stdout)
+        stage.start()
+        self.assertEqual(self.mails(2), ["a", "b"])
+
+    def test_init_names_what_is_wrong(self):
+        for command, hint in [(["celery", "-A", "shop", "beat"], "command line of one worker"),
+                              (["venv/bin/celery -A shop worker"], "venv/bin/celery is not found"),
+                              ([PYTHON, "-m", "celery", "-A", "gone", "worker"], "No module named 'gone'")]:
+            done = self.init(*command, status=None)
+            self.assertEqual((bool(done.returncode), done.stdout), (True, ""))
+            self.assertIn(hint, done.stderr)
+
+    def test_the_check_finds_a_queue_a_table_and_a_version(self):
+        (self.stage.directory / "future.py").write_text("import celery\ncelery.VERSION = 6, 0\n")
+        self.set(CELERY_TASK_ROUTES={"shop.tasks.mail": "forgotten"}, CELERY_IMPORTS=["future"])
+        self.stage.deploy(self.app.consumer().replace(ADAPTER, f"'{ADAPTER}:{self.stage.directory}'"))
+        self.stage.sql("REVOKE ALL ON orders FROM current_user")
+        output = self.stage.check().stdout
+        for part in "forgotten", "orders", "is tested with Celery":
+            self.assertIn(part, output)
+
+    def test_both_drivers_are_redirected_only_from_the_given_address(self):
+        stage = self.stage
+        other = stage.create_database("_other")
+        address = "{PGUSER}@{PGHOST}:{PGPORT}/old".format(**stage.libpq_variables())
+        code = (f"import psycopg, psycopg2, inboxd.celery.database as database\ndatabase.redirect({address!r})\n"
+                f"for driver in psycopg, psycopg2:\n  for name in 'old', {other!r}:\n"
+                f"    with driver.connect({stage.conninfo()!r}, dbname=name) as db: print(db.info.dbname)")
+        self.assertEqual(stage.run(PYTHON, "-c", code, PYTHONPATH=ADAPTER).stdout.split(), [stage.name, other] * 2)
+
+
+class Programs(Case):
+    def start_ready(self, options):
+        self.start(options=options)
+        return self.stage.processes[-1].wait_until_ready()
+
+    def test_revocations_before_and_during_a_restart_hold(self):
+        daemon = self.start_ready("commit: real\n")
+        self.send("record", "ready")
+        self.mails(1)
+        self.app.call("app.control.revoke('before', reply=True, limit=1, timeout=60)")
+        (worker,), (program,) = daemon.pids("worker"), daemon.programs()
+        os.kill(worker, signal.SIGSTOP)
+        os.killpg(program, signal.SIGKILL)
+        self.app.call("app.control.revoke('during')\nfor each in 'before', 'during', 'never':\n"
+                      "  app.send_task('shop.cases.record', [each], task_id=each)")
+        os.kill(worker, signal.SIGCONT)
+        self.stage.wait_for(lambda: self.stage.count("messaging.inbox") == 4)
+        self.assertEqual(self.mails(2), ["('never',)", "('ready',)"])
+
+    def test_workers_have_their_own_names_and_one_rate_limit(self):
+        self.start_ready("commit: real\nworkers: 2\n")
+        names = self.app.call("while len(nodes := app.control.inspect(limit=2, timeout=3).ping() or ()) < 2: pass\n"
+                              "print(*sorted(nodes))\nfor _ in range(9): app.send_task('shop.cases.limited')")
+        self.assertEqual(names.split(), [f"{name}@{socket.gethostname()}" for name in ("celery-app-1", "celery")])
+        self.stage.wait_for(lambda: self.stage.count("orders") == 9)
+        self.assertGreater(self.stage.value("SELECT max(total) - min(total) FROM orders"), 1.6)
+
+    def test_a_task_at_handler_timeout_gets_its_errback(self):
+        self.start_ready("commit: real\nhandler_timeout: 15s\n")
+        self.app.call("app.send_task('shop.cases.endless', link_error=app.tasks['shop.cases.record'].si('errback'))")
+        self.assertIn("shortly before handler_timeout", self.failed()[0])
+        self.assertEqual(set(self.mails(1)), {"('errback',)"})
+
+    def test_tasks_and_commands_go_on_after_a_lost_connection(self):
+        daemon = self.start_ready("commit: real\n")
+        ping = "while not app.control.ping(limit=1): pass"
+        self.app.call(ping)
+        programs = daemon.programs()
+        console('[rabbit_networking:close_connection(P, "test") || '
+                f'C <- rabbit_connection_tracking:list(<<"{self.stage.name}">>), P <- tuple_to_list(C), is_pid(P)]')
+        daemon.wait_for(lambda: "Connection to broker lost" in daemon.log())
+        self.app.call(ping)
+        self.send("stuck")
+        self.assertIn("exceeded its time_limit", self.failed()[0])
+        self.assertEqual(daemon.programs(), programs)
