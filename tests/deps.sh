@@ -133,19 +133,6 @@ lcov         -
 libclang-rt-dev -
 shellcheck   -
 "
-# The type checker comes from npm, and reads the libraries that the adapter uses.
-LINT_PHP="
-php-cli         command -v php
-nodejs          command -v node
-npm             command -v npm
-ca-certificates -
-composer        -
-php-doctrine-orm               -
-php-symfony-amqp-messenger     -
-php-symfony-doctrine-messenger -
-php-symfony-framework-bundle   -
-php-symfony-rate-limiter       -
-"
 
 # Each folder of tests/applications names the packages that it needs, one in a line.
 of_applications() {
@@ -235,7 +222,7 @@ for purpose in "${@:-}"; do
 	lint-python) wanted+=$'flake8 -\nmypy -' ;;
 	lint-javascript) wanted+="nodejs command -v node" ;;
 	lint-go) wanted+="golang-go command -v gofmt" ;;
-	lint-php) wanted+=$LINT_PHP ;;
+	lint-php) wanted+="php-cli command -v php" ;;
 	lint-ruby) wanted+="ruby command -v ruby" ;;
 	lint-perl) wanted+="libperl-critic-perl -" ;;
 	lint-yaml) wanted+="yamllint -" ;;

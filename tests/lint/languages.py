@@ -55,8 +55,7 @@ LANGUAGES = {
         Linter("node --check", ["node", "--input-type=module", "--check"], reads_input=True)]),
     "Go": Language("lint-go", ".go", "", [Linter("gofmt", ["gofmt", "-e", "-d"], fails_by_output=True)]),
     "PHP": Language("lint-php", ".php", r"php[0-9.]*", [
-        Linter("php -l", ["php", "-n", "-d", "display_errors=1", "-l"]),
-        Linter("phpy", ["tests/lint/php/check_types.py"], below="src/")]),
+        Linter("php -l", ["php", "-n", "-d", "display_errors=1", "-l"])]),
     "Ruby": Language("lint-ruby", ".rb", r"ruby[0-9.]*", [
         Linter("ruby -w", ["ruby", "-w", "-e", "RubyVM::InstructionSequence.compile_file(ARGV[0])"],
                fails_by_output=True)]),

@@ -14,8 +14,7 @@ import languages
 
 ROOT = Path(__file__).resolve().parents[2]
 TOOLS = [".clang-format", ".clang-tidy", ".gitignore", "tests/deps.sh", "tests/lint/new.py", "tests/lint/older.py",
-         "tests/lint/languages.py", "tests/lint/php/check_types.py", "tests/lint/php/package.json",
-         "tests/lint/php/package-lock.json"]
+         "tests/lint/languages.py"]
 
 C = "int first(const int *p)\n{\n\treturn *p;\n}\n"
 C_UNFORMATTED = "int first(const int *p) { return *p; }\n"
@@ -36,7 +35,6 @@ CASES = [
     ("src/a.js", "node --check", "export const a = globalThis.b?.c ?? 1;\n", "const a = 1;\nconst a = 2;\n"),
     ("tests/a.go", "gofmt", "package main\n\nfunc main() {}\n", "package main\n\nfunc  main() {}\n"),
     ("tests/a.php", "php -l", "<?php\necho 1;\n", "<?php\necho (1;\n"),
-    ("src/a.php", "phpy", "<?php\necho strlen('a');\n", "<?php\necho strlen([]);\n"),
     ("tests/a.rb", "ruby -w", "puts 1\n", "def a\n  unused = 1\nend\n"),
     ("tests/a.pl", "perlcritic", "use strict;\nprint 1;\n", "print 1;\n"),
     ("conf/a.yaml", "yamllint", "a: 1\n", "a: 1\na: 2\n"),

@@ -44,9 +44,9 @@ if (!function_exists('Inboxd\serve')) {
                 continue;
             }
             $warning = null;
-            for ($next = 0; $next < count($hooks); $next++) {
+            while (($hook = array_shift($hooks)) !== null) {
                 try {
-                    $hooks[$next]();
+                    $hook();
                 } catch (\Throwable $error) {
                     fwrite(STDERR, "$error\n");
                     $warning = 'a hook after the commit has raised ' . get_debug_type($error) . ': see the log';

@@ -12,7 +12,7 @@ use Symfony\Component\Messenger\Bridge\Amqp\Transport\AmqpTransport;
 use Symfony\Component\Messenger\Envelope;
 
 /**
- * Extends Symfony's AMQP transport, so that a message without an id gets a random one.
+ * Extends Symfony's AMQP transport outside inboxd, so that a message without an id gets a random one.
  *
  * @internal
  */
@@ -20,11 +20,9 @@ final class AmqpTransportWithIds extends AmqpTransport
 {
     public function send(Envelope $envelope): Envelope
     {
-        /** @var ?AmqpStamp $stamp */
         $stamp = $envelope->last(AmqpStamp::class);
-        /** @var ?AmqpReceivedStamp $received */
-        $received = $envelope->last(AmqpReceivedStamp::class);
-        $id = $stamp?->getAttributes()['message_id'] ?? $received?->getAmqpEnvelope()->getMessageId();
+        $id = $stamp?->getAttributes()['message_id']
+            ?? $envelope->last(AmqpReceivedStamp::class)?->getAmqpEnvelope()->getMessageId();
         if ((string) $id !== '') {
             return parent::send($envelope);
         }

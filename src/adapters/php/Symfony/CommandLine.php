@@ -58,8 +58,7 @@ final class CommandLine
     {
         $words = $this->script;
         $command = [...$this->php, array_shift($words), 'inboxd:consume', $transport];
-        while ($words !== []) {
-            $word = array_shift($words);
+        while (($word = array_shift($words)) !== null) {
             $hasValue = preg_match(self::OPTIONS_WITH_VALUE, $word) && !str_starts_with($words[0] ?? '-', '-');
             $option = $hasValue ? [$word, array_shift($words)] : [$word];
             if (str_starts_with($word, '-') && !preg_match(self::OPTIONS_TO_DROP, $word)) {

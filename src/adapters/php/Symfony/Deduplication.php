@@ -38,9 +38,7 @@ final class Deduplication implements MiddlewareInterface
 
     public function handle(Envelope $envelope, StackInterface $stack): Envelope
     {
-        /** @var ?DeduplicateStamp $stamp */
-        $stamp = $envelope->last(DeduplicateStamp::class);
-        $key = $stamp?->getKey();
+        $key = $envelope->last(DeduplicateStamp::class)?->getKey();
         $isDispatch = $key !== null && $envelope->last(ReceivedStamp::class) === null;
         if ($isDispatch && Channel::isOpen() && ($token = $this->token((string) $key)) !== null) {
             foreach (self::STORES as $store) {

@@ -88,7 +88,6 @@ final class OutboxTransport extends Transport implements QueueReceiverInterface
             return ($holdsLock ? $this->outboxWithIds : $this->outbox)->send($envelope);
         }
         // Symfony would copy message_id and user_id, so the message would be a duplicate or be refused.
-        /** @var ?AmqpStamp $stamp */
         $stamp = $envelope->last(AmqpStamp::class);
         $attributes = $stamp?->getAttributes() ?? [];
         $id = MessageId::forResend($message, (string) ($attributes['message_id'] ?? ''));
@@ -109,7 +108,6 @@ final class OutboxTransport extends Transport implements QueueReceiverInterface
         try {
             return $this->outbox->send($envelope);
         } catch (TransportException $error) {
-            /** @var ErrorDetailsStamp $last */
             $last = $envelope->last(ErrorDetailsStamp::class) ?? throw $error;
             $text = preg_match('/^.{0,1000}/su', $last->getExceptionMessage(), $found) ? $found[0] : '';
             $short = new ErrorDetailsStamp($last->getExceptionClass(), $last->getExceptionCode(), $text);

@@ -87,7 +87,7 @@ class Transport implements TransportInterface, MessageCountAwareInterface, Setup
 
     protected function obstacle(): ?string
     {
-        $obstacle = $this->findObstacle === null ? null : ($this->findObstacle)();
+        $obstacle = $this->findObstacle?->__invoke();
         if ($obstacle === null) {
             $this->findObstacle = null;
         }
