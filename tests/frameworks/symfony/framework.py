@@ -72,8 +72,8 @@ class Run(Stage):
             each.update({"handler": "exec", "commit": self.side, "outbox": True, "retry": {"delays": ["100ms"] * 3}})
             each["handler_timeout"] = "15m"
             each["options"]["long_running"] = True
-            if self.side == AT_END:
-                del each["interrupted"]
+            if self.side != AT_END:
+                each["interrupted"] = "retry"
             consumers[each["queue"]] = each
         self.configure({"consumers": consumers})
         self.ctl("migrate")

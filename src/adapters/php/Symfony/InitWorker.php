@@ -94,7 +94,7 @@ final class InitWorker
     }
 
     /**
-     * Symfony's worker needs no id, runs an interrupted message again, and rejects a failed one.
+     * Symfony's worker needs no id, and rejects a failed message.
      *
      * @param array<string, mixed> $arguments
      * @return array<string, mixed>
@@ -105,7 +105,6 @@ final class InitWorker
             'queue' => $queue,
             'on_missing_key' => 'process',
             'workers' => 1,
-            'interrupted' => 'retry',
         ];
         if (isset($arguments['x-dead-letter-exchange'])) {
             $key = $arguments['x-dead-letter-routing-key'] ?? null;
