@@ -47,12 +47,13 @@ def run(body, **facts):
 
 CODES = {"retry": 75, "reject": 65, "error": 1}
 state = {}
+if "lines" in sys.argv:
+    exec(os.environ.get("BEFORE_HELLO", ""))
+    say(inboxd="hello", protocol=2)
 db = psycopg2.connect("")
 if "lines" not in sys.argv:
     run(sys.stdin.read(), key=os.environ.get("INBOXD_KEY"), attempt=int(os.environ.get("INBOXD_ATTEMPT", "1")))
     sys.exit()
-exec(os.environ.get("BEFORE_HELLO", ""))
-say(inboxd="hello", protocol=2)
 assert sql(os.environ["INBOXD_PROBE"]) == [(1,)]
 db.commit()
 exec(os.environ.get("AT_START", ""))

@@ -59,15 +59,16 @@ class Description(test_programs.Case):
         self.configure(queue="new")
         self.assertIn("NOT_FOUND", self.check(78))
         self.check(declares=["new"])
-        self.site.environment["AT_START"] = (
-            f"import pika; pika.BlockingConnection(pika.URLParameters({self.site.uri!r})).channel().queue_declare('new')")
-        self.site.start().wait_until_ready()
+        self.site.environment["AT_START"] = ("import pika; time.sleep(5); pika.BlockingConnection("
+                                             f"pika.URLParameters({self.site.uri!r})).channel().queue_declare('new')")
+        self.assertNotIn("queue_gone", self.site.start().wait_until_ready().log())
 
     def test_init_prints_a_configuration_and_commands_that_work_with_any_name(self):
         self.site.sql('CREATE SCHEMA "a.\'b"; CREATE TABLE "a.\'b".u (id serial)')
         tables = ['"a.\'b".u', "later"]
         options = {"command": [*test_programs.PROGRAM, "lines", *ODD], "environment": {"N": "1"}}
-        self.describe(database=self.site.conninfo(), tables=tables, exchanges=["", *ODD], notes=["a\nb: c\u2028d " * 30],
+        self.describe(database=self.site.conninfo(), tables=tables, exchanges=["", *ODD],
+                      notes=["a\nb: c\u2028d " * 30],
                       consumers=[{"queue": queue, "options": options, "handler_timeout": "1h"} for queue in ODD])
         text = self.init().stdout
         config = yaml.safe_load(text)

@@ -224,6 +224,7 @@ static bool handle_event(struct connection *c, const struct mq_event *ev)
 		if (c->is_widened)
 			break;
 		c->consuming_since_ms = clock_ms();
+		c->has_seen_queue = true;
 		c->error[0] = '\0';
 		connection_log_consuming(c);
 		break;
@@ -433,7 +434,9 @@ static void ask_depth(struct connection *c, uint64_t now_ms)
 	struct err err;
 	/* While we do not consume, nothing else would tell us. */
 	bool is_gone = mq_depth(c->mq) == MQ_NO_QUEUE && c->state == CONNECTION_IDLE;
-	if (is_gone && !c->is_queue_gone)
+	/* A program may declare the queue at its start, so only one that was there can be gone. */
+	c->has_seen_queue |= mq_depth(c->mq) >= 0;
+	if (is_gone && !c->is_queue_gone && c->has_seen_queue)
 		log_event(L_ERROR, "queue_gone", LS("queue", c->config->queue),
 			LS("error", "it was deleted, it has expired, or its node is down"));
 	if (is_gone)

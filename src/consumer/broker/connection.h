@@ -54,6 +54,7 @@ struct connection {
 	uint64_t last_read_ms;       /* when all input had been read */
 	uint64_t depth_asked_ms;     /* when the broker was last asked for the depth of the queue */
 	bool has_no_depth;           /* the broker allows no second channel for that */
+	bool has_seen_queue;
 	bool is_queue_gone;          /* by its last answer */
 	bool has_input;              /* there may be something to read */
 };
