@@ -23,8 +23,6 @@ TRIES = 3
 # The page explains why inboxd fails these tests.
 EXCEPTIONS = [f"t/integration/{test}" for test in (
     "test_canvas.py::test_chain::test_chord_header_id_duplicated_on_rabbitmq_msg_duplication[redis-group-ids]",
-    "test_canvas.py::test_chord::test_mutable_errback_called_by_chord_from_chain[errback_old_style]",
-    "test_canvas.py::test_chord::test_mutable_errback_called_by_chord_from_chain_tail[errback_old_style]",
     "test_inspect.py::test_Inspect::test_scheduled")]
 
 
@@ -53,7 +51,7 @@ class Lane(Stage):
     def start_inboxd(self):
         self.declare("celery")
         self.configure({"consumers": {"celery": {
-            "queue": "celery", "key": ["first:header:inboxd-id|header:id", "header:retries"],
+            "queue": "celery", "key": ["first:header:inboxd-id|header:id", "header:retries", "body"],
             "not_before": "header:eta", "outbox": True, "commit": "real", "workers": 1, "unprotected": "allow",
             "handler": "exec", "handler_timeout": "5m",
             "options": {"command": [self.python, "-m", "inboxd.celery", "-A", "suite_app"],
