@@ -66,7 +66,8 @@ class Django(SqlAlchemy):
         self.stage.environment["DJANGO_SETTINGS_MODULE"] = "shop.settings"
 
 
-# The full form also repeats the comparisons of test_celery with Celery's own worker.
-class Features(test_celery.Case if os.environ.get("INBOXD_TEST_QUICK") == "1" else test_celery.Same):
-    def start(self, options=""):
-        super().start(options=options + "commit: real\n")
+# The full form also repeats the tests that Celery's own worker passes.
+if os.environ.get("INBOXD_TEST_QUICK") != "1":
+    class Features(test_celery.Same):
+        def start(self, options=""):
+            super().start(options=options + "commit: real\n")

@@ -104,6 +104,8 @@ class Programs(Case):
                 f'C <- rabbit_connection_tracking:list(<<"{self.stage.name}">>), P <- tuple_to_list(C), is_pid(P)]')
         daemon.wait_for(lambda: "Connection to broker lost" in daemon.log())
         self.app.call(ping)
+        self.assertIn("is refused", self.app.call(
+            "print(app.control.add_consumer('other', reply=True, limit=1, timeout=60))"))
         self.send("stuck")
         self.assertIn("exceeded its time_limit", self.failed()[0])
         self.assertEqual(daemon.programs(), programs)

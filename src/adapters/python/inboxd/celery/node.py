@@ -17,6 +17,7 @@ from kombu.utils.imports import symbol_by_name
 from . import queues
 from .program import Program
 
+REFUSED = {"add_consumer", "cancel_consumer", "pool_grow", "pool_shrink", "pool_restart", "autoscale", "shutdown"}
 SWEEP_EVERY = 1000
 CONTROL_QUEUE_EXPIRES_S = 60
 
@@ -24,10 +25,6 @@ CONTROL_QUEUE_EXPIRES_S = 60
 class IdleConsumer(kombu.Consumer):  # type: ignore[misc]
     def consume(self, no_ack: bool | None = None) -> None:
         """inboxd consumes the queue."""
-
-
-def _refuse_queue(*_: object, **__: object) -> None:
-    raise ValueError("inboxd consumes the queues: use inboxctl, or change inboxd.yaml")
 
 
 class Node:
@@ -46,7 +43,6 @@ class Node:
         if self.is_restart:  # Mingling takes a second, and the store has what it would find.
             options.update(without_mingle=True, task_events=self.program.saved["has_events"] or options["task_events"])
         consumer = self.consumer = self.consumer_class(*arguments, **options)
-        consumer.add_task_queue = consumer.cancel_task_queue = _refuse_queue
         signals.heartbeat_sent.connect(consumer.pool.show_state, weak=False)
         for step in consumer.steps:
             if step.name == "celery.worker.consumer.control.Control":
@@ -79,9 +75,11 @@ class Node:
         self.program.worker.ready_callback(consumer)
         consumer.pool.fork()
 
-    def on_command(self, *arguments: Any, **options: Any) -> Any:
+    def on_command(self, command: str, arguments: Any = None) -> Any:
+        if command in REFUSED:
+            raise ValueError(f"{command} is refused, because inboxd manages queues and processes: use inboxctl")
         self.consumer.pool.show_state()
-        reply = self.handle_command(*arguments, **options)
+        reply = self.handle_command(command, arguments)
         self.save_settings()
         return reply
 

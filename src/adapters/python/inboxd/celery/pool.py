@@ -171,14 +171,6 @@ class Pool(BasePool):  # type: ignore[misc]
         number = int(number or signal.SIGTERM)
         self.kill(self.shown, number, End("revoked", number))
 
-    def restart(self) -> None:
-        raise ValueError("run inboxctl restart instead")
-
-    def grow(self, n: int = 1) -> None:
-        raise ValueError("change the option workers of inboxd's consumer instead")
-
-    shrink = grow
-
     def on_stop(self) -> None:
         """Lets the running task finish."""
         if self.process is not None:

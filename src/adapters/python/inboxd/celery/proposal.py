@@ -112,7 +112,8 @@ def propose(worker: Any, program: dict[str, Any]) -> dict[str, Any]:
         line["database"] = conninfo(parameters)
     common = common_options(worker, notes)
     for name, queue in wanted.items():
-        consumer, arguments = {"queue": name, **common}, queue.queue_arguments or {}
+        consumer: dict[str, Any] = {"queue": name, **common}
+        arguments = queue.queue_arguments or {}
         if queue.max_priority or "x-max-priority" in arguments or worker.prefetch_multiplier == 1:
             consumer["prefetch"] = common["workers"] * (worker.prefetch_multiplier or 4)
         if "x-dead-letter-exchange" in arguments:

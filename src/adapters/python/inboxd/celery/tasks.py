@@ -36,6 +36,7 @@ class Tasks:
         if commit != "real":
             hooks.install()
         self.count = 0
+        self.delivery: Delivery
         self.error: BaseException | None = None
         self.traceback = ""
         # The adapter records what the application writes and sends after the running task has failed.
@@ -143,6 +144,7 @@ class Tasks:
             state.revoked.add(task_id)
         elif self.postpone(message, delivery, task):
             return
+        self.delivery = delivery
         try:
             self.receive(delivery)
         except (KeyError, TypeError, ValueError) as error:
@@ -177,6 +179,8 @@ class Tasks:
             timeout_callback(soft=True, timeout=soft)
             raise exceptions.SoftTimeLimitExceeded()
 
+        if args[3] is self.delivery.body:  # Celery would decode the body a second time.
+            args = *args[:3], self.delivery.payload, None, None
         self.count += 1
         self.program.board.start_task(args[0], timeout or self.worker.time_limit)
         accept_callback(os.getpid(), time.monotonic())
