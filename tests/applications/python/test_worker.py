@@ -23,6 +23,7 @@ class Moving(Case):
         stage.environment["UNUSED"] = "private"
         text = self.init("env", "URL_IN=DIRECT_URL", script, "--app=shop", "worker", "-c1", "-Ofair", "--purge").stdout
         self.assertNotIn("UNUSED", text)
+        self.assertIn("up to 2 tasks run at once", text)
         config = yaml.safe_load(text)
         self.assertEqual([(each["queue"], each["handler_timeout"]) for each in config["consumers"].values()],
                          [(stage.queue, "21m"), ("mail", "21m")])

@@ -11,6 +11,7 @@ from typing import Any
 import kombu
 from amqp.exceptions import AccessRefused, PreconditionFailed
 from celery import signals
+from celery.utils.log import get_logger
 from celery.worker import state
 from kombu.utils.imports import symbol_by_name
 
@@ -72,7 +73,8 @@ class Node:
             for _ in range(state.REVOKES_MAX if self.is_restart else 0):
                 consumer.connection.drain_events(timeout=0.02)
         self.save_settings()
-        self.program.worker.ready_callback(consumer)
+        signals.worker_ready.send(sender=consumer)
+        get_logger("celery.apps.worker").info("%s ready.", self.program.node)
         consumer.pool.fork()
 
     def on_command(self, command: str, arguments: Any = None) -> Any:

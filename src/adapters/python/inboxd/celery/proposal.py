@@ -111,6 +111,9 @@ def propose(worker: Any, program: dict[str, Any]) -> dict[str, Any]:
         program["command"] += ["--database", database.address(parameters)]
         line["database"] = conninfo(parameters)
     common = common_options(worker, notes)
+    if len(wanted) > 1:
+        notes.append(f"Each queue has its own `workers`, so up to {len(wanted) * common['workers']} tasks run at once. "
+                     "Each worker loads the application: lower `workers` for quiet queues.")
     for name, queue in wanted.items():
         consumer: dict[str, Any] = {"queue": name, **common}
         arguments = queue.queue_arguments or {}
