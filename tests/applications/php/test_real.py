@@ -38,3 +38,20 @@ class Symfony(RealCommits, unittest.TestCase):
         self.send("die")
         self.daemon.wait_for(lambda: self.stage.count("messaging.inbox") == 1)
         self.assertEqual(self.stage.count("messaging.outbox_delayed"), 1)
+
+    def test_a_forgotten_message_gets_its_retry_again(self):
+        self.start("commit: real\nworkers: 1\n")
+        body, headers = self.encode("again", "a")
+        for _ in range(2):
+            self.stage.publish(self.stage.queue, body, message_id="a", headers=headers)
+            self.assertEqual(self.take_rows(2), ["again", "again"])
+            self.stage.ctl("message", "forget", "app", "a", "--yes")
+
+    def test_another_class_in_a_later_attempt_has_another_id(self):
+        self.start("commit: real\nworkers: 1\n")
+        self.send("pay")
+        self.settle()
+        self.stage.ctl("parked", "retry", self.stage.value("SELECT id::text FROM messaging.parked_view"))
+        self.settle()
+        declined, paid = self.take_sent()
+        self.assertNotEqual(declined, paid)

@@ -79,6 +79,12 @@ class Run(Stage):
         self.ctl("migrate")
         self.start()
 
+    def try_out(self, steps):
+        path, body = self.directory / "trial.json", json.dumps({"scenario": "trial", "steps": steps})
+        path.write_text(json.dumps({"headers": {"type": "App\\Topic"}, "body": body}))
+        self.ctl("try", "orders", path)
+        self.notes.unlink()
+
     def described(self):
         for command in WORKERS:
             yield from json.loads(self.run(self.php, f"{ADAPTER}/Symfony/init.php", *command).stdout)["consumers"]
@@ -140,8 +146,8 @@ class Subject(Framework):
     differences = {
         (REAL, "follow-up before a rollback"):
             Difference("is rolled back with that transaction", lambda seen: len(seen["spy_out"]) == 1),
-        (REAL, "DeduplicateStamp and a rollback"):
-            Difference("is rolled back with that transaction", lambda seen: len(seen["spy_out"]) == 1),
+        (AT_END, "DeduplicateStamp and the rollback of another message"):
+            Difference("The locks of a parked message stay", lambda seen: "spy_out" not in seen),
         **{(side, "retry without delay"): Difference("only to its own queue", is_retried_alone)
            for side in (REAL, AT_END)},
         (AT_END, "listener that throws"): Difference("The attempt leaves nothing", lambda seen: seen["rows"] == [1]),
@@ -155,6 +161,8 @@ class Subject(Framework):
         with Run(version, side) as run:
             if side != OWN:
                 run.start_inboxd()
+                if "DeduplicateStamp after a trial" in seen:
+                    run.try_out(SCENARIOS["DeduplicateStamp after a trial"].steps)
             # A kill would also interrupt the messages that wait in a batch handler.
             for may_die in sorted({SCENARIOS[name].may_die for name in seen}):
                 run.play(name for name in seen if SCENARIOS[name].may_die == may_die)

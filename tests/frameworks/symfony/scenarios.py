@@ -98,9 +98,14 @@ SCENARIOS = {
     "DeduplicateStamp and a retry": Scenario(1, [send("Fanout", unique("b"), once(FAIL), WRITE)], "7.4"),
     "DeduplicateStamp and a rollback":
         Scenario(1, [send("Fanout", transaction(WRITE, unique("c"), once(FAIL)))], "7.4"),
+    "DeduplicateStamp and a repeated transaction":
+        Scenario(1, [send("Fanout", ["begin"], WRITE, unique("g"), ["rollBack"], WRITE, unique("g"))], "7.4"),
+    "DeduplicateStamp and the rollback of another message":
+        Scenario(0, [send("Fanout", transaction(WRITE, unique("h"), GIVE_UP)), send("Fanout", unique("h"))], "7.4"),
     "DeduplicateStamp and a kill": Scenario(1, [send("Direct", unique("d"), once(KILL), WRITE)], "7.4", True),
     "DeduplicateStamp and a kill in a transaction":
         Scenario(1, [send("Fanout", transaction(WRITE, unique("e"), once(KILL)))], "7.4", True),
+    "DeduplicateStamp after a trial": Scenario(1, [send("Fanout", WRITE, unique="i")], "7.4"),
     "DeduplicateStamp is released":
         Scenario(1, [send("Fanout", send("Topic", send("Topic", unique("f"), WRITE), unique="f"))], "7.4"),
 }

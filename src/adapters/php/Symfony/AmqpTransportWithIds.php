@@ -18,7 +18,7 @@ use Symfony\Component\Messenger\Envelope;
  */
 final class AmqpTransportWithIds extends AmqpTransport
 {
-    public function send(Envelope $envelope): Envelope
+    public function send(Envelope $envelope, ?string $newId = null): Envelope
     {
         $stamp = $envelope->last(AmqpStamp::class);
         $id = $stamp?->getAttributes()['message_id']
@@ -26,7 +26,7 @@ final class AmqpTransportWithIds extends AmqpTransport
         if ((string) $id !== '') {
             return parent::send($envelope);
         }
-        $withId = AmqpStamp::createWithAttributes(['message_id' => bin2hex(random_bytes(16))], $stamp);
+        $withId = AmqpStamp::createWithAttributes(['message_id' => $newId ?? bin2hex(random_bytes(16))], $stamp);
         // If the caller sends the returned envelope again, that is a new message.
         return parent::send($envelope->with($withId))
             ->withoutAll(AmqpStamp::class)

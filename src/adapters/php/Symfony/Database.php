@@ -34,17 +34,6 @@ final class Database
         return $connection instanceof \PDO ? $connection->query($query)->fetchColumn() : $connection->fetchOne($query);
     }
 
-    /** Returns whether any connection of the application has an open transaction. */
-    public function isInTransaction(): bool
-    {
-        foreach ($this->registry()?->getConnections() ?? [$this->connection()] as $connection) {
-            if ($connection instanceof \PDO ? $connection->inTransaction() : $connection->isTransactionActive()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /** Returns the connection string for libpq. PDO reveals no password. */
     public function conninfo(): string
     {

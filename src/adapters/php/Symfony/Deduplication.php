@@ -15,8 +15,8 @@ use Symfony\Component\Messenger\Stamp\DeduplicateStamp;
 use Symfony\Component\Messenger\Stamp\ReceivedStamp;
 
 /**
- * Wraps DeduplicateMiddleware. A rollback undoes a dispatch but not its lock, which would then suppress the dispatch
- * of the next attempt. So each attempt uses the same token, and owns the lock of the earlier one.
+ * Wraps DeduplicateMiddleware. Under `commit: at_end` a failure undoes a dispatch but not its lock, which would then
+ * suppress the dispatch of the next attempt. So each attempt uses the same token, and owns the lock of the earlier one.
  *
  * @internal
  */
@@ -32,12 +32,15 @@ final class Deduplication implements MiddlewareInterface
     /** @var array<string, int> Counts the dispatches of the running attempt by their resources. */
     private array $dispatches = [];
 
-    public function __construct(private readonly MiddlewareInterface $inner, private readonly Database $database)
+    public function __construct(private readonly MiddlewareInterface $inner)
     {
     }
 
     public function handle(Envelope $envelope, StackInterface $stack): Envelope
     {
+        if (Channel::isOpen() && Channel::open()->isDryRun()) {
+            return $stack->next()->handle($envelope, $stack); // A lock would suppress a dispatch outside the trial.
+        }
         $key = $envelope->last(DeduplicateStamp::class)?->getKey();
         $isDispatch = $key !== null && $envelope->last(ReceivedStamp::class) === null;
         if ($isDispatch && Channel::isOpen() && ($token = $this->token((string) $key)) !== null) {
@@ -55,15 +58,14 @@ final class Deduplication implements MiddlewareInterface
     {
         $channel = Channel::open();
         $message = $channel->message();
-        if ($message === null || ($message->hasRealCommits && !$this->database->isInTransaction())) {
+        if ($message === null || $message->hasRealCommits) {
             return null;
         }
         if ($message !== $this->message) {
             [$this->message, $this->dispatches] = [$message, []];
         }
         $number = $this->dispatches[$resource] = ($this->dispatches[$resource] ?? 0) + 1;
-        // Under `commit: real` the attempt after a rollback may be a retry of Symfony, which has another key.
-        $owner = ($message->hasRealCommits ? null : $message->idempotencyKey) ?? MessageId::original($message);
+        $owner = $message->idempotencyKey ?? MessageId::original($message);
         return md5("{$channel->consumer['name']} $owner $number");
     }
 }

@@ -7,9 +7,11 @@ declare(strict_types=1);
 namespace Inboxd\Symfony;
 
 use Inboxd\Message;
+use Symfony\Component\Messenger\Bridge\Amqp\Transport\AmqpStamp;
+use Symfony\Component\Messenger\Envelope;
 
 /**
- * Adds a suffix to the id of a received message that is sent again, and hides that suffix from the application.
+ * Makes message ids. A received message that is sent again gets a suffix, which the application does not see.
  *
  * inboxd recognizes a resend only at the consumer that sent it. The suffix also covers a failure transport that
  * several subscribers share, and a daemon of 0.2.0 on the same queue.
@@ -18,8 +20,9 @@ use Inboxd\Message;
  */
 final class MessageId
 {
-    /** @var ?\WeakMap<Message, int> */
-    private static ?\WeakMap $resends = null;
+    private static ?Message $cause = null;
+    /** @var array<string, int> */
+    private static array $counts = [];
 
     /** Returns what a message and all its retries have in common. A hash of the body replaces a missing id. */
     public static function original(Message $message): string
@@ -28,13 +31,24 @@ final class MessageId
         return is_string($id) && $id !== '' ? (string) preg_replace('/~[0-9a-f]{16}\z/', '', $id) : md5($message->body);
     }
 
-    /** Under `commit: real` each attempt gets the same ids. $chosen is the application's id, or empty. */
+    /** The suffix is random, so a message that an operator repeats gets new retries. $chosen may be empty. */
     public static function forResend(Message $message, string $chosen): string
     {
-        self::$resends ??= new \WeakMap();
-        $number = self::$resends[$message] = (self::$resends[$message] ?? 0) + 1;
-        $seed = ($message->hasRealCommits ? $message->idempotencyKey : null) ?? random_bytes(16);
         $id = $chosen !== '' ? $chosen : self::original($message);
-        return (strlen($id) > 200 ? md5($id) : $id) . '~' . substr(hash('sha256', "$seed $number"), 0, 16);
+        return (strlen($id) > 200 ? md5($id) : $id) . '~' . bin2hex(random_bytes(8));
+    }
+
+    /**
+     * The outbox numbers all messages of an attempt. Under `commit: real`, Paid would then get the id that Declined
+     * had in the attempt before. So each kind of message is numbered by itself.
+     */
+    public static function forDispatch(Message $cause, string $transport, Envelope $envelope): ?string
+    {
+        if ($cause !== self::$cause) {
+            [self::$cause, self::$counts] = [$cause, []];
+        }
+        $kind = $envelope->getMessage()::class . " $transport " . $envelope->last(AmqpStamp::class)?->getRoutingKey();
+        $number = self::$counts[$kind] = (self::$counts[$kind] ?? 0) + 1;
+        return $cause->idempotencyKey === null ? null : md5("$cause->idempotencyKey $kind $number");
     }
 }

@@ -79,12 +79,16 @@ final class OutboxTransport extends Transport implements QueueReceiverInterface
     {
         $channel = Channel::open();
         $message = $channel->message();
-        if ($channel->hasRealCommits() && ($message === null || $this->obstacle() !== null)) {
+        $isNew = $envelope->last(AmqpReceivedStamp::class) === null;
+        // If such a message were rolled back or dropped as a duplicate, its lock would suppress later dispatches.
+        $holdsLock = $isNew && $envelope->last(DeduplicateStamp::class) !== null;
+        if ($channel->hasRealCommits() && ($message === null || $holdsLock || $this->obstacle() !== null)) {
             return $this->own->send($envelope);
         }
-        if ($message === null || $envelope->last(AmqpReceivedStamp::class) === null) {
-            // If a message that holds a lock were dropped as a duplicate, nothing would release the lock.
-            $holdsLock = $envelope->last(DeduplicateStamp::class) !== null;
+        if ($isNew && $message?->hasRealCommits) {
+            return $this->outboxWithIds->send($envelope, MessageId::forDispatch($message, $this->name, $envelope));
+        }
+        if ($isNew || $message === null) {
             return ($holdsLock ? $this->outboxWithIds : $this->outbox)->send($envelope);
         }
         // Symfony would copy message_id and user_id, so the message would be a duplicate or be refused.

@@ -59,7 +59,7 @@ final class ServicesPass implements CompilerPassInterface
         if ($container->has(self::DEDUPLICATION)) {
             $container->register('inboxd.deduplication', Deduplication::class)
                 ->setDecoratedService(self::DEDUPLICATION)
-                ->setArguments([new Reference('inboxd.deduplication.inner'), new Reference('inboxd.database')]);
+                ->setArguments([new Reference('inboxd.deduplication.inner')]);
         }
     }
 

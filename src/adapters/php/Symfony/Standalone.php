@@ -50,7 +50,7 @@ final class Standalone
     /** Returns the middleware to use in place of a DeduplicateMiddleware. */
     public function deduplication(MiddlewareInterface $own): MiddlewareInterface
     {
-        return new Deduplication($own, $this->transports->database);
+        return new Deduplication($own);
     }
 
     /** Calls $work, which runs a worker that has this dispatcher. Returns the exit code. */

@@ -70,6 +70,11 @@ final class Handler implements ResetInterface
         $this->doctrine->getConnection()->beginTransaction();
     }
 
+    private function rollBack(): void
+    {
+        $this->doctrine->getConnection()->rollBack();
+    }
+
     private function close(): void
     {
         $this->doctrine->getConnection()->close();

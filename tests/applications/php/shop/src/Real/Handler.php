@@ -36,6 +36,7 @@ final class Handler
         );
         match ($step->name) {
             'memory', 'foreign' => $this->send($step->name, "<$step->name>"),
+            'pay' => $this->pay(),
             'die' => $steps->again(),
             default => $steps->{$step->name}(),
         };
@@ -55,6 +56,15 @@ final class Handler
             $this->doctrine->getConnection()->executeStatement('DELETE FROM orders');
             exit(1);
         }
+    }
+
+    private function pay(): void
+    {
+        if (@mkdir(getenv('SCRATCH') . '/declined')) {
+            $this->transports->get('next')->send(new Envelope(new \ArrayObject(['name' => '<order>'])));
+            throw new UnrecoverableMessageHandlingException('declined');
+        }
+        $this->send('next', '<order>');
     }
 
     private function send(string $transport, string $word): void
