@@ -34,6 +34,7 @@ class Move(Case):
         self.assertEqual(config["consumers"]["second"]["options"]["environment"].keys() &
                          {"A", "DIRECT_URL", "UNRELATED", "PATH"}, {"A", "DIRECT_URL"})
         self.assertEqual(config["consumers"]["first"]["unprotected"], "allow")
+        self.assertEqual(config["consumers"]["first"]["fingerprint"], ["json:/pattern", "json:/data"])
         self.assertEqual(stage.count("mails"), 0)
         self.assertNotIn("first", self.queues())
 
@@ -56,8 +57,33 @@ class Move(Case):
             stage.publish("second", {"pattern": "visit", "data": "no id"})
             stage.publish("second", {"pattern": "visit", "data": number}, message_id="not unique")
         stage.settle(daemon, "first", "second")
-        self.assertEqual(self.column("SELECT id FROM orders"), ["1", "2", "no id", "no id", "page"])
-        self.assertEqual(stage.parked(), [])
+        self.assertEqual(self.column("SELECT id FROM orders"), ["1", "no id", "no id", "page"])
+        self.assertEqual(stage.sql("SELECT key, state FROM messaging.parked_view"), [("not unique", "mismatch")])
+
+    def test_messages_without_a_pattern_are_compared_in_full_and_interruptions_are_not_repeated(self):
+        options = yaml.safe_load(self.init("node", self.main, "foreign").stdout)["consumers"]["second"]
+        self.assertEqual(options.keys() & {"key", "fingerprint", "interrupted"}, set())
+
+    def test_the_queue_of_a_client_is_lost_as_by_a_restart_of_the_broker(self):
+        stage = self.stage
+        config = yaml.safe_load(self.init("node", self.main).stdout)
+        stage.configure(config | {"consumers": {"first": config["consumers"]["first"] | {"workers": 1}}})
+        stage.ctl("migrate")
+        daemon = stage.start().wait_until_ready()
+
+        def report(text):
+            stage.publish("first", {"pattern": "report", "data": text})
+            stage.settle(daemon, "first")
+        report("before")
+        daemon.wait_for(lambda: stage.take("reports"))
+        stage.channel.queue_delete("reports")
+        report("after")
+        daemon.wait_for(lambda: stage.count("messaging.outbox WHERE attempts = 0") == 0)
+        self.assertEqual(stage.count("messaging.outbox"), 1)
+        harness.console(f"""[rabbit_networking:close_connection(P, "test") || P <- rabbit_networking:connections(),
+            [{{_, <<"{stage.name}">>}}, {{_, C}}] <- [catch rabbit_reader:info(P, [vhost, client_properties])],
+            {{_, _, <<"amqplib">>}} <- C]""".replace("\n", ""))
+        daemon.wait_for(lambda: report("later") or "reports" in self.queues(), every_s=1)
 
     def test_the_check_finds_a_forgotten_queue_and_missing_rights_and_declares_nothing(self):
         stage = self.stage

@@ -25,3 +25,10 @@ class Nest(RealCommits, unittest.TestCase):
     def check_all(self):
         super().check_all()
         self.check_a_handler_may_ask_and_may_emit_to_another_broker()
+
+    def test_another_pattern_in_a_later_attempt_has_another_id(self):
+        self.start("commit: real\nworkers: 1\nretry: {delays: [100ms]}\n")
+        self.send("pay")
+        self.settle()
+        declined, paid = self.take_sent()
+        self.assertNotEqual(declined, paid)

@@ -6,16 +6,25 @@ const { declarationsOf, declare, haveSameBroker, recordTopology } = require('./b
 const { before } = require('./nest.js');
 const { describe, log, shared } = require('./process.js');
 const { context, currentMessage } = require('./serve.js');
+const { noteWaitingSend } = require('./transactions.js');
 
 const DECLARE_AGAIN_MS = 60000;
 
 /**
+ * @typedef {object} State
+ * @property {unknown} connection is that of the microservice at the time of the declaration
+ * @property {boolean} isForeign
+ * @property {import('./broker.js').Call[]} [declared]
+ * @property {Promise<unknown>} [ready]
+ */
+
+/**
  * @param {any} client
- * @returns {Promise<boolean>} whether all that the client declares under Nest is there
+ * @returns {Promise<State['declared']>} what the client declares under Nest, if all of it is there
  */
 async function declareFor(client) {
   const calls = await declarationsOf(client);
-  if (calls.length === 0) return true;
+  if (calls.length === 0) return calls;
   const manager = await client.createClient();
   const failure = await declare(manager, calls);
   manager.close().catch(() => {});
@@ -23,7 +32,7 @@ async function declareFor(client) {
     log(failure);
     shared.warning = 'the queue or exchange of a client was not declared: see the log';
   }
-  return !failure;
+  return failure ? undefined : calls;
 }
 
 /**
@@ -32,26 +41,26 @@ async function declareFor(client) {
  */
 function redirectClients({ prototype }, isDryRun) {
   const { connect, dispatchEvent, publish } = prototype;
-  /** @type {WeakMap<object, {isForeign: boolean, isDeclared?: boolean, ready?: Promise<unknown>}>} */
+  /** @type {WeakMap<object, State>} */
   const states = new WeakMap();
 
   /**
-   * Declares at the first use of a client, as Nest does.
+   * Declares at the first use of a client and after a reconnect, as Nest does.
    * @param {any} client
    * @param {import('./message.js').Message} message
    */
   function prepare(client, message) {
+    const { options, server: { connection } } = message.delivery.service.server;
     const known = states.get(client);
-    if (known) return known;
-    const { options } = message.delivery.service.server;
-    /** @type {NonNullable<ReturnType<typeof states.get>>} */
-    const state = { isForeign: options.urls !== undefined && !haveSameBroker(client.options, options) };
+    if (known && (!connection || known.connection === connection)) return known;
+    /** @type {State} */
+    const state = { connection, isForeign: options.urls !== undefined && !haveSameBroker(client.options, options) };
     states.set(client, state);
     if (isDryRun || state.isForeign) return state;
-    state.ready = message.waitFor(context.run(undefined, async () => {
-      state.isDeclared = await declareFor(client);
-      if (!state.isDeclared) setTimeout(() => states.delete(client), DECLARE_AGAIN_MS).unref();
-    }));
+    state.ready = message.waitFor(noteWaitingSend(context.run(undefined, async () => {
+      state.declared = await declareFor(client);
+      if (!state.declared) setTimeout(() => states.delete(client), DECLARE_AGAIN_MS).unref();
+    })));
     return state;
   }
 
@@ -72,7 +81,7 @@ function redirectClients({ prototype }, isDryRun) {
     return message ? prepare(this, message).ready : connect.call(this);
   };
 
-  prototype.dispatchEvent = async function (/** @type {unknown} */ packet) {
+  prototype.dispatchEvent = async function (/** @type {{pattern: unknown}} */ packet) {
     if (shared.nest) return dispatchEvent.call(this, packet); // The reason is explained in nest.js.
     const message = currentMessage();
     if (!message) {
@@ -81,16 +90,21 @@ function redirectClients({ prototype }, isDryRun) {
       }
       return isDryRun ? undefined : sendDirectly(this, () => dispatchEvent.call(this, packet));
     }
-    const { isForeign, isDeclared } = prepare(this, message);
+    const { isForeign, declared } = prepare(this, message);
     if (isForeign) {
       if (message.hasRealCommits) return message.waitFor(sendDirectly(this, () => dispatchEvent.call(this, packet)));
       throw message.refuse('client.emit to another broker or virtual host cannot go through the outbox: give the ' +
         'client the urls of the microservice, or set "commit: real"');
     }
-    // Nest would not send at all if its declaration fails, so such an event waits in the outbox for its queue.
+    // Nest sends only when its declarations are in place, so such an event waits in the outbox for its queue.
+    const needsQueue = !declared || declared.some(([method]) => method === 'assertQueue');
     /** @type {import('./channel.js').Channel['publish']} */
     const send = (exchange, routingKey, content, options, confirm) => message.delivery.channel.publish(
-      exchange, routingKey, content, isDeclared ? options : { ...options, mandatory: true }, confirm);
+      exchange, routingKey, content, {
+        ...options,
+        mandatory: needsQueue || options?.mandatory,
+        messageId: options?.messageId ?? message.delivery.idFor(exchange, routingKey, packet.pattern),
+      }, confirm);
     const channel = { publish: send, sendToQueue: send.bind(null, '') };
     try {
       return await dispatchEvent.call(Object.create(this, { channel: { value: channel } }), packet);

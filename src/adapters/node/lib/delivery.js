@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 // Records what Nest and its handlers do with one message, and derives the outcome.
 'use strict';
+const { createHash } = require('node:crypto');
 const { Channel } = require('./channel.js');
 const { countedHeaders, deadLetter } = require('./dead_letter.js');
 const { Reject, Retry, outcomeOf } = require('./message.js');
@@ -35,6 +36,8 @@ class Delivery {
   /** @type {Promise<unknown> | undefined} */
   #lastCall;
   #mayKeepId;
+  /** @type {Map<string, number>} */
+  #eventCounts = new Map();
 
   /**
    * @param {import('./message.js').Message} message
@@ -87,6 +90,20 @@ class Delivery {
     const result = (this.#lastCall = Promise.resolve(this.#lastCall).then(call, call));
     this.message.waitFor(result.finally(() => this.#lastCall === result && (this.#lastCall = undefined)));
     return result;
+  }
+
+  /**
+   * The outbox numbers all events of an attempt.  Under `commit: real`, "paid" would then get the id that "declined"
+   * had in the attempt before.  So each kind of event is numbered by itself.
+   * @param {unknown[]} kind
+   */
+  idFor(...kind) {
+    const { hasRealCommits, idempotencyKey } = this.message;
+    if (!hasRealCommits || !idempotencyKey) return undefined;
+    const name = JSON.stringify(kind);
+    const number = (this.#eventCounts.get(name) ?? 0) + 1;
+    this.#eventCounts.set(name, number);
+    return createHash('sha256').update(`${idempotencyKey} ${name} ${number}`).digest('hex').slice(0, 32);
   }
 
   /**

@@ -4,6 +4,7 @@
 const { readProperties, readValue, writeProperties } = require('./amqp.js');
 const { shared, writeLine } = require('./process.js');
 const { finishStatements } = require('./statements.js');
+const { flushSafely } = require('./transactions.js');
 
 const DEFAULT_TIMEOUT_MS = 30000;
 // A symbol replaces `instanceof`, because the exception may come from another copy of this package.
@@ -114,7 +115,15 @@ class Message {
       properties.content_type ??= 'application/json';
       this.outbox.push({ ...head, body: JSON.stringify(body) });
     }
-    if (this.hasRealCommits) writeLine(JSON.stringify({ inboxd: 'publish', publish: this.outbox.splice(0) }));
+    // A reply must survive a rollback.  So must a copy of this message, which is its retry or its dead letter.
+    const isCopy = body instanceof Uint8Array && this.body.equals(body);
+    if (this.hasRealCommits) flushSafely(this, !isCopy && !options.answer);
+  }
+
+  /** Under `commit: real`, sends what has been published so far. */
+  flush() {
+    if (!this.hasRealCommits || this.outbox.length === 0) return;
+    writeLine(JSON.stringify({ inboxd: 'publish', publish: this.outbox.splice(0) }));
   }
 
   /** @param {() => unknown} hook */

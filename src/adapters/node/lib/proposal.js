@@ -5,7 +5,7 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { GOLEVELUP } = require('./bootstrap.js');
 const { queueRules } = require('./dead_letter.js');
-const { versionWarnings } = require('./nest.js');
+const { load, versionWarnings } = require('./nest.js');
 const { findPackage } = require('./process.js');
 
 const MOST_WORKERS = 4;
@@ -14,17 +14,27 @@ const READ_BY_NODE = ['NODE_ENV', 'NODE_EXTRA_CA_CERTS', 'NODE_OPTIONS', 'NODE_P
 /** Matches the variables that belong to the user's shell, or that inboxd sets. */
 const NOT_COPIED = /^(_|HOME|HOSTNAME|LANG|LOGNAME|MAIL|PATH|PWD|SHELL|TERM|TMPDIR|USER|PG[A-Z]+|INBOXD_\w+)$/;
 
+/**
+ * Tells whether handlers get only bodies with a pattern and data.  Other bodies would all have the same fingerprint.
+ * @param {any} server
+ */
+function hasOnlyPackets(server) {
+  const { prototype } = load('@nestjs/microservices').ServerRMQ;
+  return !server.options.deserializer && server.handleMessage === prototype.handleMessage &&
+    ![...server.getHandlers().keys()].some(pattern => String(pattern) === 'undefined');
+}
+
 /** @param {any} server */
 function consumerFor(server) {
   const { deliveryLimit } = queueRules(server);
   const hasLimit = Number.isFinite(deliveryLimit);
   return {
     queue: server.queue,
-    // Nest sends no id, and equal bodies may be separate events.  An application's own ids need not be unique.
-    key: ['message_id', 'body'],
+    // The body of a request also has an id, which is new for each call.
+    fingerprint: hasOnlyPackets(server) ? ['json:/pattern', 'json:/data'] : undefined,
+    // Nest sends no message id, and equal bodies may be separate events.
     on_missing_key: 'process',
     workers: Math.min((!server.noAck && server.options.prefetchCount) || MOST_WORKERS, MOST_WORKERS),
-    interrupted: server.noAck ? undefined : 'retry',
     delivery_limit: hasLimit ? Math.max(deliveryLimit, 1) : undefined,
     retry: hasLimit ? { immediate: Math.min(deliveryLimit, MOST_IMMEDIATE_RETRIES) } : undefined,
   };
@@ -64,7 +74,8 @@ function notesFor(bootstrap, servers, publisher) {
   const foreign = [...bootstrap.servers.keys()].filter(({ queue }) => !servers.some(each => each.queue === queue));
   return [
     ...versionWarnings(),
-    "Nest's client sends no message id, and a message without one is not deduplicated. Give each publisher " +
+    "Nest's client sends no message id. A message without one is not deduplicated, and runs again after a crash, " +
+      'even if it has committed. Give each publisher ' +
       '"serializer: messageIds()" from inboxd/nestjs, then remove on_missing_key. What handlers emit has an id.',
     bootstrap.skipped.size !== 0 && `inboxd does not serve ${[...bootstrap.skipped].join(', ')}. Replace the usual ` +
       `command with this one, which leaves the queues to inboxd and adds message ids: ${publisher}`,

@@ -53,7 +53,6 @@ function answerFailure(error, message) {
  * @returns {Promise<string>} the answer
  */
 async function run(message, work, hasResult) {
-  message.outbox = [];
   message.warning = undefined;
   message.isRunning = shared.isHandling = true;
   try {
@@ -68,11 +67,12 @@ async function run(message, work, hasResult) {
     const warning = message.warning ?? shared.warning;
     if (warning === shared.warning) shared.warning = undefined;
     return JSON.stringify({
-      outcome: 'done', result: hasResult ? result : undefined, publish: message.outbox, warning,
+      outcome: 'done', result: hasResult ? result : undefined, publish: message.outbox.splice(0), warning,
       after_commit: message.hooks.length !== 0,
     });
   } catch (error) {
     message.hooks = [];
+    message.flush();
     return JSON.stringify(answerFailure(message.refusal ?? error, message));
   }
 }

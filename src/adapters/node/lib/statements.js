@@ -3,6 +3,7 @@
 'use strict';
 const { setImmediate: nextTurn, setTimeout: sleep } = require('node:timers/promises');
 const { findPackage, shared } = require('./process.js');
+const { noteStatement, watchTransactions } = require('./transactions.js');
 
 /** @type {Set<{readyForQuery?: boolean}>} */
 const clients = new Set();
@@ -28,7 +29,9 @@ function watchStatements() {
       if (this instanceof Client && !clients.has(this) && !this._ending && !this._ended) {
         clients.add(this);
         this.once('end', () => clients.delete(this));
+        watchTransactions(this);
       }
+      if (name === 'query' && clients.has(this)) noteStatement(this);
       const result = original.apply(this, args);
       warnIfLate(result);
       return result;

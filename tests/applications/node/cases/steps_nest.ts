@@ -24,6 +24,11 @@ class Steps {
   step(@Payload() name: string, @Ctx() context: RmqContext) {
     if (name === 'ask') return self.send('echo', '<reply>').pipe(concatMap(word => next.emit('next', word)));
     if (name === 'foreign') return foreign.emit('next', '<foreign>');
+    if (name === 'pay') {
+      const isFirst = !context.getMessage().fields.redelivered;
+      if (isFirst) context.getChannelRef().nack(context.getMessage());
+      return next.emit(isFirst ? 'declined' : 'paid', '<order>');
+    }
     return steps(word => lastValueFrom(next.emit('next', word)),
       () => context.getChannelRef().nack(context.getMessage()))[name]();
   }

@@ -15,6 +15,15 @@ const intercept = operator => ({ use: [UseInterceptors({ intercept: (_, next) =>
 const content = (t, word) => Buffer.from(JSON.stringify({ data: { name: t.name, word } }));
 const self = client({ queue: 'auto' });
 
+async function rolledBack(t, work) {
+  const db = await pool.connect();
+  await db.query('BEGIN');
+  await t.write('undone', db);
+  await work();
+  await db.query('ROLLBACK');
+  db.release();
+}
+
 // ---- events
 
 event('plain', t => t.write('a').then(() => t.emit('a')));
@@ -54,14 +63,20 @@ event('emit after the end', t => { setTimeout(() => t.emit('a'), 50); });
 event('publish after the end', t => {
   sleep(50).then(() => t.channel.sendToQueue('out', content(t, 'a'))).catch(() => t.call('refused'));
 });
-event('emit in a rollback', async t => {
+event('emit in a rollback', t => rolledBack(t, () => t.emit('a')).then(() => t.write('b')));
+event('emit beside a rollback', async t => {
   const db = await pool.connect();
-  await db.query('BEGIN');
-  await t.write('a', db);
-  await t.emit('a');
-  await db.query('ROLLBACK');
+  await db.query('BEGIN; SELECT 1');
+  await rolledBack(t, () => t.emit('a'));
+  await db.query('COMMIT');
   db.release();
-  await t.write('b');
+});
+event('emit beside the rollback of a job', t => new Promise(begun => {
+  jobs.push(() => rolledBack(t, () => new Promise(begun)));
+}).then(end => t.emit('a').then(end)));
+event('emit before a rollback', t => {
+  const sent = t.emit('a', client({ queue: 'out' }));
+  return rolledBack(t, () => sent);
 });
 event('callback of pg', t => new Promise(resolve => pool.query('SELECT 1', () => resolve(t.emit('a')))));
 const thread = new Worker('const { parentPort: p } = require("worker_threads"); p.on("message", m => p.postMessage(m))',
@@ -128,6 +143,10 @@ event('republishes', t => {
   t.channel.sendToQueue('manual', t.message.content, t.message.properties);
   return t.ack();
 });
+event('republishes before a rollback', secondTime(t => rolledBack(t, () => {
+  t.channel.sendToQueue('manual', t.message.content, { headers: { tried: 1 } });
+  t.ack();
+})));
 event('dead letter', t => t.write('a').then(() => t.channel.nack(t.message, false, false)));
 event('dead letter by a filter', fail, filter(context => {
   context.getChannelRef().reject(context.getMessage(), false);
