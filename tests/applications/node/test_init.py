@@ -51,7 +51,8 @@ class Move(Case):
         stage.configure(config)
         stage.ctl("migrate")
         del stage.environment["DIRECT_URL"]
-        daemon = stage.start().wait_until_ready()
+        daemon = stage.start()
+        daemon.wait_for(lambda: "second" in self.queues(), "the queues", every_s=0.3)
         for number in "12":
             stage.publish("first", body, message_id=properties.message_id)
             stage.publish("second", {"pattern": "visit", "data": "no id"})
@@ -69,7 +70,8 @@ class Move(Case):
         config = yaml.safe_load(self.init("node", self.main).stdout)
         stage.configure(config | {"consumers": {"first": config["consumers"]["first"] | {"workers": 1}}})
         stage.ctl("migrate")
-        daemon = stage.start().wait_until_ready()
+        daemon = stage.start()
+        daemon.wait_for(lambda: "second" in self.queues(), "the queues", every_s=0.3)
 
         def report(text):
             stage.publish("first", {"pattern": "report", "data": text})
