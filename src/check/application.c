@@ -19,15 +19,40 @@ static void note_error(struct findings *f)
 	f->needs_person = f->is_lasting = true;
 }
 
-bool application_declares(struct bytes description, const char *queue)
+static bool contains(struct json list, const char *name)
 {
-	const struct json queues = member(description, "/declares");
-	for (struct json_each e = json_each_of(&queues); json_each_next(&e);) {
-		AUTO(free) char *name = json_new_text(&e.value);
-		if (strcmp(name, queue) == 0)
+	for (struct json_each e = json_each_of(&list); json_each_next(&e);) {
+		AUTO(free) char *text = json_new_text(&e.value);
+		if (strcmp(text, name) == 0)
 			return true;
 	}
 	return false;
+}
+
+bool application_declares(struct bytes description, const char *queue)
+{
+	return contains(member(description, "/declares"), queue);
+}
+
+void application_check_routes(struct findings *f, struct bytes description,
+	const struct config_consumer *c, const struct handlers *handlers, const struct host *host)
+{
+	const struct json sources = member(description, "/routes");
+	for (struct json_each e = json_each_of(&sources);
+		config_has_routes(c) && e.is_object && json_each_next(&e);) {
+		AUTO(free) char *source = json_new_text(&(struct json){JSON_STRING, e.name});
+		for (size_t i = 0; strcmp(source, c->route.text) == 0 && i < c->n_exact_routes;
+			i++) {
+			const struct config_route *r = c->routes[i];
+			if (!r->is_ignored &&
+				handlers->hosts[handlers->places[r->plugin].host] == host &&
+				!contains(e.value, r->name))
+				findings_add(f, FINDING_WARNING, "routes",
+					"the application knows no \"%s\", so that route has no "
+					"effect" FINDING_NEXT "correct its name",
+					r->name);
+		}
+	}
 }
 
 /* ---- tables ---------------------------------------------------------------------------------- */

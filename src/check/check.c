@@ -296,6 +296,7 @@ static void check_servers(struct findings *f, const struct config *config,
 		findings_about(f, "consumer", c->name);
 		if (place.vhost[0] != '\0')
 			application_check_broker(f, buf_bytes(&application), config, c);
+		application_check_routes(f, buf_bytes(&application), c, handlers, host);
 		if (application_declares(buf_bytes(&application), c->queue))
 			buf_clear(&missing);
 	}

@@ -55,6 +55,11 @@ class Description(test_programs.Case):
         said = self.check(queues=["q", "missing", "served", "out", *["q"] * 20000])
         self.assertEqual(re.findall('queue "(.*)" has no consumer', said), ["missing", "out"])
 
+    def test_the_check_notices_a_misspelt_route(self):
+        self.configure(route="header:task", routes={name: {"commit": "at_end"} for name in ("book", "bok", "#")})
+        said = self.check(routes={"header:task": ["book"], "header:other": []})
+        self.assertEqual(re.findall('knows no "(.*)"', said), ["bok"])
+
     def test_a_queue_may_be_missing_if_the_application_declares_it(self):
         self.configure(queue="new")
         self.assertIn("NOT_FOUND", self.check(78))
