@@ -107,3 +107,34 @@ class Real(test_programs.Case):
 
 class AtEnd(Real):
     commit = "at_end"
+
+
+class Unrecorded(test_programs.Case):
+    """Covers real commits that leave no mark: those of a message without a key, and those without the inbox."""
+    WAYS = [{"on_missing_key": "process"}, {"on_missing_key": "process", "order": {"entity": "routing_key"}},
+            {"dedup": "none"}, {"dedup": "shadow"}, {"dedup": "own_key"}]
+
+    def run_each_way(self, bodies, expected):
+        for way, options in enumerate(self.WAYS):
+            self.site.sql("TRUNCATE t")
+            for n, body in enumerate(bodies):
+                self.site.publish("q", body, message_id=f"{way}-{n}" if "dedup" in options else None)
+            self.start(**options)
+            self.settle()
+            self.assertEqual(sorted(int(value) for value, in self.site.sql("SELECT value FROM t")), expected, options)
+            self.daemon.kill()
+
+    def test_a_retry_runs(self):
+        self.run_each_way(["commit()\nif attempt < 3: end('retry')"], [1, 2, 3])
+
+    def test_a_crash_repeats_only_the_running_message(self):
+        crashes = "\nif len(sql('SELECT 1 FROM t WHERE value = %s', '90')) == 1: end('worker_killed')"
+        self.run_each_way([f"commit({n})" + crashes * (n == 90) for n in range(100)], sorted([*range(100), 90]))
+
+
+class LeftOpen(test_programs.Case):
+    def test_the_messages_of_an_answer_do_not_join_a_transaction_that_is_left_open(self):
+        self.start(outbox=True)
+        self.handle(a="write(); answer['publish'] = [{'routing_key': 'out'}]", b="db.rollback()")
+        self.daemon.wait_for(lambda: not self.site.count("messaging.outbox"))
+        self.assertEqual((self.values("a"), self.site.queued("out")), ([], 1))

@@ -56,7 +56,8 @@ struct exec {
 	/* The members up to publish_result describe a message with `commit: real`. */
 	bool is_real;
 	bool is_interrupted; /* The program was killed, or one of its statements may still run. */
-	bool asks_for_retry, may_publish;
+	bool asks_for_retry;
+	bool may_publish; /* The program is at work, so its messages may join its transaction. */
 	int32_t publish_result;
 
 	struct output output;

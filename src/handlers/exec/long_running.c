@@ -435,12 +435,20 @@ static int32_t give_up(struct exec *x)
 
 #define COMMITTED "{\"inboxd\": \"committed\"}"
 
+/* A transaction that is still open after an answer may never commit, so it gets no message. */
+static void publish_answered(struct exec *x, const struct answer *answer)
+{
+	x->may_publish = false;
+	if (protocol_publishes(answer))
+		(void)exec_publish(x, &answer->publish);
+	x->may_publish = true;
+}
+
 /* With real commits, the messages of an answer are sent at once, and hooks need not wait.  Returns
  * false if the program has not answered after its hooks. */
 static bool follow_answer(struct exec *x, const struct answer *answer)
 {
-	if (protocol_publishes(answer))
-		(void)exec_publish(x, &answer->publish);
+	publish_answered(x, answer);
 	if (!answer->awaits_commit)
 		return true;
 	const struct buf first = x->answered;
@@ -449,9 +457,8 @@ static bool follow_answer(struct exec *x, const struct answer *answer)
 	send_line(x);
 	const struct answer second = await_answer(x);
 	AUTO(buf) struct buf warning = protocol_text(&second.warning);
-	if (second.kind == LINE_ANSWER && second.result == INBOXD_DONE &&
-		protocol_publishes(&second))
-		(void)exec_publish(x, &second.publish);
+	if (second.kind == LINE_ANSWER && second.result == INBOXD_DONE)
+		publish_answered(x, &second);
 	if (second.result != INBOXD_DONE || warning.size != 0)
 		x->host->warn(x->call,
 			warning.size != 0 ? buf_str(&warning)

@@ -299,11 +299,12 @@ static void await_answers(struct link *l, uint64_t until_ms)
 
 /* Only the connection that was used last can be the sender's.  Drivers open a transaction for a
  * read, and roll it back later, so such a transaction must not get the message. */
-void proxy_publish(struct proxy *p, struct bytes envelope, struct bytes body, uint64_t until_ms)
+void proxy_publish(
+	struct proxy *p, struct bytes envelope, struct bytes body, bool may_join, uint64_t until_ms)
 {
 	struct link *l = p->links;
 	p->has_published = false;
-	if (l != NULL && l->is_used && l->state == 'T' && l->transaction.has_work &&
+	if (may_join && l != NULL && l->is_used && l->state == 'T' && l->transaction.has_work &&
 		link_is_idle(l) && !l->is_elsewhere && !l->has_other_user) {
 		publish_in_transaction(l, envelope, body);
 		await_answers(l, until_ms);

@@ -52,9 +52,11 @@ void proxy_use_relay(struct proxy *p, bool is_on);
  * NULL. Both are borrowed until proxy_end. */
 void proxy_begin(struct proxy *p, const char *name, const char *cause);
 
-/* Writes a message to the outbox, in the program's open transaction if that has written, and else
- * at once.  `envelope` is JSON for publish_for_program.  A failure becomes the report's reason. */
-void proxy_publish(struct proxy *p, struct bytes envelope, struct bytes body, uint64_t until_ms);
+/* Writes a message to the outbox, in the program's open transaction if may_join and that has
+ * written, and else at once.  `envelope` is JSON for publish_for_program.  A failure becomes the
+ * report's reason. */
+void proxy_publish(struct proxy *p, struct bytes envelope, struct bytes body, bool may_join,
+	uint64_t until_ms);
 
 /* The program has ended its work.  From now on, open transactions are asked whether they have
  * written. */

@@ -163,15 +163,22 @@ static void run_group(struct worker *w, const struct group *g, uint64_t until_us
 	after_commit_note(w, jobs, n);
 }
 
-/* With an order, each message needs the commit of the one before it. */
-static void run_real_group(struct worker *w, struct group *g, uint64_t until_us)
+/* With an order, each message needs the commit of the one before it.  Returns false if the
+ * last message has left no record: only its acknowledgement keeps a crash from repeating it. */
+static bool run_real_group(struct worker *w, struct group *g, uint64_t until_us)
 {
 	g->n = config_is_ordered(w->consumer) ? 1 : g->n;
+	bool is_recorded = true;
+	for (size_t i = 0; i < g->n && is_recorded; i++) {
+		is_recorded = w->consumer->dedup == DEDUP_INBOX && g->jobs[i]->item.key.size != 0;
+		g->n = is_recorded ? g->n : i + 1;
+	}
 	struct real_run r = {.jobs = g->jobs, .n = g->n, .until_us = until_us};
 	real_commits_run(w, &r);
 	if (r.n_passed != 0)
 		batch_run_together(w, r.jobs, r.n_passed);
 	real_commits_conclude(w, &r);
+	return is_recorded;
 }
 
 static void run_jobs(struct worker *w, struct job **jobs, size_t n)
@@ -183,10 +190,10 @@ static void run_jobs(struct worker *w, struct job **jobs, size_t n)
 		struct group g = group_first(w, jobs, n);
 		if (g.route != w->route)
 			session_choose(w, g.route);
-		if (has_real_commits(w, g.route) && !g.has_no_handler)
-			run_real_group(w, &g, until_us);
-		else
+		if (!has_real_commits(w, g.route) || g.has_no_handler)
 			run_group(w, &g, until_us);
+		else if (!run_real_group(w, &g, until_us))
+			return;
 		jobs += g.n;
 		n -= g.n;
 		if (n == 0 || !are_good(g.jobs, g.n) || w->has_held_back || w->process.is_changed ||

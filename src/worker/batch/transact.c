@@ -67,6 +67,12 @@ void transact_prepare(struct batch *b)
 	tx->cause = first_cause(b);
 }
 
+static bool is_new(const struct job *job)
+{
+	return job->claim != NULL &&
+		(job->claim->state == CLAIM_NEW || job->claim->state == CLAIM_UNKEYED);
+}
+
 enum rc transact_check_turns(struct worker *w, struct job **jobs, size_t n, struct err *err)
 {
 	AUTO(free) struct claim *claims = xcalloc(n, sizeof *claims);
@@ -82,7 +88,7 @@ enum rc transact_check_turns(struct worker *w, struct job **jobs, size_t n, stru
 		rc = inbox_rollback(w->session.inbox, err);
 	}
 	for (size_t i = 0; i < n; i++) {
-		if (!jobs[i]->is_left_out && jobs[i]->claim->state != CLAIM_NEW)
+		if (!jobs[i]->is_left_out && !is_new(jobs[i]))
 			jobs[i]->turn = TURN_BUSY;
 		jobs[i]->is_left_out = false;
 		jobs[i]->claim = NULL;
@@ -103,12 +109,6 @@ static enum rc claim(struct running *r)
 }
 
 /* ---- the handler ----------------------------------------------------------------------------- */
-
-static bool is_new(const struct job *job)
-{
-	return job->claim != NULL &&
-		(job->claim->state == CLAIM_NEW || job->claim->state == CLAIM_UNKEYED);
-}
 
 /* Gives an item to each job whose handler is to run. */
 static void collect_runnable(struct running *r)
