@@ -24,6 +24,7 @@ class Framework:
     """Each folder has a subclass in its file framework.py, with the name Subject."""
     page = None  # The page, such as docs/celery.md, explains each difference.
     versions = ()  # The first version is that of a quick run.
+    is_slow = False  # A quick run leaves a slow subject out, unless it is named.
     sides = SIDES
     differences = {}  # This maps (side, scenario) to a Difference.
 

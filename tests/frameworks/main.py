@@ -34,7 +34,9 @@ def selected(names):
         versions = [version for version in subject_of(folder).versions if version.startswith(beginning)]
         if not versions:
             sys.exit(f"{folder} has only the versions {', '.join(subject_of(folder).versions)}")
-        for version in versions[:1] if os.environ.get("INBOXD_TEST_QUICK") == "1" else versions:
+        if os.environ.get("INBOXD_TEST_QUICK") == "1":
+            versions = versions[:1] if names or not subject_of(folder).is_slow else []
+        for version in versions:
             yield folder, version
 
 

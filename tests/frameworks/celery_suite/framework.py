@@ -82,6 +82,7 @@ def run_tests(version, side, tests):
 class Subject(Framework):
     page = "docs/testing.md"
     versions = f"{NEWEST}-redis", f"{NEWEST}-database"
+    is_slow = True
     sides = OWN, REAL
     differences = {(REAL, test): Difference(test.rpartition("::")[2], lambda outcome: outcome == "failed")
                    for test in EXCEPTIONS}
