@@ -19,12 +19,16 @@ class Moving(Case):
         stage, script = self.stage, self.stage.directory / "celery"
         script.write_text(f"#!{PYTHON}\n")
         script.chmod(0o755)
-        self.set(CELERY_TASK_ROUTES={"shop.tasks.mail": "mail"}, CELERY_TASK_TIME_LIMIT=1200)
+        self.set(CELERY_TASK_ROUTES={"shop.tasks.mail": "mail"}, CELERY_TASK_TIME_LIMIT=1200,
+                 CELERY_TASK_REJECT_ON_WORKER_LOST=True)
         stage.environment["UNUSED"] = "private"
         text = self.init("env", "URL_IN=DIRECT_URL", script, "--app=shop", "worker", "-c1", "-Ofair", "--purge").stdout
         self.assertNotIn("UNUSED", text)
         self.assertIn("up to 2 tasks run at once", text)
         config = yaml.safe_load(text)
+        self.assertNotIn("interrupted", config["consumers"]["mail"])
+        for note in "reject_on_worker_lost", "Tasks are also routed to mail":
+            self.assertIn(note, text)
         self.assertEqual([(each["queue"], each["handler_timeout"]) for each in config["consumers"].values()],
                          [(stage.queue, "21m"), ("mail", "21m")])
         self.app.publish(["a", "a", "b"])
@@ -52,6 +56,21 @@ class Moving(Case):
         output = self.stage.check().stdout
         for part in "forgotten", "orders", "is tested with Celery":
             self.assertIn(part, output)
+
+    def test_the_check_finds_a_route_and_a_result_backend(self):
+        self.set(CELERY_RESULT_BACKEND=f"redis+socket://{self.stage.directory}/missing")
+        self.stage.deploy(self.app.consumer() + "route: header:task\n"
+                          "routes: {shop.task.mail: {commit: at_end}, '#': {commit: real}}\n")
+        output = self.stage.check().stdout
+        for part in "shop.task.mail", "cannot read its result_backend":
+            self.assertIn(part, output)
+
+    def test_the_check_names_a_missing_variable_and_a_wrong_address(self):
+        self.stage.deploy(self.app.consumer("--database", "shop@127.0.0.1:5432/misspelt"))
+        with self.subTest("address"):
+            self.assertRegex(self.stage.check(URL_IN="DIRECT_URL").stdout, f"--database.*/{self.stage.name}")
+        del self.stage.environment["QUEUE"]
+        self.assertIn("needs the variable QUEUE", self.stage.check().stdout)
 
     def test_both_drivers_are_redirected_only_from_the_given_address(self):
         stage = self.stage

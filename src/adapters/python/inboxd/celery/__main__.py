@@ -51,7 +51,7 @@ def adapt(worker: Any, options: argparse.Namespace) -> None:
     program = Pool.program = Program(worker, channel.consumer(), options)
     program.warnings += description.version_warnings()
     if program.consumer["checking"]:
-        program.warnings += description.check_login(worker.app)
+        program.warnings += description.check_login(worker.app) + description.check_backend(worker.app)
     Pool.task_join_will_block = worker.pool_cls.task_join_will_block
     worker.pool_cls, worker.concurrency = Pool, 1
     if program.is_rehearsal or not program.is_leader:

@@ -56,8 +56,17 @@ def run(options: argparse.Namespace, start: Callable[[Any, dict[str, Any]], int]
             if error.__context__ is None or "Unable to load" not in error.message:
                 sys.exit(error.format_message())
             raise error.__context__ from None
+        except AttributeError as error:
+            if "'Settings' object" in str(error):  # Celery hides a KeyError of the settings, so they are read again.
+                import_module("celery").current_app._load_config()
+            raise
         finally:
             sys.stdout, sys.stderr = sys.__stdout__, sys.__stderr__
+    except KeyError as error:
+        if [*traceback.walk_tb(error.__traceback__)][-1][0].f_locals.get("self") is not os.environ:
+            raise
+        traceback.print_exc()
+        sys.exit(f"the application needs the variable {error.args[0]}: under inboxd, set it in options.environment")
     except SyntaxError as error:  # inboxd reports the last line, and Python's last line does not name the file.
         traceback.print_exc()
         sys.exit(f"{error.filename}, line {error.lineno}: {type(error).__name__}: {error.msg}")

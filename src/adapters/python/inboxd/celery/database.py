@@ -10,6 +10,7 @@ from urllib.parse import parse_qsl, unquote, urlsplit
 
 WITHOUT_TLS = {"sslrootcert": "", "channel_binding": "disable"}
 _redirected: set[str] = set()
+_seen: set[str] = set()
 
 
 def address(parameters: dict[str, Any]) -> str:
@@ -30,12 +31,20 @@ def is_proxied(url: str) -> bool:
             address(parameters_of(url)) in _redirected)
 
 
+def mismatch() -> str | None:
+    """Explains an argument --database that has matched no connection."""
+    if not _seen or _seen & _redirected:
+        return None
+    return f"--database is {', '.join(_redirected)}, but the application connects to {', '.join(sorted(_seen))}"
+
+
 def redirect(original: str) -> None:
     """Patches psycopg2 and psycopg, if they are installed."""
     _redirected.add(original)
     proxy = {**parameters_of(os.environ["DATABASE_URL"]), "sslmode": "disable"}
 
     def changes(parameters: dict[str, Any]) -> dict[str, Any]:
+        _seen.add(address(parameters))
         if address(parameters) != original:
             return {}
         return {**proxy, **{name: value for name, value in WITHOUT_TLS.items() if name in parameters}}

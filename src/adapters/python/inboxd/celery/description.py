@@ -10,11 +10,13 @@ from urllib.parse import quote
 
 import celery
 from amqp.exceptions import AccessRefused, NotAllowed
+from celery.backends.base import BaseKeyValueStoreBackend
 from kombu import Connection
 
-from . import orms, queues
+from . import ending, orms, queues, results, sending
 
 OLDEST, NEWEST = (5, 2), (5, 6)
+OWN_TASKS = ending.ANNOUNCE, results.COUNT_PART, results.STORE_FAILURE, sending.SEND_HELD
 
 
 def version_warnings() -> list[str]:
@@ -40,6 +42,15 @@ def check_login(app: Any) -> list[str]:
             sys.exit(f"the broker refuses the application's broker_url: {error}")
         except broker.connection_errors as error:
             return [f"the application cannot connect to its broker_url: {error}"]
+    return []
+
+
+def check_backend(app: Any) -> list[str]:
+    try:
+        if isinstance(app.backend, BaseKeyValueStoreBackend):
+            app.backend.get(app.backend.get_key_for_task("inboxd-check"))
+    except Exception as error:
+        return [f"the application cannot read its result_backend: {type(error).__name__}: {error}"]
     return []
 
 
@@ -72,4 +83,4 @@ def describe(app: Any) -> dict[str, Any]:
 
 def for_check(app: Any, queue: str) -> dict[str, Any]:
     declares = [each.name for each in queues.declared(app, queue) if not each.no_declare]
-    return {**describe(app), "declares": declares}
+    return {**describe(app), "declares": declares, "routes": {"header:task": [*app.tasks, *OWN_TASKS]}}

@@ -10,7 +10,7 @@ from importlib import import_module
 from typing import Any, Callable, ContextManager, Iterator, Protocol
 
 from .. import channel
-from . import hooks, running
+from . import database, hooks, running
 
 
 class Orm(Protocol):
@@ -23,7 +23,7 @@ class Orm(Protocol):
 
 def _refuse(what: str, setting: str, error: Exception | None = None) -> None:
     cause = f" ({' '.join(str(error).split())[:200]})" if error is not None else ""
-    sys.exit(f"{what} does not lead through inboxd: {setting}{cause}")
+    sys.exit(f"{what} does not lead through inboxd: {database.mismatch() or setting}{cause}")
 
 
 class Django:

@@ -89,8 +89,10 @@ def common_options(worker: Any, notes: list[str]) -> dict[str, Any]:
                "workers": workers, "handler_timeout": f"{minutes}m"}
     if worker.app.conf.task_protocol == 1:
         notes.append("Messages of task_protocol 1 have no key, so duplicates are not recognized. Use protocol 2.")
-    if tasks and all(task.acks_late and task.reject_on_worker_lost for task in tasks):
-        options["interrupted"] = "retry"
+    if late := sorted(task.name for task in tasks if task.acks_late):
+        notes.append(f"Tasks such as {late[0]} have acks_late. If inboxd is killed after one has committed, it is "
+                     "parked as unresolved, even with reject_on_worker_lost. To run it again as Celery does, give its "
+                     "consumer or route the option `interrupted` with the value retry.")
     return options
 
 
@@ -101,9 +103,12 @@ def propose(worker: Any, program: dict[str, Any]) -> dict[str, Any]:
     notes.append("`environment` has the variables that the application reads by name at its start. Add any others.")
     notes.append("A task id runs once. If the application reuses ids with other arguments, add `body` to `key`.")
     wanted, routed = queues.consumed(app), queues.routed(app)
-    if not worker.has_selected_queues:
+    others = sorted(routed.keys() - wanted.keys())
+    if others and not worker.has_selected_queues:
         wanted.update(routed)
-    elif others := sorted(routed.keys() - wanted.keys()):
+        notes.append(f"Tasks are also routed to {', '.join(others)}. "
+                     "Remove a consumer if another worker has its queue.")
+    elif others:
         notes.append(f"This command does not consume {', '.join(others)}. Run init for your other workers, too.")
     line = description.describe(app)
     line.update(declares=list(wanted), consumers=[], notes=notes)
@@ -119,8 +124,6 @@ def propose(worker: Any, program: dict[str, Any]) -> dict[str, Any]:
         arguments = queue.queue_arguments or {}
         if queue.max_priority or "x-max-priority" in arguments or worker.prefetch_multiplier == 1:
             consumer["prefetch"] = common["workers"] * (worker.prefetch_multiplier or 4)
-        if "x-dead-letter-exchange" in arguments:
-            notes.append(f"inboxd parks the rejected messages of {name}. To publish them, set dead_letter.exchange.")
         line["consumers"].append({**consumer, "options": program})
     return line
 
