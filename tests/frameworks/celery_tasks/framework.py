@@ -94,6 +94,7 @@ class Subject(Framework):
         "start": Difference("writes in `worker_ready`", has_no_rows),
         "failure_after_a_commit": Difference("rolled back, including its commits", has_no_rows),
         "hard_limit_in_a_statement": Difference("rolled back, including its commits", has_no_rows),
+        "dead_letters_that_return": Difference("It is always parked", lambda seen: seen.get("seen") == "parked"),
         "killed": Difference("A killed task gets its final state and errback at the last attempt", has_run_twice),
     }.items()}
 

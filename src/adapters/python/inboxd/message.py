@@ -23,6 +23,19 @@ class Reject(Exception):
     """Rolls back.  The message is parked as failed."""
 
 
+def envelope(routing_key: str, body: object, *, exchange: str = "", delay: float | None = None,
+             order_key: str | None = None, **properties: Any) -> dict[str, Any]:
+    """Returns an outgoing message in the form of the protocol."""
+    if not isinstance(body, (str, bytes, bytearray, memoryview)):
+        body = json.dumps(body, allow_nan=False)
+        properties.setdefault("content_type", "application/json")
+    if delay is not None:
+        properties["delay"] = f"{delay:.3f} seconds"
+    return {"exchange": exchange, "routing_key": routing_key, "order_key": order_key,
+            "body_base64": base64.b64encode(body.encode() if isinstance(body, str) else body).decode(),
+            "properties": {name: write(value) for name, value in properties.items() if value is not None}}
+
+
 class Message:
     """`properties` has AMQP's properties by their names.  `attempt` is 1 the first time."""
 
@@ -75,15 +88,7 @@ class Message:
         Under `commit: real` the message joins the open transaction if that has written, and otherwise is sent at once.
         """
         self._must_run("publish")
-        if not isinstance(body, (str, bytes, bytearray, memoryview)):
-            body = json.dumps(body, allow_nan=False)
-            properties.setdefault("content_type", "application/json")
-        if delay is not None:
-            properties["delay"] = f"{delay:.3f} seconds"
-        outgoing = {
-            "exchange": exchange, "routing_key": routing_key, "order_key": order_key,
-            "body_base64": base64.b64encode(body.encode() if isinstance(body, str) else body).decode(),
-            "properties": {name: write(value) for name, value in properties.items() if value is not None}}
+        outgoing = envelope(routing_key, body, exchange=exchange, delay=delay, order_key=order_key, **properties)
         if not self.has_real_commits:
             self.outgoing.append(outgoing)
             return

@@ -19,7 +19,9 @@ app.conf.update(accept_content=["json", "pickle"], worker_lost_wait=0.5, worker_
                 **json.loads(os.environ["SETTINGS"]))
 if os.environ["PROFILE"] == "routing":
     app.conf.task_queues = [Queue("celery", max_priority=9), Broadcast("everyone"),
-                            Queue("mail", Exchange("mails", "topic"), "mail.#")]
+                            Queue("mail", Exchange("mails", "topic"), "mail.#"),
+                            Queue("fragile", routing_key="fragile", queue_arguments={
+                                "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dead"})]
     app.conf.task_routes = {"*.routed": {"queue": "mail", "routing_key": "mail.sent"}}
     app.conf.beat_schedule = {"tick": {"task": "project.tasks.quiet", "schedule": 1, "args": ["beat", 0]}}
 app.user_options["worker"].add(click.Option(["--colour"]))

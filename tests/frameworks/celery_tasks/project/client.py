@@ -32,6 +32,11 @@ def rows(statement="SELECT * FROM mails"):
         return sorted(text for text, in cursor)
 
 
+def is_parked(task):
+    return rows("SELECT to_regclass('messaging.parked_view')") != [None] and any(
+        task.name in each for each in rows("SELECT detail FROM messaging.parked_view WHERE state = 'failed'"))
+
+
 def await_call(part):
     wait_for(lambda: any(part in each for each in lines("calls")))
 

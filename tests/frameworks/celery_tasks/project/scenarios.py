@@ -16,7 +16,7 @@ from kombu import Queue
 
 from . import tasks
 from .app import EVENTS, app, note
-from .client import DEADLINE_S, await_call, await_row, lines, outcome, wait_for
+from .client import DEADLINE_S, await_call, await_row, is_parked, lines, outcome, wait_for
 from .tasks import add, errback, fail, record, sleep
 
 STORES = "redis", "django-db", "db+"
@@ -312,6 +312,31 @@ def max_memory_per_child():
 @scenario("routing")
 def routes():
     return outcome(tasks.routed.delay()), outcome((add.s(1, 1) | tasks.routed.si()).delay())
+
+
+@scenario("routing")
+def retries_between_queues():
+    return outcome(tasks.wander.delay(["mail", "celery", "mail", "celery"]), 5)
+
+
+@scenario("routing")
+def dead_letters_that_return():
+    with app.connection_for_write() as connection:
+        Queue("dead", message_ttl=0.1, queue_arguments={
+            "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "fragile"})(connection.default_channel).declare()
+    sent = tasks.reject_twice.apply_async(queue="fragile")
+    wait_for(lambda: sent.ready() or is_parked(tasks.reject_twice))
+    return outcome(sent, [["dead", "expired", 2], ["fragile", "rejected", 2]]) if sent.ready() else "parked"
+
+
+@scenario("routing")
+def queue_that_has_expired():
+    with app.connection_for_read() as connection:
+        queue = Queue("expiring")(connection.default_channel)
+        for _ in range(2):
+            outcome(tasks.send_to_expiring_queue.delay())
+            wait_for(lambda: queue.get(no_ack=True))
+            queue.delete()
 
 
 @scenario("routing")

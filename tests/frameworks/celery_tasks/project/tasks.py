@@ -5,6 +5,7 @@ import time
 
 from celery import Task, chord, exceptions
 from celery.worker.request import Request
+from kombu import Queue
 
 from .app import EVENTS, SCRATCH, app, note
 from .orm import transaction, write
@@ -109,6 +110,27 @@ def requeue(self, times):
     if count_run(self) <= times:
         raise exceptions.Reject("later", requeue=True)
     return self.request.delivery_info["redelivered"]
+
+
+@app.task(bind=True, acks_late=True)
+def reject_twice(self):
+    if count_run(self) <= 2:
+        raise exceptions.Reject("later", requeue=False)
+    return [[each["queue"], each["reason"], each["count"]] for each in self.request.get("x-death")]
+
+
+@app.task(bind=True, max_retries=None)
+def wander(self, queues):
+    """Retries in each of the queues in turn, and always as the first retry."""
+    if (run := count_run(self)) > len(queues):
+        return run
+    self.request.retries = 0
+    raise self.retry(countdown=0, queue=queues[run - 1], exchange="", routing_key=queues[run - 1])
+
+
+@app.task
+def send_to_expiring_queue():
+    now.apply_async(queue=Queue("expiring", routing_key="expiring", queue_arguments={"x-expires": 600000}))
 
 
 @app.task(bind=True)

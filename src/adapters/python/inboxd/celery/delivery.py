@@ -9,11 +9,12 @@ import kombu.message
 from celery.worker import strategy
 
 from ..message import Message
+from . import deaths
 from .sending import REQUEUED
 
 
 class Delivery(kombu.message.Message):  # type: ignore[misc]
-    """Records whether Celery has acknowledged or requeued the message."""
+    """Records whether Celery has acknowledged, requeued or rejected the message."""
 
     def __init__(self, message: Message, accept: set[str]) -> None:
         headers, properties = dict(message.headers), message.properties
@@ -21,6 +22,7 @@ class Delivery(kombu.message.Message):  # type: ignore[misc]
             del headers["compression"]  # inboxd has already decompressed the body.
         for name in "inboxd-consumer", "inboxd-key", "inboxd-resend":
             headers.pop(name, None)
+        deaths.restore(headers)
         info = headers.pop(REQUEUED, None) or {
             "exchange": message.exchange, "routing_key": message.routing_key,
             "redelivered": message.redelivered or message.attempt > 1}
@@ -28,13 +30,13 @@ class Delivery(kombu.message.Message):  # type: ignore[misc]
             message.body, content_type=properties.get("content_type"), headers=headers, delivery_info=info,
             properties={**properties, "application_headers": headers},
             content_encoding=properties.get("content_encoding"), accept=accept)
-        self.is_acknowledged = self.is_requeued = False
+        self.is_acknowledged = self.is_requeued = self.is_dead = False
 
     def ack(self, multiple: bool = False) -> None:
         self.is_acknowledged = True
 
     def reject(self, requeue: bool = False) -> None:
-        self.is_requeued = requeue
+        self.is_requeued, self.is_dead = requeue, not requeue
 
     def fields(self) -> dict[str, Any]:
         """Returns the task's name, id and options, which protocol 1 has in the body."""

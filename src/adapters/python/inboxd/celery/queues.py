@@ -63,6 +63,7 @@ def exchanges(app: Any) -> list[str]:
     known = [*app.amqp.queues.values(), *(route["queue"] for route in found if route.get("queue"))]
     used = [route.get("exchange") for route in found] + [each.exchange for each in known]
     used += [binding.exchange for each in known for binding in each.bindings]
+    used += [(each.queue_arguments or {}).get("x-dead-letter-exchange") for each in known]
     has_quorum = any((each.queue_arguments or {}).get("x-queue-type") == "quorum" for each in known)
     if has_quorum and "broker_native_delayed_delivery_queue_type" in app.conf:
         used += ["celery_delayed_27", "celery_delayed_delivery"]

@@ -8,16 +8,23 @@ import contextlib
 import contextvars
 import functools
 import itertools
+import threading
 import uuid
 from typing import Any, Callable, Iterator
 
 from celery import Celery, Task
+from celery.app.trace import TraceInfo
+from celery.backends.base import Backend
 from kombu.utils import json
 
 from . import running
 
+# These options tell apart tasks with the same arguments.  The headers of tracers differ in each attempt.
+TELLING = ("queue", "exchange", "routing_key", "countdown", "eta")
+TRACING = ("sentry-", "baggage", "traceparent", "tracestate", "x-datadog-", "newrelic", "elastic", "headers")
+
+_has_returned = False
 _is_own = contextvars.ContextVar("is_own", default=False)
-_own_messages: list[Callable[[], None]] = []
 _ordinals: dict[uuid.UUID, Iterator[int]] = collections.defaultdict(itertools.count)
 
 
@@ -34,25 +41,35 @@ def new_id(*content: object) -> str:
     return str(uuid.uuid4())
 
 
-def send(publish: Callable[[], None]) -> None:
-    """Publishes at once, except that a retry, a replacement or a callback waits for the end of the task.
+def is_aftermath() -> bool:
+    """Returns whether a message is a retry or a replacement, or follows the return or failure of the task.
 
-    Those would be lost with the task's open transaction, which `raise self.retry()` rolls back.
+    Such a message must not join the task's open transaction, which will be rolled back.
     """
-    if _is_own.get() and running.has_real_commits():
-        _own_messages.append(publish)
-    else:
-        publish()
+    return _has_returned or _is_own.get()
 
 
-def begin_task() -> None:
-    _own_messages.clear()
+def has_other_threads() -> bool:
+    """Returns whether the open transaction may belong to another thread than the sender."""
+    return any(not each.daemon and each is not threading.current_thread() for each in threading.enumerate())
+
+
+def begin_task(has_returned: bool) -> None:
+    global _has_returned
+    _has_returned = has_returned
     _ordinals.clear()
 
 
-def end_task() -> None:
-    for publish in _own_messages:
-        publish()
+def _noting_return(call: Callable[..., Any]) -> Callable[..., Any]:
+    @functools.wraps(call)
+    def note_and_call(*arguments: Any, **options: Any) -> Any:
+        global _has_returned
+        if running.task is not None and running.task.request_stack.top is not None:
+            request = running.task.request
+            _has_returned |= not request.is_eager and any(each is request for each in arguments)
+        return call(*arguments, **options)
+
+    return note_and_call
 
 
 def _as_own(call: Callable[..., Any]) -> Callable[..., Any]:
@@ -73,9 +90,13 @@ def install() -> None:
     @functools.wraps(send_task)
     def send_with_id(app: Any, name: str, args: Any = None, kwargs: Any = None, *more: Any, **options: Any) -> Any:
         if not more and not options.get("task_id") and running.has_real_commits():
-            options["task_id"] = new_id(name, args, kwargs, str(options.get("queue")), options.get("routing_key"))
+            headers = {key: value for key, value in (options.get("headers") or {}).items()
+                       if not key.startswith(TRACING)}
+            options["task_id"] = new_id(name, args, kwargs, headers, *(str(options.get(each)) for each in TELLING))
         # Celery passes parent_id when it sends a link, an errback or the next task of a chain.
         call = _as_own(send_task) if options.get("parent_id") else send_task
         return call(app, name, args, kwargs, *more, **options)
 
     Celery.send_task, Task.retry, Task.replace = send_with_id, _as_own(Task.retry), _as_own(Task.replace)
+    Backend.mark_as_done = _noting_return(Backend.mark_as_done)
+    TraceInfo.handle_error_state = _noting_return(TraceInfo.handle_error_state)

@@ -3,16 +3,20 @@
 """Turns what a task sends to its broker into messages of the outbox."""
 from __future__ import annotations
 
+import base64
 import functools
 import time
+import traceback
 import uuid
 from typing import Any
 
 from celery import Task
 from kombu import Connection, Producer, Queue
 
-from ..message import Message
-from . import real, running
+from .. import channel
+from ..headers import read_table
+from ..message import Message, envelope
+from . import deaths, queues, real, running
 
 PROPERTIES = ("correlation_id", "reply_to", "expiration", "message_id", "type", "user_id", "app_id", "timestamp",
               "delivery_mode")
@@ -41,6 +45,20 @@ def _add_own_id(message: Message, headers: dict[str, Any], body: str | bytes) ->
         headers[OWN_ID] = real.new_id(task_id, headers.get("task"), repr(body))
 
 
+def _for_kombu(properties: dict[str, Any]) -> dict[str, Any]:
+    given = read_table(properties)
+    return {**given, "expiration": int(given["expiration"]) / 1000 if "expiration" in given else None}
+
+
+def _send_copy(message: Message, delivery: Any, routing_key: str, headers: dict[str, Any], **changes: Any) -> None:
+    """Sends the running message under a new key, with the answer."""
+    headers = {**headers, OWN_ID: real.new_id(REQUEUED)}
+    if delivery.body != message.body:
+        headers.pop("compression", None)
+    properties = {**message.properties, "user_id": None, **changes}
+    message.outgoing.append(envelope(routing_key, delivery.body, headers=headers, **properties))
+
+
 class Sending:
     def __init__(self, app: Any, consumer: dict[str, Any]) -> None:
         self.app, self.queue = app, consumer["queue"]
@@ -52,6 +70,7 @@ class Sending:
         # Events and remote control bypass the outbox, because their senders may wait for a reply.
         self.at_once = {app.conf.event_exchange, f"{app.conf.control_exchange}.pidbox"}
         self.declared = {(Queue, self.queue)}
+        self.dead_letters = queues.declared(app, self.queue)[0].queue_arguments or {}
         publish, replace = Producer._publish, Task.replace
 
         def publish_or_keep(producer: Any, *arguments: Any, **options: Any) -> Any:
@@ -76,11 +95,32 @@ class Sending:
 
     def requeue(self, message: Message, delivery: Any, delay: float | None = None) -> None:
         """Puts the running message back into its queue, which does not count as an attempt."""
-        headers = {**delivery.headers, OWN_ID: real.new_id(REQUEUED), REQUEUED: delivery.delivery_info}
-        if delivery.body != message.body:
-            headers.pop("compression", None)
-        properties = {name: value for name, value in message.properties.items() if name != "user_id"}
-        message.publish(self.queue, delivery.body, delay=delay, headers=headers, **properties)
+        _send_copy(message, delivery, self.queue, {**delivery.headers, REQUEUED: delivery.delivery_info}, delay=delay)
+
+    def dead_letter(self, message: Message, delivery: Any) -> bool:
+        """Sends the running message where the broker would.  Returns False if no such exchange is known."""
+        exchange = self.dead_letters.get("x-dead-letter-exchange")
+        if exchange is None or not self.has_own_ids:
+            return False
+        headers, info = dict(delivery.headers), delivery.delivery_info
+        deaths.add_rejection(headers, self.queue, info["exchange"], info["routing_key"])
+        _send_copy(message, delivery, self.dead_letters.get("x-dead-letter-routing-key", info["routing_key"]), headers,
+                   exchange=exchange, expiration=None)
+        return True
+
+    def send_after_failure(self, message: Message) -> None:
+        """Sends errbacks and the like to the broker, because the answer to a failed message cannot carry them."""
+        try:
+            with self.app.connection_for_write(transport_options={"confirm_publish": True}) as broker:
+                producer = Producer(broker.ensure_connection(max_retries=len(broker.alt), interval_start=0))
+                while message.outgoing:
+                    each = message.outgoing[0]
+                    producer.publish(base64.b64decode(each["body_base64"]), each["routing_key"],
+                                     exchange=each["exchange"], **_for_kombu(each["properties"]))
+                    del message.outgoing[0]
+        except Exception:  # The outbox is second best, because the task may have left a transaction open.
+            traceback.print_exc()
+            channel.send({"inboxd": "publish", "publish": message.outgoing})
 
     def postpone(self, message: Message, delivery: Any, delay: float) -> bool:
         """Requeues with a delay.  If the copy would be a duplicate, this waits instead and returns False."""
@@ -96,7 +136,8 @@ class Sending:
         message = running.message()
         if message is None or exchange in self.at_once:
             return False
-        if running.is_direct:
+        is_aftermath = message.has_real_commits and real.is_aftermath()
+        if running.is_direct or (message.has_real_commits and not is_aftermath and real.has_other_threads()):
             _add_own_id(message, headers, body)
             return False
         if message.has_real_commits and running.is_storing and "task" not in headers:
@@ -105,7 +146,7 @@ class Sending:
             message.warning = "a task has sent a message to another broker than broker_url, which a crash may repeat"
             return False
         for entity in declare:
-            if (type(entity), entity.name) not in self.declared:
+            if (type(entity), entity.name) not in self.declared or not entity.can_cache_declaration:
                 producer.maybe_declare(entity)
                 self.declared.add((type(entity), entity.name))
         given = {name: properties[name] for name in PROPERTIES if name in properties}
@@ -117,9 +158,14 @@ class Sending:
             given["mandatory"] = False
         headers = {name: value for name, value in headers.items() if name not in NOT_COPIED}
         _add_own_id(message, headers, body)
-        real.send(functools.partial(
-            message.publish, routing_key, body, exchange=exchange or "", priority=priority, content_type=content_type,
-            content_encoding=content_encoding, headers=headers, **given))
+        if message.has_real_commits and "message_id" not in given:
+            given["message_id"] = real.new_id(exchange, routing_key, given.get("type"), headers.get("id"))
+        given.update(exchange=exchange or "", priority=priority, content_type=content_type,
+                     content_encoding=content_encoding, headers=headers)
+        if is_aftermath:
+            message.outgoing.append(envelope(routing_key, body, **given))
+        else:
+            message.publish(routing_key, body, **given)
         return True
 
     def hold_behind_hooks(self, message: Message) -> None:

@@ -85,7 +85,7 @@ class Tasks:
         self.error, self.has_recorded_failure = None, False
         message.counts_for_breaker = False
         self.results.begin()
-        real.begin_task()
+        real.begin_task(has_returned=end is not None)
         try:
             with self.watching:
                 if self.results.has_table and not message.has_real_commits:
@@ -96,15 +96,15 @@ class Tasks:
                     ending.conclude(self.program, message, end)
             self.results.write()
         except Exception as error:
-            real.end_task()
             self.program.board.end()
             running.is_committed = True
             message.is_over = True  # After the failure, new messages go straight to the broker.
+            if message.has_real_commits and message.outgoing and not channel.is_stopped():
+                self.program.sending.send_after_failure(message)
             if isinstance(error, Reject) and not message.is_batched and not channel.is_stopped():
                 for store in self.results.after_rollback:
                     store()
             raise
-        real.end_task()
         self.program.board.end()
         running.is_committed = True
         has_hooks = bool(message.hooks)
@@ -201,6 +201,8 @@ class Tasks:
 
     def conclude(self, message: Message, delivery: Delivery, task: Any, error: BaseException) -> None:
         """Raises Retry or Reject to roll back.  A failure that the application has handled commits."""
+        if message.has_real_commits and delivery.is_dead and self.program.sending.dead_letter(message, delivery):
+            return
         if isinstance(error, exceptions.Reject):
             if message.has_real_commits and delivery.is_requeued and self.program.sending.can_requeue:
                 delivery.delivery_info["redelivered"] = True
@@ -214,7 +216,8 @@ class Tasks:
         if isinstance(error, tuple(task.throws)):
             return
         commits_failures = self.program.options.commit_failures
-        has_sent = any("answer" not in each["properties"] for each in message.outgoing[self.sent_before_failure:])
+        has_sent = not message.has_real_commits and any(
+            "answer" not in each["properties"] for each in message.outgoing[self.sent_before_failure:])
         if not (commits_failures or self.has_recorded_failure or has_sent):
             raise Reject(f"{task.name} has raised {type(error).__name__}: {error}")
         why = "of --commit-failures" if commits_failures else "the application has written or sent in answer"
