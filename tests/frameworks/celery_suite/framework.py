@@ -57,7 +57,8 @@ class Lane(Stage):
             "options": {"command": [self.python, "-m", "inboxd.celery", "-A", "suite_app"],
                         "directory": self.directory, "long_running": True}}}})
         self.ctl("migrate")
-        self.start().wait_until_ready()
+        daemon = self.start()
+        daemon.wait_for(lambda: "event=consuming" in daemon.log(), "the start of its program")
 
     def pytest(self, *arguments):
         """Returns the outcome of each test."""
