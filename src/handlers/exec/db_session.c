@@ -78,7 +78,9 @@ bool exec_begin(struct exec *x)
 	 * some messages begin with that check. */
 	bool is_due = x->is_long_running &&
 		(x->has_bypassed || x->begun_ms >= x->watched_ms + WATCH_MOST_MS);
-	x->watch_at_ms = x->begun_ms + (is_due ? 0 : WATCH_LEAST_MS);
+	x->watch_at_ms = is_due  ? x->begun_ms
+		: x->is_sampling ? x->watched_ms + WATCH_MOST_MS
+				 : x->begun_ms + WATCH_LEAST_MS;
 	x->has_bypassed = false;
 	return true;
 }

@@ -13,7 +13,7 @@
 
 #include <stdlib.h>
 
-enum { ALLOWED = 2 }; /* as a value of the consumer's option unprotected */
+enum { WARNED = 0, ALLOWED = 2 }; /* as a value of the consumer's option unprotected */
 
 static struct exec *enter(const struct inboxd_host *host, struct inboxd_call *call)
 {
@@ -73,6 +73,7 @@ static int32_t open_all(const struct inboxd_host *host, struct inboxd_call *call
 		relay_set_remedy(x->sockets.relay, RELAY_REMEDY("commit: real"));
 	bypass_init(&x->bypass, PQsocket(conn), PQport(conn));
 	x->is_watching = !x->is_outside && host->consumer_option(call, "unprotected") != ALLOWED;
+	x->is_sampling = x->is_long_running && host->consumer_option(call, "unprotected") == WARNED;
 	if (host->option_number(call, "tcp") == 1)
 		sockets_open_loopback(&x->sockets);
 	environment_init(&x->environment, host, call, conn, &x->sockets);

@@ -72,6 +72,7 @@ struct exec {
 	/* Whether the program has a connection of its own to the server: see watch_program. */
 	struct bypass bypass;
 	bool is_watching;
+	bool is_sampling;  /* For a warning it is enough to watch some messages of a backlog. */
 	bool has_bypassed; /* during this message */
 	uint64_t begun_ms, watched_ms, watch_at_ms;
 
