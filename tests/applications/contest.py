@@ -99,7 +99,8 @@ def wait_until_quiet(stage, contestant, expected):
     """Waits longer while effects are missing, so that a slow start is not taken for a loss."""
     before, since = None, time.monotonic()
     while time.monotonic() - since < (1.5 if before is not None and before >= expected else 20):
-        if (now := effects(stage) + 2 * len(unresolved(stage))) != before or ready(stage) != 0 or not contestant.is_idle():
+        now = effects(stage) + 2 * len(unresolved(stage))
+        if now != before or ready(stage) != 0 or not contestant.is_idle():
             before, since = now, time.monotonic()
         assert time.monotonic() - stage.begun < 600, stage.log()[-3000:]
         time.sleep(0.2)
