@@ -47,6 +47,11 @@ def leak(self, ending):
     return ending
 
 
+@app.task(name="fail", base=Reporting)
+def fail():
+    raise ValueError
+
+
 @app.task(name="overlap")
 def overlap():
     """Each of two threads sends while the other has a write that it will roll back."""

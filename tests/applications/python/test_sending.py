@@ -39,6 +39,11 @@ class Sending(Case):
         self.app.send("overlap")
         self.assertCountEqual([word for word, _ in self.take_sent()], ["thread", "main"])
 
+    def test_a_copy_does_not_repeat_a_failure_that_was_reported(self):
+        for sent in ["on_failure"], []:
+            self.app.send("fail", task_id="same")
+            self.assertEqual([word for word, _ in self.take_sent()], sent)
+
     def test_a_later_attempt_gives_no_used_id_to_another_message(self):
         self.stage.sql("INSERT INTO mails VALUES ('1'), ('2')")
         self.app.send("resume")

@@ -57,12 +57,12 @@ class Moving(Case):
         for part in "forgotten", "orders", "is tested with Celery":
             self.assertIn(part, output)
 
-    def test_the_check_finds_a_route_and_a_result_backend(self):
+    def test_the_check_finds_a_route_a_key_and_a_result_backend(self):
         self.set(CELERY_RESULT_BACKEND=f"redis+socket://{self.stage.directory}/missing")
-        self.stage.deploy(self.app.consumer() + "route: header:task\n"
+        self.stage.deploy(self.app.consumer().replace("first:header:inboxd-id|", "") + "route: header:task\n"
                           "routes: {shop.task.mail: {commit: at_end}, '#': {commit: real}}\n")
         output = self.stage.check().stdout
-        for part in "shop.task.mail", "cannot read its result_backend":
+        for part in "shop.task.mail", "resets its count", "cannot read its result_backend":
             self.assertIn(part, output)
 
     def test_the_check_names_a_missing_variable_and_a_wrong_address(self):

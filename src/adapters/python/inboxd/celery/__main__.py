@@ -18,12 +18,13 @@ from .node import Node
 from .pool import Pool
 from .program import Program
 
+KEY = "key: ['first:header:inboxd-id|header:id', header:retries]"
+
 
 def check_consumer(consumer: dict[str, Any]) -> None:
     wanted = {
         "outbox: true": consumer["outbox"],
-        "key: ['first:header:inboxd-id|header:id', header:retries]":
-            "message_id" != consumer["key"] if consumer.get("resend") else "header:retries" in str(consumer["key"]),
+        KEY: "message_id" != consumer["key"] if consumer.get("resend") else "header:retries" in str(consumer["key"]),
         "not_before: header:eta": "header:eta" in str(consumer["not_before"]),
         "reply: false": not consumer["reply"],
     }
@@ -50,6 +51,8 @@ def adapt(worker: Any, options: argparse.Namespace) -> None:
     turn_off(worker, options.without)
     program = Pool.program = Program(worker, channel.consumer(), options)
     program.warnings += description.version_warnings()
+    if not program.sending.has_own_ids and "header:id" in str(program.consumer["key"]):
+        program.warnings.append(f"a retry that resets its count is dropped as a duplicate, unless you set {KEY}")
     if program.consumer["checking"]:
         program.warnings += description.check_login(worker.app) + description.check_backend(worker.app)
     Pool.task_join_will_block = worker.pool_cls.task_join_will_block

@@ -46,7 +46,7 @@ def is_aftermath() -> bool:
 
     Such a message must not join the task's open transaction, which will be rolled back.
     """
-    return _has_returned or _is_own.get()
+    return _is_own.get() or (_has_returned and threading.current_thread() is threading.main_thread())
 
 
 def has_other_threads() -> bool:

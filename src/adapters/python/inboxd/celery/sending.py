@@ -28,6 +28,7 @@ REQUEUED = "inboxd-requeued"
 NOT_COPIED = frozenset(["inboxd-consumer", "inboxd-key", "inboxd-resend", OWN_ID, REPLACED, REQUEUED])
 SEND_HELD = "inboxd.send_held"
 HELD_S = 60
+NOWHERE = "inboxd.nowhere"
 
 
 def _address(connection: Any) -> tuple[object, ...]:
@@ -55,7 +56,7 @@ def _send_copy(message: Message, delivery: Any, routing_key: str, headers: dict[
     headers = {**headers, OWN_ID: real.new_id(REQUEUED)}
     if delivery.body != message.body:
         headers.pop("compression", None)
-    properties = {**message.properties, "user_id": None, **changes}
+    properties: dict[str, Any] = {**message.properties, "user_id": None, **changes}
     message.outgoing.append(envelope(routing_key, delivery.body, headers=headers, **properties))
 
 
@@ -70,6 +71,7 @@ class Sending:
         # Events and remote control bypass the outbox, because their senders may wait for a reply.
         self.at_once = {app.conf.event_exchange, f"{app.conf.control_exchange}.pidbox"}
         self.declared = {(Queue, self.queue)}
+        self.marked: Message | None = None
         self.dead_letters = queues.declared(app, self.queue)[0].queue_arguments or {}
         publish, replace = Producer._publish, Task.replace
 
@@ -108,8 +110,15 @@ class Sending:
                    exchange=exchange, expiration=None)
         return True
 
+    def leave_mark(self, message: Message) -> None:
+        """Makes a send that bypasses the outbox count as a commit, by an empty message that the broker drops."""
+        if self.marked is not message:
+            self.marked = message
+            channel.send({"inboxd": "publish", "publish": [envelope(NOWHERE, "", mandatory=False)]})
+
     def send_after_failure(self, message: Message) -> None:
         """Sends errbacks and the like to the broker, because the answer to a failed message cannot carry them."""
+        self.leave_mark(message)
         try:
             with self.app.connection_for_write(transport_options={"confirm_publish": True}) as broker:
                 producer = Producer(broker.ensure_connection(max_retries=len(broker.alt), interval_start=0))
@@ -136,14 +145,18 @@ class Sending:
         message = running.message()
         if message is None or exchange in self.at_once:
             return False
-        is_aftermath = message.has_real_commits and real.is_aftermath()
-        if running.is_direct or (message.has_real_commits and not is_aftermath and real.has_other_threads()):
+        if running.is_direct:
             _add_own_id(message, headers, body)
             return False
         if message.has_real_commits and running.is_storing and "task" not in headers:
             return False  # A result for rpc:// must not wait for the task's transaction.
         if _address(producer.connection) not in self.brokers:
             message.warning = "a task has sent a message to another broker than broker_url, which a crash may repeat"
+            return False
+        is_aftermath = message.has_real_commits and real.is_aftermath()
+        if message.has_real_commits and real.has_other_threads() and not is_aftermath:
+            self.leave_mark(message)
+            _add_own_id(message, headers, body)
             return False
         for entity in declare:
             if (type(entity), entity.name) not in self.declared or not entity.can_cache_declaration:
