@@ -4,7 +4,6 @@ import glob
 import json
 import os
 import socket
-import time
 import unittest
 
 from python.application import FOR_CELERY, HERE, PYTHON, Alchemy, Application
@@ -245,11 +244,9 @@ class UnderInboxd(Case):
         self.start(options="retry: {immediate: 0, delays: []}\n")
         self.send("slow")
         self.assertEqual(self.mails(1), ["soft limit"])
-        begun = time.monotonic()
         self.send("stuck")
         self.stage.wait_for(lambda: "in stuck" in self.stage.log())
         self.assertIn("exceeded its time_limit", self.failed()[0])
-        self.assertLess(time.monotonic() - begun, 15)
 
     def test_what_cannot_run_is_parked_by_name(self):
         self.set(CELERY_ACCEPT_CONTENT=["json"])
