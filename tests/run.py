@@ -24,6 +24,7 @@ from pathlib import Path
 import harness
 
 SLOWEST = 20
+STOP_SIGNALS = signal.SIGINT, signal.SIGTERM, signal.SIGHUP
 PR_SET_PDEATHSIG = 1
 Report = collections.namedtuple("Report", "test outcome seconds text")
 
@@ -83,6 +84,7 @@ class Result(unittest.TestResult):
 def run_lane(tests, taken, pipe):
     ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
     with contextlib.suppress(KeyboardInterrupt):
+        signal.pthread_sigmask(signal.SIG_UNBLOCK, STOP_SIGNALS)
         Lane(tests, taken).run(Result(pipe)).send_fixtures()
 
 
@@ -91,11 +93,13 @@ def reports_of(tests, lanes):
     context = multiprocessing.get_context("fork")
     taken, processes = context.Value("i"), {}
     try:
+        signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS)  # Python ignores an exception in the hooks of a fork.
         for _ in range(min(lanes, len(tests))):
             ours, theirs = context.Pipe(duplex=False)
             processes[ours] = context.Process(target=run_lane, args=(tests, taken, theirs))
             processes[ours].start()
             theirs.close()
+        signal.pthread_sigmask(signal.SIG_UNBLOCK, STOP_SIGNALS)
         while processes:
             for pipe in multiprocessing.connection.wait(list(processes)):
                 try:
