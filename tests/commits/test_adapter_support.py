@@ -133,8 +133,9 @@ class Unrecorded(test_programs.Case):
 
 
 class LeftOpen(test_programs.Case):
-    def test_the_messages_of_an_answer_do_not_join_a_transaction_that_is_left_open(self):
+    def test_the_messages_of_an_answer_or_with_alone_join_no_transaction(self):
         self.start(outbox=True)
-        self.handle(a="write(); answer['publish'] = [{'routing_key': 'out'}]", b="db.rollback()")
+        self.handle(a="write(); answer['publish'] = [{'routing_key': 'out'}]",
+                    b="write(); say(inboxd='publish', publish=[{'routing_key': 'out'}], alone=True); db.rollback()")
         self.daemon.wait_for(lambda: not self.site.count("messaging.outbox"))
-        self.assertEqual((self.values("a"), self.site.queued("out")), ([], 1))
+        self.assertEqual((self.values("a"), self.site.queued("out")), ([], 2))

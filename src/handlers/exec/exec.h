@@ -56,8 +56,8 @@ struct exec {
 	/* The members up to publish_result describe a message with `commit: real`. */
 	bool is_real;
 	bool is_interrupted; /* The program was killed, or one of its statements may still run. */
-	bool asks_for_retry;
-	bool may_publish; /* The program is at work, so its messages may join its transaction. */
+	bool asks_for_retry, may_publish;
+	bool may_join; /* The messages that are being published may join an open transaction. */
 	int32_t publish_result;
 
 	struct output output;
@@ -137,8 +137,8 @@ PGconn *real_open_session(void *arg, const char *const *parameters);
 /* These do the work of exec_begin and exec_end for a message with `commit: real`. */
 void real_begin(struct exec *x);
 int32_t real_end(struct exec *x, bool is_good);
-/* Writes an array of messages to the outbox, with either kind of commit. */
-int32_t exec_publish(struct exec *x, const struct json *messages);
+/* Writes the messages of a line to the outbox, with either kind of commit. */
+int32_t exec_publish(struct exec *x, const struct answer *line);
 
 /* ---- outcome.c ------------------------------------------------------------------------------- */
 

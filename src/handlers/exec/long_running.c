@@ -86,7 +86,7 @@ static struct answer find_answer(struct exec *x, size_t *ret_size)
 			x->host->attach(x->call, "application",
 				(struct inboxd_value){(const char *)line.data, line.size});
 		else if (answer.kind == LINE_PUBLISH && x->may_publish)
-			(void)exec_publish(x, &answer.publish);
+			(void)exec_publish(x, &answer);
 		else if (answer.kind == LINE_PUBLISH)
 			x->host->log(x->call, INBOXD_LOG_ERROR,
 				"the program has published outside a message with `commit: real`; "
@@ -345,7 +345,7 @@ static int32_t finish(struct exec *x, const struct answer *answer)
 		answer->result == RESULT_DUPLICATE || publishes || answer->awaits_commit ||
 			x->life == LIFE_AFTER_COMMIT);
 	if (result == INBOXD_DONE && publishes && !x->is_real)
-		result = exec_publish(x, &answer->publish);
+		result = exec_publish(x, answer);
 	if (warning.size != 0)
 		x->host->warn(x->call, buf_str(&warning));
 	return result == INBOXD_DONE ? exec_store_result(x, &answer->value) : result;
@@ -435,20 +435,12 @@ static int32_t give_up(struct exec *x)
 
 #define COMMITTED "{\"inboxd\": \"committed\"}"
 
-/* A transaction that is still open after an answer may never commit, so it gets no message. */
-static void publish_answered(struct exec *x, const struct answer *answer)
-{
-	x->may_publish = false;
-	if (protocol_publishes(answer))
-		(void)exec_publish(x, &answer->publish);
-	x->may_publish = true;
-}
-
 /* With real commits, the messages of an answer are sent at once, and hooks need not wait.  Returns
  * false if the program has not answered after its hooks. */
 static bool follow_answer(struct exec *x, const struct answer *answer)
 {
-	publish_answered(x, answer);
+	if (protocol_publishes(answer))
+		(void)exec_publish(x, answer);
 	if (!answer->awaits_commit)
 		return true;
 	const struct buf first = x->answered;
@@ -457,8 +449,9 @@ static bool follow_answer(struct exec *x, const struct answer *answer)
 	send_line(x);
 	const struct answer second = await_answer(x);
 	AUTO(buf) struct buf warning = protocol_text(&second.warning);
-	if (second.kind == LINE_ANSWER && second.result == INBOXD_DONE)
-		publish_answered(x, &second);
+	if (second.kind == LINE_ANSWER && second.result == INBOXD_DONE &&
+		protocol_publishes(&second))
+		(void)exec_publish(x, &second);
 	if (second.result != INBOXD_DONE || warning.size != 0)
 		x->host->warn(x->call,
 			warning.size != 0 ? buf_str(&warning)

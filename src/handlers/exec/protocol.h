@@ -32,7 +32,8 @@ struct answer {
 	bool awaits_commit;
 	bool is_unexpected; /* An uncaught error has led to the outcome retry. */
 	bool spares_breaker;
-	bool is_busy; /* The outcome "busy" needs the handshake, or `concurrency`. */
+	bool is_alone; /* The messages of LINE_PUBLISH must join no transaction. */
+	bool is_busy;  /* The outcome "busy" needs the handshake, or `concurrency`. */
 
 	/* Only concurrent.c uses the call number and the flags for the outcome. */
 	uint64_t call;    /* The call number is 0 if the answer names no call. */

@@ -45,14 +45,16 @@ static int32_t send_one(void *arg, const struct outgoing_message *m)
 		json_add_string(&envelope, bytes_str(texts[i][1]));
 	}
 	buf_add_str(&envelope, "}");
-	proxy_publish(x->sockets.proxy, buf_bytes(&envelope), m->body, x->may_publish, x->until_ms);
+	proxy_publish(x->sockets.proxy, buf_bytes(&envelope), m->body, x->may_join, x->until_ms);
 	return INBOXD_DONE;
 }
 
-int32_t exec_publish(struct exec *x, const struct json *messages)
+int32_t exec_publish(struct exec *x, const struct answer *line)
 {
+	/* A transaction that is still open after an answer may never commit. */
+	x->may_join = line->kind == LINE_PUBLISH && !line->is_alone;
 	if (!x->is_real || x->publish_result == INBOXD_DONE)
-		x->publish_result = protocol_publish(x->host, x->call, messages, send_one, x);
+		x->publish_result = protocol_publish(x->host, x->call, &line->publish, send_one, x);
 	return x->publish_result;
 }
 

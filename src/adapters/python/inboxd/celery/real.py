@@ -17,6 +17,8 @@ from celery.app.trace import TraceInfo
 from celery.backends.base import Backend
 from kombu.utils import json
 
+from .. import channel
+from ..message import Message
 from . import running
 
 # These options tell apart tasks with the same arguments.  The headers of tracers differ in each attempt.
@@ -52,6 +54,15 @@ def is_aftermath() -> bool:
 def has_other_threads() -> bool:
     """Returns whether the open transaction may belong to another thread than the sender."""
     return any(not each.daemon and each is not threading.current_thread() for each in threading.enumerate())
+
+
+def publish_alone(message: Message, outgoing: list[dict[str, Any]]) -> bool:
+    """Publishes outside any transaction.  Returns False if another thread has answered the message meanwhile."""
+    with channel.writing:
+        if message.is_over:
+            return False
+        channel.send({"inboxd": "publish", "publish": outgoing, "alone": True})
+        return True
 
 
 def begin_task(has_returned: bool) -> None:

@@ -3,18 +3,14 @@
 """Turns what a task sends to its broker into messages of the outbox."""
 from __future__ import annotations
 
-import base64
 import functools
 import time
-import traceback
 import uuid
 from typing import Any
 
 from celery import Task
 from kombu import Connection, Producer, Queue
 
-from .. import channel
-from ..headers import read_table
 from ..message import Message, envelope
 from . import deaths, queues, real, running
 
@@ -28,7 +24,6 @@ REQUEUED = "inboxd-requeued"
 NOT_COPIED = frozenset(["inboxd-consumer", "inboxd-key", "inboxd-resend", OWN_ID, REPLACED, REQUEUED])
 SEND_HELD = "inboxd.send_held"
 HELD_S = 60
-NOWHERE = "inboxd.nowhere"
 
 
 def _address(connection: Any) -> tuple[object, ...]:
@@ -44,11 +39,6 @@ def _add_own_id(message: Message, headers: dict[str, Any], body: str | bytes) ->
         headers[REPLACED] = sorted(set(running.replaced))
     if task_id in running.replaced:
         headers[OWN_ID] = real.new_id(task_id, headers.get("task"), repr(body))
-
-
-def _for_kombu(properties: dict[str, Any]) -> dict[str, Any]:
-    given = read_table(properties)
-    return {**given, "expiration": int(given["expiration"]) / 1000 if "expiration" in given else None}
 
 
 def _send_copy(message: Message, delivery: Any, routing_key: str, headers: dict[str, Any], **changes: Any) -> None:
@@ -71,7 +61,6 @@ class Sending:
         # Events and remote control bypass the outbox, because their senders may wait for a reply.
         self.at_once = {app.conf.event_exchange, f"{app.conf.control_exchange}.pidbox"}
         self.declared = {(Queue, self.queue)}
-        self.marked: Message | None = None
         self.dead_letters = queues.declared(app, self.queue)[0].queue_arguments or {}
         publish, replace = Producer._publish, Task.replace
 
@@ -110,27 +99,6 @@ class Sending:
                    exchange=exchange, expiration=None)
         return True
 
-    def leave_mark(self, message: Message) -> None:
-        """Makes a send that bypasses the outbox count as a commit, by an empty message that the broker drops."""
-        if self.marked is not message:
-            self.marked = message
-            channel.send({"inboxd": "publish", "publish": [envelope(NOWHERE, "", mandatory=False)]})
-
-    def send_after_failure(self, message: Message) -> None:
-        """Sends errbacks and the like to the broker, because the answer to a failed message cannot carry them."""
-        self.leave_mark(message)
-        try:
-            with self.app.connection_for_write(transport_options={"confirm_publish": True}) as broker:
-                producer = Producer(broker.ensure_connection(max_retries=len(broker.alt), interval_start=0))
-                while message.outgoing:
-                    each = message.outgoing[0]
-                    producer.publish(base64.b64decode(each["body_base64"]), each["routing_key"],
-                                     exchange=each["exchange"], **_for_kombu(each["properties"]))
-                    del message.outgoing[0]
-        except Exception:  # The outbox is second best, because the task may have left a transaction open.
-            traceback.print_exc()
-            channel.send({"inboxd": "publish", "publish": message.outgoing})
-
     def postpone(self, message: Message, delivery: Any, delay: float) -> bool:
         """Requeues with a delay.  If the copy would be a duplicate, this waits instead and returns False."""
         if self.can_requeue:
@@ -153,11 +121,6 @@ class Sending:
         if _address(producer.connection) not in self.brokers:
             message.warning = "a task has sent a message to another broker than broker_url, which a crash may repeat"
             return False
-        is_aftermath = message.has_real_commits and real.is_aftermath()
-        if message.has_real_commits and real.has_other_threads() and not is_aftermath:
-            self.leave_mark(message)
-            _add_own_id(message, headers, body)
-            return False
         for entity in declare:
             if (type(entity), entity.name) not in self.declared or not entity.can_cache_declaration:
                 producer.maybe_declare(entity)
@@ -175,8 +138,10 @@ class Sending:
             given["message_id"] = real.new_id(exchange, routing_key, given.get("type"), headers.get("id"))
         given.update(exchange=exchange or "", priority=priority, content_type=content_type,
                      content_encoding=content_encoding, headers=headers)
-        if is_aftermath:
+        if message.has_real_commits and real.is_aftermath():
             message.outgoing.append(envelope(routing_key, body, **given))
+        elif message.has_real_commits and real.has_other_threads():
+            return real.publish_alone(message, [envelope(routing_key, body, **given)])
         else:
             message.publish(routing_key, body, **given)
         return True

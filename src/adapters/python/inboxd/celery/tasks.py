@@ -98,9 +98,9 @@ class Tasks:
         except Exception as error:
             self.program.board.end()
             running.is_committed = True
-            message.is_over = True  # After the failure, new messages go straight to the broker.
             if message.has_real_commits and message.outgoing and not channel.is_stopped():
-                self.program.sending.send_after_failure(message)
+                real.publish_alone(message, message.outgoing)  # The answer of a failure cannot carry errbacks.
+            message.is_over = True  # After the failure, new messages go straight to the broker.
             if isinstance(error, Reject) and not message.is_batched and not channel.is_stopped():
                 for store in self.results.after_rollback:
                     store()
