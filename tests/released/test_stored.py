@@ -142,7 +142,11 @@ class Migration(Base):
             with self.subTest(statement):
                 self.assertTrue(rows)
                 self.assertCountEqual(site.sql(statement), rows)
-                self.assertEqual(len(site.ask("read", statement)), len(rows))
+                if statement.endswith("parked_group_view"):  # Readers see no details, so their groups are larger.
+                    total = f"SELECT sum(messages::bigint) FROM ({statement}) groups"
+                    self.assertEqual(site.ask("read", total), site.sql(total))
+                else:
+                    self.assertEqual(len(site.ask("read", statement)), len(rows))
 
     def test_no_table_is_rewritten_and_no_key_or_delayed_message_is_updated(self):
         site = self.restored()
