@@ -279,3 +279,15 @@ def die_after_commit():
         Order.objects.create(id="dies")
         transaction.on_commit(functools.partial(os.kill, os.getpid(), 9))
         transaction.on_commit(lambda: notify("dies"))
+
+
+@shared_task(bind=True, max_retries=2)
+def flaky(self, n):
+    Order.objects.create(id=f"try {self.request.retries} with {n}", total=time.time())
+    if self.request.retries < 2:
+        raise self.retry(args=(n + 1,), countdown=1)
+
+
+@shared_task(autoretry_for=(KeyError,), max_retries=1, default_retry_delay=0)
+def hopeless():
+    raise KeyError("gone")
