@@ -379,7 +379,11 @@ static void apply(struct supervisor *s, const char *event)
 	}
 	DL_FOREACH (wanted, u) {
 		changed += unit_consumes(u);
+		if (unit_consumes(u) && find_unit(s->units, u) == NULL)
+			unit_take_counters(u);
 	}
+	/* A daemon without consumers is healthy, so inboxctl must not find this one earlier. */
+	atomic_store(&s->slot->pid, getpid());
 	DL_CONCAT(s->units, wanted);
 	s->stop_timeout_ms = config->stop_timeout_ms;
 	log_init(config->log_level, config->log_format);
@@ -547,7 +551,6 @@ static bool set_up_stats(struct supervisor *s, const struct config *config)
 	}
 	(void)snprintf(s->host.stats->config, sizeof s->host.stats->config, "%s", config->path);
 	s->slot = stats_slot_take(s->host.stats, STATS_SUPERVISOR, "", 0);
-	atomic_store(&s->slot->pid, getpid());
 	return true;
 }
 

@@ -160,6 +160,13 @@ struct unit *unit_new(const struct unit_host *host, const struct config *config,
 	return u;
 }
 
+void unit_take_counters(struct unit *u)
+{
+	const struct child_spec *spec = &u->lead->spec;
+	u->lead->slot =
+		stats_slot_take(u->host->stats, spec->role->counters, spec->unit, spec->index);
+}
+
 void unit_leave_counters(struct unit *from, struct unit *to)
 {
 	for (uint32_t i = 0; to != NULL && i <= from->n_workers; i++) {

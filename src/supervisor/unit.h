@@ -72,6 +72,9 @@ struct unit *unit_new(const struct unit_host *host, const struct config *config,
 	const struct role *lead, const char *name, const struct config_consumer *consumer);
 void unit_free(struct unit *u);
 
+/* Lets status and health checks know of a unit before its first process starts. */
+void unit_take_counters(struct unit *u);
+
 /* Gives the counters of a unit that is down to the one that takes its place, so that they go on
  * over a reload.  to: NULL if there is none. */
 void unit_leave_counters(struct unit *from, struct unit *to);

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Tests what the daemon does for the adapters of frameworks, with both kinds of commit."""
 import json
+import sys
 
 import test_programs
 
@@ -11,6 +12,11 @@ same = {'body': m['body'], 'properties': {**m['properties'], 'headers': m.get('h
 if len(sql('SELECT 1 FROM t WHERE key = %s', key)) < 3:
     answer['publish'] = [{'routing_key': queue, **same} for queue in ('q', 'q', 'out')]
 db.commit()"""
+WITH_FULL_LOG = """import fcntl, os, sys
+reader, writer = os.pipe2(0)
+os.write(writer, bytes(fcntl.fcntl(writer, fcntl.F_GETPIPE_SZ)))
+os.dup2(writer, 2)
+os.execv(sys.argv[1], sys.argv[1:])"""
 UUID = "01234567-89ab-cdef-0123-456789abcdef"
 
 
@@ -139,3 +145,12 @@ class LeftOpen(test_programs.Case):
                     b="write(); say(inboxd='publish', publish=[{'routing_key': 'out'}], alone=True); db.rollback()")
         self.daemon.wait_for(lambda: not self.site.count("messaging.outbox"))
         self.assertEqual((self.values("a"), self.site.queued("out")), ([], 2))
+
+
+class Start(test_programs.Case):
+    def test_status_is_not_healthy_before_a_consumer_has_a_process(self):
+        """The daemon stops at its first line of log, because the pipe is full."""
+        site = self.site
+        daemon = site.spawn(sys.executable, "-c", WITH_FULL_LOG, site.build.inboxd, "-c", site.config)
+        daemon.wait_for(lambda: site.ctl("status", status=None).returncode != 69)
+        self.assertIn("not running", site.ctl("status", status=1).stdout)
