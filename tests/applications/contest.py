@@ -25,17 +25,23 @@ ROUNDS = int(os.environ.get("INBOXD_TEST_ROUNDS", "1"))
 
 class OwnWorker:
     name = "its own worker"
+    arguments = ()
 
     def __init__(self, stage, application, processes):
         self.stage, self.application = stage, application
-        self.processes = [application.worker() for _ in range(processes)]
+        self.processes = [application.worker(*self.arguments) for _ in range(processes)]
 
     def kill(self, n):
         self.processes.pop(0).kill()
-        self.processes.append(self.application.worker())
+        self.processes.append(self.application.worker(*self.arguments))
 
     def is_idle(self):
         return True
+
+
+class Solo(OwnWorker):
+    name = "the same, `--pool=solo`"
+    arguments = ("--pool=solo",)
 
 
 class Inboxd:
@@ -154,8 +160,8 @@ class Contest(unittest.TestCase):
         print("\n| application | under | orders | rows lost | doubled | follow-ups lost | doubled | unresolved "
               "| messages/s |", "|---|---|---|---|---|---|---|---|---|", *cls.rows, sep="\n")
 
-    def contest(self, kind):
-        contestants = OwnWorker, Real, Inboxd, InBatches
+    def contest(self, kind, *other_workers):
+        contestants = OwnWorker, *other_workers, Real, Inboxd, InBatches
         rounds = [{each: rate(kind, each) for each in contestants} for _ in range(ROUNDS)]
         for contestant_kind in contestants:
             its_rate = f"{statistics.median(rates[contestant_kind] for rates in rounds):.0f}"
@@ -165,16 +171,16 @@ class Contest(unittest.TestCase):
             cells = kind.name, contestant_kind.name, orders, *counts, in_doubt, its_rate
             self.rows.append(f"| {' | '.join(map(str, cells))} |")
             self.assertLessEqual(in_doubt, 4 * KILLS if contestant_kind is Real else 0)
-            if contestant_kind is not OwnWorker:
+            if issubclass(contestant_kind, Inboxd):
                 self.assertEqual(counts, [0, 0, 0, 0], log[-3000:])
             else:
                 self.assertNotEqual(counts, [0, 0, 0, 0], "the copies must show")
 
     def test_django(self):
-        self.contest(python.application.Application)
+        self.contest(python.application.Application, Solo)
 
     def test_sqlalchemy(self):
-        self.contest(python.application.Alchemy)
+        self.contest(python.application.Alchemy, Solo)
 
     def test_nestjs(self):
         self.contest(node.application.Application)

@@ -42,8 +42,8 @@ class Application:
                   "    app.send_task('shop.tasks.book', (each, '12.50'), task_id=each, producer=producer)\n"
                   "  producer.channel.queue_declare(app.conf.task_default_queue, passive=True)")
 
-    def worker(self):
-        return self.stage.spawn(PYTHON, "-m", "celery", "-A", self.module, "worker", "--pool=solo", "--without-gossip",
+    def worker(self, pool="--concurrency=1"):
+        return self.stage.spawn(PYTHON, "-m", "celery", "-A", self.module, "worker", pool, "--without-gossip",
                                 "--without-mingle", "--without-heartbeat", cwd=HERE, variables={"C_FORCE_ROOT": "1"})
 
     def consumer(self, *arguments):
