@@ -28,6 +28,8 @@ struct host_item {
 	uint32_t attempt; /* attempts before this one */
 	int64_t revision; /* of its idempotency key; 0 for all but corrections */
 
+	struct bytes present_key; /* See resend_add_header. */
+
 	enum host_outcome outcome;
 	bool is_duplicate, is_mismatch; /* as the handler says, by its own key */
 	bool is_again;       /* with HOST_RETRY: reconcile says that the effect has not happened */
@@ -241,6 +243,6 @@ bool host_take_dirty(struct host *h);
 
 /* Appends what the host sets inboxd.cause to when this message first uses the session. */
 void host_add_first_cause(struct buf *out, const struct config_consumer *c, struct bytes key,
-	const struct source_message *m);
+	struct bytes present_key, const struct source_message *m);
 
 #endif

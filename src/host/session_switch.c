@@ -15,7 +15,7 @@ void session_switch_begin(struct session_use *use)
 /* Without `dedup: inbox`, messages with one key and different bodies are all handled.  The ids that
  * they publish must differ, so a hash of the body becomes part of inboxd.cause. */
 static void add_cause(struct buf *out, const struct config_consumer *c, struct bytes key,
-	const struct source_message *m, const char *occasion, uint32_t n)
+	struct bytes present_key, const struct source_message *m, const char *occasion, uint32_t n)
 {
 	AUTO(buf) struct buf step = {0};
 	buf_addf(&step, "inboxd %s %u ", occasion, n);
@@ -28,22 +28,24 @@ static void add_cause(struct buf *out, const struct config_consumer *c, struct b
 		&(struct cause){.consumer = c->identity,
 			.broker = c->broker_name,
 			.key = key,
+			.present_key = present_key,
 			.props = &m->props,
 			.step = buf_str(&step),
 			.may_resend = c->dedup == DEDUP_INBOX});
 }
 
 void host_add_first_cause(struct buf *out, const struct config_consumer *c, struct bytes key,
-	const struct source_message *m)
+	struct bytes present_key, const struct source_message *m)
 {
-	add_cause(out, c, key, m, "turn", 0);
+	add_cause(out, c, key, present_key, m, "turn", 0);
 }
 
 void session_switch_set_cause(struct inboxd_call *call, const char *occasion, uint32_t n)
 {
 	struct host *h = call->host;
 	AUTO(buf) struct buf json = {0};
-	add_cause(&json, h->consumer, call->item->key, call->item->message, occasion, n);
+	add_cause(&json, h->consumer, call->item->key, call->item->present_key, call->item->message,
+		occasion, n);
 	const bool is_set =
 		h->calls.how.cause != NULL && strcmp(h->calls.how.cause, buf_str(&json)) == 0;
 	h->calls.how.cause = NULL;

@@ -58,16 +58,16 @@ bool resend_has_key(struct bytes key, const struct props *props)
 	return read_header(props, &r) && ends_key(&r, key);
 }
 
-void resend_add_header(
-	struct buf *out, const char *consumer, struct bytes key, const struct props *props)
+void resend_add_header(struct buf *out, const char *consumer, struct bytes key,
+	struct bytes present_key, const struct props *props)
 {
 	struct resend r;
-	if (read_header(props, &r) && ends_key(&r, key)) {
-		buf_addf(out, "%.*s %" PRIu64, TAG_SIZE, (const char *)r.tag.data, r.number + 1);
-		return;
-	}
-	add_tag(out, consumer, key);
-	buf_add_str(out, " 1");
+	const bool is_resend = read_header(props, &r) && ends_key(&r, key);
+	if (is_resend && (present_key.size == 0 || ends_key(&r, present_key)))
+		buf_add(out, r.tag.data, r.tag.size);
+	else
+		add_tag(out, consumer, is_resend ? present_key : key);
+	buf_addf(out, " %" PRIu64, is_resend ? r.number + 1 : 1);
 }
 
 static void add_element(struct buf *list, const struct key_rule *rule, struct bytes value)

@@ -35,7 +35,8 @@ static const char *first_cause(const struct batch *b)
 	if (!job->has_handler)
 		return NULL;
 	buf_clear(&job->cause);
-	host_add_first_cause(&job->cause, job->route->consumer, job->item.key, &job->message);
+	host_add_first_cause(&job->cause, job->route->consumer, job->item.key,
+		buf_bytes(&job->own_key), &job->message);
 	return buf_str(&job->cause);
 }
 

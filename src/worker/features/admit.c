@@ -7,6 +7,7 @@
 #include "base/fd.h"
 #include "base/utf8.h"
 #include "config/route.h"
+#include "message/resend.h"
 
 static void refuse(struct refusal *r, enum park_reason reason, const struct err *why)
 {
@@ -195,7 +196,10 @@ static struct facts facts_of(
 	if (job->has_handler || !has_real_key(due))
 		f.key = job->item.key;
 	const bool was_moved = job->item.message.exchange.size != due->message.exchange.size;
-	if (f.key.size != 0 && has_real_key(due) && due->is_key_current && !was_moved)
+	/* Under another name or rule, a resend would get the key of its original. */
+	if (f.key.size != 0 && has_real_key(due) &&
+		((due->is_key_current && !was_moved) ||
+			resend_has_key(due->key, &job->message.props)))
 		f.key = due->key;
 	if (job->has_handler)
 		f.route = job->route->name;

@@ -158,6 +158,7 @@ void job_fill_item(struct job *job)
 {
 	span_inject(job->span, &job->message.props);
 	job->run->route = job->route;
+	job->run->present_key = buf_bytes(&job->own_key);
 	job->run->message =
 		job->route->decodes_body ? decoded_of(&job->message, &job->decoded) : &job->message;
 	job->run->key = job->key_for_handler.size != 0 ? job->key_for_handler : job->item.key;
