@@ -18,7 +18,7 @@ TIMES = {"past": "2020-01-31T12:00:00Z", "far": "2099-01-31T12:00:00Z", "dotted"
 def handler_of(settings: Settings, url: str) -> dict:
     if settings.has_program:
         command = [sys.executable, str(Path(__file__).with_name("program.py").resolve()), url, settings.commit,
-                   settings.handler]
+                   "handshake" if settings.handshake == "yes" else settings.handler]
         real = {"commit": "real", "interrupted": settings.interrupted} if settings.commit == "real" else {}
         return {"handler": "exec", "options": {"command": command, "long_running": settings.handler == "service"},
                 **real}
@@ -36,7 +36,7 @@ def handler_of(settings: Settings, url: str) -> dict:
 
 def consumer_of(settings: Settings, queue: str, url: str) -> dict:
     consumer = {
-        "queue": queue, "dedup": settings.dedup, "key": KEYS[settings.key], "on_missing_key": "park",
+        "queue": queue, "dedup": settings.dedup, "key": KEYS[settings.key], "on_missing_key": settings.keyless,
         "fingerprint": "body" if settings.fingerprint == "body" else ["json:/amount"], "body": {"decode": True},
         "workers": settings.workers, "concurrency": settings.concurrency, "handler_timeout": f"{HANDLER_TIMEOUT_S}s",
         "max_message_bytes": settings.max_bytes,
@@ -58,6 +58,8 @@ def consumer_of(settings: Settings, queue: str, url: str) -> dict:
             consumer["order"]["version"] = "header:version"
     if settings.not_before == "yes":
         consumer["not_before"] = "header:at"
+    if settings.outbox == "yes":
+        consumer["outbox"] = True
     if settings.dead_letter == "yes":
         consumer["dead_letter"] = {"exchange": "dead"}
     if settings.limit != "none":
@@ -70,6 +72,8 @@ def consumer_of(settings: Settings, queue: str, url: str) -> dict:
 def is_valid(settings: Settings) -> bool:
     """Returns whether inboxd accepts the settings, and the handler's own key is the same as the consumer's."""
     if settings.commit == "real" and not settings.has_program:
+        return False
+    if settings.handshake == "yes" and settings.handler != "service":
         return False
     if settings.concurrency > 1 and (settings.handler == "sql" or settings.has_program or settings.dedup != "inbox"):
         return False
@@ -89,9 +93,9 @@ def message_of(content: Content, due_at: float) -> tuple[bytes, dict, dict]:
                "version": str(version)}
     if content.at != "none":
         headers["at"] = iso(due_at) if content.at == "soon" else TIMES[content.at]
-    properties = {"message_id": f"m{content.message}{content.id}", "type": content.kind}
+    properties = {"type": content.kind} | ({} if content.lacks_key else {"message_id": content.name + content.id})
     padding = b" " * 2048 * (content.size == "large")
     if content.body == "damaged":
         return b"\x1f\x8b damaged" + padding, properties | {"content_encoding": "gzip"}, headers
-    body = {"id": f"m{content.message}", "amount": content.amount, "payee": content.payee}
+    body = {"id": "" if content.lacks_key else content.name, "amount": content.amount, "payee": content.payee}
     return json.dumps(body).encode() + padding, properties, headers

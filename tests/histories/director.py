@@ -9,6 +9,9 @@ fail               it exits with 1, or reports an unexpected failure
 hold               as ok, but only after release()
 kill               it gets SIGKILL
 orphan             as kill, during one more statement that would commit 3 s later, even if it is cancelled
+busy               it answers busy, which needs the handshake
+
+With the handshake, a further part as in 1-fail-spare adds "breaker": false.  A resend belongs to the first commit.
 """
 import contextlib
 import select
@@ -28,8 +31,8 @@ class Attempt(socketserver.StreamRequestHandler):
             run.ended = min(run.ended, time.time())
 
     def follow(self, run: Run) -> None:
-        commits, ending = run.plan.split("-")
-        self.wfile.write(f"{run.number} {commits} {ending}\n".encode())
+        ending = run.plan.split("-")[1]
+        self.wfile.write(f"{run.number}-{run.plan}\n".encode())
         for line in self.rfile:
             if line == b"committed\n":
                 run.confirmed += 1

@@ -34,9 +34,9 @@ ROWS = """SELECT id, p.properties, v.state, v.reason, date_part('epoch', v.next_
 def new_site() -> Site:
     """Creates a site on which histories run one after the other."""
     site = Site("histories")
-    site.sql((ROOT / "tests/histories/schema.sql").read_text())
     site.configure({"consumers": {CONSUMER: consumer_of(Settings(), "none", "")}})
     site.ctl("migrate")
+    site.sql((ROOT / "tests/histories/schema.sql").read_text())
     site.sql(f"PREPARE parked_rows AS {ROWS}")
     site.bind("dead", "dead", kind="fanout")
     site.channel.exchange_declare("shop", "fanout")
@@ -57,6 +57,7 @@ class Driver(contextlib.ExitStack):
         self.is_paused = self.is_stuck = False
         self.soon = 0.0
         self.retried: list[int] = []
+        self.resent_headers: dict[Content, dict] = {}
 
     def run(self, each: Step) -> None:
         self.record.steps.append(each)
@@ -80,13 +81,25 @@ class Driver(contextlib.ExitStack):
         log = "".join(file.read() for file in self.logs)
         begun = time.time()
         pending = [arrival for arrival in self.record.arrivals if arrival.ended == math.inf]
-        queued = self.site.queued(self.queue) if pending else 0
+        is_resending = any(arrival.is_resent for arrival in pending)
+        queued = self.site.count("messaging.outbox_view WHERE parked IS NULL") if is_resending else 0
+        queued += self.site.queued(self.queue) if pending else 0
         for arrival in pending if queued == 0 else ():
             arrival.ended = time.time()
         rows = [Row(id, self.record.contents[int(re.search(rb"<(\d+)>", properties)[1])], *rest)
                 for id, properties, *rest in self.site.sql("EXECUTE parked_rows")]
-        self.record.snapshots.append(Snapshot(begun, time.time(), log, queued, rows))
+        ended = time.time()
+        self.record.snapshots.append(Snapshot(begun, ended, log, queued + self.note_resends(), rows))
         return self.record.snapshots[-1]
+
+    def note_resends(self) -> int:
+        """Records the resends that were committed since the end of the last snapshot, and returns their number."""
+        published = self.site.sql("DELETE FROM published RETURNING headers") if self.written.outbox == "yes" else []
+        for headers, in published:
+            content = self.record.contents[int(headers["content"].strip("<>"))]
+            self.resent_headers[content] = headers
+            self.record.arrivals.append(Arrival(content, self.record.snapshots[-1].ended, is_resent=True))
+        return len(published)
 
     def settle(self, patience_s: float, horizon_s: float = LEASE_S) -> bool:
         """Waits until the daemons have nothing to do.  Returns False if nothing changes for too long.
@@ -211,7 +224,10 @@ class Driver(contextlib.ExitStack):
             return
         old, known = {*self.daemon.pids("worker")}, len(self.daemon.log())
         self.record.periods.append(Period(self.written, time.time()))
-        assert self.daemon.reload(), self.daemon.explain()
+        if self.written.handshake == "yes":  # on a loaded machine, the program of the check may not be ready in time
+            self.daemon.wait_for(self.daemon.reload, "a reload")
+        else:
+            assert self.daemon.reload(), self.daemon.explain()
         self.daemon.wait_for(lambda: self.do_release() or not old & {*self.daemon.pids("worker")}, "new workers")
         self.wait_for_consumer(self.daemon, known)
         self.end_periods()
@@ -236,14 +252,26 @@ class Driver(contextlib.ExitStack):
         if content.at == "soon" and self.soon < time.time() + 1:
             self.soon = round(time.time() + SOON_S, 3)
         self.record.due_at[content] = {"none": 0, "past": 0, "soon": self.soon}.get(content.at, math.inf)
+        self.define_resends(content)
         return content
+
+    def define_resends(self, content: Content) -> None:
+        if content.resends:
+            resend, due_at = content.resend, self.record.due_at[content]
+            self.record.contents[resend.number], self.record.due_at[resend] = resend, due_at
+            body, properties, headers = message_of(resend, due_at)
+            self.site.sql("INSERT INTO resend VALUES (%s, %s)", f"<{content.number}>", json.dumps({
+                "exchange": "shop", "routing_key": resend.kind, "properties": properties | {"headers": headers},
+                "body_base64": base64.b64encode(body).decode()}))
+            self.define_resends(resend)
 
     def publish(self, content: Content, **more) -> None:
         body, properties, headers = message_of(content, self.record.due_at[content])
+        headers = self.resent_headers.get(content, headers)
         self.site.publish(content.kind, body, exchange="shop", headers=headers, **properties, **more)
 
     def do_copy(self, number: int) -> None:
-        if content := self.record.contents.get(number):
+        if (content := self.record.contents.get(number)) and (not content.generation or content in self.resent_headers):
             self.record.arrivals.append(Arrival(content, time.time()))
             self.publish(content)
 
@@ -413,7 +441,8 @@ class Driver(contextlib.ExitStack):
     def do_rename(self) -> None:
         if not self.standby:
             self.stop(self.daemon)
-            if self.ctl("consumers", "rename", self.name, f"{self.name}2").returncode == 0:
+            may_lose = self.written.outbox == "yes" and self.look().queued  # a resend on its way needs the old name
+            if not may_lose and self.ctl("consumers", "rename", self.name, f"{self.name}2").returncode == 0:
                 self.name += "2"
             self.start_first()
 

@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from configuration import is_valid
 from driver import Driver
-from steps import BURST, Content, Settings, Step, content_of, fields_of, step
+from steps import BURST, RESENT, Content, Settings, Step, content_of, fields_of, step
 
 # Each feature occurs in this share of the histories.  A feature with the name of a setting changes that setting.
 FEATURES = {
@@ -21,24 +21,34 @@ FEATURES = {
     "version": 0.08, "max_bytes": 0.08, "late": 0.08}
 # Each of these features has no effect without the other one.
 NEEDS = {"limits": "failures", "key": "copies", "fingerprint": "corrections", "entity": "order", "refunds": "routes",
-         "others": "routes", "not_before": "delays", "version": "order", "late": "delays"}
+         "others": "routes", "not_before": "delays", "version": "order", "late": "delays",
+         "keyless": "no_keys"}
 # A history changes each setting between these values.
 CHANGES = {"key": ("message_id", "json", "routed"), "fingerprint": ("body", "amount"), "refunds": ("no", "yes"),
            "entity": ("account", "iban", "account", "iban", "none"), "others": ("park", "ignore"),
            "not_before": ("no", "yes"), "version": ("no", "yes"), "max_bytes": ("16MiB", "1KiB"),
-           "commit": ("real", "at_end"), "interrupted": ("ask", "retry")}
+           "commit": ("real", "at_end"), "interrupted": ("ask", "retry"), "keyless": ("park", "process")}
 # Every fourth seed has a program as its handler, and further chances of these features.
 PROGRAM_FEATURES = {"failures": 0.9, "copies": 0.4, "kills": 0.25, "holds": 0.2, "commit": 0.3, "interrupted": 0.15,
                     "crashes": 0.15}
 PROGRAM_ANSWERS = ["0-ok", "0-fail", "0-reject", "0-retry", "0-kill", "0-orphan", "1-fail", "1-fail", "1-reject",
                    "1-retry", "1-kill", "1-kill", "1-orphan", "2-ok", "2-fail", "2-retry", "2-kill", "2-orphan"]
+# Every fifth seed has one of the first three features, and further chances of all.  Its handler is not http.
+DATABASE_FEATURES = {"resends": 0.4, "no_keys": 0.2, "handshake": 0.2, "keyless": 0.1, "program": 0.3, "copies": 0.3,
+                     "kills": 0.1, "limits": 0.15}
+HANDSHAKE_ANSWERS = ["0-busy", "1-busy", "0-reject-spare", "0-retry-spare", "1-fail-spare", "1-retry-spare"]
 
 
 class Generator(random.Random):
     def __init__(self, seed: int):
         super().__init__(seed)
         self.features = {name for name, share in FEATURES.items() if self.random() < share}
-        if seed % 4 == 3:
+        if seed % 5 == 4:
+            self.features |= {"database", self.choice(list(DATABASE_FEATURES)[:3])}
+            self.features |= {name for name, share in DATABASE_FEATURES.items() if self.random() < share}
+        if self.has("resends"):  # a resend is recognized only under the key rule of its original
+            self.features.discard("key")
+        if seed % 4 == 3 or self.features & {"program", "handshake"}:
             self.features |= {"program"} | {name for name, share in PROGRAM_FEATURES.items() if self.random() < share}
         if self.has("crashes"):  # workers are killed while their programs are held
             self.features |= {"holds", "kills"}
@@ -51,6 +61,8 @@ class Generator(random.Random):
         if settings.has_program:
             self.failures, self.holds = self.sample(PROGRAM_ANSWERS, 4), ["0-hold", "1-hold"]
             self.holds += ["0-hold", "1-hold", "0-retry"] * self.has("crashes")
+        if self.has("handshake"):
+            self.failures[2:] = self.sample(HANDSHAKE_ANSWERS, 4)
         self.times = self.sample(["soon", "soon", "soon", "far", "far", "past"], 2) + ["none"]
         self.times += ["soon"] * 3 * self.has("late")
         self.changing = [name for name in CHANGES if self.has(name)]
@@ -68,9 +80,13 @@ class Generator(random.Random):
                    "retries": ["quick"] * 4 + ["slow"]}
         for feature, more in {
                 "holds": {"handler": ["http", "idempotent"]},
+                "database": {"handler": ["sql"], "dedup": ["inbox"] * 12 + ["none", "shadow"]},
                 "program": {"handler": ["script", "service"], "commit": ["real"], "dedup": ["inbox"] * 15 + ["none"],
                             "interrupted": ["ask", "ask", "retry"]},
                 "commit": {"commit": ["real", "real", "at_end"]},
+                "handshake": {"handler": ["service"], "handshake": ["yes"], "commit": CHANGES["commit"]},
+                "resends": {"outbox": ["yes"], "dedup": ["inbox"], "commit": CHANGES["commit"]},
+                "no_keys": {"keyless": ["process"]}, "keyless": {"keyless": CHANGES["keyless"]},
                 "order": {"entity": ["account"], "version": ["no", "no", "yes"]},
                 "delays": {"not_before": ["yes"] * 9 + ["no"], "clock": ["right"] * 15 + ["ahead"]},
                 "routes": {"route": ["routing_key", "type"], "refunds": ["no", "no", "yes"],
@@ -80,6 +96,8 @@ class Generator(random.Random):
             if self.has(feature):
                 choices |= more
         settings = Settings(**{name: self.choice(values) for name, values in choices.items()})
+        if not settings.has_program:
+            settings = replace(settings, commit="at_end")
         if settings.dedup == "own_key":
             settings = replace(settings, handler="sql", key="json", fingerprint="amount", route="none")
         return settings if is_valid(settings) else replace(settings, concurrency=1)
@@ -98,6 +116,10 @@ class Generator(random.Random):
             fields["kind"] = self.choice(["book", "refund"])
         if self.has("max_bytes"):
             fields["size"] = self.choice(["small", "large", "large"])
+        if self.has("no_keys") and self.random() < 0.6:
+            fields["id"] = "none"
+        elif self.has("resends"):
+            fields["resends"] = self.choice([0, 1, 1, 2])
         if self.has("damage") and self.random() < 0.4:
             fields |= self.choice([{"body": "damaged"}] + [{"kind": "bok"}] * 2 * self.has("routes") +
                                   [{"at": "dotted"}, {"at": "digits"}] * self.has("delays"))
@@ -107,7 +129,7 @@ class Generator(random.Random):
         """Returns another content of the same message.  A correction repairs the damage, if there is any."""
         self.number += 1
         content = replace(content, number=self.number)
-        if not is_correction:
+        if not is_correction and not content.lacks_key:
             return replace(content, id=self.choice("ab" if "key" in self.changing else "aaab"))
         repaired = replace(content, body="json", at="none" if content.at in ("dotted", "digits") else content.at,
                            kind=content.kind if content.kind == "refund" and self.random() < 0.5 else "book")
@@ -158,6 +180,8 @@ class Generator(random.Random):
         fitting = [row.content for row in rows if (row.state == state if state else row.state != "discarded")]
         known = [content for content in driver.record.contents.values() if not content.lacks_body]
         target = self.choice(fitting if fitting and self.random() < 0.85 else known) if known else None
+        if verb in ("twin", "correct", "edit"):  # only a handler can make a resend
+            target = driver.record.contents[target.number % RESENT]
         match verb:
             case "send" | "strand":
                 content = self.new_content()
@@ -184,7 +208,7 @@ class Generator(random.Random):
             case "answer":
                 answers = self.failures * self.has("failures")
                 answers += self.holds * (self.has("holds") and self.settings.handler != "sql")
-                lasting = [answer for answer in answers if answer not in (429, "lost")]
+                lasting = [answer for answer in answers if answer not in (429, "lost", "0-busy", "1-busy")]
                 return step(verb, *self.choices(answers, k=self.choice([0, 1, 2, 2, 3])), self.choice([*lasting, 200]))
             case "change":
                 name = self.choice(self.changing)

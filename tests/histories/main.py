@@ -122,7 +122,9 @@ def check_all(pool, options: argparse.Namespace) -> list[Result]:
         results.append(result)
         for rule, violation in result.violations.items():
             print(f"{result.name}: {rule}: {violation.text}", flush=True)
-        if options.only and not result.violations:
+        if result.violations:
+            print(f"{result.name}: steps: {text_of(result.steps)}", flush=True)
+        if options.only or (result.violations and not options.keep_going):
             print(result.timeline, flush=True)
         if time.monotonic() > progress_at:
             progress_at += PROGRESS_S

@@ -14,6 +14,9 @@ from record import Call, Record, Row, Run, Snapshot
 from states import reachable
 from steps import BREAKER_PAUSE_S, LIMIT, Content, Settings
 
+TIMEOUT = "(timed.out|timeout(?!_ms))"
+HOLD_S = 0.9  # the first hold after the answer busy lasts a second
+
 
 class Violation:
     def __init__(self, text: str, *contents: Content):
@@ -25,13 +28,14 @@ class Violation:
 # ---- what the settings say about a content
 
 def key_of(content: Content, settings: Settings) -> str | None:
-    if content.lacks_body:
+    if content.lacks_body or content.lacks_key:
         return None
+    resend = f", resend {content.generation}" if content.generation else ""
     if settings.key == "message_id":
-        return f"m{content.message}{content.id}"
+        return content.name + content.id + resend
     if content.body == "damaged":
         return None
-    return f"m{content.message}" if settings.key == "json" else f"{content.kind}, m{content.message}"
+    return (content.name if settings.key == "json" else f"{content.kind}, {content.name}") + resend
 
 
 def fingerprint_of(content: Content, settings: Settings) -> tuple:
@@ -62,7 +66,13 @@ def is_ignored(content: Content, settings: Settings) -> bool:
 
 def is_usable(content: Content, settings: Settings) -> bool:
     return (has_route(content, settings) and content.body != "damaged" and not is_too_large(content, settings) and
-            (settings.not_before == "no" or content.at not in ("dotted", "digits")))
+            (settings.not_before == "no" or content.at not in ("dotted", "digits")) and
+            (settings.keyless == "process" or not content.lacks_key))
+
+
+def is_recorded(content: Content, settings: Settings) -> bool:
+    """Returns whether inboxd keeps the key of the content, and marks its real commits."""
+    return settings.dedup == "inbox" and not content.lacks_key
 
 
 def share_key(a: Content, b: Content, *all_settings: Settings) -> bool:
@@ -110,8 +120,8 @@ def may_be_interrupted(record: Record, run: Run) -> bool:
     message = run.content.message
     settled = next((each.ended for each in record.snapshots if each.begun > run.ended and not each.queued and
                     not any(row.next_at for row in each.rows if row.content.message == message)), math.inf)
-    log = "".join(each.log for each in record.snapshots if each.begun > run.begun)
-    return (run.answer == "killed" or bool(re.search(rf"\bm{message}[ab]?\b.*(timed.out|timeout)", log)) or
+    name = "" if run.content.lacks_key else rf"\b{run.content.name}[ab]?\b.*"
+    return (run.answer == "killed" or bool(re.search(name + TIMEOUT, record.log(run.begun))) or
             any(time < settled and record.after(time).begun > run.begun for time in record.kills))
 
 
@@ -121,10 +131,8 @@ def interruptions(record: Record) -> list[Run]:
     A later kill may come just before the report.  After a kill, an operator may settle the message before any worker,
     and a new rule may give the redelivery another key.
     """
-    if record.settings()[0].dedup != "inbox":
-        return []
     return [run for run in record.runs() if run.is_booked and run.answer == "killed" and
-            all(time < run.ended for time in record.kills) and
+            is_recorded(run.content, record.settings()[0]) and all(time < run.ended for time in record.kills) and
             not (record.kills and (record.commands_on(run.content, "discard mark", run.begun) or
                                    not share_key(run.content, run.content, *record.settings(run.begun))))]
 
@@ -134,7 +142,7 @@ def may_repeat(record: Record, run: Call, until: float) -> bool:
     if not isinstance(run, Run) or not run.is_real:
         return False
     settings = record.settings(run.begun, until)
-    if run.answer == "retry" or (settings[0].dedup != "inbox" and is_partial(run)):
+    if run.answer in ("retry", "busy") or (not is_recorded(run.content, settings[0]) and is_partial(run)):
         return True
     if run.answer in ("fail", "reject") and record.commands_on(run.content, "retry edit", run.ended, until):
         return True
@@ -155,7 +163,7 @@ def unknown_since(record: Record, content: Content) -> float:
     calls = [call for call in record.calls if call.content.message == content.message]
     times = [call.begun for call in calls if call.answer in (502, "lost", "dropped")]
     # An answer that was sent may not have arrived.
-    doubt = re.compile(rf"message_id=m{content.message}[ab] .*(unknown|crashed|timed.out|Timeout)")
+    doubt = re.compile(rf"message_id={content.name}[ab] .*(unknown|crashed|timed.out|Timeout)")
     if record.kills or any(doubt.search(snapshot.log) for snapshot in record.snapshots):
         times += [arrival.begun for arrival in record.arrivals if arrival.content.message == content.message]
     return min(times, default=math.inf)
@@ -181,11 +189,12 @@ def is_discard_undone(record: Record, content: Content, begun: float, ended: flo
     A dead letter that is moved back counts only if inboxd may fail to find its discarded row.
     """
     settings = record.settings(0, ended)
-    finds_row = (len({replace(each, limit="none") for each in settings}) == 1 and
+    finds_row = (len({replace(each, limit="none") for each in settings}) == 1 and not content.lacks_key and
                  not record.commands_on(content, "age", begun, ended))
     return bool(record.commands_on(content, "restore again", begun, ended)) or any(
         each.begun <= ended and each.ended > begun and not (each.is_ours and finds_row) and
-        (unknown_since(record, content) < ended or any(are_copies(content, each.content, one) for one in settings))
+        (unknown_since(record, content) < ended or content == each.content or
+         any(are_copies(content, each.content, one) for one in settings))
         for each in record.arrivals if each.content.message == content.message)
 
 
@@ -210,13 +219,16 @@ def skipped_contents(record: Record) -> dict[Content, Snapshot]:
 
 def is_stale(record: Record, content: Content, until: float) -> bool:
     settings = settings_since_sent(record, [content], until) if record.arrivals_of(content) else []
+    version = content.version + bool(content.generation)  # a resend also runs if its entity has the same version
     return any(map(has_versions, settings)) and any(
-        other.account == content.account and other.version >= content.version for other in completed(record, until))
+        other.account == content.account and other.version >= version for other in completed(record, until))
 
 
 def place_of(record: Record, content: Content) -> float:
     """Returns a content's latest possible place in its entity's order.  A correction takes a failed one's place."""
     arrival = record.arrivals_of(content)[0]
+    if arrival.is_resent:
+        return arrival.ended
     places = [arrival.begun]
     for row in record.before(arrival.begun).rows:
         if was_sent_too_large(record, row.content):
@@ -235,6 +247,17 @@ def was_always_open(record: Record, content: Content, until: float) -> bool:
                if each.ended <= until and (each.ended >= since or each.rows_of(content)))
 
 
+def is_undisturbed(record: Record) -> bool:
+    """Returns whether no attempt can have failed by a kill, or by the load of the machine."""
+    return not record.kills and not re.search(TIMEOUT, record.log())
+
+
+def is_plain(record: Record, content: Content) -> bool:
+    """Returns whether only its own attempts can have made the content fail."""
+    return (sum(each.content.message == content.message for each in record.arrivals) == 1 and
+            all(is_usable(content, each) for each in record.settings()) and not record.commands_on(content, "restore"))
+
+
 # ---- the rules
 
 def at_most_one_effect(record: Record) -> Iterator[Violation]:
@@ -242,7 +265,7 @@ def at_most_one_effect(record: Record) -> Iterator[Violation]:
         a, b = first.content, second.content
         if a.message != b.message or record.commands_on(a, "forget", first.begun, second.ended):
             continue
-        if may_repeat(record, first, second.begun):
+        if a.lacks_key or may_repeat(record, first, second.begun):
             continue
         settings = record.settings(min(first.begun, unknown_since(record, a)), second.ended)
         is_new = is_revived(record, b, first.begun, second.ended)
@@ -321,7 +344,7 @@ def older_messages_first(record: Record) -> Iterator[Violation]:
         sent_until = max(each.ended for each in record.arrivals_of(content) if each.begun < time)
         if was_sent_too_large(record, content):  # its entity is not known before it is retried
             sent_until = time
-        if any(map(has_versions, record.settings(sent_from, sent_until))):
+        if any(map(has_versions, record.settings(sent_from, max(sent_until, time)))):
             continue
         # A body that is over the limit cannot be read by the rules of a new order.
         settings = record.settings(place, time)
@@ -383,7 +406,7 @@ def newest_content_first(record: Record) -> Iterator[Violation]:
 def nothing_is_lost(record: Record) -> Iterator[Violation]:
     for content, last, now in departures(record):
         done, settings = completed(record, now.ended), record.settings(0, now.ended)
-        is_duplicate = any(are_copies(content, other, each) for other in done + [
+        is_duplicate = any(content == other or are_copies(content, other, each) for other in done + [
             each for each in record.contents.values() if is_stale(record, each, now.ended)] for each in settings)
         is_superseded = last.is_open(content) and any(
             share_key(content, other, each) and record.first_sent(other) > record.first_sent(content)
@@ -404,9 +427,9 @@ def nothing_is_silent(record: Record) -> Iterator[Violation]:
     for content, last in skipped.items():
         is_same = any((other.message, other.amount, other.payee) == (content.message, content.amount, content.payee)
                       for other in completed(record))
-        log = "".join(each.log for each in record.snapshots if each.begun > last.begun)
+        name = "event=(stale|ignored)" if content.lacks_key else f"{content.name}[ab]?"
         for row in last.rows_of(content) if not is_same else ():
-            if not re.search(rf"\bm{content.message}[ab]?\b|\b(parked|id)={row.id}\b", log):
+            if not re.search(rf"\b{name}\b|\b(parked|id)={row.id}\b", record.log(last.begun)):
                 yield Violation("the row of {} is deleted without a log line", content)
     if record.skipped is not None and record.skipped < len(skipped):
         yield Violation(f"{', '.join(['{}'] * len(skipped))}: skipped, but the count is {record.skipped}", *skipped)
@@ -418,8 +441,8 @@ def records_match_effects(record: Record) -> Iterator[Violation]:
         if call.kind != call.content.kind:
             yield Violation("{} runs with another routing key than its first", call.content)
     for content in (effect.content for effect in effects(record) if not is_partial(effect)):
-        if settings[0].dedup != "inbox":
-            break
+        if not is_recorded(content, settings[0]):
+            continue
         verbs = "forget age discard" if unknown_since(record, content) < math.inf else "forget age"
         if not {key_of(content, each) for each in settings} & {*record.keys} and not record.commands_on(content, verbs):
             yield Violation("{} is booked, but its key is not in the inbox", content)
@@ -450,9 +473,9 @@ def parked_rows_tell_of_commits(record: Record) -> Iterator[Violation]:
         return
     for snapshot, row in ((snapshot, row) for snapshot in record.snapshots for row in snapshot.rows):
         runs = [run for run in record.runs(row.content) if run.is_real and run.is_booked and run.begun < snapshot.ended]
-        if not runs:
+        if not runs or row.content.lacks_key:
             if row.state == "unresolved" or row.effect in ("unknown", "committed") or row.committed_at:
-                yield Violation(f"{{}} is {row.state} with the effect {row.effect}, without a commit", row.content)
+                yield Violation(f"{{}} is {row.state} with the effect {row.effect}, without a mark", row.content)
             continue
         last, settings = runs[-1], record.settings(runs[0].begun, snapshot.ended)
         if row.state == "unresolved" and not any(may_be_interrupted(record, run) for run in runs):
@@ -473,10 +496,54 @@ def parked_rows_tell_of_commits(record: Record) -> Iterator[Violation]:
 
 def interruptions_are_reported(record: Record) -> Iterator[Violation]:
     contents = [run.content for run in interruptions(record)]
-    logged = "".join(each.log for each in record.snapshots).count("event=interrupted ")
+    logged = record.log().count("event=interrupted ")
     if logged < len(contents) or (record.interrupted is not None and record.interrupted < len(contents)):
         yield Violation(f"{len(contents)} attempts are interrupted; the log has {logged}, and the counter "
                         f"{record.interrupted}", *contents)
+
+
+def resends_follow_the_work(record: Record) -> Iterator[Violation]:
+    for content in (each for each in record.contents.values() if each.resends):
+        booked = sum(effect.content == content and not (isinstance(effect, Run) and effect.plan.startswith("0-"))
+                     for effect in effects(record))
+        resent = sum(each.is_resent for each in record.arrivals_of(content.resend))
+        # The line "publish" of a killed program may find its transaction closed, and is then committed alone.
+        if resent < booked or (resent > booked and is_undisturbed(record)):
+            yield Violation(f"{{}} is booked {booked} times, and resent {resent} times", content)
+
+
+def each_keyless_copy_runs_once(record: Record) -> Iterator[Violation]:
+    for content in (each for each in record.contents.values() if each.lacks_key):
+        discarded = {row.id for snapshot in record.snapshots for row in snapshot.rows_of(content) if not row.is_open}
+        sent, done = len(record.arrivals_of(content)), completed(record).count(content)
+        may_skip = any(has_versions(each) or is_ignored(content, each) for each in record.settings())
+        if (done > sent and is_undisturbed(record)) or (done + len(discarded) < sent and not may_skip):
+            yield Violation(f"{{}} has no key, is sent {sent} times, and is done {done} times", content)
+
+
+def busy_is_no_attempt(record: Record) -> Iterator[Violation]:
+    for row in (row for snapshot in record.snapshots for row in snapshot.rows if row.state in ("failed", "unresolved")):
+        answers = [run.answer for run in record.runs(row.content) if run.begun < row.changed_at]
+        if ("busy" in answers and [each for each in answers if each != "busy"] in ([], ["retry"]) and
+                is_plain(record, row.content) and is_undisturbed(record)):
+            yield Violation(f"{{}} is {row.state} after the answers {', '.join(answers)}", row.content)
+
+
+def busy_holds_back(record: Record) -> Iterator[Violation]:
+    """Checks the first hold of a single worker.  Later ones may apply only to retries."""
+    for busy, run in [pair for pair in itertools.pairwise(record.runs()) if pair[0].answer == "busy"][:1]:
+        if (run.begun < busy.ended + HOLD_S and [each.workers for each in record.settings(busy.begun, run.begun)] == [1]
+                and is_undisturbed(record) and all(each.verb != "restart" for each in record.steps)):
+            yield Violation("{} runs at once after the answer busy for {}", run.content, busy.content)
+
+
+def breaker_is_spared(record: Record) -> Iterator[Violation]:
+    for snapshot in [each for each in record.snapshots if "event=breaker_open" in each.log][:1]:
+        failures = sum(is_partial(run) and not run.spares_breaker
+                       for run in record.runs() if run.begun < snapshot.ended)
+        if (record.settings()[0].has_program and failures < LIMIT and is_undisturbed(record) and
+                all(is_plain(record, each.content) for each in record.arrivals if each.begun < snapshot.ended)):
+            yield Violation(f"the breaker opens after {failures} failures that count")
 
 
 def limits_hold_for_delayed(record: Record) -> Iterator[Violation]:
@@ -492,6 +559,8 @@ def limits_hold_for_delayed(record: Record) -> Iterator[Violation]:
         delayed |= {row.id for row in snapshot.rows if row.state == "delayed"}
         rows = [row for row in snapshot.rows if row.id in delayed and row.state in ("failed", "unresolved")]
         if rows and first.settings.limit == "breaker":
+            if any(run.spares_breaker for run in record.runs()):
+                return
             begun = min(record.due_at[row.content] for row in rows)
             if any(call.answer == 200 and call.ended > begun for call in record.calls if call.begun < snapshot.ended):
                 return
@@ -581,7 +650,8 @@ RULES = [at_most_one_effect, no_effect_after_discard, not_before_its_time, unusa
          versions_only_rise, behind_has_a_cause, newest_content_first, nothing_is_lost, nothing_is_silent,
          records_match_effects, limits_hold_for_delayed, late_shows, late_selects_the_late, key_selects_all_contents,
          commands_follow_the_table, daemons_follow_the_table, commits_last_as_configured, attempts_do_not_overlap,
-         parked_rows_tell_of_commits, interruptions_are_reported, everything_ends]
+         parked_rows_tell_of_commits, interruptions_are_reported, resends_follow_the_work,
+         each_keyless_copy_runs_once, busy_is_no_attempt, busy_holds_back, breaker_is_spared, everything_ends]
 
 
 def check(record: Record, names: list[str] | None) -> dict[str, Violation]:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The program of the handler exec: program.py URL COMMIT script|service
+"""The program of the handler exec: program.py URL COMMIT script|service|handshake
 
 For each message it asks director.py what to do, and reports its progress there.
 """
@@ -16,30 +16,49 @@ import psycopg2
 
 URL, COMMIT, HANDLER = sys.argv[1:]
 EXIT_CODES = {"ok": 0, "hold": 0, "fail": 1, "reject": 65, "retry": 75}
-ANSWERS = {0: "ok", 1: '{"outcome": "retry", "unexpected": true}', 65: '{"outcome": "reject"}',
-           75: '{"outcome": "retry"}'}
+ANSWERS = {"hold": {"outcome": "ok"}, "fail": {"outcome": "retry", "unexpected": True}}
 connections: dict[int, psycopg2.extensions.connection] = {}
 
 
-def execute(index: int, statement: str, *parameters: object) -> None:
-    """Commits a statement.  Connection 0 uses BEGIN and COMMIT, and connection 1 does not."""
+def say(line: dict) -> None:
+    print(json.dumps(line), flush=True)
+
+
+def execute(index: int, statement: str, *parameters: object) -> list:
+    """Connection 0 uses BEGIN and COMMIT, and connection 1 does not."""
     if index not in connections:
         connections[index] = psycopg2.connect("")
         connections[index].autocommit = index == 1
-    connections[index].cursor().execute(statement, parameters)
+    with connections[index].cursor() as cursor:
+        cursor.execute(statement, parameters)
+        return [value for value, in cursor]
+
+
+def work(index: int, run: int, resends: list[dict]) -> list[dict]:
+    """Commits a row together with the resends.  Returns those that are left for the answer."""
+    by_protocol = HANDLER == "handshake" and index == 0
+    execute(index, "INSERT INTO work SELECT %s RETURNING (SELECT count(send(m)) FROM jsonb_array_elements(%s) m)",
+            run, json.dumps([] if by_protocol else resends))
+    if by_protocol and COMMIT == "real" and resends:
+        say({"inboxd": "publish", "publish": resends})
     connections[index].commit()
+    return resends if by_protocol and COMMIT != "real" else []
 
 
-def handle(content: str, kind: str) -> int:
+def handle(content: str, kind: str) -> tuple[str, dict]:
+    """Returns the ending, and further members of the answer."""
     with socket.create_connection(("127.0.0.1", urlsplit(URL).port)) as director, director.makefile() as replies:
         def report(line: str) -> str:
             director.sendall(f"{line}\n".encode())
             return replies.readline()
 
-        number, commits, ending = report(f"{content.strip('<>')} {kind} {COMMIT}").split()
-        execute(0, "SELECT count(*) FROM work")
+        number, commits, ending, *spare = report(f"{content.strip('<>')} {kind} {COMMIT}").strip().split("-")
+        members: dict = {"breaker": False} if spare else {}
+        resends = execute(0, "SELECT message FROM resend WHERE content = %s", content)
+        connections[0].commit()
         for index in range(int(commits)):
-            execute((int(number) + index) % 2, "INSERT INTO work VALUES (%s)", int(number))
+            if left := work((int(number) + index) % 2, int(number), [] if index else resends):
+                members["publish"] = left
             report("committed")
         if ending == "orphan":
             threading.Thread(target=execute, args=(1, "SELECT work_slowly(%s)", int(number))).start()
@@ -47,15 +66,19 @@ def handle(content: str, kind: str) -> int:
         if ending in ("kill", "orphan"):
             os.kill(os.getpid(), signal.SIGKILL)
         report("ends")
-        return EXIT_CODES[ending]
+        return ending, members
 
 
 def main() -> int:
     if HANDLER == "script":
-        return handle(os.environ["INBOXD_HEADER_CONTENT"], os.environ["INBOXD_ROUTING_KEY"])
+        return EXIT_CODES[handle(os.environ["INBOXD_HEADER_CONTENT"], os.environ["INBOXD_ROUTING_KEY"])[0]]
+    if HANDLER == "handshake":
+        say({"inboxd": "hello", "protocol": 2})
+        say({"inboxd": "ready"})
     for line in sys.stdin:
         message = json.loads(line)["message"]
-        print(ANSWERS[handle(message["headers"]["content"], message["routing_key"])], flush=True)
+        ending, members = handle(message["headers"]["content"], message["routing_key"])
+        say(ANSWERS.get(ending, {"outcome": ending}) | members)
     return 0
 
 

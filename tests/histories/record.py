@@ -35,7 +35,7 @@ class Snapshot:
     begun: float
     ended: float
     log: str  # has only the lines since the previous snapshot
-    queued: int
+    queued: int  # includes the resends that are on their way to the queue
     rows: list[Row]
 
     def rows_of(self, content: Content) -> list[Row]:
@@ -53,6 +53,7 @@ class Arrival:
     ended: float = math.inf
     replaces: Content | None = None
     is_ours: bool = False  # the message is a dead letter that inboxd has published
+    is_resent: bool = False  # a handler has published the message
 
 
 @dataclass
@@ -70,13 +71,17 @@ class Call:
 class Run(Call):
     """Records an attempt of program.py.  It is booked if any of its commits has lasted.
 
-    The answer is 200, fail, reject or retry once the program is about to report that, and otherwise "killed".
+    The answer is 200, fail, reject, retry or busy once the program is about to report that, and otherwise "killed".
     """
     number: int = 0
     plan: str = ""
     is_real: bool = False
     confirmed: int = 0                                  # the program has seen so many commits succeed
     commits: list[float] = field(default_factory=list)  # its rows in the table were written at these times
+
+    @property
+    def spares_breaker(self) -> bool:
+        return self.answer == "busy" or (self.plan.endswith("-spare") and self.answer != "killed")
 
 
 @dataclass
@@ -122,6 +127,9 @@ class Record:
         """Returns the attempts of programs: all, or those for any content of the same message."""
         return [call for call in self.calls
                 if isinstance(call, Run) and (not content or call.content.message == content.message)]
+
+    def log(self, begun: float = 0) -> str:
+        return "".join(each.log for each in self.snapshots if each.begun > begun)
 
     def before(self, time: float) -> Snapshot:
         return next((each for each in reversed(self.snapshots) if each.ended <= time), self.snapshots[0])

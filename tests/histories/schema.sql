@@ -9,10 +9,28 @@ CREATE TABLE script (answers text[]);
 -- No rollback undoes a step of a sequence, so failed attempts count, too.
 CREATE SEQUENCE attempt;
 
+-- The handler of a content publishes this message, which has the form of docs/protocol.md.
+CREATE TABLE resend (content text, message jsonb);
+CREATE FUNCTION send(m jsonb) RETURNS void LANGUAGE sql AS $$
+  SELECT messaging.publish(m ->> 'exchange', m ->> 'routing_key', decode(m ->> 'body_base64', 'base64'),
+    m -> 'properties')
+$$;
+
+-- This table tells the driver what handlers have published.
+CREATE TABLE published (headers jsonb);
+CREATE FUNCTION note_published() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  INSERT INTO public.published VALUES (NEW.properties -> 'headers');
+  RETURN NULL;
+END $$;
+CREATE TRIGGER note_published AFTER INSERT ON messaging.outbox FOR EACH ROW WHEN (NEW.parked IS NULL)
+  EXECUTE FUNCTION note_published();
+
 CREATE FUNCTION book(content text, kind text, amount integer) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
   answer text := (SELECT answers[least(nextval('attempt'), cardinality(answers))] FROM script);
 BEGIN
+  PERFORM send(r.message) FROM resend r WHERE r.content = book.content;
   IF answer = '402' THEN
     RAISE 'no funds' USING ERRCODE = 'check_violation';
   ELSIF answer <> '200' THEN

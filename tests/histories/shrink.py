@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import replace
 
 from configuration import is_valid
-from steps import Settings, Step
+from steps import Settings, Step, text_of
 
 
 def is_runnable(steps: list[Step]) -> bool:
@@ -13,6 +13,10 @@ def is_runnable(steps: list[Step]) -> bool:
     for each in steps:
         if each.verb in ("start", "change") and not is_valid(settings := replace(settings, **each.fields)):
             return False
+    text = text_of(steps)
+    if ("resends=" in text and settings.outbox == "no") or (
+            ("-busy" in text or "-spare" in text) and settings.handshake == "no"):
+        return False
     return settings.has_program or not any("-" in str(each) for each in steps if each.verb == "answer")
 
 

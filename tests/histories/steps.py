@@ -34,6 +34,7 @@ import re
 from dataclasses import dataclass
 
 BURST = 10
+RESENT = 100  # the resend of content N is content N + RESENT, and its message has a number higher by as much
 WITHOUT_BODY = 1000  # a dead letter of content N that lacks the body counts as content N + WITHOUT_BODY
 LIMIT = 2  # the option that Settings.limit names has this value
 BREAKER_PAUSE_S = 1
@@ -44,7 +45,7 @@ class Content:
     """A content is what a publisher sends.  Its number is in a header, so two contents are never exact copies."""
     number: int
     message: int = 0      # is sent as json:/id; the default is the content's number
-    id: str = "a"         # ends the message_id, because some publishers make a new id for each copy
+    id: str = "a"         # ends the message_id, because some publishers make a new id for each copy; "none": no key
     amount: int = 100     # is a part of every fingerprint
     payee: str = "ann"    # is a part of the fingerprint "body" only
     account: str = "x"    # is sent in the headers account and iban, which name the same entity in two ways
@@ -54,6 +55,24 @@ class Content:
     kind: str = "book"    # routing key and type are book, refund, or bok, which never has a route
     body: str = "json"    # with "damaged", the body has the label gzip, and cannot be decoded
     size: str = "small"   # with "large", spaces make the body longer than 1 KiB
+    resends: int = 0      # a handler publishes the message again with its work, for so many generations
+
+    @property
+    def name(self) -> str:
+        return f"m{self.message % RESENT}"
+
+    @property
+    def generation(self) -> int:
+        return self.message // RESENT
+
+    @property
+    def resend(self) -> "Content":
+        return dataclasses.replace(self, number=self.number + RESENT, message=self.message + RESENT,
+                                   resends=self.resends - 1)
+
+    @property
+    def lacks_key(self) -> bool:
+        return self.id == "none"
 
     @property
     def lacks_body(self) -> bool:
@@ -64,12 +83,15 @@ class Content:
 class Settings:
     """Describes a configuration, which configuration.py turns into options."""
     handler: str = "sql"       # sql, http, idempotent (http with that option), script (exec), service (long_running)
+    handshake: str = "no"      # with "yes", a service speaks protocol 2
+    outbox: str = "no"         # resends need "yes"
     commit: str = "at_end"
     interrupted: str = "ask"
     dedup: str = "inbox"
     workers: int = 1
     concurrency: int = 1
     key: str = "message_id"    # message_id, json, or routed: the routing key and json:/id
+    keyless: str = "park"      # the option on_missing_key is park or process
     fingerprint: str = "body"  # body or amount
     entity: str = "none"       # none, account or iban
     version: str = "no"
