@@ -330,7 +330,7 @@ fuzz:
 
 fuzz-all: $(FUZZ:=.run)
 
-$(B)/tests/fuzz_relay: $(call obj,tests/unit/relay/talk.c)
+$(B)/tests/fuzz_proxy $(B)/tests/fuzz_relay: $(call obj,tests/unit/relay/talk.c)
 $(B)/tests/fuzz_%: $(B)/obj/tests/fuzz/fuzz_%.o $(LIB)
 	@mkdir -p $(@D)
 	$(Q)$(call say,LD)
