@@ -311,10 +311,13 @@ void context_prepare(struct relay_client *c, const struct effects *e)
 {
 	struct relay *r = c->relay;
 	const struct relay_client *last = r->last_user;
-	if (last != NULL && last != c && has_unknown(&last->transaction.settings))
+	if (last != NULL && last != c && has_unknown(&last->transaction.settings)) {
 		fail_message(r,
 			"the program uses several connections, and makes a setting whose name is "
 			"computed: write the name as a constant, or use one connection");
+		/* The session outlives the refusal, and the value must not become its default. */
+		r->settings.has_strays = true;
+	}
 	if (has_strays(r) && has_unknown(&c->transaction.settings))
 		fail_message(r,
 			"the program has settings whose name is computed, of which some must end "

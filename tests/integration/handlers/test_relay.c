@@ -566,6 +566,30 @@ START_TEST(what_programs_do_less_often)
 }
 END_TEST
 
+START_TEST(a_computed_setting_does_not_outlive_a_refusal)
+{
+	static const char *const refused[] = {"SET app.who = 'bob'", "SELECT 1"};
+	begin();
+	for (size_t i = 0; i < N(refused); i++) {
+		bridge_begin(&bridge);
+		PGconn *a = client(), *b = client();
+		ck_assert_str_eq(ask(a, "SELECT set_config('app.' || 'who', 'ann', false)"), "ann");
+		ck_assert_str_eq(bridge_end(&bridge), "COMMIT");
+		bridge_begin(&bridge);
+		(void)ask(b, refused[i]);
+		PQfinish(a);
+		PQfinish(b);
+		ck_assert_ptr_nonnull(strstr(bridge_end(&bridge), "uses several connections"));
+		bridge_begin(&bridge);
+		a = client();
+		ck_assert_str_eq(ask(a, "SHOW app.who"), "");
+		PQfinish(a);
+		ck_assert_str_eq(bridge_end(&bridge), "COMMIT");
+	}
+	end();
+}
+END_TEST
+
 START_TEST(a_connection_that_asks_for_the_impossible_is_told_so)
 {
 	static const char *const wishes[][2] = {{"dbname=template1", "leads to the database"},
@@ -616,6 +640,6 @@ UNIT_SUITE_TIMEOUT(120, "integration/relay", random_conversations_go_as_with_the
 	a_cancel_request_ends_the_statement_that_runs, large_results_and_copies_pass_in_pieces,
 	a_program_may_use_one_connection_while_it_reads_a_result_of_another,
 	SLOW(but_not_while_more_than_the_limit_of_that_result_is_unread),
-	what_programs_do_less_often,
+	what_programs_do_less_often, a_computed_setting_does_not_outlive_a_refusal,
 	a_connection_that_asks_for_the_impossible_is_told_so,
 	between_messages_programs_read_and_prepare)
