@@ -36,6 +36,15 @@ async function declareFor(client) {
 }
 
 /**
+ * Nest sends only when its declarations are in place, so an event waits in the outbox for the queue they lead to.
+ * @param {State['declared']} declared
+ * @param {string} exchange
+ * @param {string} routingKey
+ */
+const needsQueue = (declared, exchange, routingKey) => !declared || declared.some(([method, , source, key]) =>
+  exchange === '' ? method === 'assertQueue' : method === 'bindQueue' && source === exchange && key === routingKey);
+
+/**
  * @param {any} ClientRMQ
  * @param {boolean} isDryRun if true, nothing is declared, and events from outside a handler are dropped
  */
@@ -96,13 +105,11 @@ function redirectClients({ prototype }, isDryRun) {
       throw message.refuse('client.emit to another broker or virtual host cannot go through the outbox: give the ' +
         'client the urls of the microservice, or set "commit: real"');
     }
-    // Nest sends only when its declarations are in place, so such an event waits in the outbox for its queue.
-    const needsQueue = !declared || declared.some(([method]) => method === 'assertQueue');
     /** @type {import('./channel.js').Channel['publish']} */
     const send = (exchange, routingKey, content, options, confirm) => message.delivery.channel.publish(
       exchange, routingKey, content, {
         ...options,
-        mandatory: needsQueue || options?.mandatory,
+        mandatory: needsQueue(declared, exchange, routingKey) || options?.mandatory,
         messageId: options?.messageId ?? message.delivery.idFor(exchange, routingKey, packet.pattern),
       }, confirm);
     const channel = { publish: send, sendToQueue: send.bind(null, '') };
