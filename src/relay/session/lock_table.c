@@ -9,7 +9,7 @@ enum {
 	HEAVY_WORK = 8, /* A transaction with EFFECTS_HEAVY counts as so many plain ones. */
 	FIRST_WORK = 2 * HEAVY_WORK,
 	MOST_WORK = 8 * HEAVY_WORK,
-	LOCKS_PER_WORK = 8, /* A fuller table costs more to count, and is counted less often. */
+	LOCKS_PER_WORK = 8, /* More own locks cost more to count, and are counted less often. */
 	/* A session is not blamed for up to so many times max_locks_per_transaction. */
 	HARMLESS_SHARES = 4,
 };
@@ -46,7 +46,7 @@ void lock_table_judge(struct relay *r, const struct lock_counts *now)
 	const uint64_t growth = now->n_own > t->n_own ? now->n_own - t->n_own : 0;
 	if (room == 0 && growth != 0 && now->n_own > HARMLESS_SHARES * now->share)
 		fail_message(r, lock_table_is_full);
-	const uint64_t longest = MOST_WORK + now->n_all / LOCKS_PER_WORK;
+	const uint64_t longest = MOST_WORK + now->n_own / LOCKS_PER_WORK;
 	const uint64_t work = growth != 0 ? 1 + room * t->work / (2 * growth) : longest;
 	*t = (struct lock_table){.n_own = now->n_own, .most_work = work < longest ? work : longest};
 }
