@@ -167,6 +167,8 @@ struct relay_client {
 	struct transaction transaction;
 	struct dict wanted; /* the settings for its next statement */
 	struct temp_tables temporary;
+	/* The server cannot settle doubts after another connection has had its own settings. */
+	enum { DOUBTS_OPEN, DOUBTS_OVERWRITTEN, DOUBTS_COMMITTED } doubts;
 	bool has_sequences, has_lost_sequences; /* values for currval and lastval */
 	uint64_t active_ms;                     /* when it last used the server */
 	uint64_t waits_since_ms;

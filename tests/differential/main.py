@@ -136,7 +136,8 @@ def check_all(pool, options):
         counts.update(more)
         findings += found
         for case, difference, _ in found:
-            print(f"seed {case.seed}, mode {case.setup.mode}: {difference.kind}; more at the end", flush=True)
+            print(f"seed {case.seed}, mode {case.setup.mode}: {difference.kind}; more at the end\n{difference.text}",
+                  flush=True)
         if time.monotonic() > progress_at:
             progress_at += PROGRESS_S
             print(f"{sum(counts[mode, 'programs'] for mode in MODES)} programs, {len(findings)} differ", flush=True)

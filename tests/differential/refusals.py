@@ -42,6 +42,9 @@ def of_settings(earlier, steps, detail):
     found = {
         "an earlier message has made a setting whose name is computed":
             "is computed" in detail and any("computed" in step.tags for step in earlier),
+        "an earlier message has made a setting of unknown scope beside another connection":
+            "for that transaction only" in detail and len({step.slot for step in earlier}) > 1 and
+            any(step.tags & {"computed", "stays"} for step in earlier),
         "a function sets for the session what a local setting has set already":
             "for that transaction only" in detail and
             any("stays" in step.tags and position > 0 for position, step in enumerate(steps)),

@@ -118,15 +118,20 @@ static void set_obstacle(struct relay *r, const char *reason)
 	r->report.has_traces = true;
 }
 
+static const char unknown_scope[] =
+	"the program goes on after a commit, and nobody knows whether a setting was made for that "
+	"transaction only: give set_config its name and its third argument as constants, and set "
+	"each name in one of the two ways";
+
 static void commit_settings(struct relay_client *c)
 {
 	struct relay *r = c->relay;
 	struct settings *s = &c->transaction.settings;
-	if (!dict_is_empty(&s->doubts) || (s->has_unknown_local && s->has_unknown_session))
-		set_obstacle(r,
-			"the program goes on after a commit, and nobody knows whether a setting "
-			"was made for that transaction only: give set_config its name and its "
-			"third argument as constants, and set each name in one of the two ways");
+	const bool has_doubts = !dict_is_empty(&s->doubts);
+	if (has_doubts || (s->has_unknown_local && s->has_unknown_session))
+		set_obstacle(r, unknown_scope);
+	r->report.has_changed |= has_doubts; /* Only the real commit settles them. */
+	c->doubts = has_doubts && c->doubts != DOUBTS_OPEN ? DOUBTS_COMMITTED : DOUBTS_OPEN;
 	r->settings.has_stray_locals |= s->has_unknown_local;
 	s->has_unknown_local = false;
 	dict_copy(&s->current, &s->session);
@@ -279,6 +284,7 @@ void context_discard(struct relay_client *c)
 	r->sequences.is_closed |= t->connection != 0 && r->sequences.connection == t->connection;
 	temp_tables_done(&c->temporary);
 	c->has_sequences = c->has_lost_sequences = false;
+	c->doubts = DOUBTS_OPEN;
 	/* The connection gets a new number, so it no longer owns its earlier objects. */
 	t->connection = ++r->n_connections;
 	settings_done(&t->settings);
@@ -304,13 +310,18 @@ bool context_is_ready(const struct relay_client *c, const struct effects *e)
 	return r->last_user == c && r->levels.shown == c->transaction.connection &&
 		!r->levels.has_undone && a->obstacle == NULL && !has_actions(a) && !a->has_modes &&
 		!r->advisory.has_strays && are_settings_ready(c) && are_defaults_known(r, e) &&
-		!must_forget_sequences(c, e);
+		c->doubts != DOUBTS_COMMITTED && !must_forget_sequences(c, e);
 }
 
 void context_prepare(struct relay_client *c, const struct effects *e)
 {
 	struct relay *r = c->relay;
-	const struct relay_client *last = r->last_user;
+	struct relay_client *last = r->last_user;
+	if (c->doubts == DOUBTS_COMMITTED)
+		fail_message(r, unknown_scope);
+	if (last != NULL && last != c && last->doubts == DOUBTS_OPEN &&
+		!dict_is_empty(&last->transaction.settings.doubts))
+		last->doubts = DOUBTS_OVERWRITTEN;
 	if (last != NULL && last != c && has_unknown(&last->transaction.settings)) {
 		fail_message(r,
 			"the program uses several connections, and makes a setting whose name is "
@@ -346,7 +357,8 @@ static void settle_doubts(struct relay *r)
 {
 	struct dict *doubts =
 		r->last_user != NULL ? &r->last_user->transaction.settings.doubts : NULL;
-	if (doubts != NULL && r->last_user->transaction.n_savepoints == 0)
+	if (doubts != NULL && r->last_user->doubts == DOUBTS_OPEN &&
+		r->last_user->transaction.n_savepoints == 0)
 		dict_copy(&r->inspect.due.settings, doubts);
 }
 

@@ -590,6 +590,28 @@ START_TEST(a_computed_setting_does_not_outlive_a_refusal)
 }
 END_TEST
 
+START_TEST(a_local_setting_of_unknown_scope_reaches_no_later_message)
+{
+	begin();
+	for (int is_overtaken = 0; is_overtaken <= 1; is_overtaken++) {
+		bridge_begin(&bridge);
+		PGconn *a = client(), *b = client();
+		ck_assert_str_eq(
+			ask(a, "BEGIN; SELECT set_config('app.who', 'ann', 1 = 1)"), "ann");
+		ck_assert_str_eq(ask(is_overtaken ? b : a, "SELECT 1"), "1");
+		ck_assert_str_eq(ask(a, "SELECT 1; COMMIT"), "COMMIT");
+		ck_assert_str_eq(bridge_end(&bridge), "COMMIT");
+		bridge_begin(&bridge);
+		ck_assert_str_ne(ask(a, "SHOW app.who"), "ann");
+		PQfinish(a);
+		PQfinish(b);
+		ck_assert_ptr_nonnull(
+			strstr(bridge_end(&bridge), is_overtaken ? "nobody knows" : "COMMIT"));
+	}
+	end();
+}
+END_TEST
+
 START_TEST(a_connection_that_asks_for_the_impossible_is_told_so)
 {
 	static const char *const wishes[][2] = {{"dbname=template1", "leads to the database"},
@@ -641,5 +663,6 @@ UNIT_SUITE_TIMEOUT(120, "integration/relay", random_conversations_go_as_with_the
 	a_program_may_use_one_connection_while_it_reads_a_result_of_another,
 	SLOW(but_not_while_more_than_the_limit_of_that_result_is_unread),
 	what_programs_do_less_often, a_computed_setting_does_not_outlive_a_refusal,
+	a_local_setting_of_unknown_scope_reaches_no_later_message,
 	a_connection_that_asks_for_the_impossible_is_told_so,
 	between_messages_programs_read_and_prepare)
