@@ -53,6 +53,11 @@ void transaction_check(struct relay_client *c)
 				"may have had deferred triggers to run: end that transaction "
 				"first");
 	}
+	if (c->transaction.deeds.is_outdated && c->transaction.deeds.may_have_deferred)
+		fail_message(r,
+			"a connection committed while another one had a transaction of REPEATABLE "
+			"READ or SERIALIZABLE open, whose deferred checks would see that: end that "
+			"transaction first");
 	call_graph_resolve_commit(&r->call_graph, &triggers);
 	if (deferred_may_chain(c))
 		deferred_watch(c, &triggers);

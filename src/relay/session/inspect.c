@@ -136,6 +136,7 @@ static void ask_settings(struct relay_client *c)
 		}
 		s->has_unknown_local |= is_local;
 		s->has_unknown_session |= stays;
+		s->n_unknown++;
 		r->report.has_changed |= stays;
 	}
 	DICT_EACH (names, p) {
@@ -234,9 +235,17 @@ static void take_found(struct relay *r, struct reader *row)
 {
 	AUTO(free) char *name = next_text(row), *value = next_text(row);
 	const char *otherwise = dict_get(&r->settings.defaults, name);
-	if (r->last_user == NULL || otherwise == NULL || strcmp(value, otherwise) == 0)
+	if (r->last_user == NULL || otherwise == NULL)
 		return;
 	struct transaction *t = &r->last_user->transaction;
+	for (size_t i = 0; i < t->n_savepoints; i++) {
+		const struct settings *then = &t->savepoints[i].settings;
+		if ((then->has_unknown_local || then->has_unknown_session) &&
+			then->n_unknown != t->settings.n_unknown)
+			t->savepoints[i].has_lost_setting = r->report.has_changed = true;
+	}
+	if (strcmp(value, otherwise) == 0)
+		return;
 	settings_adopt(&t->settings, name, value);
 	for (size_t i = 0; i < t->n_savepoints; i++)
 		settings_adopt(&t->savepoints[i].settings, name, value);

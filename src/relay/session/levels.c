@@ -242,6 +242,9 @@ static void undo_to(struct levels *l, struct transaction *t, size_t i)
 	if (t->savepoints[i].has_merged)
 		l->failure = "a connection rolled back work that another one's transaction had "
 			     "taken in" ADVICE;
+	if (t->savepoints[i].has_lost_setting)
+		l->failure = "a rollback must restore a setting whose name is computed: write the "
+			     "name as a constant";
 	t->savepoints[i].has_merged = false;
 	settings_copy(&t->settings, &t->savepoints[i].settings);
 }

@@ -165,6 +165,8 @@ struct savepoint {
 	struct settings settings;
 	/* Writes after the savepoint were released into a savepoint of another connection. */
 	bool has_merged;
+	bool has_lost_setting; /* A value that `settings` lacks was overwritten before it was read.
+				*/
 };
 
 /* Records what a transaction has done, as far as other connections are concerned. */

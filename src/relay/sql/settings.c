@@ -12,6 +12,7 @@ void settings_copy(struct settings *to, const struct settings *from)
 	dict_copy(&to->doubts, &from->doubts);
 	to->has_unknown_local = from->has_unknown_local;
 	to->has_unknown_session = from->has_unknown_session;
+	to->n_unknown = from->n_unknown;
 }
 
 void settings_done(struct settings *s)

@@ -196,6 +196,7 @@ struct settings {
 	struct dict doubts;  /* Lists the settings that may or may not remain after a commit. */
 	/* The server may have settings whose names are not known. */
 	bool has_unknown_local, has_unknown_session;
+	unsigned n_unknown; /* Counts the statements that may have made such settings. */
 };
 
 void settings_copy(struct settings *to, const struct settings *from);

@@ -612,6 +612,21 @@ START_TEST(a_local_setting_of_unknown_scope_reaches_no_later_message)
 }
 END_TEST
 
+START_TEST(a_rollback_to_a_computed_value_that_was_never_read_is_refused)
+{
+	begin();
+	bridge_begin(&bridge);
+	PGconn *a = client();
+	(void)ask(a, "SELECT set_config('app.' || 'who', 'ann', false)");
+	(void)ask(a, "BEGIN; SAVEPOINT s; SELECT set_config('app.' || 'who', 'bob', false)");
+	(void)ask(a, "SET app.who = 'eve'; ROLLBACK TO s");
+	ck_assert_str_ne(ask(a, "SHOW app.who"), "bob");
+	PQfinish(a);
+	ck_assert_ptr_nonnull(strstr(bridge_end(&bridge), "a rollback must restore"));
+	end();
+}
+END_TEST
+
 START_TEST(a_connection_that_asks_for_the_impossible_is_told_so)
 {
 	static const char *const wishes[][2] = {{"dbname=template1", "leads to the database"},
@@ -664,5 +679,6 @@ UNIT_SUITE_TIMEOUT(120, "integration/relay", random_conversations_go_as_with_the
 	SLOW(but_not_while_more_than_the_limit_of_that_result_is_unread),
 	what_programs_do_less_often, a_computed_setting_does_not_outlive_a_refusal,
 	a_local_setting_of_unknown_scope_reaches_no_later_message,
+	a_rollback_to_a_computed_value_that_was_never_read_is_refused,
 	a_connection_that_asks_for_the_impossible_is_told_so,
 	between_messages_programs_read_and_prepare)
