@@ -343,6 +343,7 @@ BEGIN
   DELETE FROM @schema@.started x WHERE x.consumer = c.id;
   DELETE FROM @schema@.in_progress x WHERE x.consumer = c.id;
   DELETE FROM @schema@.stream x WHERE x.consumer = c.id;
+  DELETE FROM @schema@.due_batch x WHERE x.consumer = c.id;
   DELETE FROM @schema@.consumer_entry x WHERE x.consumer = c.id;
   DELETE FROM @schema@.consumer x WHERE x.id = c.id;
 END $$;

@@ -152,6 +152,7 @@ BEGIN
     WHERE m.ctid >= v_pages.first AND m.ctid < v_pages.next AND m.at < now() - interval '2 days' AND
       m.token NOT IN (SELECT i.token FROM @schema@.in_progress i WHERE i.backend IS NOT NULL)
     FOR UPDATE OF m SKIP LOCKED));
+  v_has_more := @schema@.forget_groups() OR v_has_more;
   FOR v_message IN
     SELECT x.id, x.body_size, x.key FROM @schema@.parked x
     WHERE x.consumer = v_consumer AND x.state = 'discarded' AND x.changed_at < v_before

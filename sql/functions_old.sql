@@ -84,3 +84,22 @@ BEGIN
   END IF;
   RETURN replace(@schema@.change_key(p_parked, p_key, p_fingerprint), 'kept', 'busy');
 END $$;
+
+-- Calls claim_entities for deliveries, or for the retry p_parked.  A moving entity is busy.
+CREATE OR REPLACE FUNCTION @schema@.lock_entities(
+  p_consumer integer, p_entities bytea[], p_locks bigint[], p_rule text, p_parked bigint)
+RETURNS TABLE (state integer, version bigint) LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN QUERY SELECT CASE e.state WHEN 3 THEN 1 ELSE e.state END, e.version
+  FROM @schema@.claim_entities($1, $2, $3, $4, '{}', array_fill(p_parked, ARRAY[cardinality(p_entities)])) e;
+END $$;
+
+-- Calls lease_keys for the retry p_parked, or for deliveries if that is 0.
+CREATE OR REPLACE FUNCTION @schema@.take_leases(
+  p_consumer integer, p_keys bytea[], p_fingerprints bytea[], p_locks bigint[], p_parked bigint, p_token bigint,
+  p_lease_ms bigint)
+RETURNS TABLE (outcome text, wait_ms bigint, effect text, result bytea, content_type text, revision bigint, n bigint)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN QUERY SELECT * FROM @schema@.lease_keys($1, $2, $3, $4, array_remove(ARRAY[p_parked], 0::bigint), $6, $7);
+END $$;

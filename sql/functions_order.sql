@@ -4,34 +4,34 @@
 -- `state || ''` and `x BETWEEN a AND a` leave the planner only one index; see tests/integration/inbox/backlog.sql.
 
 -- Locks the entities of a transaction, and returns a row for each.  The second statement has a younger snapshot, so it
--- sees what was committed before a lock was free.  p_rule NULL: messages have no versions.  p_parked: the row of a retry.
+-- sees what was committed before a lock was free.  p_rule NULL: messages have no versions.  For retries, p_parked has all
+-- their rows, and p_last the last one of each entity; both are empty for deliveries.
 --
 -- state: 0 free     version is the last one that was committed
---        1 busy     another transaction has the lock, or older messages of the entity are due or running.  New ones wait
---                   for these unparked; otherwise the parked ones might never catch up.
+--        1 busy     another transaction has the lock
 --        2 behind   an older message of the entity is parked
-CREATE OR REPLACE FUNCTION @schema@.lock_entities(
-  p_consumer integer, p_entities bytea[], p_locks bigint[], p_rule text, p_parked bigint)
+--        3 moving   the same, but that message has just come due or begun.  Deliveries wait for it unparked; otherwise
+--                   the parked ones might never catch up.
+CREATE OR REPLACE FUNCTION @schema@.claim_entities(
+  p_consumer integer, p_entities bytea[], p_locks bigint[], p_rule text, p_parked bigint[], p_last bigint[])
 RETURNS TABLE (state integer, version bigint)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off
 SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
   v_locked boolean[] := ARRAY(SELECT pg_try_advisory_xact_lock(l) FROM unnest(p_locks) l);
-  v_place  bigint := 9223372036854775807;
 BEGIN
-  IF p_parked IS NOT NULL THEN
-    SELECT p.place INTO v_place FROM @schema@.parked p WHERE p.id = p_parked;
-  END IF;
   RETURN QUERY
   SELECT
     CASE WHEN NOT t.is_locked THEN 1 ELSE coalesce((
-      SELECT CASE WHEN p_parked IS NULL AND (p.next_at <= clock_timestamp() OR p.token = p.run_token) THEN 1 ELSE 2 END
+      SELECT CASE WHEN t.last IS NULL AND clock_timestamp() - CASE p.token WHEN p.run_token THEN p.changed_at ELSE p.next_at END
+        BETWEEN '0' AND '500 ms' THEN 3 ELSE 2 END
       FROM @schema@.parked p
       WHERE p.consumer = p_consumer AND p.entity = t.entity AND p.state NOT IN ('mismatch', 'discarded') AND
-        p.place < v_place
+        p.id <> ALL (p_parked) AND p.place < CASE WHEN t.last IS NULL THEN 9223372036854775807
+          ELSE (SELECT x.place FROM @schema@.parked x WHERE x.id = t.last) END
       ORDER BY p.place LIMIT 1), 0) END,
     (SELECT e.version FROM @schema@.entity e WHERE e.consumer = p_consumer AND e.entity = t.entity AND e.rule = p_rule)
-  FROM unnest(p_entities, v_locked) WITH ORDINALITY t (entity, is_locked, n) ORDER BY t.n;
+  FROM unnest(p_entities, v_locked, p_last) WITH ORDINALITY t (entity, is_locked, last, n) ORDER BY t.n;
 END $$;
 
 -- Whether an older parked message of the entity will wake the one at this place.  The lock keeps that
@@ -49,22 +49,26 @@ BEGIN
   RETURN FOUND;
 END $$;
 
--- Lets a waiting message sleep behind an older one of its stored entity.  False: there is none.
+-- Lets a waiting message sleep behind an older one of its stored entity.  False: there is none.  A message of a
+-- group keeps its lane, and so its bound.  A debounced message looks again while it may yet supersede the older one.
 CREATE OR REPLACE FUNCTION @schema@.wait_behind(p_id bigint) RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
 DECLARE
-  r record;
+  r             record;
+  v_looks_again boolean;
 BEGIN
-  SELECT x.consumer, x.entity, x.place INTO r FROM @schema@.parked x WHERE x.id = p_id;
-  PERFORM FROM @schema@.parked p
+  SELECT x.consumer, x.entity, x.place, x.debounce_until INTO r FROM @schema@.parked x WHERE x.id = p_id;
+  SELECT r.debounce_until IS NOT NULL AND p.debounce_until IS NOT NULL AND p.state = 'waiting' INTO v_looks_again
+  FROM @schema@.parked p
   WHERE p.consumer = r.consumer AND p.entity = r.entity AND p.state NOT IN ('mismatch', 'discarded') AND p.place < r.place
   ORDER BY p.place LIMIT 1;
   IF NOT FOUND THEN
     RETURN false;
   END IF;
   UPDATE @schema@.parked x
-  SET reason = 'behind', detail = '', sqlstate = '', lane = 'retry', token = nextval('@schema@.parked_token'),
-      next_at = CASE WHEN NOT @schema@.will_be_woken(r.consumer, r.entity, r.place)
+  SET reason = 'behind', detail = '', sqlstate = '', token = nextval('@schema@.parked_token'),
+      lane = CASE WHEN x.group_name IS NULL OR x.lane = 'urgent' THEN 'retry' ELSE x.lane END,
+      next_at = CASE WHEN NOT @schema@.will_be_woken(r.consumer, r.entity, r.place) OR v_looks_again
         THEN clock_timestamp() + interval '500 ms' END
   WHERE x.id = p_id;
   RETURN true;

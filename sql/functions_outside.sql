@@ -122,13 +122,13 @@ BEGIN
   WHERE x.consumer = p_consumer AND x.key = p_key AND x.token = p_token AND (x.began_at IS NULL OR x.effect = 'none');
 END $$;
 
--- take_lease and revise_lease for different keys, which share the token.  p_locks has their key_lock.  p_parked: the row
--- of a retry, which is the only key; 0 for deliveries.
+-- take_lease and revise_lease for different keys, which share the token.  p_locks has their key_lock.  p_parked has the
+-- rows of retries, and is empty for deliveries.
 --
--- Most keys are new in every table, and one statement takes their leases.  No row is returned for these: they are taken,
+-- Most keys have had no attempt, and one statement takes their leases.  No row is returned for these: they are taken,
 -- with the effect none and the revision 0.  Each other key has a row with its position n, from 1.
-CREATE OR REPLACE FUNCTION @schema@.take_leases(
-  p_consumer integer, p_keys bytea[], p_fingerprints bytea[], p_locks bigint[], p_parked bigint, p_token bigint,
+CREATE OR REPLACE FUNCTION @schema@.lease_keys(
+  p_consumer integer, p_keys bytea[], p_fingerprints bytea[], p_locks bigint[], p_parked bigint[], p_token bigint,
   p_lease_ms bigint)
 RETURNS TABLE (outcome text, wait_ms bigint, effect text, result bytea, content_type text, revision bigint, n bigint)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off
@@ -141,17 +141,18 @@ BEGIN
   WITH taken AS (
     INSERT INTO @schema@.in_progress AS x (consumer, key, fingerprint, token, until, effect)
     SELECT p_consumer, t.key, t.fingerprint, p_token, v_until, 'none'
-    FROM unnest(p_keys, p_fingerprints, v_locked) t (key, fingerprint, is_locked)
-    WHERE t.is_locked AND p_parked = 0 AND
+    FROM unnest(p_keys, p_fingerprints, v_locked, p_parked) t (key, fingerprint, is_locked, parked)
+    WHERE t.is_locked AND
       (SELECT true FROM @schema@.inbox i WHERE i.consumer = p_consumer AND i.key = t.key) IS NULL AND
-      (SELECT true FROM @schema@.parked p WHERE p.consumer = p_consumer AND p.key = t.key LIMIT 1) IS NULL
+      (SELECT true FROM @schema@.parked p WHERE p.consumer = p_consumer AND p.key = t.key AND
+        (p.id = t.parked AND p.revision IS NULL AND p.original IS NULL) IS NOT TRUE LIMIT 1) IS NULL
     ON CONFLICT DO NOTHING RETURNING x.key)
   SELECT ARRAY(SELECT t.o FROM unnest(p_keys) WITH ORDINALITY t (key, o) WHERE t.key NOT IN (SELECT k.key FROM taken k))
   INTO v_others;
   FOREACH n IN ARRAY v_others LOOP
     SELECT * INTO outcome, wait_ms, effect, result, content_type
-    FROM @schema@.take_lease(p_consumer, p_keys[n], p_fingerprints[n], p_parked <> 0, p_token, p_lease_ms);
-    revision := @schema@.revise_lease(p_consumer, p_keys[n], p_parked, effect);
+    FROM @schema@.take_lease(p_consumer, p_keys[n], p_fingerprints[n], p_parked <> '{}', p_token, p_lease_ms);
+    revision := @schema@.revise_lease(p_consumer, p_keys[n], coalesce(p_parked[n], 0), effect);
     RETURN NEXT;
   END LOOP;
 END $$;
@@ -161,8 +162,8 @@ END $$;
 CREATE OR REPLACE FUNCTION @schema@.entity_lease_key(p_entity bytea) RETURNS bytea
 LANGUAGE sql IMMUTABLE STRICT SET search_path = pg_catalog, pg_temp AS $$ SELECT '\xff'::bytea || sha256(p_entity) $$;
 
--- After take_leases: leases the entities, which differ, of the keys that have p_token, for the same time.  p_locks are
--- those of lock_entities.  Returns the positions of those that it has leased, from 1.
+-- After lease_keys: leases the entities, which differ, of the keys that have p_token, for the same time.  p_locks are
+-- those of claim_entities.  Returns the positions of those that it has leased, from 1.
 CREATE OR REPLACE FUNCTION @schema@.lease_entities(
   p_consumer integer, p_keys bytea[], p_entities bytea[], p_locks bigint[], p_token bigint) RETURNS SETOF bigint
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off

@@ -74,7 +74,7 @@ END $$;
 -- p_parked, p_token: the row of a retry; NULL for a delivery.
 -- p_body NULL: the body follows in parked_chunk, with the id that is returned.
 -- p_by_inbox false: the consumer's `dedup` is another one, so inbox rows decide nothing.
--- p_revision: of a delivery that has run with a lease; see revise_lease.
+-- p_revision: of a message that has run with a lease; see revise_lease.
 -- p_preliminary: the key that the message would have without a route.
 -- p_former: see is_mismatch.
 --
@@ -101,7 +101,7 @@ CREATE OR REPLACE FUNCTION @schema@.park_message(
   p_queue text, p_exchange bytea, p_routing_key bytea, p_redelivered boolean,
   p_properties bytea, p_body bytea, p_body_size bigint, p_by_inbox boolean, p_entity bytea,
   p_rules integer, p_route text, p_not_before timestamptz, p_revision bigint, p_preliminary bytea, p_former bytea[],
-  OUT outcome text, OUT id bigint, OUT copies bigint)
+  p_group bytea DEFAULT NULL, OUT outcome text, OUT id bigint, OUT copies bigint)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 DECLARE
   v_state     text := p_state;
@@ -112,6 +112,7 @@ DECLARE
   v_next_at   timestamptz;
   v_place     bigint;
   v_stored    bytea := p_fingerprint;
+  c_is_untried CONSTANT boolean := p_reason IN ('not_before', 'group', 'debounce');
 BEGIN
   IF NOT pg_try_advisory_xact_lock(@schema@.key_lock(p_consumer, p_key)) THEN
     outcome := 'busy';
@@ -167,7 +168,7 @@ BEGIN
       -- The publisher may have sent this copy, so the message gets all its attempts again.  But a redelivered copy
       -- does not revive a message that was discarded, that ended its transaction, or that ended the daemon.  Nor does
       -- its own dead letter undo a discard.  No copy repeats the real commits of a program that has failed.
-      IF (p_state IS NULL OR p_reason IN ('redelivered', 'not_before')) AND v_row.state IN ('failed', 'discarded') AND
+      IF (p_state IS NULL OR p_reason = 'redelivered' OR c_is_untried) AND v_row.state IN ('failed', 'discarded') AND
         NOT (p_redelivered AND (v_row.state = 'discarded' OR v_row.last_outcome = 'harmful')) AND
         NOT EXISTS (SELECT FROM @schema@.in_progress i WHERE i.consumer = p_consumer AND i.key = p_key AND i.effect = 'failed') AND
         NOT (v_row.state = 'discarded' AND
@@ -214,6 +215,9 @@ BEGIN
     p_reason := 'mismatch';
     p_detail := 'the key is known with other content';
     p_sqlstate := '';
+  ELSIF p_reason IN ('group', 'debounce') OR p_reason = 'held_back' AND p_group IS NOT NULL THEN
+    v_lane := CASE WHEN p_parked IS NOT NULL AND p_entity IS NOT NULL THEN 'awaited' ELSE 'delayed' END;
+    v_next_at := clock_timestamp() + p_delay_ms * interval '1 millisecond';
   ELSIF p_reason = 'not_before' OR v_state = 'waiting' AND p_parked IS NULL AND p_not_before > clock_timestamp() THEN
     v_lane := 'delayed';
     v_next_at := p_not_before;
@@ -226,156 +230,24 @@ BEGIN
   IF p_parked IS NULL THEN
     INSERT INTO @schema@.parked (consumer, state, reason, detail, sqlstate, attempts, crashes,
       next_at, key, fingerprint, queue, exchange, routing_key, redelivered, properties, body,
-      body_size, entity, place, entry, revision, route, rules, not_before, lane, last_outcome)
+      body_size, entity, place, entry, revision, route, rules, not_before, lane, last_outcome, group_name)
     VALUES (p_consumer, v_state, p_reason, p_detail, p_sqlstate, p_attempts, p_crashes, v_next_at,
       p_key, v_stored, p_queue, p_exchange, p_routing_key, p_redelivered, p_properties,
       p_body, p_body_size, p_entity, v_place, nullif(current_setting('inboxd.entry', true), ''),
-      p_revision, p_route, p_rules, p_not_before, v_lane, coalesce(v_outcome, 'none'))
+      p_revision, p_route, p_rules, p_not_before, v_lane, coalesce(v_outcome, 'none'), p_group)
     RETURNING parked.id, parked.state INTO id, v_state;
   ELSE
     UPDATE @schema@.parked x
     SET state = v_state, reason = p_reason, detail = p_detail, sqlstate = p_sqlstate,
         attempts = p_attempts, crashes = p_crashes, losses = 0, next_at = v_next_at, entity = p_entity,
         route = p_route, rules = p_rules, lane = v_lane, last_outcome = coalesce(v_outcome, x.last_outcome),
+        group_name = p_group, revision = coalesce(x.revision, p_revision),
         token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
     WHERE x.id = p_parked
     RETURNING x.id, x.state INTO id, v_state;
   END IF;
   outcome := CASE WHEN v_state IN ('mismatch', 'unresolved') THEN v_state
     WHEN p_state IS NULL THEN 'revived' ELSE 'parked' END;
-END $$;
-
--- Takes a message that is due: attempts + 1, a new token, and due again after the lease.  So an attempt is counted
--- even if the worker dies, and no message runs twice at a time.
---
--- It takes only messages of the rules p_rules, from p_lanes: the urgent ones first, and then the one that is due longest.
---
--- Rows that need no attempt are finished on the way, and returned before the one that was taken, which still is waiting.
--- If the work is committed, the row is deleted, and has the state "duplicate".  A message with other content than the
--- committed one, with a newer content that has failed, without attempts left, or with a body over p_body_max bytes
--- becomes mismatch or failed.  If no row is waiting, none was taken.  A message whose key is busy is due again a little
--- later, so that the messages behind it can run.
---
--- p_rules NULL is for take_due: all messages but those of other entries, and without a key if has_old_key.
---
--- If nobody has reported how an attempt ended, the whole daemon ended, and each message that ran then may be the
--- reason.  Such an attempt does not count.  But after the second one, the message must run alone in the daemon:
--- without p_alone its row is returned unchanged, still due.  If that happens too often, the message has
--- failed.  Redelivered messages are counted in `started`, with the same rules.
-CREATE OR REPLACE FUNCTION @schema@.take_next(
-  p_consumer integer, p_attempts_max integer, p_crashes_max integer, p_lease_ms bigint,
-  p_body_max bigint, p_alone boolean, p_by_inbox boolean, p_rules integer, p_lanes text[])
-RETURNS SETOF @schema@.parked
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp
-SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
-DECLARE
-  r            @schema@.parked;
-  l            record;
-  v_committed  bytea;
-  v_newer      bigint;
-  v_unanswered boolean;
-  v_now        timestamptz := clock_timestamp();
-  v_locks_left integer := 100;
-  v_token      bigint;
-  v_is_old     boolean;
-  v_entry      text := nullif(current_setting('inboxd.entry', true), '');
-BEGIN
-  FOR l IN
-    SELECT * FROM @schema@.parked_lanes(p_consumer) x
-    WHERE x.rules <> p_rules OR x.next_at <= v_now AND (p_rules IS NULL OR x.lane = ANY (p_lanes))
-    ORDER BY x.rules = p_rules, x.lane <> 'urgent', x.next_at
-  LOOP
-    IF l.rules <> p_rules THEN -- another daemon may have renamed a part of an entity's messages just now
-      EXIT WHEN (@schema@.compare_rules(p_rules, l.rules)).orders_differ;
-      CONTINUE;
-    END IF;
-    WHILE v_locks_left > 0 LOOP
-      SELECT * INTO r FROM @schema@.parked x
-      WHERE x.rules >= 0 AND x.consumer = p_consumer AND x.rules = l.rules AND x.lane = l.lane AND
-        x.next_at BETWEEN l.next_at AND v_now AND (p_rules > 0 OR
-          coalesce(x.entry, (SELECT c.name FROM @schema@.consumer c WHERE c.id = p_consumer))
-            <> ALL (@schema@.other_entries()))
-      ORDER BY x.next_at LIMIT 1 FOR UPDATE SKIP LOCKED;
-      EXIT WHEN NOT FOUND;
-      l.next_at := r.next_at;
-      IF NOT pg_try_advisory_xact_lock(@schema@.key_lock(p_consumer, r.key)) THEN
-        UPDATE @schema@.parked x SET next_at = clock_timestamp() + interval '500 ms' WHERE x.id = r.id;
-        CONTINUE;
-      END IF;
-      v_locks_left := v_locks_left - 1;
-      v_unanswered := r.run_token IS NOT DISTINCT FROM r.token;
-      v_is_old := p_rules IS NULL AND @schema@.has_old_key(p_consumer, r.key, r.parked_at);
-      SELECT x.fingerprint INTO v_committed FROM @schema@.inbox x
-      WHERE p_by_inbox AND NOT v_is_old AND x.consumer = p_consumer AND x.key = r.key AND
-        @schema@.are_comparable(x.fingerprint, r.fingerprint); -- otherwise the attempt ends in park_message
-      IF v_committed IS NULL THEN
-        v_newer := @schema@.newer_content(r.id);
-        CONTINUE WHEN v_newer IS NOT NULL AND @schema@.wait_for_newer(r.id, v_newer);
-        -- The claim looks at the entity only if the consumer still has an order.
-        IF r.entity IS NOT NULL THEN
-          CONTINUE WHEN EXISTS (SELECT FROM @schema@.rules u WHERE u.id = p_rules AND NOT u.definition ? 'entity') AND
-            @schema@.wait_behind(r.id);
-        END IF;
-      ELSIF NOT @schema@.fingerprints_differ(v_committed, r.fingerprint) THEN
-        r.state := 'duplicate';
-        r.body := NULL;
-        FOR r.id IN SELECT @schema@.finish_parked(r.id, r.token) LOOP
-          RETURN NEXT r;
-        END LOOP;
-        CONTINUE;
-      END IF;
-      v_token := nextval('@schema@.parked_token');
-      r.state := 'failed';
-      IF v_committed IS NOT NULL THEN
-        r.state := 'mismatch';
-        r.reason := 'mismatch';
-        r.detail := 'the key is known with other content';
-        r.sqlstate := '';
-      ELSIF v_newer IS NOT NULL THEN
-        r.reason := 'superseded';
-        r.detail := format('parked message %s is its newer content', v_newer);
-        r.sqlstate := '';
-      ELSIF v_unanswered AND r.unanswered > p_crashes_max THEN
-        r.last_outcome := 'harmful';
-        r.reason := 'daemon_crashed';
-        r.detail := format('the whole daemon ended each of the last %s times that it ran', r.unanswered + 1);
-        r.sqlstate := '';
-      ELSIF NOT v_unanswered AND (r.attempts >= p_attempts_max OR r.crashes >= p_crashes_max) THEN
-        -- It had more attempts when it was parked, with another configuration.
-        r.detail := format('it has no runs left (runs %s of %s, crashes %s of %s); before: %s',
-          r.attempts, p_attempts_max, r.crashes, p_crashes_max, r.detail);
-      ELSIF r.body_size > p_body_max THEN
-        r.reason := 'too_large';
-        r.detail := format('body of %s bytes is over max_message_bytes = %s', r.body_size, p_body_max);
-        r.sqlstate := '';
-      ELSIF v_unanswered AND r.unanswered > 0 AND NOT p_alone THEN
-        RETURN QUERY SELECT * FROM @schema@.parked x WHERE x.id = r.id;
-        RETURN;
-      ELSE
-        UPDATE @schema@.parked x
-        SET attempts = x.attempts + (NOT v_unanswered)::integer,
-            unanswered = CASE WHEN v_unanswered THEN x.unanswered + 1 ELSE 0 END,
-            token = v_token, run_token = v_token, entry = v_entry,
-            is_released = x.is_released OR (x.not_before > v_now) IS TRUE, -- somebody has changed next_at
-            -- Messages of the first schema have no place.  Theirs are before all others, in the order of their ids.
-            place = CASE x.place WHEN 0 THEN coalesce(x.original, x.id) - 9223372036854775807 ELSE x.place END,
-            next_at = clock_timestamp() + p_lease_ms * interval '1 millisecond',
-            changed_at = clock_timestamp()
-        WHERE x.id = r.id
-        RETURNING x.* INTO r;
-        r.key := CASE WHEN NOT v_is_old THEN r.key END;
-        r.fingerprint := @schema@.plain_fingerprint(r.fingerprint);
-        RETURN NEXT r;
-        RETURN;
-      END IF;
-      RETURN QUERY
-      UPDATE @schema@.parked x
-      SET state = r.state, reason = r.reason, detail = r.detail, sqlstate = r.sqlstate, next_at = NULL,
-          last_outcome = r.last_outcome, token = v_token, entry = v_entry, changed_at = clock_timestamp()
-      WHERE x.id = r.id
-      RETURNING x.*;
-    END LOOP;
-  END LOOP;
 END $$;
 
 -- Gives back an attempt that an outage ended.  The message is due again after a delay.  p_lost: the session was lost

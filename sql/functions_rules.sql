@@ -150,7 +150,7 @@ END $$;
 
 -- Summarizes the waiting messages for a daemon.  It also clears asked_at, which answers are_rules_in_use.
 --
--- next_at says when take_next has a message for these rules, and is NULL if none waits.  other_at says the same for all
+-- next_at says when take_messages has a message for these rules, and is NULL if none waits.  other_at says the same for all
 -- other rules, except those of other entries.  Among these, readmit names the rules for which need_to_readmit is highest,
 -- and need is that value.
 CREATE OR REPLACE FUNCTION @schema@.survey_parked(
@@ -179,6 +179,10 @@ BEGIN
       END IF;
     END IF;
   END LOOP;
+  IF next_at IS NOT NULL THEN -- A message that waits for its group is not due.
+    SELECT CASE WHEN r.definition ? 'group' THEN @schema@.next_turn(p_consumer, p_rules) ELSE next_at END INTO next_at
+    FROM (SELECT) one LEFT JOIN @schema@.rules r ON r.id = p_rules;
+  END IF;
 END $$;
 
 -- Gives a message another key or fingerprint.  The caller has locked its row and both keys.  The lease moves with the
@@ -239,8 +243,9 @@ BEGIN
   RETURN 'parked';
 END $$;
 
--- Stores the facts that the rules p_rules find in a parked message.  A NULL argument keeps the stored value.  p_is_taken
--- says that the caller has taken the message for an attempt.
+-- Stores the facts that the rules p_rules find in a parked message.  A NULL argument other than p_group keeps the stored
+-- value.  p_is_taken says that the caller has taken the message for an attempt.  Under other rules, a debounced message may
+-- have another entity or version, so it is no longer superseded.
 --
 -- outcome: parked    the facts are stored, and the attempt goes on
 --          again     the facts are stored, but key or time has changed, so the attempt does not count
@@ -250,7 +255,7 @@ END $$;
 --          dropped   somebody else has changed the row
 CREATE OR REPLACE FUNCTION @schema@.readmit(
   p_parked bigint, p_token bigint, p_rules integer, p_is_taken boolean, p_key bytea, p_fingerprint bytea,
-  p_route text, p_entity bytea, p_not_before timestamptz) RETURNS text
+  p_route text, p_entity bytea, p_not_before timestamptz, p_group bytea DEFAULT NULL) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off
 SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
@@ -272,7 +277,8 @@ BEGIN
   IF p_key IS NOT NULL AND (p_key, p_fingerprint) IS DISTINCT FROM (r.key, @schema@.plain_fingerprint(r.fingerprint)) THEN
     IF NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) OR
       NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, p_key)) OR
-      NOT p_is_taken AND r.token = r.run_token AND @schema@.phase_of(r.id) = 'calling' THEN
+      NOT p_is_taken AND r.token = ANY (r.run_token || @schema@.tokens_in_batches(r.consumer)) AND
+        @schema@.phase_of(r.id) = 'calling' THEN
       RETURN 'busy';
     END IF;
     v_outcome := CASE @schema@.change_key(r.id, p_key, p_fingerprint)
@@ -323,7 +329,8 @@ BEGIN
   UPDATE @schema@.parked x
   SET rules = p_rules, entry = nullif(current_setting('inboxd.entry', true), ''),
       route = CASE r.state WHEN 'waiting' THEN coalesce(p_route, x.route) ELSE x.route END,
-      entity = r.entity, place = r.place, is_replaced = r.is_replaced,
+      entity = r.entity, place = r.place, is_replaced = r.is_replaced, group_name = p_group,
+      debounce_until = CASE x.rules WHEN p_rules THEN x.debounce_until END,
       not_before = coalesce(p_not_before, x.not_before), lane = r.lane,
       reason = r.reason, detail = r.detail, sqlstate = r.sqlstate, next_at = r.next_at, state = r.state,
       attempts = CASE WHEN v_outcome <> 'parked' AND x.token = x.run_token THEN greatest(x.attempts - 1, 0)

@@ -348,10 +348,10 @@ BEGIN
   PERFORM @schema@.allow_repetition(r.consumer, r.key) WHERE r.state <> 'mismatch';
   p_body := coalesce(p_body, @schema@.parked_body(p_id));
   INSERT INTO @schema@.parked (consumer, state, reason, detail, next_at, fingerprint, queue, exchange, routing_key,
-    redelivered, properties, body, body_size, entity, place, original, entry, rules, lane)
+    redelivered, properties, body, body_size, entity, place, original, entry, rules, lane, group_name)
   VALUES (r.consumer, 'waiting', 'edited', '', clock_timestamp(), '', r.queue, coalesce(p_exchange, r.exchange),
     coalesce(p_routing_key, r.routing_key), false, coalesce(p_properties, r.properties), p_body, length(p_body),
-    r.entity, r.place, p_id, r.entry, r.rules, 'urgent')
+    r.entity, r.place, p_id, r.entry, r.rules, 'urgent', r.group_name)
   RETURNING id INTO copy;
   PERFORM @schema@.remark('a call with the old content may have had an effect, so the copy keeps its idempotency key')
   FROM @schema@.parked_view v WHERE v.id = p_id AND v.effect = 'unknown';

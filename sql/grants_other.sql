@@ -19,6 +19,7 @@ BEGIN
   END IF;
   IF has_column_privilege(v_role, '@schema@.parked'::regclass, 'next_at', 'UPDATE') THEN -- The role retries or discards.
     EXECUTE format('GRANT UPDATE (not_before, is_released, lane) ON @schema@.parked TO %s', v_role);
+    EXECUTE format('GRANT INSERT ON @schema@.group_turn TO %s', v_role);
     EXECUTE format('GRANT SELECT ON @schema@.rules, @schema@.parked_view, @schema@.in_progress, @schema@.inbox TO %s',
       v_role);
     EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.plain_fingerprint, @schema@.fingerprints_differ, '
@@ -26,7 +27,9 @@ BEGIN
   END IF;
   IF has_table_privilege(v_role, '@schema@.parked'::regclass, 'INSERT') THEN -- The role is a daemon.
     EXECUTE format('GRANT INSERT, UPDATE ON @schema@.rules TO %s', v_role);
-    EXECUTE format('GRANT SELECT, INSERT, UPDATE, DELETE ON @schema@.commit_mark TO %s', v_role);
+    EXECUTE format('GRANT SELECT, INSERT, UPDATE, DELETE ON @schema@.commit_mark, @schema@.due_batch, @schema@.group_turn, '
+      '@schema@.group_limit TO %s', v_role);
+    EXECUTE format('GRANT SELECT ON @schema@.group_view TO %s', v_role);
     EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.mark_commit, @schema@.lock_attempt, @schema@.close_attempt, '
       '@schema@.mark_first_commit, @schema@.end_attempt TO %s', v_role);
   END IF;

@@ -10,7 +10,8 @@ GRANT INSERT, UPDATE (cluster, places, dead_letter_broker, dead_letter_exchange,
 GRANT INSERT, UPDATE, DELETE ON
   @schema@.inbox, @schema@.started, @schema@.result, @schema@.parked, @schema@.parked_chunk, @schema@.room,
   @schema@.outbox, @schema@.outbox_lease, @schema@.in_progress, @schema@.entity, @schema@.stream, @schema@.order_lock,
-  @schema@.outbox_delayed, @schema@.rules, @schema@.commit_mark
+  @schema@.outbox_delayed, @schema@.rules, @schema@.commit_mark,
+  @schema@.due_batch, @schema@.group_turn, @schema@.group_limit
   TO @role@;
 GRANT INSERT (person, action, consumer, key, parked, detail) ON @schema@.action TO @role@;
 GRANT USAGE ON SEQUENCE @schema@.parked_token TO @role@;

@@ -120,6 +120,7 @@ void check_rules(struct reading *r, struct config_consumer *c)
 	check_route_rules(r, c, &c->defaults);
 	check_order_source(r, at, "order.entity", c->order_entity, &c->order.entity);
 	check_order_source(r, at, "order.version", c->order_version, &c->order.version);
+	check_order_source(r, at, "group.by", c->group.source, &c->group.by);
 	check_order_source(r, at, "route", c->route_source, &c->route);
 	if (c->order.entity.text != NULL && c->order.version.text != NULL)
 		c->order.text = xasprintf("%s %s", c->order.entity.text, c->order.version.text);
@@ -409,6 +410,8 @@ void check_consumer(struct reading *r, struct config_consumer *c)
 	check_stream(r, c);
 	check_rules(r, c);
 	check_concurrency(r, c);
+	check_group(r, c);
+	check_debounce(r, &c->defaults);
 	c->broker = find_server(
 		r, c, "broker", c->broker_name, (void *const *)all->brokers, all->n_brokers);
 	c->database = find_server(r, c, "database", c->database_name, (void *const *)all->databases,

@@ -18,6 +18,7 @@ void config_free_rules(struct config_consumer *c)
 {
 	order_rule_done(&c->order);
 	source_done(&c->route);
+	source_done(&c->group.by);
 	free_route_rules(&c->defaults);
 	for (size_t i = 0; i < c->n_routes; i++)
 		if (c->routes[i] != &c->defaults)

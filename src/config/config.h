@@ -99,6 +99,10 @@ struct config_route {
 	struct key_rule key, fingerprint;
 	char *not_before_source;
 	struct source not_before; /* its text is NULL if there is none */
+	struct {
+		uint32_t quiet_ms;    /* 0: messages are not debounced */
+		uint32_t max_wait_ms; /* see config_max_wait_ms */
+	} debounce;
 	uint32_t batch_max;
 	enum { COMMIT_AT_END, COMMIT_REAL } commit; /* Only the handler exec has COMMIT_REAL. */
 	bool is_commit_stated; /* The route, its consumer or the defaults have that option. */
@@ -142,6 +146,13 @@ struct config_consumer {
 		uint32_t messages; /* 0: no limit */
 		uint32_t per_ms;
 	} rate;
+	struct {
+		char *source, *rate_text; /* what `by` and `rate` were made from */
+		struct source by;
+		struct config_rate rate;
+		uint32_t concurrency; /* 0: no limit */
+		uint32_t max_waiting; /* 0: GROUP_MAX_WAITING */
+	} group;
 	bool is_traced; /* traces.enabled */
 	uint32_t workers;
 	uint32_t concurrency;    /* calls in flight, in each worker */
@@ -185,6 +196,24 @@ static inline bool config_is_ordered(const struct config_consumer *c)
 {
 	return c->stream || c->order.entity.text != NULL;
 }
+
+/* The time between two messages; 0 without a limit. */
+static inline uint64_t config_interval_us(struct config_rate rate)
+{
+	return rate.messages != 0 ? (UINT64_C(1000) * rate.per_ms - 1) / rate.messages + 1 : 0;
+}
+
+enum { GROUP_MAX_WAITING = 1000000 };
+
+static inline bool config_has_groups(const struct config_consumer *c)
+{
+	return c->group.source != NULL;
+}
+
+/* Whether each delivery is parked before it runs, for its group or to be debounced. */
+bool config_parks_all(const struct config_consumer *c);
+/* How long newer messages may postpone an entity whose route is debounced. */
+uint64_t config_max_wait_ms(const struct config_route *route);
 
 /* Whether calls run without a transaction, many in each worker. */
 static inline bool config_is_concurrent(const struct config_consumer *c)

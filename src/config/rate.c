@@ -33,15 +33,27 @@ static bool parse_rate(const char *text, struct config_rate *ret)
 	return true;
 }
 
-void rate_read(struct reading *r, struct config_consumer *c)
+static void read_one(struct reading *r, const struct level *at, const char *option,
+	const char *text, struct config_rate *ret)
 {
-	const struct level *at = &c->origin->level;
 	/* An error in an inherited rate was reported when `defaults:` was read. */
-	if (c->rate_text != NULL && !parse_rate(c->rate_text, &c->rate))
-		refuse_if(r, at, yaml_find(at->own, "rate") != NULL, "rate",
+	if (text != NULL && !parse_rate(text, ret))
+		refuse_if(r, at, yaml_at(at->own, option, '.', NULL) != NULL, option,
 			"must be a number of messages, a slash, and a time\n"
 			"write 5/s, 100/m or 1/10s: at most %d messages, in at most a day",
 			MOST_MESSAGES);
+}
+
+void rate_read(struct reading *r, struct config_consumer *c)
+{
+	read_one(r, &c->origin->level, "rate", c->rate_text, &c->rate);
+	read_one(r, &c->origin->level, "group.rate", c->group.rate_text, &c->group.rate);
+}
+
+/* Deliveries of groups are parked at once, and wait for the rate in the database. */
+static bool slows_deliveries(const struct config_consumer *c)
+{
+	return c->rate.messages != 0 && !config_has_groups(c);
 }
 
 static uint64_t messages_in(struct config_rate rate, uint64_t ms)
@@ -51,7 +63,7 @@ static uint64_t messages_in(struct config_rate rate, uint64_t ms)
 
 uint64_t rate_prefetch(const struct config_consumer *c, uint64_t usual)
 {
-	if (c->rate.messages == 0)
+	if (!slows_deliveries(c))
 		return usual;
 	const uint64_t held = messages_in(c->rate, HELD_MS);
 	const uint64_t running = messages_in(c->rate, c->handler_timeout_ms);
@@ -63,7 +75,7 @@ uint64_t rate_prefetch(const struct config_consumer *c, uint64_t usual)
 void rate_check(struct reading *r, const struct config_consumer *c)
 {
 	const struct level *at = &c->origin->level;
-	if (c->rate.messages == 0 || c->broker == NULL)
+	if (!slows_deliveries(c) || c->broker == NULL)
 		return;
 	const uint64_t most = messages_in(c->rate, c->broker->consumer_timeout_ms / TIMEOUT_PART);
 	refuse_if(r, at, most == 0, "rate",

@@ -118,6 +118,9 @@ uint64_t rate_prefetch(const struct config_consumer *c, uint64_t usual);
 /* Whether the rate lets all held messages run before the broker gives up on them. */
 void rate_check(struct reading *r, const struct config_consumer *c);
 
+void check_group(struct reading *r, const struct config_consumer *c);
+void check_debounce(struct reading *r, const struct config_route *route);
+
 /* A broker's login and TLS. */
 void check_broker(struct reading *r, const struct config_broker *b);
 

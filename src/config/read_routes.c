@@ -81,6 +81,7 @@ static struct config_route *read_route(struct reading *r, struct config_consumer
 		complete_handler(r, c, route);
 	check_route_rules(r, c, route);
 	check_commit(r, c, route);
+	check_debounce(r, route);
 	if (yaml_find(at.own, "retry") != NULL)
 		check_keep(r, route);
 	if (yaml_find(at.own, "on_missing_key") != NULL)

@@ -127,11 +127,10 @@ static void note_answer(
 	FAULT("retry-answer-read");
 	if (v == OUTCOME_DONE)
 		stats_set(c->slot, STATS_processed_at_s, (uint64_t)time(NULL));
-	if (v == OUTCOME_CALLING)
-		in_flight_add_retry(&p->calls, p->retry.token, p->since_us);
-	else
+	if (v != OUTCOME_CALLING && v != OUTCOME_BUSY)
 		limits_note_answer(&c->limits, p->task == TASK_RETRY, v, now_ms);
-	rate_limit_give_back(&c->limits.rate_limit, p, p->task == TASK_RETRY && v == OUTCOME_AGAIN);
+	rate_limit_give_back(
+		&c->limits.rate_limit, p, p->task == TASK_RETRY && p->retry.parked_id == 0);
 	schedule_note_answer(&c->schedule, p, v, m->answer.summary.next_due_ms, now_ms);
 	workers_end_task(p);
 }
@@ -159,6 +158,9 @@ static void take_notice(
 	case FROM_CALLING:
 		workers_end_task(p);
 		break;
+	case FROM_RETRY_BEGUN:
+		in_flight_add_retry(&p->calls, m->retry_call.retry.token, p->since_us);
+		break;
 	case FROM_RETRY_CALL:
 		in_flight_remove_retry(&p->calls, m->retry_call.retry.token);
 		note_progress(c, p, m->retry_call.outcome == OUTCOME_DONE, false);
@@ -168,6 +170,8 @@ static void take_notice(
 		break;
 	case FROM_TAKEN:
 		p->retry = m->taken.retry;
+		if (m->taken.n > 1)
+			rate_limit_take(&c->limits.rate_limit, p, m->taken.n - 1, p->since_us);
 		p->is_delayed = m->taken.lane >= LANE_AWAITED;
 		if (p->is_delayed)
 			breaker_try(&c->limits.breaker);
@@ -199,6 +203,9 @@ static void take_notice(
 		limits_note_refusal(&c->limits, m, now_ms);
 		/* A delivery is tried next, because a refused retry holds back only retries. */
 		c->schedule.was_retry = true;
+		break;
+	case FROM_GROUP_HELD:
+		limits_note_group_refusal(&c->limits, m, now_ms);
 		break;
 	case FROM_LEAVING:
 		p->is_ready = false;

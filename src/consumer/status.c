@@ -73,6 +73,9 @@ void status_update(struct status *r, const struct limit_facts *state, const stru
 		r->late_s != 0 ? r->late_s + (state->now_ms - r->summary_at_ms) / 1000 : 0);
 	stats_set(r->slot, STATS_queued, f->n_queued);
 	stats_set(r->slot, STATS_in_flight, state->n_held);
+	stats_set(r->slot, STATS_work_left,
+		(f->n_queued != STATS_UNKNOWN ? f->n_queued : 0) + state->n_held +
+			stats_get(r->slot, STATS_parked_due));
 	stats_set(r->slot, STATS_acked_per_minute,
 		rate_update(&r->rate, stats_get(r->slot, STATS_acked), state->now_ms));
 	stats_set(r->slot, STATS_batch_ms,

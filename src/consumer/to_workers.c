@@ -53,7 +53,7 @@ static void give_task(struct consumer *c, struct worker_process *p)
 		give_parking(c, p, a.first);
 		break;
 	case TASK_RETRY:
-		workers_retry(p, facts.limit.last_lane);
+		workers_retry(p, facts.limit.last_lane, a.limit);
 		break;
 	case TASK_CRASH:
 		workers_count_crash(p, a.crash);

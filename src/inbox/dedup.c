@@ -22,17 +22,20 @@ static const char insert_one_sql[] =
 	"NOT EXISTS (SELECT FROM @.parked p WHERE p.consumer = $1::integer AND "
 	"p.key = $2::bytea AND p.fingerprint = $3::bytea)) "
 	"ON CONFLICT DO NOTHING RETURNING key";
-static const char insert_many_sql[] =
-	"INSERT INTO @.inbox (consumer, key, fingerprint) SELECT $1::integer, t.k, t.f "
-	"FROM ROWS FROM (pg_catalog.unnest((SELECT $2::bytea[])), "
-	"pg_catalog.unnest((SELECT $3::bytea[]))) WITH ORDINALITY AS t (k, f, o) "
-	"WHERE ((SELECT pg_catalog.current_setting('inboxd.held') = '*') OR pg_catalog.get_bit("
-	"(SELECT nullif(pg_catalog.current_setting('inboxd.held'), '*')::bit varying), "
-	"t.o::integer - 1) = 1) AND "
-	"(NOT (SELECT EXISTS (SELECT FROM @.parked p WHERE p.consumer = $1::integer AND "
+#define INSERT_LOCKED_SQL                                                                        \
+	"INSERT INTO @.inbox (consumer, key, fingerprint) SELECT $1::integer, t.k, t.f "         \
+	"FROM ROWS FROM (pg_catalog.unnest((SELECT $2::bytea[])), "                              \
+	"pg_catalog.unnest((SELECT $3::bytea[]))) WITH ORDINALITY AS t (k, f, o) "               \
+	"WHERE ((SELECT pg_catalog.current_setting('inboxd.held') = '*') OR pg_catalog.get_bit(" \
+	"(SELECT nullif(pg_catalog.current_setting('inboxd.held'), '*')::bit varying), "         \
+	"t.o::integer - 1) = 1) "
+static const char insert_many_sql[] = INSERT_LOCKED_SQL
+	"AND (NOT (SELECT EXISTS (SELECT FROM @.parked p WHERE p.consumer = $1::integer AND "
 	"p.key IS NOT NULL)) OR (SELECT true FROM @.parked p WHERE p.consumer = $1::integer "
 	"AND p.key = t.k AND p.fingerprint = t.f) IS NULL) "
 	"ORDER BY t.o ON CONFLICT DO NOTHING RETURNING key";
+static const char insert_retries_sql[] =
+	INSERT_LOCKED_SQL "ORDER BY t.o ON CONFLICT DO NOTHING RETURNING key";
 /* Reads the fingerprints of existing keys.  The transactions that inserted the keys may not have
  * reached the disk or the standbys yet.  The statement therefore writes a WAL record, so that our
  * COMMIT waits for those transactions, too. */
@@ -60,12 +63,13 @@ static void queue_insert(struct inbox *x, struct tx *tx, struct db_result **ret)
 {
 	const struct claim *last = &tx->claims[tx->n - 1];
 	if (tx->n - tx_count_unkeyed(tx) != 1)
-		tx_queue_for_some(x, tx, insert_many_sql, 3, has_key, ret);
+		tx_queue_for_some(x, tx, tx->retry.is_on ? insert_retries_sql : insert_many_sql, 3,
+			has_key, ret);
 	else
 		inbox_queue(x, insert_one_sql,
 			VALUES(VALUE_INT(x->id), value_bytea(last->key),
 				value_bytea_or_empty(last->fingerprint),
-				VALUE_INT(tx->retry.id != 0)),
+				VALUE_INT(tx->retry.is_on)),
 			ret);
 }
 
@@ -175,7 +179,7 @@ static void queue_select(struct inbox *x, struct tx *tx, struct db_result **ret)
 	if (keys.n != 0)
 		inbox_queue(x, select_sql,
 			VALUES(VALUE_INT(x->id), array_value(&keys), array_value(&fingerprints),
-				VALUE_INT(tx->retry.id != 0),
+				VALUE_INT(tx->retry.is_on),
 				VALUE_INT(x->consumer->dedup == DEDUP_SHADOW)),
 			ret);
 }

@@ -10,10 +10,24 @@ static bool is_needed(const struct config_consumer *c, const struct handler_trai
 	return c->order.entity.text != NULL;
 }
 
+/* Lists the rows of all retries, and the last row of each of the n entities. */
+static void list_rows(const struct tx *tx, size_t n, struct array *ret_all, struct array *ret_last)
+{
+	AUTO(free) struct claimed_row *last = xcalloc(n + 1, sizeof *last);
+	for (const struct claim *c = tx->claims; c < tx->claims + tx->n; c++) {
+		array_add_int8(ret_all, c->row->id);
+		if (c->entity != NULL && c->row->position >= last[c->entity->row].position)
+			last[c->entity->row] = *c->row;
+	}
+	for (size_t i = 0; i < n; i++)
+		array_add_int8(ret_last, last[i].id);
+}
+
 static void queue_entities(struct inbox *x, struct tx *tx, struct db_result **ret)
 {
 	AUTO(array) struct array entities = {.type = ARRAY_BYTEA};
 	AUTO(array) struct array locks = {.type = ARRAY_INT8};
+	AUTO(array) struct array rows = {.type = ARRAY_INT8}, last = {.type = ARRAY_INT8};
 	for (size_t i = 0; i < tx->n; i++)
 		if (tx->claims[i].entity != NULL) /* An ignored message has no entity. */
 			tx->claims[i].entity->row = SIZE_MAX;
@@ -25,10 +39,12 @@ static void queue_entities(struct inbox *x, struct tx *tx, struct db_result **re
 		array_add_bytea(&entities, buf_bytes(&e->name));
 		array_add_int8(&locks, inbox_entity_lock_id(x, buf_bytes(&e->name)));
 	}
-	inbox_queue(x, "SELECT * FROM @.lock_entities($1, $2, $3, $4, $5)",
+	if (tx->retry.is_on)
+		list_rows(tx, entities.n, &rows, &last);
+	inbox_queue(x, "SELECT * FROM @.claim_entities($1, $2, $3, $4, $5, $6)",
 		VALUES(VALUE_INT(x->id), array_value(&entities), array_value(&locks),
-			value_text(x->consumer->order.text),
-			tx->retry.id != 0 ? VALUE_INT(tx->retry.id) : value_text(NULL)),
+			value_text(x->consumer->order.text), array_value(&rows),
+			array_value(&last)),
 		ret);
 }
 

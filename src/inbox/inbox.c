@@ -58,6 +58,11 @@ void inbox_queue_end(struct inbox *x, enum inbox_end end)
 		return;
 	db_queue_forget_numbers(x->db);
 	inbox_queue(x, durable_sql, VALUES(value_text(level)), NULL);
+	if (end == END_AS_ASKED)
+		inbox_queue(x,
+			"SELECT pg_catalog.set_config('synchronous_commit', 'off', true) "
+			"WHERE pg_catalog.current_setting('inboxd.commit', true) = 'off'",
+			0, NULL, NULL);
 	db_queue_commit(x->db);
 }
 
@@ -187,6 +192,7 @@ const char *park_state_name(enum park_state state)
 		[PARK_STATE_UNRESOLVED] = "unresolved",
 		[PARK_STATE_DISCARDED] = "discarded",
 		[PARK_STATE_DUPLICATE] = "duplicate",
+		[PARK_STATE_DEBOUNCED] = "debounced",
 		[PARK_STATE_OTHER] = "?"};
 	return names[state];
 }

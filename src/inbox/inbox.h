@@ -76,6 +76,7 @@ enum park_state {
 	PARK_STATE_UNRESOLVED,
 	PARK_STATE_DISCARDED,
 	PARK_STATE_DUPLICATE, /* of inbox_take_due only: the row is deleted */
+	PARK_STATE_DEBOUNCED, /* likewise, and its key is committed */
 	PARK_STATE_OTHER,     /* none that this program knows */
 };
 const char *park_state_name(enum park_state state); /* NULL for PARK_STATE_NONE */
@@ -153,12 +154,19 @@ struct park {
 	struct array *former;     /* its fingerprints by earlier rules; or NULL */
 	bool has_revision; /* it has run with a lease, and keeps that idempotency key */
 	int64_t revision;
+	struct bytes group;
+	struct {
+		uint64_t max_wait_ms; /* 0: it is not debounced */
+		int64_t version;
+	} debounce;
 	int64_t parked, parked_token; /* of a retry; parked 0: a delivery */
 };
 
 struct park_rows {
 	int64_t id;    /* of its row */
 	size_t copies; /* parked ones that were deleted with a duplicate */
+	/* the keys that were superseded, by short_encode; the caller frees it */
+	struct buf debounced;
 };
 
 /* One round trip; committed when it returns RC_OK.  After RC_UNKNOWN and RC_UNAVAILABLE park it
@@ -168,10 +176,10 @@ struct park_rows {
 enum rc inbox_park(struct inbox *x, const struct park *park, enum park_outcome *ret,
 	struct park_rows *ret_rows, struct err *err) MUST_CHECK;
 
-/* Parks n deliveries that are not of a stream, with one commit.  It does so only if each is then
- * PARK_PARKED or PARK_PRESENT; otherwise *ret_is_done is false, and nothing has changed. */
+/* Parks n deliveries that are not of a stream, with one commit.  If one is PARK_BUSY,
+ * *ret_is_done is false, and nothing has changed. */
 enum rc inbox_park_all(struct inbox *x, const struct park *parks, size_t n, enum park_outcome *ret,
-	bool *ret_is_done, struct err *err) MUST_CHECK;
+	struct park_rows *ret_rows, bool *ret_is_done, struct err *err) MUST_CHECK;
 
 /* After PARK_DUPLICATE: writes the stored result as its answer, committed. */
 enum rc inbox_answer_again(
@@ -210,17 +218,40 @@ struct due {
 	struct bytes route;                 /* likewise */
 	bool has_lease;                     /* its key has a row in in_progress */
 	bool must_be_alone;                 /* not taken: see inbox_take_due */
-	struct db_result *result;           /* owned; the rest is borrowed from it */
 };
 
-/* Takes a message that is due, from the lanes up to `last`, committed.
- * *ret_found: there was one, to be freed by due_done.  A
- * message that must_be_alone in the daemon is taken only with is_alone.  `ended` is called for each
- * message that was found to need no attempt and has another state now; it has no body. */
-enum rc inbox_take_due(struct inbox *x, uint64_t lease_ms, bool is_alone, enum lane last,
-	void (*ended)(void *arg, const struct due *d), void *arg, bool *ret_found, struct due *ret,
+struct due_request {
+	enum lane last; /* the last lane to take from */
+	size_t most;
+	int64_t batch; /* the id that a batch gets; 0: the messages become calls, and need no batch
+			*/
+	uint64_t lease_ms;
+	bool is_alone; /* a message that must_be_alone in the daemon is taken, too */
+};
+
+/* The first n_ended messages needed no attempt, and have another state now, and no body. */
+struct due_list {
+	struct db_result *result; /* owned; the messages point into it */
+	struct due *ended;        /* owned */
+	struct due *taken;        /* behind those */
+	size_t n_ended, n_taken;
+	bool has_more; /* none was taken, but not all due messages were looked at */
+};
+
+/* Takes messages that are due, committed.  If they are a batch, inbox_end_batch must follow. */
+enum rc inbox_take_due(struct inbox *x, const struct due_request *r, struct due_list *ret,
 	struct err *err) MUST_CHECK;
-void due_done(struct due *d);
+void due_list_done(struct due_list *list);
+/* Lets a message outlast its list: it points into *ret afterwards, which must be empty. */
+void due_detach(struct due *d, struct buf *ret);
+
+/* See the function end_batch in sql/.  alone NULL: all its messages. */
+enum rc inbox_end_batch(
+	struct inbox *x, int64_t batch, struct array *alone, struct err *err) MUST_CHECK;
+
+/* See the function hold_group in sql/. */
+enum rc inbox_hold_group(struct inbox *x, struct bytes group, uint64_t least_ms, bool *ret_is_new,
+	struct err *err) MUST_CHECK;
 
 /* Some messages of other rules, in any state, as rows for due_of_row.  A body that is too large, or
  * was never readable, is absent. */
@@ -250,10 +281,14 @@ enum rc inbox_summarize_parked(
  * had used two thirds of that limit.  Then those that are still in the queue have little left. */
 enum rc inbox_is_at_risk(struct inbox *x, bool *ret, struct err *err) MUST_CHECK;
 
-/* Gives back the attempt of a retry that an outage ended.  is_lost: its session was lost while the
- * handler ran, which is counted in losses. */
+/* Gives back the attempt of a retry that an outage ended, or that has failed beside others. */
+enum give_back {
+	GIVE_BACK_PLAIN,
+	GIVE_BACK_LOST, /* its session was lost while the handler ran, which is counted in losses */
+	GIVE_BACK_ALONE, /* it joins no batch any more */
+};
 enum rc inbox_give_back(struct inbox *x, int64_t parked, int64_t token, uint64_t delay_ms,
-	bool is_lost, struct err *err) MUST_CHECK;
+	enum give_back how, struct err *err) MUST_CHECK;
 
 /* The route of a parked message; the consumer itself if none is known. */
 enum rc inbox_find_route(struct inbox *x, int64_t parked, const struct config_route **ret,

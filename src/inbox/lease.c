@@ -84,20 +84,22 @@ static void read_answer(const struct db_result *res, size_t row, struct lease *l
 		l->effect.state = says(res, row, 2, "none") ? EFFECT_NONE : EFFECT_UNKNOWN;
 }
 
-static void queue_take_keys(struct inbox *x, struct lease **leases, size_t n, int64_t parked,
-	uint64_t lease_ms, struct db_result **ret)
+static void queue_take_keys(
+	struct inbox *x, struct lease **leases, size_t n, uint64_t lease_ms, struct db_result **ret)
 {
 	AUTO(array) struct array keys = {.type = ARRAY_BYTEA};
 	AUTO(array) struct array fingerprints = {.type = ARRAY_BYTEA};
-	AUTO(array) struct array locks = {.type = ARRAY_INT8};
+	AUTO(array) struct array locks = {.type = ARRAY_INT8}, rows = {.type = ARRAY_INT8};
 	for (size_t i = 0; i < n; i++) {
 		array_add_bytea(&keys, buf_bytes(&leases[i]->key));
 		array_add_bytea(&fingerprints, leases[i]->fingerprint);
+		if (leases[i]->parked != 0)
+			array_add_int8(&rows, leases[i]->parked);
 		array_add_int8(&locks, inbox_lock_id(x, buf_bytes(&leases[i]->key)));
 	}
-	inbox_queue(x, "SELECT * FROM @.take_leases($1, $2, $3, $4, $5, $6, $7)",
+	inbox_queue(x, "SELECT * FROM @.lease_keys($1, $2, $3, $4, $5, $6, $7)",
 		VALUES(VALUE_INT(x->id), array_value(&keys), array_value(&fingerprints),
-			array_value(&locks), VALUE_INT(parked), VALUE_INT(leases[0]->token),
+			array_value(&locks), array_value(&rows), VALUE_INT(leases[0]->token),
 			VALUE_INT(lease_ms)),
 		ret);
 }
@@ -118,8 +120,8 @@ void lease_queue_entities(struct inbox *x, struct lease **leases, size_t n, stru
 		ret);
 }
 
-enum rc inbox_take_leases(struct inbox *x, struct lease **leases, size_t n, int64_t parked,
-	uint64_t lease_ms, struct err *err)
+enum rc inbox_take_leases(
+	struct inbox *x, struct lease **leases, size_t n, uint64_t lease_ms, struct err *err)
 {
 	AUTO(result) struct db_result *others = NULL;
 	AUTO(result) struct db_result *entities = NULL;
@@ -127,7 +129,7 @@ enum rc inbox_take_leases(struct inbox *x, struct lease **leases, size_t n, int6
 		leases[i]->is_taken = true;
 	FAULT("before-lease");
 	inbox_queue_begin(x);
-	queue_take_keys(x, leases, n, parked, lease_ms, &others);
+	queue_take_keys(x, leases, n, lease_ms, &others);
 	if (leases[0]->entity.size != 0)
 		lease_queue_entities(x, leases, n, &entities);
 	inbox_send_end(x, END_SAFE);

@@ -39,16 +39,19 @@ enum rc inbox_wait_for_outcome(struct inbox *x, const char *doing, struct db_res
 						  : err->rc;
 }
 
-enum { N_PARK_ARGS = 27 };
+enum { N_PARK_ARGS = 28 };
 #define PARK_SQL                                                                                 \
 	"@.park_message($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, " \
-	"$17, $18, $19, $20, $21, $22, $23, " INBOX_TIME_SQL("$24") ", $25, $26, $27) p"
+	"$17, $18, $19, $20, $21, $22, $23, " INBOX_TIME_SQL("$24") ", $25, $26, $27, $28) p"
 
 static void queue_park(struct inbox *x, const struct park *p, bool has_body, struct db_result **ret)
 {
 	static const char sql[] = "SELECT * FROM " PARK_SQL;
 	static const char attempt_sql[] =
-		"SELECT p.*, @.note_attempt(p.id, p.outcome, $28, $29, $30, $31) FROM " PARK_SQL;
+		"SELECT p.*, @.note_attempt(p.id, p.outcome, $29, $30, $31, $32) FROM " PARK_SQL;
+	static const char debounce_sql[] =
+		"SELECT * FROM " PARK_SQL
+		" LEFT JOIN @.debounce(p.id, p.outcome, $29, $30) d ON true";
 	const struct attached *a = p->attached;
 	const struct message *m = p->message;
 	const struct db_value none = {0};
@@ -80,15 +83,27 @@ static void queue_park(struct inbox *x, const struct park *p, bool has_body, str
 		p->has_revision ? VALUE_INT(p->revision) : none,
 		value_key(p->preliminary),
 		p->former != NULL ? array_value(p->former) : none,
-		[N_PARK_ARGS] = a != NULL ? inbox_host_name() : none,
-		a != NULL ? value_text(a->output) : none,
+		inbox_group(x, p->group),
+		[N_PARK_ARGS] = a != NULL ? inbox_host_name() : VALUE_INT(p->debounce.max_wait_ms),
+		a != NULL ? value_text(a->output) : VALUE_INT(p->debounce.version),
 		a != NULL ? value_text(a->statement) : none,
 		a != NULL ? value_text(a->error) : none,
 	};
 	if (a != NULL)
 		inbox_queue(x, attempt_sql, sizeof args / sizeof args[0], args, ret);
+	else if (p->debounce.max_wait_ms != 0)
+		inbox_queue(x, debounce_sql, N_PARK_ARGS + 2, args, ret);
 	else
 		inbox_queue(x, sql, N_PARK_ARGS, args, ret);
+}
+
+static struct park_rows read_rows(const struct park *p, const struct db_result *res)
+{
+	struct park_rows rows = {db_result_int(res, 0, 1), (size_t)db_result_int(res, 0, 2)};
+	for (size_t i = 0; p->debounce.max_wait_ms != 0 && i < db_result_rows(res); i++)
+		if (db_result_value(res, i, 3).data != NULL)
+			short_encode(&rows.debounced, db_result_value(res, i, 3));
+	return rows;
 }
 
 /* Where the transaction stays open, the body follows. */
@@ -103,8 +118,7 @@ static enum rc run_park(struct inbox *x, const struct park *p, enum inbox_end en
 	if (inbox_wait_for_outcome(x, "parking", &res, ret, err) != RC_OK)
 		return err->rc;
 	if (ret_rows != NULL)
-		*ret_rows = (struct park_rows){
-			db_result_int(res, 0, 1), (size_t)db_result_int(res, 0, 2)};
+		*ret_rows = read_rows(p, res);
 	return p->offsets.to != 0 ? inbox_move_offset(x, p, end, ret, err) : RC_OK;
 }
 
@@ -118,13 +132,13 @@ enum rc inbox_park(struct inbox *x, const struct park *park, enum park_outcome *
 static bool are_stored(const enum park_outcome *outcomes, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
-		if (outcomes[i] != PARK_PARKED && outcomes[i] != PARK_PRESENT)
+		if (outcomes[i] == PARK_BUSY)
 			return false;
 	return true;
 }
 
 enum rc inbox_park_all(struct inbox *x, const struct park *parks, size_t n, enum park_outcome *ret,
-	bool *ret_is_done, struct err *err)
+	struct park_rows *ret_rows, bool *ret_is_done, struct err *err)
 {
 	AUTO(free) struct db_result **res = xcalloc(n, sizeof(struct db_result *));
 	FAULT("before-park");
@@ -136,6 +150,8 @@ enum rc inbox_park_all(struct inbox *x, const struct park *parks, size_t n, enum
 	for (size_t i = 0; i < n; i++) {
 		if (rc == RC_OK)
 			rc = inbox_read_outcome(res[i], "parking", &ret[i], err);
+		if (rc == RC_OK)
+			ret_rows[i] = read_rows(&parks[i], res[i]);
 		db_result_free(res[i]);
 	}
 	*ret_is_done = rc == RC_OK && are_stored(ret, n);

@@ -32,7 +32,7 @@ struct tx_part {
  * decides about a retry. */
 static inline bool tx_may_be_duplicate(const struct tx *tx, const struct claim *c)
 {
-	return c->state == CLAIM_EXISTS && tx->retry.id == 0;
+	return c->state == CLAIM_EXISTS && !tx->retry.is_on;
 }
 
 /* Counts the claims without a key.  They come first, because claims are sorted by key. */

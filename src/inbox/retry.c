@@ -8,29 +8,52 @@
 #include "base/utf8.h"
 #include "config/route.h"
 
-#include <assert.h>
-
 /* ---- the part -------------------------------------------------------------------------------- */
 
-/* The row of a retry is deleted by the transaction of its work. */
-static void queue_take_row(struct inbox *x, struct tx *tx, struct db_result **ret)
+/* The row of a retry is deleted by the transaction of its work.  A batch may commit the work of
+ * only some messages, so its claim just locks their rows. */
+static void queue_take_rows(struct inbox *x, struct tx *tx, struct db_result **ret)
 {
-	if (tx->retry.id == 0)
+	if (!tx->retry.is_on)
 		return;
-	assert(tx->n == 1);
-	inbox_queue(x, "SELECT FROM @.finish_parked($1::bigint, $2::bigint)",
-		VALUES(VALUE_INT(tx->retry.id), VALUE_INT(tx->retry.token)), ret);
+	AUTO(array) struct array ids = {.type = ARRAY_INT8}, tokens = {.type = ARRAY_INT8};
+	for (const struct claim *c = tx->claims; c < tx->claims + tx->n; c++) {
+		c->row->is_refused = false;
+		array_add_int8(&ids, c->row->id);
+		array_add_int8(&tokens, c->row->token);
+	}
+	inbox_queue(x,
+		tx->n == 1 ? "SELECT FROM @.finish_parked(($1::bigint[])[1], ($2::bigint[])[1])"
+			   : "SELECT @.claim_parked($1::bigint[], $2::bigint[])",
+		VALUES(array_value(&ids), array_value(&tokens)), ret);
 }
 
-static void read_taken_row(struct inbox *x, struct tx *tx, const struct db_result *res)
+static void read_taken_rows(struct inbox *x, struct tx *tx, const struct db_result *res)
 {
+	const size_t n_rows = db_result_rows(res);
 	(void)x;
-	if (tx->claims[0].state != CLAIM_BUSY && db_result_rows(res) == 0)
+	if (tx->n == 1 && tx->claims[0].state != CLAIM_BUSY && n_rows == 0)
 		tx->claims[0].state = CLAIM_EXISTS;
-	tx->retry.copies = db_result_rows(res) > 1 ? db_result_rows(res) - 1 : 0;
+	tx->retry.copies = tx->n == 1 && n_rows > 1 ? n_rows - 1 : 0;
+	for (size_t i = 0; tx->n > 1 && i < n_rows; i++)
+		tx->claims[db_result_int(res, i, 0) - 1].row->is_refused = true;
 }
 
-const struct tx_part retry_part = {.queue_claim = queue_take_row, .read_claim = read_taken_row};
+static void queue_finish(struct inbox *x, struct tx *tx, struct db_result **ret)
+{
+	(void)ret;
+	if (!tx->retry.is_on || tx->n == 1)
+		return;
+	AUTO(array) struct array ids = {.type = ARRAY_INT8};
+	for (const struct claim *c = tx->claims; c < tx->claims + tx->n; c++)
+		if (c->is_handled)
+			array_add_int8(&ids, c->row->id);
+	inbox_queue(x, "SELECT @.finish_claimed($1::bigint[])", VALUES(array_value(&ids)), NULL);
+}
+
+const struct tx_part retry_part = {.queue_claim = queue_take_rows,
+	.read_claim = read_taken_rows,
+	.queue_commit = queue_finish};
 
 /* ---- around the transaction ------------------------------------------------------------------ */
 
@@ -62,8 +85,10 @@ uint64_t retry_delay_ms(const struct config_route *route, uint32_t attempts, uin
 
 static const char take_due_sql[] =
 	"SELECT " DUE_COLUMNS("d.state = 'waiting'", "true")
-	"FROM @.take_next($1::integer, $2::integer, $3::integer, $4::bigint, $5::bigint, "
-	"$6::boolean, $7::boolean, $8::integer, (" LANES ")[:$9::integer]) d";
+	"FROM @.take_messages($1::integer, $2::integer, $3::integer, $4::bigint, $5::bigint, "
+	"$6::boolean, $7::boolean, $8::integer, (" LANES ")[:$9::integer], $10::integer, "
+	"$11::bigint, nullif($12::bigint, 0::bigint), "
+	"nullif($13::float8, 0::float8) * '1 us'::interval, $14::integer) d";
 /* Reads at most 100 rows, because each may lock two keys later.  $3 is max_message_bytes, and $4 is
  * batch.bytes. */
 static const char read_parked_sql[] =
@@ -106,7 +131,6 @@ struct due due_of_row(struct db_result *res, size_t row)
 		.lane = (enum lane)db_result_int(res, row, 20),
 		.was_unanswered = db_result_int(res, row, 21) != 0,
 		.is_key_current = db_result_int(res, row, 22) != 0,
-		.result = res,
 	};
 }
 
@@ -120,40 +144,92 @@ static uint32_t attempts_of_any_route(const struct config_consumer *c)
 	return most;
 }
 
-enum rc inbox_take_due(struct inbox *x, uint64_t lease_ms, bool is_alone, enum lane last,
-	void (*ended)(void *arg, const struct due *d), void *arg, bool *ret_found, struct due *ret,
-	struct err *err)
+static void read_list(struct due_list *list, bool may_be_batch)
+{
+	const size_t n = db_result_rows(list->result);
+	list->ended = xcalloc(n + 1, sizeof *list->ended);
+	for (size_t row = 0; row < n; row++) {
+		list->ended[row] = due_of_row(list->result, row);
+		list->has_more = list->ended[row].state == PARK_STATE_NONE;
+		list->n_taken += list->ended[row].state == PARK_STATE_WAITING;
+	}
+	list->n_ended = n - list->n_taken - list->has_more;
+	list->taken = list->ended + list->n_ended;
+	/* The rows of a batch are unchanged. */
+	for (size_t i = 0; may_be_batch && list->n_taken > 1 && i < list->n_taken; i++) {
+		list->taken[i].attempts++;
+		list->taken[i].must_be_alone = false;
+	}
+}
+
+enum rc inbox_take_due(
+	struct inbox *x, const struct due_request *r, struct due_list *ret, struct err *err)
 {
 	const struct config_consumer *c = x->consumer;
-	const struct db_value args[] = {VALUE_INT(x->id), VALUE_INT(attempts_of_any_route(c)),
-		VALUE_INT(c->crash_limit), VALUE_INT(lease_ms), VALUE_INT(c->max_message_bytes),
-		VALUE_INT(is_alone), VALUE_INT(inbox_decides(x)), VALUE_INT(x->rules),
-		VALUE_INT(last + 1)};
-	struct db_result *res = NULL;
+	*ret = (struct due_list){0};
 	FAULT("before-due-taken");
-	inbox_send(x, END_SAFE, take_due_sql, 9, args, &res);
+	inbox_send(x, END_AS_ASKED, take_due_sql,
+		VALUES(VALUE_INT(x->id), VALUE_INT(attempts_of_any_route(c)),
+			VALUE_INT(c->crash_limit), VALUE_INT(r->lease_ms),
+			VALUE_INT(c->max_message_bytes), VALUE_INT(r->is_alone),
+			VALUE_INT(inbox_decides(x)), VALUE_INT(x->rules), VALUE_INT(r->last + 1),
+			VALUE_INT(r->most), VALUE_INT(c->batch_bytes), VALUE_INT(r->batch),
+			VALUE_INT(config_interval_us(c->group.rate)),
+			config_has_groups(c) ? VALUE_INT(c->group.concurrency) : value_text(NULL)),
+		&ret->result);
 	if (inbox_wait(x, "taking a message that is due", err) != RC_OK) {
-		db_result_free(res);
+		due_list_done(ret);
 		return err->rc;
 	}
-	*ret_found = false;
-	for (size_t row = 0; row < db_result_rows(res) && !*ret_found; row++) {
-		*ret = due_of_row(res, row);
-		*ret_found = ret->state == PARK_STATE_WAITING;
-		if (!*ret_found)
-			ended(arg, ret);
-	}
-	if (!*ret_found)
-		db_result_free(res);
-	else
+	read_list(ret, r->batch != 0);
+	if (ret->n_taken != 0)
 		FAULT("due-taken");
 	return RC_OK;
 }
 
-void due_done(struct due *d)
+void due_list_done(struct due_list *list)
 {
-	db_result_free(d->result);
-	d->result = NULL;
+	db_result_free(list->result);
+	free(list->ended);
+	*list = (struct due_list){0};
+}
+
+void due_detach(struct due *d, struct buf *ret)
+{
+	struct bytes *const parts[] = {&d->key, &d->fingerprint, &d->entity, &d->called_key,
+		&d->reason, &d->detail, &d->route, &d->message.exchange, &d->message.routing_key,
+		&d->message.properties, &d->message.body};
+	const size_t n = sizeof parts / sizeof parts[0];
+	for (size_t i = 0; i < n; i++)
+		buf_add(ret, parts[i]->data, parts[i]->size);
+	for (size_t i = 0, at = 0; i < n; at += parts[i++]->size)
+		if (parts[i]->data != NULL)
+			parts[i]->data = ret->data + at;
+}
+
+/* After a stop, the worker that ends the batch has not registered the consumer. */
+enum rc inbox_end_batch(struct inbox *x, int64_t batch, struct array *alone, struct err *err)
+{
+	inbox_send(x, END_QUICK,
+		"SELECT @.end_batch(id, $2, $3) FROM @.consumer WHERE name = $1::text",
+		VALUES(value_text(x->consumer->identity), VALUE_INT(batch),
+			alone != NULL ? array_value(alone) : value_text(NULL)),
+		NULL);
+	return inbox_wait(x, "ending a batch of parked messages", err);
+}
+
+enum rc inbox_hold_group(
+	struct inbox *x, struct bytes group, uint64_t least_ms, bool *ret_is_new, struct err *err)
+{
+	AUTO(result) struct db_result *res = NULL;
+	inbox_send(x, END_QUICK, "SELECT @.hold_group($1, $2, $3, $4)",
+		VALUES(VALUE_INT(x->id), inbox_group(x, group), VALUE_INT(least_ms),
+			VALUE_INT(x->consumer->breaker_pause_ms)),
+		&res);
+	if (inbox_wait(x, "holding back a group", err) != RC_OK)
+		return err->rc;
+	*ret_is_new = db_result_int(res, 0, 0) != 0;
+	return RC_OK;
 }
 
 enum rc inbox_read_parked(struct inbox *x, int32_t rules, struct db_result **ret, struct err *err)
@@ -181,13 +257,13 @@ enum rc inbox_now(struct inbox *x, uint64_t *ret_ms, struct err *err)
  * PATIENCE_MS plus handler_timeout.  A summary may have to wait for a running handler. */
 enum { PATIENCE_MS = 60000 };
 
-/* `waiting` has the rows that take_next may take.  $4 is other_entries, and $5 the identity.  The
- * factor 1000.0 is numeric, so that only the built-in operator can match. */
+/* `waiting` has the rows that take_messages may take.  $4 is other_entries, and $5 the identity.
+ * The factor 1000.0 is numeric, so that only the built-in operator can match. */
 static const char summarize_sql[] =
 	"WITH waiting AS NOT MATERIALIZED (SELECT * FROM @.parked WHERE consumer = $1::integer AND "
 	"state = 'waiting' AND ($4::text IS NULL OR "
 	"coalesce(entry, $5::text) <> ALL (pg_catalog.string_to_array($4::text, ' ')))) "
-	"SELECT (extract(epoch FROM p.next_at - "
+	"SELECT pg_catalog.ceil(extract(epoch FROM p.next_at - "
 	"pg_catalog.clock_timestamp())::numeric * 1000.0)::bigint, "
 	"@.count_parked($1::integer, $2::bigint), "
 	"EXISTS (SELECT FROM waiting WHERE "
@@ -245,11 +321,16 @@ enum rc inbox_is_at_risk(struct inbox *x, bool *ret, struct err *err)
 }
 
 enum rc inbox_give_back(struct inbox *x, int64_t parked, int64_t token, uint64_t delay_ms,
-	bool is_lost, struct err *err)
+	enum give_back how, struct err *err)
 {
-	const struct db_value args[] = {
-		VALUE_INT(parked), VALUE_INT(token), VALUE_INT(delay_ms), VALUE_INT(is_lost)};
-	inbox_send(x, END_SAFE, "SELECT @.give_back($1, $2, $3, $4)", 4, args, NULL);
+	const struct db_value args[] = {VALUE_INT(parked), VALUE_INT(token), VALUE_INT(delay_ms),
+		VALUE_INT(how == GIVE_BACK_LOST)};
+	inbox_queue_begin(x);
+	if (how == GIVE_BACK_ALONE)
+		inbox_queue(x, "UPDATE @.parked SET runs_alone = true WHERE id = $1::bigint", 1,
+			args, NULL);
+	inbox_queue(x, "SELECT @.give_back($1, $2, $3, $4)", 4, args, NULL);
+	inbox_send_end(x, END_SAFE);
 	return inbox_wait(x, "giving an attempt back", err);
 }
 

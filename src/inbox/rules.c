@@ -42,6 +42,7 @@ static void add_definition(struct buf *out, const struct config_consumer *c)
 	add_option(out, "route", c->route.text);
 	add_option(out, "entity", c->order.entity.text);
 	add_option(out, "version", c->order.version.text);
+	add_option(out, "group", c->group.by.text);
 	add_option(out, "encoding", c->body_encoding);
 	buf_addf(out, "\"max_bytes\": %llu,", (unsigned long long)c->max_message_bytes);
 	buf_addf(
@@ -66,7 +67,13 @@ enum rc rules_register(struct inbox *x, const char *config_path, struct err *err
 	if (inbox_wait(x, "registering the rules of the consumer", err) != RC_OK)
 		return err->rc;
 	x->rules = (int32_t)db_result_int(res, 0, 0);
-	return RC_OK;
+	if (!config_has_groups(x->consumer))
+		return RC_OK;
+	inbox_send(x, END_QUICK, "SELECT @.adopt_rate($1, $2, $3::float8 * '1 us'::interval)",
+		VALUES(VALUE_INT(x->id), VALUE_INT(x->rules),
+			VALUE_INT(config_interval_us(x->consumer->group.rate))),
+		NULL);
+	return inbox_wait(x, "applying the rate of groups", err);
 }
 
 enum rc fingerprint_rules_load(struct inbox *x, struct fingerprint_rules *rules, struct err *err)
@@ -99,7 +106,7 @@ enum rc rules_store_facts(
 	struct inbox *x, struct facts *facts, size_t n, bool is_taken, struct err *err)
 {
 	static const char sql[] =
-		"SELECT @.readmit($1, $2, $3, $4, $5, $6, $7, $8, " INBOX_TIME_SQL("$9") ")";
+		"SELECT @.readmit($1, $2, $3, $4, $5, $6, $7, $8, " INBOX_TIME_SQL("$9") ", $10)";
 	static const char doing[] = "storing the facts of a parked message";
 	AUTO(free) struct db_result **res = xcalloc(n, sizeof(struct db_result *));
 	inbox_queue_begin(x);
@@ -108,7 +115,8 @@ enum rc rules_store_facts(
 			VALUES(VALUE_INT(f->parked), VALUE_INT(f->token), VALUE_INT(x->rules),
 				VALUE_INT(is_taken), value_key(f->key),
 				value_bytea_or_empty(f->fingerprint), value_text(f->route),
-				value_key(f->entity), VALUE_INT(f->not_before_ms)),
+				value_key(f->entity), VALUE_INT(f->not_before_ms),
+				inbox_group(x, f->group)),
 			&res[f - facts]);
 	inbox_send_end(x, END_SAFE);
 	enum rc rc = inbox_wait(x, doing, err);

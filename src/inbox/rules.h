@@ -24,6 +24,7 @@ void fingerprint_rules_done(struct fingerprint_rules *rules);
 struct facts {
 	int64_t parked, token;
 	struct bytes key, fingerprint, entity;
+	struct bytes group; /* The group is stored even if it is empty. */
 	const char *route;
 	uint64_t not_before_ms;
 	enum park_outcome outcome; /* Receives the result of the SQL function readmit. */

@@ -22,6 +22,12 @@ static inline bool inbox_decides(const struct inbox *x)
 	return x->consumer->dedup == DEDUP_INBOX;
 }
 
+/* The value of parked.group_name.  Messages that name no group share one. */
+static inline struct db_value inbox_group(const struct inbox *x, struct bytes group)
+{
+	return config_has_groups(x->consumer) ? value_bytea_or_empty(group) : value_text(NULL);
+}
+
 /* db_queue, with a binary result. */
 void inbox_queue(struct inbox *x, const char *sql, size_t n, const struct db_value *args,
 	struct db_result **ret);
@@ -35,9 +41,10 @@ void inbox_queue(struct inbox *x, const char *sql, size_t n, const struct db_val
 #define INBOX_MS_SQL(time) "pg_catalog.floor(extract(epoch FROM " time ") * 1000.0)::bigint"
 
 enum inbox_end {
-	END_SAFE,  /* COMMIT, as safe as synchronous_commit asks for */
-	END_QUICK, /* COMMIT, which a crash of the server may take back */
-	END_LATER, /* the transaction stays open */
+	END_SAFE,     /* COMMIT, as safe as synchronous_commit asks for */
+	END_QUICK,    /* COMMIT, which a crash of the server may take back */
+	END_AS_ASKED, /* END_SAFE, unless a statement has set inboxd.commit to off */
+	END_LATER,    /* the transaction stays open */
 };
 void inbox_queue_end(struct inbox *x, enum inbox_end end);
 

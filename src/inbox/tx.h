@@ -18,14 +18,15 @@ enum claim_state {
 /* Says what `dedup: inbox` would have decided about a message that runs with `dedup: shadow`. */
 enum shadow { SHADOW_OFF, SHADOW_NEW, SHADOW_DUPLICATE, SHADOW_MISMATCH };
 
-/* The values of entity_state must match the numbers that the SQL function lock_entities returns. */
-enum entity_state { ENTITY_FREE, ENTITY_BUSY, ENTITY_BEHIND };
+/* The values of entity_state must match the numbers that the SQL function claim_entities returns.
+ */
+enum entity_state { ENTITY_FREE, ENTITY_BUSY, ENTITY_BEHIND, ENTITY_MOVING };
 
 /* All claims of an entity share one struct entity.  inbox_begin sets `state` and `committed`, which
  * may be VERSION_NONE.  The caller sets the new `version`, and inbox_commit writes it. */
 struct entity {
 	struct buf name;
-	size_t row; /* Holds the entity's row number in the result of lock_entities. */
+	size_t row; /* Holds the entity's row number in the result of claim_entities. */
 	enum entity_state state;
 	int64_t committed;
 	int64_t version;
@@ -50,6 +51,13 @@ struct review {
 	struct effect effect;  /* Holds the result of a program that has ended well. */
 };
 
+/* Names the row of a parked message, which the commit of its work deletes. */
+struct claimed_row {
+	int64_t id, token;
+	size_t position; /* Orders the messages that were taken together. */
+	bool is_refused; /* inbox_begin has found that the row of a batch cannot run now. */
+};
+
 /* A claim is what the inbox knows of one message of a transaction. */
 struct claim {
 	struct bytes key; /* An empty key gives CLAIM_UNKEYED. */
@@ -58,6 +66,7 @@ struct claim {
 	struct bytes started;      /* Names the row of `started` that the commit deletes, if any. */
 	struct entity *entity;     /* `entity` is NULL if the consumer has no `order`. */
 	struct review *review;     /* inbox_begin fills `review`, unless it is NULL. */
+	struct claimed_row *row;   /* `row` is used only if the transaction has retries. */
 	void *owner;
 
 	/* inbox_begin sets state, shadow and is_known. */
@@ -82,9 +91,10 @@ struct tx {
 	struct tx *next;
 	const char *cause; /* inbox_begin sets inboxd.cause to `cause`, unless that is NULL. */
 
-	/* If id is not 0, the only claim is a parked message, whose row the commit deletes. */
+	/* With is_on, all claims are parked messages.  The row of an only claim is deleted at once.
+	 */
 	struct {
-		int64_t id, token;
+		bool is_on;
 		size_t copies; /* inbox_begin counts the parked copies that are deleted, too. */
 	} retry;
 	/* `lease` is used only for a handler that has an effect outside the database. */
@@ -153,6 +163,7 @@ struct lease {
 	struct buf entity;        /* Names an entity to lease with the key, or is empty. */
 	struct bytes fingerprint; /* The fingerprint is borrowed while the lease is taken. */
 	int64_t token;
+	int64_t parked; /* Names the row of a retry, or is 0. */
 	struct effect effect;
 
 	/* inbox_take_leases sets the members below, and loads earlier results into `effect`. */
@@ -164,11 +175,11 @@ struct lease {
 	struct lease *next; /* Leases wait in a list if their session is lost. */
 };
 
-/* Takes leases that have the same token, and different keys and entities, with one commit.  parked
- * is the row of a retry, which must be the only message, or 0.  After a failure all leases count as
+/* Takes leases that have the same token, and different keys and entities, with one commit.  All
+ * or none of them belong to retries.  After a failure all leases count as
  * taken, because the commit may have happened. */
-enum rc inbox_take_leases(struct inbox *x, struct lease **leases, size_t n, int64_t parked,
-	uint64_t lease_ms, struct err *err) MUST_CHECK;
+enum rc inbox_take_leases(struct inbox *x, struct lease **leases, size_t n, uint64_t lease_ms,
+	struct err *err) MUST_CHECK;
 /* Ends the leases of attempts that did not commit, and stores what is known of their effects, with
  * one commit.  The lease of a call whose outcome is unknown must expire instead. */
 enum rc inbox_end_leases(
@@ -177,7 +188,7 @@ void lease_free(struct lease *lease);
 
 /* ---- programs with real commits -------------------------------------------------------------- */
 
-/* Describes the attempts of different keys.  A retry, or a message with an entity, is alone. */
+/* Describes the attempts of different keys.  A message with an entity is alone. */
 struct attempts {
 	struct lease **leases;
 	struct review **reviews;

@@ -86,7 +86,8 @@ static bool command_fields(struct codec *c, struct command *m)
 		rest(c, &m->piece);
 		return true;
 	case TO_RETRY:
-		ENUM(c, m->last_lane, LANE_DELAYED);
+		ENUM(c, m->retry.last_lane, LANE_DELAYED);
+		NUMBER(c, m->retry.most);
 		return true;
 	case TO_CRASHED:
 		retry_ref(c, &m->crashed.retry);
@@ -124,6 +125,7 @@ static bool notice_fields(struct codec *c, struct notice *m)
 	case FROM_TAKEN:
 		retry_ref(c, &m->taken.retry);
 		ENUM(c, m->taken.lane, LANE_DELAYED);
+		NUMBER(c, m->taken.n);
 		return true;
 	case FROM_SUMMARY:
 		ENUM(c, m->answer.outcome, OUTCOME_COUNT - 1);
@@ -137,6 +139,7 @@ static bool notice_fields(struct codec *c, struct notice *m)
 		NUMBER(c, m->position.mark);
 		return true;
 	case FROM_HELD_BACK:
+	case FROM_GROUP_HELD:
 		NUMBER(c, m->held_back.least_ms);
 		NUMBER(c, m->held_back.is_repeated);
 		rest(c, &m->held_back.reason);
@@ -145,6 +148,7 @@ static bool notice_fields(struct codec *c, struct notice *m)
 		NUMBER(c, m->start.time_s);
 		NUMBER(c, m->start.is_end);
 		return true;
+	case FROM_RETRY_BEGUN:
 	case FROM_RETRY_CALL:
 		retry_ref(c, &m->retry_call.retry);
 		ENUM(c, m->retry_call.outcome, OUTCOME_COUNT - 1);

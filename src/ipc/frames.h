@@ -7,7 +7,9 @@
 #include "ipc/channel.h"
 #include "ipc/protocol.h"
 
-/* Names one run of a parked message.  The token changes whenever a worker takes the row. */
+/* Names one run of a parked message.  The token changes whenever a worker takes the row.  With
+ * RETRY_BATCH as parked_id, the token is the id of a batch of parked messages. */
+enum { RETRY_BATCH = -1 };
 struct retry_ref {
 	int64_t parked_id, token;
 };
@@ -26,9 +28,12 @@ struct command {
 		struct {
 			enum park_reason reason;
 			struct bytes detail, item;
-		} park;              /* TO_PARK, TO_PARK_BEGIN */
-		struct bytes piece;  /* TO_PARK_PIECE */
-		enum lane last_lane; /* TO_RETRY */
+		} park;             /* TO_PARK, TO_PARK_BEGIN */
+		struct bytes piece; /* TO_PARK_PIECE */
+		struct {
+			enum lane last_lane;
+			uint32_t most;
+		} retry; /* TO_RETRY */
 		struct {
 			struct retry_ref retry;
 			bool timed_out;
@@ -67,6 +72,7 @@ struct notice {
 		struct {
 			struct retry_ref retry;
 			enum lane lane;
+			uint32_t n;
 		} taken; /* FROM_TAKEN */
 		struct {
 			enum outcome outcome;
@@ -76,14 +82,14 @@ struct notice {
 		struct position position; /* FROM_OFFSET */
 		struct {
 			uint64_t least_ms;
-			bool is_repeated; /* The message was parked after an earlier refusal. */
+			bool is_repeated; /* The message or group was refused before. */
 			struct bytes reason;
-		} held_back;               /* FROM_HELD_BACK */
+		} held_back;               /* FROM_HELD_BACK, FROM_GROUP_HELD */
 		struct stream_start start; /* FROM_START */
 		struct {
 			struct retry_ref retry;
 			enum outcome outcome;
-		} retry_call;         /* FROM_RETRY_CALL */
+		} retry_call;         /* FROM_RETRY_BEGUN, FROM_RETRY_CALL */
 		enum outcome delayed; /* FROM_DELAYED */
 	};
 };

@@ -42,6 +42,8 @@ struct outcome_traits {
 	X(OUTCOME_SET_BACK, "parked", .settles = 1, .adds_parked = 1) \
 	/* The message is parked until the time that it names. */ \
 	X(OUTCOME_DELAYED, "parked", .settles = 1, .skips_handler = 1) \
+	/* The message is parked until its group has its turn. */ \
+	X(OUTCOME_QUEUED, "parked", .settles = 1, .skips_handler = 1) \
 	/* The message is parked, because no route matches it. */ \
 	X(OUTCOME_UNROUTED, "parked", .settles = 1, .adds_parked = 1, .skips_handler = 1) \
 	/* The route ignores the message.  Only the offset of a stream is committed. */ \
@@ -50,6 +52,8 @@ struct outcome_traits {
 	X(OUTCOME_PARKED_DUE, "parked", .settles = 1, .adds_parked = 1) \
 	/* Another transaction holds the key, so the message runs later. */ \
 	X(OUTCOME_BUSY, NULL, .is_no_attempt = 1) \
+	/* Parked messages of the entity are running, so the message runs later.  Others pass it. */ \
+	X(OUTCOME_FOLLOWS, NULL, .is_no_attempt = 1, .skips_handler = 1) \
 	/* Nothing has happened, or the result is not known.  The message runs again. */ \
 	X(OUTCOME_AGAIN, NULL, .is_no_attempt = 1) \
 	/* The batch has failed, so the message runs again alone. */ \

@@ -34,7 +34,7 @@ enum command_type {
 	TO_PARK_PIECE, /* a piece of the body */
 	TO_PARK_END,   /* the body is complete */
 	TO_PARK_ABORT, /* the delivery is void: forget it; no answer */
-	TO_RETRY,      /* run one due message, up to a lane; answered by FROM_SUMMARY */
+	TO_RETRY,      /* run due messages, up to a lane; answered by FROM_SUMMARY */
 	TO_CRASHED,    /* count the crash of a retry; answered by FROM_SUMMARY */
 	TO_SUMMARIZE,  /* readmit some messages; answered by FROM_SUMMARY */
 	TO_CALLS,      /* begin calls; answered by FROM_CALLING, and each item in FROM_CALLS */
@@ -45,10 +45,11 @@ enum notice_type {
 	FROM_READY = 64, /* the worker is connected, registered, and its handler is open */
 	FROM_DOWN,       /* the worker cannot work now; it tries again */
 	FROM_OUTCOMES,   /* one entry for each item of the command */
-	FROM_TAKEN,      /* the worker runs this retry now */
+	FROM_TAKEN,      /* the worker runs these retries now */
 	/* Its outcome is _DONE, the work of the retry is committed; _PARKED, it ran without that,
 	 * or the crash was counted; _AGAIN, no message is due or nothing could be done now;
-	 * _CRASHED, the retry has ended the session, and the crash is still to be counted. */
+	 * _CRASHED, the retry has ended the session, and the crash is still to be counted;
+	 * _CONFLICT, a batch of retries had one; _BUSY, nothing was taken, but more may be due. */
 	FROM_SUMMARY,
 	FROM_PAUSE,      /* before FROM_DOWN, if the handler does not open */
 	FROM_OFFSET,     /* the position in a stream; comes before each summary */
@@ -58,8 +59,10 @@ enum notice_type {
 	FROM_START,      /* before FROM_OFFSET: see inbox_begin_stream */
 	FROM_CALLING,    /* the worker takes the next command */
 	FROM_CALLS,      /* as FROM_OUTCOMES, for items of any TO_CALLS */
-	FROM_RETRY_CALL, /* after OUTCOME_CALLING: the outcome of the retry, as in FROM_SUMMARY */
+	FROM_RETRY_CALL, /* after FROM_RETRY_BEGUN: the outcome of the retry, as in FROM_SUMMARY */
 	FROM_DELAYED,    /* the outcome of a delayed message, as of a delivery; before its answer */
+	FROM_RETRY_BEGUN, /* a retry goes on as a call; before the answer OUTCOME_CALLING */
+	FROM_GROUP_HELD,  /* in place of FROM_HELD_BACK: one group is held back */
 };
 
 enum summary_flag {
@@ -118,6 +121,8 @@ uint64_t loss_delay_ms(uint32_t losses);
 	X(PARK_HELD_BACK, "held_back")           \
 	X(PARK_BEHIND, "behind")                 \
 	X(PARK_NOT_BEFORE, "not_before")         \
+	X(PARK_GROUP, "group")                   \
+	X(PARK_DEBOUNCE, "debounce")             \
 	X(PARK_NO_ROUTE, "no_route")             \
 	X(PARK_NO_REASON, "") /* park_message finds one, if it parks */
 

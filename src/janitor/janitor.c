@@ -231,10 +231,38 @@ static enum rc query(struct db_conn *db, const char *view, struct db_result **re
 	return db_exec(db, sql, 0, NULL, true, ret, err);
 }
 
+static enum rc measure_groups(const struct config_consumer *c, struct stats_slot *slot,
+	struct db_conn *db, struct err *err)
+{
+	static const char sql[] =
+		"SELECT pg_catalog.left(group_name, 40), waiting, "
+		"extract(epoch FROM pg_catalog.now() - since)::bigint, held_until IS NOT NULL, "
+		"(pg_catalog.sum(waiting) OVER ())::bigint FROM @.group_view "
+		"WHERE consumer = $1::text AND $2::boolean ORDER BY since LIMIT 5";
+	AUTO(result) struct db_result *res = NULL;
+	AUTO(buf) struct buf text = {0};
+	if (db_exec(db, db_sql(db, sql),
+		    VALUES(value_text(c->identity), VALUE_INT(config_has_groups(c))), true, &res,
+		    err) != RC_OK)
+		return err->rc;
+	for (size_t i = 0; i < db_result_rows(res) && text.size < STATS_TEXT_MAX / 2; i++) {
+		const char *name = db_result_text(res, i, 0);
+		buf_addf(&text, "%s%s (%lld for %lld s%s)", i != 0 ? ", " : "",
+			name[0] != '\0' ? name : "no group", (long long)db_result_int(res, i, 1),
+			(long long)db_result_int(res, i, 2),
+			db_result_int(res, i, 3) != 0 ? ", held back" : "");
+	}
+	stats_set_groups(slot, buf_str(&text));
+	stats_set(slot, STATS_group_wait_s, (uint64_t)db_result_int(res, 0, 2));
+	stats_set(slot, STATS_group_waiting, (uint64_t)db_result_int(res, 0, 4));
+	return RC_OK;
+}
+
 static enum rc measure_parked(const struct janitor *j, struct db_conn *db, struct err *err)
 {
 	static const enum stats_counter states[] = {STATS_parked_waiting, STATS_parked_failed,
-		STATS_parked_mismatch, STATS_parked_unresolved, STATS_parked_delayed};
+		STATS_parked_mismatch, STATS_parked_unresolved, STATS_parked_delayed,
+		STATS_parked_due};
 	AUTO(result) struct db_result *res = NULL;
 	if (query(db, "parked_count_view", &res, err) != RC_OK)
 		return err->rc;
@@ -249,6 +277,8 @@ static enum rc measure_parked(const struct janitor *j, struct db_conn *db, struc
 		struct stats_slot *slot = stats_slot_find(j->stats, STATS_CONSUMER, c->name, 0);
 		for (size_t i = 0; slot != NULL && i < sizeof states / sizeof states[0]; i++)
 			stats_set(slot, states[i], (uint64_t)db_result_int(res, row, i + 1));
+		if (slot != NULL && measure_groups(c, slot, db, err) != RC_OK)
+			return err->rc;
 	}
 	return RC_OK;
 }

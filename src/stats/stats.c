@@ -113,7 +113,7 @@ struct stats_slot *stats_slot_take(
 	memset(slot->counter, 0, sizeof slot->counter);
 	memset(slot->histogram, 0, sizeof slot->histogram);
 	stats_set(slot, STATS_state_since_s, (uint64_t)time(NULL));
-	slot->trouble[0] = slot->error[0] = '\0';
+	slot->trouble[0] = slot->error[0] = slot->groups[0] = '\0';
 	memset(slot->name, 0, sizeof slot->name);
 	memcpy(slot->name, name, strnlen(name, sizeof slot->name - 1));
 	atomic_store(&slot->index, index);
@@ -172,6 +172,11 @@ static void set_text(char to[STATS_TEXT_MAX], const char *text)
 void stats_set_trouble(struct stats_slot *slot, const char *text)
 {
 	set_text(slot->trouble, text);
+}
+
+void stats_set_groups(struct stats_slot *slot, const char *text)
+{
+	set_text(slot->groups, text);
 }
 
 void stats_set_error(struct stats_slot *slot, const char *fmt, ...)

@@ -15,7 +15,7 @@
 #include <stdint.h>
 
 #define STATS_MAGIC UINT32_C(0x696e6278)
-#define STATS_VERSION 13
+#define STATS_VERSION 14
 #define STATS_SLOTS 1024
 #define STATS_ROUTES 1024
 #define STATS_NAME_MAX 128
@@ -53,6 +53,7 @@ enum stats_counter {
 	STATS_crashed,      /* attempts that ended with their worker or session */
 	STATS_timed_out,    /* attempts that took too long */
 	STATS_ignored,      /* by their route */
+	STATS_superseded,   /* by a newer message of the entity, with debounce */
 	STATS_ROUTE_COUNT,  /* the counters above are also kept for each route */
 	STATS_unprotected =
 		STATS_ROUTE_COUNT, /* attempts whose work did not go through the transaction */
@@ -81,16 +82,13 @@ enum stats_counter {
 	/* gauges */
 	STATS_FIRST_GAUGE,
 	STATS_state = STATS_FIRST_GAUGE, /* of a consumer: enum consumer_state */
-	STATS_state_since_s,             /* Unix time at which the state began */
 	STATS_broker_up,                 /* 1: the consumer is connected */
 	STATS_queued,                    /* ready messages in the queue, or STATS_UNKNOWN */
-	STATS_acked_per_minute,          /* at the speed of the last seconds */
 	STATS_batch_ms,                  /* of the last batch, or of a longer one that still runs */
-	STATS_parked,                    /* parked messages, up to parked.max, or STATS_UNKNOWN */
-	STATS_error_at_s,                /* Unix time of the slot's error; 0: none */
 	STATS_in_flight,                 /* deliveries that are not acknowledged */
 	STATS_processed_at_s,            /* Unix time of the last commit of work; 0: none */
 	STATS_late_s,                    /* for how long the oldest parked message is due */
+	STATS_work_left,                 /* queued, in flight, and due */
 	STATS_other_rules, /* 1: nothing runs, because of parked messages with other rules */
 	STATS_refused,     /* a publisher's messages whose last attempt has failed, up to 1000 */
 
@@ -100,6 +98,7 @@ enum stats_counter {
 	STATS_parked_mismatch,
 	STATS_parked_unresolved,
 	STATS_parked_delayed,
+	STATS_group_wait_s, /* for how long the oldest message waits for its group */
 	/* and in its own */
 	STATS_database_up, /* 1: the last connection succeeded */
 	STATS_inbox_rows,  /* an estimate of PostgreSQL */
@@ -110,6 +109,10 @@ enum stats_counter {
 
 	/* gauges that are never added up, and so need no STATS_BIT */
 	STATS_handler_until_ms, /* monotonic time limit of the running handler; 0: none runs */
+	STATS_state_since_s,    /* Unix time at which the state began */
+	STATS_acked_per_minute, /* at the speed of the last seconds */
+	STATS_error_at_s,       /* Unix time of the slot's error; 0: none */
+	STATS_parked,           /* parked messages, up to parked.max, or STATS_UNKNOWN */
 	STATS_in_batch,         /* messages in the worker's batch */
 	STATS_leaving,          /* why the worker is about to exit: enum leaving */
 	STATS_handler_ran,      /* 1: a handler has begun with messages that have no outcome yet */
@@ -120,6 +123,9 @@ enum stats_counter {
 	STATS_stalled,     /* enum publisher_state */
 	STATS_readmitting, /* 1: parked messages of other rules are being read again */
 	STATS_late_elsewhere, /* 1: the oldest due message is left to a daemon with other rules */
+	STATS_parked_due,     /* by the janitor */
+	STATS_group_waiting, /* messages that wait for their groups; by the janitor and the consumer
+			      */
 	STATS_COUNT
 };
 
@@ -187,6 +193,7 @@ struct stats_slot {
 	struct stats_distribution histogram[STATS_HISTOGRAM_COUNT];
 	char trouble[STATS_TEXT_MAX]; /* why the process cannot do its work now; "": it can */
 	char error[STATS_TEXT_MAX];   /* the last one, also when it is over */
+	char groups[STATS_TEXT_MAX];  /* a consumer's groups that wait longest, by the janitor */
 };
 
 /* Of all workers of a consumer.  The name "" is for messages without a route. */
@@ -254,6 +261,7 @@ struct stats_buckets stats_sum_buckets(
 
 /* Texts are stored as one line. */
 void stats_set_trouble(struct stats_slot *slot, const char *text);
+void stats_set_groups(struct stats_slot *slot, const char *text);
 void stats_set_error(struct stats_slot *slot, const char *fmt, ...)
 	__attribute__((format(printf, 2, 3)));
 /* Sets a consumer's state and its trouble.  The time of a change is noted. */

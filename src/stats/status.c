@@ -91,6 +91,14 @@ static void advise(struct consumer *c)
 			c->slot->name);
 		break;
 	case CONSUMER_HELD_BACK:
+		if (stats_get(c->slot, STATS_group_waiting) != 0) {
+			SAY(c->next,
+				"it goes on by itself, and no message loses an attempt; if this "
+				"lasts, "
+				"look at the view group_view, the endpoint and the options of "
+				"group");
+			break;
+		}
 		SAY(c->next,
 			"it goes on by itself, and no message loses an attempt; if this lasts, "
 			"look at the endpoint; a restart of the service ends the wait");
@@ -205,7 +213,7 @@ static void add_consumer(
 	" reason next last_error last_error_at #workers #workers_running #batch_ms #unkeyed "      \
 	"#redelivered #republished #concurrent #mismatches #rejected #failed #retried #crashed "   \
 	"#timed_out #forgotten #unresolved #stale #behind #sent #postponed #unprotected #warnings" \
-	" #delayed #ignored #late_s"
+	" #delayed #ignored #late_s #superseded #work_left waiting_groups"
 
 /* What only JSON has in its rows. */
 static void add_details(struct table *t, const struct stats *s, const struct consumer *c)
@@ -216,8 +224,8 @@ static void add_details(struct table *t, const struct stats *s, const struct con
 		STATS_BIT(failed), STATS_BIT(retried), STATS_BIT(crashed), STATS_BIT(timed_out),
 		STATS_BIT(forgotten), STATS_BIT(unresolved), STATS_BIT(stale), STATS_BIT(behind),
 		STATS_BIT(published), STATS_BIT(publish_failed), STATS_BIT(unprotected),
-		STATS_BIT(warned), STATS_BIT(parked_delayed), STATS_BIT(ignored),
-		STATS_BIT(late_s)};
+		STATS_BIT(warned), STATS_BIT(parked_delayed), STATS_BIT(ignored), STATS_BIT(late_s),
+		STATS_BIT(superseded), STATS_BIT(work_left)};
 	add_text(t, c->reason);
 	add_text(t, c->next);
 	add_text(t, c->failed->error);
@@ -226,6 +234,7 @@ static void add_details(struct table *t, const struct stats *s, const struct con
 	table_add_number(t, c->workers_alive);
 	for (size_t i = 0; i < sizeof counters / sizeof counters[0]; i++)
 		table_add_number(t, stats_sum(s, c->slot, counters[i]));
+	add_text(t, c->slot->groups);
 }
 
 static void add_line(struct buf *out, const char *label, const char *text)
@@ -241,7 +250,7 @@ static void add_line(struct buf *out, const char *label, const char *text)
 static void add_note(struct buf *out, const struct consumer *c, uint64_t now_s)
 {
 	char label[64];
-	if (c->next[0] == '\0' && c->error_at_s + RECENT_S < now_s)
+	if (c->next[0] == '\0' && c->slot->groups[0] == '\0' && c->error_at_s + RECENT_S < now_s)
 		return;
 	buf_addf(out, "\n%s: %s since %s\n", c->slot->name, stats_state_name(c->state),
 		time_text(stats_get(c->slot, STATS_state_since_s)).s);
@@ -249,6 +258,7 @@ static void add_note(struct buf *out, const struct consumer *c, uint64_t now_s)
 	if (c->state != CONSUMER_CONSUMING && stats_get(c->slot, STATS_late_s) >= LATE_S)
 		buf_addf(out, "  late: a parked message has been due for %" PRIu64 " s\n",
 			stats_get(c->slot, STATS_late_s));
+	add_line(out, "groups that wait longest", c->slot->groups);
 	SAY(label, "last error, %s", age_text(c->error_at_s, now_s).s);
 	if (strcmp(c->failed->error, c->reason) != 0)
 		add_line(out, label, c->failed->error);

@@ -60,7 +60,7 @@ void worker_end(struct worker *w)
 	handlers_done(&w->handlers);
 	tickets_free(w->calls.tickets);
 	free(w->size.of_calls);
-	due_done(&w->lone_retry.due);
+	due_list_done(&w->retry.list);
 	channel_done(&w->report.channel);
 	job_context_done(&w->jobs);
 	for (struct lease *l; (l = w->pending.lease) != NULL; lease_free(l))

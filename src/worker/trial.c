@@ -134,7 +134,9 @@ static enum outcome run_job(struct trial *t, struct job *job)
 	if (t->parked != NULL)
 		unclaim(t, job);
 	buf_add(&w->trial.key, job->item.key.data, job->item.key.size);
-	return admit_decide(w, &job, 0, &refusal) ? batch_run_one(w, job) : job->outcome;
+	if (admit_decide(w, &job, 0, &refusal))
+		batch_run_jobs(w, &job, 1);
+	return job->outcome;
 }
 
 static enum outcome run(struct trial *t, const struct message *m)

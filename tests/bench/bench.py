@@ -221,10 +221,10 @@ class Peer(Contestant):
 
 class Inboxd(Contestant):
     def __init__(self, workers=2, batch=100, handler="bench", options="{}", daemons=1, queues=("bench",), order="{}",
-                 keep="7d", concurrency=1, schema="messaging", commit="at_end"):
+                 keep="7d", concurrency=1, schema="messaging", commit="at_end", more=""):
         self.workers, self.batch, self.handler, self.options = workers, batch, handler, options
         self.daemons, self.queues, self.order, self.keep = daemons, queues, order, keep
-        self.concurrency, self.schema, self.commit = concurrency, schema, commit
+        self.concurrency, self.schema, self.commit, self.more = concurrency, schema, commit, more
 
     def config(self, stage, i=0):
         options = {"database": {"schema": self.schema, "conninfo": stage.conninfo(port=stage.peer_env["PGPORT"])},
@@ -239,6 +239,7 @@ class Inboxd(Contestant):
     order: {self.order}
     retention: {{keep: {self.keep}}}
     batch: {{max: {self.batch}}}
+    {self.more}
 """ for queue in self.queues))
 
     def prepare(self, stage):
@@ -276,6 +277,22 @@ class Large(Inboxd):
         doctor = stage.ctl("doctor", "--json", config=self.config(stage), status=None)
         return [f"{found['text']}: {found.get('next')}" for found in json.loads(doctor.stdout)
                 if found["check"] == "size"]
+
+
+class Due(Inboxd):
+    """Its messages are parked before the turn, and are all due."""
+
+    def fill(self, stage, count, **mix):
+        """A daemon stores the messages for a group that never gets its turn.  Then the group is removed."""
+        expected, storing = stage.fill(count, **mix), Inboxd(more="group: {by: json:/none}", **SQL)
+        stage.sql("INSERT INTO messaging.group_limit VALUES (1, '', now() + interval '1 day')")
+        processes = storing.start(stage, count)
+        until(lambda: stage.count("messaging.parked") == expected, 0.5)
+        end(processes)
+        stage.sql("UPDATE messaging.parked SET group_name = NULL; "
+                  "UPDATE messaging.rules SET definition = definition - 'group'")
+        stage.sql("VACUUM FULL ANALYZE messaging.parked")
+        return expected
 
 
 class Routed(Inboxd):
@@ -455,6 +472,7 @@ def publish_from_memory(stage, count):
 # ---- who runs, and what is compared -------------------------------------------------------------------------
 
 LEAST, MOST, TURN_S = 16000, 40000, 1.4  # a turn has as many messages as the floor handles in this time
+BACKLOG = 100000
 SQL = {"handler": "sql", "options": SQL_OPTIONS}
 PROGRAM = ["/usr/bin/python3", os.path.join(HERE, "program.py")]
 ONCE = {"workers": 1, "handler": "exec", "options": json.dumps({"command": PROGRAM})}
@@ -499,6 +517,14 @@ def turns(fast):
     yield queue("classic", "inboxd, 50 % duplicates", Inboxd(), percent=50)
     yield queue("quorum", "floor, set-based", Floor("set"))
     yield queue("quorum", "floor, set-based, one round trip", Floor("trip"))
+    for workers in 1, 2:
+        yield queue("waiting", f"delivered, workers {workers}", Inboxd(workers, **SQL), BACKLOG, rounds=3, percent=0)
+        yield queue("waiting", f"due, workers {workers}", Due(workers, **SQL), BACKLOG, rounds=3, percent=0)
+    for name, source in ("50 groups", "json:/e"), ("100 000 groups", "json:/id"):
+        grouped = Inboxd(more=f"group: {{by: {source}, concurrency: 2, rate: 10000/s}}", **SQL)
+        yield queue("waiting", name, grouped, BACKLOG, rounds=3, percent=0)
+    yield queue("classic", "floor, waits for each row, 2 copies", Floor("wait", copies=2), fast // 4)
+    yield queue("classic", "inboxd, waits for each row", Inboxd(options="{wait: true}"), fast // 4)
     for rate in 200, 2000:
         for name, contestant in ("floor", Floor()), ("inboxd", Inboxd()):
             yield f"at {rate}/s", name, functools.partial(latency, contestant=contestant, rate=rate), ROUNDS
@@ -535,8 +561,6 @@ def turns(fast):
     for name, contestant, count, more in (
             ("floor, index on age", Floor(table="bench_aged_keys"), fast, {}),
             ("inboxd, sql, row by row", Inboxd(handler="sql", options=ROW_OPTIONS), fast, {}),
-            ("floor, waits for each row, 2 copies", Floor("wait", copies=2), fast // 4, {}),
-            ("inboxd, waits for each row", Inboxd(options="{wait: true}"), fast // 4, {}),
             ("inboxd, 1 worker", Inboxd(workers=1), fast, {}),
             ("inboxd, 16 consumers", Inboxd(workers=1, queues=queues), fast, {"queues": queues}),
             ("inboxd, bodies of 1 MiB", Inboxd(), 300, {"size": 1 << 20}),
@@ -556,14 +580,18 @@ def targets():
     """Yields section, who, against the best of whom, by which figure, and the target.  None: there is none, because the
     broker or the noise decides the figure, or the machine."""
     for section in "classic", "quorum":
-        yield section, "inboxd", ["floor"], "rate", 0.95
+        yield section, "inboxd", ["floor"], "rate", 1.0
         yield section, "inboxd, sql", ["floor"], "rate", None
         yield section, "inboxd, sql", BATCHED, "rate", None
         yield section, "inboxd, sql", SINGLES, "rate", None
         yield section, "inboxd, routes: sql", ["inboxd, sql"], "rate", 0.9
         yield section, "inboxd, routes: sql and C", ["inboxd, sql"], "rate", 0.9
         yield section, "inboxd", [], "cpu", None
-        yield section, "inboxd", [], "memory", 40
+        yield section, "inboxd", [], "memory", 25
+    yield "classic", "inboxd, waits for each row", ["floor, waits for each row, 2 copies"], "rate", 0.85
+    for workers in 1, 2:
+        yield "waiting", f"due, workers {workers}", [f"delivered, workers {workers}"], "rate", 0.7
+    yield "waiting", "100 000 groups", ["50 groups"], "postgres", 1.0
     for section in HOT:
         yield section, "inboxd", SINGLES, "rate", 2
     yield "classic", "inboxd, batch 1, 10 workers", SINGLES, "rate", 1.1
@@ -577,9 +605,9 @@ def targets():
     for figure in "rate", "postgres":
         yield "quorum", "floor, set-based, one round trip", ["floor, set-based"], figure, None
     for figure, target in ("p50", 1.25), ("p99", 1.5):
-        yield "at 200/s", "inboxd", ["floor"], figure, None
+        yield "at 200/s", "inboxd", ["floor"], figure, target if figure == "p99" else None
         yield "at 2000/s", "inboxd", ["floor"], figure, target
-    yield "program", "long-running, singly", ["long-running, by hand"], "rate", 0.8
+    yield "program", "long-running, singly", ["long-running, by hand"], "rate", 0.95
     yield "program", "long-running, real commits", ["long-running, by hand"], "rate", 0.85
     yield "program", "long-running, real commits, 0.2 ms", ["long-running, by hand, 0.2 ms"], "rate", 0.85
     yield "program", "long-running, in batches", ["long-running, by hand"], "rate", 1.2

@@ -5,7 +5,7 @@ import json
 import sys
 from pathlib import Path
 
-from steps import BREAKER_PAUSE_S, LIMIT, Content, Settings
+from steps import BREAKER_PAUSE_S, LIMIT, QUIET_S, Content, Settings
 
 CONSUMER = "payments"
 HANDLER_TIMEOUT_S = 3
@@ -58,6 +58,10 @@ def consumer_of(settings: Settings, queue: str, url: str) -> dict:
             consumer["order"]["version"] = "header:version"
     if settings.not_before == "yes":
         consumer["not_before"] = "header:at"
+    if settings.group != "none":
+        consumer["group"] = {"by": "header:account" if settings.group == "account" else "json:/payee", "concurrency": 1}
+    if settings.is_debounced:
+        consumer["debounce"] = {"quiet": f"{QUIET_S * 1000:.0f}ms", "max_wait": "1h"}
     if settings.outbox == "yes":
         consumer["outbox"] = True
     if settings.dead_letter == "yes":

@@ -110,7 +110,7 @@ class Driver(contextlib.ExitStack):
         while True:
             now = self.look()
             is_busy = now.queued or any(
-                row.next_at and (row.next_at < now.ended + (0 if row.state == "delayed" else horizon_s)
+                row.next_at and (row.next_at < now.ended + (0 if row.awaits_its_time else horizon_s)
                                  or self.is_taken(row)) for row in now.rows)
             if not is_busy or self.endpoint.held or self.is_paused:
                 return True
@@ -130,7 +130,7 @@ class Driver(contextlib.ExitStack):
 
     def skipped(self) -> int:
         status = self.status(self.daemon)
-        return sum(status.get(name) or 0 for name in ("duplicates", "stale", "ignored"))
+        return sum(status.get(name) or 0 for name in ("duplicates", "stale", "ignored", "superseded"))
 
     def interrupted(self) -> int:
         return sum(map(int, re.findall(r"^inboxd_interrupted_total\S* (\d+)", self.daemon.ctl("metrics").stdout, re.M)))
@@ -317,7 +317,7 @@ class Driver(contextlib.ExitStack):
 
     def do_wait(self) -> None:
         time.sleep(max(self.soon + 0.1 - time.time(), 0))
-        if self.is_paused and self.loaded == self.accepted:
+        if self.is_paused and self.loaded == self.accepted and not model.has_groups(self.record):
             self.check_lateness()
 
     def do_age(self) -> None:

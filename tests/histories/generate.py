@@ -22,12 +22,13 @@ FEATURES = {
 # Each of these features has no effect without the other one.
 NEEDS = {"limits": "failures", "key": "copies", "fingerprint": "corrections", "entity": "order", "refunds": "routes",
          "others": "routes", "not_before": "delays", "version": "order", "late": "delays",
-         "keyless": "no_keys"}
+         "keyless": "no_keys", "group": "groups", "debounce": "debounced", "debounced": "order"}
 # A history changes each setting between these values.
 CHANGES = {"key": ("message_id", "json", "routed"), "fingerprint": ("body", "amount"), "refunds": ("no", "yes"),
            "entity": ("account", "iban", "account", "iban", "none"), "others": ("park", "ignore"),
            "not_before": ("no", "yes"), "version": ("no", "yes"), "max_bytes": ("16MiB", "1KiB"),
-           "commit": ("real", "at_end"), "interrupted": ("ask", "retry"), "keyless": ("park", "process")}
+           "commit": ("real", "at_end"), "interrupted": ("ask", "retry"), "keyless": ("park", "process"),
+           "group": ("none", "account", "payee"), "debounce": ("no", "yes")}
 # Every fourth seed has a program as its handler, and further chances of these features.
 PROGRAM_FEATURES = {"failures": 0.9, "copies": 0.4, "kills": 0.25, "holds": 0.2, "commit": 0.3, "interrupted": 0.15,
                     "crashes": 0.15}
@@ -36,6 +37,8 @@ PROGRAM_ANSWERS = ["0-ok", "0-fail", "0-reject", "0-retry", "0-kill", "0-orphan"
 # Every fifth seed has one of the first three features, and further chances of all.  Its handler is not http.
 DATABASE_FEATURES = {"resends": 0.4, "no_keys": 0.2, "handshake": 0.2, "keyless": 0.1, "program": 0.3, "copies": 0.3,
                      "kills": 0.1, "limits": 0.15}
+# Every third seed has bursts, so that due messages run in batches, and chances of these features.
+SCHEDULING_FEATURES = {"groups": 0.45, "group": 0.15, "debounced": 0.35, "debounce": 0.1}
 HANDSHAKE_ANSWERS = ["0-busy", "1-busy", "0-reject-spare", "0-retry-spare", "1-fail-spare", "1-retry-spare"]
 
 
@@ -52,7 +55,9 @@ class Generator(random.Random):
             self.features |= {"program"} | {name for name, share in PROGRAM_FEATURES.items() if self.random() < share}
         if self.has("crashes"):  # workers are killed while their programs are held
             self.features |= {"holds", "kills"}
-        self.features |= {needed for name, needed in NEEDS.items() if self.has(name)}
+        if seed % 3 == 2:
+            self.features |= {"bursts"} | {name for name, share in SCHEDULING_FEATURES.items() if self.random() < share}
+        self.features.update(needed for name, needed in NEEDS.items() if self.has(name))
         if not self.features & {"failures", "delays", "damage"}:  # something must make messages wait
             self.features.add(self.choice(["failures", "delays", "damage"]))
         self.settings = settings = self.new_settings()
@@ -91,6 +96,7 @@ class Generator(random.Random):
                 "delays": {"not_before": ["yes"] * 9 + ["no"], "clock": ["right"] * 15 + ["ahead"]},
                 "routes": {"route": ["routing_key", "type"], "refunds": ["no", "no", "yes"],
                            "others": CHANGES["others"], "options": ["differ"] * 4 + ["same"]},
+                "groups": {"group": ["account", "payee"]}, "debounced": {"debounce": ["yes"]},
                 "max_bytes": {"max_bytes": CHANGES["max_bytes"]},
                 "moves": {"dead_letter": ["yes", "yes", "no"]}, "limits": {"limit": ["parked", "breaker"]}}.items():
             if self.has(feature):
@@ -153,7 +159,8 @@ class Generator(random.Random):
         return {
             "send": 0.5 if has_enough else 5, "copy": has("copies") * is_sent,
             "twin": 3 * has("copies") * is_sent, "correct": (1.5 + 3 * is_parked) * has("corrections") * is_sent,
-            "burst": 6 * (has("limits") or bool(driver.standby)) * (self.number < 2 * BURST) * (len(now.rows) < BURST),
+            "burst": 6 * (has("limits") or has("bursts") or bool(driver.standby)) *
+            (self.number < 2 * BURST) * (len(now.rows) < BURST),
             "strand": has("moves"), "move": 3 * has("moves") * is_sent,
             "answer": may_fail * (2.5 if is_parked else 7), "release": (5 if is_parked else 20) * is_held,
             "wait": 3 * is_soon + 20 * (driver.is_paused and (is_soon or is_due)),

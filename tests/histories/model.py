@@ -12,7 +12,7 @@ from dataclasses import replace
 
 from record import Call, Record, Row, Run, Snapshot
 from states import reachable
-from steps import BREAKER_PAUSE_S, LIMIT, Content, Settings
+from steps import BREAKER_PAUSE_S, LIMIT, QUIET_S, Content, Settings
 
 TIMEOUT = "(timed.out|timeout(?!_ms))"
 HOLD_S = 0.9  # the first hold after the answer busy lasts a second
@@ -220,8 +220,25 @@ def skipped_contents(record: Record) -> dict[Content, Snapshot]:
 def is_stale(record: Record, content: Content, until: float) -> bool:
     settings = settings_since_sent(record, [content], until) if record.arrivals_of(content) else []
     version = content.version + bool(content.generation)  # a resend also runs if its entity has the same version
-    return any(map(has_versions, settings)) and any(
+    return may_be_debounced(record, content, until) or any(map(has_versions, settings)) and any(
         other.account == content.account and other.version >= version for other in completed(record, until))
+
+
+def has_groups(record: Record) -> bool:
+    return any(each.group != "none" for each in record.settings())
+
+
+def may_be_debounced(record: Record, content: Content, until: float) -> bool:
+    """Returns whether a newer message of the same entity and route may have superseded the content."""
+    return bool(record.arrivals_of(content)) and any(
+        each.is_debounced and is_usable(other.content, each) and other.begun <= until and
+        other.content.account == content.account and not share_key(other.content, content, each) and
+        (other.content != content or len(record.arrivals_of(content)) > 1) and
+        (each.route == "none" or other.content.kind == content.kind) and
+        (other.content.version >= content.version if has_versions(each) else any(
+            other.ended > own.begun if other.is_resent else other.begun > own.begun
+            for own in record.arrivals if own.content.message == content.message))
+        for other in record.arrivals for each in record.settings(other.begun, other.ended))
 
 
 def place_of(record: Record, content: Content) -> float:
@@ -325,7 +342,7 @@ def unusable_messages_fail(record: Record) -> Iterator[Violation]:
     # An older content waits for the time of the newest.
     future = {content.message for content in record.contents.values() if content.at in ("soon", "far")}
     for row in (row for snapshot in record.snapshots for row in snapshot.rows):
-        if row.state == "delayed" and row.content.message not in future:
+        if row.awaits_its_time and row.content.message not in future:
             yield Violation("{} is delayed, although it has no usable time in the future", row.content)
 
 
@@ -375,6 +392,8 @@ def behind_has_a_cause(record: Record) -> Iterator[Violation]:
         for row in (row for row in snapshot.rows if row.is_behind):
             others = [other for other in snapshot.rows if other.is_open and other.content.account == row.content.account
                       and not other.is_behind]
+            if others and any(each.is_debounced for each in record.settings(0, snapshot.ended)):
+                continue  # a debounced message holds back its entity in spite of versions
             if all(other.state == "delayed" and snapshot.ended < record.due_at[other.content] and
                    all(map(has_versions, settings_since_sent(record, [other.content], snapshot.ended))) and
                    other.content.message != row.content.message and
@@ -427,7 +446,7 @@ def nothing_is_silent(record: Record) -> Iterator[Violation]:
     for content, last in skipped.items():
         is_same = any((other.message, other.amount, other.payee) == (content.message, content.amount, content.payee)
                       for other in completed(record))
-        name = "event=(stale|ignored)" if content.lacks_key else f"{content.name}[ab]?"
+        name = "event=(stale|ignored|superseded)" if content.lacks_key else f"{content.name}[ab]?"
         for row in last.rows_of(content) if not is_same else ():
             if not re.search(rf"\b{name}\b|\b(parked|id)={row.id}\b", record.log(last.begun)):
                 yield Violation("the row of {} is deleted without a log line", content)
@@ -516,7 +535,7 @@ def each_keyless_copy_runs_once(record: Record) -> Iterator[Violation]:
     for content in (each for each in record.contents.values() if each.lacks_key):
         discarded = {row.id for snapshot in record.snapshots for row in snapshot.rows_of(content) if not row.is_open}
         sent, done = len(record.arrivals_of(content)), completed(record).count(content)
-        may_skip = any(has_versions(each) or is_ignored(content, each) for each in record.settings())
+        may_skip = any(has_versions(each) or each.is_debounced or is_ignored(content, each) for each in record.settings())
         if (done > sent and is_undisturbed(record)) or (done + len(discarded) < sent and not may_skip):
             yield Violation(f"{{}} has no key, is sent {sent} times, and is done {done} times", content)
 
@@ -532,6 +551,8 @@ def busy_is_no_attempt(record: Record) -> Iterator[Violation]:
 def busy_holds_back(record: Record) -> Iterator[Violation]:
     """Checks the first hold of a single worker.  Later ones may apply only to retries."""
     for busy, run in [pair for pair in itertools.pairwise(record.runs()) if pair[0].answer == "busy"][:1]:
+        if has_groups(record) and (run.content.account, run.content.payee) != (busy.content.account, busy.content.payee):
+            continue
         if (run.begun < busy.ended + HOLD_S and [each.workers for each in record.settings(busy.begun, run.begun)] == [1]
                 and is_undisturbed(record) and all(each.verb != "restart" for each in record.steps)):
             yield Violation("{} runs at once after the answer busy for {}", run.content, busy.content)
@@ -556,7 +577,7 @@ def limits_hold_for_delayed(record: Record) -> Iterator[Violation]:
     allowed = LIMIT + first.settings.workers * (first.settings.concurrency + 1)
     delayed, failed_at = set(), {}
     for snapshot in (each for each in record.snapshots if each.ended < until):
-        delayed |= {row.id for row in snapshot.rows if row.state == "delayed"}
+        delayed |= {row.id for row in snapshot.rows if row.awaits_its_time}
         rows = [row for row in snapshot.rows if row.id in delayed and row.state in ("failed", "unresolved")]
         if rows and first.settings.limit == "breaker":
             if any(run.spares_breaker for run in record.runs()):
@@ -568,6 +589,32 @@ def limits_hold_for_delayed(record: Record) -> Iterator[Violation]:
                                   BREAKER_PAUSE_S):]
         if len(rows) > allowed:
             yield Violation(f"more than {allowed} delayed messages fail in spite of the limit {LIMIT}")
+
+
+def groups_keep_their_limit(record: Record) -> Iterator[Violation]:
+    """A call or a program that was given up has no known end."""
+    for first, second in itertools.combinations(record.calls, 2):
+        names = {each.group for each in record.settings(0, second.begun)}
+        if (names in ({"account"}, {"payee"}) and first.begun < second.begun < first.ended and
+                first.answer not in ("dropped", "killed") and
+                len({getattr(each.content, *names) for each in (first, second)}) == 1):
+            yield Violation("{} runs beside {} of the same group", second.content, first.content)
+
+
+def debounce_waits_and_skips(record: Record) -> Iterator[Violation]:
+    if len(set(record.settings())) > 1 or not record.settings()[0].is_debounced or record.commands or record.kills:
+        return
+    for call in (call for call in record.calls if is_plain(record, call.content)):
+        content, last = call.content, record.before(call.begun)
+        if call.begun < record.first_sent(content) + QUIET_S:
+            yield Violation("{} runs before its entity is quiet", content)
+        is_at_rest = any(row.reason == "debounce" and last.ended < row.next_at < last.ended + QUIET_S
+                         for row in last.rows_of(content))
+        for row in last.rows if is_at_rest else ():
+            if (row.reason == "debounce" and row.content.version > content.version and is_plain(record, row.content) and
+                    (row.content.account, row.content.kind) == (content.account, content.kind) and
+                    record.first_sent(row.content) > record.first_sent(content)):
+                yield Violation("{} runs, although the newer {} was stored", content, row.content)
 
 
 def late_shows(record: Record) -> Iterator[Violation]:
@@ -651,7 +698,8 @@ RULES = [at_most_one_effect, no_effect_after_discard, not_before_its_time, unusa
          records_match_effects, limits_hold_for_delayed, late_shows, late_selects_the_late, key_selects_all_contents,
          commands_follow_the_table, daemons_follow_the_table, commits_last_as_configured, attempts_do_not_overlap,
          parked_rows_tell_of_commits, interruptions_are_reported, resends_follow_the_work,
-         each_keyless_copy_runs_once, busy_is_no_attempt, busy_holds_back, breaker_is_spared, everything_ends]
+         each_keyless_copy_runs_once, busy_is_no_attempt, busy_holds_back, breaker_is_spared, groups_keep_their_limit,
+         debounce_waits_and_skips, everything_ends]
 
 
 def check(record: Record, names: list[str] | None) -> dict[str, Violation]:

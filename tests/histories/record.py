@@ -25,8 +25,12 @@ class Row:
         return self.state not in ("discarded", "mismatch")
 
     @property
+    def awaits_its_time(self) -> bool:
+        return self.state == "delayed" and self.reason not in ("group", "debounce", "held_back", "behind")
+
+    @property
     def is_behind(self) -> bool:
-        return self.state == "waiting" and self.next_at is None
+        return self.state in ("waiting", "delayed") and self.next_at is None
 
 
 @dataclass

@@ -38,6 +38,7 @@ RESENT = 100  # the resend of content N is content N + RESENT, and its message h
 WITHOUT_BODY = 1000  # a dead letter of content N that lacks the body counts as content N + WITHOUT_BODY
 LIMIT = 2  # the option that Settings.limit names has this value
 BREAKER_PAUSE_S = 1
+QUIET_S = 0.3
 
 
 @dataclass(frozen=True)
@@ -104,7 +105,13 @@ class Settings:
     dead_letter: str = "no"
     limit: str = "none"        # none, parked (parked.max) or breaker (breaker.failures)
     max_bytes: str = "16MiB"   # the option max_message_bytes is 16MiB or 1KiB
+    group: str = "none"        # none, account or payee; one message of a group runs at a time
+    debounce: str = "no"       # "yes" applies while there is an entity
     clock: str = "right"       # with "ahead", the daemon's clock is an hour ahead
+
+    @property
+    def is_debounced(self) -> bool:
+        return self.debounce == "yes" and self.entity != "none" and self.dedup == "inbox"
 
     @property
     def has_program(self) -> bool:

@@ -5,15 +5,20 @@
  * A request is in flight until the other side does or drops it; it does so before the lease is over.
  *
  * Switches (-D):
+ *   BATCH         the message is taken in a batch, which leaves its token unchanged
  *   BUG_*         a mistake that must be found
  */
-byte token; bit locked, discarded, done;        /* the row of parked */
+byte token = 1; bit locked, discarded, done;        /* the row of parked */
 bit lease, flying;
 
 active proctype Worker() {
 	byte taken;
 end:	do
-	:: atomic { token < 3 && !locked && !discarded && !done -> token++; taken = token };   /* take_next */
+#ifdef BATCH
+	:: atomic { !locked && !discarded && !done -> taken = token };      /* take_together */
+#else
+	:: atomic { token < 4 && !locked && !discarded && !done -> token++; taken = token };   /* take_row */
+#endif
 	   atomic { !lease -> lease = 1 };
 #ifndef BUG_NOLOOK
 	   atomic { !locked -> taken = (taken == token -> taken : 0) };     /* the claim that is rolled back */

@@ -83,6 +83,7 @@ class Ci(Scratch):
     def test_the_others_run_after_a_failure(self):
         self.assertEqual(self.finish(self.start("check: ; @echo $@ >>ran; false\n", ".ci/run")), 1)
         self.assertEqual(self.ran(), ["lint-new", "check", "lint-includes", "lint-calls", "check-docs", "check-commits",
+                                      "check-scheduling",
                                       "check-released", "check-applications", "check-frameworks", "check-lint",
                                       "check-runners"])
 

@@ -34,6 +34,14 @@ uint32_t dispatch_batch_limit(const struct dispatch *d, const struct dispatch_fa
 	return f->batching == BATCHING_SERIES ? series_limit(d, f) : d->limit;
 }
 
+uint32_t dispatch_retry_limit(const struct dispatch *d, const struct dispatch_facts *f)
+{
+	if (f->batching == BATCHING_NONE || f->now_us < d->singly_until_us ||
+		(f->now_us < d->in_turn_until_us && f->n_several != 0))
+		return 1;
+	return f->batching == BATCHING_SERIES ? SERIES_MAX : d->batch_max;
+}
+
 /* How long a batch may wait to become full, which costs all three parties less for each message.
  * Behind a backlog the wait delays nothing, as long as the broker can go on sending.  Before the
  * broker reports a backlog, a full batch is the only sign of one. */
@@ -74,7 +82,7 @@ uint64_t dispatch_next_ms(const struct dispatch *d)
 
 /* Batches lock many rows in any order.  If two batches update the same rows, each deadlock costs
  * the server's deadlock_timeout, and several workers would be slower than one. */
-static void avoid_conflict(struct dispatch *d, const struct dispatch_batch *batch)
+void dispatch_avoid_conflict(struct dispatch *d, const struct dispatch_batch *batch)
 {
 	uint64_t until_us = batch->now_us + (batch->now_us - batch->since_us) * AVOID_TIMES;
 	bool was_in_turn = batch->n > 1 && batch->since_us >= d->in_turn_since_us &&
@@ -99,5 +107,5 @@ void dispatch_ended(struct dispatch *d, const struct dispatch_batch *batch)
 	bool was_too_large = batch->has_failed || took_us > limit_us;
 	d->limit = (uint32_t)batch_size_next(d->limit, was_too_large ? d->limit / 2 : max);
 	if (batch->has_conflict)
-		avoid_conflict(d, batch);
+		dispatch_avoid_conflict(d, batch);
 }

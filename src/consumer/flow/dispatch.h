@@ -41,6 +41,9 @@ size_t dispatch_largest_batch(uint32_t batch_max);
 
 uint32_t dispatch_batch_limit(const struct dispatch *d, const struct dispatch_facts *f);
 
+/* The same for parked messages.  Below that, the worker adapts their number. */
+uint32_t dispatch_retry_limit(const struct dispatch *d, const struct dispatch_facts *f);
+
 /* Whether the free worker gets nothing yet: it waits for another worker's batch, or for more
  * messages. */
 bool dispatch_must_wait(struct dispatch *d, const struct dispatch_facts *f);
@@ -58,5 +61,7 @@ struct dispatch_batch {
 	bool has_conflict; /* with another transaction */
 };
 void dispatch_ended(struct dispatch *d, const struct dispatch_batch *batch);
+/* The part of dispatch_ended for a batch that had a conflict. */
+void dispatch_avoid_conflict(struct dispatch *d, const struct dispatch_batch *batch);
 
 #endif

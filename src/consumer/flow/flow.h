@@ -24,6 +24,12 @@ struct schedule {
 	bool has_other_rules; /* Messages that were parked under other rules block all work. */
 	bool has_readmitted;  /* The first round of rereading parked messages is over. */
 	bool was_retry;       /* The last task was a retry, so deliveries are next. */
+	uint32_t
+		futile_ms; /* Delays the next look for retries, after looks that have found none. */
+
+	bool parks_all;             /* Deliveries are only parked; see config_parks_all. */
+	uint64_t parking_until_ms;  /* Until then, deliveries go before retries. */
+	uint64_t expected_until_ms; /* Until then, retries wait for further deliveries. */
 };
 
 struct schedule_facts {
@@ -43,7 +49,7 @@ struct schedule_facts {
 struct assignment {
 	enum task task;
 	struct delivery *first; /* TASK_BATCH, TASK_CALLS and TASK_PARK begin with `first`. */
-	uint32_t limit;         /* Limits the deliveries of TASK_BATCH and TASK_CALLS. */
+	uint32_t limit;         /* Limits the messages of TASK_BATCH, TASK_CALLS and TASK_RETRY. */
 	struct crash *crash;    /* Points to the crash that TASK_CRASH records. */
 	bool runs_handler;      /* The task counts against `rate`. */
 };
@@ -67,6 +73,8 @@ void schedule_end_batch(struct schedule *s, const struct worker_process *p, bool
 
 /* Says whether the free worker should look for a parked message that is due. */
 bool schedule_may_retry(const struct schedule *s, const struct schedule_facts *f);
+/* Returns how many parked messages the free worker may take. */
+uint32_t schedule_retry_limit(const struct schedule *s, const struct schedule_facts *f);
 /* Notes that a retry is due after in_ms.  UINT64_MAX changes nothing. */
 void schedule_retry_in(struct schedule *s, uint64_t in_ms, uint64_t now_ms);
 void schedule_note_summary(struct schedule *s, uint8_t flags, uint64_t now_ms);

@@ -8,6 +8,7 @@
 enum {
 	SUMMARY_EVERY_MS = 2000, /* Operators and other daemons change the database, too. */
 	SUMMARY_STALE_MS = 4000, /* A summary older than SUMMARY_STALE_MS blocks new work. */
+	EXPECTED_MS = 25,        /* The broker needs a moment to replace a full batch. */
 };
 
 static const struct assignment nothing = {.task = TASK_NONE};
@@ -16,6 +17,7 @@ void schedule_init(struct schedule *s, const struct config_consumer *config)
 {
 	*s = (struct schedule){
 		.config = config,
+		.parks_all = config_parks_all(config),
 		.dispatch = {.batch_max = config->defaults.batch_max,
 			.batch_time_us = (uint64_t)config->batch_time_ms * 1000,
 			.prefetch = config->prefetch,
@@ -38,6 +40,8 @@ void schedule_done(struct schedule *s)
 static bool may_run(
 	const struct schedule *s, const struct schedule_facts *f, const struct delivery *d)
 {
+	if (s->parks_all)
+		return f->limit.deliveries >= ALLOW_WAITING;
 	if (f->limit.deliveries != ALLOW_ALL || (f->has_calls && (d->flags & ITEM_SOLO) != 0))
 		return false;
 	return config_side_by_side(s->config) != 1 ||
@@ -98,6 +102,10 @@ static struct assignment assign_delivery(struct schedule *s, const struct schedu
 		return nothing;
 	if (d->must_park)
 		return (struct assignment){.task = TASK_PARK, .first = d};
+	if (s->parks_all)
+		return (struct assignment){.task = TASK_BATCH,
+			.first = d,
+			.limit = (uint32_t)dispatch_largest_batch(s->dispatch.batch_max)};
 	/* Messages near the delivery limit are only parked, so they can always share a commit. */
 	if ((d->flags & ITEM_NEAR_LIMIT) != 0)
 		return (struct assignment){.task = TASK_BATCH,
@@ -145,12 +153,14 @@ static struct assignment assign_retry(struct schedule *s, const struct schedule_
 		return nothing;
 	/* retry_at_ms is reset now, as other workers may report retries before the answer comes. */
 	s->retry_at_ms = UINT64_MAX;
-	return (struct assignment){.task = TASK_RETRY, .runs_handler = true};
+	return (struct assignment){
+		.task = TASK_RETRY, .limit = schedule_retry_limit(s, f), .runs_handler = true};
 }
 
 /* Deliveries and retries take turns, so that neither can starve the other. */
 static struct assignment assign_in_turn(struct schedule *s, const struct schedule_facts *f)
 {
+	s->was_retry |= f->now_ms < s->parking_until_ms;
 	struct assignment a = s->was_retry ? assign_delivery(s, f) : assign_retry(s, f);
 	if (a.task == TASK_NONE)
 		a = s->was_retry ? assign_retry(s, f) : assign_delivery(s, f);
@@ -190,6 +200,7 @@ uint64_t schedule_next_ms(const struct schedule *s, uint64_t now_ms)
 	uint64_t next = if_future(now_ms, s->retry_at_ms);
 	next = earlier(next, if_future(now_ms, s->last_summary_ms + SUMMARY_EVERY_MS));
 	next = earlier(next, if_future(now_ms, s->readmit_at_ms));
+	next = earlier(next, if_future(now_ms, s->expected_until_ms));
 	return earlier(next, if_future(now_ms, dispatch_next_ms(&s->dispatch)));
 }
 
@@ -206,6 +217,8 @@ void schedule_end_batch(struct schedule *s, const struct worker_process *p, bool
 	};
 	if (p->task != TASK_BATCH)
 		return;
+	if (s->parks_all && batch.n >= dispatch_largest_batch(1))
+		s->expected_until_ms = MIN(s->parking_until_ms, now_us / 1000 + EXPECTED_MS);
 	dispatch_ended(&s->dispatch, &batch);
 	s->last_batch_us = batch.now_us - batch.since_us;
 }

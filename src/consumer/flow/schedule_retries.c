@@ -5,11 +5,15 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <utlist.h>
 
 enum {
 	READMIT_EVERY_MS = 250, /* Spaces the rereading of messages parked under other rules. */
 	BUSY_RETRY_MS = 500,    /* Delays a retry, or the count of a crash, whose key was busy. */
+	/* A small group's message may stand behind a backlog in the queue.  So parking gets up to
+	 * PARKING_TIMES as much time as handlers. */
+	PARKING_TIMES = 4,
 };
 
 static const char session_lost[] = "the session was lost while the handler ran";
@@ -25,6 +29,8 @@ bool schedule_may_retry(const struct schedule *s, const struct schedule_facts *f
 	 * daemon, which costs each held message one more delivery. */
 	if (f->limit.deliveries >= ALLOW_NEAR_LIMIT && window_has_near_limit(f->window))
 		return false;
+	if (s->parks_all)
+		return ready != NULL || f->now_ms >= s->expected_until_ms;
 	if (ready == NULL || f->limit.deliveries < ALLOW_LARGE)
 		return true;
 	/* A further call would starve a delivery that waits for the end of all calls. */
@@ -33,6 +39,19 @@ bool schedule_may_retry(const struct schedule *s, const struct schedule_facts *f
 	/* Retries get at most half of the workers, so that slow retries do not stop the queue. */
 	const uint32_t half = (config_side_by_side(s->config) + 1) / 2;
 	return f->workers.retrying + f->workers.retry_calls < half;
+}
+
+uint32_t schedule_retry_limit(const struct schedule *s, const struct schedule_facts *f)
+{
+	const struct dispatch_facts facts = {
+		.now_us = f->exact_us, .batching = f->batching, .n_several = f->workers.several};
+	if (config_is_concurrent(s->config))
+		return MIN(f->limit.room, s->config->defaults.batch_max);
+	/* In a series, one slow program would hold up the other groups. */
+	if (config_has_groups(s->config) && f->batching == BATCHING_SERIES)
+		return 1;
+	const uint32_t size = dispatch_retry_limit(&s->dispatch, &facts);
+	return MIN(f->limit.room, size);
 }
 
 void schedule_retry_in(struct schedule *s, uint64_t in_ms, uint64_t now_ms)
@@ -74,9 +93,21 @@ void schedule_note_answer(struct schedule *s, struct worker_process *p, enum out
 			(s->has_other_rules ? p->since_us / 1000 : now_ms) + READMIT_EVERY_MS;
 		s->has_readmitted = true;
 	}
+	if (v == OUTCOME_CONFLICT)
+		dispatch_avoid_conflict(&s->dispatch,
+			&(struct dispatch_batch){
+				.since_us = p->since_us, .now_us = (now_ms + 1) * 1000, .n = 2});
 	if (v == OUTCOME_AGAIN && p->task != TASK_SUMMARY) {
+		/* Messages that seem to be due are locked, or in the batches of other workers. */
 		s->has_older_retry = false;
-		due_in_ms = due_in_ms < BUSY_RETRY_MS ? BUSY_RETRY_MS : due_in_ms;
+		s->futile_ms = MIN(2 * s->futile_ms + 2, BUSY_RETRY_MS);
+		due_in_ms = due_in_ms != 0 ? due_in_ms : s->futile_ms;
+	} else if (p->task == TASK_RETRY) {
+		const uint64_t took_ms = now_ms + 1 - MIN(p->since_us / 1000, now_ms);
+		s->futile_ms = 0;
+		if (s->parks_all)
+			s->parking_until_ms =
+				MAX(s->parking_until_ms, now_ms + PARKING_TIMES * took_ms);
 	} else if (p->task == TASK_CRASH) {
 		LL_DELETE(s->crashes, p->crash);
 		free(p->crash);

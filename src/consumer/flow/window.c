@@ -322,7 +322,7 @@ static void run_later(struct window *w, struct delivery *d, uint64_t now_ms)
 static bool holds_up(const struct delivery *d)
 {
 	return d->losses != 0 ||
-		(d->busy_times != 0 && !d->must_park &&
+		(d->busy_times != 0 && !d->must_park && !d->follows_parked &&
 			d->wait_until_ms - d->busy_since_ms < BUSY_HOLDS_UP_MS);
 }
 
@@ -380,7 +380,8 @@ static void offer_again(
 		d->flags |= ITEM_ALONE | ITEM_SOLO;
 	}
 
-	if (v == OUTCOME_BUSY) {
+	if (v == OUTCOME_BUSY || v == OUTCOME_FOLLOWS) {
+		d->follows_parked = v == OUTCOME_FOLLOWS;
 		if (d->busy_times++ == 0)
 			d->busy_since_ms = now_ms;
 		wait_until(w, d, now_ms + window_busy_delay_ms(d->busy_times));
@@ -398,7 +399,7 @@ size_t window_outcome(
 {
 	const struct outcome_traits *traits = &outcome_traits[v];
 	stopped_running(w, d);
-	if (v != OUTCOME_BUSY)
+	if (v != OUTCOME_BUSY && v != OUTCOME_FOLLOWS)
 		d->busy_times = 0;
 	if (!traits->settles) {
 		offer_again(w, d, v, cause, now_ms);

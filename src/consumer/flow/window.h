@@ -39,6 +39,7 @@ struct delivery {
 	bool had_death;    /* its worker has ended while it was in flight */
 	bool had_conflict; /* its batch had one with another transaction */
 	bool is_copy;      /* an older delivery with its key is not settled */
+	bool follows_parked; /* it waits because of OUTCOME_FOLLOWS */
 	enum park_reason park_reason;
 	char *park_detail; /* owned; NULL: none */
 	uint16_t crashes;

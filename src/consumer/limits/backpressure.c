@@ -64,7 +64,7 @@ struct limit limit_of_backpressure(const struct backpressure *h, const struct li
 	const uint32_t n_working = workers_working(&f->workers);
 	const bool is_waiting = f->now_ms < h->until_ms;
 	if (is_waiting || n_working >= h->room)
-		l.deliveries = ALLOW_LARGE;
+		l.deliveries = ALLOW_WAITING;
 	else if (h->has_calls)
 		l.room = h->room - n_working;
 	l.holds_retries = l.deliveries != ALLOW_ALL || f->now_ms < h->retries_until_ms;

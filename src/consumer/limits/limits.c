@@ -8,6 +8,7 @@
 #include <sys/param.h>
 
 enum { HOLD_LOG_EVERY_MS = 60000 }; /* A busy service could otherwise flood the log. */
+enum { SEVERAL_GROUPS = 3 };
 
 void limits_init(struct limits *t, const struct config_consumer *config, struct stats_slot *slot,
 	uint64_t now_ms)
@@ -64,7 +65,23 @@ static struct limit limit_of_concurrency(
 	else if (config_is_concurrent(c))
 		l.room = c->concurrency;
 	if (l.room == 0)
+		l.deliveries = ALLOW_WAITING;
+	return l;
+}
+
+/* The janitor counts the messages that wait for their groups, and the consumer updates the count.
+ */
+static struct limit limit_of_groups(const struct limits *t)
+{
+	struct limit l = NO_LIMIT;
+	const uint32_t most = t->config->group.max_waiting;
+	if (config_has_groups(t->config) &&
+		stats_get(t->slot, STATS_group_waiting) >= (most != 0 ? most : GROUP_MAX_WAITING)) {
 		l.deliveries = ALLOW_LARGE;
+		l.reason = (struct limit_reason){CONSUMER_HELD_BACK,
+			"group.max_waiting is reached, so new messages of all groups stay in the "
+			"queue"};
+	}
 	return l;
 }
 
@@ -77,6 +94,7 @@ struct limit limits_strictest(const struct limits *t, const struct limit_facts *
 		limit_of_outage(&t->pause, f),
 		limit_of_breaker(t, f),
 		limit_of_backpressure(&t->backpressure, f),
+		limit_of_groups(t),
 		limit_of_slow_start(&t->slow_start, f),
 		limit_of_rate(&t->rate_limit, f),
 		limit_of_concurrency(t->config, f),
@@ -123,6 +141,8 @@ void limits_note_outcome(struct limits *t, uint64_t tag, enum outcome v, uint64_
 	} else if (!outcome_traits[v].is_failure) {
 		t->breaker.parked += outcome_traits[v].adds_parked;
 		breaker_undecided(&t->breaker);
+		if (v == OUTCOME_QUEUED)
+			stats_add(t->slot, STATS_group_waiting, 1);
 	} else if (breaker_parked(&t->breaker, tag, now_ms)) {
 		stats_add(t->slot, STATS_breaker_opened, 1);
 		stats_add(t->slot, STATS_pauses, 1);
@@ -135,6 +155,9 @@ void limits_note_outcome(struct limits *t, uint64_t tag, enum outcome v, uint64_
 
 void limits_note_delayed(struct limits *t, enum outcome v, uint64_t now_ms)
 {
+	const uint64_t n_waiting = stats_get(t->slot, STATS_group_waiting);
+	if (n_waiting != 0 && outcome_traits[v].settles)
+		stats_set(t->slot, STATS_group_waiting, n_waiting - 1);
 	limits_note_outcome(t, 0, v == OUTCOME_CRASHED ? OUTCOME_PARKED : v, now_ms);
 	limits_check_parked(t, PARKED_NOT_COUNTED);
 }
@@ -143,6 +166,8 @@ void limits_note_answer(struct limits *t, bool is_retry, enum outcome v, uint64_
 {
 	if (is_retry && v != OUTCOME_AGAIN)
 		backpressure_answered(&t->backpressure, v == OUTCOME_DONE, now_ms);
+	if (v == OUTCOME_DONE)
+		t->refused_groups = 0;
 	if (v == OUTCOME_DONE && t->breaker.is_open) /* The handler works again. */
 		note_done(t, 0);
 }
@@ -179,6 +204,14 @@ void limits_note_refusal(struct limits *t, const struct notice *m, uint64_t now_
 	log_event(is_warning ? L_WARNING : L_DEBUG, "held_back", LS("queue", t->config->queue),
 		LS("reason", h->reason), LU("for_ms", for_ms),
 		LS("next", "one message is tried then; this costs no attempt"));
+}
+
+void limits_note_group_refusal(struct limits *t, const struct notice *m, uint64_t now_ms)
+{
+	if (!m->held_back.is_repeated && ++t->refused_groups >= SEVERAL_GROUPS)
+		limits_note_refusal(t, m, now_ms);
+	else
+		stats_add(t->slot, STATS_held_back, 1);
 }
 
 void limits_connection_ended(struct limits *t, bool by_internal_error, uint64_t now_ms)

@@ -26,6 +26,7 @@ enum allowed {
 	ALLOW_CRASHED,    /* A message that has ended its worker is always parked. */
 	ALLOW_NEAR_LIMIT, /* Messages that the queue would soon drop may be parked. */
 	ALLOW_LARGE,      /* A large message, which blocks the connection, may be parked. */
+	ALLOW_WAITING,    /* Messages may be parked to wait for their group, or to be debounced. */
 	ALLOW_ALL,
 };
 
@@ -185,6 +186,7 @@ struct limits {
 	struct backpressure backpressure;
 	struct slow_start slow_start;
 	struct rate_limit rate_limit;
+	uint32_t refused_groups; /* Counts the groups that were refused since the last success. */
 	uint64_t hold_log_at_ms; /* Says until when short backpressure is logged at level debug. */
 };
 
@@ -205,6 +207,8 @@ void limits_note_answer(struct limits *t, bool is_retry, enum outcome v, uint64_
 void limits_check_parked(struct limits *t, uint32_t counted);
 /* Notes and logs a frame FROM_HELD_BACK. */
 void limits_note_refusal(struct limits *t, const struct notice *m, uint64_t now_ms);
+/* Notes a frame FROM_GROUP_HELD, which counts as a refusal if several groups have had one. */
+void limits_note_group_refusal(struct limits *t, const struct notice *m, uint64_t now_ms);
 void limits_connection_ended(struct limits *t, bool by_internal_error, uint64_t now_ms);
 
 #endif

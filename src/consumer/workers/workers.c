@@ -91,7 +91,8 @@ struct worker_counts workers_count(const struct workers *w)
 		n.ready += p->is_ready;
 		n.free += workers_is_free(p);
 		n.busy += p->task != TASK_NONE;
-		n.several += p->task == TASK_BATCH && p->n_deliveries > 1;
+		n.several += (p->task == TASK_BATCH && p->n_deliveries > 1) ||
+			p->retry.parked_id == RETRY_BATCH;
 		n.retrying += p->task == TASK_RETRY;
 		n.looking += p->task == TASK_RETRY && p->retry.parked_id == 0;
 		n.summarizing += p->task == TASK_SUMMARY;
@@ -283,9 +284,9 @@ void workers_summarize(struct worker_process *p, bool has_deliveries)
 	begin_task(p, TASK_SUMMARY);
 }
 
-void workers_retry(struct worker_process *p, enum lane last)
+void workers_retry(struct worker_process *p, enum lane last, uint32_t most)
 {
-	command_encode(&p->channel, (struct command){TO_RETRY, .last_lane = last});
+	command_encode(&p->channel, (struct command){TO_RETRY, .retry = {last, most}});
 	begin_task(p, TASK_RETRY);
 	FAULT("retry-formed");
 }

@@ -160,7 +160,7 @@ void workers_park(struct worker_process *p, const struct item *item, struct byte
 	enum park_reason reason, const char *detail);
 
 void workers_summarize(struct worker_process *p, bool has_deliveries);
-void workers_retry(struct worker_process *p, enum lane last);
+void workers_retry(struct worker_process *p, enum lane last, uint32_t most);
 void workers_count_crash(struct worker_process *p, struct crash *crash);
 
 void workers_send(struct worker_process *p);

@@ -93,9 +93,11 @@ function consumerCard(c, row) {
     heading('h2', c.consumer, [consumerBadge(c, row), c.since && h('span', { class: 'quiet' }, 'since ', time(c.since))],
       row && pauseButton(row)),
     h('div', {}, c.reason && h('p', { class: 'warn' }, c.reason)),
+    h('div', {}, c.waiting_groups && h('p', {}, `Groups that wait longest: ${c.waiting_groups}`)),
     facts({
       'Processed': number(c.processed),
       'Duplicates': number(c.duplicates),
+      'Superseded': c.superseded ? number(c.superseded) : null,
       'Parked': parkedLink(c, row),
       'Delayed': c.delayed ? link('parked', { consumer: c.consumer, state: 'delayed' }, number(c.delayed)) : null,
       'Late': c.late_s >= 60 ? `${number(c.late_s)} s` : null,

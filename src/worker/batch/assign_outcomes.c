@@ -28,7 +28,7 @@ static void conclude_handled(struct worker *w, struct job *job)
 	job->outcome = is_duplicate ? OUTCOME_DUPLICATE : OUTCOME_DONE;
 	if (job->run != NULL)
 		warning_note(w, job);
-	if (is_duplicate && job->parked != 0)
+	if (is_duplicate && job->row.id != 0)
 		job_log(L_INFO, "superseded", job, "its parked row was deleted",
 			"the handler has found that its work is done");
 	if (is_duplicate || job->claim->shadow == SHADOW_DUPLICATE) {
@@ -49,7 +49,7 @@ static void conclude_ignored(struct worker *w, struct job *job)
 {
 	job->outcome = OUTCOME_IGNORED;
 	job_count(&w->jobs, job->route, STATS_ignored);
-	if (job->parked != 0)
+	if (job->row.id != 0)
 		job_log(L_INFO, "ignored", job, "it was retried, and its route is ignore", NULL);
 	else if (log_is_interactive())
 		job_log(L_INFO, "ignored", job, "its route is ignore", NULL);
@@ -102,7 +102,7 @@ static void conclude_stale(struct worker *w, struct job *job)
 	job_count(&w->jobs, job->route, STATS_stale);
 	if (job->turn == TURN_STALE || w->consumer->dedup != DEDUP_INBOX ||
 		job->item.key.size == 0) {
-		job_log(job->parked != 0 || log_is_interactive() ? L_INFO : L_DEBUG, "stale", job,
+		job_log(job->row.id != 0 || log_is_interactive() ? L_INFO : L_DEBUG, "stale", job,
 			"its entity has this version or a newer one", NULL);
 		return;
 	}
@@ -115,7 +115,7 @@ static void conclude_turn(struct batch *b, struct job *job)
 {
 	if (job->is_left_out)
 		return;
-	if (job->parked != 0 && job->claim->is_handled)
+	if (job->row.id != 0 && job->claim->is_handled)
 		parking_note_deleted(
 			b->w, job->route, job->item.key, &job->item.message, b->tx.retry.copies);
 	if (job->review != NULL && !job_is_barred(job))
@@ -129,6 +129,8 @@ static void conclude_turn(struct batch *b, struct job *job)
 			earlier_commits_conclude(b->w, job);
 		else if (job->is_mismatch)
 			park_unhandled(b->w, job, PARK_STATE_MISMATCH, PARK_NO_REASON);
+		else if (job->entity != NULL && job->entity->state == ENTITY_MOVING)
+			job->outcome = OUTCOME_FOLLOWS;
 		else
 			job->outcome = OUTCOME_BUSY;
 		break;

@@ -181,7 +181,7 @@ static bool run_real_group(struct worker *w, struct group *g, uint64_t until_us)
 	return is_recorded;
 }
 
-static void run_jobs(struct worker *w, struct job **jobs, size_t n)
+void batch_run_jobs(struct worker *w, struct job **jobs, size_t n)
 {
 	const uint64_t until_us = clock_us() + (uint64_t)w->consumer->batch_time_ms * 1000;
 	assert(n != 0);
@@ -241,17 +241,11 @@ void batch_run(struct worker *w, const struct command *m)
 	FAULT("batch-read");
 	delay_park(w, jobs, n_prepared);
 	redelivered_begin(w, jobs, n_prepared);
-	run_jobs(w, jobs, n_prepared);
+	batch_run_jobs(w, jobs, n_prepared);
 	redelivered_end(w, jobs, n_prepared);
 	answer_outcomes(w, jobs, n);
 	for (size_t i = 0; i < n; i++)
 		job_done(jobs[i]);
-}
-
-enum outcome batch_run_one(struct worker *w, struct job *job)
-{
-	run_jobs(w, &job, 1);
-	return job->outcome;
 }
 
 void batch_run_together(struct worker *w, struct job **jobs, size_t n)

@@ -58,7 +58,8 @@ static inline const struct host_item *tx_result_culprit(const struct tx_result *
 
 /* Executes TO_BATCH. */
 void batch_run(struct worker *w, const struct command *m);
-enum outcome batch_run_one(struct worker *w, struct job *job);
+/* Runs admitted jobs in their order, until one fails or batch.time is over. */
+void batch_run_jobs(struct worker *w, struct job **jobs, size_t n);
 /* Reads and validates the delivery jobs[i], whose item is set.  The job may be left out. */
 void batch_prepare(struct worker *w, struct job **jobs, size_t i);
 /* Runs jobs of the chosen route as one batch, whose size batch_size_for has allowed. */

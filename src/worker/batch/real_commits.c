@@ -27,7 +27,7 @@ static struct attempts attempts_of(struct job **jobs, size_t n, bool (*is)(const
 			continue;
 		a.leases[a.n] = job->lease;
 		a.reviews[a.n++] = job->review;
-		a.is_retry = job->parked != 0;
+		a.is_retry = job->row.id != 0;
 		a.asks = job->route->interrupted == INTERRUPTED_ASK;
 	}
 	return a;
@@ -67,8 +67,8 @@ static enum rc begin(struct worker *w, struct job **jobs, size_t n, struct err *
 		if (job->review != NULL)
 			earlier_commits_note(w, job);
 	}
-	return jobs[0]->turn == TURN_NOW && (jobs[0]->parked != 0 || config_is_ordered(w->consumer))
-		? transact_check_turns(w, jobs, 1, err)
+	return jobs[0]->row.id != 0 || (jobs[0]->turn == TURN_NOW && config_is_ordered(w->consumer))
+		? transact_check_turns(w, jobs, n, err)
 		: RC_OK;
 }
 
@@ -106,7 +106,7 @@ static enum rc run_program(struct worker *w, struct job *job, struct real_run *r
 	host_choose(w->host, w->route);
 	stats_observe(w->slot, STATS_handler_seconds, clock_us() - begun_us);
 	job_read_item(job, false);
-	(void)hold_back_announce(w, job);
+	(void)hold_back_announce(w, &job, 1);
 	w->has_outbox_rows |= w->consumer->outbox;
 	return rc;
 }

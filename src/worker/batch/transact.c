@@ -44,8 +44,7 @@ void transact_prepare(struct batch *b)
 {
 	struct tx *tx = &b->tx;
 	tx->n = 0;
-	tx->retry.id = b->jobs[0]->parked;
-	tx->retry.token = b->jobs[0]->parked_token;
+	tx->retry.is_on = b->jobs[0]->row.id != 0;
 	tx->stream.is_on = b->jobs[0]->item.offsets.to != 0;
 	JOBS_EACH (job, b->jobs, b->n) {
 		job->claim = NULL;
@@ -55,6 +54,7 @@ void transact_prepare(struct batch *b)
 				.props = job->has_handler ? &job->message.props : NULL,
 				.started = job->started,
 				.entity = job->entity,
+				.row = &job->row,
 				.owner = job};
 	}
 	qsort(tx->claims, tx->n, sizeof *tx->claims, by_key);
@@ -89,7 +89,7 @@ enum rc transact_check_turns(struct worker *w, struct job **jobs, size_t n, stru
 		rc = inbox_rollback(w->session.inbox, err);
 	}
 	for (size_t i = 0; i < n; i++) {
-		if (!jobs[i]->is_left_out && !is_new(jobs[i]))
+		if (!jobs[i]->is_left_out && (!is_new(jobs[i]) || jobs[i]->row.is_refused))
 			jobs[i]->turn = TURN_BUSY;
 		jobs[i]->is_left_out = false;
 		jobs[i]->claim = NULL;
@@ -117,6 +117,8 @@ static void collect_runnable(struct running *r)
 	struct batch *b = r->b;
 	size_t n = 0;
 	JOBS_EACH (job, b->jobs, b->n) {
+		if (job->row.is_refused && job->turn == TURN_NOW)
+			job->turn = TURN_BUSY;
 		if (!is_new(job) || job->turn != TURN_NOW ||
 			(job->review != NULL && earlier_commits_apply(r->w, job)))
 			continue;
@@ -198,7 +200,7 @@ static enum rc handle(struct running *r)
 	enum rc rc = call_handler(r);
 	if (rc != RC_OK) /* After a success, the process is restored while the server commits. */
 		restore_process(r);
-	b->is_last |= hold_back_announce(r->w, b->first);
+	b->is_last |= hold_back_announce(r->w, b->jobs, b->n);
 	r->is_lost_inside = rc == RC_UNAVAILABLE;
 	FAULT("handled");
 	JOBS_EACH (job, b->jobs, b->n)
@@ -279,11 +281,11 @@ static void count(struct running *r, bool is_committed, uint64_t begun_us)
 
 /* ---- a try ----------------------------------------------------------------------------------- */
 
-/* The claim of a retry has deleted its row, which must stay unless the work is done. */
+/* The claim of a single retry has deleted its row, which must stay unless the work is done. */
 static bool would_lose_retry(const struct running *r)
 {
 	const struct tx *tx = &r->b->tx;
-	return tx->retry.id != 0 && r->t->n_runnable == 0 && !tx->claims[0].is_handled;
+	return tx->retry.is_on && tx->n == 1 && r->t->n_runnable == 0 && !tx->claims[0].is_handled;
 }
 
 /* Returns RC_OK if the transaction is committed, or had nothing to do. */

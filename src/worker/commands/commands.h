@@ -17,9 +17,8 @@ void retry_go_on(struct worker *w);
 /* ---- concurrency.c --------------------------------------------------------------------------- */
 
 void calls_run(struct worker *w, const struct command *m);
-/* Queues a retry for a concurrent call, and takes ownership of job and due.  Returns false, and
- * takes nothing, if the consumer has no `concurrency` or the handler makes no outside calls. */
-bool call_start_retry(struct worker *w, struct job *job, struct due *due);
+/* Queues a retry for a concurrent call.  Takes the job, and the copy of its row. */
+void call_start_retry(struct worker *w, struct job *job, struct buf *row);
 /* Does one step of each queue between two commands, so that no queue waits long for the others. */
 void calls_advance(struct worker *w);
 /* Returns whether calls_advance has more to do without a new event. */
@@ -41,5 +40,7 @@ bool large_body_is_in_transaction(const struct worker *w);
 void answer_summarize(struct worker *w, const struct command *m);
 /* Answers TO_RETRY or TO_CRASHED, with a summary of the parked messages. */
 void answer_summary(struct worker *w, enum outcome outcome);
+/* Answers TO_RETRY without asking the database, because more messages are probably due. */
+void answer_more_due(struct worker *w, enum outcome outcome);
 
 #endif

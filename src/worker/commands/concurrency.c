@@ -32,7 +32,6 @@ static void calls_remove(struct calls *all, struct job *job)
 	all->bytes -= c->bytes;
 	job_done(job);
 	buf_done(&c->item);
-	due_done(&c->due);
 	host_call_done(&c->host);
 	free(c);
 	free(job);
@@ -52,19 +51,21 @@ static bool differs_from_all(const struct job *job, struct job **others, size_t 
 
 typedef bool call_fits_fn(const struct job *first, const struct job *job);
 
-/* Takes the first job out of a queue, and up to most - 1 others.  With `fits`, these are deliveries
- * with different keys and entities that may share a transaction.  The caller frees the array. */
+/* Takes the first job out of a queue, and up to most - 1 others.  With `fits`, these are all
+ * deliveries or all retries, with different keys and entities that may share a transaction.  The
+ * caller frees the array. */
 static struct job **calls_take(struct job **queue, size_t most, call_fits_fn *fits, size_t *ret_n)
 {
 	struct job *first = *queue, *job, *next;
 	size_t n = 0, n_queued;
 	DL_COUNT(first, job, n_queued);
-	most = fits != NULL && first->parked != 0 ? 1 : most < n_queued ? most : n_queued;
+	most = most < n_queued ? most : n_queued;
 	struct job **jobs = xmalloc(most * sizeof(struct job *));
 	for (job = first; job != NULL && n < most; job = next) {
 		next = job->next;
 		if (job != first && fits != NULL &&
-			(job->parked != 0 || !fits(first, job) || !differs_from_all(job, jobs, n)))
+			((job->row.id != 0) != (first->row.id != 0) || !fits(first, job) ||
+				!differs_from_all(job, jobs, n)))
 			continue;
 		DL_DELETE(*queue, job);
 		jobs[n++] = job;
@@ -135,16 +136,14 @@ static void call_start_deliveries(struct worker *w, const struct command *m)
 	}
 }
 
-bool call_start_retry(struct worker *w, struct job *job, struct due *due)
+void call_start_retry(struct worker *w, struct job *job, struct buf *row)
 {
-	if (w->calls.tickets == NULL || !traits_of(w, job)->has_perform)
-		return false;
 	struct call *c = job->call = xcalloc(1, sizeof *c);
-	c->due = *due;
-	c->bytes = due->message.body.size + job->message.body.store.cap;
-	due->result = NULL;
+	c->item = *row;
+	*row = (struct buf){0};
+	c->bytes = c->item.size + job->message.body.store.cap;
+	REPORT(w, FROM_RETRY_BEGUN, .retry_call = {{job->row.id, job->row.token}});
 	enqueue(w, job);
-	return true;
 }
 
 /* ---- the call -------------------------------------------------------------------------------- */
@@ -169,7 +168,7 @@ static void note_end(struct worker *w, struct job *job)
 	stats_observe(w->slot, STATS_handler_seconds, clock_us() - c->begun_us);
 	job_read_item(job, false);
 	/* The consumer may have sent further messages before it hears of a hold_back. */
-	if (hold_back_announce(w, job) && !job->was_refused)
+	if (hold_back_announce(w, &job, 1) && !job->was_refused && job->hold == NULL)
 		w->calls.held_until_ms =
 			later(w->calls.held_until_ms, clock_ms() + c->host.item.delay_ms);
 	c->may_commit = job->lease->effect.state == EFFECT_DONE;
@@ -215,7 +214,7 @@ static bool lease(struct worker *w, struct job **jobs, size_t n)
 	JOBS_EACH (job, jobs, n)
 		job->turn =
 			job->lease->is_taken && !job->lease->is_entity_busy ? TURN_NOW : TURN_BUSY;
-	if (rc == RC_OK && (jobs[0]->parked != 0 || config_is_ordered(w->consumer)))
+	if (rc == RC_OK && (jobs[0]->row.id != 0 || config_is_ordered(w->consumer)))
 		rc = transact_check_turns(w, jobs, n, &err);
 	if (rc != RC_OK)
 		session_lost(w, &err);
@@ -330,7 +329,8 @@ static void store(struct worker *w, struct job **jobs, size_t n)
 		session_lost(w, &err);
 	JOBS_EACH (job, jobs, n) {
 		struct pending_retry *retry = &job->call->retry;
-		if (job->parked != 0 && retry->token == 0)
+		hold_back_store(w, job);
+		if (job->row.id != 0 && retry->token == 0)
 			retry_end(w, job, retry);
 		if (w->session.db != NULL &&
 			pending_write_retry(retry, w->session.inbox, &err) != RC_OK)
@@ -350,10 +350,10 @@ static void answer_all(struct worker *w)
 			continue;
 		}
 		job_end(&w->jobs, job);
-		if (job->parked != 0) {
+		if (job->row.id != 0) {
 			const enum outcome outcome = report_retry(w, job);
 			REPORT(w, FROM_RETRY_CALL,
-				.retry_call = {{job->parked, job->parked_token}, outcome});
+				.retry_call = {{job->row.id, job->row.token}, outcome});
 			calls_remove(all, job);
 		} else {
 			jobs[n_deliveries++] = job;

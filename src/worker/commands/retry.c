@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-/* Retries: takes a parked message that is due, and runs it alone. */
+/* Retries: takes parked messages that are due, and runs them singly, as a batch, or as calls. */
 #include "worker/commands/commands.h"
 
 #include "base/fault.h"
 #include "base/fd.h"
 
 #include <stdio.h>
+#include <sys/param.h>
 
 enum {
 	LEASE_MARGIN_MS = 30000, /* over handler_timeout: until the worker is killed and replaced */
@@ -13,30 +14,57 @@ enum {
 
 /* If this process dies now, the consumer must know which retry ran; after a stop, the supervisor.
  */
-static void announce(struct worker *w, const struct due *due)
+static void announce(struct worker *w, const struct due_list *list)
 {
-	stats_set(w->slot, STATS_retry_token, (uint64_t)due->token);
-	stats_set(w->slot, STATS_retry, (uint64_t)due->parked);
+	const struct due *first = list->taken;
+	const struct retry_ref ref = list->n_taken == 1
+		? (struct retry_ref){first->parked, first->token}
+		: (struct retry_ref){RETRY_BATCH, w->retry.request.batch};
+	stats_set(w->slot, STATS_retry_token, (uint64_t)ref.token);
+	stats_set(w->slot, STATS_retry, (uint64_t)ref.parked_id);
 	running_is_counted(w);
-	REPORT(w, FROM_TAKEN, .taken = {{due->parked, due->token}, due->lane});
+	REPORT(w, FROM_TAKEN, .taken = {ref, first->lane, (uint32_t)list->n_taken});
 	FAULT("before-retry-announced");
 	(void)!channel_flush(&w->report.channel);
 }
 
-/* Returns the outcome for the answer.  is_alone: it makes no call that goes on. */
-static enum outcome run_due(struct worker *w, struct due *due, bool is_alone)
+/* Adapts the number of messages to take, after n_done of them were done without a failure. */
+static void adapt(struct worker *w, size_t n_done, bool has_failed, uint64_t took_us)
 {
+	const size_t size = w->size.of_retries;
+	const size_t in_time = (size_t)(n_done * w->consumer->batch_time_ms * 500 / (took_us + 1));
+	const size_t proven = MAX(2 * n_done, size - size / 4);
+	w->size.of_retries = batch_size_next(size, has_failed ? size / 2 : MIN(in_time, proven));
+}
+
+static enum outcome finish(struct worker *w, struct job *job)
+{
+	hold_back_store(w, job);
+	job_end(&w->jobs, job);
+	return report_retry(w, job);
+}
+
+/* These three return the outcome for the answer.  is_alone: it makes no call that goes on. */
+static enum outcome run_one(struct worker *w, struct due *due, bool is_alone)
+{
+	const uint64_t begun_us = clock_us();
+	const bool may_call = w->calls.tickets != NULL && !is_alone;
 	struct err err;
+	AUTO(buf) struct buf row = {0};
 	AUTO(free) struct job *job = xmalloc(sizeof *job);
-	if (readmit_taken(w, due, job)) {
-		if (!is_alone && call_start_retry(w, job, due)) {
+	if (may_call)
+		due_detach(due, &row);
+	if (readmit_taken(w, due, &job, 0)) {
+		if (may_call && traits_of(w, job)->has_perform) {
+			call_start_retry(w, job, &row);
 			job = NULL;
+			adapt(w, 1, false, 0);
 			return OUTCOME_CALLING;
 		}
-		job->outcome = batch_run_one(w, job);
+		batch_run_jobs(w, &job, 1);
 	}
-	job_end(&w->jobs, job);
-	const enum outcome outcome = report_retry(w, job);
+	const enum outcome outcome = finish(w, job);
+	adapt(w, 1, !outcome_traits[job->outcome].is_key_done, clock_us() - begun_us);
 	retry_end(w, job, &w->pending.retry);
 	job_done(job);
 	if (w->session.db != NULL &&
@@ -45,16 +73,79 @@ static enum outcome run_due(struct worker *w, struct due *due, bool is_alone)
 	return outcome;
 }
 
-/* No other process logs it: the worker that ran it last is gone. */
-static void note_ended(void *arg, const struct due *d)
+static enum outcome run_calls(struct worker *w, const struct due_list *list)
 {
-	struct worker *w = arg;
+	for (struct due *due = list->taken; due < list->taken + list->n_taken; due++) {
+		struct buf row = {0};
+		struct job *job = xmalloc(sizeof *job);
+		*job = (struct job){.row = {due->parked, due->token}, .outcome = OUTCOME_AGAIN};
+		bool runs = !calls_are_large(&w->calls, w->consumer);
+		if (runs) {
+			due_detach(due, &row);
+			runs = readmit_taken(w, due, &job, 0);
+		}
+		job->is_left_out = !runs;
+		call_start_retry(w, job, &row);
+	}
+	adapt(w, list->n_taken, false, 0);
+	return OUTCOME_CALLING;
+}
+
+/* A message that was not reached stays as it is.  Any other that is not finished runs singly next
+ * time, which counts its attempts, waits and crashes. */
+static enum outcome end_batch(struct worker *w, struct job *jobs, size_t n, uint64_t took_us)
+{
+	AUTO(array) struct array alone = {.type = ARRAY_INT8};
+	struct err err;
+	size_t n_settled = 0;
+	bool has_done = false, has_conflict = false;
+	for (struct job *job = jobs; job < jobs + n; job++) {
+		const struct outcome_traits *traits = &outcome_traits[job->outcome];
+		has_done |= finish(w, job) == OUTCOME_DONE;
+		has_conflict |= traits->is_conflict;
+		n_settled += traits->settles;
+		if (!traits->settles && job->outcome != OUTCOME_AGAIN)
+			array_add_int8(&alone, job->row.id);
+		job_done(job);
+	}
+	adapt(w, n_settled, alone.n != 0, took_us);
+	if (w->session.db != NULL &&
+		inbox_end_batch(w->session.inbox, w->retry.request.batch, &alone, &err) != RC_OK)
+		session_lost(w, &err);
+	if (w->session.db == NULL)
+		w->pending.retry = (struct pending_retry){RETRY_BATCH, w->retry.request.batch};
+	return has_conflict ? OUTCOME_CONFLICT : has_done ? OUTCOME_DONE : OUTCOME_PARKED;
+}
+
+static enum outcome run_batch(struct worker *w, const struct due_list *list)
+{
+	const uint64_t begun_us = clock_us();
+	AUTO(free) struct job *room = xmalloc(list->n_taken * sizeof *room);
+	AUTO(free) struct job **admitted = xcalloc(list->n_taken, sizeof(struct job *));
+	size_t n = 0, n_admitted = 0;
+	for (size_t unpacked = 0; n < list->n_taken && unpacked <= w->consumer->batch_bytes; n++) {
+		admitted[n_admitted] = &room[n];
+		n_admitted += readmit_taken(w, &list->taken[n], admitted, n_admitted);
+		unpacked += room[n].message.body.store.cap;
+	}
+	if (n_admitted != 0)
+		batch_run_jobs(w, admitted, n_admitted);
+	return end_batch(w, room, n, clock_us() - begun_us);
+}
+
+/* No other process logs it: the worker that ran it last is gone. */
+static void note_ended(struct worker *w, const struct due *d)
+{
 	AUTO(buf) struct buf reason = {0};
 	AUTO(buf) struct buf detail = {0};
 	const struct config_route *route = route_named(w->consumer, d->route);
 	bool is_mismatch = d->state == PARK_STATE_MISMATCH;
 	if (d->state == PARK_STATE_DUPLICATE) {
 		parking_note_deleted(w, route, d->key, &d->message, 1);
+		return;
+	}
+	if (d->state == PARK_STATE_DEBOUNCED) {
+		parking_note_debounced(w, route, d->key);
 		return;
 	}
 	buf_add(&reason, d->reason.data, d->reason.size);
@@ -71,28 +162,28 @@ static void note_ended(void *arg, const struct due *d)
 		d->attempts, buf_str(&reason), buf_str(&detail));
 }
 
-/* With `concurrency`, reconcile and perform may follow the wait for other calls. */
-static bool take(struct worker *w, bool is_alone, struct due *ret)
+static void take(struct worker *w)
 {
+	const struct due_request *r = &w->retry.request;
+	struct due_list *list = &w->retry.list;
 	struct err err;
-	bool found = false;
-	uint64_t lease_ms = (config_is_concurrent(w->consumer) ? UINT64_C(3) : 1) *
-			w->consumer->handler_timeout_ms +
-		LEASE_MARGIN_MS;
-	if (w->session.db != NULL &&
-		inbox_take_due(w->session.inbox, lease_ms, is_alone, w->lone_retry.last, note_ended,
-			w, &found, ret, &err) != RC_OK)
+	if (w->session.db != NULL && inbox_take_due(w->session.inbox, r, list, &err) != RC_OK) {
 		session_lost(w, &err);
-	if (!found)
-		*ret = (struct due){0};
-	return found;
+		if (r->most > 1) /* The commit may have happened. */
+			w->pending.retry = (struct pending_retry){RETRY_BATCH, r->batch};
+	}
+	for (size_t i = 0; i < list->n_ended; i++)
+		note_ended(w, &list->ended[i]);
 }
 
-static bool take_alone(struct worker *w, struct due *due)
+static void take_alone(struct worker *w, const struct due *due)
 {
-	bool may_run = running_alone(w, due->key, &due->message, due->attempts);
-	due_done(due);
-	return may_run && take(w, true, due) && !due->must_be_alone;
+	const bool may_run = running_alone(w, due->key, &due->message, due->attempts);
+	due_list_done(&w->retry.list);
+	w->retry.request.most = 1;
+	w->retry.request.is_alone = true;
+	if (may_run)
+		take(w);
 }
 
 /* A message that may end its worker must not end other calls with it. */
@@ -101,41 +192,62 @@ static bool must_be_alone(const struct worker *w, const struct due *due)
 	return due->must_be_alone || due->crashes != 0 || calls_are_large(&w->calls, w->consumer);
 }
 
-static void run_and_answer(struct worker *w, struct due *due, bool is_found)
+static void run_and_answer(struct worker *w)
 {
-	enum outcome outcome = OUTCOME_AGAIN;
-	const bool is_alone = w->lone_retry.is_waiting || (is_found && must_be_alone(w, due));
-	w->lone_retry.is_waiting = is_alone && w->calls.n != 0;
-	if (w->lone_retry.is_waiting)
+	struct due_list *list = &w->retry.list;
+	enum outcome outcome = list->has_more ? OUTCOME_BUSY : OUTCOME_AGAIN;
+	const bool is_alone =
+		w->retry.is_waiting || (list->n_taken == 1 && must_be_alone(w, list->taken));
+	w->retry.is_waiting = is_alone && w->calls.n != 0;
+	if (w->retry.is_waiting)
 		return;
-	if (is_found && (!due->must_be_alone || take_alone(w, due))) {
-		announce(w, due);
+	if (is_alone && list->taken->must_be_alone)
+		take_alone(w, list->taken);
+	if (list->n_taken != 0 && !list->taken->must_be_alone) {
+		announce(w, list);
 		FAULT("before-retry");
-		outcome = run_due(w, due, is_alone);
+		outcome = list->n_taken == 1       ? run_one(w, list->taken, is_alone)
+			: w->calls.tickets != NULL ? run_calls(w, list)
+						   : run_batch(w, list);
 		FAULT("retried");
 		stats_set(w->slot, STATS_retry, 0);
 	}
-	due_done(due);
+	const bool was_full = list->n_taken > 1 && list->n_taken == w->retry.request.most;
+	due_list_done(list);
 	running_end(w);
-	answer_summary(w, outcome);
+	if (was_full)
+		answer_more_due(w, outcome);
+	else
+		answer_summary(w, outcome);
 }
 
 void retry_run(struct worker *w, const struct command *m)
 {
-	struct due *due = &w->lone_retry.due;
-	w->lone_retry.last = m->last_lane;
-	run_and_answer(w, due, running_begin(w) && take(w, false, due));
+	const struct config_consumer *c = w->consumer;
+	/* With `concurrency`, reconcile and perform may follow the wait for other calls. */
+	const uint64_t work_ms = config_is_concurrent(c)
+		? UINT64_C(3) * c->handler_timeout_ms
+		: (uint64_t)c->batch_time_ms + c->handler_timeout_ms;
+	w->retry.request = (struct due_request){.last = m->retry.last_lane,
+		.most = calls_are_large(&w->calls, c)
+			? 1
+			: MAX(1, MIN(m->retry.most, w->size.of_retries)),
+		.batch = config_is_concurrent(c) ? 0 : (int64_t)(random_u64() >> 1 | 1),
+		.lease_ms = work_ms + LEASE_MARGIN_MS};
+	if (running_begin(w))
+		take(w);
+	run_and_answer(w);
 }
 
 bool retry_can_go_on(const struct worker *w)
 {
-	return w->lone_retry.is_waiting && w->calls.n == 0 && w->session.db != NULL;
+	return w->retry.is_waiting && w->calls.n == 0 && w->session.db != NULL;
 }
 
 void retry_go_on(struct worker *w)
 {
 	if (running_begin(w))
-		run_and_answer(w, &w->lone_retry.due, true);
+		run_and_answer(w);
 }
 
 /* ---- after the end of a worker --------------------------------------------------------------- */
@@ -151,6 +263,13 @@ void retry_crashed(struct worker *w, const struct command *m)
 	struct err err;
 	char text[256];
 
+	if (parked == RETRY_BATCH) { /* Nobody knows which of its messages is to blame. */
+		if (w->session.db != NULL &&
+			inbox_end_batch(w->session.inbox, token, NULL, &err) != RC_OK)
+			session_lost(w, &err);
+		answer_summary(w, w->session.db != NULL ? OUTCOME_PARKED : OUTCOME_AGAIN);
+		return;
+	}
 	(void)snprintf(text, sizeof text, "%.*s", (int)detail.size, (const char *)detail.data);
 	const struct config_route *route = &w->consumer->defaults;
 	if (w->session.db != NULL &&

@@ -37,6 +37,11 @@ void answer_summary(struct worker *w, enum outcome outcome)
 	answer_with(w, outcome, &summary);
 }
 
+void answer_more_due(struct worker *w, enum outcome outcome)
+{
+	answer_with(w, outcome, &(struct parked_summary){.parked = PARKED_UNKNOWN});
+}
+
 static struct parked_summary summarize_for_work(struct worker *w, bool has_deliveries)
 {
 	struct parked_summary summary = summarize(w, true);

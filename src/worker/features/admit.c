@@ -35,7 +35,7 @@ static void check_ignored(const struct config_consumer *c, const struct job *job
 		refuse_with(r, PARK_NO_ROUTE,
 			"it came by the default exchange, so its first routing key is not known: "
 			"edit it, or add a route with the name of the queue");
-	else if (job->parked != 0 && job->lane != LANE_URGENT)
+	else if (job->row.id != 0 && job->lane != LANE_URGENT)
 		refuse_with(r, PARK_NO_ROUTE,
 			"its route is ignore now: discard it, or give the route a handler and "
 			"retry it");
@@ -126,7 +126,7 @@ static enum outcome park_refused(struct worker *w, const struct job *job, const 
 		(void)route_find(w->consumer, &job->message, &w->jobs.scratch, &ignored);
 		utf8_clean(buf_bytes(&w->jobs.scratch), value, sizeof value);
 		park.route = value;
-	} else if (job->parked != 0) {
+	} else if (job->row.id != 0) {
 		park.attempts = job->attempts;
 	}
 	return parking_store(w, job, &park);
@@ -149,7 +149,7 @@ bool admit_decide(struct worker *w, struct job **jobs, size_t i, const struct re
 	/* An ignored message needs a transaction only to move the offset of a stream, or to delete
 	 * its parked row. */
 	job->is_already_done = true;
-	if (job->parked != 0 || job->item.offsets.to != 0 || w->trial.is_on)
+	if (job->row.id != 0 || job->item.offsets.to != 0 || w->trial.is_on)
 		return true;
 	job_count(&w->jobs, job->route, STATS_ignored);
 	job->outcome = OUTCOME_IGNORED;
@@ -168,8 +168,7 @@ static struct job job_of(const struct due *due)
 			.losses = (uint16_t)due->losses,
 			.message = due->message},
 		.attempts = due->attempts,
-		.parked = due->parked,
-		.parked_token = due->token,
+		.row = {due->parked, due->token},
 		.lane = due->lane,
 		.stored_entity = due->entity,
 		.key_for_handler = due->called_key,
@@ -227,15 +226,22 @@ static void note_stored(struct worker *w, const struct job *job, const struct fa
 		parking_note_deleted(w, job->route, park.key, park.message, 1);
 }
 
-bool readmit_taken(struct worker *w, const struct due *due, struct job *ret)
+bool readmit_taken(struct worker *w, const struct due *due, struct job **jobs, size_t i)
 {
 	struct refusal refusal;
 	struct err err;
+	struct job *ret = jobs[i];
 	*ret = job_of(due);
+	ret->row.position = i;
 	job_begin(&w->jobs, ret);
-	admit_read(w, &ret, 0, &refusal);
+	admit_read(w, jobs, i, &refusal);
 	struct facts f = facts_of(w, ret, due, true);
+	if (w->session.db == NULL)
+		return false;
 	if (!are_stored(&f, due)) {
+		AUTO(buf) struct buf group = {0};
+		job_add_group(&w->jobs, ret, &group);
+		f.group = buf_bytes(&group);
 		if (rules_store_facts(w->session.inbox, &f, 1, true, &err) != RC_OK) {
 			session_lost(w, &err);
 			return false;
@@ -256,7 +262,8 @@ bool readmit_taken(struct worker *w, const struct due *due, struct job *ret)
 }
 
 /* A parked message that is too large or unreadable keeps its values under the current rules. */
-static struct facts read_again(struct worker *w, const struct due *due, struct job *ret)
+static struct facts read_again(
+	struct worker *w, const struct due *due, struct job *ret, struct buf *ret_group)
 {
 	struct refusal ignored; /* The message is refused later, when it is to run. */
 	*ret = job_of(due);
@@ -264,6 +271,7 @@ static struct facts read_again(struct worker *w, const struct due *due, struct j
 		return (struct facts){.parked = due->parked, .token = due->token};
 	job_read(&w->jobs, ret);
 	admit_read(w, &ret, 0, &ignored);
+	job_add_group(&w->jobs, ret, ret_group);
 	body_done(&ret->message.body); /* Each body may have unpacked to max_message_bytes. */
 	ret->message.body = (struct body){0};
 	return facts_of(w, ret, due, false);
@@ -275,11 +283,13 @@ static bool readmit_rows(struct worker *w, struct db_result *rows)
 	const size_t n = db_result_rows(rows);
 	AUTO(free) struct job *jobs = xcalloc(n, sizeof *jobs);
 	AUTO(free) struct facts *facts = xcalloc(n, sizeof *facts);
+	AUTO(free) struct buf *groups = xcalloc(n, sizeof *groups);
 	struct err err;
 	bool has_progress = false;
 	for (size_t i = 0; i < n; i++) {
 		const struct due due = due_of_row(rows, i);
-		facts[i] = read_again(w, &due, &jobs[i]);
+		facts[i] = read_again(w, &due, &jobs[i], &groups[i]);
+		facts[i].group = buf_bytes(&groups[i]);
 	}
 	const enum rc rc = rules_store_facts(w->session.inbox, facts, n, false, &err);
 	if (rc != RC_OK)
@@ -290,6 +300,7 @@ static bool readmit_rows(struct worker *w, struct db_result *rows)
 			has_progress |= facts[i].outcome != PARK_BUSY;
 		}
 		job_done(&jobs[i]);
+		buf_done(&groups[i]);
 	}
 	return has_progress;
 }

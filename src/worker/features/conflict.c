@@ -39,7 +39,7 @@ void conflict_put_off(struct worker *w, struct job *job, const struct err *err)
 static void note_lock_timeout(struct worker *w, struct job *job)
 {
 	/* When many retries wait for a lock, only a few warnings are logged. */
-	bool is_warning = job->parked == 0 || (w->busy_retries & (w->busy_retries + 1)) == 0;
+	bool is_warning = job->row.id == 0 || (w->busy_retries & (w->busy_retries + 1)) == 0;
 	job_log(is_warning ? L_WARNING : L_DEBUG, "lock_timeout", job,
 		"the message is run again, and this was no attempt", job->run->err.text);
 	stats_set_error(w->slot, "a statement waited too long for a lock; it is tried again");

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-/* Implements not_before: parks messages until their time, as retries that have had no attempt.
- * There may be very many, so those of a frame share one commit unless an order is to be kept. */
+/* Parks deliveries that must wait before their first attempt: for not_before, for their group, or
+ * to be debounced.  There may be very many, so those of a frame share one commit if they can. */
 #include "worker/features/features.h"
 
 #include "base/fd.h"
 
 /* database_ms is never ahead of the database's clock, so no message runs early. */
-static bool must_wait(const struct worker *w, const struct job *job)
+static bool is_early(const struct worker *w, const struct job *job)
 {
 	return job->not_before_ms > w->database_ms && !job->is_left_out;
 }
@@ -14,21 +14,51 @@ static bool must_wait(const struct worker *w, const struct job *job)
 uint64_t delay_left_ms(struct worker *w, const struct job *job)
 {
 	struct err err;
-	if (must_wait(w, job) && w->session.db != NULL &&
+	if (is_early(w, job) && w->session.db != NULL &&
 		inbox_now(w->session.inbox, &w->database_ms, &err) != RC_OK)
 		session_lost(w, &err);
-	return must_wait(w, job) ? job->not_before_ms - w->database_ms : 0;
+	return is_early(w, job) ? job->not_before_ms - w->database_ms : 0;
+}
+
+static bool must_wait(const struct worker *w, const struct job *job)
+{
+	return is_early(w, job) ||
+		(job->has_handler && !job->is_left_out &&
+			(config_has_groups(w->consumer) || job->route->debounce.quiet_ms != 0));
 }
 
 static struct park park_of(const struct worker *w, const struct job *job)
 {
 	struct park park = job_to_park(job);
 	park.state = PARK_STATE_WAITING;
-	park.reason = PARK_NOT_BEFORE;
-	park.detail = "its time has not come";
 	park.attempts = job->attempts - 1;
-	park.delay_ms = job->not_before_ms - w->database_ms;
+	park.delay_ms = job->route->debounce.quiet_ms;
+	if (park.delay_ms != 0) {
+		park.debounce.max_wait_ms = config_max_wait_ms(job->route);
+		park.debounce.version = order_rank(job->version);
+	}
+	if (job->not_before_ms > w->database_ms + park.delay_ms) {
+		park.reason = PARK_NOT_BEFORE;
+		park.detail = "its time has not come";
+		park.delay_ms = job->not_before_ms - w->database_ms;
+	} else if (park.delay_ms != 0) {
+		park.reason = PARK_DEBOUNCE;
+		park.detail = "it waits until its entity is quiet";
+	} else {
+		park.reason = PARK_GROUP;
+		park.detail = "it waits for the turn of its group";
+	}
 	return park;
+}
+
+/* Returns whether the waiting jobs can be parked at once without passing an older message. */
+static bool keep_their_order(const struct worker *w, struct job **jobs, size_t n)
+{
+	JOBS_EACH (job, jobs, n)
+		if (job->entity != NULL && !must_wait(w, job) &&
+			!outcome_traits[job->outcome].settles)
+			return false;
+	return !w->consumer->stream;
 }
 
 static void park_together(struct worker *w, struct job **jobs, size_t n)
@@ -50,12 +80,15 @@ static void park_together(struct worker *w, struct job **jobs, size_t n)
 void delay_park(struct worker *w, struct job **jobs, size_t n)
 {
 	size_t n_waiting = 0;
-	for (size_t i = 0; i < n; i++)
-		if (must_wait(w, jobs[i]))
-			n_waiting += n_waiting != 0 || delay_left_ms(w, jobs[i]) != 0;
+	bool has_time = false;
+	JOBS_EACH (job, jobs, n) {
+		if (!has_time && is_early(w, job))
+			has_time = delay_left_ms(w, job) != 0;
+		n_waiting += must_wait(w, job);
+	}
 	if (n_waiting == 0)
 		return;
-	if (n_waiting > 1 && w->session.db != NULL && !config_is_ordered(w->consumer))
+	if (n_waiting > 1 && w->session.db != NULL && keep_their_order(w, jobs, n))
 		park_together(w, jobs, n);
 	for (size_t i = 0; i < n; i++) {
 		struct job *job = jobs[i];

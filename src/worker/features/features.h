@@ -20,9 +20,9 @@ struct refusal {
 void admit_read(struct worker *w, struct job **jobs, size_t i, struct refusal *ret);
 /* Returns whether jobs[i] runs.  If not, it is left out, and has its outcome. */
 bool admit_decide(struct worker *w, struct job **jobs, size_t i, const struct refusal *refusal);
-/* Creates and admits the job *ret for a parked message that was taken for a retry.  Returns false
+/* Creates and admits jobs[i] for a parked message that was taken for a retry.  Returns false
  * if the job does not run now; its outcome is then set. */
-bool readmit_taken(struct worker *w, const struct due *due, struct job *ret);
+bool readmit_taken(struct worker *w, const struct due *due, struct job **jobs, size_t i);
 /* Applies the current rules to messages parked under `rules`, for a fraction of a second. */
 void readmit_some(struct worker *w, int32_t rules);
 
@@ -31,7 +31,7 @@ void readmit_some(struct worker *w, int32_t rules);
 /* Returns how long a delivery must still wait, by the database's clock.  Without a session the
  * result is too long, never too short. */
 uint64_t delay_left_ms(struct worker *w, const struct job *job);
-/* Leaves out the deliveries whose time has not come, and parks them if the order allows. */
+/* Leaves out the deliveries that must wait in the database, and parks them if the order allows. */
 void delay_park(struct worker *w, struct job **jobs, size_t n);
 
 /* ---- order.c --------------------------------------------------------------------------------- */
@@ -142,9 +142,11 @@ void conflict_put_off(struct worker *w, struct job *job, const struct err *err);
 
 /* ---- hold_back.c ----------------------------------------------------------------------------- */
 
-/* Tells the consumer, and returns true, if the handler has called hold_back for the jobs that begin
- * with `first`. */
-bool hold_back_announce(struct worker *w, const struct job *first);
+/* Returns true if the handler has called hold_back for one of the jobs, and tells the consumer.
+ * With groups, hold_back_store must follow for each job instead. */
+bool hold_back_announce(struct worker *w, struct job **jobs, size_t n);
+/* Holds back the job's group if the handler has asked for that, outside a transaction. */
+void hold_back_store(struct worker *w, struct job *job);
 /* Sets the outcome of a job that has failed because the called service was busy.  Returns false if
  * the failure counts as an attempt. */
 bool hold_back_conclude(struct worker *w, struct job *job);

@@ -43,6 +43,7 @@ void lease_prepare(struct job *job, const struct lease *pattern, bool leases_ent
 	lease_renew(job);
 	struct lease *l = job->lease;
 	*l = *pattern;
+	l->parked = job->row.id;
 	l->fingerprint = buf_bytes(&job->fingerprint);
 	buf_add(&l->key, job->item.key.data, job->item.key.size);
 	if (leases_entity)
@@ -58,8 +59,8 @@ enum rc lease_take(struct worker *w, struct job **jobs, size_t n, struct err *er
 		lease_prepare(jobs[i], &pattern, jobs[i]->call != NULL);
 		leases[i] = jobs[i]->lease;
 	}
-	if (inbox_take_leases(w->session.inbox, leases, n, jobs[0]->parked,
-		    lease_duration_ms(&pattern), err) != RC_OK)
+	if (inbox_take_leases(w->session.inbox, leases, n, lease_duration_ms(&pattern), err) !=
+		RC_OK)
 		return err->rc;
 	JOBS_EACH (job, jobs, n) {
 		job->wait_ms = job->lease->wait_ms;

@@ -49,12 +49,12 @@ static enum turn turn_of(
 		return TURN_BUSY;
 	if (at->to != 0 && offset >= at->to)
 		return TURN_PASSED;
-	if (job->claim->state == CLAIM_BUSY || job_is_barred(job))
+	if (job->claim->state == CLAIM_BUSY || job->row.is_refused || job_is_barred(job))
 		return TURN_BUSY;
 	if (e == NULL || job->claim->state == CLAIM_EXISTS)
 		return TURN_NOW;
 	if (e->state != ENTITY_FREE)
-		return e->state == ENTITY_BUSY ? TURN_BUSY : TURN_BEHIND;
+		return e->state == ENTITY_BEHIND ? TURN_BEHIND : TURN_BUSY;
 	const int age = job->version != VERSION_NONE ? order_compare(job->version, e->version) : 1;
 	if (age == 0)
 		return c->same_version == SAME_VERSION_RUN ||

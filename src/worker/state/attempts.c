@@ -24,13 +24,16 @@ void retry_end(struct worker *w, const struct job *job, struct pending_retry *re
 	const enum outcome v = job->outcome;
 	if (v == OUTCOME_CRASHED)
 		return;
-	if (!outcome_traits[v].is_no_attempt) {
+	const bool was_shared = outcome_traits[v].fails_batch || outcome_traits[v].is_conflict;
+	if (!outcome_traits[v].is_no_attempt && !was_shared) {
 		w->busy_retries /= 2;
 		return;
 	}
-	*ret = (struct pending_retry){.parked = job->parked,
-		.token = job->parked_token,
-		.is_lost = v == OUTCOME_LOST,
+	*ret = (struct pending_retry){.parked = job->row.id,
+		.token = job->row.token,
+		.how = was_shared           ? GIVE_BACK_ALONE
+			: v == OUTCOME_LOST ? GIVE_BACK_LOST
+					    : GIVE_BACK_PLAIN,
 		.delay_ms = job->wait_ms != 0 ? job->wait_ms
 			: v == OUTCOME_BUSY   ? busy_delay_ms(w)
 			: v == OUTCOME_LOST   ? loss_delay_ms(job->item.losses + 1u)
@@ -42,8 +45,11 @@ enum rc pending_write_retry(struct pending_retry *p, struct inbox *x, struct err
 	if (p->parked == 0)
 		return RC_OK;
 	FAULT("before-repay");
-	if (inbox_give_back(x, p->parked, p->token, p->delay_ms, p->is_lost, err) != RC_OK)
-		return err->rc;
+	const enum rc rc = p->parked == RETRY_BATCH
+		? inbox_end_batch(x, p->token, NULL, err)
+		: inbox_give_back(x, p->parked, p->token, p->delay_ms, p->how, err);
+	if (rc != RC_OK)
+		return rc;
 	p->parked = 0;
 	FAULT("repaid");
 	return RC_OK;

@@ -77,6 +77,15 @@ void job_add_preliminary_key(
 		key_add_preliminary(buf_bytes(&key), out);
 }
 
+void job_add_group(const struct job_context *context, const struct job *job, struct buf *out)
+{
+	const struct key_rule as_key = {.sources = UNCONST(&context->consumer->group.by), .n = 1};
+	struct err ignored;
+	if (config_has_groups(context->consumer) &&
+		key_extract(&as_key, &job->message, out, &ignored) != KEY_OK)
+		buf_clear(out);
+}
+
 void job_add_former_fingerprints(
 	const struct job_context *context, const struct job *job, struct array *out)
 {
@@ -117,7 +126,7 @@ void job_read(struct job_context *context, struct job *job)
 void job_begin(struct job_context *context, struct job *job)
 {
 	job_read(context, job);
-	if (context->has_first_form && job->parked == 0 && job->item.key.size != 0)
+	if (context->has_first_form && job->row.id == 0 && job->item.key.size != 0)
 		make_first_key(context, job);
 	if (context->spans.is_on)
 		job->span = span_begin(&context->spans, SPAN_PROCESS,
@@ -196,8 +205,8 @@ struct park job_to_park(const struct job *job)
 		.crashes = job->item.crashes,
 		.has_revision = job->has_revision,
 		.revision = job->revision,
-		.parked = job->parked,
-		.parked_token = job->parked_token,
+		.parked = job->row.id,
+		.parked_token = job->row.token,
 	};
 }
 

@@ -6,6 +6,12 @@
 #include "base/fd.h"
 #include "base/utf8.h"
 
+static bool is_untried(const struct park *park)
+{
+	return park->reason == PARK_NOT_BEFORE || park->reason == PARK_GROUP ||
+		park->reason == PARK_DEBOUNCE;
+}
+
 static enum stats_counter counter_of(const struct park *park)
 {
 	if (park->reason <= PARK_UNDECODABLE || park->reason == PARK_NO_ROUTE)
@@ -70,6 +76,16 @@ void parking_note_deleted(struct worker *w, const struct config_route *route, st
 	}
 }
 
+void parking_note_debounced(struct worker *w, const struct config_route *route, struct bytes key)
+{
+	AUTO(buf) struct buf text = {0};
+	if (key.size != 0)
+		key_text(key, &text);
+	job_count(&w->jobs, route, STATS_superseded);
+	log_event(L_INFO, "superseded", LB("key", buf_bytes(&text)),
+		LS("reason", "debounce: a newer message of its entity runs in its place"));
+}
+
 void parking_note_duplicate(struct worker *w, const struct job *job)
 {
 	job_count(&w->jobs, job->route,
@@ -100,12 +116,13 @@ static void note_due(struct worker *w, const struct park *park)
 static enum outcome conclude_delayed(
 	struct worker *w, const struct job *job, const struct park *park)
 {
-	job_count(&w->jobs, job->route, STATS_delayed);
+	if (park->reason == PARK_NOT_BEFORE)
+		job_count(&w->jobs, job->route, STATS_delayed);
 	note_due(w, park);
 	const enum log_level level = log_is_interactive() ? L_INFO : L_DEBUG;
 	if (log_enabled(level))
 		log_parked(w, level, "parked", park, park_reason_name(park->reason), NULL);
-	return OUTCOME_DELAYED;
+	return park->reason == PARK_GROUP ? OUTCOME_QUEUED : OUTCOME_DELAYED;
 }
 
 enum outcome parking_conclude(
@@ -119,7 +136,7 @@ enum outcome parking_conclude(
 		session_note_success(&w->session);
 		if (park->reason == PARK_BEHIND)
 			return conclude_behind(w, job, park);
-		if (park->reason == PARK_NOT_BEFORE)
+		if (is_untried(park))
 			return conclude_delayed(w, job, park);
 		job_count(&w->jobs, job->route, counter_of(park));
 		note_error(w, job, park);
@@ -170,41 +187,88 @@ enum outcome parking_conclude(
 	return OUTCOME_AGAIN;
 }
 
-/* Versions keep the order by themselves, unless an effect may be there without its version. */
+/* Versions keep the order by themselves, unless an effect may be there without its version.  A
+ * debounced message is found by its entity. */
 static struct bytes entity_to_hold(
 	const struct worker *w, const struct job *job, const struct park *park)
 {
-	bool has_version = w->consumer->order.version.text != NULL;
+	bool has_version = w->consumer->order.version.text != NULL &&
+		(job->route->debounce.quiet_ms == 0 || job->is_refused);
 	bool may_have_effect = job->has_lease ||
 		((traits_of(w, job)->has_perform || job->route->commit == COMMIT_REAL) &&
-			!job->is_refused && park->reason != PARK_NOT_BEFORE);
+			!job->is_refused && !is_untried(park));
 	return has_version && !may_have_effect && park->reason != PARK_BEHIND ? bytes_of(NULL, 0)
 									      : park->entity;
+}
+
+/* Holds what a completed request points into. */
+struct park_memory {
+	struct buf preliminary, group;
+	struct array former;
+	char detail[1024];
+};
+
+static void auto_park_memory(struct park_memory *m)
+{
+	buf_done(&m->preliminary);
+	buf_done(&m->group);
+	buf_done(&m->former.data);
+}
+
+static struct park complete(
+	struct worker *w, const struct job *job, const struct park *park, struct park_memory *m)
+{
+	struct park clean = *park;
+	utf8_clean(
+		bytes_str(park->detail != NULL ? park->detail : ""), m->detail, sizeof m->detail);
+	clean.detail = m->detail;
+	clean.entity = entity_to_hold(w, job, park);
+	if (clean.entity.size != 0 && config_has_routes(w->consumer))
+		job_add_preliminary_key(&w->jobs, job, &m->preliminary);
+	clean.preliminary = buf_bytes(&m->preliminary);
+	job_add_group(&w->jobs, job, &m->group);
+	clean.group = buf_bytes(&m->group);
+	m->former.type = ARRAY_BYTEA;
+	job_add_former_fingerprints(&w->jobs, job, &m->former);
+	clean.former = &m->former;
+	if ((park->reason == PARK_UNUSABLE_KEY || park->reason == PARK_NO_ROUTE) &&
+		job->message.body.state == BODY_TOO_LARGE)
+		clean.reason = PARK_TOO_LARGE;
+	return clean;
+}
+
+static enum outcome conclude_stored(struct worker *w, const struct job *job,
+	const struct park *park, enum park_outcome outcome, const struct park_rows *rows)
+{
+	struct err err;
+	if (outcome == PARK_DUPLICATE && w->consumer->reply) {
+		if (w->session.db != NULL &&
+			inbox_answer_again(w->session.inbox, park, &err) != RC_OK)
+			session_lost(w, &err);
+		if (w->session.db == NULL)
+			return OUTCOME_AGAIN;
+		w->has_outbox_rows = true;
+	}
+	FAULT("parked");
+	parking_note_deleted(w, job->route, park->key, park->message, rows->copies);
+	/* In a stream, another outcome means that the parking was rolled back. */
+	struct reader keys = reader_of(buf_bytes(&rows->debounced));
+	while (outcome == PARK_PARKED && reader_left(&keys) != 0)
+		parking_note_debounced(w, job->route, short_decode(&keys));
+	return parking_conclude(w, job, park, outcome);
 }
 
 enum outcome parking_store(struct worker *w, const struct job *job, const struct park *park)
 {
 	struct err err;
 	enum park_outcome outcome;
-	AUTO(buf) struct buf preliminary = {0};
-	AUTO(array) struct array former = {.type = ARRAY_BYTEA};
+	enum outcome v = OUTCOME_AGAIN;
+	AUTO(park_memory) struct park_memory memory = {0};
 	struct park_rows rows = {0};
-	struct park clean = *park;
-	char detail[1024];
 
 	if (w->session.db == NULL)
-		return OUTCOME_AGAIN;
-	utf8_clean(bytes_str(park->detail != NULL ? park->detail : ""), detail, sizeof detail);
-	clean.detail = detail;
-	clean.entity = entity_to_hold(w, job, park);
-	if (clean.entity.size != 0 && config_has_routes(w->consumer))
-		job_add_preliminary_key(&w->jobs, job, &preliminary);
-	clean.preliminary = buf_bytes(&preliminary);
-	job_add_former_fingerprints(&w->jobs, job, &former);
-	clean.former = &former;
-	if ((park->reason == PARK_UNUSABLE_KEY || park->reason == PARK_NO_ROUTE) &&
-		job->message.body.state == BODY_TOO_LARGE)
-		clean.reason = PARK_TOO_LARGE;
+		return v;
+	const struct park clean = complete(w, job, park, &memory);
 	if (w->trial.is_on) {
 		buf_clear(&w->trial.key);
 		buf_add(&w->trial.key, park->key.data, park->key.size);
@@ -212,17 +276,14 @@ enum outcome parking_store(struct worker *w, const struct job *job, const struct
 	/* If a handler has ended the transaction of a trial, the consumer is not registered any
 	 * more. */
 	if ((w->trial.is_on && inbox_try(w->session.inbox, &err) != RC_OK) ||
-		inbox_park(w->session.inbox, &clean, &outcome, &rows, &err) != RC_OK ||
-		(outcome == PARK_DUPLICATE && w->consumer->reply &&
-			inbox_answer_again(w->session.inbox, park, &err) != RC_OK)) {
+		inbox_park(w->session.inbox, &clean, &outcome, &rows, &err) != RC_OK)
 		/* The session is lost, or the schema is another one: connect again in both cases.
 		 */
 		session_lost(w, &err);
-		return OUTCOME_AGAIN;
-	}
-	FAULT("parked");
-	parking_note_deleted(w, job->route, park->key, park->message, rows.copies);
-	return parking_conclude(w, job, &clean, outcome);
+	else
+		v = conclude_stored(w, job, &clean, outcome, &rows);
+	buf_done(&rows.debounced);
+	return v;
 }
 
 void parking_spare_breaker(const struct worker *w, struct job *job)
@@ -234,18 +295,22 @@ void parking_spare_breaker(const struct worker *w, struct job *job)
 bool parking_store_all(struct worker *w, struct job *const *jobs, struct park *parks, size_t n)
 {
 	AUTO(free) enum park_outcome *outcomes = xcalloc(n, sizeof *outcomes);
+	AUTO(free) struct park_memory *memory = xcalloc(n, sizeof *memory);
+	AUTO(free) struct park_rows *rows = xcalloc(n, sizeof *rows);
 	struct err err;
 	bool is_done;
 	for (size_t i = 0; i < n; i++)
-		parks[i].entity = entity_to_hold(w, jobs[i], &parks[i]);
-	if (inbox_park_all(w->session.inbox, parks, n, outcomes, &is_done, &err) != RC_OK) {
+		parks[i] = complete(w, jobs[i], &parks[i], &memory[i]);
+	if (inbox_park_all(w->session.inbox, parks, n, outcomes, rows, &is_done, &err) != RC_OK) {
 		session_lost(w, &err);
-		return false;
+		is_done = false;
 	}
-	if (!is_done)
-		return false;
-	FAULT("parked");
-	for (size_t i = 0; i < n; i++)
-		jobs[i]->outcome = parking_conclude(w, jobs[i], &parks[i], outcomes[i]);
-	return true;
+	for (size_t i = 0; i < n; i++) {
+		if (is_done)
+			jobs[i]->outcome =
+				conclude_stored(w, jobs[i], &parks[i], outcomes[i], &rows[i]);
+		auto_park_memory(&memory[i]);
+		buf_done(&rows[i].debounced);
+	}
+	return is_done;
 }

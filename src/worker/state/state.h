@@ -24,9 +24,9 @@ struct worker;
 
 /* Describes a retry that could not run to its end, so that its attempt can be given back. */
 struct pending_retry {
-	int64_t parked, token; /* `parked` is 0 if there is no attempt to give back. */
+	int64_t parked, token; /* `parked` is 0 for no attempt, and may be RETRY_BATCH. */
 	uint64_t delay_ms;
-	bool is_lost; /* The session was lost while the handler ran. */
+	enum give_back how;
 };
 
 /* Holds what a lost session could not write about an attempt.  The next session writes it. */
@@ -74,8 +74,7 @@ enum turn {
 
 /* With `concurrency` a job outlasts its command, and needs this state in addition. */
 struct call {
-	struct buf item; /* Holds a copy of a delivery's item, which the job points into. */
-	struct due due;  /* Holds the parked row of a retry, which the job points into. */
+	struct buf item; /* Holds a copy of the item or parked row that the job points into. */
 	size_t bytes;
 	struct pending_retry retry;
 	struct host_call host;
@@ -103,7 +102,7 @@ struct job {
 	uint64_t not_before_ms; /* Holds the message's not_before as Unix time, or 0. */
 
 	/* The members up to has_lease come from a retry's parked row, and are 0 for a delivery. */
-	int64_t parked, parked_token;
+	struct claimed_row row;
 	enum lane lane;
 	struct bytes stored_entity;
 	struct bytes key_for_handler; /* Replaces item.key for the handler, unless empty. */
@@ -132,6 +131,7 @@ struct job {
 	bool is_already_done; /* The work exists, so only the inbox row is written. */
 	bool is_suspended;    /* The handler's callback `resume` must run after the commit. */
 	enum outcome outcome;
+	struct host_hold *hold; /* Holds a refusal that is still to be stored for the group. */
 	struct open_span *span;
 
 	struct call *call;       /* `call` is NULL unless the job runs with `concurrency`. */
@@ -175,6 +175,8 @@ bool job_find_fingerprint(
 /* Appends the key that the message has while it has no route, if there is one. */
 void job_add_preliminary_key(
 	const struct job_context *context, const struct job *job, struct buf *out);
+/* Appends the name of the message's group, if the consumer has groups and the message names one. */
+void job_add_group(const struct job_context *context, const struct job *job, struct buf *out);
 /* Adds the message's fingerprints by the rules that the consumer had earlier. */
 void job_add_former_fingerprints(
 	const struct job_context *context, const struct job *job, struct array *out);
@@ -227,8 +229,8 @@ enum stats_counter outcome_duplicate_cause(uint8_t item_flags, bool redelivered)
 enum outcome parking_store(struct worker *w, const struct job *job, const struct park *park);
 /* Changes the outcome of a parked failure whose handler has called spare_breaker. */
 void parking_spare_breaker(const struct worker *w, struct job *job);
-/* Parks deliveries with one commit, and sets their outcomes.  The session must be open, and each
- * detail valid UTF-8.  If it returns false, the caller must park the deliveries one by one. */
+/* Parks deliveries with one commit, and sets their outcomes.  The session must be open.
+ * If it returns false, the caller must park the deliveries one by one. */
 bool parking_store_all(struct worker *w, struct job *const *jobs, struct park *parks, size_t n);
 /* Counts and logs what the database has answered to a parking.  Returns the delivery's outcome. */
 enum outcome parking_conclude(struct worker *w, const struct job *job, const struct park *park,
@@ -236,6 +238,7 @@ enum outcome parking_conclude(struct worker *w, const struct job *job, const str
 /* Counts and logs n parked rows of this message that were deleted as duplicates. */
 void parking_note_deleted(struct worker *w, const struct config_route *route, struct bytes key,
 	const struct message *m, size_t n);
+void parking_note_debounced(struct worker *w, const struct config_route *route, struct bytes key);
 void parking_note_duplicate(struct worker *w, const struct job *job);
 void parking_note_unresolved(struct worker *w, const struct config_route *route);
 
@@ -425,15 +428,17 @@ struct worker {
 	} trial;
 	struct {
 		size_t most;           /* Limits the messages in the next transaction. */
+		size_t of_retries;     /* Limits the parked messages that are taken together. */
 		size_t *of_calls;      /* Limits each plugin's batches with `concurrency`. */
 		const char *why_alone; /* Holds the last logged reason for not batching. */
 	} size;
-	/* A retry that must run alone waits here until no call is in flight. */
+	/* Holds the parked messages that the current command has taken. */
 	struct {
-		bool is_waiting;
-		enum lane last;
-		struct due due;
-	} lone_retry;
+		bool is_waiting; /* The only message must run alone, and waits for calls in flight.
+				  */
+		struct due_request request;
+		struct due_list list;
+	} retry;
 	bool has_held_back;    /* A handler has called hold_back during this command. */
 	bool has_outbox_rows;  /* The current command may have written to the outbox. */
 	bool has_counted;      /* This worker has counted attempts of redelivered messages. */

@@ -145,6 +145,29 @@ INSERT INTO cases (name, statement) VALUES
   ('take_next', $$SELECT take_next(1, 5, 5, 1000, 1000, false, true, 1, '{urgent, retry}'),
     take_next(1, 5, 5, 1000, 1000, false, true, 2, '{urgent, retry, awaited, delayed}')$$),
   ('take_outbox', $$SELECT take_outbox('b', 1, 1000, '{}', 100, 100000, 'on')$$),
+  ('take_messages', $$SELECT take_messages(1, 5, 5, 1000, 1000, false, true, 1, '{urgent, retry, awaited, delayed}',
+    20, 1000, b, i, c) FROM (VALUES (1, NULL, NULL), (NULL, NULL, NULL), (2, interval '1 ms', 2), (NULL, NULL, 30)) t (b, i, c)$$),
+  ('take_row', $$SELECT take_row(ctid, 5, 5, 1000, 1000, false, true, 1) FROM parked WHERE id = 1000002$$),
+  ('lock_due', $$SELECT lock_due(1, 1, '{retry, delayed}', 20)$$),
+  ('count_together', $$SELECT count_together(lock_due(1, 1, '{retry}', 20), 5, 1000, 1000, true)$$),
+  ('take_together', $$SELECT take_together(lock_due(1, 1, '{retry}', 20), NULL, 1000)$$),
+  ('tokens_in_batches', $$SELECT tokens_in_batches(1)$$),
+  ('end_batch', $$INSERT INTO due_batch VALUES (1, 1, 1, now(), now(), '{1, 1000002}', '{0, 2}', '{g}');
+    SELECT end_batch(1, 1, NULL)$$),
+  ('claim_parked', $$SELECT claim_parked('{1, 1000002}', '{0, 2}')$$),
+  ('finish_claimed', $$SELECT finish_claimed('{2, 1000002}')$$),
+  ('claim_entities', $$SELECT claim_entities(1, '{e}', '{1}', 'rule', '{1, 2}', '{2}')$$),
+  ('lease_keys', $$SELECT lease_keys(1, '{waits,called}', '{"",""}', '{1,2}', '{1000002,1000004}', 1, 1000)$$),
+  ('begin_turns', $$SELECT begin_turns(1, 1, 20)$$),
+  ('lock_due_of_groups', $$SELECT lock_due_of_groups(1, begin_turns(1, 1, 5), '{retry}', 20, '1 s', 2, true, 1000)$$),
+  ('end_turns', $$SELECT end_turns(1, begin_turns(1, 1, 5), '{g, g}', 1, false, '1 s')$$),
+  ('next_turn', $$SELECT next_turn(1, 1), next_turn(1, 2)$$),
+  ('group_lock', $$SELECT group_lock(1, 'g')$$),
+  ('rate_begins', $$SELECT rate_begins(now(), now())$$),
+  ('hold_group', $$SELECT hold_group(1, 'g', 0, 1000)$$),
+  ('wake_group', $$UPDATE parked SET group_name = 'g' WHERE id = 1000002$$),
+  ('debounce', $$SELECT debounce(1, 'parked', 1000, 0), debounce(2, 'parked', 1000, 0)$$),
+  ('supersede', $$SELECT supersede(1, 'e', NULL)$$),
   ('allow_repetition', $$SELECT allow_repetition(1, 'real')$$),
   ('begin_attempts', $$SELECT begin_attempts(1, '{new,real}', '{"",""}', '{1,2}', NULL, 1, 1000, 0, false, true, true)$$),
   ('begin_job', $$SELECT begin_job('c', 'new', NULL, 1, 1000, 0)$$),
@@ -173,9 +196,13 @@ INSERT INTO cases (name, statement) VALUES
 INSERT INTO cases (name, statement, bound) VALUES
   ('postpone_outbox', $$SELECT postpone_outbox(1, '404', true)$$, 3000),
   ('remove_consumer', $$DELETE FROM parked WHERE id IN (1000001, 1000002, 1000004); SELECT remove_consumer('c')$$, 2000),
+  ('forget_groups', $$SELECT forget_groups()$$, 3000),
   ('size_view', $$SELECT * FROM size_view$$, 10000);
 INSERT INTO cases (name, statement, grows) VALUES
   ('parked_count_view', $$SELECT * FROM parked_count_view$$, 'it counts all parked messages'),
+  ('adopt_rate', $$SELECT adopt_rate(1, 1, '1 s')$$, 'it reads the limits of all groups, when a worker starts'),
+  ('work_view', $$SELECT * FROM work_view$$, 'it counts the due messages'),
+  ('group_view', $$SELECT * FROM group_view$$, 'it counts the messages that wait for their groups'),
   ('parked_group_view', $$SELECT * FROM parked_group_view$$, 'it groups all parked messages'),
   ('register_entry', $$SELECT register_entry('d', 'd', NULL, NULL, '/', 'q', 'id', 'body', 60, 'new', NULL, 'b')$$,
     'it moves the dead letters that wait to their new place'),
@@ -203,6 +230,7 @@ DECLARE
 BEGIN
   TRUNCATE consumer, inbox, started, in_progress, entity, action, outbox, outbox_lease, outbox_delayed, commit_mark
     RESTART IDENTITY CASCADE;
+  TRUNCATE due_batch, group_turn, group_limit;
   INSERT INTO consumer (name, vhost, queue, key_rule, fingerprint_rule, keep_s, dead_letter_broker, dead_letter_exchange)
   VALUES ('c', '/', 'q', 'id', 'body', 60, 'b', 'letters'), ('d', '/', 'q', 'id', 'body', 60, 'b', 'letters'),
     ('job', '', '', 'claim()', 'body', 0, NULL, NULL);
@@ -221,14 +249,17 @@ BEGIN
   INSERT INTO commit_mark SELECT -i, 1, 0, now() FROM generate_series(1, n) i;
 
   INSERT INTO parked (consumer, state, reason, next_at, changed_at, key, fingerprint, entity, place, queue, exchange,
-    routing_key, redelivered, properties, body, body_size, rules, lane)
+    routing_key, redelivered, properties, body, body_size, rules, lane, group_name)
   SELECT 1, c_state, CASE p_shape WHEN 'ordered' THEN 'behind' WHEN 'delayed' THEN 'not_before' ELSE 'retry' END,
     CASE WHEN p_shape = 'due' OR (p_shape = 'ordered' AND i = 1) THEN now() - interval '1 hour'
       WHEN p_shape = 'delayed' THEN c_at END, c_at,
     CASE p_shape WHEN 'one key' THEN 'same' ELSE int4send(i) END, int4send(i),
     CASE p_shape WHEN 'ordered' THEN 'e'::bytea END, i, 'q', '', '', false, '', '', 0, 1,
-    CASE p_shape WHEN 'delayed' THEN 'delayed' ELSE 'retry' END
+    CASE p_shape WHEN 'delayed' THEN 'delayed' ELSE 'retry' END,
+    CASE WHEN p_shape = 'due' AND i % 2 = 0 THEN int4send(i) ELSE 'g' END
   FROM generate_series(1, n) i;
+  INSERT INTO group_turn SELECT now() - interval '1 minute', 1, group_name FROM parked GROUP BY 3 ORDER BY min(id);
+  INSERT INTO group_limit SELECT 1, name, at FROM group_turn;
   INSERT INTO parked (id, token, consumer, state, reason, next_at, key, fingerprint, entity, place, queue, exchange,
     routing_key, redelivered, properties, body_size) OVERRIDING SYSTEM VALUE
   SELECT 1000000 + t.i, t.i, t.consumer, t.state, t.reason, t.next_at, t.key::bytea, '', t.entity::bytea, 1000000 + t.i,

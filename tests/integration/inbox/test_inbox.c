@@ -963,8 +963,7 @@ START_TEST(a_session_lost_while_parking_or_retrying_is_never_taken_for_success)
 	const struct park p = park_of(&m, "\001k", 'x', "waiting");
 	enum park_outcome outcome;
 	struct park_pieces stream = {0};
-	struct due due;
-	bool found;
+	struct due_list due;
 	struct parked_summary o;
 
 	session_terminate(&world.a);
@@ -983,11 +982,10 @@ START_TEST(a_session_lost_while_parking_or_retrying_is_never_taken_for_success)
 
 	ck_assert_int_eq(park(&world.a, &p), PARK_PARKED);
 	session_terminate(&world.a);
-	never_ok(inbox_take_due(&world.a.x, 1000, false, LANE_DELAYED, NULL, NULL, &found, &due,
-			 &world.err),
+	never_ok(inbox_take_due(&world.a.x, &(struct due_request){.most = 1}, &due, &world.err),
 		"take_due");
 	session_terminate(&world.a);
-	never_ok(inbox_give_back(&world.a.x, 1, 1, 0, false, &world.err), "give_back");
+	never_ok(inbox_give_back(&world.a.x, 1, 1, 0, GIVE_BACK_PLAIN, &world.err), "give_back");
 	session_terminate(&world.a);
 	never_ok(inbox_count_crash(&world.a.x, &world.a.x.consumer->defaults, 1, 1, PARK_CRASHED,
 			 "", &outcome, &world.err),

@@ -368,21 +368,32 @@ enum { LEASE_MS = 60000 };
 /* What was ended on the way: key, state, reason. */
 static char ended[256];
 
-static void note_ended(void *arg, const struct due *d)
+static void note_ended(const struct due *d)
 {
 	size_t n = strlen(ended);
-	(void)arg;
 	(void)snprintf(ended + n, sizeof ended - n, "%.*s %s %.*s;", (int)d->key.size - 1,
 		(const char *)d->key.data + 1, park_state_name(d->state), (int)d->reason.size,
 		(const char *)d->reason.data);
 }
 
+/* *d is valid for the next 63 calls. */
+static bool take_on(struct inbox *x, bool is_alone, struct due *d)
+{
+	static struct due_list lists[64];
+	static size_t n;
+	struct due_list *list = &lists[n++ % 64];
+	const struct due_request request = {LANE_DELAYED, 1, 0, LEASE_MS, is_alone};
+	due_list_done(list);
+	MUST_OK(inbox_take_due(x, &request, list, &world.err));
+	for (size_t i = 0; i < list->n_ended; i++)
+		note_ended(&list->ended[i]);
+	*d = *list->taken;
+	return list->n_taken != 0;
+}
+
 static bool take(struct due *d)
 {
-	bool found;
-	MUST_OK(inbox_take_due(&world.a.x, LEASE_MS, false, LANE_DELAYED, note_ended, NULL, &found,
-		d, &world.err));
-	return found;
+	return take_on(&world.a.x, false, d);
 }
 
 static void take_none(void)
@@ -415,7 +426,6 @@ START_TEST(a_due_message_is_taken_whole_and_only_once)
 	ck_assert_str_eq(row("concat_ws('|', state, attempts, "
 			     "round(extract(epoch FROM next_at - changed_at)))"),
 		"waiting|2|60");
-	due_done(&d);
 	take_none();
 	inbox_world_end();
 }
@@ -434,11 +444,9 @@ START_TEST(a_message_is_not_taken_before_its_time_nor_by_another_consumer)
 	(void)admin("UPDATE parked SET next_at = now()");
 	world.b.consumer = other_config("  other:\n    queue: q\n    handler: sql\n");
 	session_open(&world.b, NULL);
-	MUST_OK(inbox_take_due(&world.b.x, LEASE_MS, false, LANE_DELAYED, note_ended, NULL, &found,
-		&d, &world.err));
+	found = take_on(&world.b.x, false, &d);
 	ck_assert(!found);
 	ck_assert(take(&d));
-	due_done(&d);
 	inbox_world_end();
 }
 END_TEST
@@ -453,10 +461,8 @@ START_TEST(the_one_due_longest_is_taken_first)
 		"UPDATE parked SET next_at = now() - interval '1 minute' WHERE key = '\\x0162'");
 	ck_assert(take(&d));
 	ck_assert(bytes_equal(d.key, bytes_str("\001b")));
-	due_done(&d);
 	ck_assert(take(&d));
 	ck_assert(bytes_equal(d.key, bytes_str("\001a")));
-	due_done(&d);
 	inbox_world_end();
 }
 END_TEST
@@ -470,13 +476,11 @@ START_TEST(a_busy_key_is_passed_over)
 	hold("\001a");
 	ck_assert(take(&d));
 	ck_assert(bytes_equal(d.key, bytes_str("\001b")));
-	due_done(&d);
 	take_none();
 	roll_back(&world.b);
 	(void)admin("UPDATE parked SET next_at = now() WHERE key = '\\x0161'");
 	ck_assert(take(&d));
 	ck_assert(bytes_equal(d.key, bytes_str("\001a")));
-	due_done(&d);
 	inbox_world_end();
 }
 END_TEST
@@ -498,12 +502,10 @@ START_TEST(those_behind_many_busy_keys_have_their_turn)
 	MUST_OK(begin(&world.b, claims, BUSY));
 	ck_assert(take(&d));
 	ck_assert(bytes_equal(d.key, bytes_str("\001free")));
-	due_done(&d);
 	take_none();
 	roll_back(&world.b);
 	(void)admin("UPDATE parked SET next_at = now() WHERE attempts = 1");
 	ck_assert(take(&d));
-	due_done(&d);
 	inbox_world_end();
 }
 END_TEST
@@ -528,7 +530,6 @@ START_TEST(what_needs_no_run_is_ended_on_the_way)
 	(void)park_one("\001last", 'x', "waiting");
 	ck_assert(take(&d));
 	ck_assert(bytes_equal(d.key, bytes_str("\001last")));
-	due_done(&d);
 	ck_assert_str_eq(
 		admin("SELECT string_agg(key_text(key) || ' ' || state || ' ' || attempts, "
 		      "', ' ORDER BY key) FROM parked"),
@@ -550,15 +551,13 @@ START_TEST(a_crash_is_the_reason_only_where_a_run_was_not_answered)
 	inbox_world_begin("retry: {immediate: 1, delays: [1s]}");
 	(void)park_one("\001k", 'x', "waiting");
 	ck_assert(take(&d));
-	MUST_OK(inbox_give_back(&world.a.x, d.parked, d.token, 0, false, &world.err));
-	due_done(&d);
+	MUST_OK(inbox_give_back(&world.a.x, d.parked, d.token, 0, GIVE_BACK_PLAIN, &world.err));
 	(void)admin("UPDATE parked SET attempts = 4");
 	take_none();
 	ck_assert_str_eq(row("concat_ws('|', state, reason, detail)"),
 		"failed|retry|it has no runs left (runs 4 of 3, crashes 0 of 3); before: why");
 	(void)admin("UPDATE parked SET state = 'waiting', attempts = 2, next_at = now()");
 	ck_assert(take(&d));
-	due_done(&d);
 	(void)admin("UPDATE parked SET next_at = now(), unanswered = 4");
 	take_none();
 	ck_assert_str_eq(row("concat_ws('|', state, reason, attempts)"), "failed|daemon_crashed|3");
@@ -578,24 +577,19 @@ START_TEST(what_ran_when_a_daemon_ended_is_not_charged_and_the_second_time_must_
 		ck_assert(take(&d));
 		ck_assert_uint_eq(d.attempts, 1);
 		ck_assert(!d.must_be_alone);
-		due_done(&d);
 		(void)admin("UPDATE parked SET next_at = now()");
 	}
 	ck_assert(take(&d));
 	ck_assert(d.must_be_alone);
 	ck_assert_int_eq(rows("next_at <= now() AND unanswered = 1"), 1); /* not taken */
-	due_done(&d);
-	MUST_OK(inbox_take_due(&world.a.x, LEASE_MS, true, LANE_DELAYED, note_ended, NULL, &found,
-		&d, &world.err));
+	found = take_on(&world.a.x, true, &d);
 	ck_assert(found && !d.must_be_alone);
 	ck_assert_uint_eq(d.attempts, 1);
 	/* Whoever answers for a run ends that. */
-	MUST_OK(inbox_give_back(&world.a.x, d.parked, d.token, 0, false, &world.err));
-	due_done(&d);
+	MUST_OK(inbox_give_back(&world.a.x, d.parked, d.token, 0, GIVE_BACK_PLAIN, &world.err));
 	ck_assert(take(&d));
 	ck_assert(!d.must_be_alone);
 	ck_assert_uint_eq(d.attempts, 1);
-	due_done(&d);
 	inbox_world_end();
 }
 END_TEST
@@ -611,7 +605,6 @@ START_TEST(a_body_parked_in_pieces_is_taken_whole)
 	ck_assert(take(&d));
 	ck_assert(bytes_equal(d.message.body, bytes_str(body)));
 	ck_assert_uint_eq(d.key.size, 0);
-	due_done(&d);
 	inbox_world_end();
 }
 END_TEST
@@ -621,9 +614,10 @@ END_TEST
 /* From now on the transactions of session a are those of this retry. */
 static struct claim claim_of_due(const struct due *d)
 {
-	world.a.tx.retry.id = d->parked;
-	world.a.tx.retry.token = d->token;
-	return (struct claim){.key = d->key, .fingerprint = d->fingerprint};
+	static struct claimed_row row;
+	row = (struct claimed_row){d->parked, d->token};
+	world.a.tx.retry.is_on = true;
+	return (struct claim){.key = d->key, .fingerprint = d->fingerprint, .row = &row};
 }
 
 static void take_one(const char *key, struct due *d)
@@ -637,7 +631,7 @@ static void run_due(const char *key, bool right_token)
 	struct due d;
 	take_one(key, &d);
 	struct claim c = claim_of_due(&d);
-	world.a.tx.retry.token += !right_token;
+	c.row->token += !right_token;
 	MUST_OK(begin(&world.a, &c, 1));
 	ck_assert_int_eq(c.state,
 		!right_token          ? CLAIM_EXISTS
@@ -652,7 +646,6 @@ static void run_due(const char *key, bool right_token)
 	ck_assert_int_eq(world_effects(), right_token);
 	ck_assert_int_eq(rows("true"), !right_token);
 	ck_assert_int_eq(world_inbox_rows(), right_token && key != NULL);
-	due_done(&d);
 	(void)admin("DELETE FROM parked");
 	(void)admin("DELETE FROM inbox");
 	(void)admin("DELETE FROM effect");
@@ -679,7 +672,6 @@ START_TEST(a_retry_rolled_back_keeps_its_row)
 	ck_assert_int_eq(c.state, CLAIM_NEW);
 	roll_back(&world.a);
 	ck_assert_int_eq(rows("state = 'waiting' AND attempts = 2"), 1);
-	due_done(&d);
 	inbox_world_end();
 }
 END_TEST
@@ -703,7 +695,6 @@ START_TEST(a_retry_whose_key_was_committed_or_is_busy_is_not_run)
 	ck_assert_int_eq(c.state, CLAIM_EXISTS);
 	roll_back(&world.a);
 	ck_assert_int_eq(rows("true"), 1);
-	due_done(&d);
 	inbox_world_end();
 }
 END_TEST
@@ -739,13 +730,11 @@ START_TEST(a_retry_that_fails_again_changes_its_row)
 			     "round(extract(epoch FROM next_at - changed_at)))"),
 		"waiting|rejected|no good|23514|2|5");
 	ck_assert_int_eq(park(&world.a, &p), PARK_DROPPED); /* that token is used up */
-	due_done(&d);
 	(void)admin("UPDATE parked SET next_at = now()");
 	ck_assert(take(&d));
 	p = park_of_due(&d, "failed");
 	ck_assert_int_eq(park(&world.a, &p), PARK_PARKED);
 	ck_assert_str_eq(row("concat_ws('|', state, next_at IS NULL)"), "failed|t");
-	due_done(&d);
 	inbox_world_end();
 }
 END_TEST
@@ -764,7 +753,6 @@ START_TEST(a_retry_whose_row_was_changed_by_somebody_else_is_dropped)
 		struct park p = park_of_due(&d, "failed");
 		ck_assert_int_eq(park(&world.a, &p), PARK_DROPPED);
 		ck_assert_str_eq(admin("SELECT string_agg(parked::text, '') FROM parked"), before);
-		due_done(&d);
 		(void)admin("DELETE FROM parked");
 	}
 	inbox_world_end();
@@ -781,7 +769,6 @@ START_TEST(a_retry_that_turns_out_committed_or_mismatched_is_ended)
 	struct park p = park_of_due(&d, "failed");
 	ck_assert_int_eq(park(&world.a, &p), PARK_DUPLICATE);
 	ck_assert_int_eq(rows("true"), 0);
-	due_done(&d);
 	(void)admin("DELETE FROM inbox");
 	take_one("\001k", &d);
 	(void)admin("INSERT INTO inbox (consumer, key, fingerprint) "
@@ -789,7 +776,6 @@ START_TEST(a_retry_that_turns_out_committed_or_mismatched_is_ended)
 	p = park_of_due(&d, "waiting");
 	ck_assert_int_eq(park(&world.a, &p), PARK_MISMATCH);
 	ck_assert_int_eq(rows("state = 'mismatch' AND next_at IS NULL AND sqlstate = ''"), 1);
-	due_done(&d);
 	inbox_world_end();
 }
 END_TEST
@@ -811,11 +797,9 @@ START_TEST(a_retry_without_key_gets_one_or_wakes_the_same_message_under_it)
 	ck_assert_int_eq(park_one("\001k", 'x', "failed"), PARK_PARKED);
 	take_one(NULL, &d);
 	ck_assert_int_eq(give_key(&d), PARK_AGAIN);
-	due_done(&d);
 	(void)admin("UPDATE parked SET state = 'failed', next_at = NULL");
 	take_one(NULL, &d);
 	ck_assert_int_eq(give_key(&d), PARK_PRESENT);
-	due_done(&d);
 	ck_assert_str_eq(
 		admin("SELECT string_agg(state, ' ' ORDER BY id) FROM parked"), "failed waiting");
 	inbox_world_end();
@@ -830,7 +814,6 @@ START_TEST(a_retry_without_key_is_parked_again_as_well)
 	struct park p = park_of_due(&d, "failed");
 	ck_assert_int_eq(park(&world.a, &p), PARK_PARKED);
 	ck_assert_int_eq(rows("state = 'failed' AND key IS NULL"), 1);
-	due_done(&d);
 	inbox_world_end();
 }
 END_TEST
@@ -857,17 +840,15 @@ START_TEST(an_attempt_is_given_back_once_and_only_with_its_token)
 	struct due d;
 	inbox_world_begin("");
 	take_one("\001k", &d);
-	MUST_OK(inbox_give_back(&world.a.x, d.parked, d.token + 1, 0, false, &world.err));
+	MUST_OK(inbox_give_back(&world.a.x, d.parked, d.token + 1, 0, GIVE_BACK_PLAIN, &world.err));
 	ck_assert_str_eq(row("attempts"), "2");
-	MUST_OK(inbox_give_back(&world.a.x, d.parked, d.token, 0, false, &world.err));
+	MUST_OK(inbox_give_back(&world.a.x, d.parked, d.token, 0, GIVE_BACK_PLAIN, &world.err));
 	ck_assert_str_eq(row("concat_ws('|', attempts, next_at <= clock_timestamp())"), "1|t");
-	MUST_OK(inbox_give_back(&world.a.x, d.parked, d.token, 0, false, &world.err));
+	MUST_OK(inbox_give_back(&world.a.x, d.parked, d.token, 0, GIVE_BACK_PLAIN, &world.err));
 	ck_assert_str_eq(row("attempts"), "1");
-	MUST_OK(inbox_give_back(&world.a.x, 999999, 1, 0, false, &world.err));
-	due_done(&d);
+	MUST_OK(inbox_give_back(&world.a.x, 999999, 1, 0, GIVE_BACK_PLAIN, &world.err));
 	ck_assert(take(&d));
 	ck_assert_uint_eq(d.attempts, 2);
-	due_done(&d);
 	inbox_world_end();
 }
 END_TEST
@@ -891,14 +872,12 @@ START_TEST(a_crash_is_counted_once_until_there_are_enough)
 		"waiting|crashed|signal 11|2|1");
 	ck_assert_str_eq(row("(next_at - changed_at BETWEEN '7 s' AND '13 s')::text"), "true");
 	ck_assert_int_eq(count_crash(d.parked, d.token), PARK_DROPPED);
-	due_done(&d);
 	(void)admin("UPDATE parked SET next_at = now()");
 	ck_assert(take(&d));
 	ck_assert_uint_eq(d.crashes, 1);
 	ck_assert_int_eq(count_crash(d.parked, d.token), PARK_FAILED);
 	ck_assert_str_eq(
 		row("concat_ws('|', state, attempts, crashes, next_at IS NULL)"), "failed|3|2|t");
-	due_done(&d);
 	inbox_world_end();
 }
 END_TEST
@@ -910,7 +889,6 @@ START_TEST(a_crash_on_the_last_attempt_is_the_end)
 	take_one("\001k", &d);
 	ck_assert_int_eq(count_crash(d.parked, d.token), PARK_FAILED);
 	ck_assert_str_eq(row("concat_ws('|', state, attempts, crashes)"), "failed|2|1");
-	due_done(&d);
 	inbox_world_end();
 }
 END_TEST
@@ -928,7 +906,6 @@ START_TEST(a_crash_is_not_counted_while_the_dead_session_holds_the_key)
 	session_terminate(&world.b);
 	ck_assert_int_eq(count_crash(d.parked, d.token), PARK_PARKED);
 	ck_assert_int_eq(count_crash(999999, 1), PARK_DROPPED);
-	due_done(&d);
 	inbox_world_end();
 }
 END_TEST
@@ -947,7 +924,6 @@ START_TEST(a_crash_without_key_waits_for_no_row_that_the_dead_session_holds)
 	ck_assert_int_eq(count_crash(d.parked, d.token + 1), PARK_DROPPED);
 	session_terminate(&world.b);
 	ck_assert_int_eq(count_crash(d.parked, d.token), PARK_PARKED);
-	due_done(&d);
 	inbox_world_end();
 }
 END_TEST
@@ -963,7 +939,6 @@ START_TEST(a_crash_after_the_commit_counts_for_nothing)
 	work(&world.a, &c);
 	MUST_OK(commit(&world.a, &c, 1, 1, NULL));
 	ck_assert_int_eq(count_crash(d.parked, d.token), PARK_DROPPED);
-	due_done(&d);
 	inbox_world_end();
 }
 END_TEST

@@ -272,6 +272,7 @@ static enum outcome run_retry(void)
 {
 	const size_t at = channel_begin(&w.channel, TO_RETRY);
 	buf_add_byte(&w.channel.out, LANE_DELAYED);
+	buf_add_u32(&w.channel.out, 1);
 	channel_end(&w.channel, at);
 	flush();
 	struct frame f = receive(FROM_TAKEN);

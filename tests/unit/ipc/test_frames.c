@@ -27,7 +27,7 @@ static const struct sample {
 	{TEXT("body"), 4, {TO_PARK_PIECE, .piece = TEXT("body")}},
 	{TEXT(""), 0, {TO_PARK_END}},
 	{TEXT(""), 0, {TO_PARK_ABORT}},
-	{TEXT("\3"), 0, {TO_RETRY, .last_lane = LANE_DELAYED}},
+	{TEXT("\3" U32("\7")), 0, {TO_RETRY, .retry = {LANE_DELAYED, 7}}},
 	{TEXT(U64("\1") U64("\2") "\1\0\1x"), 0,
 		{TO_CRASHED, .crashed = {{1, 2}, true, TEXT("x")}}},
 	{TEXT("\1"), 0, {TO_SUMMARIZE, .has_deliveries = true}},
@@ -38,7 +38,10 @@ static const struct sample {
 		.notice = {FROM_OUTCOMES, .outcomes = {1, 2, TEXT(ENTRY)}}},
 	{TEXT(U32("\1") U64("\2") ENTRY), 0,
 		.notice = {FROM_CALLS, .outcomes = {1, 2, TEXT(ENTRY)}}},
-	{TEXT(U64("\1") U64("\2") "\3"), 0, .notice = {FROM_TAKEN, .taken = {{1, 2}, 3}}},
+	{TEXT(U64("\1") U64("\2") "\3" U32("\7")), 0,
+		.notice = {FROM_TAKEN, .taken = {{1, 2}, 3, 7}}},
+	{TEXT(U64("\1") U64("\2") "\0"), 0, .notice = {FROM_RETRY_BEGUN, .retry_call = {{1, 2}}}},
+	{TEXT(U64("\2") "\1x"), 1, .notice = {FROM_GROUP_HELD, .held_back = {2, true, TEXT("x")}}},
 	{TEXT("who"), 3, .notice = {FROM_PAUSE, .pause = TEXT("who")}},
 	{TEXT(U64("\1") U64("\2")), 0, .notice = {FROM_OFFSET, .position = {1, 2}}},
 	{TEXT(U64("\2") "\1x"), 1, .notice = {FROM_HELD_BACK, .held_back = {2, true, TEXT("x")}}},
@@ -99,7 +102,7 @@ START_TEST(an_unknown_type_or_value_is_refused)
 	struct command command;
 	struct notice notice;
 	ck_assert(!command_decode(&(struct frame){FROM_LEAVING, TEXT("")}, &command));
-	ck_assert(!command_decode(&(struct frame){TO_RETRY, TEXT("\4")}, &command));
+	ck_assert(!command_decode(&(struct frame){TO_RETRY, TEXT("\4" U32("\7"))}, &command));
 	ck_assert(!command_decode(&(struct frame){TO_BATCH, TEXT(U32("\0"))}, &command));
 	ck_assert(!notice_decode(&(struct frame){TO_PARK_END, TEXT("")}, &notice));
 	ck_assert(!notice_decode(&(struct frame){FROM_DELAYED, TEXT("\377")}, &notice));

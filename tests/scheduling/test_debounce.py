@@ -1,0 +1,93 @@
+# SPDX-License-Identifier: MIT
+"""Tests that only the newest message of an entity runs."""
+import itertools
+
+from consumers import Case
+from harness import run
+
+
+class Debounce(Case):
+    options = {"order": {"entity": "json:/tenant"}, "debounce": {"quiet": "1h"}}
+
+    def end_quiet_time(self):
+        self.come_due()
+        self.drained()
+
+    def test_only_the_newest_runs_and_copies_of_the_others_are_duplicates(self):
+        self.start(workers=2)
+        self.send("ab", range(50))
+        self.stored()
+        self.assertEqual((self.done(), self.site.count("messaging.parked")), ([], 2))
+        self.end_quiet_time()
+        self.send("ab", range(50))
+        self.drained()
+        self.assertCountEqual(self.done(), ["a:49", "b:49"])
+        self.assertEqual((self.status()["superseded"], self.status()["duplicates"]), (98, 100))
+
+    def test_a_message_waits_for_the_quiet_time(self):
+        self.start(debounce={"quiet": "1s"})
+        sent = self.site.value("SELECT now()")
+        self.send("a")
+        self.drained()
+        self.assertGreater(self.site.value("SELECT at - %s FROM t", sent).total_seconds(), 1)
+
+    def test_an_entity_that_is_never_quiet_runs_after_the_longest_wait(self):
+        self.start(debounce={"quiet": "2s", "max_wait": "2s"})
+        numbers = itertools.count()
+        self.daemon.wait_for(lambda: self.send("a", [next(numbers)]) or len(self.done()) >= 2)
+        self.drained()
+        self.assertEqual(self.done()[-1], f"a:{next(numbers) - 1}")
+
+    def test_the_highest_version_is_the_newest(self):
+        self.start(order={"entity": "json:/tenant", "version": "json:/n"})
+        self.send("a", [2, 9, 3])
+        self.end_quiet_time()
+        self.assertEqual(self.done(), ["a:9"])
+
+    def test_a_failed_message_is_superseded(self):
+        self.start(workers=2, debounce={"quiet": "10ms"})
+        self.send("a", [-1])
+        self.drained()
+        self.send("a", [-2], sleep=1.5)
+        self.until("EXISTS (SELECT FROM messaging.parked_view WHERE key = 'a:-2' AND attempts = 1)")
+        self.send("a", [3])
+        self.drained()
+        self.assertEqual((self.done(), self.site.count("messaging.parked")), (["a:3"], 0))
+
+    def test_a_message_supersedes_only_those_of_its_route(self):
+        self.start(route="json:/kind", routes={"moved": {}, "renamed": {}, "paid": {"debounce": {"quiet": "off"}}})
+        for n, kind in enumerate(["moved", "paid", "renamed", "paid", "moved"]):
+            self.send("a", [n], kind=kind)
+        self.end_quiet_time()
+        self.assertEqual(self.done(), ["a:1", "a:2", "a:3", "a:4"])
+
+    def test_a_changed_entity_supersedes_nothing_that_waits(self):
+        self.start()
+        self.send("abc")
+        self.stored()
+        self.daemon.stop()
+        self.start(order={"entity": "json:/n"}, debounce=None)
+        self.end_quiet_time()
+        self.assert_once(3)
+
+    def test_no_kill_loses_the_last_message(self):
+        self.send(range(10), range(150))
+        for keys in 100, 500, 900:
+            self.daemon = self.site.start(config=self.configure(workers=2, group={"by": "json:/tenant"}))
+            self.until(f"count(*) > {keys} FROM messaging.inbox")
+            self.daemon.kill()
+        self.start(group={"by": "json:/tenant"})
+        self.end_quiet_time()
+        self.assertCountEqual(self.done(), [f"{tenant}:149" for tenant in range(10)])
+        self.assertEqual(self.site.count("messaging.inbox"), 1500)
+
+    def test_options_that_cannot_work_are_refused(self):
+        for options, error in (({"order": None}, "needs order.entity"), ({"dedup": "none"}, "needs dedup: inbox"),
+                               ({"reply": True}, "cannot be used with reply"),
+                               ({"debounce": {"max_wait": "1s"}}, "needs debounce.quiet"),
+                               ({"debounce": {"quiet": "2s", "max_wait": "1s"}}, "is less than debounce.quiet"),
+                               ({"group": {"rate": "1/s"}}, "needs the option by"),
+                               ({"group": {"by": "tenant"}}, "group.by"),
+                               ({"group": {"by": "routing_key", "rate": 5}}, "group.rate must be a number")):
+            with self.subTest(error):
+                self.assertIn(error, run([self.site.build.inboxd, "--check", "-c", self.configure(**options)], 78).stderr)

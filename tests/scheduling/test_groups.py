@@ -1,0 +1,146 @@
+# SPDX-License-Identifier: MIT
+"""Tests the turns and the limits of groups."""
+import os
+import random
+import signal
+
+from consumers import Case
+
+
+def group(**limits):
+    return {"by": "json:/tenant", **limits}
+
+
+class Groups(Case):
+    options = {"group": group()}
+
+    def test_a_small_tenant_passes_the_backlog_of_a_large_one(self):
+        self.send(["large"], range(3000), sleep=0.2)
+        self.send(["small"])
+        self.start(parked={"max": 10})
+        self.until("EXISTS (SELECT FROM t WHERE tenant = 'small')")
+        self.assertLess(self.done().index("small:0"), 60)
+        self.assertEqual((self.status()["parked"], self.status()["state"]), (0, "consuming"))
+
+    def test_many_groups_share_batches_and_copies_stay_duplicates(self):
+        self.start(workers=2, group=group(concurrency=1), batch={"time": "5s"})
+        self.send(range(500), [0, 1, 0, 2, 1])
+        self.drained()
+        self.assert_once(1500)
+        self.assertLess(self.site.value("SELECT count(DISTINCT tx) FROM t"), 500)
+        self.assertEqual(self.status()["duplicates"], 1000)
+
+    def test_the_rate_holds_over_two_daemons(self):
+        for name in "one", "two":
+            self.start(name, workers=2, group=group(rate="10/s"))
+        begun = self.site.value("SELECT now()")
+        self.send("ab", range(25))
+        self.drained()
+        self.assert_once(50)
+        self.assertEqual(self.site.sql(
+            "SELECT id FROM (SELECT id, at - %s < (rank() OVER (PARTITION BY tenant ORDER BY at) - 1.2) * interval '0.1 s' "
+            "AS is_early FROM t) x WHERE is_early", begun), [])
+
+    def test_transactions_of_a_group_do_not_overlap(self):
+        for name in "one", "two":
+            self.start(name, workers=2, group=group(concurrency=1))
+        self.send("ab", range(100), sleep=0.005)
+        self.drained()
+        self.assert_once(200)
+        self.assertEqual(self.site.count("t a JOIN t b USING (tenant) WHERE a.tx <> b.tx AND b.at BETWEEN a.began AND a.at"), 0)
+
+    def test_two_daemons_under_kills_never_exceed_the_concurrency(self):
+        endpoint, chance = self.endpoint(), random.Random(1)
+        options = {**endpoint.options, "concurrency": 8, "group": group(concurrency=3), "handler_timeout": "2s"}
+        daemons = {name: self.start(name, **options) for name in ("one", "two")}
+        self.send("abcdefghijklmnopqrst", range(20), sleep=0.2)
+        for seen in 20, 80, 140:
+            self.site.wait_for(lambda: len(endpoint.calls) > seen)
+            name = chance.choice(list(daemons))
+            if seen == 80:
+                os.kill(daemons[name].pids("worker")[0], signal.SIGKILL)
+            else:
+                daemons[name].kill()
+                daemons[name] = self.start(name, **options)
+        self.send(["alone"], range(20), sleep=0.2)
+        self.drained()
+        self.assertEqual(self.site.count("messaging.inbox") + self.site.count("messaging.parked"), 420)
+        self.assertEqual(max(call.beside for call in endpoint.calls), 2)
+
+    def refuse_one(self, concurrency):
+        endpoint = self.endpoint()
+        endpoint.refused = {"a"}
+        self.start(concurrency=concurrency, breaker={"pause": "4s"}, **endpoint.options)
+        self.send("abc", range(60))
+        self.daemon.wait_for(lambda: len(endpoint.done()) == 120)
+        self.assertLess(len(endpoint.calls), 150)
+        self.until("EXISTS (SELECT FROM messaging.group_view WHERE group_name = 'a' AND held_until > now())")
+        self.assertNotIn("event=held_back", self.daemon.log())
+        endpoint.refused = set()
+        self.drained()
+        self.assertEqual((len(endpoint.done("a")), self.site.count("messaging.parked")), (60, 0))
+
+    def test_a_refusal_holds_back_only_its_group(self):
+        self.refuse_one(1)
+
+    def test_a_refused_call_holds_back_only_its_group(self):
+        self.refuse_one(8)
+
+    def test_refusals_of_several_groups_hold_back_the_consumer(self):
+        endpoint = self.endpoint()
+        endpoint.refused = set(range(100))
+        self.start(**endpoint.options)
+        self.send(range(100))
+        self.daemon.wait_for(lambda: self.status()["state"] == "held back")
+        self.assertLess(len(endpoint.calls), 15)
+        endpoint.refused = set()
+        self.drained()
+        self.assertEqual(len(endpoint.done()), 100)
+
+    def test_followers_of_an_entity_stay_in_order_and_are_no_failures(self):
+        self.start(workers=3, order={"entity": "json:/tenant"}, parked={"max": 20})
+        self.send("a", sleep=2)
+        self.send("ab", range(1, 100))
+        self.drained()
+        self.assert_once(199)
+        self.assert_in_order()
+        self.assertNotIn("parked_full", self.daemon.log())
+
+    def test_the_waiting_has_its_own_bound_and_shows_in_the_status(self):
+        options = {"group": group(rate="1/h", max_waiting=100), "batch": {"max": 10}}
+        self.send(["<big>"], range(500))
+        self.start(**options).wait_for(lambda: "group.max_waiting" in (self.status()["reason"] or ""))
+        self.assertLess(self.site.count("messaging.parked"), 200)
+        self.daemon.stop()
+        self.start(**options).wait_for(lambda: "groups that wait longest: <big> (" in self.site.ctl("status").stdout)
+        self.assertNotIn("big", self.site.ctl("metrics").stdout)
+
+    def test_waiting_messages_follow_a_changed_configuration(self):
+        self.start(group=group(rate="1/h"))
+        for i, changed in enumerate([group(rate="100/s"), group(), {"by": "json:/id", "rate": "1/h"}, None]):
+            self.send([f"t{i}"], range(5))
+            self.stored()
+            self.until(f"count(*) = {5 * i + 1} FROM t")
+            self.daemon.stop()
+            self.start(group=changed)
+            self.drained()
+            self.daemon.stop()
+            self.start(group=group(rate="1/h"))
+        self.assert_once(20)
+
+    def test_messages_without_a_group_share_one(self):
+        self.start(group={"by": "header:tenant", "rate": "1/h"})
+        self.send("abc")
+        self.until("EXISTS (SELECT FROM t, messaging.group_view WHERE group_name = '' AND waiting = 2)")
+
+    def test_an_operator_retries_and_edits_messages_of_a_group(self):
+        operator = self.site.role("_operator")
+        self.site.ctl("migrate", "--conninfo", self.site.conninfo(), "--grant-operator", operator)
+        self.start()
+        self.send("ab", [-1])
+        self.drained()
+        self.site.sql("ALTER TABLE t DROP CONSTRAINT t_n_check")
+        self.site.connect(operator).cursor().execute("""SELECT messaging.parked_retry(1),
+            messaging.parked_edit(2, '{"id": "edited", "tenant": "c", "n": 1, "sleep": 0}')""")
+        self.drained()
+        self.assertCountEqual(self.done(), ["a:-1", "edited"])
