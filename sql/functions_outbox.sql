@@ -54,6 +54,21 @@ BEGIN
   END IF;
 END $$;
 
+-- Returns whether an outbox row may have this member in its properties.  The planner inlines this function.
+CREATE OR REPLACE FUNCTION @schema@.is_valid_property(p_key text, p_value jsonb) RETURNS boolean
+LANGUAGE sql IMMUTABLE
+RETURN CASE
+  WHEN p_key IN ('content_type', 'content_encoding', 'correlation_id', 'reply_to', 'expiration',
+    'message_id', 'type', 'user_id', 'app_id')
+    THEN jsonb_typeof(p_value) = 'string' AND octet_length(p_value #>> '{}') <= 255
+  WHEN p_key IN ('delivery_mode', 'priority')
+    THEN p_value::text ~ '^([0-9]|[1-9][0-9]|1[0-9][0-9]|2[0-4][0-9]|25[0-5])$'
+  WHEN p_key = 'timestamp' THEN p_value::text ~ '^[0-9]{1,18}$'
+  WHEN p_key = 'headers' THEN jsonb_typeof(p_value) = 'object'
+  WHEN p_key = 'mandatory' THEN jsonb_typeof(p_value) = 'boolean'
+  ELSE false
+END;
+
 -- Publishes a message after the commit of the caller's transaction.  The caller needs no rights on the
 -- tables.  Unless properties has a message_id, one is made here, so that a second copy can be recognized.  Rows with
 -- the same order_key have ids in the order of their commits.  A message with the member "delay" in its properties
@@ -90,17 +105,9 @@ BEGIN
   ELSIF properties <> '{}' THEN
     SELECT p.key INTO v_wrong FROM jsonb_each(properties) p
     WHERE NOT CASE
-      WHEN p.key IN ('content_type', 'content_encoding', 'correlation_id', 'reply_to', 'expiration',
-        'message_id', 'type', 'user_id', 'app_id')
-        THEN jsonb_typeof(p.value) = 'string' AND octet_length(p.value #>> '{}') <= 255
-      WHEN p.key IN ('delivery_mode', 'priority')
-        THEN p.value::text ~ '^([0-9]|[1-9][0-9]|1[0-9][0-9]|2[0-4][0-9]|25[0-5])$'
-      WHEN p.key = 'timestamp' THEN p.value::text ~ '^[0-9]{1,18}$'
-      WHEN p.key = 'headers' THEN jsonb_typeof(p.value) = 'object'
       WHEN p.key = 'delay' THEN p.value::text ~ '^".*[a-zA-Z:].*"$'
       WHEN p.key = 'answer' THEN p.value = 'true' AND exchange = '' AND NOT properties ? 'delay'
-      WHEN p.key = 'mandatory' THEN jsonb_typeof(p.value) = 'boolean'
-      ELSE false
+      ELSE @schema@.is_valid_property(p.key, p.value)
     END LIMIT 1;
     IF FOUND THEN
       RAISE EXCEPTION 'properties: % is no property of AMQP, or not of its type and size', v_wrong

@@ -114,6 +114,7 @@ END $$;
 
 -- Moves delayed messages that are due to the outbox: at most p_most, and no more once they have 16 MiB.  Only the publisher
 -- that has the lease calls this, so they keep their order.  They count as written now.
+-- A timeout that an open transaction has cancelled is skipped.  Messages without a name need no lock for that.
 CREATE OR REPLACE FUNCTION @schema@.release_delayed(p_broker text, p_most integer) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp
 SET enable_seqscan = off SET enable_sort = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
@@ -123,7 +124,9 @@ DECLARE
 BEGIN
   FOR r IN
     SELECT d.due_at, d.id, octet_length(d.body) AS size FROM @schema@.outbox_delayed d
-    WHERE d.broker = p_broker AND d.due_at <= now() ORDER BY d.due_at, d.id LIMIT p_most
+    WHERE d.broker = p_broker AND d.due_at <= now() AND (d.name IS NULL OR (
+      SELECT true FROM @schema@.outbox_delayed l WHERE l.ctid = d.ctid FOR UPDATE SKIP LOCKED))
+    ORDER BY d.due_at, d.id LIMIT p_most
   LOOP
     WITH due AS (
       DELETE FROM @schema@.outbox_delayed d WHERE d.broker = p_broker AND d.due_at = r.due_at AND d.id = r.id RETURNING d.*)
@@ -176,7 +179,6 @@ BEGIN
     RETURN;
   ELSIF c_is_delayed_due THEN
     PERFORM @schema@.release_delayed(p_broker, p_most);
-    has_more := p_most > 0;
   END IF;
   FOR v_id, v_head IN
     SELECT o.id, CASE WHEN o.order_key IS NOT NULL THEN (
@@ -193,10 +195,12 @@ BEGIN
       ids := ids || v_id;
     END IF;
   END LOOP;
+  -- If release_delayed has skipped all that is due, the caller must not ask again at once.
+  has_more := c_is_delayed_due AND ids <> '{}';
   IF v_followers <> '{}' THEN
     UPDATE @schema@.outbox o SET next_at = now() + interval '5 minutes'
     WHERE o.id = ANY (ARRAY(SELECT x.id FROM @schema@.outbox x WHERE x.id = ANY (v_followers) FOR UPDATE SKIP LOCKED));
-    has_more := has_more OR (FOUND AND cardinality(v_followers) = c_followers);
+    has_more := has_more OR (FOUND AND (c_is_delayed_due OR cardinality(v_followers) = c_followers));
   END IF;
   IF cardinality(v_followers) = c_followers OR (p_are_failing AND cardinality(ids) = p_most AND p_most > 0) THEN
     ids := ARRAY(

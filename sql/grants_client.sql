@@ -4,6 +4,8 @@ REVOKE ALL ON ALL FUNCTIONS IN SCHEMA @schema@ FROM PUBLIC;
 GRANT USAGE ON SCHEMA @schema@ TO @role@;
 GRANT EXECUTE ON FUNCTION
   @schema@.publish(text, text, text, jsonb, text, text), @schema@.publish(text, text, bytea, jsonb, text, text),
+  @schema@.set_timeout(text, interval, text, text, text, jsonb, text, text),
+  @schema@.set_timeout(text, interval, text, text, bytea, jsonb, text, text), @schema@.cancel_timeout,
   @schema@.claim, @schema@.set_result, @schema@.result,
   -- inboxctl once --commit real needs these.
   @schema@.find_job, @schema@.begin_job, @schema@.extend_job, @schema@.finish_job, @schema@.mark_commit,

@@ -24,7 +24,7 @@ GRANT EXECUTE ON FUNCTION
   @schema@.accept_routes, @schema@.transitions, @schema@.phase_of, @schema@.lock_for, @schema@.begin_command,
   @schema@.remark, @schema@.make_urgent, @schema@.discard_message, @schema@.is_by_inbox, @schema@.copies_of,
   @schema@.contents_up_to, @schema@.newer_content, @schema@.newest_of_key, @schema@.plain_fingerprint,
-  @schema@.allow_repetition, @schema@.lock_attempt, @schema@.close_attempt,
+  @schema@.allow_repetition, @schema@.lock_attempt, @schema@.close_attempt, @schema@.cancel_timeout,
   @schema@.retry_message, @schema@.accept_consumer(text, text, text[], text, text, text, text, bigint),
   @schema@.accept_consumer(text, text, text, text, text, text)
   TO @role@;

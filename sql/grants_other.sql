@@ -34,6 +34,11 @@ BEGIN
       '@schema@.mark_first_commit, @schema@.end_attempt TO %s', v_role);
   END IF;
   IF has_table_privilege(v_role, '@schema@.outbox_lease'::regclass, 'INSERT') THEN -- The role is a publisher.
-    EXECUTE format('GRANT SELECT, DELETE ON @schema@.outbox_delayed TO %s', v_role);
+    EXECUTE format('GRANT SELECT, UPDATE (name), DELETE ON @schema@.outbox_delayed TO %s', v_role); -- It locks rows.
+  END IF;
+  IF has_table_privilege(v_role, '@schema@.outbox_delayed'::regclass, 'INSERT') AND
+    has_table_privilege(v_role, '@schema@.outbox_delayed'::regclass, 'DELETE') THEN -- The functions do no more than that.
+    EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.cancel_timeout, '
+      '@schema@.set_timeout(text, interval, text, text, bytea, jsonb, text, text) TO %s', v_role);
   END IF;
 END $$;

@@ -13,7 +13,8 @@ DO $$
 DECLARE
   v_tables   regclass[] := ARRAY(
     SELECT format('@schema@.%I', t.name)::regclass
-    FROM unnest(string_to_array(current_setting('inboxd.tables'), ' ')) WITH ORDINALITY t (name, n) ORDER BY t.n);
+    FROM unnest(string_to_array(current_setting('inboxd.tables'), ' ')) WITH ORDINALITY t (name, n)
+    WHERE to_regclass(format('@schema@.%I', t.name)) IS NOT NULL ORDER BY t.n); -- An old schema lacks some tables.
   v_views    regclass[] := ARRAY(
     SELECT c.oid FROM pg_class c
     WHERE c.relnamespace = '@schema@'::regnamespace AND c.relkind = 'v' AND c.relname LIKE '%view' AND

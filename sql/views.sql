@@ -94,6 +94,11 @@ CREATE OR REPLACE VIEW @schema@.group_view AS
       p.state = 'waiting' AND (p.next_at > statement_timestamp()) IS NOT TRUE
     GROUP BY 1) g;
 
+-- Lists the timeouts that wait, without their content.
+CREATE OR REPLACE VIEW @schema@.timeout_view AS
+  SELECT d.name, d.due_at, d.broker, d.exchange, d.routing_key, d.order_key
+  FROM @schema@.outbox_delayed d WHERE d.name IS NOT NULL;
+
 -- What the janitor measures for metrics.
 CREATE OR REPLACE VIEW @schema@.parked_count_view AS
   SELECT c.name AS consumer, n.*, (

@@ -24,6 +24,7 @@ INSERT INTO cases (name, statement) VALUES
   ('begin_command', $$SELECT begin_command('retry', 1), begin_command('retry', 1)$$),
   ('begin_forgetting', $$SELECT begin_forgetting('{1}')$$),
   ('begin_stream', $$SELECT begin_stream(1, 'q', NULL)$$),
+  ('cancel_timeout', $$SELECT cancel_timeout('2'), cancel_timeout('none')$$),
   ('catalog_facts', $$SELECT catalog_facts('')$$),
   ('caused_properties', $$SELECT caused_properties('{"seed": "s"}', '', '{}')$$),
   ('change_key', $$SELECT change_key(1000004, 'new', ''), change_key(1000001, 'same', 'new')$$),
@@ -124,6 +125,8 @@ INSERT INTO cases (name, statement) VALUES
   ('revise_lease', $$SELECT revise_lease(1, 'called', 1000004, 'none'), revise_lease(1, 'called', 1000004, 'unknown')$$),
   ('revision_of', $$SELECT revision_of(1, 'new', 0), revision_of(1, 'failed', 1000001)$$),
   ('routes_view', $$SELECT * FROM routes_view$$),
+  ('set_timeout', $$SELECT set_timeout('2', '1 hour', 'x', 'k', ''), set_timeout('new', '1 hour', 'x', 'k', '')$$),
+  ('timeout_view', $$SELECT * FROM timeout_view WHERE name = '2'$$),
   ('schema_serves', $$SELECT schema_serves(1)$$),
   ('set_result', $$SELECT claim('c', 'new'), set_result('c', 'new', 'r')$$),
   ('share_outbox', $$SELECT share_outbox('b', 50)$$),
@@ -278,8 +281,9 @@ BEGIN
   VALUES (1000001, 'b', now(), 'rare', 'letters', NULL, NULL, 1000001, false),
     (1000002, 'b', now(), NULL, '', 'amq.rabbitmq.reply-to.x', '', NULL, true),
     (1000003, 'rare', now(), 'k', 'x', 'k', '', NULL, false);
-  INSERT INTO outbox_delayed (broker, due_at, exchange, routing_key, properties, body)
-  SELECT CASE WHEN i > n THEN 'rare' ELSE 'b' END, c_at, 'x', 'k', '{}', '' FROM generate_series(1, n + 1) i;
+  INSERT INTO outbox_delayed (broker, due_at, exchange, routing_key, properties, body, name)
+  SELECT CASE WHEN i > n THEN 'rare' ELSE 'b' END, c_at, 'x', 'k', '{}', '', CASE WHEN i % 2 = 0 THEN i END
+  FROM generate_series(1, n + 1) i;
 END $$;
 
 CREATE FUNCTION pg_temp.forget_statistics() RETURNS void LANGUAGE sql AS $$
