@@ -32,7 +32,9 @@ const char *grants_rights(enum migrate_part part)
 
 /* Grants are not recorded, so this query infers them from the privileges of each role.  A role has
  * a part only if it directly holds the widest privileges of that part, so no role gains more than
- * it had.  The numbers are those of enum migrate_part.  `within` lists the enclosing parts. */
+ * it had.  The numbers are those of enum migrate_part.  `within` lists the enclosing parts.
+ * MIGRATE_OTHER is for a role without a part, and for a daemon's role that was trimmed by hand,
+ * which may still have the parts of a reader and a client. */
 static const char find_sql[] =
 	"WITH held AS (SELECT a.grantee, array_agg(a.privilege_type || ' ' || o.name) AS rights "
 	"FROM (SELECT relname, relnamespace, relowner, relacl FROM pg_class UNION ALL "
@@ -47,8 +49,9 @@ static const char find_sql[] =
 	"parked_discard}'), "
 	"(2, '{0,1}', '{SELECT migration, SELECT consumer_view, SELECT inbox_view, "
 	"SELECT parked_view, SELECT parked_group_view, EXECUTE schema_serves}'), "
-	"(3, '{0}', '{EXECUTE publish, EXECUTE claim, EXECUTE set_result, EXECUTE result}')), "
-	"found AS (SELECT p.part, p.within, h.grantee FROM held h JOIN parts p "
+	"(3, '{0}', '{EXECUTE publish, EXECUTE claim, EXECUTE set_result, EXECUTE result}'), "
+	"(4, '{0}', '{INSERT parked}'), (4, '{0}', '{INSERT outbox_lease}')), "
+	"found AS (SELECT DISTINCT p.part, p.within, h.grantee FROM held h JOIN parts p "
 	"ON h.rights @> p.rights) "
 	"SELECT coalesce(f.part, 4), pg_get_userbyid(h.grantee)::text "
 	"FROM held h LEFT JOIN found f USING (grantee) WHERE NOT EXISTS ("
