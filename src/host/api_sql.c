@@ -182,6 +182,52 @@ int32_t lend_publish(struct inboxd_call *call, const char *exchange, const char 
 	return lend_queue(call, sql, sizeof args / sizeof args[0], args);
 }
 
+/* Calls an SQL function for timeouts.  It waits for the answer only if the handler wants that. */
+static int32_t call_timeout_function(struct inboxd_call *call, const char *function, uint32_t n,
+	const struct inboxd_value *args, int32_t *ret_was_waiting)
+{
+	struct host *h = call->host;
+	struct inboxd_rows *rows = NULL;
+	if (!call_has_message(call))
+		return refuse(call, "a timeout needs a message; in handle_batch use batch_item");
+	if (!may_execute(call, "a timeout"))
+		return INBOXD_REJECT;
+	const char *sql =
+		arena_printf(&h->entry.arena, "SELECT %s.%s", db_conn_schema(h->db), function);
+	cache_statement(h, sql)->has_types = true; /* The parameter types are fixed. */
+	if (ret_was_waiting == NULL)
+		return lend_queue(call, sql, n, args);
+	const int32_t result = lend_exec(call, sql, n, args, &rows);
+	if (result == INBOXD_DONE)
+		*ret_was_waiting = inboxd_is(lend_rows_value(rows, 0, 0), "t");
+	return result;
+}
+
+int32_t lend_set_timeout(struct inboxd_call *call, struct inboxd_value name, uint64_t delay_ms,
+	const char *exchange, const char *routing_key, struct inboxd_value body,
+	const char *properties, const char *order_key, int32_t *ret_was_waiting)
+{
+	struct host *h = call->host;
+	if (!h->consumer->outbox)
+		return refuse(
+			call, "the handler sets timeouts: set `outbox: true` for its consumer");
+	const char *delay =
+		arena_printf(&h->entry.arena, "%llu milliseconds", (unsigned long long)delay_ms);
+	const struct inboxd_value args[] = {name, inboxd_text(delay), inboxd_text(exchange),
+		inboxd_text(routing_key), lend_bytea(call, body),
+		inboxd_text(properties != NULL ? properties : "{}"),
+		inboxd_text(h->consumer->broker_name), inboxd_text(order_key)};
+	return call_timeout_function(call,
+		"set_timeout($1, $2, $3, $4, $5::pg_catalog.bytea, $6, $7, $8)",
+		sizeof args / sizeof args[0], args, ret_was_waiting);
+}
+
+int32_t lend_cancel_timeout(
+	struct inboxd_call *call, struct inboxd_value name, int32_t *ret_was_waiting)
+{
+	return call_timeout_function(call, "cancel_timeout($1)", 1, &name, ret_was_waiting);
+}
+
 int32_t lend_prepare(struct inboxd_call *call, const char *sql, const char *option_path,
 	uint32_t *types, uint32_t *n)
 {

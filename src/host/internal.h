@@ -345,7 +345,8 @@ void first_abi_adapt(struct host *h);
 	X(hold_back) X(retry_after) X(key_value) X(body_label) \
 	X(consumer_text) X(suspend) X(attach) \
 	X(defer) X(complete) X(deferred) \
-	X(is_batched) X(short_wait) X(raised) X(failed_in) X(open_session) X(spare_breaker)
+	X(is_batched) X(short_wait) X(raised) X(failed_in) X(open_session) X(spare_breaker) \
+	X(set_timeout) X(cancel_timeout)
 /* clang-format on */
 #define DECLARE(name) __typeof__(*((struct inboxd_host *)NULL)->name) lend_##name;
 LENT_FUNCTIONS(DECLARE)

@@ -113,7 +113,9 @@ AT(host, raised, 632);
 AT(host, failed_in, 640);
 AT(host, open_session, 648);
 AT(host, spare_breaker, 656);
-SIZE(host, 664);
+AT(host, set_timeout, 664);
+AT(host, cancel_timeout, 672);
+SIZE(host, 680);
 
 AT(handler, abi_major, 0);
 AT(handler, abi_minor, 4);

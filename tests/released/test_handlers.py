@@ -385,6 +385,15 @@ class SecondHeader(Handlers):
             self.add(f"session_{header.name}", header, SOURCES / "own_session.c")
         self.assert_one_effect_each()
 
+    def test_a_timeout_is_set_replaced_and_cancelled(self) -> None:
+        for header in headers_for(SOURCES / "timeouts.c", SECOND):
+            self.add(f"timeouts_{header.name}", header, SOURCES / "timeouts.c", outbox=True)
+        self.assert_one_effect_each()
+        self.assertCountEqual(
+            self.site.sql("SELECT name, round(extract(epoch FROM due_at - now()) / 600), exchange, routing_key, body, "
+                          "properties ->> 'type', order_key FROM stored.outbox_delayed"),
+            [(name, 6, "x", "q", b"a\0\xff", "t", "k") for name in self.consumers])
+
     def assert_one_effect_each(self):
         self.install()
         for name in self.consumers:

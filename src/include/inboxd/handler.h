@@ -62,6 +62,7 @@
  * 1.7  is_batched, short_wait, raised.
  * 1.8  failed_in.
  * 1.9  open_session, spare_breaker.
+ * 1.10 set_timeout, cancel_timeout.
  */
 #ifndef INBOXD_HANDLER_H
 #define INBOXD_HANDLER_H
@@ -79,7 +80,7 @@ extern "C" {
 #endif
 
 #define INBOXD_ABI_MAJOR 1
-#define INBOXD_ABI_MINOR 9
+#define INBOXD_ABI_MINOR 10
 
 struct inboxd_call;   /* one run of an entry, for a message or a batch */
 struct inboxd_rows;   /* the result of a statement */
@@ -605,6 +606,21 @@ struct inboxd_host {
 	 * "describe", and for a message "last_attempt" and "interrupted" (0 ask, 1 retry).  If
 	 * "describe" is 1, open may attach an "application" for the check. */
 	void (*spare_breaker)(struct inboxd_call *call);
+
+	/* ---- 1.10: delayed messages with a name; see docs/timeouts.md ----------------- */
+
+	/* Cancels as cancel_timeout does, and publishes a message with this name after delay_ms.
+	 * The other parameters are those of publish, but properties must have no message_id. */
+	int32_t (*set_timeout)(struct inboxd_call *call, struct inboxd_value name,
+		uint64_t delay_ms, const char *exchange, const char *routing_key,
+		struct inboxd_value body, const char *properties, const char *order_key,
+		int32_t *ret_was_waiting);
+
+	/* Cancels the timeout with this name, and returns the same as exec.  On success,
+	 * *ret_was_waiting is 0 or 1.  After 1 the timeout is never published, if this message's
+	 * work commits.  If ret_was_waiting is NULL, the call is queued, as by queue. */
+	int32_t (*cancel_timeout)(
+		struct inboxd_call *call, struct inboxd_value name, int32_t *ret_was_waiting);
 };
 
 enum { INBOXD_COMMIT_AT_END = 1, INBOXD_COMMIT_REAL = 2 };
