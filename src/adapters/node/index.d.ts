@@ -89,3 +89,24 @@ export function serve(handler: (message: Message) => unknown, options?: ServeOpt
 
 /** Returns the message whose handler has made this call, or undefined if that handler has finished. */
 export function currentMessage(): Message | undefined;
+
+/** A client of `pg` fits, and so does an EntityManager of TypeORM. */
+export interface Queryable {
+  query(text: string, values: any[]): Promise<any>;
+}
+
+export interface TimeoutOptions extends Omit<PublishOptions, 'messageId' | 'answer'> {
+  delayMs: number;
+  /** Names a broker of inboxd's configuration. */
+  broker?: string;
+}
+
+/** A timeout is a delayed message with a name.  Each call is a statement in the connection's current transaction. */
+export class Timeouts {
+  /** `schema` is written as in SQL.  It defaults to the consumer's schema, and outside inboxd to `messaging`. */
+  constructor(connection: Queryable, options?: { schema?: string });
+  /** Publishes a message after `delayMs`.  Returns whether it has replaced a waiting timeout. */
+  set(name: string, routingKey: string, body: unknown, options: TimeoutOptions): Promise<boolean>;
+  /** Returns whether the timeout was waiting.  If so, and if the transaction commits, it is never published. */
+  cancel(name: string): Promise<boolean>;
+}

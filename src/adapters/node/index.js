@@ -7,6 +7,7 @@ greet();
 
 const { Reject, Retry } = require('./lib/message.js');
 const { checkConnection, currentMessage, serveMessages } = require('./lib/serve.js');
+const { Timeouts } = require('./lib/timeouts.js');
 
 /** @type {typeof import('./index.js').serve} */
 async function serve(handler, { probe, close } = {}) {
@@ -14,4 +15,4 @@ async function serve(handler, { probe, close } = {}) {
   return serveMessages(handler, close);
 }
 
-module.exports = { Reject, Retry, currentMessage, serve };
+module.exports = { Reject, Retry, Timeouts, currentMessage, serve };

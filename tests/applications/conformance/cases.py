@@ -9,6 +9,8 @@ tell NAME               notes a member of the message, which has the name that P
 look                    notes how many notes of this message a direct connection sees
 json                    notes the decoded body
 publish BODY OPTIONS    publishes to QUEUE.next, or to the option `routing_key`; `delay` is in seconds
+set BODY OPTIONS        sets a timeout for QUEUE.next that is named like the message's key, and notes the answer
+cancel                  cancels that timeout, and notes the answer
 echo                    publishes the body and the headers of the message
 stale                   publishes through the previous message, and notes "refused" if that raises an exception
 print TEXT              prints a line in the language's usual way, and then half a line to descriptor 1
@@ -54,6 +56,10 @@ class Case:
 
 def publish(body, **options):
     return "publish", body, options
+
+
+def timeout(hours: int, body: object = "a", **options: object) -> tuple[str, object, dict[str, object]]:
+    return "set", body, {"delay": hours * 3600, **options}
 
 
 def bodies(*texts):
@@ -126,6 +132,17 @@ CASES = {
         BEGIN, ["note", "a"], publish("a"), ROLLBACK, BEGIN, ["note", "b"], publish("b"), COMMIT,
         notes=["b"], sent=bodies("a", "b"), real={"sent": bodies("b")}),
     "publish after the end": Case(["stale"], notes=["refused"]),
+
+    # ---- timeouts
+    "a timeout is published": Case(
+        timeout(0, [1], exchange="events", type="late", headers={"a": "ä"}, mandatory=False), notes=[False],
+        sent=[Has(body=b"[1]", content_type="application/json", type="late", headers=Has(a="ä"))]),
+    "a timeout with any bytes": Case(timeout(0, "ä\0\\"), notes=[False], sent=bodies("ä\0\\")),
+    "a timeout is moved": Case(timeout(2), timeout(1000), notes=[False, True], delayed=[1000]),
+    "a timeout is cancelled": Case(timeout(2), ["cancel"], ["cancel"], notes=[False, True, False]),
+    "a cancel is rolled back": Case(timeout(2), BEGIN, ["cancel"], timeout(3), ROLLBACK, notes=[False], delayed=[2]),
+    "a timeout of a failed message": Case(
+        timeout(2), ["reject", "no"], parked=("failed", Like("no"), None), real={"notes": [False], "delayed": [2]}),
 
     # ---- hooks
     "the time of the commit": Case(["note", "a"], ["look"], notes=["a", 0], real={"notes": ["a", 1]}),

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // Runs the steps of cases.py with the library for Node.
 'use strict';
-const { Reject, Retry, serve } = require('inboxd');
+const { Reject, Retry, Timeouts, serve } = require('inboxd');
 const { writeSync } = require('node:fs');
 const { Client } = require('pg');
 
@@ -29,6 +29,9 @@ async function run(message, steps) {
     json: () => note(message.json()),
     publish: (body, { routing_key: routingKey = next, delay, ...options }) =>
       message.publish(routingKey, body, { ...rename(options, camel), delayMs: milliseconds(delay) }),
+    set: (body, { delay, ...options }) => new Timeouts(db)
+      .set(message.key, next, body, { ...rename(options, camel), delayMs: milliseconds(delay) }).then(note),
+    cancel: () => new Timeouts(db).cancel(message.key).then(note),
     echo: () => message.publish(next, message.body, { headers: message.headers }),
     async stale() {
       try {

@@ -38,6 +38,16 @@ function run(PDO $db, Message $message, ?Message $previous, array $steps): mixed
             delay: $options['delay'] ?? 0,
             orderKey: $options['order_key'] ?? null,
         ),
+        'set' => fn ($body, $options) => $note((new Inboxd\Timeouts($db))->set(
+            $message->key,
+            $next,
+            $body,
+            delay: $options['delay'],
+            exchange: $options['exchange'] ?? '',
+            headers: $options['headers'] ?? [],
+            properties: array_diff_key($options, array_flip(['delay', 'exchange', 'headers'])),
+        )),
+        'cancel' => fn () => $note((new Inboxd\Timeouts($db))->cancel($message->key)),
         'echo' => fn () => $message->publish($next, $message->body, headers: $message->headers),
         'stale' => function () use ($previous, $next, $note): void {
             try {

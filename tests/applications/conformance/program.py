@@ -40,6 +40,8 @@ def run(message, steps):
         "tell": lambda name: note(getattr(message, name)),
         "json": lambda: note(message.json()),
         "publish": lambda body, options: message.publish(body=body, **{"routing_key": NEXT} | options),
+        "set": lambda body, options: note(inboxd.Timeouts(db).set(message.key, NEXT, body, **options)),
+        "cancel": lambda: note(inboxd.Timeouts(db).cancel(message.key)),
         "echo": lambda: message.publish(NEXT, message.body, headers=message.headers),
         "hook": lambda *inner: message.after_commit(lambda: run(message, inner)),
         "first": lambda *inner: message.attempt == 1 and run(message, inner),

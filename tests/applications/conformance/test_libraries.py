@@ -10,12 +10,13 @@ from node.application import project
 from python.application import PYTHON
 from stage import PREFIX, Stage
 
-from .cases import AT_END, CASES, REAL, Case, Like, publish
+from .cases import AT_END, CASES, REAL, Case, Like, publish, timeout
 
 HERE = Path(__file__).resolve().parent
 HOURS = "round(extract(epoch FROM {} - now()) / 3600)::integer"
-UNFINISHED = """SELECT (SELECT count(*) FROM messaging.outbox) + count(*) FROM messaging.parked_view
-                WHERE state = 'waiting' AND next_at < now() + '30 minutes'"""
+UNFINISHED = """SELECT (SELECT count(*) FROM messaging.outbox) + count(*) +
+                  (SELECT count(*) FROM messaging.timeout_view WHERE due_at < now())
+                FROM messaging.parked_view WHERE state = 'waiting' AND next_at < now() + '30 minutes'"""
 full_size_only = unittest.skipIf(os.environ.get("INBOXD_TEST_QUICK") == "1", "only at the full size")
 
 
@@ -103,6 +104,12 @@ class Conformance:
                          notes=[1], logged="fails in a batch")
         self.check(cases, AT_END)
 
+    def test_a_timeout_goes_to_the_schema_of_the_consumer(self) -> None:
+        self.deploy(database={"schema": "order"})
+        self.send("a", Case(timeout(1)), AT_END)
+        self.stage.settle(self.stage.start(), self.stage.queue)
+        self.assertEqual(self.stage.sql('SELECT name FROM "order".timeout_view'), [("a",)])
+
     def test_a_wrong_setup_is_named(self):
         stage = self.stage
         self.deploy(outbox=False)
@@ -110,7 +117,8 @@ class Conformance:
                            (stage.run(*self.command, check=False), r"\A.*long_running: true.*\n\Z")):
             self.assertNotEqual(done.returncode, 0)
             self.assertRegex(done.stdout, text)
-        self.check({"no outbox": Case(publish("a"), parked=("failed", Like("outbox: true"), None))}, AT_END)
+        self.check({f"{step[0]} without outbox": Case(step, parked=("failed", Like("outbox: true"), None))
+                    for step in (publish("a"), timeout(1))}, AT_END)
 
 
 class Python(Conformance, unittest.TestCase):

@@ -3,7 +3,8 @@
 from . import channel
 from .message import Message, Reject, Retry
 from .serving import serve
+from .timeouts import Timeouts
 
-__all__ = ["Message", "Reject", "Retry", "serve"]
+__all__ = ["Message", "Reject", "Retry", "Timeouts", "serve"]
 
 channel.greet()
