@@ -285,7 +285,7 @@ class Due(Inboxd):
     def fill(self, stage, count, **mix):
         """A daemon stores the messages for a group that never gets its turn.  Then the group is removed."""
         expected, storing = stage.fill(count, **mix), Inboxd(more="group: {by: json:/none}", **SQL)
-        stage.sql("INSERT INTO messaging.group_limit VALUES (1, '', now() + interval '1 day')")
+        stage.sql("INSERT INTO messaging.group_limit VALUES (1, '', now() + interval '1 day', 0, 0)")
         processes = storing.start(stage, count)
         until(lambda: stage.count("messaging.parked") == expected, 0.5)
         end(processes)

@@ -143,17 +143,17 @@ static const struct {
 	{"p", CRASH_LATER, TASK_BATCH, 1, LIMIT},
 
 	/* Retries take turns with deliveries, unless a limit holds them back. */
-	{"p", RETRY_DUE, TASK_RETRY, 0, 0},
+	{"p", RETRY_DUE, TASK_RETRY, 0, 10},
 	{"p", RETRY_DUE | AFTER_RETRY, TASK_BATCH, 1, LIMIT},
-	{"", RETRY_DUE | AFTER_RETRY, TASK_RETRY, 0, 0},
-	{"p", RETRY_DUE | AFTER_RETRY | BACKLOG, TASK_RETRY, 0, 0},
+	{"", RETRY_DUE | AFTER_RETRY, TASK_RETRY, 0, 10},
+	{"p", RETRY_DUE | AFTER_RETRY | BACKLOG, TASK_RETRY, 0, 10},
 	{"", RETRY_DUE | LOOKING, TASK_NONE, 0, 0},
 	{"", RETRY_DUE | SLOW_START, TASK_NONE, 0, 0},
 	{"p", RETRY_DUE | HALF_RETRYING, TASK_BATCH, 1, LIMIT},
-	{"", RETRY_DUE | HALF_RETRYING, TASK_RETRY, 0, 0},
-	{"p", RETRY_DUE | HALF_RETRYING | BREAKER_OPEN, TASK_RETRY, 0, 0},
+	{"", RETRY_DUE | HALF_RETRYING, TASK_RETRY, 0, 10},
+	{"p", RETRY_DUE | HALF_RETRYING | BREAKER_OPEN, TASK_RETRY, 0, 10},
 	{"n", RETRY_DUE, TASK_BATCH, 1, 32},
-	{"n", RETRY_DUE | FULL, TASK_RETRY, 0, 0},
+	{"n", RETRY_DUE | FULL, TASK_RETRY, 0, 10},
 	{"p", RETRY_DUE | RETRIES_HELD, TASK_BATCH, 1, LIMIT},
 	{"p", OLDER_RETRY, TASK_BATCH, 1, LIMIT},
 	{"p", OLDER_RETRY | ONE_WORKER, TASK_NONE, 0, 0},
@@ -245,11 +245,12 @@ START_TEST(an_answer_says_when_to_look_for_a_retry_and_which_crashes_remain)
 		bool has_crash, has_older_retry;
 	} rows[] = {
 		{TASK_RETRY, OUTCOME_DONE, 10, 10, false, true},
-		{TASK_RETRY, OUTCOME_AGAIN, 10, 500, false, false},
+		{TASK_RETRY, OUTCOME_AGAIN, 0, 2, false, false},
+		{TASK_RETRY, OUTCOME_BUSY, 0, 0, false, true},
 		{TASK_RETRY, OUTCOME_AGAIN, 900, 900, false, false},
 		{TASK_RETRY, OUTCOME_CRASHED, 10, 10, true, true},
 		{TASK_SUMMARY, OUTCOME_AGAIN, 10, 10, false, true},
-		{TASK_CRASH, OUTCOME_AGAIN, 10, 500, true, false},
+		{TASK_CRASH, OUTCOME_AGAIN, 10, 10, true, false},
 		{TASK_CRASH, OUTCOME_PARKED, 900, 0, false, true},
 	};
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
