@@ -193,6 +193,8 @@ static const struct option consumer[] = {
 		.refused = "0", .why = "0 would ask the broker for the whole queue at once"},
 	{"prefetch_bytes", "bytes of messages held at a time; reading pauses above", OPTION_SIZE,
 		CONSUMER(prefetch_bytes), "256MiB", KIB, 64 * GIB},
+	{"consumer_priority", "the broker prefers consumers with a higher number", OPTION_COUNT,
+		CONSUMER(consumer_priority), "0", 0, INT32_MAX},
 	{"batch.max", "messages in one transaction", OPTION_COUNT, CONSUMER(defaults.batch_max),
 		NULL, 1, 1000, .computed = "100, but 1 for the handler exec"},
 	{"batch.bytes", "bytes in one transaction", OPTION_SIZE, CONSUMER(batch_bytes), "4MiB", KIB,

@@ -42,6 +42,7 @@ struct mq_conn {
 	char consumer_tag[MQ_SHORT_MAX + 1]; /* the name and the number of basic.consume */
 	char probe_tag[MQ_SHORT_MAX + 1];    /* of mq_probe's consumer; "": never used */
 	unsigned n_consumes;
+	int32_t priority; /* see mq_set_priority */
 	struct mq_content content;
 	enum mq_depth_state depth_state;
 	int64_t depth; /* see mq_depth */

@@ -98,6 +98,9 @@ uint32_t mq_heartbeat_s(const struct mq_conn *c); /* as negotiated, never 0 */
 /* Opens the channel anew after MQ_CHANNEL_CLOSED.  Waits for the answer. */
 enum rc mq_channel_reopen(struct mq_conn *c, struct err *err) MUST_CHECK;
 
+/* Sets x-priority for the consumers that begin afterwards.  The broker's default is 0. */
+void mq_set_priority(struct mq_conn *c, int32_t priority);
+
 /* From here to mq_reject, and for mq_publish: RC_RETRY, and nothing is sent, while the channel is
  * closed.  Delivery tags of a closed channel are void; its messages are delivered again. */
 

@@ -133,6 +133,8 @@ static void opened(struct connection *c)
 	c->has_internal_error = false;
 	c->has_input = true; /* the library may have read something already */
 	c->received_at_ms = clock_ms();
+	if (!c->config->stream) /* Each consumer of a stream gets all messages. */
+		mq_set_priority(c->mq, (int32_t)c->config->consumer_priority);
 	watch_begin(&c->watch, c->event, mq_conn_fd(c->mq));
 	if (c->is_reopened)
 		return;
