@@ -246,6 +246,8 @@ static void set_computed(struct reading *r, struct config_consumer *c)
 		"%" PRId64, is_usable ? limit->integer : 20); /* quorum queues since RabbitMQ 4.0 */
 	AUTO(free) char *most = xasprintf("%u", usual_batch_max(&c->defaults));
 	read_computed(r, SECTION_CONSUMER, c, "batch.max", most);
+	if (c->prefetch == 0)
+		read_computed(r, SECTION_CONSUMER, c, "prefetch_is_default", "true");
 	read_computed(r, SECTION_CONSUMER, c, "prefetch", prefetch);
 	read_computed(r, SECTION_CONSUMER, c, "delivery_limit", deliveries);
 	read_computed(r, SECTION_CONSUMER, c, "on_missing_key",

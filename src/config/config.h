@@ -158,6 +158,7 @@ struct config_consumer {
 	uint32_t concurrency;    /* calls in flight, in each worker */
 	uint32_t prefetch;       /* messages; never 0; see schema.c for the default */
 	uint64_t prefetch_bytes; /* of bodies held; reading pauses above it */
+	bool is_prefetch_default;
 	uint32_t consumer_priority;
 	uint64_t batch_bytes;
 	uint32_t batch_time_ms;

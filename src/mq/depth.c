@@ -4,12 +4,16 @@
  * 4.3.0 refuse it to users who may only read (rabbitmq-server pull request 16272). */
 #include "mq/internal.h"
 
+bool mq_may_ask_depth(const struct mq_conn *c)
+{
+	return c->depth_state != DEPTH_REFUSED && amqp_get_channel_max(c->amqp) >= MQ_DEPTH_CHANNEL;
+}
+
 enum rc mq_ask_depth(struct mq_conn *c, const char *queue, struct err *err)
 {
 	const amqp_channel_open_t open = {.out_of_band = amqp_empty_bytes};
 	const amqp_queue_declare_t ask = {.queue = amqp_cstring_bytes(queue), .passive = 1};
-	if (c->depth_state == DEPTH_ASKED || c->depth_state == DEPTH_REFUSED ||
-		amqp_get_channel_max(c->amqp) < MQ_DEPTH_CHANNEL)
+	if (c->depth_state == DEPTH_ASKED || !mq_may_ask_depth(c))
 		return RC_OK;
 	if (c->depth_state == DEPTH_CLOSED &&
 		mq_send_method(c, MQ_DEPTH_CHANNEL, AMQP_CHANNEL_OPEN_METHOD, &open, err) != RC_OK)
@@ -26,11 +30,13 @@ enum rc mq_read_depth(struct mq_conn *c, const amqp_method_t *method, struct err
 		c->depth = m->message_count;
 		c->n_consumers = m->consumer_count;
 		c->depth_state = DEPTH_ANSWERED;
+		c->n_depth_answers++;
 	} else if (method->id == AMQP_CHANNEL_CLOSE_METHOD) {
 		const amqp_channel_close_t *m = method->decoded;
 		const amqp_channel_close_ok_t ok = {0};
 		c->depth = m->reply_code == AMQP_NOT_FOUND ? MQ_NO_QUEUE : MQ_NO_DEPTH;
 		c->depth_state = m->reply_code == AMQP_NOT_FOUND ? DEPTH_CLOSED : DEPTH_REFUSED;
+		c->n_depth_answers++;
 		return mq_send_method(c, MQ_DEPTH_CHANNEL, AMQP_CHANNEL_CLOSE_OK_METHOD, &ok, err);
 	}
 	return RC_OK;
@@ -39,6 +45,16 @@ enum rc mq_read_depth(struct mq_conn *c, const amqp_method_t *method, struct err
 int64_t mq_depth(const struct mq_conn *c)
 {
 	return c->depth;
+}
+
+uint64_t mq_depth_answers(const struct mq_conn *c)
+{
+	return c->n_depth_answers;
+}
+
+uint64_t mq_fresh_depth_answer(const struct mq_conn *c)
+{
+	return c->n_depth_answers + (c->depth_state == DEPTH_ASKED ? 2 : 1);
 }
 
 uint32_t mq_consumers(const struct mq_conn *c)

@@ -47,7 +47,12 @@ struct mq_conn {
 	enum mq_depth_state depth_state;
 	int64_t depth; /* see mq_depth */
 	uint32_t n_consumers;
-	char replaced_tag[MQ_SHORT_MAX + 1]; /* see mq_consume_anew */
+	uint64_t n_depth_answers;
+	char replaced_tag[MQ_SHORT_MAX + 1]; /* see mq_consume_anew; "" once it has ended */
+	char witness_tag[MQ_SHORT_MAX + 1];  /* see mq_witness_begin */
+	bool has_witness;
+	struct mq_marks marks;
+	uint16_t channel_prefetch; /* see mq_limit_channel */
 	/* How the server refused the last mq_call by closing the channel; code 0: it did not. */
 	uint16_t refusal_code;
 	struct mq_event refusal; /* also if it closed the connection */

@@ -172,11 +172,38 @@ enum { MQ_NO_DEPTH = -1, MQ_NO_QUEUE = -2 };
 int64_t mq_depth(const struct mq_conn *c);
 /* The consumers of the queue, by the same answer; 0: there was none. */
 uint32_t mq_consumers(const struct mq_conn *c);
+/* Returns false if mq_ask_depth will get no answer on this connection. */
+bool mq_may_ask_depth(const struct mq_conn *c);
+/* Counts the answers to mq_ask_depth. */
+uint64_t mq_depth_answers(const struct mq_conn *c);
+/* Returns what that count will be when a question that is not sent yet has its answer. */
+uint64_t mq_fresh_depth_answer(const struct mq_conn *c);
 
 /* While consuming: begins another consumer with this prefetch, and then cancels the first one.
  * MQ_CONSUMING follows, and no MQ_CANCEL_OK. */
 enum rc mq_consume_anew(
 	struct mq_conn *c, const char *queue, uint16_t prefetch, struct err *err) MUST_CHECK;
+
+/* Returns true until the broker has confirmed the cancel of mq_consume_anew. */
+bool mq_is_replacing(const struct mq_conn *c);
+
+/* Adds a second consumer with a prefetch of 1; MQ_CONSUMING follows.  A delivery to this witness
+ * proves that the queue has no single active consumer.  Without takes_turns its priority is lower.
+ */
+enum rc mq_witness_begin(
+	struct mq_conn *c, const char *queue, bool takes_turns, struct err *err) MUST_CHECK;
+enum rc mq_witness_end(struct mq_conn *c, struct err *err) MUST_CHECK;
+
+/* Holds delivery tags, or 0 where nothing was delivered. */
+struct mq_marks {
+	uint64_t first;   /* The present consumer got this delivery first. */
+	uint64_t witness; /* The witness got this delivery last. */
+};
+struct mq_marks mq_marks(const struct mq_conn *c);
+
+/* Sets the global prefetch, which also limits a running consumer; 0 removes it.  Use it only with
+ * mq_consume_classic. */
+enum rc mq_limit_channel(struct mq_conn *c, uint16_t prefetch, struct err *err) MUST_CHECK;
 
 /* False while the connection can still be used. */
 bool mq_is_lost(const struct mq_conn *c);

@@ -32,11 +32,15 @@ static bool is_probe(const struct mq_conn *c, amqp_bytes_t tag)
 		bytes_equal(bytes_of(tag.bytes, tag.len), bytes_str(c->probe_tag));
 }
 
+static bool is_tag(amqp_bytes_t tag, const char *ours)
+{
+	return bytes_equal(bytes_of(tag.bytes, tag.len), bytes_str(ours));
+}
+
 /* Whether the end of the consumer with this tag is no event. */
 static bool is_passing(const struct mq_conn *c, amqp_bytes_t tag)
 {
-	return is_probe(c, tag) ||
-		bytes_equal(bytes_of(tag.bytes, tag.len), bytes_str(c->replaced_tag));
+	return is_probe(c, tag) || is_tag(tag, c->replaced_tag) || is_tag(tag, c->witness_tag);
 }
 
 static enum rc on_basic_method(
@@ -48,6 +52,10 @@ static enum rc on_basic_method(
 		struct mq_event *e = begin_content(c, MQ_DELIVERY, m->exchange, m->routing_key);
 		e->tag = m->delivery_tag;
 		e->redelivered = m->redelivered != 0;
+		if (c->marks.first == 0 && is_tag(m->consumer_tag, c->consumer_tag))
+			c->marks.first = m->delivery_tag;
+		if (c->has_witness && is_tag(m->consumer_tag, c->witness_tag))
+			c->marks.witness = m->delivery_tag;
 		return RC_OK;
 	}
 	case AMQP_BASIC_RETURN_METHOD: {
@@ -81,6 +89,8 @@ static enum rc on_basic_method(
 	case AMQP_BASIC_CANCEL_OK_METHOD: {
 		const amqp_basic_cancel_ok_t *m = method->decoded;
 		ret->kind = is_passing(c, m->consumer_tag) ? MQ_NONE : MQ_CANCEL_OK;
+		if (is_tag(m->consumer_tag, c->replaced_tag))
+			c->replaced_tag[0] = '\0';
 		return RC_OK;
 	}
 	case AMQP_BASIC_CANCEL_METHOD: {
