@@ -147,8 +147,11 @@ static uint64_t step(struct consumer *c, uint64_t now_ms)
 	connection_check(&c->connection, c->window.n_held == 0, now_ms);
 	deliveries_forget_if_lost(c);
 	uint64_t next = to_workers_give_tasks(c, now_ms);
-	uint64_t hold_ms = c->is_draining ? 0 : window_ack_hold_ms(&c->window, c->config->prefetch);
-	next = earlier(next, deliveries_settle(c, now_ms, hold_ms));
+	uint64_t hold_ms =
+		c->is_draining ? 0 : window_ack_hold_ms(&c->window, c->schedule.dispatch.prefetch);
+	if (!c->resize.holds_acks)
+		next = earlier(next, deliveries_settle(c, now_ms, hold_ms));
+	next = earlier(next, if_future(now_ms, c->resize.next_ms));
 
 	const struct limit_facts facts = limit_facts_of(c);
 	const struct limit limit = limits_strictest(&c->limits, &facts);

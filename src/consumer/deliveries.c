@@ -151,6 +151,7 @@ void deliveries_forget_if_lost(struct consumer *c)
 	large_abort(&c->large);
 	c->incoming.receive.state = RECEIVE_NONE;
 	limits_connection_ended(&c->limits, c->connection.has_internal_error, c->now_us / 1000);
+	c->resize = (struct resize){0};
 	window_reset(&c->window, c->connection.n_ended);
 }
 
@@ -190,6 +191,38 @@ void deliveries_give_back(struct consumer *c, uint64_t now_ms)
 			LS("queue", c->config->queue));
 }
 
+/* Returns false if basic.consume must wait. */
+static bool follow_work(struct consumer *c, const struct limit *limit, uint64_t now_ms)
+{
+	struct connection *connection = &c->connection;
+	const bool is_near_limit = c->limits.slow_start.is_near && c->window.by_tag != NULL;
+	const struct resize_facts facts = {
+		.now_ms = now_ms,
+		.window = &c->window,
+		.cap = limit->cap,
+		.keeps_order = c->limits.slow_start.keeps_order,
+		.is_returned = c->limits.slow_start.is_returned,
+		.has_retry = c->limits.breaker.parked != 0 && c->schedule.retry_at_ms <= now_ms,
+		.is_limited = limit->prefetch != c->config->prefetch ||
+			limit->deliveries != ALLOW_ALL || limit->is_trial || is_near_limit,
+	};
+	if (connection->state == CONNECTION_IDLE && limit->prefetch != 0)
+		return resize_prepare(&c->resize, connection, &facts);
+	if (connection->state == CONNECTION_CONSUMING) {
+		resize_step(&c->resize, connection, &facts);
+		/* No answer comes while nothing is read, and parking must not be slowed down. */
+		c->resize.holds_acks &= may_read(c) && !is_near_limit;
+		/* Messages near the delivery limit may wait behind other returned ones. */
+		if (facts.is_returned && !limit->holds_widening && !connection->is_trial &&
+			connection->prefetch < c->config->prefetch &&
+			connection->cap >= connection->prefetch)
+			connection->cap = (uint16_t)c->config->prefetch;
+		/* A batch must not wait for messages that the broker will not send. */
+		c->schedule.dispatch.prefetch = connection->cap;
+	}
+	return true;
+}
+
 /* A change of the prefetch needs basic.cancel, which must wait until other daemons can overtake no
  * held delivery.  The broker gives each new consumer its whole prefetch in addition to the held
  * deliveries, so those must be few.  HELD_SPARE lets a queue with a small prefetch go on beside a
@@ -201,6 +234,8 @@ static void consume(struct consumer *c, const struct limit_facts *f)
 	bool may_change = f->is_consuming ? f->n_to_do == 0
 					  : f->n_held <= c->config->prefetch / 2 + HELD_SPARE;
 	if (connection->state == CONNECTION_IDLE && !stream_begin(&c->stream, &connection->offset))
+		return;
+	if (c->limits.pace.cap != 0 && !follow_work(c, &limit, f->now_ms))
 		return;
 	if (!limit.holds_widening)
 		connection_widen(connection, (uint16_t)c->config->prefetch, f->now_ms);
@@ -219,6 +254,10 @@ void deliveries_request(struct consumer *c, uint64_t now_ms)
 		deliveries_give_back(c, now_ms);
 	const struct limit_facts facts = limit_facts_of(c);
 	const enum pause_action action = limits_update(&c->limits, &facts, c->is_draining);
+	c->resize.holds_acks = false;
+	if (c->limits.pace.cap != 0)
+		pace_update(&c->limits.pace, stats_get(c->slot, STATS_acked) + w->n_decided,
+			w->n_held - w->n_ready - w->n_running, &facts);
 	if (action == PAUSE_ENDED)
 		connection_log_consuming(&c->connection);
 	if (action == PAUSE_GIVE_BACK)

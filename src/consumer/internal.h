@@ -5,6 +5,7 @@
 #define INBOXD_CONSUMER_INTERNAL_H
 
 #include "consumer/broker/broker.h"
+#include "consumer/broker/resize.h"
 
 /* ---- status.c -------------------------------------------------------------------------------- */
 
@@ -51,6 +52,7 @@ struct consumer {
 	bool stop_requested; /* A signal has asked the process to stop. */
 
 	struct connection connection;
+	struct resize resize;
 	struct incoming incoming;
 	struct large large;
 	struct stream stream;

@@ -47,6 +47,7 @@ static void drop(struct connection *c, bool is_polite)
 	c->mq = NULL;
 	c->state = CONNECTION_DOWN;
 	c->asked_at_ms = 0;
+	c->has_witness = false;
 	c->n_ended++;
 }
 
@@ -226,7 +227,7 @@ static bool handle_event(struct connection *c, const struct mq_event *ev)
 		if (c->is_widened)
 			break;
 		c->consuming_since_ms = clock_ms();
-		c->has_seen_queue = true;
+		c->has_seen_queue = c->has_consumed = true;
 		c->error[0] = '\0';
 		connection_log_consuming(c);
 		break;
@@ -302,6 +303,12 @@ void connection_stop_reading(struct connection *c)
 
 /* ---- consuming ------------------------------------------------------------------------------- */
 
+/* A global prefetch costs the broker time for each message, so it is set only while it limits. */
+static enum rc limit_channel(struct connection *c, struct err *err)
+{
+	return mq_limit_channel(c->mq, c->cap < c->prefetch ? c->cap : 0, err);
+}
+
 static void start_consuming(struct connection *c, uint16_t prefetch, bool is_trial, uint64_t now_ms)
 {
 	struct err err;
@@ -317,10 +324,12 @@ static void start_consuming(struct connection *c, uint16_t prefetch, bool is_tri
 		rc = mq_consume_stream_since(c->mq, queue, prefetch, since_s, &err);
 	else if (c->config->stream)
 		rc = mq_consume_stream(c->mq, queue, prefetch, c->offset, &err);
-	else if (connection_is_old_classic(c))
+	else if (!connection_is_old_classic(c))
+		rc = mq_consume(c->mq, queue, connection_granted(c), &err);
+	else if (limit_channel(c, &err) == RC_OK)
 		rc = mq_consume_classic(c->mq, queue, prefetch, &err);
 	else
-		rc = mq_consume(c->mq, queue, prefetch, &err);
+		rc = err.rc;
 	if (rc != RC_OK) {
 		write_failed(c, &err);
 		return;
@@ -333,6 +342,10 @@ static void start_consuming(struct connection *c, uint16_t prefetch, bool is_tri
 static void stop_consuming(struct connection *c, uint64_t now_ms)
 {
 	struct err err;
+	if (c->has_witness)
+		connection_end_witness(c);
+	if (c->mq == NULL)
+		return;
 	if (mq_cancel(c->mq, &err) != RC_OK) {
 		write_failed(c, &err);
 		return;
@@ -368,15 +381,58 @@ void connection_consume(struct connection *c, uint16_t prefetch, bool is_trial, 
 		start_consuming(c, prefetch, is_trial, now_ms);
 }
 
-void connection_widen(struct connection *c, uint16_t prefetch, uint64_t now_ms)
+static void replace_consumer(struct connection *c, uint64_t now_ms)
 {
 	struct err err;
-	if (c->state != CONNECTION_CONSUMING || c->is_trial || prefetch <= c->prefetch)
-		return;
-	c->prefetch = c->usable_prefetch = prefetch;
 	c->is_widened = true;
 	c->asked_at_ms = now_ms;
-	if (mq_consume_anew(c->mq, c->config->queue, prefetch, &err) != RC_OK)
+	if (mq_consume_anew(c->mq, c->config->queue, connection_granted(c), &err) != RC_OK)
+		write_failed(c, &err);
+}
+
+void connection_widen(struct connection *c, uint16_t prefetch, uint64_t now_ms)
+{
+	if (c->state != CONNECTION_CONSUMING || c->is_trial || prefetch <= c->prefetch)
+		return;
+	const uint16_t before = connection_granted(c);
+	c->prefetch = c->usable_prefetch = prefetch;
+	if (connection_granted(c) != before)
+		replace_consumer(c, now_ms);
+}
+
+void connection_set_cap(struct connection *c, uint16_t cap, uint64_t now_ms)
+{
+	struct err err;
+	c->cap = cap;
+	if (!connection_is_old_classic(c))
+		replace_consumer(c, now_ms);
+	else if (limit_channel(c, &err) != RC_OK)
+		write_failed(c, &err);
+}
+
+void connection_rest(struct connection *c, uint64_t now_ms)
+{
+	const int32_t priority = (int32_t)c->config->consumer_priority;
+	mq_set_priority(c->mq, priority + 1);
+	connection_set_cap(c, 1, now_ms);
+	if (c->mq != NULL)
+		mq_set_priority(c->mq, priority);
+}
+
+void connection_begin_witness(struct connection *c, bool takes_turns, uint64_t now_ms)
+{
+	struct err err;
+	c->has_witness = c->is_widened = true;
+	c->asked_at_ms = now_ms;
+	if (mq_witness_begin(c->mq, c->config->queue, takes_turns, &err) != RC_OK)
+		write_failed(c, &err);
+}
+
+void connection_end_witness(struct connection *c)
+{
+	struct err err;
+	c->has_witness = false;
+	if (mq_witness_end(c->mq, &err) != RC_OK)
 		write_failed(c, &err);
 }
 

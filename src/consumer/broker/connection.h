@@ -43,6 +43,8 @@ struct connection {
 	struct stream_start start;   /* in its place, if it has a time */
 	uint16_t prefetch;           /* of our consumer at the broker */
 	uint16_t usable_prefetch;    /* prefetch less the messages that will be held for long */
+	uint16_t cap;                /* lowers prefetch, unless 0; see resize.h */
+	bool has_witness;            /* see mq_witness_begin */
 	bool is_trial;               /* it asks for one message, to see whether work is possible */
 	bool is_widened;             /* it has replaced one with a smaller prefetch */
 	bool is_not_classic;         /* the queue, as the broker has said */
@@ -55,6 +57,7 @@ struct connection {
 	uint64_t depth_asked_ms;     /* when the broker was last asked for the depth of the queue */
 	bool has_no_depth;           /* the broker allows no second channel for that */
 	bool has_seen_queue;
+	bool has_consumed;           /* on any connection */
 	bool is_queue_gone;          /* by its last answer */
 	bool has_input;              /* there may be something to read */
 };
@@ -82,6 +85,20 @@ void connection_consume(struct connection *c, uint16_t prefetch, bool is_trial, 
 /* Asks for a larger prefetch, in addition to what we hold.  The queue is never without a consumer
  * meanwhile, so it is not deleted for that. */
 void connection_widen(struct connection *c, uint16_t prefetch, uint64_t now_ms);
+/* Returns the prefetch that the broker applies. */
+static inline uint16_t connection_granted(const struct connection *c)
+{
+	return c->cap != 0 && c->cap < c->prefetch ? c->cap : c->prefetch;
+}
+/* Changes the cap at once.  Except on an old classic queue, that replaces our consumer. */
+void connection_set_cap(struct connection *c, uint16_t cap, uint64_t now_ms);
+/* Replaces our consumer by one with a cap of 1, whose priority is higher by 1.  A message that is
+ * published meanwhile fills the new one, so further ones keep their order if they are taken back.
+ */
+void connection_rest(struct connection *c, uint64_t now_ms);
+/* Unless the witness takes turns, it gets a message only when all other consumers are full. */
+void connection_begin_witness(struct connection *c, bool takes_turns, uint64_t now_ms);
+void connection_end_witness(struct connection *c);
 /* Whether the queue is a classic one of RabbitMQ 3; before the first answer to a consume, whether
  * it may be.  Such a queue counts no deliveries.  And it can crash when its single active consumer
  * is cancelled while another one waits. */

@@ -31,6 +31,7 @@ void limits_init(struct limits *t, const struct config_consumer *config, struct 
 			.started_ms = now_ms},
 	};
 	rate_limit_init(&t->rate_limit, config->rate);
+	pace_init(&t->pace, config);
 }
 
 /* While the breaker is open, the consumer asks for one message at a time, so that the other
@@ -98,6 +99,7 @@ struct limit limits_strictest(const struct limits *t, const struct limit_facts *
 		limit_of_slow_start(&t->slow_start, f),
 		limit_of_rate(&t->rate_limit, f),
 		limit_of_concurrency(t->config, f),
+		limit_of_pace(&t->pace, f),
 	};
 	struct limit l = NO_LIMIT;
 	for (const struct limit *x = all; x < all + sizeof all / sizeof all[0]; x++) {
@@ -106,6 +108,7 @@ struct limit limits_strictest(const struct limits *t, const struct limit_facts *
 		l.holds_retries |= x->holds_retries;
 		l.last_lane = MIN(l.last_lane, x->last_lane);
 		l.prefetch = MIN(l.prefetch, x->prefetch);
+		l.cap = MIN(l.cap, x->cap);
 		l.is_all_or_none |= x->is_all_or_none;
 		l.holds_widening |= x->holds_widening;
 		l.is_trial |= x->is_trial;

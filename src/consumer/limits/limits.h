@@ -36,6 +36,7 @@ struct limit {
 	bool holds_retries;  /* No parked message may run. */
 	enum lane last_lane; /* Names the last class of parked messages that may run. */
 	uint16_t prefetch;   /* Limits the deliveries requested from the broker, and may be 0. */
+	uint16_t cap;        /* Lowers the prefetch further, but only where that is safe. */
 	bool is_all_or_none; /* Any prefetch other than 0 is raised to the configured one. */
 	bool holds_widening; /* The consumer must not raise its prefetch while it has deliveries. */
 	bool is_trial;     /* The consumer asks for a message only to see whether work succeeds. */
@@ -53,6 +54,7 @@ struct limit {
 		.room = UINT32_MAX,              \
 		.last_lane = LANE_DELAYED,       \
 		.prefetch = UINT16_MAX,          \
+		.cap = UINT16_MAX,               \
 		.until_ms = UINT64_MAX})
 
 /* Holds what the limits need to know about the rest of the consumer. */
@@ -149,6 +151,24 @@ void slow_start_connection_ended(struct slow_start *p, bool by_internal_error, u
 void slow_start_update(struct slow_start *p, const struct limit_facts *f);
 struct limit limit_of_slow_start(const struct slow_start *p, const struct limit_facts *f);
 
+/* ---- pace.c ---------------------------------------------------------------------------------- */
+
+struct pace {
+	uint16_t cap; /* Says how many deliveries fit the work, or is 0 with a fixed prefetch. */
+	uint16_t least, first, most; /* The cap begins at `first`, and stays within the others. */
+	uint32_t period_ms;          /* The consumer holds the work of one period. */
+	uint64_t since_ms;           /* Says when the measurement began, or is 0 while idle. */
+	uint64_t n_before;           /* Holds n_settled as it was at since_ms. */
+};
+
+/* Returns why this configuration keeps its whole prefetch, or NULL if the prefetch adapts. */
+const char *pace_why_fixed(const struct config_consumer *config);
+void pace_init(struct pace *p, const struct config_consumer *config);
+/* n_settled counts all deliveries that were ever settled.  n_blocked counts the held deliveries
+ * that cannot run now, such as copies and busy keys. */
+void pace_update(struct pace *p, uint64_t n_settled, size_t n_blocked, const struct limit_facts *f);
+struct limit limit_of_pace(const struct pace *p, const struct limit_facts *f);
+
 /* ---- pause.c --------------------------------------------------------------------------------- */
 
 struct pause {
@@ -187,6 +207,7 @@ struct limits {
 	struct slow_start slow_start;
 	struct rate_limit rate_limit;
 	uint32_t refused_groups; /* Counts the groups that were refused since the last success. */
+	struct pace pace;
 	uint64_t hold_log_at_ms; /* Says until when short backpressure is logged at level debug. */
 };
 

@@ -206,7 +206,64 @@ START_TEST(with_an_order_to_keep_no_connection_begins_with_a_part_of_the_prefetc
 }
 END_TEST
 
+START_TEST(the_cap_is_the_work_of_a_second)
+{
+	static const struct {
+		const char *name;
+		uint32_t concurrency, batch_ms, before, took_ms, settled, held, blocked, after;
+	} rows[] = {
+		{"steady", 1, 100, 10, 1000, 10, 10, 0, 10},
+		{"a little faster", 1, 100, 10, 1000, 14, 10, 0, 10},
+		{"too early to tell", 1, 100, 10, 5, 19, 10, 0, 10},
+		{"faster", 1, 100, 10, 500, 20, 10, 0, 40},
+		{"much faster", 1, 100, 10, 0, 20, 10, 0, 80},
+		{"at most the prefetch", 1, 100, 80, 10, 160, 80, 0, 100},
+		{"slower", 1, 100, 100, 1000, 12, 100, 0, 12},
+		{"two for each worker", 1, 100, 100, 1000, 1, 100, 0, 4},
+		{"two for each call", 8, 100, 100, 1000, 1, 100, 0, 32},
+		{"long batches", 1, 1000, 100, 4000, 90, 100, 0, 100},
+		{"stalled", 1, 100, 100, 1000, 0, 100, 0, 100},
+		{"blocked", 1, 100, 10, 1000, 0, 10, 10, 24},
+		{"idle after fast work", 1, 100, 100, 1000, 0, 0, 0, 10},
+		{"idle after slow work", 1, 100, 4, 1000, 0, 0, 0, 4},
+	};
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		begin();
+		config.is_prefetch_default = true;
+		config.concurrency = rows[i].concurrency;
+		config.batch_time_ms = rows[i].batch_ms;
+		limits_init(&t, &config, &slot, 1);
+		t.pace.cap = (uint16_t)rows[i].before;
+		pace_update(&t.pace, 7, 0, &(struct limit_facts){.now_ms = NOW_MS, .n_held = 1});
+		const struct limit_facts f = {
+			.now_ms = NOW_MS + rows[i].took_ms, .n_held = rows[i].held};
+		pace_update(&t.pace, 7 + rows[i].settled, rows[i].blocked, &f);
+		const unsigned cap = limits_strictest(&t, &f).cap;
+		ck_assert_msg(cap == rows[i].after, "%s: %u", rows[i].name, cap);
+	}
+}
+END_TEST
+
+START_TEST(only_a_default_prefetch_without_a_stated_order_has_a_cap)
+{
+	enum { SET, STREAM, SINGLE_ACTIVE, PLAIN };
+	static char name[] = "x-single-active-consumer";
+	static struct config_argument single = {.name = name, .kind = ARGUMENT_BOOL};
+	for (int i = SET; i <= PLAIN; i++) {
+		begin();
+		config.is_prefetch_default = i != SET;
+		config.stream = i == STREAM;
+		single.integer = i == SINGLE_ACTIVE;
+		config.topology.arguments = &single;
+		config.topology.n_arguments = 1;
+		limits_init(&t, &config, &slot, 1);
+		ck_assert_uint_eq(limit_at(0, true, NOW_MS).cap, i == PLAIN ? 10 : UINT16_MAX);
+	}
+}
+END_TEST
+
 UNIT_SUITE("consumer/limits", each_member_is_the_strictest_of_all_causes,
+	the_cap_is_the_work_of_a_second, only_a_default_prefetch_without_a_stated_order_has_a_cap,
 	with_an_order_to_keep_no_connection_begins_with_a_part_of_the_prefetch,
 	each_newly_parked_message_is_counted_but_only_failures_open_the_breaker,
 	the_count_of_the_database_replaces_our_own,
