@@ -18,7 +18,7 @@ BEGIN
     SELECT * FROM @schema@.parked x
     WHERE x.rules = p_rules AND x.entity = p_entity AND x.debounce_until IS NOT NULL AND x.state IN ('waiting', 'failed') AND
       x.route IS NOT DISTINCT FROM p_route
-    ORDER BY x.version DESC, x.place DESC, x.id DESC LIMIT 100 FOR UPDATE SKIP LOCKED
+    ORDER BY x.version DESC, x.place DESC, x.id DESC LIMIT 200 FOR UPDATE SKIP LOCKED
   LOOP
     CONTINUE WHEN r.key = v_key OR @schema@.newer_content(r.id) IS NOT NULL OR
       EXISTS (SELECT FROM @schema@.inbox i WHERE i.consumer = r.consumer AND i.key = r.key);

@@ -250,6 +250,53 @@ BEGIN
     WHEN p_state IS NULL THEN 'revived' ELSE 'parked' END;
 END $$;
 
+-- Parks deliveries with different keys that wait for their first attempt, in one statement, which costs much less than
+-- park_message.  It leaves to that function each message whose key is locked or known, and with p_in_order all that follow
+-- such a message.  An empty value stands for NULL, and times are in ms.  p_max_waits is 0 unless a message is debounced.
+--
+-- Returns the position of each parked message, and a further row for each key that it has superseded.
+CREATE OR REPLACE FUNCTION @schema@.park_untried(
+  p_consumer integer, p_rules integer, p_queue text, p_has_groups boolean, p_in_order boolean,
+  p_keys bytea[], p_preliminaries bytea[], p_fingerprints bytea[], p_reasons bytea[], p_details bytea[], p_exchanges bytea[],
+  p_routing_keys bytea[], p_properties bytea[], p_bodies bytea[], p_entities bytea[], p_routes bytea[], p_groups bytea[],
+  p_locks bigint[], p_delays bigint[], p_not_befores bigint[], p_max_waits bigint[], p_versions bigint[])
+RETURNS TABLE (n bigint, superseded bytea)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off
+SET plan_cache_mode = force_generic_plan AS $$
+DECLARE
+  v_are_new boolean[] := ARRAY(SELECT pg_try_advisory_xact_lock(l) FROM unnest(p_locks) l);
+BEGIN
+  v_are_new := ARRAY(
+    SELECT t.is_locked AND t.key <> '' AND
+      (SELECT true FROM @schema@.inbox i WHERE i.consumer = p_consumer AND i.key = t.key) IS NULL AND
+      (SELECT true FROM @schema@.parked p WHERE p.consumer = p_consumer AND p.key = t.key LIMIT 1) IS NULL AND
+      (t.other = '' OR (SELECT true FROM @schema@.parked p WHERE p.consumer = p_consumer AND p.key = t.other LIMIT 1) IS NULL)
+    FROM unnest(p_keys, p_preliminaries, v_are_new) t (key, other, is_locked));
+  IF p_in_order AND false = ANY (v_are_new) THEN
+    v_are_new := v_are_new[:array_position(v_are_new, false)];
+  END IF;
+  INSERT INTO @schema@.parked (consumer, state, reason, detail, next_at, key, fingerprint, queue, exchange, routing_key,
+    redelivered, properties, body, body_size, entity, entry, route, rules, not_before, lane, group_name, debounce_until, version)
+  SELECT p_consumer, 'waiting', convert_from(t.reason, 'UTF8'), convert_from(t.detail, 'UTF8'),
+    CASE t.reason WHEN 'not_before' THEN x.not_before ELSE clock_timestamp() + t.delay * interval '1 ms' END,
+    t.key, t.fingerprint, p_queue, t.exchange, t.routing_key, false, t.properties, t.body, length(t.body), nullif(t.entity, ''),
+    nullif(current_setting('inboxd.entry', true), ''), convert_from(nullif(t.route, ''), 'UTF8'), p_rules, x.not_before, 'delayed',
+    CASE WHEN p_has_groups THEN t.name END, clock_timestamp() + nullif(t.max_wait, 0) * interval '1 ms',
+    CASE WHEN t.max_wait <> 0 THEN t.version END
+  FROM unnest(v_are_new, p_keys, p_fingerprints, p_reasons, p_details, p_exchanges, p_routing_keys, p_properties, p_bodies,
+      p_entities, p_routes, p_groups, p_delays, p_not_befores, p_max_waits, p_versions)
+    t (is_new, key, fingerprint, reason, detail, exchange, routing_key, properties, body,
+      entity, route, name, delay, not_before, max_wait, version),
+    LATERAL (SELECT 'epoch'::timestamptz + nullif(t.not_before, 0) * interval '1 ms' AS not_before) x
+  WHERE t.is_new;
+  RETURN QUERY SELECT unnest(array_positions(v_are_new, true))::bigint, NULL::bytea;
+  RETURN QUERY SELECT d.last, coalesce(s.key, '') FROM (
+      SELECT max(t.o) AS last, t.entity, t.route
+      FROM unnest(v_are_new, p_entities, p_routes, p_max_waits) WITH ORDINALITY t (is_new, entity, route, max_wait, o)
+      WHERE t.is_new AND t.max_wait <> 0 GROUP BY 2, 3) d,
+    @schema@.supersede(p_rules, d.entity, convert_from(nullif(d.route, ''), 'UTF8')) s;
+END $$;
+
 -- Gives back an attempt that an outage ended.  The message is due again after a delay.  p_lost: the session was lost
 -- while the handler ran.  That may be the message's fault, so it is counted in losses.
 CREATE OR REPLACE FUNCTION @schema@.give_back(

@@ -162,6 +162,13 @@ struct park {
 	int64_t parked, parked_token; /* of a retry; parked 0: a delivery */
 };
 
+/* Whether the message is to wait for its first attempt. */
+static inline bool park_is_untried(const struct park *p)
+{
+	return p->reason == PARK_NOT_BEFORE || p->reason == PARK_GROUP ||
+		p->reason == PARK_DEBOUNCE;
+}
+
 struct park_rows {
 	int64_t id;    /* of its row */
 	size_t copies; /* parked ones that were deleted with a duplicate */

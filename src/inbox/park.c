@@ -137,17 +137,84 @@ static bool are_stored(const enum park_outcome *outcomes, size_t n)
 	return true;
 }
 
+/* A redelivered message may have a row in `started`.  Without its key it is left to park_message.
+ */
+static void queue_untried(
+	struct inbox *x, const struct park *parks, size_t n, struct db_result **ret)
+{
+	enum { N_SCALARS = 5, N_BYTES = 12, N_ARRAYS = 17 };
+	struct array arrays[N_ARRAYS];
+	struct db_value args[N_SCALARS + N_ARRAYS] = {VALUE_INT(x->id), VALUE_INT(x->rules),
+		value_text(x->consumer->queue), VALUE_INT(config_has_groups(x->consumer)),
+		VALUE_INT(config_is_ordered(x->consumer))};
+	for (size_t i = 0; i < N_ARRAYS; i++)
+		arrays[i] = (struct array){.type = i < N_BYTES ? ARRAY_BYTEA : ARRAY_INT8};
+	for (const struct park *p = parks; p < parks + n; p++) {
+		const struct message *m = p->message;
+		const struct bytes bytes[N_BYTES] = {m->redelivered ? bytes_str("") : p->key,
+			p->preliminary, p->fingerprint, bytes_str(park_reason_name(p->reason)),
+			bytes_str(p->detail), m->exchange, m->routing_key, m->properties, m->body,
+			p->entity, bytes_str(p->route), p->group};
+		const int64_t numbers[] = {inbox_lock_id(x, p->key), (int64_t)p->delay_ms,
+			(int64_t)p->not_before_ms, (int64_t)p->debounce.max_wait_ms,
+			p->debounce.version};
+		for (size_t i = 0; i < N_BYTES; i++)
+			array_add_bytea(&arrays[i], bytes[i]);
+		for (size_t i = N_BYTES; i < N_ARRAYS; i++)
+			array_add_int8(&arrays[i], numbers[i - N_BYTES]);
+	}
+	for (size_t i = 0; i < N_ARRAYS; i++)
+		args[N_SCALARS + i] = array_value(&arrays[i]);
+	inbox_queue(x,
+		"SELECT * FROM @.park_untried($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, "
+		"$13, $14, $15, $16, $17, $18, $19, $20, $21, $22)",
+		N_SCALARS + N_ARRAYS, args, ret);
+	for (size_t i = 0; i < N_ARRAYS; i++)
+		buf_done(&arrays[i].data);
+}
+
+/* Gives PARK_AGAIN to the messages that are still to be parked. */
+static enum rc park_untried(struct inbox *x, const struct park *parks, size_t n,
+	enum park_outcome *ret, struct park_rows *ret_rows, struct err *err)
+{
+	AUTO(result) struct db_result *res = NULL;
+	bool are_untried = true;
+	for (size_t i = 0; i < n; i++) {
+		ret[i] = PARK_AGAIN;
+		are_untried &= park_is_untried(&parks[i]) && parks[i].crashes == 0;
+	}
+	if (!are_untried)
+		return RC_OK;
+	queue_untried(x, parks, n, &res);
+	db_sync(x->db);
+	if (inbox_wait(x, "parking", err) != RC_OK)
+		return err->rc;
+	for (size_t row = 0; row < db_result_rows(res); row++) {
+		const size_t i = (size_t)db_result_int(res, row, 0) - 1;
+		ret[i] = PARK_PARKED;
+		if (db_result_value(res, row, 1).data != NULL)
+			short_encode(&ret_rows[i].debounced, db_result_value(res, row, 1));
+	}
+	return RC_OK;
+}
+
 enum rc inbox_park_all(struct inbox *x, const struct park *parks, size_t n, enum park_outcome *ret,
 	struct park_rows *ret_rows, bool *ret_is_done, struct err *err)
 {
 	AUTO(free) struct db_result **res = xcalloc(n, sizeof(struct db_result *));
 	FAULT("before-park");
 	inbox_queue_begin(x);
-	for (size_t i = 0; i < n; i++)
-		queue_park(x, &parks[i], true, &res[i]);
-	db_sync(x->db);
-	enum rc rc = inbox_wait(x, "parking", err);
+	enum rc rc = park_untried(x, parks, n, ret, ret_rows, err);
+	for (size_t i = 0; i < n && rc == RC_OK; i++)
+		if (ret[i] == PARK_AGAIN)
+			queue_park(x, &parks[i], true, &res[i]);
+	if (rc == RC_OK && db_queued(x->db) != 0) {
+		db_sync(x->db);
+		rc = inbox_wait(x, "parking", err);
+	}
 	for (size_t i = 0; i < n; i++) {
+		if (res[i] == NULL)
+			continue;
 		if (rc == RC_OK)
 			rc = inbox_read_outcome(res[i], "parking", &ret[i], err);
 		if (rc == RC_OK)

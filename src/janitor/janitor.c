@@ -225,9 +225,16 @@ static enum rc forget(struct janitor *j, struct db_conn *db, struct err *err)
 
 /* ---- sizes --------------------------------------------------------------------------------- */
 
+/* For the next statement.  Compiling the counts would take much longer than counting. */
+static void queue_no_jit(struct db_conn *db)
+{
+	db_queue(db, "SELECT pg_catalog.set_config('jit', 'off', true)", 0, NULL, true, NULL);
+}
+
 static enum rc query(struct db_conn *db, const char *view, struct db_result **ret, struct err *err)
 {
 	AUTO(free) char *sql = xasprintf("SELECT * FROM %s.%s", db_conn_schema(db), view);
+	queue_no_jit(db);
 	return db_exec(db, sql, 0, NULL, true, ret, err);
 }
 
@@ -241,6 +248,7 @@ static enum rc measure_groups(const struct config_consumer *c, struct stats_slot
 		"WHERE consumer = $1::text AND $2::boolean ORDER BY since LIMIT 5";
 	AUTO(result) struct db_result *res = NULL;
 	AUTO(buf) struct buf text = {0};
+	queue_no_jit(db);
 	if (db_exec(db, db_sql(db, sql),
 		    VALUES(value_text(c->identity), VALUE_INT(config_has_groups(c))), true, &res,
 		    err) != RC_OK)

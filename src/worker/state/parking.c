@@ -6,12 +6,6 @@
 #include "base/fd.h"
 #include "base/utf8.h"
 
-static bool is_untried(const struct park *park)
-{
-	return park->reason == PARK_NOT_BEFORE || park->reason == PARK_GROUP ||
-		park->reason == PARK_DEBOUNCE;
-}
-
 static enum stats_counter counter_of(const struct park *park)
 {
 	if (park->reason <= PARK_UNDECODABLE || park->reason == PARK_NO_ROUTE)
@@ -136,7 +130,7 @@ enum outcome parking_conclude(
 		session_note_success(&w->session);
 		if (park->reason == PARK_BEHIND)
 			return conclude_behind(w, job, park);
-		if (is_untried(park))
+		if (park_is_untried(park))
 			return conclude_delayed(w, job, park);
 		job_count(&w->jobs, job->route, counter_of(park));
 		note_error(w, job, park);
@@ -196,7 +190,7 @@ static struct bytes entity_to_hold(
 		(job->route->debounce.quiet_ms == 0 || job->is_refused);
 	bool may_have_effect = job->has_lease ||
 		((traits_of(w, job)->has_perform || job->route->commit == COMMIT_REAL) &&
-			!job->is_refused && !is_untried(park));
+			!job->is_refused && !park_is_untried(park));
 	return has_version && !may_have_effect && park->reason != PARK_BEHIND ? bytes_of(NULL, 0)
 									      : park->entity;
 }

@@ -170,6 +170,8 @@ INSERT INTO cases (name, statement) VALUES
   ('hold_group', $$SELECT hold_group(1, 'g', 0, 1000)$$),
   ('wake_group', $$UPDATE parked SET group_name = 'g' WHERE id = 1000002$$),
   ('debounce', $$SELECT debounce(1, 'parked', 1000, 0), debounce(2, 'parked', 1000, 0)$$),
+  ('park_untried', $$SELECT park_untried(1, 1, 'q', true, false, k, k, k, k, k, k, k, k, k, '{e, e}', k, k, n, n, n, n, n)
+    FROM (VALUES ('{new, same}'::bytea[], '{1, 2}'::bigint[])) t (k, n)$$),
   ('supersede', $$SELECT supersede(1, 'e', NULL)$$),
   ('allow_repetition', $$SELECT allow_repetition(1, 'real')$$),
   ('begin_attempts', $$SELECT begin_attempts(1, '{new,real}', '{"",""}', '{1,2}', NULL, 1, 1000, 0, false, true, true)$$),
