@@ -87,7 +87,8 @@ struct db_conn {
 	uint64_t transaction; /* its number, from 1 */
 	bool is_inside;       /* it was begun and has not ended */
 	const char *trial;    /* the statement that replaces COMMIT: see db_conn_try; may be NULL */
-	uint64_t planned_ms;  /* when the server's plans were last discarded */
+	uint64_t planned_us;  /* when the plans were last discarded, plus the idle time since */
+	uint64_t idle_since_us; /* the end of the last round trip; 0 in a transaction */
 	enum db_isolation isolation, trial_isolation;
 
 	struct db_statement *statements;

@@ -2,6 +2,7 @@
 /* Statements that travel together, and their results in order. */
 #include "db/internal.h"
 
+#include "base/clock.h"
 #include "base/fd.h"
 
 #include <assert.h>
@@ -314,6 +315,7 @@ enum rc db_sync_end(struct db_conn *c, struct err *err)
 {
 	enum rc rc = take_until(c, AWAIT_SYNC, NULL, err);
 	c->is_committing = false;
+	c->idle_since_us = c->is_inside ? 0 : clock_us();
 	return rc;
 }
 

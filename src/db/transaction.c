@@ -4,7 +4,7 @@
 
 #include "base/clock.h"
 
-enum { PLAN_MS = 1000 }; /* Cached query plans are discarded after PLAN_MS. */
+enum { PLAN_US = 1000000 }; /* Cached query plans are discarded after so much work. */
 
 /* In place of COMMIT, `inboxctl try` checks the deferred constraints and defers them again. */
 void db_conn_try(struct db_conn *c, enum db_isolation level)
@@ -35,13 +35,27 @@ static void queue_rollback(struct db_conn *c)
 	db_queue_as(c, AWAIT_QUERY, c->trial != NULL ? "ROLLBACK TO inboxd_trial" : "ROLLBACK");
 }
 
+/* A plan fits the size that the tables had when it was made.  One that was made for an empty table
+ * reads the whole table when it has grown, until somebody runs ANALYZE.  Idle time does not count,
+ * since a bad plan costs nothing then, and planning delays the next message. */
+static void queue_discard_plans(struct db_conn *c)
+{
+	const uint64_t now_us = clock_us();
+	if (c->idle_since_us != 0)
+		c->planned_us += now_us - c->idle_since_us;
+	c->idle_since_us = 0;
+	if (now_us - c->planned_us >= PLAN_US) {
+		c->planned_us = now_us;
+		db_queue_as(c, AWAIT_QUERY, "DISCARD PLANS");
+	}
+}
+
 void db_queue_begin_at(struct db_conn *c, enum db_isolation level)
 {
 	static const char *const begin[] = {
 		[DB_READ_COMMITTED] = "BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE",
 		[DB_REPEATABLE_READ] = "BEGIN ISOLATION LEVEL REPEATABLE READ READ WRITE",
 		[DB_SERIALIZABLE] = "BEGIN ISOLATION LEVEL SERIALIZABLE READ WRITE"};
-	uint64_t now_ms = clock_ms();
 	PGTransactionStatusType status = PQtransactionStatus(c->pg);
 	bool is_held = c->trial != NULL && status == PQTRANS_INTRANS;
 	if (c->is_inside && (status == PQTRANS_INTRANS || status == PQTRANS_INERROR))
@@ -53,12 +67,7 @@ void db_queue_begin_at(struct db_conn *c, enum db_isolation level)
 		db_queue_as(c, AWAIT_QUERY, begin[c->trial != NULL ? c->trial_isolation : level]);
 	if (c->trial != NULL)
 		db_queue_as(c, AWAIT_QUERY, "SAVEPOINT inboxd_trial");
-	/* A plan fits the size that the tables had when it was made.  One that was made for an
-	 * empty table reads the whole table when it has grown, until somebody runs ANALYZE. */
-	if (now_ms - c->planned_ms >= PLAN_MS) {
-		c->planned_ms = now_ms;
-		db_queue_as(c, AWAIT_QUERY, "DISCARD PLANS");
-	}
+	queue_discard_plans(c);
 	db_queue_own_settings(c);
 }
 

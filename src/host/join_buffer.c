@@ -53,8 +53,8 @@ static bool must_ask(const struct host *h, const struct joined *j)
 		(j->many == NULL && h->join.now_ms >= j->asked_ms + JOIN_ASK_MS);
 }
 
-/* The server checks the table of a joined statement whenever it plans, once a second.  For single
- * rows, that pays off only from about eight rows a second.  Each use adds to a decaying credit. */
+/* The server checks the table of a joined statement whenever it plans.  For single rows, that pays
+ * off only from about eight rows a second.  Each use adds to a decaying credit. */
 static bool is_frequent(const struct join_buffer *buffer)
 {
 	return buffer->lanes[0]->credit_until_ms >= buffer->now_ms + FREQUENT_MS;

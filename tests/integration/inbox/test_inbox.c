@@ -313,6 +313,37 @@ START_TEST(a_batch_of_a_thousand_finds_each_key_as_it_is)
 }
 END_TEST
 
+/* Runs a transaction, and returns how often a statement in it has been planned. */
+static int64_t count_plans(const char *work)
+{
+	AUTO(result) struct db_result *res = NULL;
+	db_queue_begin(world.a.db);
+	db_queue(world.a.db, "SELECT pg_temp.plans()", 0, NULL, true, &res);
+	db_queue(world.a.db, work, 0, NULL, false, NULL);
+	db_queue_commit(world.a.db);
+	MUST_OK(db_run(world.a.db, &world.err));
+	return db_result_int(res, 0, 0);
+}
+
+START_TEST(plans_are_renewed_after_work_and_not_after_idle_time)
+{
+	inbox_world_begin("");
+	exec(&world.a, "CREATE TEMPORARY SEQUENCE n");
+	exec(&world.a,
+		"CREATE FUNCTION pg_temp.plans() RETURNS bigint IMMUTABLE RETURN nextval('n')");
+	const int64_t first = count_plans("SELECT pg_sleep(1)");
+	ck_assert_int_gt(count_plans("SELECT"), first);
+	bool is_kept = false; /* Commands in other databases may also invalidate a plan. */
+	for (int i = 0; i < 20 && !is_kept; i++) {
+		const int64_t before = count_plans("SELECT");
+		(void)usleep(1000000);
+		is_kept = count_plans("SELECT") == before;
+	}
+	ck_assert(is_kept);
+	inbox_world_end();
+}
+END_TEST
+
 START_TEST(small_batches_are_not_planned_anew_each_time)
 {
 	AUTO(result) struct db_result *res = NULL;
@@ -1134,6 +1165,7 @@ UNIT_SUITE_TIMEOUT(120, "inbox/claim", a_new_key_commits_with_its_work,
 	a_claim_that_was_not_handled_is_forgotten_with_the_commit,
 	messages_without_key_leave_no_inbox_row_alone_or_among_others,
 	a_batch_of_a_thousand_finds_each_key_as_it_is, small_batches_are_not_planned_anew_each_time,
+	SLOW(plans_are_renewed_after_work_and_not_after_idle_time),
 	a_table_that_has_grown_is_soon_read_by_its_index,
 	names_of_statements_differ_however_many_there_were,
 	two_sessions_that_want_the_same_thousand_never_wait_for_each_other,
