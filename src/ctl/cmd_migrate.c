@@ -138,8 +138,8 @@ static const struct ctl_option options[] = {
 	{0, "grant-operator", "ROLE", "let this role see all and use operators' functions",
 		TO(grants), take_grant},
 	{0, "grant-read", "ROLE", "let this role see the views", TO(grants), take_grant},
-	{0, "grant-client", "ROLE", "let this role call the functions publish and claim",
-		TO(grants), take_grant},
+	{0, "grant-client", "ROLE", "let this role publish, claim and set timeouts", TO(grants),
+		take_grant},
 };
 
 const struct ctl_command ctl_migrate = {.name = "migrate",

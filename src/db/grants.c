@@ -14,7 +14,8 @@ static const struct {
 	[MIGRATE_OPERATOR] = {"grants_operator",
 		"to read everything and to decide on parked messages"},
 	[MIGRATE_READ] = {"grants_read", "to read the views"},
-	[MIGRATE_CLIENT] = {"grants_client", "to call the functions publish and claim"},
+	[MIGRATE_CLIENT] = {"grants_client",
+		"to call the functions publish, claim, set_timeout and cancel_timeout"},
 	[MIGRATE_OTHER] = {"grants_other",
 		"to call new functions with its own rights; if it needs more, give it a --grant "
 		"option"},
@@ -33,8 +34,8 @@ const char *grants_rights(enum migrate_part part)
 /* Grants are not recorded, so this query infers them from the privileges of each role.  A role has
  * a part only if it directly holds the widest privileges of that part, so no role gains more than
  * it had.  The numbers are those of enum migrate_part.  `within` lists the enclosing parts.
- * MIGRATE_OTHER is for a role without a part, and for a daemon's role that was trimmed by hand,
- * which may still have the parts of a reader and a client. */
+ * MIGRATE_OTHER is for a role without a part, and for a daemon or an operator that was trimmed by
+ * hand, which may still have the parts of a reader and a client. */
 static const char find_sql[] =
 	"WITH held AS (SELECT a.grantee, array_agg(a.privilege_type || ' ' || o.name) AS rights "
 	"FROM (SELECT relname, relnamespace, relowner, relacl FROM pg_class UNION ALL "
@@ -50,7 +51,8 @@ static const char find_sql[] =
 	"(2, '{0,1}', '{SELECT migration, SELECT consumer_view, SELECT inbox_view, "
 	"SELECT parked_view, SELECT parked_group_view, EXECUTE schema_serves}'), "
 	"(3, '{0}', '{EXECUTE publish, EXECUTE claim, EXECUTE set_result, EXECUTE result}'), "
-	"(4, '{0}', '{INSERT parked}'), (4, '{0}', '{INSERT outbox_lease}')), "
+	"(4, '{0}', '{INSERT parked}'), (4, '{0}', '{INSERT outbox_lease}'), "
+	"(4, '{0,1}', '{EXECUTE parked_retry}'), (4, '{0,1}', '{EXECUTE parked_discard}')), "
 	"found AS (SELECT DISTINCT p.part, p.within, h.grantee FROM held h JOIN parts p "
 	"ON h.rights @> p.rights) "
 	"SELECT coalesce(f.part, 4), pg_get_userbyid(h.grantee)::text "

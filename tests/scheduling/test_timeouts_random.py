@@ -37,8 +37,8 @@ class Random(TimeoutsCase):
                 with contextlib.suppress(ProcessLookupError):
                     os.kill(pid, signal.SIGKILL)
         elif fault == "disconnect":
-            self.assertTrue(self.site.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity "
-                                          "WHERE datname = current_database() AND application_name ~ 'publisher'"))
+            daemon.wait_for(lambda: self.site.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE "
+                                                  "datname = current_database() AND application_name ~ 'publisher'"))
         self.site.sql("UPDATE messaging.outbox_lease SET until = now()")
 
     def test_a_timeout_is_published_unless_a_call_has_said_true(self) -> None:

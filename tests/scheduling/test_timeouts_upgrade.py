@@ -47,3 +47,12 @@ class Upgrade(TimeoutsCase):
     def test_a_trimmed_daemon_that_is_no_client_can_set_timeouts(self) -> None:
         self.assert_publisher_respects_cancels(
             self.upgrade_under_a_daemon("DELETE ON messaging.inbox", "EXECUTE ON FUNCTION messaging.claim"))
+
+    def test_a_trimmed_operator_that_has_all_rights_of_a_reader_can_wake_a_group(self) -> None:
+        site, role = self.site, self.site.role("_operator")
+        site.configure(OUTBOX)
+        site.ctl("migrate", "--grant-operator", role, build=built("6c4886f"))
+        site.sql(f"REVOKE SELECT ON messaging.result FROM {role}")
+        site.ctl("migrate")
+        self.assertEqual(site.sql("SELECT has_table_privilege(%s, 'messaging.group_turn', 'INSERT'), "
+                                  "has_table_privilege(%s, 'messaging.result', 'SELECT')", role, role), [(True, False)])
