@@ -241,11 +241,16 @@ bool read_names(
 {
 	if (map == NULL || map->is_broken || map->kind == NODE_NULL)
 		return map == NULL || !map->is_broken;
-	if (map->kind != NODE_MAP)
+	if (map->kind != NODE_MAP) {
+		const size_t n = strlen(prefix);
+		AUTO(free) char *name = xstrndup(prefix, n - (n != 0));
+		const struct option *first = n != 0 ? schema_find(s, name) : NULL;
 		return read_error(r, map->place,
-			"must be a map of options, not a %s\n"
+			"must be a map of options%s%s, not a %s\n"
 			"write each option as \"name: value\", indented, on a line of its own",
+			first != NULL ? " such as " : "", first != NULL ? first->name + n : "",
 			map->kind == NODE_LIST ? "list" : "text");
+	}
 	for (size_t i = 0; i < map->n; i++) {
 		const struct yaml_node *key = map->keys[i];
 		AUTO(free) char *name = xasprintf("%s%s", prefix, key->text);

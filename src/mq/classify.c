@@ -15,7 +15,9 @@ enum mq_cause mq_cause_of(uint16_t code, const char *text)
 		return MQ_CAUSE_NOT_CLASSIC;
 	if (strstr(text, MQ_STREAM_OFFSET) != NULL)
 		return MQ_CAUSE_NOT_STREAM;
-	return strstr(text, MQ_QUEUE_TYPE) != NULL ? MQ_CAUSE_QUEUE_TYPE : MQ_CAUSE_OTHER;
+	if (strstr(text, MQ_QUEUE_TYPE) != NULL)
+		return MQ_CAUSE_QUEUE_TYPE;
+	return strstr(text, "invalid arg '") != NULL ? MQ_CAUSE_ARGUMENT : MQ_CAUSE_OTHER;
 }
 
 static enum mq_setting_kind kind_of(const char *name, const char *type)

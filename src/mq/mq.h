@@ -41,6 +41,7 @@ enum mq_cause {
 	MQ_CAUSE_NOT_STREAM,     /* mq_consume_stream: the queue is of another type */
 	MQ_CAUSE_QUEUE_TYPE,     /* a declaration: the queue has another type */
 	MQ_CAUSE_LEADER_LOCATOR, /* a declaration: the argument that the broker checks last */
+	MQ_CAUSE_ARGUMENT,       /* a declaration: no such queue can have an argument */
 };
 
 /* Pointers live until the next call of mq_read or of anything that waits. */

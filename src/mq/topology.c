@@ -18,8 +18,11 @@ amqp_table_entry_t mq_argument_entry(const struct config_argument *a)
 	return entry;
 }
 
-static const char *remedy(uint16_t code)
+static const char *remedy(uint16_t code, enum mq_cause cause)
 {
+	if (cause == MQ_CAUSE_ARGUMENT)
+		return "correct or remove it in topology.arguments, or choose another "
+		       "topology.type";
 	if (code == AMQP_PRECONDITION_FAILED)
 		return "inboxd changes no existing queue: remove `topology:` to consume it as it "
 		       "is, and change it by a policy; or delete the queue when it is empty";
@@ -44,7 +47,8 @@ static enum rc answer(struct mq_conn *c, enum rc rc, const char *what, struct er
 	if (mq_channel_reopen(c, err) != RC_OK)
 		return err->rc;
 	return err_set(err, code == AMQP_PRECONDITION_FAILED ? RC_FATAL : RC_UNAVAILABLE,
-		"%s: the broker says: %s; %s", what, c->refusal.text, remedy(code));
+		"%s: the broker says: %s; %s", what, c->refusal.text,
+		remedy(code, c->refusal.cause));
 }
 
 /* just_try: with an argument that no server accepts, so that nothing is declared. */

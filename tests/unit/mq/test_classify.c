@@ -28,7 +28,7 @@ START_TEST(the_argument_that_is_named_is_the_cause)
 			MQ_CAUSE_LEADER_LOCATOR},
 		{406, DIFFERS("x-queue-leader-locator", "none"), MQ_CAUSE_LEADER_LOCATOR},
 		{406, INVALID("x-max-priority") " of queue type rabbit_quorum_queue",
-			MQ_CAUSE_OTHER},
+			MQ_CAUSE_ARGUMENT},
 		{403, "ACCESS_REFUSED - access to queue 'q' in vhost '/' refused", MQ_CAUSE_OTHER},
 		{406, "", MQ_CAUSE_OTHER},
 	};
