@@ -108,8 +108,9 @@ START_TEST(a_queue_far_larger_than_prefetch_is_worked_off_within_prefetch_and_me
 	config_write(&w, "inboxd", "",
 		"  main:\n    queue: %s\n    handler: sql\n    options: {statement: \"INSERT INTO "
 		"%s.effect (key, size) SELECT $1::text, octet_length($2::bytea) FROM "
-		"pg_advisory_xact_lock_shared(%d)\", parameters: [message_id, body]}\n",
-		w.queue, w.name, LOCK);
+		"pg_advisory_xact_lock_shared(%d)\", parameters: [message_id, body]}\n"
+		"    prefetch: %d\n",
+		w.queue, w.name, LOCK, PREFETCH);
 	daemon_start_main(&w, &d);
 	publish_large(&w, "first", data, SIZE);
 	all_once(&w, 1);
