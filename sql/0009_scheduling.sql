@@ -28,9 +28,11 @@ CREATE TABLE @schema@.due_batch (
   parked   bigint[] NOT NULL,
   tokens   bigint[] NOT NULL,
   groups   bytea[],
+  spacing  interval,
   PRIMARY KEY (consumer, id)
 ) WITH (toast_tuple_target = 8160);
 COMMENT ON TABLE @schema@.due_batch IS 'parked messages that a worker has taken together, while they have these tokens';
+COMMENT ON COLUMN @schema@.due_batch.spacing IS 'what each group has paid of a low rate for its one message';
 
 -- Whoever changes a message only inserts here, so transactions never wait for each other because of a group.
 CREATE TABLE @schema@.group_turn (

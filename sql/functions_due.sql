@@ -242,7 +242,18 @@ DECLARE
   b @schema@.due_batch;
 BEGIN
   SELECT * INTO b FROM @schema@.due_batch x WHERE x.consumer = p_consumer AND x.id = p_batch FOR UPDATE SKIP LOCKED;
-  IF FOUND AND p_alone IS DISTINCT FROM '{}' THEN
+  IF NOT FOUND THEN
+    RETURN;
+  ELSIF b.spacing IS NOT NULL AND p_alone IS NOT NULL THEN
+    -- A group whose message has had no attempt gets its rate back, unless it has used more or was refused since.
+    UPDATE @schema@.group_limit x SET free_at = x.free_at - b.spacing WHERE x.ctid = ANY (ARRAY(
+      SELECT g.at FROM @schema@.parked p, LATERAL (
+        SELECT l.ctid AS at FROM @schema@.group_limit l
+        WHERE l.consumer = p_consumer AND l.name = p.group_name AND l.begun IS DISTINCT FROM 0 AND
+          l.free_at < b.taken_at + 1.5 * b.spacing FOR UPDATE SKIP LOCKED) g
+      WHERE p.id = ANY (b.parked) AND p.token = ANY (b.tokens)));
+  END IF;
+  IF p_alone IS DISTINCT FROM '{}' THEN
     UPDATE @schema@.parked x SET runs_alone = true, token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
     WHERE x.id = ANY (ARRAY(
       SELECT p.id FROM @schema@.parked p WHERE p.id = ANY (coalesce(p_alone, b.parked)) AND p.token = ANY (b.tokens)
@@ -328,6 +339,8 @@ BEGIN
       RETURN QUERY SELECT * FROM @schema@.take_together(v_rows[:v_taken], p_batch, p_lease_ms);
       IF p_batch IS NOT NULL AND p_concurrency IS NULL THEN -- Such a batch counts nothing that a crash could undo.
         PERFORM set_config('inboxd.commit', 'off', true);
+      ELSIF p_interval > '50 ms' THEN
+        UPDATE @schema@.due_batch b SET spacing = p_interval WHERE b.consumer = p_consumer AND b.id = p_batch;
       END IF;
     ELSIF v_rows <> '{}' AND NOT v_is_over THEN
       r := NULL;

@@ -50,15 +50,16 @@ BEGIN
 END $$;
 
 -- Lets a waiting message sleep behind an older one of its stored entity.  False: there is none.  A message of a
--- group keeps its lane, and so its bound.  A debounced message looks again while it may yet supersede the older one.
+-- group keeps its lane, and so its bound.  So does a debounced one, which looks again while it may supersede the older one.
 CREATE OR REPLACE FUNCTION @schema@.wait_behind(p_id bigint) RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
 DECLARE
   r             record;
   v_looks_again boolean;
 BEGIN
-  SELECT x.consumer, x.entity, x.place, x.debounce_until INTO r FROM @schema@.parked x WHERE x.id = p_id;
-  SELECT r.debounce_until IS NOT NULL AND p.debounce_until IS NOT NULL AND p.state = 'waiting' INTO v_looks_again
+  SELECT x.consumer, x.entity, x.place, x.debounce_until, x.route INTO r FROM @schema@.parked x WHERE x.id = p_id;
+  SELECT r.debounce_until IS NOT NULL AND p.debounce_until IS NOT NULL AND p.state = 'waiting' AND
+    p.route IS NOT DISTINCT FROM r.route INTO v_looks_again
   FROM @schema@.parked p
   WHERE p.consumer = r.consumer AND p.entity = r.entity AND p.state NOT IN ('mismatch', 'discarded') AND p.place < r.place
   ORDER BY p.place LIMIT 1;
@@ -67,7 +68,7 @@ BEGIN
   END IF;
   UPDATE @schema@.parked x
   SET reason = 'behind', detail = '', sqlstate = '', token = nextval('@schema@.parked_token'),
-      lane = CASE WHEN x.group_name IS NULL OR x.lane = 'urgent' THEN 'retry' ELSE x.lane END,
+      lane = CASE WHEN x.group_name IS NULL AND x.debounce_until IS NULL OR x.lane = 'urgent' THEN 'retry' ELSE x.lane END,
       next_at = CASE WHEN NOT @schema@.will_be_woken(r.consumer, r.entity, r.place) OR v_looks_again
         THEN clock_timestamp() + interval '500 ms' END
   WHERE x.id = p_id;
@@ -75,7 +76,7 @@ BEGIN
 END $$;
 
 -- A parked message holds back its entity no longer, so the next one is due.  If that is still behind another one, its
--- claim finds it.
+-- claim finds it.  In a group it gets its old place, ahead of its own followers.
 CREATE OR REPLACE FUNCTION @schema@.wake_next() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
 DECLARE
@@ -99,7 +100,7 @@ BEGIN
       p.place BETWEEN v_place AND v_place
     ORDER BY p.place, p.id FOR NO KEY UPDATE
   LOOP
-    UPDATE @schema@.parked p SET next_at = clock_timestamp()
+    UPDATE @schema@.parked p SET next_at = CASE WHEN p.group_name IS NULL THEN clock_timestamp() ELSE p.parked_at END
     WHERE p.id = v_id AND p.state || '' = 'waiting' AND p.next_at IS NULL;
   END LOOP;
   RETURN NULL;

@@ -244,8 +244,8 @@ BEGIN
 END $$;
 
 -- Stores the facts that the rules p_rules find in a parked message.  A NULL argument other than p_group keeps the stored
--- value.  p_is_taken says that the caller has taken the message for an attempt.  Under other rules, a debounced message may
--- have another entity or version, so it is no longer superseded.
+-- value.  p_is_taken says that the caller has taken the message for an attempt.  A debounced message is no longer
+-- superseded if its entity, version or route may have changed.
 --
 -- outcome: parked    the facts are stored, and the attempt goes on
 --          again     the facts are stored, but key or time has changed, so the attempt does not count
@@ -330,7 +330,10 @@ BEGIN
   SET rules = p_rules, entry = nullif(current_setting('inboxd.entry', true), ''),
       route = CASE r.state WHEN 'waiting' THEN coalesce(p_route, x.route) ELSE x.route END,
       entity = r.entity, place = r.place, is_replaced = r.is_replaced, group_name = p_group,
-      debounce_until = CASE x.rules WHEN p_rules THEN x.debounce_until END,
+      debounce_until = CASE WHEN x.debounce_until IS NULL OR x.rules = p_rules OR
+        (x.entity, x.route) IS NOT DISTINCT FROM (p_entity, p_route) AND (
+          SELECT count(DISTINCT (u.definition -> 'entity', u.definition -> 'version')) = 1 AND count(*) = 2
+          FROM @schema@.rules u WHERE u.id IN (x.rules, p_rules)) THEN x.debounce_until END,
       not_before = coalesce(p_not_before, x.not_before), lane = r.lane,
       reason = r.reason, detail = r.detail, sqlstate = r.sqlstate, next_at = r.next_at, state = r.state,
       attempts = CASE WHEN v_outcome <> 'parked' AND x.token = x.run_token THEN greatest(x.attempts - 1, 0)

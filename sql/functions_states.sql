@@ -153,6 +153,11 @@ BEGIN
   THEN
     RETURN 'its key is taken by other content: discard it, or give it a key of its own by an edit';
   END IF;
+  IF r.group_name IS NOT NULL THEN
+    UPDATE @schema@.group_limit g SET free_at = clock_timestamp()
+    WHERE g.consumer = r.consumer AND g.name = r.group_name AND g.begun = 0 AND g.free_at > clock_timestamp();
+    PERFORM @schema@.remark('its group is no longer held back') WHERE FOUND;
+  END IF;
   IF r.state = 'failed' THEN
     PERFORM @schema@.allow_repetition(r.consumer, r.key);
   ELSIF r.state = 'unresolved' THEN

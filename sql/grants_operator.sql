@@ -10,6 +10,7 @@ GRANT UPDATE (state, reason, detail, sqlstate, attempts, crashes, next_at, token
 GRANT INSERT, DELETE ON @schema@.outbox, @schema@.outbox_delayed TO @role@;
 GRANT INSERT, UPDATE, DELETE ON @schema@.in_progress, @schema@.entity, @schema@.stream TO @role@;
 GRANT INSERT ON @schema@.group_turn TO @role@;
+GRANT SELECT, UPDATE (free_at) ON @schema@.group_limit TO @role@;
 GRANT INSERT (person, action, consumer, key, parked, detail) ON @schema@.action TO @role@;
 GRANT USAGE ON SEQUENCE @schema@.parked_token TO @role@;
 GRANT EXECUTE ON FUNCTION

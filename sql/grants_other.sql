@@ -20,6 +20,7 @@ BEGIN
   IF has_column_privilege(v_role, '@schema@.parked'::regclass, 'next_at', 'UPDATE') THEN -- The role retries or discards.
     EXECUTE format('GRANT UPDATE (not_before, is_released, lane) ON @schema@.parked TO %s', v_role);
     EXECUTE format('GRANT INSERT ON @schema@.group_turn TO %s', v_role);
+    EXECUTE format('GRANT SELECT, UPDATE (free_at) ON @schema@.group_limit TO %s', v_role);
     EXECUTE format('GRANT SELECT ON @schema@.rules, @schema@.parked_view, @schema@.in_progress, @schema@.inbox TO %s',
       v_role);
     EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.plain_fingerprint, @schema@.fingerprints_differ, '

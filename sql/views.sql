@@ -50,7 +50,10 @@ CREATE OR REPLACE VIEW @schema@.parked_view AS
                position(substr(i.fingerprint, 1, 17) IN p.fingerprint) = 1)), 'none') AS effect,
          (SELECT coalesce(i.committed_at, (SELECT min(m.at) FROM @schema@.commit_mark m WHERE m.token = i.token AND m.number > 0))
           FROM @schema@.in_progress i WHERE i.consumer = p.consumer AND i.key = p.key) AS committed_at,
-         @schema@.key_text(nullif(p.group_name, '')) AS group_name
+         @schema@.key_text(nullif(p.group_name, '')) AS group_name,
+         (SELECT g.free_at FROM @schema@.group_limit g
+          WHERE p.state = 'waiting' AND g.consumer = p.consumer AND g.name = p.group_name AND g.begun = 0 AND
+            g.free_at > statement_timestamp()) AS held_until
   FROM @schema@.parked p JOIN @schema@.consumer c ON c.id = p.consumer;
 
 -- Parked messages whose details differ only in values, as one row.
@@ -73,14 +76,16 @@ CREATE OR REPLACE VIEW @schema@.outbox_view AS
   LEFT JOIN LATERAL (SELECT x.consumer, x.routing_key FROM @schema@.parked x WHERE x.id = o.parked OFFSET 0) p ON true
   LEFT JOIN @schema@.consumer c ON c.id = p.consumer;
 
--- The parked messages whose time has come, for an autoscaler.  It needs no daemon.
+-- The parked messages whose time has come and whose group is not held back, for an autoscaler.  It needs no daemon.
 CREATE OR REPLACE VIEW @schema@.work_view AS
   SELECT c.name AS consumer, coalesce(sum(d.due), 0)::bigint AS due, min(d.since) AS due_since
   FROM @schema@.consumer c, LATERAL (SELECT r.id FROM @schema@.rules r WHERE r.consumer = c.id UNION ALL SELECT 0) r,
     unnest('{urgent, retry, awaited, delayed}'::text[]) l (lane), LATERAL (
       SELECT count(*) AS due, min(p.next_at) AS since FROM @schema@.parked p
       WHERE p.rules >= 0 AND p.consumer = c.id AND p.rules = r.id AND p.lane = l.lane AND
-        p.next_at <= statement_timestamp()) d
+        p.next_at <= statement_timestamp() AND (p.group_name IS NULL OR (
+          SELECT g.begun = 0 AND g.free_at > statement_timestamp() FROM @schema@.group_limit g
+          WHERE g.consumer = c.id AND g.name = p.group_name) IS NOT TRUE)) d
   GROUP BY c.name;
 
 -- The groups of the option `group` that have messages to run.  Those behind an older one of their entity count, too.
@@ -89,7 +94,7 @@ CREATE OR REPLACE VIEW @schema@.group_view AS
     SELECT l.free_at FROM @schema@.group_limit l
     WHERE l.consumer = c.id AND l.name = g.name AND l.begun = 0 AND l.free_at > statement_timestamp()) AS held_until
   FROM @schema@.consumer c, LATERAL (
-    SELECT p.group_name AS name, count(*) AS waiting, min(p.next_at) AS since FROM @schema@.parked p
+    SELECT p.group_name AS name, count(*) AS waiting, min(coalesce(p.next_at, p.parked_at)) AS since FROM @schema@.parked p
     WHERE p.rules = ANY (ARRAY(SELECT r.id FROM @schema@.rules r WHERE r.consumer = c.id)) AND p.group_name IS NOT NULL AND
       p.state = 'waiting' AND (p.next_at > statement_timestamp()) IS NOT TRUE
     GROUP BY 1) g;

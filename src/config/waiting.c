@@ -2,6 +2,8 @@
 /* Checks the options group and debounce, which let messages wait in the database. */
 #include "config/read.h"
 
+#include <string.h>
+
 enum { MAX_WAIT_TIMES = 10 };
 
 void check_group(struct reading *r, const struct config_consumer *c)
@@ -35,6 +37,12 @@ void check_debounce(struct reading *r, const struct config_route *route)
 	refuse_if(r, at, c->dedup != DEDUP_INBOX, "debounce",
 		"needs dedup: inbox\notherwise a copy of a superseded message would run after the "
 		"newest one");
+	refuse_if(r, at,
+		c->order_entity != NULL && route->key_sources.n == 1 &&
+			strcmp(route->key_sources.items[0], c->order_entity) == 0,
+		"debounce",
+		"would run each entity only once, because key and order.entity are the same\n"
+		"use a key that differs for each change, such as message_id");
 	refuse_if(r, at, c->reply, "debounce",
 		"cannot be used with reply\na superseded request would get no reply; remove one of "
 		"the two");

@@ -45,11 +45,11 @@ static void give_task(struct consumer *c, struct worker_process *p)
 		return;
 	case TASK_BATCH:
 	case TASK_CALLS:
-		breaker_try(&c->limits.breaker);
+		limits_note_delivery_task(&c->limits);
 		give_batch(c, p, &a);
 		break;
 	case TASK_PARK:
-		breaker_try(&c->limits.breaker);
+		limits_note_delivery_task(&c->limits);
 		give_parking(c, p, a.first);
 		break;
 	case TASK_RETRY:

@@ -156,8 +156,8 @@ static int list(struct ctl *ctl)
 #define FACTS                                                                                \
 	"#id consumer state reason detail sqlstate #attempts #crashes parked_at changed_at " \
 	"next_at key fingerprint queue #body_size entry route phase not_before effect "      \
-	"committed_at"
-enum { COLUMN_EXCHANGE = 21, COLUMN_ROUTING_KEY, COLUMN_REDELIVERED, COLUMN_PROPERTIES };
+	"committed_at group held_until"
+enum { COLUMN_EXCHANGE = 23, COLUMN_ROUTING_KEY, COLUMN_REDELIVERED, COLUMN_PROPERTIES };
 enum { COLUMN_ATTEMPTS = COLUMN_PROPERTIES + 1 };
 
 /* clang-format off */
@@ -166,7 +166,7 @@ static const char facts_sql[] =
 	"p.attempts::text, p.crashes::text, " CTL_UTC("p.parked_at") ", " CTL_UTC("p.changed_at") ", "
 	CTL_UTC("p.next_at") ", @.key_text(p.key), pg_catalog.encode(p.fingerprint, 'hex'), p.queue, "
 	"p.body_size::text, v.entry, p.route, v.phase, " CTL_UTC("p.not_before") ", v.effect, "
-	CTL_UTC("v.committed_at") ", "
+	CTL_UTC("v.committed_at") ", v.group_name, " CTL_UTC("v.held_until") ", "
 	"p.exchange, p.routing_key, "
 	"CASE WHEN p.redelivered THEN 'yes' ELSE 'no' END, p.properties, p.last_attempts::text "
 	"FROM @.parked p JOIN @.parked_view v ON v.id = p.id WHERE p.id = $1::bigint";

@@ -50,6 +50,8 @@ class Request(http.server.BaseHTTPRequestHandler):
             server.running[m["tenant"]] -= 1
         self.send_response(status)
         self.send_header("Content-Length", "0")
+        if "retry_after" in m:
+            self.send_header("Retry-After", m["retry_after"])
         self.end_headers()
 
 

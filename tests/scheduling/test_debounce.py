@@ -70,6 +70,25 @@ class Debounce(Case):
         self.end_quiet_time()
         self.assert_once(3)
 
+    def test_a_failed_message_is_superseded_after_an_unrelated_change_of_the_rules(self):
+        self.start(debounce={"quiet": "10ms"})
+        self.send("a", [-1])
+        self.drained()
+        self.daemon.stop()
+        self.start(debounce={"quiet": "10ms"}, max_message_bytes="2MiB")
+        self.until("EXISTS (SELECT FROM messaging.parked WHERE rules = (SELECT max(id) FROM messaging.rules))")
+        self.send("a", [1])
+        self.until("EXISTS (SELECT FROM t)")
+
+    def test_a_message_sleeps_behind_another_route(self):
+        self.start(route="json:/kind", routes={"slow": {}, "fast": {"debounce": {"quiet": "10ms"}}})
+        self.send("a", [0], kind="slow")
+        self.send("a", [1], kind="fast")
+        self.until("EXISTS (SELECT FROM messaging.parked_view WHERE phase = 'behind')")
+        self.assertEqual(self.site.count("messaging.parked WHERE lane = 'retry'"), 0)
+        self.end_quiet_time()
+        self.assertEqual(self.done(), ["a:0", "a:1"])
+
     def test_no_kill_loses_the_last_message(self):
         self.send(range(10), range(150))
         for keys in 100, 500, 900:
@@ -83,6 +102,8 @@ class Debounce(Case):
 
     def test_options_that_cannot_work_are_refused(self):
         for options, error in (({"order": None}, "needs order.entity"), ({"dedup": "none"}, "needs dedup: inbox"),
+                               ({"key": "json:/tenant"}, "key and order.entity are the same"),
+                               ({"debounce": "5s"}, "such as quiet"), ({"group": "json:/tenant"}, "such as by"),
                                ({"reply": True}, "cannot be used with reply"),
                                ({"debounce": {"max_wait": "1s"}}, "needs debounce.quiet"),
                                ({"debounce": {"quiet": "2s", "max_wait": "1s"}}, "is less than debounce.quiet"),

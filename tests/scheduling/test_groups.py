@@ -3,8 +3,11 @@
 import os
 import random
 import signal
+import time
 
+import pika
 from consumers import Case
+from harness import console
 
 
 def group(**limits):
@@ -144,3 +147,83 @@ class Groups(Case):
             messaging.parked_edit(2, '{"id": "edited", "tenant": "c", "n": 1, "sleep": 0}')""")
         self.drained()
         self.assertCountEqual(self.done(), ["a:-1", "edited"])
+
+    def test_versions_that_come_in_order_all_run_and_a_failed_one_blocks_none(self):
+        self.send("abc", range(-1, 100), sleep=0.003)
+        self.start(workers=3, order={"entity": "json:/tenant", "version": "json:/n"})
+        self.drained()
+        self.assert_once(300)
+
+    def test_a_neighbours_failure_in_a_batch_costs_no_rate(self):
+        self.start(group=group(rate="1/h"), not_before="json:/at", batch={"time": "5s"})
+        for tenants, n in (range(40), 0), (["bad"], -1), (range(40, 80), 0):
+            self.send(tenants, [n], at=4000000000)
+        self.come_due()
+        self.drained()
+        self.assert_once(80)
+
+    def test_a_failing_tenant_is_held_back_alone(self):
+        self.start(workers=2, breaker={"pause": "10m"})
+        self.send(["bad"], range(-300, 0))
+        self.until("EXISTS (SELECT FROM messaging.group_view WHERE held_until > now() + '5 minutes')")
+        self.send(["good"], range(50))
+        self.until("count(*) = 50 AND (SELECT due = 0 FROM messaging.work_view) FROM t")
+        self.assertLess(self.site.count("messaging.parked WHERE state = 'failed'"), 30)
+        self.assertRegex(self.site.ctl("parked", "show", "300").stdout, r"group:? +bad\nheld_until:? +2")
+
+    def test_failures_of_many_groups_open_the_breaker_and_a_good_group_closes_it(self):
+        self.start(breaker={"pause": "1s", "failures": 3})
+        self.send("abc", [-1])
+        self.daemon.wait_for(lambda: "breaker_open" in self.daemon.log())
+        self.send("abc", range(-300, -1))
+        self.send(["good"])
+        self.daemon.wait_for(lambda: "breaker_closed" in self.daemon.log())
+        self.assertLess(self.site.count("messaging.parked WHERE state = 'failed'"), 200)
+
+    def test_a_message_without_a_required_group_fails(self):
+        self.start(group={"by": "required:json:/shop"})
+        self.send("a")
+        self.send("b", shop=1)
+        self.drained()
+        self.assertEqual(self.done(), ["b:0"])
+        self.assertIn("group.by", self.site.value("SELECT detail FROM messaging.parked WHERE state = 'failed'"))
+
+    def test_at_max_waiting_a_new_connection_asks_for_no_deliveries(self):
+        self.send("a", range(500))
+        self.start(group=group(rate="1/h", max_waiting=1), batch={"max": 10})
+        self.until("EXISTS (SELECT FROM t) AND count(*) > 1 FROM messaging.parked")
+        console('[rabbit_networking:close_connection(P, "test") || P <- rabbit_networking:connections(), '
+                f'rabbit_reader:info(P, [vhost]) =:= [{{vhost, <<"{pika.URLParameters(self.site.uri).virtual_host}">>}}]]')
+        time.sleep(3)  # The daemon connects again.
+        with self.site.broker() as connection:
+            self.assertEqual(connection.channel().queue_declare("q", passive=True).method.consumer_count, 0)
+        self.site.sql("DELETE FROM messaging.parked")
+        self.until("EXISTS (SELECT FROM messaging.parked)")
+
+    def test_an_operators_retry_ends_a_long_hold(self):
+        endpoint, operator = self.endpoint(), self.site.role("_operator")
+        self.site.ctl("migrate", "--conninfo", self.site.conninfo(), "--grant-operator", operator)
+        endpoint.refused = {"a"}
+        self.start(**endpoint.options)
+        self.send("a", range(3), retry_after="86400")
+        self.until("EXISTS (SELECT FROM messaging.parked WHERE reason = 'held_back')")
+        endpoint.refused = set()
+        self.site.connect(operator).cursor().execute("SELECT messaging.parked_retry(1)")
+        self.drained()
+        self.assertEqual(len(endpoint.done()), 3)
+        self.assertRegex(self.daemon.log(), "event=group_held .*group=a")
+
+    def test_a_group_behind_a_failed_message_has_a_waiting_time(self):
+        self.start(order={"entity": "json:/tenant"})
+        self.send("a", [-1, 0])
+        self.until("count(*) = 2 FROM messaging.parked WHERE next_at IS NULL")
+        self.assertEqual(self.site.count("messaging.group_view WHERE since < now()"), 1)
+
+    def test_a_message_that_was_behind_another_keeps_its_place_in_the_group(self):
+        self.start(order={"entity": "json:/of"}, group=group(rate="5/s"))
+        self.send("a", [-1, 0], of=1)
+        self.until("count(*) = 2 FROM messaging.parked WHERE next_at IS NULL")
+        self.send("a", range(1, 2000), of=2)
+        self.stored()
+        self.site.ctl("parked", "discard", "1")
+        self.until("EXISTS (SELECT FROM t WHERE n = 0)")

@@ -36,19 +36,22 @@ void limits_init(struct limits *t, const struct config_consumer *config, struct 
 
 /* While the breaker is open, the consumer asks for one message at a time, so that the other
  * messages are not redelivered again and again.  A stream counts no deliveries.  The first attempt
- * of a delayed message is held back like a delivery. */
+ * of a delayed message is held back like a delivery.  Deliveries of groups are still parked, so
+ * that a group that works gets its turn. */
 static struct limit limit_of_breaker(const struct limits *t, const struct limit_facts *f)
 {
 	struct limit l = NO_LIMIT;
 	if (!t->breaker.is_open)
 		return l;
 	const bool may_try = breaker_lets_through(&t->breaker, f->now_ms);
-	l.deliveries = may_try ? ALLOW_ALL : ALLOW_NEAR_LIMIT;
 	l.last_lane = may_try ? LANE_DELAYED : LANE_RETRY;
 	l.room = 1;
-	if (!t->config->stream)
-		l.prefetch = may_try && f->n_to_do == 0 ? 1 : 0;
-	l.is_trial = l.holds_widening = true;
+	if (!config_has_groups(t->config)) {
+		l.deliveries = may_try ? ALLOW_ALL : ALLOW_NEAR_LIMIT;
+		if (!t->config->stream)
+			l.prefetch = may_try && f->n_to_do == 0 ? 1 : 0;
+		l.is_trial = l.holds_widening = true;
+	}
 	l.until_ms = if_future(f->now_ms, breaker_next_ms(&t->breaker));
 	if (f->is_open)
 		l.reason = (struct limit_reason){CONSUMER_BREAKER_OPEN,
@@ -72,12 +75,17 @@ static struct limit limit_of_concurrency(
 
 /* The janitor counts the messages that wait for their groups, and the consumer updates the count.
  */
+static bool are_groups_full(const struct limits *t)
+{
+	const uint32_t most = t->config->group.max_waiting;
+	return config_has_groups(t->config) &&
+		stats_get(t->slot, STATS_group_waiting) >= (most != 0 ? most : GROUP_MAX_WAITING);
+}
+
 static struct limit limit_of_groups(const struct limits *t)
 {
 	struct limit l = NO_LIMIT;
-	const uint32_t most = t->config->group.max_waiting;
-	if (config_has_groups(t->config) &&
-		stats_get(t->slot, STATS_group_waiting) >= (most != 0 ? most : GROUP_MAX_WAITING)) {
+	if (are_groups_full(t)) {
 		l.deliveries = ALLOW_LARGE;
 		l.reason = (struct limit_reason){CONSUMER_HELD_BACK,
 			"group.max_waiting is reached, so new messages of all groups stay in the "
@@ -128,7 +136,10 @@ enum pause_action limits_update(struct limits *t, const struct limit_facts *f, b
 	slow_start_update(&t->slow_start, f);
 	/* A drain does not cancel the consumer: the next single active consumer would begin before
 	 * the queue has our messages back.  Closing the connection does both at once. */
-	return is_draining ? PAUSE_WAIT : pause_update(&t->pause, t->breaker.is_full, f);
+	const enum pause_action action =
+		is_draining ? PAUSE_WAIT : pause_update(&t->pause, t->breaker.is_full, f);
+	/* Deliveries that cannot be parked would meet the broker's timeout again and again. */
+	return action == PAUSE_NONE && !f->is_consuming && are_groups_full(t) ? PAUSE_WAIT : action;
 }
 
 static void note_done(struct limits *t, uint64_t tag)
@@ -137,13 +148,21 @@ static void note_done(struct limits *t, uint64_t tag)
 		log_event(L_INFO, "breaker_closed", LS("queue", t->config->queue));
 }
 
+void limits_note_delivery_task(struct limits *t)
+{
+	if (!config_has_groups(t->config))
+		breaker_try(&t->breaker);
+}
+
 void limits_note_outcome(struct limits *t, uint64_t tag, enum outcome v, uint64_t now_ms)
 {
 	if (v == OUTCOME_DONE) {
 		note_done(t, tag);
 	} else if (!outcome_traits[v].is_failure) {
 		t->breaker.parked += outcome_traits[v].adds_parked;
-		breaker_undecided(&t->breaker);
+		if (tag == 0 ||
+			!config_has_groups(t->config)) /* Only parked messages are trials then. */
+			breaker_undecided(&t->breaker);
 		if (v == OUTCOME_QUEUED)
 			stats_add(t->slot, STATS_group_waiting, 1);
 	} else if (breaker_parked(&t->breaker, tag, now_ms)) {

@@ -215,6 +215,9 @@ void limits_init(struct limits *t, const struct config_consumer *config, struct 
 	uint64_t now_ms);
 /* Advances the slow start and the pause.  The loop calls this function once in each step. */
 enum pause_action limits_update(struct limits *t, const struct limit_facts *f, bool is_draining);
+
+/* Notes that a worker has got deliveries, which may be the trial of an open breaker. */
+void limits_note_delivery_task(struct limits *t);
 struct limit limits_strictest(const struct limits *t, const struct limit_facts *f);
 
 /* Notes the outcome of a delivery.  The tag is 0 if the connection of the delivery has ended. */

@@ -106,6 +106,8 @@ void admit_read(struct worker *w, struct job **jobs, size_t i, struct refusal *r
 		!order_not_before(&route->not_before, &job->message, clock_unix_us() / 1000,
 			&job->not_before_ms, &err))
 		refuse(ret, PARK_UNUSABLE_KEY, &err);
+	if (w->consumer->group.by.is_required && !job_has_group(&w->jobs, job, &err))
+		refuse(ret, PARK_UNUSABLE_KEY, &err);
 	if (route->decodes_body && body_check(&job->message.body, &err) != RC_OK)
 		refuse(ret,
 			job->message.body.state == BODY_TOO_LARGE ? PARK_TOO_LARGE : PARK_REJECTED,

@@ -145,7 +145,8 @@ void conflict_put_off(struct worker *w, struct job *job, const struct err *err);
 /* Returns true if the handler has called hold_back for one of the jobs, and tells the consumer.
  * With groups, hold_back_store must follow for each job instead. */
 bool hold_back_announce(struct worker *w, struct job **jobs, size_t n);
-/* Holds back the job's group if the handler has asked for that, outside a transaction. */
+/* Holds back the job's group if the handler has asked for that, or if the group keeps failing. Call
+ * it outside a transaction, when the job has its outcome. */
 void hold_back_store(struct worker *w, struct job *job);
 /* Sets the outcome of a job that has failed because the called service was busy.  Returns false if
  * the failure counts as an attempt. */

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 /* Handles messages that the called service has refused because it is busy, as by HTTP 429.  The
- * consumer decides how long to hold back; this file decides where the message waits. */
+ * consumer decides how long to hold back; this file decides where the message waits.  A group is
+ * held back by itself, also when its messages keep failing. */
 #include "worker/features/features.h"
 
 #include "base/fd.h"
+#include "base/hash.h"
 
 /* A delivery that must wait LONG_HOLD_MS or more is parked.  Another message then runs first after
  * the wait, in case the called service refuses only the parked one. */
@@ -31,21 +33,67 @@ bool hold_back_announce(struct worker *w, struct job **jobs, size_t n)
 	return true;
 }
 
-void hold_back_store(struct worker *w, struct job *job)
+/* Returns whether the group was not held back before. */
+static bool hold_group(struct worker *w, struct bytes group, uint64_t least_ms, const char *reason)
+{
+	AUTO(buf) struct buf name = {0};
+	struct err err;
+	bool is_new;
+	if (inbox_hold_group(w->session.inbox, group, least_ms, &is_new, &err) != RC_OK) {
+		session_lost(w, &err);
+		return false;
+	}
+	if (group.size != 0)
+		key_text(group, &name);
+	log_event(is_new || least_ms >= LONG_HOLD_MS ? L_INFO : L_DEBUG, "group_held",
+		LB("group", buf_bytes(&name)), LS("reason", reason), LU("least_ms", least_ms));
+	return is_new;
+}
+
+static void store_refusal(struct worker *w, struct job *job)
 {
 	AUTO(free) struct host_hold *hold = job->hold;
 	AUTO(buf) struct buf group = {0};
-	struct err err;
-	bool is_new;
 	job->hold = NULL;
 	if (hold == NULL || w->session.db == NULL)
 		return;
 	job_add_group(&w->jobs, job, &group);
-	if (inbox_hold_group(w->session.inbox, buf_bytes(&group), hold->least_ms, &is_new, &err) !=
-		RC_OK)
-		session_lost(w, &err);
-	else
-		REPORT(w, FROM_GROUP_HELD, .held_back = {0, !is_new, bytes_str(hold->reason)});
+	const bool is_new = hold_group(w, buf_bytes(&group), hold->least_ms, hold->reason);
+	REPORT(w, FROM_GROUP_HELD, .held_back = {0, !is_new, bytes_str(hold->reason)});
+}
+
+/* Works as the breaker of the job's group.  Only the first failure in a row counts for the breaker
+ * of the consumer, which therefore opens if many groups fail. */
+static void count_failure(struct worker *w, struct job *job)
+{
+	const bool has_failed = job->outcome == OUTCOME_PARKED && job->lane >= LANE_AWAITED;
+	if (w->session.db == NULL || (!has_failed && job->outcome != OUTCOME_DONE))
+		return;
+	AUTO(buf) struct buf group = {0};
+	uint8_t hash[HASH_SIZE];
+	uint32_t id;
+	job_add_group(&w->jobs, job, &group);
+	hash_sha256(bytes_or_empty(buf_bytes(&group)), hash);
+	memcpy(&id, hash, sizeof id);
+	struct failing_group *g = &w->failing_groups[id % FAILING_GROUPS];
+	if (!has_failed) {
+		g->in_row = g->id == id ? 0 : g->in_row;
+		return;
+	}
+	*g = (struct failing_group){id, g->id == id ? g->in_row + 1 : 1};
+	if (g->in_row > 1)
+		job->outcome = OUTCOME_OWN_FAILURE;
+	if (g->in_row >= w->consumer->breaker_failures)
+		(void)hold_group(w, buf_bytes(&group), w->consumer->breaker_pause_ms,
+			"its messages were parked one after another");
+}
+
+void hold_back_store(struct worker *w, struct job *job)
+{
+	if (!config_has_groups(w->consumer))
+		return;
+	store_refusal(w, job);
+	count_failure(w, job);
 }
 
 static uint64_t longer(uint64_t a, uint64_t b)
@@ -58,7 +106,7 @@ bool hold_back_conclude(struct worker *w, struct job *job)
 	const struct config_route *route = job->route;
 	const struct host_item *item = job->run;
 	bool is_unknown = job->wait_ms != 0;
-	hold_back_store(w, job);
+	store_refusal(w, job);
 	if (item->outcome != HOST_RETRY || !item->is_held_back ||
 		(is_unknown && !w->traits->has_reconcile))
 		return false;

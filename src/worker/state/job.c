@@ -77,12 +77,26 @@ void job_add_preliminary_key(
 		key_add_preliminary(buf_bytes(&key), out);
 }
 
-void job_add_group(const struct job_context *context, const struct job *job, struct buf *out)
+static bool read_group(
+	const struct job_context *context, const struct job *job, struct buf *out, struct err *err)
 {
 	const struct key_rule as_key = {.sources = UNCONST(&context->consumer->group.by), .n = 1};
+	return key_extract(&as_key, &job->message, out, err) == KEY_OK;
+}
+
+bool job_has_group(const struct job_context *context, const struct job *job, struct err *err)
+{
+	AUTO(buf) struct buf group = {0};
+	if (read_group(context, job, &group, err))
+		return true;
+	(void)err_ctx(err, "group.by");
+	return false;
+}
+
+void job_add_group(const struct job_context *context, const struct job *job, struct buf *out)
+{
 	struct err ignored;
-	if (config_has_groups(context->consumer) &&
-		key_extract(&as_key, &job->message, out, &ignored) != KEY_OK)
+	if (config_has_groups(context->consumer) && !read_group(context, job, out, &ignored))
 		buf_clear(out);
 }
 

@@ -182,11 +182,12 @@ enum outcome parking_conclude(
 }
 
 /* Versions keep the order by themselves, unless an effect may be there without its version.  A
- * debounced message is found by its entity. */
+ * debounced message is found by its entity.  One that waits for its group would be stale if another
+ * worker took the next version. */
 static struct bytes entity_to_hold(
 	const struct worker *w, const struct job *job, const struct park *park)
 {
-	bool has_version = w->consumer->order.version.text != NULL &&
+	bool has_version = w->consumer->order.version.text != NULL && park->reason != PARK_GROUP &&
 		(job->route->debounce.quiet_ms == 0 || job->is_refused);
 	bool may_have_effect = job->has_lease ||
 		((traits_of(w, job)->has_perform || job->route->commit == COMMIT_REAL) &&

@@ -177,6 +177,8 @@ void job_add_preliminary_key(
 	const struct job_context *context, const struct job *job, struct buf *out);
 /* Appends the name of the message's group, if the consumer has groups and the message names one. */
 void job_add_group(const struct job_context *context, const struct job *job, struct buf *out);
+/* Returns whether the message names a group, and otherwise says why not. */
+bool job_has_group(const struct job_context *context, const struct job *job, struct err *err);
 /* Adds the message's fingerprints by the rules that the consumer had earlier. */
 void job_add_former_fingerprints(
 	const struct job_context *context, const struct job *job, struct array *out);
@@ -386,6 +388,12 @@ struct large_body {
 	uint64_t session; /* Identifies the session whose open transaction has the pieces. */
 };
 
+/* Counts the failures of a group.  Its hash `id` chooses the slot, and displaces another group. */
+struct failing_group {
+	uint32_t id, in_row;
+};
+enum { FAILING_GROUPS = 4096 };
+
 struct worker {
 	/* consumer, slot, stats and handlers do not change after the worker has started. */
 	const struct config_consumer *consumer;
@@ -439,7 +447,8 @@ struct worker {
 		struct due_request request;
 		struct due_list list;
 	} retry;
-	bool has_held_back;    /* A handler has called hold_back during this command. */
+	bool has_held_back; /* A handler has called hold_back during this command. */
+	struct failing_group failing_groups[FAILING_GROUPS];
 	bool has_outbox_rows;  /* The current command may have written to the outbox. */
 	bool has_counted;      /* This worker has counted attempts of redelivered messages. */
 	struct buf committed;  /* Holds encoded messages that wait for resume or after_commit. */

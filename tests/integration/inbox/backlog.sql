@@ -157,6 +157,8 @@ INSERT INTO cases (name, statement) VALUES
   ('tokens_in_batches', $$SELECT tokens_in_batches(1)$$),
   ('end_batch', $$INSERT INTO due_batch VALUES (1, 1, 1, now(), now(), '{1, 1000002}', '{0, 2}', '{g}');
     SELECT end_batch(1, 1, NULL)$$),
+  ('end_batch with a rate', $$INSERT INTO due_batch VALUES (1, 1, 1, now(), now(), '{1, 1000002}', '{0, 2}', '{g}', '1 s');
+    SELECT end_batch(1, 1, '{}')$$),
   ('claim_parked', $$SELECT claim_parked('{1, 1000002}', '{0, 2}')$$),
   ('finish_claimed', $$SELECT finish_claimed('{2, 1000002}')$$),
   ('claim_entities', $$SELECT claim_entities(1, '{e}', '{1}', 'rule', '{1, 2}', '{2}')$$),
