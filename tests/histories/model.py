@@ -535,7 +535,8 @@ def each_keyless_copy_runs_once(record: Record) -> Iterator[Violation]:
     for content in (each for each in record.contents.values() if each.lacks_key):
         discarded = {row.id for snapshot in record.snapshots for row in snapshot.rows_of(content) if not row.is_open}
         sent, done = len(record.arrivals_of(content)), completed(record).count(content)
-        may_skip = any(has_versions(each) or each.is_debounced or is_ignored(content, each) for each in record.settings())
+        may_skip = any(has_versions(each) or each.is_debounced or is_ignored(content, each)
+                       for each in record.settings())
         if (done > sent and is_undisturbed(record)) or (done + len(discarded) < sent and not may_skip):
             yield Violation(f"{{}} has no key, is sent {sent} times, and is done {done} times", content)
 
@@ -551,7 +552,8 @@ def busy_is_no_attempt(record: Record) -> Iterator[Violation]:
 def busy_holds_back(record: Record) -> Iterator[Violation]:
     """Checks the first hold of a single worker.  Later ones may apply only to retries."""
     for busy, run in [pair for pair in itertools.pairwise(record.runs()) if pair[0].answer == "busy"][:1]:
-        if has_groups(record) and (run.content.account, run.content.payee) != (busy.content.account, busy.content.payee):
+        is_of_another = (run.content.account, run.content.payee) != (busy.content.account, busy.content.payee)
+        if has_groups(record) and is_of_another:
             continue
         if (run.begun < busy.ended + HOLD_S and [each.workers for each in record.settings(busy.begun, run.begun)] == [1]
                 and is_undisturbed(record) and all(each.verb != "restart" for each in record.steps)):

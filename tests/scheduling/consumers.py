@@ -136,8 +136,8 @@ class Case(unittest.TestCase):
         self.assertEqual(self.site.sql("SELECT count(*), count(DISTINCT id) FROM t"), [(count, count)])
 
     def assert_in_order(self):
-        self.assertEqual(self.site.sql("SELECT id FROM (SELECT id, n < lag(n) OVER (PARTITION BY tenant ORDER BY serial) "
-                                       "AS is_late FROM t) x WHERE is_late"), [])
+        self.assertEqual(self.site.sql("SELECT id FROM (SELECT id, n < lag(n) OVER (PARTITION BY tenant "
+                                       "ORDER BY serial) AS is_late FROM t) x WHERE is_late"), [])
 
     def status(self):
         return json.loads(self.daemon.ctl("status", "--json", status=None).stdout)["consumers"][0]

@@ -111,4 +111,5 @@ class Debounce(Case):
                                ({"group": {"by": "tenant"}}, "group.by"),
                                ({"group": {"by": "routing_key", "rate": 5}}, "group.rate must be a number")):
             with self.subTest(error):
-                self.assertIn(error, run([self.site.build.inboxd, "--check", "-c", self.configure(**options)], 78).stderr)
+                checked = run([self.site.build.inboxd, "--check", "-c", self.configure(**options)], 78)
+                self.assertIn(error, checked.stderr)

@@ -41,8 +41,8 @@ class Groups(Case):
         self.drained()
         self.assert_once(50)
         self.assertEqual(self.site.sql(
-            "SELECT id FROM (SELECT id, at - %s < (rank() OVER (PARTITION BY tenant ORDER BY at) - 1.2) * interval '0.1 s' "
-            "AS is_early FROM t) x WHERE is_early", begun), [])
+            "SELECT id FROM (SELECT id, at - %s < (rank() OVER (PARTITION BY tenant ORDER BY at) - 1.2) * "
+            "interval '0.1 s' AS is_early FROM t) x WHERE is_early", begun), [])
 
     def test_transactions_of_a_group_do_not_overlap(self):
         for name in "one", "two":
@@ -50,7 +50,8 @@ class Groups(Case):
         self.send("ab", range(100), sleep=0.005)
         self.drained()
         self.assert_once(200)
-        self.assertEqual(self.site.count("t a JOIN t b USING (tenant) WHERE a.tx <> b.tx AND b.at BETWEEN a.began AND a.at"), 0)
+        self.assertEqual(self.site.count("t a JOIN t b USING (tenant) "
+                                         "WHERE a.tx <> b.tx AND b.at BETWEEN a.began AND a.at"), 0)
 
     def test_two_daemons_under_kills_never_exceed_the_concurrency(self):
         endpoint, chance = self.endpoint(), random.Random(1)
@@ -192,8 +193,9 @@ class Groups(Case):
         self.send("a", range(500))
         self.start(group=group(rate="1/h", max_waiting=1), batch={"max": 10})
         self.until("EXISTS (SELECT FROM t) AND count(*) > 1 FROM messaging.parked")
+        vhost = pika.URLParameters(self.site.uri).virtual_host
         console('[rabbit_networking:close_connection(P, "test") || P <- rabbit_networking:connections(), '
-                f'rabbit_reader:info(P, [vhost]) =:= [{{vhost, <<"{pika.URLParameters(self.site.uri).virtual_host}">>}}]]')
+                f'rabbit_reader:info(P, [vhost]) =:= [{{vhost, <<"{vhost}">>}}]]')
         time.sleep(3)  # The daemon connects again.
         with self.site.broker() as connection:
             self.assertEqual(connection.channel().queue_declare("q", passive=True).method.consumer_count, 0)
