@@ -487,7 +487,7 @@ class Driver(contextlib.ExitStack):
             return [step("discard", hopeless[0].content.number)]
         # An older content may fail again, as long as a newer one is delayed.
         failed = [row.id for row in rows if row.state == "failed" or (row.state == "waiting" and row.next_at)]
-        is_delayed = any(row.state == "delayed" for row in rows)
+        is_delayed = any(row.state == "delayed" and row.next_at for row in rows)
         if failed and (failed != self.retried or not is_delayed):
             self.retried = failed
             return [step("retry", "all")]
