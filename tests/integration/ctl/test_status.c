@@ -51,7 +51,8 @@ START_TEST(a_pause_holds_for_every_daemon_and_over_a_restart)
 	world_begin(&w, "pause");
 	expect(1, "no consumer \"main\"", ARGS("pause", "main"));
 	config_write(&w, "other", "",
-		"  main: {queue: %s, workers: 2, handler: effect, options: {table: %s.effect}}\n",
+		"  main: {queue: %s, workers: 2, prefetch: 30, handler: effect, "
+		"options: {table: %s.effect}}\n",
 		w.queue, w.name);
 	daemon_start_main(&w, &d);
 	daemon_start(&w, "other", &other);

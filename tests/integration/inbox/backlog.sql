@@ -50,8 +50,6 @@ INSERT INTO cases (name, statement) VALUES
   ('has_old_key', $$SELECT has_old_key(1, 'failed', '-infinity')$$),
   ('finish_parked', $$SELECT finish_parked(1000002, 2)$$),
   ('forget_keys', $$SELECT forget_keys('{1}', 0, 8, 50)$$),
-  ('forget_messages', $$SELECT forget_messages(1)$$),
-  ('forget_messages', $$SELECT forget_messages(2)$$),
   ('give_back', $$SELECT give_back(1000002, 2, 0, false)$$),
   ('has_many_locks', $$SELECT has_many_locks()$$),
   ('identity_of', $$SELECT identity_of('c')$$),
@@ -157,7 +155,7 @@ INSERT INTO cases (name, statement) VALUES
   ('tokens_in_batches', $$SELECT tokens_in_batches(1)$$),
   ('end_batch', $$INSERT INTO due_batch VALUES (1, 1, 1, now(), now(), '{1, 1000002}', '{0, 2}', '{g}');
     SELECT end_batch(1, 1, NULL)$$),
-  ('end_batch with a rate', $$INSERT INTO due_batch VALUES (1, 1, 1, now(), now(), '{1, 1000002}', '{0, 2}', '{g}', '1 s');
+  ('end_batch', $$INSERT INTO due_batch VALUES (1, 1, 1, now(), now(), '{1, 1000002}', '{0, 2}', '{g}', '1 s');
     SELECT end_batch(1, 1, '{}')$$),
   ('claim_parked', $$SELECT claim_parked('{1, 1000002}', '{0, 2}')$$),
   ('finish_claimed', $$SELECT finish_claimed('{2, 1000002}')$$),
@@ -204,6 +202,8 @@ INSERT INTO cases (name, statement, bound) VALUES
   ('postpone_outbox', $$SELECT postpone_outbox(1, '404', true)$$, 3000),
   ('remove_consumer', $$DELETE FROM parked WHERE id IN (1000001, 1000002, 1000004); SELECT remove_consumer('c')$$, 2000),
   ('forget_groups', $$SELECT forget_groups()$$, 3000),
+  ('forget_messages', $$SELECT forget_messages(1)$$, 3000),
+  ('forget_messages', $$SELECT forget_messages(2)$$, 3000),
   ('size_view', $$SELECT * FROM size_view$$, 10000);
 INSERT INTO cases (name, statement, grows) VALUES
   ('parked_count_view', $$SELECT * FROM parked_count_view$$, 'it counts all parked messages'),

@@ -328,6 +328,7 @@ static int64_t count_plans(const char *work)
 START_TEST(plans_are_renewed_after_work_and_not_after_idle_time)
 {
 	inbox_world_begin("");
+	exec(&world.a, "SET default_transaction_read_only = off");
 	exec(&world.a, "CREATE TEMPORARY SEQUENCE n");
 	exec(&world.a,
 		"CREATE FUNCTION pg_temp.plans() RETURNS bigint IMMUTABLE RETURN nextval('n')");
