@@ -7,6 +7,7 @@
 
 #include "base/utf8.h"
 
+#include <endian.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -91,11 +92,12 @@ static const uint8_t *skip_plain(const uint8_t *p, const uint8_t *end)
 	while (end - p >= 8) {
 		uint64_t v;
 		memcpy(&v, p, sizeof v);
+		v = le64toh(v);
 		uint64_t quote = v ^ ones * '"', backslash = v ^ ones * '\\';
 		uint64_t special = v | ((v - ones * 0x20) & ~v) | ((quote - ones) & ~quote) |
 			((backslash - ones) & ~backslash);
 		if ((special & tops) != 0)
-			break;
+			return p + __builtin_ctzll(special & tops) / 8;
 		p += 8;
 	}
 	while (p < end && *p >= 0x20 && *p < 0x80 && *p != '"' && *p != '\\')

@@ -57,7 +57,8 @@ struct delivery *window_find(const struct window *w, const struct delivery_ref *
 {
 	struct delivery *d = NULL;
 	if (ref->generation == w->generation)
-		HASH_FIND(tag_hh, w->by_tag, &ref->tag, sizeof ref->tag, d);
+		HASH_FIND_BYHASHVALUE(
+			tag_hh, w->by_tag, &ref->tag, sizeof ref->tag, (unsigned)ref->tag, d);
 	return d;
 }
 
@@ -132,7 +133,8 @@ static struct delivery *add(struct window *w)
 {
 	struct delivery *d = xcalloc(1, sizeof *d);
 	d->tag = w->next_tag++;
-	HASH_ADD(tag_hh, w->by_tag, tag, sizeof d->tag, d);
+	/* Tags are consecutive, so each is its own hash. */
+	HASH_ADD_BYHASHVALUE(tag_hh, w->by_tag, tag, sizeof d->tag, (unsigned)d->tag, d);
 	w->n_held++;
 	return d;
 }
@@ -150,10 +152,12 @@ static bool join_key(struct window *w, struct delivery *d)
 	struct delivery *first = NULL;
 	if (d->key.size == 0)
 		return true;
-	HASH_FIND(hh, w->by_key, d->key.data, d->key.size, first);
+	unsigned hash;
+	HASH_VALUE(d->key.data, d->key.size, hash);
+	HASH_FIND_BYHASHVALUE(hh, w->by_key, d->key.data, d->key.size, hash, first);
 	if (first == NULL) {
 		d->last_copy = d;
-		HASH_ADD_KEYPTR(hh, w->by_key, d->key.data, d->key.size, d);
+		HASH_ADD_KEYPTR_BYHASHVALUE(hh, w->by_key, d->key.data, d->key.size, hash, d);
 		return true;
 	}
 	first->last_copy->copy = d;
