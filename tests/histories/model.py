@@ -341,6 +341,8 @@ def unusable_messages_fail(record: Record) -> Iterator[Violation]:
             yield Violation("{} runs, although its body, size, time or route is unusable", call.content)
     # An older content waits for the time of the newest.
     future = {content.message for content in record.contents.values() if content.at in ("soon", "far")}
+    if has_groups(record) or any(each.is_debounced for each in record.settings()):
+        future |= {content.message for content in record.contents.values() if content.number != content.message}
     for row in (row for snapshot in record.snapshots for row in snapshot.rows):
         if row.awaits_its_time and row.content.message not in future:
             yield Violation("{} is delayed, although it has no usable time in the future", row.content)
