@@ -174,6 +174,8 @@ install_missing() {
 	local log
 	log=$(mktemp)
 	echo "installing: $* (what apt-get says: $log)"
+	# apt-get refuses to work after an interrupted installation, until that is completed.
+	dpkg --configure --pending >/dev/null 2>&1 || true
 	if ! { apt-get "${options[@]}" update && apt-get "${options[@]}" install --no-install-recommends "$@"; } \
 		>"$log" 2>&1; then
 		tail -n 40 "$log" >&2
