@@ -37,6 +37,7 @@ BEGIN
     ELSIF r.last_outcome = 'none' THEN
       v_until := least(v_until, r.debounce_until);
     END IF;
+    PERFORM @schema@.record_superseded(r) WHERE r.terms IS NOT NULL;
     r.state := 'debounced';
     r.body := NULL;
     FOR r.id IN SELECT @schema@.finish_parked(r.id, r.token) LOOP

@@ -139,6 +139,7 @@ SET enable_seqscan = off SET enable_sort = off SET jit = off SET plan_cache_mode
 DECLARE
   c_now   CONSTANT timestamptz := clock_timestamp();
   c_taken CONSTANT bigint[] := @schema@.tokens_in_batches(p_consumer);
+  c_limit CONSTANT record := @schema@.replay_limit(p_consumer);
   l       record;
   v_rows  tid[] := '{}';
 BEGIN
@@ -156,7 +157,8 @@ BEGIN
       WHERE x.rules >= 0 AND x.consumer = p_consumer AND x.rules = l.rules AND x.lane = l.lane AND
         x.next_at BETWEEN l.next_at AND c_now AND x.token NOT IN (SELECT unnest(c_taken)) AND (p_rules > 0 OR
           coalesce(x.entry, (SELECT c.name FROM @schema@.consumer c WHERE c.id = p_consumer))
-            <> ALL (@schema@.other_entries()))
+            <> ALL (@schema@.other_entries())) AND
+        ((x.replay = c_limit.replay AND x.last_outcome = 'none') IS NOT TRUE OR x.replay_of <= c_limit.last)
       ORDER BY x.next_at LIMIT p_most FOR UPDATE SKIP LOCKED);
     EXIT WHEN v_rows <> '{}';
   END LOOP;

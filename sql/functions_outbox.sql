@@ -89,6 +89,7 @@ DECLARE
   v_command cid;
   v_delay   interval;
   v_answer  boolean := false;
+  v_history bigint;
 BEGIN
   IF v_cause IS NULL AND current_setting('inboxd.attempt', true) <> '' THEN
     v_cause := @schema@.cause_of_attempt(convert_from(decode(current_setting('inboxd.attempt'), 'base64'), 'UTF8')::jsonb);
@@ -130,17 +131,24 @@ BEGIN
     PERFORM set_config('inboxd.cause', (v_cause || jsonb_build_object('published', v_ordinal))::text, true);
     properties := @schema@.caused_properties(
       v_cause, jsonb_build_array(v_ordinal, exchange, routing_key)::text, properties);
+    IF v_cause ? 'history' THEN
+      v_history := @schema@.record_sent(v_cause, exchange, routing_key, properties);
+    END IF;
+    IF v_cause ? 'withholds' THEN
+      RETURN;
+    END IF;
   END IF;
   IF v_delay > '0' THEN
-    INSERT INTO @schema@.outbox_delayed (broker, due_at, order_key, exchange, routing_key, properties, body)
-    VALUES (broker, clock_timestamp() + v_delay, order_key, exchange, routing_key, properties, body);
+    INSERT INTO @schema@.outbox_delayed (broker, due_at, order_key, exchange, routing_key, properties, body, history)
+    VALUES (broker, clock_timestamp() + v_delay, order_key, exchange, routing_key, properties, body, v_history);
     RETURN;
   END IF;
-  INSERT INTO @schema@.outbox (broker, order_key, exchange, routing_key, properties, body, writer, is_answer, correlation_id)
+  INSERT INTO @schema@.outbox (broker, order_key, exchange, routing_key, properties, body, writer, is_answer, correlation_id,
+    history)
   VALUES (broker, order_key, exchange,
     CASE WHEN v_answer THEN encode(convert_to(routing_key, 'UTF8'), 'escape') ELSE routing_key END, properties, body,
     CASE WHEN order_key IS NOT NULL THEN pg_current_xact_id() END, v_answer,
-    CASE WHEN v_answer THEN convert_to(properties ->> 'correlation_id', 'UTF8') END)
+    CASE WHEN v_answer THEN convert_to(properties ->> 'correlation_id', 'UTF8') END, v_history)
   RETURNING cmin INTO v_command;
   IF order_key IS NOT NULL THEN
     PERFORM @schema@.count_lock(v_command);
@@ -174,11 +182,12 @@ BEGIN
     END IF;
   END IF;
   v_label := regexp_match(p_content_type, '^(.*); content-encoding="([^"]+)"$');
-  INSERT INTO @schema@.outbox (broker, exchange, routing_key, properties, body, is_answer, correlation_id)
+  INSERT INTO @schema@.outbox (broker, exchange, routing_key, properties, body, is_answer, correlation_id, history)
   VALUES (p_cause ->> 'broker', '', encode(p_reply_to, 'escape'),
     @schema@.caused_properties(p_cause, '', jsonb_strip_nulls(jsonb_build_object(
       'content_type', nullif(coalesce(v_label[1], p_content_type), ''), 'content_encoding', v_label[2]))),
-    p_result, true, p_correlation_id);
+    p_result, true, p_correlation_id,
+    CASE WHEN p_cause ? 'history' THEN @schema@.record_sent(p_cause, '', encode(p_reply_to, 'escape'), '{}') END);
 END $$;
 
 -- Writes a dead letter when a message becomes failed or a mismatch, and deletes it when it is that no longer.  A

@@ -101,7 +101,7 @@ CREATE OR REPLACE FUNCTION @schema@.park_message(
   p_queue text, p_exchange bytea, p_routing_key bytea, p_redelivered boolean,
   p_properties bytea, p_body bytea, p_body_size bigint, p_by_inbox boolean, p_entity bytea,
   p_rules integer, p_route text, p_not_before timestamptz, p_revision bigint, p_preliminary bytea, p_former bytea[],
-  p_group bytea DEFAULT NULL, OUT outcome text, OUT id bigint, OUT copies bigint)
+  p_group bytea DEFAULT NULL, p_terms bytea DEFAULT NULL, OUT outcome text, OUT id bigint, OUT copies bigint)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 DECLARE
   v_state     text := p_state;
@@ -230,11 +230,11 @@ BEGIN
   IF p_parked IS NULL THEN
     INSERT INTO @schema@.parked (consumer, state, reason, detail, sqlstate, attempts, crashes,
       next_at, key, fingerprint, queue, exchange, routing_key, redelivered, properties, body,
-      body_size, entity, place, entry, revision, route, rules, not_before, lane, last_outcome, group_name)
+      body_size, entity, place, entry, revision, route, rules, not_before, lane, last_outcome, group_name, terms)
     VALUES (p_consumer, v_state, p_reason, p_detail, p_sqlstate, p_attempts, p_crashes, v_next_at,
       p_key, v_stored, p_queue, p_exchange, p_routing_key, p_redelivered, p_properties,
       p_body, p_body_size, p_entity, v_place, nullif(current_setting('inboxd.entry', true), ''),
-      p_revision, p_route, p_rules, p_not_before, v_lane, coalesce(v_outcome, 'none'), p_group)
+      p_revision, p_route, p_rules, p_not_before, v_lane, coalesce(v_outcome, 'none'), p_group, @schema@.split_terms(p_terms))
     RETURNING parked.id, parked.state INTO id, v_state;
   ELSE
     UPDATE @schema@.parked x
@@ -259,7 +259,7 @@ CREATE OR REPLACE FUNCTION @schema@.park_untried(
   p_consumer integer, p_rules integer, p_queue text, p_has_groups boolean, p_in_order boolean,
   p_keys bytea[], p_preliminaries bytea[], p_fingerprints bytea[], p_reasons bytea[], p_details bytea[], p_exchanges bytea[],
   p_routing_keys bytea[], p_properties bytea[], p_bodies bytea[], p_entities bytea[], p_routes bytea[], p_groups bytea[],
-  p_locks bigint[], p_delays bigint[], p_not_befores bigint[], p_max_waits bigint[], p_versions bigint[])
+  p_terms bytea[], p_locks bigint[], p_delays bigint[], p_not_befores bigint[], p_max_waits bigint[], p_versions bigint[])
 RETURNS TABLE (n bigint, superseded bytea)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off
 SET plan_cache_mode = force_generic_plan AS $$
@@ -276,17 +276,18 @@ BEGIN
     v_are_new := v_are_new[:array_position(v_are_new, false)];
   END IF;
   INSERT INTO @schema@.parked (consumer, state, reason, detail, next_at, key, fingerprint, queue, exchange, routing_key,
-    redelivered, properties, body, body_size, entity, entry, route, rules, not_before, lane, group_name, debounce_until, version)
+    redelivered, properties, body, body_size, entity, entry, route, rules, not_before, lane, group_name, debounce_until, version,
+    terms)
   SELECT p_consumer, 'waiting', convert_from(t.reason, 'UTF8'), convert_from(t.detail, 'UTF8'),
     CASE t.reason WHEN 'not_before' THEN x.not_before ELSE clock_timestamp() + t.delay * interval '1 ms' END,
     t.key, t.fingerprint, p_queue, t.exchange, t.routing_key, false, t.properties, t.body, length(t.body), nullif(t.entity, ''),
     nullif(current_setting('inboxd.entry', true), ''), convert_from(nullif(t.route, ''), 'UTF8'), p_rules, x.not_before, 'delayed',
     CASE WHEN p_has_groups THEN t.name END, clock_timestamp() + nullif(t.max_wait, 0) * interval '1 ms',
-    CASE WHEN t.max_wait <> 0 THEN t.version END
+    CASE WHEN t.max_wait <> 0 THEN t.version END, @schema@.split_terms(nullif(t.terms, ''))
   FROM unnest(v_are_new, p_keys, p_fingerprints, p_reasons, p_details, p_exchanges, p_routing_keys, p_properties, p_bodies,
-      p_entities, p_routes, p_groups, p_delays, p_not_befores, p_max_waits, p_versions)
+      p_entities, p_routes, p_groups, p_terms, p_delays, p_not_befores, p_max_waits, p_versions)
     t (is_new, key, fingerprint, reason, detail, exchange, routing_key, properties, body,
-      entity, route, name, delay, not_before, max_wait, version),
+      entity, route, name, terms, delay, not_before, max_wait, version),
     LATERAL (SELECT 'epoch'::timestamptz + nullif(t.not_before, 0) * interval '1 ms' AS not_before) x
   WHERE t.is_new;
   RETURN QUERY SELECT unnest(array_positions(v_are_new, true))::bigint, NULL::bytea;

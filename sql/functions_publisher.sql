@@ -130,8 +130,8 @@ BEGIN
   LOOP
     WITH due AS (
       DELETE FROM @schema@.outbox_delayed d WHERE d.broker = p_broker AND d.due_at = r.due_at AND d.id = r.id RETURNING d.*)
-    INSERT INTO @schema@.outbox (broker, next_at, order_key, exchange, routing_key, properties, body)
-    SELECT d.broker, now(), d.order_key, d.exchange, d.routing_key, d.properties, d.body FROM due d;
+    INSERT INTO @schema@.outbox (broker, next_at, order_key, exchange, routing_key, properties, body, history)
+    SELECT d.broker, now(), d.order_key, d.exchange, d.routing_key, d.properties, d.body, d.history FROM due d;
     v_bytes := v_bytes + r.size;
     EXIT WHEN v_bytes >= 16777216;
   END LOOP;

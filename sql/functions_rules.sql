@@ -255,8 +255,8 @@ END $$;
 --          dropped   somebody else has changed the row
 CREATE OR REPLACE FUNCTION @schema@.readmit(
   p_parked bigint, p_token bigint, p_rules integer, p_is_taken boolean, p_key bytea, p_fingerprint bytea,
-  p_route text, p_entity bytea, p_not_before timestamptz, p_group bytea DEFAULT NULL) RETURNS text
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off
+  p_route text, p_entity bytea, p_not_before timestamptz, p_group bytea DEFAULT NULL, p_terms bytea DEFAULT NULL)
+RETURNS text LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off
 SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
   r         @schema@.parked;
@@ -330,6 +330,7 @@ BEGIN
   SET rules = p_rules, entry = nullif(current_setting('inboxd.entry', true), ''),
       route = CASE r.state WHEN 'waiting' THEN coalesce(p_route, x.route) ELSE x.route END,
       entity = r.entity, place = r.place, is_replaced = r.is_replaced, group_name = p_group,
+      terms = coalesce(@schema@.split_terms(p_terms), x.terms),
       debounce_until = CASE WHEN x.debounce_until IS NULL OR x.rules = p_rules OR
         (x.entity, x.route) IS NOT DISTINCT FROM (p_entity, p_route) AND (
           SELECT count(DISTINCT (u.definition -> 'entity', u.definition -> 'version')) = 1 AND count(*) = 2

@@ -342,6 +342,8 @@ BEGIN
     SELECT FROM @schema@.in_progress x
     WHERE x.consumer = r.consumer AND x.key = r.key AND x.effect NOT IN ('denied', 'failed')) THEN
     refused := 'its effect outside the database may have happened with the old content: resolve or retry it';
+  ELSIF r.replay IS NOT NULL THEN
+    refused := 'a replay runs a message as it was: retry or discard it';
   ELSIF length(p_exchange) > 255 OR length(p_routing_key) > 255 THEN
     refused := 'exchange and routing key have at most 255 bytes';
   ELSE
@@ -353,10 +355,10 @@ BEGIN
   PERFORM @schema@.allow_repetition(r.consumer, r.key) WHERE r.state <> 'mismatch';
   p_body := coalesce(p_body, @schema@.parked_body(p_id));
   INSERT INTO @schema@.parked (consumer, state, reason, detail, next_at, fingerprint, queue, exchange, routing_key,
-    redelivered, properties, body, body_size, entity, place, original, entry, rules, lane, group_name)
+    redelivered, properties, body, body_size, entity, place, original, entry, rules, lane, group_name, terms)
   VALUES (r.consumer, 'waiting', 'edited', '', clock_timestamp(), '', r.queue, coalesce(p_exchange, r.exchange),
     coalesce(p_routing_key, r.routing_key), false, coalesce(p_properties, r.properties), p_body, length(p_body),
-    r.entity, r.place, p_id, r.entry, r.rules, 'urgent', r.group_name)
+    r.entity, r.place, p_id, r.entry, r.rules, 'urgent', r.group_name, r.terms)
   RETURNING id INTO copy;
   PERFORM @schema@.remark('a call with the old content may have had an effect, so the copy keeps its idempotency key')
   FROM @schema@.parked_view v WHERE v.id = p_id AND v.effect = 'unknown';

@@ -4,19 +4,31 @@
 -- A publisher sends only what release_delayed has moved to the outbox in a committed transaction.  That function and
 -- cancel_timeout both delete the row, and only one delete can commit.  See tests/model/timeout.pml.
 
+-- Returns the description of the message whose handler calls, or an empty object.
+CREATE OR REPLACE FUNCTION @schema@.current_cause() RETURNS jsonb
+LANGUAGE sql STABLE
+RETURN coalesce(nullif(current_setting('inboxd.cause', true), ''),
+  convert_from(decode(nullif(current_setting('inboxd.attempt', true), ''), 'base64'), 'UTF8'), '{}')::jsonb;
+
 -- Cancels the timeout with this name, and returns whether one was waiting.  In either case the transaction holds the
 -- name until its end: a row that it has deleted holds up an equal insert.
 CREATE OR REPLACE FUNCTION @schema@.cancel_timeout(name text) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 DECLARE
-  v_row tid;
+  v_row     tid;
+  v_history bigint;
 BEGIN
   IF (octet_length(name) <= 255 AND name <> '') IS NOT TRUE THEN
     RAISE EXCEPTION 'the name of a timeout must have 1 to 255 bytes' USING ERRCODE = 'invalid_parameter_value';
+  ELSIF @schema@.current_cause() ? 'withholds' THEN -- A replay without follow-ups leaves timeouts as they are.
+    RETURN EXISTS (SELECT FROM @schema@.outbox_delayed d WHERE d.name = cancel_timeout.name COLLATE "C");
   END IF;
   LOOP
-    DELETE FROM @schema@.outbox_delayed d WHERE d.name = cancel_timeout.name COLLATE "C";
+    DELETE FROM @schema@.outbox_delayed d WHERE d.name = cancel_timeout.name COLLATE "C" RETURNING d.history INTO v_history;
     IF FOUND THEN
+      IF v_history IS NOT NULL THEN
+        UPDATE @schema@.history h SET outcome = 'cancelled', finished_at = clock_timestamp() WHERE h.id = v_history;
+      END IF;
       RETURN true;
     END IF;
     -- The delete misses a row that is newer than its snapshot, but an insert conflicts with that row.  Above READ
@@ -40,8 +52,8 @@ CREATE OR REPLACE FUNCTION @schema@.set_timeout(
   broker text DEFAULT NULL, order_key text DEFAULT NULL) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-  c_cause CONSTANT jsonb := coalesce(nullif(current_setting('inboxd.cause', true), ''),
-    convert_from(decode(nullif(current_setting('inboxd.attempt', true), ''), 'base64'), 'UTF8'), '{}');
+  c_cause       CONSTANT jsonb := @schema@.current_cause();
+  v_history     bigint;
   v_wrong       text;
   v_was_waiting boolean;
 BEGIN
@@ -61,10 +73,14 @@ BEGIN
             HINT = 'a timeout has the properties of publish, except message_id, delay and answer';
   END IF;
   v_was_waiting := @schema@.cancel_timeout(name);
-  INSERT INTO @schema@.outbox_delayed (name, broker, due_at, order_key, exchange, routing_key, properties, body)
-  VALUES (name, coalesce(broker, c_cause ->> 'broker', nullif(current_setting('inboxd.broker', true), ''), 'default'),
-    clock_timestamp() + greatest(delay, '0'), order_key, exchange, routing_key,
-    @schema@.caused_properties(c_cause - 'seed', '', properties), body);
+  properties := @schema@.caused_properties(c_cause - 'seed', '', properties);
+  IF c_cause ? 'history' THEN
+    v_history := @schema@.record_sent(c_cause, exchange, routing_key, properties);
+  END IF;
+  INSERT INTO @schema@.outbox_delayed (name, broker, due_at, order_key, exchange, routing_key, properties, body, history)
+  SELECT name, coalesce(broker, c_cause ->> 'broker', nullif(current_setting('inboxd.broker', true), ''), 'default'),
+    clock_timestamp() + greatest(delay, '0'), order_key, exchange, routing_key, properties, body, v_history
+  WHERE NOT c_cause ? 'withholds';
   RETURN v_was_waiting;
 END $$;
 

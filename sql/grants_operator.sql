@@ -26,6 +26,10 @@ GRANT EXECUTE ON FUNCTION
   @schema@.remark, @schema@.make_urgent, @schema@.discard_message, @schema@.is_by_inbox, @schema@.copies_of,
   @schema@.contents_up_to, @schema@.newer_content, @schema@.newest_of_key, @schema@.plain_fingerprint,
   @schema@.allow_repetition, @schema@.lock_attempt, @schema@.close_attempt, @schema@.cancel_timeout,
+  @schema@.term, @schema@.term_value, @schema@.term_values, @schema@.terms_of, @schema@.names_of, @schema@.timeline_row,
+  @schema@.read_selection, @schema@.select_history, @schema@.select_parked, @schema@.has_value, @schema@.select_outbox,
+  @schema@.follow_ups, @schema@.select_messages, @schema@.timeline, @schema@.erase, @schema@.erase_outbox,
+  @schema@.plan_replay, @schema@.start_replay, @schema@.feed_replay, @schema@.stop_replay, @schema@.resume_replay,
   @schema@.retry_message, @schema@.accept_consumer(text, text, text[], text, text, text, text, bigint),
   @schema@.accept_consumer(text, text, text, text, text, text)
   TO @role@;

@@ -30,7 +30,9 @@ BEGIN
     EXECUTE format('GRANT INSERT, UPDATE ON @schema@.rules TO %s', v_role);
     EXECUTE format('GRANT SELECT, INSERT, UPDATE, DELETE ON @schema@.commit_mark, @schema@.due_batch, @schema@.group_turn, '
       '@schema@.group_limit TO %s', v_role);
-    EXECUTE format('GRANT SELECT ON @schema@.group_view TO %s', v_role);
+    EXECUTE format('GRANT SELECT ON @schema@.group_view, @schema@.replay TO %s', v_role);
+    EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.create_partitions, @schema@.forget_history, @schema@.record_handled, '
+      '@schema@.record_row TO %s', v_role);
     EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.mark_commit, @schema@.lock_attempt, @schema@.close_attempt, '
       '@schema@.mark_first_commit, @schema@.end_attempt TO %s', v_role);
   END IF;

@@ -171,6 +171,7 @@ static void add_type(struct buf *out, const struct option *o)
 			out, "{\"type\":\"array\",\"items\":{\"$ref\":\"#/definitions/binding\"}}");
 		break;
 	case OPTION_SQLSTATES:
+	case OPTION_NAMED_SOURCES:
 	case OPTION_ARGUMENTS:
 	case OPTION_FREE:
 		buf_add_str(out, "{\"type\":[\"object\",\"null\"]}");

@@ -99,6 +99,7 @@ void check_route_rules(struct reading *r, struct config_consumer *c, struct conf
 	check_sources(r, "fingerprint", &route->fingerprint_sources, route);
 	check_order_source(r, &route->origin->level, "not_before", route->not_before_source,
 		&route->not_before);
+	check_history(r, c, route);
 	c->identifies_by_body |= route->key.needs_body;
 	c->reads_routing_key |=
 		route->key.reads_routing_key || route->fingerprint.reads_routing_key;

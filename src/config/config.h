@@ -87,6 +87,16 @@ enum unprotected { UNPROTECTED_WARN, UNPROTECTED_FAIL, UNPROTECTED_ALLOW };
 
 enum { STREAM_START_FIRST = 0, STREAM_START_END = -1 };
 
+struct config_history {
+	uint32_t keep_s; /* 0: handled messages are not kept */
+	struct config_named {
+		char *name, *source;
+	} * named;
+	size_t n_search;
+	struct string_list omitted;
+	struct source *search, *omit; /* These are compiled from `named` and `omitted`. */
+};
+
 /* The options that each route may set for its own messages.  See config/route.h. */
 struct config_route {
 	struct config_origin *origin;
@@ -103,6 +113,7 @@ struct config_route {
 		uint32_t quiet_ms;    /* 0: messages are not debounced */
 		uint32_t max_wait_ms; /* see config_max_wait_ms */
 	} debounce;
+	struct config_history history;
 	uint32_t batch_max;
 	enum { COMMIT_AT_END, COMMIT_REAL } commit; /* Only the handler exec has COMMIT_REAL. */
 	bool is_commit_stated; /* The route, its consumer or the defaults have that option. */
@@ -135,6 +146,7 @@ struct config_consumer {
 	enum dedup dedup;
 	enum unprotected unprotected;
 	bool has_real_commits;              /* One of its routes has `commit: real`. */
+	bool has_history;                   /* One of its routes keeps handled messages. */
 	char *order_entity, *order_version; /* what order was made from */
 	struct order_rule order;
 	enum { SAME_VERSION_SKIP, SAME_VERSION_RUN } same_version;
@@ -197,6 +209,15 @@ struct config_consumer {
 static inline bool config_is_ordered(const struct config_consumer *c)
 {
 	return c->stream || c->order.entity.text != NULL;
+}
+
+/* Parses a rate such as "5/s" or "100/10m". */
+bool config_parse_rate(const char *text, struct config_rate *ret);
+
+/* Whether messages are stored with the terms to find them by. */
+static inline bool config_has_terms(const struct config_route *route)
+{
+	return route->history.keep_s != 0 || route->history.n_search != 0;
 }
 
 /* The time between two messages; 0 without a limit. */

@@ -14,8 +14,7 @@ enum {
 	TIMEOUT_PART = 4,
 };
 
-/* Parses a rate such as "5/s" or "100/10m". */
-static bool parse_rate(const char *text, struct config_rate *ret)
+bool config_parse_rate(const char *text, struct config_rate *ret)
 {
 	const char *slash = strchr(text, '/');
 	if (slash == NULL)
@@ -37,7 +36,7 @@ static void read_one(struct reading *r, const struct level *at, const char *opti
 	const char *text, struct config_rate *ret)
 {
 	/* An error in an inherited rate was reported when `defaults:` was read. */
-	if (text != NULL && !parse_rate(text, ret))
+	if (text != NULL && !config_parse_rate(text, ret))
 		refuse_if(r, at, yaml_at(at->own, option, '.', NULL) != NULL, option,
 			"must be a number of messages, a slash, and a time\n"
 			"write 5/s, 100/m or 1/10s: at most %d messages, in at most a day",

@@ -118,6 +118,7 @@ uint64_t rate_prefetch(const struct config_consumer *c, uint64_t usual);
 /* Whether the rate lets all held messages run before the broker gives up on them. */
 void rate_check(struct reading *r, const struct config_consumer *c);
 
+void check_history(struct reading *r, struct config_consumer *c, struct config_route *route);
 void check_group(struct reading *r, const struct config_consumer *c);
 void check_debounce(struct reading *r, const struct config_route *route);
 

@@ -89,6 +89,18 @@ static bool read_argument(
 	return true;
 }
 
+static bool read_named(
+	struct reading *r, const struct option *o, struct yaml_node *node, void *item)
+{
+	struct config_named *ret = item;
+	if (r->key->is_broken)
+		return false;
+	if (!scalar_is_name(r->key->text))
+		return read_error(r, r->key->place, "is not a valid name\n" SCALAR_NAME_HINT);
+	ret->name = r->key->text;
+	return read_value(r, o, node, &ret->source);
+}
+
 static bool read_binding(
 	struct reading *r, const struct option *o, struct yaml_node *node, void *item)
 {
@@ -117,6 +129,8 @@ static const struct list {
 		"write it in brackets: [10s, 1m, 10m]"},
 	[OPTION_SQLSTATES] = {NODE_MAP, read_sqlstate, 0, sizeof(struct config_sqlstate), SIZE_MAX,
 		"as in {P0001: reject, 23: retry, 23505: done}"},
+	[OPTION_NAMED_SOURCES] = {NODE_MAP, read_named, OPTION_SOURCE, sizeof(struct config_named),
+		KEY_SOURCES_MAX, "as in {order: json:/id}"},
 	[OPTION_ARGUMENTS] = {NODE_MAP, read_argument, 0, sizeof(struct config_argument), SIZE_MAX,
 		"as in {x-max-length: 100000}"},
 	[OPTION_BINDINGS] = {NODE_LIST, read_binding, 0, sizeof(struct config_binding), SIZE_MAX,

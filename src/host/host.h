@@ -6,6 +6,7 @@
 #include "base/err.h"
 #include "config/config.h"
 #include "db/db.h"
+#include "message/cause.h"
 #include "host/attached.h"
 #include "host/effect.h"
 #include "host/loader.h"
@@ -29,6 +30,7 @@ struct host_item {
 	int64_t revision; /* of its idempotency key; 0 for all but corrections */
 
 	struct bytes present_key; /* See resend_add_header. */
+	const struct replayed *replay; /* NULL: it is not replayed */
 
 	enum host_outcome outcome;
 	bool is_duplicate, is_mismatch; /* as the handler says, by its own key */
@@ -107,6 +109,12 @@ struct handler_traits {
 	 * Implies uses_conn. */
 	bool holds_transaction;
 };
+
+/* Returns whether a handler calls an endpoint, runs a program, or acts after the commit. */
+static inline bool handler_acts_outside(const struct handler_traits *t)
+{
+	return t->has_perform || t->has_after_commit || t->holds_transaction;
+}
 
 /* What happened in one transaction.  host_handle and host_perform write all of it, whatever they
  * return.  host_collect_results writes all of it again; only failed and suspects_join can differ
@@ -242,7 +250,7 @@ const struct host_hold *host_take_hold(struct host *h);
 bool host_take_dirty(struct host *h);
 
 /* Appends what the host sets inboxd.cause to when this message first uses the session. */
-void host_add_first_cause(struct buf *out, const struct config_consumer *c, struct bytes key,
-	struct bytes present_key, const struct source_message *m);
+void host_add_first_cause(
+	struct buf *out, const struct config_consumer *c, const struct host_item *item);
 
 #endif

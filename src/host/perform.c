@@ -194,9 +194,8 @@ enum rc host_run_real(struct host *h, struct host_call *c, const char *attempt, 
 {
 	struct host_item *item = &c->item;
 	AUTO(buf) struct buf cause = {0};
-	if (h->consumer->outbox) {
-		host_add_first_cause(
-			&cause, h->consumer, item->key, item->present_key, item->message);
+	if (h->consumer->outbox || item->replay != NULL) {
+		host_add_first_cause(&cause, h->consumer, item);
 		cause.size--;
 		buf_addf(&cause, ", \"token\": %" PRId64 "}", token);
 	}

@@ -14,11 +14,14 @@ void session_switch_begin(struct session_use *use)
 
 /* Without `dedup: inbox`, messages with one key and different bodies are all handled.  The ids that
  * they publish must differ, so a hash of the body becomes part of inboxd.cause. */
-static void add_cause(struct buf *out, const struct config_consumer *c, struct bytes key,
-	struct bytes present_key, const struct source_message *m, const char *occasion, uint32_t n)
+static void add_cause(struct buf *out, const struct config_consumer *c,
+	const struct host_item *item, const char *occasion, uint32_t n)
 {
 	AUTO(buf) struct buf step = {0};
+	const struct source_message *m = item->message;
 	buf_addf(&step, "inboxd %s %u ", occasion, n);
+	if (item->replay != NULL) /* The receivers have seen the ids of the original. */
+		buf_addf(&step, "replay %d ", item->replay->id);
 	if (c->dedup != DEDUP_INBOX) {
 		uint8_t hash[HASH_SIZE];
 		hash_sha256(bytes_or_empty(m->message->body), hash);
@@ -27,25 +30,26 @@ static void add_cause(struct buf *out, const struct config_consumer *c, struct b
 	cause_add_json(out,
 		&(struct cause){.consumer = c->identity,
 			.broker = c->broker_name,
-			.key = key,
-			.present_key = present_key,
+			.key = item->key,
+			.present_key = item->present_key,
+			.history_s = item->route != NULL ? item->route->history.keep_s : 0,
+			.replay = item->replay,
 			.props = &m->props,
 			.step = buf_str(&step),
 			.may_resend = c->dedup == DEDUP_INBOX});
 }
 
-void host_add_first_cause(struct buf *out, const struct config_consumer *c, struct bytes key,
-	struct bytes present_key, const struct source_message *m)
+void host_add_first_cause(
+	struct buf *out, const struct config_consumer *c, const struct host_item *item)
 {
-	add_cause(out, c, key, present_key, m, "turn", 0);
+	add_cause(out, c, item, "turn", 0);
 }
 
 void session_switch_set_cause(struct inboxd_call *call, const char *occasion, uint32_t n)
 {
 	struct host *h = call->host;
 	AUTO(buf) struct buf json = {0};
-	add_cause(&json, h->consumer, call->item->key, call->item->present_key, call->item->message,
-		occasion, n);
+	add_cause(&json, h->consumer, call->item, occasion, n);
 	const bool is_set =
 		h->calls.how.cause != NULL && strcmp(h->calls.how.cause, buf_str(&json)) == 0;
 	h->calls.how.cause = NULL;
@@ -102,7 +106,7 @@ void session_switch_to(struct inboxd_call *call)
 	if (h->sharing.checks_constraints)
 		session_switch_note_use(h, call->index, call->index);
 	/* Session switches are numbered, because handle_batch may come back to a message. */
-	if (h->consumer->outbox && !is_outside_transaction(h))
+	if ((h->consumer->outbox || call->item->replay != NULL) && !is_outside_transaction(h))
 		session_switch_set_cause(call, "turn", call->switches++);
 }
 

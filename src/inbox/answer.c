@@ -23,6 +23,7 @@ static void queue_answer(struct inbox *x, const char *sql, const struct claim *c
 			.broker = x->consumer->broker_name,
 			.key = c->key,
 			.props = c->props,
+			.history_s = c->history_s,
 			.step = is_stored ? "inboxd answer" : NULL});
 	const struct db_value args[] = {
 		VALUE_INT(x->id),

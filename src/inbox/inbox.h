@@ -8,6 +8,7 @@
 #include "host/attached.h"
 #include "inbox/array.h"
 #include "ipc/protocol.h"
+#include "message/cause.h"
 #include "message/key.h"
 
 enum { TX_PARTS_MAX = 16 };
@@ -154,7 +155,7 @@ struct park {
 	struct array *former;     /* its fingerprints by earlier rules; or NULL */
 	bool has_revision; /* it has run with a lease, and keeps that idempotency key */
 	int64_t revision;
-	struct bytes group;
+	struct bytes group, terms;
 	struct {
 		uint64_t max_wait_ms; /* 0: it is not debounced */
 		int64_t version;
@@ -215,7 +216,8 @@ struct due {
 	struct bytes fingerprint;
 	struct bytes entity;     /* that it holds back; absent: none */
 	struct bytes called_key; /* absent: the other side knows no other key of it */
-	uint64_t not_before_ms;
+	uint64_t not_before_ms, parked_at_ms;
+	struct replayed replay;
 	enum lane lane;
 	bool is_key_current; /* it is known that the rule has not changed since it made the key */
 	bool was_unanswered; /* the other side was busy in its last attempt, or gave no answer */

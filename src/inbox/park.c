@@ -39,19 +39,19 @@ enum rc inbox_wait_for_outcome(struct inbox *x, const char *doing, struct db_res
 						  : err->rc;
 }
 
-enum { N_PARK_ARGS = 28 };
+enum { N_PARK_ARGS = 29 };
 #define PARK_SQL                                                                                 \
 	"@.park_message($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, " \
-	"$17, $18, $19, $20, $21, $22, $23, " INBOX_TIME_SQL("$24") ", $25, $26, $27, $28) p"
+	"$17, $18, $19, $20, $21, $22, $23, " INBOX_TIME_SQL("$24") ", $25, $26, $27, $28, $29) p"
 
 static void queue_park(struct inbox *x, const struct park *p, bool has_body, struct db_result **ret)
 {
 	static const char sql[] = "SELECT * FROM " PARK_SQL;
 	static const char attempt_sql[] =
-		"SELECT p.*, @.note_attempt(p.id, p.outcome, $29, $30, $31, $32) FROM " PARK_SQL;
+		"SELECT p.*, @.note_attempt(p.id, p.outcome, $30, $31, $32, $33) FROM " PARK_SQL;
 	static const char debounce_sql[] =
 		"SELECT * FROM " PARK_SQL
-		" LEFT JOIN @.debounce(p.id, p.outcome, $29, $30) d ON true";
+		" LEFT JOIN @.debounce(p.id, p.outcome, $30, $31) d ON true";
 	const struct attached *a = p->attached;
 	const struct message *m = p->message;
 	const struct db_value none = {0};
@@ -84,6 +84,7 @@ static void queue_park(struct inbox *x, const struct park *p, bool has_body, str
 		value_key(p->preliminary),
 		p->former != NULL ? array_value(p->former) : none,
 		inbox_group(x, p->group),
+		value_key(p->terms),
 		[N_PARK_ARGS] = a != NULL ? inbox_host_name() : VALUE_INT(p->debounce.max_wait_ms),
 		a != NULL ? value_text(a->output) : VALUE_INT(p->debounce.version),
 		a != NULL ? value_text(a->statement) : none,
@@ -142,7 +143,7 @@ static bool are_stored(const enum park_outcome *outcomes, size_t n)
 static void queue_untried(
 	struct inbox *x, const struct park *parks, size_t n, struct db_result **ret)
 {
-	enum { N_SCALARS = 5, N_BYTES = 12, N_ARRAYS = 17 };
+	enum { N_SCALARS = 5, N_BYTES = 13, N_ARRAYS = 18 };
 	struct array arrays[N_ARRAYS];
 	struct db_value args[N_SCALARS + N_ARRAYS] = {VALUE_INT(x->id), VALUE_INT(x->rules),
 		value_text(x->consumer->queue), VALUE_INT(config_has_groups(x->consumer)),
@@ -154,7 +155,7 @@ static void queue_untried(
 		const struct bytes bytes[N_BYTES] = {m->redelivered ? bytes_str("") : p->key,
 			p->preliminary, p->fingerprint, bytes_str(park_reason_name(p->reason)),
 			bytes_str(p->detail), m->exchange, m->routing_key, m->properties, m->body,
-			p->entity, bytes_str(p->route), p->group};
+			p->entity, bytes_str(p->route), p->group, p->terms};
 		const int64_t numbers[] = {inbox_lock_id(x, p->key), (int64_t)p->delay_ms,
 			(int64_t)p->not_before_ms, (int64_t)p->debounce.max_wait_ms,
 			p->debounce.version};
@@ -167,7 +168,7 @@ static void queue_untried(
 		args[N_SCALARS + i] = array_value(&arrays[i]);
 	inbox_queue(x,
 		"SELECT * FROM @.park_untried($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, "
-		"$13, $14, $15, $16, $17, $18, $19, $20, $21, $22)",
+		"$13, $14, $15, $16, $17, $18, $19, $20, $21, $22, $23)",
 		N_SCALARS + N_ARRAYS, args, ret);
 	for (size_t i = 0; i < N_ARRAYS; i++)
 		buf_done(&arrays[i].data);

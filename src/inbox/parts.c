@@ -18,6 +18,7 @@
 	X(cause_part)        \
 	X(result_part)       \
 	X(answer_part)       \
+	X(history_part)      \
 	X(started_part)
 
 #define DECLARE(name) extern const struct tx_part name;

@@ -69,6 +69,8 @@ uint64_t retry_delay_ms(const struct config_route *route, uint32_t attempts, uin
 
 /* clang-format off */
 #define LANES "'{urgent, retry, awaited, delayed}'::text[]"
+#define OF_REPLAY(value) \
+	"CASE WHEN d.replay IS NOT NULL THEN (SELECT " value " FROM @.replay r WHERE r.id = d.replay) END "
 /* Selects from the parked row d the columns that due_of_row reads. */
 #define DUE_COLUMNS(has_body, is_key_current) \
 	"d.id, d.token, d.attempts, d.crashes, d.key, @.plain_fingerprint(d.fingerprint), " \
@@ -81,7 +83,9 @@ uint64_t retry_delay_ms(const struct config_route *route, uint32_t attempts, uin
 	"WHERE i.consumer = d.consumer AND i.key = d.key), " \
 	"d.entity, " INBOX_MS_SQL("d.not_before") ", " \
 	"pg_catalog.array_position(" LANES ", d.lane) - 1, d.last_outcome = 'unanswered', " \
-	is_key_current " "
+	is_key_current ", " INBOX_MS_SQL("d.parked_at") ", d.replay, d.replay_of, d.original_key, " \
+	OF_REPLAY("NOT r.sends") ", " \
+	OF_REPLAY("pg_catalog.concat(E'\\n', pg_catalog.array_to_string(r.effects, E'\\n'), E'\\n')")
 
 static const char take_due_sql[] =
 	"SELECT " DUE_COLUMNS("d.state = 'waiting'", "true")
@@ -131,6 +135,12 @@ struct due due_of_row(struct db_result *res, size_t row)
 		.lane = (enum lane)db_result_int(res, row, 20),
 		.was_unanswered = db_result_int(res, row, 21) != 0,
 		.is_key_current = db_result_int(res, row, 22) != 0,
+		.parked_at_ms = (uint64_t)db_result_int(res, row, 23),
+		.replay = {.id = (int32_t)db_result_int(res, row, 24),
+			.history = db_result_int(res, row, 25),
+			.key = db_result_value(res, row, 26),
+			.withholds = db_result_int(res, row, 27) != 0,
+			.effects = db_result_value(res, row, 28)},
 	};
 }
 
@@ -198,7 +208,7 @@ void due_detach(struct due *d, struct buf *ret)
 {
 	struct bytes *const parts[] = {&d->key, &d->fingerprint, &d->entity, &d->called_key,
 		&d->reason, &d->detail, &d->route, &d->message.exchange, &d->message.routing_key,
-		&d->message.properties, &d->message.body};
+		&d->message.properties, &d->message.body, &d->replay.key, &d->replay.effects};
 	const size_t n = sizeof parts / sizeof parts[0];
 	for (size_t i = 0; i < n; i++)
 		buf_add(ret, parts[i]->data, parts[i]->size);

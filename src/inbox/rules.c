@@ -17,6 +17,15 @@ static void add_option(struct buf *out, const char *name, const char *value)
 	buf_add_byte(out, ',');
 }
 
+static void add_search(struct buf *out, const struct config_history *h)
+{
+	buf_add_str(out, "\"search\": {");
+	for (size_t i = 0; i < h->n_search; i++)
+		add_option(out, h->named[i].name, h->search[i].text);
+	out->size -= h->n_search != 0;
+	buf_add_str(out, "},");
+}
+
 static void add_routes(struct buf *out, const struct config_consumer *c, bool are_ignored)
 {
 	const char *comma = "";
@@ -30,6 +39,8 @@ static void add_routes(struct buf *out, const struct config_consumer *c, bool ar
 		add_option(out, "key", r->key.text);
 		add_option(out, "fingerprint", r->fingerprint.text);
 		add_option(out, "not_before", r->not_before.text);
+		if (config_has_terms(r))
+			add_search(out, &r->history);
 		buf_addf(out, "\"has_own_key\": %s}", r->key.scope != NULL ? "true" : "false");
 		comma = ",";
 	}
@@ -106,7 +117,8 @@ enum rc rules_store_facts(
 	struct inbox *x, struct facts *facts, size_t n, bool is_taken, struct err *err)
 {
 	static const char sql[] =
-		"SELECT @.readmit($1, $2, $3, $4, $5, $6, $7, $8, " INBOX_TIME_SQL("$9") ", $10)";
+		"SELECT @.readmit($1, $2, $3, $4, $5, $6, $7, $8, " INBOX_TIME_SQL(
+			"$9") ", $10, $11)";
 	static const char doing[] = "storing the facts of a parked message";
 	AUTO(free) struct db_result **res = xcalloc(n, sizeof(struct db_result *));
 	inbox_queue_begin(x);
@@ -116,7 +128,7 @@ enum rc rules_store_facts(
 				VALUE_INT(is_taken), value_key(f->key),
 				value_bytea_or_empty(f->fingerprint), value_text(f->route),
 				value_key(f->entity), VALUE_INT(f->not_before_ms),
-				inbox_group(x, f->group)),
+				inbox_group(x, f->group), value_key(f->terms)),
 			&res[f - facts]);
 	inbox_send_end(x, END_SAFE);
 	enum rc rc = inbox_wait(x, doing, err);

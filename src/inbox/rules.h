@@ -23,7 +23,7 @@ void fingerprint_rules_done(struct fingerprint_rules *rules);
  * stored column unchanged. */
 struct facts {
 	int64_t parked, token;
-	struct bytes key, fingerprint, entity;
+	struct bytes key, fingerprint, entity, terms;
 	struct bytes group; /* The group is stored even if it is empty. */
 	const char *route;
 	uint64_t not_before_ms;

@@ -4,8 +4,7 @@
 #ifndef INBOXD_INBOX_TX_H
 #define INBOXD_INBOX_TX_H
 
-#include "host/host.h"
-#include "inbox/inbox.h"
+#include "inbox/history.h"
 
 enum claim_state {
 	CLAIM_NEW,       /* The handler runs. With `dedup: inbox` the inbox row was inserted. */
@@ -78,6 +77,7 @@ struct claim {
 	bool is_handled; /* The message is finished: its work is done, or it is stale or ignored. */
 	struct bytes result; /* The handler's result, if any, is stored beside the inbox row. */
 	const char *content_type;
+	uint32_t history_s; /* The history keeps a record of the reply so long. */
 };
 
 /* Describes one transaction.  The caller sets the members that it needs, and zeroes the rest. */
@@ -117,6 +117,8 @@ struct tx {
 		uint64_t stored;
 		struct position reached;
 	} stream;
+
+	struct history_rows *history; /* inbox_commit writes these rows, unless that is NULL. */
 
 	bool was_ended; /* inbox_commit has found that a handler had ended the transaction. */
 

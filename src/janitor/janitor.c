@@ -212,6 +212,20 @@ static enum rc forget_keys(
 	return rc;
 }
 
+static enum rc forget_history(struct janitor *j, struct db_conn *db, struct err *err)
+{
+	enum rc rc = step(j, db, "SELECT @.create_partitions()", 0, NULL, NULL, err);
+	for (bool has_more = rc == RC_OK; has_more;) {
+		AUTO(result) struct db_result *res = NULL;
+		rc = step(j, db, "SELECT * FROM @.forget_history()", 0, NULL, &res, err);
+		if (rc == RC_OK && db_result_value(res, 0, 0).data != NULL)
+			log_event(
+				L_INFO, "history_dropped", LS("table", db_result_text(res, 0, 0)));
+		has_more = rc == RC_OK && db_result_int(res, 0, 1) != 0;
+	}
+	return rc;
+}
+
 static enum rc forget(struct janitor *j, struct db_conn *db, struct err *err)
 {
 	AUTO(result) struct db_result *consumers = NULL;
@@ -347,6 +361,8 @@ static enum rc sweep(struct janitor *j, struct err *err)
 		rc = find_unserved(j, db, err);
 	if (rc == RC_OK)
 		rc = forget(j, db, err);
+	if (rc == RC_OK)
+		rc = forget_history(j, db, err);
 	db_conn_close(db);
 	return rc;
 }

@@ -29,6 +29,11 @@ void cause_add_json(struct buf *out, const struct cause *c)
 		json_add_string(out, buf_bytes(&key));
 	}
 	buf_add_str(out, "}");
+	if (c->history_s != 0)
+		buf_addf(out, ", \"history\": %u", c->history_s);
+	if (c->replay != NULL)
+		buf_addf(out, ", \"replay\": %d%s", c->replay->id,
+			c->replay->withholds ? ", \"withholds\": true" : "");
 	if (c->key.size != 0 && c->may_resend) {
 		buf_add_str(out, ", \"resend\": {\"" RESEND_HEADER "\": \"");
 		resend_add_header(out, c->consumer, c->key, c->present_key, c->props);

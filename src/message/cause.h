@@ -9,6 +9,15 @@
 /* Sets the cause, which is $1, until the end of the transaction. */
 #define CAUSE_SQL "SELECT FROM pg_catalog.set_config('inboxd.cause', $1, true)"
 
+/* Describes a message that an operator runs again.  It is zeroed for any other message. */
+struct replayed {
+	int32_t id;
+	bool withholds;       /* What the handler publishes is dropped. */
+	int64_t history;      /* Names the original's row. */
+	struct bytes key;     /* Holds the original's key, if it has one. */
+	struct bytes effects; /* Holds replay.effects, each between line feeds. */
+};
+
 struct cause {
 	const char *consumer, *broker; /* their names */
 	struct bytes key;              /* empty: none, and ids are random */
@@ -16,10 +25,13 @@ struct cause {
 	const struct props *props;
 	const char *step; /* ids of different steps are different; NULL: they are random */
 	bool may_resend;  /* The messages get the header of message/resend.h. */
+	uint32_t history_s;            /* The history keeps a record of the messages so long. */
+	const struct replayed *replay; /* NULL: it is not replayed */
 };
 
 /* Appends it as the JSON object that sql/functions_outbox.sql reads: "broker", "seed" for derived
- * ids, "headers" to pass on, and "resend" with headers that replace a message's own. */
+ * ids, "headers" to pass on, "resend" with headers that replace a message's own, "history",
+ * "replay" and "withholds". */
 void cause_add_json(struct buf *out, const struct cause *c);
 
 #endif

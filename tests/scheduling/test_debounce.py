@@ -2,7 +2,7 @@
 """Tests that only the newest message of an entity runs."""
 import itertools
 
-from consumers import Case
+from harness.consumers import Case
 from harness import run
 
 

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Tests that due messages run like deliveries."""
-from consumers import PROGRAM, Case
+from harness.consumers import PROGRAM, Case
 
 LATER = "2090-01-01T00:00:00Z"
 

@@ -6,7 +6,7 @@ import signal
 import time
 
 import pika
-from consumers import Case
+from harness.consumers import Case
 from harness import console
 
 

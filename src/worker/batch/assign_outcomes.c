@@ -22,9 +22,7 @@ void conclude_failed(struct worker *w, struct job *job)
 
 static void conclude_handled(struct worker *w, struct job *job)
 {
-	bool is_duplicate = job->is_already_done ? w->consumer->dedup == DEDUP_OWN_KEY
-		: job->run != NULL               ? job->run->is_duplicate
-						 : job->review != NULL && job->review->is_duplicate;
+	const bool is_duplicate = job_is_duplicate(job);
 	job->outcome = is_duplicate ? OUTCOME_DUPLICATE : OUTCOME_DONE;
 	if (job->run != NULL)
 		warning_note(w, job);

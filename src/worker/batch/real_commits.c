@@ -83,7 +83,7 @@ static bool is_recorded(const struct worker *w, const struct job *job)
 static enum rc run_program(struct worker *w, struct job *job, struct real_run *r, struct err *err)
 {
 	AUTO(buf) struct buf name = {0};
-	const uint64_t begun_us = clock_us();
+	const uint64_t begun_us = job->begun_us = clock_us();
 	if (is_recorded(w, job)) {
 		buf_addf(
 			&name, "%" PRId32 ":%" PRId64 ":", w->session.inbox->id, job->lease->token);

@@ -32,11 +32,14 @@ static const char *first_cause(const struct batch *b)
 	if (b->tx.n != 1 || !b->w->consumer->outbox || !b->w->traits->uses_conn)
 		return NULL;
 	struct job *job = b->tx.claims[0].owner;
-	if (!job->has_handler)
+	if (!job->has_handler || job->replay.id != 0)
 		return NULL;
 	buf_clear(&job->cause);
-	host_add_first_cause(&job->cause, job->route->consumer, job->item.key,
-		buf_bytes(&job->own_key), &job->message);
+	host_add_first_cause(&job->cause, job->route->consumer,
+		&(struct host_item){.route = job->route,
+			.message = &job->message,
+			.key = job->item.key,
+			.present_key = buf_bytes(&job->own_key)});
 	return buf_str(&job->cause);
 }
 
@@ -51,7 +54,9 @@ void transact_prepare(struct batch *b)
 		if (!job->is_left_out)
 			tx->claims[tx->n++] = (struct claim){.key = job->item.key,
 				.fingerprint = buf_bytes(&job->fingerprint),
-				.props = job->has_handler ? &job->message.props : NULL,
+				.props = job->has_handler && job->replay.id == 0
+					? &job->message.props
+					: NULL,
 				.started = job->started,
 				.entity = job->entity,
 				.row = &job->row,
@@ -247,7 +252,9 @@ static void choose_next(struct batch *b)
 static enum rc commit(struct running *r)
 {
 	choose_next(r->b);
+	r->b->tx.history = history_collect(r->w, r->b->jobs, r->b->n);
 	enum rc rc = inbox_commit(r->w->session.inbox, &r->b->tx, collect_results, r, &r->t->err);
+	history_rows_free(r->b->tx.history);
 	deadline_clear(r->w->slot);
 	if (rc == RC_UNKNOWN && r->is_lost_inside)
 		rc = r->t->err.rc = RC_UNAVAILABLE;

@@ -165,7 +165,7 @@ static uint64_t later(uint64_t a_ms, uint64_t b_ms)
 static void note_end(struct worker *w, struct job *job)
 {
 	struct call *c = job->call;
-	stats_observe(w->slot, STATS_handler_seconds, clock_us() - c->begun_us);
+	stats_observe(w->slot, STATS_handler_seconds, clock_us() - job->begun_us);
 	job_read_item(job, false);
 	/* The consumer may have sent further messages before it hears of a hold_back. */
 	if (hold_back_announce(w, &job, 1) && !job->was_refused && job->hold == NULL)
@@ -181,7 +181,7 @@ static void begin(struct worker *w, struct job *job)
 {
 	struct call *c = job->call;
 	enter(w, job);
-	c->begun_us = clock_us();
+	job->begun_us = clock_us();
 	w->leaving.handled++;
 	FAULT("before-call");
 	if (!host_call_begin(w->host, w->calls.tickets, &c->host, &job->lease->effect, job))

@@ -87,6 +87,9 @@ void large_body_begin(struct worker *w, const struct command *m)
 	struct park park = read_request(m->park.item, large->reason, large->detail, &job);
 	job_read(&w->jobs, &job);
 	park.route = job.route->name;
+	AUTO(buf) struct buf terms = {0};
+	job_add_terms(&job, &terms);
+	park.terms = buf_bytes(&terms);
 	job_done(&job);
 	if (w->session.db == NULL)
 		return;

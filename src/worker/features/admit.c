@@ -96,13 +96,15 @@ void admit_read(struct worker *w, struct job **jobs, size_t i, struct refusal *r
 		(void)route_find(w->consumer, &job->message, &w->jobs.scratch, &err);
 		refuse(ret, PARK_NO_ROUTE, &err);
 	}
-	if (job->has_handler)
-		read_key(w, job, ret);
-	else
+	if (!job->has_handler)
 		read_preliminary_key(w, job);
+	else if (job->replay.id == 0)
+		read_key(w, job, ret);
+	else if (!replay_may_run(w, job, &err))
+		refuse(ret, PARK_REJECTED, &err);
 	if (!order_prepare(w->consumer, jobs, i, &err))
 		refuse(ret, PARK_UNUSABLE_KEY, &err);
-	if (job->has_handler && route->not_before.text != NULL &&
+	if (job->has_handler && route->not_before.text != NULL && job->replay.id == 0 &&
 		!order_not_before(&route->not_before, &job->message, clock_unix_us() / 1000,
 			&job->not_before_ms, &err))
 		refuse(ret, PARK_UNUSABLE_KEY, &err);
@@ -173,7 +175,9 @@ static struct job job_of(const struct due *due)
 		.row = {due->parked, due->token},
 		.lane = due->lane,
 		.stored_entity = due->entity,
-		.key_for_handler = due->called_key,
+		.parked_at_ms = due->parked_at_ms,
+		.replay = due->replay,
+		.key_for_handler = due->replay.id != 0 ? due->replay.key : due->called_key,
 		.was_refused = due->was_unanswered,
 		.has_lease = due->has_lease,
 		.outcome = OUTCOME_AGAIN,
@@ -241,8 +245,10 @@ bool readmit_taken(struct worker *w, const struct due *due, struct job **jobs, s
 	if (w->session.db == NULL)
 		return false;
 	if (!are_stored(&f, due)) {
-		AUTO(buf) struct buf group = {0};
+		AUTO(buf) struct buf group = {0}, terms = {0};
 		job_add_group(&w->jobs, ret, &group);
+		job_add_terms(ret, &terms);
+		f.terms = buf_bytes(&terms);
 		f.group = buf_bytes(&group);
 		if (rules_store_facts(w->session.inbox, &f, 1, true, &err) != RC_OK) {
 			session_lost(w, &err);
@@ -264,8 +270,8 @@ bool readmit_taken(struct worker *w, const struct due *due, struct job **jobs, s
 }
 
 /* A parked message that is too large or unreadable keeps its values under the current rules. */
-static struct facts read_again(
-	struct worker *w, const struct due *due, struct job *ret, struct buf *ret_group)
+static struct facts read_again(struct worker *w, const struct due *due, struct job *ret,
+	struct buf *ret_group, struct buf *ret_terms)
 {
 	struct refusal ignored; /* The message is refused later, when it is to run. */
 	*ret = job_of(due);
@@ -274,6 +280,7 @@ static struct facts read_again(
 	job_read(&w->jobs, ret);
 	admit_read(w, &ret, 0, &ignored);
 	job_add_group(&w->jobs, ret, ret_group);
+	job_add_terms(ret, ret_terms);
 	body_done(&ret->message.body); /* Each body may have unpacked to max_message_bytes. */
 	ret->message.body = (struct body){0};
 	return facts_of(w, ret, due, false);
@@ -285,12 +292,14 @@ static bool readmit_rows(struct worker *w, struct db_result *rows)
 	const size_t n = db_result_rows(rows);
 	AUTO(free) struct job *jobs = xcalloc(n, sizeof *jobs);
 	AUTO(free) struct facts *facts = xcalloc(n, sizeof *facts);
-	AUTO(free) struct buf *groups = xcalloc(n, sizeof *groups);
+	AUTO(free) struct buf *groups = xcalloc(n, sizeof *groups),
+			      *terms = xcalloc(n, sizeof *terms);
 	struct err err;
 	bool has_progress = false;
 	for (size_t i = 0; i < n; i++) {
 		const struct due due = due_of_row(rows, i);
-		facts[i] = read_again(w, &due, &jobs[i], &groups[i]);
+		facts[i] = read_again(w, &due, &jobs[i], &groups[i], &terms[i]);
+		facts[i].terms = buf_bytes(&terms[i]);
 		facts[i].group = buf_bytes(&groups[i]);
 	}
 	const enum rc rc = rules_store_facts(w->session.inbox, facts, n, false, &err);
@@ -303,6 +312,7 @@ static bool readmit_rows(struct worker *w, struct db_result *rows)
 		}
 		job_done(&jobs[i]);
 		buf_done(&groups[i]);
+		buf_done(&terms[i]);
 	}
 	return has_progress;
 }

@@ -46,10 +46,12 @@ static void keep(struct worker *w, const struct job *job)
 	const struct message *m = &job->item.message;
 	message_encode_head(&w->committed, m);
 	buf_add(&w->committed, m->body.data, m->body.size);
-	short_encode(&w->committed, job->item.key);
+	short_encode(&w->committed, job_public_key(job));
 	buf_add_u32(&w->committed, job->attempts);
 	buf_add_u64(&w->committed, (uint64_t)job->revision);
 	buf_add_byte(&w->committed, job->is_suspended);
+	buf_add_u32(&w->committed, (uint32_t)job->replay.id);
+	buf_add_byte(&w->committed, job->replay.withholds);
 }
 
 void after_commit_note(struct worker *w, struct job **jobs, size_t n)
@@ -88,6 +90,8 @@ void after_commit_run(struct worker *w)
 		job.attempts = reader_u32(&r);
 		job.revision = (int64_t)reader_u64(&r);
 		job.is_suspended = reader_u8(&r) != 0;
+		job.replay.id = (int32_t)reader_u32(&r);
+		job.replay.withholds = reader_u8(&r) != 0;
 		run_one(w, &job, &item);
 		job_done(&job);
 	}

@@ -50,6 +50,13 @@ void order_after_claim(const struct config_consumer *c, struct job **jobs, size_
 void order_before_commit(
 	const struct config_consumer *c, struct job **jobs, size_t n, struct tx *tx);
 
+/* ---- history.c ------------------------------------------------------------------------------- */
+
+/* Returns the rows for the jobs that a transaction has finished, or NULL without a history. */
+struct history_rows *history_collect(struct worker *w, struct job **jobs, size_t n);
+/* Returns false if a replayed message would have effects that the operator has not named. */
+bool replay_may_run(const struct worker *w, const struct job *job, struct err *err);
+
 /* ---- lease.c --------------------------------------------------------------------------------- */
 
 /* Replaces the job's lease by one that is not taken. */

@@ -57,7 +57,7 @@ static enum turn turn_of(
 		return e->state == ENTITY_BEHIND ? TURN_BEHIND : TURN_BUSY;
 	const int age = job->version != VERSION_NONE ? order_compare(job->version, e->version) : 1;
 	if (age == 0)
-		return c->same_version == SAME_VERSION_RUN ||
+		return c->same_version == SAME_VERSION_RUN || job->replay.id != 0 ||
 				resend_has_key(job->item.key, &job->message.props)
 			? TURN_NOW
 			: TURN_SAME;

@@ -5,6 +5,7 @@
 #include "base/fd.h"
 #include "config/route.h"
 #include "message/resend.h"
+#include "message/terms.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -100,6 +101,26 @@ void job_add_group(const struct job_context *context, const struct job *job, str
 		buf_clear(out);
 }
 
+void job_add_terms(const struct job *job, struct buf *out)
+{
+	if (!config_has_terms(job->route))
+		return;
+	AUTO(buf) struct buf value = {0};
+	const struct config_history *h = &job->route->history;
+	struct err ignored;
+	if (job_public_key(job).size != 0)
+		key_text(job_public_key(job), &value);
+	terms_add(out, ":key", buf_bytes(&value));
+	terms_add_cause(out, &job->message.props);
+	if (job->replay.id != 0)
+		terms_add(out, ":replays", bytes_str(VALUE_INT(job->replay.history).data));
+	for (size_t i = 0; i < h->n_search; i++) {
+		buf_clear(&value);
+		(void)source_get(&h->search[i], &job->message, SOURCE_AS_KEY, &value, &ignored);
+		terms_add(out, h->named[i].name, buf_bytes(&value));
+	}
+}
+
 void job_add_former_fingerprints(
 	const struct job_context *context, const struct job *job, struct array *out)
 {
@@ -186,7 +207,9 @@ void job_fill_item(struct job *job)
 		job->route->decodes_body ? decoded_of(&job->message, &job->decoded) : &job->message;
 	job->run->key = job->key_for_handler.size != 0 ? job->key_for_handler : job->item.key;
 	job->run->attempt = job->attempts - 1;
-	job->run->revision = job->revision;
+	/* Corrections have positive revisions, so each replay has its own idempotency keys. */
+	job->run->revision = job->revision - job->replay.id;
+	job->run->replay = job->replay.id != 0 ? &job->replay : NULL;
 	if (job->lease == NULL)
 		return;
 	job->run->effect = &job->lease->effect;

@@ -198,7 +198,7 @@ static struct bytes entity_to_hold(
 
 /* Holds what a completed request points into. */
 struct park_memory {
-	struct buf preliminary, group;
+	struct buf preliminary, group, terms;
 	struct array former;
 	char detail[1024];
 };
@@ -207,6 +207,7 @@ static void auto_park_memory(struct park_memory *m)
 {
 	buf_done(&m->preliminary);
 	buf_done(&m->group);
+	buf_done(&m->terms);
 	buf_done(&m->former.data);
 }
 
@@ -223,6 +224,8 @@ static struct park complete(
 	clean.preliminary = buf_bytes(&m->preliminary);
 	job_add_group(&w->jobs, job, &m->group);
 	clean.group = buf_bytes(&m->group);
+	job_add_terms(job, &m->terms);
+	clean.terms = buf_bytes(&m->terms);
 	m->former.type = ARRAY_BYTEA;
 	job_add_former_fingerprints(&w->jobs, job, &m->former);
 	clean.former = &m->former;

@@ -279,7 +279,7 @@ static enum rc register_rules(struct worker *w, struct err *err)
 		return err->rc;
 	for (size_t i = 0; i < w->handlers.n_hosts; i++)
 		s->all[i].rules = s->inbox->rules;
-	return RC_OK;
+	return history_register(s->inbox, &w->handlers, err);
 }
 
 static enum rc prepare(struct worker *w, struct parked_summary *ret, struct err *err)

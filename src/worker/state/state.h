@@ -78,7 +78,6 @@ struct call {
 	size_t bytes;
 	struct pending_retry retry;
 	struct host_call host;
-	uint64_t begun_us;
 	bool may_commit;          /* The outside call has had its effect. */
 	bool is_performing_again; /* reconcile has found no effect, so perform runs again. */
 };
@@ -104,6 +103,8 @@ struct job {
 	/* The members up to has_lease come from a retry's parked row, and are 0 for a delivery. */
 	struct claimed_row row;
 	enum lane lane;
+	uint64_t parked_at_ms;
+	struct replayed replay;
 	struct bytes stored_entity;
 	struct bytes key_for_handler; /* Replaces item.key for the handler, unless empty. */
 	bool was_refused;             /* The service was busy or silent in the last attempt. */
@@ -122,6 +123,7 @@ struct job {
 	uint32_t attempts;    /* Counts the message's attempts, including the current one. */
 	struct bytes started; /* Holds the attempt's key in the table `started`, if any. */
 	uint8_t body_key[33]; /* Stores the bytes of `started` if the message has no key. */
+	uint64_t begun_us;    /* Holds the start of work that runs before the transaction, or 0. */
 	struct buf cause;
 	struct decoded *decoded;
 	struct claim *claim;   /* `claim` is NULL if the job is left out of the batch. */
@@ -145,6 +147,21 @@ struct job {
 static inline bool job_holds_lease(const struct job *job)
 {
 	return job->lease != NULL && job->lease->is_taken;
+}
+
+/* A replayed message is parked under a key of its own, which handlers and history do not see. */
+static inline struct bytes job_public_key(const struct job *job)
+{
+	return job->replay.key.size != 0 ? job->replay.key : job->item.key;
+}
+
+/* Returns whether the handler of a finished message has found that its work existed. */
+static inline bool job_is_duplicate(const struct job *job)
+{
+	if (job->is_already_done)
+		return job->route->consumer->dedup == DEDUP_OWN_KEY;
+	return job->run != NULL ? job->run->is_duplicate
+				: job->review != NULL && job->review->is_duplicate;
 }
 
 /* Returns whether an attempt with real commits keeps a claimed message from running. */
@@ -177,6 +194,8 @@ void job_add_preliminary_key(
 	const struct job_context *context, const struct job *job, struct buf *out);
 /* Appends the name of the message's group, if the consumer has groups and the message names one. */
 void job_add_group(const struct job_context *context, const struct job *job, struct buf *out);
+/* Fills an empty buffer with the terms to find the message by, if its route has any. */
+void job_add_terms(const struct job *job, struct buf *out);
 /* Returns whether the message names a group, and otherwise says why not. */
 bool job_has_group(const struct job_context *context, const struct job *job, struct err *err);
 /* Adds the message's fingerprints by the rules that the consumer had earlier. */

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Gives the tests of due messages, groups and debounce a consumer, its messages and an endpoint."""
+"""Gives the tests of scheduling and of the history a consumer, its messages and an endpoint."""
 import collections
 import http.server
 import json
@@ -9,7 +9,8 @@ import time
 import unittest
 
 import pika
-from harness import Site
+
+from .sites import Site
 
 SCHEMA = """
 CREATE TABLE t (id text, tenant text, n integer CHECK (n >= 0), serial serial, tx xid8 DEFAULT pg_current_xact_id(),
@@ -29,7 +30,7 @@ for line in sys.stdin:
     db.commit()
     print('{"outcome": "done"}', flush=True)
 """]}
-Call = collections.namedtuple("Call", "id tenant at status beside")
+Call = collections.namedtuple("Call", "id tenant at status beside key")
 
 
 class Request(http.server.BaseHTTPRequestHandler):
@@ -42,7 +43,8 @@ class Request(http.server.BaseHTTPRequestHandler):
         server, m = self.server, json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         status = 429 if m["tenant"] in server.refused else 200
         with server.lock:
-            server.calls.append(Call(m["id"], m["tenant"], time.monotonic(), status, server.running[m["tenant"]]))
+            server.calls.append(Call(m["id"], m["tenant"], time.monotonic(), status, server.running[m["tenant"]],
+                                     self.headers["Idempotency-Key"]))
             server.running[m["tenant"]] += 1
         server.is_open.wait()
         time.sleep(m["sleep"])
@@ -78,7 +80,7 @@ class Case(unittest.TestCase):
     options = {}
 
     def setUp(self):
-        self.site = self.enterContext(Site("scheduling"))
+        self.site = self.enterContext(Site("consumer"))
         self.site.sql(SCHEMA)
         self.site.declare("q")
         self.role = None

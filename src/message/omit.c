@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: MIT */
+/* A name may occur twice in an object or a table, so parts are searched here and not looked up. */
+#include "message/omit.h"
+
+#include "base/fd.h"
+
+bool omit_is_possible(const struct source *s)
+{
+	return !s->is_required &&
+		(source_has(s, SOURCE_IS_BODY) ||
+			(s->type.takes != TAKES_NOTHING && s->type.takes != TAKES_SOURCES));
+}
+
+/* ---- JSON ------------------------------------------------------------------------------------ */
+
+/* Reads the next token of a pointer, and returns the rest.  A pointer ends where it leads into a
+ * string, so that the whole string is left out. */
+static const char *read_token(const char *pointer, struct buf *ret)
+{
+	for (pointer++; *pointer != '\0' && *pointer != '/'; pointer++) {
+		if (*pointer != '~')
+			buf_add_byte(ret, (uint8_t)*pointer);
+		else if (pointer[1] == '0' || pointer[1] == '1')
+			buf_add_byte(ret, *++pointer == '0' ? '~' : '/');
+		else
+			return "";
+	}
+	return pointer;
+}
+
+/* Appends the text from *copied to the end of the last value at the pointer, with nulls. */
+static void add_without(
+	struct buf *out, const uint8_t **copied, const struct json *value, const char *pointer)
+{
+	if (*pointer != '/') {
+		buf_add(out, *copied, (size_t)(value->raw.data - *copied));
+		buf_add_str(out, "null");
+		*copied = value->raw.data + value->raw.size;
+		return;
+	}
+	AUTO(buf) struct buf token = {0}, name = {0};
+	const char *rest = read_token(pointer, &token);
+	size_t index = 0;
+	for (struct json_each e = json_each_of(value); json_each_next(&e); index++) {
+		buf_clear(&name);
+		if (e.is_object)
+			json_unescape(e.name, &name);
+		else
+			buf_addf(&name, "%zu", index);
+		if (strcmp(buf_str(&token), "*") == 0 ||
+			bytes_equal(buf_bytes(&token), buf_bytes(&name)))
+			add_without(out, copied, &e.value, rest);
+	}
+}
+
+static void omit_json(struct buf *body, const char *pointer)
+{
+	struct buf out = {0};
+	struct json whole;
+	const uint8_t *copied = body->data;
+	if (body->size != 0 && json_find(buf_bytes(body), "", &whole)) {
+		add_without(&out, &copied, &whole, pointer);
+		buf_add(&out, copied, (size_t)(body->data + body->size - copied));
+	}
+	buf_done(body);
+	*body = out;
+}
+
+/* ---- the message ----------------------------------------------------------------------------- */
+
+static void add_other_headers(
+	struct buf *out, struct bytes table, const struct source *parts, size_t n)
+{
+	struct reader r = reader_of(table);
+	struct field f;
+	for (const uint8_t *begin = r.p; field_next(&r, false, &f); begin = r.p) {
+		bool is_named = false;
+		for (const struct source *s = parts; s < parts + n; s++)
+			is_named |= s->type.takes == TAKES_HEADER &&
+				bytes_equal(f.name, bytes_str(s->argument));
+		if (!is_named)
+			buf_add(out, begin, (size_t)(r.p - begin));
+	}
+}
+
+bool omit_parts(const struct source *parts, size_t n, const struct source_message *sm,
+	struct buf *ret_properties, struct buf *ret_body)
+{
+	AUTO(buf) struct buf headers = {0};
+	struct decoded *decoded = NULL;
+	sm = decoded_of(sm, &decoded);
+	struct props props = sm->props;
+	buf_add(ret_body, sm->message->body.data, sm->message->body.size);
+	for (const struct source *s = parts; s < parts + n; s++) {
+		if (s->type.takes == TAKES_POINTER)
+			omit_json(ret_body, s->argument);
+		else if (s->type.takes == TAKES_PROPERTY)
+			props.value[s->property] = bytes_of(NULL, 0);
+		else if (source_has(s, SOURCE_IS_BODY))
+			buf_clear(ret_body);
+	}
+	add_other_headers(&headers, props.value[PROP_HEADERS], parts, n);
+	if (props.value[PROP_HEADERS].size != 0)
+		props.value[PROP_HEADERS] = buf_bytes(&headers);
+	props_encode(ret_properties, &props);
+	const bool has_omitted = !bytes_equal(buf_bytes(ret_body), sm->message->body) ||
+		!bytes_equal(buf_bytes(ret_properties), sm->message->properties);
+	decoded_free(decoded);
+	return has_omitted;
+}

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: MIT */
+/* Writes the terms by which a message is found, as lines of ASCII.  The SQL function term describes
+ * them, and must give the same text. */
+#ifndef INBOXD_MESSAGE_TERMS_H
+#define INBOXD_MESSAGE_TERMS_H
+
+#include "message/source.h"
+
+/* Appends a term to the terms in `out`, unless the value is empty. */
+void terms_add(struct buf *out, const char *name, struct bytes value);
+/* Appends the terms that name the message whose handler has sent this one, if there is one. */
+void terms_add_cause(struct buf *out, const struct props *props);
+
+#endif

@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: MIT */
+/* Chooses what the history keeps of a transaction's messages, and checks replayed messages. */
+#include "worker/features/features.h"
+
+#include "base/fd.h"
+#include "message/omit.h"
+
+static void add_row(struct worker *w, const struct job *job, struct history_rows *rows)
+{
+	AUTO(buf) struct buf terms = {0}, group = {0}, properties = {0}, body = {0};
+	const struct config_history *options = &job->route->history;
+	job_add_terms(job, &terms);
+	job_add_group(&w->jobs, job, &group);
+	struct handled h = {.route = job->route,
+		.message = job->item.message,
+		.key = job_public_key(job),
+		.terms = buf_bytes(&terms),
+		.group = buf_bytes(&group),
+		.is_stale = job->turn != TURN_NOW,
+		.attempts = job->attempts,
+		.took_us = job->begun_us != 0 ? clock_us() - job->begun_us : 0,
+		.parked_at_ms = job->parked_at_ms,
+		.replay = &job->replay};
+	if (w->consumer->order.version.text == NULL) /* Versions keep the order by themselves. */
+		h.entity = buf_bytes(&job->own_entity.name);
+	if (options->omitted.n != 0 &&
+		omit_parts(options->omit, options->omitted.n, &job->message, &properties, &body)) {
+		h.has_omitted = true;
+		h.message.properties = buf_bytes(&properties);
+		h.message.body = buf_bytes(&body);
+	}
+	history_rows_add(rows, &h);
+	job->claim->history_s = options->keep_s;
+}
+
+struct history_rows *history_collect(struct worker *w, struct job **jobs, size_t n)
+{
+	if (!w->consumer->has_history || w->trial.is_on)
+		return NULL;
+	struct history_rows *rows = xcalloc(1, sizeof *rows);
+	JOBS_EACH (job, jobs, n)
+		if (job->claim != NULL && job->claim->is_handled && job->has_handler &&
+			job->route->history.keep_s != 0 && !job_is_duplicate(job))
+			add_row(w, job, rows);
+	return rows;
+}
+
+static bool is_named(struct bytes lines, const char *name)
+{
+	AUTO(free) char *line = xasprintf("\n%s\n", name);
+	return memmem(lines.data, lines.size, line, strlen(line)) != NULL;
+}
+
+bool replay_may_run(const struct worker *w, const struct job *job, struct err *err)
+{
+	const struct config_route *route = job->route;
+	if (!handler_acts_outside(traits_of(w, job)) ||
+		is_named(job->replay.effects, route->handler) ||
+		(route->name != NULL && is_named(job->replay.effects, route->name)))
+		return true;
+	(void)err_set(err, RC_REJECT,
+		"its handler has effects outside the database: discard the message, or run "
+		"`inboxctl replay --resume %d --effects %s` and retry it",
+		job->replay.id, route->handler);
+	return false;
+}
