@@ -290,8 +290,8 @@ check-runners:
 	$(call prepare,harness,all)
 	$(PYTHON_RUN) $(NO_DISK) $(B) tests/runners $(SUITES)
 
-.PHONY: check-commits check-scheduling
-check-commits check-scheduling:
+.PHONY: check-commits check-scheduling check-timeline
+check-commits check-scheduling check-timeline:
 	$(call prepare,check,all)
 	$(PYTHON_RUN) $(NO_DISK) $(B) tests/$(@:check-%=%) $(SUITES)
 
@@ -376,6 +376,7 @@ Tests
   check-publishers    messages of clients in other languages, of MQTT, STOMP and AMQP 1.0
   check-commits       programs with commit: real, and generated protocol messages through its proxy
   check-scheduling    prefetch, due messages, groups, debounce and timeouts; SUITES=name... for some
+  check-timeline      history, search, replay, rehearsal and erase; SUITES=name... for some
   check-drivers       programs of handler: exec with fifteen drivers and ORMs
   check-applications  the adapters, as installed; applications of each framework under their own workers and under
                       inboxd; SUITES=name... for some

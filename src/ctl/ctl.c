@@ -262,7 +262,7 @@ struct db_result *ctl_query(
 enum rc ctl_change(struct ctl *ctl, const char *sql, size_t n, const struct db_value *args,
 	struct db_result **ret, struct err *err)
 {
-	if (action_run(ctl_db(ctl), ctl->person, sql, n, args, ret, err) == RC_OK)
+	if (action_run(ctl_db(ctl), ctl->person, ctl->limit_ms, sql, n, args, ret, err) == RC_OK)
 		return RC_OK;
 	blame_schema(ctl, err);
 	return err->rc;

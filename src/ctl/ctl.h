@@ -35,6 +35,7 @@ struct ctl {
 	struct draft draft;                 /* of CTL_MESSAGE */
 	struct config *config;              /* NULL: not read yet */
 	struct db_conn *db;                 /* NULL: not connected yet */
+	uint32_t limit_ms;                  /* of the statement of ctl_change; 0: none */
 	int *ret_exit; /* also set to the exit code when the process ends; NULL: nobody asks */
 };
 
@@ -84,7 +85,8 @@ struct ctl_command {
 
 extern const struct ctl_command ctl_migrate, ctl_publish, ctl_try, ctl_once, ctl_status,
 	ctl_metrics, ctl_pause, ctl_resume, ctl_consumers, ctl_parked, ctl_message, ctl_actions,
-	ctl_doctor, ctl_complete, ctl_restart, ctl_init;
+	ctl_doctor, ctl_complete, ctl_restart, ctl_init, ctl_find, ctl_history, ctl_replay,
+	ctl_erase;
 
 /* ---- commands.c ----------------------------------------------------------------------------- */
 
@@ -105,7 +107,7 @@ const char *ctl_find_daemon(struct ctl *ctl, const char *given);
 extern const char ctl_default_config[]; /* a path */
 
 /* All options of a command, its own first.  Returns their number. */
-enum { CTL_OPTIONS_MAX = 24 };
+enum { CTL_OPTIONS_MAX = 32 };
 size_t ctl_list_options(
 	const struct ctl_command *command, const struct ctl_option *ret[CTL_OPTIONS_MAX]);
 

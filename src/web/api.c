@@ -211,7 +211,7 @@ enum rc api_run(const struct api_call *call, struct db_conn *db, const char *per
 	struct running r = {0};
 	enum rc rc = take_arguments(call, input, &r, err);
 	if (rc == RC_OK)
-		rc = action_run(db, who, call->sql, r.n, r.args, &res, err);
+		rc = action_run(db, who, 0, call->sql, r.n, r.args, &res, err);
 	draft_done(&r.draft);
 	if (rc != RC_OK && call->is_writing && db_tx_state(db) == DB_TX_LOST)
 		return err_set(err, RC_UNKNOWN,

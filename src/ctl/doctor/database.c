@@ -124,6 +124,8 @@ static void check_missing_indexes(const struct visit *v)
 		"outbox_delayed_pkey,parked_counted,parked_delayed,parked_contents,rules_pkey,"
 		"rules_consumer,parked_group,parked_group_running,parked_debounced,due_batch_pkey,"
 		"group_turn_due,group_turn_name,group_limit_pkey,outbox_delayed_name_key,"
+		"history_pkey,history_at,history_terms,replay_pkey,replay_item_pkey,parked_terms,"
+		"parked_replay,outbox_history,outbox_delayed_history,"
 		"parked_never_run,parked_pkey,result_pkey,started_pkey,stream_pkey}'::text[]) name "
 		"WHERE to_regclass('@.' || name) IS NULL";
 	AUTO(result) struct db_result *res = query(v, "index", sql, 0, NULL);

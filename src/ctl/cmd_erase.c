@@ -1,0 +1,195 @@
+/* SPDX-License-Identifier: MIT */
+/* inboxctl erase removes the content of selected messages, in small transactions. */
+#include "ctl/selection.h"
+
+#include "base/fd.h"
+#include "base/json.h"
+
+#include <inttypes.h>
+
+/* A message may move from parked to the history behind a pass, so passes are repeated. */
+enum { PASSES = 10, PAUSE_US = 300000 };
+
+struct erase {
+	struct selection selection;
+	const char *reason;
+	bool yes, dry_run, only_history, with_outbox;
+};
+
+/* These are the columns of the SQL function erase. */
+enum { HISTORY, PARKED, UNHANDLED, RESULTS, OUTBOX, N_COUNTS, REFUSED = N_COUNTS, NEXT };
+
+struct erased {
+	uint64_t counts[N_COUNTS];
+	struct buf left; /* Has a line for each selected message that stays. */
+};
+
+static const char *const out_of_reach[] = {
+	"keys, which stay so that copies are duplicates, and the names of entities and groups",
+	"your own tables, and what endpoints and programs have stored or logged",
+	"messages and dead letters that are in the broker",
+	"backups, dumps, the write-ahead log and the server's log; old row versions and planner "
+	"statistics until VACUUM ANALYZE",
+};
+
+static uint64_t total(const struct erased *e)
+{
+	return e->counts[HISTORY] + e->counts[PARKED] + e->counts[RESULTS] + e->counts[OUTBOX];
+}
+
+static uint64_t number(const struct db_result *res, size_t column)
+{
+	return strtoull(ctl_text(res, 0, column), NULL, 10);
+}
+
+/* A value in an unrelated message may mean something else, and an erased message is never sent. */
+static void erase_unrelated(struct erase *e, const char *json, bool is_dry, struct erased *ret)
+{
+	static const char count_sql[] =
+		"SELECT count(*) FROM @.select_outbox($1, NULL, ARRAY(SELECT id FROM "
+		"@.select_messages($1, 1000, NULL) WHERE state = 'outbox'))";
+	AUTO(result) struct db_result *res = e->with_outbox && !is_dry
+		? selection_run(&e->selection, "SELECT @.erase_outbox($1, $2)",
+			  VALUES(value_text(json), value_text(e->reason)))
+		: selection_run(&e->selection, count_sql, VALUES(value_text(json)));
+	if (e->with_outbox)
+		ret->counts[OUTBOX] += number(res, 0);
+	else if (number(res, 0) != 0)
+		buf_addf(&ret->left,
+			"%s in the outbox that no selected message has sent: check them with "
+			"inboxctl find, and add --outbox to delete them\n",
+			ctl_text(res, 0, 0));
+}
+
+/* Returns whether a message was refused. */
+static bool run_pass(struct erase *e, bool is_dry, struct erased *ret)
+{
+	bool has_refused = false;
+	buf_clear(&ret->left);
+	while (selection_next_database(&e->selection)) {
+		AUTO(free) char *json = selection_json(&e->selection, false);
+		for (char *next = xstrdup(json); next != NULL;) {
+			AUTO(result) struct db_result *res = selection_run(&e->selection,
+				"SELECT * FROM @.erase($1::jsonb || $2::jsonb, $3, $4)",
+				VALUES(value_text(next),
+					value_text(
+						e->only_history ? "{\"in_history\": true}" : "{}"),
+					VALUE_INT(is_dry), value_text(e->reason)));
+			for (size_t i = 0; i < N_COUNTS; i++)
+				ret->counts[i] += number(res, i);
+			if (ctl_text(res, 0, REFUSED) != NULL) {
+				buf_addf(&ret->left, "%s\n", ctl_text(res, 0, REFUSED));
+				has_refused = true;
+			}
+			free(next);
+			next = ctl_text(res, 0, NEXT) != NULL ? xstrdup(ctl_text(res, 0, NEXT))
+							      : NULL;
+		}
+		if (!e->only_history)
+			erase_unrelated(e, json, is_dry, ret);
+	}
+	return has_refused;
+}
+
+static void add_text(struct buf *out, const struct erased *e, bool is_dry)
+{
+	const uint64_t *n = e->counts;
+	buf_addf(out,
+		"%s: %" PRIu64 " in the history, %" PRIu64 " parked, %" PRIu64
+		" in the outbox, %" PRIu64 " with a result\n",
+		is_dry ? "messages to erase" : "erased", n[HISTORY], n[PARKED], n[OUTBOX],
+		n[RESULTS]);
+	if (n[UNHANDLED] + n[OUTBOX] != 0)
+		buf_addf(out,
+			"of these, %" PRIu64 " will never run, and %" PRIu64
+			" will never be sent\n",
+			n[UNHANDLED], n[OUTBOX]);
+	if (e->left.size != 0)
+		buf_addf(out, "not erased:\n%.*s", (int)e->left.size, (const char *)e->left.data);
+	for (size_t i = 0; !is_dry && i < sizeof out_of_reach / sizeof out_of_reach[0]; i++)
+		buf_addf(
+			out, "%s  %s\n", i == 0 ? "inboxctl cannot erase:\n" : "", out_of_reach[i]);
+}
+
+static void add_json(struct buf *out, struct erased *e, bool is_dry)
+{
+	static const char *const names[] = {"history", "parked", "unhandled", "results", "outbox"};
+	buf_addf(out, "{\"action\": \"erase\", \"dry_run\": %s", is_dry ? "true" : "false");
+	for (size_t i = 0; i < N_COUNTS; i++)
+		buf_addf(out, ", \"%s\": %" PRIu64, names[i], e->counts[i]);
+	buf_add_str(out, ", \"not_erased\": [");
+	for (const char *line = buf_str(&e->left), *end; (end = strchr(line, '\n')) != NULL;
+		line = end + 1) {
+		json_add_string(out, bytes_of(line, (size_t)(end - line)));
+		buf_add_str(out, end[1] != '\0' ? ", " : "");
+	}
+	for (size_t i = 0; i < sizeof out_of_reach / sizeof out_of_reach[0]; i++)
+		buf_addf(
+			out, "%s\"%s\"", i == 0 ? "], \"out_of_reach\": [" : ", ", out_of_reach[i]);
+	buf_add_str(out, "]}\n");
+}
+
+static void report(const struct ctl *ctl, struct erased *e, bool is_dry)
+{
+	AUTO(buf) struct buf out = {0};
+	if (ctl->json)
+		add_json(&out, e, is_dry);
+	else
+		add_text(&out, e, is_dry);
+	ctl_write(buf_bytes(&out));
+	(void)fflush(stdout);
+	buf_done(&e->left);
+}
+
+static int erase(struct ctl *ctl)
+{
+	struct erase *e = (struct erase *)ctl;
+	struct erased planned = {0}, done = {0};
+	if (selection_is_empty(&e->selection))
+		ctl_fail(ctl, EX_USAGE, "select messages by NAME=VALUE, --key or another option");
+	selection_check(&e->selection);
+	if (e->dry_run || !e->yes) {
+		(void)run_pass(e, true, &planned);
+		report(ctl, &planned, true);
+		if (e->dry_run)
+			return EX_OK;
+		if (!ctl_says_yes("This cannot be undone. "))
+			ctl_fail(ctl, CTL_NO, "nothing was done: add --yes");
+	}
+	for (int i = 0; i < PASSES; i++) {
+		const uint64_t before = total(&done);
+		if (run_pass(e, false, &done))
+			(void)usleep(PAUSE_US);
+		else if (total(&done) == before)
+			break;
+	}
+	const bool is_complete = done.left.size == 0;
+	report(ctl, &done, false);
+	return is_complete ? EX_OK : CTL_NO;
+}
+
+#define TO(member) offsetof(struct erase, member)
+
+static const struct ctl_option options[] = {
+	SELECTION_OPTIONS,
+	{0, "outbox", NULL, "also delete matching outbox messages of other senders",
+		TO(with_outbox)},
+	{0, "only-history", NULL, "leave parked messages, results and the outbox",
+		TO(only_history)},
+	{0, "reason", "TEXT", "the reason, for inboxctl actions", TO(reason)},
+	{0, "dry-run", NULL, "only show what would be erased", TO(dry_run)},
+	{0, "yes", NULL, "do not ask", TO(yes)},
+};
+
+const struct ctl_command ctl_erase = {.name = "erase",
+	.operands = "[NAME=VALUE...]",
+	.summary =
+		"Removes the content of messages from all tables of inboxd, and keeps their keys",
+	.details = "\n"
+		   "It erases what \"inboxctl find\" shows for the same selection.  An erased\n"
+		   "message that was parked never runs, and one in the outbox is never sent.",
+	.options = options,
+	.n_options = sizeof options / sizeof options[0],
+	.shared = CTL_LOGIN,
+	.size = sizeof(struct erase),
+	.verbs = {{NULL, -1, NULL, erase}}};

@@ -1,0 +1,329 @@
+/* SPDX-License-Identifier: MIT */
+/* inboxctl replay passes handled messages to the daemons again.  All its state is in the database,
+ * so the command may be killed at any time: see sql/functions_replay.sql. */
+#include "ctl/selection.h"
+
+#include "base/clock.h"
+#include "base/fd.h"
+
+#include <inttypes.h>
+#include <poll.h>
+#include <signal.h>
+#include <sys/param.h>
+
+enum { STEP_MS = 200, LINE_MS = 5000, STALL_MS = 15000, BAR_WIDTH = 30 };
+
+struct replay {
+	struct selection selection;
+	struct config_rate rate;
+	struct buf effects; /* Holds the names of --effects, each after a line feed. */
+	const char *reason;
+	uint64_t again, stop, resume;
+	bool follow_ups, incomplete, yes, dry_run, list;
+};
+
+#define EFFECTS_SQL(parameter) "(string_to_array(" parameter ", E'\\n'))[2:]"
+#define REQUEST_SQL(parameter) "sha256(convert_to(" parameter "::jsonb::text, 'UTF8'))"
+#define VIEW_SQL                                                                   \
+	"SELECT id, consumer, state, messages, done, remaining, parked, skipped, " \
+	"CASE WHEN follow_ups THEN 'yes' ELSE 'no' END, " CTL_UTC(                 \
+		"started_at") " FROM @.replay_view "
+static const char view_columns[] =
+	"#id consumer state #messages #done #remaining #parked #skipped follow_ups started_at";
+enum { ID, CONSUMER, STATE, MESSAGES, DONE, REMAINING, PARKED, SKIPPED, FOLLOW_UPS, STARTED_AT };
+
+static uint64_t number(const struct db_result *res, size_t row, size_t column)
+{
+	return strtoull(ctl_text(res, row, column), NULL, 10);
+}
+
+/* Only a search has a time limit: a replay may have many millions of messages. */
+static struct db_result *run(
+	struct replay *r, const char *sql, size_t n, const struct db_value *args)
+{
+	struct ctl *ctl = &r->selection.ctl;
+	struct db_result *res = NULL;
+	struct err err;
+	ctl->limit_ms = 0;
+	if (ctl_change(ctl, sql, n, args, &res, &err) != RC_OK)
+		ctl_fail_err(ctl, &err);
+	return res;
+}
+
+static struct db_result *read_state(struct replay *r, uint64_t id)
+{
+	struct db_result *res = run(r, VIEW_SQL "WHERE id = $1::bigint", VALUES(VALUE_INT(id)));
+	if (db_result_rows(res) == 0)
+		ctl_fail(&r->selection.ctl, CTL_NO, "there is no replay %" PRIu64 ": see --list",
+			id);
+	return res;
+}
+
+static bool has_state(const struct db_result *res, const char *state)
+{
+	return strcmp(ctl_text(res, 0, STATE), state) == 0;
+}
+
+/* ---- the plan -------------------------------------------------------------------------------- */
+
+static const char plan_columns[] =
+	"consumer route #messages oldest newest #incomplete #erased effects";
+enum {
+	PLAN_CONSUMER,
+	PLAN_ROUTE,
+	PLAN_MESSAGES,
+	PLAN_INCOMPLETE = 5,
+	PLAN_EFFECT = 7,
+	PLAN_VERSIONS,
+	PLAN_LAST
+};
+/* clang-format off */
+static const char plan_sql[] =
+	"SELECT consumer, route, messages, " CTL_UTC("oldest") ", " CTL_UTC("newest") ", incomplete, "
+	"erased, effect, has_versions, last_id FROM @.plan_replay($1) WHERE messages > 0";
+/* clang-format on */
+
+static bool is_allowed(struct replay *r, const char *name)
+{
+	AUTO(free) char *all = xasprintf("%s\n", buf_str(&r->effects));
+	AUTO(free) char *line = xasprintf("\n%s\n", name != NULL ? name : "");
+	return strstr(all, line) != NULL;
+}
+
+static void check_plan(struct replay *r, const struct db_result *plan)
+{
+	const struct ctl *ctl = &r->selection.ctl;
+	for (size_t i = 0; i < db_result_rows(plan); i++) {
+		const char *route = ctl_text(plan, i, PLAN_ROUTE),
+			   *effect = ctl_text(plan, i, PLAN_EFFECT);
+		if (strcmp(ctl_text(plan, i, PLAN_CONSUMER), ctl_text(plan, 0, PLAN_CONSUMER)) != 0)
+			ctl_fail(ctl, EX_USAGE, "a replay is for one consumer: add --consumer");
+		if (effect != NULL && !is_allowed(r, effect) && !is_allowed(r, route))
+			ctl_fail(ctl, CTL_NO,
+				"the handler %s may have effects outside the database, which would "
+				"happen again; to allow that, add --effects %s",
+				effect, route != NULL ? route : effect);
+		if (number(plan, i, PLAN_INCOMPLETE) != 0 && !r->incomplete)
+			ctl_fail(ctl, CTL_NO,
+				"history.omit has removed parts of these messages; if the handler "
+				"does "
+				"not need them, add --incomplete");
+	}
+}
+
+static void show_plan(const struct replay *r, const struct db_result *plan)
+{
+	const struct ctl *ctl = &r->selection.ctl;
+	if (!ctl->json || r->dry_run)
+		ctl_write_rows(ctl, plan_columns, plan, SIZE_MAX);
+	(void)fflush(stdout);
+	(void)fprintf(stderr,
+		"The present handler runs these messages again.  Their first run is not "
+		"undone.\n%s\n",
+		r->follow_ups ? "What it publishes is sent again, with new message ids."
+			      : "What it publishes is not sent: see --follow-ups.");
+	if (ctl_text(plan, 0, PLAN_VERSIONS)[0] == 't')
+		(void)fputs(
+			"With order.version, only the newest version of an entity runs.\n", stderr);
+}
+
+static uint64_t start(struct replay *r, const char *request)
+{
+	struct ctl *ctl = &r->selection.ctl;
+	AUTO(free) char *json = selection_json(&r->selection, false);
+	AUTO(result) struct db_result *plan =
+		selection_run(&r->selection, plan_sql, VALUES(value_text(json)));
+	if (db_result_rows(plan) == 0)
+		ctl_fail(ctl, CTL_NO,
+			"the history has no such message that is done and not erased; for a failed "
+			"message, see inboxctl parked retry");
+	show_plan(r, plan);
+	check_plan(r, plan);
+	if (r->dry_run)
+		ctl_exit(ctl, EX_OK);
+	if (!r->yes && !ctl_says_yes(""))
+		ctl_fail(ctl, CTL_NO, "nothing was done: add --yes");
+	AUTO(result) struct db_result *res = run(r,
+		"SELECT @.start_replay($1, $2, $3, " REQUEST_SQL("$4") ", $5, $6, " EFFECTS_SQL(
+			"$7") ", $8)",
+		VALUES(value_text(ctl_text(plan, 0, PLAN_CONSUMER)), value_text(json),
+			value_text(ctl_text(plan, 0, PLAN_LAST)), value_text(request),
+			VALUE_INT(r->again), VALUE_INT(r->follow_ups),
+			value_text(buf_str(&r->effects)), value_text(r->reason)));
+	return number(res, 0, 0);
+}
+
+/* Returns the replay that an earlier command with the same selection has begun, or a new one. */
+static uint64_t find_or_start(struct replay *r)
+{
+	struct ctl *ctl = &r->selection.ctl;
+	if (selection_is_empty(&r->selection))
+		ctl_fail(ctl, EX_USAGE,
+			"select messages by NAME=VALUE, --consumer or another option");
+	selection_check(&r->selection);
+	AUTO(free) char *request = selection_json(&r->selection, true);
+	AUTO(result) struct db_result *last = run(r,
+		VIEW_SQL
+		"WHERE id = (SELECT max(id) FROM @.replay WHERE request = " REQUEST_SQL("$1") ")",
+		VALUES(value_text(request)));
+	const uint64_t id = db_result_rows(last) != 0 ? number(last, 0, ID) : 0;
+	if (r->again > id)
+		ctl_fail(ctl, EX_USAGE,
+			"replay %" PRIu64 " does not have this selection: remove --again",
+			r->again);
+	if (r->again == id)
+		return start(r, request);
+	(void)fprintf(stderr,
+		"This selection is replay %" PRIu64 " of %s, with %s messages left to run.\n"
+		"To run all its messages once more, add --again %" PRIu64 ".\n",
+		id, ctl_text(last, 0, STARTED_AT), ctl_text(last, 0, REMAINING), id);
+	if ((ctl_text(last, 0, FOLLOW_UPS)[0] == 'y') != r->follow_ups)
+		ctl_fail(ctl, EX_USAGE, "that replay was begun %s --follow-ups",
+			r->follow_ups ? "without" : "with");
+	if (!r->dry_run && !r->yes && !has_state(last, "finished") && !ctl_says_yes(""))
+		ctl_fail(ctl, CTL_NO, "nothing was done: add --yes");
+	return id;
+}
+
+/* ---- the run --------------------------------------------------------------------------------- */
+
+static volatile sig_atomic_t is_interrupted;
+
+static void interrupt(int signal_number)
+{
+	is_interrupted = 1;
+	(void)signal(signal_number, SIG_DFL);
+}
+
+struct progress {
+	uint64_t passed, moved_at_ms, line_at_ms;
+};
+
+/* A terminal gets a bar, and a file a line now and then. */
+static void show_progress(struct progress *p, const struct db_result *state)
+{
+	const uint64_t all = number(state, 0, MESSAGES), passed = all - number(state, 0, REMAINING);
+	const bool is_terminal = isatty(STDERR_FILENO) != 0, is_last = !has_state(state, "running");
+	char bar[BAR_WIDTH + 1] = "";
+	if (passed != p->passed)
+		p->moved_at_ms = clock_ms();
+	p->passed = passed;
+	if (!is_terminal && !is_last && clock_ms() < p->line_at_ms)
+		return;
+	p->line_at_ms = clock_ms() + LINE_MS;
+	memset(bar, '#', all != 0 ? BAR_WIDTH * MIN(passed, all) / all : BAR_WIDTH);
+	(void)fprintf(stderr, "%sreplay %s [%-*s] %" PRIu64 "/%" PRIu64 "%s%s",
+		is_terminal ? "\r\033[K" : "", ctl_text(state, 0, ID), BAR_WIDTH, bar, passed, all,
+		clock_ms() > p->moved_at_ms + STALL_MS ? " waits: see inboxctl status" : "",
+		is_terminal && !is_last ? "" : "\n");
+}
+
+static void stop(struct replay *r, uint64_t id)
+{
+	db_result_free(run(r, "SELECT @.stop_replay($1)", VALUES(VALUE_INT(id))));
+}
+
+static void feed(struct replay *r, uint64_t id)
+{
+	struct progress progress = {.moved_at_ms = clock_ms()};
+	db_result_free(run(r,
+		"SELECT @.resume_replay($1, " EFFECTS_SQL(
+			"$2") ", nullif($3::float8, 0) * interval '1 us')",
+		VALUES(VALUE_INT(id), value_text(buf_str(&r->effects)),
+			VALUE_INT(config_interval_us(r->rate)))));
+	(void)signal(SIGINT, interrupt);
+	(void)signal(SIGTERM, interrupt);
+	for (;;) {
+		if (is_interrupted)
+			stop(r, id);
+		db_result_free(run(r, "SELECT @.feed_replay($1)", VALUES(VALUE_INT(id))));
+		AUTO(result) struct db_result *state = read_state(r, id);
+		show_progress(&progress, state);
+		if (!has_state(state, "running"))
+			return;
+		(void)poll(NULL, 0, STEP_MS);
+	}
+}
+
+static int report(struct replay *r, uint64_t id)
+{
+	AUTO(result) struct db_result *state = read_state(r, id);
+	ctl_write_rows(&r->selection.ctl, view_columns, state, 1);
+	(void)fflush(stdout);
+	if (has_state(state, "stopped"))
+		(void)fprintf(stderr, "to go on, run: inboxctl replay --resume %" PRIu64 "\n", id);
+	if (number(state, 0, PARKED) != 0)
+		(void)fprintf(stderr,
+			"some messages have failed or wait: see inboxctl parked --consumer %s\n",
+			ctl_text(state, 0, CONSUMER));
+	return r->stop != 0 || r->dry_run ||
+			(has_state(state, "finished") && number(state, 0, PARKED) == 0)
+		? EX_OK
+		: CTL_NO;
+}
+
+static int replay(struct ctl *ctl)
+{
+	struct replay *r = (struct replay *)ctl;
+	if (r->list + (r->stop != 0) + (r->resume != 0) +
+			(!selection_is_empty(&r->selection) || r->follow_ups || r->again != 0) >
+		1)
+		ctl_fail(ctl, EX_USAGE,
+			"--list, --stop and --resume take no selection, --follow-ups or --again");
+	if (r->list) {
+		AUTO(result) struct db_result *all = run(r, VIEW_SQL "ORDER BY id", 0, NULL);
+		ctl_write_rows(ctl, view_columns, all, SIZE_MAX);
+		return EX_OK;
+	}
+	const uint64_t id = r->stop + r->resume != 0 ? r->stop + r->resume : find_or_start(r);
+	if (!r->dry_run)
+		(r->stop != 0 ? stop : feed)(r, id);
+	return report(r, id);
+}
+
+/* ---- the command line ------------------------------------------------------------------------ */
+
+static enum rc take_rate(void *to, const char *option, const char *argument, struct err *err)
+{
+	return config_parse_rate(argument, to)
+		? RC_OK
+		: err_set(err, RC_FATAL, "--%s takes messages in a time, such as 100/s", option);
+}
+
+static enum rc take_effect(void *to, const char *option, const char *argument, struct err *err)
+{
+	if (argument[0] == '\0')
+		return err_set(err, RC_FATAL, "--%s takes the name of a route or handler", option);
+	buf_addf(to, "\n%s", argument);
+	return RC_OK;
+}
+
+#define TO(member) offsetof(struct replay, member)
+
+static const struct ctl_option options[] = {
+	SELECTION_OPTIONS,
+	{0, "rate", "N/TIME", "at most N messages in TIME, such as 100/s", TO(rate), take_rate},
+	{0, "follow-ups", NULL, "send again what the handler publishes", TO(follow_ups)},
+	{0, "effects", "NAME", "allow the outside effects of this route or handler", TO(effects),
+		take_effect},
+	{0, "incomplete", NULL, "allow messages that lack parts by history.omit", TO(incomplete)},
+	{0, "again", "ID", "run the selection of replay ID once more", TO(again), ctl_take_number},
+	{0, "reason", "TEXT", "the reason, for inboxctl actions", TO(reason)},
+	{0, "dry-run", NULL, "only show what would run", TO(dry_run)},
+	{0, "yes", NULL, "do not ask", TO(yes)},
+	{0, "list", NULL, "list all replays", TO(list)},
+	{0, "stop", "ID", "stop a replay, as Ctrl-C does", TO(stop), ctl_take_number},
+	{0, "resume", "ID", "continue a replay", TO(resume), ctl_take_number},
+};
+
+const struct ctl_command ctl_replay = {.name = "replay",
+	.operands = "[NAME=VALUE...]",
+	.summary = "Runs handled messages from the history again, in their order",
+	.details = "\n"
+		   "It shows what would run, and asks.  If the command is killed, repeat it: it\n"
+		   "continues the same replay, and no message runs twice.",
+	.options = options,
+	.n_options = sizeof options / sizeof options[0],
+	.shared = CTL_LOGIN,
+	.size = sizeof(struct replay),
+	.verbs = {{NULL, -1, NULL, replay}}};

@@ -1,0 +1,192 @@
+/* SPDX-License-Identifier: MIT */
+/* A selection reaches the database as one parameter in JSON, so its values stay text. */
+#include "ctl/selection.h"
+
+#include "base/fd.h"
+#include "base/json.h"
+#include "base/utf8.h"
+#include "config/scalar.h"
+
+#include <inttypes.h>
+
+enum { TIMEOUT_MS = 10000, TIMEOUT_MAX_MS = 3600000 };
+
+const char *const selection_outcomes[] = {"done", "stale", "superseded", "delayed", "waiting",
+	"failed", "mismatch", "unresolved", "discarded", "outbox", "sent", "cancelled", "withheld",
+	NULL};
+
+enum rc selection_take_timeout(void *to, const char *option, const char *argument, struct err *err)
+{
+	uint64_t *ms = to;
+	if (scalar_read(SCALAR_DURATION, argument, ms) != NULL || *ms == 0 || *ms > TIMEOUT_MAX_MS)
+		return err_set(
+			err, RC_FATAL, "--%s takes a time of at most 1h, such as 30s", option);
+	return RC_OK;
+}
+
+bool selection_is_empty(const struct selection *s)
+{
+	return s->ctl.n_operands == 0 && s->consumer == NULL && s->key == NULL &&
+		s->route == NULL && s->outcome == NULL && s->since == NULL && s->until == NULL &&
+		s->text == NULL && s->id == 0;
+}
+
+static char *name_of(const char *operand)
+{
+	return xstrndup(operand, strcspn(operand, "="));
+}
+
+/* ---- databases ------------------------------------------------------------------------------- */
+
+static bool is_used(const struct config *c, const struct config_database *database)
+{
+	for (size_t i = 0; i < c->n_consumers; i++)
+		if (c->consumers[i]->database == database)
+			return true;
+	return false;
+}
+
+bool selection_next_database(struct selection *s)
+{
+	struct ctl *ctl = &s->ctl;
+	if (s->next_database == SIZE_MAX ||
+		(s->next_database == 0 &&
+			(ctl->database != NULL || ctl->conninfo != NULL ||
+				ctl_config(ctl)->n_databases == 1))) {
+		s->next_database = ~s->next_database;
+		return s->next_database != 0;
+	}
+	db_conn_close(ctl->db);
+	ctl->db = NULL;
+	while (s->next_database < ctl->config->n_databases) {
+		const struct config_database *d = ctl->config->databases[s->next_database++];
+		ctl->database = d->name;
+		if (is_used(ctl->config, d))
+			return true;
+	}
+	ctl->database = NULL;
+	s->next_database = 0;
+	return false;
+}
+
+/* ---- checks ---------------------------------------------------------------------------------- */
+
+static void check_text(const struct ctl *ctl, const char *what, const char *text)
+{
+	if (text != NULL && (text[0] == '\0' || !utf8_is_valid(bytes_str(text))))
+		ctl_fail(ctl, EX_USAGE, "the value of %s is empty, or is not UTF-8", what);
+}
+
+static void check_operands(const struct ctl *ctl)
+{
+	for (int i = 0; i < ctl->n_operands; i++) {
+		const char *operand = ctl->operands[i];
+		AUTO(free) char *name = name_of(operand);
+		if (operand[strlen(name)] != '=')
+			ctl_fail(ctl, EX_USAGE,
+				"\"%s\" is not NAME=VALUE: use a name of history.search, as in "
+				"order=17, or --key",
+				operand);
+		check_text(ctl, name, operand + strlen(name) + 1);
+		for (int k = 0; k < i; k++)
+			if (strncmp(ctl->operands[k], operand, strlen(name) + 1) == 0)
+				ctl_fail(ctl, EX_USAGE,
+					"%s is given twice: run the command once for each value",
+					name);
+	}
+}
+
+static bool has_name(struct buf *names, const char *name)
+{
+	AUTO(free) char *word = xasprintf(" %s ", name);
+	return strstr(buf_str(names), word) != NULL;
+}
+
+static void add_names(struct ctl *ctl, const char *sql, struct buf *names)
+{
+	AUTO(result) struct db_result *res = ctl_query(ctl, sql, 0, NULL, false);
+	for (size_t i = 0; i < db_result_rows(res); i++)
+		if (!has_name(names, ctl_text(res, i, 0)))
+			buf_addf(names, "%s%s ", names->size == 0 ? " " : "", ctl_text(res, i, 0));
+}
+
+/* A misspelt name would select nothing, and look like an answer. */
+static void check_name(const struct ctl *ctl, const char *what, const char *name, struct buf *names)
+{
+	if (name != NULL && !has_name(names, name))
+		ctl_fail(ctl, EX_USAGE, "no daemon has run with %s \"%s\"%s%.*s", what, name,
+			names->size != 0 ? ", only with:" : "", (int)names->size - 1,
+			buf_str(names));
+}
+
+void selection_check(struct selection *s)
+{
+	struct ctl *ctl = &s->ctl;
+	AUTO(buf) struct buf consumers = {0}, names = {0};
+	size_t n_databases = 0;
+	check_operands(ctl);
+	check_text(ctl, "--key", s->key);
+	check_text(ctl, "--text", s->text);
+	if (s->text != NULL && s->since == NULL)
+		ctl_fail(ctl, EX_USAGE, "--text reads every body in a time range: add --since");
+	s->consumer = ctl_use_database_of(ctl, s->consumer);
+	for (; selection_next_database(s); n_databases++) {
+		add_names(ctl, "SELECT name FROM @.search_view ORDER BY 1", &names);
+		add_names(ctl, "SELECT name FROM @.consumer ORDER BY 1", &consumers);
+	}
+	if (s->id != 0 && n_databases > 1)
+		ctl_fail(ctl, EX_USAGE,
+			"each database has its own ids: add --consumer or --database");
+	check_name(ctl, "the consumer", s->consumer, &consumers);
+	for (int i = 0; i < ctl->n_operands; i++) {
+		AUTO(free) char *name = name_of(ctl->operands[i]);
+		check_name(ctl, "a history.search for", name, &names);
+	}
+}
+
+/* ---- queries --------------------------------------------------------------------------------- */
+
+static void add_member(struct buf *out, const char *name, const char *value)
+{
+	if (value == NULL)
+		return;
+	buf_addf(out, "%s\"%s\": ", out->data[out->size - 1] != '{' ? ", " : "", name);
+	json_add_string(out, bytes_str(value));
+}
+
+char *selection_json(struct selection *s, bool is_as_typed)
+{
+	AUTO(buf) struct buf out = {0};
+	struct ctl *ctl = &s->ctl;
+	const struct ctl_period period = ctl_period(ctl, s->since, s->until);
+	buf_add_str(&out, ctl->n_operands != 0 ? "{\"values\": {" : "{");
+	for (int i = 0; i < ctl->n_operands; i++) {
+		AUTO(free) char *name = name_of(ctl->operands[i]);
+		add_member(&out, name, ctl->operands[i] + strlen(name) + 1);
+	}
+	buf_add_str(&out, ctl->n_operands != 0 ? "}" : "");
+	add_member(&out, "consumer", s->consumer);
+	add_member(&out, "key", s->key);
+	add_member(&out, "route", s->route);
+	add_member(&out, "outcome", s->outcome);
+	add_member(&out, "text", s->text);
+	add_member(&out, "id", s->id != 0 ? VALUE_INT(s->id).data : NULL);
+	add_member(&out, "since", is_as_typed || s->since == NULL ? s->since : period.since);
+	add_member(&out, "until", is_as_typed || s->until == NULL ? s->until : period.until);
+	return xasprintf("%s}", buf_str(&out));
+}
+
+struct db_result *selection_run(
+	struct selection *s, const char *sql, size_t n, const struct db_value *args)
+{
+	struct db_result *res = NULL;
+	struct err err;
+	s->ctl.limit_ms = (uint32_t)(s->timeout_ms != 0 ? s->timeout_ms : TIMEOUT_MS);
+	if (ctl_change(&s->ctl, sql, n, args, &res, &err) == RC_OK)
+		return res;
+	if (db_error_is_cancel(err.sqlstate))
+		ctl_fail(&s->ctl, EX_TEMPFAIL,
+			"the search was cancelled at its time limit: narrow it with --since and "
+			"--until, or raise --timeout");
+	ctl_fail_err(&s->ctl, &err);
+}

@@ -1,0 +1,85 @@
+# SPDX-License-Identifier: MIT
+"""Tests inboxctl erase."""
+from shop import Shop, statement
+
+EVERYWHERE = {
+    "outbox": True, "not_before": "json:/at", "dead_letter": {"exchange": "missing"},
+    "options": {"result": True} | statement(
+        "INSERT INTO t (id, tenant, n) SELECT $1, $2, $3 FROM messaging.publish('', 'mail', $2) a, "
+        "messaging.publish('missing', $2, $2) b, messaging.set_timeout($2, '1 h', '', 'mail', $2) RETURNING tenant",
+        "json:/id", "json:/tenant", "json:/n")}
+
+
+class Erase(Shop):
+    def send_all(self, tenant, prefix):
+        self.send([tenant], [1], id=prefix + "done")
+        self.send([tenant], [2], id=prefix + "done")
+        self.send([tenant], [-1, -2], id=prefix + "failed")
+        self.send([tenant], [3], id=prefix + "delayed", at="2031-01-01T00:00:00Z")
+        self.send([tenant], [-1], id=prefix + "discarded")
+        self.stored()
+
+    def test_a_dump_has_the_value_no_more_and_copies_are_duplicates(self):
+        self.start(**EVERYWHERE, breaker={"failures": 100})
+        self.start_mail()
+        self.send_all("SECRET", "a")
+        self.send_all("OTHER", "b")
+        self.ctl("parked", "discard", "--key", "adiscarded", "--yes")
+        self.ctl("replay", "tenant=SECRET", "--yes", "--follow-ups")
+        self.until("count(*) = 3 AND NOT EXISTS (SELECT FROM messaging.outbox WHERE routing_key = 'mail') "
+                   "FROM messaging.history_view WHERE consumer = 'mail'")
+        others, rows = self.find("tenant=OTHER"), self.done()
+        self.assertIn("4 will never run, and 3 will never be sent", self.ctl("erase", "tenant=SECRET", status=1).stdout)
+        planned = self.json("erase", "tenant=SECRET", "--dry-run")
+        self.assertTrue(self.is_stored("SECRET"))
+        erased = self.json("erase", "tenant=SECRET", "--yes", "--reason", "request 7")
+        self.assertEqual(erased, planned | {"dry_run": False})
+        self.assertEqual([erased[name] for name in ("history", "parked", "results", "outbox")], [4, 5, 2, 3])
+        self.assertIn("backups", str(erased["out_of_reach"]))
+        self.assertIn("request 7", self.ctl("actions").stdout)
+        self.send_all("SECRET", "a")
+        self.assertFalse(self.is_stored("SECRET"))
+        self.assertEqual((self.find("tenant=OTHER"), self.done()), (others, rows))
+
+    def test_a_key_is_erased_without_a_history(self):
+        self.start(**EVERYWHERE, history=None)
+        self.handle(["SECRET"], id="a")
+        self.handle(["SECRET"], [-1], id="b")
+        for key in "ab":
+            self.assertTrue(self.is_stored("SECRET"))
+            self.ctl("erase", "--key", key, "--yes")
+        self.assertFalse(self.is_stored("SECRET"))
+
+    def test_an_unrelated_message_in_the_outbox_is_deleted_only_on_request(self):
+        self.start()
+        self.site.sql("SELECT messaging.publish('', 'x', %s, p::jsonb) FROM unnest(%s) p",
+                      '{"tenant": "SECRET"}', ["{}", '{"delay": "1 h"}'])
+        self.assertIn("2 in the outbox that no selected", self.ctl("erase", "tenant=SECRET", "--yes", status=1).stdout)
+        self.assertEqual(self.json("erase", "tenant=SECRET", "--yes", "--outbox")["outbox"], 2)
+        self.assertFalse(self.is_stored("SECRET"))
+
+    def test_a_running_message_is_reported(self):
+        endpoint = self.endpoint()
+        endpoint.is_open.clear()
+        self.start(**endpoint.options, group={"by": "json:/n"}, concurrency=2)
+        self.send(["SECRET"], id="a")
+        self.daemon.wait_for(lambda: endpoint.calls)
+        self.assertIn("it is running", self.ctl("erase", "tenant=SECRET", "--yes", status=1).stdout)
+        endpoint.is_open.set()
+        self.drained()
+        self.ctl("erase", "tenant=SECRET", "--yes")
+        self.assertFalse(self.is_stored("SECRET"))
+
+    def test_many_messages_are_erased_with_their_waiting_replays(self):
+        self.start()
+        self.handle("ab", range(-1, 700), note="SECRET")
+        self.daemon.stop()
+        command = self.site.spawn(self.site.build.inboxctl, "replay", "tenant=a", "--yes", "--rate", "100/s", *self.login)
+        command.wait_for(lambda: self.site.count("messaging.parked") > 2)
+        self.assertEqual(self.json("erase", "--outcome", "done", "--yes")["history"], 1400)
+        self.assertEqual(command.wait(60), 0)
+        self.assertEqual([(r["done"], r["skipped"]) for r in self.json("replay", "--list")], [(0, 700)])
+        self.assertEqual(self.json("erase", "--consumer", "c", "--only-history", "--yes")["parked"], 0)
+        self.assertEqual(self.json("erase", "--consumer", "c", "--yes")["parked"], 2)
+        self.assertFalse(self.is_stored("SECRET"))
+        self.ctl("erase", "--yes", status=64)

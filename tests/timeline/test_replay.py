@@ -1,0 +1,160 @@
+# SPDX-License-Identifier: MIT
+"""Tests inboxctl replay."""
+import random
+import signal
+
+from harness.consumers import PROGRAM
+from shop import HISTORY, PUBLISHING, Shop, and_call, statement
+
+ALL = ("replay", "--consumer", "c", "--since", "1h", "--yes")
+BUG = statement("INSERT INTO t (id, tenant, n) VALUES ($1, $2, $3::integer / 100)", "json:/id", "json:/tenant", "json:/n")
+FIX = statement("INSERT INTO t (id, tenant, n) VALUES ($1, $2, $3)", "json:/id", "json:/tenant", "json:/n")
+
+
+class Replay(Shop):
+    def spawn(self, *arguments):
+        return self.site.spawn(self.site.build.inboxctl, *arguments, *self.login)
+
+    def handle_and_undo(self, *arguments):
+        self.handle(*arguments)
+        self.first_order = self.done()
+        self.site.sql("DELETE FROM t")
+
+    def test_ten_thousand_messages_run_once_and_in_order_under_kills(self):
+        self.start(options=BUG)
+        self.handle_and_undo("abcd", range(2500))
+        options = {"options": FIX, "workers": 2, "retry": {"immediate": 0, "delays": ["100ms"] * 9}}
+        self.restart(**options)
+        chance = random.Random(2)
+        for count in range(500, 9000, 1200):
+            command = self.spawn(*ALL, "--rate", "1500/s")
+            self.until(f"count(*) >= {count} FROM t")
+            command.kill()
+            self.kill_something(chance, **options)
+        for _ in range(2):
+            self.assertEqual([(r["id"], r["state"], r["done"]) for r in self.json(*ALL)], [(1, "finished", 10000)])
+        self.handle("abcd", range(10))
+        self.assertEqual(self.site.value("SELECT sum(n) FROM t"), 4 * sum(range(2500)))
+        self.assertTrue(self.done() == self.first_order)
+        self.assertEqual(self.site.sql("SELECT count(*), count(DISTINCT replay_of) FROM messaging.history"),
+                         [(20000, 10000)])
+
+    def test_it_shows_its_plan_first_and_runs_again_only_on_request(self):
+        self.start(options=statement("INSERT INTO t (id) VALUES ($1)", "key"))
+        self.handle(["SECRET"], id="a")
+        self.handle("b")
+        command = ("replay", "tenant=SECRET")
+        self.assertEqual([plan["messages"] for plan in self.json(*command, "--dry-run")], [1])
+        self.assertIn("add --yes", self.ctl(*command, status=1).stderr)
+        self.assertEqual(self.json("replay", "--list"), [])
+        for more in ([], [], ["--again", "1"], ["--again", "1"]):
+            self.ctl(*command, "--yes", "--reason", "rounding", *more)
+        self.assertEqual(self.done(), ["a", "b:0", "a", "a"])
+        self.assertEqual(self.find("--key", "a", columns=["replay"]), [(None,), (1,), (2,)])
+        self.assertEqual([action["detail"] for action in self.json("actions")],
+                         [f"replay {n}: 1 messages; rounding" for n in (2, 1)])
+
+    def test_follow_ups_are_sent_only_on_request_and_replies_never(self):
+        self.site.declare("replies")
+        self.start(**PUBLISHING, reply=True)
+        self.site.publish("q", {"tenant": "a"}, message_id="a", reply_to="replies")
+        self.drained()
+        self.ctl(*ALL)
+        self.ctl(*ALL, "--again", "1", "--follow-ups")
+        self.until("NOT EXISTS (TABLE messaging.outbox)")
+        sent = [properties.message_id for _, properties, _ in self.site.take("mail")]
+        self.assertEqual([len(sent), len(set(sent)), len(self.site.take("replies"))], [2, 2, 1])
+        self.assertEqual([state for _, state in self.find("tenant=a")],
+                         ["done", "sent", "sent", "done", "withheld", "done", "sent"])
+
+    def test_without_follow_ups_no_kind_of_handler_publishes_or_changes_timeouts(self):
+        self.start(outbox=True, options=and_call("set_timeout('x', '1 h', '', 'mail', $4::text)"))
+        self.handle("a", range(3))
+        before = self.site.sql("TABLE messaging.timeout_view")
+        calls = "SELECT messaging.publish('', 'mail', 'x'), messaging.cancel_timeout('x')"
+        program = {"handler": "exec", "options": {"command": ["psql", "-Xqc", "RESET ALL", "-c", calls]}}
+        kinds = [{"options": statement(calls)}, {"options": statement(calls), "outbox": False}, program,
+                 program | {"commit": "real"}]
+        self.ctl(*ALL)
+        for last, kind in enumerate(kinds, 1):
+            self.restart(**{"outbox": True} | kind)
+            self.ctl(*ALL, "--again", str(last), "--effects", "exec")
+            self.assertEqual(len(self.find("--outcome", "withheld")), 3 * last + 3, kind)
+            self.assertEqual(self.site.sql("TABLE messaging.timeout_view"), before, kind)
+        self.assertEqual(self.site.count("messaging.outbox") + self.site.queued("mail"), 0)
+
+    def test_outside_effects_must_be_named_also_if_the_handler_changes(self):
+        endpoint = self.endpoint()
+        self.start()
+        self.handle("a", range(2))
+        self.daemon.stop()
+        command = self.spawn(*ALL)
+        command.wait_for(lambda: self.site.count("messaging.parked") == 2)
+        self.start(**endpoint.options, concurrency=4)
+        self.assertEqual((command.wait(60), endpoint.calls), (1, []))
+        self.assertIn("--resume 1 --effects http", self.ctl("parked").stdout)
+        self.ctl("replay", "--resume", "1", "--effects", "http", status=1)
+        self.ctl("parked", "retry", "--all", "--yes")
+        self.drained()
+        self.assertIn("--effects http", self.ctl(*ALL, "--again", "1", "--effects", "exec", status=1).stderr)
+        self.ctl(*ALL, "--again", "1", "--effects", "http")
+        self.assertEqual((len(endpoint.calls), len({call.key for call in endpoint.calls})), (4, 4))
+
+    def test_it_has_a_rate_and_can_be_stopped_and_resumed(self):
+        self.start()
+        self.handle_and_undo("a", range(400))
+        for stop in (lambda: self.ctl("replay", "--stop", "1"), lambda: command.send_signal(signal.SIGINT)):
+            before = self.site.count("t")
+            command = self.spawn(*ALL, "--rate", "10/s")
+            self.until(f"count(*) > {before} FROM t")
+            self.assertIn("is not finished", self.ctl("replay", "tenant=a", "--yes", status=None).stderr)
+            stop()
+            self.assertEqual(command.wait(60), 1)
+            self.drained()
+            replay, = self.json("replay", "--list")
+            self.assertEqual((replay["state"], replay["done"]), ("stopped", self.site.count("t")))
+            self.assertLessEqual(replay["done"], 1 + 10 * self.site.value(
+                "SELECT extract(epoch FROM now() - started_at) FROM messaging.replay"))
+        self.ctl("replay", "--resume", "1", "--rate", "10000/s")
+        self.assertEqual(self.done(), self.first_order)
+
+    def test_a_failure_holds_back_its_entity_only(self):
+        self.start(order={"entity": "json:/tenant"}, workers=2)
+        self.handle_and_undo("ab", range(20))
+        self.site.sql("ALTER TABLE t ADD CONSTRAINT bug CHECK (id <> 'a:5')")
+        self.assertEqual([(r["done"], r["parked"]) for r in self.json(*ALL, status=1)], [(25, 15)])
+        self.send("a", [20])
+        self.stored()
+        self.site.sql("ALTER TABLE t DROP CONSTRAINT bug")
+        self.ctl("parked", "retry", "--all", "--yes")
+        self.drained()
+        self.assert_once(41)
+        self.assert_in_order()
+
+    def test_an_old_version_does_not_overwrite_a_newer_one(self):
+        self.start(order={"entity": "json:/tenant", "version": "json:/n"})
+        self.handle_and_undo("ab", range(3))
+        self.assertIn("only the newest version", self.ctl(*ALL).stderr)
+        self.assertEqual(self.done(), ["a:2", "b:2"])
+
+    def test_messages_run_once_under_any_later_configuration(self):
+        self.start()
+        self.handle_and_undo("ab", range(30))
+        order = {"order": {"entity": "json:/tenant"}}
+        for last, kind in enumerate([order, {"group": {"by": "json:/tenant"}}, order | {"debounce": {"quiet": "1h"}},
+                                     {"dedup": "none"}, {"history": None},
+                                     {"handler": "exec", "options": PROGRAM, "commit": "real"}]):
+            with self.subTest(kind):
+                self.restart(**kind)
+                self.ctl(*ALL, "--effects", "exec", *(["--again", str(last)] if last else []))
+                self.assert_once(60)
+                self.assert_in_order()
+                self.site.sql("DELETE FROM t")
+
+    def test_incomplete_messages_need_consent_and_erased_ones_do_not_run(self):
+        self.start(history=HISTORY | {"omit": "json:/n"})
+        self.handle_and_undo("ab")
+        self.ctl("erase", "tenant=a", "--yes")
+        self.assertIn("add --incomplete", self.ctl(*ALL, status=1).stderr)
+        self.ctl(*ALL, "--incomplete")
+        self.assertEqual(self.site.sql("SELECT id, n FROM t"), [("b:0", None)])
