@@ -8,7 +8,7 @@
 #   - a heading that begins with code, or has four marks, is an entry of a list, with its text indented;
 #   - a table of two columns is such a list, too, because long cells do not fit a terminal;
 #   - the only other table has three columns: a short name, a number, and a text that may be broken;
-#   - a link is its text; pictures and comments are left out.
+#   - a link is its text, followed by the file name if it leads to a guide; pictures and comments are left out.
 set -euo pipefail
 name=${1%.*}
 section=${1##*.}
@@ -17,12 +17,16 @@ version=$2
 # Entries are marked as paragraphs that begin with "@heading", "@row" or "@wide", which lay_out replaces.
 prepare() {
 	awk '
-	function unlink(text,   label) {
+	function unlink(text,   label, file) {
 		while (match(text, /\[[^][]*\]\([^)]*\)/)) {
 			label = substr(text, RSTART + 1, RLENGTH - 1)
+			file = substr(label, index(label, "](") + 2)
+			sub(/[#)].*/, "", file)
 			sub(/\]\([^)]*\)$/, "", label)
 			if (label !~ /`/)
 				label = label ~ /\([1-9]\)$/ ? "**" label "**" : "*" label "*"
+			if (file ~ /^[a-z-]+\.md$/)
+				label = label " [" file "]"
 			text = substr(text, 1, RSTART - 1) label substr(text, RSTART + RLENGTH)
 		}
 		return text

@@ -142,6 +142,10 @@ for page in "$root"/usr/local/share/man/*/*; do
 	[ -z "$lost" ] || fail "$name lacks words: $lost"
 	! grep -E '`|[A-Za-z.]\*\*|\.md[#)]|<!--|@(heading|row|wide|tab)|/usr/(share/doc|lib)/inboxd' <<<"$text" ||
 		fail "$name shows marks of Markdown, or a place of the package"
+	unbroken=$(tr -d ' \n' <<<"$text")
+	while read -r guide; do
+		[[ $unbroken = *"[$guide]"* ]] || fail "$name does not name the guide $guide"
+	done < <(grep -oP '\]\(\K[a-z-]+\.md' "docs/$name.md" | sort -u)
 	[[ $(lexgrog "$page") = *"\"${name%.*} - "* ]] || fail "$name has no section NAME"
 done
 
