@@ -65,6 +65,9 @@ case "${0##*/} $*" in
 	cp -R "$host/package/." "$host"
 	echo "handlers: {directory: $host/usr/local/lib/inboxd/handlers}" >"$host/etc/inboxd/conf.d/place.yaml"
 	;;
+"apt-get install -y ./build/deb/inboxd-dev_"*.deb)
+	sed -i "s,=/usr/local,=$host/usr/local," "$host/usr/local/lib/pkgconfig/inboxd.pc"
+	;;
 "apt-get install -y --no-install-recommends "*) dpkg-query --status "${@:4}" ;;
 "runuser -u "*" -- "*) PGUSER=$2 exec "${@:4}" ;;
 "rabbitmqctl "*) exec "$INBOXD_TEST_RABBITMQCTL" "$@" ;;
@@ -72,6 +75,7 @@ case "${0##*/} $*" in
 "inboxctl "*) enter_service && exec "$host/usr/local/bin/inboxctl" -c "$host/etc/inboxd/inboxd.yaml" "$@" ;;
 "systemctl enable --now inboxd") start_service ;;
 "systemctl restart inboxd") stop_service && start_service ;;
+"journalctl -u inboxd "*) cat "$host/journal" ;;
 "systemctl stop inboxd") stop_service ;;
 "systemctl reload inboxd") reload_service ;;
 *)

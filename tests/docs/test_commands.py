@@ -5,7 +5,7 @@ Each block of code is one of these:
 
     sh                       commands, of which none may fail
     text                     what the commands of the block before it print
-    "# /PATH" as first line  the content of that file
+    "# /PATH" as first line  the content of that file; in C the line is "// /PATH"
     no language              a picture
 
 Without INBOXD_TEST_HOST the commands change this host, as they are written; tests/packages/tutorial.sh does that in a
@@ -60,7 +60,7 @@ class Commands(unittest.TestCase):
             elif block.language == "sh":
                 self.execute(block)
             elif block.language:
-                path = re.match(r"# (/\S+)\n", block.text)
+                path = re.match(r"(?:#|//) (/\S+)\n", block.text)
                 self.assertTrue(path, f"{block.place} is neither a command, nor its output, nor a file")
                 Path(placed(path[1])).write_text(placed(block.text))
 

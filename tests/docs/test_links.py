@@ -28,9 +28,13 @@ class Links(unittest.TestCase):
         self.assertEqual([], [f"{page.name}: {link}" for page, link, path, anchor in links
                               if not path.exists() or anchor and anchor not in anchors(path)])
 
-    def test_the_readme_links_to_every_page(self):
-        readme = ROOT / "README.md"
-        self.assertEqual(set(), set(PAGES) - {readme, *(path for _, path, _ in targets(readme))})
+    def test_the_readme_and_the_index_link_to_every_page(self):
+        readme, index = ROOT / "README.md", ROOT / "docs/index.md"
+        for start, pages in ((readme, {index, *ROOT.glob("*.md")}), (index, set(ROOT.glob("docs/*.md")))):
+            self.assertEqual(set(), pages - {start, *(path for _, path, _ in targets(start))})
+
+    def test_all_pages_together_stay_within_the_word_limit(self):
+        self.assertLessEqual(sum(len(page.read_text().split()) for page in PAGES), 55000)
 
     def test_the_readme_is_short(self):
         self.assertLessEqual((ROOT / "README.md").stat().st_size, 9000)

@@ -90,7 +90,7 @@ static const struct {
 	size_t given; /* Counts the units that `begin` and `end` already contain. */
 } makers[] = {
 	{"one file", START "#", "x", "\n", "", sizeof START + 1},
-	{"levels of its nesting", START "    options: ", "{a: ", "1", "}", 3},
+	{"nesting depth", START "    options: ", "{a: ", "1", "}", 3},
 	{"bytes of a name", START "    identity: ", "x", "", ""},
 	{"name of a queue's argument", START "    topology: {arguments: {x-", "x", ": 1}}", "", 2},
 	{"sources of a key", START "    key: [", "json:/a%zu, ", "message_id]", "", 1},
