@@ -202,6 +202,7 @@ for purpose in "${@:-}"; do
 	check) wanted+=$BUILD$CHECK ;;
 	publishers) wanted+=$BUILD$CHECK$PUBLISHERS ;;
 	drivers) wanted+=$BUILD$CHECK$DRIVERS ;;
+	docs) wanted+=$'php-cli command -v php\nphp-pgsql -\nnodejs command -v node\nnpm command -v npm\nca-certificates -\n' ;;
 	harness) wanted+=$HARNESS ;;
 	frameworks) wanted+=$HARNESS$(of_applications node php python) ;;
 	applications) wanted+=$HARNESS$'pgbouncer -\n'$(of_applications addresses node php python) ;;

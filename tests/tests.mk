@@ -168,8 +168,10 @@ check-cluster:
 	$(PYTHON_RUN) --lanes 1 --no-servers $(B) tests/cluster $(SUITES)
 
 # These targets test what was just built, each in a directory of its own.
+# `make check` skips the examples of the pages, and so needs neither PHP nor Node.js.
+check-docs: DOCS_PURPOSE = $(if $(filter skip,$(INBOXD_TEST_SLOW)),,docs)
 check-install check-docs check-examples:
-	$(call prepare,check,all)
+	$(call prepare,check $(DOCS_PURPOSE),all)
 	$(Q)tests/$(@:check-%=%)/run.sh "$(MAKE_COMMAND)" $(B)
 
 # Tests that what was released keeps working.
@@ -366,7 +368,7 @@ Tests
   check-runners       check-all forgets no target; each target installs its packages; the runners hide no failure and
                       leave no process behind
   check-install       what install and uninstall put, leave and remove
-  check-docs          links and paths of all pages; the commands of the tutorial and the README
+  check-docs          links, paths, length and examples of all pages
   check-examples      handlers built outside the tree against what install puts
   check-released      data, handlers, adapters, configurations and names of each release still work;
                       SUITES=name... for some

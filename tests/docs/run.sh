@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
-# Checks the links of all pages, and runs the commands of tutorial and README with private servers.
+# Checks the links of all pages, and runs their examples with private servers.
 # usage: run.sh MAKE BUILD-DIRECTORY
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
@@ -9,11 +9,13 @@ cd "$here"
 python3 -m unittest test_links
 [ "${INBOXD_TEST_SLOW:-}" != skip ] || exit 0
 
+NODE_PATH=$("$here/../npm.sh" "$here/../drivers")
+export NODE_PATH
 host=$(mktemp -d "${TMPDIR:-/tmp}/inboxd-docs.XXXXXX")
-export INBOXD_TEST_HOST=$host
+export INBOXD_TEST_HOST=$host PKG_CONFIG_PATH=$host/usr/local/lib/pkgconfig
 chmod 711 "$host"
 mkdir -p "$host"/{bin,credentials,etc/credstore,run}
-for name in apt-get inboxctl inboxd make rabbitmqctl runuser systemctl; do
+for name in apt-get inboxctl inboxd journalctl make rabbitmqctl runuser systemctl; do
 	ln -s "$here/command.sh" "$host/bin/$name"
 done
 
@@ -42,5 +44,6 @@ psql -q -U postgres -c 'DROP DATABASE inboxd_test' -c 'DROP ROLE inboxd'
 "$INBOXD_TEST_RABBITMQCTL" -q delete_user inboxd
 
 PATH=$host/bin:$PATH python3 -m unittest test_commands -k tutorial
+PATH=$host/bin:$PATH /usr/bin/python3 -m unittest test_examples
 wait "$demo"
 echo "check-docs: ok"

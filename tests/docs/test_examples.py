@@ -1,0 +1,195 @@
+# SPDX-License-Identifier: MIT
+"""Runs the examples of the guides and man pages on the host that the tutorial has left.
+
+The language of a block decides how:
+
+    sh, sql             is executed, and must not fail
+    yaml                is completed to a configuration for `inboxd --check`; SQL handlers also run on an order
+    c, js, php, python  is a handler, and must book an order under `inboxctl try`
+    json                is a test for `inboxctl try`
+    text, or none       is output, a synopsis or a picture
+
+A block of any other kind fails the test, unless it is listed in ELSEWHERE or NOT_RUN.
+"""
+import http.server
+import json
+import os
+import re
+import subprocess
+import threading
+import unittest
+from pathlib import Path
+
+import yaml
+
+from pages import PAGES, ROOT, blocks
+from test_commands import DEADLINE_S, HOST, placed
+
+# Each entry has a page, a pattern for the beginning of its blocks, and the test that reads them from the page.
+ELSEWHERE = [
+    ("README.md", "", "test_commands.py"),
+    ("tutorial.md", "", "test_commands.py"),
+    ("shards.md", "", "make check-cluster"),
+    ("inboxd-claim.7.md", "echo|for file|import", "tests/integration/inbox/test_claim.c"),
+    ("testing.md", "import unittest", "make check-runners"),
+]
+NOT_RUN = [
+    ("CONTRIBUTING.md", "make", "runs the tests themselves"),
+    ("install.md", "make|apt-get", "changes the host"),
+    ("applications.md", "install", "needs the reader's application"),
+    ("celery.md", "inboxctl init", "needs the reader's application"),
+    ("nestjs.md", "inboxctl init|import|node", "needs the reader's application"),
+    ("symfony.md", "mkdir|Inboxd|umask|use", "needs the reader's application"),
+    ("publishers.md", "debezium", "configures another product"),
+    ("protocol.md", '{"inboxd"', "is a single line of the protocol"),
+]
+
+SHOP, INSTALLED = Path(HOST, "srv/shop"), Path(HOST, "usr/local")
+CONFIG = Path(HOST, "etc/inboxd/example.yaml")
+TABLES = """
+DROP TABLE orders;
+CREATE TABLE orders (id integer PRIMARY KEY, total numeric, paid boolean);
+CREATE TABLE stock AS SELECT 'pen' AS article, 5 AS units;
+CREATE TABLE journal (body jsonb);
+GRANT ALL ON orders, stock, journal TO inboxd;
+"""
+ORDER = json.dumps({"id": 17, "total": 12.5, "article": "pen", "quantity": 1})
+IS_BOOKED = ("--query", "SELECT id, total FROM orders", "--value", "17|12.5")
+SQL_HANDLER = {"handler": "sql", "options": {"statement": "INSERT INTO orders VALUES ($1)", "parameters": "json:/id"}}
+EXEC_HANDLER = {"handler": "exec", "options": {"command": ["/bin/true"]}}
+TOP_LEVEL = {"broker", "database", "databases", "consumers", "web", "traces"}
+INTERPRETERS = {"python": "/usr/bin/python3", "js": "node", "php": "php"}
+LIBRARIES = {"PYTHONPATH": f"{INSTALLED}/share/inboxd/python",
+             "NODE_PATH": f"{INSTALLED}/share/nodejs:{os.environ.get('NODE_PATH')}"}
+# These programs surround the fragments of timeouts.md, and fail unless the timeout was cancelled.
+AROUND_TIMEOUTS = {
+    "python": "import inboxd, psycopg2\ndb = psycopg2.connect('')\n%s\nassert in_time",
+    "js": "const { Timeouts } = require('inboxd'), client = new (require('pg').Pool)();\n"
+          "(async () => { %s process.exit(inTime ? 0 : 1); })();",
+    "php": "<?php require 'vendor/autoload.php'; $pdo = new PDO('pgsql:'); %s exit($inTime ? 0 : 1);",
+}
+
+
+def run(*command, stdin="", **variables):
+    done = subprocess.run(command, input=stdin, env=os.environ | LIBRARIES | variables, cwd=SHOP, text=True,
+                          capture_output=True, timeout=DEADLINE_S)
+    assert done.returncode == 0, f"{command}\n{done.stdout}{done.stderr}"
+    return done.stdout
+
+
+def write(path, text, mode=0o644):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(text)
+    path.chmod(mode)
+    return str(path)
+
+
+def configure(options):
+    """Adds what a fragment leaves out: the tutorial's servers, a consumer and a handler."""
+    config = yaml.safe_load(CONFIG.with_name("inboxd.yaml").read_text())
+    if "databases" in options:
+        del config["database"]
+    if not options.keys() <= TOP_LEVEL:
+        options = {"consumers": {"example": {"queue": "orders"} | EXEC_HANDLER | options}}
+    write(CONFIG, yaml.safe_dump(config | options))
+
+
+def try_handler(options, *arguments):
+    configure(options)
+    run("inboxctl", "-c", CONFIG, "try", "example", "-", "--body", "--id", "17", *arguments, stdin=ORDER)
+
+
+def run_sh(text):
+    # The doctor rightly warns that the test's server runs without fsync.
+    run("bash", "-euo", "pipefail", "-c", text.replace("inboxctl doctor", "{ inboxctl doctor || :; } | grep fsync"))
+
+
+def run_sql(text):
+    run("psql", "-v", "ON_ERROR_STOP=1", "-U", "postgres", "-d", "shop", stdin=text)
+
+
+def run_yaml(text):
+    for program in re.findall(rf"(?:command|reconcile): \[({re.escape(HOST)}[^],]*)", text):
+        write(Path(program), "#!/bin/sh\n", 0o755)
+    options = yaml.safe_load(text)
+    configure(options)
+    run("inboxd", "-c", CONFIG, "--check")
+    if options.get("handler") == "sql":
+        try_handler(options)
+
+
+def run_json(text):
+    configure(SQL_HANDLER)
+    run("inboxctl", "-c", CONFIG, "try", "example", "-", stdin=text)
+
+
+def run_c(text):
+    run("cc", "-shared", "-fPIC", "-Wall", "-Werror", f"-I{INSTALLED}/include", "-o",
+        INSTALLED / "lib/inboxd/handlers/example.so", write(SHOP / "example.c", text))
+    try_handler({"handler": "example", "options": {}}, *IS_BOOKED)
+
+
+class Partner(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        body = self.rfile.read(int(self.headers["Content-Length"])).decode()
+        self.send_response_only(201 if body == ORDER and self.headers["Idempotency-Key"] else 400)
+        self.end_headers()
+
+
+def call_partner(command):
+    with http.server.HTTPServer(("127.0.0.1", 0), Partner) as server:
+        threading.Thread(target=server.handle_request, daemon=True).start()
+        options = {"command": command, "long_running": True, "outside": True,
+                   "environment": {"PARTNER": f"http://127.0.0.1:{server.server_port}/"}}
+        try_handler({"concurrency": 2, "options": options}, "--outside")
+
+
+def run_program(page, block):
+    is_fragment = page.name == "timeouts.md"
+    text = AROUND_TIMEOUTS[block.language] % block.text if is_fragment else block.text
+    command = [INTERPRETERS[block.language], write(SHOP / f"example.{block.language}", text)]
+    if is_fragment:
+        run(*command, PGUSER="inboxd", PGDATABASE="shop")
+    elif "PARTNER" in text:
+        call_partner(command)
+    else:
+        options = {"command": command, "long_running": page.name != "programs.md", "environment": LIBRARIES}
+        try_handler({"outbox": True, "unprotected": "fail", "options": options}, *IS_BOOKED)
+
+
+RUNNERS = {"sh": run_sh, "sql": run_sql, "yaml": run_yaml, "json": run_json, "c": run_c}
+
+
+def is_exception(page, block):
+    return any(page.name == name and re.match(start, block.text.lstrip()) for name, start, _ in ELSEWHERE + NOT_RUN)
+
+
+class Examples(unittest.TestCase):
+    def follow(self, *languages):
+        examples = [(page, block) for page in PAGES for block in blocks(page)
+                    if block.language in languages and not is_exception(page, block)]
+        self.assertEqual(set(languages), {block.language for _, block in examples})
+        for page, block in examples:
+            with self.subTest(block.place):
+                if block.language in INTERPRETERS:
+                    run_program(page, block)
+                else:
+                    RUNNERS[block.language](placed(block.text))
+
+    def test_each_example_works(self):
+        self.follow("sh")
+        run("systemctl", "stop", "inboxd")
+        run_sql(TABLES)
+        write(SHOP / "vendor/autoload.php", f"<?php require '{INSTALLED}/share/php/Inboxd/autoload.php';")
+        write(CONFIG.with_name("token"), "Bearer example", 0o600)
+        self.follow("sql", "yaml", "json", "c", *INTERPRETERS)
+
+    def test_no_example_has_an_unknown_language(self):
+        known = {"", "text", *RUNNERS, *INTERPRETERS}
+        self.assertEqual([], [block.place for page in PAGES for block in blocks(page)
+                              if block.language not in known and not is_exception(page, block)])
+
+    def test_each_exception_is_still_needed(self):
+        for name, start, _ in ELSEWHERE + NOT_RUN:
+            page = ROOT / name if (ROOT / name).exists() else ROOT / "docs" / name
+            self.assertTrue(any(re.match(start, block.text.lstrip()) for block in blocks(page)), name)
