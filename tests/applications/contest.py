@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""`make check-contest`: each shop under its own worker and under inboxd.  Prints the table of docs/applications.md.
+"""`make check-contest`: each shop under its own worker and under inboxd.  Prints a table for docs/speed.md.
 
 An order writes a row and sends a second message, whose handler writes a row, too.  INBOXD_TEST_MESSAGES is the number
 of orders in one run of the rates, and INBOXD_TEST_ROUNDS that of the rounds of runs.  Rates are printed, not judged.

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Tests "Clusters" of inboxd(8): two daemons are under load while queue leaders, a daemon and the primary die."""
+"""Tests "Clusters" of docs/production.md: two daemons work while queue leaders, a daemon and the primary die."""
 import http.server
 import json
 import os

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * inboxd/handler.h - the functions and entries of a message handler for inboxd.  The manual page
- * inboxd-handler(7) has an introduction, with a whole handler and a table of options.
+ * inboxd/handler.h - the functions and entries of a message handler for inboxd.  The guide
+ * docs/c-handlers.md has an introduction, with a whole handler and a table of options.
  *
  * A handler is a shared object that exports one constant, `inboxd_handler`, and links against
  * nothing of inboxd: it gets a table of the functions that it may call.  It runs in worker

@@ -929,7 +929,7 @@ END_TEST
 START_TEST(programs_work_behind_a_pooler_in_session_mode)
 {
 	char servers[400], once_path[400];
-	/* As inboxd.yaml(5) asks for it. */
+	/* As docs/production.md asks for it. */
 	world_begin(&w, "pooled");
 	sql(&w, "ALTER ROLE inboxd SET default_transaction_read_only = on");
 	sql(&w, "ALTER ROLE inboxd SET search_path = \"%s\"", w.name);

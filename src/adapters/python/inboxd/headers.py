@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Converts headers between Python's values and inboxd's JSON, which marks some types: see `try` in inboxctl(8)."""
+"""Converts headers between Python's values and inboxd's JSON, which marks some types: see docs/protocol.md."""
 from __future__ import annotations
 
 import base64
