@@ -22,10 +22,11 @@ from pages import ROOT, blocks
 
 HOST = os.environ.get("INBOXD_TEST_HOST", "")
 DEADLINE_S = 60
+SEQUELS = ["history.md", "replay.md", "erase.md"]  # each goes on where the one before it has ended
 # The service works by itself, so commands that only look at its work are repeated until they print what the page shows.
-LOOKS = re.compile(r"(?:(?:inboxctl (?:status|parked list)|.* psql .* -c .SELECT .*)\n)+")
+LOOKS = re.compile(r"(?:(?:inboxctl (?:status|parked list|find .*)|.* psql .* -c .SELECT .*)\n)+")
 # Times, durations and rates differ from run to run.
-VARIES = re.compile(r"\d{4}-\d\d-\d\dT[\d:]+Z|(\d+[ms] ?)+ ago|[\d.]+/s")
+VARIES = re.compile(r"\d{4}-\d\d-\d\dT[\d:.]+Z|(\d+[ms] ?)+ ago|[\d.]+/s")
 
 
 def placed(text):
@@ -40,15 +41,16 @@ def words(output):
 
 
 class Commands(unittest.TestCase):
-    def execute(self, block):
+    def execute(self, block, codes=(0,)):
         done = subprocess.run(["bash", "-euo", "pipefail", "-c", placed(block.text)], cwd=ROOT, text=True,
                               stdin=subprocess.DEVNULL, capture_output=True)
-        self.assertEqual(0, done.returncode, f"{block.place}\n{done.stdout}{done.stderr}")
+        self.assertIn(done.returncode, codes, f"{block.place}\n{done.stdout}{done.stderr}")
         return done.stdout
 
     def expect(self, block, shown):
         deadline = time.monotonic() + (DEADLINE_S if LOOKS.fullmatch(block.text) else 0)
-        while words(output := self.execute(block)) != words(shown.text):
+        codes = (0, 1) if block.text.startswith("inboxctl find") else (0,)
+        while words(output := self.execute(block, codes)) != words(shown.text):
             self.assertLess(time.monotonic(), deadline, f"{shown.place} differs from\n{output}")
             time.sleep(0.1)
 
@@ -67,6 +69,8 @@ class Commands(unittest.TestCase):
     def test_the_tutorial_and_then_the_example_of_the_readme(self):
         self.follow(blocks(ROOT / "docs/tutorial.md"))
         self.follow([block for block in blocks(ROOT / "README.md") if not block.text.startswith("make ")])
+        for page in SEQUELS:
+            self.follow([block for block in blocks(ROOT / "docs" / page) if block.language != "sql"])
 
     def test_the_two_commands_of_the_readme(self):
         [block] = [block for block in blocks(ROOT / "README.md") if block.text.startswith("make ")]

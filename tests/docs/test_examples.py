@@ -23,12 +23,13 @@ from pathlib import Path
 import yaml
 
 from pages import PAGES, ROOT, blocks
-from test_commands import DEADLINE_S, HOST, placed
+from test_commands import DEADLINE_S, HOST, SEQUELS, placed
 
 # Each entry has a page, a pattern for the beginning of its blocks, and the test that reads them from the page.
 ELSEWHERE = [
     ("README.md", "", "test_commands.py"),
     ("tutorial.md", "", "test_commands.py"),
+    *((page, "(?!SELECT)", "test_commands.py") for page in SEQUELS),
     ("shards.md", "", "make check-cluster"),
     ("inboxd-claim.7.md", "echo|for file|import", "tests/integration/inbox/test_claim.c"),
     ("testing.md", "import unittest", "make check-runners"),
