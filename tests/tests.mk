@@ -305,10 +305,11 @@ demo:
 # wal_level is for a peer, pg-transactional-outbox.
 QUICK ?=
 bench-retention: BENCH_OPTIONS := --retention 2000000
+bench-search: BENCH_OPTIONS := --search 10000000
 bench-large: BENCH_OPTIONS := --large 30000000
 bench-sized: BENCH_OPTIONS := --large 30000000 --sized
 bench-sized: export BENCH_SETTINGS ?= shared_buffers=2560MB max_wal_size=7168MB
-bench bench-retention bench-large bench-sized:
+bench bench-retention bench-large bench-sized bench-search:
 	$(call prepare,bench,bench-programs)
 	$(Q)tests/bench/peers/install.sh $(B)
 	$(PYTHON_RUN) $(addprefix --set ,track_commit_timestamp=on wal_level=logical $(BENCH_SETTINGS)) $(B) \
@@ -417,6 +418,7 @@ Tests
   bench-large         an inbox of 30 000 000 random keys against an empty one, and what doctor advises for it;
                       about 15 minutes, 6 GB of disk
   bench-sized         the same on a server that follows this advice; 8 minutes, 2.5 GB of buffers, 7 GB of WAL
+  bench-search        inboxctl find in a history of 10 000 000 messages; 6 GB of disk
   bench-programs      what bench runs of ours
   coverage            tests of COVERAGE_OF with line coverage: build/cov/coverage/index.html
   fuzz                each target of tests/fuzz/ for FUZZ_SECONDS, with clang
@@ -455,4 +457,4 @@ include tests/lint/lint.mk
 .PHONY: check-docs check-cluster check-applications check-contest check-slow check-histories check-suites
 .PHONY: check-frameworks
 .PHONY: check-faults faults-build faults-programs check-programs check-runners check-packages check-deb check-image
-.PHONY: demo bench bench-large bench-sized bench-retention bench-programs coverage fuzz
+.PHONY: demo bench bench-large bench-sized bench-search bench-retention bench-programs coverage fuzz

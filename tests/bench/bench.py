@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 """`make bench`: inboxd beside the floor and beside what its users would write themselves, in one run.
 
-    bench.py OUT [--quick] [--only PATTERN] [--memory COUNT] [--retention ROWS] [--large ROWS [--sized]]
+    bench.py OUT [--quick] [--only PATTERN] [--memory COUNT] [--retention ROWS] [--large ROWS [--sized]] [--search ROWS]
 
 OUT is where the results go as JSON.  In each round
 every contestant empties a queue that was filled before; rounds are interleaved, so that what disturbs the machine
@@ -474,6 +474,7 @@ def publish_from_memory(stage, count):
 LEAST, MOST, TURN_S = 16000, 40000, 1.4  # a turn has as many messages as the floor handles in this time
 BACKLOG = 100000
 SQL = {"handler": "sql", "options": SQL_OPTIONS}
+HISTORY = "history: {keep: 30d, search: {order: json:/id}}"
 PROGRAM = ["/usr/bin/python3", os.path.join(HERE, "program.py")]
 ONCE = {"workers": 1, "handler": "exec", "options": json.dumps({"command": PROGRAM})}
 LONG = {**ONCE, "options": json.dumps({"command": PROGRAM + ["lines"], "long_running": True})}
@@ -502,6 +503,7 @@ def turns(fast):
             yield queue(section, "inboxd, batch 1, 10 workers", Inboxd(workers=10, batch=1), slow)
         yield queue(section, BATCHED[1], Peer("node", "batch"))
         yield queue(section, BATCHED[0], Peer("go", "sets"))
+        yield queue(section, "inboxd, sql, history", Inboxd(more=HISTORY, **SQL))
         yield queue(section, "inboxd, sql", Inboxd(**SQL))
         yield queue(section, "inboxd, routes: sql", Routed(f"{{options: {SQL_OPTIONS}}}"))
         yield queue(section, "inboxd, routes: sql and C", Routed("{handler: bench}"))
@@ -584,6 +586,7 @@ def targets():
         yield section, "inboxd, sql", ["floor"], "rate", None
         yield section, "inboxd, sql", BATCHED, "rate", None
         yield section, "inboxd, sql", SINGLES, "rate", None
+        yield section, "inboxd, sql, history", ["inboxd, sql"], "rate", 0.7
         yield section, "inboxd, routes: sql", ["inboxd, sql"], "rate", 0.9
         yield section, "inboxd, routes: sql and C", ["inboxd, sql"], "rate", 0.9
         yield section, "inboxd", [], "cpu", None
@@ -819,6 +822,30 @@ def memory(stage, count):
         end(processes)
 
 
+def search(stage, rows):
+    """How long inboxctl takes to find one value.  Copies of a real record fill as many partitions as a history has."""
+    c = Inboxd(more=HISTORY, **SQL)
+    run(stage, c, "classic", LEAST)
+    stage.sql("CREATE TEMP TABLE one AS TABLE messaging.history LIMIT 1")
+    for part in range(8):
+        stage.sql(f"""CREATE TABLE messaging.part{part} () INHERITS (messaging.history);
+            INSERT INTO messaging.part{part} (id, at, finished_at, expires_at, consumer, attempts, outcome, key, terms,
+              properties, body)
+            SELECT -n, at - n * interval '1 ms', at, expires_at, consumer, 1, outcome, '\\x01' || n::text::bytea,
+              ARRAY[':key=' || n, 'order=' || n], properties, body
+            FROM one, generate_series({part * rows // 8 + 1}, {(part + 1) * rows // 8}) n""")
+        for definition, in stage.sql("SELECT indexdef FROM pg_indexes WHERE tablename = 'history'"):
+            stage.sql(re.sub(r"\w+ ON messaging.history", f"ON messaging.part{part}", definition))
+    stage.sql("ANALYZE")
+    times, config = [], c.config(stage)
+    for order in range(1, rows, rows // 50):
+        begin = time.monotonic()
+        stage.ctl("find", f"order={order}", config=config)
+        times.append(1000 * (time.monotonic() - begin))
+    print(f"inboxctl find among {rows} messages, with its start and login: median {statistics.median(times):.0f} ms, "
+          f"at most {max(times):.0f} ms  <= 100{'  MISSED' if statistics.median(times) > 100 else ''}")
+
+
 def main(stack):
     parser = argparse.ArgumentParser()
     parser.add_argument("out")
@@ -828,6 +855,7 @@ def main(stack):
     parser.add_argument("--sized", action="store_true", help="the server follows the advice of doctor for that inbox")
     parser.add_argument("--memory", type=int, help="just this: so many messages, and the memory after each 100 000")
     parser.add_argument("--retention", type=int, help="just this: latency while so many old keys are deleted")
+    parser.add_argument("--search", type=int, help="just this: a search in a history of so many messages")
     args = parser.parse_args()
     begin, steal = time.monotonic(), steal_meter()
     stage = stack.enter_context(Stage())
@@ -836,6 +864,8 @@ def main(stack):
         memory(stage, args.memory)
     elif args.retention:
         retention(stage, args.retention)
+    elif args.search:
+        search(stage, args.search)
     elif args.large:
         large(stage, args.large, args.sized)
     else:

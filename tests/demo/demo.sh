@@ -71,10 +71,12 @@ consumers:
     options:
       statement: INSERT INTO orders (id, account, amount) VALUES (\$1, \$2, \$3)
       parameters: [json:/id, json:/account, json:/amount]
+    history: {keep: 1d, search: {order: json:/id}}
   ledger:
     queue: ledger
     topology: {}
     handler: ledger
+    history: {keep: 1d, search: {order: json:/order}}
   bills:
     queue: bills
     topology: {}
@@ -82,6 +84,7 @@ consumers:
     handler: exec
     options: {command: [/usr/bin/python3, "$here/bill.py"]}
     retry: {immediate: 100}   # it is killed often, and nobody wants to wait
+    history: {keep: 1d, search: {order: json:/id}}
 END
 "$build/inboxctl" -c "$dir/inboxd.yaml" migrate 2>>"$dir/inboxd.log" || exit 1
 
@@ -218,3 +221,8 @@ echo
 [ "$agree" = yes ] || exit 1
 say "the program in Python was killed $(wc -l <"$dir/killed") times while it ran"
 say "published = effects + duplicates + parked, effects = distinct keys, and every cent is there once"
+
+order=$(query -c "SELECT key FROM messaging.parked_view WHERE reason = 'mismatch' ORDER BY key::integer LIMIT 1")
+echo
+say "what happened to order ${order:=1}?  inboxctl find order=$order"
+"$build/inboxctl" -c "$dir/inboxd.yaml" find "order=$order"

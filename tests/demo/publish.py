@@ -43,7 +43,7 @@ def plan(rng, queue, count):
     amounts = [rng.randrange(100, 100000) for _ in range(distinct)]
 
     def message(i, cents):
-        number = "%s-%d" % (queue, i)
+        number = str(i + 1)
         return number, SHAPES[queue](number, "account-%d" % (i % 97), cents)
 
     # Each message has a place; what is added stands behind the one it copies.
