@@ -32,7 +32,8 @@ CREATE TABLE @schema@.history (
 );
 ALTER SEQUENCE @schema@.history_id OWNED BY @schema@.history.id;
 CREATE INDEX history_at ON @schema@.history (at);
-CREATE INDEX history_terms ON @schema@.history USING gin (terms) WITH (gin_pending_list_limit = 512);
+-- Each search reads the whole pending list of such an index, and a longer list would not make inserts cheaper.
+CREATE INDEX history_terms ON @schema@.history USING gin (terms) WITH (gin_pending_list_limit = 64);
 COMMENT ON TABLE @schema@.history IS 'handled messages and those that they sent, written in the commit of the work';
 COMMENT ON COLUMN @schema@.history.at IS 'when the last attempt began';
 COMMENT ON COLUMN @schema@.history.outcome IS
@@ -77,7 +78,7 @@ ALTER TABLE @schema@.parked
   ADD COLUMN original_key bytea;
 COMMENT ON COLUMN @schema@.parked.replay_of IS 'the row of history that this message replays';
 COMMENT ON COLUMN @schema@.parked.original_key IS 'of a replayed message: the key that its handler sees';
-CREATE INDEX parked_terms ON @schema@.parked USING gin (terms) WITH (gin_pending_list_limit = 512) WHERE terms IS NOT NULL;
+CREATE INDEX parked_terms ON @schema@.parked USING gin (terms) WITH (gin_pending_list_limit = 64) WHERE terms IS NOT NULL;
 CREATE INDEX parked_replay ON @schema@.parked (replay, replay_of) WHERE replay IS NOT NULL;
 
 ALTER TABLE @schema@.outbox ADD COLUMN history bigint;

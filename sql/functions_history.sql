@@ -82,32 +82,35 @@ CREATE OR REPLACE FUNCTION @schema@.record_handled(
   p_consumer integer, p_rules integer, p_host text, p_keys bytea[], p_terms bytea[], p_routes bytea[], p_entities bytea[],
   p_groups bytea[], p_exchanges bytea[], p_routing_keys bytea[], p_properties bytea[], p_bodies bytea[], p_keeps bigint[],
   p_flags bigint[], p_retries bigint[], p_took_us bigint[], p_parked_ms bigint[], p_replays bigint[], p_replays_of bigint[])
-RETURNS void LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+RETURNS void LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
   c_now     CONSTANT timestamptz := clock_timestamp();
-  c_ids     CONSTANT bigint[] := ARRAY(SELECT nextval('@schema@.history_id') FROM unnest((SELECT p_keeps)));
-  v_keeps   bigint[] := p_keeps;
+  v_rows    @schema@.history[];
   v_expires timestamptz;
+  v_written timestamptz[] := '{}';
 BEGIN
-  WHILE v_keeps <> '{}' LOOP
-    v_expires := @schema@.history_expiry(v_keeps[1], c_now);
-    EXECUTE 'INSERT INTO ' || @schema@.history_table(v_expires) || $sql$ (id, at, finished_at, expires_at, parked_at,
-        replay_of, replay, consumer, rules, attempts, has_omitted, outcome, route, host, key, entity, group_name, terms,
-        exchange, routing_key, properties, body)
-      SELECT id, least(now(), $1 - took * interval '1 us'), $1, $2, to_timestamp(nullif(parked, 0)::float8 / 1000),
-        nullif(replay_of, 0), nullif(replay, 0), $4, $5, coalesce(retries, 0) + 1, flags & 1 = 1 IS TRUE,
-        CASE flags & 2 WHEN 2 THEN 'stale' ELSE 'done' END, convert_from(route, 'UTF8'), $6, nullif(key, ''),
-        nullif(entity, ''), name, coalesce(@schema@.split_terms(terms), '{}'), coalesce(exchange, ''),
-        coalesce(routing_key, ''), properties, coalesce(body, '')
-      FROM (SELECT unnest($7) id, unnest($8) key, unnest($9) terms, unnest($10) route, unnest($11) entity, unnest($12) name,
-        unnest($13) exchange, unnest($14) routing_key, unnest($15) properties, unnest($16) body, unnest($17) keep,
-        unnest($18) flags, unnest($19) retries, unnest($20) took, unnest($21) parked, unnest($22) replay,
-        unnest($23) replay_of) t
-      WHERE keep = $3 $sql$
-    USING c_now, v_expires, v_keeps[1], p_consumer, p_rules, p_host, c_ids, p_keys, p_terms, p_routes, p_entities, p_groups,
-      p_exchanges, p_routing_keys, p_properties, p_bodies, p_keeps, p_flags, p_retries, p_took_us, p_parked_ms, p_replays,
-      p_replays_of;
-    v_keeps := array_remove(v_keeps, v_keeps[1]);
+  -- This statement keeps its plan.  The one that names a partition is planned each time, and is therefore short.
+  v_rows := ARRAY(
+    SELECT (nextval('@schema@.history_id'), least(now(), c_now - took * interval '1 us'), c_now,
+      @schema@.history_expiry(keep, c_now), to_timestamp(nullif(parked, 0)::float8 / 1000), NULL, nullif(replay_of, 0),
+      nullif(replay, 0), p_consumer, p_rules, coalesce(retries, 0) + 1, flags & 1 = 1 IS TRUE,
+      CASE flags & 2 WHEN 2 THEN 'stale' ELSE 'done' END, convert_from(route, 'UTF8'), p_host, NULL, nullif(key, ''),
+      nullif(entity, ''), name, coalesce(@schema@.split_terms(terms), '{}'), coalesce(exchange, ''),
+      coalesce(routing_key, ''), properties, coalesce(body, ''))::@schema@.history
+    FROM (
+      SELECT unnest(p_keys) AS key, unnest(p_terms) terms, unnest(p_routes) route, unnest(p_entities) entity,
+        unnest(p_groups) AS name, unnest(p_exchanges) exchange, unnest(p_routing_keys) routing_key,
+        unnest(p_properties) properties, unnest(p_bodies) body, unnest(p_keeps) keep, unnest(p_flags) flags,
+        unnest(p_retries) retries, unnest(p_took_us) took, unnest(p_parked_ms) parked, unnest(p_replays) replay,
+        unnest(p_replays_of) replay_of) t);
+  WHILE p_keeps <> '{}' LOOP
+    v_expires := @schema@.history_expiry(p_keeps[1], c_now);
+    p_keeps := array_remove(p_keeps, p_keeps[1]);
+    CONTINUE WHEN v_expires = ANY (v_written);
+    EXECUTE 'INSERT INTO ' || @schema@.history_table(v_expires) || ' SELECT * FROM unnest($1) WHERE expires_at = $2'
+    USING v_rows, v_expires;
+    v_written := v_written || v_expires;
   END LOOP;
 END $$;
 
@@ -119,7 +122,7 @@ BEGIN
   h.at := clock_timestamp();
   h.finished_at := h.at;
   h.expires_at := @schema@.history_expiry(p_keep_s, h.at);
-  EXECUTE 'INSERT INTO ' || @schema@.history_table(h.expires_at) || ' SELECT ($1).*' USING h;
+  EXECUTE 'INSERT INTO ' || @schema@.history_table(h.expires_at) || ' SELECT * FROM unnest($1)' USING ARRAY[h];
   RETURN h.id;
 END $$;
 

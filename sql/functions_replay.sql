@@ -94,23 +94,32 @@ END $$;
 
 -- Parks the next messages of a replay.  It looks as far ahead as a daemon may take to notice them.
 CREATE OR REPLACE FUNCTION @schema@.feed_replay(p_replay integer) RETURNS void
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off
+SET jit = off AS $$
 DECLARE
   c_ahead   CONSTANT interval := '3 s';
   c_rows    CONSTANT integer := 5000;
+  c_bytes   CONSTANT bigint := 64 * 1024 * 1024;
   r         @schema@.replay;
   v_room    integer;
+  v_bytes   bigint;
   v_ids     bigint[];
   v_parked  bigint;
 BEGIN
   SELECT * INTO r FROM @schema@.replay x WHERE x.id = p_replay AND x.stopped_at IS NULL FOR NO KEY UPDATE;
   r.next_at := greatest(r.next_at, clock_timestamp());
-  v_room := least(ceil(date_part('epoch', c_ahead) / date_part('epoch', r.spacing)), c_rows) -
-    (SELECT count(*) FROM @schema@.replay_queue(p_replay));
+  SELECT least(ceil(date_part('epoch', c_ahead) / date_part('epoch', r.spacing)), c_rows) - count(*),
+    c_bytes - coalesce(sum(q.body_size), 0)
+  INTO v_room, v_bytes FROM @schema@.replay_queue(p_replay) q;
   IF r.id IS NULL OR v_room <= 0 OR r.next_at > clock_timestamp() + c_ahead THEN
     RETURN;
   END IF;
-  v_ids := ARRAY(SELECT i.history FROM @schema@.replay_item i WHERE i.replay = p_replay ORDER BY 1 LIMIT least(v_room, 2000));
+  v_ids := ARRAY(
+    SELECT n.id FROM (
+      SELECT i.history AS id, sum((SELECT length(h.body) FROM @schema@.history h WHERE h.id = i.history))
+        OVER (ORDER BY i.history ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS before
+      FROM (SELECT x.history FROM @schema@.replay_item x WHERE x.replay = p_replay ORDER BY 1 LIMIT v_room) i) n
+    WHERE coalesce(n.before, 0) < v_bytes);
   DELETE FROM @schema@.replay_item i WHERE i.replay = p_replay AND i.history = ANY (v_ids);
   INSERT INTO @schema@.parked (consumer, state, reason, lane, next_at, parked_at, key, fingerprint, queue, exchange,
     routing_key, redelivered, properties, body, body_size, entity, entry, route, rules, group_name, terms, replay, replay_of,
@@ -128,7 +137,7 @@ BEGIN
   WHERE x.id = p_replay AND v_ids <> '{}';
 END $$;
 
--- Stops a replay, and takes back the parked messages that have had no attempt.  Returns false if it is not running.
+-- Stops a replay, and takes back the parked messages that have had no attempt.  Returns false if nothing is to stop.
 CREATE OR REPLACE FUNCTION @schema@.stop_replay(p_replay integer) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET jit = off AS $$
 DECLARE
@@ -136,7 +145,8 @@ DECLARE
   v_rows     bigint[];
 BEGIN
   UPDATE @schema@.replay r SET stopped_at = clock_timestamp()
-  WHERE r.id = p_replay AND (SELECT v.state FROM @schema@.replay_view v WHERE v.id = p_replay) = 'running'
+  WHERE r.id = p_replay AND r.stopped_at IS NULL AND
+    (SELECT v.remaining + v.parked FROM @schema@.replay_view v WHERE v.id = p_replay) > 0
   RETURNING r.consumer INTO v_consumer;
   IF NOT FOUND THEN
     RETURN false;

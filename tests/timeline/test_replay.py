@@ -40,10 +40,10 @@ class Replay(Shop):
                          [(20000, 10000)])
 
     def test_it_shows_its_plan_first_and_runs_again_only_on_request(self):
-        self.start(options=statement("INSERT INTO t (id) VALUES ($1)", "key"))
+        self.start(handler="exec", options={"command": ["sh", "-c", "psql -Xqc \"INSERT INTO t VALUES ('$INBOXD_KEY')\""]})
         self.handle(["SECRET"], id="a")
         self.handle("b")
-        command = ("replay", "tenant=SECRET")
+        command = ("replay", "tenant=SECRET", "--effects", "exec")
         self.assertEqual([plan["messages"] for plan in self.json(*command, "--dry-run")], [1])
         self.assertIn("add --yes", self.ctl(*command, status=1).stderr)
         self.assertEqual(self.json("replay", "--list"), [])
@@ -52,7 +52,7 @@ class Replay(Shop):
         self.assertEqual(self.done(), ["a", "b:0", "a", "a"])
         self.assertEqual(self.find("--key", "a", columns=["replay"]), [(None,), (1,), (2,)])
         self.assertEqual([action["detail"] for action in self.json("actions")],
-                         [f"replay {n}: 1 messages; rounding" for n in (2, 1)])
+                         [f"replay {n}: 1 messages; with the effects of exec; rounding" for n in (2, 1)])
 
     def test_follow_ups_are_sent_only_on_request_and_replies_never(self):
         self.site.declare("replies")

@@ -170,8 +170,51 @@ INSERT INTO cases (name, statement) VALUES
   ('hold_group', $$SELECT hold_group(1, 'g', 0, 1000)$$),
   ('wake_group', $$UPDATE parked SET group_name = 'g' WHERE id = 1000002$$),
   ('debounce', $$SELECT debounce(1, 'parked', 1000, 0), debounce(2, 'parked', 1000, 0)$$),
-  ('park_untried', $$SELECT park_untried(1, 1, 'q', true, false, k, k, k, k, k, k, k, k, k, '{e, e}', k, k, n, n, n, n, n)
+  ('park_untried', $$SELECT park_untried(1, 1, 'q', true, false, k, k, k, k, k, k, k, k, k, '{e, e}', k, k, k, n, n, n, n, n)
     FROM (VALUES ('{new, same}'::bytea[], '{1, 2}'::bigint[])) t (k, n)$$),
+  ('term', $$SELECT term('a', 'b')$$),
+  ('split_terms', $$SELECT split_terms('a')$$),
+  ('history_expiry', $$SELECT history_expiry(60, now())$$),
+  ('partition_name', $$SELECT partition_name(now())$$),
+  ('history_table', $$SELECT history_table(now())$$),
+  ('create_partitions', $$SELECT create_partitions()$$),
+  ('forget_history', $$SELECT forget_history()$$),
+  ('record_handled', $$SELECT record_handled(1, 1, 'h', k, k, k, k, k, k, k, k, k, n, n, n, n, n, n, n)
+    FROM (VALUES ('{a, b}'::bytea[], '{1, 2}'::bigint[])) t (k, n)$$),
+  ('record_row', $$SELECT record_row(h, 60) FROM history h WHERE id = -7$$),
+  ('record_sent', $$SELECT record_sent('{"history": 60}', '', '', '{}')$$),
+  ('record_superseded', $$SELECT record_superseded(p) FROM parked p WHERE id = 1$$),
+  ('current_cause', $$SELECT current_cause()$$),
+  ('term_value', $$SELECT term_value('{a=b}', 'a')$$),
+  ('term_values', $$SELECT term_values('{a=b}')$$),
+  ('terms_of', $$SELECT terms_of('{"values": {"order": "7"}}')$$),
+  ('names_of', $$SELECT names_of('c')$$),
+  ('search_view', $$SELECT * FROM search_view$$),
+  ('history_view', $$SELECT * FROM history_view WHERE id = -7$$),
+  ('timeline_view', $$SELECT * FROM timeline_view WHERE kind = 'parked' AND id = 1$$),
+  ('timeline_row', $$SELECT timeline_row('history', -7)$$),
+  ('read_selection', $$SELECT read_selection('{"values": {"order": "7"}}')$$),
+  ('select_history', $$SELECT select_history('{"values": {"order": "7"}}', 10)$$),
+  ('select_parked', $$SELECT select_parked('{"values": {"order": "7"}}', 10), select_parked('{"key": "a"}', 10)$$),
+  ('has_value', $$SELECT has_value('json:/a', 'b', '', '{}', '')$$),
+  ('select_outbox', $$SELECT select_outbox('{"values": {"order": "7"}}', 50, '{}')$$),
+  ('follow_ups', $$SELECT follow_ups('c', '7', 10)$$),
+  ('select_messages', $$SELECT select_messages('{"values": {"order": "7"}}', 10, 10)$$),
+  ('timeline', $$SELECT timeline('{"key": "7"}')$$),
+  ('rows_to_erase', $$SELECT rows_to_erase(1000001)$$),
+  ('erase_parked', $$SELECT erase_parked(1000001)$$),
+  ('other_runs', $$SELECT other_runs('history', -7)$$),
+  ('erase', $$SELECT erase('{"id": -7, "in_history": true}', false)$$),
+  ('replay_key', $$SELECT replay_key(1, 1)$$),
+  ('replay_queue', $$SELECT replay_queue(1)$$),
+  ('replay_limit', $$SELECT replay_limit(1)$$),
+  ('replay_view', $$SELECT * FROM replay_view$$),
+  ('plan_replay', $$SELECT plan_replay('{"values": {"order": "7"}}')$$),
+  ('refuse_second_replay', $$SELECT refuse_second_replay(1, 1)$$),
+  ('start_replay', $$SELECT start_replay('d', '{"values": {"order": "7"}}', 0, 'new', 0, false, '{}', NULL)$$),
+  ('feed_replay', $$SELECT feed_replay(1)$$),
+  ('stop_replay', $$SELECT stop_replay(1)$$),
+  ('resume_replay', $$SELECT resume_replay(1, '{a}', '1 s')$$),
   ('supersede', $$SELECT supersede(1, 'e', NULL)$$),
   ('allow_repetition', $$SELECT allow_repetition(1, 'real')$$),
   ('begin_attempts', $$SELECT begin_attempts(1, '{new,real}', '{"",""}', '{1,2}', NULL, 1, 1000, 0, false, true, true)$$),
@@ -207,6 +250,8 @@ INSERT INTO cases (name, statement, bound) VALUES
   ('size_view', $$SELECT * FROM size_view$$, 10000);
 INSERT INTO cases (name, statement, grows) VALUES
   ('parked_count_view', $$SELECT * FROM parked_count_view$$, 'it counts all parked messages'),
+  ('erase_sent', $$SELECT erase_sent('{1}', '{c 7}', true, false)$$, 'it looks for the cause in the whole outbox'),
+  ('erase_outbox', $$SELECT erase_outbox('{"values": {"order": "7"}}')$$, 'it looks for the value in the whole outbox'),
   ('adopt_rate', $$SELECT adopt_rate(1, 1, '1 s')$$, 'it reads the limits of all groups, when a worker starts'),
   ('work_view', $$SELECT * FROM work_view$$, 'it counts the due messages'),
   ('group_view', $$SELECT * FROM group_view$$, 'it counts the messages that wait for their groups'),
@@ -237,7 +282,7 @@ DECLARE
 BEGIN
   TRUNCATE consumer, inbox, started, in_progress, entity, action, outbox, outbox_lease, outbox_delayed, commit_mark
     RESTART IDENTITY CASCADE;
-  TRUNCATE due_batch, group_turn, group_limit;
+  TRUNCATE due_batch, group_turn, group_limit, history;
   INSERT INTO consumer (name, vhost, queue, key_rule, fingerprint_rule, keep_s, dead_letter_broker, dead_letter_exchange)
   VALUES ('c', '/', 'q', 'id', 'body', 60, 'b', 'letters'), ('d', '/', 'q', 'id', 'body', 60, 'b', 'letters'),
     ('job', '', '', 'claim()', 'body', 0, NULL, NULL);
@@ -274,6 +319,13 @@ BEGIN
   FROM (VALUES (1, 1, 'failed', 'rejected', NULL, 'failed', NULL), (2, 1, 'waiting', 'behind', now(), 'waits', 'e'),
     (3, 1, 'discarded', 'rejected', NULL, 'discarded', NULL), (4, 1, 'unresolved', 'unknown', NULL, 'called', NULL),
     (5, 2, 'waiting', 'retry', now(), 'waits', NULL)) t (i, consumer, state, reason, next_at, key, entity);
+  INSERT INTO history (id, at, finished_at, expires_at, consumer, rules, attempts, outcome, key, terms, exchange, routing_key,
+    properties, body)
+  SELECT -i, c_at, c_at, 'infinity', 1, 1, 1, 'done', key_of(i::text), ARRAY[':key=' || i, 'order=' || i], '', '', '', ''
+  FROM generate_series(1, n) i;
+  INSERT INTO replay (consumer, request, sends, effects, messages, unparked, spacing) VALUES (1, '', false, '{}', n, n, '1 s');
+  INSERT INTO replay_item SELECT 1, h.id FROM history h;
+  PERFORM gin_clean_pending_list('history_terms');
   INSERT INTO parked_chunk SELECT p.id, 0, '' FROM parked p;
 
   INSERT INTO outbox (broker, next_at, attempts, order_key, exchange, routing_key, body, parked)

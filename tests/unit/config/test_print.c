@@ -36,6 +36,7 @@ static const char rich[] =
 	"    not_before: header:at\n    rate: 100/1m30s\n"
 	"    group: {by: header:t, rate: 2/s, concurrency: 3, max_waiting: 9}\n"
 	"    debounce: {quiet: off, max_wait: 3s}\n"
+	"    history: {keep: 2d, search: {order: json:/id}, omit: [header:a]}\n"
 	"    order: {entity: json:/e, version: json:/v, same_version: run}\n"
 	"    max_message_bytes: 1048577\n    crash_limit: 9\n    delivery_limit: 8\n"
 	"    breaker: {failures: 2, pause: 7s}\n    parked: {max: 11}\n    retention: {keep: "

@@ -223,7 +223,10 @@ START_TEST(refuses_schema_names_that_would_break_out_of_quotes)
 }
 END_TEST
 
-/* Every name that `text` creates as `what` stands in the template. */
+/* Only functions with the owner's rights write these tables, and these views are for operators. */
+static const char withheld[] = " history history_id replay replay_item timeline_view search_view ";
+
+/* Every other name that `text` creates as `what` stands in the template. */
 static void expect_granted(const char *text, const char *what, const char *in)
 {
 	char head[60];
@@ -231,6 +234,9 @@ static void expect_granted(const char *text, const char *what, const char *in)
 	for (const char *p = text; (p = strstr(p, head)) != NULL;) {
 		char name[64];
 		p += strlen(head);
+		(void)snprintf(name, sizeof name, " %.*s ", (int)strcspn(p, " (;"), p);
+		if (strstr(withheld, name) != NULL)
+			continue;
 		(void)snprintf(name, sizeof name, "@schema@.%.*s", (int)strcspn(p, " (;"), p);
 		ck_assert_msg(strstr(migrations_template(in), name) != NULL, "%s grants no %s %s",
 			in, what, name);
