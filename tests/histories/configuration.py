@@ -62,6 +62,8 @@ def consumer_of(settings: Settings, queue: str, url: str) -> dict:
         consumer["group"] = {"by": "header:account" if settings.group == "account" else "json:/payee", "concurrency": 1}
     if settings.is_debounced:
         consumer["debounce"] = {"quiet": f"{QUIET_S * 1000:.0f}ms", "max_wait": "1h"}
+    if settings.history == "yes":
+        consumer["history"] = {"keep": "1d", "search": {"content": "header:content"}}
     if settings.outbox == "yes":
         consumer["outbox"] = True
     if settings.dead_letter == "yes":

@@ -17,8 +17,8 @@ import states
 from configuration import CONSUMER, HANDLER_TIMEOUT_S, consumer_of, message_of
 from director import Director
 from endpoint import Endpoint
-from harness import DEADLINE_S, ROOT, Daemon, Site
-from record import Arrival, Call, Command, Period, Record, Row, Snapshot
+from harness import DEADLINE_S, ROOT, Daemon, Process, Site
+from record import Arrival, Call, Command, Period, Record, Replay, Row, Snapshot
 from steps import BURST, WITHOUT_BODY, Content, Settings, Step, content_of, step
 
 SOON_S = 3
@@ -28,7 +28,12 @@ LONGEST_LEASE_S = 3 * HANDLER_TIMEOUT_S + 31  # a retry whose worker was killed 
 ROWS = """SELECT id, p.properties, v.state, v.reason, date_part('epoch', v.next_at), date_part('epoch', v.changed_at),
             to_jsonb(v) ->> 'phase', to_jsonb(v) ->> 'effect',
             date_part('epoch', (to_jsonb(v) ->> 'committed_at')::timestamptz)
-          FROM messaging.parked_view v JOIN messaging.parked p USING (id) ORDER BY id"""
+          FROM messaging.parked_view v JOIN messaging.parked p USING (id)
+          WHERE to_jsonb(p) ->> 'replay' IS NULL ORDER BY id"""
+HANDLED = """SELECT btrim(search ->> 'content', '<>')::integer FROM messaging.timeline_view
+             WHERE state = 'done' AND replay IS NULL ORDER BY id"""
+REPLAYS = """SELECT state, done, (SELECT count(*) FROM messaging.history WHERE replay = v.id AND outcome = 'stale'),
+               ARRAY(SELECT content FROM replayed WHERE replay = v.id ORDER BY at) FROM messaging.replay_view v"""
 
 
 def new_site() -> Site:
@@ -53,6 +58,7 @@ class Driver(contextlib.ExitStack):
         # The file has the written settings, the database the accepted ones, and the first daemon the loaded ones.
         self.written = self.accepted = self.loaded = Settings()
         self.standby: Daemon | None = None
+        self.replaying: Process | None = None
         self.logs: list = []
         self.is_paused = self.is_stuck = False
         self.soon = 0.0
@@ -415,6 +421,37 @@ class Driver(contextlib.ExitStack):
     def do_forget(self, number: int) -> None:
         self.change_key("forget", number)
 
+    def do_erase(self, number: int) -> None:
+        if content := self.record.contents.get(number):
+            before, done = self.look(), self.ctl("erase", f"content=<{number}>", "--yes")
+            refusals = {0: done.stdout} if done.returncode else {}
+            contents = [each for each in self.record.contents.values() if each.name == content.name]
+            self.record.commands.append(Command("erase", number, before, self.look(), contents, refusals))
+
+    def do_replay(self, is_new: bool = True) -> None:
+        if self.replaying:
+            self.replaying.kill()
+        before = self.look()
+        last = self.site.sql("SELECT id, state FROM messaging.replay_view ORDER BY id DESC LIMIT 1")
+        again = [f"--again={id}" for id, state in last if state == "finished" and is_new]
+        self.replaying = self.site.spawn(self.site.build.inboxctl, "-c", self.site.config, "replay", "--since", "1d",
+                                         "--rate", "5/s", "--yes", *again)
+        self.callback(self.replaying.kill)
+        self.site.wait_for(lambda: "] " in self.replaying.log() or self.replaying.poll() is not None, "a replay")
+        self.record.commands.append(Command("replay", "all", before, self.look(), []))
+
+    def do_halt(self) -> None:
+        for id, in self.site.sql("SELECT id FROM messaging.replay_view WHERE state = 'running'"):
+            self.ctl("replay", "--stop", id)
+
+    def finish_replay(self) -> None:
+        """Waits until a replay has passed on all its messages, and discards those that cannot run."""
+        if self.replaying:
+            self.do_replay(is_new=False)
+            self.daemon.wait_for(lambda: self.replaying.poll() is not None and not self.site.sql(
+                "SELECT CASE WHEN next_at IS NULL THEN messaging.parked_discard(id) END FROM messaging.parked "
+                "WHERE replay IS NOT NULL AND (state = 'failed' OR next_at IS NOT NULL)"), "the end of the replay")
+
     def do_pause(self) -> None:
         self.ctl("pause", self.name)
         self.is_paused = True
@@ -469,10 +506,12 @@ class Driver(contextlib.ExitStack):
         if any(row.is_open for row in self.look().rows) or self.record.snapshots[-1].queued:
             self.do(step("wait"))
         for _ in range(2 * len(self.record.contents) + 4):
+            self.finish_replay()
             if not self.settle(DEADLINE_S, LONGEST_LEASE_S) or not (steps := self.repairs()):
                 break
             for each in steps:
                 self.do(each)
+        self.finish_replay()
         self.collect()
 
     def repairs(self) -> list[Step]:
@@ -496,7 +535,11 @@ class Driver(contextlib.ExitStack):
     def collect(self) -> None:
         for number, kind, at in self.site.sql("SELECT content, kind, date_part('epoch', at) FROM booking ORDER BY at"):
             self.record.calls.append(Call(self.record.contents[number], kind, 200, at, at, True))
-        self.record.keys = [key for key, in self.site.sql("SELECT key FROM messaging.inbox_view")]
+        self.record.keys = [key for key, in self.site.sql("SELECT key FROM messaging.inbox_view WHERE key !~ '^.replay'")]
+        if self.written.history == "yes":
+            self.record.handled = [self.record.contents.get(number) for number, in self.site.sql(HANDLED)]
+            self.record.replays = [Replay(*row, [self.record.contents[number] for number in numbers])
+                                   for *row, numbers in self.site.sql(REPLAYS)]
         # The counters of a daemon end with it.
         if (wanted := len(model.skipped_contents(self.record))) and len(self.logs) == 1 and not self.record.kills:
             # A count follows its commit.  Releases without the table of states often never count, so do not wait long.

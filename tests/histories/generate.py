@@ -39,6 +39,8 @@ DATABASE_FEATURES = {"resends": 0.4, "no_keys": 0.2, "handshake": 0.2, "keyless"
                      "kills": 0.1, "limits": 0.15}
 # Every third seed has bursts, so that due messages run in batches, and chances of these features.
 SCHEDULING_FEATURES = {"groups": 0.45, "group": 0.15, "debounced": 0.35, "debounce": 0.1}
+# Two of seven seeds have a history, and chances of these features.  A replay needs the handler sql.
+HISTORY_FEATURES = {"erase": 0.7, "replay": 0.6}
 HANDSHAKE_ANSWERS = ["0-busy", "1-busy", "0-reject-spare", "0-retry-spare", "1-fail-spare", "1-retry-spare"]
 
 
@@ -57,6 +59,8 @@ class Generator(random.Random):
             self.features |= {"holds", "kills"}
         if seed % 3 == 2:
             self.features |= {"bursts"} | {name for name, share in SCHEDULING_FEATURES.items() if self.random() < share}
+        if seed % 7 in (1, 5):
+            self.features |= {"history"} | {name for name, share in HISTORY_FEATURES.items() if self.random() < share}
         self.features.update(needed for name, needed in NEEDS.items() if self.has(name))
         if not self.features & {"failures", "delays", "damage"}:  # something must make messages wait
             self.features.add(self.choice(["failures", "delays", "damage"]))
@@ -85,6 +89,7 @@ class Generator(random.Random):
                    "retries": ["quick"] * 4 + ["slow"]}
         for feature, more in {
                 "holds": {"handler": ["http", "idempotent"]},
+                "history": {"history": ["yes"]}, "replay": {"handler": ["sql"]},
                 "database": {"handler": ["sql"], "dedup": ["inbox"] * 12 + ["none", "shadow"]},
                 "program": {"handler": ["script", "service"], "commit": ["real"], "dedup": ["inbox"] * 15 + ["none"],
                             "interrupted": ["ask", "ask", "retry"]},
@@ -173,6 +178,8 @@ class Generator(random.Random):
             "mark": 1.5 * has("marks") * is_sent, "forget": has("marks") * is_sent,
             "pause": (2 * has("pause") + 12 * has("late") * is_soon) * (not driver.is_paused),
             "resume": 2 * driver.is_paused, "late": 15 * any(row.phase == "late" for row in now.rows),
+            "erase": 2.5 * has("erase") * is_sent, "halt": bool(driver.replaying),
+            "replay": 3 * has("replay") * is_sent * (self.settings.handler == "sql" and self.settings.dedup != "own_key"),
             "restart": 0.5 * has("kills"),
             "kill": (1 + (4 + 40 * has("crashes")) * is_held) * has("kills") * is_sent,
             "change": bool(self.changing) * (driver.written == driver.loaded) * (4 if len(record.periods) < 2 else 1),
@@ -203,7 +210,7 @@ class Generator(random.Random):
             case "edit":
                 content = self.variant(target, True)
                 return step(verb, target.number, content.number, **fields_of(content))
-            case "copy" | "mark" | "forget":
+            case "copy" | "mark" | "forget" | "erase":
                 return step(verb, target.number)
             case "late":
                 return step(self.choice(["retry", "discard"] * 3 + ["restore", "resolve"]), "late")

@@ -16,6 +16,7 @@ from pathlib import Path
 import yaml
 
 import model
+import model_history
 import steps as language
 from configuration import consumer_of
 from driver import Driver, new_site
@@ -24,6 +25,7 @@ from shrink import shrink
 from steps import Settings, Step, parse, text_of
 
 PROGRESS_S = 60
+RULES = model.RULES + model_history.RULES
 
 
 @dataclasses.dataclass
@@ -42,8 +44,8 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--count", type=int, default=1, help="the number of seeds (1)")
     parser.add_argument("--fixed", action="store_true", help="also run the histories of fixed.txt")
     parser.add_argument("--only", action="append", metavar="SEED|STEPS", help="run only this history; may be repeated")
-    parser.add_argument("--rule", action="append", choices=[rule.__name__ for rule in model.RULES], metavar="NAME",
-                        help="check only this rule of model.py; may be repeated")
+    parser.add_argument("--rule", action="append", choices=[rule.__name__ for rule in RULES], metavar="NAME",
+                        help="check only this rule of the model; may be repeated")
     parser.add_argument("--length", type=int, default=20, help="generated steps in a history, at most (20)")
     parser.add_argument("--keep-going", action="store_true", help="go on after violations, and group them by rule")
     parser.add_argument("--examples", type=int, default=1, help="the number of histories shown for each rule (1)")
@@ -75,7 +77,7 @@ class Lane:
                 for each in Generator(source).steps(driver, cls.options.length) if isinstance(source, int) else source:
                     driver.run(each)
                 driver.finish()
-                violations = model.check(driver.record, cls.options.rule)
+                violations = model.check(driver.record, RULES, cls.options.rule)
             except Exception:
                 violations = {"each_step_works": model.Violation(traceback.format_exc())}
         timeline = driver.record.timeline() + "".join(f"log: {file.name}\n" for file in driver.logs)

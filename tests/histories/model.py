@@ -133,7 +133,7 @@ def interruptions(record: Record) -> list[Run]:
     """
     return [run for run in record.runs() if run.is_booked and run.answer == "killed" and
             is_recorded(run.content, record.settings()[0]) and all(time < run.ended for time in record.kills) and
-            not (record.kills and (record.commands_on(run.content, "discard mark", run.begun) or
+            not (record.kills and (record.commands_on(run.content, "discard mark erase", run.begun) or
                                    not share_key(run.content, run.content, *record.settings(run.begun))))]
 
 
@@ -214,7 +214,8 @@ def skipped_contents(record: Record) -> dict[Content, Snapshot]:
     """Maps each content that has left without an effect and without an operator to the last snapshot before that."""
     done = completed(record)
     return {content: last for content, last, _ in departures(record)
-            if content not in done and not any(row.state == "discarded" for row in last.rows_of(content))}
+            if content not in done and not any(row.state == "discarded" for row in last.rows_of(content)) and
+            not record.commands_on(content, "erase")}
 
 
 def is_stale(record: Record, content: Content, until: float) -> bool:
@@ -390,7 +391,9 @@ def versions_only_rise(record: Record) -> Iterator[Violation]:
 
 
 def behind_has_a_cause(record: Record) -> Iterator[Violation]:
-    for snapshot in record.snapshots:
+    """Snapshots lack the rows of a replay, which hold back their entities, too."""
+    until = min((each.before.ended for each in record.commands if each.verb == "replay"), default=math.inf)
+    for snapshot in (each for each in record.snapshots if each.ended <= until):
         for row in (row for row in snapshot.rows if row.is_behind):
             others = [other for other in snapshot.rows if other.is_open and other.content.account == row.content.account
                       and not other.is_behind]
@@ -437,7 +440,7 @@ def nothing_is_lost(record: Record) -> Iterator[Violation]:
         may_ignore = any(is_ignored(content, each) for each in record.settings(last.begun, now.ended)) and (
             not last.rows_of(content) or record.commands_on(content, "retry edit again", ended=now.ended))
         if not (is_duplicate or is_superseded or may_ignore or (is_expired and last.rows_of(content)) or
-                record.commands_on(content, "mark", ended=now.ended)):
+                record.commands_on(content, "mark erase", ended=now.ended)):
             yield Violation("{} is gone without an effect", content)
 
 
@@ -468,7 +471,7 @@ def records_match_effects(record: Record) -> Iterator[Violation]:
         if not {key_of(content, each) for each in settings} & {*record.keys} and not record.commands_on(content, verbs):
             yield Violation("{} is booked, but its key is not in the inbox", content)
     done = completed(record) + [content for content in record.contents.values()
-                                if is_stale(record, content, math.inf) or record.commands_on(content, "mark")]
+                                if is_stale(record, content, math.inf) or record.commands_on(content, "mark erase")]
     for key in {*record.keys} - {key_of(content, each) for content in done for each in settings}:
         yield Violation(f"the key {key} is in the inbox, but has had no effect")
 
@@ -538,7 +541,7 @@ def each_keyless_copy_runs_once(record: Record) -> Iterator[Violation]:
         discarded = {row.id for snapshot in record.snapshots for row in snapshot.rows_of(content) if not row.is_open}
         sent, done = len(record.arrivals_of(content)), completed(record).count(content)
         may_skip = any(has_versions(each) or each.is_debounced or is_ignored(content, each)
-                       for each in record.settings())
+                       for each in record.settings()) or record.commands_on(content, "erase")
         if (done > sent and is_undisturbed(record)) or (done + len(discarded) < sent and not may_skip):
             yield Violation(f"{{}} has no key, is sent {sent} times, and is done {done} times", content)
 
@@ -655,7 +658,7 @@ def key_selects_all_contents(record: Record) -> Iterator[Violation]:
 
 
 def commands_follow_the_table(record: Record) -> Iterator[Violation]:
-    for command in record.commands if record.transitions else ():
+    for command in (each for each in record.commands if record.transitions and each.verb != "erase"):
         before, after = command.before, command.after
         event = "resolve" if command.verb in ("done", "again") else command.verb
         # The state in which the command has found the row is certain only if no daemon has had work.
@@ -706,7 +709,7 @@ RULES = [at_most_one_effect, no_effect_after_discard, not_before_its_time, unusa
          debounce_waits_and_skips, everything_ends]
 
 
-def check(record: Record, names: list[str] | None) -> dict[str, Violation]:
+def check(record: Record, rules: list, names: list[str] | None) -> dict[str, Violation]:
     """Returns the first violation of each rule, or of the rules with these names."""
-    return {rule.__name__: violation for rule in RULES if not names or rule.__name__ in names
+    return {rule.__name__: violation for rule in rules if not names or rule.__name__ in names
             for violation in itertools.islice(rule(record), 1)}

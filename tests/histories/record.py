@@ -110,6 +110,15 @@ class Period:
 
 
 @dataclass
+class Replay:
+    """Holds a row of replay_view at the end, and what the handler has booked for that replay."""
+    state: str
+    done: int
+    stale: int
+    booked: list[Content]
+
+
+@dataclass
 class Record:
     transitions: Table = field(default_factory=dict)
     steps: list[Step] = field(default_factory=list)
@@ -125,6 +134,8 @@ class Record:
     keys: list[str] = field(default_factory=list)         # inbox_view has these keys at the end
     skipped: int | None = None                            # the daemon counted so many as duplicate, stale or ignored
     interrupted: int | None = None                        # the daemon counted so many interrupted attempts
+    handled: list[Content | None] = field(default_factory=list)  # the history has these as done; None is erased
+    replays: list[Replay] = field(default_factory=list)
     notes: list[tuple[float, str]] = field(default_factory=list)
 
     def runs(self, content: Content | None = None) -> list[Run]:

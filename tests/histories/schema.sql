@@ -4,6 +4,7 @@
 CREATE TABLE booking (content integer, kind text, at timestamptz DEFAULT clock_timestamp());
 -- Each commit of program.py leaves a row with the number of its run.
 CREATE TABLE work (run integer, at timestamptz DEFAULT clock_timestamp());
+CREATE TABLE replayed (replay integer, content integer, at timestamptz DEFAULT clock_timestamp());
 CREATE TABLE own (id text PRIMARY KEY, amount integer);
 CREATE TABLE script (answers text[]);
 -- No rollback undoes a step of a sequence, so failed attempts count, too.
@@ -29,9 +30,13 @@ CREATE TRIGGER note_published AFTER INSERT ON messaging.outbox FOR EACH ROW WHEN
 CREATE FUNCTION book(content text, kind text, amount integer) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
   answer text := (SELECT answers[least(nextval('attempt'), cardinality(answers))] FROM script);
+  replay integer := nullif(current_setting('inboxd.cause', true), '')::jsonb ->> 'replay';
 BEGIN
   PERFORM send(r.message) FROM resend r WHERE r.content = book.content;
-  IF answer = '402' THEN
+  IF replay IS NOT NULL THEN
+    INSERT INTO replayed VALUES (replay, btrim(content, '<>')::integer);
+    RETURN;
+  ELSIF answer = '402' THEN
     RAISE 'no funds' USING ERRCODE = 'check_violation';
   ELSIF answer <> '200' THEN
     RAISE 'try again';

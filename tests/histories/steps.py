@@ -18,6 +18,8 @@ resolve N | all | late    inboxctl parked resolve done or again, whichever is tr
                           it has ended well or committed twice
 edit N M FIELD=VALUE...   inboxctl parked edit: content M replaces content N
 mark | forget N           inboxctl message, with the key of content N
+erase N                   inboxctl erase, with the search value of content N
+replay | halt             begin a replay of all handled messages, or kill and repeat its command; stop the replay
 pause | resume | restart  the commands of inboxctl with these names
 migrate | remove          inboxctl migrate; inboxctl consumers remove, which must refuse
 rename                    stop the daemon, run inboxctl consumers rename, and start it with the new name
@@ -107,6 +109,7 @@ class Settings:
     max_bytes: str = "16MiB"   # the option max_message_bytes is 16MiB or 1KiB
     group: str = "none"        # none, account or payee; one message of a group runs at a time
     debounce: str = "no"       # "yes" applies while there is an entity
+    history: str = "no"        # replay needs "yes", and the handler sql
     clock: str = "right"       # with "ahead", the daemon's clock is an hour ahead
 
     @property
