@@ -15,7 +15,7 @@
 #include <stdint.h>
 
 #define STATS_MAGIC UINT32_C(0x696e6278)
-#define STATS_VERSION 14
+#define STATS_VERSION 15
 #define STATS_SLOTS 1024
 #define STATS_ROUTES 1024
 #define STATS_NAME_MAX 128
@@ -126,6 +126,7 @@ enum stats_counter {
 	STATS_parked_due,     /* by the janitor */
 	STATS_group_waiting, /* messages that wait for their groups; by the janitor and the consumer
 			      */
+	STATS_activity,      /* id of a worker's shared memory: see stats/activity.h */
 	STATS_COUNT
 };
 

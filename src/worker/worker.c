@@ -192,7 +192,9 @@ int worker_main(const struct config_consumer *consumer, struct handler_copies *c
 		w.stats = stats;
 		w.jobs.spans = spans;
 		job_context_count(&w.jobs, stats);
+		w.activity = activity_open(slot, consumer->concurrency + BATCH_SHOWN_MAX);
 		code = loop(&w);
+		activity_close(w.activity);
 		redelivered_take_back(&w);
 	} else {
 		if (errors.size != 0)

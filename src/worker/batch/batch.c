@@ -33,11 +33,19 @@ static void run(struct batch *b)
 	if (w->session.db == NULL)
 		return;
 	stats_set(w->slot, STATS_in_batch, b->n);
+	const uint64_t begun_us = clock_us();
+	uint32_t shown_at[BATCH_SHOWN_MAX];
+	size_t n_shown = 0;
+	for (size_t i = 0; i < b->n && n_shown < BATCH_SHOWN_MAX; i++)
+		if (!b->jobs[i]->is_left_out)
+			shown_at[n_shown++] = job_show(w, b->jobs[i], b->n, begun_us);
 	const enum outcome outcome = try_until_decided(b, &t);
 	/* If the session cannot be cleaned, it is replaced, and the outcomes stay. */
 	if (outcome != OUTCOME_LOST && !session_clean(w))
 		(void)session_connect(w);
 	conclude(b, outcome, &t);
+	while (n_shown != 0)
+		activity_remove(w->activity, shown_at[--n_shown]);
 	stats_set(w->slot, STATS_in_batch, 0);
 }
 

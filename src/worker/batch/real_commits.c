@@ -98,10 +98,12 @@ static enum rc run_program(struct worker *w, struct job *job, struct real_run *r
 	w->leaving.handled++;
 	stats_set(w->slot, STATS_handler_ran, 1);
 	deadline_set(w->slot, begun_us / 1000 + w->consumer->handler_timeout_ms + PROGRAM_MS);
+	const uint32_t shown_at = job_show(w, job, 1, begun_us);
 	FAULT("before-program");
 	const enum rc rc = host_run_real(w->host, &r->call, name.size != 0 ? buf_str(&name) : NULL,
 		job->lease->token, &r->ending, err);
 	FAULT("program-ended");
+	activity_remove(w->activity, shown_at);
 	deadline_clear(w->slot);
 	host_choose(w->host, w->route);
 	stats_observe(w->slot, STATS_handler_seconds, clock_us() - begun_us);

@@ -165,6 +165,7 @@ static uint64_t later(uint64_t a_ms, uint64_t b_ms)
 static void note_end(struct worker *w, struct job *job)
 {
 	struct call *c = job->call;
+	activity_remove(w->activity, c->shown_at);
 	stats_observe(w->slot, STATS_handler_seconds, clock_us() - job->begun_us);
 	job_read_item(job, false);
 	/* The consumer may have sent further messages before it hears of a hold_back. */
@@ -182,6 +183,7 @@ static void begin(struct worker *w, struct job *job)
 	struct call *c = job->call;
 	enter(w, job);
 	job->begun_us = clock_us();
+	c->shown_at = job_show(w, job, 0, job->begun_us);
 	w->leaving.handled++;
 	FAULT("before-call");
 	if (!host_call_begin(w->host, w->calls.tickets, &c->host, &job->lease->effect, job))

@@ -13,6 +13,7 @@
 #include "ipc/frames.h"
 #include "ipc/span.h"
 #include "message/origin.h"
+#include "stats/activity.h"
 #include "stats/stats.h"
 
 #include <signal.h>
@@ -78,6 +79,7 @@ struct call {
 	size_t bytes;
 	struct pending_retry retry;
 	struct host_call host;
+	uint32_t shown_at;        /* Holds the result of job_show while the call is in flight. */
 	bool may_commit;          /* The outside call has had its effect. */
 	bool is_performing_again; /* reconcile has found no effect, so perform runs again. */
 };
@@ -425,6 +427,7 @@ struct worker {
 	struct host *host;
 	const struct handler_traits *traits;
 
+	struct activity *activity; /* `activity` is NULL outside the daemon. */
 	struct job_context jobs;
 	struct session session;
 	struct pending pending;
@@ -478,6 +481,17 @@ struct worker {
 	uint64_t sweep_at_ms;  /* Holds the earliest time for earlier_commits_sweep. */
 	uint64_t count_at_ms;  /* Holds the earliest time to count the parked messages again. */
 };
+
+/* Limits the messages of a batch that are listed as running, so that a batch has a fixed cost. */
+enum { BATCH_SHOWN_MAX = 5 };
+
+/* Lists a message as running, and returns the argument for activity_remove. */
+static inline uint32_t job_show(
+	const struct worker *w, const struct job *job, size_t batch, uint64_t since_us)
+{
+	return activity_add(w->activity, job_public_key(job), job->route->name, job->attempts,
+		(uint32_t)batch, since_us);
+}
 
 /* `inboxctl try` must commit nothing, so it runs every program as with `commit: at_end`. */
 static inline bool has_real_commits(const struct worker *w, const struct config_route *route)
