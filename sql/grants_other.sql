@@ -32,7 +32,7 @@ BEGIN
       '@schema@.group_limit TO %s', v_role);
     EXECUTE format('GRANT SELECT ON @schema@.group_view, @schema@.replay TO %s', v_role);
     EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.create_partitions, @schema@.forget_history, @schema@.record_handled, '
-      '@schema@.record_row TO %s', v_role);
+      '@schema@.record_row, @schema@.count_history TO %s', v_role);
     EXECUTE format('GRANT EXECUTE ON FUNCTION @schema@.mark_commit, @schema@.lock_attempt, @schema@.close_attempt, '
       '@schema@.mark_first_commit, @schema@.end_attempt TO %s', v_role);
   END IF;

@@ -237,6 +237,29 @@ static enum rc forget(struct janitor *j, struct db_conn *db, struct err *err)
 	return rc;
 }
 
+/* ---- counts of the history ----------------------------------------------------------------- */
+
+enum { COUNT_STEP_ROWS = 5000 };
+
+/* Counting must keep up with the workers, so a pause is only as long as its step.  A backlog is
+ * spread over several sweeps, because measuring and retention must go on. */
+static enum rc count_history(const struct janitor *j, struct db_conn *db, struct err *err)
+{
+	const uint64_t until_ms = clock_ms() + SWEEP_EVERY_MS;
+	for (uint64_t begun_ms = clock_ms(); begun_ms < until_ms; begun_ms = clock_ms()) {
+		AUTO(result) struct db_result *res = NULL;
+		db_queue_begin(db);
+		db_queue(db, db_sql(db, "SELECT @.count_history($1)"),
+			VALUES(VALUE_INT(COUNT_STEP_ROWS)), true, &res);
+		if (db_exec(db, "COMMIT", 0, NULL, false, NULL, err) != RC_OK)
+			return err_ctx(err, "counting the history");
+		if (db_result_int(res, 0, 0) == 0)
+			break;
+		rest(j, clock_ms() - begun_ms);
+	}
+	return RC_OK;
+}
+
 /* ---- sizes --------------------------------------------------------------------------------- */
 
 /* For the next statement.  Compiling the counts would take much longer than counting. */
@@ -363,6 +386,8 @@ static enum rc sweep(struct janitor *j, struct err *err)
 		rc = forget(j, db, err);
 	if (rc == RC_OK)
 		rc = forget_history(j, db, err);
+	if (rc == RC_OK)
+		rc = count_history(j, db, err);
 	db_conn_close(db);
 	return rc;
 }

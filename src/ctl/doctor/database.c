@@ -126,6 +126,7 @@ static void check_missing_indexes(const struct visit *v)
 		"group_turn_due,group_turn_name,group_limit_pkey,outbox_delayed_name_key,"
 		"history_pkey,history_at,history_terms,replay_pkey,replay_item_pkey,parked_terms,"
 		"parked_replay,outbox_history,outbox_delayed_history,"
+		"history_count_pkey,history_count_expiry,history_cursor_pkey,history_gap_pkey,"
 		"parked_never_run,parked_pkey,result_pkey,started_pkey,stream_pkey}'::text[]) name "
 		"WHERE to_regclass('@.' || name) IS NULL";
 	AUTO(result) struct db_result *res = query(v, "index", sql, 0, NULL);

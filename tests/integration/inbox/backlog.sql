@@ -18,6 +18,13 @@ INSERT INTO cases (name, statement) VALUES
   ('accept_old_name', $$SELECT accept_old_name('old', '/', 'q')$$),
   ('accept_routes', $$SELECT accept_routes('c', '')$$),
   ('action_view', $$SELECT * FROM action_view ORDER BY id DESC LIMIT 20$$),
+  ('add_history_counts', $$SELECT add_history_counts('{[-30, -20), [-10, -1)}')$$),
+  ('chain_cause', $$SELECT chain_cause('c', '7', now()), chain_cause('old', 'new', now())$$),
+  ('chain_effects', $$SELECT chain_effects('c', 'done', 20)$$),
+  ('count_history', $$SELECT count_history(20)$$),
+  ('history_chart', $$SELECT history_chart(3600)$$),
+  ('history_writers', $$SELECT history_writers()$$),
+  ('message_chain', $$SELECT message_chain('parked', 1000001), message_chain('history', -1)$$),
   ('adopt_key', $$SELECT adopt_key(1000002, 2, 'new', '')$$),
   ('adopt_key', $$SELECT adopt_key(1000002, 2, 'same', 'new')$$),
   ('are_rules_in_use', $$SELECT are_rules_in_use(1, 1000)$$),
@@ -282,7 +289,7 @@ DECLARE
 BEGIN
   TRUNCATE consumer, inbox, started, in_progress, entity, action, outbox, outbox_lease, outbox_delayed, commit_mark
     RESTART IDENTITY CASCADE;
-  TRUNCATE due_batch, group_turn, group_limit, history;
+  TRUNCATE due_batch, group_turn, group_limit, history, history_count, history_cursor;
   INSERT INTO consumer (name, vhost, queue, key_rule, fingerprint_rule, keep_s, dead_letter_broker, dead_letter_exchange)
   VALUES ('c', '/', 'q', 'id', 'body', 60, 'b', 'letters'), ('d', '/', 'q', 'id', 'body', 60, 'b', 'letters'),
     ('job', '', '', 'claim()', 'body', 0, NULL, NULL);
@@ -298,6 +305,8 @@ BEGIN
   UNION ALL VALUES (1, 'called'::bytea, ''::bytea, 1, now(), 'unknown');
   INSERT INTO in_progress (consumer, key, fingerprint, token, until, effect, began_at, backend)
   VALUES (1, 'real', '', -1, now(), 'none', now(), 1);
+  INSERT INTO history_cursor (id) VALUES (-n / 2);
+  INSERT INTO history_count SELECT 60, 1, now() - i * interval '1 min', c_at, 1, 0, 0, 0, '0' FROM generate_series(1, n) i;
   INSERT INTO commit_mark SELECT -i, 1, 0, now() FROM generate_series(1, n) i;
 
   INSERT INTO parked (consumer, state, reason, next_at, changed_at, key, fingerprint, entity, place, queue, exchange,
