@@ -76,7 +76,7 @@ enum access access_decide(const struct config_web *config, const struct access_r
 		return config->database == NULL || config_is_loopback(request->host)
 			? ACCESS_GRANTED
 			: deny(err, ACCESS_FORBIDDEN,
-				  "open the page as localhost, or set web.token_file");
+				  "open the web UI as localhost, or set web.token_file");
 	if (strncasecmp(request->authorization, BEARER, strlen(BEARER)) != 0)
 		return deny(err, ACCESS_NO_TOKEN, "a token is needed");
 	if (find_person(config->token_file, request->authorization + strlen(BEARER), ret_person,

@@ -10,6 +10,9 @@
 
 enum { PARAMETERS_MAX = 5, IDS_MAX = 10000 };
 
+/* All visitors share one session, so a search must end before their waiting calls expire. */
+enum { SEARCH_LIMIT_S = 5 };
+
 /* A call while it runs. */
 struct running {
 	size_t n;
@@ -25,6 +28,7 @@ struct api_call {
 	/* For parts of messages, which SQL cannot read or write: */
 	enum rc (*prepare)(struct running *r, struct err *err);
 	void (*answer)(const struct db_result *res, struct buf *out);
+	const char *if_slow; /* A call with this advice is cancelled after SEARCH_LIMIT_S. */
 };
 
 /* ---- one message ----------------------------------------------------------------------------- */
@@ -153,6 +157,27 @@ static const struct api_call calls[] = {
 		"WHERE at < $2::integer), ''), 1, $2), 'base64') "
 		"FROM @.parked p JOIN @.parked_view v USING (id) WHERE id = $1::bigint",
 		prepare_message, answer_message},
+	{"handled", false, {"/id"},
+		"SELECT to_jsonb(v) || jsonb_build_object('parked_at', h.parked_at, 'expires_at', "
+		"h.expires_at, 'replay_of', h.replay_of, 'has_omitted', h.has_omitted, "
+		"'message_id', h.message_id, 'body_size', length(h.body)), "
+		"encode(h.exchange, 'base64'), encode(h.routing_key, 'base64'), "
+		"coalesce(encode(h.properties, 'base64'), 'AAA='), "
+		"coalesce(encode(substr(h.body, 1, $2::integer), 'base64'), '') "
+		"FROM @.history h, @.timeline_row('history', h.id) v WHERE h.id = $1::bigint",
+		prepare_message, answer_message},
+	{"chain", false, {"/kind", "/id"}, "SELECT coalesce(@.message_chain($1, $2), 'null')",
+		.if_slow = "the chain of this message is not shown"},
+	{"searchable", false, {NULL},
+		"SELECT json_build_object('names', ARRAY(SELECT DISTINCT name FROM @.search_view "
+		"ORDER BY 1), 'consumers', ARRAY(SELECT name FROM @.consumer ORDER BY 1))"},
+	{"search", false, {"/selection", "/most"},
+		ROWS("SELECT * FROM @.timeline($1, least($2::bigint, 100))"),
+		.if_slow = "choose a shorter time range, or add a value or a key"},
+	{"charts", false, {"/range_s"}, "SELECT @.history_chart($1)"},
+	{"replays", false, {"/before"},
+		ROWS("SELECT * FROM @.replay_view WHERE id < coalesce($1, 2147483647) "
+		"ORDER BY id DESC LIMIT 100")},
 	{"actions", false, {"/before"},
 		ROWS("SELECT * FROM @.action_view WHERE id < coalesce($1, 9223372036854775807) "
 		"ORDER BY id DESC LIMIT 100")},
@@ -211,8 +236,13 @@ enum rc api_run(const struct api_call *call, struct db_conn *db, const char *per
 	struct running r = {0};
 	enum rc rc = take_arguments(call, input, &r, err);
 	if (rc == RC_OK)
-		rc = action_run(db, who, 0, call->sql, r.n, r.args, &res, err);
+		rc = action_run(db, who, call->if_slow != NULL ? 1000 * SEARCH_LIMIT_S : 0,
+			call->sql, r.n, r.args, &res, err);
 	draft_done(&r.draft);
+	if (rc != RC_OK && call->if_slow != NULL && db_error_is_cancel(err->sqlstate))
+		return err_set(err, RC_UNAVAILABLE,
+			"the search was cancelled at its time limit of %d s: %s", SEARCH_LIMIT_S,
+			call->if_slow);
 	if (rc != RC_OK && call->is_writing && db_tx_state(db) == DB_TX_LOST)
 		return err_set(err, RC_UNKNOWN,
 			"the session was lost, and the action may have been done: see Actions");

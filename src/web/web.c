@@ -13,6 +13,7 @@
 #include "web/history.h"
 #include "web/listen.h"
 #include "stats/metrics.h"
+#include "web/running.h"
 #include "web/session.h"
 #include "stats/status.h"
 
@@ -35,12 +36,21 @@ enum {
 
 #define TEXT "text/plain; charset=utf-8"
 #define JSON "application/json"
+#define SCRIPT "text/javascript; charset=utf-8"
 #define API "/api/"
 
 EMBED(page_html, "src/web/page/page.html");
 EMBED(page_css, "src/web/page/page.css");
 EMBED(page_js, "src/web/page/page.js");
 EMBED(dom_js, "src/web/page/dom.js");
+EMBED(client_js, "src/web/page/client.js");
+EMBED(consumers_js, "src/web/page/consumers.js");
+EMBED(parked_js, "src/web/page/parked.js");
+EMBED(message_js, "src/web/page/message.js");
+EMBED(chain_js, "src/web/page/chain.js");
+EMBED(search_js, "src/web/page/search.js");
+EMBED(charts_js, "src/web/page/charts.js");
+EMBED(activity_js, "src/web/page/activity.js");
 EMBED(icon_svg, "src/web/page/icon.svg");
 
 struct web {
@@ -103,8 +113,16 @@ static const struct resource {
 } resources[] = {
 	{"/", "text/html; charset=utf-8", page_html},
 	{"/page.css", "text/css; charset=utf-8", page_css},
-	{"/page.js", "text/javascript; charset=utf-8", page_js},
-	{"/dom.js", "text/javascript; charset=utf-8", dom_js},
+	{"/page.js", SCRIPT, page_js},
+	{"/dom.js", SCRIPT, dom_js},
+	{"/client.js", SCRIPT, client_js},
+	{"/consumers.js", SCRIPT, consumers_js},
+	{"/parked.js", SCRIPT, parked_js},
+	{"/message.js", SCRIPT, message_js},
+	{"/chain.js", SCRIPT, chain_js},
+	{"/search.js", SCRIPT, search_js},
+	{"/charts.js", SCRIPT, charts_js},
+	{"/activity.js", SCRIPT, activity_js},
 	{"/icon.svg", "image/svg+xml", icon_svg},
 	{"/metrics", METRICS_TYPE, .get = get_metrics},
 	{"/livez", TEXT, .get = health_is_alive},
@@ -132,7 +150,13 @@ static enum MHD_Result get(
 /* ---- what the page's script asks for --------------------------------------------------------- */
 
 struct request {
-	enum { REQUEST_GET, REQUEST_STATUS, REQUEST_CALL, REQUEST_SUBMITTED } state;
+	enum {
+		REQUEST_GET,
+		REQUEST_STATUS,
+		REQUEST_RUNNING,
+		REQUEST_CALL,
+		REQUEST_SUBMITTED
+	} state;
 	struct session_job job;
 };
 
@@ -171,12 +195,14 @@ static enum MHD_Result admit(
 	if (r->state == REQUEST_STATUS)
 		return MHD_YES;
 	r->job.call = api_find(name);
-	if (r->job.call == NULL)
+	if (strcmp(name, "running") == 0) /* It shows keys, so it also needs web.database. */
+		r->state = REQUEST_RUNNING;
+	else if (r->job.call == NULL)
 		return refuse(connection, MHD_HTTP_NOT_FOUND, "there is no such call");
 	if (web->session == NULL)
 		return refuse(connection, MHD_HTTP_FORBIDDEN,
-			"the page shows counters only: set web.database");
-	if (api_is_writing(r->job.call) && !web->config->write)
+			"the web UI shows counters only: set web.database");
+	if (r->job.call != NULL && api_is_writing(r->job.call) && !web->config->write)
 		return refuse(
 			connection, MHD_HTTP_FORBIDDEN, "the page is read-only: set web.write");
 	return MHD_YES;
@@ -201,6 +227,13 @@ static enum MHD_Result get_status(
 	return respond(connection, MHD_HTTP_OK, JSON, buf_bytes(&out));
 }
 
+static enum MHD_Result get_running(const struct web *web, struct MHD_Connection *connection)
+{
+	AUTO(buf) struct buf out = {0};
+	running_add_json(&out, web->stats);
+	return respond(connection, MHD_HTTP_OK, JSON, buf_bytes(&out));
+}
+
 /* In the session's thread.  Then the library calls handle_request again. */
 static void resume(void *web, void *connection)
 {
@@ -216,10 +249,12 @@ static enum MHD_Result answer(
 		return get(web, connection, path);
 	case REQUEST_STATUS:
 		return get_status(web, connection, r->job.person);
+	case REQUEST_RUNNING:
+		return get_running(web, connection);
 	case REQUEST_CALL:
 		if (r->job.input.size > API_INPUT_MAX)
 			return refuse(connection, MHD_HTTP_CONTENT_TOO_LARGE,
-				"this is too large for the page: use inboxctl");
+				"the request is too large for the web UI: use inboxctl");
 		if (session_is_full(web->session))
 			return refuse(connection, MHD_HTTP_SERVICE_UNAVAILABLE,
 				"the database is slow, so nothing was done: try again");

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """An inboxd that books orders, and a browser that looks at its page."""
 import os
+import unittest
 import urllib.request
 
 from selenium import webdriver
@@ -11,6 +12,7 @@ import harness
 
 DIRECTORY = os.environ["INBOXD_TEST_DIR"]
 TOKEN = os.urandom(16).hex()
+HOSTILE = "</pre></textarea><img src=x onerror=alert(1)><script>alert(2)</script>'&lt;"
 
 
 def wait_for(read, wanted=...):
@@ -41,7 +43,8 @@ class Shop(harness.Site):
         super().__init__("shop")
         consumers = consumers or {"orders": {}}
         self.operator = self.role("_page")
-        self.sql("CREATE TABLE orders (id text, total numeric)")
+        self.expected_deaths = 0
+        self.sql("CREATE TABLE orders (id text, total numeric); CREATE TABLE shipments (postcode text NOT NULL)")
         port = self.reserve_port()
         self.url = f"http://127.0.0.1:{port}/"
         web = {"listen": port, "database": "page", "token_file": "tokens", "write": True, **web}
@@ -62,7 +65,7 @@ class Shop(harness.Site):
     def close(self):
         self.process.stop()
         super().close()
-        assert "process_died" not in self.log()
+        assert self.log().count("process_died") == self.expected_deaths
 
     def metric(self, name, label=""):
         with urllib.request.urlopen(f"{self.url}metrics") as answer:
@@ -88,9 +91,9 @@ class Browser(webdriver.Chrome):
         options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
         super().__init__(service=Service("/usr/bin/chromedriver"), options=options)
 
-    def device(self, width=1200, height=800, scheme="light"):
+    def device(self, width=1200, height=800, scheme="light", scale=1.5):
         self.execute_cdp_cmd("Emulation.setDeviceMetricsOverride",
-                             {"width": width, "height": height, "deviceScaleFactor": 1.5, "mobile": width < 600})
+                             {"width": width, "height": height, "deviceScaleFactor": scale, "mobile": width < 600})
         self.execute_cdp_cmd("Emulation.setEmulatedMedia", {"features": [{"name": "prefers-color-scheme", "value": scheme}]})
 
     def texts(self, selector):
@@ -112,3 +115,26 @@ class Browser(webdriver.Chrome):
         self.get(url)
         self.fill("token", TOKEN + "\n")
         self.shows("on-call", "header")
+
+
+class Case(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.browser = Browser()
+        cls.addClassCleanup(cls.browser.quit)
+
+    def begin(self, *consumers, **web):
+        self.shop = Shop(*consumers, **web)
+        self.addCleanup(self.shop.close)
+        self.browser.device()
+        (self.browser.get if "token_file" in web else self.browser.sign_in)(self.shop.url)
+        return self.shop, self.browser
+
+    def tearDown(self):
+        """No script has failed, and the content security policy had nothing to refuse."""
+        self.browser.get("about:blank")
+        self.assertEqual([line for line in self.browser.get_log("browser")
+                          if line["level"] == "SEVERE" and line["source"] != "network"], [])
+
+    def column(self, name):
+        return self.browser.texts(f'td[data-name="{name}"]')

@@ -1,38 +1,14 @@
 # SPDX-License-Identifier: MIT
 """`make check-page`: the page in Chromium.  tests/integration/service/test_web.c tests what needs no browser."""
 import re
-import unittest
 
 from selenium.webdriver import ActionChains, Keys
 
 from harness import administer
-from shop import DIRECTORY, TOKEN, Browser, Shop, wait_for, write_secret
-
-HOSTILE = "</pre></textarea><img src=x onerror=alert(1)><script>alert(2)</script>'&lt;"
+from shop import DIRECTORY, HOSTILE, TOKEN, Case, wait_for, write_secret
 
 
-class Page(unittest.TestCase):
-    @classmethod
-    def setUpClass(cls):
-        cls.browser = Browser()
-        cls.addClassCleanup(cls.browser.quit)
-
-    def begin(self, *consumers, **web):
-        self.shop = Shop(*consumers, **web)
-        self.addCleanup(self.shop.close)
-        self.browser.device()
-        (self.browser.get if "token_file" in web else self.browser.sign_in)(self.shop.url)
-        return self.shop, self.browser
-
-    def tearDown(self):
-        """No script has failed, and the content security policy had nothing to refuse."""
-        self.browser.get("about:blank")
-        self.assertEqual([line for line in self.browser.get_log("browser")
-                          if line["level"] == "SEVERE" and line["source"] != "network"], [])
-
-    def column(self, name):
-        return self.browser.texts(f'td[data-name="{name}"]')
-
+class Page(Case):
     def open(self, *links):
         for text in ("Parked", *links):
             self.browser.click(text)
@@ -131,6 +107,7 @@ class Page(unittest.TestCase):
         wait_for(lambda: self.column("Messages"), ["1"])
         b.click("sql_error")
         wait_for(lambda: self.column("Key"), ["comma-1"])
+        self.assertNotIn("comma", str(b.execute_cdp_cmd("Page.getNavigationHistory", {})))
 
     def test_ten_parked_messages_of_three_kinds_are_mended_by_the_page_alone(self):
         shop, b = self.begin()
@@ -145,7 +122,7 @@ class Page(unittest.TestCase):
             self.open("no_key", "#")
             self.edit("head", '"properties": {', f'"properties": {{"message_id": "found-{n}"')
         self.open()
-        b.shows("No such message is parked.")
+        b.shows("No parked message matches.")
         self.assertEqual(shop.sql("SELECT count(*), count(DISTINCT id), sum(total) FROM orders"), [(10, 10, 20037.5)])
         b.click("Actions")
         wait_for(lambda: self.column("Action"), ["edit"] * 6 + ["retry"] * 4)
@@ -286,7 +263,7 @@ class Page(unittest.TestCase):
         b.shows("total", "#body")
         self.assertEqual(b.texts("button"), [])
         b.get(b.current_url.replace("127.0.0.1", "rebound.example"))
-        b.shows("open the page as localhost", "#trouble")
+        b.shows("open the web UI as localhost", "#trouble")
 
     def test_a_token_that_is_removed_ends_the_visit(self):
         _, b = self.begin()
@@ -304,4 +281,4 @@ class Page(unittest.TestCase):
         administer(f"ALTER ROLE {shop.operator} LOGIN")
         wait_for(lambda: b.texts("#trouble"), [""])
         shop.process.terminate()
-        b.shows("inboxd does not answer", "#trouble")
+        b.shows("inboxd is not responding", "#trouble")

@@ -43,15 +43,25 @@ export function update(parent, ...children) {
 export const number = (n) => n?.toLocaleString('en', { maximumFractionDigits: n < 100 ? 1 : 0 }) ?? '–';
 export const code = (text) => text ? h('code', {}, text) : null;
 export const button = (text, onclick) => h('button', { type: 'button', onclick }, text);
-export const time = (at) => at && h('time', { datetime: at },
-  `${new Date(at).toISOString().slice(0, 19).replace('T', ' ')} UTC`);
+export const time = (at, length = 19) => at && h('time', { datetime: at },
+  `${new Date(at).toISOString().slice(0, length).replace('T', ' ')} UTC`);
+export const exactTime = (at) => time(at, 23);
 
+export function duration(ms) {
+  const [unit, size] = [['d', 86400000], ['h', 3600000], ['min', 60000], ['s', 1000]].find(([, n]) => ms >= n) ?? ['ms', 1];
+  return `${number(ms / size)} ${unit}`;
+}
+
+export const choice = (label, name, any, values, chosen) => h('label', {}, label, h('select', { name },
+  h('option', { value: '' }, any), values.map((value) => h('option', { selected: value === chosen }, value))));
+
+// With autocomplete, the browser would store the input in its profile.
 export function form(attributes, submit, ...children) {
   const onsubmit = (event) => {
     event.preventDefault();
     submit(Object.fromEntries(new FormData(event.target)));
   };
-  return h('form', { ...attributes, onsubmit }, children);
+  return h('form', { autocomplete: 'off', ...attributes, onsubmit }, children);
 }
 
 export const facts = (pairs, kind) => h('dl', { class: kind }, Object.entries(pairs)
