@@ -204,6 +204,7 @@ check-page:
 screenshot:
 	$(call prepare,page,all)
 	$(PYTHON_RUN) $(B) tests/page/screenshot.py docs/page.png
+	$(PYTHON_RUN) $(B) tests/page/screenshot_history.py docs/history.png
 
 check-instructions:
 	$(call prepare,instructions,all $(B)/tests/neighbours)
