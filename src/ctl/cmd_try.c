@@ -2,23 +2,15 @@
 /* inboxctl try: shows what a handler would do with messages, and tests it. */
 #include "ctl/ctl.h"
 
-#include <errno.h>
-#include <signal.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
-#include <time.h>
 
-#include "base/clock.h"
 #include "base/fd.h"
 #include "base/json.h"
-#include "base/proc.h"
 #include "ctl/transcript.h"
 #include "ctl/try.h"
 #include "worker/trial.h"
 
-enum { MOST_QUERIES = 64, FILE_MAX = 1024 * 1024 * 1024, WATCH_MS = 10 };
+enum { MOST_QUERIES = 64, FILE_MAX = 1024 * 1024 * 1024 };
 
 /* A message, and what is to become of it. */
 struct test {
@@ -29,6 +21,7 @@ struct test {
 
 struct trying {
 	struct ctl ctl; /* its draft wins over the file */
+	const struct config_consumer *consumer;
 	bool is_body, is_outside;
 	const char *routing_key, *expect;
 	uint64_t parked_id; /* 0: the messages are in a file */
@@ -249,8 +242,10 @@ static bool has_effect_outside(
 	return has_one;
 }
 
-static int try_all(const struct trying *t, const struct config_consumer *c, struct stats_slot *slot)
+static int try_all(void *trying, struct stats_slot *slot)
 {
+	const struct trying *t = trying;
+	const struct config_consumer *c = t->consumer;
 	const struct config *config = t->ctl.config;
 	struct buf errors = {0};
 	struct handler_copies copies = {0};
@@ -284,82 +279,23 @@ static int try_all(const struct trying *t, const struct config_consumer *c, stru
 }
 
 /* What the end of a worker would be to its message. */
-static int report_loss(const struct trying *t, int status, bool is_late)
+static int report_loss(const struct trying *t, const struct try_end *end)
 {
 	struct transcript script = {.json = t->ctl.json};
-	const char *outcome = is_late ? "timed_out" : "crashed";
-	AUTO(free) char *reason = is_late ? xstrdup("the handler ran longer than handler_timeout")
-		: WIFSIGNALED(status)
-		? xasprintf("the handler ended its process by signal %d (%s)", WTERMSIG(status),
-			  strsignal(WTERMSIG(status)))
-		: xasprintf("the handler ended its process with exit code %d", WEXITSTATUS(status));
-	transcript_fact(&script, "outcome", bytes_str(outcome));
-	transcript_fact(&script, "reason", bytes_str(reason));
+	transcript_fact(&script, "outcome", bytes_str(end->outcome));
+	transcript_fact(&script, "reason", bytes_str(end->reason));
 	transcript_end(&script);
-	return t->n == 1 && strcmp(expected_of(t, &t->tests[0]), outcome) == 0 ? EX_OK : CTL_NO;
+	return t->n == 1 && strcmp(expected_of(t, &t->tests[0]), end->outcome) == 0 ? EX_OK
+										    : CTL_NO;
 }
 
-/* Waits for the process, and kills it when the handler's time is over or a blocked signal is
- * pending.  Also kills all processes that the handler has started.  Returns whether the time was
- * over. */
-static bool watch(pid_t pid, const struct stats_slot *slot, int *ret_status)
-{
-	const struct timespec pause = {.tv_nsec = WATCH_MS * 1000000L};
-	sigset_t pending;
-	bool is_late = false;
-	for (;;) {
-		pid_t ended = waitpid(pid, ret_status, WNOHANG);
-		if (ended == pid || (ended < 0 && errno != EINTR))
-			break;
-		uint64_t until_ms = stats_get(slot, STATS_handler_until_ms);
-		is_late = is_late || (until_ms != 0 && clock_ms() > until_ms);
-		if (is_late || (sigpending(&pending) == 0 && !sigisemptyset(&pending)))
-			(void)kill(pid, SIGKILL);
-		(void)nanosleep(&pause, NULL);
-	}
-	proc_end_children(NULL, NULL);
-	return is_late;
-}
-
-/* Shared with the process that the handler runs in. */
-struct shared {
-	struct stats_slot slot;
-	int exit; /* the exit code that ctl_exit has left; -1: the handler has ended the process */
-};
-
-/* Runs the handler in a process of its own, as in service: it may crash, exit or hang. */
 static int run(struct ctl *ctl)
 {
 	struct trying *t = (struct trying *)ctl;
-	int status = 0;
-	sigset_t stops, before;
-	const struct config_consumer *c = read_messages(t);
+	t->consumer = read_messages(t);
 	log_init(ctl->config->log_level, LOG_LOGFMT); /* the handler's log: to standard error */
-	struct shared *shared = mmap(
-		NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-	if (shared == MAP_FAILED)
-		ctl_fail(ctl, EX_OSERR, "%s", strerror(errno));
-	shared->exit = -1;
-	(void)fflush(NULL);
-	proc_adopt();
-	(void)sigemptyset(&stops);
-	(void)sigaddset(&stops, SIGINT);
-	(void)sigaddset(&stops, SIGTERM);
-	(void)sigaddset(&stops, SIGHUP);
-	(void)sigprocmask(SIG_BLOCK, &stops, &before);
-	pid_t pid = fork();
-	if (pid < 0)
-		ctl_fail(ctl, EX_OSERR, "cannot fork: %s", strerror(errno));
-	if (pid == 0) {
-		(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
-		(void)setpgid(0, 0);
-		(void)sigprocmask(SIG_SETMASK, &before, NULL);
-		ctl->ret_exit = &shared->exit;
-		ctl_exit(ctl, try_all(t, c, &shared->slot));
-	}
-	bool is_late = watch(pid, &shared->slot, &status);
-	(void)sigprocmask(SIG_SETMASK, &before, NULL); /* a pending signal ends us here */
-	return shared->exit >= 0 ? shared->exit : report_loss(t, status, is_late);
+	const struct try_end end = try_in_process(ctl, try_all, t);
+	return end.exit >= 0 ? end.exit : report_loss(t, &end);
 }
 
 /* ---- the command line ----------------------------------------------------------------------- */

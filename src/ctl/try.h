@@ -1,11 +1,23 @@
 /* SPDX-License-Identifier: MIT */
-/* Declares the parts of `inboxctl try`: try_parked.c and try_compat.c. */
+/* Declares the parts of `inboxctl try`: try_process.c, try_parked.c and try_compat.c.
+ * `inboxctl rehearse` uses the first two as well. */
 #ifndef INBOXD_CTL_TRY_H
 #define INBOXD_CTL_TRY_H
 
 #include "ctl/ctl.h"
 #include "ctl/transcript.h"
 #include "worker/trial.h"
+
+struct try_end {
+	int exit;            /* Holds the exit code, or -1 if the handler has ended the process. */
+	const char *outcome; /* With -1, the outcome is "crashed" or "timed_out". */
+	char reason[128];
+};
+
+/* Calls `run` in a child process, which is killed at the deadline in the slot.  `run` returns an
+ * exit code, or calls ctl_fail.  No descendant is left afterwards. */
+struct try_end try_in_process(
+	struct ctl *ctl, int (*run)(void *arg, struct stats_slot *slot), void *arg);
 
 struct try_parked {
 	const struct config_consumer *consumer;
@@ -19,6 +31,10 @@ struct try_parked {
 /* Reads a parked message of the consumer `name`, or of any consumer of the default database if name
  * is NULL.  No session stays open. */
 struct try_parked try_parked_read(struct ctl *ctl, uint64_t id, const char *name);
+
+/* Reads a message of the table parked or history, and leaves ret->consumer NULL.  Returns NULL, or
+ * why the message cannot run.  The caller frees ret->result in both cases. */
+const char *try_read_stored(struct ctl *ctl, bool is_parked, uint64_t id, struct try_parked *ret);
 
 /* Holds the values that are the same for all messages.  All pointers are borrowed. */
 struct try_compat {

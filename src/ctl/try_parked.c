@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Reads the message for `inboxctl try --parked`, in one statement that locks nothing. */
+/* Reads a stored message for `try --parked` or `rehearse`, in one statement that locks nothing. */
 #include "ctl/try.h"
 
 #include <inttypes.h>
@@ -34,6 +34,11 @@ static const char read_sql[] =
 	"p.exchange, p.routing_key, p.redelivered, p.properties, @.parked_body(p.id) "
 	"FROM @.parked p JOIN @.consumer c ON c.id = p.consumer WHERE p.id = $1::bigint";
 
+/* A handled message runs as a first attempt, as it does in a replay. */
+static const char history_sql[] =
+	"SELECT NULL, NULL, outcome, false, false, true, 0, 0, exchange, routing_key, false, "
+	"properties, body FROM @.history WHERE id = $1::bigint AND erased_at IS NULL";
+
 /* If the message's consumer is no longer configured, another one with its identity is used. */
 static const struct config_consumer *find_consumer(
 	struct ctl *ctl, const struct db_result *res, const char *name)
@@ -60,23 +65,20 @@ static const struct config_consumer *find_consumer(
 	return found;
 }
 
-struct try_parked try_parked_read(struct ctl *ctl, uint64_t id, const char *name)
+const char *try_read_stored(struct ctl *ctl, bool is_parked, uint64_t id, struct try_parked *ret)
 {
-	if (name != NULL)
-		(void)ctl_use_database_of(ctl, ctl_find_consumer(ctl, name)->name);
-	struct db_result *res = ctl_query(ctl, read_sql, VALUES(VALUE_INT(id)), true);
-	db_conn_close(ctl->db);
-	ctl->db = NULL;
+	struct db_result *res =
+		ctl_query(ctl, is_parked ? read_sql : history_sql, VALUES(VALUE_INT(id)), true);
+	*ret = (struct try_parked){.result = res};
 	if (db_result_rows(res) == 0)
-		ctl_fail(ctl, CTL_NO, "no message %" PRIu64 " is parked", id);
+		return "it is not stored any more";
 	if (db_result_int(res, 0, COLUMN_IS_UNDECODABLE) != 0)
-		ctl_fail(ctl, CTL_NO, "its content is not here: it was never readable");
+		return "its content is not here: it was never readable";
 	if (db_result_int(res, 0, COLUMN_HAS_LEASE) != 0)
-		ctl_fail(ctl, CTL_NO,
-			"its effect outside may have happened, and a trial could repeat it: see "
-			"\"inboxctl parked resolve\"");
+		return "its effect outside may have happened, and a trial could repeat it: see "
+		       "\"inboxctl parked resolve\"";
 	const struct bytes body = db_result_value(res, 0, COLUMN_BODY);
-	return (struct try_parked){.consumer = find_consumer(ctl, res, name),
+	*ret = (struct try_parked){
 		.message = {.exchange = db_result_value(res, 0, COLUMN_EXCHANGE),
 			.routing_key = db_result_value(res, 0, COLUMN_ROUTING_KEY),
 			.redelivered = db_result_int(res, 0, COLUMN_REDELIVERED) != 0,
@@ -88,4 +90,21 @@ struct try_parked try_parked_read(struct ctl *ctl, uint64_t id, const char *name
 		.state = ctl_text(res, 0, COLUMN_STATE),
 		.is_key_taken = db_result_int(res, 0, COLUMN_IS_KEY_TAKEN) != 0,
 		.result = res};
+	return NULL;
+}
+
+struct try_parked try_parked_read(struct ctl *ctl, uint64_t id, const char *name)
+{
+	struct try_parked parked;
+	if (name != NULL)
+		(void)ctl_use_database_of(ctl, ctl_find_consumer(ctl, name)->name);
+	const char *obstacle = try_read_stored(ctl, true, id, &parked);
+	db_conn_close(ctl->db);
+	ctl->db = NULL;
+	if (db_result_rows(parked.result) == 0)
+		ctl_fail(ctl, CTL_NO, "no message %" PRIu64 " is parked", id);
+	if (obstacle != NULL)
+		ctl_fail(ctl, CTL_NO, "%s", obstacle);
+	parked.consumer = find_consumer(ctl, parked.result, name);
+	return parked;
 }

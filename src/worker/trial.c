@@ -17,7 +17,7 @@ struct trial {
 	void *arg;
 };
 
-struct trial *trial_begin(const struct config_consumer *consumer, struct handler_copies *copies,
+struct trial *trial_load(const struct config_consumer *consumer, struct handler_copies *copies,
 	struct stats_slot *slot, struct buf *errors, struct err *err)
 {
 	struct trial *t = xcalloc(1, sizeof *t);
@@ -27,20 +27,48 @@ struct trial *trial_begin(const struct config_consumer *consumer, struct handler
 	int no_consumer = open("/dev/null", O_RDWR | O_CLOEXEC);
 	if (worker_begin(w, consumer, copies, no_consumer, slot, errors, err) == RC_OK) {
 		w->trial.is_on = true;
-		if (session_connect(w))
-			return t;
-		*err = w->session.down;
+		return t;
 	}
 	trial_end(t);
 	return NULL;
+}
+
+struct trial *trial_begin(const struct config_consumer *consumer, struct handler_copies *copies,
+	struct stats_slot *slot, struct buf *errors, struct err *err)
+{
+	struct trial *t = trial_load(consumer, copies, slot, errors, err);
+	if (t == NULL || session_connect(&t->worker))
+		return t;
+	*err = t->worker.session.down;
+	trial_end(t);
+	return NULL;
+}
+
+enum rc trial_connect(struct trial *t, const struct message *m, struct err *err)
+{
+	struct worker *w = &t->worker;
+	struct job job = {.item = {.message = *m}};
+	job_read(&w->jobs, &job);
+	if (session_connect(w) && job.has_handler)
+		session_choose(w, job.route);
+	job_done(&job);
+	if (w->session.db != NULL)
+		return RC_OK;
+	*err = w->session.down;
+	return err->rc;
+}
+
+void trial_roll_back(struct trial *t)
+{
+	if (t->worker.session.db != NULL)
+		db_conn_end_trial(t->worker.session.db);
 }
 
 void trial_end(struct trial *t)
 {
 	if (t == NULL)
 		return;
-	if (t->worker.session.db != NULL)
-		db_conn_end_trial(t->worker.session.db);
+	trial_roll_back(t);
 	worker_end(&t->worker);
 	buf_done(&t->worker.trial.key);
 	free(t);
@@ -63,6 +91,19 @@ bool trial_has_effect_outside(struct trial *t, const struct message *m)
 	const bool has_one = traits_of(&t->worker, &job)->has_perform;
 	job_done(&job);
 	return has_one;
+}
+
+bool trial_has_programs(const struct trial *t)
+{
+	const struct config_consumer *c = t->worker.consumer;
+	for (size_t i = 0; i < c->n_routes; i++) {
+		const struct config_route *route = c->routes[i];
+		if (route->owns_plugin &&
+			(strcmp(route->handler, "exec") == 0 ||
+				t->worker.handlers.places[route->plugin].traits->holds_transaction))
+			return true;
+	}
+	return false;
 }
 
 /* ---- a message ------------------------------------------------------------------------------- */
@@ -293,5 +334,18 @@ enum rc trial_query(struct trial *t, const char *sql, struct buf *ret, struct er
 	(void)!inbox_rollback(w->session.inbox, &later);
 	for (size_t i = 0; rc == RC_OK && i < db_result_rows(rows); i++)
 		add_row(ret, rows, i);
+	return rc;
+}
+
+enum rc trial_inspect(struct trial *t, const char *sql, size_t n, const struct db_value *args,
+	struct db_result **ret, struct err *err)
+{
+	const struct session *s = &t->worker.session;
+	struct err later;
+	if (s->db == NULL)
+		return err_set(err, RC_UNAVAILABLE, "there is no session any more");
+	db_queue_begin(s->db);
+	const enum rc rc = db_exec(s->db, db_sql(s->db, sql), n, args, false, ret, err);
+	(void)!inbox_rollback(s->inbox, &later);
 	return rc;
 }

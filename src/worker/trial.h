@@ -17,6 +17,16 @@ struct trial *trial_begin(const struct config_consumer *consumer, struct handler
 	struct stats_slot *slot, struct buf *errors, struct err *err);
 void trial_end(struct trial *t); /* NULL is fine */
 
+/* These are the two steps of trial_begin.  trial_load opens no handler, so no program starts.
+ * trial_connect also chooses the session in which this message will run. */
+struct trial *trial_load(const struct config_consumer *consumer, struct handler_copies *copies,
+	struct stats_slot *slot, struct buf *errors, struct err *err);
+enum rc trial_connect(struct trial *t, const struct message *m, struct err *err) MUST_CHECK;
+/* Rolls back all messages, and so releases their locks.  Only queries may follow. */
+void trial_roll_back(struct trial *t);
+
+/* Returns whether any route runs a program. */
+bool trial_has_programs(const struct trial *t);
 /* Sets the hooks of all hosts that trace statements. */
 void trial_trace(struct trial *t, const struct host_hooks *tracing);
 /* Whether the handler of this message has perform. */
@@ -63,5 +73,8 @@ bool trial_was_unprotected(const struct trial *t);
 /* Runs a query after the messages and appends its values, with "|" between columns and a line feed
  * between rows. */
 enum rc trial_query(struct trial *t, const char *sql, struct buf *ret, struct err *err) MUST_CHECK;
+/* Runs a query of our own, with the schema in place of "@".  The caller frees the result. */
+enum rc trial_inspect(struct trial *t, const char *sql, size_t n, const struct db_value *args,
+	struct db_result **ret, struct err *err) MUST_CHECK;
 
 #endif
