@@ -122,7 +122,8 @@ END $$;
 -- Returns what a receiver would notice of a row of the outbox.  The delay is in seconds from now.
 CREATE OR REPLACE FUNCTION @schema@.rehearsal_message(p_row jsonb) RETURNS jsonb
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-  SELECT jsonb_build_object('body', @schema@.rehearsal_body((p_row ->> 'body')::bytea), 'properties', p_row -> 'properties') ||
+  SELECT jsonb_build_object('body', @schema@.rehearsal_body((p_row ->> 'body')::bytea),
+      'properties', p_row -> 'properties') ||
     jsonb_strip_nulls(jsonb_build_object('broker', p_row -> 'broker', 'order_key', p_row -> 'order_key',
       'timeout', p_row -> 'name',
       'delay', greatest(ceil(date_part('epoch', (p_row ->> 'due_at')::timestamptz - statement_timestamp())), 0)))
@@ -152,7 +153,8 @@ BEGIN
       ARRAY(SELECT unnest(ARRAY[x.relname::text, x.oid::regclass::text]) FROM pg_class x
         WHERE x.oid IN (c.oid, pg_partition_root(c.oid))) AS names,
       ARRAY(SELECT a.attname::text FROM pg_attribute a WHERE a.attrelid = c.oid AND EXISTS (
-        SELECT FROM pg_constraint k WHERE k.conrelid = c.oid AND k.contype IN ('p', 'f', 'u') AND a.attnum = ANY (k.conkey))) AS keys
+        SELECT FROM pg_constraint k
+        WHERE k.conrelid = c.oid AND k.contype IN ('p', 'f', 'u') AND a.attnum = ANY (k.conkey))) AS keys
     FROM pg_class c, LATERAL (SELECT ARRAY(
       SELECT coalesce(p_after -> c.oid::text ->> i, '0')::bigint - coalesce(p_before -> c.oid::text ->> i, '0')::bigint
       FROM generate_series(0, 2) i)) n (counts)
@@ -161,9 +163,11 @@ BEGIN
       c.oid NOT IN (SELECT i.inhrelid FROM pg_inherits i WHERE i.inhparent = '@schema@.history'::regclass)
   LOOP
     RETURN QUERY SELECT t.name, c.name, c.n::text, 0::bigint, false
-    FROM unnest('{inserted, updated, deleted, truncated or altered}'::text[], t.counts || t.is_altered::integer::bigint) c (name, n)
+    FROM unnest('{inserted, updated, deleted, truncated or altered}'::text[],
+      t.counts || t.is_altered::integer::bigint) c (name, n)
     WHERE c.n > 0 AND NOT p_is_rolled_back;
-    CONTINUE WHEN t.names && p_ignored OR CASE WHEN p_is_rolled_back THEN t.counts[3] ELSE t.counts[1] + t.counts[2] END <= 0;
+    CONTINUE WHEN t.names && p_ignored OR
+      CASE WHEN p_is_rolled_back THEN t.counts[3] ELSE t.counts[1] + t.counts[2] END <= 0;
     r := @schema@.rehearsal_rows(t.oid, CASE WHEN p_is_rolled_back THEN 'xmax' ELSE 'xmin' END, c_ids,
       t.counts[2] + t.counts[CASE WHEN p_is_rolled_back THEN 3 ELSE 1 END], c_values, p_scan_bytes);
     RETURN QUERY SELECT t.name, '', r.obstacle, 0::bigint, false WHERE r.obstacle IS NOT NULL;
@@ -174,7 +178,8 @@ BEGIN
         to_hex(hashtextextended(l.value::text, 0))) END, d.i,
       -- A number that varies in an updated row is probably a sum that another session changes.
       t.counts[2] = 0 OR jsonb_typeof(l.value) <> 'number' OR l.path[1] = ANY (t.keys)
-    FROM unnest(r.documents) WITH ORDINALITY d (document, i), @schema@.rehearsal_leaves(CASE WHEN NOT t.is_outbox THEN d.document
+    FROM unnest(r.documents) WITH ORDINALITY d (document, i), @schema@.rehearsal_leaves(CASE
+      WHEN NOT t.is_outbox THEN d.document
       WHEN p_is_rolled_back THEN jsonb_build_object('timeout', d.document -> 'name')
       ELSE @schema@.rehearsal_message(d.document) END) l, array_to_string(l.path, '/') p
     WHERE NOT EXISTS (SELECT FROM unnest(t.names) n, unnest(p_ignored) g WHERE starts_with(n || '.' || p || '/', g || '/'));

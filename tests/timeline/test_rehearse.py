@@ -234,6 +234,10 @@ class Selection(Rehearsal):
                          {"failed": "different", "waiting": "different", "done": "same"})
         found = differences(self.rehearse(1, "--outcome", "failed", **inserting("abs(n)")))
         self.assertEqual((found[None, "outcome"], found[None, "sqlstate"]), (("reject", "done"), ("23514", None)))
+        self.site.sql("ALTER TABLE t ADD CONSTRAINT small CHECK (n < 9)")
+        present, new = differences(self.rehearse(1, "--outcome", "failed", **inserting(9)))[None, "reason"]
+        self.assertIn("t_n_check", present)
+        self.assertIn("small", new)
 
     def test_an_old_version_runs_in_its_route(self):
         def routed(n):

@@ -24,17 +24,25 @@ struct run {
 	struct buf parameters; /* Holds a JSON array of values by which rows may be found. */
 };
 
+static void add_text(struct buf *facts, const char *name, const char *text)
+{
+	const struct fact f = {.subject = "", .name = name, .value = text, .may_vary = true};
+	if (text[0] != '\0')
+		fact_encode(facts, &f);
+}
+
 static void add_outcome(
 	struct run_result *result, struct buf *facts, const char *outcome, const char *reason)
 {
 	(void)snprintf(result->outcome, sizeof result->outcome, "%s", outcome);
 	fact_encode(facts, &(struct fact){.subject = "", .name = "outcome", .value = outcome});
-	if (reason[0] != '\0')
-		fact_encode(facts,
-			&(struct fact){.subject = "",
-				.name = "reason",
-				.value = reason,
-				.may_vary = true});
+	/* PostgreSQL's detail may quote a row with its serial, which must not hide the error. */
+	const char *state = strstr(reason, " (SQLSTATE ");
+	const char *end = state != NULL ? strstr(state, "): ") : NULL;
+	AUTO(free) char *error =
+		xstrndup(reason, end != NULL ? (size_t)(end + 1 - reason) : strlen(reason));
+	add_text(facts, "reason", error);
+	add_text(facts, "reason detail", end != NULL ? end + strlen("): ") : "");
 }
 
 static void set_obstacle(struct run *r, const char *what, const char *why)
