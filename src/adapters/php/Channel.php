@@ -76,7 +76,7 @@ final class Channel
         } catch (\Throwable $error) {
             return 'fails (' . $error->getMessage() . ')';
         }
-        return $value === 1 || $value === '1' ? null : 'does not lead through inboxd';
+        return $value === 1 || $value === '1' ? null : 'does not go through inboxd';
     }
 
     /** @param callable(string): mixed $probe */
@@ -138,7 +138,7 @@ final class Channel
     public function publish(Message $cause, array $outgoing): void
     {
         if ($cause !== $this->message) {
-            throw new \LogicException('publish() was called on a message that is answered already');
+            throw new \LogicException('publish() was called on a message that has already ended');
         }
         if (!$this->consumer['outbox']) {
             throw new Reject('set outbox: true for the consumer, so that its handler can publish');

@@ -49,7 +49,7 @@ if (!function_exists('Inboxd\serve')) {
                     $hook();
                 } catch (\Throwable $error) {
                     fwrite(STDERR, "$error\n");
-                    $warning = 'a hook after the commit has raised ' . get_debug_type($error) . ': see the log';
+                    $warning = 'an after-commit hook has raised ' . get_debug_type($error) . ': see the log';
                 }
                 array_push($hooks, ...$message->takeHooks());
             }

@@ -214,7 +214,7 @@ class UnderInboxd(Case):
     def test_a_hook_that_acts_and_sends_runs_once_with_a_warning(self):
         self.start()
         self.send("mixed")
-        self.stage.wait_for(lambda: "send them from a hook of their own" in self.stage.log())
+        self.stage.wait_for(lambda: "send them from a separate hook" in self.stage.log())
         self.send("record", "z")
         self.assertEqual(self.mails(3), ["('z',)", "before", "behind"])
 
@@ -272,7 +272,7 @@ class UnderInboxd(Case):
             file.write("\ndef book(:\n")
         cases = [
             *((self.app.consumer().replace(line, ""), {}, {}, line.strip()) for line in FOR_CELERY.splitlines(True)),
-            (self.app.consumer(), {}, {"URL_IN": "DIRECT_URL"}, "DATABASES['default'] does not lead through inboxd"),
+            (self.app.consumer(), {}, {"URL_IN": "DIRECT_URL"}, "DATABASES['default'] does not connect through inboxd"),
             (self.app.consumer(), {"CELERY_BROKER_URL": self.stage.uri + "_gone"}, {}, "refuses the application's"),
             (self.app.consumer("--no-such"), {}, {}, "No such option"),
             (self.app.consumer(), {"CELERY_BROKER_URL": "memory://"}, {}, "broker_url"),

@@ -155,7 +155,7 @@ class Bootstrap {
     const { prototype } = load(GOLEVELUP).AmqpConnection;
     for (const name of ['createSubscriber', 'createBatchSubscriber', 'createRpc']) {
       prototype[name] = () => refuseToStart(`the handlers of ${GOLEVELUP} are not supported, and would consume ` +
-        'beside inboxd: use @EventPattern and @MessagePattern, or set its option registerHandlers to false');
+        'alongside inboxd: use @EventPattern and @MessagePattern, or set its option registerHandlers to false');
     }
     before(prototype, 'init', () => {
       this.warnings.add(`${GOLEVELUP} is not supported: what it publishes bypasses the outbox`);

@@ -95,7 +95,7 @@ function redirectClients({ prototype }, isDryRun) {
     const message = currentMessage();
     if (!message) {
       if (context.getStore() || shared.isHandling) {
-        shared.warning = 'client.emit was called beside a handler, and bypassed the outbox: await it in the handler';
+        shared.warning = 'client.emit was called outside a handler, and bypassed the outbox: await it in the handler';
       }
       return isDryRun ? undefined : sendDirectly(this, () => dispatchEvent.call(this, packet));
     }

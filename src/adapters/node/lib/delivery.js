@@ -203,7 +203,7 @@ class Delivery {
     } else if (isAnswered) {
       logTrace(cause);
       message.warning = `a request has failed${cause instanceof Error ? ` with ${cause.constructor.name}` : ''}, ` +
-        'and its sender got the answer';
+        'and its sender got the error as a reply';
     } else if (this.pattern !== undefined && !server.getHandlerByPattern(this.pattern)) {
       // A subscriber of an exchange often gets events that are meant for others.
       if (!isReal || message.exchange === '') throw new Reject("no handler has the message's pattern");

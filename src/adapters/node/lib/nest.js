@@ -12,7 +12,7 @@ const TESTED = [['10.0.0', '10.4.22'], ['11.0.0', '11.2.12'], ['12.0.1', '12.6.3
  */
 function load(name) {
   const path = findPackage(name);
-  if (path === undefined) throw new Error(`${name} is not installed beside ${process.argv[1]}`);
+  if (path === undefined) throw new Error(`${name} is not installed for ${process.argv[1]}`);
   return require(path);
 }
 

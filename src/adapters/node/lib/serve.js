@@ -28,7 +28,7 @@ async function checkConnection(name, probe, remedy) {
     refuseToStart(`${name} cannot be checked (${describe(error)}): ${remedy}`);
   }
   if (Number.isNaN(Number(value))) refuseToStart('the option probe must return the only value of its query');
-  if (Number(value) !== 1) refuseToStart(`${name} does not lead through inboxd: ${remedy}`);
+  if (Number(value) !== 1) refuseToStart(`${name} does not connect through inboxd: ${remedy}`);
 }
 
 /**
@@ -84,7 +84,7 @@ async function runHooks(message) {
       await message.hooks.shift()?.();
     } catch (error) {
       logTrace(error);
-      message.warning = `a hook after the commit has raised ${Object(error).constructor?.name}: see the log`;
+      message.warning = `an after-commit hook has raised ${Object(error).constructor?.name}: see the log`;
     }
   }
 }

@@ -53,7 +53,7 @@ final class Description
         $version = self::version();
         return $version === null || in_array(implode('.', array_slice(explode('.', $version), 0, 2)), self::TESTED)
             ? null
-            : "Symfony Messenger $version was not tested with inboxd; tested are " . implode(', ', self::TESTED);
+            : "Symfony Messenger $version was not tested with inboxd; tested versions: " . implode(', ', self::TESTED);
     }
 
     /** Messenger itself has no constant for its version. */

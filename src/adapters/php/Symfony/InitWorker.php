@@ -138,7 +138,7 @@ final class InitWorker
         $others = implode(', ', array_diff($queues, $consumed));
         array_push($this->notes, ...array_keys(array_filter([
             'Set workers to the number of processes that you run today.' => true,
-            'The queues are consumed side by side: their order in the command is no priority.' => count($consumed) > 1,
+            'The queues are consumed in parallel: their order in the command is ignored.' => count($consumed) > 1,
             "The command does not consume these queues, so they get no consumer: $others." => $others !== '',
             "Set doctrine.dbal.url to '%env(resolve:DATABASE_URL)%': inboxd passes its connection in that variable."
                 => $catalog !== null && !in_array('DATABASE_URL', $catalog->variables, true),

@@ -74,7 +74,7 @@ final class OutboxConnection extends Connection
         // The outbox sets inboxd-consumer and inboxd-key itself, from the message that is being handled.
         unset($headers['inboxd-consumer'], $headers['inboxd-key']);
         if (strlen(serialize($headers)) > self::HEADER_BYTES) {
-            throw new \AMQPException('the headers and stamps of the message do not fit a frame of AMQP');
+            throw new \AMQPException('the headers and stamps of the message do not fit in an AMQP frame');
         }
         // The routing key of a retry is the queue. Symfony 5 also marks a message for a failure transport as a retry.
         $isRetry = $amqpStamp?->isRetryAttempt() && ($delayInMs > 0 || $this->consumer->address() === $this->address);

@@ -54,7 +54,7 @@ final class Runner
         }
         [$key, $hasId] = [$channel->consumer['key'], '/(^|[\s,[])(required:|first:)?message_id($|[\s,|\]])/'];
         if ($channel->hasOldDaemon() && $key !== null && preg_match($hasId, $key) !== 1) {
-            Channel::refuse("set key: message_id for the consumer: with $key a retry is a duplicate");
+            Channel::refuse("set key: message_id for the consumer: with $key a retry is dropped as a duplicate");
         }
     }
 
@@ -87,10 +87,10 @@ final class Runner
         $owners = [];
         foreach ($names as $name) {
             $address = $this->transports->addresses()[$name]
-                ?? Channel::refuse("name an AMQP transport in options.command: $name is none");
+                ?? Channel::refuse("name an AMQP transport in options.command: $name is not one");
             $owners += array_fill_keys($address->queues, (string) $name);
         }
-        return $owners[$queue] ?? Channel::refuse("set the consumer's queue to one of the transport "
+        return $owners[$queue] ?? Channel::refuse("set the consumer's queue to a queue of the transport "
             . implode(' or ', $names) . ': ' . implode(', ', array_keys($owners)));
     }
 }

@@ -33,7 +33,7 @@ class Transport implements TransportInterface, MessageCountAwareInterface, Setup
     final public function refusal(): ?string
     {
         $obstacle = Channel::open()->hasRealCommits() ? null : $this->obstacle();
-        return $obstacle === null ? null : "inboxd cannot send once to the transport $this->name: it $obstacle";
+        return $obstacle === null ? null : "inboxd cannot send exactly once to the transport $this->name: it $obstacle";
     }
 
     final public function send(Envelope $envelope): Envelope

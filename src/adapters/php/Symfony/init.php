@@ -23,7 +23,7 @@ rewind($output);
 rewind($description);
 if (($line = stream_get_contents($description)) === '') {
     fwrite(STDERR, trim(stream_get_contents($output)) . "\n");
-    Channel::refuse("the command has ended with $status before it started a worker of Symfony Messenger");
+    Channel::refuse("the command has ended with status $status before it started a worker of Symfony Messenger");
 }
 $answer = json_decode($line, true);
 echo isset($answer['error']) ? Channel::refuse($answer['error']) : "$line\n";

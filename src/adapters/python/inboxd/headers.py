@@ -55,7 +55,7 @@ def write(value: object) -> Any:
         return _typed("string-base64", base64.b64encode(value.encode()).decode())
     if isinstance(value, (str, int, float)):
         return value
-    raise TypeError(f"AMQP has no header of type {type(value).__name__}: make it a text or a number")
+    raise TypeError(f"AMQP has no header of type {type(value).__name__}: make it a string or a number")
 
 
 def _typed(kind: str, content: object) -> dict[str, object]:

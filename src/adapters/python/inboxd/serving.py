@@ -24,7 +24,7 @@ def serve(callback: Callable[[Message], object], *, connection: Any = None) -> N
     if inspect.iscoroutinefunction(callback):
         sys.exit("the callback of inboxd.serve must not be async: give it one that calls run_until_complete")
     if connection is not None and not _leads_through(connection):
-        sys.exit("the connection does not lead through inboxd: connect with an empty string, or to DATABASE_URL")
+        sys.exit("the connection does not go through inboxd: connect with an empty string, or to DATABASE_URL")
     channel.send({"inboxd": "ready"})
     while (line := channel.receive()) is not None:
         handle(Message(line), callback, connection, consumer["result"])
@@ -95,4 +95,4 @@ def _run_hooks(message: Message) -> None:
             message.hooks.pop(0)()
         except Exception as error:
             traceback.print_exc()
-            message.warning = f"a hook after the commit has raised {type(error).__name__}: see the log"
+            message.warning = f"an after-commit hook has raised {type(error).__name__}: see the log"

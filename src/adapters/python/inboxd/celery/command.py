@@ -24,7 +24,7 @@ def read_options(arguments: list[str]) -> argparse.Namespace:
     parser.add_argument("--workdir", help="the directory to change to first")
     parser.add_argument("--database", metavar="USER@HOST:PORT/NAME",
                         help="redirect the application's connections with this address through inboxd")
-    parser.add_argument("--without", action="append", default=[], help="turn this feature off; may be given again",
+    parser.add_argument("--without", action="append", default=[], help="turn this feature off; may be repeated",
                         choices=["rate_limit", "Request", "bootsteps", "events"])
     parser.add_argument("--commit-failures", action="store_true",
                         help="keep what a failed task has committed, and do not park it")

@@ -29,7 +29,7 @@ def version_warnings() -> list[str]:
 def check_broker(app: Any) -> None:
     broker = app.connection_for_write()
     if broker.transport.driver_type != "amqp":
-        sys.exit(f"broker_url is of {broker.transport_cls}: it must be that of inboxd's RabbitMQ")
+        sys.exit(f"broker_url uses {broker.transport_cls}: it must point to inboxd's RabbitMQ")
 
 
 def check_login(app: Any) -> list[str]:

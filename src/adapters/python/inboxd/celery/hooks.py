@@ -158,8 +158,8 @@ def _run_late(hook: Callable[[], object], task: Any, request: Any) -> None:
         task.request_stack.pop()
         _state.pop_current_task()
     if len(message.outgoing) > n_sent:
-        message.warning = (f"a hook of {task.name} sends tasks but does more than that, so a crash right after the "
-                           "commit would lose them: send them from a hook of their own")
+        message.warning = (f"a hook of {task.name} sends tasks and also does other work, so a crash right after the "
+                           "commit would lose the tasks: send them from a separate hook")
 
 
 def run(hook: Callable[[], object]) -> None:

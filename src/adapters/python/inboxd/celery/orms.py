@@ -23,7 +23,7 @@ class Orm(Protocol):
 
 def _refuse(what: str, setting: str, error: Exception | None = None) -> None:
     cause = f" ({' '.join(str(error).split())[:200]})" if error is not None else ""
-    sys.exit(f"{what} does not lead through inboxd: {database.mismatch() or setting}{cause}")
+    sys.exit(f"{what} does not connect through inboxd: {database.mismatch() or setting}{cause}")
 
 
 class Django:
@@ -42,9 +42,10 @@ class Django:
     def check(self) -> None:
         default = self.connections["default"]
         what = "Django's DATABASES['default']"
-        setting = "take it from DATABASE_URL, which no file .env may override, or leave HOST, PORT and PASSWORD empty"
+        setting = ("take the settings from DATABASE_URL, which no .env file may override, "
+                   "or leave HOST, PORT and PASSWORD empty")
         if default.vendor != "postgresql":
-            _refuse(what, "its ENGINE must be that of PostgreSQL; " + setting)
+            _refuse(what, "its ENGINE must be a PostgreSQL backend; " + setting)
         try:
             with default.cursor() as cursor:
                 cursor.execute(channel.probe_query())

@@ -50,7 +50,7 @@ def find_database(notes: list[str]) -> dict[str, Any]:
     if orms.has_django():
         connection = import_module("django.db").connection
         if connection.vendor != "postgresql":
-            sys.exit(f"Django's DATABASES['default'] is of {connection.vendor}, but inboxd needs PostgreSQL")
+            sys.exit(f"Django's DATABASES['default'] uses {connection.vendor}, but inboxd needs PostgreSQL")
         given = connection.get_connection_params()
         return {"dbname" if name == "database" else name: value for name, value in given.items()
                 if isinstance(value, (str, int)) and name not in ("client_encoding", "options", "prepare_threshold")}
@@ -90,9 +90,9 @@ def common_options(worker: Any, notes: list[str]) -> dict[str, Any]:
     if worker.app.conf.task_protocol == 1:
         notes.append("Messages of task_protocol 1 have no key, so duplicates are not recognized. Use protocol 2.")
     if late := sorted(task.name for task in tasks if task.acks_late):
-        notes.append(f"Tasks such as {late[0]} have acks_late. If inboxd is killed after one has committed, it is "
-                     "parked as unresolved, even with reject_on_worker_lost. To run it again as Celery does, give its "
-                     "consumer or route the option `interrupted` with the value retry.")
+        notes.append(f"Tasks such as {late[0]} have acks_late. If inboxd is killed after one has committed, that task "
+                     "is parked as unresolved, even with reject_on_worker_lost. To run it again as Celery does, give "
+                     "its consumer or route the option `interrupted` with the value retry.")
     return options
 
 

@@ -69,7 +69,7 @@ class Sending:
 
         def note_and_replace(task: Any, signature: Any) -> Any:
             if not self.has_own_ids and ("header:id" in str(consumer["key"]) or not self.knows_resends):
-                raise RuntimeError("a replacement would be a duplicate: give the consumer the key "
+                raise RuntimeError("a replacement task would be dropped as a duplicate: give the consumer the key "
                                    f"['first:header:{OWN_ID}|header:id', header:retries]")
             running.replaced.append(task.request.id)
             return replace(task, signature)
@@ -119,7 +119,7 @@ class Sending:
         if message.has_real_commits and running.is_storing and "task" not in headers:
             return False  # A result for rpc:// must not wait for the task's transaction.
         if _address(producer.connection) not in self.brokers:
-            message.warning = "a task has sent a message to another broker than broker_url, which a crash may repeat"
+            message.warning = "a task has sent a message to a broker other than broker_url, which a crash may repeat"
             return False
         for entity in declare:
             if (type(entity), entity.name) not in self.declared or not entity.can_cache_declaration:

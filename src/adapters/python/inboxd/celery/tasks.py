@@ -220,5 +220,5 @@ class Tasks:
             "answer" not in each["properties"] for each in message.outgoing[self.sent_before_failure:])
         if not (commits_failures or self.has_recorded_failure or has_sent):
             raise Reject(f"{task.name} has raised {type(error).__name__}: {error}")
-        why = "of --commit-failures" if commits_failures else "the application has written or sent in answer"
+        why = "of --commit-failures" if commits_failures else "the application has reacted with a write or a message"
         message.warning = f"{task.name} has raised {type(error).__name__}, and is not parked because {why}"
