@@ -47,13 +47,13 @@ static void check_pair(
 	if (option != NULL)
 		read_error(r, place,
 			"shares the identity \"%s\" with consumers.%s, but not its %s\n"
-			"give both the same %s, or this one an identity of its own",
+			"give both the same %s, or give this consumer its own identity",
 			b->identity, a->name, option, option);
 	else if (a->stream && b->stream && is_same(a->queue, b->queue))
 		read_error(r, place,
 			"shares the identity \"%s\" with consumers.%s, and so would share the "
 			"offset of a stream with the same name\n"
-			"give this one an identity of its own",
+			"give this consumer its own identity",
 			b->identity, a->name);
 	read_leave(r, mark);
 }

@@ -129,8 +129,8 @@ static void read_one_or_many(struct reading *r, const struct yaml_node *root, co
 	struct level at = {single, NULL, yaml_key_place(root, one)};
 	if (single != NULL && map != NULL)
 		diag_add(r->diags, yaml_key_place(root, many),
-			"\"%s\" and \"%s\" exclude each other\n"
-			"put the single one into \"%s\", under the name default",
+			"\"%s\" and \"%s\" cannot both be set\n"
+			"move the single entry into \"%s\", under the name default",
 			one, many, many);
 	size_t mark = read_enter(r, map != NULL ? many : one);
 	if (map != NULL)

@@ -78,10 +78,10 @@ void rate_check(struct reading *r, const struct config_consumer *c)
 		return;
 	const uint64_t most = messages_in(c->rate, c->broker->consumer_timeout_ms / TIMEOUT_PART);
 	refuse_if(r, at, most == 0, "rate",
-		"is so low that the broker would not wait for an acknowledgement\n"
-		"one message must run in a quarter of the broker's consumer_timeout");
+		"is so low that the broker would time out waiting for an acknowledgement\n"
+		"one message must run within a quarter of the broker's consumer_timeout");
 	refuse_if(r, at, most != 0 && c->prefetch > most, "prefetch",
-		"is more than the rate lets run while the broker waits for an acknowledgement\n"
+		"is more than the rate allows while the broker waits for an acknowledgement\n"
 		"write at most %" PRIu64,
 		most);
 }

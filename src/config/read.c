@@ -21,7 +21,7 @@ static const struct type {
 	size_t size;           /* of a number's field; 0: a text */
 	enum scalar_kind kind; /* how a number is written */
 } types[OPTION_TYPE_COUNT] = {
-	[OPTION_TEXT] = {"a text", check_text},
+	[OPTION_TEXT] = {"a string", check_text},
 	[OPTION_NAME] = {"a name: " SCALAR_NAME_HINT, check_name},
 	[OPTION_HANDLER] = {"the bare name of a handler", check_handler},
 	[OPTION_IDENTIFIER] = {"an SQL identifier: letters, digits and \"_\", at most 63",
@@ -42,7 +42,7 @@ static const struct type {
 	[OPTION_WORD] = {NULL, check_word, sizeof(unsigned)},
 	[OPTION_BOOL] = {"true or false", check_bool, sizeof(bool)},
 	[OPTION_PATHS] = {"a path or a list of paths"},
-	[OPTION_TEXTS] = {"a text or a list of texts"},
+	[OPTION_TEXTS] = {"a string or a list of strings"},
 	[OPTION_URIS] = {"a URI or a list of URIs"},
 	[OPTION_SOURCES] = {"a source or a list of sources"},
 	[OPTION_DURATIONS] = {"a list of durations, each", .kind = SCALAR_DURATION},

@@ -34,7 +34,7 @@ static void complete_handler(
 		xasprintf("%u", is_given ? c->defaults.batch_max : usual_batch_max(route));
 	read_computed(r, SECTION_ROUTE, route, "batch.max", most);
 	refuse_if(r, at, route->batch_max > c->defaults.batch_max, "batch.max",
-		"is more than the consumer's, which is %u\nraise that one, too",
+		"is more than the consumer's, which is %u\nraise the consumer's value, too",
 		c->defaults.batch_max);
 }
 
@@ -54,7 +54,7 @@ static void check_commit(struct reading *r, struct config_consumer *c, struct co
 	}
 	c->has_real_commits = true;
 	refuse_if(r, at, config_is_concurrent(c), "commit",
-		"cannot be real with concurrency\nuse `workers`, or a consumer of its own");
+		"cannot be real with concurrency\nuse `workers`, or a separate consumer");
 }
 
 static struct config_route *read_route(struct reading *r, struct config_consumer *c,
@@ -92,7 +92,8 @@ static struct config_route *read_route(struct reading *r, struct config_consumer
 	static const char *const rules[] = {"key", "on_missing_key", "fingerprint"};
 	for (size_t i = 0; c->other_entries != NULL && i < sizeof rules / sizeof rules[0]; i++)
 		refuse_if(r, &at, yaml_find(at.own, rules[i]) != NULL, rules[i],
-			"cannot be set in a consumer that shares its identity\nuse the consumer's");
+			"cannot be set in a consumer that shares its identity\nuse the consumer's "
+			"value");
 	return route;
 }
 
@@ -156,8 +157,8 @@ static void read_all(struct reading *r, struct config_consumer *c, const struct 
 			continue;
 		if (name->text[0] == '\0' || strlen(name->text) > ROUTE_NAME_MAX) {
 			read_error(r, name->place,
-				"has a name of %zu bytes\nfrom 1 to %d are possible; the route "
-				"\"#\" takes messages without a value",
+				"has a name of %zu bytes\n"
+				"use 1 to %d bytes; the route \"#\" takes messages without a value",
 				strlen(name->text), ROUTE_NAME_MAX);
 			continue;
 		}
@@ -187,12 +188,12 @@ void read_routes(struct reading *r, struct config_consumer *c)
 	c->routes = arena_alloc(&r->pool->memory, sizeof(struct config_route *));
 	c->routes[c->n_routes++] = &c->defaults;
 	refuse_if(r, at, has_source && map == NULL, "route",
-		"needs routes\nwrite each of its values below `routes:`, with a handler");
+		"needs routes\nwrite each value of route below `routes:`, with a handler");
 	refuse_if(r, at, !has_source && map != NULL, "routes",
-		"needs route\nname what chooses them, as in `route: routing_key`");
+		"needs route\nname the source that selects a route, as in `route: routing_key`");
 	refuse_if(r, at, source_has(&c->route, SOURCE_IS_PAIR), "route",
-		"cannot be %s, which is another value for each event\nwrite where the "
-		"type of the events stands, such as json:/type",
+		"cannot be %s, which differs for each event\n"
+		"name the source of the event type, such as json:/type",
 		c->route.type.name);
 	c->defaults.owns_plugin = c->defaults.owns_file = map == NULL;
 	if (map == NULL)

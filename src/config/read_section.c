@@ -26,19 +26,19 @@ static bool read_sqlstate(
 		return false;
 	if (state[n] != '\0' || (n != 2 && n != 5))
 		return read_error(r, r->key->place,
-			"is no SQLSTATE\n"
+			"is not an SQLSTATE\n"
 			"five digits and capitals (23505), or two for a whole class (23)");
 	if (state[0] == '0' && state[1] <= '2')
 		return read_error(r, r->key->place,
-			"is the SQLSTATE of no error\n"
+			"is not the SQLSTATE of an error\n"
 			"classes 00, 01 and 02 are success, warnings and \"no data\"");
 	for (n = 0; n < N_WORDS && strcasecmp(node->text, words[n]) != 0; n++)
 		continue;
 	if (n == N_WORDS)
 		return read_error(r, node->place,
 			"must be retry, reject or done\n"
-			"retry: it may pass; reject: this message can never succeed; done: its "
-			"work is there already");
+			"retry: the error may be temporary; reject: this message can never "
+			"succeed; done: its work is already done");
 	node->text = arena_printf(&r->pool->memory, "%s", words[n]);
 	ret->rc = (enum rc)n;
 	(void)stpcpy(ret->state, state);
@@ -62,7 +62,7 @@ static bool read_argument(
 			"at most 128 bytes are possible");
 	if (node->kind != NODE_SCALAR)
 		return read_error(r, node->place,
-			"must be a text, an integer, true or false, not %s\n"
+			"must be a string, an integer, true or false, not %s\n"
 			"queues take no other arguments",
 			node->kind == NODE_NULL ? "nothing" : read_quote(r, o, node));
 	ret->name = r->key->text;
@@ -81,9 +81,9 @@ static bool read_argument(
 		ret->string = node->text;
 	} else {
 		return read_error(r, node->place,
-			"could be a text, a number or a boolean\n"
-			"write a decimal integer, true or false; put \"%s\" in quotes if text is "
-			"meant",
+			"could be a string, a number or a boolean\n"
+			"write a decimal integer, true or false; put \"%s\" in quotes if a string "
+			"is meant",
 			node->written != NULL ? "…" : diag_quoted(&r->pool->memory, text));
 	}
 	return true;
@@ -263,7 +263,7 @@ bool read_names(
 			"must be a map of options%s%s, not a %s\n"
 			"write each option as \"name: value\", indented, on a line of its own",
 			first != NULL ? " such as " : "", first != NULL ? first->name + n : "",
-			map->kind == NODE_LIST ? "list" : "text");
+			map->kind == NODE_LIST ? "list" : "string");
 	}
 	for (size_t i = 0; i < map->n; i++) {
 		const struct yaml_node *key = map->keys[i];
@@ -318,7 +318,7 @@ static struct yaml_node *merge_options(
 	if (own != NULL && !own->is_broken && own->kind != NODE_MAP && own->kind != NODE_NULL)
 		read_error(r, own->place,
 			"must be a map, not %s\nthe handler's manual describes its options",
-			own->kind == NODE_LIST ? "a list" : "a text");
+			own->kind == NODE_LIST ? "a list" : "a string");
 	if (own == NULL || own->kind != NODE_MAP)
 		own = yaml_new(r->pool, NODE_MAP, place);
 	own->place = place;

@@ -148,7 +148,7 @@ static bool set_option(struct conversion *v, const struct parameter *p, const ch
 	if (v->is_from_uri[p - parameters])
 		return diag_add(v->diags, place,
 			"%s.uri: the parameter \"%s\" has two different values\n"
-			"it holds for all URIs of the broker; write it once",
+			"the parameter applies to all URIs of the broker; write it once",
 			v->path, p->name);
 	return diag_add(v->diags, place,
 		"%s.uri: the parameter \"%s\" contradicts the option %s%s\nremove one of the two",

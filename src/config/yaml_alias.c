@@ -61,8 +61,8 @@ static bool has_room_for(struct expansion *e, const struct yaml_node *node, unsi
 			YAML_COPIED_SIZE_MAX >> 20);
 	if (depth >= YAML_DEPTH_MAX && (node->kind == NODE_LIST || node->kind == NODE_MAP))
 		return diag_add(e->diags, e->place,
-			"with this alias, lists and maps are nested more than %d deep\nwrite it "
-			"flatter",
+			"with this alias, lists and maps are nested more than %d deep\n"
+			"use less nesting",
 			YAML_DEPTH_MAX);
 	return true;
 }
@@ -95,12 +95,11 @@ static bool replace_alias(struct expansion *e, struct yaml_node *node, unsigned 
 	if (found == NULL || (*found)->is_open) {
 		node->is_broken = true;
 		diag_add(e->diags, node->place,
-			found == NULL
-				? "this alias has no anchor before it in this file\n"
-				  "write \"&name\" before the value that \"*name\" stands for; "
-				  "a text that begins with \"*\" must be quoted"
-				: "this alias stands inside its own anchor\n"
-				  "a value cannot contain itself");
+			found == NULL ? "this alias has no anchor before it in this file\n"
+					"write \"&name\" before the value that \"*name\" stands "
+					"for; a string that begins with \"*\" must be quoted"
+				      : "this alias is inside its own anchor\n"
+					"a value cannot contain itself");
 		return true;
 	}
 	e->place = node->place;

@@ -117,30 +117,31 @@ START_TEST(refuses_durations_and_sizes_without_sense)
 			"the default is [10s, 1m, 10m]"},
 		{"retry: {delays: [[1s]]}", 22,
 			"retry.delays must be a duration from 1ms to 30d, not a list",
-			"retry.delays: then one attempt after each of these"});
+			"retry.delays: backoff: one more attempt after each of these delays"});
 }
 END_TEST
 
 START_TEST(refuses_sqlstates_that_are_none_and_words_that_say_nothing)
 {
-	CHECK({"retry: {sqlstates: {p0001: reject}}", 25, "retry.sqlstates.p0001 is no SQLSTATE",
+	CHECK({"retry: {sqlstates: {p0001: reject}}", 25,
+		      "retry.sqlstates.p0001 is not an SQLSTATE",
 		      "five digits and capitals (23505), or two for a whole class (23)"},
-		{"retry: {sqlstates: {235: reject}}", 25, "retry.sqlstates.235 is no SQLSTATE",
+		{"retry: {sqlstates: {235: reject}}", 25, "retry.sqlstates.235 is not an SQLSTATE",
 			"five digits and capitals (23505), or two for a whole class (23)"},
 		{"retry: {sqlstates: {01: reject}}", 25,
-			"retry.sqlstates.01 is the SQLSTATE of no error",
+			"retry.sqlstates.01 is not the SQLSTATE of an error",
 			"classes 00, 01 and 02 are success, warnings and \"no data\""},
 		{"retry: {sqlstates: {00000: retry}}", 25,
-			"retry.sqlstates.00000 is the SQLSTATE of no error",
+			"retry.sqlstates.00000 is not the SQLSTATE of an error",
 			"classes 00, 01 and 02 are success, warnings and \"no data\""},
 		{"retry: {sqlstates: {23505: ignore}}", 32,
 			"retry.sqlstates.23505 must be retry, reject or done",
-			"retry: it may pass; reject: this message can never succeed; done: its work "
-			"is there already"},
+			"retry: the error may be temporary; reject: this message can never "
+			"succeed; done: its work is already done"},
 		{"retry: {sqlstates: {23505: [retry]}}", 32,
 			"retry.sqlstates.23505 must be retry, reject or done",
-			"retry: it may pass; reject: this message can never succeed; done: its work "
-			"is there already"},
+			"retry: the error may be temporary; reject: this message can never "
+			"succeed; done: its work is already done"},
 		{"retry: {sqlstates: [23505]}", 24,
 			"retry.sqlstates must be a map of SQLSTATEs or their classes to retry, "
 			"reject or done, not a list",
@@ -467,13 +468,13 @@ START_TEST(tells_nothing_that_only_follows_from_another_error)
 		"inboxd.yaml:1:12: this alias has no anchor before it in this file\n"
 		"  consumers: *all\n"
 		"             ^\n"
-		"  hint: write \"&name\" before the value that \"*name\" stands for; a text that "
+		"  hint: write \"&name\" before the value that \"*name\" stands for; a string that "
 		"begins with \"*\" must be quoted\n");
 	expect_errors("broker: *main\nconsumers:\n  a: [x]\n  b: {queue: *q, handler: h}\n",
 		"inboxd.yaml:1:9: this alias has no anchor before it in this file\n"
 		"  broker: *main\n"
 		"          ^\n"
-		"  hint: write \"&name\" before the value that \"*name\" stands for; a text that "
+		"  hint: write \"&name\" before the value that \"*name\" stands for; a string that "
 		"begins with \"*\" must be quoted\n"
 		"inboxd.yaml:3:6: consumers.a must be a map of options, not a list\n"
 		"    a: [x]\n"
@@ -482,7 +483,7 @@ START_TEST(tells_nothing_that_only_follows_from_another_error)
 		"inboxd.yaml:4:14: this alias has no anchor before it in this file\n"
 		"    b: {queue: *q, handler: h}\n"
 		"               ^\n"
-		"  hint: write \"&name\" before the value that \"*name\" stands for; a text that "
+		"  hint: write \"&name\" before the value that \"*name\" stands for; a string that "
 		"begins with \"*\" must be quoted\n");
 }
 END_TEST

@@ -42,7 +42,7 @@ START_TEST(booleans_and_words_are_read_in_any_case)
 		{CONSUMER("    topology: {arguments: {x-a: True}}"), "x-a: true\n"},
 		{CONSUMER("    topology: {arguments: {x-a: FALSE}}"), "x-a: false\n"},
 		{CONSUMER("    topology: {arguments: {x-a: 'True'}}"), "x-a: \"True\"\n"},
-		{CONSUMER("    topology: {arguments: {x-a: yes}}"), "could be a text"},
+		{CONSUMER("    topology: {arguments: {x-a: yes}}"), "could be a string"},
 		{CONSUMER("broker: {user: True}"), "user: \"True\"\n"},
 	};
 	check_samples(samples, sizeof samples / sizeof samples[0]);

@@ -54,7 +54,7 @@ START_TEST(a_wrong_alias_is_named_at_its_place)
 {
 	static const char *const samples[][2] = {
 		{"a: *b\nb: &b 1\n", "f:1:4: this alias has no anchor before it in this file\n"},
-		{"x-a: &a 1\nx-b: &a [*a]\n", "f:2:10: this alias stands inside its own anchor\n"},
+		{"x-a: &a 1\nx-b: &a [*a]\n", "f:2:10: this alias is inside its own anchor\n"},
 		{"x-a: &a 1\nbroker: {<<: *a}\n", "f:2:14: only maps can be merged by \"<<\"\n"},
 		{"x-a: &a {}\nbroker: {<<: [*a, 1]}\n", "f:2:19: only maps can be merged"},
 		{"x-a: &a {}\nbroker: {<<: *a, <<: *a}\n", "f:2:18: \"<<\" is set twice\n"},
