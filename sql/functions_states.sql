@@ -144,14 +144,14 @@ BEGIN
   IF v_refused IS NOT NULL THEN
     RETURN v_refused;
   ELSIF r.last_outcome = 'unreadable' THEN
-    RETURN 'its content is not here: it was never readable';
+    RETURN 'the message was never readable, so its content is not stored';
   ELSIF r.state = 'mismatch' AND
     NOT EXISTS (SELECT FROM @schema@.consumer c WHERE c.id = r.consumer AND c.accepted_at > r.changed_at) AND (
       NOT @schema@.is_by_inbox(r.rules) OR
       EXISTS (SELECT FROM @schema@.inbox x WHERE x.consumer = r.consumer AND x.key = r.key) OR
       EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key AND x.effect <> 'denied'))
   THEN
-    RETURN 'its key is taken by other content: discard it, or give it a key of its own by an edit';
+    RETURN 'its key is taken by other content: discard it, or edit it to give it a new key';
   END IF;
   IF r.group_name IS NOT NULL THEN
     UPDATE @schema@.group_limit g SET free_at = clock_timestamp()
@@ -302,7 +302,7 @@ BEGIN
   IF v_refused IS NOT NULL OR NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) THEN
     RETURN coalesce(v_refused, @schema@.parked_absent(p_id));
   ELSIF p_is_done IS NULL THEN
-    RETURN 'say whether it is done';
+    RETURN 'p_is_done must be true or false';
   ELSIF EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key AND x.began_at IS NOT NULL)
   THEN -- The token stays, so that the next attempt finds the program's sessions.
     UPDATE @schema@.in_progress x SET effect = CASE WHEN p_is_done THEN 'done' ELSE 'denied' END
@@ -343,7 +343,7 @@ BEGIN
     WHERE x.consumer = r.consumer AND x.key = r.key AND x.effect NOT IN ('denied', 'failed')) THEN
     refused := 'its effect outside the database may have happened with the old content: resolve or retry it';
   ELSIF r.replay IS NOT NULL THEN
-    refused := 'a replay runs a message as it was: retry or discard it';
+    refused := 'a replayed message cannot be edited: retry or discard it';
   ELSIF length(p_exchange) > 255 OR length(p_routing_key) > 255 THEN
     refused := 'exchange and routing key have at most 255 bytes';
   ELSE

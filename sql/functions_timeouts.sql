@@ -68,7 +68,7 @@ BEGIN
   SELECT p.key INTO v_wrong FROM jsonb_each(properties) p
   WHERE p.key = 'message_id' OR NOT @schema@.is_valid_property(p.key, p.value) LIMIT 1;
   IF FOUND THEN
-    RAISE EXCEPTION 'properties: % is no property of a timeout, or not of its type and size', v_wrong
+    RAISE EXCEPTION 'properties: % is not a property of a timeout, or has the wrong type or size', v_wrong
       USING ERRCODE = 'invalid_parameter_value',
             HINT = 'a timeout has the properties of publish, except message_id, delay and answer';
   END IF;

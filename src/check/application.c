@@ -48,8 +48,8 @@ void application_check_routes(struct findings *f, struct bytes description,
 				handlers->hosts[handlers->places[r->plugin].host] == host &&
 				!contains(e.value, r->name))
 				findings_add(f, FINDING_WARNING, "routes",
-					"the application knows no \"%s\", so that route has no "
-					"effect" FINDING_NEXT "correct its name",
+					"the application has no handler for \"%s\", so that route "
+					"has no effect" FINDING_NEXT "correct its name",
 					r->name);
 		}
 	}
@@ -148,8 +148,8 @@ static struct mq_conn *compare_brokers(
 		return mq;
 	if (mq == NULL && has_our_vhost && strncmp(theirs->uris.items[0], "amqps:", 6) == 0) {
 		findings_add(f, FINDING_SKIPPED, "broker",
-			"the application's broker %s cannot be reached with inboxd's options of "
-			"TLS: %s",
+			"the application's broker %s cannot be reached with inboxd's TLS options: "
+			"%s",
 			at.address, err.text);
 		return NULL;
 	}
@@ -206,7 +206,7 @@ static void check_queues(
 		if (!is_configured(config, queue) && !mq_has_consumer(mq, queue))
 			findings_add(f, FINDING_WARNING, "queues",
 				"the application's queue \"%s\" has no consumer" FINDING_NEXT
-				"add a consumer for it, or start the worker that serves it",
+				"add a consumer for the queue, or start the worker that serves it",
 				queue);
 	}
 }

@@ -24,7 +24,7 @@ static const char *advice_for(const char *name)
 	for (size_t i = 0; i < sizeof table / sizeof table[0]; i++)
 		if (strcmp(name, table[i].name) == 0)
 			return table[i].advice;
-	return "nothing; it changes no result";
+	return "nothing; the setting does not affect results";
 }
 
 static void note(void *findings, const char *name, const char *theirs, const char *ours)

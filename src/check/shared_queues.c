@@ -68,7 +68,7 @@ static const char *harm(const struct config_consumer *a, const struct config_con
 	if (a->stream && b->stream) /* Each consumer of a stream reads all messages. */
 		return NULL;
 	if (a->stream || b->stream)
-		return "only one of them takes it for a stream";
+		return "only one of them treats the queue as a stream";
 	if (!do_same_work(a, b) || !is_one_database(a->database, b->database))
 		return "each would get a part of the messages, and they do different work";
 	if (a->dedup != b->dedup ||

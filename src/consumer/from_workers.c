@@ -18,7 +18,7 @@ static void give_back_large(struct consumer *c, struct delivery *d)
 	else
 		connection_reduce_prefetch(&c->connection);
 	log_event(L_WARNING, "large_body_not_parked", LS("queue", c->config->queue),
-		LU("held_for_ms", wait_ms), LS("next", "given back then, to come again"));
+		LU("held_for_ms", wait_ms), LS("next", "the message is requeued after this delay"));
 }
 
 /* `cause` says why the worker has lost its session, and may be NULL. */

@@ -40,16 +40,17 @@ static int list(struct ctl *ctl)
 #define TO(member) offsetof(struct actions, member)
 
 static const struct ctl_option options[] = {
-	{0, "consumer", "NAME", "only this one's", TO(consumer)},
-	{0, "key", "KEY", "only those about this key", TO(key)},
-	{0, "since", "TIME", "only from then on: 2026-01-31T12:00 (UTC), or an age: 2h", TO(since)},
-	{0, "until", "TIME", "only before then", TO(until)},
-	{0, "limit", "N", "at most so many, the newest (default 100)", TO(limit), ctl_take_number},
+	{0, "consumer", "NAME", "only actions on this consumer", TO(consumer)},
+	{0, "key", "KEY", "only actions on this key", TO(key)},
+	{0, "since", "TIME", "only since this time: 2026-01-31T12:00 (UTC), or an age: 2h",
+		TO(since)},
+	{0, "until", "TIME", "only before this time", TO(until)},
+	{0, "limit", "N", "show only the newest N (default 100)", TO(limit), ctl_take_number},
 };
 
 const struct ctl_command ctl_actions = {.name = "actions",
 	.operands = "",
-	.summary = "Lists what operators have done, with who and when",
+	.summary = "Lists the actions of operators: who did what, and when",
 	.options = options,
 	.n_options = sizeof options / sizeof options[0],
 	.shared = CTL_LOGIN,

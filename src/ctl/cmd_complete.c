@@ -121,7 +121,7 @@ static int run(struct ctl *ctl)
 const struct ctl_command ctl_complete = {.name = "complete",
 	.operands = "-- WORD...",
 	.summary = "Completes the last word of a command line, for bash and zsh",
-	.details = "\n"
-		   "Each line has a word, a tab and its help.  Exit code 1: a file is wanted.",
+	.details =
+		"\nEach line has a word, a tab and its help.  Exit code 1: complete a file name.",
 	.size = sizeof(struct ctl),
 	.verbs = {{NULL, -1, "words", run}}};

@@ -317,16 +317,14 @@ const struct ctl_command ctl_consumers = {.name = "consumers",
 	.operands = "[list | accept NAME | rename OLD NEW | remove NAME]",
 	.summary = "Lists the consumers in the database; accepts a change, renames or removes one",
 	.details =
-		"\n"
-		"The database remembers each consumer's broker, vhost and queue, the rules by\n"
-		"which its keys and fingerprints are made, and how long keys are known.  inboxd\n"
-		"does not run a consumer for which the configuration says otherwise: messages\n"
-		"could be repeated or swallowed.  \"accept\" shows what differs and takes the\n"
-		"configuration's word.\n"
-		"\n"
-		"\"rename\" gives a consumer another name; its keys and parked messages stay its\n"
-		"own.  Stop its daemons first, and change the name in their configuration.\n"
-		"\n"
+		"\nThe database stores each consumer's broker, vhost and queue, the rules for its\n"
+		"keys and fingerprints, and how long keys are kept.  inboxd does not run a\n"
+		"consumer whose configuration differs from these settings: messages could be\n"
+		"repeated or skipped.  \"accept\" shows the differences and stores the configured\n"
+		"settings.\n\n"
+		"\"rename\" renames a consumer, which keeps its keys and parked messages.  Stop "
+		"its\n"
+		"daemons first, and change the name in their configuration.\n\n"
 		"\"remove\" deletes a consumer that no daemon runs any more, with all its keys.",
 	.options = options,
 	.n_options = sizeof options / sizeof options[0],

@@ -12,8 +12,7 @@ static int run(struct ctl *ctl)
 const struct ctl_command ctl_doctor = {.name = "doctor",
 	.operands = "",
 	.summary = "Finds settings that can lose or repeat messages, or stop the work",
-	.details = "\n"
-		   "It checks the configuration, this host, the queues and the databases, and\n"
+	.details = "\nChecks the configuration, this host, the queues and the databases, and\n"
 		   "changes nothing.  The exit code is 1 if there is an error or a warning.",
 	.size = sizeof(struct ctl),
 	.verbs = {{NULL, 0, "no operands", run}}};

@@ -37,7 +37,7 @@ static char *find_script(const struct ctl *ctl, const struct framework *f)
 		xasprintf("%s/../../src/adapters/%s/%s", here, f->in_source, f->script);
 	char *path = realpath(access(installed, R_OK) == 0 ? installed : in_source, NULL);
 	if (path == NULL)
-		ctl_fail(ctl, EX_UNAVAILABLE, "the adapter %s is missing: install inboxd again",
+		ctl_fail(ctl, EX_UNAVAILABLE, "the adapter %s is missing: reinstall inboxd",
 			installed);
 	return path;
 }
@@ -77,8 +77,8 @@ static struct bytes find_description(const struct ctl *ctl, struct buf *output)
 			return line;
 	}
 	ctl_fail(ctl, EX_CONFIG,
-		"the application has ended without a description: is that the command of its "
-		"worker?");
+		"the application has ended without reporting its settings: does this command start "
+		"its worker?");
 }
 
 static int run(struct ctl *ctl)
@@ -90,8 +90,8 @@ static int run(struct ctl *ctl)
 		ctl->operands + (ctl->n_operands != 0 && strcmp(ctl->operands[0], "--") == 0);
 	if (command[0] == NULL || command[0][0] == '-')
 		ctl_fail(ctl, EX_USAGE,
-			"it takes a framework and the usual command of its worker, as in: inboxctl "
-			"init %s -- %s",
+			"init takes a framework and the usual command of its worker, as in: "
+			"inboxctl init %s -- %s",
 			f->name, f->example);
 	const char *slash = strrchr(command[0], '/');
 	const bool is_interpreter =

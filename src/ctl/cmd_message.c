@@ -109,17 +109,19 @@ static int mark(struct ctl *ctl)
 #define TO(member) offsetof(struct message_options, member)
 
 static const struct ctl_option options[] = {
-	{0, "reason", "TEXT", "why; for inboxctl actions", TO(reason), .verbs = "forget mark"},
+	{0, "reason", "TEXT", "the reason, for inboxctl actions", TO(reason),
+		.verbs = "forget mark"},
 	{0, "yes", NULL, "do not ask", TO(yes), .verbs = "forget mark"},
 };
 
 const struct ctl_command ctl_message = {.name = "message",
 	.operands = "show|forget|mark CONSUMER KEY",
 	.summary = "Shows whether a key is done, forgets it, or marks it as done",
-	.details = "\n"
-		   "Write the key as \"inboxctl parked\" shows it.  After \"forget\" a message "
-		   "with it\n"
-		   "runs again.  After \"mark\" it is a duplicate, although it has never run.",
+	.details =
+		"\nWrite the key as \"inboxctl parked\" shows it.  After \"forget\", a message "
+		"with\n"
+		"this key runs again.  After \"mark\", such a message is skipped as a duplicate,\n"
+		"although it has never run.",
 	.options = options,
 	.n_options = sizeof options / sizeof options[0],
 	.shared = CTL_LOGIN,

@@ -135,7 +135,7 @@ static const struct ctl_option options[] = {
 	{0, "print", NULL, "print what is missing as a script for psql, change nothing", TO(print)},
 	{0, "all", NULL, "with --print: print everything, without looking at a database", TO(all)},
 	{0, "grant-run", "ROLE", "let the daemon work as this role", TO(grants), take_grant},
-	{0, "grant-operator", "ROLE", "let this role see all and use operators' functions",
+	{0, "grant-operator", "ROLE", "let this role read everything and call operator functions",
 		TO(grants), take_grant},
 	{0, "grant-read", "ROLE", "let this role see the views", TO(grants), take_grant},
 	{0, "grant-client", "ROLE", "let this role publish, claim and set timeouts", TO(grants),
@@ -144,13 +144,12 @@ static const struct ctl_option options[] = {
 
 const struct ctl_command ctl_migrate = {.name = "migrate",
 	.operands = "",
-	.summary = "Brings the database's schema to this version",
+	.summary = "Migrates the database schema to this version of inboxd",
 	.details =
-		"\n"
-		"It may be run at any time and as often as wanted; two at once wait for each\n"
-		"other.  It has to log in as a role that owns the schema or may create it.  Other\n"
-		"roles must exist and are granted what they need by the --grant options.  Later\n"
-		"migrations renew these grants.",
+		"\nThis command is safe to run at any time, and to repeat; concurrent runs take\n"
+		"turns.  Log in as a role that owns the schema or may create it.  The --grant\n"
+		"options give other roles, which must exist, the privileges that they need.\n"
+		"Later migrations renew these grants.",
 	.options = options,
 	.n_options = sizeof options / sizeof options[0],
 	.shared = CTL_LOGIN,

@@ -656,26 +656,26 @@ static int run(struct ctl *ctl)
 
 static const struct ctl_option options[] = {
 	{0, "consumer", "NAME", "the name under which keys are remembered", TO(consumer)},
-	{0, "key", "KEY", "what makes two starts the same job, such as the date", TO(key)},
-	{0, "fingerprint", "TEXT", "what must not change under one key", TO(fingerprint)},
+	{0, "key", "KEY", "identifies the job across runs, such as the date", TO(key)},
+	{0, "fingerprint", "TEXT", "content that must not change under one key", TO(fingerprint)},
 	{0, "sql", "FILE", "statements to run instead of a command; - is standard input",
 		TO(sql_path)},
 	{0, "commit", "WHEN", "at_end (the default), or real: each commit is final at once",
 		TO(commit)},
-	{0, "interrupted", "WHAT", "after a kill that followed a real commit: ask or retry",
+	{0, "interrupted", "WHAT", "if the job was killed after a real commit: ask or retry",
 		TO(interrupted)},
-	{0, "resolve", "HOW", "an earlier start has left real commits: done or again", TO(resolve)},
+	{0, "resolve", "HOW", "resolve an earlier run that left real commits: done or again",
+		TO(resolve)},
 };
 
 const struct ctl_command ctl_once = {.name = "once",
 	.operands = "[-- COMMAND …]",
 	.summary = "Runs a job once for a key, without a broker",
 	.details =
-		"\n"
-		"The command connects by PGHOST or DATABASE_URL, and what it commits there "
-		"becomes\n"
-		"final with the key, when it exits with 0.  A second start waits for the first.\n"
-		"Exit code 0 if the job is done, now or before; the command's own if it fails.",
+		"\nCOMMAND connects through PGHOST or DATABASE_URL.  Its commits become final,\n"
+		"together with the key, when it exits with 0.  A second run waits for the first.\n"
+		"The exit code is 0 if the job is done, now or earlier, and COMMAND's exit code\n"
+		"if the job fails.",
 	.options = options,
 	.n_options = sizeof options / sizeof options[0],
 	.shared = CTL_LOGIN,

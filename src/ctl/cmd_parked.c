@@ -470,40 +470,41 @@ static const char *const reasons[] = {"mismatch", "no_key", "unusable_key", "too
 #define CHANGING "retry discard restore resolve"
 
 static const struct ctl_option options[] = {
-	{0, "consumer", "NAME", "only this one's", TO(consumer), .verbs = SELECTING},
+	{0, "consumer", "NAME", "only messages of this consumer", TO(consumer), .verbs = SELECTING},
 	{0, "state", "STATE", "waiting, failed, mismatch, unresolved, discarded, delayed, late",
 		TO(state), .verbs = SELECTING, .values = states},
 	{0, "reason", "REASON", "only crashed, rejected, sql_error, too_large, ...", TO(reason),
 		.verbs = SELECTING, .values = reasons, .abbreviation = "r"},
-	{0, "key", "KEY", "only those with this key", TO(key), .verbs = SELECTING},
-	{0, "route", "NAME", "only those of this route, or with this value and no route", TO(route),
-		.verbs = SELECTING},
-	{0, "since", "TIME", "parked from then on: 2026-01-31T12:00 (UTC), or an age: 2h",
+	{0, "key", "KEY", "only messages with this key", TO(key), .verbs = SELECTING},
+	{0, "route", "NAME", "only messages of this route, or unrouted ones with this value",
+		TO(route), .verbs = SELECTING},
+	{0, "since", "TIME", "parked since this time: 2026-01-31T12:00 (UTC), or an age: 2h",
 		TO(since), .verbs = SELECTING},
-	{0, "until", "TIME", "parked before then", TO(until), .verbs = SELECTING},
-	{0, "group", NULL, "list: alike ones once, with their number", TO(group), .verbs = "list"},
-	{0, "limit", "N", "list: at most so many, the oldest (default 100)", TO(limit),
-		ctl_take_number, .verbs = "list"},
-	{0, "body", NULL, "show, edit: nothing but the body, byte for byte", TO(body),
+	{0, "until", "TIME", "parked before this time", TO(until), .verbs = SELECTING},
+	{0, "group", NULL, "list: group similar messages, and count them", TO(group),
+		.verbs = "list"},
+	{0, "limit", "N", "list: show only the oldest N (default 100)", TO(limit), ctl_take_number,
+		.verbs = "list"},
+	{0, "body", NULL, "show, edit: only the body, byte for byte", TO(body),
 		.verbs = "show edit"},
-	{0, "all", NULL, "to change them: whichever there are", TO(all), .verbs = CHANGING},
-	{0, "yes", NULL, "to change them: do not ask", TO(yes), .verbs = CHANGING},
-	{0, "dry-run", NULL, "to change them: only say how many", TO(dry_run), .verbs = CHANGING},
+	{0, "all", NULL, "with a VERB: select all messages", TO(all), .verbs = CHANGING},
+	{0, "yes", NULL, "with a VERB: do not ask", TO(yes), .verbs = CHANGING},
+	{0, "dry-run", NULL, "with a VERB: only count the selected messages", TO(dry_run),
+		.verbs = CHANGING},
 };
 
 const struct ctl_command ctl_parked = {.name = "parked",
 	.operands = "[list | show ID | edit ID FILE | VERB ID...]",
-	.summary = "Lists the messages that are parked, shows one, or says what becomes of them",
+	.summary = "Lists, shows, retries, edits or discards parked messages",
 	.details =
-		"\n"
-		"\"retry\" runs them again at once, \"discard\" settles them for good, "
+		"\n\"retry\" runs messages again at once, \"discard\" gives up on them, and "
 		"\"restore\"\n"
-		"takes that back.  \"resolve done ID\" says that the effect of an unresolved\n"
-		"message has happened, \"resolve again ID\" that it has not.  Instead of ids they\n"
-		"take options that select messages, say how many that are, and ask.\n"
-		"\"edit\" runs a changed copy in place of the message.  It takes what \"show "
-		"--json\"\n"
-		"prints, and so does \"inboxctl try\".",
+		"undoes a discard.  \"resolve done ID\" records that the effect of an unresolved\n"
+		"message has happened, \"resolve again ID\" that it has not.  Instead of ids, "
+		"these\n"
+		"verbs take options that select messages; they then show the count, and ask.\n"
+		"\"edit\" runs a changed copy in place of the message.  FILE is the\n"
+		"output of \"show --json\", which \"inboxctl try\" reads too.",
 	.options = options,
 	.n_options = sizeof options / sizeof options[0],
 	.shared = CTL_LOGIN,

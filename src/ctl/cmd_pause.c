@@ -50,16 +50,16 @@ static int run_resume(struct ctl *ctl)
 }
 
 static const struct ctl_option options[] = {
-	{0, "reason", "TEXT", "why; for those who find it paused", offsetof(struct pause, reason)},
+	{0, "reason", "TEXT", "the reason, shown while the consumer is paused",
+		offsetof(struct pause, reason)},
 };
 
 const struct ctl_command ctl_pause = {.name = "pause",
 	.operands = "CONSUMER",
 	.summary = "Pauses a consumer in all its daemons, until it is resumed",
 	.details =
-		"\n"
-		"Running messages are finished.  All others wait, and so do retries.\n"
-		"The pause is stored in the database, so it holds over restarts.  Read\n"
+		"\nRunning messages are finished.  All others wait, and so do retries.\n"
+		"The pause is stored in the database, so it survives restarts.  Read\n"
 		"inboxctl(8) before a pause of more than the broker's consumer_timeout (30 min).",
 	.options = options,
 	.n_options = 1,
@@ -69,7 +69,7 @@ const struct ctl_command ctl_pause = {.name = "pause",
 
 const struct ctl_command ctl_resume = {.name = "resume",
 	.operands = "CONSUMER",
-	.summary = "Ends the pause of a consumer",
+	.summary = "Resumes a paused consumer",
 	.shared = CTL_LOGIN,
 	.size = sizeof(struct ctl),
 	.verbs = {{NULL, 1, "one consumer", run_resume, true}}};

@@ -63,24 +63,24 @@ static void restart(struct ctl *ctl, const char *consumer)
 static int run(struct ctl *ctl)
 {
 	if (ctl->n_operands == 0)
-		ctl_fail(ctl, EX_USAGE, "it takes one consumer or more");
+		ctl_fail(ctl, EX_USAGE, "restart takes one or more consumers");
 	for (int i = 0; i < ctl->n_operands; i++)
 		restart(ctl, ctl->operands[i]);
 	return EX_OK;
 }
 
 static const struct ctl_option options[] = {
-	{0, "runtime-directory", "DIR", "of the daemon; the configuration is not read then",
+	{0, "runtime-directory", "DIR", "the daemon's runtime directory; skips the configuration",
 		offsetof(struct restart, directory)},
 };
 
 const struct ctl_command ctl_restart = {.name = "restart",
 	.operands = "CONSUMER...",
-	.summary = "Starts the programs of a consumer anew, one worker after the other",
-	.details = "\n"
-		   "Use it after a change of their code, on each host.  It first starts them on\n"
-		   "trial: if that fails, no worker is stopped, and the exit code is 1.  Running\n"
-		   "messages are finished.  It waits until all workers are ready again.",
+	.summary = "Restarts the programs of a consumer, one worker at a time",
+	.details = "\nRun this on each host after the programs' code has changed.  A trial start "
+		   "comes\n"
+		   "first: if it fails, no worker is stopped, and the exit code is 1.  Running\n"
+		   "messages are finished.  The command waits until all workers are ready again.",
 	.options = options,
 	.n_options = 1,
 	.size = sizeof(struct restart),

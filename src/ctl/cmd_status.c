@@ -153,19 +153,18 @@ static int run_status(struct ctl *ctl)
 
 /* `metrics` takes the first one. */
 static const struct ctl_option options[] = {
-	{0, "runtime-directory", "DIR", "of the daemon; the configuration is not read then",
+	{0, "runtime-directory", "DIR", "the daemon's runtime directory; skips the configuration",
 		offsetof(struct status, directory)},
-	{'w', "watch", NULL, "show it again every two seconds", offsetof(struct status, watch)},
+	{'w', "watch", NULL, "refresh every two seconds", offsetof(struct status, watch)},
 };
 
 const struct ctl_command ctl_status = {.name = "status",
 	.operands = "",
 	.summary = "Shows what the inboxd on this host does, what is wrong, and what to do",
-	.details =
-		"\n"
-		"Every user may run it.  --json has all counters.  Exit code 0 if each consumer\n"
-		"consumes or was paused by an operator and no outbox is stalled, 1 if not, 69 if\n"
-		"no inboxd runs.",
+	.details = "\nAny user may run this command.  --json prints all counters.  The exit code "
+		   "is 0\n"
+		   "if each consumer is consuming or was paused by an operator, and no outbox is\n"
+		   "stalled; 1 otherwise; 69 if inboxd is not running.",
 	.options = options,
 	.n_options = 2,
 	.size = sizeof(struct status),
@@ -173,7 +172,7 @@ const struct ctl_command ctl_status = {.name = "status",
 
 const struct ctl_command ctl_metrics = {.name = "metrics",
 	.operands = "",
-	.summary = "Prints the counters of the inboxd that runs here as metrics for Prometheus",
+	.summary = "Prints the counters of the inboxd on this host as Prometheus metrics",
 	.details = "\n"
 		   "The same as /metrics of web.listen, for the textfile collector of\n"
 		   "node_exporter.  Write to another file first and rename it:\n"

@@ -18,10 +18,12 @@ static const struct ctl_option program_options[] = {
 
 static const struct ctl_command program = {.name = "",
 	.operands = "COMMAND …",
-	.summary = "Looks after inboxd and its messages",
-	.details = "\nExit codes: 0 done, 1 no, otherwise as in sysexits(3): 64 usage, 65 data, "
-		   "66 input file,\n"
-		   "69 server away, 74 output, 75 try again, 77 permission, 78 configuration.",
+	.summary = "Manages inboxd and its messages",
+	.details =
+		"\nExit codes: 0 success, 1 negative result, otherwise as in sysexits(3): 64 "
+		"usage,\n"
+		"65 data, 66 input file, 69 server down, 74 output, 75 try again, 77 permission,\n"
+		"78 configuration.",
 	.options = program_options,
 	.n_options = 1,
 	.takes_command = true,
@@ -81,8 +83,8 @@ static int run(struct ctl *ctl, int argc, char **argv)
 	ctl->n_operands = argc - first;
 	ctl->operands = argv + first;
 	if (verb->operands >= 0 && ctl->n_operands != verb->operands)
-		ctl_fail(ctl, EX_USAGE, "%s takes %s", verb->name != NULL ? verb->name : "it",
-			verb->takes);
+		ctl_fail(ctl, EX_USAGE, "%s takes %s",
+			verb->name != NULL ? verb->name : ctl->command->name, verb->takes);
 	return verb->run(ctl);
 }
 

@@ -93,7 +93,7 @@ enum rc once_finish(struct once_attempt *a, bool is_done, struct err *err)
 	if (db_result_int(res, 0, 0) != 0)
 		return RC_OK;
 	return err_set(err, RC_RETRY,
-		a->token != 0 ? "another start has taken the job for lost; start it again with the "
-				"same key"
+		a->token != 0 ? "another run has marked this job as lost; start the job again with "
+				"the same key"
 			      : "the key belongs to a message of a daemon: see inboxctl parked");
 }

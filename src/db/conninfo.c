@@ -65,7 +65,7 @@ static void add_hint(const char *name, struct buf *out)
 	if (near != NULL)
 		buf_addf(out, "did you mean \"%s\"?", near);
 	else
-		buf_add_str(out, "remove it; only the names that libpq knows are possible");
+		buf_add_str(out, "remove it; only libpq's parameters are allowed");
 	PQconninfoFree(options);
 }
 
@@ -80,7 +80,7 @@ static void describe_unknown(const char *name, bool is_uri, bool follows_secret,
 			"has an unknown %s after a password\n"
 			"it may be a part of the password: %s; to see its name, put the password "
 			"last",
-			what, is_uri ? "write & as %26" : "put that in single quotes");
+			what, is_uri ? "write & as %26" : "put the password in single quotes");
 		return;
 	}
 	buf_addf(out, "has the unknown %s \"%s\"\n%s", what, name, hint != NULL ? hint : "");

@@ -85,8 +85,9 @@ static enum rc login_failed(
 		return err_ctx(err,
 			"the proxy takes no options: set `prepared_statements: false`, and leave "
 			"`options` out of the conninfo");
-	return lacks_password ? err_ctx(err, "it wants a password, and there is no `password_file`")
-			      : rc;
+	return lacks_password
+		? err_ctx(err, "the server requires a password, and there is no `password_file`")
+		: rc;
 }
 
 /* Sets c->pg, also after an error. */

@@ -83,7 +83,7 @@ static void add_text(struct text *t, const char *text)
 
 #define TEXT_HELP "an SQL statement, such as INSERT INTO orders VALUES ($1)"
 #define SOURCES_HELP "the sources of $1, $2, and so on"
-#define ON_NO_ROWS_HELP "what it means that a statement touched no row"
+#define ON_NO_ROWS_HELP "the outcome if a statement affects no row"
 
 /* In the order of INBOXD_DONE, INBOXD_RETRY, INBOXD_REJECT. */
 static const char *const outcomes[] = {"done", "retry", "reject", NULL};
@@ -109,7 +109,7 @@ static const struct inboxd_option publication[] = {
 	{"content_type", INBOXD_TEXT, .max = 255, .help = "the property content_type"},
 	{"type", INBOXD_TEXT, .max = 255, .help = "the property type"},
 	{"delay", INBOXD_DURATION, .max = UINT64_C(3650) * 86400000,
-		.help = "how long after the work it is published"},
+		.help = "how long after the work the message is published"},
 	{"mandatory", INBOXD_BOOLEAN, .help = "false: the message needs no subscriber"},
 	{.name = NULL},
 };
@@ -120,7 +120,7 @@ static const struct inboxd_option options[] = {
 	{"parameters", INBOXD_SOURCE, INBOXD_LIST, .def = "body", .help = SOURCES_HELP},
 	{"on_no_rows", INBOXD_WORD, .words = outcomes, .def = "done", .help = ON_NO_ROWS_HELP},
 	{"compare", INBOXD_OPTIONS, .options = comparison,
-		.help = "for own_key: whether the row that is there has the same content"},
+		.help = "for own_key: whether the existing row has the same content"},
 	{"result", INBOXD_BOOLEAN, .def = "false",
 		.help = "the first value that the last statement returns is the message's result"},
 	{"publish", INBOXD_OPTIONS, INBOXD_LIST, .options = publication,

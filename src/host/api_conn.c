@@ -13,13 +13,14 @@ struct pg_conn *lend_conn(struct inboxd_call *call)
 		(h->entry.kind != ENTRY_HANDLE &&
 			!(is_outside_transaction(h) && h->plugin->traits.holds_transaction))) {
 		(void)call_refuse(call,
-			"the raw connection is lent to handlers with the flag INBOXD_USES_CONN, in "
-			"handle, and with INBOXD_HOLDS_TRANSACTION, in open and idle too");
+			"the raw connection is available only to handlers with the flag "
+			"INBOXD_USES_CONN, in handle, and with INBOXD_HOLDS_TRANSACTION, in open "
+			"and idle too");
 		return NULL;
 	}
 	if (h->sql.copying != NULL) {
-		(void)call_refuse(
-			call, "the raw connection cannot be lent between copy_begin and copy_end");
+		(void)call_refuse(call,
+			"the raw connection is not available between copy_begin and copy_end");
 		return NULL;
 	}
 	if (h->raw.lent != NULL || h->raw.has_left_transaction)
@@ -70,8 +71,9 @@ void lend_keep_session(struct inboxd_call *call)
 	if (call->host->entry.kind == ENTRY_OPEN && call->host->plugin->traits.holds_transaction)
 		db_conn_keep_state(call->host->db);
 	else
-		(void)call_refuse(
-			call, "keep_session is for open, with the flag INBOXD_HOLDS_TRANSACTION");
+		(void)call_refuse(call,
+			"keep_session can be called only in open, with the flag "
+			"INBOXD_HOLDS_TRANSACTION");
 }
 
 void lend_changed_limits(struct inboxd_call *call)

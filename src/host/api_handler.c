@@ -29,8 +29,9 @@ void lend_omit_entry(struct inboxd_call *call, const char *name)
 	else if (h->entry.kind == ENTRY_CHECK && strcmp(name, "collect") == 0)
 		h->plugin->traits.has_collect = false;
 	else
-		(void)call_refuse(
-			call, "omit_entry is for check, and omits perform, reconcile or collect");
+		(void)call_refuse(call,
+			"omit_entry can be called only in check, and omits perform, reconcile or "
+			"collect");
 }
 
 int64_t lend_consumer_option(struct inboxd_call *call, const char *name)

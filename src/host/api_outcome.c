@@ -79,7 +79,8 @@ void lend_suspend(struct inboxd_call *call)
 {
 	const struct host *h = call->host;
 	if (h->entry.kind != ENTRY_HANDLE || h->plugin->handler->resume == NULL) {
-		(void)call_refuse(call, "suspend is for handle, and needs the entry resume");
+		(void)call_refuse(call,
+			"suspend can be called only in handle, and needs the callback resume");
 		return;
 	}
 	call->item->is_suspended = true;
@@ -179,9 +180,8 @@ int32_t lend_unprotected(struct inboxd_call *call, const char *reason)
 		return INBOXD_DONE;
 	return lend_reject(call,
 		arena_printf(&call->host->calls.results,
-			"%s; it is not rolled back, so check "
-			"it before a retry; if messages are skipped on purpose, `unprotected: "
-			"fail` does not fit",
+			"%s; that work is not rolled back, so check it before a retry; if messages "
+			"are skipped on purpose, do not use `unprotected: fail`",
 			call->item->unprotected));
 }
 

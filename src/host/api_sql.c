@@ -97,7 +97,8 @@ static int32_t queue_statement(struct inboxd_call *call, bool has_result, const 
 		return refuse(call, "there is no savepoint \"%s\" of this message", ret->name);
 	if (cached->catching != DB_CATCHES_NOTHING &&
 		!sharing_allows(&h->sharing, cached->catching)) {
-		(void)err_set(&err, RC_RETRY, "the statement may catch the end of a short wait");
+		(void)err_set(
+			&err, RC_RETRY, "the statement may catch the cancellation of a lock wait");
 		queue_note_failure(h, call->index, &err, true);
 		return queue_fail_call(call, &err);
 	}
@@ -148,7 +149,7 @@ int32_t lend_queue(
 {
 	struct statement statement;
 	if (is_outside_transaction(call->host))
-		return refuse(call, "queue needs a transaction, which open and idle have not");
+		return refuse(call, "queue needs a transaction, which open and idle do not have");
 	call->host->queue.text = sql;
 	int32_t queued = queue_statement(call, false, sql, n, args, &statement);
 	call->host->queue.text = NULL;
@@ -310,7 +311,7 @@ int32_t lend_copy_begin(struct inboxd_call *call, const char *sql)
 	struct host *h = call->host;
 	struct err err;
 	if (is_outside_transaction(h))
-		return refuse(call, "COPY needs a transaction, which open and idle have not");
+		return refuse(call, "COPY needs a transaction, which open and idle do not have");
 	if (!may_execute(call, "copy_begin"))
 		return INBOXD_REJECT;
 	if (statement_parse(sql).verb != SQL_VERB_COPY)

@@ -49,10 +49,11 @@ int32_t lend_repeat(struct inboxd_call *call, int32_t level, const char *reason)
 {
 	struct host *h = call->host;
 	if (h->entry.kind != ENTRY_HANDLE || !h->plugin->traits.holds_transaction)
-		return call_refuse(
-			call, "repeat is for handle, with the flag INBOXD_HOLDS_TRANSACTION");
+		return call_refuse(call,
+			"repeat can be called only in handle, with the flag "
+			"INBOXD_HOLDS_TRANSACTION");
 	if (level < INBOXD_READ_COMMITTED || level > INBOXD_SERIALIZABLE)
-		return call_refuse(call, "repeat got %d, which is no isolation level", level);
+		return call_refuse(call, "repeat got %d, which is not an isolation level", level);
 	h->transactions.has_isolation = true;
 	h->transactions.isolation = (enum db_isolation)level;
 	call->item->is_repeated = !h->plugin->traits.has_perform;

@@ -44,7 +44,7 @@ static enum rc decide_setup(struct inboxd_call *call, int32_t result, struct err
 		rc = RC_UNAVAILABLE;
 	}
 	if (reason->text[0] == '\0' && (uint32_t)result > INBOXD_REJECT)
-		(void)err_set(reason, rc, "it returned %d, which is no result", result);
+		(void)err_set(reason, rc, "it returned %d, which is not a valid result", result);
 	else if (reason->text[0] == '\0')
 		(void)err_set(reason, rc, "it refused without giving a reason");
 	/* err_words is avoided, because the server's text may quote rows, and err is logged. */
@@ -98,8 +98,8 @@ static enum rc fail_by_result(struct inboxd_call *call, int32_t result, struct e
 {
 	if (result == INBOXD_RETRY || result == INBOXD_REJECT)
 		return entry_fail_call(call, (enum host_outcome)result, no_reason, err);
-	(void)err_set(
-		&call->item->err, RC_RETRY, "the handler returned %d, which is no result", result);
+	(void)err_set(&call->item->err, RC_RETRY,
+		"the handler returned %d, which is not a valid result", result);
 	return entry_fail_call(call, HOST_BROKEN, "", err);
 }
 
@@ -177,7 +177,8 @@ static enum rc decide_batch(struct host *h, int32_t result, struct err *err)
 							     : no_reason);
 	if (h->use.is_dirty && h->use.is_shared)
 		return err_set(err, RC_RETRY,
-			"a message left something in the session for others of its batch");
+			"a message left session state that would affect other messages of its "
+			"batch");
 	return RC_OK;
 }
 

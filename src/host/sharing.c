@@ -34,8 +34,8 @@ const char *host_why_alone(const struct host *h)
 		return "a deferred trigger has written to a table with deferred triggers or "
 		       "constraints, which only a commit runs in the right order";
 	if (catching_of(h) == DB_CATCHES_ALL)
-		return "a function or a DO may catch query_canceled, so a wait for a lock cannot "
-		       "be given up";
+		return "a function or a DO block may catch query_canceled, so a lock wait cannot "
+		       "be cancelled";
 	return NULL;
 }
 

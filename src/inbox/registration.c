@@ -79,9 +79,9 @@ enum rc inbox_register(struct inbox *x, const struct inbox_origin *origin, struc
 	refused = of_routes.size != 0 ? buf_str(&of_routes) : refused;
 	if (refused != NULL)
 		return err_set(err, RC_FATAL,
-			"consumer \"%s\" differs from its stored settings: %s; to go on with this "
-			"configuration, although messages that are done may then run again, run "
-			"`inboxctl consumers accept %s`",
+			"consumer \"%s\" differs from its stored settings: %s; to continue with "
+			"this configuration, although messages that are done may then run again, "
+			"run `inboxctl consumers accept %s`",
 			c->name, refused, c->name);
 	x->id = (int32_t)db_result_int(res, 0, 0);
 	x->key_form = (enum key_form)db_result_int(res, 0, 2);
@@ -114,9 +114,8 @@ enum rc inbox_find_rival(
 	buf_addf(ret,
 		"consumer \"%s\" has the same queue, and its own keys and parked messages\n"
 		"if that is the old name of \"%s\", use `inboxctl consumers rename` before the new "
-		"one "
-		"runs, or set `identity: %s`; if another daemon runs it, give each a queue of its "
-		"own; if it is gone for good: `inboxctl consumers remove %s`",
+		"one runs, or set `identity: %s`; if another daemon runs it, give each a queue of "
+		"its own; if it is no longer used: `inboxctl consumers remove %s`",
 		other, c->name, other, other);
 	return RC_OK;
 }

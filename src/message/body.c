@@ -441,12 +441,12 @@ enum rc body_check(const struct body *b, struct err *err)
 {
 	static const char *const texts[] = {
 		[BODY_TOO_LARGE] = "the body unpacks to more than max_message_bytes",
-		[BODY_UNKNOWN_COMPRESSION] = "the body has another compression than gzip or "
+		[BODY_UNKNOWN_COMPRESSION] = "the body has a compression other than gzip or "
 					     "deflate; let the publisher use one of these",
 		[BODY_DAMAGED] = "the body is labelled as compressed, but cannot be unpacked",
 		[BODY_UNKNOWN_CHARSET] = "the body is not UTF-8, and its content_encoding or "
 					 "content_type names no known compression or character set",
-		[BODY_WRONG_CHARSET] = "the body is not in the character set of its label",
+		[BODY_WRONG_CHARSET] = "the body is not in its declared character set",
 		[BODY_NO_CONTENT] = "the body is an AMQP 1.0 value that is neither text nor "
 				    "binary; let the publisher send JSON as a string or as data",
 	};

@@ -61,7 +61,7 @@ enum source_result source_body(
 {
 	const struct message *m = sm->message;
 	if (m->body.size != m->body_size)
-		return UNUSABLE(err, "the body is too large to be looked into");
+		return UNUSABLE(err, "the body is too large to be parsed");
 	*ret = source_has(s, SOURCE_IS_AS_SENT) ? sm->sent : m->body;
 	if (!source_has(s, SOURCE_NEEDS_BODY) || sm->body.state == BODY_AS_SENT)
 		return SOURCE_PRESENT;

@@ -25,7 +25,8 @@ enum rc mq_explain(const struct mq_conn *c, int status, struct err *err)
 	case AMQP_STATUS_UNKNOWN_CLASS:
 	case AMQP_STATUS_UNKNOWN_METHOD:
 	case AMQP_STATUS_WRONG_METHOD:
-		return err_set(err, RC_UNAVAILABLE, "what came is not AMQP 0-9-1 as expected: %s",
+		return err_set(err, RC_UNAVAILABLE,
+			"the received data is not AMQP 0-9-1 as expected: %s",
 			amqp_error_string2(status));
 	default:
 		if (c->is_tls && status <= AMQP_STATUS_SSL_ERROR)

@@ -162,7 +162,8 @@ static void set_blocked(struct publisher *p, const struct mq_event *ev)
 	p->is_blocked = ev->kind == MQ_BLOCKED;
 	if (p->is_blocked)
 		log_event(L_WARNING, "broker_blocked", LS("broker", p->place.address),
-			LS("reason", ev->text), LS("next", "publishing when it is over"));
+			LS("reason", ev->text),
+			LS("next", "publishing resumes when the broker unblocks the connection"));
 	else
 		log_event(L_INFO, "broker_unblocked", LS("broker", p->place.address));
 	errors_set(&p->errors, PUBLISHER_BLOCKED, p->is_blocked ? ev->text : "");

@@ -224,8 +224,9 @@ static enum progress take_packet(struct loopback *l, struct login *login)
 static enum progress refuse(const struct admitted *c)
 {
 	AUTO(buf) struct buf out = {0};
-	wire_error(&out, 'E', "FATAL", "28P01", "this port of inboxd has another password",
-		"it is new for each start of the program, so take it from DATABASE_URL");
+	wire_error(&out, 'E', "FATAL", "28P01", "wrong password for this port of inboxd",
+		"the password changes with each start of the program, so take it from "
+		"DATABASE_URL");
 	(void)say(c, buf_bytes(&out));
 	return PROGRESS_OVER;
 }

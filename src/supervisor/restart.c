@@ -263,7 +263,7 @@ void restarts_open(struct restarts *rs, const char *directory)
 	else
 		log_event(L_WARNING, "control_failed", LS("directory", directory),
 			LS("error", strerror(errno)),
-			LS("next", "running on without inboxctl restart"));
+			LS("next", "continuing, but inboxctl restart is not available"));
 }
 
 void restarts_close(struct restarts *rs)

@@ -56,7 +56,7 @@ void watcher_take_config(struct watcher *w, struct config *config, struct unit *
 			all[i] = *old;
 		if (all[i].seen.n_entries >= SOURCES_ENTRIES_MAX)
 			log_event(L_WARNING, "too_many_files", LS("consumer", c->name),
-				LS("next", "some are not watched; set options.directory"));
+				LS("next", "some files are not watched; set options.directory"));
 	}
 	all[n].is_on = true;
 	sources_scan_config(config, &all[n].seen);
@@ -116,7 +116,7 @@ static bool restart_changed(struct watcher *w, struct restarts *restarts, uint64
 			log_event(L_WARNING, "change_ignored", LS("consumer", name),
 				LS("file", x->seen.newest),
 				LS("reason", "the program seems to write this file when it starts"),
-				LS("next", "if you have changed it, save it again"));
+				LS("next", "if you have changed the file, save it again"));
 			continue;
 		}
 		log_event(

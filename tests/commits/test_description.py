@@ -58,7 +58,7 @@ class Description(test_programs.Case):
     def test_the_check_notices_a_misspelt_route(self):
         self.configure(route="header:task", routes={name: {"commit": "at_end"} for name in ("book", "bok", "#")})
         said = self.check(routes={"header:task": ["book"], "header:other": []})
-        self.assertEqual(re.findall('knows no "(.*)"', said), ["bok"])
+        self.assertEqual(re.findall('has no handler for "(.*)"', said), ["bok"])
 
     def test_a_queue_may_be_missing_if_the_application_declares_it(self):
         self.configure(queue="new")
@@ -92,7 +92,7 @@ class Description(test_programs.Case):
         self.assertEqual(self.check(tables=tables, queues=ODD), "")
 
     def test_init_prints_nothing_after_an_error(self):
-        for script, error in ("echo broken >&2; echo x; exit 1", "broken"), ("echo x", "without a description"):
+        for script, error in ("echo broken >&2; echo x; exit 1", "broken"), ("echo x", "without reporting"):
             result = self.init(script, status=78)
             self.assertEqual((result.stdout, error in result.stderr), ("", True))
         self.assertIn("bin/console", self.site.ctl("init", "symfony", status=64).stderr)

@@ -18,7 +18,7 @@ def is_refused(password):
     try:
         psycopg2.connect(url, password=password)
     except psycopg2.OperationalError as error:
-        return "has another password" in str(error)
+        return "wrong password for this port" in str(error)
     return False
 
 

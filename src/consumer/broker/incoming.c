@@ -82,7 +82,7 @@ enum stream_problem incoming_begin(struct incoming *in, const struct mq_event *e
 		return receive_begin(&in->receive, &head) ? add_received(in, now_us) : STREAM_OK;
 	log_event(L_ERROR, "undecodable", LB("exchange", ev->exchange),
 		LB("routing_key", ev->routing_key),
-		LS("next", "parking what is known, rejecting, connecting again"));
+		LS("next", "parking the readable parts, rejecting the message, reconnecting"));
 	receive_undecodable(&in->receive, &head);
 	return add_received(in, now_us);
 }

@@ -205,7 +205,9 @@ void limits_check_parked(struct limits *t, uint32_t counted)
 	if (b->is_full)
 		log_event(L_ERROR, "parked_full", LS("queue", t->config->queue),
 			LU("parked", b->parked), LU("max", b->max_parked),
-			LS("next", "paused until some are done, discarded or deleted"));
+			LS("next",
+				"paused until some parked messages are done, discarded or "
+				"deleted"));
 	else
 		log_event(L_INFO, "parked_room", LS("queue", t->config->queue),
 			LU("parked", b->parked), LU("max", b->max_parked));
@@ -225,7 +227,9 @@ void limits_note_refusal(struct limits *t, const struct notice *m, uint64_t now_
 		t->hold_log_at_ms = now_ms + HOLD_LOG_EVERY_MS;
 	log_event(is_warning ? L_WARNING : L_DEBUG, "held_back", LS("queue", t->config->queue),
 		LS("reason", h->reason), LU("for_ms", for_ms),
-		LS("next", "one message is tried then; this costs no attempt"));
+		LS("next",
+			"one message is tried after the backoff; this does not count as an "
+			"attempt"));
 }
 
 void limits_note_group_refusal(struct limits *t, const struct notice *m, uint64_t now_ms)

@@ -84,7 +84,7 @@ static enum pause_action pause_consuming(
 		p->awaits_success = f->workers.ready == 0;
 		stats_add(p->slot, STATS_pauses, 1);
 		log_event(L_WARNING, "paused", LS("queue", p->queue), LS("reason", why),
-			LU("held", f->n_held), LS("next", "going on when that is over"));
+			LU("held", f->n_held), LS("next", "resuming when the cause is gone"));
 	}
 	bool is_long =
 		p->no_worker_since_ms != 0 && f->now_ms >= p->no_worker_since_ms + f->patience_ms;

@@ -73,7 +73,7 @@ static void report(struct findings *f, const struct size_facts *facts)
 			"shared_buffers is %" PRIu64 " MB, so a claim often has to read a "
 			"page" FINDING_NEXT "ALTER SYSTEM SET shared_buffers = '%" PRIu64
 			"MB', and restart; if the server's memory is less than three times that, "
-			"shorten retention.keep, or use keys that begin with the time",
+			"shorten retention.keep, or use keys that begin with a timestamp",
 			facts->index_bytes / MB, facts->buffer_bytes / MB, advice.buffers_mb);
 	if (advice.wal_mb != 0)
 		findings_add(f, level, "size",

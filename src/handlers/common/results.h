@@ -19,8 +19,9 @@ static inline int32_t results_check_room(const struct inboxd_host *host, struct 
 		host->consumer_option(call, "max_result_bytes") <= room)
 		return INBOXD_DONE;
 	(void)snprintf(text, sizeof text,
-		"the results of %" PRId64 " calls may take more than half of worker.memory_max: "
-		"raise that, or set the consumer's max_result_bytes to %" PRId64 "KiB or less",
+		"the results of %" PRId64
+		" calls may take more than half of worker.memory_max: raise that limit, or set the "
+		"consumer's max_result_bytes to %" PRId64 "KiB or less",
 		n, room / 1024);
 	return host->bad_option(call, "result", text);
 }

@@ -11,11 +11,11 @@
 
 enum { UNFIT_WARN, UNFIT_FAIL, UNFIT_ALLOW };
 
-#define UNFIT_OPTION                                                                               \
-	{                                                                                          \
-		.name = "unfit_values", .type = INBOXD_WORD,                                       \
-		.words = (const char *const[]){"warn", "fail", "allow", NULL}, .def = "warn",      \
-		.help = "what follows if a key, property or header cannot be passed on as it came" \
+#define UNFIT_OPTION                                                                            \
+	{                                                                                       \
+		.name = "unfit_values", .type = INBOXD_WORD,                                    \
+		.words = (const char *const[]){"warn", "fail", "allow", NULL}, .def = "warn",   \
+		.help = "what to do if a key, property or header cannot be passed on unchanged" \
 	}
 
 /* `what` names the problem without quoting the message; `instead` says how the receiver can get the
@@ -26,7 +26,8 @@ static inline bool unfit_passes(const struct inboxd_host *host, struct inboxd_ca
 	char text[400];
 	int64_t policy = host->option_number(call, "unfit_values");
 	(void)snprintf(text, sizeof text,
-		"%s; if it is needed, %s, and otherwise set `unfit_values: allow`", what, instead);
+		"%s; if the value is needed, %s, and otherwise set `unfit_values: allow`", what,
+		instead);
 	if (policy == UNFIT_FAIL)
 		(void)host->reject(call, text);
 	else if (policy == UNFIT_WARN)

@@ -205,10 +205,10 @@ static const char *await_ready(struct exec *x)
 	if (x->handshake == HANDSHAKE_REFUSED)
 		return HELLO;
 	if (x->handshake == HANDSHAKE_NONE)
-		return "no greeting came within handler_timeout: " HELLO ", and flush it";
+		return "no handshake arrived within handler_timeout: " HELLO ", and flush it";
 	return x->handshake == HANDSHAKE_READY
 		? NULL
-		: "the program has greeted, but was not ready within handler_timeout";
+		: "the program has begun the handshake, but was not ready within handler_timeout";
 }
 
 int32_t concurrent_open(struct exec *x)
@@ -245,7 +245,7 @@ static int32_t say_answer(struct exec *x, const struct answer *a)
 		return exec_say_busy(x, a);
 	if (!a->has_outcome)
 		return x->host->unknown(x->call,
-			"the program's answer has an outcome that is none of done, retry, reject, "
+			"the program's answer has an outcome other than done, retry, reject, "
 			"duplicate, mismatch, busy and unknown");
 	if (a->invalid != NULL)
 		return x->host->unknown(x->call, a->invalid);
@@ -281,7 +281,7 @@ int32_t concurrent_perform(struct exec *x)
 	struct buf *input = &x->program.input;
 	const uint64_t offset = c->consumed + input->size;
 	if (x->program.pid == 0)
-		return x->host->hold_back(x->call, "the program has ended, and is started anew", 0);
+		return x->host->hold_back(x->call, "the program has ended, and is restarted", 0);
 	if (!protocol_add_message(x->host, x->call, x->greets, input))
 		return x->host->reject(x->call, NULL);
 	struct pending *p = xmalloc(sizeof *p);

@@ -30,7 +30,7 @@ const struct inboxd_option options_table[] = {
 		.flags = INBOXD_MAP | INBOXD_NUMBERED,
 		.max = 255,
 		.words = results,
-		.help = "what an exit code means, where it is not 0: done, 65: reject, 75: retry, "
+		.help = "outcomes of exit codes; the defaults are 0: done, 65: reject, 75: retry, "
 			"others: as the last SQL error"},
 	{.name = "result",
 		.type = INBOXD_BOOLEAN,
@@ -49,8 +49,11 @@ const struct inboxd_option options_table[] = {
 	{.name = "environment",
 		.type = INBOXD_TEXT,
 		.flags = INBOXD_MAP,
-		.help = "variables that the program gets in addition"},
-	{.name = "directory", .type = INBOXD_TEXT, .min = 1, .help = "where the program starts"},
+		.help = "additional environment variables for the program"},
+	{.name = "directory",
+		.type = INBOXD_TEXT,
+		.min = 1,
+		.help = "the program's working directory"},
 	{.name = "tcp",
 		.type = INBOXD_BOOLEAN,
 		.def = "true",

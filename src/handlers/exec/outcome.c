@@ -26,7 +26,7 @@ static int32_t say_undone(struct exec *x)
 	char reason[EXPLAIN_MAX];
 	const char *last = output_last(&x->output);
 	(void)snprintf(reason, sizeof reason,
-		"a statement of the program failed, and it neither rolled back nor failed "
+		"a statement of the program failed, and the program neither rolled back nor failed "
 		"itself%s%s",
 		last[0] != '\0' ? "; it last said: " : "", last);
 	return say_sql_failed(x, reason);
@@ -111,8 +111,8 @@ int32_t exec_check_work(struct exec *x, bool needs_none)
 	char reason[200];
 	if (report->is_error_last) {
 		(void)snprintf(reason, sizeof reason,
-			"the program's last statement failed (SQLSTATE %s), but it said that the "
-			"message is done; psql needs -v ON_ERROR_STOP=1",
+			"the program's last statement failed (SQLSTATE %s), but the program said "
+			"that the message is done; psql needs -v ON_ERROR_STOP=1",
 			report->last_error);
 		x->host->warn(x->call, reason);
 	}
@@ -123,8 +123,8 @@ int32_t exec_check_work(struct exec *x, bool needs_none)
 			? "the program succeeded without a statement through PGHOST or "
 			  "DATABASE_URL: what it did elsewhere may be done twice"
 			: "the program succeeded without connecting to PostgreSQL by PGHOST or "
-			  "DATABASE_URL: what it did may be done twice (if it names a host of its "
-			  "own, let it use these)");
+			  "DATABASE_URL: what it did may be done twice (if the program sets its "
+			  "own host, use these variables instead)");
 }
 
 /* The status shows the reason of hold_back to every user, so the program's reason is only logged.

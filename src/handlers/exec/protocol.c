@@ -16,7 +16,7 @@
 
 /* ---- the message ----------------------------------------------------------------------------- */
 
-#define NO_FIT " is not UTF-8, and does not fit JSON as it came"
+#define NO_FIT " is not UTF-8, and cannot be passed in JSON unchanged"
 
 static bool is_text(struct inboxd_value value)
 {
@@ -169,7 +169,7 @@ static const char *read_outcome(const struct json *v, int32_t *ret)
 		*ret = RESULT_MISMATCH;
 	else if (v->kind != JSON_STRING ||
 		!read_word(bytes_of(v->raw.data + 1, v->raw.size - 2), ret))
-		return "the program's answer has an outcome that is none of done, retry, reject, "
+		return "the program's answer has an outcome other than done, retry, reject, "
 		       "duplicate and mismatch";
 	return NULL;
 }
@@ -177,11 +177,11 @@ static const char *read_outcome(const struct json *v, int32_t *ret)
 static const char *read_additions(const struct members *m, struct answer *a)
 {
 	if (!read_count(&m->delay_ms, &a->delay_ms))
-		return "the program's answer has a delay_ms that is no whole number";
+		return "the program's answer has a delay_ms that is not a whole number";
 	if (m->after_commit.kind != JSON_ABSENT && m->after_commit.kind != JSON_BOOL)
 		return "the program's answer has an after_commit that is neither true nor false";
 	if (a->publish.kind != JSON_ABSENT && a->publish.kind != JSON_ARRAY)
-		return "the program's answer has a publish that is no array";
+		return "the program's answer has a publish that is not an array";
 	a->spares_breaker = m->breaker.kind == JSON_BOOL && !is_true(&m->breaker);
 	a->awaits_commit = is_true(&m->after_commit);
 	return NULL;
@@ -294,7 +294,7 @@ static const char *read_member(struct outgoing *o, enum member i, const struct j
 static void read_outgoing(struct outgoing *o, const struct json *message)
 {
 	if (message->kind != JSON_OBJECT) {
-		(void)snprintf(o->wrong, sizeof o->wrong, "a message is no object");
+		(void)snprintf(o->wrong, sizeof o->wrong, "a message is not an object");
 		return;
 	}
 	for (struct json_each e = json_each_of(message);
@@ -304,10 +304,9 @@ static void read_outgoing(struct outgoing *o, const struct json *message)
 		json_unescape(e.name, &name);
 		while (i < N_MEMBERS && strcmp(buf_str(&name), names[i]) != 0)
 			i++;
-		const char *why = i < N_MEMBERS
-			? read_member(o, i, &e.value)
-			: "is none of exchange, routing_key, body, body_base64, properties and "
-			  "order_key";
+		const char *why = i < N_MEMBERS ? read_member(o, i, &e.value)
+						: "is not one of exchange, routing_key, body, "
+						  "body_base64, properties and order_key";
 		if (why != NULL)
 			(void)snprintf(o->wrong, sizeof o->wrong, "%.40s %s", buf_str(&name), why);
 	}
@@ -336,7 +335,7 @@ int32_t protocol_publish(const struct inboxd_host *host, struct inboxd_call *cal
 {
 	int32_t result = INBOXD_DONE;
 	if (messages->kind != JSON_ARRAY)
-		return host->reject(call, "the program's publish line is no JSON with an array");
+		return host->reject(call, "the program's publish line is not JSON with an array");
 	for (struct json_each e = json_each_of(messages);
 		result == INBOXD_DONE && json_each_next(&e);)
 		result = publish_one(host, call, &e.value, send, arg);

@@ -27,23 +27,30 @@ static const char *const methods[] = {"POST", "PUT", "PATCH", "DELETE", NULL};
 static const struct inboxd_option tls_options[] = {
 	{.name = "ca",
 		.type = INBOXD_TEXT,
-		.help = "authorities to trust instead of the system's, PEM"},
-	{.name = "cert", .type = INBOXD_TEXT, .help = "our certificate, PEM"},
-	{.name = "key", .type = INBOXD_TEXT, .help = "its private key, if that is in another file"},
+		.help = "certificate authorities to trust instead of the system's, PEM"},
+	{.name = "cert", .type = INBOXD_TEXT, .help = "the client certificate, PEM"},
+	{.name = "key",
+		.type = INBOXD_TEXT,
+		.help = "the certificate's private key, if it is in a separate file"},
 	{.name = NULL}};
 
-static const struct inboxd_option file_options[] = {{.name = "file",
-							    .type = INBOXD_TEXT,
-							    .flags = INBOXD_REQUIRED,
-							    .help = "has the header's whole value"},
-	{.name = "name", .type = INBOXD_TEXT, .def = "Authorization", .help = "of the header"},
+static const struct inboxd_option file_options[] = {
+	{.name = "file",
+		.type = INBOXD_TEXT,
+		.flags = INBOXD_REQUIRED,
+		.help = "the file with the header's whole value"},
+	{.name = "name",
+		.type = INBOXD_TEXT,
+		.def = "Authorization",
+		.help = "the name of the header"},
 	{.name = NULL}};
 
 static const struct inboxd_option reconcile_options[] = {
 	{.name = "url",
 		.type = INBOXD_TEXT,
 		.flags = INBOXD_REQUIRED,
-		.help = "answers GET with 200 if the work is done, and with 404 if it is not"},
+		.help = "a URL that responds to GET with 200 if the work is done, and with 404 if "
+			"it is not"},
 	{.name = NULL}};
 
 static const struct inboxd_option options[] = {
@@ -55,7 +62,7 @@ static const struct inboxd_option options[] = {
 		.type = INBOXD_WORD,
 		.words = methods,
 		.def = "POST",
-		.help = "of the request"},
+		.help = "the HTTP method of the request"},
 	{.name = "headers",
 		.type = INBOXD_TEXT,
 		.flags = INBOXD_MAP,
@@ -77,11 +84,11 @@ static const struct inboxd_option options[] = {
 		.min = 200,
 		.max = 599,
 		.words = meanings,
-		.help = "what a status means, where it is not the usual"},
+		.help = "outcomes of HTTP statuses, where they differ from the defaults"},
 	{.name = "result",
 		.type = INBOXD_BOOLEAN,
 		.def = "false",
-		.help = "the body of the answer is stored as the message's result"},
+		.help = "the body of the response is stored as the message's result"},
 	{.name = "idempotent",
 		.type = INBOXD_BOOLEAN,
 		.def = "false",
@@ -90,7 +97,7 @@ static const struct inboxd_option options[] = {
 	{.name = "reconcile",
 		.type = INBOXD_OPTIONS,
 		.options = reconcile_options,
-		.help = "how to ask whether a request without an answer was done"},
+		.help = "how to ask whether a request without a response was done"},
 	UNFIT_OPTION, {.name = NULL}};
 
 static bool can_ask(const struct inboxd_host *host, struct inboxd_call *call)

@@ -139,7 +139,7 @@ static void take_startup(struct link *l, uint32_t version, struct reader *in)
 	AUTO(startup) struct startup s = {.user = "", .replication = "off"};
 	read_startup(in, &s);
 	if (version >> 16 != 3 || in->bad) {
-		link_refuse(l, "08P01", "invalid startup packet: protocol 3.0 is spoken here");
+		link_refuse(l, "08P01", "invalid startup packet: only protocol 3.0 is supported");
 	} else if (strcmp(s.user, l->proxy->user) != 0) {
 		AUTO(free) char *text = xasprintf("this socket belongs to the user \"%s\": leave "
 						  "the user out of the program's own settings",

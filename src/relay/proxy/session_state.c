@@ -208,7 +208,7 @@ void state_hand_over(struct link *l)
 	h->was_in_block |= l->state != 'I';
 	if (l->side == SIDE_SESSION && l->state == 'T' && l->transaction.has_written) {
 		link_refuse(l, "25000",
-			"a transaction that has written cannot go on in a message with commit: "
+			"a transaction that has written cannot continue in a message with commit: "
 			"at_end");
 		return;
 	}

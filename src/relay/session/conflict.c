@@ -38,7 +38,8 @@ uint64_t conflict_deadline_ms(const struct relay *r)
 
 void conflict_give_up(struct relay *r)
 {
-	fail_message(r, "a statement took too long for a message behind others of its batch");
+	fail_message(
+		r, "a statement took too long for a message that is not the first of its batch");
 	memcpy(r->report.sqlstate, RELAY_NO_LOCK_SQLSTATE, sizeof r->report.sqlstate);
 	r->report.cause = RELAY_NO_LOCK;
 }

@@ -119,9 +119,9 @@ static void set_obstacle(struct relay *r, const char *reason)
 }
 
 static const char unknown_scope[] =
-	"the program goes on after a commit, and nobody knows whether a setting was made for that "
-	"transaction only: give set_config its name and its third argument as constants, and set "
-	"each name in one of the two ways";
+	"the program continues after a commit, and inboxd cannot tell whether a setting was made "
+	"for that transaction only: give set_config its name and its third argument as constants, "
+	"and set each name in only one of the two ways";
 
 static void commit_settings(struct relay_client *c)
 {
@@ -169,9 +169,9 @@ void context_commit(struct relay_client *c)
 	r->report.has_changed = c->has_committed = true;
 	if (!temp_tables_commit(&c->temporary, &r->after_commit.tables))
 		set_obstacle(r,
-			"the program goes on after a commit, and nobody knows what ON COMMIT says "
-			"of one of its temporary tables: write the table's name out, with one kind "
-			"of ON COMMIT");
+			"the program continues after a commit, and inboxd cannot tell the ON "
+			"COMMIT action of one of its temporary tables: write the table's name out, "
+			"with one kind of ON COMMIT");
 	/* An advisory lock that guards committed work must last until the real commit. */
 	if (r->advisory.owner != NULL && !r->advisory.is_pinned)
 		levels_later(&r->levels, OP_PIN);
@@ -193,8 +193,9 @@ static void restore_modes(struct relay *r)
 {
 	if (r->catalog.is_ambiguous)
 		fail_message(r,
-			"the program goes on after a commit, and a schema has two deferrable "
-			"constraints of one name, of which one is INITIALLY DEFERRED: rename one");
+			"the program continues after a commit, and a schema has two deferrable "
+			"constraints with the same name, of which one is INITIALLY DEFERRED: "
+			"rename one");
 	server_operation(r, OP_DEFER, AUDIENCE_NOBODY);
 	if (r->catalog.has_immediate)
 		server_operation(r, OP_UNDEFER, AUDIENCE_NOBODY);
@@ -324,7 +325,7 @@ void context_prepare(struct relay_client *c, const struct effects *e)
 		last->doubts = DOUBTS_OVERWRITTEN;
 	if (last != NULL && last != c && has_unknown(&last->transaction.settings)) {
 		fail_message(r,
-			"the program uses several connections, and makes a setting whose name is "
+			"the program uses several connections, and changes a setting whose name is "
 			"computed: write the name as a constant, or use one connection");
 		/* The session outlives the refusal, and the value must not become its default. */
 		r->settings.has_strays = true;

@@ -97,7 +97,7 @@ void deferred_compare(struct relay *r, const struct deferred_counts *after)
 	/* A second run of the triggers would skip numbers of a sequence. */
 	if (after->n_sequence_reads == d->before.n_sequence_reads && r->last_user != NULL &&
 		undo_check(r->last_user))
-		r->after_commit.obstacle = "the program goes on after " CHAINED;
+		r->after_commit.obstacle = "the program continues after " CHAINED;
 	else
 		fail_message(r, CHAINED);
 }

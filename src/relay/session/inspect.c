@@ -398,7 +398,8 @@ static void take_holding(struct relay_client *c, uint64_t n_ids, bool is_countin
 	if (!is_counting && is_overlapping(c))
 		fail_message(r,
 			"two connections of the program have a transaction open, and without "
-			"track_counts nobody knows whether they meet: use one connection");
+			"track_counts inboxd cannot tell whether they use the same tables: use one "
+			"connection");
 }
 
 static const char have_met[] =
@@ -451,8 +452,8 @@ static void take_writes_before(struct relay *r, struct reader *row)
 	r->deferred.before = read_writes(row);
 	if (next_number(row) == 0)
 		fail_message(r,
-			"a deferred trigger may write, and without track_counts nobody knows "
-			"whether it sets off another one: turn that setting on");
+			"a deferred trigger may write, and without track_counts inboxd cannot tell "
+			"whether it fires another one: turn track_counts on");
 }
 
 static void take_writes_after(struct relay *r, struct reader *row)

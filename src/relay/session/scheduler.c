@@ -79,7 +79,7 @@ static bool may_pass_transactions(struct relay_client *c)
 		if ((t->deeds.effects & EFFECTS_OPAQUE) != 0) {
 			fail_message(r,
 				"a connection needed the database while the open transaction of "
-				"another one had changed or locked a whole table, or said SET "
+				"another one had changed or locked a whole table, or run SET "
 				"CONSTRAINTS: end that transaction first, or use one connection");
 			return false;
 		}
@@ -114,8 +114,8 @@ static bool may_pass_locks(struct relay_client *c, const struct effects *e)
 		r->loan.patience_ms > LOCK_PATIENCE_MS ? r->loan.patience_ms : LOCK_PATIENCE_MS;
 	if (has_waited(c, holder, ms))
 		fail_message(r,
-			"a connection asked for an advisory lock while another one held one and "
-			"did not go on: take all advisory locks on one connection");
+			"a connection asked for an advisory lock while another connection held one "
+			"and made no progress: take all advisory locks on one connection");
 	return false;
 }
 
@@ -137,8 +137,8 @@ static bool has_isolation(struct relay_client *c, const struct effects *e)
 	if (t->deeds.is_outdated)
 		fail_message(r,
 			"a connection committed while another one had a transaction of REPEATABLE "
-			"READ or SERIALIZABLE open, which would see that: end that transaction "
-			"first");
+			"READ or SERIALIZABLE open, which would see the commit: end that "
+			"transaction first");
 	else if (t->isolation == ISOLATION_REPEATABLE_READ && !t->is_read_only &&
 		(e->flags & (EFFECT_LOCKS_TABLE | EFFECT_SESSION_LOCK)) != 0)
 		fail_message(r,

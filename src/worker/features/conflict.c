@@ -30,7 +30,7 @@ void conflict_put_off(struct worker *w, struct job *job, const struct err *err)
 	bool is_warning = (w->put_off & (w->put_off + 1)) == 0;
 	w->put_off++;
 	job_log(is_warning ? L_WARNING : L_DEBUG, "conflict", job,
-		"the message is run again, and this was no attempt", err->text);
+		"the message is run again, and this does not count as an attempt", err->text);
 	stats_set_error(
 		w->slot, "a transaction was in conflict with others many times; it is tried again");
 	job->outcome = OUTCOME_BUSY;
@@ -41,7 +41,8 @@ static void note_lock_timeout(struct worker *w, struct job *job)
 	/* When many retries wait for a lock, only a few warnings are logged. */
 	bool is_warning = job->row.id == 0 || (w->busy_retries & (w->busy_retries + 1)) == 0;
 	job_log(is_warning ? L_WARNING : L_DEBUG, "lock_timeout", job,
-		"the message is run again, and this was no attempt", job->run->err.text);
+		"the message is run again, and this does not count as an attempt",
+		job->run->err.text);
 	stats_set_error(w->slot, "a statement waited too long for a lock; it is tried again");
 	job->outcome = OUTCOME_BUSY;
 }

@@ -33,8 +33,8 @@ void earlier_commits_note(struct worker *w, struct job *job)
 	if (job->review->is_interrupted)
 		say_interrupted(w, job, job->review->committed_at,
 			job->review->verdict == REVIEW_FREE
-				? "it runs again if it has attempts left"
-				: "it runs again only if an operator resolves it");
+				? "the message runs again if it has attempts left"
+				: "the message runs again only if an operator resolves it");
 	job->review->is_interrupted = false;
 }
 
@@ -51,7 +51,8 @@ void earlier_commits_sweep(struct worker *w)
 	}
 	for (size_t row = 0; row < db_result_rows(res); row++)
 		say_interrupted(w, &(struct job){.item.key = db_result_value(res, row, 0)},
-			db_result_text(res, row, 1), "it is parked, and waits for an operator");
+			db_result_text(res, row, 1),
+			"the message is parked, and waits for an operator");
 }
 
 bool earlier_commits_apply(struct worker *w, struct job *job)

@@ -833,8 +833,9 @@ START_TEST(a_check_tells_a_database_that_refuses_from_one_that_is_away)
 	} bad[] = {
 		{"dbname=inboxdd user=inboxd", "database \"inboxdd\" does not exist", EX_CONFIG},
 		{"dbname=inboxd_test user=nobody-here password=wrong", "nobody-here", EX_CONFIG},
-		{"dbname=inboxd_test user=inboxd password=wrong", "password authentication failed", EX_CONFIG},
-		{"dbname=inboxd_test user=inboxd password=''", "wants a password", EX_CONFIG},
+		{"dbname=inboxd_test user=inboxd password=wrong", "password authentication failed",
+			EX_CONFIG},
+		{"dbname=inboxd_test user=inboxd password=''", "requires a password", EX_CONFIG},
 		{"dbname=inboxd_test user=inboxd port=1", "refused", EX_UNAVAILABLE},
 	};
 	struct world w;

@@ -240,7 +240,7 @@ START_TEST(what_cannot_be_tried_again_is_refused_with_what_to_do)
 	sql(&w, "INSERT INTO inbox SELECT now(), consumer, key, '' FROM parked WHERE id = %s",
 		id_of(&w, "bad0"));
 	sql(&w, "UPDATE parked SET last_outcome = 'unreadable' WHERE id = %s", id_of(&w, "bad1"));
-	EXPECT(1, "a key of its own", "parked", "retry", id_of(&w, "bad0"));
+	EXPECT(1, "give it a new key", "parked", "retry", id_of(&w, "bad0"));
 	EXPECT(1, "never readable", "parked", "retry", id_of(&w, "bad1"));
 	EXPECT(0, "discarded 2", "parked", "discard", id_of(&w, "bad0"), id_of(&w, "bad1"));
 	EXPECT(EX_USAGE, "takes ids, or", "parked", "retry");

@@ -716,7 +716,7 @@ START_TEST(a_program_must_say_that_it_takes_many_calls)
 		MANY "    handler_timeout: 1s\n"
 		     "    options: {outside: true, long_running: true, command: /bin/cat}\n");
 	daemon_start(&w, "inboxd", &d);
-	WAIT_FOR(log_lines(&d, "no greeting came within handler_timeout") != 0, 30);
+	WAIT_FOR(log_lines(&d, "no handshake arrived within handler_timeout") != 0, 30);
 	world_end(&w);
 }
 END_TEST

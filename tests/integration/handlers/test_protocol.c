@@ -83,9 +83,9 @@ END_TEST
 START_TEST(a_wrong_answer_fails_its_message_with_a_reason)
 {
 	static const char *const cases[][2] = {
-		{"\"publish\": {}", "a publish that is no array"},
-		{"\"publish\": [1]", "a message is no object"},
-		{"\"publish\": [{\"queue\": \"q\"}]", "queue is none of exchange"},
+		{"\"publish\": {}", "a publish that is not an array"},
+		{"\"publish\": [1]", "a message is not an object"},
+		{"\"publish\": [{\"queue\": \"q\"}]", "queue is not one of exchange"},
 		{"\"publish\": [{\"body\": {}}]", "body is no string"},
 		{"\"publish\": [{\"body\": \"\", \"body_base64\": \"\"}]", "stands twice"},
 		{"\"publish\": [{\"body_base64\": \"?\"}]", "is not base64"},
@@ -93,7 +93,7 @@ START_TEST(a_wrong_answer_fails_its_message_with_a_reason)
 		{"\"publish\": [{\"properties\": {\"colour\": 1}}]", "colour is no property"},
 		{"\"publish\": [{\"exchange\": \"x\", \"properties\": {\"answer\": true}}]",
 			"answer is no property"},
-		{"\"delay_ms\": 1.5", "delay_ms that is no whole number"},
+		{"\"delay_ms\": 1.5", "delay_ms that is not a whole number"},
 		{"\"after_commit\": 1", "neither true nor false"},
 	};
 	enum { N = sizeof cases / sizeof cases[0] };

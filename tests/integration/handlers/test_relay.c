@@ -606,7 +606,7 @@ START_TEST(a_local_setting_of_unknown_scope_reaches_no_later_message)
 		PQfinish(a);
 		PQfinish(b);
 		ck_assert_ptr_nonnull(
-			strstr(bridge_end(&bridge), is_overtaken ? "nobody knows" : "COMMIT"));
+			strstr(bridge_end(&bridge), is_overtaken ? "cannot tell" : "COMMIT"));
 	}
 	end();
 }

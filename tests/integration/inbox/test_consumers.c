@@ -56,7 +56,7 @@ START_TEST(two_consumers_share_a_queue_only_where_that_does_no_harm)
 		{"dedup: none", "", KEYS},
 		{"dedup: none", "dedup: none, options: {statement: SELECT 2}", WORK},
 		{"stream: true", "stream: true, options: {statement: SELECT 2}"},
-		{"stream: true", "", "takes it for a stream"},
+		{"stream: true", "", "treats the queue as a stream"},
 	};
 	world_begin(&w, "one_queue");
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {

@@ -190,10 +190,10 @@ START_TEST(what_cannot_be_decoded_says_why_and_keeps_its_bytes)
 		const char *body, *encoding, *why;
 	} cases[] = {
 		{"\x1f\x8b\x08 cut", "gzip", "cannot be unpacked"},
-		{"\x28\xb5\x2f\xfd", "zstd", "another compression"},
+		{"\x28\xb5\x2f\xfd", "zstd", "a compression other than"},
 		{"gr\xfc\xdf", "klingon", "no known compression or character set"},
 		{"gr\xfc\xdf", "latin1//TRANSLIT", "no known compression or character set"},
-		{"gr\x81", "windows-1252", "not in the character set"},
+		{"gr\x81", "windows-1252", "not in its declared character set"},
 	};
 	for (size_t i = 0; i < COUNT(cases); i++) {
 		maker_begin(&mk);
