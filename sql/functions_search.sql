@@ -208,12 +208,13 @@ BEGIN
     WITH sources AS MATERIALIZED (SELECT DISTINCT x.name, x.source FROM @schema@.search_view x)
     SELECT o.at, o.kind, o.id, nullif(o.error, ''), o.exchange, o.routing_key, o.next_at FROM (
       (SELECT x.created_at, 'outbox', x.id, x.error, x.exchange, x.routing_key, x.next_at, x.properties, x.body, x.history
-       FROM @schema@.outbox x WHERE x.parked IS NULL LIMIT p_most)
+       FROM @schema@.outbox x LIMIT p_most)
       UNION ALL
       (SELECT x.due_at, 'outbox_delayed', x.id, '', x.exchange, x.routing_key, x.due_at, x.properties, x.body, x.history
        FROM @schema@.outbox_delayed x LIMIT p_most)
     ) o (at, kind, id, error, exchange, routing_key, next_at, properties, body, history)
-    WHERE o.at >= s.since AND o.at < s.until AND (s.text IS NULL OR position(s.text IN o.body) > 0) AND
+    WHERE o.body IS NOT NULL AND -- A dead letter has the body of its parked message.
+      o.at >= s.since AND o.at < s.until AND (s.text IS NULL OR position(s.text IN o.body) > 0) AND
       (o.history IS NULL OR p_selection ?| '{values, text}' AND o.history <> ALL (p_known)) AND
       CASE WHEN c_plain IS NULL THEN true
         WHEN position(c_plain::bytea IN o.body) + strpos(o.routing_key || o.properties::text, c_plain) > 0 THEN (

@@ -186,7 +186,7 @@ const struct ctl_command ctl_erase = {.name = "erase",
 	.summary =
 		"Removes the content of messages from all tables of inboxd, and keeps their keys",
 	.details = "\n"
-		   "It erases what \"inboxctl find\" shows for the same selection.  An erased\n"
+		   "Erases what \"inboxctl find\" shows for the same selection.  An erased\n"
 		   "message that was parked never runs, and one in the outbox is never sent.",
 	.options = options,
 	.n_options = sizeof options / sizeof options[0],

@@ -320,7 +320,7 @@ const struct ctl_command ctl_replay = {.name = "replay",
 	.operands = "[NAME=VALUE...]",
 	.summary = "Runs handled messages from the history again, in their order",
 	.details = "\n"
-		   "It shows what would run, and asks.  If the command is killed, repeat it: it\n"
+		   "Shows what would run, and asks.  If the command is killed, repeat it: it\n"
 		   "continues the same replay, and no message runs twice.",
 	.options = options,
 	.n_options = sizeof options / sizeof options[0],

@@ -16,7 +16,7 @@ enum rc action_run(struct db_conn *db, const char *person, uint32_t limit_ms, co
 		db_queue_begin(db); /* rolls back what has failed before */
 		db_queue(db, settings, VALUES(value_text(person)), false, NULL);
 		if (limit_ms != 0)
-			db_queue(db, "SELECT set_config('statement_timeout', $1, true)",
+			db_queue(db, "SELECT pg_catalog.set_config('statement_timeout', $1, true)",
 				VALUES(VALUE_INT(limit_ms)), false, NULL);
 		db_queue(db, db_sql(db, sql), n, args, false, ret);
 		db_queue(db, "COMMIT", 0, NULL, false, NULL); /* skipped after an error */

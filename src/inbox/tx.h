@@ -4,7 +4,8 @@
 #ifndef INBOXD_INBOX_TX_H
 #define INBOXD_INBOX_TX_H
 
-#include "inbox/history.h"
+#include "host/host.h"
+#include "inbox/inbox.h"
 
 enum claim_state {
 	CLAIM_NEW,       /* The handler runs. With `dedup: inbox` the inbox row was inserted. */

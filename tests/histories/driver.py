@@ -535,7 +535,8 @@ class Driver(contextlib.ExitStack):
     def collect(self) -> None:
         for number, kind, at in self.site.sql("SELECT content, kind, date_part('epoch', at) FROM booking ORDER BY at"):
             self.record.calls.append(Call(self.record.contents[number], kind, 200, at, at, True))
-        self.record.keys = [key for key, in self.site.sql("SELECT key FROM messaging.inbox_view WHERE key !~ '^.replay'")]
+        self.record.keys = [key for key, in self.site.sql(
+            "SELECT key FROM messaging.inbox_view WHERE key !~ '^.replay'")]
         if self.written.history == "yes":
             self.record.handled = [self.record.contents.get(number) for number, in self.site.sql(HANDLED)]
             self.record.replays = [Replay(*row, [self.record.contents[number] for number in numbers])

@@ -179,7 +179,8 @@ class Generator(random.Random):
             "pause": (2 * has("pause") + 12 * has("late") * is_soon) * (not driver.is_paused),
             "resume": 2 * driver.is_paused, "late": 15 * any(row.phase == "late" for row in now.rows),
             "erase": 2.5 * has("erase") * is_sent, "halt": bool(driver.replaying),
-            "replay": 3 * has("replay") * is_sent * (self.settings.handler == "sql" and self.settings.dedup != "own_key"),
+            "replay": 3 * has("replay") * is_sent * (
+                self.settings.handler == "sql" and self.settings.dedup != "own_key"),
             "restart": 0.5 * has("kills"),
             "kill": (1 + (4 + 40 * has("crashes")) * is_held) * has("kills") * is_sent,
             "change": bool(self.changing) * (driver.written == driver.loaded) * (4 if len(record.periods) < 2 else 1),

@@ -74,7 +74,8 @@ class Erase(Shop):
         self.start()
         self.handle("ab", range(-1, 700), note="SECRET")
         self.daemon.stop()
-        command = self.site.spawn(self.site.build.inboxctl, "replay", "tenant=a", "--yes", "--rate", "100/s", *self.login)
+        command = self.site.spawn(self.site.build.inboxctl, "replay", "tenant=a", "--yes", "--rate", "100/s",
+                                  *self.login)
         command.wait_for(lambda: self.site.count("messaging.parked") > 2)
         self.assertEqual(self.json("erase", "--outcome", "done", "--yes")["history"], 1400)
         self.assertEqual(command.wait(60), 0)

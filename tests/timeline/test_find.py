@@ -37,8 +37,8 @@ class Find(Shop):
         self.daemon.wait_for(lambda: self.find("tenant=a")[-1] == (None, "sent"))
 
     def test_any_value_is_found_as_it_is_typed(self):
-        values = [17, "Müller, 東京", "a\\b", "a\nb", "a\\012b", "'; DROP TABLE t; --", '{"x"}', "a=b", "%", " ", "é" * 200,
-                  "é" * 201, "\x7f\t"]
+        values = [17, "Müller, 東京", "a\\b", "a\nb", "a\\012b", "'; DROP TABLE t; --", '{"x"}', "a=b", "%", " ",
+                  "é" * 200, "é" * 201, "\x7f\t"]
         self.start(options=statement("SELECT 1"))
         for number, value in enumerate([*values, "\0", None, [17]]):
             self.site.publish("q", {"tenant": value}, message_id=f"{number}, ü",
@@ -95,7 +95,8 @@ class Find(Shop):
     def test_wrong_selections_say_what_to_do(self):
         self.start()
         for command in ("find", "erase", "replay"):
-            for selection, error in [(["17"], "NAME=VALUE"), (["order=17"], "only with: tenant"), (["tenant="], "empty"),
+            for selection, error in [(["17"], "NAME=VALUE"), (["order=17"], "only with: tenant"),
+                                     (["tenant="], "empty"),
                                      (["tenant=a", "tenant=b"], "twice"), (["--key", ""], "empty"),
                                      (["--text", "x"], "add --since"), (["--consumer", "d"], "only with: c"),
                                      (["--since", "yesterday"], "no time"), (["--outcome", "don"], "did you mean")]:

@@ -107,7 +107,8 @@ class History(Shop):
         self.start(options=statement("SELECT 1"), history=HISTORY | {"omit": omit})
         cases = [('{"card": "SECRET", "n": 1.50}', {}, '{"card": null, "n": 1.50}'),
                  ('{"card": "SECRET", "c\\u0061rd": ["SECRET"]}', {}, '{"card": null, "c\\u0061rd": null}'),
-                 ('{"items": [{"iban": "SECRET"}, 1, {"iban": 2}]}', {}, '{"items": [{"iban": null}, 1, {"iban": null}]}'),
+                 ('{"items": [{"iban": "SECRET"}, 1, {"iban": 2}]}', {},
+                  '{"items": [{"iban": null}, 1, {"iban": null}]}'),
                  ('{"inner": "{\\"x\\": \\"SECRET\\"}", "a/b": "SECRET"}', {}, '{"inner": null, "a/b": null}'),
                  (gzip.compress(b'{"card": "SECRET"}'), {"content_encoding": "gzip"}, '{"card": null}'),
                  ('{"card": "SECRET"}'.encode("utf-16"), {}, '{"card": null}'),

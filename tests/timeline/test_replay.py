@@ -7,7 +7,8 @@ from harness.consumers import PROGRAM
 from shop import HISTORY, PUBLISHING, Shop, and_call, statement
 
 ALL = ("replay", "--consumer", "c", "--since", "1h", "--yes")
-BUG = statement("INSERT INTO t (id, tenant, n) VALUES ($1, $2, $3::integer / 100)", "json:/id", "json:/tenant", "json:/n")
+BUG = statement("INSERT INTO t (id, tenant, n) VALUES ($1, $2, $3::integer / 100)",
+                "json:/id", "json:/tenant", "json:/n")
 FIX = statement("INSERT INTO t (id, tenant, n) VALUES ($1, $2, $3)", "json:/id", "json:/tenant", "json:/n")
 
 
@@ -40,7 +41,8 @@ class Replay(Shop):
                          [(20000, 10000)])
 
     def test_it_shows_its_plan_first_and_runs_again_only_on_request(self):
-        self.start(handler="exec", options={"command": ["sh", "-c", "psql -Xqc \"INSERT INTO t VALUES ('$INBOXD_KEY')\""]})
+        self.start(handler="exec",
+                   options={"command": ["sh", "-c", "psql -Xqc \"INSERT INTO t VALUES ('$INBOXD_KEY')\""]})
         self.handle(["SECRET"], id="a")
         self.handle("b")
         command = ("replay", "tenant=SECRET", "--effects", "exec")

@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "host/handlers.h"
+#include "inbox/history.h"
 #include "inbox/rules.h"
 #include "inbox/tx.h"
 #include "ipc/frames.h"
