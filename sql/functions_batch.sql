@@ -40,6 +40,8 @@ BEGIN
   INTO catching
   FROM (
     SELECT p.prolang, lower(p.prosrc COLLATE "C") AS source FROM pg_proc p
-    WHERE p.oid >= 16384 AND p.proname <> 'catalog_facts' OFFSET 0) f
+    WHERE p.oid >= 16384 AND p.proname <> 'catalog_facts' AND
+      (p.proname NOT IN ('create_partitions', 'forget_history') OR -- No handler calls these functions of inboxd.
+        strpos(p.prosrc, '.partition_name(') = 0) OFFSET 0) f
   JOIN pg_language l ON l.oid = f.prolang AND (l.lanispl OR l.lanname = 'sql');
 END $$;
