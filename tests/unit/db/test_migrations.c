@@ -224,7 +224,8 @@ START_TEST(refuses_schema_names_that_would_break_out_of_quotes)
 END_TEST
 
 /* Only functions with the owner's rights write these tables, and these views are for operators. */
-static const char withheld[] = " history history_id replay replay_item timeline_view search_view ";
+static const char withheld[] = " history history_id replay replay_item timeline_view search_view "
+			       "history_count history_cursor history_gap ";
 
 /* Every other name that `text` creates as `what` stands in the template. */
 static void expect_granted(const char *text, const char *what, const char *in)
