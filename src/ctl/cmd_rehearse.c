@@ -6,7 +6,7 @@
 #include "base/fd.h"
 #include "base/utf8.h"
 #include "config/scalar.h"
-#include "ctl/rehearse/report.h"
+#include "ctl/rehearse_report.h"
 
 #include <errno.h>
 #include <libgen.h>
@@ -68,7 +68,7 @@ static enum rc copy_with_new_handler(
 		ctl_fail(&r->selection.ctl, EX_USAGE,
 			"--new-handler takes a file NAME.so; for another statement or program, use "
 			"--new-config");
-	AUTO(free) char *name = xstrndup(file, (size_t)(suffix - file));
+	AUTO(free) char *name = xstrndup(file, strlen(file) - strlen(".so"));
 	AUTO(free) char *directory = realpath(dirname(path), NULL);
 	if (directory == NULL || access(r->new_handler, R_OK) != 0)
 		ctl_fail(&r->selection.ctl, EX_NOINPUT, "--new-handler: cannot read %s: %s",

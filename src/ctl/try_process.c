@@ -92,5 +92,7 @@ struct try_end try_in_process(
 	(void)sigprocmask(SIG_SETMASK, &before, NULL); /* a pending signal ends us here */
 	const int exit = shared->exit;
 	(void)munmap(shared, sizeof *shared);
-	return exit >= 0 ? (struct try_end){.exit = exit} : describe_loss(status, is_late);
+	if (exit < 0)
+		return describe_loss(status, is_late);
+	return (struct try_end){.exit = exit};
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Keys, names and values may come from messages, so each is escaped for the terminal or for JSON.
  */
-#include "ctl/rehearse/report.h"
+#include "ctl/rehearse_report.h"
 
 #include "base/fd.h"
 #include "base/json.h"

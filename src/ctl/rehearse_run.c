@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Each run has a new process and session, because a handler or program may remember what was rolled
  * back.  The process leaves its result and its facts in a memory file. */
-#include "ctl/rehearse/run.h"
+#include "ctl/rehearse_run.h"
 
 #include "base/clock.h"
 #include "base/fd.h"

@@ -3,7 +3,7 @@
 #ifndef INBOXD_CTL_REHEARSE_RUN_H
 #define INBOXD_CTL_REHEARSE_RUN_H
 
-#include "ctl/rehearse/compare.h"
+#include "ctl/rehearse_compare.h"
 #include "ctl/try.h"
 
 struct side {

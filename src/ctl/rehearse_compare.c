@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Sorts the facts of all runs into one list, so that the order of writing does not matter. */
-#include "ctl/rehearse/compare.h"
+#include "ctl/rehearse_compare.h"
 
 #include "base/fd.h"
 

@@ -3,7 +3,7 @@
 #ifndef INBOXD_CTL_REHEARSE_REPORT_H
 #define INBOXD_CTL_REHEARSE_REPORT_H
 
-#include "ctl/rehearse/run.h"
+#include "ctl/rehearse_run.h"
 
 /* Holds what is known of one message after its runs. */
 struct rehearsed {
