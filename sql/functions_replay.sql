@@ -11,9 +11,10 @@ RETURN '\x01' || convert_to(format('(replay %s of history %s)', p_replay, p_hist
 
 -- Returns the parked messages of a replay that are to run next, in their order.  A message that has failed, or that is
 -- behind an older one of its entity, holds back no other.  A message whose worker was killed does.
-CREATE OR REPLACE FUNCTION @schema@.replay_queue(p_replay integer) RETURNS SETOF @schema@.parked
+CREATE OR REPLACE FUNCTION @schema@.replay_queue(p_replay integer)
+RETURNS TABLE (replay_of bigint, token bigint, next_at timestamptz, parked_at timestamptz, body_size bigint)
 LANGUAGE sql STABLE BEGIN ATOMIC
-  SELECT * FROM @schema@.parked p
+  SELECT p.replay_of, p.token, p.next_at, p.parked_at, p.body_size FROM @schema@.parked p
   WHERE p.replay = p_replay AND p.next_at IS NOT NULL AND (p.last_outcome = 'none' OR p.crashes > 0) ORDER BY p.replay_of;
 END;
 
