@@ -305,7 +305,7 @@ def of_page(scene, daemon):
     groups = json.loads(scene.request("/api/groups", selection)[1])
     body = {**selection, "kind": groups[0]["kind"], "id": failed, "ids": [scene.parked("mismatch")],
             "body_base64": "e30=", "reason": "test"}
-    for call in ["status", *re.findall(r'\{"([\w-]+)", (?:true|false), ', sources)]:
+    for call in ["status", "running", *re.findall(r'\{"([\w-]+)", (?:true|false), ', sources)]:
         status, text = scene.request(f"/api/{call}", body)
         if status == 200:
             yield f"route POST /api/{call}"

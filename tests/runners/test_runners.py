@@ -83,9 +83,8 @@ class Ci(Scratch):
     def test_the_others_run_after_a_failure(self):
         self.assertEqual(self.finish(self.start("check: ; @echo $@ >>ran; false\n", ".ci/run")), 1)
         self.assertEqual(self.ran(), ["lint-new", "check", "lint-includes", "lint-calls", "check-docs", "check-commits",
-                                      "check-scheduling",
-                                      "check-released", "check-applications", "check-frameworks", "check-lint",
-                                      "check-runners"])
+                                      "check-scheduling", "check-timeline", "check-released", "check-applications",
+                                      "check-frameworks", "check-lint", "check-runners"])
 
     def test_nothing_is_left_after_the_end(self):
         ci = self.start(f"check:\n\t@{SERVER} until test -e pid; do sleep 0.05; done\n", ".ci/run")
