@@ -537,6 +537,9 @@ class Driver(contextlib.ExitStack):
             self.record.calls.append(Call(self.record.contents[number], kind, 200, at, at, True))
         self.record.keys = [key for key, in self.site.sql(
             "SELECT key FROM messaging.inbox_view WHERE key !~ '^.replay'")]
+        if self.written.outbox == "yes":
+            self.record.timeout_calls = self.site.sql("SELECT name, sets, answer FROM timeout_call ORDER BY n")
+            self.record.timeouts = {name for name, in self.site.sql("SELECT name FROM messaging.timeout_view")}
         if self.written.history == "yes":
             self.record.handled = [self.record.contents.get(number) for number, in self.site.sql(HANDLED)]
             self.record.replays = [Replay(*row, [self.record.contents[number] for number in numbers])

@@ -538,6 +538,17 @@ def resends_follow_the_work(record: Record) -> Iterator[Violation]:
             yield Violation(f"{{}} is booked {booked} times, and resent {resent} times", content)
 
 
+def timeouts_follow_the_work(record: Record) -> Iterator[Violation]:
+    may_vanish = any(command.verb == "erase" for command in record.commands)
+    waiting: set[str] = set()
+    for name, sets, answer in record.timeout_calls:
+        if answer != (name in waiting) and (answer or not may_vanish):
+            yield Violation(f"a call for the timeout {name} answers {answer}")
+        waiting = waiting | {name} if sets else waiting - {name}
+    if record.timeouts - waiting or (waiting - record.timeouts and not may_vanish):
+        yield Violation(f"the timeouts {sorted(record.timeouts)} wait, instead of {sorted(waiting)}")
+
+
 def each_keyless_copy_runs_once(record: Record) -> Iterator[Violation]:
     for content in (each for each in record.contents.values() if each.lacks_key):
         discarded = {row.id for snapshot in record.snapshots for row in snapshot.rows_of(content) if not row.is_open}
@@ -706,7 +717,7 @@ RULES = [at_most_one_effect, no_effect_after_discard, not_before_its_time, unusa
          versions_only_rise, behind_has_a_cause, newest_content_first, nothing_is_lost, nothing_is_silent,
          records_match_effects, limits_hold_for_delayed, late_shows, late_selects_the_late, key_selects_all_contents,
          commands_follow_the_table, daemons_follow_the_table, commits_last_as_configured, attempts_do_not_overlap,
-         parked_rows_tell_of_commits, interruptions_are_reported, resends_follow_the_work,
+         parked_rows_tell_of_commits, interruptions_are_reported, resends_follow_the_work, timeouts_follow_the_work,
          each_keyless_copy_runs_once, busy_is_no_attempt, busy_holds_back, breaker_is_spared, groups_keep_their_limit,
          debounce_waits_and_skips, everything_ends]
 

@@ -136,6 +136,8 @@ class Record:
     interrupted: int | None = None                        # the daemon counted so many interrupted attempts
     handled: list[Content | None] = field(default_factory=list)  # the history has these as done; None is erased
     replays: list[Replay] = field(default_factory=list)
+    timeout_calls: list[tuple] = field(default_factory=list)  # the committed rows of timeout_call, in their order
+    timeouts: set[str] = field(default_factory=set)           # timeout_view has these names at the end
     notes: list[tuple[float, str]] = field(default_factory=list)
 
     def runs(self, content: Content | None = None) -> list[Run]:

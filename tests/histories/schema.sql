@@ -10,12 +10,23 @@ CREATE TABLE script (answers text[]);
 -- No rollback undoes a step of a sequence, so failed attempts count, too.
 CREATE SEQUENCE attempt;
 
--- The handler of a content publishes this message, which has the form of docs/protocol.md.
+-- The handler of a content publishes this message, which has the form of docs/protocol.md.  It also sets a timeout
+-- for the next generation, cancels that of its own, and notes the answers.  A replay must leave the timeouts alone.
 CREATE TABLE resend (content text, message jsonb);
-CREATE FUNCTION send(m jsonb) RETURNS void LANGUAGE sql AS $$
-  SELECT messaging.publish(m ->> 'exchange', m ->> 'routing_key', decode(m ->> 'body_base64', 'base64'),
-    m -> 'properties')
-$$;
+CREATE TABLE timeout_call (n serial, name text, sets boolean, answer boolean);
+CREATE FUNCTION send(m jsonb) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+  new_name     text := m #>> '{properties, headers, content}';
+  old_name     text := (SELECT content FROM resend WHERE message = m);
+  is_cancelled boolean := messaging.cancel_timeout(old_name);
+  is_replaced  boolean := messaging.set_timeout(new_name, '1 day', '', 'never', '');
+BEGIN
+  PERFORM messaging.publish(m ->> 'exchange', m ->> 'routing_key', decode(m ->> 'body_base64', 'base64'),
+    m -> 'properties');
+  IF nullif(current_setting('inboxd.cause', true), '')::jsonb -> 'replay' IS NULL THEN
+    INSERT INTO timeout_call (name, sets, answer) VALUES (old_name, false, is_cancelled), (new_name, true, is_replaced);
+  END IF;
+END $$;
 
 -- This table tells the driver what handlers have published.
 CREATE TABLE published (headers jsonb);
