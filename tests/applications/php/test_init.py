@@ -125,4 +125,4 @@ class Init(Case):
             spl_autoload_register""")
         self.stage.deploy(self.application.consumer().replace(str(SHOP), str(shop)))
         lines = re.findall(r'"(\d+\.\d)[-\w]*": ', (harness.ROOT / "tests/frameworks/symfony/framework.py").read_text())
-        self.assertRegex(self.stage.check().stdout, f"7.1.2 was not tested.* are {', '.join(sorted(set(lines)))}[^,]")
+        self.assertRegex(self.stage.check().stdout, f"7.1.2 was not tested.*: {', '.join(sorted(set(lines)))}[^,]")
