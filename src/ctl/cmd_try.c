@@ -320,12 +320,12 @@ static enum rc take_query(void *to, const char *option, const char *argument, st
 static const struct ctl_option options[] = {
 	{0, "body", NULL, "FILE is the body itself", TO(is_body)},
 	{0, "routing-key", "KEY", "routing key", TO(routing_key)},
-	{0, "outside", NULL, "lets the handler make its real call", TO(is_outside)},
-	{0, "expect", "OUTCOME", "what is to become of each message, if not done", TO(expect)},
-	{0, "query", "SQL", "shows what it finds after the last message; may be given again",
+	{0, "outside", NULL, "allow the handler to make real outside calls", TO(is_outside)},
+	{0, "expect", "OUTCOME", "expected outcome of each message (default: done)", TO(expect)},
+	{0, "query", "SQL", "run after the last message and print the result; repeatable",
 		TO(queries), take_query},
-	{0, "value", "TEXT", "what the query in front of it must find", TO(queries), take_query},
-	{0, "parked", "ID", "this parked message, in place of CONSUMER and FILE", TO(parked_id),
+	{0, "value", "TEXT", "expected result of the preceding --query", TO(queries), take_query},
+	{0, "parked", "ID", "run this parked message instead of FILE", TO(parked_id),
 		ctl_take_number},
 };
 
@@ -334,22 +334,22 @@ const struct ctl_command ctl_try = {.name = "try",
 	.summary = "Runs a consumer's handler on messages from a file and rolls back",
 	.details =
 		"\n"
-		"FILE (- is standard input) is JSON, all of it optional:\n"
+		"FILE (- is standard input) is a message in JSON; all members are optional:\n"
 		"\n"
 		"  {\"exchange\": \"\", \"routing_key\": \"orders\", \"redelivered\": false,\n"
 		"   \"properties\": {\"message_id\": \"o-1\"}, \"headers\": {\"tries\": 1},\n"
 		"   \"body\": \"text\" (or an object, or \"body_base64\")}\n"
 		"\n"
-		"A test says beside the message what is to become of it, and what is found then:\n"
+		"A test adds the expected outcome, and queries with their expected results:\n"
 		"\n"
 		"  {\"message\": {...}, \"expect\": \"done\",\n"
 		"   \"queries\": {\"SELECT count(*) FROM orders\": 1}}\n"
 		"\n"
-		"A list of either runs one after the other, and each finds what those before it\n"
-		"have done.  Exit code 0 if each is done, or what it is expected to be, and each\n"
-		"query finds its value; 1 if not.  Outcomes: done, retry, reject, duplicate,\n"
-		"mismatch, stale, behind, unresolved, parked, busy, crashed, timed_out, lost,\n"
-		"ignored, no_route.\n"
+		"FILE may also be a list of messages or tests.  They run in order, and each sees\n"
+		"the effects of earlier ones.  The exit code is 0 if all outcomes and query\n"
+		"results are as expected, and 1 otherwise.  Outcomes: done, retry, reject,\n"
+		"duplicate, mismatch, stale, behind, unresolved, parked, busy, crashed,\n"
+		"timed_out, lost, ignored, no_route.\n"
 		"Statements and their results are shown as the handler runs them; effects\n"
 		"outside the database are not undone.",
 	.options = options,
