@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* The grid for chains of daemons, calls, order and streams.  Messages are numbered, and the effects
- * must be these numbers, each once. */
+/* The grid for chains of daemons, calls, order, streams and scheduling.  Messages are numbered, and
+ * the effects must be these numbers, each once. */
 #include "endpoint.h"
 #include "field.h"
 #include "points.h"
@@ -13,6 +13,9 @@
 #define COMMON \
 	"    crash_limit: 1000\n    retry: {immediate: 100}\n    breaker: {failures: 1000000}\n"
 #define TRANSACTION "batch-read", "claimed", "handled", "commit-sent", "committed", "before-ack"
+#define WAITING \
+	"park-sent", "parked", "own-commit-sent", "due-taken", "handled", "commit-sent", "committed"
+#define PUBLISHING "outbox-taken", "publish-sent", "publish-answered"
 
 static struct field f;
 static int published;
@@ -22,6 +25,7 @@ struct pattern {
 	const char *const *points;
 	int messages; /* in all, at least; each cell has six or more */
 	bool has_publisher;
+	bool is_debounced; /* Only the last message of each body must have an effect. */
 	const char *bodies[3], *acts[3]; /* in turn */
 };
 
@@ -44,6 +48,7 @@ static bool hurry(void)
 		return true;
 	if (sum == seen) {
 		sql(&f.w, "UPDATE in_progress SET until = now() WHERE until < now() + '32 s'");
+		sql(&f.w, "UPDATE due_batch SET until = now()");
 		field_let_time_pass(&f);
 	}
 	seen = sum;
@@ -51,9 +56,11 @@ static bool hurry(void)
 	return true;
 }
 
-static bool is_finished(void)
+static bool is_finished(const struct pattern *p)
 {
-	return effect_keys(&f.w) == published &&
+	int64_t keys =
+		p->is_debounced ? sql_int(&f.w, "SELECT count(*) FROM inbox") : effect_keys(&f.w);
+	return keys == published &&
 		sql_int(&f.w,
 			"SELECT count(*) FROM (SELECT FROM parked UNION ALL SELECT FROM outbox "
 			"UNION ALL SELECT FROM in_progress) x") == 0;
@@ -67,9 +74,13 @@ static void run_cell(const struct pattern *p, const char *point, enum fault_acti
 	WAIT_FOR(field_act(&f, &f.d[0], action) != 0, 30);
 	standing_release(&f.standing);
 	field_revive(&f);
-	WAIT_FOR(hurry() && is_finished(), 90);
-	ck_assert_msg(
-		effects(&f.w) == published, "%s at %s: doubled", fault_action_names[action], point);
+	WAIT_FOR(hurry() && is_finished(p), 90);
+	ck_assert_msg(effects(&f.w) == effect_keys(&f.w), "%s at %s: doubled",
+		fault_action_names[action], point);
+	if (p->is_debounced)
+		ck_assert_int_eq(sql_int(&f.w, "SELECT count(*) FROM effect WHERE key::int >= %d",
+					 published - 3),
+			3);
 	field_renew(&f, &f.d[0]);
 }
 
@@ -109,14 +120,13 @@ static void assert_in_order(const char *which)
 		0);
 }
 
-START_TEST(a_chain_of_two_daemons_has_one_effect_for_each_message_under_all_faults)
+/* The first daemon publishes to a second one, which has the effects. */
+static void run_chain(const char *options, const struct pattern *p)
 {
-	struct daemon b;
-	field_begin(&f, "gridchain", 0, "");
+	static struct daemon b;
 	config_write(&f.w, "inboxd", "",
-		"  main:\n    queue: %s\n    handler: sql\n    workers: 2\n" COMMON
-		"    options: {statement: SELECT, publish: {exchange: '', routing_key: %s}}\n",
-		f.w.queue, f.dead);
+		"  main:\n    queue: %s\n    handler: sql\n    workers: 2\n" COMMON "%s", f.w.queue,
+		options);
 	config_write(&f.w, "second", "",
 		"  b:\n    queue: %s\n    handler: effect\n" COMMON
 		"    options: {table: %s.effect}\n",
@@ -126,12 +136,76 @@ START_TEST(a_chain_of_two_daemons_has_one_effect_for_each_message_under_all_faul
 		"INBOXD_FAULT_MAP"); /* it stands nowhere, but its connections are cut, too */
 	daemon_start(&f.w, "second", &b);
 	(void)setenv("INBOXD_FAULT_MAP", map, 1);
-	run_grid(&(struct pattern){.name = "chain",
-		.messages = 10000 / (int)fault_stride(),
-		.has_publisher = true,
-		.points = ARGS(TRANSACTION, "outbox-taken", "publish-sent", "publish-answered")});
-	WAIT_FOR(is_settled(f.w.queue) && is_finished() && is_settled(f.dead), 60);
+	run_grid(p);
+	WAIT_FOR(is_settled(f.w.queue) && is_finished(p) && is_settled(f.dead), 60);
 	ck_assert_int_eq(effects(&f.w), published);
+}
+
+START_TEST(a_chain_of_two_daemons_has_one_effect_for_each_message_under_all_faults)
+{
+	field_begin(&f, "gridchain", 0, "");
+	AUTO(free) char *options = xasprintf(
+		"    options: {statement: SELECT, publish: {exchange: '', routing_key: %s}}\n",
+		f.dead);
+	run_chain(options,
+		&(struct pattern){.name = "chain",
+			.messages = 10000 / (int)fault_stride(),
+			.has_publisher = true,
+			.points = ARGS(TRANSACTION, PUBLISHING)});
+	field_end(&f);
+}
+END_TEST
+
+START_TEST(a_moved_timeout_is_sent_once_under_all_faults)
+{
+	enum { TIMEOUTS = 1000 };
+	field_begin(&f, "gridtimeouts", 0, "");
+	sql(&f.w,
+		"SELECT set_timeout(n::text, '1 day', '', '%s', 'old') FROM generate_series(0, %d) "
+		"n",
+		f.dead, TIMEOUTS - 1);
+	AUTO(free) char *options = xasprintf(
+		"    outbox: true\n    options:\n      parameters: ['property:message_id']\n"
+		"      statement: SELECT %s.set_timeout($1, '0', '', '%s', 'new')\n"
+		"        WHERE %s.cancel_timeout($1)\n",
+		f.w.name, f.dead, f.w.name);
+	run_chain(options,
+		&(struct pattern){.name = "timeouts",
+			.has_publisher = true,
+			.points = ARGS("commit-sent", "committed", PUBLISHING)});
+	ck_assert_int_eq(
+		sql_int(&f.w, "SELECT count(*) FROM effect WHERE body = 'new'"), published);
+	ck_assert_int_eq(sql_int(&f.w, "SELECT count(*) FROM timeout_view"), TIMEOUTS - published);
+	field_end(&f);
+}
+END_TEST
+
+START_TEST(no_fault_loses_a_message_of_a_group_or_its_record_in_the_history)
+{
+	field_begin(&f, "gridgroups", 0, "");
+	configure_effect(
+		"    workers: 2\n    group: {by: body, concurrency: 1}\n    history: {keep: 1d}\n");
+	run_grid(&(struct pattern){.name = "groups",
+		.bodies = {"a", "a", "b"},
+		.acts = {"retry:1"},
+		.points = ARGS(WAITING)});
+	ck_assert_int_eq(sql_int(&f.w, "SELECT count(*) FROM history"), published);
+	ck_assert_int_eq(sql_int(&f.w, "SELECT count(DISTINCT key) FROM history"), published);
+	field_end(&f);
+}
+END_TEST
+
+START_TEST(no_fault_loses_the_last_of_debounced_messages)
+{
+	field_begin(&f, "griddebounce", 0, "");
+	configure_effect(
+		"    workers: 2\n    order: {entity: body}\n    debounce: {quiet: 200ms}\n");
+	run_grid(&(struct pattern){.name = "debounce",
+		.is_debounced = true,
+		.bodies = {"a", "b", "c"},
+		.points = ARGS(WAITING)});
+	ck_assert_int_lt(effects(&f.w), published);
+	assert_in_order("true");
 	field_end(&f);
 }
 END_TEST
@@ -181,6 +255,9 @@ END_TEST
 
 UNIT_SUITE_TIMEOUT(900, "faults/patterns",
 	SLOW(a_chain_of_two_daemons_has_one_effect_for_each_message_under_all_faults),
+	SLOW(a_moved_timeout_is_sent_once_under_all_faults),
+	SLOW(no_fault_loses_a_message_of_a_group_or_its_record_in_the_history),
+	SLOW(no_fault_loses_the_last_of_debounced_messages),
 	SLOW(a_fault_between_any_two_steps_of_a_call_leaves_one_effect),
 	SLOW(no_fault_changes_the_order_of_an_entity),
 	SLOW(no_fault_leaves_a_gap_or_a_repeat_in_a_stream))
