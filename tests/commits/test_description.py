@@ -29,6 +29,12 @@ class Description(test_programs.Case):
         interpreter.chmod(0o755)
         return self.site.ctl("init", "celery", "--", interpreter, "-m", "celery", **options)
 
+    def test_the_check_waits_for_a_program_that_is_still_busy_starting(self):
+        script = "while [ $SECONDS -lt 7 ]; do :; done; echo no such module >&2; exit 1"
+        self.site.configure({"consumers": {"c": {"queue": "q", "handler": "exec", "options": {
+            "command": ["bash", "-c", script], "long_running": True}}}})
+        self.assertIn("no such module", self.check(78))
+
     def test_the_check_notices_another_broker(self):
         uri, other = self.site.uri, self.enterContext(harness.Site("other")).uri
         closed = re.sub(r":\d+/", f":{self.site.reserve_port()}/", uri)

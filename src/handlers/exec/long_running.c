@@ -258,8 +258,11 @@ static bool has_started(const struct exec *x, uint64_t waited_ms)
 {
 	if (has_greeted(x))
 		return x->handshake == HANDSHAKE_READY;
-	if (x->is_checking)
-		return waited_ms >= (program_has_read_all(&x->program) ? START_MS : CHECK_MS);
+	if (x->is_checking && program_has_read_all(&x->program))
+		return waited_ms >= START_MS;
+	if (x->is_checking) /* On a loaded host, a program may still be starting. */
+		return waited_ms >= CHECK_MS &&
+			(clock_ms() >= x->until_ms || !program_is_busy(&x->program));
 	return sockets_count(&x->sockets) != 0 || waited_ms >= START_MS;
 }
 

@@ -155,6 +155,16 @@ bool program_has_read_all(const struct program *p)
 		(!program_has_input(p) && ioctl(p->input_fd, FIONREAD, &left) == 0 && left == 0);
 }
 
+bool program_is_busy(const struct program *p)
+{
+	char line[128] = "";
+	AUTO(free) char *path = xasprintf("/proc/%d/stat", (int)p->pid);
+	AUTO(fd) int fd = open(path, O_RDONLY | O_CLOEXEC);
+	const char *name_end =
+		fd >= 0 && read(fd, line, sizeof line - 3) > 0 ? strrchr(line, ')') : NULL;
+	return name_end != NULL && name_end[2] != 'S' && name_end[2] != 'T';
+}
+
 void program_signal(const struct program *p, int signal)
 {
 	if (p->pid != 0)

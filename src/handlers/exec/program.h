@@ -39,6 +39,8 @@ static inline bool program_has_input(const struct program *p)
 /* Whether it has read no byte of its input, or all that was written. */
 bool program_has_read_nothing(const struct program *p);
 bool program_has_read_all(const struct program *p);
+/* Returns whether its main thread runs, waits for a processor or a disk, or has just ended. */
+bool program_is_busy(const struct program *p);
 
 /* Sends a signal to its whole group. */
 void program_signal(const struct program *p, int signal);
