@@ -28,7 +28,8 @@ static const char *read_token(const char *pointer, struct buf *ret)
 	return pointer;
 }
 
-/* Appends the text from *copied to the end of the last value at the pointer, with nulls. */
+/* Appends the text from *copied to the end of the last value at the pointer, with nulls.  A value
+ * that has another shape than the pointer expects, but contains the name, is left out whole. */
 static void add_without(
 	struct buf *out, const uint8_t **copied, const struct json *value, const char *pointer)
 {
@@ -40,6 +41,12 @@ static void add_without(
 	}
 	AUTO(buf) struct buf token = {0}, name = {0};
 	const char *rest = read_token(pointer, &token);
+	const bool is_name = strspn(buf_str(&token), "*0123456789") != token.size;
+	if (is_name && value->kind != JSON_OBJECT) {
+		if (memmem(value->raw.data, value->raw.size, token.data, token.size) != NULL)
+			add_without(out, copied, value, "");
+		return;
+	}
 	size_t index = 0;
 	for (struct json_each e = json_each_of(value); json_each_next(&e); index++) {
 		buf_clear(&name);
@@ -77,7 +84,9 @@ static void add_other_headers(
 		bool is_named = false;
 		for (const struct source *s = parts; s < parts + n; s++)
 			is_named |= s->type.takes == TAKES_HEADER &&
-				bytes_equal(f.name, bytes_str(s->argument));
+				f.name.size == strlen(s->argument) &&
+				strncasecmp((const char *)f.name.data, s->argument, f.name.size) ==
+					0;
 		if (!is_named)
 			buf_add(out, begin, (size_t)(r.p - begin));
 	}

@@ -112,6 +112,8 @@ class History(Shop):
                  ('{"inner": "{\\"x\\": \\"SECRET\\"}", "a/b": "SECRET"}', {}, '{"inner": null, "a/b": null}'),
                  (gzip.compress(b'{"card": "SECRET"}'), {"content_encoding": "gzip"}, '{"card": null}'),
                  ('{"card": "SECRET"}'.encode("utf-16"), {}, '{"card": null}'),
+                 ('[{"card": "SECRET"}]', {}, "null"), ('"{\\"card\\": \\"SECRET\\"}"', {}, "null"),
+                 ("{}", {"headers": {"Token": "SECRET"}}, "{}"),
                  ('{"card": "SECRET", ', {}, ""), ("card=SECRET", {}, ""),
                  ("{}", {"headers": {"token": "SECRET", "other": "VISIBLE"}}, "{}"), ("", {"type": "SECRET"}, "")]
         for number, (body, properties, _) in enumerate([*cases, ("[1]", {}, "")]):
