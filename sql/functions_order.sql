@@ -68,7 +68,8 @@ BEGIN
   END IF;
   UPDATE @schema@.parked x
   SET reason = 'behind', detail = '', sqlstate = '', token = nextval('@schema@.parked_token'),
-      lane = CASE WHEN x.group_name IS NULL AND x.debounce_until IS NULL OR x.lane = 'urgent' THEN 'retry' ELSE x.lane END,
+      lane = CASE WHEN x.replay IS NOT NULL THEN 'awaited'
+        WHEN x.group_name IS NULL AND x.debounce_until IS NULL OR x.lane = 'urgent' THEN 'retry' ELSE x.lane END,
       next_at = CASE WHEN NOT @schema@.will_be_woken(r.consumer, r.entity, r.place) OR v_looks_again
         THEN clock_timestamp() + interval '500 ms' END
   WHERE x.id = p_id;

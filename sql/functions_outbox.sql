@@ -199,7 +199,7 @@ BEGIN
     INSERT INTO @schema@.outbox (broker, exchange, routing_key, parked)
     SELECT e.dead_letter_broker, e.dead_letter_exchange, e.dead_letter_routing_key, NEW.id
     FROM @schema@.consumer c JOIN @schema@.entry_view e ON e.consumer = c.id AND e.entry = coalesce(NEW.entry, c.name)
-    WHERE c.id = NEW.consumer AND e.dead_letter_exchange IS NOT NULL;
+    WHERE c.id = NEW.consumer AND e.dead_letter_exchange IS NOT NULL AND NEW.replay IS NULL; -- The original is done.
   ELSE
     DELETE FROM @schema@.outbox o WHERE o.parked = NEW.id;
   END IF;

@@ -240,7 +240,9 @@ BEGIN
     UPDATE @schema@.parked x
     SET state = v_state, reason = p_reason, detail = p_detail, sqlstate = p_sqlstate,
         attempts = p_attempts, crashes = p_crashes, losses = 0, next_at = v_next_at, entity = p_entity,
-        route = p_route, rules = p_rules, lane = v_lane, last_outcome = coalesce(v_outcome, x.last_outcome),
+        route = p_route, rules = p_rules, last_outcome = coalesce(v_outcome, x.last_outcome),
+        -- The backlog of a replay must not reach parked.max, which would pause deliveries.
+        lane = CASE WHEN p_reason = 'behind' AND x.replay IS NOT NULL THEN 'awaited' ELSE v_lane END,
         group_name = p_group, revision = coalesce(x.revision, p_revision),
         token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
     WHERE x.id = p_parked

@@ -32,20 +32,39 @@ BEGIN
   END IF;
 END $$;
 
--- Counts what a selection would replay, by consumer and route.  `effect` names a handler that acts outside the database.
-CREATE OR REPLACE FUNCTION @schema@.plan_replay(p_selection jsonb)
-RETURNS TABLE (consumer text, route text, messages bigint, oldest timestamptz, newest timestamptz, incomplete bigint,
-  erased bigint, effect text, has_versions boolean, last_id bigint)
+-- Returns the first runs among a selection.  is_caused: another of them has sent the message to its own consumer, as a
+-- framework does for a retry.
+CREATE OR REPLACE FUNCTION @schema@.select_replayable(p_selection jsonb)
+RETURNS TABLE (id bigint, at timestamptz, consumer integer, rules integer, route text, has_omitted boolean, is_erased boolean,
+  is_caused boolean)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-  RETURN QUERY SELECT c.name, g.route, g.n - g.erased, g.oldest, g.newest, g.incomplete, g.erased,
+  RETURN QUERY WITH runs AS (
+    SELECT * FROM @schema@.select_history(p_selection, NULL) x WHERE x.outcome = 'done' AND x.replay IS NULL),
+  own AS MATERIALIZED (
+    SELECT c.id, ARRAY(SELECT @schema@.term(':from', unnest(@schema@.names_of(c.name)))) AS terms FROM @schema@.consumer c)
+  SELECT h.id, h.at, h.consumer, h.rules, h.route, h.has_omitted, h.erased_at IS NOT NULL,
+    h.terms && o.terms AND ((h.consumer, @schema@.term_value(h.terms, ':cause')) IN (
+      SELECT x.consumer, @schema@.term_value(x.terms, ':key') FROM runs x WHERE x.erased_at IS NULL)) IS TRUE
+  FROM runs h JOIN own o ON o.id = h.consumer;
+END $$;
+
+-- Counts what a selection would replay, by consumer and route.  `effect` names a handler that acts outside the database.
+CREATE OR REPLACE FUNCTION @schema@.plan_replay(p_selection jsonb, p_skips_caused boolean)
+RETURNS TABLE (consumer text, route text, messages bigint, oldest timestamptz, newest timestamptz, incomplete bigint,
+  erased bigint, caused bigint, effect text, has_versions boolean, last_id bigint)
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN QUERY SELECT c.name, g.route, g.n - g.erased, g.oldest, g.newest, g.incomplete, g.erased, g.caused,
     r.traits -> coalesce(g.route, '') ->> 'effect', r.definition ? 'version', max(g.last_id) OVER ()
   FROM (
-    SELECT h.consumer, h.route, count(*) AS n, min(h.at) AS oldest, max(h.at) AS newest, count(h.erased_at) AS erased,
-      count(*) FILTER (WHERE h.has_omitted AND h.erased_at IS NULL) AS incomplete, max(h.id) AS last_id
-    FROM @schema@.select_history(p_selection, NULL) h WHERE h.outcome = 'done' AND h.replay IS NULL GROUP BY 1, 2) g
+    SELECT h.consumer, u.entry, h.route, count(*) AS n, min(h.at) AS oldest, max(h.at) AS newest, max(h.id) AS last_id,
+      count(*) FILTER (WHERE h.is_erased) AS erased, count(*) FILTER (WHERE h.is_caused AND NOT h.is_erased) AS caused,
+      count(*) FILTER (WHERE h.has_omitted AND NOT h.is_erased) AS incomplete
+    FROM @schema@.select_replayable(p_selection) h JOIN @schema@.rules u ON u.id = h.rules
+    WHERE NOT (p_skips_caused AND h.is_caused) GROUP BY 1, 2, 3) g
   JOIN @schema@.consumer c ON c.id = g.consumer,
-    LATERAL (SELECT * FROM @schema@.rules x WHERE x.consumer = c.id ORDER BY x.since DESC LIMIT 1) r
+    LATERAL (SELECT * FROM @schema@.rules x WHERE x.consumer = c.id AND x.entry = g.entry ORDER BY x.since DESC LIMIT 1) r
   ORDER BY 1, 2;
 END $$;
 
@@ -68,7 +87,7 @@ END $$;
 -- later replay than p_after, it returns that one instead, so that a repeated command repeats no message.
 CREATE OR REPLACE FUNCTION @schema@.start_replay(
   p_consumer text, p_selection jsonb, p_last_id bigint, p_request bytea, p_after integer, p_sends boolean, p_effects text[],
-  p_reason text) RETURNS integer
+  p_reason text, p_skips_caused boolean) RETURNS integer
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   c_consumer CONSTANT integer := (SELECT c.id FROM @schema@.consumer c WHERE c.name = p_consumer);
@@ -83,8 +102,8 @@ BEGIN
   PERFORM @schema@.refuse_second_replay(c_consumer, 0);
   INSERT INTO @schema@.replay (consumer, request, sends, effects) VALUES (c_consumer, p_request, p_sends, p_effects)
   RETURNING id INTO v_id;
-  INSERT INTO @schema@.replay_item (replay, history) SELECT v_id, h.id FROM @schema@.select_history(p_selection, NULL) h
-  WHERE h.consumer = c_consumer AND h.outcome = 'done' AND h.replay IS NULL AND h.erased_at IS NULL AND h.id <= p_last_id;
+  INSERT INTO @schema@.replay_item (replay, history) SELECT v_id, h.id FROM @schema@.select_replayable(p_selection) h
+  WHERE h.consumer = c_consumer AND NOT h.is_erased AND NOT (p_skips_caused AND h.is_caused) AND h.id <= p_last_id;
   GET DIAGNOSTICS v_messages = ROW_COUNT;
   UPDATE @schema@.replay r SET messages = v_messages, unparked = v_messages WHERE r.id = v_id;
   PERFORM @schema@.record_action('replay', c_consumer, p_detail => concat_ws('; ',

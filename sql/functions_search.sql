@@ -91,12 +91,28 @@ BEGIN
   RETURN QUERY SELECT * FROM @schema@.timeline_view v WHERE v.kind = p_kind AND v.id = p_id;
 END $$;
 
+-- For inboxctl doctor: returns the options of a consumer that have matched nothing in the newest records of its rules.
+CREATE OR REPLACE FUNCTION @schema@.unmatched_sources(p_entry text) RETURNS TABLE (option text, records bigint)
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
+DECLARE
+  c_rows CONSTANT integer := 5000;
+BEGIN
+  RETURN QUERY SELECT o.option, count(*)
+  FROM (SELECT * FROM @schema@.rules x WHERE x.entry = p_entry ORDER BY x.since DESC LIMIT 1) r,
+    (SELECT * FROM @schema@.history x ORDER BY x.id DESC LIMIT c_rows) h, LATERAL (
+      SELECT 'history.omit', h.has_omitted WHERE r.traits -> coalesce(h.route, '') -> 'omits' = 'true' UNION ALL
+      SELECT 'history.search.' || n, @schema@.term_value(h.terms, n) IS NOT NULL
+      FROM jsonb_object_keys(r.definition -> 'routes' -> coalesce(h.route, '#') -> 'search') n) o (option, has_matched)
+  WHERE h.rules = r.id AND h.outcome = 'done' AND h.erased_at IS NULL GROUP BY 1 HAVING NOT bool_or(o.has_matched) ORDER BY 1;
+END $$;
+
 -- ---- matches
 
--- Checks a selection, and returns its members with their types.  An unknown consumer has the id -1.
+-- Checks a selection, and returns its members with their types.  An unknown consumer has the id -1.  `entry` is set for a
+-- consumer that shares the identity of another name.
 CREATE OR REPLACE FUNCTION @schema@.read_selection(p_selection jsonb,
   OUT terms text[], OUT key_terms text[], OUT consumer integer, OUT route text, OUT outcome text, OUT since timestamptz,
-  OUT until timestamptz, OUT text bytea, OUT id bigint, OUT before_at timestamptz, OUT before_id bigint)
+  OUT until timestamptz, OUT text bytea, OUT id bigint, OUT before_at timestamptz, OUT before_id bigint, OUT entry text)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   c_members CONSTANT text[] := '{values, key, consumer, route, outcome, since, until, text, id, before, in_history, erased}';
@@ -112,6 +128,7 @@ BEGIN
   key_terms := (SELECT array_agg(DISTINCT @schema@.term(':key', k)) FROM unnest(@schema@.key_texts(p_selection ->> 'key')) k);
   consumer := CASE WHEN p_selection ? 'consumer' THEN coalesce(
     (SELECT c.id FROM @schema@.consumer c WHERE c.name = @schema@.identity_of(p_selection ->> 'consumer')), -1) END;
+  entry := nullif(p_selection ->> 'consumer', @schema@.identity_of(p_selection ->> 'consumer'));
   route := p_selection ->> 'route';
   outcome := p_selection ->> 'outcome';
   since := coalesce(p_selection ->> 'since', '-infinity');
@@ -126,14 +143,14 @@ END $$;
 -- and would read the table by time to find it.  OFFSET 0 prevents that.
 CREATE OR REPLACE FUNCTION @schema@.select_history(p_selection jsonb, p_most bigint)
 RETURNS TABLE (id bigint, at timestamptz, consumer integer, route text, outcome text, replay integer, has_omitted boolean,
-  erased_at timestamptz)
+  erased_at timestamptz, rules integer, terms text[])
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off
 SET max_parallel_workers_per_gather = 0 AS $$
 DECLARE
   s CONSTANT record := @schema@.read_selection(p_selection);
 BEGIN
   RETURN QUERY EXECUTE format($sql$
-    SELECT h.id, h.at, h.consumer, h.route, h.outcome, h.replay, h.has_omitted, h.erased_at
+    SELECT h.id, h.at, h.consumer, h.route, h.outcome, h.replay, h.has_omitted, h.erased_at, h.rules, h.terms
     FROM (
       SELECT * FROM @schema@.history x
       WHERE ($1 IS NULL OR x.terms @> $1) AND ($2 IS NULL OR x.terms && $2) AND ($9 IS NULL OR x.id = $9) AND
@@ -143,11 +160,14 @@ BEGIN
     WHERE ($3 IS NULL OR h.consumer = $3) AND ($4 IS NULL OR h.route = $4) AND
       ($5 IS NULL OR $5 = 'outbox' OR h.outcome = $5 AND $5 IN ('done', 'stale', 'superseded', 'sent', 'cancelled', 'withheld'))
       AND h.at >= $6 AND h.at < $7 AND ($8 IS NULL OR position($8 IN h.body) > 0) AND (h.at, h.id) < ($10, $11) AND
-      ($12 OR h.erased_at IS NULL)
+      ($12 OR h.erased_at IS NULL) AND
+      ($14 IS NULL OR h.rules = ANY (ARRAY(SELECT r.id FROM @schema@.rules r WHERE r.consumer = $3 AND r.entry = $14))) AND
+      ($5 IS DISTINCT FROM 'sent' OR NOT EXISTS (SELECT FROM @schema@.outbox o WHERE o.history = h.id) AND
+        NOT EXISTS (SELECT FROM @schema@.outbox_delayed o WHERE o.history = h.id))
     ORDER BY h.at DESC, h.id DESC LIMIT $13 $sql$,
     CASE WHEN p_selection ?| '{key, id}' OR s.terms IS NOT NULL OR s.outcome = 'outbox' THEN 'OFFSET 0' END)
   USING s.terms, s.key_terms, s.consumer, s.route, s.outcome, s.since, s.until, s.text, s.id, s.before_at, s.before_id,
-    NOT p_selection @> '{"erased": false}', p_most;
+    NOT p_selection @> '{"erased": false}', p_most, s.entry;
 END $$;
 
 -- Does the same for parked messages.  They are found by their key also without the option history.
@@ -165,6 +185,7 @@ BEGIN
     WHERE (s.terms IS NULL OR x.terms @> s.terms) AND (s.key_terms IS NULL OR x.terms && s.key_terms OR x.id = ANY (c_of_key))
     OFFSET 0) p
   WHERE (s.consumer IS NULL OR p.consumer = s.consumer) AND (s.route IS NULL OR p.route = s.route) AND
+    (s.entry IS NULL OR p.entry = s.entry) AND
     (s.outcome IS NULL OR
       s.outcome = CASE WHEN p.state = 'waiting' AND p.lane IN ('delayed', 'awaited') THEN 'delayed' ELSE p.state END) AND
     p.parked_at >= s.since AND p.parked_at < s.until AND (p.parked_at, p.id) < (s.before_at, s.before_id) AND
@@ -228,51 +249,78 @@ END $$;
 
 -- ---- timelines
 
--- Returns at most p_most rows about the messages that the handler of this key has sent: their sending, and what consumers
--- with a history have made of them.
-CREATE OR REPLACE FUNCTION @schema@.follow_ups(p_consumer text, p_key text, p_most bigint) RETURNS SETOF @schema@.timeline_view
+-- Returns at most p_most rows about the messages that a handler has sent for p_cause: their sending, and what consumers with
+-- a history have made of them.  They name only the key of their cause, so if a key was used again, their time decides.
+CREATE OR REPLACE FUNCTION @schema@.follow_ups(p_cause @schema@.timeline_view, p_most bigint)
+RETURNS SETOF @schema@.timeline_view
 LANGUAGE plpgsql STABLE ROWS 3 SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off
 SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
-  c_cause CONSTANT text[] := ARRAY[@schema@.term(':cause', p_key)];
+  c_cause CONSTANT text[] := ARRAY[@schema@.term(':cause', p_cause.key)];
+  c_key   CONSTANT text[] := ARRAY[@schema@.term(':key', p_cause.key)];
 BEGIN
+  IF p_cause.key IS NULL OR p_cause.state IN ('mismatch', 'discarded') THEN
+    RETURN;
+  END IF;
   RETURN QUERY SELECT v.* FROM (
-    SELECT 'history' AS kind, h.id, h.terms FROM @schema@.history h WHERE h.terms @> c_cause UNION ALL
-    SELECT 'parked', p.id, p.terms FROM @schema@.parked p WHERE p.terms @> c_cause OFFSET 0) m,
+    SELECT 'history' AS kind, h.id, h.at, h.terms FROM @schema@.history h WHERE h.terms @> c_cause UNION ALL
+    SELECT 'parked', p.id, p.parked_at, p.terms FROM @schema@.parked p WHERE p.terms @> c_cause OFFSET 0) m,
     @schema@.timeline_row(m.kind, m.id) v
-  WHERE @schema@.term_value(m.terms, ':from') = ANY ((SELECT @schema@.names_of(p_consumer))::text[]) LIMIT p_most;
+  WHERE @schema@.term_value(m.terms, ':from') = ANY ((SELECT @schema@.names_of(p_cause.consumer))::text[]) AND m.at <@ (
+    SELECT tstzrange(max(o.finished_at) FILTER (WHERE o.finished_at < p_cause.at),
+      min(o.at) FILTER (WHERE o.at > p_cause.finished_at))
+    FROM (SELECT * FROM @schema@.history x WHERE x.terms @> c_key OFFSET 0) o
+    WHERE o.replay IS NULL AND o.consumer = (SELECT c.id FROM @schema@.consumer c WHERE c.name = p_cause.consumer))
+  LIMIT p_most;
 END $$;
 
--- Returns the newest p_most matches in history and parked, and up to p_most_related rows that belong to them.  For a key,
--- these are the messages that it has sent.  For values, they are all follow-ups, and theirs, except messages with such a
--- value of their own: those match by themselves, or are about something else.
+-- Returns the newest p_most matches in history and parked.
+CREATE OR REPLACE FUNCTION @schema@.select_matches(p_selection jsonb, p_most bigint) RETURNS SETOF @schema@.timeline_view
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET jit = off AS $$
+BEGIN
+  RETURN QUERY SELECT v.* FROM (
+    SELECT 'history' AS kind, h.id, h.at FROM @schema@.select_history(p_selection, p_most) h UNION ALL
+    SELECT 'parked', p.id, p.at FROM @schema@.select_parked(p_selection, p_most) p WHERE NOT p_selection ?| '{id, in_history}'
+    ORDER BY 3 DESC, 2 DESC LIMIT p_most) m, @schema@.timeline_row(m.kind, m.id) v;
+END $$;
+
+-- Returns the newest p_most matches, and for values or a key up to p_most_related of their follow-ups, and of theirs.  A
+-- follow-up with such a value of its own matches by itself, or is about something else.  The other members of the selection
+-- narrow this list, so a follow-up may be returned without its cause.
 CREATE OR REPLACE FUNCTION @schema@.select_messages(p_selection jsonb, p_most bigint, p_most_related bigint)
 RETURNS SETOF @schema@.timeline_view LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET jit = off AS $$
 DECLARE
-  s       CONSTANT record := @schema@.read_selection(p_selection);
-  c_names CONSTANT text[] := ARRAY(SELECT jsonb_object_keys(p_selection -> 'values'));
-  c_all   CONSTANT boolean := NOT p_selection ?| '{id, in_history}';
-  v_rows  @schema@.timeline_view[];
-  r       @schema@.timeline_view;
+  s         CONSTANT record := @schema@.read_selection(p_selection);
+  c_names   CONSTANT text[] := ARRAY(SELECT jsonb_object_keys(p_selection -> 'values'));
+  c_all     CONSTANT boolean := NOT p_selection ?| '{id, in_history}';
+  c_follows CONSTANT boolean := p_selection ?| '{values, key}';
+  -- The same key of another consumer is another message.  An erased message has kept its key, and no value.
+  c_wider   CONSTANT jsonb := p_selection - '{route, outcome, since}'::text[] -
+    CASE WHEN p_selection ? 'key' THEN 'erased' ELSE 'consumer' END;
+  c_causes  CONSTANT integer := 1000;
+  v_rows    @schema@.timeline_view[] := ARRAY(SELECT m FROM @schema@.select_matches(p_selection, p_most) m);
+  v_hidden  @schema@.timeline_view[];
+  r         @schema@.timeline_view;
 BEGIN
-  v_rows := ARRAY(
-    SELECT v FROM (
-      SELECT 'history' AS kind, h.id, h.at FROM @schema@.select_history(p_selection, p_most) h UNION ALL
-      SELECT 'parked', p.id, p.at FROM @schema@.select_parked(p_selection, p_most) p WHERE c_all
-      ORDER BY 3 DESC, 2 DESC LIMIT p_most) m, @schema@.timeline_row(m.kind, m.id) v);
   RETURN QUERY SELECT * FROM unnest(v_rows);
+  IF c_follows AND c_wider <> p_selection AND NOT p_selection ?| '{before, text}' THEN
+    v_hidden := ARRAY(
+      SELECT m FROM @schema@.select_matches(c_wider, c_causes) m
+      WHERE m.kind = 'parked' OR m.id NOT IN (SELECT h.id FROM @schema@.select_history(p_selection, c_causes) h));
+  END IF;
   FOR r IN
     WITH RECURSIVE related AS (
-      SELECT f.* FROM (SELECT DISTINCT m.consumer, m.key FROM unnest(v_rows) m) m,
-        @schema@.follow_ups(m.consumer, m.key, p_most_related) f
-      WHERE p_selection ?| '{values, key}' AND NOT p_selection ?| '{route, outcome}' AND NOT f.search ?| c_names AND
-        (c_names <> '{}' OR f.attempts IS NULL)
+      SELECT f.* FROM unnest(v_rows || v_hidden) m, @schema@.follow_ups(m, p_most_related) f
+      WHERE c_follows AND NOT f.search ?| c_names
       UNION
-      SELECT f.* FROM related m, @schema@.follow_ups(m.consumer, m.key, p_most_related) f
-      WHERE m.key IS NOT NULL AND NOT f.search ?| c_names)
-    SELECT * FROM (SELECT * FROM related LIMIT p_most_related) f
+      SELECT f.* FROM related m, @schema@.follow_ups(m, p_most_related) f WHERE NOT f.search ?| c_names)
+    SELECT * FROM related f
     WHERE f.at >= s.since AND f.at < s.until AND (c_all OR f.kind = 'history') AND
-      (s.consumer IS NULL OR f.consumer = (SELECT c.name FROM @schema@.consumer c WHERE c.id = s.consumer))
+      (s.route IS NULL OR f.route = s.route) AND (s.outcome IS NULL OR f.state = s.outcome) AND
+      (s.consumer IS NULL OR f.consumer = (SELECT c.name FROM @schema@.consumer c WHERE c.id = s.consumer)) AND
+      (f.erased_at IS NULL OR f.state = 'outbox' OR NOT p_selection @> '{"erased": false}') AND
+      (f.kind, f.id) NOT IN (SELECT m.kind, m.id FROM unnest(v_rows) m)
+    LIMIT p_most_related
   LOOP
     r.is_match := false;
     RETURN NEXT r;
@@ -285,7 +333,8 @@ BEGIN
       LATERAL (SELECT x.at FROM @schema@.inbox x WHERE x.consumer = c.id AND x.key = k OFFSET 0) i
     WHERE c_all AND NOT p_selection ?| '{values, route, text, before}' AND coalesce(s.outcome, 'done') = 'done' AND
       c.id = coalesce(s.consumer, c.id) AND i.at >= s.since AND i.at < s.until AND NOT EXISTS (
-        SELECT FROM @schema@.select_history(jsonb_build_object('consumer', c.name, 'key', p_selection -> 'key'), 1))
+        SELECT FROM @schema@.select_history(p_selection - '{since, until, outcome}'::text[] ||
+          jsonb_build_object('consumer', c.name), 1))
   LOOP
     RETURN NEXT r;
   END LOOP;

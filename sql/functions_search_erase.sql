@@ -53,7 +53,7 @@ DECLARE
 BEGIN
   FOREACH v_table IN ARRAY '{outbox_delayed, outbox}'::text[] LOOP -- Messages move in this direction.
     EXECUTE format($sql$
-      WITH o AS (%s FROM @schema@.%I x WHERE x.history = ANY ($1) OR $3 AND
+      WITH o AS (%s FROM @schema@.%I x WHERE x.history = ANY ($1) OR $3 AND x.history IS NULL AND
         (x.properties #>> '{headers, inboxd-consumer}') || ' ' || (x.properties #>> '{headers, inboxd-key}') = ANY ($2) %s)
       SELECT ARRAY(SELECT o.history FROM o) $sql$,
       CASE WHEN p_is_dry THEN 'SELECT x.history' ELSE 'DELETE' END, v_table, CASE WHEN NOT p_is_dry THEN 'RETURNING x.history' END)
@@ -88,8 +88,7 @@ BEGIN
   v_rows := ARRAY(
     SELECT DISTINCT ON (x.kind, x.id, x.consumer) x::@schema@.timeline_view FROM (
       SELECT * FROM unnest(v_rows) UNION ALL
-      SELECT f.* FROM unnest(v_rows) m, @schema@.follow_ups(m.consumer, m.key, NULL) f
-      WHERE m.key IS NOT NULL AND m.state NOT IN ('mismatch', 'discarded') AND f.attempts IS NULL UNION ALL
+      SELECT f.* FROM unnest(v_rows) m, @schema@.follow_ups(m, NULL) f WHERE f.attempts IS NULL UNION ALL
       SELECT f.* FROM unnest(v_rows) m, @schema@.other_runs(m.kind, m.id) f WHERE EXISTS (SELECT FROM @schema@.replay)) x);
   v_history := ARRAY(SELECT m.id FROM unnest(v_rows) m WHERE m.kind = 'history');
   SELECT count(*), 0, 0, 0, 0 INTO history, parked, unhandled, results, outbox
@@ -106,7 +105,11 @@ BEGIN
     unhandled := unhandled + (v_refused IS NULL AND r.state <> 'discarded')::integer;
   END LOOP;
 
-  IF c_all THEN
+  IF refused IS NOT NULL THEN -- A follow-up is found again only while its cause has its values.
+    refused := concat_ws(E'\n', refused, nullif(history, 0) || ' in the history, until that is done');
+    history := 0;
+    RETURN;
+  ELSIF c_all THEN
     v_results := ARRAY(
       SELECT DISTINCT x.at FROM (
         SELECT h.consumer, CASE WHEN h.replay IS NULL THEN h.key ELSE @schema@.replay_key(h.replay, h.replay_of) END
@@ -120,7 +123,8 @@ BEGIN
         WHERE m.key IS NOT NULL AND m.state NOT IN ('mismatch', 'discarded')),
       EXISTS (SELECT FROM unnest(v_rows) m WHERE m.kind <> 'history'), p_is_dry);
   END IF;
-  IF p_is_dry OR history + parked + results + outbox + cardinality(v_history) = 0 THEN
+  IF p_is_dry OR parked + results + outbox = 0 AND
+    NOT EXISTS (SELECT FROM unnest(v_rows) m WHERE m.kind = 'history' AND m.erased_at IS NULL) THEN
     RETURN;
   END IF;
 
@@ -129,7 +133,7 @@ BEGIN
   SET erased_at = clock_timestamp(), message_id = NULL, entity = NULL, group_name = NULL, routing_key = NULL,
     properties = NULL, body = NULL, terms = ARRAY(SELECT t FROM unnest(h.terms) t WHERE starts_with(t, ':'))
   WHERE h.id = ANY (v_history) AND h.erased_at IS NULL;
-  PERFORM @schema@.record_action('erase', coalesce(c.id, 0), p_detail => concat_ws('; ', 'messages: ' || count(*), p_reason))
+  PERFORM @schema@.record_action('erase', coalesce(c.id, 0), p_detail => concat_ws('; ', 'rows of the timeline: ' || count(*), p_reason))
   FROM unnest(v_rows) m LEFT JOIN @schema@.consumer c ON c.name = m.consumer GROUP BY c.id;
 END $$;
 

@@ -30,6 +30,7 @@ GRANT EXECUTE ON FUNCTION
   @schema@.read_selection, @schema@.select_history, @schema@.select_parked, @schema@.has_value, @schema@.select_outbox,
   @schema@.follow_ups, @schema@.select_messages, @schema@.timeline, @schema@.erase, @schema@.erase_outbox,
   @schema@.plan_replay, @schema@.start_replay, @schema@.feed_replay, @schema@.stop_replay, @schema@.resume_replay,
+  @schema@.select_matches, @schema@.unmatched_sources, @schema@.select_replayable,
   @schema@.history_chart, @schema@.message_chain, @schema@.chain_cause, @schema@.chain_effects,
   @schema@.retry_message, @schema@.accept_consumer(text, text, text[], text, text, text, text, bigint),
   @schema@.accept_consumer(text, text, text, text, text, text)

@@ -110,17 +110,18 @@ CREATE OR REPLACE VIEW @schema@.history_view AS
          h.finished_at, h.host, length(h.body) AS body_size, h.has_omitted, h.replay, h.replay_of, h.erased_at, h.expires_at
   FROM @schema@.history h LEFT JOIN @schema@.consumer c ON c.id = h.consumer WHERE h.attempts IS NOT NULL;
 
--- `remaining` messages are still to run.  `parked` ones have failed, or wait behind a message that has.
+-- `remaining` messages are still to run.  `parked` ones have `failed`, or wait behind a message that has.
 CREATE OR REPLACE VIEW @schema@.replay_view AS
   SELECT r.id, c.name AS consumer,
          CASE WHEN r.unparked + n.queued = 0 THEN 'finished' WHEN r.stopped_at IS NULL THEN 'running' ELSE 'stopped' END AS state,
          r.messages, r.messages - r.skipped - r.unparked - n.stored AS done, r.unparked + n.queued AS remaining,
          n.stored - n.queued - n.discarded AS parked, r.skipped + n.discarded AS skipped, r.sends AS follow_ups, r.effects,
-         r.started_at
+         r.started_at, n.failed
   FROM @schema@.replay r JOIN @schema@.consumer c ON c.id = r.consumer, LATERAL (
     SELECT count(*) AS stored,
       count(*) FILTER (WHERE p.next_at IS NOT NULL AND (p.last_outcome = 'none' OR p.crashes > 0)) AS queued,
-      count(*) FILTER (WHERE p.state = 'discarded') AS discarded
+      count(*) FILTER (WHERE p.state = 'discarded') AS discarded,
+      count(*) FILTER (WHERE p.state <> 'discarded' AND (p.state <> 'waiting' OR p.last_outcome <> 'none')) AS failed
     FROM @schema@.parked p WHERE p.replay = r.id) n;
 
 -- What the janitor measures for metrics.

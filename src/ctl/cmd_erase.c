@@ -25,6 +25,9 @@ struct erased {
 };
 
 static const char *const out_of_reach[] = {
+	"messages that the selection misses, such as those from before history.search: look for "
+	"them with inboxctl find --text VALUE --since TIME",
+	"results whose history has expired, unless you select them by --key",
 	"keys, which stay so that copies are duplicates, and the names of entities and groups",
 	"your own tables, and what endpoints and programs have stored or logged",
 	"messages and dead letters that are in the broker",
@@ -138,6 +141,8 @@ static void report(const struct ctl *ctl, struct erased *e, bool is_dry)
 		add_text(&out, e, is_dry);
 	ctl_write(buf_bytes(&out));
 	(void)fflush(stdout);
+	if (total(e) == 0 && e->left.size == 0)
+		(void)fputs(SELECTION_NO_MATCH, stderr);
 	buf_done(&e->left);
 }
 

@@ -90,8 +90,7 @@ static int find(struct ctl *ctl)
 	else if (n_rows != 0)
 		ctl_write_table(&t);
 	else
-		(void)fputs("no message was found; handled ones are kept only with history.keep\n",
-			stderr);
+		(void)fputs(SELECTION_NO_MATCH, stderr);
 	(void)fflush(stdout);
 	if (n_matches >= limit || n_rows - n_matches >= 10 * limit)
 		(void)fputs("there may be more: see --limit, --until\n", stderr);
@@ -121,7 +120,7 @@ const struct ctl_command ctl_find = {.name = "find",
 /* ---- history --------------------------------------------------------------------------------- */
 
 struct history {
-	struct ctl ctl;
+	struct selection selection;
 	bool body;
 };
 
@@ -171,6 +170,7 @@ static int show(struct ctl *ctl)
 	uint64_t number;
 	if (!ctl_number(id, INT64_MAX, &number))
 		ctl_fail(ctl, EX_USAGE, "\"%s\" is not an id: take one from \"inboxctl find\"", id);
+	selection_require_one_database(&((struct history *)ctl)->selection);
 	AUTO(result) struct db_result *res =
 		ctl_query(ctl, facts_sql, VALUES(value_text(id)), true);
 	if (db_result_rows(res) == 0)

@@ -111,11 +111,12 @@ static void prepare_sides(struct rehearsal *r)
 			c->name, c->database->name);
 	ctl->database = c->database->name;
 	r->selection.consumer = c->name;
-	if (handler_copies_take(ctl->config, c, &present->copies, &err) != RC_OK ||
-		(r->new_handler != NULL ? copy_with_new_handler(r, config, &err)
-					: handler_copies_take(config, new->consumer, &new->copies,
-						  &err)) != RC_OK)
-		ctl_fail_err(ctl, &err);
+	if (handler_copies_take(ctl->config, c, &present->copies, &err) != RC_OK)
+		ctl_fail(ctl, ctl_exit_code(&err), "%s: %s", ctl->config->path, err_words(&err));
+	if ((r->new_handler != NULL ? copy_with_new_handler(r, config, &err)
+				    : handler_copies_take(
+					      config, new->consumer, &new->copies, &err)) != RC_OK)
+		ctl_fail(ctl, ctl_exit_code(&err), "%s: %s", config->path, err_words(&err));
 }
 
 /* Both sides must see the same rows, whatever the new file says.  This changes the configuration,

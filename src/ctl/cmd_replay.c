@@ -11,13 +11,13 @@
 #include <signal.h>
 #include <sys/param.h>
 
-enum { STEP_MS = 200, LINE_MS = 5000, STALL_MS = 15000, BAR_WIDTH = 30 };
+enum { STEP_MS = 200, LINE_MS = 5000, STALL_MS = 15000, BAR_WIDTH = 30, FAILURES_MAX = 100 };
 
 struct replay {
 	struct selection selection;
 	struct config_rate rate;
 	struct buf effects; /* Holds the names of --effects, each after a line feed. */
-	const char *reason;
+	const char *reason, *caused;
 	uint64_t again, stop, resume;
 	bool follow_ups, incomplete, yes, dry_run, list;
 };
@@ -27,10 +27,22 @@ struct replay {
 #define VIEW_SQL                                                                   \
 	"SELECT id, consumer, state, messages, done, remaining, parked, skipped, " \
 	"CASE WHEN follow_ups THEN 'yes' ELSE 'no' END, " CTL_UTC(                 \
-		"started_at") " FROM @.replay_view "
+		"started_at") ", failed FROM @.replay_view "
 static const char view_columns[] =
 	"#id consumer state #messages #done #remaining #parked #skipped follow_ups started_at";
-enum { ID, CONSUMER, STATE, MESSAGES, DONE, REMAINING, PARKED, SKIPPED, FOLLOW_UPS, STARTED_AT };
+enum {
+	ID,
+	CONSUMER,
+	STATE,
+	MESSAGES,
+	DONE,
+	REMAINING,
+	PARKED,
+	SKIPPED,
+	FOLLOW_UPS,
+	STARTED_AT,
+	FAILED
+};
 
 static uint64_t number(const struct db_result *res, size_t row, size_t column)
 {
@@ -67,20 +79,24 @@ static bool has_state(const struct db_result *res, const char *state)
 /* ---- the plan -------------------------------------------------------------------------------- */
 
 static const char plan_columns[] =
-	"consumer route #messages oldest newest #incomplete #erased effects";
+	"consumer route #messages oldest newest #incomplete #erased #caused effects";
 enum {
 	PLAN_CONSUMER,
 	PLAN_ROUTE,
 	PLAN_MESSAGES,
 	PLAN_INCOMPLETE = 5,
-	PLAN_EFFECT = 7,
+	PLAN_CAUSED = 7,
+	PLAN_EFFECT,
 	PLAN_VERSIONS,
-	PLAN_LAST
+	PLAN_LAST,
+	PLAN_EARLIER
 };
 /* clang-format off */
 static const char plan_sql[] =
 	"SELECT consumer, route, messages, " CTL_UTC("oldest") ", " CTL_UTC("newest") ", incomplete, "
-	"erased, effect, has_versions, last_id FROM @.plan_replay($1) WHERE messages > 0";
+	"erased, caused, effect, has_versions, last_id, max((SELECT max(r.id) FROM @.replay_view r "
+	"WHERE r.consumer = p.consumer AND r.started_at > p.oldest)) OVER () "
+	"FROM @.plan_replay($1, $2) p WHERE messages > 0";
 /* clang-format on */
 
 static bool is_allowed(struct replay *r, const char *name)
@@ -93,21 +109,26 @@ static bool is_allowed(struct replay *r, const char *name)
 static void check_plan(struct replay *r, const struct db_result *plan)
 {
 	const struct ctl *ctl = &r->selection.ctl;
-	for (size_t i = 0; i < db_result_rows(plan); i++) {
+	const size_t n = db_result_rows(plan);
+	if (strcmp(ctl_text(plan, n - 1, PLAN_CONSUMER), ctl_text(plan, 0, PLAN_CONSUMER)) != 0)
+		ctl_fail(ctl, EX_USAGE, "a replay is for one consumer: add --consumer");
+	for (size_t i = 0; i < n; i++) {
 		const char *route = ctl_text(plan, i, PLAN_ROUTE),
 			   *effect = ctl_text(plan, i, PLAN_EFFECT);
-		if (strcmp(ctl_text(plan, i, PLAN_CONSUMER), ctl_text(plan, 0, PLAN_CONSUMER)) != 0)
-			ctl_fail(ctl, EX_USAGE, "a replay is for one consumer: add --consumer");
 		if (effect != NULL && !is_allowed(r, effect) && !is_allowed(r, route))
 			ctl_fail(ctl, CTL_NO,
 				"the handler %s may have effects outside the database, which would "
 				"happen again; to allow that, add --effects %s",
 				effect, route != NULL ? route : effect);
+		if (number(plan, i, PLAN_CAUSED) != 0 && r->caused == NULL)
+			ctl_fail(ctl, CTL_NO,
+				"some of these messages were sent by others of them; if they are "
+				"retries, or --follow-ups sends them again, add --caused skip; "
+				"otherwise add --caused run");
 		if (number(plan, i, PLAN_INCOMPLETE) != 0 && !r->incomplete)
 			ctl_fail(ctl, CTL_NO,
 				"history.omit has removed parts of these messages; if the handler "
-				"does "
-				"not need them, add --incomplete");
+				"does not need them, add --incomplete");
 	}
 }
 
@@ -125,18 +146,23 @@ static void show_plan(const struct replay *r, const struct db_result *plan)
 	if (ctl_text(plan, 0, PLAN_VERSIONS)[0] == 't')
 		(void)fputs(
 			"With order.version, only the newest version of an entity runs.\n", stderr);
+	if (ctl_text(plan, 0, PLAN_EARLIER) != NULL)
+		(void)fprintf(stderr, "Replay %s may have run some of them already: see --list.\n",
+			ctl_text(plan, 0, PLAN_EARLIER));
 }
 
 static uint64_t start(struct replay *r, const char *request)
 {
 	struct ctl *ctl = &r->selection.ctl;
 	AUTO(free) char *json = selection_json(&r->selection, false);
-	AUTO(result) struct db_result *plan =
-		selection_run(&r->selection, plan_sql, VALUES(value_text(json)));
+	const bool skips_caused = r->caused != NULL && strcmp(r->caused, "skip") == 0;
+	AUTO(result) struct db_result *plan = selection_run(
+		&r->selection, plan_sql, VALUES(value_text(json), VALUE_INT(skips_caused)));
 	if (db_result_rows(plan) == 0)
 		ctl_fail(ctl, CTL_NO,
 			"the history has no such message that is done and not erased; for a failed "
-			"message, see inboxctl parked retry");
+			"message, see inboxctl parked retry; for a follow-up without the value, "
+			"use --id");
 	show_plan(r, plan);
 	check_plan(r, plan);
 	if (r->dry_run)
@@ -145,11 +171,12 @@ static uint64_t start(struct replay *r, const char *request)
 		ctl_fail(ctl, CTL_NO, "nothing was done: add --yes");
 	AUTO(result) struct db_result *res = run(r,
 		"SELECT @.start_replay($1, $2, $3, " REQUEST_SQL("$4") ", $5, $6, " EFFECTS_SQL(
-			"$7") ", $8)",
+			"$7") ", $8, $9)",
 		VALUES(value_text(ctl_text(plan, 0, PLAN_CONSUMER)), value_text(json),
 			value_text(ctl_text(plan, 0, PLAN_LAST)), value_text(request),
 			VALUE_INT(r->again), VALUE_INT(r->follow_ups),
-			value_text(buf_str(&r->effects)), value_text(r->reason)));
+			value_text(buf_str(&r->effects)), value_text(r->reason),
+			VALUE_INT(skips_caused)));
 	return number(res, 0, 0);
 }
 
@@ -159,7 +186,8 @@ static uint64_t find_or_start(struct replay *r)
 	struct ctl *ctl = &r->selection.ctl;
 	if (selection_is_empty(&r->selection))
 		ctl_fail(ctl, EX_USAGE,
-			"select messages by NAME=VALUE, --consumer or another option");
+			"select messages by NAME=VALUE, --consumer or another option%s",
+			r->again != 0 ? ": --again needs the same selection as that replay" : "");
 	selection_check(&r->selection);
 	AUTO(free) char *request = selection_json(&r->selection, true);
 	AUTO(result) struct db_result *last = run(r,
@@ -175,7 +203,7 @@ static uint64_t find_or_start(struct replay *r)
 		return start(r, request);
 	(void)fprintf(stderr,
 		"This selection is replay %" PRIu64 " of %s, with %s messages left to run.\n"
-		"To run all its messages once more, add --again %" PRIu64 ".\n",
+		"To run all messages that it selects now once more, add --again %" PRIu64 ".\n",
 		id, ctl_text(last, 0, STARTED_AT), ctl_text(last, 0, REMAINING), id);
 	if ((ctl_text(last, 0, FOLLOW_UPS)[0] == 'y') != r->follow_ups)
 		ctl_fail(ctl, EX_USAGE, "that replay was begun %s --follow-ups",
@@ -233,15 +261,21 @@ static void feed(struct replay *r, uint64_t id)
 			VALUE_INT(config_interval_us(r->rate)))));
 	(void)signal(SIGINT, interrupt);
 	(void)signal(SIGTERM, interrupt);
-	for (;;) {
-		if (is_interrupted)
+	AUTO(result) struct db_result *first = read_state(r, id);
+	for (bool is_failing = false;;) {
+		if (is_failing)
+			(void)fprintf(stderr,
+				"\nthe replay stops, because %d messages have failed\n",
+				FAILURES_MAX);
+		if (is_interrupted || is_failing)
 			stop(r, id);
 		db_result_free(run(r, "SELECT @.feed_replay($1)", VALUES(VALUE_INT(id))));
 		AUTO(result) struct db_result *state = read_state(r, id);
 		show_progress(&progress, state);
 		if (!has_state(state, "running"))
 			return;
-		(void)poll(NULL, 0, STEP_MS);
+		is_failing = number(state, 0, FAILED) >= number(first, 0, FAILED) + FAILURES_MAX;
+		(void)poll(NULL, 0, is_failing ? 0 : STEP_MS);
 	}
 }
 
@@ -270,6 +304,7 @@ static int replay(struct ctl *ctl)
 		1)
 		ctl_fail(ctl, EX_USAGE,
 			"--list, --stop and --resume take no selection, --follow-ups or --again");
+	selection_require_one_database(&r->selection);
 	if (r->list) {
 		AUTO(result) struct db_result *all = run(r, VIEW_SQL "ORDER BY id", 0, NULL);
 		ctl_write_rows(ctl, view_columns, all, SIZE_MAX);
@@ -300,6 +335,8 @@ static enum rc take_effect(void *to, const char *option, const char *argument, s
 
 #define TO(member) offsetof(struct replay, member)
 
+static const char *const caused_values[] = {"run", "skip", NULL};
+
 static const struct ctl_option options[] = {
 	SELECTION_OPTIONS,
 	{0, "rate", "N/TIME", "at most N messages in TIME, such as 100/s", TO(rate), take_rate},
@@ -307,7 +344,10 @@ static const struct ctl_option options[] = {
 	{0, "effects", "NAME", "allow the outside effects of this route or handler", TO(effects),
 		take_effect},
 	{0, "incomplete", NULL, "allow messages that lack parts by history.omit", TO(incomplete)},
-	{0, "again", "ID", "run the selection of replay ID once more", TO(again), ctl_take_number},
+	{0, "caused", "run|skip", "for messages that other selected ones have sent", TO(caused),
+		.values = caused_values},
+	{0, "again", "ID", "start a new replay, although replay ID had this selection", TO(again),
+		ctl_take_number},
 	{0, "reason", "TEXT", "the reason, for inboxctl actions", TO(reason)},
 	{0, "dry-run", NULL, "only show what would run", TO(dry_run)},
 	{0, "yes", NULL, "do not ask", TO(yes)},

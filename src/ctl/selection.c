@@ -69,6 +69,19 @@ bool selection_next_database(struct selection *s)
 	return false;
 }
 
+void selection_require_one_database(struct selection *s)
+{
+	char *last = NULL;
+	size_t n = 0;
+	(void)ctl_use_database_of(&s->ctl, s->consumer);
+	for (; selection_next_database(s); n++)
+		last = s->ctl.database;
+	if (n > 1)
+		ctl_fail(&s->ctl, EX_USAGE,
+			"each database has its own history and ids: add --database");
+	s->ctl.database = last;
+}
+
 /* ---- checks ---------------------------------------------------------------------------------- */
 
 static void check_text(const struct ctl *ctl, const char *what, const char *text)
@@ -114,30 +127,36 @@ static void add_names(struct ctl *ctl, const char *sql, struct buf *names)
 static void check_name(const struct ctl *ctl, const char *what, const char *name, struct buf *names)
 {
 	if (name != NULL && !has_name(names, name))
-		ctl_fail(ctl, EX_USAGE, "no daemon has run with %s \"%s\"%s%.*s", what, name,
-			names->size != 0 ? ", only with:" : "", (int)names->size - 1,
+		ctl_fail(ctl, EX_USAGE, "no known consumer has run with %s \"%s\"%s%.*s", what,
+			name, names->size != 0 ? ", only with:" : "", (int)names->size - 1,
 			buf_str(names));
 }
 
 void selection_check(struct selection *s)
 {
 	struct ctl *ctl = &s->ctl;
-	AUTO(buf) struct buf consumers = {0}, names = {0};
-	size_t n_databases = 0;
+	AUTO(buf) struct buf consumers = {0}, routes = {0}, names = {0};
 	check_operands(ctl);
 	check_text(ctl, "--key", s->key);
 	check_text(ctl, "--text", s->text);
 	if (s->text != NULL && s->since == NULL)
 		ctl_fail(ctl, EX_USAGE, "--text reads every body in a time range: add --since");
-	s->consumer = ctl_use_database_of(ctl, s->consumer);
-	for (; selection_next_database(s); n_databases++) {
+	(void)ctl_use_database_of(ctl, s->consumer);
+	if (s->id != 0)
+		selection_require_one_database(s);
+	while (selection_next_database(s)) {
 		add_names(ctl, "SELECT name FROM @.search_view ORDER BY 1", &names);
-		add_names(ctl, "SELECT name FROM @.consumer ORDER BY 1", &consumers);
+		add_names(ctl,
+			"SELECT name FROM @.consumer UNION SELECT entry FROM @.rules ORDER BY 1",
+			&consumers);
+		if (s->route != NULL)
+			add_names(ctl,
+				"SELECT n FROM @.rules, jsonb_object_keys(definition -> 'routes') "
+				"n ORDER BY 1",
+				&routes);
 	}
-	if (s->id != 0 && n_databases > 1)
-		ctl_fail(ctl, EX_USAGE,
-			"each database has its own ids: add --consumer or --database");
-	check_name(ctl, "the consumer", s->consumer, &consumers);
+	check_name(ctl, "the name", s->consumer, &consumers);
+	check_name(ctl, "the route", s->route, &routes);
 	for (int i = 0; i < ctl->n_operands; i++) {
 		AUTO(free) char *name = name_of(ctl->operands[i]);
 		check_name(ctl, "a history.search for", name, &names);

@@ -16,6 +16,10 @@ struct selection {
 extern const char *const selection_outcomes[];
 enum rc selection_take_timeout(void *to, const char *option, const char *argument, struct err *err);
 
+#define SELECTION_NO_MATCH                                                                 \
+	"no message was found.  A value must match exactly.  Messages that were handled\n" \
+	"without the option history are found only by --key.\n"
+
 /* clang-format off */
 #define SELECTION_TO(member) offsetof(struct selection, member)
 #define SELECTION_OPTIONS \
@@ -43,6 +47,9 @@ void selection_check(struct selection *s);
 /* Connects to the next database that consumers use, or to the one that the options name.  After the
  * last one it returns false, and may begin again. */
 bool selection_next_database(struct selection *s);
+
+/* Chooses the only such database, or ends the command. */
+void selection_require_one_database(struct selection *s);
 
 /* Returns the JSON that sql/functions_search.sql describes.  With is_as_typed, an age stays an age.
  * The caller frees the text. */

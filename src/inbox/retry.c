@@ -71,7 +71,8 @@ uint64_t retry_delay_ms(const struct config_route *route, uint32_t attempts, uin
 #define LANES "'{urgent, retry, awaited, delayed}'::text[]"
 #define OF_REPLAY(value) \
 	"CASE WHEN d.replay IS NOT NULL THEN (SELECT " value " FROM @.replay r WHERE r.id = d.replay) END "
-/* Selects from the parked row d the columns that due_of_row reads. */
+/* Selects from the parked row d the columns that due_of_row reads.  A replayed message runs as a
+ * retry, so that its failure does not count for the breaker. */
 #define DUE_COLUMNS(has_body, is_key_current) \
 	"d.id, d.token, d.attempts, d.crashes, d.key, @.plain_fingerprint(d.fingerprint), " \
 	"d.exchange, d.routing_key, d.redelivered, d.properties, " \
@@ -82,7 +83,8 @@ uint64_t retry_delay_ms(const struct config_route *route, uint32_t attempts, uin
 	"(SELECT coalesce(i.called_key, '') FROM @.in_progress i " \
 	"WHERE i.consumer = d.consumer AND i.key = d.key), " \
 	"d.entity, " INBOX_MS_SQL("d.not_before") ", " \
-	"pg_catalog.array_position(" LANES ", d.lane) - 1, d.last_outcome = 'unanswered', " \
+	"pg_catalog.array_position(" LANES ", CASE WHEN d.replay IS NULL THEN d.lane ELSE 'retry' END) - 1, " \
+	"d.last_outcome = 'unanswered', " \
 	is_key_current ", " INBOX_MS_SQL("d.parked_at") ", d.replay, d.replay_of, d.original_key, " \
 	OF_REPLAY("NOT r.sends") ", " \
 	OF_REPLAY("pg_catalog.concat(E'\\n', pg_catalog.array_to_string(r.effects, E'\\n'), E'\\n')")

@@ -36,7 +36,8 @@ void cause_add_json(struct buf *out, const struct cause *c)
 			c->replay->withholds ? ", \"withholds\": true" : "");
 	if (c->key.size != 0 && c->may_resend) {
 		buf_add_str(out, ", \"resend\": {\"" RESEND_HEADER "\": \"");
-		resend_add_header(out, c->consumer, c->key, c->present_key, c->props);
+		resend_add_header(out, c->consumer, c->key, c->present_key, c->props,
+			c->replay != NULL ? (uint32_t)c->replay->id : 0);
 		buf_add_str(out, "\"}");
 	}
 	if (c->key.size != 0 && c->step != NULL) {

@@ -8,7 +8,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-enum { TAG_SIZE = 22, DIGITS_MAX = 18 };
+enum { TAG_SIZE = 22, DIGITS_MAX = 18, NUMBERS_PER_REPLAY = 1000000000 };
 
 struct resend {
 	struct bytes tag;
@@ -59,7 +59,7 @@ bool resend_has_key(struct bytes key, const struct props *props)
 }
 
 void resend_add_header(struct buf *out, const char *consumer, struct bytes key,
-	struct bytes present_key, const struct props *props)
+	struct bytes present_key, const struct props *props, uint32_t replay)
 {
 	struct resend r;
 	const bool is_resend = read_header(props, &r) && ends_key(&r, key);
@@ -67,7 +67,8 @@ void resend_add_header(struct buf *out, const char *consumer, struct bytes key,
 		buf_add(out, r.tag.data, r.tag.size);
 	else
 		add_tag(out, consumer, is_resend ? present_key : key);
-	buf_addf(out, " %" PRIu64, is_resend ? r.number + 1 : 1);
+	buf_addf(out, " %" PRIu64,
+		(uint64_t)replay * NUMBERS_PER_REPLAY + (is_resend ? r.number + 1 : 1));
 }
 
 static void add_element(struct buf *list, const struct key_rule *rule, struct bytes value)

@@ -13,9 +13,10 @@
 
 /* Appends the header's value for the messages that the handler of this message publishes.  The
  * value needs no escapes in JSON.  A parked resend keeps its key under a new name or rule, so it
- * needs `present_key`, which resend_extract_key gives now.  For a delivery that may be empty. */
+ * needs `present_key`, which resend_extract_key gives now.  For a delivery that may be empty.  The
+ * id of a replay, or 0, keeps the number apart from those of earlier runs. */
 void resend_add_header(struct buf *out, const char *consumer, struct bytes key,
-	struct bytes present_key, const struct props *props);
+	struct bytes present_key, const struct props *props, uint32_t replay);
 
 /* Calls key_extract, and extends the key of a resend. */
 enum key_result resend_extract_key(const char *consumer, const struct key_rule *rule,

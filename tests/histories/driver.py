@@ -435,7 +435,7 @@ class Driver(contextlib.ExitStack):
         last = self.site.sql("SELECT id, state FROM messaging.replay_view ORDER BY id DESC LIMIT 1")
         again = [f"--again={id}" for id, state in last if state == "finished" and is_new]
         self.replaying = self.site.spawn(self.site.build.inboxctl, "-c", self.site.config, "replay", "--since", "1d",
-                                         "--rate", "5/s", "--yes", *again)
+                                         "--rate", "5/s", "--caused", "run", "--yes", *again)
         self.callback(self.replaying.kill)
         self.site.wait_for(lambda: "] " in self.replaying.log() or self.replaying.poll() is not None, "a replay")
         self.record.commands.append(Command("replay", "all", before, self.look(), []))

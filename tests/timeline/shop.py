@@ -72,8 +72,10 @@ class Shop(Case):
             with self.site.connect(self.role).cursor() as cursor:
                 cursor.execute("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = current_user "
                                "AND pid <> pg_backend_pid()")
+            cursor.connection.close()
         else:
             self.daemon.kill()
+            self.site.wait_for(lambda: not self.site.count(f"pg_stat_activity WHERE usename = '{self.role}'"))
             self.site.sql("UPDATE messaging.due_batch SET until = now() + '1 s'")
             self.site.sql("UPDATE messaging.parked SET next_at = now() + '1 s' WHERE token = run_token")
             self.daemon = self.site.start(config=self.configure(**options))

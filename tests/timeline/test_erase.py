@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Tests inboxctl erase."""
-from shop import Shop, statement
+from shop import PUBLISHING, Shop, and_call, statement
 
 EVERYWHERE = {
     "outbox": True, "not_before": "json:/at", "dead_letter": {"exchange": "missing"},
@@ -50,6 +50,15 @@ class Erase(Shop):
             self.ctl("erase", "--key", key, "--yes")
         self.assertFalse(self.is_stored("SECRET"))
 
+    def test_a_key_is_erased_with_its_handled_follow_ups(self):
+        self.start(**PUBLISHING)
+        self.start_mail()
+        self.handle(["SECRET"], id="a")
+        self.until("count(*) = 2 FROM messaging.history_view")
+        self.assertIn("must match exactly", self.ctl("erase", "--key", "A", "--yes").stderr)
+        self.ctl("erase", "--key", "a", "--yes")
+        self.assertFalse(self.is_stored("SECRET"))
+
     def test_an_unrelated_message_in_the_outbox_is_deleted_only_on_request(self):
         self.start()
         self.site.sql("SELECT messaging.publish('', 'x', %s, p::jsonb) FROM unnest(%s) p",
@@ -58,10 +67,29 @@ class Erase(Shop):
         self.assertEqual(self.json("erase", "tenant=SECRET", "--yes", "--outbox")["outbox"], 2)
         self.assertFalse(self.is_stored("SECRET"))
 
-    def test_a_running_message_is_reported(self):
+    def test_other_content_with_the_same_key_keeps_its_follow_ups(self):
+        for dedup, erased, kept in (("inbox", "b", "a"), ("none", "d", "c"), ("none", "e", "f")):
+            self.start(dedup=dedup, outbox=True, options=and_call("set_timeout($2, '1 h', '', 'mail', $4::text)"))
+            for tenant in sorted(erased + kept):
+                self.handle(tenant, id=kept)
+            self.ctl("erase", f"tenant={erased}", "--yes")
+            self.assertEqual(self.site.sql("DELETE FROM messaging.outbox_delayed RETURNING name"), [(kept,)])
+            self.daemon.stop()
+
+    def test_a_key_reaches_what_an_erasure_of_its_record_has_left(self):
+        self.start(**EVERYWHERE)
+        self.handle(["SECRET"], id="a")
+        self.ctl("erase", "tenant=SECRET", "--only-history", "--yes")
+        self.start_mail()
+        self.until("count(*) = 2 FROM messaging.history_view")
+        self.ctl("erase", "--key", "a", "--yes")
+        self.assertFalse(self.is_stored("SECRET"))
+
+    def test_a_running_follow_up_is_reported_and_found_again(self):
         endpoint = self.endpoint()
         endpoint.is_open.clear()
-        self.start(**endpoint.options, group={"by": "json:/n"}, concurrency=2)
+        self.start(**PUBLISHING)
+        self.start_mail(**endpoint.options, group={"by": "json:/n"}, concurrency=2)
         self.send(["SECRET"], id="a")
         self.daemon.wait_for(lambda: endpoint.calls)
         self.assertIn("it is running", self.ctl("erase", "tenant=SECRET", "--yes", status=1).stdout)

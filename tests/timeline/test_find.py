@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Tests inboxctl find."""
 import json
+import re
 
 from harness import query
 from shop import HISTORY, MAIL, PUBLISHING, Shop, and_call, statement
@@ -20,11 +21,17 @@ class Find(Shop):
         self.assertEqual(self.find("tenant=a", columns=["consumer", "state", "cause_key"]),
                          [("c", "done", None), ("c", "sent", "a:0"), ("mail", "done", "a:0"), ("c", "failed", None),
                           ("c", "delayed", None), (None, "outbox", None)])
-        for selection, found in [(["--key", "a:0"], [("a:0", "done"), (None, "sent")]),
-                                 (["tenant=b", "--outcome", "failed"], [("b:-1", "failed")]),
+        columns = ["kind", "id", "consumer", "state"]
+        whole = self.find("tenant=a", columns=columns)
+        self.assertEqual(self.find("--key", "a:0", columns=columns), whole[:3])
+        for option, column in (("--consumer", 2), ("--outcome", 3)):
+            for value in {row[column] for row in whole} - {None}:
+                self.assertEqual(self.find("tenant=a", option, value, columns=columns),
+                                 [row for row in whole if row[column] == value], value)
+        for selection, found in [(["tenant=b", "--outcome", "failed"], [("b:-1", "failed")]),
                                  (["--outcome", "delayed", "--limit", "1"], [("b:2", "delayed")]),
                                  (["--text", '"b:0"', "--since", "1h", "--consumer", "c"], [("b:0", "done")]),
-                                 (["tenant=a", "--until", "1h"], []), (["--route", "x"], [])]:
+                                 (["tenant=a", "--until", "1h"], [])]:
             self.assertEqual(self.find(*selection), found, selection)
 
     def test_a_timeout_is_in_the_outbox_until_it_is_cancelled_or_sent(self):
@@ -33,6 +40,7 @@ class Find(Shop):
         self.handle("a", [2])
         self.assertEqual([state for _, state in self.find("tenant=a")], ["done", "cancelled", "done", "outbox"])
         self.assertEqual(self.find("--outcome", "outbox", columns=["cause_key"]), [("a:2",)])
+        self.assertEqual(self.find("--outcome", "sent"), [])
         self.site.sql("UPDATE messaging.outbox_delayed SET due_at = now()")
         self.daemon.wait_for(lambda: self.find("tenant=a")[-1] == (None, "sent"))
 
@@ -68,7 +76,22 @@ class Find(Shop):
             self.site.settle(self.daemon, queue)
         self.assertEqual(self.find("tenant=a", columns=["consumer"]), [("q",), ("mail",), ("q",)])
         self.assertEqual(self.find("tenant=a", "--consumer", "mail"), [("1", "done")])
+        for command in (["history", "1"], ["find", "--id", "1"], ["replay", "tenant=a"], ["replay", "--stop", "1"]):
+            self.assertIn("add --database", self.ctl(*command, status=64).stderr)
         self.assertEqual(self.json("erase", "tenant=a", "--yes")["history"], 3)
+
+    def test_consumers_with_one_identity_are_selected_apart(self):
+        self.site.configure({"consumers": {q: MAIL | {"queue": q, "identity": "both"} for q in ("q", "mail")}})
+        self.daemon = self.site.start().wait_until_ready()
+        for queue in ("q", "mail"):
+            self.site.publish(queue, {}, message_id=queue)
+            self.site.publish(queue, {})
+            self.site.settle(self.daemon, queue)
+        for self.login in (self.login, ()):
+            for name, count in (("mail", 1), ("both", 2)):
+                self.assertEqual(len(self.find("--consumer", name)), 2 * count)
+                plan = self.json("replay", "--consumer", name, "--dry-run")
+                self.assertEqual(sum(row["messages"] for row in plan), count)
 
     def test_a_search_reads_no_more_rows_in_a_large_history(self):
         self.start()
@@ -87,6 +110,14 @@ class Find(Shop):
                 query(session, "BEGIN; SELECT FROM messaging.timeline(%s, 10)", json.dumps(selection))
                 self.assertLess(query(session, read, True)[0][0], 100, selection)
 
+    def test_doctor_names_the_sources_that_match_nothing(self):
+        for n, (source, notes) in enumerate([("json:/m", ["history.omit", "history.search.n"]), ("json:/n", [])]):
+            self.start(history={"keep": "1d", "search": {"tenant": "json:/tenant", "n": source}, "omit": source})
+            self.handle("a", [n])
+            report = self.site.ctl("doctor", status=None).stdout
+            self.assertEqual(re.findall(r"(\S+) has matched nothing", report), notes, report)
+            self.daemon.stop()
+
     def test_a_search_ends_at_its_time_limit(self):
         query(self.site.connect(), "BEGIN; LOCK messaging.history")
         self.assertIn("raise --timeout",
@@ -96,7 +127,7 @@ class Find(Shop):
         self.start()
         for command in ("find", "erase", "replay"):
             for selection, error in [(["17"], "NAME=VALUE"), (["order=17"], "only with: tenant"),
-                                     (["tenant="], "empty"),
+                                     (["tenant="], "empty"), (["--route", "x"], 'the route "x"'),
                                      (["tenant=a", "tenant=b"], "twice"), (["--key", ""], "empty"),
                                      (["--text", "x"], "add --since"), (["--consumer", "d"], "only with: c"),
                                      (["--since", "yesterday"], "no time"), (["--outcome", "don"], "did you mean")]:

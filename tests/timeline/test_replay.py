@@ -52,6 +52,7 @@ class Replay(Shop):
         for more in ([], [], ["--again", "1"], ["--again", "1"]):
             self.ctl(*command, "--yes", "--reason", "rounding", *more)
         self.assertEqual(self.done(), ["a", "b:0", "a", "a"])
+        self.assertIn("Replay 2 may have run", self.ctl(*command, "--since", "1h", "--dry-run").stderr)
         self.assertEqual(self.find("--key", "a", columns=["replay"]), [(None,), (1,), (2,)])
         self.assertEqual([action["detail"] for action in self.json("actions")],
                          [f"replay {n}: 1 messages; with the effects of exec; rounding" for n in (2, 1)])
@@ -132,6 +133,40 @@ class Replay(Shop):
         self.drained()
         self.assert_once(41)
         self.assert_in_order()
+
+    def test_a_failing_replay_stops_and_leaves_deliveries_alone(self):
+        self.start(dead_letter={"exchange": "missing"}, breaker={"failures": 3, "pause": "5m"})
+        self.handle_and_undo("a", range(3000))
+        self.site.sql("ALTER TABLE t ADD CHECK (tenant <> 'a')")
+        self.assertIn("100 messages have failed", self.ctl(*ALL, "--rate", "100/s", status=1).stderr)
+        self.handle("b")
+        self.assertEqual((self.done(), self.site.count("messaging.outbox")), (["b:0"], 0))
+
+    def test_messages_behind_a_failed_one_do_not_pause_the_consumer(self):
+        self.start(order={"entity": "json:/tenant"}, parked={"max": 20})
+        self.handle_and_undo("a", [*range(40), -1])
+        self.assertEqual([replay["parked"] for replay in self.json(*ALL, status=1)], [40])
+        self.send("b")
+        self.until("count(*) = 1 FROM t")
+        self.send("a", range(40, 70))
+        self.daemon.wait_for(lambda: "parked.max" in self.daemon.ctl("status", status=None).stdout)
+        self.ctl("parked", "discard", "--key", "a:-1", "--yes")
+        self.drained()
+        self.assert_once(71)
+        self.assert_in_order()
+
+    def test_a_message_that_is_retried_by_publishing_does_its_work_once(self):
+        self.site.sql("""CREATE SEQUENCE run; GRANT ALL ON run TO PUBLIC;
+            CREATE FUNCTION work(body text) RETURNS void LANGUAGE plpgsql AS $$ BEGIN
+              IF mod(nextval('run'), 2) = 0 THEN INSERT INTO t (id) VALUES ('a');
+              ELSE PERFORM messaging.publish('', 'q', body, '{"message_id": "a:0"}'); END IF; END $$""")
+        self.start(outbox=True, options=statement("SELECT work($1)", "json:"))
+        self.send("a")
+        self.until("count(*) = 1 FROM t")
+        self.assertIn("--caused skip", self.ctl(*ALL, status=1).stderr)
+        self.assertEqual(self.json(*ALL, "--caused", "run", "--dry-run")[0]["messages"], 2)
+        self.assertEqual(self.json(*ALL, "--caused", "skip", "--follow-ups")[0]["messages"], 1)
+        self.until("count(*) = 2 FROM t")
 
     def test_an_old_version_does_not_overwrite_a_newer_one(self):
         self.start(order={"entity": "json:/tenant", "version": "json:/n"})

@@ -334,6 +334,18 @@ static void check_queues(const struct visit *v)
 	}
 }
 
+/* A misspelt source finds nothing, so erase would miss messages, or a secret would be kept. */
+static void check_history(const struct visit *v, const struct config_consumer *c)
+{
+	static const char sql[] = "SELECT option, records FROM @.unmatched_sources($1)";
+	AUTO(result) struct db_result *res = query(v, "history", sql, VALUES(value_text(c->name)));
+	for (size_t i = 0; res != NULL && i < db_result_rows(res); i++)
+		findings_add(v->f, FINDING_NOTE, "history",
+			"%s has matched nothing in the last %d records" FINDING_NEXT
+			"compare its source with a message, as `inboxctl history ID` shows it",
+			db_result_text(res, i, 0), (int)db_result_int(res, i, 1));
+}
+
 /* Whether check_config has logged in to it, and has reported what is wrong. */
 static bool was_checked(const struct visit *v)
 {
@@ -377,6 +389,8 @@ void doctor_check_database(
 		check_time_limits(&v, config->consumers[i]);
 		if (has_schema)
 			check_pause(&v, config->consumers[i]);
+		if (has_schema && config->consumers[i]->has_history)
+			check_history(&v, config->consumers[i]);
 	}
 	if (has_schema)
 		check_queues(&v);
