@@ -204,7 +204,7 @@ static enum MHD_Result admit(
 			"the web UI shows counters only: set web.database");
 	if (r->job.call != NULL && api_is_writing(r->job.call) && !web->config->write)
 		return refuse(
-			connection, MHD_HTTP_FORBIDDEN, "the page is read-only: set web.write");
+			connection, MHD_HTTP_FORBIDDEN, "the web UI is read-only: set web.write");
 	return MHD_YES;
 }
 

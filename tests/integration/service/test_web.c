@@ -326,7 +326,7 @@ START_TEST(the_page_is_read_only_and_for_this_host_unless_configured)
 	expect_call(port, LOCAL, "message", "{\"id\": 1}", "\"cHJpdmF0ZQ==\"");
 	expect_call(port, "Host: localhost.example\r\n" AS_JSON, "message", "{\"id\": 1}", " 403 ");
 	for (size_t i = 0; i < sizeof actions / sizeof actions[0]; i++)
-		expect_call(port, LOCAL, actions[i], "{}", "the page is read-only");
+		expect_call(port, LOCAL, actions[i], "{}", "the web UI is read-only");
 	expect_call(port, LOCAL, "message", "{\"id\": ", " 400 ");
 	expect_call(port, LOCAL, "message", "{\"id\": \"x\"}", " 400 ");
 	sql(&w, "REVOKE ALL ON parked FROM %s", w.name);
