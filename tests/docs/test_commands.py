@@ -22,11 +22,11 @@ from pages import ROOT, blocks
 
 HOST = os.environ.get("INBOXD_TEST_HOST", "")
 DEADLINE_S = 60
-SEQUELS = ["history.md", "replay.md", "erase.md"]  # each goes on where the one before it has ended
+SEQUELS = ["history.md", "rehearsal.md", "replay.md", "erase.md"]  # each goes on where the one before it has ended
 # The service works by itself, so commands that only look at its work are repeated until they print what the page shows.
 LOOKS = re.compile(r"(?:(?:inboxctl (?:status|parked list|find .*)|.* psql .* -c .SELECT .*)\n)+")
 # Times, durations and rates differ from run to run.
-VARIES = re.compile(r"\d{4}-\d\d-\d\dT[\d:.]+Z|(\d+[ms] ?)+ ago|[\d.]+/s")
+VARIES = re.compile(r"\d{4}-\d\d-\d\dT[\d:.]+Z|(\d+[ms] ?)+ ago|[\d.]+(/s| ms)")
 
 
 def placed(text):
@@ -49,7 +49,7 @@ class Commands(unittest.TestCase):
 
     def expect(self, block, shown):
         deadline = time.monotonic() + (DEADLINE_S if LOOKS.fullmatch(block.text) else 0)
-        codes = (0, 1) if block.text.startswith("inboxctl find") else (0,)
+        codes = (0, 1) if re.search("^inboxctl (find|rehearse)", block.text, re.M) else (0,)
         while words(output := self.execute(block, codes)) != words(shown.text):
             self.assertLess(time.monotonic(), deadline, f"{shown.place} differs from\n{output}")
             time.sleep(0.1)

@@ -24,6 +24,9 @@ class Replay(Shop):
     def test_ten_thousand_messages_run_once_and_in_order_under_kills(self):
         self.start(options=BUG)
         self.handle_and_undo("abcd", range(2500))
+        self.assertEqual(self.find("tenant=a", "--limit", "1"), [("a:2499", "done")])
+        fix = self.configure("new", options=FIX)
+        self.assertIn("24 -> 2499", self.ctl("rehearse", "--key", "a:2499", "--new-config", fix, status=1).stdout)
         options = {"options": FIX, "workers": 2, "retry": {"immediate": 0, "delays": ["100ms"] * 9}}
         self.restart(**options)
         chance = random.Random(2)
