@@ -24,7 +24,7 @@ static int32_t handle(const struct inboxd_host *host, struct inboxd_call *call)
 	if (strcmp(args[0].data, "crash") == 0)
 		(void)raise(SIGKILL);
 	if (strcmp(args[0].data, "exit") == 0)
-		exit(0);
+		_exit(0); /* With exit, a leak check may outlast the time limit. */
 	while (strcmp(args[0].data, "hang") == 0)
 		(void)pause();
 #endif
