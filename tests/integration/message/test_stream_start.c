@@ -91,7 +91,9 @@ END_TEST
 
 START_TEST(a_time_skips_what_the_broker_got_before_it)
 {
-	AUTO(free) char *after = xasprintf("%lld", (long long)begin());
+	const time_t second = begin();
+	AUTO(free) char *after = xasprintf("%lld", (long long)second);
+	WAIT_FOR(time(NULL) > second, 10); /* Erlang's clock may lag behind the system's. */
 	publish_text(&w, "new", "x");
 	start(after);
 	WAIT_FOR(effects(&w) != 0, 30);
