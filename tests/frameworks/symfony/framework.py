@@ -150,7 +150,7 @@ class Subject(Framework):
             Difference("The locks of a parked message stay", lambda seen: "spy_out" not in seen),
         **{(side, "retry without delay"): Difference("only to its own queue", is_retried_alone)
            for side in (REAL, AT_END)},
-        (AT_END, "listener that throws"): Difference("The attempt leaves nothing", lambda seen: seen["rows"] == [1]),
+        (AT_END, "listener that throws"): Difference("The attempt is rolled back", lambda seen: seen["rows"] == [1]),
         (AT_END, "last failure"): Difference("The last attempt is rolled back", lambda seen: seen["rows"] == [1, 1]),
         (AT_END, "follow-up to another kind of transport"):
             Difference("sending to Redis", lambda seen: "neither AMQP nor Doctrine" in seen["parked"][0]),
