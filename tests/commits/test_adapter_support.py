@@ -4,6 +4,7 @@ import json
 import sys
 
 import test_programs
+from harness import query
 
 # The handler sends its message again twice, with all properties and headers, and with a copy for the queue `out`.
 RESEND = """commit(line['idempotency_key'])
@@ -145,6 +146,25 @@ class LeftOpen(test_programs.Case):
                     b="write(); say(inboxd='publish', publish=[{'routing_key': 'out'}], alone=True); db.rollback()")
         self.daemon.wait_for(lambda: not self.site.count("messaging.outbox"))
         self.assertEqual((self.values("a"), self.site.queued("out")), ([], 2))
+
+
+class Repetition(test_programs.Case):
+    def test_a_higher_isolation_level_costs_no_attempt_while_inboxd_switches_connections(self):
+        query(self.site.connect("postgres"), """CREATE FUNCTION slow() RETURNS event_trigger LANGUAGE plpgsql
+            AS 'BEGIN PERFORM pg_sleep(0.5); END';
+            CREATE EVENT TRIGGER slow ON ddl_command_end WHEN TAG IN ('ALTER TABLE') EXECUTE FUNCTION slow()""")
+        # The Parse of the extended protocol makes inboxd rename the other connection's table.
+        script = """import ctypes, psycopg2
+a, b = psycopg2.connect(''), psycopg2.connect('')
+a.autocommit = b.autocommit = True
+b.cursor().execute('CREATE TEMP TABLE x ()')
+a.cursor().execute('BEGIN ISOLATION LEVEL SERIALIZABLE')
+ctypes.CDLL('libpq.so.5').PQexecParams(ctypes.c_void_p(a.pgconn_ptr), b'INSERT INTO t SELECT', 0, *[None] * 4, 0)
+a.cursor().execute('COMMIT')"""
+        self.start(commit="at_end", retry={"immediate": 0, "delays": []},
+                   options={"command": [sys.executable, "-c", script]})
+        self.handle(a="")
+        self.assertEqual((self.site.sql("SELECT detail FROM messaging.parked"), self.site.count("t")), ([], 1))
 
 
 class Start(test_programs.Case):

@@ -156,6 +156,9 @@ int32_t exec_say_late(struct exec *x, const char *more);
 /* The same if the relay has stopped the program.  was_impatient: the relay had a shorter time than
  * usual to wait for other connections. */
 int32_t exec_say_stopped(struct exec *x, bool was_impatient);
+/* Returns whether the stop for a higher isolation level has cancelled an operation of the relay.
+ * That is no failure of the program. */
+bool exec_is_cancelled_for_isolation(const struct exec *x);
 /* The same for an answer that does not say done. */
 int32_t exec_say_answer(struct exec *x, const struct answer *answer);
 int32_t exec_say_busy(struct exec *x, const struct answer *answer);

@@ -395,7 +395,8 @@ static bool was_stopped(const struct exec *x)
 {
 	const struct relay_report *report = relay_report(x->sockets.relay);
 	return x->is_over && !x->sockets.is_lost && report->state <= RELAY_FAILED &&
-		(report->cause == RELAY_NO_ERROR || relay_is_conflict(report->cause));
+		(report->cause == RELAY_NO_ERROR || relay_is_conflict(report->cause) ||
+			exec_is_cancelled_for_isolation(x));
 }
 
 /* There is no answer.  A descriptor that is always ready makes the worker call idle, which starts a

@@ -32,6 +32,12 @@ static int32_t say_undone(struct exec *x)
 	return say_sql_failed(x, reason);
 }
 
+bool exec_is_cancelled_for_isolation(const struct exec *x)
+{
+	const struct relay_report *report = relay_report(x->sockets.relay);
+	return report->isolation > x->loan.isolation && strcmp(report->sqlstate, "57014") == 0;
+}
+
 int32_t exec_say_stopped(struct exec *x, bool was_impatient)
 {
 	const struct relay_report *report = exec_report(x);
@@ -46,7 +52,7 @@ int32_t exec_say_stopped(struct exec *x, bool was_impatient)
 	if (report->reason != NULL && was_impatient && x->loan.may_repeat &&
 		x->loan.transaction != 0)
 		return x->host->repeat(x->call, (int32_t)x->loan.isolation, report->reason);
-	if (report->reason != NULL)
+	if (report->reason != NULL && !exec_is_cancelled_for_isolation(x))
 		return x->host->retry(x->call, report->reason, 0);
 	return x->host->repeat(x->call, (int32_t)report->isolation,
 		"the program asked for a higher isolation level than its message had begun with: "
