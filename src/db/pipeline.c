@@ -185,7 +185,6 @@ enum rc db_queue_plain(
 {
 	c->has_content = true;
 	db_queue(c, sql, n, args, false, NULL);
-	db_queue_discard_sequences(c, AWAIT_QUERY);
 	return c->is_lost ? db_lost(c, err) : RC_OK;
 }
 

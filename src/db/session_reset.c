@@ -56,7 +56,7 @@ void db_queue_check_names(struct db_conn *c)
 
 void db_queue_forget_numbers(struct db_conn *c)
 {
-	if (c->limits.is_for_handlers && !c->limits.is_for_programs)
+	if (!c->limits.is_for_programs)
 		db_queue_discard_sequences(c, AWAIT_QUERY);
 }
 

@@ -38,18 +38,13 @@ static bool may_queue(struct inboxd_call *call, const char *what)
 	return conn_take_back(call) && !h->raw.has_left_transaction;
 }
 
-static void take_session(struct inboxd_call *call)
-{
-	join_buffer_send(call->host, call->index);
-	session_switch_to(call);
-}
-
 /* Switches the session to the call.  Returns false if the handler may not use the session now. */
 static bool may_execute(struct inboxd_call *call, const char *what)
 {
 	if (!may_queue(call, what))
 		return false;
-	take_session(call);
+	join_buffer_send(call->host, call->index);
+	session_switch_to(call);
 	return true;
 }
 
@@ -108,7 +103,10 @@ static int32_t queue_statement(struct inboxd_call *call, bool has_result, const 
 	call->statements++;
 	if (!has_result && join_buffer_add(call, cached, n, values))
 		return INBOXD_DONE;
-	take_session(call);
+	join_buffer_send(h, call->index);
+	const bool is_only_insert = join_buffer_is_only_insert(call, cached);
+	session_switch_to(call);
+	h->use.only_insert = is_only_insert ? cached : NULL;
 	h->use.is_dirty = h->use.is_dirty || ret->leaves_state;
 	if (h->hooks.trace != NULL)
 		h->hooks.trace(h->hooks.trace_arg, sql, n, values);

@@ -155,6 +155,9 @@ struct session_use {
 	size_t last_user; /* index of the call that used it last; SIZE_MAX: none yet */
 	bool is_shared;   /* several messages have used it in this transaction */
 	bool is_dirty;    /* see host_take_dirty */
+	/* If messages have executed nothing but this plain INSERT, they have left only the values
+	 * of sequences in the session. */
+	const struct cached_text *only_insert;
 };
 
 /* The first statement that failed, since later errors follow from it.  Only an error that is
@@ -375,6 +378,9 @@ void join_buffer_reset(struct join_buffer *buffer);
 void join_buffer_enable(struct host *h);
 /* Before each statement of a handler: sends the rows, unless this one's may wait beside them. */
 void join_buffer_make_way(struct inboxd_call *call, const struct cached_text *statement);
+/* Returns whether a statement that the call is about to execute is a plain INSERT, and the only
+ * statement of its batch so far.  No rows may be buffered. */
+bool join_buffer_is_only_insert(struct inboxd_call *call, struct cached_text *statement);
 /* Keeps a row of a queued statement.  False: the statement must be queued now. */
 bool join_buffer_add(struct inboxd_call *call, struct cached_text *statement, uint32_t n,
 	const struct db_value *values);

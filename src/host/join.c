@@ -50,7 +50,8 @@ enum { OID_BYTEA = 17, OID_TEXT = 25, OID_JSON = 114, OID_CHAR = 1042, OID_VARCH
 static const char plain_insert[] =
 	"^(\\s*INSERT\\s*INTO(" NAME "(?:\\." NAME ")?)(?:" NAMES ")?)"
 	"VALUES\\s*\\((" PARAMETER "(?:," PARAMETER ")*)\\)\\s*"
-	"((?:ON\\s*CONFLICT\\s*(?:ON\\s*CONSTRAINT" NAME "|" NAMES ")?DO\\s*NOTHING\\s*)?;?\\s*)$";
+	"((?:ON\\s*CONFLICT\\s*(?:ON\\s*CONSTRAINT" NAME "|" NAMES ")?DO\\s*NOTHING\\s*)?"
+	"(?:RETURNING(?:\\s*\\*\\s*|" NAME "(?:," NAME ")*))?;?\\s*)$";
 
 /* The statements for $1, whose parameters have the types $2; $3 is plain_insert.  The name of the
  * table is looked up here, in the handler's search path. */
@@ -249,7 +250,8 @@ enum rc joined_queue(const struct joined *j, struct db_conn *db, const struct jo
 		buf_add_byte(&texts, '{');
 		for (size_t k = 0; k < n; k++)
 			add_element(&texts, rows[k].values[i], types_of(j)[i]);
-		texts.data[texts.size - 1] = '}';
+		texts.size -= n != 0; /* the last comma */
+		buf_add_byte(&texts, '}');
 		arrays[i] = (struct db_value){.size = texts.size - begin};
 		buf_add_byte(&texts, '\0');
 	}

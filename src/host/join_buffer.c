@@ -68,25 +68,46 @@ static void note_use(struct cached_text *statement, uint64_t now_ms)
 		statement->credit_until_ms += CREDIT_MS;
 }
 
+/* Takes the session for a joined statement, and asks the server about it if that is due.  Returns
+ * false if the transaction has failed. */
+static bool begin_joined(struct host *h, struct cached_text *statement)
+{
+	struct err err;
+	session_switch_to_join(h);
+	if (!must_ask(h, &statement->joined))
+		return true;
+	if (queue_run(&h->calls.whole, NULL) != INBOXD_DONE)
+		return false;
+	const enum rc rc = joined_ask(&statement->joined, h->db, statement->text, &err);
+	db_queue_handler_limits(h->db, sharing_wait(&h->sharing, true));
+	queue_note_owner(h, h->calls.n);
+	if (rc != RC_OK) {
+		h->queue.joined_ms = h->join.now_ms;
+		queue_note_failure(h, h->calls.n, &err, true);
+	}
+	return rc == RC_OK;
+}
+
+/* rc is the result of queueing the joined statements. */
+static void end_joined(struct host *h, enum rc rc, struct err *err)
+{
+	h->queue.joined_ms = h->join.now_ms;
+	db_queue_forget_numbers(h->db);
+	queue_note_owner(h, h->calls.n);
+	if (rc != RC_OK)
+		queue_note_failure(h, h->calls.n, err, true);
+}
+
 /* Sends the first n buffered rows in statements of `each` rows.  Returns false if the rows must be
  * sent with the handler's own statement. */
 static bool send_joined(struct host *h, size_t n, size_t each)
 {
 	struct join_buffer *buffer = &h->join;
-	struct joined *j = &buffer->lanes[0]->joined;
+	const struct joined *j = &buffer->lanes[0]->joined;
 	struct err err;
 	enum rc rc = RC_OK;
-	session_switch_to_join(h);
-	if (must_ask(h, j)) {
-		if (queue_run(&h->calls.whole, NULL) != INBOXD_DONE)
-			return false;
-		rc = joined_ask(j, h->db, buffer->lanes[0]->text, &err);
-		db_queue_handler_limits(h->db, sharing_wait(&h->sharing, true));
-		queue_note_owner(h, h->calls.n);
-	}
-	if (rc == RC_OK && !joined_takes(j, buffer->rows.items, n, each))
+	if (!begin_joined(h, buffer->lanes[0]) || !joined_takes(j, buffer->rows.items, n, each))
 		return false;
-	h->queue.joined_ms = buffer->now_ms;
 	buffer->n_joined += each > 1 ? n : 0;
 	/* One constraint check covers all rows, since no row can fix the violation of another. */
 	for (size_t i = 0; h->sharing.checks_constraints && i < n; i++)
@@ -96,8 +117,7 @@ static bool send_joined(struct host *h, size_t n, size_t each)
 		rc = joined_queue(j, h->db, row, each, &err);
 		queue_note_owner(h, each == n ? h->calls.n : row->owner);
 	}
-	if (rc != RC_OK)
-		queue_note_failure(h, h->calls.n, &err, true);
+	end_joined(h, rc, &err);
 	return true;
 }
 
@@ -120,7 +140,6 @@ static bool send_lanes(struct host *h, size_t n)
 			return false;
 	}
 	session_switch_to_join(h);
-	h->queue.joined_ms = buffer->now_ms;
 	for (size_t i = 0; h->sharing.checks_constraints && i < n; i++)
 		session_switch_note_use(h, buffer->rows.items[i].owner, h->calls.n);
 	for (size_t lane = 0; rc == RC_OK && lane < buffer->n_lanes; lane++) {
@@ -131,8 +150,7 @@ static bool send_lanes(struct host *h, size_t n)
 				size, &err);
 		queue_note_owner(h, h->calls.n);
 	}
-	if (rc != RC_OK)
-		queue_note_failure(h, h->calls.n, &err, true);
+	end_joined(h, rc, &err);
 	return true;
 }
 
@@ -203,15 +221,37 @@ void join_buffer_make_way(struct inboxd_call *call, const struct cached_text *st
 		join_buffer_send(h, call->index);
 }
 
+static bool may_be_plain(const struct inboxd_call *call, const struct cached_text *statement)
+{
+	const struct host *h = call->host;
+	return h->join.is_on && statement->is_insert && call_has_message(call) &&
+		!needs_plain_forms(call) && !h->use.is_dirty && !h->queue.failure.is_set &&
+		(statement->joined.many != NULL || must_ask(h, &statement->joined));
+}
+
+/* The joined statement runs once without rows.  It fails if the table has changed, and its lock
+ * keeps the table as it is. */
+bool join_buffer_is_only_insert(struct inboxd_call *call, struct cached_text *statement)
+{
+	struct host *h = call->host;
+	struct err err;
+	if (!h->sharing.is_on || !may_be_plain(call, statement) || call->item->replay != NULL)
+		return false;
+	if (h->use.is_shared || h->use.last_user != SIZE_MAX)
+		return h->use.only_insert == statement && statement->joined.one != NULL;
+	if (!begin_joined(h, statement) || statement->joined.one == NULL)
+		return false;
+	end_joined(h, joined_queue(&statement->joined, h->db, NULL, 0, &err), &err);
+	return true;
+}
+
 bool join_buffer_add(struct inboxd_call *call, struct cached_text *statement, uint32_t n,
 	const struct db_value *values)
 {
 	struct host *h = call->host;
 	struct join_buffer *buffer = &h->join;
-	if (!buffer->is_on || !statement->is_insert || !call_has_message(call) ||
-		needs_plain_forms(call) || h->use.is_dirty || h->queue.failure.is_set ||
-		(buffer->rows.n == 0 && h->use.last_user == call->index) ||
-		(statement->joined.many == NULL && !must_ask(h, &statement->joined)))
+	if (!may_be_plain(call, statement) ||
+		(buffer->rows.n == 0 && h->use.last_user == call->index))
 		return false;
 	if (buffer->rows.n == 0)
 		buffer->n_lanes = 0;

@@ -10,6 +10,7 @@ void session_switch_begin(struct session_use *use)
 {
 	use->last_user = SIZE_MAX;
 	use->is_shared = false;
+	use->only_insert = NULL;
 }
 
 /* Without `dedup: inbox`, messages with one key and different bodies are all handled.  The ids that
@@ -71,10 +72,13 @@ static void pass_session(struct host *h, size_t user)
 		queue_note_owner(h, s->unchecked);
 	if (h->use.last_user != SIZE_MAX && !h->sharing.is_one_user) {
 		h->use.is_shared = true;
-		db_queue_clean(h->db, wait);
-	} else if (s->is_on) {
-		db_queue_handler_limits(h->db, wait);
+		if (h->use.only_insert != NULL)
+			db_queue_forget_numbers(h->db);
+		else
+			db_queue_clean(h->db, wait);
 	}
+	if (s->is_on)
+		db_queue_handler_limits(h->db, wait);
 	if (is_checked && !s->is_over)
 		db_queue_initial_constraints(h->db);
 	queue_note_owner(h, h->calls.n);
@@ -96,6 +100,7 @@ void session_switch_to(struct inboxd_call *call)
 	const bool has_it = h->use.last_user == call->index;
 	if (!has_it)
 		pass_session(h, call->index);
+	h->use.only_insert = NULL;
 	/* Outside a transaction, the format settings last for one statement only. */
 	if (needs_plain_forms(call) && (!has_it || is_outside_transaction(h))) {
 		db_queue_plain_forms(h->db);

@@ -689,9 +689,10 @@ START_TEST(sql_takes_a_batch_in_one_statement_only_where_it_is_a_plain_insert)
 	static const char *const plain[] = {
 		"INSERT INTO t VALUES ($1, $2)",
 		"insert INTO \"t\" (y, x)  VALUES ( $2,$1 ) ON CONFLICT (x) DO NOTHING;",
+		"INSERT INTO t VALUES ($1, $2) RETURNING x, \"y\"",
 	};
 	static const char *const others[] = {
-		"INSERT INTO t VALUES ($1, $2) RETURNING x",
+		"INSERT INTO t VALUES ($1, $2) RETURNING x, btrim(y)",
 		"INSERT INTO t VALUES ($1, $2::text)",
 		"INSERT INTO t VALUES ($1, btrim($2))",
 		"INSERT INTO t VALUES ($1, $2, DEFAULT)",
@@ -743,7 +744,7 @@ END_TEST
 /* ---- joined statements of any handler ------------------------------------------------ */
 
 /* Each letter of the body is a step: i queues an INSERT of the message's id, b one of bytes, s sets
- * the default of a column, and l writes down lastval(). */
+ * the default of a column, l writes down lastval(), and w waits for an INSERT of the id. */
 static int32_t handle_letters(const struct inboxd_host *host, struct inboxd_call *call)
 {
 	const struct inboxd_value id = host->get(call, "message_id"),
@@ -752,6 +753,9 @@ static int32_t handle_letters(const struct inboxd_host *host, struct inboxd_call
 	for (const char *p = host->body(call).data; *p != '\0' && result == INBOXD_DONE; p++)
 		if (*p == 'i')
 			result = host->queue(call, "INSERT INTO t (id) VALUES ($1)", 1, &id);
+		else if (*p == 'w')
+			result = host->exec(
+				call, "INSERT INTO t (id) VALUES ($1) RETURNING n", 1, &id, NULL);
 		else if (*p == 'b')
 			result = host->queue(call, "INSERT INTO t (data) VALUES ($1)", 1, &bytes);
 		else if (*p == 's')
@@ -838,6 +842,49 @@ START_TEST(a_message_finds_in_the_session_what_its_own_insert_has_left)
 	ck_assert_uint_eq(t.report.failed, 2);
 	ck_assert_str_eq(t.items[2].err.sqlstate, "55000");
 	rollback();
+	end();
+}
+END_TEST
+
+/* Tries each batch of three such messages.  A message fails exactly if it begins with l. */
+START_TEST(awaited_and_queued_inserts_pass_nothing_to_the_next_message)
+{
+	static const char *const bodies[] = {"w", "wl", "ws", "sw", "wi", "iw", "i", "l"};
+	enum { N = sizeof bodies / sizeof bodies[0] };
+	begin_letters();
+	for (size_t i = 0; i < (size_t)N * (N - 1) * (N - 1); i++) {
+		const char *const batch[] = {
+			bodies[i / N % (N - 1)], bodies[i / N / (N - 1)], bodies[i % N], NULL};
+		add_letters(batch);
+		if (batch[2][0] == 'l') {
+			ck_assert(handle() == RC_RETRY && t.report.failed == 2);
+			rollback();
+		} else {
+			ck_assert(handle() == RC_OK && settle_and_commit() == RC_OK);
+		}
+	}
+	ck_assert_str_eq(admin("SELECT bool_and(mark = id) FROM t"), "t");
+	ck_assert_str_eq(
+		admin("SELECT bool_and(p.id = t.id) FROM plain p JOIN t ON n = word::int"), "t");
+	end();
+}
+END_TEST
+
+START_TEST(awaited_inserts_need_no_reset_until_their_table_gets_a_trigger)
+{
+	static const char resets[] =
+		"SELECT FROM pg_prepared_statements WHERE statement = 'RESET ALL'";
+	AUTO(result) struct db_result *res = NULL;
+	begin_letters();
+	ck_assert_str_eq(run_letters("w", "w", "ww"), "a b c c");
+	ck_assert_int_eq(db_exec(t.db, resets, 0, NULL, false, &res, &t.err), RC_OK);
+	ck_assert_uint_eq(db_result_rows(res), 0);
+	(void)admin("CREATE FUNCTION mark() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
+		    "PERFORM set_config('t.mark', NEW.id, true); RETURN NEW; END $$; "
+		    "CREATE TRIGGER mark AFTER INSERT ON t FOR EACH ROW EXECUTE FUNCTION mark()");
+	ck_assert(handle() == RC_RETRY && t.report.suspects_join && t.report.failed == 3);
+	rollback();
+	ck_assert_str_eq(run_letters("w", "w", "ww"), "a b c c=c");
 	end();
 }
 END_TEST
@@ -1252,6 +1299,8 @@ UNIT_SUITE_TIMEOUT(60, "integration/host", work_commits_with_the_transaction,
 	a_joined_insert_fails_after_any_change_that_could_make_it_unsafe,
 	a_joined_insert_notices_the_change_whose_lock_it_has_waited_for,
 	changes_of_a_table_leave_no_prepared_statements_behind,
+	awaited_and_queued_inserts_pass_nothing_to_the_next_message,
+	awaited_inserts_need_no_reset_until_their_table_gets_a_trigger,
 	a_joined_insert_leaves_nothing_to_clean_and_quotes_nothing,
 	a_single_joined_row_is_tried_again_after_any_error_but_a_time_limit,
 	an_insert_into_a_table_that_is_missing_fails_like_any_other,
