@@ -5,6 +5,7 @@
 #include "base/base64.h"
 #include "base/fd.h"
 #include "message/cause.h"
+#include "message/resend.h"
 
 void session_switch_begin(struct session_use *use)
 {
@@ -18,7 +19,7 @@ void session_switch_begin(struct session_use *use)
 static void add_cause(struct buf *out, const struct config_consumer *c,
 	const struct host_item *item, const char *occasion, uint32_t n)
 {
-	AUTO(buf) struct buf step = {0};
+	AUTO(buf) struct buf step = {0}, entity = {0};
 	const struct source_message *m = item->message;
 	buf_addf(&step, "inboxd %s %u ", occasion, n);
 	if (item->replay != NULL) /* The receivers have seen the ids of the original. */
@@ -28,11 +29,14 @@ static void add_cause(struct buf *out, const struct config_consumer *c,
 		hash_sha256(bytes_or_empty(m->message->body), hash);
 		base64_encode(bytes_of(hash, sizeof hash), &step);
 	}
+	if (item->route != NULL)
+		resend_add_entity(&entity, c->identity, item->route->name, &c->order, m);
 	cause_add_json(out,
 		&(struct cause){.consumer = c->identity,
 			.broker = c->broker_name,
 			.key = item->key,
 			.present_key = item->present_key,
+			.entity = buf_bytes(&entity),
 			.history_s = item->route != NULL ? item->route->history.keep_s : 0,
 			.replay = item->replay,
 			.props = &m->props,

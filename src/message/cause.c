@@ -38,6 +38,10 @@ void cause_add_json(struct buf *out, const struct cause *c)
 		buf_add_str(out, ", \"resend\": {\"" RESEND_HEADER "\": \"");
 		resend_add_header(out, c->consumer, c->key, c->present_key, c->props,
 			c->replay != NULL ? (uint32_t)c->replay->id : 0);
+		if (c->entity.size != 0) {
+			buf_add_str(out, "\", \"" ENTITY_HEADER "\": \"");
+			buf_add(out, c->entity.data, c->entity.size);
+		}
 		buf_add_str(out, "\"}");
 	}
 	if (c->key.size != 0 && c->step != NULL) {

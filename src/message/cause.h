@@ -22,6 +22,7 @@ struct cause {
 	const char *consumer, *broker; /* their names */
 	struct bytes key;              /* empty: none, and ids are random */
 	struct bytes present_key;      /* See resend_add_header. */
+	struct bytes entity;           /* See resend_add_entity. */
 	const struct props *props;
 	const char *step; /* ids of different steps are different; NULL: they are random */
 	bool may_resend;  /* The messages get the header of message/resend.h. */

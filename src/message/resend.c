@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Writes and reads the header inboxd-resend. */
+/* Writes and reads the headers inboxd-resend and inboxd-entity. */
 #include "message/resend.h"
 
 #include "base/fd.h"
@@ -111,4 +111,26 @@ enum key_result resend_extract_key(const char *consumer, const struct key_rule *
 		buf_add(ret_key, extended.data, extended.size);
 	}
 	return KEY_OK;
+}
+
+void resend_add_entity(struct buf *out, const char *consumer, const char *route,
+	const struct order_rule *rule, const struct source_message *sm)
+{
+	AUTO(buf) struct buf entity = {0}, step = {0};
+	struct err ignored;
+	if (rule->entity.text == NULL || !order_entity(rule, sm, &entity, &ignored))
+		return;
+	buf_addf(&step, ENTITY_HEADER " %s", route != NULL ? route : "");
+	key_idempotency(consumer, buf_bytes(&entity), buf_str(&step), out);
+}
+
+bool resend_has_entity(const char *consumer, const char *route, const struct order_rule *rule,
+	const struct source_message *sm)
+{
+	AUTO(buf) struct buf own = {0};
+	struct field f;
+	if (!props_header(&sm->props, bytes_str(ENTITY_HEADER), &f))
+		return false;
+	resend_add_entity(&own, consumer, route, rule, sm);
+	return own.size != 0 && bytes_equal(buf_bytes(&own), f.content);
 }

@@ -3,13 +3,19 @@
  *
  * Each message of a handler has the header inboxd-resend: a hash of the consumer's name and the key
  * of the handled message, a space, and a number.  If it arrives with that very key, the key gets
- * the further element "resend NUMBER".  A resend passes the hash on, with the next number. */
+ * the further element "resend NUMBER".  A resend passes the hash on, with the next number.
+ *
+ * A framework's retry has a new key anyway.  So with `order`, the header inboxd-entity has a hash
+ * of the consumer, the route and the entity, by which a message is found to continue an earlier
+ * one. */
 #ifndef INBOXD_MESSAGE_RESEND_H
 #define INBOXD_MESSAGE_RESEND_H
 
 #include "message/key.h"
+#include "message/order.h"
 
 #define RESEND_HEADER "inboxd-resend"
+#define ENTITY_HEADER "inboxd-entity"
 
 /* Appends the header's value for the messages that the handler of this message publishes.  The
  * value needs no escapes in JSON.  A parked resend keeps its key under a new name or rule, so it
@@ -24,5 +30,13 @@ enum key_result resend_extract_key(const char *consumer, const struct key_rule *
 
 /* Returns whether resend_extract_key has extended this key of the message. */
 bool resend_has_key(struct bytes key, const struct props *props);
+
+/* Appends the value of ENTITY_HEADER for the messages that the handler of this message publishes,
+ * or nothing if it has no entity.  The route may be NULL. */
+void resend_add_entity(struct buf *out, const char *consumer, const char *route,
+	const struct order_rule *rule, const struct source_message *sm);
+/* Returns whether the handler of a message with the same route and entity has sent this one. */
+bool resend_has_entity(const char *consumer, const char *route, const struct order_rule *rule,
+	const struct source_message *sm);
 
 #endif

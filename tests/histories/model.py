@@ -237,7 +237,7 @@ def may_be_debounced(record: Record, content: Content, until: float) -> bool:
         (other.content != content or len(record.arrivals_of(content)) > 1) and
         (each.route == "none" or other.content.kind == content.kind) and
         (other.content.version >= content.version if has_versions(each) else any(
-            other.ended > own.begun if other.is_resent else other.begun > own.begun
+            content.generation or (not other.content.generation and other.begun > own.begun)  # a resend is older
             for own in record.arrivals if own.content.message == content.message))
         for other in record.arrivals for each in record.settings(other.begun, other.ended))
 

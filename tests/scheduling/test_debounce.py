@@ -44,6 +44,22 @@ class Debounce(Case):
         self.end_quiet_time()
         self.assertEqual(self.done(), ["a:9"])
 
+    def test_a_retry_by_republishing_is_older_than_the_messages_that_wait(self):
+        """The handler sends a:1 again under a new id, and b:1 sends news of the entity c."""
+        self.start(outbox=True, options={"parameters": ["json:/id", "json:/next"], "statement": """
+            WITH w AS (INSERT INTO t (id) VALUES ($1)) SELECT messaging.publish('', 'q',
+              json_build_object('id', $2::text || ':sent', 'tenant', $2, 'next', '')::text, '{"delay": "1h"}')
+            WHERE $2 <> ''"""})
+        self.send("a", [1], next="a")
+        self.send("b", [1], next="c")
+        self.end_quiet_time()
+        self.send("ac", [2], next="")
+        self.stored()
+        self.site.sql("UPDATE messaging.outbox_delayed SET due_at = now()")
+        self.until("count(*) = 4 FROM messaging.inbox")
+        self.end_quiet_time()
+        self.assertCountEqual(self.done(), ["a:1", "b:1", "a:2", "c:sent"])
+
     def test_a_failed_message_is_superseded(self):
         self.start(workers=2, debounce={"quiet": "10ms"})
         self.send("a", [-1])

@@ -27,6 +27,14 @@ static bool must_wait(const struct worker *w, const struct job *job)
 			(config_has_groups(w->consumer) || job->route->debounce.quiet_ms != 0));
 }
 
+/* A message that is sent again is as old as its cause, and so older than those that still wait. */
+static int64_t debounce_rank(const struct worker *w, const struct job *job)
+{
+	if (job->version != VERSION_NONE)
+		return order_rank(job->version);
+	return order_is_sent_again(w->consumer, job) ? VERSION_NONE : VERSION_NONE + 1;
+}
+
 static struct park park_of(const struct worker *w, const struct job *job)
 {
 	struct park park = job_to_park(job);
@@ -35,7 +43,7 @@ static struct park park_of(const struct worker *w, const struct job *job)
 	park.delay_ms = job->route->debounce.quiet_ms;
 	if (park.delay_ms != 0) {
 		park.debounce.max_wait_ms = config_max_wait_ms(job->route);
-		park.debounce.version = order_rank(job->version);
+		park.debounce.version = debounce_rank(w, job);
 	}
 	if (job->not_before_ms > w->database_ms + park.delay_ms) {
 		park.reason = PARK_NOT_BEFORE;

@@ -37,6 +37,12 @@ bool order_is_early(struct job **jobs, size_t i)
 		(is_of_stream && i != 0 && !outcome_traits[jobs[i - 1]->outcome].settles);
 }
 
+bool order_is_sent_again(const struct config_consumer *c, const struct job *job)
+{
+	return resend_has_key(job->item.key, &job->message.props) ||
+		resend_has_entity(c->identity, job->route->name, &c->order, &job->message);
+}
+
 /* offset: of the stream, after the older messages of the transaction. */
 static enum turn turn_of(
 	const struct config_consumer *c, const struct job *job, uint64_t offset, bool is_held)
@@ -58,7 +64,7 @@ static enum turn turn_of(
 	const int age = job->version != VERSION_NONE ? order_compare(job->version, e->version) : 1;
 	if (age == 0)
 		return c->same_version == SAME_VERSION_RUN || job->replay.id != 0 ||
-				resend_has_key(job->item.key, &job->message.props)
+				order_is_sent_again(c, job)
 			? TURN_NOW
 			: TURN_SAME;
 	return age < 0 ? TURN_STALE : TURN_NOW;
