@@ -141,6 +141,14 @@ class OutcomesWithAStartForEach(Outcomes):
 
 
 class Sessions(Case):
+    def test_a_message_does_not_wait_for_an_order_key_that_its_own_program_holds(self):
+        self.start(outbox=True, handler_timeout="10m")
+        self.handle(a="""
+sql("SELECT messaging.publish('', 'out', 'first', order_key => 'k')"); sql("SELECT", on=psycopg2.connect(''))
+say(inboxd="publish", publish=[{"routing_key": "out", "body": "second", "order_key": "k"}]); commit()""")
+        self.assertEqual(self.fate("a"), ("failed+", ["1"]))
+        self.assertIn("commit before", self.site.value("SELECT detail FROM messaging.parked_view"))
+
     def test_no_second_attempt_begins_while_a_procedure_of_the_first_commits(self):
         self.site.sql(LOOP)
         self.start(interrupted="retry", role=self.role)
@@ -325,17 +333,20 @@ class Once(Case):
 
     def test_a_job_may_fill_the_pool_and_keeps_the_ids_of_its_messages(self):
         site = self.site
+        site.sql("CREATE PROCEDURE send() LANGUAGE plpgsql AS "
+                 "$$BEGIN PERFORM messaging.publish('', 'out', 'c'); COMMIT; END$$")
         site.configure({"database": {"conninfo": site.start_pooler(size=2), "prepared_statements": False},
                         "consumers": {"c": {"queue": "q", "handler": "sql", "options": {"statement": "SELECT"}}}})
         job = """
 sql("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; SELECT messaging.publish('', 'out', 'a')")
 other = psycopg2.connect(''); write(on=other); time.sleep(%d); other.commit(); db.commit()
-db.autocommit = True; sql("BEGIN; SELECT messaging.publish('', 'out', 'b'); COMMIT"); end('retry')"""
+db.autocommit = True; sql("BEGIN; SELECT messaging.publish('', 'out', 'b'); COMMIT")
+sql("CALL send()"); sql("DO $$BEGIN CALL send(); END$$"); sql("VACUUM t"); end('retry')"""
         for seconds in 4, 0:
             site.ctl("once", "--consumer", "jobs", "--key", "k", "--commit", "real", "--", *PROGRAM,
                      input=job % seconds,
                      status=75)
-        self.assertEqual(site.sql("SELECT count(*), count(DISTINCT properties) FROM messaging.outbox"), [(4, 2)])
+        self.assertEqual(site.sql("SELECT count(*), count(DISTINCT properties) FROM messaging.outbox"), [(8, 4)])
 
     def test_a_job_writes_behind_a_pooler_in_session_mode(self):
         site = self.site

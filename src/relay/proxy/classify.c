@@ -47,6 +47,7 @@ static struct shape shape_of_other(const struct sql_statement *s, struct bytes t
 	if (is_among(s->words[0], "FETCH MOVE"))
 		return (struct shape){.work = WORK_IN_BLOCK};
 	return (struct shape){.work = commits_by_itself(s, text) ? WORK_ALONE : WORK_PLAIN,
+		.is_procedure = is_among(s->words[0], "CALL DO"),
 		.acts_at_commit = is_among(s->words[0], "NOTIFY") || mentions(text, "pg_notify"),
 		.changes_session = mentions(text, "set_config")};
 }

@@ -34,6 +34,7 @@ struct shape {
 		WORK_ALONE,    /* Outside a block the text may commit by itself, as CALL does. */
 	} work;
 	bool has_chain, is_copy, has_several;
+	bool is_procedure;    /* The text is CALL or DO. */
 	bool acts_at_commit;  /* NOTIFY and cursors WITH HOLD get no transaction id before that. */
 	bool names_read_only; /* The transaction may be unable to write a mark. */
 	bool changes_session; /* The text may change settings or prepared statements. */
@@ -215,7 +216,8 @@ void mark_separately(struct link *l);
 bool cause_for_session(struct link *l);
 void cause_for_transaction(struct link *l, struct shape next);
 void publish_in_transaction(struct link *l, struct bytes envelope, struct bytes body);
-void publish_separately(struct proxy *p, struct bytes envelope, struct bytes body);
+void publish_separately(
+	struct proxy *p, struct bytes envelope, struct bytes body, bool may_deadlock);
 
 /* ---- session_state.c ------------------------------------------------------------------------- */
 

@@ -232,7 +232,8 @@ void cause_for_transaction(struct link *l, struct shape next)
 	struct proxy *p = l->proxy;
 	const struct bytes cause = buf_bytes(&p->cause_base64);
 	if (cause.size == 0 || !p->is_pooled || l->has_cause || l->state == 'E' ||
-		(l->state == 'I' ? next.work != WORK_PLAIN : next.work == WORK_NONE))
+		(l->state == 'I' ? next.work != WORK_PLAIN && !next.is_procedure
+				 : next.work == WORK_NONE))
 		return;
 	l->has_cause = true;
 	if (next.has_several) {
@@ -344,13 +345,20 @@ static void add_bytea(struct buf *sql, struct bytes value, const char *behind)
 	buf_addf(sql, "', 'base64')%s", behind);
 }
 
-void publish_separately(struct proxy *p, struct bytes envelope, struct bytes body)
+/* The program cannot commit while the proxy waits here, and PostgreSQL sees no deadlock in that. */
+void publish_separately(
+	struct proxy *p, struct bytes envelope, struct bytes body, bool may_deadlock)
 {
 	AUTO(buf) struct buf sql = {0};
+	if (may_deadlock)
+		buf_add_str(&sql, "SET LOCAL lock_timeout = '5s'; ");
 	buf_addf(&sql, "SELECT %s.publish_for_program(", p->schema);
 	add_bytea(&sql, bytes_str(p->cause), ", ");
 	buf_addf(&sql, "%" PRIu64 ", ", p->n_published);
 	add_bytea(&sql, envelope, ", ");
 	add_bytea(&sql, body, ")");
-	(void)commit_separately(p, 0, buf_str(&sql), PUBLISHING);
+	(void)commit_separately(p, 0, buf_str(&sql),
+		may_deadlock ? PUBLISHING ": its open transaction may hold the same order key, so "
+					  "commit before you send"
+			     : PUBLISHING);
 }
