@@ -52,6 +52,8 @@ int64_t lend_consumer_option(struct inboxd_call *call, const char *name)
 		{"dedup", c->dedup},
 		{"last_attempt", call->item->attempt + 1 >= retry_attempts_max(h->route)},
 		{"interrupted", h->route->interrupted != INTERRUPTED_ASK},
+		{"replay", call->item->replay != NULL},
+		{"ordered", config_is_ordered(c)},
 		{"outbox", c->outbox},
 		{"unprotected", c->unprotected},
 		{"reply", c->reply},

@@ -69,7 +69,8 @@ static void add_protocol(
 	struct environment *e, const struct inboxd_host *host, struct inboxd_call *call)
 {
 	static const char *const texts[] = {"name", "queue", "key", "not_before", "schema"};
-	static const char *const flags[] = {"outbox", "reply", "checking", "trial", "describe"};
+	static const char *const flags[] = {
+		"outbox", "reply", "checking", "trial", "describe", "ordered"};
 	static const char *const numbers[][2] = {
 		{"worker", "worker"}, {"workers", "workers"}, {"timeout_ms", "handler_timeout"}};
 	AUTO(buf) struct buf json = {0};

@@ -62,6 +62,8 @@ static void add_circumstances(
 	}
 	if (host->consumer_option(call, "last_attempt") == 1)
 		buf_add_str(line, "\"last_attempt\": true, ");
+	if (host->consumer_option(call, "replay") == 1)
+		buf_add_str(line, "\"replay\": true, ");
 	buf_addf(line, "\"timeout_ms\": %" PRIu64 ", ", host->time_left(call));
 }
 

@@ -48,6 +48,7 @@ class Message:
         self.is_batched: bool = line.get("batched", False)
         self.has_real_commits: bool = line.get("commit") == "real"
         self.is_last_attempt: bool = line.get("last_attempt", False)
+        self.is_replay: bool = line.get("replay", False)
         self.traceparent: str | None = line.get("traceparent")
         self.exchange: str = sent["exchange"]
         self.routing_key: str = sent["routing_key"]

@@ -10,7 +10,7 @@ from celery.worker import strategy
 
 from ..message import Message
 from . import deaths
-from .sending import REQUEUED
+from .sending import OF_INBOXD, REQUEUED
 
 
 class Delivery(kombu.message.Message):  # type: ignore[misc]
@@ -20,7 +20,7 @@ class Delivery(kombu.message.Message):  # type: ignore[misc]
         headers, properties = dict(message.headers), message.properties
         if headers.get("compression") == "application/x-gzip" and not message.body.startswith(b"\x78"):
             del headers["compression"]  # inboxd has already decompressed the body.
-        for name in "inboxd-consumer", "inboxd-key", "inboxd-resend":
+        for name in OF_INBOXD:
             headers.pop(name, None)
         deaths.restore(headers)
         info = headers.pop(REQUEUED, None) or {

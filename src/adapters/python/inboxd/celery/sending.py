@@ -6,7 +6,7 @@ from __future__ import annotations
 import functools
 import time
 import uuid
-from typing import Any
+from typing import Any, Iterator
 
 from celery import Task
 from kombu import Connection, Producer, Queue
@@ -20,14 +20,25 @@ PROPERTIES = ("correlation_id", "reply_to", "expiration", "message_id", "type", 
 OWN_ID, REPLACED = "inboxd-id", "inboxd-replaced"
 # A message that the adapter has put back into its queue has its original delivery_info in the header REQUEUED.
 REQUEUED = "inboxd-requeued"
+OF_INBOXD = ("inboxd-consumer", "inboxd-key", "inboxd-resend", "inboxd-entity")
 # Celery copies the headers of a message to its retry, but the headers in NOT_COPIED belong to one message only.
-NOT_COPIED = frozenset(["inboxd-consumer", "inboxd-key", "inboxd-resend", OWN_ID, REPLACED, REQUEUED])
+NOT_COPIED = frozenset([*OF_INBOXD, OWN_ID, REPLACED, REQUEUED])
 SEND_HELD = "inboxd.send_held"
 HELD_S = 60
 
 
 def _address(connection: Any) -> tuple[object, ...]:
     return connection.hostname, connection.port or 5672, connection.virtual_host
+
+
+def frozen_ids(part: object) -> Iterator[str]:
+    """Yields the task ids in the signatures of a body, such as those of the rest of a chain."""
+    if isinstance(part, dict):
+        if "task" in part and isinstance(options := part.get("options"), dict) and "task_id" in options:
+            yield str(options["task_id"])
+        part = list(part.values())
+    for each in part if isinstance(part, (list, tuple)) else ():
+        yield from frozen_ids(each)
 
 
 def _add_own_id(message: Message, headers: dict[str, Any], body: str | bytes) -> None:
@@ -56,6 +67,7 @@ class Sending:
         self.has_own_ids = f"header:{OWN_ID}" in str(consumer["key"])
         self.knows_resends = bool(consumer.get("resend"))
         self.can_requeue = self.has_own_ids or self.knows_resends
+        self.is_ordered = bool(consumer.get("ordered"))
         broker = app.connection_for_write()
         self.brokers = {_address(broker), *(_address(Connection(url)) for url in broker.alt)}
         # Events and remote control bypass the outbox, because their senders may wait for a reply.
@@ -100,12 +112,12 @@ class Sending:
         return True
 
     def postpone(self, message: Message, delivery: Any, delay: float) -> bool:
-        """Requeues with a delay.  If the copy would be a duplicate, this waits instead and returns False."""
-        if self.can_requeue:
-            self.requeue(message, delivery, delay)
-        else:
+        """Requeues with a delay.  If the copy might be dropped or lose its place, this waits and returns False."""
+        if not self.can_requeue or self.is_ordered or message.is_replay:
             time.sleep(delay)
-        return self.can_requeue
+            return False
+        self.requeue(message, delivery, delay)
+        return True
 
     def keep(self, producer: Any, body: str | bytes, priority: int | None, content_type: str, content_encoding: str,
              headers: dict[str, Any], properties: dict[str, Any], routing_key: str, mandatory: bool, immediate: bool,

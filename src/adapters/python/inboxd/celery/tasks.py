@@ -23,7 +23,7 @@ from .delivery import Delivery
 from .orms import Orm
 from .program import Program
 from .results import COUNT_PART, STORE_FAILURE
-from .sending import REPLACED, REQUEUED, SEND_HELD
+from .sending import REPLACED, REQUEUED, SEND_HELD, frozen_ids
 
 
 class Tasks:
@@ -144,6 +144,8 @@ class Tasks:
             state.revoked.add(task_id)
         elif self.postpone(message, delivery, task):
             return
+        if message.is_replay:  # The first run has used these ids.
+            running.replaced += [task_id, *frozen_ids(delivery.payload)]
         self.delivery = delivery
         try:
             self.receive(delivery)
