@@ -20,6 +20,7 @@ export class InboxdServer implements CustomTransportStrategy {
 /**
  * Returns a `serializer` for a client.  A message without an id gets the id that `idOf` returns, or a random one.  This
  * also works outside inboxd.  The argument `serializer` is the one that the client had before.
+ * `idOf` also sees the requests of `send`.  Return undefined for them, because a repeated id gets no reply.
  */
 export function messageIds(
   idOf?: (packet: { pattern: any; data: any }) => string | number | undefined,

@@ -2,6 +2,8 @@
 """Tests the move of a Nest application: `inboxctl init`, the check, and the process that keeps serving HTTP."""
 import http.client
 import json
+import re
+from pathlib import Path
 
 import yaml
 
@@ -111,6 +113,17 @@ class Move(Case):
     def test_handlers_of_golevelup_are_refused_by_name(self):
         self.stage.deploy(consumer(LAUNCHER, self.main, "golevelup"))
         self.assert_refused("handlers of @golevelup/nestjs-rabbitmq are not supported")
+
+    def test_the_computed_ids_of_the_manual_leave_other_messages_distinct(self):
+        page = (Path(__file__).parents[3] / "docs/nestjs.md").read_text()
+        example = re.search(r"messageIds\(\(.*\)", page)[0]
+        others = [{"pattern": {"cmd": "count"}, "data": {}}, {"pattern": "order.get", "data": {"id": 7}},
+                  {"pattern": "order.placed", "data": {}}]
+        packets = 2 * [{"pattern": "order.placed", "data": {"id": 7}}, *others]
+        done = self.stage.run("node", "-p", f"const ids = require('inboxd/nestjs').{example}; {json.dumps(packets)}"
+                              ".map(packet => ids.serialize(packet).options.messageId).join('\\n')", cwd=project())
+        ids = done.stdout.splitlines()
+        self.assertEqual([ids.count(each) for each in ids], 2 * [2, 1, 1, 1], ids)
 
     def test_an_error_says_what_to_do(self):
         for command, text in [("node dist/main", "build the application first"), ("nest start", 'run "nest build"'),
