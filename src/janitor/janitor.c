@@ -293,8 +293,8 @@ static enum rc measure_groups(const struct config_consumer *c, struct stats_slot
 	for (size_t i = 0; i < db_result_rows(res) && text.size < STATS_TEXT_MAX / 2; i++) {
 		const char *name = db_result_text(res, i, 0);
 		buf_addf(&text, "%s%s (%lld for %lld s%s)", i != 0 ? ", " : "",
-			name[0] != '\0' ? name : "no group", (long long)db_result_int(res, i, 1),
-			(long long)db_result_int(res, i, 2),
+			name[0] != '\0' ? name : "no value for group.by",
+			(long long)db_result_int(res, i, 1), (long long)db_result_int(res, i, 2),
 			db_result_int(res, i, 3) != 0 ? ", held back" : "");
 	}
 	stats_set_groups(slot, buf_str(&text));
