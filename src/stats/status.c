@@ -250,7 +250,9 @@ static void add_line(struct buf *out, const char *label, const char *text)
 static void add_note(struct buf *out, const struct consumer *c, uint64_t now_s)
 {
 	char label[64];
-	if (c->next[0] == '\0' && c->slot->groups[0] == '\0' && c->error_at_s + RECENT_S < now_s)
+	const uint64_t n_waiting = stats_get(c->slot, STATS_group_waiting);
+	if (c->next[0] == '\0' && n_waiting == 0 && c->slot->groups[0] == '\0' &&
+		c->error_at_s + RECENT_S < now_s)
 		return;
 	buf_addf(out, "\n%s: %s since %s\n", c->slot->name, stats_state_name(c->state),
 		time_text(stats_get(c->slot, STATS_state_since_s)).s);
@@ -258,6 +260,9 @@ static void add_note(struct buf *out, const struct consumer *c, uint64_t now_s)
 	if (c->state != CONSUMER_CONSUMING && stats_get(c->slot, STATS_late_s) >= LATE_S)
 		buf_addf(out, "  late: a parked message has been due for %" PRIu64 " s\n",
 			stats_get(c->slot, STATS_late_s));
+	if (n_waiting != 0)
+		buf_addf(out, "  messages that wait for their groups: about %" PRIu64 "\n",
+			n_waiting);
 	add_line(out, "groups that wait longest", c->slot->groups);
 	SAY(label, "last error, %s", age_text(c->error_at_s, now_s).s);
 	if (strcmp(c->failed->error, c->reason) != 0)
