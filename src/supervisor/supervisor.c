@@ -414,6 +414,9 @@ static void begin_reload(struct supervisor *s)
 {
 	struct unit *u;
 	(void)sd_notifyf(0, "RELOADING=1\nMONOTONIC_USEC=%" PRIu64, clock_us());
+	if (s->is_dev)
+		log_event(L_INFO, "reloading", LS("file", s->config_path),
+			LS("next", "checking the configuration and its programs first"));
 	drop_change(s);
 	if (load(s->config_path, s->is_dev, &s->change.config) != EX_OK || !make_units(s)) {
 		end_reload(s, false);

@@ -156,7 +156,7 @@ class Dev(unittest.TestCase):
     def test_the_configuration_is_reloaded_when_it_and_its_programs_are_right(self):
         self.start()
         self.save("app/conf.d/more.yaml", "no_such_option: 1")
-        self.assertIn("no_such_option", self.expect("reload refused"))
+        self.assertRegex(self.expect("reload refused"), "(?s)inboxd +reloading.*no_such_option")
         self.save("app/conf.d/more.yaml", "stop_timeout: 20s")
         self.assertNotIn("source changed", self.expect("reloaded"))
         self.save("app/shop.py", "VERSION = = 2")
