@@ -33,6 +33,8 @@ struct restart {
 	uint32_t asked_life;  /* Identifies the consumer process that owes an answer, or is 0. */
 	bool has_told_wait;   /* The client knows that the worker is busy. */
 	uint64_t until_ms;
+	bool is_at_once; /* All workers are asked to leave together, and then awaited in turn. */
+	uint32_t *old_lives; /* With is_at_once, holds the life of each worker that was asked. */
 };
 
 __attribute__((format(printf, 3, 4))) static void reply(
@@ -96,18 +98,37 @@ static void begin_if_next(struct restarts *rs, struct restart *r, const struct u
 static void turn_to(struct restart *r, struct unit *u, uint32_t index, uint64_t now_ms)
 {
 	struct process *p = &u->workers[index];
-	p->is_replaced = p->pid != 0;
 	r->stage = STAGE_REPLACING;
 	r->index = index;
-	r->life = p->life;
+	r->life = r->is_at_once ? r->old_lives[index] : p->life;
+	p->is_replaced = p->pid != 0 && p->life == r->life;
 	r->has_told_wait = false;
 	r->asked_life = 0;
 	r->until_ms = now_ms + u->start_limit_ms;
 }
 
+/* A request that is lost here is repeated in the worker's turn. */
+static void ask_all(struct restart *r, struct unit *u)
+{
+	struct err ignored;
+	bool can_send = u->control_fd >= 0;
+	r->old_lives = xrealloc(r->old_lives, u->n_workers * sizeof *r->old_lives);
+	for (uint32_t i = 0; i < u->n_workers; i++) {
+		struct process *p = &u->workers[i];
+		const struct control question = {
+			.kind = CONTROL_REPLACE, .index = i, .life = p->life};
+		r->old_lives[i] = p->life;
+		p->is_replaced = p->pid != 0;
+		can_send =
+			can_send && control_send(u->control_fd, &question, -1, &ignored) == RC_OK;
+	}
+}
+
 static void await_probe(struct restart *r, struct unit *u, uint64_t now_ms)
 {
 	const enum probe_result result = probe_poll(r->probe, now_ms);
+	if (result == PROBE_STARTS && r->is_at_once)
+		ask_all(r, u);
 	if (result == PROBE_STARTS)
 		turn_to(r, u, 0, now_ms);
 	else if (result != PROBE_RUNNING)
@@ -118,7 +139,7 @@ static void await_probe(struct restart *r, struct unit *u, uint64_t now_ms)
 static void say_not_ready(struct restart *r, const struct unit *u, const char *why)
 {
 	reply(r, EXIT_NO, "worker %u is not ready: %s; %u of %u workers were not stopped",
-		r->index + 1, why, u->n_workers - r->index - 1, u->n_workers);
+		r->index + 1, why, r->is_at_once ? 0 : u->n_workers - r->index - 1, u->n_workers);
 }
 
 static void take_answer(
@@ -217,7 +238,8 @@ static void accept_clients(struct restarts *rs, uint64_t now_ms)
 void restarts_add(struct restarts *rs, const char *consumer)
 {
 	struct restart *r = xcalloc(1, sizeof *r);
-	*r = (struct restart){.fd = -1, .stage = STAGE_WAITING, .name = xstrdup(consumer)};
+	*r = (struct restart){
+		.fd = -1, .stage = STAGE_WAITING, .name = xstrdup(consumer), .is_at_once = true};
 	LL_APPEND(rs->all, r);
 }
 
@@ -233,6 +255,7 @@ static void restart_free(struct restarts *rs, struct restart *r)
 {
 	probe_end(rs->probes, r->probe);
 	auto_fd(&r->fd);
+	free(r->old_lives);
 	free(r->name);
 	free(r);
 }

@@ -18,7 +18,7 @@ void restarts_open(struct restarts *rs, const char *directory);
 /* Ends all restarts, and tells their clients that the daemon stops. */
 void restarts_close(struct restarts *rs);
 
-/* Adds a restart that has no client. */
+/* Adds a restart for --dev.  It has no client, and replaces all workers at once. */
 void restarts_add(struct restarts *rs, const char *consumer);
 bool restarts_has(const struct restarts *rs, const char *consumer);
 

@@ -125,6 +125,19 @@ class Dev(unittest.TestCase):
         self.expect("restarted")
         self.expect_version(4)
 
+    def test_a_save_replaces_all_workers_at_once(self):
+        self.configure(orders=self.consumer("orders", "app") | {"workers": 3})
+        self.start()
+        self.command(self.inboxctl, "restart", "orders")  # This waits until all workers are ready.
+        self.expect("restarted")
+        # The probe starts alone.  Each later program waits until all three have begun.
+        self.save("app/shop.py", "import glob, os, time; VERSION = 2; open(f'{os.getpid()}.pid', 'w')\n"
+                  "while 1 < len(glob.glob('*.pid')) < 4: time.sleep(0.02)")
+        self.expect("restarted")
+        self.expect_version(2)
+        self.assertEqual(len(list(self.home.glob("app/*.pid"))), 4)
+        self.assertNotIn("warning", self.daemon.log().partition("source changed")[2])
+
     def test_saves_in_quick_succession_are_not_taken_for_a_loop(self):
         self.start()
         for version in range(2, 8):
