@@ -67,6 +67,8 @@ static void add_sentence(struct buf *line, enum log_level level, const char *eve
 	struct bytes key = text_of("key", fields, n);
 	if (key.size == 0)
 		key = text_of("message_id", fields, n);
+	if (key.size == 0 && strcmp(event, "done") == 0)
+		key = bytes_str("without a key");
 	if (key.size != 0) {
 		buf_add_str(line, "message ");
 		table_add_visible(line, key);

@@ -20,6 +20,17 @@ void conclude_failed(struct worker *w, struct job *job)
 
 /* ---- after COMMIT ---------------------------------------------------------------------------- */
 
+/* Names the value of the source `route`, which says more than a route such as "#". */
+static void log_done(const struct worker *w, const struct job *job)
+{
+	struct buf value = {0};
+	struct err ignored;
+	if (config_has_routes(w->consumer))
+		(void)route_find(w->consumer, &job->message, &value, &ignored);
+	job_log(L_INFO, "done", job, NULL, buf_str(&value));
+	buf_done(&value);
+}
+
 static void conclude_handled(struct worker *w, struct job *job)
 {
 	const bool is_duplicate = job_is_duplicate(job);
@@ -39,7 +50,7 @@ static void conclude_handled(struct worker *w, struct job *job)
 		job_count(&w->jobs, job->route,
 			job->item.key.size == 0 ? STATS_unkeyed : STATS_processed);
 		if (log_is_interactive())
-			job_log(L_INFO, "done", job, NULL, NULL);
+			log_done(w, job);
 	}
 }
 

@@ -17,7 +17,7 @@ print('{"inboxd": "hello", "protocol": 2}')
 import shop
 print('{"inboxd": "ready"}')
 for line in sys.stdin:
-    key = json.loads(line)["key"]
+    key = json.loads(line).get("key")
     print(f'  "{key}" runs version {shop.VERSION}', file=sys.stderr)
     if key == "slow":
         time.sleep(600)
@@ -96,6 +96,15 @@ class Dev(unittest.TestCase):
         self.assertIn("consuming", self.command(self.inboxctl, "status", status=None).stdout)
         self.command(self.inboxctl, "restart", "orders")
         self.assertIn("already running", self.command(self.inboxd, "--dev", status=75).stderr)
+
+    def test_done_names_the_kind_of_message_and_a_missing_key(self):
+        self.configure(orders=self.consumer("orders", "app") |
+                       {"route": "json:/pattern", "routes": {"#": {}}, "on_missing_key": "process"})
+        self.start()
+        self.site.publish("orders", {"pattern": "placed"}, message_id="17")
+        self.assertIn("message 17: done: placed\n", self.expect("done.*\n"))
+        self.site.publish("orders", {"pattern": "paid"})
+        self.assertIn("message without a key: done: paid\n", self.expect("done.*\n"))
 
     def test_an_installation_takes_the_configuration_of_production(self):
         self.place("local/sbin/inboxd", "local/bin/inboxctl", "local/lib/inboxd/handlers")
