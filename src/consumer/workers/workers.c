@@ -178,7 +178,8 @@ void workers_note_trouble(
 		text, sizeof text, "%.*s", (int)m->down.text.size, (const char *)m->down.text.data);
 	if (is_news(w, text, now_ms))
 		log_event(rc == RC_FATAL ? L_ERROR : L_WARNING, "worker_down",
-			LU("worker", p->index + 1), LS("error", text), LS("next", "trying again"));
+			LU("worker", p->index + 1), LS("error", text),
+			LS("next", "the worker takes no messages until it recovers"));
 	(void)snprintf(p->trouble, sizeof p->trouble, "%s", text);
 	p->down_life = p->life;
 	p->is_ready = false;

@@ -543,8 +543,7 @@ int32_t long_running_idle(struct exec *x)
 		;
 	drop_answers(x);
 	if (x->program.pid == 0)
-		return x->host->retry(x->call,
-			"the program ended during the last message, and is started anew", 0);
+		return x->host->retry(x->call, "the program ended during the last message", 0);
 	if (!x->has_ended)
 		return serve_without_message(x);
 	const int status = exec_reap(x, reason);

@@ -21,6 +21,8 @@ for line in sys.stdin:
     print(f'  "{key}" runs version {shop.VERSION}', file=sys.stderr)
     if key == "slow":
         time.sleep(600)
+    if key == "fatal":
+        sys.exit(1)
     print(json.dumps({"outcome": "reject", "reason": "no such customer"} if key == "bad" else {"outcome": "done"}))
 """
 
@@ -120,6 +122,12 @@ class Dev(unittest.TestCase):
         self.configure({"database": {"conninfo": self.site.conninfo(port=self.site.reserve_port())}},
                        orders=self.consumer("orders", "app"))
         self.assertRegex(self.command(self.inboxd, "--dev", status=69).stderr, "migration failed.*refused")
+
+    def test_the_end_of_a_program_does_not_read_like_a_retry_of_its_message(self):
+        self.start()
+        self.site.publish("orders", "", message_id="fatal")
+        self.assertIn("ended during the last message; the worker takes no messages until it recovers",
+                      self.expect("worker down.*\n"))
 
     def test_a_save_recovers_from_a_syntax_error(self):
         self.save("app/shop.py", "VERSION = = 1")
