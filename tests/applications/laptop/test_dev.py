@@ -196,6 +196,11 @@ class Dev(unittest.TestCase):
         self.expect("mail +consuming")
         self.expect_version(3, "mail")
 
+    def test_a_slow_batch_is_explained(self):
+        self.start()
+        self.site.publish("orders", "", message_id="slow")
+        self.assertIn("or its program is still starting", self.expect("slow batch.*\n"))
+
     def test_ctrl_c_does_not_wait_for_a_long_message(self):
         self.save("app/shop.py", "import os; VERSION = os.environ['RUNTIME_DIRECTORY']")
         self.start()
