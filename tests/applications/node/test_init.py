@@ -67,6 +67,10 @@ class Move(Case):
         options = yaml.safe_load(self.init("node", self.main, "foreign").stdout)["consumers"]["second"]
         self.assertEqual(options.keys() & {"key", "fingerprint", "interrupted"}, set())
 
+    def test_a_prefetch_count_that_is_not_copied_gets_a_comment(self):
+        text = self.init("node", self.main).stdout.replace("\n# ", " ")
+        self.assertRegex(text, "second has prefetchCount 10.* 4 messages")
+
     def test_the_queue_of_a_client_is_lost_as_by_a_restart_of_the_broker(self):
         stage = self.stage
         config = yaml.safe_load(self.init("node", self.main).stdout)

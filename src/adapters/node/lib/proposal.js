@@ -40,6 +40,15 @@ function consumerFor(server) {
   };
 }
 
+/** @param {any} server */
+function prefetchNote(server) {
+  const { prefetchCount } = server.options;
+  const { workers } = consumerFor(server);
+  return prefetchCount > 0 && Number(prefetchCount) !== workers &&
+    `The queue ${server.queue} has prefetchCount ${prefetchCount}, but inboxd runs ${workers} messages at once. ` +
+    'Set "workers" to change that; each worker is a process that loads the application.';
+}
+
 /**
  * @param {string} directory
  * @returns {string[]}
@@ -79,6 +88,7 @@ function notesFor(bootstrap, servers, publisher) {
       '"serializer: messageIds()" from inboxd/nestjs, then remove on_missing_key. What handlers emit has an id.',
     bootstrap.skipped.size !== 0 && `inboxd does not serve ${[...bootstrap.skipped].join(', ')}. Replace the usual ` +
       `command with this one, which leaves the queues to inboxd and adds message ids: ${publisher}`,
+    ...servers.map(prefetchNote),
     ...foreign.map(({ queue }) => `The queue ${queue} is on another broker or virtual host: add it to "brokers", ` +
       'with a copy of a consumer.'),
     findPackage(GOLEVELUP) && `${GOLEVELUP} is not supported: its handlers are refused at the start.`,

@@ -8,7 +8,7 @@ import { DataSource, Entity, PrimaryGeneratedColumn } from 'typeorm';
 
 const { AMQP_URL, DIRECT_URL, PORT } = process.env as Record<string, string>;
 const rmq = (queue: string, noAck = true) =>
-  ({ transport: Transport.RMQ as const, options: { urls: [AMQP_URL], queue, noAck } });
+  ({ transport: Transport.RMQ as const, options: { urls: [AMQP_URL], queue, noAck, prefetchCount: 10 } });
 
 @Entity('Visit')
 class Visit {
