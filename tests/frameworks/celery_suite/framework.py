@@ -53,7 +53,7 @@ class Lane(Stage):
         self.configure({"consumers": {"celery": {
             "queue": "celery", "key": ["first:header:inboxd-id|header:id", "header:retries", "body"],
             "not_before": "header:eta", "outbox": True, "commit": "real", "workers": 1, "unprotected": "allow",
-            "handler": "exec", "handler_timeout": "5m",
+            "handler": "exec", "handler_timeout": "5m", "prefetch": 5,
             "options": {"command": [self.python, "-m", "inboxd.celery", "-A", "suite_app"],
                         "directory": self.directory, "long_running": True}}}})
         self.ctl("migrate")
