@@ -130,6 +130,7 @@ END $$;
 
 -- Closes an open attempt whose sessions can commit no more, and returns whether it has committed.  If so, it gets p_effect,
 -- unless an operator has decided already.  A key for which nothing was ever committed loses its row.
+-- If p_effect is NULL, the effect is unknown until a second call decides.
 CREATE OR REPLACE FUNCTION @schema@.close_attempt(p_consumer integer, p_key bytea, p_token bigint, p_effect text)
 RETURNS boolean LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off
 AS $$
@@ -140,6 +141,9 @@ BEGIN
   SELECT * INTO r FROM @schema@.in_progress x
   WHERE x.consumer = p_consumer AND x.key = p_key AND x.token = p_token AND x.backend IS NOT NULL FOR UPDATE;
   IF NOT FOUND THEN
+    UPDATE @schema@.in_progress x SET effect = p_effect, is_undecided = false
+    WHERE x.consumer = p_consumer AND x.key = p_key AND x.token = p_token AND x.is_undecided AND x.effect = 'unknown' AND
+      x.began_at IS NOT NULL AND p_effect IN ('unknown', 'denied');
     RETURN false;
   END IF;
   WITH gone AS (DELETE FROM @schema@.commit_mark m WHERE m.token = p_token RETURNING m.number, m.at)
@@ -150,13 +154,15 @@ BEGIN
   ELSE
     UPDATE @schema@.in_progress x
     SET backend = NULL, until = clock_timestamp(), committed_at = coalesce(x.committed_at, v_at),
-        effect = CASE WHEN x.effect <> 'none' THEN x.effect WHEN v_at IS NULL THEN 'denied' ELSE p_effect END
+        effect = CASE WHEN x.effect <> 'none' THEN x.effect WHEN v_at IS NULL THEN 'denied' ELSE coalesce(p_effect, 'unknown') END,
+        is_undecided = p_effect IS NULL
     WHERE x.consumer = p_consumer AND x.key = p_key;
   END IF;
   RETURN v_at IS NOT NULL AND r.effect = 'none';
 END $$;
 
--- Says what earlier attempts mean for a message, and closes one whose worker is gone.  p_repeats: `interrupted` is retry.
+-- Says what earlier attempts mean for a message, and closes one whose worker is gone.  p_repeats: `interrupted` is retry;
+-- NULL leaves that to the next review.
 --
 -- verdict: free        the message may run
 --          busy        an attempt is running, or one of its sessions can still commit
@@ -171,9 +177,10 @@ DECLARE
   r @schema@.in_progress := l.attempt;
 BEGIN
   is_interrupted := false;
-  IF r.backend IS NOT NULL AND current_setting('transaction_isolation') = 'read committed' AND -- It needs the last marks.
-    @schema@.stop_sessions(r, l.backends, l.marked_at) THEN
-    is_interrupted := @schema@.close_attempt(p_consumer, p_key, r.token, CASE WHEN p_repeats THEN 'denied' ELSE 'unknown' END);
+  IF current_setting('transaction_isolation') = 'read committed' AND -- It needs the last marks.
+    (CASE WHEN r.backend IS NULL THEN r.is_undecided ELSE @schema@.stop_sessions(r, l.backends, l.marked_at) END) THEN
+    is_interrupted := @schema@.close_attempt(p_consumer, p_key, r.token,
+      CASE p_repeats WHEN true THEN 'denied' WHEN false THEN 'unknown' END);
     r := (@schema@.lock_attempt(p_consumer, p_key)).attempt;
   END IF;
   verdict := CASE
@@ -187,25 +194,57 @@ BEGIN
   content_type := r.content_type;
 END $$;
 
--- Closes the open attempts of parked messages that will not run by themselves, as after a crash in the last attempt.
--- Returns those that were interrupted after a commit.  p_repeating has the routes with `interrupted: retry`, where '' is
--- the consumer itself.  A message that may run again is failed, and no longer unresolved.
+-- Closes attempts whose worker is gone, and returns those that were interrupted after a commit.  p_repeating has the routes
+-- with `interrupted: retry`, where '' is the consumer itself.  It applies to messages that will not run by themselves, as
+-- after a crash in the last attempt: one that may run again is failed, and no longer unresolved.
+--
+-- A worker may lose its session while its program goes on.  So the attempt of a delivery, which the broker brings back, stays
+-- open until its lease is over.  Those of taken messages stay open while a marked session of that worker exists.
 CREATE OR REPLACE FUNCTION @schema@.review_parked(p_consumer integer, p_repeating bytea[])
 RETURNS TABLE (key bytea, committed_at text)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off AS $$
 DECLARE
-  r record;
-  v record;
+  c_soon CONSTANT timestamptz := clock_timestamp() + interval '3 seconds'; -- A daemon counts its worker's crash first.
+  r      record;
+  v      record;
 BEGIN
   FOR r IN
-    SELECT i.key, i.fingerprint, convert_to(coalesce(p.route, ''), 'UTF8') = ANY (p_repeating) AS repeats
-    FROM @schema@.in_progress i, LATERAL (
-      SELECT x.route FROM @schema@.parked x WHERE x.consumer = p_consumer AND x.key = i.key AND
-        x.state || '' IN ('unresolved', 'discarded') LIMIT 1) p
-    WHERE i.consumer = p_consumer AND i.backend IS NOT NULL LIMIT 10
+    WITH session AS MATERIALIZED (
+      SELECT a.pid, coalesce(a.backend_start, pg_postmaster_start_time()) AS since FROM pg_stat_get_activity(NULL) a
+      WHERE a.pid <> pg_backend_pid()),
+    lost AS MATERIALIZED (
+      SELECT i.key, i.fingerprint, i.token, i.began_at, i.backend, i.until FROM @schema@.in_progress i
+      WHERE i.consumer = p_consumer AND i.began_at IS NOT NULL AND CASE
+        WHEN i.backend IS NULL THEN i.is_undecided AND i.effect = 'unknown'
+        ELSE i.until <= now() OR
+          i.backend <> 0 AND NOT EXISTS (SELECT FROM session s WHERE s.pid = i.backend AND s.since <= i.began_at) END),
+    working AS MATERIALIZED (
+      SELECT i.backend FROM lost i WHERE (
+        SELECT true FROM @schema@.commit_mark m JOIN session s ON s.pid = m.backend AND s.since <= m.at
+        WHERE m.token = i.token LIMIT 1))
+    SELECT i.key, i.fingerprint, i.began_at, p.repeats, p.tokens FROM lost i, LATERAL (
+      SELECT count(*) > 0 AS is_parked, array_agg(x.token) FILTER (WHERE @schema@.is_by_inbox(x.rules)) AS tokens,
+        bool_or(x.token = ANY (x.run_token || @schema@.tokens_in_batches(p_consumer))) AS is_taken,
+        bool_and(convert_to(coalesce(x.route, ''), 'UTF8') = ANY (p_repeating))
+          FILTER (WHERE x.state IN ('unresolved', 'discarded')) AS repeats
+      FROM @schema@.parked x WHERE x.consumer = p_consumer AND x.key = i.key) p
+    WHERE p.repeats IS NOT NULL OR i.backend IS NOT NULL AND (i.until <= now() OR
+      p.is_parked AND (p.is_taken AND i.backend IN (SELECT w.backend FROM working w)) IS NOT TRUE)
+    ORDER BY random() LIMIT 50 -- Attempts that cannot be closed yet must not hide the others.
   LOOP
+    EXIT WHEN clock_timestamp() > c_soon - interval '2 seconds';
     CONTINUE WHEN NOT pg_try_advisory_xact_lock(@schema@.key_lock(p_consumer, r.key));
     v := @schema@.review_attempt(p_consumer, r.key, r.fingerprint, r.repeats);
+    CONTINUE WHEN v.verdict = 'busy';
+    -- The message that the worker had taken, singly or in a batch, need not wait for the end of that lease either.
+    UPDATE @schema@.parked x SET next_at = c_soon WHERE x.id = ANY (ARRAY(
+      SELECT p.id FROM @schema@.parked p
+      WHERE p.consumer = p_consumer AND p.key = r.key AND p.token = ANY (r.tokens) AND p.token = p.run_token AND
+        p.changed_at <= r.began_at AND p.next_at > c_soon FOR UPDATE SKIP LOCKED));
+    UPDATE @schema@.due_batch x SET until = c_soon WHERE x.consumer = p_consumer AND x.id = ANY (ARRAY(
+      SELECT b.id FROM @schema@.due_batch b
+      WHERE b.consumer = p_consumer AND b.tokens && r.tokens AND b.taken_at <= r.began_at AND b.until > c_soon
+      FOR UPDATE SKIP LOCKED));
     UPDATE @schema@.parked x SET state = 'failed', token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
     WHERE v.verdict = 'free' AND x.consumer = p_consumer AND x.key = r.key AND x.state || '' = 'unresolved';
     RETURN QUERY SELECT r.key, v.committed_at WHERE v.is_interrupted;

@@ -4,9 +4,11 @@ import json
 import os
 import signal
 import sys
+import time
 import unittest
 from pathlib import Path
 
+from harness.processes import wait_for
 from harness.servers import administer, query
 from harness.sites import Site
 
@@ -63,6 +65,15 @@ class Case(unittest.TestCase):
         self.site.ctl("parked", *words,
                       str(self.site.value("SELECT min(id) FROM messaging.parked_view WHERE key = %s", key)))
         self.settle()
+
+    def wait_in_program(self, before="commit()", after="commit()"):
+        self.site.sql("SELECT pg_advisory_lock(1)")
+        self.site.publish("q", f"{before}; sql('SELECT pg_advisory_xact_lock(1)')\n{after}", message_id="k")
+        self.daemon.wait_for(lambda: self.site.count("pg_stat_activity WHERE datname = current_database() AND "
+                                                     "wait_event = 'advisory'"), "the program")
+
+    def end_session_of_worker(self):
+        self.assertTrue(self.site.value("SELECT pg_terminate_backend(backend, 30000) FROM messaging.in_progress"))
 
     def assert_no_trace(self):
         self.assertEqual((self.site.count("messaging.in_progress"), self.site.count("messaging.commit_mark")), (0, 0))
@@ -166,15 +177,6 @@ say(inboxd="publish", publish=[{"routing_key": "out", "body": "second", "order_k
             self.handle(**{key: "commit(); end('worker_killed')"})
         self.daemon.wait_for(lambda: self.daemon.log().count("event=interrupted") == 2, "the interruptions")
         self.assertEqual([self.fate("ask"), self.fate("retry")], [("unresolved+", ["1"]), ("failed+", ["1"])])
-
-    def wait_in_program(self, before="commit()", after="commit()"):
-        self.site.sql("SELECT pg_advisory_lock(1)")
-        self.site.publish("q", f"{before}; sql('SELECT pg_advisory_xact_lock(1)')\n{after}", message_id="k")
-        self.daemon.wait_for(lambda: self.site.count("pg_stat_activity WHERE datname = current_database() AND "
-                                                     "wait_event = 'advisory'"), "the program")
-
-    def end_session_of_worker(self):
-        self.assertTrue(self.site.value("SELECT pg_terminate_backend(backend, 30000) FROM messaging.in_progress"))
 
     def test_the_worker_holds_no_transaction_and_may_lose_its_session(self):
         self.start()
@@ -354,4 +356,74 @@ sql("CALL send()"); sql("DO $$BEGIN CALL send(); END$$"); sql("VACUUM t"); end('
         site.ctl("once", "--conninfo", site.start_pooler(mode="session"), "--consumer", "jobs", "--key", "k",
                  "--commit",
                  "real", "--", *PROGRAM, input="commit(); db.autocommit = True; sql('DISCARD ALL'); write()")
+        self.assertEqual(self.fate("k"), ("done", ["1", "1"]))
+
+
+class LostWorkers(Case):
+    GROUP = {"by": "property:type", "concurrency": 1}
+
+    def kill_daemon_in(self, keys, **consumer):
+        """Kills the daemon when each message has committed.  Returns their body."""
+        body = "commit()\nif len(sql('SELECT 1 FROM t WHERE key = %s', key)) == 1: end('hangs')"
+        self.start(**consumer)
+        for key in keys:
+            self.site.publish("q", body, message_id=key, type=key)
+            self.daemon.wait_for(lambda: self.values(key), "the commit")
+        self.daemon.kill()
+        return body
+
+    def lose(self, *keys):
+        """Leaves attempts whose messages are gone, and whose leases are over."""
+        consumer = {"role": self.role, "workers": len(keys), "route": "property:type",
+                    "routes": {"retry": {"interrupted": "retry"}, "#": {}}}
+        body = self.kill_daemon_in(keys, **consumer)
+        taken = []
+        wait_for(lambda: taken.extend(self.site.take("q")) or len(taken) == len(keys), "the messages")
+        self.site.sql("UPDATE messaging.in_progress SET until = now()")
+        self.start(**consumer)
+        self.daemon.wait_for(lambda: self.daemon.log().count("event=interrupted") == len(keys), "the interruptions")
+        return body
+
+    def test_an_interruption_is_logged_without_its_message_whose_route_decides_later(self):
+        body = self.lose("ask", "retry")
+        self.assertRegex(self.site.ctl("metrics").stdout, r"interrupted_total\S* 2\n")
+        self.assertIn("unresolved", self.site.ctl("message", "show", "c", "retry").stdout)
+        self.handle(ask=body, retry=body)
+        self.assertEqual([self.fate("ask"), self.fate("retry")], [("unresolved+", ["1"]), ("done", ["1", "1"])])
+        self.assertEqual(self.daemon.log().count("event=interrupted"), 2)
+
+    def test_a_killed_worker_does_not_stall_its_group(self):
+        self.start(group=self.GROUP, handler_timeout="10m", interrupted="retry")
+        self.handle(k1="commit()\nif attempt == 1: end('worker_killed')", k2="commit()")
+        self.assertEqual([self.fate(key)[0] for key in ("k1", "k2")], ["done"] * 2)
+
+    def test_a_killed_daemon_does_not_stall_a_parked_message(self):
+        consumer = {"group": self.GROUP, "handler_timeout": "10m", "role": self.role}
+        self.kill_daemon_in(["k"], **consumer)
+        self.start(**consumer)
+        self.handle(k2="commit()")
+        self.assertEqual([self.fate("k"), self.fate("k2")], [("unresolved+", ["1"]), ("done", ["1"])])
+
+    def test_a_killed_daemon_does_not_stall_a_batch_of_parked_messages(self):
+        consumer = {"not_before": "header:at", "handler_timeout": "10m"}
+        self.start(**consumer)
+        body = "if sql('TABLE messaging.due_batch') and not sql('TABLE t'): commit(); end('hangs')"
+        for i in range(40):
+            self.site.publish("q", body, message_id=f"k{i}", headers={"at": int(time.time()) + 3600})
+        self.daemon.wait_for(lambda: self.site.count("messaging.parked") == 40, "the delays")
+        self.site.sql("UPDATE messaging.parked SET next_at = now(), is_released = true")
+        self.daemon.wait_for(lambda: self.site.count("t"), "a commit in a batch")
+        self.daemon.kill()
+        self.start(**consumer)
+        self.settle()
+        self.assertEqual((self.site.count("messaging.inbox"), self.fate(self.site.value("SELECT key FROM t"))),
+                         (39, ("unresolved+", ["1"])))
+
+    def test_a_program_goes_on_if_only_the_session_of_its_worker_is_lost(self):
+        self.start(group=self.GROUP, workers=2)
+        self.wait_in_program()
+        self.end_session_of_worker()
+        self.assertEqual(self.site.sql("SELECT messaging.review_parked(id, '{}') FROM messaging.consumer"), [])
+        self.site.sql("SELECT pg_advisory_unlock(1)")
+        self.settle()
         self.assertEqual(self.fate("k"), ("done", ["1", "1"]))

@@ -52,7 +52,7 @@ void earlier_commits_sweep(struct worker *w)
 	for (size_t row = 0; row < db_result_rows(res); row++)
 		say_interrupted(w, &(struct job){.item.key = db_result_value(res, row, 0)},
 			db_result_text(res, row, 1),
-			"the message is parked, and waits for an operator");
+			"unless the message runs again, see inboxctl parked and inboxctl doctor");
 }
 
 bool earlier_commits_apply(struct worker *w, struct job *job)

@@ -103,7 +103,7 @@ static inline bool may_meet_real_commits(const struct worker *w)
 			(w->traits->holds_transaction && !w->traits->has_perform));
 }
 
-/* Closes the attempts that crashes have left to parked messages, at most every few seconds. */
+/* Closes the attempts whose worker is gone, at most every few seconds. */
 void earlier_commits_sweep(struct worker *w);
 /* Lets the job's claim look for attempts with real commits.  The next functions need job->review.
  */
