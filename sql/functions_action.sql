@@ -94,13 +94,21 @@ CREATE OR REPLACE FUNCTION @schema@.message_mark(p_name text, p_key text, p_reas
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off AS $$
 DECLARE
   m record := @schema@.lock_message(p_name, p_key);
+  l record;
+  p record;
 BEGIN
   IF m.refused IS NOT NULL THEN
     RETURN m.refused;
-  ELSIF EXISTS (
-    SELECT FROM @schema@.in_progress x
-    WHERE x.consumer = m.consumer AND x.key = m.key AND x.effect NOT IN ('denied', 'failed')) THEN
-    RETURN 'a call for this key is in progress or unresolved: see inboxctl parked resolve';
+  END IF;
+  l := @schema@.lock_attempt(m.consumer, m.key);
+  SELECT x.id INTO p FROM @schema@.parked x
+  WHERE x.consumer = m.consumer AND x.key = m.key AND x.state || '' <> 'mismatch' LIMIT 1;
+  IF NOT l.is_locked OR (l.attempt).effect NOT IN ('denied', 'failed') THEN
+    IF p.id IS NOT NULL THEN
+      RETURN 'a call for this key is in progress or unresolved: see inboxctl parked resolve';
+    ELSIF NOT l.is_locked OR (l.attempt).until > clock_timestamp() THEN
+      RETURN 'a call for this key is in progress: try again when its lease is over; for a job, see inboxctl once --resolve';
+    END IF;
   END IF;
   INSERT INTO @schema@.inbox (consumer, key, fingerprint) VALUES (m.consumer, m.key, '') ON CONFLICT DO NOTHING;
   IF NOT FOUND THEN

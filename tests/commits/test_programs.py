@@ -2,6 +2,7 @@
 """Runs programs with `commit: real` under the daemon and under `inboxctl once`."""
 import json
 import os
+import re
 import signal
 import sys
 import time
@@ -427,3 +428,14 @@ class LostWorkers(Case):
         self.site.sql("SELECT pg_advisory_unlock(1)")
         self.settle()
         self.assertEqual(self.fate("k"), ("done", ["1", "1"]))
+
+    def test_doctor_lists_a_key_without_its_message_until_it_is_marked(self):
+        body = self.lose("k")
+        self.site.sql("INSERT INTO messaging.in_progress SELECT id, messaging.key_of(k), '', 1, now() + t::interval, "
+                      "'none' FROM messaging.consumer, (VALUES ('called', '-1h'), ('calling', '1h')) v (k, t)")
+        self.assertEqual(re.findall(r'key "(\w+)"', self.site.ctl("doctor", status=1).stdout), ["called", "k"])
+        for key, status in ("k", 0), ("called", 0), ("calling", 1):
+            self.site.ctl("message", "mark", "c", key, "--yes", status=status)
+        self.assertNotIn("[unresolved]", self.site.ctl("doctor", status=None).stdout)
+        self.handle(k=body)
+        self.assertEqual(self.fate("k"), ("done", ["1"]))

@@ -272,6 +272,29 @@ static void check_pause(const struct visit *v, const struct config_consumer *c)
 			DURATION(db_result_int(res, 0, 1) * 1000));
 }
 
+/* Lists keys that no parked message shows.  The message of a lease that has only just ended is
+ * probably about to run.  Keys from \xfd on are no keys of messages. */
+static void check_unresolved(const struct visit *v, const struct config_consumer *c)
+{
+	static const char sql[] =
+		"SELECT @.key_text(i.key) FROM @.in_progress i "
+		"JOIN @.consumer c ON c.id = i.consumer WHERE c.name = $1 AND "
+		"i.key < decode('fd', 'hex') AND i.effect IN ('none', 'unknown', 'failed') AND "
+		"(i.is_undecided AND i.effect = 'unknown' OR "
+		"i.until < now() - interval '1 minute') AND NOT EXISTS (SELECT FROM @.parked p "
+		"WHERE p.consumer = c.id AND p.key = i.key AND p.state <> 'mismatch') "
+		"ORDER BY i.until LIMIT 20";
+	AUTO(result) struct db_result *res =
+		query(v, "unresolved", sql, VALUES(value_text(c->identity)));
+	for (size_t i = 0; res != NULL && i < db_result_rows(res); i++)
+		findings_add(v->f, FINDING_WARNING, "unresolved",
+			"the work for key \"%s\" may be partly done, and its message has not come "
+			"back" FINDING_NEXT
+			"unless it is still in the queue, publish it again, or complete the work "
+			"and run: inboxctl message mark %s KEY",
+			db_result_text(res, i, 0), c->name);
+}
+
 /* Daemons know of each other only by what they have registered.  An entry of this configuration is
  * left out: check_config has compared it. */
 static void check_queue_of(const struct visit *v, const struct config_consumer *c,
@@ -389,6 +412,8 @@ void doctor_check_database(
 		check_time_limits(&v, config->consumers[i]);
 		if (has_schema)
 			check_pause(&v, config->consumers[i]);
+		if (has_schema && config->consumers[i]->dedup == DEDUP_INBOX)
+			check_unresolved(&v, config->consumers[i]);
 		if (has_schema && config->consumers[i]->has_history)
 			check_history(&v, config->consumers[i]);
 	}
