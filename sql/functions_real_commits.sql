@@ -10,6 +10,8 @@
 -- failed   the program has failed after a commit
 -- denied   the program, the configuration or an operator has asked for another attempt
 --
+-- A parked message without a key has an attempt under \xfd and its id.  That gets no marks, and only shows that it runs.
+--
 -- A program names its attempt by the text "consumer:token:key", with the key in hexadecimal.
 
 -- ---- in the sessions of a program ----
@@ -228,7 +230,7 @@ BEGIN
         bool_and(convert_to(coalesce(x.route, ''), 'UTF8') = ANY (p_repeating))
           FILTER (WHERE x.state IN ('unresolved', 'discarded')) AS repeats
       FROM @schema@.parked x WHERE x.consumer = p_consumer AND x.key = i.key) p
-    WHERE p.repeats IS NOT NULL OR i.backend IS NOT NULL AND (i.until <= now() OR
+    WHERE p.repeats IS NOT NULL OR i.backend IS NOT NULL AND (i.until <= now() OR i.key >= '\xfd' OR
       p.is_parked AND (p.is_taken AND i.backend IN (SELECT w.backend FROM working w)) IS NOT TRUE)
     ORDER BY random() LIMIT 50 -- Attempts that cannot be closed yet must not hide the others.
   LOOP

@@ -27,7 +27,8 @@ BEGIN
   SELECT x.consumer, x.key, x.rules, x.state, x.replay INTO r FROM @schema@.parked x WHERE x.id = p_id FOR UPDATE SKIP LOCKED;
   IF NOT FOUND OR NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) OR EXISTS (
     SELECT FROM @schema@.in_progress i
-    WHERE i.consumer = r.consumer AND i.key = r.key AND (i.until > clock_timestamp() OR i.backend IS NOT NULL)) THEN
+    WHERE i.consumer = r.consumer AND i.key = coalesce(r.key, '\xfd' || int8send(p_id)) AND
+      (i.until > clock_timestamp() OR i.backend IS NOT NULL)) THEN
     RETURN 'it is running: repeat the command';
   END IF;
   DELETE FROM @schema@.parked x WHERE x.id = p_id;

@@ -33,7 +33,8 @@ CREATE OR REPLACE VIEW @schema@.parked_view AS
            THEN p.route END AS route,
          CASE WHEN p.state <> 'waiting' THEN p.state
            WHEN (SELECT i.until > statement_timestamp() AND position(substr(i.fingerprint, 1, 17) IN p.fingerprint) = 1
-             FROM @schema@.in_progress i WHERE i.consumer = p.consumer AND i.key = p.key) THEN 'calling'
+             FROM @schema@.in_progress i WHERE i.consumer = p.consumer AND i.key = coalesce(p.key, '\xfd' || int8send(p.id)))
+             THEN 'calling'
            WHEN p.next_at IS NULL THEN 'behind'
            WHEN p.next_at < statement_timestamp() - interval '1 minute' AND p.group_name IS NULL THEN 'late'
            WHEN p.lane IN ('delayed', 'awaited') THEN 'delayed' ELSE 'waiting' END AS phase,
@@ -45,7 +46,7 @@ CREATE OR REPLACE VIEW @schema@.parked_view AS
                (SELECT true FROM @schema@.commit_mark m WHERE m.token = i.token AND m.number > 0 LIMIT 1) THEN 'committed'
              WHEN i.began_at IS NOT NULL AND NOT i.was_unknown THEN 'none' ELSE 'unknown' END
            FROM @schema@.in_progress i
-           WHERE i.consumer = p.consumer AND i.key = p.key AND
+           WHERE i.consumer = p.consumer AND i.key = coalesce(p.key, '\xfd' || int8send(p.id)) AND
              (i.was_unknown OR i.committed_at IS NOT NULL AND p.state <> 'mismatch' OR
                position(substr(i.fingerprint, 1, 17) IN p.fingerprint) = 1)), 'none') AS effect,
          (SELECT coalesce(i.committed_at, (SELECT min(m.at) FROM @schema@.commit_mark m WHERE m.token = i.token AND m.number > 0))

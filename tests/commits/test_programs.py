@@ -67,9 +67,9 @@ class Case(unittest.TestCase):
                       str(self.site.value("SELECT min(id) FROM messaging.parked_view WHERE key = %s", key)))
         self.settle()
 
-    def wait_in_program(self, before="commit()", after="commit()"):
+    def wait_in_program(self, before="commit()", after="commit()", key="k"):
         self.site.sql("SELECT pg_advisory_lock(1)")
-        self.site.publish("q", f"{before}; sql('SELECT pg_advisory_xact_lock(1)')\n{after}", message_id="k")
+        self.site.publish("q", f"{before}; sql('SELECT pg_advisory_xact_lock(1)')\n{after}", message_id=key)
         self.daemon.wait_for(lambda: self.site.count("pg_stat_activity WHERE datname = current_database() AND "
                                                      "wait_event = 'advisory'"), "the program")
 
@@ -439,3 +439,17 @@ class LostWorkers(Case):
         self.assertNotIn("[unresolved]", self.site.ctl("doctor", status=None).stdout)
         self.handle(k=body)
         self.assertEqual(self.fate("k"), ("done", ["1"]))
+
+
+class Operators(Case):
+    def test_commands_are_refused_while_a_parked_message_without_a_key_runs(self):
+        self.start(on_missing_key="process", workers=2)
+        self.wait_in_program("attempt > 1 or end('retry')", "attempt > 2 or end('worker_killed'); commit()", key=None)
+        for command in "retry", "discard":
+            result = self.site.ctl("parked", command, "1", status=1)
+            self.assertIn("is running", result.stdout + result.stderr)
+        self.assertIn("is running", self.site.value("SELECT messaging.erase_parked(1)"))
+        self.site.sql("SELECT pg_advisory_unlock(1)")
+        self.settle()
+        self.assertEqual(self.site.sql("SELECT value FROM t"), [("3",)])
+        self.daemon.wait_for(lambda: not self.site.count("messaging.in_progress"), "the end of the attempt")

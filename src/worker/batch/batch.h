@@ -94,6 +94,7 @@ struct real_run {
 	struct job
 		*noted; /* The server is committing that the program of this job has ended well. */
 	struct db_result *note;
+	struct lease row_lease; /* Holds the attempt of a parked message without a key. */
 };
 
 /* Runs the programs.  The caller claims the jobs that have passed, and then concludes the rest. */

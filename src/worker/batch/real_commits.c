@@ -45,9 +45,46 @@ static bool is_open(const struct job *job)
 
 /* ---- before the programs --------------------------------------------------------------------- */
 
-/* Gives TURN_NOW to the jobs whose program may run. */
-static enum rc begin(struct worker *w, struct job **jobs, size_t n, struct err *err)
+/* No transaction locks a parked row while its program runs.  So a message without a key gets an
+ * attempt under its id, which keeps operators from changing it.  Such a message is never in a
+ * batch. */
+static enum rc lease_row(
+	struct worker *w, struct real_run *r, const struct lease *pattern, struct err *err)
 {
+	struct job *job = r->jobs[0];
+	struct lease *l = &r->row_lease;
+	if (job->row.id == 0 || job->turn != TURN_NOW || needs_attempt(job))
+		return RC_OK;
+	*l = *pattern;
+	l->fingerprint = bytes_str("");
+	buf_add_byte(&l->key, 0xfd);
+	for (int shift = 56; shift >= 0; shift -= 8)
+		buf_add_byte(&l->key, (uint8_t)(job->row.id >> shift));
+	const struct attempts a = {.leases = &l,
+		.reviews = &job->review,
+		.n = 1,
+		.lease_ms = lease_duration_ms(pattern)};
+	const enum rc rc = inbox_begin_attempts(w->session.inbox, &a, err);
+	job->turn = l->is_taken ? TURN_NOW : TURN_BUSY;
+	return rc;
+}
+
+/* If the session is lost, earlier_commits_sweep ends the attempt. */
+static void release_row(struct worker *w, struct lease *l)
+{
+	const struct attempts a = {.leases = &l, .n = 1};
+	struct err err;
+	if (l->is_taken && w->session.db != NULL &&
+		inbox_end_attempts(w->session.inbox, &a, ENDING_AGAIN, &err) != RC_OK)
+		session_lost(w, &err);
+	buf_done(&l->key);
+}
+
+/* Gives TURN_NOW to the jobs whose program may run. */
+static enum rc begin(struct worker *w, struct real_run *r, struct err *err)
+{
+	struct job **jobs = r->jobs;
+	const size_t n = r->n;
 	const struct lease pattern = lease_pattern(w, w->consumer->batch_time_ms);
 	JOBS_EACH (job, jobs, n) {
 		if (job->is_left_out || !job->has_handler)
@@ -67,6 +104,8 @@ static enum rc begin(struct worker *w, struct job **jobs, size_t n, struct err *
 		if (job->review != NULL)
 			earlier_commits_note(w, job);
 	}
+	if (lease_row(w, r, &pattern, err) != RC_OK)
+		return err->rc;
 	return jobs[0]->row.id != 0 || (jobs[0]->turn == TURN_NOW && config_is_ordered(w->consumer))
 		? transact_check_turns(w, jobs, n, err)
 		: RC_OK;
@@ -225,7 +264,7 @@ void real_commits_run(struct worker *w, struct real_run *r)
 	if (w->session.db == NULL)
 		return;
 	stats_set(w->slot, STATS_in_batch, r->n);
-	if (begin(w, r->jobs, r->n, &err) != RC_OK) {
+	if (begin(w, r, &err) != RC_OK) {
 		session_lost(w, &err);
 		return;
 	}
@@ -262,6 +301,7 @@ void real_commits_conclude(struct worker *w, struct real_run *r)
 	if (w->session.db != NULL && w->consumer->dedup != DEDUP_INBOX &&
 		end_some(w, r->jobs, r->n_passed, is_unclaimed, ENDING_AGAIN, &err) != RC_OK)
 		session_lost(w, &err);
+	release_row(w, &r->row_lease);
 	if (w->session.db == NULL)
 		keep_finished(w, r);
 	else if (r->failed != NULL)
