@@ -101,14 +101,18 @@ BEGIN
     RETURN m.refused;
   END IF;
   l := @schema@.lock_attempt(m.consumer, m.key);
-  SELECT x.id INTO p FROM @schema@.parked x
-  WHERE x.consumer = m.consumer AND x.key = m.key AND x.state || '' <> 'mismatch' LIMIT 1;
+  SELECT x.id, x.state, x.entity INTO p FROM @schema@.parked x
+  WHERE x.consumer = m.consumer AND x.key = m.key AND x.state || '' <> 'mismatch'
+  ORDER BY x.state <> 'failed' LIMIT 1;
   IF NOT l.is_locked OR (l.attempt).effect NOT IN ('denied', 'failed') THEN
     IF p.id IS NOT NULL THEN
       RETURN 'a call for this key is in progress or unresolved: see inboxctl parked resolve';
     ELSIF NOT l.is_locked OR (l.attempt).until > clock_timestamp() THEN
       RETURN 'a call for this key is in progress: try again when its lease is over; for a job, see inboxctl once --resolve';
     END IF;
+  ELSIF p.state = 'failed' AND p.entity IS NOT NULL AND @schema@.lock_for('resolve', p.id) IS NULL THEN
+    RETURN format('its program has committed work for an entity, and a mark records no version: '
+      'use inboxctl parked resolve done %s', p.id);
   END IF;
   INSERT INTO @schema@.inbox (consumer, key, fingerprint) VALUES (m.consumer, m.key, '') ON CONFLICT DO NOTHING;
   IF NOT FOUND THEN

@@ -5,7 +5,8 @@
 -- gives the row a new token, so that an attempt with the old token cannot commit.  Further information for the operator
 -- is left in the setting inboxd.remark.
 
--- Lists the allowed transitions from each phase of parked_view, by a daemon or by a command.  All others are refused.
+-- Lists the allowed transitions from each phase of parked_view, by a daemon or by a command.  All others are refused,
+-- except that resolve treats a message that has failed after a real commit as unresolved.
 -- docs/states.md has the same table, and tests/histories checks the daemon against it.
 CREATE OR REPLACE FUNCTION @schema@.transitions() RETURNS TABLE (state text, event text, next text[])
 LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
@@ -66,6 +67,13 @@ BEGIN
   v_phase := @schema@.phase_of(p_id);
   IF EXISTS (SELECT FROM @schema@.transitions() t WHERE t.state = v_phase AND t.event = p_command) THEN
     RETURN NULL;
+  ELSIF p_command = 'resolve' AND v_phase = 'failed' THEN
+    RETURN CASE WHEN NOT EXISTS (
+      SELECT FROM @schema@.parked x, LATERAL (
+        SELECT FROM @schema@.in_progress i
+        WHERE i.consumer = x.consumer AND i.key = x.key AND i.began_at IS NOT NULL AND i.committed_at IS NOT NULL AND
+          NOT @schema@.fingerprints_differ(i.fingerprint, x.fingerprint) OFFSET 0) i
+      WHERE x.id = p_id) THEN 'it is failed, not unresolved: retry or discard it' END;
   END IF;
   RETURN CASE
     WHEN p_command = 'restore' THEN 'it is not discarded'

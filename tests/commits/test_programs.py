@@ -453,3 +453,20 @@ class Operators(Case):
         self.settle()
         self.assertEqual(self.site.sql("SELECT value FROM t"), [("3",)])
         self.daemon.wait_for(lambda: not self.site.count("messaging.in_progress"), "the end of the attempt")
+
+    def test_a_failed_message_is_resolved_with_its_version(self):
+        self.start(order={"entity": "property:type", "version": "header:v"})
+        for version, body in (5, "commit(); end('error')"), (3, "commit()"):
+            self.site.publish("q", body, message_id=f"v{version}", type="e", headers={"v": version})
+            self.daemon.wait_for(lambda: self.fate(f"v{version}")[0], "the parking")
+        self.assertIn("resolve done 1", self.site.ctl("message", "mark", "c", "v5", "--yes", status=1).stderr)
+        self.command("resolve", "done", key="v5")
+        self.assertEqual((self.fate("v5"), self.values("v3")), (("done", ["1"]), []))
+
+    def test_a_failed_message_can_be_resolved_only_after_a_commit(self):
+        self.start()
+        self.handle(nothing="end('reject')", k="commit()\nif len(sql('TABLE t')) == 1: end('error')")
+        self.command("resolve", "again", key="k")
+        self.assertEqual(self.fate("k"), ("done", ["1", "1"]))
+        self.assertIn("retry or discard",
+                      self.site.value("SELECT messaging.parked_resolve(id, true) FROM messaging.parked"))

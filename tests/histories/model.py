@@ -144,7 +144,7 @@ def may_repeat(record: Record, run: Call, until: float) -> bool:
     settings = record.settings(run.begun, until)
     if run.answer in ("retry", "busy") or (not is_recorded(run.content, settings[0]) and is_partial(run)):
         return True
-    if run.answer in ("fail", "reject") and record.commands_on(run.content, "retry edit", run.ended, until):
+    if run.answer in ("fail", "reject") and record.commands_on(run.content, "retry edit again", run.ended, until):
         return True
     return may_be_interrupted(record, run) and (
         any(map(never_asks, settings)) or bool(record.commands_on(run.content, "again", run.begun, until)))
@@ -681,10 +681,13 @@ def commands_follow_the_table(record: Record) -> Iterator[Violation]:
         if not is_at_rest or len(rows) != 1:
             continue
         row, = rows
-        allowed = record.transitions.get((row.phase, event), set())
+        is_resolvable = (event, row.phase, row.effect) == ("resolve", "failed", "committed")
+        allowed = record.transitions.get(("unresolved" if is_resolvable else row.phase, event), set())
         phase = next((each.phase for each in after.rows if each.id == row.id), "gone")
         if row.id in command.refusals:
             may_refuse = (event, row.phase) == ("retry", "mismatch") or unknown_since(record, row.content) < math.inf
+            # The committed work may be that of another content.
+            may_refuse |= is_resolvable and len(before.rows) > 1
             if allowed and not may_refuse:
                 yield Violation(f"{event} refuses {{}}, which is {row.phase}", row.content)
         elif phase not in (allowed if allowed == {"discarded"} else reachable(record.transitions, allowed)):
