@@ -153,8 +153,8 @@ class OutcomesWithAStartForEach(Outcomes):
 
 
 class Sessions(Case):
-    def test_a_message_does_not_wait_for_an_order_key_that_its_own_program_holds(self):
-        self.start(outbox=True, handler_timeout="10m")
+    def test_a_message_does_not_wait_for_ever_for_an_order_key_of_its_own_program(self):
+        self.start(outbox=True, handler_timeout="20s")
         self.handle(a="""
 sql("SELECT messaging.publish('', 'out', 'first', order_key => 'k')"); sql("SELECT", on=psycopg2.connect(''))
 say(inboxd="publish", publish=[{"routing_key": "out", "body": "second", "order_key": "k"}]); commit()""")

@@ -270,7 +270,7 @@ static void step_arbitrarily(struct proxy *p, uint8_t op, struct reader *in)
 		next_attempt(p, what | 2);
 		proxy_use_relay(p, op % 2 != 0);
 	} else if (op < 0xfc) {
-		proxy_publish(p, bytes_str("{}"), bytes_str(""), true, true, 0);
+		proxy_publish(p, bytes_str("{}"), bytes_str(""), true, 0);
 	} else {
 		(void)shutdown(fd, SHUT_RDWR);
 	}

@@ -45,8 +45,7 @@ static int32_t send_one(void *arg, const struct outgoing_message *m)
 		json_add_string(&envelope, bytes_str(texts[i][1]));
 	}
 	buf_add_str(&envelope, "}");
-	proxy_publish(x->sockets.proxy, buf_bytes(&envelope), m->body, x->may_join,
-		m->order_key != NULL, x->until_ms);
+	proxy_publish(x->sockets.proxy, buf_bytes(&envelope), m->body, x->may_join, x->until_ms);
 	return INBOXD_DONE;
 }
 

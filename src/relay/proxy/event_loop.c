@@ -297,24 +297,10 @@ static void await_answers(struct link *l, uint64_t until_ms)
 			bytes_str("the session has not answered"));
 }
 
-static bool has_open_writes(struct proxy *p, uint64_t until_ms)
-{
-	struct link *l;
-	DL_FOREACH (p->links, l) {
-		if (l->state == 'T' && link_is_idle(l) && !l->is_over) {
-			link_ask_if_written(l);
-			await_answers(l, until_ms);
-		}
-		if (l->transaction.has_written)
-			return true;
-	}
-	return false;
-}
-
 /* Only the connection that was used last can be the sender's.  Drivers open a transaction for a
  * read, and roll it back later, so such a transaction must not get the message. */
-void proxy_publish(struct proxy *p, struct bytes envelope, struct bytes body, bool may_join,
-	bool has_order_key, uint64_t until_ms)
+void proxy_publish(
+	struct proxy *p, struct bytes envelope, struct bytes body, bool may_join, uint64_t until_ms)
 {
 	struct link *l = p->links;
 	p->has_published = false;
@@ -324,8 +310,7 @@ void proxy_publish(struct proxy *p, struct bytes envelope, struct bytes body, bo
 		await_answers(l, until_ms);
 	}
 	if (!p->has_published && p->report.reason == NULL)
-		publish_separately(
-			p, envelope, body, has_order_key && has_open_writes(p, until_ms));
+		publish_separately(p, envelope, body, until_ms);
 	p->n_published++;
 	p->report.has_executed = true;
 	if (!p->is_moving)

@@ -217,7 +217,7 @@ bool cause_for_session(struct link *l);
 void cause_for_transaction(struct link *l, struct shape next);
 void publish_in_transaction(struct link *l, struct bytes envelope, struct bytes body);
 void publish_separately(
-	struct proxy *p, struct bytes envelope, struct bytes body, bool may_deadlock);
+	struct proxy *p, struct bytes envelope, struct bytes body, uint64_t until_ms);
 
 /* ---- session_state.c ------------------------------------------------------------------------- */
 

@@ -111,6 +111,10 @@ void proxy_fail(struct proxy *p, const char *doing, struct bytes sqlstate, struc
 	buf_clear(&p->reason);
 	buf_addf(&p->reason, "inboxd could not %s (SQLSTATE %s)", doing,
 		sqlstate.size != 0 ? (const char *)sqlstate.data : "08006");
+	if (bytes_equal(sqlstate, bytes_str("55P03")))
+		buf_add_str(&p->reason,
+			": if an open transaction of the program has used the same order key, "
+			"commit before you send");
 	p->report.reason = buf_str(&p->reason);
 	buf_clear(&p->failed_statement);
 	buf_clear(&p->failed_error);
@@ -347,18 +351,14 @@ static void add_bytea(struct buf *sql, struct bytes value, const char *behind)
 
 /* The program cannot commit while the proxy waits here, and PostgreSQL sees no deadlock in that. */
 void publish_separately(
-	struct proxy *p, struct bytes envelope, struct bytes body, bool may_deadlock)
+	struct proxy *p, struct bytes envelope, struct bytes body, uint64_t until_ms)
 {
 	AUTO(buf) struct buf sql = {0};
-	if (may_deadlock)
-		buf_add_str(&sql, "SET LOCAL lock_timeout = '5s'; ");
+	buf_addf(&sql, "SET LOCAL lock_timeout = %d; ", clock_left_ms(until_ms) / 2 + 1);
 	buf_addf(&sql, "SELECT %s.publish_for_program(", p->schema);
 	add_bytea(&sql, bytes_str(p->cause), ", ");
 	buf_addf(&sql, "%" PRIu64 ", ", p->n_published);
 	add_bytea(&sql, envelope, ", ");
 	add_bytea(&sql, body, ")");
-	(void)commit_separately(p, 0, buf_str(&sql),
-		may_deadlock ? PUBLISHING ": its open transaction may hold the same order key, so "
-					  "commit before you send"
-			     : PUBLISHING);
+	(void)commit_separately(p, 0, buf_str(&sql), PUBLISHING);
 }

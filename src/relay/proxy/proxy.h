@@ -56,7 +56,7 @@ void proxy_begin(struct proxy *p, const char *name, const char *cause);
  * written, and else at once.  `envelope` is JSON for publish_for_program.  A failure becomes the
  * report's reason. */
 void proxy_publish(struct proxy *p, struct bytes envelope, struct bytes body, bool may_join,
-	bool has_order_key, uint64_t until_ms);
+	uint64_t until_ms);
 
 /* The program has ended its work.  From now on, open transactions are asked whether they have
  * written. */
