@@ -74,6 +74,9 @@ BEGIN
   END IF;
   v_was_waiting := @schema@.cancel_timeout(name);
   properties := @schema@.caused_properties(c_cause - 'seed', '', properties);
+  -- A timeout is a new event, so debounce must not take it for a retry: see src/message/resend.h.
+  properties := jsonb_set_lax(properties, '{headers,inboxd-entity}',
+    to_jsonb(split_part(properties #>> '{headers,inboxd-entity}', ' ', 1)), false, 'return_target');
   IF c_cause ? 'history' THEN
     v_history := @schema@.record_sent(c_cause, exchange, routing_key, properties);
   END IF;

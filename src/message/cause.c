@@ -16,6 +16,25 @@ static void add_trace_header(struct buf *out, const struct props *props, const c
 	json_add_string(out, value);
 }
 
+static void add_resend(struct buf *out, const struct cause *c)
+{
+	const bool has_key = c->key.size != 0 && c->may_resend;
+	if (!has_key && c->entity.size == 0)
+		return;
+	buf_add_str(out, ", \"resend\": {");
+	if (has_key) {
+		buf_add_str(out, "\"" RESEND_HEADER "\": \"");
+		resend_add_header(out, c->consumer, c->key, c->present_key, c->props,
+			c->replay != NULL ? (uint32_t)c->replay->id : 0);
+		buf_add_str(out, c->entity.size != 0 ? "\", " : "\"");
+	}
+	if (c->entity.size != 0) {
+		buf_add_str(out, "\"" ENTITY_HEADER "\": ");
+		json_add_string(out, c->entity);
+	}
+	buf_add_str(out, "}");
+}
+
 void cause_add_json(struct buf *out, const struct cause *c)
 {
 	AUTO(buf) struct buf key = {0};
@@ -34,16 +53,7 @@ void cause_add_json(struct buf *out, const struct cause *c)
 	if (c->replay != NULL)
 		buf_addf(out, ", \"replay\": %d%s", c->replay->id,
 			c->replay->withholds ? ", \"withholds\": true" : "");
-	if (c->key.size != 0 && c->may_resend) {
-		buf_add_str(out, ", \"resend\": {\"" RESEND_HEADER "\": \"");
-		resend_add_header(out, c->consumer, c->key, c->present_key, c->props,
-			c->replay != NULL ? (uint32_t)c->replay->id : 0);
-		if (c->entity.size != 0) {
-			buf_add_str(out, "\", \"" ENTITY_HEADER "\": \"");
-			buf_add(out, c->entity.data, c->entity.size);
-		}
-		buf_add_str(out, "\"}");
-	}
+	add_resend(out, c);
 	if (c->key.size != 0 && c->step != NULL) {
 		buf_add_str(out, ", \"seed\": \"");
 		key_idempotency(c->consumer, c->key, c->step, out);

@@ -120,17 +120,22 @@ void resend_add_entity(struct buf *out, const char *consumer, const char *route,
 	struct err ignored;
 	if (rule->entity.text == NULL || !order_entity(rule, sm, &entity, &ignored))
 		return;
+	key_idempotency(consumer, buf_bytes(&entity), ENTITY_HEADER, out);
+	buf_add_byte(out, ' ');
 	buf_addf(&step, ENTITY_HEADER " %s", route != NULL ? route : "");
 	key_idempotency(consumer, buf_bytes(&entity), buf_str(&step), out);
 }
 
-bool resend_has_entity(const char *consumer, const char *route, const struct order_rule *rule,
-	const struct source_message *sm)
+enum resend_match resend_match_entity(const char *consumer, const char *route,
+	const struct order_rule *rule, const struct source_message *sm)
 {
 	AUTO(buf) struct buf own = {0};
 	struct field f;
 	if (!props_header(&sm->props, bytes_str(ENTITY_HEADER), &f))
-		return false;
+		return RESEND_UNRELATED;
 	resend_add_entity(&own, consumer, route, rule, sm);
-	return own.size != 0 && bytes_equal(buf_bytes(&own), f.content);
+	if (own.size == 0 || f.content.size < TAG_SIZE ||
+		memcmp(own.data, f.content.data, TAG_SIZE) != 0)
+		return RESEND_UNRELATED;
+	return bytes_equal(buf_bytes(&own), f.content) ? RESEND_SAME_ROUTE : RESEND_SAME_ENTITY;
 }

@@ -5,9 +5,8 @@
  * of the handled message, a space, and a number.  If it arrives with that very key, the key gets
  * the further element "resend NUMBER".  A resend passes the hash on, with the next number.
  *
- * A framework's retry has a new key anyway.  So with `order`, the header inboxd-entity has a hash
- * of the consumer, the route and the entity, by which a message is found to continue an earlier
- * one. */
+ * A framework's retry has a new key, or none.  So with `order`, the header inboxd-entity has a hash
+ * of the consumer's name and the entity, a space, and a hash that also covers the route. */
 #ifndef INBOXD_MESSAGE_RESEND_H
 #define INBOXD_MESSAGE_RESEND_H
 
@@ -35,8 +34,9 @@ bool resend_has_key(struct bytes key, const struct props *props);
  * or nothing if it has no entity.  The route may be NULL. */
 void resend_add_entity(struct buf *out, const char *consumer, const char *route,
 	const struct order_rule *rule, const struct source_message *sm);
-/* Returns whether the handler of a message with the same route and entity has sent this one. */
-bool resend_has_entity(const char *consumer, const char *route, const struct order_rule *rule,
-	const struct source_message *sm);
+/* Returns what a message has in common with the one whose handler has sent it. */
+enum resend_match { RESEND_UNRELATED, RESEND_SAME_ENTITY, RESEND_SAME_ROUTE };
+enum resend_match resend_match_entity(const char *consumer, const char *route,
+	const struct order_rule *rule, const struct source_message *sm);
 
 #endif

@@ -44,22 +44,6 @@ class Debounce(Case):
         self.end_quiet_time()
         self.assertEqual(self.done(), ["a:9"])
 
-    def test_a_retry_by_republishing_is_older_than_the_messages_that_wait(self):
-        """The handler sends a:1 again under a new id, and b:1 sends news of the entity c."""
-        self.start(outbox=True, options={"parameters": ["json:/id", "json:/next"], "statement": """
-            WITH w AS (INSERT INTO t (id) VALUES ($1)) SELECT messaging.publish('', 'q',
-              json_build_object('id', $2::text || ':sent', 'tenant', $2, 'next', '')::text, '{"delay": "1h"}')
-            WHERE $2 <> ''"""})
-        self.send("a", [1], next="a")
-        self.send("b", [1], next="c")
-        self.end_quiet_time()
-        self.send("ac", [2], next="")
-        self.stored()
-        self.site.sql("UPDATE messaging.outbox_delayed SET due_at = now()")
-        self.until("count(*) = 4 FROM messaging.inbox")
-        self.end_quiet_time()
-        self.assertCountEqual(self.done(), ["a:1", "b:1", "a:2", "c:sent"])
-
     def test_a_failed_message_is_superseded(self):
         self.start(workers=2, debounce={"quiet": "10ms"})
         self.send("a", [-1])
@@ -129,3 +113,51 @@ class Debounce(Case):
             with self.subTest(error):
                 checked = run([self.site.build.inboxd, "--check", "-c", self.configure(**options)], 78)
                 self.assertIn(error, checked.stderr)
+
+
+class SentAgain(Case):
+    """The handler of a message with `next` sends one for that entity, with the same version and an hour's delay."""
+    BODY = "json_build_object('id', $2::text || ':sent', 'tenant', $2, 'n', 1, 'next', '', 'kind', %r)::text"
+    PUBLISH = "publish('', 'q', %s, '{\"delay\": \"1h\"}')"
+    KEYLESS = {"key": "header:none", "on_missing_key": "process"}
+
+    def start_sending(self, call=PUBLISH, kind="first", **options):
+        self.start(outbox=True, route="json:/kind", routes={"first": {}, "other": {}}, **options, options={
+            "parameters": ["json:/id", "json:/next"], "statement": "WITH w AS (INSERT INTO t (id) VALUES ($1)) "
+            f"SELECT messaging.{call % (self.BODY % kind)} WHERE $2 <> ''"})
+
+    def release(self):
+        self.stored()
+        self.site.sql("UPDATE messaging.outbox_delayed SET due_at = now()")
+        self.until("NOT EXISTS (SELECT FROM messaging.outbox_delayed UNION ALL SELECT FROM messaging.outbox)")
+        self.come_due()
+        self.drained()
+
+    def debounced(self, **options):
+        self.start_sending(**Debounce.options, **options)
+        self.send("a", [1], next="a", kind="first")
+        self.send("b", [1], next="c", kind="first")
+        self.come_due()
+        self.drained()
+        self.send("ac", [2], next="", kind="first")
+        self.release()
+        return sorted(self.done()[2:])
+
+    def test_a_retry_is_older_than_the_messages_that_wait(self):
+        self.assertEqual(self.debounced(), ["a:2", "c:sent"])
+
+    def test_a_retry_without_a_key_is_older_too(self):
+        self.assertEqual(self.debounced(**self.KEYLESS), ["a:2", "c:sent"])
+
+    def test_a_timeout_is_no_retry(self):
+        self.assertEqual(self.debounced(call="set_timeout($1, '1h', '', 'q', %s)"), ["a:sent", "c:sent"])
+
+    def test_the_same_version_is_not_stale(self):
+        for entity, options in zip("abcd", [{}, self.KEYLESS, {"dedup": "none"}, {"kind": "other"}]):
+            self.site.sql("DROP SCHEMA messaging CASCADE")
+            self.site.ctl("migrate", "--grant-run", self.role, "--conninfo", self.site.conninfo())
+            self.start_sending(order={"entity": "json:/tenant", "version": "json:/n"}, **options)
+            self.send(entity, [1], next=entity, kind="first")
+            self.release()
+            self.daemon.stop()
+        self.assertEqual(self.done(), [f"{entity}:{n}" for entity in "abcd" for n in (1, "sent")])

@@ -32,7 +32,8 @@ static int64_t debounce_rank(const struct worker *w, const struct job *job)
 {
 	if (job->version != VERSION_NONE)
 		return order_rank(job->version);
-	return order_is_sent_again(w->consumer, job) ? VERSION_NONE : VERSION_NONE + 1;
+	return order_match_cause(w->consumer, job) == RESEND_SAME_ROUTE ? VERSION_NONE
+									: VERSION_NONE + 1;
 }
 
 static struct park park_of(const struct worker *w, const struct job *job)

@@ -4,6 +4,7 @@
 #ifndef INBOXD_WORKER_FEATURES_H
 #define INBOXD_WORKER_FEATURES_H
 
+#include "message/resend.h"
 #include "worker/state/state.h"
 
 /* ---- admit.c --------------------------------------------------------------------------------- */
@@ -43,9 +44,8 @@ bool order_has_older(struct job **jobs, const struct job *job);
 /* Returns whether parking jobs[i] now would put it in front of an older message of its entity or
  * stream. */
 bool order_is_early(struct job **jobs, size_t i);
-/* Returns whether the job continues a handled message of its entity, as a framework's retry does.
- */
-bool order_is_sent_again(const struct config_consumer *c, const struct job *job);
+/* Returns how closely the job continues a handled message, as a framework's retry does. */
+enum resend_match order_match_cause(const struct config_consumer *c, const struct job *job);
 /* Sets job->turn, which says whether the order of its entity or stream lets each job run now. */
 void order_after_claim(const struct config_consumer *c, struct job **jobs, size_t n, struct tx *tx);
 /* Sets job->turn again, because the handlers may not have reached all jobs.  Also sets the versions

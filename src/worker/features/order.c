@@ -4,8 +4,6 @@
  * message that this transaction does not finish holds back the younger ones. */
 #include "worker/features/features.h"
 
-#include "message/resend.h"
-
 bool order_prepare(const struct config_consumer *c, struct job **jobs, size_t i, struct err *err)
 {
 	struct job *job = jobs[i];
@@ -37,10 +35,14 @@ bool order_is_early(struct job **jobs, size_t i)
 		(is_of_stream && i != 0 && !outcome_traits[jobs[i - 1]->outcome].settles);
 }
 
-bool order_is_sent_again(const struct config_consumer *c, const struct job *job)
+/* A resend from before `order` was set is recognized by its key alone. */
+enum resend_match order_match_cause(const struct config_consumer *c, const struct job *job)
 {
-	return resend_has_key(job->item.key, &job->message.props) ||
-		resend_has_entity(c->identity, job->route->name, &c->order, &job->message);
+	const enum resend_match match =
+		resend_match_entity(c->identity, job->route->name, &c->order, &job->message);
+	return match == RESEND_UNRELATED && resend_has_key(job->item.key, &job->message.props)
+		? RESEND_SAME_ROUTE
+		: match;
 }
 
 /* offset: of the stream, after the older messages of the transaction. */
@@ -64,7 +66,7 @@ static enum turn turn_of(
 	const int age = job->version != VERSION_NONE ? order_compare(job->version, e->version) : 1;
 	if (age == 0)
 		return c->same_version == SAME_VERSION_RUN || job->replay.id != 0 ||
-				order_is_sent_again(c, job)
+				order_match_cause(c, job) != RESEND_UNRELATED
 			? TURN_NOW
 			: TURN_SAME;
 	return age < 0 ? TURN_STALE : TURN_NOW;
