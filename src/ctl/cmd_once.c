@@ -292,7 +292,8 @@ static void explain_commits(const struct once *o)
 			"finds out what was committed\n");
 	else if (r->committed_at[0] == '\0')
 		(void)fprintf(stderr,
-			"inboxctl once: the job has failed; it has committed nothing, and may run "
+			"inboxctl once: the job has failed; this run has committed nothing, and "
+			"the job may run "
 			"again\n");
 	else
 		(void)fprintf(stderr,
