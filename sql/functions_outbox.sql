@@ -131,6 +131,9 @@ BEGIN
     PERFORM set_config('inboxd.cause', (v_cause || jsonb_build_object('published', v_ordinal))::text, true);
     properties := @schema@.caused_properties(
       v_cause, jsonb_build_array(v_ordinal, exchange, routing_key)::text, properties);
+    IF v_answer AND v_cause ? 'replay' THEN
+      v_cause := v_cause || '{"withholds": true}';
+    END IF;
     IF v_cause ? 'history' THEN
       v_history := @schema@.record_sent(v_cause, exchange, routing_key, properties);
     END IF;

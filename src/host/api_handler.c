@@ -53,6 +53,7 @@ int64_t lend_consumer_option(struct inboxd_call *call, const char *name)
 		{"last_attempt", call->item->attempt + 1 >= retry_attempts_max(h->route)},
 		{"interrupted", h->route->interrupted != INTERRUPTED_ASK},
 		{"replay", call->item->replay != NULL},
+		{"withheld", call->item->replay != NULL && call->item->replay->withholds},
 		{"ordered", config_is_ordered(c)},
 		{"outbox", c->outbox},
 		{"unprotected", c->unprotected},

@@ -61,6 +61,10 @@ class RealCommits:
         return sorted((re.search(r"<(\w+)>", body.decode())[1], self.id_of(properties))
                       for _, properties, body in self.stage.take(self.next))
 
+    def replay(self):
+        self.stage.ctl("replay", "--consumer", "app", "--since", "1h", "--effects", "exec", "--caused", "skip", "--yes",
+                       status=None)
+
     def discard_failed(self):
         """Deletes the only parked message, and returns its effect."""
         effect = self.stage.value("SELECT effect FROM messaging.parked_view")
@@ -105,6 +109,12 @@ class RealCommits:
     def check_a_deliberate_retry_runs_again(self):
         self.send("again")
         self.assertEqual((self.take_rows(2), self.stage.parked()), (["again", "again"], []))
+
+    def test_a_replay_without_follow_ups_loses_no_retry(self):
+        self.start("commit: real\nworkers: 1\nhistory: {keep: 1d}\n")
+        self.check_a_deliberate_retry_runs_again()
+        self.replay()
+        self.assertIn((len(self.take_rows(1)), len(self.stage.parked())), [(2, 0), (1, 1)])
 
     def check_all(self):
         self.check_a_file_lock_guards_a_counter()

@@ -73,6 +73,13 @@ class Replay(Shop):
         self.assertEqual([state for _, state in self.find("tenant=a")],
                          ["done", "sent", "sent", "done", "withheld", "done", "sent"])
 
+    def test_a_reply_that_the_handler_publishes_is_no_follow_up(self):
+        self.start(outbox=True, options=statement("""SELECT messaging.publish('', 'mail', 'x', '{"answer": true}')"""))
+        self.handle("a", [0])
+        self.ctl(*ALL, "--follow-ups")
+        self.until("NOT EXISTS (TABLE messaging.outbox)")
+        self.assertEqual(len(self.site.take("mail")), 1)
+
     def test_without_follow_ups_no_kind_of_handler_publishes_or_changes_timeouts(self):
         self.start(outbox=True, options=and_call("set_timeout('x', '1 h', '', 'mail', $4::text)"))
         self.handle("a", range(3))

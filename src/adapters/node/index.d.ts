@@ -41,6 +41,8 @@ export interface Message {
   readonly attempt: number;
   /** If true, other messages share the transaction, and this message runs again alone after a failure. */
   readonly isBatched: boolean;
+  /** If true, this is a replay that drops what the handler publishes. */
+  readonly isWithheld: boolean;
   /** If true, the message runs under `commit: real`, so no failure undoes what the handler has committed. */
   readonly hasRealCommits: boolean;
   readonly traceparent: string | undefined;

@@ -17,6 +17,8 @@ final class Message
     public readonly int $attempt;
     /** If true, other messages share the transaction, and this message runs again alone after a failure. */
     public readonly bool $isBatched;
+    /** If true, this is a replay that drops what the handler publishes. */
+    public readonly bool $isWithheld;
     /** If true, the message runs under `commit: real`, so no failure undoes what the handler has committed. */
     public readonly bool $hasRealCommits;
     public readonly bool $redelivered;
@@ -42,6 +44,7 @@ final class Message
         $this->idempotencyKey = $line['idempotency_key'] ?? null;
         $this->attempt = $line['attempt'];
         $this->isBatched = $line['batched'] ?? false;
+        $this->isWithheld = $line['withheld'] ?? false;
         $this->hasRealCommits = ($line['commit'] ?? null) === 'real';
         $this->redelivered = $message['redelivered'] ?? false;
         $this->traceparent = $line['traceparent'] ?? null;

@@ -60,10 +60,10 @@ static void add_circumstances(
 		if (host->consumer_option(call, "interrupted") == 1)
 			buf_add_str(line, "\"interrupted\": \"retry\", ");
 	}
-	if (host->consumer_option(call, "last_attempt") == 1)
-		buf_add_str(line, "\"last_attempt\": true, ");
-	if (host->consumer_option(call, "replay") == 1)
-		buf_add_str(line, "\"replay\": true, ");
+	static const char *const flags[] = {"last_attempt", "replay", "withheld"};
+	for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++)
+		if (host->consumer_option(call, flags[i]) == 1)
+			buf_addf(line, "\"%s\": true, ", flags[i]);
 	buf_addf(line, "\"timeout_ms\": %" PRIu64 ", ", host->time_left(call));
 }
 

@@ -603,8 +603,9 @@ struct inboxd_host {
 	/* Says that a failure of this message does not count for the circuit breaker.
 	 *
 	 * Since 1.9, consumer_option also gives "worker" (from 0), "workers", "handler_timeout",
-	 * "describe", "ordered", and for a message "last_attempt", "replay" and "interrupted" (0
-	 * ask, 1 retry).  If "describe" is 1, open may attach an "application" for the check. */
+	 * "describe", "ordered", and for a message "last_attempt", "replay", "withheld" and
+	 * "interrupted" (0 ask, 1 retry).  If "describe" is 1, open may attach an "application" for
+	 * the check. */
 	void (*spare_breaker)(struct inboxd_call *call);
 
 	/* ---- 1.10: delayed messages with a name; see docs/timeouts.md ----------------- */

@@ -32,3 +32,11 @@ class Nest(RealCommits, unittest.TestCase):
         self.settle()
         declined, paid = self.take_sent()
         self.assertNotEqual(declined, paid)
+
+    def test_a_replay_without_follow_ups_parks_a_dead_letter(self):
+        self.stage.environment["DEAD_LETTERS"] = "yes"
+        self.start("commit: real\nworkers: 1\nhistory: {keep: 1d}\n")
+        self.stage.publish(self.stage.queue, {"pattern": "nack", "data": {}}, message_id="a")
+        self.settle()
+        self.replay()
+        self.assertEqual((self.stage.queued(self.next), len(self.stage.parked())), (1, 1))

@@ -194,7 +194,8 @@ class Delivery {
     const isAnswered = this.replies.length !== 0 && (this.hasErrorReply || verdict === 'reject');
     if (hasFailed && outcomeOf(cause)) throw cause;
     const isAtLimit = verdict === 'requeue' && message.attempt > rules.deliveryLimit;
-    if (isReal && needsAck && rules.exchange !== undefined && (verdict === 'reject' || isAtLimit)) {
+    const hasDeadLetters = isReal && needsAck && rules.exchange !== undefined && !message.isWithheld;
+    if (hasDeadLetters && (verdict === 'reject' || isAtLimit)) {
       this.publish(...deadLetter(message, rules, isAtLimit ? 'delivery_limit' : 'rejected'));
     } else if (verdict === 'requeue') {
       throw new Retry('the handler has called nack or reject, with requeue', { cause });

@@ -72,6 +72,7 @@ class Message {
     /** Until this value of performance.now(), an answer still comes in time. */
     this.deadline = performance.now() + 0.9 * (line.timeout_ms ?? DEFAULT_TIMEOUT_MS);
     this.isBatched = line.batched ?? false;
+    this.isWithheld = line.withheld ?? false;
     this.hasRealCommits = line.commit === 'real';
     this.traceparent = line.traceparent;
     this.exchange = message.exchange ?? '';

@@ -105,11 +105,12 @@ final class Consumer
         }
         $error = $this->failure?->getThrowable();
         $cause = $error instanceof HandlerFailedException ? $error->getPrevious() ?? $error : $error;
-        if ($this->failure?->willRetry() ?? $this->isSettled) {
+        $isSent = !$channel->message()->isWithheld;
+        if ($this->failure !== null ? $isSent && $this->failure->willRetry() : $this->isSettled) {
             $channel->done(awaitCommit: $awaitCommit);
         } elseif ($error === null) {
             $channel->fail(new Retry('a listener or a batch handler has skipped the message'), countsForBreaker: false);
-        } elseif ($this->isInFailureTransport) {
+        } elseif ($isSent && $this->isInFailureTransport) {
             $warning = get_debug_type($this->failure->getEnvelope()->getMessage())
                 . ' went to the failure transport after ' . get_debug_type($cause);
             $channel->done(warning: $warning, awaitCommit: $awaitCommit);

@@ -49,6 +49,7 @@ class Message:
         self.has_real_commits: bool = line.get("commit") == "real"
         self.is_last_attempt: bool = line.get("last_attempt", False)
         self.is_replay: bool = line.get("replay", False)
+        self.is_withheld: bool = line.get("withheld", False)  # The replay drops what the handler publishes.
         self.traceparent: str | None = line.get("traceparent")
         self.exchange: str = sent["exchange"]
         self.routing_key: str = sent["routing_key"]

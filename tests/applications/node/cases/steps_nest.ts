@@ -20,6 +20,11 @@ const foreign = client(AMQP_URL.replace('127.0.0.1', 'localhost'), `${QUEUE}.nex
 
 @Controller()
 class Steps {
+  @EventPattern('nack')
+  nack(@Ctx() context: RmqContext) {
+    context.getChannelRef().nack(context.getMessage(), false, false);
+  }
+
   @EventPattern('step')
   step(@Payload() name: string, @Ctx() context: RmqContext) {
     if (name === 'ask') return self.send('echo', '<reply>').pipe(concatMap(word => next.emit('next', word)));
@@ -40,5 +45,9 @@ class Steps {
 @Module({ controllers: [Steps], providers: [{ provide: 'POOL', useValue: pool }] })
 class AppModule {}
 
-NestFactory.createMicroservice(AppModule, { transport: Transport.RMQ, options: { urls: [AMQP_URL], queue: QUEUE } })
+const deadLetters = {
+  noAck: false, noAssert: true, queueOptions: { deadLetterExchange: '', deadLetterRoutingKey: `${QUEUE}.next` },
+};
+const options = { urls: [AMQP_URL], queue: QUEUE, ...(process.env.DEAD_LETTERS ? deadLetters : {}) };
+NestFactory.createMicroservice(AppModule, { transport: Transport.RMQ, options })
   .then(app => app.listen());

@@ -30,6 +30,7 @@ class Delivery(kombu.message.Message):  # type: ignore[misc]
             message.body, content_type=properties.get("content_type"), headers=headers, delivery_info=info,
             properties={**properties, "application_headers": headers},
             content_encoding=properties.get("content_encoding"), accept=accept)
+        self.is_withheld = message.is_withheld
         self.is_acknowledged = self.is_requeued = self.is_dead = False
 
     def ack(self, multiple: bool = False) -> None:

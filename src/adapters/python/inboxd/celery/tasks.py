@@ -197,12 +197,15 @@ class Tasks:
                 signal.signal(signal.SIGALRM, before)
         if has_failed:
             info.exception, self.traceback = ending.exception_of(info), info.traceback
-            if self.error is None and not isinstance(info.exception, (exceptions.Retry, exceptions.Ignore)):
+            is_sent = isinstance(info.exception, exceptions.Retry) and not self.delivery.is_withheld
+            if self.error is None and not is_sent and not isinstance(info.exception, exceptions.Ignore):
                 self.error = info.exception
         callback(outcome)
 
     def conclude(self, message: Message, delivery: Delivery, task: Any, error: BaseException) -> None:
         """Raises Retry or Reject to roll back.  A failure that the application has handled commits."""
+        if message.is_withheld and not isinstance(error, tuple(task.throws)):
+            raise Reject(f"{task.name} has raised {type(error).__name__} in a replay without follow-ups: {error}")
         if message.has_real_commits and delivery.is_dead and self.program.sending.dead_letter(message, delivery):
             return
         if isinstance(error, exceptions.Reject):
