@@ -525,8 +525,9 @@ def turns(fast):
     for name, source in ("50 groups", "json:/e"), ("100 000 groups", "json:/id"):
         grouped = Inboxd(more=f"group: {{by: {source}, concurrency: 2, rate: 10000/s}}", **SQL)
         yield queue("waiting", name, grouped, BACKLOG, rounds=3, percent=0)
-    yield queue("classic", "floor, waits for each row, 2 copies", Floor("wait", copies=2), fast // 4)
-    yield queue("classic", "inboxd, waits for each row", Inboxd(options="{wait: true}"), fast // 4)
+    yield queue("classic", "floor, waits for each row, 2 copies", Floor("wait", copies=2))
+    yield queue("classic", "inboxd, waits for each row", Inboxd(options="{wait: true}"))
+    yield queue("classic", "inboxd, waits for each row, with resets", Inboxd(options="{wait: true, cast: true}"))
     for rate in 200, 2000:
         for name, contestant in ("floor", Floor()), ("inboxd", Inboxd()):
             yield f"at {rate}/s", name, functools.partial(latency, contestant=contestant, rate=rate), ROUNDS
@@ -592,6 +593,7 @@ def targets():
         yield section, "inboxd", [], "cpu", None
         yield section, "inboxd", [], "memory", 25
     yield "classic", "inboxd, waits for each row", ["floor, waits for each row, 2 copies"], "rate", 0.85
+    yield "classic", "inboxd, waits for each row, with resets", ["floor, waits for each row, 2 copies"], "rate", None
     for workers in 1, 2:
         yield "waiting", f"due, workers {workers}", [f"delivered, workers {workers}"], "rate", 0.7
     yield "waiting", "100 000 groups", ["50 groups"], "postgres", 1.0
