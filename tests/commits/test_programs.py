@@ -153,6 +153,20 @@ class OutcomesWithAStartForEach(Outcomes):
 
 
 class Sessions(Case):
+    def test_a_finished_program_without_a_key_is_not_repeated_for_a_locked_entity(self):
+        """The program holds the lock for a moment, as a worker does that looks at another message of the entity."""
+        self.start(on_missing_key="process", order={"entity": "routing_key"}, not_before="header:at")
+        body = """
+commit(); other = state['other'] = psycopg2.connect(''); other.autocommit = True
+if sql("SELECT count(*) FROM t")[0][0] % 2:
+    sql("SELECT pg_advisory_lock(messaging.key_lock(-1, messaging.key_of('q')))", on=other)
+    sql("SET idle_session_timeout = 700", on=other)
+db.commit()"""
+        for headers in {}, {"at": self.site.value("SELECT to_json(now() + interval '3 s')")}:
+            self.site.publish("q", body, headers=headers)
+            self.settle()
+            self.assertEqual(len(self.site.sql("DELETE FROM t RETURNING 1")), 1)
+
     def test_a_message_does_not_wait_for_ever_for_an_order_key_of_its_own_program(self):
         self.start(outbox=True, handler_timeout="20s")
         self.handle(a="""

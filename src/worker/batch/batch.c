@@ -185,6 +185,8 @@ static bool run_real_group(struct worker *w, struct group *g, uint64_t until_us)
 	real_commits_run(w, &r);
 	if (r.n_passed != 0)
 		batch_run_together(w, r.jobs, r.n_passed);
+	while (real_commits_await_claim(w, &r))
+		batch_run_together(w, &r.jobs[r.n_passed - 1], 1);
 	real_commits_conclude(w, &r);
 	return is_recorded;
 }

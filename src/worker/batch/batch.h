@@ -94,11 +94,14 @@ struct real_run {
 	struct job
 		*noted; /* The server is committing that the program of this job has ended well. */
 	struct db_result *note;
+	uint32_t n_claim_waits;
 	struct lease row_lease; /* Holds the attempt of a parked message without a key. */
 };
 
 /* Runs the programs.  The caller claims the jobs that have passed, and then concludes the rest. */
 void real_commits_run(struct worker *w, struct real_run *r);
+/* After the claim: returns whether the last job that has passed must be claimed again. */
+bool real_commits_await_claim(const struct worker *w, struct real_run *r);
 void real_commits_conclude(struct worker *w, struct real_run *r);
 
 /* ---- recover.c ------------------------------------------------------------------------------- */

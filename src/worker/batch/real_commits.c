@@ -10,7 +10,10 @@
 #include "base/fd.h"
 
 #include <inttypes.h>
+#include <poll.h>
 #include <utlist.h>
+
+enum { CLAIM_WAIT_MS = 25, CLAIM_WAITS = 200 };
 
 static void auto_attempts(struct attempts *a)
 {
@@ -272,6 +275,19 @@ void real_commits_run(struct worker *w, struct real_run *r)
 	if ((run_programs(w, r, &err) != RC_OK || end_unfinished(w, r, &err) != RC_OK) &&
 		connect_again(w, r, &err) && end_unfinished(w, r, &err) != RC_OK)
 		session_lost(w, &err);
+}
+
+/* Only this worker knows that a program without a record has finished.  It would run again if its
+ * claim gave way to a worker that only looks at the same key or entity. */
+bool real_commits_await_claim(const struct worker *w, struct real_run *r)
+{
+	const struct job *job = r->n_passed != 0 ? r->jobs[r->n_passed - 1] : NULL;
+	if (job == NULL || job->outcome != OUTCOME_BUSY || w->session.db == NULL ||
+		is_recorded(w, job) || job->review == NULL ||
+		job->review->verdict != REVIEW_FINISHED || r->n_claim_waits++ == CLAIM_WAITS)
+		return false;
+	(void)poll(NULL, 0, CLAIM_WAIT_MS);
+	return true;
 }
 
 static bool is_unclaimed(const struct job *job)
