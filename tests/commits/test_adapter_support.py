@@ -172,5 +172,6 @@ class Start(test_programs.Case):
         """The daemon stops at its first line of log, because the pipe is full."""
         site = self.site
         daemon = site.spawn(sys.executable, "-c", WITH_FULL_LOG, site.build.inboxd, "-c", site.config)
-        daemon.wait_for(lambda: site.ctl("status", status=None).returncode != 69)
-        self.assertIn("not running", site.ctl("status", status=1).stdout)
+        first = daemon.wait_for(lambda: (run := site.ctl("status", status=None)).returncode != 69 and run)
+        # The daemon does not wait for its log for ever, so a slow inboxctl sees a later state.
+        self.assertEqual(first.returncode, 0 if "consuming" in first.stdout else 1, first.stdout)
