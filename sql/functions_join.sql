@@ -78,6 +78,18 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp SET jit = off AS $$
     ARRAY(SELECT k.confrelid FROM pg_constraint k WHERE k.conrelid = p_table AND k.contype = 'f')
 $$;
 
+-- Returns whether an INSERT into a plain table may call nextval, which leaves a value for lastval in the session.  A type
+-- that users have made may be a domain that calls it.
+CREATE OR REPLACE FUNCTION @schema@.table_uses_sequences(p_table oid) RETURNS boolean
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp SET jit = off AS $$
+  SELECT EXISTS (SELECT FROM pg_attribute a WHERE a.attrelid = p_table AND (a.attidentity <> '' OR a.atttypid >= 16384))
+    OR EXISTS (
+      SELECT FROM (
+        SELECT d.adbin::text FROM pg_attrdef d WHERE d.adrelid = p_table
+        UNION ALL SELECT k.conbin::text FROM pg_constraint k WHERE k.conrelid = p_table) parts (tree)
+      WHERE strpos(parts.tree, format(':funcid %s ', 'nextval'::regproc::oid)) > 0)
+$$;
+
 -- What replaces the clause VALUES (p_values) of an INSERT whose parameters have the types p_types: for one row, and for
 -- arrays.  p_name is the table as that statement names it.  Both fail with a division by zero when the table is no longer
 -- what it is now.  They are NULL unless the table is plain, and each parameter is there once and has a usable array type.

@@ -166,7 +166,7 @@ void db_queue(struct db_conn *c, const char *sql, size_t n, const struct db_valu
 enum rc db_queue_handlers(struct db_conn *c, const char *sql, bool has_types, size_t n,
 	const struct db_value *args, struct err *err) MUST_CHECK;
 /* The same for a statement that names all types, and leaves nothing in the session but the values
- * of sequences.  The session does not count as used: db_queue_forget_numbers must follow. */
+ * of sequences.  The session does not count as used: db_queue_forget_numbers must undo those. */
 enum rc db_queue_plain(struct db_conn *c, const char *sql, size_t n, const struct db_value *args,
 	struct err *err) MUST_CHECK;
 /* Before a later transaction, the server lets go of all statements that it has parsed for us. */

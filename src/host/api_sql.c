@@ -107,6 +107,7 @@ static int32_t queue_statement(struct inboxd_call *call, bool has_result, const 
 	const bool is_only_insert = join_buffer_is_only_insert(call, cached);
 	session_switch_to(call);
 	h->use.only_insert = is_only_insert ? cached : NULL;
+	h->use.has_used_sequences = cached->joined.uses_sequences;
 	h->use.is_dirty = h->use.is_dirty || ret->leaves_state;
 	if (h->hooks.trace != NULL)
 		h->hooks.trace(h->hooks.trace_arg, sql, n, values);

@@ -157,7 +157,8 @@ struct session_use {
 	bool is_dirty;    /* see host_take_dirty */
 	/* If messages have executed nothing but this plain INSERT, they have left only the values
 	 * of sequences in the session. */
-	const struct cached_text *only_insert;
+	const struct cached_text *only_insert; /* The cache may have freed it. */
+	bool has_used_sequences;               /* That INSERT may call nextval. */
 };
 
 /* The first statement that failed, since later errors follow from it.  Only an error that is

@@ -56,7 +56,8 @@ static const char plain_insert[] =
 /* The statements for $1, whose parameters have the types $2; $3 is plain_insert.  The name of the
  * table is looked up here, in the handler's search path. */
 static const char joined_sql[] =
-	"SELECT m[1], r.many, r.one, m[4], f.changes, f.reads "
+	"SELECT m[1], r.many, r.one, m[4], f.changes, f.reads, "
+	"@.table_uses_sequences(pg_catalog.to_regclass(m[2])) "
 	"FROM pg_catalog.regexp_match($1, $3, 'i') AS m, "
 	"@.joined_rows(pg_catalog.to_regclass(m[2]), m[2], m[3], $2) AS r, "
 	"@.join_footprint(pg_catalog.to_regclass(m[2])) AS f";
@@ -107,6 +108,7 @@ enum rc joined_ask(struct joined *j, struct db_conn *db, const char *sql, struct
 	j->one = statement_of(res, 2);
 	read_oids(db_result_text(res, 0, 4), &j->changes);
 	read_oids(db_result_text(res, 0, 5), &j->reads);
+	j->uses_sequences = !bytes_equal(db_result_value(res, 0, 6), bytes_str("f"));
 	if (j->many == NULL)
 		log_event(L_DEBUG, "not_joined",
 			LS("reason",

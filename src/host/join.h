@@ -13,6 +13,7 @@ struct joined {
 	char *one;        /* owned; the same for one row.  NULL: there is none */
 	struct buf types; /* uint32_t for each parameter */
 	struct buf changes, reads; /* uint32_t each: see join_footprint in sql/ */
+	bool uses_sequences;       /* The INSERT may leave a value for lastval(). */
 	uint64_t asked_ms;         /* 0: never */
 };
 

@@ -89,10 +89,11 @@ static bool begin_joined(struct host *h, struct cached_text *statement)
 }
 
 /* rc is the result of queueing the joined statements. */
-static void end_joined(struct host *h, enum rc rc, struct err *err)
+static void end_joined(struct host *h, bool uses_sequences, enum rc rc, struct err *err)
 {
 	h->queue.joined_ms = h->join.now_ms;
-	db_queue_forget_numbers(h->db);
+	if (uses_sequences)
+		db_queue_forget_numbers(h->db);
 	queue_note_owner(h, h->calls.n);
 	if (rc != RC_OK)
 		queue_note_failure(h, h->calls.n, err, true);
@@ -117,7 +118,7 @@ static bool send_joined(struct host *h, size_t n, size_t each)
 		rc = joined_queue(j, h->db, row, each, &err);
 		queue_note_owner(h, each == n ? h->calls.n : row->owner);
 	}
-	end_joined(h, rc, &err);
+	end_joined(h, j->uses_sequences, rc, &err);
 	return true;
 }
 
@@ -127,6 +128,7 @@ static bool send_lanes(struct host *h, size_t n)
 	struct join_buffer *buffer = &h->join;
 	AUTO(free) struct join_row *sorted = xmalloc(n * sizeof *sorted);
 	size_t begin[JOIN_LANES + 1] = {0}, k = 0;
+	bool uses_sequences = false;
 	struct err err;
 	enum rc rc = RC_OK;
 	for (size_t lane = 0; lane < buffer->n_lanes; begin[++lane] = k) {
@@ -149,8 +151,9 @@ static bool send_lanes(struct host *h, size_t n)
 			rc = joined_queue(&buffer->lanes[lane]->joined, h->db, sorted + begin[lane],
 				size, &err);
 		queue_note_owner(h, h->calls.n);
+		uses_sequences |= buffer->lanes[lane]->joined.uses_sequences;
 	}
-	end_joined(h, rc, &err);
+	end_joined(h, uses_sequences, rc, &err);
 	return true;
 }
 
@@ -241,7 +244,7 @@ bool join_buffer_is_only_insert(struct inboxd_call *call, struct cached_text *st
 		return h->use.only_insert == statement && statement->joined.one != NULL;
 	if (!begin_joined(h, statement) || statement->joined.one == NULL)
 		return false;
-	end_joined(h, joined_queue(&statement->joined, h->db, NULL, 0, &err), &err);
+	end_joined(h, false, joined_queue(&statement->joined, h->db, NULL, 0, &err), &err);
 	return true;
 }
 

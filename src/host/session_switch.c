@@ -76,10 +76,10 @@ static void pass_session(struct host *h, size_t user)
 		queue_note_owner(h, s->unchecked);
 	if (h->use.last_user != SIZE_MAX && !h->sharing.is_one_user) {
 		h->use.is_shared = true;
-		if (h->use.only_insert != NULL)
-			db_queue_forget_numbers(h->db);
-		else
+		if (h->use.only_insert == NULL)
 			db_queue_clean(h->db, wait);
+		else if (h->use.has_used_sequences)
+			db_queue_forget_numbers(h->db);
 	}
 	if (s->is_on)
 		db_queue_handler_limits(h->db, wait);

@@ -870,6 +870,32 @@ START_TEST(awaited_and_queued_inserts_pass_nothing_to_the_next_message)
 }
 END_TEST
 
+START_TEST(sequences_are_discarded_exactly_if_the_table_may_use_one)
+{
+	/* All columns but the first take a number. */
+	static const char *const columns[] = {"integer DEFAULT 1", "serial",
+		"integer GENERATED ALWAYS AS IDENTITY", "bigint DEFAULT 1 + nextval('s'::text)",
+		"integer CHECK (nextval('s') > 0)", "numbered", "counted DEFAULT 1"};
+	static const char discards[] =
+		"SELECT FROM pg_prepared_statements WHERE statement = 'DISCARD SEQUENCES'";
+	for (size_t i = 0; i < 2 * sizeof columns / sizeof columns[0]; i++) {
+		AUTO(result) struct db_result *res = NULL;
+		const char *step = i % 2 == 0 ? "i" : "w";
+		begin_letters();
+		(void)admin("SET ROLE inboxd; CREATE SEQUENCE s; DROP TABLE t; "
+			    "CREATE DOMAIN numbered bigint DEFAULT nextval('s'); "
+			    "CREATE DOMAIN counted integer CHECK (nextval('s') > 0); "
+			    "CREATE TABLE t (n %s, id text); RESET ROLE",
+			columns[i / 2]);
+		add_letters((const char *const[]){step, step, NULL});
+		ck_assert(handle() == RC_OK && settle_and_commit() == RC_OK);
+		ck_assert_int_eq(db_exec(t.db, discards, 0, NULL, false, &res, &t.err), RC_OK);
+		ck_assert_msg(db_result_rows(res) == (i > 1), "%s, %s", step, columns[i / 2]);
+		end();
+	}
+}
+END_TEST
+
 START_TEST(awaited_inserts_need_no_reset_until_their_table_gets_a_trigger)
 {
 	static const char resets[] =
@@ -1300,6 +1326,7 @@ UNIT_SUITE_TIMEOUT(60, "integration/host", work_commits_with_the_transaction,
 	a_joined_insert_notices_the_change_whose_lock_it_has_waited_for,
 	changes_of_a_table_leave_no_prepared_statements_behind,
 	awaited_and_queued_inserts_pass_nothing_to_the_next_message,
+	sequences_are_discarded_exactly_if_the_table_may_use_one,
 	awaited_inserts_need_no_reset_until_their_table_gets_a_trigger,
 	a_joined_insert_leaves_nothing_to_clean_and_quotes_nothing,
 	a_single_joined_row_is_tried_again_after_any_error_but_a_time_limit,

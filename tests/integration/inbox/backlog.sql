@@ -142,6 +142,7 @@ INSERT INTO cases (name, statement) VALUES
   ('survey_parked', $$SELECT survey_parked(1, 1, 1000), survey_parked(1, 2, 1000)$$),
   ('survey_parked', $$SET LOCAL inboxd.other_entries = 'c'; SELECT survey_parked(1, 2, 1000)$$),
   ('table_is_plain', $$SELECT table_is_plain('effect'::regclass, '{}')$$),
+  ('table_uses_sequences', $$SELECT table_uses_sequences('effect'::regclass)$$),
   ('table_version', $$SELECT table_version('effect'::regclass)$$),
   ('take_back', $$SELECT take_back('c', 2, '{running}')$$),
   ('take_due', $$SELECT take_due(1, 5, 5, 1000, 1000, false)$$),
