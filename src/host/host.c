@@ -254,6 +254,8 @@ static enum rc handle_each(struct host *h, struct err *err)
 		rc = entry_run(h, ENTRY_HANDLE, h->plugin->handler->handle, &h->calls.each[i], err);
 	} while (++i < h->calls.n && rc == RC_OK && !h->use.is_dirty && !h->calls.has_ended_batch &&
 		entry_announce(h));
+	if (rc == RC_OK)
+		join_buffer_sift(h);
 	return rc;
 }
 
@@ -281,7 +283,7 @@ enum rc host_handle(struct host *h, struct host_item *items, size_t n, const str
 	join_buffer_enable(h);
 	(void)entry_announce(h);
 	if (n > 1 && h->plugin->traits.has_batch && !how->is_one_by_one && !how->is_mixed &&
-		sharing_allows_batch(h))
+		sharing_allows_batch(h) && !join_buffer_will_sift(h))
 		rc = entry_run(
 			h, ENTRY_BATCH, h->plugin->handler->handle_batch, &h->calls.whole, err);
 	else

@@ -18,7 +18,7 @@ enum host_outcome {
 	HOST_RETRY = INBOXD_RETRY,
 	HOST_REJECT = INBOXD_REJECT,
 	HOST_BROKEN,  /* unknown result, or the handler ended the transaction: never run again */
-	HOST_NOT_RUN, /* see before_entry */
+	HOST_NOT_RUN, /* see before_entry and may_single_out */
 };
 
 /* One message for the handler, and its outcome, which host_handle and host_collect_results set. */
@@ -41,6 +41,7 @@ struct host_item {
 	bool is_least_delay; /* the configured delay holds if it is longer than delay_ms */
 	bool is_too_large;   /* it has asked for a body that unpacks beyond the limit */
 	bool is_suspended;   /* host_resume is due after its commit */
+	bool is_singled_out; /* With HOST_NOT_RUN: its row has failed, so it must run alone. */
 	struct err err;      /* why it is not HOST_DONE; err_words goes with the message */
 	uint64_t delay_ms;   /* wanted by the handler; 0: as configured */
 	struct bytes result; /* borrowed until the next host_handle; NULL: none */
@@ -79,6 +80,9 @@ struct host_try {
 	bool has_passed;    /* The messages did not fail in the last try; a later one did. */
 	bool is_mixed;      /* The messages may have different handlers. */
 	bool follows_calls; /* The calls of a handler with perform are over; only handle is due. */
+
+	/* A message whose joined row fails may be left out, while later ones are committed. */
+	bool may_single_out;
 };
 
 /* Functions of the caller.  All may be 0 and may change between two calls. */

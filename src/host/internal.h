@@ -92,6 +92,7 @@ struct handler_data {
 struct transactions {
 	bool has_isolation; /* repeat has asked for one */
 	enum db_isolation isolation;
+	bool is_watched; /* A handler has called previous or transaction. */
 };
 
 /* See api_outcome.c. */
@@ -121,6 +122,7 @@ struct join_buffer {
 	size_t n_joined; /* its rows that shared a statement */
 	uint64_t now_ms; /* when it began */
 	struct join_rows rows;
+	uint64_t singled_out_ms; /* Holds now_ms of the last batch that has left out a message. */
 	/* The statements of the rows, by their member `lane`; valid only while there are rows. */
 	struct cached_text *lanes[JOIN_LANES];
 	size_t n_lanes;
@@ -157,8 +159,8 @@ struct session_use {
 	bool is_dirty;    /* see host_take_dirty */
 	/* If messages have executed nothing but this plain INSERT, they have left only the values
 	 * of sequences in the session. */
-	const struct cached_text *only_insert; /* The cache may have freed it. */
-	bool has_used_sequences;               /* That INSERT may call nextval. */
+	const struct cached_text *only_insert;
+	bool has_used_sequences; /* That INSERT may call nextval; the cache may have freed it. */
 };
 
 /* The first statement that failed, since later errors follow from it.  Only an error that is
@@ -388,6 +390,11 @@ bool join_buffer_add(struct inboxd_call *call, struct cached_text *statement, ui
 /* Queues the statements for all rows.  next: the index of the call that needs the session;
  * SIZE_MAX: none does. */
 void join_buffer_send(struct host *h, size_t next);
+/* Returns whether join_buffer_sift is due in this transaction.  Then handle must be called, because
+ * a row of handle_batch may hold the work of several messages. */
+bool join_buffer_will_sift(const struct host *h);
+/* After the last call of handle: inserts the rows if that is due, and singles out bad ones. */
+void join_buffer_sift(struct host *h);
 
 /* ---- text_cache.c ---------------------------------------------------------------------------- */
 

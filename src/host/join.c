@@ -245,7 +245,7 @@ enum rc joined_queue(const struct joined *j, struct db_conn *db, const struct jo
 	AUTO(buf) struct buf texts = {0}; /* of the arrays, each with a NUL */
 	struct db_value arrays[DB_PARAMETERS_MAX];
 	const size_t n_arrays = j->types.size / sizeof(uint32_t);
-	if (n == 1)
+	if (n == 1 && j->one != NULL)
 		return db_queue_plain(db, j->one, n_arrays, rows->values, err);
 	for (size_t i = 0; i < n_arrays; i++) {
 		const size_t begin = texts.size;

@@ -6,11 +6,16 @@
  * without cleaning between the messages.  join.c says when that is correct.
  *
  * Messages with different INSERTs, as routes have them, wait in a lane for each statement, if the
- * order between the lanes changes nothing. */
+ * order between the lanes changes nothing.
+ *
+ * One bad row fails a joined INSERT, and does not say which row it is.  For a while after that, the
+ * rows are sent so that the next failure shows its message: see send_sifted and is_row_by_row. */
 #include "host/internal.h"
 
 #include "base/clock.h"
 #include "base/fd.h"
+
+#include <sys/param.h>
 
 enum {
 	ROW_BY_ROW_MS = 1000,  /* After a failure, INSERTs are not joined for this period. */
@@ -18,13 +23,16 @@ enum {
 	CREDIT_MS = 125,       /* Each use of a statement adds CREDIT_MS to its usage credit. */
 	FREQUENT_MS = 2000,    /* A statement with the credit of 16 uses is frequent. */
 	CREDIT_MAX_MS = 16000, /* Limits the usage credit that a statement can collect. */
+	PIECE_ROWS = 16,       /* send_sifted first narrows a failure down to so many rows. */
+	MOST_SINGLED_OUT = 4,  /* After so many messages, send_sifted gives up the rest. */
 };
 
 /* For a while after a joined INSERT has failed, each row is sent by itself, so that the next error
  * identifies its message.  Rows that succeeded in the previous try are still joined. */
 static bool is_row_by_row(const struct host *h)
 {
-	return !h->calls.how.has_passed && h->join.now_ms < h->queue.join_failed_ms + ROW_BY_ROW_MS;
+	const uint64_t failed_ms = MAX(h->queue.join_failed_ms, h->join.singled_out_ms);
+	return !h->calls.how.has_passed && h->join.now_ms < failed_ms + ROW_BY_ROW_MS;
 }
 
 void join_buffer_reset(struct join_buffer *buffer)
@@ -188,6 +196,110 @@ void join_buffer_send(struct host *h, size_t next)
 	}
 	join_rows_clear(&buffer->rows);
 }
+
+/* ---- leaving out the messages whose rows fail ------------------------------------------------ */
+
+/* Says what is known of the buffered rows.  Those before `good` have passed, and one of those from
+ * there to `suspect` has failed. */
+struct sieve {
+	size_t good, suspect;
+};
+
+/* Returns the end of the statement that begins with the row `at`. */
+static size_t piece_end(struct sieve s, size_t at, size_t n)
+{
+	return at < s.good ? s.good : at < s.suspect ? at + 1 : MIN(at + PIECE_ROWS, n);
+}
+
+/* Inserts all buffered rows in a savepoint, which stays open after an error.  Then *ret_at is the
+ * first row of the statement that has failed. */
+static enum rc try_pieces(struct host *h, struct sieve s, size_t *ret_at, struct err *err)
+{
+	const struct join_rows *rows = &h->join.rows;
+	const struct joined *j = &h->join.lanes[0]->joined;
+	struct err ignored;
+	for (size_t at = 0, end; at < rows->n; at = end) {
+		end = piece_end(s, at, rows->n);
+		(void)!joined_queue(j, h->db, rows->items + at, end - at, &ignored);
+	}
+	db_queue(h->db, "RELEASE inboxd_rows", 0, NULL, false, NULL);
+	db_sync(h->db);
+	enum rc rc = queue_take_results(h) ? RC_OK : (*err = h->queue.failure.err).rc;
+	for (size_t at = 0; at < rows->n && rc == RC_OK; at = piece_end(s, at, rows->n)) {
+		*ret_at = at;
+		rc = db_next(h->db, NULL, err);
+	}
+	const enum rc ended = db_sync_end(h->db, rc == RC_OK ? err : &ignored);
+	return rc == RC_OK ? ended : rc;
+}
+
+/* Takes the message of this row out of the batch, and with takes_rest all later ones.  Returns the
+ * number of rows in front of that message. */
+static size_t single_out(struct host *h, size_t at, bool takes_rest)
+{
+	struct join_rows *rows = &h->join.rows;
+	const size_t owner = rows->items[at].owner;
+	size_t end = takes_rest ? rows->n : at;
+	while (at != 0 && rows->items[at - 1].owner == owner)
+		at--;
+	while (end < rows->n && rows->items[end].owner == owner)
+		end++;
+	memmove(rows->items + at, rows->items + end, (rows->n - end) * sizeof *rows->items);
+	rows->n -= end - at;
+	h->calls.items[owner].is_singled_out = true;
+	for (size_t i = owner; i < (takes_rest ? h->calls.n : owner + 1); i++)
+		h->calls.items[i].outcome = HOST_NOT_RUN;
+	h->join.singled_out_ms = h->join.now_ms;
+	return at;
+}
+
+/* Sends the rows in pieces, and the rows of a failed piece singly.  The message of a bad row is
+ * left out, and the others keep their claims.  Any other error fails the batch. */
+static enum rc send_sifted(struct host *h, struct err *err)
+{
+	struct sieve s = {0};
+	size_t at = 0, n_singled_out = 0;
+	db_queue(h->db, "SAVEPOINT inboxd_rows", 0, NULL, false, NULL);
+	for (;;) {
+		queue_note_owner(h, h->calls.n);
+		const enum rc rc = try_pieces(h, s, &at, err);
+		if (rc == RC_OK || h->queue.failure.is_set || at < s.good ||
+			!db_error_is_about_row(err->sqlstate))
+			return rc;
+		s = (struct sieve){at, piece_end(s, at, h->join.rows.n)};
+		if (s.suspect == at + 1)
+			s.good = s.suspect = single_out(h, at, ++n_singled_out == MOST_SINGLED_OUT);
+		db_queue(h->db, "ROLLBACK TO inboxd_rows", 0, NULL, false, NULL);
+	}
+}
+
+/* A handler that asks what has become of a transaction may remember what it has queued, so its
+ * batches are committed whole or not at all. */
+bool join_buffer_will_sift(const struct host *h)
+{
+	return h->calls.how.may_single_out && h->calls.n > 1 && h->join.is_on && is_row_by_row(h) &&
+		!h->transactions.is_watched && !h->sharing.checks_constraints;
+}
+
+void join_buffer_sift(struct host *h)
+{
+	struct join_buffer *buffer = &h->join;
+	struct err err;
+	/* If the last user of the session is a message, not all of its work may be buffered. */
+	if (!join_buffer_will_sift(h) || buffer->rows.n == 0 || buffer->n_lanes > 1 ||
+		h->use.last_user != SIZE_MAX)
+		return;
+	if (h->hooks.before_sending != NULL)
+		h->hooks.before_sending(h->hooks.after_entry_arg);
+	if (!begin_joined(h, buffer->lanes[0]) ||
+		!joined_takes(&buffer->lanes[0]->joined, buffer->rows.items, buffer->rows.n, 2))
+		return;
+	end_joined(h, buffer->lanes[0]->joined.uses_sequences, send_sifted(h, &err), &err);
+	buffer->n_joined += buffer->rows.n;
+	join_rows_clear(&buffer->rows);
+}
+
+/* ---- adding rows ----------------------------------------------------------------------------- */
 
 /* Returns the lane of a statement, or n_lanes if the statement has no lane yet. */
 static size_t lane_of(const struct join_buffer *buffer, const struct cached_text *statement)

@@ -306,6 +306,8 @@ def parallel_messages(rng, setup, series):
     texts = ["SELECT count_up(true)", "INSERT INTO item (tag, n) VALUES (?tag, ?n)"]
     if setup.level != LEVELS[0]:
         texts = ["SELECT count_up(false)"] * 2 + texts
+    elif setup.is_sql:  # These rows are joined, and some of them fail.
+        texts += ["INSERT INTO plain (tag, n) VALUES (?tag, ?signed)"] * 2
     if setup.level == LEVELS[2]:
         texts = ["SELECT book(?id)"] * 8 + texts
     phrase = Phrase(random.Random(f"statements {series}").choice(texts), "write")

@@ -372,7 +372,7 @@ static void charge_session(struct window *w, struct delivery *d, const char *cau
 static void offer_again(
 	struct window *w, struct delivery *d, enum outcome v, const char *cause, uint64_t now_ms)
 {
-	if (outcome_traits[v].fails_batch) {
+	if (outcome_traits[v].fails_batch || v == OUTCOME_SINGLED_OUT) {
 		d->flags |= ITEM_ALONE;
 	} else if (outcome_traits[v].is_conflict) {
 		if (d->had_conflict) /* the second time the message itself may be the cause */

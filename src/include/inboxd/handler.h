@@ -683,7 +683,8 @@ struct inboxd_handler {
 	/* Instead of handle if several messages are waiting, for handlers that can write many of
 	 * them with one statement or one COPY.  INBOXD_DONE commits all except those marked by
 	 * retry or reject.  After any other result, and after any failure, all are rolled back and
-	 * run again through handle; those that fail then are run once more, each by itself. */
+	 * run again through handle; those that fail then are run once more, each by itself.
+	 * handle is also used for a second after the row of a joined INSERT has failed. */
 	int32_t (*handle_batch)(const struct inboxd_host *host, struct inboxd_call *call);
 
 	/* Between messages, when a descriptor of watch is readable.  Outside a transaction, in a

@@ -46,7 +46,7 @@ void batch_size_note(
 	struct worker *w, const struct host_item *items, size_t n, const struct host_report *report)
 {
 	size_t n_run = 0;
-	while (n_run < n && items[n_run].outcome != HOST_NOT_RUN)
+	while (n_run < n && (items[n_run].outcome != HOST_NOT_RUN || items[n_run].is_singled_out))
 		n_run++;
 	const size_t fit = n_run < n ? n_run : report->has_ended_batch ? w->size.most : UINT16_MAX;
 	w->size.most = batch_size_next(w->size.most, fit);

@@ -169,6 +169,14 @@ static void restore_process(struct running *r)
 	r->b->is_last |= r->w->process.is_changed;
 }
 
+/* Later messages overtake one that is singled out, so no order may be promised. */
+static bool may_single_out(const struct batch *b)
+{
+	const struct config_consumer *c = b->w->consumer;
+	return c->workers > 1 && !config_is_ordered(c) && !b->tx.retry.is_on &&
+		!b->tx.lease.follows_calls && !b->w->trial.is_on;
+}
+
 static enum rc call_handler(struct running *r)
 {
 	struct worker *w = r->w;
@@ -179,6 +187,7 @@ static enum rc call_handler(struct running *r)
 		.cause = b->tx.cause,
 		.is_one_by_one = b->tries.is_one_by_one,
 		.has_passed = b->tries.is_cut,
+		.may_single_out = may_single_out(b),
 		.is_mixed = b->is_mixed,
 		.follows_calls = b->tx.lease.follows_calls};
 	const uint64_t begun_us = clock_us();

@@ -1000,6 +1000,64 @@ START_TEST(after_a_failure_each_row_has_its_own_statement_and_needs_no_cleaning)
 }
 END_TEST
 
+/* Handles eight messages with five rows each.  A bit of `bad` makes the rows of a message fail. */
+static enum rc handle_some_bad(unsigned bad)
+{
+	static const char *const ids[MOST_ITEMS] = {"a", "b", "c", "d", "e", "f", "g", "h"};
+	(void)admin("DELETE FROM t");
+	clear_messages();
+	for (size_t i = 0; i < MOST_ITEMS; i++)
+		(void)message((bad >> i & 1) != 0 ? "bad" : ids[i], NULL, bytes_str("iiiii"));
+	t.how.may_single_out = true;
+	t.host->join.singled_out_ms = UINT64_MAX / 2; /* A row has just failed. */
+	return handle();
+}
+
+/* The fourth bad message ends its batch. */
+START_TEST(messages_with_bad_rows_are_singled_out_and_the_others_committed_in_their_order)
+{
+	begin_letters();
+	for (unsigned bad = 0; bad < 1U << MOST_ITEMS; bad++) {
+		AUTO(buf) struct buf rows = {0};
+		ck_assert_msg(handle_some_bad(bad) == RC_OK && settle_and_commit() == RC_OK,
+			"%x: %s", bad, t.err.text);
+		for (size_t i = 0, n_bad = 0; i < MOST_ITEMS; i++) {
+			const bool is_bad = (bad >> i & 1) != 0, is_done = !is_bad && n_bad < 4;
+			ck_assert_int_eq(t.items[i].outcome, is_done ? HOST_DONE : HOST_NOT_RUN);
+			ck_assert_int_eq(t.items[i].is_singled_out, is_bad && n_bad < 4);
+			for (size_t k = 0; is_done && k < 5; k++)
+				buf_add_byte(&rows, (uint8_t)('a' + i));
+			n_bad += is_bad;
+		}
+		ck_assert_str_eq(
+			admin("SELECT string_agg(id, '' ORDER BY n) FROM t"), buf_str(&rows));
+	}
+	end();
+}
+END_TEST
+
+static int32_t handle_and_remember(const struct inboxd_host *host, struct inboxd_call *call)
+{
+	(void)host->previous(call);
+	return handle_letters(host, call);
+}
+
+START_TEST(nobody_is_singled_out_for_a_changed_table_or_by_a_handler_that_remembers)
+{
+	begin_letters();
+	ck_assert(handle_some_bad(0) == RC_OK && settle_and_commit() == RC_OK);
+	(void)admin("ALTER TABLE t ADD more int");
+	ck_assert(handle_some_bad(0) == RC_RETRY && t.report.suspects_join);
+	ck_assert_uint_eq(t.report.failed, MOST_ITEMS);
+	rollback();
+	t.handler.handle = handle_and_remember;
+	ck_assert(handle_some_bad(4) == RC_OK && settle_and_commit() == RC_RETRY);
+	ck_assert(t.report.failed == 2 && !t.items[2].is_singled_out);
+	rollback();
+	end();
+}
+END_TEST
+
 static void check_that_change_is_noticed(const char *change, const char *const *bodies)
 {
 	begin_letters();
@@ -1322,6 +1380,8 @@ UNIT_SUITE_TIMEOUT(60, "integration/host", work_commits_with_the_transaction,
 	a_message_finds_in_the_session_what_its_own_insert_has_left,
 	the_failure_of_a_joined_insert_is_not_charged_to_the_message_that_meets_it,
 	after_a_failure_each_row_has_its_own_statement_and_needs_no_cleaning,
+	messages_with_bad_rows_are_singled_out_and_the_others_committed_in_their_order,
+	nobody_is_singled_out_for_a_changed_table_or_by_a_handler_that_remembers,
 	a_joined_insert_fails_after_any_change_that_could_make_it_unsafe,
 	a_joined_insert_notices_the_change_whose_lock_it_has_waited_for,
 	changes_of_a_table_leave_no_prepared_statements_behind,
