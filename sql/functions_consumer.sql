@@ -328,7 +328,7 @@ BEGIN
     WHERE x.id = c.id;
     PERFORM @schema@.record_action('remove', c.id, p_detail => 'it was ' || p_name);
   END IF;
-  DELETE FROM @schema@.parked x WHERE x.id = ANY (v_parked) AND x.state || '' = 'discarded';
+  DELETE FROM @schema@.parked x WHERE x.id = ANY ((SELECT v_parked)::bigint[]) AND x.state || '' = 'discarded';
   -- A vacuum may have given a place to another row meanwhile.  "+ 0" keeps the planner from the consumer's whole index.
   DELETE FROM @schema@.entity x WHERE x.ctid = ANY (v_entity) AND x.consumer + 0 = c.id;
   DELETE FROM @schema@.inbox x WHERE x.ctid = ANY (v_inbox) AND x.consumer + 0 = c.id;

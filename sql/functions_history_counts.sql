@@ -111,13 +111,16 @@ BEGIN
       SELECT CASE WHEN h.finished_at < now() - interval '1 min' THEN h.finished_at END FROM @schema@.history h
       WHERE h.id > c_after ORDER BY h.id LIMIT 1),
     'consumers', ARRAY(
-      SELECT json_build_object('consumer', c.name, 'points', json_agg(
-        json_build_array(p.step, p.done, p.skipped, p.retried, p.sent, round(1000 * p.took_s / nullif(p.done, 0), 2))))
-      FROM (
+      WITH point AS (
         SELECT n.consumer, floor(date_part('epoch', n.at - c_since) / c_step_s) AS step, sum(n.done) AS done,
           sum(n.skipped) AS skipped, sum(n.retried) AS retried, sum(n.sent) AS sent, extract(epoch FROM sum(n.took)) AS took_s
-        FROM @schema@.history_count n WHERE n.step_s = c_read_s AND n.at BETWEEN c_since AND now() GROUP BY 1, 2) p
-      JOIN @schema@.consumer c ON c.id = p.consumer GROUP BY c.name ORDER BY c.name));
+        FROM @schema@.history_count n WHERE n.step_s = c_read_s AND n.at BETWEEN c_since AND now() GROUP BY 1, 2),
+      line AS (
+        SELECT p.consumer, json_agg(json_build_array(p.step, p.done, p.skipped, p.retried, p.sent,
+          round(1000 * p.took_s / nullif(p.done, 0), 2)) ORDER BY p.step) AS points
+        FROM point p GROUP BY 1)
+      SELECT json_build_object('consumer', c.name, 'points', l.points)
+      FROM line l JOIN @schema@.consumer c ON c.id = l.consumer ORDER BY c.name));
 END $$;
 
 REVOKE ALL ON FUNCTION @schema@.count_history FROM PUBLIC;

@@ -149,8 +149,8 @@ BEGIN
   v_pages := @schema@.some_pages('@schema@.commit_mark');
   DELETE FROM @schema@.commit_mark x WHERE x.ctid = ANY (ARRAY(
     SELECT m.ctid FROM @schema@.commit_mark m
-    WHERE m.ctid >= v_pages.first AND m.ctid < v_pages.next AND m.at < now() - interval '2 days' AND
-      m.token NOT IN (SELECT i.token FROM @schema@.in_progress i WHERE i.backend IS NOT NULL)
+    WHERE m.ctid >= v_pages.first AND m.ctid < v_pages.next AND CASE WHEN m.at < now() - interval '2 days' THEN
+      m.token NOT IN (SELECT i.token FROM @schema@.in_progress i WHERE i.backend IS NOT NULL) END
     FOR UPDATE OF m SKIP LOCKED));
   v_has_more := @schema@.forget_groups() OR v_has_more;
   FOR v_message IN

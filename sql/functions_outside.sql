@@ -68,7 +68,8 @@ BEGIN
   FOR r IN
     SELECT x.id, x.last_outcome, x.was_unknown FROM @schema@.parked x WHERE x.consumer = p_consumer AND x.key = p_key
     UNION ALL
-    SELECT x.id, x.last_outcome, x.was_unknown FROM @schema@.parked x WHERE x.id = ANY (v_ids) AND x.key IS NULL
+    SELECT x.id, x.last_outcome, x.was_unknown FROM @schema@.parked x
+    WHERE x.id = ANY ((SELECT v_ids)::bigint[]) AND x.key IS NULL
     ORDER BY 1
   LOOP
     EXIT WHEN p_parked <> 0 AND r.id >= p_parked;

@@ -177,7 +177,7 @@ BEGIN
     WHERE p.replay = p_replay AND p.state || '' = 'waiting' AND p.attempts = 0 AND p.last_outcome = 'none'
     FOR UPDATE SKIP LOCKED);
   WITH taken AS (
-    DELETE FROM @schema@.parked p WHERE p.id = ANY (v_rows) AND
+    DELETE FROM @schema@.parked p WHERE p.id = ANY ((SELECT v_rows)::bigint[]) AND
       (SELECT true FROM @schema@.in_progress i WHERE i.consumer = p.consumer AND i.key = p.key) IS NULL
     RETURNING p.replay, p.replay_of),
   listed AS (INSERT INTO @schema@.replay_item SELECT * FROM taken)

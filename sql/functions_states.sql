@@ -101,7 +101,7 @@ BEGIN
   RETURN EXISTS (
     SELECT FROM @schema@.parked x
     WHERE x.id = p_id AND x.token > current_setting('inboxd.first_token')::bigint AND x.xmin = pg_current_xact_id()::xid AND
-      (x.state = 'discarded') = (p_command = 'discard'));
+      (x.state || '' = 'discarded') = (p_command = 'discard'));
 END $$;
 
 CREATE OR REPLACE FUNCTION @schema@.remark(p_text text) RETURNS text
@@ -268,7 +268,7 @@ BEGIN
     RETURN coalesce(v_refused, @schema@.parked_absent(p_id));
   END IF;
   v_ids := ARRAY(SELECT c.id FROM @schema@.copies_of(p_id) c WHERE c.state = 'discarded' AND c.changed_at = r.changed_at);
-  FOR r IN SELECT * FROM @schema@.parked x WHERE x.id = ANY (v_ids) LOOP
+  FOR r IN SELECT * FROM @schema@.parked x WHERE x.id = ANY ((SELECT v_ids)::bigint[]) LOOP
     r.state := CASE WHEN r.lane IN ('delayed', 'awaited') AND r.not_before > clock_timestamp()
       THEN 'waiting' ELSE 'failed' END;
     IF EXISTS (
