@@ -12,7 +12,7 @@ CREATE OR REPLACE FUNCTION @schema@.transitions() RETURNS TABLE (state text, eve
 LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   RETURN QUERY SELECT t.state, e.event, string_to_array(e.next, ' ') FROM (VALUES
-    ('delayed',    'waiting',         'discarded', NULL, NULL, 'discarded',
+    ('delayed',    'waiting delayed', 'discarded', NULL, NULL, 'discarded',
       'late waiting behind calling failed mismatch unresolved gone'),
     ('waiting',    'waiting',         'discarded', NULL, NULL, 'discarded',
       'delayed late behind calling failed mismatch unresolved gone'),
@@ -131,6 +131,21 @@ BEGIN
   END IF;
 END $$;
 
+-- Returns whether a message is delayed in a group that has an urgent message already.  It must not become urgent, too: the
+-- backlog of one group would then count towards parked.max, and pause all others.
+CREATE OR REPLACE FUNCTION @schema@.keeps_its_turn(p_id bigint) RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_bitmapscan = off
+SET enable_sort = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
+DECLARE
+  r record;
+BEGIN
+  SELECT x.state, x.lane, x.rules, x.group_name INTO r FROM @schema@.parked x WHERE x.id = p_id;
+  RETURN (r.state = 'waiting' AND r.lane IN ('delayed', 'awaited') AND (
+    SELECT true FROM @schema@.parked x
+    WHERE x.rules = r.rules AND x.group_name = r.group_name AND x.state = 'waiting' AND x.lane = 'urgent'
+    ORDER BY x.next_at LIMIT 1)) IS TRUE;
+END $$;
+
 -- Makes a message due, so that a daemon takes it within seconds.  A failed message gets all its attempts again.  For an
 -- unresolved message, the handler is asked again whether the effect has happened.
 --
@@ -164,7 +179,10 @@ BEGIN
   IF r.group_name IS NOT NULL THEN
     UPDATE @schema@.group_limit g SET free_at = clock_timestamp()
     WHERE g.consumer = r.consumer AND g.name = r.group_name AND g.begun = 0 AND g.free_at > clock_timestamp();
-    PERFORM @schema@.remark('its group is no longer held back') WHERE FOUND;
+    IF FOUND THEN
+      INSERT INTO @schema@.group_turn (at, rules, name) VALUES (clock_timestamp(), r.rules, r.group_name);
+      PERFORM @schema@.remark('its group is no longer held back');
+    END IF;
   END IF;
   IF r.state = 'failed' THEN
     PERFORM @schema@.allow_repetition(r.consumer, r.key);
@@ -184,7 +202,14 @@ BEGIN
     IF p_may_be_early AND r.state = 'waiting' AND r.lane IN ('delayed', 'awaited') THEN
       UPDATE @schema@.parked x SET is_released = true WHERE x.id = v_id;
     END IF;
-    PERFORM @schema@.make_urgent(v_id), @schema@.record_action('retry', r.consumer, r.key, v_id);
+    IF @schema@.keeps_its_turn(v_id) THEN
+      UPDATE @schema@.parked x SET next_at = clock_timestamp(), token = nextval('@schema@.parked_token')
+      WHERE x.id = v_id AND x.is_released AND x.next_at > clock_timestamp();
+      PERFORM @schema@.remark('it waits for its turn, because another retried message of its group goes first');
+    ELSE
+      PERFORM @schema@.make_urgent(v_id);
+    END IF;
+    PERFORM @schema@.record_action('retry', r.consumer, r.key, v_id);
   END LOOP;
   RETURN NULL;
 END $$;

@@ -215,6 +215,33 @@ class Groups(Case):
         self.assertEqual(len(endpoint.done()), 3)
         self.assertRegex(self.daemon.log(), "event=group_held .*group=a")
 
+    def test_retrying_the_backlog_of_one_group_does_not_pause_the_others(self):
+        self.start(group=group(rate="1/1h"), parked={"max": 10}, not_before="json:/at")
+        self.send("a", range(30))
+        self.send("a", range(30, 60), at="2090-01-01T00:00:00Z")
+        self.until("EXISTS (SELECT FROM t)")
+        self.stored()
+        self.site.ctl("parked", "retry", "20")
+        self.assertIn("waits for its turn", self.site.ctl("parked", "retry", "21").stderr)
+        self.site.ctl("parked", "retry", "--state", "delayed", "--yes")
+        self.assertEqual(self.site.sql("SELECT id FROM messaging.parked_view WHERE state <> 'delayed'"), [(20,)])
+        self.assertEqual(self.site.value("SELECT count(*) FROM messaging.parked WHERE next_at > now()"), 0)
+        self.send("b")
+        self.until("EXISTS (SELECT FROM t WHERE tenant = 'b')")
+
+    def test_a_retry_ends_the_hold_also_if_its_message_keeps_its_turn(self):
+        endpoint = self.endpoint()
+        endpoint.refused = {"a"}
+        self.start(group=group(concurrency=1), **endpoint.options)
+        self.send("a", range(3), retry_after="86400")
+        self.until("EXISTS (SELECT FROM messaging.parked WHERE reason = 'held_back')")
+        self.stored()
+        self.site.sql("UPDATE messaging.parked SET lane = 'urgent' WHERE id = 2")
+        self.until("NOT EXISTS (SELECT FROM messaging.group_turn WHERE at < now() + interval '1 hour')")
+        endpoint.refused = set()
+        self.assertIn("waits for its turn", self.site.ctl("parked", "retry", "3").stderr)
+        self.daemon.wait_for(lambda: len(endpoint.done()) >= 2)
+
     def test_a_group_behind_a_failed_message_has_a_waiting_time(self):
         self.start(order={"entity": "json:/tenant"})
         self.send("a", [-1, 0])
