@@ -23,7 +23,7 @@ struct parked {
 	" WHERE ($1::text IS NULL OR consumer = (SELECT @.identity_of($1)) AND "                 \
 	"$1 IN (consumer, entry)) AND ($3::text IS NULL OR reason = $3) AND "                    \
 	"CASE WHEN $2::text IS NULL THEN state = ANY ($4::text[]) "                              \
-	"WHEN $2 = 'late' THEN phase = $2 ELSE state = $2 END AND "                              \
+	"WHEN $2 IN ('late', 'behind') THEN phase = $2 ELSE state = $2 END AND "                 \
 	"($5::text IS NULL OR key = ANY (@.key_texts($5))) AND "                                 \
 	"parked_at >= $6::timestamptz AND parked_at < $7::timestamptz AND ($8::text IS NULL OR " \
 	"route = $8) AND ($9::boolean OR state <> 'waiting' OR next_at IS NOT NULL) "
@@ -118,7 +118,7 @@ static void mention_delayed(struct ctl *ctl, const struct db_value selected[N_SE
 	AUTO(result) struct db_result *res = ctl_query(
 		ctl, "SELECT FROM @.parked_view" SELECTED "LIMIT 1", N_SELECTED, args, false);
 	if (db_result_rows(res) != 0)
-		(void)fprintf(stderr, "other messages wait for their time: see --state delayed\n");
+		(void)fprintf(stderr, "other messages are delayed: see --state delayed\n");
 }
 
 static int list(struct ctl *ctl)
@@ -458,8 +458,8 @@ static int edit(struct ctl *ctl)
 
 /* ---- the command line ------------------------------------------------------------------------ */
 
-static const char *const states[] = {
-	"waiting", "failed", "mismatch", "unresolved", "discarded", "delayed", "late", NULL};
+static const char *const states[] = {"waiting", "failed", "mismatch", "unresolved", "discarded",
+	"delayed", "late", "behind", NULL};
 static const char *const reasons[] = {"mismatch", "no_key", "unusable_key", "too_large",
 	"undecodable", "rejected", "sql_error", "retry", "broken", "crashed", "timed_out",
 	"daemon_crashed", "interrupted", "redelivered", "unknown", "behind", "edited", "sent_again",
@@ -471,7 +471,8 @@ static const char *const reasons[] = {"mismatch", "no_key", "unusable_key", "too
 
 static const struct ctl_option options[] = {
 	{0, "consumer", "NAME", "only messages of this consumer", TO(consumer), .verbs = SELECTING},
-	{0, "state", "STATE", "waiting, failed, mismatch, unresolved, discarded, delayed, late",
+	{0, "state", "STATE",
+		"waiting, failed, mismatch, unresolved, discarded, delayed, late, behind",
 		TO(state), .verbs = SELECTING, .values = states},
 	{0, "reason", "REASON", "only crashed, rejected, sql_error, too_large, ...", TO(reason),
 		.verbs = SELECTING, .values = reasons, .abbreviation = "r"},

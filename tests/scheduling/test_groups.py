@@ -242,6 +242,14 @@ class Groups(Case):
         self.assertIn("waits for its turn", self.site.ctl("parked", "retry", "3").stderr)
         self.daemon.wait_for(lambda: len(endpoint.done()) >= 2)
 
+    def test_messages_behind_a_failed_one_can_be_listed(self):
+        self.start(order={"entity": "json:/tenant"})
+        self.send("a", [-1, 1])
+        self.until("EXISTS (SELECT FROM messaging.parked_view WHERE state = 'failed')")
+        self.until("EXISTS (SELECT FROM messaging.parked_view WHERE phase = 'behind')")
+        listed = self.site.ctl("parked", "list", "--state", "behind").stdout
+        self.assertEqual(("a:1" in listed, "a:-1" in listed), (True, False))
+
     def test_a_group_behind_a_failed_message_has_a_waiting_time(self):
         self.start(order={"entity": "json:/tenant"})
         self.send("a", [-1, 0])
