@@ -175,6 +175,11 @@ BEGIN
       EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key AND x.effect <> 'denied'))
   THEN
     RETURN 'its key is taken by other content: discard it, or edit it to give it a new key';
+  ELSIF r.state = 'unresolved' AND EXISTS (
+    SELECT FROM @schema@.in_progress x
+    WHERE x.consumer = r.consumer AND x.key = r.key AND x.began_at IS NOT NULL AND x.effect = 'unknown')
+  THEN
+    RETURN 'its program was interrupted after a commit: use resolve again or resolve done';
   END IF;
   IF r.group_name IS NOT NULL THEN
     UPDATE @schema@.group_limit g SET free_at = clock_timestamp()
@@ -186,10 +191,6 @@ BEGIN
   END IF;
   IF r.state = 'failed' THEN
     PERFORM @schema@.allow_repetition(r.consumer, r.key);
-  ELSIF r.state = 'unresolved' THEN
-    PERFORM @schema@.remark('its program has committed work, so it stays unresolved: use resolve again or resolve done')
-    FROM @schema@.in_progress x
-    WHERE x.consumer = r.consumer AND x.key = r.key AND x.began_at IS NOT NULL AND x.effect = 'unknown';
   END IF;
   v_newest := @schema@.newer_content(p_id);
   PERFORM @schema@.remark('its newest content runs in its place: message ' || v_newest ||

@@ -102,7 +102,8 @@ class Outcomes(Case):
         self.assertEqual(self.daemon.log().count("event=interrupted"), 2)
         self.assertEqual(self.site.count("messaging.parked_view WHERE detail ~ '^work was committed, first at 2'"), 4)
         self.handle(error="commit('corrected')")
-        self.command("retry", key="killed")
+        killed = self.site.value("SELECT id FROM messaging.parked_view WHERE key = 'killed'")
+        self.assertIn("use resolve again", self.site.ctl("parked", "retry", str(killed), status=1).stderr)
         self.assertEqual([self.fate("error"), self.fate("killed")],
                          [("failed+ mismatch", ["1"]), ("unresolved+", ["1"])])
         self.command("retry", key="reject")
