@@ -5,10 +5,17 @@ import sys
 import uuid
 from pathlib import Path
 
+import harness
 from harness.consumers import Case
 
 HERE = Path(__file__).parent
 ENTITY = {"entity": "json:/0/0"}
+REMINDER = """
+import sys, uuid, inboxd, psycopg2
+with psycopg2.connect(sys.argv[1]) as db:
+    headers = {"task": "plain", "id": str(uuid.uuid4()), "retries": 0}
+    inboxd.Timeouts(db).set("remind 17", "q", [["a", 17], {}, {}], delay=0, headers=headers)
+"""
 
 
 class Real(Case):
@@ -32,6 +39,14 @@ class Real(Case):
         self.start(order={**ENTITY, "version": "json:/0/1"})
         self.until("EXISTS (SELECT FROM t WHERE id = 'a:4')")
         self.assertEqual(self.done(), [f"a:{version}" for version in range(5)])
+
+    def test_a_timeout_starts_a_task_as_the_manual_shows(self):
+        self.start()
+        for count in 1, 2:
+            harness.run([sys.executable, "-B", "-c", REMINDER, self.site.conninfo()],
+                        env={"PYTHONPATH": str(HERE.parents[2] / "src/adapters/python")})
+            self.until(f"count(*) = {count} FROM messaging.inbox")
+        self.assertEqual(self.done(), ["a:17"] * 2)
 
     def test_a_replay_runs_limited_tasks_retries_and_chains(self):
         self.start(history={"keep": "1d", "search": ENTITY})
