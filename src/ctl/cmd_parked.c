@@ -471,8 +471,7 @@ static const char *const reasons[] = {"mismatch", "no_key", "unusable_key", "too
 
 static const struct ctl_option options[] = {
 	{0, "consumer", "NAME", "only messages of this consumer", TO(consumer), .verbs = SELECTING},
-	{0, "state", "STATE",
-		"waiting, failed, mismatch, unresolved, discarded, delayed, late, behind",
+	{0, "state", "STATE", "such as failed, unresolved, discarded, delayed, late or behind",
 		TO(state), .verbs = SELECTING, .values = states},
 	{0, "reason", "REASON", "only crashed, rejected, sql_error, too_large, ...", TO(reason),
 		.verbs = SELECTING, .values = reasons, .abbreviation = "r"},
