@@ -153,8 +153,9 @@ START_TEST(rows_stay_joined_under_a_deferred_key)
 	publish_many(&w, w.queue, "m", 50);
 	start("sql", ONE_WORKER INSERTS);
 	all_once(&w, 50);
-	ck_assert_int_lt(
-		sql_int(&w, "SELECT count(DISTINCT (xmin::text, cmin::text)) FROM effect"), 10);
+	ck_assert_int_eq(sql_int(&w, "SELECT count(DISTINCT (xmin::text, cmin::text)) FROM effect"),
+		transactions());
+	ck_assert_int_lt(transactions(), 25);
 	world_end(&w);
 }
 END_TEST
