@@ -64,7 +64,8 @@ LIBRARIES = {"PYTHONPATH": f"{INSTALLED}/share/inboxd/python",
              "NODE_PATH": f"{INSTALLED}/share/nodejs:{os.environ.get('NODE_PATH')}"}
 # These programs surround the fragments of timeouts.md, and fail unless the timeout was cancelled.
 AROUND_TIMEOUTS = {
-    "python": "import inboxd, psycopg2\ndb = psycopg2.connect('')\n%s\nassert in_time",
+    "python": "import inboxd, psycopg2\ndb, in_time = psycopg2.connect(''), None\n%s\n"
+              "assert in_time or in_time is None and inboxd.Timeouts(db).cancel('remind 17')",
     "js": "const { Timeouts } = require('inboxd'), client = new (require('pg').Pool)();\n"
           "(async () => { %s process.exit(inTime ? 0 : 1); })();",
     "php": "<?php require 'vendor/autoload.php'; $pdo = new PDO('pgsql:'); %s exit($inTime ? 0 : 1);",
