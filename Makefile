@@ -293,10 +293,15 @@ clean:
 	rm -rf build
 
 # ---- help ------------------------------------------------------------------------------------
-define HELP
-Targets
+define HELP_START
+Start here
   all                 programs and handlers, in build/VARIANT/ (the default)
   install             programs, handlers, header, units, manual; never overwrites a configuration
+endef
+
+define HELP_BUILD
+
+Building and installing
   uninstall           removes what install put, but for the configuration
   install-adapters uninstall-adapters   only the libraries for Python, Node and PHP
   adapter-packages    these as a wheel and as archives for npm and Composer, in build/VARIANT/adapters/; needs
@@ -332,7 +337,7 @@ with the variables
   NODEDIR=PREFIX/share/nodejs         the adapter for Node
 endef
 help:
-	@: $(info $(HELP))$(foreach part,PACKAGES TESTS LINT,$(if $(HELP_$(part)),$(info $(HELP_$(part)))))
+	@: $(foreach part,START KINDS BUILD PACKAGES TESTS LINT,$(if $(HELP_$(part)),$(info $(HELP_$(part)))))
 
 # The source of the Debian packages has no tests/.
 -include conf/packages.mk tests/tests.mk

@@ -19,7 +19,7 @@ END $$;
 -- Usually that is an advisory lock.  A transaction that has many of them goes on with rows of order_lock: a row that
 -- is inserted and deleted again holds up an equal insert until its transaction ends, and needs no memory.  While there
 -- is such a transaction, which a shared lock shows, all transactions take the rows, too.  Then the block below only
--- waits for the advisory lock: its error gives the lock back.  See tests/model/order_key.pml.
+-- waits for the advisory lock: its error gives the lock back.  See tests/generated/model/order_key.pml.
 CREATE OR REPLACE FUNCTION @schema@.lock_order_key(p_broker text, p_key text) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_sort = off SET jit = off AS $$
 DECLARE

@@ -1,5 +1,6 @@
 -- SPDX-License-Identifier: MIT
--- These functions keep the record of programs with `commit: real`.  tests/model/real_commits.pml checks their rules.
+-- These functions keep the record of programs with `commit: real`.
+-- tests/generated/model/real_commits.pml checks their rules.
 --
 -- An attempt is a row of in_progress.  It is open while the row has a backend.  Each session of the program leaves a mark
 -- with its first commit, which fails unless the attempt is open.  So whoever locks the row and ends the marked sessions

@@ -3,7 +3,7 @@
 --
 -- A replay lists its messages in replay_item.  feed_replay moves some of them to parked, in one commit, and daemons run
 -- them like any due message.  So a message is in exactly one of these tables until the commit of its work.  It is parked
--- under a key of its own, which leaves the inbox row of the original alone.  See tests/model/replay.pml.
+-- under a key of its own, which leaves the inbox row of the original alone.  See tests/generated/model/replay.pml.
 
 CREATE OR REPLACE FUNCTION @schema@.replay_key(p_replay integer, p_history bigint) RETURNS bytea
 LANGUAGE sql STABLE

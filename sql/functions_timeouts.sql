@@ -2,7 +2,7 @@
 -- These functions set and cancel timeouts, which are the rows of outbox_delayed that have a name.
 --
 -- A publisher sends only what release_delayed has moved to the outbox in a committed transaction.  That function and
--- cancel_timeout both delete the row, and only one delete can commit.  See tests/model/timeout.pml.
+-- cancel_timeout both delete the row, and only one delete can commit.  See tests/generated/model/timeout.pml.
 
 -- Returns the description of the message whose handler calls, or an empty object.
 CREATE OR REPLACE FUNCTION @schema@.current_cause() RETURNS jsonb

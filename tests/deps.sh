@@ -134,9 +134,9 @@ libclang-rt-dev -
 shellcheck   -
 "
 
-# Each folder of tests/applications names the packages that it needs, one in a line.
+# Each folder of tests/clients/applications names the packages that it needs, one in a line.
 of_applications() {
-	(cd "$(dirname "$0")/applications" && sed '/^#/d; s/^[^ ]*$/& -/' "${@/%//packages.txt}")
+	(cd "$(dirname "$0")/clients/applications" && sed '/^#/d; s/^[^ ]*$/& -/' "${@/%//packages.txt}")
 }
 
 is_there() {

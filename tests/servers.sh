@@ -361,7 +361,7 @@ servers_rabbit() {
 	mkdir -p "$base/rabbitmq/ebin" "$base/rabbitmq/log" "$base/rabbitmq/config"
 	(umask 077; servers_secret >"$base/rabbitmq/.erlang.cookie")
 	chmod 400 "$base/rabbitmq/.erlang.cookie"
-	HOME="$base/rabbitmq" erlc -o "$base/rabbitmq/ebin" "$SERVERS_SELF/inboxd_console.erl" || return 1
+	HOME="$base/rabbitmq" erlc -o "$base/rabbitmq/ebin" "$SERVERS_SELF/harness/inboxd_console.erl" || return 1
 	for ((try = 0; try < SERVERS_TRIES; try++)); do
 		servers_rabbit_once "$dir" "$base" "$rabbitbin" "$plugins" "$user" "$@" && break
 		servers_end "$dir" rabbitmq

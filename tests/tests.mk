@@ -9,13 +9,14 @@ TEST_CPPFLAGS := -Itests/unit -Itests/harness
 UNIT_SRC := $(sort $(wildcard tests/unit/*.c tests/unit/*/*.c))
 HARNESS_SRC := $(sort $(wildcard tests/harness/*.c))
 INTEGRATION_SRC := $(sort $(wildcard tests/integration/*/*.c))
-FAULTS_SRC := $(sort $(wildcard tests/faults/*.c))
-PUBLISHERS_SRC := $(sort $(wildcard tests/publishers/*.c))
-BENCH_SRC := $(sort $(wildcard tests/bench/*.c))
-INSTRUCTIONS_SRC := $(sort $(wildcard tests/instructions/*.c))
-TEST_HANDLERS := $(patsubst tests/handlers/%,$(B)/tests/handlers/%.so,$(basename $(wildcard tests/handlers/*.c tests/handlers/*.cc)))
+FAULTS_SRC := $(sort $(wildcard tests/crashes/faults/*.c))
+PUBLISHERS_SRC := $(sort $(wildcard tests/clients/publishers/*.c))
+BENCH_SRC := $(sort $(wildcard tests/speed/bench/*.c))
+INSTRUCTIONS_SRC := $(sort $(wildcard tests/speed/instructions/*.c))
+TEST_HANDLERS := $(patsubst tests/harness/handlers/%,$(B)/tests/handlers/%.so, \
+  $(basename $(wildcard tests/harness/handlers/*.c tests/harness/handlers/*.cc)))
 TEST_OBJECTS := $(call obj,$(UNIT_SRC) $(HARNESS_SRC) $(INTEGRATION_SRC) $(FAULTS_SRC) $(PUBLISHERS_SRC) \
-  $(filter-out tests/bench/bench_handler.c,$(BENCH_SRC)) $(INSTRUCTIONS_SRC) $(wildcard tests/fuzz/*.c))
+  $(filter-out tests/speed/bench/bench_handler.c,$(BENCH_SRC)) $(INSTRUCTIONS_SRC) $(wildcard tests/generated/fuzz/*.c))
 TEST_PLACES_IN := $(addprefix tests/unit/,config/test_config.c config/test_print.c config/test_service.c \
   handlers/test_exec_command.c handlers/test_exec_explain.c)
 
@@ -67,15 +68,15 @@ faults-programs: all $(addprefix $(B)/faults/,inboxd inboxctl tests/faults) $(TE
 
 # The benchmark has three programs: load publishes, floor is what inboxd is measured against, and distance adds a delay.
 BENCH := $(B)/tests/bench/load $(B)/tests/bench/floor $(B)/tests/bench/distance
-$(BENCH): $(B)/tests/bench/%: $(B)/obj/tests/bench/%.o $(B)/obj/tests/bench/amqp.o
+$(BENCH): $(B)/tests/bench/%: $(B)/obj/tests/speed/bench/%.o $(B)/obj/tests/speed/bench/amqp.o
 	@mkdir -p $(@D)
 	$(call say,LD)
 	$(LINK) $(PKG_LIBS)
 
-$(B)/tests/bench/bench.so: tests/bench/bench_handler.c $(B)/flags | $(B)/.libraries
+$(B)/tests/bench/bench.so: tests/speed/bench/bench_handler.c $(B)/flags | $(B)/.libraries
 	$(plugin)
 
-$(B)/tests/bench/inbox_rows: $(B)/obj/tests/bench/inbox_rows.o $(LIB)
+$(B)/tests/bench/inbox_rows: $(B)/obj/tests/speed/bench/inbox_rows.o $(LIB)
 	@mkdir -p $(@D)
 	$(call say,LD)
 	$(LINK) $(PKG_LIBS) -ldl
@@ -87,12 +88,12 @@ $(B)/tests/neighbours: $(call obj,$(INSTRUCTIONS_SRC)) $(LIB)
 	$(call say,LD)
 	$(LINK) $(PKG_LIBS) -ldl
 
-$(B)/tests/handlers/%.so: tests/handlers/%.c $(B)/flags | $(B)/.libraries
+$(B)/tests/handlers/%.so: tests/harness/handlers/%.c $(B)/flags | $(B)/.libraries
 	@mkdir -p $(@D)
 	$(call say,SO)
 	$(Q)$(CC) -D_GNU_SOURCE -Isrc/include -std=gnu11 -g -O1 -fPIC $(PQ_CFLAGS) -MMD -MP -shared -o $@ $<
 
-$(B)/tests/handlers/%.so: tests/handlers/%.cc $(B)/flags | $(B)/.libraries
+$(B)/tests/handlers/%.so: tests/harness/handlers/%.cc $(B)/flags | $(B)/.libraries
 	@mkdir -p $(@D)
 	$(call say,SO)
 	$(Q)$(CXX) -Isrc/include -std=c++20 -Wall -Wextra -g -O1 -fPIC -MMD -MP -shared -o $@ $<
@@ -120,6 +121,17 @@ ifneq ($(filter-out %-programs,$(filter check% bench% demo,$(MAKECMDGOALS))),)
 .NOTPARALLEL:
 endif
 
+# Each folder of tests/ has a target of its name.  These folders have several parts.
+check-features: check-commits check-scheduling check-timeline check-page check-monitoring
+check-crashes: check-faults check-kills check-program-kills check-cluster
+check-generated: check-differential check-histories check-model fuzz
+check-clients: check-applications check-frameworks check-drivers check-publishers check-suites
+check-manual: check-docs check-examples demo
+check-packaging: check-install check-completion check-systemd check-packages
+check-packages: check-deb check-image
+check-speed: check-instructions
+check-harness: check-runners
+
 check-unit:
 	$(call prepare,,$(B)/tests/unit $(TEST_HANDLERS))
 	$(RUN) $(B)/tests/unit -- $(SUITES)
@@ -133,46 +145,47 @@ check-newest: export INBOXD_TEST_QUICK ?= 1
 check-newest: export CK_TIMEOUT_MULTIPLIER ?= 2
 check-newest:
 	$(call prepare,check,$(INTEGRATION))
-	$(Q)tests/newest.sh $(B)/tests/integration $(SUITES)
+	$(Q)tests/harness/newest.sh $(B)/tests/integration $(SUITES)
 
 # Tests publishers in other languages and protocols.
 check-publishers:
 	$(call prepare,publishers,all $(B)/tests/publishers $(TEST_HANDLERS))
-	$(Q)tests/publishers/run.sh $(B)/tests/publishers
+	$(Q)tests/clients/publishers/run.sh $(B)/tests/publishers
 
 # Runs programs of `handler: exec` with every driver; with INBOXD_TEST_DIRECT=1 they run without inboxd.
 check-drivers:
 	$(call prepare,drivers,$(INTEGRATION))
-	$(Q)tests/drivers/run.sh $(B)/tests/integration
+	$(Q)tests/clients/drivers/run.sh $(B)/tests/integration
 
 # Runs applications of each framework, under their own workers and under inboxd.
 check-applications:
 	$(call prepare,applications,all)
-	$(PYTHON_RUN) $(NO_DISK) $(B) tests/applications $(SUITES)
+	$(PYTHON_RUN) $(NO_DISK) $(B) tests/clients/applications $(SUITES)
 	$(if $(SUITES)$(filter 1,$(INBOXD_TEST_QUICK)),,$(Q)$(MAKE) --no-print-directory check-contest)
 
 # Compares each framework's own worker with inboxd, on the versions in use.
 check-frameworks:
 	$(call prepare,frameworks,all)
-	$(PYTHON_RUN) $(NO_DISK) --set max_connections=400 $(B) tests/frameworks/main.py $(FRAMEWORKS_OPTIONS) $(SUITES)
+	$(PYTHON_RUN) $(NO_DISK) --set max_connections=400 $(B) tests/clients/frameworks/main.py \
+	  $(FRAMEWORKS_OPTIONS) $(SUITES)
 
 # Runs the applications with kills.  It also measures their rates, so one test runs at a time.
 check-contest:
 	$(call prepare,frameworks,all)
-	$(PYTHON_RUN) --lanes 1 $(B) tests/applications $(or $(SUITES),contest)
+	$(PYTHON_RUN) --lanes 1 $(B) tests/clients/applications $(or $(SUITES),contest)
 
 # Tests failovers in a cluster of both servers, and the steps of docs/shards.md, under load.
 check-cluster: export INBOXD_TEST_DEADLINE ?= 180
 check-cluster:
 	$(call prepare,harness,all)
-	$(PYTHON_RUN) --lanes 1 --no-servers $(B) tests/cluster $(SUITES)
+	$(PYTHON_RUN) --lanes 1 --no-servers $(B) tests/crashes/cluster $(SUITES)
 
 # These targets test what was just built, each in a directory of its own.
 # `make check` skips the examples of the pages, and so needs neither PHP nor Node.js.
 check-docs: DOCS_PURPOSE = $(if $(filter skip,$(INBOXD_TEST_SLOW)),,docs)
 check-install check-docs check-examples:
 	$(call prepare,check $(DOCS_PURPOSE),all)
-	$(Q)tests/$(@:check-%=%)/run.sh "$(MAKE_COMMAND)" $(B)
+	$(Q)$(wildcard tests/*/$(@:check-%=%)/run.sh) "$(MAKE_COMMAND)" $(B)
 
 # Tests that what was released keeps working.
 check-released:
@@ -187,28 +200,28 @@ release-record:
 
 check-completion:
 	$(call prepare,completion,all)
-	$(Q)tests/completion/run.py $(B)
+	$(Q)tests/packaging/completion/run.py $(B)
 
 check-systemd:
 	$(call prepare,systemd,all)
-	$(Q)tests/systemd/run.sh $(B)
+	$(Q)tests/packaging/systemd/run.sh $(B)
 
 check-monitoring:
 	$(call prepare,monitoring,all $(B)/tests/handlers/effect.so)
-	$(PYTHON_RUN) $(B) tests/monitoring/faults.py $(SUITES)
+	$(PYTHON_RUN) $(B) tests/features/monitoring/faults.py $(SUITES)
 
 check-page:
 	$(call prepare,page,all)
-	$(PYTHON_RUN) --lanes 1 $(NO_DISK) $(B) tests/page $(SUITES)
+	$(PYTHON_RUN) --lanes 1 $(NO_DISK) $(B) tests/features/page $(SUITES)
 
 screenshot:
 	$(call prepare,page,all)
-	$(PYTHON_RUN) $(B) tests/page/screenshot.py docs/page.png
-	$(PYTHON_RUN) $(B) tests/page/screenshot_history.py docs/history.png
+	$(PYTHON_RUN) $(B) tests/features/page/screenshot.py docs/page.png
+	$(PYTHON_RUN) $(B) tests/features/page/screenshot_history.py docs/history.png
 
 check-instructions:
 	$(call prepare,instructions,all $(B)/tests/neighbours)
-	$(Q)tests/instructions/run.sh $(B) $(VARIANT) $(filter-out cc gcc,$(CC)) $(CPPFLAGS) $(CFLAGS) $(LDFLAGS)
+	$(Q)tests/speed/instructions/run.sh $(B) $(VARIANT) $(filter-out cc gcc,$(CC)) $(CPPFLAGS) $(CFLAGS) $(LDFLAGS)
 
 # These targets run the tests of kills and of memory with ten times as many messages.
 check-kills check-memory: export INBOXD_TEST_MESSAGES ?= 200000
@@ -224,8 +237,8 @@ check-kills check-memory:
 check-program-kills: INBOXD_TEST_MESSAGES ?= 10000
 check-program-kills:
 	$(call prepare,kills,all)
-	$(PYTHON_RUN) $(B) tests/kills/kills.py $(INBOXD_TEST_MESSAGES)
-	$(PYTHON_RUN) $(B) tests/kills/real_commits.py $(INBOXD_TEST_MESSAGES)
+	$(PYTHON_RUN) $(B) tests/crashes/kills/kills.py $(INBOXD_TEST_MESSAGES)
+	$(PYTHON_RUN) $(B) tests/crashes/kills/real_commits.py $(INBOXD_TEST_MESSAGES)
 
 # Runs generated programs, under inboxd and directly on PostgreSQL.
 DIFFERENTIAL_SEED ?= 0
@@ -233,14 +246,14 @@ DIFFERENTIAL_COUNT ?= $(if $(filter 1,$(INBOXD_TEST_QUICK)),100,20000)
 DIFFERENTIAL_OPTIONS ?=
 check-differential:
 	$(call prepare,harness,all)
-	$(PYTHON_RUN) $(NO_DISK) --set autovacuum_naptime=10s $(B) tests/differential/main.py \
+	$(PYTHON_RUN) $(NO_DISK) --set autovacuum_naptime=10s $(B) tests/generated/differential/main.py \
 	  --seed $(DIFFERENTIAL_SEED) --count $(DIFFERENTIAL_COUNT) $(DIFFERENTIAL_OPTIONS)
 
 # Runs the test suites of other projects, directly and with real commits under inboxd.
 SUITES_OPTIONS ?=
 check-suites:
 	$(call prepare,suites,all)
-	$(PYTHON_RUN) --no-servers $(B) tests/suites/main.py $(SUITES_OPTIONS) $(SUITES)
+	$(PYTHON_RUN) --no-servers $(B) tests/clients/suites/main.py $(SUITES_OPTIONS) $(SUITES)
 
 # Checks generated histories of messages that wait, against a reference model.
 HISTORIES_SEED ?= 0
@@ -249,14 +262,14 @@ HISTORIES_OPTIONS ?= $(if $(filter 1,$(INBOXD_TEST_QUICK)),--length 8 --lanes 16
 HISTORY ?=
 check-histories:
 	$(call prepare,harness,all $(B)/tests/handlers/preload_clock.so)
-	$(PYTHON_RUN) $(NO_DISK) --set max_connections=800 $(B) tests/histories/main.py $(HISTORIES_OPTIONS) \
+	$(PYTHON_RUN) $(NO_DISK) --set max_connections=800 $(B) tests/generated/histories/main.py $(HISTORIES_OPTIONS) \
 	  $(if $(HISTORY),--only '$(HISTORY)',--fixed --seed $(HISTORIES_SEED) --count $(HISTORIES_COUNT))
 
-# Checks every state of the models in tests/model/.  CHECKS=PATTERN selects some checks.
+# Checks every state of the models in tests/generated/model/.  CHECKS=PATTERN selects some checks.
 CHECKS ?=
 check-model:
 	$(call prepare,model)
-	$(Q)tests/model/run.sh '$(CHECKS)'
+	$(Q)tests/generated/model/run.sh '$(CHECKS)'
 
 check-faults check check-slow: export INBOXD_TEST_SHIPPED = $(abspath $(B))
 check-faults:
@@ -287,20 +300,20 @@ check-slow:
 
 # Runs every target that tests something, each in a make of its own and so at its full size.
 check-all:
-	$(Q)+tests/check-all.sh $(MAKE)
+	$(Q)+tests/harness/check-all.sh $(MAKE)
 
 check-runners:
 	$(call prepare,harness,all)
-	$(PYTHON_RUN) $(NO_DISK) $(B) tests/runners $(SUITES)
+	$(PYTHON_RUN) $(NO_DISK) $(B) tests/harness/runners $(SUITES)
 
 .PHONY: check-commits check-scheduling check-timeline
 check-commits check-scheduling check-timeline:
 	$(call prepare,check,all)
-	$(PYTHON_RUN) $(NO_DISK) $(B) tests/$(@:check-%=%) $(SUITES)
+	$(PYTHON_RUN) $(NO_DISK) $(B) tests/features/$(@:check-%=%) $(SUITES)
 
 demo:
 	$(call prepare,demo,all)
-	$(Q)tests/demo/demo.sh $(B)
+	$(Q)tests/manual/demo/demo.sh $(B)
 
 # QUICK=1 runs fewer contestants and messages, in two minutes instead of twelve.  BENCH_SETTINGS are for PostgreSQL;
 # wal_level is for a peer, pg-transactional-outbox.
@@ -312,9 +325,9 @@ bench-sized: BENCH_OPTIONS := --large 30000000 --sized
 bench-sized: export BENCH_SETTINGS ?= shared_buffers=2560MB max_wal_size=7168MB
 bench bench-retention bench-large bench-sized bench-search:
 	$(call prepare,bench,bench-programs)
-	$(Q)tests/bench/peers/install.sh $(B)
+	$(Q)tests/speed/bench/peers/install.sh $(B)
 	$(PYTHON_RUN) $(addprefix --set ,track_commit_timestamp=on wal_level=logical $(BENCH_SETTINGS)) $(B) \
-	  tests/bench/bench.py $(B)/bench/bench.json $(BENCH_OPTIONS) $(if $(QUICK),--quick)
+	  tests/speed/bench/bench.py $(B)/bench/bench.json $(BENCH_OPTIONS) $(if $(QUICK),--quick)
 
 COVERAGE_OF ?= check-unit
 coverage:
@@ -327,7 +340,7 @@ coverage:
 
 # Runs each target for FUZZ_SECONDS, from what it found before; a crash leaves its input in build/fuzz/.
 FUZZ_SECONDS ?= 60
-FUZZ := $(patsubst tests/fuzz/%.c,$(B)/tests/%,$(wildcard tests/fuzz/fuzz_*.c))
+FUZZ := $(patsubst tests/generated/fuzz/%.c,$(B)/tests/%,$(wildcard tests/generated/fuzz/fuzz_*.c))
 fuzz:
 	$(call prepare,lint)
 	$(Q)$(MAKE) VARIANT=fuzz CC="$(CLANG)" fuzz-all
@@ -335,7 +348,7 @@ fuzz:
 fuzz-all: $(FUZZ:=.run)
 
 $(B)/tests/fuzz_proxy $(B)/tests/fuzz_relay: $(call obj,tests/unit/relay/talk.c)
-$(B)/tests/fuzz_%: $(B)/obj/tests/fuzz/fuzz_%.o $(LIB)
+$(B)/tests/fuzz_%: $(B)/obj/tests/generated/fuzz/fuzz_%.o $(LIB)
 	@mkdir -p $(@D)
 	$(Q)$(call say,LD)
 	$(Q)$(CC) $(OUR_LDFLAGS) -fsanitize=fuzzer $(LDFLAGS) -o $@ $^ $(PKG_LIBS) -ldl
@@ -343,87 +356,106 @@ $(B)/tests/fuzz_%: $(B)/obj/tests/fuzz/fuzz_%.o $(LIB)
 %.run: %
 	@mkdir -p $(B)/corpus/$(<F)
 	$(Q)$< -max_total_time=$(FUZZ_SECONDS) -timeout=5 -rss_limit_mb=1024 -verbosity=0 -print_final_stats=1 \
-	  -artifact_prefix=$(B)/$(<F)- $(B)/corpus/$(<F) $(wildcard tests/fuzz/seeds/$(<F))
-
-check-packages: check-deb check-image
+	  -artifact_prefix=$(B)/$(<F)- $(B)/corpus/$(<F) $(wildcard tests/generated/fuzz/seeds/$(<F))
 
 RELEASES ?= bookworm trixie
 check-deb:
 	$(call prepare,packages)
-	$(Q)$(foreach r,$(RELEASES),tests/packages/boot.sh $(r) && \
-	  tests/packages/boot.sh $(r) /mnt/tests/packages/tutorial.sh &&) true
+	$(Q)$(foreach r,$(RELEASES),tests/packaging/packages/boot.sh $(r) && \
+	  tests/packaging/packages/boot.sh $(r) /mnt/tests/packaging/packages/tutorial.sh &&) true
 
 check-image:
 	$(call prepare,packages,image)
-	$(Q)tests/packages/image.sh $(VERSION)
+	$(Q)tests/packaging/packages/image.sh $(VERSION)
 
 # ---- help ------------------------------------------------------------------------------------
+define HELP_KINDS
+  demo                real messages, duplicates among them, and the sums
+  check               the tests that every change must pass, within five minutes on two cores
+  check-slow          the tests that check leaves out, because they wait long or need much data
+  check-all           all tests at their full size, for hours; ends with a list of the results
+  lint                all linters
+  bench               inboxd beside what people write themselves, in 12 minutes; QUICK=1 in two
+
+Tests by kind: check-NAME runs the folder tests/NAME/
+  check-unit          functions in C, without servers
+  check-integration   the daemon and inboxctl against real servers, in C
+  check-features      real commits, scheduling, history, the web UI and monitoring, in Python
+  check-crashes       killed processes, lost connections and failovers
+  check-generated     generated programs and histories, models, and fuzzing
+  check-clients       frameworks, database drivers and publishers of other projects
+  check-released      the data, handlers and names of each release still work
+  check-manual        the links and examples of the manual, and the demo
+  check-packaging     installation, systemd units, Debian packages and the image; needs root
+  check-speed         instructions for each message
+  check-harness check-lint   the scripts that run the tests, and those that run the linters
+endef
+
 define HELP_TESTS
 
-Tests
-  check               what every change must pass, within five minutes on two cores
-  check-slow          the tests that check leaves out, because they wait long or need much data
-  check-all           every check-* target at its full size (check-packages only as root), and lint, demo, fuzz, coverage,
-                      bench-programs and VARIANT=asan check; goes on after a failure and ends with a list
-  check-unit          unit tests; SUITES=name... for some
-  check-integration   tests against private servers of RabbitMQ and PostgreSQL; SUITES=name... for some
-  check-runners       check-all forgets no target; each target installs its packages; the runners hide no failure and
-                      leave no process behind
-  check-install       what install and uninstall put, leave and remove
-  check-docs          links, paths, length and examples of all pages
-  check-examples      handlers built outside the tree against what install puts
-  check-released      data, handlers, adapters, configurations and names of each release still work;
-                      SUITES=name... for some
-  release-record      builds the release COMMIT and writes tests/recordings/COMMIT/, which check-released reads
-  check-newest        the integration tests on RabbitMQ 4.2 and PostgreSQL 18, and the core ones on PostgreSQL 14;
-                      micromamba installs these; SUITES=name... for some
-  check-publishers    messages of clients in other languages, of MQTT, STOMP and AMQP 1.0
+Parts of check-unit and check-integration
+  check-newest        the integration tests on the newest RabbitMQ and PostgreSQL, and the core ones on PostgreSQL 14;
+                      micromamba installs these
+  check-memory        memory does not grow over 200 000 messages
+Parts of check-features
   check-commits       programs with commit: real, and generated protocol messages through its proxy
-  check-scheduling    prefetch, due messages, groups, debounce and timeouts; SUITES=name... for some
-  check-timeline      history, search, replay, rehearsal and erase; SUITES=name... for some
-  check-drivers       programs of handler: exec with fifteen drivers and ORMs
-  check-applications  the adapters, as installed; applications of each framework under their own workers and under
-                      inboxd; SUITES=name... for some
-  check-contest       the same applications with kills: lost and doubled rows, and rates
+  check-scheduling    prefetch, due messages, groups, debounce and timeouts
+  check-timeline      history, search, replay, rehearsal and erase
+  check-page          the web UI in a real Chromium; pictures in build/VARIANT/logs/page/
+  check-monitoring    alert rules, dashboard and metrics, with a real Prometheus; what ten faults look like
+Parts of check-crashes
+  check-faults        a process held at each point of a message's way while something goes away, and
+                      all faults at random for INBOXD_FAULT_SECONDS
+  check-kills         the integration tests with kill -9 at full size, INBOXD_TEST_MESSAGES=200000
+  check-program-kills programs of the handler exec are killed, their workers, and the daemon; beside it the same
+                      under Celery; INBOXD_TEST_MESSAGES=2000 is quick
   check-cluster       three nodes of RabbitMQ, a standby of PostgreSQL and two daemons, with failovers under load; a
                       shard is added as the manual says; SUITES=test_failover or test_shards for one
+Parts of check-generated
   check-differential  generated programs and statements leave the same tables under inboxd as on PostgreSQL itself;
                       a quarter of an hour; check runs the first 100
-  check-frameworks    Celery, Symfony and NestJS behave as under their own workers, on each supported version
-  check-suites        the tests of PostgreSQL, psycopg2, node-postgres and Django give the same results directly and
-                      under commit: real; needs a mirror with Debian's sources; SUITES=name... for some
   check-histories     histories of messages, failures, operators and configurations, checked by a reference model;
                       a quarter of an hour; check runs the fixed ones and four generated ones
+  check-model         the protocol's models, state by state, in a quarter of an hour; CHECKS=PATTERN for some
+  fuzz                each target of tests/generated/fuzz/ for FUZZ_SECONDS, with clang
+Parts of check-clients
+  check-applications  the adapters, as installed; applications of each framework under their own workers and under
+                      inboxd; at full size also check-contest
+  check-contest       the same applications with kills: lost and doubled rows, and rates
+  check-frameworks    Celery, Symfony and NestJS behave as under their own workers, on each supported version
+  check-drivers       programs of handler: exec with fifteen drivers and ORMs
+  check-publishers    messages of clients in other languages, of MQTT, STOMP and AMQP 1.0
+  check-suites        the tests of PostgreSQL, psycopg2, node-postgres and Django give the same results directly and
+                      under commit: real; needs a mirror with Debian's sources
+Parts of check-manual
+  check-docs          links, paths, length and examples of all pages
+  check-examples      handlers built outside the tree against what install puts
+Parts of check-packaging
+  check-install       what install and uninstall put, leave and remove
   check-completion    the tab key in a real bash and a real zsh
   check-systemd       the units are valid and locked down
-  check-monitoring    alert rules, dashboard and metrics, with a real Prometheus; what ten faults look like
-  check-page          the page in a real Chromium; pictures in build/VARIANT/logs/page/
-  screenshot          the manual's picture of the page
   check-packages      check-deb and check-image; they need root and a mirror of Debian
   check-deb           the packages, the service and the tutorial, under a real systemd in a container of each of RELEASES
   check-image         the container image, run by podman
-  check-instructions  instructions per message of worker and consumer, against tests/instructions/expected
-  check-faults        a process held at each point of a message's way while something goes away, and
-                      all faults at random for INBOXD_FAULT_SECONDS; SUITES=name... for some
-  check-programs      what check runs
-  faults-programs     what check-faults runs; also called faults-build
-  check-model         the protocol's models, state by state, in a quarter of an hour; CHECKS=PATTERN for some
-  check-kills         its kill -9 tests at full size, INBOXD_TEST_MESSAGES=200000
-  check-program-kills programs of the handler exec are killed, their workers, and the daemon; beside it the same
-                      under Celery; INBOXD_TEST_MESSAGES=2000 is quick
-  check-memory        its test that memory does not grow, over as many
-  demo                real messages, duplicates among them, and the sums
-  bench               inboxd beside the least that a program must do and what people write themselves, in
-                      12 minutes; QUICK=1 in two
+Parts of check-speed and check-harness
+  check-instructions  instructions per message of worker and consumer, against tests/speed/instructions/expected
+  check-runners       check-all forgets no target; each target installs its packages; the runners hide no failure and
+                      leave no process behind
+Further benchmarks
   bench-retention     latency at 500 messages a second while 2 000 000 old keys are deleted; 30 minutes
   bench-large         an inbox of 30 000 000 random keys against an empty one, and what doctor advises for it;
                       about 15 minutes, 6 GB of disk
   bench-sized         the same on a server that follows this advice; 8 minutes, 2.5 GB of buffers, 7 GB of WAL
   bench-search        inboxctl find in a history of 10 000 000 messages; 6 GB of disk
-  bench-programs      what bench runs of ours
+Tools
+  release-record      builds the release COMMIT, and writes tests/released/recordings/COMMIT/ for check-released
+  screenshot          renews the manual's pictures of the web UI
   coverage            tests of COVERAGE_OF with line coverage: build/cov/coverage/index.html
-  fuzz                each target of tests/fuzz/ for FUZZ_SECONDS, with clang
+  check-programs      builds what check runs
+  faults-programs     builds what check-faults runs; also called faults-build
+  bench-programs      builds what bench runs of ours
 with the variables
+  SUITES=name...      only the suites whose names begin so, in a target that has suites
   CLANG=clang         the compiler for fuzz
   CXX=g++             C++ compiler, for lint-headers and the test of a C++ handler
   INBOXD_TEST_LANES=  how many tests run side by side; three for each processor
@@ -456,6 +488,7 @@ include tests/lint/lint.mk
 .PHONY: check-examples check-released release-record check-completion check-systemd check-monitoring check-page
 .PHONY: screenshot check-instructions check-kills check-memory check-program-kills check-differential check-model
 .PHONY: check-docs check-cluster check-applications check-contest check-slow check-histories check-suites
-.PHONY: check-frameworks
+.PHONY: check-frameworks check-features check-crashes check-generated check-clients check-manual check-packaging
+.PHONY: check-speed check-harness
 .PHONY: check-faults faults-build faults-programs check-programs check-runners check-packages check-deb check-image
 .PHONY: demo bench bench-large bench-sized bench-search bench-retention bench-programs coverage fuzz

@@ -60,7 +60,7 @@ const struct tx_part lock_part = {.queue_claim = queue_locks, .read_claim = read
 /* The first query of an isolated transaction takes its only snapshot.  If that query also tried the
  * locks, a message that was parked in between, or a version that was committed, would not be seen.
  * So a short transaction in front locks key and entity for the session, both or none, and the first
- * query turns these locks into those of the transaction.  See tests/model/snapshot.pml.
+ * query turns these locks into those of the transaction.  See tests/generated/model/snapshot.pml.
  *
  * A stream needs no such lock: to lock its row fails if the offset has moved since the snapshot. */
 

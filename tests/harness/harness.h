@@ -37,7 +37,7 @@ struct world {
 
 /* A fresh schema NAME, a migrated inbox in it, its table
  * effect(key text, size bigint, body bytea, pid integer, seq bigserial, at timestamptz) without any
- * unique constraint (see tests/handlers/effect.c), and an empty queue. */
+ * unique constraint (see tests/harness/handlers/effect.c), and an empty queue. */
 void world_begin(struct world *w, const char *name);
 /* Must be the last line of a test: stops the daemons, checks that nothing of theirs is left,
  * removes queues and directory.  The next test gets a new database. */

@@ -74,7 +74,7 @@ NO_CODE = """.md .txt .rst .json .csv .tsv .xml .toml .ini .cfg .conf .env .in .
 # `tsc --strict` in `make check-applications`.
 READ_BY_TESTS = [".sql", ".pml", ".mk", ".ts"]
 # Test input that is wrong on purpose is not linted.
-WRONG_ON_PURPOSE = re.compile(r"tests/config/[^/]*\.yaml$|tests/fuzz/seeds/")
+WRONG_ON_PURPOSE = re.compile(r"tests/unit/config/broken/[^/]*\.yaml$|tests/generated/fuzz/seeds/")
 
 
 class NoLinter(Exception):

@@ -7,8 +7,9 @@ cd "$(dirname "$0")/../.."
 
 missing=$(
 	find Makefile .ci src conf sql systemd tests -type d \
-		\( -name node_modules -o -name __pycache__ -o -path tests/recordings \) -prune -o \
-		-type f ! -name '*.md' ! -name '*.json' ! -name '*.png' ! -path 'tests/config/*' ! -path '*/seeds/*' -print |
+		\( -name node_modules -o -name __pycache__ -o -path tests/released/recordings \) -prune -o \
+		-type f ! -name '*.md' ! -name '*.json' ! -name '*.png' \
+		! -path 'tests/unit/config/broken/*' ! -path '*/seeds/*' -print |
 		while IFS= read -r file; do
 			head -n 3 "$file" | grep -q 'SPDX-License-Identifier: MIT' || echo "$file"
 		done

@@ -6,7 +6,7 @@ import tempfile
 
 LIST = "tests/lint/older.txt"
 # Recordings are copies of released files.  They count neither as new files nor as moved older files.
-RECORDINGS = "tests/recordings/"
+RECORDINGS = "tests/released/recordings/"
 
 
 def git(*arguments, feed=(), env=None):

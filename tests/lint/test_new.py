@@ -203,7 +203,7 @@ class WhatIsNew(Scratch):
 
     def test_copies_of_released_files_are_skipped_and_hide_no_move(self):
         (self.tree / "a.sh").unlink()
-        self.write({"tests/recordings/0123abc/a.sh": script("alpha"), "moved.sh": script("alpha", edited=2),
+        self.write({"tests/released/recordings/0123abc/a.sh": script("alpha"), "moved.sh": script("alpha", edited=2),
                     "tests/released/run.sh": script("one")})
         self.commit()
         self.assert_failing("tests/released/run.sh")

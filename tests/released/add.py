@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""`make release-record`: add.py COMMIT.  Builds a commit, and lets that build write tests/recordings/COMMIT/."""
+"""`make release-record`: add.py COMMIT.  Builds a commit, and lets that build write recordings/COMMIT/."""
 import os
 import shutil
 import sys
@@ -34,7 +34,7 @@ def main(name):
     copy_handlers(build.source, out)
     # A folder is a release, so it appears only when it is whole.
     shutil.copytree(out, RECORDINGS / commit, dirs_exist_ok=True)
-    print(f"wrote tests/recordings/{commit}/; run make check-released, and commit the folder")
+    print(f"wrote tests/released/recordings/{commit}/; run make check-released, and commit the folder")
 
 
 main(*sys.argv[1:])

@@ -8,7 +8,7 @@ from pathlib import Path
 from harness import ROOT, Build, made_once, run
 
 HERE = Path(__file__).resolve().parent
-RECORDINGS = ROOT / "tests/recordings"
+RECORDINGS = ROOT / "tests/released/recordings"
 
 
 def releases():

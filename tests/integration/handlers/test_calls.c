@@ -615,7 +615,7 @@ END_TEST
 static void begin_program_with(
 	const char *name, int together, const char *more, const char *options)
 {
-	AUTO(free) char *script = realpath("tests/handlers/concurrent_calls.py", NULL);
+	AUTO(free) char *script = realpath("tests/harness/handlers/concurrent_calls.py", NULL);
 	AUTO(free) char *all =
 		xasprintf(MANY "%s    options: {outside: true, long_running: true, result: true, "
 			       "command: [/usr/bin/python3, %s, \"%d\"], %s}\n",

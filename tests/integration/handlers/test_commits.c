@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Tests what a program's commit means to its next messages and to other workers.
- * tests/differential/ compares single programs with PostgreSQL. */
+ * tests/generated/differential/ compares single programs with PostgreSQL. */
 #include "harness.h"
 
 #include "base/buf.h"

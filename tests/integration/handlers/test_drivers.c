@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Unmodified programs in the idioms of their drivers (tests/drivers): what they do under inboxd is what they do by
+/* Unmodified programs in the idioms of their drivers (tests/clients/drivers): what they do under inboxd is what they do by
  * themselves, except that nothing stays of one that fails.  With INBOXD_TEST_DIRECT they run by themselves. */
 #include "harness.h"
 
@@ -82,7 +82,7 @@ static void run_by_inboxd(struct world *w, const char *program, bool is_real)
 	WAIT_FOR(inbox_rows(w) + parked(w, NULL) == N, 60);
 }
 
-/* A script below tests/drivers, or, without a dot in its name, one that tests/drivers/run.sh has compiled. */
+/* A script below tests/clients/drivers, or, without a dot in its name, one that its run.sh has compiled. */
 static void check_driver(const char *name, bool is_real)
 {
 	struct world w;
@@ -90,7 +90,7 @@ static void check_driver(const char *name, bool is_real)
 	struct buf wrong = {0};
 	bool is_alone = getenv("INBOXD_TEST_DIRECT") != NULL;
 	if (strchr(name, '.') != NULL)
-		(void)snprintf(program, sizeof program, "%s/drivers/%s", environment("INBOXD_TEST_SOURCES"), name);
+		(void)snprintf(program, sizeof program, "%s/clients/drivers/%s", environment("INBOXD_TEST_SOURCES"), name);
 	else
 		(void)snprintf(program, sizeof program, "%s/%s", built("tests/drivers"), name);
 	world_begin(&w, "drivers");

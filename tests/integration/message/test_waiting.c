@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Tests what docs/states.md promises beyond the rules of tests/histories: which daemon runs a
- * message, which one goes first, and what operators are told. */
+/* Tests what docs/states.md promises beyond the rules of tests/generated/histories: which daemon
+ * runs a message, which one goes first, and what operators are told. */
 #include "endpoint.h"
 
 #include "base/buf.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Each file of tests/config/broken gives exactly the errors written beside it. */
+/* Each file of tests/unit/config/broken gives exactly the errors written beside it. */
 #include "base/fd.h"
 #include "config/config.h"
 
@@ -8,7 +8,7 @@
 #include <glob.h>
 #include <stdlib.h>
 
-#define BROKEN "tests/config/broken/"
+#define BROKEN "tests/unit/config/broken/"
 
 static char *expected_of(const char *path)
 {

@@ -13,7 +13,7 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 
-/* A private directory for each test, and the handlers built from tests/handlers. */
+/* A private directory for each test, and the handlers built from tests/harness/handlers. */
 static char place[64];
 static struct err err;
 static struct inboxd_handler handler;
@@ -35,7 +35,7 @@ static const char *built(const char *name)
 	static char path[4200];
 	const char *directory = getenv("INBOXD_TEST_HANDLERS");
 	ck_assert_msg(
-		directory != NULL, "INBOXD_TEST_HANDLERS names where tests/handlers was built");
+		directory != NULL, "INBOXD_TEST_HANDLERS names where tests/harness/handlers was built");
 	(void)snprintf(path, sizeof path, "%s/%s.so", directory, name);
 	return path;
 }

@@ -1,0 +1,197 @@
+# SPDX-License-Identifier: MIT
+"""`make check-runners` tests the scripts that run the tests, with the real make and small Makefiles."""
+import os
+import re
+import shutil
+import signal
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from harness import ROOT, run, wait_for
+
+ENV = {name: value for name, value in os.environ.items() if name not in ("MAKEFLAGS", "MAKELEVEL", "VARIANT")}
+OTHERS = ["lint", "demo", "fuzz", "coverage", "bench-programs"]
+# Like the servers of the tests, this server runs in a session of its own.  It also ignores SIGTERM.
+SERVER = "setsid sh -c 'trap \"\" TERM; echo $$$$ >pid.new; mv pid.new pid; exec sleep 300' >/dev/null 2>&1 &"
+
+
+def is_running(pid):
+    try:
+        return Path(f"/proc/{pid}/stat").read_text().rpartition(") ")[2][0] != "Z"
+    except (FileNotFoundError, ProcessLookupError):
+        return False
+
+
+def help_text():
+    return run(["make", "--no-print-directory", "-C", ROOT, "help"], env=ENV).stdout
+
+
+def targets_in(text):
+    return set(" ".join(re.findall(r"^  ([a-z][a-z-]*(?: check-[a-z-]+)*) ", text, re.M)).split())
+
+
+def joined_targets():
+    """Maps each target that only runs other targets to these."""
+    return {name: parts.split() for name, parts in re.findall(
+        r"^(check-[a-z]+): (check-.*)", (ROOT / "tests/tests.mk").read_text(), re.M)}
+
+
+class Scratch(unittest.TestCase):
+    def setUp(self):
+        self.tree = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (self.tree / ".ci").mkdir()
+        shutil.copy(ROOT / ".ci/run", self.tree / ".ci")
+
+    def start(self, makefile, *command):
+        """Targets without a rule only write down their name."""
+        (self.tree / "Makefile").write_text(makefile + "\n.DEFAULT: ; @echo $@ >>ran\n")
+        return subprocess.Popen(command, cwd=self.tree, env=ENV, text=True, stdout=subprocess.PIPE,
+                                stderr=subprocess.STDOUT)
+
+    def finish(self, process):
+        self.said = process.communicate(timeout=120)[0]
+        return process.returncode
+
+    def ran(self):
+        return (self.tree / "ran").read_text().splitlines()
+
+
+class CheckAll(Scratch):
+    def check_all(self, makefile, make="make"):
+        return self.finish(self.start(makefile, ROOT / "tests/harness/check-all.sh", make))
+
+    def test_a_new_target_runs_with_its_own_variables_also_after_a_failure(self):
+        code = self.check_all("check: SIZE := small\ncheck check-new: shared\n"
+                              "shared: ; @echo $(or $(SIZE),full) >>ran\ncheck-broken: ; @false\n")
+        self.assertEqual(code, 1, self.said)
+        self.assertEqual(self.ran(), ["small", "full", *OTHERS, "small"])
+        self.assertRegex(self.said, r"passed +check .*\nFAILED +check-broken .*\npassed +check-new ")
+
+    def test_it_passes_if_all_pass(self):
+        self.assertEqual(self.check_all("check: ; @true\n"), 0, self.said)
+
+    def test_each_check_of_the_projects_help_is_run_or_is_part_of_another(self):
+        make = self.tree / "make"  # this make names the project's targets, and runs none
+        make.write_text(f'#!/bin/sh\ncase $1 in --print-data-base) exec make -C "{ROOT}" "$@" ;; esac\n')
+        make.chmod(0o755)
+        self.assertEqual(self.check_all("", make), 0, self.said)
+        targets = targets_in(help_text())
+        listed = set(re.findall(r"^(?:passed|skipped) +([a-z-]+) \(", self.said, re.M))
+        self.assertEqual(listed - targets, set())
+        self.assertEqual({name for name in targets if name.startswith("check")} - listed,
+                         {"check-all", "check-programs", *joined_targets()})
+
+
+class Order(unittest.TestCase):
+    FOLDERS = [path for path in (ROOT / "tests").iterdir() if path.is_dir() and path.name != "__pycache__"]
+
+    def test_the_first_screen_of_the_help_has_a_target_for_each_folder(self):
+        screen = help_text().splitlines()[:24]
+        self.assertEqual([line for line in screen if len(line) > 100], [])
+        self.assertEqual({f"check-{folder.name}" for folder in self.FOLDERS} - targets_in("\n".join(screen)), set())
+
+    def test_the_target_of_a_folder_runs_each_of_its_parts(self):
+        joined = joined_targets()
+        for folder in self.FOLDERS:
+            parts = {path.name for path in folder.iterdir() if path.is_dir()} - {"__pycache__", "bench", "handlers"}
+            if targets := joined.get(f"check-{folder.name}"):
+                self.assertEqual(parts - {target.removeprefix("check-") for target in targets}, set())
+
+
+class Ci(Scratch):
+    def server(self):
+        wait_for((self.tree / "pid").exists)
+        return int((self.tree / "pid").read_text())
+
+    def test_a_finding_of_the_linters_ends_the_run(self):
+        self.assertEqual(self.finish(self.start("lint-new: ; @echo $@ >>ran; false\n", ".ci/run")), 1)
+        self.assertEqual(self.ran(), ["lint-new"])
+
+    def test_the_others_run_after_a_failure(self):
+        self.assertEqual(self.finish(self.start("check: ; @echo $@ >>ran; false\n", ".ci/run")), 1)
+        self.assertEqual(self.ran(), ["lint-new", "check", "lint-includes", "lint-calls", "check-docs", "check-commits",
+                                      "check-scheduling", "check-timeline", "check-released", "check-applications",
+                                      "check-frameworks", "check-lint", "check-runners"])
+
+    def test_nothing_is_left_after_the_end(self):
+        ci = self.start(f"check:\n\t@{SERVER} until test -e pid; do sleep 0.05; done\n", ".ci/run")
+        self.assertEqual(self.finish(ci), 0, self.said)
+        self.assertFalse(is_running(self.server()))
+
+    def test_nothing_is_left_after_sigterm(self):
+        ci = self.start(f"check:\n\t@{SERVER} sleep 300; true\n", ".ci/run")
+        server = self.server()
+        self.assertTrue(is_running(server))
+        ci.terminate()
+        # The output of the run ends only when the other sleep has ended, too.
+        self.assertEqual(self.finish(ci), 143, self.said)
+        self.assertFalse(is_running(server))
+        self.assertEqual(self.ran(), ["lint-new"])
+
+
+class Packages(Scratch):
+    def test_each_target_asks_for_what_it_compiles_before_it_compiles(self):
+        """make only prints the commands."""
+        targets = {name for name in targets_in(help_text()) - joined_targets().keys()
+                   if name.startswith(("check", "bench", "demo", "fuzz", "coverage", "screenshot"))}
+        self.assertIn("check-faults", targets)
+        for target in sorted(targets - {"check-all", "check-programs", "bench-programs"}):
+            with self.subTest(target):
+                commands = run(["make", "-rn", target, f"B={self.tree}"], env=ENV, cwd=ROOT).stdout
+                first = commands.split("\n")[0].split()
+                self.assertEqual(first[0], "tests/deps.sh")
+                packages = run([first[0], "list", *first[1:]], cwd=ROOT).stdout.split()
+                for word, package in (("src/base/buf.c", "libpq-dev"), ("tests/unit/unit.c", "check"), (".cc", "g++"),
+                                      ("tests/run.py", "python3-yaml"), ("tests/run.py", "rabbitmq-server")):
+                    if word in commands:
+                        self.assertIn(package, packages)
+
+
+class PythonTests(Scratch):
+    def start_tests(self, *lines):
+        (self.tree / "test_it.py").write_text("\n    ".join([
+            "import harness, os, unittest\nclass It(unittest.TestCase):", "def test_good(self): pass", *lines]))
+        return self.start("", "env", "INBOXD_TEST_ONLY=", f"TMPDIR={self.tree}", ROOT / "tests/run.py",
+                          "--no-servers", ".", "test_it.py")
+
+    def test_no_kind_of_failure_is_hidden(self):
+        for lines, last in (([], "1 passed, 0 failed"),
+                            (["def test_x(self): self.skipTest('why')"], "1 passed, 0 failed, 1 skipped"),
+                            (["def test_x(self): self.fail()"], "1 passed, 1 failed"),
+                            (["def test_x(self):", " with self.subTest(): 1 / 0"], "1 passed, 1 failed"),
+                            (["def test_x(self): os._exit(0)"], "1 passed, 1 failed"),
+                            (["def setUpClass(): raise unittest.SkipTest()"], "0 passed, 0 failed, 1 skipped"),
+                            (["def tearDownClass(): raise SystemExit(1)"], "1 passed, 1 failed"),
+                            (["def setUpClass(): 1 / 0"], "0 passed, 2 failed"),
+                            (["def tearDownClass(): 1 / 0"], "1 passed, 1 failed"),
+                            (["import missing"], "ModuleNotFoundError: No module named 'missing'")):
+            with self.subTest(lines):
+                self.assertEqual(self.finish(self.start_tests(*lines)), 0 if "0 failed" in last else 1, self.said)
+                self.assertEqual(self.said.strip().split("\n")[-1], last)
+
+    def test_a_program_of_a_test_ends_with_the_run(self):
+        for end in subprocess.Popen.terminate, subprocess.Popen.kill:
+            log = self.tree / "log"
+            log.write_text("")
+            tests = self.start_tests("def test_x(_): os.system('setsid sleep 300 >&- 2>&- & echo $! >log; wait')")
+            pid = int(wait_for(log.read_text))
+            end(tests)
+            self.assertNotEqual(self.finish(tests), 0)
+            wait_for(lambda: not is_running(pid))
+            self.assertEqual(list(self.tree.glob("inboxd-shared.*")), [])
+
+    def test_servers_that_are_starting_end_with_the_run(self):
+        (self.tree / "script.py").write_text("import time; time.sleep(300)")
+        servers = self.tree / "logs" / f"{self.tree.name}-servers"
+        for number in signal.SIGINT, signal.SIGKILL:
+            tests = self.start("", "setsid", "env", "--default-signal", "INBOXD_TEST_ENV=", f"MARK={self.tree}",
+                               ROOT / "tests/run.py", ".", "script.py")
+            wait_for(lambda: (servers / "rabbitmq.pid").exists())
+            places = (servers / "places").read_text().split()
+            os.killpg(tests.pid, number)
+            self.finish(tests)
+            self.assertNotIn("servers.sh: line", self.said)
+            wait_for(lambda: not run(["sh", "-c", f"grep -lsF MARK={self.tree} /proc/*/environ"], None).stdout)
+            self.assertEqual(list(filter(os.path.exists, places)), [])

@@ -1,0 +1,35 @@
+# SPDX-License-Identifier: MIT
+"""Reads the Markdown pages of the repository: their blocks of code, their prose and their anchors."""
+import re
+from pathlib import Path
+from typing import NamedTuple
+
+ROOT = Path(__file__).resolve().parents[3]
+PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/*.md")])
+FENCE = re.compile(r"^ *```(\w*)\n(.*?)^ *```$", re.M | re.S)
+
+
+class Block(NamedTuple):
+    language: str
+    text: str
+    place: str
+
+
+def blocks(page):
+    text = page.read_text()
+    return [Block(found[1], found[2], f"{page.relative_to(ROOT)}:{len(text[:found.end(1)].splitlines())}")
+            for found in FENCE.finditer(text)]
+
+
+def prose(page):
+    return FENCE.sub("", page.read_text())
+
+
+def headings(page):
+    return re.findall(r"^#+ (.*)", prose(page), re.M)
+
+
+def anchors(page):
+    """Returns a page's anchors as GitHub and GitLab make them: the second heading with the same name gets "-1"."""
+    names = [re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings(page)]
+    return {f"{name}-{names[:i].count(name)}" if name in names[:i] else name for i, name in enumerate(names)}

@@ -1,0 +1,78 @@
+# SPDX-License-Identifier: MIT
+"""Follows the tutorial, and then the example of the README, on the host that run.sh has prepared.
+
+Each block of code is one of these:
+
+    sh                       commands, of which none may fail
+    text                     what the commands of the block before it print
+    "# /PATH" as first line  the content of that file; in C the line is "// /PATH"
+    no language              a picture
+
+Without INBOXD_TEST_HOST the commands change this host, as they are written; `make check-deb` does that in a
+container.
+"""
+import os
+import re
+import subprocess
+import time
+import unittest
+from pathlib import Path
+
+from pages import ROOT, blocks
+
+HOST = os.environ.get("INBOXD_TEST_HOST", "")
+DEADLINE_S = 60
+SEQUELS = ["history.md", "rehearsal.md", "replay.md", "erase.md"]  # each goes on where the one before it has ended
+# The service works by itself, so commands that only look at its work are repeated until they print what the page shows.
+LOOKS = re.compile(r"(?:(?:inboxctl (?:status|parked list|find .*)|.* psql .* -c .SELECT .*)\n)+")
+# Times, durations and rates differ from run to run.
+VARIES = re.compile(r"\d{4}-\d\d-\d\dT[\d:.]+Z|(\d+[ms] ?)+ ago|[\d.]+(/s| ms)")
+
+
+def placed(text):
+    if not HOST:
+        return text
+    text = re.sub(r"(?<![\w/])/(etc|srv)/", rf"{HOST}/\1/", text)
+    return text.replace("@localhost", f"@127.0.0.1:{os.environ.get('INBOXD_TEST_AMQP_PORT')}")
+
+
+def words(output):
+    return [line.split() for line in VARIES.sub("?", output).splitlines() if line.strip()]
+
+
+class Commands(unittest.TestCase):
+    def execute(self, block, codes=(0,)):
+        done = subprocess.run(["bash", "-euo", "pipefail", "-c", placed(block.text)], cwd=ROOT, text=True,
+                              stdin=subprocess.DEVNULL, capture_output=True)
+        self.assertIn(done.returncode, codes, f"{block.place}\n{done.stdout}{done.stderr}")
+        return done.stdout
+
+    def expect(self, block, shown):
+        deadline = time.monotonic() + (DEADLINE_S if LOOKS.fullmatch(block.text) else 0)
+        codes = (0, 1) if re.search("^inboxctl (find|rehearse)", block.text, re.M) else (0,)
+        while words(output := self.execute(block, codes)) != words(shown.text):
+            self.assertLess(time.monotonic(), deadline, f"{shown.place} differs from\n{output}")
+            time.sleep(0.1)
+
+    def follow(self, steps):
+        while steps:
+            block = steps.pop(0)
+            if block.language == "sh" and steps and steps[0].language == "text":
+                self.expect(block, steps.pop(0))
+            elif block.language == "sh":
+                self.execute(block)
+            elif block.language:
+                path = re.match(r"(?:#|//) (/\S+)\n", block.text)
+                self.assertTrue(path, f"{block.place} is neither a command, nor its output, nor a file")
+                Path(placed(path[1])).write_text(placed(block.text))
+
+    def test_the_tutorial_and_then_the_example_of_the_readme(self):
+        self.follow(blocks(ROOT / "docs/tutorial.md"))
+        self.follow([block for block in blocks(ROOT / "README.md") if not block.text.startswith("make ")])
+        for page in SEQUELS:
+            self.follow([block for block in blocks(ROOT / "docs" / page) if block.language != "sql"])
+
+    def test_the_two_commands_of_the_readme(self):
+        [block] = [block for block in blocks(ROOT / "README.md") if block.text.startswith("make ")]
+        self.assertEqual(["demo", "check"], re.findall(r"^make (\S+)", block.text, re.M))
+        self.assertIn("every cent is there once", self.execute(block))
