@@ -110,7 +110,10 @@ HANDLER_SRC := $(sort $(wildcard src/handlers/*.c src/handlers/examples/*.c))
 EXEC_SRC := $(call sources_in,handlers/exec relay) \
   $(addprefix src/base/,base64.c buf.c err.c fd.c json.c proc.c sql.c utf8.c)
 HTTP_SRC := $(sort $(wildcard src/handlers/http/*.c)) src/base/buf.c
-SQL := $(sort $(wildcard sql/*.sql))
+# inboxctl migrate creates the functions in this order.  sql/schema.sql is only for reading.
+SQL_FOLDERS := migrations migrate grants $(addprefix functions/,base parked records scheduling commands old)
+SQL := $(foreach folder,$(SQL_FOLDERS),$(sort $(wildcard sql/$(folder)/*.sql))) sql/views.sql sql/public.sql
+sql_file = SQL_FILE($(subst /,_,$(1)),"$(1:migrations/%=%)","sql/$(1).sql")
 
 # The files that name an installed place: these alone are compiled anew when one changes.
 PLACES := -DINBOXD_SYSCONFDIR='"$(SYSCONFDIR)"' -DINBOXD_HANDLERDIR='"$(HANDLERDIR)"' \
@@ -139,7 +142,7 @@ endif
 endef
 $(eval $(call remember,$(B)/flags,$$(CC) $$(CPPFLAGS) $$(CFLAGS) $$(LDFLAGS) $$(WARNINGS) $$(MODE) \
   $$(HARDENING) $$(OUR_CPPFLAGS)))
-$(eval $(call remember,$(B)/gen/sql_files.h,$$(patsubst sql/%.sql,SQL_FILE(%),$$(SQL))))
+$(eval $(call remember,$(B)/gen/sql_files.h,$$(foreach name,$$(SQL:sql/%.sql=%),$$(call sql_file,$$(name)))))
 $(eval $(call remember,$(B)/places,$$(PLACES)))
 $(eval $(call remember,$(B)/sources,$$(LIB_SRC) $$(ROLE_SRC) $$(CTL_SRC) $$(EXEC_SRC) $$(HTTP_SRC)))
 

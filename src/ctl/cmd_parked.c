@@ -282,7 +282,7 @@ static const char selected_sql[] = "SELECT id FROM @.parked_view" SELECTED "AND 
 static const char given_sql[] = "SELECT id FROM pg_catalog.unnest($1::bigint[]) id";
 /* clang-format on */
 
-/* What a command has to say beside "done": see sql/functions_states.sql. */
+/* What a command has to say beside "done": see sql/functions/commands/states.sql. */
 #define REMARK "pg_catalog.current_setting('inboxd.remark', true)"
 
 static void say_remark(const char *id, const char *remark)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* inboxctl replay passes handled messages to the daemons again.  All its state is in the database,
- * so the command may be killed at any time: see sql/functions_replay.sql. */
+ * so the command may be killed at any time: see sql/functions/commands/replay.sql. */
 #include "ctl/selection.h"
 
 #include "base/clock.h"

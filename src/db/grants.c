@@ -10,13 +10,13 @@
 static const struct {
 	const char *template, *rights;
 } parts[] = {
-	[MIGRATE_RUN] = {"grants_run", "to work as the daemon"},
-	[MIGRATE_OPERATOR] = {"grants_operator",
+	[MIGRATE_RUN] = {"grants/run", "to work as the daemon"},
+	[MIGRATE_OPERATOR] = {"grants/operator",
 		"to read everything and to decide on parked messages"},
-	[MIGRATE_READ] = {"grants_read", "to read the views"},
-	[MIGRATE_CLIENT] = {"grants_client",
+	[MIGRATE_READ] = {"grants/read", "to read the views"},
+	[MIGRATE_CLIENT] = {"grants/client",
 		"to call the functions publish, claim, set_timeout and cancel_timeout"},
-	[MIGRATE_OTHER] = {"grants_other",
+	[MIGRATE_OTHER] = {"grants/other",
 		"to call new functions with its own rights; if it needs more, give it a --grant "
 		"option"},
 };

@@ -215,9 +215,9 @@ static enum rc prepare_schema(const struct target *to, struct err *err)
 {
 	const char *tables = to->applied != 0 && to->applied < migrations_newest() ? ALTERED : "";
 	if (!to->has_table)
-		return run_part(to, "migration_table", NULL, NULL, err);
+		return run_part(to, "migrate/table", NULL, NULL, err);
 	AUTO(free) char *sql = xasprintf("SET LOCAL inboxd.tables = '%s';\n%s",
-		to->needs_conversion ? CONVERTED : tables, migrations_template("migration_locks"));
+		to->needs_conversion ? CONVERTED : tables, migrations_template("migrate/locks"));
 	return run_part(to, "locks of tables and views", sql, NULL, err);
 }
 
@@ -284,7 +284,7 @@ static enum rc run_parts(const struct target *to, const struct migrate_order *or
 	if (order->script != NULL &&
 		run_part(to, "the default schema", order->script, NULL, err) != RC_OK)
 		return err->rc;
-	if (to->has_table && run_part(to, "migration_owner", NULL, NULL, err) != RC_OK)
+	if (to->has_table && run_part(to, "migrate/owner", NULL, NULL, err) != RC_OK)
 		return err->rc;
 	return run_grants(to, order, done, err);
 }

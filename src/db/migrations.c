@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Embeds the files of sql/; the build lists them in sql_files.h, one SQL_FILE(name) for each. */
+/* Embeds the files of sql/.  The build lists them in sql_files.h: the migrations first, and the
+ * definitions in the order in which they run. */
 #include "db/migrations.h"
 
 #include <stdio.h>
@@ -8,30 +9,39 @@
 #include "base/catalog.h"
 #include "base/embed.h"
 #include "base/hash.h"
+#include "db/plans.h"
 
-#define SQL_FILE(name) EMBED(inboxd_sql_##name, "sql/" #name ".sql");
+#define SQL_FILE(symbol, name, path) EMBED(inboxd_sql_##symbol, path);
 #include "sql_files.h"
 #undef SQL_FILE
 
 static const struct sql_file files[] = {
-#define SQL_FILE(name) {#name, inboxd_sql_##name},
+#define SQL_FILE(symbol, name, path) {name, inboxd_sql_##symbol},
 #include "sql_files.h"
 #undef SQL_FILE
 };
 
 enum { N_FILES = sizeof files / sizeof files[0] };
 
+#define MACRO(name) "@" #name "@", name
 static const struct sql_file macros[] = {
-	{"@CATALOG_STAMP@", CATALOG_STAMP},
-	{"@CATALOG_HAS_CACHED_SEQUENCES@", CATALOG_HAS_CACHED_SEQUENCES},
-	{"@CATALOG_DEFERRABLE@", CATALOG_DEFERRABLE},
-	{"@CATALOG_CANCEL_CONDITIONS@", CATALOG_CANCEL_CONDITIONS},
+	{MACRO(CATALOG_STAMP)},
+	{MACRO(CATALOG_HAS_CACHED_SEQUENCES)},
+	{MACRO(CATALOG_DEFERRABLE)},
+	{MACRO(CATALOG_CANCEL_CONDITIONS)},
+	{MACRO(NO_JIT)},
+	{MACRO(BY_INDEX)},
+	{MACRO(IN_INDEX_ORDER)},
+	{MACRO(NO_BITMAP)},
+	{MACRO(NO_PARALLEL)},
+	{MACRO(PLAN_ONCE)},
+	{MACRO(PLAN_EACH_CALL)},
 };
 enum { N_MACROS = sizeof macros / sizeof macros[0] };
 
 const struct sql_file *migrations(void)
 {
-	return files; /* digits sort before letters */
+	return files;
 }
 
 uint32_t migrations_newest(void)
@@ -46,7 +56,8 @@ const struct sql_file *migrations_definition(size_t i)
 {
 	for (size_t f = 0; f < N_FILES; f++) {
 		const char *name = files[f].name;
-		if ((strncmp(name, "functions_", 10) == 0 || strcmp(name, "views") == 0) &&
+		if ((strncmp(name, "functions/", 10) == 0 || strcmp(name, "views") == 0 ||
+			    strcmp(name, "public") == 0) &&
 			i-- == 0)
 			return &files[f];
 	}

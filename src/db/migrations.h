@@ -10,7 +10,7 @@
 /* A file of sql/.  Its text has @schema@ for the quoted name of the schema, and neither begins nor
  * ends a transaction. */
 struct sql_file {
-	const char *name; /* without ".sql": "0001_tables" */
+	const char *name; /* "grants/run"; for a migration without its folder: "0001_tables" */
 	const char *text;
 };
 
@@ -18,8 +18,8 @@ struct sql_file {
 const struct sql_file *migrations(void);
 uint32_t migrations_newest(void);
 
-/* The i-th file that defines functions and views (functions_*, views), in the order to run them;
- * NULL after the last. Running them again replaces what is there. */
+/* The i-th file that defines functions and views (functions/, views, public), in the order to run
+ * them; NULL after the last. Running them again replaces what is there. */
 const struct sql_file *migrations_definition(size_t i);
 
 /* SHA-256 of a migration's text, in hexadecimal digits; text == NULL: of all files that define
@@ -27,15 +27,15 @@ const struct sql_file *migrations_definition(size_t i);
 #define SQL_SHA256_SIZE (2 * HASH_SIZE + 1)
 void sql_sha256(const char *text, char ret[SQL_SHA256_SIZE]);
 
-/* Text of another file of sql/ by its name without ".sql" ("grants_run"); NULL if there is none. */
+/* Text of another file of sql/ by its name without ".sql" ("grants/run"); NULL if there is none. */
 const char *migrations_template(const char *name);
 
 /* `name` as a quoted SQL identifier: a"b becomes "a""b". */
 void sql_add_identifier(struct buf *out, const char *name);
 
 /* Appends text with @schema@ and @role@ replaced by the quoted names; role may be NULL where the
- * text has no @role@.  @CATALOG_STAMP@ and the like become the macros of base/catalog.h.  Any other
- * @word@ is left as it is. */
+ * text has no @role@.  @CATALOG_STAMP@ and the like become the macros of base/catalog.h and
+ * db/plans.h.  Any other @word@ is left as it is. */
 void sql_add_filled(struct buf *out, const char *text, const char *schema, const char *role);
 
 #endif

@@ -24,7 +24,7 @@
  *     domain.
  *   - DO UPDATE, which cannot touch a row twice.  DO NOTHING can meet the same key again.
  *   - statement_timestamp() in a default, which would be the same for all rows.
- * sql/functions_join.sql looks all this up.  A later change - a trigger, a rule, a column, another
+ * sql/functions/base/join.sql looks all this up.  A later change - a trigger, a rule, a column, another
  * table of that name - makes a condition in the statement fail.
  *
  * One row gains from this, too.  The server need not parse such a statement in each transaction,

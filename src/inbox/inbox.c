@@ -68,10 +68,10 @@ void inbox_queue_end(struct inbox *x, enum inbox_end end)
 
 void inbox_queue_begin(struct inbox *x)
 {
-	/* See sql/functions_parked.sql. */
+	/* See sql/functions/parked/parked.sql. */
 	static const char entry_sql[] = "SELECT pg_catalog.set_config('inboxd.entry', $1, true), "
 					"pg_catalog.set_config('inboxd.other_entries', $2, true)";
-	/* Shows that the consumer runs: see why_running in sql/functions_consumer.sql. */
+	/* Shows that the consumer runs: see why_running in sql/functions/commands/consumer.sql. */
 	static const char running_sql[] =
 		"SELECT pg_catalog.pg_advisory_xact_lock_shared("
 		"'@.consumer'::pg_catalog.regclass::integer, $1::integer)";

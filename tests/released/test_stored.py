@@ -259,7 +259,7 @@ class Migration(Base):
         applied = self.restored().sql("SELECT name, sha256 FROM @.migration WHERE version > 0")
         self.assertTrue(applied)
         for name, checksum in applied:
-            file = harness.ROOT / "sql" / f"{name}.sql"
+            file = harness.ROOT / "sql/migrations" / f"{name}.sql"
             if name != FIRST_MIGRATION:
                 self.assertEqual(hashlib.sha256(file.read_bytes()).digest(), checksum, f"{file} was released")
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Implements `commit: real`: each connection of a program has a session of its own, and the proxy
  * passes the protocol through.  It adds one thing: before a session first commits a write during an
- * attempt, it leaves a mark (mark_commit in sql/functions_real_commits.sql). */
+ * attempt, it leaves a mark (mark_commit in sql/functions/records/real_commits.sql). */
 #ifndef INBOXD_RELAY_PROXY_PROXY_H
 #define INBOXD_RELAY_PROXY_PROXY_H
 

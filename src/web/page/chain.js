@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-// Draws the causes and the follow-ups of a message as a tree.  sql/functions_search_chain.sql sets the limits.
+// Draws the causes and the follow-ups of a message as a tree.  sql/functions/commands/search_chain.sql sets the limits.
 import { badge, heading, rowLink } from './client.js';
 import { code, duration, exactTime, h } from './dom.js';
 import { destinationOf, remarksOn } from './search.js';

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The messages of one entity are debounced, with redeliveries, failures and kills: sql/functions_debounce.sql.
+/* The messages of one entity are debounced, with redeliveries, failures and kills: sql/functions/scheduling/debounce.sql.
  * Effects only become newer, and the last message has one.  Each atomic step is one transaction.
  *
  * Switches (-D):

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Two workers take the messages of one group, while further ones are parked: sql/functions_groups.sql.
+/* Two workers take the messages of one group, while further ones are parked: sql/functions/scheduling/groups.sql.
  * No more than one runs at a time, and no message is left without a turn.  Each atomic step is one statement.
  *
  * Switches (-D):

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Order without versions, or with STREAM an offset: src/worker/features/order.c and sql/functions_order.sql.
+/* Order without versions, or with STREAM an offset: src/worker/features/order.c and sql/functions/scheduling/order.sql.
  *
  * Three messages of one entity.  Two workers have them all, as after a change of the active consumer.  Each takes one or
  * two at a time.  A third process retries or discards parked messages.

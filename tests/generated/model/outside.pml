@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Effects outside the transaction: src/worker/features/perform.c and sql/functions_outside.sql.
+/* Effects outside the transaction: src/worker/features/perform.c and sql/functions/records/outside.sql.
  *
  * One key; two workers, each with a copy of the message.  A retry is the same loop again.  A request is in flight
  * until the other side does or drops it; it does so before the lease is over, unless SLOW_REMOTE.  A gateway may answer

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The claim at REPEATABLE READ and SERIALIZABLE: src/inbox/locks.c and sql/functions_order.sql.
+/* The claim at REPEATABLE READ and SERIALIZABLE: src/inbox/locks.c and sql/functions/scheduling/order.sql.
  *
  * Such a transaction reads the snapshot of its first query.  It fails only if it writes a row that
  * was changed since.  Parking is a transaction of its own, at READ COMMITTED.

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Models one name of a timeout (sql/functions_timeouts.sql).  Two transactions cancel or replace it, and commit or roll
+/* Models one name of a timeout (sql/functions/records/timeouts.sql).  Two transactions cancel or replace it, and commit or roll
  * back.  Two publishers move it to the outbox and send it.  They ignore the lease, as during a takeover, and may die.
  *
  * A message is never published exactly if a committed call has said true for it.  No call says false while one waits.

@@ -78,7 +78,7 @@ static void begin_world(void)
 		    "RESET ROLE",
 		t.schema);
 	AUTO(buf) struct buf functions = {0};
-	sql_add_filled(&functions, migrations_template("functions_join"), t.schema, "");
+	sql_add_filled(&functions, migrations_template("functions/base/join"), t.schema, "");
 	PQclear(PQexec(t.admin, buf_str(&functions)));
 	ck_assert_str_eq(PQerrorMessage(t.admin), "");
 }

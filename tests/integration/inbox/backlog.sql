@@ -3,10 +3,10 @@
 -- The schema is on the search path.
 --
 -- A statement that grows has mostly got one of these plans:
---   a scan of a table whose rows are all alike    SET enable_seqscan = off SET jit = off, on the function
+--   a scan of a table whose rows are all alike    @BY_INDEX@ on the function; see src/db/plans.h
 --   a partial index that seems to be empty        `state || '' = 'waiting'`, if another index is meant
 --   the same, for an array that is empty          `id = ANY ((SELECT v_ids)::bigint[])`, which hides that from the planner
---   another index, and a sort                     SET enable_sort = off, and an order that only one index has
+--   another index, and a sort                     @IN_INDEX_ORDER@, and an order that only one index has
 --   a join that reads one of its tables whole     a scalar subquery
 
 -- `name` is the function or view that the statement runs.  `grows` says why its work may grow with the backlog, and is

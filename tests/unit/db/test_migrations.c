@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "db/migrate.h"
 
-#include <dirent.h>
+#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -12,31 +12,28 @@
 
 START_TEST(holds_every_file_of_sql_byte_for_byte)
 {
-	struct dirent **entries;
-	int n = scandir("sql", &entries, NULL, alphasort);
+	glob_t found;
 	size_t n_migrations = 0;
-	ck_assert_int_gt(n, 2);
-	for (int i = 0; i < n; i++) {
-		char *name = entries[i]->d_name;
-		char *dot = strrchr(name, '.');
-		if (dot != NULL && strcmp(dot, ".sql") == 0) {
-			char path[300];
-			(void)snprintf(path, sizeof path, "sql/%s", name);
-			AUTO(buf) struct buf file = {0};
-			struct err err;
-			ck_assert_int_eq(fd_read_file(path, 1 << 20, &file, &err), RC_OK);
-			*dot = '\0';
-			const char *text = migrations_template(name);
-			if (text == NULL) {
-				ck_assert_str_eq(migrations()[n_migrations].name, name);
-				text = migrations()[n_migrations++].text;
-			}
-			ck_assert_uint_eq(strlen(text), file.size);
-			ck_assert_str_eq(text, buf_str(&file));
+	ck_assert_int_eq(glob("sql/{*,*/*,*/*/*,*/*/*/*}.sql", GLOB_BRACE, NULL, &found), 0);
+	for (size_t i = 0; i < found.gl_pathc; i++) {
+		char *path = found.gl_pathv[i], *name = path + strlen("sql/");
+		AUTO(buf) struct buf file = {0};
+		struct err err;
+		ck_assert_int_eq(fd_read_file(path, 1 << 20, &file, &err), RC_OK);
+		*strrchr(name, '.') = '\0';
+		if (strcmp(name, "schema") == 0)
+			continue;
+		if (strncmp(name, "migrations/", 11) == 0)
+			name += 11;
+		const char *text = migrations_template(name);
+		if (text == NULL) {
+			ck_assert_str_eq(migrations()[n_migrations].name, name);
+			text = migrations()[n_migrations++].text;
 		}
-		free(entries[i]);
+		ck_assert_uint_eq(strlen(text), file.size);
+		ck_assert_str_eq(text, buf_str(&file));
 	}
-	free(entries);
+	globfree(&found);
 	ck_assert_uint_eq(n_migrations, migrations_newest());
 }
 END_TEST
@@ -78,6 +75,9 @@ START_TEST(functions_and_views_can_be_created_again_and_have_a_search_path)
 		expect_without(name, text, "\nCREATE FUNCTION");
 		expect_without(name, text, "\nCREATE VIEW");
 		expect_without(name, text, "\nCREATE TABLE");
+		expect_without(name, text, "SET enable_seqscan"); /* see db/plans.h */
+		expect_without(name, text, "SET plan_cache_mode");
+		expect_without(name, text, "SET jit");
 		while ((text = strstr(text, "\nCREATE OR REPLACE FUNCTION")) != NULL) {
 			const char *body = strstr(++text, "$$");
 			ck_assert_ptr_nonnull(body);
@@ -87,7 +87,7 @@ START_TEST(functions_and_views_can_be_created_again_and_have_a_search_path)
 		}
 	}
 	ck_assert_uint_gt(n, 2);
-	ck_assert_str_eq(migrations_definition(n - 1)->name, "views");
+	ck_assert_str_eq(migrations_definition(n - 1)->name, "public");
 }
 END_TEST
 
@@ -106,9 +106,9 @@ END_TEST
 
 START_TEST(has_a_template_for_each_kind_of_role)
 {
-	ck_assert_ptr_nonnull(migrations_template("grants_run"));
-	ck_assert_ptr_nonnull(migrations_template("grants_operator"));
-	ck_assert_ptr_nonnull(migrations_template("grants_read"));
+	ck_assert_ptr_nonnull(migrations_template("grants/run"));
+	ck_assert_ptr_nonnull(migrations_template("grants/operator"));
+	ck_assert_ptr_nonnull(migrations_template("grants/read"));
 	ck_assert_ptr_null(migrations_template("grants"));
 	ck_assert_ptr_null(migrations_template("0001_tables"));
 }
@@ -249,13 +249,13 @@ START_TEST(grants_everything_that_is_created_to_somebody)
 	const struct sql_file *f;
 	for (size_t i = 0; i < migrations_newest(); i++) {
 		const char *text = migrations()[i].text;
-		expect_granted(text, "TABLE", "grants_run");
-		expect_granted(text, "UNLOGGED TABLE", "grants_run");
-		expect_granted(text, "SEQUENCE", "grants_run");
+		expect_granted(text, "TABLE", "grants/run");
+		expect_granted(text, "UNLOGGED TABLE", "grants/run");
+		expect_granted(text, "SEQUENCE", "grants/run");
 	}
 	/* The daemon's role has all functions and views. */
 	for (size_t i = 0; (f = migrations_definition(i)) != NULL; i++)
-		expect_granted(f->text, "OR REPLACE VIEW", "grants_read");
+		expect_granted(f->text, "OR REPLACE VIEW", "grants/read");
 }
 END_TEST
 

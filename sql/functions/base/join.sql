@@ -1,0 +1,127 @@
+-- SPDX-License-Identifier: MIT
+-- Functions: whether the plain INSERTs of several messages may be one statement.  src/host/join.c has the reasons.
+
+-- A text that changes with the table's columns, constraints and indexes, and with the types of its columns that users have
+-- made (from OID 16384 on).  NULL: it is no ordinary table, or it has triggers, rules or row security.
+-- It is VOLATILE to get a new snapshot: the caller's may be older than a change whose lock the caller has waited for.
+CREATE OR REPLACE FUNCTION @schema@.table_version(p_table oid) RETURNS text
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN (
+    SELECT concat(c.xmin,
+      ARRAY(
+        SELECT concat(a.xmin, CASE WHEN a.atttypid >= 16384 THEN (
+          SELECT concat(' ', y.xmin, ARRAY(SELECT k.oid FROM pg_constraint k WHERE k.contypid = y.oid ORDER BY 1))
+          FROM pg_type y WHERE y.oid = a.atttypid) END)
+        FROM pg_attribute a WHERE a.attrelid = c.oid AND a.attnum > 0 ORDER BY a.attnum),
+      ARRAY(
+        SELECT k.oid FROM pg_constraint k WHERE k.conrelid = c.oid
+        UNION ALL SELECT i.indexrelid FROM pg_index i WHERE i.indrelid = c.oid ORDER BY 1))
+    FROM pg_class c
+    WHERE c.oid = p_table AND c.relkind = 'r' AND NOT c.relispartition AND NOT c.relhasrules AND NOT c.relrowsecurity AND
+      NOT EXISTS (SELECT FROM pg_trigger t WHERE t.tgrelid = c.oid AND NOT t.tgisinternal));
+END $$;
+
+-- p_table if it has this version; otherwise 0.  It is declared IMMUTABLE so that the planner calls it, and not each execution.
+-- That is enough for a statement on the same table, because every change of the table discards the statement's plan.
+CREATE OR REPLACE FUNCTION @schema@.table_if_unchanged(p_table oid, p_version text) RETURNS oid
+LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN CASE WHEN @schema@.table_version(p_table) = p_version THEN p_table ELSE 0 END;
+END $$;
+
+-- Whether the table's defaults, constraints, indexes and domains work the same in one statement as in several.
+-- PostgreSQL records no dependency on its own functions, so every recorded one is on a function of others.  A domain over a
+-- domain may hide some, and so may a domain, an array or a composite type that users have made.
+CREATE OR REPLACE FUNCTION @schema@.table_is_plain(p_table oid, p_domains oid[]) RETURNS boolean
+LANGUAGE sql SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
+  WITH parts (oid, tree) AS (
+    SELECT p_table, NULL::text
+    UNION ALL SELECT y.oid, y.typdefaultbin::text FROM pg_type y WHERE y.oid = ANY (p_domains)
+    UNION ALL SELECT i.indexrelid, NULL FROM pg_index i WHERE i.indrelid = p_table
+    UNION ALL SELECT d.oid, d.adbin::text FROM pg_attrdef d WHERE d.adrelid = p_table
+    UNION ALL SELECT k.oid, k.conbin::text FROM pg_constraint k WHERE k.conrelid = p_table AND k.contype IN ('c', 'x')
+    UNION ALL SELECT k.oid, k.conbin::text FROM pg_constraint k WHERE k.contypid = ANY (p_domains))
+  SELECT NOT EXISTS (SELECT FROM pg_constraint k WHERE k.conrelid = p_table AND k.confrelid = p_table)
+    AND NOT EXISTS (
+      SELECT FROM parts JOIN pg_depend d ON d.objid = parts.oid
+      WHERE d.refclassid IN ('pg_proc'::regclass, 'pg_operator'::regclass) OR
+        (d.refobjid <> ALL (p_domains) AND
+          (SELECT y.typtype NOT IN ('b', 'e') OR y.typarray = 0 FROM pg_type y WHERE y.oid = d.refobjid)))
+    AND NOT EXISTS (
+      SELECT FROM parts, regexp_matches(parts.tree, ':funcid (\d+)', 'g') AS m JOIN pg_proc f ON f.oid = m[1]::oid
+      WHERE f.proname ~ '_to_xml|statement_timestamp' OR
+        (f.provolatile = 'v' AND f.proname !~ '^(nextval|clock_timestamp|timeofday|uuidv.)$|random'))
+    AND NOT EXISTS (
+      SELECT FROM pg_type y JOIN pg_type b ON b.oid = y.typbasetype
+      WHERE y.oid = ANY (p_domains) AND (b.typtype NOT IN ('b', 'e') OR b.typarray = 0))
+$$;
+
+-- What an INSERT into a plain table changes, and what it reads, as OIDs.  It changes the table and its sequences.  A clock
+-- counts as one more sequence, 0, because users may order rows by it.  Foreign keys read their tables.
+-- A sequence whose name is found at run time could be any, so then all count.
+CREATE OR REPLACE FUNCTION @schema@.join_footprint(p_table oid, OUT changes oid[], OUT reads oid[])
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
+  WITH defaults (oid, text) AS (
+    SELECT d.oid, pg_get_expr(d.adbin, d.adrelid) FROM pg_attrdef d WHERE d.adrelid = p_table
+    UNION ALL SELECT y.oid, y.typdefault FROM pg_attribute a JOIN pg_type y ON y.oid = a.atttypid
+    WHERE a.attrelid = p_table AND y.typdefault IS NOT NULL)
+  SELECT
+    ARRAY(
+      SELECT p_table
+      UNION SELECT d.refobjid FROM defaults JOIN pg_depend d ON d.objid = defaults.oid
+      WHERE d.classid IN ('pg_attrdef'::regclass, 'pg_type'::regclass) AND d.refclassid = 'pg_class'::regclass
+      UNION SELECT d.objid FROM pg_depend d
+      WHERE d.refclassid = 'pg_class'::regclass AND d.refobjid = p_table AND d.classid = 'pg_class'::regclass AND d.deptype = 'i'
+      UNION SELECT 0 FROM defaults WHERE defaults.text ~ 'clock_timestamp|timeofday|uuidv7'
+      UNION SELECT s.seqrelid FROM defaults, pg_sequence s WHERE defaults.text ~ 'nextval\((?!'')'),
+    ARRAY(SELECT k.confrelid FROM pg_constraint k WHERE k.conrelid = p_table AND k.contype = 'f')
+$$;
+
+-- Returns whether an INSERT into a plain table may call nextval, which leaves a value for lastval in the session.  A type
+-- that users have made may be a domain that calls it.
+CREATE OR REPLACE FUNCTION @schema@.table_uses_sequences(p_table oid) RETURNS boolean
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp @NO_JIT@ AS $$
+  SELECT EXISTS (SELECT FROM pg_attribute a WHERE a.attrelid = p_table AND (a.attidentity <> '' OR a.atttypid >= 16384))
+    OR EXISTS (
+      SELECT FROM (
+        SELECT d.adbin::text FROM pg_attrdef d WHERE d.adrelid = p_table
+        UNION ALL SELECT k.conbin::text FROM pg_constraint k WHERE k.conrelid = p_table) parts (tree)
+      WHERE strpos(parts.tree, format(':funcid %s ', 'nextval'::regproc::oid)) > 0)
+$$;
+
+-- What replaces the clause VALUES (p_values) of an INSERT whose parameters have the types p_types: for one row, and for
+-- arrays.  p_name is the table as that statement names it.  Both fail with a division by zero when the table is no longer
+-- what it is now.  They are NULL unless the table is plain, and each parameter is there once and has a usable array type.
+-- The first is also NULL if each execution would check the table, which costs more than one row gains.
+CREATE OR REPLACE FUNCTION @schema@.joined_rows(
+  p_table oid, p_name text, p_values text, p_types oid[], OUT one text, OUT many text)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  v_version   text := @schema@.table_version(p_table);
+  v_domains   oid[] := ARRAY(
+    SELECT y.oid FROM pg_attribute a JOIN pg_type y ON y.oid = a.atttypid WHERE a.attrelid = p_table AND y.typtype = 'd');
+  -- The change of a domain discards no plan.  With a subquery as its argument, the function runs at each execution.
+  v_condition text := format(
+    ' WHERE 1 / (pg_catalog.to_regclass(%L)::pg_catalog.oid = %s(%s, %L))::integer = 1 ',
+    p_name, '@schema@.table_if_unchanged',
+    format(CASE WHEN v_domains = '{}' THEN '%L' ELSE '(SELECT %L::pg_catalog.oid)' END, p_table), v_version);
+BEGIN
+  IF v_version IS NULL OR NOT @schema@.table_is_plain(p_table, v_domains) THEN
+    RETURN;
+  END IF;
+  SELECT
+    ' SELECT ' || string_agg(format('$%s::%s', p.number, format_type(y.oid, -1)), ', ' ORDER BY p.i) || v_condition,
+    ' SELECT * FROM ROWS FROM (' ||
+      string_agg(format('pg_catalog.unnest($%s::%s)', p.number, format_type(y.typarray, -1)), ', ' ORDER BY p.i) ||
+      ') AS u' || v_condition
+  INTO one, many
+  FROM unnest(string_to_array(regexp_replace(p_values, '[^0-9,]', '', 'g'), ',')::integer[]) WITH ORDINALITY AS p (number, i)
+  JOIN pg_type y ON y.oid = p_types[p.number]
+  WHERE y.typarray <> 0 AND y.typdelim = ',' AND has_schema_privilege(y.typnamespace, 'USAGE') AND
+    (y.typtype IN ('b', 'e', 'd') OR (y.typtype = 'r' AND y.typnamespace = 'pg_catalog'::regnamespace))
+  HAVING count(*) = cardinality(p_types) AND count(DISTINCT p.number) = cardinality(p_types);
+  IF v_domains <> '{}' OR current_setting('plan_cache_mode') = 'force_custom_plan' THEN
+    one := NULL;
+  END IF;
+END $$;

@@ -1,0 +1,397 @@
+-- SPDX-License-Identifier: MIT
+-- These functions define the states of a parked message, and the operators' commands that change them.
+--
+-- A command returns NULL, or the reason why it did nothing.  It does not wait for a row that a worker has locked.  It
+-- gives the row a new token, so that an attempt with the old token cannot commit.  Further information for the operator
+-- is left in the setting inboxd.remark.
+
+-- Lists the allowed transitions from each phase of parked_view, by a daemon or by a command.  All others are refused,
+-- except that resolve treats a message that has failed after a real commit as unresolved.
+-- docs/states.md has the same table, and tests/generated/histories checks the daemon against it.
+CREATE OR REPLACE FUNCTION @schema@.transitions() RETURNS TABLE (state text, event text, next text[])
+LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN QUERY SELECT t.state, e.event, string_to_array(e.next, ' ') FROM (VALUES
+    ('delayed',    'waiting delayed', 'discarded', NULL, NULL, 'discarded',
+      'late waiting behind calling failed mismatch unresolved gone'),
+    ('waiting',    'waiting',         'discarded', NULL, NULL, 'discarded',
+      'delayed late behind calling failed mismatch unresolved gone'),
+    ('late',       'waiting',         'discarded', NULL, NULL, 'discarded',
+      'delayed waiting behind calling failed mismatch unresolved gone'),
+    ('behind',     NULL,              'discarded', NULL, NULL, 'discarded', 'delayed waiting mismatch gone'),
+    ('calling',    NULL,              NULL,        NULL, NULL, NULL,
+      'delayed waiting behind failed mismatch unresolved gone'),
+    ('failed',     'waiting delayed', 'discarded', NULL, NULL, 'discarded', 'delayed waiting mismatch gone'),
+    ('mismatch',   'waiting delayed', 'discarded', NULL, NULL, 'discarded', 'gone'),
+    ('unresolved', 'waiting calling delayed', 'discarded', NULL, 'waiting delayed', NULL, 'failed gone'),
+    ('discarded',  NULL, NULL, 'delayed failed mismatch unresolved', NULL, NULL, 'delayed waiting calling gone')
+  ) t (state, retry, discard, restore, resolve, edit, daemon),
+  unnest('{daemon, retry, discard, restore, resolve, edit}'::text[],
+    ARRAY[t.daemon, t.retry, t.discard, t.restore, t.resolve, t.edit]) e (event, next)
+  WHERE e.next IS NOT NULL;
+END $$;
+
+CREATE OR REPLACE FUNCTION @schema@.phase_of(p_id bigint) RETURNS text
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+BEGIN
+  RETURN (SELECT v.phase FROM @schema@.parked_view v WHERE v.id = p_id);
+END $$;
+
+CREATE OR REPLACE FUNCTION @schema@.parked_absent(p_id bigint) RETURNS text
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+  SELECT CASE WHEN EXISTS (SELECT FROM @schema@.parked x WHERE x.id = p_id)
+    THEN 'a worker runs it at this moment: try again'
+    ELSE 'no such message is parked' END
+$$;
+
+-- Locks a row for a command.  Returns NULL, or why the command is refused.  A retry often follows a reload, so
+-- this waits for the short transactions of readmit.
+CREATE OR REPLACE FUNCTION @schema@.lock_for(p_command text, p_id bigint) RETURNS text
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  v_phase text;
+BEGIN
+  PERFORM FROM @schema@.parked x WHERE x.id = p_id FOR UPDATE SKIP LOCKED;
+  IF NOT FOUND THEN
+    BEGIN
+      PERFORM pg_advisory_xact_lock('@schema@.rules'::regclass::integer, 0);
+      RAISE 'this releases the lock';
+    EXCEPTION WHEN raise_exception THEN
+    END;
+    PERFORM FROM @schema@.parked x WHERE x.id = p_id FOR UPDATE SKIP LOCKED;
+  END IF;
+  IF NOT FOUND THEN
+    RETURN @schema@.parked_absent(p_id);
+  END IF;
+  v_phase := @schema@.phase_of(p_id);
+  IF EXISTS (SELECT FROM @schema@.transitions() t WHERE t.state = v_phase AND t.event = p_command) THEN
+    RETURN NULL;
+  ELSIF p_command = 'resolve' AND v_phase = 'failed' THEN
+    RETURN CASE WHEN NOT EXISTS (
+      SELECT FROM @schema@.parked x, LATERAL (
+        SELECT FROM @schema@.in_progress i
+        WHERE i.consumer = x.consumer AND i.key = x.key AND i.began_at IS NOT NULL AND i.committed_at IS NOT NULL AND
+          NOT @schema@.fingerprints_differ(i.fingerprint, x.fingerprint) OFFSET 0) i
+      WHERE x.id = p_id) THEN 'it is failed, not unresolved: retry or discard it' END;
+  END IF;
+  RETURN CASE
+    WHEN p_command = 'restore' THEN 'it is not discarded'
+    WHEN p_command = 'resolve' THEN format('it is %s, not unresolved', v_phase)
+    WHEN v_phase = 'calling' THEN 'its call is running, and may have an effect: try again when its lease is over'
+    WHEN v_phase = 'behind' THEN 'it waits behind an older message of its entity, and runs when that is done or discarded'
+    WHEN v_phase = 'unresolved' THEN
+      'its effect outside the database may have happened with the old content: resolve or retry it'
+    WHEN p_command = 'discard' THEN 'it is discarded already'
+    WHEN p_command = 'edit' THEN 'it is discarded, or was edited already: restore it first'
+    ELSE 'it is discarded: restore it first' END;
+END $$;
+
+-- Begins a command.  Returns true if the same command in this statement has changed the row along with another id.
+CREATE OR REPLACE FUNCTION @schema@.begin_command(p_command text, p_id bigint) RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  v_this CONSTANT text := concat(p_command, ' ', statement_timestamp());
+BEGIN
+  PERFORM set_config('inboxd.remark', '', true);
+  IF current_setting('inboxd.command', true) IS DISTINCT FROM v_this THEN
+    PERFORM set_config('inboxd.command', v_this, true),
+      set_config('inboxd.first_token', nextval('@schema@.parked_token')::text, true);
+  END IF;
+  RETURN EXISTS (
+    SELECT FROM @schema@.parked x
+    WHERE x.id = p_id AND x.token > current_setting('inboxd.first_token')::bigint AND x.xmin = pg_current_xact_id()::xid AND
+      (x.state || '' = 'discarded') = (p_command = 'discard'));
+END $$;
+
+CREATE OR REPLACE FUNCTION @schema@.remark(p_text text) RETURNS text
+LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN set_config('inboxd.remark', concat_ws('; ', nullif(current_setting('inboxd.remark', true), ''), p_text), true);
+END $$;
+
+-- Calls make_due for an operator, and puts the message ahead of all other due messages.
+CREATE OR REPLACE FUNCTION @schema@.make_urgent(p_id bigint) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+BEGIN
+  PERFORM @schema@.make_due(p_id);
+  UPDATE @schema@.parked x SET lane = 'urgent' WHERE x.id = p_id AND x.lane || '' = 'retry';
+  IF NOT FOUND THEN
+    PERFORM @schema@.remark('its time has not come, so it is delayed');
+  END IF;
+END $$;
+
+-- Lets a program that has failed after a real commit run again.
+CREATE OR REPLACE FUNCTION @schema@.allow_repetition(p_consumer integer, p_key bytea) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+BEGIN
+  IF EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key AND x.effect = 'failed') THEN
+    UPDATE @schema@.in_progress x SET effect = 'denied' WHERE x.consumer = p_consumer AND x.key = p_key AND x.effect = 'failed';
+    PERFORM @schema@.remark('its program has committed work, and runs again from its beginning');
+  END IF;
+END $$;
+
+-- Returns whether a message is delayed in a group that has an urgent message already.  It must not become urgent, too: the
+-- backlog of one group would then count towards parked.max, and pause all others.
+CREATE OR REPLACE FUNCTION @schema@.keeps_its_turn(p_id bigint) RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
+DECLARE
+  r record;
+BEGIN
+  SELECT x.state, x.lane, x.rules, x.group_name INTO r FROM @schema@.parked x WHERE x.id = p_id;
+  RETURN (r.state = 'waiting' AND r.lane IN ('delayed', 'awaited') AND (
+    SELECT true FROM @schema@.parked x
+    WHERE x.rules = r.rules AND x.group_name = r.group_name AND x.state = 'waiting' AND x.lane = 'urgent'
+    ORDER BY x.next_at LIMIT 1)) IS TRUE;
+END $$;
+
+-- Makes a message due, so that a daemon takes it within seconds.  A failed message gets all its attempts again.  For an
+-- unresolved message, the handler is asked again whether the effect has happened.
+--
+-- p_may_be_early lets a delayed message run before its time.  A caller that has selected no delayed messages passes
+-- false, because a daemon may have delayed this message since.
+CREATE OR REPLACE FUNCTION @schema@.retry_message(p_id bigint, p_may_be_early boolean) RETURNS text
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  r         @schema@.parked;
+  v_refused text;
+  v_newest  bigint;
+  v_id      bigint;
+BEGIN
+  IF @schema@.begin_command('retry', p_id) THEN
+    RETURN NULL;
+  END IF;
+  v_refused := @schema@.lock_for('retry', p_id);
+  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id;
+  IF v_refused IS NOT NULL THEN
+    RETURN v_refused;
+  ELSIF r.last_outcome = 'unreadable' THEN
+    RETURN 'the message was never readable, so its content is not stored';
+  ELSIF r.state = 'mismatch' AND
+    NOT EXISTS (SELECT FROM @schema@.consumer c WHERE c.id = r.consumer AND c.accepted_at > r.changed_at) AND (
+      NOT @schema@.is_by_inbox(r.rules) OR
+      EXISTS (SELECT FROM @schema@.inbox x WHERE x.consumer = r.consumer AND x.key = r.key) OR
+      EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key AND x.effect <> 'denied'))
+  THEN
+    RETURN 'its key is taken by other content: discard it, or edit it to give it a new key';
+  ELSIF r.state = 'unresolved' AND EXISTS (
+    SELECT FROM @schema@.in_progress x
+    WHERE x.consumer = r.consumer AND x.key = r.key AND x.began_at IS NOT NULL AND x.effect = 'unknown')
+  THEN
+    RETURN 'its program was interrupted after a commit: use resolve again or resolve done';
+  END IF;
+  IF r.group_name IS NOT NULL THEN
+    UPDATE @schema@.group_limit g SET free_at = clock_timestamp()
+    WHERE g.consumer = r.consumer AND g.name = r.group_name AND g.begun = 0 AND g.free_at > clock_timestamp();
+    IF FOUND THEN
+      INSERT INTO @schema@.group_turn (at, rules, name) VALUES (clock_timestamp(), r.rules, r.group_name);
+      PERFORM @schema@.remark('its group is no longer held back');
+    END IF;
+  END IF;
+  IF r.state = 'failed' THEN
+    PERFORM @schema@.allow_repetition(r.consumer, r.key);
+  END IF;
+  v_newest := @schema@.newer_content(p_id);
+  PERFORM @schema@.remark('its newest content runs in its place: message ' || v_newest ||
+    CASE WHEN v_newest IS NOT NULL AND @schema@.phase_of(v_newest) = 'behind'
+      THEN ', which waits behind an older one' ELSE '' END);
+  FOREACH v_id IN ARRAY ARRAY[v_newest, p_id] LOOP
+    CONTINUE WHEN v_id IS NULL OR v_id <> p_id AND (
+      (SELECT x.state = 'waiting' AND x.lane = 'urgent' FROM @schema@.parked x WHERE x.id = v_id) OR
+      @schema@.lock_for('retry', v_id) IS NOT NULL);
+    IF p_may_be_early AND r.state = 'waiting' AND r.lane IN ('delayed', 'awaited') THEN
+      UPDATE @schema@.parked x SET is_released = true WHERE x.id = v_id;
+    END IF;
+    IF @schema@.keeps_its_turn(v_id) THEN
+      UPDATE @schema@.parked x SET next_at = clock_timestamp(), token = nextval('@schema@.parked_token')
+      WHERE x.id = v_id AND x.is_released AND x.next_at > clock_timestamp();
+      PERFORM @schema@.remark('it waits for its turn, because another retried message of its group goes first');
+    ELSE
+      PERFORM @schema@.make_urgent(v_id);
+    END IF;
+    PERFORM @schema@.record_action('retry', r.consumer, r.key, v_id);
+  END LOOP;
+  RETURN NULL;
+END $$;
+
+CREATE OR REPLACE FUNCTION @schema@.parked_retry(p_id bigint) RETURNS text
+LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$ SELECT @schema@.retry_message(p_id, true) $$;
+
+-- For the commands discard and edit: discards a message with all of contents_up_to, or none of them.  The
+-- caller has locked p_id, and records its action.
+CREATE OR REPLACE FUNCTION @schema@.discard_message(p_id bigint) RETURNS text
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+DECLARE
+  v_others  CONSTANT bigint[] := ARRAY(SELECT c.id FROM @schema@.contents_up_to(p_id) c WHERE c.id <> p_id ORDER BY 1);
+  v_now     CONSTANT timestamptz := clock_timestamp(); -- parked_restore finds the rows by this shared time.
+  v_refused text;
+  v_id      bigint;
+BEGIN
+  FOREACH v_id IN ARRAY v_others LOOP
+    v_refused := @schema@.lock_for('discard', v_id);
+    IF v_refused IS NOT NULL THEN
+      RETURN format('message %s belongs to it, and %s', v_id, v_refused);
+    END IF;
+  END LOOP;
+  UPDATE @schema@.parked x
+  SET state = 'discarded', next_at = NULL, is_released = false, token = nextval('@schema@.parked_token'), changed_at = v_now,
+      not_before = coalesce(x.not_before, CASE WHEN x.lane IN ('delayed', 'awaited') THEN x.next_at END)
+  WHERE x.id = ANY (p_id || v_others);
+  IF v_others <> '{}' THEN
+    PERFORM @schema@.record_action('discard', x.consumer, x.key, x.id, 'with ' || p_id)
+    FROM @schema@.parked x WHERE x.id = ANY (v_others);
+    PERFORM @schema@.remark('discarded with it, as the same message: ' || array_to_string(v_others, ', '));
+  END IF;
+  RETURN NULL;
+END $$;
+
+-- Discards a message.  It does not run again, and is deleted together with the keys of its age.
+CREATE OR REPLACE FUNCTION @schema@.parked_discard(p_id bigint) RETURNS text
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+DECLARE
+  v_was_waiting CONSTANT boolean := (SELECT x.state = 'waiting' FROM @schema@.parked x WHERE x.id = p_id);
+  v_refused     text;
+BEGIN
+  IF @schema@.begin_command('discard', p_id) THEN
+    RETURN NULL;
+  END IF;
+  v_refused := coalesce(@schema@.lock_for('discard', p_id), @schema@.discard_message(p_id));
+  IF v_refused IS NULL THEN
+    PERFORM @schema@.record_action('discard', x.consumer, x.key, p_id),
+      @schema@.remark('message ' || @schema@.newest_of_key(x.consumer, x.key) ||
+        ' has its key, and is discarded only if it is selected, too'),
+      @schema@.remark((SELECT 'work for its key is committed already' FROM @schema@.inbox i
+        WHERE v_was_waiting AND i.consumer = x.consumer AND i.key = x.key))
+    FROM @schema@.parked x WHERE x.id = p_id;
+    PERFORM @schema@.remark(CASE v.effect WHEN 'none' THEN NULL
+      WHEN 'committed' THEN 'the work that its program has committed stays'
+      WHEN 'done' THEN 'its effect outside the database has happened'
+        ELSE 'its effect outside the database may have happened' END)
+    FROM @schema@.parked_view v WHERE v.id = p_id;
+  END IF;
+  RETURN v_refused;
+END $$;
+
+-- Restores a message and the copies that were discarded with it, without a dead letter.  A delayed message whose time has
+-- not come is delayed again, and any other is failed.  It is a mismatch if other content of its key is committed.
+CREATE OR REPLACE FUNCTION @schema@.parked_restore(p_id bigint) RETURNS text
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+DECLARE
+  r         @schema@.parked;
+  v_refused text;
+  v_ids     bigint[];
+BEGIN
+  IF @schema@.begin_command('restore', p_id) THEN
+    RETURN NULL;
+  END IF;
+  v_refused := @schema@.lock_for('restore', p_id);
+  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id;
+  IF v_refused IS NOT NULL OR NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) THEN
+    RETURN coalesce(v_refused, @schema@.parked_absent(p_id));
+  END IF;
+  v_ids := ARRAY(SELECT c.id FROM @schema@.copies_of(p_id) c WHERE c.state = 'discarded' AND c.changed_at = r.changed_at);
+  FOR r IN SELECT * FROM @schema@.parked x WHERE x.id = ANY ((SELECT v_ids)::bigint[]) LOOP
+    r.state := CASE WHEN r.lane IN ('delayed', 'awaited') AND r.not_before > clock_timestamp()
+      THEN 'waiting' ELSE 'failed' END;
+    IF EXISTS (
+      SELECT FROM @schema@.inbox x WHERE x.consumer = r.consumer AND x.key = r.key
+        AND @schema@.fingerprints_differ(x.fingerprint, r.fingerprint)) THEN
+      r.state := 'mismatch';
+      r.reason := 'mismatch';
+      r.detail := 'the key is known with other content';
+      r.sqlstate := '';
+    END IF;
+    UPDATE @schema@.parked x
+    SET state = r.state, reason = r.reason, detail = r.detail, sqlstate = r.sqlstate,
+        next_at = CASE r.state WHEN 'waiting' THEN r.not_before END,
+        token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
+    WHERE x.id = r.id;
+    PERFORM @schema@.record_action('restore', r.consumer, r.key, r.id);
+  END LOOP;
+  PERFORM @schema@.remark(coalesce('its newest content runs in its place: message ' || @schema@.newer_content(p_id),
+    CASE WHEN x.state = 'failed' AND x.last_outcome = 'none' THEN 'it is failed now: retry it to let it run' END))
+  FROM @schema@.parked x WHERE x.id = p_id;
+  RETURN NULL;
+END $$;
+
+-- Says whether the effect of an unresolved message has happened.  A daemon then runs the message: without the call if
+-- p_is_done, and otherwise with it, when the last lease is over.
+CREATE OR REPLACE FUNCTION @schema@.parked_resolve(p_id bigint, p_is_done boolean) RETURNS text
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  r         @schema@.parked;
+  v_refused text;
+  v_until   timestamptz;
+  v_id      bigint;
+BEGIN
+  IF @schema@.begin_command(concat('resolve ', p_is_done), p_id) THEN
+    RETURN NULL;
+  END IF;
+  v_refused := @schema@.lock_for('resolve', p_id);
+  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id;
+  IF v_refused IS NOT NULL OR NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) THEN
+    RETURN coalesce(v_refused, @schema@.parked_absent(p_id));
+  ELSIF p_is_done IS NULL THEN
+    RETURN 'p_is_done must be true or false';
+  ELSIF EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key AND x.began_at IS NOT NULL)
+  THEN -- The token stays, so that the next attempt finds the program's sessions.
+    UPDATE @schema@.in_progress x SET effect = CASE WHEN p_is_done THEN 'done' ELSE 'denied' END
+    WHERE x.consumer = r.consumer AND x.key = r.key AND x.effect <> 'done';
+  ELSIF p_is_done THEN
+    INSERT INTO @schema@.in_progress (consumer, key, fingerprint, token, until, effect)
+    VALUES (r.consumer, r.key, r.fingerprint, 0, clock_timestamp(), 'done')
+    ON CONFLICT (consumer, key) DO UPDATE SET token = 0, until = excluded.until, effect = 'done';
+  ELSE
+    DELETE FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key AND x.effect <> 'done'
+    RETURNING x.until INTO v_until;
+  END IF;
+  FOR v_id IN SELECT c.id FROM @schema@.copies_of(p_id) c WHERE c.state IN ('unresolved', 'failed') ORDER BY 1 DESC LOOP
+    PERFORM @schema@.make_urgent(v_id);
+    UPDATE @schema@.parked x SET next_at = greatest(x.next_at, v_until) WHERE x.id = v_id;
+    PERFORM @schema@.record_action('resolve', r.consumer, r.key, v_id, CASE WHEN p_is_done THEN 'done' ELSE 'again' END);
+  END LOOP;
+  RETURN NULL;
+END $$;
+
+-- Discards a parked message, and parks a changed copy that is due now and has the original's place in the order.  A NULL
+-- argument keeps that part.  The copy has no key until a daemon reads it.  The function runs with the owner's rights, so
+-- that operators cannot change a message without a record.
+CREATE OR REPLACE FUNCTION @schema@.parked_edit(
+  p_id bigint, p_body bytea, p_properties bytea DEFAULT NULL, p_exchange bytea DEFAULT NULL,
+  p_routing_key bytea DEFAULT NULL, OUT refused text, OUT copy bigint)
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  r @schema@.parked;
+BEGIN
+  PERFORM @schema@.begin_command('edit', p_id);
+  refused := @schema@.lock_for('edit', p_id);
+  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_id;
+  IF refused IS NOT NULL OR NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) THEN
+    refused := coalesce(refused, @schema@.parked_absent(p_id));
+  ELSIF r.state <> 'mismatch' AND EXISTS (
+    SELECT FROM @schema@.in_progress x
+    WHERE x.consumer = r.consumer AND x.key = r.key AND x.effect NOT IN ('denied', 'failed')) THEN
+    refused := 'its effect outside the database may have happened with the old content: resolve or retry it';
+  ELSIF r.replay IS NOT NULL THEN
+    refused := 'a replayed message cannot be edited: retry or discard it';
+  ELSIF length(p_exchange) > 255 OR length(p_routing_key) > 255 THEN
+    refused := 'exchange and routing key have at most 255 bytes';
+  ELSE
+    refused := @schema@.discard_message(p_id);
+  END IF;
+  IF refused IS NOT NULL THEN
+    RETURN;
+  END IF;
+  PERFORM @schema@.allow_repetition(r.consumer, r.key) WHERE r.state <> 'mismatch';
+  p_body := coalesce(p_body, @schema@.parked_body(p_id));
+  INSERT INTO @schema@.parked (consumer, state, reason, detail, next_at, fingerprint, queue, exchange, routing_key,
+    redelivered, properties, body, body_size, entity, place, original, entry, rules, lane, group_name, terms)
+  VALUES (r.consumer, 'waiting', 'edited', '', clock_timestamp(), '', r.queue, coalesce(p_exchange, r.exchange),
+    coalesce(p_routing_key, r.routing_key), false, coalesce(p_properties, r.properties), p_body, length(p_body),
+    r.entity, r.place, p_id, r.entry, r.rules, 'urgent', r.group_name, r.terms)
+  RETURNING id INTO copy;
+  PERFORM @schema@.remark('a call with the old content may have had an effect, so the copy keeps its idempotency key')
+  FROM @schema@.parked_view v WHERE v.id = p_id AND v.effect = 'unknown';
+  PERFORM @schema@.record_action('edit', r.consumer, r.key, p_id,
+    format('the copy is %s; SHA-256 of its body: %s', copy, encode(sha256(p_body), 'hex')));
+END $$;
+REVOKE ALL ON FUNCTION @schema@.parked_edit FROM PUBLIC;

@@ -1,0 +1,164 @@
+-- SPDX-License-Identifier: MIT
+-- These functions write the history, and create and drop its partitions.
+--
+-- A partition has the rows that expire at one time, whatever their consumer.  If it is missing, its rows go to the parent
+-- table, so no message ever fails or waits for that reason.  Only the owner has rights on partitions.
+
+-- Returns the term for a named value, as src/message/terms.c writes it.  The names of history.search have no colon.  The
+-- others are ":key", ":cause" and ":from" for the key and the consumer of the message that has sent this one, and
+-- ":replays" for replay_of.
+CREATE OR REPLACE FUNCTION @schema@.term(p_name text, p_value text) RETURNS text
+LANGUAGE sql STABLE
+RETURN p_name || '=' || CASE WHEN length(convert_to(p_value, 'UTF8')) > 255
+  THEN 'sha256:' || encode(sha256(convert_to(p_value, 'UTF8')), 'hex')
+  ELSE replace(encode(convert_to(p_value, 'UTF8'), 'escape'), chr(10), chr(92) || '012') END;
+
+-- Splits terms as a daemon sends them.
+CREATE OR REPLACE FUNCTION @schema@.split_terms(p_terms bytea) RETURNS text[]
+LANGUAGE sql STABLE
+RETURN string_to_array(convert_from(p_terms, 'SQL_ASCII') COLLATE "C", chr(10));
+
+-- ---- partitions
+
+-- Returns when a row that is written at p_at expires.  The time is rounded up to an eighth of the retention.
+CREATE OR REPLACE FUNCTION @schema@.history_expiry(p_keep_s bigint, p_at timestamptz) RETURNS timestamptz
+LANGUAGE sql STABLE
+RETURN to_timestamp(ceil((date_part('epoch', p_at) + p_keep_s) / greatest(p_keep_s / 8, 30)) * greatest(p_keep_s / 8, 30));
+
+CREATE OR REPLACE FUNCTION @schema@.partition_name(p_expires_at timestamptz) RETURNS text
+LANGUAGE sql STABLE
+RETURN 'history_until_' || to_char(p_expires_at AT TIME ZONE 'UTC', 'YYYYMMDD_HH24MISS');
+
+CREATE OR REPLACE FUNCTION @schema@.history_table(p_expires_at timestamptz) RETURNS regclass
+LANGUAGE sql STABLE
+RETURN coalesce(to_regclass('@schema@.' || @schema@.partition_name(p_expires_at)), '@schema@.history'::regclass);
+
+-- Creates the partitions that daemons need now or soon.  If it would have to wait, it leaves that to the next call.
+CREATE OR REPLACE FUNCTION @schema@.create_partitions() RETURNS void
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET lock_timeout = '200 ms' AS $$
+DECLARE
+  v_name text;
+BEGIN
+  FOR v_name IN
+    SELECT DISTINCT @schema@.partition_name(@schema@.history_expiry(k.keep_s, now() + a.ahead_s * interval '1 s'))
+    FROM @schema@.rules r, jsonb_each(r.traits) t, CAST(t.value ->> 'keep' AS bigint) k (keep_s),
+      unnest(ARRAY[0, least(greatest(k.keep_s / 8, 30), 3600)]) a (ahead_s)
+    WHERE r.daemons <> '{}' AND k.keep_s > 0
+  LOOP
+    CONTINUE WHEN to_regclass('@schema@.' || v_name) IS NOT NULL;
+    LOCK TABLE ONLY @schema@.history IN SHARE UPDATE EXCLUSIVE MODE;
+    CONTINUE WHEN to_regclass('@schema@.' || v_name) IS NOT NULL;
+    EXECUTE format('CREATE TABLE @schema@.%1$I (LIKE @schema@.history INCLUDING ALL EXCLUDING COMMENTS); '
+      'ALTER TABLE @schema@.%1$I INHERIT @schema@.history', v_name);
+  END LOOP;
+EXCEPTION WHEN lock_not_available THEN
+END $$;
+
+-- Drops one expired partition, or else deletes some expired rows of the parent table.  has_more: call it again.
+CREATE OR REPLACE FUNCTION @schema@.forget_history(OUT dropped text, OUT has_more boolean)
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ SET lock_timeout = '200 ms' AS $$
+DECLARE
+  c_pages CONSTANT record := @schema@.some_pages('@schema@.history');
+BEGIN
+  SELECT min(c.relname::text) INTO dropped FROM pg_inherits i JOIN pg_class c ON c.oid = i.inhrelid
+  WHERE i.inhparent = '@schema@.history'::regclass AND c.relname BETWEEN 'history_until_' AND @schema@.partition_name(now());
+  IF dropped IS NOT NULL THEN
+    EXECUTE format('DROP TABLE @schema@.%I', dropped);
+  ELSE
+    DELETE FROM ONLY @schema@.history h WHERE h.ctid >= c_pages.first AND h.ctid < c_pages.next AND h.expires_at < now();
+  END IF;
+  has_more := FOUND;
+EXCEPTION WHEN lock_not_available OR undefined_table THEN -- A dump reads it, or another daemon has dropped it.
+  dropped := NULL;
+  has_more := false;
+END $$;
+
+-- ---- rows
+
+-- Records the handled messages of the caller's transaction, in their order.  An empty value or 0 stands for NULL, and an
+-- array may end early.  src/inbox/history.c describes the values.
+CREATE OR REPLACE FUNCTION @schema@.record_handled(
+  p_consumer integer, p_rules integer, p_host text, p_keys bytea[], p_terms bytea[], p_routes bytea[], p_entities bytea[],
+  p_groups bytea[], p_exchanges bytea[], p_routing_keys bytea[], p_properties bytea[], p_bodies bytea[], p_keeps bigint[],
+  p_flags bigint[], p_retries bigint[], p_took_us bigint[], p_parked_ms bigint[], p_replays bigint[], p_replays_of bigint[])
+RETURNS void LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @PLAN_ONCE@ AS $$
+DECLARE
+  c_now     CONSTANT timestamptz := clock_timestamp();
+  v_rows    @schema@.history[];
+  v_expires timestamptz;
+  v_written timestamptz[] := '{}';
+BEGIN
+  -- This statement keeps its plan.  The one that names a partition is planned each time, and is therefore short.
+  v_rows := ARRAY(
+    SELECT (nextval('@schema@.history_id'), least(now(), c_now - took * interval '1 us'), c_now,
+      @schema@.history_expiry(keep, c_now), to_timestamp(nullif(parked, 0)::float8 / 1000), NULL, nullif(replay_of, 0),
+      nullif(replay, 0), p_consumer, p_rules, coalesce(retries, 0) + 1, flags & 1 = 1 IS TRUE,
+      CASE flags & 2 WHEN 2 THEN 'stale' ELSE 'done' END, convert_from(route, 'UTF8'), p_host, NULL, nullif(key, ''),
+      nullif(entity, ''), name, coalesce(@schema@.split_terms(terms), '{}'), coalesce(exchange, ''),
+      coalesce(routing_key, ''), properties, coalesce(body, ''))::@schema@.history
+    FROM (
+      SELECT unnest(p_keys) AS key, unnest(p_terms) terms, unnest(p_routes) route, unnest(p_entities) entity,
+        unnest(p_groups) AS name, unnest(p_exchanges) exchange, unnest(p_routing_keys) routing_key,
+        unnest(p_properties) properties, unnest(p_bodies) body, unnest(p_keeps) keep, unnest(p_flags) flags,
+        unnest(p_retries) retries, unnest(p_took_us) took, unnest(p_parked_ms) parked, unnest(p_replays) replay,
+        unnest(p_replays_of) replay_of) t);
+  WHILE p_keeps <> '{}' LOOP
+    v_expires := @schema@.history_expiry(p_keeps[1], c_now);
+    p_keeps := array_remove(p_keeps, p_keeps[1]);
+    CONTINUE WHEN v_expires = ANY (v_written);
+    EXECUTE 'INSERT INTO ' || @schema@.history_table(v_expires) || ' SELECT * FROM unnest($1) WHERE expires_at = $2'
+    USING v_rows, v_expires;
+    v_written := v_written || v_expires;
+  END LOOP;
+END $$;
+
+-- Completes a row with its id and times, inserts it, and returns the id.
+CREATE OR REPLACE FUNCTION @schema@.record_row(h @schema@.history, p_keep_s bigint) RETURNS bigint
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  h.id := nextval('@schema@.history_id');
+  h.at := clock_timestamp();
+  h.finished_at := h.at;
+  h.expires_at := @schema@.history_expiry(p_keep_s, h.at);
+  EXECUTE 'INSERT INTO ' || @schema@.history_table(h.expires_at) || ' SELECT * FROM unnest($1)' USING ARRAY[h];
+  RETURN h.id;
+END $$;
+
+-- Records a message that a handler publishes, and returns the value for outbox.history.  The cause has the member "history".
+CREATE OR REPLACE FUNCTION @schema@.record_sent(p_cause jsonb, p_exchange text, p_routing_key text, p_properties jsonb)
+RETURNS bigint LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  c_from CONSTANT text := p_cause #>> '{headers, inboxd-consumer}';
+  h      @schema@.history;
+BEGIN
+  h.consumer := coalesce((SELECT c.id FROM @schema@.consumer c WHERE c.name = c_from), 0);
+  h.replay := p_cause -> 'replay';
+  h.has_omitted := false;
+  h.outcome := CASE WHEN p_cause ? 'withholds' THEN 'withheld' ELSE 'sent' END;
+  h.message_id := p_properties ->> 'message_id';
+  h.terms := array_remove(
+    ARRAY[@schema@.term(':cause', p_cause #>> '{headers, inboxd-key}'), @schema@.term(':from', c_from)], NULL);
+  h.exchange := convert_to(p_exchange, 'UTF8');
+  h.routing_key := convert_to(p_routing_key, 'UTF8');
+  RETURN @schema@.record_row(h, (p_cause -> 'history')::bigint);
+END $$;
+
+-- Records a parked message that debounce supersedes.  No daemon reads it, so with history.omit its content is left out.
+CREATE OR REPLACE FUNCTION @schema@.record_superseded(p @schema@.parked) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  c_traits CONSTANT jsonb := (SELECT r.traits -> coalesce(p.route, '') FROM @schema@.rules r WHERE r.id = p.rules);
+  h        @schema@.history;
+BEGIN
+  IF (c_traits -> 'keep')::bigint > 0 THEN
+    SELECT p.parked_at, p.consumer, p.rules, p.attempts, 'superseded', p.route, p.key, p.terms, p.exchange, p.routing_key
+    INTO h.parked_at, h.consumer, h.rules, h.attempts, h.outcome, h.route, h.key, h.terms, h.exchange, h.routing_key;
+    h.has_omitted := c_traits -> 'omits';
+    h.properties := CASE WHEN h.has_omitted THEN '\x0000' ELSE p.properties END;
+    h.body := CASE WHEN h.has_omitted THEN '' ELSE p.body END;
+    PERFORM @schema@.record_row(h, (c_traits -> 'keep')::bigint);
+  END IF;
+END $$;
+
+REVOKE ALL ON FUNCTION @schema@.create_partitions, @schema@.forget_history, @schema@.record_handled, @schema@.record_row
+  FROM PUBLIC;

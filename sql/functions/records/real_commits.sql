@@ -1,0 +1,429 @@
+-- SPDX-License-Identifier: MIT
+-- These functions keep the record of programs with `commit: real`.
+-- tests/generated/model/real_commits.pml checks their rules.
+--
+-- An attempt is a row of in_progress.  It is open while the row has a backend.  Each session of the program leaves a mark
+-- with its first commit, which fails unless the attempt is open.  So whoever locks the row and ends the marked sessions
+-- knows whether anything was committed.  A closed attempt has one of these effects:
+--
+-- done     the program has ended well, and only the inbox row is missing
+-- unknown  the program was interrupted after a commit
+-- failed   the program has failed after a commit
+-- denied   the program, the configuration or an operator has asked for another attempt
+--
+-- A parked message without a key has an attempt under \xfd and its id.  That gets no marks, and only shows that it runs.
+--
+-- A program names its attempt by the text "consumer:token:key", with the key in hexadecimal.
+
+-- ---- in the sessions of a program ----
+
+-- Leaves a mark if the transaction has written, or if p_is_forced, and returns whether it has.  p_backend names another
+-- session that is about to commit.  With p_may_decline, NULL says that another transaction must leave the mark.
+CREATE OR REPLACE FUNCTION @schema@.mark_commit(p_attempt text, p_is_forced boolean, p_may_decline boolean, p_backend integer)
+RETURNS boolean LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+BEGIN
+  IF NOT p_is_forced AND pg_current_xact_id_if_assigned() IS NULL THEN
+    RETURN false;
+  ELSIF p_may_decline AND current_setting('transaction_read_only') = 'on' THEN
+    RETURN NULL;
+  END IF;
+  INSERT INTO @schema@.commit_mark (token, number, backend, at)
+  SELECT x.token, pg_current_xact_id()::text::bigint, coalesce(p_backend, pg_backend_pid()), clock_timestamp()
+  FROM @schema@.in_progress x
+  WHERE x.consumer = split_part(p_attempt, ':', 1)::integer AND x.token = split_part(p_attempt, ':', 2)::bigint AND
+    x.key = decode(split_part(p_attempt, ':', 3), 'hex') AND x.effect = 'none' AND x.backend IS NOT NULL
+  FOR SHARE;
+  IF FOUND OR p_may_decline THEN -- A snapshot that is older than the attempt does not show its row.
+    RETURN nullif(FOUND, false);
+  END IF;
+  RAISE 'inboxd has given up this attempt, so it must not commit' USING ERRCODE = 'object_not_in_prerequisite_state';
+END $$;
+
+-- Leaves the same mark in the first attempt of a session, and returns NULL if it cannot.  It is planned for each call, but
+-- does not load PL/pgSQL, which takes longer, and which the program could notice.
+CREATE OR REPLACE FUNCTION @schema@.mark_first_commit(p_attempt text) RETURNS boolean
+LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+  INSERT INTO @schema@.commit_mark (token, number, backend, at)
+  SELECT x.token, pg_current_xact_id()::text::bigint, pg_backend_pid(), clock_timestamp() FROM @schema@.in_progress x
+  WHERE x.consumer = split_part(p_attempt, ':', 1)::integer AND x.token = split_part(p_attempt, ':', 2)::bigint AND
+    x.key = decode(split_part(p_attempt, ':', 3), 'hex') AND x.effect = 'none' AND x.backend IS NOT NULL
+  FOR SHARE RETURNING true
+$$;
+
+-- Returns the cause for the first message that a transaction publishes.  The setting inboxd.attempt has the cause of the
+-- whole attempt, and its token.  Each transaction gets the next number, whichever session it has, so that ids are the
+-- same in each attempt.  A read of the numbers could make serializable transactions fail, so they are tried in turn.
+CREATE OR REPLACE FUNCTION @schema@.cause_of_attempt(p_cause jsonb) RETURNS jsonb
+LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  c_token  CONSTANT bigint := p_cause ->> 'token';
+  c_last   CONSTANT text[] := string_to_array(current_setting('inboxd.last_number', true), ' ');
+  v_number bigint := CASE WHEN c_last[1] = c_token::text THEN c_last[2]::bigint ELSE 0 END;
+BEGIN
+  WHILE p_cause ? 'seed' LOOP
+    v_number := v_number - 1;
+    BEGIN
+      CONTINUE WHEN NOT pg_try_advisory_xact_lock(hashint8extended(c_token, v_number));
+      INSERT INTO @schema@.commit_mark (token, number, at) VALUES (c_token, v_number, clock_timestamp());
+      PERFORM set_config('inboxd.last_number', c_token || ' ' || v_number, false);
+      RETURN p_cause || jsonb_build_object('seed', (p_cause ->> 'seed') || v_number);
+    EXCEPTION WHEN unique_violation THEN
+    END;
+  END LOOP;
+  RETURN p_cause;
+END $$;
+
+-- Publishes the p_number-th message that a program has given to inboxd.  p_message is JSON in UTF-8, with the members of
+-- the protocol.
+CREATE OR REPLACE FUNCTION @schema@.publish_for_program(p_cause bytea, p_number bigint, p_message bytea, p_body bytea)
+RETURNS boolean LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  c_before  CONSTANT text := current_setting('inboxd.cause', true);
+  c_cause   CONSTANT jsonb := convert_from(p_cause, 'UTF8');
+  c_message CONSTANT jsonb := convert_from(p_message, 'UTF8');
+BEGIN
+  PERFORM set_config('inboxd.cause', (c_cause || jsonb_build_object('published', p_number))::text, true);
+  PERFORM @schema@.publish(c_message ->> 'exchange', c_message ->> 'routing_key', p_body, c_message -> 'properties', NULL,
+    c_message ->> 'order_key');
+  PERFORM set_config('inboxd.cause', coalesce(c_before, ''), true);
+  RETURN true;
+END $$;
+
+-- ---- the end of an attempt ----
+
+-- Returns a key's attempt, with the sessions that have left marks.  is_locked is false while one of them is committing.
+CREATE OR REPLACE FUNCTION @schema@.lock_attempt(p_consumer integer, p_key bytea,
+  OUT attempt @schema@.in_progress, OUT is_locked boolean, OUT backends integer[], OUT marked_at timestamptz)
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+BEGIN
+  SELECT * INTO attempt FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key FOR UPDATE SKIP LOCKED;
+  is_locked := FOUND OR NOT EXISTS (SELECT FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key);
+  SELECT array_agg(m.backend) FILTER (WHERE m.number > 0), max(m.at) FILTER (WHERE m.number > 0),
+    greatest(attempt.until, max(m.at) FILTER (WHERE m.number = 0))
+  INTO backends, marked_at, attempt.until FROM @schema@.commit_mark m WHERE m.token = attempt.token;
+END $$;
+
+-- Returns false while the worker of an open attempt is alive.  Otherwise it ends the marked sessions, and returns whether
+-- they are gone.  The sessions of a pooler also serve others, so it waits for their transactions instead.  Only the login
+-- role sees when its sessions began; a session of another role counts as alive.
+CREATE OR REPLACE FUNCTION @schema@.stop_sessions(p @schema@.in_progress, p_backends integer[], p_marked_at timestamptz)
+RETURNS boolean LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET role = 'none' SET client_min_messages = error AS $$
+BEGIN
+  PERFORM pg_stat_clear_snapshot();
+  IF p.until > clock_timestamp() AND (p.backend = 0 OR p.backend <> pg_backend_pid() AND EXISTS (
+    SELECT FROM pg_stat_get_activity(p.backend) a WHERE coalesce(a.backend_start, pg_postmaster_start_time()) <= p.began_at))
+  THEN
+    RETURN false;
+  ELSIF p_backends IS NULL THEN
+    RETURN true;
+  ELSIF p.backend = 0 THEN
+    RETURN NOT EXISTS (
+      SELECT FROM pg_stat_activity a
+      WHERE a.usename = session_user AND a.pid <> pg_backend_pid() AND (a.state = 'active' OR a.backend_xid IS NOT NULL) AND
+        a.query_start >= p.began_at AND least(a.xact_start, a.query_start) <= p.until);
+  END IF;
+  PERFORM pg_terminate_backend(a.pid, 500) FROM pg_stat_activity a
+  WHERE a.pid = ANY (p_backends) AND a.backend_start <= p_marked_at AND a.usename = session_user;
+  PERFORM pg_stat_clear_snapshot();
+  RETURN NOT EXISTS (
+    SELECT FROM pg_stat_activity a
+    WHERE a.pid = ANY (p_backends) AND coalesce(a.backend_start, pg_postmaster_start_time()) <= p_marked_at);
+END $$;
+
+-- Closes an open attempt whose sessions can commit no more, and returns whether it has committed.  If so, it gets p_effect,
+-- unless an operator has decided already.  A key for which nothing was ever committed loses its row.
+-- If p_effect is NULL, the effect is unknown until a second call decides.
+CREATE OR REPLACE FUNCTION @schema@.close_attempt(p_consumer integer, p_key bytea, p_token bigint, p_effect text)
+RETURNS boolean LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@
+AS $$
+DECLARE
+  r    @schema@.in_progress;
+  v_at timestamptz;
+BEGIN
+  SELECT * INTO r FROM @schema@.in_progress x
+  WHERE x.consumer = p_consumer AND x.key = p_key AND x.token = p_token AND x.backend IS NOT NULL FOR UPDATE;
+  IF NOT FOUND THEN
+    UPDATE @schema@.in_progress x SET effect = p_effect, is_undecided = false
+    WHERE x.consumer = p_consumer AND x.key = p_key AND x.token = p_token AND x.is_undecided AND x.effect = 'unknown' AND
+      x.began_at IS NOT NULL AND p_effect IN ('unknown', 'denied');
+    RETURN false;
+  END IF;
+  WITH gone AS (DELETE FROM @schema@.commit_mark m WHERE m.token = p_token RETURNING m.number, m.at)
+  SELECT min(g.at) INTO v_at FROM gone g WHERE g.number > 0;
+  DELETE FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = r.entity_key AND x.token = p_token;
+  IF coalesce(r.committed_at, v_at) IS NULL AND r.effect <> 'done' AND NOT r.was_unknown THEN
+    DELETE FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = p_key;
+  ELSE
+    UPDATE @schema@.in_progress x
+    SET backend = NULL, until = clock_timestamp(), committed_at = coalesce(x.committed_at, v_at),
+        effect = CASE WHEN x.effect <> 'none' THEN x.effect WHEN v_at IS NULL THEN 'denied' ELSE coalesce(p_effect, 'unknown') END,
+        is_undecided = p_effect IS NULL
+    WHERE x.consumer = p_consumer AND x.key = p_key;
+  END IF;
+  RETURN v_at IS NOT NULL AND r.effect = 'none';
+END $$;
+
+-- Says what earlier attempts mean for a message, and closes one whose worker is gone.  p_repeats: `interrupted` is retry;
+-- NULL leaves that to the next review.
+--
+-- verdict: free        the message may run
+--          busy        an attempt is running, or one of its sessions can still commit
+--          mismatch    work for other content of the key was committed
+--          done, unknown, failed: the effect of the last attempt
+-- is_interrupted: this call has found that an attempt was interrupted after a commit.
+CREATE OR REPLACE FUNCTION @schema@.review_attempt(p_consumer integer, p_key bytea, p_fingerprint bytea, p_repeats boolean,
+  OUT verdict text, OUT is_interrupted boolean, OUT committed_at text, OUT result bytea, OUT content_type text)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  l record := @schema@.lock_attempt(p_consumer, p_key);
+  r @schema@.in_progress := l.attempt;
+BEGIN
+  is_interrupted := false;
+  IF current_setting('transaction_isolation') = 'read committed' AND -- It needs the last marks.
+    (CASE WHEN r.backend IS NULL THEN r.is_undecided ELSE @schema@.stop_sessions(r, l.backends, l.marked_at) END) THEN
+    is_interrupted := @schema@.close_attempt(p_consumer, p_key, r.token,
+      CASE p_repeats WHEN true THEN 'denied' WHEN false THEN 'unknown' END);
+    r := (@schema@.lock_attempt(p_consumer, p_key)).attempt;
+  END IF;
+  verdict := CASE
+    WHEN NOT l.is_locked OR r.backend IS NOT NULL OR r.until > clock_timestamp() THEN 'busy'
+    WHEN r.effect IS NULL OR r.effect = 'denied' THEN 'free'
+    WHEN @schema@.fingerprints_differ(r.fingerprint, p_fingerprint) THEN 'mismatch'
+    WHEN r.effect = 'none' THEN 'unknown' -- An outside call has vanished.
+    ELSE r.effect END;
+  committed_at := to_char(r.committed_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"');
+  result := r.result;
+  content_type := r.content_type;
+END $$;
+
+-- Closes attempts whose worker is gone, and returns those that were interrupted after a commit.  p_repeating has the routes
+-- with `interrupted: retry`, where '' is the consumer itself.  It applies to messages that will not run by themselves, as
+-- after a crash in the last attempt: one that may run again is failed, and no longer unresolved.
+--
+-- A worker may lose its session while its program goes on.  So the attempt of a delivery, which the broker brings back, stays
+-- open until its lease is over.  Those of taken messages stay open while a marked session of that worker exists.
+CREATE OR REPLACE FUNCTION @schema@.review_parked(p_consumer integer, p_repeating bytea[])
+RETURNS TABLE (key bytea, committed_at text)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ AS $$
+DECLARE
+  c_soon CONSTANT timestamptz := clock_timestamp() + interval '3 seconds'; -- A daemon counts its worker's crash first.
+  r      record;
+  v      record;
+BEGIN
+  FOR r IN
+    WITH session AS MATERIALIZED (
+      SELECT a.pid, coalesce(a.backend_start, pg_postmaster_start_time()) AS since FROM pg_stat_get_activity(NULL) a
+      WHERE a.pid <> pg_backend_pid()),
+    lost AS MATERIALIZED (
+      SELECT i.key, i.fingerprint, i.token, i.began_at, i.backend, i.until FROM @schema@.in_progress i
+      WHERE i.consumer = p_consumer AND i.began_at IS NOT NULL AND CASE
+        WHEN i.backend IS NULL THEN i.is_undecided AND i.effect = 'unknown'
+        ELSE i.until <= now() OR
+          i.backend <> 0 AND NOT EXISTS (SELECT FROM session s WHERE s.pid = i.backend AND s.since <= i.began_at) END),
+    working AS MATERIALIZED (
+      SELECT i.backend FROM lost i WHERE (
+        SELECT true FROM @schema@.commit_mark m JOIN session s ON s.pid = m.backend AND s.since <= m.at
+        WHERE m.token = i.token LIMIT 1))
+    SELECT i.key, i.fingerprint, i.began_at, p.repeats, p.tokens FROM lost i, LATERAL (
+      SELECT count(*) > 0 AS is_parked, array_agg(x.token) FILTER (WHERE @schema@.is_by_inbox(x.rules)) AS tokens,
+        bool_or(x.token = ANY (x.run_token || @schema@.tokens_in_batches(p_consumer))) AS is_taken,
+        bool_and(convert_to(coalesce(x.route, ''), 'UTF8') = ANY (p_repeating))
+          FILTER (WHERE x.state IN ('unresolved', 'discarded')) AS repeats
+      FROM @schema@.parked x WHERE x.consumer = p_consumer AND x.key = i.key) p
+    WHERE p.repeats IS NOT NULL OR i.backend IS NOT NULL AND (i.until <= now() OR i.key >= '\xfd' OR
+      p.is_parked AND (p.is_taken AND i.backend IN (SELECT w.backend FROM working w)) IS NOT TRUE)
+    ORDER BY random() LIMIT 50 -- Attempts that cannot be closed yet must not hide the others.
+  LOOP
+    EXIT WHEN clock_timestamp() > c_soon - interval '2 seconds';
+    CONTINUE WHEN NOT pg_try_advisory_xact_lock(@schema@.key_lock(p_consumer, r.key));
+    v := @schema@.review_attempt(p_consumer, r.key, r.fingerprint, r.repeats);
+    CONTINUE WHEN v.verdict = 'busy';
+    -- The message that the worker had taken, singly or in a batch, need not wait for the end of that lease either.
+    UPDATE @schema@.parked x SET next_at = c_soon WHERE x.id = ANY (ARRAY(
+      SELECT p.id FROM @schema@.parked p
+      WHERE p.consumer = p_consumer AND p.key = r.key AND p.token = ANY (r.tokens) AND p.token = p.run_token AND
+        p.changed_at <= r.began_at AND p.next_at > c_soon FOR UPDATE SKIP LOCKED));
+    UPDATE @schema@.due_batch x SET until = c_soon WHERE x.consumer = p_consumer AND x.id = ANY (ARRAY(
+      SELECT b.id FROM @schema@.due_batch b
+      WHERE b.consumer = p_consumer AND b.tokens && r.tokens AND b.taken_at <= r.began_at AND b.until > c_soon
+      FOR UPDATE SKIP LOCKED));
+    UPDATE @schema@.parked x SET state = 'failed', token = nextval('@schema@.parked_token'), changed_at = clock_timestamp()
+    WHERE v.verdict = 'free' AND x.consumer = p_consumer AND x.key = r.key AND x.state || '' = 'unresolved';
+    RETURN QUERY SELECT r.key, v.committed_at WHERE v.is_interrupted;
+  END LOOP;
+END $$;
+
+-- Ends the caller's own attempt, which is not done.  review_attempt follows, in a new transaction.
+--
+-- p_how: again        the program has asked for a retry, or has not run
+--        failed       it has failed without asking
+--        rejected     the same, and the commits of earlier attempts must not be repeated either
+--        interrupted  it was killed, or one of its statements may still be running
+CREATE OR REPLACE FUNCTION @schema@.end_attempt(p_consumer integer, p_key bytea, p_token bigint, p_how text) RETURNS void
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+BEGIN
+  IF p_how = 'interrupted' THEN
+    DELETE FROM @schema@.commit_mark m WHERE m.token = p_token AND m.number = 0;
+  ELSE
+    PERFORM @schema@.close_attempt(p_consumer, p_key, p_token, CASE p_how WHEN 'again' THEN 'denied' ELSE 'failed' END);
+  END IF;
+  UPDATE @schema@.in_progress x
+  SET until = clock_timestamp(),
+      effect = CASE WHEN p_how = 'rejected' AND x.effect = 'denied' AND x.committed_at IS NOT NULL THEN 'failed' ELSE x.effect END
+  WHERE x.consumer = p_consumer AND x.key = p_key AND x.token = p_token;
+END $$;
+
+-- With the commit of their inbox rows: deletes the attempts of these keys, their marks and their leases of entities.
+CREATE OR REPLACE FUNCTION @schema@.complete_attempts(p_consumer integer, p_keys bytea[]) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
+DECLARE
+  v_tokens   bigint[];
+  v_entities bytea[];
+BEGIN
+  WITH gone AS (
+    DELETE FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = ANY (p_keys) RETURNING x.token, x.entity_key)
+  SELECT array_agg(g.token), array_agg(g.entity_key) INTO v_tokens, v_entities FROM gone g;
+  DELETE FROM @schema@.commit_mark m WHERE m.token = ANY (v_tokens);
+  DELETE FROM @schema@.in_progress x WHERE x.consumer = p_consumer AND x.key = ANY (v_entities) AND x.token = ANY (v_tokens);
+END $$;
+
+-- ---- the beginning of an attempt ----
+
+-- Opens attempts for different keys, with the tokens p_token, p_token + 1 and so on.  p_locks has their key_lock.  p_entity
+-- is that of an only key, for which lease_entities follows.  p_backend is the server process that the caller was told at
+-- its login, which shows whether there is a pooler.
+--
+-- Most keys are new in every table, and return no row.  Each other key has a row of review_attempt with its position n,
+-- from 1.  Its attempt is opened if the verdict is free.  A key that is done or parked counts as busy: a claim decides.
+CREATE OR REPLACE FUNCTION @schema@.begin_attempts(
+  p_consumer integer, p_keys bytea[], p_fingerprints bytea[], p_locks bigint[], p_entity bytea, p_token bigint,
+  p_lease_ms bigint, p_backend integer, p_is_retry boolean, p_by_inbox boolean, p_repeats boolean)
+RETURNS TABLE (verdict text, is_interrupted boolean, committed_at text, result bytea, content_type text, n bigint)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
+DECLARE
+  c_locked  CONSTANT boolean[] := ARRAY(SELECT pg_try_advisory_xact_lock(l) FROM unnest(p_locks) l);
+  c_until   CONSTANT timestamptz := clock_timestamp() + p_lease_ms * interval '1 ms';
+  c_backend CONSTANT integer := CASE p_backend WHEN pg_backend_pid() THEN p_backend ELSE 0 END;
+  c_entity  CONSTANT bytea := @schema@.entity_lease_key(p_entity);
+  v_others  bigint[];
+BEGIN
+  PERFORM set_config('idle_session_timeout', '0', false) WHERE c_backend <> 0; -- The idle session is a sign of life.
+  WITH opened AS (
+    INSERT INTO @schema@.in_progress AS x (consumer, key, fingerprint, token, until, effect, began_at, backend, entity_key)
+    SELECT p_consumer, t.key, t.fingerprint, p_token + t.o - 1, c_until, 'none', now(), c_backend, c_entity
+    FROM unnest(p_keys, p_fingerprints, c_locked) WITH ORDINALITY t (key, fingerprint, is_locked, o)
+    WHERE t.is_locked AND
+      (SELECT true FROM @schema@.inbox i WHERE i.consumer = p_consumer AND i.key = t.key) IS NULL AND
+      (SELECT true FROM @schema@.parked p WHERE p.consumer = p_consumer AND p.key = t.key LIMIT 1) IS NULL
+    ON CONFLICT DO NOTHING RETURNING x.token - p_token + 1 AS o)
+  SELECT ARRAY(SELECT generate_subscripts(p_keys, 1) EXCEPT SELECT k.o FROM opened k) INTO v_others;
+  FOREACH n IN ARRAY v_others LOOP
+    SELECT * INTO verdict, is_interrupted, committed_at
+    FROM @schema@.review_attempt(p_consumer, p_keys[n], p_fingerprints[n], p_repeats) WHERE c_locked[n];
+    IF NOT c_locked[n] OR
+      p_by_inbox AND EXISTS (SELECT FROM @schema@.inbox x WHERE x.consumer = p_consumer AND x.key = p_keys[n]) OR
+      NOT p_is_retry AND EXISTS (
+        SELECT FROM @schema@.parked x WHERE x.consumer = p_consumer AND x.key = p_keys[n] AND x.fingerprint = p_fingerprints[n])
+    THEN
+      verdict := 'busy';
+    ELSIF verdict = 'free' THEN
+      INSERT INTO @schema@.in_progress (consumer, key, fingerprint, token, until, effect, began_at, backend, entity_key)
+      VALUES (p_consumer, p_keys[n], p_fingerprints[n], p_token + n - 1, c_until, 'none', now(), c_backend, c_entity)
+      ON CONFLICT (consumer, key) DO UPDATE
+      SET fingerprint = excluded.fingerprint, token = excluded.token, until = c_until, effect = 'none', began_at = now(),
+          backend = c_backend, entity_key = c_entity;
+    END IF;
+    RETURN NEXT;
+  END LOOP;
+END $$;
+
+-- For a claim: returns review_attempt for each locked key that has an attempt, with its position n.  A key is also busy if
+-- another one has leased its entity.  p_has_real_commits: an outside call that has left a row counts, too.
+CREATE OR REPLACE FUNCTION @schema@.review_attempts(
+  p_consumer integer, p_keys bytea[], p_fingerprints bytea[], p_entities bytea[], p_repeats boolean, p_has_real_commits boolean)
+RETURNS TABLE (verdict text, is_interrupted boolean, committed_at text, result bytea, content_type text, n bigint)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @NO_BITMAP@ @PLAN_ONCE@ AS $$
+BEGIN
+  FOR i IN 1 .. cardinality(p_keys) LOOP
+    IF EXISTS (
+      SELECT FROM @schema@.in_progress x
+      WHERE x.consumer = p_consumer AND x.key = @schema@.entity_lease_key(p_entities[i]) AND x.fingerprint <> p_keys[i] AND
+        x.until > clock_timestamp()) THEN
+      RETURN QUERY SELECT 'busy', false, NULL, NULL::bytea, NULL, i::bigint;
+    ELSIF EXISTS (
+      SELECT FROM @schema@.in_progress x
+      WHERE x.consumer = p_consumer AND x.key = p_keys[i] AND (p_has_real_commits OR x.began_at IS NOT NULL)) AND
+      pg_try_advisory_xact_lock(@schema@.key_lock(p_consumer, p_keys[i])) THEN
+      RETURN QUERY SELECT *, i::bigint FROM @schema@.review_attempt(p_consumer, p_keys[i], p_fingerprints[i], p_repeats);
+    END IF;
+  END LOOP;
+END $$;
+
+-- ---- the jobs of inboxctl once ----
+
+CREATE OR REPLACE FUNCTION @schema@.find_job(p_name text, p_key text,
+  OUT consumer integer, OUT key bytea, OUT is_outside_call boolean)
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+BEGIN
+  SELECT c.id, @schema@.key_of(p_key) INTO consumer, key FROM @schema@.consumer c WHERE c.name = p_name;
+  is_outside_call := EXISTS (
+    SELECT FROM @schema@.in_progress x WHERE x.consumer = find_job.consumer AND x.key = find_job.key AND x.began_at IS NULL);
+END $$;
+
+-- Opens an attempt for a job, and returns its name, or NULL if the job is done.  It waits and fails like claim.  Behind a
+-- pooler the lease lasts for p_lease_ms, and otherwise as long as the caller's session.
+CREATE OR REPLACE FUNCTION @schema@.begin_job(
+  p_name text, p_key text, p_fingerprint text, p_token bigint, p_lease_ms bigint, p_backend integer) RETURNS text
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  j    record := @schema@.find_job(p_name, p_key);
+  v_at timestamptz := (SELECT x.committed_at FROM @schema@.in_progress x WHERE x.consumer = j.consumer AND x.key = j.key);
+BEGIN
+  IF NOT @schema@.claim(p_name, p_key, p_fingerprint) THEN
+    RETURN NULL;
+  END IF;
+  PERFORM set_config('idle_session_timeout', '0', false) WHERE p_backend <> 0;
+  j := @schema@.find_job(p_name, p_key);
+  WITH claimed AS (DELETE FROM @schema@.inbox x WHERE x.consumer = j.consumer AND x.key = j.key RETURNING x.fingerprint)
+  INSERT INTO @schema@.in_progress (consumer, key, fingerprint, token, effect, began_at, backend, committed_at, until)
+  SELECT j.consumer, j.key, c.fingerprint, p_token, 'none', now(), p_backend, v_at,
+    clock_timestamp() + CASE p_backend WHEN 0 THEN p_lease_ms * interval '1 ms' ELSE interval '1 year' END
+  FROM claimed c;
+  RETURN concat_ws(':', j.consumer, p_token, encode(j.key, 'hex'));
+END $$;
+
+-- Extends a lease.  A change of in_progress itself would make marks fail above READ COMMITTED.
+CREATE OR REPLACE FUNCTION @schema@.extend_job(p_token bigint, p_lease_ms bigint) RETURNS void
+LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+  INSERT INTO @schema@.commit_mark (token, number, at) VALUES (p_token, 0, clock_timestamp() + p_lease_ms * interval '1 ms')
+  ON CONFLICT (token, number) DO UPDATE SET at = excluded.at
+$$;
+
+-- Makes a job done, or lets it run again, and returns whether its attempt was found.  Without p_token, a person decides
+-- about a closed attempt that has no parked message.
+CREATE OR REPLACE FUNCTION @schema@.finish_job(p_consumer integer, p_key bytea, p_token bigint, p_is_done boolean)
+RETURNS boolean LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@
+AS $$
+DECLARE
+  r @schema@.in_progress;
+BEGIN
+  SELECT * INTO r FROM @schema@.in_progress x
+  WHERE x.consumer = p_consumer AND x.key = p_key AND x.began_at IS NOT NULL AND CASE
+    WHEN p_token IS NOT NULL THEN x.token = p_token AND x.effect = 'none'
+    ELSE x.backend IS NULL AND NOT EXISTS (SELECT FROM @schema@.parked p WHERE p.consumer = p_consumer AND p.key = p_key) END
+  FOR UPDATE;
+  IF NOT FOUND THEN
+    RETURN false;
+  END IF;
+  INSERT INTO @schema@.inbox (consumer, key, fingerprint) SELECT p_consumer, p_key, r.fingerprint WHERE p_is_done
+  ON CONFLICT DO NOTHING;
+  PERFORM @schema@.complete_attempts(p_consumer, ARRAY[p_key]);
+  PERFORM @schema@.record_action('resolve', p_consumer, p_key, NULL, CASE WHEN p_is_done THEN 'done' ELSE 'again' END)
+  WHERE p_token IS NULL;
+  RETURN true;
+END $$;
+
+REVOKE ALL ON FUNCTION
+  @schema@.mark_commit, @schema@.lock_attempt, @schema@.close_attempt, @schema@.end_attempt, @schema@.find_job,
+  @schema@.begin_job, @schema@.extend_job, @schema@.finish_job, @schema@.mark_first_commit
+  FROM PUBLIC;

@@ -1,0 +1,100 @@
+-- SPDX-License-Identifier: MIT
+-- These functions set and cancel timeouts, which are the rows of outbox_delayed that have a name.
+--
+-- A publisher sends only what release_delayed has moved to the outbox in a committed transaction.  That function and
+-- cancel_timeout both delete the row, and only one delete can commit.  See tests/generated/model/timeout.pml.
+
+-- Returns the description of the message whose handler calls, or an empty object.
+CREATE OR REPLACE FUNCTION @schema@.current_cause() RETURNS jsonb
+LANGUAGE sql STABLE
+RETURN coalesce(nullif(current_setting('inboxd.cause', true), ''),
+  convert_from(decode(nullif(current_setting('inboxd.attempt', true), ''), 'base64'), 'UTF8'), '{}')::jsonb;
+
+-- Cancels the timeout with this name, and returns whether one was waiting.  In either case the transaction holds the
+-- name until its end: a row that it has deleted holds up an equal insert.
+CREATE OR REPLACE FUNCTION @schema@.cancel_timeout(name text) RETURNS boolean
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  v_row     tid;
+  v_history bigint;
+BEGIN
+  IF (octet_length(name) <= 255 AND name <> '') IS NOT TRUE THEN
+    RAISE EXCEPTION 'the name of a timeout must have 1 to 255 bytes' USING ERRCODE = 'invalid_parameter_value';
+  ELSIF @schema@.current_cause() ? 'withholds' THEN -- A replay without follow-ups leaves timeouts as they are.
+    RETURN EXISTS (SELECT FROM @schema@.outbox_delayed d WHERE d.name = cancel_timeout.name COLLATE "C");
+  END IF;
+  LOOP
+    DELETE FROM @schema@.outbox_delayed d WHERE d.name = cancel_timeout.name COLLATE "C" RETURNING d.history INTO v_history;
+    IF FOUND THEN
+      IF v_history IS NOT NULL THEN
+        UPDATE @schema@.history h SET outcome = 'cancelled', finished_at = clock_timestamp() WHERE h.id = v_history;
+      END IF;
+      RETURN true;
+    END IF;
+    -- The delete misses a row that is newer than its snapshot, but an insert conflicts with that row.  Above READ
+    -- COMMITTED the conflict is a serialization failure.
+    INSERT INTO @schema@.outbox_delayed (name, broker, due_at, exchange, routing_key, properties, body)
+    VALUES (name, '', 'infinity', '', '', '{}', '') ON CONFLICT DO NOTHING RETURNING ctid INTO v_row;
+    IF FOUND THEN
+      DELETE FROM @schema@.outbox_delayed d WHERE d.ctid = v_row;
+      RETURN false;
+    END IF;
+  END LOOP;
+END $$;
+
+-- Publishes a message after `delay`, in place of the timeout with this name.  Returns whether one was waiting.  The other
+-- parameters are those of publish.
+--
+-- The message id is always random.  An id from the caller or from the cause could be that of an earlier timeout that was
+-- sent, and the receiver would then drop this one.
+CREATE OR REPLACE FUNCTION @schema@.set_timeout(
+  name text, delay interval, exchange text, routing_key text, body bytea, properties jsonb DEFAULT '{}',
+  broker text DEFAULT NULL, order_key text DEFAULT NULL) RETURNS boolean
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  c_cause       CONSTANT jsonb := @schema@.current_cause();
+  v_history     bigint;
+  v_wrong       text;
+  v_was_waiting boolean;
+BEGIN
+  IF num_nulls(delay, exchange, routing_key, body) > 0 THEN
+    RAISE EXCEPTION 'delay, exchange, routing_key and body must not be NULL' USING ERRCODE = 'null_value_not_allowed';
+  ELSIF greatest(octet_length(exchange), octet_length(routing_key), octet_length(order_key)) > 255 THEN
+    RAISE EXCEPTION 'exchange, routing_key and order_key have at most 255 bytes'
+      USING ERRCODE = 'string_data_right_truncation';
+  ELSIF jsonb_typeof(properties) IS DISTINCT FROM 'object' THEN
+    RAISE EXCEPTION 'properties must be a JSON object' USING ERRCODE = 'invalid_parameter_value';
+  END IF;
+  SELECT p.key INTO v_wrong FROM jsonb_each(properties) p
+  WHERE p.key = 'message_id' OR NOT @schema@.is_valid_property(p.key, p.value) LIMIT 1;
+  IF FOUND THEN
+    RAISE EXCEPTION 'properties: % is not a property of a timeout, or has the wrong type or size', v_wrong
+      USING ERRCODE = 'invalid_parameter_value',
+            HINT = 'a timeout has the properties of publish, except message_id, delay and answer';
+  END IF;
+  v_was_waiting := @schema@.cancel_timeout(name);
+  properties := @schema@.caused_properties(c_cause - 'seed', '', properties);
+  -- A timeout is a new event, so debounce must not take it for a retry: see src/message/resend.h.
+  properties := jsonb_set_lax(properties, '{headers,inboxd-entity}',
+    to_jsonb(split_part(properties #>> '{headers,inboxd-entity}', ' ', 1)), false, 'return_target');
+  IF c_cause ? 'history' THEN
+    v_history := @schema@.record_sent(c_cause, exchange, routing_key, properties);
+  END IF;
+  INSERT INTO @schema@.outbox_delayed (name, broker, due_at, order_key, exchange, routing_key, properties, body, history)
+  SELECT name, coalesce(broker, c_cause ->> 'broker', nullif(current_setting('inboxd.broker', true), ''), 'default'),
+    clock_timestamp() + greatest(delay, '0'), order_key, exchange, routing_key, properties, body, v_history
+  WHERE NOT c_cause ? 'withholds';
+  RETURN v_was_waiting;
+END $$;
+
+-- Does the same with a text as the body.  PostgreSQL chooses this function for a literal.
+CREATE OR REPLACE FUNCTION @schema@.set_timeout(
+  name text, delay interval, exchange text, routing_key text, body text, properties jsonb DEFAULT '{}',
+  broker text DEFAULT NULL, order_key text DEFAULT NULL) RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN @schema@.set_timeout(name, delay, exchange, routing_key, convert_to(body, 'UTF8'), properties, broker, order_key);
+END $$;
+
+REVOKE ALL ON FUNCTION @schema@.cancel_timeout, @schema@.set_timeout(text, interval, text, text, bytea, jsonb, text, text)
+  FROM PUBLIC;

@@ -1,0 +1,342 @@
+-- SPDX-License-Identifier: MIT
+-- These functions decide which daemon runs a parked message when the configurations of daemons differ.
+--
+-- A daemon runs only messages that are stored under its own rules.  The daemon with the newest rules reads the other
+-- messages again, and stores their facts under its rules.  docs/states.md says when it may.
+
+-- Returns the other entries of the caller's identity (see parked/parked.sql), whose messages the caller skips.
+CREATE OR REPLACE FUNCTION @schema@.other_entries() RETURNS text[]
+LANGUAGE sql STABLE
+RETURN string_to_array(coalesce(current_setting('inboxd.other_entries', true), ''), ' ');
+
+-- A daemon says which rules it has, and gets their id.  Rules that are known become the newest again only if this daemon
+-- had others before, or if an operator has accepted them.  So the restart of an outdated daemon changes nothing.
+CREATE OR REPLACE FUNCTION @schema@.register_rules(p_consumer integer, p_entry text, p_daemon text, p_definition jsonb)
+RETURNS integer LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  c_daemons_kept CONSTANT integer := 100; -- The list is limited, because containers keep getting new names.
+  v_rekeyed_at  timestamptz;
+  v_id          integer;
+  v_has_changed boolean;
+BEGIN
+  SELECT c.rekeyed_at INTO v_rekeyed_at FROM @schema@.consumer c WHERE c.id = p_consumer FOR NO KEY UPDATE;
+  SELECT r.id INTO v_id FROM @schema@.rules r
+  WHERE r.consumer = p_consumer AND r.entry = p_entry AND r.definition = p_definition;
+  IF NOT FOUND THEN
+    INSERT INTO @schema@.rules (consumer, entry, definition) VALUES (p_consumer, p_entry, p_definition)
+    RETURNING id INTO v_id;
+  END IF;
+  UPDATE @schema@.rules r SET daemons = array_remove(r.daemons, p_daemon)
+  WHERE r.consumer = p_consumer AND r.id <> v_id AND p_daemon = ANY (r.daemons) AND
+    r.entry <> ALL (@schema@.other_entries());
+  v_has_changed := FOUND;
+  UPDATE @schema@.rules r
+  SET daemons = (p_daemon || array_remove(r.daemons, p_daemon))[:c_daemons_kept],
+      since = CASE WHEN v_has_changed OR r.since < v_rekeyed_at THEN clock_timestamp() ELSE r.since END
+  WHERE r.id = v_id AND (p_daemon <> ALL (r.daemons) OR r.since < v_rekeyed_at);
+  RETURN v_id;
+END $$;
+
+-- Returns all fingerprint rules that a consumer has had, or no rows if its rules were never changed.
+CREATE OR REPLACE FUNCTION @schema@.fingerprint_rules(p_consumer integer) RETURNS SETOF text
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+  SELECT DISTINCT route.value ->> 'fingerprint'
+  FROM @schema@.consumer c JOIN @schema@.rules r ON r.consumer = c.id, jsonb_each(r.definition -> 'routes') route
+  WHERE c.id = p_consumer AND c.rekeyed_at IS NOT NULL
+$$;
+
+-- Returns the rules and lanes that have parked messages, each with its earliest next_at, which may be NULL.
+CREATE OR REPLACE FUNCTION @schema@.parked_lanes(p_consumer integer)
+RETURNS TABLE (rules integer, lane text, next_at timestamptz)
+LANGUAGE plpgsql STABLE ROWS 4 SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ @PLAN_ONCE@ AS $$
+DECLARE
+  v_rules integer := -1;
+BEGIN
+  LOOP
+    SELECT x.rules, x.lane, x.next_at INTO rules, lane, next_at FROM @schema@.parked x
+    WHERE x.rules >= 0 AND x.consumer = p_consumer AND x.rules > v_rules ORDER BY x.rules, x.lane, x.next_at LIMIT 1;
+    EXIT WHEN NOT FOUND;
+    v_rules := rules;
+    WHILE FOUND LOOP
+      RETURN NEXT;
+      SELECT x.lane, x.next_at INTO lane, next_at FROM @schema@.parked x
+      WHERE x.rules >= 0 AND x.consumer = p_consumer AND x.rules = v_rules AND x.lane > parked_lanes.lane
+      ORDER BY x.lane, x.next_at LIMIT 1;
+    END LOOP;
+  END LOOP;
+END $$;
+
+-- Returns whether a daemon still has these rules.  It sets asked_at, which such a daemon must clear in p_patience_ms.
+CREATE OR REPLACE FUNCTION @schema@.are_rules_in_use(p_rules integer, p_patience_ms bigint) RETURNS boolean
+LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
+  UPDATE @schema@.rules SET asked_at = clock_timestamp() WHERE id = (
+    SELECT r.id FROM @schema@.rules r WHERE r.id = p_rules AND r.daemons <> '{}' AND r.asked_at IS NULL
+    FOR UPDATE SKIP LOCKED);
+  SELECT r.daemons <> '{}' AND (r.asked_at < clock_timestamp() - p_patience_ms * interval '1 ms') IS NOT TRUE
+  FROM @schema@.rules r WHERE r.id = p_rules
+$$;
+
+-- Returns whether two sets of rules may give a message different keys or entities.  If so, a parked row does not protect
+-- the message from a daemon with the other rules.  Unknown rules are assumed to have the same order.
+CREATE OR REPLACE FUNCTION @schema@.compare_rules(
+  p_rules integer, p_other integer, OUT keys_differ boolean, OUT orders_differ boolean)
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  SELECT (a.since > c.rekeyed_at) <> (coalesce(b.since, '-infinity') > c.rekeyed_at) IS TRUE,
+    b.id IS NOT NULL AND (a.definition -> 'entity', a.definition ? 'version') IS DISTINCT FROM
+      (b.definition -> 'entity', b.definition ? 'version')
+  INTO keys_differ, orders_differ
+  FROM @schema@.rules a JOIN @schema@.consumer c ON c.id = a.consumer LEFT JOIN @schema@.rules b ON b.id = p_other
+  WHERE a.id = p_rules;
+END $$;
+
+-- Returns what a daemon with p_rules does with the messages of p_other.  From 2 on, it runs nothing while any exist.
+--
+-- 0  The daemon leaves the messages alone.
+-- 1  The daemon reads the messages again, beside its other work.
+-- 2  The daemon leaves the messages alone, and waits.
+-- 3  The daemon reads the messages again once it has work: a standby must not take the order from the active daemon.
+-- 4  The daemon reads the messages again at once.
+CREATE OR REPLACE FUNCTION @schema@.need_to_readmit(p_rules integer, p_other integer, p_patience_ms bigint)
+RETURNS integer LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  own     @schema@.rules;
+  d       CONSTANT record := @schema@.compare_rules(p_rules, p_other);
+  c_leave CONSTANT integer := CASE WHEN d.keys_differ OR d.orders_differ THEN 2 ELSE 0 END;
+  v_newer integer;
+  v_lacks_routes boolean;
+BEGIN
+  SELECT * INTO own FROM @schema@.rules r WHERE r.id = p_rules;
+  IF NOT FOUND THEN
+    RETURN 0;
+  END IF;
+  FOR v_newer IN
+    SELECT r.id FROM @schema@.rules r
+    WHERE r.consumer = own.consumer AND r.since > own.since AND r.entry <> ALL (@schema@.other_entries())
+  LOOP
+    IF @schema@.are_rules_in_use(v_newer, p_patience_ms) THEN
+      RETURN c_leave;
+    END IF;
+  END LOOP;
+  IF d.keys_differ THEN -- Only rules that an operator has accepted may make keys.
+    RETURN (SELECT CASE WHEN c.rekeyed_at < own.since THEN 4 ELSE c_leave END
+      FROM @schema@.consumer c WHERE c.id = own.consumer);
+  END IF;
+  v_lacks_routes := NOT own.definition -> 'routes' ?&
+    ARRAY(SELECT jsonb_object_keys(r.definition -> 'routes') FROM @schema@.rules r WHERE r.id = p_other);
+  IF (v_lacks_routes OR d.orders_differ) AND @schema@.are_rules_in_use(p_other, p_patience_ms) THEN
+    RETURN CASE WHEN v_lacks_routes THEN c_leave ELSE 3 END;
+  END IF;
+  RETURN CASE WHEN d.orders_differ THEN 4 ELSE 1 END;
+END $$;
+
+-- Returns the earliest p_most messages of each lane of these rules, except the messages of other entries.
+CREATE OR REPLACE FUNCTION @schema@.parked_under(p_consumer integer, p_rules integer, p_most integer)
+RETURNS TABLE (id bigint, next_at timestamptz, body_size bigint)
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp @IN_INDEX_ORDER@ AS $$
+DECLARE
+  v_identity CONSTANT text := (SELECT c.name FROM @schema@.consumer c WHERE c.id = p_consumer);
+  v_lane     text;
+BEGIN
+  FOR v_lane IN SELECT l.lane FROM @schema@.parked_lanes(p_consumer) l WHERE l.rules = p_rules LOOP
+    RETURN QUERY SELECT x.id, x.next_at, x.body_size FROM @schema@.parked x
+    WHERE x.rules >= 0 AND x.consumer = p_consumer AND x.rules = p_rules AND x.lane = v_lane AND
+      (p_rules <> 0 OR coalesce(x.entry, v_identity) <> ALL (@schema@.other_entries()))
+    ORDER BY x.next_at LIMIT p_most;
+  END LOOP;
+END $$;
+
+-- Summarizes the waiting messages for a daemon.  It also clears asked_at, which answers are_rules_in_use.
+--
+-- next_at says when take_messages has a message for these rules, and is NULL if none waits.  other_at says the same for all
+-- other rules, except those of other entries.  Among these, readmit names the rules for which need_to_readmit is highest,
+-- and need is that value.
+CREATE OR REPLACE FUNCTION @schema@.survey_parked(
+  p_consumer integer, p_rules integer, p_patience_ms bigint,
+  OUT next_at timestamptz, OUT other_at timestamptz, OUT readmit integer, OUT need integer)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  l      record;
+  v_need integer;
+BEGIN
+  IF (SELECT r.asked_at FROM @schema@.rules r WHERE r.id = p_rules) < clock_timestamp() - interval '1 second' THEN
+    UPDATE @schema@.rules SET asked_at = NULL
+    WHERE id = (SELECT r.id FROM @schema@.rules r WHERE r.id = p_rules FOR UPDATE SKIP LOCKED);
+  END IF;
+  need := 0;
+  FOR l IN SELECT * FROM @schema@.parked_lanes(p_consumer) LOOP
+    IF l.rules = p_rules THEN
+      next_at := least(next_at, l.next_at);
+    ELSIF NOT EXISTS (SELECT FROM @schema@.rules r WHERE r.id = l.rules AND r.entry = ANY (@schema@.other_entries())) AND
+      EXISTS (SELECT FROM @schema@.parked_under(p_consumer, l.rules, 1)) THEN
+      other_at := least(other_at, l.next_at);
+      v_need := @schema@.need_to_readmit(p_rules, l.rules, p_patience_ms);
+      IF v_need > need THEN
+        need := v_need;
+        readmit := l.rules;
+      END IF;
+    END IF;
+  END LOOP;
+  IF next_at IS NOT NULL THEN -- A message that waits for its group is not due.
+    SELECT CASE WHEN r.definition ? 'group' THEN @schema@.next_turn(p_consumer, p_rules) ELSE next_at END INTO next_at
+    FROM (SELECT) one LEFT JOIN @schema@.rules r ON r.id = p_rules;
+  END IF;
+END $$;
+
+-- Gives a message another key or fingerprint.  The caller has locked its row and both keys.  The lease moves with the
+-- message, and remembers the key that the called service knows.  An edited copy has the lease of its original.
+--
+-- Returns 'parked' if the row was changed.  Returns 'kept', and changes nothing, if the message has a lease and the new
+-- key is already in use.  Returns 'present', and deletes the row, if the same content is parked under the new key.
+CREATE OR REPLACE FUNCTION @schema@.change_key(p_parked bigint, p_key bytea, p_fingerprint bytea) RETURNS text
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ AS $$
+DECLARE
+  r        @schema@.parked;
+  v_other  @schema@.parked;
+  v_lease  @schema@.in_progress;
+  v_called @schema@.parked;
+  v_stored bytea;
+BEGIN
+  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_parked;
+  v_called := r;
+  WHILE v_called.key IS NULL AND v_called.original IS NOT NULL LOOP
+    SELECT * INTO v_called FROM @schema@.parked x WHERE x.id = v_called.original;
+  END LOOP;
+  SELECT * INTO v_lease FROM @schema@.in_progress x
+  WHERE x.consumer = r.consumer AND x.key = v_called.key AND @schema@.are_comparable(x.fingerprint, v_called.fingerprint) AND
+    NOT @schema@.fingerprints_differ(x.fingerprint, v_called.fingerprint);
+  IF FOUND AND p_key = r.key THEN
+    UPDATE @schema@.in_progress x SET fingerprint = p_fingerprint WHERE x.consumer = r.consumer AND x.key = r.key;
+  ELSIF FOUND THEN
+    v_lease.called_key := coalesce(v_lease.called_key, v_called.key);
+    IF r.key IS NOT NULL AND (
+      EXISTS (SELECT FROM @schema@.inbox x WHERE x.consumer = r.consumer AND x.key = p_key) OR
+      EXISTS (SELECT FROM @schema@.in_progress x
+        WHERE x.consumer = r.consumer AND x.key = p_key AND coalesce(x.called_key, x.key) <> v_lease.called_key)) THEN
+      RETURN 'kept';
+    END IF;
+    v_lease.key := p_key;
+    v_lease.fingerprint := p_fingerprint;
+    INSERT INTO @schema@.in_progress SELECT v_lease.* ON CONFLICT DO NOTHING;
+    DELETE FROM @schema@.in_progress x WHERE x.consumer = r.consumer AND x.key = r.key AND
+      NOT EXISTS (SELECT FROM @schema@.copies_of(r.id) c WHERE c.id <> r.id);
+  END IF;
+
+  v_stored := @schema@.stored_fingerprint(
+    r.consumer, p_key, p_fingerprint, r.exchange, r.routing_key, r.properties, @schema@.parked_body(r.id), r.id);
+  SELECT * INTO v_other FROM @schema@.parked x
+  WHERE x.consumer = r.consumer AND x.key = p_key AND x.fingerprint = v_stored AND x.id <> r.id;
+  IF FOUND AND r.state = 'discarded' THEN
+    p_key := NULL;
+  ELSIF v_other.state = 'discarded' OR v_other.id < r.id AND r.original IS NOT NULL THEN -- An edit replaces older rows.
+    UPDATE @schema@.parked x SET key = NULL, state = 'discarded', next_at = NULL WHERE x.id = v_other.id;
+  ELSIF FOUND THEN
+    UPDATE @schema@.parked x SET place = r.place WHERE x.id = v_other.id AND x.entity = r.entity AND x.place > r.place;
+    UPDATE @schema@.parked x SET key = NULL WHERE x.id = r.id; -- Else wake_next would treat the old key as done.
+    DELETE FROM @schema@.parked x WHERE x.id = r.id;
+    PERFORM @schema@.make_due(v_other.id) WHERE r.state = 'waiting' AND v_other.state = 'failed';
+    RETURN 'present';
+  END IF;
+  UPDATE @schema@.parked x SET key = p_key, fingerprint = v_stored WHERE x.id = r.id;
+  RETURN 'parked';
+END $$;
+
+-- Stores the facts that the rules p_rules find in a parked message.  A NULL argument other than p_group keeps the stored
+-- value.  p_is_taken says that the caller has taken the message for an attempt.  A debounced message is no longer
+-- superseded if its entity, version or route may have changed.
+--
+-- outcome: parked    the facts are stored, and the attempt goes on
+--          again     the facts are stored, but key or time has changed, so the attempt does not count
+--          mismatch  the facts are stored, but other work was committed under its old key while it waited
+--          present   the same content is parked under the new key, so the row is deleted
+--          busy      the message is running, or a key is locked
+--          dropped   somebody else has changed the row
+CREATE OR REPLACE FUNCTION @schema@.readmit(
+  p_parked bigint, p_token bigint, p_rules integer, p_is_taken boolean, p_key bytea, p_fingerprint bytea,
+  p_route text, p_entity bytea, p_not_before timestamptz, p_group bytea DEFAULT NULL, p_terms bytea DEFAULT NULL)
+RETURNS text LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp @BY_INDEX@ @PLAN_ONCE@ AS $$
+DECLARE
+  r         @schema@.parked;
+  v_outcome text := 'parked';
+  v_has_version CONSTANT boolean := EXISTS (SELECT FROM @schema@.rules u WHERE u.id = p_rules AND u.definition ? 'version');
+BEGIN
+  -- lock_for takes this lock exclusively, to wait until this transaction ends.
+  IF NOT p_is_taken AND NOT pg_try_advisory_xact_lock_shared('@schema@.rules'::regclass::integer, 0) THEN
+    RETURN 'busy';
+  END IF;
+  SELECT * INTO r FROM @schema@.parked x WHERE x.id = p_parked FOR UPDATE SKIP LOCKED;
+  IF NOT FOUND THEN
+    RETURN 'busy';
+  ELSIF r.token <> p_token THEN
+    RETURN 'dropped';
+  END IF;
+
+  IF p_key IS NOT NULL AND (p_key, p_fingerprint) IS DISTINCT FROM (r.key, @schema@.plain_fingerprint(r.fingerprint)) THEN
+    IF NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, r.key)) OR
+      NOT pg_try_advisory_xact_lock(@schema@.key_lock(r.consumer, p_key)) OR
+      NOT p_is_taken AND r.token = ANY (r.run_token || @schema@.tokens_in_batches(r.consumer)) AND
+        @schema@.phase_of(r.id) = 'calling' THEN
+      RETURN 'busy';
+    END IF;
+    v_outcome := CASE @schema@.change_key(r.id, p_key, p_fingerprint)
+      WHEN 'parked' THEN 'again' WHEN 'kept' THEN 'parked' ELSE 'present' END;
+    IF v_outcome = 'present' THEN
+      RETURN v_outcome;
+    ELSIF p_key <> r.key AND r.state IN ('waiting', 'failed') AND @schema@.is_by_inbox(p_rules) AND EXISTS (
+      SELECT FROM @schema@.inbox i, @schema@.rules u
+      WHERE i.consumer = r.consumer AND i.key = r.key AND u.id = p_rules AND i.at BETWEEN r.parked_at AND u.since) THEN
+      v_outcome := 'mismatch';
+      r.state := 'mismatch';
+      r.reason := 'mismatch';
+      r.detail := 'other content was committed under the key that it had before the rules changed';
+      r.sqlstate := '';
+      r.next_at := NULL;
+    END IF;
+  END IF;
+
+  -- Earlier releases did not store is_replaced, and a correction that runs as a delivery does not set it.
+  r.is_replaced := r.is_replaced OR p_entity IS NOT NULL AND r.entity IS NULL AND r.key IS NOT NULL AND CASE
+    WHEN @schema@.is_by_inbox(p_rules) THEN
+      EXISTS (SELECT FROM @schema@.inbox i WHERE i.consumer = r.consumer AND i.key = r.key)
+    ELSE r.rules = 0 AND r.state = 'failed' END;
+  IF p_entity IS NOT NULL AND p_entity IS DISTINCT FROM r.entity AND (r.entity IS NOT NULL OR NOT r.is_replaced) THEN
+    IF r.entity IS NULL AND v_has_version THEN -- Later messages may already have taken effect.
+      r.place := nextval('@schema@.parked_token');
+    END IF;
+    r.entity := p_entity;
+    r.next_at := coalesce(r.next_at, CASE r.state WHEN 'waiting' THEN clock_timestamp() END);
+  END IF;
+
+  IF r.state = 'waiting' AND NOT r.is_released AND p_not_before > clock_timestamp() AND
+    p_not_before IS DISTINCT FROM r.not_before THEN
+    v_outcome := 'again';
+    r.entity := CASE WHEN NOT v_has_version OR r.last_outcome <> 'none' THEN r.entity END;
+    r.lane := CASE WHEN r.entity IS NOT NULL AND r.lane <> 'delayed' THEN 'awaited' ELSE 'delayed' END;
+    r.reason := 'not_before';
+    r.detail := 'its time has not come';
+    r.sqlstate := '';
+    r.next_at := p_not_before;
+  ELSIF r.token = r.run_token AND v_outcome = 'again' THEN
+    r.next_at := clock_timestamp();
+  ELSIF r.state = 'waiting' AND r.lane IN ('delayed', 'awaited') AND r.token IS DISTINCT FROM r.run_token AND
+    coalesce(p_not_before, r.not_before) < r.next_at THEN
+    r.next_at := least(r.next_at, greatest(coalesce(p_not_before, r.not_before), clock_timestamp()));
+  END IF;
+
+  UPDATE @schema@.parked x
+  SET rules = p_rules, entry = nullif(current_setting('inboxd.entry', true), ''),
+      route = CASE r.state WHEN 'waiting' THEN coalesce(p_route, x.route) ELSE x.route END,
+      entity = r.entity, place = r.place, is_replaced = r.is_replaced, group_name = p_group,
+      terms = coalesce(@schema@.split_terms(p_terms), x.terms),
+      debounce_until = CASE WHEN x.debounce_until IS NULL OR x.rules = p_rules OR
+        (x.entity, x.route) IS NOT DISTINCT FROM (p_entity, p_route) AND (
+          SELECT count(DISTINCT (u.definition -> 'entity', u.definition -> 'version')) = 1 AND count(*) = 2
+          FROM @schema@.rules u WHERE u.id IN (x.rules, p_rules)) THEN x.debounce_until END,
+      not_before = coalesce(p_not_before, x.not_before), lane = r.lane,
+      reason = r.reason, detail = r.detail, sqlstate = r.sqlstate, next_at = r.next_at, state = r.state,
+      attempts = CASE WHEN v_outcome <> 'parked' AND x.token = x.run_token THEN greatest(x.attempts - 1, 0)
+        ELSE x.attempts END,
+      token = CASE v_outcome WHEN 'parked' THEN x.token ELSE nextval('@schema@.parked_token') END
+  WHERE x.id = r.id;
+  RETURN v_outcome;
+END $$;

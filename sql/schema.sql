@@ -1,0 +1,588 @@
+-- SPDX-License-Identifier: MIT
+-- Shows today's tables, indexes and triggers, as the migrations leave them.  It is only for reading.
+--
+-- `make schema` writes this file.  To change a table, add a migration.  See "The SQL" in docs/internals.md.
+
+CREATE SEQUENCE history_id;
+CREATE SEQUENCE parked_token;
+
+-- what operators have done; never deleted by inboxd
+-- Other roles than the owner can only add rows, and cannot choose their time and role.
+CREATE TABLE action (
+  id       bigint GENERATED ALWAYS AS IDENTITY,
+  at       timestamptz NOT NULL DEFAULT clock_timestamp(),
+  role     text NOT NULL DEFAULT SESSION_USER,
+  -- as the client says
+  person   text,
+  action   text NOT NULL,
+  consumer integer NOT NULL,
+  key      bytea,
+  parked   bigint,
+  detail   text,
+  PRIMARY KEY (id)
+);
+-- For the function renamed_to.  Nearly all other actions are about single messages.
+CREATE INDEX action_names ON action (id) WHERE action IN ('rename', 'accept');
+
+-- what the attempt with this token of in_progress has committed
+-- Programs only insert here, so their transactions never conflict because of this table.
+CREATE TABLE commit_mark (
+  token   bigint NOT NULL,
+  -- a mark has the id of its transaction; -1, -2 and so on count transactions that publish; 0 extends the lease until
+  -- "at"
+  number  bigint NOT NULL,
+  -- the server process that may go on committing after a mark
+  backend integer,
+  at      timestamptz NOT NULL,
+  PRIMARY KEY (token, number)
+);
+
+-- consumers, with the properties that an operator must accept when they change
+-- Keys belong to a consumer by its name, independent of queue, host and handler.  Other tables have its id.
+CREATE TABLE consumer (
+  id                      integer GENERATED ALWAYS AS IDENTITY,
+  name                    text NOT NULL,
+  -- name of the broker's cluster, if it has been given one
+  cluster                 text,
+  -- nodes of the broker, and its configured addresses; NULL: it was never reached
+  places                  text[],
+  vhost                   text NOT NULL,
+  -- empty: the function claim has registered it, and no daemon runs it
+  queue                   text NOT NULL,
+  key_rule                text NOT NULL,
+  fingerprint_rule        text NOT NULL,
+  -- retention.keep, the longest of all daemons; 0: forever; NULL: no daemon has said it yet, and nothing is deleted
+  keep_s                  bigint,
+  dead_letter_broker      text,
+  -- where dead letters go, as configured at the last start; NULL: there are none
+  dead_letter_exchange    text,
+  -- NULL: the message's own
+  dead_letter_routing_key text,
+  registered_at           timestamptz NOT NULL DEFAULT clock_timestamp(),
+  accepted_at             timestamptz,
+  -- NULL: not paused; otherwise no daemon runs messages of this consumer
+  paused_at               timestamptz,
+  paused_by               text,
+  pause_reason            text,
+  -- 1: lists in keys have lengths of two bytes, and fingerprints begin with a kind byte; 2: as the columns of inbox say
+  key_form                smallint NOT NULL DEFAULT 2,
+  -- whether broker, queue and dead letters in this row are those of an entry with this name; see consumer_entry
+  has_own_entry           boolean NOT NULL DEFAULT true,
+  -- when an operator last accepted other rules for keys or fingerprints
+  rekeyed_at              timestamptz,
+  -- the routes that have handled messages, with their key rules: see src/config/route_keys.h; NULL: it runs without
+  routes                  bytea,
+  PRIMARY KEY (id),
+  UNIQUE (name)
+);
+
+-- further entries of a consumer; the columns are as in consumer
+-- An entry is a consumer as a configuration names it.  With the option identity it has the keys of another name.
+CREATE TABLE consumer_entry (
+  consumer                integer NOT NULL,
+  entry                   text NOT NULL,
+  cluster                 text,
+  places                  text[],
+  vhost                   text NOT NULL,
+  queue                   text NOT NULL,
+  dead_letter_broker      text,
+  dead_letter_exchange    text,
+  dead_letter_routing_key text,
+  PRIMARY KEY (consumer, entry),
+  FOREIGN KEY (consumer) REFERENCES consumer(id)
+);
+
+-- parked messages that a worker has taken together, while they have these tokens
+CREATE TABLE due_batch (
+  consumer integer NOT NULL,
+  id       bigint NOT NULL,
+  rules    integer NOT NULL,
+  taken_at timestamptz NOT NULL,
+  until    timestamptz NOT NULL,
+  parked   bigint[] NOT NULL,
+  tokens   bigint[] NOT NULL,
+  groups   bytea[],
+  -- what each group has paid of a low rate for its one message
+  spacing  interval,
+  PRIMARY KEY (consumer, id)
+) WITH (toast_tuple_target=8160);
+
+-- the last committed version of each entity; never deleted by inboxd
+CREATE TABLE entity (
+  version  bigint NOT NULL,
+  consumer integer NOT NULL,
+  -- in the form of a key
+  entity   bytea NOT NULL,
+  -- the sources of entity and version; a version by other sources proves nothing
+  rule     text NOT NULL,
+  PRIMARY KEY (consumer, entity)
+) WITH (fillfactor=80);
+
+-- groups that have used their rate, or that an endpoint has refused
+CREATE TABLE group_limit (
+  consumer integer NOT NULL,
+  name     bytea NOT NULL,
+  -- no message of the group begins earlier
+  free_at  timestamptz NOT NULL,
+  -- the backoff after the last refusal; NULL: there was none
+  hold_ms  bigint,
+  -- the messages that have begun since that refusal
+  begun    bigint,
+  PRIMARY KEY (name, consumer)
+) WITH (fillfactor=80);
+
+-- when to look at a group again; the earliest row of a group counts
+-- Whoever changes a message only inserts here, so transactions never wait for each other because of a group.
+CREATE TABLE group_turn (
+  at    timestamptz NOT NULL,
+  rules integer NOT NULL,
+  name  bytea NOT NULL
+);
+ALTER TABLE group_turn REPLICA IDENTITY FULL;
+CREATE INDEX group_turn_due ON group_turn (rules, at);
+CREATE INDEX group_turn_name ON group_turn (name, rules);
+
+-- handled messages and those that they sent, written in the commit of the work
+CREATE TABLE history (
+  id          bigint NOT NULL,
+  -- when the last attempt began
+  at          timestamptz NOT NULL,
+  finished_at timestamptz NOT NULL,
+  expires_at  timestamptz NOT NULL,
+  parked_at   timestamptz,
+  erased_at   timestamptz,
+  replay_of   bigint,
+  replay      integer,
+  consumer    integer NOT NULL,
+  rules       integer,
+  attempts    integer,
+  -- the option history.omit has removed a part
+  has_omitted boolean NOT NULL DEFAULT false,
+  -- of a handled message: done, stale, superseded; of one that it published: sent, cancelled, withheld
+  outcome     text NOT NULL,
+  route       text,
+  host        text,
+  -- of a published message, whose properties and body are not kept
+  message_id  text,
+  key         bytea,
+  entity      bytea,
+  group_name  bytea,
+  -- what the message is found by: see the function term
+  terms       text[] COLLATE "C" NOT NULL,
+  exchange    bytea,
+  routing_key bytea,
+  properties  bytea,
+  body        bytea,
+  PRIMARY KEY (id)
+);
+CREATE INDEX history_at ON history (at);
+-- Each search reads the whole pending list of such an index, and a longer list would not make inserts cheaper.
+CREATE INDEX history_terms ON history USING gin (terms) WITH (gin_pending_list_limit='64');
+
+-- the rows of history, counted by minute, by hour and by day
+CREATE TABLE history_count (
+  step_s     integer NOT NULL,
+  consumer   integer NOT NULL,
+  at         timestamptz NOT NULL,
+  expires_at timestamptz NOT NULL,
+  done       bigint NOT NULL,
+  -- stale or superseded messages
+  skipped    bigint NOT NULL,
+  -- done messages that needed more than one attempt
+  retried    bigint NOT NULL,
+  sent       bigint NOT NULL,
+  -- the total duration of the last attempts of the done messages
+  took       interval NOT NULL,
+  PRIMARY KEY (step_s, at, consumer)
+);
+CREATE INDEX history_count_expiry ON history_count (expires_at);
+
+-- the rows of history up to this id are counted, except those in history_gap
+CREATE TABLE history_cursor (
+  is_only boolean NOT NULL DEFAULT true,
+  id      bigint NOT NULL,
+  PRIMARY KEY (is_only),
+  CHECK (is_only)
+);
+
+-- ids of history that had no committed row when the cursor passed them
+CREATE TABLE history_gap (
+  after   bigint NOT NULL,
+  ids     int8multirange NOT NULL,
+  -- the virtual ids of the transactions that may still commit these rows
+  writers text[] NOT NULL,
+  PRIMARY KEY (after)
+);
+
+-- leases of keys whose effect lies outside the transaction
+-- Keys whose effect outside the database may have begun, and whose work is not committed.  They have no inbox row yet.
+CREATE TABLE in_progress (
+  consumer     integer NOT NULL,
+  key          bytea NOT NULL,
+  fingerprint  bytea NOT NULL,
+  token        bigint NOT NULL,
+  -- until then only the attempt with this token may call or ask
+  until        timestamptz NOT NULL,
+  -- what was known when that attempt began, or what it has reported; denied: it had no effect, but an earlier one may
+  -- have
+  effect       text NOT NULL,
+  result       bytea,
+  content_type text,
+  -- as in parked
+  revision     bigint NOT NULL DEFAULT 0,
+  -- effect has been denied, and becomes that again in place of none
+  was_unknown  boolean NOT NULL DEFAULT false,
+  -- the key that the other side knows, if the rules have changed since
+  called_key   bytea,
+  -- the start of the last attempt with real commits; NULL for an outside call
+  began_at     timestamptz,
+  -- the server process of the worker of that attempt; 0 behind a pooler; NULL when its program can commit no more
+  backend      integer,
+  -- the key of the row by which that attempt has leased its entity
+  entity_key   bytea,
+  -- the first commit of an earlier attempt
+  committed_at timestamptz,
+  -- with the effect unknown: the option `interrupted` is still to be applied, when the message comes back
+  is_undecided boolean NOT NULL DEFAULT false,
+  PRIMARY KEY (consumer, key),
+  CHECK (effect IN ('none', 'unknown', 'done', 'denied', 'failed'))
+);
+
+-- one row for each key whose work is committed
+CREATE TABLE inbox (
+  -- when the transaction began, by this server's clock
+  at          timestamptz NOT NULL DEFAULT now(),
+  consumer    integer NOT NULL,
+  -- kind byte (1 as given, 2 UUID, 3 SHA-256 of a longer one, 4 list, 5 SHA-256 of a longer list, 6 SHA-256 of the
+  -- body), then the key
+  key         bytea NOT NULL,
+  -- empty, or two bytes of the SHA-256 of the rule, then 15 bytes of the SHA-256 of the content
+  fingerprint bytea NOT NULL,
+  PRIMARY KEY (consumer, key)
+) WITH (autovacuum_vacuum_insert_scale_factor=0.05, autovacuum_vacuum_scale_factor=0.02);
+
+-- versions of the schema that were applied, and by which program; 0: functions and views, as last created
+CREATE TABLE migration (
+  version    integer NOT NULL,
+  name       text NOT NULL,
+  sha256     bytea NOT NULL,
+  program    text NOT NULL,
+  applied_at timestamptz NOT NULL DEFAULT clock_timestamp(),
+  applied_by text NOT NULL DEFAULT CURRENT_USER,
+  PRIMARY KEY (version)
+);
+
+-- always empty: the function lock_order_key deletes each row that it inserts
+CREATE UNLOGGED TABLE order_lock (
+  hash bigint NOT NULL,
+  PRIMARY KEY (hash)
+);
+
+-- messages to be published, by the publisher of their broker
+-- Messages to be published after the commit of the transaction that wrote them.  The publisher deletes a row when the
+-- broker has confirmed the message and has not returned it.
+CREATE TABLE outbox (
+  id             bigint GENERATED ALWAYS AS IDENTITY,
+  -- its name in the configuration; NULL: a dead letter whose consumer has no dead_letter now
+  broker         text,
+  next_at        timestamptz NOT NULL DEFAULT clock_timestamp(),
+  attempts       integer NOT NULL DEFAULT 0,
+  created_at     timestamptz NOT NULL DEFAULT clock_timestamp(),
+  order_key      text,
+  exchange       text,
+  -- NULL: that of the parked message
+  routing_key    text,
+  properties     jsonb,
+  body           bytea,
+  -- of a dead letter: the failed message, whose body and properties are read when it is published
+  parked         bigint,
+  -- why the last attempt failed
+  error          text NOT NULL DEFAULT '',
+  -- routing_key is a reply_to, in the escape format of bytea; if that queue is gone, the answer is dropped
+  is_answer      boolean NOT NULL DEFAULT false,
+  -- of an answer; it may be any bytes, which properties cannot hold
+  correlation_id bytea,
+  -- of a message with an order_key: the transaction that wrote it
+  writer         xid8,
+  history        bigint,
+  PRIMARY KEY (id),
+  FOREIGN KEY (parked) REFERENCES parked(id) ON DELETE CASCADE,
+  CHECK (parked IS NOT NULL OR broker IS NOT NULL AND exchange IS NOT NULL AND routing_key IS NOT NULL AND body IS
+      NOT NULL)
+) WITH (autovacuum_vacuum_scale_factor=0.02);
+CREATE INDEX outbox_due ON outbox (broker, next_at, id);
+CREATE INDEX outbox_history ON outbox (history) WHERE history IS NOT NULL;
+CREATE INDEX outbox_order ON outbox (broker, order_key, id) WHERE order_key IS NOT NULL;
+CREATE UNIQUE INDEX outbox_parked ON outbox (parked) WHERE parked IS NOT NULL;
+CREATE INDEX outbox_refused ON outbox (broker, created_at) WHERE attempts > 0;
+-- The expression is that of the function outbox_lane.
+CREATE INDEX outbox_untried ON outbox (broker, ((((hashtext(exchange) # is_answer::integer) & 1048575)::bigint << 40)
+    + ((COALESCE(hashtext(routing_key), 0) & 1048575)::bigint << 20) + (COALESCE(hashtext(order_key) | 1, 0) &
+    1048575)), id)
+  WHERE attempts = 0;
+
+-- messages that were published with a delay; they move to outbox when they are due
+CREATE TABLE outbox_delayed (
+  id          bigint GENERATED ALWAYS AS IDENTITY,
+  broker      text NOT NULL,
+  due_at      timestamptz NOT NULL,
+  order_key   text,
+  exchange    text NOT NULL,
+  routing_key text NOT NULL,
+  properties  jsonb NOT NULL,
+  body        bytea NOT NULL,
+  -- the name of a timeout; NULL for a message of the function publish
+  name        text COLLATE "C",
+  history     bigint,
+  PRIMARY KEY (broker, due_at, id)
+) WITH (autovacuum_vacuum_scale_factor=0.02);
+CREATE INDEX outbox_delayed_history ON outbox_delayed (history) WHERE history IS NOT NULL;
+CREATE UNIQUE INDEX outbox_delayed_name_key ON outbox_delayed (name) WHERE name IS NOT NULL;
+
+-- which publisher works for a broker now, and until when
+-- One publisher at a time works for a broker, however many daemons share the database.
+CREATE TABLE outbox_lease (
+  broker text NOT NULL,
+  token  bigint NOT NULL,
+  until  timestamptz NOT NULL,
+  PRIMARY KEY (broker)
+);
+
+CREATE TABLE parked (
+  id             bigint GENERATED ALWAYS AS IDENTITY,
+  consumer       integer NOT NULL,
+  state          text NOT NULL,
+  -- mismatch, no_key, unusable_key, too_large, undecodable, rejected, sql_error, retry, broken, crashed, timed_out,
+  -- daemon_crashed, redelivered, unknown, behind, edited
+  reason         text NOT NULL,
+  -- with an sqlstate it is the server's text, which may quote the message: for operators only
+  detail         text NOT NULL DEFAULT '',
+  sqlstate       text NOT NULL DEFAULT '',
+  attempts       integer NOT NULL DEFAULT 0,
+  crashes        integer NOT NULL DEFAULT 0,
+  -- sessions that were lost while it ran, since its last attempt counted; too many of them are a crash
+  losses         integer NOT NULL DEFAULT 0,
+  -- attempts in a row, before the present one, during which the daemon ended
+  unanswered     integer NOT NULL DEFAULT 0,
+  next_at        timestamptz,
+  -- changes whenever the row is taken or changed, so that work with an older one is void
+  token          bigint NOT NULL DEFAULT nextval('parked_token'),
+  -- token of the last attempt; while it equals token, that attempt has not ended
+  run_token      bigint,
+  parked_at      timestamptz NOT NULL DEFAULT clock_timestamp(),
+  changed_at     timestamptz NOT NULL DEFAULT clock_timestamp(),
+  -- as in inbox; NULL: the message has no usable key, so each copy has a row
+  key            bytea,
+  fingerprint    bytea NOT NULL,
+  queue          text NOT NULL,
+  -- with routing_key: the first ones, also if the message was moved
+  exchange       bytea NOT NULL,
+  routing_key    bytea NOT NULL,
+  redelivered    boolean NOT NULL,
+  -- property flags and list in the wire form of AMQP 0-9-1: every type and byte as published
+  properties     bytea NOT NULL,
+  -- NULL: in parked_chunk, piece by piece
+  body           bytea,
+  body_size      bigint NOT NULL,
+  -- messages of this entity with a later place wait behind it, without next_at
+  entity         bytea,
+  place          bigint NOT NULL DEFAULT nextval('parked_token'),
+  -- an operator made this message by editing that one
+  original       bigint,
+  -- the entry that parked it or ran it last; NULL: that with the consumer's name
+  entry          text,
+  -- part of its idempotency key: 0, or the id of the refused message that it corrects; NULL: not decided yet
+  revision       bigint,
+  -- one of its calls has ended without an outcome
+  was_unknown    boolean NOT NULL DEFAULT false,
+  -- its route when it was parked last; with the reason no_route, the value for which there is none
+  route          text,
+  -- its last attempts, the newest first: see note_attempt.  They may quote the message: for operators only
+  last_attempts  jsonb,
+  -- those that made key, fingerprint, entity and not_before; 0: not known, so a daemon reads the message again
+  rules          integer NOT NULL DEFAULT 0,
+  -- the time that its publisher has named; next_at is that of the next attempt
+  not_before     timestamptz,
+  -- an operator has ended its wait for not_before
+  is_released    boolean NOT NULL DEFAULT false,
+  -- another content has taken its place in the order, so it has no entity
+  is_replaced    boolean NOT NULL DEFAULT false,
+  -- urgent (by an operator), retry, delayed (for its first attempt), awaited (the same, and others wait for it)
+  lane           text NOT NULL DEFAULT 'retry',
+  -- of its last attempt: see outcome_of
+  last_outcome   text NOT NULL DEFAULT 'none',
+  -- a batch with this message has failed, so it joins no other batch
+  runs_alone     boolean NOT NULL DEFAULT false,
+  -- in the form of a key; empty: it names no group; NULL: its rules have none
+  group_name     bytea,
+  -- the end of its longest wait; NULL: it is not debounced
+  debounce_until timestamptz,
+  -- of a debounced message, by order.version
+  version        bigint,
+  terms          text[] COLLATE "C",
+  replay         integer,
+  -- the row of history that this message replays
+  replay_of      bigint,
+  -- of a replayed message: the key that its handler sees
+  original_key   bytea,
+  PRIMARY KEY (id),
+  FOREIGN KEY (consumer) REFERENCES consumer(id),
+  CHECK (CASE WHEN next_at IS NULL THEN state <> 'waiting' OR entity IS NOT NULL ELSE state = 'waiting' END),
+  CHECK (state IN ('waiting', 'failed', 'mismatch', 'unresolved', 'discarded'))
+);
+CREATE INDEX parked_contents ON parked (consumer, key, id)
+  WHERE key IS NOT NULL AND (state NOT IN ('mismatch', 'discarded'));
+CREATE INDEX parked_counted ON parked (consumer, state)
+  WHERE state <> 'discarded' AND (state <> 'waiting' OR (lane NOT IN ('delayed', 'awaited')));
+CREATE INDEX parked_debounced ON parked (rules, entity)
+  WHERE debounce_until IS NOT NULL AND (state IN ('waiting', 'failed'));
+CREATE INDEX parked_delayed ON parked (consumer) WHERE state = 'waiting' AND (lane IN ('delayed', 'awaited'));
+CREATE INDEX parked_discarded ON parked (consumer, changed_at) WHERE state = 'discarded';
+-- Messages that do not wait are in it, too, behind the others: they are read again when the rules change. The condition
+-- is always true.  It keeps statements that do not repeat it from this index.
+CREATE INDEX parked_due ON parked (consumer, rules, lane, next_at) WHERE rules >= 0;
+CREATE INDEX parked_entity ON parked (consumer, entity, place)
+  WHERE entity IS NOT NULL AND (state NOT IN ('mismatch', 'discarded'));
+CREATE INDEX parked_group ON parked (rules, group_name, lane, next_at)
+  WHERE group_name IS NOT NULL AND state = 'waiting';
+-- These messages run, or may have left a call behind that still runs.
+CREATE INDEX parked_group_running ON parked (group_name, consumer, changed_at)
+  WHERE group_name IS NOT NULL AND (token = run_token OR runs_alone OR crashes > 0 OR last_outcome = 'unanswered');
+CREATE INDEX parked_held ON parked (consumer) WHERE state <> 'discarded';
+CREATE UNIQUE INDEX parked_key ON parked (consumer, key, fingerprint) WHERE key IS NOT NULL;
+-- Messages that were parked before their first attempt: looked for after every attempt, among thousands that are due.
+CREATE INDEX parked_never_run ON parked (consumer, next_at)
+  WHERE state = 'waiting' AND reason = 'redelivered' AND attempts = 0;
+CREATE INDEX parked_replay ON parked (replay, replay_of) WHERE replay IS NOT NULL;
+CREATE INDEX parked_terms ON parked USING gin (terms) WITH (gin_pending_list_limit='64') WHERE terms IS NOT NULL;
+CREATE TRIGGER parked_done AFTER DELETE ON parked
+  FOR EACH ROW WHEN (old.entity IS NOT NULL)
+  EXECUTE FUNCTION wake_next();
+CREATE TRIGGER parked_failed AFTER INSERT ON parked
+  FOR EACH ROW WHEN (new.state IN ('failed', 'mismatch'))
+  EXECUTE FUNCTION write_dead_letter();
+CREATE TRIGGER parked_group_due AFTER INSERT OR UPDATE OF next_at, rules, group_name ON parked
+  FOR EACH ROW WHEN (new.group_name IS NOT NULL AND new.next_at IS NOT NULL)
+  EXECUTE FUNCTION wake_group('due');
+CREATE TRIGGER parked_group_ended AFTER DELETE OR UPDATE OF token ON parked
+  FOR EACH ROW WHEN (old.group_name IS NOT NULL AND old.token = old.run_token)
+  EXECUTE FUNCTION wake_group('ended');
+CREATE TRIGGER parked_settled AFTER UPDATE OF state, entity ON parked
+  FOR EACH ROW WHEN (old.entity IS NOT NULL AND ((new.state IN ('mismatch', 'discarded')) OR new.entity IS DISTINCT
+    FROM old.entity))
+  EXECUTE FUNCTION wake_next();
+CREATE TRIGGER parked_state AFTER UPDATE OF state ON parked
+  FOR EACH ROW WHEN ((old.state IN ('failed', 'mismatch')) <> (new.state IN ('failed', 'mismatch')) AND old.state <>
+    'discarded')
+  EXECUTE FUNCTION write_dead_letter();
+CREATE TRIGGER parked_unresolved BEFORE INSERT OR UPDATE OF state ON parked
+  FOR EACH ROW WHEN (new.state = 'failed')
+  EXECUTE FUNCTION mark_unresolved();
+
+-- Bodies that are too large for the memory of a process.
+CREATE TABLE parked_chunk (
+  parked bigint NOT NULL,
+  seq    integer NOT NULL,
+  data   bytea NOT NULL,
+  PRIMARY KEY (parked, seq),
+  FOREIGN KEY (parked) REFERENCES parked(id) ON DELETE CASCADE
+);
+ALTER TABLE parked_chunk ALTER data SET STORAGE EXTERNAL;
+
+CREATE TABLE replay (
+  id         integer GENERATED ALWAYS AS IDENTITY,
+  consumer   integer NOT NULL,
+  -- a hash of the selection, by which a repeated command finds its replay
+  request    bytea NOT NULL,
+  -- whether the handlers may publish
+  sends      boolean NOT NULL,
+  -- the routes or handlers that may have effects outside the database
+  effects    text[] NOT NULL,
+  messages   bigint NOT NULL DEFAULT 0,
+  -- the number of its rows in replay_item
+  unparked   bigint NOT NULL DEFAULT 0,
+  -- the time between two messages
+  spacing    interval NOT NULL DEFAULT '00:00:00.000001'::interval,
+  -- messages that were erased or had expired before their turn
+  skipped    bigint NOT NULL DEFAULT 0,
+  started_at timestamptz NOT NULL DEFAULT clock_timestamp(),
+  -- the earliest time of the next message, by the rate
+  next_at    timestamptz NOT NULL DEFAULT clock_timestamp(),
+  stopped_at timestamptz,
+  PRIMARY KEY (id),
+  FOREIGN KEY (consumer) REFERENCES consumer(id) ON DELETE CASCADE
+);
+
+-- the messages of a replay that are not parked for it yet
+CREATE TABLE replay_item (
+  replay  integer NOT NULL,
+  history bigint NOT NULL,
+  PRIMARY KEY (replay, history),
+  FOREIGN KEY (replay) REFERENCES replay(id) ON DELETE CASCADE
+);
+
+-- Results of handlers.
+CREATE TABLE result (
+  consumer     integer NOT NULL,
+  key          bytea NOT NULL,
+  at           timestamptz NOT NULL DEFAULT now(),
+  content_type text NOT NULL DEFAULT '',
+  data         bytea NOT NULL,
+  PRIMARY KEY (consumer, key),
+  FOREIGN KEY (consumer, key) REFERENCES inbox(consumer, key) ON DELETE CASCADE
+);
+
+-- Written to and rolled back, to see whether the disk has room.
+CREATE UNLOGGED TABLE room (
+  filler text NOT NULL
+);
+
+-- the options by which daemons read key, fingerprint, route, entity and time of a message
+CREATE TABLE rules (
+  id         integer GENERATED ALWAYS AS IDENTITY,
+  consumer   integer NOT NULL,
+  entry      text NOT NULL,
+  -- see src/inbox/rules.c
+  definition jsonb NOT NULL,
+  -- when a daemon last changed to these rules; the latest ones are the newest
+  since      timestamptz NOT NULL DEFAULT clock_timestamp(),
+  -- those that had these rules at their last start or reload
+  daemons    text[] NOT NULL DEFAULT '{}'::text[],
+  -- since then a daemon with other rules waits for a sign of life from them
+  asked_at   timestamptz,
+  -- what else the last daemon has said of each route: see src/inbox/history.c
+  traits     jsonb NOT NULL DEFAULT '{}',
+  PRIMARY KEY (id),
+  FOREIGN KEY (consumer) REFERENCES consumer(id) ON DELETE CASCADE
+);
+CREATE INDEX rules_consumer ON rules (consumer);
+
+-- redelivered messages that run, or were running when a daemon ended
+-- Attempts of redelivered messages that have not ended.  The commit of the work, or the parking, deletes the row.  A
+-- row that stays belongs to a message that was running when a whole daemon ended.
+CREATE TABLE started (
+  consumer    integer NOT NULL,
+  -- as in inbox; of a message without key: made from its body
+  key         bytea NOT NULL,
+  fingerprint bytea NOT NULL,
+  -- lives of a consumer's process in which it ran
+  count       integer NOT NULL,
+  -- the last of them; 0: it has taken its count back
+  life        bigint NOT NULL,
+  at          timestamptz NOT NULL DEFAULT now(),
+  PRIMARY KEY (consumer, key, fingerprint)
+) WITH (autovacuum_vacuum_scale_factor=0.02);
+
+-- where streams go on: each message before next_offset is done or parked
+CREATE TABLE stream (
+  consumer    integer NOT NULL,
+  queue       text NOT NULL,
+  next_offset bigint NOT NULL,
+  -- hash of the message before marked_at; void if next_offset is another one
+  mark        bigint,
+  marked_at   bigint,
+  -- by the option stream_start; it counts until a message is committed
+  start_at    timestamptz,
+  PRIMARY KEY (consumer, queue),
+  CHECK (next_offset >= 0)
+);
