@@ -126,7 +126,7 @@ check-features: check-commits check-scheduling check-timeline check-page check-m
 check-crashes: check-faults check-kills check-program-kills check-cluster
 check-generated: check-differential check-histories check-model fuzz
 check-clients: check-applications check-frameworks check-drivers check-publishers check-suites
-check-manual: check-docs check-examples demo
+check-manual: check-docs check-schema check-examples demo
 check-packaging: check-install check-completion check-systemd check-packages
 check-packages: check-deb check-image
 check-speed: check-instructions
@@ -186,6 +186,15 @@ check-docs: DOCS_PURPOSE = $(if $(filter skip,$(INBOXD_TEST_SLOW)),,docs)
 check-install check-docs check-examples:
 	$(call prepare,check $(DOCS_PURPOSE),all)
 	$(Q)$(wildcard tests/*/$(@:check-%=%)/run.sh) "$(MAKE_COMMAND)" $(B)
+
+# Compares sql/schema.sql and the list of public SQL names with the catalog.
+check-schema:
+	$(call prepare,harness,all)
+	$(PYTHON_RUN) $(NO_DISK) $(B) tests/manual/schema $(SUITES)
+
+schema:
+	$(call prepare,harness,all)
+	$(PYTHON_RUN) $(NO_DISK) $(B) tests/manual/schema/tables.py
 
 # Tests that what was released keeps working.
 check-released:
@@ -429,6 +438,7 @@ Parts of check-clients
                       under commit: real; needs a mirror with Debian's sources
 Parts of check-manual
   check-docs          links, paths, length and examples of all pages
+  check-schema        sql/schema.sql is fresh, and docs/sql-reference.md lists the public functions and views
   check-examples      handlers built outside the tree against what install puts
 Parts of check-packaging
   check-install       what install and uninstall put, leave and remove
@@ -449,6 +459,7 @@ Further benchmarks
   bench-search        inboxctl find in a history of 10 000 000 messages; 6 GB of disk
 Tools
   release-record      builds the release COMMIT, and writes tests/released/recordings/COMMIT/ for check-released
+  schema              renews sql/schema.sql after a change of a table
   screenshot          renews the manual's pictures of the web UI
   coverage            tests of COVERAGE_OF with line coverage: build/cov/coverage/index.html
   check-programs      builds what check runs
@@ -489,6 +500,6 @@ include tests/lint/lint.mk
 .PHONY: screenshot check-instructions check-kills check-memory check-program-kills check-differential check-model
 .PHONY: check-docs check-cluster check-applications check-contest check-slow check-histories check-suites
 .PHONY: check-frameworks check-features check-crashes check-generated check-clients check-manual check-packaging
-.PHONY: check-speed check-harness
+.PHONY: check-speed check-harness check-schema schema
 .PHONY: check-faults faults-build faults-programs check-programs check-runners check-packages check-deb check-image
 .PHONY: demo bench bench-large bench-sized bench-search bench-retention bench-programs coverage fuzz

@@ -7,6 +7,7 @@ from pathlib import Path
 
 import configs
 import names
+import names_sql
 import record
 from release import RECORDINGS, built, git
 
@@ -28,7 +29,7 @@ def main(name):
     build, out = built(commit), Path(os.environ["INBOXD_TEST_DIR"], commit)
     out.mkdir()
     (out / "position").write_text(git("rev-list", "--count", commit).stdout)
-    names.write(build, out)
+    names.write(names_sql.promised(build, names.collect(build)), out)
     configs.record(build, names.read(out), out)
     record.record(build, out)
     copy_handlers(build.source, out)

@@ -9,7 +9,7 @@ import names_sql
 
 
 def collect(build):
-    """Returns the set of all public names.  Each module names_*.py describes its kinds of names."""
+    """Returns the set of all names.  Each module names_*.py describes its kinds of names."""
     options = set(names_options.collect(build))
     commands = set(names_commands.collect(build))
     return {*options, *commands, *names_sql.collect(build, commands), *names_log.collect(build),
@@ -21,5 +21,5 @@ def read(folder):
     return set((folder / "names.txt").read_text().splitlines())
 
 
-def write(build, folder):
-    (folder / "names.txt").write_text("".join(f"{name}\n" for name in sorted(collect(build))))
+def write(names, folder):
+    (folder / "names.txt").write_text("".join(f"{name}\n" for name in sorted(names)))

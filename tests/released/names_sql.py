@@ -10,8 +10,17 @@
 
 A function has these lines for each number of arguments that it can be called with.  So arguments with a default,
 and columns of a result, may be added at the end.
+
+A function or view is public if a manual names it, if --grant-client or --grant-read gives it, or if a release has
+recorded it as public.  The lines of any other begin with `internal`.  A release records only those internal ones that
+its programs call, because these must stay while it can run on the schema.
 """
+import re
+
 from harness import Site
+from release import releases
+
+PAGES_FOR_CONTRIBUTORS = {"internals.md", "testing.md", "releases.md"}
 
 FUNCTIONS = """
     SELECT p.oid, p.proname, p.pronargdefaults, CASE WHEN p.proretset THEN 'setof ' ELSE '' END,
@@ -27,7 +36,52 @@ COLUMNS = """
     WHERE c.relnamespace = 'names'::regnamespace AND c.relkind = 'v' AND a.attnum > 0"""
 
 
+def subject(line):
+    """Returns the function or view that a line is about, or None."""
+    found = re.match(r"(?:internal )?(?:function|column|position|grant \w+) (\w+)", line)
+    return found and found[1]
+
+
+def recorded(folder):
+    return [line for line in (folder / "names.txt").read_text().splitlines() if subject(line)]
+
+
+def named_by_manuals(source):
+    """A single word in backquotes does not count, because `debounce` is also an option."""
+    return {"".join(found) for page in (source / "README.md", *source.glob("docs/*.md"))
+            if page.name not in PAGES_FOR_CONTRIBUTORS
+            for found in re.findall(r"\bmessaging\.(\w+)|`(\w+)\(|`(\w+_\w+)`", page.read_text())}
+
+
+def called_by_programs(source):
+    """Returns the words that may name a function or view in the strings of the programs and adapters."""
+    names = set()
+    for file in source.glob("src/**/*"):
+        if file.suffix in (".c", ".h", ".py", ".js", ".php"):
+            text = file.read_text()
+            if file.suffix in (".c", ".h"):
+                text = " ".join(re.findall(r""""((?:[^"\\\n]|\\.)*)"|'(?:[^'\\\n]|\\.)+'|/\*(?s:.*?)\*/""", text))
+                names.update(re.findall(r"\b(\w+_\w+)\(", text))
+            names.update(re.findall(r"""(?:@|%s|\$s|["'}])\.(\w+)""", text))
+    return names
+
+
 def collect(build, commands):
+    lines = list(describe(build, commands))
+    public = {*named_by_manuals(build.source),
+              *(subject(line) for line in lines if line.startswith(("grant client ", "grant read "))),
+              *(subject(line) for folder in releases() for line in recorded(folder)
+                if not line.startswith("internal "))}
+    return [line if subject(line) in public else f"internal {line}" for line in lines]
+
+
+def promised(build, names):
+    """Leaves out the internal names that only other functions of the schema use."""
+    called = called_by_programs(build.source)
+    return {name for name in names if not name.startswith("internal ") or subject(name) in called}
+
+
+def describe(build, commands):
     with Site("names") as site:
         roles = {part: site.role(f"_{part}") for part in ("read", "operator", "client")
                  if f"flag inboxctl migrate --grant-{part} ARGUMENT" in commands}

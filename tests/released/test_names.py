@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The present build has every public name of every release.
+"""The present build has every public name of every release, and the internal functions that its programs call.
 
 A release's withdrawn.txt has the exceptions, in paragraphs that begin with their reason as a comment:
 
@@ -19,7 +19,7 @@ from release import releases
 
 @functools.cache
 def present_names():
-    return names.read(shared("names", lambda directory: names.write(present(), directory)))
+    return names.read(shared("names", lambda directory: names.write(names.collect(present()), directory)))
 
 
 @functools.cache
@@ -33,6 +33,8 @@ def last_words():
 
 
 def is_served(name):
+    if name.startswith("internal ") and is_served(name.removeprefix("internal ")):
+        return True
     start, _, word = name.rpartition(" ")
     now = last_words().get(start, set())
     if name.startswith("abbreviation "):
