@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Calls the functions for jobs in sql/functions/records/real_commits.sql, each in its own transaction. */
+/* Calls the functions for jobs in sql/functions/records/real_commits.sql, each in its own
+ * transaction. */
 #include "ctl/once_attempt.h"
 
 #include "base/backoff.h"

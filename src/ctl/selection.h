@@ -51,8 +51,8 @@ bool selection_next_database(struct selection *s);
 /* Chooses the only such database, or ends the command. */
 void selection_require_one_database(struct selection *s);
 
-/* Returns the JSON that sql/functions/commands/search.sql describes.  With is_as_typed, an age stays an age.
- * The caller frees the text. */
+/* Returns the JSON that sql/functions/commands/search.sql describes.  With is_as_typed, an age
+ * stays an age. The caller frees the text. */
 char *selection_json(struct selection *s, bool is_as_typed);
 
 /* Calls ctl_change within the time limit, and ends the command after an error. */

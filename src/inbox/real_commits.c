@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Keeps the attempts of programs with real commits.  sql/functions/records/real_commits.sql decides. */
+/* Keeps the attempts of programs with real commits.  sql/functions/records/real_commits.sql
+ * decides. */
 #include "inbox/part.h"
 
 #include "base/fault.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* A consumer's rules are the options that derive key, fingerprint, route and entity from a message.
- * Parked messages may have been stored under other rules: see sql/functions/scheduling/rules.sql. */
+ * Parked messages may have been stored under other rules: see sql/functions/scheduling/rules.sql.
+ */
 #ifndef INBOXD_INBOX_RULES_H
 #define INBOXD_INBOX_RULES_H
 

@@ -84,10 +84,10 @@ END_TEST
 START_TEST(a_long_running_program_leaves_only_what_belongs_to_each_message)
 {
 	world_begin(&w, "attempts");
-	AUTO(free) char *options =
-		xasprintf(ONCE "    options:\n      long_running: true\n"
-			       "      command: [/usr/bin/python3, %s/harness/handlers/greets.py, well]\n",
-			environment("INBOXD_TEST_SOURCES"));
+	AUTO(free) char *options = xasprintf(ONCE
+		"    options:\n      long_running: true\n"
+		"      command: [/usr/bin/python3, %s/harness/handlers/greets.py, well]\n",
+		environment("INBOXD_TEST_SOURCES"));
 	config_handler(&w, "exec", options);
 	daemon_start_main(&w, &d);
 	publish_text(&w, "caught",

@@ -10,10 +10,10 @@ static struct daemon d;
 
 static void run(const char *const *ids, int n)
 {
-	AUTO(free) char *text =
-		xasprintf("    retry: {immediate: 0, delays: []}\n    unprotected: fail\n"
-			  "    options: {command: [/usr/bin/python3, %s/harness/handlers/by_port.py]}\n",
-			environment("INBOXD_TEST_SOURCES"));
+	AUTO(free) char *text = xasprintf(
+		"    retry: {immediate: 0, delays: []}\n    unprotected: fail\n"
+		"    options: {command: [/usr/bin/python3, %s/harness/handlers/by_port.py]}\n",
+		environment("INBOXD_TEST_SOURCES"));
 	world_begin(&w, "loopback");
 	config_handler(&w, "exec", text);
 	for (int i = 0; i < n; i++)
