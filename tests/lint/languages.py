@@ -14,6 +14,7 @@ class Linter(NamedTuple):
     cannot_read: str = ""  # A path with a character of cannot_read is passed as a link with a plain name.
     compiles: bool = False  # A linter that compiles skips a header that is nothing but an #error.
     fails_by_output: bool = False  # Any output is a failure, because the linter exits with 0 despite findings.
+    starts_slowly: bool = False  # The linter first gets all files at once, and each by itself only if that fails.
 
 
 class Language(NamedTuple):
@@ -48,8 +49,9 @@ LANGUAGES = {
     "shell": Language("lint-shell", ".sh .bash", "(ba|da|k)?sh", [
         Linter("shellcheck", ["{SHELLCHECK}", "--external-sources"])]),
     "Python": Language("lint-python", ".py .pyi", r"python[0-9.]*", [
-        Linter("flake8", ["flake8", "--isolated", "--max-line-length=120"]),
-        Linter("mypy", ["mypy", "--strict", "--follow-imports=silent", "--cache-dir=/dev/null"], below="src/")]),
+        Linter("flake8", ["flake8", "--isolated", "--max-line-length=120"], starts_slowly=True),
+        Linter("mypy", ["mypy", "--strict", "--follow-imports=silent", "--cache-dir=/dev/null"], below="src/",
+               starts_slowly=True)]),
     # Debian's eslint is too old to parse the page's scripts, so node checks the syntax only.
     "JavaScript": Language("lint-javascript", ".js .mjs .cjs", "node(js)?", [
         Linter("node --check", ["node", "--input-type=module", "--check"], reads_input=True)]),

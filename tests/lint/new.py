@@ -6,6 +6,7 @@
 
 CLANG_FORMAT, CLANG_TIDY, CPPCHECK and SHELLCHECK in the environment name other programs.
 """
+import contextlib
 import os
 import shlex
 import subprocess
@@ -54,6 +55,16 @@ def run(path, linter, words):
     return None
 
 
+def passed_together(jobs, linter):
+    """Returns the jobs of a linter if it finds nothing in one run over all their files."""
+    own = [job for job in jobs if job[1] is linter]
+    with contextlib.suppress(OSError):
+        command = [*linter.command, *(f"./{path}" for path, _ in own)]
+        if own and subprocess.run(command, capture_output=True).returncode == 0:
+            return own
+    return []
+
+
 def main():
     os.chdir(os.path.join(os.path.dirname(os.path.abspath(__file__)), "../.."))
     sys.stdout.reconfigure(errors="backslashreplace", line_buffering=True)
@@ -77,7 +88,9 @@ def main():
 
     words = words_for(sys.argv[1:], older_files)
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        findings = list(pool.map(lambda job: lint(*job, words), jobs))
+        slow = [linter for each in languages.LANGUAGES.values() for linter in each.linters if linter.starts_slowly]
+        passed = sum(pool.map(lambda linter: passed_together(jobs, linter), slow), [])
+        findings = list(pool.map(lambda job: None if job in passed else lint(*job, words), jobs))
     failures += [(path, linter.name, text) for (path, linter), text in zip(jobs, findings) if text is not None]
 
     for path, what, text in failures:
