@@ -11,19 +11,20 @@ HEADERS := $(filter-out %/testkit.h,$(sort $(wildcard src/*/*.h src/*/*/*.h test
 SOURCES := $(sort src/main.c $(LIB_SRC) $(ROLE_SRC) $(CTL_SRC) $(HANDLER_SRC) $(EXEC_SRC) $(HTTP_SRC) $(UNIT_SRC) \
   $(HARNESS_SRC) $(INTEGRATION_SRC) $(FAULTS_SRC) $(PUBLISHERS_SRC) $(INSTRUCTIONS_SRC) \
   $(wildcard tests/harness/handlers/*.c tests/generated/fuzz/*.c))
-SCRIPTS := $(sort $(wildcard .ci/run tests/*.sh tests/*/*.sh conf/*.sh conf/*/*.sh conf/completion/*.bash conf/debian/inboxd.p*))
+SCRIPTS := $(sort $(wildcard .ci/run tests/*.sh tests/*/*.sh tests/*/*/*.sh conf/*.sh conf/*/*.sh \
+  conf/completion/*.bash conf/debian/inboxd.p*))
 PLAIN_FLAGS = $(OUR_CPPFLAGS) $(TEST_CPPFLAGS) $(PLACES) $(CPPFLAGS) -std=gnu11 $(PKG_CFLAGS)
 
 lint:
 	$(call prepare,lint,all)
-	$(Q)$(MAKE) --no-print-directory lint-new lint-licence lint-scripts lint-includes lint-calls lint-headers \
-	  lint-cppcheck lint-tidy
+	$(Q)$(MAKE) --no-print-directory lint-new lint-licence lint-scripts lint-includes lint-calls lint-rules \
+	  lint-headers lint-cppcheck lint-tidy
 
 lint-tools:
 	$(call prepare,lint)
 
 # The shell asks pkg-config here, since the first line may have to install it.
-lint-new check-lint: export PYTHONDONTWRITEBYTECODE := 1
+lint-new lint-rules check-lint: export PYTHONDONTWRITEBYTECODE := 1
 lint-new:
 	$(call prepare,lint-new)
 	$(Q)CLANG_FORMAT="$(CLANG_FORMAT)" CLANG_TIDY="$(CLANG_TIDY)" CPPCHECK="$(CPPCHECK)" SHELLCHECK="$(SHELLCHECK)" \
@@ -45,6 +46,10 @@ CALLS_GROUPS = $(call obj,src/main.c $(ROLE_SRC) $(LIB_SRC)) -- $(call obj,$(CTL
 lint-calls:
 	$(call prepare,lint-new,all)
 	$(Q)NM="$(NM)" tests/lint/calls.py --layers docs/internals.md $(B) $(CALLS_GROUPS)
+
+lint-rules:
+	$(call prepare,lint-new)
+	$(Q)tests/lint/rules.py
 
 lint-scripts:
 	$(Q)$(SHELLCHECK) $(SCRIPTS)
@@ -82,8 +87,8 @@ format:
 define HELP_LINT
 
 Linters
-  lint                lint-tools lint-new lint-licence lint-scripts lint-includes lint-calls lint-headers lint-cppcheck
-                      lint-tidy
+  lint                lint-tools lint-new lint-licence lint-scripts lint-includes lint-calls lint-rules lint-headers
+                      lint-cppcheck lint-tidy
   lint-tools          the packages that lint needs
   lint-new            the linters of its language on each file that is new since d704742, committed or not
   check-lint          lint-new finds an error in each language, and leaves older and moved files alone;
@@ -92,6 +97,7 @@ Linters
   lint-scripts        shellcheck over the scripts
   lint-includes       files include each other in no circle
   lint-calls          files and folders call each other in no circle, and folders only downwards (docs/internals.md)
+  lint-rules          who may use libpq and rabbitmq-c, and that each file begins with its job (docs/internals.md)
   lint-headers        every header compiles alone, the public ones as C99 and C++ too
   lint-cppcheck       cppcheck over src/
   lint-tidy           clang-tidy, file by file
@@ -101,4 +107,4 @@ with the variables
 endef
 
 .PHONY: lint lint-tools lint-new check-lint lint-licence lint-scripts lint-includes lint-calls lint-headers
-.PHONY: lint-cppcheck lint-tidy format
+.PHONY: lint-rules lint-cppcheck lint-tidy format

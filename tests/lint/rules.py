@@ -1,0 +1,46 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""`make lint-rules`: checks what docs/internals.md says of all files in src/ and sql/."""
+import os
+import re
+import sys
+from pathlib import Path
+
+import older
+
+# Each rule has what a C file may not contain, the files that it is about, and the exceptions among them.
+USES = [
+    ("calls libpq", r"\bPQ[a-z]\w*\(", "src/",
+     ("src/db/", "src/handlers/", "src/relay/", "src/ctl/cmd_once.c", "src/ctl/init_config.c")),
+    ("includes rabbitmq-c", r"#include <(rabbitmq-c/|amqp)", "src/", ("src/mq/",)),
+    ("includes db/", r'#include "db/', "src/consumer/", ()),
+    ("includes mq/", r'#include "mq/', "src/worker/", ()),
+]
+SOURCES = (".c", ".h", ".py", ".js", ".php", ".sql")
+# Before its first comment, a file of PHP has some declarations.
+JOB = re.compile(r'SPDX-License-Identifier.*\n(?:\s*(?:declare\(|namespace |use ).*\n)*\s*(?:/\*|//|--|"""|# )')
+
+
+def findings(files, older_files):
+    for path in files:
+        if not path.startswith(("src/", "sql/")) or not path.endswith(SOURCES):
+            continue
+        text = Path(path).read_text()
+        code = re.sub(r"(?s)/\*.*?\*/", "", text) if path.endswith((".c", ".h")) else ""
+        for what, pattern, folder, exceptions in USES:
+            if path.startswith(folder) and not path.startswith(exceptions) and re.search(pattern, code):
+                yield f"{path} {what}"
+        if not JOB.search(text) and not (path in older_files and re.search(r'SPDX.*\n#include "', text)):
+            yield f"{path} does not begin with a comment on its job"
+
+
+def main():
+    os.chdir(Path(__file__).resolve().parents[2])
+    new_files, older_files, _ = older.split()
+    found = list(findings(new_files + older_files, set(older_files)))
+    print(*found, f"lint-rules: {len(found)} found; see Folders in docs/internals.md", sep="\n")
+    return 1 if found else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
