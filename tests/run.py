@@ -3,7 +3,8 @@
 """Runs the unittest tests of a folder side by side, or one script, with the harness and a private pair of servers.
 
 The logs stay in BUILD/logs/FOLDER/.  With INBOXD_TEST_ENV=FILE (an env file of tests/servers.sh) it uses servers that
-already run.  With INBOXD_TEST_ONLY=WORD only the tests with this word in their names run.
+already run.  With INBOXD_TEST_ONLY=WORD only the tests with this word in their names run.  With INBOXD_TEST_SHARE=N
+one in N tests runs, and INBOXD_TEST_TURN says which.
 """
 import argparse
 import collections
@@ -129,8 +130,10 @@ def find_tests(folder, names):
     for name in names:
         if not any(test.id().startswith(name) for test in tests):
             sys.exit(f"no test begins with {name}; they are named FILE.CLASS.TEST, with the files {' '.join(modules)}")
-    return [test for test in tests if test.id().startswith(tuple(names) or "") and
-            os.environ.get("INBOXD_TEST_ONLY", "") in test.id()]
+    tests = [test for test in tests if test.id().startswith(tuple(names) or "") and
+             os.environ.get("INBOXD_TEST_ONLY", "") in test.id()]
+    share = int(os.environ.get("INBOXD_TEST_SHARE") or 1)
+    return tests[int(os.environ.get("INBOXD_TEST_TURN") or 0) % share::share]
 
 
 def run_tests(tests, lanes):

@@ -40,7 +40,7 @@ count() {
 	echo "$sum"
 }
 for suite; do
-	[ "$(INBOXD_TEST_ONLY='' INBOXD_TEST_SLOW='' count "$suite")" != 0 ] ||
+	[ "$(INBOXD_TEST_ONLY='' INBOXD_TEST_SLOW='' INBOXD_TEST_SHARE='' count "$suite")" != 0 ] ||
 		{ echo "no suite begins with $suite; their names stand in the lines UNIT_SUITE" >&2 && exit 1; }
 done
 wanted=$(count "$@") || exit 1

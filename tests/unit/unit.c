@@ -72,6 +72,14 @@ static bool is_wanted(const struct test *t, int argc, char **argv)
 	return argc < 2;
 }
 
+/* With INBOXD_TEST_SHARE=N, one in N of the wanted tests runs.  INBOXD_TEST_TURN says which. */
+static bool is_in_share(size_t number)
+{
+	const char *share = getenv("INBOXD_TEST_SHARE"), *turn = getenv("INBOXD_TEST_TURN");
+	const size_t n = share != NULL ? strtoul(share, NULL, 10) : 0;
+	return n == 0 || number % n == (turn != NULL ? strtoul(turn, NULL, 10) : 0) % n;
+}
+
 /* Those that may take long begin first, so that none of them is left alone at the end.  Otherwise
  * a hash of the name mixes them, so that tests that wait run beside tests that compute. */
 static uint64_t turn_of(const struct test *t)
@@ -166,8 +174,8 @@ int main(int argc, char **argv)
 		(void)prctl(PR_SET_PDEATHSIG, SIGTERM);
 	}
 	qsort(tests, n_tests, sizeof tests[0], by_turn);
-	for (size_t i = 0; i < n_tests; i++) {
-		if (!is_wanted(&tests[i], argc, argv))
+	for (size_t i = 0, number = 0; i < n_tests; i++) {
+		if (!is_wanted(&tests[i], argc, argv) || !is_in_share(number++))
 			continue;
 		wanted++;
 		if (is_counting)
