@@ -67,11 +67,11 @@ HARDENING_LD := -Wl,-z,relro,-z,now,-z,noexecstack -Wl,--as-needed
 
 MODE_release := -O2 -g -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2
 MODE_debug := -O0 -g3
-MODE_asan := -O1 -g -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=all
+MODE_asan := -Og -g -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=all
 MODE_tsan := -O1 -g -fno-omit-frame-pointer -fsanitize=thread
 MODE_cov := -O0 -g --coverage
 MODE_faults := -O1 -g -DINBOXD_FAULTS
-MODE_fuzz := $(MODE_asan) -fsanitize=fuzzer-no-link
+MODE_fuzz := $(MODE_asan) -O1 -fsanitize=fuzzer-no-link
 MODE := $(MODE_$(VARIANT))
 ifeq ($(MODE),)
 $(error VARIANT is one of release debug asan tsan cov faults fuzz, not "$(VARIANT)")
@@ -92,11 +92,12 @@ OUR_CFLAGS = -std=gnu11 $(WARNINGS) $(MODE) $(HARDENING) $(CF_PROTECTION) -fPIE 
 OUR_LDFLAGS := $(filter -O% -g -f%sanitize% -fsanitize% --coverage,$(MODE)) -pie $(HARDENING_LD)
 COMPILE = $(CC) $(OUR_CPPFLAGS) $(OUR_CFLAGS) $(CPPFLAGS) $(CFLAGS) -MMD -MP
 
-# Handlers see the public header and nothing else of ours.  They are compiled without sanitizers, as
-# those of other people are.
-PLUGIN_MODE := $(filter-out -fsanitize% -fno-sanitize%,$(MODE))
-PLUGIN_CFLAGS = $(PLUGIN_MODE) $(HARDENING) $(CF_PROTECTION) -fPIC -fvisibility=hidden $(PQ_CFLAGS) $(CURL_CFLAGS)
-PLUGIN_LDFLAGS := $(filter --coverage,$(MODE)) -shared $(HARDENING_LD)
+# Handlers see the public header and nothing else of ours.  They get the sanitizers, too, because exec.so
+# contains the PostgreSQL proxy.  clang leaves the symbols of a sanitizer to the program.
+SANITIZERS := $(filter -fsanitize%,$(MODE))
+NO_UNDEFINED := $(if $(SANITIZERS),,-Xlinker --no-undefined)
+PLUGIN_CFLAGS = $(MODE) $(HARDENING) $(CF_PROTECTION) -fPIC -fvisibility=hidden $(PQ_CFLAGS) $(CURL_CFLAGS)
+PLUGIN_LDFLAGS := $(filter --coverage,$(MODE)) $(SANITIZERS) -shared $(HARDENING_LD)
 
 # ---- what is built ---------------------------------------------------------------------------
 ROOMS := base stats message config ipc mq db inbox host relay
@@ -197,7 +198,7 @@ $(B)/handlers/http.so: $(HTTP_SRC:%.c=$(B)/pic/%.o)
 $(B)/handlers/exec.so $(B)/handlers/http.so: $(B)/sources
 	@mkdir -p $(@D)
 	$(call say,SO)
-	$(Q)$(CC) $(PLUGIN_LDFLAGS) $(LDFLAGS) -Wl,--no-undefined -o $@ $(filter %.o,$^) $(EXEC_LIBS) $(CURL_LIBS)
+	$(Q)$(CC) $(PLUGIN_LDFLAGS) $(LDFLAGS) $(NO_UNDEFINED) -o $@ $(filter %.o,$^) $(EXEC_LIBS) $(CURL_LIBS)
 
 # The migrations travel inside the programs; sql_files.h names them.
 $(call obj,src/db/migrations.c): $(SQL)

@@ -28,7 +28,8 @@ $(B)/obj/tests/%.o: OUR_CPPFLAGS += $(TEST_CPPFLAGS)
 $(call obj,$(TEST_PLACES_IN)): $(B)/places
 $(call obj,$(TEST_PLACES_IN)): OUR_CPPFLAGS += $(PLACES)
 # The tests take longer to optimise than to run.
-$(call obj,$(UNIT_SRC) $(HARNESS_SRC) $(INTEGRATION_SRC) $(FAULTS_SRC)): MODE += -O0 -U_FORTIFY_SOURCE
+$(call obj,$(UNIT_SRC) $(HARNESS_SRC) $(INTEGRATION_SRC) $(FAULTS_SRC)): MODE += -O0 -U_FORTIFY_SOURCE \
+  $(if $(SANITIZERS),-fno-sanitize=undefined)
 
 $(B)/tests/unit: $(call obj,$(UNIT_SRC)) $(CTL_LIB) $(ROLE_LIB) $(LIB) $(B)/test-sources
 	@mkdir -p $(@D)
@@ -141,11 +142,24 @@ check-integration:
 	$(RUN) $(B)/tests/integration -- $(SUITES)
 
 # Tests with the newest servers, and the oldest PostgreSQL.  It needs micromamba.
-check-newest: export INBOXD_TEST_QUICK ?= 1
-check-newest: export CK_TIMEOUT_MULTIPLIER ?= 2
-check-newest:
+check-newest check-newest-core check-sanitizers: export INBOXD_TEST_QUICK ?= 1
+check-newest check-newest-core: export CK_TIMEOUT_MULTIPLIER ?= 2
+check-newest-core check-sanitizers: export INBOXD_TEST_SLOW ?= skip
+check-newest check-newest-core:
 	$(call prepare,check,$(INTEGRATION))
-	$(Q)tests/harness/newest.sh $(B)/tests/integration $(SUITES)
+	$(Q)tests/harness/newest.sh $(if $(filter %-core,$@),--core) $(B)/tests/integration $(SUITES)
+
+# Runs all unit tests under ASan and UBSan, and a share of the integration tests and of those of real commits.
+SANITIZED := $(Q)exec tests/harness/sanitized.sh
+ASAN := build/asan
+check-sanitizers: export CK_TIMEOUT_MULTIPLIER ?= 4
+check-sanitizers:
+	$(call prepare,check)
+	$(Q)+$(MAKE) --no-print-directory -j$$(nproc) VARIANT=asan B=$(ASAN) sanitized-programs
+	$(SANITIZED) env -u INBOXD_TEST_SHARE tests/run.sh $(ASAN)/tests/unit --
+	$(SANITIZED) tests/run.sh $(ASAN)/tests/integration -- $(SUITES)
+	$(SANITIZED) tests/run.py $(NO_DISK) $(ASAN) tests/features/commits
+sanitized-programs: $(INTEGRATION) $(B)/tests/unit
 
 # Tests publishers in other languages and protocols.
 check-publishers:
@@ -405,6 +419,8 @@ define HELP_TESTS
 Parts of check-unit and check-integration
   check-newest        the integration tests on the newest RabbitMQ and PostgreSQL, and the core ones on PostgreSQL 14;
                       micromamba installs these
+  check-newest-core   only the core ones, on the newest servers
+  check-sanitizers    the unit and integration tests, and check-commits, under ASan and UBSan
   check-memory        memory does not grow over 200 000 messages
 Parts of check-features
   check-commits       programs with commit: real, and generated protocol messages through its proxy
@@ -463,6 +479,7 @@ Tools
   screenshot          renews the manual's pictures of the web UI
   coverage            tests of COVERAGE_OF with line coverage: build/cov/coverage/index.html
   check-programs      builds what check runs
+  sanitized-programs  builds what check-sanitizers runs
   faults-programs     builds what check-faults runs; also called faults-build
   bench-programs      builds what bench runs of ours
 with the variables
@@ -474,6 +491,7 @@ with the variables
   INBOXD_TEST_CACHE=  where check-newest installs its servers; ~/.cache/inboxd-test, for root /var/cache/inboxd-test
   INBOXD_TEST_QUICK=  1: large tests at a smaller size, as in check
   INBOXD_TEST_SLOW=   skip: without the tests of check-slow, as in check; only: just these; all: both kinds
+  INBOXD_TEST_SHARE=  N: only one in N tests; INBOXD_TEST_TURN=0 says which
   CK_TIMEOUT_MULTIPLIER=   stretches the deadlines of C tests, for slow machines; 2 in check
   INBOXD_TEST_DEADLINE=90  seconds that a Python test waits for a condition, and any test for the start of a server
   INBOXD_TEST_ONLY=   only the tests with this word in their names
@@ -500,6 +518,6 @@ include tests/lint/lint.mk
 .PHONY: screenshot check-instructions check-kills check-memory check-program-kills check-differential check-model
 .PHONY: check-docs check-cluster check-applications check-contest check-slow check-histories check-suites
 .PHONY: check-frameworks check-features check-crashes check-generated check-clients check-manual check-packaging
-.PHONY: check-speed check-harness check-schema schema
+.PHONY: check-newest-core check-sanitizers sanitized-programs check-speed check-harness check-schema schema
 .PHONY: check-faults faults-build faults-programs check-programs check-runners check-packages check-deb check-image
 .PHONY: demo bench bench-large bench-sized bench-search bench-retention bench-programs coverage fuzz

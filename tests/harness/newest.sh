@@ -2,12 +2,15 @@
 # SPDX-License-Identifier: MIT
 # `make check-newest` runs the integration tests on the newest servers, and the core ones on the oldest PostgreSQL.
 #
-#   tests/harness/newest.sh PROGRAM [SUITE...]
+#   tests/harness/newest.sh [--core] PROGRAM [SUITE...]
 #
+# With --core, only the core tests run, and only on the newest servers.
 # micromamba installs the servers from conda-forge, once, into INBOXD_TEST_CACHE.  Servers that root starts run as other
 # users, who must be able to read that directory.
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
+is_core=
+[ "$1" != --core ] || { is_core=1 && shift; }
 program=$1
 shift
 
@@ -39,13 +42,17 @@ programs_of() {
 	echo "$prefix/bin"
 }
 
-rabbitmq=$(programs_of "$RABBITMQ") && newest=$(programs_of "$NEWEST_POSTGRES") &&
-	oldest=$(programs_of "$OLDEST_POSTGRES") || exit 1
+rabbitmq=$(programs_of "$RABBITMQ") && newest=$(programs_of "$NEWEST_POSTGRES") || exit 1
 unset INBOXD_TEST_ENV
-failed=0
-echo "=== $RABBITMQ, $NEWEST_POSTGRES"
-INBOXD_TEST_RABBITBIN=$rabbitmq INBOXD_TEST_PGBIN=$newest "$here/../run.sh" "$program" -- "$@" || failed=1
+all=("$@")
 [ $# -gt 0 ] || set -- inbox/ "${CORE[@]/#/integration/}"
+[ -z "$is_core" ] || all=("$@")
+echo "=== $RABBITMQ, $NEWEST_POSTGRES"
+INBOXD_TEST_RABBITBIN=$rabbitmq INBOXD_TEST_PGBIN=$newest "$here/../run.sh" "$program" -- "${all[@]}"
+failed=$?
+[ -z "$is_core" ] || exit $failed
+
+oldest=$(programs_of "$OLDEST_POSTGRES") || exit 1
 echo "=== Debian's RabbitMQ, $OLDEST_POSTGRES"
 INBOXD_TEST_PGBIN=$oldest "$here/../run.sh" "$program" -- "$@" || failed=1
 exit $failed

@@ -175,6 +175,7 @@ env -u MAKEFLAGS "$make" -n B="$root/build" DESTDIR="$root" PREFIX=/opt/inboxd S
 # Every target and every variable that may be set is in the help.
 help=$(env -u MAKEFLAGS "$make" --no-print-directory help)
 makefiles=(Makefile conf/packages.mk tests/tests.mk tests/lint/lint.mk)
+# shellcheck disable=SC2013 # a line of .PHONY has several names
 for name in $(sed -n 's/^\.PHONY: //p; s/^\([A-Z_]*\) ?=.*/\1/p' "${makefiles[@]}"); do
 	grep -qw -e "$name" <<<"$help" || fail "make help says nothing about $name"
 done

@@ -146,9 +146,9 @@ START_TEST(names_are_taken_as_postgresql_does)
 END_TEST
 
 #ifdef __SANITIZE_ADDRESS__
-enum { MOMENT_S = 20 }; /* it looks at each byte of memmem */
+enum { MOMENT_S = 20, REPEATS = 50000 }; /* it looks at each byte of memmem */
 #else
-enum { MOMENT_S = 1 };
+enum { MOMENT_S = 1, REPEATS = 1000000 };
 #endif
 
 /* Twice the text, twice the time: a million of anything is done in a moment. */
@@ -159,7 +159,7 @@ START_TEST(no_text_takes_long)
 	for (size_t i = 0; i < sizeof units / sizeof units[0]; i++) {
 		struct buf b = {0};
 		struct sql_statement s;
-		for (size_t n = 0; n < 1000000; n++)
+		for (size_t n = 0; n < REPEATS; n++)
 			buf_add_str(&b, units[i]);
 		clock_t start = clock();
 		struct sql_cursor c = {.text = buf_bytes(&b), .is_standard = true};
