@@ -6,19 +6,21 @@
 A row in the table go says how to answer instead: with a status, with "partial", or not before the row is gone ("hold").
 "limit N" refuses a request of more than N bytes.  A refusal quotes the request's token.
 """
-import http.server
 import json
 import re
-import socket
 import sys
+import threading
 import time
 
 import psycopg2
 from psycopg2.extras import execute_values
 
+from http_server import Answer, HttpServer
+
 db = psycopg2.connect(sys.argv[2])
 db.autocommit = True
 cursor = db.cursor()
+one_at_a_time = threading.Lock()
 
 
 def attributes(thing):
@@ -38,29 +40,23 @@ def how():
     return cursor.fetchone()[0]
 
 
-class Handler(http.server.BaseHTTPRequestHandler):
-    def log_message(self, *args):
-        pass
-
-    def do_POST(self):
-        assert self.path == "/v1/traces" and self.headers["Content-Type"] == "application/json"
-        (request,) = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["resourceSpans"]
+def respond(request):
+    assert request.path == "/v1/traces" and request.headers["Content-Type"] == "application/json"
+    (spans,) = json.loads(request.body)["resourceSpans"]
+    token = request.headers["Authorization"]
+    with one_at_a_time:
         while (word := how()) == "hold":
             time.sleep(0.02)
         if word and word.startswith("limit "):
-            word = "413" if int(self.headers["Content-Length"]) > int(word[6:]) else None
+            word = "413" if len(request.body) > int(word[6:]) else None
         if word is None:
             execute_values(cursor, "INSERT INTO span VALUES %s", [
-                row(span, attributes(request["resource"]), self.headers["Authorization"])
-                for span in request["scopeSpans"][0]["spans"]])
-        self.send_response(int(word) if word and word.isdigit() else 200)
-        self.end_headers()
-        reason = f"no tenant for {self.headers['Authorization']}"
-        partial = {"partialSuccess": {"rejectedSpans": "1", "errorMessage": reason}}
-        self.wfile.write(json.dumps(partial if word == "partial" else {"message": reason} if word else {}).encode())
+                row(span, attributes(spans["resource"]), token) for span in spans["scopeSpans"][0]["spans"]])
+    reason = f"no tenant for {token}"
+    partial = {"partialSuccess": {"rejectedSpans": "1", "errorMessage": reason}}
+    return Answer(int(word) if word and word.isdigit() else 200,
+                  json.dumps(partial if word == "partial" else {"message": reason} if word else {}).encode())
 
 
-server = http.server.HTTPServer(("", 0), Handler, False)
-server.socket = socket.socket(fileno=int(sys.argv[1]))
 cursor.execute("CREATE TABLE span (id text, s jsonb, a jsonb, secret text); CREATE TABLE go (how text)")
-server.serve_forever()
+HttpServer(respond, listener=int(sys.argv[1])).serve_forever()

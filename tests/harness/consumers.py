@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Gives the tests of scheduling and of the history a consumer, its messages and an endpoint."""
 import collections
-import http.server
 import json
 import sys
 import threading
@@ -10,6 +9,7 @@ import unittest
 
 import pika
 
+from .http_server import Answer, HttpServer
 from .sites import Site
 
 SCHEMA = """
@@ -33,44 +33,28 @@ for line in sys.stdin:
 Call = collections.namedtuple("Call", "id tenant at status beside key")
 
 
-class Request(http.server.BaseHTTPRequestHandler):
-    protocol_version = "HTTP/1.1"
-
-    def log_message(self, *_):
-        pass
-
-    def do_POST(self):
-        server, m = self.server, json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        status = 429 if m["tenant"] in server.refused else 200
-        with server.lock:
-            server.calls.append(Call(m["id"], m["tenant"], time.monotonic(), status, server.running[m["tenant"]],
-                                     self.headers["Idempotency-Key"]))
-            server.running[m["tenant"]] += 1
-        server.is_open.wait()
-        time.sleep(m["sleep"])
-        with server.lock:
-            server.running[m["tenant"]] -= 1
-        self.send_response(status)
-        self.send_header("Content-Length", "0")
-        if "retry_after" in m:
-            self.send_header("Retry-After", m["retry_after"])
-        self.end_headers()
-
-
-class Endpoint(http.server.ThreadingHTTPServer):
+class Endpoint(HttpServer):
     """Records each call with the number of its tenant's other calls.  It answers only while `is_open` is set."""
-    request_queue_size = 512
 
     def __init__(self):
-        super().__init__(("127.0.0.1", 0), Request)
+        super().__init__(self.call, keeps_alive=True)
         self.calls, self.refused, self.running = [], set(), collections.Counter()
         self.lock, self.is_open = threading.Lock(), threading.Event()
         self.is_open.set()
-        self.options = {"handler": "http", "options": {"url": f"http://127.0.0.1:{self.server_port}/"}}
-        threading.Thread(target=self.serve_forever, daemon=True).start()
+        self.options = {"handler": "http", "options": {"url": self.url + "/"}}
 
-    def handle_error(self, *_):
-        """Ignores clients that were killed."""
+    def call(self, request):
+        m = json.loads(request.body)
+        status = 429 if m["tenant"] in self.refused else 200
+        with self.lock:
+            self.calls.append(Call(m["id"], m["tenant"], time.monotonic(), status, self.running[m["tenant"]],
+                                   request.headers["Idempotency-Key"]))
+            self.running[m["tenant"]] += 1
+        self.is_open.wait()
+        time.sleep(m["sleep"])
+        with self.lock:
+            self.running[m["tenant"]] -= 1
+        return Answer(status, headers={"Retry-After": m.get("retry_after")})
 
     def done(self, tenant=None):
         return [call for call in self.calls if call.status == 200 and tenant in (None, call.tenant)]
@@ -100,7 +84,6 @@ class Case(unittest.TestCase):
 
     def endpoint(self):
         endpoint = self.enterContext(Endpoint())
-        self.addCleanup(endpoint.shutdown)
         self.addCleanup(endpoint.is_open.set)
         return endpoint
 

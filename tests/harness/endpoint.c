@@ -23,8 +23,8 @@ static void start(struct world *w, const char *script, const char *pem)
 		PQhost(w->db), PQport(w->db), PQuser(w->db), PQpass(w->db), PQdb(w->db), w->name);
 	if (fork() == 0) {
 		(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
-		(void)execl("/usr/bin/python3", "/usr/bin/python3", script, number, conninfo, pem,
-			NULL);
+		(void)execl("/usr/bin/python3", "/usr/bin/python3", "-B", script, number, conninfo,
+			pem, NULL);
 		_exit(1);
 	}
 	(void)close(fd);

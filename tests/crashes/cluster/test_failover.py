@@ -1,16 +1,14 @@
 # SPDX-License-Identifier: MIT
 """Tests "Clusters" of docs/production.md: two daemons work while queue leaders, a daemon and the primary die."""
-import http.server
 import json
 import os
 import signal
 import sys
-import threading
 import time
 import unittest
 
 from cluster import Cluster
-from harness import console, query
+from harness import HttpServer, console, query
 from load import CLEAN, Publisher, compare
 
 NODES = ["rabbitmq", "rabbitmq-2", "rabbitmq-3"]
@@ -68,37 +66,22 @@ def say(text):
     print(f"\n  {time.strftime('%H:%M:%S')} {text}", end=" ", file=sys.stderr, flush=True)
 
 
-class Endpoint(http.server.BaseHTTPRequestHandler):
-    """The endpoint ignores the idempotency key, so a repeated call is a repeated effect."""
-
-    def do_POST(self):
-        self.server.effects.append(json.loads(self.rfile.read(int(self.headers["Content-Length"])))["id"])
-        self.answer(200)
-
-    def do_GET(self):
-        self.answer(200 if int(self.path[1:]) in self.server.effects else 404)
-
-    def answer(self, status):
-        self.send_response(status)
-        self.send_header("Content-Length", "0")
-        self.end_headers()
-
-    def log_message(self, *_):
-        pass
-
-
 class Failover(unittest.TestCase):
+    def respond(self, request):
+        """The endpoint ignores the idempotency key, so a repeated call is a repeated effect."""
+        if request.method == "GET":
+            return 200 if int(request.path[1:]) in self.calls else 404
+        self.calls.append(json.loads(request.body)["id"])
+        return 200
+
     def begin(self, name, nodes, is_synchronous, configuration=CONFIGURATION, **variables):
         self.cluster = cluster = Cluster(self, name)
         for node in nodes[1:]:
             cluster.join(node)
         cluster.sql("CREATE TABLE effects (consumer text, number integer, place bigserial)")
-        self.endpoint = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Endpoint)
-        self.endpoint.effects = []
-        threading.Thread(target=self.endpoint.serve_forever, daemon=True).start()
-        self.addCleanup(self.endpoint.server_close)
-        self.addCleanup(self.endpoint.shutdown)
-        cluster.environment.update(variables, ENDPOINT=f"http://127.0.0.1:{self.endpoint.server_port}/")
+        self.calls = []
+        endpoint = self.enterContext(HttpServer(self.respond, ("GET", "POST")))
+        cluster.environment.update(variables, ENDPOINT=endpoint.url + "/")
 
         # The standby must not connect anew while the replication is held.  It is copied before the second setting, so
         # it needs no standby of its own when it is promoted.
@@ -142,7 +125,7 @@ class Failover(unittest.TestCase):
 
     def effects(self, consumer):
         if consumer == "http":
-            return list(self.endpoint.effects)
+            return list(self.calls)
         return [row[0] for row in self.cluster.sql("SELECT number FROM effects WHERE consumer = %s ORDER BY place",
                                                    consumer)]
 

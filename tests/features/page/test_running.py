@@ -47,7 +47,6 @@ class Running(Case):
 
     def test_calls_in_flight_are_listed_oldest_first(self) -> None:
         endpoint = self.enterContext(Endpoint())
-        self.addCleanup(endpoint.shutdown)
         endpoint.is_open.clear()
         shop, b = self.begin({"orders": endpoint.options | {"concurrency": 450}})
         self.addCleanup(endpoint.is_open.set)

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: MIT
 """Tests the prefetch that follows the work, and the option consumer_priority."""
-import http.server
 import json
 import re
 import threading
@@ -8,27 +7,12 @@ import time
 import unittest
 
 import pika
-from harness import Site
+from harness import HttpServer, Site
 from harness.servers import console
 
 WHOLE = 400  # the default prefetch of one worker
 SLOW_S = 0.1
 SINGLE = {"x-single-active-consumer": True}
-
-
-class SlowEndpoint(http.server.BaseHTTPRequestHandler):
-    """Answers a second after the server's barrier has all its calls."""
-
-    def do_POST(self):
-        self.rfile.read(int(self.headers["Content-Length"]))
-        self.server.barrier.wait()
-        time.sleep(1)
-        self.server.answered.append(self.path)
-        self.send_response(204)
-        self.end_headers()
-
-    def log_message(self, *_):
-        pass
 
 
 class Classic(unittest.TestCase):
@@ -168,15 +152,19 @@ class Classic(unittest.TestCase):
         self.assertLessEqual(self.held(), 20)
 
     def test_all_calls_stay_in_flight(self):
-        server = self.enterContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), SlowEndpoint))
-        server.socket.listen(64)
-        server.barrier, server.answered = threading.Barrier(16), []
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        self.addCleanup(server.shutdown)
+        barrier, answered = threading.Barrier(16), []
+
+        def respond(request):
+            barrier.wait()
+            time.sleep(1)
+            answered.append(request.path)
+            return 204
+
+        server = self.enterContext(HttpServer(respond))
         self.declare()
         self.publish(300, 0)
-        daemon = self.start(handler="http", concurrency=16, options={"url": f"http://127.0.0.1:{server.server_port}/"})
-        daemon.wait_for(lambda: len(server.answered) >= 64, "four rounds of calls")
+        daemon = self.start(handler="http", concurrency=16, options={"url": server.url + "/"})
+        daemon.wait_for(lambda: len(answered) >= 64, "four rounds of calls")
         self.assertEqual(self.prefetch(), 32)
 
     def test_a_single_active_consumer_keeps_its_order_and_speed_beside_a_standby(self):

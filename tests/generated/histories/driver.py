@@ -181,8 +181,8 @@ class Driver(contextlib.ExitStack):
         self.start_first()
 
     def configure(self, settings: Settings, name: str):
-        return self.site.configure({"consumers": {self.name: consumer_of(settings, self.queue, self.endpoint.url)}},
-                                   name=name)
+        consumer = consumer_of(settings, self.queue, self.endpoint.url + "/")
+        return self.site.configure({"consumers": {self.name: consumer}}, name=name)
 
     def start_daemon(self, settings: Settings, name: str) -> Daemon:
         variables = {}

@@ -7,55 +7,22 @@
 lost           it books, and closes the connection
 hold           as 200, but only after release()
 """
-import contextlib
-import http.server
-import select
 import threading
 import time
 
+from harness.http_server import HttpServer, Request
 from record import Call, Record
 
 
-class Request(http.server.BaseHTTPRequestHandler):
-    def do_POST(self) -> None:
-        self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        if status := self.server.decide(self):
-            self.answer(status)
-
-    def do_GET(self) -> None:
-        """A real service would list its payments."""
-        self.answer(200)
-
-    def answer(self, status: int) -> None:
-        with contextlib.suppress(OSError):
-            self.send_response(status)
-            self.send_header("Content-Length", "0")
-            self.end_headers()
-
-    def is_abandoned(self) -> bool:
-        return bool(select.select([self.connection], [], [], 0)[0])
-
-    def log_message(self, *_) -> None:
-        pass
-
-
-class Endpoint(http.server.ThreadingHTTPServer):
-    request_queue_size = 64
-
+class Endpoint(HttpServer):
     def __init__(self, record: Record, is_idempotent: bool):
-        super().__init__(("127.0.0.1", 0), Request)
+        super().__init__(self.decide, ("GET", "POST"))
         self.record, self.is_idempotent = record, is_idempotent
-        self.url = f"http://127.0.0.1:{self.server_port}/"
         self.answers: list[int | str] = [200]
         self.held: list[Request] = []
         self.may_hold = True
         self.booked_keys: set[str] = set()
         self.lock = threading.Condition()
-        threading.Thread(target=self.serve_forever, args=(0.2,), daemon=True).start()
-
-    def __exit__(self, *_) -> None:
-        self.shutdown()
-        self.server_close()
 
     def release(self) -> None:
         with self.lock:
@@ -76,6 +43,8 @@ class Endpoint(http.server.ThreadingHTTPServer):
 
     def decide(self, request: Request) -> int | None:
         """Returns the status, or None for no answer."""
+        if request.method == "GET":  # A real service would list its payments.
+            return 200
         with self.lock:
             answer = self.next_answer()
             content = self.record.contents[int(request.headers["X-Content"].strip("<>"))]

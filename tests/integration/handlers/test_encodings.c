@@ -1,13 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /* The labels of an endpoint's response reach the reply, also that to a duplicate. */
-#include "harness.h"
+#include "endpoint.h"
 
 #include "base/buf.h"
 #include "base/fd.h"
-
-#include <netinet/in.h>
-#include <stdio.h>
-#include <sys/socket.h>
 
 #define JSON "Content-Type: application/json\r\n"
 #define BYTES "\x1f\x8b\xff"
@@ -30,36 +26,16 @@ static const struct sample {
 	{JSON "Content-Encoding: \xff", NULL, NULL},
 };
 
-static int listen_anywhere(int *ret_port)
+/* The endpoint sends the body of the message back as its whole response. */
+static void ask(const char *id, const char *replies, const struct sample *s)
 {
-	struct sockaddr_in at = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
-	socklen_t size = sizeof at;
-	const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	ck_assert(bind(fd, (struct sockaddr *)&at, size) == 0 && listen(fd, 1) == 0 &&
-		getsockname(fd, (struct sockaddr *)&at, &size) == 0);
-	*ret_port = ntohs(at.sin_port);
-	return fd;
-}
-
-/* The body of each request is "$". */
-static void respond(int listener, const char *headers)
-{
-	const int fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC);
-	for (char c = '\0'; c != '$';)
-		ck_assert_int_eq(read(fd, &c, 1), 1);
-	ck_assert_int_gt(
-		dprintf(fd, "HTTP/1.1 200 OK\r\nConnection: close\r\n%s\r\n\r\n" BYTES, headers),
-		0);
-	(void)close(fd);
-}
-
-static void ask(const char *id, const char *replies)
-{
+	AUTO(free) char *response =
+		xasprintf("HTTP/1.1 200 OK\r\nConnection: close\r\n%s\r\n\r\n" BYTES, s->headers);
 	const amqp_basic_properties_t p = {
 		._flags = AMQP_BASIC_MESSAGE_ID_FLAG | AMQP_BASIC_REPLY_TO_FLAG,
 		.message_id = amqp_cstring_bytes(id),
 		.reply_to = amqp_cstring_bytes(replies)};
-	publish(&w, w.queue, &(struct msg){.body = "$", .properties = &p});
+	publish(&w, w.queue, &(struct msg){.body = response, .properties = &p});
 	publish_confirm(&w);
 }
 
@@ -78,27 +54,25 @@ static void expect_reply(const char *replies, const struct sample *s)
 
 static void try_samples(int concurrency)
 {
-	int port = 0;
-	const int listener = listen_anywhere(&port);
 	world_begin(&w, "encodings");
+	endpoint_start(&w, NULL);
 	AUTO(free) char *replies = xasprintf("%s-replies", w.name);
 	AUTO(free) char *more =
 		xasprintf("    reply: true\n    concurrency: %d\n"
-			  "    options: {url: 'http://127.0.0.1:%d/', result: true}\n",
-			concurrency, port);
+			  "    options: {url: '${ENDPOINT}/raw', result: true}\n",
+			concurrency);
 	queue_declare(&w, replies, NULL);
 	config_handler(&w, "http", more);
 	daemon_start_main(&w, &d);
 	for (size_t i = 0; i < sizeof samples / sizeof samples[0]; i++) {
 		AUTO(free) char *id = xasprintf("m%zu", i);
-		ask(id, replies);
-		respond(listener, samples[i].headers);
+		ask(id, replies, &samples[i]);
 		expect_reply(replies, &samples[i]);
 	}
-	ask("m0", replies);
+	ask("m0", replies, &samples[0]);
 	expect_reply(replies, &samples[0]);
 	ck_assert_int_gt(log_lines(&d, "stored without its Content-Type"), 0);
-	(void)close(listener);
+	ck_assert_int_eq(sql_int(&w, "SELECT count(*) FROM request WHERE key = 'm0'"), 1);
 	queue_delete(&w, replies);
 	world_end(&w);
 }

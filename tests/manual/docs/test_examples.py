@@ -11,12 +11,11 @@ The language of a block decides how:
 
 A block of any other kind fails the test, unless it is listed in ELSEWHERE or NOT_RUN.
 """
-import http.server
 import json
 import os
 import re
 import subprocess
-import threading
+import sys
 import unittest
 from pathlib import Path
 
@@ -24,6 +23,9 @@ import yaml
 
 from pages import PAGES, ROOT, blocks
 from test_commands import DEADLINE_S, HOST, SEQUELS, placed
+
+sys.path.append(str(ROOT / "tests"))
+from harness import HttpServer  # noqa: E402
 
 # Each entry has a page, a pattern for the beginning of its blocks, and the test that reads them from the page.
 ELSEWHERE = [
@@ -131,18 +133,14 @@ def run_c(text):
     try_handler({"handler": "example", "options": {}}, *IS_BOOKED)
 
 
-class Partner(http.server.BaseHTTPRequestHandler):
-    def do_POST(self):
-        body = self.rfile.read(int(self.headers["Content-Length"])).decode()
-        self.send_response_only(201 if body == ORDER and self.headers["Idempotency-Key"] else 400)
-        self.end_headers()
-
-
 def call_partner(command):
-    with http.server.HTTPServer(("127.0.0.1", 0), Partner) as server:
-        threading.Thread(target=server.handle_request, daemon=True).start()
+    def respond(request):
+        is_first = len(server.requests) == 1
+        return 201 if is_first and request.body.decode() == ORDER and request.headers["Idempotency-Key"] else 400
+
+    with HttpServer(respond, keeps_requests=True) as server:
         options = {"command": command, "long_running": True, "outside": True,
-                   "environment": {"PARTNER": f"http://127.0.0.1:{server.server_port}/"}}
+                   "environment": {"PARTNER": server.url + "/"}}
         try_handler({"concurrency": 2, "options": options}, "--outside")
 
 

@@ -2,12 +2,10 @@
 """Plants a marker in each kind of failure, and searches all that a role with --grant-read can see."""
 import contextlib
 import http.client
-import http.server
 import json
-import threading
 import unittest
 
-from harness import Site, query
+from harness import HttpServer, Site, query
 
 MARKER = "s3cret"
 PROGRAM = """
@@ -36,16 +34,10 @@ WHERE relnamespace = 'messaging'::regnamespace AND relkind IN ('r', 'v', 'm', 'p
 """
 
 
-class Echo(http.server.BaseHTTPRequestHandler):
-    """Refuses a message by quoting it, and keeps the requests for traces."""
-
-    def do_POST(self):
-        body = self.rfile.read(int(self.headers["Content-Length"]))
-        if self.path == "/v1/traces":
-            self.server.traces += body.decode()
-            self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n")
-        else:
-            self.wfile.write(b"HTTP/1.0 422 " + body + b"\r\n\r\n" + body)
+def refuse_by_quoting(request):
+    if request.path == "/v1/traces":
+        return b"HTTP/1.0 200 OK\r\n\r\n"
+    return b"HTTP/1.0 422 " + request.body + b"\r\n\r\n" + request.body
 
 
 class Readers(unittest.TestCase):
@@ -53,11 +45,7 @@ class Readers(unittest.TestCase):
         site = self.site = self.enterContext(Site("readers"))
         self.reader, self.operator = site.role("_reader"), site.role("_operator")
         self.port = site.reserve_port()
-        self.server = self.enterContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Echo))
-        self.server.traces = ""
-        threading.Thread(target=self.server.serve_forever).start()
-        self.addCleanup(self.server.shutdown)
-        self.url = f"http://127.0.0.1:{self.server.server_port}"
+        self.server = self.enterContext(HttpServer(refuse_by_quoting, keeps_requests=True))
         site.sql("CREATE TABLE effects (t text)")
 
     def start(self, **consumers):
@@ -66,7 +54,7 @@ class Readers(unittest.TestCase):
         site.configure({
             "database": None,
             "databases": {"default": {"conninfo": site.conninfo()}, "page": {"conninfo": site.conninfo(self.reader)}},
-            "web": {"listen": self.port, "database": "page"}, "traces": {"endpoint": self.url},
+            "web": {"listen": self.port, "database": "page"}, "traces": {"endpoint": self.server.url},
             "defaults": {"workers": 1, "retry": {"immediate": 0, "delays": ["1h"]}},
             "consumers": {name: {"queue": name, **options} for name, options in consumers.items()}})
         site.ctl("migrate", "--grant-read", self.reader, "--grant-operator", self.operator)
@@ -78,6 +66,9 @@ class Readers(unittest.TestCase):
             connection.request("GET" if body is None else "POST", path, body, {"Content-Type": "application/json"})
             return connection.getresponse().read().decode()
 
+    def traces(self):
+        return "".join(request.body.decode() for request in self.server.requests if request.path == "/v1/traces")
+
     def assert_hidden(self):
         site, session = self.site, self.site.connect(self.reader)
         seen = {statement: str(query(session, statement)) for statement, in site.sql(READABLE, self.reader)}
@@ -88,7 +79,7 @@ class Readers(unittest.TestCase):
         seen |= {call: self.web(f"/api/{call}", newest) for call in ("status", "groups", "message", "actions")}
         self.assertIn("its role is no operator", seen["groups"])
         seen["inboxctl status"] = site.ctl("status", "--json", status=None).stdout
-        seen["traces"] = self.server.traces
+        seen["traces"] = self.traces()
         self.assertEqual({where: text for where, text in seen.items()
                           if MARKER in text or MARKER.encode().hex() in text}, {})
 
@@ -101,7 +92,7 @@ class Readers(unittest.TestCase):
             "SELECT v::text FROM messaging.parked_view v WHERE consumer = %s AND (key LIKE %s OR key IS NULL)",
             queue, f"%{key}%"), f"the parked message {key}")
         operator.close()
-        self.daemon.wait_for(lambda: f'"{key}"' in self.server.traces, "its span")
+        self.daemon.wait_for(lambda: f'"{key}"' in self.traces(), "its span")
         with self.subTest(queue=queue, key=key):
             self.assertTrue(MARKER in str(rows) or not is_quoted, rows)
             self.assert_hidden()
@@ -123,7 +114,7 @@ class Readers(unittest.TestCase):
         cast = {"handler": "sql", "options": {"statement": "SELECT $1::text::integer", "parameters": ["json:/text"]}}
         self.start(statement=cast, time=cast | {"not_before": "json:/text"},
                    script={"handler": "exec", "options": {"command": ["sh", "-c", "cat >&2; exit 65"]}},
-                   endpoint={"handler": "http", "options": {"url": self.url + "/{json:/text}"}},
+                   endpoint={"handler": "http", "options": {"url": self.server.url + "/{json:/text}"}},
                    route={"route": "json:/text", "routes": {"known": cast}})
         for queue in ("statement", "script", "route"):
             self.park(queue, f"{queue}1")
