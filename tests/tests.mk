@@ -13,6 +13,7 @@ FAULTS_SRC := $(sort $(wildcard tests/crashes/faults/*.c))
 PUBLISHERS_SRC := $(sort $(wildcard tests/clients/publishers/*.c))
 BENCH_SRC := $(sort $(wildcard tests/speed/bench/*.c))
 INSTRUCTIONS_SRC := $(sort $(wildcard tests/speed/instructions/*.c))
+PROXY_SRC := tests/harness/proxy.c tests/harness/wire.c
 TEST_HANDLERS := $(patsubst tests/harness/handlers/%,$(B)/tests/handlers/%.so, \
   $(basename $(wildcard tests/harness/handlers/*.c tests/harness/handlers/*.cc)))
 TEST_OBJECTS := $(call obj,$(UNIT_SRC) $(HARNESS_SRC) $(INTEGRATION_SRC) $(FAULTS_SRC) $(PUBLISHERS_SRC) \
@@ -31,13 +32,13 @@ $(call obj,$(TEST_PLACES_IN)): OUR_CPPFLAGS += $(PLACES)
 $(call obj,$(UNIT_SRC) $(HARNESS_SRC) $(INTEGRATION_SRC) $(FAULTS_SRC)): MODE += -O0 -U_FORTIFY_SOURCE \
   $(if $(SANITIZERS),-fno-sanitize=undefined)
 
-$(B)/tests/unit: $(call obj,$(UNIT_SRC)) $(CTL_LIB) $(ROLE_LIB) $(LIB) $(B)/test-sources
+$(B)/tests/unit: $(call obj,$(UNIT_SRC) $(PROXY_SRC)) $(CTL_LIB) $(ROLE_LIB) $(LIB) $(B)/test-sources
 	@mkdir -p $(@D)
 	$(call say,LD)
 	$(LINK) $(CHECK_LIBS) $(PKG_LIBS) -ldl -lm
 
 $(B)/tests/integration: $(call obj,$(INTEGRATION_SRC) $(HARNESS_SRC) tests/unit/unit.c tests/unit/mq/certs.c \
-  tests/unit/mq/relay.c tests/unit/relay/talk.c) $(LIB) $(B)/test-sources
+  tests/unit/relay/talk.c) $(LIB) $(B)/test-sources
 	@mkdir -p $(@D)
 	$(call say,LD)
 	$(LINK) $(CHECK_LIBS) $(PKG_LIBS) -ldl -lm
@@ -69,6 +70,7 @@ faults-programs: all $(addprefix $(B)/faults/,inboxd inboxctl tests/faults) $(TE
 
 # The benchmark has three programs: load publishes, floor is what inboxd is measured against, and distance adds a delay.
 BENCH := $(B)/tests/bench/load $(B)/tests/bench/floor $(B)/tests/bench/distance
+$(B)/tests/bench/distance: $(call obj,$(PROXY_SRC))
 $(BENCH): $(B)/tests/bench/%: $(B)/obj/tests/speed/bench/%.o $(B)/obj/tests/speed/bench/amqp.o
 	@mkdir -p $(@D)
 	$(call say,LD)

@@ -5,33 +5,45 @@
 #include "wire.h"
 
 #include <arpa/inet.h>
-#include <check.h>
+#include <assert.h>
+#include <err.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <netinet/tcp.h>
+#include <openssl/err.h>
+#include <openssl/ssl.h>
 #include <poll.h>
 #include <pthread.h>
+#include <signal.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
+#include <utlist.h>
 
 enum { MOST_LINKS = 64, CHUNK = 65536 };
+
+/* What one read has brought. */
+struct piece {
+	struct piece *prev, *next;
+	int64_t due_us; /* when it may be passed on */
+	size_t size, sent;
+	uint8_t data[];
+};
 
 /* One direction of a connection. */
 struct flow {
 	int from, to;
 	enum proxy_way way;
-	struct wire wire; /* what the protocol says of the bytes */
-	uint8_t data[CHUNK + WIRE_HEAD];
-	size_t size, sent; /* what was read; how much of it was passed on */
-	int64_t ready_ms;  /* when it may be passed on */
-	bool is_ended;     /* nothing more comes */
+	struct wire wire;     /* what the protocol says of the bytes */
+	struct piece *pieces; /* not yet passed on, oldest first */
+	bool is_ended;        /* nothing more comes */
 };
 
 struct link {
 	struct flow flow[2]; /* by enum proxy_way */
+	SSL *tls;            /* of the client; NULL: none */
 	bool is_over;
 };
 
@@ -50,18 +62,20 @@ struct proxy {
 	struct {
 		bool is_frozen;
 		uint64_t left; /* bytes that pass before it is */
-		int delay_ms;
+		int64_t delay_us;
 		uint64_t bytes;
 	} way[2];
 	struct wire_watch watch;
 	uint64_t accepted;
+	SSL_CTX *tls;
+	bool (*filter)(int client, uint8_t *data, size_t size);
 };
 
-static int64_t clock_now_ms(void)
+static int64_t clock_now_us(void)
 {
 	struct timespec t;
 	(void)clock_gettime(CLOCK_MONOTONIC, &t);
-	return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
+	return (int64_t)t.tv_sec * 1000000 + t.tv_nsec / 1000;
 }
 
 /* ---- connections ----------------------------------------------------------------- */
@@ -73,8 +87,9 @@ static struct sockaddr_in loopback(uint16_t port)
 		.sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
 }
 
-static void set_nonblocking(int fd)
+static void set_immediate(int fd)
 {
+	(void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
 	(void)fcntl(fd, F_SETFL, fcntl(fd, F_GETFL) | O_NONBLOCK);
 }
 
@@ -87,24 +102,48 @@ static void flow_init(struct proxy *p, struct link *l, enum proxy_way way, int f
 	wire_init(&f->wire, p->protocol, way, &l->flow[PROXY_TO_CLIENT].wire);
 }
 
+/* Blocks the proxy until the client has finished its handshake or given up. */
+static bool shake_hands(SSL *tls, int client)
+{
+	char ignored[4096];
+	struct pollfd input = {.fd = client, .events = POLLIN};
+	if (SSL_set_fd(tls, client) == 1 && SSL_accept(tls) == 1)
+		return true;
+	/* Unread data would make the close a reset, and the client would lose the alert. */
+	(void)shutdown(client, SHUT_WR);
+	while (poll(&input, 1, 1000) == 1 && read(client, ignored, sizeof ignored) > 0)
+		continue;
+	return false;
+}
+
 static void link_open(struct proxy *p, int client)
 {
 	struct sockaddr_in address = loopback(p->target);
 	int server = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	if (p->n_links == MOST_LINKS ||
+	SSL *tls = p->tls != NULL ? SSL_new(p->tls) : NULL;
+	if (p->n_links == MOST_LINKS || (tls != NULL && !shake_hands(tls, client)) ||
 		connect(server, (struct sockaddr *)&address, sizeof address) != 0) {
+		SSL_free(tls);
 		(void)close(server);
 		(void)close(client);
 		return;
 	}
-	set_nonblocking(client);
-	set_nonblocking(server);
+	set_immediate(client);
+	set_immediate(server);
 	struct link *l = calloc(1, sizeof *l);
-	ck_assert_ptr_nonnull(l);
+	assert(l != NULL);
+	l->tls = tls;
 	flow_init(p, l, PROXY_TO_SERVER, client, server);
 	flow_init(p, l, PROXY_TO_CLIENT, server, client);
 	p->links[p->n_links++] = l;
 	p->accepted++;
+}
+
+static void drop_piece(struct flow *f)
+{
+	struct piece *first = f->pieces;
+	DL_DELETE(f->pieces, first);
+	free(first);
 }
 
 static void link_close(struct link *l, bool is_reset)
@@ -114,7 +153,10 @@ static void link_close(struct link *l, bool is_reset)
 		if (is_reset)
 			(void)setsockopt(l->flow[i].from, SOL_SOCKET, SO_LINGER, &now, sizeof now);
 		(void)close(l->flow[i].from);
+		while (l->flow[i].pieces != NULL)
+			drop_piece(&l->flow[i]);
 	}
+	SSL_free(l->tls);
 	free(l);
 }
 
@@ -146,9 +188,9 @@ static bool is_frozen(const struct proxy *p, const struct flow *f)
 	return p->way[f->way].is_frozen && p->way[f->way].left == 0;
 }
 
-static bool is_due(const struct flow *f, int64_t now_ms)
+static bool is_due(const struct flow *f, int64_t now_us)
 {
-	return f->sent < f->size && now_ms >= f->ready_ms;
+	return f->pieces != NULL && now_us >= f->pieces->due_us;
 }
 
 /* How many bytes may be read or passed on before the freeze. */
@@ -158,46 +200,71 @@ static size_t allowed(const struct proxy *p, const struct flow *f, size_t size)
 	return p->way[f->way].is_frozen && left < size ? (size_t)left : size;
 }
 
-static void take(struct proxy *p, struct link *l, struct flow *f, int64_t now_ms)
+/* Turns the result of SSL_read or SSL_write into that of read or send. */
+static ssize_t tls_result(const SSL *tls, int n)
+{
+	const int error = SSL_get_error(tls, n);
+	ERR_clear_error();
+	errno = error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE ? EAGAIN : EPIPE;
+	return n > 0 ? n : -1;
+}
+
+/* A chunk holds a whole record of TLS, so nothing stays in OpenSSL that poll would not see. */
+static void take(struct proxy *p, struct link *l, struct flow *f)
 {
 	uint8_t data[CHUNK];
-	ssize_t n = read(f->from, data, sizeof data);
+	ssize_t n = l->tls != NULL && f->way == PROXY_TO_SERVER
+		? tls_result(l->tls, SSL_read(l->tls, data, sizeof data))
+		: read(f->from, data, sizeof data);
 	if (n < 0 && (errno == EAGAIN || errno == EINTR))
 		return;
-	if (n <= 0) {
+	if (n <= 0 ||
+		(p->filter != NULL && !p->filter(l->flow[PROXY_TO_CLIENT].to, data, (size_t)n))) {
 		f->is_ended = true;
 		return;
 	}
-	f->sent = f->size = 0;
-	f->ready_ms = now_ms + p->way[f->way].delay_ms;
-	if (wire_pass(&f->wire, &p->watch, data, (size_t)n, f->data, &f->size) == WIRE_CUT)
+	struct piece *piece = calloc(1, sizeof *piece + (size_t)n + WIRE_HEAD);
+	assert(piece != NULL);
+	piece->due_us = clock_now_us() + p->way[f->way].delay_us;
+	if (wire_pass(&f->wire, &p->watch, data, (size_t)n, piece->data, &piece->size) == WIRE_CUT)
 		l->is_over = true;
+	DL_APPEND(f->pieces, piece);
 }
 
-static void give(struct proxy *p, struct link *l, struct flow *f)
+/* Passes on the pieces that are due, as far as the receiver takes them. */
+static void give(struct proxy *p, struct link *l, struct flow *f, int64_t now_us)
 {
-	size_t size = allowed(p, f, f->size - f->sent);
-	ssize_t n = size != 0 ? send(f->to, f->data + f->sent, size, MSG_NOSIGNAL) : 0;
-	if (n < 0 && errno != EAGAIN && errno != EINTR)
-		l->is_over = true;
-	if (n <= 0)
-		return;
-	f->sent += (size_t)n;
-	p->way[f->way].bytes += (uint64_t)n;
-	if (p->way[f->way].is_frozen)
-		p->way[f->way].left -= (uint64_t)n;
+	for (; is_due(f, now_us) && !is_frozen(p, f); drop_piece(f)) {
+		struct piece *first = f->pieces;
+		const uint8_t *data = first->data + first->sent;
+		size_t size = allowed(p, f, first->size - first->sent);
+		if (size == 0) /* all of it was swallowed */
+			continue;
+		ssize_t n = l->tls != NULL && f->way == PROXY_TO_CLIENT
+			? tls_result(l->tls, SSL_write(l->tls, data, (int)size))
+			: send(f->to, data, size, MSG_NOSIGNAL);
+		if (n < 0) {
+			l->is_over |= errno != EAGAIN && errno != EINTR;
+			return;
+		}
+		first->sent += (size_t)n;
+		p->way[f->way].bytes += (uint64_t)n;
+		if (p->way[f->way].is_frozen)
+			p->way[f->way].left -= (uint64_t)n;
+		if (first->sent < first->size)
+			return;
+	}
 }
 
 /* An end passes on when all before it has. */
-static void move(struct proxy *p, struct link *l, struct flow *f, short events, int64_t now_ms)
+static void move(struct proxy *p, struct link *l, struct flow *f, const struct pollfd *polled)
 {
 	if (is_frozen(p, f) || l->is_over)
 		return;
-	if (f->sent == f->size && events != 0)
-		take(p, l, f, now_ms);
-	if (is_due(f, now_ms))
-		give(p, l, f);
-	if (f->is_ended && f->sent == f->size)
+	if (polled->events == POLLIN && polled->revents != 0)
+		take(p, l, f);
+	give(p, l, f, clock_now_us());
+	if (f->is_ended && f->pieces == NULL)
 		l->is_over = true;
 }
 
@@ -206,39 +273,35 @@ static void flush_all(struct proxy *p)
 {
 	for (int i = 0; i < p->n_links; i++)
 		for (int way = 0; way < 2; way++)
-			if (!is_frozen(p, &p->links[i]->flow[way]))
-				give(p, p->links[i], &p->links[i]->flow[way]);
+			give(p, p->links[i], &p->links[i]->flow[way], INT64_MAX);
 }
 
 /* ---- the thread ------------------------------------------------------------------ */
 
 /* A descriptor that is not to be looked at is negative: even its end would not be waited for. */
 static struct pollfd interest(
-	const struct proxy *p, const struct flow *f, int64_t now_ms, int *wait_ms)
+	const struct proxy *p, const struct flow *f, int64_t now_us, int64_t *wait_us)
 {
-	struct pollfd none = {.fd = -1};
-	if (is_frozen(p, f) || f->is_ended)
-		return none;
-	if (f->sent == f->size)
-		return (struct pollfd){.fd = f->from, .events = POLLIN};
-	if (is_due(f, now_ms))
+	if (is_frozen(p, f))
+		return (struct pollfd){.fd = -1};
+	if (is_due(f, now_us))
 		return (struct pollfd){.fd = f->to, .events = POLLOUT};
-	int left = (int)(f->ready_ms - now_ms);
-	if (*wait_ms < 0 || left < *wait_ms)
-		*wait_ms = left;
-	return none;
+	if (f->pieces != NULL && (*wait_us < 0 || f->pieces->due_us - now_us < *wait_us))
+		*wait_us = f->pieces->due_us - now_us;
+	return (struct pollfd){.fd = f->is_ended ? -1 : f->from, .events = POLLIN};
 }
 
 static void step(struct proxy *p)
 {
 	struct pollfd fds[2 + 2 * MOST_LINKS] = {
 		{.fd = p->wake, .events = POLLIN}, {.fd = p->listener, .events = POLLIN}};
-	int n = p->n_links, wait_ms = -1;
-	int64_t now = clock_now_ms();
+	int n = p->n_links;
+	int64_t now = clock_now_us(), wait_us = -1;
 	for (int i = 0; i < 2 * n; i++)
-		fds[2 + i] = interest(p, &p->links[i / 2]->flow[i % 2], now, &wait_ms);
+		fds[2 + i] = interest(p, &p->links[i / 2]->flow[i % 2], now, &wait_us);
+	const struct timespec wait = {wait_us / 1000000, wait_us % 1000000 * 1000};
 	(void)pthread_mutex_unlock(&p->lock);
-	(void)poll(fds, (nfds_t)(2 + 2 * n), wait_ms);
+	(void)ppoll(fds, (nfds_t)(2 + 2 * n), wait_us < 0 ? NULL : &wait, NULL);
 	(void)pthread_mutex_lock(&p->lock);
 	if (fds[0].revents != 0) {
 		uint64_t ignored;
@@ -255,9 +318,8 @@ static void step(struct proxy *p)
 		if (client >= 0)
 			link_open(p, client);
 	}
-	now = clock_now_ms();
 	for (int i = 0; i < 2 * n; i++)
-		move(p, p->links[i / 2], &p->links[i / 2]->flow[i % 2], fds[2 + i].revents, now);
+		move(p, p->links[i / 2], &p->links[i / 2]->flow[i % 2], &fds[2 + i]);
 	close_ended(p);
 }
 
@@ -280,9 +342,8 @@ static void command_begin(struct proxy *p)
 
 static void command_end(struct proxy *p)
 {
-	const uint64_t one = 1;
 	uint64_t mine = ++p->asked;
-	ck_assert_int_eq(write(p->wake, &one, sizeof one), sizeof one);
+	(void)eventfd_write(p->wake, 1);
 	while (p->done < mine)
 		(void)pthread_cond_wait(&p->idle, &p->lock);
 	(void)pthread_mutex_unlock(&p->lock);
@@ -306,39 +367,40 @@ static void start_listening(struct proxy *p)
 	const int on = 1;
 	int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	(void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
-	ck_assert_msg(bind(fd, (struct sockaddr *)&address, sizeof address) == 0 &&
-			listen(fd, 64) == 0 &&
-			getsockname(fd, (struct sockaddr *)&address, &size) == 0,
-		"the proxy cannot listen: %s", strerror(errno));
+	if (bind(fd, (struct sockaddr *)&address, sizeof address) != 0 || listen(fd, 64) != 0 ||
+		getsockname(fd, (struct sockaddr *)&address, &size) != 0)
+		err(1, "the proxy cannot listen");
 	p->port = ntohs(address.sin_port);
 	p->listener = fd;
 }
 
-struct proxy *proxy_new(enum proxy_protocol protocol, uint16_t target)
+struct proxy *proxy_start(enum proxy_protocol protocol, uint16_t target)
 {
 	struct proxy *p = calloc(1, sizeof *p);
-	ck_assert_ptr_nonnull(p);
+	assert(p != NULL);
 	p->protocol = protocol;
 	p->target = target;
 	(void)pthread_mutex_init(&p->lock, NULL);
 	(void)pthread_cond_init(&p->idle, NULL);
 	p->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	start_listening(p);
-	ck_assert_int_eq(pthread_create(&p->thread, NULL, run, p), 0);
+	if (pthread_create(&p->thread, NULL, run, p) != 0)
+		errx(1, "the proxy cannot start its thread");
 	return p;
 }
 
-void proxy_free(struct proxy *p)
+void proxy_stop(struct proxy *p)
 {
 	if (p == NULL)
 		return;
 	command_begin(p);
 	p->is_stopping = true;
 	command_end(p);
-	ck_assert_int_eq(pthread_join(p->thread, NULL), 0);
+	(void)pthread_join(p->thread, NULL);
 	if (p->listener >= 0)
 		(void)close(p->listener);
 	(void)close(p->wake);
+	SSL_CTX_free(p->tls);
 	free(p);
 }
 
@@ -401,19 +463,34 @@ void proxy_thaw(struct proxy *p)
 	command_end(p);
 }
 
-void proxy_delay(struct proxy *p, enum proxy_way way, int ms)
+void proxy_delay(struct proxy *p, enum proxy_way way, double ms)
 {
 	command_begin(p);
 	if (way != PROXY_TO_CLIENT)
-		p->way[PROXY_TO_SERVER].delay_ms = ms;
+		p->way[PROXY_TO_SERVER].delay_us = (int64_t)(ms * 1000 + 0.5);
 	if (way != PROXY_TO_SERVER)
-		p->way[PROXY_TO_CLIENT].delay_ms = ms;
+		p->way[PROXY_TO_CLIENT].delay_us = (int64_t)(ms * 1000 + 0.5);
+	command_end(p);
+}
+
+void proxy_take_tls(struct proxy *p, SSL_CTX *context)
+{
+	(void)signal(SIGPIPE, SIG_IGN); /* OpenSSL writes without MSG_NOSIGNAL */
+	command_begin(p);
+	p->tls = context;
+	command_end(p);
+}
+
+void proxy_filter(struct proxy *p, bool (*filter)(int client, uint8_t *data, size_t size))
+{
+	command_begin(p);
+	p->filter = filter;
 	command_end(p);
 }
 
 void proxy_drop_commits(struct proxy *p, int n)
 {
-	ck_assert_int_eq(p->protocol, PROXY_POSTGRES);
+	assert(p->protocol == PROXY_POSTGRES);
 	command_begin(p);
 	p->watch.drops = n;
 	command_end(p);
@@ -421,7 +498,7 @@ void proxy_drop_commits(struct proxy *p, int n)
 
 void proxy_cut_behind_commits(struct proxy *p, int n)
 {
-	ck_assert_int_eq(p->protocol, PROXY_POSTGRES);
+	assert(p->protocol == PROXY_POSTGRES);
 	command_begin(p);
 	p->watch.cuts = n;
 	command_end(p);
@@ -429,7 +506,7 @@ void proxy_cut_behind_commits(struct proxy *p, int n)
 
 void proxy_drop_method(struct proxy *p, uint16_t class_id, uint16_t method_id, int n)
 {
-	ck_assert_int_eq(p->protocol, PROXY_AMQP);
+	assert(p->protocol == PROXY_AMQP);
 	command_begin(p);
 	p->watch.class_id = class_id;
 	p->watch.method_id = method_id;
@@ -439,7 +516,7 @@ void proxy_drop_method(struct proxy *p, uint16_t class_id, uint16_t method_id, i
 
 void proxy_spoil_properties(struct proxy *p, int n)
 {
-	ck_assert_int_eq(p->protocol, PROXY_AMQP);
+	assert(p->protocol == PROXY_AMQP);
 	command_begin(p);
 	p->watch.spoils = n;
 	command_end(p);
@@ -457,7 +534,7 @@ int proxy_drops_left(struct proxy *p)
 
 uint64_t proxy_methods(struct proxy *p, uint16_t class_id, uint16_t method_id)
 {
-	ck_assert_uint_lt(method_id, WIRE_METHODS);
+	assert(method_id < WIRE_METHODS);
 	return class_id == WIRE_BASIC ? look(p, &p->watch.methods[method_id]) : 0;
 }
 
@@ -468,7 +545,7 @@ uint64_t proxy_commits(struct proxy *p)
 
 uint64_t proxy_bytes(struct proxy *p, enum proxy_way way)
 {
-	ck_assert_int_ne(way, PROXY_BOTH);
+	assert(way != PROXY_BOTH);
 	return look(p, &p->way[way].bytes);
 }
 

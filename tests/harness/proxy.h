@@ -1,17 +1,18 @@
 /* SPDX-License-Identifier: MIT */
-/* Stands between the daemon and the broker or the database, in a thread of the test: cuts, resets,
- * freezes and delays connections, knows the protocol well enough to drop a single answer or frame,
- * and counts what passes.  Plain TCP only; tests/unit/mq/relay.h ends TLS.
+/* The TCP forwarder of all tests and of the benchmark.  It stands between a client and a server, in
+ * a thread of the test: cuts, resets, freezes and delays connections, ends TLS, knows the protocol
+ * well enough to drop a single answer or frame (wire.h), and counts what passes.
  *
- *     struct proxy *broker = proxy_new(PROXY_AMQP, AMQP_PORT);
+ *     struct proxy *broker = proxy_start(PROXY_AMQP, AMQP_PORT);
  *     w.broker_port = proxy_port(broker);   // for the configurations written from here on
  *     …
- *     proxy_free(broker);
+ *     proxy_stop(broker);
  *
  * Every command has taken effect when it returns. */
 #ifndef INBOXD_TESTS_INTEGRATION_PROXY_H
 #define INBOXD_TESTS_INTEGRATION_PROXY_H
 
+#include <openssl/types.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -22,8 +23,8 @@ enum proxy_way { PROXY_TO_SERVER, PROXY_TO_CLIENT, PROXY_BOTH };
 struct proxy;
 
 /* Listens on a free port of 127.0.0.1 and passes on to `target` there. */
-struct proxy *proxy_new(enum proxy_protocol protocol, uint16_t target);
-void proxy_free(struct proxy *p); /* cuts what is open; NULL is fine */
+struct proxy *proxy_start(enum proxy_protocol protocol, uint16_t target);
+void proxy_stop(struct proxy *p); /* cuts what is open; NULL is fine */
 uint16_t proxy_port(const struct proxy *p);
 
 /* ---- every connection that is open now: returns how many there were -------------- */
@@ -40,8 +41,14 @@ void proxy_refuse(struct proxy *p, bool on);
  * still be made, also to a frozen proxy.  0: now. */
 void proxy_freeze(struct proxy *p, enum proxy_way way, uint64_t after_bytes);
 void proxy_thaw(struct proxy *p);
-/* What arrives is passed on so much later; also lowers throughput to 64 KiB in that time. */
-void proxy_delay(struct proxy *p, enum proxy_way way, int ms);
+/* What arrives is passed on so much later, however much is on its way. */
+void proxy_delay(struct proxy *p, enum proxy_way way, double ms);
+/* From now on clients must speak TLS, and the server gets plain text.  It hears nothing of a client
+ * whose handshake fails.  The proxy frees the context. */
+void proxy_take_tls(struct proxy *p, SSL_CTX *context);
+/* The filter sees each piece that is read, in both directions, and may change its bytes.  If it
+ * returns false, the connection is closed instead; it may write a last answer to `client`. */
+void proxy_filter(struct proxy *p, bool (*filter)(int client, uint8_t *data, size_t size));
 
 /* ---- triggers -------------------------------------------------------------------- */
 
@@ -58,7 +65,7 @@ void proxy_spoil_properties(struct proxy *p, int n);
 /* How many drops and cuts are still to come. */
 int proxy_drops_left(struct proxy *p);
 
-/* ---- what has passed, since proxy_new -------------------------------------------- */
+/* ---- what has passed, since proxy_start -------------------------------------------- */
 
 /* PROXY_AMQP: method frames of the client, swallowed ones included: basic.ack 60,80; basic.reject
  * 60,90; basic.nack 60,120. */

@@ -59,8 +59,8 @@ void field_begin(struct field *f, const char *name, int n_daemons, const char *m
 	(void)snprintf(f->dead, sizeof f->dead, "%s-dead", f->w.name);
 	queue_declare(&f->w, f->dead, NULL);
 	standing_begin(&f->standing, f->w.dir);
-	f->broker = proxy_new(PROXY_AMQP, port_of("INBOXD_TEST_AMQP_PORT"));
-	f->database = proxy_new(PROXY_POSTGRES, port_of("INBOXD_TEST_PGPORT"));
+	f->broker = proxy_start(PROXY_AMQP, port_of("INBOXD_TEST_AMQP_PORT"));
+	f->database = proxy_start(PROXY_POSTGRES, port_of("INBOXD_TEST_PGPORT"));
 	f->w.broker_port = proxy_port(f->broker);
 	f->w.database_port = proxy_port(f->database);
 	f->n_daemons = n_daemons;
@@ -75,8 +75,8 @@ void field_end(struct field *f)
 {
 	standing_release(&f->standing);
 	world_end(&f->w);
-	proxy_free(f->broker);
-	proxy_free(f->database);
+	proxy_stop(f->broker);
+	proxy_stop(f->database);
 	standing_end(&f->standing);
 	oracle_done(&f->oracle);
 }

@@ -171,7 +171,7 @@ END_TEST
 
 static struct proxy *before_broker(struct world *w, const char *timeout, const char *more)
 {
-	struct proxy *p = proxy_new(
+	struct proxy *p = proxy_start(
 		PROXY_AMQP, (uint16_t)strtoul(environment("INBOXD_TEST_AMQP_PORT"), NULL, 10));
 	char brokers[512];
 	(void)snprintf(brokers, sizeof brokers,
@@ -205,7 +205,7 @@ static void check_frozen(const char *name, enum proxy_way way)
 	proxy_thaw(p);
 	all_once(&w, 40);
 	ck_assert_int_eq(daemon_stop(&d), 0);
-	proxy_free(p);
+	proxy_stop(p);
 	world_end(&w);
 }
 
@@ -249,7 +249,7 @@ START_TEST(a_body_that_stalls_half_way_is_given_up_and_delivered_again)
 	publish_confirm(&w);
 	WAIT_FOR(queue_state(w.queue).unacked == 1, 10);
 	ck_assert_int_eq(daemon_stop(&d), 0);
-	proxy_free(p);
+	proxy_stop(p);
 	WAIT_FOR(queue_state(w.queue).ready == 1, 20);
 	ck_assert_int_eq(effects(&w), 1);
 	world_end(&w);
@@ -273,7 +273,7 @@ START_TEST(a_queue_that_has_fallen_silent_is_asked_and_left_when_it_does_not_ans
 	publish_many(&w, w.queue, "m", 20);
 	all_once(&w, 20);
 	ck_assert_int_eq(daemon_stop(&d), 0);
-	proxy_free(p);
+	proxy_stop(p);
 	world_end(&w);
 }
 END_TEST
@@ -329,7 +329,7 @@ START_TEST(retries_run_while_a_broker_takes_the_connection_and_does_not_answer)
 	WAIT_FOR(effects(&w) == 1, 20);
 	ck_assert_int_eq(log_lines(&d, "event=broker_unavailable"), 0); /* it still tries */
 	ck_assert_int_eq(daemon_stop(&d), 0);
-	proxy_free(p);
+	proxy_stop(p);
 	world_end(&w);
 }
 END_TEST

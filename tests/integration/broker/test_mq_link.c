@@ -10,7 +10,7 @@
 
 #include "base/fd.h"
 #include "mq/certs.h"
-#include "mq/relay.h"
+#include "proxy.h"
 
 static const uint8_t none[2];
 #define NO_PROPERTIES bytes_of(none, sizeof none)
@@ -183,22 +183,22 @@ START_TEST(a_certificate_logs_in_without_a_password)
 }
 END_TEST
 
-/* ---- a relay between us and the broker ---------------------------------------------------- */
+/* ---- a proxy between us and the broker ---------------------------------------------------- */
 
 START_TEST(a_frozen_link_is_lost_after_two_heartbeats_and_an_idle_one_lives)
 {
-	struct relay r = {.target = (uint16_t)atoi(environment("INBOXD_TEST_AMQP_PORT"))};
 	struct mq_event e;
 	struct err err = {0};
-	relay_start(&r);
-	AUTO(free) char *uri = xasprintf(
-		"amqp://inboxd:%s@127.0.0.1:%u", environment("INBOXD_TEST_AMQP_PASSWORD"), r.port);
+	struct proxy *proxy =
+		proxy_start(PROXY_BYTES, (uint16_t)atoi(environment("INBOXD_TEST_AMQP_PORT")));
+	AUTO(free) char *uri = xasprintf("amqp://inboxd:%s@127.0.0.1:%u",
+		environment("INBOXD_TEST_AMQP_PASSWORD"), proxy_port(proxy));
 	struct config_broker *b = client_broker(uri);
 	b->heartbeat_s = 1;
 	struct mq_conn *c = client_open(b);
 	ck_assert_uint_eq(mq_heartbeat_s(c), 1);
 	client_silent(c, 5000);
-	r.is_frozen = true;
+	proxy_freeze(proxy, PROXY_BOTH, 0);
 	int64_t begin = now_ms();
 	while (mq_read(c, &e, &err) == RC_OK) {
 		struct pollfd p = {.fd = mq_conn_fd(c), .events = POLLIN};
@@ -208,14 +208,13 @@ START_TEST(a_frozen_link_is_lost_after_two_heartbeats_and_an_idle_one_lives)
 	ck_assert_int_ge(now_ms() - begin, 900);
 	ck_assert_msg(strstr(err.text, "two heartbeats") != NULL, "%s", err.text);
 	mq_conn_close(c, true);
-	relay_stop(&r);
+	proxy_stop(proxy);
 }
 END_TEST
 
 /* The tail of a large message never comes: no call hangs on it. */
 START_TEST(a_link_frozen_within_a_message_is_lost_too)
 {
-	struct relay r = {.target = (uint16_t)atoi(environment("INBOXD_TEST_AMQP_PORT"))};
 	struct mq_event e;
 	struct err err = {0};
 	struct mq_conn *publisher = client_open(client_broker(NULL));
@@ -223,9 +222,10 @@ START_TEST(a_link_frozen_within_a_message_is_lost_too)
 	ck_assert_int_eq(mq_confirm_select(publisher, &err), RC_OK);
 	const char *queue = client_queue(publisher);
 	client_publish(publisher, queue, NO_PROPERTIES, bytes_of(body, 8 << 20));
-	relay_start(&r);
-	AUTO(free) char *uri = xasprintf(
-		"amqp://inboxd:%s@127.0.0.1:%u", environment("INBOXD_TEST_AMQP_PASSWORD"), r.port);
+	struct proxy *proxy =
+		proxy_start(PROXY_BYTES, (uint16_t)atoi(environment("INBOXD_TEST_AMQP_PORT")));
+	AUTO(free) char *uri = xasprintf("amqp://inboxd:%s@127.0.0.1:%u",
+		environment("INBOXD_TEST_AMQP_PASSWORD"), proxy_port(proxy));
 	struct config_broker *b = client_broker(uri);
 	b->heartbeat_s = 1;
 	struct mq_conn *c = client_open(b);
@@ -233,7 +233,7 @@ START_TEST(a_link_frozen_within_a_message_is_lost_too)
 	(void)client_event(c, MQ_CONSUMING);
 	(void)client_event(c, MQ_DELIVERY);
 	(void)client_event(c, MQ_BODY);
-	r.is_frozen = true;
+	proxy_freeze(proxy, PROXY_BOTH, 0);
 	uint64_t size = 0;
 	int64_t begin = now_ms();
 	while (mq_read(c, &e, &err) == RC_OK) {
@@ -245,7 +245,7 @@ START_TEST(a_link_frozen_within_a_message_is_lost_too)
 	}
 	ck_assert_uint_lt(size, 8 << 20);
 	mq_conn_close(c, true);
-	relay_stop(&r);
+	proxy_stop(proxy);
 	WAIT_FOR(queue_state(queue).ready == 1, 10);
 	mq_conn_close(publisher, true);
 }

@@ -730,7 +730,7 @@ START_TEST(a_program_waits_while_a_large_body_is_parked)
 	enum { LARGE = 4 << 20 };
 	AUTO(free) char *body = xcalloc(1, LARGE);
 	world_begin(&w, "large");
-	struct proxy *broker = proxy_new(
+	struct proxy *broker = proxy_start(
 		PROXY_AMQP, (uint16_t)strtoul(environment("INBOXD_TEST_AMQP_PORT"), NULL, 10));
 	w.broker_port = proxy_port(broker);
 	configure(asks, LONG, "    max_message_bytes: 1KiB\n");
@@ -748,7 +748,7 @@ START_TEST(a_program_waits_while_a_large_body_is_parked)
 	WAIT_FOR(parked(&w, NULL) == 1 && log_lines(&d, "was served") == 1 && is_over(), 30);
 	ck_assert_int_eq(log_lines(&d, "event=large_body_not_parked"), 0);
 	ck_assert_int_eq(daemon_stop(&d), 0);
-	proxy_free(broker);
+	proxy_stop(broker);
 	world_end(&w);
 }
 END_TEST

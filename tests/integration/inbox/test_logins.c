@@ -2,14 +2,10 @@
 /* Tests servers and poolers that refuse or drop the settings of a session. */
 #include "foreground.h"
 #include "pooler.h"
+#include "proxy.h"
 
 #include "base/fd.h"
 
-#include <arpa/inet.h>
-#include <poll.h>
-#include <signal.h>
-#include <sys/prctl.h>
-#include <sys/socket.h>
 #include <sysexits.h>
 
 static struct world w;
@@ -26,12 +22,7 @@ struct disguise {
 
 #define TEXT(literal) bytes_of(literal, sizeof(literal) - 1)
 
-static struct sockaddr_in address_of(int port)
-{
-	return (struct sockaddr_in){.sin_family = AF_INET,
-		.sin_port = htons((uint16_t)port),
-		.sin_addr = {.s_addr = htonl(INADDR_LOOPBACK)}};
-}
+static struct disguise current;
 
 static void refuse(int client, const char *text)
 {
@@ -42,49 +33,28 @@ static void refuse(int client, const char *text)
 	(void)!fd_write_all(client, error.data, error.size);
 }
 
-static void pass_on(int client, int port, const struct disguise *how)
+static bool rewrite(int client, uint8_t *data, size_t size)
 {
-	static char data[1 << 16];
-	const struct sockaddr_in a = address_of(port);
-	struct pollfd fds[] = {{client, POLLIN}, {socket(AF_INET, SOCK_STREAM, 0), POLLIN}};
-	if (connect(fds[1].fd, (const struct sockaddr *)&a, sizeof a) != 0)
-		return;
-	while (poll(fds, 2, -1) > 0) {
-		const int from = fds[0].revents == 0;
-		const ssize_t got = read(fds[from].fd, data, sizeof data);
-		const size_t n = got > 0 ? (size_t)got : 0;
-		if (how->refusal != NULL && memmem(data, n, "\0options", 9) != NULL) {
-			refuse(client, how->refusal);
-			return;
-		}
-		for (size_t i = 0; i < 2 && how->from[i].size != 0; i++)
-			for (char *at;
-				(at = memmem(data, n, how->from[i].data, how->from[i].size));)
-				memcpy(at, how->to[i].data, how->to[i].size);
-		if (n == 0 || !fd_write_all(fds[!from].fd, data, n))
-			return;
+	if (current.refusal != NULL && memmem(data, size, "\0options", 9) != NULL) {
+		refuse(client, current.refusal);
+		return false;
 	}
+	for (size_t i = 0; i < 2 && current.from[i].size != 0; i++)
+		for (char *at;
+			(at = memmem(data, size, current.from[i].data, current.from[i].size));)
+			memcpy(at, current.to[i].data, current.to[i].size);
+	return true;
 }
 
-/* Starts the proxy, which ends with the test, and returns its port. */
+/* Starts the proxy, which ends with the next call or with the test, and returns its port. */
 static int disguise(int port, const struct disguise *how)
 {
-	struct sockaddr_in a = address_of(0);
-	socklen_t size = sizeof a;
-	AUTO(fd) int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	ck_assert_int_eq(bind(fd, (struct sockaddr *)&a, size), 0);
-	ck_assert_int_eq(listen(fd, 16), 0);
-	ck_assert_int_eq(getsockname(fd, (struct sockaddr *)&a, &size), 0);
-	if (fork() != 0)
-		return ntohs(a.sin_port);
-	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
-	(void)signal(SIGCHLD, SIG_IGN);
-	for (int client; (client = accept(fd, NULL, NULL)) >= 0; (void)close(client))
-		if (fork() == 0) {
-			pass_on(client, port, how);
-			break;
-		}
-	_exit(0);
+	static struct proxy *proxy;
+	proxy_stop(proxy);
+	current = *how;
+	proxy = proxy_start(PROXY_BYTES, (uint16_t)port);
+	proxy_filter(proxy, rewrite);
+	return proxy_port(proxy);
 }
 
 static int server_port(void)

@@ -27,8 +27,8 @@ static uint16_t port_of(const char *variable)
 static void begin(const char *name, const char *more)
 {
 	world_begin(&w, name);
-	broker = proxy_new(PROXY_AMQP, port_of("INBOXD_TEST_AMQP_PORT"));
-	database = proxy_new(PROXY_POSTGRES, port_of("INBOXD_TEST_PGPORT"));
+	broker = proxy_start(PROXY_AMQP, port_of("INBOXD_TEST_AMQP_PORT"));
+	database = proxy_start(PROXY_POSTGRES, port_of("INBOXD_TEST_PGPORT"));
 	w.broker_port = proxy_port(broker);
 	w.database_port = proxy_port(database);
 	config_main(&w, "%s", more);
@@ -43,8 +43,8 @@ static void start(const char *name, const char *more)
 static void end(void)
 {
 	world_end(&w);
-	proxy_free(broker);
-	proxy_free(database);
+	proxy_stop(broker);
+	proxy_stop(database);
 }
 
 static void publish_one(const struct msg *m)
@@ -297,7 +297,7 @@ static struct pipe_through pipe_open(void)
 	ck_assert_int_eq(bind(t.listener, (struct sockaddr *)&a, sizeof a), 0);
 	ck_assert_int_eq(listen(t.listener, 8), 0);
 	ck_assert_int_eq(getsockname(t.listener, (struct sockaddr *)&a, &size), 0);
-	t.p = proxy_new(PROXY_BYTES, ntohs(a.sin_port));
+	t.p = proxy_start(PROXY_BYTES, ntohs(a.sin_port));
 	t.client = connect_to(proxy_port(t.p));
 	ck_assert_int_ge(t.client, 0);
 	t.server = accept(t.listener, NULL, NULL);
@@ -310,7 +310,7 @@ static void pipe_close(struct pipe_through *t)
 	(void)close(t->client);
 	(void)close(t->server);
 	(void)close(t->listener);
-	proxy_free(t->p);
+	proxy_stop(t->p);
 }
 
 /* What can be read within a while, up to n bytes; -1: reset. */

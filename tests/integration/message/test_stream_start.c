@@ -72,7 +72,7 @@ END_TEST
 
 START_TEST(nothing_is_missed_while_the_first_start_cannot_reach_the_broker)
 {
-	struct proxy *proxy = proxy_new(
+	struct proxy *proxy = proxy_start(
 		PROXY_BYTES, (uint16_t)strtol(environment("INBOXD_TEST_AMQP_PORT"), NULL, 10));
 	(void)begin();
 	w.broker_port = proxy_port(proxy);
@@ -85,7 +85,7 @@ START_TEST(nothing_is_missed_while_the_first_start_cannot_reach_the_broker)
 	proxy_refuse(proxy, false);
 	WAIT_FOR(log_lines(&d, "event=consuming") != 0, 60);
 	end_with("meanwhile last");
-	proxy_free(proxy);
+	proxy_stop(proxy);
 }
 END_TEST
 

@@ -55,7 +55,7 @@ static void check_frozen(const char *name, enum proxy_way way)
 	char consumer[512];
 	world_begin(&w, name);
 	struct proxy *proxy =
-		proxy_new(PROXY_POSTGRES, (uint16_t)atoi(environment("INBOXD_TEST_PGPORT")));
+		proxy_start(PROXY_POSTGRES, (uint16_t)atoi(environment("INBOXD_TEST_PGPORT")));
 	(void)snprintf(consumer, sizeof consumer,
 		"%s    handler_timeout: 1s\n    workers: 2\n    batch: {max: 5}\n",
 		effect_lines(&w));
@@ -76,7 +76,7 @@ static void check_frozen(const char *name, enum proxy_way way)
 	publish_many(&w, w.queue, "late", 10);
 	WAIT_FOR(queue_state(w.queue).unacked == 10, 20);
 	ck_assert_int_eq(daemon_stop(&d), 0);
-	proxy_free(proxy);
+	proxy_stop(proxy);
 	world_end(&w);
 }
 

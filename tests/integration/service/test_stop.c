@@ -187,7 +187,7 @@ START_TEST(a_single_active_consumer_that_alone_has_lost_its_database_hands_over_
 	struct world w;
 	struct daemon d[2];
 	struct proxy *database =
-		proxy_new(PROXY_POSTGRES, (uint16_t)atoi(environment("INBOXD_TEST_PGPORT")));
+		proxy_start(PROXY_POSTGRES, (uint16_t)atoi(environment("INBOXD_TEST_PGPORT")));
 	begin_pair(&w, "alone", d, N, database);
 	WAIT_FOR(effects(&w) > 30, 30);
 	proxy_refuse(database, true);
@@ -197,7 +197,7 @@ START_TEST(a_single_active_consumer_that_alone_has_lost_its_database_hands_over_
 	ck_assert_int_eq(out_of_order(&w), 0);
 	ck_assert_int_eq(log_lines(&d[0], "event=given_back"), 1);
 	ck_assert_int_eq(daemon_stop(&d[0]), 0);
-	proxy_free(database);
+	proxy_stop(database);
 	world_end(&w);
 }
 END_TEST

@@ -11,14 +11,17 @@
 
 #include "base/clock.h"
 #include "base/fd.h"
+#include "certs.h"
 #include "fake_broker.h"
-#include "relay.h"
+#include "proxy.h"
 #include "unit.h"
 
 /* A fake broker behind TLS, and the files that a client may need. */
 struct scene {
 	struct fake_broker fake;
-	struct relay relay;
+	struct proxy *proxy;
+	SSL_CTX *tls;          /* of the proxy; a test may change it before scene_start */
+	char server_name[256]; /* that the last client asked for; "" if none */
 	struct cert ca, server, client;
 	char dir[64], ca_file[128], client_file[128];
 	char uri[128];
@@ -33,6 +36,22 @@ static void accepting(struct fake_broker *f, int fd)
 	fake_accept(f, fd);
 	while (fake_receive(fd, NULL) != 0)
 		continue;
+}
+
+static int on_server_name(SSL *ssl, int *alert, void *data)
+{
+	(void)alert;
+	struct scene *s = data;
+	const char *name = SSL_get_servername(ssl, TLSEXT_NAMETYPE_host_name);
+	(void)snprintf(s->server_name, sizeof s->server_name, "%s", name != NULL ? name : "");
+	return SSL_TLSEXT_ERR_OK;
+}
+
+static void allow_versions_up_to(struct scene *s, int version)
+{
+	ck_assert_int_eq(SSL_CTX_set_min_proto_version(s->tls, TLS1_VERSION), 1);
+	ck_assert_int_eq(SSL_CTX_set_max_proto_version(s->tls, version), 1);
+	ck_assert_int_eq(SSL_CTX_set_cipher_list(s->tls, "ALL:@SECLEVEL=0"), 1);
 }
 
 static void scene_prepare(struct scene *s, const char *alt_names, int from_days, int to_days)
@@ -52,19 +71,23 @@ static void scene_prepare(struct scene *s, const char *alt_names, int from_days,
 		.heartbeat_s = 60,
 		.connect_timeout_ms = 5000,
 		.tls = {.ca = s->ca_file, .verify = TLS_VERIFY_FULL}};
-	s->relay.cert = &s->server;
+	s->tls = SSL_CTX_new(TLS_server_method());
+	(void)SSL_CTX_set_tlsext_servername_callback(s->tls, on_server_name);
+	(void)SSL_CTX_set_tlsext_servername_arg(s->tls, s);
 }
 
 static void scene_start(struct scene *s, void (*script)(struct fake_broker *f, int fd))
 {
 	fake_start(&s->fake, script);
-	s->relay.target = s->fake.port;
-	relay_start(&s->relay);
+	ck_assert_int_eq(SSL_CTX_use_certificate(s->tls, s->server.x509), 1);
+	ck_assert_int_eq(SSL_CTX_use_PrivateKey(s->tls, s->server.key), 1);
+	s->proxy = proxy_start(PROXY_BYTES, s->fake.port);
+	proxy_take_tls(s->proxy, s->tls);
 }
 
 static void scene_end(struct scene *s)
 {
-	relay_stop(&s->relay);
+	proxy_stop(s->proxy);
 	fake_stop(&s->fake);
 	cert_free(&s->ca);
 	cert_free(&s->server);
@@ -77,7 +100,8 @@ static void scene_end(struct scene *s)
 static enum rc try(struct scene *s, const char *host, struct mq_conn **ret, struct err *err)
 {
 	struct mq_place place;
-	(void)snprintf(s->uri, sizeof s->uri, "amqps://u:hunter2@%s:%u", host, s->relay.port);
+	(void)snprintf(
+		s->uri, sizeof s->uri, "amqps://u:hunter2@%s:%u", host, proxy_port(s->proxy));
 	return mq_conn_open(&s->broker, 0, "test", -1, ret, &place, err);
 }
 
@@ -98,7 +122,7 @@ static void refuses(struct scene *s, const char *host, const char *must_say)
 	ck_assert_int_eq(try(s, host, &c, &err), RC_UNAVAILABLE);
 	ck_assert_msg(strstr(err.text, must_say) != NULL, "%s", err.text);
 	ck_assert_msg(strstr(err.text, "hunter2") == NULL, "%s", err.text);
-	ck_assert_uint_eq(s->relay.received, 0);
+	ck_assert_uint_eq(proxy_bytes(s->proxy, PROXY_TO_SERVER), 0);
 }
 
 START_TEST(the_right_name_is_accepted_and_asked_for)
@@ -107,8 +131,8 @@ START_TEST(the_right_name_is_accepted_and_asked_for)
 	scene_prepare(&s, "DNS:localhost", -1, 1);
 	scene_start(&s, accepting);
 	works(&s, "localhost");
-	ck_assert_str_eq(s.relay.server_name, "localhost");
-	ck_assert_uint_gt(s.relay.received, 0);
+	ck_assert_str_eq(s.server_name, "localhost");
+	ck_assert_uint_gt(proxy_bytes(s.proxy, PROXY_TO_SERVER), 0);
 	scene_end(&s);
 }
 END_TEST
@@ -118,9 +142,9 @@ START_TEST(the_right_address_is_accepted_and_no_name_is_asked_for)
 	struct scene s;
 	scene_prepare(&s, "IP:127.0.0.1", -1, 1);
 	scene_start(&s, accepting);
-	(void)snprintf(s.relay.server_name, sizeof s.relay.server_name, "unset");
+	(void)snprintf(s.server_name, sizeof s.server_name, "unset");
 	works(&s, "127.0.0.1");
-	ck_assert_str_eq(s.relay.server_name, "");
+	ck_assert_str_eq(s.server_name, "");
 	scene_end(&s);
 }
 END_TEST
@@ -194,7 +218,8 @@ START_TEST(a_broker_that_wants_a_certificate_gets_ours)
 	struct mq_conn *c = NULL;
 	struct err err = {0};
 	scene_prepare(&s, "DNS:localhost", -1, 1);
-	s.relay.client_ca = &s.ca;
+	SSL_CTX_set_verify(s.tls, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, NULL);
+	ck_assert_int_eq(X509_STORE_add_cert(SSL_CTX_get_cert_store(s.tls), s.ca.x509), 1);
 	scene_start(&s, accepting);
 	ck_assert_int_eq(try(&s, "localhost", &c, &err), RC_UNAVAILABLE);
 	ck_assert_msg(strstr(err.text, "certificate required") != NULL, "%s", err.text);
@@ -249,12 +274,12 @@ START_TEST(old_protocols_are_refused)
 {
 	struct scene s;
 	scene_prepare(&s, "DNS:localhost", -1, 1);
-	s.relay.max_version = TLS1_1_VERSION;
+	allow_versions_up_to(&s, TLS1_1_VERSION);
 	scene_start(&s, accepting);
 	refuses(&s, "localhost", "TLS");
 	scene_end(&s);
 	scene_prepare(&s, "DNS:localhost", -1, 1);
-	s.relay.max_version = TLS1_2_VERSION;
+	allow_versions_up_to(&s, TLS1_2_VERSION);
 	scene_start(&s, accepting);
 	works(&s, "localhost");
 	scene_end(&s);
@@ -311,7 +336,7 @@ START_TEST(a_frozen_broker_behind_tls_ends_a_publish_within_two_heartbeats)
 	scene_start(&s, accepting);
 	s.broker.heartbeat_s = 1;
 	ck_assert_msg(try(&s, "localhost", &c, &err) == RC_OK, "%s", err.text);
-	s.relay.is_frozen = true;
+	proxy_freeze(s.proxy, PROXY_BOTH, 0);
 	uint64_t begin = clock_ms();
 	ck_assert_int_eq(mq_publish(c, bytes_str(""), bytes_str("q"), bytes_of(no_properties, 2),
 				 bytes_of(body, 16 << 20), &err),
