@@ -232,6 +232,22 @@ void publish_confirm(struct world *w)
 		read_confirm(w);
 }
 
+void publish_and_hold_handler(struct world *w, const char *id)
+{
+	char act[300];
+	(void)snprintf(act, sizeof act, "hold:%s/held", w->dir);
+	publish(w, w->queue, &(struct msg){.id = id, .act = act});
+	publish_confirm(w);
+	WAIT_FOR(access(act + strlen("hold:"), F_OK) == 0, 30);
+}
+
+void release_handler(const struct world *w)
+{
+	char path[300];
+	(void)snprintf(path, sizeof path, "%s/held", w->dir);
+	ck_assert_int_eq(unlink(path), 0);
+}
+
 void publish_many(struct world *w, const char *queue, const char *prefix, int n)
 {
 	for (int i = 0; i < n; i++) {

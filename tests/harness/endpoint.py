@@ -7,7 +7,7 @@ The body lists what to do for the first, the second, ... request of a key; the l
 status:N (no work), drop (no work, no answer), lose (work, no answer), cut (work, half an answer), hold (work and
 answer when the table go has a row), late:N (work, then status N), limit (429 beyond five requests in a second),
 closed:N (status N until the table go has a row), stall (drop, when go has a row),
-blocked:N (status N, when a session waits for a lock).
+blocked:N (status N, when a session waits for a lock; then the table answered gets a row).
 Other words do the work.  A further :TEXT behind N is Retry-After.
 With "trace" anywhere in the body, status:N has a long answer.
 GET says whether it is done, or answers /N with status N.  POST /echo/WAY answers with a value as it has arrived.
@@ -71,8 +71,9 @@ def echo(request, way):
     return headers.get(way, "(absent)").strip(" \t").encode("latin1")
 
 
-def follow(key, body):
+def follow(request, key):
     """Does what the body lists for this request of the key."""
+    body = request.body
     n = sql("SELECT FROM request WHERE key = %s AND method <> 'GET'", key)
     word = (body.decode("latin1").split() or [""])[:n][-1]
     if word in ("hold", "stall"):
@@ -81,11 +82,16 @@ def follow(key, body):
         return None
     word, status, after = (word.split(":", 2) + ["", ""])[:3]
     after = after.replace("_", " ")
-    while word == "blocked" and not sql("SELECT FROM pg_locks WHERE NOT granted"):
-        time.sleep(0.02)
+    if word == "blocked":
+        while not sql("SELECT FROM pg_locks WHERE NOT granted"):
+            time.sleep(0.02)
+        request.connection.sendall(
+            f"HTTP/1.1 {status} No\r\nRetry-After: {after}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n".encode())
+        sql("INSERT INTO answered DEFAULT VALUES")
+        return None
     if word == "limit" and not Limit.takes():
         return answer(429, after="1")
-    if word in ("status", "blocked") or word == "closed" and not sql("SELECT FROM go"):
+    if word == "status" or word == "closed" and not sql("SELECT FROM go"):
         return answer(int(status), b"Traceback:\r\n" + body * 1000 if b"trace" in body else b"", after)
     sql("INSERT INTO effect (key, body) VALUES (%s, %s)", key, body)
     if word == "late":
@@ -104,12 +110,12 @@ def respond(request):
         return answer(int(path[1:]) if path[1:].isdigit() else 200 if is_done else 404, b"found")
     if path.startswith("/echo/"):
         return answer(200, echo(request, path.split("/")[2]))
-    return request.body if path == "/raw" else follow(key, request.body)
+    return request.body if path == "/raw" else follow(request, key)
 
 
 server = HttpServer(respond, ("GET", "POST", "PUT"), keeps_alive=True, listener=int(sys.argv[1]),
                     pem=sys.argv[3] if len(sys.argv) > 3 else None)
 server.handle_error = lambda *args: None  # tests also stop the database
 sql("CREATE TABLE request (key text, method text, path text, headers jsonb, port integer, "
-    "at timestamptz DEFAULT clock_timestamp()); CREATE TABLE go ()")
+    "at timestamptz DEFAULT clock_timestamp()); CREATE TABLE answered (); CREATE TABLE go ()")
 server.serve_forever()

@@ -19,11 +19,32 @@ int64_t now_ms(void)
 	return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
 }
 
-void sleep_ms(int ms)
+void sleep_ms(double ms)
 {
-	struct timespec t = {.tv_sec = ms / 1000, .tv_nsec = ms % 1000 * 1000000L};
+	const int64_t us = (int64_t)(ms * 1000);
+	struct timespec t = {.tv_sec = us / 1000000, .tv_nsec = us % 1000000 * 1000};
 	while (nanosleep(&t, &t) != 0 && errno == EINTR)
 		continue;
+}
+
+void sleep_to_see_nothing_happen(double ms)
+{
+	sleep_ms(ms);
+}
+
+void sleep_past_time_limit(double ms)
+{
+	sleep_ms(ms);
+}
+
+void sleep_until_random_moment(double ms)
+{
+	sleep_ms(ms);
+}
+
+void sleep_to_pace_load(double ms)
+{
+	sleep_ms(ms);
 }
 
 double wait_factor(void)

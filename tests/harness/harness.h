@@ -46,7 +46,7 @@ void world_end(struct world *w);
 /* ---- waiting --------------------------------------------------------------------------------- */
 
 int64_t now_ms(void);
-void sleep_ms(int ms);
+void sleep_ms(double ms); /* not for tests/integration/, which says why it waits: see below */
 
 /* Waits until condition holds; after seconds_ it fails the test and names it. */
 #define WAIT_FOR(condition, seconds_)                                                          \
@@ -60,6 +60,22 @@ void sleep_ms(int ms);
 			sleep_ms(pause_);                                                      \
 		}                                                                              \
 	} while (0)
+/* Looks so often whether condition holds.  After seconds_ it gives up, and the test goes on. */
+#define POLL_UNTIL(condition, seconds_, every_ms_)                                        \
+	for (int64_t until_ = now_ms() + (int64_t)((seconds_)*1000.0 * wait_factor());    \
+		!(condition) && now_ms() < until_;)                                       \
+	sleep_ms(every_ms_)
+/* Fails the test unless condition holds at each of so many looks. */
+#define STAYS_TRUE(condition, looks_, every_ms_)                           \
+	for (int look_ = 0; look_ < (looks_); look_++, sleep_ms(every_ms_)) \
+	ck_assert_msg(condition, "no longer: %s", #condition)
+
+/* Where there is no condition to wait for, time passes for one of these reasons. */
+void sleep_to_see_nothing_happen(double ms); /* the test then asserts that it has not happened */
+void sleep_past_time_limit(double ms);       /* of inboxd, or of a server */
+void sleep_until_random_moment(double ms);   /* for a kill or a cut; any moment must do */
+void sleep_to_pace_load(double ms);
+
 /* Deadlines grow with CK_TIMEOUT_MULTIPLIER, for sanitizers and slow machines. */
 double wait_factor(void);
 
@@ -129,6 +145,9 @@ void publish(struct world *w, const char *queue, const struct msg *m);
 void publish_confirm(struct world *w);
 /* To the world's queue, confirmed. */
 void publish_text(struct world *w, const char *id, const char *body);
+/* The same for the handler effect, and waits until that runs.  It returns after release_handler. */
+void publish_and_hold_handler(struct world *w, const char *id);
+void release_handler(const struct world *w);
 /* n messages with ids PREFIX0… and their number as body, confirmed. */
 void publish_many(struct world *w, const char *queue, const char *prefix, int n);
 /* Gets everything that is in a queue and gives it back: the next delivery is a redelivery. */

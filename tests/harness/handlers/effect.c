@@ -5,6 +5,7 @@
  *   ok, absent        one row
  *   sleep:MS          one row, then sleeps
  *   wait:F           one row, then waits for the file F
+ *   hold:F            one row, then makes the file F and waits until it is gone
  *   retry:N           asks for a retry while it was started less than N times before
  *   reject            refuses the message
  *   reject-unless:F   the same unless the file F exists
@@ -172,6 +173,10 @@ static int32_t act_on(const struct inboxd_host *host, struct inboxd_call *call, 
 		end_daemon();
 	else if (strcmp(act, "exit") == 0)
 		exit(0);
+	else if (strncmp(act, "hold:", 5) == 0)
+		(void)close(open(act + 5, O_CREAT | O_WRONLY, 0644));
+	while (strncmp(act, "hold:", 5) == 0 && access(act + 5, F_OK) == 0)
+		sleep_ms(10);
 	while (strncmp(act, "wait:", 5) == 0 && access(act + 5, F_OK) != 0)
 		sleep_ms(10);
 	while (strcmp(act, "hang") == 0)

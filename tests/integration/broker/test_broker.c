@@ -43,7 +43,7 @@ START_TEST(a_queue_that_is_deleted_and_made_again_is_consumed_within_30_s)
 	publish_many(&w, w.queue, "a", 10);
 	WAIT_FOR(effects(&w) == 10, 20);
 	queue_delete(&w, w.queue);
-	sleep_ms(1500);
+	WAIT_FOR(log_lines(&d, "NOT_FOUND") != 0, 30); /* it has tried in vain */
 	queue_declare(&w, w.queue, NULL);
 	WAIT_FOR(queue_state(w.queue).consumers == 1, 30);
 	publish_many(&w, w.queue, "b", 10);

@@ -56,7 +56,7 @@ static void restart_often(int signal, int counted, int most_handler_ms, int most
 		configure(rand_r(&seed) % (most_handler_ms + 1), signal != 0 ? 1 : 1 + i % 3);
 		daemon_start(&w, "inboxd", &d);
 		WAIT_FOR(log_lines(&d, "event=consuming") > i, 60);
-		sleep_ms((int)(rand_r(&seed) % most_life_ms * wait_factor()));
+		sleep_until_random_moment(rand_r(&seed) % most_life_ms * wait_factor());
 		int how = signal != 0 ? signal : rand_r(&seed) % 2 != 0 ? SIGTERM : SIGKILL;
 		ck_assert_int_eq(kill(d.pid, how), 0);
 		(void)daemon_wait(&d, 30);

@@ -367,7 +367,8 @@ START_TEST(nor_does_a_call_begin_meanwhile_whose_lease_was_on_its_way)
 	sql(&w, "BEGIN; LOCK in_progress IN SHARE MODE");
 	publish_all("m", 20, "work");
 	WAIT_FOR(sql_int(&w, "SELECT count(*) FROM pg_locks WHERE NOT granted") != 0, 30);
-	sql(&w, "SELECT pg_sleep(1); CREATE TABLE freed AS SELECT clock_timestamp() AS at; COMMIT");
+	WAIT_FOR(sql_int(&w, "SELECT count(*) FROM answered") == 1, 30);
+	sql(&w, "CREATE TABLE freed AS SELECT clock_timestamp() AS at; COMMIT");
 	all_once(&w, 22);
 	ck_assert_int_eq(sql_int(&w,
 				 "SELECT count(*) FROM request r, freed f WHERE key ~ '^m' AND "

@@ -158,7 +158,7 @@ START_TEST(a_function_that_is_created_while_the_program_runs_is_known)
 	publish_text(&w, "before", "x");
 	WAIT_FOR(inbox_rows(&w) == 1 && is_settled(w.queue), 30);
 	create("CREATE FUNCTION enter() RETURNS text RETURN set_config('app.who', 'ann ', true)");
-	sleep_ms(1000); /* the relay caches what it has read for at most this time */
+	sleep_past_time_limit(1000); /* the relay caches what it has read for at most this time */
 	publish_text(&w, "enters", "x");
 	WAIT_FOR(inbox_rows(&w) == 2, 30);
 	ck_assert_str_eq(effects_in_order(&w), "before enters");

@@ -338,6 +338,19 @@ END_TEST
 
 /* ---- memory ---------------------------------------------------------------------- */
 
+/* Raises `most` to what the worker has now.  Always true. */
+static bool note_memory(const struct daemon *d, int64_t *most)
+{
+	pid_t pid = role_pid(d, "inboxd: worker main 1");
+	char status[64];
+	(void)snprintf(status, sizeof status, "/proc/%d/status", (int)pid);
+	if (pid > 0 && access(status, R_OK) == 0) {
+		int64_t now = memory_kib(pid, false);
+		*most = now > *most ? now : *most;
+	}
+	return true;
+}
+
 START_TEST(a_leak_of_a_mebibyte_a_message_costs_no_message_anything)
 {
 	enum { N = 2000 };
@@ -353,17 +366,7 @@ START_TEST(a_leak_of_a_mebibyte_a_message_costs_no_message_anything)
 	}
 	publish_confirm(&w);
 	daemon_start_main(&w, &d);
-	int64_t until = now_ms() + 90000;
-	while (effects(&w) < N && now_ms() < until) {
-		pid_t pid = role_pid(&d, "inboxd: worker main 1");
-		char status[64];
-		(void)snprintf(status, sizeof status, "/proc/%d/status", (int)pid);
-		if (pid > 0 && access(status, R_OK) == 0) {
-			int64_t now = memory_kib(pid, false);
-			most = now > most ? now : most;
-		}
-		sleep_ms(10);
-	}
+	POLL_UNTIL(note_memory(&d, &most) && effects(&w) >= N, 90, 10);
 	WAIT_FOR(is_settled(w.queue), 30);
 	ck_assert_int_eq(effect_keys(&w), N);
 	ck_assert_int_eq(effects(&w), N);

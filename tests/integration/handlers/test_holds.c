@@ -225,7 +225,8 @@ START_TEST(a_kept_session_has_what_was_set_and_prepared_and_our_statements_do_no
 	(void)ask(&w, "short", NULL, "SET statement_timeout = '1s'");
 	sql(&w, "BEGIN; LOCK TABLE inbox IN EXCLUSIVE MODE");
 	send_to(&w, "waits", NULL, "SET statement_timeout = 0");
-	sleep_ms(1500);
+	WAIT_FOR(sql_int(&w, "SELECT count(*) FROM pg_locks WHERE NOT granted") != 0, 20);
+	sleep_past_time_limit(1500);
 	sql(&w, "COMMIT");
 	WAIT_FOR(effects(&w) == 7 && is_settled(w.queue), 20);
 	ck_assert_int_eq(log_lines(&d, "event=worker_down"), 0);

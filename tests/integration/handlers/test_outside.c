@@ -370,10 +370,9 @@ START_TEST(workers_that_are_killed_at_random_leave_one_call_for_each_key)
 				*role = xasprintf("inboxd: worker main %d", 1 + i % 2);
 		WAIT_FOR(role_pid(&d, role) != 0, 60);
 		pid_t pid = role_pid(&d, role);
-		int64_t until = requests("POST") + 1 + random() % 5, until_ms = now_ms() + 2000;
+		int64_t until = requests("POST") + 1 + random() % 5;
 		publish_many(&w, w.queue, prefix, 10);
-		while (requests("POST") < until && now_ms() < until_ms)
-			sleep_ms(1);
+		POLL_UNTIL(requests("POST") >= until, 2, 1);
 		ck_assert(pid > 0 && kill(pid, SIGKILL) == 0);
 		WAIT_FOR(role_pid(&d, role) != pid, 10);
 	}

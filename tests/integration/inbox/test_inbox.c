@@ -337,7 +337,7 @@ START_TEST(plans_are_renewed_after_work_and_not_after_idle_time)
 	bool is_kept = false; /* Commands in other databases may also invalidate a plan. */
 	for (int i = 0; i < 20 && !is_kept; i++) {
 		const int64_t before = count_plans("SELECT");
-		(void)usleep(1000000);
+		sleep_past_time_limit(1000);
 		is_kept = count_plans("SELECT") == before;
 	}
 	ck_assert(is_kept);
@@ -810,6 +810,14 @@ START_TEST(a_warning_of_the_handlers_casts_no_doubt_on_the_commit)
 }
 END_TEST
 
+static bool has_rows(PGconn *pg, const char *sql)
+{
+	PGresult *res = PQexec(pg, sql);
+	const bool has_any = PQntuples(res) > 0;
+	PQclear(res);
+	return has_any;
+}
+
 /* Cancels whoever waits for a standby, once there is one. */
 static pid_t canceller(void)
 {
@@ -823,12 +831,7 @@ static pid_t canceller(void)
 		"SELECT pg_cancel_backend(pid) FROM pg_stat_activity "
 		"WHERE wait_event = 'SyncRep' AND application_name = '%s'",
 		world.schema);
-	for (int i = 0; i < 2000 && !done; i++) {
-		PGresult *res = PQexec(pg, sql);
-		done = PQntuples(res) > 0;
-		PQclear(res);
-		(void)usleep(10000);
-	}
+	POLL_UNTIL((done = has_rows(pg, sql)), 20, 10);
 	PQfinish(pg);
 	_exit(done ? 0 : 1);
 }
@@ -839,7 +842,10 @@ START_TEST(a_commit_that_gave_up_its_standby_is_not_believed)
 	int status;
 	(void)admin("SET synchronous_commit = local");
 	postgres_set("synchronous_standby_names", "nobody");
-	exec(&world.a, "SELECT pg_sleep(0.2)"); /* it reads the new setting between statements */
+	/* The session reads the new setting between statements.  Until then this one fails. */
+	const char *const divide =
+		"SELECT 1 / (current_setting('synchronous_standby_names') = 'nobody')::integer";
+	WAIT_FOR(db_exec(world.a.db, divide, 0, NULL, false, NULL, &world.err) == RC_OK, 20);
 	pid_t child = canceller();
 	struct claim c = claim_of("\001k", 'x');
 	MUST_OK(begin(&world.a, &c, 1));
@@ -905,12 +911,7 @@ static pid_t terminate_in(const char *word)
 		"'active' "
 		"AND query LIKE '%s%%' AND wait_event = 'PgSleep'",
 		victim, word);
-	for (int i = 0; i < 2000 && !done; i++) {
-		PGresult *res = PQexec(pg, sql);
-		done = PQntuples(res) > 0;
-		PQclear(res);
-		(void)usleep(5000);
-	}
+	POLL_UNTIL((done = has_rows(pg, sql)), 20, 5);
 	PQfinish(pg);
 	_exit(done ? 0 : 1);
 }
@@ -1057,7 +1058,7 @@ static int start_killer(void)
 	while (read(ends[0], &o, sizeof o) == (ssize_t)sizeof o) {
 		char sql[100];
 		(void)snprintf(sql, sizeof sql, "SELECT pg_terminate_backend(%d)", o.pid);
-		(void)usleep(o.delay_us);
+		sleep_until_random_moment(o.delay_us / 1000.0);
 		PQclear(PQexec(pg, sql));
 	}
 	PQfinish(pg);

@@ -119,7 +119,7 @@ static int publish_steadily(struct world *w, const char *prefix, int from, int s
 			(void)snprintf(id, sizeof id, "%s%d", prefix, from + n);
 			publish(w, w->queue, &(struct msg){.id = id});
 		}
-		sleep_ms(10);
+		sleep_to_pace_load(10);
 	}
 	publish_confirm(w);
 	return from + n;

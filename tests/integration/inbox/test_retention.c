@@ -331,14 +331,10 @@ START_TEST(two_daemons_go_on_with_their_work_while_a_hundred_thousand_old_keys_g
 	publish_many(&w, w.queue, "new", N);
 	publish_many(&w, w.queue, "old", N);
 	publish_many(&w, w.queue, "new", N);
-	for (int i = 0; i < 50; i++) {
-		ck_assert_int_eq(
-			sql_int(&w,
-				"SELECT count(*) FROM pg_stat_activity WHERE application_name "
-				"= 'inboxd janitor' AND state LIKE 'idle in transaction%%'"),
-			0);
-		sleep_ms(10);
-	}
+	STAYS_TRUE(sql_int(&w,
+			   "SELECT count(*) FROM pg_stat_activity WHERE application_name "
+			   "= 'inboxd janitor' AND state LIKE 'idle in transaction%%'") == 0,
+		50, 10);
 	WAIT_FOR(is_settled(w.queue), 60);
 	/* All of it was at the same time. */
 	ck_assert_int_gt(sql_int(&w,
@@ -448,7 +444,7 @@ START_TEST(a_database_restarted_in_the_midst_of_a_sweep_is_said_once_and_the_swe
 	ck_assert_int_gt(inbox_rows(&w), 0);
 	postgres_stop(&w, "immediate");
 	WAIT_FOR(log_lines(&d, "event=retention_failed") == 1, 20);
-	sleep_ms(4000); /* some tries */
+	sleep_to_see_nothing_happen(4000); /* further tries are not logged */
 	postgres_start(&w);
 	shorten_the_work(&w);
 	WAIT_FOR(inbox_rows(&w) == 0, 90);

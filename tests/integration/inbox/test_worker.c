@@ -2,6 +2,7 @@
 /* A worker process by itself: this test is its consumer, and speaks the protocol.  Needs a built
  * inboxd and its handlers in INBOXD_TEST_BUILD. */
 #include "encode.h"
+#include "harness.h"
 #include "inbox_world.h"
 
 #include "base/clock.h"
@@ -430,8 +431,7 @@ START_TEST(what_fails_in_the_second_run_is_not_blamed_on_who_was_in_the_first)
 	(void)admin(
 		"CREATE TRIGGER slow BEFORE INSERT ON inbox FOR EACH ROW EXECUTE FUNCTION slow()");
 	send_batch(3, pairs);
-	while (strcmp(admin("SELECT is_called::text FROM calls"), "true") != 0)
-		(void)usleep(1000);
+	WAIT_FOR(strcmp(admin("SELECT is_called::text FROM calls"), "true") == 0, 20);
 	(void)admin("INSERT INTO inbox (consumer, key, fingerprint) VALUES (%d, '\\x0161', '')",
 		(int)world.a.x.id); /* waits for the first run's end */
 	receive_outcomes();
@@ -520,11 +520,10 @@ START_TEST(a_session_lost_in_the_midst_of_a_large_body_is_no_harm)
 	for (int i = 0; i < 2; i++) {
 		begin_stream("a", 12);
 		send_piece("first ");
-		while (admin_int("SELECT count(*) FROM pg_stat_activity WHERE application_name = "
-				 "'inboxd main' "
-				 "AND state = 'idle in transaction' AND query LIKE "
-				 "'%%parked_chunk%%'") == 0)
-			(void)usleep(1000);
+		WAIT_FOR(admin_int("SELECT count(*) FROM pg_stat_activity WHERE application_name = "
+				   "'inboxd main' AND state = 'idle in transaction' AND query LIKE "
+				   "'%%parked_chunk%%'") != 0,
+			20);
 		end_its_session();
 		(void)receive(FROM_DOWN);
 		if (i == 1)

@@ -151,6 +151,16 @@ static const char *broken_promises(void)
 		"(n.seq > e.seq OR NOT x.has_next) END, false) ORDER BY 1 LIMIT 8) x");
 }
 
+/* The waiting messages become due after their copies have failed.  Always true. */
+static bool retry_behind_failed_copies(void)
+{
+	sql(&w,
+		"SELECT parked_retry(p.id) FROM parked p JOIN expected x ON p.key = "
+		"key_of(x.key) WHERE x.key ~ 'wait-' AND next_at > now() + '10 min' AND "
+		"EXISTS (SELECT FROM parked o WHERE o.key = p.key AND o.state = 'failed')");
+	return true;
+}
+
 static void run_table(const char *type)
 {
 	AUTO(buf) struct buf consumers = {0};
@@ -170,15 +180,7 @@ static void run_table(const char *type)
 		30);
 	sql(&w, "INSERT INTO mended DEFAULT VALUES");
 	(void)send_all(false);
-	/* The waiting messages become due after their copies have failed. */
-	int64_t until_ms = now_ms() + (int64_t)(60000 * wait_factor());
-	do {
-		sleep_ms(200);
-		sql(&w,
-			"SELECT parked_retry(p.id) FROM parked p JOIN expected x ON p.key = "
-			"key_of(x.key) WHERE x.key ~ 'wait-' AND next_at > now() + '10 min' AND "
-			"EXISTS (SELECT FROM parked o WHERE o.key = p.key AND o.state = 'failed')");
-	} while (broken_promises()[0] != '\0' && now_ms() < until_ms);
+	POLL_UNTIL(retry_behind_failed_copies() && broken_promises()[0] == '\0', 60, 200);
 	ck_assert_str_eq(broken_promises(), "");
 	ck_assert_int_eq(daemon_stop(&d), 0);
 	for (size_t i = 0; i < N(modes) * N(orders); i++)

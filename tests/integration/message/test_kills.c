@@ -63,14 +63,13 @@ START_TEST(a_message_committed_but_not_acknowledged_comes_again_and_is_a_duplica
 	struct daemon d;
 	world_begin(&w, "unacked");
 	daemon_start_main(&w, &d);
-	publish(&w, w.queue, &(struct msg){.id = "one", .act = "sleep:1000"});
-	publish_confirm(&w);
+	publish_and_hold_handler(&w, "one");
 	/* While the handler runs, the consumer is stopped: it cannot hear of the commit. */
 	WAIT_FOR(queue_state(w.queue).unacked == 1, 10);
-	sleep_ms(300);
 	pid_t consumer = role_pid(&d, "inboxd: consumer main");
 	ck_assert_int_gt(consumer, 0);
 	ck_assert_int_eq(kill(consumer, SIGSTOP), 0);
+	release_handler(&w);
 	WAIT_FOR(effects(&w) == 1, 10);
 	ck_assert_int_eq(queue_state(w.queue).unacked, 1);
 	role_kill(&d, "inboxd: consumer main");
@@ -117,7 +116,7 @@ START_TEST(a_session_that_is_cut_again_and_again_neither_loses_nor_repeats)
 			"SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE "
 			"usename = 'inboxd' "
 			"AND application_name LIKE 'inboxd%%'");
-		sleep_ms(50 + i * 13 % 100);
+		sleep_until_random_moment(50 + i * 13 % 100);
 	}
 	ck_assert_int_gt(cut, 5);
 	WAIT_FOR(is_settled(w.queue) && parked(&w, NULL) == 0, 120);

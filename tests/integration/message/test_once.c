@@ -218,13 +218,10 @@ START_TEST(duplicates_write_nothing_and_an_idle_daemon_holds_no_transaction_and_
 	daemon_start_main(&w, &d);
 	WAIT_FOR(is_settled(w.queue), 60);
 	ck_assert_int_ge(sessions_that(&w, "true"), 1);
-	for (int i = 0; i < 50; i++) {
-		ck_assert_int_eq(sessions_that(&w,
-					 "(state LIKE 'idle in transaction%' OR "
-					 "(state = 'idle' AND backend_xmin IS NOT NULL))"),
-			0);
-		sleep_ms(20);
-	}
+	STAYS_TRUE(sessions_that(&w,
+			   "(state LIKE 'idle in transaction%' OR "
+			   "(state = 'idle' AND backend_xmin IS NOT NULL))") == 0,
+		50, 20);
 	/* A new one at the end shows that what went before it has been counted. */
 	publish_many(&w, w.queue, "new", 1);
 	WAIT_FOR(effects(&w) == N + 1 && is_settled(w.queue), 30);

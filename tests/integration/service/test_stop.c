@@ -134,7 +134,7 @@ START_TEST(one_worker_keeps_the_order_where_an_old_session_still_holds_a_key)
 		"FROM consumer WHERE name = 'main'");
 	daemon_start_main(&w, &d);
 	WAIT_FOR(effects(&w) >= 20, 20);
-	sql(&w, "SELECT pg_sleep(0.3)"); /* time for others to pass */
+	sleep_to_see_nothing_happen(300); /* time for others to pass */
 	ck_assert_int_eq(effects(&w), 20);
 	sql(&w, "SELECT pg_advisory_unlock_all()");
 	WAIT_FOR(effects(&w) == 60 && is_settled(w.queue), 30);
@@ -265,12 +265,11 @@ START_TEST(a_second_sigterm_forces_the_end_and_nothing_half_done_is_committed)
 	struct daemon d;
 	world_begin(&w, "force");
 	daemon_start_main(&w, &d);
-	publish(&w, w.queue, &(struct msg){.id = "long", .act = "sleep:20000"});
-	publish_confirm(&w);
+	publish_and_hold_handler(&w, "long");
 	WAIT_FOR(queue_state(w.queue).unacked == 1, 10);
-	sleep_ms(300);
 	ck_assert_int_eq(kill(d.pid, SIGTERM), 0);
-	sleep_ms(1000);
+	WAIT_FOR(log_lines(&d, "event=stopping") != 0, 10);
+	sleep_to_see_nothing_happen(1000);
 	ck_assert_int_gt(session_size(&d), 1); /* it waits for the handler */
 	ck_assert_int_eq(kill(d.pid, SIGTERM), 0);
 	(void)daemon_wait(&d, 5);
@@ -291,10 +290,8 @@ START_TEST(the_stop_timeout_ends_a_handler_and_rolls_it_back)
 		"  main: {queue: %s, handler: effect, options: {table: %s.effect}}\n", w.queue,
 		w.name);
 	daemon_start_main(&w, &d);
-	publish(&w, w.queue, &(struct msg){.id = "long", .act = "sleep:30000"});
-	publish_confirm(&w);
+	publish_and_hold_handler(&w, "long");
 	WAIT_FOR(queue_state(w.queue).unacked == 1, 10);
-	sleep_ms(300);
 	ck_assert_int_eq(kill(d.pid, SIGTERM), 0);
 	(void)daemon_wait(&d, 5);
 	WAIT_FOR(queue_state(w.queue).ready == 1, 10);
@@ -337,7 +334,7 @@ START_TEST(servers_that_are_away_are_no_exit_and_do_not_delay_the_end)
 	publish_many(&w, w.queue, "a", 10);
 	daemon_start(&w, "inboxd", &d);
 	WAIT_FOR(session_size(&d) == 7, 10); /* each database has a janitor */
-	sleep_ms(3000);
+	sleep_to_see_nothing_happen(3000);
 	ck_assert_int_lt(log_lines(&d, ""), 60);
 	int64_t begun = now_ms();
 	ck_assert_int_eq(daemon_stop(&d), 0);
