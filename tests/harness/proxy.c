@@ -301,7 +301,7 @@ static void step(struct proxy *p)
 		fds[2 + i] = interest(p, &p->links[i / 2]->flow[i % 2], now, &wait_us);
 	const struct timespec wait = {wait_us / 1000000, wait_us % 1000000 * 1000};
 	(void)pthread_mutex_unlock(&p->lock);
-	(void)ppoll(fds, (nfds_t)(2 + 2 * n), wait_us < 0 ? NULL : &wait, NULL);
+	(void)ppoll(fds, 2 + 2 * (nfds_t)n, wait_us < 0 ? NULL : &wait, NULL);
 	(void)pthread_mutex_lock(&p->lock);
 	if (fds[0].revents != 0) {
 		uint64_t ignored;

@@ -183,7 +183,8 @@ START_TEST(daemons_do_not_all_begin_with_the_first_broker_of_the_list)
 	char brokers[512];
 	world_begin(&w, "spread");
 	for (int i = 0; i < 2; i++)
-		p[i] = proxy_start(PROXY_AMQP, (uint16_t)atoi(environment("INBOXD_TEST_AMQP_PORT")));
+		p[i] = proxy_start(
+			PROXY_AMQP, (uint16_t)atoi(environment("INBOXD_TEST_AMQP_PORT")));
 	(void)snprintf(brokers, sizeof brokers,
 		"brokers: {two: {uri: [\"amqp://127.0.0.1:%u\", \"amqp://127.0.0.1:%u\"], "
 		"user: inboxd, password: %s}}\n",
