@@ -13,7 +13,7 @@ import unittest
 import pika
 
 from cluster import INSTALLED, Cluster
-from docs.pages import ROOT, blocks
+from manual.docs.pages import ROOT, blocks
 from harness import console, query, run
 from load import ACCOUNTS, CLEAN, Publisher, account_of, compare
 
