@@ -28,9 +28,9 @@ $(B)/test-sources: tests/tests.mk
 $(B)/obj/tests/%.o: OUR_CPPFLAGS += $(TEST_CPPFLAGS)
 $(call obj,$(TEST_PLACES_IN)): $(B)/places
 $(call obj,$(TEST_PLACES_IN)): OUR_CPPFLAGS += $(PLACES)
-# The tests take longer to optimise than to run.
-$(call obj,$(UNIT_SRC) $(HARNESS_SRC) $(INTEGRATION_SRC) $(FAULTS_SRC)): MODE += -O0 -U_FORTIFY_SOURCE \
-  $(if $(SANITIZERS),-fno-sanitize=undefined)
+# The tests take longer to optimise than to run.  But the benchmark measures through the forwarder.
+$(call obj,$(filter-out $(PROXY_SRC),$(UNIT_SRC) $(HARNESS_SRC) $(INTEGRATION_SRC) $(FAULTS_SRC))): \
+  MODE += -O0 -U_FORTIFY_SOURCE $(if $(SANITIZERS),-fno-sanitize=undefined)
 
 $(B)/tests/unit: $(call obj,$(UNIT_SRC) $(PROXY_SRC)) $(CTL_LIB) $(ROLE_LIB) $(LIB) $(B)/test-sources
 	@mkdir -p $(@D)
@@ -328,7 +328,7 @@ check-all:
 	$(Q)+tests/harness/check-all.sh $(MAKE)
 
 check-runners:
-	$(call prepare,harness,all)
+	$(call prepare,check,all $(B)/tests/unit)
 	$(PYTHON_RUN) $(NO_DISK) $(B) tests/harness/runners $(SUITES)
 
 .PHONY: check-commits check-scheduling check-timeline
