@@ -65,7 +65,9 @@ def compare(folder, version, options):
 
 def main():
     options, rows, has_failed = parse_arguments(), [], False
-    for folder, version in list(selected(options.names)):
+    subjects = list(selected(options.names))
+    share = min(int(os.environ.get("INBOXD_TEST_SHARE") or 1), len(subjects)) or 1
+    for folder, version in subjects[int(os.environ.get("INBOXD_TEST_TURN") or 0) % share::share]:
         try:
             number, counts = compare(folder, version, options)
         except Exception:

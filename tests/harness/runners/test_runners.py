@@ -8,10 +8,12 @@ import subprocess
 import tempfile
 import unittest
 from pathlib import Path
+from unittest import mock
 
-from harness import ROOT, run, wait_for
+from harness import ROOT, present, run, wait_for
 
-ENV = {name: value for name, value in os.environ.items() if name not in ("MAKEFLAGS", "MAKELEVEL", "VARIANT")}
+ENV = {name: value for name, value in os.environ.items()
+       if name not in ("MAKEFLAGS", "MAKELEVEL", "VARIANT", "INBOXD_TEST_SHARE", "INBOXD_TEST_TURN", "INBOXD_CI_SECONDS")}
 OTHERS = ["lint", "demo", "fuzz", "coverage", "bench-programs"]
 # Like the servers of the tests, this server runs in a session of its own.  It also ignores SIGTERM.
 SERVER = "setsid sh -c 'trap \"\" TERM; echo $$$$ >pid.new; mv pid.new pid; exec sleep 300' >/dev/null 2>&1 &"
@@ -109,11 +111,29 @@ class Ci(Scratch):
         self.assertEqual(self.finish(self.start("lint-new: ; @echo $@ >>ran; false\n", ".ci/run")), 1)
         self.assertEqual(self.ran(), ["lint-new"])
 
+    ALWAYS = ["lint-new", "check", "lint-includes", "lint-calls", "lint-rules", "check-schema", "check-sanitizers",
+              *["check-newest-core"] * bool(shutil.which("micromamba")), "check-slow", "check-released"]
+    IN_TURN = ["check-commits", "check-applications", "check-docs", "check-scheduling", "check-frameworks",
+               "check-timeline", "check-lint", "check-runners"]
+
     def test_the_others_run_after_a_failure(self):
         self.assertEqual(self.finish(self.start("check: ; @echo $@ >>ran; false\n", ".ci/run")), 1)
-        self.assertEqual(self.ran(), ["lint-new", "check", "lint-includes", "lint-calls", "check-docs", "check-commits",
-                                      "check-scheduling", "check-timeline", "check-released", "check-applications",
-                                      "check-frameworks", "check-lint", "check-runners"])
+        self.assertEqual(self.ran(), self.ALWAYS + self.IN_TURN)
+
+    def test_without_time_left_it_names_what_it_leaves_out(self):
+        self.assertEqual(self.finish(self.start("", "env", "INBOXD_CI_SECONDS=0", ".ci/run")), 0)
+        self.assertEqual(self.ran(), self.ALWAYS)
+        self.assertEqual(re.findall(r"make (\S+): left for another commit", self.said), self.IN_TURN)
+
+    def test_each_commit_has_the_next_turn(self):
+        git = ["git", "-C", self.tree, "-c", "user.name=test", "-c", "user.email=test@example.com"]
+        run([*git, "init"])
+        for turn in 1, 2:
+            run([*git, "commit", "--allow-empty", "-m", "next"])
+            (self.tree / "ran").write_text("")
+            self.finish(self.start("check-slow: ; @echo $$INBOXD_TEST_TURN/$$INBOXD_TEST_SHARE >>ran\n", ".ci/run"))
+            self.assertIn(f"{turn}/10", self.ran())
+            self.assertEqual(self.ran()[len(self.ALWAYS):], self.IN_TURN[turn:] + self.IN_TURN[:turn])
 
     def test_nothing_is_left_after_the_end(self):
         ci = self.start(f"check:\n\t@{SERVER} until test -e pid; do sleep 0.05; done\n", ".ci/run")
@@ -129,6 +149,29 @@ class Ci(Scratch):
         self.assertEqual(self.finish(ci), 143, self.said)
         self.assertFalse(is_running(server))
         self.assertEqual(self.ran(), ["lint-new"])
+
+
+class Sanitized(Scratch):
+    def test_a_report_fails_the_run_although_the_command_succeeds(self):
+        for statement, code in ("", 0), ("p[n + 3] = 1;", 1), ("n += 2147483647;", 1):
+            with self.subTest(statement):
+                run(["cc", "-fsanitize=address,undefined", "-fno-sanitize-recover=all", "-x", "c", "-", "-o", "program"],
+                    input=f"#include <stdlib.h>\nint main(int n) {{ char *p = malloc(4); {statement} free(p); exit(!n); }}",
+                    cwd=self.tree)
+                process = self.start("", ROOT / "tests/harness/sanitized.sh", "sh", "-c", "./program 2>&-; true")
+                self.assertEqual(self.finish(process), code, self.said)
+
+
+class Shares(unittest.TestCase):
+    def test_the_shares_of_the_tests_in_c_have_each_test_once(self):
+        def ran(**variables):
+            with tempfile.TemporaryDirectory() as results:
+                run([present().directory / "tests/unit", "db/classify"], cwd=ROOT,
+                    env=ENV | variables | {"INBOXD_TEST_RESULTS": results, "INBOXD_TEST_ONLY": ""})
+                return os.listdir(results)
+        shares = [ran(INBOXD_TEST_SHARE="3", INBOXD_TEST_TURN=turn) for turn in "567"]
+        self.assertTrue(all(shares))
+        self.assertCountEqual(sum(shares, []), ran())
 
 
 class Packages(Scratch):
@@ -170,6 +213,11 @@ class PythonTests(Scratch):
             with self.subTest(lines):
                 self.assertEqual(self.finish(self.start_tests(*lines)), 0 if "0 failed" in last else 1, self.said)
                 self.assertEqual(self.said.strip().split("\n")[-1], last)
+
+    def test_a_share_has_one_test_in_so_many(self):
+        self.enterContext(mock.patch.dict(ENV, INBOXD_TEST_SHARE="2", INBOXD_TEST_TURN="3"))
+        self.assertEqual(self.finish(self.start_tests("def test_x(self): pass", "def test_y(self): pass")), 0)
+        self.assertEqual(re.findall(r"\] passed .*\.(\w+)", self.said), ["test_x"])
 
     def test_a_program_of_a_test_ends_with_the_run(self):
         for end in subprocess.Popen.terminate, subprocess.Popen.kill:
