@@ -364,6 +364,12 @@ static enum body_state convert(struct body *b, struct bytes charset, uint64_t ma
 	return state;
 }
 
+/* Such a text is UTF-8 even if its label says ISO 2022, which needs escape sequences. */
+static bool is_plain_without_escape(struct bytes text)
+{
+	return is_plain_text(text) && memchr(text.data, '\x1b', text.size) == NULL;
+}
+
 /* Binary data may begin like a byte order mark, so a failed conversion is an error only if the
  * label names a character set. */
 static enum body_state make_utf8(struct body *b, const struct body_label *label, uint64_t max_bytes)
@@ -378,7 +384,7 @@ static enum body_state make_utf8(struct body *b, const struct body_label *label,
 		(!is_plain_text(b->content) ||
 			memmem(label->charset.data, label->charset.size, "2022", 4) != NULL))
 		state = convert(b, label->charset, max_bytes);
-	if (state == BODY_WRONG_CHARSET && !is_labelled)
+	if (state == BODY_WRONG_CHARSET && (!is_labelled || is_plain_without_escape(b->content)))
 		state = BODY_AS_SENT;
 	if (state <= BODY_DECODED && begins(b->content, UTF8_MARK, 3) &&
 		utf8_is_valid(b->content)) {

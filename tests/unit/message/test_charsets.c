@@ -110,6 +110,19 @@ START_TEST(an_escape_is_told_from_a_second_byte_and_from_a_real_yen_sign)
 }
 END_TEST
 
+START_TEST(plain_utf8_stays_although_its_label_says_iso_2022)
+{
+	const struct props props = {.value[PROP_CONTENT_ENCODING] = bytes_str("ISO-2022-JP")};
+	const struct body_rule rule = {.max_bytes = 1 << 20};
+	struct body plain = {0}, mixed = {0};
+	body_decode(&plain, &props, bytes_str("grün"), &rule);
+	body_decode(&mixed, &props, bytes_str("\x1b(Jgrün"), &rule);
+	ck_assert_int_eq(plain.state, BODY_AS_SENT);
+	ck_assert_int_eq(mixed.state, BODY_WRONG_CHARSET);
+}
+END_TEST
+
 UNIT_SUITE_TIMEOUT(60, "message/charsets",
 	each_extension_of_ascii_keeps_ascii_and_its_own_characters,
-	an_escape_is_told_from_a_second_byte_and_from_a_real_yen_sign)
+	an_escape_is_told_from_a_second_byte_and_from_a_real_yen_sign,
+	plain_utf8_stays_although_its_label_says_iso_2022)
