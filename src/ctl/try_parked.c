@@ -2,6 +2,8 @@
 /* Reads a stored message for `try --parked` or `rehearse`, in one statement that locks nothing. */
 #include "ctl/try.h"
 
+#include "inbox/inbox.h"
+
 #include <inttypes.h>
 #include <string.h>
 
@@ -19,9 +21,11 @@ enum {
 	COLUMN_REDELIVERED,
 	COLUMN_PROPERTIES,
 	COLUMN_BODY,
+	COLUMN_WAS_ACCEPTED,
 };
 
 /* The number of attempts is the one that a retry would find after the SQL function make_due. */
+/* clang-format off */
 static const char read_sql[] =
 	"SELECT c.name, coalesce(p.entry, c.name), "
 	"(SELECT v.state FROM @.parked_view v WHERE v.id = p.id), "
@@ -31,13 +35,15 @@ static const char read_sql[] =
 	"EXISTS (SELECT FROM @.inbox i WHERE i.consumer = p.consumer AND i.key = p.key), "
 	"CASE p.state WHEN 'waiting' THEN p.attempts ELSE 0 END, coalesce((SELECT i.revision "
 	"FROM @.in_progress i WHERE i.consumer = p.consumer AND i.key = p.key), p.revision), "
-	"p.exchange, p.routing_key, p.redelivered, p.properties, @.parked_body(p.id) "
+	"p.exchange, p.routing_key, p.redelivered, p.properties, @.parked_body(p.id), "
+	INBOX_WAS_ACCEPTED_SQL("p") " "
 	"FROM @.parked p JOIN @.consumer c ON c.id = p.consumer WHERE p.id = $1::bigint";
+/* clang-format on */
 
 /* A handled message runs as a first attempt, as it does in a replay. */
 static const char history_sql[] =
 	"SELECT NULL, NULL, outcome, false, false, true, 0, 0, exchange, routing_key, false, "
-	"properties, body FROM @.history WHERE id = $1::bigint AND erased_at IS NULL";
+	"properties, body, true FROM @.history WHERE id = $1::bigint AND erased_at IS NULL";
 
 /* If the message's consumer is no longer configured, another one with its identity is used. */
 static const struct config_consumer *find_consumer(
@@ -86,7 +92,8 @@ const char *try_read_stored(struct ctl *ctl, bool is_parked, uint64_t id, struct
 			.body = body,
 			.body_size = body.size},
 		.row = {.attempts = (uint32_t)db_result_int(res, 0, COLUMN_ATTEMPTS),
-			.revision = db_result_int(res, 0, COLUMN_REVISION)},
+			.revision = db_result_int(res, 0, COLUMN_REVISION),
+			.was_accepted = db_result_int(res, 0, COLUMN_WAS_ACCEPTED) != 0},
 		.state = ctl_text(res, 0, COLUMN_STATE),
 		.is_key_taken = db_result_int(res, 0, COLUMN_IS_KEY_TAKEN) != 0,
 		.result = res};

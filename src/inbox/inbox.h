@@ -208,6 +208,15 @@ enum rc inbox_park_end(struct inbox *x, struct err *err) MUST_CHECK;
 
 /* ---- retries --------------------------------------------------------------------------------- */
 
+/* Says in SQL whether the parked row d has passed the admission of the release that stored it.  The
+ * others were refused, were parked unread, or have the new content of an edit.  No release has
+ * stored this fact, so the reason stands for it.  An admission rejects without a key and without an
+ * attempt. */
+#define INBOX_WAS_ACCEPTED_SQL(d)                                                              \
+	"CASE " d ".reason WHEN 'rejected' THEN " d ".key IS NOT NULL OR " d ".last_attempts " \
+	"IS NOT NULL ELSE " d ".reason NOT IN "                                                \
+	"('no_key', 'unusable_key', 'no_route', 'too_large', 'undecodable', 'edited') END"
+
 struct due {
 	int64_t parked, token;
 	uint32_t attempts, crashes;
@@ -221,6 +230,7 @@ struct due {
 	enum lane lane;
 	bool is_key_current; /* it is known that the rule has not changed since it made the key */
 	bool was_unanswered; /* the other side was busy in its last attempt, or gave no answer */
+	bool was_accepted;   /* see INBOX_WAS_ACCEPTED_SQL */
 	struct message message;
 	enum park_state state;              /* as in the row now */
 	struct bytes reason, detail;        /* likewise */

@@ -87,7 +87,8 @@ uint64_t retry_delay_ms(const struct config_route *route, uint32_t attempts, uin
 	"d.last_outcome = 'unanswered', " \
 	is_key_current ", " INBOX_MS_SQL("d.parked_at") ", d.replay, d.replay_of, d.original_key, " \
 	OF_REPLAY("NOT r.sends") ", " \
-	OF_REPLAY("pg_catalog.concat(E'\\n', pg_catalog.array_to_string(r.effects, E'\\n'), E'\\n')")
+	OF_REPLAY("pg_catalog.concat(E'\\n', pg_catalog.array_to_string(r.effects, E'\\n'), E'\\n')") ", " \
+	INBOX_WAS_ACCEPTED_SQL("d") " "
 
 static const char take_due_sql[] =
 	"SELECT " DUE_COLUMNS("d.state = 'waiting'", "true")
@@ -143,6 +144,7 @@ struct due due_of_row(struct db_result *res, size_t row)
 			.key = db_result_value(res, row, 26),
 			.withholds = db_result_int(res, row, 27) != 0,
 			.effects = db_result_value(res, row, 28)},
+		.was_accepted = db_result_int(res, row, 29) != 0,
 	};
 }
 

@@ -101,29 +101,36 @@ bool order_version(const struct order_rule *rule, const struct source_message *s
 	return false;
 }
 
-/* Returns NULL, or what is wrong.  Publishers write 0, -1 or the year 1 for "at once".  Another
- * small number is a duration, a date without separators, or counts from another epoch. */
-static const char *read_not_before(struct buf *value, uint64_t now_ms, struct timestamp *ret)
+/* Publishers write 0, -1 or the year 1 for "at once".  Another small number is a duration, a date
+ * without separators, or counts from another epoch. */
+static const char *why_implausible(struct timestamp time, bool is_date, uint64_t now_ms)
+{
+	if (!is_date && time.seconds > 0 && time.seconds < RECENT_S)
+		return "a number that means a time before 2001; send a time since 1970, not a "
+		       "duration";
+	if (time.seconds > (int64_t)(now_ms / 1000) + MOST_YEARS_AHEAD * YEAR_S)
+		return "more than 100 years ahead; send a time like 2026-01-31T12:00:00Z";
+	return NULL;
+}
+
+/* Returns NULL, or what is wrong. */
+static const char *read_not_before(
+	struct buf *value, bool is_new, uint64_t now_ms, struct timestamp *ret)
 {
 	const char *text = buf_str(value);
 	const bool is_date = timestamp_parse_date(text, ret);
 	if (strlen(text) != value->size || (!is_date && !timestamp_parse_number(text, ret)))
 		return "no time like 2026-01-31T12:00:00Z or 1769860800";
-	if (!is_date && ret->seconds > 0 && ret->seconds < RECENT_S)
-		return "a number that means a time before 2001; send a time since 1970, not a "
-		       "duration";
-	if (ret->seconds > (int64_t)(now_ms / 1000) + MOST_YEARS_AHEAD * YEAR_S)
-		return "more than 100 years ahead; send a time like 2026-01-31T12:00:00Z";
-	return NULL;
+	return is_new ? why_implausible(*ret, is_date, now_ms) : NULL;
 }
 
-bool order_not_before(const struct source *not_before, const struct source_message *sm,
+bool order_not_before(const struct source *not_before, const struct source_message *sm, bool is_new,
 	uint64_t now_ms, uint64_t *ret_ms, struct err *err)
 {
 	AUTO(buf) struct buf value = {0};
 	struct timestamp m = {0};
 	enum source_result result = source_get(not_before, sm, SOURCE_AS_VALUE, &value, err);
-	const char *wrong = value.size != 0 ? read_not_before(&value, now_ms, &m) : NULL;
+	const char *wrong = value.size != 0 ? read_not_before(&value, is_new, now_ms, &m) : NULL;
 	if (result != SOURCE_UNUSABLE && wrong == NULL) {
 		const int64_t at_ms = m.seconds * 1000 + (m.nanoseconds + 999999) / 1000000;
 		*ret_ms = at_ms > 0 ? (uint64_t)at_ms : 0;

@@ -28,8 +28,8 @@ int order_compare(int64_t a, int64_t b);
 int64_t order_rank(int64_t version);
 
 /* The time of a message in ms since 1970; 0: it names none.  False with err: its value is no time,
- * or is implausibly far from now_ms. */
-bool order_not_before(const struct source *not_before, const struct source_message *sm,
+ * or the message is_new and its time is implausibly far from now_ms. */
+bool order_not_before(const struct source *not_before, const struct source_message *sm, bool is_new,
 	uint64_t now_ms, uint64_t *ret_ms, struct err *err);
 
 /* A message of a stream moves the stream's offset to `to`, which is its own offset + 1.  `from` is

@@ -166,6 +166,7 @@ static enum outcome run_job(struct trial *t, struct job *job)
 	}
 	if (job->route->name != NULL)
 		t->say(t->arg, "route", bytes_str(job->route->name));
+	job->was_accepted = t->parked != NULL && t->parked->was_accepted;
 	admit_read(w, &job, 0, &refusal);
 	if (job->has_handler) {
 		choose_session(t, job->route);

@@ -61,6 +61,7 @@ enum trial_outcome trial_run(
 struct trial_parked {
 	uint32_t attempts; /* before the next one */
 	int64_t revision;  /* see struct host_item */
+	bool was_accepted; /* see struct job */
 };
 /* The same for a parked message.  It claims neither key nor entity, and leaves its row alone.  So
  * it runs in any state, and no daemon has to wait for these. */

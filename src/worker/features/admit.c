@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 /* Admits a message: reads its key, fingerprint, entity and time, and parks it if one is invalid.
  * Deliveries, retries, dry runs and messages parked under other rules are all admitted.  If the
- * values of a parked message have changed, the SQL function readmit decides what follows. */
+ * values of a parked message have changed, the SQL function readmit decides what follows.
+ *
+ * A check that guards against doubtful input applies only while a message is new.  A message that
+ * was_accepted fails only if it lacks what it needs to run, because an earlier release may have
+ * stored it without that check.  See docs/releases.md. */
 #include "worker/features/features.h"
 
 #include "base/fd.h"
@@ -76,11 +80,12 @@ void admit_read(struct worker *w, struct job **jobs, size_t i, struct refusal *r
 {
 	struct job *job = jobs[i];
 	const struct config_route *route = job->route;
+	const bool is_new = !job->was_accepted;
 	struct err err;
 	ret->reason = PARK_NO_REASON;
 	job->version = VERSION_NONE;
 	/* With its key, an incomplete dead letter would count as a correction of its message. */
-	if (job->origin == ORIGIN_INCOMPLETE) {
+	if (is_new && job->origin == ORIGIN_INCOMPLETE) {
 		job->item.key = bytes_of(NULL, 0);
 		refuse_with(ret, PARK_REJECTED,
 			"it is a dead letter without the body or some headers of its message: "
@@ -105,7 +110,7 @@ void admit_read(struct worker *w, struct job **jobs, size_t i, struct refusal *r
 	if (!order_prepare(w->consumer, jobs, i, &err))
 		refuse(ret, PARK_UNUSABLE_KEY, &err);
 	if (job->has_handler && route->not_before.text != NULL && job->replay.id == 0 &&
-		!order_not_before(&route->not_before, &job->message, clock_unix_us() / 1000,
+		!order_not_before(&route->not_before, &job->message, is_new, clock_unix_us() / 1000,
 			&job->not_before_ms, &err))
 		refuse(ret, PARK_UNUSABLE_KEY, &err);
 	if (w->consumer->group.by.is_required && !job_has_group(&w->jobs, job, &err))
@@ -179,6 +184,7 @@ static struct job job_of(const struct due *due)
 		.replay = due->replay,
 		.key_for_handler = due->replay.id != 0 ? due->replay.key : due->called_key,
 		.was_refused = due->was_unanswered,
+		.was_accepted = due->was_accepted,
 		.has_lease = due->has_lease,
 		.outcome = OUTCOME_AGAIN,
 	};

@@ -111,6 +111,7 @@ struct job {
 	struct bytes stored_entity;
 	struct bytes key_for_handler; /* Replaces item.key for the handler, unless empty. */
 	bool was_refused;             /* The service was busy or silent in the last attempt. */
+	bool was_accepted;            /* The message has passed the admission of some release. */
 	bool has_lease;               /* An earlier call has left a row in in_progress. */
 
 	/* The members up to wait_ms serve handlers with an effect outside the database. */

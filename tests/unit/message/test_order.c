@@ -64,7 +64,7 @@ START_TEST(a_whole_number_is_compared_with_a_time_in_its_own_unit)
 END_TEST
 
 /* From 2026-01-31T12:00:00Z on; -1: it is refused. */
-static int64_t delay_of(const char *body)
+static int64_t read_delay(const char *body, bool is_new)
 {
 	const struct message m = {.body = bytes_str(body),
 		.body_size = strlen(body),
@@ -76,10 +76,15 @@ static int64_t delay_of(const char *body)
 	ck_assert_int_eq(source_parse("json:/at", &at, &err), RC_OK);
 	source_message_init(&sm, &m);
 	const uint64_t now_ms = UINT64_C(1769860800000);
-	const bool is_good = order_not_before(&at, &sm, now_ms, &ms, &err);
+	const bool is_good = order_not_before(&at, &sm, is_new, now_ms, &ms, &err);
 	source_done(&at);
 	ck_assert(is_good || strncmp(err.text, "not_before: ", 12) == 0);
 	return !is_good ? -1 : ms > now_ms ? (int64_t)(ms - now_ms) : 0;
+}
+
+static int64_t delay_of(const char *body)
+{
+	return read_delay(body, true);
 }
 
 START_TEST(a_delay_never_ends_early_and_a_message_without_a_time_has_none)
@@ -126,7 +131,7 @@ START_TEST(a_counter_keeps_its_order_at_any_size)
 }
 END_TEST
 
-START_TEST(an_implausible_time_is_refused)
+START_TEST(an_implausible_time_is_refused_only_in_a_new_message)
 {
 	static const struct {
 		const char *value;
@@ -141,7 +146,9 @@ START_TEST(an_implausible_time_is_refused)
 		(void)snprintf(body, sizeof body, "{\"at\": %s}", samples[i].value);
 		const int64_t ms = delay_of(body);
 		ck_assert_msg((ms > 0) - (ms < 0) == samples[i].sign, "%s", body);
+		ck_assert_msg(read_delay(body, false) >= 0, "%s", body);
 	}
+	ck_assert_int_eq(read_delay("{\"at\": \"soon\"}", false), -1);
 }
 END_TEST
 
@@ -149,6 +156,5 @@ UNIT_SUITE("message/order", a_version_is_a_whole_number_or_a_time,
 	what_cannot_be_compared_exactly_is_no_version,
 	a_whole_number_is_compared_with_a_time_in_its_own_unit,
 	a_delay_never_ends_early_and_a_message_without_a_time_has_none,
-	times_in_any_two_units_are_compared_as_times,
-	a_counter_keeps_its_order_at_any_size,
-	an_implausible_time_is_refused)
+	times_in_any_two_units_are_compared_as_times, a_counter_keeps_its_order_at_any_size,
+	an_implausible_time_is_refused_only_in_a_new_message)
