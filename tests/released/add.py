@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: MIT
-"""`make release-record`: add.py COMMIT.  Builds a commit, and lets that build write recordings/COMMIT/."""
+"""`make release-record`: add.py COMMIT [PART...].  Builds a commit, and lets that build write recordings/COMMIT/.
+
+With names of PARTS, it writes only these parts of a folder that exists.
+"""
 import os
 import shutil
 import sys
@@ -9,6 +12,7 @@ import configs
 import names
 import names_sql
 import record
+import record_extremes
 from release import RECORDINGS, built, git
 
 
@@ -22,17 +26,28 @@ def copy_handlers(source, out):
             shutil.copy(file, out / "examples")
 
 
-def main(name):
+PARTS = {
+    "names": lambda build, out: names.write(names_sql.promised(build, names.collect(build)), out),
+    "configs": lambda build, out: configs.record(build, names.read(out), out),
+    "rows": record.record,
+    "extremes": record_extremes.record,
+    "handlers": lambda build, out: copy_handlers(build.source, out),
+}
+
+
+def main(name, *parts):
     commit = git("rev-parse", "--short=7", "--verify", "--quiet", name + "^{commit}", status=None).stdout.strip()
     if not commit:
         sys.exit(f"the history has no commit {name}; name one that `git log` shows")
+    if parts and not ({*parts} <= PARTS.keys() and (RECORDINGS / commit).is_dir()):
+        sys.exit(f"only a recorded release has parts, and they are: {' '.join(PARTS)}")
     build, out = built(commit), Path(os.environ["INBOXD_TEST_DIR"], commit)
     out.mkdir()
+    if parts:
+        shutil.copy(RECORDINGS / commit / "names.txt", out)
     (out / "position").write_text(git("rev-list", "--count", commit).stdout)
-    names.write(names_sql.promised(build, names.collect(build)), out)
-    configs.record(build, names.read(out), out)
-    record.record(build, out)
-    copy_handlers(build.source, out)
+    for part in parts or PARTS:
+        PARTS[part](build, out)
     # A folder is a release, so it appears only when it is whole.
     shutil.copytree(out, RECORDINGS / commit, dirs_exist_ok=True)
     print(f"wrote tests/released/recordings/{commit}/; run make check-released, and commit the folder")

@@ -14,11 +14,14 @@
 import http.server
 import json
 import re
+import secrets
 import threading
 import urllib.error
 import urllib.request
 
-from harness import DEADLINE_S, Site, run
+import yaml
+
+from harness import DEADLINE_S, Site, postgres_program, run
 
 TOKEN = "a-token-for-the-tests-of-names"
 JSON_TYPES = {dict: "object", list: "array", str: "string", bool: "boolean", int: "number", float: "number",
@@ -48,6 +51,14 @@ CONCURRENT = r"""
     while read -r line; do
         printf '%s\n' "$line" | tee handshake-call.json | sed -E 's/.*("call": *[0-9]+).*/{\1, "outcome": "done"}/'
     done"""
+# This program appends each message to the file that its argument names.
+COLLECTOR = r"""
+    echo '{"inboxd": "hello", "protocol": 2}'; echo '{"inboxd": "ready"}'; env >"$0.env"
+    while read -r line; do printf '%s\n' "$line" >>"$0.lines"; echo '{"outcome": "done"}'; done"""
+# `inboxctl init` takes this script for the interpreter of an application.
+APPLICATION = """#!/bin/sh
+    echo '{"inboxd": "application", "framework": "Celery", "broker": "amqp://localhost", "database": "dbname=shop",' \\
+        '"consumers": [{"queue": "celery", "handler": "exec", "options": {"command": ["/bin/true"]}}]}'"""
 
 
 def members(label, value):
@@ -109,6 +120,20 @@ class Scene:
                 add(name, "exec", long_running=True, outside=script is CONCURRENT, directory=str(directory),
                     command=["/bin/sh", "-c", script])
             self.options["consumers"]["concurrent"]["concurrency"] = 2
+        if "option consumer.history" in self.known:
+            history = {"keep": "1d", "search": {"tenant": "header:tenant"}}
+            for name in "real", "batched":
+                add(name, "exec", long_running=True, directory=str(directory),
+                    command=["/bin/sh", "-c", COLLECTOR, name])
+            add("kept", "sql", statement="INSERT INTO orders VALUES (17)",
+                publish={"exchange": "", "routing_key": "sent"})
+            consumers = self.options["consumers"]
+            consumers["real"] |= {"commit": "real", "interrupted": "retry", "history": history,
+                                  "retry": {"immediate": 0, "delays": []}}
+            consumers["batched"] |= {"batch": {"max": 10, "time": "10s"}}
+            consumers["kept"] |= {"history": history, "group": {"by": "header:tenant"}}
+            consumers["limited"] = {"queue": "limited", "handler": "sql", "options": {"statement": "SELECT 1"},
+                                    "group": {"by": "header:tenant", "rate": "1/1h"}}
         if "option http.url" in self.known:
             add("http", "http", url=f"{url}/orders")
         if "option traces.endpoint" in self.known:
@@ -141,6 +166,9 @@ class Scene:
     def parked(self, reason):
         return str(self.site.value("SELECT min(id) FROM names.parked_view WHERE reason = %s", reason))
 
+    def handled(self):
+        return str(self.site.value("SELECT min(id) FROM names.history_view WHERE consumer = 'kept'"))
+
     def request(self, path, body=None):
         """Returns the status and the text of the web process's answer, or (0, "") while it does not listen."""
         request = urllib.request.Request(
@@ -159,7 +187,7 @@ def collect(build, known):
     with Site("names") as site:
         scene = Scene(site, build, known)
         site.sql("CREATE TABLE orders (id integer)")
-        site.declare("dead", "spare", *scene.options["consumers"])
+        site.declare("dead", "spare", "sent", *scene.options["consumers"])
         yield from scene.command("parked-before-migrate", "parked")
         yield from scene.command("migrate", "migrate")
         yield from scene.command("status-without-daemon", "status")
@@ -168,7 +196,12 @@ def collect(build, known):
         yield from of_status(scene, daemon)
         yield from of_try(scene)
         yield from of_operators(scene)
+        if "kept" in scene.options["consumers"]:
+            yield from of_replays(scene)
+            yield from of_scheduling(scene, daemon)
+            yield from of_programs(scene, daemon)
         yield from of_page(scene, daemon)
+        yield from of_history(scene)
         yield from of_failures(scene)
         yield f"exit inboxd sigterm {daemon.stop()}"
         yield from of_endpoint(scene)
@@ -176,6 +209,7 @@ def collect(build, known):
         yield from scene.command("consumers-changed", "consumers", config=changed)
         yield from scene.command("consumers-accept", "consumers", "accept", "orders", config=changed)
         yield from scene.command("consumers-rename-unknown", "consumers", "rename", "nobody", "other")
+        yield from scene.command("consumers-remove", "consumers", "remove", "jobs", "--yes")
 
 
 def send_messages(scene, daemon):
@@ -248,6 +282,8 @@ def of_try(scene):
     shown = scene.ctl("parked", "show", scene.parked("sql_error"), "--json", status=0).stdout
     yield from scene.command("try-shown", "try", "orders", "-", "--id", "new", input=shown)
     other = scene.variant("other", consumers={"other": {**ORDERS, "queue": "spare"}})
+    if "flag inboxctl try --parked ARGUMENT" in scene.known:
+        yield from scene.command("try-by-id", "try", "--parked", scene.parked("sql_error"))
     yield from scene.command("try-new-consumer", "try", "other", "-", "--id", "new", "--body", input='{"id": 2}',
                              config=other)
 
@@ -291,6 +327,86 @@ def of_operators(scene):
         yield from variables("once", scene.ctl(*once, "3", "--", "/usr/bin/env", status=0).stdout)
 
 
+def of_replays(scene):
+    other = {**scene.options["consumers"]["kept"], "options": {"statement": "INSERT INTO orders VALUES (18)"}}
+    changed = scene.variant("rehearsed", consumers={"kept": other})
+    for situation, line in {
+        "rehearse-same": f"rehearse --consumer kept --new-config {scene.config}",
+        "rehearse-different": f"rehearse --consumer kept --new-config {changed}",
+        "rehearse-nothing": f"rehearse --consumer kept --key nothing --new-config {changed}",
+        "replay-dry-run": "replay --consumer kept --dry-run",
+        "replay-unconfirmed": "replay --consumer kept",
+        "replay-without-consent": "replay --consumer real --yes",
+        "replay": "replay --consumer real --effects exec --reason test --yes",
+        "replay-list": "replay --list",
+        "replay-stop": "replay --stop 1",
+        "replay-resume": "replay --resume 1",
+    }.items():
+        yield from scene.command(situation, *line.split())
+
+
+def of_scheduling(scene, daemon):
+    def has_waiting_groups():
+        status = json.loads(scene.ctl("--json", "status").stdout)
+        return any(consumer["waiting_groups"] for consumer in status["consumers"])
+
+    scene.site.publish("limited", "{}", message_id="b", headers={"tenant": "t"})
+    daemon.wait_for(has_waiting_groups, "a group that waits", every_s=0.5)
+    yield from scene.command("status-groups", "status")
+    yield from scene.command("parked-delayed", "parked", "list", "--state", "delayed")
+    yield from scene.command("parked-show-delayed", "parked", "show", scene.parked("group"))
+
+
+def of_programs(scene, daemon):
+    site = scene.site
+
+    def lines(name):
+        return (site.directory / f"{name}.lines").read_text().split("\n")[:-1]
+
+    def has_batch():
+        for _ in range(20):
+            site.publish("batched", "{}", message_id=secrets.token_hex(), content_type="application/json")
+        site.settle(daemon, "batched")
+        return [line for line in lines("batched") if "batched" in json.loads(line)]
+
+    yield from members("handshake-batched", json.loads(daemon.wait_for(has_batch, "a batch")[0]))
+    for situation, line in zip(("real", "replayed"), lines("real"), strict=True):
+        yield from members(f"handshake-{situation}", json.loads(line))
+    yield from variables("real", (site.directory / "real.env").read_text())
+    yield from scene.command("restart", "restart", "real")
+
+    once = ["once", "--consumer", "jobs", "--key", "real", "--commit", "real"]
+    fails = ["--", "/bin/sh", "-c", '"$0" -Xqc "INSERT INTO orders VALUES (1)"; exit 3', postgres_program("psql")]
+    yield from scene.command("once-real-failed", *once, *fails)
+    yield from scene.command("once-real-refused", *once, *fails)
+    yield from scene.command("message-show-job", "message", "show", "jobs", "real")
+    yield from scene.command("once-real-resolved", *once, "--resolve", "done", *fails)
+
+    (interpreter := site.directory / "python3").write_text(APPLICATION)
+    interpreter.chmod(0o755)
+    done = scene.ctl("init", "celery", "--", interpreter, "-m", "celery", "worker")
+    yield f"exit inboxctl init {done.returncode}"
+    yield from members("init", yaml.safe_load(done.stdout))
+    yield f"exit inboxctl init-no-program {scene.ctl('init', 'celery', '--', site.directory / 'python0').returncode}"
+
+
+def of_history(scene):
+    if not scene.has("history"):
+        return
+    for situation, line in {
+        "find": "find tenant=t",
+        "find-parked": "find --key failed",
+        "find-nothing": "find tenant=nobody",
+        "history": f"history {scene.handled()}",
+        "history-unknown": "history 999999",
+        "erase-dry-run": "erase tenant=t --dry-run",
+        "erase-unconfirmed": "erase tenant=t",
+        "erase": "erase tenant=t --reason test --yes",
+        "find-erased": "find --consumer kept",
+    }.items():
+        yield from scene.command(situation, *line.split())
+
+
 def of_page(scene, daemon):
     """The sources name the routes, and the daemon confirms them."""
     if "web" not in scene.options:
@@ -298,15 +414,22 @@ def of_page(scene, daemon):
     sources = "".join(file.read_text() for file in (scene.build.source / "src" / "web").rglob("*.c"))
     daemon.wait_for(lambda: scene.request("/readyz")[0] == 200, "the page")
     for path in set(re.findall(r'\{"(/[\w.]*)", ', sources)):
-        if scene.request(path)[0] == 200:
+        is_module = path.endswith(".js") and path not in ("/page.js", "/dom.js")  # only the page knows their names
+        if not is_module and scene.request(path)[0] == 200:
             yield f"route GET {path}"
     failed = scene.parked("sql_error")
     selection = {"consumer": "orders", "key": "failed"}
     groups = json.loads(scene.request("/api/groups", selection)[1])
     body = {**selection, "kind": groups[0]["kind"], "id": failed, "ids": [scene.parked("mismatch")],
             "body_base64": "e30=", "reason": "test"}
+    bodies = {}
+    if scene.has("history"):
+        handled = {"id": scene.handled(), "kind": "history"}
+        bodies = {"handled": handled, "chain": handled, "charts": {"range_s": 3600},
+                  "search": {"selection": {"values": {"tenant": "t"}}, "most": 50}}
+        daemon.wait_for(lambda: json.loads(scene.request("/api/charts", bodies["charts"])[1])["consumers"], "counts")
     for call in ["status", "running", *re.findall(r'\{"([\w-]+)", (?:true|false), ', sources)]:
-        status, text = scene.request(f"/api/{call}", body)
+        status, text = scene.request(f"/api/{call}", bodies.get(call, body))
         if status == 200:
             yield f"route POST /api/{call}"
             # The history has its first point only after some seconds.

@@ -1,19 +1,15 @@
 # SPDX-License-Identifier: MIT
-"""Lets the daemon and the inboxctl of a release write every kind of row, and keeps what test_stored.py needs.
-
-dump.sql     the schema with its rows; loads for any owner
-grants.sql   the rights that the --grant options have given
-stored.json  the configuration, each message with what became of it, and what else was stored
-"""
-import contextlib
+"""Lets the daemon and the inboxctl of a release write every kind of row, and keeps what test_stored*.py need."""
 import dataclasses
 import json
-import os
-import re
 import time
 
 import harness
 import witness
+from record_commits import Commits
+from record_history import History
+from record_scheduling import Scheduling
+from recorder import DEFAULTS, Recorder
 from witness import Message
 
 # Each rule for keys has its values of the headers a and b.  A list is hashed above 255 bytes, lengths included; a
@@ -36,8 +32,6 @@ KEYS = {
     "missing": ({"key": "header:a", "on_missing_key": "body"}, {"given": ["k-1"], "body": []}),
 }
 FINGERPRINTS = {"body": "body", "fields": ["header:amount", "header:absent"], "none": "none"}
-DEFAULTS = {"retry": {"immediate": 0, "delays": ["1h"], "jitter": "0%"}, "breaker": {"failures": 1000},
-            "crash_limit": 1, "handler_timeout": "10m"}
 
 
 def keyed_message(queue, case, values, digit, **headers):
@@ -48,112 +42,8 @@ def keyed_message(queue, case, values, digit, **headers):
     return Message(queue, name, {**headers, "amount": "1"}, body=name)
 
 
-def without_host(text):
-    """The last attempts of a parked message name the host that made them."""
-    return re.sub(r'"host": "[^"]*"', '"host": "recorded_host"', text)
-
-
-class Recording:
-    """Each method whose name begins with store_ adds consumers and their rows, if the release has the feature."""
-
-    def __init__(self, build, site):
-        self.build, self.site = build, site
-        self.consumers, self.messages, self.facts = {}, [], {}
-        self.daemon = None
-        self.configure({"first": self.consumer("first")})
-        self.ctl("migrate", *site.grant_options(build))
-        self.schema, = site.schemas()
-
-    @staticmethod
-    def consumer(queue, **options):
-        return {"queue": queue, "handler": "witness", **options}
-
-    def configure(self, consumers):
-        return self.site.configure({"defaults": DEFAULTS, "consumers": consumers}, self.build)
-
-    def ctl(self, *arguments, **options):
-        return self.site.ctl(*arguments, build=self.build, env={**os.environ, "SUDO_USER": "ann"}, **options)
-
-    def sql(self, statement, *parameters):
-        return self.site.sql(statement.replace("@", self.schema), *parameters)
-
-    def has_options(self, **options):
-        config = self.configure({"asked": self.consumer("asked", **options)})
-        return harness.run([self.build.inboxd, "-c", config, "--check"], None).returncode == 0
-
-    def has_command(self, name):
-        return self.ctl(name, "--help", status=None).returncode == 0
-
-    def has_table(self, name):
-        return self.site.value("SELECT to_regclass(%s) IS NOT NULL", f"{self.schema}.{name}")
-
-    def has_column(self, table, name):
-        return bool(self.sql("SELECT FROM pg_attribute WHERE attrelid = to_regclass(%s) AND attname = %s",
-                             f"{self.schema}.{table}", name))
-
-    def has_function(self, name):
-        return bool(self.sql("SELECT FROM pg_proc WHERE pronamespace = '@'::regnamespace AND proname = %s", name))
-
-    def add(self, name, **options):
-        """Adds a consumer, by default with a classic queue of its name."""
-        self.consumers[name] = self.consumer(**{"queue": name, **options})
-        self.site.declare(self.consumers[name]["queue"], **({"x-queue-type": "stream"} if "stream" in options else {}))
-        return name
-
-    def start(self, *names):
-        self.daemon = self.site.start(self.build, self.configure({name: self.consumers[name] for name in names}))
-
-    @contextlib.contextmanager
-    def running(self, *names):
-        self.start(*names)
-        yield
-        if self.daemon.stop() != 0:
-            raise AssertionError(self.daemon.log())
-
-    def kill_while_hanging(self):
-        hanging = "FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'PgSleep'"
-        self.daemon.wait_for(lambda: self.sql(f"SELECT {hanging}"), "a handler that hangs")
-        self.daemon.kill()
-        self.sql(f"SELECT pg_terminate_backend(pid, 10000) {hanging}")
-
-    @contextlib.contextmanager
-    def noting(self, message):
-        """Stores in a Message the row that appears during the `with` block, as the release's views show it."""
-        keys = set(self.sql("SELECT consumer, key FROM @.inbox_view"))
-        last = self.sql("SELECT coalesce(max(id), 0) FROM @.parked_view")[0][0]
-        yield
-        for row in self.sql("SELECT id, key, state, reason, detail FROM @.parked_view WHERE id > %s", last):
-            message.parked, message.key, message.state, message.reason, detail = row
-            if found := re.search(r"(?<![\w-])[\w-]{43}(?![\w-])", detail):
-                message.idempotency_key = found[0]
-        for _, key in set(self.sql("SELECT consumer, key FROM @.inbox_view")) - keys:
-            message.state, message.key = "done", key
-            message.idempotency_key = self.site.value(
-                "SELECT min(idempotency_key) FROM effect WHERE name = %s", message.name)
-        if message.state:
-            self.messages.append(message)
-
-    @contextlib.contextmanager
-    def apart(self, fact):
-        """Records the messages of the `with` block under this fact, because they have tests of their own."""
-        others, self.messages = self.messages, []
-        yield
-        self.facts[fact], self.messages = [dataclasses.asdict(message) for message in self.messages], others
-
-    def await_attempts(self, queue):
-        self.daemon.wait_for(lambda: not self.sql(
-            "SELECT FROM @.parked_view WHERE queue = %s AND state = 'waiting' AND next_at < now() + interval '50 min'",
-            queue), "the end of all attempts")
-
-    def deliver(self, message, expected):
-        """Lets the daemon handle a message, which must end in this state or with this reason."""
-        with self.noting(message):
-            self.site.send(message)
-            self.site.settle(self.daemon, message.queue)
-            self.await_attempts(message.queue)
-        if expected is not None and expected not in (message.state, message.reason):
-            raise AssertionError(f"expected {expected}: {message}\n{self.daemon.log()[-2000:]}")
-        return message
+class Rows(Recorder):
+    """Stores the kinds of rows that the releases up to 0.2.0 have introduced."""
 
     def deliver_each_state(self, queue, name=None, **headers):
         for state, fault in ("done", {}), ("failed", {"fault": "reject"}), ("waiting", {"fault": "retry"}):
@@ -462,25 +352,15 @@ class Recording:
         with self.running(*self.facts["stream_starts"]):
             self.daemon.wait_for(lambda: len(self.sql("SELECT FROM @.stream WHERE queue LIKE 'from%'")) == 2)
 
-    def write(self, out):
-        head = "-- SPDX-License-Identifier: MIT\n-- Written by this release for tests/released/record.py: {}.\n"
-        dump = self.site.dump("--schema", self.schema, "--no-privileges")
-        (out / "dump.sql").write_text(head.format("every kind of row") + without_host(dump), "utf-8")
-        grants = re.findall(r"(?m)^(?:GRANT|REVOKE) .*;\n", self.site.dump("--schema", self.schema, "--schema-only"))
-        (out / "grants.sql").write_text(head.format("the rights of roles") + "".join(grants), "utf-8")
-        facts = {"schema": self.schema, "at": self.site.value("SELECT now()::text"), "defaults": DEFAULTS,
-                 "consumers": self.consumers, **self.facts}
-        lines = [f"{json.dumps(name)}: {json.dumps(value)}" for name, value in facts.items()]
-        messages = [json.dumps({name: value for name, value in dataclasses.asdict(message).items() if value})
-                    for message in self.messages]
-        lines.append('"messages": [\n' + ",\n".join(messages) + "]")
-        (out / "stored.json").write_text("{\n" + without_host(",\n".join(lines)) + "\n}\n")
+
+class Recording(Commits, Scheduling, History, Rows):
+    """Stores all kinds of rows in one schema."""
 
 
 def record(build, out):
     with witness.Site("record") as site:
         recording = Recording(build, site)
-        for name, method in vars(Recording).items():
-            if name.startswith("store_"):
-                method(recording)
+        # The leases of Rows must be young at the end, and no janitor may run after the gap in the counts.
+        recording.store(Commits, Scheduling, History, Rows)
+        recording.leave_a_gap_in_the_counts()
         recording.write(out)

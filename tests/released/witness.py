@@ -44,6 +44,21 @@ for line in map(json.loads, sys.stdin):
     elif outcome := line["message"]["headers"].get("outcome"):
         print(json.dumps({"call": line["call"], "outcome": outcome, "delay_ms": 3600000}))"""]
 
+# This program commits an effect with the name of its key.  Then it fails as its argument or the header `fault` says,
+# unless it has the variable ANSWERS.  With the fault `early` it hangs before that commit.
+COMMITTER = ["/usr/bin/python3", "-c", """import os, sys, psycopg2
+fault = "" if "ANSWERS" in os.environ else os.environ.get("INBOXD_HEADER_FAULT", sys.argv[-1])
+db = psycopg2.connect("")
+if fault != "early":
+    db.cursor().execute("SELECT public.witness(%s, NULL, %s, '', '')",
+                        (os.environ["INBOXD_KEY"], os.environ.get("INBOXD_IDEMPOTENCY_KEY")))
+    db.commit()
+if fault in ("early", "hang"):
+    db.cursor().execute("SELECT pg_sleep(3600)")
+if fault == "kill":
+    os.kill(os.getpid(), 9)
+sys.exit({"fail": 1, "retry": 75}.get(fault, 0))"""]
+
 
 def calls_of(daemon):
     """Returns the key and idempotency key of each call of CALLER."""
@@ -155,22 +170,29 @@ class Site(harness.Site):
 
     def placeholders(self):
         """Returns the placeholders that a dump has for the site's names, and for the broker's address and node."""
-        port = os.environ["INBOXD_TEST_AMQP_PORT"]
-        return {"recorded_site": self.name, "recorded_address": f"{socket.gethostname()}:{port}",
-                "recorded_node": os.environ["INBOXD_TEST_NODENAME"]}
+        host, port = socket.gethostname(), os.environ["INBOXD_TEST_AMQP_PORT"]
+        return {"recorded_daemon": f"{host}:{self.directory}", "recorded_site": self.name,
+                "recorded_address": f"{host}:{port}", "recorded_node": os.environ["INBOXD_TEST_NODENAME"]}
+
+    def with_placeholders(self, text):
+        for placeholder, name in self.placeholders().items():
+            text = text.replace(name, placeholder)
+        return text
+
+    def read(self, file):
+        """Returns the text of a file of a recording, with the site's names for its placeholders."""
+        text = file.read_text("utf-8")
+        for placeholder, name in self.placeholders().items():
+            text = text.replace(placeholder, name)
+        return text
 
     def dump(self, *options):
         """Returns the output of pg_dump with placeholders, without comments and lines that some versions refuse."""
         text = harness.run([harness.postgres_program("pg_dump"), "--no-owner", *options, self.conninfo()],
                            encoding="utf-8").stdout
         text = re.sub(r"(?m)^(\\(un)?restrict .*|SET transaction_timeout .*|-- Dumped .*)\n", "", text)
-        for placeholder, name in self.placeholders().items():
-            text = text.replace(name, placeholder)
-        return re.sub(r"(?m)^\n*--\n-- .*\n--\n+", "\n", text)
+        return re.sub(r"(?m)^\n*--\n-- .*\n--\n+", "\n", self.with_placeholders(text))
 
     def load(self, file):
         """Executes a dump."""
-        text = file.read_text("utf-8")
-        for placeholder, name in self.placeholders().items():
-            text = text.replace(placeholder, name)
-        self.psql(f"BEGIN;\n{text}\nCOMMIT;")
+        self.psql(f"BEGIN;\n{self.read(file)}\nCOMMIT;")
