@@ -1,9 +1,12 @@
 # SPDX-License-Identifier: MIT
 """Provides a site with the rows that a release has stored, as record.py has written them down."""
+import datetime
 import json
 
 import harness
 import witness
+
+PARTITION = "history_until_%Y%m%d_%H%M%S"
 
 
 def facts_of(folder):
@@ -16,7 +19,7 @@ class Site(witness.Site):
     def __init__(self, folder, daemon_build=None):
         super().__init__("stored")
         self.folder, self.daemon_build = folder, daemon_build
-        self.facts = facts_of(folder)
+        self.facts = json.loads(self.read(folder / "stored.json"))
         self.schema = self.facts["schema"]
         self.consumers = self.facts["consumers"]
         self.messages = [witness.Message(**message) for message in self.facts["messages"]]
@@ -30,12 +33,27 @@ class Site(witness.Site):
         self.load(self.folder / "dump.sql")
         self.load(self.folder / "grants.sql")
         if age is not None:
-            shift = self.value("SELECT (now() - %s::timestamptz - %s::interval)::text", self.facts["at"], age)
-            for table, columns in self.sql(
-                    "SELECT c.oid::regclass, array_agg(a.attname::text) FROM pg_class c JOIN pg_attribute a "
-                    "ON a.attrelid = c.oid WHERE c.relnamespace = '@'::regnamespace AND c.relkind = 'r' "
-                    "AND a.atttypid = 'timestamptz'::regtype GROUP BY 1"):
-                self.sql(f"UPDATE {table} SET " + ", ".join(f"{name} = {name} + '{shift}'" for name in columns))
+            self.shift(self.value("SELECT extract(epoch FROM now() - %s::timestamptz - %s::interval) || ' seconds'",
+                                  self.facts["at"], age))
+
+    def shift(self, interval):
+        """Adds an interval to all times.  No trigger runs, because it could add rows that the release did not store."""
+        for table, columns in self.sql(
+                "SELECT c.oid::regclass, array_agg(a.attname::text) FROM pg_class c JOIN pg_attribute a "
+                "ON a.attrelid = c.oid WHERE c.relnamespace = '@'::regnamespace AND c.relkind = 'r' "
+                "AND a.atttypid = 'timestamptz'::regtype GROUP BY 1"):
+            changes = ", ".join(f"{name} = {name} + '{interval}'" for name in columns)
+            self.sql(f"ALTER TABLE {table} DISABLE TRIGGER USER; UPDATE ONLY {table} SET {changes}; "
+                     f"ALTER TABLE {table} ENABLE TRIGGER USER")
+        # A partition of the history expires at the time in its name.  No name may be taken when it is needed.
+        for name in sorted(self.partitions(), reverse=not interval.startswith("-")):
+            until = datetime.datetime.strptime(name, PARTITION) + self.value("SELECT %s::interval", interval)
+            if until.strftime(PARTITION) != name:
+                self.sql(f"ALTER TABLE @.{name} RENAME TO {until.strftime(PARTITION)}")
+
+    def partitions(self):
+        return [name for name, in self.sql(
+            "SELECT tablename FROM pg_tables WHERE schemaname = '@' AND starts_with(tablename, 'history_until_')")]
 
     def configure_consumers(self, queues=None, name="inboxd", role=None, build=None, **defaults):
         """Writes the release's configuration, or its part for these queues, with further defaults."""
@@ -52,6 +70,10 @@ class Site(witness.Site):
         if not (config := self.directory / "operator.yaml").exists():
             self.configure_consumers(name="operator", role=self.role_of["operator"])
         return self.ctl(*arguments, config=config, **options)
+
+    def show(self, *arguments, **options):
+        """Returns the JSON that inboxctl prints for an operator."""
+        return json.loads(self.operate("--json", *arguments, **options).stdout)
 
     def run(self, queues, **defaults):
         """Starts a daemon for these queues."""

@@ -18,14 +18,15 @@ import harness
 import release
 import stored
 import witness
+from stored_case import Base, cases, in_each_turn, names, needs, queues
 from witness import Message
 
 # The migration of the first release was replaced by another one with the same number, so no file has its checksum.
 FIRST_MIGRATION = "0001_inboxd"
-# These columns have no value in the recordings.  They need a named cluster, a publisher that was killed, lost sessions,
-# or a very large body.
+# These columns have no value in the recordings.  They need a named cluster, a publisher that was killed, or a very
+# large body.
 NOT_RECORDED = """consumer.cluster consumer_entry.cluster outbox_lease.broker outbox_lease.token outbox_lease.until
-    parked.losses parked.unanswered parked_chunk.seq""".split()
+    parked_chunk.seq""".split()
 
 # Each statement describes one kind of object in the schema @.
 TABLES = "FROM pg_class c WHERE c.relnamespace = '@'::regnamespace"
@@ -61,64 +62,6 @@ def rights(site, kind):
     return set(site.sql(RIGHTS % {"role": f"'{site.role_of[kind]}'"}))
 
 
-def needs(fact):
-    """Limits a test to the releases that have stored this fact."""
-    def mark(test):
-        test.fact = fact
-        return test
-    return mark
-
-
-def names(messages):
-    return [message.name for message in messages]
-
-
-def queues(messages):
-    return {message.queue for message in messages}
-
-
-class Base:
-    """load_tests gives this class the folder of a release."""
-    folder = None
-    has_old_daemon = False  # the daemon is that of the release, as during a rolling upgrade
-    maxDiff = 4000
-
-    def restored(self, age="0"):
-        site = self.enterContext(stored.Site(self.folder, release.built(self.folder.name) if self.has_old_daemon
-                                             else None))
-        site.restore(age)
-        return site
-
-    def migrated(self, age="0"):
-        site = self.restored(age)
-        site.migrate()
-        return site
-
-    def assert_effects(self, site, messages):
-        """Asserts that each message had one effect, and that the handler got what the release would have given it."""
-        self.assertCountEqual(site.effects(), names(messages))
-        effects = {name: rest for name, *rest in site.sql("SELECT name, body, seen, idempotency_key FROM effect")}
-        for message in messages:
-            body, seen, idempotency_key = effects[message.name]
-            self.assertEqual(body, witness.wire(message.body), message.name)
-            if message.is_typed:
-                compare = self.assertEqual if message.parked else self.assertCountEqual  # a broker may sort headers
-                compare(seen.decode("latin-1").split("typed-"), site.facts["seen"].split("typed-"), message.name)
-            if message.idempotency_key:
-                self.assertEqual(idempotency_key, message.idempotency_key, message.name)
-
-    @staticmethod
-    def await_done(site, daemon, messages):
-        """Waits until these parked messages have left."""
-        ids = {message.parked for message in messages}
-        daemon.wait_for(lambda: not ids & site.parked().keys(), "the end of parked messages")
-
-    @staticmethod
-    def await_attempts(site, daemon, *queues):
-        daemon.wait_for(lambda: not site.sql("SELECT FROM @.parked_view WHERE queue IN %s AND state IN %s", queues,
-                                             ("waiting", "delayed")), "the end of all attempts")
-
-
 class Migration(Base):
     """Tests what migrate does to the schema."""
 
@@ -127,7 +70,7 @@ class Migration(Base):
             self.fail("\n".join(difflib.unified_diff(expected.split("\n"), got.split("\n"), n=1))[:self.maxDiff])
 
     def test_the_views_show_the_same_rows(self):
-        site = self.restored()
+        site = self.restored("40 minutes")  # no lease or delay ends near this age
         # The dump has the release's own views.  The sizes of files are no rows.  Which numbers of an error the
         # groups ignore differs between the releases.
         statements = [statement for statement, in site.sql(
@@ -146,7 +89,8 @@ class Migration(Base):
                     total = f"SELECT sum(messages::bigint) FROM ({statement}) groups"
                     self.assertEqual(site.ask("read", total), site.sql(total))
                 else:
-                    self.assertEqual(len(site.ask("read", statement)), len(rows))
+                    role = "operator" if statement.endswith(("timeline_view", "search_view")) else "read"
+                    self.assertEqual(len(site.ask(role, statement)), len(rows))
 
     def test_no_table_is_rewritten_and_no_key_or_delayed_message_is_updated(self):
         site = self.restored()
@@ -166,6 +110,8 @@ class Migration(Base):
         granted = {kind: {right[:2] for right in rights(site, kind)} for kind, role in site.role_of.items()
                    if site.value("SELECT has_schema_privilege(%s, '@', 'USAGE')", role)}
         site.migrate()
+        for name in site.partitions():  # test_stored_history.py tests them.
+            site.sql(f"DROP TABLE @.{name}")
         fresh.migrate("--schema", site.schema, *fresh.grant_options(harness.present()))
         for kind, statement in CATALOG.items():
             with self.subTest(kind):
@@ -442,11 +388,13 @@ class Keys(Base):
         daemon.wait_for(lambda: "was_former" in daemon.log() and site.effects(), "the refusal and the effect")
         self.assertEqual(site.effects(), ["new"])
 
+    @in_each_turn
     def test_keys_are_known_after_an_upgrade_by_way_of_each_later_release(self):
         site, folders = self.restored(), release.releases()
         # The second release cannot migrate the schema of the first.
         for folder in folders[max(folders.index(self.folder) + 1, 2):]:
-            harness.run([release.built(folder.name).inboxctl, "migrate", "--conninfo", site.conninfo()])
+            if release.may_build(folder.name):
+                harness.run([release.built(folder.name).inboxctl, "migrate", "--conninfo", site.conninfo()])
         site.migrate()
         done, before = site.select("done", queues=["list_body", "mixed_fields"]), site.parked()
         daemon = site.run(queues(done))
@@ -469,6 +417,7 @@ class Keys(Base):
 
 class Parked(Base):
     """Tests messages that wait for an attempt or for a person."""
+    runs_with_its_daemon = True
 
     def test_waiting_messages_run_once_when_they_are_due(self):
         site = self.migrated("2 hours")
@@ -734,6 +683,7 @@ class Parked(Base):
 
 class Progress(Base):
     """Tests that consumers and publishers continue where the release has stopped."""
+    runs_with_its_daemon = True
 
     @needs("outbox")
     def test_the_outbox_is_sent_once_and_in_order(self):
@@ -741,7 +691,8 @@ class Progress(Base):
         site.collect("events")
         site.declare("answers")
         daemon = site.run(["asked"])
-        daemon.wait_for(lambda: not site.sql("SELECT FROM @.outbox_view WHERE parked IS NULL"), "an empty outbox")
+        daemon.wait_for(lambda: not site.sql("SELECT FROM @.outbox_view WHERE exchange IN ('events', '')"),
+                        "an empty outbox")
         sent = [(got.message_id, got.headers, method.routing_key, body) for method, got, body in site.take("events")]
         expected = collections.defaultdict(list)
         for row in site.facts["outbox"]:
@@ -763,7 +714,7 @@ class Progress(Base):
         self.assertEqual(daemon.stop(), 0)
         self.assertEqual([(got.message_id, method.routing_key, body) for method, got, body in site.take("later")],
                          [(delay, "key", b"\x00\xff") for delay in due])
-        self.assertEqual(site.count("@.outbox_delayed"), 1)
+        self.assertEqual(site.count("@.outbox_delayed WHERE exchange = 'later'"), 1)
 
     @needs("stream_starts")
     def test_a_stream_begins_where_its_first_start_has_found_it(self):
@@ -815,24 +766,16 @@ class Progress(Base):
 
 class Recording(unittest.TestCase):
     def test_the_last_release_has_stored_a_value_in_each_column(self):
-        """If a column has no value, record.py lacks a kind of row."""
+        """If a column has no value, the modules record*.py lack a kind of row."""
         site = self.enterContext(stored.Site(release.releases()[-1]))
         site.restore(None)
         columns = site.sql(f"SELECT relname, attname FROM (SELECT oid, relname {TABLES} AND relkind = 'r' AND "
-                           "relpersistence = 'p') c JOIN pg_attribute ON attrelid = c.oid AND attnum > 0")
+                           "relpersistence = 'p' AND oid NOT IN (SELECT inhrelid FROM pg_inherits)) c "
+                           "JOIN pg_attribute ON attrelid = c.oid AND attnum > 0")
         self.assertCountEqual([f"{table}.{column}" for table, column in columns if not site.count(
-            f"@.{table} WHERE {column}::text NOT IN ('', '0', 'false')")], NOT_RECORDED)
+            f"@.{table} WHERE {column}::text NOT IN ('', '0', 'false', '{{}}')")], NOT_RECORDED)
 
 
-def load_tests(loader, suite, _pattern):
-    """Makes one class for each group of tests and each release."""
-    for folder in release.releases():
-        facts = stored.facts_of(folder)
-        for group in Base.__subclasses__():
-            absent = {name: None for name, test in vars(group).items() if getattr(test, "fact", "at") not in facts}
-            case = type(f"{group.__name__}_{folder.name}", (group, unittest.TestCase), {"folder": folder, **absent})
-            suite.addTests(loader.loadTestsFromTestCase(case))
-            if folder == release.releases()[-1] and group in (Parked, Progress):
-                suite.addTests(loader.loadTestsFromTestCase(
-                    type(f"{case.__name__}_with_its_daemon", (case,), {"has_old_daemon": True})))
+def load_tests(_loader, suite, _pattern):
+    suite.addTests(cases(Migration, Keys, Parked, Progress))
     return suite
