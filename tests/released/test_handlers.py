@@ -16,7 +16,7 @@ import unittest
 
 from header import LANGUAGES, PRESENT, RELEASED
 from harness import Site, present, run
-from release import HERE, RECORDINGS, built
+from release import HERE, RECORDINGS, built, may_build
 
 SOURCES = HERE / "handlers"
 FIRST, SECOND = RELEASED[:2]
@@ -494,10 +494,10 @@ class Examples(Handlers):
         self.assertIn(RECORDINGS / FIRST.name / "examples" / "ledger.c", compiled)
 
     def copy_built(self, *kinds):
-        """Copies the handlers of these kinds from the builds of all releases.  Returns the kind of each."""
+        """Copies the handlers of these kinds from the builds of the releases.  Returns the kind of each."""
         copied = {}
         for header in RELEASED:
-            for path in built(header.name).handlers.glob("*.so"):
+            for path in built(header.name).handlers.glob("*.so") if may_build(header.name) else ():
                 if path.stem in kinds:
                     shutil.copy(path, self.handlers / f"{path.stem}_{header.name}.so")
                     copied[f"{path.stem}_{header.name}"] = path.stem

@@ -2,10 +2,12 @@
 """Tests upgrades from real builds of releases under load, and which schema is chosen if no option names one."""
 import itertools
 import json
+import re
 import threading
 import unittest
 
 import harness
+import names
 import release
 import witness
 from witness import Message
@@ -136,7 +138,7 @@ class UnderLoad(unittest.TestCase):
 
     def test_an_old_daemon_goes_on_while_a_new_one_starts_beside_it(self):
         for folder in release.releases():
-            if folder.name != FIRST:
+            if folder.name != FIRST and release.may_build(folder.name):
                 with self.subTest(folder.name):
                     self.roll(folder.name)
 
@@ -176,6 +178,98 @@ class UnderLoad(unittest.TestCase):
         self.traffic.await_progress(old)
         self.assert_none_lost_or_doubled(old)
         self.assert_none_parked_by_the_upgrade()
+
+
+class Features(unittest.TestCase):
+    """The features of 0.3.0 work in its daemon while the present inboxctl migrates, and beside a present daemon."""
+    TIMEOUTS = ("SELECT messaging.set_timeout('soon ' || $1, '10 ms', '', 'reminders', $1::text), "
+                "messaging.set_timeout('late', '1 day', '', 'reminders', $1::text)")
+    CONSUMERS = {
+        "groups": {"handler": "witness", "group": {"by": "header:group", "rate": "100/s", "concurrency": 1}},
+        "debounce": {"handler": "witness", "order": {"entity": "header:entity", "version": "header:version"},
+                     "debounce": {"quiet": "300ms"}},
+        "real": {"handler": "exec", "commit": "real", "options": {"command": witness.COMMITTER}},
+        "timeouts": {"handler": "sql", "outbox": True,
+                     "options": {"statement": TIMEOUTS, "parameters": ["message_id"]}}}
+    OPTIONS = {"defaults": {"retry": {"immediate": 0, "delays": ["100ms"]}, "breaker": {"failures": 1000},
+                            "history": {"keep": "1d", "search": {"name": "header:name"}}},
+               "consumers": {name: {"queue": name, **options} for name, options in CONSUMERS.items()}}
+
+    def send_round(self):
+        """Sends messages for each feature, and a copy of each."""
+        n = len(self.sent)
+        messages = [
+            *(Message("groups", f"groups.{n}.{i}", {"group": str(i % 2), **({} if i else {"fault": "once"})})
+              for i in range(4)),
+            *(Message("debounce", f"debounce.{n}.{version}", {"entity": str(n), "version": version})
+              for version in "132"),
+            Message("real", f"real.{n}"), Message("real", f"real.{n}.failed", {"fault": "fail"}),
+            Message("timeouts", f"timeouts.{n}")]
+        self.sent += messages
+        # Each queue gets an odd number, or the broker would give all originals to the same daemon.
+        self.site.send(*messages, *messages, *{message.queue: message for message in messages}.values())
+
+    def await_rounds(self, daemon):
+        self.site.settle(daemon, *self.CONSUMERS)
+        daemon.wait_for(lambda: not self.site.sql(
+            "SELECT FROM messaging.parked_view WHERE state <> 'failed' UNION ALL SELECT FROM messaging.outbox_view "
+            "UNION ALL SELECT FROM messaging.timeout_view WHERE name <> 'late'"), "all messages and timeouts")
+
+    def work(self, daemon):
+        self.send_round()
+        self.await_rounds(daemon)
+
+    def roll(self, build):
+        site = self.site = self.enterContext(witness.Site("features"))
+        self.sent = []
+        old_config = site.configure(self.OPTIONS, build, "old", site.role_of["run"])
+        new_config = site.configure(self.OPTIONS, None, "new", site.role_of["run"])
+        site.ctl("migrate", *site.grant_options(build), build=build, config=site.configure(self.OPTIONS, build))
+        site.configure(self.OPTIONS)
+        site.declare("reminders", *self.CONSUMERS)
+        old = site.start(build, old_config)
+        self.work(old)
+        self.send_round()
+        site.ctl("migrate")
+        self.work(old)
+        self.assertEqual(old.stop(), 0)
+        old = site.start(build, old_config).wait_until_ready()
+        new = site.start(config=new_config).wait_until_ready()
+
+        def have_both_worked():
+            self.work(old)
+            return all(consumer["processed"] for daemon in (old, new)
+                       for consumer in json.loads(daemon.ctl("--json", "status", status=None).stdout)["consumers"])
+        old.wait_for(have_both_worked, "work of each consumer in both daemons")
+        site.ctl("replay", "name=groups.0.1", "--yes", build=build, config=site.configure(self.OPTIONS, build, "ctl"))
+        self.send_round()
+        self.assertEqual(old.stop(), 0)
+        self.work(new)
+        self.assert_each_ran_once(replayed="groups.0.1")
+
+    def assert_each_ran_once(self, replayed):
+        site = self.site
+        sent = [message.name for message in self.sent]
+        failed = [name for name in sent if name.endswith(".failed")]
+        timeouts = [name for name in sent if name.startswith("timeouts.")]
+        history = site.sql("SELECT key, outcome FROM messaging.history_view")
+        skipped = [name for name, outcome in history if outcome != "done"]
+        self.assertCountEqual([name for name, _ in history] + failed, [*sent, replayed])
+        self.assertCountEqual(site.effects() + skipped + timeouts, [*sent, replayed])
+        self.assertEqual([name for name in skipped if not re.fullmatch(r"debounce\.\d+\.[12]", name)], [])
+        self.assertIn("superseded", dict(history).values())
+        self.assertCountEqual(site.sql("SELECT key, effect FROM messaging.parked_view"),
+                              [(name, "committed") for name in failed])
+        # The outbox may send a message twice, but then with one id.
+        reminders = {properties.message_id: body.decode() for _, properties, body in site.take("reminders")}
+        self.assertCountEqual(reminders.values(), timeouts)
+        self.assertEqual(site.sql("SELECT name FROM messaging.timeout_view"), [("late",)])
+
+    def test_groups_debounce_real_commits_timeouts_and_the_history_go_on(self):
+        for folder in release.releases():
+            if "option consumer.history" in names.read(folder) and release.may_build(folder.name):
+                with self.subTest(folder.name):
+                    self.roll(release.built(folder.name))
 
 
 class Schema(unittest.TestCase):
