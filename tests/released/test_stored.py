@@ -474,8 +474,8 @@ class Parked(Base):
     def test_of_two_contents_of_a_parked_key_one_has_an_effect(self):
         site = self.migrated()
         first, second = site.select("failed", "mismatch", queues=["rivals"])
-        # The first release made a correction a mismatch, and old daemons know no newest content.
-        is_first = site.parked()[second.parked] == "mismatch" or self.has_old_daemon
+        # The first release made a correction a mismatch.
+        is_first = site.parked()[second.parked] == "mismatch"
         newest, other = (first, second) if is_first else (second, first)
         site.mend()
         site.operate("parked", "retry", str(first.parked))

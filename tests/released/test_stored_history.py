@@ -103,9 +103,10 @@ class Replays(Base):
     def test_records_are_replayed_as_they_were_published(self):
         site = self.migrated()
         site.mend()
-        site.run(["kept"])
+        daemon = site.run(["kept"])
         site.operate("replay", "--route", "private", "--yes", status=1)
-        site.operate("replay", "order=17", "--route", "plain", "--yes")
+        site.operate("replay", "order=17", "--route", "plain", "--yes", status=None)  # One message needs a retry.
+        self.await_attempts(site, daemon, "kept")
         messages = site.apart("history")
         self.assert_effects(site, messages)
         self.assertEqual(site.effects(), names(messages))

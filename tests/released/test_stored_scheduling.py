@@ -113,14 +113,16 @@ class Waiting(Base):
         self.assertEqual(site.effects(), ["next"])
 
     @needs("called")
-    def test_a_call_keeps_its_idempotency_key_under_a_new_key_rule(self):
+    def test_a_call_that_may_have_happened_is_repeated_with_the_key_of_the_old_rule(self):
         site = self.migrated("2 hours")
         message, = site.apart("called")
-        self.assertTrue(message.idempotency_key)
-        site.mend()
-        site.operate("parked", "resolve", "again", str(message.parked))
-        self.await_done(site, site.run(["called"]), [message])
-        self.assert_effects(site, [message])
+        site.environment["ANSWERS"] = "yes"
+        site.consumers["called"] = site.consumers["repeated"] | {"queue": "called", "key": "header:a"}  # is idempotent
+        site.operate("parked", "retry", str(message.parked))
+        daemon = site.run(["called"])
+        self.await_done(site, daemon, [message])
+        self.assertEqual(daemon.stop(), 0)
+        self.assertEqual([key for key, _ in witness.calls_of(daemon)], [message.name])
 
     @needs("rollout")
     def test_a_message_of_older_rules_gets_its_place_in_the_new_order(self):
