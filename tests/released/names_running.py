@@ -11,17 +11,15 @@
     header dead-letter inboxd-reason
     attribute span messaging.system
 """
-import http.server
 import json
 import re
 import secrets
-import threading
 import urllib.error
 import urllib.request
 
 import yaml
 
-from harness import DEADLINE_S, Site, postgres_program, run
+from harness import DEADLINE_S, HttpServer, Site, postgres_program, run
 
 TOKEN = "a-token-for-the-tests-of-names"
 JSON_TYPES = {dict: "object", list: "array", str: "string", bool: "boolean", int: "number", float: "number",
@@ -79,31 +77,16 @@ def members(label, value):
             yield f"value {label} {path} {inner}"
 
 
-class Endpoint(http.server.BaseHTTPRequestHandler):
-    """Stands for the endpoint of the handler http and for the collector of traces.  It keeps all requests."""
-
-    def do_POST(self):
-        self.server.requests.append((self.path, self.headers, self.rfile.read(int(self.headers["Content-Length"]))))
-        self.send_response(200)
-        self.send_header("Content-Length", "0")
-        self.end_headers()
-
-    def log_message(self, *_):
-        pass
-
-
 class Scene:
     """A scene is a site that uses each feature of the build, according to its options and commands in `known`."""
 
     def __init__(self, site, build, known):
         self.site, self.build, self.known = site, build, known
-        self.endpoint = site.enter_context(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Endpoint))
-        self.endpoint.requests = []
-        threading.Thread(target=self.endpoint.serve_forever, daemon=True).start()
-        site.callback(self.endpoint.shutdown)
+        # This server is the endpoint of the handler http, and the collector of traces.
+        self.endpoint = site.enter_context(HttpServer(lambda request: 200, keeps_requests=True))
         self.closed_port, self.web_port = site.reserve_port(), site.reserve_port()
         self.options = {"database": {"schema": "names"}, "consumers": {"orders": ORDERS}}
-        self.add_features(f"http://127.0.0.1:{self.endpoint.server_port}")
+        self.add_features(self.endpoint.url)
         self.config = site.configure(self.options, build)
 
     def add_features(self, url):
@@ -466,8 +449,8 @@ def of_failures(scene):
 
 
 def of_endpoint(scene):
-    for path, headers, body in scene.endpoint.requests:
-        if path == "/orders":
-            yield from (f"header http {name.lower()}" for name in headers)
+    for request in scene.endpoint.requests:
+        if request.path == "/orders":
+            yield from (f"header http {name.lower()}" for name in request.headers)
         else:
-            yield from (f"attribute span {name}" for name in re.findall(r'"key": ?"([^"]+)"', body.decode()))
+            yield from (f"attribute span {name}" for name in re.findall(r'"key": ?"([^"]+)"', request.body.decode()))

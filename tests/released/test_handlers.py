@@ -6,16 +6,14 @@ import contextlib
 import datetime
 import decimal
 import hashlib
-import http.server
 import json
 import re
 import shutil
 import struct
-import threading
 import unittest
 
 from header import LANGUAGES, PRESENT, RELEASED
-from harness import Site, present, run
+from harness import HttpServer, Site, present, run
 from release import HERE, RECORDINGS, built, may_build
 
 SOURCES = HERE / "handlers"
@@ -508,16 +506,9 @@ class Examples(Handlers):
         self.run_examples(self.copy_built("ledger", "bulk", "sql"))
 
     def test_binaries_of_exec_and_http_work(self):
-        class Echo(http.server.BaseHTTPRequestHandler):
-            def do_POST(self):
-                body = self.rfile.read(int(self.headers["Content-Length"]))
-                self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n" + body)
-
-        server = self.site.enter_context(http.server.HTTPServer(("127.0.0.1", 0), Echo))
-        threading.Thread(target=server.serve_forever).start()
-        self.site.callback(server.shutdown)
+        server = self.site.enter_context(HttpServer(lambda request: b"HTTP/1.0 200 OK\r\n\r\n" + request.body))
         options = {"exec": {"command": ["cat"], "result": True},
-                   "http": {"url": f"http://127.0.0.1:{server.server_port}/", "result": True}}
+                   "http": {"url": f"{server.url}/", "result": True}}
         for name, kind in self.copy_built(*options).items():
             self.consumers[name] = {"handler": name, "options": options[kind]}
         self.install()

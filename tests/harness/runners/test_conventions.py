@@ -9,7 +9,6 @@ HTTP_SERVER = re.compile(r"\bhttp\.server\b|\bfrom http import .*\bserver\b|\b(?
 MAY_SERVE_HTTP = (
     "tests/harness/http_server.py",
     "tests/harness/runners/test_conventions.py",
-    "tests/released/",  # TEMPORARY: remove this line when these tests use HttpServer.
 )
 COMMENT_OR_LITERAL = re.compile(r"""(?s)/\*.*?\*/|//[^\n]*|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'""")
 SLEEP = re.compile(r"\b(?:sleep_ms|u?sleep|(?:clock_)?nanosleep)\s*\(|\bp?poll\s*\(\s*NULL\b")
