@@ -24,8 +24,8 @@
  *     domain.
  *   - DO UPDATE, which cannot touch a row twice.  DO NOTHING can meet the same key again.
  *   - statement_timestamp() in a default, which would be the same for all rows.
- * sql/functions/base/join.sql looks all this up.  A later change - a trigger, a rule, a column, another
- * table of that name - makes a condition in the statement fail.
+ * sql/functions/base/join.sql looks all this up.  A later change - a trigger, a rule, a column,
+ * another table of that name - makes a condition in the statement fail.
  *
  * One row gains from this, too.  The server need not parse such a statement in each transaction,
  * and the session need not be cleaned after it. */

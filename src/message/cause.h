@@ -30,8 +30,8 @@ struct cause {
 	const struct replayed *replay; /* NULL: it is not replayed */
 };
 
-/* Appends it as the JSON object that sql/functions/records/outbox.sql reads: "broker", "seed" for derived
- * ids, "headers" to pass on, "resend" with headers that replace a message's own, "history",
+/* Appends it as the JSON object that sql/functions/records/outbox.sql reads: "broker", "seed" for
+ * derived ids, "headers" to pass on, "resend" with headers that replace a message's own, "history",
  * "replay" and "withholds". */
 void cause_add_json(struct buf *out, const struct cause *c);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-/* Unmodified programs in the idioms of their drivers (tests/clients/drivers): what they do under inboxd is what they do by
- * themselves, except that nothing stays of one that fails.  With INBOXD_TEST_DIRECT they run by themselves. */
+/* Unmodified programs in the idioms of their drivers (tests/clients/drivers): what they do under
+ * inboxd is what they do by themselves, except that nothing stays of one that fails.  With
+ * INBOXD_TEST_DIRECT they run by themselves. */
 #include "harness.h"
 
 #include "base/buf.h"
@@ -82,7 +83,8 @@ static void run_by_inboxd(struct world *w, const char *program, bool is_real)
 	WAIT_FOR(inbox_rows(w) + parked(w, NULL) == N, 60);
 }
 
-/* A script below tests/clients/drivers, or, without a dot in its name, one that its run.sh has compiled. */
+/* A script below tests/clients/drivers, or, without a dot in its name, one that its run.sh has
+ * compiled. */
 static void check_driver(const char *name, bool is_real)
 {
 	struct world w;
@@ -90,7 +92,8 @@ static void check_driver(const char *name, bool is_real)
 	struct buf wrong = {0};
 	bool is_alone = getenv("INBOXD_TEST_DIRECT") != NULL;
 	if (strchr(name, '.') != NULL)
-		(void)snprintf(program, sizeof program, "%s/clients/drivers/%s", environment("INBOXD_TEST_SOURCES"), name);
+		(void)snprintf(program, sizeof program, "%s/clients/drivers/%s",
+			environment("INBOXD_TEST_SOURCES"), name);
 	else
 		(void)snprintf(program, sizeof program, "%s/%s", built("tests/drivers"), name);
 	world_begin(&w, "drivers");

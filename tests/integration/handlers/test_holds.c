@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-/* What a handler gets that holds the transaction and runs programs (tests/harness/handlers/holds.c): the raw
- * connection in shared transactions, a session of its own, time between messages, a process to start from. */
+/* What a handler gets that holds the transaction and runs programs
+ * (tests/harness/handlers/holds.c): the raw connection in shared transactions, a session of its
+ * own, time between messages, a process to start from. */
 #include "harness.h"
 
 #include <fcntl.h>

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Metrics, health and the calls of the page over HTTP.  tests/features/page/ has what needs a browser. */
+/* Metrics, health and the calls of the page over HTTP.  tests/features/page/ has what needs a
+ * browser. */
 #include "harness.h"
 
 #include "base/fd.h"

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Kinds of errors that the files of tests/unit/config/broken do not show, or do not show from all sides.
+/* Kinds of errors that the files of tests/unit/config/broken do not show, or do not show from all
+ * sides.
  */
 #include "config/schema.h"
 #include "fixture.h"

@@ -34,8 +34,8 @@ static const char *built(const char *name)
 {
 	static char path[4200];
 	const char *directory = getenv("INBOXD_TEST_HANDLERS");
-	ck_assert_msg(
-		directory != NULL, "INBOXD_TEST_HANDLERS names where tests/harness/handlers was built");
+	ck_assert_msg(directory != NULL,
+		"INBOXD_TEST_HANDLERS names where tests/harness/handlers was built");
 	(void)snprintf(path, sizeof path, "%s/%s.so", directory, name);
 	return path;
 }
