@@ -12,8 +12,8 @@ from unittest import mock
 
 from harness import ROOT, present, run, wait_for
 
-ENV = {name: value for name, value in os.environ.items()
-       if name not in ("MAKEFLAGS", "MAKELEVEL", "VARIANT", "INBOXD_TEST_SHARE", "INBOXD_TEST_TURN", "INBOXD_CI_SECONDS")}
+ENV = {name: value for name, value in os.environ.items() if name not in (
+    "MAKEFLAGS", "MAKELEVEL", "VARIANT", "INBOXD_TEST_SHARE", "INBOXD_TEST_TURN", "INBOXD_CI_SECONDS")}
 OTHERS = ["lint", "demo", "fuzz", "coverage", "bench-programs"]
 # Like the servers of the tests, this server runs in a session of its own.  It also ignores SIGTERM.
 SERVER = "setsid sh -c 'trap \"\" TERM; echo $$$$ >pid.new; mv pid.new pid; exec sleep 300' >/dev/null 2>&1 &"
@@ -155,9 +155,8 @@ class Sanitized(Scratch):
     def test_a_report_fails_the_run_although_the_command_succeeds(self):
         for statement, code in ("", 0), ("p[n + 3] = 1;", 1), ("n += 2147483647;", 1):
             with self.subTest(statement):
-                run(["cc", "-fsanitize=address,undefined", "-fno-sanitize-recover=all", "-x", "c", "-", "-o", "program"],
-                    input=f"#include <stdlib.h>\nint main(int n) {{ char *p = malloc(4); {statement} free(p); exit(!n); }}",
-                    cwd=self.tree)
+                text = f"#include <stdlib.h>\nint main(int n) {{ char *p = malloc(4); {statement} free(p); exit(!n); }}"
+                run(["cc", "-fsanitize=address,undefined", "-x", "c", "-", "-o", self.tree / "program"], input=text)
                 process = self.start("", ROOT / "tests/harness/sanitized.sh", "sh", "-c", "./program 2>&-; true")
                 self.assertEqual(self.finish(process), code, self.said)
 

@@ -57,10 +57,9 @@ static void try_samples(int concurrency)
 	world_begin(&w, "encodings");
 	endpoint_start(&w, NULL);
 	AUTO(free) char *replies = xasprintf("%s-replies", w.name);
-	AUTO(free) char *more =
-		xasprintf("    reply: true\n    concurrency: %d\n"
-			  "    options: {url: '${ENDPOINT}/raw', result: true}\n",
-			concurrency);
+	AUTO(free) char *more = xasprintf("    reply: true\n    concurrency: %d\n"
+					  "    options: {url: '${ENDPOINT}/raw', result: true}\n",
+		concurrency);
 	queue_declare(&w, replies, NULL);
 	config_handler(&w, "http", more);
 	daemon_start_main(&w, &d);
