@@ -89,12 +89,15 @@ OUR_CPPFLAGS := -D_GNU_SOURCE -Isrc -Isrc/include -I$(B)/gen
 # uthash's default falls through in a way that clang warns about.
 OUR_CPPFLAGS += -DHASH_FUNCTION=HASH_FNV
 OUR_CFLAGS = -std=gnu11 $(WARNINGS) $(MODE) $(HARDENING) $(CF_PROTECTION) -fPIE $(PKG_CFLAGS)
-OUR_LDFLAGS := $(filter -O% -g -f%sanitize% -fsanitize% --coverage,$(MODE)) -pie $(HARDENING_LD)
+# Beside ASan, gcc's shared UBSan ignores its option log_path, so that tests would miss its reports.
+$(call once,OWN_UBSAN,$(CC) -static-libubsan -E - </dev/null >/dev/null 2>&1 && \
+  echo -static-libubsan -Xlinker --exclude-libs=libubsan.a)
+SANITIZERS := $(strip $(filter -fsanitize%,$(MODE)) $(if $(findstring undefined,$(MODE)),$(OWN_UBSAN)))
+OUR_LDFLAGS := $(filter -O% -g -fno-sanitize% --coverage,$(MODE)) $(SANITIZERS) -pie $(HARDENING_LD)
 COMPILE = $(CC) $(OUR_CPPFLAGS) $(OUR_CFLAGS) $(CPPFLAGS) $(CFLAGS) -MMD -MP
 
 # Handlers see the public header and nothing else of ours.  They get the sanitizers, too, because exec.so
 # contains the PostgreSQL proxy.  clang leaves the symbols of a sanitizer to the program.
-SANITIZERS := $(filter -fsanitize%,$(MODE))
 NO_UNDEFINED := $(if $(SANITIZERS),,-Xlinker --no-undefined)
 PLUGIN_CFLAGS = $(MODE) $(HARDENING) $(CF_PROTECTION) -fPIC -fvisibility=hidden $(PQ_CFLAGS) $(CURL_CFLAGS)
 PLUGIN_LDFLAGS := $(filter --coverage,$(MODE)) $(SANITIZERS) -shared $(HARDENING_LD)

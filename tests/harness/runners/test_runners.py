@@ -153,10 +153,12 @@ class Ci(Scratch):
 
 class Sanitized(Scratch):
     def test_a_report_fails_the_run_although_the_command_succeeds(self):
+        flags = run(["make", "-s", "VARIANT=asan", f"B={self.tree}", "--eval=flags: ; @echo $(OUR_LDFLAGS)", "flags"],
+                    env=ENV, cwd=ROOT).stdout.split()
         for statement, code in ("", 0), ("p[n + 3] = 1;", 1), ("n += 2147483647;", 1):
             with self.subTest(statement):
                 text = f"#include <stdlib.h>\nint main(int n) {{ char *p = malloc(4); {statement} free(p); exit(!n); }}"
-                run(["cc", "-fsanitize=address,undefined", "-x", "c", "-", "-o", self.tree / "program"], input=text)
+                run(["cc", *flags, "-O0", "-x", "c", "-", "-o", self.tree / "program"], input=text)
                 process = self.start("", ROOT / "tests/harness/sanitized.sh", "sh", "-c", "./program 2>&-; true")
                 self.assertEqual(self.finish(process), code, self.said)
 
