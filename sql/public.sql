@@ -3,30 +3,6 @@
 --
 -- A public name stays for ever, and is listed in docs/sql-reference.md.  A function that is not named here is internal.
 
-COMMENT ON FUNCTION @schema@.claim IS 'takes a key in the caller''s transaction; returns whether it is new';
-COMMENT ON FUNCTION @schema@.set_result IS 'stores the result of a claimed key';
-COMMENT ON FUNCTION @schema@.result IS 'returns the stored result';
-COMMENT ON FUNCTION @schema@.publish(text, text, text, jsonb, text, text) IS 'publishes a message after the commit';
-COMMENT ON FUNCTION @schema@.publish(text, text, bytea, jsonb, text, text) IS 'publishes a message after the commit';
-COMMENT ON FUNCTION @schema@.set_timeout(text, interval, text, text, text, jsonb, text, text) IS
-  'publishes a message later, unless it is cancelled';
-COMMENT ON FUNCTION @schema@.set_timeout(text, interval, text, text, bytea, jsonb, text, text) IS
-  'publishes a message later, unless it is cancelled';
-COMMENT ON FUNCTION @schema@.cancel_timeout IS 'cancels a timeout; returns whether one was waiting';
-COMMENT ON FUNCTION @schema@.pause_consumer IS 'pauses a consumer in all daemons';
-COMMENT ON FUNCTION @schema@.resume_consumer IS 'ends a pause';
-COMMENT ON FUNCTION @schema@.parked_retry IS 'lets a parked message run again';
-COMMENT ON FUNCTION @schema@.parked_discard IS 'discards a parked message';
-COMMENT ON FUNCTION @schema@.parked_restore IS 'undoes a discard';
-COMMENT ON FUNCTION @schema@.parked_resolve IS 'says whether an outside effect has happened';
-COMMENT ON FUNCTION @schema@.keep_keys IS 'sets the retention of a consumer without a queue';
-COMMENT ON FUNCTION @schema@.timeline IS 'finds messages by their values';
-COMMENT ON FUNCTION @schema@.key_of IS 'returns the stored form of a key that is a single value';
-COMMENT ON FUNCTION @schema@.key_text IS 'returns a stored key as the views show it';
-COMMENT ON FUNCTION @schema@.key_from_text IS 'returns the stored form of a key that is written as the views show it';
-COMMENT ON FUNCTION @schema@.error_pattern IS 'returns an error text without the values that differ between messages';
-COMMENT ON FUNCTION @schema@.transitions IS 'lists the allowed changes of a parked message''s state';
-
 COMMENT ON VIEW @schema@.consumer_view IS 'the consumers, with their queues, rules and pauses';
 COMMENT ON VIEW @schema@.inbox_view IS 'the keys whose work is committed';
 COMMENT ON VIEW @schema@.parked_view IS 'the parked messages';
@@ -66,15 +42,35 @@ DECLARE
     unserved_outbox, value_text, wake_next, why_running, will_be_woken, write_answer, write_dead_letter}';
   f      record;
 BEGIN
-  -- A function that somebody else has put into the schema is left alone.  Ours have this search path, or a bound body.
+  -- This transaction has just created or replaced all our functions.  Those of somebody else are left alone.
   FOR f IN
-    SELECT p.oid::regprocedure AS signature, p.proname AS name FROM pg_proc p
-    WHERE p.pronamespace = '@schema@'::regnamespace AND pg_has_role(p.proowner, 'USAGE') AND
-      coalesce(obj_description(p.oid, 'pg_proc'), 'internal') LIKE 'internal%' AND
-      ('search_path=pg_catalog, pg_temp' = ANY (p.proconfig) OR p.prosqlbody IS NOT NULL)
-  LOOP
-    EXECUTE format('COMMENT ON FUNCTION %s IS %L', f.signature, CASE WHEN f.name = ANY (c_kept)
+    SELECT p.oid::regprocedure AS signature, coalesce(d.purpose, CASE WHEN p.proname = ANY (c_kept)
       THEN 'for inboxd''s own programs; it keeps its name and parameters'
-      ELSE 'internal: it may change or disappear in any release' END);
+      ELSE 'internal: it may change or disappear in any release' END) AS comment
+    FROM pg_proc p LEFT JOIN (VALUES
+      ('claim', 'takes a key in the caller''s transaction; returns whether it is new'),
+      ('set_result', 'stores the result of a claimed key'),
+      ('result', 'returns the stored result'),
+      ('publish', 'publishes a message after the commit'),
+      ('set_timeout', 'publishes a message later, unless it is cancelled'),
+      ('cancel_timeout', 'cancels a timeout; returns whether one was waiting'),
+      ('pause_consumer', 'pauses a consumer in all daemons'),
+      ('resume_consumer', 'ends a pause'),
+      ('parked_retry', 'lets a parked message run again'),
+      ('parked_discard', 'discards a parked message'),
+      ('parked_restore', 'undoes a discard'),
+      ('parked_resolve', 'says whether an outside effect has happened'),
+      ('keep_keys', 'sets the retention of a consumer without a queue'),
+      ('timeline', 'finds messages by their values'),
+      ('key_of', 'returns the stored form of a key that is a single value'),
+      ('key_text', 'returns a stored key as the views show it'),
+      ('key_from_text', 'returns the stored form of a key that is written as the views show it'),
+      ('error_pattern', 'returns an error text without the values that differ between messages'),
+      ('transitions', 'lists the allowed changes of a parked message''s state')
+    ) d (name, purpose) ON d.name = p.proname
+    WHERE p.pronamespace = '@schema@'::regnamespace AND p.xmin = pg_current_xact_id()::xid
+  LOOP
+    CONTINUE WHEN obj_description(f.signature, 'pg_proc') = f.comment;
+    EXECUTE format('COMMENT ON FUNCTION %s IS %L', f.signature, f.comment);
   END LOOP;
 END $$;

@@ -151,7 +151,7 @@ check-newest check-newest-core:
 	$(call prepare,check,$(INTEGRATION))
 	$(Q)tests/harness/newest.sh $(if $(filter %-core,$@),--core) $(B)/tests/integration $(SUITES)
 
-# Runs all unit tests under ASan and UBSan, and a share of the integration tests and of those of real commits.
+# Runs the unit and integration tests and those of real commits under ASan and UBSan.  A share has all unit tests.
 SANITIZED := $(Q)exec tests/harness/sanitized.sh
 ASAN := build/asan
 check-sanitizers: export CK_TIMEOUT_MULTIPLIER ?= 4

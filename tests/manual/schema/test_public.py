@@ -79,6 +79,7 @@ class Public(unittest.TestCase):
         self.assertEqual(self.unused_besides(self.public | released), set())
 
     def test_a_function_of_a_user_gets_no_comment(self):
-        self.site.sql("CREATE FUNCTION messaging.mine() RETURNS void LANGUAGE plpgsql AS 'BEGIN END'")
-        self.site.ctl("migrate", "--conninfo", self.site.conninfo())
-        self.assertIsNone(self.site.value("SELECT obj_description('messaging.mine'::regproc, 'pg_proc')"))
+        for signature in "messaging.mine()", "messaging.error_pattern(integer)":
+            self.site.sql(f"CREATE FUNCTION {signature} RETURNS integer LANGUAGE sql RETURN 1")
+            self.site.ctl("migrate", "--conninfo", self.site.conninfo())
+            self.assertIsNone(self.site.value("SELECT obj_description(%s::regprocedure, 'pg_proc')", signature))
