@@ -94,6 +94,8 @@ $(call once,OWN_UBSAN,$(CC) -static-libubsan -E - </dev/null >/dev/null 2>&1 && 
   echo -static-libubsan -Xlinker --exclude-libs=libubsan.a)
 SANITIZERS := $(strip $(filter -fsanitize%,$(MODE)) $(if $(findstring undefined,$(MODE)),$(OWN_UBSAN)))
 OUR_LDFLAGS := $(filter -O% -g -fno-sanitize% --coverage,$(MODE)) $(SANITIZERS) -pie $(HARDENING_LD)
+# ASan finds the C++ runtime only at the start.  Without it, it aborts at the first exception of a handler in C++.
+OUR_LDFLAGS += $(if $(findstring address,$(MODE)),-Xlinker --no-as-needed -l:libstdc++.so.6 -Xlinker --as-needed)
 COMPILE = $(CC) $(OUR_CPPFLAGS) $(OUR_CFLAGS) $(CPPFLAGS) $(CFLAGS) -MMD -MP
 
 # Handlers see the public header and nothing else of ours.  They get the sanitizers, too, because exec.so

@@ -18,7 +18,7 @@ trap 'kill -TERM $! 2>/dev/null; wait; exit 143' INT TERM HUP
 wait $!
 code=$?
 
-mapfile -t found < <(grep -rlE 'ERROR: [A-Za-z]+Sanitizer|runtime error:' "$reports")
+mapfile -t found < <(grep -rlE 'ERROR: [A-Za-z]+Sanitizer|Sanitizer: CHECK failed|runtime error:' "$reports")
 for report in "${found[@]:0:5}"; do
 	echo "--- a sanitizer reports"
 	head -n 40 "$report"
