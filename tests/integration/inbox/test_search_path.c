@@ -79,7 +79,7 @@ static int check_statements(const char *path)
 	char verb[8];
 	int n = 0;
 	AUTO(free) char *command =
-		xasprintf("grep -hv '^#include' '%s/../src/inbox/sql.h' '%s' | cpp -P",
+		xasprintf("grep -hv '^#include' '%s'/../src/inbox/*.h '%s' | cpp -P",
 			environment("INBOXD_TEST_SOURCES"), path);
 	FILE *expanded = popen(command, "r");
 	ck_assert_ptr_nonnull(expanded);
