@@ -206,6 +206,7 @@ for purpose in "${@:-}"; do
 	harness) wanted+=$HARNESS ;;
 	frameworks) wanted+=$HARNESS$(of_applications node php python) ;;
 	applications) wanted+=$HARNESS$'pgbouncer -\n'$(of_applications addresses node php python) ;;
+	pooler) wanted+=$HARNESS$'pgbouncer -\n' ;;
 	kills) wanted+=$HARNESS$'python3-celery -\n' ;;
 	suites) wanted+=$BUILD$HARNESS$OTHER_SUITES ;;
 	systemd) wanted+="systemd command -v systemd-analyze" ;;

@@ -126,7 +126,7 @@ endif
 
 # Each folder of tests/ has a target of its name.  These folders have several parts.
 check-features: check-commits check-scheduling check-timeline check-page check-monitoring
-check-crashes: check-faults check-kills check-program-kills check-cluster
+check-crashes: check-faults check-kills check-program-kills check-cluster check-database
 check-generated: check-differential check-histories check-model fuzz
 check-clients: check-applications check-frameworks check-drivers check-publishers check-suites
 check-manual: check-docs check-schema check-examples demo
@@ -195,6 +195,12 @@ check-cluster: export INBOXD_TEST_DEADLINE ?= 180
 check-cluster:
 	$(call prepare,harness,all)
 	$(PYTHON_RUN) --lanes 1 --no-servers $(B) tests/crashes/cluster $(SUITES)
+
+# Restores, failovers, copies and moves of a database, each under load with every kind of work.
+check-database: export INBOXD_TEST_DEADLINE ?= 120
+check-database:
+	$(call prepare,pooler,all $(B)/tests/handlers/effect.so $(B)/tests/handlers/preload_clock.so)
+	$(PYTHON_RUN) $(B) tests/crashes/database $(SUITES)
 
 # These targets test what was just built, each in a directory of its own.
 # `make check` skips the examples of the pages, and so needs neither PHP nor Node.js.
@@ -406,7 +412,7 @@ Tests by kind: check-NAME runs the folder tests/NAME/
   check-unit          functions in C, without servers
   check-integration   the daemon and inboxctl against real servers, in C
   check-features      real commits, scheduling, history, the web UI and monitoring, in Python
-  check-crashes       killed processes, lost connections and failovers
+  check-crashes       killed processes, lost connections, failovers and restores
   check-generated     generated programs and histories, models, and fuzzing
   check-clients       frameworks, database drivers and publishers of other projects
   check-released      the data, handlers and names of each release still work
@@ -438,6 +444,8 @@ Parts of check-crashes
                       under Celery; INBOXD_TEST_MESSAGES=2000 is quick
   check-cluster       three nodes of RabbitMQ, a standby of PostgreSQL and two daemons, with failovers under load; a
                       shard is added as the manual says; SUITES=test_failover or test_shards for one
+  check-database      dumps, restores, failovers, copies, moves, outages and clocks of PostgreSQL, under load with
+                      each kind of work; SUITES=test_operations.Failover for one kind
 Parts of check-generated
   check-differential  generated programs and statements leave the same tables under inboxd as on PostgreSQL itself;
                       a quarter of an hour; check runs the first 100
@@ -518,7 +526,7 @@ include tests/lint/lint.mk
 .PHONY: check check-all check-unit check-integration check-newest check-publishers check-drivers check-install
 .PHONY: check-examples check-released release-record check-completion check-systemd check-monitoring check-page
 .PHONY: screenshot check-instructions check-kills check-memory check-program-kills check-differential check-model
-.PHONY: check-docs check-cluster check-applications check-contest check-slow check-histories check-suites
+.PHONY: check-database check-docs check-cluster check-applications check-contest check-slow check-histories check-suites
 .PHONY: check-frameworks check-features check-crashes check-generated check-clients check-manual check-packaging
 .PHONY: check-newest-core check-sanitizers sanitized-programs check-speed check-harness check-schema schema
 .PHONY: check-faults faults-build faults-programs check-programs check-runners check-packages check-deb check-image
